@@ -57,14 +57,22 @@ passed() { [ "$(cat "$dir/$1.passed" 2>/dev/null)" = "$tree" ]; }
 run() {
 	for name; do
 		began=$(date +%s)
-		if part "$name" >"$dir/$name.log" 2>&1; then
+		rm -f "$dir/$name.passed" "$dir/$name.skipped"
+		part "$name" >"$dir/$name.log" 2>&1
+		case $? in
+		0)
 			echo "$name: passed in $(($(date +%s) - began)) s"
 			echo "$tree" >"$dir/$name.passed"
-		else
-			rm -f "$dir/$name.passed"
+			;;
+		77)
+			echo "$name: skipped: $(tail -n 1 "$dir/$name.log")"
+			touch "$dir/$name.skipped"
+			;;
+		*)
 			echo "$name: failed after $(($(date +%s) - began)) s, see $dir/$name.log"
 			grep -E '^ *--- FAIL|^verify.sh: |_test\.go:[0-9]+: |^panic: |DATA RACE' "$dir/$name.log" | cut -c 1-300 | head -n 20
-		fi
+			;;
+		esac
 	done
 }
 
@@ -84,6 +92,15 @@ if [ $# = 0 ]; then
 else
 	run "$@"
 fi
-failed=$(remaining "$@")
-[ -z "$failed" ] || { echo "failed:" $failed; exit 1; }
-echo "all parts have passed"
+failed=""
+skipped=""
+for name in $(remaining "$@"); do
+	if [ -e "$dir/$name.skipped" ]; then
+		skipped="$skipped $name"
+	else
+		failed="$failed $name"
+	fi
+done
+[ -z "$skipped" ] || echo "skipped:$skipped"
+[ -z "$failed" ] || { echo "failed:$failed"; exit 1; }
+echo "all parts that ran have passed"
