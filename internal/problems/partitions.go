@@ -75,7 +75,7 @@ func (d *detector) addLaggingReplicas(i *impact) {
 	p.Text = "Replicas on " + lagging.brokers() + " are out of sync"
 	if restarted {
 		p.Reason = "they catch up after a restart"
-		p.Action = "Wait until they are in sync."
+		p.Action = "Wait until they are in sync. If their number does not fall, check disks, network and load."
 	}
 	if i.isCritical() {
 		p.tolerated = 0
