@@ -1,6 +1,9 @@
 package main
 
-import "github.com/grafana/grafana-foundation-sdk/go/dashboard"
+import (
+	"github.com/grafana/grafana-foundation-sdk/go/dashboard"
+	"github.com/grafana/grafana-foundation-sdk/go/table"
+)
 
 var groupColors = colors(map[string]string{
 	"stopped": red, "stalled": red, "blocked_by_transaction": red, "ahead_of_log": orange, "rewound": orange, "members_missing": orange,
@@ -59,44 +62,7 @@ func groups() *dashboard.DashboardBuilder {
 			red,
 			`sum(max by (consumergroup, topic) (increase(kafka_consumergroup_lost_messages_total{consumergroup=~"$consumergroup"}[$__range])))`,
 		)).
-		WithPanel(grid(
-			"Groups",
-			"One row for each group, the worst first. Lag is compared with the lowest objective of the group. Click a name to see its partitions below.",
-			"Lag / objective",
-			column{
-				header: "Group",
-				label:  "consumergroup",
-				config: link("groups", "kafka_cluster", "${kafka_cluster}", "consumergroup", "${__value.raw}"),
-			},
-			column{
-				header: "Status",
-				label:  "status",
-				expr:   `max by (consumergroup, status) (kafka_consumergroup_status{consumergroup=~"$consumergroup"}) == 1`,
-				config: colored(groupColors),
-			},
-			column{
-				header: "Lag / objective",
-				expr:   ofObjective,
-				config: append(unit("percentunit"), dashboard.DynamicConfigValue{Id: "decimals", Value: 0}),
-			},
-			column{
-				header: "Lag in time",
-				expr:   `max by (consumergroup) (kafka_consumergroup_max_lag_seconds{consumergroup=~"$consumergroup"})`,
-				config: unit("s"),
-			},
-			column{
-				header: "Lag in messages",
-				expr:   `sum by (consumergroup) (max by (consumergroup, topic) (kafka_consumergroup_lag_sum{consumergroup=~"$consumergroup"}))`,
-			},
-			column{header: "Protocol", label: "protocol", expr: `max by (consumergroup, protocol) (kafka_consumergroup_info{consumergroup=~"$consumergroup"})`},
-			column{header: "State", label: "state", expr: `max by (consumergroup, state) (kafka_consumergroup_state{consumergroup=~"$consumergroup"}) == 1`},
-			column{header: "Members", expr: `max by (consumergroup) (kafka_consumergroup_members{consumergroup=~"$consumergroup"})`},
-			column{
-				header: "Last commit",
-				expr:   `time() - max by (consumergroup) (kafka_consumergroup_last_commit_change_timestamp_seconds{consumergroup=~"$consumergroup"})`,
-				config: unit("s"),
-			},
-		).Height(12)).
+		WithPanel(groupTable().Height(12)).
 		WithPanel(graph("Lag as a share of the objective", "The ten worst groups, from 10%. Good: below 100%.", "percentunit",
 			"{{consumergroup}}", "topk(10, "+ofObjective+") > 0.1")).
 		WithPanel(graph("Messages consumed per second", "Committed by the ten busiest groups. Good: no sudden change.", "short",
@@ -106,4 +72,45 @@ func groups() *dashboard.DashboardBuilder {
 			WithPanel(graph("Lag by partition", "The ten partitions with the highest lag. One line far above the others: one slow consumer, or one busy key.", "short",
 				"{{consumergroup}} {{topic}}/{{partition}}",
 				`topk(10, max by (consumergroup, topic, partition) (kafka_consumergroup_lag{consumergroup=~"$consumergroup"}))`).Span(24)))
+}
+
+func groupTable() *table.PanelBuilder {
+	return grid(
+		"Groups",
+		"One row for each group, the worst first. Lag is compared with the lowest objective of the group. Click a name to see its partitions below.",
+		"Lag / objective",
+		column{
+			header: "Group",
+			label:  "consumergroup",
+			config: link("groups", "kafka_cluster", "${kafka_cluster}", "consumergroup", "${__value.raw}"),
+		},
+		column{
+			header: "Status",
+			label:  "status",
+			expr:   `max by (consumergroup, status) (kafka_consumergroup_status{consumergroup=~"$consumergroup"}) == 1`,
+			config: colored(groupColors),
+		},
+		column{
+			header: "Lag / objective",
+			expr:   ofObjective,
+			config: append(unit("percentunit"), dashboard.DynamicConfigValue{Id: "decimals", Value: 0}),
+		},
+		column{
+			header: "Lag in time",
+			expr:   `max by (consumergroup) (kafka_consumergroup_max_lag_seconds{consumergroup=~"$consumergroup"})`,
+			config: unit("s"),
+		},
+		column{
+			header: "Lag in messages",
+			expr:   `sum by (consumergroup) (max by (consumergroup, topic) (kafka_consumergroup_lag_sum{consumergroup=~"$consumergroup"}))`,
+		},
+		column{header: "Protocol", label: "protocol", expr: `max by (consumergroup, protocol) (kafka_consumergroup_info{consumergroup=~"$consumergroup"})`},
+		column{header: "State", label: "state", expr: `max by (consumergroup, state) (kafka_consumergroup_state{consumergroup=~"$consumergroup"}) == 1`},
+		column{header: "Members", expr: `max by (consumergroup) (kafka_consumergroup_members{consumergroup=~"$consumergroup"})`},
+		column{
+			header: "Last commit",
+			expr:   `time() - max by (consumergroup) (kafka_consumergroup_last_commit_change_timestamp_seconds{consumergroup=~"$consumergroup"})`,
+			config: unit("s"),
+		},
+	)
 }
