@@ -61,7 +61,14 @@ func TestUnknownValuesAreAbsent(t *testing.T) {
 				p.Topics[1] = cluster.Topic{Name: "notes", Unreadable: true}
 			}),
 			nil,
-			[]string{"kafka_partitions 3", "kafka_offline_partitions 1", `kafka_topic_partition_leader{topic="test",partition="0"} 1`, `kafka_topic_partitions{topic="test"} 3`, `!kafka_topic_partitions{topic="notes"}`, "kafka_brokers 1"},
+			[]string{
+				"kafka_partitions 3",
+				"kafka_offline_partitions 1",
+				`kafka_topic_partition_leader{topic="test",partition="0"} 1`,
+				`kafka_topic_partitions{topic="test"} 3`,
+				`!kafka_topic_partitions{topic="notes"}`,
+				"kafka_brokers 1",
+			},
 		},
 		{
 			"the state of a partition is damaged",
@@ -197,7 +204,9 @@ func TestGroupsOfUnknownTopics(t *testing.T) {
 	sums := []string{
 		`kafka_consumergroup_lag_sum{consumergroup="g",topic="test"} 104`, `kafka_consumergroup_current_offset_sum{consumergroup="g",topic="test"} 1`,
 		`!kafka_consumergroup_lag_sum{consumergroup="g",topic="hidden"}`, `!kafka_consumergroup_current_offset_sum{consumergroup="g",topic="hidden"}`,
-		`!kafka_consumergroup_lag_sum{consumergroup="idle",topic="test"}`, `!kafka_consumergroup_current_offset_sum{consumergroup="g",topic="dying"}`, `!kafka_consumergroup_current_offset_sum{consumergroup="g",topic="gone"}`,
+		`!kafka_consumergroup_lag_sum{consumergroup="idle",topic="test"}`,
+		`!kafka_consumergroup_current_offset_sum{consumergroup="g",topic="dying"}`,
+		`!kafka_consumergroup_current_offset_sum{consumergroup="g",topic="gone"}`,
 	}
 	metricstest.WantSeries(t, encodeAll(t, cfg, s),
 		append(sums, `kafka_consumergroup_lag{consumergroup="g",topic="test",partition="0"} 104`)...)

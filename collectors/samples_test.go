@@ -85,7 +85,12 @@ func storySnapshot() *cluster.Snapshot {
 		},
 		BrokersProbed: 2, BrokersResponding: 1,
 		Metadata: cluster.NewResult(&cluster.TopicMetadata{DeletionsKnown: true, Topics: []cluster.Topic{
-			{Name: "dying", Deleting: true, DeletionRequested: t0.Add(-time.Minute), Partitions: []cluster.Partition{part(0, []int32{0}, 0, []int32{0}, cluster.UnknownOffset, cluster.UnknownOffset)}},
+			{
+				Name:              "dying",
+				Deleting:          true,
+				DeletionRequested: t0.Add(-time.Minute),
+				Partitions:        []cluster.Partition{part(0, []int32{0}, 0, []int32{0}, cluster.UnknownOffset, cluster.UnknownOffset)},
+			},
 			{Name: "hidden", Excluded: true, Partitions: []cluster.Partition{part(0, []int32{1}, 1, []int32{1}, cluster.OffsetAt(0), cluster.OffsetAt(1))}},
 			{Name: "test", Partitions: []cluster.Partition{
 				part(0, []int32{0, 1}, 1, []int32{1}, cluster.OffsetAt(5), cluster.OffsetAt(105)),
@@ -94,14 +99,49 @@ func storySnapshot() *cluster.Snapshot {
 			}},
 		}}),
 		Groups: cluster.NewResult(&cluster.Groups{Groups: []cluster.Group{
-			{Name: "abreast", Coordinator: 1, State: cluster.GroupStable, Members: 3, Idle: 2, Topics: []cluster.GroupOffsets{{Topic: "test", Commits: []cluster.Commit{{Partition: 0, Offset: cluster.OffsetAt(105)}}}}},
-			{Name: "ahead", Coordinator: 1, State: cluster.GroupEmpty, Members: 0, Topics: []cluster.GroupOffsets{{Topic: "test", Commits: []cluster.Commit{{Partition: 0, Offset: cluster.OffsetAt(106)}}}}},
-			{Name: "console-consumer-1", Coordinator: 1, State: cluster.GroupCompleting, Members: 1, Idle: cluster.UnknownMembers, Topics: []cluster.GroupOffsets{{Topic: "test", Commits: []cluster.Commit{{Partition: 0, Offset: cluster.OffsetAt(3)}}}}},
-			{Name: "half", Coordinator: 1, Members: 1, Topics: []cluster.GroupOffsets{{Topic: "test", Commits: []cluster.Commit{{Partition: 0, Offset: cluster.OffsetAt(100)}, {Partition: 1, Offset: cluster.OffsetAt(7)}}}}},
-			{Name: "unsaid", Coordinator: 1, Members: cluster.UnknownMembers, Idle: cluster.UnknownMembers, Topics: []cluster.GroupOffsets{{Topic: "test", Commits: []cluster.Commit{{Partition: 0, Offset: cluster.UnknownOffset}}}, {Topic: "hidden"}, {Topic: "gone"}}},
+			{
+				Name:        "abreast",
+				Coordinator: 1,
+				State:       cluster.GroupStable,
+				Members:     3,
+				Idle:        2,
+				Topics:      []cluster.GroupOffsets{{Topic: "test", Commits: []cluster.Commit{{Partition: 0, Offset: cluster.OffsetAt(105)}}}},
+			},
+			{
+				Name:        "ahead",
+				Coordinator: 1,
+				State:       cluster.GroupEmpty,
+				Members:     0,
+				Topics:      []cluster.GroupOffsets{{Topic: "test", Commits: []cluster.Commit{{Partition: 0, Offset: cluster.OffsetAt(106)}}}},
+			},
+			{
+				Name:        "console-consumer-1",
+				Coordinator: 1,
+				State:       cluster.GroupCompleting,
+				Members:     1,
+				Idle:        cluster.UnknownMembers,
+				Topics:      []cluster.GroupOffsets{{Topic: "test", Commits: []cluster.Commit{{Partition: 0, Offset: cluster.OffsetAt(3)}}}},
+			},
+			{
+				Name:        "half",
+				Coordinator: 1,
+				Members:     1,
+				Topics:      []cluster.GroupOffsets{{Topic: "test", Commits: []cluster.Commit{{Partition: 0, Offset: cluster.OffsetAt(100)}, {Partition: 1, Offset: cluster.OffsetAt(7)}}}},
+			},
+			{
+				Name:        "unsaid",
+				Coordinator: 1,
+				Members:     cluster.UnknownMembers,
+				Idle:        cluster.UnknownMembers,
+				Topics:      []cluster.GroupOffsets{{Topic: "test", Commits: []cluster.Commit{{Partition: 0, Offset: cluster.UnknownOffset}}}, {Topic: "hidden"}, {Topic: "gone"}},
+			},
 			{Name: "whole", Coordinator: 1, Members: 2, Topics: []cluster.GroupOffsets{{Topic: "test", Commits: []cluster.Commit{{Partition: 0, Offset: cluster.OffsetAt(100)}}}}},
 		}, Old: []cluster.OldGroup{
-			{Name: "old", Members: 2, Topics: []cluster.GroupOffsets{{Topic: "test", Commits: []cluster.Commit{{Partition: 0, Offset: cluster.OffsetAt(99)}, {Partition: 1, Offset: cluster.OffsetAt(1)}}}}},
+			{
+				Name:    "old",
+				Members: 2,
+				Topics:  []cluster.GroupOffsets{{Topic: "test", Commits: []cluster.Commit{{Partition: 0, Offset: cluster.OffsetAt(99)}, {Partition: 1, Offset: cluster.OffsetAt(1)}}}},
+			},
 			{Name: "older", Members: cluster.UnknownMembers, Topics: []cluster.GroupOffsets{{Topic: "test", Commits: []cluster.Commit{{Partition: 0, Offset: cluster.UnknownOffset}}}}},
 		}}),
 		Outcomes: map[cluster.Source]cluster.Outcome{

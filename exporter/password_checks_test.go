@@ -19,7 +19,10 @@ import (
 // TestGuessedPasswords guesses passwords over 60 connections from another address. A correct
 // scrape must not wait for all of them.
 func TestGuessedPasswords(t *testing.T) {
-	const connections, maxBefore = 60, 10
+	const (
+		connections = 60
+		maxBefore   = 10
+	)
 	hash, err := bcrypt.GenerateFromPassword([]byte("hunter2"), bcrypt.DefaultCost)
 	if err != nil {
 		t.Fatal(err)

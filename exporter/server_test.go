@@ -302,7 +302,12 @@ func (d *deadlines) SetWriteDeadline(at time.Time) error {
 // TestConcurrentScrapesShareMemory blocks 200 scrapes while they are written. The metrics must
 // be in memory only once.
 func TestConcurrentScrapesShareMemory(t *testing.T) {
-	const scrapes, size, each, plain = 200, 3 << 20, 512 << 10, 8
+	const (
+		scrapes = 200
+		size    = 3 << 20
+		each    = 512 << 10
+		plain   = 8
+	)
 	e, _ := newReloadable(t)
 	publishMetrics(t, e.watchers[0], size)
 	l := DefaultLimits
@@ -344,7 +349,10 @@ func memoryInUse() int64 {
 
 func TestLargeRequestsAreRejected(t *testing.T) {
 	t.Parallel()
-	const large, inFlight = 100 << 20, 16 << 20 // kernels buffer a few megabytes
+	const (
+		large    = 100 << 20
+		inFlight = 16 << 20 // kernels buffer a few megabytes
+	)
 	e, reloads := newReloadable(t)
 	s := listen(t, e, DefaultLimits)
 	head := s.dial("GET /metrics HTTP/1.1\r\nHost: x\r\n")
@@ -401,7 +409,10 @@ func (s *testServer) status(conn net.Conn, want int) {
 // TestHalfSentRequests opens 2,000 connections with incomplete headers of 32 KB. Neither the
 // memory nor a scrape may suffer.
 func TestHalfSentRequests(t *testing.T) {
-	const clients, maxMemory = 2000, 150 << 20
+	const (
+		clients   = 2000
+		maxMemory = 150 << 20
+	)
 	defer debug.SetMemoryLimit(debug.SetMemoryLimit(384 << 20 * 9 / 10))
 	e, _ := newReloadable(t)
 	l := DefaultLimits

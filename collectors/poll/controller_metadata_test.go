@@ -356,7 +356,10 @@ func TestQuorumRefused(t *testing.T) {
 	s := p.poll(t)
 	metricstest.WantSeries(t, metricsOf(t, testConfig(t), s),
 		`!evenkeel_collector_success{collector="quorum"}`,
-		`evenkeel_collector_success{collector="brokers"} 1`, `evenkeel_collector_success{collector="isr"} 1`, `evenkeel_collector_success{collector="leadership"} 1`, `evenkeel_collector_success{collector="lag"} 1`,
+		`evenkeel_collector_success{collector="brokers"} 1`,
+		`evenkeel_collector_success{collector="isr"} 1`,
+		`evenkeel_collector_success{collector="leadership"} 1`,
+		`evenkeel_collector_success{collector="lag"} 1`,
 		"kafka_active_controllers 1", "!kafka_broker_is_controller", "!kafka_quorum_voters")
 	delete(f.fail, "quorum")
 	s = p.poll(t)

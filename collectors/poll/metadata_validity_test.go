@@ -14,9 +14,18 @@ func TestMetadataValidity(t *testing.T) {
 		valid     bool
 	}
 	for name, steps := range map[string][]step{
-		"valid after the first confirmation":     {{0, true, true}, {1, true, true}},
-		"invalid without a confirmation":         {{0, false, false}, {1, false, false}},
-		"session timeout longer than two polls":  {{0, true, true}, {1, false, false}, {2, true, false}, {4, true, false}, {6, true, false}, {10, true, false}, {11, true, true}, {12, true, true}},
+		"valid after the first confirmation": {{0, true, true}, {1, true, true}},
+		"invalid without a confirmation":     {{0, false, false}, {1, false, false}},
+		"session timeout longer than two polls": {
+			{0, true, true},
+			{1, false, false},
+			{2, true, false},
+			{4, true, false},
+			{6, true, false},
+			{10, true, false},
+			{11, true, true},
+			{12, true, true},
+		},
 		"session timeout shorter than two polls": {{0, false, false}, {100, true, false}, {200, true, false}, {300, true, true}},
 		"controller lost again":                  {{0, false, false}, {100, true, false}, {200, true, false}, {300, false, false}, {400, true, false}, {500, true, false}, {600, true, true}},
 		"controller lost between two polls":      {{0, true, true}, {100, true, true}},

@@ -249,7 +249,9 @@ func TestMinISRFromZooKeeper(t *testing.T) {
 		p := poller(t, f)
 		p.cfg.Kafka.MinInsyncReplicas = c.brokers
 		s := p.poll(t)
-		if test, hidden := minISROf(t, s, "test"), minISROf(t, s, "hidden"); test != c.test || hidden != c.hidden {
+		test := minISROf(t, s, "test")
+		hidden := minISROf(t, s, "hidden")
+		if test != c.test || hidden != c.hidden {
 			t.Errorf("%s: got %d and %d, want %d and %d", name, test, hidden, c.test, c.hidden)
 		}
 		if s.Summary.MinISRKnown != c.known {

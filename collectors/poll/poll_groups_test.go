@@ -219,7 +219,9 @@ func TestGroupRequestsAreBatched(t *testing.T) {
 		f.groups[1] = append(f.groups[1], fmt.Sprintf("g%03d", i))
 	}
 	s := kraftPoller(t, f).poll(t)
-	if described, commits := f.calls("describe 1"), f.calls("commits"); len(described) != 1 || len(commits) != 1 {
+	described := f.calls("describe 1")
+	commits := f.calls("commits")
+	if len(described) != 1 || len(commits) != 1 {
 		t.Errorf("got %d DescribeGroups and %d OffsetFetch requests for %d groups, want one each", len(described), len(commits), len(f.groups[1]))
 	}
 	if got := groupNames(s); !slices.Equal(got, f.groups[1]) {
@@ -249,7 +251,9 @@ func TestGroupMissingInDescription(t *testing.T) {
 	f.groups = map[int32][]string{1: {"a", "b"}}
 	f.undescribed = map[string]bool{"a": true}
 	s := kraftPoller(t, f).poll(t)
-	if got, requests := groupNames(s), f.calls("commits"); !slices.Equal(got, []string{"b"}) || !slices.Equal(requests, []string{"commits 1 [b]"}) {
+	got := groupNames(s)
+	requests := f.calls("commits")
+	if !slices.Equal(got, []string{"b"}) || !slices.Equal(requests, []string{"commits 1 [b]"}) {
 		t.Errorf("got groups %q, requests %q", got, requests)
 	}
 }

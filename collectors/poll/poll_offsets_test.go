@@ -49,7 +49,10 @@ func TestOffsetsWithoutLeader(t *testing.T) {
 }
 
 func TestOffsetsErrors(t *testing.T) {
-	const leader0, leader1 = "offsets 0 -1 map[test:[0]]", "offsets 1 -1 map[__consumer_offsets:[0] test:[1]]"
+	const (
+		leader0 = "offsets 0 -1 map[test:[0]]"
+		leader1 = "offsets 1 -1 map[__consumer_offsets:[0] test:[1]]"
+	)
 	f := newFake()
 	broken := errors.New("broken")
 	f.fail[leader0] = broken

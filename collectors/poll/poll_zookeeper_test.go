@@ -86,7 +86,9 @@ func TestRegistryIsReadAgainWhenBrokersChange(t *testing.T) {
 			f.brokersChange = true
 			f.registryRead = func() { time.Sleep(c.topicsTake) }
 			poller(t, f).poll(t)
-			if brokers, metadata := len(f.calls("registry")), len(f.calls("metadata")); brokers != c.want || metadata != c.want {
+			brokers := len(f.calls("registry"))
+			metadata := len(f.calls("metadata"))
+			if brokers != c.want || metadata != c.want {
 				t.Errorf("%s: got %d reads of the brokers and %d of the metadata, want %d", name, brokers, metadata, c.want)
 			}
 		})

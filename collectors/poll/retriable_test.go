@@ -16,7 +16,10 @@ import (
 // After an election, a leader does not know its high watermark for some seconds. That is only
 // a fault if it lasts.
 func TestRetriableErrors(t *testing.T) {
-	const leader0, leader1 = "offsets 0 -1 map[test:[0]]", "offsets 1 -1 map[__consumer_offsets:[0] test:[1]]"
+	const (
+		leader0 = "offsets 0 -1 map[test:[0]]"
+		leader1 = "offsets 1 -1 map[__consumer_offsets:[0] test:[1]]"
+	)
 	for name, requests := range map[string][]string{"one leader": {leader0}, "all leaders": {leader0, leader1}} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

@@ -124,7 +124,9 @@ func overTime(name, expr string) *prometheus.DataqueryBuilder {
 // graph shows a line for each series. The legend names the last values, the highest first.
 func graph(title, description, unit, name, expr string) *timeseries.PanelBuilder {
 	return timeseries.NewPanelBuilder().Title(title).Description(description).Datasource(source).Span(12).Height(8).
-		Unit(unit).Min(0).NoValue("none").ColorScheme(dashboard.NewFieldColorBuilder().Mode(dashboard.FieldColorModeIdPaletteClassic)).LineWidth(2).FillOpacity(0).ShowPoints(common.VisibilityModeNever).
+		Unit(unit).Min(0).NoValue("none").
+		ColorScheme(dashboard.NewFieldColorBuilder().Mode(dashboard.FieldColorModeIdPaletteClassic)).
+		LineWidth(2).FillOpacity(0).ShowPoints(common.VisibilityModeNever).
 		Legend(common.NewVizLegendOptionsBuilder().ShowLegend(true).DisplayMode(common.LegendDisplayModeTable).Placement(common.LegendPlacementRight).
 			Calcs([]string{"lastNotNull"}).SortBy("Last *").SortDesc(true)).
 		Tooltip(common.NewVizTooltipOptionsBuilder().Mode(common.TooltipDisplayModeMulti).Sort(common.SortOrderDescending)).

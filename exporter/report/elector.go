@@ -221,7 +221,8 @@ func (p *process) findInstances(ctx context.Context) error {
 		alone = leader == ""
 	}
 	if alone {
-		return errors.New("no running evenkeel found: without ZooKeeper, its mode must be auto, or run this command on its host, as the same user or group and with the same configuration, if it has a state file")
+		return errors.New("no running evenkeel found: without ZooKeeper, its mode must be auto, " +
+			"or run this command on its host, as the same user or group and with the same configuration, if it has a state file")
 	}
 	return nil
 }

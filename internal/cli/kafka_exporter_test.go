@@ -80,7 +80,9 @@ func TestKafkaExporterFlags(t *testing.T) {
 			c.Kafka.SASL.Password = "x"
 		}},
 		"keytab": {
-			"--sasl.enabled --sasl.mechanism=gssapi --sasl.username=me --sasl.realm=R --sasl.service-name=kafka --sasl.kerberos-auth-type=keytabAuth --sasl.password=unused --sasl.disable-PA-FX-FAST --sasl.keytab-path=" + files + "keytab --sasl.kerberos-config-path=" + files + "krb5.conf",
+			"--sasl.enabled --sasl.mechanism=gssapi --sasl.username=me --sasl.realm=R --sasl.service-name=kafka" +
+				" --sasl.kerberos-auth-type=keytabAuth --sasl.password=unused --sasl.disable-PA-FX-FAST" +
+				" --sasl.keytab-path=" + files + "keytab --sasl.kerberos-config-path=" + files + "krb5.conf",
 			func(c *config.Cluster) {
 				c.Kafka.SASL = config.SASL{Mechanism: config.GSSAPI, Username: "me", Kerberos: config.Kerberos{
 					ServiceName: "kafka", Realm: "R", ConfigFile: files + "krb5.conf", KeytabFile: files + "keytab", DisableFAST: true,

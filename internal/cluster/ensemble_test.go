@@ -200,7 +200,13 @@ func TestVotersByAddress(t *testing.T) {
 	}{
 		{"same names", []cluster.Server{follower("zk1:2181", "a"), follower("zk2:2181", "b"), down}, voters("zk1", "zk2", "zk3"), 2, false},
 		{"other names", []cluster.Server{follower("zk1:2181", "a"), follower("zk2:2181", "b"), down}, voters("x", "y", "z"), 2, false},
-		{"the members have IP addresses", []cluster.Server{follower("zk1:2181", "10.0.0.1:2181"), follower("zk2:2181", "10.0.0.2:2181"), down}, voters("10.0.0.1", "10.0.0.2", "10.0.0.3"), 2, false},
+		{
+			"the members have IP addresses",
+			[]cluster.Server{follower("zk1:2181", "10.0.0.1:2181"), follower("zk2:2181", "10.0.0.2:2181"), down},
+			voters("10.0.0.1", "10.0.0.2", "10.0.0.3"),
+			2,
+			false,
+		},
 		{"all on one host", []cluster.Server{follower("zk3:2182", "a"), follower("zk3:2183", "b"), down}, voters("zk3", "zk3", "zk3"), 2, false},
 		{"one was replaced", []cluster.Server{follower("zk1:2181", "a"), follower("zk2:2181", "b"), down}, voters("zk1", "zk2", "zk4"), unknown, true},
 		{"one was removed", []cluster.Server{follower("zk1:2181", "a"), follower("zk2:2181", "b"), down}, voters("zk1", "zk2"), 2, true},

@@ -205,7 +205,10 @@ func TestSummarizeUnknownMinISR(t *testing.T) {
 
 func TestSummarizeFailedLogDirs(t *testing.T) {
 	three := []int32{0, 1, 2}
-	on := func(p cluster.Partition, offline ...int32) cluster.Partition { p.Offline = offline; return p }
+	on := func(p cluster.Partition, offline ...int32) cluster.Partition {
+		p.Offline = offline
+		return p
+	}
 	for _, c := range []struct {
 		name   string
 		p      cluster.Partition

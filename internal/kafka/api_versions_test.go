@@ -24,7 +24,11 @@ func TestAPIVersionsNotSentToKafka09(t *testing.T) {
 		{"0.9 at a bootstrap address", 0, metadataV0Response, "0.9", true},
 		{"garbage", 0, func() fakeResponse { return fakeResponse{body: []byte("garbage")} }, "", false},
 		{"unknown format", 0, func() fakeResponse { return new(message).int32(1 << 30).response() }, "", false},
-		{"trailing data after v1", 0, func() fakeResponse { a := metadataV1Response(); a.body = append(a.body, 0); return a }, "", false},
+		{"trailing data after v1", 0, func() fakeResponse {
+			a := metadataV1Response()
+			a.body = append(a.body, 0)
+			return a
+		}, "", false},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			f := newFakeBroker(t, func(r fakeRequest) fakeResponse {

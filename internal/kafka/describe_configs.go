@@ -44,7 +44,12 @@ func (c *Client) BrokerConfig(ctx context.Context, n Node, setting string) (stri
 
 // describeConfigs requests settings of several resources. Each resource is in one of the two
 // results.
-func (c *Client) describeConfigs(ctx context.Context, n Node, kind kmsg.ConfigResourceType, names, settings []string) (map[string]map[string]string, map[string]error, error) {
+func (c *Client) describeConfigs(
+	ctx context.Context,
+	n Node,
+	kind kmsg.ConfigResourceType,
+	names, settings []string,
+) (map[string]map[string]string, map[string]error, error) {
 	request := kmsg.NewPtrDescribeConfigsRequest()
 	for _, name := range names {
 		resource := kmsg.NewDescribeConfigsRequestResource()

@@ -136,10 +136,15 @@ func (l *GroupLock) Act(ctx context.Context) (holder string, acting bool, err er
 		holder = l.assigned.Actor
 		acting = l.acting()
 	}
-	if err = l.await(ctx, read); err != nil || acting {
+	err = l.await(ctx, read)
+	if err != nil || acting {
 		return holder, acting, err
 	}
-	err = l.propose(ctx, func() error { l.wants = true; return nil }, read)
+	request := func() error {
+		l.wants = true
+		return nil
+	}
+	err = l.propose(ctx, request, read)
 	if !acting {
 		l.change(func() { l.wants = false })
 	}
@@ -170,7 +175,11 @@ func (l *GroupLock) Done(ctx context.Context) error {
 	if !held {
 		return nil
 	}
-	return l.propose(ctx, func() error { l.wants = false; return nil }, func() {})
+	release := func() error {
+		l.wants = false
+		return nil
+	}
+	return l.propose(ctx, release, func() {})
 }
 
 // Resign leaves the group.

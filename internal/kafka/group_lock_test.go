@@ -85,7 +85,9 @@ func TestGroupLockVersions(t *testing.T) {
 			older = instance.nextVersion(older)
 		}
 		time.Sleep(time.Minute)
-		if a, b := instance.nextVersion(known), command.nextVersion(known); a <= older || b <= older {
+		a := instance.nextVersion(known)
+		b := command.nextVersion(known)
+		if a <= older || b <= older {
 			t.Errorf("newer versions %d and %d, older one %d", a, b, older)
 		}
 		if v := command.nextVersion(command.nextVersion(-1)); v >= known {

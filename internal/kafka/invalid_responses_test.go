@@ -53,7 +53,10 @@ func writeForever(conn net.Conn, what []byte) {
 
 // allCalls are the client's calls by API key.
 var allCalls = map[int16]func(ctx context.Context, c *Client, n Node) error{
-	keyListGroups: func(ctx context.Context, c *Client, n Node) error { _, err := c.ListGroups(ctx, n); return err },
+	keyListGroups: func(ctx context.Context, c *Client, n Node) error {
+		_, err := c.ListGroups(ctx, n)
+		return err
+	},
 	keyDescribeGroups: func(ctx context.Context, c *Client, n Node) error {
 		_, err := c.DescribeGroups(ctx, n, cluster.GroupTypeClassic, []string{"billing"})
 		return err
@@ -82,11 +85,26 @@ var allCalls = map[int16]func(ctx context.Context, c *Client, n Node) error{
 		_, err := c.ListOffsets(ctx, n, Latest, map[string][]int32{"orders": {0}})
 		return err
 	},
-	keyMetadata:        func(ctx context.Context, c *Client, n Node) error { _, err := c.Metadata(ctx, n); return err },
-	keyReassignments:   func(ctx context.Context, c *Client, n Node) error { _, err := c.Reassignments(ctx, n); return err },
-	keyDescribeCluster: func(ctx context.Context, c *Client, n Node) error { _, err := c.DescribeCluster(ctx, n); return err },
-	keyDescribeQuorum:  func(ctx context.Context, c *Client, n Node) error { _, err := c.Quorum(ctx, n); return err },
-	keyDescribeLogDirs: func(ctx context.Context, c *Client, n Node) error { _, err := c.LogDirs(ctx, n); return err },
+	keyMetadata: func(ctx context.Context, c *Client, n Node) error {
+		_, err := c.Metadata(ctx, n)
+		return err
+	},
+	keyReassignments: func(ctx context.Context, c *Client, n Node) error {
+		_, err := c.Reassignments(ctx, n)
+		return err
+	},
+	keyDescribeCluster: func(ctx context.Context, c *Client, n Node) error {
+		_, err := c.DescribeCluster(ctx, n)
+		return err
+	},
+	keyDescribeQuorum: func(ctx context.Context, c *Client, n Node) error {
+		_, err := c.Quorum(ctx, n)
+		return err
+	},
+	keyDescribeLogDirs: func(ctx context.Context, c *Client, n Node) error {
+		_, err := c.LogDirs(ctx, n)
+		return err
+	},
 	keyTopicPartitions: func(ctx context.Context, c *Client, n Node) error {
 		_, err := c.EligibleLeaders(ctx, n, []string{"orders"})
 		return err
@@ -127,7 +145,10 @@ func TestInvalidResponses(t *testing.T) {
 	t.Parallel()
 	steps := map[int16]func(context.Context, *Client, Node) error{}
 	for _, key := range []int16{keyAPIVersions, keySaslHandshake, keySaslAuthenticate} {
-		steps[key] = func(ctx context.Context, c *Client, n Node) error { _, err := c.Probe(ctx, n); return err }
+		steps[key] = func(ctx context.Context, c *Client, n Node) error {
+			_, err := c.Probe(ctx, n)
+			return err
+		}
 	}
 	maps.Copy(steps, allCalls)
 	for name, respond := range invalidResponses {

@@ -18,7 +18,10 @@ import (
 // Three brokers that send oversized responses at the same time must not exhaust the memory
 // of evenkeel, whose pod is limited to 384 MiB.
 func TestResponseMemory(t *testing.T) {
-	const brokers, maxHeap = 3, 150 << 20
+	const (
+		brokers = 3
+		maxHeap = 150 << 20
+	)
 	defer debug.SetMemoryLimit(debug.SetMemoryLimit(384 << 20 * 9 / 10))
 	maxResponse := uint32(memory.MaxResponse())
 	chunk := make([]byte, 64<<10)

@@ -209,7 +209,9 @@ func TestRetain(t *testing.T) {
 	c.Retain([]Node{kept.node(2)})
 	probe(kept)
 	probe(dropped)
-	if k, d := kept.connections(), dropped.connections(); k != 1 || d != 2 {
+	k := kept.connections()
+	d := dropped.connections()
+	if k != 1 || d != 2 {
 		t.Errorf("%d connections to the retained broker and %d to the removed one, want 1 and 2", k, d)
 	}
 }
@@ -245,7 +247,10 @@ func TestRetainDuringCall(t *testing.T) {
 
 func TestClose(t *testing.T) {
 	received := make(chan bool, 1)
-	f := newFakeBroker(t, func(fakeRequest) fakeResponse { received <- true; return fakeResponse{} })
+	f := newFakeBroker(t, func(fakeRequest) fakeResponse {
+		received <- true
+		return fakeResponse{}
+	})
 	c := NewClient(Options{})
 	done := make(chan error)
 	go func() {

@@ -45,7 +45,10 @@ func TestRejectedLoginIsRedacted(t *testing.T) {
 // credentials.
 func TestRejectedRenewalIsRedacted(t *testing.T) {
 	for name, call := range map[string]func(context.Context, *Client, Node) error{
-		"Probe":          func(ctx context.Context, c *Client, n Node) error { _, err := c.Probe(ctx, n); return err },
+		"Probe": func(ctx context.Context, c *Client, n Node) error {
+			_, err := c.Probe(ctx, n)
+			return err
+		},
 		"ListGroups":     allCalls[keyListGroups],
 		"DescribeGroups": allCalls[keyDescribeGroups],
 	} {

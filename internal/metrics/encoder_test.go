@@ -7,9 +7,18 @@ import (
 
 func TestEncodePanic(t *testing.T) {
 	for name, emit := range map[string]func(*Writer){
-		"panic":                 func(w *Writer) { emitSmall(w); panic("index out of range") },
-		"label value missing":   func(w *Writer) { w.Begin(leader); w.Int(1, "t") },
-		"too many label values": func(w *Writer) { w.Begin(leader); w.Float(1, "t", "0", "x") },
+		"panic": func(w *Writer) {
+			emitSmall(w)
+			panic("index out of range")
+		},
+		"label value missing": func(w *Writer) {
+			w.Begin(leader)
+			w.Int(1, "t")
+		},
+		"too many label values": func(w *Writer) {
+			w.Begin(leader)
+			w.Float(1, "t", "0", "x")
+		},
 	} {
 		part, _, err := NewEncoder().Encode("prod", nil, nil, emit)
 		if err == nil || !strings.Contains(err.Error(), "TestEncodePanic") || len(part.segments) != 0 {
@@ -61,7 +70,9 @@ func TestSamplesDoNotAllocate(t *testing.T) {
 			}
 		})
 	}
-	if few, many := allocations(10), allocations(4000); many > few+100 { // compression needs a few for each block
+	few := allocations(10)
+	many := allocations(4000)
+	if many > few+100 { // compression needs a few for each block
 		t.Errorf("got %v allocations for 30 samples, %v for 12000", few, many)
 	}
 }

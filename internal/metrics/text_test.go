@@ -60,7 +60,10 @@ func TestClusterLabels(t *testing.T) {
 
 // TestLongLabelValues has 100 names of 32 KB that differ in their last bytes only.
 func TestLongLabelValues(t *testing.T) {
-	const names, each = 100, 100
+	const (
+		names = 100
+		each  = 100
+	)
 	part, samples, err := NewEncoder().Encode("c", nil, func(string) bool { return true }, func(w *Writer) {
 		w.Begin(leader)
 		for i := range names {

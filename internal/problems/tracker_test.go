@@ -277,7 +277,12 @@ func TestProblemsOfZooKeeper(t *testing.T) {
 	}{
 		{"healthy", []cluster.Server{leader, follower, server("z3", cluster.ModeFollower, cluster.ServerOK)}, "", cluster.Healthy},
 		{"one of three is down", []cluster.Server{leader, follower, dead}, keyEnsemble, cluster.Warning},
-		{"one of five is down", []cluster.Server{leader, follower, dead, server("z4", cluster.ModeFollower, cluster.ServerOK), server("z5", cluster.ModeFollower, cluster.ServerOK)}, keyEnsemble, cluster.Healthy},
+		{
+			"one of five is down",
+			[]cluster.Server{leader, follower, dead, server("z4", cluster.ModeFollower, cluster.ServerOK), server("z5", cluster.ModeFollower, cluster.ServerOK)},
+			keyEnsemble,
+			cluster.Healthy,
+		},
 		{"no quorum", []cluster.Server{notServing, dead, dead}, keyEnsemble, cluster.Critical},
 		{"split", []cluster.Server{leader, server("z4", cluster.ModeLeader, cluster.ServerOK)}, keyLeaders, cluster.Critical},
 	} {
@@ -411,7 +416,12 @@ func TestGroupProblemUnobserved(t *testing.T) {
 func TestGroupProblemAsEffect(t *testing.T) {
 	snapshot := func(b cluster.Broker) *cluster.Snapshot {
 		s := clustertest.NewSnapshot(0, clustertest.Partitions(clustertest.Part(0, []int32{0}, 0, []int32{0})), b, clustertest.Alive(1))
-		s.Groups = cluster.NewResult(&cluster.Groups{Groups: []cluster.Group{{Name: "g", Members: 1, Verdict: cluster.GroupVerdict{Status: cluster.StatusStalled}, Topics: []cluster.GroupOffsets{{Topic: "t", Commits: []cluster.Commit{{}}}}}}})
+		s.Groups = cluster.NewResult(&cluster.Groups{Groups: []cluster.Group{{
+			Name:    "g",
+			Members: 1,
+			Verdict: cluster.GroupVerdict{Status: cluster.StatusStalled},
+			Topics:  []cluster.GroupOffsets{{Topic: "t", Commits: []cluster.Commit{{}}}},
+		}}})
 		return s
 	}
 	down := cluster.Broker{ID: 0, RegistryRead: true, Probe: cluster.Probe{Status: cluster.BrokerRefused}}
@@ -534,7 +544,11 @@ func TestProblemsClusterUnreachable(t *testing.T) {
 	s := clustertest.Unreadable(1, errors.New("no registry"))
 	s.BrokersProbed = 1
 	s.BrokersResponding = 0
-	s.Outcomes[cluster.SourceProbes] = cluster.Outcome{Faults: []cluster.Fault{{Target: "bootstrap address k:9092", Reason: string(cluster.BrokerAuthError), Err: errors.New("bootstrap address k:9092: the login failed")}}}
+	s.Outcomes[cluster.SourceProbes] = cluster.Outcome{Faults: []cluster.Fault{{
+		Target: "bootstrap address k:9092",
+		Reason: string(cluster.BrokerAuthError),
+		Err:    errors.New("bootstrap address k:9092: the login failed"),
+	}}}
 	ps := detect(s)
 	i := slices.IndexFunc(ps, func(p cluster.Problem) bool { return p.Key == keyUnreachable })
 	if i < 0 || ps[i].State != string(cluster.BrokerAuthError) || !strings.Contains(ps[i].Detail, "bootstrap address k:9092") {

@@ -764,10 +764,14 @@ func TestTwoInstances(t *testing.T) {
 		b := g.start(quick(config.ModeAuto), &member{agreed: e, self: "second"}, e.store(), NewJournal(nil, nil))
 		time.Sleep(3 * time.Minute)
 		synctest.Wait()
-		if n, m := len(a.journal.Runs()), len(b.journal.Runs()); n+m != 1 || g.misplaced() != 0 {
+		n := len(a.journal.Runs())
+		m := len(b.journal.Runs())
+		if n+m != 1 || g.misplaced() != 0 {
 			t.Fatalf("%d and %d runs, %d misplaced", n, m, g.misplaced())
 		}
-		if sa, sb := a.Status(), b.Status(); sa.Leader == sb.Leader || sa.Holder != sb.Holder {
+		sa := a.Status()
+		sb := b.Status()
+		if sa.Leader == sb.Leader || sa.Holder != sb.Holder {
 			t.Errorf("leaders %q (%v) and %q (%v)", sa.Holder, sa.Leader, sb.Holder, sb.Leader)
 		}
 		first := a

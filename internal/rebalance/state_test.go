@@ -142,7 +142,9 @@ func TestStateSize(t *testing.T) {
 			s.addElected(Candidate{Partition{strings.Repeat("x", 40), 12}, 1, broker})
 		}
 	}
-	if size, limit := len(s.Marshal()), 1<<20/(3*2)*3/4; size > limit {
+	size := len(s.Marshal())
+	limit := 1 << 20 / (3 * 2) * 3 / 4
+	if size > limit {
 		t.Errorf("%d bytes, want %d for three instances", size, limit)
 	}
 }

@@ -90,9 +90,15 @@ func TestCompareDifferentTopics(t *testing.T) {
 		"recreated topic":       {clustertest.NewSnapshot(0, clustertest.Partitions(a)), clustertest.NewSnapshot(1, clustertest.Metadata(recreated))},
 		"topic being deleted":   {clustertest.NewSnapshot(0, clustertest.Partitions(a)), clustertest.NewSnapshot(1, clustertest.Metadata(dying))},
 		"its state was unknown": {clustertest.NewSnapshot(0, clustertest.Partitions(cluster.Partition{ID: 0, Replicas: []int32{0, 1}})), clustertest.NewSnapshot(1, clustertest.Partitions(b))},
-		"it had none yet":       {clustertest.NewSnapshot(0, clustertest.Partitions(cluster.Partition{ID: 0, State: cluster.StateAbsent, Replicas: []int32{0, 1}})), clustertest.NewSnapshot(1, clustertest.Partitions(b))},
-		"a new topic":           {clustertest.NewSnapshot(0, clustertest.Metadata(clustertest.Topic("s", a))), clustertest.NewSnapshot(1, clustertest.Metadata(clustertest.Topic("s", a), clustertest.Topic("t", b)))},
-		"a partition is added":  {clustertest.NewSnapshot(0, clustertest.Partitions(a)), clustertest.NewSnapshot(1, clustertest.Partitions(a, clustertest.Part(1, []int32{1}, 1, []int32{1})))},
+		"it had none yet": {
+			clustertest.NewSnapshot(0, clustertest.Partitions(cluster.Partition{ID: 0, State: cluster.StateAbsent, Replicas: []int32{0, 1}})),
+			clustertest.NewSnapshot(1, clustertest.Partitions(b)),
+		},
+		"a new topic": {
+			clustertest.NewSnapshot(0, clustertest.Metadata(clustertest.Topic("s", a))),
+			clustertest.NewSnapshot(1, clustertest.Metadata(clustertest.Topic("s", a), clustertest.Topic("t", b))),
+		},
+		"a partition is added": {clustertest.NewSnapshot(0, clustertest.Partitions(a)), clustertest.NewSnapshot(1, clustertest.Partitions(a, clustertest.Part(1, []int32{1}, 1, []int32{1})))},
 	} {
 		c := Compare(pair[0], pair[1])
 		if len(c.ISRShrinks)+len(c.ISRExpands)+c.Elections+len(c.Losses) != 0 {

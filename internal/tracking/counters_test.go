@@ -176,7 +176,16 @@ func TestCountersImbalanced(t *testing.T) {
 func TestCountersModeChanges(t *testing.T) {
 	counters := NewCounters()
 	var h cluster.History
-	for _, mode := range []cluster.ServerMode{cluster.ModeFollower, cluster.ModeUnreachable, cluster.ModeFollower, cluster.ModeReadOnly, cluster.ModeNotServing, cluster.ModeLeader, cluster.ModeUnknown, cluster.ModeLeader} {
+	for _, mode := range []cluster.ServerMode{
+		cluster.ModeFollower,
+		cluster.ModeUnreachable,
+		cluster.ModeFollower,
+		cluster.ModeReadOnly,
+		cluster.ModeNotServing,
+		cluster.ModeLeader,
+		cluster.ModeUnknown,
+		cluster.ModeLeader,
+	} {
 		s := clustertest.Unreadable(0, errors.New("x"))
 		s.Ensemble = &cluster.Ensemble{Servers: []cluster.Server{{Name: "z", Mode: mode}}}
 		h = counters.Observe(s, Changes{})

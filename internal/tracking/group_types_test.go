@@ -36,7 +36,10 @@ func TestShareGroupVerdict(t *testing.T) {
 	clustertest.Equal(t, "everything after the start offset is processed", g.Verdict.Status, cluster.StatusOK)
 	clustertest.Equal(t, "age", f.behind(g, 0), cluster.AgeOf(0))
 
-	produce := func() { f.end(0, f.topic.Partitions[0].End.Int()+10); f.lag += 10 }
+	produce := func() {
+		f.end(0, f.topic.Partitions[0].End.Int()+10)
+		f.lag += 10
+	}
 	clustertest.Equal(t, "nothing is processed", f.polls(windowSlots+1, produce).Verdict.Status, cluster.StatusStalled)
 	clustertest.Equal(t, "one message is not processed, but others are", f.polls(2, func() { f.lag-- }).Verdict.Status, cluster.StatusSlow)
 	clustertest.Equal(t, "nothing is processed again", f.polls(windowSlots, produce).Verdict.Status, cluster.StatusStalled)

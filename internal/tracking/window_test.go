@@ -60,12 +60,22 @@ func TestWindowEvaluate(t *testing.T) {
 		{"hanging consumer", window{points: run(fixed(40), rising(50, 5)), members: 2}, cluster.StatusStalled, "2m30s"},
 		{"hanging consumer at the last message", window{points: run(fixed(49), fixed(50)), members: 2}, cluster.StatusStalled, ""},
 		{"no commits, unknown members", window{points: run(fixed(40), fixed(50)), members: cluster.UnknownMembers}, cluster.StatusUnknown, ""},
-		{"caught up in the previous observation", window{points: append(run(fixed(50), fixed(50))[:10], point{at: clustertest.T0.Add(10 * interval), committed: 50, end: 60}), members: 1}, cluster.StatusOK, ""},
+		{
+			"caught up in the previous observation",
+			window{points: append(run(fixed(50), fixed(50))[:10], point{at: clustertest.T0.Add(10 * interval), committed: 50, end: 60}), members: 1},
+			cluster.StatusOK,
+			"",
+		},
 		{"no commits for less than a window", window{points: run(fixed(40), fixed(50))[:5], members: 1}, cluster.StatusUnknown, "1m0s"},
 
 		{"open transaction", window{points: run(fixed(40), rising(50, 5)), members: 1, lastStable: cluster.OffsetAt(40), hasTransactions: true}, cluster.StatusBlocked, " 40 "},
 		{"open transaction with two messages", window{points: run(fixed(48), fixed(50)), members: 1, lastStable: cluster.OffsetAt(48), hasTransactions: true}, cluster.StatusBlocked, ""},
-		{"open transaction after an uncommitted marker", window{points: run(fixed(39), rising(60, 5)), members: 1, lastStable: cluster.OffsetAt(40), hasTransactions: true}, cluster.StatusBlocked, ""},
+		{
+			"open transaction after an uncommitted marker",
+			window{points: run(fixed(39), rising(60, 5)), members: 1, lastStable: cluster.OffsetAt(40), hasTransactions: true},
+			cluster.StatusBlocked,
+			"",
+		},
 		{"messages before an open transaction", window{points: run(fixed(20), rising(60, 5)), members: 1, lastStable: cluster.OffsetAt(40), hasTransactions: true}, cluster.StatusStalled, ""},
 		{"no open transaction", window{points: run(fixed(20), rising(60, 5)), members: 1, lastStable: cluster.OffsetAt(110), hasTransactions: true}, cluster.StatusStalled, ""},
 		{"possibly one marker", window{points: run(fixed(49), fixed(50)), members: 1, lastStable: cluster.OffsetAt(50), hasTransactions: true}, cluster.StatusUnknown, ""},
@@ -84,7 +94,12 @@ func TestWindowEvaluate(t *testing.T) {
 
 		{"messages deleted", window{points: from(50, run(fixed(40), fixed(50))), members: 1}, cluster.StatusOK, ""},
 		{"some messages deleted", window{points: from(45, run(fixed(40), fixed(50))), members: 1}, cluster.StatusStalled, " 5 "},
-		{"messages deleted, then new ones", window{points: append(from(50, run(fixed(40), fixed(50))[:10]), point{at: clustertest.T0.Add(10 * interval), committed: 40, start: 50, end: 55}), members: 1}, cluster.StatusOK, ""},
+		{
+			"messages deleted, then new ones",
+			window{points: append(from(50, run(fixed(40), fixed(50))[:10]), point{at: clustertest.T0.Add(10 * interval), committed: 40, start: 50, end: 55}), members: 1},
+			cluster.StatusOK,
+			"",
+		},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			now := clustertest.T0

@@ -22,7 +22,10 @@ func partitionList(n int) []string {
 func BenchmarkRegistry(b *testing.B) {
 	z, s := newKafka(b)
 	z.remove("/kafka/brokers/topics/t")
-	const topics, partitions = 100, 20
+	const (
+		topics     = 100
+		partitions = 20
+	)
 	for i := range topics {
 		name := fmt.Sprintf("topic-%d", i)
 		z.set("/kafka/brokers/topics/"+name, `{"version":1,"partitions":{`+strings.Join(partitionList(partitions), ",")+`}}`)

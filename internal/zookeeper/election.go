@@ -226,7 +226,8 @@ func (s *Session) newElection(partitions []cluster.PartitionName) (election, err
 		Version    int                     `json:"version"`
 		Partitions []cluster.PartitionName `json:"partitions"`
 	}{1, partitions})
-	if size += len(e.data); err == nil && size > maxRequest {
+	size += len(e.data)
+	if err == nil && size > maxRequest {
 		err = tooLarge(s.opts.Chroot+electionPath, size)
 	}
 	return e, err

@@ -314,7 +314,8 @@ func TestAwaitElection(t *testing.T) {
 		if op != opGetData || path != theElection {
 			return answer
 		}
-		switch looks++; {
+		looks++
+		switch {
 		case looks <= 4: // a read has three attempts
 			return drop
 		case looks == 5:

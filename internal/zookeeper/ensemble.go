@@ -67,7 +67,10 @@ func (e *Ensemble) Read(ctx context.Context) (*cluster.Ensemble, []cluster.Fault
 	var wg sync.WaitGroup
 	for i, s := range e.servers {
 		wg.Go(func() {
-			errs[i] = safely(func() (err error) { out.Servers[i], err = s.read(ctx, e.opts); return err })
+			errs[i] = safely(func() (err error) {
+				out.Servers[i], err = s.read(ctx, e.opts)
+				return err
+			})
 			if errors.Is(errs[i], errPanic) {
 				out.Servers[i] = s.failed("", errs[i])
 			}

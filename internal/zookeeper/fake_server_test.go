@@ -56,11 +56,19 @@ const (
 )
 
 const (
-	opExists, opGetData, opSync, opPing          = 3, 4, 9, 11
-	opChildren, opClose                          = 12, -11
-	opAuth                                       = 100
-	codeNoNode, codeNoAuth, codeAuthFailed       = -101, -102, -115
-	fakeCtime                              int64 = 1_700_000_000_000
+	opExists   = 3
+	opGetData  = 4
+	opSync     = 9
+	opPing     = 11
+	opChildren = 12
+	opClose    = -11
+	opAuth     = 100
+
+	codeNoNode     = -101
+	codeNoAuth     = -102
+	codeAuthFailed = -115
+
+	fakeCtime int64 = 1_700_000_000_000
 )
 
 func newFakeZooKeeper(t testing.TB) *fakeZooKeeper {
@@ -289,8 +297,12 @@ func (z *fakeZooKeeper) children(p string) []string {
 }
 
 const (
-	eventCreated, eventDeleted, eventData, eventChildren = 1, 2, 3, 4
-	syncConnected                                        = 3
+	eventCreated  = 1
+	eventDeleted  = 2
+	eventData     = 3
+	eventChildren = 4
+
+	syncConnected = 3
 )
 
 // fakeConn sends responses and watch events to a client.
@@ -372,9 +384,16 @@ func (z *fakeZooKeeper) armed() map[string]int {
 }
 
 const (
-	opCreate, opDelete, opSetData, opCheck, opMulti = 1, 2, 5, 13, 14
-	codeInconsistent, codeBadVersion, codeExists    = -2, -103, -110
-	codeNotEmpty                                    = -111
+	opCreate  = 1
+	opDelete  = 2
+	opSetData = 5
+	opCheck   = 13
+	opMulti   = 14
+
+	codeInconsistent = -2
+	codeBadVersion   = -103
+	codeExists       = -110
+	codeNotEmpty     = -111
 )
 
 // fakeOp is a write operation or a check.

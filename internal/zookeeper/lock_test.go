@@ -221,9 +221,12 @@ func first(op int32, path string, do func() action) func(int32, string) action {
 func TestLockLostResponse(t *testing.T) {
 	t.Parallel()
 	for name, lose := range map[string]func(z *fakeZooKeeper) action{
-		"done":                    func(*fakeZooKeeper) action { return dropAfter },
-		"not done":                func(*fakeZooKeeper) action { return drop },
-		"the session has expired": func(z *fakeZooKeeper) action { z.expire(); return drop },
+		"done":     func(*fakeZooKeeper) action { return dropAfter },
+		"not done": func(*fakeZooKeeper) action { return drop },
+		"the session has expired": func(z *fakeZooKeeper) action {
+			z.expire()
+			return drop
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -365,8 +368,11 @@ func TestStore(t *testing.T) {
 func TestStoreLostResponse(t *testing.T) {
 	t.Parallel()
 	for name, lose := range map[string]func(z *fakeZooKeeper) (_ action, stale bool){
-		"not done":                   func(*fakeZooKeeper) (action, bool) { return drop, false },
-		"the session has expired":    func(z *fakeZooKeeper) (action, bool) { z.expire(); return drop, false },
+		"not done": func(*fakeZooKeeper) (action, bool) { return drop, false },
+		"the session has expired": func(z *fakeZooKeeper) (action, bool) {
+			z.expire()
+			return drop, false
+		},
 		"changed by another process": func(z *fakeZooKeeper) (action, bool) { z.set(statePath0, "other's"); return drop, true },
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -375,12 +381,16 @@ func TestStoreLostResponse(t *testing.T) {
 				z := newFakeZooKeeper(t)
 				l := newTestLock(t, z, "one")
 				op := int32(opCreate)
-				if z.set(lockPath, ""); begin == 0 {
+				z.set(lockPath, "")
+				if begin == 0 {
 					op = opSetData
 					z.set(statePath0, "before")
 				}
 				stale := false
-				z.when(first(op, statePath0, func() (a action) { a, stale = lose(z); return a }))
+				z.when(first(op, statePath0, func() (a action) {
+					a, stale = lose(z)
+					return a
+				}))
 				version, err := store(t, l, "ours", begin)
 				switch {
 				case stale && (!errors.Is(err, cluster.ErrStale) || string(z.node(statePath0).data) != "other's"):

@@ -57,7 +57,12 @@ func TestOldGroups(t *testing.T) {
 		t.Fatal(err, read.Limited)
 	}
 	want := []cluster.OldGroup{
-		{Name: "active", Members: 2, Subscribed: []string{"other", "test"}, Topics: []cluster.GroupOffsets{{Topic: "test", Commits: []cluster.Commit{{Partition: 2, Offset: at(50)}, {Partition: 10, Offset: at(70)}}}}},
+		{
+			Name:       "active",
+			Members:    2,
+			Subscribed: []string{"other", "test"},
+			Topics:     []cluster.GroupOffsets{{Topic: "test", Commits: []cluster.Commit{{Partition: 2, Offset: at(50)}, {Partition: 10, Offset: at(70)}}}},
+		},
 		{Name: "dead", Topics: []cluster.GroupOffsets{{Topic: "test", Commits: []cluster.Commit{{Partition: 0, Offset: at(5)}}}}},
 		{Name: "empty", Subscribed: []string{"test"}},
 		{Name: "in-kafka", Members: 1, Subscribed: []string{"a", "b"}},

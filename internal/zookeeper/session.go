@@ -268,7 +268,10 @@ func callOnce[T any](ctx context.Context, s *Session, final bool, f func(*client
 	go func() {
 		defer c.calls.Done()
 		var r result
-		r.err = safely(func() (err error) { r.value, err = f(c); return err })
+		r.err = safely(func() (err error) {
+			r.value, err = f(c)
+			return err
+		})
 		done <- r
 	}()
 	select {

@@ -73,7 +73,10 @@ func TestSharedAddress(t *testing.T) {
 func TestSharedAddressWithoutQuorum(t *testing.T) {
 	s := newWordServer(t, takesTurns("leader", "follower"))
 	e := NewEnsemble([]string{s.name()}, EnsembleOptions{})
-	eventually(t, "the address is recognized", func() bool { out, _ := readOne(t, e); return out.Mode == cluster.ModeShared })
+	eventually(t, "the address is recognized", func() bool {
+		out, _ := readOne(t, e)
+		return out.Mode == cluster.ModeShared
+	})
 	s.become(takesTurns(""))
 	if out, faults := readOne(t, e); out.Mode != cluster.ModeNotServing || len(faults) != 1 {
 		t.Errorf("%+v, faults %v", out, faults)

@@ -19,11 +19,19 @@ func TestParseRegistration(t *testing.T) {
 		want cluster.Registration
 		bad  bool
 	}{
-		"0.9":  {broker09, cluster.Registration{Version: 2, Endpoints: plain("127.0.0.1", 22551)}, false},
-		"0.10": {`{"listener_security_protocol_map":{"PLAINTEXT":"PLAINTEXT"},"endpoints":["PLAINTEXT://k1:9092"],"jmx_port":-1,"host":"k1","timestamp":"1","port":9092,"version":4,"rack":null}`, cluster.Registration{Version: 4, Endpoints: plain("k1", 9092)}, false},
+		"0.9": {broker09, cluster.Registration{Version: 2, Endpoints: plain("127.0.0.1", 22551)}, false},
+		"0.10": {
+			`{"listener_security_protocol_map":{"PLAINTEXT":"PLAINTEXT"},"endpoints":["PLAINTEXT://k1:9092"],"jmx_port":-1,"host":"k1","timestamp":"1","port":9092,"version":4,"rack":null}`,
+			cluster.Registration{Version: 4, Endpoints: plain("k1", 9092)},
+			false,
+		},
 		"TLS only": {`{"endpoints":["SSL://k1:9093"],"host":null,"port":-1,"version":2}`, cluster.Registration{Version: 2,
 			Endpoints: []cluster.Endpoint{{Listener: "SSL", Protocol: "SSL", Host: "k1", Port: 9093}}}, false},
-		"IPv6 and a rack":     {`{"endpoints":["PLAINTEXT://[fe80::1%25eth0]:9092"],"version":3,"rack":"a"}`, cluster.Registration{Version: 3, Rack: "a", Endpoints: plain("fe80::1%25eth0", 9092)}, false},
+		"IPv6 and a rack": {
+			`{"endpoints":["PLAINTEXT://[fe80::1%25eth0]:9092"],"version":3,"rack":"a"}`,
+			cluster.Registration{Version: 3, Rack: "a", Endpoints: plain("fe80::1%25eth0", 9092)},
+			false,
+		},
 		"no JSON":             {"127.0.0.1:9092", cluster.Registration{}, true},
 		"nothing":             {"", cluster.Registration{}, true},
 		"no version":          {`{"host":"k1","port":9092}`, cluster.Registration{}, true},
@@ -162,7 +170,10 @@ func TestParseStateWithDuplicate(t *testing.T) {
 
 func TestEachStopsAfterAnError(t *testing.T) {
 	seen := make([]bool, 1000)
-	if err := each(len(seen), func(i int) error { seen[i] = true; return nil }); err != nil {
+	if err := each(len(seen), func(i int) error {
+		seen[i] = true
+		return nil
+	}); err != nil {
 		t.Error(err)
 	}
 	for i, ok := range seen {
@@ -171,7 +182,10 @@ func TestEachStopsAfterAnError(t *testing.T) {
 		}
 	}
 	calls := make(chan int, 1000)
-	err := each(1000, func(i int) error { calls <- i; return errBadReply })
+	err := each(1000, func(i int) error {
+		calls <- i
+		return errBadReply
+	})
 	if !errors.Is(err, errBadReply) || len(calls) > maxInFlight {
 		t.Errorf("error %v after %d calls", err, len(calls))
 	}

@@ -233,7 +233,9 @@ func TestInternalTopicsAreElectedLast(t *testing.T) {
 		}
 		return zxids
 	}
-	if last, first := slices.Max(elected("test")), slices.Min(elected("__consumer_offsets")); first < last {
+	last := slices.Max(elected("test"))
+	first := slices.Min(elected("__consumer_offsets"))
+	if first < last {
 		t.Errorf("a partition of __consumer_offsets was elected in transaction %d, and one of another topic in %d", first, last)
 	}
 }

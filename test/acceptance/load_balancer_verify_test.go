@@ -130,7 +130,9 @@ func TestZooKeeperLoadBalancerFailures(t *testing.T) {
 		t.Errorf("%s rose from %v to %v", name, before.values[name], after.values[name])
 	}
 	const interval = 15 * time.Second
-	if n, most := b.queries.Load()-queries, int64(*quietTime/interval)+2; n > most {
+	n := b.queries.Load() - queries
+	most := int64(*quietTime/interval) + 2
+	if n > most {
 		t.Errorf("%d queries in %v, want at most %d", n, *quietTime, most)
 	}
 	if more := strings.TrimPrefix(p.log.String(), log); more != "" {
