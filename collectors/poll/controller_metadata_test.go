@@ -158,6 +158,37 @@ func TestEligibleLeaders(t *testing.T) {
 	}
 }
 
+// A leader is elected after a poll has read the metadata, and before it reads the eligible leaders.
+func TestUncleanElectionDuringPoll(t *testing.T) {
+	partition := cluster.Partition{
+		State:    cluster.StateRecorded,
+		Replicas: []int32{2, 1},
+		Leader:   cluster.NoLeader,
+		Version:  cluster.NoVersion,
+	}
+	name := cluster.PartitionName{Topic: "test"}
+	f := newKRaft()
+	f.identity.EligibleLeaders = true
+	f.metadata = func() *kafka.Metadata {
+		m := metadataOf()
+		m.TopicMetadata.Topic("test").Partitions[0] = partition
+		return m
+	}
+	f.eligible = []kafka.EligibleLeaders{{PartitionName: name, Replicas: []int32{2}}}
+	p := kraftPoller(t, f)
+	p.poll(t)
+
+	f.eligible = []kafka.EligibleLeaders{{PartitionName: name, LeaderEpoch: 1}}
+	p.poll(t)
+
+	partition.Leader = 1
+	partition.LeaderEpoch = 1
+	partition.ISR = []int32{1}
+	if got := p.poll(t).History.UncleanElections; got != 1 {
+		t.Errorf("got %d unclean elections, want 1", got)
+	}
+}
+
 // Brokers keep serving leaders and ISRs without a controller.
 func TestStaleMetadataWithoutController(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

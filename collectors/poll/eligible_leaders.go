@@ -27,10 +27,18 @@ func (r *pollState) fetchEligibleLeaders(ctx context.Context, v *brokerMetadata)
 	if err != nil {
 		v.addFault(err)
 	}
+	before, _ := r.prev.Metadata.Get()
 	for _, e := range partitions {
-		// With another epoch, a leader was elected since the metadata was read.
-		if p := metadata.Topic(e.Topic).Partition(e.Partition); p != nil && p.LeaderEpoch == e.LeaderEpoch {
+		p := metadata.Topic(e.Topic).Partition(e.Partition)
+		old := before.Topic(e.Topic).Partition(e.Partition)
+		switch {
+		case p == nil:
+		case p.LeaderEpoch == e.LeaderEpoch:
 			p.ELR = e.Replicas
+		case p.Leader == cluster.NoLeader && old != nil && old.LeaderEpoch == p.LeaderEpoch:
+			// A leader was elected between the two requests. The next poll needs the replicas
+			// that were eligible until then to recognize an unclean election.
+			p.ELR = old.ELR
 		}
 	}
 }
