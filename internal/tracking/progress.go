@@ -196,12 +196,14 @@ func (p *Progress) observeLogs(metadata *cluster.TopicMetadata, outcome cluster.
 			t.logs[r.Partition].addResult(r, outcome.Finished, p.resolution)
 		}
 	}
-	for name, t := range p.logs {
+	for name := range p.logs {
 		topic := metadata.Topic(name)
 		if topic == nil {
 			delete(p.logs, name)
 			continue
 		}
+		// The topic may have changed while its groups were missing.
+		t := p.addLog(topic)
 		for i := range topic.Partitions {
 			partition := &topic.Partitions[i]
 			if !isTracked(topic, partition.ID) {
@@ -226,7 +228,8 @@ func monitoredTopic(metadata *cluster.TopicMetadata, name string) *cluster.Topic
 	return topic
 }
 
-func (p *Progress) addLog(topic *cluster.Topic) {
+// addLog returns the logs of a topic, with one for each of its current partitions.
+func (p *Progress) addLog(topic *cluster.Topic) *topicLog {
 	t := p.logs[topic.Name]
 	if t != nil {
 		if same, _ := t.topic.Same(topic); !same {
@@ -243,6 +246,7 @@ func (p *Progress) addLog(topic *cluster.Topic) {
 			t.logs = append(t.logs, log{starts: noOffsets, ends: noOffsets})
 		}
 	}
+	return t
 }
 
 // noOffsets contains an unknown offset for every slot.

@@ -756,3 +756,18 @@ func TestCauseAfterRestart(t *testing.T) {
 	f.poll()
 	clustertest.Equal(t, "what to do when the members have left is the same", problem().Action == before.Action, false)
 }
+
+// A topic may grow while no group of the snapshot has commits for it.
+func TestTopicGrowsWithoutItsGroup(t *testing.T) {
+	for name, created := range map[string]int64{"partition added": 7, "created again": 8} {
+		t.Run(name, func(t *testing.T) {
+			f := newProgressTest(t)
+			f.poll()
+			f.topic.Created = created
+			f.topic.Partitions = append(f.topic.Partitions, clustertest.Part(2, []int32{0}, 0, []int32{0}))
+			f.progress.Observe(clustertest.NewSnapshot(interval, clustertest.Metadata(f.topic)), nil)
+			f.now = f.now.Add(interval)
+			clustertest.Equal(t, "status when the group is back", f.poll().Verdict.Status, cluster.StatusOK)
+		})
+	}
+}
