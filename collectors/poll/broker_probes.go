@@ -165,16 +165,16 @@ func nodeOf(b tracking.KnownBroker) kafka.Node {
 func (r *pollState) finishProbes() {
 	r.source(cluster.SourceProbes, func() ([]cluster.Fault, error) {
 		address := func(b *cluster.Registration) string {
-			address, _ := r.poller.address(b)
+			address, _ := r.reader.address(b)
 			return address
 		}
 		r.checkID()
-		r.poller.known = r.poller.known.Remember(r.reportedBrokers, r.Registrations, r.Metadata, address, time.Now())
-		for id, b := range r.poller.known {
+		r.reader.known = r.reader.known.Remember(r.reportedBrokers, r.Registrations, r.Metadata, address, time.Now())
+		for id, b := range r.reader.known {
 			if probe := r.probes.of(id, b.Address); probe != nil && b.RegistrationVersion == 0 {
 				// During a migration to KRaft, a broker may be registered in ZooKeeper as well.
 				b.RegistrationVersion = probe.node.Registration
-				r.poller.known[id] = b
+				r.reader.known[id] = b
 			}
 			r.probes.start(nodeOf(b))
 		}
@@ -199,15 +199,15 @@ func (r *pollState) finishProbes() {
 func (r *pollState) bootstrapToProbe() []kafka.Node {
 	// Brokers does not include bootstrap addresses.
 	reached := slices.ContainsFunc(r.prev.Brokers, func(b cluster.Broker) bool { return b.Probe.Answered() })
-	for _, b := range r.poller.known {
+	for _, b := range r.reader.known {
 		if b.Address != "" && reached {
-			return r.poller.deadAddresses
+			return r.reader.deadAddresses
 		}
 	}
-	return r.poller.bootstrapAddresses()
+	return r.reader.bootstrapAddresses()
 }
 
-func (p *Poller) bootstrapAddresses() []kafka.Node {
+func (p *Reader) bootstrapAddresses() []kafka.Node {
 	var nodes []kafka.Node
 	for _, address := range p.cfg.Kafka.Brokers {
 		nodes = append(nodes, kafka.Node{ID: -1, Addr: address})
@@ -218,18 +218,18 @@ func (p *Poller) bootstrapAddresses() []kafka.Node {
 func (r *pollState) listBrokers() (faults []cluster.Fault) {
 	registered, read := r.Registrations.Get()
 	var nodes []kafka.Node
-	for _, k := range r.poller.known.Sorted() {
+	for _, k := range r.reader.known.Sorted() {
 		b := cluster.Broker{ID: k.ID, Address: k.Address, Rack: k.Rack, Registration: registered[k.ID], RegistryRead: read,
 			Probe: cluster.Probe{Status: cluster.BrokerUnknown}, DownSince: k.DownSince}
 		if probe := r.probes.of(k.ID, k.Address); probe != nil {
 			b.Probe = probe.result
 			nodes = append(nodes, nodeOf(k))
 			if b.Probe.Answered() {
-				b.Release = r.poller.brokers.Identity(nodeOf(k)).Release
+				b.Release = r.reader.brokers.Identity(nodeOf(k)).Release
 			}
 			faults = append(faults, r.countProbe(fmt.Sprintf("broker %d at %s", k.ID, k.Address), b.Probe)...)
 		} else if b.Registration != nil {
-			_, b.Probe.Err = r.poller.address(b.Registration)
+			_, b.Probe.Err = r.reader.address(b.Registration)
 			fault := brokerFault(k.ID, b.Probe.Err)
 			fault.Reason = string(cluster.BrokerUnknown)
 			faults = append(faults, fault)
@@ -237,7 +237,7 @@ func (r *pollState) listBrokers() (faults []cluster.Fault) {
 		r.Brokers = append(r.Brokers, b)
 	}
 	// Keep the clients of the bootstrap addresses, which know about failed logins.
-	r.poller.brokers.Retain(append(nodes, r.bootstrapNodes...))
+	r.reader.brokers.Retain(append(nodes, r.bootstrapNodes...))
 	return faults
 }
 
@@ -254,7 +254,7 @@ func (r *pollState) listBootstrap() (faults []cluster.Fault) {
 		}
 		faults = append(faults, fault...)
 	}
-	r.poller.deadAddresses = dead
+	r.reader.deadAddresses = dead
 	return faults
 }
 

@@ -37,7 +37,7 @@ type brokerMetadata struct {
 // active controller can answer. That request goes last because it blocks the connection while
 // there is no controller.
 func (r *pollState) fetchMetadata(ctx context.Context, n kafka.Node) (*brokerMetadata, error) {
-	v := &brokerMetadata{node: n, identity: r.poller.brokers.Identity(n)}
+	v := &brokerMetadata{node: n, identity: r.reader.brokers.Identity(n)}
 	if err := r.fetchOwnMetadata(ctx, v); err != nil {
 		return nil, err
 	}
@@ -47,7 +47,7 @@ func (r *pollState) fetchMetadata(ctx context.Context, n kafka.Node) (*brokerMet
 	}
 	ctx, cancel := withShare(ctx, maxMetadataBrokers)
 	defer cancel()
-	v.moves, v.controllerErr = r.poller.brokers.Reassignments(ctx, n)
+	v.moves, v.controllerErr = r.reader.brokers.Reassignments(ctx, n)
 	return v, nil
 }
 
@@ -56,7 +56,7 @@ func (r *pollState) fetchMetadata(ctx context.Context, n kafka.Node) (*brokerMet
 func (r *pollState) fetchOwnMetadata(ctx context.Context, v *brokerMetadata) (err error) {
 	ctx, cancel := withShare(ctx, 2)
 	defer cancel()
-	v.metadata, err = r.poller.brokers.Metadata(ctx, v.node)
+	v.metadata, err = r.reader.brokers.Metadata(ctx, v.node)
 	if err != nil {
 		return err
 	}
@@ -64,13 +64,13 @@ func (r *pollState) fetchOwnMetadata(ctx context.Context, v *brokerMetadata) (er
 		return nil
 	}
 	// Features may change while the brokers are running. Old releases do not report them.
-	v.features, _ = r.poller.brokers.Features(ctx, v.node)
+	v.features, _ = r.reader.brokers.Features(ctx, v.node)
 	if v.identity.EligibleLeaders && (v.features == nil || v.features[elrFeature].Finalized > 0) {
 		r.fetchEligibleLeaders(ctx, v)
 	}
 	if v.identity.DescribesCluster {
 		// DescribeCluster adds the fenced brokers.
-		v.description, err = r.poller.brokers.DescribeCluster(ctx, v.node)
+		v.description, err = r.reader.brokers.DescribeCluster(ctx, v.node)
 		if err != nil {
 			v.addFault(err)
 		}
@@ -116,7 +116,7 @@ func (r *pollState) findMetadata(ctx context.Context) (first *brokerMetadata, fa
 		if !ok {
 			break
 		}
-		if !r.poller.brokers.Identity(n).Reassignments && r.canConfirm(ctx) {
+		if !r.reader.brokers.Identity(n).Reassignments && r.canConfirm(ctx) {
 			continue // during an upgrade, prefer brokers that can confirm
 		}
 		v, err := r.fetchMetadata(ctx, n)
@@ -150,7 +150,7 @@ func (r *pollState) canConfirm(ctx context.Context) bool {
 	ctx, cancel := context.WithTimeout(ctx, preferredTimeout)
 	defer cancel()
 	r.probes.wait(ctx)
-	return slices.ContainsFunc(r.probes.answered(), func(n kafka.Node) bool { return r.poller.brokers.Identity(n).Reassignments })
+	return slices.ContainsFunc(r.probes.answered(), func(n kafka.Node) bool { return r.reader.brokers.Identity(n).Reassignments })
 }
 
 func (r *pollState) lastController() int32 {
@@ -176,7 +176,7 @@ func (r *pollState) applyMetadata(v *brokerMetadata) error {
 		r.controllerUnreachable = v.controllerUnreachable()
 		metadata.ReassignmentsUnknown = v.controllerErr != nil
 		addMoves(metadata, v.moves)
-		if !r.poller.metadataValidity.observe(time.Now(), v.controllerErr == nil, r.sessionTimeout(v)) {
+		if !r.reader.metadataValidity.observe(time.Now(), v.controllerErr == nil, r.sessionTimeout(v)) {
 			clearStates(metadata)
 			err := v.whyStale()
 			r.Registrations = cluster.FailedResult[map[int32]*cluster.Registration](err)
@@ -240,8 +240,8 @@ func (r *pollState) detectMissingController() {
 // removes it.
 func (r *pollState) sessionTimeout(v *brokerMetadata) time.Duration {
 	switch {
-	case r.poller.sessionTimeout > 0:
-		return r.poller.sessionTimeout
+	case r.reader.sessionTimeout > 0:
+		return r.reader.sessionTimeout
 	case v.identity.Mode == cluster.ModeKRaft:
 		return sessionTimeoutKRaft
 	default:
@@ -280,7 +280,7 @@ func (r *pollState) readQuorum(ctx context.Context) {
 func (r *pollState) requestQuorum(ctx context.Context, n kafka.Node) ([]cluster.Fault, error) {
 	ctx, cancel := withShare(ctx, maxMetadataBrokers)
 	defer cancel()
-	quorum, err := r.poller.brokers.Quorum(ctx, n)
+	quorum, err := r.reader.brokers.Quorum(ctx, n)
 	if err != nil {
 		return []cluster.Fault{brokerFault(n.ID, err)}, err
 	}

@@ -1,5 +1,5 @@
 // Package poll reads the state of a cluster.
 //
-// A [Poller] reads brokers, topics, groups and ZooKeeper servers within a deadline, and
-// returns an immutable cluster.Snapshot.
+// A [Reader] reads brokers, topics, groups and ZooKeeper servers within a deadline. Package analysis judges
+// what it has read.
 package poll

@@ -35,7 +35,7 @@ var (
 // Elect returns by the end of ctx and the poll timeout, or after 30 seconds if that is longer
 // and the election is written to ZooKeeper. It may be called during a poll. The caller owns
 // the maps.
-func (p *Poller) Elect(
+func (p *Reader) Elect(
 	ctx context.Context,
 	s *cluster.Snapshot,
 	requested map[string][]int32,
@@ -65,7 +65,7 @@ func (p *Poller) Elect(
 	return p.electionClient.ElectPreferred(ctx, n, requested, func() error { return f.Confirm(ctx) })
 }
 
-func (p *Poller) writeElection(
+func (p *Reader) writeElection(
 	ctx context.Context,
 	requested map[string][]int32,
 	f rebalance.Fence,
@@ -77,7 +77,7 @@ func (p *Poller) writeElection(
 }
 
 // WritesElections reports whether elections are written to ZooKeeper.
-func (p *Poller) WritesElections(s *cluster.Snapshot) bool {
+func (p *Reader) WritesElections(s *cluster.Snapshot) bool {
 	_, byZnode, err := p.elector(s)
 	return err == nil && byZnode
 }
@@ -96,7 +96,7 @@ func hasPartitions(requested map[string][]int32) bool {
 }
 
 // elector returns the broker to send the election to, or whether to write it to ZooKeeper.
-func (p *Poller) elector(s *cluster.Snapshot) (n kafka.Node, byZnode bool, err error) {
+func (p *Reader) elector(s *cluster.Snapshot) (n kafka.Node, byZnode bool, err error) {
 	controller, read := s.Controller.Get()
 	registered, registryRead := s.Registrations.Get()
 	switch {
@@ -125,7 +125,7 @@ func (p *Poller) elector(s *cluster.Snapshot) (n kafka.Node, byZnode bool, err e
 
 // kraftForwarder returns a broker that forwards ElectLeaders to a KRaft controller. During a
 // migration, brokers in ZooKeeper mode do so, too.
-func (p *Poller) kraftForwarder(s *cluster.Snapshot) (kafka.Node, error) {
+func (p *Reader) kraftForwarder(s *cluster.Snapshot) (kafka.Node, error) {
 	for i := range s.Brokers {
 		b := &s.Brokers[i]
 		if n := kafka.NodeOf(b); b.Probe.Answered() && !b.IsDown() && p.brokers.Identity(n).ElectLeaders {
@@ -137,7 +137,7 @@ func (p *Poller) kraftForwarder(s *cluster.Snapshot) (kafka.Node, error) {
 
 // electThroughController returns how to trigger an election by a controller that is a broker.
 // The controller must have answered in the last poll, so that its release is known.
-func (p *Poller) electThroughController(b *cluster.Broker, id int32) (n kafka.Node, byZnode bool, err error) {
+func (p *Reader) electThroughController(b *cluster.Broker, id int32) (n kafka.Node, byZnode bool, err error) {
 	if b == nil || !b.Probe.Answered() {
 		return n, false, fmt.Errorf("controller (broker %d) does not answer", id)
 	}

@@ -23,7 +23,7 @@ func (r *pollState) fetchEligibleLeaders(ctx context.Context, v *brokerMetadata)
 	if len(topics) == 0 {
 		return
 	}
-	partitions, err := r.poller.brokers.EligibleLeaders(ctx, v.node, topics)
+	partitions, err := r.reader.brokers.EligibleLeaders(ctx, v.node, topics)
 	if err != nil {
 		v.addFault(err)
 	}
@@ -46,7 +46,7 @@ func (r *pollState) fetchEligibleLeaders(ctx context.Context, v *brokerMetadata)
 // mayHaveELR reports whether a partition is below its minimum ISR, or under-replicated if the minimum
 // is not known yet.
 func (r *pollState) mayHaveELR(t *cluster.Topic) bool {
-	minISR := r.poller.configs[t.Name].minISR
+	minISR := r.reader.configs[t.Name].minISR
 	for i := range t.Partitions {
 		p := &t.Partitions[i]
 		spare, known := p.SpareReplicas(min(minISR, len(p.Replicas)))

@@ -13,10 +13,12 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/collectors"
+	"github.com/evenkeel/evenkeel/internal/analysis"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/kafka"
 	"github.com/evenkeel/evenkeel/internal/metrics"
+	"github.com/evenkeel/evenkeel/internal/problems"
 	"github.com/evenkeel/evenkeel/internal/zookeeper"
 )
 
@@ -452,6 +454,16 @@ func metricsOf(t *testing.T, cfg config.Cluster, s *cluster.Snapshot) string {
 		t.Fatal(err)
 	}
 	return text.String()
+}
+
+// newPoller returns a poller with fake clients.
+func newPoller(cfg config.Cluster, saved Memory, e ensembleReader, r registryReader, b brokerClient, log *slog.Logger) *Poller {
+	p := &Poller{Reader: newReader(cfg, saved, log), analysis: analysis.New(cfg, problems.DefaultAlerts())}
+	p.ensemble = e
+	p.registry = r
+	p.brokers = b
+	p.analysis.Restore(saved, time.Now())
+	return p
 }
 
 func poller(t *testing.T, f *fakeCluster) *Poller {

@@ -20,7 +20,7 @@ import (
 // first that answers is used until evenkeel restarts. Brokers may name their listeners differently.
 
 // address returns the broker's address on the listener to use.
-func (p *Poller) address(b *cluster.Registration) (string, error) {
+func (p *Reader) address(b *cluster.Registration) (string, error) {
 	matching := p.endpoints(b)
 	switch {
 	case len(matching) > 0:
@@ -46,7 +46,7 @@ func hostPort(e cluster.Endpoint) string { return net.JoinHostPort(e.Host, strco
 
 // endpoints returns the broker's endpoints that match the configuration. If there are several,
 // it prefers the detected listeners.
-func (p *Poller) endpoints(b *cluster.Registration) (matching []cluster.Endpoint) {
+func (p *Reader) endpoints(b *cluster.Registration) (matching []cluster.Endpoint) {
 	for _, e := range b.Endpoints {
 		if p.matches(e) {
 			matching = append(matching, e)
@@ -65,7 +65,7 @@ func (p *Poller) endpoints(b *cluster.Registration) (matching []cluster.Endpoint
 
 // matches reports whether an endpoint matches the configuration. Endpoints from broker
 // metadata have neither a listener nor a protocol: they belong to the listener of the request.
-func (p *Poller) matches(e cluster.Endpoint) bool {
+func (p *Reader) matches(e cluster.Endpoint) bool {
 	switch listener := p.cfg.Kafka.Listener; {
 	case e.Listener == "" && e.Protocol == "":
 		return true
@@ -77,7 +77,7 @@ func (p *Poller) matches(e cluster.Endpoint) bool {
 }
 
 // protocol returns the security protocol according to kafka.tls and kafka.sasl.
-func (p *Poller) protocol() string {
+func (p *Reader) protocol() string {
 	tls := p.cfg.Kafka.TLS.Enabled
 	sasl := p.cfg.Kafka.SASL.Mechanism != ""
 	switch {
@@ -94,15 +94,15 @@ func (p *Poller) protocol() string {
 
 // detectListeners chooses a listener for brokers of which several match.
 func (r *pollState) detectListeners(ctx context.Context, registered map[int32]*cluster.Registration) {
-	if r.poller.ambiguous(registered) {
-		r.poller.useBootstrapListeners(registered)
+	if r.reader.ambiguous(registered) {
+		r.reader.useBootstrapListeners(registered)
 	}
-	for r.poller.ambiguous(registered) && r.tryListeners(ctx, registered) {
+	for r.reader.ambiguous(registered) && r.tryListeners(ctx, registered) {
 	}
 }
 
 // useBootstrapListeners chooses the listeners to which the bootstrap addresses belong.
-func (p *Poller) useBootstrapListeners(registered map[int32]*cluster.Registration) {
+func (p *Reader) useBootstrapListeners(registered map[int32]*cluster.Registration) {
 	for _, address := range p.cfg.Kafka.Brokers {
 		for _, b := range registered {
 			for _, e := range p.endpoints(b) {
@@ -122,7 +122,7 @@ func (r *pollState) tryListeners(ctx context.Context, registered map[int32]*clus
 	var names []string
 	nodes := map[string][]kafka.Node{} // by listener
 	for _, id := range slices.Sorted(maps.Keys(registered)) {
-		endpoints := r.poller.endpoints(registered[id])
+		endpoints := r.reader.endpoints(registered[id])
 		if len(endpoints) < 2 {
 			continue
 		}
@@ -139,8 +139,8 @@ func (r *pollState) tryListeners(ctx context.Context, registered map[int32]*clus
 	}
 	for _, name := range names {
 		if _, ok := r.probes.waitFor(ctx, func(n kafka.Node) bool { return slices.Contains(nodes[name], n) }); ok {
-			r.poller.listeners = append(r.poller.listeners, name)
-			r.poller.log.Info("Several listeners match, using the first that answers. Set kafka.listener to use another",
+			r.reader.listeners = append(r.reader.listeners, name)
+			r.reader.log.Info("Several listeners match, using the first that answers. Set kafka.listener to use another",
 				"listener", name, "listeners", names)
 			return true
 		}
@@ -148,7 +148,7 @@ func (r *pollState) tryListeners(ctx context.Context, registered map[int32]*clus
 	return false
 }
 
-func (p *Poller) ambiguous(registered map[int32]*cluster.Registration) bool {
+func (p *Reader) ambiguous(registered map[int32]*cluster.Registration) bool {
 	for _, b := range registered {
 		if len(p.endpoints(b)) > 1 {
 			return true

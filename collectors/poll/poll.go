@@ -15,7 +15,7 @@ import (
 
 type pollState struct {
 	*cluster.Snapshot // what has been read so far
-	poller            *Poller
+	reader            *Reader
 	prev              *cluster.Snapshot // of the previous poll; empty in the first
 	mu                sync.Mutex        // guards Outcomes, since sources are read concurrently
 	probes            *brokerProbes
@@ -27,11 +27,12 @@ type pollState struct {
 	bootstrapNodes        []kafka.Node                          // bootstrap addresses being probed
 	lookups               tracking.OffsetLookups                // offsets to request in addition
 	timestampOffsets      []tracking.TimestampOffset            // their results
+	logDirsRead           map[int32]time.Time
 }
 
 // stage runs f with a deadline at the given share of the poll timeout.
 func (r *pollState) stage(ctx context.Context, share float64, f func(context.Context)) {
-	ends := r.Started.Add(time.Duration(float64(r.poller.cfg.Poll.Timeout) * share))
+	ends := r.Started.Add(time.Duration(float64(r.reader.cfg.Poll.Timeout) * share))
 	ctx, cancel := context.WithDeadline(ctx, ends)
 	defer cancel()
 	f(ctx)
@@ -51,7 +52,7 @@ func (r *pollState) source(source cluster.Source, read func() ([]cluster.Fault, 
 		if v := recover(); v != nil {
 			o.Err = panicked(v)
 			o.Faults = []cluster.Fault{{Target: "evenkeel", Reason: cluster.ReasonPanic, Err: o.Err}}
-			r.poller.log.Error("Reading source panicked", "source", source, "err", o.Err, "stack", string(debug.Stack()))
+			r.reader.log.Error("Reading source panicked", "source", source, "err", o.Err, "stack", string(debug.Stack()))
 		}
 		o.Finished = time.Now()
 		r.setOutcome(source, o)
@@ -88,13 +89,13 @@ func (r *pollState) setOutcome(source cluster.Source, o cluster.Outcome) {
 // broker.
 func (r *pollState) runStage1(ctx context.Context) {
 	var wg sync.WaitGroup
-	if r.poller.ensemble != nil {
+	if r.reader.ensemble != nil {
 		wg.Go(func() {
 			r.source(cluster.SourceEnsemble, func() ([]cluster.Fault, error) { return r.readEnsemble(ctx), nil })
 		})
 	}
 	// Probe known brokers right away, so that a hanging ZooKeeper does not delay the probes.
-	for _, b := range r.poller.known {
+	for _, b := range r.reader.known {
 		r.probes.start(nodeOf(b))
 	}
 	r.bootstrapNodes = r.bootstrapToProbe()
@@ -112,7 +113,7 @@ func (r *pollState) runStage1(ctx context.Context) {
 // readBrokersAndPartitions reads from ZooKeeper or from the brokers, depending on the mode
 // that the brokers report. ZooKeeper may be configured, but no longer in use.
 func (r *pollState) readBrokersAndPartitions(ctx context.Context) {
-	if r.poller.registry == nil || r.Mode == cluster.ModeKRaft {
+	if r.reader.registry == nil || r.Mode == cluster.ModeKRaft {
 		r.readFromBrokers(ctx)
 		return
 	}
@@ -133,14 +134,14 @@ func (r *pollState) readBrokersAndPartitions(ctx context.Context) {
 		return
 	}
 	controller, read := r.Controller.Get()
-	r.poller.metadataValidity.observe(time.Now(), read && controller.Exists, r.poller.minInvalidTime)
+	r.reader.metadataValidity.observe(time.Now(), read && controller.Exists, r.reader.minInvalidTime)
 }
 
 // reportedMode returns the mode reported by the brokers that have answered so far. During a
 // migration brokers differ, and the controller is in KRaft mode.
 func (r *pollState) reportedMode() (mode cluster.Mode) {
 	for _, n := range r.probes.answered() {
-		if reported := r.poller.brokers.Identity(n).Mode; mode == "" || reported == cluster.ModeKRaft {
+		if reported := r.reader.brokers.Identity(n).Mode; mode == "" || reported == cluster.ModeKRaft {
 			mode = reported
 		}
 	}

@@ -71,7 +71,7 @@ func (r *pollState) readConfigs(ctx context.Context) {
 		release := oldestRelease(r.Brokers)
 		for i := range metadata.Topics {
 			t := &metadata.Topics[i]
-			known := r.poller.configs[t.Name]
+			known := r.reader.configs[t.Name]
 			t.MinISR = known.minISR
 			t.StrictMinISR = release != "" && cluster.OlderRelease(release, "3.7") // KAFKA-15583
 			t.Settings = known.settings
@@ -88,16 +88,16 @@ func (r *pollState) refreshConfigs(ctx context.Context, metadata *cluster.TopicM
 	now := time.Now()
 	due := r.topicsToRefresh(metadata, now)
 	if len(due) == 0 || ctx.Err() != nil {
-		return r.poller.configFaults
+		return r.reader.configFaults
 	}
-	defer func() { r.poller.configFaults = faults }()
+	defer func() { r.reader.configFaults = faults }()
 	read := r.configsFromZooKeeper
 	if nodes := r.answeringWith(func(i kafka.Identity) bool { return i.Configs }); len(nodes) > 0 {
 		r.readBrokerConfigs(ctx, nodes[0])
 		read = func(ctx context.Context, topics []string) (topicConfigs, []cluster.Fault) {
 			return r.configsFromBroker(ctx, nodes[0], topics)
 		}
-	} else if r.poller.registry == nil || len(r.answering()) == 0 {
+	} else if r.reader.registry == nil || len(r.answering()) == 0 {
 		return nil
 	}
 	for batch := range slices.Chunk(due, configsBatch) {
@@ -107,7 +107,7 @@ func (r *pollState) refreshConfigs(ctx context.Context, metadata *cluster.TopicM
 			t := metadata.Topic(name)
 			c.read = now
 			c.topic = cluster.Topic{ID: t.ID, Created: t.Created}
-			r.poller.configs[name] = c
+			r.reader.configs[name] = c
 		}
 		if configs == nil || ctx.Err() != nil {
 			break // retry in the next poll
@@ -126,7 +126,7 @@ func (r *pollState) topicsToRefresh(metadata *cluster.TopicMetadata, now time.Ti
 		if t.Deleting || t.Unreadable {
 			continue
 		}
-		m, known := r.poller.configs[t.Name]
+		m, known := r.reader.configs[t.Name]
 		if same, _ := m.topic.Same(t); !same {
 			known = false
 		}
@@ -141,14 +141,14 @@ func (r *pollState) topicsToRefresh(metadata *cluster.TopicMetadata, now time.Ti
 		}
 		memory[t.Name] = m
 	}
-	r.poller.configs = memory
+	r.reader.configs = memory
 	slices.SortFunc(old, func(a, b string) int { return cmp.Compare(memory[a].read.UnixNano(), memory[b].read.UnixNano()) })
 	return append(unread, old[:min(len(old), configsBatch)]...)
 }
 
 // configsFromBroker requests the effective settings, which include broker defaults.
 func (r *pollState) configsFromBroker(ctx context.Context, n kafka.Node, topics []string) (topicConfigs, []cluster.Fault) {
-	reported, refused, err := r.poller.brokers.TopicConfigs(ctx, n, topics, topicKeys...)
+	reported, refused, err := r.reader.brokers.TopicConfigs(ctx, n, topics, topicKeys...)
 	if err != nil {
 		return nil, []cluster.Fault{brokerFault(n.ID, err)}
 	}
@@ -177,7 +177,7 @@ func (r *pollState) configsFromBroker(ctx context.Context, n kafka.Node, topics 
 // configsFromZooKeeper reads the topics' own settings. If a topic has no min.insync.replicas, it uses
 // kafka.min_insync_replicas, since old releases do not report the broker default.
 func (r *pollState) configsFromZooKeeper(ctx context.Context, topics []string) (topicConfigs, []cluster.Fault) {
-	reported, faults, err := r.poller.registry.TopicConfigs(ctx, topics)
+	reported, faults, err := r.reader.registry.TopicConfigs(ctx, topics)
 	if err != nil {
 		return nil, append(faults, cluster.Fault{Target: "ZooKeeper", Reason: zookeeper.Reason(err), Err: err})
 	}
@@ -190,7 +190,7 @@ func (r *pollState) configsFromZooKeeper(ctx context.Context, topics []string) (
 		case !read:
 			c.damaged = true
 		case !hasOwn:
-			c.minISR = r.poller.cfg.Kafka.MinInsyncReplicas
+			c.minISR = r.reader.cfg.Kafka.MinInsyncReplicas
 		case c.minISR == 0:
 			c.damaged = true
 			faults = append(faults, cluster.Fault{
@@ -230,8 +230,8 @@ func parseSettings(values map[string]string) cluster.TopicSettings {
 
 // isLocal reports whether a topic is known not to be in tiered storage.
 func (r *pollState) isLocal(n kafka.Node, topic string) bool {
-	release := r.poller.brokers.Identity(n).Release
-	tiered := r.poller.configs[topic].tiered
+	release := r.reader.brokers.Identity(n).Release
+	tiered := r.reader.configs[topic].tiered
 	return tiered == "false" || tiered == "" && release != "" && cluster.OlderRelease(release, firstTieredRelease)
 }
 
@@ -241,36 +241,36 @@ func (r *pollState) isController(ctx context.Context, n kafka.Node) bool {
 	if r.Mode != cluster.ModeKRaft {
 		return true
 	}
-	roles, _ := r.poller.brokers.BrokerConfig(ctx, n, processRolesKey)
+	roles, _ := r.reader.brokers.BrokerConfig(ctx, n, processRolesKey)
 	return strings.Contains(roles, "controller")
 }
 
 // readBrokerConfigs reads settings of the brokers. What cannot be read stays as it is.
 func (r *pollState) readBrokerConfigs(ctx context.Context, n kafka.Node) {
 	if minutes := r.positiveConfig(ctx, n, offsetsRetentionKey); minutes > 0 {
-		r.poller.offsetsRetention = time.Duration(minutes) * time.Minute
+		r.reader.offsetsRetention = time.Duration(minutes) * time.Minute
 	}
 	if !r.isController(ctx, n) {
 		return
 	}
-	text, err := r.poller.brokers.BrokerConfig(ctx, n, leaderRebalanceKey)
+	text, err := r.reader.brokers.BrokerConfig(ctx, n, leaderRebalanceKey)
 	if on, invalid := strconv.ParseBool(text); err == nil && invalid == nil {
 		r.LeaderRebalance = &on
 	}
 	key := sessionTimeoutKeyZooKeeper
 	if r.Mode == cluster.ModeKRaft {
 		key = sessionTimeoutKeyKRaft
-	} else if r.poller.registry != nil {
+	} else if r.reader.registry != nil {
 		return // ZooKeeper shows at once which brokers are down
 	}
 	if ms := r.positiveConfig(ctx, n, key); ms > 0 {
-		r.poller.sessionTimeout = time.Duration(ms) * time.Millisecond
+		r.reader.sessionTimeout = time.Duration(ms) * time.Millisecond
 	}
 }
 
 // positiveConfig returns a setting of a broker, 0 if it is unknown or not positive.
 func (r *pollState) positiveConfig(ctx context.Context, n kafka.Node, key string) int {
-	text, err := r.poller.brokers.BrokerConfig(ctx, n, key)
+	text, err := r.reader.brokers.BrokerConfig(ctx, n, key)
 	if err != nil {
 		return 0
 	}
@@ -283,8 +283,8 @@ func (r *pollState) positiveConfig(ctx context.Context, n kafka.Node, key string
 func (r *pollState) offsetsRetention() time.Duration {
 	release := oldestRelease(r.Brokers)
 	switch {
-	case r.poller.offsetsRetention > 0:
-		return r.poller.offsetsRetention
+	case r.reader.offsetsRetention > 0:
+		return r.reader.offsetsRetention
 	case release == "":
 		return 0
 	case cluster.OlderRelease(release, "2.0"): // KIP-186

@@ -44,7 +44,7 @@ func (r *pollState) readCoordinators(ctx context.Context) ([]cluster.Fault, erro
 	var wg sync.WaitGroup
 	wg.Go(func() { old = r.readOldGroups(ctx) })
 	errs := concurrently(coordinators, func(i int, n kafka.Node) error {
-		all[i] = coordinatedGroups{pollState: r, metadata: metadata, node: n, identity: r.poller.brokers.Identity(n)}
+		all[i] = coordinatedGroups{pollState: r, metadata: metadata, node: n, identity: r.reader.brokers.Identity(n)}
 		return all[i].read(ctx)
 	})
 	wg.Wait()
@@ -57,7 +57,7 @@ func (r *pollState) answering() []kafka.Node {
 	var nodes []kafka.Node
 	for i := range r.Brokers {
 		if b := &r.Brokers[i]; b.Probe.Answered() && !b.IsDown() {
-			nodes = append(nodes, nodeOf(r.poller.known[b.ID]))
+			nodes = append(nodes, nodeOf(r.reader.known[b.ID]))
 		}
 	}
 	return nodes
@@ -65,7 +65,7 @@ func (r *pollState) answering() []kafka.Node {
 
 // answeringWith returns the brokers of answering that have a capability.
 func (r *pollState) answeringWith(has func(kafka.Identity) bool) []kafka.Node {
-	return slices.DeleteFunc(r.answering(), func(n kafka.Node) bool { return !has(r.poller.brokers.Identity(n)) })
+	return slices.DeleteFunc(r.answering(), func(n kafka.Node) bool { return !has(r.reader.brokers.Identity(n)) })
 }
 
 // joinGroups stores the groups of all coordinators in the snapshot, and what is remembered of them. The errors are
@@ -90,25 +90,25 @@ func (r *pollState) joinGroups(all []coordinatedGroups, errs []error, old oldGro
 		return faults, errs[0]
 	}
 	// It may have been created since the metadata was read, so report it in the second poll.
-	r.HiddenTopics = r.HiddenTopics || hidden && r.poller.offsetsTopicHidden
-	r.poller.offsetsTopicHidden = hidden
+	r.HiddenTopics = r.HiddenTopics || hidden && r.reader.offsetsTopicHidden
+	r.reader.offsetsTopicHidden = hidden
 	limited := false
 	for i := range all {
 		for group, topics := range all[i].topics {
-			r.poller.groups.add(group, r.Started, topics...)
-			if known := r.poller.groups[group]; known != nil {
+			r.reader.groups.add(group, r.Started, topics...)
+			if known := r.reader.groups[group]; known != nil {
 				known.coordinator = all[i].node.ID
 			}
 		}
 		for _, group := range all[i].fullyRead {
-			r.poller.groups.get(group).fullyRead = r.Started
+			r.reader.groups.get(group).fullyRead = r.Started
 		}
 		for _, group := range all[i].deleted {
-			r.poller.groups.remove(group)
+			r.reader.groups.remove(group)
 		}
 		limited = limited || all[i].truncated
 	}
-	r.poller.oldGroups = old
+	r.reader.oldGroups = old
 	r.addOldGroups(old.Groups)
 	r.Groups = cluster.NewResult(&cluster.Groups{
 		Groups:           mergeGroups(all),
@@ -209,7 +209,7 @@ func (g *coordinatedGroups) read(ctx context.Context) error {
 	listed = append(listed, g.deletedGroups(listed)...)
 	byType := map[string][]string{}
 	for _, l := range listed {
-		if g.poller.wantsGroup(l.Name) && l.ProtocolType != kafka.LockProtocol {
+		if g.reader.wantsGroup(l.Name) && l.ProtocolType != kafka.LockProtocol {
 			g.monitored[l.Name] = l
 			groupType := cmp.Or(l.Type, cluster.GroupTypeClassic)
 			byType[groupType] = append(byType[groupType], l.Name)
@@ -227,7 +227,7 @@ func (g *coordinatedGroups) read(ctx context.Context) error {
 // list lists the groups of the broker. A broker that is loading groups returns none, so use
 // those of the previous poll and report the error as a fault.
 func (g *coordinatedGroups) list(ctx context.Context) ([]kafka.ListedGroup, error) {
-	listed, err := g.poller.brokers.ListGroups(ctx, g.node)
+	listed, err := g.reader.brokers.ListGroups(ctx, g.node)
 	if !errors.Is(err, kafka.ErrLoading) {
 		return listed, err
 	}
@@ -259,9 +259,9 @@ func (r *pollState) rememberWorkers() {
 		switch g := &before.Groups[i]; {
 		case cluster.ConsumesTopics(g.Protocol):
 		case g.Abandoned:
-			delete(r.poller.workers, g.Name)
+			delete(r.reader.workers, g.Name)
 		default:
-			r.poller.workers[g.Name] = kafka.ListedGroup{Name: g.Name, ProtocolType: g.Protocol, Type: g.Type}
+			r.reader.workers[g.Name] = kafka.ListedGroup{Name: g.Name, ProtocolType: g.Protocol, Type: g.Type}
 		}
 	}
 }
@@ -273,7 +273,7 @@ func (g *coordinatedGroups) deletedGroups(listed []kafka.ListedGroup) (deleted [
 	if offsets == nil {
 		return nil
 	}
-	for name, group := range g.poller.workers {
+	for name, group := range g.reader.workers {
 		isSame := func(l kafka.ListedGroup) bool { return l.Name == name }
 		if isCoordinator(g.node, name, offsets) && !slices.ContainsFunc(listed, isSame) {
 			deleted = append(deleted, group)
@@ -288,9 +288,9 @@ func (g *coordinatedGroups) readListed(ctx context.Context, groupType string, na
 	if len(names) == 0 {
 		return
 	}
-	from := g.poller.polls % len(names)
+	from := g.reader.polls % len(names)
 	names = slices.Concat(names[from:], names[:from])
-	described, err := g.poller.brokers.DescribeGroups(ctx, g.node, groupType, names)
+	described, err := g.reader.brokers.DescribeGroups(ctx, g.node, groupType, names)
 	if err != nil {
 		g.fail(err)
 		return
@@ -324,9 +324,9 @@ func (g *coordinatedGroups) fetchOffsets(
 	described map[string]kafka.DescribedGroup,
 ) map[string]kafka.GroupCommits {
 	if g.identity.BatchOffsets {
-		fetch := g.poller.brokers.CommittedOffsetsOf
+		fetch := g.reader.brokers.CommittedOffsetsOf
 		if groupType == cluster.GroupTypeShare {
-			fetch = g.poller.brokers.ShareGroupOffsets
+			fetch = g.reader.brokers.ShareGroupOffsets
 		}
 		commits, err := fetch(ctx, g.node, names)
 		if err == nil {
@@ -341,10 +341,10 @@ func (g *coordinatedGroups) fetchOffsets(
 	commits := make(map[string]kafka.GroupCommits, len(names))
 	for _, name := range names {
 		topics := slices.Clone(described[name].Topics)
-		if known := g.poller.groups[name]; known != nil {
+		if known := g.reader.groups[name]; known != nil {
 			topics = slices.AppendSeq(topics, maps.Keys(known.topics))
 		}
-		offsets, err := g.poller.brokers.CommittedOffsets(ctx, g.node, name, g.partitionsOf(topics))
+		offsets, err := g.reader.brokers.CommittedOffsets(ctx, g.node, name, g.partitionsOf(topics))
 		commits[name] = kafka.GroupCommits{Topics: offsets, Err: err}
 	}
 	return commits
@@ -383,15 +383,15 @@ func subscribed(d kafka.DescribedGroup) []string {
 
 func (g *coordinatedGroups) addGroup(group cluster.Group) {
 	group.Coordinator = g.node.ID
-	group.Quiet = g.poller.cfg.Groups.IsQuiet(group.Name)
-	if o, promised := g.poller.cfg.Groups.Objective(group.Name); promised {
+	group.Quiet = g.reader.cfg.Groups.IsQuiet(group.Name)
+	if o, promised := g.reader.cfg.Groups.Objective(group.Name); promised {
 		group.MaxLag = o.MaxLag
 		group.Critical = o.Severity == config.SeverityCritical
 	}
 	g.groups = append(g.groups, group)
 }
 
-func (p *Poller) wantsGroup(group string) bool {
+func (p *Reader) wantsGroup(group string) bool {
 	return p.cfg.Groups.Match(group) && p.cfg.Shard.Owns(group)
 }
 

@@ -9,7 +9,6 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/kafka"
-	"github.com/evenkeel/evenkeel/internal/tracking"
 )
 
 const (
@@ -38,7 +37,7 @@ func (r *pollState) readLogDirs(ctx context.Context) {
 		r.refreshLogDirs(ctx, nodes)
 		succeeded := false
 		for _, n := range nodes {
-			known := r.poller.logDirs[n.ID]
+			known := r.reader.logDirs[n.ID]
 			switch {
 			case known.err != nil:
 				faults = append(faults, brokerFault(n.ID, known.err))
@@ -59,16 +58,16 @@ func (r *pollState) readLogDirs(ctx context.Context) {
 func (r *pollState) refreshLogDirs(ctx context.Context, nodes []kafka.Node) {
 	known := make(map[int32]*logDirs, len(nodes))
 	for _, n := range nodes {
-		known[n.ID] = cmp.Or(r.poller.logDirs[n.ID], &logDirs{})
+		known[n.ID] = cmp.Or(r.reader.logDirs[n.ID], &logDirs{})
 	}
-	r.poller.logDirs = known
+	r.reader.logDirs = known
 	due := slices.DeleteFunc(slices.Clone(nodes), func(n kafka.Node) bool { return r.Started.Sub(known[n.ID].tried) < logDirInterval })
 	slices.SortStableFunc(due, func(a, b kafka.Node) int { return known[a.ID].tried.Compare(known[b.ID].tried) })
-	share := float64(r.poller.cfg.Poll.Interval) / float64(logDirInterval)
+	share := float64(r.reader.cfg.Poll.Interval) / float64(logDirInterval)
 	turns := int(math.Ceil(share * float64(len(nodes))))
 	due = due[:min(turns, len(due))]
 	errs := concurrently(due, func(_ int, n kafka.Node) error {
-		dirs, err := r.poller.brokers.LogDirs(ctx, n)
+		dirs, err := r.reader.brokers.LogDirs(ctx, n)
 		if err != nil {
 			return err
 		}
@@ -76,7 +75,6 @@ func (r *pollState) refreshLogDirs(ctx context.Context, nodes []kafka.Node) {
 		known[n.ID].read = time.Now()
 		return nil
 	})
-	log := r.topicLogs()
 	for i, n := range due {
 		d := known[n.ID]
 		d.tried = r.Started
@@ -88,33 +86,20 @@ func (r *pollState) refreshLogDirs(ctx context.Context, nodes []kafka.Node) {
 			continue
 		}
 		for j := range d.dirs {
-			if r.poller.cfg.Probe.Enabled {
-				delete(d.dirs[j].Logs, r.poller.cfg.Probe.Topic)
+			if r.reader.cfg.Probe.Enabled {
+				delete(d.dirs[j].Logs, r.reader.cfg.Probe.Topic)
 			}
 			r.setCapacity(&d.dirs[j])
 		}
-		r.poller.disks.Observe(n.ID, d.dirs, d.read, log)
+		r.logDirsRead[n.ID] = d.read
 	}
 }
 
 // setCapacity sets the size of a volume that the broker does not report.
 func (r *pollState) setCapacity(d *cluster.LogDir) {
-	if capacity := int64(r.poller.cfg.Kafka.LogDirCapacity); d.Total == 0 && capacity > 0 && !d.Failed {
+	if capacity := int64(r.reader.cfg.Kafka.LogDirCapacity); d.Total == 0 && capacity > 0 && !d.Failed {
 		d.Total = capacity
 		d.Usable = max(capacity-d.Size(), 0)
-	}
-}
-
-// topicLogs returns what is known of the logs of topics.
-func (r *pollState) topicLogs() func(topic string) tracking.TopicLog {
-	metadata, _ := r.Metadata.Get()
-	return func(topic string) tracking.TopicLog {
-		t := metadata.Topic(topic)
-		if t == nil {
-			return tracking.TopicLog{}
-		}
-		isShortened := slices.ContainsFunc(t.Partitions, func(p cluster.Partition) bool { return !p.Start.Known() || p.Start.Int() > 0 })
-		return tracking.TopicLog{Settings: t.Settings, Whole: !isShortened}
 	}
 }
 
@@ -123,7 +108,7 @@ func (r *pollState) addLogDirs() {
 	sizes := map[string]cluster.TopicLogs{}
 	for i := range r.Brokers {
 		b := &r.Brokers[i]
-		known := r.poller.logDirs[b.ID]
+		known := r.reader.logDirs[b.ID]
 		if known == nil || r.Started.Sub(known.read) >= maxLogDirAge {
 			continue
 		}

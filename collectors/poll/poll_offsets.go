@@ -52,7 +52,7 @@ func (r *pollState) partitionsByLeader(metadata *cluster.TopicMetadata) map[int3
 	wanted := r.committedTopics()
 	for i := range metadata.Topics {
 		t := &metadata.Topics[i]
-		if !t.IsMonitored() || !wanted[t.Name] && !r.poller.cfg.Shard.Owns(t.Name) {
+		if !t.IsMonitored() || !wanted[t.Name] && !r.reader.cfg.Shard.Owns(t.Name) {
 			continue
 		}
 		for j := range t.Partitions {
@@ -72,7 +72,7 @@ func (r *pollState) partitionsByLeader(metadata *cluster.TopicMetadata) map[int3
 // committedTopics returns the topics with committed offsets. It is only needed with sharding.
 func (r *pollState) committedTopics() map[string]bool {
 	topics := map[string]bool{}
-	if groups, ok := r.Groups.Get(); ok && !r.poller.cfg.Shard.Whole() {
+	if groups, ok := r.Groups.Get(); ok && !r.reader.cfg.Shard.Whole() {
 		for i := range groups.Groups {
 			for _, t := range groups.Groups[i].Topics {
 				topics[t.Topic] = true
@@ -105,7 +105,7 @@ func (r *pollState) readLeader(
 ) error {
 	fault := func(err error) { a.faults = append(a.faults, brokerFault(n.ID, err)) }
 	for _, position := range []kafka.Position{kafka.Latest, kafka.Earliest} {
-		offsets, err := r.poller.brokers.ListOffsets(ctx, n, position, requested)
+		offsets, err := r.reader.brokers.ListOffsets(ctx, n, position, requested)
 		if err != nil {
 			return err // the second request would fail as well
 		}
@@ -175,10 +175,10 @@ func (r *pollState) readLastStable(ctx context.Context, n kafka.Node, metadata *
 			}
 		}
 	}
-	if len(requested) == 0 || !r.poller.brokers.Identity(n).StableOffsets {
+	if len(requested) == 0 || !r.reader.brokers.Identity(n).StableOffsets {
 		return nil
 	}
-	offsets, err := r.poller.brokers.ListOffsets(ctx, n, kafka.LastStable, requested)
+	offsets, err := r.reader.brokers.ListOffsets(ctx, n, kafka.LastStable, requested)
 	if err != nil {
 		return err
 	}
@@ -195,7 +195,7 @@ func (r *pollState) lookUpTimestamps(
 	requested := map[string]map[int32]time.Time{}
 	left := maxTimestampLookups
 	for topic, wanted := range r.lookups.Since {
-		isSupported := r.poller.brokers.Identity(n).Timestamps && r.isLocal(n, topic)
+		isSupported := r.reader.brokers.Identity(n).Timestamps && r.isLocal(n, topic)
 		for _, id := range led[topic] {
 			since, ok := wanted[id]
 			switch {
@@ -214,7 +214,7 @@ func (r *pollState) lookUpTimestamps(
 	if len(requested) == 0 {
 		return offsets, nil
 	}
-	response, err := r.poller.brokers.OffsetsSince(ctx, n, requested)
+	response, err := r.reader.brokers.OffsetsSince(ctx, n, requested)
 	if err != nil {
 		return offsets, err
 	}
@@ -269,7 +269,7 @@ func (r *pollState) lookUpWithBackoff(ctx context.Context, n kafka.Node, led map
 	if len(r.lookups.Since) == 0 {
 		return nil, nil
 	}
-	if last, ok := r.poller.failedLookups.Load(n.ID); ok && r.Started.Sub(last.(failedLookup).at) < timestampBackoff {
+	if last, ok := r.reader.failedLookups.Load(n.ID); ok && r.Started.Sub(last.(failedLookup).at) < timestampBackoff {
 		return nil, last.(failedLookup).err
 	}
 	ctx, cancelShare := withShare(ctx, 2)
@@ -278,9 +278,9 @@ func (r *pollState) lookUpWithBackoff(ctx context.Context, n kafka.Node, led map
 	defer cancel()
 	offsets, err := r.lookUpTimestamps(ctx, n, led)
 	if err == nil {
-		r.poller.failedLookups.Delete(n.ID)
+		r.reader.failedLookups.Delete(n.ID)
 	} else if !kafka.IsRetriable(err) {
-		r.poller.failedLookups.Store(n.ID, failedLookup{r.Started, err})
+		r.reader.failedLookups.Store(n.ID, failedLookup{r.Started, err})
 	}
 	return offsets, err
 }

@@ -18,10 +18,10 @@ import (
 // readEnsemble queries every ZooKeeper server, and one of them for the ensemble's members.
 // Members are not available without a quorum, and cannot change then.
 func (r *pollState) readEnsemble(ctx context.Context) (faults []cluster.Fault) {
-	r.Ensemble, faults = r.poller.ensemble.Read(ctx)
-	members, err := r.poller.registry.Members(ctx)
+	r.Ensemble, faults = r.reader.ensemble.Read(ctx)
+	members, err := r.reader.registry.Members(ctx)
 	if err == nil && isElecting(r.Ensemble) {
-		r.Ensemble, faults = r.poller.ensemble.Read(ctx)
+		r.Ensemble, faults = r.reader.ensemble.Read(ctx)
 	}
 	if err == nil {
 		r.Ensemble.Members = members
@@ -54,7 +54,7 @@ func (r *pollState) readRegistry(ctx context.Context) {
 		var requested time.Time
 		var electionErr error
 		var election sync.WaitGroup
-		election.Go(func() { requested, electionErr = r.poller.registry.PendingElection(ctx) })
+		election.Go(func() { requested, electionErr = r.reader.registry.PendingElection(ctx) })
 		brokers, err := r.readBrokersAndTopics(ctx)
 		election.Wait()
 		if err != nil {
@@ -83,7 +83,7 @@ func (r *pollState) readRegistry(ctx context.Context) {
 func (r *pollState) readBrokersAndTopics(ctx context.Context) (*zookeeper.Brokers, error) {
 	for attempt := 1; ; attempt++ {
 		started := time.Now()
-		brokers, err := r.poller.registry.Brokers(ctx)
+		brokers, err := r.reader.registry.Brokers(ctx)
 		if err != nil {
 			return nil, err
 		}
@@ -94,7 +94,7 @@ func (r *pollState) readBrokersAndTopics(ctx context.Context) (*zookeeper.Broker
 		}
 		partitions := cluster.Outcome{Started: time.Now()}
 		metadata, metadataErr := r.controllerMetadata(ctx, brokers)
-		topics, err := r.poller.registry.Topics(ctx, brokers, metadata)
+		topics, err := r.reader.registry.Topics(ctx, brokers, metadata)
 		if topics.BrokersChanged && attempt < maxRegistryReads && hasTime(ctx, 2*time.Since(started)) {
 			continue
 		}
@@ -113,7 +113,7 @@ func (r *pollState) readBrokersAndTopics(ctx context.Context) (*zookeeper.Broker
 		r.HiddenTopics = topics.Hidden
 		r.reassignments = topics.Reassignments
 		if metadataErr != nil { // it takes much longer
-			r.poller.log.Debug("Read partitions from ZooKeeper, controller metadata not usable", "err", metadataErr)
+			r.reader.log.Debug("Read partitions from ZooKeeper, controller metadata not usable", "err", metadataErr)
 		}
 		return brokers, nil
 	}
@@ -132,7 +132,7 @@ func (r *pollState) findMigratedBrokers(ctx context.Context) bool {
 		}
 		queried[n] = true
 		callCtx, cancel := withShare(ctx, maxMetadataBrokers)
-		reported, err := r.poller.brokers.Metadata(callCtx, n)
+		reported, err := r.reader.brokers.Metadata(callCtx, n)
 		cancel()
 		if err == nil && len(reported.Brokers) > 0 {
 			for _, b := range reported.Brokers {
@@ -168,7 +168,7 @@ func zooKeeperFaults(faults []cluster.Fault, err error) []cluster.Fault {
 
 // startProbe probes a broker at the address that it advertises on our listener.
 func (r *pollState) startProbe(b *cluster.Registration) {
-	if address, err := r.poller.address(b); err == nil {
+	if address, err := r.reader.address(b); err == nil {
 		r.probes.start(kafka.Node{ID: b.ID, Addr: address, Registration: b.Version})
 	}
 }
@@ -193,7 +193,7 @@ const minMetadataVersion = 5
 // stale, or because the controller is in KRaft mode. The error says why a request failed; it has
 // half of the remaining time.
 func (r *pollState) controllerMetadata(ctx context.Context, brokers *zookeeper.Brokers) (*cluster.TopicMetadata, error) {
-	if r.poller.metadataValidity.stale(time.Now(), r.poller.minInvalidTime) || len(brokers.Registrations) == 0 || brokers.KRaft {
+	if r.reader.metadataValidity.stale(time.Now(), r.reader.minInvalidTime) || len(brokers.Registrations) == 0 || brokers.KRaft {
 		return nil, nil
 	}
 	for _, b := range brokers.Registrations {

@@ -6,28 +6,10 @@ import (
 	"slices"
 	"time"
 
+	"github.com/evenkeel/evenkeel/internal/analysis"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/kafka"
-	"github.com/evenkeel/evenkeel/internal/tracking"
 )
-
-// Result is the snapshot of a poll and what changed since the previous one.
-type Result struct {
-	Snapshot *cluster.Snapshot
-	Started  []cluster.Problem
-	Resolved []cluster.Problem
-	Events   []string
-}
-
-// Settled reports whether the cluster has not changed since the previous poll and is not likely to
-// change soon: there is a controller, and all partitions have a leader.
-func (r *Result) Settled() bool {
-	if len(r.Started)+len(r.Resolved)+len(r.Events) > 0 {
-		return false
-	}
-	controller, known := r.Snapshot.Controller.Get()
-	return (controller.Exists || !known) && (r.Snapshot.Summary == nil || r.Snapshot.Summary.Offline == 0)
-}
 
 // IsPartial reports whether a poll did not read the registered brokers and partitions, although evenkeel may.
 func IsPartial(s *cluster.Snapshot) bool {
@@ -37,8 +19,8 @@ func IsPartial(s *cluster.Snapshot) bool {
 	})
 }
 
-func (r *pollState) finish() Result {
-	p := r.poller
+func (r *pollState) finish() analysis.Reading {
+	p := r.reader
 	s := r.Snapshot
 	s.Finished = time.Now()
 	if metadata, ok := s.Metadata.Get(); ok {
@@ -54,37 +36,21 @@ func (r *pollState) finish() Result {
 		s.Ensemble.Optional = s.Mode == cluster.ModeKRaft
 		s.Ensemble.Chroot = p.cfg.ZooKeeper.Chroot
 	}
-	if p.prober != nil {
-		p.prober.Report(s)
+	return analysis.Reading{
+		Snapshot:         s,
+		TimestampOffsets: r.timestampOffsets,
+		LogDirsRead:      r.logDirsRead,
+		Reassignments:    r.requestedReassignments(),
 	}
-	if metadata, ok := s.Metadata.Get(); ok {
-		r.addReassignments(metadata)
-		tracking.KeepUnhealthy(s, p.lastRead)
-		s.Summary = cluster.Summarize(metadata, s.Brokers)
-		p.lastRead = s
-	}
-	if p.FailedElection != nil {
-		s.FailedElection = p.FailedElection(s.Finished)
-	}
-	changes := tracking.Compare(r.prev, s)
-	s.History = p.counters.Observe(s, changes)
-	p.progress.Observe(s, r.timestampOffsets)
-	result := Result{Snapshot: s, Events: tracking.Events(r.prev, s, changes)}
-	s.Problems, result.Started, result.Resolved = p.problems.Update(s)
-	p.last.Store(s)
-	if p.prober != nil {
-		p.prober.Observe(s)
-	}
-	return result
 }
 
 // hideProbeTopic removes the topic of the probe, so that it counts nowhere.
 func (r *pollState) hideProbeTopic() {
 	metadata, ok := r.Metadata.Get()
-	if !ok || !r.poller.cfg.Probe.Enabled {
+	if !ok || !r.reader.cfg.Probe.Enabled {
 		return
 	}
-	r.ProbeTopic = metadata.Topic(r.poller.cfg.Probe.Topic)
+	r.ProbeTopic = metadata.Topic(r.reader.cfg.Probe.Topic)
 	if r.ProbeTopic == nil {
 		return
 	}
@@ -100,13 +66,13 @@ func (r *pollState) excludeTopics() {
 	if metadata, ok := r.Metadata.Get(); ok {
 		for i := range metadata.Topics {
 			t := &metadata.Topics[i]
-			t.Excluded = !r.poller.cfg.Topics.Match(t.Name)
+			t.Excluded = !r.reader.cfg.Topics.Match(t.Name)
 		}
 	}
 }
 
 // markRefused marks the errors of sources that the user has never been allowed to read.
-func (p *Poller) markRefused(outcomes map[cluster.Source]cluster.Outcome) {
+func (p *Reader) markRefused(outcomes map[cluster.Source]cluster.Outcome) {
 	for source, o := range outcomes {
 		switch {
 		case o.Err == nil:
@@ -118,19 +84,18 @@ func (p *Poller) markRefused(outcomes map[cluster.Source]cluster.Outcome) {
 	}
 }
 
-// addReassignments adds the reassignments that ZooKeeper requests. From Kafka 2.4, topics and controllers
+// requestedReassignments returns the reassignments that ZooKeeper requests. From Kafka 2.4, topics and controllers
 // tell which of them take place.
-func (r *pollState) addReassignments(metadata *cluster.TopicMetadata) {
-	if r.poller.registry == nil || r.Mode == cluster.ModeKRaft || r.recordsReassignments() {
-		return
+func (r *pollState) requestedReassignments() cluster.Reassignments {
+	metadata, ok := r.Metadata.Get()
+	if !ok || r.reader.registry == nil || r.Mode == cluster.ModeKRaft || r.recordsReassignments() {
+		return nil
 	}
 	requested, read := r.reassignments.Get()
 	if !read {
 		metadata.ReassignmentsUnknown = true
-		return
 	}
-	before, _ := r.poller.lastRead.Metadata.Get()
-	tracking.AddReassignments(metadata, before, requested)
+	return requested
 }
 
 // recordsReassignments reports whether the brokers record reassignments in the topics.

@@ -112,7 +112,7 @@ func isCoordinator(n kafka.Node, group string, offsets *cluster.Topic) bool {
 // readUnlisted reads the groups that the broker has not listed. If there are too many, it leaves out the newest:
 // most of them are not meant to last.
 func (g *coordinatedGroups) readUnlisted(ctx context.Context) {
-	unlisted := g.poller.groups.coordinatedBy(g.node, g.identity, g.metadata.Topic(offsetsTopic))
+	unlisted := g.reader.groups.coordinatedBy(g.node, g.identity, g.metadata.Topic(offsetsTopic))
 	unlisted = slices.DeleteFunc(unlisted, func(name string) bool {
 		_, isListed := g.monitored[name]
 		return isListed
@@ -130,11 +130,11 @@ func (g *coordinatedGroups) readUnlisted(ctx context.Context) {
 
 // readWithoutMembers reads the committed offsets of a group. A group without offsets no longer exists.
 func (g *coordinatedGroups) readWithoutMembers(ctx context.Context, name string) {
-	known := g.poller.groups[name]
+	known := g.reader.groups[name]
 	topics := slices.Collect(maps.Keys(known.topics))
 	allTopics := len(topics) == 0
 	if known.watched {
-		allTopics = g.Started.Sub(known.fullyRead) >= watchIntervals*g.poller.cfg.Poll.Interval
+		allTopics = g.Started.Sub(known.fullyRead) >= watchIntervals*g.reader.cfg.Poll.Interval
 	}
 	if allTopics {
 		topics = nil
@@ -150,7 +150,7 @@ func (g *coordinatedGroups) readWithoutMembers(ctx context.Context, name string)
 			return // offsets in this topic cannot be requested now
 		}
 	}
-	offsets, err := g.poller.brokers.CommittedOffsets(ctx, g.node, name, g.partitionsOf(topics))
+	offsets, err := g.reader.brokers.CommittedOffsets(ctx, g.node, name, g.partitionsOf(topics))
 	if err == nil && allTopics {
 		g.fullyRead = append(g.fullyRead, name)
 	}
@@ -182,15 +182,15 @@ func (r *pollState) readOldGroups(ctx context.Context) (old oldGroups) {
 			old = oldGroups{failed: true, faults: []cluster.Fault{{Target: "evenkeel", Reason: cluster.ReasonPanic, Err: panicked(v)}}}
 		}
 	}()
-	if r.poller.registry == nil || r.Mode == cluster.ModeKRaft {
+	if r.reader.registry == nil || r.Mode == cluster.ModeKRaft {
 		return old
 	}
-	if last := r.poller.oldGroups; !last.failed && r.Started.Sub(last.readAt) < r.poller.cfg.Poll.Interval*3/4 {
+	if last := r.reader.oldGroups; !last.failed && r.Started.Sub(last.readAt) < r.reader.cfg.Poll.Interval*3/4 {
 		return last
 	}
 	var err error
 	old.readAt = r.Started
-	old.OldGroups, old.faults, err = r.poller.registry.OldGroups(ctx, r.poller.wantsGroup)
+	old.OldGroups, old.faults, err = r.reader.registry.OldGroups(ctx, r.reader.wantsGroup)
 	if err != nil {
 		old.failed = true
 		old.faults = append(old.faults, cluster.Fault{Target: "znode /consumers", Reason: zookeeper.Reason(err), Err: err})
@@ -202,7 +202,7 @@ func (r *pollState) readOldGroups(ctx context.Context) (old oldGroups) {
 func (r *pollState) addOldGroups(groups []cluster.OldGroup) {
 	for _, g := range groups {
 		if len(g.Topics) == 0 {
-			r.poller.groups.add(g.Name, r.Started, g.Subscribed...)
+			r.reader.groups.add(g.Name, r.Started, g.Subscribed...)
 		}
 	}
 }

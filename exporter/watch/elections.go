@@ -38,13 +38,11 @@ func (w *Watcher) useRebalancer() {
 		Save:       func(s rebalance.State) error { return save(func(r *state.Rebalance) { r.State = s }) },
 		Persistent: file.Persistent(),
 	}
-	w.lock = UseLock(&opts, w.poller, w.Config.Rebalance.LockPath, kept)
+	w.lock = useLock(&opts, w.reader, w.Config.Rebalance.LockPath, kept)
 	if _, ok := w.lock.(*kafka.GroupLock); ok && w.Config.Rebalance.Mode != config.ModeAuto {
 		opts.Store = kept.newStore() // only mode auto joins the group
 	}
 	w.Rebalancer = rebalance.NewRunner(opts)
-	w.poller.HasExcluded = w.Rebalancer.HasExcluded
-	w.poller.FailedElection = w.Rebalancer.Journal.LastFailure
 }
 
 // runElections runs the rebalancer in the background until stop is called, which waits until the
@@ -84,16 +82,20 @@ func (f StateFile) newStore() *rebalance.Store {
 // UseLock sets the options that depend on how instances coordinate: through ZooKeeper, or through
 // a group if there is none. It returns nil if path is empty.
 func UseLock(opts *rebalance.Options, poller *poll.Poller, path string, file StateFile) Lock {
-	opts.Elect = poller.Elect
+	return useLock(opts, poller.Reader, path, file)
+}
+
+func useLock(opts *rebalance.Options, reader *poll.Reader, path string, file StateFile) Lock {
+	opts.Elect = reader.Elect
 	if path == "" {
 		opts.Store = file.newStore()
 		return nil
 	}
-	if lock := poller.ZooKeeperLock(path, processName()); lock != nil {
+	if lock := reader.ZooKeeperLock(path, processName()); lock != nil {
 		opts.Lock = lock
 		opts.Store = &rebalance.Store{Data: lock}
 		opts.CheckAccess = func(ctx context.Context, s *cluster.Snapshot) error {
-			return lock.CheckAccess(ctx, poller.WritesElections(s))
+			return lock.CheckAccess(ctx, reader.WritesElections(s))
 		}
 		return lock
 	}
@@ -110,7 +112,7 @@ func UseLock(opts *rebalance.Options, poller *poll.Poller, path string, file Sta
 		group.State = file.State.Marshal()
 		group.Version = file.State.Revision
 	}
-	lock := poller.GroupLock(group)
+	lock := reader.GroupLock(group)
 	store.Data = lock
 	store.Persistent = lock.Persistent
 	opts.Lock = lock

@@ -6,13 +6,14 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"runtime/debug"
 	"sync/atomic"
 	"time"
 
+	builtin "github.com/evenkeel/evenkeel/alerts"
 	"github.com/evenkeel/evenkeel/collectors"
 	"github.com/evenkeel/evenkeel/collectors/poll"
 	"github.com/evenkeel/evenkeel/exporter/state"
+	"github.com/evenkeel/evenkeel/internal/analysis"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/history"
@@ -44,7 +45,9 @@ type Watcher struct {
 	Rebalancer *rebalance.Runner // nil if another shard runs the elections
 	History    *history.History  // of the last hours
 
-	poller     *poll.Poller
+	reader     *poll.Reader
+	analysis   *analysis.Analysis // nil before the first poll and after a failed one
+	table      problems.Alerts
 	prober     *probe.Prober // nil if this instance does not probe
 	lock       Lock          // of the rebalancer; nil if this is the only instance
 	exposition *collectors.Exposition
@@ -56,8 +59,9 @@ type Watcher struct {
 	connected  bool                          // the first successful poll was logged
 	current    atomic.Pointer[Published]
 	complete   atomic.Pointer[cluster.Snapshot] // see LastComplete
-	lastPoll   atomic.Pointer[time.Time]        // end of the last poll, or the start
-	reached    atomic.Bool                      // a broker has responded since the start
+	lastPoll   atomic.Pointer[time.Time]        // end of the last poll that succeeded, or the start
+	failures   atomic.Pointer[Failures]
+	reached    atomic.Bool // a broker has responded since the start
 
 	warnedOfMemory atomic.Bool
 	stopElections  func()
@@ -68,14 +72,19 @@ type Watcher struct {
 // New returns the watcher of a cluster. It does nothing until Start.
 func New(cfg config.Cluster, file *state.File, encoder *metrics.Encoder, alerts Alerts, log *slog.Logger) (*Watcher, error) {
 	log = log.With("kafka_cluster", cfg.Name)
-	poller, err := poll.New(cfg, file.Cluster(cfg.Name).Memory, log)
+	table, err := builtin.Table(cfg.AlertOverrides)
+	if err != nil {
+		return nil, fmt.Errorf("cluster %s: %w", cfg.Name, err)
+	}
+	reader, err := poll.NewReader(cfg, file.Cluster(cfg.Name).Memory, log)
 	if err != nil {
 		return nil, fmt.Errorf("cluster %s: %w", cfg.Name, err)
 	}
 	w := &Watcher{
 		Config:     cfg,
 		History:    history.New(),
-		poller:     poller,
+		reader:     reader,
+		table:      table,
 		exposition: collectors.NewExposition(cfg, encoder, log),
 		alerts:     alerts,
 		log:        log,
@@ -84,10 +93,11 @@ func New(cfg config.Cluster, file *state.File, encoder *metrics.Encoder, alerts 
 		requests:   make(chan chan<- *cluster.Snapshot),
 		done:       make(chan struct{}),
 	}
+	w.failures.Store(&Failures{})
 	if cfg.Shard.First() {
 		w.useRebalancer()
 		if cfg.Probe.Enabled {
-			w.prober = poller.UseProber(w.isActive)
+			w.prober = reader.NewProber(w.isActive)
 		}
 	}
 	return w, nil
@@ -138,8 +148,8 @@ func (w *Watcher) Stop() {
 // run polls at the interval and after events, one poll at a time.
 func (w *Watcher) run(ctx context.Context) {
 	defer close(w.done)
-	defer w.poller.Close()
-	w.poller.Notify = w.notify
+	defer w.reader.Close()
+	w.reader.Notify = w.notify
 	scheduler := newPollScheduler(w.Config.Poll.Interval)
 	for {
 		trigger, request, ok := w.wait(ctx, scheduler)
@@ -148,8 +158,7 @@ func (w *Watcher) run(ctx context.Context) {
 		}
 		scheduler.begin(trigger, time.Now())
 		s, settled := w.poll(ctx, trigger)
-		scheduler.end(trigger, settled, s != nil && poll.IsPartial(s), time.Now())
-		w.setLastPoll(time.Now())
+		scheduler.end(trigger, settled, s == nil || poll.IsPartial(s), time.Now())
 		if request != nil {
 			request <- s
 		}
@@ -172,15 +181,15 @@ func (w *Watcher) setLastPoll(t time.Time) { w.lastPoll.Store(&t) }
 // maxMissedPolls is after how many intervals without a poll the polling counts as stuck.
 const maxMissedPolls = 5
 
-// Healthy returns an error if the polling is stuck: no poll has ended for several intervals,
-// successfully or not. An unreachable cluster is no error.
+// Healthy returns an error if the polling is stuck: for several intervals, polls have failed or not
+// ended. A poll that finds the cluster unreachable has not failed.
 func (w *Watcher) Healthy(now time.Time) error {
 	last := w.lastPoll.Load()
 	if last == nil {
 		return nil // not started
 	}
 	if age := now.Sub(*last); age > maxMissedPolls*(w.Config.Poll.Interval+w.Config.Poll.Timeout) {
-		return fmt.Errorf("cluster %s: no poll has ended for %s", w.Config.Name, age.Round(time.Second))
+		return fmt.Errorf("cluster %s: no poll has succeeded for %s", w.Config.Name, age.Round(time.Second))
 	}
 	return nil
 }
@@ -233,46 +242,6 @@ func (w *Watcher) notify(t cluster.Trigger) {
 	}
 }
 
-// poll polls the cluster, publishes the result and returns it. Settled reports whether the
-// cluster has stopped changing. After a panic the previous snapshot stays published.
-func (w *Watcher) poll(ctx context.Context, trigger cluster.Trigger) (s *cluster.Snapshot, settled bool) {
-	defer func() {
-		if v := recover(); v != nil {
-			w.log.Error("Poll failed", "err", fmt.Sprint("panic: ", v), "stack", string(debug.Stack()))
-		}
-	}()
-	result := w.poller.Poll(ctx, trigger)
-	if ctx.Err() != nil {
-		return nil, false // canceled: the result is incomplete
-	}
-	w.Handle(result)
-	return result.Snapshot, result.Settled()
-}
-
-// Handle records and publishes the result of a poll, and evaluates the alerting rules.
-func (w *Watcher) Handle(r poll.Result) {
-	w.History.Observe(r.Snapshot)
-	w.logChanges(r)
-	if w.Rebalancer != nil {
-		w.Rebalancer.Observe(r.Snapshot)
-	}
-	encoded, err := w.exposition.Encode(r.Snapshot, w.alerts.Uses)
-	if err != nil {
-		w.log.Error("Failed to encode snapshot", "err", err)
-		return
-	}
-	// Write the first result soon, in case this process is killed again and again.
-	important := w.current.Load() == nil || len(r.Started)+len(r.Resolved) > 0
-	w.state.Update(w.Config.Name, important, func(c *state.Cluster) {
-		c.Addresses = w.Config.Addresses()
-		c.Memory = w.poller.Memory(r.Snapshot)
-	})
-	published := encoded
-	published.Samples = nil // only for alerting rules
-	w.Publish(&Published{Snapshot: r.Snapshot, Encoded: published})
-	w.alerts.Observe(r.Snapshot, encoded)
-}
-
 // Publish replaces the published snapshot.
 func (w *Watcher) Publish(p *Published) {
 	w.current.Store(p)
@@ -284,87 +253,6 @@ func (w *Watcher) Publish(p *Published) {
 	if p.Snapshot.Reachable() {
 		w.reached.Store(true)
 	}
-}
-
-// logChanges logs events and started or resolved problems, and adds them to the history. Problems
-// that are normal for a moment, such as a source that cannot be read while a broker fails, are only
-// logged.
-func (w *Watcher) logChanges(r poll.Result) {
-	at := r.Snapshot.Finished
-	if !w.connected && r.Snapshot.Reachable() && r.Snapshot.Metadata.OK() {
-		w.connected = true
-		w.log.Info("Connected to cluster", "overview", problems.Overview(r.Snapshot))
-	}
-	for _, event := range r.Events {
-		w.log.Info("Cluster changed", "event", event)
-		w.History.Add(at, event, false)
-	}
-	w.logLosses(r.Snapshot.History.Losses)
-	for _, problem := range r.Started {
-		w.logProblem(&problem)
-		if problem.Severity != cluster.SeverityInfo {
-			w.History.Add(at, problem.Summary(), true)
-		}
-	}
-	for _, problem := range r.Resolved {
-		resolved := "resolved: " + problem.Text
-		attrs := []any{"alert", problem.Alert, "summary", problem.Text}
-		if !problem.OrEarlier {
-			duration := at.Sub(problem.Since).Round(time.Second)
-			attrs = append(attrs, "duration", duration)
-			resolved = fmt.Sprintf("resolved after %s: %s", duration, problem.Text)
-		}
-		w.log.Info("Problem resolved", attrs...)
-		if problem.Severity != cluster.SeverityInfo {
-			w.History.Add(at, resolved, false)
-		}
-	}
-}
-
-// maxLoggedLosses limits how many partitions a poll logs that lost messages.
-const maxLoggedLosses = 100
-
-func (w *Watcher) logLosses(losses []cluster.Loss) {
-	logged := losses[:min(len(losses), maxLoggedLosses)]
-	for i := range logged {
-		w.logLoss(&logged[i])
-	}
-	if others := len(losses) - len(logged); others > 0 {
-		w.log.Warn("More partitions lost messages", "partitions", others)
-	}
-}
-
-func (w *Watcher) logLoss(l *cluster.Loss) {
-	attrs := []any{"topic", l.Topic, "partition", l.Partition}
-	if l.OldLeader != cluster.NoLeader {
-		attrs = append(attrs, "old_leader", l.OldLeader)
-	}
-	attrs = append(attrs, "new_leader", l.NewLeader)
-	if l.Before.Known() {
-		attrs = append(attrs, "offset_before", l.Before.Int())
-	}
-	if l.After.Known() {
-		attrs = append(attrs, "offset_after", l.After.Int())
-	}
-	message := "Log truncated"
-	if l.Unclean {
-		message = "Unclean leader election"
-	}
-	w.log.Warn(message, attrs...)
-}
-
-func (w *Watcher) logProblem(p *cluster.Problem) {
-	level := map[cluster.Severity]slog.Level{cluster.SeverityCritical: slog.LevelError, cluster.SeverityWarning: slog.LevelWarn}[p.Severity]
-	attrs := []any{"alert", p.Alert, "severity", p.Severity, "summary", p.Summary()}
-	if !p.OrEarlier {
-		attrs = append(attrs, "since", p.Since.UTC().Format(time.RFC3339))
-	}
-	for _, a := range []struct{ key, value string }{{"reason", p.Reason}, {"err", p.Detail}, {"action", p.Action}} {
-		if a.value != "" {
-			attrs = append(attrs, a.key, a.value)
-		}
-	}
-	w.log.Log(context.Background(), level, "Problem started", attrs...)
 }
 
 // Current returns the published snapshot, nil before the first poll. Fresh reports whether

@@ -15,7 +15,9 @@ import (
 	"github.com/evenkeel/evenkeel/collectors/poll"
 	"github.com/evenkeel/evenkeel/exporter/snapshottest"
 	"github.com/evenkeel/evenkeel/exporter/state"
+	"github.com/evenkeel/evenkeel/internal/analysis"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/metrics"
 	"github.com/evenkeel/evenkeel/internal/rebalance"
@@ -55,7 +57,7 @@ const (
 func TestPublishLogsChanges(t *testing.T) {
 	var log strings.Builder
 	w := newTestWatcher(t, unreachable, everySecond, slog.New(slog.NewTextHandler(&log, nil)))
-	defer w.poller.Close()
+	defer w.reader.Close()
 	w.Handle(poll.Result{
 		Snapshot: &cluster.Snapshot{Cluster: "a", Finished: time.Now()},
 		Started: []cluster.Problem{
@@ -78,7 +80,7 @@ func TestMemoryWarning(t *testing.T) {
 	defer debug.SetMemoryLimit(debug.SetMemoryLimit(-1))
 	var log strings.Builder
 	w := newTestWatcher(t, unreachable, everySecond, slog.New(slog.NewTextHandler(&log, nil)))
-	defer w.poller.Close()
+	defer w.reader.Close()
 	w.freeMemory()
 	if log.Len() > 0 {
 		t.Errorf("without a limit: %s", &log)
@@ -94,7 +96,7 @@ func TestMemoryWarning(t *testing.T) {
 func TestLossesAreLogged(t *testing.T) {
 	var log strings.Builder
 	w := newTestWatcher(t, unreachable, everySecond, slog.New(slog.NewTextHandler(&log, nil)))
-	defer w.poller.Close()
+	defer w.reader.Close()
 	losses := []cluster.Loss{
 		{Topic: "t", Partition: 1, Unclean: true, OldLeader: cluster.NoLeader, NewLeader: 2, Before: cluster.OffsetAt(9)},
 		{Topic: "t", Partition: 3, OldLeader: 0, NewLeader: 2, Before: cluster.OffsetAt(9), After: cluster.OffsetAt(0)},
@@ -113,12 +115,15 @@ func TestLossesAreLogged(t *testing.T) {
 
 func TestExcludedBrokerIsNoProblem(t *testing.T) {
 	w := newTestWatcher(t, unreachable, everySecond+`}, rebalance: {lock_path: ""`, slog.New(slog.DiscardHandler))
-	defer w.poller.Close()
+	defer w.reader.Close()
 	if _, err := w.Rebalancer.Execute(t.Context(), rebalance.Command{Action: rebalance.Exclude, Broker: 3, For: time.Hour}); err != nil {
 		t.Fatal(err)
 	}
-	if !w.poller.HasExcluded(3) || w.poller.HasExcluded(1) {
-		t.Error("the poller does not know which broker is excluded")
+	for preferred, want := range map[int32]int{3: 0, 1: 1} {
+		moved := clustertest.Partitions(clustertest.Part(0, []int32{preferred, 0}, 0, []int32{preferred, 0}))
+		w.startAnalysis()
+		s := w.analyze(analysis.Reading{Snapshot: clustertest.NewSnapshot(0, moved, clustertest.Brokers("up up up up")...)}).Snapshot
+		clustertest.Equal(t, fmt.Sprint("imbalanced partitions of broker ", preferred), s.History.Imbalanced, want)
 	}
 }
 
@@ -126,14 +131,14 @@ func TestExcludedBrokerIsNoProblem(t *testing.T) {
 func TestFailedElectionIsProblem(t *testing.T) {
 	t.Parallel()
 	w := newTestWatcher(t, unreachable, everySecond, slog.New(slog.DiscardHandler))
-	defer w.poller.Close()
+	defer w.reader.Close()
 	w.Rebalancer.Journal.Add(rebalance.Run{Ended: time.Now(), Result: rebalance.Failed, Counts: map[rebalance.PartitionResult]int{rebalance.NotRestored: 1}})
 	restarted, err := New(w.Config, w.state, metrics.NewEncoder(), w.alerts, w.log)
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer restarted.poller.Close()
-	s := restarted.poller.Poll(t.Context(), cluster.TriggerInterval).Snapshot
+	defer restarted.reader.Close()
+	s, _ := restarted.poll(t.Context(), cluster.TriggerInterval)
 	if !slices.ContainsFunc(s.Problems, func(p cluster.Problem) bool { return p.Alert == "EvenkeelElectionFailed" }) {
 		t.Errorf("problems %v", s.Problems)
 	}
@@ -188,7 +193,7 @@ func TestRegistrationsSurviveKill(t *testing.T) {
 	t.Parallel()
 	path := filepath.Join(t.TempDir(), "state.json")
 	killed := newTestWatcher(t, unreachable, everySecond, slog.New(slog.DiscardHandler))
-	defer killed.poller.Close()
+	defer killed.reader.Close()
 	file, err := state.Open(path, killed.log)
 	if err != nil {
 		t.Fatal(err)
@@ -221,18 +226,6 @@ func TestRegistrationsSurviveKill(t *testing.T) {
 	waitForPolls(t, w, cluster.TriggerInterval, 1)
 	if since := w.current.Load().Snapshot.History.RegisteredSince[7]; !since.Equal(registered) {
 		t.Errorf("registered since %s, want %s", since, registered)
-	}
-}
-
-func TestPanicInPollIsLogged(t *testing.T) {
-	var log strings.Builder
-	w := newTestWatcher(t, unreachable, everySecond, slog.New(slog.NewTextHandler(&log, nil)))
-	w.poller.Close()
-	w.poller = nil // causes the panic
-	w.poll(t.Context(), cluster.TriggerInterval)
-	snapshottest.Contains(t, log.String(), `msg="Poll failed" kafka_cluster=a err="panic: `)
-	if w.current.Load() != nil {
-		t.Error("a poll that panicked was published")
 	}
 }
 

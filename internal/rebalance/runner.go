@@ -108,9 +108,9 @@ func NewRunner(opts Options) *Runner {
 // Observe adds a snapshot. It must be called with all snapshots in order. It does not block.
 func (r *Runner) Observe(s *cluster.Snapshot) {
 	r.mu.Lock()
+	defer r.mu.Unlock()
 	r.observer.Observe(s)
 	r.last = s
-	r.mu.Unlock()
 	signal(r.polled)
 }
 

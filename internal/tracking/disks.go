@@ -293,3 +293,15 @@ func growsUntil(since, now time.Time, l TopicLog) time.Time {
 		return until
 	}
 }
+
+// TopicLogs returns what metadata says about the logs of topics. The metadata may be nil.
+func TopicLogs(metadata *cluster.TopicMetadata) func(topic string) TopicLog {
+	return func(topic string) TopicLog {
+		t := metadata.Topic(topic)
+		if t == nil {
+			return TopicLog{}
+		}
+		isShortened := slices.ContainsFunc(t.Partitions, func(p cluster.Partition) bool { return !p.Start.Known() || p.Start.Int() > 0 })
+		return TopicLog{Settings: t.Settings, Whole: !isShortened}
+	}
+}

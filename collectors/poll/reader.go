@@ -1,0 +1,326 @@
+package poll
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"maps"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/analysis"
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/kafka"
+	"github.com/evenkeel/evenkeel/internal/probe"
+	"github.com/evenkeel/evenkeel/internal/security"
+	"github.com/evenkeel/evenkeel/internal/tracking"
+	"github.com/evenkeel/evenkeel/internal/zookeeper"
+)
+
+// Reader reads one cluster, and has the connections for elections and locks. It does not judge what it reads; see
+// [analysis.Analysis]. Reads must not overlap.
+type Reader struct {
+	// Notify is called whenever the cluster may have changed since the last poll: a ZooKeeper watch
+	// fired, the session was lost, or a broker connection was lost. It is called from several
+	// goroutines and must not block. It may be nil, and must be set before the first poll.
+	Notify func(cluster.Trigger)
+
+	cfg            config.Cluster
+	clusterID      string         // as last read; "" if unknown
+	ensemble       ensembleReader // nil without ZooKeeper, like registry
+	registry       registryReader
+	brokers        brokerClient
+	electionClient elector
+	lock           *zookeeper.Lock // nil if this is the only instance, or without ZooKeeper
+	clientOptions  kafka.Options
+	log            *slog.Logger
+
+	last atomic.Pointer[cluster.Snapshot] // empty before the first poll
+
+	known              tracking.KnownBrokers
+	groups             knownGroups
+	workers            map[string]kafka.ListedGroup // groups that do not consume topics
+	offsetsTopicHidden bool                         // in the last poll, brokers listed groups but not the offsets topic
+	failedLookups      sync.Map                     // failedLookup by leader
+	retriable          retriableErrors
+	oldGroups          oldGroups
+	metadataValidity   metadataValidity
+	minInvalidTime     time.Duration           // minimum time for which metadata is invalid after a controller loss, if ZooKeeper is available
+	listeners          []string                // detected listeners, the preferred ones first
+	sessionTimeout     time.Duration           // how long controllers wait for a broker; 0 if unknown
+	offsetsRetention   time.Duration           // offsets.retention.minutes; 0 if unknown
+	deadAddresses      []kafka.Node            // bootstrap addresses that did not answer in the last poll
+	permitted          map[cluster.Source]bool // sources that could once be read
+	configs            topicConfigs
+	logDirs            map[int32]*logDirs // by broker
+	configFaults       []cluster.Fault    // of the last time that settings were read
+	polls              int                // number of polls so far
+	requests           *requestCounter
+	closers            []func() // close the connections
+}
+
+// NewReader returns a reader of the cluster, with what an earlier one remembered. It does not connect before the
+// first poll. An error means that the configuration is invalid.
+func NewReader(cfg config.Cluster, saved Memory, log *slog.Logger) (*Reader, error) {
+	login, err := kafka.NewLogin(cfg.Kafka.SASL)
+	if err != nil {
+		return nil, err
+	}
+	p := newReader(cfg, saved, log)
+	p.clientOptions = kafka.Options{
+		Observe:       p.requests.observe,
+		Dial:          security.Dialer(cfg.Kafka.TLS),
+		Login:         login,
+		LoginNetworks: cfg.Kafka.SASL.Networks,
+	}
+	electionClient := kafka.NewClient(p.clientOptions)
+	p.electionClient = electionClient
+	opts := p.clientOptions
+	opts.Lost = p.brokerLost
+	brokers := kafka.NewClient(opts)
+	p.brokers = brokers
+	p.closers = append(p.closers, electionClient.Close, brokers.Close)
+	p.minInvalidTime = max(minInvalid, invalidPolls*cfg.Poll.Interval)
+	if cfg.ZooKeeper != nil {
+		p.connectZooKeeper(*cfg.ZooKeeper)
+	}
+	return p, nil
+}
+
+func (p *Reader) connectZooKeeper(cfg config.ZooKeeper) {
+	opts := p.sessionOptions(cfg)
+	opts.Changed = p.zooKeeperChanged
+	session := zookeeper.NewSession(opts)
+	p.ensemble = zookeeper.NewEnsemble(cfg.Servers, zookeeper.EnsembleOptions{Dial: opts.Dial, AdminPort: cfg.AdminServerPort})
+	p.registry = session
+	p.closers = append(p.closers, session.Close)
+}
+
+// ZooKeeperLock returns a lock that only one instance of evenkeel can hold, nil without ZooKeeper.
+// [Reader.Elect] then writes elections to ZooKeeper only while this instance holds it. The caller
+// must close the lock.
+func (p *Reader) ZooKeeperLock(path, holder string) *zookeeper.Lock {
+	if p.cfg.ZooKeeper == nil {
+		return nil
+	}
+	p.lock = zookeeper.NewLock(p.sessionOptions(*p.cfg.ZooKeeper), path, holder)
+	return p.lock
+}
+
+// GroupLock returns a lock for clusters without ZooKeeper. The caller sets everything but the
+// coordinator in the options, and must close the lock.
+func (p *Reader) GroupLock(opts kafka.GroupLockOptions) *kafka.GroupLock {
+	opts.Coordinator = p.coordinator
+	return kafka.NewGroupLock(kafka.NewClient(p.clientOptions), opts)
+}
+
+// NewProber returns a prober with the reader's login. IsActive reports whether it may write. The caller must start
+// and stop it.
+func (p *Reader) NewProber(isActive func() bool) *probe.Prober {
+	return probe.New(probe.Options{Config: p.cfg.Probe, Client: p.clientOptions, IsActive: isActive, Logger: p.log})
+}
+
+// coordinator returns the coordinator of a group according to the last poll, or any broker if the
+// offsets topic does not exist.
+func (p *Reader) coordinator(group string) (n kafka.Node, exists bool, err error) {
+	s := p.last.Load()
+	if s.Finished.IsZero() {
+		return n, false, errors.New("cluster has not been polled yet")
+	}
+	metadata, ok := s.Metadata.Get()
+	if !ok {
+		return n, false, dependsOn(cluster.SourcePartitions)
+	}
+	topic := metadata.Topic(offsetsTopic)
+	var partition *cluster.Partition
+	if topic != nil {
+		partition = topic.Partition(kafka.CoordinatorPartition(group, int32(len(topic.Partitions))))
+	}
+	for i := range s.Brokers {
+		if b := &s.Brokers[i]; b.Probe.Answered() && (topic == nil || partition != nil && partition.LeaderKnown() && partition.Leader == b.ID) {
+			return kafka.NodeOf(b), topic != nil, nil
+		}
+	}
+	return n, false, fmt.Errorf("the coordinator of group %q is unknown or does not respond", group)
+}
+
+func (p *Reader) sessionOptions(cfg config.ZooKeeper) zookeeper.SessionOptions {
+	return zookeeper.SessionOptions{
+		Servers: cfg.Servers, Chroot: cfg.Chroot, Dial: zookeeper.DialFunc(security.Dialer(cfg.TLS)), Auth: zookeeper.NewAuth(cfg), Log: p.log,
+	}
+}
+
+// newReader returns a reader without clients.
+func newReader(cfg config.Cluster, saved Memory, log *slog.Logger) *Reader {
+	p := &Reader{
+		cfg:       cfg,
+		log:       log,
+		clusterID: saved.ID,
+		known:     saved.Brokers,
+		groups:    newKnownGroups(cfg),
+		workers:   map[string]kafka.ListedGroup{},
+		configs:   topicConfigs{},
+		permitted: map[cluster.Source]bool{},
+		requests:  newRequestCounter(),
+	}
+	p.last.Store(&cluster.Snapshot{})
+	for name, memory := range saved.Groups {
+		p.groups.add(name, memory.Known, memory.Topics...)
+	}
+	return p
+}
+
+// Save adds what the reader remembers to what an analysis has saved.
+func (p *Reader) Save(saved Memory) Memory {
+	saved.ID = p.clusterID
+	saved.Brokers = p.known
+	for name, m := range saved.Groups {
+		if known := p.groups[name]; known != nil && len(known.topics) > 0 {
+			m.Topics = slices.Sorted(maps.Keys(known.topics))
+			saved.Groups[name] = m
+		}
+	}
+	return saved
+}
+
+// checkID forgets the cluster of earlier polls, or of an earlier run, if another one now has its
+// address. The brokers of the former would be reported as down.
+func (r *pollState) checkID() {
+	p := r.reader
+	if r.ClusterID == "" || r.ClusterID == p.clusterID {
+		return
+	}
+	if p.clusterID != "" {
+		p.log.Warn("Another cluster has this address now: forgetting the brokers and problems of the former one",
+			"former_id", p.clusterID, "id", r.ClusterID)
+		p.known = nil
+		p.logDirs = nil
+		r.prev = &cluster.Snapshot{}
+	}
+	p.clusterID = r.ClusterID
+}
+
+// Close closes all connections.
+func (p *Reader) Close() {
+	for _, closeClient := range p.closers {
+		closeClient()
+	}
+}
+
+// Share of the poll timeout by which each stage has to end. Time that a stage does not use is
+// available to the next ones.
+const (
+	stage1Share = 0.5
+	stage2Share = 0.75
+)
+
+// Read reads the state of the cluster, and the offsets that the analysis asks for. It returns by the poll timeout,
+// or shortly after ctx ends, with what was read until then.
+func (p *Reader) Read(ctx context.Context, trigger cluster.Trigger, lookups tracking.OffsetLookups) analysis.Reading {
+	started := time.Now()
+	ctx, cancel := context.WithDeadline(ctx, started.Add(p.cfg.Poll.Timeout))
+	defer cancel()
+	prev := p.last.Load()
+	r := &pollState{
+		Snapshot: &cluster.Snapshot{
+			Cluster:         p.cfg.Name,
+			Trigger:         trigger,
+			Started:         started,
+			Outcomes:        map[cluster.Source]cluster.Outcome{},
+			Mode:            prev.Mode, // until brokers report another one
+			LeaderRebalance: prev.LeaderRebalance,
+		},
+		reader:      p,
+		prev:        prev,
+		lookups:     lookups,
+		logDirsRead: map[int32]time.Time{},
+	}
+	r.stage(ctx, stage2Share, func(probing context.Context) {
+		// Probes may outlast the first stage, so that brokers found late have time to answer.
+		r.probes = newBrokerProbes(probing, p.brokers, time.Duration(float64(p.cfg.Poll.Timeout)*stage1Share))
+		r.stage(ctx, stage1Share, r.runStage1)
+		r.finishProbes()
+		r.readQuorum(probing)
+	})
+	// Read committed offsets before end offsets, so that lag cannot become negative.
+	r.stage(ctx, stage2Share, r.readGroups)
+	r.readOffsets(ctx)
+	r.readConfigs(ctx)
+	r.readLogDirs(ctx)
+	p.polls++
+	return r.finish()
+}
+
+// Observe keeps the snapshot of the last read, once the analysis has completed it. The next read starts from it.
+func (p *Reader) Observe(s *cluster.Snapshot) { p.last.Store(s) }
+
+// ensembleReader queries all ZooKeeper servers.
+type ensembleReader interface {
+	Read(ctx context.Context) (*cluster.Ensemble, []cluster.Fault)
+}
+
+// registryReader reads what Kafka stores in ZooKeeper. ElectPreferred is the only method that
+// writes.
+type registryReader interface {
+	Brokers(ctx context.Context) (*zookeeper.Brokers, error)
+	Topics(ctx context.Context, brokers *zookeeper.Brokers, metadata *cluster.TopicMetadata) (zookeeper.Topics, error)
+	Members(ctx context.Context) ([]cluster.Member, error)
+	TopicConfigs(ctx context.Context, topics []string) (map[string]map[string]string, []cluster.Fault, error)
+	PendingElection(ctx context.Context) (time.Time, error)
+	ElectPreferred(ctx context.Context, requested map[string][]int32) (written map[string][]int32, err error)
+	OldGroups(ctx context.Context, match func(group string) bool) (zookeeper.OldGroups, []cluster.Fault, error)
+}
+
+// brokerClient sends requests to brokers.
+type brokerClient interface {
+	Identity(n kafka.Node) kafka.Identity
+	Probe(ctx context.Context, n kafka.Node) (time.Duration, error)
+	Metadata(ctx context.Context, n kafka.Node) (*kafka.Metadata, error)
+	DescribeCluster(ctx context.Context, n kafka.Node) (*kafka.ClusterDescription, error)
+	Reassignments(ctx context.Context, n kafka.Node) (kafka.Moves, error)
+	Quorum(ctx context.Context, n kafka.Node) (*cluster.Quorum, error)
+	EligibleLeaders(ctx context.Context, n kafka.Node, topics []string) ([]kafka.EligibleLeaders, error)
+	Features(ctx context.Context, n kafka.Node) (map[string]cluster.Feature, error)
+	BrokerConfig(ctx context.Context, n kafka.Node, name string) (string, error)
+	TopicConfigs(ctx context.Context, n kafka.Node, topics []string, settings ...string) (map[string]map[string]string, map[string]error, error)
+	ListGroups(ctx context.Context, n kafka.Node) ([]kafka.ListedGroup, error)
+	DescribeGroups(ctx context.Context, n kafka.Node, groupType string, groups []string) (map[string]kafka.DescribedGroup, error)
+	CommittedOffsets(ctx context.Context, n kafka.Node, group string, requested map[string][]int32) ([]cluster.GroupOffsets, error)
+	CommittedOffsetsOf(ctx context.Context, n kafka.Node, groups []string) (map[string]kafka.GroupCommits, error)
+	ShareGroupOffsets(ctx context.Context, n kafka.Node, groups []string) (map[string]kafka.GroupCommits, error)
+	ListOffsets(ctx context.Context, n kafka.Node, position kafka.Position, requested map[string][]int32) (kafka.LogOffsets, error)
+	LogDirs(ctx context.Context, n kafka.Node) ([]cluster.LogDir, error)
+	OffsetsSince(ctx context.Context, n kafka.Node, requested map[string]map[int32]time.Time) (kafka.Offsets, error)
+	Retain(nodes []kafka.Node)
+}
+
+// elector triggers elections. It uses its own connections, since an election may take long and
+// would delay the requests of a poll.
+type elector interface {
+	ElectPreferred(ctx context.Context, n kafka.Node, requested map[string][]int32, confirm func() error) (map[string]map[int32]error, error)
+	Retain(nodes []kafka.Node)
+}
+
+func (p *Reader) signal(t cluster.Trigger) {
+	if p.Notify != nil {
+		p.Notify(t)
+	}
+}
+
+// closingTime is how long a killed process may take to close all of its sockets. Before that, its
+// listener still accepts connections, only to reset them.
+const closingTime = 100 * time.Millisecond
+
+func (p *Reader) brokerLost(n kafka.Node) {
+	p.log.Debug("Connection lost", "broker", n)
+	time.AfterFunc(closingTime, func() { p.signal(cluster.TriggerLost) })
+}
+
+func (p *Reader) zooKeeperChanged(what string) {
+	p.log.Debug("ZooKeeper watch fired", "path", what)
+	p.signal(cluster.TriggerWatch)
+}

@@ -1,0 +1,93 @@
+package watch
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"time"
+
+	"github.com/evenkeel/evenkeel/collectors/poll"
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/problems"
+)
+
+// logChanges logs events and started or resolved problems, and adds them to the history. Problems
+// that are normal for a moment, such as a source that cannot be read while a broker fails, are only
+// logged.
+func (w *Watcher) logChanges(r poll.Result) {
+	at := r.Snapshot.Finished
+	if !w.connected && r.Snapshot.Reachable() && r.Snapshot.Metadata.OK() {
+		w.connected = true
+		w.log.Info("Connected to cluster", "overview", problems.Overview(r.Snapshot))
+	}
+	for _, event := range r.Events {
+		w.log.Info("Cluster changed", "event", event)
+		w.History.Add(at, event, false)
+	}
+	w.logLosses(r.Snapshot.History.Losses)
+	for _, problem := range r.Started {
+		w.logProblem(&problem)
+		if problem.Severity != cluster.SeverityInfo {
+			w.History.Add(at, problem.Summary(), true)
+		}
+	}
+	for _, problem := range r.Resolved {
+		resolved := "resolved: " + problem.Text
+		attrs := []any{"alert", problem.Alert, "summary", problem.Text}
+		if !problem.OrEarlier {
+			duration := at.Sub(problem.Since).Round(time.Second)
+			attrs = append(attrs, "duration", duration)
+			resolved = fmt.Sprintf("resolved after %s: %s", duration, problem.Text)
+		}
+		w.log.Info("Problem resolved", attrs...)
+		if problem.Severity != cluster.SeverityInfo {
+			w.History.Add(at, resolved, false)
+		}
+	}
+}
+
+// maxLoggedLosses limits how many partitions a poll logs that lost messages.
+const maxLoggedLosses = 100
+
+func (w *Watcher) logLosses(losses []cluster.Loss) {
+	logged := losses[:min(len(losses), maxLoggedLosses)]
+	for i := range logged {
+		w.logLoss(&logged[i])
+	}
+	if others := len(losses) - len(logged); others > 0 {
+		w.log.Warn("More partitions lost messages", "partitions", others)
+	}
+}
+
+func (w *Watcher) logLoss(l *cluster.Loss) {
+	attrs := []any{"topic", l.Topic, "partition", l.Partition}
+	if l.OldLeader != cluster.NoLeader {
+		attrs = append(attrs, "old_leader", l.OldLeader)
+	}
+	attrs = append(attrs, "new_leader", l.NewLeader)
+	if l.Before.Known() {
+		attrs = append(attrs, "offset_before", l.Before.Int())
+	}
+	if l.After.Known() {
+		attrs = append(attrs, "offset_after", l.After.Int())
+	}
+	message := "Log truncated"
+	if l.Unclean {
+		message = "Unclean leader election"
+	}
+	w.log.Warn(message, attrs...)
+}
+
+func (w *Watcher) logProblem(p *cluster.Problem) {
+	level := map[cluster.Severity]slog.Level{cluster.SeverityCritical: slog.LevelError, cluster.SeverityWarning: slog.LevelWarn}[p.Severity]
+	attrs := []any{"alert", p.Alert, "severity", p.Severity, "summary", p.Summary()}
+	if !p.OrEarlier {
+		attrs = append(attrs, "since", p.Since.UTC().Format(time.RFC3339))
+	}
+	for _, a := range []struct{ key, value string }{{"reason", p.Reason}, {"err", p.Detail}, {"action", p.Action}} {
+		if a.value != "" {
+			attrs = append(attrs, a.key, a.value)
+		}
+	}
+	w.log.Log(context.Background(), level, "Problem started", attrs...)
+}

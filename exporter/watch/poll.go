@@ -1,0 +1,120 @@
+package watch
+
+import (
+	"context"
+	"fmt"
+	"runtime/debug"
+	"time"
+
+	"github.com/evenkeel/evenkeel/collectors/poll"
+	"github.com/evenkeel/evenkeel/exporter/state"
+	"github.com/evenkeel/evenkeel/internal/analysis"
+	"github.com/evenkeel/evenkeel/internal/cluster"
+)
+
+// Failures are the polls that failed because of a bug in evenkeel.
+type Failures struct {
+	Total int
+	// InARow counts the failures since the last poll that succeeded.
+	InARow int
+	Last   time.Time
+	Err    error
+}
+
+// Failures returns the polls that have failed since the start.
+func (w *Watcher) Failures() Failures { return *w.failures.Load() }
+
+// poll polls the cluster, publishes the result and returns it. Settled reports whether the
+// cluster has stopped changing. After a panic the previous snapshot stays published.
+func (w *Watcher) poll(ctx context.Context, trigger cluster.Trigger) (s *cluster.Snapshot, settled bool) {
+	defer func() {
+		if v := recover(); v != nil {
+			w.fail(fmt.Errorf("panic: %v", v))
+		}
+	}()
+	if w.analysis == nil {
+		w.startAnalysis()
+	}
+	reading := w.reader.Read(ctx, trigger, w.analysis.Lookups())
+	if ctx.Err() != nil {
+		return nil, false // canceled: the reading is incomplete
+	}
+	result := w.analyze(reading)
+	w.Handle(result)
+	return result.Snapshot, result.Settled()
+}
+
+// startAnalysis starts from what was last saved. If that has not helped after a panic, it starts from nothing.
+func (w *Watcher) startAnalysis() {
+	w.analysis = analysis.New(w.Config, w.table)
+	if w.Failures().InARow < 2 {
+		w.analysis.Restore(w.state.Cluster(w.Config.Name).Memory, time.Now())
+	}
+}
+
+// analyze adds what the rebalancer and the prober know to a reading, and judges it.
+func (w *Watcher) analyze(reading analysis.Reading) analysis.Result {
+	s := reading.Snapshot
+	if w.Rebalancer != nil {
+		reading.HasExcluded = w.Rebalancer.HasExcluded
+		s.FailedElection = w.Rebalancer.Journal.LastFailure(s.Finished)
+	}
+	if w.prober != nil {
+		w.prober.Report(s)
+	}
+	return w.analysis.Update(reading)
+}
+
+// fail records a failed poll. It drops the analysis, which the poll may have left half updated.
+func (w *Watcher) fail(err error) {
+	w.log.Error("Poll failed", "err", err, "stack", string(debug.Stack()))
+	w.analysis = nil
+	before := w.Failures()
+	w.failures.Store(&Failures{Total: before.Total + 1, InARow: before.InARow + 1, Last: time.Now(), Err: err})
+}
+
+// succeed records a poll whose snapshot was published.
+func (w *Watcher) succeed() {
+	failures := w.Failures()
+	failures.InARow = 0
+	w.failures.Store(&failures)
+	w.setLastPoll(time.Now())
+}
+
+// Handle records and publishes the result of a poll, and evaluates the alerting rules.
+func (w *Watcher) Handle(r poll.Result) {
+	w.reader.Observe(r.Snapshot)
+	w.History.Observe(r.Snapshot)
+	w.logChanges(r)
+	if w.Rebalancer != nil {
+		w.Rebalancer.Observe(r.Snapshot)
+	}
+	if w.prober != nil {
+		w.prober.Observe(r.Snapshot)
+	}
+	encoded, err := w.exposition.Encode(r.Snapshot, w.alerts.Uses)
+	if err != nil {
+		w.fail(err)
+		return
+	}
+	w.save(r)
+	published := encoded
+	published.Samples = nil // only for alerting rules
+	w.Publish(&Published{Snapshot: r.Snapshot, Encoded: published})
+	w.alerts.Observe(r.Snapshot, encoded)
+	w.succeed()
+}
+
+// save stores what has to survive a restart, or a panic in a later poll.
+func (w *Watcher) save(r poll.Result) {
+	if w.analysis == nil {
+		w.startAnalysis()
+	}
+	saved := w.reader.Save(w.analysis.Save(r.Snapshot))
+	// Write the first result soon, in case this process is killed again and again.
+	important := w.current.Load() == nil || len(r.Started)+len(r.Resolved) > 0
+	w.state.Update(w.Config.Name, important, func(c *state.Cluster) {
+		c.Addresses = w.Config.Addresses()
+		c.Memory = saved
+	})
+}

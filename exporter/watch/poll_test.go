@@ -1,0 +1,60 @@
+package watch
+
+import (
+	"log/slog"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/evenkeel/evenkeel/exporter/snapshottest"
+	"github.com/evenkeel/evenkeel/internal/analysis"
+	"github.com/evenkeel/evenkeel/internal/cluster"
+)
+
+// TestPanicCostsOnePoll checks that the next poll continues with the problems that were saved.
+func TestPanicCostsOnePoll(t *testing.T) {
+	var log strings.Builder
+	w := newTestWatcher(t, unreachable, everySecond, slog.New(slog.NewTextHandler(&log, nil)))
+	defer w.reader.Close()
+	before, _ := w.poll(t.Context(), cluster.TriggerInterval)
+	w.analysis = new(analysis.Analysis) // causes the panic
+	if s, _ := w.poll(t.Context(), cluster.TriggerInterval); s != nil || w.current.Load().Snapshot != before {
+		t.Error("a poll that panicked was published")
+	}
+	snapshottest.Contains(t, log.String(), `msg="Poll failed" kafka_cluster=a err="panic: `)
+	after, _ := w.poll(t.Context(), cluster.TriggerInterval)
+	if after == nil || !after.Problems[0].Since.Equal(before.Problems[0].Since) {
+		t.Fatalf("after the panic: %+v, want the problems %v", after, before.Problems)
+	}
+	if failures := w.Failures(); failures.Total != 1 || failures.InARow != 0 {
+		t.Errorf("failures: %+v", failures)
+	}
+}
+
+// TestSecondPanicDropsSavedState covers a panic that the saved state causes.
+func TestSecondPanicDropsSavedState(t *testing.T) {
+	w := newTestWatcher(t, unreachable, everySecond, slog.New(slog.DiscardHandler))
+	defer w.reader.Close()
+	before, _ := w.poll(t.Context(), cluster.TriggerInterval)
+	for range 2 {
+		w.analysis = new(analysis.Analysis)
+		w.poll(t.Context(), cluster.TriggerInterval)
+	}
+	after, _ := w.poll(t.Context(), cluster.TriggerInterval)
+	if !after.Problems[0].Since.Equal(after.Finished) {
+		t.Errorf("the problem of %s was restored", before.Finished)
+	}
+}
+
+func TestFailedPollsAreNoProgress(t *testing.T) {
+	w := newTestWatcher(t, unreachable, "interval: 50ms, timeout: 50ms", slog.New(slog.DiscardHandler))
+	w.Rebalancer.Journal = nil // causes a panic in every poll
+	w.Start()
+	defer w.Stop()
+	snapshottest.Eventually(t, "the watcher is not healthy", func() bool { return w.Healthy(time.Now()) != nil })
+	failed := w.Failures().Total
+	snapshottest.Eventually(t, "another poll fails", func() bool { return w.Failures().Total > failed })
+	if w.Healthy(time.Now()) == nil {
+		t.Error("healthy again after a poll that failed")
+	}
+}

@@ -1,0 +1,122 @@
+// Package analysis judges what polls have read. It adds to each snapshot what only several polls show, and the
+// problems. It sends no requests, so an [Analysis] can be replaced without losing a connection.
+package analysis
+
+import (
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/problems"
+	"github.com/evenkeel/evenkeel/internal/tracking"
+)
+
+// Analysis follows one cluster from poll to poll. It is not safe for concurrent use.
+type Analysis struct {
+	cfg    config.Cluster
+	alerts problems.Alerts
+
+	clusterID string
+	// previous and lastWithMetadata are empty snapshots until there is one.
+	previous         *cluster.Snapshot
+	lastWithMetadata *cluster.Snapshot
+
+	counters *tracking.Counters
+	progress *tracking.Progress
+	disks    *tracking.Disks
+	problems *problems.Tracker
+}
+
+// Reading is what one poll has read.
+type Reading struct {
+	Snapshot *cluster.Snapshot
+	// TimestampOffsets are the responses to [Analysis.Lookups].
+	TimestampOffsets []tracking.TimestampOffset
+	// LogDirsRead contains the brokers whose log directories this poll has read, and when.
+	LogDirsRead map[int32]time.Time
+	// Reassignments are requested in ZooKeeper. They are nil if the topics show what is being moved.
+	Reassignments cluster.Reassignments
+	// HasExcluded reports whether a command has excluded a broker from elections. It may be nil.
+	HasExcluded func(broker int32) bool
+}
+
+// Result is the snapshot of a poll and what changed since the previous one.
+type Result struct {
+	Snapshot *cluster.Snapshot
+	Started  []cluster.Problem
+	Resolved []cluster.Problem
+	Events   []string
+}
+
+// Settled reports whether the cluster has not changed since the previous poll and is not likely to
+// change soon: there is a controller, and all partitions have a leader.
+func (r *Result) Settled() bool {
+	if len(r.Started)+len(r.Resolved)+len(r.Events) > 0 {
+		return false
+	}
+	controller, known := r.Snapshot.Controller.Get()
+	return (controller.Exists || !known) && (r.Snapshot.Summary == nil || r.Snapshot.Summary.Offline == 0)
+}
+
+// New returns an analysis that knows nothing about the cluster yet.
+func New(cfg config.Cluster, alerts problems.Alerts) *Analysis {
+	a := &Analysis{cfg: cfg, alerts: alerts, counters: tracking.NewCounters()}
+	a.counters.SlowQueue = alerts["ZooKeeperSlow"].Threshold
+	a.Restore(Saved{}, time.Now())
+	return a
+}
+
+// Lookups returns the offsets that the next poll should request in addition.
+func (a *Analysis) Lookups() tracking.OffsetLookups { return a.progress.Lookups() }
+
+// Update completes the snapshot of a reading, which must not be published before. After a panic, the analysis
+// must not be used again.
+func (a *Analysis) Update(r Reading) Result {
+	s := r.Snapshot
+	a.checkID(s)
+	a.observeDisks(s, r.LogDirsRead)
+	if metadata, ok := s.Metadata.Get(); ok {
+		before, _ := a.lastWithMetadata.Metadata.Get()
+		tracking.AddReassignments(metadata, before, r.Reassignments)
+		tracking.KeepUnhealthy(s, a.lastWithMetadata)
+		s.Summary = cluster.Summarize(metadata, s.Brokers)
+		a.lastWithMetadata = s
+	}
+	a.counters.Excluded = a.excluded(r.HasExcluded)
+	changes := tracking.Compare(a.previous, s)
+	s.History = a.counters.Observe(s, changes)
+	a.progress.Observe(s, r.TimestampOffsets)
+	result := Result{Snapshot: s, Events: tracking.Events(a.previous, s, changes)}
+	s.Problems, result.Started, result.Resolved = a.problems.Update(s)
+	a.previous = s
+	return result
+}
+
+// checkID forgets the cluster of earlier polls if another one has its address now.
+func (a *Analysis) checkID(s *cluster.Snapshot) {
+	if s.ClusterID == "" {
+		return
+	}
+	if a.clusterID != "" && a.clusterID != s.ClusterID {
+		a.Restore(Saved{}, s.Finished)
+	}
+	a.clusterID = s.ClusterID
+}
+
+// observeDisks adds the forecasts to the log directories that were just read.
+func (a *Analysis) observeDisks(s *cluster.Snapshot, read map[int32]time.Time) {
+	metadata, _ := s.Metadata.Get()
+	for broker, at := range read {
+		a.disks.Observe(broker, s.Broker(broker).LogDirs, at, tracking.TopicLogs(metadata))
+	}
+}
+
+// excluded returns which preferred leaders the configuration or a command excludes from elections.
+func (a *Analysis) excluded(byCommand func(broker int32) bool) func(topic string, preferred int32) bool {
+	return func(topic string, preferred int32) bool {
+		if a.cfg.Rebalance.Excludes(topic, preferred) {
+			return true
+		}
+		return byCommand != nil && byCommand(preferred)
+	}
+}

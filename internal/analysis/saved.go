@@ -1,0 +1,45 @@
+package analysis
+
+import (
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/problems"
+	"github.com/evenkeel/evenkeel/internal/tracking"
+)
+
+// Saved is what the state file contains of the polls of a cluster. It is immutable. The reader of the cluster adds
+// what it needs itself: the brokers, and the topics of groups.
+type Saved struct {
+	// ID is the one that Kafka has given the cluster. It is empty if unknown.
+	ID       string                          `json:"id,omitempty"`
+	Brokers  tracking.KnownBrokers           `json:"known_brokers"`
+	Problems problems.Saved                  `json:"problems,omitzero"`
+	History  cluster.SavedHistory            `json:"history,omitzero"`
+	Groups   map[string]tracking.GroupMemory `json:"groups,omitempty"`
+	Disks    tracking.SavedDisks             `json:"disks,omitempty"`
+}
+
+// Save returns what has to survive a restart. The snapshot is that of the last update.
+func (a *Analysis) Save(s *cluster.Snapshot) Saved {
+	return Saved{
+		ID:       a.clusterID,
+		Problems: problems.Saved{At: s.Finished, Problems: s.Problems},
+		History:  s.History.SavedHistory,
+		Groups:   a.progress.Memory(),
+		Disks:    a.disks.Saved(),
+	}
+}
+
+// Restore replaces what the analysis knows about the cluster. Only the counters of the metrics stay.
+func (a *Analysis) Restore(saved Saved, now time.Time) {
+	a.clusterID = saved.ID
+	a.previous = &cluster.Snapshot{}
+	a.lastWithMetadata = &cluster.Snapshot{}
+	a.counters.Restore(saved.History, now)
+	a.progress = tracking.NewProgress(a.cfg.Poll.Interval)
+	a.progress.Restore(saved.Groups, now)
+	a.disks = tracking.NewDisks(saved.Disks)
+	a.problems = &problems.Tracker{Table: a.alerts}
+	a.problems.Restore(saved.Problems, now)
+}
