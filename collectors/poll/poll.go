@@ -155,7 +155,7 @@ func brokerFault(id int32, err error) cluster.Fault {
 	if errors.Is(err, errPanic) {
 		reason = cluster.ReasonPanic
 	}
-	return cluster.Fault{Target: fmt.Sprintf("broker %d", id), Reason: reason, Err: err}
+	return cluster.Fault{Target: cluster.BrokerTarget(id), Reason: reason, Err: err}
 }
 
 // errPanic is the error of a recovered panic.

@@ -150,8 +150,8 @@ func TestMinISROfDeletedTopics(t *testing.T) {
 func TestMinISRWithoutPermission(t *testing.T) {
 	f := newKRaft()
 	f.refused = map[string]error{
-		"test":       fmt.Errorf("topic test: %w", sarama.ErrTopicAuthorizationFailed),
-		offsetsTopic: fmt.Errorf("topic o: %w", sarama.ErrTopicAuthorizationFailed),
+		"test":               fmt.Errorf("topic test: %w", sarama.ErrTopicAuthorizationFailed),
+		cluster.OffsetsTopic: fmt.Errorf("topic o: %w", sarama.ErrTopicAuthorizationFailed),
 	}
 	p := kraftPoller(t, f)
 	s := p.poll(t)
@@ -176,7 +176,7 @@ func TestMinISROfNewTopic(t *testing.T) {
 	f.refused = map[string]error{"test": sarama.ErrUnknownTopicOrPartition}
 	p := kraftPoller(t, f)
 	s := p.poll(t)
-	if o := s.Outcomes[cluster.SourceConfigs]; o.Err != nil || len(o.Faults) != 0 || minISROf(t, s, "test") != 0 || minISROf(t, s, offsetsTopic) != 1 {
+	if o := s.Outcomes[cluster.SourceConfigs]; o.Err != nil || len(o.Faults) != 0 || minISROf(t, s, "test") != 0 || minISROf(t, s, cluster.OffsetsTopic) != 1 {
 		t.Errorf("got outcome %+v", o)
 	}
 	f.refused = nil
@@ -222,8 +222,8 @@ func TestInvalidMinISR(t *testing.T) {
 		f := newKRaft()
 		f.configs["test"] = invalid
 		s := kraftPoller(t, f).poll(t)
-		if minISROf(t, s, "test") != 0 || minISROf(t, s, offsetsTopic) != 1 {
-			t.Errorf("%q: got min.insync.replicas %d, and %d for the other topic", invalid, minISROf(t, s, "test"), minISROf(t, s, offsetsTopic))
+		if minISROf(t, s, "test") != 0 || minISROf(t, s, cluster.OffsetsTopic) != 1 {
+			t.Errorf("%q: got min.insync.replicas %d, and %d for the other topic", invalid, minISROf(t, s, "test"), minISROf(t, s, cluster.OffsetsTopic))
 		}
 	}
 }
@@ -241,7 +241,7 @@ func TestMinISRFromZooKeeper(t *testing.T) {
 		"only topic setting":        {znode: "2", test: 2},
 		"damaged znode":             {znode: "2", brokers: 1, damaged: map[string]bool{"hidden": true}, test: 2, known: true, faults: 1},
 		"invalid":                   {znode: "x", brokers: 1, hidden: 1, known: true, faults: 1},
-		"only damaged znodes":       {brokers: 1, damaged: map[string]bool{"hidden": true, "test": true, offsetsTopic: true}, faults: 3},
+		"only damaged znodes":       {brokers: 1, damaged: map[string]bool{"hidden": true, "test": true, cluster.OffsetsTopic: true}, faults: 3},
 	} {
 		f := newFake()
 		f.znodes = map[string]string{"test": c.znode}

@@ -15,10 +15,6 @@ import (
 	"github.com/evenkeel/evenkeel/internal/kafka"
 )
 
-// offsetsTopic contains the committed offsets. Before it exists there are no groups, and
-// requests for one would create it.
-const offsetsTopic = "__consumer_offsets"
-
 func (r *pollState) readGroups(ctx context.Context) {
 	r.source(cluster.SourceGroups, func() ([]cluster.Fault, error) {
 		faults, err := r.readCoordinators(ctx)
@@ -77,7 +73,7 @@ func (r *pollState) joinGroups(all []coordinatedGroups, errs []error, old oldGro
 	metadata, _ := r.Metadata.Get()
 	for i := range all {
 		// Groups imply that the topic exists but is hidden.
-		if all[i].listed > 0 && metadata.Topic(offsetsTopic) == nil {
+		if all[i].listed > 0 && metadata.Topic(cluster.OffsetsTopic) == nil {
 			hidden = true
 		}
 		if errs[i] != nil {
@@ -93,6 +89,7 @@ func (r *pollState) joinGroups(all []coordinatedGroups, errs []error, old oldGro
 	r.HiddenTopics = r.HiddenTopics || hidden && r.reader.offsetsTopicHidden
 	r.reader.offsetsTopicHidden = hidden
 	limited := false
+	var incomplete []int32
 	for i := range all {
 		for group, topics := range all[i].topics {
 			r.reader.groups.add(group, r.Started, topics...)
@@ -107,16 +104,20 @@ func (r *pollState) joinGroups(all []coordinatedGroups, errs []error, old oldGro
 			r.reader.groups.remove(group)
 		}
 		limited = limited || all[i].truncated
+		if all[i].incomplete {
+			incomplete = append(incomplete, all[i].node.ID)
+		}
 	}
 	r.reader.oldGroups = old
 	r.addOldGroups(old.Groups)
 	r.Groups = cluster.NewResult(&cluster.Groups{
-		Groups:           mergeGroups(all),
-		Limited:          limited,
-		OffsetsRetention: r.offsetsRetention(),
-		Old:              old.Groups,
-		OldLimited:       old.Limited,
-		OldUnknown:       old.failed,
+		Groups:             mergeGroups(all),
+		FailedCoordinators: incomplete,
+		Limited:            limited,
+		OffsetsRetention:   r.offsetsRetention(),
+		Old:                old.Groups,
+		OldLimited:         old.Limited,
+		OldUnknown:         old.failed,
 	})
 	return faults, nil
 }
@@ -173,18 +174,20 @@ type coordinatedGroups struct {
 	node       kafka.Node
 	identity   kafka.Identity
 
-	faults    []cluster.Fault // the first of each reason
-	truncated bool            // there are more unlisted groups than are read
-	listed    int             // number of listed groups of all protocol types
-	groups    []cluster.Group
-	topics    map[string][]string          // by group: topics that it consumes
-	deleted   []string                     // unlisted groups without committed offsets
-	fullyRead []string                     // unlisted groups whose offsets were requested for all topics
-	monitored map[string]kafka.ListedGroup // by name
+	faults     []cluster.Fault // the first of each reason
+	incomplete bool            // a group may be missing because of an error
+	truncated  bool            // there are more unlisted groups than are read
+	listed     int             // number of listed groups of all protocol types
+	groups     []cluster.Group
+	topics     map[string][]string          // by group: topics that it consumes
+	deleted    []string                     // unlisted groups without committed offsets
+	fullyRead  []string                     // unlisted groups whose offsets were requested for all topics
+	monitored  map[string]kafka.ListedGroup // by name
 }
 
 // failGroup adds the error of a single group, unless it was deleted or another broker coordinates it now.
 func (g *coordinatedGroups) failGroup(err error) {
+	g.incomplete = g.incomplete || errors.Is(err, kafka.ErrNotCoordinator)
 	if !kafka.HasNoGroup(err) {
 		g.fail(err)
 	}
@@ -193,6 +196,7 @@ func (g *coordinatedGroups) failGroup(err error) {
 // fail adds an error. A coordinator that is loading fails all of its groups, which should be one
 // fault.
 func (g *coordinatedGroups) fail(err error) {
+	g.incomplete = true
 	fault := brokerFault(g.node.ID, err)
 	if !slices.ContainsFunc(g.faults, func(f cluster.Fault) bool { return f.Reason == fault.Reason }) {
 		g.faults = append(g.faults, fault)
@@ -269,7 +273,7 @@ func (r *pollState) rememberWorkers() {
 // deletedGroups returns remembered groups that are no longer listed. Kafka soon deletes a group
 // without members and offsets, but continues to describe it.
 func (g *coordinatedGroups) deletedGroups(listed []kafka.ListedGroup) (deleted []kafka.ListedGroup) {
-	offsets := g.metadata.Topic(offsetsTopic)
+	offsets := g.metadata.Topic(cluster.OffsetsTopic)
 	if offsets == nil {
 		return nil
 	}

@@ -135,7 +135,7 @@ func (p *Reader) coordinator(group string) (n kafka.Node, exists bool, err error
 	if !ok {
 		return n, false, dependsOn(cluster.SourcePartitions)
 	}
-	topic := metadata.Topic(offsetsTopic)
+	topic := metadata.Topic(cluster.OffsetsTopic)
 	var partition *cluster.Partition
 	if topic != nil {
 		partition = topic.Partition(kafka.CoordinatorPartition(group, int32(len(topic.Partitions))))

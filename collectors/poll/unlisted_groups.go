@@ -112,7 +112,7 @@ func isCoordinator(n kafka.Node, group string, offsets *cluster.Topic) bool {
 // readUnlisted reads the groups that the broker has not listed. If there are too many, it leaves out the newest:
 // most of them are not meant to last.
 func (g *coordinatedGroups) readUnlisted(ctx context.Context) {
-	unlisted := g.reader.groups.coordinatedBy(g.node, g.identity, g.metadata.Topic(offsetsTopic))
+	unlisted := g.reader.groups.coordinatedBy(g.node, g.identity, g.metadata.Topic(cluster.OffsetsTopic))
 	unlisted = slices.DeleteFunc(unlisted, func(name string) bool {
 		_, isListed := g.monitored[name]
 		return isListed

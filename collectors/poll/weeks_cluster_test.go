@@ -70,7 +70,7 @@ func newSimulatedCluster() *simulatedCluster {
 			{ID: 2, LogEnd: cluster.OffsetAt(7)},
 		},
 	}
-	s.addTopic(offsetsTopic, 0, 0)
+	s.addTopic(cluster.OffsetsTopic, 0, 0)
 	return s
 }
 
@@ -261,7 +261,7 @@ func (s *simulatedCluster) TopicConfigs(
 }
 
 func (s *simulatedCluster) ListGroups(_ context.Context, n kafka.Node) (listed []kafka.ListedGroup, err error) {
-	if n.ID != s.topics[offsetsTopic].leader {
+	if n.ID != s.topics[cluster.OffsetsTopic].leader {
 		return nil, nil
 	}
 	for _, name := range slices.Sorted(maps.Keys(s.groups)) {

@@ -122,7 +122,7 @@ func (c *current) QuorumTitle() string {
 }
 
 // problem returns the problem with a key, or nil.
-func (c *current) problem(key string) *cluster.Problem {
+func (c *current) problem(key cluster.ProblemKey) *cluster.Problem {
 	if c.Snapshot == nil {
 		return nil
 	}

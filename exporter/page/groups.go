@@ -27,14 +27,14 @@ func groupRows(s *cluster.Snapshot) []groupRow {
 	if !ok {
 		return nil
 	}
-	severities := map[string]cluster.Severity{}
+	severities := map[cluster.ProblemKey]cluster.Severity{}
 	for _, p := range s.Problems {
 		severities[p.Key] = p.Severity
 	}
 	summaries := api.SummarizeGroups(s, groups)
 	rows := make([]groupRow, 0, len(summaries)+len(groups.Old))
 	for _, g := range summaries {
-		row := groupRow{GroupSummary: g, Class: severityClasses[severities["group "+g.Group]]}
+		row := groupRow{GroupSummary: g, Class: severityClasses[severities[cluster.GroupKey(g.Group)]]}
 		switch {
 		case row.Class != classPlain:
 		case g.Status == cluster.StatusOK:

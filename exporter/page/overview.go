@@ -56,7 +56,7 @@ func overview(c *current, _ *http.Request) (any, error) {
 func (o *overviewContent) addProblems(c *current) {
 	for i := range c.Snapshot.Problems {
 		p := c.problemCard(&c.Snapshot.Problems[i])
-		if p.Key == "imbalance" {
+		if p.Key.Kind == cluster.KindImbalance {
 			if e := c.elections(); e != nil {
 				p.Outlook = e.outlook(c.Now)
 			}
@@ -167,9 +167,9 @@ func (c *current) read(f history.Figure) (value float64, known bool) {
 
 // tileClass returns the class of the problems that a figure counts.
 func (c *current) tileClass(f history.Figure, value float64) string {
-	worst := func(prefix string) string {
+	worst := func(kind cluster.ProblemKind) string {
 		for _, p := range c.problems() { // the worst first
-			if strings.HasPrefix(p.Key, prefix) {
+			if p.Key.Kind == kind {
 				return severityClasses[p.Severity]
 			}
 		}
@@ -177,7 +177,7 @@ func (c *current) tileClass(f history.Figure, value float64) string {
 	}
 	switch {
 	case f == history.BrokersUp:
-		return worst("broker ")
+		return worst(cluster.KindBroker)
 	case value == 0:
 		return classPlain
 	case f == history.OfflinePartitions || f == history.UnderMinISRPartitions:
@@ -185,7 +185,7 @@ func (c *current) tileClass(f history.Figure, value float64) string {
 	case f == history.UnderReplicatedPartitions && c.Worst() != nil:
 		return classWarn
 	case f == history.StuckGroups:
-		return worst("group ")
+		return worst(cluster.KindGroup)
 	default:
 		return classPlain
 	}

@@ -34,7 +34,7 @@ func (c *current) problemCard(p *cluster.Problem) problemCard {
 	card := problemCard{
 		Problem: *p,
 		Class:   severityClasses[p.Severity],
-		Runbook: runbookPath(p.Alert, c.Name, p.Key),
+		Runbook: runbookPath(p.Alert, c.Name, p.Key.String()),
 		Firing:  api.FormatAlert(p.ActiveAlerts(), c.Now),
 	}
 	if !p.Observed {
@@ -83,7 +83,7 @@ func runbookPath(alert, cluster, problem string) string {
 }
 
 // problemCards returns the current problems with these keys.
-func (c *current) problemCards(keys ...string) (cards []problemCard) {
+func (c *current) problemCards(keys ...cluster.ProblemKey) (cards []problemCard) {
 	for _, key := range keys {
 		if p := c.problem(key); p != nil {
 			cards = append(cards, c.problemCard(p))

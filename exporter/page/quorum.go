@@ -41,8 +41,15 @@ type nodeRow struct {
 	Lag  *int64
 }
 
+// quorumProblems are the problems that the view shows.
+var quorumProblems = []cluster.ProblemKey{
+	{Kind: cluster.KindEnsemble},
+	{Kind: cluster.KindLeaders},
+	{Kind: cluster.KindController},
+}
+
 func quorum(c *current, _ *http.Request) (any, error) {
-	content := quorumContent{Controller: "unknown", Problems: c.problemCards("ensemble", "ensemble leaders", "controller")}
+	content := quorumContent{Controller: "unknown", Problems: c.problemCards(quorumProblems...)}
 	if c.Snapshot == nil {
 		content.Reason = c.NoData()
 		return content, nil

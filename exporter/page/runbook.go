@@ -46,7 +46,7 @@ func (h *Handler) runbook(w http.ResponseWriter, r *http.Request) {
 		l.Cluster = h.current(watcher, l.Now)
 		names = l.Cluster.placeholders()
 		for _, p := range l.Cluster.problemsOf(l.Title) {
-			if key := r.URL.Query().Get("problem"); key != "" && key != p.Key {
+			if key := r.URL.Query().Get("problem"); key != "" && key != p.Key.String() {
 				continue
 			}
 			content.Problems = append(content.Problems, l.Cluster.problemCard(&p))
@@ -108,11 +108,11 @@ func (c *current) placeholders() map[string]string {
 
 // addProblem adds the broker or group of a problem, with a partition that it affects.
 func addProblem(names map[string]string, p *cluster.Problem) {
-	if id, found := strings.CutPrefix(p.Key, "broker "); found {
-		names["BROKER"] = id
-	}
-	if group, found := strings.CutPrefix(p.Key, "group "); found {
-		names["GROUP"] = group
+	switch p.Key.Kind {
+	case cluster.KindBroker:
+		names["BROKER"] = p.Key.Subject
+	case cluster.KindGroup:
+		names["GROUP"] = p.Key.Subject
 	}
 	for _, e := range p.Effects {
 		for _, name := range e.Names {

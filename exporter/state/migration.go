@@ -65,15 +65,15 @@ func problemsOf(alerts evaluate.Saved) (saved problems.Saved) {
 	for _, rule := range alerts {
 		for _, a := range rule.Alerts {
 			name := a.Labels.Get("alertname")
-			key := ""
+			var key cluster.ProblemKey
 			switch {
 			case a.State == evaluate.Resolved:
 			case name == "KafkaBrokerDown" || name == "KafkaBrokerUnreachable":
-				key = "broker " + a.Labels.Get("broker")
+				key = cluster.ProblemKey{Kind: cluster.KindBroker, Subject: a.Labels.Get("broker")}
 			case a.Labels.Has("consumergroup"):
 				key = cluster.GroupKey(a.Labels.Get("consumergroup"))
 			}
-			if key == "" {
+			if key.Kind == "" {
 				continue
 			}
 			saved.Problems = append(saved.Problems, cluster.Problem{

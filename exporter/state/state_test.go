@@ -30,7 +30,7 @@ func TestOpen(t *testing.T) {
 	}
 	seen := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
 	known := tracking.KnownBrokers{7: {ID: 7, Address: "b7:9092", RegistrationVersion: 2, Rack: "r", LastSeen: seen}}
-	problems := problems.Saved{At: seen, Problems: []cluster.Problem{{Key: "k", Since: seen}}}
+	problems := problems.Saved{At: seen, Problems: []cluster.Problem{{Key: cluster.GroupKey("k"), Severity: cluster.SeverityCritical, Since: seen}}}
 	history := cluster.SavedHistory{
 		At:              seen,
 		RegisteredSince: map[int32]time.Time{7: seen},

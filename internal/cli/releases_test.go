@@ -19,6 +19,7 @@ import (
 	"github.com/evenkeel/evenkeel/exporter"
 	"github.com/evenkeel/evenkeel/exporter/api"
 	"github.com/evenkeel/evenkeel/exporter/state"
+	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/rebalance"
 )
@@ -243,7 +244,7 @@ func (r release) checkStateFile(path string) {
 			r.Errorf("%s: brokers %+v", name, c.Brokers)
 		case len(c.Rebalance.Runs) != 1 || len(c.Rebalance.Runs[0].Partitions) != 1:
 			r.Errorf("%s: elections %+v", name, c.Rebalance.Runs)
-		case len(problems) != 1 || problems[0].Key != "broker 1" || problems[0].Since.IsZero():
+		case len(problems) != 1 || problems[0].Key != cluster.BrokerKey(1) || problems[0].Since.IsZero():
 			r.Errorf("%s: problems %+v", name, problems)
 		case len(c.Alerts) == 0:
 			r.Errorf("%s has no alerts", name)

@@ -5,6 +5,10 @@ import (
 	"time"
 )
 
+// OffsetsTopic contains the committed offsets. Before it exists there are no groups, and
+// requests for one would create it.
+const OffsetsTopic = "__consumer_offsets"
+
 // UnknownMembers is the number of members of a group that could not be described.
 const UnknownMembers = -1
 
@@ -220,6 +224,8 @@ type Commit struct {
 type Groups struct {
 	Groups []Group    // sorted by name
 	Old    []OldGroup // sorted by name; nil if ZooKeeper is not used
+	// FailedCoordinators are the brokers that answered their probe, but whose groups may be incomplete.
+	FailedCoordinators []int32
 	// Limited is true if some groups without members were skipped. This happens only on
 	// releases that do not list such groups.
 	Limited bool

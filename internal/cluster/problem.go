@@ -22,27 +22,41 @@ func (s Severity) String() string {
 	return [...]string{SeverityCritical: "critical", SeverityWarning: "warning", SeverityInfo: "info"}[s]
 }
 
+// MarshalText returns the name, which unlike the number stays the same if a severity is added.
+func (s Severity) MarshalText() ([]byte, error) { return []byte(s.String()), nil }
+
+// UnmarshalText reads a name. An unknown one counts as a warning.
+func (s *Severity) UnmarshalText(text []byte) error {
+	*s = SeverityWarning
+	for _, known := range []Severity{SeverityCritical, SeverityInfo} {
+		if known.String() == string(text) {
+			*s = known
+		}
+	}
+	return nil
+}
+
 // Problem is something that is wrong with a cluster. It names the cause; everything that
 // follows from it is in Effects and is no problem of its own. The state file contains the fields
 // with a JSON tag.
 type Problem struct {
-	Key        string    `json:"key"`             // identifies the problem from poll to poll, for example "broker 2"
-	State      string    `json:"state,omitempty"` // distinguishes kinds of problems with the same key
-	Severity   Severity  `json:"severity"`
-	Text       string    `json:"text"`                 // what is wrong, for example "Broker 2 (kafka2:9092) is down"
-	Reason     string    `json:"reason,omitempty"`     // why, as far as known
-	Effects    []Effect  `json:"effects,omitempty"`    // the most important first
-	Action     string    `json:"action,omitempty"`     // what to do
-	Alert      string    `json:"alert"`                // alert that reports the problem, or the name of its runbook
-	Subject    string    `json:"subject,omitempty"`    // what has the problem, such as the ID of a broker; "" for the cluster
-	Detail     string    `json:"detail,omitempty"`     // the underlying error
-	Since      time.Time `json:"since"`                // when the problem was first observed
-	OrEarlier  bool      `json:"or_earlier,omitempty"` // it may have started before Since, when it could not be checked
-	Observed   bool      `json:"-"`                    // false if the last poll could not check whether the problem persists
-	Visibility bool      `json:"visibility,omitempty"` // evenkeel cannot see part of the cluster; the cluster itself may be healthy
-	Part       bool      `json:"part,omitempty"`       // belongs to a greater problem, which has the effects
+	Key        ProblemKey `json:"key"`
+	State      string     `json:"state,omitempty"` // distinguishes kinds of problems with the same key
+	Severity   Severity   `json:"severity"`
+	Text       string     `json:"text"`                 // what is wrong, for example "Broker 2 (kafka2:9092) is down"
+	Reason     string     `json:"reason,omitempty"`     // why, as far as known
+	Effects    []Effect   `json:"effects,omitempty"`    // the most important first
+	Action     string     `json:"action,omitempty"`     // what to do
+	Alert      string     `json:"alert"`                // alert that reports the problem, or the name of its runbook
+	Subject    string     `json:"subject,omitempty"`    // what has the problem, such as the ID of a broker; "" for the cluster
+	Detail     string     `json:"detail,omitempty"`     // the underlying error
+	Since      time.Time  `json:"since"`                // when the problem was first observed
+	OrEarlier  bool       `json:"or_earlier,omitempty"` // it may have started before Since, when it could not be checked
+	Observed   bool       `json:"-"`                    // false if the last poll could not check whether the problem persists
+	Visibility bool       `json:"visibility,omitempty"` // evenkeel cannot see part of the cluster; the cluster itself may be healthy
+	Part       bool       `json:"part,omitempty"`       // belongs to a greater problem, which has the effects
 
-	Rank uint8 `json:"rank"` // problems of the same severity are sorted by rank
+	Rank uint8 `json:"-"`    // problems of the same severity are sorted by rank
 	Size int   `json:"size"` // then by the number of affected partitions
 	// Lasts is how long a past event, such as a loss of messages, is reported.
 	Lasts time.Duration `json:"lasts,omitempty"`
@@ -83,14 +97,8 @@ func (p *Problem) ActiveAlerts() []AlertState {
 	return slices.DeleteFunc(slices.Clone(p.Alerts), func(a AlertState) bool { return !a.Active })
 }
 
-// BrokerKey returns the key of problems with a broker.
-func BrokerKey(id int32) string { return fmt.Sprintf("broker %d", id) }
-
-// GroupKey returns the key of problems with a consumer group.
-func GroupKey(name string) string { return "group " + name }
-
 // Problem returns a current problem, or nil.
-func (s *Snapshot) Problem(key string) *Problem {
+func (s *Snapshot) Problem(key ProblemKey) *Problem {
 	for i := range s.Problems {
 		if s.Problems[i].Key == key {
 			return &s.Problems[i]

@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"errors"
+	"fmt"
 	"time"
 )
 
@@ -70,6 +71,9 @@ type Outcome struct {
 
 // BootstrapAddress starts the target of faults of an address in the configuration.
 const BootstrapAddress = "bootstrap address "
+
+// BrokerTarget returns the target of the faults of a broker.
+func BrokerTarget(id int32) string { return fmt.Sprintf("broker %d", id) }
 
 // Fault is the failure of a single target, such as a broker or ZooKeeper server.
 type Fault struct {

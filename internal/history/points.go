@@ -2,7 +2,6 @@ package history
 
 import (
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
@@ -138,7 +137,7 @@ func (f Figure) Read(s *cluster.Snapshot) (value float64, known bool) {
 // stuckGroups is unknown while a group that may be stuck cannot be checked.
 func stuckGroups(s *cluster.Snapshot) (n float64, known bool) {
 	groups, ok := s.Groups.Get()
-	unchecked := func(p cluster.Problem) bool { return !p.Observed && strings.HasPrefix(p.Key, cluster.GroupKey("")) }
+	unchecked := func(p cluster.Problem) bool { return !p.Observed && p.Key.Kind == cluster.KindGroup }
 	if !ok || slices.ContainsFunc(s.Problems, unchecked) {
 		return 0, false
 	}

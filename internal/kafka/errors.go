@@ -30,6 +30,7 @@ const (
 	ErrOutOfRange            = sarama.ErrOffsetOutOfRange
 	ErrNoTimestamps          = sarama.ErrUnsupportedForMessageFormat // the message format is older than Kafka 0.10
 	ErrLoading               = sarama.ErrOffsetsLoadInProgress       // the coordinator is still loading its groups
+	ErrNotCoordinator        = sarama.ErrNotCoordinatorForConsumer
 	ErrElectionNotNeeded     = sarama.ErrElectionNotNeeded           // the preferred replica is already the leader
 	ErrPreferredNotAvailable = sarama.ErrPreferredLeaderNotAvailable // the preferred replica is down or not in sync
 	ErrRequestTimedOut       = sarama.ErrRequestTimedOut             // the controller may still finish later

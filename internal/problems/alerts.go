@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
@@ -96,25 +95,6 @@ func problemSeverity(s *cluster.AlertState) cluster.Severity {
 		return severity
 	}
 	return cmp.Or(severities[alertTable[importance(s.Name)].Severity], cluster.SeverityWarning)
-}
-
-// earlierAlerts returns the alert of a problem that an earlier release stored, without its state and
-// subject.
-func earlierAlerts(p *cluster.Problem) []cluster.AlertState {
-	a, known := DefaultAlerts()[p.Alert]
-	if !known {
-		return nil
-	}
-	state := cluster.AlertState{Name: a.Name, Severity: a.Severity, Start: p.Since, Active: true, Fires: p.Since.Add(a.After)}
-	if a.Label != "" {
-		group, isGroup := strings.CutPrefix(p.Key, cluster.GroupKey(""))
-		words := strings.Fields(p.Key)
-		state.Subject = words[len(words)-1]
-		if isGroup {
-			state.Subject = group
-		}
-	}
-	return []cluster.AlertState{state}
 }
 
 // Alerts on the effects of a problem.

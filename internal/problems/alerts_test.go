@@ -124,8 +124,8 @@ func TestOneFaultOneAlert(t *testing.T) {
 func TestAlertsOfEarlierReleases(t *testing.T) {
 	ps := Tracker{}
 	ps.Restore(Saved{At: clustertest.T0, Problems: []cluster.Problem{
-		{Key: "broker 1", Alert: "KafkaBrokerDown", Severity: cluster.SeverityWarning, Since: clustertest.T0.Add(-time.Hour)},
-		{Key: "group a b", Alert: "KafkaConsumerGroupLagging", Severity: cluster.SeverityWarning, Since: clustertest.T0.Add(-time.Hour)},
+		{Key: cluster.BrokerKey(1), Alert: "KafkaBrokerDown", Severity: cluster.SeverityWarning, Since: clustertest.T0.Add(-time.Hour)},
+		{Key: cluster.GroupKey("a b"), Alert: "KafkaConsumerGroupLagging", Severity: cluster.SeverityWarning, Since: clustertest.T0.Add(-time.Hour)},
 	}}, clustertest.T0)
 	s := nineBrokers(0, 1, 1)
 	s.Groups = cluster.FailedResult[*cluster.Groups](errors.New("timeout"))

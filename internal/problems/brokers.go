@@ -26,7 +26,8 @@ func (d *detector) checkBrokers() {
 		d.addClusterUnreachable()
 	}
 	if !s.Registrations.OK() {
-		d.unchecked.add("broker ", keyBrokersDown)
+		d.unchecked.addKind(cluster.KindBroker)
+		d.unchecked.add(keyBrokersDown)
 	}
 	if d.manyBrokersDown() {
 		d.addBrokersDown()
@@ -69,7 +70,8 @@ func (d *detector) checkAddresses() {
 	for address, sharing := range brokers {
 		if works[address] && unreadable[address] {
 			d.add(cluster.Problem{
-				Key: "address " + address, Rank: rankBroker, Alert: "EvenkeelCollectorFailing", Subject: "offsets",
+				Key:   cluster.ProblemKey{Kind: cluster.KindSharedAddress, Subject: address},
+				Alert: "EvenkeelCollectorFailing", Subject: "offsets",
 				Text:   fmt.Sprintf("The %s advertise one address, %s", sharing.brokers(), address),
 				Reason: "it leads to only one of them, so clients cannot use the partitions of the others",
 				Action: "Give each broker an address of its own in advertised.listeners.",
@@ -87,7 +89,7 @@ func (d *detector) manyBrokersDown() bool {
 
 func (d *detector) addBrokersDown() {
 	p := finding{count: d.brokersDown.count, Problem: cluster.Problem{
-		Key: keyBrokersDown, Rank: rankBrokersDown, Alert: "KafkaManyBrokersDown",
+		Key: keyBrokersDown, Alert: "KafkaManyBrokersDown",
 		Text:   d.brokersDown.effect("%d of %d brokers are down", d.brokersDown.count, d.brokers).String(),
 		Action: "Start the brokers.",
 	}}
@@ -109,7 +111,7 @@ func (d *detector) addBrokersDown() {
 // failed probe. Failed bootstrap addresses are not reported anywhere else.
 func (d *detector) addClusterUnreachable() {
 	p := finding{Problem: cluster.Problem{
-		Key: keyUnreachable, Rank: rankUnreachable, Alert: "KafkaClusterUnreachable", Visibility: true,
+		Key: keyUnreachable, Alert: "KafkaClusterUnreachable", Visibility: true,
 		Text:   fmt.Sprintf("evenkeel cannot reach any broker (%d tried)", d.snapshot.BrokersProbed),
 		Action: "Check whether clients can reach the brokers, and evenkeel's configuration and network.",
 	}}
@@ -146,7 +148,7 @@ func (d *detector) checkBroker(b *cluster.Broker) {
 
 func (d *detector) addBrokerWithoutAddress(b *cluster.Broker) {
 	p := cluster.Problem{
-		Key: cluster.BrokerKey(b.ID), Rank: rankBroker, Alert: "KafkaBrokerUnreachable", Subject: fmt.Sprint(b.ID), Visibility: true,
+		Key: cluster.BrokerKey(b.ID), Alert: "KafkaBrokerUnreachable", Subject: fmt.Sprint(b.ID), Visibility: true,
 		Text:   fmt.Sprintf("Broker %d cannot be checked", b.ID),
 		Reason: "none of its listeners matches evenkeel's configuration",
 		Action: "Set kafka.tls and kafka.sasl, or kafka.listener, so that one matches.",
@@ -192,7 +194,7 @@ func (d *detector) addBrokerDown(b *cluster.Broker) {
 func (d *detector) addBrokerUnreachable(b *cluster.Broker) *finding {
 	e := explain(string(b.Probe.Status))
 	p := finding{partOf: keyUnreachable, Problem: cluster.Problem{
-		Key: cluster.BrokerKey(b.ID), Rank: rankBroker, Alert: "KafkaBrokerUnreachable",
+		Key: cluster.BrokerKey(b.ID), Alert: "KafkaBrokerUnreachable",
 		Subject: fmt.Sprint(b.ID), Text: b.Name() + " does not respond", Reason: e.reason, Action: e.action,
 		Part: d.isDetected(keyUnreachable),
 	}}

@@ -20,14 +20,12 @@ const (
 	maxNamedTopics = 3
 )
 
-func diskKey(broker int32) string { return fmt.Sprintf("disk %d ", broker) }
-
 // checkDisks adds the log directories that will soon be full.
 func (d *detector) checkDisks() {
 	for i := range d.snapshot.Brokers {
 		b := &d.snapshot.Brokers[i]
 		if b.LogDirs == nil {
-			d.unchecked.add(diskKey(b.ID))
+			d.unchecked.add(cluster.KindDisk.OfBroker(b.ID))
 		}
 		for j := range b.LogDirs {
 			dir := &b.LogDirs[j]
@@ -40,8 +38,10 @@ func (d *detector) checkDisks() {
 }
 
 func (d *detector) addFillingDisk(b *cluster.Broker, dir *cluster.LogDir, left time.Duration) {
+	key := cluster.KindDisk.OfBroker(b.ID)
+	key.Item = dir.Path
 	p := finding{objectiveSeverity: "warning", onlyOngoing: left >= diskWarningTime, Problem: cluster.Problem{
-		Key: diskKey(b.ID) + dir.Path, Rank: rankLogDir, Alert: "KafkaDiskFilling", Subject: fmt.Sprint(b.ID),
+		Key: key, Alert: "KafkaDiskFilling", Subject: fmt.Sprint(b.ID),
 		Text:    fmt.Sprintf("%s has a disk that will be full at %s", b.Name(), inUTC(dir.Full)),
 		Reason:  dir.Path + " has " + cluster.Size(dir.Usable) + " left; " + growth(dir.Growing),
 		Effects: []cluster.Effect{{Text: "the broker then stops, or takes the log directory offline"}},

@@ -15,7 +15,7 @@ func (d *detector) checkImbalance() {
 		return
 	}
 	p := finding{count: imbalanced, tolerated: d.alerts["KafkaLeadershipImbalanced"].After, Problem: cluster.Problem{
-		Key: keyImbalance, Rank: rankImbalance, Alert: "KafkaLeadershipImbalanced",
+		Key: keyImbalance, Alert: "KafkaLeadershipImbalanced",
 
 		Text: "Leadership is imbalanced",
 		Effects: []cluster.Effect{{
@@ -47,7 +47,7 @@ func (d *detector) checkStuckElection() {
 		return
 	}
 	d.add(cluster.Problem{
-		Key: keyStuckElection, Rank: rankImbalance, Severity: cluster.SeverityInfo, Alert: "EvenkeelElectionFailed",
+		Key: keyStuckElection, Severity: cluster.SeverityInfo, Alert: "EvenkeelElectionFailed",
 		Since:   d.snapshot.ElectionRequested,
 		Text:    "An election of preferred leaders is stuck",
 		Reason:  "the controller does not process /admin/preferred_replica_election",
@@ -70,7 +70,7 @@ func (d *detector) checkElection() {
 	}
 	failed := names{first: e.Partitions[:min(maxNames, len(e.Partitions))], count: e.Count}
 	d.add(cluster.Problem{
-		Key: keyElection, Rank: rankImbalance, Alert: "EvenkeelElectionFailed",
+		Key: keyElection, Alert: "EvenkeelElectionFailed",
 		Since:  e.Ended,
 		Text:   "An election of preferred leaders failed",
 		Reason: e.Reason,

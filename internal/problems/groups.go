@@ -3,7 +3,6 @@ package problems
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
@@ -16,13 +15,13 @@ func (d *detector) checkGroups() {
 	groups, groupsOK := d.snapshot.Groups.Get()
 	metadata, metadataOK := d.snapshot.Metadata.Get()
 	if !groupsOK || !metadataOK {
-		d.unchecked.add("group ")
+		d.unchecked.addKind(cluster.KindGroup)
 		return
 	}
 	found := make(map[string]bool, len(groups.Groups))
 	for i := range groups.Groups {
 		g := &groups.Groups[i]
-		found[cluster.GroupKey(g.Name)] = true
+		found[g.Name] = true
 		if !g.Alerts() {
 			continue
 		}
@@ -37,19 +36,36 @@ func (d *detector) checkGroups() {
 			d.unchecked.add(cluster.GroupKey(g.Name))
 		}
 	}
-	unreachable := func(p finding) bool { return strings.HasPrefix(p.Key, "broker ") }
-	if len(d.snapshot.Outcomes[cluster.SourceGroups].Faults) > 0 || slices.ContainsFunc(d.problems, unreachable) {
-		d.unchecked.knownGroups = found // the others may exist, too
-		return
-	}
+	d.unchecked.foundGroups = found
+	d.unchecked.unreadPartitions = d.unreadPartitions(metadata.Topic(cluster.OffsetsTopic), groups)
 	for i := range groups.Expired {
-		d.addFinding(expiredGroupProblem(&groups.Expired[i]))
+		if g := &groups.Expired[i]; !d.unchecked.mayMissGroup(g.Name) {
+			d.addFinding(expiredGroupProblem(g))
+		}
 	}
+}
+
+// unreadPartitions returns for each partition of the offsets topic whether its groups may be missing, because its
+// leader coordinates them and has not returned all. If the topic is hidden, any broker may coordinate any group.
+func (d *detector) unreadPartitions(offsets *cluster.Topic, groups *cluster.Groups) []bool {
+	isRead := func(b *cluster.Broker) bool {
+		return b != nil && b.Probe.Answered() && !b.IsDown() && !slices.Contains(groups.FailedCoordinators, b.ID)
+	}
+	if offsets == nil || len(offsets.Partitions) == 0 {
+		isUnread := func(b cluster.Broker) bool { return !isRead(&b) && !d.hasNoReplicas(b.ID) }
+		return []bool{len(groups.FailedCoordinators) > 0 || slices.ContainsFunc(d.snapshot.Brokers, isUnread)}
+	}
+	unread := make([]bool, len(offsets.Partitions))
+	for i := range unread {
+		p := offsets.Partition(int32(i))
+		unread[i] = p == nil || !isRead(d.snapshot.Broker(p.Leader))
+	}
+	return unread
 }
 
 func expiredGroupProblem(g *cluster.ExpiredGroup) finding {
 	return finding{count: 1, Problem: cluster.Problem{
-		Key: cluster.GroupKey(g.Name), State: "lost offsets", Rank: rankGroup, Subject: g.Name, Since: g.Seen,
+		Key: cluster.GroupKey(g.Name), State: "lost offsets", Subject: g.Name, Since: g.Seen,
 		Alert:  "KafkaConsumerGroupLostMessages",
 		Text:   "Kafka deleted the offsets of consumer group " + cluster.Printable(g.Name),
 		Reason: "nobody had used the group since " + inUTC(g.Active),
@@ -62,7 +78,7 @@ func expiredGroupProblem(g *cluster.ExpiredGroup) finding {
 func groupProblem(s *cluster.Snapshot, g *cluster.Group) (p finding, found bool) {
 	name := cluster.Printable(g.Name)
 	p = finding{objectiveSeverity: "warning", Problem: cluster.Problem{
-		Key: cluster.GroupKey(g.Name), Rank: rankGroup, Subject: g.Name, Reason: whyLate(g), Action: whatToDo(g),
+		Key: cluster.GroupKey(g.Name), Subject: g.Name, Reason: whyLate(g), Action: whatToDo(g),
 		Since: g.LateSince,
 	}}
 	if g.Critical {

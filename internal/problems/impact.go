@@ -54,15 +54,15 @@ type impacts struct {
 	// partition may have replicas on all of them.
 	severalDown bool
 	registered  map[int32]bool
-	byCause     map[string]*impact
-	offline     map[cluster.PartitionName][]string // causes of offline partitions
-	groups      map[string]bool                    // that wait for one of these partitions
+	byCause     map[cluster.ProblemKey]*impact
+	offline     map[cluster.PartitionName][]cluster.ProblemKey // causes of offline partitions
+	groups      map[string]bool                                // that wait for one of these partitions
 }
 
 func newImpacts(s *cluster.Snapshot, severalDown bool) *impacts {
 	i := &impacts{
 		snapshot: s, severalDown: severalDown, registered: s.RegisteredBrokers(),
-		byCause: map[string]*impact{}, offline: map[cluster.PartitionName][]string{}, groups: map[string]bool{},
+		byCause: map[cluster.ProblemKey]*impact{}, offline: map[cluster.PartitionName][]cluster.ProblemKey{}, groups: map[string]bool{},
 	}
 	metadata, ok := s.Metadata.Get()
 	if z := s.Summary; !ok || z == nil || !z.RegistryKnown || z.Offline+z.LeaderUnreachable+z.UnderMinISR+z.TotalUnderReplicated() == 0 {
@@ -83,7 +83,7 @@ func newImpacts(s *cluster.Snapshot, severalDown bool) *impacts {
 	return i
 }
 
-func (i *impacts) of(cause string) *impact {
+func (i *impacts) of(cause cluster.ProblemKey) *impact {
 	if i.byCause[cause] == nil {
 		i.byCause[cause] = &impact{}
 	}
@@ -142,18 +142,18 @@ func (i *impacts) addOffline(t *cluster.Topic, p *cluster.Partition) {
 }
 
 // causes returns why the replicas are not available, or otherwise if there is no known reason.
-func (i *impacts) causes(p *cluster.Partition, replicas []int32, otherwise string) (causes []string) {
+func (i *impacts) causes(p *cluster.Partition, replicas []int32, otherwise cluster.ProblemKey) (causes []cluster.ProblemKey) {
 	for _, id := range replicas {
-		var cause string
+		var cause cluster.ProblemKey
 		switch b := i.snapshot.Broker(id); {
 		case i.isDownWithOthers(b):
 			cause = keyBrokersDown
 		case b == nil || b.Status() != cluster.BrokerAlive && b.Status() != cluster.BrokerUnknown:
 			cause = cluster.BrokerKey(id)
 		case b.Probe.Answered() && b.AcceptsNothing():
-			cause = writesKey(id)
+			cause = cluster.KindWrites.OfBroker(id)
 		case slices.Contains(p.Offline, id) && !i.snapshot.Summary.Load(id).ShuttingDown:
-			cause = logDirKey(id)
+			cause = cluster.KindLogDir.OfBroker(id)
 		default:
 			continue
 		}
@@ -162,7 +162,7 @@ func (i *impacts) causes(p *cluster.Partition, replicas []int32, otherwise strin
 		}
 	}
 	if len(causes) == 0 {
-		return []string{otherwise}
+		return []cluster.ProblemKey{otherwise}
 	}
 	return causes
 }
@@ -183,7 +183,7 @@ func (i *impacts) addGroups() {
 		if g.Quiet || g.Members == 0 {
 			continue
 		}
-		causes := map[string]bool{}
+		causes := map[cluster.ProblemKey]bool{}
 		for _, offsets := range g.Topics {
 			if g.HasAbandoned(offsets.Topic) {
 				continue

@@ -10,13 +10,14 @@ import (
 // some partitions is unknown, the others may still have problems.
 func (d *detector) checkPartitions() {
 	if !d.partitionsKnown() {
-		d.unchecked.add(keyOffline, keyReplicasLag, keyImbalance, "log directory ")
+		d.unchecked.add(keyOffline, keyReplicasLag, keyImbalance)
+		d.unchecked.addKind(cluster.KindLogDir)
 	}
 	if d.snapshot.Summary == nil {
 		return
 	}
 	if !d.snapshot.Summary.LogDirsKnown { // after the loss of a controller, or while a topic is new
-		d.unchecked.add("log directory ")
+		d.unchecked.addKind(cluster.KindLogDir)
 	}
 	for i := range d.snapshot.Brokers {
 		b := &d.snapshot.Brokers[i]
@@ -28,7 +29,7 @@ func (d *detector) checkPartitions() {
 				}
 			}
 			d.addWithImpact(finding{Problem: cluster.Problem{
-				Key: logDirKey(b.ID), Rank: rankLogDir, Alert: "KafkaLogDirOffline", Subject: fmt.Sprint(b.ID),
+				Key: cluster.KindLogDir.OfBroker(b.ID), Alert: "KafkaLogDirOffline", Subject: fmt.Sprint(b.ID),
 				Text:   b.Name() + " has a failed log directory",
 				Reason: reason,
 				Action: "Check the disk and the log of the broker (server.log). Replace the disk and restart the broker.",
@@ -37,7 +38,7 @@ func (d *detector) checkPartitions() {
 	}
 	if d.impacts.byCause[keyOffline] != nil {
 		d.addWithImpact(finding{count: d.snapshot.Summary.Offline, tolerated: failoverPeriod, Problem: cluster.Problem{
-			Key: keyOffline, Rank: rankPartitions, Alert: alertOffline,
+			Key: keyOffline, Alert: alertOffline,
 			Text:   "Partitions have no leader",
 			Reason: "although their brokers are running",
 			Action: "Check the log of the controller (controller.log).",
@@ -57,7 +58,7 @@ func (d *detector) addLaggingReplicas(i *impact) {
 		count:     d.snapshot.Summary.UnderReplicated[cluster.MissingLagging],
 		tolerated: d.alerts["KafkaUnderReplicated"].After,
 		Problem: cluster.Problem{
-			Key: keyReplicasLag, Rank: rankPartitions, Alert: "KafkaUnderReplicated",
+			Key: keyReplicasLag, Alert: "KafkaUnderReplicated",
 
 			Reason: "they do not keep up with their leaders, or still catch up after a restart",
 			Action: "Wait if a broker was restarted. Otherwise check disks, network and load.",

@@ -9,8 +9,6 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
-func writesKey(broker int32) string { return fmt.Sprintf("writes %d", broker) }
-
 // checkWrites adds the brokers that accept no records of the probe, or accept them slowly. Those that do not
 // respond are problems themselves.
 func (d *detector) checkWrites() {
@@ -21,7 +19,7 @@ func (d *detector) checkWrites() {
 		switch {
 		case b.IsDown():
 		case b.EndToEnd == nil || !b.Probe.Answered():
-			d.unchecked.add(writesKey(b.ID), keySlowWrites)
+			d.unchecked.add(cluster.KindWrites.OfBroker(b.ID), keySlowWrites)
 		case b.AcceptsNothing():
 			d.addHangingBroker(b)
 		case b.EndToEnd.AckTime > 0 && d.alerts.exceeds("KafkaWritesSlow", seconds(b.EndToEnd.AckTime)):
@@ -38,7 +36,7 @@ func seconds(duration time.Duration) int { return int(math.Round(duration.Second
 
 func (d *detector) addHangingBroker(b *cluster.Broker) {
 	p := d.addWithImpact(finding{Problem: cluster.Problem{
-		Key: writesKey(b.ID), Rank: rankBroker, Alert: "KafkaBrokerAcceptsNothing", Subject: fmt.Sprint(b.ID),
+		Key: cluster.KindWrites.OfBroker(b.ID), Alert: "KafkaBrokerAcceptsNothing", Subject: fmt.Sprint(b.ID),
 		Text:   b.Name() + " accepts no messages",
 		Reason: "its disk may hang",
 		Action: "Check the disks of the broker, and its log. Then restart it, so that other brokers lead its partitions.",
@@ -56,7 +54,7 @@ func (d *detector) addSlowWrites(leaders map[int32]bool, slowest time.Duration) 
 		}
 	}
 	p := cluster.Problem{
-		Key: keySlowWrites, Rank: rankUnstable, Alert: "KafkaWritesSlow",
+		Key: keySlowWrites, Alert: "KafkaWritesSlow",
 		Text:   fmt.Sprintf("Writes through %s take %d s", through.brokers(), seconds(slowest)),
 		Reason: "these brokers or one of their followers are slow",
 		Action: "Check the disks, the load and the network of the brokers and their followers.",

@@ -23,7 +23,7 @@ func TestWrites(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			c.broker.ID = 3
 			c.broker.Probe.Status = cluster.BrokerAlive
-			d := &detector{snapshot: &cluster.Snapshot{Brokers: []cluster.Broker{c.broker}}, alerts: DefaultAlerts(), impacts: &impacts{}}
+			d := &detector{unchecked: newUnchecked(), snapshot: &cluster.Snapshot{Brokers: []cluster.Broker{c.broker}}, alerts: DefaultAlerts(), impacts: &impacts{}}
 			d.checkWrites()
 			got := ""
 			for _, p := range d.problems {
@@ -68,7 +68,7 @@ func TestSlowWrites(t *testing.T) {
 				}
 				s.Brokers = append(s.Brokers, b)
 			}
-			d := &detector{snapshot: s, alerts: DefaultAlerts(), impacts: &impacts{}}
+			d := &detector{unchecked: newUnchecked(), snapshot: s, alerts: DefaultAlerts(), impacts: &impacts{}}
 			d.checkWrites()
 			if len(d.problems) != 1 || d.problems[0].Text != c.text || d.problems[0].Reason != c.reason {
 				t.Errorf("got problems %+v, want %q, because %s", d.problems, c.text, c.reason)

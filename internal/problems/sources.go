@@ -36,7 +36,7 @@ func (d *detector) checkLocal() {
 	}
 	e := explain(reason)
 	d.add(cluster.Problem{
-		Key: keyLocal, Rank: rankSource, Alert: "EvenkeelCollectorFailing", Subject: "local", Visibility: true,
+		Key: keyLocal, Alert: "EvenkeelCollectorFailing", Subject: "local", Visibility: true,
 		Text: e.reason, Action: e.action,
 		Effects: []cluster.Effect{unchecked.effect("%s cannot be checked", cluster.Plural(unchecked.count, "server", "servers"))},
 	}).setCause(reason, cause)
@@ -46,7 +46,7 @@ func (d *detector) checkLocal() {
 func (d *detector) checkPermissions() {
 	if d.snapshot.HiddenTopics {
 		d.add(cluster.Problem{
-			Key: keyHiddenTopics, Rank: rankSource, Severity: cluster.SeverityInfo, Alert: "EvenkeelCollectorFailing", Visibility: true,
+			Key: keyHiddenTopics, Severity: cluster.SeverityInfo, Alert: "EvenkeelCollectorFailing", Visibility: true,
 			Text:   "Some topics are hidden from evenkeel",
 			Action: "Grant its user DESCRIBE on all topics.",
 		})
@@ -55,17 +55,21 @@ func (d *detector) checkPermissions() {
 	}
 }
 
+func sourceKey(source cluster.Source) cluster.ProblemKey {
+	return cluster.ProblemKey{Kind: cluster.KindSource, Subject: string(source)}
+}
+
 // checkSources adds the sources that could not be read, or only in part. Single
 // brokers and ZooKeeper servers have been checked above.
 func (d *detector) checkSources() {
 	for _, source := range cluster.Sources {
 		o := d.snapshot.Outcomes[source]
 		if o.Err != nil {
-			d.unchecked.add("fault " + string(source) + " ")
+			d.unchecked.add(cluster.ProblemKey{Kind: cluster.KindFault, Subject: string(source)})
 		}
 		switch {
 		case errors.Is(o.Err, cluster.ErrDepends), errors.Is(o.Err, cluster.ErrNotReady), o.Err != nil && d.isEffect(source):
-			d.unchecked.add("source " + string(source))
+			d.unchecked.add(sourceKey(source))
 		case o.Err != nil:
 			d.addSourceFailed(source, o.Err)
 		case source == cluster.SourceProbes:
@@ -86,7 +90,8 @@ func (d *detector) addDeadAddresses(faults []cluster.Fault) {
 			continue
 		}
 		d.add(cluster.Problem{
-			Key: f.Target, Rank: rankSource, Severity: cluster.SeverityInfo, Alert: "KafkaBrokerUnreachable", Visibility: true,
+			Key:      cluster.ProblemKey{Kind: cluster.KindBootstrap, Subject: address},
+			Severity: cluster.SeverityInfo, Alert: "KafkaBrokerUnreachable", Visibility: true,
 			Text:   "No broker responds at " + address + ", which is configured in kafka.brokers",
 			Reason: explain(f.Reason).reason,
 			Action: "Start the broker. If it was removed, correct the configuration.",
@@ -107,7 +112,7 @@ var sourceCollectors = map[cluster.Source]string{
 
 func (d *detector) addSourceFailed(source cluster.Source, err error) {
 	p := finding{tolerated: retryPeriod, Problem: cluster.Problem{
-		Key: "source " + string(source), Rank: rankSource, Alert: "EvenkeelCollectorFailing", Subject: sourceCollectors[source], Visibility: true,
+		Key: sourceKey(source), Alert: "EvenkeelCollectorFailing", Subject: sourceCollectors[source], Visibility: true,
 		Text:   "evenkeel cannot read " + sourceNames[source],
 		Action: "See the error, and docs/troubleshooting.md.",
 	}}
@@ -141,12 +146,11 @@ func (d *detector) isEffect(source cluster.Source) bool {
 // problem of its own.
 func (d *detector) addFaults(source cluster.Source, faults []cluster.Fault) {
 	for _, f := range faults {
-		if d.isDetected(f.Target) {
+		if d.isFailedBroker(f.Target) {
 			continue
 		}
 		p := finding{Problem: cluster.Problem{
-			Key:        fmt.Sprintf("fault %s %s", source, f.Target),
-			Rank:       rankSource,
+			Key:        cluster.ProblemKey{Kind: cluster.KindFault, Subject: string(source), Item: f.Target},
 			Severity:   cluster.SeverityInfo,
 			Alert:      "EvenkeelCollectorFailing",
 			Visibility: true,
@@ -169,6 +173,13 @@ func (d *detector) addFaults(source cluster.Source, faults []cluster.Fault) {
 	}
 }
 
+// isFailedBroker reports whether the target of a fault is a broker that is down or cannot be reached.
+func (d *detector) isFailedBroker(target string) bool {
+	return slices.ContainsFunc(d.snapshot.Brokers, func(b cluster.Broker) bool {
+		return cluster.BrokerTarget(b.ID) == target && d.isDetected(cluster.BrokerKey(b.ID))
+	})
+}
+
 // lacksCommits reports whether the committed offsets of all groups are unknown that a broker coordinates.
 func (d *detector) lacksCommits(broker string) (lacks bool) {
 	groups, _ := d.snapshot.Groups.Get()
@@ -177,7 +188,7 @@ func (d *detector) lacksCommits(broker string) (lacks bool) {
 	}
 	for i := range groups.Groups {
 		g := &groups.Groups[i]
-		if cluster.BrokerKey(g.Coordinator) != broker || !cluster.ConsumesTopics(g.Protocol) {
+		if cluster.BrokerTarget(g.Coordinator) != broker || !cluster.ConsumesTopics(g.Protocol) {
 			continue
 		}
 		if !g.OffsetsUnknown {

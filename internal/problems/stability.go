@@ -25,7 +25,7 @@ func (d *detector) checkStability() {
 			lost.add(topic)
 		}
 		d.add(cluster.Problem{
-			Key: keyDataLoss, Rank: rankDataLoss, Alert: "KafkaUncleanElection",
+			Key: keyDataLoss, Alert: "KafkaUncleanElection",
 			Since:   h.DataLoss.At,
 			Text:    "Messages were lost",
 			Reason:  "a replica that was not in sync became the leader, or a log was truncated",
@@ -37,14 +37,14 @@ func (d *detector) checkStability() {
 		b := &s.Brokers[i]
 		if n := len(h.Registrations[b.ID]); d.alerts.exceeds("KafkaBrokerFlapping", n) {
 			d.addFinding(finding{count: n, Problem: cluster.Problem{
-				Key: fmt.Sprintf("registrations %d", b.ID), Rank: rankUnstable, Alert: "KafkaBrokerFlapping", Subject: fmt.Sprint(b.ID),
+				Key: cluster.KindRegistrations.OfBroker(b.ID), Alert: "KafkaBrokerFlapping", Subject: fmt.Sprint(b.ID),
 				Text:   fmt.Sprintf("%s registered %d times within an hour", b.Name(), n),
 				Action: "Check whether it is restarted again and again, and its log (server.log) for session timeouts.",
 			}})
 		}
 		if n := len(h.ISRSteps[b.ID]); d.alerts.exceeds("KafkaISRFlapping", n) {
 			d.addFinding(finding{count: n, Problem: cluster.Problem{
-				Key: fmt.Sprintf("isr %d", b.ID), Rank: rankUnstable, Alert: "KafkaISRFlapping", Subject: fmt.Sprint(b.ID),
+				Key: cluster.KindISR.OfBroker(b.ID), Alert: "KafkaISRFlapping", Subject: fmt.Sprint(b.ID),
 				Text:   fmt.Sprintf("%s left the ISRs of its partitions %d times within half an hour", b.Name(), n),
 				Action: "Check disks, network, garbage collection and load of this broker.",
 			}})
@@ -55,7 +55,8 @@ func (d *detector) checkStability() {
 			continue
 		}
 		d.addFinding(finding{conditions: []string{"ZooKeeperSlow"}, Problem: cluster.Problem{
-			Key: "slow " + server, Rank: rankVoters, Alert: "ZooKeeperSlow", Subject: server, // its threshold is exceeded
+			Key:   cluster.ProblemKey{Kind: cluster.KindSlowServer, Subject: server},
+			Alert: "ZooKeeperSlow", Subject: server, // its threshold is exceeded
 			Text:   "ZooKeeper server " + server + " is slow",
 			Reason: "requests have been waiting in it for minutes",
 			Action: "Check its disk, garbage collection and load.",

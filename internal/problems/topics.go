@@ -48,7 +48,7 @@ func (d *detector) checkDeletions() {
 		}
 	}
 	p := cluster.Problem{
-		Key: keyDeletions, Rank: rankImbalance, Severity: cluster.SeverityInfo, Since: since,
+		Key: keyDeletions, Severity: cluster.SeverityInfo, Since: since,
 		Text: "Topics wait for their deletion",
 		Effects: []cluster.Effect{
 			waiting.effect("%s marked for deletion, but not deleted", cluster.Plural(waiting.count, "topic is", "topics are")),
@@ -89,7 +89,7 @@ func (d *detector) checkSkew() {
 		return
 	}
 	d.add(cluster.Problem{
-		Key: keySkew, Rank: rankImbalance, Severity: cluster.SeverityInfo, Alert: "KafkaLeadershipImbalanced",
+		Key: keySkew, Severity: cluster.SeverityInfo, Alert: "KafkaLeadershipImbalanced",
 		Text:   fmt.Sprintf("Broker %d is the preferred leader of %d of %d partitions", broker, n, s.Partitions),
 		Reason: "replicas are assigned unevenly, so elections do not balance the load",
 		Action: "Reassign partitions so that each broker comes first in the replicas of as many.",

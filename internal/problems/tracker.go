@@ -12,11 +12,11 @@ import (
 type finding struct {
 	cluster.Problem
 
-	conditions        []string      // names of the alerts whose conditions are true
-	objectiveSeverity string        // of alerts without a severity of their own
-	count             int           // what the alert compares with its threshold
-	partOf            string        // key of the greater problem, if Part is set
-	tolerated         time.Duration // how long no action is needed, because the problem usually resolves itself
+	conditions        []string           // names of the alerts whose conditions are true
+	objectiveSeverity string             // of alerts without a severity of their own
+	count             int                // what the alert compares with its threshold
+	partOf            cluster.ProblemKey // key of the greater problem, if Part is set
+	tolerated         time.Duration      // how long no action is needed, because the problem usually resolves itself
 	// onlyOngoing is true if the problem follows from another one, unless it started before.
 	onlyOngoing bool
 	probeOnly   bool // based on the probe alone; does not replace a problem with more information
@@ -77,20 +77,17 @@ func (p *finding) continues(old *finding) {
 // replaces reports whether a problem is another one than the old one with the same key: a group
 // that had stalled lost messages, or ZooKeeper lost its quorum after a single server.
 func (p *finding) replaces(old *finding) bool {
-	return p.Rank == rankGroup && p.State != old.State || p.Rank == rankEnsemble && old.Rank == rankVoters
+	if p.Key.Kind == cluster.KindGroup {
+		return p.State != old.State
+	}
+	return p.Rank == rankEnsemble && old.Alert == "ZooKeeperQuorumAtRisk"
 }
 
 // Tracker tracks the problems of a cluster from poll to poll.
 type Tracker struct {
-	Table   Alerts             // nil for the defaults; must not be changed
-	current map[string]finding // by key
-	last    *unchecked         // of the last snapshot; nil before the first
-}
-
-// Saved are the problems of a cluster in the state file.
-type Saved struct {
-	At       time.Time         `json:"at"` // of the last poll
-	Problems []cluster.Problem `json:"problems"`
+	Table   Alerts // nil for the defaults; must not be changed
+	current map[cluster.ProblemKey]finding
+	last    *unchecked // of the last snapshot; nil before the first
 }
 
 // Restore restores saved problems before the first Update, so that their start is known, and also
@@ -99,9 +96,10 @@ func (ps *Tracker) Restore(saved Saved, now time.Time) {
 	if age := now.Sub(saved.At); age < 0 || age > cluster.MaxSavedAge {
 		return
 	}
-	ps.current = map[string]finding{}
+	ps.current = map[cluster.ProblemKey]finding{}
 	for _, saved := range saved.Problems {
 		p := finding{Problem: saved, restored: true}
+		p.Rank = ranks[p.Key.Kind]
 		if len(p.Alerts) == 0 && p.Severity != cluster.SeverityInfo {
 			p.Alerts = earlierAlerts(&p.Problem)
 		}
@@ -114,14 +112,14 @@ func (ps *Tracker) Restore(saved Saved, now time.Time) {
 // that the snapshot has no data for is kept, with Observed set to false, and so are its alerts.
 func (ps *Tracker) Update(s *cluster.Snapshot) (current, started, resolved []cluster.Problem) {
 	if ps.current == nil {
-		ps.current = map[string]finding{}
+		ps.current = map[cluster.ProblemKey]finding{}
 	}
 	if ps.Table == nil {
 		ps.Table = DefaultAlerts()
 	}
 	detected := detectProblems(s, ps.Table)
 	alerts := alertStates(ps.problems())
-	seen := make(map[string]bool)
+	seen := make(map[cluster.ProblemKey]bool)
 	for _, p := range detected.problems {
 		old, ongoing := ps.current[p.Key]
 		if p.probeOnly && ongoing && p.State != old.State || p.onlyOngoing && !ongoing {
@@ -131,7 +129,7 @@ func (ps *Tracker) Update(s *cluster.Snapshot) (current, started, resolved []clu
 		p.Observed = true
 		if p.Since.IsZero() {
 			p.Since = s.Finished
-			p.OrEarlier = ps.last.contains(&p.Problem)
+			p.OrEarlier = ps.last.contains(p.Key)
 		}
 		replaced := ongoing && p.replaces(&old)
 		if ongoing && !replaced {
@@ -149,9 +147,8 @@ func (ps *Tracker) Update(s *cluster.Snapshot) (current, started, resolved []clu
 		}
 		ps.current[p.Key] = p
 	}
-	last := detected.unchecked // a copy, which does not keep the snapshot in memory
-	ps.last = &last
-	resolved = ps.resolve(&last, seen, s.Finished)
+	ps.last = detected.unchecked
+	resolved = ps.resolve(ps.last, seen, s.Finished)
 	current = ps.problems()
 	slices.SortFunc(current, compareProblems)
 	slices.SortFunc(started, compareProblems)
@@ -160,7 +157,7 @@ func (ps *Tracker) Update(s *cluster.Snapshot) (current, started, resolved []clu
 }
 
 // resolve removes the problems that a snapshot has refuted, and returns them. Seen contains those that it has.
-func (ps *Tracker) resolve(unchecked *unchecked, seen map[string]bool, now time.Time) (resolved []cluster.Problem) {
+func (ps *Tracker) resolve(unchecked *unchecked, seen map[cluster.ProblemKey]bool, now time.Time) (resolved []cluster.Problem) {
 	for key, p := range ps.current {
 		if greater, ok := ps.current[p.partOf]; p.Part && ok {
 			p.Severity = greater.Severity
@@ -171,7 +168,7 @@ func (ps *Tracker) resolve(unchecked *unchecked, seen map[string]bool, now time.
 		case p.restored && now.Sub(p.Since) < p.Lasts:
 			p.Observed = true // nothing can refute a past event
 			ps.current[key] = p
-		case unchecked.contains(&p.Problem):
+		case unchecked.contains(p.Key):
 			p.Observed = false
 			ps.current[key] = p
 		default:
@@ -197,6 +194,7 @@ func (ps *Tracker) problems() []cluster.Problem {
 func compareProblems(a, b cluster.Problem) int {
 	return cmp.Or(
 		cmp.Compare(a.Severity, b.Severity), cmp.Compare(a.Rank, b.Rank), cmp.Compare(b.Size, a.Size),
-		a.Since.Compare(b.Since), cmp.Compare(a.Key, b.Key),
+		a.Since.Compare(b.Since),
+		cmp.Compare(a.Key.Kind, b.Key.Kind), cmp.Compare(a.Key.Subject, b.Key.Subject), cmp.Compare(a.Key.Item, b.Key.Item),
 	)
 }

@@ -47,7 +47,7 @@ func TestProblemsStartAndResolve(t *testing.T) {
 	clustertest.Equal(t, "started when unreadable", clustertest.Keys(started), "source partitions, source registry")
 	clustertest.Equal(t, "resolved when unreadable", clustertest.Keys(resolved), "")
 	for _, p := range current {
-		if seen := strings.HasPrefix(p.Key, "source "); p.Observed != seen {
+		if seen := p.Key.Kind == cluster.KindSource; p.Observed != seen {
 			t.Errorf("%s: observed = %v", p.Key, p.Observed)
 		}
 	}
@@ -133,8 +133,8 @@ func TestProblemsUnobserved(t *testing.T) {
 	current, started, resolved := ps.Update(malformed)
 	clustertest.Equal(t, "changes with one state unknown", clustertest.Keys(started)+clustertest.Keys(resolved), "")
 	for _, p := range current {
-		clustertest.Equal(t, p.Key+" observed", p.Observed, p.Key == "broker 0")
-		clustertest.Equal(t, p.Key+" severity", p.Severity, cluster.SeverityCritical)
+		clustertest.Equal(t, p.Key.String()+" observed", p.Observed, p.Key == cluster.BrokerKey(0))
+		clustertest.Equal(t, p.Key.String()+" severity", p.Severity, cluster.SeverityCritical)
 	}
 
 	unread := clustertest.NewSnapshot(
@@ -148,7 +148,7 @@ func TestProblemsUnobserved(t *testing.T) {
 	current, started, resolved = ps.Update(unread)
 	clustertest.Equal(t, "changes without registrations", clustertest.Keys(started)+clustertest.Keys(resolved), "")
 	for _, p := range current {
-		if p.Key == "broker 0" && p.State != string(cluster.BrokerUnregistered) {
+		if p.Key == cluster.BrokerKey(0) && p.State != string(cluster.BrokerUnregistered) {
 			t.Errorf("state of broker 0 was replaced by %s", p.State)
 		}
 	}
@@ -172,7 +172,7 @@ func TestFailedDiskUnobserved(t *testing.T) {
 
 // effects returns the effects of a problem as "offline, under-replicated".
 func effectsOf(s *cluster.Snapshot, key string) string {
-	i := detectProblems(s, DefaultAlerts()).impacts.byCause[key]
+	i := detectProblems(s, DefaultAlerts()).impacts.byCause[earlierKey(key)]
 	if i == nil {
 		return ""
 	}
@@ -218,19 +218,19 @@ func TestEffectsBelongToCauses(t *testing.T) {
 		{"below the minimum ISR", clustertest.Metadata(clustertest.WithMinISR(clustertest.Topic("t", clustertest.Part(0, []int32{0, 1}, 1, []int32{1})), 2)), clustertest.Brokers("fenced up"),
 			map[string]string{"broker 0": "under min ISR 1"}, "broker 0", cluster.Critical},
 		{"only the last broker of the ISR helps", clustertest.Partitions(clustertest.Part(0, []int32{0, 1}, cluster.NoLeader, []int32{1})), clustertest.Brokers("down down up"),
-			map[string]string{keyBrokersDown: "offline 1, groups 1", "broker 1": "offline 1", "broker 0": ""}, "brokers down, broker 1, broker 0", cluster.Critical},
+			map[string]string{keyBrokersDown.String(): "offline 1, groups 1", "broker 1": "offline 1", "broker 0": ""}, "brokers down, broker 1, broker 0", cluster.Critical},
 		{"only a broker of the ELR helps", clustertest.Partitions(clustertest.WithELR(clustertest.Part(0, []int32{0, 1, 2}, cluster.NoLeader, nil), 1)), clustertest.Brokers("down down up"),
-			map[string]string{keyBrokersDown: "offline 1, groups 1", "broker 1": "offline 1", "broker 0": ""}, "brokers down, broker 1, broker 0", cluster.Critical},
+			map[string]string{keyBrokersDown.String(): "offline 1, groups 1", "broker 1": "offline 1", "broker 0": ""}, "brokers down, broker 1, broker 0", cluster.Critical},
 		{"a frozen broker", clustertest.Partitions(clustertest.Part(0, []int32{0, 1}, 0, []int32{0, 1})), []cluster.Broker{hung, clustertest.Alive(1)},
 			map[string]string{"broker 0": "unreachable 1"}, "broker 0", cluster.Warning},
 		{"a failed disk", withDirs(clustertest.Topic("t", failedDisk, other)), clustertest.Brokers("up up"),
 			map[string]string{"log directory 0": "under-replicated 1"}, "log directory 0", cluster.Warning},
 		{"a lagging replica", clustertest.Partitions(clustertest.Part(0, []int32{0, 1}, 0, []int32{0})), clustertest.Brokers("up up"),
-			map[string]string{keyReplicasLag: "under-replicated 1"}, keyReplicasLag, cluster.Healthy},
+			map[string]string{keyReplicasLag.String(): "under-replicated 1"}, keyReplicasLag.String(), cluster.Healthy},
 		{"lagging below the minimum ISR", clustertest.Metadata(clustertest.WithMinISR(clustertest.Topic("t", clustertest.Part(0, []int32{0, 1}, 0, []int32{0})), 2)), clustertest.Brokers("up up"),
-			map[string]string{keyReplicasLag: "under min ISR 1"}, keyReplicasLag, cluster.Critical},
+			map[string]string{keyReplicasLag.String(): "under min ISR 1"}, keyReplicasLag.String(), cluster.Critical},
 		{"no reason is known", clustertest.Partitions(clustertest.Part(0, []int32{0}, cluster.NoLeader, []int32{0})), []cluster.Broker{clustertest.Alive(0)},
-			map[string]string{keyOffline: "offline 1, groups 1"}, keyOffline, cluster.Critical},
+			map[string]string{keyOffline.String(): "offline 1, groups 1"}, keyOffline.String(), cluster.Critical},
 		{"decommissioned", clustertest.Partitions(clustertest.Part(0, []int32{1}, 1, []int32{1})), clustertest.Brokers("down up"), nil, "", cluster.Healthy},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -276,15 +276,15 @@ func TestProblemsOfZooKeeper(t *testing.T) {
 		verdict  cluster.Verdict
 	}{
 		{"healthy", []cluster.Server{leader, follower, server("z3", cluster.ModeFollower, cluster.ServerOK)}, "", cluster.Healthy},
-		{"one of three is down", []cluster.Server{leader, follower, dead}, keyEnsemble, cluster.Warning},
+		{"one of three is down", []cluster.Server{leader, follower, dead}, keyEnsemble.String(), cluster.Warning},
 		{
 			"one of five is down",
 			[]cluster.Server{leader, follower, dead, server("z4", cluster.ModeFollower, cluster.ServerOK), server("z5", cluster.ModeFollower, cluster.ServerOK)},
-			keyEnsemble,
+			keyEnsemble.String(),
 			cluster.Healthy,
 		},
-		{"no quorum", []cluster.Server{notServing, dead, dead}, keyEnsemble, cluster.Critical},
-		{"split", []cluster.Server{leader, server("z4", cluster.ModeLeader, cluster.ServerOK)}, keyLeaders, cluster.Critical},
+		{"no quorum", []cluster.Server{notServing, dead, dead}, keyEnsemble.String(), cluster.Critical},
+		{"split", []cluster.Server{leader, server("z4", cluster.ModeLeader, cluster.ServerOK)}, keyLeaders.String(), cluster.Critical},
 	} {
 		s := clustertest.NewSnapshot(0, clustertest.Metadata(), clustertest.Alive(0))
 		s.Ensemble = &cluster.Ensemble{Servers: c.servers}
@@ -317,7 +317,7 @@ func TestZooKeeperLosesQuorum(t *testing.T) {
 			)
 		}
 		_, started, resolved := ps.Update(s)
-		clustertest.Equal(t, fmt.Sprint("started in poll ", i), clustertest.Keys(started), keyEnsemble)
+		clustertest.Equal(t, fmt.Sprint("started in poll ", i), clustertest.Keys(started), keyEnsemble.String())
 		clustertest.Equal(t, fmt.Sprint("resolved in poll ", i), clustertest.Keys(resolved), "")
 	}
 }
@@ -390,6 +390,7 @@ func TestGroupProblemUnobserved(t *testing.T) {
 	ps.Update(snapshot(cluster.Group{Name: "g", Members: 1, Verdict: cluster.GroupVerdict{Status: cluster.StatusStalled}}))
 	s := snapshot()
 	s.Outcomes[cluster.SourceGroups] = cluster.Outcome{Faults: []cluster.Fault{{Target: "broker 0", Reason: "timeout"}}}
+	s.Groups = cluster.NewResult(&cluster.Groups{FailedCoordinators: []int32{0}})
 	_, _, resolved := ps.Update(s)
 	clustertest.Equal(t, "resolved while a coordinator does not answer", clustertest.Keys(resolved), "")
 	_, _, resolved = ps.Update(snapshot(cluster.Group{Name: "g", Verdict: cluster.GroupVerdict{Status: cluster.StatusUnknown}}))
@@ -406,6 +407,7 @@ func TestGroupProblemUnobserved(t *testing.T) {
 			Probe:        cluster.Probe{Status: cluster.BrokerTimeout},
 		},
 	)
+	s.Summary.AssignmentKnown = false
 	_, _, resolved = ps.Update(s)
 	clustertest.Equal(t, "resolved while its coordinator may be down", clustertest.Keys(resolved), "")
 	_, _, resolved = ps.Update(snapshot())
@@ -480,7 +482,7 @@ func TestProblemsOfUnstableCluster(t *testing.T) {
 			c.Losses = []cluster.Loss{{Topic: "t"}}
 		}
 	}
-	clustertest.Equal(t, "unclean election", play(2, time.Minute, unclean), keyDataLoss)
+	clustertest.Equal(t, "unclean election", play(2, time.Minute, unclean), keyDataLoss.String())
 	clustertest.Equal(t, "unclean election long ago", play(20, time.Minute, unclean), "")
 }
 
@@ -492,15 +494,15 @@ func TestProblemsOfSources(t *testing.T) {
 		problems string
 		verdict  cluster.Verdict
 	}{
-		{"no controller", func(s *cluster.Snapshot) { s.Controller = cluster.NewResult(cluster.Controller{}) }, keyController, cluster.Critical},
+		{"no controller", func(s *cluster.Snapshot) { s.Controller = cluster.NewResult(cluster.Controller{}) }, keyController.String(), cluster.Critical},
 		{"no controller answers", func(s *cluster.Snapshot) {
 			err := fmt.Errorf("%w: timeout", cluster.ErrNoController)
 			s.Registrations = cluster.FailedResult[map[int32]*cluster.Registration](err)
 			s.Controller = cluster.FailedResult[cluster.Controller](err)
 			s.Outcomes[cluster.SourceRegistry] = cluster.Outcome{Err: err}
 			s.Outcomes[cluster.SourceQuorum] = cluster.Outcome{Err: err}
-		}, keyController, cluster.Unknown},
-		{"no broker responds", func(s *cluster.Snapshot) { s.BrokersResponding = 0 }, keyUnreachable, cluster.Unknown},
+		}, keyController.String(), cluster.Unknown},
+		{"no broker responds", func(s *cluster.Snapshot) { s.BrokersResponding = 0 }, keyUnreachable.String(), cluster.Unknown},
 		{"partitions unreadable", func(s *cluster.Snapshot) {
 			s.Metadata = cluster.FailedResult[*cluster.TopicMetadata](errors.New("not read"))
 			s.Summary = nil
@@ -510,8 +512,8 @@ func TestProblemsOfSources(t *testing.T) {
 		{"a single fault", func(s *cluster.Snapshot) {
 			s.Outcomes[cluster.SourceOffsets] = cluster.Outcome{Faults: []cluster.Fault{{Target: "broker 0", Reason: "timeout"}}}
 		}, "fault offsets broker 0", cluster.Healthy},
-		{"hidden topics", func(s *cluster.Snapshot) { s.HiddenTopics = true }, keyHiddenTopics, cluster.Healthy},
-		{"imbalanced", func(s *cluster.Snapshot) { s.History.Imbalanced = 1 }, keyImbalance, cluster.Healthy},
+		{"hidden topics", func(s *cluster.Snapshot) { s.HiddenTopics = true }, keyHiddenTopics.String(), cluster.Healthy},
+		{"imbalanced", func(s *cluster.Snapshot) { s.History.Imbalanced = 1 }, keyImbalance.String(), cluster.Healthy},
 	} {
 		s := clustertest.NewSnapshot(0, healthy, clustertest.Alive(0))
 		c.change(s)
@@ -731,7 +733,7 @@ func TestReconnectToZooKeeper(t *testing.T) {
 	}{{2 * time.Second, cluster.SeverityInfo}, {retryPeriod + 2*time.Second, cluster.SeverityCritical}} {
 		s := ensemble(c.at, cluster.ModeStandalone)
 		s.Problems, _, _ = ps.Update(s)
-		if p := s.Problem("source registry"); p == nil || p.Severity != c.want {
+		if p := s.Problem(sourceKey(cluster.SourceRegistry)); p == nil || p.Severity != c.want {
 			t.Errorf("after %v: got %+v, want %v", c.at, p, c.want)
 		}
 	}

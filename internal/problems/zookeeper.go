@@ -40,7 +40,7 @@ func (d *detector) checkEnsemble() {
 
 func (d *detector) addQuorumLost(e *cluster.Ensemble, failed failedServers) {
 	p := cluster.Problem{
-		Key: keyEnsemble, Rank: rankEnsemble, Alert: "ZooKeeperQuorumLost",
+		Key: keyEnsemble, Alert: "ZooKeeperQuorumLost",
 		Text:    "ZooKeeper has no quorum",
 		Reason:  "not serving: " + failed.String(),
 		Effects: []cluster.Effect{{Text: "Kafka cannot elect leaders or change topics, and loses brokers whose sessions expire"}},
@@ -61,7 +61,7 @@ func (d *detector) addQuorumLost(e *cluster.Ensemble, failed failedServers) {
 // they may still serve other clients.
 func (d *detector) addEnsembleUnreachable(e *cluster.Ensemble, failed failedServers) {
 	p := cluster.Problem{
-		Key: keyEnsemble, Rank: rankEnsemble, Alert: "ZooKeeperQuorumLost", Visibility: true,
+		Key: keyEnsemble, Alert: "ZooKeeperQuorumLost", Visibility: true,
 		Text:   "evenkeel cannot reach ZooKeeper",
 		Reason: failed.String(),
 		Action: "Check that the ZooKeeper servers are running, and the addresses in evenkeel's configuration.",
@@ -83,7 +83,7 @@ func (d *detector) addEnsembleUnreachable(e *cluster.Ensemble, failed failedServ
 func (d *detector) checkLeaders(e *cluster.Ensemble) {
 	if n, known := e.Leaders(); known && n > 1 {
 		d.add(cluster.Problem{
-			Key: keyLeaders, Rank: rankEnsemble, Alert: "ZooKeeperMultipleLeaders",
+			Key: keyLeaders, Alert: "ZooKeeperMultipleLeaders",
 			Text:   fmt.Sprintf("ZooKeeper has %d leaders", n),
 			Reason: "the configured servers belong to different ensembles",
 			Action: "Compare the server lists in the configuration of the ZooKeeper servers.",
@@ -128,7 +128,7 @@ func (d *detector) checkHiddenModes(e *cluster.Ensemble) {
 		return
 	}
 	d.add(cluster.Problem{
-		Key: keyHiddenModes, Rank: rankSource, Severity: cluster.SeverityInfo, Alert: "EvenkeelCollectorFailing", Visibility: true,
+		Key: keyHiddenModes, Severity: cluster.SeverityInfo, Alert: "EvenkeelCollectorFailing", Visibility: true,
 		Text:    "The modes of ZooKeeper servers are hidden from evenkeel",
 		Effects: []cluster.Effect{hidden.effect("%s not checked", cluster.Plural(hidden.count, "server is", "servers are"))},
 		Action:  "Add srvr to 4lw.commands.whitelist in their configuration.",

@@ -120,7 +120,7 @@ func WithMinISR(t cluster.Topic, n int) cluster.Topic {
 func Keys(ps []cluster.Problem) string {
 	var all []string
 	for _, p := range ps {
-		all = append(all, p.Key)
+		all = append(all, p.Key.String())
 	}
 	return strings.Join(all, ", ")
 }

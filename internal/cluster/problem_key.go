@@ -1,0 +1,80 @@
+package cluster
+
+import (
+	"strconv"
+	"strings"
+)
+
+// ProblemKind is a kind of problem. The state file contains the values, so they must not change.
+type ProblemKind string
+
+// The kinds of problems that a cluster can have only once.
+const (
+	KindEnsemble      ProblemKind = "ensemble"
+	KindLeaders       ProblemKind = "ensemble leaders"
+	KindHiddenModes   ProblemKind = "hidden ZooKeeper modes"
+	KindUnreachable   ProblemKind = "unreachable"
+	KindController    ProblemKind = "controller"
+	KindBrokersDown   ProblemKind = "brokers down"
+	KindOffline       ProblemKind = "offline"
+	KindReplicasLag   ProblemKind = "lagging replicas"
+	KindDataLoss      ProblemKind = "data loss"
+	KindImbalance     ProblemKind = "imbalance"
+	KindElection      ProblemKind = "election"
+	KindStuckElection ProblemKind = "stuck election"
+	KindDeletions     ProblemKind = "deletions"
+	KindSkew          ProblemKind = "skew"
+	KindSlowWrites    ProblemKind = "slow writes"
+	KindHiddenTopics  ProblemKind = "hidden topics"
+	KindLocal         ProblemKind = "local"
+)
+
+// The kinds of problems whose subject is the ID of a broker.
+const (
+	KindBroker        ProblemKind = "broker"
+	KindLogDir        ProblemKind = "log directory"
+	KindDisk          ProblemKind = "disk"
+	KindWrites        ProblemKind = "writes"
+	KindRegistrations ProblemKind = "registrations"
+	KindISR           ProblemKind = "isr"
+)
+
+// The kinds of problems whose subject is a group, an address or a [Source].
+const (
+	KindGroup         ProblemKind = "group"
+	KindSharedAddress ProblemKind = "address"
+	KindBootstrap     ProblemKind = "bootstrap address"
+	KindSlowServer    ProblemKind = "slow"
+	KindSource        ProblemKind = "source"
+	KindFault         ProblemKind = "fault"
+)
+
+// ProblemKey identifies a problem from poll to poll.
+type ProblemKey struct {
+	Kind    ProblemKind `json:"kind"`
+	Subject string      `json:"subject,omitempty"`
+	// Item tells several problems of one subject apart, such as the disks of a broker.
+	Item string `json:"item,omitempty"`
+}
+
+// String returns the key for links and tests, such as "broker 2".
+func (k ProblemKey) String() string {
+	words := []string{string(k.Kind)}
+	for _, word := range []string{k.Subject, k.Item} {
+		if word != "" {
+			words = append(words, word)
+		}
+	}
+	return strings.Join(words, " ")
+}
+
+// OfBroker returns the key of a broker's problem of this kind.
+func (k ProblemKind) OfBroker(id int32) ProblemKey {
+	return ProblemKey{Kind: k, Subject: strconv.Itoa(int(id))}
+}
+
+// BrokerKey returns the key of the problem that a broker is down or cannot be reached.
+func BrokerKey(id int32) ProblemKey { return KindBroker.OfBroker(id) }
+
+// GroupKey returns the key of problems with a consumer group.
+func GroupKey(name string) ProblemKey { return ProblemKey{Kind: KindGroup, Subject: name} }

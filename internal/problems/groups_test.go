@@ -1,0 +1,60 @@
+package problems
+
+import (
+	"testing"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
+	"github.com/evenkeel/evenkeel/internal/kafka"
+)
+
+func lateGroup(name string) cluster.Group {
+	g := cluster.Group{Name: name, Verdict: cluster.GroupVerdict{Status: cluster.StatusStopped}}
+	g.LateSince = clustertest.T0
+	return g
+}
+
+// The problem of a missing group ends, unless its own coordinator has not answered.
+func TestMissingGroup(t *testing.T) {
+	const name = "billing"
+	own := kafka.CoordinatorPartition(name, 2)
+	other := 1 - own
+	for what, c := range map[string]struct {
+		change func(s *cluster.Snapshot, groups *cluster.Groups)
+		stays  bool
+	}{
+		"all answer":                 {func(*cluster.Snapshot, *cluster.Groups) {}, false},
+		"another broker is down":     {func(s *cluster.Snapshot, _ *cluster.Groups) { s.Brokers[other] = clustertest.Down(other) }, false},
+		"another broker fails":       {func(_ *cluster.Snapshot, g *cluster.Groups) { g.FailedCoordinators = []int32{other} }, false},
+		"its coordinator is down":    {func(s *cluster.Snapshot, _ *cluster.Groups) { s.Brokers[own] = clustertest.Down(own) }, true},
+		"its coordinator is loading": {func(_ *cluster.Snapshot, g *cluster.Groups) { g.FailedCoordinators = []int32{own} }, true},
+	} {
+		snapshot := func(groups *cluster.Groups) *cluster.Snapshot {
+			offsets := clustertest.Topic(cluster.OffsetsTopic, clustertest.Part(0, []int32{0}, 0, []int32{0}), clustertest.Part(1, []int32{1}, 1, []int32{1}))
+			s := clustertest.NewSnapshot(0, clustertest.Metadata(offsets), clustertest.Brokers("up up")...)
+			s.Groups = cluster.NewResult(groups)
+			return s
+		}
+		var tracker Tracker
+		tracker.Update(snapshot(&cluster.Groups{Groups: []cluster.Group{lateGroup(name)}}))
+		groups := &cluster.Groups{}
+		s := snapshot(groups)
+		c.change(s, groups)
+		s.Problems, _, _ = tracker.Update(s)
+		clustertest.Equal(t, what+": the problem stays", s.Problem(cluster.GroupKey(name)) != nil, c.stays)
+	}
+}
+
+// Kafka accepts commits of a group without a name. That its status is unknown says nothing about other groups.
+func TestGroupWithEmptyName(t *testing.T) {
+	nameless := cluster.Group{Verdict: cluster.GroupVerdict{Status: cluster.StatusUnknown}}
+	recovered := cluster.Group{Name: "billing", Members: 1, Verdict: cluster.GroupVerdict{Status: cluster.StatusOK}}
+	var tracker Tracker
+	var current []cluster.Problem
+	for _, g := range []cluster.Group{lateGroup("billing"), recovered} {
+		s := clustertest.NewSnapshot(0, clustertest.Metadata(), clustertest.Alive(0))
+		s.Groups = cluster.NewResult(&cluster.Groups{Groups: []cluster.Group{nameless, g}})
+		current, _, _ = tracker.Update(s)
+	}
+	clustertest.Equal(t, "problems", clustertest.Keys(current), "")
+}
