@@ -27,6 +27,14 @@ var quorumCollector = &Collector{
 				}
 				writeStates(w, quorumRoles, role, brokerLabel(n.ID))
 			}),
+		perNode("kafka_quorum_voter_up",
+			"Whether the voter has caught up with the leader within the last 30 seconds.",
+			[]string{"node"},
+			func(w *metrics.Writer, q *cluster.Quorum, n cluster.QuorumReplica, voter bool) {
+				if voter {
+					w.Bool(q.Follows(n), brokerLabel(n.ID))
+				}
+			}),
 		perNode("kafka_quorum_lag_records",
 			"Number of records of the metadata log that the node is behind the leader.",
 			[]string{"node"},

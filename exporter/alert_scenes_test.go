@@ -74,6 +74,15 @@ func (s *sceneSnapshot) setServer(i int, mode cluster.ServerMode, status cluster
 	server.Status = status
 }
 
+// setVoters sets a quorum of three controllers.
+func (s *sceneSnapshot) setVoters(leader, follower, dead int32) {
+	s.Quorum = cluster.NewResult(&cluster.Quorum{Leader: leader, Voters: []cluster.QuorumReplica{
+		{ID: leader, Behind: cluster.AgeOf(0)},
+		{ID: follower, Behind: cluster.AgeOf(time.Second)},
+		{ID: dead, Behind: cluster.AgeOf(time.Minute)},
+	}})
+}
+
 func (s *sceneSnapshot) setGroupStatus(status cluster.GroupStatus, members int) {
 	s.group.Verdict = cluster.GroupVerdict{Status: status, Reason: "reason"}
 	s.group.Members = members
@@ -96,6 +105,11 @@ var scenes = []scene{
 		s.topic.Partitions[0].LeaderEpoch = 2
 	}},
 	{"KafkaNoController", minutes(1), func(s *sceneSnapshot, _ int) { s.Controller = cluster.NewResult(cluster.Controller{}) }},
+	{"KafkaQuorumAtRisk", minutes(5), func(s *sceneSnapshot, _ int) { s.setVoters(101, 102, 103) }},
+	{"KafkaBrokerDown", minutes(10), func(s *sceneSnapshot, _ int) { // a combined node
+		s.setVoters(1, 3, 2)
+		s.stop(2)
+	}},
 	{"KafkaUnderReplicated", minutes(15), func(s *sceneSnapshot, _ int) { s.leaveISR(3) }},
 	{"KafkaLeadershipImbalanced", minutes(30), func(s *sceneSnapshot, _ int) {
 		for i := range s.topic.Partitions {

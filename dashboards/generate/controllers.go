@@ -33,8 +33,7 @@ func controllers() *dashboard.DashboardBuilder {
 		modes[s.text] = s.color
 	}
 	backlog := `max by (server) (` + zooKeeper(`zk_outstanding_requests{}`) + `) or max by (server) (` + kraft(`kafka_quorum_lag_records{}`) + `)`
-	// A KRaft controller that follows the leader is a few records behind.
-	behind := `max by (node) (kafka_quorum_lag_records{}) > 100 and on (node) max by (node) (kafka_quorum_node_role{role="follower"}) == 1`
+	behind := `max by (node) (kafka_quorum_voter_up{}) == 0`
 	return newBoard("controllers", "Kafka: ZooKeeper and controllers", "The servers that store a cluster's metadata: ZooKeeper, or KRaft controllers.", false).
 		WithPanel(tile("Quorum", "Whether the servers can store changes. Without a quorum, no leader is elected. Good: yes."+runbook("ZooKeeperQuorumLost"), green,
 			`max(zk_ensemble_has_quorum{}) or max(kafka_quorum_leader_id{}) >= bool 0`).Mappings(mappings([]state{{"yes", green, ""}, {"no", red, ""}})).Span(8)).

@@ -118,10 +118,10 @@ func describeQuorum(r cluster.Result[*cluster.Quorum]) *Quorum {
 	}
 	out := &Quorum{Leader: q.Leader, Epoch: q.Epoch}
 	for _, v := range q.Voters {
-		out.Voters = append(out.Voters, QuorumNode{ID: v.ID, Lag: Optional(q.Lag(v))})
+		out.Voters = append(out.Voters, QuorumNode{ID: v.ID, Lag: Optional(q.Lag(v)), CaughtUp: q.Follows(v)})
 	}
 	for _, o := range q.Observers {
-		out.Observers = append(out.Observers, QuorumNode{ID: o.ID, Lag: Optional(q.Lag(o))})
+		out.Observers = append(out.Observers, QuorumNode{ID: o.ID, Lag: Optional(q.Lag(o)), CaughtUp: q.Follows(o)})
 	}
 	return out
 }

@@ -88,6 +88,8 @@ type Quorum struct {
 type QuorumNode struct {
 	ID  int32  `json:"id"`
 	Lag *int64 `json:"lag,omitempty"` // records of the metadata log behind the leader
+	// CaughtUp is true if the node had all records within the last 30 seconds.
+	CaughtUp bool `json:"caught_up"`
 }
 
 // Broker describes a Kafka broker.

@@ -36,9 +36,10 @@ func (s serverRow) Stat(name, unit string) string {
 
 // nodeRow is a node of the KRaft quorum.
 type nodeRow struct {
-	ID   int32
-	Role string
-	Lag  *int64
+	ID           int32
+	Role         string
+	Lag          *int64
+	State, Class string
 }
 
 // quorumProblems are the problems that the view shows.
@@ -46,6 +47,7 @@ var quorumProblems = []cluster.ProblemKey{
 	{Kind: cluster.KindEnsemble},
 	{Kind: cluster.KindLeaders},
 	{Kind: cluster.KindController},
+	{Kind: cluster.KindVoters},
 }
 
 func quorum(c *current, _ *http.Request) (any, error) {
@@ -75,20 +77,34 @@ func quorum(c *current, _ *http.Request) (any, error) {
 	if q, ok := s.Quorum.Get(); ok {
 		content.Quorum = q
 		q.Each(func(n cluster.QuorumReplica, voter bool) {
-			row := nodeRow{ID: n.ID, Role: "observer", Lag: api.Optional(q.Lag(n))}
-			switch {
-			case n.ID == q.Leader:
-				row.Role = "leader"
-			case voter:
-				row.Role = "follower"
-			}
-			content.Nodes = append(content.Nodes, row)
+			content.Nodes = append(content.Nodes, newNodeRow(q, n, voter))
 		})
 	}
 	if content.Quorum == nil && s.Ensemble == nil {
 		content.Reason = c.reason(cluster.SourceQuorum)
 	}
 	return content, nil
+}
+
+func newNodeRow(q *cluster.Quorum, n cluster.QuorumReplica, voter bool) nodeRow {
+	row := nodeRow{ID: n.ID, Role: "observer", Lag: api.Optional(q.Lag(n)), State: "caught up", Class: classGood}
+	switch {
+	case n.ID == q.Leader:
+		row.Role = "leader"
+	case voter && q.Follows(n):
+		row.Role = "follower"
+	case voter:
+		row.Role = "voter"
+	}
+	if q.Follows(n) {
+		return row
+	}
+	row.State = "not caught up"
+	row.Class = classWarn
+	if n.Behind.Known() {
+		row.State += " for " + cluster.Duration(n.Behind.Duration())
+	}
+	return row
 }
 
 func newServerRow(server cluster.Server) serverRow {

@@ -56,7 +56,13 @@ func Check(ctx context.Context, cfg *config.Config, opts CheckOptions) (cluster.
 		return cluster.Unknown, err
 	}
 	if opts.Restart != nil {
-		return checkRestart(ctx, opts, func() (*cluster.Snapshot, error) { return pollOnce(ctx, clusters[0], file, opts.Logger) })
+		// All polls use one poller, which keeps its connections and pauses after a rejected login.
+		poller, err := newPoller(clusters[0], file, opts.Logger)
+		if err != nil {
+			return cluster.Unknown, err
+		}
+		defer poller.Close()
+		return checkRestart(ctx, opts, func() *cluster.Snapshot { return poller.Poll(ctx, cluster.TriggerInterval).Snapshot })
 	}
 	snapshots := make([]*cluster.Snapshot, len(clusters))
 	errs := make([]error, len(clusters))
@@ -101,16 +107,24 @@ func describe(s *cluster.Snapshot) api.Cluster {
 	return c
 }
 
-// pollOnce polls a cluster. The state file has the addresses of brokers that are down, and since
+// newPoller returns a poller that knows the state file, which has the addresses of brokers that are down, and since
 // when there are problems.
-func pollOnce(ctx context.Context, c config.Cluster, file *state.File, log *slog.Logger) (*cluster.Snapshot, error) {
+func newPoller(c config.Cluster, file *state.File, log *slog.Logger) (*poll.Poller, error) {
 	saved := file.Cluster(c.Name)
 	poller, err := poll.New(c, saved.Memory, log)
 	if err != nil {
 		return nil, fmt.Errorf("cluster %s: %w", c.Name, err)
 	}
-	defer poller.Close()
 	poller.FailedElection = rebalance.NewJournal(saved.Rebalance.Runs, nil).LastFailure
+	return poller, nil
+}
+
+func pollOnce(ctx context.Context, c config.Cluster, file *state.File, log *slog.Logger) (*cluster.Snapshot, error) {
+	poller, err := newPoller(c, file, log)
+	if err != nil {
+		return nil, err
+	}
+	defer poller.Close()
 	return poller.Poll(ctx, cluster.TriggerInterval).Snapshot, nil
 }
 

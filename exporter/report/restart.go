@@ -1,7 +1,9 @@
 package report
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"strings"
@@ -20,56 +22,91 @@ type restartReport struct {
 	Verdict string `json:"verdict"`          // yes, no, unknown
 	Reason  string `json:"reason,omitempty"` // the most important one
 	*cluster.RestartImpact
+
+	node string // such as "broker 1"
+}
+
+// nodeName returns the name of a broker, or of a controller that is no broker. It is empty for an unknown ID.
+func nodeName(s *cluster.Snapshot, id int32) string {
+	switch {
+	case s.Broker(id) != nil:
+		return fmt.Sprintf("broker %d", id)
+	case isVoter(s, id):
+		return fmt.Sprintf("controller %d", id)
+	default:
+		return ""
+	}
+}
+
+func isVoter(s *cluster.Snapshot, id int32) bool {
+	quorum, _ := s.Quorum.Get()
+	return quorum.Voter(id) != nil
+}
+
+// unreadNodes returns why the snapshot may lack a broker or controller, nil if it has all.
+func unreadNodes(s *cluster.Snapshot) error {
+	switch {
+	case !s.Registrations.OK():
+		return errors.New("registered brokers could not be read")
+	case s.Mode == cluster.ModeKRaft && !s.Quorum.OK():
+		return errors.New("the quorum of the controllers could not be read")
+	default:
+		return nil
+	}
 }
 
 // restartPause is the pause between two polls while waiting.
 const restartPause = 5 * time.Second
 
-// checkRestart reports whether a broker can be restarted. With opts.Wait, it polls until that is so and all others
-// are back, or until the time is over.
-func checkRestart(ctx context.Context, opts CheckOptions, poll func() (*cluster.Snapshot, error)) (cluster.Verdict, error) {
+// checkRestart reports whether a broker or controller can be restarted. With opts.Wait, it polls until that is so and
+// all others are back, or until the time is over.
+func checkRestart(ctx context.Context, opts CheckOptions, poll func() *cluster.Snapshot) (cluster.Verdict, error) {
 	id := *opts.Restart
 	deadline := time.Now().Add(opts.Wait)
-	last := ""
+	lastReason := ""
+	wasAllowed := false
 	for {
-		s, err := poll()
-		if err != nil {
-			return cluster.Unknown, err
-		}
+		s := poll()
 		impact := s.RestartImpact(id)
 		if opts.Wait > 0 {
 			impact = s.RollingRestartImpact(id)
 		}
 		verdict, reason := impact.Verdict()
-		isMissing := s.Broker(id) == nil && s.Registrations.OK()
-		if verdict == cluster.Healthy || isMissing || !time.Now().Before(deadline) {
+		isAllowed := verdict == cluster.Healthy
+		isMissing := nodeName(s, id) == "" && unreadNodes(s) == nil
+		pause := restartPause
+		switch {
+		case isAllowed && !wasAllowed && isVoter(s, id):
+			// Another controller may have been stopped a moment ago, which only a later poll shows.
+			pause = cluster.FetchTimeout
+		case isAllowed, isMissing, !time.Now().Before(deadline):
 			return reportRestart(s, id, impact, opts)
+		case reason != lastReason && !opts.JSON:
+			fmt.Fprintf(opts.Out, "waiting to restart %s of %s: %s\n", cmp.Or(nodeName(s, id), cluster.BrokerTarget(id)), s.Cluster, reason)
 		}
-		if reason != last && !opts.JSON {
-			fmt.Fprintf(opts.Out, "waiting to restart broker %d of %s: %s\n", id, s.Cluster, reason)
-		}
-		last = reason
+		lastReason = reason
+		wasAllowed = isAllowed
 		select {
 		case <-ctx.Done():
 			return cluster.Unknown, ctx.Err()
-		case <-time.After(restartPause):
+		case <-time.After(pause):
 		}
 	}
 }
 
-// reportRestart writes whether a broker can be restarted. It returns Healthy, Critical or
+// reportRestart writes whether a broker or controller can be restarted. It returns Healthy, Critical or
 // Unknown.
 func reportRestart(s *cluster.Snapshot, id int32, impact *cluster.RestartImpact, opts CheckOptions) (cluster.Verdict, error) {
-	if s.Broker(id) == nil {
-		err := fmt.Errorf("cluster %s has no broker %d", s.Cluster, id)
-		if !s.Registrations.OK() {
-			err = fmt.Errorf("%w: registered brokers could not be read", err)
+	node := nodeName(s, id)
+	if node == "" {
+		if err := unreadNodes(s); err != nil {
+			return cluster.Unknown, fmt.Errorf("cluster %s: no broker or controller %d is known: %w", s.Cluster, id, err)
 		}
-		return cluster.Unknown, err
+		return cluster.Unknown, fmt.Errorf("cluster %s has no broker %d, and no such controller", s.Cluster, id)
 	}
 	verdict, reason := impact.Verdict()
 	answers := map[cluster.Verdict]string{cluster.Healthy: "yes", cluster.Critical: "no", cluster.Unknown: "unknown"}
-	r := restartReport{s.Cluster, id, answers[verdict], reason, impact}
+	r := restartReport{s.Cluster, id, answers[verdict], reason, impact, node}
 	if opts.JSON {
 		return verdict, writeJSON(opts.Out, r)
 	}
@@ -83,7 +120,7 @@ func (r restartReport) write(out io.Writer, color colors) error {
 	if r.Reason != "" {
 		answer += ", " + r.Reason
 	}
-	fmt.Fprintf(&b, "broker %d of %s: %s\n", r.Broker, r.Cluster, answer)
+	fmt.Fprintf(&b, "%s of %s: %s\n", r.node, r.Cluster, answer)
 	writePartitions(&b, "would go offline", r.Offline)
 	writePartitions(&b, "acks=all would fail", r.UnderMinISR)
 	writePartitions(&b, "no other replica", r.Unreplicated)

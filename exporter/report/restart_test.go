@@ -108,7 +108,7 @@ func TestWaitForRestart(t *testing.T) {
 	for wait, want := range map[time.Duration]cluster.Verdict{time.Minute: cluster.Healthy, 8 * time.Second: cluster.Critical} {
 		synctest.Test(t, func(t *testing.T) {
 			polls := 0
-			poll := func() (*cluster.Snapshot, error) {
+			poll := func() *cluster.Snapshot {
 				polls++
 				s := restartSnapshot(1, 3)
 				for i := range s.Brokers {
@@ -124,12 +124,50 @@ func TestWaitForRestart(t *testing.T) {
 					}
 				}
 				s.Summary = cluster.Summarize(metadata, s.Brokers)
-				return s, nil
+				return s
 			}
 			id := int32(1)
 			verdict, err := checkRestart(t.Context(), CheckOptions{Restart: &id, Wait: wait, Out: io.Discard}, poll)
 			if err != nil || verdict != want || want == cluster.Healthy && polls != 4 {
 				t.Errorf("after %s: %v, %v after %d polls, want %v", wait, verdict, err, polls, want)
+			}
+		})
+	}
+}
+
+func TestRestartOfController(t *testing.T) {
+	const never = -1
+	for name, c := range map[string]struct {
+		restart int32
+		stopped time.Duration // how long before the command controller 103 was stopped
+		want    cluster.Verdict
+		says    string
+	}{
+		"all run":                   {102, never, cluster.Healthy, "controller 102 of prod: yes\n"},
+		"another one is down":       {102, time.Hour, cluster.Critical, "would lose their quorum"},
+		"another one has just left": {102, 100 * time.Millisecond, cluster.Critical, "would lose their quorum"},
+		"it is down itself":         {103, time.Hour, cluster.Healthy, "controller 103 of prod: yes, it is down\n"},
+		"a broker":                  {1, time.Hour, cluster.Healthy, "broker 1 of prod: yes\n"},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			started := time.Now()
+			poll := func() *cluster.Snapshot {
+				behind := time.Duration(0)
+				if c.stopped != never {
+					behind = c.stopped + time.Since(started)
+				}
+				s := restartSnapshot(1, 1)
+				s.Quorum = cluster.NewResult(&cluster.Quorum{Leader: 101, Voters: []cluster.QuorumReplica{
+					{ID: 101, Behind: cluster.AgeOf(0)},
+					{ID: 102, Behind: cluster.AgeOf(0)},
+					{ID: 103, Behind: cluster.AgeOf(behind)},
+				}})
+				return s
+			}
+			var out strings.Builder
+			verdict, err := checkRestart(t.Context(), CheckOptions{Restart: &c.restart, Out: &out}, poll)
+			if err != nil || verdict != c.want || !strings.Contains(out.String(), c.says) {
+				t.Errorf("%s: %v (%v): %s, want %v", name, verdict, err, &out, c.want)
 			}
 		})
 	}

@@ -179,7 +179,7 @@ func (o *options) newApp() *kingpin.Application {
 	check.Flag("output", "Output format: text or json.").Default("text").StringVar(&o.checkOutput)
 	check.Flag(
 		"restart",
-		"Check whether the broker with this ID can be restarted. Exit status: 0 yes, 2 no, 3 unknown.",
+		"Check whether the broker or KRaft controller with this ID can be restarted. Exit status: 0 yes, 2 no, 3 unknown.",
 	).PlaceHolder("BROKER").SetValue(brokerFlag{&o.check.Restart})
 	check.Flag(
 		"wait",

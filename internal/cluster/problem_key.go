@@ -15,6 +15,7 @@ const (
 	KindHiddenModes   ProblemKind = "hidden ZooKeeper modes"
 	KindUnreachable   ProblemKind = "unreachable"
 	KindController    ProblemKind = "controller"
+	KindVoters        ProblemKind = "voters"
 	KindBrokersDown   ProblemKind = "brokers down"
 	KindOffline       ProblemKind = "offline"
 	KindReplicasLag   ProblemKind = "lagging replicas"

@@ -1,6 +1,9 @@
 package cluster
 
-import "slices"
+import (
+	"slices"
+	"time"
+)
 
 // Mode is where a cluster stores its metadata.
 type Mode string
@@ -24,6 +27,41 @@ type Quorum struct {
 type QuorumReplica struct {
 	ID     int32
 	LogEnd Offset
+	// Behind is how long ago the replica last had all records, by the leader's clock. It is unknown if that has not
+	// happened since the leader was elected.
+	Behind Age
+}
+
+// maxVoterDelay is how long a voter may be behind until it counts as down.
+const maxVoterDelay = 30 * time.Second
+
+// Voter returns the voter with an ID, or nil, also if the quorum is nil.
+func (q *Quorum) Voter(id int32) *QuorumReplica {
+	if q == nil {
+		return nil
+	}
+	i := slices.IndexFunc(q.Voters, func(v QuorumReplica) bool { return v.ID == id })
+	if i < 0 {
+		return nil
+	}
+	return &q.Voters[i]
+}
+
+// Follows reports whether a replica keeps up with the leader.
+func (q *Quorum) Follows(r QuorumReplica) bool { return q.caughtUpWithin(r, maxVoterDelay) }
+
+// caughtUpWithin reports whether a replica had all records not long ago. If the leader reports no times, a replica
+// counts once the leader has heard from it.
+func (q *Quorum) caughtUpWithin(r QuorumReplica, limit time.Duration) bool {
+	leader := q.Voter(q.Leader)
+	switch {
+	case r.ID == q.Leader:
+		return true
+	case leader == nil || !leader.Behind.Known():
+		return r.LogEnd.Known()
+	default:
+		return r.Behind.Known() && r.Behind.Duration() < limit
+	}
 }
 
 // Lag returns how many records a replica is behind the leader. It is unknown if one of the
@@ -62,7 +100,7 @@ func (q *Quorum) Each(f func(n QuorumReplica, voter bool)) {
 		f(n, true)
 	}
 	for _, n := range q.Observers {
-		if !slices.ContainsFunc(q.Voters, func(v QuorumReplica) bool { return v.ID == n.ID }) {
+		if q.Voter(n.ID) == nil {
 			f(n, false)
 		}
 	}

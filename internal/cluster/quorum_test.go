@@ -10,8 +10,8 @@ import (
 func TestQuorumLag(t *testing.T) {
 	q := &cluster.Quorum{
 		Leader:    3001,
-		Voters:    []cluster.QuorumReplica{{3000, cluster.OffsetAt(90)}, {3001, cluster.OffsetAt(100)}, {3002, cluster.UnknownOffset}},
-		Observers: []cluster.QuorumReplica{{0, cluster.OffsetAt(101)}, {3000, cluster.OffsetAt(90)}},
+		Voters:    []cluster.QuorumReplica{{ID: 3000, LogEnd: cluster.OffsetAt(90)}, {ID: 3001, LogEnd: cluster.OffsetAt(100)}, {ID: 3002, LogEnd: cluster.UnknownOffset}},
+		Observers: []cluster.QuorumReplica{{ID: 0, LogEnd: cluster.OffsetAt(101)}, {ID: 3000, LogEnd: cluster.OffsetAt(90)}},
 	}
 	for id, want := range map[int32]int64{3000: 10, 3001: 0, 3002: -1, 0: 0} {
 		q.Each(func(n cluster.QuorumReplica, _ bool) {

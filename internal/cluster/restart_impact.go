@@ -3,6 +3,7 @@ package cluster
 import (
 	"fmt"
 	"slices"
+	"time"
 )
 
 // PartitionName identifies a partition.
@@ -14,7 +15,7 @@ type PartitionName struct {
 // String returns the name in the format of Kafka's logs, such as "orders-3".
 func (p PartitionName) String() string { return fmt.Sprintf("%s-%d", p.Topic, p.Partition) }
 
-// RestartImpact describes what would happen if a broker was stopped now.
+// RestartImpact describes what would happen if a broker or a KRaft controller was stopped now.
 type RestartImpact struct {
 	// Down is true if the broker is already unregistered or fenced.
 	Down bool `json:"down,omitempty"`
@@ -42,7 +43,7 @@ func (r *RestartImpact) Verdict() (verdict Verdict, reason string) {
 	switch {
 	case r.OthersNotReady != "":
 		return Critical, r.OthersNotReady
-	case r.Down:
+	case r.Down && !r.LosesQuorum:
 		return Healthy, "it is down"
 	case len(r.Offline) > 0:
 		return Critical, Partitions(len(r.Offline), "", "") + " would go offline"
@@ -67,19 +68,25 @@ func (s *Snapshot) RestartImpacts(ids ...int32) map[int32]*RestartImpact {
 	registrationsOK := s.Registrations.OK()
 	serving := s.RegisteredBrokers()
 	metadata, metadataOK := s.Metadata.Get()
+	quorum, _ := s.Quorum.Get()
 	all := make(map[int32]*RestartImpact, len(ids))
 	running := make(map[int32]*RestartImpact, len(ids))
 	for _, id := range ids {
 		impact := &RestartImpact{Offline: []PartitionName{}, UnderMinISR: []PartitionName{}, Unreplicated: []PartitionName{}}
 		all[id] = impact
+		// The controller of a combined node may run while its broker is fenced.
+		impact.LosesQuorum = s.losesQuorum(id, serving)
 		switch {
+		case s.Broker(id) == nil && quorum.Voter(id) != nil:
+			impact.Down = !quorum.Follows(*quorum.Voter(id))
+		case s.Mode == ModeKRaft && quorum == nil && !serving[id]:
+			impact.Unknown = quorumUnknown
 		case registrationsOK && !serving[id]:
 			impact.Down = true
 		case !registrationsOK || !metadataOK:
 			impact.Unknown = "broker registrations or partition metadata could not be read"
 		default:
 			impact.Unknown = s.doubtRestart()
-			impact.LosesQuorum = s.losesQuorum(id, serving)
 			running[id] = impact
 		}
 	}
@@ -94,11 +101,15 @@ func (s *Snapshot) RestartImpacts(ids ...int32) map[int32]*RestartImpact {
 	return all
 }
 
+const quorumUnknown = "the quorum of the controllers could not be read"
+
 // doubtRestart returns why the impact of a restart is not fully known, "" if it is.
 func (s *Snapshot) doubtRestart() string {
 	switch {
 	case s.Unconfirmed:
 		return "metadata may be stale: this cluster cannot confirm that a controller is active"
+	case s.Mode == ModeKRaft && !s.Quorum.OK():
+		return quorumUnknown
 	case !s.Summary.StatesKnown:
 		return "the ISR of some partitions is unknown"
 	case !s.Summary.MinISRKnown:
@@ -123,6 +134,15 @@ func (s *Snapshot) RollingRestartImpact(id int32) *RestartImpact {
 			impact.OthersNotReady = b.Name() + " is not running"
 		case s.Summary != nil && s.Summary.Load(b.ID).OutOfSync > 0:
 			impact.OthersNotReady = fmt.Sprintf("%s is not in sync for %s", b.Name(), Partitions(s.Summary.Load(b.ID).OutOfSync, "", ""))
+		}
+	}
+	quorum, ok := s.Quorum.Get()
+	if !ok || impact.OthersNotReady != "" {
+		return impact
+	}
+	for _, v := range quorum.Voters {
+		if v.ID != id && !quorum.caughtUpWithin(v, FetchTimeout) {
+			impact.OthersNotReady = fmt.Sprintf("Controller %d has not caught up with the leader of the quorum", v.ID)
 		}
 	}
 	return impact
@@ -171,16 +191,25 @@ func (r *RestartImpact) addPartition(t *Topic, p *Partition, broker int32, servi
 	}
 }
 
-// losesQuorum reports whether the KRaft controllers would have no majority without this
-// broker. Controllers that are not brokers are assumed to be running.
+// FetchTimeout is the default of controller.quorum.fetch.timeout.ms. A controller that runs catches up more often,
+// so one that was stopped looks alive for this long.
+const FetchTimeout = 2 * time.Second
+
+// losesQuorum reports whether the KRaft controllers would have no majority without this node. The others only count
+// if they have just caught up and their broker, if any, is registered.
 func (s *Snapshot) losesQuorum(id int32, serving map[int32]bool) bool {
-	q, ok := s.Quorum.Get()
-	if !ok || !slices.ContainsFunc(q.Voters, func(v QuorumReplica) bool { return v.ID == id }) {
+	q, _ := s.Quorum.Get()
+	voter := q.Voter(id)
+	if voter == nil {
+		return false
+	}
+	if !serving[id] && !q.Follows(*voter) { // it is down already
 		return false
 	}
 	remaining := 0
 	for _, v := range q.Voters {
-		if v.ID != id && (serving[v.ID] || s.Broker(v.ID) == nil) {
+		isRegistered := serving[v.ID] || s.Broker(v.ID) == nil
+		if v.ID != id && isRegistered && q.caughtUpWithin(v, FetchTimeout) {
 			remaining++
 		}
 	}

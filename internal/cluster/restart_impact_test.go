@@ -151,7 +151,7 @@ func TestRestartImpactUnknown(t *testing.T) {
 func TestRestartImpactController(t *testing.T) {
 	inSync := clustertest.Topic("t", clustertest.Part(0, []int32{1, 2, 3}, 1, []int32{1, 2, 3}))
 	inSync.MinISR = 1
-	voters := &cluster.Quorum{Leader: 1, Voters: []cluster.QuorumReplica{{ID: 1}, {ID: 2}, {ID: 3}}}
+	voters := &cluster.Quorum{Leader: 1, Voters: []cluster.QuorumReplica{{ID: 1}, {ID: 2, LogEnd: cluster.OffsetAt(0)}, {ID: 3, LogEnd: cluster.OffsetAt(0)}}}
 	s := clustertest.NewSnapshot(0, clustertest.Metadata(inSync), clustertest.Alive(1), clustertest.Alive(2), clustertest.Alive(3))
 	s.Quorum = cluster.NewResult(voters)
 	if stop := s.RestartImpact(1); verdictOf(stop) != cluster.Healthy {
@@ -178,5 +178,15 @@ func TestRestartImpactOfDamagedEntry(t *testing.T) {
 		s := clustertest.NewSnapshot(0, clustertest.Metadata(good, damaged), clustertest.Alive(1), clustertest.Alive(2))
 		verdict, _ := s.RestartImpact(1).Verdict()
 		clustertest.Equal(t, name, verdict, cluster.Unknown)
+	}
+}
+
+// Three combined nodes, of which one is down. Without the quorum, nobody knows that the restart would lose it.
+func TestRestartWithUnreadableQuorum(t *testing.T) {
+	topic := clustertest.WithMinISR(clustertest.Topic("t", clustertest.Part(0, []int32{0, 1, 2}, 0, []int32{0, 1})), 1)
+	s := clustertest.NewSnapshot(0, clustertest.Metadata(topic), clustertest.Brokers("up up fenced")...)
+	s.Mode = cluster.ModeKRaft
+	for id := range int32(3) {
+		clustertest.Equal(t, "verdict", verdictOf(s.RestartImpact(id)), cluster.Unknown)
 	}
 }

@@ -101,7 +101,7 @@ func TestQuorum(t *testing.T) {
 	}
 	f := newKRaftBroker(t, func(fakeRequest) fakeResponse { return fakeResponse{body: recorded} })
 	got, err := newTestClient(t).Quorum(testContext(t), f.node(0))
-	want := &cluster.Quorum{Leader: 0, Epoch: 1, HighWatermark: 31, Voters: []cluster.QuorumReplica{{ID: 0, LogEnd: cluster.OffsetAt(31)}}}
+	want := &cluster.Quorum{Leader: 0, Epoch: 1, HighWatermark: 31, Voters: []cluster.QuorumReplica{{ID: 0, LogEnd: cluster.OffsetAt(31), Behind: cluster.AgeOf(0)}}}
 	if err != nil || !reflect.DeepEqual(got, want) {
 		t.Errorf("Quorum = %+v, %v; want %+v", got, err, want)
 	}

@@ -3,6 +3,7 @@ package kafka
 import (
 	"context"
 	"errors"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -38,19 +39,30 @@ func (c *Client) Quorum(ctx context.Context, n Node) (*cluster.Quorum, error) {
 	if err := to.responseError(p.ErrorCode, p.ErrorMessage); err != nil {
 		return nil, err
 	}
+	// The leader is always caught up, so its own timestamp is the time of the response.
+	leaderTime := int64(-1)
+	for _, v := range p.CurrentVoters {
+		if v.ReplicaID == p.LeaderID {
+			leaderTime = max(leaderTime, v.LastCaughtUpTimestamp)
+		}
+	}
 	return &cluster.Quorum{
 		Leader:        p.LeaderID,
 		Epoch:         p.LeaderEpoch,
 		HighWatermark: p.HighWatermark,
-		Voters:        quorumReplicas(p.CurrentVoters),
-		Observers:     quorumReplicas(p.Observers),
+		Voters:        quorumReplicas(p.CurrentVoters, leaderTime),
+		Observers:     quorumReplicas(p.Observers, leaderTime),
 	}, nil
 }
 
-func quorumReplicas(states []kmsg.DescribeQuorumResponseTopicPartitionReplicaState) []cluster.QuorumReplica {
+func quorumReplicas(states []kmsg.DescribeQuorumResponseTopicPartitionReplicaState, leaderTime int64) []cluster.QuorumReplica {
 	var replicas []cluster.QuorumReplica
 	for _, s := range states {
-		replicas = append(replicas, cluster.QuorumReplica{ID: s.ReplicaID, LogEnd: cluster.OffsetAt(s.LogEndOffset)})
+		r := cluster.QuorumReplica{ID: s.ReplicaID, LogEnd: cluster.OffsetAt(s.LogEndOffset)}
+		if leaderTime > 0 && s.LastCaughtUpTimestamp > 0 {
+			r.Behind = cluster.AgeOf(time.Duration(max(leaderTime-s.LastCaughtUpTimestamp, 0)) * time.Millisecond)
+		}
+		replicas = append(replicas, r)
 	}
 	return cluster.Unique(replicas)
 }

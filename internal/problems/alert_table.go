@@ -118,6 +118,11 @@ var alertTable = []Alert{
 		Description: "COUNT partitions of CLUSTER are not led by their preferred leader, although it is in sync.",
 	},
 	{
+		Name: "KafkaQuorumAtRisk", Severity: "warning", After: 5 * time.Minute, Component: "kafka",
+		Summary:     "The controller quorum of CLUSTER cannot lose another controller",
+		Description: "A KRaft controller of CLUSTER does not follow the leader. If another one fails, there is no active controller.",
+	},
+	{
 		Name: "ZooKeeperQuorumAtRisk", Severity: "warning", After: 5 * time.Minute, Component: "zookeeper",
 		Refuted:     `zk_ensemble_serving_voters > floor(zk_ensemble_voters / 2) + 1`,
 		Summary:     "The ZooKeeper ensemble of CLUSTER cannot lose another server",

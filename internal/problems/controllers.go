@@ -2,6 +2,9 @@ package problems
 
 import (
 	"errors"
+	"fmt"
+	"slices"
+	"strings"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
@@ -27,4 +30,63 @@ func (d *detector) checkController() {
 			Action:  "Check that a majority of the controllers is running, and their logs.",
 		}})
 	}
+}
+
+// checkQuorum adds the KRaft controllers that do not follow their leader. That is only a warning if the quorum cannot
+// lose another one. It must be called after checkBrokers.
+func (d *detector) checkQuorum() {
+	q, ok := d.snapshot.Quorum.Get()
+	if !ok {
+		if d.snapshot.Mode != cluster.ModeZooKeeper {
+			d.unchecked.add(keyVoters)
+		}
+		return
+	}
+	missing := slices.DeleteFunc(slices.Clone(q.Voters), q.Follows)
+	if len(missing) == 0 {
+		return
+	}
+	p := finding{tolerated: failoverPeriod, Problem: cluster.Problem{
+		Key: keyVoters, Severity: cluster.SeverityInfo, Alert: "KafkaQuorumAtRisk",
+		Text:   fmt.Sprintf("Controller %d is not available", missing[0].ID),
+		Reason: whyMissing(missing),
+		Action: "Start the controller, or check its log and network. Restart no other controller before it is back.",
+	}}
+	available := len(q.Voters) - len(missing)
+	if len(missing) > 1 {
+		p.Text = fmt.Sprintf("Only %d of %d controllers are available", available, len(q.Voters))
+	}
+	if available <= len(q.Voters)/2+1 {
+		p.Effects = []cluster.Effect{{Text: "if another controller fails, the cluster has no active controller"}}
+		if !d.addToBrokers(missing, p.Effects[0]) {
+			p.Severity = cluster.SeverityWarning
+		}
+	}
+	d.addFinding(p)
+}
+
+// addToBrokers adds an effect to the problems of controllers that are brokers as well. It reports whether each
+// controller has such a problem, whose alert is then the only one.
+func (d *detector) addToBrokers(controllers []cluster.QuorumReplica, effect cluster.Effect) bool {
+	added := 0
+	for i := range d.problems {
+		p := &d.problems[i]
+		if slices.ContainsFunc(controllers, func(v cluster.QuorumReplica) bool { return p.Key == cluster.BrokerKey(v.ID) }) {
+			p.Effects = append(p.Effects, effect)
+			added++
+		}
+	}
+	return added == len(controllers)
+}
+
+func whyMissing(voters []cluster.QuorumReplica) string {
+	var reasons []string
+	for _, v := range voters {
+		since := "since that was elected"
+		if v.Behind.Known() {
+			since = "for " + cluster.Duration(v.Behind.Duration())
+		}
+		reasons = append(reasons, fmt.Sprintf("controller %d has not caught up with the leader %s", v.ID, since))
+	}
+	return strings.Join(reasons, "; ")
 }

@@ -25,6 +25,7 @@ func detectProblems(s *cluster.Snapshot, alerts Alerts) *detector {
 	d.checkEnsemble()
 	d.checkController()
 	d.checkBrokers()
+	d.checkQuorum()
 	d.checkPartitions()
 	d.checkDisks()
 	d.checkWrites()

@@ -9,6 +9,7 @@ var (
 	keyHiddenModes   = cluster.ProblemKey{Kind: cluster.KindHiddenModes}
 	keyUnreachable   = cluster.ProblemKey{Kind: cluster.KindUnreachable}
 	keyController    = cluster.ProblemKey{Kind: cluster.KindController}
+	keyVoters        = cluster.ProblemKey{Kind: cluster.KindVoters}
 	keyBrokersDown   = cluster.ProblemKey{Kind: cluster.KindBrokersDown}
 	keyOffline       = cluster.ProblemKey{Kind: cluster.KindOffline}
 	keyReplicasLag   = cluster.ProblemKey{Kind: cluster.KindReplicasLag}
@@ -51,6 +52,7 @@ var ranks = map[cluster.ProblemKind]uint8{
 	cluster.KindBroker:        rankBroker,
 	cluster.KindSharedAddress: rankBroker,
 	cluster.KindWrites:        rankBroker,
+	cluster.KindVoters:        rankVoters,
 	cluster.KindSlowServer:    rankVoters,
 	cluster.KindLogDir:        rankLogDir,
 	cluster.KindDisk:          rankLogDir,

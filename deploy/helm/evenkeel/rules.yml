@@ -249,6 +249,16 @@ groups:
             description: '{{ range query `max by (kafka_cluster) (kafka_not_preferred_partitions{electable="true"})` }}{{ if eq .Labels.kafka_cluster $labels.kafka_cluster }}{{ .Value }}{{ end }}{{ end }} partitions of {{ $labels.kafka_cluster }} are not led by their preferred leader, although it is in sync. Since {{ $value | humanizeTimestamp }}.'
             runbook_url: https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaLeadershipImbalanced.md
             summary: The leadership of {{ $labels.kafka_cluster }} is imbalanced
+        - alert: KafkaQuorumAtRisk
+          expr: min by (kafka_cluster) (kafka_problem_start_timestamp_seconds{alert="KafkaQuorumAtRisk"}) <= time() - 300
+          keep_firing_for: 5m
+          labels:
+            component: kafka
+            severity: warning
+          annotations:
+            description: A KRaft controller of {{ $labels.kafka_cluster }} does not follow the leader. If another one fails, there is no active controller. Since {{ $value | humanizeTimestamp }}.
+            runbook_url: https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaQuorumAtRisk.md
+            summary: The controller quorum of {{ $labels.kafka_cluster }} cannot lose another controller
     - name: evenkeel-zookeeper
       rules:
         - alert: ZooKeeperQuorumLost
