@@ -11,9 +11,9 @@ var brokersCollector = &Collector{
 	sources: []cluster.Source{cluster.SourceRegistry, cluster.SourceProbes},
 	metrics: []metric{
 		single("kafka_cluster_reachable",
-			"Whether any broker answered in the last poll. Absent if no address of a broker is known.",
+			"Whether any broker answered in the last poll and accepts new connections. Absent if no address of a broker is known.",
 			func(v *view) (float64, bool) {
-				return boolean(v.Reachable(), v.BrokersProbed > 0)
+				return boolean(v.Reachable() && !v.RefusesConnections(), v.BrokersProbed > 0)
 			}),
 		custom("kafka_cluster_info",
 			"Information about the cluster: its id, the release of the oldest broker (MAJOR.MINOR) and the mode (zookeeper or kraft). Always 1.",
@@ -52,7 +52,7 @@ var brokersCollector = &Collector{
 			}),
 
 		eachBroker.value("kafka_broker_up",
-			"Whether the broker is registered and answers. Absent if it answers and registrations cannot be read.",
+			"Whether the broker is registered, answers and accepts new connections. Absent if it answers and registrations cannot be read.",
 			func(_ *view, b *cluster.Broker) (float64, bool) {
 				return boolean(b.Up())
 			}),
@@ -78,6 +78,9 @@ var brokersCollector = &Collector{
 			func(_ *view, b *cluster.Broker) (float64, bool) {
 				return b.Probe.Took.Seconds(), b.Probe.Answered()
 			}),
+		ofCertificates("kafka_broker_certificate_expiry_timestamp_seconds",
+			"Unix time when the first certificate expires of the chain that the broker presented last.",
+			cluster.RoleBroker, "broker"),
 		ofLoad("kafka_broker_replicas",
 			"Number of replicas assigned to the broker.",
 			func(z *cluster.Summary, _ *cluster.Broker, load cluster.Load) (int, bool) {

@@ -16,6 +16,9 @@ var zookeeperCollector = &Collector{
 			func(_ *view, s *cluster.Server) (float64, bool) {
 				return boolean(s.Up(), s.Status != cluster.ServerUnknown)
 			}),
+		ofCertificates("zk_server_certificate_expiry_timestamp_seconds",
+			"Unix time when the first certificate expires of the chain that the server presented last.",
+			cluster.RoleZooKeeper, "zk_server"),
 		eachServer.samples("zk_server_mode",
 			"Mode of the server: 1 for the current mode, 0 for all others. shared is an address that leads to several servers, such as a load balancer.",
 			[]string{"mode"},

@@ -118,6 +118,15 @@ func ofPartition(name, help string, value func(p *cluster.Partition) (float64, b
 	})
 }
 
+// ofCertificates declares the expiry of the certificates of a role. The label has their holder.
+func ofCertificates(name, help string, role cluster.CertificateRole, label string) metric {
+	return custom(name, help, []string{label}, func(v *view, w *metrics.Writer) {
+		for _, chain := range v.Certificates[role] {
+			w.Int(chain.Expiry().Unix(), chain.Holder)
+		}
+	})
+}
+
 func number[T int | int32 | int64 | float64](n T, known bool) (float64, bool) {
 	return float64(n), known
 }

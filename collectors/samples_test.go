@@ -79,6 +79,11 @@ func storySnapshot() *cluster.Snapshot {
 		Controller:    cluster.NewResult(cluster.Controller{ID: 1, Exists: true, Named: true}),
 		Mode:          cluster.ModeZooKeeper,
 		Release:       "0.9",
+		Certificates: map[cluster.CertificateRole][]cluster.Chain{
+			cluster.RoleBroker:    {{Holder: "1", Certificates: []cluster.Certificate{{NotAfter: t0.AddDate(1, 0, 0)}, {NotAfter: t0.AddDate(0, 6, 0)}}}},
+			cluster.RoleZooKeeper: {{Holder: "z1:2181", Certificates: []cluster.Certificate{{NotAfter: t0.AddDate(1, 0, 0)}}}},
+			cluster.RoleEvenkeel:  {{Holder: "kafka", Certificates: []cluster.Certificate{{NotAfter: t0.AddDate(0, 1, 0)}}}},
+		},
 		Brokers: []cluster.Broker{
 			{ID: 0, Address: "b0:9092", Rack: "r0", RegistryRead: true, Probe: cluster.Probe{Status: cluster.BrokerRefused, Err: errors.New("connection refused")}},
 			{ID: 1, Address: "b1:9092", Rack: "r1", RegistryRead: true, Registration: reg1, Probe: cluster.Probe{Status: cluster.BrokerAlive, Took: 2 * time.Millisecond}, EndToEnd: probed()},

@@ -110,6 +110,21 @@ var scenes = []scene{
 		s.setVoters(1, 3, 2)
 		s.stop(2)
 	}},
+	{"KafkaCertificateExpiring", minutes(5), func(s *sceneSnapshot, _ int) {
+		shared := []cluster.Certificate{{NotAfter: s.Finished.Add(time.Hour)}}
+		s.Certificates = map[cluster.CertificateRole][]cluster.Chain{
+			cluster.RoleBroker:    {{Holder: "1", Certificates: shared}, {Holder: "2", Certificates: shared}},
+			cluster.RoleZooKeeper: {{Holder: "z1:2181", Certificates: shared}},
+		}
+	}},
+	{"KafkaBrokerUnreachable", minutes(5), func(s *sceneSnapshot, _ int) {
+		s.Broker(2).NewConnection = &cluster.Probe{Status: cluster.BrokerTimeout}
+	}},
+	{"KafkaClusterUnreachable", minutes(2), func(s *sceneSnapshot, _ int) {
+		for i := range s.Brokers {
+			s.Brokers[i].NewConnection = &cluster.Probe{Status: cluster.BrokerTLSError}
+		}
+	}},
 	{"KafkaUnderReplicated", minutes(15), func(s *sceneSnapshot, _ int) { s.leaveISR(3) }},
 	{"KafkaLeadershipImbalanced", minutes(30), func(s *sceneSnapshot, _ int) {
 		for i := range s.topic.Partitions {

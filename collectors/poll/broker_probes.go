@@ -220,7 +220,7 @@ func (r *pollState) listBrokers() (faults []cluster.Fault) {
 	var nodes []kafka.Node
 	for _, k := range r.reader.known.Sorted() {
 		b := cluster.Broker{ID: k.ID, Address: k.Address, Rack: k.Rack, Registration: registered[k.ID], RegistryRead: read,
-			Probe: cluster.Probe{Status: cluster.BrokerUnknown}, DownSince: k.DownSince}
+			Probe: cluster.Probe{Status: cluster.BrokerUnknown}, DownSince: k.DownSince, Drained: k.Drained}
 		if probe := r.probes.of(k.ID, k.Address); probe != nil {
 			b.Probe = probe.result
 			nodes = append(nodes, nodeOf(k))

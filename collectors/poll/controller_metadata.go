@@ -165,6 +165,9 @@ func (r *pollState) lastController() int32 {
 func (r *pollState) applyMetadata(v *brokerMetadata) error {
 	metadata := v.metadata.TopicMetadata
 	r.Metadata = cluster.NewResult(metadata)
+	if protocolOnly(v.identity) {
+		metadata.NamedBrokers = namedBrokers(metadata)
+	}
 	if protocolOnly(v.identity) || !v.identity.HasAssignment {
 		clearReplicas(metadata)
 	}

@@ -261,6 +261,10 @@ func (f *fakeCluster) Probe(ctx context.Context, n kafka.Node) (time.Duration, e
 	return time.Millisecond, f.note(ctx, fmt.Sprintf("probe %d %s", n.ID, n.Addr))
 }
 
+func (f *fakeCluster) Connect(ctx context.Context, n kafka.Node) error {
+	return f.note(ctx, fmt.Sprintf("connect %d", n.ID))
+}
+
 func (f *fakeCluster) LogDirs(ctx context.Context, n kafka.Node) ([]cluster.LogDir, error) {
 	err := f.note(ctx, fmt.Sprintf("log dirs %d", n.ID))
 	return f.logDirs[n.ID], err

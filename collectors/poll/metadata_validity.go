@@ -62,6 +62,18 @@ func (t *metadataValidity) stale(now time.Time, sessionTimeout time.Duration) bo
 // do: it supports neither the requests of ZooKeeper-based brokers nor those of KRaft.
 func protocolOnly(i kafka.Identity) bool { return i.Mode == "" && i.SupportsAPIVersions }
 
+// namedBrokers returns the leaders and the brokers with replicas.
+func namedBrokers(metadata *cluster.TopicMetadata) map[int32]bool {
+	named := map[int32]bool{}
+	for _, p := range metadata.Partitions() {
+		named[p.Leader] = true
+		for _, id := range p.Replicas {
+			named[id] = true
+		}
+	}
+	return named
+}
+
 // clearReplicas drops everything but the leaders.
 func clearReplicas(metadata *cluster.TopicMetadata) {
 	metadata.LeadersOnly = true

@@ -55,6 +55,8 @@ type Reader struct {
 	offsetsRetention   time.Duration           // offsets.retention.minutes; 0 if unknown
 	deadAddresses      []kafka.Node            // bootstrap addresses that did not answer in the last poll
 	permitted          map[cluster.Source]bool // sources that could once be read
+	connections        map[int32]*connectionCheck
+	certificates       peerCertificates
 	configs            topicConfigs
 	logDirs            map[int32]*logDirs // by broker
 	configFaults       []cluster.Fault    // of the last time that settings were read
@@ -73,7 +75,7 @@ func NewReader(cfg config.Cluster, saved Memory, log *slog.Logger) (*Reader, err
 	p := newReader(cfg, saved, log)
 	p.clientOptions = kafka.Options{
 		Observe:       p.requests.observe,
-		Dial:          security.Dialer(cfg.Kafka.TLS),
+		Dial:          p.certificates.dialer(cfg.Kafka.TLS),
 		Login:         login,
 		LoginNetworks: cfg.Kafka.SASL.Networks,
 	}
@@ -95,7 +97,10 @@ func (p *Reader) connectZooKeeper(cfg config.ZooKeeper) {
 	opts := p.sessionOptions(cfg)
 	opts.Changed = p.zooKeeperChanged
 	session := zookeeper.NewSession(opts)
-	p.ensemble = zookeeper.NewEnsemble(cfg.Servers, zookeeper.EnsembleOptions{Dial: opts.Dial, AdminPort: cfg.AdminServerPort})
+	p.ensemble = zookeeper.NewEnsemble(cfg.Servers, zookeeper.EnsembleOptions{
+		Dial:      zookeeper.DialFunc(p.certificates.dialer(cfg.TLS)),
+		AdminPort: cfg.AdminServerPort,
+	})
 	p.registry = session
 	p.closers = append(p.closers, session.Close)
 }
@@ -167,6 +172,7 @@ func newReader(cfg config.Cluster, saved Memory, log *slog.Logger) *Reader {
 		permitted: map[cluster.Source]bool{},
 		requests:  newRequestCounter(),
 	}
+	p.certificates.byAddress = map[string][]cluster.Certificate{}
 	p.last.Store(&cluster.Snapshot{})
 	for name, memory := range saved.Groups {
 		p.groups.add(name, memory.Known, memory.Topics...)
@@ -239,6 +245,7 @@ func (p *Reader) Read(ctx context.Context, trigger cluster.Trigger, lookups trac
 		lookups:     lookups,
 		logDirsRead: map[int32]time.Time{},
 	}
+	finishConnections := r.openConnections(ctx)
 	r.stage(ctx, stage2Share, func(probing context.Context) {
 		// Probes may outlast the first stage, so that brokers found late have time to answer.
 		r.probes = newBrokerProbes(probing, p.brokers, time.Duration(float64(p.cfg.Poll.Timeout)*stage1Share))
@@ -251,6 +258,8 @@ func (p *Reader) Read(ctx context.Context, trigger cluster.Trigger, lookups trac
 	r.readOffsets(ctx)
 	r.readConfigs(ctx)
 	r.readLogDirs(ctx)
+	finishConnections()
+	r.addCertificates()
 	p.polls++
 	return r.finish()
 }
@@ -279,6 +288,7 @@ type registryReader interface {
 type brokerClient interface {
 	Identity(n kafka.Node) kafka.Identity
 	Probe(ctx context.Context, n kafka.Node) (time.Duration, error)
+	Connect(ctx context.Context, n kafka.Node) error
 	Metadata(ctx context.Context, n kafka.Node) (*kafka.Metadata, error)
 	DescribeCluster(ctx context.Context, n kafka.Node) (*kafka.ClusterDescription, error)
 	Reassignments(ctx context.Context, n kafka.Node) (kafka.Moves, error)

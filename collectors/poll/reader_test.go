@@ -383,3 +383,21 @@ func TestPollCounters(t *testing.T) {
 		t.Errorf("got events %q", result.Events)
 	}
 }
+
+// A broker that was removed is not missed while its empty load cannot be confirmed, not even after a restart.
+func TestRemovedBrokerWithoutMetadata(t *testing.T) {
+	for _, failing := range []string{"topics", "registry"} {
+		f := newFake()
+		registered, _ := f.registry.Registrations.Get()
+		registered[2] = &cluster.Registration{ID: 2, Endpoints: []cluster.Endpoint{{Protocol: "PLAINTEXT", Host: "b", Port: 9002}}}
+		p := poller(t, f)
+		p.poll(t)
+		delete(registered, 2)
+		f.fail["probe 2 b:9002"] = syscall.ECONNREFUSED
+		p = newPoller(p.cfg, p.Memory(p.poll(t)), f, registryOf{f}, f, p.log)
+		f.fail[failing] = errors.New("no answer")
+		if s := p.poll(t); s.Problem(cluster.BrokerKey(2)) != nil {
+			t.Errorf("without %s: %v", failing, s.Problems)
+		}
+	}
+}

@@ -135,7 +135,7 @@ func DescribeBroker(s *cluster.Snapshot, b *cluster.Broker) Broker {
 		Status:     string(b.Status()),
 		Up:         Optional(b.Up()),
 		Registered: Optional(b.Registered()),
-		Error:      errorText(b.Probe.Err),
+		Error:      errorText(b.Contact().Err),
 	}
 	if b.Registration != nil && !b.Registration.Registered.IsZero() {
 		out.RegisteredAt = &b.Registration.Registered

@@ -69,10 +69,12 @@ func (c *current) stateOf(row *brokerRow, b *cluster.Broker) (state, class strin
 		return "responds", classUnknown
 	case status == cluster.BrokerUnknown:
 		return "unknown", classUnknown
-	case problem == nil && row.Replicas != nil && *row.Replicas == 0:
+	case c.Snapshot.IsDecommissioned(b):
 		return "removed", classUnknown
 	case status == cluster.BrokerUnregistered || status == cluster.BrokerFenced:
 		return "down" + since, classOf(problem)
+	case b.RefusesConnections():
+		return "no new connections" + since, classOf(problem)
 	default:
 		return "no response" + since, classOf(problem)
 	}

@@ -197,8 +197,8 @@ func (c *current) brokersUp(up int) (value, note string) {
 	down := []string{}
 	for i := range c.Snapshot.Brokers {
 		b := &c.Snapshot.Brokers[i]
-		if z := c.Snapshot.Summary; b.Registration == nil && z != nil && z.AssignmentKnown && z.Load(b.ID).Replicas == 0 {
-			continue // decommissioned
+		if c.Snapshot.IsDecommissioned(b) {
+			continue
 		}
 		total++
 		if isUp, known := b.Up(); known && !isUp {

@@ -81,9 +81,14 @@ type Broker struct {
 	RegistryRead bool          // whether the registrations could be read
 	Release      string        // MAJOR.MINOR detected in this poll; may be empty
 	Probe        Probe
-	DownSince    time.Time // see tracking.KnownBroker; zero if it is running
-	LogDirs      []LogDir  // as read in the last minutes; nil if unknown
-	EndToEnd     *EndToEnd // nil if no record of the probe was sent through the broker
+	// NewConnection is the last attempt to open another connection to a broker that responds. It is nil unless that
+	// attempt failed.
+	NewConnection *Probe
+	DownSince     time.Time // see tracking.KnownBroker; zero if it is running
+	// Drained is true if the broker had no replicas in the last poll that could tell.
+	Drained  bool
+	LogDirs  []LogDir  // as read in the last minutes; nil if unknown
+	EndToEnd *EndToEnd // nil if no record of the probe was sent through the broker
 }
 
 // Registered returns whether the broker is registered and not fenced, and whether that is
@@ -98,15 +103,28 @@ func (b *Broker) IsDown() bool {
 	return known && !registered
 }
 
-// Up returns whether the broker is registered and responds to the probe, and whether that is
+// Contact returns what a new client finds at the broker's address. The probe alone uses an old connection.
+func (b *Broker) Contact() Probe {
+	if b.NewConnection != nil {
+		return *b.NewConnection
+	}
+	return b.Probe
+}
+
+// RefusesConnections reports whether the broker responds only on connections that are already open.
+func (b *Broker) RefusesConnections() bool {
+	return b.NewConnection != nil && b.NewConnection.Status != BrokerUnknown
+}
+
+// Up returns whether the broker is registered and responds to new clients, and whether that is
 // known. A broker that fails one of the two is down even if the other is unknown.
 func (b *Broker) Up() (up, known bool) {
 	registered, read := b.Registered()
 	switch {
 	case read && !registered:
 		return false, true
-	case !b.Probe.Answered():
-		return false, b.Probe.Status != BrokerUnknown
+	case !b.Contact().Answered():
+		return false, b.Contact().Status != BrokerUnknown
 	default:
 		return read, read
 	}
@@ -124,11 +142,11 @@ func (b *Broker) Status() BrokerStatus {
 		return BrokerUnregistered
 	case b.RegistryRead && b.Registration.Fenced:
 		return BrokerFenced
-	case b.Probe.Answered() && !b.RegistryRead:
+	case b.Contact().Answered() && !b.RegistryRead:
 		// A broker that lost its registration still responds.
 		return BrokerUnknown
 	default:
-		return b.Probe.Status
+		return b.Contact().Status
 	}
 }
 

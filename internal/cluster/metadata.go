@@ -176,6 +176,9 @@ type TopicMetadata struct {
 	StatesUnknown bool
 	// LeadersOnly is true if neither replicas nor ISRs are available.
 	LeadersOnly bool
+	// NamedBrokers are the brokers that any partition names, if LeadersOnly is set. It is nil if the release omits
+	// brokers that are down.
+	NamedBrokers map[int32]bool
 	// Faults are the errors of single topics and partitions that a broker reported.
 	Faults []Fault
 	// OfflineReplicasKnown is true if the Offline field of the partitions is valid.

@@ -19,6 +19,7 @@ const (
 	KindBrokersDown   ProblemKind = "brokers down"
 	KindOffline       ProblemKind = "offline"
 	KindReplicasLag   ProblemKind = "lagging replicas"
+	KindMinISR        ProblemKind = "min ISR"
 	KindDataLoss      ProblemKind = "data loss"
 	KindImbalance     ProblemKind = "imbalance"
 	KindElection      ProblemKind = "election"
@@ -40,8 +41,9 @@ const (
 	KindISR           ProblemKind = "isr"
 )
 
-// The kinds of problems whose subject is a group, an address or a [Source].
+// The kinds of problems whose subject is a group, an address, a [CertificateRole] or a [Source].
 const (
+	KindCertificate   ProblemKind = "certificate"
 	KindGroup         ProblemKind = "group"
 	KindSharedAddress ProblemKind = "address"
 	KindBootstrap     ProblemKind = "bootstrap address"

@@ -59,6 +59,8 @@ type Snapshot struct {
 	// HiddenTopics is true if brokers are known to hide topics from evenkeel's user.
 	HiddenTopics bool
 	Permissions  *Permissions // of evenkeel's user; nil if unknown
+	// Certificates has an entry for each role that is configured with TLS, even if no certificate is known yet.
+	Certificates map[CertificateRole][]Chain
 
 	Outcomes map[Source]Outcome
 	Summary  *Summary       // nil if the metadata was not read
@@ -124,6 +126,21 @@ func (s *Snapshot) RegisteredBrokers() map[int32]bool {
 
 // Reachable reports whether any broker responded in this poll.
 func (s *Snapshot) Reachable() bool { return s.BrokersResponding > 0 }
+
+// RefusesConnections reports whether brokers respond, but all of them only on connections that are already open.
+func (s *Snapshot) RefusesConnections() bool {
+	responding := 0
+	refusing := 0
+	for i := range s.Brokers {
+		if s.Brokers[i].Probe.Answered() {
+			responding++
+		}
+		if s.Brokers[i].RefusesConnections() {
+			refusing++
+		}
+	}
+	return refusing > 0 && refusing == responding
+}
 
 // RequestCount counts the requests of one type since the process started.
 type RequestCount struct {

@@ -390,8 +390,24 @@ func (s *Summary) HasLeftovers(broker int32) bool {
 	return 4*s.Load(broker).Replicas*brokers < total
 }
 
+// IsDecommissioned reports whether a broker has left the cluster properly: it has no replicas and is not registered.
+// What this poll could not read counts as it was last seen.
+func (s *Snapshot) IsDecommissioned(b *Broker) bool {
+	hasLeft := b.IsDown()
+	if !b.RegistryRead {
+		hasLeft = !b.DownSince.IsZero()
+	}
+	if s.Summary != nil && s.Summary.AssignmentKnown {
+		return hasLeft && s.Summary.Load(b.ID).Replicas == 0
+	}
+	return hasLeft && b.Drained
+}
+
 // IsRemoved reports whether a broker was probably removed from the cluster: it is down and has no or hardly
 // any replicas.
 func (s *Snapshot) IsRemoved(b *Broker) bool {
+	if s.IsDecommissioned(b) {
+		return true
+	}
 	return b.IsDown() && s.Summary != nil && s.Summary.AssignmentKnown && s.Summary.HasLeftovers(b.ID)
 }

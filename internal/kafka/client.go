@@ -37,8 +37,9 @@ type brokerKey struct {
 type brokerState struct {
 	probeConn   *persistentConn
 	requestConn *persistentConn
-	identity    atomic.Pointer[Identity]
-	backoff     backoff
+	// singleConn is opened for each call, and closed after it.
+	singleConn *persistentConn
+	identity   atomic.Pointer[Identity]
 }
 
 // NewClient returns a client. It connects on the first call. The caller must close it.
@@ -88,8 +89,12 @@ func (c *Client) broker(n Node) (*brokerState, error) {
 		b = &brokerState{}
 		onIdentity := func(i Identity) { b.identity.Store(&i) }
 		throttle := new(throttle)
-		b.probeConn = c.newConn(key, throttle, onIdentity)
-		b.requestConn = c.newConn(key, throttle, onIdentity)
+		shared := new(backoff)
+		b.probeConn = c.newConn(key, throttle, shared, onIdentity)
+		b.requestConn = c.newConn(key, throttle, shared, onIdentity)
+		// A login that this connection cannot make must not stop the calls on those that are logged in.
+		b.singleConn = c.newConn(key, throttle, new(backoff), func(Identity) {})
+		b.singleConn.closed.Store(true)
 		if c.opts.Lost != nil {
 			b.probeConn.onClosed = func() { c.opts.Lost(n) }
 		}
@@ -98,8 +103,13 @@ func (c *Client) broker(n Node) (*brokerState, error) {
 	return b, nil
 }
 
-func (c *Client) newConn(key brokerKey, t *throttle, onIdentity func(Identity)) *persistentConn {
-	return &persistentConn{cfg: &dialConfig{Options: c.opts, brokerKey: key, throttle: t}, onIdentity: onIdentity, sem: make(chan struct{}, 1)}
+func (c *Client) newConn(key brokerKey, t *throttle, b *backoff, onIdentity func(Identity)) *persistentConn {
+	return &persistentConn{
+		cfg:        &dialConfig{Options: c.opts, brokerKey: key, throttle: t},
+		backoff:    b,
+		onIdentity: onIdentity,
+		sem:        make(chan struct{}, 1),
+	}
 }
 
 // defaultTimeout limits calls whose context has no deadline.
@@ -140,7 +150,7 @@ func (b *brokerState) excuseClosedLogin(err error) error {
 // callBroker calls do with one of the broker's connections.
 func callBroker[T any](ctx context.Context, c *Client, b *brokerState, n Node, conn *persistentConn, api string, do func(*brokerConn) (T, error)) (T, error) {
 	var zero T
-	if err := b.backoff.check(c.now()); err != nil {
+	if err := conn.backoff.check(c.now()); err != nil {
 		return zero, fmt.Errorf("%s: %w", n, err)
 	}
 	ctx, cancel := context.WithTimeout(ctx, timeLeft(ctx))
@@ -149,7 +159,7 @@ func callBroker[T any](ctx context.Context, c *Client, b *brokerState, n Node, c
 
 	value, err := callWithDeadline(ctx, conn, api, do)
 	err = b.excuseClosedLogin(err)
-	b.backoff.record(err, c.now())
+	conn.backoff.record(err, c.now())
 	if err != nil {
 		return zero, fmt.Errorf("%s: %w", n, err)
 	}

@@ -368,3 +368,36 @@ func TestMissingCredentialsBackoff(t *testing.T) {
 		now = now.Add(unsentDelay)
 	}
 }
+
+// A password that was changed does not end the connections that are logged in, and is not tried again at once.
+func TestConnectAfterPasswordChange(t *testing.T) {
+	var code atomic.Int32
+	f := newFakeBroker(t, func(r fakeRequest) fakeResponse {
+		switch r.key {
+		case keyAPIVersions:
+			return apiVersionsResponse(map[int16]int16{keyListOffsets: 1, keySaslHandshake: 1, keySaslAuthenticate: 0})
+		case keyListOffsets:
+			return emptyListOffsets()
+		default:
+			return saslResponse(r, int16(code.Load()))
+		}
+	})
+	c, clock := newLoginClient(t)
+	expect := func(want cluster.BrokerStatus, connections int) {
+		t.Helper()
+		if _, err := c.Probe(testContext(t), f.node(5)); err != nil {
+			t.Fatalf("Probe: %v", err)
+		}
+		if err := c.Connect(testContext(t), f.node(5)); Status(err) != want || f.connections() != connections {
+			t.Fatalf("Connect: %v after %d connections, want %s after %d", err, f.connections(), want, connections)
+		}
+	}
+	expect(cluster.BrokerAlive, 2)
+	expect(cluster.BrokerAlive, 3)
+	code.Store(int32(sarama.ErrSASLAuthenticationFailed))
+	expect(cluster.BrokerAuthError, 4)
+	expect(cluster.BrokerAuthError, 4)
+	code.Store(0)
+	clock.Add(int64(rejectedDelay))
+	expect(cluster.BrokerAlive, 5)
+}

@@ -16,6 +16,7 @@ const abandonAfter = 200 * time.Millisecond
 // necessary. It runs one call at a time.
 type persistentConn struct {
 	cfg        *dialConfig
+	backoff    *backoff
 	onIdentity func(Identity) // called with the broker's identity after each connect
 	onClosed   func()         // called when the idle connection was closed; nil disables monitoring
 

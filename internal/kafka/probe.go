@@ -17,15 +17,28 @@ func (c *Client) Probe(ctx context.Context, n Node) (latency time.Duration, err 
 	if err != nil {
 		return 0, fmt.Errorf("%s: %w", n, err)
 	}
-	return callBroker(ctx, c, b, n, b.probeConn, kmsg.ListOffsets.Name(), func(conn *brokerConn) (time.Duration, error) {
-		request := kmsg.NewPtrListOffsetsRequest()
-		if err := conn.prepare(request, versionRange{newest: maxListOffsetsVersion}); err != nil {
-			return 0, err
-		}
-		started := time.Now()
-		_, err := conn.send(request)
-		return time.Since(started), err
-	})
+	return callBroker(ctx, c, b, n, b.probeConn, kmsg.ListOffsets.Name(), (*brokerConn).probe)
+}
+
+// Connect does what a new client does: it opens a connection, with TLS and login, and sends a probe. Then it closes
+// that connection. The other connections stay in use, whatever the result.
+func (c *Client) Connect(ctx context.Context, n Node) error {
+	b, err := c.broker(n)
+	if err != nil {
+		return fmt.Errorf("%s: %w", n, err)
+	}
+	_, err = callBroker(ctx, c, b, n, b.singleConn, kmsg.ListOffsets.Name(), (*brokerConn).probe)
+	return err
+}
+
+func (c *brokerConn) probe() (latency time.Duration, err error) {
+	request := kmsg.NewPtrListOffsetsRequest()
+	if err := c.prepare(request, versionRange{newest: maxListOffsetsVersion}); err != nil {
+		return 0, err
+	}
+	started := time.Now()
+	_, err = c.send(request)
+	return time.Since(started), err
 }
 
 // pastDeadline is a deadline that cancels a blocked read.

@@ -9,7 +9,7 @@ var alertTable = []Alert{
 		Name: "KafkaClusterUnreachable", Severity: "critical", After: 2 * time.Minute, Component: "kafka",
 		Refuted:     `kafka_cluster_reachable == 1`,
 		Summary:     "No broker of CLUSTER responds",
-		Description: "evenkeel cannot reach any broker of CLUSTER.",
+		Description: "evenkeel cannot reach any broker of CLUSTER, or cannot open a new connection to any.",
 	},
 	{
 		Name: "ZooKeeperQuorumLost", Severity: "critical", After: time.Minute, Component: "zookeeper",
@@ -68,7 +68,7 @@ var alertTable = []Alert{
 		Name: "KafkaBrokerUnreachable", Severity: "warning", After: 5 * time.Minute, Component: "kafka", Label: "broker",
 		Refuted:     `kafka_broker_up == 1`,
 		Summary:     "Broker SUBJECT of CLUSTER does not respond",
-		Description: "Broker SUBJECT of CLUSTER is registered, but evenkeel cannot reach it.",
+		Description: "Broker SUBJECT of CLUSTER is registered, but evenkeel cannot reach it, or cannot open a new connection to it.",
 	},
 	{
 		Name: "KafkaBrokerAcceptsNothing", Severity: "critical", After: time.Minute, Component: "kafka", Label: "broker",
@@ -127,6 +127,11 @@ var alertTable = []Alert{
 		Refuted:     `zk_ensemble_serving_voters > floor(zk_ensemble_voters / 2) + 1`,
 		Summary:     "The ZooKeeper ensemble of CLUSTER cannot lose another server",
 		Description: "If another ZooKeeper server of CLUSTER fails, there is no quorum.",
+	},
+	{
+		Name: "KafkaCertificateExpiring", Severity: "warning", After: 5 * time.Minute, Component: "kafka",
+		Summary:     "A certificate of CLUSTER expires soon",
+		Description: "A certificate of the brokers of CLUSTER, of its ZooKeeper servers or of evenkeel expires within 14 days. After that, new connections fail.",
 	},
 	{
 		Name: "ZooKeeperSlow", Severity: "warning", After: 5 * time.Minute, Component: "zookeeper", Label: "zk_server",

@@ -2,8 +2,10 @@ package problems
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/security"
 )
 
 // countBrokers counts the brokers, except those that were removed.
@@ -24,6 +26,9 @@ func (d *detector) checkBrokers() {
 	s := d.snapshot
 	if s.BrokersProbed > 0 && s.BrokersResponding == 0 && (d.brokersDown.count == 0 || d.brokersDown.count < d.brokers) {
 		d.addClusterUnreachable()
+	}
+	if s.RefusesConnections() {
+		d.addClusterRefuses()
 	}
 	if !s.Registrations.OK() {
 		d.unchecked.addKind(cluster.KindBroker)
@@ -116,7 +121,7 @@ func (d *detector) addClusterUnreachable() {
 		Action: "Check whether clients can reach the brokers, and evenkeel's configuration and network.",
 	}}
 	if faults := d.snapshot.Outcomes[cluster.SourceProbes].Faults; len(faults) > 0 {
-		e := explain(faults[0].Reason)
+		e := explainError(faults[0].Reason, faults[0].Err)
 		p.Reason = e.reason
 		p.Action = e.action
 		p.setCause(faults[0].Reason, faults[0].Err)
@@ -124,9 +129,38 @@ func (d *detector) addClusterUnreachable() {
 	d.addFinding(p)
 }
 
+// addClusterRefuses adds that no broker accepts a new connection. It has the key and the alert of a cluster that
+// cannot be reached, which is what evenkeel finds after its own restart.
+func (d *detector) addClusterRefuses() {
+	brokers := d.snapshot.Brokers
+	first := slices.IndexFunc(brokers, func(b cluster.Broker) bool { return b.RefusesConnections() })
+	p := finding{Problem: cluster.Problem{Key: keyUnreachable, Alert: "KafkaClusterUnreachable", Text: "No broker accepts new connections"}}
+	p.explainRefusal(brokers[first].Contact())
+	d.addFinding(p)
+}
+
+// explainRefusal says why new connections fail while old ones work. That is normal while a broker stops.
+func (p *finding) explainRefusal(failure cluster.Probe) {
+	const limits = "Check max.connections, max.connections.per.ip, the broker's limit of open files, and the firewall."
+	e := explainError(string(failure.Status), failure.Err)
+	p.Reason = e.reason
+	p.Action = e.action
+	switch failure.Status {
+	case cluster.BrokerTimeout, cluster.BrokerRefused, cluster.BrokerProtocolError:
+		p.Action = limits
+	}
+	if failure.Status == cluster.BrokerTLSError && security.IsClosed(failure.Err) {
+		p.Action += " " + limits
+	}
+	p.Effects = append(p.Effects, cluster.Effect{Text: "clients that connect now may fail, while evenkeel still uses its old connections"})
+	p.tolerated = failoverPeriod
+	p.setCause(string(failure.Status), failure.Err)
+}
+
 func (d *detector) checkBroker(b *cluster.Broker) {
 	status := b.Status()
 	switch {
+	case d.snapshot.IsDecommissioned(b):
 	case !b.RegistryRead:
 		// A broker that was known to be down is still considered down.
 		if status != cluster.BrokerUnknown {
@@ -134,9 +168,7 @@ func (d *detector) checkBroker(b *cluster.Broker) {
 		}
 	case status == cluster.BrokerAlive:
 	case status == cluster.BrokerUnregistered || status == cluster.BrokerFenced:
-		if !d.hasNoReplicas(b.ID) { // otherwise it was decommissioned
-			d.addBrokerDown(b)
-		}
+		d.addBrokerDown(b)
 	case status == cluster.BrokerUnknown && b.Address != "":
 		d.unchecked.add(cluster.BrokerKey(b.ID)) // see checkLocal
 	case status == cluster.BrokerUnknown:
@@ -192,16 +224,21 @@ func (d *detector) addBrokerDown(b *cluster.Broker) {
 }
 
 func (d *detector) addBrokerUnreachable(b *cluster.Broker) *finding {
-	e := explain(string(b.Probe.Status))
+	contact := b.Contact()
+	e := explainError(string(contact.Status), contact.Err)
 	p := finding{partOf: keyUnreachable, Problem: cluster.Problem{
 		Key: cluster.BrokerKey(b.ID), Alert: "KafkaBrokerUnreachable",
 		Subject: fmt.Sprint(b.ID), Text: b.Name() + " does not respond", Reason: e.reason, Action: e.action,
 		Part: d.isDetected(keyUnreachable),
 	}}
-	if b.Probe.Status == cluster.BrokerUnresolvable {
+	if contact.Status == cluster.BrokerUnresolvable {
 		p.Action = "Clients may be affected too. Check its advertised.listeners (advertised.host.name on old releases)."
 	}
-	p.setCause(string(b.Probe.Status), b.Probe.Err)
+	p.setCause(string(contact.Status), contact.Err)
+	if b.RefusesConnections() {
+		p.Text = b.Name() + " accepts no new connections"
+		p.explainRefusal(contact)
+	}
 	if p.Part {
 		return d.addFinding(p)
 	}

@@ -35,6 +35,7 @@ func detectProblems(s *cluster.Snapshot, alerts Alerts) *detector {
 	d.checkSkew()
 	d.checkStability()
 	d.checkGroups()
+	d.checkCertificates()
 	d.checkPermissions()
 	d.checkLocal()
 	d.checkSources()
@@ -61,7 +62,7 @@ func (d *detector) addFinding(p finding) *finding {
 // alerts of their own.
 func (d *detector) addWithImpact(p finding) *finding {
 	i := d.impacts.byCause[p.Key]
-	p.Effects = i.effects()
+	p.Effects = append(i.effects(), p.Effects...)
 	p.Size = i.size()
 	p.effectsUnknown = !d.partitionsKnown()
 	if i != nil && i.offline.count > 0 && d.alerts.exceeds(alertOffline, d.snapshot.Summary.Offline) {

@@ -52,7 +52,7 @@ func (d *detector) unreadPartitions(offsets *cluster.Topic, groups *cluster.Grou
 		return b != nil && b.Probe.Answered() && !b.IsDown() && !slices.Contains(groups.FailedCoordinators, b.ID)
 	}
 	if offsets == nil || len(offsets.Partitions) == 0 {
-		isUnread := func(b cluster.Broker) bool { return !isRead(&b) && !d.hasNoReplicas(b.ID) }
+		isUnread := func(b cluster.Broker) bool { return !isRead(&b) && !d.snapshot.IsDecommissioned(&b) }
 		return []bool{len(groups.FailedCoordinators) > 0 || slices.ContainsFunc(d.snapshot.Brokers, isUnread)}
 	}
 	unread := make([]bool, len(offsets.Partitions))

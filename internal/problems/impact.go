@@ -111,13 +111,26 @@ func (i *impacts) addPartition(t *cluster.Topic, p *cluster.Partition) {
 	if health == cluster.PartitionHealthy {
 		return
 	}
-	for _, cause := range i.causes(p, p.MissingReplicas(), keyReplicasLag) {
+	missing := p.MissingReplicas()
+	if hasTooFewReplicas(t, p) { // writes fail even if all replicas return
+		i.of(keyMinISR).underMinISR.add(name)
+		health = cluster.PartitionUnderReplicated
+		if len(missing) == 0 {
+			return
+		}
+	}
+	for _, cause := range i.causes(p, missing, keyReplicasLag) {
 		if health == cluster.PartitionUnderMinISR {
 			i.of(cause).underMinISR.add(name)
 		} else {
 			i.of(cause).underReplicated.add(name)
 		}
 	}
+}
+
+// hasTooFewReplicas reports whether a partition can never reach its minimum ISR.
+func hasTooFewReplicas(t *cluster.Topic, p *cluster.Partition) bool {
+	return len(p.Replicas) < t.MinISROf(p)
 }
 
 // addOffline adds a partition without a leader. The causes are the brokers that could lead it.

@@ -13,6 +13,7 @@ var (
 	keyBrokersDown   = cluster.ProblemKey{Kind: cluster.KindBrokersDown}
 	keyOffline       = cluster.ProblemKey{Kind: cluster.KindOffline}
 	keyReplicasLag   = cluster.ProblemKey{Kind: cluster.KindReplicasLag}
+	keyMinISR        = cluster.ProblemKey{Kind: cluster.KindMinISR}
 	keyDataLoss      = cluster.ProblemKey{Kind: cluster.KindDataLoss}
 	keyImbalance     = cluster.ProblemKey{Kind: cluster.KindImbalance}
 	keyElection      = cluster.ProblemKey{Kind: cluster.KindElection}
@@ -58,11 +59,13 @@ var ranks = map[cluster.ProblemKind]uint8{
 	cluster.KindDisk:          rankLogDir,
 	cluster.KindOffline:       rankPartitions,
 	cluster.KindReplicasLag:   rankPartitions,
+	cluster.KindMinISR:        rankPartitions,
 	cluster.KindDataLoss:      rankDataLoss,
 	cluster.KindGroup:         rankGroup,
 	cluster.KindRegistrations: rankUnstable,
 	cluster.KindISR:           rankUnstable,
 	cluster.KindSlowWrites:    rankUnstable,
+	cluster.KindCertificate:   rankUnstable,
 	cluster.KindImbalance:     rankImbalance,
 	cluster.KindElection:      rankImbalance,
 	cluster.KindStuckElection: rankImbalance,

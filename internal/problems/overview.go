@@ -24,8 +24,8 @@ func Overview(s *cluster.Snapshot) string {
 	for i := range s.Brokers {
 		b := &s.Brokers[i]
 		ok, known := b.Up()
-		if b.Registration == nil && s.Summary != nil && s.Summary.AssignmentKnown && s.Summary.Load(b.ID).Replicas == 0 {
-			continue // decommissioned
+		if s.IsDecommissioned(b) {
+			continue
 		}
 		total++
 		if ok || !known && b.Probe.Answered() {

@@ -1,6 +1,7 @@
 package problems
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
@@ -10,7 +11,7 @@ import (
 // some partitions is unknown, the others may still have problems.
 func (d *detector) checkPartitions() {
 	if !d.partitionsKnown() {
-		d.unchecked.add(keyOffline, keyReplicasLag, keyImbalance)
+		d.unchecked.add(keyOffline, keyReplicasLag, keyMinISR, keyImbalance)
 		d.unchecked.addKind(cluster.KindLogDir)
 	}
 	if d.snapshot.Summary == nil {
@@ -47,9 +48,42 @@ func (d *detector) checkPartitions() {
 	if i := d.impacts.byCause[keyReplicasLag]; i != nil {
 		d.addLaggingReplicas(i)
 	}
+	d.checkMinISR()
 	if d.partitionsKnown() {
 		d.checkImbalance()
 	}
+}
+
+// checkMinISR adds the topics with fewer replicas than min.insync.replicas. Up to Kafka 3.6, they reject all writes
+// with acks=all.
+func (d *detector) checkMinISR() {
+	if !d.snapshot.Summary.MinISRKnown {
+		d.unchecked.add(keyMinISR)
+	}
+	if d.impacts.byCause[keyMinISR] == nil {
+		return
+	}
+	metadata, _ := d.snapshot.Metadata.Get()
+	fewest := map[string]int{}
+	var first *cluster.Topic
+	for t, p := range metadata.Partitions() {
+		if !t.Deleting && hasTooFewReplicas(t, p) {
+			first = cmp.Or(first, t)
+			fewest[t.Name] = min(len(p.Replicas), cmp.Or(fewest[t.Name], t.MinISR))
+		}
+	}
+	replicas := fewest[first.Name]
+	p := finding{count: d.snapshot.Summary.UnderMinISR, Problem: cluster.Problem{
+		Key: keyMinISR, Alert: alertUnderMinISR,
+		Text:   fmt.Sprintf("Topic %s has fewer replicas than min.insync.replicas", first.Name),
+		Reason: fmt.Sprintf("%s has %s, and min.insync.replicas=%d", first.Name, cluster.Plural(replicas, "replica", "replicas"), first.MinISR),
+		Action: fmt.Sprintf("Add replicas with kafka-reassign-partitions.sh. Or lower the setting, so that Kafka acknowledges messages with fewer copies: "+
+			"kafka-configs.sh %s --alter --entity-type topics --entity-name %s --add-config min.insync.replicas=%d", d.toolAddress(), first.Name, replicas),
+	}}
+	if len(fewest) > 1 {
+		p.Text = fmt.Sprintf("%d topics have fewer replicas than min.insync.replicas", len(fewest))
+	}
+	d.addWithImpact(p)
 }
 
 // addLaggingReplicas adds the brokers that are running, but have replicas that are out of sync.

@@ -24,7 +24,7 @@ func (d *detector) checkLocal() {
 	for _, b := range d.snapshot.Brokers {
 		if b.Status() == cluster.BrokerUnknown && b.RegistryRead && b.Address != "" {
 			unchecked.add(b.Name())
-			cause = b.Probe.Err
+			cause = b.Contact().Err
 		}
 	}
 	if unchecked.count == 0 {

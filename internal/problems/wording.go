@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/security"
 )
 
 var sourceNames = map[cluster.Source]string{
@@ -46,6 +47,17 @@ func explain(state string) explanation {
 		return e
 	}
 	return explanation{reason: strings.ReplaceAll(state, "_", " ")}
+}
+
+// explainError is like explain, but knows the common causes in the error.
+func explainError(state string, err error) explanation {
+	if security.IsExpired(err) {
+		return explanation{
+			"the TLS handshake fails, because the broker's certificate has expired or is not valid yet",
+			"Renew the certificate. If it is valid, check the clock of evenkeel's machine.",
+		}
+	}
+	return explain(state)
 }
 
 func inUTC(t time.Time) string { return t.UTC().Format("2006-01-02 15:04 MST") }

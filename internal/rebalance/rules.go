@@ -301,6 +301,8 @@ func (e *evaluation) replicaUnavailable(c *Candidate) (message string, until tim
 		message = fmt.Sprintf("broker %d is down", c.Preferred)
 	case !b.Probe.Answered():
 		message = fmt.Sprintf("broker %d does not respond", c.Preferred)
+	case b.RefusesConnections():
+		message = fmt.Sprintf("broker %d accepts no new connections", c.Preferred)
 	case b.AcceptsNothing():
 		message = fmt.Sprintf("broker %d accepts no messages", c.Preferred)
 	case e.partition.Reassigning:

@@ -24,6 +24,8 @@ type KnownBroker struct {
 	// DownSince is the end of the first poll that found the broker down, if no later poll found it running.
 	// Nobody knows whether it was running between two polls, even if evenkeel was off for hours.
 	DownSince time.Time `json:"down_since,omitzero"`
+	// Drained is true if the broker had no replicas in the last poll that could tell.
+	Drained bool `json:"drained,omitempty"`
 }
 
 // KnownBrokers contains the known brokers by ID.
@@ -49,8 +51,13 @@ func (k KnownBrokers) Remember(
 	next := KnownBrokers{}
 	maps.Copy(next, k)
 	add := func(id int32, r *cluster.Registration) {
-		downSince := next[id].DownSince
-		next[id] = KnownBroker{ID: id, Address: address(r), RegistrationVersion: r.Version, Rack: r.Rack, LastSeen: now, DownSince: downSince}
+		b := next[id]
+		b.ID = id
+		b.Address = address(r)
+		b.RegistrationVersion = r.Version
+		b.Rack = r.Rack
+		b.LastSeen = now
+		next[id] = b
 	}
 	for id, r := range reported {
 		if next[id].Address == "" {
@@ -68,12 +75,7 @@ func (k KnownBrokers) Remember(
 	}
 	topics, metadataOK := metadata.Get()
 	if metadataOK {
-		for id := range replicaIDs(topics) {
-			b := next[id]
-			b.ID = id
-			b.LastSeen = now
-			next[id] = b
-		}
+		next.observeReplicas(topics, now)
 	}
 	if registrationsOK {
 		for id, b := range next {
@@ -89,6 +91,29 @@ func (k KnownBrokers) Remember(
 		maps.DeleteFunc(next, func(_ int32, b KnownBroker) bool { return now.Sub(b.LastSeen) > KnownFor })
 	}
 	return next
+}
+
+// observeReplicas adds the brokers that have replicas, and marks the others as drained if the metadata can tell.
+func (k KnownBrokers) observeReplicas(metadata *cluster.TopicMetadata, now time.Time) {
+	withReplicas := replicaIDs(metadata)
+	for id := range withReplicas {
+		b := k[id]
+		b.ID = id
+		b.LastSeen = now
+		b.Drained = false
+		k[id] = b
+	}
+	if metadata.LeadersOnly {
+		withReplicas = metadata.NamedBrokers
+	}
+	isUnreadable := func(t cluster.Topic) bool { return t.Unreadable }
+	if withReplicas == nil || slices.ContainsFunc(metadata.Topics, isUnreadable) {
+		return
+	}
+	for id, b := range k {
+		b.Drained = !withReplicas[id]
+		k[id] = b
+	}
 }
 
 // replicaIDs returns the brokers that have replicas.

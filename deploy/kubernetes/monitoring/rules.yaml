@@ -102,7 +102,7 @@ spec:
               component: kafka
               severity: critical
             annotations:
-              description: evenkeel cannot reach any broker of {{ $labels.kafka_cluster }}. Since {{ $value | humanizeTimestamp }}.
+              description: evenkeel cannot reach any broker of {{ $labels.kafka_cluster }}, or cannot open a new connection to any. Since {{ $value | humanizeTimestamp }}.
               runbook_url: https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaClusterUnreachable.md
               summary: No broker of {{ $labels.kafka_cluster }} responds
           - alert: KafkaOfflinePartitions
@@ -172,7 +172,7 @@ spec:
               component: kafka
               severity: warning
             annotations:
-              description: Broker {{ $labels.broker }} of {{ $labels.kafka_cluster }} is registered, but evenkeel cannot reach it. Since {{ $value | humanizeTimestamp }}.
+              description: Broker {{ $labels.broker }} of {{ $labels.kafka_cluster }} is registered, but evenkeel cannot reach it, or cannot open a new connection to it. Since {{ $value | humanizeTimestamp }}.
               runbook_url: https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaBrokerUnreachable.md
               summary: Broker {{ $labels.broker }} of {{ $labels.kafka_cluster }} does not respond
           - alert: KafkaBrokerAcceptsNothing
@@ -265,6 +265,16 @@ spec:
               description: A KRaft controller of {{ $labels.kafka_cluster }} does not follow the leader. If another one fails, there is no active controller. Since {{ $value | humanizeTimestamp }}.
               runbook_url: https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaQuorumAtRisk.md
               summary: The controller quorum of {{ $labels.kafka_cluster }} cannot lose another controller
+          - alert: KafkaCertificateExpiring
+            expr: min by (kafka_cluster) (kafka_problem_start_timestamp_seconds{alert="KafkaCertificateExpiring"}) <= time() - 300
+            keep_firing_for: 5m
+            labels:
+              component: kafka
+              severity: warning
+            annotations:
+              description: A certificate of the brokers of {{ $labels.kafka_cluster }}, of its ZooKeeper servers or of evenkeel expires within 14 days. After that, new connections fail. Since {{ $value | humanizeTimestamp }}.
+              runbook_url: https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaCertificateExpiring.md
+              summary: A certificate of {{ $labels.kafka_cluster }} expires soon
       - name: evenkeel-zookeeper
         rules:
           - alert: ZooKeeperQuorumLost

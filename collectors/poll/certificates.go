@@ -1,0 +1,95 @@
+package poll
+
+import (
+	"cmp"
+	"context"
+	"crypto/x509"
+	"fmt"
+	"maps"
+	"net"
+	"slices"
+	"sync"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/security"
+)
+
+// peerCertificates remembers the certificates that each address presented in its last handshake. It is safe for
+// concurrent use.
+type peerCertificates struct {
+	mu        sync.Mutex
+	byAddress map[string][]cluster.Certificate
+}
+
+// dialer returns a dialer that records certificates.
+func (c *peerCertificates) dialer(cfg config.TLS) security.DialFunc {
+	dial := security.Dialer(cfg)
+	return func(ctx context.Context, network, address string) (net.Conn, error) {
+		conn, err := dial(ctx, network, address)
+		if chain := security.PeerChain(conn); chain != nil {
+			c.mu.Lock()
+			defer c.mu.Unlock()
+			c.byAddress[address] = describeCertificates(chain)
+		}
+		return conn, err
+	}
+}
+
+// retain forgets all other addresses, and returns what is known of these.
+func (c *peerCertificates) retain(addresses []string) map[string][]cluster.Certificate {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	kept := map[string][]cluster.Certificate{}
+	for _, address := range addresses {
+		kept[address] = c.byAddress[address]
+	}
+	c.byAddress = kept
+	return maps.Clone(kept)
+}
+
+func describeCertificates(chain []*x509.Certificate) (described []cluster.Certificate) {
+	for _, c := range chain {
+		described = append(described, cluster.Certificate{Subject: c.Subject.String(), NotBefore: c.NotBefore, NotAfter: c.NotAfter})
+	}
+	return described
+}
+
+// addCertificates adds the certificates of the brokers, the ZooKeeper servers and evenkeel.
+func (r *pollState) addCertificates() {
+	cfg := &r.reader.cfg
+	zooKeeper := cmp.Or(cfg.ZooKeeper, &config.ZooKeeper{})
+	addresses := slices.Concat(cfg.Kafka.Brokers, zooKeeper.Servers)
+	for i := range r.Brokers {
+		addresses = append(addresses, r.Brokers[i].Address)
+	}
+	known := r.reader.certificates.retain(addresses)
+	r.Certificates = map[cluster.CertificateRole][]cluster.Chain{}
+	if cfg.Kafka.TLS.Enabled {
+		r.Certificates[cluster.RoleBroker] = nil
+		for i := range r.Brokers {
+			b := &r.Brokers[i]
+			r.addChain(cluster.RoleBroker, fmt.Sprint(b.ID), known[b.Address])
+		}
+	}
+	if zooKeeper.TLS.Enabled {
+		for _, server := range zooKeeper.Servers {
+			r.addChain(cluster.RoleZooKeeper, server, known[server])
+		}
+	}
+	if cfg.Kafka.TLS.CertFile != "" {
+		r.addChain(cluster.RoleEvenkeel, "kafka", describeCertificates(security.ClientChain(cfg.Kafka.TLS)))
+	}
+	if zooKeeper.TLS.CertFile != "" {
+		r.addChain(cluster.RoleEvenkeel, "zookeeper", describeCertificates(security.ClientChain(zooKeeper.TLS)))
+	}
+}
+
+// addChain adds a role, and the certificates of one of its holders if they are known.
+func (r *pollState) addChain(role cluster.CertificateRole, holder string, certificates []cluster.Certificate) {
+	chains := r.Certificates[role]
+	if len(certificates) > 0 {
+		chains = append(chains, cluster.Chain{Holder: holder, Certificates: certificates})
+	}
+	r.Certificates[role] = chains
+}

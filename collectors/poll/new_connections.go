@@ -1,0 +1,96 @@
+package poll
+
+import (
+	"context"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/kafka"
+)
+
+// connectPolls is after how many polls a broker gets a new connection. The connections that evenkeel keeps would
+// hide an expired certificate, a revoked login, or a listener that accepts no more clients.
+const connectPolls = 20
+
+// connectionCheck is the state of new connections to a broker that responds.
+type connectionCheck struct {
+	address string
+	// due is the number of the poll that opens the next one.
+	due int
+	// failure is nil unless the last one failed.
+	failure *cluster.Probe
+}
+
+// openConnections opens a new connection to the brokers whose turn it is, beside the rest of the poll. The returned
+// function waits for them, and adds the failures to the brokers of the snapshot.
+func (r *pollState) openConnections(ctx context.Context) (finish func()) {
+	var due []kafka.Node
+	for _, b := range r.reader.known.Sorted() {
+		if check := r.reader.connections[b.ID]; check != nil && check.due <= r.reader.polls {
+			due = append(due, nodeOf(b))
+		}
+	}
+	done := make(chan []error, 1)
+	go r.stage(ctx, stage1Share, func(ctx context.Context) {
+		done <- concurrently(due, func(_ int, n kafka.Node) error { return r.reader.brokers.Connect(ctx, n) })
+	})
+	return func() {
+		r.recordConnections(due, <-done)
+		r.addConnections()
+	}
+}
+
+// recordConnections stores the results of new connections. One that failed is tried in every poll. When one starts
+// to fail, the next poll tries all brokers, because they often share the cause.
+func (r *pollState) recordConnections(nodes []kafka.Node, errs []error) {
+	hasNewFailure := false
+	for i, n := range nodes {
+		check := r.reader.connections[n.ID]
+		status := kafka.Status(errs[i])
+		if status == cluster.BrokerAlive {
+			check.failure = nil
+			check.due = r.reader.nextTurn(n.ID)
+			continue
+		}
+		hasNewFailure = hasNewFailure || check.failure == nil
+		check.failure = &cluster.Probe{Status: status, Err: errs[i]}
+	}
+	if hasNewFailure {
+		for _, check := range r.reader.connections {
+			check.due = r.reader.polls
+		}
+	}
+}
+
+// addConnections adds failed connections to the brokers that respond, and forgets the others: their next probe
+// needs a new connection anyway.
+func (r *pollState) addConnections() {
+	checks := map[int32]*connectionCheck{}
+	for i := range r.Brokers {
+		b := &r.Brokers[i]
+		if !b.Probe.Answered() {
+			continue
+		}
+		check := r.reader.connections[b.ID]
+		if check == nil || check.address != b.Address {
+			check = &connectionCheck{address: b.Address, due: r.reader.nextTurn(b.ID)}
+		}
+		checks[b.ID] = check
+		b.NewConnection = check.failure
+	}
+	r.reader.connections = checks
+}
+
+// nextTurn returns the next poll in which it is a broker's turn. The turns of all brokers are spread evenly.
+func (p *Reader) nextTurn(broker int32) int {
+	position := 0
+	for id := range p.known {
+		if id < broker {
+			position++
+		}
+	}
+	turn := p.polls - p.polls%connectPolls + position*connectPolls/max(len(p.known), 1)
+	if turn <= p.polls {
+		turn += connectPolls
+	}
+	return turn
+}

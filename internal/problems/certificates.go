@@ -1,0 +1,82 @@
+package problems
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+)
+
+// checkCertificates adds one problem for each role with certificates that expire soon.
+func (d *detector) checkCertificates() {
+	for role, chains := range d.snapshot.Certificates {
+		key := cluster.ProblemKey{Kind: cluster.KindCertificate, Subject: string(role)}
+		if len(chains) == 0 {
+			d.unchecked.add(key)
+		}
+		var expiring []cluster.Certificate
+		holders := map[cluster.Certificate]*names{}
+		for _, chain := range chains {
+			if d.isUnused(role, chain) {
+				continue
+			}
+			for _, c := range chain.Certificates {
+				if !c.ExpiresSoon(d.snapshot.Finished) {
+					continue
+				}
+				if holders[c] == nil {
+					holders[c] = &names{}
+					expiring = append(expiring, c)
+				}
+				holders[c].add(chain.Holder)
+			}
+		}
+		if len(expiring) > 0 {
+			first := slices.MinFunc(expiring, func(a, b cluster.Certificate) int { return a.NotAfter.Compare(b.NotAfter) })
+			d.addExpiringCertificate(key, first, holders[first], len(expiring)-1)
+		}
+	}
+}
+
+// isUnused reports whether a chain is that of a broker that was removed, or of a ZooKeeper that is no longer needed.
+func (d *detector) isUnused(role cluster.CertificateRole, chain cluster.Chain) bool {
+	if role == cluster.RoleZooKeeper {
+		return d.snapshot.Mode == cluster.ModeKRaft
+	}
+	return role == cluster.RoleBroker && slices.ContainsFunc(d.snapshot.Brokers, func(b cluster.Broker) bool {
+		return fmt.Sprint(b.ID) == chain.Holder && d.snapshot.IsDecommissioned(&b)
+	})
+}
+
+// addExpiringCertificate adds the certificate that expires first, and how many others follow soon.
+func (d *detector) addExpiringCertificate(key cluster.ProblemKey, c cluster.Certificate, holders *names, others int) {
+	p := cluster.Problem{
+		Key: key, Alert: "KafkaCertificateExpiring",
+		Reason: "its subject is " + cluster.Printable(c.Subject),
+		Action: "Renew the certificate.",
+	}
+	listed := cluster.JoinNames(holders.first, holders.count-len(holders.first))
+	var owner, effect string
+	switch cluster.CertificateRole(key.Subject) {
+	case cluster.RoleBroker:
+		owner = holders.brokers()
+		effect = "after that, clients cannot connect"
+	case cluster.RoleZooKeeper:
+		owner = "ZooKeeper at " + listed
+		effect = "after that, brokers cannot connect to it"
+	case cluster.RoleEvenkeel:
+		owner = "evenkeel for " + listed
+		effect = "after that, evenkeel cannot connect"
+		p.Action = "Replace tls.cert_file and tls.key_file. evenkeel reads them again without a restart."
+	}
+	expires := "expires"
+	if !c.NotAfter.After(d.snapshot.Finished) {
+		expires = "expired"
+	}
+	p.Text = fmt.Sprintf("A certificate of %s %s at %s", owner, expires, inUTC(c.NotAfter))
+	p.Effects = []cluster.Effect{{Text: effect}}
+	if others > 0 {
+		p.Effects = append(p.Effects, cluster.Effect{Text: cluster.Plural(others, "other certificate expires soon", "other certificates expire soon")})
+	}
+	d.add(p)
+}
