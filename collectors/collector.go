@@ -88,6 +88,11 @@ func (c *Collector) succeeded(s *cluster.Snapshot) bool {
 	return true
 }
 
+// hasProblem reports whether a problem says that a part of the collector's data cannot be read.
+func (c *Collector) hasProblem(s *cluster.Snapshot) bool {
+	return slices.ContainsFunc(s.Problems, func(p cluster.Problem) bool { return p.Visibility && p.Observed && p.Subject == c.Name })
+}
+
 // topics returns the topics to expose, without those being deleted. The caller must not modify
 // the slice.
 func (v *view) topics() []*cluster.Topic {

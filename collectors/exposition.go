@@ -37,6 +37,8 @@ type Encoded struct {
 	Samples []metrics.Sample
 	// Failed are the names of the collectors that failed.
 	Failed map[string]bool
+	// Err names a collector that panicked. It is nil if none did.
+	Err error
 }
 
 // Encode encodes a snapshot. It also returns the samples of the metrics for which wanted
@@ -49,6 +51,7 @@ func (e *Exposition) Encode(s *cluster.Snapshot, wanted func(metric string) bool
 		part, samples, err := e.enc.Encode(s.Cluster, e.cfg.Labels, wanted, func(w *metrics.Writer) { c.emit(v, w) })
 		if err != nil {
 			e.panicked[c.Name]++
+			out.Err = fmt.Errorf("collector %s panicked", c.Name)
 			e.log.Error("Collector failed", "collector", c.Name, "err", err)
 		} else {
 			out.Cluster = append(out.Cluster, part)

@@ -2,6 +2,7 @@ package collectors
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
@@ -19,9 +20,9 @@ var selfMetrics = []metric{
 		writeProblems,
 	),
 	eachCollector.value("evenkeel_collector_success",
-		"Whether the collector's last poll succeeded.",
+		"Whether the last poll read all data of the collector, apart from that of brokers that are down.",
 		func(v *view, c *Collector) (float64, bool) {
-			return boolean(!v.failed[c.Name], true)
+			return boolean(!v.failed[c.Name] && !c.hasProblem(v.Snapshot), true)
 		}),
 	eachCollector.samples("evenkeel_collector_errors_total", "Total number of errors by collector and reason.", []string{"reason"}, emitErrors),
 	eachCollector.value("evenkeel_collector_duration_seconds",
@@ -107,13 +108,14 @@ var selfMetrics = []metric{
 // problemLabels are the name of the alert and its labels.
 var problemLabels = []string{"alert", "severity", "broker", "consumergroup", "zk_server", "collector"}
 
-// writeProblems writes what causes alerts. Shards write only the problems of their groups, except for the
-// first one.
+// writeProblems writes what causes alerts. Except for the first one, shards write only the problems of their
+// groups and their own.
 func writeProblems(v *view, w *metrics.Writer) {
 	alerts := problems.DefaultAlerts()
 	for _, state := range problems.ActiveAlerts(v.Problems) {
 		subject := alerts[state.Name].Label
-		if subject != "consumergroup" && !v.exposition.cfg.Shard.First() {
+		isOwn := subject == "consumergroup" || strings.HasPrefix(state.Name, "Evenkeel")
+		if !isOwn && !v.exposition.cfg.Shard.First() {
 			continue
 		}
 		values := []string{state.Name, state.Severity, "", "", "", ""}

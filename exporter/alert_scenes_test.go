@@ -209,6 +209,13 @@ var scenes = []scene{
 	}},
 	{"ZooKeeperMultipleLeaders", minutes(1), func(s *sceneSnapshot, _ int) { s.setServer(2, cluster.ModeLeader, cluster.ServerOK) }},
 	{"ZooKeeperSlow", minutes(8), func(s *sceneSnapshot, _ int) { s.Ensemble.Servers[1].Stats["zk_outstanding_requests"] = 50 }},
+	{"EvenkeelDegraded", minutes(10), func(s *sceneSnapshot, _ int) {
+		s.Components = cluster.ComponentErrors{cluster.ComponentStateFile: errors.New("no space left on device")}
+	}},
+	{"EvenkeelCollectorFailing", minutes(10), func(s *sceneSnapshot, _ int) {
+		s.Outcomes[cluster.SourceGroups] = cluster.Outcome{Faults: []cluster.Fault{{Target: "broker 1", Reason: "timeout"}}}
+	}},
+	{"KafkaStatusUnknown", minutes(5), func(s *sceneSnapshot, _ int) { s.topic.Partitions[0].State = cluster.StateUnknown }},
 	{"KafkaStatusUnknown", minutes(5), func(s *sceneSnapshot, _ int) {
 		s.Metadata = cluster.FailedResult[*cluster.TopicMetadata](errors.New("timeout"))
 		s.Summary = nil

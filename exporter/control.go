@@ -23,13 +23,16 @@ const (
 // serveControl accepts commands of the same user and group on a Unix socket beside the state file, until the
 // returned function is called. Without a state file it does nothing.
 func (e *Exporter) serveControl(ctx context.Context) (stop func()) {
-	if !e.state.Persistent() {
+	if !e.state.Locked() {
 		return func() {} // the socket, if any, belongs to the process that uses the file
 	}
 	path := e.cfg.ControlSocket()
 	listener, err := listenControl(path)
 	if err != nil {
 		e.log.Warn("Failed to open the control socket: evenkeel pause, resume and exclude cannot reach this process", "path", path, "err", err)
+		e.mu.Lock()
+		defer e.mu.Unlock()
+		e.controlErr = err
 		return func() {}
 	}
 	server := &http.Server{

@@ -23,6 +23,7 @@ import (
 	"github.com/evenkeel/evenkeel/exporter/page"
 	"github.com/evenkeel/evenkeel/exporter/state"
 	"github.com/evenkeel/evenkeel/exporter/watch"
+	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/metrics"
 	"github.com/evenkeel/evenkeel/internal/rebalance"
@@ -58,9 +59,11 @@ type Exporter struct {
 	lifecycle sync.Mutex // serializes reloads with the start and end of Run
 	phase     phase      // guarded by lifecycle
 
-	mu       sync.RWMutex // guards the following fields; held only briefly
-	cfg      *config.Config
-	watchers []*watch.Watcher // in configuration order
+	mu         sync.RWMutex // guards the following fields; held only briefly
+	cfg        *config.Config
+	watchers   []*watch.Watcher // in configuration order
+	reloadErr  error
+	controlErr error
 }
 
 // phase is the state of Run. Reload may be called in each.
@@ -90,7 +93,7 @@ func New(cfg *config.Config, opts Options) (*Exporter, error) {
 	}
 	e.registry.MustRegister(e.reloadSuccessful, e.reloadTimestamp, versioncollector.NewCollector("evenkeel"),
 		promcollectors.NewGoCollector(), promcollectors.NewProcessCollector(promcollectors.ProcessCollectorOpts{}),
-		rebalance.Collector{Runners: e.runners()})
+		rebalance.Collector{Runners: e.runners()}, watch.Collector(e.currentWatchers))
 	if opts.DroppedLogLines != nil {
 		e.registry.MustRegister(prometheus.NewCounterFunc(prometheus.CounterOpts{
 			Name: "evenkeel_log_lines_dropped_total",
@@ -105,6 +108,10 @@ func New(cfg *config.Config, opts Options) (*Exporter, error) {
 	if e.state.Persistent() {
 		e.log.Info("Using state file", "path", e.state.Path())
 	}
+	e.registry.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{
+		Name: "evenkeel_state_persistent",
+		Help: "Whether the state survives a restart: there is a state file, and it can be written.",
+	}, e.statePersistent))
 	e.alerting = alerting.NewManager(e.state, e.registry, e.healthy, e.log)
 	e.registry.MustRegister(e.alerting)
 	if err := e.apply(cfg); err != nil {
@@ -130,6 +137,7 @@ func (e *Exporter) newWatchers(cfg *config.Config, old []*watch.Watcher) ([]*wat
 		if err != nil {
 			return nil, err
 		}
+		w.Components = e.components
 		if before != nil {
 			w.History = before.History
 			if w.Rebalancer != nil && before.Rebalancer != nil {
@@ -249,8 +257,11 @@ func (e *Exporter) apply(cfg *config.Config) error {
 	return nil
 }
 
-// recordReload sets the metrics of a reload.
+// recordReload records the result of a reload.
 func (e *Exporter) recordReload(err error) {
+	e.mu.Lock()
+	e.reloadErr = err
+	e.mu.Unlock()
 	if err != nil {
 		e.reloadSuccessful.Set(0)
 		return
@@ -273,6 +284,27 @@ func (e *Exporter) healthy() error {
 		errs = append(errs, w.Healthy(time.Now()))
 	}
 	return errors.Join(errs...)
+}
+
+// components returns the state of the components that all clusters share.
+func (e *Exporter) components() cluster.ComponentErrors {
+	e.mu.RLock()
+	defer e.mu.RUnlock()
+	return cluster.ComponentErrors{
+		cluster.ComponentConfiguration:  e.reloadErr,
+		cluster.ComponentControlSocket:  e.controlErr,
+		cluster.ComponentAlertmanager:   e.alerting.SendErr(),
+		cluster.ComponentRules:          e.alerting.RuleErr(),
+		cluster.ComponentStateFile:      e.state.Err(),
+		cluster.ComponentStateDirectory: e.state.Missing(),
+	}
+}
+
+func (e *Exporter) statePersistent() float64 {
+	if !e.state.Persistent() || e.state.Err() != nil {
+		return 0
+	}
+	return 1
 }
 
 // runners yields the current rebalancers by cluster.

@@ -80,7 +80,7 @@ type Sender struct {
 	notify chan struct{}
 
 	sent, failed atomic.Int64
-	failing      bool
+	lastErr      atomic.Pointer[error]
 }
 
 // New returns a sender. It sends nothing until Run is called.
@@ -97,6 +97,14 @@ func (s *Sender) Name() string { return s.name }
 
 // Counts returns the number of alerts that were sent and that could not be sent.
 func (s *Sender) Counts() (sent, failed int64) { return s.sent.Load(), s.failed.Load() }
+
+// Err returns the error of the last request.
+func (s *Sender) Err() error {
+	if err := s.lastErr.Load(); err != nil {
+		return *err
+	}
+	return nil
+}
 
 // Notify makes the sender send the alerts now. It does not block.
 func (s *Sender) Notify() {
@@ -150,16 +158,16 @@ func (s *Sender) sendAll(ctx context.Context, now time.Time) error {
 func (s *Sender) recordResult(alerts int, err error) {
 	if err == nil {
 		s.sent.Add(int64(alerts))
-		if s.failing {
+		if s.Err() != nil {
 			s.opts.Logger.Info("Alertmanager accepts alerts again", "alertmanager", s.name)
 		}
 	} else {
 		s.failed.Add(int64(alerts))
-		if !s.failing {
+		if s.Err() == nil {
 			s.opts.Logger.Error("Failed to send alerts, will retry", "alertmanager", s.name, "alerts", alerts, "err", err)
 		}
 	}
-	s.failing = err != nil
+	s.lastErr.Store(&err)
 }
 
 // errRejected means that the Alertmanager rejected at least one alert of a request as invalid.

@@ -382,6 +382,7 @@ func TestQuorumWithoutController(t *testing.T) {
 // A source that is refused from the start is missing data. If the permission is lost later, that is a fault.
 func TestQuorumRefused(t *testing.T) {
 	f := newKRaft()
+	f.setOffsets(3)
 	f.fail["quorum"] = sarama.ErrClusterAuthorizationFailed
 	p := kraftPoller(t, f)
 	s := p.poll(t)

@@ -395,6 +395,19 @@ func (f *fakeCluster) topic(name string) *cluster.Topic {
 	return metadata.Topic(name)
 }
 
+// setOffsets sets the start and the end of all logs.
+func (f *fakeCluster) setOffsets(offset int64) {
+	offsets := map[string]map[int32]cluster.Offset{}
+	metadata, _ := f.registry.Metadata.Get()
+	for _, t := range metadata.Topics {
+		offsets[t.Name] = map[int32]cluster.Offset{}
+		for _, p := range t.Partitions {
+			offsets[t.Name][p.ID] = cluster.OffsetAt(offset)
+		}
+	}
+	f.offsets = map[kafka.Position]map[string]map[int32]cluster.Offset{kafka.Earliest: offsets, kafka.Latest: offsets}
+}
+
 // registration returns a registration, to be modified before a poll.
 func (f *fakeCluster) registration(id int32) *cluster.Registration {
 	registered, _ := f.registry.Registrations.Get()

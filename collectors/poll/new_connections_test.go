@@ -45,6 +45,7 @@ func TestNewConnectionsFail(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				f := newFake()
+				f.setOffsets(3)
 				p := poller(t, f)
 				p.HasExcluded = func(int32) bool { return true } // the fake's leaders are imbalanced
 				p.poll(t)

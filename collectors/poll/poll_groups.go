@@ -313,6 +313,9 @@ func (g *coordinatedGroups) readListed(ctx context.Context, groupType string, na
 			}
 		}
 	}
+	if err := described[names[0]].Err; len(succeeded) == 0 && errors.Is(err, kafka.ErrNotCoordinator) {
+		g.fail(err) // a broker that disowns all the groups that it lists is no normal transition if that lasts
+	}
 	commits := g.fetchOffsets(ctx, groupType, consumers, described)
 	for _, name := range succeeded {
 		g.addDescribed(name, described[name], commits[name])

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/IBM/sarama"
 
@@ -284,5 +286,37 @@ func TestHiddenOffsetsTopic(t *testing.T) {
 	s = p.poll(t)
 	if !s.HiddenTopics || len(groupNames(s)) != 0 {
 		t.Errorf("group without permission: got hidden topics %v, groups %q", s.HiddenTopics, groupNames(s))
+	}
+}
+
+// A coordinator whose groups cannot be read hides their lag, which must alert.
+func TestFailingCoordinatorAlerts(t *testing.T) {
+	for name, fail := range map[string]func(f *fakeCluster){
+		"ListGroups":     func(f *fakeCluster) { f.fail["list 1"] = sarama.ErrUnknown },
+		"DescribeGroups": func(f *fakeCluster) { f.fail["describe 1 [g]"] = sarama.ErrUnknown },
+		"it never loads": func(f *fakeCluster) { f.fail["describe 1 [g]"] = kafka.ErrLoading },
+		"it disowns its groups": func(f *fakeCluster) {
+			f.described = map[string]kafka.DescribedGroup{"1 g": {Err: kafka.ErrNotCoordinator}}
+		},
+		"a permission is taken away": func(f *fakeCluster) {
+			f.described = map[string]kafka.DescribedGroup{"1 g": {Err: sarama.ErrGroupAuthorizationFailed}}
+		},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			f := newFake()
+			f.setOffsets(3)
+			p := poller(t, f)
+			saved := p.Memory(p.poll(t))
+			fail(f)
+			p = newPoller(p.cfg, saved, f, registryOf{f}, f, p.log) // a restart must not hide it
+			p.poll(t)
+			time.Sleep(time.Minute)
+			text := metricsOf(t, p.cfg, p.poll(t))
+			for _, want := range []string{`alert="EvenkeelCollectorFailing"`, `evenkeel_collector_success{kafka_cluster="c",collector="lag"} 0`} {
+				if !strings.Contains(text, want) {
+					t.Errorf("%s: missing %s", name, want)
+				}
+			}
+		})
 	}
 }

@@ -49,12 +49,12 @@ type Reader struct {
 	retriable          retriableErrors
 	oldGroups          oldGroups
 	metadataValidity   metadataValidity
-	minInvalidTime     time.Duration           // minimum time for which metadata is invalid after a controller loss, if ZooKeeper is available
-	listeners          []string                // detected listeners, the preferred ones first
-	sessionTimeout     time.Duration           // how long controllers wait for a broker; 0 if unknown
-	offsetsRetention   time.Duration           // offsets.retention.minutes; 0 if unknown
-	deadAddresses      []kafka.Node            // bootstrap addresses that did not answer in the last poll
-	permitted          map[cluster.Source]bool // sources that could once be read
+	minInvalidTime     time.Duration                // minimum time for which metadata is invalid after a controller loss, if ZooKeeper is available
+	listeners          []string                     // detected listeners, the preferred ones first
+	sessionTimeout     time.Duration                // how long controllers wait for a broker; 0 if unknown
+	offsetsRetention   time.Duration                // offsets.retention.minutes; 0 if unknown
+	deadAddresses      []kafka.Node                 // bootstrap addresses that did not answer in the last poll
+	permitted          map[cluster.Source]time.Time // when each source was last read without a missing permission
 	connections        map[int32]*connectionCheck
 	certificates       peerCertificates
 	configs            topicConfigs
@@ -169,10 +169,11 @@ func newReader(cfg config.Cluster, saved Memory, log *slog.Logger) *Reader {
 		groups:    newKnownGroups(cfg),
 		workers:   map[string]kafka.ListedGroup{},
 		configs:   topicConfigs{},
-		permitted: map[cluster.Source]bool{},
+		permitted: map[cluster.Source]time.Time{},
 		requests:  newRequestCounter(),
 	}
 	p.certificates.byAddress = map[string][]cluster.Certificate{}
+	maps.Copy(p.permitted, saved.Permitted)
 	p.last.Store(&cluster.Snapshot{})
 	for name, memory := range saved.Groups {
 		p.groups.add(name, memory.Known, memory.Topics...)
@@ -184,6 +185,7 @@ func newReader(cfg config.Cluster, saved Memory, log *slog.Logger) *Reader {
 func (p *Reader) Save(saved Memory) Memory {
 	saved.ID = p.clusterID
 	saved.Brokers = p.known
+	saved.Permitted = maps.Clone(p.permitted)
 	for name, m := range saved.Groups {
 		if known := p.groups[name]; known != nil && len(known.topics) > 0 {
 			m.Topics = slices.Sorted(maps.Keys(known.topics))
@@ -205,6 +207,7 @@ func (r *pollState) checkID() {
 			"former_id", p.clusterID, "id", r.ClusterID)
 		p.known = nil
 		p.logDirs = nil
+		clear(p.permitted)
 		r.prev = &cluster.Snapshot{}
 	}
 	p.clusterID = r.ClusterID

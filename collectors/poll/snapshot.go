@@ -29,7 +29,7 @@ func (r *pollState) finish() analysis.Reading {
 		s.Outcomes[cluster.SourcePartitions] = o
 	}
 	p.retriable.filter(s.Outcomes, s.Started, p.cfg.Poll.Interval)
-	p.markRefused(s.Outcomes)
+	p.markRefused(s.Outcomes, s.Finished)
 	s.Release = oldestRelease(s.Brokers)
 	s.Requests = p.requests.counts()
 	if s.Ensemble != nil {
@@ -71,16 +71,26 @@ func (r *pollState) excludeTopics() {
 	}
 }
 
-// markRefused marks the errors of sources that the user has never been allowed to read.
-func (p *Reader) markRefused(outcomes map[cluster.Source]cluster.Outcome) {
+// permissionMemory is how long a permission that was taken away counts as a fault. After that, it was intended.
+const permissionMemory = 7 * 24 * time.Hour
+
+// markRefused marks the errors and faults of sources that the user has never been allowed to read completely.
+func (p *Reader) markRefused(outcomes map[cluster.Source]cluster.Outcome, now time.Time) {
+	isDenied := func(f cluster.Fault) bool { return f.Reason == cluster.ReasonPermission }
 	for source, o := range outcomes {
-		switch {
-		case o.Err == nil:
-			p.permitted[source] = true
-		case kafka.Reason(o.Err) == cluster.ReasonPermission && !p.permitted[source]:
-			o.Err = fmt.Errorf("%w: %w", cluster.ErrRefused, o.Err)
-			outcomes[source] = o
+		if o.Err == nil && !slices.ContainsFunc(o.Faults, isDenied) {
+			p.permitted[source] = now
 		}
+		if now.Sub(p.permitted[source]) < permissionMemory {
+			continue
+		}
+		if kafka.Reason(o.Err) == cluster.ReasonPermission {
+			o.Err = fmt.Errorf("%w: %w", cluster.ErrRefused, o.Err)
+		}
+		for i := range o.Faults {
+			o.Faults[i].Refused = isDenied(o.Faults[i])
+		}
+		outcomes[source] = o
 	}
 }
 

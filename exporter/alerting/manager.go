@@ -5,7 +5,9 @@ package alerting
 import (
 	"bytes"
 	"context"
+	"fmt"
 	"log/slog"
+	"maps"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -249,6 +251,29 @@ func (m *Manager) saveSamples() {
 // Evaluators returns the evaluators by cluster, and the one of Process. The map is empty if
 // alerts are not evaluated. It must not be changed.
 func (m *Manager) Evaluators() map[string]*evaluate.Evaluator { return m.active.Load().evaluators }
+
+// SendErr returns why an Alertmanager does not get the alerts, nil if all do.
+func (m *Manager) SendErr() error {
+	for _, s := range m.active.Load().senders {
+		if err := s.Err(); err != nil {
+			return fmt.Errorf("send to %s: %w", s.Name(), err)
+		}
+	}
+	return nil
+}
+
+// RuleErr returns why a rule could not be evaluated, nil if all could.
+func (m *Manager) RuleErr() error {
+	evaluators := m.Evaluators()
+	for _, name := range slices.Sorted(maps.Keys(evaluators)) {
+		for _, r := range evaluators[name].Rules() {
+			if r.Failed != nil {
+				return fmt.Errorf("alert %s: %w", r.Name, r.Failed)
+			}
+		}
+	}
+	return nil
+}
 
 // notifications returns the firing and resolved alerts.
 func (m *Manager) notifications() []evaluate.Alert {

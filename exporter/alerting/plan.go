@@ -120,7 +120,7 @@ func usesClusterMetric(r *evaluate.Rule) (uses bool, err error) {
 // metricCollectors maps each cluster metric to its collector, "" for metrics about evenkeel
 // itself.
 var metricCollectors = func() map[string]string {
-	names := map[string]string{}
+	names := map[string]string{watch.FailuresMetric.Name: ""}
 	for _, f := range collectors.Families() {
 		names[f.Name] = ""
 	}
@@ -147,7 +147,7 @@ func collectorOf(metric string) (collector string, ok bool) {
 
 // isProcessMetric reports whether a metric describes evenkeel's own process.
 func isProcessMetric(metric string) bool {
-	return hasPrefix(metric, "go_", "process_", "evenkeel_build_", "evenkeel_config_", "evenkeel_alert")
+	return hasPrefix(metric, "go_", "process_", "evenkeel_build_", "evenkeel_config_", "evenkeel_state_", "evenkeel_alert")
 }
 
 // isReachability reports whether a metric keeps its value when a cluster cannot be reached.

@@ -160,6 +160,8 @@ func (c *current) lastKnown(source cluster.Source, isKnown func(*cluster.Snapsho
 // reason returns why a source could not be read.
 func (c *current) reason(source cluster.Source) string {
 	switch {
+	case c.Snapshot == nil && c.watcher.Failures().InARow > 0:
+		return "polls fail because of a bug in evenkeel: " + c.watcher.Failures().Err.Error()
 	case c.Polled.IsZero():
 		return "the first poll has not ended yet"
 	case c.Snapshot == nil:

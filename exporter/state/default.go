@@ -7,10 +7,12 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"time"
 
 	"golang.org/x/sys/unix"
 
 	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/rebalance"
 )
 
 const (
@@ -87,19 +89,61 @@ func LogMissing(log *slog.Logger, err error) {
 		"err", err, "action", "set state_file in the configuration, or the environment variable STATE_DIRECTORY to a writable directory")
 }
 
+var errNoDirectory = errors.New("none of the default directories can be written")
+
 // OpenFor opens the state file of a configuration. A default file that cannot be used is no error:
-// the state is then kept in memory.
+// the state is then kept in memory, and the file stays as it is. If the file has lost its content, elections are paused.
 func OpenFor(cfg *config.Config, log *slog.Logger) (*File, error) {
+	_, err := os.Stat(cfg.StateFile + lockSuffix)
+	wasUsed := err == nil
 	f, err := Open(cfg.StateFile, log)
-	if !cfg.DefaultStateFile {
-		return f, err
-	}
-	if err != nil {
+	switch {
+	case err != nil && !cfg.DefaultStateFile:
+		return nil, err
+	case err != nil:
 		LogMissing(log, err)
-		return Open("", log)
+		return openInMemory(cfg, err, log), nil
+	case cfg.DefaultStateFile && cfg.StateFile == "":
+		f.missing = errNoDirectory
+	case cfg.DefaultStateFile:
+		f.forgetOthers(cfg.Clusters)
 	}
-	f.forgetOthers(cfg.Clusters)
+	// People may create the file that they configure.
+	if f.wasEmpty && (cfg.DefaultStateFile || wasUsed) {
+		f.pauseElections(cfg.Clusters, "state_file "+cfg.StateFile+" was empty")
+	}
 	return f, nil
+}
+
+// openInMemory returns the state of a server whose default file could not be opened.
+func openInMemory(cfg *config.Config, cause error, log *slog.Logger) *File {
+	if f, err := Read(cfg.StateFile, log); err == nil {
+		// Another process has the file, perhaps the one that this one replaces. Its pauses count.
+		f.path = ""
+		f.missing = cause
+		f.forgetOthers(cfg.Clusters)
+		return f
+	}
+	f := &File{log: log, clusters: map[string]Cluster{}, err: cause}
+	// With the lock, this process gets the control socket, through which people resume the elections.
+	f.lock, _ = lockFile(cfg.StateFile + lockSuffix)
+	f.pauseElections(cfg.Clusters, "state_file "+cfg.StateFile+" cannot be read")
+	return f
+}
+
+// pauseElections pauses the elections whose state is not in ZooKeeper, because the file may have had a pause. The
+// state has the lowest revision, so that it gives way to that of any other instance.
+func (f *File) pauseElections(clusters []config.Cluster, why string) {
+	pause := &rebalance.Order{Since: time.Now(), By: "evenkeel", Reason: why + ", so an earlier pause may be lost", StateLost: true}
+	for _, c := range clusters {
+		if c.ZooKeeper != nil && c.Rebalance.LockPath != "" {
+			continue
+		}
+		f.Update(c.Name, true, func(saved *Cluster) {
+			saved.Addresses = c.Addresses()
+			saved.Rebalance.State = rebalance.State{Paused: pause, Revision: 1}
+		})
+	}
 }
 
 // ReadFor reads the state file of a configuration and never writes it. A default file that cannot be

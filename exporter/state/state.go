@@ -29,6 +29,8 @@ const Process = ""
 // file, not when a field is added.
 const formatVersion = 1
 
+const lockSuffix = ".lock"
+
 // writeInterval is how often the file is written, besides after changes that cannot wait.
 const writeInterval = time.Minute
 
@@ -64,12 +66,17 @@ type File struct {
 	path string
 	log  *slog.Logger
 	lock *os.File // excludes other processes
+	// wasEmpty is true if the file existed without content.
+	wasEmpty bool
+	// missing is why there is no file although the configuration allows one.
+	missing error
 
 	mu       sync.Mutex // never held during I/O
 	clusters map[string]Cluster
 	samples  map[string][]byte // read at startup and not yet taken
 	unsaved  map[string][]byte // samples to be written
-	err      error             // of the last write
+	err      error             // of the last write, or why the file is not used
+	writing  time.Time         // when the write in progress began; zero if there is none
 
 	changed chan struct{}   // to write the file soon
 	flushes chan chan error // to write it now
@@ -89,7 +96,7 @@ func Open(path string, log *slog.Logger) (*File, error) {
 	if err != nil || path == "" {
 		return f, err
 	}
-	f.lock, err = lockFile(path + ".lock")
+	f.lock, err = lockFile(path + lockSuffix)
 	if err != nil {
 		return nil, fmt.Errorf("state_file %s: %w", path, err)
 	}
@@ -117,6 +124,7 @@ func Read(path string, log *slog.Logger) (*File, error) {
 	}
 	if len(bytes.TrimSpace(data)) == 0 {
 		log.Warn("State file is empty: starting without known brokers, problems, elections and alerts", "path", path)
+		f.wasEmpty = true
 		return f, nil
 	}
 	var c content
@@ -172,6 +180,22 @@ func lockFile(path string) (*os.File, error) {
 // Persistent reports whether the state survives a restart.
 func (f *File) Persistent() bool { return f.path != "" }
 
+// Locked reports whether this process has locked the file, even if it cannot use its content.
+func (f *File) Locked() bool { return f.lock != nil }
+
+// Missing returns why there is no state file although the configuration allows one, or nil.
+func (f *File) Missing() error { return f.missing }
+
+// Err returns why the state is not written to its file, or nil.
+func (f *File) Err() error {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if !f.writing.IsZero() && time.Since(f.writing) > writeTimeout {
+		return f.hangs()
+	}
+	return f.err
+}
+
 // Cluster returns the state of a cluster, or of Process.
 func (f *File) Cluster(name string) Cluster {
 	f.mu.Lock()
@@ -225,6 +249,9 @@ func (f *File) Close(clusters []string) {
 	f.mu.Lock()
 	maps.DeleteFunc(f.clusters, func(name string, _ Cluster) bool { return name != Process && !slices.Contains(clusters, name) })
 	f.mu.Unlock()
+	if f.lock != nil {
+		defer f.lock.Close()
+	}
 	if f.closing == nil {
 		return
 	}
@@ -233,9 +260,6 @@ func (f *File) Close(clusters []string) {
 	case <-f.closed:
 	case <-time.After(writeTimeout):
 		f.log.Error("State file not written", "err", f.hangs())
-	}
-	if f.lock != nil {
-		_ = f.lock.Close()
 	}
 }
 
@@ -267,6 +291,7 @@ func (f *File) write() error {
 	samples := f.unsaved
 	before := f.err
 	f.unsaved = nil
+	f.writing = time.Now()
 	f.mu.Unlock()
 	data, err := json.MarshalIndent(c, "", "  ")
 	if err == nil {
@@ -288,6 +313,7 @@ func (f *File) write() error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.err = err
+	f.writing = time.Time{}
 	return err
 }
 

@@ -2,9 +2,16 @@ package watch
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"runtime/debug"
 	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/metrics"
+	"github.com/evenkeel/evenkeel/internal/problems"
 
 	"github.com/evenkeel/evenkeel/collectors/poll"
 	"github.com/evenkeel/evenkeel/exporter/state"
@@ -62,7 +69,28 @@ func (w *Watcher) analyze(reading analysis.Reading) analysis.Result {
 	if w.prober != nil {
 		w.prober.Report(s)
 	}
+	s.Components = w.components(s.Finished)
 	return w.analysis.Update(reading)
+}
+
+// components returns which parts of evenkeel do not work for this cluster.
+func (w *Watcher) components(now time.Time) cluster.ComponentErrors {
+	errs := cluster.ComponentErrors{}
+	if w.Components != nil {
+		errs = w.Components()
+	}
+	if failures := w.Failures(); now.Sub(failures.Last) < problems.PanicPeriod {
+		errs[cluster.ComponentPolls] = failures.Err
+	}
+	if p := w.current.Load(); p != nil {
+		errs[cluster.ComponentMetrics] = p.Encoded.Err
+	}
+	if w.Rebalancer != nil && w.Config.Rebalance.Mode == config.ModeAuto {
+		if pause := w.Rebalancer.Status().Paused; pause != nil && pause.StateLost {
+			errs[cluster.ComponentElections] = errors.New(pause.Reason)
+		}
+	}
+	return errs
 }
 
 // fail records a failed poll. It drops the analysis, which the poll may have left half updated.
@@ -117,4 +145,24 @@ func (w *Watcher) save(r poll.Result) {
 		c.Addresses = w.Config.Addresses()
 		c.Memory = saved
 	})
+}
+
+// FailuresMetric exists from the start, so that Prometheus knows a cluster whose first poll never succeeds.
+var FailuresMetric = metrics.NewFamily(
+	"evenkeel_poll_failures_total",
+	"Polls that failed because of a bug in evenkeel. An unreachable cluster is no failure.",
+	metrics.ClusterLabel,
+)
+
+// Collector returns the current watchers, and collects their metric. It implements prometheus.Collector.
+type Collector func() []*Watcher
+
+// Describe implements prometheus.Collector.
+func (Collector) Describe(ch chan<- *prometheus.Desc) { ch <- FailuresMetric.Desc() }
+
+// Collect implements prometheus.Collector.
+func (c Collector) Collect(ch chan<- prometheus.Metric) {
+	for _, w := range c() {
+		ch <- FailuresMetric.Sample(float64(w.Failures().Total), w.Config.Name)
+	}
 }

@@ -44,6 +44,8 @@ type Watcher struct {
 	Config     config.Cluster
 	Rebalancer *rebalance.Runner // nil if another shard runs the elections
 	History    *history.History  // of the last hours
+	// Components returns a new map with the state of the components that all clusters share. It may be nil.
+	Components func() cluster.ComponentErrors
 
 	reader     *poll.Reader
 	analysis   *analysis.Analysis // nil before the first poll and after a failed one

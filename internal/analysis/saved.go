@@ -9,7 +9,7 @@ import (
 )
 
 // Saved is what the state file contains of the polls of a cluster. It is immutable. The reader of the cluster adds
-// what it needs itself: the brokers, and the topics of groups.
+// what it needs itself: the brokers, its permissions, and the topics of groups.
 type Saved struct {
 	// ID is the one that Kafka has given the cluster. It is empty if unknown.
 	ID       string                          `json:"id,omitempty"`
@@ -18,6 +18,8 @@ type Saved struct {
 	History  cluster.SavedHistory            `json:"history,omitzero"`
 	Groups   map[string]tracking.GroupMemory `json:"groups,omitempty"`
 	Disks    tracking.SavedDisks             `json:"disks,omitempty"`
+	// Permitted contains when each source was last read without a missing permission.
+	Permitted map[cluster.Source]time.Time `json:"permitted,omitempty"`
 }
 
 // Save returns what has to survive a restart. The snapshot is that of the last update.
@@ -40,6 +42,6 @@ func (a *Analysis) Restore(saved Saved, now time.Time) {
 	a.progress = tracking.NewProgress(a.cfg.Poll.Interval)
 	a.progress.Restore(saved.Groups, now)
 	a.disks = tracking.NewDisks(saved.Disks)
-	a.problems = &problems.Tracker{Table: a.alerts}
+	a.problems = &problems.Tracker{Table: a.alerts, OnlyGroups: !a.cfg.Shard.First()}
 	a.problems.Restore(saved.Problems, now)
 }

@@ -28,6 +28,9 @@ const (
 	KindSkew          ProblemKind = "skew"
 	KindSlowWrites    ProblemKind = "slow writes"
 	KindHiddenTopics  ProblemKind = "hidden topics"
+	KindUnconfirmed   ProblemKind = "unconfirmed"
+	KindSkippedGroups ProblemKind = "skipped groups"
+	KindStatus        ProblemKind = "status"
 	KindLocal         ProblemKind = "local"
 )
 
@@ -41,8 +44,9 @@ const (
 	KindISR           ProblemKind = "isr"
 )
 
-// The kinds of problems whose subject is a group, an address, a [CertificateRole] or a [Source].
+// The kinds of problems whose subject is a group, an address, a [CertificateRole], a [Component] or a [Source].
 const (
+	KindComponent     ProblemKind = "component"
 	KindCertificate   ProblemKind = "certificate"
 	KindGroup         ProblemKind = "group"
 	KindSharedAddress ProblemKind = "address"

@@ -80,6 +80,8 @@ type Fault struct {
 	Target string // for example "broker 3 at k3:9092"
 	Reason string // a Reason constant, BrokerStatus or ServerStatus; used as a metric label
 	Err    error
+	// Refused is true if evenkeel's user lacks a permission that it never had; see ErrRefused.
+	Refused bool
 }
 
 // Fault reasons in addition to the values of BrokerStatus and ServerStatus.

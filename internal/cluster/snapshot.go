@@ -53,6 +53,8 @@ type Snapshot struct {
 	ElectionRequested time.Time
 	// FailedElection is a recent election by this evenkeel, or nil.
 	FailedElection *FailedElection
+	// Components is the state of the evenkeel that watches the cluster. It is nil for commands such as check.
+	Components ComponentErrors
 	// LeaderRebalance is the last known value of auto.leader.rebalance.enable, or nil.
 	LeaderRebalance *bool
 	Features        map[string]Feature // by name; nil if unknown

@@ -37,9 +37,18 @@ func (s *Snapshot) Verdict() Verdict {
 			worst = Warning
 		}
 	}
-	metadata, ok := s.Metadata.Get()
-	if !s.Registrations.OK() || !ok || !s.Reachable() || !s.Summary.StatesKnown && !metadata.LeadersOnly {
+	if !s.IsStatusKnown() {
 		return Unknown
 	}
 	return worst
+}
+
+// IsStatusKnown reports whether the poll has read the brokers and the state of all partitions, as far as the release
+// reports it.
+func (s *Snapshot) IsStatusKnown() bool {
+	metadata, ok := s.Metadata.Get()
+	if !s.Registrations.OK() || !ok || s.Summary == nil || !s.Reachable() {
+		return false
+	}
+	return s.Summary.StatesKnown || metadata.LeadersOnly
 }

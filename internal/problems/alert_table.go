@@ -173,6 +173,11 @@ var alertTable = []Alert{
 		Description: "The metrics of collector SUBJECT are missing for CLUSTER. Alerts that need them cannot fire.",
 	},
 	{
+		Name: "EvenkeelDegraded", Severity: "warning", After: 10 * time.Minute, Component: "evenkeel",
+		Summary:     "A part of the evenkeel that watches CLUSTER does not work",
+		Description: "evenkeel cannot keep its state, reload its configuration, evaluate or send alerts, or has hit a bug. The status page of CLUSTER says which.",
+	},
+	{
 		Name: "EvenkeelAbsent", Severity: "critical", After: 2 * time.Minute, Component: "evenkeel",
 		Expr: "absent(evenkeel_build_info) or time() - max by (kafka_cluster) (evenkeel_poll_timestamp_seconds) > 120" +
 			" or count by (kafka_cluster) (count by (kafka_cluster, shard) (evenkeel_shard_info)) < max by (kafka_cluster) (evenkeel_shards)",

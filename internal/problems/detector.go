@@ -10,6 +10,7 @@ import (
 type detector struct {
 	snapshot     *cluster.Snapshot
 	alerts       Alerts
+	onlyGroups   bool // see Tracker.OnlyGroups
 	impacts      *impacts
 	problems     []finding
 	unchecked    *unchecked
@@ -18,8 +19,8 @@ type detector struct {
 	brokersDown  names
 }
 
-func detectProblems(s *cluster.Snapshot, alerts Alerts) *detector {
-	d := &detector{snapshot: s, alerts: alerts, unchecked: newUnchecked()}
+func detectProblems(s *cluster.Snapshot, alerts Alerts, onlyGroups bool) *detector {
+	d := &detector{snapshot: s, alerts: alerts, onlyGroups: onlyGroups, unchecked: newUnchecked()}
 	d.countBrokers()
 	d.impacts = newImpacts(s, d.manyBrokersDown())
 	d.checkEnsemble()
@@ -39,6 +40,9 @@ func detectProblems(s *cluster.Snapshot, alerts Alerts) *detector {
 	d.checkPermissions()
 	d.checkLocal()
 	d.checkSources()
+	d.checkLimits()
+	d.checkComponents()
+	d.checkStatus()
 	return d
 }
 

@@ -22,6 +22,9 @@ var (
 	keySkew          = cluster.ProblemKey{Kind: cluster.KindSkew}
 	keySlowWrites    = cluster.ProblemKey{Kind: cluster.KindSlowWrites}
 	keyHiddenTopics  = cluster.ProblemKey{Kind: cluster.KindHiddenTopics}
+	keyUnconfirmed   = cluster.ProblemKey{Kind: cluster.KindUnconfirmed}
+	keySkippedGroups = cluster.ProblemKey{Kind: cluster.KindSkippedGroups}
+	keyStatus        = cluster.ProblemKey{Kind: cluster.KindStatus}
 	keyLocal         = cluster.ProblemKey{Kind: cluster.KindLocal}
 )
 
@@ -74,6 +77,10 @@ var ranks = map[cluster.ProblemKind]uint8{
 	cluster.KindSource:        rankSource,
 	cluster.KindFault:         rankSource,
 	cluster.KindBootstrap:     rankSource,
+	cluster.KindUnconfirmed:   rankSource,
+	cluster.KindSkippedGroups: rankSource,
+	cluster.KindStatus:        rankSource,
+	cluster.KindComponent:     rankSource,
 	cluster.KindLocal:         rankSource,
 	cluster.KindHiddenTopics:  rankSource,
 	cluster.KindHiddenModes:   rankSource,

@@ -30,7 +30,7 @@ func TestLeftovers(t *testing.T) {
 		s.Release = release
 		s.Mode = cluster.ModeZooKeeper
 		s.Ensemble = &cluster.Ensemble{Servers: []cluster.Server{{Name: "zk1:2181"}, {Name: "zk2:2181"}}, Chroot: "/kafka"}
-		return detectProblems(s, DefaultAlerts())
+		return detectProblems(s, DefaultAlerts(), false)
 	}
 	action := func(d *detector) string {
 		for _, p := range d.problems {

@@ -1,6 +1,7 @@
 package problems
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -55,6 +56,60 @@ func (d *detector) checkPermissions() {
 	}
 }
 
+// checkLimits adds what evenkeel cannot see on this release.
+func (d *detector) checkLimits() {
+	if d.snapshot.Unconfirmed {
+		d.add(cluster.Problem{
+			Key: keyUnconfirmed, Severity: cluster.SeverityInfo, Alert: "KafkaNoController", Visibility: true,
+			Text:   "evenkeel would not notice if this cluster lost its controller",
+			Reason: "these brokers cannot confirm that one is active",
+			Action: "If the cluster uses ZooKeeper, set zookeeper.servers.",
+		})
+	} else if !d.snapshot.Metadata.OK() {
+		d.unchecked.add(keyUnconfirmed)
+	}
+	switch groups, ok := d.snapshot.Groups.Get(); {
+	case !ok:
+		d.unchecked.add(keySkippedGroups)
+	case groups.Limited || groups.OldLimited:
+		d.add(cluster.Problem{
+			Key: keySkippedGroups, Severity: cluster.SeverityInfo, Alert: "EvenkeelCollectorFailing", Visibility: true,
+			Text:   "Some consumer groups are not monitored",
+			Reason: "there are too many that this release returns only one by one",
+			Action: "Name the groups that nobody needs in groups.exclude.",
+		})
+	}
+}
+
+// checkStatus is the backstop of all other checks: a status that stays unknown alerts, whatever the cause. It must be
+// called last.
+func (d *detector) checkStatus() {
+	s := d.snapshot
+	if s.IsStatusKnown() {
+		return
+	}
+	err := cmp.Or(s.Outcomes[cluster.SourceRegistry].Err, s.Outcomes[cluster.SourcePartitions].Err)
+	if errors.Is(err, cluster.ErrRefused) {
+		return
+	}
+	if slices.ContainsFunc(d.problems, finding.isCritical) {
+		d.unchecked.add(keyStatus)
+		return
+	}
+	p := finding{tolerated: retryPeriod, isCommon: true, Problem: cluster.Problem{
+		Key: keyStatus, Alert: "KafkaStatusUnknown", Subject: "isr", Visibility: true,
+		Text:   "The status of the cluster is unknown",
+		Reason: "evenkeel has no current list of its brokers, or does not know the leader and ISR of every partition",
+		Action: "See the other problems, and docs/troubleshooting.md.",
+	}}
+	d.addFinding(p).setCause("", err)
+}
+
+// isCritical reports whether the finding has an alert that is critical by default.
+func (p finding) isCritical() bool {
+	return slices.ContainsFunc(p.conditions, func(alert string) bool { return alertTable[importance(alert)].Severity == "critical" })
+}
+
 func sourceKey(source cluster.Source) cluster.ProblemKey {
 	return cluster.ProblemKey{Kind: cluster.KindSource, Subject: string(source)}
 }
@@ -68,6 +123,8 @@ func (d *detector) checkSources() {
 			d.unchecked.add(cluster.ProblemKey{Kind: cluster.KindFault, Subject: string(source)})
 		}
 		switch {
+		case d.onlyGroups && source == cluster.SourceGroups && o.Err != nil:
+			d.addSourceFailed(source, o.Err)
 		case errors.Is(o.Err, cluster.ErrDepends), errors.Is(o.Err, cluster.ErrNotReady), o.Err != nil && d.isEffect(source):
 			d.unchecked.add(sourceKey(source))
 		case o.Err != nil:
@@ -120,7 +177,7 @@ func (d *detector) addSourceFailed(source cluster.Source, err error) {
 	case cluster.SourceRegistry, cluster.SourcePartitions:
 		p.Alert = "KafkaStatusUnknown"
 	case cluster.SourceConfigs:
-		p.Severity = cluster.SeverityInfo
+		p.Subject = faultSubjects[source]
 	}
 	if errors.Is(err, cluster.ErrRefused) {
 		p.Severity = cluster.SeverityInfo
@@ -142,29 +199,42 @@ func (d *detector) isEffect(source cluster.Source) bool {
 	}
 }
 
-// addFaults adds the targets of a source that could not be read. A broker that is down is a
-// problem of its own.
+// faultSubjects contains the sources whose faults alert, because they hide other alerts, with the value of the label
+// collector. Faults of the other sources make the status unknown; see checkStatus.
+var faultSubjects = map[cluster.Source]string{
+	cluster.SourceGroups:  "lag",
+	cluster.SourceOffsets: "lag",
+	cluster.SourceLogDirs: "disks",
+	cluster.SourceConfigs: "configs",
+}
+
+// addFaults adds the targets of a source that could not be read. A broker that is down is a problem of its own. A
+// damaged znode hides only itself, so it is information.
 func (d *detector) addFaults(source cluster.Source, faults []cluster.Fault) {
 	for _, f := range faults {
+		key := cluster.ProblemKey{Kind: cluster.KindFault, Subject: string(source), Item: f.Target}
 		if d.isFailedBroker(f.Target) {
 			continue
 		}
-		p := finding{Problem: cluster.Problem{
-			Key:        cluster.ProblemKey{Kind: cluster.KindFault, Subject: string(source), Item: f.Target},
-			Severity:   cluster.SeverityInfo,
-			Alert:      "EvenkeelCollectorFailing",
-			Visibility: true,
-			Text:       fmt.Sprintf("evenkeel cannot read some %s", sourceNames[source]),
-			Reason:     f.Target + ": " + explain(f.Reason).reason,
-		}}
-		if source == cluster.SourceGroups && f.Reason != cluster.ReasonPermission && d.lacksCommits(f.Target) {
-			p.Severity = cluster.SeverityWarning
-			p.Subject = "offsets"
-			p.tolerated = retryPeriod
-			p.Text = "evenkeel cannot read the committed offsets of any group of " + f.Target
-			p.Action = "If it coordinates many groups that nobody needs, delete them."
+		if f.Refused && d.isDetected(key) { // it must not replace another fault of this target
+			continue
 		}
-		if f.Reason == cluster.ReasonDamaged {
+		p := finding{tolerated: retryPeriod, Problem: cluster.Problem{
+			Key: key, Alert: "EvenkeelCollectorFailing", Subject: faultSubjects[source], Visibility: true,
+			Text:   fmt.Sprintf("evenkeel cannot read some %s", sourceNames[source]),
+			Reason: f.Target + ": " + explain(f.Reason).reason,
+			Action: "See the error, and docs/troubleshooting.md.",
+		}}
+		if p.Subject == "" || f.Refused || f.Reason == cluster.ReasonDamaged {
+			p.Severity = cluster.SeverityInfo
+			p.Subject = ""
+		}
+		// Requests for offsets fail for a moment whenever leaders move.
+		p.isCommon = source == cluster.SourceOffsets
+		switch f.Reason {
+		case cluster.ReasonPermission:
+			p.Action = "Grant the permission (docs/security.md), or exclude these groups or topics in the configuration."
+		case cluster.ReasonDamaged:
 			p.Text = "Data in ZooKeeper is damaged: " + f.Target
 			p.Reason = "somebody or a tool has written invalid data"
 			p.Action = "Correct it with zookeeper-shell.sh. Kafka's next controller reads it, too."
@@ -178,23 +248,4 @@ func (d *detector) isFailedBroker(target string) bool {
 	return slices.ContainsFunc(d.snapshot.Brokers, func(b cluster.Broker) bool {
 		return cluster.BrokerTarget(b.ID) == target && d.isDetected(cluster.BrokerKey(b.ID))
 	})
-}
-
-// lacksCommits reports whether the committed offsets of all groups are unknown that a broker coordinates.
-func (d *detector) lacksCommits(broker string) (lacks bool) {
-	groups, _ := d.snapshot.Groups.Get()
-	if groups == nil {
-		return false
-	}
-	for i := range groups.Groups {
-		g := &groups.Groups[i]
-		if cluster.BrokerTarget(g.Coordinator) != broker || !cluster.ConsumesTopics(g.Protocol) {
-			continue
-		}
-		if !g.OffsetsUnknown {
-			return false
-		}
-		lacks = true
-	}
-	return lacks
 }

@@ -17,6 +17,8 @@ type finding struct {
 	count             int                // what the alert compares with its threshold
 	partOf            cluster.ProblemKey // key of the greater problem, if Part is set
 	tolerated         time.Duration      // how long no action is needed, because the problem usually resolves itself
+	// isCommon is true if the problem is tolerated even in the first poll, where its age is unknown.
+	isCommon bool
 	// onlyOngoing is true if the problem follows from another one, unless it started before.
 	onlyOngoing bool
 	probeOnly   bool // based on the probe alone; does not replace a problem with more information
@@ -50,7 +52,7 @@ const (
 // isTolerated reports whether a problem is so new that it probably resolves itself. One that the
 // first poll found may be old, but most replicas that are out of sync do catch up.
 func (p *finding) isTolerated(now time.Time) bool {
-	if p.inFirstPoll && p.tolerated < catchUpPeriod {
+	if p.inFirstPoll && !p.isCommon && p.tolerated < catchUpPeriod {
 		return false
 	}
 	return now.Sub(p.Since) < p.tolerated
@@ -85,9 +87,12 @@ func (p *finding) replaces(old *finding) bool {
 
 // Tracker tracks the problems of a cluster from poll to poll.
 type Tracker struct {
-	Table   Alerts // nil for the defaults; must not be changed
-	current map[cluster.ProblemKey]finding
-	last    *unchecked // of the last snapshot; nil before the first
+	Table Alerts // nil for the defaults; must not be changed
+	// OnlyGroups is set for the shards that export no alerts on the cluster. If they cannot read their groups,
+	// that needs an alert of its own, whatever the cause.
+	OnlyGroups bool
+	current    map[cluster.ProblemKey]finding
+	last       *unchecked // of the last snapshot; nil before the first
 }
 
 // Restore restores saved problems before the first Update, so that their start is known, and also
@@ -117,7 +122,7 @@ func (ps *Tracker) Update(s *cluster.Snapshot) (current, started, resolved []clu
 	if ps.Table == nil {
 		ps.Table = DefaultAlerts()
 	}
-	detected := detectProblems(s, ps.Table)
+	detected := detectProblems(s, ps.Table, ps.OnlyGroups)
 	alerts := alertStates(ps.problems())
 	seen := make(map[cluster.ProblemKey]bool)
 	for _, p := range detected.problems {

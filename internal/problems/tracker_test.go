@@ -146,7 +146,8 @@ func TestProblemsUnobserved(t *testing.T) {
 	unread.Registrations = cluster.FailedResult[map[int32]*cluster.Registration](nil)
 	unread.Controller = cluster.FailedResult[cluster.Controller](nil)
 	current, started, resolved = ps.Update(unread)
-	clustertest.Equal(t, "changes without registrations", clustertest.Keys(started)+clustertest.Keys(resolved), "")
+	clustertest.Equal(t, "started without registrations", clustertest.Keys(started), "status")
+	clustertest.Equal(t, "resolved without registrations", clustertest.Keys(resolved), "")
 	for _, p := range current {
 		if p.Key == cluster.BrokerKey(0) && p.State != string(cluster.BrokerUnregistered) {
 			t.Errorf("state of broker 0 was replaced by %s", p.State)
@@ -172,7 +173,7 @@ func TestFailedDiskUnobserved(t *testing.T) {
 
 // effects returns the effects of a problem as "offline, under-replicated".
 func effectsOf(s *cluster.Snapshot, key string) string {
-	i := detectProblems(s, DefaultAlerts()).impacts.byCause[earlierKey(key)]
+	i := detectProblems(s, DefaultAlerts(), false).impacts.byCause[earlierKey(key)]
 	if i == nil {
 		return ""
 	}
@@ -512,6 +513,14 @@ func TestProblemsOfSources(t *testing.T) {
 		{"a single fault", func(s *cluster.Snapshot) {
 			s.Outcomes[cluster.SourceOffsets] = cluster.Outcome{Faults: []cluster.Fault{{Target: "broker 0", Reason: "timeout"}}}
 		}, "fault offsets broker 0", cluster.Healthy},
+		{"a coordinator that fails", func(s *cluster.Snapshot) {
+			s.Outcomes[cluster.SourceGroups] = cluster.Outcome{Faults: []cluster.Fault{{Target: "broker 0", Reason: "timeout"}}}
+		}, "fault groups broker 0", cluster.Warning},
+		{"groups that were never permitted", func(s *cluster.Snapshot) {
+			s.Outcomes[cluster.SourceGroups] = cluster.Outcome{Faults: []cluster.Fault{{Target: "broker 0", Reason: cluster.ReasonPermission, Refused: true}}}
+		}, "fault groups broker 0", cluster.Healthy},
+		{"skipped groups", func(s *cluster.Snapshot) { s.Groups = cluster.NewResult(&cluster.Groups{Limited: true}) }, "skipped groups", cluster.Healthy},
+		{"no proof of a controller", func(s *cluster.Snapshot) { s.Unconfirmed = true }, "unconfirmed", cluster.Healthy},
 		{"hidden topics", func(s *cluster.Snapshot) { s.HiddenTopics = true }, keyHiddenTopics.String(), cluster.Healthy},
 		{"imbalanced", func(s *cluster.Snapshot) { s.History.Imbalanced = 1 }, keyImbalance.String(), cluster.Healthy},
 	} {
@@ -747,12 +756,11 @@ func TestProblemsBesideUnknownPartition(t *testing.T) {
 	var problems Tracker
 	for i, step := range []struct {
 		metadata *cluster.TopicMetadata
-		want     int
-		observed bool
+		problems string
 	}{
-		{clustertest.Metadata(unknown, offline), 1, true},
-		{clustertest.Metadata(unknown, offline), 1, true},
-		{clustertest.Metadata(unknown, healthy), 1, true}, // broker 2 is still down
+		{clustertest.Metadata(unknown, offline), "broker 2"},
+		{clustertest.Metadata(unknown, offline), "broker 2"},
+		{clustertest.Metadata(unknown, healthy), "broker 2, status"},
 	} {
 		s := clustertest.NewSnapshot(time.Duration(i)*time.Minute, step.metadata, clustertest.Alive(1), clustertest.Down(2))
 		s.Problems, _, _ = problems.Update(s)
@@ -762,7 +770,7 @@ func TestProblemsBesideUnknownPartition(t *testing.T) {
 				offlineAlerts++
 			}
 		}
-		if len(s.Problems) != 1 || offlineAlerts != step.want || s.Problems[0].Observed != step.observed {
+		if clustertest.Keys(s.Problems) != step.problems || offlineAlerts != 1 || !s.Problems[0].Observed {
 			t.Errorf("step %d: problems %+v", i, s.Problems)
 		}
 	}

@@ -39,6 +39,8 @@ type Order struct {
 	Until  time.Time `json:"until,omitzero"` // zero: until it is revoked
 	By     string    `json:"by,omitempty"`
 	Reason string    `json:"reason,omitempty"`
+	// StateLost is true for the pause that evenkeel orders itself if it cannot know whether somebody else had.
+	StateLost bool `json:"state_lost,omitempty"`
 }
 
 func (o *Order) active(now time.Time) bool {

@@ -45,6 +45,16 @@ groups:
             description: The metrics of collector {{ $labels.collector }} are missing for {{ $labels.kafka_cluster }}. Alerts that need them cannot fire. Since {{ $value | humanizeTimestamp }}.
             runbook_url: https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/EvenkeelCollectorFailing.md
             summary: Collector {{ $labels.collector }} of {{ $labels.kafka_cluster }} fails
+        - alert: EvenkeelDegraded
+          expr: min by (kafka_cluster) (kafka_problem_start_timestamp_seconds{alert="EvenkeelDegraded"}) <= time() - 600
+          keep_firing_for: 5m
+          labels:
+            component: evenkeel
+            severity: warning
+          annotations:
+            description: evenkeel cannot keep its state, reload its configuration, evaluate or send alerts, or has hit a bug. The status page of {{ $labels.kafka_cluster }} says which. Since {{ $value | humanizeTimestamp }}.
+            runbook_url: https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/EvenkeelDegraded.md
+            summary: A part of the evenkeel that watches {{ $labels.kafka_cluster }} does not work
     - name: evenkeel-groups
       rules:
         - alert: KafkaConsumerGroupLostMessages

@@ -14,3 +14,4 @@ steps:
 restarts: 4h
 alerts:
   - {alert: KafkaConsumerGroupLagging billing, from: 3h20m, to: end}
+  - {alert: EvenkeelCollectorFailing lag, from: 6h11m, to: 7h}

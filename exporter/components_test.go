@@ -1,0 +1,149 @@
+package exporter
+
+import (
+	"fmt"
+	"log/slog"
+	"net/http"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/evenkeel/evenkeel/exporter/report"
+	"github.com/evenkeel/evenkeel/exporter/snapshottest"
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/rebalance"
+)
+
+// autoElections is a cluster without ZooKeeper that does not respond.
+const autoElections = "clusters: [{name: a, kafka: {brokers: ['127.0.0.1:1']}, poll: {interval: 1s, timeout: 1s}, rebalance: {mode: auto, lock_path: ''}}]\n"
+
+// awaitProblem polls until the first cluster has a problem, or no longer has it.
+func awaitProblem(t *testing.T, e *Exporter, key cluster.ProblemKey, want bool) {
+	t.Helper()
+	snapshottest.Eventually(t, fmt.Sprintf("problem %s is %t", key, want), func() bool {
+		s, err := e.currentWatchers()[0].PollNow(t.Context())
+		return err == nil && (s.Problem(key) != nil) == want
+	})
+}
+
+func componentKey(c cluster.Component) cluster.ProblemKey {
+	return cluster.ProblemKey{Kind: cluster.KindComponent, Subject: string(c)}
+}
+
+// startWithDefaultFile starts an exporter whose default state file is at a path.
+func startWithDefaultFile(t *testing.T, path string) (e *Exporter, stop func()) {
+	t.Helper()
+	cfg, err := config.Parse("test.yml", []byte(autoElections))
+	if err != nil {
+		t.Fatal(err)
+	}
+	cfg.StateFile = path
+	e, err = New(cfg, Options{Logger: slog.New(slog.DiscardHandler)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return e, start(t, e)
+}
+
+func TestLostStatePausesElections(t *testing.T) {
+	for name, content := range map[string]string{"damaged": `{"version": 1, "clus`, "newer": `{"version": 2}`, "empty": ""} {
+		t.Run(name, func(t *testing.T) {
+			path := filepath.Join(t.TempDir(), "s")
+			if err := os.WriteFile(path, []byte(content), 0o600); err != nil {
+				t.Fatal(err)
+			}
+			_, stop := startWithDefaultFile(t, path)
+			stop() // the pause must outlive a restart
+			e, stop := startWithDefaultFile(t, path)
+			defer stop()
+			awaitProblem(t, e, componentKey(cluster.ComponentElections), true)
+			awaitProblem(t, e, componentKey(cluster.ComponentStateFile), content != "")
+			_, page := fetch(t, e, "GET", "/clusters/a")
+			snapshottest.Contains(t, page, "Elections are paused", path)
+			_, err := report.Execute(t.Context(), e.cfg, "", rebalance.Command{Action: rebalance.Resume}, e.log)
+			if err != nil {
+				t.Fatal(err)
+			}
+			awaitProblem(t, e, componentKey(cluster.ComponentElections), false)
+			if data, err := os.ReadFile(path); content != "" && string(data) != content {
+				t.Errorf("the file was changed to %q (%v)", data, err)
+			}
+		})
+	}
+}
+
+// An instance that starts before its predecessor has stopped must know its pause.
+func TestStateFileInUse(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "s")
+	first, stop := startWithDefaultFile(t, path)
+	defer stop()
+	awaitProblem(t, first, componentKey(cluster.ComponentStateDirectory), false)
+	if _, err := first.currentWatchers()[0].Rebalancer.Execute(t.Context(), rebalance.Command{Action: rebalance.Pause}); err != nil {
+		t.Fatal(err)
+	}
+	second, stop := startWithDefaultFile(t, path)
+	defer stop()
+	awaitProblem(t, second, componentKey(cluster.ComponentStateDirectory), true)
+	snapshottest.Eventually(t, "the pause is known", func() bool { return second.currentWatchers()[0].Rebalancer.Status().Paused != nil })
+}
+
+func TestStateCannotBeWritten(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "s")
+	if err := os.MkdirAll(path+".tmp/in-the-way", 0o700); err != nil {
+		t.Fatal(err)
+	}
+	e, stop := startWithDefaultFile(t, path)
+	defer stop()
+	awaitProblem(t, e, componentKey(cluster.ComponentStateFile), true)
+	_, text := fetch(t, e, "GET", "/metrics")
+	snapshottest.Contains(t, text, "evenkeel_state_persistent 0", `alert="EvenkeelDegraded"`)
+	if err := os.RemoveAll(path + ".tmp"); err != nil {
+		t.Fatal(err)
+	}
+	awaitProblem(t, e, componentKey(cluster.ComponentStateFile), false)
+	_, text = fetch(t, e, "GET", "/metrics")
+	snapshottest.Contains(t, text, "evenkeel_state_persistent 1")
+}
+
+func TestUnreachableAlertmanagerIsProblem(t *testing.T) {
+	e := newExporter(t, autoElections+"alerts: {evaluate: true, alertmanagers: [{url: 'http://127.0.0.1:1'}]}", Options{})
+	defer start(t, e)()
+	awaitProblem(t, e, componentKey(cluster.ComponentAlertmanager), true)
+}
+
+// TestProblemsAfterReload has a reload that fails, and one that changes the cluster.
+func TestProblemsAfterReload(t *testing.T) {
+	file := "invalid"
+	e := newExporter(t, autoElections, Options{Load: func() (*config.Config, error) { return config.Parse("test.yml", []byte(file)) }})
+	defer start(t, e)()
+	if e.Reload() == nil {
+		t.Fatal("an invalid file was accepted")
+	}
+	awaitProblem(t, e, componentKey(cluster.ComponentConfiguration), true)
+	file = strings.Replace(autoElections, "interval: 1s", "interval: 2s", 1)
+	if err := e.Reload(); err != nil {
+		t.Fatal(err)
+	}
+	awaitProblem(t, e, componentKey(cluster.ComponentConfiguration), false)
+	failed := rebalance.Run{Ended: time.Now(), Result: rebalance.Failed, Counts: map[rebalance.PartitionResult]int{rebalance.NotRestored: 1}}
+	e.currentWatchers()[0].Rebalancer.Journal.Add(failed)
+	awaitProblem(t, e, cluster.ProblemKey{Kind: cluster.KindElection}, true)
+}
+
+func TestEveryPollFails(t *testing.T) {
+	fast := strings.Replace(autoElections, "interval: 1s, timeout: 1s", "interval: 20ms, timeout: 20ms", 1)
+	e := newExporter(t, fast+"alerts: {evaluate: true}", Options{})
+	e.currentWatchers()[0].Components = func() cluster.ComponentErrors { panic("planted") }
+	defer start(t, e)()
+	snapshottest.Eventually(t, "/-/healthy fails", func() bool {
+		response, _ := fetch(t, e, "GET", "/-/healthy")
+		return response.StatusCode == http.StatusServiceUnavailable
+	})
+	_, page := fetch(t, e, "GET", "/clusters/a")
+	snapshottest.Contains(t, page, "planted")
+	_, text := fetch(t, e, "GET", "/metrics")
+	snapshottest.Contains(t, text, `evenkeel_poll_failures_total{kafka_cluster="a"}`, `!evenkeel_poll_failures_total{kafka_cluster="a"} 0`)
+}

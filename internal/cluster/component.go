@@ -1,0 +1,22 @@
+package cluster
+
+// Component is a part of evenkeel itself that can fail. The state file contains the values.
+type Component string
+
+// The components.
+const (
+	ComponentPolls         Component = "polls"
+	ComponentMetrics       Component = "metrics"
+	ComponentConfiguration Component = "configuration"
+	ComponentAlertmanager  Component = "alertmanager"
+	ComponentRules         Component = "rules"
+	ComponentControlSocket Component = "control socket"
+	ComponentElections     Component = "elections"
+	// ComponentStateFile fails if the state file cannot be read or written, and ComponentStateDirectory if there is
+	// no place for one.
+	ComponentStateFile      Component = "state file"
+	ComponentStateDirectory Component = "state directory"
+)
+
+// ComponentErrors contains why components do not work. The error of one that works is nil.
+type ComponentErrors map[Component]error

@@ -1,0 +1,96 @@
+package problems
+
+import (
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+)
+
+const withoutState = "a restart loses known brokers, problems, what it has learned about groups and disks, and without ZooKeeper a pause of elections"
+
+// componentProblems contains what it means if a component of evenkeel fails.
+var componentProblems = map[cluster.Component]struct {
+	text, effect, action string
+	// tolerated is how long the component may take to recover by itself.
+	tolerated time.Duration
+	isInfo    bool
+}{
+	cluster.ComponentPolls: {
+		text:      "A poll failed because of a bug in evenkeel",
+		effect:    "if that happens again and again, consumer groups and disks cannot be judged",
+		action:    "Report the bug, with the stack from the log.",
+		tolerated: PanicPeriod,
+	},
+	cluster.ComponentMetrics: {
+		text:   "Some metrics are missing because of a bug in evenkeel",
+		effect: "dashboards and rules that need them have no data",
+		action: "Report the bug, with the stack from the log.",
+	},
+	cluster.ComponentConfiguration: {
+		text:   "evenkeel cannot reload its configuration",
+		effect: "it uses the former one, and may not start again",
+		action: "Correct the file, and reload it.",
+	},
+	cluster.ComponentAlertmanager: {
+		text:      "evenkeel cannot send alerts",
+		effect:    "nobody is notified through this Alertmanager",
+		action:    "Check the Alertmanager, and alerts.alertmanagers in the configuration.",
+		tolerated: retryPeriod,
+	},
+	cluster.ComponentRules: {
+		text:   "evenkeel cannot evaluate an alerting rule",
+		effect: "its alerts neither fire nor resolve",
+		action: "Correct the rule.",
+	},
+	cluster.ComponentElections: {
+		text:   "Elections are paused, because their state was lost",
+		effect: "preferred leaders are not restored",
+		action: "Find out whether somebody had paused elections or excluded a broker. Then run evenkeel resume.",
+	},
+	cluster.ComponentStateFile: {
+		text:   "evenkeel cannot keep its state",
+		effect: withoutState,
+		action: "Check the file and its disk. If it is damaged, move it away and restart evenkeel.",
+	},
+	cluster.ComponentStateDirectory: {
+		text:   "evenkeel runs without a state file",
+		effect: withoutState,
+		action: "Set state_file in the configuration, or the environment variable STATE_DIRECTORY to a directory of its own that it can write.",
+		isInfo: true,
+	},
+	cluster.ComponentControlSocket: {
+		text:   "evenkeel has no control socket",
+		effect: "the commands pause, resume and exclude may not reach it",
+		action: "Use a state_file with a short path on a local disk.",
+		isInfo: true,
+	},
+}
+
+// PanicPeriod is how long a poll that failed is a problem. It is shorter than the delay of the alert, so that only
+// repeated failures fire it.
+const PanicPeriod = 5 * time.Minute
+
+// checkComponents adds what evenkeel itself fails to do.
+func (d *detector) checkComponents() {
+	if d.snapshot.Components == nil {
+		d.unchecked.addKind(cluster.KindComponent)
+	}
+	for component, err := range d.snapshot.Components {
+		if err == nil {
+			continue
+		}
+		words := componentProblems[component]
+		p := finding{isCommon: true, tolerated: words.tolerated, Problem: cluster.Problem{
+			Key:   cluster.ProblemKey{Kind: cluster.KindComponent, Subject: string(component)},
+			Alert: "EvenkeelDegraded", Visibility: true,
+			Text:    words.text,
+			Effects: []cluster.Effect{{Text: words.effect}},
+			Action:  words.action,
+			Detail:  err.Error(),
+		}}
+		if words.isInfo {
+			p.Severity = cluster.SeverityInfo
+		}
+		d.addFinding(p)
+	}
+}
