@@ -7,7 +7,6 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
 
@@ -64,14 +63,20 @@ func TestCompatValues(t *testing.T) {
 	}
 }
 
-// TestAbsent checks when Prometheus reports that evenkeel is gone.
-func TestAbsent(t *testing.T) {
+// TestRulesInPrometheus checks what only a Prometheus server sees: instances that are gone, several clusters with
+// one name, and series without staleness markers.
+func TestRulesInPrometheus(t *testing.T) {
 	files, err := alerts.ForPrometheus(config.Alerts{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	i := slices.IndexFunc(files, func(f alerts.File) bool { return f.Name == "absent.yml" })
-	testRules(t, files[i], "absent.yml")
+	joined, err := alerts.Join(files)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, name := range []string{"absent.yml", "same-name.yml", "federation.yml"} {
+		testRules(t, alerts.File{Content: joined}, name)
+	}
 }
 
 // testRules runs the tests in a file of testdata.

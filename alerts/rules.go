@@ -90,10 +90,10 @@ func rule(a *problems.Alert, cfg config.Alerts) rulefmt.Rule {
 	}
 	r := rulefmt.Rule{
 		Alert:  a.Name,
-		Expr:   expression(a),
+		Expr:   withClusterLabel(expression(a)),
 		Labels: merge(cfg.Labels, own, cfg.Overrides[a.Name].Labels),
 		Annotations: map[string]string{
-			"summary":     annotation(a, a.Summary),
+			"summary":     annotation(a, a.Summary) + whichCluster(a),
 			"description": annotation(a, a.Description),
 			"runbook_url": RunbookURL(a.Name),
 		},
@@ -118,31 +118,38 @@ func merge(all ...map[string]string) map[string]string {
 	return merged
 }
 
-// expression compares the start of the problem, which a restart does not change, so that it needs no
-// "for". Its value is the start.
+// sharedName is true for a name that several clusters have. One of them cannot refute the problems of another.
+const sharedName = "count by (kafka_cluster) (group by (kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1"
+
+// expression compares the start of the problem, which a restart does not change, so that it needs no "for". Its
+// value is the start. The problem has lasted until its last sample: without a staleness marker, as after
+// federation, a series outlives its problem by five minutes.
 func expression(a *problems.Alert) string {
 	if a.Expr != "" {
 		return a.Expr
 	}
-	by := grouping(a)
+	subject := "kafka_cluster"
+	if a.Label != "" {
+		subject += ", " + a.Label
+	}
 	earliest := "min"
 	refuted := ""
 	if a.Refuted != "" { // all instances must have the problem
 		earliest = "max"
-		refuted = fmt.Sprintf(" unless on (%s) %s", by, a.Refuted)
+		refuted = fmt.Sprintf(" unless on (%s) (%s unless on (kafka_cluster) %s)", subject, a.Refuted, sharedName)
 	}
+	by := subject + ", kafka_cluster_id"
 	if a.Severity == "" {
 		by += ", severity"
 	}
-	start := fmt.Sprintf("%s by (%s) (kafka_problem_start_timestamp_seconds{alert=%q})", earliest, by, a.Name)
-	return fmt.Sprintf("%s <= time() - %.0f%s", start, a.After.Seconds(), refuted)
+	start := fmt.Sprintf("kafka_problem_start_timestamp_seconds{alert=%q}", a.Name)
+	return fmt.Sprintf("%[1]s by (%[2]s) (%[3]s) <= max by (%[2]s) (timestamp(%[3]s)) - %.0[4]f%[5]s", earliest, by, start, a.After.Seconds(), refuted)
 }
 
-func grouping(a *problems.Alert) string {
-	if a.Label == "" {
-		return "kafka_cluster"
-	}
-	return "kafka_cluster, " + a.Label
+// withClusterLabel adds the label cluster wherever an expression groups or matches by kafka_cluster. It is the
+// usual label with which people tell the targets of several clusters apart.
+func withClusterLabel(expr string) string {
+	return strings.NewReplacer("(kafka_cluster)", "(kafka_cluster, cluster)", "(kafka_cluster,", "(kafka_cluster, cluster,").Replace(expr)
 }
 
 // comparison compares the value of an alert with its threshold.
@@ -159,8 +166,24 @@ func annotation(a *problems.Alert, text string) string {
 	return strings.NewReplacer(
 		"CLUSTER", "{{ $labels.kafka_cluster }}",
 		"SUBJECT", "{{ $labels."+a.Label+" }}",
-		"COUNT", "{{ range query `"+a.Value+"` }}{{ if eq .Labels.kafka_cluster $labels.kafka_cluster }}{{ .Value }}{{ end }}{{ end }}",
+		"COUNT", "{{ range query `"+withClusterLabel(a.Value)+"` }}"+
+			"{{ if and (eq .Labels.kafka_cluster $labels.kafka_cluster) (eq .Labels.cluster $labels.cluster) }}{{ .Value }}{{ end }}{{ end }}",
 	).Replace(text)
+}
+
+// whichCluster returns a template for what tells clusters with the same name apart: the label cluster, and for the
+// default name an address.
+func whichCluster(a *problems.Alert) string {
+	known := "evenkeel_cluster_known"
+	switch a.Name {
+	case watchdog:
+		return ""
+	case absent:
+		known = "last_over_time(evenkeel_cluster_known[1d])"
+	}
+	return "{{ with $labels.cluster }} ({{ . }}){{ end }}" +
+		"{{ range query `topk by (kafka_cluster_id) (1, " + known + ")` }}" +
+		"{{ if eq .Labels.kafka_cluster_id $labels.kafka_cluster_id }} (at {{ .Labels.address }}){{ end }}{{ end }}"
 }
 
 // Join returns the rules of several files as a single one.

@@ -63,7 +63,7 @@ func TestOverride(t *testing.T) {
 	if r := got["KafkaNoController"]; r.Labels["severity"] != "critical" || r.Labels["namespace"] != "kafka" {
 		t.Errorf("without an override: %+v", r)
 	}
-	if r := got["KafkaBrokerUnreachable"]; !strings.Contains(r.Expr, "time() - 300") || r.Labels["team"] != "storage" || r.Labels["component"] != "disk" {
+	if r := got["KafkaBrokerUnreachable"]; !strings.Contains(r.Expr, " - 300 ") || r.Labels["team"] != "storage" || r.Labels["component"] != "disk" {
 		t.Errorf("changed for and labels: %+v", r)
 	}
 	// The running evenkeel may have another threshold.

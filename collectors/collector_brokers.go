@@ -1,7 +1,11 @@
 package collectors
 
 import (
+	"slices"
+	"strings"
+
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/metrics"
 )
 
@@ -21,6 +25,14 @@ var brokersCollector = &Collector{
 			func(v *view, w *metrics.Writer) {
 				if v.Registrations.OK() {
 					w.Int(1, v.ClusterID, v.Release, string(v.Mode))
+				}
+			}),
+		custom("evenkeel_cluster_known",
+			"Whether evenkeel knows a broker of the cluster. The labels tell clusters with the same name apart, also while they are down.",
+			[]string{"kafka_cluster_id", "address"},
+			func(v *view, w *metrics.Writer) {
+				if id := v.clusterIdentity(); id != "" {
+					w.Bool(len(v.Brokers) > 0, id, v.exposition.cfg.Addresses()[0])
 				}
 			}),
 		single("kafka_brokers",
@@ -116,6 +128,15 @@ var brokersCollector = &Collector{
 				return load.RestartUnderMinISR, z.AssignmentKnown && z.RegistryKnown && z.StatesKnown && z.MinISRKnown && isRegistered(b)
 			}),
 	},
+}
+
+// clusterIdentity returns the ID of the cluster. If that is unknown, the name has to identify it, unless it is the
+// default one: then the configured addresses do.
+func (v *view) clusterIdentity() string {
+	if v.LastClusterID != "" || v.Cluster != config.DefaultClusterName {
+		return v.LastClusterID
+	}
+	return strings.Join(slices.Sorted(slices.Values(v.exposition.cfg.Addresses())), ",")
 }
 
 func isRegistered(b *cluster.Broker) bool {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/kafka"
 	"github.com/evenkeel/evenkeel/internal/metrics"
 	"github.com/evenkeel/evenkeel/internal/problems"
@@ -15,7 +16,7 @@ import (
 var selfMetrics = []metric{
 	custom(
 		"kafka_problem_start_timestamp_seconds",
-		"Unix time when a problem that causes an alert began. Absent if there is none.",
+		"Unix time when a problem that causes an alert began. Absent if there is none. Only a cluster with the name default has a kafka_cluster_id.",
 		problemLabels,
 		writeProblems,
 	),
@@ -106,19 +107,24 @@ var selfMetrics = []metric{
 }
 
 // problemLabels are the name of the alert and its labels.
-var problemLabels = []string{"alert", "severity", "broker", "consumergroup", "zk_server", "collector"}
+var problemLabels = []string{"alert", "severity", "broker", "consumergroup", "zk_server", "collector", "kafka_cluster_id"}
 
 // writeProblems writes what causes alerts. Except for the first one, shards write only the problems of their
 // groups and their own.
 func writeProblems(v *view, w *metrics.Writer) {
 	alerts := problems.DefaultAlerts()
+	// A name that somebody has chosen identifies the cluster.
+	id := ""
+	if v.Cluster == config.DefaultClusterName {
+		id = v.clusterIdentity()
+	}
 	for _, state := range problems.ActiveAlerts(v.Problems) {
 		subject := alerts[state.Name].Label
 		isOwn := subject == "consumergroup" || strings.HasPrefix(state.Name, "Evenkeel")
 		if !isOwn && !v.exposition.cfg.Shard.First() {
 			continue
 		}
-		values := []string{state.Name, state.Severity, "", "", "", ""}
+		values := []string{state.Name, state.Severity, "", "", "", "", id}
 		if i := slices.Index(problemLabels, subject); i >= 0 {
 			values[i] = state.Subject
 		}

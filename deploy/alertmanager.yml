@@ -2,7 +2,7 @@
 # rules. Replace the receivers.
 route:
   receiver: chat                  # warnings
-  group_by: [kafka_cluster, alertname]
+  group_by: [kafka_cluster, cluster, kafka_cluster_id, alertname]
   group_wait: 30s
   group_interval: 5m
   repeat_interval: 12h

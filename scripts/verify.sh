@@ -22,7 +22,7 @@ part() {
 	case $1 in
 	vulnerabilities) ./scripts/vuln.sh ;;
 	months) tests ./collectors/poll '^(TestMonths|TestMemoryOfManyGroups)$' ;;
-	rules) tests ./alerts '^Test(Promtool|Absent|CompatValues|AlertmanagerExamples)$' ;;
+	rules) tests ./alerts '^Test(Promtool|RulesInPrometheus|CompatValues|AlertmanagerExamples)$' ;;
 	model) tests ./internal/rebalance '^Test(Model|Mutants)$' ;;
 	fuzz) make fuzz ;;
 	deploy) go test -C deploy/test -count 1 -timeout 60m ./... ;;

@@ -28,3 +28,78 @@ tests:
       - {series: 'evenkeel_poll_timestamp_seconds{kafka_cluster="c", instance="a"}', values: 0x60}
     promql_expr_test:
       - {expr: 'count(ALERTS{alertname="EvenkeelAbsent", alertstate="firing", kafka_cluster="c"})', eval_time: 20m, exp_samples: [{labels: '{}', value: 1}]}
+  - name: each cluster has its own instance, and one stops
+    interval: 1m
+    input_series:
+      - {series: 'evenkeel_build_info{instance="a"}', values: 1x10 stale}
+      - {series: 'evenkeel_poll_timestamp_seconds{kafka_cluster="prod", instance="a"}', values: 0+60x10 stale}
+      - {series: 'evenkeel_cluster_known{kafka_cluster="prod", instance="a", kafka_cluster_id="A", address="A:9092"}', values: 1x10 stale}
+      - {series: 'evenkeel_build_info{instance="b"}', values: 1x60}
+      - {series: 'evenkeel_poll_timestamp_seconds{kafka_cluster="test", instance="b"}', values: 0+60x60}
+      - {series: 'evenkeel_cluster_known{kafka_cluster="test", instance="b", kafka_cluster_id="B", address="B:9092"}', values: 1x60}
+    promql_expr_test:
+      - {expr: 'count(ALERTS{alertstate="firing", alertname="EvenkeelAbsent"}) or vector(0)', eval_time: 10m, exp_samples: [{labels: '{}', value: 0}]}
+      - {expr: 'count(ALERTS{alertstate="firing", alertname="EvenkeelAbsent"}) or vector(0)', eval_time: 50m, exp_samples: [{labels: '{}', value: 1}]}
+      - {expr: 'count(ALERTS{alertstate="firing", alertname="EvenkeelAbsent", kafka_cluster="prod"}) or vector(0)', eval_time: 50m, exp_samples: [{labels: '{}', value: 1}]}
+  - name: the same with the default name
+    interval: 1m
+    input_series:
+      - {series: 'evenkeel_build_info{instance="a"}', values: 1x10 stale}
+      - {series: 'evenkeel_poll_timestamp_seconds{kafka_cluster="default", instance="a"}', values: 0+60x10 stale}
+      - {series: 'evenkeel_cluster_known{kafka_cluster="default", instance="a", kafka_cluster_id="A", address="A:9092"}', values: 1x10 stale}
+      - {series: 'evenkeel_build_info{instance="b"}', values: 1x60}
+      - {series: 'evenkeel_poll_timestamp_seconds{kafka_cluster="default", instance="b"}', values: 0+60x60}
+      - {series: 'evenkeel_cluster_known{kafka_cluster="default", instance="b", kafka_cluster_id="B", address="B:9092"}', values: 1x60}
+    promql_expr_test:
+      - {expr: 'count(ALERTS{alertstate="firing", alertname="EvenkeelAbsent"}) or vector(0)', eval_time: 10m, exp_samples: [{labels: '{}', value: 0}]}
+      - {expr: 'count(ALERTS{alertstate="firing", alertname="EvenkeelAbsent"}) or vector(0)', eval_time: 50m, exp_samples: [{labels: '{}', value: 1}]}
+      - {expr: 'count(ALERTS{alertstate="firing", alertname="EvenkeelAbsent", kafka_cluster_id="A"}) or vector(0)', eval_time: 50m, exp_samples: [{labels: '{}', value: 1}]}
+  - name: all instances stop
+    interval: 1m
+    input_series:
+      - {series: 'evenkeel_build_info{instance="a"}', values: 1x10 stale}
+      - {series: 'evenkeel_poll_timestamp_seconds{kafka_cluster="prod", instance="a"}', values: 0+60x10 stale}
+      - {series: 'evenkeel_cluster_known{kafka_cluster="prod", instance="a", kafka_cluster_id="A", address="A:9092"}', values: 1x10 stale}
+      - {series: 'evenkeel_build_info{instance="b"}', values: 1x10 stale}
+      - {series: 'evenkeel_poll_timestamp_seconds{kafka_cluster="default", instance="b"}', values: 0+60x10 stale}
+      - {series: 'evenkeel_cluster_known{kafka_cluster="default", instance="b", kafka_cluster_id="B", address="B:9092"}', values: 1x10 stale}
+    promql_expr_test:
+      - {expr: 'count(ALERTS{alertstate="firing", alertname="EvenkeelAbsent"}) or vector(0)', eval_time: 50m, exp_samples: [{labels: '{}', value: 1}]}
+  - name: an instance moves to another address
+    interval: 1m
+    input_series:
+      - {series: 'evenkeel_build_info{instance="a"}', values: 1x10 stale}
+      - {series: 'evenkeel_poll_timestamp_seconds{kafka_cluster="default", instance="a"}', values: 0+60x10 stale}
+      - {series: 'evenkeel_cluster_known{kafka_cluster="default", instance="a", kafka_cluster_id="A", address="A:9092"}', values: 1x10 stale}
+      - {series: 'evenkeel_build_info{instance="b"}', values: 1x60}
+      - {series: 'evenkeel_poll_timestamp_seconds{kafka_cluster="default", instance="b"}', values: 0+60x60}
+      - {series: 'evenkeel_cluster_known{kafka_cluster="default", instance="b", kafka_cluster_id="A", address="A:9092"}', values: 1x60}
+    promql_expr_test:
+      - {expr: 'count(ALERTS{alertstate="firing", alertname="EvenkeelAbsent"}) or vector(0)', eval_time: 50m, exp_samples: [{labels: '{}', value: 0}]}
+  - name: a cluster is removed from the configuration
+    interval: 1m
+    input_series:
+      - {series: 'evenkeel_build_info{instance="a"}', values: 1x60}
+      - {series: 'evenkeel_poll_timestamp_seconds{kafka_cluster="prod", instance="a"}', values: 0+60x60}
+      - {series: 'evenkeel_poll_timestamp_seconds{kafka_cluster="old", instance="a"}', values: 0+60x10 stale}
+    promql_expr_test:
+      - {expr: 'count(ALERTS{alertstate="firing", alertname="EvenkeelAbsent"}) or vector(0)', eval_time: 50m, exp_samples: [{labels: '{}', value: 0}]}
+  - name: an instance that never reached its cluster is replaced
+    interval: 1m
+    input_series:
+      - {series: 'evenkeel_build_info{instance="b"}', values: 1x60}
+      - {series: 'evenkeel_poll_timestamp_seconds{kafka_cluster="default", instance="b"}', values: 0+60x60}
+      - {series: 'evenkeel_cluster_known{kafka_cluster="default", instance="b", kafka_cluster_id="B", address="B:9092"}', values: 1x60}
+      - {series: 'evenkeel_cluster_known{kafka_cluster="default", instance="a", kafka_cluster_id="typo:9092"}', values: 0x10 stale}
+    promql_expr_test:
+      - {expr: 'count(ALERTS{alertstate="firing", alertname="EvenkeelAbsent"}) or vector(0)', eval_time: 50m, exp_samples: [{labels: '{}', value: 0}]}
+  - name: no poll of a cluster succeeds
+    interval: 1m
+    input_series:
+      - {series: 'evenkeel_build_info{instance="a"}', values: 1x60}
+      - {series: 'evenkeel_poll_timestamp_seconds{kafka_cluster="prod", instance="a"}', values: 0+60x60}
+      - {series: 'evenkeel_poll_failures_total{kafka_cluster="prod", instance="a"}', values: 0x60}
+      - {series: 'evenkeel_poll_failures_total{kafka_cluster="new", instance="a"}', values: 0+1x60}
+    promql_expr_test:
+      - {expr: 'count(ALERTS{alertstate="firing", alertname="EvenkeelAbsent"}) or vector(0)', eval_time: 50m, exp_samples: [{labels: '{}', value: 1}]}
+      - {expr: 'count(ALERTS{alertstate="firing", alertname="EvenkeelAbsent", kafka_cluster="new"}) or vector(0)', eval_time: 50m, exp_samples: [{labels: '{}', value: 1}]}

@@ -74,6 +74,7 @@ func (a *Analysis) Lookups() tracking.OffsetLookups { return a.progress.Lookups(
 func (a *Analysis) Update(r Reading) Result {
 	s := r.Snapshot
 	a.checkID(s)
+	s.LastClusterID = a.clusterID
 	a.observeDisks(s, r.LogDirsRead)
 	if metadata, ok := s.Metadata.Get(); ok {
 		before, _ := a.lastWithMetadata.Metadata.Get()

@@ -33,6 +33,7 @@ type Snapshot struct {
 	Registrations     Result[map[int32]*Registration]
 	Controller        Result[Controller]
 	ClusterID         string   // empty if unknown
+	LastClusterID     string   // as last read, maybe by an earlier process; empty if it never was
 	Mode              Mode     // ZooKeeper or KRaft; empty if not detected
 	Release           string   // MAJOR.MINOR of the oldest broker; empty if not detected
 	Brokers           []Broker // sorted by ID

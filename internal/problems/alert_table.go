@@ -168,7 +168,7 @@ var alertTable = []Alert{
 	},
 	{
 		Name: "EvenkeelCollectorFailing", Severity: "warning", After: 10 * time.Minute, Component: "evenkeel", Label: "collector",
-		Refuted:     `evenkeel_collector_success == 1`,
+		Refuted:     `evenkeel_collector_success == 1 unless on (kafka_cluster) evenkeel_shards`,
 		Summary:     "Collector SUBJECT of CLUSTER fails",
 		Description: "The metrics of collector SUBJECT are missing for CLUSTER. Alerts that need them cannot fire.",
 	},
@@ -179,8 +179,7 @@ var alertTable = []Alert{
 	},
 	{
 		Name: "EvenkeelAbsent", Severity: "critical", After: 2 * time.Minute, Component: "evenkeel",
-		Expr: "absent(evenkeel_build_info) or time() - max by (kafka_cluster) (evenkeel_poll_timestamp_seconds) > 120" +
-			" or count by (kafka_cluster) (count by (kafka_cluster, shard) (evenkeel_shard_info)) < max by (kafka_cluster) (evenkeel_shards)",
+		Expr:        absentExpr,
 		Summary:     "{{ if $labels.kafka_cluster }}CLUSTER is{{ else }}Kafka clusters are{{ end }} not monitored",
 		Description: "Prometheus has no current metrics of evenkeel, or not those of all its shards. Alerts on {{ if $labels.kafka_cluster }}CLUSTER{{ else }}Kafka clusters{{ end }} cannot fire.",
 	},
@@ -191,3 +190,19 @@ var alertTable = []Alert{
 		Description: "This alert always fires. Send it to a service that notifies you when it stops arriving.",
 	},
 }
+
+// absentExpr is true for a cluster that no evenkeel watches. Prometheus remembers a cluster for a day, unless its
+// instance still runs without it, as after a change of the configuration.
+const absentExpr = "absent(evenkeel_build_info)" +
+	// The polls of a cluster are old, or its instances are gone while others run.
+	" or time() - max by (kafka_cluster) (evenkeel_poll_timestamp_seconds" +
+	" or last_over_time(evenkeel_poll_timestamp_seconds[1d]) unless on (instance) evenkeel_build_info) > 120" +
+	" and on () evenkeel_build_info" +
+	// No poll has succeeded since the start.
+	" or group by (kafka_cluster) (evenkeel_poll_failures_total) unless on (kafka_cluster) evenkeel_poll_timestamp_seconds" +
+	// One of several clusters with the default name is gone.
+	` or group by (kafka_cluster, kafka_cluster_id) (last_over_time(evenkeel_cluster_known{kafka_cluster="default"}[1d]) == 1` +
+	" unless on (instance) evenkeel_cluster_known)" +
+	" unless on (kafka_cluster_id) evenkeel_cluster_known and on (kafka_cluster) evenkeel_cluster_known" +
+	// A shard is gone.
+	" or count by (kafka_cluster) (count by (kafka_cluster, shard) (evenkeel_shard_info)) < max by (kafka_cluster) (evenkeel_shards)"

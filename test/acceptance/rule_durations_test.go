@@ -78,7 +78,7 @@ func scaleExpr(text string, factor int64) (string, error) {
 		case *parser.BinaryExpr:
 			age, ok := n.RHS.(*parser.NumberLiteral)
 			isAge := n.Op.IsComparisonOperator() && strings.HasPrefix(n.LHS.String(), "time() - ")
-			isStart := n.Op == parser.SUB && n.LHS.String() == "time()"
+			isStart := n.Op == parser.SUB && strings.Contains(n.LHS.String(), "timestamp(")
 			if ok && (isAge || isStart) {
 				age.Val /= float64(factor)
 			}

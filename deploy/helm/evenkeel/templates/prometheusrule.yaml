@@ -47,8 +47,8 @@ spec:
         {{- if hasKey $rule "for" }}
         {{- $_ := set $rule "for" . }}
         {{- else }}
-        {{- $start := printf "time() - %s" (include "evenkeel.seconds" .) }}
-        {{- $_ := set $rule "expr" (regexReplaceAll "time\\(\\) - [0-9]+" $rule.expr $start) }}
+        {{- $start := printf ")) - %s" (include "evenkeel.seconds" .) }}
+        {{- $_ := set $rule "expr" (regexReplaceAll "\\)\\) - [0-9]+" $rule.expr $start) }}
         {{- end }}
         {{- end }}
         {{- if ne (get $override "enabled" | toString) "false" }}
