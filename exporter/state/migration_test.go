@@ -45,6 +45,7 @@ func TestFirstFormat(t *testing.T) {
 				Paused:       &rebalance.Order{Since: at},
 				Excluded:     map[int32]rebalance.Order{3: {Until: at}},
 				Elected:      map[int32][]rebalance.Partition{1: {{Topic: "a", ID: 2}}},
+				ElectedAt:    map[int32]time.Time{1: at},
 				Losses:       map[int32][]time.Time{2: {at}},
 			},
 			Runs: []rebalance.Run{{Cluster: "a", Forced: true}},

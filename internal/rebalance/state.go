@@ -1,6 +1,7 @@
 package rebalance
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -13,7 +14,7 @@ import (
 const (
 	// stateVersion rises when older releases would misread the state, not when a field is added.
 	stateVersion = 1
-	// lossPeriod is how long a loss of leadership counts.
+	// lossPeriod is how long a loss of leadership counts, and how long after an election it is one.
 	lossPeriod = 24 * time.Hour
 	// maxSample is the number of elected partitions that are remembered for each broker, to
 	// notice when it loses them again. Few, so that a group can store those of hundreds of brokers.
@@ -25,9 +26,10 @@ type State struct {
 	Version      int                   `json:"version"`
 	LastElection time.Time             `json:"last_election,omitzero"` // start of the last batch
 	Paused       *Order                `json:"paused,omitempty"`
-	Excluded     map[int32]Order       `json:"excluded,omitempty"` // by broker
-	Elected      map[int32][]Partition `json:"elected,omitempty"`  // sample of the last elections, by broker
-	Losses       map[int32][]time.Time `json:"losses,omitempty"`   // when a broker lost what was elected
+	Excluded     map[int32]Order       `json:"excluded,omitempty"`   // by broker
+	Elected      map[int32][]Partition `json:"elected,omitempty"`    // sample of the last elections, by broker
+	ElectedAt    map[int32]time.Time   `json:"elected_at,omitempty"` // when each sample was taken, if known
+	Losses       map[int32][]time.Time `json:"losses,omitempty"`     // when a broker lost what was elected
 
 	// Revision increases whenever the state is stored.
 	Revision int32 `json:"revision,omitempty"`
@@ -98,12 +100,16 @@ func parseState(data []byte, revision int32) (State, error) {
 	return s, nil
 }
 
-// addElected remembers what was elected. A broker that gets leadership in several batches is
-// judged by the last ones.
+// addElected remembers what the last election has elected. A broker that gets leadership in several
+// batches is judged by the last ones.
 func (s *State) addElected(c Candidate) {
 	if s.Elected == nil {
 		s.Elected = map[int32][]Partition{}
 	}
+	if s.ElectedAt == nil {
+		s.ElectedAt = map[int32]time.Time{}
+	}
+	s.ElectedAt[c.Preferred] = s.LastElection
 	s.Elected[c.Preferred] = append(s.Elected[c.Preferred], c.Partition)
 	s.Elected[c.Preferred] = s.Elected[c.Preferred][max(len(s.Elected[c.Preferred])-maxSample, 0):]
 }
@@ -173,6 +179,10 @@ func (s *State) expire(now time.Time) {
 		s.Paused = nil
 	}
 	maps.DeleteFunc(s.Excluded, func(_ int32, o Order) bool { return !o.active(now) })
+	maps.DeleteFunc(s.Elected, func(broker int32, _ []Partition) bool {
+		return now.Sub(cmp.Or(s.ElectedAt[broker], s.LastElection)) >= lossPeriod
+	})
+	maps.DeleteFunc(s.ElectedAt, func(broker int32, _ time.Time) bool { return s.Elected[broker] == nil })
 	for broker := range s.Losses {
 		s.Losses[broker] = s.recentLosses(broker, now)
 		if len(s.Losses[broker]) == 0 {

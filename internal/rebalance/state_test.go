@@ -133,6 +133,26 @@ func TestLosses(t *testing.T) {
 	}
 }
 
+// A broker that is restarted long after an election has not lost its leadership again, whatever was elected since.
+func TestOldElectionIsForgotten(t *testing.T) {
+	s := State{LastElection: t0}
+	s.addElected(Candidate{Partition{"t00", 0}, 1, 0})
+	s.LastElection = t0.AddDate(0, 6, 0)
+	s.addElected(Candidate{Partition{"t00", 1}, 0, 1})
+	s.expire(s.LastElection.Add(time.Hour))
+	if s.Elected[0] != nil || s.Elected[1] == nil || len(s.ElectedAt) != 1 {
+		t.Errorf("elected %v at %v, want only broker 1", s.Elected, s.ElectedAt)
+	}
+
+	withoutTimes := State{LastElection: t0, Elected: map[int32][]Partition{0: {{"t00", 0}}}}
+	withoutTimes.expire(t0.Add(time.Hour))
+	kept := len(withoutTimes.Elected)
+	withoutTimes.expire(t0.Add(lossPeriod))
+	if kept != 1 || len(withoutTimes.Elected) != 0 {
+		t.Errorf("%d samples after an hour and %d after a day, want 1 and 0", kept, len(withoutTimes.Elected))
+	}
+}
+
 // TestStateSize checks that a group can store the state of a large cluster. Its message may have 1 MiB,
 // and has the state twice for each instance, in base64.
 func TestStateSize(t *testing.T) {
