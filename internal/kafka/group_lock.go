@@ -230,15 +230,22 @@ func (l *GroupLock) Store(ctx context.Context, data []byte, version int32) (newV
 	}
 }
 
-// nextVersion returns the current time in seconds, so that the newer of two states is valid although
+// nextVersion returns a version that grows with the time, so that the newer of two states is valid although
 // their processes never met. A command without knowledge of an earlier state starts with 1, which
 // is older than any.
 func (l *GroupLock) nextVersion(version int32) int32 {
 	next := max(version+1, 1)
 	if l.opts.Leads || version > 1<<30 {
-		next = max(next, int32(time.Now().Unix()))
+		next = max(next, versionAt(time.Now()))
 	}
 	return next
+}
+
+// versionAt returns the Unix time. From 2036 it counts minutes, so that it fits the 32 bits that released
+// instances read.
+func versionAt(now time.Time) int32 {
+	const year2036 = 2082758400
+	return int32(min(now.Unix(), year2036+(now.Unix()-year2036)/60))
 }
 
 // CheckAccess returns an error if this user may not join the group; see [IsUnauthorized]. It does

@@ -96,6 +96,18 @@ func TestGroupLockVersions(t *testing.T) {
 	})
 }
 
+func TestGroupLockVersionsDoNotOverflow(t *testing.T) {
+	start := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
+	if got := versionAt(start); int64(got) != start.Unix() {
+		t.Errorf("version %d, want the Unix time, with which older releases compare it", got)
+	}
+	for at := start; at.Year() < 2150; at = at.AddDate(0, 1, 0) {
+		if versionAt(at.Add(time.Minute)) <= versionAt(at) || versionAt(at) < versionAt(start) {
+			t.Fatalf("the version does not grow at %s", at)
+		}
+	}
+}
+
 // TestGroupLockWithoutController checks that the lock stays usable while the leaders are unknown.
 func TestGroupLockWithoutController(t *testing.T) {
 	known := Node{ID: 1, Addr: "a:1"}
