@@ -48,15 +48,15 @@ func DefaultAlerts() Alerts {
 }
 
 // exceeds reports whether a value exceeds the threshold of an alert, if it has one.
-func (alerts Alerts) exceeds(name string, value int) bool {
+func (alerts Alerts) exceeds(name string, value float64) bool {
 	a := alerts[name]
 	switch {
 	case a.Unit == "":
 		return true
 	case a.AtLeast:
-		return float64(value) >= a.Threshold
+		return value >= a.Threshold
 	default:
-		return float64(value) > a.Threshold
+		return value > a.Threshold
 	}
 }
 

@@ -89,7 +89,7 @@ func (d *detector) checkAddresses() {
 // and several.
 func (d *detector) manyBrokersDown() bool {
 	const alert = "KafkaManyBrokersDown"
-	return !d.alerts[alert].Disabled && d.alerts.exceeds(alert, d.brokersDown.count) && 10*d.brokersDown.count > d.brokers
+	return !d.alerts[alert].Disabled && d.alerts.exceeds(alert, float64(d.brokersDown.count)) && 10*d.brokersDown.count > d.brokers
 }
 
 func (d *detector) addBrokersDown() {

@@ -55,7 +55,7 @@ func (d *detector) add(p cluster.Problem) *finding { return d.addFinding(finding
 // addFinding adds a problem. It causes its alert, unless its severity is SeverityInfo.
 func (d *detector) addFinding(p finding) *finding {
 	p.Rank = cmp.Or(p.Rank, ranks[p.Key.Kind])
-	if p.Severity != cluster.SeverityInfo && d.alerts.exceeds(p.Alert, p.count) {
+	if p.Severity != cluster.SeverityInfo && d.alerts.exceeds(p.Alert, float64(p.count)) {
 		p.addCondition(p.Alert)
 	}
 	d.problems = append(d.problems, p)
@@ -69,10 +69,10 @@ func (d *detector) addWithImpact(p finding) *finding {
 	p.Effects = append(i.effects(), p.Effects...)
 	p.Size = i.size()
 	p.effectsUnknown = !d.partitionsKnown()
-	if i != nil && i.offline.count > 0 && d.alerts.exceeds(alertOffline, d.snapshot.Summary.Offline) {
+	if i != nil && i.offline.count > 0 && d.alerts.exceeds(alertOffline, float64(d.snapshot.Summary.Offline)) {
 		p.addCondition(alertOffline)
 	}
-	if i != nil && i.underMinISR.count > 0 && d.alerts.exceeds(alertUnderMinISR, d.snapshot.Summary.UnderMinISR) {
+	if i != nil && i.underMinISR.count > 0 && d.alerts.exceeds(alertUnderMinISR, float64(d.snapshot.Summary.UnderMinISR)) {
 		p.addCondition(alertUnderMinISR)
 	}
 	return d.addFinding(p)

@@ -107,8 +107,11 @@ func (d *detector) addLaggingReplicas(i *impact) {
 			restarted = restarted && d.snapshot.Finished.Sub(b.Registration.Registered) < catchUpPeriod
 		}
 	}
-	p.Text = "Replicas on " + lagging.brokers() + " are out of sync"
-	if restarted {
+	p.Text = "Replicas are out of sync"
+	if lagging.count > 0 {
+		p.Text = "Replicas on " + lagging.brokers() + " are out of sync"
+	}
+	if restarted && lagging.count > 0 {
 		p.Reason = "they catch up after a restart"
 		p.Action = "Wait until they are in sync. If their number does not fall, check disks, network and load."
 	}

@@ -2,7 +2,6 @@ package problems
 
 import (
 	"fmt"
-	"math"
 	"slices"
 	"time"
 
@@ -22,7 +21,7 @@ func (d *detector) checkWrites() {
 			d.unchecked.add(cluster.KindWrites.OfBroker(b.ID), keySlowWrites)
 		case b.AcceptsNothing():
 			d.addHangingBroker(b)
-		case b.EndToEnd.AckTime > 0 && d.alerts.exceeds("KafkaWritesSlow", seconds(b.EndToEnd.AckTime)):
+		case b.EndToEnd.AckTime > 0 && d.alerts.exceeds("KafkaWritesSlow", b.EndToEnd.AckTime.Seconds()):
 			slow[b.ID] = true
 			slowest = max(slowest, b.EndToEnd.AckTime)
 		}
@@ -31,8 +30,6 @@ func (d *detector) checkWrites() {
 		d.addSlowWrites(slow, slowest)
 	}
 }
-
-func seconds(duration time.Duration) int { return int(math.Round(duration.Seconds())) }
 
 func (d *detector) addHangingBroker(b *cluster.Broker) {
 	p := d.addWithImpact(finding{Problem: cluster.Problem{
@@ -55,7 +52,7 @@ func (d *detector) addSlowWrites(leaders map[int32]bool, slowest time.Duration) 
 	}
 	p := cluster.Problem{
 		Key: keySlowWrites, Alert: "KafkaWritesSlow",
-		Text:   fmt.Sprintf("Writes through %s take %d s", through.brokers(), seconds(slowest)),
+		Text:   fmt.Sprintf("Writes through %s take %g s", through.brokers(), slowest.Round(10*time.Millisecond).Seconds()),
 		Reason: "these brokers or one of their followers are slow",
 		Action: "Check the disks, the load and the network of the brokers and their followers.",
 	}
@@ -63,7 +60,7 @@ func (d *detector) addSlowWrites(leaders map[int32]bool, slowest time.Duration) 
 		p.Reason = fmt.Sprintf("broker %d is slow", suspect)
 		p.Action = "Check the disks, the load and the network of this broker."
 	}
-	d.addFinding(finding{count: seconds(slowest), Problem: p})
+	d.add(p).addCondition(p.Alert)
 }
 
 // delaysAll returns the broker that has a replica of each partition with slow writes, and of no other. There may be

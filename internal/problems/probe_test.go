@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
 )
 
 func TestWrites(t *testing.T) {
@@ -74,5 +75,30 @@ func TestSlowWrites(t *testing.T) {
 				t.Errorf("got problems %+v, want %q, because %s", d.problems, c.text, c.reason)
 			}
 		})
+	}
+}
+
+func TestSlowWritesThreshold(t *testing.T) {
+	for _, c := range []struct {
+		threshold float64
+		ack       time.Duration
+		want      bool
+	}{
+		{2, 1500 * time.Millisecond, false},
+		{2, 2 * time.Second, true},
+		{0.1, 450 * time.Millisecond, true},
+	} {
+		table := DefaultAlerts()
+		alert := table["KafkaWritesSlow"]
+		alert.Threshold = c.threshold
+		table[alert.Name] = alert
+		b := clustertest.Alive(0)
+		b.EndToEnd = &cluster.EndToEnd{AckTime: c.ack}
+		s := clustertest.NewSnapshot(0, clustertest.Partitions(clustertest.Part(0, []int32{0}, 0, []int32{0})), b)
+		current, _, _ := (&Tracker{Table: table}).Update(s)
+		alerts := len(current) == 1 && len(current[0].Alerts) == 1
+		if alerts != c.want {
+			t.Errorf("threshold %v s, writes take %s: problems %+v", c.threshold, c.ack, current)
+		}
 	}
 }

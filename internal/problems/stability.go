@@ -35,14 +35,14 @@ func (d *detector) checkStability() {
 	}
 	for i := range s.Brokers {
 		b := &s.Brokers[i]
-		if n := len(h.Registrations[b.ID]); d.alerts.exceeds("KafkaBrokerFlapping", n) {
+		if n := len(h.Registrations[b.ID]); d.alerts.exceeds("KafkaBrokerFlapping", float64(n)) {
 			d.addFinding(finding{count: n, Problem: cluster.Problem{
 				Key: cluster.KindRegistrations.OfBroker(b.ID), Alert: "KafkaBrokerFlapping", Subject: fmt.Sprint(b.ID),
 				Text:   fmt.Sprintf("%s registered %d times within an hour", b.Name(), n),
 				Action: "Check whether it is restarted again and again, and its log (server.log) for session timeouts.",
 			}})
 		}
-		if n := len(h.ISRSteps[b.ID]); d.alerts.exceeds("KafkaISRFlapping", n) {
+		if n := len(h.ISRSteps[b.ID]); d.alerts.exceeds("KafkaISRFlapping", float64(n)) {
 			d.addFinding(finding{count: n, Problem: cluster.Problem{
 				Key: cluster.KindISR.OfBroker(b.ID), Alert: "KafkaISRFlapping", Subject: fmt.Sprint(b.ID),
 				Text:   fmt.Sprintf("%s left the ISRs of its partitions %d times within half an hour", b.Name(), n),
