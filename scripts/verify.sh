@@ -8,7 +8,7 @@ mkdir -p "$dir"
 
 offline="vulnerabilities rules months model fuzz deploy dashboards"
 waiting="disks" # a small broker whose disk fills for 25 minutes
-clusters="clients releases groups elections logins page exporter peers probe timing alerts faults"
+clusters="clients releases groups elections logins page exporter peers probe timing alerts quiet faults"
 
 # tests PACKAGE REGEXP [FLAG...]: runs tests that have the build tag verify. TestEveryTestIsRun
 # reads these lines.
@@ -43,6 +43,7 @@ part() {
 	timing) tests ./test/acceptance '^Test(EventLatency|EventLatencyKRaft|LagUnderLoad)$' -parallel 1 ;;
 	peers) tests ./test/acceptance '^TestFaultyPeers$' && tests ./test/fieldcases '^TestPeakMemory$' ;;
 	alerts) tests ./test/acceptance '^TestAlertScenarios$' ;;
+	quiet) tests ./test/acceptance '^TestQuiet' -parallel 2 ;;
 	faults) tests ./test/acceptance '^TestFaults$' ;;
 	*)
 		echo "verify.sh: no part $1; there are: $offline $waiting $clusters" >&2

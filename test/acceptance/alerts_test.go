@@ -98,6 +98,22 @@ func (a *alertTest) testQuorumLost() {
 	})
 }
 
+// hastenedRules writes the default rules with durations that are divided by speedup, and returns their paths.
+func hastenedRules(t *testing.T, rules func(evenkeelconfig.Alerts) ([]alerts.File, error)) (paths []string) {
+	t.Helper()
+	files, err := rules(evenkeelconfig.Alerts{})
+	must(t, err)
+	dir := t.TempDir()
+	for _, f := range files {
+		hastened, err := scaleDurations(f.Content, speedup)
+		must(t, err)
+		path := filepath.Join(dir, f.Name)
+		must(t, os.WriteFile(path, hastened, 0o600))
+		paths = append(paths, path)
+	}
+	return paths
+}
+
 // username is the user that evenkeel logs in as.
 const username = "alice"
 
@@ -120,18 +136,6 @@ func newAlertTest(t *testing.T) *alertTest {
 	dir := t.TempDir()
 	a.password = filepath.Join(dir, "password")
 	must(t, os.WriteFile(a.password, []byte("first\n"), 0o600))
-	hasten := func(rules func(evenkeelconfig.Alerts) ([]alerts.File, error)) (paths []string) {
-		files, err := rules(evenkeelconfig.Alerts{})
-		must(t, err)
-		for _, f := range files {
-			hastened, err := scaleDurations(f.Content, speedup)
-			must(t, err)
-			path := filepath.Join(dir, f.Name)
-			must(t, os.WriteFile(path, hastened, 0o600))
-			paths = append(paths, path)
-		}
-		return paths
-	}
 	file := filepath.Join(dir, "config.yml")
 	writeConfig(t, file, fmt.Sprintf(`clusters:
   - name: c
@@ -150,12 +154,12 @@ state_file: %q
 		a.c.ZooKeeperConnect(),
 		username,
 		a.password,
-		strings.Join(hasten(alerts.Evaluable), `", "`),
+		strings.Join(hastenedRules(t, alerts.Evaluable), `", "`),
 		a.ownAM.url,
 		filepath.Join(dir, "state.json")))
 	a.flags = []string{"--config.file=" + file}
 	a.p = start(t, a.flags...)
-	a.server = startPrometheus(t, a.p.url, promAM.url, "500ms", hasten(alerts.ForPrometheus))
+	a.server = startPrometheus(t, a.p.url, promAM.url, "500ms", hastenedRules(t, alerts.ForPrometheus))
 	a.waitFor("the watchdog is notified", time.Minute, func() error {
 		if a.own.count(time.Time{}, "firing", "EvenkeelWatchdog/none") == 0 {
 			return fmt.Errorf("not yet")
@@ -237,6 +241,7 @@ type notification struct {
 	at            time.Time
 	status, alert string // firing or resolved, and NAME/SEVERITY
 	startsAt      time.Time
+	summary       string
 }
 
 func newWebhookReceiver(t *testing.T) *webhookReceiver {
@@ -249,9 +254,10 @@ func newWebhookReceiver(t *testing.T) *webhookReceiver {
 func (p *webhookReceiver) handle(w http.ResponseWriter, r *http.Request) {
 	var n struct {
 		Alerts []struct {
-			Status   string
-			Labels   map[string]string
-			StartsAt time.Time
+			Status      string
+			Labels      map[string]string
+			Annotations map[string]string
+			StartsAt    time.Time
 		}
 	}
 	if err := json.NewDecoder(r.Body).Decode(&n); err != nil {
@@ -261,7 +267,7 @@ func (p *webhookReceiver) handle(w http.ResponseWriter, r *http.Request) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for _, a := range n.Alerts {
-		p.got = append(p.got, notification{time.Now(), a.Status, a.Labels["alertname"] + "/" + a.Labels["severity"], a.StartsAt})
+		p.got = append(p.got, notification{time.Now(), a.Status, a.Labels["alertname"] + "/" + a.Labels["severity"], a.StartsAt, a.Annotations["summary"]})
 	}
 }
 
@@ -289,6 +295,18 @@ func (p *webhookReceiver) count(mark time.Time, status, alert string) (n int) {
 		}
 	}
 	return n
+}
+
+// summaries returns the different summaries with which an alert has fired.
+func (p *webhookReceiver) summaries(alert string) (texts []string) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for _, n := range p.got {
+		if n.status == "firing" && n.alert == alert && !slices.Contains(texts, n.summary) {
+			texts = append(texts, n.summary)
+		}
+	}
+	return texts
 }
 
 // service is a process that can be killed and restarted.
@@ -387,12 +405,13 @@ func startAlertmanager(t *testing.T, p *webhookReceiver) *service {
 	)
 }
 
-// startPrometheus starts a Prometheus server that scrapes evenkeel and evaluates rules.
+// startPrometheus starts a Prometheus server that scrapes evenkeel and evaluates rules. The target may be several
+// URLs, separated by commas.
 func startPrometheus(t *testing.T, target, alertmanager, every string, rules []string) *service {
 	t.Helper()
 	dir := t.TempDir()
 	file := filepath.Join(dir, "prometheus.yml")
-	host := func(url string) string { return strings.TrimPrefix(url, "http://") }
+	host := func(url string) string { return strings.NewReplacer("http://", "", ",", `", "`).Replace(url) }
 	writeConfig(t, file, fmt.Sprintf(`global: {scrape_interval: %[1]s, scrape_timeout: %[1]s, evaluation_interval: %[1]s}
 rule_files: ["%[2]s"]
 scrape_configs: [{job_name: evenkeel, static_configs: [{targets: ["%[3]s"]}]}]

@@ -39,15 +39,19 @@ type PKI struct {
 }
 
 // NewPKI creates an authority and a server certificate in dir, which it creates if needed.
-func NewPKI(dir string) (*PKI, error) {
+func NewPKI(dir string) (*PKI, error) { return newPKI(dir, certificateLifetime) }
+
+const certificateLifetime = 24 * time.Hour
+
+func newPKI(dir string, serverLifetime time.Duration) (*PKI, error) {
 	p := &PKI{dir: dir, CAFile: filepath.Join(dir, "ca.pem")}
-	if err := p.make(); err != nil {
+	if err := p.make(serverLifetime); err != nil {
 		return nil, fmt.Errorf("testbed: make the certificates in %s: %w", dir, err)
 	}
 	return p, nil
 }
 
-func (p *PKI) make() error {
+func (p *PKI) make(serverLifetime time.Duration) error {
 	if err := os.MkdirAll(p.dir, 0o755); err != nil {
 		return err
 	}
@@ -73,7 +77,7 @@ func (p *PKI) make() error {
 	if err := writePEM(p.CAFile, certBlock(der)); err != nil {
 		return err
 	}
-	p.ServerCertFile, p.ServerKeyFile, err = p.issue("server", "localhost")
+	p.ServerCertFile, p.ServerKeyFile, err = p.issue("server", "localhost", serverLifetime)
 	if err != nil {
 		return err
 	}
@@ -88,7 +92,7 @@ func (p *PKI) make() error {
 // Client returns the paths of a client's certificate and key, which are created on the first call
 // for a name. The subject is CN=name, so the Kafka principal is "User:CN=name".
 func (p *PKI) Client(name string) (certFile, keyFile string, err error) {
-	certFile, keyFile, err = p.issue("client-"+name, name)
+	certFile, keyFile, err = p.issue("client-"+name, name, certificateLifetime)
 	if err != nil {
 		return "", "", fmt.Errorf("testbed: certificate for the client %s: %w", name, err)
 	}
@@ -129,7 +133,7 @@ const (
 )
 
 // issue returns the paths of a certificate and its key, and creates them if they do not exist.
-func (p *PKI) issue(file, name string) (certFile, keyFile string, err error) {
+func (p *PKI) issue(file, name string, lifetime time.Duration) (certFile, keyFile string, err error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	base := filepath.Join(p.dir, file)
@@ -138,7 +142,7 @@ func (p *PKI) issue(file, name string) (certFile, keyFile string, err error) {
 	if _, err := os.Stat(keyStore(base)); err == nil {
 		return certFile, keyFile, nil
 	}
-	return certFile, keyFile, p.sign(base, name, time.Now().Add(24*time.Hour))
+	return certFile, keyFile, p.sign(base, name, time.Now().Add(lifetime))
 }
 
 // sign writes a new certificate and its key to separate files, and both to a combined file for
@@ -192,7 +196,7 @@ func newTemplate(name string) (*x509.Certificate, error) {
 		SerialNumber: serial,
 		Subject:      pkix.Name{CommonName: name},
 		NotBefore:    time.Now().Add(-time.Hour),
-		NotAfter:     time.Now().Add(24 * time.Hour),
+		NotAfter:     time.Now().Add(certificateLifetime),
 	}, nil
 }
 

@@ -1,6 +1,7 @@
 package testbed
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -113,7 +114,7 @@ func (c *Cluster) startPKI(ctx context.Context) error {
 		return nil
 	}
 	var err error
-	c.security.pki, err = NewPKI(filepath.Join(c.dir, "pki"))
+	c.security.pki, err = newPKI(filepath.Join(c.dir, "pki"), cmp.Or(c.spec.CertificateLifetime, certificateLifetime))
 	if err != nil {
 		return err
 	}

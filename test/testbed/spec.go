@@ -6,6 +6,7 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"time"
 )
 
 // Spec describes a cluster. The zero value is Kafka 0.9.0.1 with two brokers and three ZooKeeper
@@ -60,6 +61,9 @@ type Spec struct {
 	OAuthClients map[string]string
 	// Authorizer enables ACLs for users of Listeners; see Allow.
 	Authorizer bool
+	// CertificateLifetime is how long the servers' certificate is valid from the start of the cluster.
+	// The default is a day.
+	CertificateLifetime time.Duration
 	// ZooKeeperTLS adds a TLS port to every ZooKeeper server, from 3.5. Brokers and the testbed
 	// keep using the plain port. Clients must present a certificate, unless ZooKeeperProperties
 	// has ssl.clientAuth=none.
