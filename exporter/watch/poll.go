@@ -28,6 +28,9 @@ type Failures struct {
 	Err    error
 }
 
+// dropMemory reports whether the saved state has not helped after a panic, and may cause it.
+func (f Failures) dropMemory() bool { return f.InARow >= 2 }
+
 // Failures returns the polls that have failed since the start.
 func (w *Watcher) Failures() Failures { return *w.failures.Load() }
 
@@ -54,7 +57,7 @@ func (w *Watcher) poll(ctx context.Context, trigger cluster.Trigger) (s *cluster
 // startAnalysis starts from what was last saved. If that has not helped after a panic, it starts from nothing.
 func (w *Watcher) startAnalysis() {
 	w.analysis = analysis.New(w.Config, w.table)
-	if w.Failures().InARow < 2 {
+	if !w.Failures().dropMemory() {
 		w.analysis.Restore(w.state.Cluster(w.Config.Name).Memory, time.Now())
 	}
 }
@@ -101,12 +104,15 @@ func (w *Watcher) fail(err error) {
 	w.failures.Store(&Failures{Total: before.Total + 1, InARow: before.InARow + 1, Last: time.Now(), Err: err})
 }
 
-// succeed records a poll whose snapshot was published.
+// succeed records a poll whose snapshot was published. One that started from nothing is no progress yet: if only
+// such polls succeed, no problem lasts long enough to alert.
 func (w *Watcher) succeed() {
 	failures := w.Failures()
+	if !failures.dropMemory() {
+		w.setLastPoll(time.Now())
+	}
 	failures.InARow = 0
 	w.failures.Store(&failures)
-	w.setLastPoll(time.Now())
 }
 
 // Handle records and publishes the result of a poll, and evaluates the alerting rules.

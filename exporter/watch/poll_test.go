@@ -46,6 +46,23 @@ func TestSecondPanicDropsSavedState(t *testing.T) {
 	}
 }
 
+func TestPollsFromNothingAreNoProgress(t *testing.T) {
+	w := newTestWatcher(t, unreachable, everySecond, slog.New(slog.DiscardHandler))
+	defer w.reader.Close()
+	w.poll(t.Context(), cluster.TriggerInterval)
+	progress := w.lastPoll.Load()
+	for range 2 {
+		w.analysis = new(analysis.Analysis)
+		w.poll(t.Context(), cluster.TriggerInterval)
+	}
+	if s, _ := w.poll(t.Context(), cluster.TriggerInterval); s == nil || w.lastPoll.Load() != progress {
+		t.Error("the poll from nothing failed, or counts as progress")
+	}
+	if w.poll(t.Context(), cluster.TriggerInterval); w.lastPoll.Load() == progress {
+		t.Error("the poll after it is no progress")
+	}
+}
+
 func TestFailedPollsAreNoProgress(t *testing.T) {
 	w := newTestWatcher(t, unreachable, "interval: 50ms, timeout: 50ms", slog.New(slog.DiscardHandler))
 	w.Rebalancer.Journal = nil // causes a panic in every poll
