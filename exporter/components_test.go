@@ -76,6 +76,20 @@ func TestLostStatePausesElections(t *testing.T) {
 }
 
 // An instance that starts before its predecessor has stopped must know its pause.
+// People move a damaged file away, as the page advises. That is not the same as resuming elections.
+func TestRemovedStatePausesElections(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "s")
+	e, stop := startWithDefaultFile(t, path)
+	awaitProblem(t, e, componentKey(cluster.ComponentElections), false)
+	stop()
+	if err := os.Remove(path); err != nil {
+		t.Fatal(err)
+	}
+	e, stop = startWithDefaultFile(t, path)
+	defer stop()
+	awaitProblem(t, e, componentKey(cluster.ComponentElections), true)
+}
+
 func TestStateFileInUse(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "s")
 	first, stop := startWithDefaultFile(t, path)

@@ -112,6 +112,9 @@ func OpenFor(cfg *config.Config, log *slog.Logger) (*File, error) {
 	if f.wasEmpty && (cfg.DefaultStateFile || wasUsed) {
 		f.pauseElections(cfg.Clusters, "state_file "+cfg.StateFile+" was empty")
 	}
+	if f.wasMissing && wasUsed {
+		f.pauseElections(cfg.Clusters, "state_file "+cfg.StateFile+" was removed")
+	}
 	return f, nil
 }
 

@@ -66,8 +66,9 @@ type File struct {
 	path string
 	log  *slog.Logger
 	lock *os.File // excludes other processes
-	// wasEmpty is true if the file existed without content.
-	wasEmpty bool
+	// wasEmpty is true if the file existed without content, and wasMissing if it did not exist.
+	wasEmpty   bool
+	wasMissing bool
 	// missing is why there is no file although the configuration allows one.
 	missing error
 
@@ -117,6 +118,7 @@ func Read(path string, log *slog.Logger) (*File, error) {
 	}
 	data, err := os.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
+		f.wasMissing = true
 		return f, nil
 	}
 	if err != nil {
