@@ -166,9 +166,21 @@ func annotation(a *problems.Alert, text string) string {
 	return strings.NewReplacer(
 		"CLUSTER", "{{ $labels.kafka_cluster }}",
 		"SUBJECT", "{{ $labels."+a.Label+" }}",
+		"STATUS", brokerStatus(a),
 		"COUNT", "{{ range query `"+withClusterLabel(a.Value)+"` }}"+
 			"{{ if and (eq .Labels.kafka_cluster $labels.kafka_cluster) (eq .Labels.cluster $labels.cluster) }}{{ .Value }}{{ end }}{{ end }}",
 	).Replace(text)
+}
+
+// brokerStatus returns a template for why the brokers of an alert cannot be reached.
+func brokerStatus(a *problems.Alert) string {
+	by := "kafka_cluster, cluster, status"
+	if a.Label != "" {
+		by += ", " + a.Label
+	}
+	return "{{ range query `group by (" + by + `) (kafka_broker_status{status!="alive"} == 1)` + "` }}" +
+		"{{ if and (eq .Labels.kafka_cluster $labels.kafka_cluster) (eq .Labels.cluster $labels.cluster) (eq .Labels.broker $labels.broker) }}" +
+		" Status: {{ .Labels.status }}.{{ end }}{{ end }}"
 }
 
 // whichCluster returns a template for what tells clusters with the same name apart: the label cluster, and for the

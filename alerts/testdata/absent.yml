@@ -103,3 +103,32 @@ tests:
     promql_expr_test:
       - {expr: 'count(ALERTS{alertstate="firing", alertname="EvenkeelAbsent"}) or vector(0)', eval_time: 50m, exp_samples: [{labels: '{}', value: 1}]}
       - {expr: 'count(ALERTS{alertstate="firing", alertname="EvenkeelAbsent", kafka_cluster="new"}) or vector(0)', eval_time: 50m, exp_samples: [{labels: '{}', value: 1}]}
+  - name: two agents scrape the same local address, and one instance stops
+    interval: 1m
+    input_series:
+      - {series: 'evenkeel_build_info{instance="localhost:9308",cluster="eu"}', values: 1x10 stale}
+      - {series: 'evenkeel_poll_timestamp_seconds{kafka_cluster="prod", instance="localhost:9308",cluster="eu"}', values: 0+60x10 stale}
+      - {series: 'evenkeel_build_info{instance="localhost:9308",cluster="us"}', values: 1x60}
+      - {series: 'evenkeel_poll_timestamp_seconds{kafka_cluster="test", instance="localhost:9308",cluster="us"}', values: 0+60x60}
+    promql_expr_test:
+      - {expr: 'count(ALERTS{alertstate="firing", alertname="EvenkeelAbsent"}) or vector(0)', eval_time: 50m, exp_samples: [{labels: '{}', value: 1}]}
+  - name: an instance without state replaces another while the cluster is down
+    interval: 1m
+    input_series:
+      - {series: 'evenkeel_build_info{instance="a"}', values: 1x20 stale}
+      - {series: 'evenkeel_poll_timestamp_seconds{kafka_cluster="default", instance="a"}', values: 0+60x20 stale}
+      - {series: 'evenkeel_cluster_known{kafka_cluster="default", instance="a", kafka_cluster_id="A", address="k:9092"}', values: 1x20 stale}
+      - {series: 'evenkeel_build_info{instance="b"}', values: _x20 1x60}
+      - {series: 'evenkeel_poll_timestamp_seconds{kafka_cluster="default", instance="b"}', values: _x20 1200+60x60}
+      - {series: 'evenkeel_cluster_known{kafka_cluster="default", instance="b", kafka_cluster_id="k:9092", address="k:9092"}', values: _x20 0x60}
+    promql_expr_test:
+      - {expr: 'count(ALERTS{alertstate="firing", alertname="EvenkeelAbsent"}) or vector(0)', eval_time: 40m, exp_samples: [{labels: '{}', value: 0}]}
+  - name: only every third poll succeeds
+    interval: 1m
+    input_series:
+      - {series: 'evenkeel_build_info{instance="a"}', values: 1x60}
+      - {series: 'evenkeel_poll_timestamp_seconds{kafka_cluster="prod", instance="a"}', values: 0+60x60}
+      - {series: 'evenkeel_poll_failures_total{kafka_cluster="prod", instance="a"}', values: 0x5 2x20 2+3x35}
+    promql_expr_test:
+      - {expr: 'count(ALERTS{alertname="EvenkeelAbsent"}) or vector(0)', eval_time: 10m, exp_samples: [{labels: '{}', value: 0}]}
+      - {expr: 'count(ALERTS{alertstate="firing", alertname="EvenkeelAbsent"}) or vector(0)', eval_time: 50m, exp_samples: [{labels: '{}', value: 1}]}

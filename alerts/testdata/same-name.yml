@@ -5,6 +5,7 @@ tests:
     interval: 1m
     input_series:
       - {series: 'kafka_cluster_reachable{kafka_cluster="default", instance="a"}', values: 0x60}
+      - {series: 'kafka_broker_status{kafka_cluster="default", instance="a", broker="1", status="tls_error"}', values: 1x60}
       - {series: 'evenkeel_cluster_known{kafka_cluster="default", instance="a", kafka_cluster_id="A", address="a:9092"}', values: 1x60}
       - {series: 'kafka_problem_start_timestamp_seconds{kafka_cluster="default", instance="a", kafka_cluster_id="A", alert="KafkaClusterUnreachable"}', values: 60x60}
       - {series: 'kafka_cluster_reachable{kafka_cluster="default", instance="b"}', values: 1x60}
@@ -17,8 +18,9 @@ tests:
         exp_alerts:
           - exp_labels: {kafka_cluster: default, kafka_cluster_id: A, component: kafka, severity: critical}
             exp_annotations:
-              summary: No broker of default responds (at a:9092)
-              description: evenkeel cannot reach any broker of default, or cannot open a new connection to any. Since 1970-01-01 00:01:00 +0000 UTC.
+              summary: No broker of default can be reached (at a:9092)
+              description: >-
+                evenkeel cannot reach any broker of default, or cannot open a new connection to any. Status: tls_error. Since 1970-01-01 00:01:00 +0000 UTC.
               runbook_url: https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaClusterUnreachable.md
   - name: only the label cluster tells them apart
     interval: 1m

@@ -8,8 +8,8 @@ var alertTable = []Alert{
 	{
 		Name: "KafkaClusterUnreachable", Severity: "critical", After: 2 * time.Minute, Component: "kafka",
 		Refuted:     `kafka_cluster_reachable == 1`,
-		Summary:     "No broker of CLUSTER responds",
-		Description: "evenkeel cannot reach any broker of CLUSTER, or cannot open a new connection to any.",
+		Summary:     "No broker of CLUSTER can be reached",
+		Description: "evenkeel cannot reach any broker of CLUSTER, or cannot open a new connection to any.STATUS",
 	},
 	{
 		Name: "ZooKeeperQuorumLost", Severity: "critical", After: time.Minute, Component: "zookeeper",
@@ -67,8 +67,8 @@ var alertTable = []Alert{
 	{
 		Name: "KafkaBrokerUnreachable", Severity: "warning", After: 5 * time.Minute, Component: "kafka", Label: "broker",
 		Refuted:     `kafka_broker_up == 1`,
-		Summary:     "Broker SUBJECT of CLUSTER does not respond",
-		Description: "Broker SUBJECT of CLUSTER is registered, but evenkeel cannot reach it, or cannot open a new connection to it.",
+		Summary:     "Broker SUBJECT of CLUSTER cannot be reached",
+		Description: "Broker SUBJECT of CLUSTER is registered, but evenkeel cannot reach it, or cannot open a new connection to it.STATUS",
 	},
 	{
 		Name: "KafkaBrokerAcceptsNothing", Severity: "critical", After: time.Minute, Component: "kafka", Label: "broker",
@@ -196,13 +196,15 @@ var alertTable = []Alert{
 const absentExpr = "absent(evenkeel_build_info)" +
 	// The polls of a cluster are old, or its instances are gone while others run.
 	" or time() - max by (kafka_cluster) (evenkeel_poll_timestamp_seconds" +
-	" or last_over_time(evenkeel_poll_timestamp_seconds[1d]) unless on (instance) evenkeel_build_info) > 120" +
+	" or last_over_time(evenkeel_poll_timestamp_seconds[1d]) unless on (job, instance, cluster) evenkeel_build_info) > 120" +
 	" and on () evenkeel_build_info" +
 	// No poll has succeeded since the start.
 	" or group by (kafka_cluster) (evenkeel_poll_failures_total) unless on (kafka_cluster) evenkeel_poll_timestamp_seconds" +
-	// One of several clusters with the default name is gone.
+	// Polls fail so often that the analysis may never get beyond its first one.
+	" or min by (kafka_cluster) (increase(evenkeel_poll_failures_total[10m])) > 4" +
+	// One of several clusters with the default name is gone. A new instance may not have learned its ID yet.
 	` or group by (kafka_cluster, kafka_cluster_id) (last_over_time(evenkeel_cluster_known{kafka_cluster="default"}[1d]) == 1` +
-	" unless on (instance) evenkeel_cluster_known)" +
+	" unless on (job, instance, cluster) evenkeel_cluster_known unless on (address) evenkeel_cluster_known == 0)" +
 	" unless on (kafka_cluster_id) evenkeel_cluster_known and on (kafka_cluster) evenkeel_cluster_known" +
 	// A shard is gone.
 	" or count by (kafka_cluster) (count by (kafka_cluster, shard) (evenkeel_shard_info)) < max by (kafka_cluster) (evenkeel_shards)"

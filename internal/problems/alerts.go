@@ -28,7 +28,8 @@ type Alert struct {
 	// Expr is the whole expression of an alert that no problem causes.
 	Expr string
 
-	// The annotations. CLUSTER, SUBJECT and COUNT stand for the values of the labels and of Value.
+	// The annotations. CLUSTER, SUBJECT and COUNT stand for the values of the labels and of Value, and STATUS for that of
+	// the brokers.
 	Summary     string
 	Description string
 

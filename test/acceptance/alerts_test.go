@@ -241,7 +241,7 @@ type notification struct {
 	at            time.Time
 	status, alert string // firing or resolved, and NAME/SEVERITY
 	startsAt      time.Time
-	summary       string
+	summary       string // followed by the description
 }
 
 func newWebhookReceiver(t *testing.T) *webhookReceiver {
@@ -267,7 +267,7 @@ func (p *webhookReceiver) handle(w http.ResponseWriter, r *http.Request) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for _, a := range n.Alerts {
-		p.got = append(p.got, notification{time.Now(), a.Status, a.Labels["alertname"] + "/" + a.Labels["severity"], a.StartsAt, a.Annotations["summary"]})
+		p.got = append(p.got, notification{time.Now(), a.Status, a.Labels["alertname"] + "/" + a.Labels["severity"], a.StartsAt, a.Annotations["summary"] + ": " + a.Annotations["description"]})
 	}
 }
 

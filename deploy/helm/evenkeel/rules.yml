@@ -3,7 +3,7 @@ groups:
     - name: evenkeel-absent
       rules:
         - alert: EvenkeelAbsent
-          expr: absent(evenkeel_build_info) or time() - max by (kafka_cluster, cluster) (evenkeel_poll_timestamp_seconds or last_over_time(evenkeel_poll_timestamp_seconds[1d]) unless on (instance) evenkeel_build_info) > 120 and on () evenkeel_build_info or group by (kafka_cluster, cluster) (evenkeel_poll_failures_total) unless on (kafka_cluster, cluster) evenkeel_poll_timestamp_seconds or group by (kafka_cluster, cluster, kafka_cluster_id) (last_over_time(evenkeel_cluster_known{kafka_cluster="default"}[1d]) == 1 unless on (instance) evenkeel_cluster_known) unless on (kafka_cluster_id) evenkeel_cluster_known and on (kafka_cluster, cluster) evenkeel_cluster_known or count by (kafka_cluster, cluster) (count by (kafka_cluster, cluster, shard) (evenkeel_shard_info)) < max by (kafka_cluster, cluster) (evenkeel_shards)
+          expr: absent(evenkeel_build_info) or time() - max by (kafka_cluster, cluster) (evenkeel_poll_timestamp_seconds or last_over_time(evenkeel_poll_timestamp_seconds[1d]) unless on (job, instance, cluster) evenkeel_build_info) > 120 and on () evenkeel_build_info or group by (kafka_cluster, cluster) (evenkeel_poll_failures_total) unless on (kafka_cluster, cluster) evenkeel_poll_timestamp_seconds or min by (kafka_cluster, cluster) (increase(evenkeel_poll_failures_total[10m])) > 4 or group by (kafka_cluster, cluster, kafka_cluster_id) (last_over_time(evenkeel_cluster_known{kafka_cluster="default"}[1d]) == 1 unless on (job, instance, cluster) evenkeel_cluster_known unless on (address) evenkeel_cluster_known == 0) unless on (kafka_cluster_id) evenkeel_cluster_known and on (kafka_cluster, cluster) evenkeel_cluster_known or count by (kafka_cluster, cluster) (count by (kafka_cluster, cluster, shard) (evenkeel_shard_info)) < max by (kafka_cluster, cluster) (evenkeel_shards)
           for: 2m
           keep_firing_for: 5m
           labels:
@@ -106,9 +106,9 @@ groups:
             component: kafka
             severity: critical
           annotations:
-            description: evenkeel cannot reach any broker of {{ $labels.kafka_cluster }}, or cannot open a new connection to any. Since {{ $value | humanizeTimestamp }}.
+            description: 'evenkeel cannot reach any broker of {{ $labels.kafka_cluster }}, or cannot open a new connection to any.{{ range query `group by (kafka_cluster, cluster, status) (kafka_broker_status{status!="alive"} == 1)` }}{{ if and (eq .Labels.kafka_cluster $labels.kafka_cluster) (eq .Labels.cluster $labels.cluster) (eq .Labels.broker $labels.broker) }} Status: {{ .Labels.status }}.{{ end }}{{ end }} Since {{ $value | humanizeTimestamp }}.'
             runbook_url: https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaClusterUnreachable.md
-            summary: No broker of {{ $labels.kafka_cluster }} responds{{ with $labels.cluster }} ({{ . }}){{ end }}{{ range query `topk by (kafka_cluster_id) (1, evenkeel_cluster_known)` }}{{ if eq .Labels.kafka_cluster_id $labels.kafka_cluster_id }} (at {{ .Labels.address }}){{ end }}{{ end }}
+            summary: No broker of {{ $labels.kafka_cluster }} can be reached{{ with $labels.cluster }} ({{ . }}){{ end }}{{ range query `topk by (kafka_cluster_id) (1, evenkeel_cluster_known)` }}{{ if eq .Labels.kafka_cluster_id $labels.kafka_cluster_id }} (at {{ .Labels.address }}){{ end }}{{ end }}
         - alert: KafkaOfflinePartitions
           expr: min by (kafka_cluster, cluster, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="KafkaOfflinePartitions"}) <= max by (kafka_cluster, cluster, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="KafkaOfflinePartitions"})) - 60
           keep_firing_for: 5m
@@ -176,9 +176,9 @@ groups:
             component: kafka
             severity: warning
           annotations:
-            description: Broker {{ $labels.broker }} of {{ $labels.kafka_cluster }} is registered, but evenkeel cannot reach it, or cannot open a new connection to it. Since {{ $value | humanizeTimestamp }}.
+            description: 'Broker {{ $labels.broker }} of {{ $labels.kafka_cluster }} is registered, but evenkeel cannot reach it, or cannot open a new connection to it.{{ range query `group by (kafka_cluster, cluster, status, broker) (kafka_broker_status{status!="alive"} == 1)` }}{{ if and (eq .Labels.kafka_cluster $labels.kafka_cluster) (eq .Labels.cluster $labels.cluster) (eq .Labels.broker $labels.broker) }} Status: {{ .Labels.status }}.{{ end }}{{ end }} Since {{ $value | humanizeTimestamp }}.'
             runbook_url: https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaBrokerUnreachable.md
-            summary: Broker {{ $labels.broker }} of {{ $labels.kafka_cluster }} does not respond{{ with $labels.cluster }} ({{ . }}){{ end }}{{ range query `topk by (kafka_cluster_id) (1, evenkeel_cluster_known)` }}{{ if eq .Labels.kafka_cluster_id $labels.kafka_cluster_id }} (at {{ .Labels.address }}){{ end }}{{ end }}
+            summary: Broker {{ $labels.broker }} of {{ $labels.kafka_cluster }} cannot be reached{{ with $labels.cluster }} ({{ . }}){{ end }}{{ range query `topk by (kafka_cluster_id) (1, evenkeel_cluster_known)` }}{{ if eq .Labels.kafka_cluster_id $labels.kafka_cluster_id }} (at {{ .Labels.address }}){{ end }}{{ end }}
         - alert: KafkaBrokerAcceptsNothing
           expr: min by (kafka_cluster, cluster, broker, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="KafkaBrokerAcceptsNothing"}) <= max by (kafka_cluster, cluster, broker, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="KafkaBrokerAcceptsNothing"})) - 60
           keep_firing_for: 5m
