@@ -122,7 +122,9 @@ func ofPartition(name, help string, value func(p *cluster.Partition) (float64, b
 func ofCertificates(name, help string, role cluster.CertificateRole, label string) metric {
 	return custom(name, help, []string{label}, func(v *view, w *metrics.Writer) {
 		for _, chain := range v.Certificates[role] {
-			w.Int(chain.Expiry().Unix(), chain.Holder)
+			if len(chain.Certificates) > 0 {
+				w.Int(chain.Expiry().Unix(), chain.Holder)
+			}
 		}
 	})
 }

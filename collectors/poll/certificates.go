@@ -59,7 +59,7 @@ func describeCertificates(chain []*x509.Certificate) (described []cluster.Certif
 func (r *pollState) addCertificates() {
 	cfg := &r.reader.cfg
 	zooKeeper := cmp.Or(cfg.ZooKeeper, &config.ZooKeeper{})
-	addresses := slices.Concat(cfg.Kafka.Brokers, zooKeeper.Servers)
+	addresses := slices.Clone(zooKeeper.Servers)
 	for i := range r.Brokers {
 		addresses = append(addresses, r.Brokers[i].Address)
 	}
@@ -85,11 +85,6 @@ func (r *pollState) addCertificates() {
 	}
 }
 
-// addChain adds a role, and the certificates of one of its holders if they are known.
 func (r *pollState) addChain(role cluster.CertificateRole, holder string, certificates []cluster.Certificate) {
-	chains := r.Certificates[role]
-	if len(certificates) > 0 {
-		chains = append(chains, cluster.Chain{Holder: holder, Certificates: certificates})
-	}
-	r.Certificates[role] = chains
+	r.Certificates[role] = append(r.Certificates[role], cluster.Chain{Holder: holder, Certificates: certificates})
 }

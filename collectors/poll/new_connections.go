@@ -51,6 +51,9 @@ func (r *pollState) recordConnections(nodes []kafka.Node, errs []error) {
 			check.due = r.reader.nextTurn(n.ID)
 			continue
 		}
+		if status == cluster.BrokerUnknown && check.failure != nil {
+			continue
+		}
 		hasNewFailure = hasNewFailure || check.failure == nil
 		check.failure = &cluster.Probe{Status: status, Err: errs[i]}
 	}
@@ -61,16 +64,19 @@ func (r *pollState) recordConnections(nodes []kafka.Node, errs []error) {
 	}
 }
 
-// addConnections adds failed connections to the brokers that respond, and forgets the others: their next probe
-// needs a new connection anyway.
+// addConnections adds failed connections to the brokers that respond, and forgets those that have failed: their next
+// probe needs a new connection anyway.
 func (r *pollState) addConnections() {
 	checks := map[int32]*connectionCheck{}
 	for i := range r.Brokers {
 		b := &r.Brokers[i]
+		check := r.reader.connections[b.ID]
+		if b.Probe.Status == cluster.BrokerUnknown && check != nil {
+			checks[b.ID] = check
+		}
 		if !b.Probe.Answered() {
 			continue
 		}
-		check := r.reader.connections[b.ID]
 		if check == nil || check.address != b.Address {
 			check = &connectionCheck{address: b.Address, due: r.reader.nextTurn(b.ID)}
 		}
@@ -93,4 +99,24 @@ func (p *Reader) nextTurn(broker int32) int {
 		turn += connectPolls
 	}
 	return turn
+}
+
+// refusing returns the addresses of the brokers whose last new connection has failed.
+func (p *Reader) refusing() map[int32]string {
+	addresses := map[int32]string{}
+	for id, check := range p.connections {
+		if check.failure != nil {
+			addresses[id] = check.address
+		}
+	}
+	return addresses
+}
+
+// restoreRefusing makes the first poll try the brokers that refused connections before a restart. Their probe proves
+// nothing: it may get the very connection that the former process has given up.
+func (p *Reader) restoreRefusing(addresses map[int32]string) {
+	p.connections = map[int32]*connectionCheck{}
+	for id, address := range addresses {
+		p.connections[id] = &connectionCheck{address: address}
+	}
 }

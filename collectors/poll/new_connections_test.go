@@ -3,6 +3,8 @@ package poll
 import (
 	"crypto/x509"
 	"fmt"
+	"io"
+	"maps"
 	"slices"
 	"testing"
 	"testing/synctest"
@@ -70,4 +72,99 @@ func TestNewConnectionsFail(t *testing.T) {
 			})
 		})
 	}
+}
+
+// Only a new connection that succeeds ends the problem.
+func TestRefusalIsRemembered(t *testing.T) {
+	for name, interrupt := range map[string]func(f *fakeCluster, p *Poller, s *cluster.Snapshot) *Poller{
+		"restart": func(f *fakeCluster, p *Poller, s *cluster.Snapshot) *Poller {
+			return newPoller(p.cfg, p.Memory(s), nil, nil, f, p.log)
+		},
+		"throttled probes": func(f *fakeCluster, p *Poller, _ *cluster.Snapshot) *Poller {
+			f.fail["probe 0 b:9000"] = cluster.ErrThrottled
+			f.fail["probe 1 b:9001"] = cluster.ErrThrottled
+			return p
+		},
+		"throttled connection": func(f *fakeCluster, p *Poller, _ *cluster.Snapshot) *Poller {
+			f.fail["connect 0"] = cluster.ErrThrottled
+			return p
+		},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			f, p := healthyKRaft(t)
+			full := map[string]error{"connect 0": io.EOF, "connect 1": io.EOF}
+			f.fail = maps.Clone(full)
+			before := p.pollFor(t, 10*time.Minute)
+			p = interrupt(f, p, before)
+			p.pollFor(t, 15*time.Second)
+			f.fail = full
+			s := p.pollFor(t, 15*time.Second)
+			if s.Verdict() != cluster.Critical || !s.Problems[0].Since.Equal(before.Problems[0].Since) {
+				t.Errorf("%s: %v, want %v", name, s.Problems, before.Problems)
+			}
+		})
+	}
+}
+
+func TestLastBrokerRefusesToo(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f, p := healthyKRaft(t)
+		f.fail["connect 0"] = io.EOF
+		p.pollFor(t, 15*time.Minute)
+		f.fail["connect 1"] = io.EOF
+		for range connectPolls + 1 {
+			if s := p.pollFor(t, 15*time.Second); s.Verdict() == cluster.Healthy {
+				t.Fatalf("healthy with %v", s.Problems)
+			}
+		}
+	})
+}
+
+// A combined node whose controller does not follow fails one probe. That must not end the alert about the quorum.
+func TestQuorumAlertOutlastsBrokerProblem(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f, p := healthyKRaft(t)
+		f.quorum = &cluster.Quorum{Leader: 1, Voters: []cluster.QuorumReplica{
+			{ID: 0, Behind: cluster.AgeOf(time.Hour)},
+			{ID: 1, Behind: cluster.AgeOf(0)},
+			{ID: 100, Behind: cluster.AgeOf(0)},
+		}}
+		before := problems.ActiveAlerts(p.pollFor(t, 10*time.Minute).Problems)
+		f.fail["probe 0 b:9000"] = io.EOF
+		p.pollFor(t, 15*time.Second)
+		clear(f.fail)
+		after := problems.ActiveAlerts(p.pollFor(t, 15*time.Second).Problems)
+		if len(before) != 1 || !slices.Equal(after, before) {
+			t.Errorf("alerts %v, want %v", after, before)
+		}
+	})
+}
+
+func TestQuorumWithoutTimes(t *testing.T) {
+	for end, want := range map[int64]cluster.Verdict{999_990: cluster.Healthy, 5: cluster.Warning} {
+		f, p := healthyKRaft(t)
+		f.quorum = &cluster.Quorum{Leader: 100, Voters: []cluster.QuorumReplica{
+			{ID: 100, LogEnd: cluster.OffsetAt(1e6)},
+			{ID: 101, LogEnd: cluster.OffsetAt(1e6)},
+			{ID: 102, LogEnd: cluster.OffsetAt(end)},
+		}}
+		if s := p.poll(t); s.Verdict() != want {
+			t.Errorf("a voter at offset %d: %v", end, s.Problems)
+		}
+	}
+}
+
+func TestCertificateOfUnreachableBroker(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f, p := healthyKRaft(t)
+		p.cfg.Kafka.TLS.Enabled = true
+		valid := func(days int) []cluster.Certificate {
+			return []cluster.Certificate{{NotBefore: time.Now().AddDate(-1, 0, 0), NotAfter: time.Now().AddDate(0, 0, days)}}
+		}
+		p.certificates.byAddress = map[string][]cluster.Certificate{"b:9000": valid(2), "b:9001": valid(200)}
+		restarted := newPoller(p.cfg, p.Memory(p.poll(t)), nil, nil, f, p.log)
+		restarted.certificates.byAddress["b:9001"] = valid(200)
+		f.fail["probe 0 b:9000"] = io.EOF
+		snapshottest.Contains(t, metricsOf(t, p.cfg, restarted.poll(t)), `alert="KafkaCertificateExpiring"`)
+	})
 }

@@ -47,8 +47,9 @@ var topicKeys = []string{minISRKey, retentionKey, retentionBytesKey, cleanupPoli
 type topicConfigs map[string]topicConfig
 
 type topicConfig struct {
-	minISR    int  // 0 if unknown
-	damaged   bool // the settings of this topic cannot be read, but those of others can
+	minISR    int            // 0 if unknown
+	damaged   bool           // the settings of this topic cannot be read, but those of others can
+	denial    *cluster.Fault // nil unless the permission to read them is missing
 	settings  cluster.TopicSettings
 	tiered    string // remote.storage.enable; "" if unknown
 	placement placement
@@ -77,6 +78,10 @@ func (r *pollState) readConfigs(ctx context.Context) {
 			t.Settings = known.settings
 			t.SettingsUnreadable = known.damaged
 			known.placement.addObservers(t)
+			// The topic is not requested in every poll.
+			if known.denial != nil && !slices.ContainsFunc(faults, isDenial) {
+				faults = append(slices.Clip(faults), *known.denial)
+			}
 		}
 		return faults, nil
 	})
@@ -160,7 +165,10 @@ func (r *pollState) configsFromBroker(ctx context.Context, n kafka.Node, topics 
 		if err == nil || errors.Is(err, kafka.ErrUnknownTopic) {
 			continue // just created or deleted
 		}
-		configs[topic] = topicConfig{damaged: kafka.Reason(err) != cluster.ReasonPermission}
+		configs[topic] = topicConfig{damaged: true}
+		if fault := brokerFault(n.ID, fmt.Errorf("read the settings of topic %s: %w", topic, err)); isDenial(fault) {
+			configs[topic] = topicConfig{denial: &fault}
+		}
 		count++
 		if first == nil {
 			first = fmt.Errorf("topic %s: %w", topic, err)

@@ -49,12 +49,12 @@ type Reader struct {
 	retriable          retriableErrors
 	oldGroups          oldGroups
 	metadataValidity   metadataValidity
-	minInvalidTime     time.Duration                // minimum time for which metadata is invalid after a controller loss, if ZooKeeper is available
-	listeners          []string                     // detected listeners, the preferred ones first
-	sessionTimeout     time.Duration                // how long controllers wait for a broker; 0 if unknown
-	offsetsRetention   time.Duration                // offsets.retention.minutes; 0 if unknown
-	deadAddresses      []kafka.Node                 // bootstrap addresses that did not answer in the last poll
-	permitted          map[cluster.Source]time.Time // when each source was last read without a missing permission
+	minInvalidTime     time.Duration // minimum time for which metadata is invalid after a controller loss, if ZooKeeper is available
+	listeners          []string      // detected listeners, the preferred ones first
+	sessionTimeout     time.Duration // how long controllers wait for a broker; 0 if unknown
+	offsetsRetention   time.Duration // offsets.retention.minutes; 0 if unknown
+	deadAddresses      []kafka.Node  // bootstrap addresses that did not answer in the last poll
+	permitted          map[cluster.Source]analysis.Permitted
 	connections        map[int32]*connectionCheck
 	certificates       peerCertificates
 	configs            topicConfigs
@@ -169,11 +169,12 @@ func newReader(cfg config.Cluster, saved Memory, log *slog.Logger) *Reader {
 		groups:    newKnownGroups(cfg),
 		workers:   map[string]kafka.ListedGroup{},
 		configs:   topicConfigs{},
-		permitted: map[cluster.Source]time.Time{},
+		permitted: map[cluster.Source]analysis.Permitted{},
 		requests:  newRequestCounter(),
 	}
 	p.certificates.byAddress = map[string][]cluster.Certificate{}
 	maps.Copy(p.permitted, saved.Permitted)
+	p.restoreRefusing(saved.Refusing)
 	p.last.Store(&cluster.Snapshot{})
 	for name, memory := range saved.Groups {
 		p.groups.add(name, memory.Known, memory.Topics...)
@@ -185,6 +186,7 @@ func newReader(cfg config.Cluster, saved Memory, log *slog.Logger) *Reader {
 func (p *Reader) Save(saved Memory) Memory {
 	saved.ID = p.clusterID
 	saved.Brokers = p.known
+	saved.Refusing = p.refusing()
 	saved.Permitted = maps.Clone(p.permitted)
 	for name, m := range saved.Groups {
 		if known := p.groups[name]; known != nil && len(known.topics) > 0 {

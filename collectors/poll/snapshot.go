@@ -2,7 +2,6 @@ package poll
 
 import (
 	"errors"
-	"fmt"
 	"slices"
 	"time"
 
@@ -28,8 +27,8 @@ func (r *pollState) finish() analysis.Reading {
 		o.Faults = slices.Concat(o.Faults, metadata.Faults)
 		s.Outcomes[cluster.SourcePartitions] = o
 	}
+	r.markRefused()
 	p.retriable.filter(s.Outcomes, s.Started, p.cfg.Poll.Interval)
-	p.markRefused(s.Outcomes, s.Finished)
 	s.Release = oldestRelease(s.Brokers)
 	s.Requests = p.requests.counts()
 	if s.Ensemble != nil {
@@ -68,29 +67,6 @@ func (r *pollState) excludeTopics() {
 			t := &metadata.Topics[i]
 			t.Excluded = !r.reader.cfg.Topics.Match(t.Name)
 		}
-	}
-}
-
-// permissionMemory is how long a permission that was taken away counts as a fault. After that, it was intended.
-const permissionMemory = 7 * 24 * time.Hour
-
-// markRefused marks the errors and faults of sources that the user has never been allowed to read completely.
-func (p *Reader) markRefused(outcomes map[cluster.Source]cluster.Outcome, now time.Time) {
-	isDenied := func(f cluster.Fault) bool { return f.Reason == cluster.ReasonPermission }
-	for source, o := range outcomes {
-		if o.Err == nil && !slices.ContainsFunc(o.Faults, isDenied) {
-			p.permitted[source] = now
-		}
-		if now.Sub(p.permitted[source]) < permissionMemory {
-			continue
-		}
-		if kafka.Reason(o.Err) == cluster.ReasonPermission {
-			o.Err = fmt.Errorf("%w: %w", cluster.ErrRefused, o.Err)
-		}
-		for i := range o.Faults {
-			o.Faults[i].Refused = isDenied(o.Faults[i])
-		}
-		outcomes[source] = o
 	}
 }
 

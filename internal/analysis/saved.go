@@ -12,14 +12,21 @@ import (
 // what it needs itself: the brokers, its permissions, and the topics of groups.
 type Saved struct {
 	// ID is the one that Kafka has given the cluster. It is empty if unknown.
-	ID       string                          `json:"id,omitempty"`
-	Brokers  tracking.KnownBrokers           `json:"known_brokers"`
-	Problems problems.Saved                  `json:"problems,omitzero"`
-	History  cluster.SavedHistory            `json:"history,omitzero"`
-	Groups   map[string]tracking.GroupMemory `json:"groups,omitempty"`
-	Disks    tracking.SavedDisks             `json:"disks,omitempty"`
-	// Permitted contains when each source was last read without a missing permission.
-	Permitted map[cluster.Source]time.Time `json:"permitted,omitempty"`
+	ID        string                          `json:"id,omitempty"`
+	Brokers   tracking.KnownBrokers           `json:"known_brokers"`
+	Problems  problems.Saved                  `json:"problems,omitzero"`
+	History   cluster.SavedHistory            `json:"history,omitzero"`
+	Groups    map[string]tracking.GroupMemory `json:"groups,omitempty"`
+	Disks     tracking.SavedDisks             `json:"disks,omitempty"`
+	Permitted map[cluster.Source]Permitted    `json:"permitted,omitempty"`
+	// Refusing contains the addresses of the brokers that accept no new connections.
+	Refusing map[int32]string `json:"refusing,omitempty"`
+}
+
+// Permitted contains when evenkeel last read some and all of a source.
+type Permitted struct {
+	Some time.Time `json:"some,omitzero"`
+	All  time.Time `json:"all,omitzero"`
 }
 
 // Save returns what has to survive a restart. The snapshot is that of the last update.

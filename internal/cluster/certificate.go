@@ -32,13 +32,13 @@ func (c Certificate) ExpiresSoon(now time.Time) bool {
 	return c.NotAfter.Sub(now) < min(maxExpiryWarning, c.NotAfter.Sub(c.NotBefore)/6)
 }
 
-// Chain is a certificate followed by those of its authorities. It is not empty.
+// Chain is a certificate followed by those of its authorities. It is empty if the holder has presented none yet.
 type Chain struct {
 	Holder       string
 	Certificates []Certificate
 }
 
-// Expiry returns when the first certificate of the chain expires.
+// Expiry returns when the first certificate of the chain expires. The chain must not be empty.
 func (c Chain) Expiry() time.Time {
 	return slices.MinFunc(c.Certificates, func(a, b Certificate) int { return a.NotAfter.Compare(b.NotAfter) }).NotAfter
 }

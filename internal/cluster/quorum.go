@@ -35,6 +35,9 @@ type QuorumReplica struct {
 // maxVoterDelay is how long a voter may be behind until it counts as down.
 const maxVoterDelay = 30 * time.Second
 
+// maxVoterLag is the same in records.
+const maxVoterLag = 1000
+
 // Voter returns the voter with an ID, or nil, also if the quorum is nil.
 func (q *Quorum) Voter(id int32) *QuorumReplica {
 	if q == nil {
@@ -50,15 +53,16 @@ func (q *Quorum) Voter(id int32) *QuorumReplica {
 // Follows reports whether a replica keeps up with the leader.
 func (q *Quorum) Follows(r QuorumReplica) bool { return q.caughtUpWithin(r, maxVoterDelay) }
 
-// caughtUpWithin reports whether a replica had all records not long ago. If the leader reports no times, a replica
-// counts once the leader has heard from it.
+// caughtUpWithin reports whether a replica had all records not long ago. If the leader reports no times, as before
+// Kafka 3.3, only the offsets show it.
 func (q *Quorum) caughtUpWithin(r QuorumReplica, limit time.Duration) bool {
 	leader := q.Voter(q.Leader)
 	switch {
 	case r.ID == q.Leader:
 		return true
 	case leader == nil || !leader.Behind.Known():
-		return r.LogEnd.Known()
+		lag, known := q.Lag(r)
+		return known && lag <= maxVoterLag
 	default:
 		return r.Behind.Known() && r.Behind.Duration() < limit
 	}

@@ -151,7 +151,9 @@ func TestRestartImpactUnknown(t *testing.T) {
 func TestRestartImpactController(t *testing.T) {
 	inSync := clustertest.Topic("t", clustertest.Part(0, []int32{1, 2, 3}, 1, []int32{1, 2, 3}))
 	inSync.MinISR = 1
-	voters := &cluster.Quorum{Leader: 1, Voters: []cluster.QuorumReplica{{ID: 1}, {ID: 2, LogEnd: cluster.OffsetAt(0)}, {ID: 3, LogEnd: cluster.OffsetAt(0)}}}
+	voters := &cluster.Quorum{Leader: 1, Voters: []cluster.QuorumReplica{
+		{ID: 1, LogEnd: cluster.OffsetAt(0)}, {ID: 2, LogEnd: cluster.OffsetAt(0)}, {ID: 3, LogEnd: cluster.OffsetAt(0)},
+	}}
 	s := clustertest.NewSnapshot(0, clustertest.Metadata(inSync), clustertest.Alive(1), clustertest.Alive(2), clustertest.Alive(3))
 	s.Quorum = cluster.NewResult(voters)
 	if stop := s.RestartImpact(1); verdictOf(stop) != cluster.Healthy {

@@ -30,6 +30,9 @@ func (d *detector) checkBrokers() {
 	if s.RefusesConnections() {
 		d.addClusterRefuses()
 	}
+	if !slices.ContainsFunc(s.Brokers, func(b cluster.Broker) bool { return b.Probe.Answered() }) {
+		d.unchecked.add(keyUnreachable)
+	}
 	if !s.Registrations.OK() {
 		d.unchecked.addKind(cluster.KindBroker)
 		d.unchecked.add(keyBrokersDown)

@@ -20,6 +20,9 @@ func (d *detector) checkCertificates() {
 			if d.isUnused(role, chain) {
 				continue
 			}
+			if len(chain.Certificates) == 0 {
+				d.unchecked.add(key)
+			}
 			for _, c := range chain.Certificates {
 				if !c.ExpiresSoon(d.snapshot.Finished) {
 					continue

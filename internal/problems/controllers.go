@@ -58,7 +58,8 @@ func (d *detector) checkQuorum() {
 	}
 	if available <= len(q.Voters)/2+1 {
 		p.Effects = []cluster.Effect{{Text: "if another controller fails, the cluster has no active controller"}}
-		if !d.addToBrokers(missing, p.Effects[0]) {
+		p.isCovered = d.addToBrokers(missing, p.Effects[0])
+		if !p.isCovered {
 			p.Severity = cluster.SeverityWarning
 		}
 	}

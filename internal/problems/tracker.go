@@ -21,7 +21,9 @@ type finding struct {
 	isCommon bool
 	// onlyOngoing is true if the problem follows from another one, unless it started before.
 	onlyOngoing bool
-	probeOnly   bool // based on the probe alone; does not replace a problem with more information
+	// isCovered is true if other problems alert instead, unless this one has fired before they started.
+	isCovered bool
+	probeOnly bool // based on the probe alone; does not replace a problem with more information
 	// effectsUnknown is true if the partitions could not be read, so that the effects that were
 	// observed before still count.
 	effectsUnknown bool
@@ -59,9 +61,12 @@ func (p *finding) isTolerated(now time.Time) bool {
 }
 
 // continues takes over what the polls before have found out about the same problem.
-func (p *finding) continues(old *finding) {
+func (p *finding) continues(old *finding, now time.Time) {
 	p.Since = old.Since
 	p.OrEarlier = old.OrEarlier
+	if p.isCovered && len(old.Alerts) > 0 && !now.Before(old.Alerts[0].Fires) {
+		p.addCondition(p.Alert)
+	}
 	if !p.effectsUnknown {
 		return
 	}
@@ -138,7 +143,7 @@ func (ps *Tracker) Update(s *cluster.Snapshot) (current, started, resolved []clu
 		}
 		replaced := ongoing && p.replaces(&old)
 		if ongoing && !replaced {
-			p.continues(&old)
+			p.continues(&old, s.Finished)
 		}
 		p.setAlerts(ps.Table, alerts, s.Finished)
 		p.inFirstPoll = old.inFirstPoll || ps.last == nil && !ongoing
@@ -164,7 +169,7 @@ func (ps *Tracker) Update(s *cluster.Snapshot) (current, started, resolved []clu
 // resolve removes the problems that a snapshot has refuted, and returns them. Seen contains those that it has.
 func (ps *Tracker) resolve(unchecked *unchecked, seen map[cluster.ProblemKey]bool, now time.Time) (resolved []cluster.Problem) {
 	for key, p := range ps.current {
-		if greater, ok := ps.current[p.partOf]; p.Part && ok {
+		if greater, ok := ps.current[p.partOf]; p.Part && ok && !greater.isTolerated(now) {
 			p.Severity = greater.Severity
 			ps.current[key] = p
 		}
