@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/evenkeel/evenkeel/collectors"
@@ -227,6 +228,32 @@ func TestRegistrationsSurviveKill(t *testing.T) {
 	if since := w.current.Load().Snapshot.History.RegisteredSince[7]; !since.Equal(registered) {
 		t.Errorf("registered since %s, want %s", since, registered)
 	}
+}
+
+// A process that is killed right after a problem has started must still know when that was.
+func TestNewProblemIsWrittenAtOnce(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		path := filepath.Join(t.TempDir(), "state.json")
+		w := newTestWatcher(t, unreachable, everySecond, slog.New(slog.DiscardHandler))
+		defer w.reader.Close()
+		file, err := state.Open(path, w.log)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer file.Close(nil)
+		w.state = file
+		for _, started := range [][]cluster.Problem{nil, {{Key: cluster.BrokerKey(7)}}} {
+			w.Handle(poll.Result{Snapshot: &cluster.Snapshot{Cluster: "a", Finished: time.Now(), Problems: started}, Started: started})
+			synctest.Wait()
+		}
+		saved, err := state.Read(path, w.log)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if problems := saved.Cluster("a").Problems.Problems; len(problems) != 1 {
+			t.Errorf("the file has the problems %v", problems)
+		}
+	})
 }
 
 // The result of a canceled poll is incomplete, so it must not be published.

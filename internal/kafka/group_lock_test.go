@@ -45,6 +45,21 @@ func TestGroupLockAssign(t *testing.T) {
 	}
 }
 
+// The right to act stays with its holder, wherever it is among the members, and whoever leads.
+func TestGroupLockKeepsActor(t *testing.T) {
+	var members []kmsg.JoinGroupResponseMember
+	for _, id := range []string{"a", "b", "c"} {
+		members = append(members, kmsg.JoinGroupResponseMember{MemberID: id, ProtocolMetadata: []byte(`{"acts": true, "leads": true}`)})
+	}
+	for i, holder := range members {
+		want := lockAssignment{ActorID: holder.MemberID, LeaderID: members[(i+1)%len(members)].MemberID}
+		l := &GroupLock{assigned: want}
+		if got := l.assign(members); got.ActorID != want.ActorID || got.LeaderID != want.LeaderID {
+			t.Errorf("assigned %+v, want %+v", got, want)
+		}
+	}
+}
+
 // TestGroupLockWaits checks that calls wait after errors that end soon, such as those while another
 // process joins, but not without a permission.
 func TestGroupLockWaits(t *testing.T) {

@@ -165,3 +165,17 @@ func TestSeverities(t *testing.T) {
 		clustertest.Equal(t, "verdict with severity "+severity, s.Verdict(), want)
 	}
 }
+
+func TestManyBrokersAreMoreThanTenth(t *testing.T) {
+	for brokers, want := range map[int]bool{19: true, 20: false} {
+		var partitions []cluster.Partition
+		for id := range int32(brokers) {
+			partitions = append(partitions, clustertest.Part(id, []int32{id, 2}, 2, []int32{2}))
+		}
+		states := "down down" + strings.Repeat(" up", brokers-2)
+		s := clustertest.NewSnapshot(0, clustertest.Partitions(partitions...), clustertest.Brokers(states)...)
+		if got := detectProblems(s, DefaultAlerts(), false).isDetected(keyBrokersDown); got != want {
+			t.Errorf("2 of %d brokers are down: many %t", brokers, got)
+		}
+	}
+}

@@ -428,6 +428,22 @@ func TestPauseDuringRun(t *testing.T) {
 	}
 }
 
+// Another instance pauses elections after this one has decided on a batch.
+func TestPauseAfterDecision(t *testing.T) {
+	store := newStore()
+	decided, err := store.load(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := store.update(t.Context(), func(s *State) { s.Paused = &Order{Since: t0} }); err != nil {
+		t.Fatal(err)
+	}
+	w := &run{Runner: &Runner{opts: Options{Store: store}}}
+	if _, err := w.begin(t.Context(), Decision{revision: decided.Revision}); !errors.Is(err, cluster.ErrStale) {
+		t.Errorf("the batch begins with %v, want ErrStale", err)
+	}
+}
+
 func TestExclude(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		g := newStage(t, 10)
