@@ -79,7 +79,7 @@ func (r *pollState) fetchOwnMetadata(ctx context.Context, v *brokerMetadata) (er
 }
 
 func (v *brokerMetadata) addFault(err error) {
-	v.faults = append(v.faults, brokerFault(v.node.ID, err))
+	v.faults = append(v.faults, nodeFault(v.node, err))
 }
 
 func (r *pollState) readFromBrokers(ctx context.Context) {
@@ -121,7 +121,7 @@ func (r *pollState) findMetadata(ctx context.Context) (first *brokerMetadata, fa
 		}
 		v, err := r.fetchMetadata(ctx, n)
 		if err != nil {
-			faults = append(faults, brokerFault(n.ID, err))
+			faults = append(faults, nodeFault(n, err))
 			continue
 		}
 		queried++
@@ -138,7 +138,7 @@ func (r *pollState) findMetadata(ctx context.Context) (first *brokerMetadata, fa
 			// With ZooKeeper, only the controller itself can confirm.
 			preferred = v.metadata.Controller
 		default:
-			faults = append(faults, brokerFault(n.ID, v.controllerErr))
+			faults = append(faults, nodeFault(n, v.controllerErr))
 		}
 	}
 	return first, faults
@@ -285,7 +285,7 @@ func (r *pollState) requestQuorum(ctx context.Context, n kafka.Node) ([]cluster.
 	defer cancel()
 	quorum, err := r.reader.brokers.Quorum(ctx, n)
 	if err != nil {
-		return []cluster.Fault{brokerFault(n.ID, err)}, err
+		return []cluster.Fault{nodeFault(n, err)}, err
 	}
 	r.Quorum = cluster.NewResult(quorum)
 	r.Controller = cluster.NewResult(cluster.Controller{ID: quorum.Leader, Exists: true, Named: true})

@@ -561,3 +561,12 @@ func (f *fakeCluster) failReassignments(err error) {
 		f.fail["reassignments "+id] = err
 	}
 }
+
+func TestFaultOfBootstrapAddress(t *testing.T) {
+	f := newKRaft()
+	f.failReassignments(errors.New("timeout"))
+	faults := kraftPoller(t, f).poll(t).Outcomes[cluster.SourceRegistry].Faults
+	if !slices.ContainsFunc(faults, func(f cluster.Fault) bool { return strings.HasPrefix(f.Target, cluster.BootstrapAddress) }) {
+		t.Errorf("no fault names the bootstrap address: %v", faults)
+	}
+}

@@ -158,6 +158,15 @@ func brokerFault(id int32, err error) cluster.Fault {
 	return cluster.Fault{Target: cluster.BrokerTarget(id), Reason: reason, Err: err}
 }
 
+// nodeFault returns the fault of a broker, or of a bootstrap address, which has no ID.
+func nodeFault(n kafka.Node, err error) cluster.Fault {
+	fault := brokerFault(n.ID, err)
+	if n.ID < 0 {
+		fault.Target = cluster.BootstrapAddress + n.Addr
+	}
+	return fault
+}
+
 // errPanic is the error of a recovered panic.
 var errPanic = errors.New("panic")
 
