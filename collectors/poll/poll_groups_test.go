@@ -13,6 +13,7 @@ import (
 	"github.com/IBM/sarama"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/kafka"
 )
 
@@ -117,6 +118,21 @@ func TestGroupTopicsAreRemembered(t *testing.T) {
 	groups, _ := p.poll(t).Groups.Get()
 	if len(groups.Groups) != 1 || groups.Groups[0].Name != "g" || groups.Groups[0].State != cluster.GroupEmpty {
 		t.Errorf("after a failure: got groups %+v", groups.Groups)
+	}
+}
+
+func TestSavedGroupIsExcluded(t *testing.T) {
+	f := newFake()
+	p := poller(t, f)
+	saved := p.Memory(p.poll(t))
+	cfg, err := config.Parse("test.yml", []byte("clusters: [{name: c, kafka: {brokers: ['k:9092']}, groups: {exclude: g}}]"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	p.cfg.Groups = cfg.Clusters[0].Groups
+	p = newPoller(p.cfg, saved, f, registryOf{f}, f, p.log)
+	if names := groupNames(p.poll(t)); len(names) > 0 {
+		t.Errorf("got groups %q", names)
 	}
 }
 

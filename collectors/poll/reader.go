@@ -177,7 +177,9 @@ func newReader(cfg config.Cluster, saved Memory, log *slog.Logger) *Reader {
 	p.restoreRefusing(saved.Refusing)
 	p.last.Store(&cluster.Snapshot{})
 	for name, memory := range saved.Groups {
-		p.groups.add(name, memory.Known, memory.Topics...)
+		if p.wantsGroup(name) {
+			p.groups.add(name, memory.Known, memory.Topics...)
+		}
 	}
 	return p
 }
