@@ -73,6 +73,8 @@ type Group struct {
 	Abandoned bool
 	Waited    Age           // age of the oldest message that is known to wait
 	UsualWait time.Duration // at this hour; 0 if the group is usually on time
+	// HasNothingToRead is true if no message can wait for the group, as after its topics were deleted or excluded.
+	HasNothingToRead bool
 	// NextLoss is when the group will lose messages first. It is zero if the group has more time left than it is
 	// behind. NextLossTopic is "" if the group loses its offsets, because it has no members.
 	NextLoss      time.Time

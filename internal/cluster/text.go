@@ -56,3 +56,11 @@ func Duration(d time.Duration) string {
 		return fmt.Sprintf("%d days", d/(24*time.Hour))
 	}
 }
+
+// In returns when something is expected, such as "in 5 min". The time of a forecast may have passed.
+func In(d time.Duration) string {
+	if d < time.Second {
+		return "at any moment"
+	}
+	return "in " + Duration(d)
+}

@@ -32,7 +32,7 @@ func (d *detector) checkGroups() {
 			}
 			p.onlyOngoing = d.impacts.groups[g.Name]
 			d.addFinding(p)
-		} else if g.Verdict.Status == cluster.StatusUnknown {
+		} else if g.Verdict.Status == cluster.StatusUnknown && !g.HasNothingToRead {
 			d.unchecked.add(cluster.GroupKey(g.Name))
 		}
 	}
@@ -102,13 +102,13 @@ func groupProblem(s *cluster.Snapshot, g *cluster.Group) (p finding, found bool)
 		p.State = "losing messages"
 		p.Alert = "KafkaConsumerGroupWillLoseMessages"
 		p.Since = time.Time{}
-		p.Text = fmt.Sprintf("Consumer group %s will lose its offsets in %s", name, cluster.Duration(g.NextLoss.Sub(s.Finished)))
+		p.Text = fmt.Sprintf("Consumer group %s will lose its offsets %s", name, cluster.In(g.NextLoss.Sub(s.Finished)))
 		p.Reason = "Kafka deletes the offsets of groups that nobody uses; " + p.Reason
 	case lossIsNear:
 		p.State = "losing messages"
 		p.Alert = "KafkaConsumerGroupWillLoseMessages"
 		p.Since = time.Time{}
-		p.Text = fmt.Sprintf("Consumer group %s will lose messages of topic %s in %s", name, g.NextLossTopic, cluster.Duration(g.NextLoss.Sub(s.Finished)))
+		p.Text = fmt.Sprintf("Consumer group %s will lose messages of topic %s %s", name, g.NextLossTopic, cluster.In(g.NextLoss.Sub(s.Finished)))
 		p.Reason = "retention will delete them before the group consumes them; " + p.Reason
 		p.Action = "Increase retention.ms of the topic. " + p.Action
 	case g.Verdict.Status == cluster.StatusMembersMissing:

@@ -67,6 +67,7 @@ func (e *groupEvaluator) evaluate(g *cluster.Group) {
 			e.evaluateTopic(g, &g.Topics[i])
 		}
 	}
+	g.HasNothingToRead = e.hasNothingToRead(g)
 	if e.others > 0 {
 		e.where += fmt.Sprintf(" and %d more", e.others)
 	}
@@ -80,6 +81,18 @@ func (e *groupEvaluator) evaluate(g *cluster.Group) {
 		g.ExpectedCatchUp = time.Time{} // a partition does not catch up, or that is unknown
 	}
 	e.finish(g)
+}
+
+// hasNothingToRead reports whether the group is known to have neither a commit nor a waiting message in the monitored
+// topics that it consumes.
+func (e *groupEvaluator) hasNothingToRead(g *cluster.Group) bool {
+	if e.worst != nil || g.OffsetsUnknown || g.State == cluster.GroupNotReady || !cluster.ConsumesTopics(g.Protocol) {
+		return false
+	}
+	return !slices.ContainsFunc(g.Topics, func(offsets cluster.GroupOffsets) bool {
+		t := e.metadata.Topic(offsets.Topic)
+		return t != nil && t.Unreadable
+	})
 }
 
 func (e *groupEvaluator) evaluateTopic(g *cluster.Group, offsets *cluster.GroupOffsets) {
@@ -164,6 +177,12 @@ func (e *groupEvaluator) start(g *cluster.Group) {
 		e.memory = &GroupMemory{}
 		e.memories[g.Name] = e.memory
 	}
+	if e.history.consumed == nil {
+		e.history.consumed = map[string]bool{}
+		for _, topic := range e.memory.Consumed {
+			e.history.consumed[topic] = true
+		}
+	}
 	e.history.discardStaleOffsets(g, e.now)
 	e.history.observeAssignment(g)
 	dropMissingPartitions(g.Topics, e.metadata)
@@ -232,6 +251,10 @@ func (e *groupEvaluator) finish(g *cluster.Group) {
 	if !g.OffsetsUnknown {
 		h.known = true
 		h.retain(g.Topics)
+		e.memory.Consumed = nil
+		if len(g.AbandonedTopics) > 0 {
+			e.memory.Consumed = slices.Sorted(maps.Keys(h.consumed))
+		}
 	}
 	h.changed = false
 	g.Lost = maps.Clone(h.lost)

@@ -17,6 +17,9 @@ func (e *groupEvaluator) judge(g *cluster.Group) {
 	if g.Verdict.Status != cluster.StatusUnknown || g.ExpectedLoss != nil {
 		m.ExpectedLoss = g.ExpectedLoss
 	}
+	if g.HasNothingToRead {
+		m.forgetWaiting()
+	}
 	age := e.waited(m, g.MaxLag)
 	if age.Known() && !g.OffsetsUnknown && g.MaxLag > 0 {
 		isRead := m.observe(e.now, age.Duration(), g.MaxLag)
@@ -28,6 +31,14 @@ func (e *groupEvaluator) judge(g *cluster.Group) {
 	g.SavedGroup = m.SavedGroup
 	g.Abandoned = !e.isExpected()
 	e.findNextLoss(g)
+}
+
+// forgetWaiting forgets the messages that waited. The group has not read them, so that their wait does not become usual.
+func (m *GroupMemory) forgetWaiting() {
+	m.Oldest = time.Time{}
+	m.Behind = nil
+	m.LateSince = time.Time{}
+	m.ExpectedLoss = nil
 }
 
 // findNextLoss sets when the group will lose messages first, if it has less time left than it is behind.

@@ -22,6 +22,8 @@ type GroupMemory struct {
 	Expected bool      `json:"expected,omitempty"` // somebody needs to know if the group stops
 
 	Topics []string `json:"topics,omitempty"` // with offsets, if Kafka does not list them
+	// Consumed contains the topics of its last members, if it has offsets in others, too.
+	Consumed []string `json:"consumed,omitempty"`
 
 	// Oldest is when the oldest unread message was written, or first seen if that is unknown; zero if
 	// there is none.
