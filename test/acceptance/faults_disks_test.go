@@ -154,6 +154,7 @@ func init() {
 					_, err := os.Stat(stateFile(s.disk))
 					return err
 				})
+				s.p.waitForPolls(2) // the next one ends the problem
 			}
 			return s.expectHealthy() // the disk has been full since evenkeel started
 		},
