@@ -183,7 +183,7 @@ func brokerStatus(a *problems.Alert) string {
 		" Status: {{ .Labels.status }}.{{ end }}{{ end }}"
 }
 
-// whichCluster returns a template for what tells clusters with the same name apart: the label cluster, and for the
+// whichCluster returns a template for what distinguishes clusters with the same name: the label cluster, and for the
 // default name an address.
 func whichCluster(a *problems.Alert) string {
 	known := "evenkeel_cluster_known"

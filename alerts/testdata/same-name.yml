@@ -22,7 +22,7 @@ tests:
               description: >-
                 evenkeel cannot reach any broker of default, or cannot open a new connection to any. Status: tls_error. Since 1970-01-01 00:01:00 +0000 UTC.
               runbook_url: https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaClusterUnreachable.md
-  - name: only the label cluster tells them apart
+  - name: only the label cluster distinguishes them
     interval: 1m
     input_series:
       - {series: 'kafka_cluster_reachable{kafka_cluster="default", instance="a", cluster="source"}', values: 0x60}

@@ -30,7 +30,7 @@ type Reader struct {
 	Notify func(cluster.Trigger)
 
 	cfg            config.Cluster
-	clusterID      string         // as last read; "" if unknown
+	clusterID      string         // ID that was last read; "" if unknown
 	ensemble       ensembleReader // nil without ZooKeeper, like registry
 	registry       registryReader
 	brokers        brokerClient
@@ -59,7 +59,7 @@ type Reader struct {
 	certificates       peerCertificates
 	configs            topicConfigs
 	logDirs            map[int32]*logDirs // by broker
-	configFaults       []cluster.Fault    // of the last time that settings were read
+	configFaults       []cluster.Fault    // faults of the last request for settings
 	polls              int                // number of polls so far
 	requests           *requestCounter
 	closers            []func() // close the connections

@@ -60,7 +60,7 @@ const (
 type ProblemKey struct {
 	Kind    ProblemKind `json:"kind"`
 	Subject string      `json:"subject,omitempty"`
-	// Item tells several problems of one subject apart, such as the disks of a broker.
+	// Item distinguishes several problems of one subject, such as the disks of a broker.
 	Item string `json:"item,omitempty"`
 }
 
