@@ -177,6 +177,10 @@ func (e *Evaluator) setError(r *ruleState, err error) {
 // evaluate returns the alerts for the current results of a rule's expression, by key. Their
 // states are not set.
 func (e *Evaluator) evaluate(ctx context.Context, r *Rule, now time.Time) (map[string]*Alert, error) {
+	// Most rules select problems that do not exist. A query would take longer than the poll.
+	if r.needsFirst && len(e.store.find(r.selectors[0])) == 0 {
+		return nil, nil
+	}
 	vector, err := e.query(ctx, r.Expr, now)
 	if err != nil {
 		return nil, err

@@ -22,18 +22,22 @@ type querier struct {
 
 // Select implements storage.Querier. PromQL does not request sorted series.
 func (q querier) Select(_ context.Context, _ bool, _ *storage.SelectHints, matchers ...*labels.Matcher) storage.SeriesSet {
-	var found []*series
 	for _, m := range matchers {
-		if m.Name != model.MetricNameLabel || m.Type != labels.MatchEqual {
-			continue
-		}
-		for _, s := range q.store.families[m.Value].series {
-			if (&selector{matchers: matchers}).matches(s.Metric.Get) {
-				found = append(found, s)
-			}
+		if m.Name == model.MetricNameLabel && m.Type == labels.MatchEqual {
+			return &seriesSet{series: q.store.find(selector{metric: m.Value, matchers: matchers}), index: -1}
 		}
 	}
-	return &seriesSet{series: found, index: -1}
+	return storage.EmptySeriesSet()
+}
+
+// find returns the series that a selector matches.
+func (s *store) find(sel selector) (found []*series) {
+	for _, series := range s.families[sel.metric].series {
+		if sel.matches(series.Metric.Get) {
+			found = append(found, series)
+		}
+	}
+	return found
 }
 
 type seriesSet struct {

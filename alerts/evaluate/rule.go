@@ -29,6 +29,8 @@ type Rule struct {
 	Metrics       []string          // in Expr, in their order
 
 	selectors []selector // in Expr and the templates
+	// needsFirst is true if Expr has no result unless its first selector finds a series.
+	needsFirst bool
 }
 
 // Parse parses the alerting rules of a file in Prometheus' format. The name of the file is
@@ -75,6 +77,8 @@ func newRule(g *rulefmt.RuleGroup, r *rulefmt.Rule) (*Rule, error) {
 		return nil, fmt.Errorf("alert %s: %w", r.Alert, oneLine(err))
 	}
 	rule.Metrics = rule.Reads()
+	tree, _ := exprParser.ParseExpr(r.Expr)
+	rule.needsFirst = needsFirstSelector(tree)
 	if err := rule.addTemplateSelectors(); err != nil {
 		return nil, err
 	}
@@ -150,6 +154,21 @@ func parseSelectors(expr string) ([]selector, error) {
 		return nil
 	})
 	return selectors, errs
+}
+
+// needsFirstSelector reports whether an expression only aggregates, filters or combines the series of its first
+// selector.
+func needsFirstSelector(expr parser.Expr) bool {
+	switch e := expr.(type) {
+	case *parser.VectorSelector:
+		return true
+	case *parser.AggregateExpr:
+		return e.Param == nil && needsFirstSelector(e.Expr)
+	case *parser.BinaryExpr:
+		return e.Op != parser.LOR && needsFirstSelector(e.LHS)
+	default:
+		return false
+	}
 }
 
 func newSelector(v *parser.VectorSelector, path []parser.Node) (selector, error) {

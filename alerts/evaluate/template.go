@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net/url"
+	"strings"
 	"time"
 
 	"github.com/prometheus/common/model"
@@ -29,6 +30,9 @@ type expander struct {
 // expand expands a template. If it fails, the error is returned as text, like in Prometheus,
 // so that the alert is still sent.
 func (x *expander) expand(ctx context.Context, alert, text string, data any) string {
+	if !strings.Contains(text, "{{") {
+		return text
+	}
 	expanded, err := template.NewTemplateExpander(
 		ctx,
 		templateVars+text,

@@ -60,6 +60,7 @@ type activePlan struct {
 	used       map[string]bool                // metrics in the rules for clusters
 	evaluators map[string]*evaluate.Evaluator // by cluster, and of Process; empty if alerts are not evaluated
 	senders    []*notify.Sender
+	gathers    bool // see Plan
 
 	ctx  context.Context // of its evaluations and senders; done when the plan is replaced
 	stop context.CancelFunc
@@ -94,7 +95,7 @@ func (m *Manager) Apply(plan *Plan) error {
 	old := m.active.Load()
 	old.stop()
 	m.sending.Wait() // so that no old state of an alert arrives after a new one
-	next := &activePlan{used: plan.used, evaluators: map[string]*evaluate.Evaluator{}, senders: senders}
+	next := &activePlan{used: plan.used, gathers: plan.gathers, evaluators: map[string]*evaluate.Evaluator{}, senders: senders}
 	next.ctx, next.stop = context.WithCancel(m.ctx)
 	for name, opts := range plan.evaluators {
 		opts.Logger = m.log
@@ -135,7 +136,7 @@ func (m *Manager) Observe(s *cluster.Snapshot, encoded collectors.Encoded) {
 	m.queue[s.Cluster] = func() {
 		m.evaluate(active, s.Cluster, evaluate.Poll{
 			At:      s.Finished,
-			Samples: pollSamples(s.Cluster, encoded.Samples, m.gather(s.Cluster)),
+			Samples: pollSamples(s.Cluster, encoded.Samples, m.gather(active, s.Cluster)),
 			Unavailable: func(metric string) bool {
 				collector, _ := collectorOf(metric)
 				return encoded.Failed[collector]
@@ -170,7 +171,7 @@ func (m *Manager) Wait() { m.evaluations.Wait() }
 func (m *Manager) ObserveProcess() {
 	active := m.active.Load()
 	if active.evaluators[Process] != nil {
-		m.evaluate(active, Process, evaluate.Poll{At: time.Now(), Samples: slices.Values(m.gather(Process))})
+		m.evaluate(active, Process, evaluate.Poll{At: time.Now(), Samples: slices.Values(m.gather(active, Process))})
 	}
 }
 

@@ -55,7 +55,7 @@ func TestStuckPollingSilencesWatchdog(t *testing.T) {
 // TestPollsDoNotWaitForEvaluation observes three polls. The evaluation of the first one lasts
 // until the others are observed, so the second one is skipped.
 func TestPollsDoNotWaitForEvaluation(t *testing.T) {
-	m := newManager(t, "  - {alert: A, expr: kafka_partitions > 0}\n", func() error { return nil })
+	m := newManager(t, "  - {alert: A, expr: kafka_partitions > go_goroutines}\n", func() error { return nil })
 	evaluating := make(chan struct{}, 10)
 	resume := make(chan struct{})
 	m.process = prometheus.GathererFunc(func() ([]*dto.MetricFamily, error) {
@@ -142,7 +142,7 @@ func waitForCall(t *testing.T, function string) {
 // TestReloadCancelsEvaluation reloads the rules during an evaluation. The new rule must not be
 // evaluated for that poll, which lacks its metric.
 func TestReloadCancelsEvaluation(t *testing.T) {
-	m := newManager(t, "  - {alert: A, expr: kafka_partitions > 0}\n", func() error { return nil })
+	m := newManager(t, "  - {alert: A, expr: kafka_partitions > go_goroutines}\n", func() error { return nil })
 	next, err := planFor(t, "  - {alert: A, expr: absent(kafka_brokers)}\n")
 	if err != nil {
 		t.Fatal(err)
@@ -168,7 +168,7 @@ func TestReloadCancelsEvaluation(t *testing.T) {
 
 // TestEvaluationsEndWithRun stops the manager during evaluations that hang until then.
 func TestEvaluationsEndWithRun(t *testing.T) {
-	m := newManager(t, "  - {alert: Process, expr: vector(1)}\n  - {alert: Cluster, expr: absent(kafka_partitions)}\n", func() error { return nil })
+	m := newManager(t, "  - {alert: Process, expr: absent(go_goroutines)}\n  - {alert: Cluster, expr: absent(kafka_partitions)}\n", func() error { return nil })
 	evaluating := make(chan struct{})
 	m.process = prometheus.GathererFunc(func() ([]*dto.MetricFamily, error) {
 		evaluating <- struct{}{}

@@ -13,6 +13,7 @@ import (
 	"github.com/evenkeel/evenkeel/collectors"
 	"github.com/evenkeel/evenkeel/exporter/watch"
 	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/metrics"
 	"github.com/evenkeel/evenkeel/internal/rebalance"
 )
 
@@ -23,6 +24,7 @@ type Plan struct {
 	environment   evaluate.Environment
 	evaluators    map[string]evaluate.Options // by cluster, and of Process
 	used          map[string]bool             // metrics in the rules for clusters
+	gathers       bool                        // a rule uses a metric that polls do not encode
 }
 
 // NewPlan reads the rule files.
@@ -54,6 +56,9 @@ func NewPlan(cfg *config.Config) (*Plan, error) {
 			p.used[metric] = true
 		}
 	}
+	p.gathers = slices.ContainsFunc(slices.Concat(clusterRules, processRules), func(r *evaluate.Rule) bool {
+		return slices.ContainsFunc(r.Reads(), isGathered)
+	})
 	return p, nil
 }
 
@@ -143,6 +148,11 @@ func collectorOf(metric string) (collector string, ok bool) {
 	}
 	collector, ok = metricCollectors[metric]
 	return collector, ok
+}
+
+// isGathered reports whether a metric may come from evenkeel's own registry instead of a poll.
+func isGathered(metric string) bool {
+	return !slices.ContainsFunc(collectors.Families(), func(f *metrics.Family) bool { return f.Name == metric })
 }
 
 // isProcessMetric reports whether a metric describes evenkeel's own process.

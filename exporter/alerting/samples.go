@@ -36,8 +36,11 @@ func pollSamples(cluster string, polled []metrics.Sample, others []evaluate.Samp
 }
 
 // gather returns evenkeel's own samples about a cluster, and those about the process. Histograms
-// and summaries are omitted.
-func (m *Manager) gather(cluster string) []evaluate.Sample {
+// and summaries are omitted. It returns none if no rule needs them, since it reads those of all clusters.
+func (m *Manager) gather(active *activePlan, cluster string) []evaluate.Sample {
+	if !active.gathers {
+		return nil
+	}
 	families, err := m.process.Gather()
 	if err != nil {
 		m.log.Error("Failed to gather evenkeel's own metrics for alerting rules", "err", err)

@@ -5,6 +5,7 @@ package metrics
 
 import (
 	"strings"
+	"sync"
 
 	"github.com/prometheus/client_golang/prometheus"
 )
@@ -29,6 +30,9 @@ type Family struct {
 	Help   string // one sentence
 	Type   Type
 	Labels []string // without kafka_cluster
+
+	describe sync.Once
+	desc     *prometheus.Desc
 }
 
 // NewFamily declares a metric: a counter if its name ends in _total, and else a gauge.
@@ -41,7 +45,10 @@ func NewFamily(name, help string, labels ...string) *Family {
 }
 
 // Desc describes the family to a prometheus.Registry.
-func (f *Family) Desc() *prometheus.Desc { return prometheus.NewDesc(f.Name, f.Help, f.Labels, nil) }
+func (f *Family) Desc() *prometheus.Desc {
+	f.describe.Do(func() { f.desc = prometheus.NewDesc(f.Name, f.Help, f.Labels, nil) })
+	return f.desc
+}
 
 // Sample returns a sample for a prometheus.Registry. Unlike for a Writer, the labels must include
 // kafka_cluster if the metric has it.

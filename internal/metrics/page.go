@@ -28,6 +28,7 @@ func write(w io.Writer, openMetrics bool, order []*Family, parts []Part) error {
 		}
 	}
 	samples := s2.NewReader(nil, s2.ReaderMaxBlockSize(chunkSize))
+	buffer := make([]byte, 32<<10)
 	for _, f := range order {
 		if len(segments[f.Name]) == 0 {
 			continue
@@ -37,7 +38,7 @@ func write(w io.Writer, openMetrics bool, order []*Family, parts []Part) error {
 		}
 		for _, s := range segments[f.Name] {
 			samples.Reset(bytes.NewReader(s.compressed))
-			if _, err := io.Copy(w, samples); err != nil {
+			if _, err := io.CopyBuffer(w, samples, buffer); err != nil {
 				return fmt.Errorf("write metrics: %w", err)
 			}
 		}
