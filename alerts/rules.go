@@ -167,9 +167,19 @@ func annotation(a *problems.Alert, text string) string {
 		"CLUSTER", "{{ $labels.kafka_cluster }}",
 		"SUBJECT", "{{ $labels."+a.Label+" }}",
 		"STATUS", brokerStatus(a),
-		"COUNT", "{{ range query `"+withClusterLabel(a.Value)+"` }}"+
-			"{{ if and (eq .Labels.kafka_cluster $labels.kafka_cluster) (eq .Labels.cluster $labels.cluster) }}{{ .Value }}{{ end }}{{ end }}",
+		"COUNT", count(a, text),
 	).Replace(text)
+}
+
+// count returns a template for the value of an alert in a text. An alert goes on while its value is unknown.
+func count(a *problems.Alert, text string) string {
+	unknown := "some"
+	if strings.HasPrefix(text, "COUNT") {
+		unknown = "Some"
+	}
+	return `{{ $count := "` + unknown + `" }}{{ range query ` + "`" + withClusterLabel(a.Value) + "` }}" +
+		"{{ if and (eq .Labels.kafka_cluster $labels.kafka_cluster) (eq .Labels.cluster $labels.cluster) }}{{ $count = .Value }}{{ end }}" +
+		"{{ end }}{{ $count }}"
 }
 
 // brokerStatus returns a template for why the brokers of an alert cannot be reached.
