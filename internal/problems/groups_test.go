@@ -41,6 +41,8 @@ func TestMissingGroup(t *testing.T) {
 		s := snapshot(groups)
 		c.change(s, groups)
 		s.Problems, _, _ = tracker.Update(s)
+		clustertest.Equal(t, what+": the problem stays for one poll", s.Problem(cluster.GroupKey(name)) != nil, true)
+		s.Problems, _, _ = tracker.Update(s)
 		clustertest.Equal(t, what+": the problem stays", s.Problem(cluster.GroupKey(name)) != nil, c.stays)
 	}
 }

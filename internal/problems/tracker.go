@@ -157,8 +157,8 @@ func (ps *Tracker) Update(s *cluster.Snapshot) (current, started, resolved []clu
 		}
 		ps.current[p.Key] = p
 	}
+	resolved = ps.resolve(detected.unchecked, seen, s.Finished)
 	ps.last = detected.unchecked
-	resolved = ps.resolve(ps.last, seen, s.Finished)
 	current = ps.problems()
 	slices.SortFunc(current, compareProblems)
 	slices.SortFunc(started, compareProblems)
@@ -178,7 +178,7 @@ func (ps *Tracker) resolve(unchecked *unchecked, seen map[cluster.ProblemKey]boo
 		case p.restored && now.Sub(p.Since) < p.Lasts:
 			p.Observed = true // nothing can refute a past event
 			ps.current[key] = p
-		case unchecked.contains(p.Key):
+		case unchecked.contains(key), unchecked.hasJustLost(key, ps.last):
 			p.Observed = false
 			ps.current[key] = p
 		default:

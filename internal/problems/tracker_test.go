@@ -412,7 +412,9 @@ func TestGroupProblemUnobserved(t *testing.T) {
 	_, _, resolved = ps.Update(s)
 	clustertest.Equal(t, "resolved while its coordinator may be down", clustertest.Keys(resolved), "")
 	_, _, resolved = ps.Update(snapshot())
-	clustertest.Equal(t, "resolved when the group was deleted", clustertest.Keys(resolved), "broker 1, group g")
+	clustertest.Equal(t, "resolved when the broker answers", clustertest.Keys(resolved), "broker 1")
+	_, _, resolved = ps.Update(snapshot())
+	clustertest.Equal(t, "resolved when the group is missing again", clustertest.Keys(resolved), "group g")
 }
 
 // A group that stalls because a broker is down is an effect. If it stalled before, it is not.

@@ -42,6 +42,15 @@ func (u *unchecked) contains(key cluster.ProblemKey) bool {
 	return u.kinds[key.Kind] || u.keys[key]
 }
 
+// hasJustLost reports whether a problem is that of a group which the snapshot lacks, and the one before did not. While
+// a coordinator moves, a poll may find its groups neither at the old broker nor at the new one.
+func (u *unchecked) hasJustLost(key cluster.ProblemKey, before *unchecked) bool {
+	if key.Kind != cluster.KindGroup || before == nil || u.foundGroups[key.Subject] {
+		return false
+	}
+	return before.foundGroups[key.Subject] || before.contains(key)
+}
+
 // mayMissGroup reports whether a group may exist although the snapshot does not have it.
 func (u *unchecked) mayMissGroup(name string) bool {
 	if u.foundGroups[name] || len(u.unreadPartitions) == 0 {
