@@ -110,6 +110,7 @@ func (a *Analysis) observeDisks(s *cluster.Snapshot, read map[int32]time.Time) {
 	for broker, at := range read {
 		a.disks.Observe(broker, s.Broker(broker).LogDirs, at, tracking.TopicLogs(metadata))
 	}
+	a.disks.Forget(s)
 }
 
 // excluded returns which preferred leaders the configuration or a command excludes from elections.

@@ -61,19 +61,14 @@ func (d *Disks) Observe(broker int32, dirs []cluster.LogDir, now time.Time, log 
 		d.dirs = SavedDisks{}
 	}
 	d.dirs[broker] = current
-	maps.DeleteFunc(d.dirs, func(_ int32, dirs map[string]map[string]logSizes) bool { return isForgotten(dirs, now) })
 }
 
-// isForgotten reports whether a broker, which was probably removed, has not been read for long.
-func isForgotten(dirs map[string]map[string]logSizes, now time.Time) bool {
-	for _, topics := range dirs {
-		for _, sizes := range topics {
-			if len(sizes) > 0 {
-				return now.Sub(sizes.last().at) > maxSizeAge
-			}
-		}
-	}
-	return true
+// Forget removes the history of the brokers that a snapshot lacks, or that were removed from the cluster.
+func (d *Disks) Forget(s *cluster.Snapshot) {
+	maps.DeleteFunc(d.dirs, func(id int32, _ map[string]map[string]logSizes) bool {
+		b := s.Broker(id)
+		return b == nil || s.IsDecommissioned(b)
+	})
 }
 
 // observeDir sets the growing topics of a directory, and returns the new history.
