@@ -110,6 +110,7 @@ func (r *pollState) joinGroups(all []coordinatedGroups, errs []error, old oldGro
 	}
 	r.reader.oldGroups = old
 	r.addOldGroups(old.Groups)
+	r.reader.groups.forget(r.Started)
 	r.Groups = cluster.NewResult(&cluster.Groups{
 		Groups:             mergeGroups(all),
 		FailedCoordinators: incomplete,

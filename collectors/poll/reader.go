@@ -105,6 +105,26 @@ func (p *Reader) connectZooKeeper(cfg config.ZooKeeper) {
 	p.closers = append(p.closers, session.Close)
 }
 
+// Clients are all that a reader sends requests with. Ensemble and Registry are nil without ZooKeeper.
+type Clients struct {
+	Brokers   brokerClient
+	Elections elector
+	Ensemble  ensembleReader
+	Registry  registryReader
+}
+
+// Connector returns the clients of a simulated cluster, which call notify when it changes.
+type Connector func(notify func(cluster.Trigger)) Clients
+
+// UseConnector replaces the clients, except those of locks and the probe. It must be called before the first poll.
+func (p *Reader) UseConnector(connect Connector) {
+	clients := connect(p.signal)
+	p.brokers = clients.Brokers
+	p.electionClient = clients.Elections
+	p.ensemble = clients.Ensemble
+	p.registry = clients.Registry
+}
+
 // ZooKeeperLock returns a lock that only one instance of evenkeel can hold, nil without ZooKeeper.
 // [Reader.Elect] then writes elections to ZooKeeper only while this instance holds it. The caller
 // must close the lock.
@@ -177,8 +197,12 @@ func newReader(cfg config.Cluster, saved Memory, log *slog.Logger) *Reader {
 	p.restoreRefusing(saved.Refusing)
 	p.last.Store(&cluster.Snapshot{})
 	for name, memory := range saved.Groups {
-		if p.wantsGroup(name) {
-			p.groups.add(name, memory.Known, memory.Topics...)
+		if !p.wantsGroup(name) {
+			continue
+		}
+		p.groups.add(name, memory.Known, memory.Topics...)
+		if memory.Protocol != "" {
+			p.workers[name] = kafka.ListedGroup{Name: name, ProtocolType: memory.Protocol}
 		}
 	}
 	return p
@@ -193,8 +217,9 @@ func (p *Reader) Save(saved Memory) Memory {
 	for name, m := range saved.Groups {
 		if known := p.groups[name]; known != nil && len(known.topics) > 0 {
 			m.Topics = slices.Sorted(maps.Keys(known.topics))
-			saved.Groups[name] = m
 		}
+		m.Protocol = p.workers[name].ProtocolType
+		saved.Groups[name] = m
 	}
 	return saved
 }

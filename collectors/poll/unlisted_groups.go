@@ -20,6 +20,7 @@ import (
 // knownGroup is a group that its coordinator may not list.
 type knownGroup struct {
 	since       time.Time       // when it was first found
+	seen        time.Time       // when it was last found, or restored
 	coordinator int32           // last known one; anyBroker if unknown
 	topics      map[string]bool // topics that the group consumed; empty if unknown
 	watched     bool            // configured by groups.watch
@@ -35,6 +36,8 @@ const (
 	maxUnlistedGroups = 1000
 	// maxKnownGroups limits memory usage.
 	maxKnownGroups = 50_000
+	// maxUnseen is how long a group is remembered that is not found.
+	maxUnseen = 24 * time.Hour
 )
 
 const anyBroker = -1
@@ -69,6 +72,7 @@ func (m knownGroups) add(group string, since time.Time, topics ...string) {
 	if u.since.IsZero() {
 		u.since = since
 	}
+	u.seen = time.Now()
 	for _, t := range topics {
 		u.topics[t] = true
 	}
@@ -81,6 +85,11 @@ func (m knownGroups) remove(group string) {
 		return
 	}
 	delete(m, group)
+}
+
+// forget removes the groups that no poll has found for a long time, such as those that the brokers list themselves.
+func (m knownGroups) forget(now time.Time) {
+	maps.DeleteFunc(m, func(_ string, g *knownGroup) bool { return !g.watched && now.Sub(g.seen) > maxUnseen })
 }
 
 // coordinatedBy returns the groups that a broker coordinates and may not list without members, the oldest first.

@@ -47,6 +47,8 @@ type groupState struct {
 	isPartial      bool        // messages may wait whose age is not known yet
 	lagTimeUnknown bool        // of a commit
 	isUncommitted  bool        // messages may wait in partitions without a commit
+	// seenWaiting is for how long this process has seen a message in the log whose age cannot be known.
+	seenWaiting time.Duration
 }
 
 // evaluate sets the verdict of a group to that of its worst partition.
@@ -332,6 +334,9 @@ func (e *groupEvaluator) evaluateCommit(t *topicHistory, offsets *cluster.GroupO
 		c.LagTime = e.lagTime(p.ID, l, next)
 		e.isAgeless = !c.LagTime.Known() && l.hasNoTimestamps(e.now)
 		e.isUnclear = !c.LagTime.Known() && !e.isAgeless
+		if e.isAgeless && !e.abandoned {
+			e.seenWaiting = max(e.seenWaiting, l.leastAge(next, e.now))
+		}
 		if e.hasTransactions && c.LagTime.Known() {
 			e.checkVisibility(c, l, next)
 		}

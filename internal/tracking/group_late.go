@@ -1,6 +1,7 @@
 package tracking
 
 import (
+	"cmp"
 	"regexp"
 	"time"
 
@@ -38,6 +39,7 @@ func (m *GroupMemory) forgetWaiting() {
 	m.Oldest = time.Time{}
 	m.Behind = nil
 	m.LateSince = time.Time{}
+	m.Overdue = time.Time{}
 	m.ExpectedLoss = nil
 }
 
@@ -55,7 +57,7 @@ func (e *groupEvaluator) findNextLoss(g *cluster.Group) {
 			at = expected
 		}
 	}
-	if !at.IsZero() && at.Sub(e.now) < e.now.Sub(m.Oldest) {
+	if !at.IsZero() && !m.Oldest.IsZero() && at.Sub(e.now) < e.now.Sub(m.Oldest) {
 		g.NextLoss = at
 		g.NextLossTopic = topic
 	}
@@ -86,20 +88,30 @@ func (e *groupEvaluator) observeMembers(m *GroupMemory) {
 	m.Expected = m.Expected || e.members > 0 || e.history.changed
 }
 
-// waited returns the age of the oldest message that is known to wait, unless one that is not known may have
-// missed the objective. Without write times, it is the time since a message was first seen to wait and the group
-// has read none like it.
+// waited returns the age of the oldest message that is known to wait. It is unknown if another one may have missed
+// the objective.
 func (e *groupEvaluator) waited(m *GroupMemory, objective time.Duration) cluster.Age {
 	if e.waits {
-		if m.Oldest.IsZero() || e.isReading {
-			m.Oldest = e.now
-		}
-		return cluster.AgeOf(max(e.now.Sub(m.Oldest), e.oldest.Duration(), 1)) // 0 would mean that nothing waits
+		return e.waitedAtLeast(m, objective)
 	}
 	if e.isPartial && e.oldest.Duration() <= objective {
 		return cluster.UnknownAge
 	}
 	return e.oldest
+}
+
+// waitedAtLeast returns for how long evenkeel has seen a message wait that has no write time. The message is older
+// than that, so a short time is no evidence that a late group has caught up.
+func (e *groupEvaluator) waitedAtLeast(m *GroupMemory, objective time.Duration) cluster.Age {
+	if m.Oldest.IsZero() || e.isReading {
+		m.Oldest = e.now
+	}
+	// An age of 0 would mean that nothing waits.
+	age := max(e.now.Sub(m.Oldest), e.oldest.Duration(), e.seenWaiting, time.Nanosecond)
+	if age <= objective && !m.LateSince.IsZero() {
+		return cluster.UnknownAge
+	}
+	return cluster.AgeOf(age)
 }
 
 // limit returns how long the oldest message may wait before the group is late.
@@ -114,13 +126,18 @@ func (m *GroupMemory) limit(now time.Time, age time.Duration, g *cluster.Group) 
 func (e *groupEvaluator) updateLate(g *cluster.Group, age time.Duration, isRead bool) {
 	m := e.memory
 	isLate := age > m.limit(e.now, age, g) || !m.LateSince.IsZero() && m.LostAt.After(m.LateSince)
-	isExpected := e.isExpected()
-	isClear := g.Verdict.Status != cluster.StatusCatchingUp && g.Verdict.Status != cluster.StatusUnknown
 	switch {
-	case age <= g.MaxLag, isRead && !isLate, !isExpected:
+	case age <= g.MaxLag, isRead && !isLate, !e.isExpected():
 		m.LateSince = time.Time{}
-	case isLate && m.LateSince.IsZero() && isClear:
-		m.LateSince = e.now
+		m.Overdue = time.Time{}
+	case !isLate || g.Verdict.Status == cluster.StatusCatchingUp:
+		m.Overdue = time.Time{}
+	case m.LateSince.IsZero():
+		m.Overdue = cmp.Or(m.Overdue, e.now)
+		// The status shows whether the group catches up. It needs a window of polls, which each restart begins again.
+		if g.Verdict.Status != cluster.StatusUnknown || e.now.Sub(m.Overdue) >= windowSlots*e.interval {
+			m.LateSince = e.now
+		}
 	}
 }
 

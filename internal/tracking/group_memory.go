@@ -22,12 +22,16 @@ type GroupMemory struct {
 	Expected bool      `json:"expected,omitempty"` // somebody needs to know if the group stops
 
 	Topics []string `json:"topics,omitempty"` // with offsets, if Kafka does not list them
+	// Protocol is set if the group does not consume topics. Kafka deletes such a group soon after its last member.
+	Protocol string `json:"protocol,omitempty"`
 	// Consumed contains the topics of its last members, if it has offsets in others, too.
 	Consumed []string `json:"consumed,omitempty"`
 
 	// Oldest is when the oldest unread message was written, or first seen if that is unknown; zero if
 	// there is none.
 	Oldest time.Time `json:"oldest,omitzero"`
+	// Overdue is since when that message has waited too long, unless the group is known to catch up.
+	Overdue time.Time `json:"overdue,omitzero"`
 	// Usual is the longest time in seconds that messages waited until they were read, in each hour of
 	// the week. It is nil for groups that are always on time.
 	Usual []int32 `json:"usual,omitempty"`
@@ -154,7 +158,7 @@ const missingWorkersPeriod = time.Hour
 // If none is left, they are expected for a day.
 func (m *GroupMemory) updateWorkers(lasting int, current []cluster.GroupClient, now time.Time) {
 	period := missingWorkersPeriod
-	if len(current) == 0 {
+	if lasting == 0 {
 		period = 24 * time.Hour
 	}
 	if lasting >= len(m.Workers) || now.Sub(m.WorkersAt) >= period {

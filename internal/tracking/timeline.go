@@ -100,6 +100,15 @@ func (t *timeline) writeTimeBounds(offset int64) (earliest, latest int64, ok boo
 	return earliest, latest, true
 }
 
+// leastAge returns how old the message at an offset is at least.
+func (t *timeline) leastAge(offset int64, now time.Time) time.Duration {
+	_, latest, ok := t.writeTimeBounds(offset)
+	if !ok {
+		return 0
+	}
+	return now.Sub(time.UnixMilli(latest))
+}
+
 // writeTime estimates the write time of the message at an offset by interpolation. It is
 // unknown unless the bounds are precise.
 func (t *timeline) writeTime(offset int64, now time.Time, resolution time.Duration) (at time.Time, known bool) {
