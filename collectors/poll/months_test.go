@@ -1,6 +1,6 @@
 //go:build verify
 
-package poll
+package poll_test
 
 import (
 	"fmt"
@@ -16,14 +16,11 @@ func TestMemoryOfManyGroups(t *testing.T) {
 	const (
 		groups = 100
 		change = 5
-		day    = 24 * time.Hour
 	)
-	playWeek(t, time.Minute, func(w *week) {
+	playWeek(t, "4.4", time.Minute, func(w *week) {
 		w.addTopic("orders", 10, 7*day)
 		add := func(i int) {
-			g := &simulatedGroup{topics: []string{"orders"}, protocol: "consumer", commits: map[string]int64{}}
-			w.groups[fmt.Sprint("group", i)] = g
-			w.setReader(g, "reads for 20m each 6h")
+			w.setGroup(w.AddGroup(fmt.Sprint("group", i), "orders"), "reads for 20m each 6h")
 		}
 		for i := range groups {
 			add(i)
@@ -31,7 +28,7 @@ func TestMemoryOfManyGroups(t *testing.T) {
 		var early int
 		for d := range 15 {
 			for i := range change {
-				delete(w.groups, fmt.Sprint("group", d*change+i))
+				w.setGroup(w.Groups[fmt.Sprint("group", d*change+i)], "deleted")
 				add(groups + d*change + i)
 			}
 			w.run(day)
@@ -44,8 +41,10 @@ func TestMemoryOfManyGroups(t *testing.T) {
 				t.Errorf("after %d days: %d groups are remembered, and the state has %d bytes, %d after a week", d+1, remembered, size, early)
 			}
 		}
-		if n := len(w.poller.groups); n > 0 {
-			t.Errorf("%d unlisted groups are remembered, although Kafka lists all", n)
+		for name, g := range w.poller.Memory(w.last).Groups {
+			if len(g.Topics) > 0 {
+				t.Errorf("the topics of %s are remembered, although Kafka lists them", name)
+			}
 		}
 	})
 }

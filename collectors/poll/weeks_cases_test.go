@@ -1,15 +1,13 @@
-package poll
+package poll_test
 
 import (
+	"cmp"
 	"errors"
-	"fmt"
 	"math"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -17,9 +15,8 @@ import (
 	"github.com/prometheus/common/model"
 	"go.yaml.in/yaml/v3"
 
-	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
-	"github.com/evenkeel/evenkeel/internal/kafka"
+	"github.com/evenkeel/evenkeel/internal/simulation"
 )
 
 // weekCase is a file in testdata/weeks or testdata/months. The README there describes the format.
@@ -75,36 +72,31 @@ func playCases(t *testing.T, pattern string) {
 			if err := yaml.Unmarshal(data, &c); err != nil {
 				t.Fatal(err)
 			}
-			playWeek(t, max(time.Duration(c.Interval), time.Minute), c.play)
+			playWeek(t, cmp.Or(c.Release, "4.4"), max(time.Duration(c.Interval), time.Minute), c.play)
 		})
 	}
 }
 
-func (c *weekCase) play(w *week) {
-	if c.Release == "0.9" {
-		w.identity = kafka.Identity{Release: "0.9", Mode: cluster.ModeZooKeeper}
-		w.restart(w.save())
+// create creates the disks, topics and groups of the case.
+func (c *weekCase) create(w *week) {
+	w.OffsetsRetention = cmp.Or(time.Duration(c.OffsetsRetention), 365*day)
+	w.Identity.LogDirs = c.Disk > 0
+	for _, b := range w.Brokers {
+		b.Disks = []*simulation.Disk{{Size: int64(c.Disk)}}
 	}
-	w.offsetsRetention = time.Duration(c.OffsetsRetention)
-	if w.offsetsRetention == 0 {
-		w.offsetsRetention = 365 * 24 * time.Hour
-	}
-	w.brokerConfigs = map[string]string{offsetsRetentionKey: fmt.Sprint(w.offsetsRetention.Minutes())}
-	w.disk = int64(c.Disk)
-	w.identity.LogDirs = c.Disk > 0
 	for name, topic := range c.Topics {
 		w.addTopic(name, topic.Rate, time.Duration(topic.Retention))
 	}
 	for name, group := range c.Groups {
-		g := &simulatedGroup{topics: group.Topics, protocol: "consumer", members: max(group.Members, 1), commits: map[string]int64{}}
-		for _, topic := range g.topics {
-			g.commits[topic] = 0
-		}
-		if group.Protocol != "" {
-			g.protocol = group.Protocol
-		}
-		w.groups[name] = g
+		g := w.AddGroup(name, group.Topics...)
+		g.Protocol = cmp.Or(group.Protocol, g.Protocol)
+		g.Run(max(group.Members, 1), 0)
+		w.commitAll(g, 0)
 	}
+}
+
+func (c *weekCase) play(w *week) {
+	c.create(w)
 	random := rand.New(rand.NewPCG(1, 2))
 	restart := time.Duration(math.MaxInt64)
 	if c.Restarts > 0 {
@@ -112,34 +104,43 @@ func (c *weekCase) play(w *week) {
 	}
 	for _, step := range c.Steps {
 		lasts := parseDay(w.t, step["for"])
-		for name, does := range step {
-			w.setBehavior(name, does)
-		}
-		w.fail["old groups"] = nil
-		if step["consumers"] == "unreadable" {
-			w.fail["old groups"] = errors.New("timeout")
-		}
+		w.begin(step)
 		if step["evenkeel"] == "down" {
 			saved := w.save()
-			w.isDown = true
+			w.poller = nil
 			w.run(lasts)
-			w.isDown = false
 			w.restart(saved)
 			continue
 		}
 		for end := w.now() + lasts; w.now() < end; {
-			saved := []byte(nil)
-			if w.now() >= restart {
-				saved = w.save()
+			if w.now() < restart {
+				w.run(w.cfg.Poll.Interval)
+				continue
 			}
+			// evenkeel is killed one poll after it has written its state.
+			saved := w.save()
 			w.run(w.cfg.Poll.Interval)
-			if saved != nil { // killed a minute after it has written its state
-				w.restart(saved)
-				restart = w.now() + time.Duration(random.Int64N(int64(2*c.Restarts)))
-			}
+			w.restart(saved)
+			restart = w.now() + time.Duration(random.Int64N(int64(2*c.Restarts)))
 		}
 	}
 	c.check(w)
+}
+
+// begin makes the changes of a step.
+func (w *week) begin(step map[string]string) {
+	for name, does := range step {
+		if t := w.Topics[name]; t != nil {
+			w.setTopic(t, does)
+		}
+		if g := w.Groups[name]; g != nil {
+			w.setGroup(g, does)
+		}
+	}
+	clear(w.Failures)
+	if step["consumers"] == "unreadable" {
+		w.Failures[simulation.ConsumerZnodes] = simulation.Failure{Err: errors.New("timeout")}
+	}
 }
 
 // check compares the alerts that have fired with the expected ones.
@@ -179,128 +180,4 @@ func parseDay(t *testing.T, text string) time.Duration {
 		t.Fatalf("%q: %v", text, err)
 	}
 	return time.Duration(d)
-}
-
-var (
-	reads    = regexp.MustCompile(`^reads(?: (\d+)/s)?(?: for (\w+) each (\w+)(?: from (\w+))?)?( on weekdays)?$`)
-	commits  = regexp.MustCompile(`^commits each (\w+)$`)
-	produces = regexp.MustCompile(`^(\d+)/s$`)
-	aborts   = regexp.MustCompile(`^aborts (\d+) records$`)
-)
-
-// setBehavior sets what a topic or a group does from now on.
-func (w *week) setBehavior(name, does string) {
-	w.t.Helper()
-	if t := w.topics[name]; t != nil {
-		w.setTopic(t, does)
-		return
-	}
-	g := w.groups[name]
-	if g == nil {
-		return // a key with another meaning
-	}
-	members := max(g.members, 1)
-	g.deleted = false
-	switch {
-	case does == "stopped":
-		g.step = func() { g.members = 0 }
-	case does == "beyond the end":
-		for _, topic := range g.topics {
-			g.commits[topic] = math.MaxInt32
-		}
-		g.step = func() { g.members = members }
-	case does == "copied":
-		g.step = func() {
-			w.consume(g, math.Inf(1))
-			g.members = 0
-		}
-	case does == "hangs":
-		g.step = func() { g.members = members }
-	case does == "deleted":
-		g.deleted = true
-		g.step = nil
-	case strings.HasSuffix(does, " members"):
-		_, err := fmt.Sscanf(does, "%d members", &g.members)
-		if err != nil {
-			w.t.Fatal(err)
-		}
-		g.step = nil
-	case commits.MatchString(does):
-		each := parseDay(w.t, commits.FindStringSubmatch(does)[1])
-		g.step = func() {
-			g.members = members
-			if w.now()%each < w.cfg.Poll.Interval {
-				w.consume(g, math.Inf(1))
-			}
-		}
-	default:
-		w.setReader(g, does)
-	}
-}
-
-func (w *week) setTopic(t *simulatedTopic, does string) {
-	w.t.Helper()
-	if does == "created again" {
-		t.recreate()
-		return
-	}
-	if m := aborts.FindStringSubmatch(does); m != nil {
-		records, _ := strconv.ParseInt(m[1], 10, 64)
-		t.abort(records)
-		return
-	}
-	m := produces.FindStringSubmatch(does)
-	if m == nil {
-		w.t.Fatalf("unknown behavior of a topic: %q", does)
-	}
-	t.rate, _ = strconv.ParseFloat(m[1], 64)
-}
-
-// setReader lets a group read, possibly at a limited speed or only at certain times.
-func (w *week) setReader(g *simulatedGroup, does string) {
-	m := reads.FindStringSubmatch(does)
-	if m == nil {
-		w.t.Fatalf("unknown behavior %q", does)
-	}
-	most := math.Inf(1)
-	if m[1] != "" {
-		perSecond, _ := strconv.ParseFloat(m[1], 64)
-		most = perSecond * w.cfg.Poll.Interval.Seconds()
-	}
-	isRunning := func() bool { return true }
-	if m[2] != "" {
-		lasts := parseDay(w.t, m[2])
-		each := parseDay(w.t, m[3])
-		from := time.Duration(0)
-		if m[4] != "" {
-			from = parseDay(w.t, m[4])
-		}
-		isRunning = func() bool {
-			at := w.now()%each - from
-			return at >= 0 && at < lasts
-		}
-	}
-	const day = 24 * time.Hour
-	g.step = func() {
-		isWeekend := w.now()%(7*day) >= 5*day
-		if !isRunning() || m[5] != "" && isWeekend {
-			g.members = 0
-			return
-		}
-		w.consume(g, most)
-	}
-}
-
-// consume lets a group read and commit at most a number of messages.
-func (w *week) consume(g *simulatedGroup, most float64) {
-	for _, name := range g.topics {
-		t := w.topics[name]
-		end := t.readTo(w.now())
-		if !math.IsInf(most, 1) {
-			end = min(end, max(g.commits[name], t.startAt(w.now()))+int64(most))
-		}
-		g.commits[name] = end
-	}
-	g.active = w.now()
-	g.members = max(g.members, 1)
 }

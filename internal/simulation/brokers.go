@@ -1,0 +1,138 @@
+package simulation
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+)
+
+// Broker is a Kafka broker.
+type Broker struct {
+	ID    int32
+	Rack  string
+	Disks []*Disk
+
+	// IsCutOff is true if the network drops the packets of evenkeel. Other clients reach the broker.
+	IsCutOff bool
+	// RefusesConnections is true if only the connections work that are already open.
+	RefusesConnections bool
+	// Lags is true if its replicas do not keep up with their leaders.
+	Lags bool
+
+	// IsRegistered is what the controller thinks. It notices a failure with the next call of Advance.
+	IsRegistered bool
+	// Registrations and ISRExits contain each time that the broker registered, and that its replicas left an ISR.
+	Registrations []time.Time
+	ISRExits      []time.Time
+
+	isStopped bool
+	isFrozen  bool
+	// starts counts the processes of the broker. The one with the number session has registered last.
+	starts  int
+	session int
+}
+
+// Disk is a log directory with a volume of its own.
+type Disk struct {
+	Size      int64
+	HasFailed bool
+}
+
+// Serves reports whether the broker handles requests. It does not before it has registered.
+func (b *Broker) Serves() bool { return !b.isStopped && !b.isFrozen && b.session == b.starts }
+
+// IsReachable reports whether a new connection of evenkeel would work.
+func (b *Broker) IsReachable() bool { return b.Serves() && !b.IsCutOff && !b.RefusesConnections }
+
+// Address returns where the broker listens.
+func (b *Broker) Address() string { return fmt.Sprintf("%s:%d", b.host(), port) }
+
+func (b *Broker) host() string { return fmt.Sprint("kafka", b.ID) }
+
+const port = 9092
+
+// AddBroker starts another broker, with two disks of 1 TB.
+func (c *Cluster) AddBroker() *Broker {
+	id := int32(len(c.Brokers))
+	b := &Broker{
+		ID:        id,
+		Rack:      string('a' + id%3),
+		Disks:     []*Disk{{Size: 1e12}, {Size: 1e12}},
+		isStopped: true,
+	}
+	c.Brokers = append(c.Brokers, b)
+	c.Start(b)
+	return b
+}
+
+// Start starts a broker that is stopped, after its failed disks were replaced. A frozen one continues.
+func (c *Cluster) Start(b *Broker) {
+	if b.isStopped {
+		b.starts++
+		for _, d := range b.Disks {
+			d.HasFailed = false
+		}
+	}
+	b.isStopped = false
+	b.isFrozen = false
+	c.control()
+}
+
+// Kill ends the process of a broker, which closes its connections.
+func (c *Cluster) Kill(b *Broker) {
+	b.isStopped = true
+	b.isFrozen = false
+	for _, client := range c.clients {
+		client.lose(b)
+	}
+}
+
+// Stop shuts a broker down, so that the controller knows it at once.
+func (c *Cluster) Stop(b *Broker) {
+	c.Kill(b)
+	c.control()
+}
+
+// Freeze suspends the process of a broker. Its connections stay open.
+func (c *Cluster) Freeze(b *Broker) { b.isFrozen = !b.isStopped }
+
+// FailDisk breaks the last disk of a broker. Before Kafka 1.0, that ends the process.
+func (c *Cluster) FailDisk(b *Broker) {
+	b.Disks[len(b.Disks)-1].HasFailed = true
+	if !c.Identity.LogDirs {
+		c.Kill(b)
+	}
+	c.control()
+}
+
+// Drain removes the replicas of a broker wherever another one is in sync.
+func (c *Cluster) Drain(b *Broker) {
+	if !c.HasController() {
+		return
+	}
+	isDrained := func(id int32) bool { return id == b.ID }
+	for p := range c.Partitions() {
+		others := slices.DeleteFunc(slices.Clone(p.ISR), isDrained)
+		if p.Leader != cluster.NoLeader && !p.IsMoving() && len(others) > 0 {
+			p.target = slices.DeleteFunc(slices.Clone(p.Replicas), isDrained)
+		}
+	}
+	c.control()
+}
+
+// DiskOf returns the disk on which a broker stores its replica of a partition.
+func (b *Broker) DiskOf(p *Partition) *Disk {
+	return b.Disks[(int(p.Topic.id)+int(p.ID))%len(b.Disks)]
+}
+
+// UsedBytes returns how much the replicas on a disk of a broker take.
+func (c *Cluster) UsedBytes(b *Broker, d *Disk) (bytes int64) {
+	for p := range c.Partitions() {
+		if slices.Contains(p.Replicas, b.ID) && b.DiskOf(p) == d {
+			bytes += p.Bytes()
+		}
+	}
+	return bytes
+}

@@ -1,0 +1,231 @@
+package simulation
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"syscall"
+	"time"
+
+	"github.com/evenkeel/evenkeel/collectors/poll"
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/kafka"
+)
+
+// bootstrap is an address that leads to any broker that can be reached.
+const bootstrap = "kafka:9092"
+
+// Addresses returns the keys of a cluster in evenkeel's configuration that lead to this one, in one line of YAML.
+func (c *Cluster) Addresses() string {
+	keys := fmt.Sprintf("kafka: {brokers: [%q]}", bootstrap)
+	if c.UsesZooKeeper() {
+		keys += ", zookeeper: {servers: ['" + strings.Join(zooKeeperServers, "', '") + "']}"
+	}
+	return keys
+}
+
+// Request is a kind of request to a broker or to ZooKeeper.
+type Request string
+
+// The requests that can fail.
+const (
+	Metadata        Request = "Metadata"
+	DescribeCluster Request = "DescribeCluster"
+	DescribeQuorum  Request = "DescribeQuorum"
+	Reassignments   Request = "ListPartitionReassignments"
+	DescribeConfigs Request = "DescribeConfigs"
+	DescribeLogDirs Request = "DescribeLogDirs"
+	ListGroups      Request = "ListGroups"
+	DescribeGroups  Request = "DescribeGroups"
+	OffsetFetch     Request = "OffsetFetch"
+	ListOffsets     Request = "ListOffsets"
+	ListTimestamps  Request = "ListOffsetsByTime"
+	ElectLeaders    Request = "ElectLeaders"
+	BrokerZnodes    Request = "/brokers/ids"
+	TopicZnodes     Request = "/brokers/topics"
+	ConsumerZnodes  Request = "/consumers"
+)
+
+// Failure is how the requests of one kind fail.
+type Failure struct {
+	// Broker is the only one where they fail. It is nil if they fail everywhere.
+	Broker *Broker
+	Err    error
+}
+
+// ErrHangs is the failure of a request that gets no response.
+var ErrHangs = errors.New("no response")
+
+// client has the connections of one reader to the brokers.
+type client struct {
+	*Cluster
+	notify    func(cluster.Trigger)
+	onRequest func()
+
+	// connections contains the broker at the other end of each open connection.
+	connections map[kafka.Node]*Broker
+	// identified contains the nodes that ever had a connection.
+	identified map[kafka.Node]bool
+	// hasWatches is true once the reader has read the brokers from ZooKeeper.
+	hasWatches bool
+	signaled   time.Time
+}
+
+// Connector returns how a reader gets its clients. OnRequest is called at the start of each request of a poll, with
+// the cluster locked.
+func (c *Cluster) Connector(onRequest func()) poll.Connector {
+	return func(notify func(cluster.Trigger)) poll.Clients {
+		c.Lock()
+		defer c.Unlock()
+		brokers := c.newClient(notify, onRequest)
+		clients := poll.Clients{Brokers: brokers, Elections: c.newClient(func(cluster.Trigger) {}, func() {})}
+		if c.UsesZooKeeper() {
+			clients.Ensemble = zooKeeperClient{brokers}
+			clients.Registry = zooKeeperClient{brokers}
+		}
+		return clients
+	}
+}
+
+func (c *Cluster) newClient(notify func(cluster.Trigger), onRequest func()) *client {
+	created := &client{
+		Cluster:     c,
+		notify:      notify,
+		onRequest:   onRequest,
+		connections: map[kafka.Node]*Broker{},
+		identified:  map[kafka.Node]bool{},
+	}
+	c.clients = append(c.clients, created)
+	return created
+}
+
+// roundTrip calls answer with the cluster locked, and returns when the response has arrived.
+func roundTrip[T any](ctx context.Context, c *client, target string, latency time.Duration, answer func() (T, error)) (T, error) {
+	var response T
+	err := ctx.Err()
+	if err == nil {
+		response, err = locked(c, answer)
+	}
+	if errors.Is(err, ErrHangs) {
+		<-ctx.Done()
+		err = ctx.Err()
+	}
+	time.Sleep(latency)
+	if err != nil {
+		return *new(T), fmt.Errorf("%s: %w", target, err)
+	}
+	return response, nil
+}
+
+func locked[T any](c *client, answer func() (T, error)) (T, error) {
+	c.Lock()
+	defer c.Unlock()
+	c.onRequest()
+	return answer()
+}
+
+// request sends a request to the broker at the address of a node.
+func request[T any](ctx context.Context, c *client, n kafka.Node, kind Request, answer func(*Broker) (T, error)) (T, error) {
+	return roundTrip(ctx, c, n.String(), c.latency(n), func() (none T, err error) {
+		b, err := c.connection(n)
+		if err != nil {
+			return none, err
+		}
+		failure, fails := c.Failures[kind]
+		if !fails {
+			return answer(b)
+		}
+		if failure.Broker != nil && failure.Broker != b {
+			return answer(b)
+		}
+		return none, failure.Err
+	})
+}
+
+// latency differs a little between nodes, so that the order of their responses does not depend on the scheduler.
+func (c *client) latency(n kafka.Node) time.Duration {
+	return c.Latency + c.Latency*time.Duration(n.ID)/1000
+}
+
+// connection returns the broker of an open connection, or opens one. A timeout closes it.
+func (c *client) connection(n kafka.Node) (*Broker, error) {
+	b := c.connections[n]
+	if b == nil {
+		var err error
+		b, err = c.dial(n)
+		if err != nil {
+			return nil, err
+		}
+	}
+	if b.isFrozen || b.IsCutOff {
+		delete(c.connections, n)
+		return nil, ErrHangs
+	}
+	c.connections[n] = b
+	c.identified[n] = true
+	return b, nil
+}
+
+func (c *client) dial(n kafka.Node) (*Broker, error) {
+	for _, b := range c.Brokers {
+		switch {
+		case n.Addr == bootstrap && b.IsReachable():
+			return b, nil
+		case n.Addr != b.Address():
+		case b.IsReachable():
+			return b, nil
+		case b.isFrozen || b.IsCutOff:
+			return nil, ErrHangs
+		}
+	}
+	return nil, syscall.ECONNREFUSED
+}
+
+// lose closes the connections to a broker whose process has ended.
+func (c *client) lose(b *Broker) {
+	for n, peer := range c.connections {
+		if peer == b {
+			delete(c.connections, n)
+			c.signal(cluster.TriggerLost)
+		}
+	}
+}
+
+// signalDelay is how long a reader needs to learn of a change. It lets the test finish what it does at that instant,
+// so that the order of events does not depend on the scheduler.
+const signalDelay = 3 * time.Millisecond
+
+// signal notifies the reader once of all changes at this instant.
+func (c *client) signal(trigger cluster.Trigger) {
+	if !c.signaled.Equal(time.Now()) {
+		c.signaled = time.Now()
+		time.AfterFunc(signalDelay, func() { c.notify(trigger) })
+	}
+}
+
+func (c *client) Identity(n kafka.Node) kafka.Identity {
+	c.Lock()
+	defer c.Unlock()
+	if !c.identified[n] {
+		return kafka.Identity{}
+	}
+	return c.Cluster.Identity
+}
+
+func (c *client) Probe(ctx context.Context, n kafka.Node) (time.Duration, error) {
+	return request(ctx, c, n, "", func(*Broker) (time.Duration, error) { return c.Latency, nil })
+}
+
+func (c *client) Connect(ctx context.Context, n kafka.Node) error {
+	_, err := roundTrip(ctx, c, n.String(), c.latency(n), func() (*Broker, error) { return c.dial(n) })
+	return err
+}
+
+func (c *client) Retain(nodes []kafka.Node) {
+	c.Lock()
+	defer c.Unlock()
+	maps.DeleteFunc(c.connections, func(n kafka.Node, _ *Broker) bool { return !slices.Contains(nodes, n) })
+}

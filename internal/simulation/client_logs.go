@@ -1,0 +1,113 @@
+package simulation
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/IBM/sarama"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/kafka"
+)
+
+// ledBy returns a partition if a broker can answer requests for it.
+func (c *Cluster) ledBy(b *Broker, topic string, id int32) (*Partition, error) {
+	p := c.Partition(topic, id)
+	switch {
+	case p == nil:
+		return nil, kafka.ErrUnknownTopic
+	case p.Leader != b.ID:
+		return nil, sarama.ErrNotLeaderForPartition
+	case b.DiskOf(p).HasFailed:
+		return nil, sarama.ErrKafkaStorageError
+	default:
+		return p, nil
+	}
+}
+
+func (c *client) ListOffsets(ctx context.Context, n kafka.Node, position kafka.Position, requested map[string][]int32) (kafka.LogOffsets, error) {
+	return request(ctx, c, n, ListOffsets, func(b *Broker) (kafka.LogOffsets, error) {
+		response := kafka.LogOffsets{Offsets: map[string][]cluster.Offset{}}
+		for topic, ids := range requested {
+			response.Offsets[topic] = make([]cluster.Offset, len(ids))
+			for i, id := range ids {
+				p, err := c.ledBy(b, topic, id)
+				if err != nil {
+					response.Errs = append(response.Errs, err)
+					continue
+				}
+				response.Offsets[topic][i] = cluster.OffsetAt(p.offset(position))
+			}
+		}
+		return response, nil
+	})
+}
+
+func (l *Log) offset(position kafka.Position) int64 {
+	switch position {
+	case kafka.Earliest:
+		return l.Start
+	case kafka.LastStable:
+		return l.lastStable()
+	default:
+		return l.End
+	}
+}
+
+func (c *client) OffsetsSince(ctx context.Context, n kafka.Node, requested map[string]map[int32]time.Time) (kafka.Offsets, error) {
+	return request(ctx, c, n, ListTimestamps, func(b *Broker) (kafka.Offsets, error) {
+		response := kafka.Offsets{}
+		for topic, partitions := range requested {
+			for id, since := range partitions {
+				p, err := c.ledBy(b, topic, id)
+				if err != nil {
+					put(response, topic, id, kafka.PartitionOffset{Err: err})
+					continue
+				}
+				put(response, topic, id, p.firstSince(since))
+			}
+		}
+		return response, nil
+	})
+}
+
+// firstSince returns the first message whose timestamp is at least since.
+func (l *Log) firstSince(since time.Time) kafka.PartitionOffset {
+	for offset := l.OffsetSince(since); offset < l.End; offset++ {
+		if at := time.Now().Add(-l.Age(offset)); !at.Before(since) {
+			return kafka.PartitionOffset{Offset: cluster.OffsetAt(offset), At: at}
+		}
+	}
+	return kafka.PartitionOffset{}
+}
+
+func (c *client) LogDirs(ctx context.Context, n kafka.Node) ([]cluster.LogDir, error) {
+	return request(ctx, c, n, DescribeLogDirs, func(b *Broker) (dirs []cluster.LogDir, err error) {
+		for i, d := range b.Disks {
+			dir := cluster.LogDir{Path: fmt.Sprint("/data", i), Failed: d.HasFailed}
+			if !d.HasFailed {
+				c.addLogs(&dir, b, d)
+			}
+			dirs = append(dirs, dir)
+		}
+		return dirs, nil
+	})
+}
+
+// addLogs adds the replicas on a disk to its description. From Kafka 3.3 on, that has the size of the volume, too.
+func (c *Cluster) addLogs(dir *cluster.LogDir, b *Broker, d *Disk) {
+	dir.Logs = map[string]cluster.TopicLogs{}
+	for p := range c.Partitions() {
+		if slices.Contains(p.Replicas, b.ID) && b.DiskOf(p) == d {
+			logs := dir.Logs[p.Topic.Name]
+			logs.Add(cluster.TopicLogs{Replicas: 1, Bytes: p.Bytes(), Largest: p.ID, LargestBytes: p.Bytes()})
+			dir.Logs[p.Topic.Name] = logs
+		}
+	}
+	if !cluster.OlderRelease(c.Identity.Release, "3.3") {
+		dir.Total = d.Size
+		dir.Usable = max(d.Size-dir.Size(), 0)
+	}
+}

@@ -1,0 +1,258 @@
+package simulation
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/kafka"
+)
+
+const (
+	clusterID = "simulated"
+	// firstController is the node ID of the first KRaft controller.
+	firstController = 3000
+)
+
+func (c *client) Metadata(ctx context.Context, n kafka.Node) (*kafka.Metadata, error) {
+	return request(ctx, c, n, Metadata, func(*Broker) (*kafka.Metadata, error) {
+		m := &kafka.Metadata{
+			Brokers:       map[int32]*cluster.Registration{},
+			ClusterID:     clusterID,
+			Controller:    c.controller,
+			TopicMetadata: c.topicMetadata(c.describePartition),
+		}
+		m.TopicMetadata.OfflineReplicasKnown = true
+		for _, b := range c.Brokers {
+			if b.IsRegistered {
+				m.Brokers[b.ID] = b.registration()
+			}
+		}
+		return m, nil
+	})
+}
+
+func (b *Broker) registration() *cluster.Registration {
+	return &cluster.Registration{
+		ID:        b.ID,
+		Rack:      b.Rack,
+		Fenced:    !b.IsRegistered,
+		Endpoints: []cluster.Endpoint{{Host: b.host(), Port: port}},
+	}
+}
+
+func (c *Cluster) topicMetadata(describe func(*Partition) cluster.Partition) *cluster.TopicMetadata {
+	m := &cluster.TopicMetadata{}
+	for _, t := range c.sortedTopics() {
+		topic := cluster.Topic{Name: t.Name, Partitions: make([]cluster.Partition, 0, len(t.Partitions))}
+		if c.Identity.DescribesCluster {
+			topic.ID = fmt.Sprint("id", t.id)
+		}
+		for _, p := range t.Partitions {
+			topic.Partitions = append(topic.Partitions, describe(p))
+		}
+		m.Topics = append(m.Topics, topic)
+	}
+	return m
+}
+
+// state returns what both brokers and ZooKeeper know about a partition.
+func (p *Partition) state() cluster.Partition {
+	return cluster.Partition{
+		ID:          p.ID,
+		State:       cluster.StateRecorded,
+		Replicas:    p.Replicas,
+		Leader:      p.Leader,
+		ISR:         p.ISR,
+		LeaderEpoch: p.epoch,
+		Version:     cluster.NoVersion,
+	}
+}
+
+// describePartition returns a partition as in the metadata of a broker. With eligible leader replicas, the ISR of an
+// offline partition is empty.
+func (c *Cluster) describePartition(p *Partition) cluster.Partition {
+	described := p.state()
+	for _, replica := range p.Replicas {
+		if !c.IsOnline(p, replica) {
+			described.Offline = append(described.Offline, replica)
+		}
+	}
+	if c.Identity.EligibleLeaders && p.Leader == cluster.NoLeader {
+		described.ISR = nil
+	}
+	return described
+}
+
+func (c *client) EligibleLeaders(ctx context.Context, n kafka.Node, topics []string) ([]kafka.EligibleLeaders, error) {
+	return request(ctx, c, n, "", func(*Broker) (all []kafka.EligibleLeaders, err error) {
+		for p := range c.Partitions() {
+			if p.Leader == cluster.NoLeader && slices.Contains(topics, p.Topic.Name) {
+				all = append(all, kafka.EligibleLeaders{PartitionName: p.name(), LeaderEpoch: p.epoch, Replicas: p.ISR})
+			}
+		}
+		return all, nil
+	})
+}
+
+func (p *Partition) name() cluster.PartitionName {
+	return cluster.PartitionName{Topic: p.Topic.Name, Partition: p.ID}
+}
+
+func (c *client) Features(ctx context.Context, n kafka.Node) (map[string]cluster.Feature, error) {
+	return request(ctx, c, n, "", func(*Broker) (map[string]cluster.Feature, error) {
+		return map[string]cluster.Feature{"eligible.leader.replicas.version": {Finalized: 1}}, nil
+	})
+}
+
+func (c *client) DescribeCluster(ctx context.Context, n kafka.Node) (*kafka.ClusterDescription, error) {
+	return request(ctx, c, n, DescribeCluster, func(*Broker) (*kafka.ClusterDescription, error) {
+		d := &kafka.ClusterDescription{Brokers: map[int32]*cluster.Registration{}}
+		for _, b := range c.Brokers {
+			if len(b.Registrations) > 0 {
+				d.Brokers[b.ID] = b.registration()
+			}
+		}
+		return d, nil
+	})
+}
+
+// reachController returns nil if a broker is the controller, or can forward a request to it.
+func (c *Cluster) reachController(b *Broker) error {
+	switch {
+	case c.UsesZooKeeper() && b.ID != c.controller:
+		return kafka.ErrNotController
+	case !c.HasQuorum():
+		return ErrHangs
+	default:
+		return nil
+	}
+}
+
+func (c *client) Reassignments(ctx context.Context, n kafka.Node) (kafka.Moves, error) {
+	return request(ctx, c, n, Reassignments, func(b *Broker) (kafka.Moves, error) {
+		moves := kafka.Moves{}
+		for p := range c.Partitions() {
+			if p.IsMoving() {
+				put(moves, p.Topic.Name, p.ID, p.Adding)
+			}
+		}
+		return moves, c.reachController(b)
+	})
+}
+
+// put sets the value of a partition.
+func put[V any](byTopic map[string]map[int32]V, topic string, partition int32, value V) {
+	if byTopic[topic] == nil {
+		byTopic[topic] = map[int32]V{}
+	}
+	byTopic[topic][partition] = value
+}
+
+func (c *client) Quorum(ctx context.Context, n kafka.Node) (*cluster.Quorum, error) {
+	return request(ctx, c, n, DescribeQuorum, func(b *Broker) (*cluster.Quorum, error) {
+		q := &cluster.Quorum{Leader: firstController + int32(c.leader)}
+		for i, v := range c.Voters {
+			voter := cluster.QuorumReplica{ID: firstController + int32(i), LogEnd: cluster.OffsetAt(0), Behind: cluster.AgeOf(0)}
+			if !v.Runs() {
+				voter.Behind = cluster.AgeOf(time.Since(v.Stopped))
+			}
+			q.Voters = append(q.Voters, voter)
+		}
+		return q, c.reachController(b)
+	})
+}
+
+func (c *client) ElectPreferred(
+	ctx context.Context,
+	n kafka.Node,
+	requested map[string][]int32,
+	confirm func() error,
+) (map[string]map[int32]error, error) {
+	if err := confirm(); err != nil {
+		return nil, err
+	}
+	c.noteElection()
+	return request(ctx, c, n, ElectLeaders, func(b *Broker) (map[string]map[int32]error, error) {
+		if err := c.reachController(b); err != nil {
+			return nil, err
+		}
+		return c.elect(requested), nil
+	})
+}
+
+func (c *Cluster) noteElection() {
+	c.Lock()
+	defer c.Unlock()
+	c.ElectionRequested = time.Now()
+}
+
+// elect holds the elections that a client requests.
+func (c *Cluster) elect(requested map[string][]int32) map[string]map[int32]error {
+	results := map[string]map[int32]error{}
+	for topic, ids := range requested {
+		for _, id := range ids {
+			put(results, topic, id, c.electOne(c.Partition(topic, id)))
+		}
+	}
+	return results
+}
+
+func (c *Cluster) electOne(p *Partition) error {
+	if p == nil {
+		return kafka.ErrUnknownTopic
+	}
+	if p.Leader == p.Replicas[0] {
+		return kafka.ErrElectionNotNeeded
+	}
+	if !c.ElectPreferred(p) {
+		return kafka.ErrPreferredNotAvailable
+	}
+	return nil
+}
+
+func (c *client) BrokerConfig(ctx context.Context, n kafka.Node, name string) (string, error) {
+	return request(ctx, c, n, DescribeConfigs, func(*Broker) (string, error) {
+		settings := map[string]string{
+			"offsets.retention.minutes":    fmt.Sprint(int(c.OffsetsRetention.Minutes())),
+			"auto.leader.rebalance.enable": "false",
+			"process.roles":                "broker",
+		}
+		return settings[name], nil
+	})
+}
+
+func (c *client) TopicConfigs(
+	ctx context.Context,
+	n kafka.Node,
+	topics []string,
+	_ ...string,
+) (map[string]map[string]string, map[string]error, error) {
+	settings, err := request(ctx, c, n, DescribeConfigs, func(*Broker) (map[string]map[string]string, error) {
+		return c.topicSettings(topics), nil
+	})
+	return settings, nil, err
+}
+
+func (c *Cluster) topicSettings(topics []string) map[string]map[string]string {
+	all := map[string]map[string]string{}
+	for _, name := range topics {
+		t := c.Topics[name]
+		if t == nil {
+			continue
+		}
+		all[name] = map[string]string{
+			"min.insync.replicas":   fmt.Sprint(t.MinISR),
+			"cleanup.policy":        "delete",
+			"retention.ms":          "-1",
+			"retention.bytes":       "-1",
+			"remote.storage.enable": "false",
+		}
+		if t.Retention > 0 {
+			all[name]["retention.ms"] = fmt.Sprint(t.Retention.Milliseconds())
+		}
+	}
+	return all
+}

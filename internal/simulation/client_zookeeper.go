@@ -1,0 +1,185 @@
+package simulation
+
+import (
+	"context"
+	"syscall"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/zookeeper"
+)
+
+// zooKeeperServers are the addresses of the voters.
+var zooKeeperServers = []string{"zk0:2181", "zk1:2181", "zk2:2181"}
+
+// zooKeeperClient has the session of one reader.
+type zooKeeperClient struct{ client *client }
+
+// fireWatches notifies the readers that watch znodes.
+func (c *Cluster) fireWatches() {
+	for _, client := range c.clients {
+		if client.hasWatches {
+			client.signal(cluster.TriggerWatch)
+		}
+	}
+}
+
+// znodeRequest sends a request in the session, which needs a quorum.
+func znodeRequest[T any](ctx context.Context, z zooKeeperClient, kind Request, answer func(*Cluster) T) (T, error) {
+	c := z.client.Cluster
+	return roundTrip(ctx, z.client, "ZooKeeper", c.Latency, func() (none T, err error) {
+		if !c.HasQuorum() {
+			return none, syscall.ECONNREFUSED
+		}
+		if failure, fails := c.Failures[kind]; fails {
+			return none, failure.Err
+		}
+		return answer(c), nil
+	})
+}
+
+func (z zooKeeperClient) Read(context.Context) (*cluster.Ensemble, []cluster.Fault) {
+	c := z.client.Cluster
+	c.Lock()
+	defer c.Unlock()
+	e := &cluster.Ensemble{}
+	var faults []cluster.Fault
+	for i, v := range c.Voters {
+		s := cluster.Server{Name: zooKeeperServers[i], Address: zooKeeperServers[i], Mode: cluster.ModeFollower, Status: cluster.ServerOK}
+		switch {
+		case !v.Runs():
+			s.Mode = cluster.ModeUnreachable
+			s.Status = cluster.ServerRefused
+			s.Err = syscall.ECONNREFUSED
+			faults = append(faults, cluster.Fault{Target: s.Name, Reason: string(s.Status), Err: s.Err})
+		case !c.HasQuorum():
+			s.Mode = cluster.ModeNotServing
+			s.Status = cluster.ServerNotServing
+		case i == c.leader:
+			s.Mode = cluster.ModeLeader
+		}
+		e.Servers = append(e.Servers, s)
+	}
+	return e, faults
+}
+
+func (z zooKeeperClient) Members(ctx context.Context) ([]cluster.Member, error) {
+	return znodeRequest(ctx, z, "", func(*Cluster) []cluster.Member { return nil })
+}
+
+func (z zooKeeperClient) Brokers(ctx context.Context) (*zookeeper.Brokers, error) {
+	return znodeRequest(ctx, z, BrokerZnodes, func(c *Cluster) *zookeeper.Brokers {
+		z.client.hasWatches = true
+		brokers := &zookeeper.Brokers{Registrations: map[int32]*cluster.Registration{}, Controller: c.controllerZnode()}
+		for _, b := range c.Brokers {
+			if b.IsRegistered {
+				brokers.Registrations[b.ID] = c.brokerZnode(b)
+			}
+		}
+		if c.Identity.SupportsAPIVersions {
+			brokers.ClusterID = clusterID
+		}
+		return brokers
+	})
+}
+
+func (c *Cluster) controllerZnode() cluster.Result[cluster.Controller] {
+	if !c.Brokers[c.controller].IsRegistered {
+		return cluster.NewResult(cluster.Controller{})
+	}
+	return cluster.NewResult(cluster.Controller{ID: c.controller, Exists: true, Named: true})
+}
+
+func (c *Cluster) brokerZnode(b *Broker) *cluster.Registration {
+	r := b.registration()
+	r.Endpoints[0].Listener = "PLAINTEXT"
+	r.Endpoints[0].Protocol = "PLAINTEXT"
+	r.Registered = b.Registrations[len(b.Registrations)-1]
+	r.Session = int64(len(b.Registrations))
+	r.Version = 5
+	if !c.Identity.SupportsAPIVersions {
+		r.Version = 2
+		r.Rack = ""
+	}
+	return r
+}
+
+func (z zooKeeperClient) Topics(ctx context.Context, brokers *zookeeper.Brokers, metadata *cluster.TopicMetadata) (zookeeper.Topics, error) {
+	return znodeRequest(ctx, z, TopicZnodes, func(c *Cluster) zookeeper.Topics {
+		if metadata == nil {
+			metadata = c.topicZnodes()
+		}
+		metadata.DeletionsKnown = true
+		return zookeeper.Topics{
+			Metadata:       metadata,
+			Controller:     c.controllerZnode(),
+			BrokersChanged: c.haveChanged(brokers),
+			Reassignments:  cluster.NewResult(c.reassignmentsZnode()),
+		}
+	})
+}
+
+// haveChanged reports whether a broker has registered or left since the brokers were read.
+func (c *Cluster) haveChanged(brokers *zookeeper.Brokers) bool {
+	for _, b := range c.Brokers {
+		read, wasRegistered := brokers.Registrations[b.ID]
+		if wasRegistered != b.IsRegistered {
+			return true
+		}
+		if wasRegistered && read.Session != int64(len(b.Registrations)) {
+			return true
+		}
+	}
+	return false
+}
+
+// topicZnodes returns the topics as ZooKeeper has them. From Kafka 2.4 on, they show what is being moved.
+func (c *Cluster) topicZnodes() *cluster.TopicMetadata {
+	metadata := c.topicMetadata(func(p *Partition) cluster.Partition {
+		described := p.state()
+		described.Version = p.version
+		if c.Identity.Reassignments {
+			described.Reassigning = p.IsMoving()
+			described.Adding = p.Adding
+		}
+		return described
+	})
+	for i := range metadata.Topics {
+		described := &metadata.Topics[i]
+		described.Created = c.Topics[described.Name].id
+		described.CreatedAt = c.Topics[described.Name].created
+	}
+	return metadata
+}
+
+func (c *Cluster) reassignmentsZnode() cluster.Reassignments {
+	requested := cluster.Reassignments{}
+	for p := range c.Partitions() {
+		if p.IsMoving() && !c.Identity.Reassignments {
+			requested[p.name()] = p.target
+		}
+	}
+	return requested
+}
+
+func (z zooKeeperClient) TopicConfigs(ctx context.Context, topics []string) (map[string]map[string]string, []cluster.Fault, error) {
+	settings, err := znodeRequest(ctx, z, "", func(c *Cluster) map[string]map[string]string { return c.topicSettings(topics) })
+	return settings, nil, err
+}
+
+func (z zooKeeperClient) PendingElection(ctx context.Context) (time.Time, error) {
+	return znodeRequest(ctx, z, "", func(*Cluster) time.Time { return time.Time{} })
+}
+
+func (z zooKeeperClient) ElectPreferred(ctx context.Context, requested map[string][]int32) (map[string][]int32, error) {
+	z.client.noteElection()
+	return znodeRequest(ctx, z, ElectLeaders, func(c *Cluster) map[string][]int32 {
+		c.elect(requested)
+		return requested
+	})
+}
+
+func (z zooKeeperClient) OldGroups(ctx context.Context, _ func(string) bool) (zookeeper.OldGroups, []cluster.Fault, error) {
+	groups, err := znodeRequest(ctx, z, ConsumerZnodes, func(*Cluster) zookeeper.OldGroups { return zookeeper.OldGroups{} })
+	return groups, nil, err
+}

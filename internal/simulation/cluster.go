@@ -1,0 +1,92 @@
+// Package simulation is a model of a Kafka cluster for tests with a fake clock. It has brokers with disks, a quorum,
+// topics and consumer groups, and answers the requests of a [poll.Reader].
+//
+// Nothing happens by itself: a test changes the cluster, lets time pass, and calls [Cluster.Advance].
+package simulation
+
+import (
+	"sync"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/kafka"
+)
+
+// Releases contains what the brokers of each simulated release support.
+var Releases = map[string]kafka.Identity{
+	"0.9": {Release: "0.9", Mode: cluster.ModeZooKeeper},
+	"2.8": {
+		Release: "2.8", Mode: cluster.ModeZooKeeper, SupportsAPIVersions: true,
+		EmptyGroups: true, AllOffsets: true, Timestamps: true, StableOffsets: true, NamesController: true,
+		HasAssignment: true, Configs: true, LogDirs: true, Reassignments: true, DescribesCluster: true, ElectLeaders: true,
+	},
+	"4.4": {
+		Release: "4.4", Mode: cluster.ModeKRaft, SupportsAPIVersions: true,
+		EmptyGroups: true, AllOffsets: true, Timestamps: true, StableOffsets: true, NamesController: true,
+		HasAssignment: true, Configs: true, LogDirs: true, Reassignments: true, DescribesCluster: true, ElectLeaders: true,
+		BatchOffsets: true, Quorum: true, EligibleLeaders: true,
+	},
+}
+
+// Cluster is a simulated cluster. Requests lock it. A test must do so, too, if evenkeel polls in the background.
+type Cluster struct {
+	sync.Mutex
+
+	Identity kafka.Identity
+	// Brokers are in the order of their IDs, which start at 0.
+	Brokers []*Broker
+	// Voters are the ZooKeeper servers or the KRaft controllers.
+	Voters []*Voter
+	Topics map[string]*Topic
+	Groups map[string]*Group
+
+	// OffsetsRetention is how long the offsets of an inactive group are kept.
+	OffsetsRetention time.Duration
+	// Latency is how long a response takes. The cluster may change meanwhile.
+	Latency  time.Duration
+	Failures map[Request]Failure
+	// ElectionRequested is when a client last tried to elect leaders.
+	ElectionRequested time.Time
+
+	advanced time.Time
+	// controller is the broker that is the controller with ZooKeeper, and leader the voter that leads.
+	controller int32
+	leader     int
+	// createdTopics counts the topics, which gives each its ID.
+	createdTopics int64
+	clients       []*client
+}
+
+// New returns a healthy cluster with three brokers, three voters and the offsets topic.
+func New(identity kafka.Identity) *Cluster {
+	c := &Cluster{
+		Identity:         identity,
+		Voters:           []*Voter{{}, {}, {}},
+		Topics:           map[string]*Topic{},
+		Groups:           map[string]*Group{},
+		OffsetsRetention: 7 * 24 * time.Hour,
+		Failures:         map[Request]Failure{},
+		advanced:         time.Now(),
+	}
+	for range 3 {
+		c.AddBroker()
+	}
+	c.CreateTopic(cluster.OffsetsTopic, 3, 3)
+	return c
+}
+
+// Advance lets the controller, the producers and the consumers do what they would have done since the last call.
+func (c *Cluster) Advance() {
+	c.control()
+	for p := range c.Partitions() {
+		c.produce(p)
+	}
+	for _, g := range c.Groups {
+		c.consume(g)
+		c.expireOffsets(g)
+	}
+	c.advanced = time.Now()
+}
+
+// UsesZooKeeper reports whether the voters are ZooKeeper servers.
+func (c *Cluster) UsesZooKeeper() bool { return c.Identity.Mode == cluster.ModeZooKeeper }

@@ -1,0 +1,225 @@
+package simulation
+
+import (
+	"slices"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+)
+
+const (
+	// catchUpTime is how long the replicas of a broker need to join the ISRs after it has registered.
+	catchUpTime = 30 * time.Second
+	// copyTime is how long a reassignment needs to copy a partition.
+	copyTime = 3 * time.Minute
+)
+
+// Voter is a ZooKeeper server or a KRaft controller.
+type Voter struct {
+	// Stopped is when it was stopped. It is zero while the voter runs.
+	Stopped time.Time
+}
+
+// Runs reports whether the voter runs.
+func (v *Voter) Runs() bool { return v.Stopped.IsZero() }
+
+// StopVoter stops a voter.
+func (c *Cluster) StopVoter(v *Voter) {
+	if v.Runs() {
+		v.Stopped = time.Now()
+	}
+	c.control()
+	c.fireWatches()
+}
+
+// StartVoter starts a voter.
+func (c *Cluster) StartVoter(v *Voter) {
+	v.Stopped = time.Time{}
+	c.control()
+}
+
+// HasQuorum reports whether most voters run. Otherwise the metadata of the cluster stays as it is.
+func (c *Cluster) HasQuorum() bool {
+	running := 0
+	for _, v := range c.Voters {
+		if v.Runs() {
+			running++
+		}
+	}
+	return 2*running > len(c.Voters)
+}
+
+// HasController reports whether a controller is active. With ZooKeeper, that is one of the brokers.
+func (c *Cluster) HasController() bool {
+	if c.UsesZooKeeper() {
+		return c.HasQuorum() && c.Brokers[c.controller].Serves()
+	}
+	return c.HasQuorum()
+}
+
+// control does what the quorum, the controller and the leaders do. It never elects a leader from outside the ISR.
+func (c *Cluster) control() {
+	if !c.HasQuorum() {
+		return
+	}
+	if !c.Voters[c.leader].Runs() {
+		c.leader = slices.IndexFunc(c.Voters, (*Voter).Runs)
+	}
+	c.expireSessions()
+	c.updatePartitions()
+	c.registerBrokers()
+	c.updatePartitions()
+}
+
+func (c *Cluster) expireSessions() {
+	for _, b := range c.Brokers {
+		if b.IsRegistered && !b.Serves() {
+			b.IsRegistered = false
+			c.fireWatches()
+		}
+	}
+}
+
+// registerBrokers registers the brokers that run. One of them becomes the controller if there is none.
+func (c *Cluster) registerBrokers() {
+	for _, b := range c.Brokers {
+		if !b.IsRegistered && !b.isStopped && !b.isFrozen {
+			b.IsRegistered = true
+			b.session = b.starts
+			b.Registrations = append(b.Registrations, time.Now())
+			c.fireWatches()
+		}
+		if b.IsRegistered && !c.Brokers[c.controller].IsRegistered {
+			c.controller = b.ID
+		}
+	}
+}
+
+func (c *Cluster) updatePartitions() {
+	for p := range c.Partitions() {
+		c.finishReassignment(p)
+		c.setLeader(p, c.chooseLeader(p))
+		c.updateISR(p)
+	}
+}
+
+// IsOnline reports whether a replica is on a registered broker, and on a disk that works.
+func (c *Cluster) IsOnline(p *Partition, replica int32) bool {
+	b := c.Brokers[replica]
+	return b.IsRegistered && !b.DiskOf(p).HasFailed
+}
+
+func (c *Cluster) canLead(p *Partition, replica int32) bool {
+	return slices.Contains(p.ISR, replica) && c.IsOnline(p, replica)
+}
+
+// chooseLeader returns the current leader if it can go on, and otherwise the first replica that can lead.
+func (c *Cluster) chooseLeader(p *Partition) int32 {
+	if c.canLead(p, p.Leader) {
+		return p.Leader
+	}
+	for _, replica := range p.Replicas {
+		if c.canLead(p, replica) {
+			return replica
+		}
+	}
+	return cluster.NoLeader
+}
+
+func (c *Cluster) setLeader(p *Partition, leader int32) {
+	if leader == p.Leader {
+		return
+	}
+	p.Leader = leader
+	p.elected = time.Now()
+	p.epoch++
+	p.version++
+	c.fireWatches()
+}
+
+// updateISR sets the ISR. A partition without a leader keeps its last one, from which the next leader comes.
+func (c *Cluster) updateISR(p *Partition) {
+	if p.Leader == cluster.NoLeader {
+		return
+	}
+	isr := slices.DeleteFunc(slices.Clone(p.Replicas), func(replica int32) bool { return !c.isInSync(p, replica) })
+	if slices.Equal(isr, p.ISR) {
+		return
+	}
+	for _, replica := range p.ISR {
+		b := c.Brokers[replica]
+		if !slices.Contains(isr, replica) && !slices.ContainsFunc(b.ISRExits, time.Now().Equal) {
+			b.ISRExits = append(b.ISRExits, time.Now())
+		}
+	}
+	p.ISR = isr
+	p.version++
+	c.fireWatches()
+}
+
+func (c *Cluster) isInSync(p *Partition, replica int32) bool {
+	b := c.Brokers[replica]
+	switch {
+	case replica == p.Leader:
+		return true
+	case b.Lags || !c.IsOnline(p, replica):
+		return false
+	case slices.Contains(p.ISR, replica):
+		return true
+	case slices.Contains(p.Adding, replica):
+		return time.Since(p.moved) >= copyTime
+	default:
+		return time.Since(b.Registrations[len(b.Registrations)-1]) >= catchUpTime
+	}
+}
+
+// Reassign starts to move a partition to other brokers.
+func (c *Cluster) Reassign(p *Partition, target []int32) {
+	if !c.HasController() || p.IsMoving() || len(target) == 0 {
+		return
+	}
+	p.Adding = slices.DeleteFunc(slices.Clone(target), func(id int32) bool { return slices.Contains(p.Replicas, id) })
+	p.Replicas = slices.Concat(p.Replicas, p.Adding)
+	p.target = target
+	p.moved = time.Now()
+	c.fireWatches()
+}
+
+// finishReassignment removes the old replicas when all new ones are in sync.
+func (c *Cluster) finishReassignment(p *Partition) {
+	isBehind := func(replica int32) bool { return !slices.Contains(p.ISR, replica) }
+	canLead := func(replica int32) bool { return c.canLead(p, replica) }
+	if slices.ContainsFunc(p.Adding, isBehind) || !slices.ContainsFunc(p.target, canLead) {
+		return
+	}
+	p.Replicas = p.target
+	p.ISR = slices.DeleteFunc(slices.Clone(p.target), isBehind)
+	p.target = nil
+	p.Adding = nil
+	p.epoch++
+	p.version++
+	c.fireWatches()
+}
+
+// ElectPreferred makes the first replica of a partition its leader. It reports whether that replica can lead.
+func (c *Cluster) ElectPreferred(p *Partition) bool {
+	if !c.HasController() || !c.canLead(p, p.Replicas[0]) {
+		return false
+	}
+	c.setLeader(p, p.Replicas[0])
+	return true
+}
+
+// ElectUnclean gives a partition without a leader one from outside the ISR, which lacks the last messages. It reports
+// whether there is such a replica.
+func (c *Cluster) ElectUnclean(p *Partition) bool {
+	const missingMessages = 100
+	i := slices.IndexFunc(p.Replicas, func(replica int32) bool { return c.IsOnline(p, replica) })
+	if !c.HasController() || p.Leader != cluster.NoLeader || i < 0 {
+		return false
+	}
+	p.ISR = []int32{p.Replicas[i]}
+	p.truncate(max(p.End-missingMessages, p.Start))
+	c.setLeader(p, p.Replicas[i])
+	return true
+}

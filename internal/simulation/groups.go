@@ -1,0 +1,130 @@
+package simulation
+
+import (
+	"math"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/kafka"
+)
+
+const (
+	// Unlimited is the speed of a group that reads everything at once.
+	Unlimited = math.MaxInt32
+	// emptyGroupTime is how long Kafka keeps a group without members and offsets.
+	emptyGroupTime = 10 * time.Minute
+	// loadTime is how long a new coordinator needs to load its groups.
+	loadTime = 20 * time.Second
+)
+
+// Group is a group with the application that uses it.
+type Group struct {
+	Name     string
+	Protocol string
+	// Topics are those that the application subscribes to.
+	Topics  []string
+	Members int
+	// Speed is how many messages of each partition the application reads in a second. It commits nothing if that is
+	// 0, and needs no members to commit.
+	Speed float64
+	// IsRebalancing is true if the members never get their partitions.
+	IsRebalancing bool
+	// Commits contains the committed offsets by topic and partition.
+	Commits map[string]map[int32]int64
+
+	// Skipped is when the application last continued at the start of a log, because its messages were deleted.
+	Skipped time.Time
+
+	// active is when the group last had members or committed. It is zero once Kafka has deleted the group.
+	active time.Time
+}
+
+// AddGroup starts an application with one member, which reads everything.
+func (c *Cluster) AddGroup(name string, topics ...string) *Group {
+	g := &Group{
+		Name:     name,
+		Protocol: "consumer",
+		Topics:   topics,
+		Members:  1,
+		Speed:    Unlimited,
+		Commits:  map[string]map[int32]int64{},
+	}
+	c.Groups[name] = g
+	return g
+}
+
+// Run sets what the application does.
+func (g *Group) Run(members int, speed float64) {
+	g.Members = members
+	g.Speed = speed
+	g.IsRebalancing = false
+}
+
+// Delete stops the application and deletes its group. Run creates it again.
+func (g *Group) Delete() {
+	g.Run(0, 0)
+	clear(g.Commits)
+	g.active = time.Time{}
+}
+
+// Exists reports whether Kafka knows the group.
+func (g *Group) Exists() bool {
+	return g.Members > 0 || len(g.Commits) > 0 || !g.active.IsZero()
+}
+
+// Commit sets the committed offset of a partition.
+func (g *Group) Commit(p *Partition, offset int64) {
+	if g.Commits[p.Topic.Name] == nil {
+		g.Commits[p.Topic.Name] = map[int32]int64{}
+	}
+	g.Commits[p.Topic.Name][p.ID] = offset
+	g.active = time.Now()
+}
+
+// Subscribed returns the partitions of the topics that the application subscribes to.
+func (c *Cluster) Subscribed(g *Group) (partitions []*Partition) {
+	for _, name := range g.Topics {
+		if t := c.Topics[name]; t != nil {
+			partitions = append(partitions, t.Partitions...)
+		}
+	}
+	return partitions
+}
+
+// OffsetsPartition returns the partition that stores the offsets of a group. Its leader is the coordinator.
+func (c *Cluster) OffsetsPartition(group string) *Partition {
+	partitions := c.Topics[cluster.OffsetsTopic].Partitions
+	return partitions[kafka.CoordinatorPartition(group, int32(len(partitions)))]
+}
+
+// consume lets the application read and commit. It starts at the start of the log, and continues at the end if its
+// offset is beyond.
+func (c *Cluster) consume(g *Group) {
+	if g.Speed == 0 || g.IsRebalancing || !c.HasLeader(c.OffsetsPartition(g.Name)) {
+		return
+	}
+	most := int64(g.Speed * time.Since(c.advanced).Seconds())
+	for _, p := range c.Subscribed(g) {
+		if !c.HasLeader(p) {
+			continue
+		}
+		committed := g.Commits[p.Topic.Name][p.ID]
+		if committed < p.Start {
+			g.Skipped = time.Now()
+		}
+		position := min(max(committed, p.Start), p.End)
+		g.Commit(p, max(position, min(position+most, p.readableEnd())))
+	}
+}
+
+func (c *Cluster) expireOffsets(g *Group) {
+	if g.Members > 0 {
+		g.active = time.Now()
+	}
+	if time.Since(g.active) >= c.OffsetsRetention {
+		clear(g.Commits)
+	}
+	if len(g.Commits) == 0 && time.Since(g.active) >= emptyGroupTime {
+		g.active = time.Time{}
+	}
+}

@@ -1,0 +1,189 @@
+package simulation
+
+import (
+	"iter"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+)
+
+// TransactionsTopic exists from the first transaction on.
+const TransactionsTopic = "__transaction_state"
+
+// Topic is a topic with its producers.
+type Topic struct {
+	Name       string
+	Partitions []*Partition
+	// Rate is how many messages each partition gets in a second.
+	Rate   float64
+	MinISR int
+	// Retention is 0 if messages are kept for ever.
+	Retention time.Duration
+
+	id      int64
+	created time.Time
+}
+
+// Partition is a partition of a topic. Responses share its slices, so they are replaced and never changed.
+type Partition struct {
+	Topic    *Topic
+	ID       int32
+	Leader   int32
+	Replicas []int32
+	ISR      []int32
+	// Adding contains the new replicas of a reassignment.
+	Adding []int32
+	Log
+
+	// target contains the replicas after the reassignment that started at moved.
+	target  []int32
+	moved   time.Time
+	elected time.Time
+	epoch   int32
+	version int32
+	// due is the part of the next message that the rate has added up to.
+	due float64
+}
+
+// IsMoving reports whether the partition is being reassigned.
+func (p *Partition) IsMoving() bool { return p.target != nil }
+
+// Partitions returns all partitions, sorted by topic and ID.
+func (c *Cluster) Partitions() iter.Seq[*Partition] {
+	return func(yield func(*Partition) bool) {
+		for _, t := range c.sortedTopics() {
+			for _, p := range t.Partitions {
+				if !yield(p) {
+					return
+				}
+			}
+		}
+	}
+}
+
+func (c *Cluster) sortedTopics() []*Topic {
+	topics := make([]*Topic, 0, len(c.Topics))
+	for _, name := range slices.Sorted(maps.Keys(c.Topics)) {
+		topics = append(topics, c.Topics[name])
+	}
+	return topics
+}
+
+// Partition returns a partition, or nil if it does not exist.
+func (c *Cluster) Partition(topic string, id int32) *Partition {
+	t := c.Topics[topic]
+	if t == nil || int(id) >= len(t.Partitions) {
+		return nil
+	}
+	return t.Partitions[id]
+}
+
+// Place returns registered brokers for the replicas of a partition, starting with the one at an index. Neighbors are
+// in different racks. It returns nil if there are too few.
+func (c *Cluster) Place(first, replicas int) (ids []int32) {
+	for i := range c.Brokers {
+		b := c.Brokers[(first+i)%len(c.Brokers)]
+		if b.IsRegistered {
+			ids = append(ids, b.ID)
+		}
+		if len(ids) == replicas {
+			return ids
+		}
+	}
+	return nil
+}
+
+// CreateTopic creates a topic without producers. It returns nil if Kafka would refuse that.
+func (c *Cluster) CreateTopic(name string, partitions, replicas int) *Topic {
+	if !c.HasController() || c.Topics[name] != nil || c.Place(0, replicas) == nil {
+		return nil
+	}
+	c.createdTopics++
+	t := &Topic{Name: name, MinISR: 1, id: c.createdTopics, created: time.Now()}
+	c.Topics[name] = t
+	for range partitions {
+		c.addPartition(t, replicas)
+	}
+	return t
+}
+
+// AddPartition adds a partition with as many replicas as the first one, unless Kafka would refuse that.
+func (c *Cluster) AddPartition(t *Topic) {
+	replicas := len(t.Partitions[0].Replicas)
+	if c.HasController() && c.Place(0, replicas) != nil {
+		c.addPartition(t, replicas)
+	}
+}
+
+func (c *Cluster) addPartition(t *Topic, replicas int) {
+	id := len(t.Partitions)
+	brokers := c.Place(id, replicas)
+	t.Partitions = append(t.Partitions, &Partition{Topic: t, ID: int32(id), Leader: brokers[0], Replicas: brokers, ISR: brokers})
+	c.control()
+	c.fireWatches()
+}
+
+// DeleteTopic deletes a topic. Kafka 0.9 keeps the offsets that groups have committed for it.
+func (c *Cluster) DeleteTopic(t *Topic) {
+	if !c.HasController() {
+		return
+	}
+	delete(c.Topics, t.Name)
+	c.fireWatches()
+	if !c.Identity.AllOffsets {
+		return
+	}
+	for _, g := range c.Groups {
+		delete(g.Commits, t.Name)
+	}
+}
+
+// HasLeader reports whether a broker handles the requests for a partition.
+func (c *Cluster) HasLeader(p *Partition) bool {
+	return p.Leader != cluster.NoLeader && c.Brokers[p.Leader].Serves() && c.IsOnline(p, p.Leader)
+}
+
+// IsUnderMinISR reports whether the leader of a partition rejects writes. From Kafka 3.7 on, the minimum is at most
+// the number of replicas.
+func (c *Cluster) IsUnderMinISR(p *Partition) bool {
+	minISR := p.Topic.MinISR
+	if !cluster.OlderRelease(c.Identity.Release, "3.7") {
+		minISR = min(minISR, len(p.Replicas))
+	}
+	return p.Leader != cluster.NoLeader && len(p.ISR) < minISR
+}
+
+// produce appends the messages that are due, and deletes the segments that are too old.
+func (c *Cluster) produce(p *Partition) {
+	if !c.HasLeader(p) {
+		return
+	}
+	if !c.IsUnderMinISR(p) {
+		from := c.advanced
+		if p.Topic.created.After(from) {
+			from = p.Topic.created
+		}
+		p.due += p.Topic.Rate * time.Since(from).Seconds()
+		messages := int64(p.due)
+		p.due -= float64(messages)
+		p.append(messages, from)
+	}
+	if retention := p.Topic.Retention; retention > 0 {
+		segment := max(retention/24, time.Minute)
+		p.Start = p.OffsetSince(time.Now().Add(-retention).Truncate(segment))
+	}
+}
+
+// BeginTransaction writes the records of a transaction to a partition. Consumers wait until it ends.
+func (c *Cluster) BeginTransaction(p *Partition, records int64) {
+	if !c.Identity.StableOffsets || !c.HasLeader(p) || p.transaction.isOpen {
+		return
+	}
+	c.CreateTopic(TransactionsTopic, 1, 3)
+	if c.Topics[TransactionsTopic] != nil {
+		p.transaction = transaction{start: p.End, end: p.End + records, isOpen: true}
+		p.append(records, time.Now())
+	}
+}
