@@ -3,6 +3,7 @@
 # make verify   everything else: over an hour; PARTS="faults alerts" runs some of it
 #
 # make build    bin/evenkeel
+# make simulate SEEDS=1-200  random lives of a simulated cluster
 # make lint     golangci-lint on all code
 # make update   golden files, and what is generated from rules, dashboards and chart
 # make pictures  the dashboards in six states, and those in the documentation; needs Node.js 20
@@ -19,13 +20,14 @@ LDFLAGS := -s -w -X $(VERSIONPKG).Version=$(VERSION) -X $(VERSIONPKG).Revision=$
 STORY ?= on
 FUZZTIME ?= 5s
 SOAK ?= 2h
+SEEDS ?= 1-200
 
 # One set of flags, so that everything is compiled once.
 GOTEST := go test -race -tags cluster -timeout 30m
 GOTESTSUM := go run gotest.tools/gotestsum@v1.13.0 --format pkgname --format-hide-empty-pkg
 ACCEPTANCE := github.com/evenkeel/evenkeel/test/acceptance
 
-.PHONY: bench build check deb demo fuzz lint pictures release-check release-snapshot soak test update verify
+.PHONY: bench build check deb demo fuzz lint pictures release-check release-snapshot simulate soak test update verify
 
 build:
 	CGO_ENABLED=0 go build -trimpath -ldflags '$(LDFLAGS)' -o bin/evenkeel .
@@ -59,6 +61,11 @@ bench:
 	go test -run "^$$" -bench . -benchmem ./test/bench ./internal/kafka ./internal/zookeeper
 	go run ./test/bench/compare
 	go run ./test/bench/scale
+
+simulate:
+	@go test -c -o bin/lives ./test/lives
+	@bin/lives -test.run '^TestSeeds$$' -test.timeout 0 -seeds $(SEEDS) $(if $(TRACE),-trace -shrink 0) | grep --line-buffered -vE '^(PASS|FAIL|--- FAIL)' | tee bin/lives.log
+	@tail -n 1 bin/lives.log | grep -qE '^([0-9]+) of \1 seeds hold$$'
 
 soak:
 	@./scripts/setup.sh test

@@ -27,7 +27,11 @@ func (e *Exporter) serveControl(ctx context.Context) (stop func()) {
 		return func() {} // the socket, if any, belongs to the process that uses the file
 	}
 	path := e.cfg.ControlSocket()
-	listener, err := listenControl(path)
+	listen := listenControl
+	if e.opts.ListenControl != nil {
+		listen = e.opts.ListenControl
+	}
+	listener, err := listen(path)
 	if err != nil {
 		e.log.Warn("Failed to open the control socket: evenkeel pause, resume and exclude cannot reach this process", "path", path, "err", err)
 		e.mu.Lock()

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"iter"
 	"log/slog"
+	"net"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -18,6 +19,7 @@ import (
 	promcollectors "github.com/prometheus/client_golang/prometheus/collectors"
 	versioncollector "github.com/prometheus/client_golang/prometheus/collectors/version"
 
+	"github.com/evenkeel/evenkeel/collectors/poll"
 	"github.com/evenkeel/evenkeel/exporter/alerting"
 	"github.com/evenkeel/evenkeel/exporter/api"
 	"github.com/evenkeel/evenkeel/exporter/page"
@@ -39,6 +41,11 @@ type Options struct {
 	Logger          *slog.Logger
 	// DroppedLogLines returns the number of log lines that were not written; nil: none.
 	DroppedLogLines func() uint64
+
+	// Connector and ListenControl replace the connections to the clusters and the control socket, for tests with a
+	// fake clock. They may be nil.
+	Connector     poll.Connector
+	ListenControl func(path string) (net.Listener, error)
 }
 
 // Exporter monitors the clusters of a configuration.
@@ -138,6 +145,9 @@ func (e *Exporter) newWatchers(cfg *config.Config, old []*watch.Watcher) ([]*wat
 			return nil, err
 		}
 		w.Components = e.components
+		if e.opts.Connector != nil {
+			w.UseConnector(e.opts.Connector)
+		}
 		if before != nil {
 			w.History = before.History
 			if w.Rebalancer != nil && before.Rebalancer != nil {

@@ -6,7 +6,7 @@ cd "$(dirname "$0")/.."
 dir=bin/verify
 mkdir -p "$dir"
 
-offline="vulnerabilities rules months model fuzz deploy dashboards"
+offline="vulnerabilities rules months lives model fuzz deploy dashboards"
 waiting="disks" # a small broker whose disk fills for 25 minutes
 clusters="clients releases groups elections logins page exporter peers probe timing alerts quiet faults"
 
@@ -22,6 +22,7 @@ part() {
 	case $1 in
 	vulnerabilities) ./scripts/vuln.sh ;;
 	months) tests ./collectors/poll '^(TestMonths|TestMemoryOfManyGroups)$' ;;
+	lives) go test -count 1 -timeout 60m -v -run '^TestSeeds$' ./test/lives -seeds 1-1000 -limit 10m ;;
 	rules) tests ./alerts '^Test(Promtool|RulesInPrometheus|CompatValues|AlertmanagerExamples)$' ;;
 	model) tests ./internal/rebalance '^Test(Model|Mutants)$' ;;
 	fuzz) make fuzz ;;
@@ -71,7 +72,7 @@ run() {
 			;;
 		*)
 			echo "$name: failed after $(($(date +%s) - began)) s, see $dir/$name.log"
-			grep -E '^ *--- FAIL|^verify.sh: |_test\.go:[0-9]+: |^panic: |DATA RACE' "$dir/$name.log" | cut -c 1-300 | head -n 20
+			grep -E '^ *--- FAIL|^verify.sh: |^seed [0-9]+ fails|_test\.go:[0-9]+: |^panic: |DATA RACE' "$dir/$name.log" | cut -c 1-300 | head -n 20
 			;;
 		esac
 	done

@@ -105,6 +105,9 @@ func New(cfg config.Cluster, file *state.File, encoder *metrics.Encoder, alerts 
 	return w, nil
 }
 
+// UseConnector lets the watcher poll a simulated cluster. It must be called before Start.
+func (w *Watcher) UseConnector(connect poll.Connector) { w.reader.UseConnector(connect) }
+
 // isActive reports whether this is the instance that runs the elections. In other modes than auto, each one counts.
 func (w *Watcher) isActive() bool {
 	return w.Config.Rebalance.Mode != config.ModeAuto || w.Rebalancer.Status().Leader

@@ -1,0 +1,269 @@
+package lives
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"log/slog"
+	"maps"
+	"net"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing/synctest"
+	"time"
+
+	"github.com/evenkeel/evenkeel/alerts/evaluate"
+	"github.com/evenkeel/evenkeel/exporter"
+	"github.com/evenkeel/evenkeel/exporter/api"
+	"github.com/evenkeel/evenkeel/internal/config"
+)
+
+// nothing is a name that no topic and no group has.
+const nothing = "nothing"
+
+// settings are what people have configured in evenkeel, or ordered it to do.
+type settings struct {
+	interval      time.Duration
+	excludedTopic string
+	excludedGroup string
+	quietGroup    string
+	objective     objective
+	mode          string
+	isPaused      bool
+}
+
+type objective struct {
+	group    string
+	severity string
+	maxLag   time.Duration
+}
+
+func newSettings() *settings {
+	return &settings{
+		interval:      time.Minute,
+		excludedTopic: nothing,
+		excludedGroup: nothing,
+		quietGroup:    nothing,
+		objective:     objective{group: nothing, severity: "warning", maxLag: time.Minute},
+		mode:          "auto",
+	}
+}
+
+// maxLag returns the objective of a group.
+func (s *settings) maxLag(group string) time.Duration {
+	if group == s.objective.group {
+		return s.objective.maxLag
+	}
+	return 15 * time.Minute
+}
+
+const configuration = `
+state_file: %q
+alerts: {evaluate: true}
+clusters:
+  - {name: prod, %s,
+     poll: {interval: %s},
+     topics: {exclude: %s},
+     groups: {exclude: %s, quiet: %s, objectives: [{match: %s, severity: %s, max_lag: %s}]},
+     rebalance: {mode: %q, settle: 5m, lock_path: ""}}
+`
+
+// instance is an evenkeel with its state directory.
+type instance struct {
+	life *life
+	dir  string
+
+	// exporter is nil while the instance is stopped.
+	exporter *exporter.Exporter
+	handler  http.Handler
+	cancel   context.CancelFunc
+	stopped  chan struct{}
+}
+
+func newInstance(l *life) *instance {
+	i := &instance{life: l}
+	i.dir = i.newDirectory()
+	return i
+}
+
+// newDirectory creates a directory, in memory if possible: evenkeel waits for the disk each time that it writes.
+func (i *instance) newDirectory() string {
+	dir, err := os.MkdirTemp("/dev/shm", "evenkeel")
+	if err != nil {
+		return i.life.t.TempDir()
+	}
+	i.life.t.Cleanup(func() { i.must(os.RemoveAll(dir)) })
+	return dir
+}
+
+func (i *instance) must(err error) {
+	if err != nil {
+		i.life.violate("error", "%v", err)
+	}
+}
+
+func (i *instance) stateFile() string { return filepath.Join(i.dir, "state.json") }
+
+// load returns the current configuration. Only one instance elects.
+func (i *instance) load() (*config.Config, error) {
+	s := *i.life.settings
+	if i == i.life.twin {
+		s.mode = "off"
+	}
+	return config.Parse("evenkeel.yml", fmt.Appendf(nil, configuration, i.stateFile(), i.life.Addresses(), s.interval,
+		s.excludedTopic, s.excludedGroup, s.quietGroup, s.objective.group, s.objective.severity, s.objective.maxLag, s.mode))
+}
+
+func (i *instance) isRunning() bool { return i.exporter != nil }
+
+func (i *instance) start() {
+	// The polls must not start at the same instant as the minutes of the cluster.
+	time.Sleep(time.Millisecond)
+	cfg, err := i.load()
+	if err != nil {
+		panic(err)
+	}
+	i.exporter, err = exporter.New(cfg, exporter.Options{
+		Load:            i.load,
+		EnableLifecycle: true,
+		Authenticates:   func() (bool, error) { return true, nil },
+		Logger:          slog.New(&logChecker{instance: i}),
+		Connector:       i.life.Connector(i.onRequest),
+		ListenControl:   func(string) (net.Listener, error) { return make(idleListener), nil },
+	})
+	if err != nil {
+		panic(err)
+	}
+	i.life.truth.restarted = time.Now()
+	i.handler = i.exporter.Handler()
+	ctx, cancel := context.WithCancel(context.Background())
+	i.cancel = cancel
+	i.stopped = make(chan struct{})
+	go func() {
+		defer close(i.stopped)
+		i.exporter.Run(ctx)
+	}()
+	synctest.Wait()
+}
+
+func (i *instance) onRequest() {
+	if i != i.life.evenkeel {
+		return
+	}
+	select {
+	case i.life.requested <- struct{}{}:
+	default:
+	}
+}
+
+func (i *instance) stop() {
+	if i.isRunning() {
+		i.cancel()
+		<-i.stopped
+		i.exporter = nil
+	}
+}
+
+func (i *instance) restart() {
+	i.stop()
+	i.start()
+}
+
+// killAndStart starts evenkeel again from what is on its disk now.
+func (i *instance) killAndStart() {
+	synctest.Wait()
+	dir := i.newDirectory()
+	i.must(os.CopyFS(dir, os.DirFS(i.dir)))
+	i.stop()
+	i.dir = dir
+	i.start()
+}
+
+func (i *instance) reload() {
+	time.Sleep(time.Millisecond)
+	i.must(i.exporter.Reload())
+	i.life.truth.restarted = time.Now()
+	synctest.Wait()
+}
+
+// idleListener is a control socket to which nobody connects. A real one would keep the fake clock from advancing.
+type idleListener chan struct{}
+
+func (l idleListener) Accept() (net.Conn, error) {
+	<-l
+	return nil, net.ErrClosed
+}
+
+func (l idleListener) Close() error {
+	close(l)
+	return nil
+}
+
+func (l idleListener) Addr() net.Addr { return &net.UnixAddr{} }
+
+func (i *instance) request(method, path string) string {
+	response := httptest.NewRecorder()
+	request, err := http.NewRequest(method, "http://localhost"+path, http.NoBody)
+	if err != nil {
+		panic(err)
+	}
+	i.handler.ServeHTTP(response, request)
+	if response.Code != http.StatusOK && response.Code != http.StatusNotFound {
+		i.life.violate("a request fails", "%s: %d %s", path, response.Code, response.Body)
+	}
+	return response.Body.String()
+}
+
+func (i *instance) get(path string) string { return i.request(http.MethodGet, path) }
+
+func (i *instance) post(path string) { i.request(http.MethodPost, path) }
+
+// report is what evenkeel says about the cluster.
+type report struct {
+	verdict  string
+	problems []api.Problem
+	// firing contains the alerts by name and subject, such as "KafkaBrokerDown 1".
+	firing map[string]api.Alert
+}
+
+func (i *instance) report() report {
+	var list struct{ Clusters [1]api.Cluster }
+	i.must(json.Unmarshal([]byte(i.get("/api/v1/clusters")), &list))
+	var alerts api.Alerts
+	i.must(json.Unmarshal([]byte(i.get("/api/v1/alerts?cluster=prod")), &alerts))
+	r := report{verdict: list.Clusters[0].Verdict, problems: list.Clusters[0].Troubles, firing: map[string]api.Alert{}}
+	for _, a := range alerts.Data.Alerts {
+		if a.State == evaluate.Firing {
+			subject := a.Labels.Get("broker") + a.Labels.Get("consumergroup")
+			r.firing[strings.TrimSpace(a.Labels.Get("alertname")+" "+subject)] = a
+		}
+	}
+	return r
+}
+
+// isQuiet reports whether evenkeel sees nothing wrong at all.
+func (r report) isQuiet() bool { return r.verdict == "healthy" && len(r.problems)+len(r.firing) == 0 }
+
+func (r report) alerts() []string { return slices.Sorted(maps.Keys(r.firing)) }
+
+func (r report) firesAny(alerts []string) bool {
+	return slices.ContainsFunc(alerts, func(alert string) bool {
+		_, fires := r.firing[alert]
+		return fires
+	})
+}
+
+func (r report) String() string {
+	text := fmt.Sprintf("evenkeel says %q, and fires %q", r.verdict, r.alerts())
+	for _, p := range r.problems {
+		text += fmt.Sprintf("\n  %s: %s (%s)", p.Severity, p.Text, p.Reason)
+		if !p.Seen {
+			text += ", not observed"
+		}
+	}
+	return text
+}

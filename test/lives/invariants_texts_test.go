@@ -1,0 +1,131 @@
+package lives
+
+import (
+	"context"
+	"fmt"
+	"html"
+	"log/slog"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/prometheus/prometheus/model/labels"
+)
+
+var (
+	// badValue matches a value that was not formatted, is missing or is negative, and an internal number such as the
+	// ID -1.
+	badValue = regexp.MustCompile(`%!|<nil>|<no value>|NaN|\bInf\b|\(\)|(^|[ (])-\d|0001-01-01|1970-01-01|\bpanic`)
+	// badSentence matches the gap that an empty list or name leaves, and the count of nothing.
+	badSentence = regexp.MustCompile(`  | [,.;:]( |$)|^ | $|\[\]|(^|[ (])0 (partitions|messages wait|brokers|replicas|topics)`)
+)
+
+// pages are looked at in turns.
+var pages = []string{
+	"/clusters/prod",
+	"/clusters/prod/brokers",
+	"/clusters/prod/brokers/1",
+	"/clusters/prod/topics",
+	"/clusters/prod/topics/orders",
+	"/clusters/prod/groups",
+	"/clusters/prod/groups/billing",
+	"/clusters/prod/quorum",
+	"/clusters/prod/elections",
+	"/clusters/prod/history",
+	"/api/v1/clusters/prod",
+	"/api/v1/elections",
+	"/api/v1/history/prod",
+}
+
+// textInvariants remembers the texts that were checked, since most of them recur.
+type textInvariants struct {
+	checked sync.Map
+	page    int
+}
+
+// checkTexts checks the texts of the problems and alerts.
+func (l *life) checkTexts(said report) {
+	for _, p := range said.problems {
+		for _, text := range slices.Concat([]string{p.Text, p.Title, p.Reason, p.Action, p.Detail}, p.Effects) {
+			l.checkText("a problem", text, badValue, badSentence)
+		}
+	}
+	for _, a := range said.firing {
+		a.Annotations.Range(func(annotation labels.Label) { l.checkText("an alert", annotation.Value, badValue, badSentence) })
+	}
+}
+
+// checkPage checks the texts of the next page.
+func (l *life) checkPage(said report) {
+	path := pages[l.texts.page%len(pages)]
+	l.texts.page++
+	page := l.evenkeel.get(path)
+	if strings.HasPrefix(path, "/api/") {
+		for _, text := range quotedTexts(page) {
+			l.checkText(path, text, badValue)
+		}
+		return
+	}
+	for _, text := range visibleTexts(page) {
+		l.checkText(path, html.UnescapeString(text), badValue)
+		if text == "healthy" && path == pages[0] && said.verdict != "healthy" {
+			l.violate("the page says healthy", "%s", said)
+		}
+	}
+}
+
+// quotedTexts returns the strings in JSON that have several words.
+func quotedTexts(document string) []string {
+	return slices.DeleteFunc(strings.Split(document, `"`), func(text string) bool { return !strings.Contains(text, " ") })
+}
+
+// visibleTexts returns what is between the tags of a page.
+func visibleTexts(page string) (texts []string) {
+	for tag := range strings.SplitSeq(page, "<") {
+		_, text, _ := strings.Cut(tag, ">")
+		if text = strings.TrimSpace(text); text != "" {
+			texts = append(texts, text)
+		}
+	}
+	return texts
+}
+
+// checkText is safe for concurrent use.
+func (l *life) checkText(where, text string, bad ...*regexp.Regexp) {
+	if _, isChecked := l.texts.checked.LoadOrStore([2]string{where, text}, true); isChecked {
+		return
+	}
+	for _, pattern := range bad {
+		if pattern.MatchString(text) {
+			l.violate("a bad text in "+where, "%q in %q", pattern.FindString(text), text)
+		}
+	}
+}
+
+// logChecker checks the log of an instance. Only a bug, such as a recovered panic, is logged as an error.
+type logChecker struct{ instance *instance }
+
+func (c *logChecker) Enabled(_ context.Context, level slog.Level) bool {
+	return level >= slog.LevelInfo
+}
+
+func (c *logChecker) WithAttrs([]slog.Attr) slog.Handler { return c }
+
+func (c *logChecker) WithGroup(string) slog.Handler { return c }
+
+func (c *logChecker) Handle(_ context.Context, r slog.Record) error {
+	l := c.instance.life
+	line := r.Message
+	for attr := range r.Attrs {
+		line += fmt.Sprintf(", %s: %v", attr.Key, attr.Value)
+	}
+	if c.instance == l.evenkeel {
+		l.tracef("%s %s", r.Level, line)
+	}
+	if r.Level >= slog.LevelError && !strings.HasPrefix(r.Message, "Problem") {
+		l.violate("an error in the log: "+r.Message, "%s", line)
+	}
+	l.checkText("the log", line, badValue)
+	return nil
+}

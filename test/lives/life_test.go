@@ -1,0 +1,339 @@
+package lives
+
+import (
+	"fmt"
+	"maps"
+	"runtime/debug"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/simulation"
+)
+
+// What the cluster has at the start of every life.
+const (
+	usualRate      = 2
+	usualRetention = 168 * time.Hour
+	workerGroup    = "connect"
+	workers        = 2
+)
+
+// life plays a script. Each minute it checks the invariants, and then advances the cluster.
+type life struct {
+	*simulation.Cluster
+	t        *testing.T
+	settings *settings
+	truth    *truth
+	started  time.Time
+	// nextMinute is when the cluster advances next, and changed when it changed last.
+	nextMinute time.Time
+	changed    time.Time
+	// stepped is when the last step began.
+	stepped time.Time
+	// requested gets a value when a poll of evenkeel sends a request.
+	requested chan struct{}
+
+	evenkeel *instance
+	// twin has the same life, but is not restarted. It is nil in a life without restarts.
+	twin *instance
+
+	alerts alertInvariants
+	texts  textInvariants
+
+	mu        sync.Mutex
+	step      int
+	violation *violation
+}
+
+// violation is an invariant that does not hold.
+type violation struct {
+	// kind is the same for violations that may have the same cause.
+	kind   string
+	detail string
+	after  time.Duration
+	// step is the index of the step in which it was found.
+	step int
+}
+
+func (v *violation) String() string {
+	return fmt.Sprintf("%s\nafter %s: %s", v.kind, v.after.Round(time.Second), v.detail)
+}
+
+// play plays a script with a fake clock, until its first violation.
+func play(t *testing.T, s script) (v *violation) {
+	synctest.Test(t, func(t *testing.T) {
+		l := newLife(t, s)
+		defer func() {
+			if panicked := recover(); panicked != nil {
+				l.violate("panic", "%v\n%s", panicked, debug.Stack())
+			}
+			for _, i := range l.instances() {
+				i.stop()
+			}
+			v = l.violation
+		}()
+		l.run(s.steps)
+	})
+	return v
+}
+
+func newLife(t *testing.T, s script) *life {
+	l := &life{
+		Cluster:    simulation.New(simulation.Releases[s.release]),
+		t:          t,
+		settings:   newSettings(),
+		started:    time.Now(),
+		nextMinute: time.Now().Add(time.Minute),
+		requested:  make(chan struct{}, 1),
+		alerts:     newAlertInvariants(),
+	}
+	l.truth = newTruth(l.Cluster, l.settings)
+	l.Latency = 10 * time.Millisecond
+	for _, b := range l.Brokers {
+		for _, d := range b.Disks {
+			d.Size = 100e9
+		}
+	}
+	for _, name := range []string{"orders", "payments"} {
+		l.createTopic(arguments{"TOPIC": name, "PARTITIONS": "2", "REPLICAS": "3"})
+	}
+	l.Topics["payments"].Retention = 30 * time.Minute
+	l.AddGroup("billing", "orders")
+	l.AddGroup("shipping", "orders", "payments")
+	l.AddGroup("search", "clicks").Delete()
+	l.AddGroup(workerGroup).Protocol = "connect"
+	l.Groups[workerGroup].Run(workers, 0)
+	l.evenkeel = newInstance(l)
+	if slices.ContainsFunc(s.steps, func(line string) bool { return strings.HasSuffix(line, "start evenkeel") }) {
+		l.twin = newInstance(l)
+	}
+	return l
+}
+
+func (l *life) run(steps []string) {
+	for _, i := range l.instances() {
+		i.start()
+	}
+	l.wait(statusTime + time.Minute)
+	l.checkCoverage()
+	for i, line := range steps {
+		if !l.begin(i) {
+			return
+		}
+		l.tracef("STEP %s", line)
+		l.stepped = time.Now()
+		s := findStep(line)
+		s.do(l, s.match(line))
+	}
+}
+
+func (l *life) instances() []*instance {
+	if l.twin == nil {
+		return []*instance{l.evenkeel}
+	}
+	return []*instance{l.evenkeel, l.twin}
+}
+
+// begin starts a step, unless there is a violation.
+func (l *life) begin(step int) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.step = step
+	return l.violation == nil
+}
+
+// violate records the first violation. It is safe for concurrent use.
+func (l *life) violate(kind, format string, args ...any) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.violation == nil {
+		l.violation = &violation{kind: kind, detail: fmt.Sprintf(format, args...), after: time.Since(l.started), step: l.step}
+	}
+}
+
+func (l *life) holds() bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.violation == nil
+}
+
+func (l *life) tracef(format string, args ...any) {
+	if *trace {
+		fmt.Printf("%10s %s\n", time.Since(l.started).Round(time.Millisecond), fmt.Sprintf(format, args...))
+	}
+}
+
+// change changes the cluster or the settings of evenkeel.
+func (l *life) change(do func()) {
+	l.Lock()
+	defer l.Unlock()
+	l.checkElections()
+	do()
+	l.changed = time.Now()
+	l.truth.observe()
+}
+
+// wait lets time pass. A wait of minutes ends when the cluster has advanced.
+func (l *life) wait(d time.Duration) {
+	end := time.Now().Add(d)
+	if d >= time.Minute {
+		end = end.Truncate(time.Minute)
+	}
+	for l.holds() && !l.nextMinute.After(end) {
+		time.Sleep(time.Until(l.nextMinute))
+		l.endMinute()
+	}
+	if l.holds() {
+		time.Sleep(time.Until(end))
+	}
+}
+
+// waitIntoPoll waits until evenkeel sends its next request, and then for a delay.
+func (l *life) waitIntoPoll(delay time.Duration) {
+	synctest.Wait()
+	select {
+	case <-l.requested:
+	default:
+	}
+	for l.holds() {
+		select {
+		case <-l.requested:
+			l.wait(delay)
+			return
+		case <-time.After(time.Until(l.nextMinute)):
+			l.endMinute()
+		}
+	}
+}
+
+func (l *life) endMinute() {
+	if l.evenkeel.isRunning() {
+		l.check()
+	}
+	l.nextMinute = l.nextMinute.Add(time.Minute)
+	l.change(l.Advance)
+}
+
+// check checks what evenkeel says now.
+func (l *life) check() {
+	synctest.Wait()
+	said := l.evenkeel.report()
+	l.tracef("%s %v", said.verdict, said.alerts())
+	l.checkTexts(said)
+	// Scrapes and pages take longer than all other checks, so most are left out while only messages arrive.
+	if time.Since(l.stepped) <= 2*time.Minute || time.Now().Minute()%8 == 0 {
+		l.checkPage(said)
+		l.checkValues()
+	}
+	twin := said
+	if l.twin != nil && l.twin.isRunning() {
+		twin = l.twin.report()
+	}
+	l.Lock()
+	defer l.Unlock()
+	l.truth.observe()
+	l.checkTwin(said, twin)
+	l.checkFaults(said)
+	l.checkCauses(said)
+}
+
+// stopFor stops evenkeel and its twin, and starts them again.
+func (l *life) stopFor(d time.Duration) {
+	for _, i := range l.instances() {
+		i.stop()
+	}
+	l.wait(d)
+	l.change(func() {
+		// evenkeel cannot know whether the faults have lasted all the time.
+		clear(l.truth.faults)
+		l.truth.obstruct()
+	})
+	for _, i := range l.instances() {
+		i.start()
+	}
+}
+
+// How long a cluster is watched after it has healed. Some alerts count what happened in the last hour.
+const (
+	minHealthy = 15 * time.Minute
+	maxHealing = 80 * time.Minute
+)
+
+// heal ends all faults, and checks that all problems and alerts end.
+func (l *life) heal() {
+	l.change(l.healInfrastructure)
+	l.change(l.healApplications)
+	l.wait(5 * time.Minute)
+	l.change(l.electPreferred)
+	l.wait(minHealthy)
+	healed := time.Now()
+	for said := l.evenkeel.report(); l.holds() && !said.isQuiet(); said = l.evenkeel.report() {
+		if time.Since(healed) > maxHealing {
+			l.violate("a problem or an alert outlasts the healing", "%s", said)
+		}
+		l.wait(time.Minute)
+	}
+}
+
+func (l *life) healInfrastructure() {
+	clear(l.Failures)
+	for _, v := range l.Voters {
+		l.StartVoter(v)
+	}
+	for _, b := range l.Brokers {
+		healNetwork(b)
+		b.Lags = false
+		if slices.ContainsFunc(b.Disks, func(d *simulation.Disk) bool { return d.HasFailed }) {
+			l.Stop(b)
+		}
+		if l.truth.hasReplicas(b) || b.IsRegistered {
+			l.Start(b)
+		}
+	}
+}
+
+// healApplications lets all groups read all that they ever did.
+func (l *life) healApplications() {
+	for p := range l.Partitions() {
+		p.CommitTransaction()
+		p.Topic.MinISR = 1
+		p.Topic.Rate = min(p.Topic.Rate, usualRate)
+	}
+	l.truth.reconfigured = time.Now()
+	for _, g := range l.Groups {
+		topics := slices.Concat(g.Topics, slices.Collect(maps.Keys(g.Commits)))
+		slices.Sort(topics)
+		g.Topics = slices.Compact(topics)
+		g.Run(1, simulation.Unlimited)
+	}
+	l.Groups[workerGroup].Run(workers, 0)
+}
+
+// deleteEverything deletes the topics and groups, and checks that evenkeel has forgotten them a day later.
+func (l *life) deleteEverything() {
+	l.change(func() {
+		for _, t := range l.Topics {
+			if t.Name != cluster.OffsetsTopic {
+				l.DeleteTopic(t)
+			}
+		}
+		for _, g := range l.Groups {
+			if g.Name != workerGroup {
+				g.Delete()
+			}
+		}
+	})
+	// To save time, nothing is checked during the day.
+	if l.twin != nil {
+		l.twin.stop()
+	}
+	time.Sleep(25 * time.Hour)
+	l.nextMinute = time.Now().Truncate(time.Minute).Add(time.Minute)
+	l.wait(2 * time.Minute)
+	l.checkMemory(slices.Concat(values["TOPIC"], values["GROUP"]))
+}

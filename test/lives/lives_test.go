@@ -1,0 +1,139 @@
+// Package lives plays random lives of a simulated cluster through the whole of evenkeel, and checks invariants.
+// CONTRIBUTING.md says how to replay a seed, and how to add steps and invariants.
+package lives
+
+import (
+	"context"
+	"flag"
+	"fmt"
+	"os"
+	"path/filepath"
+	"runtime"
+	"runtime/pprof"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+)
+
+var (
+	seeds    = flag.String("seeds", "1-6", "seeds to play: one, or FROM-TO")
+	limit    = flag.Duration("limit", 0, "time after which no further seed starts; 0 for none")
+	shrunken = flag.Int("shrink", 3, "number of failures whose fewest steps are searched")
+	trace    = flag.Bool("trace", false, "print the steps, evenkeel's log and its alerts")
+)
+
+func TestMain(m *testing.M) {
+	// evenkeel collects garbage after a poll that has allocated a quarter of the heap. A large heap makes that rare.
+	ballast := make([]byte, 512<<20)
+	m.Run()
+	runtime.KeepAlive(ballast)
+}
+
+// TestCases plays the steps that once broke an invariant.
+func TestCases(t *testing.T) {
+	files, err := filepath.Glob("testdata/*.txt")
+	if err != nil || len(files) == 0 {
+		t.Fatalf("%d cases, %v", len(files), err)
+	}
+	for _, file := range files {
+		t.Run(strings.TrimSuffix(filepath.Base(file), ".txt"), func(t *testing.T) {
+			t.Parallel()
+			text, err := os.ReadFile(file)
+			if err != nil {
+				t.Fatal(err)
+			}
+			s, err := parseScript(string(text))
+			if err != nil {
+				t.Fatal(err)
+			}
+			if v := play(t, s); v != nil {
+				t.Error(v)
+			}
+		})
+	}
+}
+
+// TestSeeds plays random lives, as many at a time as there are cores.
+func TestSeeds(t *testing.T) {
+	from, to, err := parseSeeds(*seeds)
+	if err != nil {
+		t.Fatal(err)
+	}
+	// If evenkeel panics in a goroutine of its own, the stack trace shows the seed as a label.
+	t.Setenv("GODEBUG", "tracebacklabels=1")
+	next := make(chan uint64)
+	results := &results{t: t}
+	var workers sync.WaitGroup
+	for range runtime.GOMAXPROCS(0) {
+		workers.Go(func() {
+			for seed := range next {
+				pprof.Do(t.Context(), pprof.Labels("seed", fmt.Sprint(seed)), func(context.Context) { results.play(seed) })
+			}
+		})
+	}
+	started := time.Now()
+	played := 0
+	for seed := from; seed <= to; seed++ {
+		if *limit > 0 && time.Since(started) > *limit {
+			break
+		}
+		next <- seed
+		played++
+	}
+	close(next)
+	workers.Wait()
+	fmt.Printf("%d of %d seeds hold\n", played-results.failed, played)
+}
+
+func parseSeeds(text string) (from, to uint64, err error) {
+	first, last, isRange := strings.Cut(text, "-")
+	if !isRange {
+		last = first
+	}
+	from, fromErr := strconv.ParseUint(first, 10, 63)
+	to, toErr := strconv.ParseUint(last, 10, 63)
+	if fromErr != nil || toErr != nil || to < from {
+		return 0, 0, fmt.Errorf("invalid seeds %q: use a number or a range, such as 1-200", text)
+	}
+	return from, to, nil
+}
+
+// results reports the seeds that fail.
+type results struct {
+	t *testing.T
+
+	mu     sync.Mutex
+	failed int
+	// shrunken contains the kinds of violations whose steps were printed.
+	shrunken []string
+}
+
+func (r *results) play(seed uint64) {
+	s := generate(seed)
+	v := play(r.t, s)
+	if v == nil {
+		return
+	}
+	r.t.Fail()
+	if !r.add(v) {
+		fmt.Printf("seed %d fails: %s\n", seed, v)
+		return
+	}
+	s, v = shrink(r.t, s, v)
+	fmt.Printf("seed %d fails: %s\nThe fewest steps, for a file in test/lives/testdata:\n\n%s\n", seed, v, s)
+}
+
+// add counts a violation, and reports whether to search its fewest steps.
+func (r *results) add(v *violation) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.failed++
+	if len(r.shrunken) >= *shrunken || slices.Contains(r.shrunken, v.kind) {
+		return false
+	}
+	r.shrunken = append(r.shrunken, v.kind)
+	return true
+}

@@ -1,0 +1,213 @@
+package lives
+
+import (
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/simulation"
+)
+
+// script is a life in words.
+type script struct {
+	release string
+	steps   []string
+}
+
+func (s script) String() string {
+	return "Kafka " + s.release + "\n" + strings.Join(s.steps, "\n") + "\n"
+}
+
+// parseScript parses what String returns. Lines that start with # are comments.
+func parseScript(text string) (s script, err error) {
+	for line := range strings.Lines(text) {
+		line = strings.TrimSpace(line)
+		release, isRelease := strings.CutPrefix(line, "Kafka ")
+		switch {
+		case line == "" || strings.HasPrefix(line, "#"):
+		case isRelease:
+			s.release = release
+		case findStep(line) == nil:
+			return s, fmt.Errorf("unknown step %q", line)
+		default:
+			s.steps = append(s.steps, line)
+		}
+	}
+	if _, ok := simulation.Releases[s.release]; !ok {
+		return s, fmt.Errorf("release %q is not simulated: start with a line such as \"Kafka 4.4\"", s.release)
+	}
+	return s, nil
+}
+
+// placeholder matches the words in the text of a step that stand for a value.
+var placeholder = regexp.MustCompile(`\b[A-Z]{4,}\b`)
+
+// values contains what seeds choose for each placeholder. A value that is listed twice is chosen twice as often.
+var values = map[string][]string{
+	"BROKER":     {"0", "0", "1", "1", "2", "2", "3", "4"},
+	"VOTER":      {"0", "1", "2"},
+	"TOPIC":      {"orders", "orders", "payments", "payments", "clicks"},
+	"TOPICS":     {"orders", "payments", "clicks", "orders,payments", "clicks,payments"},
+	"GROUP":      {"billing", "billing", "billing", "shipping", "shipping", "search"},
+	"PARTITIONS": {"1", "2", "3"},
+	"REPLICAS":   {"1", "2", "3"},
+	"RATE":       {"0", "0", "0.01", "2", "2000"},
+	"RETENTION":  {"20m", "1h", "168h"},
+	"OBJECTIVE":  {"5m", "15m", "1h"},
+	"SEVERITY":   {"warning", "critical"},
+	"MODE":       {"auto", "auto", "dry_run", "off"},
+	"INTERVAL":   {"15s", "1m", "1m"},
+	"DOWNTIME":   {"2m", "10m", "40m"},
+	"DURATION":   {"25s", "1m", "1m", "2m", "2m", "3m", "6m", "12m", "25m", "40m"},
+	"DELAY":      {"5ms", "15ms", "25ms", "35ms", "45ms", "55ms", "65ms", "75ms", "85ms", "95ms"},
+	"FAIL":       {"hang", "break"},
+	"REQUEST": {
+		string(simulation.Metadata), string(simulation.DescribeCluster), string(simulation.DescribeQuorum),
+		string(simulation.Reassignments), string(simulation.DescribeConfigs), string(simulation.DescribeLogDirs),
+		string(simulation.ListGroups), string(simulation.DescribeGroups), string(simulation.OffsetFetch),
+		string(simulation.ListOffsets), string(simulation.ListTimestamps), string(simulation.ElectLeaders),
+		string(simulation.BrokerZnodes), string(simulation.TopicZnodes), string(simulation.ConsumerZnodes),
+	},
+}
+
+// arguments contains the values of the placeholders of a step.
+type arguments map[string]string
+
+func (a arguments) number(name string) float64 {
+	n, err := strconv.ParseFloat(a[name], 64)
+	if err != nil {
+		panic(err)
+	}
+	return n
+}
+
+func (a arguments) count(name string) int { return int(a.number(name)) }
+
+func (a arguments) duration(name string) time.Duration {
+	d, err := time.ParseDuration(a[name])
+	if err != nil {
+		panic(err)
+	}
+	return d
+}
+
+// match returns the arguments of a line, or nil if it is another step.
+func (s *step) match(line string) arguments {
+	words := strings.Fields(s.text)
+	given := strings.Fields(line)
+	if len(words) != len(given) {
+		return nil
+	}
+	a := arguments{}
+	for i, word := range words {
+		if values[word] != nil {
+			a[word] = given[i]
+		} else if word != given[i] {
+			return nil
+		}
+	}
+	return a
+}
+
+// findStep returns the step that a line describes, or nil.
+func findStep(line string) *step {
+	for _, steps := range slices.Concat(themes, [][]step{timeSteps}) {
+		for i := range steps {
+			if steps[i].match(line) != nil {
+				return &steps[i]
+			}
+		}
+	}
+	return nil
+}
+
+const (
+	// changesOfLife is how many steps of a life change something.
+	changesOfLife = 16
+	// dayEach is how many seeds have one that lets a whole day pass, which takes as long as five lives.
+	dayEach = 40
+)
+
+// openings are the first steps of most lives, one of each row. They cause alerts, so that later steps meet some.
+var openings = [][]string{
+	{"", "", "subscribe group GROUP to TOPICS"},
+	{"", "", "", "stop broker BROKER", "kill broker BROKER", "stop the Connect workers"},
+	{"wait 6m"},
+	{"stop group GROUP", "stop group GROUP", "hang group GROUP", "keep group GROUP rebalancing"},
+	{"wait 12m", "wait 25m", "wait 40m"},
+}
+
+// generate returns the life of a seed.
+func generate(seed uint64) script {
+	random := rand.New(rand.NewPCG(seed, 0))
+	releases := slices.Sorted(maps.Keys(simulation.Releases))
+	s := script{release: releases[seed%uint64(len(releases))]}
+	mix := chooseMix(random)
+	// Bugs need several changes to the same subject, so half of the steps share their group and topic.
+	favorites := arguments{}
+	fill(random, "GROUP TOPIC", favorites)
+	if random.IntN(3) > 0 {
+		for _, choices := range openings {
+			if line := choose(random, choices); line != "" {
+				s.steps = append(s.steps, fill(random, line, favorites))
+			}
+		}
+	}
+	var undo []string
+	for range changesOfLife {
+		chosen := choose(random, mix)
+		a := arguments{}
+		if random.IntN(2) == 0 {
+			a = arguments{"GROUP": favorites["GROUP"], "TOPIC": favorites["TOPIC"]}
+		}
+		line := fill(random, chosen.text, a)
+		switch {
+		case len(undo) > 0 && random.IntN(3) == 0:
+			line = undo[0]
+			undo = undo[1:]
+		case chosen.undo != "":
+			undo = append(undo, fill(random, chosen.undo, a))
+		}
+		if random.IntN(4) == 0 {
+			s.steps = append(s.steps, fill(random, "wait until DELAY into the next poll", a))
+		}
+		s.steps = append(s.steps, line)
+		if random.IntN(4) > 0 {
+			s.steps = append(s.steps, fill(random, "wait DURATION", a))
+		}
+	}
+	s.steps = append(s.steps, "heal everything")
+	if seed%dayEach == 0 {
+		s.steps = append(s.steps, "delete everything and wait a day")
+	}
+	return s
+}
+
+// chooseMix returns the kinds of steps of a life. With few kinds, the same subject is hit again and again.
+func chooseMix(random *rand.Rand) (mix []step) {
+	for len(mix) < 4 {
+		for _, steps := range themes {
+			for range random.IntN(2) * (1 + random.IntN(5)) {
+				mix = append(mix, choose(random, steps))
+			}
+		}
+	}
+	return mix
+}
+
+// fill replaces the placeholders of a text. It chooses the values that the arguments lack, and adds them.
+func fill(random *rand.Rand, text string, a arguments) string {
+	return placeholder.ReplaceAllStringFunc(text, func(name string) string {
+		if a[name] == "" {
+			a[name] = choose(random, values[name])
+		}
+		return a[name]
+	})
+}
+
+func choose[T any](random *rand.Rand, all []T) T { return all[random.IntN(len(all))] }

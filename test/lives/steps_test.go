@@ -1,0 +1,266 @@
+package lives
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/simulation"
+)
+
+// step is something that administrators, applications or hardware do. If that is not possible at the time, it does
+// nothing, so that any steps of a script can be left out.
+type step struct {
+	// text has placeholders in capitals; see values.
+	text string
+	// undo is a step that often follows.
+	undo string
+	do   func(l *life, a arguments)
+}
+
+// themes contains the steps that seeds choose from. A life has steps of some of the themes.
+var themes = [][]step{topicSteps, groupSteps, groupSteps, brokerSteps, quorumSteps, requestSteps, restartSteps, settingSteps}
+
+var topicSteps = []step{
+	{text: "create topic TOPIC with PARTITIONS partitions and REPLICAS replicas", do: onCluster((*life).createTopic)},
+	{text: "recreate topic TOPIC with PARTITIONS partitions and REPLICAS replicas", do: onTopic(func(l *life, t *topic, a arguments) {
+		l.DeleteTopic(t)
+		l.createTopic(a)
+	})},
+	{
+		text: "delete topic TOPIC",
+		undo: "create topic TOPIC with PARTITIONS partitions and REPLICAS replicas",
+		do:   onTopic(func(l *life, t *topic, _ arguments) { l.DeleteTopic(t) }),
+	},
+	{text: "add a partition to TOPIC", do: onTopic(func(l *life, t *topic, _ arguments) { l.AddPartition(t) })},
+	{text: "move a partition of TOPIC to REPLICAS brokers from BROKER on", do: onTopic(func(l *life, t *topic, a arguments) {
+		l.Reassign(t.Partitions[0], l.Place(a.count("BROKER"), a.count("REPLICAS")))
+	})},
+	{text: "set the retention of TOPIC to RETENTION", do: onTopic(func(l *life, t *topic, a arguments) {
+		t.Retention = a.duration("RETENTION")
+		l.truth.reconfigured = time.Now()
+	})},
+	{text: "set min.insync.replicas of TOPIC to REPLICAS", do: onTopic(func(l *life, t *topic, a arguments) {
+		t.MinISR = a.count("REPLICAS")
+		l.truth.reconfigured = time.Now()
+	})},
+	{text: "write RATE messages a second to TOPIC", do: onTopic(func(_ *life, t *topic, a arguments) { t.Rate = a.number("RATE") })},
+	{
+		text: "begin a transaction on TOPIC",
+		undo: "abort the transaction on TOPIC",
+		do:   onTopic(func(l *life, t *topic, _ arguments) { l.BeginTransaction(t.Partitions[0], 50) }),
+	},
+	{text: "abort the transaction on TOPIC", do: onTopic(func(_ *life, t *topic, _ arguments) { t.Partitions[0].AbortTransaction() })},
+}
+
+var groupSteps = []step{
+	{text: "start group GROUP", do: onGroup(func(_ *life, g *group, _ arguments) { g.Run(1, simulation.Unlimited) })},
+	{text: "stop group GROUP", do: onGroup(func(_ *life, g *group, _ arguments) { g.Run(0, 0) })},
+	{text: "hang group GROUP", do: onGroup(func(_ *life, g *group, _ arguments) { g.Run(1, 0) })},
+	{text: "slow down group GROUP", do: onGroup(func(_ *life, g *group, _ arguments) { g.Run(1, 0.3) })},
+	{text: "keep group GROUP rebalancing", do: onGroup(func(_ *life, g *group, _ arguments) {
+		g.Run(1, 0)
+		g.IsRebalancing = true
+	})},
+	{text: "delete group GROUP", undo: "start group GROUP", do: onGroup(func(_ *life, g *group, _ arguments) { g.Delete() })},
+	{text: "reset group GROUP to earliest", do: resetTo(func(p *simulation.Partition) int64 { return p.Start })},
+	{text: "reset group GROUP to latest", do: resetTo(func(p *simulation.Partition) int64 { return p.End })},
+	{text: "delete the offsets of group GROUP for TOPIC", do: onGroup(func(_ *life, g *group, a arguments) {
+		// Kafka refuses that while members subscribe to the topic.
+		if g.Members == 0 || !slices.Contains(g.Topics, a["TOPIC"]) {
+			delete(g.Commits, a["TOPIC"])
+		}
+	})},
+	{text: "subscribe group GROUP to TOPICS", do: onGroup(func(_ *life, g *group, a arguments) {
+		g.Topics = strings.Split(a["TOPICS"], ",")
+		g.Run(1, simulation.Unlimited)
+	})},
+	{text: "stop the Connect workers", undo: "start the Connect workers", do: setWorkers(0)},
+	{text: "start the Connect workers", do: setWorkers(workers)},
+}
+
+var brokerSteps = []step{
+	{text: "add a broker", do: onCluster(func(l *life, _ arguments) { l.AddBroker() })},
+	{text: "start broker BROKER", do: onBroker(func(l *life, b *broker) { l.Start(b) })},
+	{text: "stop broker BROKER", undo: "start broker BROKER", do: onBroker(func(l *life, b *broker) { l.Stop(b) })},
+	{text: "kill broker BROKER", undo: "start broker BROKER", do: onBroker(func(l *life, b *broker) { l.Kill(b) })},
+	{text: "freeze broker BROKER", undo: "start broker BROKER", do: onBroker(func(l *life, b *broker) { l.Freeze(b) })},
+	{text: "restart broker BROKER", do: onBroker((*life).restartBroker)},
+	{text: "drain and stop broker BROKER", do: onBroker(func(l *life, b *broker) {
+		l.Drain(b)
+		l.Stop(b)
+	})},
+	{text: "stop the rack of broker BROKER", undo: "start broker BROKER", do: onBroker((*life).stopRack)},
+	{text: "break a disk of broker BROKER", undo: "restart broker BROKER", do: onBroker(func(l *life, b *broker) { l.FailDisk(b) })},
+	{
+		text: "let the replicas of broker BROKER lag",
+		undo: "let the replicas of broker BROKER catch up",
+		do:   onBroker(func(_ *life, b *broker) { b.Lags = true }),
+	},
+	{text: "let the replicas of broker BROKER catch up", do: onBroker(func(_ *life, b *broker) { b.Lags = false })},
+	{text: "elect the preferred leaders", do: onCluster(func(l *life, _ arguments) { l.electPreferred() })},
+	{text: "elect unclean leaders", do: onCluster(func(l *life, _ arguments) { l.electUnclean() })},
+}
+
+var quorumSteps = []step{
+	{text: "stop voter VOTER", undo: "start voter VOTER", do: onCluster(func(l *life, a arguments) { l.StopVoter(l.Voters[a.count("VOTER")]) })},
+	{text: "start voter VOTER", do: onCluster(func(l *life, a arguments) { l.StartVoter(l.Voters[a.count("VOTER")]) })},
+	{text: "elect the preferred leaders", do: onCluster(func(l *life, _ arguments) { l.electPreferred() })},
+}
+
+var requestSteps = []step{
+	{text: "let REQUEST requests FAIL", undo: "heal REQUEST requests", do: onCluster((*life).failRequests)},
+	{text: "let REQUEST requests to broker BROKER FAIL", undo: "heal REQUEST requests", do: onCluster((*life).failRequests)},
+	{text: "heal REQUEST requests", do: onCluster(func(l *life, a arguments) { delete(l.Failures, simulation.Request(a["REQUEST"])) })},
+	{text: "cut off broker BROKER", undo: "heal the network of broker BROKER", do: onBroker(func(_ *life, b *broker) { b.IsCutOff = true })},
+	{
+		text: "let broker BROKER refuse connections",
+		undo: "heal the network of broker BROKER",
+		do:   onBroker(func(_ *life, b *broker) { b.RefusesConnections = true }),
+	},
+	{text: "heal the network of broker BROKER", do: onBroker(func(_ *life, b *broker) { healNetwork(b) })},
+}
+
+var restartSteps = []step{
+	{text: "restart evenkeel", do: func(l *life, _ arguments) { l.evenkeel.restart() }},
+	{text: "kill and start evenkeel", do: func(l *life, _ arguments) { l.evenkeel.killAndStart() }},
+	{text: "stop evenkeel for DOWNTIME", do: func(l *life, a arguments) { l.stopFor(a.duration("DOWNTIME")) }},
+}
+
+var settingSteps = []step{
+	{text: "exclude topic TOPIC", undo: "exclude no topic", do: reload(func(s *settings, a arguments) { s.excludedTopic = a["TOPIC"] })},
+	{text: "exclude no topic", do: reload(func(s *settings, _ arguments) { s.excludedTopic = nothing })},
+	{text: "exclude group GROUP", undo: "exclude no group", do: reload(func(s *settings, a arguments) { s.excludedGroup = a["GROUP"] })},
+	{text: "exclude no group", do: reload(func(s *settings, _ arguments) { s.excludedGroup = nothing })},
+	{text: "make group GROUP quiet", do: reload(func(s *settings, a arguments) { s.quietGroup = a["GROUP"] })},
+	{text: "give group GROUP a SEVERITY objective of OBJECTIVE", do: reload(func(s *settings, a arguments) {
+		s.objective = objective{group: a["GROUP"], severity: a["SEVERITY"], maxLag: a.duration("OBJECTIVE")}
+	})},
+	{text: "poll every INTERVAL", undo: "poll every 1m", do: reload(func(s *settings, a arguments) { s.interval = a.duration("INTERVAL") })},
+	{text: "set the rebalancer to MODE", do: reload(func(s *settings, a arguments) { s.mode = a["MODE"] })},
+	{text: "pause elections", undo: "resume elections", do: func(l *life, _ arguments) { l.pauseElections(true) }},
+	{text: "resume elections", do: func(l *life, _ arguments) { l.pauseElections(false) }},
+}
+
+var timeSteps = []step{
+	{text: "wait DURATION", do: func(l *life, a arguments) { l.wait(a.duration("DURATION")) }},
+	{text: "wait until DELAY into the next poll", do: func(l *life, a arguments) { l.waitIntoPoll(a.duration("DELAY")) }},
+	{text: "heal everything", do: func(l *life, _ arguments) { l.heal() }},
+	{text: "delete everything and wait a day", do: func(l *life, _ arguments) { l.deleteEverything() }},
+}
+
+type (
+	topic  = simulation.Topic
+	group  = simulation.Group
+	broker = simulation.Broker
+	action = func(*life, arguments)
+)
+
+func onCluster(do action) action {
+	return func(l *life, a arguments) { l.change(func() { do(l, a) }) }
+}
+
+func onTopic(do func(*life, *topic, arguments)) action {
+	return onCluster(func(l *life, a arguments) {
+		if t := l.Topics[a["TOPIC"]]; t != nil {
+			do(l, t, a)
+		}
+	})
+}
+
+func onGroup(do func(*life, *group, arguments)) action {
+	return onCluster(func(l *life, a arguments) { do(l, l.Groups[a["GROUP"]], a) })
+}
+
+func onBroker(do func(*life, *broker)) action {
+	return onCluster(func(l *life, a arguments) {
+		if id := a.count("BROKER"); id < len(l.Brokers) {
+			do(l, l.Brokers[id])
+		}
+	})
+}
+
+func reload(set func(*settings, arguments)) action {
+	return func(l *life, a arguments) {
+		l.change(func() { set(l.settings, a) })
+		for _, i := range l.instances() {
+			i.reload()
+		}
+	}
+}
+
+func resetTo(offset func(*simulation.Partition) int64) action {
+	return onGroup(func(l *life, g *group, _ arguments) {
+		for _, p := range l.Subscribed(g) {
+			g.Commit(p, offset(p))
+		}
+	})
+}
+
+func setWorkers(n int) action {
+	return onCluster(func(l *life, _ arguments) { l.Groups[workerGroup].Run(n, 0) })
+}
+
+func (l *life) createTopic(a arguments) {
+	t := l.CreateTopic(a["TOPIC"], a.count("PARTITIONS"), a.count("REPLICAS"))
+	if t != nil {
+		t.Rate = usualRate
+		t.MinISR = min(2, a.count("REPLICAS"))
+		t.Retention = usualRetention
+	}
+}
+
+func (l *life) restartBroker(b *broker) {
+	l.Stop(b)
+	l.Start(b)
+}
+
+func (l *life) stopRack(of *broker) {
+	for _, b := range l.Brokers {
+		if b.Rack == of.Rack {
+			l.Kill(b)
+		}
+	}
+}
+
+func healNetwork(b *broker) {
+	b.IsCutOff = false
+	b.RefusesConnections = false
+}
+
+func (l *life) electPreferred() {
+	for p := range l.Partitions() {
+		l.ElectPreferred(p)
+	}
+}
+
+func (l *life) electUnclean() {
+	for p := range l.Partitions() {
+		if l.ElectUnclean(p) {
+			l.truth.electedUnclean = time.Now()
+		}
+	}
+}
+
+func (l *life) failRequests(a arguments) {
+	failure := simulation.Failure{Err: errors.New("connection closed before the response")}
+	if a["FAIL"] == "hang" {
+		failure.Err = simulation.ErrHangs
+	}
+	if a["BROKER"] != "" {
+		failure.Broker = l.Brokers[a.count("BROKER")%len(l.Brokers)]
+	}
+	l.Failures[simulation.Request(a["REQUEST"])] = failure
+}
+
+// pauseElections pauses or resumes the elections of evenkeel.
+func (l *life) pauseElections(pause bool) {
+	command := "resume"
+	if pause {
+		command = "pause"
+	}
+	l.evenkeel.post(fmt.Sprintf("/-/rebalance/%s", command))
+	l.change(func() { l.settings.isPaused = pause })
+}

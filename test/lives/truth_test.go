@@ -1,0 +1,261 @@
+package lives
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/simulation"
+)
+
+// truth is what is wrong with the simulated cluster. It knows what the documentation promises, and nothing about how
+// evenkeel finds out.
+type truth struct {
+	*simulation.Cluster
+	settings *settings
+
+	// faults are those that exist now, by their description, and before those that existed before the last change.
+	faults map[string]*fault
+	before map[string]*fault
+	// causes contains the alerts that have had a cause since it was cleared.
+	causes map[string]bool
+
+	// obstructed is the last time that evenkeel could not read the whole cluster.
+	obstructed time.Time
+	// restarted is when evenkeel was last started or reloaded.
+	restarted time.Time
+	// reconfigured is when a setting of a topic was last changed.
+	reconfigured   time.Time
+	electedUnclean time.Time
+	groups         map[string]*groupTruth
+}
+
+// fault is something that a person must learn of if it lasts.
+type fault struct {
+	// alerts are those that report it. One of them must fire.
+	alerts []string
+	// shownWithin is how long evenkeel may still say "healthy", and firesWithin how long it may take to alert.
+	shownWithin time.Duration
+	firesWithin time.Duration
+	// isHidden is true if another fault keeps evenkeel from seeing this one.
+	isHidden bool
+	// needsAges is true if evenkeel must know the age of messages, which takes some polls after its start.
+	needsAges bool
+
+	// visible is for how long evenkeel could see the fault.
+	visible time.Duration
+	// healthy is for how long it has said "healthy", and silent for how long it has had no alert to the point.
+	healthy time.Duration
+	silent  time.Duration
+}
+
+const (
+	// slack is what evenkeel may need in addition to the delay of an alert: a poll to see a change, and some to
+	// confirm it.
+	slack = 3 * time.Minute
+	// settingsAge is how old the settings of a topic may be that evenkeel uses.
+	settingsAge = 6 * time.Minute
+	// connectionsAge is how long evenkeel may use its old connections before it tries a new one.
+	connectionsAge = 21 * time.Minute
+)
+
+// The alerts on the effects of a fault for clients. They are more severe, and fire instead of its own.
+const (
+	offline     = "KafkaOfflinePartitions"
+	underMinISR = "KafkaUnderMinISR"
+)
+
+func newTruth(c *simulation.Cluster, s *settings) *truth {
+	return &truth{Cluster: c, settings: s, causes: map[string]bool{}, groups: map[string]*groupTruth{}}
+}
+
+// about returns the name of an alert with its subject.
+func about(alert string, subject any) string { return fmt.Sprint(alert, " ", subject) }
+
+// observe updates the faults and the causes after a change.
+func (t *truth) observe() {
+	t.before = t.faults
+	t.faults = map[string]*fault{}
+	t.observeAccess()
+	t.observeQuorum()
+	t.observeBrokers()
+	for p := range t.Partitions() {
+		t.observePartition(p)
+	}
+	for _, g := range t.Groups {
+		t.observeGroup(g)
+	}
+	t.allow(time.Since(t.reconfigured) < settingsAge, underMinISR)
+	t.allow(time.Since(t.electedUnclean) < 15*time.Minute, "KafkaUncleanElection")
+	t.allow(time.Since(t.ElectionRequested) < time.Hour, "EvenkeelElectionFailed")
+}
+
+// allow notes that alerts have a cause.
+func (t *truth) allow(hasCause bool, alerts ...string) {
+	for _, alert := range alerts {
+		t.causes[alert] = t.causes[alert] || hasCause
+	}
+}
+
+// demand adds a fault that shows at once, and alerts after a delay. It is a cause for the first of its alerts.
+func (t *truth) demand(what string, delay time.Duration, alerts ...string) {
+	t.demandAfter(0, what, delay, alerts...)
+}
+
+// demandAfter adds a fault that evenkeel may overlook or tolerate for a time, before the delay of its alert begins.
+func (t *truth) demandAfter(tolerated time.Duration, what string, delay time.Duration, alerts ...string) *fault {
+	t.allow(true, alerts[0])
+	f := cmp.Or(t.before[what], t.faults[what], &fault{})
+	f.alerts = alerts
+	f.shownWithin = tolerated + slack
+	f.firesWithin = tolerated + delay + slack
+	f.isHidden = t.isObstructed()
+	t.faults[what] = f
+	return f
+}
+
+func (t *truth) obstruct() { t.obstructed = time.Now() }
+
+// isObstructed reports whether evenkeel cannot read everything, or has only just become able to.
+func (t *truth) isObstructed() bool { return time.Since(t.obstructed) <= slack }
+
+// blindAlerts say that evenkeel cannot see everything.
+var blindAlerts = []string{
+	"KafkaClusterUnreachable", "KafkaStatusUnknown", "EvenkeelCollectorFailing", "KafkaNoController", "ZooKeeperQuorumLost",
+}
+
+func (t *truth) observeAccess() {
+	isReachable := slices.ContainsFunc(t.Brokers, (*broker).IsReachable)
+	if len(t.Failures) > 0 || !t.HasController() || !isReachable {
+		t.obstruct()
+		t.allow(true, "KafkaStatusUnknown", "EvenkeelCollectorFailing")
+	}
+	if !isReachable {
+		t.demandAfter(connectionsAge, "no broker can be reached", 2*time.Minute,
+			"KafkaClusterUnreachable", "KafkaManyBrokersDown", offline)
+	}
+	for _, request := range []simulation.Request{simulation.ListGroups, simulation.ListOffsets} {
+		if failure, fails := t.Failures[request]; fails && failure.Broker == nil {
+			t.demand(about("all requests fail:", request), 10*time.Minute, "EvenkeelCollectorFailing")
+		}
+	}
+	// Without ZooKeeper, only the controller answers this request.
+	_, fails := t.Failures[simulation.Reassignments]
+	t.allow(fails && !t.UsesZooKeeper(), "KafkaNoController")
+}
+
+func (t *truth) observeQuorum() {
+	atRisk := "KafkaQuorumAtRisk"
+	lost := "KafkaNoController"
+	if t.UsesZooKeeper() {
+		atRisk = "ZooKeeperQuorumAtRisk"
+		lost = "ZooKeeperQuorumLost"
+	}
+	t.allow(!t.HasController(), "KafkaNoController")
+	if !t.HasQuorum() {
+		t.demand("there is no quorum", time.Minute, lost)
+	}
+	for i, v := range t.Voters {
+		if !v.Runs() {
+			t.demand(about("a voter is down:", i), 5*time.Minute, atRisk, lost)
+		}
+	}
+}
+
+func (t *truth) observeBrokers() {
+	down := 0
+	for _, b := range t.Brokers {
+		unreachable := about("KafkaBrokerUnreachable", b.ID)
+		switch {
+		case b.IsReachable():
+		case b.Serves():
+			t.demandAfter(toleratedRefusal(b), about("evenkeel cannot reach broker", b.ID), 5*time.Minute,
+				unreachable, "KafkaClusterUnreachable", offline, underMinISR)
+		case t.hasReplicas(b):
+			down++
+			t.demand(about("a broker is down:", b.ID), 10*time.Minute,
+				about("KafkaBrokerDown", b.ID), "KafkaManyBrokersDown", offline, underMinISR)
+		}
+		// Nobody can know that a broker is down before the controller says so.
+		isAnswerMissing := b.IsRegistered || t.isObstructed()
+		t.allow(!b.IsReachable() && isAnswerMissing, unreachable)
+		t.allow(countWithin(b.Registrations, time.Hour+slack) >= 3, about("KafkaBrokerFlapping", b.ID))
+		t.allow(countWithin(b.ISRExits, 30*time.Minute+slack) >= 4, about("KafkaISRFlapping", b.ID))
+		t.observeDisks(b)
+	}
+	t.allow(down > 1, "KafkaManyBrokersDown")
+}
+
+// toleratedRefusal returns how long evenkeel may need to notice that it cannot reach a broker.
+func toleratedRefusal(b *broker) time.Duration {
+	if b.IsCutOff {
+		return 0
+	}
+	return connectionsAge
+}
+
+// observeDisks allows an alert on a disk that would be full within some days if nothing were deleted.
+func (t *truth) observeDisks(b *broker) {
+	for _, d := range b.Disks {
+		growth := 0.0
+		for p := range t.Partitions() {
+			if slices.Contains(p.Replicas, b.ID) && b.DiskOf(p) == d {
+				growth += p.Topic.Rate * simulation.MessageSize
+			}
+		}
+		const days = 4 * 24 * time.Hour
+		t.allow(float64(t.UsedBytes(b, d))+growth*days.Seconds() > float64(d.Size), about("KafkaDiskFilling", b.ID))
+	}
+}
+
+func (t *truth) hasReplicas(b *broker) bool {
+	for p := range t.Partitions() {
+		if slices.Contains(p.Replicas, b.ID) {
+			return true
+		}
+	}
+	return false
+}
+
+func (t *truth) observePartition(p *simulation.Partition) {
+	if !t.HasLeader(p) {
+		t.demand("a partition is offline", time.Minute, offline)
+	}
+	if t.IsUnderMinISR(p) {
+		t.demandAfter(settingsAge, "a partition rejects writes", 2*time.Minute, underMinISR, offline)
+	}
+	if preferred := p.Replicas[0]; t.HasLeader(p) && p.Leader != preferred && slices.Contains(p.ISR, preferred) {
+		t.allow(true, "KafkaLeadershipImbalanced")
+		if !p.IsMoving() && t.Brokers[preferred].IsReachable() {
+			t.demandAfter(30*time.Minute, "leadership is imbalanced", 0, "KafkaLeadershipImbalanced")
+		}
+	}
+	for _, id := range p.Replicas {
+		t.observeReplica(p, t.Brokers[id])
+	}
+}
+
+func (t *truth) observeReplica(p *simulation.Partition, b *broker) {
+	switch {
+	case !b.IsRegistered:
+	case b.DiskOf(p).HasFailed:
+		t.demand(about("a disk has failed on broker", b.ID), time.Minute,
+			about("KafkaLogDirOffline", b.ID), about("KafkaBrokerUnreachable", b.ID), offline, underMinISR)
+	case slices.Contains(p.ISR, b.ID):
+	case len(p.ISR) == len(p.Replicas)-1 && t.HasLeader(p) && !p.IsMoving():
+		t.demandAfter(15*time.Minute, about("replicas lag on broker", b.ID), 0,
+			"KafkaUnderReplicated", about("KafkaBrokerUnreachable", b.ID), underMinISR)
+	default:
+		t.allow(true, "KafkaUnderReplicated")
+	}
+}
+
+func countWithin(times []time.Time, d time.Duration) (n int) {
+	for _, at := range times {
+		if time.Since(at) <= d {
+			n++
+		}
+	}
+	return n
+}
