@@ -68,6 +68,9 @@ func playWeek(t *testing.T, release string, interval time.Duration, test func(w 
 			schedules: map[string]func(){},
 			firing:    map[string]*firing{},
 		}
+		// With a single leader, a poll needs fewer requests.
+		offsets := w.Topics[cluster.OffsetsTopic]
+		offsets.Partitions = offsets.Partitions[:1]
 		cfg, err := config.Parse("test.yml", fmt.Appendf(nil, "clusters: [{name: c, %s, poll: {interval: %s}}]", w.Addresses(), interval))
 		if err != nil {
 			t.Fatal(err)

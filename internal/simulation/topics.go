@@ -172,7 +172,8 @@ func (c *Cluster) produce(p *Partition) {
 	}
 	if retention := p.Topic.Retention; retention > 0 {
 		segment := max(retention/24, time.Minute)
-		p.Start = p.OffsetSince(time.Now().Add(-retention).Truncate(segment))
+		expired := (time.Since(p.Topic.created) - retention).Truncate(segment)
+		p.Start = p.OffsetSince(p.Topic.created.Add(expired))
 	}
 }
 

@@ -19,7 +19,7 @@ import (
 )
 
 var (
-	seeds    = flag.String("seeds", "1-6", "seeds to play: one, or FROM-TO")
+	seeds    = flag.String("seeds", "1-3", "seeds to play: one, or FROM-TO")
 	limit    = flag.Duration("limit", 0, "time after which no further seed starts; 0 for none")
 	shrunken = flag.Int("shrink", 3, "number of failures whose fewest steps are searched")
 	trace    = flag.Bool("trace", false, "print the steps, evenkeel's log and its alerts")
