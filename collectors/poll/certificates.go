@@ -66,7 +66,8 @@ func (r *pollState) addCertificates() {
 	known := r.reader.certificates.retain(addresses)
 	r.Certificates = map[cluster.CertificateRole][]cluster.Chain{}
 	if cfg.Kafka.TLS.Enabled {
-		r.Certificates[cluster.RoleBroker] = nil // the role is unchecked while no broker is known
+		// The entry exists even if no broker is known, so that the role counts as unchecked.
+		r.Certificates[cluster.RoleBroker] = nil
 		for i := range r.Brokers {
 			b := &r.Brokers[i]
 			r.addChain(cluster.RoleBroker, fmt.Sprint(b.ID), known[b.Address])

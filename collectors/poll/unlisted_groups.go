@@ -20,11 +20,12 @@ import (
 // knownGroup is a group that its coordinator may not list.
 type knownGroup struct {
 	since       time.Time       // when it was first found
-	seen        time.Time       // when it was last found, or restored
 	coordinator int32           // last known one; anyBroker if unknown
 	topics      map[string]bool // topics that the group consumed; empty if unknown
 	watched     bool            // configured by groups.watch
 	fullyRead   time.Time       // when its offsets in all topics were last requested
+	// seen is when a poll last found the group, or when it was restored from the state file.
+	seen time.Time
 }
 
 const (

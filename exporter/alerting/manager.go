@@ -60,7 +60,8 @@ type activePlan struct {
 	used       map[string]bool                // metrics in the rules for clusters
 	evaluators map[string]*evaluate.Evaluator // by cluster, and of Process; empty if alerts are not evaluated
 	senders    []*notify.Sender
-	gathers    bool // see Plan
+	// gathers is true if a rule uses a metric of evenkeel's own registry.
+	gathers bool
 
 	ctx  context.Context // of its evaluations and senders; done when the plan is replaced
 	stop context.CancelFunc

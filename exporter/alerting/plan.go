@@ -24,7 +24,8 @@ type Plan struct {
 	environment   evaluate.Environment
 	evaluators    map[string]evaluate.Options // by cluster, and of Process
 	used          map[string]bool             // metrics in the rules for clusters
-	gathers       bool                        // a rule uses a metric that polls do not encode
+	// gathers is true if a rule uses a metric that polls do not encode.
+	gathers bool
 }
 
 // NewPlan reads the rule files.

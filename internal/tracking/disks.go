@@ -65,6 +65,10 @@ func (d *Disks) Observe(broker int32, dirs []cluster.LogDir, now time.Time, log 
 
 // Forget removes the history of the brokers that a snapshot lacks, or that were removed from the cluster.
 func (d *Disks) Forget(s *cluster.Snapshot) {
+	// A poll that could not list the brokers is no evidence that they were removed.
+	if len(s.Brokers) == 0 {
+		return
+	}
 	maps.DeleteFunc(d.dirs, func(id int32, _ map[string]map[string]logSizes) bool {
 		b := s.Broker(id)
 		return b == nil || s.IsDecommissioned(b)

@@ -84,7 +84,8 @@ func quotedTexts(document string) []string {
 func visibleTexts(page string) (texts []string) {
 	for tag := range strings.SplitSeq(page, "<") {
 		_, text, _ := strings.Cut(tag, ">")
-		if text = strings.TrimSpace(text); text != "" {
+		text = strings.TrimSpace(text)
+		if text != "" {
 			texts = append(texts, text)
 		}
 	}
