@@ -236,7 +236,7 @@ func (l *life) check() {
 	}
 	l.Lock()
 	defer l.Unlock()
-	l.truth.observe()
+	l.truth.observeElections()
 	l.checkTwin(said, twin)
 	l.checkFaults(said)
 	l.checkCauses(said)

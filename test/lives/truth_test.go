@@ -88,6 +88,10 @@ func (t *truth) observe() {
 	}
 	t.allow(time.Since(t.reconfigured) < settingsAge, underMinISR)
 	t.allow(time.Since(t.electedUnclean) < 15*time.Minute, "KafkaUncleanElection")
+}
+
+// observeElections notes the only cause that arises between the changes: an election by evenkeel, which may fail.
+func (t *truth) observeElections() {
 	t.allow(time.Since(t.ElectionRequested) < time.Hour, "EvenkeelElectionFailed")
 }
 
