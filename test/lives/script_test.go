@@ -72,6 +72,7 @@ var values = map[string][]string{
 		string(simulation.ListGroups), string(simulation.DescribeGroups), string(simulation.OffsetFetch),
 		string(simulation.ListOffsets), string(simulation.ListTimestamps), string(simulation.ElectLeaders),
 		string(simulation.BrokerZnodes), string(simulation.TopicZnodes), string(simulation.ConsumerZnodes),
+		string(simulation.Metadata), string(simulation.DescribeCluster),
 	},
 }
 
@@ -158,6 +159,8 @@ func generate(seed uint64) script {
 			}
 		}
 	}
+	// What evenkeel forgets in a restart shows only if that follows a change.
+	restartsOften := random.IntN(4) == 0
 	var undo []string
 	for range changesOfLife {
 		chosen := choose(random, mix)
@@ -177,6 +180,9 @@ func generate(seed uint64) script {
 			s.steps = append(s.steps, fill(random, "wait until DELAY into the next poll", a))
 		}
 		s.steps = append(s.steps, line)
+		if restartsOften && random.IntN(2) == 0 {
+			s.steps = append(s.steps, "restart evenkeel")
+		}
 		if random.IntN(4) > 0 {
 			s.steps = append(s.steps, fill(random, "wait DURATION", a))
 		}
