@@ -75,6 +75,11 @@ var lagCollector = &Collector{
 					w.Int(1, g.Name, string(g.State))
 				}
 			}),
+		eachGroup.value("kafka_consumergroup_rebalances_total",
+			"Total number of rebalances of the group. In the classic protocol, at most one is seen between two polls, and none if the members stay the same.",
+			func(_ *view, g *cluster.Group) (float64, bool) {
+				return float64(g.Rebalances), true
+			}),
 		eachGroup.samples("kafka_consumergroup_status",
 			"Status of the group, which is that of its worst partition: 1 for the current status, 0 for all others.",
 			[]string{"status"},
@@ -87,7 +92,7 @@ var lagCollector = &Collector{
 				return timestamp(g.CommitsChanged)
 			}),
 		eachGroup.samples("kafka_consumergroup_lag_objective_seconds",
-			"Maximum lag of the group allowed by the configuration. Absent for quiet groups, and for groups that had neither members nor new commits for a day.",
+			"Maximum lag of the group allowed by the configuration. Absent for quiet groups, and for groups that nobody expects to consume.",
 			[]string{"severity"},
 			func(v *view, w *metrics.Writer, g *cluster.Group) {
 				if o, promised := v.exposition.cfg.Groups.Objective(g.Name); promised && g.Alerts() {

@@ -6,7 +6,7 @@ cd "$(dirname "$0")/.."
 dir=bin/verify
 mkdir -p "$dir"
 
-offline="vulnerabilities rules months lives model fuzz deploy dashboards"
+offline="vulnerabilities rules months fleet lives model fuzz deploy dashboards"
 waiting="disks" # a small broker whose disk fills for 25 minutes
 clusters="clients releases groups elections logins page exporter peers probe timing alerts quiet faults"
 
@@ -21,7 +21,8 @@ tests() {
 part() {
 	case $1 in
 	vulnerabilities) ./scripts/vuln.sh ;;
-	months) tests ./collectors/poll '^(TestMonths|TestMemoryOfManyGroups)$' ;;
+	months) tests ./collectors/poll '^(TestMonths|TestMemoryOfManyGroups|TestUpgradeKeepsRhythms)$' ;;
+	fleet) tests ./collectors/poll '^TestFleet$' ;;
 	lives) go test -count 1 -timeout 60m -v -run '^TestSeeds$' ./test/lives -seeds 1-1000 -limit 10m ;;
 	rules) tests ./alerts '^Test(Promtool|RulesInPrometheus|CompatValues|AlertmanagerExamples)$' ;;
 	model) tests ./internal/rebalance '^Test(Model|Mutants)$' ;;
@@ -33,7 +34,7 @@ part() {
 			tests ./internal/zookeeper 'OfReleases$|^TestObserverAndReadOnlyServer$' -race
 		;;
 	releases) tests ./test/acceptance 'OnReleases$|^TestBrokerRestartOnOldKRaft$|^TestRollingUpgrade' ;;
-	groups) tests ./test/acceptance '^Test(ExpectedLoss|GroupTypes|ConsumerGroupsAllReleases|TransactionsAllReleases|ConsumerGroupsDuringOutageAllReleases|ConsumerGroupsDuringOutage|Transactions)$' ;;
+	groups) tests ./test/acceptance '^Test(ExpectedLoss|ListenerDies|GroupTypes|ConsumerGroupsAllReleases|TransactionsAllReleases|ConsumerGroupsDuringOutageAllReleases|ConsumerGroupsDuringOutage|Transactions)$' ;;
 	disks) tests ./test/acceptance '^TestDiskFills$' ;;
 	elections) tests ./test/acceptance '^Test(ElectionInterruptions|ManualElection|AutoLeaderRebalance|SeveralInstances|RepeatedRestarts|CrashLoop|InternalTopicsAreElectedLast|KilledEvenkeel|DownForADay|ForgottenReplica|LockNotWritable|ElectionZnodeNotWritable|ElectionWithFailedDisk|ReorderedReplicas)$' ;;
 	batches) tests ./test/acceptance '^TestElectionBatchSizes$' -parallel 1 ;; # measures for 20 minutes, so only on request

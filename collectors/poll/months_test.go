@@ -16,6 +16,8 @@ func TestMemoryOfManyGroups(t *testing.T) {
 	const (
 		groups = 100
 		change = 5
+		// bytesOfGroup is enough for its waits of 16 days.
+		bytesOfGroup = 5000
 	)
 	playWeek(t, "4.4", time.Minute, func(w *week) {
 		w.addTopic("orders", 10, 7*day)
@@ -25,7 +27,6 @@ func TestMemoryOfManyGroups(t *testing.T) {
 		for i := range groups {
 			add(i)
 		}
-		var early int
 		for d := range 15 {
 			for i := range change {
 				w.setGroup(w.Groups[fmt.Sprint("group", d*change+i)], "deleted")
@@ -33,12 +34,9 @@ func TestMemoryOfManyGroups(t *testing.T) {
 			}
 			w.run(day)
 			size := len(w.save())
-			if d == 7 {
-				early = size
-			}
 			remembered := len(w.poller.Memory(w.last).Groups)
-			if remembered > groups+2*change || d > 7 && size > early*11/10 {
-				t.Errorf("after %d days: %d groups are remembered, and the state has %d bytes, %d after a week", d+1, remembered, size, early)
+			if remembered > groups+2*change || size > groups*bytesOfGroup {
+				t.Errorf("after %d days: %d groups are remembered, and the state has %d bytes", d+1, remembered, size)
 			}
 		}
 		for name, g := range w.poller.Memory(w.last).Groups {

@@ -372,6 +372,7 @@ func (g *coordinatedGroups) addDescribed(name string, d kafka.DescribedGroup, co
 		Protocol:       g.monitored[name].ProtocolType,
 		Members:        d.Members,
 		Idle:           d.Idle,
+		Epoch:          d.Epoch,
 		Topics:         commits.Topics,
 		OffsetsUnknown: commits.Err != nil,
 		Subscribed:     subscribed(d),

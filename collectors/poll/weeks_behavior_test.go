@@ -10,11 +10,17 @@ import (
 )
 
 var (
-	reads    = regexp.MustCompile(`^reads(?: (\d+)/s)?(?: for (\w+) each (\w+)(?: from (\w+))?)?( on weekdays)?$`)
-	commits  = regexp.MustCompile(`^commits each (\w+)$`)
-	members  = regexp.MustCompile(`^(\d+) members$`)
-	produces = regexp.MustCompile(`^(\d+)/s$`)
-	aborts   = regexp.MustCompile(`^aborts (\d+) records$`)
+	reads   = regexp.MustCompile(`^reads(?: (\d+)/s)?(?: for (\w+) each (\w+)(?: from (\w+))?)?( on weekdays)?$`)
+	commits = regexp.MustCompile(`^commits each (\w+)$`)
+	members = regexp.MustCompile(`^(\d+) members$`)
+	behind  = regexp.MustCompile(`^is behind by (\w+)$`)
+
+	produces   = regexp.MustCompile(`^([\d.]+)/s$`)
+	aborts     = regexp.MustCompile(`^aborts (\d+) records$`)
+	retention  = regexp.MustCompile(`^retention (\w+)$`)
+	partitions = regexp.MustCompile(`^partitions (\d+)$`)
+	compacted  = regexp.MustCompile(`^compacted to (\S+)$`)
+	copied     = regexp.MustCompile(`^copied to a new broker in (\w+)$`)
 )
 
 // setTopic sets what happens to a topic.
@@ -30,8 +36,29 @@ func (w *week) setTopic(t *simulation.Topic, does string) {
 		t.Partitions[0].AbortTransaction()
 	case produces.MatchString(does):
 		t.Rate, _ = strconv.ParseFloat(produces.FindStringSubmatch(does)[1], 64)
+	case retention.MatchString(does):
+		t.Retention = parseDay(w.t, retention.FindStringSubmatch(does)[1])
+	case partitions.MatchString(does):
+		n, _ := strconv.Atoi(partitions.FindStringSubmatch(does)[1])
+		for range n - len(t.Partitions) {
+			w.AddPartition(t)
+		}
+	case compacted.MatchString(does):
+		t.Compacted = parseSize(w.t, compacted.FindStringSubmatch(does)[1])
+	case copied.MatchString(does):
+		t.CopyTime = parseDay(w.t, copied.FindStringSubmatch(does)[1])
+		w.moveToNewBroker(t)
 	default:
 		w.t.Fatalf("unknown behavior of a topic: %q", does)
+	}
+}
+
+// moveToNewBroker moves the replicas of a topic from the first broker to a new one.
+func (w *week) moveToNewBroker(t *simulation.Topic) {
+	b := w.AddBroker()
+	b.Disks = []*simulation.Disk{{Size: w.Brokers[0].Disks[0].Size}}
+	for _, p := range t.Partitions {
+		w.Reassign(p, []int32{1, 2, b.ID})
 	}
 }
 
@@ -46,6 +73,16 @@ func (w *week) setGroup(g *simulation.Group, does string) {
 		g.Delete()
 	case does == "hangs":
 		g.Run(1, 0)
+	case does == "hangs at the last partition":
+		g.Run(1, simulation.Unlimited)
+		g.SkipsLastPartition = true
+	case does == "reset to the start":
+		g.Run(0, 0)
+		for _, p := range w.Subscribed(g) {
+			g.Commit(p, p.Start)
+		}
+	case behind.MatchString(does):
+		w.scheduleDelay(g, parseDay(w.t, behind.FindStringSubmatch(does)[1]))
 	case does == "copied":
 		g.Run(0, simulation.Unlimited)
 	case does == "beyond the end":
@@ -67,6 +104,16 @@ func (w *week) setGroup(g *simulation.Group, does string) {
 func (w *week) commitAll(g *simulation.Group, offset int64) {
 	for _, p := range w.Subscribed(g) {
 		g.Commit(p, offset)
+	}
+}
+
+// scheduleDelay lets a group process each message after a delay.
+func (w *week) scheduleDelay(g *simulation.Group, delay time.Duration) {
+	g.Run(1, 0)
+	w.schedules[g.Name] = func() {
+		for _, p := range w.Subscribed(g) {
+			g.Commit(p, max(g.Commits[p.Topic.Name][p.ID], p.OffsetSince(time.Now().Add(-delay))))
+		}
 	}
 }
 

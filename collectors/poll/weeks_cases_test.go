@@ -1,8 +1,10 @@
 package poll_test
 
 import (
+	"bytes"
 	"cmp"
 	"errors"
+	"maps"
 	"math"
 	"math/rand/v2"
 	"os"
@@ -26,6 +28,9 @@ type weekCase struct {
 	OffsetsRetention model.Duration `yaml:"offsets_retention"`
 	Disk             config.Bytes   // of each broker
 
+	// Objectives are written as in the configuration file.
+	Objectives string
+
 	Interval model.Duration
 	Topics   map[string]struct {
 		Rate      float64
@@ -38,15 +43,22 @@ type weekCase struct {
 	}
 	Steps    []map[string]string
 	Restarts model.Duration
-	Alerts   []struct {
-		Alert string
-		From  string
-		To    string
-	}
+	Alerts   []expectedAlert
 	Learning struct {
 		Until  string
 		Alerts int
 	}
+}
+
+type expectedAlert struct {
+	Alert string
+	// The alert starts at From, or at any time between From and By.
+	From string
+	By   string
+	// To is a time, "end" or "any".
+	To string
+	// May is true if any number of such alerts may fire, or none.
+	May bool
 }
 
 // tolerance is how much earlier or later than in the case an alert may start or end.
@@ -54,6 +66,14 @@ const tolerance = 15 * time.Minute
 
 // TestWeeks plays short cases, with restarts of evenkeel at random times.
 func TestWeeks(t *testing.T) { playCases(t, "testdata/weeks/*.yaml") }
+
+// TestFolder plays the cases in the folder $CASES.
+func TestFolder(t *testing.T) {
+	if os.Getenv("CASES") == "" {
+		t.Skip("CASES is not set")
+	}
+	playCases(t, filepath.Join(os.Getenv("CASES"), "*.yaml"))
+}
 
 func playCases(t *testing.T, pattern string) {
 	t.Helper()
@@ -69,7 +89,9 @@ func playCases(t *testing.T, pattern string) {
 				t.Fatal(err)
 			}
 			var c weekCase
-			if err := yaml.Unmarshal(data, &c); err != nil {
+			decoder := yaml.NewDecoder(bytes.NewReader(data))
+			decoder.KnownFields(true)
+			if err := decoder.Decode(&c); err != nil {
 				t.Fatal(err)
 			}
 			playWeek(t, cmp.Or(c.Release, "4.4"), max(time.Duration(c.Interval), time.Minute), c.play)
@@ -83,6 +105,9 @@ func (c *weekCase) create(w *week) {
 	w.Identity.LogDirs = c.Disk > 0
 	for _, b := range w.Brokers {
 		b.Disks = []*simulation.Disk{{Size: int64(c.Disk)}}
+	}
+	if c.Objectives != "" {
+		w.configure("groups: {objectives: " + c.Objectives + "}")
 	}
 	for name, topic := range c.Topics {
 		w.addTopic(name, topic.Rate, time.Duration(topic.Retention))
@@ -129,17 +154,40 @@ func (c *weekCase) play(w *week) {
 
 // begin makes the changes of a step.
 func (w *week) begin(step map[string]string) {
-	for name, does := range step {
-		if t := w.Topics[name]; t != nil {
-			w.setTopic(t, does)
-		}
-		if g := w.Groups[name]; g != nil {
-			w.setGroup(g, does)
+	clear(w.Failures)
+	for _, name := range slices.Sorted(maps.Keys(step)) {
+		switch does := step[name]; {
+		case name == "for", name == "evenkeel" && does == "down":
+		case name == "consumers" && does == "unreadable":
+			w.Failures[simulation.ConsumerZnodes] = simulation.Failure{Err: errors.New("timeout")}
+		case name == "disk":
+			for _, b := range w.Brokers {
+				b.Disks[0].Size = parseSize(w.t, does)
+			}
+		case w.Topics[name] != nil:
+			w.setTopic(w.Topics[name], does)
+		case w.Groups[name] != nil:
+			w.setGroup(w.Groups[name], does)
+		default:
+			w.t.Fatalf("unknown step %s: %s", name, does)
 		}
 	}
-	clear(w.Failures)
-	if step["consumers"] == "unreadable" {
-		w.Failures[simulation.ConsumerZnodes] = simulation.Failure{Err: errors.New("timeout")}
+}
+
+// matches reports whether an alert that has fired is the expected one.
+func (want expectedAlert) matches(w *week, f firing) bool {
+	earliest := parseDay(w.t, want.From) - tolerance
+	latest := parseDay(w.t, cmp.Or(want.By, want.From)) + tolerance
+	if f.alert != want.Alert || f.from < earliest || f.from > latest {
+		return false
+	}
+	switch want.To {
+	case "any":
+		return true
+	case "end":
+		return w.now()-f.seen <= tolerance
+	default:
+		return (f.seen - parseDay(w.t, want.To)).Abs() <= tolerance
 	}
 }
 
@@ -147,16 +195,15 @@ func (w *week) begin(step map[string]string) {
 func (c *weekCase) check(w *week) {
 	fired := w.alerts()
 	slices.SortFunc(fired, func(a, b firing) int { return int(a.from - b.from) })
+	w.t.Logf("FIRED %d: %q", len(fired), fired)
 	left := slices.Clone(fired)
 	for _, want := range c.Alerts {
-		from := parseDay(w.t, want.From)
-		to := w.now()
-		if want.To != "end" {
-			to = parseDay(w.t, want.To)
+		matches := func(f firing) bool { return want.matches(w, f) }
+		if want.May {
+			left = slices.DeleteFunc(left, matches)
+			continue
 		}
-		i := slices.IndexFunc(left, func(f firing) bool {
-			return f.alert == want.Alert && (f.from-from).Abs() <= tolerance && (f.seen-to).Abs() <= tolerance
-		})
+		i := slices.IndexFunc(left, matches)
 		if i < 0 {
 			w.t.Errorf("%s does not fire from %s to %s: %v", want.Alert, want.From, want.To, fired[:min(len(fired), 9)])
 			continue
@@ -180,4 +227,13 @@ func parseDay(t *testing.T, text string) time.Duration {
 		t.Fatalf("%q: %v", text, err)
 	}
 	return time.Duration(d)
+}
+
+func parseSize(t *testing.T, text string) int64 {
+	t.Helper()
+	var size config.Bytes
+	if err := size.UnmarshalText([]byte(text)); err != nil {
+		t.Fatalf("%q: %v", text, err)
+	}
+	return int64(size)
 }

@@ -50,7 +50,13 @@ type firing struct {
 	seen time.Duration
 }
 
-func (f firing) String() string { return fmt.Sprintf("%s from %s to %s", f.alert, f.from, f.seen) }
+func (f firing) String() string {
+	return fmt.Sprintf("%s from %s to %s", f.alert, inDays(f.from), inDays(f.seen))
+}
+
+func inDays(d time.Duration) string {
+	return fmt.Sprintf("%dd%02dh%02dm", d/day, d/time.Hour%24, d/time.Minute%60)
+}
 
 // playWeek runs a test with a fake clock, on a cluster whose log directories are not read.
 func playWeek(t *testing.T, release string, interval time.Duration, test func(w *week)) {
@@ -71,14 +77,22 @@ func playWeek(t *testing.T, release string, interval time.Duration, test func(w 
 		// With a single leader, a poll needs fewer requests.
 		offsets := w.Topics[cluster.OffsetsTopic]
 		offsets.Partitions = offsets.Partitions[:1]
-		cfg, err := config.Parse("test.yml", fmt.Appendf(nil, "clusters: [{name: c, %s, poll: {interval: %s}}]", w.Addresses(), interval))
-		if err != nil {
-			t.Fatal(err)
-		}
-		w.cfg = cfg.Clusters[0]
-		w.restart([]byte("{}"))
+		w.cfg.Poll.Interval = interval
+		w.configure("groups: {}")
 		test(w)
 	})
+}
+
+// configure starts evenkeel for the first time, with more keys in the configuration of the cluster.
+func (w *week) configure(keys string) {
+	w.t.Helper()
+	text := fmt.Appendf(nil, "clusters: [{name: c, %s, poll: {interval: %s}, %s}]", w.Addresses(), w.cfg.Poll.Interval, keys)
+	cfg, err := config.Parse("test.yml", text)
+	if err != nil {
+		w.t.Fatal(err)
+	}
+	w.cfg = cfg.Clusters[0]
+	w.restart([]byte("{}"))
 }
 
 func (w *week) now() time.Duration { return time.Since(w.started) }
@@ -121,15 +135,24 @@ func (w *week) restart(data []byte) {
 // run lets time pass, in which evenkeel polls.
 func (w *week) run(d time.Duration) {
 	for end := w.now() + d; w.now() < end; {
-		time.Sleep(w.cfg.Poll.Interval)
-		for _, schedule := range w.schedules {
-			schedule()
-		}
-		w.Advance()
-		if w.poller != nil {
-			w.last = w.poller.Poll(context.Background(), cluster.TriggerInterval).Snapshot
-			w.observe()
-		}
+		w.advance()
+		w.poll()
+	}
+}
+
+// advance lets the time between two polls pass.
+func (w *week) advance() {
+	time.Sleep(w.cfg.Poll.Interval)
+	for _, schedule := range w.schedules {
+		schedule()
+	}
+	w.Advance()
+}
+
+func (w *week) poll() {
+	if w.poller != nil {
+		w.last = w.poller.Poll(context.Background(), cluster.TriggerInterval).Snapshot
+		w.observe()
 	}
 }
 

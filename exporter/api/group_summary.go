@@ -13,7 +13,7 @@ import (
 type GroupSummary struct {
 	Group         string              `json:"group"`
 	Protocol      string              `json:"protocol,omitempty"` // protocol type, such as "consumer" or "connect"
-	Quiet         bool                `json:"quiet"`              // causes no alerts: by the configuration, abandoned, or between two runs
+	Quiet         bool                `json:"quiet"`              // causes no alerts: by the configuration, or abandoned
 	Status        cluster.GroupStatus `json:"status"`
 	Reason        string              `json:"reason,omitempty"`
 	Members       *int                `json:"members,omitempty"` // including old consumers of the group
@@ -23,8 +23,10 @@ type GroupSummary struct {
 	MaxLagSeconds *float64            `json:"max_lag_seconds,omitempty"` // age of the oldest uncommitted message
 	Coordinator   int32               `json:"coordinator"`
 	MemberErrors  []string            `json:"member_errors,omitempty"` // of single clients, such as an invalid topic name
-	// AbandonedTopics have commits, but the members consume other topics. Lag does not include them.
+	// AbandonedTopics have commits, but the group was only seen to consume other topics. Lag does not include them.
 	AbandonedTopics []string `json:"abandoned_topics,omitempty"`
+	// Exemption says why the group does not alert, although it is behind.
+	Exemption string `json:"exemption,omitempty"`
 	// NoOffsets: the group has no committed offsets and therefore no lag.
 	NoOffsets bool `json:"-"`
 }
@@ -48,6 +50,7 @@ func SummarizeGroups(s *cluster.Snapshot, groups *cluster.Groups) []GroupSummary
 			Reason:          g.Verdict.Reason,
 			MemberErrors:    errorTexts(g.MemberErrors),
 			AbandonedTopics: g.AbandonedTopics,
+			Exemption:       g.Exemption,
 			Members:         optionalMembers(g.Members),
 			Idle:            optionalMembers(g.Idle),
 			State:           g.State,

@@ -22,11 +22,14 @@ type Group struct {
 	ExpectedLoss    map[string]time.Time `json:"expected_loss,omitempty"`
 	ExpectedCatchUp time.Time            `json:"expected_catch_up,omitzero"` // when the lag will be 0
 	// Abandoned: nobody expects it to consume.
-	Abandoned       bool                `json:"abandoned,omitempty"`
-	AbandonedTopics []string            `json:"abandoned_topics,omitempty"` // its members consume other topics
-	MemberErrors    []string            `json:"member_errors,omitempty"`
-	Clients         []Client            `json:"clients,omitempty"` // its members
-	Topics          map[string][]Commit `json:"topics"`            // null if its committed offsets could not be read
+	Abandoned bool `json:"abandoned,omitempty"`
+	// AbandonedTopics have commits, but the group was only seen to consume other topics.
+	AbandonedTopics []string `json:"abandoned_topics,omitempty"`
+	// Exemption says why the group does not alert, although it is behind.
+	Exemption    string              `json:"exemption,omitempty"`
+	MemberErrors []string            `json:"member_errors,omitempty"`
+	Clients      []Client            `json:"clients,omitempty"` // its members
+	Topics       map[string][]Commit `json:"topics"`            // null if its committed offsets could not be read
 }
 
 // Client is a member of a group.
@@ -78,6 +81,7 @@ func describeGroups(s *cluster.Snapshot) map[string]Group {
 			ExpectedCatchUp: g.ExpectedCatchUp,
 			Abandoned:       g.Abandoned,
 			AbandonedTopics: g.AbandonedTopics,
+			Exemption:       g.Exemption,
 			MemberErrors:    errorTexts(g.MemberErrors),
 		}
 		if !g.OffsetsUnknown {

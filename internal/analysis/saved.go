@@ -47,7 +47,7 @@ func (a *Analysis) Restore(saved Saved, now time.Time) {
 	a.lastWithMetadata = &cluster.Snapshot{}
 	a.counters.Restore(saved.History, now)
 	a.progress = tracking.NewProgress(a.cfg.Poll.Interval)
-	a.progress.Restore(saved.Groups, now)
+	a.progress.Restore(saved.Groups)
 	a.disks = tracking.NewDisks(saved.Disks)
 	a.problems = &problems.Tracker{Table: a.alerts, OnlyGroups: !a.cfg.Shard.First()}
 	a.problems.Restore(saved.Problems, now)

@@ -41,6 +41,8 @@ type Group struct {
 	Protocol    string // protocol type: "consumer", "share", "streams", "connect" or another; see ConsumesTopics
 	Members     int    // or UnknownMembers; 0 for a group that only commits offsets
 	Idle        int    // members without an assigned partition, or UnknownMembers
+	// Epoch rises with each rebalance. It is 0 in the classic protocol.
+	Epoch int32
 	// Subscribed contains the sorted topics that the members subscribe to or consume. It
 	// is nil if unknown, for example without members or during a rebalance.
 	Subscribed []string
@@ -66,13 +68,24 @@ type Group struct {
 	// MembersMissingSince is when the group last had all members. It is zero unless the status is
 	// StatusMembersMissing.
 	MembersMissingSince time.Time
-	// AbandonedTopics have commits, but the members consume other topics. They do not affect
-	// Verdict and LagTime.
+	// AbandonedTopics have commits, but the group was only seen to consume other topics. They do not affect Verdict
+	// and LagTime.
 	AbandonedTopics []string
+	// UnreadTopics have lag. The group has consumed them, but its members have gone on without them.
+	UnreadTopics []UnreadTopic
 	// Abandoned is true if nobody expects the group to consume.
 	Abandoned bool
-	Waited    Age           // age of the oldest message that is known to wait
-	UsualWait time.Duration // at this hour; 0 if the group is usually on time
+	// Exemption says why the group does not alert, although it is behind.
+	Exemption string
+	// Waited is the age of the oldest message that is known to wait.
+	Waited Age
+	// UsualWait is how long that message waits in the rhythm of the group, or 0 if there is none. EarlierWait is the
+	// longest past wait that may become part of a rhythm.
+	UsualWait   time.Duration
+	EarlierWait time.Duration
+	// Rebalances is how many rebalances this process has seen.
+	Rebalances       int
+	KeepsRebalancing bool
 	// HasNothingToRead is true if no message can wait for the group, as after its topics were deleted or excluded.
 	HasNothingToRead bool
 	// NextLoss is when the group will lose messages first. It is zero if the group has more time left than it is
@@ -81,13 +94,19 @@ type Group struct {
 	NextLossTopic string
 }
 
+// UnreadTopic is a topic that no member of a group has consumed since a time.
+type UnreadTopic struct {
+	Topic string
+	Since time.Time
+}
+
 // SavedGroup is the part of a group that the state file contains, because it takes more than one poll to know.
 type SavedGroup struct {
 	MembersSeen    time.Time `json:"members,omitzero"`   // last time that the group had members; zero if it never did
 	CommitsChanged time.Time `json:"committed,omitzero"` // last time that a commit changed; zero if none did
 	LateSince      time.Time `json:"late,omitzero"`      // zero if the group is not late
 	LostAt         time.Time `json:"lost_at,omitzero"`   // last time that Lost increased; zero if it never did
-	// LastCause is the last known verdict on a late group with members.
+	// LastCause is the last known verdict on a late group.
 	LastCause   GroupVerdict `json:"cause,omitzero"`
 	LastCauseAt time.Time    `json:"cause_at,omitzero"`
 	// ExpectedLoss contains when retention will delete messages that the group has not consumed, by
@@ -101,6 +120,8 @@ type GroupClient struct {
 	Host     string
 	Assigned map[string][]int32 // partitions by topic; nil if unknown, for example during a rebalance
 	Tasks    StreamsTasks       // only of groups of the type "streams"
+	// MemberID changes each time that the client joins the group.
+	MemberID string `json:"-"`
 }
 
 // StreamsTasks are the numbers of tasks of a Kafka Streams client.
@@ -139,16 +160,9 @@ func (g *Group) Owners() map[PartitionName][]*GroupClient {
 func (g *Group) Alerts() bool { return !g.Quiet && !g.Abandoned }
 
 // Stuck reports whether messages wait for the group, and it does not consume them.
-func (g *Group) Stuck() bool {
-	switch g.Verdict.Status {
-	case StatusStopped, StatusStalled, StatusBlocked:
-		return g.Alerts()
-	default:
-		return false
-	}
-}
+func (g *Group) Stuck() bool { return g.Verdict.Status.IsStuck() && g.Alerts() }
 
-// HasAbandoned reports whether the group has commits for a topic that it no longer consumes.
+// HasAbandoned reports whether the group has commits for a topic that it was never seen to consume.
 func (g *Group) HasAbandoned(topic string) bool { return slices.Contains(g.AbandonedTopics, topic) }
 
 // OldGroup is a group of old high-level consumers, which use ZooKeeper (/consumers).
@@ -240,6 +254,28 @@ type Groups struct {
 	OldUnknown, OldLimited bool
 }
 
+// UnreadGroupPartitions returns for each partition of the offsets topic whether its groups may be missing, because its
+// leader coordinates them and has not returned all. If the topic is hidden, any broker may coordinate any group. The
+// snapshot must have groups and metadata.
+func (s *Snapshot) UnreadGroupPartitions() []bool {
+	groups, _ := s.Groups.Get()
+	metadata, _ := s.Metadata.Get()
+	offsets := metadata.Topic(OffsetsTopic)
+	isRead := func(b *Broker) bool {
+		return b != nil && b.Probe.Answered() && !b.IsDown() && !slices.Contains(groups.FailedCoordinators, b.ID)
+	}
+	if offsets == nil || len(offsets.Partitions) == 0 {
+		isUnread := func(b Broker) bool { return !isRead(&b) && !s.IsDecommissioned(&b) }
+		return []bool{len(groups.FailedCoordinators) > 0 || slices.ContainsFunc(s.Brokers, isUnread)}
+	}
+	unread := make([]bool, len(offsets.Partitions))
+	for i := range unread {
+		p := offsets.Partition(int32(i))
+		unread[i] = p == nil || !isRead(s.Broker(p.Leader))
+	}
+	return unread
+}
+
 // ExpiredGroup is a late group whose offsets Kafka has deleted, because nobody has used it for too long.
 type ExpiredGroup struct {
 	Name   string
@@ -263,11 +299,19 @@ type GroupState string
 // States with a meaning for evenkeel. There are others.
 const (
 	GroupStable       GroupState = "Stable"
+	GroupPreparing    GroupState = "PreparingRebalance"
+	GroupAssigning    GroupState = "Assigning"
+	GroupReconciling  GroupState = "Reconciling"
 	GroupCompleting   GroupState = "CompletingRebalance"
 	GroupNotReady     GroupState = "NotReady" // KIP-1071: for example, a source topic is missing
 	GroupEmpty        GroupState = "Empty"
 	GroupStateUnknown GroupState = ""
 )
+
+// IsRebalancing reports whether partitions are being assigned to the members of a group.
+func (s GroupState) IsRebalancing() bool {
+	return s == GroupPreparing || s == GroupCompleting || s == GroupAssigning || s == GroupReconciling
+}
 
 // ParseGroupState returns a state reported by a broker, with the same name for all releases.
 func ParseGroupState(name string) GroupState {
@@ -310,6 +354,11 @@ const (
 // GroupStatuses lists all statuses, the worst first.
 var GroupStatuses = []GroupStatus{
 	StatusStopped, StatusStalled, StatusBlocked, StatusAhead, StatusRewound, StatusMembersMissing, StatusSlow, StatusCatchingUp, StatusUnknown, StatusOK,
+}
+
+// IsStuck reports whether messages wait, and none are consumed.
+func (s GroupStatus) IsStuck() bool {
+	return s == StatusStopped || s == StatusStalled || s == StatusBlocked
 }
 
 // GroupVerdict is the status of a group with an explanation.

@@ -30,6 +30,7 @@ type DescribedGroup struct {
 	ProtocolType string
 	Members      int
 	Idle         int
+	Epoch        int32
 	Assigned     map[string][]int32
 	Clients      []cluster.GroupClient
 
@@ -142,7 +143,7 @@ func classicGroup(from kmsg.DescribeGroupsResponseGroup) DescribedGroup {
 	var topics []string
 	complete := true // all assignments could be decoded
 	for _, m := range from.Members {
-		client := newGroupClient(m.ClientID, m.ClientHost)
+		client := newGroupClient(m.MemberID, m.ClientID, m.ClientHost)
 		if g.ProtocolType == consumerProtocol {
 			var subscription kmsg.ConsumerMemberMetadata
 			var assignment kmsg.ConsumerMemberAssignment
@@ -166,8 +167,8 @@ func classicGroup(from kmsg.DescribeGroupsResponseGroup) DescribedGroup {
 }
 
 // newGroupClient returns a member without partitions. Brokers report hosts as "/10.0.0.1".
-func newGroupClient(id, host string) cluster.GroupClient {
-	return cluster.GroupClient{ID: id, Host: strings.TrimPrefix(host, "/"), Assigned: map[string][]int32{}}
+func newGroupClient(memberID, id, host string) cluster.GroupClient {
+	return cluster.GroupClient{MemberID: memberID, ID: id, Host: strings.TrimPrefix(host, "/"), Assigned: map[string][]int32{}}
 }
 
 // readMember decodes a consumer's subscription or assignment. Both are empty while a group rebalances.

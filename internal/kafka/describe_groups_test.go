@@ -110,7 +110,7 @@ func TestDescribeGroups(t *testing.T) {
 	if got, want := described["active"].Assigned, map[string][]int32{"orders": {0, 1}, "returns": {0, 1}}; !reflect.DeepEqual(got, want) {
 		t.Errorf("assigned partitions %v, want %v", got, want)
 	}
-	if got, want := described["rebalancing"].Clients, []cluster.GroupClient{{ID: "client", Host: "127.0.0.1"}}; !reflect.DeepEqual(got, want) {
+	if got, want := described["rebalancing"].Clients, []cluster.GroupClient{{MemberID: "m", ID: "client", Host: "127.0.0.1"}}; !reflect.DeepEqual(got, want) {
 		t.Errorf("clients during a rebalance %+v, want %+v", got, want)
 	}
 	for _, name := range []string{"rebalancing", "empty", "connect", "invalid assignment"} {

@@ -7,11 +7,11 @@ import (
 )
 
 func consumerGroup(from kmsg.ConsumerGroupDescribeResponseGroup) DescribedGroup {
-	g := DescribedGroup{State: cluster.GroupState(from.State), ProtocolType: cluster.GroupTypeConsumer}
+	g := DescribedGroup{State: cluster.GroupState(from.State), ProtocolType: cluster.GroupTypeConsumer, Epoch: from.Epoch}
 	var clients []cluster.GroupClient
 	var topics []string
 	for _, m := range from.Members {
-		client := newGroupClient(m.ClientID, m.ClientHost)
+		client := newGroupClient(m.MemberID, m.ClientID, m.ClientHost)
 		topics = append(topics, m.SubscribedTopics...)
 		for _, t := range m.Assignment.TopicPartitions {
 			topics = append(topics, t.Topic)
@@ -27,11 +27,11 @@ func consumerGroup(from kmsg.ConsumerGroupDescribeResponseGroup) DescribedGroup 
 }
 
 func shareGroup(from kmsg.ShareGroupDescribeResponseGroup) DescribedGroup {
-	g := DescribedGroup{State: cluster.GroupState(from.GroupState), ProtocolType: cluster.GroupTypeShare}
+	g := DescribedGroup{State: cluster.GroupState(from.GroupState), ProtocolType: cluster.GroupTypeShare, Epoch: from.GroupEpoch}
 	var clients []cluster.GroupClient
 	var topics []string
 	for _, m := range from.Members {
-		client := newGroupClient(m.ClientID, m.ClientHost)
+		client := newGroupClient(m.MemberID, m.ClientID, m.ClientHost)
 		topics = append(topics, m.SubscribedTopicNames...)
 		for _, t := range m.Assignment.TopicPartitions {
 			topics = append(topics, t.Topic)
@@ -46,7 +46,7 @@ func shareGroup(from kmsg.ShareGroupDescribeResponseGroup) DescribedGroup {
 // streamsGroup converts a group of Kafka Streams. Each active task reads one partition of every source
 // topic of its subtopology.
 func streamsGroup(from kmsg.StreamsGroupDescribeResponseGroup) DescribedGroup {
-	g := DescribedGroup{State: cluster.GroupState(from.State), ProtocolType: cluster.GroupTypeStreams}
+	g := DescribedGroup{State: cluster.GroupState(from.State), ProtocolType: cluster.GroupTypeStreams, Epoch: from.Epoch}
 	sources := map[string][]string{} // source topics by subtopology
 	var topics []string
 	if from.Topology != nil { // nil while a source topic is missing, for example
@@ -60,7 +60,7 @@ func streamsGroup(from kmsg.StreamsGroupDescribeResponseGroup) DescribedGroup {
 	}
 	var clients []cluster.GroupClient
 	for _, m := range from.Members {
-		client := newGroupClient(m.ClientID, m.ClientHost)
+		client := newGroupClient(m.MemberID, m.ClientID, m.ClientHost)
 		client.Tasks = cluster.StreamsTasks{
 			Active:  countTasks(m.Assignment.ActiveTasks),
 			Standby: countTasks(m.Assignment.StandbyTasks),

@@ -154,7 +154,7 @@ var alertTable = []Alert{
 	{
 		Name: "KafkaConsumerGroupLagging", After: 5 * time.Minute, Component: "consumers", Label: "consumergroup",
 		Summary:     "Consumer group SUBJECT of CLUSTER is late",
-		Description: "The oldest unread message of group SUBJECT of CLUSTER has waited longer than its lag objective, and longer than usual at this hour.",
+		Description: "The oldest unread message of group SUBJECT of CLUSTER has waited longer than its lag objective, and that is not its usual rhythm.",
 	},
 	{
 		Name: "KafkaGroupMembersMissing", Severity: "warning", After: 5 * time.Minute, Component: "consumers", Label: "consumergroup",

@@ -2,7 +2,6 @@ package problems
 
 import (
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
@@ -37,30 +36,12 @@ func (d *detector) checkGroups() {
 		}
 	}
 	d.unchecked.foundGroups = found
-	d.unchecked.unreadPartitions = d.unreadPartitions(metadata.Topic(cluster.OffsetsTopic), groups)
+	d.unchecked.unreadPartitions = d.snapshot.UnreadGroupPartitions()
 	for i := range groups.Expired {
 		if g := &groups.Expired[i]; !d.unchecked.mayMissGroup(g.Name) {
 			d.addFinding(expiredGroupProblem(g))
 		}
 	}
-}
-
-// unreadPartitions returns for each partition of the offsets topic whether its groups may be missing, because its
-// leader coordinates them and has not returned all. If the topic is hidden, any broker may coordinate any group.
-func (d *detector) unreadPartitions(offsets *cluster.Topic, groups *cluster.Groups) []bool {
-	isRead := func(b *cluster.Broker) bool {
-		return b != nil && b.Probe.Answered() && !b.IsDown() && !slices.Contains(groups.FailedCoordinators, b.ID)
-	}
-	if offsets == nil || len(offsets.Partitions) == 0 {
-		isUnread := func(b cluster.Broker) bool { return !isRead(&b) && !d.snapshot.IsDecommissioned(&b) }
-		return []bool{len(groups.FailedCoordinators) > 0 || slices.ContainsFunc(d.snapshot.Brokers, isUnread)}
-	}
-	unread := make([]bool, len(offsets.Partitions))
-	for i := range unread {
-		p := offsets.Partition(int32(i))
-		unread[i] = p == nil || !isRead(d.snapshot.Broker(p.Leader))
-	}
-	return unread
 }
 
 func expiredGroupProblem(g *cluster.ExpiredGroup) finding {
@@ -77,10 +58,8 @@ func expiredGroupProblem(g *cluster.ExpiredGroup) finding {
 // group is late.
 func groupProblem(s *cluster.Snapshot, g *cluster.Group) (p finding, found bool) {
 	name := cluster.Printable(g.Name)
-	p = finding{objectiveSeverity: "warning", Problem: cluster.Problem{
-		Key: cluster.GroupKey(g.Name), Subject: g.Name, Reason: whyLate(g), Action: whatToDo(g),
-		Since: g.LateSince,
-	}}
+	p = finding{objectiveSeverity: "warning", Problem: cluster.Problem{Key: cluster.GroupKey(g.Name), Subject: g.Name, Since: g.LateSince}}
+	p.Reason, p.Action = groupCause(g, s.Finished)
 	if g.Critical {
 		p.objectiveSeverity = "critical"
 	}
@@ -119,6 +98,7 @@ func groupProblem(s *cluster.Snapshot, g *cluster.Group) (p finding, found bool)
 		p.State = "late"
 		p.Alert = "KafkaConsumerGroupLagging"
 		p.Text = fmt.Sprintf("Consumer group %s is late", name)
+		p.Action += objectiveAdvice(g, s.Finished)
 		if g.Waited.Known() {
 			p.Effects = []cluster.Effect{{Text: describeWait(g)}}
 		}
@@ -147,49 +127,6 @@ func countLost(g *cluster.Group) (n int) {
 		n += lost
 	}
 	return max(n, 1) // the counters start with the process
-}
-
-// describeWait returns how long the oldest unread message has waited, and how long is usual.
-func describeWait(g *cluster.Group) string {
-	text := "the oldest unread message has waited " + cluster.Duration(g.Waited.Duration())
-	if g.UsualWait > 0 {
-		text += " (at this hour usually " + cluster.Duration(g.UsualWait) + ")"
-	}
-	return text
-}
-
-// whyLate returns why a group does not read its messages.
-func whyLate(g *cluster.Group) string {
-	if g.Members == 0 && !g.MembersSeen.IsZero() {
-		return "it has had no members since " + inUTC(g.MembersSeen)
-	}
-	if g.Verdict.Status == cluster.StatusUnknown && g.LastCause.Status != "" {
-		return g.LastCause.Reason + " (at " + inUTC(g.LastCauseAt) + ")"
-	}
-	return g.Verdict.Reason
-}
-
-func whatToDo(g *cluster.Group) string {
-	status := g.Verdict.Status
-	if status == cluster.StatusUnknown {
-		status = g.LastCause.Status
-	}
-	switch {
-	case g.Members == 0 && cluster.ConsumesTopics(g.Protocol):
-		return "Start its consumers. If nobody needs the group, delete it with kafka-consumer-groups.sh (from Kafka 1.1)."
-	case status == cluster.StatusStalled:
-		return "Check the logs of its consumers: they fail at a message again and again, or wait for something else, such as a database."
-	case status == cluster.StatusBlocked:
-		return "Restart the producer of the open transaction, or abort it with kafka-transactions.sh."
-	case status == cluster.StatusAhead:
-		return "Reset the offsets of the group. Look for an unclean election or a topic that was created again."
-	case status == cluster.StatusMembersMissing:
-		return "Restart the members that are missing, such as Kafka Connect workers."
-	case status == "":
-		return "Check the logs of its consumers."
-	default:
-		return "Add consumers, or check why they are slow."
-	}
 }
 
 // stuckSince returns when a group without progress consumed its last message; zero if that was

@@ -1,7 +1,9 @@
 package problems
 
 import (
+	"regexp"
 	"testing"
+	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
@@ -59,4 +61,34 @@ func TestGroupWithEmptyName(t *testing.T) {
 		current, _, _ = tracker.Update(s)
 	}
 	clustertest.Equal(t, "problems", clustertest.Keys(current), "")
+}
+
+// People paste the command, and a group may have any name.
+func TestShellWord(t *testing.T) {
+	for name, want := range map[string]string{
+		"shop-1.a_b": "shop-1.a_b",
+		"":           "''",
+		"a b; rm $x": "'a b; rm $x'",
+		"it's":       `'it'\''s'`,
+		"a\nb":       "GROUP",
+	} {
+		clustertest.Equal(t, name, shellWord(name), want)
+	}
+}
+
+func TestObjectiveAdvice(t *testing.T) {
+	now := clustertest.T0.Add(time.Hour)
+	for name, c := range map[string]struct {
+		change func(g *cluster.Group)
+		want   string
+	}{
+		"first outage":  {func(*cluster.Group) {}, ""},
+		"second wait":   {func(g *cluster.Group) { g.EarlierWait = 23 * time.Hour }, "max_lag: 29h"},
+		"always behind": {func(g *cluster.Group) { g.Verdict.Status = cluster.StatusSlow }, "max_lag: 30m"},
+	} {
+		g := lateGroup("billing")
+		g.Waited = cluster.AgeOf(20 * time.Minute)
+		c.change(&g)
+		clustertest.Equal(t, name, regexp.MustCompile(`max_lag: \w+`).FindString(objectiveAdvice(&g, now)), c.want)
+	}
 }

@@ -131,7 +131,7 @@ func (b *Broker) DiskOf(p *Partition) *Disk {
 func (c *Cluster) UsedBytes(b *Broker, d *Disk) (bytes int64) {
 	for p := range c.Partitions() {
 		if slices.Contains(p.Replicas, b.ID) && b.DiskOf(p) == d {
-			bytes += p.Bytes()
+			bytes += p.Bytes(b)
 		}
 	}
 	return bytes

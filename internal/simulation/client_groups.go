@@ -2,9 +2,9 @@ package simulation
 
 import (
 	"context"
-	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
@@ -25,10 +25,15 @@ func (c *Cluster) coordinates(b *Broker, p *Partition) error {
 
 func (c *client) ListGroups(ctx context.Context, n kafka.Node) ([]kafka.ListedGroup, error) {
 	return request(ctx, c, n, ListGroups, func(b *Broker) (listed []kafka.ListedGroup, err error) {
+		leads := false
 		for _, p := range c.Topics[cluster.OffsetsTopic].Partitions {
 			if p.Leader == b.ID && time.Since(p.elected) < loadTime {
 				return nil, kafka.ErrLoading
 			}
+			leads = leads || p.Leader == b.ID
+		}
+		if !leads {
+			return nil, nil
 		}
 		for _, name := range slices.Sorted(maps.Keys(c.Groups)) {
 			g := c.Groups[name]
@@ -71,10 +76,11 @@ func (c *Cluster) describeGroup(b *Broker, name string) kafka.DescribedGroup {
 	}
 	d := kafka.DescribedGroup{State: cluster.GroupStable, ProtocolType: g.Protocol, Members: g.Members}
 	for i := range g.Members {
-		d.Clients = append(d.Clients, cluster.GroupClient{ID: fmt.Sprint("client", i), Host: "host"})
+		id := "client" + strconv.Itoa(i)
+		d.Clients = append(d.Clients, cluster.GroupClient{MemberID: id, ID: id, Host: "host"})
 	}
 	if g.IsRebalancing {
-		d.State = "PreparingRebalance"
+		d.State = cluster.GroupPreparing
 		d.Idle = cluster.UnknownMembers
 		return d
 	}

@@ -102,7 +102,7 @@ func (c *Cluster) addLogs(dir *cluster.LogDir, b *Broker, d *Disk) {
 	for p := range c.Partitions() {
 		if slices.Contains(p.Replicas, b.ID) && b.DiskOf(p) == d {
 			logs := dir.Logs[p.Topic.Name]
-			logs.Add(cluster.TopicLogs{Replicas: 1, Bytes: p.Bytes(), Largest: p.ID, LargestBytes: p.Bytes()})
+			logs.Add(cluster.TopicLogs{Replicas: 1, Bytes: p.Bytes(b), Largest: p.ID, LargestBytes: p.Bytes(b)})
 			dir.Logs[p.Topic.Name] = logs
 		}
 	}

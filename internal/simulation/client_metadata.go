@@ -243,9 +243,13 @@ func (c *Cluster) topicSettings(topics []string) map[string]map[string]string {
 		if t == nil {
 			continue
 		}
+		policy := "delete"
+		if t.Compacted > 0 {
+			policy = "compact"
+		}
 		all[name] = map[string]string{
 			"min.insync.replicas":   fmt.Sprint(t.MinISR),
-			"cleanup.policy":        "delete",
+			"cleanup.policy":        policy,
 			"retention.ms":          "-1",
 			"retention.bytes":       "-1",
 			"remote.storage.enable": "false",

@@ -1,6 +1,7 @@
 package simulation
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -167,7 +168,7 @@ func (c *Cluster) isInSync(p *Partition, replica int32) bool {
 	case slices.Contains(p.ISR, replica):
 		return true
 	case slices.Contains(p.Adding, replica):
-		return time.Since(p.moved) >= copyTime
+		return time.Since(p.moved) >= cmp.Or(p.Topic.CopyTime, copyTime)
 	default:
 		return time.Since(b.Registrations[len(b.Registrations)-1]) >= catchUpTime
 	}

@@ -29,6 +29,8 @@ type Group struct {
 	Speed float64
 	// IsRebalancing is true if the members never get their partitions.
 	IsRebalancing bool
+	// SkipsLastPartition is true if the application commits nothing for the last partition of each topic.
+	SkipsLastPartition bool
 	// Commits contains the committed offsets by topic and partition.
 	Commits map[string]map[int32]int64
 
@@ -58,6 +60,7 @@ func (g *Group) Run(members int, speed float64) {
 	g.Members = members
 	g.Speed = speed
 	g.IsRebalancing = false
+	g.SkipsLastPartition = false
 }
 
 // Delete stops the application and deletes its group. Run creates it again.
@@ -105,7 +108,8 @@ func (c *Cluster) consume(g *Group) {
 	}
 	most := int64(g.Speed * time.Since(c.advanced).Seconds())
 	for _, p := range c.Subscribed(g) {
-		if !c.HasLeader(p) {
+		isSkipped := g.SkipsLastPartition && int(p.ID) == len(p.Topic.Partitions)-1
+		if isSkipped || !c.HasLeader(p) {
 			continue
 		}
 		committed := g.Commits[p.Topic.Name][p.ID]

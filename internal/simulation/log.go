@@ -56,9 +56,6 @@ func (l *Log) truncate(end int64) {
 	}
 }
 
-// Bytes returns the size of the log.
-func (l *Log) Bytes() int64 { return (l.End - l.Start) * MessageSize }
-
 // OffsetSince returns the first message that was written at or after a time, or the end of the log.
 func (l *Log) OffsetSince(at time.Time) int64 {
 	i := sort.Search(len(l.batches), func(i int) bool { return !l.batches[i].from.Add(l.batches[i].took).Before(at) })

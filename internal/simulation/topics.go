@@ -21,6 +21,11 @@ type Topic struct {
 	MinISR int
 	// Retention is 0 if messages are kept for ever.
 	Retention time.Duration
+	// Compacted is the size of a partition after a compaction, which runs when that size has doubled. It is 0 if the
+	// topic is not compacted.
+	Compacted int64
+	// CopyTime is how long a new replica needs to copy a partition, if that is not the usual short time.
+	CopyTime time.Duration
 
 	id      int64
 	created time.Time
@@ -49,6 +54,18 @@ type Partition struct {
 
 // IsMoving reports whether the partition is being reassigned.
 func (p *Partition) IsMoving() bool { return p.target != nil }
+
+// Bytes returns the size of the replica on a broker.
+func (p *Partition) Bytes(b *Broker) int64 {
+	bytes := (p.End - p.Start) * MessageSize
+	if compacted := p.Topic.Compacted; compacted > 0 {
+		bytes = min(bytes, compacted+bytes%compacted)
+	}
+	if copying := time.Since(p.moved); slices.Contains(p.Adding, b.ID) && copying < p.Topic.CopyTime {
+		bytes = int64(float64(bytes) * float64(copying) / float64(p.Topic.CopyTime))
+	}
+	return bytes
+}
 
 // Partitions returns all partitions, sorted by topic and ID.
 func (c *Cluster) Partitions() iter.Seq[*Partition] {

@@ -12,7 +12,6 @@ import (
 
 const (
 	gigabyte = int64(1) << 30
-	week     = 7 * day
 )
 
 // simulatedLog is a topic in a log directory. Retention deletes whole segments.

@@ -1,6 +1,7 @@
 package tracking
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
@@ -8,6 +9,60 @@ import (
 
 // maxForecast is how far a forecast may look ahead.
 const maxForecast = 365 * 24 * time.Hour
+
+// forecast updates the forecasts of the group with those for the current partition.
+func (e *groupEvaluator) forecast(topic *cluster.Topic, c *cluster.Commit) {
+	g := e.group
+	switch c.Verdict {
+	case cluster.StatusOK, cluster.StatusUnknown, cluster.StatusAhead, cluster.StatusRewound:
+		return
+	}
+	at := e.window.expectedLoss(e.now, c.LagTime, topic.Settings.MaxAge())
+	if c.Verdict == cluster.StatusCatchingUp {
+		catchUp := e.window.expectedCatchUp(e.now)
+		if catchUp.After(g.ExpectedCatchUp) {
+			g.ExpectedCatchUp = catchUp
+		}
+		if !catchUp.IsZero() && catchUp.Before(at) {
+			return
+		}
+	}
+	if at.IsZero() {
+		return
+	}
+	if g.ExpectedLoss == nil {
+		g.ExpectedLoss = map[string]time.Time{}
+	}
+	if first, exists := g.ExpectedLoss[topic.Name]; !exists || at.Before(first) {
+		g.ExpectedLoss[topic.Name] = at
+	}
+}
+
+// findNextLoss sets when the group will lose messages first, if it has less time left than it is behind.
+func (e *groupEvaluator) findNextLoss() {
+	g := e.group
+	m := e.memory
+	var topic string
+	var at time.Time
+	if !m.LateSince.IsZero() && e.members == 0 {
+		at = m.expires(e.found.OffsetsRetention)
+	}
+	for t, expected := range g.ExpectedLoss {
+		if at.IsZero() || cmp.Or(expected.Compare(at), cmp.Compare(t, topic)) < 0 {
+			topic = t
+			at = expected
+		}
+	}
+	if at.IsZero() || m.Oldest.IsZero() || at.Sub(e.now) >= e.now.Sub(m.Oldest) {
+		return
+	}
+	// A group that keeps its rhythm reads the messages in time.
+	if m.LateSince.IsZero() && g.UsualWait > 0 && at.Sub(m.Oldest) > longestUsual(g.UsualWait) {
+		return
+	}
+	g.NextLoss = at
+	g.NextLossTopic = topic
+}
 
 // expectedLoss returns when retention will delete the first message that the group has not
 // committed. It is zero if the group stays ahead of the retention, or if that is unknown.

@@ -10,34 +10,22 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
+// groupHistory is what this process has observed of a group.
 type groupHistory struct {
-	topics      map[string]*topicHistory
-	changed     bool             // a commit changed in the current snapshot
-	lost        map[string]int   // by topic: messages that were deleted before the group consumed them
-	known       bool             // the group's offsets have been read before
-	consumed    map[string]bool  // topics of the last known members; empty if they had no partitions
-	members     [windowSlots]int // by slot; only for groups that do not consume topics
-	isGenerated bool             // the name of the group
+	topics map[string]*topicHistory
+	// lost contains by topic how many messages were deleted before the group consumed them.
+	lost map[string]int
+	// known is true if the offsets of the group have been read before.
+	known bool
+	// members contains the number of members by slot, for a group that does not consume topics.
+	members    [windowSlots]int
+	rebalances rebalances
+	// pattern is the namePattern of the group.
+	pattern string
 
-	coordinator        int32
-	coordinatorChanged time.Time // zero if the coordinator never changed
-}
-
-// observeAssignment updates the consumed topics, unless they are unknown.
-func (g *groupHistory) observeAssignment(group *cluster.Group) {
-	if group.Assigned == nil {
-		return
-	}
-	g.consumed = map[string]bool{}
-	if len(group.Assigned) == 0 {
-		return // the members consume nothing, for example because of a misspelled topic
-	}
-	for topic := range group.Assigned {
-		g.consumed[topic] = true
-	}
-	for _, topic := range group.Subscribed {
-		g.consumed[topic] = true
-	}
+	coordinator int32
+	// coordinatorChanged is zero if the coordinator never changed.
+	coordinatorChanged time.Time
 }
 
 type topicHistory struct {

@@ -2,153 +2,166 @@ package tracking
 
 import (
 	"cmp"
-	"regexp"
+	"fmt"
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
-// lateRatio is how much longer than usual the oldest message must wait.
-const lateRatio = 1.25
+// This file decides whether a group is late. A group is late from when its oldest unread message is older than its
+// objective until it is on time again. There are three exceptions: the wait keeps a rhythm (rhythm.go), the group
+// works off a backlog, or nobody expects it to consume (group_exemptions.go).
 
-// judge decides whether the group is late.
-func (e *groupEvaluator) judge(g *cluster.Group) {
-	m := e.memory
-	e.observeMembers(m)
-	if g.Verdict.Status != cluster.StatusUnknown || g.ExpectedLoss != nil {
-		m.ExpectedLoss = g.ExpectedLoss
-	}
-	if g.HasNothingToRead {
-		m.forgetWaiting()
-	}
-	age := e.waited(m, g.MaxLag)
-	if age.Known() && !g.OffsetsUnknown && g.MaxLag > 0 {
-		isRead := m.observe(e.now, age.Duration(), g.MaxLag)
-		e.updateLate(g, age.Duration(), isRead) // while the lag is unknown, that does not change
-		g.Waited = age
-		g.UsualWait = m.usual(e.now, age.Duration())
-	}
-	m.rememberCause(g, e.now)
-	g.SavedGroup = m.SavedGroup
-	g.Abandoned = !e.isExpected()
-	e.findNextLoss(g)
+// CurrentWait is the wait of a group that is not on time.
+type CurrentWait struct {
+	Wait
+	// Usual is the length that its rhythm predicts, or 0 if there is none.
+	Usual time.Duration `json:"usual,omitempty"`
+	// Backlog is the age of the oldest message when the wait was noticed. It is far above the objective if the group
+	// is new, or its offsets were reset.
+	Backlog time.Duration `json:"backlog"`
+	// Observed is the last time that the age was known.
+	Observed time.Time `json:"observed"`
+	// IsIrregular is true if the offsets were reset or messages were lost. Such a wait becomes no part of a rhythm.
+	IsIrregular bool `json:"irregular,omitempty"`
 }
 
-// forgetWaiting forgets the messages that waited. The group has not read them, so that their wait does not become usual.
-func (m *GroupMemory) forgetWaiting() {
+// judge sets whether the group is late, and why not if it is behind.
+func (e *groupEvaluator) judge() {
+	g := e.group
+	m := e.memory
+	if g.HasNothingToRead || g.MaxLag == 0 {
+		m.forgetWaiting()
+		return
+	}
+	g.Waited = e.waited()
+	// While the age is unknown, a late group stays late.
+	if !g.Waited.Known() {
+		return
+	}
+	if m.LostAt.Equal(e.now) || g.Verdict.Status == cluster.StatusRewound {
+		m.Wait.IsIrregular = true
+	}
+	age := g.Waited.Duration()
+	m.observeOldest(age, e.now)
+	if age <= g.MaxLag {
+		m.endWait()
+		m.setOnTime()
+		return
+	}
+	e.updateWait(age)
+	e.updateLate(age)
+}
+
+// updateWait updates the wait of a group whose oldest message is older than the objective.
+func (e *groupEvaluator) updateWait(age time.Duration) {
+	m := e.memory
+	if e.isAnotherWait(age) {
+		m.endWait()
+		m.Wait = CurrentWait{Wait: Wait{Start: m.Oldest}, Usual: m.Waits.usual(m.Oldest), Backlog: age}
+		if e.isInRhythm(age) {
+			m.setOnTime()
+		}
+	}
+	m.Wait.Length = max(m.Wait.Length, age)
+	m.Wait.Observed = e.now
+}
+
+// isAnotherWait reports whether the oldest message belongs to another wait than the current one.
+func (e *groupEvaluator) isAnotherWait(age time.Duration) bool {
+	w := e.memory.Wait
+	if w.Start.IsZero() {
+		return true
+	}
+	// In these cases, a lower age is no evidence that the group has read anything.
+	if w.IsIrregular || e.oldest.isAgeless {
+		return false
+	}
+	// The group has read all that waited while evenkeel could not see it.
+	if e.now.Sub(w.Observed) > e.windowLength() && e.memory.Oldest.After(w.Observed) {
+		return true
+	}
+	// A job that reads only up to midnight is never on time. Its run is over when it stops after most of its work.
+	return age < w.Length/2 && e.group.Verdict.Status.IsStuck()
+}
+
+// updateLate sets or clears LateSince for a group whose oldest message is older than the objective.
+func (e *groupEvaluator) updateLate(age time.Duration) {
+	g := e.group
+	m := e.memory
+	switch {
+	case !e.isExpected():
+		m.setOnTime()
+		m.Wait.Backlog = age
+	case !m.LateSince.IsZero():
+	case e.isInRhythm(age):
+		g.Exemption = fmt.Sprintf("it waits in its usual rhythm, and is late after %s", cluster.Duration(longestUsual(m.Wait.Usual)))
+	case e.worksOffBacklog(age):
+		g.Exemption = "it started behind, and is late as soon as it is seen not to catch up"
+	default:
+		m.LateSince = e.now
+	}
+}
+
+// isInRhythm reports whether the current wait is not much longer than usual. A critical objective knows no rhythm.
+func (e *groupEvaluator) isInRhythm(age time.Duration) bool {
+	w := e.memory.Wait
+	limit := longestUsual(w.Usual)
+	// A group that reads all the time may stay just below the limit, and never catch up.
+	isEndless := e.now.Sub(w.Start) > max(2*limit, day)
+	return !e.group.Critical && age <= limit && !isEndless
+}
+
+// worksOffBacklog reports whether the group catches up, and its messages wait not much longer than at first.
+func (e *groupEvaluator) worksOffBacklog(age time.Duration) bool {
+	m := e.memory
+	// The age of messages without a write time counts up from when evenkeel first saw them.
+	isAging := age > longestUsual(m.Wait.Backlog) && !e.oldest.isAgeless
+	if e.group.Critical || isAging {
+		return false
+	}
+	if status := e.group.Verdict.Status; status != cluster.StatusUnknown {
+		m.Overdue = time.Time{}
+		return status == cluster.StatusCatchingUp
+	}
+	// The status needs a window of polls, which each restart of evenkeel begins again.
+	m.Overdue = cmp.Or(m.Overdue, e.now)
+	return e.now.Sub(m.Overdue) < e.windowLength()
+}
+
+// observeOldest updates when the oldest unread message was written.
+func (m *GroupMemory) observeOldest(age time.Duration, now time.Time) {
 	m.Oldest = time.Time{}
-	m.Behind = nil
+	if age > 0 {
+		m.Oldest = now.Add(-age)
+	}
+	if age > 0 && m.Known.Sub(m.Oldest) >= day {
+		m.Dormant = !m.Expected
+	}
+}
+
+// endWait remembers the current wait, if there is one.
+func (m *GroupMemory) endWait() {
+	w := m.Wait
+	m.Wait = CurrentWait{}
+	if w.Start.IsZero() || w.IsIrregular {
+		return
+	}
+	// Only a wait that was reported can lengthen the rhythm, so lag cannot creep up in silence.
+	if w.Length <= longestUsual(w.Usual) {
+		w.Length = min(w.Usual, longestUsual(w.Length))
+	}
+	m.Waits = m.Waits.with(w.Wait)
+}
+
+func (m *GroupMemory) setOnTime() {
 	m.LateSince = time.Time{}
 	m.Overdue = time.Time{}
-	m.ExpectedLoss = nil
 }
 
-// findNextLoss sets when the group will lose messages first, if it has less time left than it is behind.
-func (e *groupEvaluator) findNextLoss(g *cluster.Group) {
-	m := e.memory
-	var topic string
-	var at time.Time
-	if !m.LateSince.IsZero() && e.members == 0 {
-		at = m.expires(e.found.OffsetsRetention)
-	}
-	for t, expected := range g.ExpectedLoss {
-		if at.IsZero() || expected.Before(at) || expected.Equal(at) && t < topic {
-			topic = t
-			at = expected
-		}
-	}
-	if !at.IsZero() && !m.Oldest.IsZero() && at.Sub(e.now) < e.now.Sub(m.Oldest) {
-		g.NextLoss = at
-		g.NextLossTopic = topic
-	}
+// forgetWaiting forgets the messages that waited. The group has not read them, so their wait is no part of a rhythm.
+func (m *GroupMemory) forgetWaiting() {
+	m.Oldest = time.Time{}
+	m.Wait = CurrentWait{}
+	m.setOnTime()
 }
-
-// rememberCause remembers why the group is late, because a verdict needs several polls.
-func (m *GroupMemory) rememberCause(g *cluster.Group, now time.Time) {
-	switch {
-	case m.LateSince.IsZero(), g.Members == 0:
-		m.LastCause = cluster.GroupVerdict{}
-	case g.Verdict.Status != cluster.StatusUnknown:
-		m.LastCause = g.Verdict
-		m.LastCauseAt = now
-	}
-}
-
-func (e *groupEvaluator) observeMembers(m *GroupMemory) {
-	m.Seen = e.now
-	if m.Known.IsZero() {
-		m.Known = e.now
-	}
-	if e.members > 0 {
-		m.MembersSeen = e.now
-	}
-	if e.history.changed {
-		m.CommitsChanged = e.now
-	}
-	m.Expected = m.Expected || e.members > 0 || e.history.changed
-}
-
-// waited returns the age of the oldest message that is known to wait. It is unknown if another one may have missed
-// the objective.
-func (e *groupEvaluator) waited(m *GroupMemory, objective time.Duration) cluster.Age {
-	if e.waits {
-		return e.waitedAtLeast(m, objective)
-	}
-	if e.isPartial && e.oldest.Duration() <= objective {
-		return cluster.UnknownAge
-	}
-	return e.oldest
-}
-
-// waitedAtLeast returns for how long evenkeel has seen a message wait that has no write time. The message is older
-// than that, so a short time is no evidence that a late group has caught up.
-func (e *groupEvaluator) waitedAtLeast(m *GroupMemory, objective time.Duration) cluster.Age {
-	if m.Oldest.IsZero() || e.isReading {
-		m.Oldest = e.now
-	}
-	// An age of 0 would mean that nothing waits.
-	age := max(e.now.Sub(m.Oldest), e.oldest.Duration(), e.seenWaiting, time.Nanosecond)
-	if age <= objective && !m.LateSince.IsZero() {
-		return cluster.UnknownAge
-	}
-	return cluster.AgeOf(age)
-}
-
-// limit returns how long the oldest message may wait before the group is late.
-func (m *GroupMemory) limit(now time.Time, age time.Duration, g *cluster.Group) time.Duration {
-	if g.Critical {
-		return g.MaxLag
-	}
-	return max(g.MaxLag, time.Duration(lateRatio*float64(m.usual(now, age))))
-}
-
-// updateLate starts or ends that the group is late. It stays late until it reads again without losing messages.
-func (e *groupEvaluator) updateLate(g *cluster.Group, age time.Duration, isRead bool) {
-	m := e.memory
-	isLate := age > m.limit(e.now, age, g) || !m.LateSince.IsZero() && m.LostAt.After(m.LateSince)
-	switch {
-	case age <= g.MaxLag, isRead && !isLate, !e.isExpected():
-		m.LateSince = time.Time{}
-		m.Overdue = time.Time{}
-	case !isLate || g.Verdict.Status == cluster.StatusCatchingUp:
-		m.Overdue = time.Time{}
-	case m.LateSince.IsZero():
-		m.Overdue = cmp.Or(m.Overdue, e.now)
-		// The status shows whether the group catches up. It needs a window of polls, which each restart begins again.
-		if g.Verdict.Status != cluster.StatusUnknown || e.now.Sub(m.Overdue) >= windowSlots*e.interval {
-			m.LateSince = e.now
-		}
-	}
-}
-
-// isExpected reports whether the group is expected to consume. The standby cluster of MirrorMaker has the
-// offsets of groups that consume elsewhere.
-func (e *groupEvaluator) isExpected() bool {
-	m := e.memory
-	isLeftBehind := e.history.isGenerated && e.members == 0 && m.lastActive().Sub(m.Known) < 24*time.Hour
-	return m.isExpected() && !isLeftBehind && (!e.isStandby || !m.MembersSeen.IsZero())
-}
-
-// generatedName matches names with a number of at least five digits, a hexadecimal hash, a UUID or the hash of a
-// Kubernetes pod. Nobody uses such a group again, unless it has been used for long.
-var generatedName = regexp.MustCompile(`[0-9]{5}|(?i:[0-9a-f]{8})|-[bcdfghjklmnpqrstvwxz2456789]{8,10}-[bcdfghjklmnpqrstvwxz2456789]{5}$`)

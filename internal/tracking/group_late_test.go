@@ -58,21 +58,23 @@ func TestConsumedTopicsSurviveRestart(t *testing.T) {
 
 	saved := f.progress.Memory()
 	f.progress = NewProgress(interval)
-	f.progress.Restore(saved, f.now)
+	f.progress.Restore(saved)
 	after := f.hang(time.Hour)
 	if !slices.Equal(after.AbandonedTopics, []string{"t"}) || after.Verdict != before.Verdict {
 		t.Errorf("%v without the topics %q, want %v without t", after.Verdict, after.AbandonedTopics, before.Verdict)
 	}
 }
 
-// That messages have waited as long before excuses an ordinary group, but not one with a critical objective.
+// A rhythm excuses an ordinary group, but not one with a critical objective.
 func TestCriticalObjectiveIsNotRelaxed(t *testing.T) {
 	for _, isCritical := range []bool{false, true} {
 		f := newProgressTest(t)
 		f.group.Critical = isCritical
-		f.hang(time.Hour)
-		f.commits[0] = f.topic.Partitions[0].End.Int()
-		f.polls(windowSlots, nil)
+		for range 2 {
+			f.hang(time.Hour)
+			f.commits[0] = f.topic.Partitions[0].End.Int()
+			f.polls(windowSlots, nil)
+		}
 		g := f.hang(30 * time.Minute)
 		if isLate := !g.LateSince.IsZero(); isLate != isCritical {
 			t.Errorf("critical %t: late %t", isCritical, isLate)
@@ -88,4 +90,118 @@ func TestPassedForecast(t *testing.T) {
 	groups.Groups[0].NextLoss = f.last.Finished.Add(-29 * time.Second)
 	groups.Groups[0].NextLossTopic = "t"
 	clustertest.Equal(t, "text", f.problems(&problems.Tracker{})[0].Text, "Consumer group g will lose messages of topic t at any moment")
+}
+
+// catchUp lets the group read everything.
+func (f *progressTest) catchUp() {
+	f.commits[0] = f.topic.Partitions[0].End.Int()
+	f.poll()
+}
+
+// Each wait is a tenth longer than the one before, which would never be much longer than usual.
+func TestLagCannotCreepUp(t *testing.T) {
+	f := newProgressTest(t)
+	var late []bool
+	for length := time.Hour; length < 100*time.Minute; length += length / 10 {
+		next := f.now.Add(3 * time.Hour)
+		late = append(late, !f.hang(length).LateSince.IsZero())
+		f.catchUp()
+		f.polls(int(next.Sub(f.now)/interval), nil)
+	}
+	if late[2] || !late[3] {
+		t.Errorf("late: %v, want the third wait in rhythm, and the fourth one late", late)
+	}
+}
+
+// A job that leaves the messages of the last 20 minutes is never on time, but has a rhythm.
+func TestJobThatIsNeverOnTime(t *testing.T) {
+	f := newProgressTest(t)
+	var g cluster.Group
+	for range 4 {
+		f.hang(100 * time.Minute)
+		end := f.topic.Partitions[0].End.Int()
+		g = f.hang(20 * time.Minute)
+		f.commits[0] = end
+	}
+	clustertest.Equal(t, "late", !g.LateSince.IsZero(), false)
+	clustertest.Equal(t, "has an exemption", g.Exemption != "", true)
+	clustertest.Equal(t, "late after a missed run", !f.hang(3*time.Hour).LateSince.IsZero(), true)
+}
+
+func TestUnreadTopic(t *testing.T) {
+	f := newProgressTest(t)
+	f.group.Assigned = map[string][]int32{"t": {0, 1}, "other": {0}}
+	f.poll()
+	f.group.Assigned = map[string][]int32{"other": {0}}
+	since := f.now
+	f.hang(5 * time.Minute)
+
+	saved := f.progress.Memory()
+	f.progress = NewProgress(interval)
+	f.progress.Restore(saved)
+	f.beforePoll = func() { f.found = []TimestampOffset{{Topic: "t", Unsupported: true}} }
+	g := f.hang(time.Hour)
+	clustertest.Equal(t, "late", !g.LateSince.IsZero(), true)
+	if len(g.UnreadTopics) != 1 || !g.UnreadTopics[0].Since.Equal(since) {
+		t.Errorf("unread topics %v, want t since %v", g.UnreadTopics, since)
+	}
+
+	f.commits = [2]int64{-1, -1}
+	clustertest.Equal(t, "late without the offsets", !f.poll().LateSince.IsZero(), false)
+}
+
+func TestPartitionWithoutCommitWaits(t *testing.T) {
+	for name, c := range map[string]struct {
+		commit   int64
+		messages int64
+		isLate   bool
+	}{
+		"messages arrive":           {100, 1, true},
+		"only old messages":         {100, 0, false},
+		"the group commits nowhere": {-1, 1, false},
+	} {
+		f := newProgressTest(t)
+		f.group.Assigned = map[string][]int32{"t": {0, 1}}
+		f.commits = [2]int64{c.commit, -1}
+		f.poll()
+		f.end(1, 100+c.messages)
+		clustertest.Equal(t, name, !f.polls(int(time.Hour/interval), nil).LateSince.IsZero(), c.isLate)
+		f.commits[1] = 100 + c.messages
+		clustertest.Equal(t, name+", after a commit", !f.poll().LateSince.IsZero(), false)
+	}
+}
+
+func TestRebalances(t *testing.T) {
+	type poll struct {
+		state   cluster.GroupState
+		members string
+		epoch   int32
+	}
+	const stable, preparing = cluster.GroupStable, cluster.GroupPreparing
+	for name, c := range map[string]struct {
+		polls  []poll
+		count  int
+		isLoop bool
+	}{
+		"another order":      {[]poll{{stable, "ab", 0}, {stable, "ba", 0}}, 0, false},
+		"one in three polls": {[]poll{{stable, "a", 0}, {preparing, "ab", 0}, {cluster.GroupCompleting, "b", 0}, {stable, "b", 0}}, 1, false},
+		"never ends":         {[]poll{{stable, "a", 0}, {preparing, "a", 0}, {preparing, "a", 0}, {preparing, "a", 0}}, 1, true},
+		"between polls":      {[]poll{{stable, "a", 0}, {stable, "b", 0}, {cluster.GroupEmpty, "", 0}, {stable, "c", 0}}, 3, true},
+		"epochs":             {[]poll{{stable, "a", 3}, {stable, "a", 7}, {stable, "a", 7}}, 4, false},
+		"epochs start again": {[]poll{{stable, "a", 9}, {stable, "b", 1}, {stable, "b", 2}}, 1, false},
+	} {
+		f := newProgressTest(t)
+		var g cluster.Group
+		for _, p := range c.polls {
+			f.group.State = p.state
+			f.group.Epoch = p.epoch
+			f.group.Clients = nil
+			for _, id := range p.members {
+				f.group.Clients = append(f.group.Clients, cluster.GroupClient{MemberID: string(id)})
+			}
+			g = f.poll()
+		}
+		clustertest.Equal(t, name+": rebalances", g.Rebalances, c.count)
+		clustertest.Equal(t, name+": keeps rebalancing", g.KeepsRebalancing, c.isLoop)
+	}
 }

@@ -4,10 +4,10 @@ import (
 	"maps"
 	"math"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/kafka"
 )
 
 // transactionsTopic exists if the cluster has ever had a transaction.
@@ -28,6 +28,10 @@ type Progress struct {
 	memories     map[string]*GroupMemory // of all groups that were found in the last day
 	lookups      OffsetLookups
 	points       []point // reused buffer
+
+	// previous is the time of the last snapshot with groups. hadAllGroups is true if all of their coordinators answered.
+	previous     time.Time
+	hadAllGroups bool
 }
 
 // OffsetLookups contains the offsets that the next poll should query in addition to log
@@ -91,17 +95,21 @@ func (p *Progress) Observe(s *cluster.Snapshot, results []TimestampOffset) {
 	p.advanceSlot(s.Finished)
 	p.addLogs(metadata, groups)
 	p.observeLogs(metadata, s.Outcomes[cluster.SourceOffsets], results)
-	e := groupEvaluator{
+	e := groupEvaluator{observation: &observation{
 		Progress:        p,
 		now:             s.Finished,
 		metadata:        metadata,
 		found:           groups,
 		hasTransactions: metadata.Topic(transactionsTopic) != nil,
-		isStandby:       slices.ContainsFunc(metadata.Topics, isCheckpointTopic),
-	}
+		mirrors:         mirrorPrefixes(metadata),
+	}}
 	for i := range groups.Groups {
 		e.evaluate(&groups.Groups[i])
 	}
+	p.previous = s.Finished
+	unread := s.UnreadGroupPartitions()
+	p.hadAllGroups = !slices.Contains(unread, true)
+	p.findHandovers(s.Finished)
 	groups.Old = slices.Clone(groups.Old) // they are shared between snapshots
 	for i := range groups.Old {
 		topics := slices.Clone(groups.Old[i].Topics)
@@ -112,6 +120,7 @@ func (p *Progress) Observe(s *cluster.Snapshot, results []TimestampOffset) {
 		groups.Old[i].Topics = topics
 	}
 	groups.Expired = p.expired(s.Finished, groups.OffsetsRetention)
+	p.forget(s.Finished, unread, groups.OffsetsRetention)
 	p.prune(s.Finished)
 }
 
@@ -125,11 +134,6 @@ func (p *Progress) expired(now time.Time, retention time.Duration) (expired []cl
 	return expired
 }
 
-// isCheckpointTopic reports whether MirrorMaker stores in a topic which offsets it has copied.
-func isCheckpointTopic(t cluster.Topic) bool {
-	return strings.HasSuffix(t.Name, ".checkpoints.internal")
-}
-
 // Memory returns what has to survive a restart, by group. The caller owns it.
 func (p *Progress) Memory() map[string]GroupMemory {
 	all := make(map[string]GroupMemory, len(p.memories))
@@ -139,23 +143,39 @@ func (p *Progress) Memory() map[string]GroupMemory {
 	return all
 }
 
-// maxGroupMemory is how long a group is remembered that is not found, for example because its coordinator
-// is down.
-const maxGroupMemory = 24 * time.Hour
-
 // Restore restores the memory of an earlier process. It must be called before the first Observe.
-func (p *Progress) Restore(saved map[string]GroupMemory, now time.Time) {
+func (p *Progress) Restore(saved map[string]GroupMemory) {
 	for name, m := range saved {
-		restored := m.clone()
-		p.memories[name] = &restored
+		p.memories[name] = new(m.clone())
+		if m.Seen.After(p.previous) {
+			p.previous = m.Seen
+		}
 	}
-	p.forget(now)
 }
 
-// forget removes the memory of groups that were not found for a long time.
-func (p *Progress) forget(now time.Time) {
-	maps.DeleteFunc(p.memories, func(_ string, m *GroupMemory) bool { return now.Sub(m.Seen).Abs() >= maxGroupMemory })
+// forget removes the memory of groups that were not found for a day, or for a week if their coordinator does not
+// answer. Unread contains that for each partition of the offsets topic.
+func (p *Progress) forget(now time.Time, unread []bool, retention time.Duration) {
+	for name, m := range p.memories {
+		missing := now.Sub(m.Seen).Abs()
+		// A coordinator that has just moved may lack a group for a moment.
+		if missing <= p.resolution {
+			continue
+		}
+		isDeleted := !unread[kafka.CoordinatorPartition(name, int32(len(unread)))]
+		switch {
+		case missing >= week, isDeleted && missing >= day:
+			delete(p.memories, name)
+		case isDeleted && !m.hasExpired(retention):
+			// A new group of this name has other offsets.
+			m.forgetWaiting()
+			m.ExpectedLoss = nil
+		}
+	}
 }
+
+// windowLength returns how long it takes to fill a window.
+func (p *Progress) windowLength() time.Duration { return windowSlots * p.interval }
 
 // advanceSlot starts a new slot, unless the current one started less than an interval ago.
 func (p *Progress) advanceSlot(now time.Time) {
@@ -267,7 +287,6 @@ const (
 // prune removes data that is no longer needed. The marks of messages that groups consume next are
 // kept, even if the commits or log offsets could not be read in this poll.
 func (p *Progress) prune(now time.Time) {
-	p.forget(now)
 	for _, t := range p.logs {
 		t.used = false
 		for i := range t.logs {

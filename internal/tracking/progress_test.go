@@ -744,7 +744,7 @@ func TestCauseAfterRestart(t *testing.T) {
 	before := problem()
 
 	restarted := NewProgress(interval)
-	restarted.Restore(f.progress.Memory(), f.now)
+	restarted.Restore(f.progress.Memory())
 	f.progress = restarted
 	g := f.poll()
 	after := problem()

@@ -145,6 +145,20 @@ func (t *timeline) mayBeWrittenAtOnce(offset int64, now time.Time) (atOnce bool,
 	return atOnce, lookup
 }
 
+// maxOpenTransaction is how long brokers let a transaction last by default (transaction.max.timeout.ms).
+const maxOpenTransaction = 15 * time.Minute
+
+// isWrittenApart reports whether the message at an offset is known to be so much older than the last one that they
+// cannot belong to the same transaction.
+func (t *timeline) isWrittenApart(offset int64) bool {
+	_, first, ok := t.writeTimeBounds(offset)
+	if !ok {
+		return false
+	}
+	last, _, _ := t.writeTimeBounds(t.marks[len(t.marks)-1].end - 1)
+	return last > first+maxOpenTransaction.Milliseconds()
+}
+
 // nextLookup returns the timestamp to query the log for, to learn more about the write time
 // of a message. It returns false if no lookup is needed. The timestamp is the geometric mean
 // of the possible ages, because old messages need less precision.

@@ -39,7 +39,12 @@ type window struct {
 	lastStable cluster.Offset // last stable offset, if it was queried
 	// hasTransactions is true if the log may contain aborted transactions and transaction markers.
 	hasTransactions bool
-	writtenAtOnce   bool // as far as known, all unread messages
+	// writtenAtOnce is true if all unread messages may have been written within a minute, and writtenApart if they are
+	// known to have been written over a longer time than a transaction lasts.
+	writtenAtOnce bool
+	writtenApart  bool
+	// missesObjective is true if the oldest unread message is older than the objective of the group.
+	missesObjective bool
 }
 
 func (w *window) first() point { return w.points[0] }
@@ -101,10 +106,28 @@ func (w *window) blockedByTransaction() bool {
 // mayBeInvisible reports whether the lag may consist of transaction markers or an aborted transaction, which
 // consumers skip and some never commit. Once something is written after it, it cannot.
 func (w *window) mayBeInvisible() bool {
-	if !w.hasTransactions || w.hasOpenTransaction() || !w.isIdle() {
+	if !w.hasTransactions || w.writtenApart || w.hasOpenTransaction() || !w.isIdle() {
 		return false
 	}
-	return w.last().lag() <= maxMarkers || w.members > 0 && w.writtenAtOnce
+	if w.last().lag() <= maxMarkers {
+		return true
+	}
+	return w.members > 0 && w.writtenAtOnce
+}
+
+// isPausing reports whether the committed offset is known not to have changed since the previous observation.
+func (w *window) isPausing() bool {
+	n := len(w.points)
+	return n > 1 && w.points[n-2].committed == w.last().committed
+}
+
+// sinceCommit returns for how long the committed offset is known to have been the same.
+func (w *window) sinceCommit(now time.Time) time.Duration {
+	i := len(w.points) - 1
+	for i > 0 && w.points[i-1].committed == w.last().committed {
+		i--
+	}
+	return now.Sub(w.points[i].at).Round(time.Second)
 }
 
 // isIdle reports whether neither the log nor the committed offset changed since the previous observation.
@@ -122,10 +145,18 @@ func (w *window) matchRule() *rule {
 		return &ruleAhead
 	case w.last().lag() == 0:
 		return &ruleNoLag
-	case w.committed():
-		return w.matchRuleWithCommits()
-	default:
+	case !w.committed():
 		return w.matchRuleWithoutCommits()
+	}
+	r := w.matchRuleWithCommits()
+	// With an objective that is shorter than the window, a group may be late although it has lately kept up.
+	switch {
+	case r != &ruleKeepsUp || !w.missesObjective:
+		return r
+	case w.isPausing():
+		return w.matchStuckRule()
+	default:
+		return &ruleBehind
 	}
 }
 
@@ -134,10 +165,18 @@ func (w *window) matchRuleWithoutCommits() *rule {
 	switch {
 	case w.mayBeInvisible():
 		return &ruleInvisible
-	case w.caughtUp():
+	case w.caughtUp() && !w.missesObjective:
 		return &ruleCaughtUp
-	case !w.isFull():
+	case !w.caughtUp() && !w.isFull():
 		return &ruleTooFewPoints
+	default:
+		return w.matchStuckRule()
+	}
+}
+
+// matchStuckRule returns why a group does not commit.
+func (w *window) matchStuckRule() *rule {
+	switch {
 	case w.blockedByTransaction():
 		return &ruleBlocked
 	case w.members == cluster.UnknownMembers:
@@ -190,7 +229,8 @@ var (
 		cluster.StatusUnknown,
 		fixedReason("the partition contains messages and is assigned to a member, but the group has not committed an offset, so its lag is unknown"),
 	)
-	ruleAhead = newRule(cluster.StatusAhead, func(w *window, _ time.Time) string {
+	ruleNeverCommitted = newRule(cluster.StatusStalled, fixedReason("messages have arrived, but the group has never committed an offset for it"))
+	ruleAhead          = newRule(cluster.StatusAhead, func(w *window, _ time.Time) string {
 		p := w.last()
 		return fmt.Sprintf("the committed offset %d is %d beyond the end of the log: messages were lost, the topic was recreated, or the offset was copied from another cluster",
 			p.committed, p.committed-p.end)
@@ -210,14 +250,14 @@ var (
 		return fmt.Sprintf("an open transaction blocks %d messages from offset %d on", w.last().end-w.lastStable.Int(), w.lastStable.Int())
 	})
 	ruleUnknownMembers = newRule(cluster.StatusUnknown, func(w *window, now time.Time) string {
-		return fmt.Sprintf("no new commits for %s with a lag of %d messages, and the group members are unknown", w.duration(now), w.last().lag())
+		return fmt.Sprintf("no new commits for %s with a lag of %d messages, and the group members are unknown", w.sinceCommit(now), w.last().lag())
 	})
 	ruleStopped = newRule(cluster.StatusStopped, func(w *window, now time.Time) string {
-		return fmt.Sprintf("the group has no members, and there were no new commits for %s with a lag of %d messages",
-			w.duration(now), w.last().lag())
+		return fmt.Sprintf("no member consumes it, and there were no new commits for %s with a lag of %d messages",
+			w.sinceCommit(now), w.last().lag())
 	})
 	ruleStalled = newRule(cluster.StatusStalled, func(w *window, now time.Time) string {
-		return fmt.Sprintf("the members made no new commits for %s with a lag of %d messages", w.duration(now), w.last().lag())
+		return fmt.Sprintf("the members made no new commits for %s with a lag of %d messages", w.sinceCommit(now), w.last().lag())
 	})
 
 	ruleRewound = newRule(cluster.StatusRewound, func(w *window, _ time.Time) string {
@@ -226,6 +266,9 @@ var (
 	ruleKeepsUp = newRule(cluster.StatusOK, fixedReason("the group keeps up with the producers"))
 	ruleSlow    = newRule(cluster.StatusSlow, func(w *window, _ time.Time) string {
 		return fmt.Sprintf("the group commits, but its lag does not decrease: %d messages now, %d before", w.last().lag(), w.first().lag())
+	})
+	ruleBehind = newRule(cluster.StatusSlow, func(w *window, _ time.Time) string {
+		return fmt.Sprintf("the group commits, but later than its objective allows, with a lag of %d messages", w.last().lag())
 	})
 	ruleCatchingUp = newRule(cluster.StatusCatchingUp, func(w *window, _ time.Time) string {
 		return fmt.Sprintf("the lag is decreasing: %d messages now, %d before", w.last().lag(), w.first().lag())

@@ -1,11 +1,15 @@
 package lives
 
 import (
+	"encoding/json"
+	"fmt"
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
 
+	"github.com/evenkeel/evenkeel/exporter/api"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/simulation"
 )
@@ -147,8 +151,9 @@ func (l *life) scrape(i *instance) map[series]float64 {
 }
 
 // checkValues checks that values are true or absent, and that restarts do not change for how long messages wait.
-func (l *life) checkValues() {
+func (l *life) checkValues(said report) {
 	all := l.scrape(l.evenkeel)
+	l.checkExemptions(all, said)
 	twin := l.scrape(l.twin)
 	l.Lock()
 	defer l.Unlock()
@@ -208,6 +213,22 @@ func (l *life) find(s series) (found subject, exists bool) {
 		return found, exists && name != l.settings.excludedGroup
 	}
 	return found, true
+}
+
+// checkExemptions checks that a group whose metric misses its objective has a problem, or a reason why it has none.
+func (l *life) checkExemptions(all map[series]float64, said report) {
+	for name := range l.Groups {
+		age := all[series(fmt.Sprintf(`%s{kafka_cluster="prod",consumergroup=%q}`, maxLagSeconds, name))]
+		hasProblem := slices.ContainsFunc(said.problems, func(p api.Problem) bool { return strings.Contains(p.Title, "group "+name) })
+		if age <= l.settings.maxLag(name).Seconds() || hasProblem || l.truth.isHidden(name) {
+			continue
+		}
+		var details api.Cluster
+		l.evenkeel.must(json.Unmarshal([]byte(l.evenkeel.get("/api/v1/clusters/prod")), &details))
+		if details.Groups[name].Exemption == "" {
+			l.violate("a group is behind without a problem or an exemption", "group %s is %.0f s behind, but %s", name, age, said)
+		}
+	}
 }
 
 // checkCoverage checks that the healthy cluster has all metrics with a true value. An absent one is never wrong.

@@ -228,7 +228,7 @@ func (l *life) check() {
 	// Scrapes and pages take longer than all other checks, so most are left out while only messages arrive.
 	if time.Since(l.stepped) <= 2*time.Minute || time.Now().Minute()%8 == 0 {
 		l.checkPage(said)
-		l.checkValues()
+		l.checkValues(said)
 	}
 	twin := said
 	if l.twin != nil && l.twin.isRunning() {

@@ -59,6 +59,10 @@ var groupSteps = []step{
 	{text: "start group GROUP", do: onGroup(func(_ *life, g *group, _ arguments) { g.Run(1, simulation.Unlimited) })},
 	{text: "stop group GROUP", do: onGroup(func(_ *life, g *group, _ arguments) { g.Run(0, 0) })},
 	{text: "hang group GROUP", do: onGroup(func(_ *life, g *group, _ arguments) { g.Run(1, 0) })},
+	{text: "hang group GROUP at the last partition", do: onGroup(func(_ *life, g *group, _ arguments) {
+		g.Run(1, simulation.Unlimited)
+		g.SkipsLastPartition = true
+	})},
 	{text: "slow down group GROUP", do: onGroup(func(_ *life, g *group, _ arguments) { g.Run(1, 0.3) })},
 	{text: "keep group GROUP rebalancing", do: onGroup(func(_ *life, g *group, _ arguments) {
 		g.Run(1, 0)

@@ -16,9 +16,9 @@ type groupTruth struct {
 	// for which that has lasted long enough to be noticed.
 	consuming map[string]time.Time
 	expected  map[string]bool
-	// wait is the age of its oldest unread message, and longestWait the longest one that has ended.
-	wait        time.Duration
-	longestWait time.Duration
+	// wait is the age of its oldest unread message, and pastWaits contains the highest ages of those that were read.
+	wait      time.Duration
+	pastWaits []time.Duration
 	// lag is the number of unread messages, and caughtUp when that last fell.
 	lag      int64
 	caughtUp time.Time
@@ -93,12 +93,13 @@ func (t *truth) committed(g *group) map[*simulation.Partition]int64 {
 func (t *truth) observeConsumption(g *group, known *groupTruth) {
 	for _, name := range values["TOPIC"] {
 		isMonitored := g.Name != t.settings.excludedGroup && name != t.settings.excludedTopic
-		if !isMonitored || !slices.Contains(g.Topics, name) || g.Commits[name] == nil || t.Topics[name] == nil {
+		if !isMonitored || g.Commits[name] == nil || t.Topics[name] == nil {
 			delete(known.expected, name)
 			delete(known.consuming, name)
 			continue
 		}
-		if g.Members == 0 || g.IsRebalancing || t.isHidden(g.Name) || known.consuming[name].IsZero() {
+		isConsumed := g.Members > 0 && !g.IsRebalancing && slices.Contains(g.Topics, name)
+		if !isConsumed || t.isHidden(g.Name) || known.consuming[name].IsZero() {
 			known.consuming[name] = time.Now()
 		}
 		known.expected[name] = known.expected[name] || time.Since(known.consuming[name]) >= slack
@@ -121,7 +122,7 @@ func (t *truth) observeWaits(g *group, known *groupTruth) {
 		}
 	}
 	if wait < known.wait {
-		known.longestWait = max(known.longestWait, known.wait)
+		known.pastWaits = append(known.pastWaits, known.wait)
 	}
 	if lag < known.lag {
 		known.caughtUp = time.Now()
@@ -130,12 +131,12 @@ func (t *truth) observeWaits(g *group, known *groupTruth) {
 	known.lag = lag
 }
 
-// positions returns the committed offsets of a group, and the start of the other logs that it subscribes to.
+// positions returns the committed offsets of a group, and the start of the other logs of the same topics.
 func (t *truth) positions(g *group) map[*simulation.Partition]int64 {
 	all := t.committed(g)
-	for _, p := range t.Subscribed(g) {
+	for p := range t.Partitions() {
 		_, hasCommit := all[p]
-		if !hasCommit && g.Members > 0 && p.Topic.Name != t.settings.excludedTopic {
+		if !hasCommit && g.Commits[p.Topic.Name] != nil && p.Topic.Name != t.settings.excludedTopic {
 			all[p] = p.Start
 		}
 	}
@@ -162,9 +163,13 @@ func (t *truth) allowGroupAlerts(g *group, known *groupTruth) {
 }
 
 // demandGroupAlerts adds a fault if messages wait that the group is expected to read, and it does not catch up. A
-// wait that is not much longer than an earlier one may be usual for the group.
+// wait that is not much longer than two earlier ones may be usual for the group.
 func (t *truth) demandGroupAlerts(g *group, known *groupTruth) {
-	limit := max(t.settings.maxLag(g.Name), 2*known.longestWait)
+	limit := t.settings.maxLag(g.Name)
+	slices.Sort(known.pastWaits)
+	if n := len(known.pastWaits); n >= 2 {
+		limit = max(limit, known.pastWaits[n-2]*3/2)
+	}
 	if known.wait <= limit || time.Since(known.caughtUp) <= slack {
 		return
 	}

@@ -35,6 +35,16 @@ func (c *Cluster) ToolLags(ctx context.Context, group string) ([]ToolLag, error)
 	return c.describeGroup(ctx, group, main)
 }
 
+// GroupTool runs kafka-consumer-groups.sh of a release from 4.0 on.
+func (c *Cluster) GroupTool(ctx context.Context, args ...string) error {
+	argv, err := c.toolCommand(ctx, "org.apache.kafka.tools.consumer.group.ConsumerGroupCommand", args...)
+	if err != nil {
+		return err
+	}
+	_, _, err = output(ctx, argv[0], argv[1:]...)
+	return err
+}
+
 // ShareToolLags is ToolLags for a share group. Committed is the start offset, and End is unknown.
 func (c *Cluster) ShareToolLags(ctx context.Context, group string) ([]ToolLag, error) {
 	return c.describeGroup(ctx, group, "org.apache.kafka.tools.consumer.group.ShareGroupCommand")

@@ -90,7 +90,7 @@ spec:
               component: consumers
               severity: '{{ $labels.severity }}'
             annotations:
-              description: The oldest unread message of group {{ $labels.consumergroup }} of {{ $labels.kafka_cluster }} has waited longer than its lag objective, and longer than usual at this hour. Since {{ $value | humanizeTimestamp }}.
+              description: The oldest unread message of group {{ $labels.consumergroup }} of {{ $labels.kafka_cluster }} has waited longer than its lag objective, and that is not its usual rhythm. Since {{ $value | humanizeTimestamp }}.
               runbook_url: https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaConsumerGroupLagging.md
               summary: Consumer group {{ $labels.consumergroup }} of {{ $labels.kafka_cluster }} is late{{ with $labels.cluster }} ({{ . }}){{ end }}{{ range query `topk by (kafka_cluster_id) (1, evenkeel_cluster_known)` }}{{ if eq .Labels.kafka_cluster_id $labels.kafka_cluster_id }} (at {{ .Labels.address }}){{ end }}{{ end }}
           - alert: KafkaGroupMembersMissing

@@ -6,5 +6,5 @@ steps:
   - {for: 3d, report: stopped}
 restarts: 2d
 alerts:
-  - {alert: KafkaConsumerGroupLagging report, from: 14d3h, to: end}
-learning: {until: 3d, alerts: 2}
+  - {alert: KafkaConsumerGroupLagging report, from: 14d3h25m, to: end}
+learning: {until: 3d, alerts: 3}

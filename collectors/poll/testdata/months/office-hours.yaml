@@ -7,4 +7,4 @@ steps:
 restarts: 2d
 alerts:
   - {alert: KafkaConsumerGroupLagging desk, from: 22d10h20m, to: end}
-learning: {until: 7d, alerts: 3}
+learning: {until: 13d, alerts: 5}

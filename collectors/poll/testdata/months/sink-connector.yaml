@@ -4,4 +4,4 @@ groups: {sink: {topics: [orders]}}
 steps:
   - {for: 15d, sink: commits each 1h}
 restarts: 1d
-learning: {until: 1d, alerts: 1}
+learning: {until: 3h, alerts: 2}

@@ -6,5 +6,5 @@ steps:
   - {for: 6h, report: stopped}
 restarts: 1d
 alerts:
-  - {alert: KafkaConsumerGroupLagging report, from: 4d3h, to: end}
-learning: {until: 2d, alerts: 2}
+  - {alert: KafkaConsumerGroupLagging report, from: 4d3h25m, to: end}
+learning: {until: 2d, alerts: 3}

@@ -1,7 +1,7 @@
-# Nobody has used a group since evenkeel knows it.
-topics: {orders: {rate: 10, retention: 2w}}
+# Nobody has used a group since evenkeel knows it. That stays so when retention deletes its oldest messages.
+topics: {orders: {rate: 10, retention: 27h}}
 groups: {billing: {topics: [orders]}, old: {topics: [orders]}}
 steps:
-  - {for: 3d, evenkeel: down, billing: reads, old: stopped}
-  - {for: 2d}
+  - {for: 26h, evenkeel: down, billing: reads, old: stopped}
+  - {for: 12h}
 restarts: 6h

@@ -1,0 +1,12 @@
+# An operator resets a group to the start of a week of messages. It catches up in nine hours.
+# Right: No alert about a loss. One KafkaConsumerGroupLagging is acceptable.
+topics: {orders: {rate: 10, retention: 1w}}
+groups: {app: {topics: [orders]}}
+steps:
+  - {for: 9d10h, app: reads}
+  - {for: 3m, app: stopped}
+  - {for: 2m, app: reset to the start}
+  - {for: 2d, app: reads 200/s}
+restarts: 3d
+alerts:
+  - {alert: KafkaConsumerGroupLagging app, from: 9d10h, by: 9d11h, to: any, may: true}

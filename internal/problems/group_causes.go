@@ -1,0 +1,164 @@
+package problems
+
+import (
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+)
+
+const (
+	deleteGroup    = "If nobody needs the group, delete it with kafka-consumer-groups.sh (from Kafka 1.1)."
+	startConsumers = "Start its consumers. " + deleteGroup
+	checkPolling   = "Check first whether its consumers need longer than max.poll.interval.ms for a batch: " +
+		"then increase that, or decrease max.poll.records. Otherwise look for consumers that crash or lose their connection."
+)
+
+// groupActions contains what to do about a group by its status.
+var groupActions = map[cluster.GroupStatus]string{
+	cluster.StatusStopped:        startConsumers,
+	cluster.StatusStalled:        "Check the logs of its consumers: they fail at a message again and again, or wait for something else, such as a database.",
+	cluster.StatusBlocked:        "Restart the producer of the open transaction, or abort it with kafka-transactions.sh.",
+	cluster.StatusAhead:          "Reset the offsets of the group. Look for an unclean election or a topic that was created again.",
+	cluster.StatusRewound:        "Ask who has reset its offsets. The group reads these messages again.",
+	cluster.StatusMembersMissing: "Restart the members that are missing, such as Kafka Connect workers.",
+	cluster.StatusSlow:           "Add consumers, or check why they are slow.",
+	cluster.StatusCatchingUp:     "Wait until it has caught up, or add consumers.",
+	cluster.StatusUnknown:        "Check the logs of its consumers.",
+}
+
+// groupCause returns why a group does not read its messages in time, and what to do.
+func groupCause(g *cluster.Group, now time.Time) (reason, action string) {
+	verdict := knownVerdict(g)
+	// MembersSeen includes old consumers.
+	hasNoMembers := g.Members == 0 && g.MembersSeen.Before(now)
+	switch {
+	case !cluster.ConsumesTopics(g.Protocol):
+		return verdict.Reason, groupActions[verdict.Status]
+	case hasNoMembers && !g.KeepsRebalancing:
+		return causeWithoutMembers(g, verdict)
+	case len(g.UnreadTopics) > 0 && mayHaveStopped(verdict.Status):
+		return unreadCause(g)
+	case g.KeepsRebalancing && verdict.Status != cluster.StatusBlocked:
+		return "it keeps rebalancing; " + verdict.Reason, checkPolling
+	default:
+		return verdict.Reason, groupActions[verdict.Status]
+	}
+}
+
+func mayHaveStopped(status cluster.GroupStatus) bool {
+	return status == cluster.StatusStopped || status == cluster.StatusUnknown
+}
+
+// commitsWithoutMembers reports whether the last commit of a group is too late to be that of a member that left.
+func commitsWithoutMembers(g *cluster.Group) bool {
+	return g.CommitsChanged.Sub(g.MembersSeen) > 2*time.Minute
+}
+
+// knownVerdict returns the verdict of a group. While that says nothing about why it is late, the last cause counts.
+func knownVerdict(g *cluster.Group) cluster.GroupVerdict {
+	switch status := g.Verdict.Status; {
+	case status != cluster.StatusUnknown && status != cluster.StatusOK:
+		return g.Verdict
+	case g.LastCause.Status != "":
+		return cluster.GroupVerdict{Status: g.LastCause.Status, Reason: g.LastCause.Reason + " (at " + inUTC(g.LastCauseAt) + ")"}
+	case status == cluster.StatusOK && !g.LateSince.IsZero():
+		return cluster.GroupVerdict{Status: cluster.StatusUnknown, Reason: "it has not yet read messages whose age is known"}
+	default:
+		return cluster.GroupVerdict{Status: cluster.StatusUnknown, Reason: g.Verdict.Reason}
+	}
+}
+
+// causeWithoutMembers returns the cause for a group that has no members.
+func causeWithoutMembers(g *cluster.Group, verdict cluster.GroupVerdict) (reason, action string) {
+	switch {
+	case commitsWithoutMembers(g) && mayHaveStopped(verdict.Status):
+		return verdict.Reason, "Its last commits came from no member, as those of Flink jobs do. " +
+			"Check whether its application runs, and whether its checkpoints succeed."
+	case commitsWithoutMembers(g):
+		return verdict.Reason, groupActions[verdict.Status]
+	case g.MembersSeen.IsZero():
+		return verdict.Reason, "Check whether its application runs. " + deleteGroup
+	}
+	reason = "it has had no members since " + inUTC(g.MembersSeen)
+	if len(g.UnreadTopics) == 0 {
+		return reason, startConsumers
+	}
+	unread, action := unreadCause(g)
+	return reason + "; " + unread, "Start its consumers. " + action
+}
+
+// unreadCause returns the cause for a group whose members have gone on without some of its topics.
+func unreadCause(g *cluster.Group) (reason, action string) {
+	first := g.UnreadTopics[0]
+	reason = fmt.Sprintf("no member has read topic %s since %s", first.Topic, inUTC(first.Since))
+	if more := len(g.UnreadTopics) - 1; more > 0 {
+		reason += ", nor " + cluster.Plural(more, "other topic", "other topics")
+	}
+	action = fmt.Sprintf("Start the consumer of %s. If the group should no longer read it, delete its offsets: %s", first.Topic, deleteOffsets(g, first.Topic))
+	return reason, action
+}
+
+// deleteOffsets returns the command that deletes the offsets of a group in one topic.
+func deleteOffsets(g *cluster.Group, topic string) string {
+	tool := "kafka-consumer-groups.sh"
+	option := "--topic"
+	switch g.Protocol {
+	case cluster.GroupTypeShare:
+		tool = "kafka-share-groups.sh"
+	case cluster.GroupTypeStreams:
+		tool = "kafka-streams-groups.sh"
+		option = "--input-topic"
+	}
+	return fmt.Sprintf("%s --bootstrap-server BOOTSTRAP_SERVER --delete-offsets --group %s %s %s", tool, shellWord(g.Name), option, topic)
+}
+
+// shellWord quotes a name for a shell, unless it needs no quotes.
+func shellWord(name string) string {
+	const plain = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-"
+	switch {
+	case name != "" && strings.Trim(name, plain) == "":
+		return name
+	case cluster.Printable(name) != name:
+		return "GROUP"
+	default:
+		return "'" + strings.ReplaceAll(name, "'", `'\''`) + "'"
+	}
+}
+
+// describeWait returns how long the oldest unread message has waited, and how long is usual.
+func describeWait(g *cluster.Group) string {
+	text := "the oldest unread message has waited " + cluster.Duration(g.Waited.Duration())
+	if g.UsualWait > 0 {
+		text += " (usually up to " + cluster.Duration(g.UsualWait) + ")"
+	}
+	return text
+}
+
+// objectiveAdvice returns which objective would fit a late group, if its wait may be normal.
+func objectiveAdvice(g *cluster.Group, now time.Time) string {
+	isReading := g.Verdict.Status == cluster.StatusSlow || g.Verdict.Status == cluster.StatusCatchingUp
+	isSteady := now.Sub(g.LateSince) > 2*g.Waited.Duration()
+	switch {
+	case g.Critical, g.UsualWait > 0, len(g.UnreadTopics) > 0, !g.Waited.Known():
+		return ""
+	case isSteady && isReading:
+		return fmt.Sprintf(" If it is always this far behind, it stays late until it has an objective that fits, such as max_lag: %s.",
+			fittingObjective(g.Waited.Duration()))
+	case g.Waited.Duration() <= g.EarlierWait+g.EarlierWait/4:
+		return fmt.Sprintf(" Its messages have waited for %s before. If that repeats at even intervals, evenkeel learns it. "+
+			"An objective with max_lag: %s ends such alerts at once.", cluster.Duration(g.EarlierWait), fittingObjective(g.EarlierWait))
+	default:
+		return ""
+	}
+}
+
+// fittingObjective returns a round time that is at least a quarter longer than a wait.
+func fittingObjective(wait time.Duration) string {
+	wait += wait / 4
+	if wait < 2*time.Hour {
+		return fmt.Sprintf("%dm", (wait/(5*time.Minute)+1)*5)
+	}
+	return fmt.Sprintf("%dh", wait/time.Hour+1)
+}

@@ -1,0 +1,126 @@
+package tracking
+
+import (
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+)
+
+// oldestMessage is what is known about the oldest unread message of a partition, or of a whole group.
+type oldestMessage struct {
+	// age is the highest age that is known.
+	age cluster.Age
+	// atLeast is for how long evenkeel has seen a message wait whose age is not known.
+	atLeast time.Duration
+	// isUnknown is true if the age is not known in some partition.
+	isUnknown bool
+	// isPending is true if messages may wait whose age is not known yet.
+	isPending bool
+	// isAgeless is true if messages wait whose age cannot be known, and isRead if the group has just read some of them.
+	isAgeless bool
+	isRead    bool
+}
+
+// add adds another partition.
+func (o *oldestMessage) add(other oldestMessage) {
+	if other.age.Duration() > o.age.Duration() {
+		o.age = other.age
+	}
+	o.atLeast = max(o.atLeast, other.atLeast)
+	o.isUnknown = o.isUnknown || other.isUnknown
+	o.isPending = o.isPending || other.isPending
+	o.isAgeless = o.isAgeless || other.isAgeless
+	o.isRead = o.isRead || other.isRead
+}
+
+// waited returns the age of the oldest message that is known to wait. It is unknown if another one may have missed
+// the objective.
+func (e *groupEvaluator) waited() cluster.Age {
+	age := e.oldest.age.Duration()
+	if e.oldest.atLeast > 0 {
+		age = max(age, e.oldest.atLeast)
+	}
+	switch {
+	case e.group.OffsetsUnknown:
+		return cluster.UnknownAge
+	case e.oldest.isAgeless:
+		return e.waitedAtLeast(age)
+	case e.oldest.isPending && age <= e.group.MaxLag:
+		return cluster.UnknownAge
+	default:
+		return cluster.AgeOf(age)
+	}
+}
+
+// waitedAtLeast returns for how long evenkeel has seen a message wait that has no write time. The message is older
+// than that, so a short time is no evidence that a late group has caught up.
+func (e *groupEvaluator) waitedAtLeast(known time.Duration) cluster.Age {
+	m := e.memory
+	if m.Oldest.IsZero() || e.oldest.isRead {
+		m.Oldest = e.now
+	}
+	// An age of 0 would mean that nothing waits.
+	age := max(e.now.Sub(m.Oldest), known, time.Nanosecond)
+	if age <= e.group.MaxLag && !m.LateSince.IsZero() {
+		return cluster.UnknownAge
+	}
+	return cluster.AgeOf(age)
+}
+
+// findOldest returns the oldest unread message of a partition, whose window is filled. Next is its offset.
+func (e *groupEvaluator) findOldest(p cluster.PartitionName, l *log, next int64) oldestMessage {
+	w := &e.window
+	if w.last().committed > w.last().end {
+		return oldestMessage{isUnknown: true, isAgeless: true}
+	}
+	if w.last().lag() == 0 {
+		return oldestMessage{age: cluster.AgeOf(0)}
+	}
+	w.writtenApart = w.hasTransactions && l.isWrittenApart(next)
+	if w.mayBeInvisible() {
+		return oldestMessage{isUnknown: true}
+	}
+	age := e.lagTime(p, l, next)
+	switch {
+	case !age.Known() && l.hasNoTimestamps(e.now):
+		return oldestMessage{isUnknown: true, isAgeless: true, atLeast: l.leastAge(next, e.now)}
+	case !age.Known():
+		return oldestMessage{isUnknown: true, isPending: true}
+	case w.hasTransactions && e.mayBeAborted(p, l, next):
+		return oldestMessage{isUnknown: true}
+	default:
+		return oldestMessage{age: age}
+	}
+}
+
+// mayBeAborted reports whether one aborted transaction may have written all messages from an offset on.
+func (e *groupEvaluator) mayBeAborted(p cluster.PartitionName, l *log, offset int64) bool {
+	atOnce, lookup := l.mayBeWrittenAtOnce(offset, e.now)
+	e.window.writtenAtOnce = atOnce
+	if !e.window.mayBeInvisible() {
+		return false
+	}
+	if !lookup.IsZero() {
+		e.lookUp(p, lookup)
+	}
+	return true
+}
+
+// lagTime returns the age of the message at an offset. If it is unknown, lagTime requests a lookup from the next poll.
+func (e *groupEvaluator) lagTime(p cluster.PartitionName, l *log, offset int64) cluster.Age {
+	if at, known := l.writeTime(offset, e.now, e.resolution); known {
+		// If the clock was set back, the age is negative and so unknown.
+		return cluster.AgeOf(e.now.Sub(at))
+	}
+	if at, needed := l.nextLookup(offset, e.now, e.resolution); needed {
+		e.lookUp(p, at)
+	}
+	return cluster.UnknownAge
+}
+
+// lookUp requests a lookup from the next poll, at most one for each log.
+func (e *groupEvaluator) lookUp(p cluster.PartitionName, at time.Time) {
+	if _, exists := e.lookups.Since[p.Topic][p.Partition]; !exists {
+		request(e.lookups.Since, p.Topic, p.Partition, at)
+	}
+}

@@ -1,0 +1,127 @@
+package tracking
+
+import (
+	"github.com/evenkeel/evenkeel/internal/cluster"
+)
+
+// evaluatedTopic is a topic in which the current group has offsets.
+type evaluatedTopic struct {
+	*cluster.Topic
+	offsets *cluster.GroupOffsets
+	history *topicHistory
+	// isAbandoned is true if the group was never seen to consume the topic, so that it does not count.
+	isAbandoned bool
+	// isExpected is true if somebody needs to know that the group loses messages of the topic.
+	isExpected bool
+	// isUnread is true if the members of the group have gone on without the topic.
+	isUnread bool
+}
+
+// evaluateCommit sets the LagTime and the Verdict of a commit, and adds them to those of the group.
+func (e *groupEvaluator) evaluateCommit(t *evaluatedTopic, c *cluster.Commit) {
+	p := t.Partition(c.Partition)
+	if p == nil || !isTracked(t.Topic, p.ID) {
+		return
+	}
+	h := t.history.partition(p.ID)
+	before := h.lastCommit
+	hasChanged := e.recordCommit(t, p, c)
+	e.window = window{members: e.members, lastStable: p.Stable, hasTransactions: e.hasTransactions}
+	if t.isAbandoned || t.isUnread {
+		e.window.members = 0
+	}
+	oldest := oldestMessage{isUnknown: true, isPending: true}
+	if c.Offset.Known() && p.Start.Known() && p.End.Known() && h.commits[e.slot] >= 0 {
+		e.countLost(t, p, before)
+		oldest = e.observePartition(t, p)
+	}
+	c.LagTime = oldest.age
+	if t.isAbandoned {
+		return
+	}
+	oldest.isRead = oldest.isAgeless && hasChanged
+	e.oldest.add(oldest)
+	e.window.missesObjective = e.group.MaxLag > 0 && oldest.age.Duration() > e.group.MaxLag
+	r := e.window.matchRule()
+	c.Verdict = r.status
+	e.addRule(r, cluster.PartitionName{Topic: t.Name, Partition: p.ID})
+	e.forecast(t.Topic, c)
+}
+
+// recordCommit adds a commit to the history, and reports whether it has changed.
+func (e *groupEvaluator) recordCommit(t *evaluatedTopic, p *cluster.Partition, c *cluster.Commit) bool {
+	h := t.history.partition(p.ID)
+	hasChanged := h.record(e.slot, c.Offset)
+	if t.offsets.ShareLags != nil {
+		hasChanged = h.recordShared(e.slot, c.Offset, shareLag(t.offsets, p)) || hasChanged
+	}
+	if !hasChanged || !e.history.known {
+		return false
+	}
+	e.memory.observeActivity(e.now)
+	e.memory.CommitsChanged = e.now
+	e.memory.setConsumed(t.Name)
+	return true
+}
+
+// observePartition fills the window for a partition whose offsets are known, and returns its oldest unread message.
+func (e *groupEvaluator) observePartition(t *evaluatedTopic, p *cluster.Partition) oldestMessage {
+	l := &e.logs[t.Name].logs[p.ID]
+	e.fillWindow(t.history.partition(p.ID), l)
+	last := e.window.last()
+	next := max(last.committed, last.start)
+	if t.offsets.ShareLags != nil {
+		// The oldest of N messages that are not processed is at most N before the end.
+		next = p.End.Int() - last.lag()
+	}
+	if e.hasTransactions && last.lag() > 0 && e.window.isPausing() {
+		request(e.lookups.LastStable, t.Name, p.ID, true)
+	}
+	return e.findOldest(cluster.PartitionName{Topic: t.Name, Partition: p.ID}, l, next)
+}
+
+// countLost counts the messages that were deleted before the group consumed them. Before is the previous commit.
+func (e *groupEvaluator) countLost(t *evaluatedTopic, p *cluster.Partition, before int64) {
+	if !t.isExpected || t.offsets.ShareLags != nil {
+		return
+	}
+	h := t.history.partition(p.ID)
+	committed := h.lastCommit
+	// Since the previous poll, a late group may have continued at the start of the log.
+	if before >= 0 && t.Settings.MaxAge() > 0 && !e.memory.LateSince.IsZero() {
+		committed = before
+		h.start = p.Start
+	}
+	n := h.countDeleted(committed, p.Start, t.history.wasExpected)
+	e.history.lost[t.Name] += n
+	if n > 0 {
+		e.memory.LostAt = e.now
+	}
+}
+
+// fillWindow sets the points of the window to the latest observations without a gap.
+func (e *groupEvaluator) fillWindow(h *partitionHistory, l *log) {
+	point := func(slot int) point {
+		p := point{at: e.times[slot], committed: h.commits[slot], start: l.starts[slot], end: l.ends[slot]}
+		if h.shared != nil {
+			p.start = p.committed
+			p.end = p.committed + h.shared.lags[slot]
+		}
+		return p
+	}
+	oldest := e.observations - 1
+	if last := point(e.slot); last.end == last.committed {
+		oldest = 0 // no lag, so earlier observations do not matter
+	}
+	points := e.points[:0]
+	for age := oldest; age >= 0; age-- {
+		slot := (e.slot - age + windowSlots) % windowSlots
+		if h.commits[slot] < 0 || l.ends[slot] < 0 {
+			points = points[:0]
+			continue
+		}
+		points = append(points, point(slot))
+	}
+	e.window.points = points
+	e.points = points
+}

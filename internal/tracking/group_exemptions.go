@@ -1,0 +1,74 @@
+package tracking
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+)
+
+// generatedName matches a UUID, a number of at least five digits, a hexadecimal hash, or the hash of a Kubernetes pod.
+var generatedName = regexp.MustCompile(`-[bcdfghjklmnpqrstvwxz2456789]{8,10}-[bcdfghjklmnpqrstvwxz2456789]{5}$|` +
+	`(?i:[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}|[0-9a-f]{8,})|[0-9]{5,}`)
+
+// isExpected reports whether somebody needs to know if the group does not consume.
+func (e *groupEvaluator) isExpected() bool { return e.whyNotExpected() == "" }
+
+// whyNotExpected returns the evidence that nobody expects the group to consume, or "" if there is none.
+func (e *groupEvaluator) whyNotExpected() string {
+	m := e.memory
+	switch {
+	case e.members > 0:
+		return ""
+	case m.Dormant:
+		return "evenkeel has never seen it consume, and it was more than a day behind when evenkeel first saw it"
+	case e.isCopied:
+		return "it has never had members here, and MirrorMaker copies all of its topics from another cluster"
+	case e.isReplaced():
+		return "group " + cluster.Printable(m.ReplacedBy) + " has taken over its topics"
+	case e.history.pattern != "" && !m.Established:
+		return "its name looks generated, and it was used for less than a day after it was created"
+	default:
+		return ""
+	}
+}
+
+// explainExemption sets why a group for which messages wait does not alert, unless judge has done so.
+func (e *groupEvaluator) explainExemption() {
+	g := e.group
+	reason := e.whyNotExpected()
+	g.Abandoned = reason != ""
+	switch {
+	case g.Quiet && e.hasLag:
+		g.Exemption = "it is listed in groups.quiet"
+	case g.Abandoned && e.hasLag:
+		g.Exemption = reason
+	case g.Exemption == "" && e.memory.LateSince.IsZero() && e.abandonedLag != "":
+		g.Exemption = "messages wait in topic " + e.abandonedLag + ", but evenkeel has only seen the group consume other topics"
+	}
+}
+
+// mirrorPrefixes returns the prefixes of the topics that MirrorMaker copies from other clusters along with the
+// offsets of their groups. It stores these offsets in a topic for each cluster.
+func mirrorPrefixes(metadata *cluster.TopicMetadata) (prefixes []string) {
+	for i := range metadata.Topics {
+		if source, found := strings.CutSuffix(metadata.Topics[i].Name, ".checkpoints.internal"); found {
+			prefixes = append(prefixes, source+".")
+		}
+	}
+	return prefixes
+}
+
+// hasCopiedOffsets reports whether the group consumes in another cluster, from which MirrorMaker copies its offsets.
+func (e *groupEvaluator) hasCopiedOffsets() bool {
+	if len(e.mirrors) == 0 || !e.memory.MembersSeen.IsZero() || e.group.Critical {
+		return false
+	}
+	for _, offsets := range e.group.Topics {
+		if !slices.ContainsFunc(e.mirrors, func(prefix string) bool { return strings.HasPrefix(offsets.Topic, prefix) }) {
+			return false
+		}
+	}
+	return len(e.group.Topics) > 0
+}

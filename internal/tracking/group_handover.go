@@ -1,0 +1,89 @@
+package tracking
+
+import (
+	"slices"
+	"strings"
+	"time"
+)
+
+// In a handover, one group starts to consume the same topics when another one stops. That may be chance, so the
+// stopped group only counts as replaced with more evidence: both have the same generated name, as the groups of
+// successive pods do, or they have taken turns before, as in a blue-green deployment.
+
+const (
+	// handoverTime is the longest time between the stop of one group and the start of the other.
+	handoverTime = 10 * time.Minute
+	// maxSuccessors limits the groups that start with the same topics at a time. More are no evidence.
+	maxSuccessors = 32
+)
+
+// findHandovers updates the successors of the groups that have just stopped.
+func (p *Progress) findHandovers(now time.Time) {
+	started := map[string][]string{}
+	for name, m := range p.memories {
+		if now.Sub(m.ActiveSince) <= 2*handoverTime && len(m.Consumed) > 0 {
+			topics := strings.Join(m.Consumed, " ")
+			started[topics] = append(started[topics], name)
+		}
+	}
+	for name, m := range p.memories {
+		if idle := now.Sub(m.lastActive()); idle > 0 && idle <= handoverTime {
+			p.findSuccessors(name, started[strings.Join(m.Consumed, " ")])
+		}
+	}
+}
+
+// findSuccessors sets the successors of a stopped group. The candidates have lately started to consume its topics.
+func (p *Progress) findSuccessors(name string, candidates []string) {
+	m := p.memories[name]
+	m.Successors = nil
+	if len(candidates) > maxSuccessors {
+		return
+	}
+	slices.Sort(candidates)
+	for _, other := range candidates {
+		successor := p.memories[other]
+		if !successor.ActiveSince.After(m.ActiveSince) || successor.ActiveSince.Sub(m.lastActive()).Abs() > handoverTime {
+			continue
+		}
+		m.Successors = append(m.Successors, other)
+		switch {
+		case haveSameGeneratedName(name, other):
+			m.ReplacedBy = other
+			successor.Established = successor.Established || m.Established
+		case slices.Contains(successor.Successors, name):
+			m.ReplacedBy = other
+		}
+	}
+}
+
+// isReplaced reports whether another group does the work of this one.
+func (e *groupEvaluator) isReplaced() bool {
+	by := e.memory.ReplacedBy
+	if by == "" {
+		return false
+	}
+	// Nobody uses a generated name again.
+	if e.history.pattern != "" && e.history.pattern == namePattern(by) {
+		return true
+	}
+	successor := e.memories[by]
+	if successor == nil {
+		return false
+	}
+	// The successor may not have been evaluated in this poll yet.
+	return successor.Seen.Sub(successor.lastActive()) <= handoverTime && e.previous.Sub(successor.Seen) <= handoverTime
+}
+
+// namePattern returns a generated name with * for what is generated, or "" for another name.
+func namePattern(name string) string {
+	if !generatedName.MatchString(name) {
+		return ""
+	}
+	return generatedName.ReplaceAllString(name, "*")
+}
+
+func haveSameGeneratedName(a, b string) bool {
+	pattern := namePattern(a)
+	return pattern != "" && pattern == namePattern(b)
+}

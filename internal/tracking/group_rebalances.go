@@ -1,0 +1,70 @@
+package tracking
+
+import (
+	"hash/maphash"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+)
+
+// A group keeps rebalancing if it has rebalanced loopRebalances times in the last loopPeriod, or for as many polls in
+// a row. With the default of max.poll.interval.ms, a member that takes too long leaves and returns every five minutes.
+const (
+	loopRebalances = 3
+	loopPeriod     = 15 * time.Minute
+)
+
+var memberSeed = maphash.MakeSeed()
+
+// rebalances counts the rebalances of a group. The classic protocol has no counter, so it misses those that start and
+// end between two polls with the same members.
+type rebalances struct {
+	count int
+	// latest contains when the last ones were seen, the newest first.
+	latest [loopRebalances]time.Time
+
+	isKnown bool
+	epoch   int32
+	// members is the sum of the hashes of the member IDs.
+	members uint64
+	// polls is for how many polls the current rebalance has lasted.
+	polls int
+}
+
+func (r *rebalances) observe(g *cluster.Group, now time.Time) {
+	if g.Members == cluster.UnknownMembers {
+		return
+	}
+	var members uint64
+	for i := range g.Clients {
+		members += maphash.String(memberSeed, g.Clients[i].MemberID)
+	}
+	isChanging := g.State.IsRebalancing() || members != r.members
+	switch {
+	case !r.isKnown:
+	case g.Epoch > 0 && r.epoch > 0:
+		r.add(int(g.Epoch-r.epoch), now)
+	case isChanging && r.polls == 0:
+		r.add(1, now)
+	}
+	r.isKnown = true
+	r.epoch = g.Epoch
+	r.members = members
+	r.polls++
+	if !g.State.IsRebalancing() {
+		r.polls = 0
+	}
+}
+
+// add counts rebalances. Those of one poll may have a single cause, so they are one step towards a loop.
+func (r *rebalances) add(n int, now time.Time) {
+	if n > 0 {
+		r.count += n
+		copy(r.latest[1:], r.latest[:])
+		r.latest[0] = now
+	}
+}
+
+func (r *rebalances) isLoop(now time.Time) bool {
+	return r.polls >= loopRebalances || now.Sub(r.latest[loopRebalances-1]) < loopPeriod
+}

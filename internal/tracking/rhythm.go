@@ -1,0 +1,86 @@
+package tracking
+
+import (
+	"slices"
+	"time"
+)
+
+const (
+	week = 7 * day
+
+	// maxWaits limits the waits that are remembered of a group.
+	maxWaits = 128
+	// minJitter is how far a wait may always be off the beat. It covers the change to daylight saving time.
+	minJitter = 75 * time.Minute
+)
+
+// Wait lasts from the writing of a message that then misses the objective of a group until the group is on time again.
+type Wait struct {
+	Start time.Time `json:"start"`
+	// Length is the highest age that the oldest unread message reached.
+	Length time.Duration `json:"length"`
+}
+
+// Waits are the past waits of a group, sorted by their start. They are immutable.
+type Waits []Wait
+
+// usual returns the usual length of a wait that starts at a time: that of two earlier waits that lead up to it at even
+// intervals. It returns 0 if there is no such rhythm.
+func (all Waits) usual(start time.Time) (usual time.Duration) {
+	for i, second := range all {
+		interval := start.Sub(second.Start)
+		beat := second.Start.Add(-interval)
+		for _, first := range all[:i].around(beat, jitter(second.Length, interval)) {
+			length := min(first.Length, second.Length)
+			isOnBeat := first.Start.Sub(beat).Abs() <= jitter(length, interval)
+			if isOnBeat && interval <= maxInterval(length) {
+				usual = max(usual, length)
+			}
+		}
+	}
+	return usual
+}
+
+// longest returns the length of the longest wait that may become part of a rhythm with one that starts at a time.
+func (all Waits) longest(start time.Time) (longest time.Duration) {
+	for _, w := range all {
+		if start.Sub(w.Start) <= maxInterval(w.Length) {
+			longest = max(longest, w.Length)
+		}
+	}
+	return longest
+}
+
+// around returns the waits that start at most a distance before or after a time.
+func (all Waits) around(at time.Time, distance time.Duration) Waits {
+	return all[all.search(at.Add(-distance)):all.search(at.Add(distance))]
+}
+
+// search returns the index of the first wait that does not start before a time.
+func (all Waits) search(at time.Time) int {
+	i, _ := slices.BinarySearchFunc(all, at, func(w Wait, at time.Time) int { return w.Start.Compare(at) })
+	return i
+}
+
+// with returns the waits and a new one, without those that are too old for a rhythm.
+func (all Waits) with(added Wait) Waits {
+	added.Start = added.Start.Truncate(time.Second)
+	added.Length = added.Length.Truncate(time.Second)
+	all = slices.Insert(slices.Clone(all), all.search(added.Start), added)
+	all = slices.DeleteFunc(all, func(w Wait) bool { return added.Start.Sub(w.Start) > 2*maxInterval(w.Length) })
+	return all[max(len(all)-maxWaits, 0):]
+}
+
+// longestUsual returns the longest time that is not much longer than a usual one.
+func longestUsual(usual time.Duration) time.Duration { return usual + slack(usual) }
+
+// slack is a quarter of a short wait, two hours of one up to 20 hours, and a tenth of a longer one.
+func slack(length time.Duration) time.Duration { return min(length/4, max(2*time.Hour, length/10)) }
+
+// jitter returns how far the start of a wait may be off the beat.
+func jitter(length, interval time.Duration) time.Duration {
+	return max(min(max(slack(length), minJitter), interval/4), 0)
+}
+
+// maxInterval returns the longest interval of a rhythm. Short waits that are weeks apart are outages.
+func maxInterval(length time.Duration) time.Duration { return max(week+day, 3*length) }
