@@ -87,8 +87,10 @@ func (e *groupEvaluator) countLost(t *evaluatedTopic, p *cluster.Partition, befo
 	}
 	h := t.history.partition(p.ID)
 	committed := h.lastCommit
-	// Since the previous poll, a late group may have continued at the start of the log.
-	if before >= 0 && t.Settings.MaxAge() > 0 && !e.memory.LateSince.IsZero() {
+	// Since the previous poll, a late group may have continued at the start of the log. After a gap in the
+	// observations, it may as well have read everything.
+	isRecent := e.observations > 1 && h.commits[e.previousSlot()] >= 0
+	if isRecent && t.Settings.MaxAge() > 0 && !e.memory.LateSince.IsZero() {
 		committed = before
 		h.start = p.Start
 	}

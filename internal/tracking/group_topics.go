@@ -143,6 +143,6 @@ func (e *groupEvaluator) hasGrown(topic *cluster.Topic, id int32) bool {
 		return false
 	}
 	ends := &e.logs[topic.Name].logs[id].ends
-	before := ends[(e.slot+windowSlots-1)%windowSlots]
+	before := ends[e.previousSlot()]
 	return before >= 0 && ends[e.slot] > before
 }

@@ -174,6 +174,8 @@ func (p *Progress) forget(now time.Time, unread []bool, retention time.Duration)
 	}
 }
 
+func (p *Progress) previousSlot() int { return (p.slot + windowSlots - 1) % windowSlots }
+
 // windowLength returns how long it takes to fill a window.
 func (p *Progress) windowLength() time.Duration { return windowSlots * p.interval }
 

@@ -120,6 +120,10 @@ func (l *life) checkTwin(said, twin report) {
 		// Which alert on a group fires may depend on a single poll. The twin does not elect.
 		same := append(groupAlerts(subject), alert)
 		differs := said.firesAny(same) != twin.firesAny(same) && alert != "EvenkeelElectionFailed"
+		// The additional poll after a restart may see a short event that the twin misses.
+		if strings.HasSuffix(alertName(alert), "Flapping") && said.firesAny(same) {
+			differs = false
+		}
 		differing[alert] = count(l.alerts.differing[alert], differs && l.seeTheSame(subject))
 		if differing[alert] > l.truth.warmUp(subject)+lingering+slack {
 			l.violate("restarts change "+alertName(alert), "%s\nWithout restarts, %s", said, twin)

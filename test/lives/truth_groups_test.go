@@ -131,12 +131,14 @@ func (t *truth) observeWaits(g *group, known *groupTruth) {
 	known.lag = lag
 }
 
-// positions returns the committed offsets of a group, and the start of the other logs of the same topics.
+// positions returns the committed offsets of a group, and the start of the other logs of its topics.
 func (t *truth) positions(g *group) map[*simulation.Partition]int64 {
 	all := t.committed(g)
 	for p := range t.Partitions() {
 		_, hasCommit := all[p]
-		if !hasCommit && g.Commits[p.Topic.Name] != nil && p.Topic.Name != t.settings.excludedTopic {
+		isSubscribed := g.Members > 0 && slices.Contains(g.Topics, p.Topic.Name)
+		reads := isSubscribed || g.Commits[p.Topic.Name] != nil
+		if !hasCommit && reads && p.Topic.Name != t.settings.excludedTopic {
 			all[p] = p.Start
 		}
 	}
