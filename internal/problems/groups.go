@@ -31,7 +31,7 @@ func (d *detector) checkGroups() {
 			}
 			p.onlyOngoing = d.impacts.groups[g.Name]
 			d.addFinding(p)
-		} else if g.Verdict.Status == cluster.StatusUnknown && !g.HasNothingToRead {
+		} else if g.Verdict.Status == cluster.StatusUnknown && !isOnTime(g) {
 			d.unchecked.add(cluster.GroupKey(g.Name))
 		}
 	}
@@ -42,6 +42,14 @@ func (d *detector) checkGroups() {
 			d.addFinding(expiredGroupProblem(g))
 		}
 	}
+}
+
+// isOnTime reports whether a group is known to meet its objective, which needs no status.
+func isOnTime(g *cluster.Group) bool {
+	if g.HasNothingToRead {
+		return true
+	}
+	return g.Waited.Known() && g.Waited.Duration() <= g.MaxLag
 }
 
 func expiredGroupProblem(g *cluster.ExpiredGroup) finding {

@@ -16,6 +16,8 @@ type oldestMessage struct {
 	isUnknown bool
 	// isPending is true if messages may wait whose age is not known yet.
 	isPending bool
+	// mayBeInvisible is true if records wait that consumers may skip, such as transaction markers.
+	mayBeInvisible bool
 	// isAgeless is true if messages wait whose age cannot be known, and isRead if the group has just read some of them.
 	isAgeless bool
 	isRead    bool
@@ -29,6 +31,7 @@ func (o *oldestMessage) add(other oldestMessage) {
 	o.atLeast = max(o.atLeast, other.atLeast)
 	o.isUnknown = o.isUnknown || other.isUnknown
 	o.isPending = o.isPending || other.isPending
+	o.mayBeInvisible = o.mayBeInvisible || other.mayBeInvisible
 	o.isAgeless = o.isAgeless || other.isAgeless
 	o.isRead = o.isRead || other.isRead
 }
@@ -45,10 +48,17 @@ func (e *groupEvaluator) waited() cluster.Age {
 		return cluster.UnknownAge
 	case e.oldest.isAgeless:
 		return e.waitedAtLeast(age)
-	case e.oldest.isPending && age <= e.group.MaxLag:
+	case age > e.group.MaxLag:
+		return cluster.AgeOf(age)
+	case e.oldest.isPending:
+		return cluster.UnknownAge
+	case !e.oldest.mayBeInvisible:
+		return cluster.AgeOf(age)
+	case e.memory.LateSince.After(e.memory.CommitsChanged):
+		// The group has read nothing since it became late, so these may be the messages that made it late.
 		return cluster.UnknownAge
 	default:
-		return cluster.AgeOf(age)
+		return cluster.AgeOf(max(age, 0))
 	}
 }
 
@@ -78,7 +88,7 @@ func (e *groupEvaluator) findOldest(p cluster.PartitionName, l *log, next int64)
 	}
 	w.writtenApart = w.hasTransactions && l.isWrittenApart(next)
 	if w.mayBeInvisible() {
-		return oldestMessage{isUnknown: true}
+		return oldestMessage{isUnknown: true, mayBeInvisible: true}
 	}
 	age := e.lagTime(p, l, next)
 	switch {
@@ -87,7 +97,7 @@ func (e *groupEvaluator) findOldest(p cluster.PartitionName, l *log, next int64)
 	case !age.Known():
 		return oldestMessage{isUnknown: true, isPending: true}
 	case w.hasTransactions && e.mayBeAborted(p, l, next):
-		return oldestMessage{isUnknown: true}
+		return oldestMessage{isUnknown: true, mayBeInvisible: true}
 	default:
 		return oldestMessage{age: age}
 	}
