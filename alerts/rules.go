@@ -171,14 +171,14 @@ func annotation(a *problems.Alert, text string) string {
 	).Replace(text)
 }
 
-// count returns a template for the value of an alert in a text. An alert goes on while its value is unknown.
+// count returns a template for the value of an alert in a text. An alert goes on while its value is unknown or 0.
 func count(a *problems.Alert, text string) string {
 	unknown := "some"
 	if strings.HasPrefix(text, "COUNT") {
 		unknown = "Some"
 	}
 	return `{{ $count := "` + unknown + `" }}{{ range query ` + "`" + withClusterLabel(a.Value) + "` }}" +
-		"{{ if and (eq .Labels.kafka_cluster $labels.kafka_cluster) (eq .Labels.cluster $labels.cluster) }}{{ $count = .Value }}{{ end }}" +
+		"{{ if and .Value (eq .Labels.kafka_cluster $labels.kafka_cluster) (eq .Labels.cluster $labels.cluster) }}{{ $count = .Value }}{{ end }}" +
 		"{{ end }}{{ $count }}"
 }
 

@@ -38,6 +38,15 @@ func (e *groupEvaluator) forecast(topic *cluster.Topic, c *cluster.Commit) {
 	}
 }
 
+// mayLose reports whether an earlier forecast for a topic may still hold.
+func (e *groupEvaluator) mayLose(topic string) bool {
+	_, hasOffsets := findTopic(e.group.Topics, topic)
+	if !hasOffsets && !e.group.OffsetsUnknown {
+		return false
+	}
+	return monitoredTopic(e.metadata, topic) != nil
+}
+
 // findNextLoss sets when the group will lose messages first, if it has less time left than it is behind.
 func (e *groupEvaluator) findNextLoss() {
 	g := e.group

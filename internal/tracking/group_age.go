@@ -63,7 +63,7 @@ func (e *groupEvaluator) waited() cluster.Age {
 }
 
 // waitedAtLeast returns for how long evenkeel has seen a message wait that has no write time. The message is older
-// than that, so a short time is no evidence that a late group has caught up.
+// than that, so a short time is no evidence that a group has caught up.
 func (e *groupEvaluator) waitedAtLeast(known time.Duration) cluster.Age {
 	m := e.memory
 	if m.Oldest.IsZero() || e.oldest.isRead {
@@ -71,7 +71,8 @@ func (e *groupEvaluator) waitedAtLeast(known time.Duration) cluster.Age {
 	}
 	// An age of 0 would mean that nothing waits.
 	age := max(e.now.Sub(m.Oldest), known, time.Nanosecond)
-	if age <= e.group.MaxLag && !m.LateSince.IsZero() {
+	isBehind := !m.Wait.Start.IsZero() || !m.LateSince.IsZero()
+	if age <= e.group.MaxLag && isBehind {
 		return cluster.UnknownAge
 	}
 	return cluster.AgeOf(age)

@@ -232,6 +232,10 @@ func (e *groupEvaluator) finish() {
 	isKnown := g.Verdict.Status != cluster.StatusUnknown
 	if isKnown || g.HasNothingToRead || g.ExpectedLoss != nil {
 		m.ExpectedLoss = g.ExpectedLoss
+	} else {
+		// Earlier snapshots share the map.
+		m.ExpectedLoss = maps.Clone(m.ExpectedLoss)
+		maps.DeleteFunc(m.ExpectedLoss, func(topic string, _ time.Time) bool { return !e.mayLose(topic) })
 	}
 	switch {
 	case m.LateSince.IsZero():

@@ -34,6 +34,11 @@ func (e *groupEvaluator) judge() {
 		m.forgetWaiting()
 		return
 	}
+	// Somebody has raised the objective.
+	if !m.Wait.Start.IsZero() && m.Wait.Length <= g.MaxLag {
+		m.Wait = CurrentWait{}
+		m.setOnTime()
+	}
 	g.Waited = e.waited()
 	// While the age is unknown, a late group stays late.
 	if !g.Waited.Known() {

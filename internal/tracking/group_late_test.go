@@ -205,3 +205,27 @@ func TestRebalances(t *testing.T) {
 		clustertest.Equal(t, name+": keeps rebalancing", g.KeepsRebalancing, c.isLoop)
 	}
 }
+
+// The advice says that an objective ends the alert at once. After a reload, the age is unknown for some polls.
+func TestRaisedObjectiveEndsLateness(t *testing.T) {
+	for objective, isLate := range map[time.Duration]bool{30 * time.Minute: true, 2 * time.Hour: false} {
+		f := newProgressTest(t)
+		f.hang(time.Hour)
+		saved := f.progress.Memory()
+		f.progress = NewProgress(interval)
+		f.progress.Restore(saved)
+		f.group.MaxLag = objective
+		clustertest.Equal(t, "late with "+objective.String(), !f.poll().LateSince.IsZero(), isLate)
+	}
+}
+
+// While the status is unknown, forecasts are remembered, but only for topics that the group still reads.
+func TestRememberedForecast(t *testing.T) {
+	f := newProgressTest(t)
+	loss := f.now.Add(time.Hour)
+	f.restoreOld(GroupMemory{SavedGroup: cluster.SavedGroup{ExpectedLoss: map[string]time.Time{"t": loss, "deleted": loss}}})
+	f.commits[0] = 50
+	if got := f.poll().ExpectedLoss; len(got) != 1 || !got["t"].Equal(loss) {
+		t.Errorf("got %v, want only the forecast for t", got)
+	}
+}

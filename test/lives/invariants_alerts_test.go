@@ -134,6 +134,9 @@ func (l *life) checkTwin(said, twin report) {
 
 // seeTheSame reports whether evenkeel and its twin can both see a subject. Only the twin keeps its connections.
 func (l *life) seeTheSame(subject string) bool {
+	if g := l.truth.groups[subject]; g != nil && g.isResetMissed {
+		return false
+	}
 	return !l.truth.isHidden(subject) && !slices.ContainsFunc(l.Brokers, func(b *broker) bool { return b.RefusesConnections })
 }
 

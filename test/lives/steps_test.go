@@ -200,6 +200,7 @@ func resetTo(offset func(*simulation.Partition) int64) action {
 		for _, p := range l.Subscribed(g) {
 			g.Commit(p, offset(p))
 		}
+		l.truth.groups[g.Name].reset = time.Now()
 	})
 }
 
@@ -213,6 +214,7 @@ func (l *life) createTopic(a arguments) {
 		t.Rate = usualRate
 		t.MinISR = min(2, a.count("REPLICAS"))
 		t.Retention = usualRetention
+		l.truth.recreated = time.Now()
 	}
 }
 

@@ -25,6 +25,9 @@ type groupTruth struct {
 	// lost is when retention last deleted an unread message.
 	lost   time.Time
 	hidden time.Time
+	// reset is when somebody last reset its offsets. If evenkeel restarted then, it has missed that for good.
+	reset         time.Time
+	isResetMissed bool
 }
 
 func (t *truth) observeGroup(g *group) {
@@ -36,6 +39,7 @@ func (t *truth) observeGroup(g *group) {
 	if !t.isReadable(t.OffsetsPartition(g.Name)) {
 		known.hidden = time.Now()
 	}
+	known.isResetMissed = known.isResetMissed || t.isAtRestart(known.reset)
 	if g.Name == workerGroup {
 		if g.Members < workers {
 			f := t.demandAfter(statusTime, "workers are missing", 5*time.Minute, about("KafkaGroupMembersMissing", g.Name))
@@ -49,6 +53,10 @@ func (t *truth) observeGroup(g *group) {
 		t.allowGroupAlerts(g, known)
 		t.demandGroupAlerts(g, known)
 	}
+}
+
+func (t *truth) isAtRestart(at time.Time) bool {
+	return !at.IsZero() && at.Sub(t.restarted).Abs() <= time.Minute
 }
 
 func (t *truth) isReadable(p *simulation.Partition) bool {

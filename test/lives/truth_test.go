@@ -26,7 +26,9 @@ type truth struct {
 	// restarted is when evenkeel was last started or reloaded.
 	restarted time.Time
 	// reconfigured is when a setting of a topic was last changed.
-	reconfigured   time.Time
+	reconfigured time.Time
+	// recreated is when a topic was last created. A poll may combine its settings with the partitions of the old one.
+	recreated      time.Time
 	electedUnclean time.Time
 	groups         map[string]*groupTruth
 }
@@ -87,6 +89,7 @@ func (t *truth) observe() {
 		t.observeGroup(g)
 	}
 	t.allow(time.Since(t.reconfigured) < settingsAge, underMinISR)
+	t.allow(time.Since(t.recreated) < time.Second, underMinISR)
 	t.allow(time.Since(t.electedUnclean) < 15*time.Minute, "KafkaUncleanElection")
 }
 
@@ -184,6 +187,11 @@ func (t *truth) observeBrokers() {
 		// Nobody can know that a broker is down before the controller says so.
 		isAnswerMissing := b.IsRegistered || t.isObstructed()
 		t.allow(!b.IsReachable() && isAnswerMissing, unreachable)
+		// Without the partitions, nobody can know that a broker was drained.
+		if !b.Serves() && t.isObstructed() && !t.hasReplicas(b) {
+			down++
+			t.allow(true, about("KafkaBrokerDown", b.ID))
+		}
 		t.allow(countWithin(b.Registrations, time.Hour+slack) >= 3, about("KafkaBrokerFlapping", b.ID))
 		t.allow(countWithin(b.ISRExits, 30*time.Minute+slack) >= 4, about("KafkaISRFlapping", b.ID))
 		t.observeDisks(b)
