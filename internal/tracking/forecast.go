@@ -2,6 +2,7 @@ package tracking
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
@@ -38,13 +39,21 @@ func (e *groupEvaluator) forecast(topic *cluster.Topic, c *cluster.Commit) {
 	}
 }
 
-// mayLose reports whether an earlier forecast for a topic may still hold.
-func (e *groupEvaluator) mayLose(topic string) bool {
-	_, hasOffsets := findTopic(e.group.Topics, topic)
-	if !hasOffsets && !e.group.OffsetsUnknown {
+// mayLose reports whether an earlier forecast of a loss in a topic may still hold.
+func (e *groupEvaluator) mayLose(name string, at time.Time) bool {
+	topic := monitoredTopic(e.metadata, name)
+	if topic == nil {
 		return false
 	}
-	return monitoredTopic(e.metadata, topic) != nil
+	i, hasOffsets := findTopic(e.group.Topics, name)
+	if !hasOffsets {
+		return e.group.OffsetsUnknown
+	}
+	// It does not if all unread messages are far too young, as after a reset of the offsets.
+	deletedAge := topic.Settings.MaxAge() - at.Sub(e.now)
+	return slices.ContainsFunc(e.group.Topics[i].Commits, func(c cluster.Commit) bool {
+		return !c.LagTime.Known() || c.LagTime.Duration() >= deletedAge/2
+	})
 }
 
 // findNextLoss sets when the group will lose messages first, if it has less time left than it is behind.

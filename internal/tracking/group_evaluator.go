@@ -235,7 +235,7 @@ func (e *groupEvaluator) finish() {
 	} else {
 		// Earlier snapshots share the map.
 		m.ExpectedLoss = maps.Clone(m.ExpectedLoss)
-		maps.DeleteFunc(m.ExpectedLoss, func(topic string, _ time.Time) bool { return !e.mayLose(topic) })
+		maps.DeleteFunc(m.ExpectedLoss, func(topic string, at time.Time) bool { return !e.mayLose(topic, at) })
 	}
 	switch {
 	case m.LateSince.IsZero():

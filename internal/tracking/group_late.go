@@ -35,7 +35,7 @@ func (e *groupEvaluator) judge() {
 		return
 	}
 	// Somebody has raised the objective.
-	if !m.Wait.Start.IsZero() && m.Wait.Length <= g.MaxLag {
+	if !m.Wait.Start.IsZero() && e.now.Sub(m.Wait.Start) <= g.MaxLag {
 		m.Wait = CurrentWait{}
 		m.setOnTime()
 	}
