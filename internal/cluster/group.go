@@ -271,7 +271,7 @@ func (s *Snapshot) UnreadGroupPartitions() []bool {
 	unread := make([]bool, len(offsets.Partitions))
 	for i := range unread {
 		p := offsets.Partition(int32(i))
-		unread[i] = p == nil || !isRead(s.Broker(p.Leader))
+		unread[i] = p == nil || !p.LeaderKnown() || !isRead(s.Broker(p.Leader))
 	}
 	return unread
 }

@@ -67,8 +67,6 @@ func (e *groupEvaluator) forgetTopics() {
 		return !hasOffsets
 	}
 	m.Consumed = slices.DeleteFunc(m.Consumed, isGone)
-	// Offsets that appear later are no leftovers.
-	m.KnowsTopics = m.KnowsTopics && len(e.group.Topics) > 0
 	maps.DeleteFunc(m.UnreadSince, func(topic string, _ time.Time) bool { return isGone(topic) })
 	maps.DeleteFunc(m.Arrived, func(topic string, _ map[int32]time.Time) bool { return isGone(topic) })
 }

@@ -197,10 +197,15 @@ func reload(set func(*settings, arguments)) action {
 
 func resetTo(offset func(*simulation.Partition) int64) action {
 	return onGroup(func(l *life, g *group, _ arguments) {
+		known := l.truth.groups[g.Name]
+		known.reset = time.Now()
+		// Old releases do not list a group without members, so evenkeel only finds it if it still remembers it.
+		if !g.Exists() && !l.Identity.EmptyGroups {
+			known.isResetMissed = true
+		}
 		for _, p := range l.Subscribed(g) {
 			g.Commit(p, offset(p))
 		}
-		l.truth.groups[g.Name].reset = time.Now()
 	})
 }
 

@@ -30,7 +30,9 @@ type truth struct {
 	// recreated is when a topic was last created. A poll may combine its settings with the partitions of the old one.
 	recreated      time.Time
 	electedUnclean time.Time
-	groups         map[string]*groupTruth
+	// filling contains when a disk of each broker last grew too fast.
+	filling map[*broker]time.Time
+	groups  map[string]*groupTruth
 }
 
 // fault is something that a person must learn of if it lasts.
@@ -58,6 +60,8 @@ const (
 	slack = 3 * time.Minute
 	// settingsAge is how old the settings of a topic may be that evenkeel uses.
 	settingsAge = 6 * time.Minute
+	// growthAge is how long evenkeel may need to notice that a disk grows more slowly.
+	growthAge = 30 * time.Minute
 	// connectionsAge is how long evenkeel may use its old connections before it tries a new one.
 	connectionsAge = 21 * time.Minute
 )
@@ -69,7 +73,7 @@ const (
 )
 
 func newTruth(c *simulation.Cluster, s *settings) *truth {
-	return &truth{Cluster: c, settings: s, causes: map[string]bool{}, groups: map[string]*groupTruth{}}
+	return &truth{Cluster: c, settings: s, causes: map[string]bool{}, filling: map[*broker]time.Time{}, groups: map[string]*groupTruth{}}
 }
 
 // about returns the name of an alert with its subject.
@@ -217,8 +221,11 @@ func (t *truth) observeDisks(b *broker) {
 			}
 		}
 		const days = 4 * 24 * time.Hour
-		t.allow(float64(t.UsedBytes(b, d))+growth*days.Seconds() > float64(d.Size), about("KafkaDiskFilling", b.ID))
+		if float64(t.UsedBytes(b, d))+growth*days.Seconds() > float64(d.Size) {
+			t.filling[b] = time.Now()
+		}
 	}
+	t.allow(time.Since(t.filling[b]) < growthAge, about("KafkaDiskFilling", b.ID))
 }
 
 func (t *truth) hasReplicas(b *broker) bool {
