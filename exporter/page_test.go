@@ -63,6 +63,7 @@ func TestPageShowsGroups(t *testing.T) {
 	quiet.Idle = cluster.UnknownMembers
 	quiet.State = cluster.GroupStateUnknown
 	quiet.Quiet = true
+	quiet.Exemption = "group <green> has taken over"
 	workers := snapshottest.Group("workers", cluster.StatusMembersMissing, nil)
 	workers.Protocol = "connect"
 	workers.Clients = []cluster.GroupClient{{ID: "connect-1", Host: "10.0.0.2"}}
@@ -102,6 +103,9 @@ func TestPageShowsGroups(t *testing.T) {
 	if res, text := fetch(t, e, "GET", "/clusters/a/groups/missing"); res.StatusCode != http.StatusNotFound || !strings.Contains(text, "There is no group") {
 		t.Errorf("missing group: %d", res.StatusCode)
 	}
+	const exemption = "Behind, but no alert: group &lt;green&gt; has taken over"
+	expect(t, e, "/clusters/a/groups", exemption)
+	expect(t, e, "/clusters/a/groups/quiet", exemption)
 }
 
 func TestPageShowsOutage(t *testing.T) {
