@@ -34,7 +34,7 @@ part() {
 			tests ./internal/zookeeper 'OfReleases$|^TestObserverAndReadOnlyServer$' -race
 		;;
 	releases) tests ./test/acceptance 'OnReleases$|^TestBrokerRestartOnOldKRaft$|^TestRollingUpgrade' ;;
-	groups) tests ./test/acceptance '^Test(ExpectedLoss|ListenerDies|GroupTypes|ConsumerGroupsAllReleases|TransactionsAllReleases|ConsumerGroupsDuringOutageAllReleases|ConsumerGroupsDuringOutage|Transactions)$' ;;
+	groups) tests ./test/acceptance '^Test(ListenerDies|GroupTypes|ConsumerGroupsAllReleases|TransactionsAllReleases|ConsumerGroupsDuringOutageAllReleases|ConsumerGroupsDuringOutage|Transactions)$' ;;
 	disks) tests ./test/acceptance '^TestDiskFills$' ;;
 	elections) tests ./test/acceptance '^Test(ElectionInterruptions|ManualElection|AutoLeaderRebalance|SeveralInstances|RepeatedRestarts|CrashLoop|InternalTopicsAreElectedLast|KilledEvenkeel|DownForADay|ForgottenReplica|LockNotWritable|ElectionZnodeNotWritable|ElectionWithFailedDisk|ReorderedReplicas)$' ;;
 	batches) tests ./test/acceptance '^TestElectionBatchSizes$' -parallel 1 ;; # measures for 20 minutes, so only on request
@@ -42,7 +42,7 @@ part() {
 	page) tests ./test/acceptance '^Test(StatusPageUpdates|StatusPageOfSeveralClusters|Dashboards)$' ;;
 	exporter) tests ./test/acceptance '^Test(FrozenBroker|StartBeforeCluster|UnresolvableAdvertisedListener|BootstrapServersOnly|KRaftControllerOutage|KRaftMigration|RestartCheck|RollingRestart|EligibleLeaders|PollingDoesNotAffectClients|Sharding|ZooKeeperLoadBalancer|ZooKeeperLoadBalancerFailures)$' ;;
 	probe) tests ./test/acceptance '^TestProbe' ;;
-	timing) tests ./test/acceptance '^Test(EventLatency|EventLatencyKRaft|LagUnderLoad)$' -parallel 1 ;;
+	timing) tests ./test/acceptance '^Test(ExpectedLoss|EventLatency|EventLatencyKRaft|LagUnderLoad)$' -parallel 1 ;;
 	peers) tests ./test/acceptance '^TestFaultyPeers$' && tests ./test/fieldcases '^TestPeakMemory$' ;;
 	alerts) tests ./test/acceptance '^TestAlertScenarios$' ;;
 	quiet) tests ./test/acceptance '^TestQuiet' -parallel 2 ;;
