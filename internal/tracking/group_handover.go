@@ -64,7 +64,7 @@ func (e *groupEvaluator) isReplaced() bool {
 		return false
 	}
 	// Nobody uses a generated name again.
-	if e.history.pattern != "" && e.history.pattern == namePattern(by) {
+	if haveSameGeneratedName(e.group.Name, by) {
 		return true
 	}
 	successor := e.memories[by]
