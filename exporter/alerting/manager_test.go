@@ -172,7 +172,7 @@ func TestEvaluationsEndWithRun(t *testing.T) {
 	evaluating := make(chan struct{})
 	m.process = prometheus.GathererFunc(func() ([]*dto.MetricFamily, error) {
 		evaluating <- struct{}{}
-		<-m.ctx.Done()
+		<-m.active.Load().ctx.Done()
 		return nil, nil
 	})
 	ctx, cancel := context.WithCancel(t.Context())
