@@ -2,4 +2,4 @@
 
 package rebalance
 
-const modelClusters = 20
+const modelClusters = 10

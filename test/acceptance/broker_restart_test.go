@@ -20,11 +20,10 @@ import (
 
 var assignment = [][]int32{{0, 1}, {1, 0}}
 
-// TestBrokerRestart covers the oldest release and the last one with ZooKeeper. See
-// TestBrokerRestartOnReleases and TestBrokerRestartKRaft for others.
+// TestBrokerRestart covers the oldest release. See TestBrokerRestartOnReleases and TestBrokerRestartKRaft for others.
 func TestBrokerRestart(t *testing.T) {
 	t.Parallel()
-	onReleases(t, testBrokerRestart, "0.9.0.1", "3.9.2")
+	testBrokerRestart(t, "0.9.0.1")
 }
 
 // metadataLag is the maximum delay until brokers receive updates from the controller. The measured

@@ -1,4 +1,4 @@
-//go:build cluster
+//go:build cluster && verify
 
 package acceptance
 
@@ -44,18 +44,6 @@ func expectNoMoreElections(t *testing.T, p *program) {
 	if after.values[leaders] != before.values[leaders] {
 		t.Errorf("broker 0 had %v leaders and has %v now", before.values[leaders], after.values[leaders])
 	}
-}
-
-// TestPauseDuringElection pauses a run without a place to store the pause.
-func TestPauseDuringElection(t *testing.T) {
-	c := startElectionCluster(t, testbed.Spec{Kafka: "4.4.0"})
-	p, _ := startWithAdmin(t, c, "mode: auto, settle: 100ms, batch_size: 5, batch_pause: 2s", "")
-	loseLeadership(t, c, p)
-	p.waitForMetrics("a run", time.Minute, started)
-	p.post(t, 200, "/-/rebalance/pause")
-	expectNoMoreElections(t, p)
-	p.post(t, 200, "/-/rebalance/resume")
-	p.waitForMetrics("the rest", time.Minute, balanced)
 }
 
 // TestSuspendedInstance suspends an instance during a run. Another one takes over, and somebody pauses

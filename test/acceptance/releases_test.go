@@ -22,9 +22,9 @@ func TestBrokerRestartOnReleases(t *testing.T) {
 	for _, kafka := range testbed.KafkaReleases() {
 		zookeeper, err := testbed.PairedZooKeeper(kafka)
 		must(t, err)
-		switch {
-		case zookeeper == "", kafka == "0.9.0.1", kafka == "3.9.2":
-			continue // covered by TestBrokerRestartKRaft and TestBrokerRestart
+		// TestBrokerRestartKRaft and TestBrokerRestart cover these.
+		if zookeeper == "" || kafka == "0.9.0.1" {
+			continue
 		}
 		t.Run(kafka, func(t *testing.T) {
 			t.Parallel()
