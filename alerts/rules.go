@@ -60,8 +60,9 @@ func build(cfg config.Alerts, forPrometheus bool) ([]File, error) {
 		if a.Disabled || name == omitted {
 			continue
 		}
-		if forPrometheus && a.Threshold != problems.DefaultAlerts()[name].Threshold {
-			a.Expr = comparison(&a) // the running evenkeel may have another threshold
+		// The running evenkeel may have another threshold.
+		if forPrometheus && a.Value != "" && a.Threshold != problems.DefaultAlerts()[name].Threshold {
+			a.Expr = comparison(&a)
 		}
 		file := fileNames[a.Component]
 		if name == absent {

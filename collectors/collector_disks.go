@@ -37,7 +37,7 @@ var disksCollector = &Collector{
 		),
 		ofLogDir(
 			"kafka_broker_log_dir_full_timestamp_seconds",
-			"Unix time when the disk will be full if topics keep growing as they do. Absent if it will not be, or if that is unknown.",
+			"Unix time when the disk will be full if it keeps filling as it does. Absent if it will not be, or if that is unknown.",
 			func(d *cluster.LogDir) (float64, bool) { return timestamp(d.Full) },
 		),
 		eachTopic.value(

@@ -163,7 +163,7 @@ var scenes = []scene{
 		s.topic.Partitions[1].Offline = []int32{1}
 		s.topic.Partitions[1].ISR = []int32{2, 3}
 	}},
-	{"KafkaDiskFilling", minutes(15), func(s *sceneSnapshot, _ int) {
+	{"KafkaDiskFilling", minutes(3), func(s *sceneSnapshot, _ int) {
 		s.Broker(2).LogDirs = []cluster.LogDir{{
 			Path: "/data", Total: 1000, Usable: 100, Full: s.Finished.Add(time.Hour),
 			Growing: []cluster.GrowingTopic{{Topic: "t", Rate: 0.1}},

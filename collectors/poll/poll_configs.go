@@ -26,6 +26,10 @@ const (
 	tieredConfluentKey = "confluent.tier.enable"
 	firstTieredRelease = "3.6" // KIP-405; Amazon MSK had it before
 
+	// With "ms" and "bytes", these are the retention on the brokers of a topic in tiered storage.
+	localPrefix          = "local.retention."
+	localConfluentPrefix = "confluent.tier.local.hotset."
+
 	// Session timeout of brokers.
 	sessionTimeoutKeyKRaft     = "broker.session.timeout.ms"
 	sessionTimeoutKeyZooKeeper = "zookeeper.session.timeout.ms"
@@ -42,7 +46,11 @@ const (
 )
 
 // topicKeys are the settings that are read of each topic.
-var topicKeys = []string{minISRKey, retentionKey, retentionBytesKey, cleanupPolicyKey, tieredKey, tieredConfluentKey, placementKey}
+var topicKeys = []string{
+	minISRKey, retentionKey, retentionBytesKey, cleanupPolicyKey, placementKey,
+	tieredKey, localPrefix + "ms", localPrefix + "bytes",
+	tieredConfluentKey, localConfluentPrefix + "ms", localConfluentPrefix + "bytes",
+}
 
 type topicConfigs map[string]topicConfig
 
@@ -226,14 +234,31 @@ func parseTopicConfigs(reported map[string]map[string]string) topicConfigs {
 }
 
 func parseSettings(values map[string]string) cluster.TopicSettings {
-	settings := cluster.TopicSettings{CleanupPolicy: values[cleanupPolicyKey]}
-	if ms, err := strconv.ParseInt(values[retentionKey], 10, 64); err == nil {
-		settings.RetentionTime = time.Duration(min(ms, math.MaxInt64/int64(time.Millisecond))) * time.Millisecond
+	retention := parseRetention(values, "retention.")
+	settings := cluster.TopicSettings{
+		CleanupPolicy:  values[cleanupPolicyKey],
+		RetentionTime:  retention.Time,
+		RetentionBytes: retention.Bytes,
 	}
-	if bytes, err := strconv.ParseInt(values[retentionBytesKey], 10, 64); err == nil {
-		settings.RetentionBytes = bytes
+	switch {
+	case strings.EqualFold(values[tieredKey], "true"):
+		settings.Local = parseRetention(values, localPrefix)
+	case strings.EqualFold(values[tieredConfluentKey], "true"):
+		settings.Local = parseRetention(values, localConfluentPrefix)
 	}
 	return settings
+}
+
+// parseRetention parses a pair of settings whose names end in "ms" and "bytes".
+func parseRetention(values map[string]string, prefix string) cluster.Retention {
+	r := cluster.Retention{Key: prefix + "ms"}
+	if ms, err := strconv.ParseInt(values[r.Key], 10, 64); err == nil {
+		r.Time = time.Duration(min(ms, math.MaxInt64/int64(time.Millisecond))) * time.Millisecond
+	}
+	if bytes, err := strconv.ParseInt(values[prefix+"bytes"], 10, 64); err == nil {
+		r.Bytes = bytes
+	}
+	return r
 }
 
 // isLocal reports whether a topic is known not to be in tiered storage.

@@ -175,7 +175,7 @@ func describeLogDir(d *cluster.LogDir) LogDir {
 		FullAt:      Optional(d.Full, !d.Full.IsZero()),
 	}
 	for _, g := range d.Growing {
-		if g.Topic != "" {
+		if g.IsTopic() {
 			out.Growing = append(out.Growing, g.Topic)
 		}
 	}

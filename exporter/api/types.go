@@ -118,7 +118,7 @@ type LogDir struct {
 	SizeBytes   *int64     `json:"size_bytes,omitempty"` // of all logs
 	TotalBytes  *int64     `json:"total_bytes,omitempty"`
 	UsableBytes *int64     `json:"usable_bytes,omitempty"`
-	FullAt      *time.Time `json:"full_at,omitempty"` // if topics keep growing as they do
+	FullAt      *time.Time `json:"full_at,omitempty"` // if the disk keeps filling as it does
 	Growing     []string   `json:"growing,omitempty"` // the topics that fill it, the fastest first
 }
 

@@ -75,7 +75,6 @@ func (a *Analysis) Update(r Reading) Result {
 	s := r.Snapshot
 	a.checkID(s)
 	s.LastClusterID = a.clusterID
-	a.observeDisks(s, r.LogDirsRead)
 	if metadata, ok := s.Metadata.Get(); ok {
 		before, _ := a.lastWithMetadata.Metadata.Get()
 		tracking.AddReassignments(metadata, before, r.Reassignments)
@@ -83,6 +82,7 @@ func (a *Analysis) Update(r Reading) Result {
 		s.Summary = cluster.Summarize(metadata, s.Brokers)
 		a.lastWithMetadata = s
 	}
+	a.observeDisks(s, r.LogDirsRead)
 	a.counters.Excluded = a.excluded(r.HasExcluded)
 	changes := tracking.Compare(a.previous, s)
 	s.History = a.counters.Observe(s, changes)
@@ -106,9 +106,8 @@ func (a *Analysis) checkID(s *cluster.Snapshot) {
 
 // observeDisks adds the forecasts to the log directories that were just read.
 func (a *Analysis) observeDisks(s *cluster.Snapshot, read map[int32]time.Time) {
-	metadata, _ := s.Metadata.Get()
 	for broker, at := range read {
-		a.disks.Observe(broker, s.Broker(broker).LogDirs, at, tracking.TopicLogs(metadata))
+		a.disks.Observe(broker, s.Broker(broker).LogDirs, at, tracking.TopicLogs(s, broker))
 	}
 	a.disks.Forget(s)
 }

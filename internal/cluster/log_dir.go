@@ -1,6 +1,10 @@
 package cluster
 
-import "time"
+import (
+	"maps"
+	"slices"
+	"time"
+)
 
 // LogDir is a directory in which a broker stores the logs of its replicas, usually a disk of its own.
 type LogDir struct {
@@ -10,16 +14,88 @@ type LogDir struct {
 	Total  int64                // of the volume; 0 if unknown
 	Usable int64                // free bytes of the volume; valid if Total is known
 
-	Growing []GrowingTopic // the fastest first
-	Full    time.Time      // when the volume will be full; zero if it will not, or if that is unknown
+	// The following fields are the same for all log directories on a disk.
+
+	// Growing has the fastest first.
+	Growing []GrowingTopic
+	// Full is when the disk will be full. It is zero if it will not, or if that is unknown.
+	Full time.Time
+	// LeastUsable is the least free space of the last day.
+	LeastUsable int64
 }
 
-// GrowingTopic is a topic that fills a log directory.
+// GrowingTopic is something that fills a disk.
 type GrowingTopic struct {
-	Topic string    // "" for many small ones
-	Rate  float64   // bytes per second
-	Until time.Time // when its retention deletes as much as is written
+	// Topic is the name of a topic, SmallTopics or OtherFiles.
+	Topic string
+	// Rate is in bytes per second.
+	Rate  float64
+	Until time.Time
+	// IsCopied is true if the topic grows because a reassignment copies it.
+	IsCopied bool
 }
+
+// These stand for what is on a disk besides its large topics. No topic can have such a name.
+const (
+	SmallTopics = ""
+	OtherFiles  = "(other files)"
+)
+
+// IsTopic reports whether a single topic grows.
+func (g GrowingTopic) IsTopic() bool { return g.Topic != SmallTopics && g.Topic != OtherFiles }
+
+// Disk is a volume with one or more log directories.
+type Disk struct {
+	// LogDir is the first directory, with the logs of all.
+	LogDir
+	Paths []string
+}
+
+// Disks returns the volumes of the log directories of a broker that have not failed.
+func Disks(dirs []LogDir) (disks []*Disk) {
+	for _, dir := range dirs {
+		if dir.Failed {
+			continue
+		}
+		i := slices.IndexFunc(disks, func(d *Disk) bool { return d.holds(&dir) })
+		if i < 0 {
+			disks = append(disks, &Disk{LogDir: dir, Paths: []string{dir.Path}})
+			continue
+		}
+		disks[i].add(&dir)
+	}
+	return disks
+}
+
+// holds reports whether another directory is on the disk, too. Kafka does not say so, but reports the same space for
+// it, a moment later. Equal disks that are equally full differ in that their logs would not fit into the used space
+// of one.
+func (d *Disk) holds(dir *LogDir) bool {
+	tolerance := d.Total / 1000
+	if d.Total == 0 || dir.Total != d.Total || max(d.Usable-dir.Usable, dir.Usable-d.Usable) > tolerance {
+		return false
+	}
+	return d.Size()+dir.Size() <= d.Total-d.Usable+tolerance
+}
+
+func (d *Disk) add(dir *LogDir) {
+	all := make(map[string]TopicLogs, len(d.Logs))
+	maps.Copy(all, d.Logs)
+	for topic, logs := range dir.Logs {
+		logs.Add(all[topic])
+		all[topic] = logs
+	}
+	d.Logs = all
+	d.Paths = append(d.Paths, dir.Path)
+}
+
+// HasFailedLogDir reports whether the broker has said that one of its log directories is offline.
+func (b *Broker) HasFailedLogDir() bool {
+	return slices.ContainsFunc(b.LogDirs, func(d LogDir) bool { return d.Failed })
+}
+
+// OtherFiles returns the used space of the volume that the logs do not explain.
+func (d *LogDir) OtherFiles() int64 { return max(d.Total-d.Usable-d.Size(), 0) }
 
 // TopicLogs are the logs of a topic in a log directory.
 type TopicLogs struct {

@@ -164,8 +164,9 @@ func Summarize(metadata *TopicMetadata, brokers []Broker) *Summary {
 			s.addReplicas(t)
 		}
 	}
-	for _, l := range s.Loads {
-		if l.OfflineReplicas > 0 && l.OfflineReplicas == l.Replicas {
+	for i := range brokers {
+		l := s.Loads[brokers[i].ID]
+		if l.OfflineReplicas > 0 && l.OfflineReplicas == l.Replicas && !brokers[i].HasFailedLogDir() {
 			l.ShuttingDown = true
 			l.OfflineReplicas = 0
 		}

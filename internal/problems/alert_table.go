@@ -78,12 +78,13 @@ var alertTable = []Alert{
 	{
 		Name: "KafkaLogDirOffline", Severity: "warning", After: time.Minute, Component: "kafka", Label: "broker",
 		Summary:     "A log directory of broker SUBJECT of CLUSTER has failed",
-		Description: "Replicas of broker SUBJECT of CLUSTER are on a failed log directory.",
+		Description: "Broker SUBJECT of CLUSTER has taken a log directory offline, with any replicas in it.",
 	},
 	{
-		Name: "KafkaDiskFilling", After: 15 * time.Minute, Component: "kafka", Label: "broker",
+		Name: "KafkaDiskFilling", After: 3 * time.Minute, Component: "kafka", Label: "broker",
+		Threshold: 5, Unit: "percent of free space",
 		Summary:     "A disk of broker SUBJECT of CLUSTER will soon be full",
-		Description: "A log directory of broker SUBJECT of CLUSTER will be full within 36 hours if topics keep growing as they do. The broker then stops, or takes the directory offline.",
+		Description: "A disk of broker SUBJECT of CLUSTER is nearly full, or will be full within 36 hours. The broker then stops, or takes the log directory offline.",
 	},
 	{
 		Name: "KafkaUnderReplicated", Severity: "warning", After: 15 * time.Minute, Component: "kafka",

@@ -20,7 +20,7 @@ type Alert struct {
 	Threshold float64 // must be exceeded, or reached if AtLeast is set
 	AtLeast   bool
 	Unit      string // of Threshold; "" if there is none
-	Value     string // what is compared with Threshold, in PromQL
+	Value     string // what is compared with Threshold, in PromQL; "" if only evenkeel compares
 
 	// Refuted is true, in PromQL, for an instance that does not have the problem. It is for problems
 	// that only one of several instances may have.

@@ -1,7 +1,9 @@
 package problems
 
 import (
+	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -10,86 +12,175 @@ import (
 )
 
 const (
+	alertDiskFilling = "KafkaDiskFilling"
+
 	// diskWarningTime is how long before a disk is full somebody has to know.
 	diskWarningTime = 36 * time.Hour
 	// diskResolvedTime is how much time must be left again, because sizes go up and down.
 	diskResolvedTime = 2 * diskWarningTime
-	// diskCriticalTime is how long before it nobody can wait any more.
-	diskCriticalTime = 2 * time.Hour
-	// maxNamedTopics limits the topics in a command.
+	// Below diskCriticalTime or diskCriticalPercent of free space, nobody can wait any more.
+	diskCriticalTime    = 2 * time.Hour
+	diskCriticalPercent = 1
+	// maxNamedTopics limits the topics in the reason of a problem.
 	maxNamedTopics = 3
 )
 
-// checkDisks adds the log directories that will soon be full.
+// checkDisks adds the log directories that have failed, and the disks that will soon be full.
 func (d *detector) checkDisks() {
 	for i := range d.snapshot.Brokers {
 		b := &d.snapshot.Brokers[i]
-		if b.LogDirs == nil {
+		d.checkLogDirs(b)
+		if b.LogDirs == nil && !d.snapshot.IsDecommissioned(b) {
 			d.unchecked.add(cluster.KindDisk.OfBroker(b.ID))
 		}
-		for j := range b.LogDirs {
-			dir := &b.LogDirs[j]
-			left := dir.Full.Sub(d.snapshot.Finished)
-			if !dir.Full.IsZero() && left < diskResolvedTime {
-				d.addFillingDisk(b, dir, max(left, 0))
+		for _, disk := range cluster.Disks(b.LogDirs) {
+			if disk.Total > 0 {
+				d.checkSpace(b, disk)
 			}
 		}
 	}
 }
 
-func (d *detector) addFillingDisk(b *cluster.Broker, dir *cluster.LogDir, left time.Duration) {
+// checkLogDirs adds the failed log directories of a broker. The broker reports them every few minutes, and the
+// metadata shows their replicas at once.
+func (d *detector) checkLogDirs(b *cluster.Broker) {
+	// Without offline replicas, only the next report of the broker can end the problem.
 	key := cluster.KindDisk.OfBroker(b.ID)
-	key.Item = dir.Path
-	p := finding{objectiveSeverity: "warning", onlyOngoing: left >= diskWarningTime, Problem: cluster.Problem{
-		Key: key, Alert: "KafkaDiskFilling", Subject: fmt.Sprint(b.ID),
-		Text:    fmt.Sprintf("%s has a disk that will be full at %s", b.Name(), inUTC(dir.Full)),
-		Reason:  dir.Path + " has " + cluster.Size(dir.Usable) + " left; " + growth(dir.Growing),
-		Effects: []cluster.Effect{{Text: "the broker then stops, or takes the log directory offline"}},
-		Action:  d.howToFree(dir),
+	var reasons []string
+	if summary := d.snapshot.Summary; summary != nil && summary.Load(b.ID).OfflineReplicas > 0 {
+		key = cluster.KindLogDir.OfBroker(b.ID)
+		reasons = append(reasons, cluster.Plural(summary.Load(b.ID).OfflineReplicas, "replica is", "replicas are")+" offline")
+	}
+	for _, dir := range b.LogDirs {
+		if dir.Failed {
+			reasons = append(reasons, dir.Path+" has failed")
+		}
+	}
+	if len(reasons) == 0 {
+		return
+	}
+	d.addWithImpact(finding{Problem: cluster.Problem{
+		Key: key, Alert: "KafkaLogDirOffline", Subject: fmt.Sprint(b.ID),
+		Text:   b.Name() + " has a failed log directory",
+		Reason: strings.Join(reasons, ", "),
+		Action: "Check the disk and the log of the broker (server.log). Replace the disk and restart the broker.",
+	}})
+}
+
+// checkSpace adds a disk that is nearly full, or will soon be.
+func (d *detector) checkSpace(b *cluster.Broker, disk *cluster.Disk) {
+	left := cluster.Forever
+	if !disk.Full.IsZero() {
+		left = disk.Full.Sub(d.snapshot.Finished)
+	}
+	threshold := d.alerts[alertDiskFilling].Threshold
+	percent := func(bytes int64) float64 { return 100 * float64(bytes) / float64(disk.Total) }
+	isLow := percent(disk.Usable) < threshold
+	// Each deleted segment frees some space for a while.
+	isLowAgainSoon := percent(disk.LeastUsable) < threshold && percent(disk.Usable) < 2*threshold
+	if !isLow && !isLowAgainSoon && left >= diskResolvedTime {
+		return
+	}
+	key := cluster.KindDisk.OfBroker(b.ID)
+	key.Item = disk.Path
+	p := finding{objectiveSeverity: "warning", onlyOngoing: !isLow && left >= diskWarningTime, Problem: cluster.Problem{
+		Key: key, Alert: alertDiskFilling, Subject: fmt.Sprint(b.ID),
+		Text:    b.Name() + " has a disk that is nearly full",
+		Reason:  spaceOf(disk),
+		Effects: []cluster.Effect{{Text: "a full disk stops the broker, or its log directory"}},
+		Action:  d.howToFree(disk),
 	}}
-	if left < diskCriticalTime {
+	if left > 0 && left < diskResolvedTime {
+		p.Text = fmt.Sprintf("%s has a disk that will be full at %s", b.Name(), inUTC(disk.Full))
+	}
+	if left < diskCriticalTime || percent(disk.Usable) < min(threshold, diskCriticalPercent) {
 		p.objectiveSeverity = "critical"
 	}
-	d.addFinding(p)
+	d.addFinding(p).addCondition(alertDiskFilling)
 }
 
-// growth names the topics that grow most.
-func growth(growing []cluster.GrowingTopic) string {
-	var texts []string
-	for _, g := range growing[:min(len(growing), maxNamedTopics)] {
-		name := "topic " + g.Topic
-		if g.Topic == "" {
-			name = "small topics"
-		}
-		texts = append(texts, fmt.Sprintf("%s: %s an hour", name, cluster.Size(int64(g.Rate*3600))))
+// spaceOf says how much is left on a disk, and what fills it.
+func spaceOf(disk *cluster.Disk) string {
+	text := fmt.Sprintf("%s of %s are left for %s", cluster.Size(disk.Usable), cluster.Size(disk.Total), strings.Join(disk.Paths, ", "))
+	var parts []string
+	for _, g := range disk.Growing[:min(len(disk.Growing), maxNamedTopics)] {
+		parts = append(parts, fmt.Sprintf("%s: %s an hour", contentName(g.Topic), cluster.Size(int64(g.Rate*3600))))
 	}
-	return "it grows by " + strings.Join(texts, ", ")
+	if len(parts) > 0 {
+		return text + "; it fills with " + strings.Join(parts, ", ")
+	}
+	sizes := map[string]int64{cluster.OtherFiles: disk.OtherFiles()}
+	for topic, logs := range disk.Logs {
+		sizes[topic] = logs.Bytes
+	}
+	names := slices.SortedFunc(maps.Keys(sizes), func(a, b string) int {
+		return cmp.Or(cmp.Compare(sizes[b], sizes[a]), cmp.Compare(a, b))
+	})
+	for _, name := range names[:min(len(names), maxNamedTopics)] {
+		parts = append(parts, contentName(name)+": "+cluster.Size(sizes[name]))
+	}
+	return text + "; it holds " + strings.Join(parts, ", ")
 }
 
-// howToFree returns commands that delete half of the topics that grow most.
-func (d *detector) howToFree(dir *cluster.LogDir) string {
+func contentName(topic string) string {
+	switch topic {
+	case cluster.SmallTopics:
+		return "small topics"
+	case cluster.OtherFiles:
+		return "other files"
+	default:
+		return "topic " + topic
+	}
+}
+
+// howToFree returns what to do about the greatest cause.
+func (d *detector) howToFree(disk *cluster.Disk) string {
+	const (
+		addSpace   = "Add disk space, or move replicas to other brokers."
+		otherFiles = "Look for files on the disk that are not in a log directory, such as the broker's own logs, or add disk space."
+	)
+	if len(disk.Growing) == 0 {
+		if disk.OtherFiles() > disk.Total/10 {
+			return otherFiles
+		}
+		return addSpace
+	}
+	g := disk.Growing[0]
+	switch {
+	case g.Topic == cluster.OtherFiles:
+		return otherFiles
+	case g.IsCopied:
+		return "Add disk space, or cancel the reassignment of topic " + g.Topic + "."
+	}
 	metadata, _ := d.snapshot.Metadata.Get()
-	var commands []string
-	for _, g := range dir.Growing[:min(len(dir.Growing), maxNamedTopics)] {
-		if metadata == nil || g.Topic == "" {
-			continue
-		}
-		t := metadata.Topic(g.Topic)
-		if t == nil || !t.Settings.Deletes() {
-			continue
-		}
-		kept := "for ever"
-		stored := time.Duration(float64(dir.Logs[g.Topic].Bytes) / g.Rate * float64(time.Second)) // if it has grown all the time
-		if limit := t.Settings.RetentionTime; limit > 0 {
-			stored = min(stored, limit)
-			kept = cluster.Duration(limit)
-		}
-		half := max(stored/2, time.Minute).Truncate(time.Minute)
-		commands = append(commands, fmt.Sprintf("kafka-configs.sh %s --alter --entity-type topics --entity-name %s --add-config retention.ms=%d (%s instead of %s)",
-			d.toolAddress(), g.Topic, half.Milliseconds(), cluster.Duration(half), kept))
+	t := metadata.Topic(g.Topic)
+	// Compacted topics hold state, and so do the topics of Kafka and its tools, whose names start with an underscore.
+	if t == nil || t.Settings.CleanupPolicy != "delete" || strings.HasPrefix(t.Name, "_") {
+		return addSpace
 	}
-	if len(commands) == 0 {
-		return "Add disk space, or move replicas to other brokers."
+	return addSpace + " " + d.howToShorten(t, float64(disk.Logs[g.Topic].Bytes)/g.Rate)
+}
+
+// howToShorten returns the command that halves what a topic keeps on the disks, and what it costs. At its pace, the
+// topic has grown to its size within some seconds.
+func (d *detector) howToShorten(t *cluster.Topic, seconds float64) string {
+	retention := t.Settings.OnDisk()
+	stored := time.Duration(min(seconds, cmp.Or(retention.Time, cluster.Forever).Seconds())) * time.Second
+	half := (stored / 2).Truncate(time.Minute)
+	if half >= 2*time.Hour {
+		half = half.Truncate(time.Hour)
 	}
-	return "Add disk space, move replicas to other brokers, or delete old messages earlier: " + strings.Join(slices.Compact(commands), "; ")
+	if half >= 48*time.Hour {
+		half = half.Truncate(24 * time.Hour)
+	}
+	if half == 0 {
+		return "Stop the producers of topic " + t.Name + "."
+	}
+	effect := "Or DELETE all messages of topic %s that are older than %s, whether they were read or not"
+	if t.Settings.Local.Key != "" {
+		effect = "Or keep the messages of topic %s on the brokers for only %s, and older ones in tiered storage"
+	}
+	return fmt.Sprintf(effect, t.Name, cluster.Duration(half)) + fmt.Sprintf(
+		": kafka-configs.sh %s --alter --entity-type topics --entity-name %s --add-config %s=%d",
+		d.toolAddress(), t.Name, retention.Key, half.Milliseconds())
 }

@@ -20,23 +20,6 @@ func (d *detector) checkPartitions() {
 	if !d.snapshot.Summary.LogDirsKnown { // after the loss of a controller, or while a topic is new
 		d.unchecked.addKind(cluster.KindLogDir)
 	}
-	for i := range d.snapshot.Brokers {
-		b := &d.snapshot.Brokers[i]
-		if n := d.snapshot.Summary.Load(b.ID).OfflineReplicas; n > 0 {
-			reason := cluster.Plural(n, "replica is", "replicas are") + " offline"
-			for _, dir := range b.LogDirs {
-				if dir.Failed {
-					reason += ", on " + dir.Path
-				}
-			}
-			d.addWithImpact(finding{Problem: cluster.Problem{
-				Key: cluster.KindLogDir.OfBroker(b.ID), Alert: "KafkaLogDirOffline", Subject: fmt.Sprint(b.ID),
-				Text:   b.Name() + " has a failed log directory",
-				Reason: reason,
-				Action: "Check the disk and the log of the broker (server.log). Replace the disk and restart the broker.",
-			}})
-		}
-	}
 	if d.impacts.byCause[keyOffline] != nil {
 		d.addWithImpact(finding{count: d.snapshot.Summary.Offline, tolerated: failoverPeriod, Problem: cluster.Problem{
 			Key: keyOffline, Alert: alertOffline,

@@ -34,10 +34,13 @@ type Broker struct {
 	session int
 }
 
-// Disk is a log directory with a volume of its own.
+// Disk is a log directory with a volume of its own. Unlike a real one, it goes on working when it is full.
 type Disk struct {
 	Size      int64
 	HasFailed bool
+	// OtherFiles is the size of what other programs have written, and OtherRate what they add in a second.
+	OtherFiles int64
+	OtherRate  float64
 }
 
 // Serves reports whether the broker handles requests. It does not before it has registered.
@@ -127,8 +130,9 @@ func (b *Broker) DiskOf(p *Partition) *Disk {
 	return b.Disks[(int(p.Topic.id)+int(p.ID))%len(b.Disks)]
 }
 
-// UsedBytes returns how much the replicas on a disk of a broker take.
-func (c *Cluster) UsedBytes(b *Broker, d *Disk) (bytes int64) {
+// UsedBytes returns how much the replicas and other files on a disk of a broker take.
+func (c *Cluster) UsedBytes(b *Broker, d *Disk) int64 {
+	bytes := d.OtherFiles
 	for p := range c.Partitions() {
 		if slices.Contains(p.Replicas, b.ID) && b.DiskOf(p) == d {
 			bytes += p.Bytes(b)

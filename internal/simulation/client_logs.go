@@ -108,6 +108,6 @@ func (c *Cluster) addLogs(dir *cluster.LogDir, b *Broker, d *Disk) {
 	}
 	if !cluster.OlderRelease(c.Identity.Release, "3.3") {
 		dir.Total = d.Size
-		dir.Usable = max(d.Size-dir.Size(), 0)
+		dir.Usable = max(d.Size-c.UsedBytes(b, d), 0)
 	}
 }

@@ -85,6 +85,11 @@ func (c *Cluster) Advance() {
 		c.consume(g)
 		c.expireOffsets(g)
 	}
+	for _, b := range c.Brokers {
+		for _, d := range b.Disks {
+			d.OtherFiles = min(d.OtherFiles+int64(d.OtherRate*time.Since(c.advanced).Seconds()), d.Size)
+		}
+	}
 	c.advanced = time.Now()
 }
 

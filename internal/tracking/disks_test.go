@@ -1,213 +1,179 @@
 package tracking
 
 import (
-	"fmt"
-	"math"
+	"flag"
+	"math/rand/v2"
+	"slices"
 	"testing"
 	"time"
-
-	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
 )
 
-const (
-	gigabyte = int64(1) << 30
-)
+const hour = time.Hour
 
-// simulatedLog is a topic in a log directory. Retention deletes whole segments.
-type simulatedLog struct {
-	rate       func(at time.Duration) float64 // bytes per hour
-	retention  time.Duration
-	segment    int64
-	partitions int
-	moved      time.Duration // when a reassignment copies it to this disk, within an hour
-	segments   []logSize     // with the time of their last message
-	deleted    bool
-}
+// changed is when most cases change something: on a Saturday, when evenkeel knows the week.
+const changed = 12*day + 5*hour
 
-func (l *simulatedLog) write(at, step time.Duration) {
-	bytes := int64(l.rate(at) * step.Hours())
-	now := clustertest.T0.Add(at)
-	segment := l.segment * int64(max(l.partitions, 1))
-	if n := len(l.segments); n == 0 || l.segments[n-1].bytes >= segment {
-		l.segments = append(l.segments, logSize{})
-	}
-	last := &l.segments[len(l.segments)-1]
-	last.at = now
-	last.bytes += bytes
-	for l.retention > 0 && len(l.segments) > 1 && now.Sub(l.segments[0].at) > l.retention {
-		l.segments = l.segments[1:]
-		l.deleted = true
-	}
-}
+func weekly(rate schedule) simulatedLog { return simulatedLog{rate: rate, retention: week} }
 
-func (l *simulatedLog) size(at time.Duration) (bytes int64) {
-	for _, s := range l.segments {
-		bytes += s.bytes
-	}
-	copied := min(max((at-l.moved).Hours(), 0), 1)
-	if l.moved == 0 {
-		copied = 1
-	}
-	return int64(copied * float64(bytes))
-}
+type logs = []simulatedLog
 
-func constant(gigabytes float64) func(time.Duration) float64 {
-	return func(time.Duration) float64 { return gigabytes * float64(gigabyte) }
-}
-
-// officeHours is nearly idle at night and on weekends.
-func officeHours(gigabytes float64) func(time.Duration) float64 {
-	return func(at time.Duration) float64 {
-		hour := int(at/time.Hour) % 24
-		weekday := int(at/day) % 7
-		if hour < 8 || hour >= 18 || weekday >= 5 {
-			return 0.05 * gigabytes * float64(gigabyte)
-		}
-		return gigabytes * float64(gigabyte)
-	}
-}
-
-// doubled doubles after twelve days.
-func doubled(gigabytes float64) func(time.Duration) float64 {
-	return func(at time.Duration) float64 {
-		if at < 12*day {
-			return gigabytes * float64(gigabyte)
-		}
-		return 2 * gigabytes * float64(gigabyte)
-	}
-}
-
-// load starts after twelve days.
-func load(gigabytes float64, lasts time.Duration) func(time.Duration) float64 {
-	return func(at time.Duration) float64 {
-		if at < 12*day || at > 12*day+lasts {
-			return 0
-		}
-		return gigabytes * float64(gigabyte)
-	}
-}
-
-func TestDiskForecast(t *testing.T) {
-	weekly := func(rate func(time.Duration) float64, partitions int) *simulatedLog {
-		return &simulatedLog{rate: rate, retention: week, segment: gigabyte, partitions: partitions}
-	}
-	for _, c := range []struct {
-		name     string
-		logs     []*simulatedLog
-		capacity int64         // gigabytes
-		install  time.Duration // when evenkeel is installed
-		// A time before the disk is full for which the forecast must be right; 0: the disk never fills.
-		ahead time.Duration
-	}{
-		{"steady", []*simulatedLog{weekly(constant(1), 10)}, 185, 0, 0},
-		{"steady, installed late", []*simulatedLog{weekly(constant(1), 10)}, 185, 10 * day, 0},
-		{"office hours", []*simulatedLog{weekly(officeHours(3), 3)}, 200, 8 * day, 0},
-		{
-			"office hours, three days of retention",
-			[]*simulatedLog{{rate: officeHours(3), retention: 3 * day, segment: gigabyte, partitions: 3}},
-			115, 0, 0,
+func TestDisksThatFit(t *testing.T) {
+	for name, disk := range map[string]simulatedDisk{
+		"steady":                                {gigabytes: 185, logs: logs{{rate: constant(1), retention: week, segment: 10 * gigabyte}}},
+		"steady, installed late":                {gigabytes: 185, logs: logs{{rate: constant(1), retention: week, segment: 10 * gigabyte}}, installed: 10 * day},
+		"office hours":                          {gigabytes: 200, logs: logs{weekly(officeHours(3))}, installed: 8 * day},
+		"office hours, retention of three days": {gigabytes: 115, logs: logs{{rate: officeHours(3), retention: 3 * day, segment: 3 * gigabyte}}},
+		"large segments":                        {gigabytes: 28, logs: logs{{rate: constant(0.25), retention: 2 * day, segment: 12 * gigabyte}}},
+		"short retention":                       {gigabytes: 30, logs: logs{{rate: constant(4), retention: 6 * hour}}, days: 4},
+		"one load": {
+			gigabytes: 150,
+			logs:      logs{weekly(constant(0.5)), {rate: constant(0).then(changed, constant(15)).then(changed+hour, constant(0))}},
 		},
-		{
-			"saw-tooth",
-			[]*simulatedLog{{rate: constant(0.25), retention: 2 * day, segment: 12 * gigabyte}},
-			28, 0, 0,
+		"reassignment": {
+			gigabytes: 150,
+			logs:      logs{weekly(constant(0.5)), {rate: constant(0.3), retention: week, moved: changed, copyTime: hour}},
 		},
-		{
-			"step",
-			[]*simulatedLog{weekly(constant(0.5), 1), {rate: load(15, time.Hour)}},
-			150, 0, 0,
+		"new broker": {
+			gigabytes: 100, installed: changed,
+			logs: logs{{rate: constant(0.5), retention: week, moved: changed, copyTime: hour}},
 		},
-		{
-			"reassignment",
-			[]*simulatedLog{weekly(constant(0.5), 1), {rate: constant(0.3), retention: week, segment: gigabyte, moved: 12 * day}},
-			150, 0, 0,
-		},
-		{
-			"slow leak",
-			[]*simulatedLog{weekly(constant(0.5), 1), {rate: constant(0.1), segment: gigabyte}},
-			150, 0, 2 * day,
-		},
-		{
-			"leak in office hours",
-			[]*simulatedLog{weekly(constant(0.5), 1), {rate: officeHours(0.4), segment: gigabyte}},
-			150, 0, day,
-		},
-		{"traffic doubles", []*simulatedLog{weekly(doubled(0.5), 1)}, 185, 0, 0},
-		{"traffic doubles, which is too much", []*simulatedLog{weekly(doubled(0.5), 1)}, 150, 0, day},
-		{
-			"runs full in hours",
-			[]*simulatedLog{weekly(constant(0.5), 1), {rate: load(5, week)}},
-			150, 0, 6 * time.Hour,
+		"traffic doubles":     {gigabytes: 185, logs: logs{weekly(constant(0.5).then(changed, constant(1)))}},
+		"retention is raised": {gigabytes: 85, logs: logs{{rate: constant(0.5), retention: 3 * day, raised: changed}}},
+		"tiered storage":      {gigabytes: 60, logs: logs{{rate: constant(2), retention: day, isTiered: true}}},
+		"compaction on the first day": {
+			gigabytes: 100, installed: 5 * day, days: 9,
+			logs: logs{{rate: constant(1.5), compacted: 30 * gigabyte}},
 		},
 	} {
-		t.Run(c.name, func(t *testing.T) {
-			logs := map[string]*simulatedLog{}
-			for i, l := range c.logs {
-				logs[fmt.Sprint("topic", i)] = l
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			got := disk.play(t)
+			if got.full > 0 || len(got.warnings) > 0 {
+				t.Errorf("full after %s, warnings after %s", got.full, got.warnings)
 			}
-			playDisk(t, logs, c.capacity*gigabyte, c.install, c.ahead)
 		})
 	}
 }
 
-func playDisk(t *testing.T, logs map[string]*simulatedLog, capacity int64, install, ahead time.Duration) {
-	t.Helper()
-	const step = 5 * time.Minute
-	disks := NewDisks(nil)
-	forecasts := map[time.Duration]time.Duration{}
-	alerts := map[time.Duration]time.Duration{}
-	alarm := time.Duration(0)
-	for at := time.Duration(0); at < 35*day; at += step {
-		dir := &cluster.LogDir{Path: "/d", Logs: map[string]cluster.TopicLogs{}, Total: capacity}
-		for name, l := range logs {
-			l.write(at, step)
-			if size := l.size(at); size > 0 {
-				dir.Logs[name] = cluster.TopicLogs{Replicas: max(l.partitions, 1), Bytes: size}
+func TestDisksThatFill(t *testing.T) {
+	half := weekly(constant(0.5))
+	for name, c := range map[string]struct {
+		disk simulatedDisk
+		// ahead is a time before the disk is full at which the forecast must be right.
+		ahead time.Duration
+	}{
+		"slow leak":            {simulatedDisk{gigabytes: 120, logs: logs{half, {rate: constant(0.1)}}}, 2 * day},
+		"leak in office hours": {simulatedDisk{gigabytes: 150, logs: logs{half, {rate: officeHours(0.4)}}}, day},
+		"traffic doubles":      {simulatedDisk{gigabytes: 150, logs: logs{weekly(constant(0.5).then(changed, constant(1)))}}, day},
+		"new topic":            {simulatedDisk{gigabytes: 150, logs: logs{half, {rate: constant(0).then(changed, constant(5))}}}, 6 * hour},
+		"small old topic runs wild": {
+			simulatedDisk{gigabytes: 250, logs: logs{half, {rate: constant(0.001).then(changed, constant(10)), retention: day, segment: 1e7}}},
+			6 * hour,
+		},
+		"growing topic runs wild": {simulatedDisk{gigabytes: 250, logs: logs{half, {rate: constant(0.1).then(changed, constant(10))}}}, 6 * hour},
+		"other files":             {simulatedDisk{gigabytes: 120, logs: logs{half}, other: constant(0.1)}, 2 * day},
+		"reassignment": {
+			simulatedDisk{gigabytes: 200, logs: logs{half, {rate: constant(1), retention: week, moved: changed, copyTime: 12 * hour}}},
+			7 * hour,
+		},
+		"retention is stuck":       {simulatedDisk{gigabytes: 150, logs: logs{{rate: constant(0.5), retention: week, stuck: changed}}}, day},
+		"short retention is stuck": {simulatedDisk{gigabytes: 100, logs: logs{{rate: constant(4), retention: 6 * hour, stuck: changed}}}, 6 * hour},
+		"retention is raised":      {simulatedDisk{gigabytes: 150, logs: logs{{rate: constant(0.5), retention: week, raised: changed}}}, day},
+		"grows back": {
+			simulatedDisk{gigabytes: 100, days: 25, logs: logs{
+				{rate: constant(1).then(changed, constant(0)).then(changed+4*day, constant(1)), retention: 3 * day},
+				{rate: constant(0).then(changed+day, constant(1)), retention: 2 * day},
+			}},
+			20 * hour,
+		},
+		"first day of evenkeel": {
+			simulatedDisk{gigabytes: 200, installed: changed + hour, logs: logs{weekly(constant(0.5).then(changed, constant(10)))}},
+			5 * hour,
+		},
+		"first day of the cluster":       {simulatedDisk{gigabytes: 220, logs: logs{{rate: constant(30), retention: day}}}, 4 * hour},
+		"four directories on one volume": {simulatedDisk{gigabytes: 120, dirs: 4, logs: logs{half, {rate: constant(0.1)}}}, 2 * day},
+		"minutes":                        {simulatedDisk{gigabytes: 150, logs: logs{half}, other: constant(0).then(changed, constant(250))}, 8 * time.Minute},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			got := c.disk.play(t)
+			if got.full == 0 || len(got.warnings) != 1 {
+				t.Errorf("full after %s, warnings after %s", got.full, got.warnings)
 			}
-		}
-		dir.Usable = capacity - dir.Size()
-		if dir.Usable <= 0 {
-			if ahead == 0 {
-				t.Fatalf("full after %s: the case is wrong", at)
+			if forecast := got.forecasts[got.full-c.ahead]; (forecast - c.ahead).Abs() > c.ahead/5+readingInterval {
+				t.Errorf("%s before the disk was full, the forecast was %s", c.ahead, forecast)
 			}
-			got := forecasts[at-ahead]
-			if math.Abs(float64(got-ahead)) > 0.1*float64(ahead) {
-				t.Errorf("full after %s; %s before, the forecast was %s", at, ahead, got)
-			}
-			t.Logf("full after %s, alert %s before", at, at-alarm)
-			return
-		}
-		if at < install {
-			continue
-		}
-		dirs := []cluster.LogDir{*dir}
-		disks.Observe(1, dirs, clustertest.T0.Add(at), func(topic string) TopicLog {
-			settings := cluster.TopicSettings{CleanupPolicy: "delete", RetentionTime: logs[topic].retention}
-			return TopicLog{Settings: settings, Whole: !logs[topic].deleted}
 		})
-		dir = &dirs[0]
-		if dir.Full.IsZero() {
-			alarm = 0
+	}
+}
+
+var randomDisks = flag.Uint64("disks", 4, "number of random disks")
+
+// TestRandomDisks plays disks on which one thing changes. Those that fill must have a warning, and those that stay
+// half empty must not.
+func TestRandomDisks(t *testing.T) {
+	var leads []float64
+	for seed := range *randomDisks {
+		disk, change, from := randomDisk(t, rand.New(rand.NewPCG(seed, 0)))
+		got := disk.play(t)
+		warnings := slices.DeleteFunc(got.warnings, func(at time.Duration) bool { return at < from })
+		if got.peak < 0.5 && len(warnings) > 0 {
+			t.Errorf("seed %d, %s after %s: warnings after %s", seed, change, from, warnings)
+		}
+		if got.full == 0 {
 			continue
 		}
-		left := dir.Full.Sub(clustertest.T0.Add(at))
-		forecasts[at] = left
-		if left < 36*time.Hour {
-			if alarm == 0 {
-				alarm = at
-			}
-			if at-alarm >= 15*time.Minute {
-				alerts[at/time.Hour] = left
-			}
-		} else {
-			alarm = 0
+		lead := got.full - slices.Min(append(warnings, got.nearlyFull))
+		if lead < min((got.full-from)/4, 30*time.Minute) {
+			t.Errorf("seed %d, %s after %s: full after %s, with a warning only %s before", seed, change, from, got.full, lead)
 		}
+		leads = append(leads, min(lead, 36*hour).Hours()/min(got.full-from, 36*hour).Hours())
 	}
-	if ahead > 0 {
-		t.Fatal("never full: the case is wrong")
+	slices.Sort(leads)
+	if n := len(leads); n > 0 {
+		t.Logf("%d disks filled; share of the possible warning time: least %.2f, first decile %.2f, median %.2f", n, leads[0], leads[n/10], leads[n/2])
 	}
-	if len(alerts) > 0 {
-		t.Errorf("alerts in %d hours: %v", len(alerts), alerts)
+}
+
+// randomDisk returns a disk that is 40 to 90 % full, until something changes.
+func randomDisk(t *testing.T, random *rand.Rand) (d simulatedDisk, change string, from time.Duration) {
+	between := func(low, high float64) float64 { return low + (high-low)*random.Float64() }
+	for range 1 + random.IntN(3) {
+		l := simulatedLog{retention: []time.Duration{6 * hour, day, 3 * day, week}[random.IntN(4)], segment: gigabyte << random.IntN(3)}
+		rate := between(20, 100) / l.retention.Hours()
+		l.rate = []schedule{constant(rate), officeHours(2 * rate)}[random.IntN(2)]
+		d.logs = append(d.logs, l)
 	}
+	// Without evenkeel, the disk is played much faster.
+	usual := simulatedDisk{gigabytes: 1000, logs: d.logs, installed: 100 * day}
+	d.gigabytes = 1000 * usual.play(t).peak / between(0.4, 0.9)
+	from = 10*day + time.Duration(between(0, 7)*float64(day)).Truncate(readingInterval)
+	rate := d.gigabytes / []float64{2, 10, 50, 200}[random.IntN(4)]
+	l := &d.logs[0]
+	switch random.IntN(7) {
+	case 0:
+		change = "a topic runs wild"
+		l.rate = l.rate.then(from, constant(rate))
+	case 1:
+		change = "a new topic"
+		d.logs = append(d.logs, simulatedLog{rate: constant(0).then(from, constant(rate)), retention: l.retention})
+	case 2:
+		change = "other files"
+		d.other = constant(0).then(from, constant(rate))
+	case 3:
+		change = "retention is stuck"
+		l.stuck = from
+	case 4:
+		change = "retention is raised"
+		l.raised = from
+	case 5:
+		change = "a reassignment"
+		d.logs = append(d.logs, simulatedLog{rate: l.rate, retention: l.retention, moved: from, copyTime: hour << random.IntN(4)})
+	default:
+		change = "nothing"
+	}
+	if random.IntN(5) == 0 {
+		d.installed = from
+	}
+	return d, change, from
 }

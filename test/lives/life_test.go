@@ -288,6 +288,10 @@ func (l *life) healInfrastructure() {
 	for _, b := range l.Brokers {
 		healNetwork(b)
 		b.Lags = false
+		for _, d := range b.Disks {
+			deleteOtherFiles(d)
+			d.Size = max(d.Size, 2*l.UsedBytes(b, d))
+		}
 		if slices.ContainsFunc(b.Disks, func(d *simulation.Disk) bool { return d.HasFailed }) {
 			l.Stop(b)
 		}

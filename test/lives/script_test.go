@@ -64,6 +64,7 @@ var values = map[string][]string{
 	"INTERVAL":   {"15s", "1m", "1m"},
 	"DOWNTIME":   {"2m", "10m", "40m"},
 	"DURATION":   {"25s", "1m", "1m", "2m", "2m", "3m", "6m", "12m", "25m", "40m"},
+	"FILLTIME":   {"1m", "20m", "1h", "3h"},
 	"DELAY":      {"5ms", "15ms", "25ms", "35ms", "45ms", "55ms", "65ms", "75ms", "85ms", "95ms"},
 	"FAIL":       {"hang", "break"},
 	"REQUEST": {

@@ -21,7 +21,7 @@ type step struct {
 }
 
 // themes contains the steps that seeds choose from. A life has steps of some of the themes.
-var themes = [][]step{topicSteps, groupSteps, groupSteps, brokerSteps, quorumSteps, requestSteps, restartSteps, settingSteps}
+var themes = [][]step{topicSteps, groupSteps, groupSteps, brokerSteps, diskSteps, quorumSteps, requestSteps, restartSteps, settingSteps}
 
 var topicSteps = []step{
 	{text: "create topic TOPIC with PARTITIONS partitions and REPLICAS replicas", do: onCluster((*life).createTopic)},
@@ -108,6 +108,24 @@ var brokerSteps = []step{
 	{text: "elect unclean leaders", do: onCluster(func(l *life, _ arguments) { l.electUnclean() })},
 }
 
+var diskSteps = []step{
+	{
+		text: "fill a disk of broker BROKER with other files in FILLTIME",
+		undo: "delete the other files of broker BROKER",
+		do:   onDisk(func(d *disk, a arguments) { d.OtherRate = float64(d.Size) / a.duration("FILLTIME").Seconds() }),
+	},
+	{text: "delete the other files of broker BROKER", do: onDisk(func(d *disk, _ arguments) { deleteOtherFiles(d) })},
+	{text: "enlarge a disk of broker BROKER", do: onDisk(func(d *disk, _ arguments) { d.Size *= 2 })},
+	{
+		text: "flood topic TOPIC",
+		undo: "write 2 messages a second to TOPIC",
+		do:   onTopic(func(_ *life, t *topic, _ arguments) { t.Rate = floodRate }),
+	},
+}
+
+// floodRate fills a disk in 40 minutes.
+const floodRate = 40000
+
 var quorumSteps = []step{
 	{text: "stop voter VOTER", undo: "start voter VOTER", do: onCluster(func(l *life, a arguments) { l.StopVoter(l.Voters[a.count("VOTER")]) })},
 	{text: "start voter VOTER", do: onCluster(func(l *life, a arguments) { l.StartVoter(l.Voters[a.count("VOTER")]) })},
@@ -159,6 +177,7 @@ type (
 	topic  = simulation.Topic
 	group  = simulation.Group
 	broker = simulation.Broker
+	disk   = simulation.Disk
 	action = func(*life, arguments)
 )
 
@@ -184,6 +203,19 @@ func onBroker(do func(*life, *broker)) action {
 			do(l, l.Brokers[id])
 		}
 	})
+}
+
+func onDisk(do func(*disk, arguments)) action {
+	return onCluster(func(l *life, a arguments) {
+		if id := a.count("BROKER"); id < len(l.Brokers) {
+			do(l.Brokers[id].Disks[0], a)
+		}
+	})
+}
+
+func deleteOtherFiles(d *disk) {
+	d.OtherFiles = 0
+	d.OtherRate = 0
 }
 
 func reload(set func(*settings, arguments)) action {

@@ -30,9 +30,8 @@ type truth struct {
 	// recreated is when a topic was last created. A poll may combine its settings with the partitions of the old one.
 	recreated      time.Time
 	electedUnclean time.Time
-	// filling contains when a disk of each broker last grew too fast.
-	filling map[*broker]time.Time
-	groups  map[string]*groupTruth
+	disks          map[*disk]*diskTruth
+	groups         map[string]*groupTruth
 }
 
 // fault is something that a person must learn of if it lasts.
@@ -60,8 +59,6 @@ const (
 	slack = 3 * time.Minute
 	// settingsAge is how old the settings of a topic may be that evenkeel uses.
 	settingsAge = 6 * time.Minute
-	// growthAge is how long evenkeel may need to notice that a disk grows more slowly.
-	growthAge = 30 * time.Minute
 	// connectionsAge is how long evenkeel may use its old connections before it tries a new one.
 	connectionsAge = 21 * time.Minute
 )
@@ -73,7 +70,7 @@ const (
 )
 
 func newTruth(c *simulation.Cluster, s *settings) *truth {
-	return &truth{Cluster: c, settings: s, causes: map[string]bool{}, filling: map[*broker]time.Time{}, groups: map[string]*groupTruth{}}
+	return &truth{Cluster: c, settings: s, causes: map[string]bool{}, disks: map[*disk]*diskTruth{}, groups: map[string]*groupTruth{}}
 }
 
 // about returns the name of an alert with its subject.
@@ -198,7 +195,9 @@ func (t *truth) observeBrokers() {
 		}
 		t.allow(countWithin(b.Registrations, time.Hour+slack) >= 3, about("KafkaBrokerFlapping", b.ID))
 		t.allow(countWithin(b.ISRExits, 30*time.Minute+slack) >= 4, about("KafkaISRFlapping", b.ID))
-		t.observeDisks(b)
+		for _, d := range b.Disks {
+			t.observeDisk(b, d)
+		}
 	}
 	t.allow(down > 1, "KafkaManyBrokersDown")
 }
@@ -209,23 +208,6 @@ func toleratedRefusal(b *broker) time.Duration {
 		return 0
 	}
 	return connectionsAge
-}
-
-// observeDisks allows an alert on a disk that would be full within some days if nothing were deleted.
-func (t *truth) observeDisks(b *broker) {
-	for _, d := range b.Disks {
-		growth := 0.0
-		for p := range t.Partitions() {
-			if slices.Contains(p.Replicas, b.ID) && b.DiskOf(p) == d {
-				growth += p.Topic.Rate * simulation.MessageSize
-			}
-		}
-		const days = 4 * 24 * time.Hour
-		if float64(t.UsedBytes(b, d))+growth*days.Seconds() > float64(d.Size) {
-			t.filling[b] = time.Now()
-		}
-	}
-	t.allow(time.Since(t.filling[b]) < growthAge, about("KafkaDiskFilling", b.ID))
 }
 
 func (t *truth) hasReplicas(b *broker) bool {

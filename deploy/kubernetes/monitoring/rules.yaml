@@ -202,17 +202,17 @@ spec:
               component: kafka
               severity: warning
             annotations:
-              description: Replicas of broker {{ $labels.broker }} of {{ $labels.kafka_cluster }} are on a failed log directory. Since {{ $value | humanizeTimestamp }}.
+              description: Broker {{ $labels.broker }} of {{ $labels.kafka_cluster }} has taken a log directory offline, with any replicas in it. Since {{ $value | humanizeTimestamp }}.
               runbook_url: https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaLogDirOffline.md
               summary: A log directory of broker {{ $labels.broker }} of {{ $labels.kafka_cluster }} has failed{{ with $labels.cluster }} ({{ . }}){{ end }}{{ range query `topk by (kafka_cluster_id) (1, evenkeel_cluster_known)` }}{{ if eq .Labels.kafka_cluster_id $labels.kafka_cluster_id }} (at {{ .Labels.address }}){{ end }}{{ end }}
           - alert: KafkaDiskFilling
-            expr: min by (kafka_cluster, cluster, broker, kafka_cluster_id, severity) (kafka_problem_start_timestamp_seconds{alert="KafkaDiskFilling"}) <= max by (kafka_cluster, cluster, broker, kafka_cluster_id, severity) (timestamp(kafka_problem_start_timestamp_seconds{alert="KafkaDiskFilling"})) - 900
+            expr: min by (kafka_cluster, cluster, broker, kafka_cluster_id, severity) (kafka_problem_start_timestamp_seconds{alert="KafkaDiskFilling"}) <= max by (kafka_cluster, cluster, broker, kafka_cluster_id, severity) (timestamp(kafka_problem_start_timestamp_seconds{alert="KafkaDiskFilling"})) - 180
             keep_firing_for: 5m
             labels:
               component: kafka
               severity: '{{ $labels.severity }}'
             annotations:
-              description: A log directory of broker {{ $labels.broker }} of {{ $labels.kafka_cluster }} will be full within 36 hours if topics keep growing as they do. The broker then stops, or takes the directory offline. Since {{ $value | humanizeTimestamp }}.
+              description: A disk of broker {{ $labels.broker }} of {{ $labels.kafka_cluster }} is nearly full, or will be full within 36 hours. The broker then stops, or takes the log directory offline. Since {{ $value | humanizeTimestamp }}.
               runbook_url: https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaDiskFilling.md
               summary: A disk of broker {{ $labels.broker }} of {{ $labels.kafka_cluster }} will soon be full{{ with $labels.cluster }} ({{ . }}){{ end }}{{ range query `topk by (kafka_cluster_id) (1, evenkeel_cluster_known)` }}{{ if eq .Labels.kafka_cluster_id $labels.kafka_cluster_id }} (at {{ .Labels.address }}){{ end }}{{ end }}
           - alert: KafkaUnderReplicated

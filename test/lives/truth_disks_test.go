@@ -1,0 +1,77 @@
+package lives
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/simulation"
+)
+
+const (
+	// diskAge is how old the last reading of a disk may be.
+	diskAge = 3 * time.Minute
+	// growthAge is how long evenkeel may need to notice that a disk grows more slowly.
+	growthAge = 30*time.Minute + diskAge
+	// lastWarning is when the alert on a disk becomes due. Its delays are shorter, so no disk becomes full without it.
+	lastWarning = 15 * time.Minute
+)
+
+// diskTruth is what has happened to a disk.
+type diskTruth struct {
+	// used is what the disk held when it was measured, and pace what it had gained in each second before.
+	used     int64
+	pace     float64
+	measured time.Time
+	// filling and failed are when evenkeel last had a reason to think so.
+	filling time.Time
+	failed  time.Time
+}
+
+func (t *truth) observeDisk(b *broker, d *disk) {
+	known := cmp.Or(t.disks[d], &diskTruth{measured: time.Now()})
+	t.disks[d] = known
+	used := t.UsedBytes(b, d)
+	if elapsed := time.Since(known.measured); elapsed >= time.Minute {
+		known.pace = float64(used-known.used) / elapsed.Seconds()
+		known.used = used
+		known.measured = time.Now()
+	}
+	// An alert goes on while the disk cannot be read.
+	isHidden := !b.IsReachable() || t.isObstructed()
+	seemsFilling := isHidden && time.Since(known.filling) < growthAge
+	if t.mayFill(b, d) || seemsFilling {
+		known.filling = time.Now()
+	}
+	seemsFailed := isHidden && time.Since(known.failed) < diskAge
+	if d.HasFailed || seemsFailed {
+		known.failed = time.Now()
+	}
+	filling := about("KafkaDiskFilling", b.ID)
+	failed := about("KafkaLogDirOffline", b.ID)
+	t.allow(time.Since(known.filling) < growthAge, filling)
+	t.allow(time.Since(known.failed) < diskAge, failed)
+	if !b.IsReachable() || !t.Identity.LogDirs {
+		return
+	}
+	if d.HasFailed {
+		t.demandAfter(diskAge, about("a log directory is offline on broker", b.ID), time.Minute, failed, offline, underMinISR)
+		return
+	}
+	// Of the simulated releases, only the newest reports free space.
+	if !t.UsesZooKeeper() && float64(d.Size-used) <= max(known.pace, 0)*lastWarning.Seconds() {
+		t.demandAfter(2*diskAge, about("a disk runs full on broker", b.ID), 3*time.Minute, filling)
+	}
+}
+
+// mayFill reports whether a disk would be nearly full within some days if nothing were deleted.
+func (t *truth) mayFill(b *broker, d *disk) bool {
+	growth := d.OtherRate
+	for p := range t.Partitions() {
+		if slices.Contains(p.Replicas, b.ID) && b.DiskOf(p) == d {
+			growth += p.Topic.Rate * simulation.MessageSize
+		}
+	}
+	const days = 4 * 24 * time.Hour
+	return float64(t.UsedBytes(b, d))+growth*days.Seconds() > 0.9*float64(d.Size)
+}
