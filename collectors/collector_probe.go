@@ -14,7 +14,7 @@ var probeCollector = &Collector{
 				return true
 			}
 		}
-		return false
+		return s.Probing != nil
 	},
 	metrics: []metric{
 		ofProbe(

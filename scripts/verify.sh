@@ -7,7 +7,7 @@ dir=bin/verify
 mkdir -p "$dir"
 
 offline="vulnerabilities rules months fleet lives model fuzz deploy dashboards"
-waiting="disks" # a small broker whose disk fills for 25 minutes
+waiting="disks" # small brokers whose disks fill for 25 minutes
 clusters="clients releases groups elections logins page exporter peers probe timing alerts quiet faults"
 
 # tests PACKAGE REGEXP [FLAG...]: runs tests that have the build tag verify. TestEveryTestIsRun
@@ -35,7 +35,7 @@ part() {
 		;;
 	releases) tests ./test/acceptance 'OnReleases$|^TestBrokerRestartOnOldKRaft$|^TestRollingUpgrade' ;;
 	groups) tests ./test/acceptance '^Test(ListenerDies|GroupTypes|ConsumerGroupsAllReleases|TransactionsAllReleases|ConsumerGroupsDuringOutageAllReleases|ConsumerGroupsDuringOutage|Transactions)$' ;;
-	disks) tests ./test/acceptance '^TestDiskFills$' ;;
+	disks) tests ./test/acceptance '^Test(DiskFills|OtherFileFillsDisk)$' ;;
 	elections) tests ./test/acceptance '^Test(ElectionInterruptions|SuspendedInstance|ManualElection|AutoLeaderRebalance|SeveralInstances|RepeatedRestarts|CrashLoop|InternalTopicsAreElectedLast|KilledEvenkeel|DownForADay|ForgottenReplica|LockNotWritable|ElectionZnodeNotWritable|ElectionWithFailedDisk|ReorderedReplicas)$' ;;
 	batches) tests ./test/acceptance '^TestElectionBatchSizes$' -parallel 1 ;; # measures for 20 minutes, so only on request
 	logins) tests ./test/acceptance '^Test(KerberosAuthentication|ListenersFromZooKeeper|ZooKeeperSASL)$' ;;

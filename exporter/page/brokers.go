@@ -157,6 +157,9 @@ type brokerContent struct {
 	brokerRow
 	Problems []problemCard
 	Impact   []impactList
+	// IsUnprobed is true if the probe leaves the broker out, and MoveProbe is the command that empties it.
+	IsUnprobed bool
+	MoveProbe  string
 }
 
 // impactList names the partitions that a restart of a broker would affect.
@@ -179,8 +182,10 @@ func broker(c *current, r *http.Request) (any, error) {
 	b := c.Snapshot.Broker(int32(id))
 	impact := c.Snapshot.RestartImpact(b.ID)
 	return brokerContent{
-		brokerRow: c.brokerRow(b),
-		Problems:  c.problemCards(cluster.BrokerKey(b.ID)),
+		brokerRow:  c.brokerRow(b),
+		Problems:   c.problemCards(cluster.BrokerKey(b.ID)),
+		IsUnprobed: c.Snapshot.ProbeTopic != nil && !slices.Contains(c.Snapshot.ProbedBrokers(), b),
+		MoveProbe:  impact.MoveProbe,
 		Impact: []impactList{
 			newImpactList("Would go offline", impact.Offline),
 			newImpactList("Would be below min ISR", impact.UnderMinISR),

@@ -124,6 +124,9 @@ func (r restartReport) write(out io.Writer, color colors) error {
 	writePartitions(&b, "would go offline", r.Offline)
 	writePartitions(&b, "acks=all would fail", r.UnderMinISR)
 	writePartitions(&b, "no other replica", r.Unreplicated)
+	if r.MoveProbe != "" {
+		fmt.Fprintf(&b, "  before you remove it, move the replicas of the probe: %s\n", r.MoveProbe)
+	}
 	_, err := io.WriteString(out, b.String())
 	return err
 }

@@ -100,6 +100,7 @@ func New(cfg config.Cluster, file *state.File, encoder *metrics.Encoder, alerts 
 		w.useRebalancer()
 		if cfg.Probe.Enabled {
 			w.prober = reader.NewProber(w.isActive)
+			w.prober.CheckPause = w.Rebalancer.CheckPause
 		}
 	}
 	return w, nil
@@ -108,9 +109,13 @@ func New(cfg config.Cluster, file *state.File, encoder *metrics.Encoder, alerts 
 // UseConnector lets the watcher poll a simulated cluster. It must be called before Start.
 func (w *Watcher) UseConnector(connect poll.Connector) { w.reader.UseConnector(connect) }
 
-// isActive reports whether this is the instance that runs the elections. In other modes than auto, each one counts.
+// isActive reports whether this instance probes: in mode auto, unless another one runs the elections.
 func (w *Watcher) isActive() bool {
-	return w.Config.Rebalance.Mode != config.ModeAuto || w.Rebalancer.Status().Leader
+	if w.Config.Rebalance.Mode != config.ModeAuto {
+		return true
+	}
+	status := w.Rebalancer.Status()
+	return status.Leader || status.Holder == ""
 }
 
 // Find returns the watcher of a cluster, nil if there is none. Without a name it returns the only one.

@@ -21,6 +21,21 @@ type EndToEnd struct {
 	// AckTime is the third quartile of the times until the last records were acknowledged; 0 if there were too few.
 	AckTime time.Duration
 	Err     error // of the last record; nil if it was acknowledged
+	// ReadErr is the error of the last attempt to read records.
+	ReadErr error
+}
+
+// Probing is how well the probe does its job.
+type Probing struct {
+	Topic string
+	// Unprobed contains the running brokers of Snapshot.ProbedBrokers through which no record comes back.
+	Unprobed []int32
+	// IsStarting is true while that is not known of all brokers.
+	IsStarting bool
+	// TopicErr is why the topic or partitions could not be created.
+	TopicErr error
+	// ElectionErr is why their preferred leaders could not be elected.
+	ElectionErr error
 }
 
 // rejectedAfter is how long a broker may not answer a write. If it only waits for a follower, it answers after 10 s.

@@ -26,6 +26,7 @@ const (
 	KindStuckElection ProblemKind = "stuck election"
 	KindDeletions     ProblemKind = "deletions"
 	KindSkew          ProblemKind = "skew"
+	KindProbe         ProblemKind = "probe"
 	KindSlowWrites    ProblemKind = "slow writes"
 	KindHiddenTopics  ProblemKind = "hidden topics"
 	KindUnconfirmed   ProblemKind = "unconfirmed"

@@ -31,6 +31,8 @@ type RestartImpact struct {
 	// OthersNotReady is why another broker is not back from its own restart. It is only set by
 	// [Snapshot.RollingRestartImpact].
 	OthersNotReady string `json:"others_not_ready,omitempty"`
+	// MoveProbe is the command that empties the broker, if the replicas of the probe are all that is left on it.
+	MoveProbe string `json:"move_probe,omitempty"`
 	// Unknown is why the impact is not fully known. It is empty if the other fields are
 	// complete.
 	Unknown string `json:"unknown,omitempty"`
@@ -55,6 +57,8 @@ func (r *RestartImpact) Verdict() (verdict Verdict, reason string) {
 		return Unknown, r.Unknown
 	case len(r.Unreplicated) > 0:
 		return Healthy, Partitions(len(r.Unreplicated), "", "") + " without another replica would go offline"
+	case r.MoveProbe != "":
+		return Healthy, "only replicas of the probe are left on it"
 	default:
 		return Healthy, ""
 	}
@@ -74,6 +78,9 @@ func (s *Snapshot) RestartImpacts(ids ...int32) map[int32]*RestartImpact {
 	for _, id := range ids {
 		impact := &RestartImpact{Offline: []PartitionName{}, UnderMinISR: []PartitionName{}, Unreplicated: []PartitionName{}}
 		all[id] = impact
+		if s.HasOnlyProbeReplicas(id) {
+			impact.MoveProbe = s.MoveProbeCommand()
+		}
 		// The controller of a combined node may run while its broker is fenced.
 		impact.LosesQuorum = s.losesQuorum(id, serving)
 		switch {

@@ -56,6 +56,8 @@ type Snapshot struct {
 	FailedElection *FailedElection
 	// Components is the state of the evenkeel that watches the cluster. It is nil for commands such as check.
 	Components ComponentErrors
+	// Probing is nil unless this instance probes.
+	Probing *Probing
 	// LeaderRebalance is the last known value of auto.leader.rebalance.enable, or nil.
 	LeaderRebalance *bool
 	Features        map[string]Feature // by name; nil if unknown

@@ -3,6 +3,7 @@ package kafka
 import (
 	"context"
 
+	"github.com/IBM/sarama"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
@@ -37,6 +38,11 @@ func (c *Client) CreateTopic(ctx context.Context, n Node, name string, replicas 
 		return to.wrap(errNotInResponse)
 	}
 	return to.responseError(response.Topics[0].ErrorCode, response.Topics[0].ErrorMessage)
+}
+
+// RefusesSettings reports whether a topic might be created with other settings.
+func RefusesSettings(err error) bool {
+	return hasCode(err, sarama.ErrPolicyViolation, sarama.ErrInvalidConfig, sarama.ErrInvalidRequest)
 }
 
 // AddPartitions adds partitions with the given replicas to a topic that has count partitions. The node must

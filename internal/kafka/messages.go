@@ -2,6 +2,7 @@ package kafka
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"time"
 
@@ -27,8 +28,9 @@ const (
 )
 
 // Produce appends a message to a partition. It returns the offset when all in-sync replicas have the message.
-// The node must be the leader. If the connection is lost, the log may get the message twice.
-func (c *Client) Produce(ctx context.Context, n Node, topic string, partition int32, value []byte) (offset int64, err error) {
+// The node must be the leader. If the connection is lost, the log may get the message twice. The message has
+// no timestamp, because brokers reject one that is far from their own clock.
+func (c *Client) Produce(ctx context.Context, n Node, topic string, partition int32, key, value []byte) (offset int64, err error) {
 	return withConn(ctx, c, n, kmsg.Produce.Name(), func(conn *brokerConn) (int64, error) {
 		version, err := conn.apiVersions.pick(kmsg.Produce.Int16(), versionRange{newest: 3})
 		if err != nil {
@@ -36,17 +38,16 @@ func (c *Client) Produce(ctx context.Context, n Node, topic string, partition in
 		}
 		request := &sarama.ProduceRequest{Version: version, RequiredAcks: sarama.WaitForAll}
 		request.Timeout = min(timeoutMillis(ctx), int32(maxAcknowledgmentTime.Milliseconds()))
-		now := time.Now()
 		switch version {
 		case 3: // since Kafka 0.11
-			record := &sarama.Record{Value: value}
-			batch := &sarama.RecordBatch{Version: 2, FirstTimestamp: now, MaxTimestamp: now, ProducerID: -1, ProducerEpoch: -1}
+			record := &sarama.Record{Key: key, Value: value}
+			batch := &sarama.RecordBatch{Version: 2, ProducerID: -1, ProducerEpoch: -1}
 			batch.Records = []*sarama.Record{record}
 			request.AddBatch(topic, partition, batch)
 		case 2:
-			request.AddMessage(topic, partition, &sarama.Message{Version: 1, Timestamp: now, Value: value})
+			request.AddMessage(topic, partition, &sarama.Message{Version: 1, Key: key, Value: value})
 		default:
-			request.AddMessage(topic, partition, &sarama.Message{Value: value})
+			request.AddMessage(topic, partition, &sarama.Message{Key: key, Value: value})
 		}
 		response, err := conn.broker.Produce(request)
 		if err != nil {
@@ -121,12 +122,14 @@ func messagesIn(records *sarama.Records) (messages []Message) {
 	return messages
 }
 
-// IsNotLeader reports whether err says that another broker leads the partition now, or none.
-func IsNotLeader(err error) bool {
-	return hasCode(err, sarama.ErrNotLeaderForPartition, sarama.ErrLeaderNotAvailable, sarama.ErrUnknownTopicOrPartition)
+// IsRejection reports whether a broker has answered a write with a reason that is no failure of its own, such as an
+// invalid record, a missing permission or another leader.
+func IsRejection(err error) bool {
+	var code sarama.KError
+	return errors.As(err, &code) && code != sarama.ErrKafkaStorageError && code != sarama.ErrUnknown
 }
 
-// LacksReplicas reports whether err says that too few replicas are in sync, or that they are late.
+// LacksReplicas reports whether err says that too few replicas are in sync.
 func LacksReplicas(err error) bool {
-	return hasCode(err, sarama.ErrNotEnoughReplicas, sarama.ErrNotEnoughReplicasAfterAppend, sarama.ErrRequestTimedOut)
+	return hasCode(err, sarama.ErrNotEnoughReplicas, sarama.ErrNotEnoughReplicasAfterAppend)
 }

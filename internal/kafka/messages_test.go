@@ -26,10 +26,10 @@ func TestMessages(t *testing.T) {
 	for _, versions := range [][2]int16{{1, 1}, {2, 3}, {9, 12}} { // Kafka 0.9, 0.10 and 3.0
 		broker, n := newMessageBroker(t, versions[0], min(versions[1], 10))
 		c := newTestClient(t)
-		if _, err := c.Produce(t.Context(), n, "probe", 1, []byte("a")); err != nil {
+		if _, err := c.Produce(t.Context(), n, "probe", 1, nil, []byte("a")); err != nil {
 			t.Error(err)
 		}
-		if _, err := c.Produce(t.Context(), n, "probe", 0, []byte("a")); !IsNotLeader(err) {
+		if _, err := c.Produce(t.Context(), n, "probe", 0, nil, []byte("a")); !IsRejection(err) {
 			t.Errorf("write to another broker's partition: %v", err)
 		}
 		messages, err := c.Fetch(t.Context(), n, "probe", 1, 7)

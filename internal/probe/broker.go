@@ -43,6 +43,9 @@ func (b *broker) report(now time.Time) *cluster.EndToEnd {
 
 // Report adds what was found to the brokers of a new snapshot.
 func (p *Prober) Report(s *cluster.Snapshot) {
+	if !p.opts.IsActive() {
+		return
+	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for i := range s.Brokers {
@@ -50,6 +53,15 @@ func (p *Prober) Report(s *cluster.Snapshot) {
 			s.Brokers[i].EndToEnd = b.report(s.Finished)
 		}
 	}
+	s.Probing = p.coverage(s)
+}
+
+// forgetAll forgets the findings when another instance probes.
+func (p *Prober) forgetAll() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	clear(p.brokers)
+	clear(p.silences)
 }
 
 // forgetUnreachable forgets how long brokers accepted nothing when they do not respond at all, which is a problem of
@@ -137,8 +149,9 @@ func (p *Prober) finish(leader int32, started time.Time, took time.Duration, err
 			b.ackTimes = append(b.ackTimes, b.lastAttempt.Sub(started))
 			b.ackTimes = b.ackTimes[max(len(b.ackTimes)-typicalRecords, 0):]
 			b.waitingSince = time.Time{}
-		case kafka.IsNotLeader(err), kafka.LacksReplicas(err), kafka.Reason(err) == cluster.ReasonPermission:
-			b.waitingSince = time.Time{} // the broker itself works
+		case kafka.IsRejection(err):
+			// The broker itself works.
+			b.waitingSince = time.Time{}
 		}
 	})
 }

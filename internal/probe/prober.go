@@ -23,6 +23,9 @@ type Options struct {
 
 // Prober writes and reads records. Observe and Report may be called at any time.
 type Prober struct {
+	// CheckPause returns an error unless elections are allowed now. It may be set before Start.
+	CheckPause func(ctx context.Context) error
+
 	opts      Options
 	client    *kafka.Client // for changes of the topic
 	snapshots chan *cluster.Snapshot
@@ -34,9 +37,12 @@ type Prober struct {
 	topicChanged   time.Time
 	leadersElected time.Time
 
-	mu      sync.Mutex
-	brokers map[int32]*broker
-	warned  map[string]string // the last warning on each subject
+	mu       sync.Mutex
+	brokers  map[int32]*broker
+	silences map[int32]silence
+	// topicErr and electionErr are why partitions, or their preferred leaders, are missing.
+	topicErr    error
+	electionErr error
 }
 
 // New returns a prober, which does nothing until Start.
@@ -47,7 +53,6 @@ func New(opts Options) *Prober {
 		snapshots: make(chan *cluster.Snapshot, 1),
 		done:      make(chan struct{}),
 		brokers:   map[int32]*broker{},
-		warned:    map[string]string{},
 	}
 }
 
@@ -91,6 +96,7 @@ func (p *Prober) run(ctx context.Context) {
 func (p *Prober) update(ctx context.Context, s *cluster.Snapshot) {
 	if !p.opts.IsActive() {
 		p.endSession()
+		p.forgetAll()
 		return
 	}
 	p.forgetUnreachable(s)
@@ -117,32 +123,6 @@ func (p *Prober) endSession() {
 		p.session.end()
 	}
 	p.session = nil
-}
-
-// warn logs a warning, unless it was the last one on its subject.
-func (p *Prober) warn(subject, message string, err error, action string) {
-	p.mu.Lock()
-	isKnown := p.warned[subject] == message
-	p.warned[subject] = message
-	p.mu.Unlock()
-	if isKnown {
-		return
-	}
-	attrs := []any{"topic", p.opts.Config.Topic}
-	if err != nil {
-		attrs = append(attrs, "err", err)
-	}
-	if action != "" {
-		attrs = append(attrs, "action", action)
-	}
-	p.opts.Logger.Warn(message, attrs...)
-}
-
-// resolved allows the next warning on a subject.
-func (p *Prober) resolved(subject string) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	delete(p.warned, subject)
 }
 
 // newRun returns a name for the records of a session.

@@ -49,6 +49,10 @@ func (r *records) add(leader int32, now time.Time) *record {
 	return sent
 }
 
+// key returns the key of a record, without which a compacted topic rejects it. Compaction keeps the records that are
+// remembered, and deletes older ones.
+func key(number int) []byte { return fmt.Append(nil, number%(5*maxRecords)) }
+
 // value returns what is written to the topic.
 func (r *records) value(number int) []byte { return fmt.Appendf(nil, "%s%d", r.prefix, number) }
 

@@ -147,7 +147,7 @@ func (s *session) attempt(client *kafka.Client, to *leader, partition int32, sen
 	started := p.begin(to.ID)
 	ctx, cancel := context.WithTimeout(to.ctx, p.writeTimeout(to.ID))
 	defer cancel()
-	offset, err := client.Produce(ctx, to.Node, s.topic.Name, partition, s.records[partition].value(sent.number))
+	offset, err := client.Produce(ctx, to.Node, s.topic.Name, partition, key(sent.number), s.records[partition].value(sent.number))
 	if err != nil && to.ctx.Err() != nil {
 		p.abandon(to.ID)
 		return false
@@ -158,10 +158,8 @@ func (s *session) attempt(client *kafka.Client, to *leader, partition int32, sen
 		s.mu.Lock()
 		sent.acked = offset
 		s.mu.Unlock()
-		p.resolved("write")
 		return true
 	case kafka.Reason(err) == cluster.ReasonPermission:
-		p.warn("write", "The probe lacks a permission", err, "grant WRITE and READ on the topic")
 		return true
 	default:
 		return false
@@ -190,9 +188,6 @@ func (s *session) readAll(ctx context.Context, partition int32) {
 			records.forget()
 			s.mu.Unlock()
 		}
-		if kafka.Reason(err) == cluster.ReasonPermission {
-			s.prober.warn("read", "The probe lacks a permission", err, "grant READ on the topic")
-		}
 		delay = min(max(2*delay, interval), maxReadDelay)
 	}
 }
@@ -206,10 +201,10 @@ func (s *session) read(client *kafka.Client, partition int32, from int64) (next 
 			return next, nil
 		}
 		messages, err := client.Fetch(l.ctx, l.Node, s.topic.Name, partition, next)
+		s.prober.of(l.ID, func(b *broker) { b.totals.ReadErr = err })
 		if err != nil {
 			return next, err
 		}
-		s.prober.resolved("read")
 		for _, m := range messages {
 			next = m.Offset + 1
 			s.mu.Lock()

@@ -3,125 +3,113 @@ package probe
 import (
 	"context"
 	"errors"
-	"fmt"
-	"slices"
-	"strings"
+	"maps"
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/kafka"
 )
 
-// settings are those of the probe's topic.
-var settings = map[string]string{
-	"cleanup.policy": "delete",
-	"retention.ms":   "3600000",
-	"segment.ms":     "600000",
-	"segment.bytes":  "1048576",
-}
+const (
+	// changeTimeout is how long a broker may take to change the topic.
+	changeTimeout = 10 * time.Second
+	// changePause is the time between two attempts to change it, in which the metadata shows the first.
+	changePause = 15 * time.Second
+)
 
-// maxReplicas is the replication factor, unless there are fewer brokers.
-const maxReplicas = 3
-
-// missingPartitions returns the replicas of the partitions to add, so that each running broker is the preferred
-// leader of one. Topic may be nil.
-func missingPartitions(topic *cluster.Topic, brokers []cluster.Broker) (missing [][]int32) {
-	var running []int32
-	known := 0
-	for i := range brokers {
-		b := &brokers[i]
-		if b.HasDamagedRegistration() || b.IsDown() && topic != nil {
-			continue
-		}
-		known++
-		if up, _ := b.Up(); up {
-			running = append(running, b.ID)
-		}
-	}
-	replicas := min(known, maxReplicas)
-	if len(running) < replicas {
-		return nil // until more are running
-	}
-	slices.Sort(running)
-	for i, id := range running {
-		if topic != nil && slices.ContainsFunc(topic.Partitions, func(p cluster.Partition) bool {
-			preferred, ok := p.Preferred()
-			return ok && preferred == id
-		}) {
-			continue
-		}
-		assignment := make([]int32, replicas)
-		for j := range assignment {
-			assignment[j] = running[(i+j)%len(running)]
-		}
-		missing = append(missing, assignment)
-	}
-	return missing
-}
-
-// topicRetry is how long to wait after the topic could not be created or extended.
-const topicRetry = time.Minute
+var (
+	errNotAllowed   = errors.New("probe.create_topic is off")
+	errNoController = errors.New("the controller cannot be reached")
+)
 
 // maintainTopic creates the topic, and adds partitions for new brokers.
 func (p *Prober) maintainTopic(ctx context.Context, s *cluster.Snapshot) {
-	missing := missingPartitions(s.ProbeTopic, s.Brokers)
-	if len(missing) == 0 || time.Since(p.topicChanged) < topicRetry {
+	missing := s.MissingProbePartitions()
+	if len(missing) > 0 && time.Since(p.topicChanged) < changePause {
 		return
 	}
-	p.topicChanged = time.Now()
-	topic := p.opts.Config.Topic
+	var err error
+	if len(missing) > 0 {
+		p.topicChanged = time.Now()
+		err = p.addPartitions(ctx, s, missing)
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.topicErr = err
+}
+
+func (p *Prober) addPartitions(ctx context.Context, s *cluster.Snapshot, missing [][]int32) (err error) {
 	if !p.opts.Config.CreateTopic {
-		if s.ProbeTopic == nil {
-			p.warn("topic", "The topic of the probe does not exist", nil, "create it, or set probe.create_topic: "+createCommand(topic, missing))
-		}
-		return
+		return errNotAllowed
 	}
 	n, known := controller(s)
 	if !known {
-		return
+		return errNoController
 	}
-	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
+	ctx, cancel := context.WithTimeout(ctx, changeTimeout)
 	defer cancel()
-	defer p.client.Retain(nil) // such requests are rare, so close the connection
-	var err error
-	action := "grant CREATE on the topic or the cluster"
+	// Such requests are rare, so the connection is closed.
+	defer p.client.Retain(nil)
 	if s.ProbeTopic == nil {
-		err = p.client.CreateTopic(ctx, n, topic, missing, settings)
+		err = p.createTopic(ctx, n, missing)
 	} else {
-		err = p.client.AddPartitions(ctx, n, topic, len(s.ProbeTopic.Partitions), missing)
-		action = "grant ALTER on the topic"
+		err = p.client.AddPartitions(ctx, n, s.ProbeTopic.Name, len(s.ProbeTopic.Partitions), missing)
 	}
-	switch {
-	case err == nil:
-		p.opts.Logger.Info("Created partitions for the probe", "topic", topic, "partitions", len(missing))
-		p.resolved("topic")
-	case errors.Is(err, kafka.ErrUnsupported) && s.ProbeTopic == nil:
-		p.warn("topic", "This release cannot create the topic of the probe", err, "create it: "+createCommand(topic, missing))
-	case errors.Is(err, kafka.ErrUnsupported):
-	case kafka.Reason(err) == cluster.ReasonPermission:
-		p.warn("topic", "The probe lacks a permission", err, action)
-	default:
-		p.warn("topic", "Failed to create partitions for the probe", err, "")
+	if err == nil {
+		p.opts.Logger.Info("Created partitions for the probe", "topic", p.opts.Config.Topic, "partitions", len(missing))
 	}
+	return err
+}
+
+// createTopic creates the topic with small segments, so that retention can delete them. Some services allow no
+// settings for segments.
+func (p *Prober) createTopic(ctx context.Context, n kafka.Node, partitions [][]int32) error {
+	settings := map[string]string{"cleanup.policy": "delete", "retention.ms": "3600000"}
+	// The default of the brokers is meant for three replicas.
+	if len(partitions[0]) < 3 {
+		settings["min.insync.replicas"] = "1"
+	}
+	withSegments := map[string]string{"segment.ms": "600000", "segment.bytes": "1048576"}
+	maps.Copy(withSegments, settings)
+	err := p.client.CreateTopic(ctx, n, p.opts.Config.Topic, partitions, withSegments)
+	if kafka.RefusesSettings(err) {
+		return p.client.CreateTopic(ctx, n, p.opts.Config.Topic, partitions, settings)
+	}
+	return err
 }
 
 // restoreLeaders lets each broker lead its partition again after a restart. Older releases than 2.2 do so only
 // by themselves.
 func (p *Prober) restoreLeaders(ctx context.Context, s *cluster.Snapshot) {
 	ids := ledByOthers(s)
-	n, known := controller(s)
-	if len(ids) == 0 || !known || time.Since(p.leadersElected) < topicRetry {
+	if len(ids) > 0 && time.Since(p.leadersElected) < changePause {
 		return
 	}
-	p.leadersElected = time.Now()
-	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
+	var err error
+	if len(ids) > 0 {
+		p.leadersElected = time.Now()
+		err = p.elect(ctx, s, ids)
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.electionErr = err
+}
+
+func (p *Prober) elect(ctx context.Context, s *cluster.Snapshot, ids []int32) error {
+	n, known := controller(s)
+	if !known {
+		return errNoController
+	}
+	ctx, cancel := context.WithTimeout(ctx, changeTimeout)
 	defer cancel()
+	if p.CheckPause != nil {
+		if err := p.CheckPause(ctx); err != nil {
+			return err
+		}
+	}
 	defer p.client.Retain(nil)
 	_, err := p.client.ElectPreferred(ctx, n, map[string][]int32{s.ProbeTopic.Name: ids}, nil)
-	if kafka.Reason(err) == cluster.ReasonPermission {
-		p.warn("leaders", "The probe cannot restore the leaders of its topic", err,
-			"grant ALTER on the cluster, unless auto.leader.rebalance.enable is set on the brokers")
-	}
+	return err
 }
 
 // ledByOthers returns the partitions whose preferred leaders are in sync, but do not lead them.
@@ -138,17 +126,6 @@ func ledByOthers(s *cluster.Snapshot) (ids []int32) {
 		}
 	}
 	return ids
-}
-
-// createCommand returns the command that creates the topic.
-func createCommand(topic string, partitions [][]int32) string {
-	var assignment []string
-	for _, replicas := range partitions {
-		ids := strings.Trim(strings.ReplaceAll(fmt.Sprint(replicas), " ", ":"), "[]")
-		assignment = append(assignment, ids)
-	}
-	return fmt.Sprintf("kafka-topics.sh --create --topic %s --replica-assignment %s --config retention.ms=%s --config segment.ms=%s",
-		topic, strings.Join(assignment, ","), settings["retention.ms"], settings["segment.ms"])
 }
 
 // controller returns the controller, or a broker that forwards requests to it.

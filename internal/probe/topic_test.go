@@ -1,49 +1,39 @@
 package probe
 
 import (
-	"reflect"
+	"slices"
 	"testing"
 
-	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/IBM/sarama"
+
+	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/kafka"
 )
 
-func TestMissingPartitions(t *testing.T) {
-	brokers := func(up ...bool) (all []cluster.Broker) {
-		for i, isUp := range up {
-			b := cluster.Broker{ID: int32(i + 1), RegistryRead: true}
-			if isUp {
-				b.Registration = &cluster.Registration{Endpoints: make([]cluster.Endpoint, 1)}
-				b.Probe.Status = cluster.BrokerAlive
-			}
-			all = append(all, b)
-		}
-		return all
+// TestPolicyRefusesSegments checks that the topic is created without the settings that a policy refuses.
+func TestPolicyRefusesSegments(t *testing.T) {
+	const createTopics = 19
+	answer := func(code sarama.KError) sarama.MockResponse {
+		return sarama.NewMockWrapper(&sarama.CreateTopicsResponse{Version: 2, TopicErrors: map[string]*sarama.TopicError{"probe": {Err: code}}})
 	}
-	topic := func(preferred ...int32) *cluster.Topic {
-		t := &cluster.Topic{}
-		for i, id := range preferred {
-			t.Partitions = append(t.Partitions, cluster.Partition{ID: int32(i), Replicas: []int32{id}})
-		}
-		return t
+	broker := sarama.NewMockBroker(t, 1)
+	defer broker.Close()
+	broker.SetHandlerByMap(map[string]sarama.MockResponse{
+		"ApiVersionsRequest":  sarama.NewMockApiVersionsResponse(t).SetApiKeys([]sarama.ApiVersionsResponseKey{{ApiKey: createTopics, MaxVersion: 2}}),
+		"CreateTopicsRequest": sarama.NewMockSequence(answer(sarama.ErrPolicyViolation), answer(sarama.ErrNoError)),
+	})
+	p := New(Options{Config: config.Probe{Topic: "probe"}})
+	defer p.client.Close()
+	if err := p.createTopic(t.Context(), kafka.Node{ID: 1, Addr: broker.Addr(), Registration: 5}, [][]int32{{1, 2, 3}}); err != nil {
+		t.Fatal(err)
 	}
-	for name, c := range map[string]struct {
-		topic   *cluster.Topic
-		brokers []cluster.Broker
-		want    [][]int32
-	}{
-		"no topic":                {nil, brokers(true, true, true, true), [][]int32{{1, 2, 3}, {2, 3, 4}, {3, 4, 1}, {4, 1, 2}}},
-		"one broker":              {nil, brokers(true), [][]int32{{1}}},
-		"a broker is starting":    {nil, brokers(true, true, false), nil},
-		"a fourth of five starts": {nil, brokers(true, true, true, false, false), [][]int32{{1, 2, 3}, {2, 3, 1}, {3, 1, 2}}},
-		"complete":                {topic(1, 2, 3), brokers(true, true, true), nil},
-		"a new broker":            {topic(1, 2, 3), brokers(true, true, true, true), [][]int32{{4, 1, 2}}},
-		"a broker was replaced":   {topic(1, 2, 9), brokers(true, true, true), [][]int32{{3, 1, 2}}},
-		"a broker is down":        {topic(1, 2, 3), brokers(true, true, false), nil},
-	} {
-		t.Run(name, func(t *testing.T) {
-			if got := missingPartitions(c.topic, c.brokers); !reflect.DeepEqual(got, c.want) {
-				t.Errorf("got %v, want %v", got, c.want)
-			}
-		})
+	var settings []int
+	for _, r := range broker.History() {
+		if request, ok := r.Request.(*sarama.CreateTopicsRequest); ok {
+			settings = append(settings, len(request.TopicDetails["probe"].ConfigEntries))
+		}
+	}
+	if !slices.Equal(settings, []int{4, 2}) {
+		t.Errorf("the requests have %v settings, want all and then those for retention", settings)
 	}
 }

@@ -238,6 +238,10 @@ func (d *detector) addBrokerUnreachable(b *cluster.Broker) *finding {
 		p.Action = "Clients may be affected too. Check its advertised.listeners (advertised.host.name on old releases)."
 	}
 	p.setCause(string(contact.Status), contact.Err)
+	// A broker that is added or removed is registered for a moment without listening. No client needs it.
+	if b.Drained && contact.Status == cluster.BrokerRefused {
+		p.tolerated = retryPeriod
+	}
 	if b.RefusesConnections() {
 		p.Text = b.Name() + " accepts no new connections"
 		p.explainRefusal(contact)

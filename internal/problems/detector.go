@@ -30,6 +30,7 @@ func detectProblems(s *cluster.Snapshot, alerts Alerts, onlyGroups bool) *detect
 	d.checkPartitions()
 	d.checkDisks()
 	d.checkWrites()
+	d.checkProbe()
 	d.checkStuckElection()
 	d.checkElection()
 	d.checkDeletions()

@@ -180,7 +180,5 @@ func (d *detector) howToShorten(t *cluster.Topic, seconds float64) string {
 	if t.Settings.Local.Key != "" {
 		effect = "Or keep the messages of topic %s on the brokers for only %s, and older ones in tiered storage"
 	}
-	return fmt.Sprintf(effect, t.Name, cluster.Duration(half)) + fmt.Sprintf(
-		": kafka-configs.sh %s --alter --entity-type topics --entity-name %s --add-config %s=%d",
-		d.toolAddress(), t.Name, retention.Key, half.Milliseconds())
+	return fmt.Sprintf(effect, t.Name, cluster.Duration(half)) + ": " + d.snapshot.ConfigCommand(t.Name, retention.Key, half.Milliseconds())
 }

@@ -9,7 +9,7 @@ import (
 )
 
 const (
-	deleteGroup    = "If nobody needs the group, delete it with kafka-consumer-groups.sh (from Kafka 1.1)."
+	deleteGroup    = "If nobody needs the group, delete it and its position with kafka-consumer-groups.sh (from Kafka 1.1)."
 	startConsumers = "Start its consumers. " + deleteGroup
 	checkPolling   = "Check first whether its consumers need longer than max.poll.interval.ms for a batch: " +
 		"then increase that, or decrease max.poll.records. Otherwise look for consumers that crash or lose their connection."
@@ -19,7 +19,7 @@ const (
 var groupActions = map[cluster.GroupStatus]string{
 	cluster.StatusStopped:        startConsumers,
 	cluster.StatusStalled:        "Check the logs of its consumers: they fail at a message again and again, or wait for something else, such as a database.",
-	cluster.StatusBlocked:        "Restart the producer of the open transaction, or abort it with kafka-transactions.sh.",
+	cluster.StatusBlocked:        "Restart the producer of the open transaction, or abort it with kafka-transactions.sh, which discards its messages.",
 	cluster.StatusAhead:          "Reset the offsets of the group. Look for an unclean election or a topic that was created again.",
 	cluster.StatusRewound:        "Ask who has reset its offsets. The group reads these messages again.",
 	cluster.StatusMembersMissing: "Restart the members that are missing, such as Kafka Connect workers.",

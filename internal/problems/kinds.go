@@ -20,6 +20,7 @@ var (
 	keyStuckElection = cluster.ProblemKey{Kind: cluster.KindStuckElection}
 	keyDeletions     = cluster.ProblemKey{Kind: cluster.KindDeletions}
 	keySkew          = cluster.ProblemKey{Kind: cluster.KindSkew}
+	keyProbe         = cluster.ProblemKey{Kind: cluster.KindProbe}
 	keySlowWrites    = cluster.ProblemKey{Kind: cluster.KindSlowWrites}
 	keyHiddenTopics  = cluster.ProblemKey{Kind: cluster.KindHiddenTopics}
 	keyUnconfirmed   = cluster.ProblemKey{Kind: cluster.KindUnconfirmed}
@@ -74,6 +75,7 @@ var ranks = map[cluster.ProblemKind]uint8{
 	cluster.KindStuckElection: rankImbalance,
 	cluster.KindDeletions:     rankImbalance,
 	cluster.KindSkew:          rankImbalance,
+	cluster.KindProbe:         rankSource,
 	cluster.KindSource:        rankSource,
 	cluster.KindFault:         rankSource,
 	cluster.KindBootstrap:     rankSource,

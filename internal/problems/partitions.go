@@ -60,8 +60,8 @@ func (d *detector) checkMinISR() {
 		Key: keyMinISR, Alert: alertUnderMinISR,
 		Text:   fmt.Sprintf("Topic %s has fewer replicas than min.insync.replicas", first.Name),
 		Reason: fmt.Sprintf("%s has %s, and min.insync.replicas=%d", first.Name, cluster.Plural(replicas, "replica", "replicas"), first.MinISR),
-		Action: fmt.Sprintf("Add replicas with kafka-reassign-partitions.sh. Or lower the setting, so that Kafka acknowledges messages with fewer copies: "+
-			"kafka-configs.sh %s --alter --entity-type topics --entity-name %s --add-config min.insync.replicas=%d", d.toolAddress(), first.Name, replicas),
+		Action: "Add replicas with kafka-reassign-partitions.sh. Or lower the setting, so that Kafka acknowledges messages with fewer copies: " +
+			d.snapshot.ConfigCommand(first.Name, "min.insync.replicas", int64(replicas)),
 	}}
 	if len(fewest) > 1 {
 		p.Text = fmt.Sprintf("%d topics have fewer replicas than min.insync.replicas", len(fewest))

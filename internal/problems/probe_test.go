@@ -2,8 +2,11 @@ package problems
 
 import (
 	"slices"
+	"strings"
 	"testing"
 	"time"
+
+	"github.com/IBM/sarama"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
@@ -99,6 +102,39 @@ func TestSlowWritesThreshold(t *testing.T) {
 		alerts := len(current) == 1 && len(current[0].Alerts) == 1
 		if alerts != c.want {
 			t.Errorf("threshold %v s, writes take %s: problems %+v", c.threshold, c.ack, current)
+		}
+	}
+}
+
+// TestUnprobed checks that each cause is a problem with its own remedy.
+func TestUnprobed(t *testing.T) {
+	all := []int32{1, 2}
+	led := clustertest.Part(0, all, 1, all)
+	for want, c := range map[string]struct {
+		partitions []cluster.Partition
+		records    cluster.EndToEnd
+	}{
+		"--create --topic probe --replica-assignment 1 ": {},
+		"--partitions 2 --replica-assignment 2,1":        {partitions: []cluster.Partition{clustertest.Part(0, all[1:], 2, all[1:])}},
+		"auto.leader.rebalance.enable":                   {partitions: []cluster.Partition{clustertest.Part(0, all, 2, all)}},
+		"WRITE and READ":                                 {[]cluster.Partition{led}, cluster.EndToEnd{ReadErr: sarama.ErrTopicAuthorizationFailed}},
+		"min.insync.replicas=1":                          {[]cluster.Partition{led}, cluster.EndToEnd{Err: sarama.ErrNotEnoughReplicas}},
+		`"replicas":[1]`: {
+			[]cluster.Partition{clustertest.Part(0, all, 1, all[:1])}, cluster.EndToEnd{Err: sarama.ErrNotEnoughReplicas},
+		},
+		"settings of topic probe": {[]cluster.Partition{led}, cluster.EndToEnd{Err: sarama.ErrInvalidRecord}},
+		"log of the broker":       {partitions: []cluster.Partition{led}},
+	} {
+		s := clustertest.NewSnapshot(0, clustertest.Metadata(), clustertest.Alive(1))
+		s.Brokers[0].EndToEnd = &c.records
+		s.Probing = &cluster.Probing{Topic: "probe", Unprobed: []int32{1}}
+		if c.partitions != nil {
+			s.ProbeTopic = &cluster.Topic{Name: "probe", Partitions: c.partitions}
+		}
+		var tracker Tracker
+		current, _, _ := tracker.Update(s)
+		if len(current) != 1 || len(current[0].Alerts) != 1 || !strings.Contains(current[0].Action, want) {
+			t.Errorf("got %+v, want an alert and the action %s", current, want)
 		}
 	}
 }

@@ -77,6 +77,19 @@ func (r *Runner) HasExcluded(broker int32) bool {
 	return ok && order.active(time.Now())
 }
 
+// CheckPause returns an error if elections are paused, or if that is unknown. It reads the stored state, which
+// another instance may have changed.
+func (r *Runner) CheckPause(ctx context.Context) error {
+	state, err := r.opts.Store.load(ctx)
+	if err != nil {
+		return fmt.Errorf("read whether elections are paused: %w", err)
+	}
+	if state.Paused.active(time.Now()) {
+		return fmt.Errorf("elections are paused %s", state.Paused)
+	}
+	return nil
+}
+
 // Plan returns what a manual election would elect now.
 func (r *Runner) Plan(ctx context.Context, m Manual) Decision {
 	return r.decide(ctx, r.manual(m))

@@ -5,7 +5,9 @@ package acceptance
 import (
 	"context"
 	"fmt"
+	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -82,4 +84,41 @@ alerts: {evaluate: true, overrides: {KafkaDiskFilling: {for: 1m}}}
 	if checked == 0 {
 		t.Error("there was no forecast")
 	}
+}
+
+// TestOtherFileFillsDisk fills one of two disks within a quarter of an hour. The alert must fire before the log
+// directory fails, and the failure must be named although the broker has no replica elsewhere.
+func TestOtherFileFillsDisk(t *testing.T) {
+	t.Parallel()
+	const (
+		capacity = 200 << 20
+		seconds  = 15 * 60
+	)
+	ctx := t.Context()
+	c := testbed.StartT(t, testbed.Spec{Kafka: "3.9.2", OneJVM: true, LogDirs: 2, LogDirBytes: capacity})
+	must(t, c.CreateTopic(ctx, "test", [][]int32{{1, 0}}))
+	dir := slices.IndexFunc(c.Broker(0).LogDirs(), func(path string) bool {
+		_, err := os.Stat(filepath.Join(path, "test-0"))
+		return err == nil
+	})
+	p := startWithGroups(t, c, "{interval: 5s, timeout: 5s}", "{}")
+	var alerted time.Time
+	for c.Broker(0).TakeSpace(dir, capacity/seconds) == nil {
+		time.Sleep(time.Second)
+		s, err := p.scrape()
+		must(t, err)
+		for series, start := range s.values {
+			isAlert := strings.HasPrefix(series, `kafka_problem_start_timestamp_seconds{alert="KafkaDiskFilling",broker="0"`)
+			if isAlert && alerted.IsZero() && time.Since(time.Unix(int64(start), 0)) >= 3*time.Minute {
+				alerted = time.Now()
+				t.Log(p.problems())
+			}
+		}
+	}
+	if alerted.IsZero() {
+		t.Fatal("the alert was not due before the disk was full")
+	}
+	t.Logf("the alert was due %s before the disk was full", time.Since(alerted).Round(time.Second))
+	must(t, c.ProduceBytes(ctx, "test", 0, 1<<20))
+	p.awaitProblem("has a failed log directory", true, 3*time.Minute)
 }

@@ -5,8 +5,6 @@ package acceptance
 import (
 	"fmt"
 	"os"
-	"os/exec"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -89,7 +87,7 @@ func TestForgottenReplica(t *testing.T) {
 				}
 			}
 			must(t, c.Broker(2).Start(ctx))
-			runProposedReassignment(t, c, p)
+			pasteAction(t, c, p, "move its replicas: ")
 			p.waitForMetrics(
 				"the replica is moved",
 				time.Minute,
@@ -100,29 +98,23 @@ func TestForgottenReplica(t *testing.T) {
 	}
 }
 
-// runProposedReassignment runs the command in the action of the problem that broker 3 is down.
-func runProposedReassignment(t *testing.T, c *testbed.Cluster, p *program) {
+// pasteAction waits for a problem whose action has some words, and runs the command that follows them.
+func pasteAction(t *testing.T, c *testbed.Cluster, p *program, words string) {
 	t.Helper()
-	var described api.Cluster
-	p.getJSON("/api/v1/clusters/c", &described)
 	command := ""
-	for _, problem := range described.Troubles {
-		if _, proposed, found := strings.Cut(problem.Action, "move its replicas: "); found {
-			command = proposed
+	p.waitFor("a problem suggests a command", 2*time.Minute, func() error {
+		var described api.Cluster
+		p.getJSON("/api/v1/clusters/c", &described)
+		for _, problem := range described.Troubles {
+			if _, proposed, found := strings.Cut(problem.Action, words); found {
+				t.Logf("%s: %s. %s", problem.Text, problem.Reason, problem.Action)
+				command = proposed
+				return nil
+			}
 		}
-	}
-	tool, err := c.ReassignmentTool(t.Context())
-	must(t, err)
-	dir := t.TempDir()
-	script := fmt.Appendf(nil, "#!/bin/sh\nexec '%s' \"$@\"\n", strings.Join(tool, "' '"))
-	must(t, os.WriteFile(filepath.Join(dir, "kafka-reassign-partitions.sh"), script, 0o755))
-	shell := exec.CommandContext(t.Context(), "sh", "-c", command)
-	shell.Dir = dir
-	shell.Env = append(os.Environ(), "PATH="+dir+":"+os.Getenv("PATH"))
-	out, err := shell.CombinedOutput()
-	if err != nil || command == "" {
-		t.Fatalf("%s: %v\n%s", command, err, out)
-	}
+		return fmt.Errorf("the problems are %+v", described.Troubles)
+	})
+	must(t, c.Paste(t.Context(), command))
 }
 
 // TestLockNotWritable denies the permission on the znode for coordination, which Kafka does not need.

@@ -17,8 +17,8 @@ import (
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
 
-// startProbing starts evenkeel with the probe enabled.
-func startProbing(t *testing.T, c *testbed.Cluster) *program {
+// probeConfig returns the flag for a configuration with the probe enabled.
+func probeConfig(t *testing.T, c *testbed.Cluster) string {
 	t.Helper()
 	source := fmt.Sprintf("zookeeper: {servers: [%s]}, kafka: {listener: %q}", c.ZooKeeperConnect(), c.ProxyListener())
 	if len(c.ZooKeepers()) == 0 {
@@ -28,7 +28,13 @@ func startProbing(t *testing.T, c *testbed.Cluster) *program {
 		}
 		source = fmt.Sprintf("kafka: {brokers: [%s], listener: %q}", strings.Join(brokers, ", "), c.ProxyListener())
 	}
-	p := start(t, "--config.file="+tempFile(t, "clusters: [{name: c, "+source+", poll: {interval: 2s, timeout: 2s}, probe: {enabled: true}}]\n"))
+	return "--config.file=" + tempFile(t, "clusters: [{name: c, "+source+", poll: {interval: 2s, timeout: 2s}, probe: {enabled: true}}]\n")
+}
+
+// startProbing starts evenkeel with the probe enabled, and waits until it checks brokers 0 to 2.
+func startProbing(t *testing.T, c *testbed.Cluster) *program {
+	t.Helper()
+	p := startWithUser(t, probeConfig(t, c))
 	p.waitForMetrics("every broker has acknowledged records", time.Minute,
 		`kafka_probe_records_read_total{broker="0"} >5`,
 		`kafka_probe_records_read_total{broker="1"} >5`,
@@ -81,6 +87,9 @@ func (p *program) awaitProblem(text string, starts bool, limit time.Duration) {
 
 const acceptsNothing = "accepts no messages"
 
+// onThreeBrokers is an assignment that makes the probe check brokers 0 to 2.
+var onThreeBrokers = [][]int32{{0, 1, 2}, {1, 2, 0}, {2, 0, 1}}
+
 // TestProbe lets brokers fail in the ways that the probe is for, and in those that it must not misunderstand.
 func TestProbe(t *testing.T) {
 	for _, kafka := range []string{"0.9.0.1", "3.9.2", "4.4.0"} {
@@ -93,11 +102,10 @@ func testProbe(t *testing.T, kafka string) {
 	c := testbed.StartT(t, testbed.Spec{
 		Kafka: kafka, Brokers: 3, HangingDisks: true, Proxies: true, Properties: map[string]string{"num.io.threads": "8"},
 	})
-	must(t, c.CreateTopic(ctx, "test", assignment))
+	must(t, c.CreateTopic(ctx, "test", onThreeBrokers))
 	createsTopics := kafka != "0.9.0.1"
-	replicas := [][]int32{{0, 1, 2}, {1, 2, 0}, {2, 0, 1}}
 	if !createsTopics {
-		must(t, c.CreateTopic(ctx, "evenkeel-probe", replicas))
+		must(t, c.CreateTopic(ctx, "evenkeel-probe", onThreeBrokers))
 	}
 	p := startProbing(t, c)
 
@@ -134,13 +142,7 @@ func testProbe(t *testing.T, kafka string) {
 	must(t, err)
 	must(t, c.DeleteTopic(ctx, "evenkeel-probe"))
 	if !createsTopics {
-		p.waitFor("the log has the command", 30*time.Second, func() error {
-			if !strings.Contains(p.log.String(), "kafka-topics.sh --create --topic evenkeel-probe") {
-				return errors.New("it has not")
-			}
-			return nil
-		})
-		must(t, c.CreateTopic(ctx, "evenkeel-probe", replicas))
+		pasteAction(t, c, p, "Run: ")
 	}
 	awaitRecords(t, p, before)
 
@@ -216,9 +218,9 @@ func TestProbeDuringRestarts(t *testing.T) {
 			t.Parallel()
 			ctx := t.Context()
 			c := testbed.StartT(t, testbed.Spec{Kafka: kafka, Brokers: 3, OneJVM: kafka != "4.4.0"})
-			must(t, c.CreateTopic(ctx, "test", assignment))
+			must(t, c.CreateTopic(ctx, "test", onThreeBrokers))
 			if kafka == "0.9.0.1" {
-				must(t, c.CreateTopic(ctx, "evenkeel-probe", [][]int32{{0, 1, 2}, {1, 2, 0}, {2, 0, 1}}))
+				must(t, c.CreateTopic(ctx, "evenkeel-probe", onThreeBrokers))
 			}
 			p := startProbing(t, c)
 			restarts := 0
@@ -240,7 +242,7 @@ func TestProbeDuringRestarts(t *testing.T) {
 	}
 }
 
-// TestProbePrivileges checks that the documented privileges suffice, that missing ones are named once, and that
+// TestProbePrivileges checks that the documented privileges suffice, that missing ones are named, and that
 // only the instance that runs the elections writes.
 func TestProbePrivileges(t *testing.T) {
 	ctx := t.Context()
@@ -248,7 +250,7 @@ func TestProbePrivileges(t *testing.T) {
 		Kafka: "4.4.0", Brokers: 3, Authorizer: true, Users: map[string]string{"alice": "right", "bob": "right"},
 		Listeners: []testbed.Listener{{Name: "LOGIN", Protocol: "SASL_PLAINTEXT", Mechanisms: []string{"PLAIN"}}},
 	})
-	must(t, c.CreateTopic(ctx, "test", assignment))
+	must(t, c.CreateTopic(ctx, "test", onThreeBrokers))
 	leastPrivileges(t, c, "alice")
 	leastPrivileges(t, c, "bob")
 	must(t, c.Allow(ctx, "alice", sarama.AclResourceGroup, "evenkeel", sarama.AclOperationRead))
@@ -277,23 +279,19 @@ func TestProbePrivileges(t *testing.T) {
 	others[0].waitForMetrics("the other takes over", time.Minute, read)
 	checkNothingLost(t, others[0])
 
-	log := others[0].log
-	missing := func(action string) int { return strings.Count(log.String(), `action="grant `+action) }
-	others[0].waitForPolls(5)
-	if missing("CREATE") != 1 {
-		t.Errorf("the log does not say once that CREATE is missing:\n%s", log)
+	others[0].cluster = "bob"
+	awaitAction := func(action string) {
+		others[0].waitFor("the page says "+action, time.Minute, func() error {
+			if text, err := others[0].get("/api/v1/clusters/bob"); !strings.Contains(text, action) {
+				return errors.Join(err, errors.New(text))
+			}
+			return nil
+		})
 	}
+	awaitAction("Grant CREATE")
 	must(t, c.CreateTopic(ctx, "probe-of-bob", [][]int32{{0}, {1}, {2}}))
-	others[0].waitFor("the log names the other privileges", time.Minute, func() error {
-		if missing("WRITE and READ") == 0 {
-			return errors.New("it does not")
-		}
-		return nil
-	})
-	others[0].waitForPolls(5)
-	if missing("WRITE and READ") != 1 {
-		t.Errorf("the log names them more than once:\n%s", log)
-	}
+	awaitAction("Grant WRITE and READ")
+	others[0].waitForMetrics("the collector fails", time.Minute, `evenkeel_collector_success{collector="probe"} 0`)
 }
 
 // awaitRecords waits until more records were read through every broker.

@@ -241,6 +241,8 @@ func (t *truth) observeReplica(p *simulation.Partition, b *broker) {
 	switch {
 	case !b.IsRegistered:
 	case b.DiskOf(p).HasFailed:
+		// ZooKeeper shows that the replica is out of sync, and only the brokers say why.
+		t.allow(t.isObstructed(), "KafkaUnderReplicated")
 		t.demand(about("a disk has failed on broker", b.ID), time.Minute,
 			about("KafkaLogDirOffline", b.ID), about("KafkaBrokerUnreachable", b.ID), offline, underMinISR)
 	case slices.Contains(p.ISR, b.ID):

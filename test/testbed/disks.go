@@ -94,7 +94,17 @@ func (s *Server) FillDisk(dir int) error {
 	return nil
 }
 
-// FreeDisk undoes FillDisk. A broker that has taken the disk offline uses it again after a
+// TakeSpace lets a file that is not in the log directory take more bytes of a disk. It requires Spec.LogDirBytes.
+func (s *Server) TakeSpace(dir, bytes int) error {
+	f, err := os.OpenFile(fillFile(s.disks[dir].space), os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o600)
+	if err != nil {
+		return fmt.Errorf("testbed: take space on disk %d of %s: %w", dir, s.name, err)
+	}
+	_, err = f.Write(make([]byte, bytes))
+	return errors.Join(err, f.Close())
+}
+
+// FreeDisk undoes FillDisk and TakeSpace. A broker that has taken the disk offline uses it again after a
 // restart.
 func (s *Server) FreeDisk(dir int) error {
 	if err := os.Remove(fillFile(s.disks[dir].space)); err != nil && !errors.Is(err, fs.ErrNotExist) {

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -95,13 +96,38 @@ func (c *Cluster) toolProperties(properties map[string]string) (file string, err
 	return f.Name(), errors.Join(f.Close(), writeProperties(f.Name(), properties))
 }
 
-// ReassignmentTool returns the command that runs the release's kafka-reassign-partitions.sh, without its
-// arguments.
-func (c *Cluster) ReassignmentTool(ctx context.Context) ([]string, error) {
-	if c.oldest().tools == "" {
-		return c.toolCommand(ctx, "kafka.admin.ReassignPartitionsCommand")
+// Paste runs a command line that uses kafka-topics.sh, kafka-configs.sh or kafka-reassign-partitions.sh of the release.
+func (c *Cluster) Paste(ctx context.Context, line string) error {
+	mains := map[string]string{
+		"kafka-topics.sh":              "kafka.admin.TopicCommand",
+		"kafka-configs.sh":             "kafka.admin.ConfigCommand",
+		"kafka-reassign-partitions.sh": "kafka.admin.ReassignPartitionsCommand",
 	}
-	return c.toolCommand(ctx, "org.apache.kafka.tools.reassign.ReassignPartitionsCommand")
+	if c.oldest().tools != "" {
+		mains["kafka-topics.sh"] = "org.apache.kafka.tools.TopicCommand"
+		mains["kafka-reassign-partitions.sh"] = "org.apache.kafka.tools.reassign.ReassignPartitionsCommand"
+	}
+	dir, err := os.MkdirTemp(c.dir, "shell-")
+	if err != nil {
+		return err
+	}
+	for name, main := range mains {
+		argv, err := c.toolCommand(ctx, main)
+		if err != nil {
+			return err
+		}
+		script := fmt.Appendf(nil, "#!/bin/sh\nexec '%s' \"$@\"\n", strings.Join(argv, "' '"))
+		if err := os.WriteFile(filepath.Join(dir, name), script, 0o755); err != nil {
+			return err
+		}
+	}
+	shell := exec.CommandContext(ctx, "sh", "-c", line)
+	shell.Dir = dir
+	shell.Env = append(os.Environ(), "PATH="+dir+":"+os.Getenv("PATH"))
+	if out, err := shell.CombinedOutput(); err != nil {
+		return fmt.Errorf("testbed: %s: %w\n%s", line, err, out)
+	}
+	return nil
 }
 
 // toolCommand returns the command that runs one of the release's tools.

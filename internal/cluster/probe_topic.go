@@ -1,0 +1,170 @@
+package cluster
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// maxProbeReplicas is the replication factor of the probe's topic, unless there are fewer brokers.
+const maxProbeReplicas = 3
+
+// ProbedBrokers returns the brokers that the probe is meant to check: those with replicas of other topics, or all if
+// there are no other topics. An empty broker serves no client, and may have been drained to remove it.
+func (s *Snapshot) ProbedBrokers() (brokers []*Broker) {
+	hasTopics := slices.ContainsFunc(s.Brokers, func(b Broker) bool { return !b.Drained })
+	for i := range s.Brokers {
+		b := &s.Brokers[i]
+		isProbed := !b.Drained
+		if !hasTopics {
+			isProbed = !b.IsDown() && !s.hasLostProbePartition(b.ID)
+		}
+		if isProbed {
+			brokers = append(brokers, b)
+		}
+	}
+	return brokers
+}
+
+// hasLostProbePartition reports whether a broker has no partition of the probe, although there is one for each.
+func (s *Snapshot) hasLostProbePartition(id int32) bool {
+	return s.ProbeTopic != nil && len(s.ProbeTopic.Partitions) >= len(s.RegisteredBrokers()) && s.ProbePartition(id) == nil
+}
+
+// ProbePartition returns a partition of the probe whose preferred leader is a broker, or nil.
+func (s *Snapshot) ProbePartition(id int32) *Partition {
+	if s.ProbeTopic == nil {
+		return nil
+	}
+	for i := range s.ProbeTopic.Partitions {
+		p := &s.ProbeTopic.Partitions[i]
+		if preferred, ok := p.Preferred(); ok && preferred == id {
+			return p
+		}
+	}
+	return nil
+}
+
+// MissingProbePartitions returns the replicas of the partitions to add, so that each running broker of ProbedBrokers is
+// the preferred leader of one. It returns none while too few brokers run.
+func (s *Snapshot) MissingProbePartitions() (missing [][]int32) {
+	replicas := min(len(s.ProbedBrokers()), maxProbeReplicas)
+	// Kafka only adds partitions with the replication factor of the first one.
+	if s.ProbeTopic != nil && len(s.ProbeTopic.Partitions) > 0 {
+		replicas = len(s.ProbeTopic.Partitions[0].Replicas)
+	}
+	running := s.runningProbedBrokers()
+	if len(running) < replicas {
+		return nil
+	}
+	for _, b := range running {
+		if s.ProbePartition(b.ID) == nil {
+			missing = append(missing, s.addReplicas([]int32{b.ID}, replicas, running))
+		}
+	}
+	return missing
+}
+
+func (s *Snapshot) runningProbedBrokers() []*Broker {
+	return slices.DeleteFunc(s.ProbedBrokers(), func(b *Broker) bool {
+		up, _ := b.Up()
+		return !up
+	})
+}
+
+// addReplicas adds candidates to replicas until there are n, or no more. It prefers racks without a replica, and
+// then the broker after the last replica.
+func (s *Snapshot) addReplicas(replicas []int32, n int, candidates []*Broker) []int32 {
+	for len(replicas) < n {
+		next, _ := slices.BinarySearchFunc(candidates, replicas[len(replicas)-1], func(b *Broker, id int32) int { return cmp.Compare(b.ID, id) })
+		free := slices.DeleteFunc(slices.Concat(candidates[next:], candidates[:next]), func(b *Broker) bool {
+			return slices.Contains(replicas, b.ID)
+		})
+		if len(free) == 0 {
+			break
+		}
+		best := slices.MinFunc(free, func(a, b *Broker) int { return s.CountInRack(replicas, a.Rack) - s.CountInRack(replicas, b.Rack) })
+		replicas = append(replicas, best.ID)
+	}
+	return replicas
+}
+
+// CountInRack returns how many replicas are in a rack.
+func (s *Snapshot) CountInRack(replicas []int32, rack string) (n int) {
+	for _, id := range replicas {
+		if b := s.Broker(id); b != nil && b.Rack == rack {
+			n++
+		}
+	}
+	return n
+}
+
+// CreateProbeTopicCommand returns the command that creates the topic of the probe, or "" while too few brokers run.
+func (s *Snapshot) CreateProbeTopicCommand(topic string) string {
+	missing := s.MissingProbePartitions()
+	if len(missing) == 0 {
+		return ""
+	}
+	return fmt.Sprintf("kafka-topics.sh %s --create --topic %s --replica-assignment %s --config retention.ms=3600000 --config segment.ms=600000",
+		s.ToolAddress("2.2"), topic, replicaAssignment(missing))
+}
+
+// AddProbePartitionsCommand returns the command that adds the missing partitions, or "" while too few brokers run.
+func (s *Snapshot) AddProbePartitionsCommand() string {
+	missing := s.MissingProbePartitions()
+	if len(missing) == 0 {
+		return ""
+	}
+	var all [][]int32
+	for i := range s.ProbeTopic.Partitions {
+		all = append(all, s.ProbeTopic.Partitions[i].Replicas)
+	}
+	all = append(all, missing...)
+	return fmt.Sprintf("kafka-topics.sh %s --alter --topic %s --partitions %d --replica-assignment %s",
+		s.ToolAddress("2.2"), s.ProbeTopic.Name, len(all), replicaAssignment(all))
+}
+
+// replicaAssignment returns the replicas of partitions as kafka-topics.sh wants them, such as "1:2,2:1".
+func replicaAssignment(partitions [][]int32) string {
+	var texts []string
+	for _, replicas := range partitions {
+		texts = append(texts, strings.Trim(strings.ReplaceAll(fmt.Sprint(replicas), " ", ":"), "[]"))
+	}
+	return strings.Join(texts, ",")
+}
+
+// MoveProbeCommand returns the command that moves the replicas of the probe away from brokers without other
+// replicas. It returns "" if there are none to move.
+func (s *Snapshot) MoveProbeCommand() string {
+	running := s.runningProbedBrokers()
+	if s.ProbeTopic == nil || len(running) == 0 {
+		return ""
+	}
+	probed := s.ProbedBrokers()
+	var moves []Move
+	for i := range s.ProbeTopic.Partitions {
+		p := &s.ProbeTopic.Partitions[i]
+		kept := slices.DeleteFunc(slices.Clone(p.Replicas), func(id int32) bool { return !slices.Contains(probed, s.Broker(id)) })
+		// Without a leader, nobody can copy the partition.
+		if len(kept) == len(p.Replicas) || p.Leader == NoLeader {
+			continue
+		}
+		if len(kept) == 0 {
+			kept = []int32{running[0].ID}
+		}
+		moves = append(moves, Move{PartitionName{s.ProbeTopic.Name, p.ID}, s.addReplicas(kept, len(p.Replicas), running)})
+	}
+	if len(moves) == 0 {
+		return ""
+	}
+	return s.ReassignCommand(moves)
+}
+
+// HasOnlyProbeReplicas reports whether the replicas of the probe are all that is left on a broker.
+func (s *Snapshot) HasOnlyProbeReplicas(id int32) bool {
+	if s.ProbeTopic == nil || slices.Contains(s.ProbedBrokers(), s.Broker(id)) {
+		return false
+	}
+	return slices.ContainsFunc(s.ProbeTopic.Partitions, func(p Partition) bool { return slices.Contains(p.Replicas, id) })
+}

@@ -1,0 +1,105 @@
+package problems
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/kafka"
+)
+
+// checkProbe adds the brokers that the probe should check and does not. One that accepts nothing is a problem itself.
+func (d *detector) checkProbe() {
+	s := d.snapshot
+	if s.Probing == nil {
+		return
+	}
+	// Without metadata, the cause is unknown, and another problem says that evenkeel is blind.
+	if s.Probing.IsStarting || !s.Metadata.OK() {
+		d.unchecked.add(keyProbe)
+	}
+	unprobed := slices.DeleteFunc(slices.Clone(s.Probing.Unprobed), func(id int32) bool { return s.Broker(id).AcceptsNothing() })
+	if len(unprobed) == 0 || !s.Metadata.OK() {
+		return
+	}
+	var brokers names
+	for _, id := range unprobed {
+		brokers.add(fmt.Sprint(id))
+	}
+	p := finding{isCommon: true, Problem: cluster.Problem{
+		Key: keyProbe, Alert: "EvenkeelCollectorFailing", Subject: "probe", Visibility: true,
+		Text:    "The probe does not check " + brokers.brokers(),
+		Effects: []cluster.Effect{{Text: "evenkeel would not notice a disk that hangs"}},
+	}}
+	d.explainProbe(&p, s.Broker(unprobed[0]))
+	d.addFinding(p)
+}
+
+// explainProbe sets why a broker is not probed, and what to do.
+func (d *detector) explainProbe(p *finding, b *cluster.Broker) {
+	s := d.snapshot
+	topic := s.Probing.Topic
+	partition := s.ProbePartition(b.ID)
+	switch {
+	case s.ProbeTopic == nil:
+		p.Reason = "topic " + topic + " does not exist"
+		p.Action = creationAction(s.Probing.TopicErr, "CREATE", s.CreateProbeTopicCommand(topic))
+		p.setCause("no topic", s.Probing.TopicErr)
+	case s.ProbeTopic.Deleting:
+		p.Reason = "topic " + topic + " is being deleted"
+		p.Action = "Start all brokers that have its replicas, so that Kafka completes the deletion. Or set probe.topic to another name."
+	case partition == nil:
+		p.Reason = fmt.Sprintf("broker %d is the preferred leader of no partition of %s", b.ID, topic)
+		p.Action = creationAction(s.Probing.TopicErr, "ALTER", s.AddProbePartitionsCommand())
+		p.setCause("no partition", s.Probing.TopicErr)
+	case partition.Leader != b.ID:
+		p.Reason = fmt.Sprintf("broker %d does not lead its partition of %s", b.ID, topic)
+		p.Action = "Wait until the broker is in sync and elections are not paused. " +
+			"Then evenkeel needs ALTER on the cluster and Kafka 2.2, or the brokers need auto.leader.rebalance.enable."
+		p.setCause("not leader", s.Probing.ElectionErr)
+		// After a restart, the broker has to catch up, and Kafka looks for preferred leaders every five minutes.
+		p.tolerated = catchUpPeriod
+	default:
+		d.explainRecords(p, partition, cmp.Or(b.EndToEnd, &cluster.EndToEnd{}))
+	}
+}
+
+// creationAction returns what to do about partitions that evenkeel has not created.
+func creationAction(err error, permission, command string) string {
+	switch {
+	case command == "":
+		return "Start as many brokers as the topic needs for its replicas. Or delete it, so that it gets fewer."
+	case kafka.IsUnauthorized(err):
+		return "Grant " + permission + " on the topic, or run: " + command
+	default:
+		return "Run: " + command
+	}
+}
+
+// explainRecords sets why records do not come back from a partition that has the right leader.
+func (d *detector) explainRecords(p *finding, partition *cluster.Partition, records *cluster.EndToEnd) {
+	s := d.snapshot
+	topic := s.Probing.Topic
+	err := cmp.Or(records.Err, records.ReadErr)
+	p.setCause("no records", err)
+	switch {
+	case kafka.IsUnauthorized(err):
+		p.Reason = "a permission is missing"
+		p.Action = "Grant WRITE and READ on topic " + topic + "."
+	case kafka.LacksReplicas(err):
+		p.Reason = "too few replicas of " + topic + " are in sync"
+		p.Action = "Start or repair the brokers that have its replicas."
+		if slices.ContainsFunc(partition.MissingReplicas(), s.HasOnlyProbeReplicas) {
+			p.Action = "If brokers were removed, move its replicas: " + s.MoveProbeCommand()
+		} else if len(partition.MissingReplicas()) == 0 {
+			p.Action = "Lower its minimum: " + s.ConfigCommand(topic, "min.insync.replicas", 1)
+		}
+	case records.Err != nil:
+		p.Reason = "Kafka does not accept its records"
+		p.Action = "Check the error, and the settings of topic " + topic + "."
+	default:
+		p.Reason = "its records cannot be read back"
+		p.Action = "Check the error, and the log of the broker."
+	}
+}
