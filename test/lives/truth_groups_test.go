@@ -19,6 +19,7 @@ type groupTruth struct {
 	// wait is the age of its oldest unread message, and pastWaits contains the highest ages of those that were read.
 	wait      time.Duration
 	pastWaits []time.Duration
+	wasLate   bool
 	// lag is the number of unread messages, and caughtUp when that last fell.
 	lag      int64
 	caughtUp time.Time
@@ -43,7 +44,8 @@ func (t *truth) observeGroup(g *group) {
 	if g.Name == workerGroup {
 		if g.Members < workers {
 			f := t.demandAfter(statusTime, "workers are missing", 5*time.Minute, about("KafkaGroupMembersMissing", g.Name))
-			f.isHidden = t.isHidden(g.Name) || t.isWarmingUp(g.Name)
+			// The time for the status starts again when the group can be read again.
+			f.isHidden = t.isObstructed() || t.isWarmingUp(g.Name) || time.Since(known.hidden) < statusTime
 		}
 		return
 	}
@@ -166,7 +168,10 @@ func (t *truth) allowGroupAlerts(g *group, known *groupTruth) {
 		isNear := wait > p.Topic.Retention/3 || wait > 0 && time.Since(t.reconfigured) < settingsAge
 		t.allow(isNear, about("KafkaConsumerGroupWillLoseMessages", g.Name))
 	}
-	t.allow(isLate, lagging)
+	// A late group stays late when its topic is created again, until it commits there.
+	staysLate := known.wasLate && g.Speed == 0 && len(t.positions(g)) > len(t.committed(g))
+	known.wasLate = isLate || staysLate
+	t.allow(known.wasLate, lagging)
 	// A loss is reported for a quarter of an hour, and until the group is on time again.
 	isStillLate := isLate && !known.lost.IsZero()
 	t.allow(isStillLate || time.Since(known.lost) < 15*time.Minute, about("KafkaConsumerGroupLostMessages", g.Name))
