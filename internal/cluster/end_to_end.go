@@ -32,6 +32,8 @@ type Probing struct {
 	Unprobed []int32
 	// IsStarting is true while that is not known of all brokers.
 	IsStarting bool
+	// Leaving contains the brokers that have recently lost replicas, and so get no new ones of the probe.
+	Leaving []int32
 	// TopicErr is why the topic or partitions could not be created.
 	TopicErr error
 	// ElectionErr is why their preferred leaders could not be elected.

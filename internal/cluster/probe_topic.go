@@ -10,26 +10,37 @@ import (
 // maxProbeReplicas is the replication factor of the probe's topic, unless there are fewer brokers.
 const maxProbeReplicas = 3
 
-// ProbedBrokers returns the brokers that the probe is meant to check: those with replicas of other topics, or all if
-// there are no other topics. An empty broker serves no client, and may have been drained to remove it.
+// ProbedBrokers returns the brokers that the probe is meant to check: those with replicas of other topics. An empty
+// broker serves no client, and may have been drained to remove it. If there are no other topics, or some are hidden, a
+// broker counts unless the replicas of the probe were moved away from it.
 func (s *Snapshot) ProbedBrokers() (brokers []*Broker) {
-	hasTopics := slices.ContainsFunc(s.Brokers, func(b Broker) bool { return !b.Drained })
+	showsUse := !s.HiddenTopics && slices.ContainsFunc(s.Brokers, func(b Broker) bool { return !b.Drained })
+	hasPartitionForEach := s.ProbeTopic != nil && len(s.ProbeTopic.Partitions) >= len(s.RegisteredBrokers())
 	for i := range s.Brokers {
 		b := &s.Brokers[i]
-		isProbed := !b.Drained
-		if !hasTopics {
-			isProbed = !b.IsDown() && !s.hasLostProbePartition(b.ID)
+		switch {
+		case !b.Drained:
+		case showsUse, b.IsDown():
+			continue
+		case hasPartitionForEach && s.ProbeReplicas(b.ID) == 0:
+			continue
 		}
-		if isProbed {
-			brokers = append(brokers, b)
-		}
+		brokers = append(brokers, b)
 	}
 	return brokers
 }
 
-// hasLostProbePartition reports whether a broker has no partition of the probe, although there is one for each.
-func (s *Snapshot) hasLostProbePartition(id int32) bool {
-	return s.ProbeTopic != nil && len(s.ProbeTopic.Partitions) >= len(s.RegisteredBrokers()) && s.ProbePartition(id) == nil
+// ProbeReplicas returns how many replicas of the probe a broker has.
+func (s *Snapshot) ProbeReplicas(id int32) (n int) {
+	if s.ProbeTopic == nil {
+		return 0
+	}
+	for i := range s.ProbeTopic.Partitions {
+		if slices.Contains(s.ProbeTopic.Partitions[i].Replicas, id) {
+			n++
+		}
+	}
+	return n
 }
 
 // ProbePartition returns a partition of the probe whose preferred leader is a broker, or nil.
@@ -47,14 +58,14 @@ func (s *Snapshot) ProbePartition(id int32) *Partition {
 }
 
 // MissingProbePartitions returns the replicas of the partitions to add, so that each running broker of ProbedBrokers is
-// the preferred leader of one. It returns none while too few brokers run.
-func (s *Snapshot) MissingProbePartitions() (missing [][]int32) {
+// the preferred leader of one. It returns none while too few brokers run. Brokers that are leaving get no replica.
+func (s *Snapshot) MissingProbePartitions(leaving ...int32) (missing [][]int32) {
 	replicas := min(len(s.ProbedBrokers()), maxProbeReplicas)
 	// Kafka only adds partitions with the replication factor of the first one.
 	if s.ProbeTopic != nil && len(s.ProbeTopic.Partitions) > 0 {
 		replicas = len(s.ProbeTopic.Partitions[0].Replicas)
 	}
-	running := s.runningProbedBrokers()
+	running := slices.DeleteFunc(s.runningProbedBrokers(), func(b *Broker) bool { return slices.Contains(leaving, b.ID) })
 	if len(running) < replicas {
 		return nil
 	}
@@ -163,8 +174,5 @@ func (s *Snapshot) MoveProbeCommand() string {
 
 // HasOnlyProbeReplicas reports whether the replicas of the probe are all that is left on a broker.
 func (s *Snapshot) HasOnlyProbeReplicas(id int32) bool {
-	if s.ProbeTopic == nil || slices.Contains(s.ProbedBrokers(), s.Broker(id)) {
-		return false
-	}
-	return slices.ContainsFunc(s.ProbeTopic.Partitions, func(p Partition) bool { return slices.Contains(p.Replicas, id) })
+	return s.ProbeReplicas(id) > 0 && !slices.Contains(s.ProbedBrokers(), s.Broker(id))
 }

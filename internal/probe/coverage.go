@@ -26,10 +26,10 @@ type silence struct {
 // coverage returns which brokers are not probed, whatever the cause. It must be called once for each poll, with the
 // lock held.
 func (p *Prober) coverage(s *cluster.Snapshot) *cluster.Probing {
-	found := &cluster.Probing{Topic: p.opts.Config.Topic, TopicErr: p.topicErr, ElectionErr: p.electionErr}
+	found := &cluster.Probing{Topic: p.opts.Config.Topic, Leaving: p.leaving, TopicErr: p.topicErr, ElectionErr: p.electionErr}
 	silences := map[int32]silence{}
 	for _, b := range s.ProbedBrokers() {
-		if up, _ := b.Up(); !up {
+		if b.IsDown() || !b.Contact().Answered() {
 			continue
 		}
 		read := 0

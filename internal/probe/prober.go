@@ -36,10 +36,12 @@ type Prober struct {
 	session        *session // nil while nothing is written
 	topicChanged   time.Time
 	leadersElected time.Time
+	loads          map[int32]load
 
 	mu       sync.Mutex
 	brokers  map[int32]*broker
 	silences map[int32]silence
+	leaving  []int32
 	// topicErr and electionErr are why partitions, or their preferred leaders, are missing.
 	topicErr    error
 	electionErr error

@@ -24,7 +24,8 @@ var (
 
 // maintainTopic creates the topic, and adds partitions for new brokers.
 func (p *Prober) maintainTopic(ctx context.Context, s *cluster.Snapshot) {
-	missing := s.MissingProbePartitions()
+	leaving := p.findLeaving(s)
+	missing := s.MissingProbePartitions(leaving...)
 	if len(missing) > 0 && time.Since(p.topicChanged) < changePause {
 		return
 	}
@@ -36,6 +37,7 @@ func (p *Prober) maintainTopic(ctx context.Context, s *cluster.Snapshot) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.topicErr = err
+	p.leaving = leaving
 }
 
 func (p *Prober) addPartitions(ctx context.Context, s *cluster.Snapshot, missing [][]int32) (err error) {

@@ -33,6 +33,10 @@ func (d *detector) checkDisks() {
 		if b.LogDirs == nil && !d.snapshot.IsDecommissioned(b) {
 			d.unchecked.add(cluster.KindDisk.OfBroker(b.ID))
 		}
+		// If all replicas are offline, only the log directories show whether one has failed.
+		if summary := d.snapshot.Summary; b.LogDirs == nil && summary != nil && summary.Load(b.ID).ShuttingDown {
+			d.unchecked.add(cluster.KindLogDir.OfBroker(b.ID))
+		}
 		for _, disk := range cluster.Disks(b.LogDirs) {
 			if disk.Total > 0 {
 				d.checkSpace(b, disk)
@@ -80,6 +84,10 @@ func (d *detector) checkSpace(b *cluster.Broker, disk *cluster.Disk) {
 	isLowAgainSoon := percent(disk.LeastUsable) < threshold && percent(disk.Usable) < 2*threshold
 	if !isLow && !isLowAgainSoon && left >= diskResolvedTime {
 		return
+	}
+	// What grows too slowly to fill the disk is not the cause.
+	if left >= diskResolvedTime {
+		disk.Growing = nil
 	}
 	key := cluster.KindDisk.OfBroker(b.ID)
 	key.Item = disk.Path

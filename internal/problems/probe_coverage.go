@@ -32,7 +32,9 @@ func (d *detector) checkProbe() {
 		Text:    "The probe does not check " + brokers.brokers(),
 		Effects: []cluster.Effect{{Text: "evenkeel would not notice a disk that hangs"}},
 	}}
-	d.explainProbe(&p, s.Broker(unprobed[0]))
+	// A broker that is leaving must not excuse the others.
+	first := max(slices.IndexFunc(unprobed, func(id int32) bool { return !slices.Contains(s.Probing.Leaving, id) }), 0)
+	d.explainProbe(&p, s.Broker(unprobed[first]))
 	d.addFinding(p)
 }
 
@@ -42,6 +44,13 @@ func (d *detector) explainProbe(p *finding, b *cluster.Broker) {
 	topic := s.Probing.Topic
 	partition := s.ProbePartition(b.ID)
 	switch {
+	case !s.Registrations.OK():
+		p.Reason = "evenkeel cannot read which brokers are registered"
+		p.Action = "Grant DESCRIBE on the cluster, or repair the access to ZooKeeper."
+	case partition == nil && slices.Contains(s.Probing.Leaving, b.ID):
+		p.Reason = fmt.Sprintf("replicas are being moved away from broker %d, and it has lost its partition of %s", b.ID, topic)
+		p.Action = "Wait until the reassignment ends. If the broker still has replicas ten minutes later, it gets a new partition."
+		p.Severity = cluster.SeverityInfo
 	case s.ProbeTopic == nil:
 		p.Reason = "topic " + topic + " does not exist"
 		p.Action = creationAction(s.Probing.TopicErr, "CREATE", s.CreateProbeTopicCommand(topic))

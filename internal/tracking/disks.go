@@ -15,8 +15,16 @@ import (
 // large topic; see forecast. Its backstop looks at nothing but the free space; see fullSoon.
 type Disks struct {
 	saved SavedDisks
-	// retentions contains how long each large topic was kept at the last reading of each broker.
-	retentions map[int32]map[string]time.Duration
+	// known contains what the last reading of each broker knew besides the sizes. It is not saved.
+	known map[int32]map[contentKey]knownContent
+}
+
+// contentKey identifies a topic or the like on one of the disks of a broker.
+type contentKey struct{ path, name string }
+
+type knownContent struct {
+	log     TopicLog
+	batches batches
 }
 
 // SavedDisks are the sizes of the large topics on each disk, by broker, path of its first log directory, and topic.
@@ -33,7 +41,7 @@ const (
 
 // NewDisks returns disks with the sizes of an earlier process, which may be nil.
 func NewDisks(saved SavedDisks) *Disks {
-	d := &Disks{saved: SavedDisks{}, retentions: map[int32]map[string]time.Duration{}}
+	d := &Disks{saved: SavedDisks{}, known: map[int32]map[contentKey]knownContent{}}
 	maps.Copy(d.saved, saved)
 	return d
 }
@@ -44,15 +52,15 @@ func (d *Disks) Saved() SavedDisks { return maps.Clone(d.saved) }
 // Observe adds the sizes that were read from a broker, and predicts when its log directories will be full.
 func (d *Disks) Observe(broker int32, dirs []cluster.LogDir, now time.Time, log func(topic string) TopicLog) {
 	saved := map[string]map[string]logSizes{}
-	retentions := map[string]time.Duration{}
+	known := map[contentKey]knownContent{}
 	for _, disk := range cluster.Disks(dirs) {
 		r := diskReading{
-			disk:             &disk.LogDir,
-			now:              now,
-			before:           d.saved[broker][disk.Path],
-			sizes:            map[string]logSizes{},
-			retentionsBefore: d.retentions[broker],
-			retentions:       retentions,
+			disk:        &disk.LogDir,
+			now:         now,
+			before:      d.saved[broker][disk.Path],
+			sizes:       map[string]logSizes{},
+			knownBefore: d.known[broker],
+			known:       known,
 		}
 		r.addTopics(log)
 		r.addSpace()
@@ -69,7 +77,7 @@ func (d *Disks) Observe(broker int32, dirs []cluster.LogDir, now time.Time, log 
 		}
 	}
 	d.saved[broker] = saved
-	d.retentions[broker] = retentions
+	d.known[broker] = known
 }
 
 // Forget removes the sizes of the brokers that a snapshot lacks, or that were removed from the cluster.
@@ -81,7 +89,7 @@ func (d *Disks) Forget(s *cluster.Snapshot) {
 	for id := range d.saved {
 		if b := s.Broker(id); b == nil || s.IsDecommissioned(b) {
 			delete(d.saved, id)
-			delete(d.retentions, id)
+			delete(d.known, id)
 		}
 	}
 }
@@ -91,10 +99,10 @@ type diskReading struct {
 	disk *cluster.LogDir
 	now  time.Time
 
-	before           map[string]logSizes
-	sizes            map[string]logSizes
-	retentionsBefore map[string]time.Duration
-	retentions       map[string]time.Duration
+	before      map[string]logSizes
+	sizes       map[string]logSizes
+	knownBefore map[contentKey]knownContent
+	known       map[contentKey]knownContent
 	// missing is how much the broker has yet to copy from others.
 	missing int64
 }
@@ -105,7 +113,7 @@ func (r *diskReading) addTopics(log func(topic string) TopicLog) {
 	smallBytes := int64(0)
 	minSize := max(int64(minShare*float64(r.disk.Size())), 1)
 	for topic, logs := range r.disk.Logs {
-		l := log(topic)
+		l := log(topic).or(r.knownBefore[r.key(topic)].log)
 		r.missing += l.missing(logs)
 		if logs.Bytes >= minSize || r.wasLarge(topic, minSize) {
 			r.addLargeTopic(topic, l, minSize)
@@ -141,17 +149,17 @@ func (r *diskReading) addLargeTopic(topic string, l TopicLog, minSize int64) {
 		// The topic was small or absent at the last reading.
 		before = flatSizes(used.last().at, minSize)
 	}
-	kept := l.Settings.OnDisk().Time
-	keptBefore := r.retentionsBefore[topic]
-	r.retentions[topic] = cmp.Or(kept, keptBefore)
-	if keptBefore > 0 && kept > keptBefore && !l.keepsAll() {
+	keptBefore := r.knownBefore[r.key(topic)].log.Settings.OnDisk().Time
+	isRaised := keptBefore > 0 && l.Settings.OnDisk().Time > keptBefore
+	if isRaised && !l.keepsAll() && before.hasRisen(day) {
 		// Nothing is deleted until the oldest message reaches the new retention, as in a new topic of that age.
 		before = grownSizes(r.now, logs.Bytes, keptBefore)
 	}
-	if !l.IsAdded {
+	if !l.IsAdded || r.fillsDisk(before, logs, l) {
 		r.add(topic, before, logs, l)
 		return
 	}
+	r.known[r.key(topic)] = knownContent{log: l}
 	// A copy ends at a known size. Afterwards, it must not look like a growth of the topic.
 	sizes := before.with(r.now, logs.Bytes).recent(time.Hour, 1)
 	r.sizes[topic] = append(flatSizes(sizes[0].at.Add(-time.Hour), logs.Bytes+l.missing(logs)), sizes...)
@@ -161,9 +169,23 @@ func (r *diskReading) addLargeTopic(topic string, l TopicLog, minSize int64) {
 	}
 }
 
+// fillsDisk reports whether a topic was expected to fill the disk at the last reading.
+func (r *diskReading) fillsDisk(before logSizes, logs cluster.TopicLogs, l TopicLog) bool {
+	if len(before) == 0 {
+		return false
+	}
+	rate, lasts := before.forecast(l, logs.Replicas, false)
+	return rate*lasts.Seconds() > float64(r.disk.Usable)
+}
+
+func (r *diskReading) key(name string) contentKey { return contentKey{r.disk.Path, name} }
+
 func (r *diskReading) add(name string, before logSizes, logs cluster.TopicLogs, l TopicLog) {
-	r.sizes[name] = before.with(r.now, logs.Bytes)
-	rate, lasts := r.sizes[name].forecast(l, logs.Replicas)
+	sizes := before.with(r.now, logs.Bytes)
+	batches := r.knownBefore[r.key(name)].batches.with(sizes)
+	r.sizes[name] = sizes
+	r.known[r.key(name)] = knownContent{l, batches}
+	rate, lasts := sizes.forecast(l, logs.Replicas, batches.goOn(r.now))
 	if lasts > 0 {
 		r.disk.Growing = append(r.disk.Growing, cluster.GrowingTopic{Topic: name, Rate: rate, Until: r.now.Add(lasts)})
 	}

@@ -6,6 +6,9 @@ import (
 	"slices"
 	"testing"
 	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
 )
 
 const hour = time.Hour
@@ -14,6 +17,16 @@ const hour = time.Hour
 const changed = 12*day + 5*hour
 
 func weekly(rate schedule) simulatedLog { return simulatedLog{rate: rate, retention: week} }
+
+// hourly writes all between two readings.
+func hourly(gigabytes float64) schedule {
+	return func(at time.Duration) float64 {
+		if at%hour > 0 {
+			return 0
+		}
+		return gigabytes / readingInterval.Hours()
+	}
+}
 
 type logs = []simulatedLog
 
@@ -39,7 +52,11 @@ func TestDisksThatFit(t *testing.T) {
 		},
 		"traffic doubles":     {gigabytes: 185, logs: logs{weekly(constant(0.5).then(changed, constant(1)))}},
 		"retention is raised": {gigabytes: 85, logs: logs{{rate: constant(0.5), retention: 3 * day, raised: changed}}},
-		"tiered storage":      {gigabytes: 60, logs: logs{{rate: constant(2), retention: day, isTiered: true}}},
+		"retention of an idle topic is raised": {
+			gigabytes: 60,
+			logs:      logs{{rate: constant(1).then(changed-2*day, constant(0)), retention: 2 * day, stuck: changed - 2*day, raised: changed}},
+		},
+		"tiered storage": {gigabytes: 60, logs: logs{{rate: constant(2), retention: day, isTiered: true}}},
 		"compaction on the first day": {
 			gigabytes: 100, installed: 5 * day, days: 9,
 			logs: logs{{rate: constant(1.5), compacted: 30 * gigabyte}},
@@ -92,6 +109,7 @@ func TestDisksThatFill(t *testing.T) {
 		},
 		"first day of the cluster":       {simulatedDisk{gigabytes: 220, logs: logs{{rate: constant(30), retention: day}}}, 4 * hour},
 		"four directories on one volume": {simulatedDisk{gigabytes: 120, dirs: 4, logs: logs{half, {rate: constant(0.1)}}}, 2 * day},
+		"hourly batches":                 {simulatedDisk{gigabytes: 250, logs: logs{half, {rate: constant(0).then(changed, hourly(10))}}}, 6 * hour},
 		"minutes":                        {simulatedDisk{gigabytes: 150, logs: logs{half}, other: constant(0).then(changed, constant(250))}, 8 * time.Minute},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -176,4 +194,29 @@ func randomDisk(t *testing.T, random *rand.Rand) (d simulatedDisk, change string
 		d.installed = from
 	}
 	return d, change, from
+}
+
+// TestForecastOutlastsChanges checks that nothing but the disk itself ends a forecast.
+func TestForecastOutlastsChanges(t *testing.T) {
+	whole := TopicLog{Whole: true, Settings: cluster.TopicSettings{CleanupPolicy: "delete", RetentionTime: week}}
+	added := whole
+	added.IsAdded = true
+	copied := added
+	copied.CopiedSize = 900 * gigabyte
+	for name, logs := range map[string][2]TopicLog{
+		"the metadata is unknown":           {whole, {StartUnknown: true}},
+		"a replica is added":                {whole, added},
+		"the source of the copy is unknown": {copied, added},
+	} {
+		disks := NewDisks(nil)
+		for at := time.Duration(0); at < 12*hour; at += readingInterval {
+			bytes := int64(10 * at.Hours() * float64(gigabyte))
+			dirs := []cluster.LogDir{{Total: 250 * gigabyte, Usable: 250*gigabyte - bytes, Logs: map[string]cluster.TopicLogs{"t": {Replicas: 1, Bytes: bytes}}}}
+			disks.Observe(1, dirs, clustertest.T0.Add(at), func(string) TopicLog { return logs[at/(10*hour)] })
+			if at > 9*hour && dirs[0].Full.IsZero() {
+				t.Errorf("%s: no forecast after %s", name, at)
+				break
+			}
+		}
+	}
 }

@@ -1,6 +1,7 @@
 package tracking
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -11,12 +12,25 @@ import (
 // TopicLog is what matters of a topic on a broker besides its size.
 type TopicLog struct {
 	Settings cluster.TopicSettings
-	// Whole is true if the start offsets are 0.
-	Whole bool
+	// Whole is true if the start offsets are 0, and StartUnknown if none of them is known.
+	Whole        bool
+	StartUnknown bool
 	// CopiedSize is the average size of a replica on the other brokers, while one on this broker is out of sync.
 	CopiedSize int64
 	// IsAdded is true if a reassignment has added such a replica.
 	IsAdded bool
+}
+
+// or returns the log with what is unknown now taken from an earlier reading.
+func (l TopicLog) or(earlier TopicLog) TopicLog {
+	l.Settings = cmp.Or(l.Settings, earlier.Settings)
+	if l.StartUnknown {
+		l.Whole = earlier.Whole
+	}
+	if l.IsAdded {
+		l.CopiedSize = cmp.Or(l.CopiedSize, earlier.CopiedSize)
+	}
+	return l
 }
 
 // missing returns how much the broker has yet to copy.
@@ -41,10 +55,11 @@ const (
 	maxGrowthTime = 60 * day
 )
 
-// forecast returns by how many bytes a second a topic grows, and for how long that is expected to go on.
-func (s logSizes) forecast(l TopicLog, replicas int) (rate float64, lasts time.Duration) {
+// forecast returns by how many bytes a second a topic grows, and for how long that is expected to go on. A topic
+// that is written in batches grows although its size stands still.
+func (s logSizes) forecast(l TopicLog, replicas int, hasBatches bool) (rate float64, lasts time.Duration) {
 	last := s.last()
-	rate, start := s.growth(l.keepsAll())
+	rate, start := s.growth(l.keepsAll(), hasBatches)
 	if rate <= 0 {
 		return 0, 0
 	}
@@ -78,7 +93,7 @@ func (s logSizes) forecast(l TopicLog, replicas int) (rate float64, lasts time.D
 }
 
 // growth returns the bytes per second by which a topic grows beyond its daily waves, and a size from which it has.
-func (s logSizes) growth(keepsAll bool) (rate float64, start logSize) {
+func (s logSizes) growth(keepsAll, hasBatches bool) (rate float64, start logSize) {
 	last := s.last()
 	today, _ := s.largest(0, day)
 	yesterday, known := s.largest(day, 2*day)
@@ -86,7 +101,7 @@ func (s logSizes) growth(keepsAll bool) (rate float64, start logSize) {
 		if last.bytes < today.bytes && !keepsAll {
 			return 0, start
 		}
-		return s.paceSince(s[0]), s[0]
+		return s.paceSince(s[0], hasBatches), s[0]
 	}
 	// Most topics grow at some hours only, so the largest sizes of the days count.
 	daily := dailyPace(yesterday, today)
@@ -111,13 +126,16 @@ func (s logSizes) growth(keepsAll bool) (rate float64, start logSize) {
 	if last.at.Sub(s[i].at) > time.Hour && last.at.Sub(s[i+1].at) >= minGrowthTime {
 		i++
 	}
-	return s.paceSince(s[i]), s[i]
+	return s.paceSince(s[i], hasBatches), s[i]
 }
 
 // paceSince returns how fast a topic has grown since a size, if it still does.
-func (s logSizes) paceSince(start logSize) float64 {
+func (s logSizes) paceSince(start logSize, hasBatches bool) float64 {
 	if s.last().at.Sub(start.at) < minGrowthTime {
 		return 0
+	}
+	if hasBatches {
+		return pace(start, s.last())
 	}
 	return min(pace(start, s.last()), s.writePace())
 }
@@ -186,14 +204,15 @@ func TopicLogs(s *cluster.Snapshot, broker int32) func(topic string) TopicLog {
 	return func(topic string) TopicLog {
 		t := metadata.Topic(topic)
 		if t == nil {
-			return TopicLog{}
+			return TopicLog{StartUnknown: true}
 		}
-		l := TopicLog{Settings: t.Settings, Whole: true}
+		l := TopicLog{Settings: t.Settings, Whole: true, StartUnknown: true}
 		isCopied := false
 		for i := range t.Partitions {
 			p := &t.Partitions[i]
-			if !p.Start.Known() || p.Start.Int() > 0 {
-				l.Whole = false
+			if p.Start.Known() {
+				l.StartUnknown = false
+				l.Whole = l.Whole && p.Start.Int() == 0
 			}
 			if slices.Contains(p.MissingReplicas(), broker) {
 				isCopied = true

@@ -1,6 +1,7 @@
 package tracking
 
 import (
+	"cmp"
 	"encoding/json"
 	"slices"
 	"time"
@@ -132,4 +133,31 @@ func (s logSizes) writePace() float64 {
 		}
 	}
 	return pace(logSize{at: s[0].at.Add(largestTook)}, logSize{s.last().at, rise - largest})
+}
+
+// hasRisen reports whether the size has risen at some time of the last period.
+func (s logSizes) hasRisen(period time.Duration) bool {
+	return len(s) > 0 && !slices.IsSortedFunc(s.recent(period, 2), func(a, b logSize) int { return cmp.Compare(b.bytes, a.bytes) })
+}
+
+// batches are the last two times that a size jumped between two readings, and stood still before and after.
+type batches struct{ before, last time.Time }
+
+// with returns the batches after a new size.
+func (b batches) with(s logSizes) batches {
+	if len(s) < 4 {
+		return b
+	}
+	s = s[len(s)-4:]
+	around := max(s[1].bytes-s[0].bytes, s[3].bytes-s[2].bytes, s[3].bytes/2000)
+	if s[2].bytes-s[1].bytes <= 10*around {
+		return b
+	}
+	return batches{b.last, s[2].at}
+}
+
+// goOn reports whether another batch is expected: two came within a day, and the next one is not overdue.
+func (b batches) goOn(now time.Time) bool {
+	pause := b.last.Sub(b.before)
+	return !b.before.IsZero() && pause < day && now.Sub(b.last) < pause*3/2
 }
