@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -336,6 +337,32 @@ func TestParsePlacement(t *testing.T) {
 	} {
 		if got := parsePlacement(text); got != want {
 			t.Errorf("%s: got %+v, want %+v", text, got, want)
+		}
+	}
+}
+
+func TestRetentionOnDisk(t *testing.T) {
+	const year = 365 * 24 * time.Hour
+	for _, c := range []struct {
+		settings string
+		want     cluster.Retention
+	}{
+		{"remote.storage.enable=false local.retention.ms=60000", cluster.Retention{Key: "retention.ms", Time: year}},
+		{"remote.storage.enable=true local.retention.ms=60000 local.retention.bytes=9", cluster.Retention{Key: "local.retention.ms", Time: time.Minute, Bytes: 9}},
+		{"remote.storage.enable=true local.retention.ms=-2 local.retention.bytes=-2", cluster.Retention{Key: "local.retention.ms", Time: year}},
+		{"confluent.tier.enable=true confluent.tier.local.hotset.ms=60000", cluster.Retention{Key: "confluent.tier.local.hotset.ms", Time: time.Minute}},
+		{"cleanup.policy=compact", cluster.Retention{}},
+	} {
+		values := map[string]string{"cleanup.policy": "delete", "retention.ms": "31536000000", "retention.bytes": "-1"}
+		for setting := range strings.FieldsSeq(c.settings) {
+			key, value, _ := strings.Cut(setting, "=")
+			values[key] = value
+			if !slices.Contains(topicKeys, key) {
+				t.Errorf("%s is not requested", key)
+			}
+		}
+		if got := parseSettings(values).OnDisk(); got != c.want {
+			t.Errorf("%s: got %+v, want %+v", c.settings, got, c.want)
 		}
 	}
 }
