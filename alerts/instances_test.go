@@ -56,7 +56,7 @@ func TestTwoInstances(t *testing.T) {
 
 func fires(t *testing.T, alert string, at time.Time, samples []evaluate.Sample) bool {
 	t.Helper()
-	files, err := alerts.Evaluable(config.Alerts{})
+	files, err := alerts.ForEvaluator(config.Alerts{})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -30,6 +30,10 @@ func Table(overrides map[string]config.AlertOverride) (problems.Alerts, error) {
 		if !known {
 			continue
 		}
+		// Earlier releases had a threshold for this alert.
+		if name == absent {
+			o.Threshold = nil
+		}
 		if o.Threshold != nil && a.Unit == "" {
 			return nil, fmt.Errorf("alerts.overrides.%s: %w", name, errNoThreshold)
 		}

@@ -21,9 +21,12 @@ func CurrentName(alert string) string {
 	return cmp.Or(Replaced[alert], alert)
 }
 
-// Warnings returns a warning for each override of a replaced alert.
+// Warnings returns a warning for each override of a replaced alert or a former threshold.
 func Warnings(cfg config.Alerts) []error {
 	var warnings []error
+	if cfg.Overrides[absent].Threshold != nil {
+		warnings = append(warnings, fmt.Errorf("alerts.overrides.%s.threshold: has no effect any more; use for", absent))
+	}
 	for _, name := range slices.Sorted(maps.Keys(cfg.Overrides)) {
 		successor, ok := Replaced[name]
 		if !ok {

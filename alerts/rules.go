@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -38,8 +39,8 @@ const (
 // ForPrometheus returns the built-in rules for a Prometheus server, sorted by file name.
 func ForPrometheus(cfg config.Alerts) ([]File, error) { return build(cfg, true) }
 
-// Evaluable returns the built-in rules for evenkeel's own evaluator, sorted by file name.
-func Evaluable(cfg config.Alerts) ([]File, error) { return build(cfg, false) }
+// ForEvaluator returns the built-in rules for evenkeel's own evaluator, sorted by file name.
+func ForEvaluator(cfg config.Alerts) ([]File, error) { return build(cfg, false) }
 
 func build(cfg config.Alerts, forPrometheus bool) ([]File, error) {
 	omitted := absent // evenkeel cannot detect its own absence
@@ -145,6 +146,17 @@ func expression(a *problems.Alert) string {
 	}
 	start := fmt.Sprintf("kafka_problem_start_timestamp_seconds{alert=%q}", a.Name)
 	return fmt.Sprintf("%[1]s by (%[2]s) (%[3]s) <= max by (%[2]s) (timestamp(%[3]s)) - %.0[4]f%[5]s", earliest, by, start, a.After.Seconds(), refuted)
+}
+
+// delay matches the end of the comparison that expression makes.
+var delay = regexp.MustCompile(`(\(timestamp\(kafka_problem_start_timestamp_seconds\{alert="\w+"\}\)\)) - \d+`)
+
+// PendingExpr returns the expression of a built-in rule without its delay. It returns "" for other expressions.
+func PendingExpr(expr string) string {
+	if !delay.MatchString(expr) {
+		return ""
+	}
+	return delay.ReplaceAllString(expr, "$1")
 }
 
 // withClusterLabel adds the label cluster wherever an expression groups or matches by kafka_cluster. It is the

@@ -5,9 +5,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"net/http"
 	"path"
-	"strconv"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/evenkeel/evenkeel/exporter/api"
@@ -30,12 +32,12 @@ func (e *Exporter) serveRemoteCommand(w http.ResponseWriter, r *http.Request) {
 
 // serveCommand executes the command in the request's path.
 func (e *Exporter) serveCommand(w http.ResponseWriter, r *http.Request) {
-	watcher, err := e.watcherFromRequest(r)
+	command, err := commandFromRequest(r)
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusBadRequest)
 		return
 	}
-	command, err := commandFromRequest(r)
+	watcher, err := e.watcherFromRequest(r)
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusBadRequest)
 		return
@@ -57,31 +59,65 @@ func (e *Exporter) serveCommand(w http.ResponseWriter, r *http.Request) {
 	fmt.Fprintf(w, "cluster %s: %s\n", watcher.Config.Name, result)
 }
 
+// commandParameters contains the parameters of all commands.
+var commandParameters = []string{"broker", "by", "cluster", "for", "reason"}
+
+// checkParameters returns an error unless everything in a request is a known parameter.
+func checkParameters(r *http.Request) error {
+	const maxForm = 1 << 20
+	if err := r.ParseForm(); err != nil {
+		return fmt.Errorf("invalid parameters: %w", err)
+	}
+	err := r.ParseMultipartForm(maxForm)
+	if err != nil && !errors.Is(err, http.ErrNotMultipart) {
+		return fmt.Errorf("invalid form: %w", err)
+	}
+	// A form has been read by now, so any rest of the body is something else.
+	if n, _ := r.Body.Read(make([]byte, 1)); n > 0 && err != nil {
+		return errors.New("the body is not a form: put the parameters into the query, such as ?for=2h")
+	}
+	for _, name := range slices.Sorted(maps.Keys(r.Form)) {
+		if !slices.Contains(commandParameters, name) {
+			return fmt.Errorf("unknown parameter %.40q: use a query or a form with %s", name, strings.Join(commandParameters, ", "))
+		}
+		if len(slices.Compact(slices.Clone(r.Form[name]))) > 1 {
+			return fmt.Errorf("parameter %s has several values: send one request for each", name)
+		}
+	}
+	return nil
+}
+
 func commandFromRequest(r *http.Request) (c rebalance.Command, err error) {
+	if err := checkParameters(r); err != nil {
+		return c, err
+	}
 	user, _, _ := r.BasicAuth()
 	c = rebalance.Command{
 		Action: rebalance.Action(path.Base(r.URL.Path)),
 		By:     cmp.Or(user, r.FormValue("by")),
 		Reason: r.FormValue("reason"),
 	}
-	duration := r.FormValue("for")
-	if duration != "" {
-		c.For, err = time.ParseDuration(duration)
-		if err != nil || c.For < 0 {
-			return c, fmt.Errorf("invalid parameter for=%q: use a duration, such as for=4h", duration)
+	if r.Form.Has("for") {
+		c.For, err = config.ParseDuration(r.FormValue("for"))
+		if err != nil {
+			return c, fmt.Errorf("invalid parameter for=%q: %w", r.FormValue("for"), err)
 		}
 	}
-	if c.Action != rebalance.Exclude {
-		return c, nil
-	}
-	broker, err := strconv.ParseInt(r.FormValue("broker"), 10, 32)
+	broker, err := config.ParseInt(r.FormValue("broker"), 0)
+	c.Broker = int32(broker)
+	// The command line sends broker=0 and for=0s where they have no meaning.
 	switch {
-	case err != nil || broker < 0:
+	case c.Action == rebalance.Resume && c.For > 0:
+		return c, errors.New("resume has no parameter for: it ends a pause for good")
+	case c.Action != rebalance.Exclude && cmp.Or(r.FormValue("broker"), "0") != "0":
+		return c, fmt.Errorf("%s applies to all brokers: use exclude for a single one", c.Action)
+	case c.Action != rebalance.Exclude:
+		return c, nil
+	case err != nil:
 		return c, fmt.Errorf("invalid parameter broker=%q: use a broker ID, such as broker=3", r.FormValue("broker"))
-	case duration == "":
+	case !r.Form.Has("for"):
 		return c, errors.New("missing query parameter: for")
 	}
-	c.Broker = int32(broker)
 	return c, nil
 }
 

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"errors"
 	"net/http"
+	"net/http/httptest"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -66,13 +67,19 @@ func TestAdminActions(t *testing.T) {
 		{"exclude?broker=-1&for=1h", http.StatusBadRequest, "broker=3", func() bool { return len(status().Excluded) == 0 }},
 		{"exclude?broker=99999999999&for=1h", http.StatusBadRequest, "broker=3", func() bool { return len(status().Excluded) == 0 }},
 		{"exclude?broker=3", http.StatusBadRequest, "missing query parameter: for", func() bool { return len(status().Excluded) == 0 }},
-		{"pause?for=soon", http.StatusBadRequest, "for=4h", func() bool { return status().Paused == nil }},
+		{"pause?for=soon", http.StatusBadRequest, "must be a duration", func() bool { return status().Paused == nil }},
+		{"pause?duration=2h", http.StatusBadRequest, "unknown parameter", func() bool { return status().Paused == nil }},
+		{"pause?for=", http.StatusBadRequest, "must be a duration", func() bool { return status().Paused == nil }},
+		{"pause?for=1h&for=2h", http.StatusBadRequest, "several values", func() bool { return status().Paused == nil }},
+		{"pause?for=2h;reason=a", http.StatusBadRequest, "invalid parameters", func() bool { return status().Paused == nil }},
+		{"pause?broker=3", http.StatusBadRequest, "use exclude", func() bool { return status().Paused == nil }},
+		{"pause?for=1d&reason=a%0Ab", http.StatusOK, "paused until", func() bool { return !strings.Contains(status().Paused.String(), "\n") }},
 		{"pause?for=1h&reason=disk&by=ann", http.StatusOK, "elections paused until 2", func() bool {
 			p := status().Paused
 			return p.By == "ann" && p.Reason == "disk" && time.Until(p.Until) > 59*time.Minute
 		}},
-		{"exclude?broker=3&for=soon", http.StatusBadRequest, "for=4h", func() bool { return len(status().Excluded) == 0 }},
-		{"exclude?broker=3&for=-1h", http.StatusBadRequest, "for=4h", func() bool { return len(status().Excluded) == 0 }},
+		{"exclude?broker=3&for=soon", http.StatusBadRequest, "must be a duration", func() bool { return len(status().Excluded) == 0 }},
+		{"exclude?broker=3&for=-1h", http.StatusBadRequest, "must be a duration", func() bool { return len(status().Excluded) == 0 }},
 		{"exclude?broker=3&for=4h", http.StatusOK, "broker 3 excluded from elections until 2", func() bool { return len(status().Excluded) == 1 }},
 		{"exclude?broker=3&for=0s", http.StatusOK, "no longer excluded from elections", func() bool { return len(status().Excluded) == 0 }},
 	} {
@@ -178,5 +185,27 @@ func TestElectionsSurviveRestart(t *testing.T) {
 	}
 	if res, text := fetch(t, again, "GET", "/api/v1/elections?cluster=x"); res.StatusCode != http.StatusNotFound {
 		t.Errorf("unknown cluster: %d %s", res.StatusCode, text)
+	}
+}
+
+func TestBodiesOfCommands(t *testing.T) {
+	for _, c := range []struct {
+		contentType string
+		body        string
+		isValid     bool
+	}{
+		{"application/x-www-form-urlencoded", "for=2h", true},
+		{"multipart/form-data; boundary=b", "--b\r\nContent-Disposition: form-data; name=for\r\n\r\n2h\r\n--b--\r\n", true},
+		{"application/x-www-form-urlencoded", `{"for": "2h"}`, false},
+		{"application/json", `{"for": "2h"}`, false},
+		{"multipart/form-data; boundary=b", "for=2h", false},
+		{"", "for=2h", false},
+	} {
+		r := httptest.NewRequest(http.MethodPost, "/-/rebalance/pause", strings.NewReader(c.body))
+		r.Header.Set("Content-Type", c.contentType)
+		command, err := commandFromRequest(r)
+		if isUnderstood := command.For == 2*time.Hour; isUnderstood != c.isValid || (err == nil) != c.isValid {
+			t.Errorf("%+v: got %+v, %v", c, command, err)
+		}
 	}
 }

@@ -15,9 +15,11 @@ import (
 	"testing"
 	"time"
 
+	"github.com/evenkeel/evenkeel/collectors/poll"
 	"github.com/evenkeel/evenkeel/exporter/api"
 	"github.com/evenkeel/evenkeel/exporter/snapshottest"
 	"github.com/evenkeel/evenkeel/exporter/state"
+	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
 )
 
@@ -253,5 +255,27 @@ func TestStuckPollingIsUnhealthy(t *testing.T) {
 	}
 	if err := w.Healthy(time.Now().Add(100 * time.Hour)); err == nil {
 		t.Error("healthy although no poll has ended for 100 hours")
+	}
+}
+
+// TestBuiltInAlertsArePending checks an alert whose delay is in its expression.
+func TestBuiltInAlertsArePending(t *testing.T) {
+	e := newExporter(t, `{clusters: [{name: a, zookeeper: {servers: ["127.0.0.1:1"]}}], alerts: {evaluate: true}}`, Options{})
+	start := time.Now()
+	for _, step := range []struct {
+		after time.Duration
+		want  string
+	}{{time.Minute, "pending"}, {11 * time.Minute, "firing"}} {
+		s := snapshottest.Groups()
+		s.Cluster = "a"
+		s.Started = start.Add(step.after)
+		s.Finished = s.Started
+		alert := cluster.AlertState{Name: "KafkaBrokerDown", Subject: "1", Severity: "warning", Start: start, Active: true}
+		s.Problems = []cluster.Problem{{Key: cluster.BrokerKey(1), Alerts: []cluster.AlertState{alert}}}
+		e.watchers[0].Handle(poll.Result{Snapshot: s})
+		e.alerting.Wait()
+		if got, body := alertsOf(t, e, "?cluster=a"); strings.Join(got, " ") != "KafkaBrokerDown/a="+step.want {
+			t.Errorf("after %s: %s", step.after, body)
+		}
 	}
 }

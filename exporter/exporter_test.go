@@ -406,3 +406,11 @@ func TestKnownBrokersSurviveRestart(t *testing.T) {
 		t.Errorf("known brokers of b: %+v", got)
 	}
 }
+
+func TestAcceptsGzip(t *testing.T) {
+	for header, want := range map[string]bool{"gzip": true, "br, GZIP; q=0.5": true, "gzip;q=0": false, "gzip; q=0.0, br": false, "": false} {
+		if got := acceptsGzip(&http.Request{Header: http.Header{"Accept-Encoding": {header}}}); got != want {
+			t.Errorf("%q: got %t", header, got)
+		}
+	}
+}

@@ -2,11 +2,14 @@ package exporter
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"io"
 	"maps"
+	"mime"
 	"net/http"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -57,7 +60,7 @@ func (e *Exporter) serveMetrics(w http.ResponseWriter, r *http.Request) {
 	var body io.Writer = w
 	scrapes := e.scrapes.Add(1)
 	defer e.scrapes.Add(-1)
-	if scrapes <= maxCompressed && strings.Contains(r.Header.Get("Accept-Encoding"), "gzip") {
+	if scrapes <= maxCompressed && acceptsGzip(r) {
 		h.Set("Content-Encoding", "gzip")
 		compressor := newCompressor(w)
 		defer compressor.Close()
@@ -145,4 +148,16 @@ func untype(counter *dto.MetricFamily) {
 	for _, m := range counter.Metric {
 		m.Untyped = &dto.Untyped{Value: m.Counter.Value}
 	}
+}
+
+// acceptsGzip reports whether a request names gzip with a quality above 0.
+func acceptsGzip(r *http.Request) bool {
+	for encoding := range strings.SplitSeq(strings.Join(r.Header.Values("Accept-Encoding"), ","), ",") {
+		name, parameters, err := mime.ParseMediaType(encoding)
+		if err == nil && strings.TrimPrefix(name, "x-") == "gzip" {
+			quality, err := strconv.ParseFloat(cmp.Or(parameters["q"], "1"), 64)
+			return err == nil && quality > 0
+		}
+	}
+	return false
 }

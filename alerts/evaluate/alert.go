@@ -40,9 +40,11 @@ func (a *Alert) key() string { return a.Labels.String() }
 
 type ruleState struct {
 	RuleStatus
-	key           string            // identifies the rule across restarts and reloads
-	alerts        map[string]*Alert // by key
-	lastEvaluated time.Time         // zero if the rule was never evaluated
+	key    string            // identifies the rule across restarts and reloads
+	alerts map[string]*Alert // by key
+	// waiting contains the results of PendingExpr. They are only shown, and neither saved nor sent.
+	waiting       map[string]*Alert
+	lastEvaluated time.Time // zero if the rule was never evaluated
 }
 
 // resume continues the timers of the alerts after a gap without evaluations.

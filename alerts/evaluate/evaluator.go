@@ -134,7 +134,11 @@ func (e *Evaluator) evaluateRules(ctx context.Context, now time.Time, unavailabl
 			r.Frozen = true
 			continue
 		}
-		active, err := e.evaluate(ctx, r.Rule, now)
+		active, err := e.evaluate(ctx, r.Rule, r.Expr, now)
+		r.waiting = nil
+		if err == nil && r.PendingExpr != "" {
+			r.waiting, err = e.evaluate(ctx, r.Rule, r.PendingExpr, now)
+		}
 		if ctx.Err() != nil {
 			return changed // labels and annotations may contain errors of canceled queries
 		}
@@ -174,14 +178,14 @@ func (e *Evaluator) setError(r *ruleState, err error) {
 	r.Failed = err
 }
 
-// evaluate returns the alerts for the current results of a rule's expression, by key. Their
+// evaluate returns the alerts for the current results of one of a rule's expressions, by key. Their
 // states are not set.
-func (e *Evaluator) evaluate(ctx context.Context, r *Rule, now time.Time) (map[string]*Alert, error) {
+func (e *Evaluator) evaluate(ctx context.Context, r *Rule, expr string, now time.Time) (map[string]*Alert, error) {
 	// Most rules select problems that do not exist. A query would take longer than the poll.
 	if r.needsFirst && len(e.store.find(r.selectors[0])) == 0 {
 		return nil, nil
 	}
-	vector, err := e.query(ctx, r.Expr, now)
+	vector, err := e.query(ctx, expr, now)
 	if err != nil {
 		return nil, err
 	}
@@ -253,6 +257,15 @@ func (e *Evaluator) publish() {
 		s.rules = append(s.rules, r.RuleStatus)
 		for _, key := range slices.Sorted(maps.Keys(r.alerts)) {
 			s.alerts = append(s.alerts, AlertStatus{*r.alerts[key], r.RuleStatus})
+		}
+		for _, key := range slices.Sorted(maps.Keys(r.waiting)) {
+			if known := r.alerts[key]; known != nil && known.State != Resolved {
+				continue
+			}
+			a := *r.waiting[key]
+			a.State = Pending
+			a.ActiveAt = time.Unix(int64(a.Value), 0)
+			s.alerts = append(s.alerts, AlertStatus{a, r.RuleStatus})
 		}
 	}
 	s.series, s.samples = e.store.size()

@@ -1,12 +1,18 @@
 package alerting
 
 import (
+	"bytes"
+	"errors"
 	"fmt"
+	"log/slog"
 	"net/url"
-	"os"
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/prometheus/common/model"
+	"github.com/prometheus/prometheus/model/rulefmt"
+	"github.com/prometheus/prometheus/promql/parser"
 
 	"github.com/evenkeel/evenkeel/alerts"
 	"github.com/evenkeel/evenkeel/alerts/evaluate"
@@ -42,6 +48,11 @@ func NewPlan(cfg *config.Config) (*Plan, error) {
 	if err != nil {
 		return nil, err
 	}
+	for i, am := range cfg.Alerts.Alertmanagers {
+		if _, err := newClient(am); err != nil {
+			return nil, fmt.Errorf("alerts.alertmanagers[%d]: %w", i, err)
+		}
+	}
 	p := &Plan{
 		alertmanagers: cfg.Alerts.Alertmanagers,
 		environment:   evaluate.Environment{ExternalURL: *externalURL, ExternalLabels: cfg.Alerts.Labels},
@@ -75,17 +86,57 @@ func (p *Plan) addEvaluator(name string, rules []*evaluate.Rule, maxGap time.Dur
 // ruleFiles reads the user's own rules, or returns the built-in ones if there are none.
 func ruleFiles(cfg config.Alerts) ([]alerts.File, error) {
 	if len(cfg.RuleFiles) == 0 {
-		return alerts.Evaluable(cfg)
+		return alerts.ForEvaluator(cfg)
 	}
 	var files []alerts.File
+	count := 0
 	for _, name := range cfg.RuleFiles {
-		content, err := os.ReadFile(name)
+		content, err := config.ReadFile(name)
 		if err != nil {
 			return nil, fmt.Errorf("rule file: %w", err)
 		}
+		n, err := countRules(name, content)
+		if err != nil {
+			return nil, err
+		}
+		count += n
+		if count > maxRules {
+			return nil, fmt.Errorf("alerts.rule_files: with %s, there are more than the limit of %d rules", name, maxRules)
+		}
 		files = append(files, alerts.File{Name: name, Content: content})
 	}
+	if count == 0 {
+		return nil, errors.New("alerts.rule_files: the files have no rule, so no alert could fire; remove the key for the built-in rules")
+	}
 	return alerts.Override(files, cfg)
+}
+
+const maxRules = 5000
+
+// countRules checks a rule file as the user wrote it, so that errors have its lines.
+func countRules(name string, content []byte) (count int, err error) {
+	doc, err := config.ParseDocument(name, content)
+	if err != nil {
+		return 0, fmt.Errorf("rule file %w", err)
+	}
+	if doc == nil {
+		return 0, nil
+	}
+	var manifest struct{ Kind string }
+	if doc.Decode(&manifest) == nil && manifest.Kind != "" {
+		return 0, fmt.Errorf("rule file %s:%d: this is a manifest for Kubernetes; the file must have only what is below spec", name, doc.Line)
+	}
+	groups, errs := rulefmt.Parse(content, false, model.UTF8Validation, parser.NewParser(parser.Options{}), slog.New(slog.DiscardHandler))
+	if len(errs) > 0 {
+		return 0, fmt.Errorf("rule file %s: %w", name, errs[0])
+	}
+	for _, g := range groups.Groups {
+		count += len(g.Rules)
+	}
+	if doc.Line > 1 && groups.Groups == nil && bytes.Contains(content, []byte("\n---")) {
+		return 0, fmt.Errorf("rule file %s:%d: Prometheus reads only the first YAML document, which is empty; remove the --- above", name, doc.Line)
+	}
+	return count, nil
 }
 
 // parseRules returns the rules about clusters, and those about evenkeel's own process only.
@@ -96,6 +147,7 @@ func parseRules(files []alerts.File) (clusterRules, processRules []*evaluate.Rul
 			return nil, nil, err
 		}
 		for _, r := range rules {
+			r.PendingExpr = alerts.PendingExpr(r.Expr)
 			usesCluster, err := usesClusterMetric(r)
 			if err != nil {
 				return nil, nil, fmt.Errorf("rule file %s: %w", f.Name, err)

@@ -48,3 +48,21 @@ func TestPlanSeparatesProcessRules(t *testing.T) {
 		t.Errorf("%d rules for clusters, %d for the process, used metrics %v", len(clusterRules), len(processRules), p.used)
 	}
 }
+
+// TestMistypedRuleFiles checks that errors have the line of the user's file.
+func TestMistypedRuleFiles(t *testing.T) {
+	const rule = "  - {alert: A, expr: kafka_partitions > 1}\n"
+	for rules, says := range map[string]string{
+		rule + "- name: h\n  rule: []\n":                           "line 6",
+		rule + "  - {alert: B, expr: kafka_partitions, For: 5m}\n": "line 5",
+		"# A comment.\n\n  - {alert: A, expr: 'a >'}\n":            "6:",
+		rule + "---\ngroups: []\n":                                 "rules.yml:6",
+		rule + "kind: PrometheusRule\n":                            "rules.yml:1",
+		"":                                                         "no rule",
+		strings.Repeat(rule, maxRules+1):                           "limit",
+	} {
+		if _, err := planFor(t, rules); err == nil || !strings.Contains(err.Error(), says) {
+			t.Errorf("%.200s: got error %v, want one with %q", rules, err, says)
+		}
+	}
+}

@@ -1,7 +1,10 @@
 package alerting
 
 import (
+	"context"
 	"fmt"
+	"net/http"
+	"strings"
 
 	promconfig "github.com/prometheus/common/config"
 
@@ -15,7 +18,7 @@ import (
 func (m *Manager) newSenders(plan *Plan) ([]*notify.Sender, error) {
 	var senders []*notify.Sender
 	for i, am := range plan.alertmanagers {
-		client, err := promconfig.NewClientFromConfig(clientConfig(am), "alertmanager", promconfig.WithUserAgent("evenkeel"))
+		client, err := newClient(am)
 		if err != nil {
 			return nil, fmt.Errorf("alerts.alertmanagers[%d]: %w", i, err)
 		}
@@ -31,17 +34,29 @@ func (m *Manager) newSenders(plan *Plan) ([]*notify.Sender, error) {
 	return senders, nil
 }
 
-// clientConfig returns the HTTP client configuration for an Alertmanager. Changed files are
-// read again.
-func clientConfig(am config.Alertmanager) promconfig.HTTPClientConfig {
+// newClient returns the HTTP client for an Alertmanager. Changed files are read again.
+func newClient(am config.Alertmanager) (*http.Client, error) {
 	c := promconfig.HTTPClientConfig{}
 	if am.TLS.Enabled {
 		c.TLSConfig = am.TLS.ClientConfig()
 	}
-	if am.BasicAuth.Username != "" {
-		c.BasicAuth = &am.BasicAuth
+	if auth := am.BasicAuth; auth.Username != "" {
+		if auth.PasswordFile != "" {
+			auth.PasswordRef = auth.PasswordFile
+			auth.PasswordFile = ""
+		}
+		c.BasicAuth = &auth
 	}
-	return c
+	return promconfig.NewClientFromConfig(c, "alertmanager", promconfig.WithUserAgent("evenkeel"), promconfig.WithSecretManager(secretFiles{}))
+}
+
+// secretFiles reads the password of an Alertmanager like all others.
+type secretFiles struct{}
+
+// Fetch implements promconfig.SecretManager.
+func (secretFiles) Fetch(_ context.Context, file string) (string, error) {
+	password, err := security.ReadSecret("", file)
+	return strings.TrimSpace(password), err
 }
 
 // redactPassword returns a function that removes the password from a text.

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"html/template"
 	"net/http"
+	"net/url"
 	"regexp"
 	"slices"
 	"strconv"
@@ -42,21 +43,27 @@ func (h *Handler) runbook(w http.ResponseWriter, r *http.Request) {
 	l.Title = name
 	content := runbookContent{}
 	names := map[string]string{}
+	// The links are rendered as Markdown, so they only get values that evenkeel knows.
+	query := url.Values{}
 	if watcher := watch.Find(h.watchers(), r.URL.Query().Get("cluster")); watcher != nil {
 		l.Cluster = h.current(watcher, l.Now)
 		names = l.Cluster.placeholders()
+		query.Set("cluster", watcher.Config.Name)
 		for _, p := range l.Cluster.problemsOf(l.Title) {
 			if key := r.URL.Query().Get("problem"); key != "" && key != p.Key.String() {
 				continue
 			}
 			content.Problems = append(content.Problems, l.Cluster.problemCard(&p))
+			if r.URL.Query().Get("problem") != "" {
+				query.Set("problem", p.Key.String())
+			}
 			if len(content.Problems) == 1 {
 				addProblem(names, &p)
 			}
 		}
 	}
 	var buf bytes.Buffer
-	if err := markdown.Convert([]byte(fillIn(string(text), names, r.URL.RawQuery)), &buf); err != nil {
+	if err := markdown.Convert([]byte(fillIn(string(text), names, query.Encode())), &buf); err != nil {
 		http.Error(w, err.Error(), http.StatusInternalServerError)
 		return
 	}

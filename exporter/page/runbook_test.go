@@ -55,3 +55,14 @@ func TestReplacedRunbook(t *testing.T) {
 		t.Errorf("%d %s", w.Code, body)
 	}
 }
+
+func TestQueryIsNotRendered(t *testing.T) {
+	h := NewHandler(func() []*watch.Watcher { return nil }, nil, "")
+	r := httptest.NewRequest(http.MethodGet, "/runbooks/KafkaOfflinePartitions?cluster=a)`injected`&problem=injected&b=)`injected`", nil)
+	r.SetPathValue("name", "KafkaOfflinePartitions")
+	w := httptest.NewRecorder()
+	h.runbook(w, r)
+	if body := w.Body.String(); w.Code != http.StatusOK || strings.Contains(body, "injected") {
+		t.Errorf("%d %s", w.Code, body)
+	}
+}

@@ -39,6 +39,36 @@ type CheckOptions struct {
 type clusterReport struct {
 	api.Cluster
 	Groups groupsReport `json:"groups"`
+	// Elections is nil without a journal in the state file.
+	Elections *electionsReport `json:"rebalance,omitempty"`
+}
+
+// electionsReport sums up the journal of the last days.
+type electionsReport struct {
+	Days       int                               `json:"days"`
+	Runs       map[rebalance.Result]int          `json:"runs"`
+	Partitions map[rebalance.PartitionResult]int `json:"partitions"`
+	LastRun    time.Time                         `json:"last_run,omitzero"`
+}
+
+func newElectionsReport(runs []rebalance.Run, now time.Time) *electionsReport {
+	if len(runs) == 0 {
+		return nil
+	}
+	r := &electionsReport{Days: 30, Runs: map[rebalance.Result]int{}, Partitions: map[rebalance.PartitionResult]int{}}
+	for _, run := range runs {
+		if run.Ended.Before(now.AddDate(0, 0, -r.Days)) {
+			continue
+		}
+		if run.Ended.After(r.LastRun) {
+			r.LastRun = run.Ended
+		}
+		r.Runs[run.Result]++
+		for result, n := range run.Counts {
+			r.Partitions[result] += n
+		}
+	}
+	return r
 }
 
 // Check polls the clusters once, writes a report and returns the worst verdict.
@@ -78,7 +108,8 @@ func Check(ctx context.Context, cfg *config.Config, opts CheckOptions) (cluster.
 	reports := make([]clusterReport, 0, len(snapshots))
 	for _, s := range snapshots {
 		worst = worst.Worse(s.Verdict())
-		reports = append(reports, clusterReport{describe(s), newGroupsReport(s)})
+		elections := newElectionsReport(file.Cluster(s.Cluster).Rebalance.Runs, s.Finished)
+		reports = append(reports, clusterReport{describe(s), newGroupsReport(s), elections})
 	}
 	if opts.JSON {
 		return worst, writeJSON(opts.Out, map[string]any{"verdict": worst.String(), "clusters": reports})

@@ -156,3 +156,15 @@ func TestCheckReportsAlerts(t *testing.T) {
 		t.Errorf("%d alerts, want 2:\n%s", n, &out)
 	}
 }
+
+func TestElectionsReport(t *testing.T) {
+	now := time.Date(2026, 3, 1, 0, 0, 0, 0, time.UTC)
+	run := func(daysAgo int) rebalance.Run {
+		return rebalance.Run{Ended: now.AddDate(0, 0, -daysAgo), Result: "success", Counts: map[rebalance.PartitionResult]int{rebalance.Restored: 3}}
+	}
+	got, err := json.Marshal(newElectionsReport([]rebalance.Run{run(0), run(29), run(31)}, now))
+	const want = `{"days":30,"runs":{"success":2},"partitions":{"restored":6},"last_run":"2026-03-01T00:00:00Z"}`
+	if err != nil || string(got) != want {
+		t.Errorf("got %s, %v", got, err)
+	}
+}

@@ -38,20 +38,21 @@ const (
 const summary = "Monitors Kafka clusters and their ZooKeeper ensembles."
 
 type options struct {
-	cluster         []*clusterFlag
-	kafkaExporter   kafkaExporter
-	configFile      string
-	shard           string
-	web             *web.FlagConfig
-	enableLifecycle bool
-	check           report.CheckOptions
-	checkOutput     string
-	elect           electFlags
-	command         commandFlags
-	configCheckFile string
-	rulesCompat     string
-	rulesOutput     string
-	log             promslog.Config
+	cluster          []*clusterFlag
+	kafkaExporter    kafkaExporter
+	configFile       string
+	shard            string
+	web              *web.FlagConfig
+	enableLifecycle  bool
+	check            report.CheckOptions
+	checkOutput      string
+	elect            electFlags
+	command          commandFlags
+	configCheckFile  string
+	rulesCompat      string
+	rulesOutput      string
+	isRulesOutputSet bool
+	log              promslog.Config
 }
 
 // clusterFlag describes a single cluster. It cannot be combined with a configuration file.
@@ -121,27 +122,20 @@ func Run(args []string) int {
 // parse parses the arguments and returns the command.
 func (o *options) parse(args []string) (string, error) {
 	app := o.newApp()
-	return app.Parse(withBoolValues(app, args))
+	args, err := withBoolValues(app, args)
+	if err != nil {
+		return "", err
+	}
+	command, err := app.Parse(args)
+	// The variable EVENKEEL_OUTPUT is also the format of check.
+	if !o.isRulesOutputSet && isFormat(o.rulesOutput) {
+		o.rulesOutput = ""
+	}
+	return command, err
 }
 
-// withBoolValues replaces --NAME=true and --NAME=false, which charts and people write, by --NAME and
-// --no-NAME, which kingpin requires.
-func withBoolValues(app *kingpin.Application, args []string) []string {
-	isBool := make(map[string]bool)
-	for _, flag := range slices.Concat(app.Model().Flags, app.GetCommand("serve").Model().Flags) {
-		isBool[flag.Name] = flag.IsBoolFlag()
-	}
-	args = slices.Clone(args)
-	for i, arg := range args {
-		name, value, _ := strings.Cut(strings.TrimPrefix(arg, "--"), "=")
-		if isBool[name] && value == "true" {
-			args[i] = "--" + name
-		}
-		if isBool[name] && value == "false" {
-			args[i] = "--no-" + name
-		}
-	}
-	return args
+func isFormat(output string) bool {
+	return strings.EqualFold(output, "text") || strings.EqualFold(output, "json")
 }
 
 // isReport reports whether a command uses exit status 3 for unknown.
@@ -172,7 +166,7 @@ func (o *options) newApp() *kingpin.Application {
 	o.web = webflag.AddFlags(serve, ":9308")
 	o.kafkaExporter.addServer(serve)
 	serve.Flag("shard", "Shard i/n, with i from 0, if several instances share the groups and partition series of the same clusters.").StringVar(&o.shard)
-	serve.Flag("web.enable-lifecycle", "Enable POST /-/reload and /-/rebalance/..., which require authentication.").BoolVar(&o.enableLifecycle)
+	boolVar(serve.Flag("web.enable-lifecycle", "Enable POST /-/reload and /-/rebalance/..., which require authentication."), &o.enableLifecycle)
 
 	check := app.Command("check", "Poll the clusters once and print a report. Exit status: 0 healthy, 1 warning, 2 critical, 3 unknown.")
 	check.Flag("cluster", "Cluster to check (repeatable). Default: all.").StringsVar(&o.check.Clusters)
@@ -180,11 +174,11 @@ func (o *options) newApp() *kingpin.Application {
 	check.Flag(
 		"restart",
 		"Check whether the broker or KRaft controller with this ID can be restarted. Exit status: 0 yes, 2 no, 3 unknown.",
-	).PlaceHolder("BROKER").SetValue(brokerFlag{&o.check.Restart})
-	check.Flag(
+	).PlaceHolder("BROKER").SetValue(brokerFlag{"--restart", &o.check.Restart})
+	durationVar(check.Flag(
 		"wait",
 		"With --restart: wait up to this long, such as 30m, until the broker can be restarted and all others are running and in sync.",
-	).DurationVar(&o.check.Wait)
+	), &o.check.Wait)
 
 	o.elect.add(app.Command("elect", "Elect preferred leaders now. Exit status: 0 done, 1 partly done, 2 blocked, 3 unknown."))
 
@@ -201,7 +195,7 @@ func (o *options) newApp() *kingpin.Application {
 		"compat",
 		"Print recording rules instead, which give evenkeel's metrics the names and labels of another exporter: "+strings.Join(alerts.Exporters(), ", ")+".",
 	).PlaceHolder("EXPORTER").HintOptions(alerts.Exporters()...).StringVar(&o.rulesCompat)
-	rules.Flag("output", "Directory for the rule files. It is created if it does not exist.").StringVar(&o.rulesOutput)
+	rules.Flag("output", "Directory for the rule files. It is created if it does not exist.").IsSetByUser(&o.isRulesOutputSet).StringVar(&o.rulesOutput)
 
 	app.Command("version", "Print the version.")
 	return app
@@ -230,11 +224,14 @@ func (o *options) addCommonFlags(app *kingpin.Application) {
 // defaultConfigFile is where the packages install the configuration.
 const defaultConfigFile = "/etc/evenkeel/evenkeel.yml"
 
-// setConfigFile selects the file in EVENKEEL_CONFIG or the default file, if it exists, unless the
-// user has set --config.file or a flag for a single cluster. Environment variables for such flags only
-// count if there is no file.
+// setConfigFile selects the file in EVENKEEL_CONFIG or the default file, if it exists, unless the user has set
+// --config.file, or flags that describe a cluster with its address. Environment variables for such flags only count
+// if there is no file.
 func (o *options) setConfigFile() {
-	if o.configFile != "" || o.setClusterFlag() != "" {
+	if o.configFile != "" {
+		return
+	}
+	if o.setClusterFlag() != "" && o.hasAddress() {
 		return
 	}
 	o.configFile = cmp.Or(os.Getenv("EVENKEEL_CONFIG"), os.Getenv("EVENKEEL_CONFIG_FILE"))
@@ -254,13 +251,17 @@ func (o *options) setClusterFlag() string {
 	return ""
 }
 
+// hasAddress reports whether a flag or its environment variable names the servers of a cluster.
+func (o *options) hasAddress() bool {
+	return slices.ContainsFunc(slices.Concat(o.kafkaExporter.cluster, o.cluster), func(f *clusterFlag) bool {
+		return f.Text != "" && slices.Contains([]string{"kafka.brokers", "zookeeper.servers"}, f.Key)
+	})
+}
+
 // setDefaultBroker sets the default broker of kafka_exporter, on which manifests rely, if there is
 // no other address.
 func (o *options) setDefaultBroker() {
-	hasAddress := func(f *clusterFlag) bool {
-		return f.Text != "" && (f.Key == "kafka.brokers" || f.Key == "zookeeper.servers")
-	}
-	if o.configFile != "" || slices.ContainsFunc(slices.Concat(o.kafkaExporter.cluster, o.cluster), hasAddress) {
+	if o.configFile != "" || o.hasAddress() {
 		return
 	}
 	const broker = "kafka:9092"
@@ -294,7 +295,12 @@ func (o *options) configuration() (*config.Config, func() (*config.Config, error
 		return cfg, nil, err
 	}
 	if flag := o.setClusterFlag(); flag != "" {
-		return nil, nil, fmt.Errorf("%s cannot be combined with --config.file", flag)
+		return nil, nil, fmt.Errorf("%s cannot be combined with --config.file or the configuration file that is used, %s: set it there", flag, o.configFile)
+	}
+	for _, f := range slices.Concat(o.kafkaExporter.cluster, o.cluster) {
+		if f.Text != "" && f.Key != idle {
+			slog.Warn("The environment variable of a flag has no effect with a configuration file", "flag", "--"+f.Name, "file", o.configFile)
+		}
 	}
 	load := func() (*config.Config, error) {
 		cfg, err := config.Load(o.configFile)

@@ -4,12 +4,15 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
 	"log/slog"
+	"maps"
 	"net/http"
 	"os"
 	"os/signal"
 	"path/filepath"
-	"strconv"
+	"slices"
+	"strings"
 	"syscall"
 	"time"
 
@@ -19,11 +22,13 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/evenkeel/evenkeel/alerts"
+	"github.com/evenkeel/evenkeel/collectors/poll"
 	"github.com/evenkeel/evenkeel/exporter"
 	"github.com/evenkeel/evenkeel/exporter/alerting"
 	"github.com/evenkeel/evenkeel/exporter/report"
 	"github.com/evenkeel/evenkeel/exporter/state"
 	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/security"
 )
 
 const (
@@ -116,14 +121,14 @@ func shutdown(server *http.Server, log *slog.Logger) {
 }
 
 func runCheck(ctx context.Context, cfg *config.Config, o *options, log *slog.Logger) int {
-	if o.checkOutput != "text" && o.checkOutput != "json" {
+	if !isFormat(o.checkOutput) {
 		return fail(exitInvalidReport, fmt.Errorf("--output: invalid format %q, use text or json", o.checkOutput))
 	}
 	opts := o.check
 	if opts.Wait != 0 && opts.Restart == nil {
 		return fail(exitInvalidReport, errors.New("--wait requires --restart"))
 	}
-	opts.JSON = o.checkOutput == "json"
+	opts.JSON = strings.EqualFold(o.checkOutput, "json")
 	opts.Color = useColor(os.Stdout)
 	opts.Out = os.Stdout
 	opts.Logger = log
@@ -139,27 +144,6 @@ func runCheck(ctx context.Context, cfg *config.Config, o *options, log *slog.Log
 func useColor(out *os.File) bool {
 	info, err := out.Stat()
 	return err == nil && info.Mode()&os.ModeCharDevice != 0 && os.Getenv("NO_COLOR") == "" && os.Getenv("TERM") != "dumb"
-}
-
-// brokerFlag sets the ID of a broker, which is nil without the flag.
-type brokerFlag struct{ id **int32 }
-
-// String implements kingpin.Value.
-func (f brokerFlag) String() string {
-	if *f.id == nil {
-		return ""
-	}
-	return strconv.Itoa(int(**f.id))
-}
-
-// Set implements kingpin.Value.
-func (f brokerFlag) Set(text string) error {
-	n, err := strconv.ParseInt(text, 10, 32)
-	if err != nil || n < 0 {
-		return fmt.Errorf("invalid broker ID %q", text)
-	}
-	*f.id = new(int32(n))
-	return nil
 }
 
 // requireClientCert is the client_auth_type of a web server that authenticates its clients.
@@ -183,10 +167,39 @@ func (o *options) authenticates() (bool, error) {
 	return len(c.Users) > 0 || c.TLSConfig.ClientAuth == requireClientCert, nil
 }
 
+// checkStart does all that a start does without a network and without writing.
+func checkStart(cfg *config.Config) error {
+	quiet := slog.New(slog.DiscardHandler)
+	secrets := cfg.SecretFiles()
+	for _, key := range slices.Sorted(maps.Keys(secrets)) {
+		if _, err := security.ReadSecret("", secrets[key]); err != nil {
+			return fmt.Errorf("%s: %w", key, err)
+		}
+	}
+	for _, c := range cfg.Clusters {
+		reader, err := poll.NewReader(c, poll.Memory{}, quiet)
+		if err != nil {
+			return fmt.Errorf("cluster %s: %w", c.Name, err)
+		}
+		reader.Close()
+	}
+	if cfg.StateFile != "" {
+		if _, err := os.Stat(filepath.Dir(cfg.StateFile)); errors.Is(err, fs.ErrNotExist) {
+			slog.Warn("The directory of state_file does not exist: evenkeel does not start without it", "path", cfg.StateFile)
+		}
+		// The file may belong to the user of the service.
+		if _, err := state.Read(cfg.StateFile, quiet); err != nil && !errors.Is(err, fs.ErrPermission) {
+			return err
+		}
+	}
+	_, err := alerting.NewPlan(cfg)
+	return err
+}
+
 func runConfigCheck(file string) int {
 	cfg, err := config.Load(file)
 	if err == nil {
-		_, err = alerting.NewPlan(cfg) // reads the alerting rules
+		err = checkStart(cfg)
 	}
 	if err != nil {
 		return fail(exitInvalid, err)

@@ -35,7 +35,9 @@ func TestSetConfigFile(t *testing.T) {
 		{nil, "a.yml"},
 		{[]string{"check", "--cluster=prod"}, "a.yml"},
 		{[]string{"check", "--config.file=b.yml"}, "b.yml"},
-		{[]string{"--kafka.brokers=k1:9092"}, ""},
+		{[]string{"--kafka.brokers=k1:9092", "--poll.timeout=5s"}, ""},
+		{[]string{"--kafka.server=k1:9092"}, ""},
+		{[]string{"--rebalance.mode=dry_run"}, "a.yml"},
 	} {
 		o := parsed(t, c.args...)
 		o.setConfigFile()

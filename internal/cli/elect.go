@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/user"
 	"regexp"
+	"strings"
 
 	"github.com/alecthomas/kingpin/v2"
 
@@ -17,22 +18,38 @@ import (
 
 type electFlags struct {
 	report.ElectOptions
-	topic string
+	topic     string
+	overrides []string
 }
 
 func (f *electFlags) add(cmd *kingpin.CmdClause) {
 	cmd.Flag("cluster", "Cluster. Required if the configuration has several.").StringVar(&f.Cluster)
 	cmd.Flag("topic", "Only topics that match this regular expression, which is not anchored.").StringVar(&f.topic)
-	cmd.Flag("broker", "Only partitions whose preferred leader is the broker with this ID.").SetValue(brokerFlag{&f.Broker})
-	cmd.Flag("max", "Maximum number of partitions, 0 for no limit.").IntVar(&f.Max)
-	cmd.Flag("dry-run", "Only print the plan.").BoolVar(&f.DryRun)
-	cmd.Flag("yes", "Do not ask for confirmation.").BoolVar(&f.Yes)
-	cmd.Flag("force", "Elect all preferred leaders that are in sync, even if elections are paused or the cluster is unstable.").BoolVar(&f.Force)
-	cmd.Flag("override", "Replaced by --force.").Hidden().Action(func(*kingpin.ParseContext) error {
-		fmt.Fprintln(os.Stderr, "evenkeel: warning: --override is replaced by --force")
-		f.Force = true
-		return nil
-	}).Strings()
+	cmd.Flag("broker", "Only partitions whose preferred leader is the broker with this ID.").SetValue(brokerFlag{"--broker", &f.Broker})
+	countVar(cmd.Flag("max", "Maximum number of partitions, 0 for no limit."), &f.Max)
+	boolVar(cmd.Flag("dry-run", "Only print the plan."), &f.DryRun)
+	boolVar(cmd.Flag("yes", "Do not ask for confirmation."), &f.Yes)
+	boolVar(cmd.Flag("force", "Elect all preferred leaders that are in sync, even if elections are paused, the cluster is unstable, or they are excluded or have not settled."), &f.Force)
+	cmd.Flag("override", "Replaced by --force.").Hidden().StringsVar(&f.overrides)
+}
+
+// waived returns the rules that have replaced the names in --override.
+func (f *electFlags) waived() (w rebalance.Waivers, err error) {
+	for name := range strings.FieldsSeq(strings.ReplaceAll(strings.Join(f.overrides, " "), ",", " ")) {
+		switch name {
+		case "broker_left", "unsettled", "flapping":
+			w.Settling = true
+		case "brokers_down", "under_replicated":
+			w.Unstable = true
+		case "broker_excluded":
+			w.ExcludedBrokers = true
+		case "reassigning", "isr_not_whole", "slow":
+			slog.Warn("This name of --override has no effect any more", "name", name)
+		default:
+			return w, fmt.Errorf("--override: unknown name %q; see --force", name)
+		}
+	}
+	return w, nil
 }
 
 func (f *electFlags) options() (o report.ElectOptions, err error) {
@@ -43,10 +60,8 @@ func (f *electFlags) options() (o report.ElectOptions, err error) {
 			return o, fmt.Errorf("--topic: %w", err)
 		}
 	}
-	if o.Max < 0 {
-		return o, fmt.Errorf("--max: %d is negative", o.Max)
-	}
-	return o, nil
+	o.Waived, err = f.waived()
+	return o, err
 }
 
 func runElect(ctx context.Context, cfg *config.Config, o *options, log *slog.Logger) int {
@@ -77,12 +92,12 @@ func (f *commandFlags) add(app *kingpin.Application) {
 		return cmd
 	}
 	pause := add(rebalance.Pause, "Pause preferred-leader elections.")
-	pause.Flag("for", "Duration, such as 2h. Default: until evenkeel resume.").DurationVar(&f.For)
+	durationVar(pause.Flag("for", "Duration, such as 2h. Default: until evenkeel resume."), &f.For)
 	pause.Flag("reason", "Reason, for others.").StringVar(&f.Reason)
 	add(rebalance.Resume, "Resume preferred-leader elections.")
 	exclude := add(rebalance.Exclude, "Exclude a broker from preferred-leader elections.")
-	exclude.Arg("broker", "Broker ID.").Required().SetValue(brokerFlag{&f.broker})
-	exclude.Flag("for", "Duration, such as 4h; 0s ends the exclusion.").Required().DurationVar(&f.For)
+	exclude.Arg("broker", "Broker ID.").Required().SetValue(brokerFlag{"broker", &f.broker})
+	durationVar(exclude.Flag("for", "Duration, such as 4h; 0s ends the exclusion.").Required(), &f.For)
 	exclude.Flag("reason", "Reason, for others.").StringVar(&f.Reason)
 }
 
@@ -92,9 +107,6 @@ func runCommand(ctx context.Context, cfg *config.Config, f *commandFlags, action
 	command.By = currentUser()
 	if f.broker != nil {
 		command.Broker = *f.broker
-	}
-	if command.For < 0 {
-		return fail(exitInvalid, fmt.Errorf("--for: %s is negative", command.For))
 	}
 	result, err := report.Execute(ctx, cfg, f.cluster, command, log)
 	if err != nil {

@@ -5,6 +5,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/evenkeel/evenkeel/internal/rebalance"
 )
 
 func TestElectFlags(t *testing.T) {
@@ -17,8 +19,8 @@ func TestElectFlags(t *testing.T) {
 		t.Errorf("no flags: %+v, %v", o, err)
 	}
 	for says, bad := range map[string]string{
-		"--topic: ": "--topic=(",
-		"--max: ":   "--max=-1",
+		"--topic: ":    "--topic=(",
+		"--override: ": "--override=paused",
 	} {
 		if _, err := parsed(t, "elect", bad).elect.options(); err == nil || !strings.HasPrefix(err.Error(), says) {
 			t.Errorf("%s: got error %v, want one for %s", bad, err, says)
@@ -55,13 +57,15 @@ func TestAuthenticates(t *testing.T) {
 	}
 }
 
-func TestOverrideForces(t *testing.T) {
-	for _, args := range [][]string{
-		{"elect", "--override=unsettled,broker_left"},
-		{"elect", "--override", "slow", "--override", "flapping"},
+func TestOverrideWaivesOnlyWhatItNames(t *testing.T) {
+	for args, want := range map[string]rebalance.Waivers{
+		"--override=slow":                                    {},
+		"--override=unsettled,broker_left":                   {Settling: true},
+		"--override brokers_down --override broker_excluded": {Unstable: true, ExcludedBrokers: true},
 	} {
-		if !parsed(t, args...).elect.Force {
-			t.Errorf("evenkeel %v does not force the election", args)
+		o, err := parsed(t, strings.Fields("elect "+args)...).elect.options()
+		if err != nil || o.Force || o.Waived != want {
+			t.Errorf("%s: got %+v, %v", args, o, err)
 		}
 	}
 }

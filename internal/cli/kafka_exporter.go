@@ -10,8 +10,8 @@ import (
 	"net/http"
 	"os"
 	"slices"
+	"strconv"
 	"strings"
-	"time"
 
 	"github.com/alecthomas/kingpin/v2"
 	"github.com/prometheus/exporter-toolkit/web"
@@ -95,7 +95,8 @@ type kafkaExporter struct {
 func (k *kafkaExporter) addCluster(app *kingpin.Application) {
 	for _, flag := range kafkaExporterFlags {
 		f := &clusterFlag{Flag: config.Flag{Name: flag.name, Key: flag.key}}
-		app.Flag(flag.name, kafkaExporterHelp).Hidden().IsSetByUser(&f.set).SetValue(&flagText{&f.Text, flag.kind})
+		clause := app.Flag(flag.name, kafkaExporterHelp).Hidden().IsSetByUser(&f.set)
+		clause.SetValue(&flagText{clause, &f.Text, flag.kind})
 		k.cluster = append(k.cluster, f)
 	}
 }
@@ -110,8 +111,8 @@ func (k *kafkaExporter) flag(name string) *clusterFlag {
 func (k *kafkaExporter) addServer(serve *kingpin.CmdClause) {
 	flag := func(name string) *kingpin.FlagClause { return serve.Flag(name, kafkaExporterHelp).Hidden() }
 	flag("web.telemetry-path").Default("/metrics").StringVar(&k.metricsPath)
-	flag("server.tls.enabled").BoolVar(&k.serverTLS)
-	flag("server.tls.mutual-auth-enabled").BoolVar(&k.clientCerts)
+	boolVar(flag("server.tls.enabled"), &k.serverTLS)
+	boolVar(flag("server.tls.mutual-auth-enabled"), &k.clientCerts)
 	flag("server.tls.ca-file").StringVar(&k.serverFiles.ClientCAs)
 	flag("server.tls.cert-file").StringVar(&k.serverFiles.TLSCertPath)
 	flag("server.tls.key-file").StringVar(&k.serverFiles.TLSKeyPath)
@@ -123,6 +124,9 @@ func (k *kafkaExporter) translate() []config.Flag {
 		f := k.flag(name)
 		f.Text = cmp.Or(f.Text, os.Getenv(variable))
 	}
+	k.warnUnless("sasl.enabled", "sasl.username")
+	k.warnUnless("tls.enabled", "tls.ca-file", "tls.cert-file", "tls.server-name")
+	k.warnUnless("use.consumelag.zookeeper", "zookeeper.server")
 	if k.flag("sasl.enabled").Text != "true" {
 		k.clear("sasl.")
 	} else {
@@ -140,7 +144,7 @@ func (k *kafkaExporter) translate() []config.Flag {
 		k.clear("zookeeper.server")
 	}
 	// kafka_exporter reads offsets for each scrape, however rarely it refreshes metadata.
-	refresh, err := time.ParseDuration(k.flag("refresh.metadata").Text)
+	refresh, err := config.ParseDuration(k.flag("refresh.metadata").Text)
 	if err == nil && (refresh >= config.DefaultPollInterval || refresh == 0) {
 		k.clear("refresh.metadata")
 	}
@@ -159,10 +163,21 @@ func (k *kafkaExporter) translate() []config.Flag {
 	for label := range strings.SplitSeq(k.flag("kafka.labels").Text, ",") {
 		name, value, found := strings.Cut(label, "=")
 		if found {
-			flags = append(flags, config.Flag{Name: "kafka.labels", Key: "labels." + name, Text: value})
+			flags = append(flags, config.Flag{Name: "kafka.labels", Key: "labels." + strings.TrimSpace(name), Text: value})
+		} else if strings.TrimSpace(label) != "" {
+			slog.Warn("A label without a value is ignored, as by kafka_exporter", "flag", "--kafka.labels", "label", label)
 		}
 	}
 	return flags
+}
+
+// warnUnless warns about flags that have a value, although the one that switches them on is off.
+func (k *kafkaExporter) warnUnless(needed string, names ...string) {
+	for _, name := range names {
+		if k.flag(name).Text != "" && k.flag(needed).Text != "true" {
+			slog.Warn("Flag has no effect without another one", "flag", "--"+name, "needs", "--"+needed)
+		}
+	}
 }
 
 func isMissing(file string) bool {
@@ -245,6 +260,7 @@ const (
 
 // flagText is a kingpin.Value that keeps what was typed. The values of a list are joined by commas.
 type flagText struct {
+	flag *kingpin.FlagClause
 	text *string
 	kind flagKind
 }
@@ -254,6 +270,13 @@ func (f *flagText) String() string { return *f.text }
 
 // Set implements kingpin.Value.
 func (f *flagText) Set(text string) error {
+	if f.kind == boolFlag {
+		value, err := config.ParseBool(text)
+		if err != nil {
+			return valueError(f.flag.Model(), err)
+		}
+		text = strconv.FormatBool(value)
+	}
 	if f.kind == listFlag && *f.text != "" {
 		text = *f.text + "," + text
 	}

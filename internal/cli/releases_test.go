@@ -16,6 +16,7 @@ import (
 
 	"github.com/prometheus/prometheus/model/labels"
 
+	"github.com/evenkeel/evenkeel/alerts"
 	"github.com/evenkeel/evenkeel/exporter"
 	"github.com/evenkeel/evenkeel/exporter/api"
 	"github.com/evenkeel/evenkeel/exporter/state"
@@ -231,11 +232,12 @@ func (r release) checkStateFile(path string) {
 		r.Fatal(err)
 	}
 	var stored struct {
-		Clusters map[string]any `json:"clusters"`
+		Clusters map[string]struct{ Problems struct{ Problems []any } } `json:"clusters"`
 	}
 	if err := json.Unmarshal(r.read("state.json"), &stored); err != nil {
 		r.Fatal(err)
 	}
+	isOutage := func(p cluster.Problem) bool { return p.Key == cluster.BrokerKey(1) && !p.Since.IsZero() }
 	for name := range stored.Clusters {
 		c := file.Cluster(name)
 		problems := c.Problems.Problems
@@ -244,7 +246,7 @@ func (r release) checkStateFile(path string) {
 			r.Errorf("%s: brokers %+v", name, c.Brokers)
 		case len(c.Rebalance.Runs) != 1 || len(c.Rebalance.Runs[0].Partitions) != 1:
 			r.Errorf("%s: elections %+v", name, c.Rebalance.Runs)
-		case len(problems) != 1 || problems[0].Key != cluster.BrokerKey(1) || problems[0].Since.IsZero():
+		case !slices.ContainsFunc(problems, isOutage), len(problems) < len(stored.Clusters[name].Problems.Problems):
 			r.Errorf("%s: problems %+v", name, problems)
 		case len(c.Alerts) == 0:
 			r.Errorf("%s has no alerts", name)
@@ -252,5 +254,16 @@ func (r release) checkStateFile(path string) {
 	}
 	if len(stored.Clusters) == 0 || len(file.Cluster(state.Process).Alerts) == 0 {
 		r.Error("the state file of the release has no clusters, or no alerts on evenkeel")
+	}
+}
+
+// TestFormerThreshold checks that a threshold which an alert had in 11bad41 does not stop the start.
+func TestFormerThreshold(t *testing.T) {
+	cfg, err := config.Parse("f.yml", []byte("{clusters: [{name: c, kafka: {brokers: [k1:9092]}}], alerts: {overrides: {EvenkeelAbsent: {threshold: 300}}}}"))
+	if err == nil {
+		err = checkStart(cfg)
+	}
+	if err != nil || len(alerts.Warnings(cfg.Alerts)) != 1 {
+		t.Errorf("got error %v, want a warning", err)
 	}
 }

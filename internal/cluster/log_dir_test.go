@@ -39,3 +39,11 @@ func TestUnevenTopic(t *testing.T) {
 		t.Errorf("got %+v, want partition 4 as the largest", logs)
 	}
 }
+
+func TestSizeIsRounded(t *testing.T) {
+	for bytes, want := range map[int64]string{999.4e9: "999 GB", 999.9e9: "1 TB", 1500e12: "1.5 PB"} {
+		if got := cluster.Size(bytes); got != want {
+			t.Errorf("got %s, want %s", got, want)
+		}
+	}
+}

@@ -34,13 +34,14 @@ func Printable(name string) string {
 // Size returns a number of bytes with a unit, such as "1.5 GB".
 func Size(bytes int64) string {
 	size := float64(bytes)
-	for _, unit := range []string{"bytes", "kB", "MB", "GB"} {
-		if size < 1000 {
+	for _, unit := range []string{"bytes", "kB", "MB", "GB", "TB", "PB"} {
+		// Three digits round anything above this to 1000.
+		if size < 999.5 {
 			return fmt.Sprintf("%.3g %s", size, unit)
 		}
 		size /= 1000
 	}
-	return fmt.Sprintf("%.3g TB", size)
+	return fmt.Sprintf("%.3g EB", size)
 }
 
 // Duration returns a duration with its largest unit, such as "23 min".

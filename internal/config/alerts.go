@@ -1,6 +1,8 @@
 package config
 
 import (
+	"cmp"
+	"context"
 	"fmt"
 	"maps"
 	"net/url"
@@ -9,6 +11,7 @@ import (
 	"time"
 
 	promconfig "github.com/prometheus/common/config"
+	"github.com/prometheus/prometheus/template"
 )
 
 // Alerts describes the alerting rules, and whether evenkeel evaluates them itself.
@@ -52,7 +55,8 @@ func (a *Alerts) validate() error {
 		return err
 	}
 	for _, name := range slices.Sorted(maps.Keys(a.Overrides)) {
-		if err := validLabels(a.Overrides[name].Labels); err != nil {
+		o := a.Overrides[name]
+		if err := cmp.Or(validLabels(o.Labels), within("severity", validTemplate(o.Severity))); err != nil {
 			return within(joinPath("overrides", name), err)
 		}
 	}
@@ -73,8 +77,33 @@ func validLabels(labels map[string]string) error {
 		if !labelName.MatchString(name) || name == "alertname" {
 			return errorAt(joinPath("labels", name), "must be a label name other than alertname: letters, digits and _, not beginning with a digit")
 		}
+		if err := validTemplate(labels[name]); err != nil {
+			return within(joinPath("labels", name), err)
+		}
 	}
 	return nil
+}
+
+// validTemplate checks the value of a label as Prometheus does.
+func validTemplate(text string) error {
+	const variables = "{{$labels := 0}}{{$externalLabels := 0}}{{$externalURL := 0}}{{$value := 0}}"
+	if template.NewTemplateExpander(context.Background(), variables+text, "", nil, 0, nil, nil, nil).ParseTest() != nil {
+		return errorAt("", `has {{, so it must be a template such as {{ $labels.broker }}; write {{ "{{" }} for the braces themselves`)
+	}
+	return nil
+}
+
+// warnings returns the severities that are probably mistyped. They stay as they are, because routes may match them.
+func (a *Alerts) warnings() (warnings []error) {
+	for _, name := range slices.Sorted(maps.Keys(a.Overrides)) {
+		severity := a.Overrides[name].Severity
+		usual, known := canonical(severity, []string{"critical", "warning", "info", "none"})
+		if known && usual != severity {
+			warnings = append(warnings, errorAt(joinPath("alerts.overrides", name)+".severity",
+				"the label is sent as it is written, so routes for %q do not match it; write it in lower case", usual))
+		}
+	}
+	return warnings
 }
 
 func (m *Alertmanager) validate() error {

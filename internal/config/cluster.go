@@ -65,15 +65,21 @@ type Kafka struct {
 // Bytes is a number of bytes, written with a unit.
 type Bytes int64
 
-// UnmarshalText accepts numbers such as 500GB and 2TiB.
+// UnmarshalText accepts sizes such as 500GB, 500 GB, 2TiB and, as Kubernetes writes them, 500G and 500Gi.
 func (b *Bytes) UnmarshalText(text []byte) error {
-	n, err := units.ParseStrictBytes(string(text))
+	size := strings.TrimSpace(string(text))
+	if parts := sizeWithPrefix.FindStringSubmatch(size); parts != nil {
+		size = parts[1] + strings.ToUpper(parts[2]) + strings.ToLower(parts[3]) + "B"
+	}
+	n, err := units.ParseStrictBytes(size)
 	if err != nil || n <= 0 {
-		return errors.New("must be a size, such as 500GB or 2TiB")
+		return errors.New("must be a size with a unit, such as 500GB or 2TiB")
 	}
 	*b = Bytes(n)
 	return nil
 }
+
+var sizeWithPrefix = regexp.MustCompile(`(?i)^([0-9.]+) *([kmgtp])(i?)b?$`)
 
 // ZooKeeper describes how to connect to the servers of the ensemble.
 type ZooKeeper struct {

@@ -12,10 +12,10 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"net"
 	"net/netip"
 	"net/url"
-	"os"
 	"regexp"
 	"slices"
 	"strconv"
@@ -75,7 +75,7 @@ func Load(path string) (*Config, error) {
 }
 
 func readFile(path string) ([]byte, error) {
-	data, err := os.ReadFile(path)
+	data, err := ReadFile(path)
 	if errors.Is(err, fs.ErrPermission) {
 		err = fmt.Errorf("%w; run the command with sudo, or as a member of the group that may read the file", err)
 	}
@@ -112,7 +112,7 @@ func (s *source) config(root *yaml.Node, locate func(error) error) (*Config, err
 	if err := cfg.validate(); err != nil {
 		return nil, locate(err)
 	}
-	for _, warning := range cfg.limitPollIntervals() {
+	for _, warning := range slices.Concat(cfg.limitPollIntervals(), cfg.Alerts.warnings()) {
 		cfg.Warnings = append(cfg.Warnings, locate(warning))
 	}
 	return cfg, nil
@@ -148,6 +148,9 @@ func LoadAlerts(path string) (*Config, error) {
 	if err != nil {
 		return nil, s.locate(err)
 	}
+	for _, warning := range cfg.Alerts.warnings() {
+		cfg.Warnings = append(cfg.Warnings, s.locate(warning))
+	}
 	return cfg, nil
 }
 
@@ -175,7 +178,40 @@ func (c *Config) validate() error {
 	return cmp.Or(
 		within("alerts", c.Alerts.validate()),
 		validURL("web.external_url", c.Web.ExternalURL),
+		validStateFile(c.StateFile),
 	)
+}
+
+// validStateFile refuses values that would be taken as a path, but are not meant as one.
+func validStateFile(path string) error {
+	_, err := ParseBool(path)
+	switch {
+	case err == nil, strings.EqualFold(path, "none"):
+		return errorAt("state_file", `must be a path, or "" for no file; leave it out for the default`)
+	case strings.HasPrefix(path, "~"):
+		return errorAt("state_file", "only a shell replaces ~; write the whole path, or ${HOME}")
+	}
+	return nil
+}
+
+// SecretFiles returns the files with passwords, secrets and tokens, by their keys.
+func (c *Config) SecretFiles() map[string]string {
+	files := map[string]string{}
+	for i, cluster := range c.Clusters {
+		prefix := fmt.Sprintf("clusters[%d].", i)
+		files[prefix+"kafka.sasl.password_file"] = cluster.Kafka.SASL.PasswordFile
+		files[prefix+"kafka.sasl.oauth.client_secret_file"] = cluster.Kafka.SASL.OAuth.ClientSecretFile
+		files[prefix+"kafka.sasl.oauth.token_file"] = cluster.Kafka.SASL.OAuth.TokenFile
+		if z := cluster.ZooKeeper; z != nil {
+			files[prefix+"zookeeper.auth.password_file"] = z.Auth.PasswordFile
+			files[prefix+"zookeeper.sasl.password_file"] = z.SASL.PasswordFile
+		}
+	}
+	for i, m := range c.Alerts.Alertmanagers {
+		files[fmt.Sprintf("alerts.alertmanagers[%d].basic_auth.password_file", i)] = m.BasicAuth.PasswordFile
+	}
+	maps.DeleteFunc(files, func(_, file string) bool { return file == "" })
+	return files
 }
 
 // validURL accepts http and https URLs, and "".

@@ -397,12 +397,12 @@ func TestParseDuration(t *testing.T) {
 		"15s": 15 * time.Second, "1h30m": 90 * time.Minute, "1d": 24 * time.Hour, "1w": 7 * 24 * time.Hour, "500ms": 500 * time.Millisecond,
 		"1.5s": 1500 * time.Millisecond, "100us": 100 * time.Microsecond, "0": 0, "30": 30 * time.Second,
 	} {
-		if got, err := parseDuration(text); err != nil || got != want {
+		if got, err := ParseDuration(text); err != nil || got != want {
 			t.Errorf("%s: got %v, %v, want %v", text, got, err, want)
 		}
 	}
 	for _, text := range []string{"", "s", "15 s", "-1s", "NaN", "1e3s", "99999999h"} {
-		if got, err := parseDuration(text); err == nil {
+		if got, err := ParseDuration(text); err == nil {
 			t.Errorf("no error for %q, got %v", text, got)
 		}
 	}

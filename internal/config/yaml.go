@@ -1,7 +1,6 @@
 package config
 
 import (
-	"bytes"
 	"encoding"
 	"errors"
 	"fmt"
@@ -16,7 +15,7 @@ import (
 	"time"
 	"unicode"
 
-	"github.com/prometheus/common/model"
+	promconfig "github.com/prometheus/common/config"
 	"go.yaml.in/yaml/v3"
 )
 
@@ -29,44 +28,11 @@ type source struct {
 	lines    map[string]int // by path, such as clusters[0].kafka.brokers
 	warnings []error
 	warned   map[*yaml.Node]bool // deprecated keys
+	aliased  map[*yaml.Node]bool
 }
 
 func newSource(file string) *source {
-	return &source{file: file, lines: map[string]int{"": 1}, warned: map[*yaml.Node]bool{}}
-}
-
-// foreignText is text that editors, web pages and chats add, and that errors of the YAML library do not name.
-var foreignText = []struct {
-	pattern *regexp.Regexp
-	problem string
-}{
-	{regexp.MustCompile(`(?m)^ *\t\s*[^\s#]`), "the line is indented with a tab; YAML allows only blanks"},
-	{regexp.MustCompile("\u00a0"), "the line has a non-breaking space (U+00A0), as web pages do; replace it by a blank"},
-	{regexp.MustCompile("(?m)^ *```"), "the line belongs to a page in Markdown; remove it"},
-}
-
-func (s *source) parse(data []byte) (*yaml.Node, error) {
-	var doc yaml.Node
-	var content any
-	err := yaml.Unmarshal(data, &doc)
-	if err == nil {
-		err = doc.Decode(&content) // rejects keys that are given twice, and aliases that contain themselves
-	}
-	switch {
-	case err == nil && content != nil:
-		return doc.Content[0], nil
-	case err == nil:
-		err = errors.New("the file is empty; it must at least have the key clusters")
-	case strings.Contains(err.Error(), "unknown anchor"): // its name may be a password
-		err = errors.New("a value that begins with * refers to an anchor, and there is none of this name above; quote the value if it is no reference")
-	}
-	for _, b := range foreignText {
-		if at := b.pattern.FindIndex(data); at != nil {
-			line := 1 + bytes.Count(data[:at[0]], []byte("\n"))
-			return nil, fmt.Errorf("%s:%d: %s", s.file, line, b.problem)
-		}
-	}
-	return nil, fmt.Errorf("%s: %s", s.file, strings.Join(strings.Fields(err.Error()), " "))
+	return &source{file: file, lines: map[string]int{"": 1}, warned: map[*yaml.Node]bool{}, aliased: map[*yaml.Node]bool{}}
 }
 
 // resolveMerges replaces each merge key (<<) below a node by the keys that it adds.
@@ -153,6 +119,9 @@ func (s *source) expand(n *yaml.Node) error {
 //	list:"words"  list whose entries contain neither commas nor blanks
 //	choices:"a, b"  what the value may be, also in another case or with other separators
 func (s *source) read(n *yaml.Node, v reflect.Value, tag reflect.StructTag, path string) error {
+	if v.Type() == reflect.TypeFor[promconfig.Secret]() && n.Anchor != "" && !s.aliased[n] {
+		return errorAt(path, "YAML drops a word that begins with & as an anchor; put the value in quotes")
+	}
 	if isNull(n) {
 		return nil // keeps the default
 	}
@@ -228,6 +197,9 @@ func (s *source) readList(n *yaml.Node, v reflect.Value, tag reflect.StructTag, 
 	entries := n.Content
 	if hasWords {
 		entries = splitWords(n)
+	}
+	if v.Type() == reflect.TypeFor[[]Cluster]() && len(entries) > maxClusters {
+		return errorAt(path, "has more than the limit of %d clusters; divide them among several instances", maxClusters)
 	}
 	for i, entry := range entries {
 		path := fmt.Sprintf("%s[%d]", path, i)
@@ -323,28 +295,20 @@ func readScalar(text string, v reflect.Value, tag reflect.StructTag) (err error)
 		*to, err = parseExpression(text)
 		return err
 	case *time.Duration:
-		*to, err = parseDuration(text)
+		*to, err = ParseDuration(text)
 		if err == nil && *to < time.Duration(minimum) {
 			err = errors.New("must be longer than 0")
 		}
 		return err
 	case *bool:
-		value, ok := parseBool(text)
-		if !ok {
-			return errors.New("must be true or false")
-		}
-		*to = value == "true"
+		*to, err = ParseBool(text)
+		return err
 	case *int:
-		n, err := strconv.ParseInt(text, 10, 32)
-		if err != nil || int(n) < minimum {
-			return fmt.Errorf("must be a whole number, %d or more", minimum)
-		}
-		*to = int(n)
+		*to, err = ParseInt(text, minimum)
+		return err
 	case *float64:
-		number := yaml.Node{Kind: yaml.ScalarNode, Value: text}
-		if number.Decode(to) != nil {
-			return errors.New("must be a number")
-		}
+		*to, err = parseNumber(text)
+		return err
 	default:
 		choices := tag.Get("choices")
 		if choices != "" && text != v.String() { // the default is valid, also if it is ""
@@ -371,42 +335,19 @@ func parseExpression(text string) (*regexp.Regexp, error) {
 	return expression, err
 }
 
-// parseBool accepts the words of YAML 1.1.
-func parseBool(text string) (value string, ok bool) {
-	switch strings.ToLower(text) {
-	case "true", "yes", "on":
-		return "true", true
-	case "false", "no", "off":
-		return "false", true
-	}
-	return "", false
-}
-
 // canonical returns the choice that text means.
 func canonical(text string, choices []string) (choice string, ok bool) {
 	letters := strings.NewReplacer("-", "", "_", "", " ", "")
-	boolean, _ := parseBool(text)
+	boolean := ""
+	if value, err := ParseBool(text); err == nil {
+		boolean = strconv.FormatBool(value)
+	}
 	for _, choice := range choices {
 		if strings.EqualFold(letters.Replace(text), letters.Replace(choice)) || choice == boolean {
 			return choice, true
 		}
 	}
 	return "", false
-}
-
-// parseDuration accepts a number of seconds, what Prometheus accepts (1d), and what Go accepts (1.5s).
-func parseDuration(text string) (time.Duration, error) {
-	if seconds, err := strconv.ParseUint(text, 10, 31); err == nil {
-		return time.Duration(seconds) * time.Second, nil
-	}
-	if d, err := model.ParseDuration(text); err == nil {
-		return time.Duration(d), nil
-	}
-	d, err := time.ParseDuration(text)
-	if err != nil || d < 0 {
-		return 0, errors.New("must be a duration, such as 500ms, 15s, 10m, 1h30m or 1d")
-	}
-	return d, nil
 }
 
 var (

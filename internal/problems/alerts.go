@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
@@ -92,7 +93,7 @@ var severities = map[string]cluster.Severity{
 // problemSeverity returns the severity of a problem with this alert. If the user has given the alert a
 // severity of another name, that is the default one.
 func problemSeverity(s *cluster.AlertState) cluster.Severity {
-	if severity, ok := severities[s.Severity]; ok {
+	if severity, ok := severities[strings.ToLower(s.Severity)]; ok {
 		return severity
 	}
 	return cmp.Or(severities[alertTable[importance(s.Name)].Severity], cluster.SeverityWarning)

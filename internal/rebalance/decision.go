@@ -110,6 +110,23 @@ type Manual struct {
 	Max    int            `json:"max"`              // maximum number of partitions; 0 for no limit
 	// Force elects every preferred leader that is in sync, even if elections are paused.
 	Force bool `json:"force"`
+	// Waived is a part of what Force ignores.
+	Waived Waivers `json:"waived,omitzero"`
+}
+
+// Waivers are single rules that a manual election ignores.
+type Waivers struct {
+	Unstable        bool `json:"unstable"`
+	Settling        bool `json:"settling"`
+	ExcludedBrokers bool `json:"excluded_brokers"`
+}
+
+// waived returns the waivers of an election, which is nil if it is automatic.
+func (m *Manual) waived() Waivers {
+	if m == nil {
+		return Waivers{}
+	}
+	return m.Waived
 }
 
 func (m *Manual) matchesTopic(name string) bool {

@@ -60,8 +60,12 @@ func (r *Runner) Execute(ctx context.Context, c Command) (result string, err err
 	r.mu.Lock()
 	r.status.Paused = s.Paused
 	r.status.Excluded = s.Excluded
+	last := r.last
 	r.mu.Unlock()
 	signal(r.ordered)
+	if c.Action == Exclude && c.For > 0 && last != nil && last.Broker(c.Broker) == nil {
+		result += fmt.Sprintf("; warning: no broker %d is known in this cluster", c.Broker)
+	}
 	blocks := c.Action == Pause || c.Action == Exclude && c.For > 0
 	if blocks && r.opts.Store.Persistent != nil && !r.opts.Store.Persistent() {
 		result += "; a restart of evenkeel ends this, because there is neither ZooKeeper nor a state_file"

@@ -252,7 +252,7 @@ func (e *evaluation) unstable(*Candidate) (message string, until time.Time) {
 			unhealthy = append(unhealthy, id)
 		}
 	}
-	if len(unhealthy) <= max(1, brokers/50) {
+	if len(unhealthy) <= max(1, brokers/50) || e.p.Manual.waived().Unstable {
 		return "", until
 	}
 	slices.Sort(unhealthy)
@@ -314,10 +314,14 @@ func (e *evaluation) replicaUnavailable(c *Candidate) (message string, until tim
 }
 
 func (e *evaluation) excluded(c *Candidate) (string, time.Time) {
-	if x, ok := e.m.State.Excluded[c.Preferred]; ok && x.active(e.now) {
+	broker := c.Preferred
+	if e.p.Manual.waived().ExcludedBrokers {
+		broker = cluster.NoLeader
+	}
+	if x, ok := e.m.State.Excluded[broker]; ok && x.active(e.now) {
 		return fmt.Sprintf("broker %d is excluded %s", c.Preferred, x), x.Until
 	}
-	if e.p.Excludes(c.Topic, c.Preferred) {
+	if e.p.Excludes(c.Topic, broker) {
 		return "excluded by the configuration", time.Time{}
 	}
 	return "", time.Time{}
@@ -326,6 +330,9 @@ func (e *evaluation) excluded(c *Candidate) (string, time.Time) {
 // unsettled also makes internal topics wait for the other partitions of their broker, but only for
 // another settle time: a replica that leaves the ISR again and again must not block them.
 func (e *evaluation) unsettled(c *Candidate) (string, time.Time) {
+	if e.p.Manual.waived().Settling {
+		return "", time.Time{}
+	}
 	ready := e.m.Observer.readyFor(c)
 	settle := e.p.Settle
 	if isInternal(c.Topic) && e.settling[c.Preferred] {

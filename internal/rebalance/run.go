@@ -69,7 +69,7 @@ func (r *Runner) run(ctx context.Context, p Policy, d Decision) (*Run, error) {
 	w.result = Run{Cluster: r.opts.Cluster, Mode: string(config.ModeAuto), Started: time.Now(), Counts: map[PartitionResult]int{}}
 	if p.Manual != nil {
 		w.result.Mode = ModeManual
-		w.result.Forced = p.Manual.Force
+		w.result.Forced = p.Manual.Force || p.Manual.Waived != Waivers{}
 	}
 	// A batch is finished even if the process is being stopped.
 	finish := context.WithoutCancel(ctx)

@@ -57,10 +57,10 @@ func (o Order) String() string {
 		text = "until " + o.Until.UTC().Format(layout)
 	}
 	if o.By != "" {
-		text += " by " + o.By
+		text += " by " + cluster.Printable(o.By)
 	}
 	if o.Reason != "" {
-		text += ": " + o.Reason
+		text += ": " + cluster.Printable(o.Reason)
 	}
 	return text
 }

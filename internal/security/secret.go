@@ -1,6 +1,7 @@
 package security
 
 import (
+	"bytes"
 	"encoding/base64"
 	"encoding/hex"
 	"errors"
@@ -8,6 +9,7 @@ import (
 	"io"
 	"net/url"
 	"os"
+	"regexp"
 	"strconv"
 	"strings"
 
@@ -17,8 +19,10 @@ import (
 // maxSecret is the maximum size of a secret file in bytes.
 const maxSecret = 64 << 10
 
-// ReadSecret returns inline, or the content of file if it is set, without the final line
-// break. Errors name the file but do not contain its content.
+var blankLinesAtEnd = regexp.MustCompile(`[\r\n]\s*$`)
+
+// ReadSecret returns inline, or the content of file if it is set, without what editors add: a byte order mark,
+// and line breaks and blank lines at the end. Errors name the file but do not contain its content.
 func ReadSecret(inline promconfig.Secret, file string) (string, error) {
 	if file == "" {
 		return string(inline), nil
@@ -35,7 +39,10 @@ func ReadSecret(inline promconfig.Secret, file string) (string, error) {
 	if len(data) > maxSecret {
 		return "", fmt.Errorf("secret in %s: %w", file, errTooLarge)
 	}
-	text := strings.TrimSuffix(strings.TrimSuffix(string(data), "\n"), "\r")
+	if bytes.HasPrefix(data, []byte{0xff, 0xfe}) || bytes.HasPrefix(data, []byte{0xfe, 0xff}) {
+		return "", fmt.Errorf("secret in %s: the file is in UTF-16; save it as UTF-8", file)
+	}
+	text := blankLinesAtEnd.ReplaceAllString(strings.TrimPrefix(string(data), "\ufeff"), "")
 	if text == "" {
 		return "", fmt.Errorf("secret in %s: %w", file, errEmpty)
 	}

@@ -16,13 +16,14 @@ import (
 func TestReadSecret(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "secret")
 	for content, want := range map[string]string{
-		"hunter2":        "hunter2",
-		"hunter2\n":      "hunter2",
-		"hunter2\r\n":    "hunter2",
-		"hunter2\n\n":    "hunter2\n",
-		"hunter2 \t\n":   "hunter2 \t",
-		"two\nlines\n":   "two\nlines",
-		"hunter\u00e4\n": "hunter\u00e4",
+		"hunter2":          "hunter2",
+		"hunter2\n":        "hunter2",
+		"hunter2\r\n":      "hunter2",
+		"hunter2\n \r\n\n": "hunter2",
+		"\ufeffhunter2\n":  "hunter2",
+		"hunter2 \t\n":     "hunter2 \t",
+		"two\nlines\n":     "two\nlines",
+		"hunter\u00e4\n":   "hunter\u00e4",
 	} {
 		// Each content replaces the previous one.
 		if err := os.WriteFile(file, []byte(content), 0o600); err != nil {

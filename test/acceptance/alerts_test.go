@@ -154,7 +154,7 @@ state_file: %q
 		a.c.ZooKeeperConnect(),
 		username,
 		a.password,
-		strings.Join(hastenedRules(t, alerts.Evaluable), `", "`),
+		strings.Join(hastenedRules(t, alerts.ForEvaluator), `", "`),
 		a.ownAM.url,
 		filepath.Join(dir, "state.json")))
 	a.flags = []string{"--config.file=" + file}

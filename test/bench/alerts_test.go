@@ -32,7 +32,7 @@ func BenchmarkAlerts(b *testing.B) {
 func benchmarkAlerts(b *testing.B, s *cluster.Snapshot) {
 	var rules []*evaluate.Rule
 	read := map[string]bool{}
-	files, err := alerts.Evaluable(config.Alerts{})
+	files, err := alerts.ForEvaluator(config.Alerts{})
 	if err != nil {
 		b.Fatal(err)
 	}

@@ -19,7 +19,7 @@ import (
 
 // rules returns the built-in alerting rules.
 var rules = sync.OnceValues(func() (all []*evaluate.Rule, err error) {
-	files, err := alerts.Evaluable(config.Alerts{})
+	files, err := alerts.ForEvaluator(config.Alerts{})
 	if err != nil {
 		return nil, err
 	}

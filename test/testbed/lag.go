@@ -96,8 +96,14 @@ func (c *Cluster) toolProperties(properties map[string]string) (file string, err
 	return f.Name(), errors.Join(f.Close(), writeProperties(f.Name(), properties))
 }
 
-// Paste runs a command line that uses kafka-topics.sh, kafka-configs.sh or kafka-reassign-partitions.sh of the release.
-func (c *Cluster) Paste(ctx context.Context, line string) error {
+// ReassignmentTool returns the command that runs the release's kafka-reassign-partitions.sh, without its
+// arguments.
+func (c *Cluster) ReassignmentTool(ctx context.Context) ([]string, error) {
+	return c.toolCommand(ctx, c.toolClasses()["kafka-reassign-partitions.sh"])
+}
+
+// toolClasses returns the main classes of the release's scripts.
+func (c *Cluster) toolClasses() map[string]string {
 	mains := map[string]string{
 		"kafka-topics.sh":              "kafka.admin.TopicCommand",
 		"kafka-configs.sh":             "kafka.admin.ConfigCommand",
@@ -107,11 +113,16 @@ func (c *Cluster) Paste(ctx context.Context, line string) error {
 		mains["kafka-topics.sh"] = "org.apache.kafka.tools.TopicCommand"
 		mains["kafka-reassign-partitions.sh"] = "org.apache.kafka.tools.reassign.ReassignPartitionsCommand"
 	}
+	return mains
+}
+
+// Paste runs a command line that uses kafka-topics.sh, kafka-configs.sh or kafka-reassign-partitions.sh of the release.
+func (c *Cluster) Paste(ctx context.Context, line string) error {
 	dir, err := os.MkdirTemp(c.dir, "shell-")
 	if err != nil {
 		return err
 	}
-	for name, main := range mains {
+	for name, main := range c.toolClasses() {
 		argv, err := c.toolCommand(ctx, main)
 		if err != nil {
 			return err

@@ -1,0 +1,155 @@
+package config
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+
+	"go.yaml.in/yaml/v3"
+)
+
+// Limits of configuration files and rule files.
+const (
+	maxFileSize = 4 << 20
+	maxClusters = 1000
+	// maxKeys limits a mapping, because the YAML library compares each key with all others.
+	maxKeys = 2000
+)
+
+// ReadFile reads a configuration file or a rule file, unless it is too large.
+func ReadFile(path string) ([]byte, error) {
+	f, err := os.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	data, err := io.ReadAll(io.LimitReader(f, maxFileSize+1))
+	if len(data) > maxFileSize {
+		return nil, fmt.Errorf("%s is larger than the limit of %d MiB", path, maxFileSize>>20)
+	}
+	return data, err
+}
+
+// foreignText is text that editors, web pages and chats add, and that errors of the YAML library do not name.
+var foreignText = []struct {
+	pattern *regexp.Regexp
+	problem string
+}{
+	{regexp.MustCompile(`(?m)^ *\t\s*[^\s#]`), "the line is indented with a tab; YAML allows only blanks"},
+	{regexp.MustCompile("\u00a0"), "the line has a non-breaking space (U+00A0), as web pages do; replace it by a blank"},
+	{regexp.MustCompile("(?m)^ *```"), "the line belongs to a page in Markdown; remove it"},
+}
+
+// ParseDocument returns the only document of a YAML file, or nil if the file is empty. It refuses what YAML would read
+// in another way than people mean it. Errors start with the name of the file.
+func ParseDocument(name string, data []byte) (*yaml.Node, error) {
+	docs, err := parseDocuments(data)
+	switch {
+	case err != nil:
+		return nil, explainSyntax(name, data, err)
+	case len(docs) == 0:
+		return nil, nil
+	case len(docs) > 1:
+		return nil, fmt.Errorf("%s:%d: only one YAML document is read, and this is in a second one; remove the --- above", name, docs[1].Line)
+	}
+	if n, problem := findMisread(docs[0], strings.Split(string(data), "\n")); n != nil {
+		return nil, fmt.Errorf("%s:%d: %s", name, n.Line, problem)
+	}
+	// Decoding rejects keys that are given twice, and aliases that contain themselves.
+	if err := docs[0].Decode(new(any)); err != nil {
+		return nil, explainSyntax(name, data, err)
+	}
+	return docs[0], nil
+}
+
+// parseDocuments returns the documents that are not empty, and stops at the second one.
+func parseDocuments(data []byte) (docs []*yaml.Node, err error) {
+	decoder := yaml.NewDecoder(bytes.NewReader(data))
+	for len(docs) < 2 {
+		var doc yaml.Node
+		err := decoder.Decode(&doc)
+		if errors.Is(err, io.EOF) {
+			break
+		}
+		if err != nil {
+			return nil, err
+		}
+		if len(doc.Content) > 0 && !isNull(doc.Content[0]) {
+			docs = append(docs, doc.Content[0])
+		}
+	}
+	return docs, nil
+}
+
+// explainSyntax returns an error of the YAML library in one line, or its likely cause.
+func explainSyntax(name string, data []byte, err error) error {
+	for _, b := range foreignText {
+		if at := b.pattern.FindIndex(data); at != nil {
+			line := 1 + bytes.Count(data[:at[0]], []byte("\n"))
+			return fmt.Errorf("%s:%d: %s", name, line, b.problem)
+		}
+	}
+	// The name of the anchor may be a password.
+	if strings.Contains(err.Error(), "unknown anchor") {
+		err = errors.New("a value that begins with * refers to an anchor, and there is none of this name above; quote the value if it is no reference")
+	}
+	return fmt.Errorf("%s: %s", name, strings.Join(strings.Fields(err.Error()), " "))
+}
+
+// knownTags are those that do not change a value.
+var knownTags = []string{"!!str", "!!int", "!!float", "!!bool", "!!null", "!!map", "!!seq", "!!merge"}
+
+// findMisread returns the first node that does not mean what it looks like, or nil.
+func findMisread(n *yaml.Node, lines []string) (found *yaml.Node, problem string) {
+	isPlain := n.Kind == yaml.ScalarNode && n.Style == 0
+	switch {
+	case n.Style&yaml.TaggedStyle != 0 && !slices.Contains(knownTags, n.Tag), isPlain && hasEmptyTag(n, lines):
+		return n, "YAML drops a word that begins with ! as a tag; put the value in quotes"
+	case isPlain && strings.IndexAny(n.Value, "“”„‘’‚«»") == 0:
+		return n, `the value begins with a curly quote, as word processors write them; replace such quotes by "`
+	case n.Kind == yaml.MappingNode && len(n.Content) > 2*maxKeys:
+		return n, fmt.Sprintf("the mapping has more than the limit of %d keys", maxKeys)
+	}
+	for _, child := range n.Content {
+		if found, problem := findMisread(child, lines); found != nil {
+			return found, problem
+		}
+	}
+	return nil, ""
+}
+
+// hasEmptyTag reports whether a plain value follows the tag "!", which the node does not show.
+func hasEmptyTag(n *yaml.Node, lines []string) bool {
+	// A whole file in one line would take too long.
+	const maxLine = 1000
+	if n.Line > len(lines) || len(lines[n.Line-1]) > maxLine {
+		return false
+	}
+	line := []rune(lines[n.Line-1])
+	return n.Column <= len(line) && line[n.Column-1] == '!'
+}
+
+// findAliased adds the nodes that an alias refers to.
+func findAliased(n *yaml.Node, aliased map[*yaml.Node]bool) {
+	aliased[n.Alias] = true
+	for _, child := range n.Content {
+		findAliased(child, aliased)
+	}
+}
+
+func (s *source) parse(data []byte) (*yaml.Node, error) {
+	root, err := ParseDocument(s.file, data)
+	if err != nil {
+		return nil, err
+	}
+	if root == nil {
+		return nil, fmt.Errorf("%s: the file is empty; it must at least have the key clusters", s.file)
+	}
+	findAliased(root, s.aliased)
+	return root, nil
+}

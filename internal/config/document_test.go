@@ -1,0 +1,79 @@
+package config
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+// TestMisreadValues checks what YAML would drop or take literally. Each mistake is in the fourth line.
+func TestMisreadValues(t *testing.T) {
+	const login = "    kafka: {sasl: {mechanism: PLAIN, username: u, password: %s}}\n"
+	for _, line := range []string{
+		"--- {state_file: a}",
+		fmt.Sprintf(login, "!hunter2 2026"),
+		fmt.Sprintf(login, "&hunter2 2026"),
+		fmt.Sprintf(login, "“hunter2”"),
+		"alerts: {overrides: {ZooKeeperSlow: {threshold: .nan}}}",
+		"alerts: {labels: {team: '{{ oops'}}",
+		"alerts: {overrides: {ZooKeeperSlow: {labels: {team: '{{ oops }}'}}}}",
+		"state_file: false",
+		"state_file: ~/state.json",
+	} {
+		_, err := Parse("f.yml", []byte(minimal(line)))
+		if err == nil || !strings.HasPrefix(err.Error(), "f.yml:4: ") || strings.Contains(err.Error(), "hunter2") {
+			t.Errorf("%s: got error %v", line, err)
+		}
+	}
+}
+
+func TestValuesAsMeant(t *testing.T) {
+	cfg := parse(t, "---\n---\n"+minimal("alerts:\n  labels: {a: '{{ $labels.broker }}'}\n  overrides: {A: {threshold: 010, severity: Critical}}\n---\n"))
+	if got := *cfg.Alerts.Overrides["A"].Threshold; got != 10 {
+		t.Errorf("010 is %g", got)
+	}
+	if len(cfg.Warnings) != 1 || !strings.Contains(cfg.Warnings[0].Error(), ":8: alerts.overrides.A.severity") {
+		t.Errorf("got warnings %v, want one for the severity", cfg.Warnings)
+	}
+	for text, want := range map[string]Bytes{"500Gi": 500 << 30, "500 GB": 500e9, "500G": 500e9, "1.5tb": 1.5e12, "2 TiB": 2 << 40, "500": 0} {
+		var got Bytes
+		if err := got.UnmarshalText([]byte(text)); got != want {
+			t.Errorf("%s is %d, %v", text, got, err)
+		}
+	}
+}
+
+// TestPasswordsAreWholeOrRefused types passwords without quotes. A comment is the only thing that may end one.
+func TestPasswordsAreWholeOrRefused(t *testing.T) {
+	letters := []rune("ab1 !&*|>%@`:,-?[]{}~=“")
+	random := rand.New(rand.NewPCG(1, 0))
+	for range 3000 {
+		password := ""
+		for range 1 + random.IntN(5) {
+			password += string(letters[random.IntN(len(letters))])
+		}
+		cfg, err := Parse("f.yml", []byte(minimal("    kafka:\n      sasl:\n        mechanism: PLAIN\n        username: u\n        password: "+password+"\n")))
+		if err == nil && string(cfg.Clusters[0].Kafka.SASL.Password) != strings.TrimSpace(password) {
+			t.Errorf("%q is read as %q", password, string(cfg.Clusters[0].Kafka.SASL.Password))
+		}
+	}
+}
+
+func TestLimits(t *testing.T) {
+	var keys strings.Builder
+	for i := range maxKeys + 1 {
+		fmt.Fprintf(&keys, "k%d: 1\n", i)
+	}
+	file := filepath.Join(t.TempDir(), "f.yml")
+	for _, text := range []string{strings.Repeat("#", maxFileSize+1), "clusters:\n" + strings.Repeat("- {}\n", maxClusters+1), keys.String()} {
+		if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := Load(file); err == nil || !strings.Contains(err.Error(), "the limit of") {
+			t.Errorf("%.20s: got error %v", text, err)
+		}
+	}
+}
