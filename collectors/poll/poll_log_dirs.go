@@ -68,12 +68,12 @@ func (r *pollState) refreshLogDirs(ctx context.Context, nodes []kafka.Node) {
 	due = due[:min(turns, len(due))]
 	errs := concurrently(due, func(_ int, n kafka.Node) error {
 		dirs, err := r.reader.brokers.LogDirs(ctx, n)
-		if err != nil {
-			return err
+		// With an error, there may still be some directories.
+		if len(dirs) > 0 {
+			known[n.ID].dirs = dirs
+			known[n.ID].read = time.Now()
 		}
-		known[n.ID].dirs = dirs
-		known[n.ID].read = time.Now()
-		return nil
+		return err
 	})
 	for i, n := range due {
 		d := known[n.ID]
@@ -82,7 +82,7 @@ func (r *pollState) refreshLogDirs(ctx context.Context, nodes []kafka.Node) {
 			d.tried = time.Time{} // the next poll tries it again, but only once
 		}
 		d.err = errs[i]
-		if d.err != nil {
+		if d.read.Before(r.Started) {
 			continue
 		}
 		for j := range d.dirs {

@@ -68,3 +68,19 @@ func TestLogDirsAreReadAgain(t *testing.T) {
 		t.Errorf("got requests %q", calls)
 	}
 }
+
+// TestSomeLogDirsAreUnknown has a broker that can describe only one of its directories.
+func TestSomeLogDirsAreUnknown(t *testing.T) {
+	f := newFake()
+	f.identity.LogDirs = true
+	f.logDirs = map[int32][]cluster.LogDir{0: {{Path: "/data"}}, 1: {{Path: "/data"}}}
+	f.fail["log dirs 0"] = sarama.ErrUnknown
+	p := poller(t, f)
+	p.cfg.Kafka.LogDirCapacity = 2000
+	p.poll(t)
+	p.poll(t)
+	metricstest.WantSeries(t, metricsOf(t, p.cfg, p.poll(t)),
+		`evenkeel_collector_success{collector="disks"} 0`,
+		`kafka_broker_log_dir_usable_bytes{broker="0",log_dir="/data"} 2000`,
+	)
+}

@@ -2,6 +2,7 @@ package kafka
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -11,8 +12,8 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
-// LogDirs returns the log directories of the node with the sizes of the replicas in them, sorted by path. It leaves
-// out those that the broker cannot describe, such as volumes without a mount point.
+// LogDirs returns the log directories of the node with the sizes of the replicas in them, sorted by path. If the
+// broker cannot describe some, such as volumes without a mount point, it returns an error and the others.
 func (c *Client) LogDirs(ctx context.Context, n Node) ([]cluster.LogDir, error) {
 	to := c.to(n, versionRange{newest: 5})
 	response, err := kmsg.NewPtrDescribeLogDirsRequest().RequestWith(ctx, to)
@@ -30,6 +31,7 @@ func (c *Client) LogDirs(ctx context.Context, n Node) ([]cluster.LogDir, error) 
 		dir := cluster.LogDir{Path: d.Dir, Logs: make(map[string]cluster.TopicLogs, len(d.Topics))}
 		dir.Failed = sarama.KError(d.ErrorCode) == sarama.ErrKafkaStorageError
 		if d.ErrorCode != 0 && !dir.Failed {
+			err = to.wrap(fmt.Errorf("log directory %s: %w", d.Dir, sarama.KError(d.ErrorCode)))
 			continue
 		}
 		if d.TotalBytes > 0 { // -1 before Kafka 3.3
@@ -46,5 +48,5 @@ func (c *Client) LogDirs(ctx context.Context, n Node) ([]cluster.LogDir, error) 
 		dirs = append(dirs, dir)
 	}
 	slices.SortFunc(dirs, func(a, b cluster.LogDir) int { return strings.Compare(a.Path, b.Path) })
-	return dirs, nil
+	return dirs, err
 }

@@ -86,13 +86,13 @@ alerts: {evaluate: true, overrides: {KafkaDiskFilling: {for: 1m}}}
 	}
 }
 
-// TestOtherFileFillsDisk fills one of two disks within a quarter of an hour. The alert must fire before the log
+// TestOtherFileFillsDisk fills one of two disks within twelve minutes. The alert must fire before the log
 // directory fails, and the failure must be named although the broker has no replica elsewhere.
 func TestOtherFileFillsDisk(t *testing.T) {
 	t.Parallel()
 	const (
 		capacity = 200 << 20
-		seconds  = 15 * 60
+		seconds  = 12 * 60
 	)
 	ctx := t.Context()
 	c := testbed.StartT(t, testbed.Spec{Kafka: "3.9.2", OneJVM: true, LogDirs: 2, LogDirBytes: capacity})
@@ -108,7 +108,7 @@ func TestOtherFileFillsDisk(t *testing.T) {
 		s, err := p.scrape()
 		must(t, err)
 		for series, start := range s.values {
-			isAlert := strings.HasPrefix(series, `kafka_problem_start_timestamp_seconds{alert="KafkaDiskFilling",broker="0"`)
+			isAlert := strings.HasPrefix(series, "kafka_problem_start_timestamp_seconds{") && strings.Contains(series, "KafkaDiskFilling")
 			if isAlert && alerted.IsZero() && time.Since(time.Unix(int64(start), 0)) >= 3*time.Minute {
 				alerted = time.Now()
 				t.Log(p.problems())

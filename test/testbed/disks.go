@@ -13,8 +13,8 @@ import (
 // disk is one directory of a broker's log.dirs.
 type disk struct {
 	path string
-	// space is the root of the disk's own file system. It is nil if the disk shares the machine's.
-	space *os.File
+	// space is the root of the disk's own file system. It is empty if the disk shares the machine's.
+	space string
 }
 
 // failedSuffix is the suffix that FailDisk adds to a directory.
@@ -39,21 +39,23 @@ func (c *Cluster) newDisks(dir string) ([]disk, error) {
 // hasCustomDisks reports whether the spec uses other disks than the default data directory.
 func (s Spec) hasCustomDisks() bool { return s.LogDirs > 1 || s.LogDirBytes > 0 }
 
-// makeDisk creates the directory of a disk. A disk with a size is not mounted anywhere: this
-// program holds it open, brokers access it through /proc, and the kernel removes it when the
-// program ends.
+// makeDisk creates the directory of a disk. A disk with a size is mounted, because brokers only report the free space
+// of a volume with a mount point. If this program is killed, the mount stays.
 func (c *Cluster) makeDisk(d *disk) error {
 	if c.spec.LogDirBytes == 0 {
 		return os.Mkdir(d.path, 0o755)
 	}
-	space, err := newSpace(c.spec.LogDirBytes)
-	if err != nil {
-		return fmt.Errorf("a file system of %d bytes for %s (Spec.LogDirBytes needs Linux from 5.2 and root): %w", c.spec.LogDirBytes, d.path, err)
+	volume := d.path + ".volume"
+	if err := os.Mkdir(volume, 0o755); err != nil {
+		return err
 	}
-	d.space = space
-	c.cleanup(space.Close)
-	// The names must differ, because brokers compare the link targets.
-	target := filepath.Join(fmt.Sprintf("/proc/%d/fd/%d", os.Getpid(), space.Fd()), filepath.Base(d.path))
+	unmount, err := mountSpace(volume, c.spec.LogDirBytes)
+	if err != nil {
+		return fmt.Errorf("a file system of %d bytes for %s (Spec.LogDirBytes needs Linux and root): %w", c.spec.LogDirBytes, d.path, err)
+	}
+	d.space = volume
+	c.cleanup(unmount)
+	target := filepath.Join(volume, "logs")
 	return errors.Join(os.Mkdir(target, 0o755), os.Symlink(target, d.path))
 }
 
@@ -114,9 +116,7 @@ func (s *Server) FreeDisk(dir int) error {
 }
 
 // fillFile returns the path of the file that fills a disk. It is outside the log directory.
-func fillFile(space *os.File) string {
-	return fmt.Sprintf("/proc/self/fd/%d/filling", space.Fd())
-}
+func fillFile(space string) string { return filepath.Join(space, "filling") }
 
 // FailDisk makes a broker's disk fail, given its index in log.dirs: files cannot be opened,
 // created, or renamed, while open files still work. A broker with partitions on the disk detects

@@ -2,35 +2,25 @@ package testbed
 
 import (
 	"errors"
+	"fmt"
 	"os"
-	"strconv"
 
 	"golang.org/x/sys/unix"
 )
 
-// newSpace returns the root directory of a new in-memory file system, which exists until the file
-// is closed.
-func newSpace(bytes int64) (*os.File, error) {
-	fsfd, err := unix.Fsopen("tmpfs", unix.FSOPEN_CLOEXEC)
-	if err != nil {
-		return nil, os.NewSyscallError("fsopen", err)
+// mountSpace mounts an in-memory file system of a size.
+func mountSpace(dir string, bytes int64) (unmount func() error, err error) {
+	if err := unix.Mount("tmpfs", dir, "tmpfs", 0, fmt.Sprint("size=", bytes)); err != nil {
+		return nil, os.NewSyscallError("mount", err)
 	}
-	defer unix.Close(fsfd)
-	if err := unix.FsconfigSetString(fsfd, "size", strconv.FormatInt(bytes, 10)); err != nil {
-		return nil, os.NewSyscallError("fsconfig size", err)
-	}
-	if err := unix.FsconfigCreate(fsfd); err != nil {
-		return nil, os.NewSyscallError("fsconfig create", err)
-	}
-	fd, err := unix.Fsmount(fsfd, unix.FSMOUNT_CLOEXEC, 0)
-	if err != nil {
-		return nil, os.NewSyscallError("fsmount", err)
-	}
-	return os.NewFile(uintptr(fd), "tmpfs"), nil
+	return func() error { return os.NewSyscallError("umount", unix.Unmount(dir, unix.MNT_DETACH)) }, nil
 }
 
 // fill allocates all free space of a file system, including space freed meanwhile.
-func fill(space *os.File) error {
+func fill(space string) error {
+	if space == "" {
+		return errors.New("it has no size")
+	}
 	f, err := os.OpenFile(fillFile(space), os.O_CREATE|os.O_WRONLY, 0o600)
 	if err != nil {
 		return err

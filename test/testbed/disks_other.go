@@ -4,9 +4,8 @@ package testbed
 
 import (
 	"errors"
-	"os"
 )
 
-func newSpace(int64) (*os.File, error) { return nil, errors.ErrUnsupported }
+func mountSpace(string, int64) (func() error, error) { return nil, errors.ErrUnsupported }
 
-func fill(*os.File) error { return errors.ErrUnsupported }
+func fill(string) error { return errors.ErrUnsupported }
