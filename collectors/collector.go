@@ -12,15 +12,19 @@ import (
 type Collector struct {
 	Name    string
 	Help    string
-	sources []cluster.Source // the collector fails if one of these fails
+	Sources []cluster.Source // the collector fails if one of these fails
 	metrics []metric
 
-	// optionalSources add some series. Their errors are counted, but do not fail the
+	// OptionalSources add some series. Their errors are counted, but do not fail the
 	// collector.
-	optionalSources []cluster.Source
+	OptionalSources []cluster.Source
 	// applies reports whether the cluster has what the collector monitors; nil for always.
 	applies func(s *cluster.Snapshot) bool
 }
+
+// ErrNotWritten means that a partition was left out of an election in ZooKeeper, because it
+// does not exist or its topic is being deleted. Old controllers cannot handle such partitions.
+var ErrNotWritten = errors.New("partition does not exist or is being deleted")
 
 // All returns all collectors in the order of the exposition.
 func All() []*Collector {
@@ -73,14 +77,14 @@ func applying(s *cluster.Snapshot) []*Collector {
 
 // isRefused reports whether evenkeel has never been allowed to read a required source.
 func (c *Collector) isRefused(s *cluster.Snapshot) bool {
-	return slices.ContainsFunc(c.sources, func(source cluster.Source) bool {
+	return slices.ContainsFunc(c.Sources, func(source cluster.Source) bool {
 		return errors.Is(s.Outcomes[source].Err, cluster.ErrRefused)
 	})
 }
 
 // succeeded reports whether all required sources of the collector were read.
 func (c *Collector) succeeded(s *cluster.Snapshot) bool {
-	for _, source := range c.sources {
+	for _, source := range c.Sources {
 		if s.Outcomes[source].Err != nil {
 			return false
 		}

@@ -12,7 +12,7 @@ import (
 var brokersCollector = &Collector{
 	Name:    "brokers",
 	Help:    "State and load of every broker.",
-	sources: []cluster.Source{cluster.SourceRegistry, cluster.SourceProbes},
+	Sources: []cluster.Source{cluster.SourceRegistry, cluster.SourceProbes},
 	metrics: []metric{
 		single("kafka_cluster_reachable",
 			"Whether any broker answered in the last poll and accepts new connections. Absent if no address of a broker is known.",

@@ -8,8 +8,8 @@ import (
 var disksCollector = &Collector{
 	Name:            "disks",
 	Help:            "Log directories of the brokers, and sizes of topics. From Kafka 1.0. Absent if the user may not DESCRIBE the cluster.",
-	sources:         []cluster.Source{cluster.SourceLogDirs},
-	optionalSources: []cluster.Source{cluster.SourceConfigs},
+	Sources:         []cluster.Source{cluster.SourceLogDirs},
+	OptionalSources: []cluster.Source{cluster.SourceConfigs},
 	applies: func(s *cluster.Snapshot) bool {
 		_, read := s.Outcomes[cluster.SourceLogDirs]
 		return read

@@ -8,8 +8,8 @@ import (
 var isrCollector = &Collector{
 	Name:            "isr",
 	Help:            "Replication state of topics and partitions.",
-	sources:         []cluster.Source{cluster.SourceRegistry, cluster.SourcePartitions},
-	optionalSources: []cluster.Source{cluster.SourceConfigs},
+	Sources:         []cluster.Source{cluster.SourceRegistry, cluster.SourcePartitions},
+	OptionalSources: []cluster.Source{cluster.SourceConfigs},
 	metrics: []metric{
 		eachTopic.value("kafka_topic_partitions",
 			"Number of partitions of the topic.",

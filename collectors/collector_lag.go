@@ -12,7 +12,7 @@ import (
 var lagCollector = &Collector{
 	Name:    "lag",
 	Help:    "Partition offsets and consumer group lag.",
-	sources: []cluster.Source{cluster.SourcePartitions, cluster.SourceGroups, cluster.SourceOffsets},
+	Sources: []cluster.Source{cluster.SourcePartitions, cluster.SourceGroups, cluster.SourceOffsets},
 	metrics: []metric{
 		ofPartition("kafka_topic_partition_current_offset",
 			"End offset of the partition (high watermark).",

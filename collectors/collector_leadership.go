@@ -8,7 +8,7 @@ import (
 var leadershipCollector = &Collector{
 	Name:    "leadership",
 	Help:    "Partition leaders and leader imbalance.",
-	sources: []cluster.Source{cluster.SourceRegistry, cluster.SourcePartitions},
+	Sources: []cluster.Source{cluster.SourceRegistry, cluster.SourcePartitions},
 	metrics: []metric{
 		ofPartition("kafka_topic_partition_leader",
 			"Broker id of the partition's leader, -1 if it has none.",

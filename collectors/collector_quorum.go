@@ -11,7 +11,7 @@ var quorumRoles = []string{"leader", "follower", "observer"}
 var quorumCollector = &Collector{
 	Name:    "quorum",
 	Help:    "KRaft quorum, as reported by its leader. Absent if no controller answers or the user may not DESCRIBE the cluster.",
-	sources: []cluster.Source{cluster.SourceQuorum},
+	Sources: []cluster.Source{cluster.SourceQuorum},
 	applies: func(s *cluster.Snapshot) bool { return s.Mode == cluster.ModeKRaft },
 	metrics: []metric{
 		perNode("kafka_quorum_node_role",

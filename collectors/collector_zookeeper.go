@@ -8,7 +8,7 @@ import (
 var zookeeperCollector = &Collector{
 	Name:    "zookeeper",
 	Help:    "State of every ZooKeeper server and of the ensemble.",
-	sources: []cluster.Source{cluster.SourceEnsemble},
+	Sources: []cluster.Source{cluster.SourceEnsemble},
 	applies: func(s *cluster.Snapshot) bool { return s.Ensemble != nil },
 	metrics: append([]metric{
 		eachServer.value("zk_up",

@@ -180,7 +180,7 @@ func emitErrors(v *view, w *metrics.Writer, c *Collector) {
 		if reason == cluster.ReasonPanic {
 			count = v.exposition.panicked[c.Name]
 		}
-		for _, source := range slices.Concat(c.sources, c.optionalSources) {
+		for _, source := range slices.Concat(c.Sources, c.OptionalSources) {
 			count += v.History.Faults[cluster.FaultKey{Source: source, Reason: reason}]
 		}
 		w.Int(int64(count), c.Name, reason)
@@ -191,7 +191,7 @@ func emitErrors(v *view, w *metrics.Writer, c *Collector) {
 // last one.
 func (c *Collector) duration(s *cluster.Snapshot) (time.Duration, bool) {
 	var from, to time.Time
-	for _, source := range c.sources {
+	for _, source := range c.Sources {
 		o, ok := s.Outcomes[source]
 		if !ok || o.Started.IsZero() {
 			continue

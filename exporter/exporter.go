@@ -87,7 +87,7 @@ func New(cfg *config.Config, opts Options) (*Exporter, error) {
 	e := &Exporter{
 		opts:     opts,
 		log:      opts.Logger,
-		encoder:  metrics.NewEncoder(),
+		encoder:  watch.NewEncoder(),
 		registry: prometheus.NewRegistry(),
 		reloadSuccessful: prometheus.NewGauge(prometheus.GaugeOpts{
 			Name: "evenkeel_config_last_reload_successful",

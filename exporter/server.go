@@ -1,6 +1,7 @@
 package exporter
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"log/slog"
@@ -17,6 +18,7 @@ type Limits struct {
 	Request time.Duration // to read a request with its body
 	Idle    time.Duration // between two requests on a connection
 	Header  int           // bytes of a request's headers; net/http adds 4096
+	Open    int           // connections; 0 for what the memory allows
 	Body    int64         // bytes of a request's body
 
 	// A response may take the time Answer and one second for every Rate bytes, so that a
@@ -37,7 +39,7 @@ var DefaultLimits = Limits{
 
 // Server returns an HTTP server for Handler with the limits.
 func (e *Exporter) Server(l Limits) *http.Server {
-	open := &connections{max: memory.MaxConnections(), open: map[net.Conn]*connection{}}
+	open := &connections{max: cmp.Or(l.Open, memory.MaxConnections()), open: map[net.Conn]*connection{}}
 	checks := &passwordChecks{hosts: map[string]*hostChecks{}}
 	server := &http.Server{
 		Handler:           checks.after(open.handler(l.handler(e.Handler()))),

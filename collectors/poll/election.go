@@ -7,14 +7,11 @@ import (
 	"slices"
 	"time"
 
+	"github.com/evenkeel/evenkeel/collectors"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/kafka"
 	"github.com/evenkeel/evenkeel/internal/rebalance"
 )
-
-// errNotWritten means that a partition was left out of an election in ZooKeeper, because it
-// does not exist or its topic is being deleted. Old controllers cannot handle such partitions.
-var errNotWritten = errors.New("partition does not exist or is being deleted")
 
 // Reasons why no broker can hold an election.
 var (
@@ -28,7 +25,7 @@ var (
 // otherwise.
 //
 // It returns the result of each partition by topic: nil if the election was accepted,
-// [errNotWritten], or an error of [kafka.Client.ElectPreferred]. If an error is returned as
+// [collectors.ErrNotWritten], or an error of [kafka.Client.ElectPreferred]. If an error is returned as
 // well, some results are unknown. Only the leaders show whether an election took place. After
 // [kafka.ErrNotController], retry with a newer snapshot.
 //
@@ -155,7 +152,7 @@ func (p *Reader) electThroughController(b *cluster.Broker, id int32) (n kafka.No
 	}
 }
 
-// electionResults returns [errNotWritten] for partitions that were not written.
+// electionResults returns [collectors.ErrNotWritten] for partitions that were not written.
 func electionResults(requested, written map[string][]int32) map[string]map[int32]error {
 	results := make(map[string]map[int32]error, len(requested))
 	for topic, ids := range requested {
@@ -166,7 +163,7 @@ func electionResults(requested, written map[string][]int32) map[string]map[int32
 		for _, id := range ids {
 			results[topic][id] = nil
 			if !slices.Contains(written[topic], id) {
-				results[topic][id] = fmt.Errorf("elect the preferred leader of %q, partition %d: %w", topic, id, errNotWritten)
+				results[topic][id] = fmt.Errorf("elect the preferred leader of %q, partition %d: %w", topic, id, collectors.ErrNotWritten)
 			}
 		}
 	}

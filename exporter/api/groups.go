@@ -23,6 +23,8 @@ type Group struct {
 	ExpectedCatchUp time.Time            `json:"expected_catch_up,omitzero"` // when the lag will be 0
 	// Abandoned: nobody expects it to consume.
 	Abandoned bool `json:"abandoned,omitempty"`
+	// BetweenRuns is true for a group without members whose messages wait no longer than in its rhythm.
+	BetweenRuns bool `json:"between_runs,omitempty"`
 	// AbandonedTopics have commits, but the group was only seen to consume other topics.
 	AbandonedTopics []string `json:"abandoned_topics,omitempty"`
 	// Exemption says why the group does not alert, although it is behind.
@@ -80,6 +82,7 @@ func describeGroups(s *cluster.Snapshot) map[string]Group {
 			ExpectedLoss:    g.ExpectedLoss,
 			ExpectedCatchUp: g.ExpectedCatchUp,
 			Abandoned:       g.Abandoned,
+			BetweenRuns:     g.Members == 0 && g.UsualWait > 0 && g.LateSince.IsZero(),
 			AbandonedTopics: g.AbandonedTopics,
 			Exemption:       g.Exemption,
 			MemberErrors:    errorTexts(g.MemberErrors),

@@ -42,6 +42,9 @@ func Doubtful(odd cluster.Topic) *cluster.Snapshot {
 	return s
 }
 
+// AllTopics accepts every topic.
+func AllTopics(string) bool { return true }
+
 // Committed returns committed offsets of the topic t, from partition 0 on.
 func Committed(offsets ...int64) []cluster.GroupOffsets {
 	of := cluster.GroupOffsets{Topic: "t"}

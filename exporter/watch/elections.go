@@ -2,12 +2,11 @@ package watch
 
 import (
 	"context"
-	"fmt"
-	"os"
 	"strings"
 	"sync"
 
 	"github.com/evenkeel/evenkeel/collectors/poll"
+	"github.com/evenkeel/evenkeel/exporter/elections"
 	"github.com/evenkeel/evenkeel/exporter/state"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
@@ -91,7 +90,7 @@ func useLock(opts *rebalance.Options, reader *poll.Reader, path string, file Sta
 		opts.Store = file.newStore()
 		return nil
 	}
-	if lock := reader.ZooKeeperLock(path, processName()); lock != nil {
+	if lock := reader.ZooKeeperLock(path, elections.ProcessName()); lock != nil {
 		opts.Lock = lock
 		opts.Store = &rebalance.Store{Data: lock}
 		opts.CheckAccess = func(ctx context.Context, s *cluster.Snapshot) error {
@@ -102,7 +101,7 @@ func useLock(opts *rebalance.Options, reader *poll.Reader, path string, file Sta
 	store := &rebalance.Store{Save: file.Save}
 	group := kafka.GroupLockOptions{
 		Group:      strings.Trim(path, "/"),
-		Holder:     processName(),
+		Holder:     elections.ProcessName(),
 		Leads:      opts.Policy.Mode == config.ModeAuto,
 		Version:    -1,
 		Persistent: file.Persistent,
@@ -119,13 +118,4 @@ func useLock(opts *rebalance.Options, reader *poll.Reader, path string, file Sta
 	opts.Store = store
 	opts.CheckAccess = func(ctx context.Context, _ *cluster.Snapshot) error { return lock.CheckAccess(ctx) }
 	return lock
-}
-
-// processName identifies this process as the holder of a lock.
-func processName() string {
-	host, err := os.Hostname()
-	if err != nil {
-		host = "unknown host"
-	}
-	return fmt.Sprintf("%s pid %d", host, os.Getpid())
 }

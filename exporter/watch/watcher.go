@@ -118,6 +118,12 @@ func (w *Watcher) isActive() bool {
 	return status.Leader || status.Holder == ""
 }
 
+// Encoder encodes the snapshots of all watchers.
+type Encoder = metrics.Encoder
+
+// NewEncoder returns an encoder for any number of watchers.
+func NewEncoder() *Encoder { return metrics.NewEncoder() }
+
 // Find returns the watcher of a cluster, nil if there is none. Without a name it returns the only one.
 func Find(watchers []*Watcher, name string) *Watcher {
 	for _, w := range watchers {

@@ -53,8 +53,11 @@ func (c *Cluster) ZooKeeperProxy(i int) *Proxy {
 // BrokerZooKeeperProxies returns the proxies between a broker and the ZooKeeper servers, by server
 // index, or nil without Spec.ZooKeeperProxies. The caller owns the slice.
 func (c *Cluster) BrokerZooKeeperProxies(broker int) []*Proxy {
-	return slices.Clone(c.brokers[broker].zkProxies)
+	return c.brokers[broker].ZooKeeperProxies()
 }
+
+// ZooKeeperProxies returns the proxies between a broker and the ZooKeeper servers. The caller owns the slice.
+func (s *Server) ZooKeeperProxies() []*Proxy { return slices.Clone(s.zkProxies) }
 
 // ProxiedZooKeeperConnect returns ZooKeeperConnect with the addresses of the clients' proxies.
 // Without Spec.ZooKeeperProxies it equals ZooKeeperConnect.
