@@ -53,7 +53,7 @@ func Table(overrides map[string]config.AlertOverride) (problems.Alerts, error) {
 }
 
 // threshold matches the number in an expression that can be overridden. A comment marks it.
-var threshold = regexp.MustCompile(`[0-9.]+( # threshold)`)
+var threshold = regexp.MustCompile(`[0-9.]+(?:[eE][-+]?[0-9]+)?( # threshold)`)
 
 // Override applies the labels and overrides of the configuration to the user's own rule files. An override
 // for an alert that is neither built in nor in the files is an error.
@@ -120,7 +120,8 @@ func overrideRule(r *rulefmt.Rule, cfg config.Alerts) error {
 		r.For = model.Duration(*o.For)
 	}
 	if o.Threshold != nil {
-		if !threshold.MatchString(r.Expr) {
+		// evenkeel itself compares with the thresholds of built-in alerts.
+		if !threshold.MatchString(r.Expr) && !slices.Contains(problems.AlertNames(), r.Alert) {
 			return errNoThreshold
 		}
 		r.Expr = threshold.ReplaceAllString(r.Expr, strconv.FormatFloat(*o.Threshold, 'f', -1, 64)+"$1")

@@ -72,6 +72,9 @@ func checkParameters(r *http.Request) error {
 	if err != nil && !errors.Is(err, http.ErrNotMultipart) {
 		return fmt.Errorf("invalid form: %w", err)
 	}
+	if err == nil && len(r.MultipartForm.File) > 0 {
+		return errors.New("the form has a file: send its content as a value")
+	}
 	// A form has been read by now, so any rest of the body is something else.
 	if n, _ := r.Body.Read(make([]byte, 1)); n > 0 && err != nil {
 		return errors.New("the body is not a form: put the parameters into the query, such as ?for=2h")

@@ -89,6 +89,9 @@ func Run(args []string) int {
 		fmt.Println(version.Print("evenkeel"))
 		return 0
 	case "rules":
+		if flag := o.setClusterFlag(); flag != "" {
+			log.Warn("Flag has no effect on the rules, and keeps a default configuration file from being read", "flag", flag)
+		}
 		if o.rulesCompat != "" {
 			return runCompatRules(o.rulesCompat, o.rulesOutput)
 		}
@@ -231,7 +234,7 @@ func (o *options) setConfigFile() {
 	if o.configFile != "" {
 		return
 	}
-	if o.setClusterFlag() != "" && o.hasAddress() {
+	if slices.ContainsFunc(o.addressFlags(), func(f *clusterFlag) bool { return f.set }) {
 		return
 	}
 	o.configFile = cmp.Or(os.Getenv("EVENKEEL_CONFIG"), os.Getenv("EVENKEEL_CONFIG_FILE"))
@@ -251,17 +254,17 @@ func (o *options) setClusterFlag() string {
 	return ""
 }
 
-// hasAddress reports whether a flag or its environment variable names the servers of a cluster.
-func (o *options) hasAddress() bool {
-	return slices.ContainsFunc(slices.Concat(o.kafkaExporter.cluster, o.cluster), func(f *clusterFlag) bool {
-		return f.Text != "" && slices.Contains([]string{"kafka.brokers", "zookeeper.servers"}, f.Key)
+// addressFlags returns the flags that name the servers of a cluster, also by their environment variables.
+func (o *options) addressFlags() []*clusterFlag {
+	return slices.DeleteFunc(slices.Concat(o.kafkaExporter.cluster, o.cluster), func(f *clusterFlag) bool {
+		return f.Text == "" || !slices.Contains([]string{"kafka.brokers", "zookeeper.servers"}, f.Key)
 	})
 }
 
 // setDefaultBroker sets the default broker of kafka_exporter, on which manifests rely, if there is
 // no other address.
 func (o *options) setDefaultBroker() {
-	if o.configFile != "" || o.hasAddress() {
+	if o.configFile != "" || len(o.addressFlags()) > 0 {
 		return
 	}
 	const broker = "kafka:9092"
@@ -270,11 +273,14 @@ func (o *options) setDefaultBroker() {
 	o.kafkaExporter.flag("kafka.server").Text = broker
 }
 
-// clusterFlags returns the flags for a single cluster. evenkeel's own are last, so that they win.
+// clusterFlags returns the flags for a single cluster. evenkeel's own are last, so that they win, unless
+// only their environment variable is set.
 func (o *options) clusterFlags() []config.Flag {
 	flags := o.kafkaExporter.translate()
 	for _, f := range o.cluster {
-		flags = append(flags, f.Flag)
+		if f.set || !slices.ContainsFunc(o.kafkaExporter.cluster, func(k *clusterFlag) bool { return k.set && k.Key == f.Key && k.Text != "" }) {
+			flags = append(flags, f.Flag)
+		}
 	}
 	return flags
 }
@@ -287,6 +293,7 @@ func (o *options) configuration() (*config.Config, func() (*config.Config, error
 		return nil, nil, err
 	}
 	if o.configFile == "" {
+		warnUnknownVariables(new(options).newApp())
 		cfg, err := config.FromFlags(o.clusterFlags()...)
 		if err == nil {
 			logWarnings(cfg)

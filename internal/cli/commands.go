@@ -184,13 +184,17 @@ func checkStart(cfg *config.Config) error {
 		reader.Close()
 	}
 	if cfg.StateFile != "" {
-		if _, err := os.Stat(filepath.Dir(cfg.StateFile)); errors.Is(err, fs.ErrNotExist) {
-			slog.Warn("The directory of state_file does not exist: evenkeel does not start without it", "path", cfg.StateFile)
+		const writable = 2
+		if err := syscall.Access(filepath.Dir(cfg.StateFile), writable); err != nil {
+			slog.Warn("This user cannot write the directory of state_file: the user of evenkeel must", "path", cfg.StateFile, "err", err)
 		}
 		// The file may belong to the user of the service.
 		if _, err := state.Read(cfg.StateFile, quiet); err != nil && !errors.Is(err, fs.ErrPermission) {
 			return err
 		}
+	}
+	if _, err := alerts.Table(cfg.Alerts.Overrides); err != nil {
+		return err
 	}
 	_, err := alerting.NewPlan(cfg)
 	return err

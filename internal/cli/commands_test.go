@@ -28,6 +28,7 @@ func TestStopIsLimited(t *testing.T) {
 // TestSetConfigFile checks when commands use the file in EVENKEEL_CONFIG.
 func TestSetConfigFile(t *testing.T) {
 	t.Setenv("EVENKEEL_CONFIG", "a.yml")
+	t.Setenv("EVENKEEL_ZOOKEEPER_SERVERS", "zk1:2181")
 	for _, c := range []struct {
 		args []string
 		want string

@@ -1,8 +1,12 @@
 package cli
 
 import (
+	"log/slog"
 	"os"
+	"regexp"
 	"strings"
+
+	"github.com/alecthomas/kingpin/v2"
 )
 
 // serviceEnvironment has the environment variables of the systemd service, such as passwords for the
@@ -43,4 +47,23 @@ func unquote(text string) string {
 		return escapedInQuotes.Replace(strings.TrimSuffix(inner, `"`))
 	}
 	return escaped.Replace(text)
+}
+
+// otherVariables matches the variables that are no flags: those of evenkeel and its packages, and those that
+// Kubernetes sets for a service.
+var otherVariables = regexp.MustCompile(`^EVENKEEL_(CONFIG|CONFIG_FILE|VERSION|ARGS)$|_SERVICE_(HOST|PORT)|_PORT($|_\d)`)
+
+// warnUnknownVariables warns about variables that look like those of flags. With a configuration file, any variable may
+// be in use.
+func warnUnknownVariables(app *kingpin.Application) {
+	known := map[string]bool{}
+	for _, flag := range allFlags(app) {
+		known["EVENKEEL_"+strings.ToUpper(strings.NewReplacer(".", "_", "-", "_").Replace(flag.Name))] = true
+	}
+	for _, variable := range os.Environ() {
+		name, _, _ := strings.Cut(variable, "=")
+		if strings.HasPrefix(name, "EVENKEEL_") && !known[name] && !otherVariables.MatchString(name) {
+			slog.Warn("Environment variable has no effect: there is no such flag", "variable", name)
+		}
+	}
 }

@@ -124,7 +124,7 @@ func (k *kafkaExporter) translate() []config.Flag {
 		f := k.flag(name)
 		f.Text = cmp.Or(f.Text, os.Getenv(variable))
 	}
-	k.warnUnless("sasl.enabled", "sasl.username")
+	k.warnUnless("sasl.enabled", "sasl.username", "sasl.mechanism")
 	k.warnUnless("tls.enabled", "tls.ca-file", "tls.cert-file", "tls.server-name")
 	k.warnUnless("use.consumelag.zookeeper", "zookeeper.server")
 	if k.flag("sasl.enabled").Text != "true" {
@@ -137,6 +137,9 @@ func (k *kafkaExporter) translate() []config.Flag {
 	}
 	// The charts of kafka_exporter always name these files. It ignores them if neither exists.
 	if isMissing(k.flag("tls.cert-file").Text) && isMissing(k.flag("tls.key-file").Text) {
+		if path := k.flag("tls.cert-file").Text; path != "" {
+			slog.Warn("The client certificate does not exist: connecting without one", "path", path)
+		}
 		k.clear("tls.cert-file")
 		k.clear("tls.key-file")
 	}
@@ -216,6 +219,9 @@ func (k *kafkaExporter) translateLogin() {
 // listen returns a function that serves HTTP, with TLS if these flags enable it.
 func (k *kafkaExporter) listen(flags *web.FlagConfig, log *slog.Logger) (func(*http.Server) error, error) {
 	if !k.serverTLS {
+		if k.clientCerts || k.serverFiles.TLSCertPath != "" {
+			log.Warn("Flag has no effect without another one", "flag", "--server.tls.*", "needs", "--server.tls.enabled")
+		}
 		return func(server *http.Server) error { return web.ListenAndServe(server, flags, log) }, nil
 	}
 	if *flags.WebConfigFile != "" {

@@ -58,14 +58,20 @@ func valueError(flag *kingpin.FlagModel, err error) error {
 	return fmt.Errorf("--%s: %w", flag.Name, err)
 }
 
-// withBoolValues replaces --NAME=true and --NAME=false, which charts and people write, by --NAME and
-// --no-NAME, which kingpin requires.
-func withBoolValues(app *kingpin.Application, args []string) ([]string, error) {
+// allFlags returns the flags of all commands.
+func allFlags(app *kingpin.Application) []*kingpin.FlagModel {
 	model := app.Model()
 	flags := model.Flags
 	for _, command := range model.Commands {
 		flags = slices.Concat(flags, command.Flags)
 	}
+	return flags
+}
+
+// withBoolValues replaces --NAME=true and --NAME=false, which charts and people write, by --NAME and
+// --no-NAME, which kingpin requires.
+func withBoolValues(app *kingpin.Application, args []string) ([]string, error) {
+	flags := allFlags(app)
 	args = slices.Clone(args)
 	for i, arg := range args {
 		name, text, hasValue := strings.Cut(arg, "=")

@@ -8,9 +8,11 @@ import (
 	"net/url"
 	"regexp"
 	"slices"
+	"strings"
 	"time"
 
 	promconfig "github.com/prometheus/common/config"
+	"github.com/prometheus/prometheus/promql"
 	"github.com/prometheus/prometheus/template"
 )
 
@@ -86,21 +88,36 @@ func validLabels(labels map[string]string) error {
 
 // validTemplate checks the value of a label as Prometheus does.
 func validTemplate(text string) error {
-	const variables = "{{$labels := 0}}{{$externalLabels := 0}}{{$externalURL := 0}}{{$value := 0}}"
-	if template.NewTemplateExpander(context.Background(), variables+text, "", nil, 0, nil, nil, nil).ParseTest() != nil {
+	const variables = "{{$labels := .Labels}}{{$externalLabels := .ExternalLabels}}{{$externalURL := .ExternalURL}}{{$value := .Value}}"
+	data := template.AlertTemplateData(nil, nil, "", promql.Sample{})
+	noResult := func(context.Context, string, time.Time) (promql.Vector, error) { return nil, nil }
+	expander := template.NewTemplateExpander(context.Background(), variables+text, "", data, 0, noResult, &url.URL{}, nil)
+	// Most errors of an expansion depend on the alert. An unknown field, such as one of Helm, does not.
+	_, err := expander.Expand()
+	if expander.ParseTest() != nil || strings.Contains(fmt.Sprint(err), "can't evaluate field") {
 		return errorAt("", `has {{, so it must be a template such as {{ $labels.broker }}; write {{ "{{" }} for the braces themselves`)
 	}
 	return nil
 }
 
-// warnings returns the severities that are probably mistyped. They stay as they are, because routes may match them.
+// warnings returns what is probably mistyped. A severity stays as it is, because routes may match it.
 func (a *Alerts) warnings() (warnings []error) {
 	for _, name := range slices.Sorted(maps.Keys(a.Overrides)) {
-		severity := a.Overrides[name].Severity
+		severity := cmp.Or(a.Overrides[name].Severity, a.Overrides[name].Labels["severity"])
 		usual, known := canonical(severity, []string{"critical", "warning", "info", "none"})
 		if known && usual != severity {
 			warnings = append(warnings, errorAt(joinPath("alerts.overrides", name)+".severity",
 				"the label is sent as it is written, so routes for %q do not match it; write it in lower case", usual))
+		}
+	}
+	for i, m := range a.Alertmanagers {
+		if m.TLS.Enabled && strings.HasPrefix(strings.ToLower(m.URL), "http:") {
+			warnings = append(warnings, errorAt(fmt.Sprintf("alerts.alertmanagers[%d].tls", i),
+				"has no effect, because the URL is not https: alerts and the password are sent in plain text"))
+		}
+		if auth := m.BasicAuth; auth.Username != "" && auth.Password == "" && auth.PasswordFile == "" {
+			warnings = append(warnings, errorAt(fmt.Sprintf("alerts.alertmanagers[%d].basic_auth.password", i),
+				"is empty; put it in quotes if it begins with #"))
 		}
 	}
 	return warnings
@@ -122,6 +139,8 @@ func (m *Alertmanager) validate() error {
 		return errorAt("basic_auth.password_file", "cannot be combined with password")
 	case auth.Username == "" && (hasPassword || auth.PasswordFile != ""):
 		return errorAt("basic_auth.username", "required with a password")
+	case auth.UsernameFile != "" || auth.UsernameRef != "" || auth.PasswordRef != "":
+		return errorAt("basic_auth", "only username, password and password_file are supported")
 	case m.TLS.SkipNameCheck:
 		return errorAt("tls.skip_name_check", "only for Kafka and ZooKeeper; use server_name")
 	}

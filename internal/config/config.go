@@ -16,6 +16,7 @@ import (
 	"net"
 	"net/netip"
 	"net/url"
+	"os"
 	"regexp"
 	"slices"
 	"strconv"
@@ -133,7 +134,7 @@ func LoadAlerts(path string) (*Config, error) {
 	}
 	if root.Kind == yaml.MappingNode {
 		for i := len(root.Content) - 2; i >= 0; i -= 2 {
-			if root.Content[i].Value != "alerts" {
+			if slices.Contains([]string{"clusters", "state_file", "web"}, root.Content[i].Value) {
 				root.Content = slices.Delete(root.Content, i, i+2)
 			}
 		}
@@ -185,11 +186,13 @@ func (c *Config) validate() error {
 // validStateFile refuses values that would be taken as a path, but are not meant as one.
 func validStateFile(path string) error {
 	_, err := ParseBool(path)
+	meansNone := err == nil || slices.Contains([]string{"none", "disabled", os.DevNull}, strings.ToLower(path))
 	switch {
-	case err == nil, strings.EqualFold(path, "none"):
-		return errorAt("state_file", `must be a path, or "" for no file; leave it out for the default`)
-	case strings.HasPrefix(path, "~"):
-		return errorAt("state_file", "only a shell replaces ~; write the whole path, or ${HOME}")
+	case path == "":
+	case meansNone, strings.TrimSpace(path) == "", strings.HasSuffix(path, "/"):
+		return errorAt("state_file", `must be the path of a file, or "" for no file; leave it out for the default`)
+	case path[0] == '~', path[0] == '$':
+		return errorAt("state_file", "only a shell replaces ~ and $NAME; write the whole path, or ${HOME}")
 	}
 	return nil
 }

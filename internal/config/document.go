@@ -101,6 +101,8 @@ func explainSyntax(name string, data []byte, err error) error {
 	return fmt.Errorf("%s: %s", name, strings.Join(strings.Fields(err.Error()), " "))
 }
 
+var curlyQuoted = regexp.MustCompile(`^[“”„‘’‚][^“”„‘’‚]*[“”‘’]$`)
+
 // knownTags are those that do not change a value.
 var knownTags = []string{"!!str", "!!int", "!!float", "!!bool", "!!null", "!!map", "!!seq", "!!merge"}
 
@@ -110,8 +112,8 @@ func findMisread(n *yaml.Node, lines []string) (found *yaml.Node, problem string
 	switch {
 	case n.Style&yaml.TaggedStyle != 0 && !slices.Contains(knownTags, n.Tag), isPlain && hasEmptyTag(n, lines):
 		return n, "YAML drops a word that begins with ! as a tag; put the value in quotes"
-	case isPlain && strings.IndexAny(n.Value, "“”„‘’‚«»") == 0:
-		return n, `the value begins with a curly quote, as word processors write them; replace such quotes by "`
+	case isPlain && curlyQuoted.MatchString(n.Value):
+		return n, `the value is in curly quotes, as word processors write them; replace them by ", or put " around them`
 	case n.Kind == yaml.MappingNode && len(n.Content) > 2*maxKeys:
 		return n, fmt.Sprintf("the mapping has more than the limit of %d keys", maxKeys)
 	}

@@ -20,12 +20,29 @@ func TestMisreadValues(t *testing.T) {
 		"alerts: {overrides: {ZooKeeperSlow: {threshold: .nan}}}",
 		"alerts: {labels: {team: '{{ oops'}}",
 		"alerts: {overrides: {ZooKeeperSlow: {labels: {team: '{{ oops }}'}}}}",
+		"alerts: {labels: {team: '{{ .Values.team }}'}}",
+		"alerts: {evaluate: true, alertmanagers: [{url: 'http://a', basic_auth: {username_file: u}}]}",
 		"state_file: false",
+		"state_file: /dev/null",
 		"state_file: ~/state.json",
 	} {
 		_, err := Parse("f.yml", []byte(minimal(line)))
 		if err == nil || !strings.HasPrefix(err.Error(), "f.yml:4: ") || strings.Contains(err.Error(), "hunter2") {
 			t.Errorf("%s: got error %v", line, err)
+		}
+	}
+}
+
+func TestDoubtfulValues(t *testing.T) {
+	for text, want := range map[string]int{
+		"alerts: {evaluate: true, alertmanagers: [{url: 'http://a', tls: {enabled: true}}]}":                   1,
+		"    kafka:\n      sasl:\n        mechanism: PLAIN\n        username: u\n        password: a #b\n":     1,
+		"    kafka:\n      sasl:\n        mechanism: PLAIN\n        username: u\n        password: a # note\n": 0,
+		"alerts:\n  labels:\n    channel: #kafka\n":                                                            1,
+		"alerts:\n  labels:\n    site: „Nord“ und „Süd“\n":                                                     0,
+	} {
+		if got := parse(t, minimal(text)).Warnings; len(got) != want {
+			t.Errorf("%s: got warnings %v", text, got)
 		}
 	}
 }

@@ -119,8 +119,8 @@ func (s *source) expand(n *yaml.Node) error {
 //	list:"words"  list whose entries contain neither commas nor blanks
 //	choices:"a, b"  what the value may be, also in another case or with other separators
 func (s *source) read(n *yaml.Node, v reflect.Value, tag reflect.StructTag, path string) error {
-	if v.Type() == reflect.TypeFor[promconfig.Secret]() && n.Anchor != "" && !s.aliased[n] {
-		return errorAt(path, "YAML drops a word that begins with & as an anchor; put the value in quotes")
+	if secret, ok := reflect.TypeAssert[*promconfig.Secret](v.Addr()); ok && n.Kind == yaml.ScalarNode {
+		return s.readSecret(n, secret, path)
 	}
 	if isNull(n) {
 		return nil // keeps the default
@@ -146,6 +146,24 @@ func (s *source) read(n *yaml.Node, v reflect.Value, tag reflect.StructTag, path
 	err := readScalar(n.Value, v, tag)
 	if err != nil {
 		return errorAt(path, "%w", err)
+	}
+	return nil
+}
+
+// readSecret reads a password, where a part that YAML drops is hard to find.
+func (s *source) readSecret(n *yaml.Node, secret *promconfig.Secret, path string) error {
+	if n.Anchor != "" && !s.aliased[n] {
+		return errorAt(path, "YAML drops a word that begins with & as an anchor; put the value in quotes")
+	}
+	if n.Style == 0 && n.LineComment != "" && !strings.HasPrefix(n.LineComment, "# ") {
+		s.warnings = append(s.warnings, s.locate(errorAt(path, "ends before the #, which begins a comment; put the value in quotes if it has a #")))
+	}
+	text := n.Value
+	if n.Style&(yaml.LiteralStyle|yaml.FoldedStyle) != 0 {
+		text = strings.TrimSuffix(text, "\n")
+	}
+	if !isNull(n) {
+		*secret = promconfig.Secret(text)
 	}
 	return nil
 }
@@ -178,6 +196,9 @@ func (s *source) readMap(n *yaml.Node, v reflect.Value, path string) error {
 		keyPath := joinPath(path, key.Value)
 		s.lines[keyPath] = key.Line
 		value := newValue(v.Type().Elem())
+		if value.Kind() == reflect.String && isNull(n.Content[i+1]) {
+			s.warnings = append(s.warnings, s.locate(errorAt(keyPath, "has no value; put the value in quotes if it begins with # or has a comma")))
+		}
 		if err := s.read(n.Content[i+1], value, "", keyPath); err != nil {
 			return err
 		}

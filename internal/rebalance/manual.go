@@ -1,6 +1,7 @@
 package rebalance
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"time"
@@ -39,7 +40,7 @@ func (r *Runner) Execute(ctx context.Context, c Command) (result string, err err
 		switch {
 		case c.Action == Pause:
 			s.Paused = &order
-			result = "elections paused" + until
+			result = "elections paused" + cmp.Or(until, " until somebody resumes them")
 		case c.Action == Resume:
 			s.Paused = nil
 			result = "elections resumed"
