@@ -53,7 +53,7 @@ func TestProgramFor11bad41(t *testing.T) {
 
 func TestProgramFor05245d8(t *testing.T) {
 	file, err := state.Read("../internal/cli/testdata/releases/05245d8/state.json", slog.New(slog.DiscardHandler))
-	if err != nil || len(file.Cluster("prod").Memory.Brokers) != 2 {
+	if err != nil || len(file.Cluster("prod").Brokers) != 2 {
 		t.Errorf("got %+v, %v", file, err)
 	}
 	_ = []any{

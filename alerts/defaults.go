@@ -3,18 +3,12 @@ package alerts
 import "github.com/evenkeel/evenkeel/internal/config"
 
 // Files returns the built-in rules for a Prometheus server, without overrides.
-//
-// Deprecated: run evenkeel rules.
 func Files() []File { return withoutOverrides(ForPrometheus) }
 
 // Joined returns Files as a single file.
-//
-// Deprecated: run evenkeel rules.
 func Joined() ([]byte, error) { return Join(Files()) }
 
 // Evaluable returns the built-in rules for evenkeel's own evaluator, without overrides.
-//
-// Deprecated: run evenkeel rules.
 func Evaluable() []File { return withoutOverrides(ForEvaluator) }
 
 func withoutOverrides(build func(config.Alerts) ([]File, error)) []File {
