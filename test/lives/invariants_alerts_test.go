@@ -119,6 +119,10 @@ func (l *life) checkTwin(said, twin report) {
 		subject := subjectOf(alert)
 		// Which alert on a group fires may depend on a single poll. The twin does not elect.
 		same := append(groupAlerts(subject), alert)
+		// So may whether a failed log directory alerts before its effects on clients do.
+		if alertName(alert) == "KafkaLogDirOffline" {
+			same = append(same, offline, underMinISR)
+		}
 		differs := said.firesAny(same) != twin.firesAny(same) && alert != "EvenkeelElectionFailed"
 		// The additional poll after a restart may see a short event that the twin misses.
 		if strings.HasSuffix(alertName(alert), "Flapping") && said.firesAny(same) {
