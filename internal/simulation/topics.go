@@ -137,6 +137,10 @@ func (c *Cluster) AddPartition(t *Topic) {
 func (c *Cluster) addPartition(t *Topic, replicas int) {
 	id := len(t.Partitions)
 	brokers := c.Place(id, replicas)
+	// The controller has noticed a failure since it placed the first partition.
+	if brokers == nil {
+		brokers = t.Partitions[0].Replicas
+	}
 	t.Partitions = append(t.Partitions, &Partition{Topic: t, ID: int32(id), Leader: brokers[0], Replicas: brokers, ISR: brokers})
 	c.control()
 	c.fireWatches()

@@ -1,6 +1,7 @@
 package lives
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -128,12 +129,28 @@ func (l *life) checkTwin(said, twin report) {
 		if strings.HasSuffix(alertName(alert), "Flapping") && said.firesAny(same) {
 			differs = false
 		}
+		if l.mayDiffer(alert) {
+			differs = false
+		}
 		differing[alert] = count(l.alerts.differing[alert], differs && l.seeTheSame(subject))
 		if differing[alert] > l.truth.warmUp(subject)+lingering+slack {
 			l.violate("restarts change "+alertName(alert), "%s\nWithout restarts, %s", said, twin)
 		}
 	}
 	l.alerts.differing = differing
+}
+
+// mayDiffer reports whether an alert depends on a moment at which only one of evenkeel and its twin has looked.
+func (l *life) mayDiffer(alert string) bool {
+	switch alertName(alert) {
+	case "KafkaISRFlapping":
+		return time.Since(l.truth.missedExit) < 30*time.Minute+lingering
+	case "KafkaLogDirOffline", "KafkaDiskFilling":
+		// The last reading of a broker counts while it is away.
+		return slices.ContainsFunc(l.Brokers, func(b *broker) bool { return fmt.Sprint(b.ID) == subjectOf(alert) && !b.IsReachable() })
+	default:
+		return false
+	}
 }
 
 // seeTheSame reports whether evenkeel and its twin can both see a subject. Only the twin keeps its connections.

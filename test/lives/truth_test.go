@@ -30,8 +30,10 @@ type truth struct {
 	// recreated is when a topic was last created. A poll may combine its settings with the partitions of the old one.
 	recreated      time.Time
 	electedUnclean time.Time
-	disks          map[*disk]*diskTruth
-	groups         map[string]*groupTruth
+	// missedExit is when evenkeel last restarted while replicas left an ISR, which it then cannot count.
+	missedExit time.Time
+	disks      map[*disk]*diskTruth
+	groups     map[string]*groupTruth
 }
 
 // fault is something that a person must learn of if it lasts.
@@ -178,8 +180,8 @@ func (t *truth) observeBrokers() {
 		switch {
 		case b.IsReachable():
 		case b.Serves():
-			t.demandAfter(toleratedRefusal(b), about("evenkeel cannot reach broker", b.ID), 5*time.Minute,
-				unreachable, "KafkaClusterUnreachable", offline, underMinISR)
+			tolerated, what := refusal(b)
+			t.demandAfter(tolerated, about(what, b.ID), 5*time.Minute, unreachable, "KafkaClusterUnreachable", offline, underMinISR)
 		case t.hasReplicas(b):
 			down++
 			t.demand(about("a broker is down:", b.ID), 10*time.Minute,
@@ -195,6 +197,9 @@ func (t *truth) observeBrokers() {
 		}
 		t.allow(countWithin(b.Registrations, time.Hour+slack) >= 3, about("KafkaBrokerFlapping", b.ID))
 		t.allow(countWithin(b.ISRExits, 30*time.Minute+slack) >= 4, about("KafkaISRFlapping", b.ID))
+		if slices.ContainsFunc(b.ISRExits, t.isAtRestart) {
+			t.missedExit = t.restarted
+		}
 		for _, d := range b.Disks {
 			t.observeDisk(b, d)
 		}
@@ -202,12 +207,12 @@ func (t *truth) observeBrokers() {
 	t.allow(down > 1, "KafkaManyBrokersDown")
 }
 
-// toleratedRefusal returns how long evenkeel may need to notice that it cannot reach a broker.
-func toleratedRefusal(b *broker) time.Duration {
+// refusal returns how long evenkeel may need to notice that it cannot reach a broker, and why it cannot.
+func refusal(b *broker) (tolerated time.Duration, what string) {
 	if b.IsCutOff {
-		return 0
+		return 0, "evenkeel cannot reach broker"
 	}
-	return connectionsAge
+	return connectionsAge, "new connections are refused by broker"
 }
 
 func (t *truth) hasReplicas(b *broker) bool {
