@@ -158,7 +158,7 @@ func (l *life) seeTheSame(subject string) bool {
 	if g := l.truth.groups[subject]; g != nil && g.isResetMissed {
 		return false
 	}
-	return !l.truth.isHidden(subject) && !slices.ContainsFunc(l.Brokers, func(b *broker) bool { return b.RefusesConnections })
+	return !l.truth.isHidden(subject) && !l.truth.refuses() && !l.truth.isPastDifferent
 }
 
 // checkElections checks that evenkeel has only elected while it may. It must be called before the settings change.

@@ -32,8 +32,10 @@ type truth struct {
 	electedUnclean time.Time
 	// missedExit is when evenkeel last restarted while replicas left an ISR, which it then cannot count.
 	missedExit time.Time
-	disks      map[*disk]*diskTruth
-	groups     map[string]*groupTruth
+	// isPastDifferent is true if evenkeel has lost a connection in a restart that its twin has kept.
+	isPastDifferent bool
+	disks           map[*disk]*diskTruth
+	groups          map[string]*groupTruth
 }
 
 // fault is something that a person must learn of if it lasts.
@@ -135,7 +137,14 @@ var blindAlerts = []string{
 	"KafkaClusterUnreachable", "KafkaStatusUnknown", "EvenkeelCollectorFailing", "KafkaNoController", "ZooKeeperQuorumLost",
 }
 
+func (t *truth) refuses() bool {
+	return slices.ContainsFunc(t.Brokers, func(b *broker) bool { return b.RefusesConnections })
+}
+
 func (t *truth) observeAccess() {
+	if t.refuses() && t.isAtRestart(time.Now()) {
+		t.isPastDifferent = true
+	}
 	isReachable := slices.ContainsFunc(t.Brokers, (*broker).IsReachable)
 	if len(t.Failures) > 0 || !t.HasController() || !isReachable {
 		t.obstruct()
