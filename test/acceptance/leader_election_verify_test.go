@@ -192,6 +192,7 @@ func testManualElection(t *testing.T, kafka string) {
 			t.Errorf("elect %v: status %d, want %d; it does not say %q:\n%s%s", args, got, code, says, out, errs)
 		}
 	}
+	p.waitForPolls(1)
 	elect(0, "nothing to elect")
 	loseLeadership(t, c, p)
 	p.waitForMetrics("a dry run", time.Minute, "evenkeel_rebalance_candidates 40", `evenkeel_rebalance_runs_total{result="dry_run"} >0`)
