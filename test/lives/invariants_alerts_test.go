@@ -142,15 +142,17 @@ func (l *life) checkTwin(said, twin report) {
 
 // mayDiffer reports whether an alert depends on a moment at which only one of evenkeel and its twin has looked.
 func (l *life) mayDiffer(alert string) bool {
-	switch alertName(alert) {
-	case "KafkaISRFlapping":
+	name := alertName(alert)
+	if name == "KafkaISRFlapping" {
 		return time.Since(l.truth.missedExit) < 30*time.Minute+lingering
-	case "KafkaLogDirOffline", "KafkaDiskFilling":
-		// The last reading of a broker counts while it is away.
-		return slices.ContainsFunc(l.Brokers, func(b *broker) bool { return fmt.Sprint(b.ID) == subjectOf(alert) && !b.IsReachable() })
-	default:
+	}
+	if name != "KafkaLogDirOffline" && name != "KafkaDiskFilling" {
 		return false
 	}
+	b := l.Brokers[slices.IndexFunc(l.Brokers, func(b *broker) bool { return fmt.Sprint(b.ID) == subjectOf(alert) })]
+	// A forecast fades after the growth has ended, and the last reading of a broker counts while it is away.
+	fades := name == "KafkaDiskFilling" && !slices.ContainsFunc(b.Disks, func(d *disk) bool { return l.truth.mayFill(b, d) })
+	return fades || !b.IsReachable()
 }
 
 // seeTheSame reports whether evenkeel and its twin can both see a subject. Only the twin keeps its connections.
