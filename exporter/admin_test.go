@@ -3,6 +3,7 @@ package exporter
 import (
 	"encoding/json"
 	"errors"
+	"math/rand/v2"
 	"net/http"
 	"net/http/httptest"
 	"path/filepath"
@@ -206,6 +207,45 @@ func TestBodiesOfCommands(t *testing.T) {
 		command, err := commandFromRequest(r)
 		if isUnderstood := command.For == 2*time.Hour; isUnderstood != c.isValid || (err == nil) != c.isValid {
 			t.Errorf("%+v: got %+v, %v", c, command, err)
+		}
+	}
+}
+
+// TestQueriesAreUnderstoodOrRefused sends random queries that may ask for a pause of two hours.
+func TestQueriesAreUnderstoodOrRefused(t *testing.T) {
+	names := []string{"for", "for", "For", "for ", "duration", "%zz", "reason", "by"}
+	values := []string{"=2h", "=120m", "=7200", "=2h+", "=2+hours", "=", "", ":2h"}
+	separators := []string{"&", "&", "&&", ";", "?"}
+	random := rand.New(rand.NewPCG(1, 0))
+	choose := func(all []string) string { return all[random.IntN(len(all))] }
+	accepted := 0
+	for range 2000 {
+		first := choose(names[:6]) + choose(values)
+		query := first + choose(separators) + choose(names) + choose(values)
+		r := httptest.NewRequest(http.MethodPost, "/-/rebalance/pause", nil)
+		r.URL.RawQuery = query
+		command, err := commandFromRequest(r)
+		if err != nil {
+			continue
+		}
+		accepted++
+		if command.For != 2*time.Hour {
+			t.Errorf("%s pauses for %s", query, command.For)
+		}
+	}
+	if accepted == 0 {
+		t.Error("no query was accepted")
+	}
+}
+
+func TestExcludeUnknownBroker(t *testing.T) {
+	yaml := strings.ReplaceAll(clusterWithState, "%s", filepath.Join(t.TempDir(), "state.json"))
+	e := newExporter(t, yaml, Options{EnableLifecycle: true, Authenticates: authenticated})
+	defer e.closeState()
+	publishAt(e.watchers[0], time.Now())
+	for broker, warns := range map[string]bool{"1": false, "77": true} {
+		if _, text := fetch(t, e, "POST", "/-/rebalance/exclude?for=1h&broker="+broker); strings.Contains(text, "warning") != warns {
+			t.Errorf("broker %s: %s", broker, text)
 		}
 	}
 }
