@@ -10,9 +10,10 @@ import (
 
 // Collector declares a group of related metrics and emits them from a snapshot.
 type Collector struct {
-	Name    string
-	Help    string
-	Sources []cluster.Source // the collector fails if one of these fails
+	Name string
+	Help string
+	// Sources are required: the collector fails if one of them fails.
+	Sources []cluster.Source
 	metrics []metric
 
 	// OptionalSources add some series. Their errors are counted, but do not fail the

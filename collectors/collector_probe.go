@@ -14,7 +14,8 @@ var probeCollector = &Collector{
 				return true
 			}
 		}
-		return s.Probing != nil
+		// Success is unknown at first, and must not refute a problem from before a restart.
+		return s.Probing != nil && !s.Probing.IsStarting
 	},
 	metrics: []metric{
 		ofProbe(

@@ -40,8 +40,9 @@ func (a *Alert) key() string { return a.Labels.String() }
 
 type ruleState struct {
 	RuleStatus
-	key    string            // identifies the rule across restarts and reloads
-	alerts map[string]*Alert // by key
+	key string // identifies the rule across restarts and reloads
+	// alerts contains the alerts by their keys.
+	alerts map[string]*Alert
 	// waiting contains the results of PendingExpr. They are only shown, and neither saved nor sent.
 	waiting       map[string]*Alert
 	lastEvaluated time.Time // zero if the rule was never evaluated

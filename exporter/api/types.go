@@ -113,13 +113,14 @@ type Broker struct {
 
 // LogDir describes a log directory of a broker.
 type LogDir struct {
-	Path        string     `json:"path"`
-	Failed      bool       `json:"failed"`
-	SizeBytes   *int64     `json:"size_bytes,omitempty"` // of all logs
-	TotalBytes  *int64     `json:"total_bytes,omitempty"`
-	UsableBytes *int64     `json:"usable_bytes,omitempty"`
-	FullAt      *time.Time `json:"full_at,omitempty"` // if the disk keeps filling as it does
-	Growing     []string   `json:"growing,omitempty"` // the topics that fill it, the fastest first
+	Path        string `json:"path"`
+	Failed      bool   `json:"failed"`
+	SizeBytes   *int64 `json:"size_bytes,omitempty"` // of all logs
+	TotalBytes  *int64 `json:"total_bytes,omitempty"`
+	UsableBytes *int64 `json:"usable_bytes,omitempty"`
+	// FullAt is when the disk will be full if it keeps filling as it does.
+	FullAt  *time.Time `json:"full_at,omitempty"`
+	Growing []string   `json:"growing,omitempty"` // the topics that fill it, the fastest first
 }
 
 // PartitionSummary counts the partitions of a cluster.

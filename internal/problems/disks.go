@@ -95,7 +95,7 @@ func (d *detector) checkSpace(b *cluster.Broker, disk *cluster.Disk) {
 		Key: key, Alert: alertDiskFilling, Subject: fmt.Sprint(b.ID),
 		Text:    b.Name() + " has a disk that is nearly full",
 		Reason:  spaceOf(disk),
-		Effects: []cluster.Effect{{Text: "a full disk stops the broker, or its log directory"}},
+		Effects: []cluster.Effect{{Text: "when it is full, the broker stops or takes the log directory offline"}},
 		Action:  d.howToFree(disk),
 	}}
 	if left > 0 && left < diskResolvedTime {

@@ -78,7 +78,8 @@ func (d *detector) explainProbe(p *finding, b *cluster.Broker) {
 func creationAction(err error, permission, command string) string {
 	switch {
 	case command == "":
-		return "Start as many brokers as the topic needs for its replicas. Or delete it, so that it gets fewer."
+		return "Start the brokers that are down: too few run for the replicas of a partition. " +
+			"If they were removed, set probe.topic to another name."
 	case kafka.IsUnauthorized(err):
 		return "Grant " + permission + " on the topic, or run: " + command
 	default:
