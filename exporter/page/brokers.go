@@ -96,13 +96,13 @@ func diskUsed(dirs []cluster.LogDir) (share *float64) {
 
 // restartAnswers returns by broker whether it can be restarted.
 func restartAnswers(s *cluster.Snapshot) map[int32]restartAnswer {
-	var ids []int32
+	var sets [][]int32
 	for i := range s.Brokers {
-		ids = append(ids, s.Brokers[i].ID)
+		sets = append(sets, []int32{s.Brokers[i].ID})
 	}
-	answers := make(map[int32]restartAnswer, len(ids))
-	for id, impact := range s.RestartImpacts(ids...) {
-		answers[id] = newRestartAnswer(impact)
+	answers := make(map[int32]restartAnswer, len(sets))
+	for i, impact := range s.RestartImpacts(sets) {
+		answers[s.Brokers[i].ID] = newRestartAnswer(impact)
 	}
 	return answers
 }

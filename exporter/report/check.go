@@ -28,10 +28,21 @@ type CheckOptions struct {
 	JSON     bool
 	Color    bool   // in the text report
 	Restart  *int32 // only check whether this broker can be restarted; nil for a full report
-	// Wait is how long to wait until it can be restarted and all other brokers are running and in sync.
+	// RestartNodes is Restart for several nodes that stop together.
+	RestartNodes Nodes
+	// Wait is how long to wait until they can be restarted and all other brokers are running and in sync.
 	Wait   time.Duration
 	Out    io.Writer
 	Logger *slog.Logger
+}
+
+// nodes returns all nodes to restart.
+func (o CheckOptions) nodes() Nodes {
+	nodes := o.RestartNodes
+	if o.Restart != nil {
+		nodes.IDs = append(slices.Clip(nodes.IDs), *o.Restart)
+	}
+	return nodes
 }
 
 // clusterReport is a cluster in the report, with a summary of its groups instead of all
@@ -78,14 +89,14 @@ func Check(ctx context.Context, cfg *config.Config, opts CheckOptions) (cluster.
 	if err != nil {
 		return cluster.Unknown, err
 	}
-	if opts.Restart != nil && len(clusters) > 1 {
+	if !opts.nodes().IsEmpty() && len(clusters) > 1 {
 		return cluster.Unknown, errors.New("--restart requires --cluster because the configuration has several clusters")
 	}
 	file, err := state.ReadFor(cfg, opts.Logger)
 	if err != nil {
 		return cluster.Unknown, err
 	}
-	if opts.Restart != nil {
+	if !opts.nodes().IsEmpty() {
 		// All polls use one poller, which keeps its connections and pauses after a rejected login.
 		poller, err := newPoller(clusters[0], file, opts.Logger)
 		if err != nil {

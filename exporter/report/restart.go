@@ -1,11 +1,10 @@
 package report
 
 import (
-	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"time"
 
@@ -15,76 +14,76 @@ import (
 // maxPartitionNames limits the partitions in the text report. JSON contains all.
 const maxPartitionNames = 20
 
-// restartReport reports whether a broker can be restarted.
+// restartReport reports whether brokers and controllers can be restarted together.
 type restartReport struct {
 	Cluster string `json:"cluster"`
-	Broker  int32  `json:"broker"`
-	Verdict string `json:"verdict"`          // yes, no, unknown
-	Reason  string `json:"reason,omitempty"` // the most important one
+	// Broker is nil if there are several nodes.
+	Broker *int32  `json:"broker,omitempty"`
+	Nodes  []int32 `json:"nodes"`
+	// Verdict is yes, no or unknown.
+	Verdict string `json:"verdict"`
+	Reason  string `json:"reason,omitempty"`
 	*cluster.RestartImpact
 
-	node string // such as "broker 1"
+	name    string
+	verdict cluster.Verdict
 }
 
-// nodeName returns the name of a broker, or of a controller that is no broker. It is empty for an unknown ID.
-func nodeName(s *cluster.Snapshot, id int32) string {
-	switch {
-	case s.Broker(id) != nil:
-		return fmt.Sprintf("broker %d", id)
-	case isVoter(s, id):
-		return fmt.Sprintf("controller %d", id)
-	default:
-		return ""
+// newRestartReport returns an error if the snapshot lacks one of the nodes.
+func newRestartReport(s *cluster.Snapshot, opts CheckOptions) (*restartReport, error) {
+	ids, err := opts.nodes().find(s)
+	if err != nil {
+		if unread := unreadNodes(s); unread != nil {
+			return nil, fmt.Errorf("cluster %s: cannot find %s: %w", s.Cluster, opts.nodes(), unread)
+		}
+		return nil, fmt.Errorf("cluster %s has %w", s.Cluster, err)
 	}
-}
-
-func isVoter(s *cluster.Snapshot, id int32) bool {
-	quorum, _ := s.Quorum.Get()
-	return quorum.Voter(id) != nil
-}
-
-// unreadNodes returns why the snapshot may lack a broker or controller, nil if it has all.
-func unreadNodes(s *cluster.Snapshot) error {
-	switch {
-	case !s.Registrations.OK():
-		return errors.New("registered brokers could not be read")
-	case s.Mode == cluster.ModeKRaft && !s.Quorum.OK():
-		return errors.New("the quorum of the controllers could not be read")
-	default:
-		return nil
+	impact := s.RestartImpact
+	if opts.Wait > 0 {
+		impact = s.RollingRestartImpact
 	}
+	r := &restartReport{Cluster: s.Cluster, Nodes: ids, RestartImpact: impact(ids...), name: nameNodes(s, ids)}
+	if len(ids) == 1 {
+		r.Broker = &ids[0]
+	}
+	r.verdict, r.Reason = r.RestartImpact.Verdict()
+	r.Verdict = map[cluster.Verdict]string{cluster.Healthy: "yes", cluster.Critical: "no", cluster.Unknown: "unknown"}[r.verdict]
+	return r, nil
 }
 
 // restartPause is the pause between two polls while waiting.
 const restartPause = 5 * time.Second
 
-// checkRestart reports whether a broker or controller can be restarted. With opts.Wait, it polls until that is so and
-// all others are back, or until the time is over.
+// checkRestart reports whether the nodes can be restarted. With opts.Wait, it polls until that is so and all others
+// are back, or until the time is over. It returns Healthy, Critical or Unknown.
 func checkRestart(ctx context.Context, opts CheckOptions, poll func() *cluster.Snapshot) (cluster.Verdict, error) {
-	id := *opts.Restart
 	deadline := time.Now().Add(opts.Wait)
-	lastReason := ""
+	lastStatus := ""
 	wasAllowed := false
 	for {
 		s := poll()
-		impact := s.RestartImpact(id)
-		if opts.Wait > 0 {
-			impact = s.RollingRestartImpact(id)
-		}
-		verdict, reason := impact.Verdict()
-		isAllowed := verdict == cluster.Healthy
-		isMissing := nodeName(s, id) == "" && unreadNodes(s) == nil
+		r, err := newRestartReport(s, opts)
+		isOver := !time.Now().Before(deadline)
+		isAllowed := err == nil && r.verdict == cluster.Healthy
+		status := lastStatus
 		pause := restartPause
 		switch {
-		case isAllowed && !wasAllowed && isVoter(s, id):
+		case err != nil && isOver, err != nil && unreadNodes(s) == nil:
+			return cluster.Unknown, err
+		case err != nil:
+			status = "waiting: " + err.Error()
+		case isAllowed && !wasAllowed && slices.ContainsFunc(r.Nodes, func(id int32) bool { return isVoter(s, id) }):
 			// Another controller may have been stopped a moment ago, which only a later poll shows.
 			pause = cluster.FetchTimeout
-		case isAllowed, isMissing, !time.Now().Before(deadline):
-			return reportRestart(s, id, impact, opts)
-		case reason != lastReason && !opts.JSON:
-			fmt.Fprintf(opts.Out, "waiting to restart %s of %s: %s\n", cmp.Or(nodeName(s, id), cluster.BrokerTarget(id)), s.Cluster, reason)
+		case isAllowed, isOver:
+			return r.verdict, r.print(opts)
+		default:
+			status = fmt.Sprintf("waiting to restart %s of %s: %s", r.name, s.Cluster, r.Reason)
 		}
-		lastReason = reason
+		if status != lastStatus && !opts.JSON {
+			fmt.Fprintln(opts.Out, status)
+		}
+		lastStatus = status
 		wasAllowed = isAllowed
 		select {
 		case <-ctx.Done():
@@ -94,33 +93,21 @@ func checkRestart(ctx context.Context, opts CheckOptions, poll func() *cluster.S
 	}
 }
 
-// reportRestart writes whether a broker or controller can be restarted. It returns Healthy, Critical or
-// Unknown.
-func reportRestart(s *cluster.Snapshot, id int32, impact *cluster.RestartImpact, opts CheckOptions) (cluster.Verdict, error) {
-	node := nodeName(s, id)
-	if node == "" {
-		if err := unreadNodes(s); err != nil {
-			return cluster.Unknown, fmt.Errorf("cluster %s: no broker or controller %d is known: %w", s.Cluster, id, err)
-		}
-		return cluster.Unknown, fmt.Errorf("cluster %s has no broker %d, and no such controller", s.Cluster, id)
-	}
-	verdict, reason := impact.Verdict()
-	answers := map[cluster.Verdict]string{cluster.Healthy: "yes", cluster.Critical: "no", cluster.Unknown: "unknown"}
-	r := restartReport{s.Cluster, id, answers[verdict], reason, impact, node}
+func (r *restartReport) print(opts CheckOptions) error {
 	if opts.JSON {
-		return verdict, writeJSON(opts.Out, r)
+		return writeJSON(opts.Out, r)
 	}
-	return verdict, r.write(opts.Out, colors(opts.Color))
+	return r.write(opts.Out, colors(opts.Color))
 }
 
 // write writes the report as text.
-func (r restartReport) write(out io.Writer, color colors) error {
+func (r *restartReport) write(out io.Writer, color colors) error {
 	var b strings.Builder
 	answer := map[string]func(string) string{"yes": color.green, "no": color.red, "unknown": color.yellow}[r.Verdict](r.Verdict)
 	if r.Reason != "" {
 		answer += ", " + r.Reason
 	}
-	fmt.Fprintf(&b, "%s of %s: %s\n", r.node, r.Cluster, answer)
+	fmt.Fprintf(&b, "%s of %s: %s\n", r.name, r.Cluster, answer)
 	writePartitions(&b, "would go offline", r.Offline)
 	writePartitions(&b, "acks=all would fail", r.UnderMinISR)
 	writePartitions(&b, "no other replica", r.Unreplicated)

@@ -34,6 +34,61 @@ func restartSnapshot(minISR, partitions int) *cluster.Snapshot {
 	}
 }
 
+func checkOnce(t *testing.T, s *cluster.Snapshot, opts CheckOptions) (cluster.Verdict, error) {
+	return checkRestart(t.Context(), opts, func() *cluster.Snapshot { return s })
+}
+
+func TestRestartOfSeveralNodes(t *testing.T) {
+	for list, c := range map[string]struct {
+		verdict cluster.Verdict
+		says    string
+	}{
+		"rack:a":   {cluster.Critical, "brokers 1, 2 of prod: no, 1 partition would go offline"},
+		"2, 1,2":   {cluster.Critical, "brokers 1, 2 of prod: no"},
+		"rack:b":   {cluster.Healthy, "broker 3 of prod: yes, it is down"},
+		"1,rack:b": {cluster.Healthy, "brokers 1, 3 of prod: yes\n"},
+		"1,101":    {cluster.Healthy, "broker 1 and controller 101 of prod: yes\n"},
+		"101,102":  {cluster.Critical, "would lose their quorum"},
+		"rack:A":   {cluster.Unknown, "the racks are a, b"},
+		"1,9":      {cluster.Unknown, "no broker 9"},
+		"1,":       {cluster.Unknown, "invalid"},
+		"rack:":    {cluster.Unknown, "invalid"},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			s := restartSnapshot(1, 1)
+			for i, rack := range []string{"a", "a", "b"} {
+				s.Brokers[i].Rack = rack
+			}
+			now := cluster.AgeOf(0)
+			s.Quorum = cluster.NewResult(&cluster.Quorum{
+				Leader: 101,
+				Voters: []cluster.QuorumReplica{{ID: 101, Behind: now}, {ID: 102, Behind: now}, {ID: 103, Behind: now}},
+			})
+			var out strings.Builder
+			opts := CheckOptions{Out: &out}
+			verdict := cluster.Unknown
+			err := opts.RestartNodes.Set(list)
+			if err == nil {
+				verdict, err = checkOnce(t, s, opts)
+			}
+			if got := fmt.Sprint(&out, err); verdict != c.verdict || !strings.Contains(got, c.says) {
+				t.Errorf("%s: %v: %s, want %v with %q", list, verdict, got, c.verdict, c.says)
+			}
+		})
+	}
+}
+
+// A broker that was killed a moment ago is still registered and in the ISRs.
+func TestRestartBesideSilentBroker(t *testing.T) {
+	s := restartSnapshot(1, 1)
+	s.Brokers[1].Probe = cluster.Probe{Status: cluster.BrokerRefused, Err: errors.New("connection refused")}
+	for broker, want := range map[int32]cluster.Verdict{1: cluster.Unknown, 2: cluster.Healthy} {
+		if got, err := checkOnce(t, s, CheckOptions{Restart: &broker, Out: io.Discard}); got != want || err != nil {
+			t.Errorf("broker %d: %v (%v), want %v", broker, got, err, want)
+		}
+	}
+}
+
 func TestReportRestart(t *testing.T) {
 	unread := restartSnapshot(1, 1)
 	unread.Metadata = cluster.FailedResult[*cluster.TopicMetadata](errors.New("x"))
@@ -51,27 +106,27 @@ func TestReportRestart(t *testing.T) {
 		{unread, 1, cluster.Unknown, "could not be read"},
 	} {
 		var out strings.Builder
-		verdict, err := reportRestart(c.s, c.broker, c.s.RestartImpact(c.broker), CheckOptions{Out: &out})
+		verdict, err := checkOnce(t, c.s, CheckOptions{Restart: &c.broker, Out: &out})
 		if err != nil || verdict != c.verdict || !strings.Contains(out.String(), c.says) {
 			t.Errorf("%v (%v):\n%swant %v with %q", verdict, err, &out, c.verdict, c.says)
 		}
 	}
 	var out strings.Builder
-	if verdict, err := reportRestart(restartSnapshot(1, 1), 9, &cluster.RestartImpact{}, CheckOptions{Out: &out}); err == nil || verdict != cluster.Unknown || out.Len() > 0 {
+	if verdict, err := checkOnce(t, restartSnapshot(1, 1), CheckOptions{Restart: new(int32(9)), Out: &out}); err == nil || verdict != cluster.Unknown || out.Len() > 0 {
 		t.Errorf("unknown broker: got %v, %v, %s", verdict, err, &out)
 	}
 }
 
 func TestReportRestartInJSON(t *testing.T) {
 	var out strings.Builder
-	if _, err := reportRestart(restartSnapshot(2, 2), 1, restartSnapshot(2, 2).RestartImpact(1), CheckOptions{Out: &out, JSON: true}); err != nil {
+	if _, err := checkOnce(t, restartSnapshot(2, 2), CheckOptions{Restart: new(int32(1)), Out: &out, JSON: true}); err != nil {
 		t.Fatal(err)
 	}
 	var answer restartReport
 	if err := json.Unmarshal([]byte(out.String()), &answer); err != nil {
 		t.Fatal(err)
 	}
-	if got := fmt.Sprintf("%s %d %s %v %v", answer.Cluster, answer.Broker, answer.Verdict, answer.Offline, answer.UnderMinISR); got != "prod 1 no [] [orders-0 orders-1]" {
+	if got := fmt.Sprintf("%s %d %s %v %v", answer.Cluster, *answer.Broker, answer.Verdict, answer.Offline, answer.UnderMinISR); got != "prod 1 no [] [orders-0 orders-1]" {
 		t.Errorf("got %s\n%s", got, &out)
 	}
 	if !strings.Contains(out.String(), `"offline": []`) {

@@ -176,11 +176,11 @@ func (o *options) newApp() *kingpin.Application {
 	check.Flag("output", "Output format: text or json.").Default("text").StringVar(&o.checkOutput)
 	check.Flag(
 		"restart",
-		"Check whether the broker or KRaft controller with this ID can be restarted. Exit status: 0 yes, 2 no, 3 unknown.",
-	).PlaceHolder("BROKER").SetValue(brokerFlag{"--restart", &o.check.Restart})
+		"Check whether brokers and KRaft controllers can be restarted together, such as 1, 1,4,7 or rack:a. Exit status: 0 yes, 2 no, 3 unknown.",
+	).PlaceHolder("NODES").SetValue(&o.check.RestartNodes)
 	durationVar(check.Flag(
 		"wait",
-		"With --restart: wait up to this long, such as 30m, until the broker can be restarted and all others are running and in sync.",
+		"With --restart: wait up to this long, such as 30m, until the nodes can be restarted and all others are running and in sync.",
 	), &o.check.Wait)
 
 	o.elect.add(app.Command("elect", "Elect preferred leaders now. Exit status: 0 done, 1 partly done, 2 blocked, 3 unknown."))

@@ -125,7 +125,7 @@ func runCheck(ctx context.Context, cfg *config.Config, o *options, log *slog.Log
 		return fail(exitInvalidReport, fmt.Errorf("--output: invalid format %q, use text or json", o.checkOutput))
 	}
 	opts := o.check
-	if opts.Wait != 0 && opts.Restart == nil {
+	if opts.Wait != 0 && opts.RestartNodes.IsEmpty() {
 		return fail(exitInvalidReport, errors.New("--wait requires --restart"))
 	}
 	opts.JSON = strings.EqualFold(o.checkOutput, "json")

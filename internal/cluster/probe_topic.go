@@ -101,16 +101,6 @@ func (s *Snapshot) addReplicas(replicas []int32, n int, candidates []*Broker) []
 	return replicas
 }
 
-// CountInRack returns how many replicas are in a rack.
-func (s *Snapshot) CountInRack(replicas []int32, rack string) (n int) {
-	for _, id := range replicas {
-		if b := s.Broker(id); b != nil && b.Rack == rack {
-			n++
-		}
-	}
-	return n
-}
-
 // CreateProbeTopicCommand returns the command that creates the topic of the probe, or "" while too few brokers run.
 func (s *Snapshot) CreateProbeTopicCommand(topic string) string {
 	missing := s.MissingProbePartitions()

@@ -1,9 +1,9 @@
 package cluster
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
-	"time"
 )
 
 // PartitionName identifies a partition.
@@ -15,9 +15,9 @@ type PartitionName struct {
 // String returns the name in the format of Kafka's logs, such as "orders-3".
 func (p PartitionName) String() string { return fmt.Sprintf("%s-%d", p.Topic, p.Partition) }
 
-// RestartImpact describes what would happen if a broker or a KRaft controller was stopped now.
+// RestartImpact describes what would happen if some brokers and KRaft controllers were stopped now.
 type RestartImpact struct {
-	// Down is true if the broker is already unregistered or fenced.
+	// Down is true if all of them are down already.
 	Down bool `json:"down,omitempty"`
 	// Offline contains the partitions that would have no leader. UnderMinISR contains
 	// other partitions whose ISR would be smaller than min.insync.replicas.
@@ -31,14 +31,14 @@ type RestartImpact struct {
 	// OthersNotReady is why another broker is not back from its own restart. It is only set by
 	// [Snapshot.RollingRestartImpact].
 	OthersNotReady string `json:"others_not_ready,omitempty"`
-	// MoveProbe is the command that empties the broker, if the replicas of the probe are all that is left on it.
+	// MoveProbe is the command that empties a single broker, if the replicas of the probe are all that is left on it.
 	MoveProbe string `json:"move_probe,omitempty"`
 	// Unknown is why the impact is not fully known. It is empty if the other fields are
 	// complete.
 	Unknown string `json:"unknown,omitempty"`
 }
 
-// Verdict returns Healthy if the broker can be restarted now, Critical if not, and Unknown if
+// Verdict returns Healthy if the nodes can be restarted now, Critical if not, and Unknown if
 // there is not enough data. The reason is the most important one, for example "3 partitions would
 // go offline"; it may be empty.
 func (r *RestartImpact) Verdict() (verdict Verdict, reason string) {
@@ -64,55 +64,105 @@ func (r *RestartImpact) Verdict() (verdict Verdict, reason string) {
 	}
 }
 
-// RestartImpact returns what would happen if a broker was stopped now.
-func (s *Snapshot) RestartImpact(id int32) *RestartImpact { return s.RestartImpacts(id)[id] }
+// RestartImpact returns what would happen if some brokers and controllers were stopped together now.
+func (s *Snapshot) RestartImpact(nodes ...int32) *RestartImpact {
+	return s.RestartImpacts([][]int32{nodes})[0]
+}
 
-// RestartImpacts returns the RestartImpact of each of several brokers. It reads the partitions once.
-func (s *Snapshot) RestartImpacts(ids ...int32) map[int32]*RestartImpact {
-	registrationsOK := s.Registrations.OK()
-	serving := s.RegisteredBrokers()
-	metadata, metadataOK := s.Metadata.Get()
-	quorum, _ := s.Quorum.Get()
-	all := make(map[int32]*RestartImpact, len(ids))
-	running := make(map[int32]*RestartImpact, len(ids))
-	for _, id := range ids {
-		impact := &RestartImpact{Offline: []PartitionName{}, UnderMinISR: []PartitionName{}, Unreplicated: []PartitionName{}}
-		all[id] = impact
-		if s.HasOnlyProbeReplicas(id) {
-			impact.MoveProbe = s.MoveProbeCommand()
+// RestartImpacts returns the RestartImpact of each of several sets of nodes, which must not overlap. It reads the
+// partitions once.
+func (s *Snapshot) RestartImpacts(sets [][]int32) []*RestartImpact {
+	var topics []Topic
+	if metadata, ok := s.Metadata.Get(); ok && s.Registrations.OK() {
+		topics = metadata.Topics
+	}
+	doubts := s.doubts(topics)
+	impacts := make([]*RestartImpact, 0, len(sets))
+	for _, nodes := range sets {
+		impacts = append(impacts, s.impactOnNodes(nodes, doubts))
+	}
+	for harm := range s.Harms(topics, sets, AsItIs) {
+		switch impact := impacts[harm.Set]; {
+		case !harm.IsOffline:
+			impact.UnderMinISR = append(impact.UnderMinISR, harm.Name())
+		case len(harm.Partition.Replicas) == 1:
+			impact.Unreplicated = append(impact.Unreplicated, harm.Name())
+		default:
+			impact.Offline = append(impact.Offline, harm.Name())
 		}
-		// The controller of a combined node may run while its broker is fenced.
-		impact.LosesQuorum = s.losesQuorum(id, serving)
+	}
+	return impacts
+}
+
+// impactOnNodes returns an impact without its partitions.
+func (s *Snapshot) impactOnNodes(nodes []int32, doubts doubts) *RestartImpact {
+	impact := &RestartImpact{
+		Down:         true,
+		Offline:      []PartitionName{},
+		UnderMinISR:  []PartitionName{},
+		Unreplicated: []PartitionName{},
+		LosesQuorum:  s.LosesQuorum(nodes, AsItIs),
+	}
+	if len(nodes) == 1 && s.HasOnlyProbeReplicas(nodes[0]) {
+		impact.MoveProbe = s.MoveProbeCommand()
+	}
+	quorum, _ := s.Quorum.Get()
+	for _, id := range nodes {
 		switch {
 		case s.Broker(id) == nil && quorum.Voter(id) != nil:
-			impact.Down = !quorum.Follows(*quorum.Voter(id))
-		case s.Mode == ModeKRaft && quorum == nil && !serving[id]:
+			impact.Down = impact.Down && !quorum.Follows(*quorum.Voter(id))
+		case s.Mode == ModeKRaft && quorum == nil && s.IsUnregistered(id):
+			impact.Down = false
 			impact.Unknown = quorumUnknown
-		case registrationsOK && !serving[id]:
-			impact.Down = true
-		case !registrationsOK || !metadataOK:
-			impact.Unknown = "broker registrations or partition metadata could not be read"
-		default:
-			impact.Unknown = s.doubtRestart()
-			running[id] = impact
+		case !s.IsUnregistered(id):
+			impact.Down = false
+			impact.Unknown = cmp.Or(impact.Unknown, doubts.byBroker[id], doubts.general, s.doubtOthers(nodes))
 		}
 	}
-	if len(running) == 0 {
-		return all
-	}
-	for i := range metadata.Topics {
-		if t := &metadata.Topics[i]; !t.Deleting {
-			addTopic(running, t, serving)
-		}
-	}
-	return all
+	return impact
 }
 
 const quorumUnknown = "the quorum of the controllers could not be read"
 
-// doubtRestart returns why the impact of a restart is not fully known, "" if it is.
-func (s *Snapshot) doubtRestart() string {
+// doubts are the reasons why the impact of a restart is not fully known.
+type doubts struct {
+	general  string
+	byBroker map[int32]string
+}
+
+func (s *Snapshot) doubts(topics []Topic) doubts {
+	d := doubts{general: s.generalDoubt(), byBroker: map[int32]string{}}
+	for i := range topics {
+		t := &topics[i]
+		if t.Deleting {
+			continue
+		}
+		if t.Unreadable {
+			d.general = "the data of topic " + t.Name + " in ZooKeeper is unreadable"
+		}
+		for j := range t.Partitions {
+			if p := &t.Partitions[j]; p.Unreadable {
+				d.add(p.Replicas, "the state of partition "+PartitionName{t.Name, p.ID}.String()+" in ZooKeeper is unreadable")
+			}
+		}
+	}
+	return d
+}
+
+// add adds a doubt about some brokers, or about all if they are not known.
+func (d *doubts) add(brokers []int32, doubt string) {
+	if len(brokers) == 0 {
+		d.general = doubt
+	}
+	for _, id := range brokers {
+		d.byBroker[id] = doubt
+	}
+}
+
+func (s *Snapshot) generalDoubt() string {
 	switch {
+	case !s.Registrations.OK() || !s.Metadata.OK():
+		return "broker registrations or partition metadata could not be read"
 	case s.Unconfirmed:
 		return "metadata may be stale: this cluster cannot confirm that a controller is active"
 	case s.Mode == ModeKRaft && !s.Quorum.OK():
@@ -120,19 +170,33 @@ func (s *Snapshot) doubtRestart() string {
 	case !s.Summary.StatesKnown:
 		return "the ISR of some partitions is unknown"
 	case !s.Summary.MinISRKnown:
-		return "min.insync.replicas of some topics is unknown (set kafka.min_insync_replicas if this release does not report it)"
+		return MinISRUnknown
 	default:
 		return ""
 	}
 }
 
-// RollingRestartImpact is RestartImpact for brokers that are restarted one by one: all others must be running
-// and in sync.
-func (s *Snapshot) RollingRestartImpact(id int32) *RestartImpact {
-	impact := s.RestartImpact(id)
+// MinISRUnknown says that the minimum ISR of some topics is unknown, and what helps.
+const MinISRUnknown = "min.insync.replicas of some topics is unknown (set kafka.min_insync_replicas if this release does not report it)"
+
+// doubtOthers names another broker that may have just died. It stays in the ISRs until its session expires.
+func (s *Snapshot) doubtOthers(nodes []int32) string {
 	for i := range s.Brokers {
 		b := &s.Brokers[i]
-		if b.ID == id || impact.OthersNotReady != "" || s.IsRemoved(b) {
+		isSilent := b.Probe.Err != nil && b.Probe.Status != BrokerUnknown
+		if isSilent && !b.IsDown() && !b.Drained && !slices.Contains(nodes, b.ID) {
+			return fmt.Sprintf("broker %d is registered, but does not respond", b.ID)
+		}
+	}
+	return ""
+}
+
+// RollingRestartImpact is RestartImpact for nodes that are restarted in turns: all others must be running and in sync.
+func (s *Snapshot) RollingRestartImpact(nodes ...int32) *RestartImpact {
+	impact := s.RestartImpact(nodes...)
+	for i := range s.Brokers {
+		b := &s.Brokers[i]
+		if slices.Contains(nodes, b.ID) || impact.OthersNotReady != "" || s.IsRemoved(b) {
 			continue
 		}
 		up, known := b.Up()
@@ -148,77 +212,9 @@ func (s *Snapshot) RollingRestartImpact(id int32) *RestartImpact {
 		return impact
 	}
 	for _, v := range quorum.Voters {
-		if v.ID != id && !quorum.caughtUpWithin(v, FetchTimeout) {
+		if !slices.Contains(nodes, v.ID) && !quorum.caughtUpWithin(v, FetchTimeout) {
 			impact.OthersNotReady = fmt.Sprintf("Controller %d has not caught up with the leader of the quorum", v.ID)
 		}
 	}
 	return impact
-}
-
-// addTopic adds the partitions of a topic to the impacts of the brokers that they are on.
-func addTopic(impacts map[int32]*RestartImpact, t *Topic, serving map[int32]bool) {
-	if t.Unreadable {
-		for _, impact := range impacts {
-			impact.Unknown = "the data of topic " + t.Name + " in ZooKeeper is unreadable"
-		}
-	}
-	for i := range t.Partitions {
-		p := &t.Partitions[i]
-		if p.Unreadable {
-			for id, impact := range impacts {
-				if len(p.Replicas) == 0 || slices.Contains(p.Replicas, id) {
-					impact.Unknown = "the state of partition " + PartitionName{t.Name, p.ID}.String() + " in ZooKeeper is unreadable"
-				}
-			}
-		}
-		if p.State != StateRecorded {
-			continue
-		}
-		for _, id := range p.ISR {
-			if impact := impacts[id]; impact != nil {
-				impact.addPartition(t, p, id, serving)
-			}
-		}
-	}
-}
-
-// addPartition adds a partition that the broker is in sync for, if it would be affected. It skips partitions
-// that are already offline or below their minimum ISR.
-func (r *RestartImpact) addPartition(t *Topic, p *Partition, broker int32, serving map[int32]bool) {
-	name := PartitionName{t.Name, p.ID}
-	hasSuccessor := slices.ContainsFunc(p.Electable(), func(id int32) bool { return id != broker && serving[id] })
-	spare, known := p.SpareReplicas(t.MinISROf(p))
-	switch {
-	case !hasSuccessor && len(p.Replicas) == 1:
-		r.Unreplicated = append(r.Unreplicated, name)
-	case !hasSuccessor:
-		r.Offline = append(r.Offline, name)
-	case known && spare == 0:
-		r.UnderMinISR = append(r.UnderMinISR, name)
-	}
-}
-
-// FetchTimeout is the default of controller.quorum.fetch.timeout.ms. A controller that runs catches up more often,
-// so one that was stopped looks alive for this long.
-const FetchTimeout = 2 * time.Second
-
-// losesQuorum reports whether the KRaft controllers would have no majority without this node. The others only count
-// if they have just caught up and their broker, if any, is registered.
-func (s *Snapshot) losesQuorum(id int32, serving map[int32]bool) bool {
-	q, _ := s.Quorum.Get()
-	voter := q.Voter(id)
-	if voter == nil {
-		return false
-	}
-	if !serving[id] && !q.Follows(*voter) { // it is down already
-		return false
-	}
-	remaining := 0
-	for _, v := range q.Voters {
-		isRegistered := serving[v.ID] || s.Broker(v.ID) == nil
-		if v.ID != id && isRegistered && q.caughtUpWithin(v, FetchTimeout) {
-			remaining++
-		}
-	}
-	return remaining <= len(q.Voters)/2
 }

@@ -1,0 +1,157 @@
+package cluster
+
+import (
+	"iter"
+	"slices"
+	"time"
+)
+
+// Harm is a partition that clients could no longer use if a set of brokers stopped.
+type Harm struct {
+	Topic     *Topic
+	Partition *Partition
+	// Set is the index of the set.
+	Set int
+	// IsOffline is true if the partition would have no leader. Otherwise writes with acks=all would fail.
+	IsOffline bool
+}
+
+// Name returns the name of the partition.
+func (h Harm) Name() PartitionName { return PartitionName{h.Topic.Name, h.Partition.ID} }
+
+// Basis is the state of the replicas that a prediction starts from.
+type Basis uint8
+
+const (
+	// AsItIs takes the current ISRs. Partitions that are already offline or below their minimum ISR get no worse.
+	AsItIs Basis = iota
+	// AllInSync takes the assignment alone, so a restart changes nothing. It leaves out partitions that are being moved.
+	AllInSync
+)
+
+// Harms returns what would happen to topics if one of several sets of brokers stopped. No broker may be in two sets.
+func (s *Snapshot) Harms(topics []Topic, sets [][]int32, basis Basis) iter.Seq[Harm] {
+	p := prediction{basis: basis, serving: s.RegisteredBrokers(), setOf: map[int32]int{}, lost: make([]int, len(sets))}
+	for i, set := range sets {
+		p.largestSet = max(p.largestSet, len(set))
+		for _, id := range set {
+			p.setOf[id] = i
+		}
+	}
+	return func(yield func(Harm) bool) {
+		for i := range topics {
+			t := &topics[i]
+			for j := range t.Partitions {
+				if !t.Deleting && !p.visit(t, &t.Partitions[j], yield) {
+					return
+				}
+			}
+		}
+	}
+}
+
+type prediction struct {
+	basis      Basis
+	serving    map[int32]bool
+	setOf      map[int32]int
+	largestSet int
+
+	// lost counts the in-sync replicas of one partition in each set, and hit contains the sets with any.
+	lost []int
+	hit  []int
+}
+
+// visit yields the harm that each set does to a partition. It returns false if yield does.
+func (p *prediction) visit(t *Topic, partition *Partition, yield func(Harm) bool) bool {
+	inSync := p.inSync(partition)
+	minISR := t.MinISROf(partition)
+	if len(inSync)-p.largestSet >= max(minISR, 1) {
+		return true
+	}
+	p.countLost(inSync)
+	for _, set := range p.hit {
+		left := len(inSync) - p.lost[set]
+		isOffline := left == 0 && !p.hasEligibleLeader(partition, set)
+		stopsWrites := left < minISR && len(inSync) >= minISR
+		if !isOffline && !stopsWrites {
+			continue
+		}
+		if !yield(Harm{Topic: t, Partition: partition, Set: set, IsOffline: isOffline}) {
+			return false
+		}
+	}
+	return true
+}
+
+// inSync returns the replicas that count towards the minimum ISR.
+func (p *prediction) inSync(partition *Partition) []int32 {
+	switch {
+	case p.basis == AllInSync && partition.Reassigning:
+		return nil
+	case p.basis == AllInSync:
+		return partition.Replicas[:len(partition.Replicas)-len(partition.Observers)]
+	case partition.State != StateRecorded:
+		return nil
+	}
+	isGone := func(id int32) bool { return !p.serving[id] }
+	if slices.ContainsFunc(partition.ISR, isGone) {
+		return slices.DeleteFunc(slices.Clone(partition.ISR), isGone)
+	}
+	return partition.ISR
+}
+
+func (p *prediction) countLost(replicas []int32) {
+	for _, set := range p.hit {
+		p.lost[set] = 0
+	}
+	p.hit = p.hit[:0]
+	for _, id := range replicas {
+		set, isLost := p.setOf[id]
+		if !isLost {
+			continue
+		}
+		if p.lost[set] == 0 {
+			p.hit = append(p.hit, set)
+		}
+		p.lost[set]++
+	}
+}
+
+// hasEligibleLeader reports whether a replica outside the ISR and the set has all committed messages, and runs.
+func (p *prediction) hasEligibleLeader(partition *Partition, lostSet int) bool {
+	return p.basis == AsItIs && slices.ContainsFunc(partition.ELR, func(id int32) bool {
+		set, isInSet := p.setOf[id]
+		isLost := isInSet && set == lostSet
+		return p.serving[id] && !isLost
+	})
+}
+
+// FetchTimeout is the default of controller.quorum.fetch.timeout.ms. A controller that runs catches up more often,
+// so one that was stopped looks alive for this long.
+const FetchTimeout = 2 * time.Second
+
+// LosesQuorum reports whether the KRaft controllers would have no majority if some nodes stopped.
+func (s *Snapshot) LosesQuorum(nodes []int32, basis Basis) bool {
+	q, ok := s.Quorum.Get()
+	if !ok {
+		return false
+	}
+	stopsVoter := false
+	left := 0
+	for _, v := range q.Voters {
+		b := s.Broker(v.ID)
+		isRegistered := b != nil && !b.IsDown()
+		switch {
+		case slices.Contains(nodes, v.ID):
+			// The controller of a combined node may run while its broker is fenced.
+			stopsVoter = stopsVoter || basis == AllInSync || isRegistered || q.Follows(v)
+		case basis == AllInSync:
+			left++
+		case b != nil && !isRegistered:
+			// The node may be shutting down.
+		case q.caughtUpWithin(v, FetchTimeout):
+			left++
+		}
+	}
+	return stopsVoter && left <= len(q.Voters)/2
+}
