@@ -47,12 +47,12 @@ var alertTable = []Alert{
 	},
 	{
 		Name: "KafkaManyBrokersDown", Severity: "critical", After: 2 * time.Minute, Component: "kafka",
-		Threshold: 2, AtLeast: true, Unit: "brokers, and a tenth of all",
+		Threshold: 2, AtLeast: true, Unit: "brokers, and a tenth of all or a rack",
 		Value: "count by (kafka_cluster) (max by (kafka_cluster, broker) (kafka_broker_registered) == 0" +
 			" and on (kafka_cluster, broker) max by (kafka_cluster, broker) (4 * kafka_broker_replicas)" +
 			" >= on (kafka_cluster) group_left avg by (kafka_cluster) (kafka_broker_replicas > 0))",
 		Summary:     "Several brokers of CLUSTER are down",
-		Description: "COUNT brokers of CLUSTER, more than a tenth of them, have replicas but are not registered.",
+		Description: "COUNT brokers of CLUSTER, a whole rack or more than a tenth of all, have replicas but are not registered.",
 	},
 	{
 		Name: "ZooKeeperMultipleLeaders", Severity: "critical", After: time.Minute, Component: "zookeeper",

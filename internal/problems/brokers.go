@@ -88,11 +88,35 @@ func (d *detector) checkAddresses() {
 	}
 }
 
-// manyBrokersDown reports whether so many brokers are down that they are one problem: more than a tenth,
-// and several.
+// manyBrokersDown reports whether so many brokers are down that they are one problem: several, and more than a tenth
+// or a whole rack.
 func (d *detector) manyBrokersDown() bool {
 	const alert = "KafkaManyBrokersDown"
-	return !d.alerts[alert].Disabled && d.alerts.exceeds(alert, float64(d.brokersDown.count)) && 10*d.brokersDown.count > d.brokers
+	if d.alerts[alert].Disabled || !d.alerts.exceeds(alert, float64(d.brokersDown.count)) {
+		return false
+	}
+	racks, brokers := d.lostRacks()
+	return 10*d.brokersDown.count > d.brokers || brokers > racks.count
+}
+
+// lostRacks returns the racks in which no broker is left, and how many brokers with replicas are down in them. If all
+// brokers are down, racks explain nothing.
+func (d *detector) lostRacks() (racks names, brokers int) {
+	s := d.snapshot
+	if d.brokersDown.count == d.brokers {
+		return racks, 0
+	}
+	for _, rack := range s.Racks() {
+		if slices.ContainsFunc(rack.Brokers, func(id int32) bool { return !s.IsUnregistered(id) }) {
+			continue
+		}
+		down := slices.DeleteFunc(rack.Brokers, func(id int32) bool { return s.IsRemoved(s.Broker(id)) })
+		if len(down) > 0 {
+			racks.add(cluster.Printable(rack.Name))
+			brokers += len(down)
+		}
+	}
+	return racks, brokers
 }
 
 func (d *detector) addBrokersDown() {
@@ -111,7 +135,16 @@ func (d *detector) addBrokersDown() {
 	if last.count > 0 && last.count < d.brokersDown.count {
 		p.Action = "Start " + last.brokers() + " first: no other broker has all messages of the offline partitions."
 	}
-	p.Action += " Look for a common cause, such as a rack, the network or a deployment."
+	switch racks, brokers := d.lostRacks(); {
+	case racks.count == 1 && brokers == d.brokersDown.count:
+		p.Text = fmt.Sprintf("Rack %s is down (%s)", racks.first[0], d.brokersDown.brokers())
+		p.Action += " Check the power and the network of the rack, or the status of the zone."
+	case racks.count > 0:
+		p.Reason = "no broker is left in " + racks.of("rack")
+		p.Action += " Look for a common cause, such as power, the network or a deployment."
+	default:
+		p.Action += " Look for a common cause, such as a host, the network or a deployment."
+	}
 	d.addWithImpact(p)
 }
 

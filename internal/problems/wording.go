@@ -83,10 +83,12 @@ func (n *names) effect(format string, args ...any) cluster.Effect {
 }
 
 // brokers returns the names as "broker 1" or "brokers 1, 2, 3 and 4 more".
-func (n *names) brokers() string {
-	text := cluster.JoinNames(n.first, n.count-len(n.first))
-	if n.count == 1 {
-		return "broker " + text
+func (n *names) brokers() string { return n.of("broker") }
+
+// of returns the names after what they name, such as "rack a" or "racks a, b".
+func (n *names) of(noun string) string {
+	if n.count > 1 {
+		noun += "s"
 	}
-	return "brokers " + text
+	return noun + " " + cluster.JoinNames(n.first, n.count-len(n.first))
 }
