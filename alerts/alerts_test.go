@@ -96,5 +96,8 @@ func row(a problems.Alert) string {
 		threshold = fmt.Sprintf("%g %s", a.Threshold, a.Unit)
 	}
 	note := map[string]string{"EvenkeelAbsent": ", only in Prometheus", "EvenkeelWatchdog": ", only without Prometheus"}[a.Name]
+	if a.Disabled {
+		note = ", [off by default](risks.md#alerts)"
+	}
 	return fmt.Sprintf("| [%s](../alerts/runbooks/%[1]s.md)%s | %s | %s | %s |\n", a.Name, note, severity, after, threshold)
 }

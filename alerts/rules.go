@@ -58,6 +58,10 @@ func build(cfg config.Alerts, forPrometheus bool) ([]File, error) {
 	groups := map[string]*rulefmt.RuleGroup{}
 	for _, name := range problems.AlertNames() {
 		a := table[name]
+		// Prometheus gets the rules of alerts that are off by default, so that only evenkeel needs the override.
+		if _, hasOverride := cfg.Overrides[name]; forPrometheus && !hasOverride {
+			a.Disabled = false
+		}
 		if a.Disabled || name == omitted {
 			continue
 		}

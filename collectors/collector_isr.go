@@ -97,6 +97,16 @@ var isrCollector = &Collector{
 			func(z *cluster.Summary) (int, bool) {
 				return z.MinISRTooLarge, z.MinISRKnown
 			}),
+		eachRisk.value("kafka_risk",
+			"Whether the cluster has a risk of this kind that the configuration does not accept.",
+			func(_ *view, r *cluster.Risk) (float64, bool) {
+				return boolean(r.IsPresent())
+			}),
+		eachRisk.value("kafka_risk_topics",
+			"Number of topics with a risk of this kind that the configuration does not accept.",
+			func(_ *view, r *cluster.Risk) (float64, bool) {
+				return number(len(r.Topics), r.Unknown == "")
+			}),
 		eachTopic.value("kafka_topic_min_in_sync_replicas",
 			"Effective min.insync.replicas of the topic.",
 			func(_ *view, t *cluster.Topic) (float64, bool) {

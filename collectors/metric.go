@@ -73,6 +73,12 @@ var eachBroker = each[cluster.Broker]{"broker", func(v *view, do func(string, *c
 	}
 }}
 
+var eachRisk = each[cluster.Risk]{"kind", func(v *view, do func(string, *cluster.Risk)) {
+	for i := range v.Risks {
+		do(string(v.Risks[i].Kind), &v.Risks[i])
+	}
+}}
+
 var eachTopic = each[cluster.Topic]{"topic", func(v *view, do func(string, *cluster.Topic)) {
 	for _, t := range v.topics() {
 		do(t.Name, t)

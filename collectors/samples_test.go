@@ -43,6 +43,7 @@ func finish(s *cluster.Snapshot) *cluster.Snapshot {
 	s.History = counters.Observe(s, tracking.Changes{})
 	tracking.NewProgress(2*time.Second).Observe(s, nil)
 	s.Problems, _, _ = new(problems.Tracker).Update(s)
+	s.Risks, _, _ = problems.NewRiskTracker(problems.DefaultAlerts(), config.Risks{}, problems.Saved{}, s.Finished).Update(s)
 	return s
 }
 

@@ -118,7 +118,7 @@ func writeProblems(v *view, w *metrics.Writer) {
 	if v.Cluster == config.DefaultClusterName {
 		id = v.clusterIdentity()
 	}
-	for _, state := range problems.ActiveAlerts(v.Problems) {
+	for _, state := range problems.ActiveAlerts(append(v.RiskFindings(), v.Problems...)) {
 		subject := alerts[state.Name].Label
 		isOwn := subject == "consumergroup" || strings.HasPrefix(state.Name, "Evenkeel")
 		if !isOwn && !v.exposition.cfg.Shard.First() {

@@ -312,7 +312,9 @@ func newSceneSnapshot(at time.Time) *sceneSnapshot {
 func TestAlertScenes(t *testing.T) {
 	for _, name := range problems.AlertNames() {
 		played := slices.ContainsFunc(scenes, func(sc scene) bool { return sc.alert == name })
-		if !played && !slices.Contains(elsewhere, name) {
+		// The alerts on risks fire in the cases of test/lives.
+		isOnRisk := problems.DefaultAlerts()[name].Disabled
+		if !played && !isOnRisk && !slices.Contains(elsewhere, name) {
 			t.Errorf("alert %s has no scene", name)
 		}
 	}

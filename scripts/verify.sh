@@ -8,7 +8,7 @@ mkdir -p "$dir"
 
 offline="vulnerabilities rules months fleet lives model fuzz deploy dashboards"
 waiting="disks" # small brokers whose disks fill for 25 minutes
-clusters="clients releases groups elections logins page exporter peers probe timing alerts quiet faults"
+clusters="clients releases groups elections logins page exporter peers probe risks timing alerts quiet faults"
 
 # tests PACKAGE REGEXP [FLAG...]: runs tests that have the build tag verify. TestEveryTestIsRun
 # reads these lines.
@@ -41,6 +41,7 @@ part() {
 	logins) tests ./test/acceptance '^Test(KerberosAuthentication|ListenersFromZooKeeper|ZooKeeperSASL)$' ;;
 	page) tests ./test/acceptance '^Test(StatusPageUpdates|StatusPageOfSeveralClusters|Dashboards)$' ;;
 	exporter) tests ./test/acceptance '^Test(FrozenBroker|StartBeforeCluster|UnresolvableAdvertisedListener|BootstrapServersOnly|KRaftControllerOutage|KRaftMigration|RestartCheck|RollingRestart|EligibleLeaders|PollingDoesNotAffectClients|Sharding|ZooKeeperLoadBalancer|ZooKeeperLoadBalancerFailures)$' ;;
+	risks) tests ./test/acceptance '^TestRisk(Predictions|Commands|Page)$' ;;
 	probe) tests ./test/acceptance '^TestProbe' ;;
 	timing) tests ./test/acceptance '^Test(ExpectedLoss|EventLatency|EventLatencyKRaft|LagUnderLoad)$' -parallel 1 ;;
 	peers) tests ./test/acceptance '^TestFaultyPeers$' && tests ./test/fieldcases '^TestPeakMemory$' ;;

@@ -230,14 +230,10 @@ func (f *fakeCluster) Features(ctx context.Context, n kafka.Node) (map[string]cl
 	return f.features, f.note(ctx, fmt.Sprintf("features %d", n.ID))
 }
 
-func (f *fakeCluster) BrokerConfig(ctx context.Context, _ kafka.Node, name string) (string, error) {
-	if value, other := f.brokerConfigs[name]; other {
-		return value, f.note(ctx, "broker config "+name)
-	}
-	if name == processRolesKey {
-		return "broker,controller", nil
-	}
-	return f.session, f.note(ctx, "broker config "+name)
+func (f *fakeCluster) BrokerConfigs(ctx context.Context, _ kafka.Node, _ ...string) (map[string]string, error) {
+	values := map[string]string{processRolesKey: "broker,controller", sessionTimeoutKeyKRaft: f.session, sessionTimeoutKeyZooKeeper: f.session}
+	maps.Copy(values, f.brokerConfigs)
+	return values, f.note(ctx, "broker configs")
 }
 
 func (f *fakeCluster) CommittedOffsetsOf(ctx context.Context, n kafka.Node, groups []string) (map[string]kafka.GroupCommits, error) {
@@ -265,7 +261,7 @@ func (f *fakeCluster) Connect(ctx context.Context, n kafka.Node) error {
 	return f.note(ctx, fmt.Sprintf("connect %d", n.ID))
 }
 
-func (f *fakeCluster) LogDirs(ctx context.Context, n kafka.Node) ([]cluster.LogDir, error) {
+func (f *fakeCluster) LogDirs(ctx context.Context, n kafka.Node, _ ...string) ([]cluster.LogDir, error) {
 	err := f.note(ctx, fmt.Sprintf("log dirs %d", n.ID))
 	return f.logDirs[n.ID], err
 }

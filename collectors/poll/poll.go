@@ -28,6 +28,7 @@ type pollState struct {
 	lookups               tracking.OffsetLookups                // offsets to request in addition
 	timestampOffsets      []tracking.TimestampOffset            // their results
 	logDirsRead           map[int32]time.Time
+	transactionScan       *tracking.TransactionScan
 }
 
 // stage runs f with a deadline at the given share of the poll timeout.

@@ -22,6 +22,7 @@ const (
 	retentionKey       = "retention.ms"
 	retentionBytesKey  = "retention.bytes"
 	cleanupPolicyKey   = "cleanup.policy"
+	uncleanKey         = "unclean.leader.election.enable"
 	tieredKey          = "remote.storage.enable"
 	tieredConfluentKey = "confluent.tier.enable"
 	firstTieredRelease = "3.6" // KIP-405; Amazon MSK had it before
@@ -29,14 +30,6 @@ const (
 	// With "ms" and "bytes", these are the retention on the brokers of a topic in tiered storage.
 	localPrefix          = "local.retention."
 	localConfluentPrefix = "confluent.tier.local.hotset."
-
-	// Session timeout of brokers.
-	sessionTimeoutKeyKRaft     = "broker.session.timeout.ms"
-	sessionTimeoutKeyZooKeeper = "zookeeper.session.timeout.ms"
-
-	processRolesKey     = "process.roles"
-	leaderRebalanceKey  = "auto.leader.rebalance.enable"
-	offsetsRetentionKey = "offsets.retention.minutes"
 
 	// maxConfigAge is the age after which a topic setting is read again.
 	maxConfigAge = 5 * time.Minute
@@ -48,6 +41,7 @@ const (
 // topicKeys are the settings that are read of each topic.
 var topicKeys = []string{
 	minISRKey, retentionKey, retentionBytesKey, cleanupPolicyKey, placementKey,
+	uncleanKey, cluster.LeaderSide.ListKey(), cluster.FollowerSide.ListKey(),
 	tieredKey, localPrefix + "ms", localPrefix + "bytes",
 	tieredConfluentKey, localConfluentPrefix + "ms", localConfluentPrefix + "bytes",
 }
@@ -63,6 +57,10 @@ type topicConfig struct {
 	placement placement
 	read      time.Time
 	topic     cluster.Topic // id and znode, to detect that a topic was recreated
+
+	isRead        bool
+	unclean       *bool
+	throttleLists map[cluster.ThrottleSide]*cluster.ThrottleList
 }
 
 // readConfigs reads the settings of new topics, refreshes the oldest ones, and adds all of them to
@@ -85,6 +83,9 @@ func (r *pollState) readConfigs(ctx context.Context) {
 			t.StrictMinISR = release != "" && cluster.OlderRelease(release, "3.7") // KAFKA-15583
 			t.Settings = known.settings
 			t.SettingsUnreadable = known.damaged
+			t.HasSettings = known.isRead
+			t.UncleanElection = known.unclean
+			t.ThrottleLists = known.throttleLists
 			known.placement.addObservers(t)
 			// The topic is not requested in every poll.
 			if known.denial != nil && !slices.ContainsFunc(faults, isDenial) {
@@ -223,14 +224,34 @@ func parseTopicConfigs(reported map[string]map[string]string) topicConfigs {
 	configs := make(topicConfigs, len(reported))
 	for topic, values := range reported {
 		minISR, _ := strconv.Atoi(values[minISRKey])
-		configs[topic] = topicConfig{
-			minISR:    max(minISR, 0),
-			settings:  parseSettings(values),
-			tiered:    max(values[tieredKey], values[tieredConfluentKey]),
-			placement: parsePlacement(values[placementKey]),
+		c := topicConfig{
+			isRead:        true,
+			minISR:        max(minISR, 0),
+			settings:      parseSettings(values),
+			tiered:        max(values[tieredKey], values[tieredConfluentKey]),
+			placement:     parsePlacement(values[placementKey]),
+			throttleLists: parseThrottleLists(values),
 		}
+		if text := strings.TrimSpace(values[uncleanKey]); text != "" {
+			c.unclean = new(strings.EqualFold(text, "true"))
+		}
+		configs[topic] = c
 	}
 	return configs
+}
+
+func parseThrottleLists(values map[string]string) (lists map[cluster.ThrottleSide]*cluster.ThrottleList) {
+	for _, side := range cluster.ThrottleSides {
+		list := cluster.ParseThrottleList(values[side.ListKey()])
+		if list == nil {
+			continue
+		}
+		if lists == nil {
+			lists = map[cluster.ThrottleSide]*cluster.ThrottleList{}
+		}
+		lists[side] = list
+	}
+	return lists
 }
 
 func parseSettings(values map[string]string) cluster.TopicSettings {
@@ -266,65 +287,6 @@ func (r *pollState) isLocal(n kafka.Node, topic string) bool {
 	release := r.reader.brokers.Identity(n).Release
 	tiered := r.reader.configs[topic].tiered
 	return tiered == "false" || tiered == "" && release != "" && cluster.OlderRelease(release, firstTieredRelease)
-}
-
-// isController reports whether a broker can be the controller, so that its settings for controllers count. In KRaft,
-// controllers are often processes of their own, whose settings cannot be read.
-func (r *pollState) isController(ctx context.Context, n kafka.Node) bool {
-	if r.Mode != cluster.ModeKRaft {
-		return true
-	}
-	roles, _ := r.reader.brokers.BrokerConfig(ctx, n, processRolesKey)
-	return strings.Contains(roles, "controller")
-}
-
-// readBrokerConfigs reads settings of the brokers. What cannot be read stays as it is.
-func (r *pollState) readBrokerConfigs(ctx context.Context, n kafka.Node) {
-	if minutes := r.positiveConfig(ctx, n, offsetsRetentionKey); minutes > 0 {
-		r.reader.offsetsRetention = time.Duration(minutes) * time.Minute
-	}
-	if !r.isController(ctx, n) {
-		return
-	}
-	text, err := r.reader.brokers.BrokerConfig(ctx, n, leaderRebalanceKey)
-	if on, invalid := strconv.ParseBool(text); err == nil && invalid == nil {
-		r.LeaderRebalance = &on
-	}
-	key := sessionTimeoutKeyZooKeeper
-	if r.Mode == cluster.ModeKRaft {
-		key = sessionTimeoutKeyKRaft
-	} else if r.reader.registry != nil {
-		return // ZooKeeper shows at once which brokers are down
-	}
-	if ms := r.positiveConfig(ctx, n, key); ms > 0 {
-		r.reader.sessionTimeout = time.Duration(ms) * time.Millisecond
-	}
-}
-
-// positiveConfig returns a setting of a broker, 0 if it is unknown or not positive.
-func (r *pollState) positiveConfig(ctx context.Context, n kafka.Node, key string) int {
-	text, err := r.reader.brokers.BrokerConfig(ctx, n, key)
-	if err != nil {
-		return 0
-	}
-	number, _ := strconv.Atoi(text)
-	return max(number, 0)
-}
-
-// offsetsRetention returns how long Kafka keeps the offsets of groups that nobody uses: the default if the
-// brokers do not say, and 0 if their release is unknown.
-func (r *pollState) offsetsRetention() time.Duration {
-	release := oldestRelease(r.Brokers)
-	switch {
-	case r.reader.offsetsRetention > 0:
-		return r.reader.offsetsRetention
-	case release == "":
-		return 0
-	case cluster.OlderRelease(release, "2.0"): // KIP-186
-		return 24 * time.Hour
-	default:
-		return 7 * 24 * time.Hour
-	}
 }
 
 // Confluent Server has observers: replicas that are not expected in the ISR. Metadata does not

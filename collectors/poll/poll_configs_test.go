@@ -307,7 +307,7 @@ func TestMinISRProtocolOnly(t *testing.T) {
 
 func TestSessionTimeout(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		const call = "broker config " + sessionTimeoutKeyKRaft
+		const call = "broker configs"
 		f := newKRaft()
 		f.fail[call] = errors.New("refused")
 		p := kraftPoller(t, f)

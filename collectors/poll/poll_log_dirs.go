@@ -66,8 +66,12 @@ func (r *pollState) refreshLogDirs(ctx context.Context, nodes []kafka.Node) {
 	share := float64(r.reader.cfg.Poll.Interval) / float64(logDirInterval)
 	turns := int(math.Ceil(share * float64(len(nodes))))
 	due = due[:min(turns, len(due))]
+	var moved []string
+	for _, move := range r.prev.Reassignments {
+		moved = append(moved, move.Topic)
+	}
 	errs := concurrently(due, func(_ int, n kafka.Node) error {
-		dirs, err := r.reader.brokers.LogDirs(ctx, n)
+		dirs, err := r.reader.brokers.LogDirs(ctx, n, moved...)
 		// With an error, there may still be some directories.
 		if len(dirs) > 0 {
 			known[n.ID].dirs = dirs

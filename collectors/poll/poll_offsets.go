@@ -19,7 +19,7 @@ func (r *pollState) readOffsets(ctx context.Context) {
 		if !ok {
 			return nil, dependsOn(cluster.SourcePartitions)
 		}
-		led := r.partitionsByLeader(metadata)
+		led := r.monitoredByLeader(metadata)
 		leaders := slices.DeleteFunc(r.answering(), func(n kafka.Node) bool { return len(led[n.ID]) == 0 })
 		results := make([]leaderResult, len(leaders))
 		errs := concurrently(leaders, func(i int, n kafka.Node) error {
@@ -45,19 +45,29 @@ func (r *pollState) readOffsets(ctx context.Context) {
 	})
 }
 
-// partitionsByLeader returns the partitions of monitored topics, by broker and topic. With
-// sharding, these are the shard's topics and those that its groups consume.
-func (r *pollState) partitionsByLeader(metadata *cluster.TopicMetadata) map[int32]map[string][]int32 {
+// monitoredByLeader returns the partitions of monitored topics that have a leader. With sharding, these are the shard's
+// topics and those that its groups consume.
+func (r *pollState) monitoredByLeader(metadata *cluster.TopicMetadata) map[int32]map[string][]int32 {
+	consumed := r.committedTopics()
+	led := partitionsByLeader(metadata, func(t *cluster.Topic) bool {
+		isWanted := consumed[t.Name] || r.reader.cfg.Shard.Owns(t.Name)
+		return t.IsMonitored() && isWanted
+	})
+	delete(led, cluster.NoLeader)
+	return led
+}
+
+// partitionsByLeader returns the partitions of some topics, by broker and topic. One broker may be NoLeader.
+func partitionsByLeader(metadata *cluster.TopicMetadata, wanted func(*cluster.Topic) bool) map[int32]map[string][]int32 {
 	led := map[int32]map[string][]int32{}
-	wanted := r.committedTopics()
 	for i := range metadata.Topics {
 		t := &metadata.Topics[i]
-		if !t.IsMonitored() || !wanted[t.Name] && !r.reader.cfg.Shard.Owns(t.Name) {
+		if !wanted(t) {
 			continue
 		}
 		for j := range t.Partitions {
 			p := &t.Partitions[j]
-			if p.State == cluster.StateAbsent || p.Leader == cluster.NoLeader {
+			if p.State == cluster.StateAbsent {
 				continue
 			}
 			if led[p.Leader] == nil {

@@ -181,6 +181,8 @@ func TestLastStableOffsets(t *testing.T) {
 			}
 			return n
 		}
+		// The scan of all partitions is not due.
+		p.transactionsScanned = time.Now()
 		var s *cluster.Snapshot
 		for i := range 15 {
 			s = p.poll(t)

@@ -63,6 +63,11 @@ type Reader struct {
 	polls              int                // number of polls so far
 	requests           *requestCounter
 	closers            []func() // close the connections
+
+	// transactionTimeout is transaction.max.timeout.ms, or 0 if that is unknown.
+	transactionTimeout  time.Duration
+	transactionsScanned time.Time
+	throttleRates       map[int32]throttleRates
 }
 
 // NewReader returns a reader of the cluster, with what an earlier one remembered. It does not connect before the
@@ -290,6 +295,8 @@ func (p *Reader) Read(ctx context.Context, trigger cluster.Trigger, lookups trac
 	r.readOffsets(ctx)
 	r.readConfigs(ctx)
 	r.readLogDirs(ctx)
+	r.readThrottleRates(ctx)
+	r.scanTransactions(ctx)
 	finishConnections()
 	r.addCertificates()
 	p.polls++
@@ -327,7 +334,7 @@ type brokerClient interface {
 	Quorum(ctx context.Context, n kafka.Node) (*cluster.Quorum, error)
 	EligibleLeaders(ctx context.Context, n kafka.Node, topics []string) ([]kafka.EligibleLeaders, error)
 	Features(ctx context.Context, n kafka.Node) (map[string]cluster.Feature, error)
-	BrokerConfig(ctx context.Context, n kafka.Node, name string) (string, error)
+	BrokerConfigs(ctx context.Context, n kafka.Node, settings ...string) (map[string]string, error)
 	TopicConfigs(ctx context.Context, n kafka.Node, topics []string, settings ...string) (map[string]map[string]string, map[string]error, error)
 	ListGroups(ctx context.Context, n kafka.Node) ([]kafka.ListedGroup, error)
 	DescribeGroups(ctx context.Context, n kafka.Node, groupType string, groups []string) (map[string]kafka.DescribedGroup, error)
@@ -335,7 +342,7 @@ type brokerClient interface {
 	CommittedOffsetsOf(ctx context.Context, n kafka.Node, groups []string) (map[string]kafka.GroupCommits, error)
 	ShareGroupOffsets(ctx context.Context, n kafka.Node, groups []string) (map[string]kafka.GroupCommits, error)
 	ListOffsets(ctx context.Context, n kafka.Node, position kafka.Position, requested map[string][]int32) (kafka.LogOffsets, error)
-	LogDirs(ctx context.Context, n kafka.Node) ([]cluster.LogDir, error)
+	LogDirs(ctx context.Context, n kafka.Node, moved ...string) ([]cluster.LogDir, error)
 	OffsetsSince(ctx context.Context, n kafka.Node, requested map[string]map[int32]time.Time) (kafka.Offsets, error)
 	Retain(nodes []kafka.Node)
 }

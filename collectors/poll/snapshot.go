@@ -39,6 +39,7 @@ func (r *pollState) finish() analysis.Reading {
 		Snapshot:         s,
 		TimestampOffsets: r.timestampOffsets,
 		LogDirsRead:      r.logDirsRead,
+		Transactions:     r.transactionScan,
 		Reassignments:    r.requestedReassignments(),
 	}
 }

@@ -52,6 +52,14 @@ func cluster() *dashboard.DashboardBuilder {
 			"broker {{broker}}: {{log_dir}}", `min by (broker, log_dir) (kafka_broker_log_dir_usable_bytes{})`)).
 		WithPanel(graph("Leaders by broker", "Good: level lines. After a restart, a broker leads nothing until a preferred leader election.", "short",
 			"broker {{broker}}", `max by (broker) (kafka_broker_leaders{})`)).
+		WithPanel(timeline(
+			"Risks",
+			"What would hurt in the next restart or failure. The status page has the topics and the repairs. Good: none."+runbook("KafkaBrokerLossRisk"),
+			"none",
+			colors(map[string]string{"1": orange}),
+			"{{kind}}",
+			`max by (kind) (kafka_risk{}) == 1`,
+		).ShowValue(common.VisibilityModeNever)).
 		WithRow(dashboard.NewRowBuilder("Preferred leader elections").Collapsed(true).
 			WithPanel(graph(
 				"Preferred leaders not elected",

@@ -16,6 +16,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/metrics"
+	"github.com/evenkeel/evenkeel/internal/problems"
 	"github.com/evenkeel/evenkeel/internal/tracking"
 )
 
@@ -109,6 +110,7 @@ func (s *simulation) write(out *bufio.Writer) error {
 	exposition := collectors.NewExposition(cfg.Clusters[0], metrics.NewEncoder(), slog.New(slog.DiscardHandler))
 	counters := tracking.NewCounters()
 	progress := tracking.NewProgress(interval)
+	risks := problems.NewRiskTracker(problems.DefaultAlerts(), config.Risks{}, problems.Saved{}, time.Now())
 	var previous *cluster.Snapshot
 	for at := time.Duration(0); at <= length; at += interval {
 		next := s.snapshot(at)
@@ -116,6 +118,7 @@ func (s *simulation) write(out *bufio.Writer) error {
 		next.Summary = cluster.Summarize(metadata, next.Brokers)
 		next.History = counters.Observe(next, tracking.Compare(previous, next))
 		progress.Observe(next, nil)
+		next.Risks, _, _ = risks.Update(next)
 		encoded, err := exposition.Encode(next, func(string) bool { return true })
 		if err != nil {
 			return err

@@ -46,6 +46,10 @@ func DescribeSnapshot(s *cluster.Snapshot, details bool) Cluster {
 	for _, p := range s.Problems {
 		c.Troubles = append(c.Troubles, describeProblem(&p))
 	}
+	c.Survives = problems.Survive(s)
+	for i := range s.Risks {
+		c.Risks = append(c.Risks, describeRisk(&s.Risks[i]))
+	}
 	for source, outcome := range s.Outcomes {
 		c.Sources[string(source)] = Source{OK: outcome.Err == nil, Error: errorText(outcome.Err)}
 	}
@@ -84,6 +88,22 @@ func describeProblem(p *cluster.Problem) Problem {
 	}
 	if p.Alert != "" {
 		out.Runbook = alerts.RunbookURL(p.Alert)
+	}
+	return out
+}
+
+func describeRisk(r *cluster.Risk) Risk {
+	out := Risk{
+		Kind:     string(r.Kind),
+		Present:  Optional(r.IsPresent()),
+		Topics:   r.Topics,
+		Accepted: r.Accepted,
+		Unknown:  r.Unknown,
+		Note:     r.Note,
+	}
+	if r.Finding != nil {
+		out.Finding = new(describeProblem(r.Finding))
+		out.Command = r.Finding.Command
 	}
 	return out
 }

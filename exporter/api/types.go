@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/problems"
 )
 
 // Cluster describes the last snapshot of a cluster. Unknown values are omitted, never 0 or "".
@@ -30,6 +31,26 @@ type Cluster struct {
 	Groups     map[string]Group       `json:"groups,omitempty"`
 	// Groups of old consumers with offsets in ZooKeeper.
 	OldGroups map[string]OldGroup `json:"old_groups,omitempty"`
+	// Survives says whether all topics would stay usable if a broker or a rack was lost now.
+	Survives problems.Survival `json:"survives,omitzero"`
+	// Risks has an entry for each kind.
+	Risks []Risk `json:"risks,omitempty"`
+}
+
+// Risk is the result of the check for one kind of risk.
+type Risk struct {
+	Kind string `json:"kind"`
+	// Present is omitted if it is unknown.
+	Present *bool    `json:"present,omitempty"`
+	Finding *Problem `json:"finding,omitempty"`
+	// Command repairs the worst topics, as the action of the finding describes.
+	Command string `json:"command,omitempty"`
+	// Topics have the risk, the worst first. Accepted have it too, but the configuration accepts that.
+	Topics   []string `json:"topics,omitempty"`
+	Accepted []string `json:"accepted,omitempty"`
+	// Unknown is why the check may have missed something.
+	Unknown string `json:"unknown,omitempty"`
+	Note    string `json:"note,omitempty"`
 }
 
 // Problem is an ongoing problem of a cluster.

@@ -191,10 +191,11 @@ type tables struct {
 	topics   []topicRow // unhealthy ones first
 	groups   []groupRow // the worst first
 	restarts map[int32]restartAnswer
+	survival problems.Survival
 }
 
 func newTables(s *cluster.Snapshot) *tables {
-	return &tables{topics: topicRows(s), groups: groupRows(s), restarts: restartAnswers(s)}
+	return &tables{topics: topicRows(s), groups: groupRows(s), restarts: restartAnswers(s), survival: problems.Survive(s)}
 }
 
 func (c *current) tablesOf(s *cluster.Snapshot) *tables {

@@ -78,7 +78,7 @@ func (c *current) problemsOf(alert string) (problems []cluster.Problem) {
 	if c.Snapshot == nil {
 		return nil
 	}
-	for _, p := range c.Snapshot.Problems {
+	for _, p := range slices.Concat(c.Snapshot.Problems, c.Snapshot.RiskFindings()) {
 		causes := slices.ContainsFunc(p.Alerts, func(a cluster.AlertState) bool { return a.Name == alert })
 		if p.Alert == alert || causes {
 			problems = append(problems, p)

@@ -174,6 +174,9 @@ type topicContent struct {
 	Rows  []partitionRow
 	Table *tableState
 	Reads []readerRow
+
+	Risks         []problemCard
+	AcceptedRisks []string
 }
 
 func topic(c *current, r *http.Request) (any, error) {
@@ -206,6 +209,9 @@ func topic(c *current, r *http.Request) (any, error) {
 		column[partitionRow]{"messages", func(a, b *partitionRow) int { return largestFirst(a.Messages, b.Messages) }},
 	)
 	content.Reads = readersOf(s, t, rows.groups)
+	if stale == nil {
+		content.Risks, content.AcceptedRisks = c.topicRisks(t)
+	}
 	return content, nil
 }
 

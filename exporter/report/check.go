@@ -28,6 +28,8 @@ type CheckOptions struct {
 	JSON     bool
 	Color    bool   // in the text report
 	Restart  *int32 // only check whether this broker can be restarted; nil for a full report
+	// Risks adds the details of risks to the text, and lets them count for the verdict.
+	Risks bool
 	// RestartNodes is Restart for several nodes that stop together.
 	RestartNodes Nodes
 	// Wait is how long to wait until they can be restarted and all other brokers are running and in sync.
@@ -119,6 +121,9 @@ func Check(ctx context.Context, cfg *config.Config, opts CheckOptions) (cluster.
 	reports := make([]clusterReport, 0, len(snapshots))
 	for _, s := range snapshots {
 		worst = worst.Worse(s.Verdict())
+		if opts.Risks {
+			worst = worst.Worse(riskVerdict(s))
+		}
 		elections := newElectionsReport(file.Cluster(s.Cluster).Rebalance.Runs, s.Finished)
 		reports = append(reports, clusterReport{describe(s), newGroupsReport(s), elections})
 	}
@@ -126,7 +131,8 @@ func Check(ctx context.Context, cfg *config.Config, opts CheckOptions) (cluster.
 		return worst, writeJSON(opts.Out, map[string]any{"verdict": worst.String(), "clusters": reports})
 	}
 	for _, r := range reports {
-		if err := r.write(opts.Out, colors(opts.Color)); err != nil {
+		err := errors.Join(r.write(opts.Out, colors(opts.Color)), r.writeRisks(opts.Out, opts.Risks))
+		if err != nil {
 			return worst, fmt.Errorf("write report: %w", err)
 		}
 	}
@@ -138,8 +144,16 @@ func Check(ctx context.Context, cfg *config.Config, opts CheckOptions) (cluster.
 func describe(s *cluster.Snapshot) api.Cluster {
 	c := api.DescribeSnapshot(s, false)
 	startUnknown := func(a cluster.AlertState) bool { return !a.Start.Before(s.Started) }
+	var all []*api.Problem
 	for i := range c.Troubles {
-		p := &c.Troubles[i]
+		all = append(all, &c.Troubles[i])
+	}
+	for _, risk := range c.Risks {
+		if risk.Finding != nil {
+			all = append(all, risk.Finding)
+		}
+	}
+	for _, p := range all {
 		if p.OrEarlier && !p.Since.Before(s.Started) {
 			p.Since = time.Time{}
 			p.OrEarlier = false

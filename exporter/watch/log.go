@@ -25,6 +25,12 @@ func (w *Watcher) logChanges(r poll.Result) {
 		w.History.Add(at, event, false)
 	}
 	w.logLosses(r.Snapshot.History.Losses)
+	for _, risk := range r.FoundRisks {
+		w.log.Info("Risk found", "kind", risk.Key.Subject, "summary", risk.Summary())
+	}
+	for _, risk := range r.EndedRisks {
+		w.log.Info("Risk ended", "kind", risk.Key.Subject, "summary", risk.Text)
+	}
 	for _, problem := range r.Started {
 		w.logProblem(&problem)
 		if problem.Severity != cluster.SeverityInfo {

@@ -25,6 +25,10 @@ type Analysis struct {
 	progress *tracking.Progress
 	disks    *tracking.Disks
 	problems *problems.Tracker
+
+	transactions  *tracking.Transactions
+	reassignments []cluster.Reassignment
+	risks         *problems.RiskTracker
 }
 
 // Reading is what one poll has read.
@@ -36,6 +40,8 @@ type Reading struct {
 	LogDirsRead map[int32]time.Time
 	// Reassignments are requested in ZooKeeper. They are nil if the topics show what is being moved.
 	Reassignments cluster.Reassignments
+	// Transactions is nil unless this poll has scanned the partitions for them.
+	Transactions *tracking.TransactionScan
 	// HasExcluded reports whether a command has excluded a broker from elections. It may be nil.
 	HasExcluded func(broker int32) bool
 }
@@ -46,6 +52,9 @@ type Result struct {
 	Started  []cluster.Problem
 	Resolved []cluster.Problem
 	Events   []string
+	// FoundRisks and EndedRisks are the same as Started and Resolved for risks.
+	FoundRisks []cluster.Problem
+	EndedRisks []cluster.Problem
 }
 
 // Settled reports whether the cluster has not changed since the previous poll and is not likely to
@@ -89,6 +98,10 @@ func (a *Analysis) Update(r Reading) Result {
 	a.progress.Observe(s, r.TimestampOffsets)
 	result := Result{Snapshot: s, Events: tracking.Events(a.previous, s, changes)}
 	s.Problems, result.Started, result.Resolved = a.problems.Update(s)
+	a.reassignments = tracking.FollowReassignments(s, a.reassignments)
+	s.Reassignments = a.reassignments
+	s.Transactions = a.transactions.Observe(s, r.Transactions)
+	s.Risks, result.FoundRisks, result.EndedRisks = a.risks.Update(s)
 	a.previous = s
 	return result
 }

@@ -21,6 +21,10 @@ type Saved struct {
 	Permitted map[cluster.Source]Permitted    `json:"permitted,omitempty"`
 	// Refusing contains the addresses of the brokers that accept no new connections.
 	Refusing map[int32]string `json:"refusing,omitempty"`
+
+	Risks         []cluster.Problem         `json:"risks,omitempty"`
+	Transactions  []cluster.OpenTransaction `json:"open_transactions,omitempty"`
+	Reassignments []cluster.Reassignment    `json:"reassignments,omitempty"`
 }
 
 // Permitted contains when evenkeel last read some and all of a source.
@@ -37,6 +41,10 @@ func (a *Analysis) Save(s *cluster.Snapshot) Saved {
 		History:  s.History.SavedHistory,
 		Groups:   a.progress.Memory(),
 		Disks:    a.disks.Saved(),
+
+		Risks:         s.RiskFindings(),
+		Transactions:  s.Transactions.Lasting,
+		Reassignments: s.Reassignments,
 	}
 }
 
@@ -51,4 +59,7 @@ func (a *Analysis) Restore(saved Saved, now time.Time) {
 	a.disks = tracking.NewDisks(saved.Disks)
 	a.problems = &problems.Tracker{Table: a.alerts, OnlyGroups: !a.cfg.Shard.First()}
 	a.problems.Restore(saved.Problems, now)
+	a.transactions = tracking.NewTransactions(saved.Transactions)
+	a.reassignments = saved.Reassignments
+	a.risks = problems.NewRiskTracker(a.alerts, a.cfg.Risks, problems.Saved{At: saved.Problems.At, Problems: saved.Risks}, now)
 }

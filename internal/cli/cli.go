@@ -174,6 +174,7 @@ func (o *options) newApp() *kingpin.Application {
 	check := app.Command("check", "Poll the clusters once and print a report. Exit status: 0 healthy, 1 warning, 2 critical, 3 unknown.")
 	check.Flag("cluster", "Cluster to check (repeatable). Default: all.").StringsVar(&o.check.Clusters)
 	check.Flag("output", "Output format: text or json.").Default("text").StringVar(&o.checkOutput)
+	boolVar(check.Flag("risks", "Show what to do about risks. Exit with at least 1 if there is one, and with 3 if that is unknown."), &o.check.Risks)
 	check.Flag(
 		"restart",
 		"Check whether brokers and KRaft controllers can be restarted together, such as 1, 1,4,7 or rack:a. Exit status: 0 yes, 2 no, 3 unknown.",

@@ -128,6 +128,9 @@ func runCheck(ctx context.Context, cfg *config.Config, o *options, log *slog.Log
 	if opts.Wait != 0 && opts.RestartNodes.IsEmpty() {
 		return fail(exitInvalidReport, errors.New("--wait requires --restart"))
 	}
+	if opts.Risks && !opts.RestartNodes.IsEmpty() {
+		return fail(exitInvalidReport, errors.New("--risks cannot be combined with --restart"))
+	}
 	opts.JSON = strings.EqualFold(o.checkOutput, "json")
 	opts.Color = useColor(os.Stdout)
 	opts.Out = os.Stdout

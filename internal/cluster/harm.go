@@ -68,11 +68,12 @@ func (p *prediction) visit(t *Topic, partition *Partition, yield func(Harm) bool
 	if len(inSync)-p.largestSet >= max(minISR, 1) {
 		return true
 	}
+	failsAlready := p.basis == AsItIs && len(inSync) < minISR
 	p.countLost(inSync)
 	for _, set := range p.hit {
 		left := len(inSync) - p.lost[set]
 		isOffline := left == 0 && !p.hasEligibleLeader(partition, set)
-		stopsWrites := left < minISR && len(inSync) >= minISR
+		stopsWrites := left < minISR && !failsAlready
 		if !isOffline && !stopsWrites {
 			continue
 		}

@@ -13,6 +13,8 @@ type LogDir struct {
 	Logs   map[string]TopicLogs // by topic
 	Total  int64                // of the volume; 0 if unknown
 	Usable int64                // free bytes of the volume; valid if Total is known
+	// Sizes has the replicas of the topics that are being moved.
+	Sizes map[PartitionName]int64
 
 	// The following fields are the same for all log directories on a disk.
 
@@ -92,6 +94,20 @@ func (d *Disk) add(dir *LogDir) {
 // HasFailedLogDir reports whether the broker has said that one of its log directories is offline.
 func (b *Broker) HasFailedLogDir() bool {
 	return slices.ContainsFunc(b.LogDirs, func(d LogDir) bool { return d.Failed })
+}
+
+// ReplicaSize returns the size of a replica of a topic that is being moved. The broker may be nil.
+func (b *Broker) ReplicaSize(name PartitionName) (bytes int64, known bool) {
+	if b == nil {
+		return 0, false
+	}
+	for i := range b.LogDirs {
+		if size, found := b.LogDirs[i].Sizes[name]; found {
+			bytes = max(bytes, size)
+			known = true
+		}
+	}
+	return bytes, known
 }
 
 // OtherFiles returns the used space of the volume that the logs do not explain.

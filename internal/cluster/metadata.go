@@ -6,6 +6,7 @@ import (
 	"math"
 	"slices"
 	"sort"
+	"strconv"
 	"strings"
 	"time"
 )
@@ -103,7 +104,13 @@ type Topic struct {
 	Unreadable        bool // the topic's entry is damaged or may not be read, so its partitions are unknown
 	// SettingsUnreadable is true if only the settings of this topic are unreadable. Totals leave it out.
 	SettingsUnreadable bool
-	Partitions         []Partition // sorted by ID
+	// HasSettings is true if the settings of the topic were read.
+	HasSettings bool
+	// UncleanElection is unclean.leader.election.enable, or nil if that is unknown.
+	UncleanElection *bool
+	// ThrottleLists has the sides with throttled replicas.
+	ThrottleLists map[ThrottleSide]*ThrottleList
+	Partitions    []Partition // sorted by ID
 }
 
 // TopicSettings are settings of a topic that determine its size.
@@ -176,6 +183,9 @@ func (t *Topic) Same(o *Topic) (same, certain bool) {
 		return true, false
 	}
 }
+
+// Identity returns a text that differs for a recreated topic. It is "0" if the release has nothing that does.
+func (t *Topic) Identity() string { return cmp.Or(t.ID, strconv.FormatInt(t.Created, 10)) }
 
 // IsMonitored reports whether there are series of the topic, and the lag of groups includes it. The topic
 // may be nil: commits can outlive it.

@@ -56,6 +56,9 @@ type Problem struct {
 	Visibility bool       `json:"visibility,omitempty"` // evenkeel cannot see part of the cluster; the cluster itself may be healthy
 	Part       bool       `json:"part,omitempty"`       // belongs to a greater problem, which has the effects
 
+	// Command repairs a risk. Action says what it does.
+	Command string `json:"command,omitempty"`
+
 	Rank uint8 `json:"-"`    // problems of the same severity are sorted by rank
 	Size int   `json:"size"` // then by the number of affected partitions
 	// Lasts is how long a past event, such as a loss of messages, is reported.

@@ -57,6 +57,9 @@ const (
 	KindFault         ProblemKind = "fault"
 )
 
+// KindRisk is the kind of the findings in [Snapshot.Risks]. Their subject is a [RiskKind].
+const KindRisk ProblemKind = "risk"
+
 // ProblemKey identifies a problem from poll to poll.
 type ProblemKey struct {
 	Kind    ProblemKind `json:"kind"`

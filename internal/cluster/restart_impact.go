@@ -15,6 +15,11 @@ type PartitionName struct {
 // String returns the name in the format of Kafka's logs, such as "orders-3".
 func (p PartitionName) String() string { return fmt.Sprintf("%s-%d", p.Topic, p.Partition) }
 
+// Compare sorts by topic and partition.
+func (p PartitionName) Compare(o PartitionName) int {
+	return cmp.Or(cmp.Compare(p.Topic, o.Topic), cmp.Compare(p.Partition, o.Partition))
+}
+
 // RestartImpact describes what would happen if some brokers and KRaft controllers were stopped now.
 type RestartImpact struct {
 	// Down is true if all of them are down already.
@@ -33,6 +38,8 @@ type RestartImpact struct {
 	OthersNotReady string `json:"others_not_ready,omitempty"`
 	// MoveProbe is the command that empties a single broker, if the replicas of the probe are all that is left on it.
 	MoveProbe string `json:"move_probe,omitempty"`
+	// HiddenTopics is true if the impact only covers the topics that evenkeel may see.
+	HiddenTopics bool `json:"hidden_topics,omitempty"`
 	// Unknown is why the impact is not fully known. It is empty if the other fields are
 	// complete.
 	Unknown string `json:"unknown,omitempty"`
@@ -57,6 +64,8 @@ func (r *RestartImpact) Verdict() (verdict Verdict, reason string) {
 		return Unknown, r.Unknown
 	case len(r.Unreplicated) > 0:
 		return Healthy, Partitions(len(r.Unreplicated), "", "") + " without another replica would go offline"
+	case r.HiddenTopics:
+		return Healthy, "for the topics that evenkeel may see"
 	case r.MoveProbe != "":
 		return Healthy, "only replicas of the probe are left on it"
 	default:
@@ -102,6 +111,7 @@ func (s *Snapshot) impactOnNodes(nodes []int32, doubts doubts) *RestartImpact {
 		UnderMinISR:  []PartitionName{},
 		Unreplicated: []PartitionName{},
 		LosesQuorum:  s.LosesQuorum(nodes, AsItIs),
+		HiddenTopics: s.HiddenTopics,
 	}
 	if len(nodes) == 1 && s.HasOnlyProbeReplicas(nodes[0]) {
 		impact.MoveProbe = s.MoveProbeCommand()
@@ -141,8 +151,11 @@ func (s *Snapshot) doubts(topics []Topic) doubts {
 			d.general = "the data of topic " + t.Name + " in ZooKeeper is unreadable"
 		}
 		for j := range t.Partitions {
-			if p := &t.Partitions[j]; p.Unreadable {
+			switch p := &t.Partitions[j]; {
+			case p.Unreadable:
 				d.add(p.Replicas, "the state of partition "+PartitionName{t.Name, p.ID}.String()+" in ZooKeeper is unreadable")
+			case t.SettingsUnreadable && t.MinISR == 0:
+				d.add(p.Replicas, "the settings of topic "+t.Name+" are unreadable")
 			}
 		}
 	}

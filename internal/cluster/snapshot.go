@@ -66,6 +66,12 @@ type Snapshot struct {
 	Permissions  *Permissions // of evenkeel's user; nil if unknown
 	// Certificates has an entry for each role that is configured with TLS, even if no certificate is known yet.
 	Certificates map[CertificateRole][]Chain
+	// ThrottleRates is only read while a topic lists throttled replicas. It lacks the brokers whose rates are unknown.
+	ThrottleRates map[int32]ThrottleRates
+	Transactions  Transactions
+	Reassignments []Reassignment
+	// Risks has an entry for each kind.
+	Risks []Risk
 
 	Outcomes map[Source]Outcome
 	Summary  *Summary       // nil if the metadata was not read

@@ -44,6 +44,7 @@ type Cluster struct {
 	Groups    Groups     `yaml:"groups"`
 	Rebalance Rebalance  `yaml:"rebalance"`
 	Probe     Probe      `yaml:"probe"`
+	Risks     Risks      `yaml:"risks"`
 	Shard     Shard      `yaml:"-"` // from a flag, because instances share the file
 	// AlertOverrides are those of all clusters, from Alerts.
 	AlertOverrides map[string]AlertOverride `yaml:"-"`
@@ -283,6 +284,7 @@ func (c *Cluster) validate() error {
 		within("groups", c.Groups.validate()),
 		within("rebalance", c.Rebalance.validate()),
 		within("probe", c.Probe.validate()),
+		within("risks", c.Risks.validate()),
 	)
 }
 

@@ -88,7 +88,7 @@ func sendAllRequests(t *testing.T, c *Client, n Node) {
 	mustFail(c.Reassignments(ctx, n))
 	mustFail(c.Quorum(ctx, n))
 	mustFail(c.EligibleLeaders(ctx, n, []string{"orders"}))
-	mustFail(c.BrokerConfig(ctx, n, "min.insync.replicas"))
+	mustFail(c.BrokerConfigs(ctx, n, "min.insync.replicas"))
 	_, _, err := c.TopicConfigs(ctx, n, []string{"orders"}, "min.insync.replicas")
 	mustFail(nil, err)
 	mustFail(c.LogDirs(ctx, n))

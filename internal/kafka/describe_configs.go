@@ -11,8 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// errNoConfigValue is returned if the response lacks the value, or if the value is
-// sensitive.
+// errNoConfigValue is returned if the response lacks all values.
 var errNoConfigValue = errors.New("no value in response")
 
 // TopicConfigs returns the effective values of some settings for each topic, in one request.
@@ -29,17 +28,18 @@ func (c *Client) TopicConfigs(ctx context.Context, n Node, topics []string, sett
 	return values, errs, err
 }
 
-// BrokerConfig returns the value of one setting of the node.
-func (c *Client) BrokerConfig(ctx context.Context, n Node, setting string) (string, error) {
+// BrokerConfigs returns some settings of the node. Those that it does not have are missing, and those whose value it
+// hides are empty.
+func (c *Client) BrokerConfigs(ctx context.Context, n Node, settings ...string) (map[string]string, error) {
 	id := strconv.Itoa(int(n.ID))
-	values, errs, err := c.describeConfigs(ctx, n, kmsg.ConfigResourceTypeBroker, []string{id}, []string{setting})
+	values, errs, err := c.describeConfigs(ctx, n, kmsg.ConfigResourceTypeBroker, []string{id}, settings)
 	if err != nil {
-		return "", err
+		return nil, err
 	}
 	if err := errs[id]; err != nil {
-		return "", fmt.Errorf("%s: %w", n, err)
+		return nil, fmt.Errorf("%s: %w", n, err)
 	}
-	return values[id][setting], nil
+	return values[id], nil
 }
 
 // describeConfigs requests settings of several resources. Each resource is in one of the two
@@ -77,11 +77,16 @@ func (c *Client) describeConfigs(
 		}
 		found := make(map[string]string, len(settings))
 		for _, config := range resource.Configs {
-			if config.Value != nil && slices.Contains(settings, config.Name) {
+			switch {
+			case !slices.Contains(settings, config.Name):
+			case config.Value != nil:
 				found[config.Name] = *config.Value
+			case config.IsSensitive:
+				found[config.Name] = ""
 			}
 		}
-		if len(found) > 0 {
+		// Every topic has the settings, but a broker only has a throttle if somebody has set one.
+		if len(found) > 0 || kind == kmsg.ConfigResourceTypeBroker {
 			values[name] = found
 			delete(errs, name)
 		}

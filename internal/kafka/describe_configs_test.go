@@ -37,11 +37,11 @@ func TestConfigs(t *testing.T) {
 	if !errors.Is(errs["deleted"], ErrUnknownTopic) || Reason(errs["secret"]) != cluster.ReasonPermission || !errors.Is(errs["missing"], errNoConfigValue) {
 		t.Errorf("errors: %v", errs)
 	}
-	if got, err := c.BrokerConfig(testContext(t), f.node(0), "min.insync.replicas"); got != "1" || err != nil {
-		t.Errorf("BrokerConfig = %q, %v; want 1", got, err)
+	if got, err := c.BrokerConfigs(testContext(t), f.node(0), "min.insync.replicas"); got["min.insync.replicas"] != "1" || err != nil {
+		t.Errorf("BrokerConfigs = %q, %v; want 1", got, err)
 	}
-	if got, err := c.BrokerConfig(testContext(t), f.node(0), "no.such.setting"); got != "" || !errors.Is(err, errNoConfigValue) {
-		t.Errorf("BrokerConfig of a missing key = %q, %v", got, err)
+	if got, err := c.BrokerConfigs(testContext(t), f.node(0), "no.such.setting"); len(got) > 0 || err != nil {
+		t.Errorf("BrokerConfigs of a missing key = %q, %v", got, err)
 	}
 	before := len(f.received())
 	if values, errs, err := c.TopicConfigs(testContext(t), f.node(0), nil, "min.insync.replicas"); len(values)+len(errs) > 0 || err != nil || len(f.received()) != before {

@@ -114,7 +114,7 @@ var allCalls = map[int16]func(ctx context.Context, c *Client, n Node) error{
 		return err
 	},
 	keyDescribeConfigs: func(ctx context.Context, c *Client, n Node) error {
-		_, err := c.BrokerConfig(ctx, n, "min.insync.replicas")
+		_, err := c.BrokerConfigs(ctx, n, "min.insync.replicas")
 		return err
 	},
 }

@@ -13,8 +13,9 @@ import (
 )
 
 // LogDirs returns the log directories of the node with the sizes of the replicas in them, sorted by path. If the
-// broker cannot describe some, such as volumes without a mount point, it returns an error and the others.
-func (c *Client) LogDirs(ctx context.Context, n Node) ([]cluster.LogDir, error) {
+// broker cannot describe some, such as volumes without a mount point, it returns an error and the others. For
+// the topics that are being moved, which must be sorted, it keeps the size of each replica.
+func (c *Client) LogDirs(ctx context.Context, n Node, moved ...string) ([]cluster.LogDir, error) {
 	to := c.to(n, versionRange{newest: 5})
 	response, err := kmsg.NewPtrDescribeLogDirsRequest().RequestWith(ctx, to)
 	if err == nil {
@@ -44,9 +45,21 @@ func (c *Client) LogDirs(ctx context.Context, n Node) ([]cluster.LogDir, error) 
 				logs.Add(cluster.TopicLogs{Replicas: 1, Bytes: p.Size, Largest: p.Partition, LargestBytes: p.Size})
 			}
 			dir.Logs[t.Topic] = logs
+			if _, isMoved := slices.BinarySearch(moved, t.Topic); isMoved {
+				addSizes(&dir, t)
+			}
 		}
 		dirs = append(dirs, dir)
 	}
 	slices.SortFunc(dirs, func(a, b cluster.LogDir) int { return strings.Compare(a.Path, b.Path) })
 	return dirs, err
+}
+
+func addSizes(dir *cluster.LogDir, t kmsg.DescribeLogDirsResponseDirTopic) {
+	if dir.Sizes == nil {
+		dir.Sizes = map[cluster.PartitionName]int64{}
+	}
+	for _, p := range t.Partitions {
+		dir.Sizes[cluster.PartitionName{Topic: t.Topic, Partition: p.Partition}] = p.Size
+	}
 }

@@ -162,6 +162,37 @@ var alertTable = []Alert{
 		Summary:     "Group SUBJECT of CLUSTER has lost members",
 		Description: "Group SUBJECT of CLUSTER had more members before. They may be Kafka Connect workers.",
 	},
+	// The alerts on risks are off until an override names them.
+	{
+		Name: "KafkaBrokerLossRisk", Severity: "warning", After: 30 * time.Minute, Component: "kafka", Disabled: true,
+		Summary:     "CLUSTER would not survive the loss of a broker",
+		Description: "If one broker of CLUSTER stops, partitions go offline or reject writes, or the controllers lose their quorum.",
+	},
+	{
+		Name: "KafkaRackLossRisk", Severity: "warning", After: 30 * time.Minute, Component: "kafka", Disabled: true,
+		Summary:     "CLUSTER would not survive the loss of a rack",
+		Description: "If one rack of CLUSTER fails, partitions go offline or reject writes, or the controllers lose their quorum.",
+	},
+	{
+		Name: "KafkaUncleanElectionRisk", Severity: "warning", After: 30 * time.Minute, Component: "kafka", Disabled: true,
+		Summary:     "Topics of CLUSTER allow unclean elections",
+		Description: "If the last in-sync replica of such a topic in CLUSTER fails, acknowledged messages are lost.",
+	},
+	{
+		Name: "KafkaLeftoverThrottleRisk", Severity: "warning", After: time.Hour, Component: "kafka", Disabled: true,
+		Summary:     "A replication throttle was left in CLUSTER",
+		Description: "Replicas in CLUSTER that fall out of sync catch up slowly or never.",
+	},
+	{
+		Name: "KafkaStalledReassignmentRisk", Severity: "warning", After: 5 * time.Minute, Component: "kafka", Disabled: true,
+		Summary:     "A reassignment in CLUSTER makes no progress",
+		Description: "The new replicas of a partition of CLUSTER get no closer to their leader.",
+	},
+	{
+		Name: "KafkaHangingTransactionRisk", Severity: "warning", After: 5 * time.Minute, Component: "kafka", Disabled: true,
+		Summary:     "A transaction hangs in CLUSTER",
+		Description: "A transaction in CLUSTER has outlasted its timeout. It blocks consumers with read_committed, and compaction.",
+	},
 	{
 		Name: "EvenkeelElectionFailed", Severity: "warning", Component: "evenkeel",
 		Summary:     "An election of preferred leaders failed in CLUSTER",

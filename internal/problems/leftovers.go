@@ -1,7 +1,6 @@
 package problems
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 
@@ -25,7 +24,7 @@ func (d *detector) addLeftovers(p *cluster.Problem, b *cluster.Broker) {
 // moveAway replaces a broker in the replicas of its partitions by those with the fewest replicas.
 func (d *detector) moveAway(broker int32) (moves []cluster.Move) {
 	metadata, _ := d.snapshot.Metadata.Get()
-	added := map[int32]int{}
+	plan := newPlanner(d.snapshot)
 	for i := range metadata.Topics {
 		t := &metadata.Topics[i]
 		for j := range t.Partitions {
@@ -39,30 +38,23 @@ func (d *detector) moveAway(broker int32) (moves []cluster.Move) {
 				continue
 			}
 			replicas := slices.Delete(slices.Clone(p.Replicas), at, at+1)
-			if id, ok := d.leastLoaded(replicas, added); ok {
+			if id, ok := plan.choose(replicas); ok {
 				replicas = slices.Insert(replicas, at, id)
-				added[id]++
+				plan.added[id]++
 			}
-			moves = append(moves, cluster.Move{PartitionName: cluster.PartitionName{Topic: t.Name, Partition: p.ID}, Replicas: replicas})
+			// Without a target, the command would lower the replication factor although a broker only lacks space.
+			if len(replicas) < len(p.Replicas) && d.hasOtherBroker(p.Replicas) {
+				continue
+			}
+			moves = append(moves, cluster.Move{PartitionName: partitionName(t, p), Replicas: replicas})
 		}
 	}
 	return moves
 }
 
-// leastLoaded returns the running broker for another replica of a partition: in the rack that has the fewest of them,
-// and with the fewest replicas of all topics.
-func (d *detector) leastLoaded(others []int32, added map[int32]int) (id int32, ok bool) {
-	var running []int32
-	for i := range d.snapshot.Brokers {
-		b := &d.snapshot.Brokers[i]
-		if b.Status() == cluster.BrokerAlive && !slices.Contains(others, b.ID) {
-			running = append(running, b.ID)
-		}
-	}
-	if len(running) == 0 {
-		return 0, false
-	}
-	replicas := func(id int32) int { return d.snapshot.Summary.Load(id).Replicas + added[id] }
-	inRack := func(id int32) int { return d.snapshot.CountInRack(others, d.snapshot.Broker(id).Rack) }
-	return slices.MinFunc(running, func(a, b int32) int { return cmp.Or(inRack(a)-inRack(b), replicas(a)-replicas(b), int(a-b)) }), true
+// hasOtherBroker reports whether a running broker has none of some replicas.
+func (d *detector) hasOtherBroker(replicas []int32) bool {
+	return slices.ContainsFunc(d.snapshot.Brokers, func(b cluster.Broker) bool {
+		return b.Status() == cluster.BrokerAlive && !slices.Contains(replicas, b.ID)
+	})
 }

@@ -98,6 +98,7 @@ func (d *detector) addLaggingReplicas(i *impact) {
 		p.Reason = "they catch up after a restart"
 		p.Action = "Wait until they are in sync. If their number does not fall, check disks, network and load."
 	}
+	d.explainThrottle(&p)
 	if i.isCritical() {
 		p.tolerated = 0
 	}

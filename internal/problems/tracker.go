@@ -121,13 +121,18 @@ func (ps *Tracker) Restore(saved Saved, now time.Time) {
 // important first, those that started or became worse, and those that were resolved. A problem
 // that the snapshot has no data for is kept, with Observed set to false, and so are its alerts.
 func (ps *Tracker) Update(s *cluster.Snapshot) (current, started, resolved []cluster.Problem) {
-	if ps.current == nil {
-		ps.current = map[cluster.ProblemKey]finding{}
-	}
 	if ps.Table == nil {
 		ps.Table = DefaultAlerts()
 	}
-	detected := detectProblems(s, ps.Table, ps.OnlyGroups)
+	return ps.follow(detectProblems(s, ps.Table, ps.OnlyGroups))
+}
+
+// follow compares what was detected in a snapshot with the problems so far.
+func (ps *Tracker) follow(detected *detector) (current, started, resolved []cluster.Problem) {
+	if ps.current == nil {
+		ps.current = map[cluster.ProblemKey]finding{}
+	}
+	s := detected.snapshot
 	alerts := alertStates(ps.problems())
 	seen := make(map[cluster.ProblemKey]bool)
 	for _, p := range detected.problems {

@@ -20,6 +20,8 @@ type Broker struct {
 	RefusesConnections bool
 	// Lags is true if its replicas do not keep up with their leaders.
 	Lags bool
+	// HasThrottleRate is true if it limits the followers of throttled topics.
+	HasThrottleRate bool
 
 	// IsRegistered is what the controller thinks. It notices a failure with the next call of Advance.
 	IsRegistered bool

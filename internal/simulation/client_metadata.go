@@ -213,14 +213,18 @@ func (c *Cluster) electOne(p *Partition) error {
 	return nil
 }
 
-func (c *client) BrokerConfig(ctx context.Context, n kafka.Node, name string) (string, error) {
-	return request(ctx, c, n, DescribeConfigs, func(*Broker) (string, error) {
+func (c *client) BrokerConfigs(ctx context.Context, n kafka.Node, _ ...string) (map[string]string, error) {
+	return request(ctx, c, n, DescribeConfigs, func(b *Broker) (map[string]string, error) {
 		settings := map[string]string{
 			"offsets.retention.minutes":    fmt.Sprint(int(c.OffsetsRetention.Minutes())),
 			"auto.leader.rebalance.enable": "false",
 			"process.roles":                "broker",
+			"transaction.max.timeout.ms":   "900000",
 		}
-		return settings[name], nil
+		if b.HasThrottleRate {
+			settings["follower.replication.throttled.rate"] = "1000000"
+		}
+		return settings, nil
 	})
 }
 
@@ -253,6 +257,11 @@ func (c *Cluster) topicSettings(topics []string) map[string]map[string]string {
 			"retention.ms":          "-1",
 			"retention.bytes":       "-1",
 			"remote.storage.enable": "false",
+
+			"unclean.leader.election.enable": fmt.Sprint(t.AllowsUnclean),
+		}
+		if t.IsThrottled {
+			all[name]["follower.replication.throttled.replicas"] = "*"
 		}
 		if t.Retention > 0 {
 			all[name]["retention.ms"] = fmt.Sprint(t.Retention.Milliseconds())

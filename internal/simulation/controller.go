@@ -167,6 +167,8 @@ func (c *Cluster) isInSync(p *Partition, replica int32) bool {
 		return false
 	case slices.Contains(p.ISR, replica):
 		return true
+	case p.IsHeldBack(b):
+		return false
 	case slices.Contains(p.Adding, replica):
 		return time.Since(p.moved) >= cmp.Or(p.Topic.CopyTime, copyTime)
 	default:

@@ -30,6 +30,7 @@ type batch struct {
 type transaction struct {
 	start     int64
 	end       int64
+	began     time.Time
 	isOpen    bool
 	isAborted bool
 }
@@ -79,6 +80,14 @@ func (l *Log) Age(offset int64) time.Duration {
 	}
 	b := l.batches[i]
 	return time.Since(b.from) - time.Duration(float64(b.took)*float64(offset-b.start)/float64(b.end-b.start))
+}
+
+// OpenFor returns how long the transaction has been open, or 0 if none is. No coordinator aborts it.
+func (l *Log) OpenFor() time.Duration {
+	if l.lastStable() >= l.End {
+		return 0
+	}
+	return time.Since(l.transaction.began)
 }
 
 // CommitTransaction ends the open transaction, if there is one.

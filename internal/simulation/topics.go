@@ -26,6 +26,10 @@ type Topic struct {
 	Compacted int64
 	// CopyTime is how long a new replica needs to copy a partition, if that is not the usual short time.
 	CopyTime time.Duration
+	// AllowsUnclean is only reported. Tests elect unclean leaders themselves.
+	AllowsUnclean bool
+	// IsThrottled is true if all replicas are listed as throttled followers. On a broker with a rate, they never catch up.
+	IsThrottled bool
 
 	id      int64
 	created time.Time
@@ -55,11 +59,23 @@ type Partition struct {
 // IsMoving reports whether the partition is being reassigned.
 func (p *Partition) IsMoving() bool { return p.target != nil }
 
+// IsHeldBack reports whether the replica on a broker would never catch up.
+func (p *Partition) IsHeldBack(b *Broker) bool {
+	isThrottled := p.Topic.IsThrottled && b.HasThrottleRate
+	return isThrottled || b.Lags
+}
+
+// MovedSince returns when the last reassignment began.
+func (p *Partition) MovedSince() time.Time { return p.moved }
+
 // Bytes returns the size of the replica on a broker.
 func (p *Partition) Bytes(b *Broker) int64 {
 	bytes := (p.End - p.Start) * MessageSize
 	if compacted := p.Topic.Compacted; compacted > 0 {
 		bytes = min(bytes, compacted+bytes%compacted)
+	}
+	if slices.Contains(p.Adding, b.ID) && !slices.Contains(p.ISR, b.ID) && p.IsHeldBack(b) {
+		return 0
 	}
 	if copying := time.Since(p.moved); slices.Contains(p.Adding, b.ID) && copying < p.Topic.CopyTime {
 		bytes = int64(float64(bytes) * float64(copying) / float64(p.Topic.CopyTime))
@@ -205,7 +221,7 @@ func (c *Cluster) BeginTransaction(p *Partition, records int64) {
 	}
 	c.CreateTopic(TransactionsTopic, 1, 3)
 	if c.Topics[TransactionsTopic] != nil {
-		p.transaction = transaction{start: p.End, end: p.End + records, isOpen: true}
+		p.transaction = transaction{start: p.End, end: p.End + records, began: time.Now(), isOpen: true}
 		p.append(records, time.Now())
 	}
 }

@@ -2,6 +2,7 @@ package tracking
 
 import (
 	"slices"
+	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
@@ -33,4 +34,89 @@ func AddReassignments(metadata, before *cluster.TopicMetadata, requested cluster
 			}
 		}
 	}
+}
+
+// How long a reassignment may go without progress. Without the sizes of its replicas, only one that joins the ISR
+// shows progress.
+const (
+	maxStall          = 15 * time.Minute
+	maxUnmeasuredCopy = 6 * time.Hour
+)
+
+// FollowReassignments returns the progress of the partitions that are being moved, sorted by name.
+func FollowReassignments(s *cluster.Snapshot, before []cluster.Reassignment) (all []cluster.Reassignment) {
+	metadata, ok := s.Metadata.Get()
+	if !ok || metadata.ReassignmentsUnknown || metadata.StatesUnknown {
+		return before
+	}
+	if s.Summary.Reassigning == 0 {
+		return nil
+	}
+	for t, p := range metadata.Partitions() {
+		if !p.Reassigning || t.Deleting {
+			continue
+		}
+		name := cluster.PartitionName{Topic: t.Name, Partition: p.ID}
+		move := cluster.Reassignment{PartitionName: name, Replicas: p.Replicas, Copying: len(p.Replicas), Progressed: s.Finished}
+		i, found := slices.BinarySearchFunc(before, name, cluster.Reassignment.Compare)
+		if found && slices.Equal(before[i].Replicas, p.Replicas) && !before[i].Progressed.After(s.Finished) {
+			move = before[i]
+		}
+		if p.State == cluster.StateRecorded {
+			observeCopy(s, p, &move)
+		}
+		all = append(all, move)
+	}
+	return all
+}
+
+// observeCopy looks for progress. A replica that grows more slowly than its leader makes none.
+func observeCopy(s *cluster.Snapshot, p *cluster.Partition, move *cluster.Reassignment) {
+	copying := slices.DeleteFunc(slices.Clone(p.Adding), p.InISR)
+	isOffline := func(id int32) bool { return s.IsUnregistered(id) || slices.Contains(p.Offline, id) }
+	isBlocked := p.Leader == cluster.NoLeader || slices.ContainsFunc(copying, isOffline)
+	copied, left, isMeasured := measureCopy(s, move.PartitionName, p.Leader, copying)
+	// After an outage or with a new disk, the copy has more to catch up than before.
+	hasResumed := move.IsBlocked && !isBlocked
+	hasRestarted := isMeasured && copied < move.BytesCopied/2
+	if hasResumed || hasRestarted {
+		move.BytesLeft = nil
+	}
+	hasProgressed := hasResumed || len(copying) < move.Copying
+	if isMeasured {
+		move.BytesCopied = copied
+		if move.BytesLeft == nil || left < *move.BytesLeft {
+			hasProgressed = true
+			move.BytesLeft = &left
+		}
+	}
+	// Without sizes, the copy may have progressed until it was blocked.
+	if isBlocked && !move.IsBlocked && move.BytesLeft == nil && !move.IsStalled {
+		hasProgressed = true
+	}
+	move.Copying = min(move.Copying, len(copying))
+	move.IsBlocked = isBlocked
+	limit := maxUnmeasuredCopy
+	if isMeasured || isBlocked {
+		limit = maxStall
+	}
+	switch {
+	case hasProgressed:
+		move.Progressed = s.Finished
+		move.IsStalled = false
+	case s.Finished.Sub(move.Progressed) >= limit:
+		move.IsStalled = true
+	}
+}
+
+// measureCopy returns the size of some followers, and how much smaller they are than their leader.
+func measureCopy(s *cluster.Snapshot, name cluster.PartitionName, leader int32, followers []int32) (copied, left int64, known bool) {
+	whole, known := s.Broker(leader).ReplicaSize(name)
+	for _, id := range followers {
+		size, isKnown := s.Broker(id).ReplicaSize(name)
+		known = known && isKnown
+		copied += size
+		left += max(whole-size, 0)
+	}
+	return copied, left, known
 }

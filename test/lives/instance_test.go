@@ -34,6 +34,7 @@ type settings struct {
 	objective     objective
 	mode          string
 	isPaused      bool
+	alertsOnRisks bool
 }
 
 type objective struct {
@@ -63,7 +64,7 @@ func (s *settings) maxLag(group string) time.Duration {
 
 const configuration = `
 state_file: %q
-alerts: {evaluate: true}
+alerts: {evaluate: true, overrides: {%s}}
 clusters:
   - {name: prod, %s,
      poll: {interval: %s},
@@ -114,7 +115,11 @@ func (i *instance) load() (*config.Config, error) {
 	if i == i.life.twin {
 		s.mode = "off"
 	}
-	return config.Parse("evenkeel.yml", fmt.Appendf(nil, configuration, i.stateFile(), i.life.Addresses(), s.interval,
+	overrides := ""
+	if s.alertsOnRisks {
+		overrides = strings.Join(riskAlerts, ": {enabled: true}, ") + ": {enabled: true}"
+	}
+	return config.Parse("evenkeel.yml", fmt.Appendf(nil, configuration, i.stateFile(), overrides, i.life.Addresses(), s.interval,
 		s.excludedTopic, s.excludedGroup, s.quietGroup, s.objective.group, s.objective.severity, s.objective.maxLag, s.mode))
 }
 
@@ -226,6 +231,7 @@ func (i *instance) post(path string) { i.request(http.MethodPost, path) }
 type report struct {
 	verdict  string
 	problems []api.Problem
+	risks    []api.Problem
 	// firing contains the alerts by name and subject, such as "KafkaBrokerDown 1".
 	firing map[string]api.Alert
 }
@@ -236,6 +242,11 @@ func (i *instance) report() report {
 	var alerts api.Alerts
 	i.must(json.Unmarshal([]byte(i.get("/api/v1/alerts?cluster=prod")), &alerts))
 	r := report{verdict: list.Clusters[0].Verdict, problems: list.Clusters[0].Troubles, firing: map[string]api.Alert{}}
+	for _, risk := range list.Clusters[0].Risks {
+		if risk.Finding != nil {
+			r.risks = append(r.risks, *risk.Finding)
+		}
+	}
 	for _, a := range alerts.Data.Alerts {
 		if a.State == evaluate.Firing {
 			subject := a.Labels.Get("broker") + a.Labels.Get("consumergroup")
@@ -245,8 +256,11 @@ func (i *instance) report() report {
 	return r
 }
 
-// isQuiet reports whether evenkeel sees nothing wrong at all.
-func (r report) isQuiet() bool { return r.verdict == "healthy" && len(r.problems)+len(r.firing) == 0 }
+// isQuiet reports whether evenkeel sees nothing wrong at all, apart from where the replicas are.
+func (r report) isQuiet() bool {
+	alerts := slices.DeleteFunc(r.alerts(), func(alert string) bool { return alert == brokerLoss || alert == rackLoss })
+	return r.verdict == "healthy" && len(r.problems)+len(alerts) == 0
+}
 
 func (r report) alerts() []string { return slices.Sorted(maps.Keys(r.firing)) }
 
@@ -259,7 +273,7 @@ func (r report) firesAny(alerts []string) bool {
 
 func (r report) String() string {
 	text := fmt.Sprintf("evenkeel says %q, and fires %q", r.verdict, r.alerts())
-	for _, p := range r.problems {
+	for _, p := range slices.Concat(r.problems, r.risks) {
 		text += fmt.Sprintf("\n  %s: %s (%s)", p.Severity, p.Text, p.Reason)
 		if !p.Seen {
 			text += ", not observed"

@@ -30,6 +30,7 @@ var pages = []string{
 	"/clusters/prod/topics/orders",
 	"/clusters/prod/groups",
 	"/clusters/prod/groups/billing",
+	"/clusters/prod/risks",
 	"/clusters/prod/quorum",
 	"/clusters/prod/elections",
 	"/clusters/prod/history",
@@ -46,7 +47,7 @@ type textInvariants struct {
 
 // checkTexts checks the texts of the problems and alerts.
 func (l *life) checkTexts(said report) {
-	for _, p := range said.problems {
+	for _, p := range slices.Concat(said.problems, said.risks) {
 		for _, text := range slices.Concat([]string{p.Text, p.Title, p.Reason, p.Action, p.Detail}, p.Effects) {
 			l.checkText("a problem", text, badValue, badSentence)
 		}

@@ -92,6 +92,9 @@ func newLife(t *testing.T, s script) *life {
 		requested:  make(chan struct{}, 1),
 		alerts:     newAlertInvariants(),
 	}
+	l.settings.alertsOnRisks = slices.ContainsFunc(s.steps, func(line string) bool {
+		return slices.ContainsFunc(riskSteps, func(risky step) bool { return risky.text == findStep(line).text })
+	})
 	l.truth = newTruth(l.Cluster, l.settings)
 	l.Latency = 10 * time.Millisecond
 	for _, b := range l.Brokers {
@@ -288,6 +291,7 @@ func (l *life) healInfrastructure() {
 	for _, b := range l.Brokers {
 		healNetwork(b)
 		b.Lags = false
+		b.HasThrottleRate = false
 		for _, d := range b.Disks {
 			deleteOtherFiles(d)
 			d.Size = max(d.Size, 2*l.UsedBytes(b, d))
@@ -306,6 +310,8 @@ func (l *life) healApplications() {
 	for p := range l.Partitions() {
 		p.CommitTransaction()
 		p.Topic.MinISR = 1
+		p.Topic.AllowsUnclean = false
+		p.Topic.IsThrottled = false
 		p.Topic.Rate = min(p.Topic.Rate, usualRate)
 	}
 	l.truth.reconfigured = time.Now()

@@ -21,7 +21,7 @@ type step struct {
 }
 
 // themes contains the steps that seeds choose from. A life has steps of some of the themes.
-var themes = [][]step{topicSteps, groupSteps, groupSteps, brokerSteps, diskSteps, quorumSteps, requestSteps, restartSteps, settingSteps}
+var themes = [][]step{topicSteps, groupSteps, groupSteps, brokerSteps, diskSteps, quorumSteps, requestSteps, restartSteps, settingSteps, riskSteps}
 
 var topicSteps = []step{
 	{text: "create topic TOPIC with PARTITIONS partitions and REPLICAS replicas", do: onCluster((*life).createTopic)},
@@ -125,6 +125,44 @@ var diskSteps = []step{
 
 // floodRate fills a disk in 40 minutes.
 const floodRate = 40000
+
+// riskSteps turn on the alerts on risks, for the whole life.
+var riskSteps = []step{
+	{text: "allow unclean elections for TOPIC", undo: "forbid unclean elections for TOPIC", do: configure(func(t *topic) { t.AllowsUnclean = true })},
+	{text: "forbid unclean elections for TOPIC", do: configure(func(t *topic) { t.AllowsUnclean = false })},
+	{text: "list the replicas of TOPIC as throttled", undo: "list no replicas of TOPIC", do: configure(func(t *topic) { t.IsThrottled = true })},
+	{text: "list no replicas of TOPIC", do: configure(func(t *topic) { t.IsThrottled = false })},
+	{text: "give broker BROKER a throttle rate", undo: "remove the throttle rate of broker BROKER", do: setThrottleRate(true)},
+	{text: "remove the throttle rate of broker BROKER", do: setThrottleRate(false)},
+	{text: "hang a transaction on TOPIC", do: onTopic(func(l *life, t *topic, _ arguments) { l.BeginTransaction(t.Partitions[0], 50) })},
+	{text: "move a partition of TOPIC to a new broker that lags", do: onTopic(func(l *life, t *topic, _ arguments) { l.moveToNewBroker(t, true) })},
+	{text: "move a partition of TOPIC to a new broker", do: onTopic(func(l *life, t *topic, _ arguments) { l.moveToNewBroker(t, false) })},
+}
+
+func configure(set func(*topic)) action {
+	return onTopic(func(l *life, t *topic, _ arguments) {
+		set(t)
+		l.truth.reconfigured = time.Now()
+	})
+}
+
+func setThrottleRate(has bool) action {
+	return onBroker(func(l *life, b *broker) {
+		b.HasThrottleRate = has && l.Identity.Configs
+		l.truth.reconfigured = time.Now()
+	})
+}
+
+// moveToNewBroker replaces the last replica, usually by one in the rack of another.
+func (l *life) moveToNewBroker(t *topic, lags bool) {
+	const maxBrokers = 6
+	p := t.Partitions[0]
+	if len(l.Brokers) < maxBrokers && !p.IsMoving() {
+		b := l.AddBroker()
+		b.Lags = lags
+		l.Reassign(p, append(slices.Clone(p.Replicas[:len(p.Replicas)-1]), b.ID))
+	}
+}
 
 var quorumSteps = []step{
 	{text: "stop voter VOTER", undo: "start voter VOTER", do: onCluster(func(l *life, a arguments) { l.StopVoter(l.Voters[a.count("VOTER")]) })},

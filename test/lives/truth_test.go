@@ -90,6 +90,9 @@ func (t *truth) observe() {
 	for p := range t.Partitions() {
 		t.observePartition(p)
 	}
+	if t.settings.alertsOnRisks {
+		t.observeRisks()
+	}
 	for _, g := range t.Groups {
 		t.observeGroup(g)
 	}

@@ -112,6 +112,28 @@ func (c *Cluster) produce(ctx context.Context, topic string, partition int32, va
 	return nil
 }
 
+// TryProduce writes a message with acks=all to partition 0 of each topic, without retries. It returns the errors by
+// topic.
+func (c *Cluster) TryProduce(ctx context.Context, topics []string) (map[string]error, error) {
+	conf := c.clientConfig()
+	conf.Producer.Partitioner = sarama.NewManualPartitioner
+	conf.Producer.Retry.Max = 0
+	conf.Metadata.Retry.Max = 0
+	return await(ctx, func() (map[string]error, error) {
+		producer, err := sarama.NewSyncProducer(addresses(c.responsive()), conf)
+		if err != nil {
+			return nil, fmt.Errorf("testbed: start a producer: %w", err)
+		}
+		failed := map[string]error{}
+		for _, topic := range topics {
+			if _, _, err := producer.SendMessage(&sarama.ProducerMessage{Topic: topic, Value: sarama.StringEncoder("message")}); err != nil {
+				failed[topic] = err
+			}
+		}
+		return failed, producer.Close()
+	})
+}
+
 // CommitOffset commits an offset to Kafka for a group without members, like a consumer that uses
 // assign(). The first commit in a cluster creates the offsets topic, which takes a few seconds.
 func (c *Cluster) CommitOffset(ctx context.Context, group, topic string, partition int32, offset int64) error {

@@ -110,13 +110,14 @@ func (c *Cluster) toolClasses() map[string]string {
 		"kafka-reassign-partitions.sh": "kafka.admin.ReassignPartitionsCommand",
 	}
 	if c.oldest().tools != "" {
+		mains["kafka-transactions.sh"] = "org.apache.kafka.tools.TransactionsCommand"
 		mains["kafka-topics.sh"] = "org.apache.kafka.tools.TopicCommand"
 		mains["kafka-reassign-partitions.sh"] = "org.apache.kafka.tools.reassign.ReassignPartitionsCommand"
 	}
 	return mains
 }
 
-// Paste runs a command line that uses kafka-topics.sh, kafka-configs.sh or kafka-reassign-partitions.sh of the release.
+// Paste runs a command line that uses scripts of the release, such as kafka-topics.sh; see toolClasses.
 func (c *Cluster) Paste(ctx context.Context, line string) error {
 	dir, err := os.MkdirTemp(c.dir, "shell-")
 	if err != nil {

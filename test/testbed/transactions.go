@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"path/filepath"
 	"sync"
 	"time"
 
@@ -99,6 +100,80 @@ func (t *Transactions) do(ctx context.Context, what string, f func(sarama.SyncPr
 	})
 	if err != nil {
 		return fmt.Errorf("testbed: transaction of %s: %s: %w", t.id, what, err)
+	}
+	return nil
+}
+
+// HangTransaction writes a transactional message that no coordinator knows of, as one does that arrives after its
+// transaction was aborted. From Kafka 3.6 on, that requires transaction.partition.verification.enable=false.
+func (c *Cluster) HangTransaction(ctx context.Context, topic string, partition int32) error {
+	request := &sarama.ProduceRequest{Version: 3, TransactionalID: new("hanging"), RequiredAcks: sarama.WaitForAll, Timeout: 3000}
+	request.AddBatch(topic, partition, &sarama.RecordBatch{
+		Version:         2,
+		ProducerID:      HangingProducer,
+		IsTransactional: true,
+		FirstTimestamp:  time.Now(),
+		MaxTimestamp:    time.Now(),
+		Records:         []*sarama.Record{{Key: []byte("key"), Value: []byte("message")}},
+	})
+	return c.withClient(ctx, func(client sarama.Client) error {
+		leader, err := client.Leader(topic, partition)
+		if err != nil {
+			return err
+		}
+		response, err := leader.Produce(request)
+		if err != nil {
+			return err
+		}
+		if code := response.GetBlock(topic, partition).Err; !errors.Is(code, sarama.ErrNoError) {
+			return fmt.Errorf("testbed: hang a transaction in %s/%d: %w", topic, partition, code)
+		}
+		return nil
+	})
+}
+
+// HangOffsetCommit is HangTransaction for the partition of the offsets topic that has a group.
+func (c *Cluster) HangOffsetCommit(ctx context.Context, group, topic string) error {
+	request := &sarama.TxnOffsetCommitRequest{
+		TransactionalID: "hanging",
+		GroupID:         group,
+		ProducerID:      HangingProducer,
+		Topics:          map[string][]*sarama.PartitionOffsetMetadata{topic: {{Offset: 1}}},
+	}
+	return c.withClient(ctx, func(client sarama.Client) error {
+		coordinator, err := client.Coordinator(group)
+		if err != nil {
+			return err
+		}
+		response, err := coordinator.TxnOffsetCommit(request)
+		if err != nil {
+			return err
+		}
+		if code := response.Topics[topic][0].Err; !errors.Is(code, sarama.ErrNoError) {
+			return fmt.Errorf("testbed: hang a commit of group %s: %w", group, code)
+		}
+		return nil
+	})
+}
+
+// HangingProducer is the producer ID of hanging transactions. Their epoch is 0.
+const HangingProducer = 4711
+
+// AbortByProducer aborts a hanging transaction with the tool of a later release, as Kafka before 3.0 requires.
+func (c *Cluster) AbortByProducer(ctx context.Context, topic string, partition int32) error {
+	rel, err := findKafka("3.9.2")
+	if err != nil {
+		return err
+	}
+	jars, err := Fetch(ctx, rel.tools, c.spec.Log)
+	if err != nil {
+		return err
+	}
+	argv := javaCommand(c.java, c.log4j, filepath.Join(jars, "*"), nil, "org.apache.kafka.tools.TransactionsCommand",
+		"--bootstrap-server", c.responsive()[0].addr, "abort", "--topic", topic, "--partition", fmt.Sprint(partition),
+		"--producer-id", fmt.Sprint(HangingProducer), "--producer-epoch", "0", "--coordinator-epoch", "0")
+	if stdout, stderr, err := output(ctx, argv[0], argv[1:]...); err != nil {
+		return fmt.Errorf("testbed: abort the transaction in %s/%d: %w\n%s%s", topic, partition, err, stdout, stderr)
 	}
 	return nil
 }

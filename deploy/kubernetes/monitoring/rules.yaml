@@ -285,6 +285,66 @@ spec:
               description: A certificate of the brokers of {{ $labels.kafka_cluster }}, of its ZooKeeper servers or of evenkeel expires within 14 days. After that, new connections fail. Since {{ $value | humanizeTimestamp }}.
               runbook_url: https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaCertificateExpiring.md
               summary: A certificate of {{ $labels.kafka_cluster }} expires soon{{ with $labels.cluster }} ({{ . }}){{ end }}{{ range query `topk by (kafka_cluster_id) (1, evenkeel_cluster_known)` }}{{ if eq .Labels.kafka_cluster_id $labels.kafka_cluster_id }} (at {{ .Labels.address }}){{ end }}{{ end }}
+          - alert: KafkaBrokerLossRisk
+            expr: min by (kafka_cluster, cluster, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="KafkaBrokerLossRisk"}) <= max by (kafka_cluster, cluster, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="KafkaBrokerLossRisk"})) - 1800
+            keep_firing_for: 5m
+            labels:
+              component: kafka
+              severity: warning
+            annotations:
+              description: If one broker of {{ $labels.kafka_cluster }} stops, partitions go offline or reject writes, or the controllers lose their quorum. Since {{ $value | humanizeTimestamp }}.
+              runbook_url: https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaBrokerLossRisk.md
+              summary: '{{ $labels.kafka_cluster }} would not survive the loss of a broker{{ with $labels.cluster }} ({{ . }}){{ end }}{{ range query `topk by (kafka_cluster_id) (1, evenkeel_cluster_known)` }}{{ if eq .Labels.kafka_cluster_id $labels.kafka_cluster_id }} (at {{ .Labels.address }}){{ end }}{{ end }}'
+          - alert: KafkaRackLossRisk
+            expr: min by (kafka_cluster, cluster, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="KafkaRackLossRisk"}) <= max by (kafka_cluster, cluster, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="KafkaRackLossRisk"})) - 1800
+            keep_firing_for: 5m
+            labels:
+              component: kafka
+              severity: warning
+            annotations:
+              description: If one rack of {{ $labels.kafka_cluster }} fails, partitions go offline or reject writes, or the controllers lose their quorum. Since {{ $value | humanizeTimestamp }}.
+              runbook_url: https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaRackLossRisk.md
+              summary: '{{ $labels.kafka_cluster }} would not survive the loss of a rack{{ with $labels.cluster }} ({{ . }}){{ end }}{{ range query `topk by (kafka_cluster_id) (1, evenkeel_cluster_known)` }}{{ if eq .Labels.kafka_cluster_id $labels.kafka_cluster_id }} (at {{ .Labels.address }}){{ end }}{{ end }}'
+          - alert: KafkaUncleanElectionRisk
+            expr: min by (kafka_cluster, cluster, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="KafkaUncleanElectionRisk"}) <= max by (kafka_cluster, cluster, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="KafkaUncleanElectionRisk"})) - 1800
+            keep_firing_for: 5m
+            labels:
+              component: kafka
+              severity: warning
+            annotations:
+              description: If the last in-sync replica of such a topic in {{ $labels.kafka_cluster }} fails, acknowledged messages are lost. Since {{ $value | humanizeTimestamp }}.
+              runbook_url: https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaUncleanElectionRisk.md
+              summary: Topics of {{ $labels.kafka_cluster }} allow unclean elections{{ with $labels.cluster }} ({{ . }}){{ end }}{{ range query `topk by (kafka_cluster_id) (1, evenkeel_cluster_known)` }}{{ if eq .Labels.kafka_cluster_id $labels.kafka_cluster_id }} (at {{ .Labels.address }}){{ end }}{{ end }}
+          - alert: KafkaLeftoverThrottleRisk
+            expr: min by (kafka_cluster, cluster, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="KafkaLeftoverThrottleRisk"}) <= max by (kafka_cluster, cluster, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="KafkaLeftoverThrottleRisk"})) - 3600
+            keep_firing_for: 5m
+            labels:
+              component: kafka
+              severity: warning
+            annotations:
+              description: Replicas in {{ $labels.kafka_cluster }} that fall out of sync catch up slowly or never. Since {{ $value | humanizeTimestamp }}.
+              runbook_url: https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaLeftoverThrottleRisk.md
+              summary: A replication throttle was left in {{ $labels.kafka_cluster }}{{ with $labels.cluster }} ({{ . }}){{ end }}{{ range query `topk by (kafka_cluster_id) (1, evenkeel_cluster_known)` }}{{ if eq .Labels.kafka_cluster_id $labels.kafka_cluster_id }} (at {{ .Labels.address }}){{ end }}{{ end }}
+          - alert: KafkaStalledReassignmentRisk
+            expr: min by (kafka_cluster, cluster, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="KafkaStalledReassignmentRisk"}) <= max by (kafka_cluster, cluster, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="KafkaStalledReassignmentRisk"})) - 300
+            keep_firing_for: 5m
+            labels:
+              component: kafka
+              severity: warning
+            annotations:
+              description: The new replicas of a partition of {{ $labels.kafka_cluster }} get no closer to their leader. Since {{ $value | humanizeTimestamp }}.
+              runbook_url: https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaStalledReassignmentRisk.md
+              summary: A reassignment in {{ $labels.kafka_cluster }} makes no progress{{ with $labels.cluster }} ({{ . }}){{ end }}{{ range query `topk by (kafka_cluster_id) (1, evenkeel_cluster_known)` }}{{ if eq .Labels.kafka_cluster_id $labels.kafka_cluster_id }} (at {{ .Labels.address }}){{ end }}{{ end }}
+          - alert: KafkaHangingTransactionRisk
+            expr: min by (kafka_cluster, cluster, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="KafkaHangingTransactionRisk"}) <= max by (kafka_cluster, cluster, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="KafkaHangingTransactionRisk"})) - 300
+            keep_firing_for: 5m
+            labels:
+              component: kafka
+              severity: warning
+            annotations:
+              description: A transaction in {{ $labels.kafka_cluster }} has outlasted its timeout. It blocks consumers with read_committed, and compaction. Since {{ $value | humanizeTimestamp }}.
+              runbook_url: https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaHangingTransactionRisk.md
+              summary: A transaction hangs in {{ $labels.kafka_cluster }}{{ with $labels.cluster }} ({{ . }}){{ end }}{{ range query `topk by (kafka_cluster_id) (1, evenkeel_cluster_known)` }}{{ if eq .Labels.kafka_cluster_id $labels.kafka_cluster_id }} (at {{ .Labels.address }}){{ end }}{{ end }}
       - name: evenkeel-zookeeper
         rules:
           - alert: ZooKeeperQuorumLost

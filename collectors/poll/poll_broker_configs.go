@@ -1,0 +1,124 @@
+package poll
+
+import (
+	"context"
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/kafka"
+)
+
+const (
+	sessionTimeoutKeyKRaft     = "broker.session.timeout.ms"
+	sessionTimeoutKeyZooKeeper = "zookeeper.session.timeout.ms"
+	processRolesKey            = "process.roles"
+	leaderRebalanceKey         = "auto.leader.rebalance.enable"
+	offsetsRetentionKey        = "offsets.retention.minutes"
+	transactionTimeoutKey      = "transaction.max.timeout.ms"
+)
+
+// readBrokerConfigs reads the settings that all brokers usually share from one. What cannot be read stays as it is.
+func (r *pollState) readBrokerConfigs(ctx context.Context, n kafka.Node) {
+	sessionKey := sessionTimeoutKeyZooKeeper
+	if r.Mode == cluster.ModeKRaft {
+		sessionKey = sessionTimeoutKeyKRaft
+	}
+	values, err := r.reader.brokers.BrokerConfigs(ctx, n, offsetsRetentionKey, transactionTimeoutKey, processRolesKey, leaderRebalanceKey, sessionKey)
+	if err != nil {
+		return
+	}
+	setDuration(&r.reader.offsetsRetention, values[offsetsRetentionKey], time.Minute)
+	setDuration(&r.reader.transactionTimeout, values[transactionTimeoutKey], time.Millisecond)
+	// In KRaft, controllers are often processes of their own, whose settings cannot be read.
+	if r.Mode == cluster.ModeKRaft && !strings.Contains(values[processRolesKey], "controller") {
+		return
+	}
+	if on, err := strconv.ParseBool(values[leaderRebalanceKey]); err == nil {
+		r.LeaderRebalance = &on
+	}
+	// ZooKeeper shows at once which brokers are down.
+	if r.Mode == cluster.ModeKRaft || r.reader.registry == nil {
+		setDuration(&r.reader.sessionTimeout, values[sessionKey], time.Millisecond)
+	}
+}
+
+// setDuration sets a duration if the text is a positive number.
+func setDuration(d *time.Duration, text string, unit time.Duration) {
+	if n, err := strconv.ParseInt(text, 10, 64); err == nil && n > 0 {
+		*d = time.Duration(min(n, int64(cluster.Forever/unit))) * unit
+	}
+}
+
+// offsetsRetention returns how long Kafka keeps the offsets of groups that nobody uses: the default if the
+// brokers do not say, and 0 if their release is unknown.
+func (r *pollState) offsetsRetention() time.Duration {
+	release := oldestRelease(r.Brokers)
+	switch {
+	case r.reader.offsetsRetention > 0:
+		return r.reader.offsetsRetention
+	case release == "":
+		return 0
+	case cluster.OlderRelease(release, "2.0"): // KIP-186
+		return 24 * time.Hour
+	default:
+		return 7 * 24 * time.Hour
+	}
+}
+
+// throttleInterval is how often the rates of each broker are read.
+const throttleInterval = 2 * time.Minute
+
+// throttleRates is the last attempt to read the rates of a broker.
+type throttleRates struct {
+	// rates is nil if the attempt failed.
+	rates cluster.ThrottleRates
+	tried time.Time
+}
+
+// readThrottleRates reads the rates of all brokers while a topic lists throttled replicas.
+func (r *pollState) readThrottleRates(ctx context.Context) {
+	metadata, ok := r.Metadata.Get()
+	if !ok || !slices.ContainsFunc(metadata.Topics, func(t cluster.Topic) bool { return len(t.ThrottleLists) > 0 }) {
+		r.reader.throttleRates = nil
+		return
+	}
+	// Before Kafka 1.1, brokers do not report their dynamic settings.
+	nodes := r.answeringWith(func(i kafka.Identity) bool { return i.Configs && !cluster.OlderRelease(i.Release, "1.1") })
+	attempts := make([]throttleRates, len(nodes))
+	concurrently(nodes, func(i int, n kafka.Node) error {
+		attempts[i] = r.reader.throttleRates[n.ID]
+		if r.Started.Sub(attempts[i].tried) < throttleInterval || ctx.Err() != nil {
+			return nil
+		}
+		attempts[i] = throttleRates{tried: r.Started}
+		values, err := r.reader.brokers.BrokerConfigs(ctx, n, cluster.LeaderSide.RateKey(), cluster.FollowerSide.RateKey())
+		if err == nil {
+			attempts[i].rates = parseThrottleRates(values)
+		}
+		return err
+	})
+	r.reader.throttleRates = make(map[int32]throttleRates, len(nodes))
+	r.ThrottleRates = make(map[int32]cluster.ThrottleRates, len(nodes))
+	for i, n := range nodes {
+		r.reader.throttleRates[n.ID] = attempts[i]
+		if attempts[i].rates != nil {
+			r.ThrottleRates[n.ID] = attempts[i].rates
+		}
+	}
+}
+
+func parseThrottleRates(values map[string]string) cluster.ThrottleRates {
+	rates := cluster.ThrottleRates{}
+	for _, side := range cluster.ThrottleSides {
+		text, isSet := values[side.RateKey()]
+		// The largest number is Kafka's default, which means no limit.
+		if rate, _ := strconv.ParseInt(text, 10, 64); isSet && rate != math.MaxInt64 {
+			rates[side] = rate
+		}
+	}
+	return rates
+}

@@ -1,0 +1,114 @@
+package poll
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/kafka"
+	"github.com/evenkeel/evenkeel/internal/tracking"
+)
+
+const firstTransactionRelease = "0.11"
+
+var errOtherShard = errors.New("only the first shard looks for open transactions")
+
+// scanTransactions requests the last stable offsets of all partitions if that is due, also of excluded topics.
+// DescribeProducers would say more, but needs the permission to read messages.
+func (r *pollState) scanTransactions(ctx context.Context) {
+	metadata, ok := r.Metadata.Get()
+	if !ok || ctx.Err() != nil || r.Started.Sub(r.reader.transactionsScanned) < tracking.ScanInterval {
+		return
+	}
+	r.reader.transactionsScanned = r.Started
+	scan := &tracking.TransactionScan{Open: map[cluster.PartitionName]int64{}, MaxTimeout: r.reader.transactionTimeout}
+	r.transactionScan = scan
+	if !r.reader.cfg.Shard.First() {
+		scan.Err = errOtherShard
+		return
+	}
+	if release := oldestRelease(r.Brokers); release != "" && cluster.OlderRelease(release, firstTransactionRelease) {
+		return
+	}
+	led := partitionsByLeader(metadata, func(t *cluster.Topic) bool { return !t.Deleting })
+	leaders := r.answeringWith(func(i kafka.Identity) bool { return i.StableOffsets })
+	results := make([]tracking.TransactionScan, len(leaders))
+	errs := concurrently(leaders, func(i int, n kafka.Node) (err error) {
+		results[i], err = r.scanLeader(ctx, n, metadata, led[n.ID])
+		return err
+	})
+	for i, n := range leaders {
+		if errs[i] != nil {
+			continue
+		}
+		delete(led, n.ID)
+		maps.Copy(scan.Open, results[i].Open)
+		scan.Unread = append(scan.Unread, results[i].Unread...)
+		scan.Err = cmp.Or(scan.Err, results[i].Err)
+	}
+	for _, topics := range led {
+		for topic, ids := range topics {
+			for _, id := range ids {
+				scan.Unread = append(scan.Unread, cluster.PartitionName{Topic: topic, Partition: id})
+			}
+		}
+	}
+	if len(scan.Unread) > 0 {
+		cause := cmp.Or(cmp.Or(errs...), scan.Err, errors.New("no leader answers"))
+		scan.Err = fmt.Errorf("no last stable offset for %s: %w", cluster.Partitions(len(scan.Unread), "", ""), cause)
+	}
+}
+
+// scanLeader finds the open transactions of the partitions that a broker leads.
+func (r *pollState) scanLeader(
+	ctx context.Context,
+	n kafka.Node,
+	metadata *cluster.TopicMetadata,
+	led map[string][]int32,
+) (tracking.TransactionScan, error) {
+	scan := tracking.TransactionScan{Open: map[cluster.PartitionName]int64{}}
+	if len(led) == 0 {
+		return scan, nil
+	}
+	// The ends come first: a stable offset that is read later is only lower because of a transaction.
+	ends, err := r.missingEnds(ctx, n, metadata, led)
+	if err != nil {
+		return scan, err
+	}
+	stable, err := r.reader.brokers.ListOffsets(ctx, n, kafka.LastStable, led)
+	if err != nil {
+		return scan, err
+	}
+	scan.Err = cmp.Or(slices.Concat(ends.Errs, stable.Errs)...)
+	for topic, ids := range led {
+		t := metadata.Topic(topic)
+		for i, id := range ids {
+			name := cluster.PartitionName{Topic: topic, Partition: id}
+			end := t.End(id)
+			if requested := ends.Offsets[topic]; requested != nil {
+				end = requested[i]
+			}
+			switch offset := stable.Offsets[topic][i]; {
+			case !offset.Known() || !end.Known():
+				scan.Unread = append(scan.Unread, name)
+			case offset.Before(end):
+				scan.Open[name] = offset.Int()
+			}
+		}
+	}
+	return scan, nil
+}
+
+// missingEnds requests the end offsets of the topics for which the poll has none.
+func (r *pollState) missingEnds(ctx context.Context, n kafka.Node, metadata *cluster.TopicMetadata, led map[string][]int32) (kafka.LogOffsets, error) {
+	missing := maps.Clone(led)
+	maps.DeleteFunc(missing, func(topic string, ids []int32) bool { return metadata.Topic(topic).End(ids[0]).Known() })
+	if len(missing) == 0 {
+		return kafka.LogOffsets{}, nil
+	}
+	return r.reader.brokers.ListOffsets(ctx, n, kafka.Latest, missing)
+}

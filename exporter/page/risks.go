@@ -1,0 +1,102 @@
+package page
+
+import (
+	"net/http"
+	"slices"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/problems"
+)
+
+// maxRiskTopics limits the topics that the page lists for a kind of risk.
+const maxRiskTopics = 200
+
+// outlook is the line that says what the cluster would survive.
+type outlook struct {
+	problems.Survival
+	Found, Unchecked int
+}
+
+// Outlook returns nil if there is no current snapshot.
+func (c *current) Outlook() *outlook {
+	if c.Snapshot == nil {
+		return nil
+	}
+	o := &outlook{Survival: c.tablesOf(c.Snapshot).survival}
+	for i := range c.Snapshot.Risks {
+		switch present, known := c.Snapshot.Risks[i].IsPresent(); {
+		case present:
+			o.Found++
+		case !known:
+			o.Unchecked++
+		}
+	}
+	return o
+}
+
+// ClassOf returns the class of an answer.
+func (*outlook) ClassOf(a *problems.Answer) string {
+	return map[string]string{"yes": classGood, "no": classWarn, "unknown": classUnknown}[a.Verdict]
+}
+
+type risksContent struct {
+	Findings []problemCard
+	Checks   []checkRow
+}
+
+// checkRow is the result of the check for a kind of risk.
+type checkRow struct {
+	cluster.Risk
+	State, Class     string
+	Topics, Accepted topicList
+}
+
+type topicList struct {
+	Names []string
+	More  int
+}
+
+func newTopicList(names []string) topicList {
+	n := min(len(names), maxRiskTopics)
+	return topicList{names[:n], len(names) - n}
+}
+
+func risks(c *current, _ *http.Request) (any, error) {
+	var content risksContent
+	if c.Snapshot == nil {
+		return content, nil
+	}
+	for _, risk := range c.Snapshot.Risks {
+		if risk.Finding != nil {
+			content.Findings = append(content.Findings, c.problemCard(risk.Finding))
+		}
+		row := checkRow{Risk: risk, State: "none", Class: classGood, Topics: newTopicList(risk.Topics), Accepted: newTopicList(risk.Accepted)}
+		switch present, known := risk.IsPresent(); {
+		case present:
+			row.State = "found"
+			row.Class = classWarn
+		case !known:
+			row.State = "unknown"
+			row.Class = classUnknown
+		case len(risk.Accepted) > 0:
+			row.State = "accepted"
+			row.Class = classPlain
+		}
+		content.Checks = append(content.Checks, row)
+	}
+	return content, nil
+}
+
+// topicRisks returns the findings of a topic in the current snapshot, and the titles of the risks that are accepted
+// for it.
+func (c *current) topicRisks(t *cluster.Topic) (findings []problemCard, accepted []string) {
+	for _, finding := range problems.TopicRisks(c.Snapshot, t) {
+		findings = append(findings, c.problemCard(&finding))
+	}
+	for _, risk := range c.Snapshot.Risks {
+		if slices.Contains(risk.Accepted, t.Name) {
+			accepted = append(accepted, risk.Title)
+		}
+	}
+	return findings, accepted
+}

@@ -1,0 +1,69 @@
+package report
+
+import (
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/evenkeel/evenkeel/exporter/api"
+	"github.com/evenkeel/evenkeel/internal/cluster"
+)
+
+// riskVerdict returns Warning if the cluster has a risk. Otherwise it returns Unknown if a check was incomplete.
+func riskVerdict(s *cluster.Snapshot) cluster.Verdict {
+	verdict := cluster.Healthy
+	for i := range s.Risks {
+		present, known := s.Risks[i].IsPresent()
+		if present {
+			return cluster.Warning
+		}
+		if !known {
+			verdict = cluster.Unknown
+		}
+	}
+	return verdict
+}
+
+// writeRisks writes a line for each risk. The details say what to do, and what was not checked.
+func (r *clusterReport) writeRisks(out io.Writer, withDetails bool) error {
+	var b strings.Builder
+	if line := r.Survives.String(); line != "" && r.Summary != nil {
+		fmt.Fprintf(&b, "  %s\n", line)
+	}
+	hasRisks := false
+	for _, risk := range r.Risks {
+		if risk.Finding != nil && risk.Finding.Seen {
+			hasRisks = true
+			fmt.Fprintf(&b, "  risk: %s\n", risk.Finding.Text)
+		}
+		if withDetails {
+			writeRiskDetails(&b, risk)
+		}
+	}
+	if hasRisks && !withDetails {
+		b.WriteString("      --risks shows what to do\n")
+	}
+	_, err := io.WriteString(out, b.String())
+	return err
+}
+
+func writeRiskDetails(b *strings.Builder, risk api.Risk) {
+	if p := risk.Finding; p != nil && p.Seen {
+		writeDetails(b, p)
+		if risk.Command != "" {
+			fmt.Fprintf(b, "      command: %s\n", risk.Command)
+		}
+		if p.Severity == cluster.SeverityInfo.String() {
+			fmt.Fprintf(b, "      runbook: %s\n", p.Runbook)
+		}
+	}
+	if risk.Unknown != "" {
+		fmt.Fprintf(b, "  %s, not fully checked: %s\n", risk.Kind, risk.Unknown)
+	}
+	if n := len(risk.Accepted); n > 0 {
+		fmt.Fprintf(b, "  %s, accepted for %s\n", risk.Kind, api.Plural(n, "topic"))
+	}
+	if risk.Note != "" {
+		fmt.Fprintf(b, "  %s: %s\n", risk.Kind, risk.Note)
+	}
+}

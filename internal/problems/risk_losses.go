@@ -1,0 +1,248 @@
+package problems
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+)
+
+// domains are the brokers or the racks of a cluster: what can be lost at once.
+type domains struct {
+	noun  string
+	names []string
+	sets  [][]int32
+}
+
+// brokerDomains leaves out decommissioned brokers.
+func brokerDomains(s *cluster.Snapshot) domains {
+	d := domains{noun: "broker"}
+	for i := range s.Brokers {
+		if b := &s.Brokers[i]; !s.IsDecommissioned(b) {
+			d.names = append(d.names, fmt.Sprint(b.ID))
+			d.sets = append(d.sets, []int32{b.ID})
+		}
+	}
+	return d
+}
+
+func rackDomains(s *cluster.Snapshot) domains {
+	d := domains{noun: "rack"}
+	for _, rack := range s.Racks() {
+		d.names = append(d.names, cluster.Printable(rack.Name))
+		d.sets = append(d.sets, rack.Brokers)
+	}
+	return d
+}
+
+// brokerWithoutRack returns a broker with replicas whose rack is unknown, or nil.
+func brokerWithoutRack(s *cluster.Snapshot) *cluster.Broker {
+	i := slices.IndexFunc(s.Brokers, func(b cluster.Broker) bool { return b.Rack == "" && !b.Drained && !s.IsRemoved(&b) })
+	if i < 0 {
+		return nil
+	}
+	return &s.Brokers[i]
+}
+
+func rackUnknown(b *cluster.Broker) string {
+	return fmt.Sprintf("the rack of broker %d is unknown", b.ID)
+}
+
+func (a *assessment) checkBrokerLoss() {
+	brokers := brokerDomains(a.snapshot)
+	if len(brokers.sets) < 2 {
+		a.Note = "The cluster has one broker."
+		return
+	}
+	all := a.findLosses(brokers, func(*cluster.Topic, *cluster.Partition) bool { return true })
+	a.reportLosses(brokers, all, a.quorumLosses(brokers, 1))
+	if len(all) == 0 {
+		return
+	}
+	worst := all[0]
+	p := worst.partitions[0]
+	a.Finding.Reason = fmt.Sprintf("%s has one replica", partitionName(worst.topic, p))
+	if len(p.Replicas) > 1 {
+		a.Finding.Reason = fmt.Sprintf("%s has %d replicas, and min.insync.replicas=%d", partitionName(worst.topic, p), len(p.Replicas), worst.topic.MinISR)
+	}
+	a.suggest(all, (*planner).addReplicas, "Some partitions need more running brokers with free space, or a lower min.insync.replicas.")
+}
+
+func (a *assessment) checkRackLoss() {
+	racks := rackDomains(a.snapshot)
+	if b := brokerWithoutRack(a.snapshot); b != nil && len(racks.sets) > 0 {
+		a.Unknown = rackUnknown(b)
+		a.keepsFinding = b.IsDown()
+	}
+	if len(racks.sets) < 2 {
+		a.Note = "The brokers are not in several racks."
+		return
+	}
+	// The other partitions are in the finding on brokers.
+	survivesBroker := func(t *cluster.Topic, p *cluster.Partition) bool { return countVoting(p) > max(t.MinISROf(p), 1) }
+	all := a.findLosses(racks, survivesBroker)
+	hasTwoRacks := len(racks.sets) == 2 && brokerWithoutRack(a.snapshot) == nil
+	var unavoidable exposures
+	if hasTwoRacks {
+		all, unavoidable = splitUnavoidable(all)
+	}
+	a.reportLosses(racks, all, a.quorumLosses(racks, 2))
+	if len(all) > 0 {
+		a.Finding.Reason = a.describeCrowding(all[0])
+		a.suggest(all, (*planner).spreadReplicas, "Some partitions need running brokers with free space in another rack.")
+	}
+	if len(unavoidable) > 0 && !a.isForTopic {
+		a.reportTwoRacks(unavoidable)
+	}
+}
+
+// countVoting returns how many replicas of a partition can be in its ISR.
+func countVoting(p *cluster.Partition) int { return len(p.Replicas) - len(p.Observers) }
+
+// findLosses returns the partitions that the loss of one of the domains would harm, if they count.
+func (a *assessment) findLosses(d domains, counts func(*cluster.Topic, *cluster.Partition) bool) exposures {
+	for t := range a.topicsWithSettings {
+		// Old releases never report the setting, so there is nothing to wait for.
+		if t.MinISR == 0 && !a.accepted.Accepts(string(a.Kind), t.Name) {
+			a.Unknown = cluster.MinISRUnknown
+		}
+	}
+	var all exposures
+	for harm := range a.snapshot.Harms(a.metadata.Topics, d.sets, cluster.AllInSync) {
+		if !counts(harm.Topic, harm.Partition) {
+			continue
+		}
+		if all.add(harm.Topic, harm.Partition) && harm.IsOffline {
+			all.last().offline++
+		}
+		if e := all.last(); !slices.Contains(e.domains, harm.Set) {
+			e.domains = append(e.domains, harm.Set)
+		}
+	}
+	return a.rank(all)
+}
+
+// quorumLosses returns the domains of a minimum size without which the controllers have no majority.
+func (a *assessment) quorumLosses(d domains, minSize int) (losses []int) {
+	s := a.snapshot
+	if a.isForTopic {
+		return nil
+	}
+	if err := s.Outcomes[cluster.SourceQuorum].Err; err != nil && !errors.Is(err, cluster.ErrRefused) {
+		a.doubtAll("the quorum of the controllers could not be read")
+	}
+	for i, set := range d.sets {
+		if len(set) >= minSize && s.LosesQuorum(set, cluster.AllInSync) {
+			losses = append(losses, i)
+		}
+	}
+	return losses
+}
+
+// reportLosses sets the finding if there are losses.
+func (a *assessment) reportLosses(d domains, all exposures, quorumLosses []int) {
+	if len(all)+len(quorumLosses) == 0 {
+		return
+	}
+	a.Finding = &cluster.Problem{Effects: lossEffects(all)}
+	subject := all.subject()
+	if len(all) == 0 {
+		subject = "the controllers"
+	}
+	culprits := slices.Clone(quorumLosses)
+	for _, e := range all {
+		culprits = append(culprits, e.domains...)
+	}
+	a.Finding.Text = fmt.Sprintf("The loss of %s would interrupt %s", d.oneOf(culprits), subject)
+	if len(quorumLosses) > 0 {
+		effect := fmt.Sprintf("without %s, the controllers would have no quorum, and nobody would elect new leaders", d.oneOf(quorumLosses))
+		a.Finding.Effects = slices.Insert(a.Finding.Effects, 0, cluster.Effect{Text: effect})
+		a.Finding.Action = fmt.Sprintf("Run at least three controllers, each on another %s.", map[string]string{"broker": "node", "rack": "rack"}[d.noun])
+	}
+}
+
+// oneOf returns "rack a", "one of racks a, b" or "any rack" for some indexes.
+func (d domains) oneOf(indexes []int) string {
+	slices.Sort(indexes)
+	var list names
+	for _, i := range slices.Compact(slices.Clone(indexes)) {
+		list.add(d.names[i])
+	}
+	switch list.count {
+	case 1:
+		return list.of(d.noun)
+	case len(d.names):
+		return "any " + d.noun
+	default:
+		return "one of " + list.of(d.noun)
+	}
+}
+
+// sharedEffects says what else fails with one of Kafka's own topics.
+var sharedEffects = map[string]string{
+	cluster.OffsetsTopic:  "consumer groups could not commit their offsets",
+	"__transaction_state": "producers could not finish their transactions",
+}
+
+// lossEffects returns the effects, with that on the worst topic first.
+func lossEffects(all exposures) (effects []cluster.Effect) {
+	var offline, rejecting names
+	var shared []cluster.Effect
+	for _, e := range all {
+		if e.offline > 0 {
+			offline.add(e.topic.Name)
+		} else {
+			rejecting.add(e.topic.Name)
+		}
+		if text := sharedEffects[e.topic.Name]; text != "" {
+			shared = append(shared, cluster.Effect{Text: text})
+		}
+	}
+	if offline.count > 0 {
+		effects = append(effects, offline.effect("partitions of %s would go offline", cluster.Plural(offline.count, "topic", "topics")))
+	}
+	if rejecting.count > 0 {
+		effects = append(effects, rejecting.effect("producers with acks=all would fail for %s", cluster.Plural(rejecting.count, "topic", "topics")))
+	}
+	if len(all) > 0 && all[0].offline == 0 {
+		slices.Reverse(effects)
+	}
+	return append(effects, shared...)
+}
+
+// describeCrowding says how many replicas of a partition share a rack.
+func (a *assessment) describeCrowding(e exposure) string {
+	p := e.partitions[0]
+	rack, n := fullestRack(a.snapshot, p.Replicas[:countVoting(p)])
+	text := fmt.Sprintf("%s has %d of its %d replicas in rack %s", partitionName(e.topic, p), n, countVoting(p), cluster.Printable(rack))
+	if n < countVoting(p) {
+		text += fmt.Sprintf(", and min.insync.replicas=%d", e.topic.MinISR)
+	}
+	return text
+}
+
+// splitUnavoidable separates the topics whose writes would stop however their replicas are spread over two racks.
+func splitUnavoidable(all exposures) (avoidable, unavoidable exposures) {
+	for _, e := range all {
+		canSurvive := func(p *cluster.Partition) bool { return countVoting(p)/2 >= e.topic.MinISROf(p) }
+		if e.offline > 0 || slices.ContainsFunc(e.partitions, canSurvive) {
+			avoidable = append(avoidable, e)
+		} else {
+			unavoidable = append(unavoidable, e)
+		}
+	}
+	return avoidable, unavoidable
+}
+
+// reportTwoRacks says once for all topics what follows from the number of racks.
+func (a *assessment) reportTwoRacks(all exposures) {
+	if a.Finding == nil {
+		a.Finding = &cluster.Problem{Text: "The cluster has only two racks", Reason: "one of them has half of the replicas of a partition, or more"}
+	}
+	effect := fmt.Sprintf("with two racks, the loss of one stops producers with acks=all for %s, wherever the replicas are",
+		cluster.Plural(len(all), "topic", "topics"))
+	a.Finding.Effects = append(a.Finding.Effects, cluster.Effect{Text: effect})
+	a.Finding.Action = strings.TrimSpace("Add a third rack, or keep min.insync.replicas replicas in each of the two. " + a.Finding.Action)
+}

@@ -1,0 +1,251 @@
+package problems
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/config"
+)
+
+// riskCheck looks for one kind of risk.
+type riskCheck struct {
+	kind  cluster.RiskKind
+	title string
+	alert string
+	run   func(*assessment)
+}
+
+var riskChecks = []riskCheck{
+	{cluster.RiskBrokerLoss, "Loss of a broker", "KafkaBrokerLossRisk", (*assessment).checkBrokerLoss},
+	{cluster.RiskRackLoss, "Loss of a rack", "KafkaRackLossRisk", (*assessment).checkRackLoss},
+	{cluster.RiskUncleanElection, "Unclean elections", "KafkaUncleanElectionRisk", (*assessment).checkUncleanElection},
+	{cluster.RiskLeftoverThrottle, "Leftover throttles", "KafkaLeftoverThrottleRisk", (*assessment).checkThrottles},
+	{cluster.RiskStalledReassignment, "Stalled reassignments", "KafkaStalledReassignmentRisk", (*assessment).checkReassignments},
+	{cluster.RiskHangingTransaction, "Hanging transactions", "KafkaHangingTransactionRisk", (*assessment).checkTransactions},
+}
+
+func (c riskCheck) key() cluster.ProblemKey {
+	return cluster.ProblemKey{Kind: cluster.KindRisk, Subject: string(c.kind)}
+}
+
+// assessment is one run of a check.
+type assessment struct {
+	cluster.Risk
+	snapshot *cluster.Snapshot
+	metadata *cluster.TopicMetadata
+	// isForTopic is true if the metadata has only one topic. What concerns the whole cluster is left out then.
+	isForTopic bool
+	accepted   config.Risks
+
+	// named contains the names in the finding of the poll before, which stays if keepsFinding is set.
+	named        []string
+	keepsFinding bool
+}
+
+// RiskTracker follows the risks of a cluster from poll to poll.
+type RiskTracker struct {
+	findings Tracker
+	accepted config.Risks
+}
+
+// NewRiskTracker returns a tracker that continues with saved findings.
+func NewRiskTracker(alerts Alerts, accepted config.Risks, saved Saved, now time.Time) *RiskTracker {
+	r := &RiskTracker{findings: Tracker{Table: alerts}, accepted: accepted}
+	r.findings.Restore(saved, now)
+	return r
+}
+
+// Update returns the result of each check, the findings that are new, and those that have ended.
+func (r *RiskTracker) Update(s *cluster.Snapshot) (risks []cluster.Risk, found, ended []cluster.Problem) {
+	d := &detector{snapshot: s, alerts: r.findings.Table, unchecked: newUnchecked()}
+	for _, check := range riskChecks {
+		a := r.assess(s, check)
+		if a.Finding != nil {
+			d.add(*a.Finding)
+		}
+		if a.keepsFinding {
+			d.unchecked.add(check.key())
+		}
+		risks = append(risks, a.Risk)
+	}
+	_, found, ended = r.findings.follow(d)
+	for i, check := range riskChecks {
+		if current, exists := r.findings.current[check.key()]; exists {
+			risks[i].Finding = &current.Problem
+		}
+	}
+	return risks, found, ended
+}
+
+func (r *RiskTracker) assess(s *cluster.Snapshot, check riskCheck) *assessment {
+	a := &assessment{snapshot: s, accepted: r.accepted}
+	a.metadata, _ = s.Metadata.Get()
+	for _, effect := range r.findings.current[check.key()].Effects {
+		a.named = append(a.named, effect.Names...)
+	}
+	a.run(check)
+	if r.accepted.AcceptsAll(string(check.kind)) {
+		a.Risk = cluster.Risk{Kind: a.Kind, Title: a.Title, Accepted: a.Accepted, Note: "The configuration accepts this kind of risk."}
+		a.keepsFinding = false
+	}
+	return a
+}
+
+const topicsHidden = "some topics are hidden from evenkeel, which needs DESCRIBE on them"
+
+func (a *assessment) run(check riskCheck) {
+	a.Kind = check.kind
+	a.Title = check.title
+	if summary := a.snapshot.Summary; summary == nil || !summary.AssignmentKnown {
+		a.doubtAll("the replicas of the partitions could not be read")
+		return
+	}
+	if a.snapshot.HiddenTopics {
+		a.Unknown = topicsHidden
+	}
+	for i := range a.metadata.Topics {
+		if t := &a.metadata.Topics[i]; t.Unreadable && !t.Deleting {
+			a.doubt(t, "the data of topic "+t.Name+" is unreadable")
+		}
+	}
+	check.run(a)
+	if a.Finding != nil {
+		a.Finding.Key = check.key()
+		a.Finding.Alert = check.alert
+	}
+}
+
+// TopicRisks returns the findings of one topic, each with the command for this topic alone.
+func TopicRisks(s *cluster.Snapshot, topic *cluster.Topic) (findings []cluster.Problem) {
+	for i, risk := range s.Risks {
+		if !slices.Contains(risk.Topics, topic.Name) {
+			continue
+		}
+		a := &assessment{snapshot: s, metadata: &cluster.TopicMetadata{Topics: []cluster.Topic{*topic}}, isForTopic: true}
+		a.run(riskChecks[i])
+		if a.Finding != nil {
+			a.Finding.Observed = true
+			findings = append(findings, *a.Finding)
+		}
+	}
+	return findings
+}
+
+// doubtAll records that nothing could be checked.
+func (a *assessment) doubtAll(reason string) {
+	a.Unknown = reason
+	a.keepsFinding = true
+}
+
+// doubt records that a topic could not be checked. That only keeps a finding which names the topic, since the settings
+// of other topics may stay unreadable for ever.
+func (a *assessment) doubt(t *cluster.Topic, reason string) {
+	if a.accepted.Accepts(string(a.Kind), t.Name) {
+		return
+	}
+	a.Unknown = cmp.Or(a.Unknown, reason)
+	a.keepsFinding = a.keepsFinding || slices.Contains(a.named, t.Name)
+}
+
+// topicsWithSettings returns the topics whose settings were read, and doubts the others.
+func (a *assessment) topicsWithSettings(yield func(*cluster.Topic) bool) {
+	for i := range a.metadata.Topics {
+		switch t := &a.metadata.Topics[i]; {
+		case t.Deleting:
+		case !t.HasSettings:
+			a.doubt(t, "the settings of some topics could not be read, which takes DESCRIBE_CONFIGS on them")
+		case !yield(t):
+			return
+		}
+	}
+}
+
+// exposure is how a risk affects a topic.
+type exposure struct {
+	topic      *cluster.Topic
+	partitions []*cluster.Partition
+	// offline counts those of the partitions that would have no leader.
+	offline int
+	// domains contains the indexes of the brokers or racks whose loss would affect the topic.
+	domains []int
+}
+
+// exposures collects the affected partitions. Those of a topic must follow each other.
+type exposures []exposure
+
+// add adds a partition, unless it was the last one, and reports whether it did.
+func (all *exposures) add(t *cluster.Topic, p *cluster.Partition) bool {
+	if len(*all) == 0 || all.last().topic != t {
+		*all = append(*all, exposure{topic: t})
+	}
+	e := all.last()
+	if len(e.partitions) > 0 && e.partitions[len(e.partitions)-1] == p {
+		return false
+	}
+	e.partitions = append(e.partitions, p)
+	return true
+}
+
+func (all *exposures) last() *exposure { return &(*all)[len(*all)-1] }
+
+// rank removes the accepted topics, sorts the worst of the others first, and records both.
+func (a *assessment) rank(all exposures) exposures {
+	all = slices.DeleteFunc(all, func(e exposure) bool {
+		isAccepted := a.accepted.Accepts(string(a.Kind), e.topic.Name)
+		if isAccepted {
+			a.Accepted = append(a.Accepted, e.topic.Name)
+		}
+		return isAccepted
+	})
+	slices.SortStableFunc(all, func(a, b exposure) int {
+		return cmp.Or(
+			cmp.Compare(internalRank(b.topic.Name), internalRank(a.topic.Name)),
+			cmp.Compare(b.offline, a.offline),
+			cmp.Compare(len(b.partitions), len(a.partitions)),
+		)
+	})
+	for _, e := range all {
+		a.Topics = append(a.Topics, e.topic.Name)
+	}
+	return all
+}
+
+// internalRank is highest for Kafka's own topics, which all applications share. Next come those of tools, such as
+// _schemas.
+func internalRank(topic string) int { return min(len(topic)-len(strings.TrimLeft(topic, "_")), 2) }
+
+// worst returns the topics that a finding names, and has commands for.
+func (all exposures) worst() exposures { return all[:min(len(all), maxNames)] }
+
+func (all exposures) names() (topics names) {
+	for _, e := range all {
+		topics.add(e.topic.Name)
+	}
+	return topics
+}
+
+// subject returns "topic orders", or how many topics there are.
+func (all exposures) subject() string {
+	if len(all) == 1 {
+		return "topic " + all[0].topic.Name
+	}
+	return cluster.Plural(len(all), "topic", "topics")
+}
+
+// coverage returns a sentence that follows an action if its command leaves out topics.
+func (all exposures) coverage() string {
+	if len(all) <= maxNames {
+		return ""
+	}
+	return " The command is for the first topics. The status page of each topic has its own."
+}
+
+func partitionName(t *cluster.Topic, p *cluster.Partition) cluster.PartitionName {
+	return cluster.PartitionName{Topic: t.Name, Partition: p.ID}
+}
+
+// joinCommands returns a line for a shell, which stops at the first command that fails.
+func joinCommands(commands []string) string { return strings.Join(commands, " && ") }

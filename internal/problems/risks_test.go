@@ -1,0 +1,238 @@
+package problems
+
+import (
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
+	"github.com/evenkeel/evenkeel/internal/config"
+)
+
+// inRacks returns a cluster whose brokers, from 1 on, are in the racks that the letters name. A dash is no rack.
+func inRacks(racks string, topics ...cluster.Topic) *cluster.Snapshot {
+	var brokers []cluster.Broker
+	for i, rack := range racks {
+		b := clustertest.Alive(int32(i + 1))
+		b.Rack = strings.Trim(string(rack), "-")
+		brokers = append(brokers, b)
+	}
+	slices.SortFunc(topics, func(a, b cluster.Topic) int { return strings.Compare(a.Name, b.Name) })
+	return clustertest.NewSnapshot(0, clustertest.Metadata(topics...), brokers...)
+}
+
+// onBrokers returns a topic with one partition whose replicas are in sync.
+func onBrokers(name string, minISR int, replicas ...int32) cluster.Topic {
+	t := clustertest.WithMinISR(clustertest.Topic(name, clustertest.Part(0, replicas, replicas[0], replicas)), minISR)
+	t.HasSettings = true
+	t.UncleanElection = new(false)
+	return t
+}
+
+func newRisks(accepted ...config.AcceptedRisk) *RiskTracker {
+	return NewRiskTracker(DefaultAlerts(), config.Risks{Accept: accepted}, Saved{}, clustertest.T0)
+}
+
+// describeRisks updates the risks of a snapshot, and returns all that they say.
+func describeRisks(tracker *RiskTracker, s *cluster.Snapshot) string {
+	s.Risks, _, _ = tracker.Update(s)
+	text := Survive(s).String() + "\n"
+	for _, r := range s.Risks {
+		if r.Unknown != "" {
+			text += fmt.Sprintf("%s unknown: %s\n", r.Kind, r.Unknown)
+		}
+		if p := r.Finding; p != nil {
+			text += fmt.Sprintf("%s %v seen=%v: %s | %s | %v | %s | %s\n", r.Kind, r.Topics, p.Observed, p.Text, p.Reason, p.Effects, p.Action, p.Command)
+		}
+	}
+	return text
+}
+
+// wantText checks that a text matches patterns. Those that start with ! must not match.
+func wantText(t *testing.T, text string, patterns ...string) {
+	t.Helper()
+	for _, pattern := range patterns {
+		expr, isForbidden := strings.CutPrefix(pattern, "!")
+		if regexp.MustCompile(expr).MatchString(text) == isForbidden {
+			t.Errorf("want %s in\n%s", pattern, text)
+		}
+	}
+}
+
+func withVoters(s *cluster.Snapshot, ids ...int32) *cluster.Snapshot {
+	q := &cluster.Quorum{Leader: ids[0]}
+	for _, id := range ids {
+		q.Voters = append(q.Voters, cluster.QuorumReplica{ID: id, Behind: cluster.AgeOf(0)})
+	}
+	s.Quorum = cluster.NewResult(q)
+	return s
+}
+
+func withDown(s *cluster.Snapshot, id int32) *cluster.Snapshot {
+	metadata, _ := s.Metadata.Get()
+	for _, p := range metadata.Partitions() {
+		p.ISR = slices.DeleteFunc(slices.Clone(p.ISR), func(r int32) bool { return r == id })
+	}
+	s.Broker(id).Registration = nil
+	return clustertest.NewSnapshot(0, metadata, s.Brokers...)
+}
+
+func TestLosses(t *testing.T) {
+	moving := onBrokers("moving", 2, 1, 2)
+	moving.Partitions[0].Reassigning = true
+	strict := onBrokers("t", 3, 1, 2)
+	strict.StrictMinISR = true
+	damaged := onBrokers("damaged", 0, 1, 2, 3)
+	damaged.SettingsUnreadable = true
+	hidden := inRacks("abc", onBrokers("t", 2, 1, 2, 3))
+	hidden.HiddenTopics = true
+	full := inRacks("aabc", onBrokers("t", 2, 1, 2, 3))
+	full.Broker(4).LogDirs = []cluster.LogDir{{Total: 100, Usable: 5}}
+	busy := onBrokers("busy", 1, 1, 2, 3)
+	busy.Partitions = slices.Repeat(busy.Partitions, 9)
+	for name, c := range map[string]struct {
+		s    *cluster.Snapshot
+		want []string
+	}{
+		"too few replicas":        {inRacks("---", strict), []string{"broker: no,", "replicas=2 && "}},
+		"damaged settings":        {inRacks("---", damaged, onBrokers("t", 2, 1, 2, 3)), []string{"broker: unknown"}},
+		"hidden topics":           {hidden, []string{"broker: unknown. Of any rack: unknown", "broker_loss unknown"}},
+		"a full disk":             {full, []string{"rack_loss", "!kafka-"}},
+		"a target without a rack": {inRacks("aab-", onBrokers("t", 2, 1, 2, 3)), []string{"loss of rack a", "!kafka-"}},
+		"on a removed broker":     {withDown(inRacks("----", busy, onBrokers("old", 1, 4)), 4), []string{"broker_loss", "!kafka-"}},
+		"well laid out":           {inRacks("aabc", onBrokers("t", 2, 1, 3, 4)), []string{"^Survives the loss of any broker: yes. Of any rack: yes\n$"}},
+		"one broker":              {inRacks("a", onBrokers("t", 1, 1)), []string{"^\n$"}},
+		"no racks":                {inRacks("---", onBrokers("t", 2, 1, 2, 3)), []string{"broker: yes\n$"}},
+		"one rack":                {inRacks("aaa", onBrokers("t", 2, 1, 2, 3)), []string{"broker: yes\n$"}},
+		"being moved":             {inRacks("aabc", moving), []string{"not now", "!_loss"}},
+		"internal first": {
+			inRacks("---", onBrokers("_schemas", 1, 1), onBrokers("Audit", 1, 1), onBrokers("__consumer_offsets", 3, 1, 2, 3), onBrokers("b", 2, 1, 2)),
+			[]string{`\[__consumer_offsets _schemas Audit b\]`, "could not commit", "first topics", `!"topic":"b"`},
+		},
+		"each kind of layout": {
+			inRacks("aabc", onBrokers("orders", 2, 1, 2, 3), onBrokers("audit", 1, 4), onBrokers("ledger", 3, 1, 3, 4)),
+			[]string{
+				"broker: no, 2 topics. Of any rack: no, 3 topics",
+				`broker_loss \[audit ledger\].*ledger --add-config min.insync.replicas=2 && .*"audit","partition":0,"replicas":\[4,2,3\]`,
+				`rack_loss \[orders\].*loss of rack a.*"replicas":\[1,4,3\]`,
+			},
+		},
+		"writes pause":        {inRacks("abc", onBrokers("t", 2, 1)), []string{"until the first copy is complete"}},
+		"too few brokers":     {inRacks("--", onBrokers("t", 2, 1), onBrokers("u", 2, 1, 2)), []string{"need more running brokers", "!kafka-"}},
+		"more than the racks": {inRacks("aabc", onBrokers("t", 3, 1, 2, 3, 4)), []string{"rack_loss.*min.insync.replicas=2", "!reassign"}},
+		"two racks": {
+			inRacks("aabb", onBrokers("t", 2, 1, 2, 3), onBrokers("u", 2, 1, 3, 4)),
+			[]string{"rack: no, 2 topics", "only two racks", "!kafka-"},
+		},
+		"two racks are enough": {inRacks("aabb", onBrokers("t", 2, 1, 2, 3, 4)), []string{"rack: yes\n$"}},
+		"two racks, one used":  {inRacks("aabb", onBrokers("t", 1, 1, 2)), []string{`"replicas":\[1,3\]`, "!third rack"}},
+		"a rack is unknown":    {inRacks("ab-", onBrokers("t", 2, 1, 2, 3)), []string{"rack: unknown", "rack_loss unknown", "!two racks"}},
+		"a broker is down":     {withDown(inRacks("abc", onBrokers("t", 2, 1, 2, 3)), 3), []string{"broker: not now, 1 topic", "!_loss"}},
+		"no plan in an outage": {withDown(inRacks("abc", onBrokers("t", 2, 1, 2, 3), onBrokers("u", 1, 1)), 3), []string{"broker_loss", "!kafka-"}},
+		"one controller":       {withVoters(inRacks("abc", onBrokers("t", 2, 1, 2, 3)), 2), []string{"broker: no, the contr", "loss of broker 2", "!rack_loss"}},
+		"two voters in a rack": {withVoters(inRacks("aabc", onBrokers("t", 2, 1, 3, 4)), 1, 2, 3), []string{"broker: yes", "rack_loss.*rack a"}},
+	} {
+		t.Run(name, func(t *testing.T) { wantText(t, describeRisks(newRisks(), c.s), c.want...) })
+	}
+}
+
+func TestAcceptedRisks(t *testing.T) {
+	s := inRacks("aabc", onBrokers("scratch-1", 1, 1), onBrokers("scratch-2", 1, 1, 2))
+	scratch := config.AcceptedRisk{Kind: "broker_loss", Topics: regexp.MustCompile("^scratch")}
+	wantText(t, describeRisks(newRisks(scratch), s), "broker: yes, except for 1 accepted", "rack: no, 1 topic", "!broker_loss", `rack_loss \[scratch-2\]`)
+	wantText(t, describeRisks(newRisks(scratch, config.AcceptedRisk{Kind: "rack_loss"}), s), "rack: yes, except for 2", "!_loss")
+	for _, check := range riskChecks {
+		text := fmt.Sprintf("clusters: [{name: a, kafka: {brokers: k:1}, risks: {accept: [{kind: %s}]}}]", check.kind)
+		if _, err := config.Parse("evenkeel.yml", []byte(text)); err != nil {
+			t.Error(err)
+		}
+	}
+}
+
+// What cannot be read keeps a finding, unless it concerns another topic.
+func TestUnknownKeepsRisks(t *testing.T) {
+	unread := func(name string) cluster.Topic {
+		topic := onBrokers(name, 0, 1, 2, 3)
+		topic.HasSettings = false
+		return topic
+	}
+	tracker := newRisks()
+	wantText(t, describeRisks(tracker, inRacks("---", onBrokers("ledger", 3, 1, 2, 3))), "broker_loss .* seen=true")
+	wantText(t, describeRisks(tracker, clustertest.Unreadable(0, errors.New("timeout"))), "broker_loss .* seen=false")
+	wantText(t, describeRisks(tracker, inRacks("---", unread("ledger"))), "broker_loss .* seen=false", "broker: unknown")
+	wantText(t, describeRisks(tracker, inRacks("---", onBrokers("ledger", 2, 1, 2, 3), unread("secret"))), "broker_loss unknown", "!seen")
+}
+
+func TestThrottles(t *testing.T) {
+	rate := cluster.ThrottleRates{cluster.FollowerSide: 1000}
+	none := cluster.ThrottleRates{}
+	throttled := func(list string, rates cluster.ThrottleRates) *cluster.Snapshot {
+		topic := onBrokers("t", 1, 1, 2)
+		topic.Partitions[0].ISR = []int32{1}
+		topic.ThrottleLists = map[cluster.ThrottleSide]*cluster.ThrottleList{cluster.FollowerSide: cluster.ParseThrottleList(list)}
+		s := inRacks("---", topic)
+		s.ThrottleRates = map[int32]cluster.ThrottleRates{1: none, 2: rates, 3: rate}
+		return s
+	}
+	const found = "--delete-config follower.replication.throttled.replicas(\n|$)"
+	for name, c := range map[string]struct {
+		s            *cluster.Snapshot
+		risk, reason string
+	}{
+		"list and rate":   {throttled("1:1, 0:2", rate), found, found},
+		"all replicas":    {throttled("*", rate), found, found},
+		"no rate":         {throttled("0:2", none), "!throttle", "!throttle"},
+		"the other side":  {throttled("0:2", cluster.ThrottleRates{cluster.LeaderSide: 1}), "!throttle", "!throttle"},
+		"a moved replica": {throttled("0:3", rate), "!throttle", "!throttle"},
+		"no list":         {throttled("none", rate), "!throttle", "!throttle"},
+		"an unknown rate": {throttled("0:2", nil), "leftover_throttle unknown", "!throttle"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			wantText(t, describeRisks(newRisks(), c.s), c.risk)
+			problems, _, _ := new(Tracker).Update(c.s)
+			wantText(t, problems[0].Reason+problems[0].Action, c.reason)
+		})
+	}
+}
+
+// Canceling removes the new replicas, which the partition may need by now.
+func TestCancelKeepsWrites(t *testing.T) {
+	for want, isr := range map[string][]int32{"--cancel": {1, 2, 4}, "!--cancel": {1, 4, 5}} {
+		topic := onBrokers("t", 2, 1, 2, 3, 4, 5, 6)
+		p := &topic.Partitions[0]
+		p.Reassigning = true
+		p.Adding = []int32{4, 5, 6}
+		p.ISR = isr
+		s := inRacks("------", topic)
+		s.Reassignments = []cluster.Reassignment{{PartitionName: partitionName(&topic, p), IsStalled: true}}
+		wantText(t, describeRisks(newRisks(), s), "makes no progress", want)
+	}
+}
+
+func TestLeftoversGoToAnotherRack(t *testing.T) {
+	busy := onBrokers("busy", 1, 1, 3, 4)
+	busy.Partitions = slices.Repeat(busy.Partitions, 9)
+	s := withDown(inRacks("aabcc", busy, onBrokers("t", 1, 1, 3, 5), onBrokers("u", 1, 2, 3)), 5)
+	problems, _, _ := new(Tracker).Update(s)
+	wantText(t, problems[0].Action, `"replicas":\[1,3,4\]`)
+}
+
+func TestLostRack(t *testing.T) {
+	for racks, want := range map[string]string{
+		"aabbcc":                   `^Rack a is down \(brokers 1, 2\)`,
+		"aabbccddeeffgghhiijjkkll": `^Rack a is down`,
+		"aaabbb":                   "!(?i)rack",
+		"abbccc":                   "^2 of 6 brokers are down.*left in rack a",
+	} {
+		var all []int32
+		for id := range racks {
+			all = append(all, int32(id+1))
+		}
+		problems, _, _ := new(Tracker).Update(withDown(withDown(inRacks(racks, onBrokers("t", 1, append(all[2:], 1, 2)...)), 1), 2))
+		wantText(t, problems[0].Text+problems[0].Reason, want)
+	}
+}

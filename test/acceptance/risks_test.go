@@ -1,0 +1,302 @@
+//go:build cluster && verify
+
+package acceptance
+
+import (
+	"encoding/json"
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/evenkeel/evenkeel/exporter/api"
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/test/testbed"
+)
+
+// riskyCluster has brokers 0 and 1 in rack a, 2 in b and 3 in c, and an evenkeel that watches them.
+type riskyCluster struct {
+	*testbed.Cluster
+	t         *testing.T
+	evenkeel  *program
+	flags     []string
+	stateFile string
+}
+
+func onRiskyClusters(t *testing.T, test func(c *riskyCluster)) {
+	for _, kafka := range []string{"2.8.2", "4.4.0"} {
+		t.Run(kafka, func(t *testing.T) { test(startRiskyCluster(t, kafka)) })
+	}
+}
+
+func startRiskyCluster(t *testing.T, kafka string) *riskyCluster {
+	spec := testbed.Spec{
+		Kafka: kafka, Brokers: 4, ZooKeepers: 1,
+		BrokerProperties: map[int]map[string]string{},
+		Properties: map[string]string{
+			"offsets.topic.replication.factor":          "1",
+			"transaction.max.timeout.ms":                "10000",
+			"transaction.partition.verification.enable": "false",
+		},
+	}
+	if kafka == "4.4.0" {
+		spec.Controllers = 1
+	}
+	for id, rack := range []string{"a", "a", "b", "c"} {
+		spec.BrokerProperties[id] = map[string]string{"broker.rack": rack}
+	}
+	c := &riskyCluster{Cluster: testbed.StartT(t, spec), t: t, stateFile: filepath.Join(t.TempDir(), "state.json")}
+	// Transactions must be found in excluded topics, too.
+	c.flags = []string{"--config.file=" + tempFile(t, fmt.Sprintf(
+		"{state_file: %q, clusters: [{name: prod, kafka: {brokers: %q}, poll: {interval: 2s}, topics: {exclude: ^__}}]}",
+		c.stateFile, strings.Join(c.Bootstrap(), ",")))}
+	c.evenkeel = start(t, c.flags...)
+	return c
+}
+
+func (c *riskyCluster) create(topic string, minISR int, replicas ...int32) {
+	must(c.t, c.CreateTopicWith(c.t.Context(), topic, [][]int32{replicas}, map[string]string{"min.insync.replicas": fmt.Sprint(minISR)}))
+}
+
+// check runs the command, which reads all settings itself.
+func (c *riskyCluster) check(into any, flags ...string) (status int) {
+	status, out, errs := run(c.t, slices.Concat([]string{"check", "--output=json"}, c.flags, flags)...)
+	if err := json.Unmarshal([]byte(out), into); err != nil {
+		c.t.Fatalf("check %v: %v\n%s%s", flags, err, out, errs)
+	}
+	return status
+}
+
+// await waits until a risk is known to be present or absent.
+func (c *riskyCluster) await(kind cluster.RiskKind, present bool, limit time.Duration) (risk api.Risk) {
+	c.t.Helper()
+	c.evenkeel.waitFor(fmt.Sprintf("%s is %v", kind, present), limit, func() error {
+		var report struct{ Clusters []struct{ Risks []api.Risk } }
+		c.check(&report)
+		risks := report.Clusters[0].Risks
+		risk = risks[slices.IndexFunc(risks, func(r api.Risk) bool { return r.Kind == string(kind) })]
+		if risk.Present == nil || *risk.Present != present {
+			time.Sleep(3 * time.Second)
+			return fmt.Errorf("got %+v", risk)
+		}
+		return nil
+	})
+	return risk
+}
+
+// repair runs the command for a risk of some topics.
+func (c *riskyCluster) repair(kind cluster.RiskKind, limit time.Duration, topics ...string) {
+	c.t.Helper()
+	risk := c.await(kind, true, limit)
+	c.t.Logf("%s\nwhy: %s\n%s\n%s", risk.Finding.Text, risk.Finding.Reason, risk.Finding.Action, risk.Command)
+	if !slices.Equal(risk.Topics, topics) {
+		c.t.Errorf("%s: topics %v, want %v", kind, risk.Topics, topics)
+	}
+	must(c.t, c.Paste(c.t.Context(), risk.Command))
+}
+
+func (c *riskyCluster) awaitInSync() {
+	c.evenkeel.waitForClusterMetrics("prod", "all replicas are in sync", 3*time.Minute,
+		"kafka_brokers 4",
+		"kafka_offline_partitions 0",
+		"kafka_reassigning_partitions 0",
+		`kafka_under_replicated_partitions{reason="lagging"} 0`,
+		`kafka_under_replicated_partitions{reason="broker_down"} 0`)
+}
+
+// TestRiskPredictions has a topic for every set of replicas and every minimum ISR. It kills each broker and rack, and
+// compares the topics that reject a producer with the predictions.
+func TestRiskPredictions(t *testing.T) {
+	onRiskyClusters(t, func(c *riskyCluster) {
+		topics := c.createAllLayouts()
+		c.awaitInSync()
+		ofBroker := c.await(cluster.RiskBrokerLoss, true, time.Minute).Topics
+		ofRack := c.await(cluster.RiskRackLoss, true, time.Minute).Topics
+		failed := map[string]bool{}
+		for _, broker := range []int{0, 1} {
+			maps.Copy(failed, c.compareLoss(topics, fmt.Sprint(broker), broker))
+		}
+		maps.Copy(failed, c.compareLoss(topics, "rack:b", 2))
+		maps.Copy(failed, c.compareLoss(topics, "rack:c", 3))
+		equalSets(c.t, "the loss of a broker", ofBroker, failed)
+		maps.Copy(failed, c.compareLoss(topics, "rack:a", 0, 1))
+		equalSets(c.t, "the loss of a broker or a rack", slices.Concat(ofBroker, ofRack), failed)
+		c.compareLoss(topics, "1,3", 1, 3)
+	})
+}
+
+func (c *riskyCluster) createAllLayouts() (topics []string) {
+	for set := 1; set < 1<<4; set++ {
+		replicas := slices.DeleteFunc([]int32{0, 1, 2, 3}, func(id int32) bool { return set&(1<<id) == 0 })
+		for minISR := 1; minISR <= len(replicas); minISR++ {
+			name := fmt.Sprintf("on-%04b-min-%d", set, minISR)
+			c.create(name, minISR, replicas...)
+			topics = append(topics, name)
+		}
+	}
+	return topics
+}
+
+// compareLoss kills brokers, starts them again, and returns the topics that rejected messages meanwhile.
+func (c *riskyCluster) compareLoss(topics []string, nodes string, brokers ...int) (failed map[string]bool) {
+	t := c.t
+	var impact cluster.RestartImpact
+	c.evenkeel.waitFor("the impact is known", time.Minute, func() error {
+		impact = cluster.RestartImpact{}
+		if c.check(&impact, "--restart="+nodes); impact.Unknown != "" {
+			return fmt.Errorf("got %+v", impact)
+		}
+		return nil
+	})
+	offline := slices.Concat(impact.Offline, impact.Unreplicated)
+	var predicted []string
+	for _, name := range slices.Concat(offline, impact.UnderMinISR) {
+		predicted = append(predicted, name.Topic)
+	}
+	var gone []string
+	for _, id := range brokers {
+		must(t, c.Broker(id).Kill())
+		gone = append(gone, fmt.Sprintf(`kafka_broker_registered{broker="%d"} 0`, id), fmt.Sprintf(`kafka_broker_leaders{broker="%d"} 0`, id))
+	}
+	c.evenkeel.waitForClusterMetrics("prod", "the controller has noticed", 2*time.Minute, append(gone, fmt.Sprint("kafka_offline_partitions ", len(offline)))...)
+	if nodes == "rack:a" {
+		if _, out, _ := run(t, append([]string{"check"}, c.flags...)...); !strings.Contains(out, "Rack a is down (brokers 0, 1)") {
+			t.Errorf("check does not name the rack:\n%s", out)
+		}
+	}
+	// A new leader may need a moment, so a topic has only failed if it rejects several attempts.
+	rejecting := topics
+	for range 3 {
+		errs, err := c.TryProduce(t.Context(), rejecting)
+		must(t, err)
+		rejecting = slices.Collect(maps.Keys(errs))
+		time.Sleep(time.Second)
+	}
+	failed = map[string]bool{}
+	for _, topic := range rejecting {
+		failed[topic] = true
+	}
+	t.Logf("without %s, %d of %d topics reject messages, and %d are offline", nodes, len(failed), len(topics), len(offline))
+	equalSets(t, "the loss of "+nodes, predicted, failed)
+	for _, id := range brokers {
+		must(t, c.Broker(id).Start(t.Context()))
+	}
+	c.awaitInSync()
+	return failed
+}
+
+func equalSets(t *testing.T, what string, predicted []string, failed map[string]bool) {
+	t.Helper()
+	slices.Sort(predicted)
+	if got := slices.Sorted(maps.Keys(failed)); !slices.Equal(got, predicted) {
+		t.Errorf("%s: failed %v, predicted %v", what, got, predicted)
+	}
+}
+
+// TestRiskCommands causes each kind of risk, and runs the command that evenkeel suggests.
+func TestRiskCommands(t *testing.T) {
+	onRiskyClusters(t, func(c *riskyCluster) {
+		t := c.t
+		ctx := t.Context()
+		c.create("orders", 2, 0, 1, 2)
+		c.create("audit", 1, 3)
+		c.create("ledger", 3, 0, 2, 3)
+		c.create("moved", 1, 0, 2)
+		must(t, c.ProduceBytes(ctx, "moved", 0, 4<<20))
+		must(t, c.CommitOffset(ctx, "billing", "orders", 0, 0))
+		must(t, c.HangTransaction(ctx, "orders", 0))
+		must(t, c.HangOffsetCommit(ctx, "billing", "orders"))
+		c.awaitInSync()
+		var report any
+		if plain, strict := c.check(&report), c.check(&report, "--risks"); plain != 0 || strict != 1 {
+			t.Errorf("check exits with %d, and with --risks %d; want 0 and 1", plain, strict)
+		}
+		for kind, topics := range map[cluster.RiskKind][]string{
+			cluster.RiskBrokerLoss: {cluster.OffsetsTopic, "audit", "ledger"},
+			cluster.RiskRackLoss:   {"orders"},
+		} {
+			c.repair(kind, time.Minute, topics...)
+			c.awaitInSync()
+			c.await(kind, false, time.Minute)
+		}
+		must(t, c.CreateTopicWith(ctx, "clicks", [][]int32{{1, 2}}, map[string]string{"unclean.leader.election.enable": "true"}))
+		c.repair(cluster.RiskUncleanElection, time.Minute, "clicks")
+		c.await(cluster.RiskUncleanElection, false, time.Minute)
+		c.repairStalledMove()
+		c.repair(cluster.RiskLeftoverThrottle, time.Minute, "moved")
+		c.await(cluster.RiskLeftoverThrottle, false, time.Minute)
+		c.abortTransactions()
+		c.awaitInSync()
+		if status := c.check(&report, "--risks"); status != 0 {
+			t.Errorf("check --risks exits with %d after all repairs: %v", status, report)
+		}
+	})
+}
+
+// repairStalledMove skips the wait by making the last progress in the state file older.
+func (c *riskyCluster) repairStalledMove() {
+	t := c.t
+	must(t, c.StartReassignment(t.Context(), "moved", 0, []int32{0, 3}, 1))
+	c.await(cluster.RiskLeftoverThrottle, false, time.Minute)
+	c.evenkeel.waitFor("the sizes of the replicas are known", 5*time.Minute, func() error {
+		data, err := os.ReadFile(c.stateFile)
+		if err == nil && !strings.Contains(string(data), `"bytes_left"`) {
+			err = fmt.Errorf("the state is %s", data)
+		}
+		return err
+	})
+	c.evenkeel.stop()
+	data, err := os.ReadFile(c.stateFile)
+	must(t, err)
+	earlier := fmt.Appendf(nil, `"progressed":%q`, time.Now().Add(-15*time.Minute).Format(time.RFC3339))
+	must(t, os.WriteFile(c.stateFile, regexp.MustCompile(`"progressed": ?"[^"]*"`).ReplaceAll(data, earlier), 0o600))
+	c.evenkeel = start(t, c.flags...)
+	c.repair(cluster.RiskStalledReassignment, 5*time.Minute, "moved")
+	c.await(cluster.RiskStalledReassignment, false, time.Minute)
+}
+
+// abortTransactions aborts the one in the offsets topic, and then that in orders.
+func (c *riskyCluster) abortTransactions() {
+	t := c.t
+	for _, topics := range [][]string{{cluster.OffsetsTopic, "orders"}, {"orders"}} {
+		var risk api.Risk
+		c.evenkeel.waitFor(fmt.Sprint("transactions hang in ", topics), 10*time.Minute, func() error {
+			risk = c.await(cluster.RiskHangingTransaction, true, 10*time.Minute)
+			if !slices.Equal(risk.Topics, topics) {
+				return fmt.Errorf("got %+v", risk)
+			}
+			return nil
+		})
+		if risk.Command != "" {
+			c.repair(cluster.RiskHangingTransaction, time.Minute, topics...)
+			continue
+		}
+		t.Logf("%s\nwhy: %s\n%s", risk.Finding.Text, risk.Finding.Reason, risk.Finding.Action)
+		var partition int32
+		_, after, _ := strings.Cut(risk.Finding.Reason, topics[0]+"-")
+		_, err := fmt.Sscan(after, &partition)
+		must(t, err)
+		must(t, c.AbortByProducer(t.Context(), topics[0], partition))
+	}
+	c.await(cluster.RiskHangingTransaction, false, time.Minute)
+}
+
+// TestRiskPage checks the layout and accessibility of the views with risks.
+func TestRiskPage(t *testing.T) {
+	c := startRiskyCluster(t, "4.4.0")
+	c.create("orders", 2, 0, 1, 2)
+	c.create("audit", 1, 3)
+	c.create("ledger", 3, 0, 2, 3)
+	pages := openStatusPages(t, c.evenkeel.url+"/clusters/prod/risks")
+	pages.waitForText("page-risks", "healthy", "any broker: no, 2 topics", "any rack: no, 3 topics", "loss of rack a")
+	pages.url = c.evenkeel.url
+	pages.checkViews("/clusters/prod", map[string]string{"/topics/ledger": "min.insync.replicas=2"})
+	pages.other.screenshot("page-topic-risk")
+	pages.checkViews("/clusters/prod", map[string]string{"": "2 risks"})
+	pages.other.screenshot("page-overview-risks")
+}
