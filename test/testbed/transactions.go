@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
+	"strings"
 	"sync"
 	"time"
 
@@ -161,15 +162,15 @@ const HangingProducer = 4711
 
 // AbortByProducer aborts a hanging transaction with the tool of a later release, as Kafka before 3.0 requires.
 func (c *Cluster) AbortByProducer(ctx context.Context, topic string, partition int32) error {
-	rel, err := findKafka("3.9.2")
-	if err != nil {
-		return err
+	var classpath []string
+	for _, set := range []string{"kafka-tools-3.9.2", "kafka-3.9.2"} {
+		jars, err := Fetch(ctx, set, c.spec.Log)
+		if err != nil {
+			return err
+		}
+		classpath = append(classpath, filepath.Join(jars, "*"))
 	}
-	jars, err := Fetch(ctx, rel.tools, c.spec.Log)
-	if err != nil {
-		return err
-	}
-	argv := javaCommand(c.java, c.log4j, filepath.Join(jars, "*"), nil, "org.apache.kafka.tools.TransactionsCommand",
+	argv := javaCommand(c.java, c.log4j, strings.Join(classpath, string(filepath.ListSeparator)), nil, "org.apache.kafka.tools.TransactionsCommand",
 		"--bootstrap-server", c.responsive()[0].addr, "abort", "--topic", topic, "--partition", fmt.Sprint(partition),
 		"--producer-id", fmt.Sprint(HangingProducer), "--producer-epoch", "0", "--coordinator-epoch", "0")
 	if stdout, stderr, err := output(ctx, argv[0], argv[1:]...); err != nil {
