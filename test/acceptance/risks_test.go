@@ -101,6 +101,17 @@ func (c *riskyCluster) repair(kind cluster.RiskKind, limit time.Duration, topics
 }
 
 func (c *riskyCluster) awaitInSync() {
+	// The last poll of the running evenkeel may be older than a reassignment.
+	c.evenkeel.waitFor("no partition is being moved", 3*time.Minute, func() error {
+		var report struct {
+			Clusters []struct{ Partitions api.PartitionSummary }
+		}
+		c.check(&report)
+		if moving := report.Clusters[0].Partitions.Reassigning; moving == nil || *moving > 0 {
+			return fmt.Errorf("got %+v", report)
+		}
+		return nil
+	})
 	c.evenkeel.waitForClusterMetrics("prod", "all replicas are in sync", 3*time.Minute,
 		"kafka_brokers 4",
 		"kafka_offline_partitions 0",

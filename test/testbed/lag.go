@@ -114,6 +114,9 @@ func (c *Cluster) toolClasses() map[string]string {
 		mains["kafka-topics.sh"] = "org.apache.kafka.tools.TopicCommand"
 		mains["kafka-reassign-partitions.sh"] = "org.apache.kafka.tools.reassign.ReassignPartitionsCommand"
 	}
+	if c.oldest().version == "4.4.0" {
+		mains["kafka-configs.sh"] = "org.apache.kafka.tools.ConfigCommand"
+	}
 	return mains
 }
 
