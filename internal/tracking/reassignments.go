@@ -84,11 +84,12 @@ func observeCopy(s *cluster.Snapshot, p *cluster.Partition, move *cluster.Reassi
 	}
 	hasProgressed := hasResumed || len(copying) < move.Copying
 	if isMeasured {
-		move.BytesCopied = copied
 		if move.BytesLeft == nil || left < *move.BytesLeft {
-			hasProgressed = true
+			// Retention shrinks the log of the leader, also while nothing is copied.
+			hasProgressed = hasProgressed || move.BytesLeft == nil || copied > move.BytesCopied
 			move.BytesLeft = &left
 		}
+		move.BytesCopied = copied
 	}
 	// Without sizes, the copy may have progressed until it was blocked.
 	if isBlocked && !move.IsBlocked && move.BytesLeft == nil && !move.IsStalled {

@@ -20,6 +20,7 @@ func TestStalledReassignments(t *testing.T) {
 		"progresses":             {"0123456", 0, "......."},
 		"stops and goes on":      {"0111112", 0, "....SS."},
 		"slower than its leader": {"0123456", 2, "...SSSS"},
+		"its leader shrinks":     {"1111111", -1, "...SSSS"},
 		"starts over":            {"0801234", 0, "......."},
 		"sizes become unknown":   {"1111???", 0, "...SSSS"},
 		"a short outage":         {"????-??", 0, "......."},

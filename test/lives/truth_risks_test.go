@@ -106,8 +106,7 @@ func (t *truth) observeStalls(p *simulation.Partition) {
 	isHeldBack := func(id int32) bool {
 		return !slices.Contains(p.ISR, id) && p.IsHeldBack(t.Brokers[id]) && t.Brokers[id].IsReachable()
 	}
-	// Retention may shrink the leader's log for a while, which looks like progress.
-	if isWatched && t.Identity.LogDirs && p.Start == 0 && len(p.Adding) == 1 && isHeldBack(p.Adding[0]) {
+	if isWatched && t.Identity.LogDirs && len(p.Adding) == 1 && isHeldBack(p.Adding[0]) {
 		t.demandRisk(15*time.Minute+4*readingInterval, about("a move is stuck since", p.MovedSince()), 5*time.Minute, stalled)
 	}
 }
