@@ -231,10 +231,27 @@ func groupLags(v *view) []topicLag {
 			if g.Members == 0 && v.exposition.cfg.Groups.ConnectedOnly {
 				continue
 			}
-			v.groupLags = v.appendLags(v.groupLags, g.Name, g.Topics)
+			topics := g.Topics
+			if v.exposition.cfg.Groups.AssignedOnly {
+				topics = assignedOffsets(g)
+			}
+			v.groupLags = v.appendLags(v.groupLags, g.Name, topics)
 		}
 	}
 	return v.groupLags
+}
+
+// assignedOffsets returns the commits of the partitions that a member of the group has.
+func assignedOffsets(g *cluster.Group) []cluster.GroupOffsets {
+	topics := slices.Clone(g.Topics)
+	for i := range topics {
+		assigned := slices.Sorted(slices.Values(g.Assigned[topics[i].Topic]))
+		topics[i].Commits = slices.DeleteFunc(slices.Clone(topics[i].Commits), func(c cluster.Commit) bool {
+			_, isAssigned := slices.BinarySearch(assigned, c.Partition)
+			return !isAssigned
+		})
+	}
+	return topics
 }
 
 func oldLags(v *view) (lags []topicLag) {

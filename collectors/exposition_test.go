@@ -2,6 +2,7 @@ package collectors
 
 import (
 	"log/slog"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -253,6 +254,19 @@ func TestPanickingCollector(t *testing.T) {
 		`kafka_broker_up{broker="1"} 1`,
 		"!kafka_topic_partition_replicas",
 	)
+}
+
+func TestAssignedOnly(t *testing.T) {
+	cfg := testConfig(t)
+	cfg.Groups.AssignedOnly = true
+	s := storySnapshot()
+	groups, _ := s.Groups.Get()
+	half := &groups.Groups[slices.IndexFunc(groups.Groups, func(g cluster.Group) bool { return g.Name == "half" })]
+	const commit = `kafka_consumergroup_current_offset{consumergroup="half",topic="test",partition="0"}`
+	half.Assigned = map[string][]int32{"test": {1, 0}}
+	metricstest.WantSeries(t, encodeAll(t, cfg, s), commit+" 100", `!kafka_consumergroup_lag_sum{consumergroup="ahead",topic="test"}`)
+	half.Assigned = map[string][]int32{"other": {0}}
+	metricstest.WantSeries(t, encodeAll(t, cfg, s), "!"+commit, `!kafka_consumergroup_lag_sum{consumergroup="half",topic="test"}`)
 }
 
 func TestConnectedOnly(t *testing.T) {

@@ -38,7 +38,10 @@ part() {
 	disks) tests ./test/acceptance '^Test(DiskFills|OtherFileFillsDisk)$' ;;
 	elections) tests ./test/acceptance '^Test(ElectionInterruptions|SuspendedInstance|ManualElection|AutoLeaderRebalance|SeveralInstances|RepeatedRestarts|CrashLoop|InternalTopicsAreElectedLast|KilledEvenkeel|DownForADay|ForgottenReplica|LockNotWritable|ElectionZnodeNotWritable|ElectionWithFailedDisk|ReorderedReplicas)$' ;;
 	batches) tests ./test/acceptance '^TestElectionBatchSizes$' -parallel 1 ;; # measures for 20 minutes, so only on request
-	logins) tests ./test/acceptance '^Test(KerberosAuthentication|ListenersFromZooKeeper|ZooKeeperSASL)$' ;;
+	logins)
+		tests ./internal/keystore '^TestFilesOf(Keytool|CertManager)$' &&
+			tests ./test/acceptance '^Test(CommandConfig|KerberosAuthentication|ListenersFromZooKeeper|ZooKeeperSASL)$'
+		;;
 	page) tests ./test/acceptance '^Test(StatusPageUpdates|StatusPageOfSeveralClusters|Dashboards)$' ;;
 	exporter) tests ./test/acceptance '^Test(FrozenBroker|StartBeforeCluster|UnresolvableAdvertisedListener|BootstrapServersOnly|KRaftControllerOutage|KRaftMigration|RestartCheck|RollingRestart|EligibleLeaders|PollingDoesNotAffectClients|Sharding|ZooKeeperLoadBalancer|ZooKeeperLoadBalancerFailures)$' ;;
 	risks) tests ./test/acceptance '^TestRisk(Predictions|Commands|Page)$' ;;

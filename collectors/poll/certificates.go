@@ -78,10 +78,10 @@ func (r *pollState) addCertificates() {
 			r.addChain(cluster.RoleZooKeeper, server, known[server])
 		}
 	}
-	if cfg.Kafka.TLS.CertFile != "" {
+	if cfg.Kafka.TLS.HasCertificate() {
 		r.addChain(cluster.RoleEvenkeel, "kafka", describeCertificates(security.ClientChain(cfg.Kafka.TLS)))
 	}
-	if zooKeeper.TLS.CertFile != "" {
+	if zooKeeper.TLS.HasCertificate() {
 		r.addChain(cluster.RoleEvenkeel, "zookeeper", describeCertificates(security.ClientChain(zooKeeper.TLS)))
 	}
 }

@@ -55,14 +55,14 @@ type secretFiles struct{}
 
 // Fetch implements promconfig.SecretManager.
 func (secretFiles) Fetch(_ context.Context, file string) (string, error) {
-	password, err := security.ReadSecret("", file)
+	password, err := config.ReadSecret("", file)
 	return strings.TrimSpace(password), err
 }
 
 // redactPassword returns a function that removes the password from a text.
 func redactPassword(auth promconfig.BasicAuth) func(string) string {
 	return func(text string) string {
-		password, err := security.ReadSecret(auth.Password, auth.PasswordFile)
+		password, err := config.ReadSecret(auth.Password, auth.PasswordFile)
 		if err != nil {
 			return "(response not shown: it may contain the password, which could not be read)"
 		}

@@ -212,6 +212,7 @@ func (o *options) addCommonFlags(app *kingpin.Application) {
 		app.Flag(name, help).PlaceHolder(placeholder).IsSetByUser(&f.set).StringVar(&f.Text)
 	}
 	clusterFlag("kafka.brokers", "kafka.brokers", "HOST:PORT,...", "Bootstrap brokers. Optional if the cluster uses ZooKeeper.")
+	clusterFlag("command-config", "kafka.command_config", "FILE", "The client.properties of Kafka's tools, with TLS and login.")
 	clusterFlag("zookeeper.servers", "zookeeper.servers", "HOST:PORT,...[/chroot]", "ZooKeeper servers.")
 	clusterFlag("cluster.name", "name", config.DefaultClusterName, "Value of the label kafka_cluster.")
 	clusterFlag("poll.interval", "poll.interval", config.DefaultPollInterval.String(), "Interval between the start of two polls.")
@@ -258,7 +259,7 @@ func (o *options) setClusterFlag() string {
 // addressFlags returns the flags that name the servers of a cluster, also by their environment variables.
 func (o *options) addressFlags() []*clusterFlag {
 	return slices.DeleteFunc(slices.Concat(o.kafkaExporter.cluster, o.cluster), func(f *clusterFlag) bool {
-		return f.Text == "" || !slices.Contains([]string{"kafka.brokers", "zookeeper.servers"}, f.Key)
+		return f.Text == "" || !f.NamesServers()
 	})
 }
 

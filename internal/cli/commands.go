@@ -175,7 +175,7 @@ func checkStart(cfg *config.Config) error {
 	quiet := slog.New(slog.DiscardHandler)
 	secrets := cfg.SecretFiles()
 	for _, key := range slices.Sorted(maps.Keys(secrets)) {
-		if _, err := security.ReadSecret("", secrets[key]); err != nil {
+		if _, err := config.ReadSecret("", secrets[key]); err != nil {
 			return fmt.Errorf("%s: %w", key, err)
 		}
 	}
@@ -185,6 +185,9 @@ func checkStart(cfg *config.Config) error {
 			return fmt.Errorf("cluster %s: %w", c.Name, err)
 		}
 		reader.Close()
+		if err := checkKerberos(c); err != nil {
+			return fmt.Errorf("cluster %s: Kerberos: %w", c.Name, err)
+		}
 	}
 	if cfg.StateFile != "" {
 		const writable = 2
@@ -201,6 +204,23 @@ func checkStart(cfg *config.Config) error {
 	}
 	_, err := alerting.NewPlan(cfg)
 	return err
+}
+
+// checkKerberos reads the files of the logins to Kafka and ZooKeeper.
+func checkKerberos(c config.Cluster) error {
+	accounts := []config.SASL{c.Kafka.SASL}
+	if c.ZooKeeper != nil {
+		accounts = append(accounts, c.ZooKeeper.SASL.Account())
+	}
+	for _, account := range accounts {
+		if account.Mechanism != config.GSSAPI {
+			continue
+		}
+		if _, err := security.KerberosClient(account); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func runConfigCheck(file string) int {

@@ -143,6 +143,10 @@ func (k *kafkaExporter) translate() []config.Flag {
 		k.clear("tls.cert-file")
 		k.clear("tls.key-file")
 	}
+	// They also name a CA file that is empty, if nothing is verified.
+	if k.flag("tls.insecure-skip-tls-verify").Text == "true" {
+		k.clear("tls.ca-file")
+	}
 	if k.flag("use.consumelag.zookeeper").Text != "true" {
 		k.clear("zookeeper.server")
 	}
@@ -153,7 +157,10 @@ func (k *kafkaExporter) translate() []config.Flag {
 	}
 	var flags []config.Flag
 	if k.flag("offset.show-all").Text == "false" {
-		flags = append(flags, config.Flag{Name: "offset.show-all", Key: "groups.connected_only", Text: "true"})
+		flags = append(flags, config.Flag{Name: "offset.show-all", Key: "groups.assigned_only", Text: "true"})
+	}
+	if strings.HasPrefix(k.flag("sasl.oauthbearer-token-url").Text, "http:") {
+		flags = append(flags, config.Flag{Name: "sasl.oauthbearer-token-url", Key: "kafka.sasl.oauth.allow_http", Text: "true"})
 	}
 	for _, f := range k.cluster {
 		switch {
@@ -163,11 +170,20 @@ func (k *kafkaExporter) translate() []config.Flag {
 			flags = append(flags, f.Flag)
 		}
 	}
+	return append(flags, k.labels()...)
+}
+
+// labels returns a flag for each label. The label kafka_cluster is the name of the cluster.
+func (k *kafkaExporter) labels() (flags []config.Flag) {
 	for label := range strings.SplitSeq(k.flag("kafka.labels").Text, ",") {
 		name, value, found := strings.Cut(label, "=")
-		if found {
-			flags = append(flags, config.Flag{Name: "kafka.labels", Key: "labels." + strings.TrimSpace(name), Text: value})
-		} else if strings.TrimSpace(label) != "" {
+		name = strings.TrimSpace(name)
+		switch {
+		case found && name == "kafka_cluster":
+			flags = append(flags, config.Flag{Name: "kafka.labels", Key: "name", Text: value})
+		case found:
+			flags = append(flags, config.Flag{Name: "kafka.labels", Key: "labels." + name, Text: value})
+		case name != "":
 			slog.Warn("A label without a value is ignored, as by kafka_exporter", "flag", "--kafka.labels", "label", label)
 		}
 	}
@@ -264,7 +280,8 @@ const (
 	listFlag // may be repeated
 )
 
-// flagText is a kingpin.Value that keeps what was typed. The values of a list are joined by commas.
+// flagText is a kingpin.Value that keeps what was typed. The values of a list are joined by commas,
+// each once.
 type flagText struct {
 	flag *kingpin.FlagClause
 	text *string
@@ -282,6 +299,9 @@ func (f *flagText) Set(text string) error {
 			return valueError(f.flag.Model(), err)
 		}
 		text = strconv.FormatBool(value)
+	}
+	if f.kind == listFlag && slices.Contains(strings.Split(*f.text, ","), text) {
+		return nil
 	}
 	if f.kind == listFlag && *f.text != "" {
 		text = *f.text + "," + text

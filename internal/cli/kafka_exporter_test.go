@@ -54,8 +54,20 @@ func TestKafkaExporterFlags(t *testing.T) {
 		"labels": {"--kafka.labels=cluster=prod,odd,env=eu", func(c *config.Cluster) {
 			c.Labels = map[string]string{"cluster": "prod", "env": "eu"}
 		}},
-		"name":      {"--cluster.name=prod", func(c *config.Cluster) { c.Name = "prod" }},
-		"connected": {"--no-offset.show-all", func(c *config.Cluster) { c.Groups.ConnectedOnly = true }},
+		"name":            {"--cluster.name=prod", func(c *config.Cluster) { c.Name = "prod" }},
+		"connected":       {"--no-offset.show-all", func(c *config.Cluster) { c.Groups.AssignedOnly = true }},
+		"the same server": {server, func(*config.Cluster) {}},
+		"name as a label": {"--kafka.labels=kafka_cluster=prod", func(c *config.Cluster) { c.Name = "prod" }},
+		"empty CA": {"--tls.enabled --tls.insecure-skip-tls-verify --tls.ca-file=/dev/null", func(c *config.Cluster) {
+			c.Kafka.TLS = config.TLS{Enabled: true, InsecureSkipVerify: true}
+		}},
+		"oauth over http": {
+			"--sasl.enabled --sasl.mechanism=oauthbearer --sasl.username=me --sasl.password=x --sasl.oauthbearer-token-url=http://login/",
+			func(c *config.Cluster) {
+				c.Kafka.SASL.Mechanism = config.OAuthBearer
+				c.Kafka.SASL.OAuth = config.OAuth{TokenURL: "http://login/", AllowHTTP: true, ClientID: "me", ClientSecret: "x"}
+			},
+		},
 		"zookeeper": {"--use.consumelag.zookeeper --zookeeper.server=z1:2181 --zookeeper.server=z2:2181", func(c *config.Cluster) {
 			c.ZooKeeper = &config.ZooKeeper{
 				Servers:         []string{"z1:2181", "z2:2181"},
@@ -63,8 +75,8 @@ func TestKafkaExporterFlags(t *testing.T) {
 				AdminServerPort: 8080,
 			}
 		}},
-		"tls": {"--tls.enabled --tls.insecure-skip-tls-verify --tls.server-name=k --tls.ca-file=" + files + "ca.pem", func(c *config.Cluster) {
-			c.Kafka.TLS = config.TLS{Enabled: true, CAFile: files + "ca.pem", ServerName: "k", InsecureSkipVerify: true}
+		"tls": {"--tls.enabled --tls.server-name=k --tls.ca-file=" + files + "ca.pem", func(c *config.Cluster) {
+			c.Kafka.TLS = config.TLS{Enabled: true, CAFile: files + "ca.pem", ServerName: "k"}
 		}},
 		"tls without client certificate": {"--tls.enabled --tls.cert-file=/none/tls.crt --tls.key-file=/none/tls.key", func(c *config.Cluster) {
 			c.Kafka.TLS.Enabled = true

@@ -147,5 +147,5 @@ func (m *Alertmanager) validate() error {
 	if err := optionalFile("basic_auth.password_file", auth.PasswordFile); err != nil {
 		return err
 	}
-	return within("tls", m.TLS.validate())
+	return within("tls", m.TLS.validateForHTTP())
 }

@@ -54,6 +54,8 @@ type Cluster struct {
 type Kafka struct {
 	Brokers  []string `yaml:"brokers" list:"words"` // bootstrap brokers as HOST:PORT; none: from ZooKeeper
 	Listener string   `yaml:"listener"`             // "": the one that the bootstrap brokers advertise
+	// CommandConfig is a client.properties of Kafka's tools. Its settings are in the other fields.
+	CommandConfig string `yaml:"command_config"`
 	// MinInsyncReplicas is the brokers' min.insync.replicas, for brokers that do not report it;
 	// 0 if unknown.
 	MinInsyncReplicas int `yaml:"min_insync_replicas" min:"1"`
@@ -134,9 +136,11 @@ type Groups struct {
 	Filter       `yaml:",inline"`
 	PerPartition bool `yaml:"per_partition"`
 	// ConnectedOnly omits the offsets and the lag of groups without members.
-	ConnectedOnly bool        `yaml:"connected_only"`
-	Watch         []string    `yaml:"watch"` // groups to read on releases that do not list them
-	Objectives    []Objective `yaml:"objectives"`
+	ConnectedOnly bool `yaml:"connected_only"`
+	// AssignedOnly omits them for all partitions that no member is known to have.
+	AssignedOnly bool        `yaml:"assigned_only"`
+	Watch        []string    `yaml:"watch"` // groups to read on releases that do not list them
+	Objectives   []Objective `yaml:"objectives"`
 	// Quiet matches the groups that never alert; nil: none.
 	Quiet *regexp.Regexp `yaml:"quiet"`
 }

@@ -106,15 +106,26 @@ func (s *source) config(root *yaml.Node, locate func(error) error) (*Config, err
 	if err != nil {
 		return nil, locate(err)
 	}
+	var warnings []error
 	for i := range cfg.Clusters {
-		cfg.Clusters[i].AlertOverrides = cfg.Alerts.Overrides
-		cfg.Clusters[i].complete()
+		c := &cfg.Clusters[i]
+		path := fmt.Sprintf("clusters[%d]", i)
+		ofFile, err := s.applyCommandConfig(&c.Kafka, path+".kafka")
+		if err != nil {
+			return nil, locate(s.atProperty(err))
+		}
+		warnings = append(warnings, ofFile...)
+		if warning := c.Kafka.SASL.OAuth.warning(); warning != nil {
+			warnings = append(warnings, within(path, warning))
+		}
+		c.AlertOverrides = cfg.Alerts.Overrides
+		c.complete()
 	}
 	if err := cfg.validate(); err != nil {
-		return nil, locate(err)
+		return nil, locate(s.atProperty(err))
 	}
-	for _, warning := range slices.Concat(cfg.limitPollIntervals(), cfg.Alerts.warnings()) {
-		cfg.Warnings = append(cfg.Warnings, locate(warning))
+	for _, warning := range slices.Concat(warnings, cfg.limitPollIntervals(), cfg.Alerts.warnings()) {
+		cfg.Warnings = append(cfg.Warnings, locate(s.atProperty(warning)))
 	}
 	return cfg, nil
 }

@@ -18,6 +18,11 @@ type Flag struct {
 
 func (f Flag) given() bool { return strings.TrimSpace(f.Text) != "" }
 
+// NamesServers reports whether the flag may say where the cluster is.
+func (f Flag) NamesServers() bool {
+	return slices.Contains([]string{"kafka.brokers", "kafka.command_config", "zookeeper.servers"}, f.Key)
+}
+
 // FromFlags returns the configuration of a single cluster. Flags without a value name keys in errors,
 // which begin with the flag.
 func FromFlags(flags ...Flag) (*Config, error) {
@@ -27,7 +32,7 @@ func FromFlags(flags ...Flag) (*Config, error) {
 	for _, f := range flags {
 		if f.given() {
 			set(cluster, f.Key, f.Text)
-			reachable = reachable || f.Key == "kafka.brokers" || f.Key == "zookeeper.servers"
+			reachable = reachable || f.NamesServers()
 		}
 	}
 	if !reachable {

@@ -67,7 +67,7 @@ const (
 // Kerberos has the settings of GSSAPI. The files are read again for each login.
 type Kerberos struct {
 	ServiceName string `yaml:"service_name"` // first part of the servers' principals
-	Realm       string `yaml:"realm"`
+	Realm       string `yaml:"realm"`        // "": default_realm of ConfigFile
 	ConfigFile  string `yaml:"config_file"`  // krb5.conf
 	KeytabFile  string `yaml:"keytab_file"`  // instead of a password
 	DisableFAST bool   `yaml:"disable_fast"` // for KDCs that reject FAST
@@ -82,12 +82,14 @@ var (
 // the client credentials grant (RFC 6749, section 4.4).
 type OAuth struct {
 	TokenFile        string            `yaml:"token_file"` // instead of TokenURL; read again every minute
-	TokenURL         string            `yaml:"token_url"`  // https, or http to a loopback address
+	TokenURL         string            `yaml:"token_url"`  // https, or http to a loopback address or with AllowHTTP
 	ClientID         string            `yaml:"client_id"`
 	ClientSecret     promconfig.Secret `yaml:"client_secret"`
 	ClientSecretFile string            `yaml:"client_secret_file"` // instead of ClientSecret; read again for each token
 	Scopes           []string          `yaml:"scopes" list:"words"`
-	CAFile           string            `yaml:"ca_file"`    // for TokenURL; "": the system's certificates
+	CAFile           string            `yaml:"ca_file"` // for TokenURL; "": the system's certificates
+	CAPassword       promconfig.Secret `yaml:"ca_password"`
+	AllowHTTP        bool              `yaml:"allow_http"`
 	Extensions       map[string]string `yaml:"extensions"` // sent to brokers (RFC 7628, section 3.1)
 }
 
@@ -101,15 +103,20 @@ type AWS struct {
 // given returns those of the keys that have a value in a section.
 func given(section any, keys ...string) (all []string) {
 	for _, key := range keys {
-		v := reflect.ValueOf(section)
-		for name := range strings.SplitSeq(key, ".") {
-			v = v.FieldByIndex(fieldsOf(v.Type())[name].Index)
-		}
-		if !v.IsZero() {
+		if !field(section, key).IsZero() {
 			all = append(all, key)
 		}
 	}
 	return all
+}
+
+// field returns the value of a key such as tls.enabled in a section.
+func field(section any, key string) reflect.Value {
+	v := reflect.ValueOf(section)
+	for name := range strings.SplitSeq(key, ".") {
+		v = v.FieldByIndex(fieldsOf(v.Type())[name].Index)
+	}
+	return v
 }
 
 func exactlyOne(section any, keys ...string) error {
@@ -184,7 +191,7 @@ func (s SASL) validateAccount() error {
 }
 
 func (k Kerberos) validate() error {
-	for _, key := range []string{"realm", "service_name", "config_file"} {
+	for _, key := range []string{"service_name", "config_file"} {
 		if len(given(k, key)) == 0 {
 			return errorAt(key, "required by GSSAPI")
 		}
@@ -206,8 +213,8 @@ func (o OAuth) validate() error {
 		return errorAt("token_url", "required by OAUTHBEARER, unless there is a token_file: an https URL such as https://login.example.org/oauth2/token")
 	case u.User != nil:
 		return errorAt("token_url", "must not contain a user; use client_id and client_secret")
-	case u.Scheme == "http" && !isLoopback(u.Hostname()):
-		return errorAt("token_url", "must be https, unless the host is localhost; http would send the client's secret in plain text")
+	case u.Scheme == "http" && !isLoopback(u.Hostname()) && !o.AllowHTTP:
+		return errorAt("token_url", "must be https, unless the host is localhost or allow_http is true; http would send the client's secret in plain text")
 	case o.ClientID == "":
 		return errorAt("client_id", "required by OAUTHBEARER")
 	case o.CAFile != "" && u.Scheme != "https":
@@ -216,8 +223,20 @@ func (o OAuth) validate() error {
 	return cmp.Or(
 		exactlyOne(o, "client_secret", "client_secret_file"),
 		optionalFile("client_secret_file", o.ClientSecretFile),
-		validPEM("ca_file", o.CAFile, "CERTIFICATE"),
+		o.TLS().validate(),
 	)
+}
+
+// TLS returns the settings for connections to TokenURL.
+func (o OAuth) TLS() TLS { return TLS{Enabled: true, CAFile: o.CAFile, CAPassword: o.CAPassword} }
+
+// warning returns that the secret is sent in plain text, or nil.
+func (o OAuth) warning() error {
+	u, err := url.Parse(o.TokenURL)
+	if err != nil || u.Scheme != "http" || isLoopback(u.Hostname()) {
+		return nil
+	}
+	return errorAt("kafka.sasl.oauth.token_url", "is not https, so the client's secret is sent in plain text")
 }
 
 func isLoopback(host string) bool {

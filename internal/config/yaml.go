@@ -29,10 +29,20 @@ type source struct {
 	warnings []error
 	warned   map[*yaml.Node]bool // deprecated keys
 	aliased  map[*yaml.Node]bool
+	// keysWithValue contains the paths of the keys that the file sets, and origins those that a properties file does.
+	keysWithValue map[string]bool
+	origins       map[string]origin
 }
 
 func newSource(file string) *source {
-	return &source{file: file, lines: map[string]int{"": 1}, warned: map[*yaml.Node]bool{}, aliased: map[*yaml.Node]bool{}}
+	return &source{
+		file:          file,
+		lines:         map[string]int{"": 1},
+		warned:        map[*yaml.Node]bool{},
+		aliased:       map[*yaml.Node]bool{},
+		keysWithValue: map[string]bool{},
+		origins:       map[string]origin{},
+	}
 }
 
 // resolveMerges replaces each merge key (<<) below a node by the keys that it adds.
@@ -119,6 +129,8 @@ func (s *source) expand(n *yaml.Node) error {
 //	list:"words"  list whose entries contain neither commas nor blanks
 //	choices:"a, b"  what the value may be, also in another case or with other separators
 func (s *source) read(n *yaml.Node, v reflect.Value, tag reflect.StructTag, path string) error {
+	isEmpty := n.Kind != yaml.AliasNode && n.Value == "" && len(n.Content) == 0
+	s.keysWithValue[path] = !isNull(n) && !isEmpty
 	if secret, ok := reflect.TypeAssert[*promconfig.Secret](v.Addr()); ok && n.Kind == yaml.ScalarNode {
 		return s.readSecret(n, secret, path)
 	}

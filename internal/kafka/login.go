@@ -36,6 +36,7 @@ func (c *brokerConn) logIn(ctx context.Context, handshake int16) error {
 	c.socket.legacySASL.Store(c.cfg.Login != nil && conf.Net.SASL.Version == sarama.SASLHandshakeV0)
 	defer c.socket.legacySASL.Store(false)
 	c.broker = sarama.NewBroker(c.cfg.addr)
+	useOwnKerberosClient(c.broker)
 	if err := c.broker.Open(conf); err != nil {
 		return &loginError{err: err} // invalid configuration
 	}

@@ -9,7 +9,6 @@ import (
 	"github.com/xdg-go/scram"
 
 	"github.com/evenkeel/evenkeel/internal/config"
-	"github.com/evenkeel/evenkeel/internal/security"
 )
 
 // Login sets the credentials for a connection in conf.Net.SASL. It reads files and requests
@@ -72,7 +71,7 @@ func (e *credentialsError) Unwrap() error {
 // passwordLogin returns a login with user and password. Scram is nil for PLAIN.
 func passwordLogin(c config.SASL, mechanism sarama.SASLMechanism, scram func() sarama.SCRAMClient) Login {
 	return func(_ context.Context, conf *sarama.Config) error {
-		password, err := security.ReadSecret(c.Password, c.PasswordFile)
+		password, err := config.ReadSecret(c.Password, c.PasswordFile)
 		if err != nil {
 			return err
 		}
@@ -110,35 +109,3 @@ func (s *scramClient) Step(challenge string) (string, error) { return s.conversa
 
 // Done reports whether the conversation has ended.
 func (s *scramClient) Done() bool { return s.conversation.Done() }
-
-// kerberosLogin returns a Kerberos login. Sarama reads the files for each connection. They
-// are checked here first because sarama's errors do not name the file.
-func kerberosLogin(c config.SASL) Login {
-	k := c.Kerberos
-	return func(_ context.Context, conf *sarama.Config) error {
-		if _, err := security.KerberosClient(c); err != nil {
-			return err
-		}
-		gss := sarama.GSSAPIConfig{
-			KerberosConfigPath: k.ConfigFile,
-			ServiceName:        k.ServiceName,
-			Username:           c.Username,
-			Realm:              k.Realm,
-			DisablePAFXFAST:    k.DisableFAST,
-		}
-		if k.KeytabFile != "" {
-			gss.AuthType = sarama.KRB5_KEYTAB_AUTH
-			gss.KeyTabPath = k.KeytabFile
-		} else {
-			password, err := security.ReadSecret(c.Password, c.PasswordFile)
-			if err != nil {
-				return err
-			}
-			gss.AuthType = sarama.KRB5_USER_AUTH
-			gss.Password = password
-		}
-		conf.Net.SASL.Mechanism = sarama.SASLTypeGSSAPI
-		conf.Net.SASL.GSSAPI = gss
-		return nil
-	}
-}

@@ -23,7 +23,7 @@ const maxDescription = 200
 func oauthTokens(c config.OAuth) func(context.Context) (*oauth2.Token, error) {
 	if c.TokenFile != "" {
 		return func(context.Context) (*oauth2.Token, error) {
-			text, err := security.ReadSecret("", c.TokenFile)
+			text, err := config.ReadSecret("", c.TokenFile)
 			return &oauth2.Token{AccessToken: strings.TrimSpace(text)}, err
 		}
 	}
@@ -31,11 +31,11 @@ func oauthTokens(c config.OAuth) func(context.Context) (*oauth2.Token, error) {
 	endpoint, query := splitURL(c.TokenURL)
 	grant := &clientcredentials.Config{ClientID: c.ClientID, TokenURL: c.TokenURL, Scopes: c.Scopes}
 	return func(ctx context.Context) (*oauth2.Token, error) {
-		secret, err := security.ReadSecret(c.ClientSecret, c.ClientSecretFile)
+		secret, err := config.ReadSecret(c.ClientSecret, c.ClientSecretFile)
 		if err != nil {
 			return nil, err
 		}
-		transport, err := tokenTransport(c.CAFile)
+		transport, err := tokenTransport(c.TLS())
 		if err != nil {
 			return nil, fmt.Errorf("token endpoint %s: %w", endpoint, err)
 		}
@@ -72,8 +72,8 @@ func splitURL(text string) (safe, query string) {
 
 // tokenTransport returns a transport that respects the proxy environment variables. Tokens
 // are requested too rarely to keep connections open.
-func tokenTransport(caFile string) (*http.Transport, error) {
-	conf, err := security.ClientTLS(config.TLS{Enabled: true, CAFile: caFile})
+func tokenTransport(settings config.TLS) (*http.Transport, error) {
+	conf, err := security.ClientTLS(settings)
 	if err != nil {
 		return nil, err
 	}

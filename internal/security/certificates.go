@@ -3,10 +3,8 @@ package security
 import (
 	"crypto/tls"
 	"crypto/x509"
-	"encoding/pem"
 	"errors"
 	"net"
-	"os"
 	"slices"
 	"time"
 
@@ -32,14 +30,14 @@ func expiry(chain []*x509.Certificate) time.Time {
 	return slices.MinFunc(chain, func(a, b *x509.Certificate) int { return a.NotAfter.Compare(b.NotAfter) }).NotAfter
 }
 
-// ClientChain returns the certificates in cert_file. It returns none if they cannot be read, which makes new
+// ClientChain returns evenkeel's own certificates. It returns none if they cannot be read, which makes new
 // connections fail.
 func ClientChain(c config.TLS) (chain []*x509.Certificate) {
-	data, _ := os.ReadFile(c.CertFile)
-	for block, rest := pem.Decode(data); block != nil; block, rest = pem.Decode(rest) {
-		if certificate, err := x509.ParseCertificate(block.Bytes); err == nil {
-			chain = append(chain, certificate)
-		}
+	pairs, _ := c.KeyPairs()
+	for _, pair := range pairs {
+		// They were parsed before.
+		certificates, _ := x509.ParseCertificates(slices.Concat(pair.Certificate...))
+		chain = append(chain, certificates...)
 	}
 	return chain
 }

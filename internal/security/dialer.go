@@ -6,6 +6,7 @@
 package security
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
@@ -15,9 +16,8 @@ import (
 	"net"
 	"os"
 	"slices"
+	"strings"
 	"syscall"
-
-	promconfig "github.com/prometheus/common/config"
 
 	"github.com/evenkeel/evenkeel/internal/config"
 )
@@ -72,10 +72,19 @@ func dialTCP(ctx context.Context, network, addr string) (net.Conn, error) {
 // ClientTLS returns the client configuration for c, for TLS 1.2 and later. The caller owns
 // it and must set ServerName if c has none. The error is of type [*Error].
 func ClientTLS(c config.TLS) (*tls.Config, error) {
-	settings := c.ClientConfig()
-	conf, err := promconfig.NewTLSConfig(&settings)
-	if err != nil {
-		return nil, &Error{Err: fmt.Errorf("load TLS files: %w", err)}
+	roots, rootsErr := c.Roots()
+	pairs, pairsErr := c.KeyPairs()
+	if err := cmp.Or(rootsErr, pairsErr); err != nil {
+		files := slices.DeleteFunc([]string{c.CAFile, c.CertFile, c.KeyFile}, func(file string) bool { return file == "" })
+		return nil, &Error{Err: fmt.Errorf("load TLS files %s: %w", strings.Join(files, ", "), err)}
+	}
+	conf := &tls.Config{RootCAs: roots, ServerName: c.ServerName, InsecureSkipVerify: c.InsecureSkipVerify, MinVersion: tls.VersionTLS12}
+	if len(pairs) > 0 {
+		// If the server names none of their authorities, its answer to the first says more than that to no certificate.
+		conf.GetClientCertificate = func(request *tls.CertificateRequestInfo) (*tls.Certificate, error) {
+			i := slices.IndexFunc(pairs, func(pair tls.Certificate) bool { return request.SupportsCertificate(&pair) == nil })
+			return &pairs[max(i, 0)], nil
+		}
 	}
 	if c.SkipNameCheck && !c.InsecureSkipVerify {
 		conf.InsecureSkipVerify = true // replaced by VerifyConnection

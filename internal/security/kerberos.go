@@ -1,12 +1,12 @@
 package security
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
 
 	"github.com/jcmturner/gokrb5/v8/client"
-	krb5config "github.com/jcmturner/gokrb5/v8/config"
 	"github.com/jcmturner/gokrb5/v8/keytab"
 
 	"github.com/evenkeel/evenkeel/internal/config"
@@ -16,9 +16,13 @@ import (
 // file that cannot be used.
 func KerberosClient(c config.SASL) (*client.Client, error) {
 	k := c.Kerberos
-	settings, err := krb5config.Load(k.ConfigFile)
+	settings, err := loadKrb5Conf(k.ConfigFile)
 	if err != nil {
 		return nil, fmt.Errorf("config_file %s: %w", k.ConfigFile, err)
+	}
+	k.Realm = cmp.Or(k.Realm, settings.LibDefaults.DefaultRealm)
+	if k.Realm == "" {
+		return nil, fmt.Errorf("config_file %s has no default_realm; set the realm of the principal", k.ConfigFile)
 	}
 	fast := client.DisablePAFXFAST(k.DisableFAST)
 	if k.KeytabFile != "" {
@@ -28,7 +32,7 @@ func KerberosClient(c config.SASL) (*client.Client, error) {
 		}
 		return client.NewWithKeytab(c.Username, k.Realm, keys, settings, fast), nil
 	}
-	password, err := ReadSecret(c.Password, c.PasswordFile)
+	password, err := config.ReadSecret(c.Password, c.PasswordFile)
 	if err != nil {
 		return nil, err
 	}

@@ -10,7 +10,6 @@ import (
 	"github.com/go-zookeeper/zk"
 
 	"github.com/evenkeel/evenkeel/internal/config"
-	"github.com/evenkeel/evenkeel/internal/security"
 )
 
 const (
@@ -48,12 +47,12 @@ func NewAuth(c config.ZooKeeper) AuthFunc {
 	switch {
 	case c.Auth.Username != "":
 		return func(string) (*Login, error) {
-			password, err := security.ReadSecret("", c.Auth.PasswordFile)
+			password, err := config.ReadSecret("", c.Auth.PasswordFile)
 			return digestLogin(c.Auth.Username + ":" + password), err
 		}
 	case c.SASL.Mechanism == config.DigestMD5:
 		return func(string) (*Login, error) {
-			password, err := security.ReadSecret(c.SASL.Password, c.SASL.PasswordFile)
+			password, err := config.ReadSecret(c.SASL.Password, c.SASL.PasswordFile)
 			return digestMD5Login(c.SASL.Username, password), err
 		}
 	case c.SASL.Mechanism == config.GSSAPI:

@@ -39,7 +39,7 @@ func (k *kerberos) login(server string) (*Login, error) {
 	defer client.Destroy()
 	if err := client.Login(); err != nil {
 		reason, _, _ := strings.Cut(err.Error(), " < ") // from the cause to its causes
-		k.err = fmt.Errorf("log in to Kerberos as %s@%s: %s", k.account.Username, k.account.Kerberos.Realm, reason)
+		k.err = fmt.Errorf("log in to Kerberos as %s@%s: %s", k.account.Username, client.Credentials.Domain(), reason)
 		k.until = time.Now().Add(deniedPause)
 		return nil, k.err
 	}

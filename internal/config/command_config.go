@@ -1,0 +1,346 @@
+package config
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"maps"
+	"net/url"
+	"os"
+	"reflect"
+	"regexp"
+	"slices"
+	"strings"
+
+	"go.yaml.in/yaml/v3"
+)
+
+// This file translates the client.properties of Kafka's tools into keys below kafka.
+
+const (
+	protocolProperty = "security.protocol"
+	jaasProperty     = "sasl.jaas.config"
+	handlerProperty  = "sasl.login.callback.handler.class"
+	iamHandler       = "IAMOAuthBearerLoginCallbackHandler"
+)
+
+// tlsProperties contains the key below kafka.tls for each property.
+var tlsProperties = map[string]string{
+	"ssl.truststore.location":        "ca_file",
+	"ssl.truststore.password":        "ca_password",
+	"ssl.truststore.certificates":    "ca",
+	"ssl.keystore.location":          "cert_file",
+	"ssl.keystore.password":          "cert_password",
+	"ssl.keystore.certificate.chain": "cert",
+	"ssl.keystore.key":               "key",
+	"ssl.key.password":               "key_password",
+}
+
+// tokenHandlers are the classes that get tokens as evenkeel does: those of Kafka and of Strimzi.
+var tokenHandlers = []string{"OAuthBearerLoginCallbackHandler", "JaasClientOauthLoginCallbackHandler"}
+
+// setting is a key below kafka, and the property that it comes from. A setting without text only names the property
+// in errors.
+type setting struct {
+	key      string
+	property string
+	text     string
+}
+
+type translation struct {
+	properties map[string]string
+	module     loginModule
+	// kafka is what the configuration itself has.
+	kafka    *Kafka
+	settings []setting
+	warnings []string
+}
+
+// applyCommandConfig adds the settings of a cluster's properties file. The path is that of its section kafka.
+func (s *source) applyCommandConfig(k *Kafka, path string) (warnings []error, err error) {
+	if k.CommandConfig == "" {
+		return nil, nil
+	}
+	fileKey := path + ".command_config"
+	t, err := translateFile(k)
+	if err != nil {
+		return nil, errorAt(fileKey, "%s: %w", k.CommandConfig, err)
+	}
+	for _, warning := range t.warnings {
+		warnings = append(warnings, errorAt(fileKey, "%s: %s", k.CommandConfig, warning))
+	}
+	for _, one := range t.settings {
+		origin := origin{fileKey, k.CommandConfig + ": " + one.property}
+		keyPath := path + "." + one.key
+		if s.keysWithValue[keyPath] {
+			if one.text != "" && !hasValue(k, one) {
+				return nil, errorAt(keyPath, "has another value in %s; remove one of the two", origin.name)
+			}
+			continue
+		}
+		s.origins[keyPath] = origin
+		if err := setKey(k, one); err != nil {
+			return nil, within(path, err)
+		}
+	}
+	return warnings, nil
+}
+
+// origin is the property that has set a key.
+type origin struct {
+	// fileKey is the path of the key command_config.
+	fileKey string
+	name    string
+}
+
+var lastIndex = regexp.MustCompile(`\[\d+\]$`)
+
+// atProperty replaces the key in an error by the property that has set it.
+func (s *source) atProperty(err error) error {
+	var e *keyError
+	if !errors.As(err, &e) {
+		return err
+	}
+	if origin, found := s.origins[lastIndex.ReplaceAllString(e.path, "")]; found {
+		return errorAt(origin.fileKey, "%s: %w", origin.name, e.err)
+	}
+	return err
+}
+
+func setKey(k *Kafka, one setting) error {
+	if one.text == "" {
+		return nil
+	}
+	mapping := &yaml.Node{Kind: yaml.MappingNode}
+	set(mapping, one.key, one.text)
+	return newSource("").read(mapping, reflect.ValueOf(k).Elem(), "", "")
+}
+
+// hasValue reports whether a key already has the value of a setting.
+func hasValue(k *Kafka, one setting) bool {
+	if name, isExtension := strings.CutPrefix(one.key, "sasl.oauth.extensions."); isExtension {
+		return k.SASL.OAuth.Extensions[name] == one.text
+	}
+	var other Kafka
+	return setKey(&other, one) == nil && reflect.DeepEqual(field(*k, one.key).Interface(), field(other, one.key).Interface())
+}
+
+func translateFile(k *Kafka) (*translation, error) {
+	if err := validFile("", k.CommandConfig); err != nil {
+		return nil, errors.Unwrap(err)
+	}
+	data, err := ReadFile(k.CommandConfig)
+	if err != nil {
+		return nil, err
+	}
+	t := &translation{kafka: k}
+	t.properties, err = parseProperties(data)
+	if err != nil {
+		return nil, err
+	}
+	if err := t.translate(); err != nil {
+		return nil, err
+	}
+	return t, t.checkValues()
+}
+
+// copy sets a key to a property.
+func (t *translation) copy(key, property string) { t.set(key, property, t.properties[property]) }
+
+func (t *translation) set(key, property, text string) {
+	t.settings = append(t.settings, setting{key, property, text})
+}
+
+// copyFirst sets a key to the first of some properties or options of the login module that has a value.
+func (t *translation) copyFirst(key string, names ...string) (text string) {
+	property, text := t.first(names...)
+	t.set(key, property, text)
+	return text
+}
+
+func (t *translation) first(names ...string) (property, text string) {
+	for _, name := range names {
+		if text := t.module.options[name]; text != "" {
+			return name + " in " + jaasProperty, text
+		}
+		if text := t.properties[name]; text != "" && strings.Contains(name, ".") {
+			return name, text
+		}
+	}
+	if strings.HasPrefix(names[0], "sasl.") {
+		return names[0], ""
+	}
+	return names[0] + " in " + jaasProperty, ""
+}
+
+func (t *translation) translate() error {
+	t.copy("brokers", "bootstrap.servers")
+	protocol := strings.ToUpper(t.properties[protocolProperty])
+	if !slices.Contains([]string{"", "PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"}, protocol) {
+		return errors.New(protocolProperty + ": must be PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL; a # after a value begins no comment")
+	}
+	hasTLS := strings.HasSuffix(protocol, "SSL")
+	hasLogin := strings.HasPrefix(protocol, "SASL_")
+	if protocol != "" {
+		t.set("tls.enabled", protocolProperty, fmt.Sprint(hasTLS))
+	}
+	if hasTLS {
+		t.translateTLS()
+	}
+	if hasLogin {
+		return t.translateLogin()
+	}
+	if protocol != "" && t.kafka.SASL.Mechanism != "" {
+		return errors.New(protocolProperty + ": has no login, but kafka.sasl.mechanism is set; remove one of the two")
+	}
+	for _, property := range []string{jaasProperty, "ssl.truststore.location", "ssl.keystore.location"} {
+		if t.properties[property] != "" && protocol == "" {
+			t.warnings = append(t.warnings, property+" has no effect without "+protocolProperty)
+		}
+	}
+	return nil
+}
+
+func (t *translation) translateTLS() {
+	for _, property := range slices.Sorted(maps.Keys(tlsProperties)) {
+		t.copy("tls."+tlsProperties[property], property)
+	}
+	t.set("tls.key_file", "the key in ssl.keystore.location or ssl.keystore.key", "")
+	const identification = "ssl.endpoint.identification.algorithm"
+	if algorithm, isSet := t.properties[identification]; isSet {
+		t.set("tls.skip_name_check", identification, fmt.Sprint(algorithm == ""))
+	}
+}
+
+func (t *translation) translateLogin() (err error) {
+	mechanism := strings.ToUpper(cmp.Or(t.properties["sasl.mechanism"], string(GSSAPI)))
+	if simpleName(t.properties[handlerProperty]) == iamHandler {
+		mechanism = string(AWSMSKIAM)
+	}
+	t.set("sasl.mechanism", "sasl.mechanism", mechanism)
+	t.copyFirst("sasl.kerberos.service_name", "sasl.kerberos.service.name")
+	if t.properties[jaasProperty] == "" {
+		if len(given(t.kafka.SASL, "username", "oauth", "aws")) > 0 {
+			return nil
+		}
+		return errors.New(jaasProperty + ": required; evenkeel does not read the file in java.security.auth.login.config")
+	}
+	t.module, err = parseJAAS(t.properties[jaasProperty])
+	if err != nil {
+		return fmt.Errorf("%s: %w", jaasProperty, err)
+	}
+	switch name := simpleName(t.module.class); {
+	case name == "IAMLoginModule", name == "OAuthBearerLoginModule" && mechanism == string(AWSMSKIAM):
+		return t.translateIAM()
+	case name == "OAuthBearerLoginModule" && mechanism == string(OAuthBearer):
+		return t.translateOAuth()
+	case name == "Krb5LoginModule" && mechanism == string(GSSAPI):
+		return t.translateKerberos()
+	case !slices.Contains([]string{"PlainLoginModule", "ScramLoginModule", "Krb5LoginModule", "OAuthBearerLoginModule"}, name):
+		return fmt.Errorf("%s: evenkeel does not know the login module %s; it knows those for PLAIN, SCRAM, Kerberos, OAUTHBEARER and MSK's IAM",
+			jaasProperty, t.module.class)
+	case mechanism == string(GSSAPI), mechanism == string(OAuthBearer), name == "Krb5LoginModule", name == "OAuthBearerLoginModule":
+		return fmt.Errorf("sasl.mechanism: is missing, or does not fit the login module %s", t.module.class)
+	}
+	t.copyFirst("sasl.username", "username")
+	t.copyFirst("sasl.password", "password")
+	return t.refuse("tokenauth")
+}
+
+// simpleName returns the name of a class without its package, which some distributions change.
+func simpleName(class string) string { return class[strings.LastIndexByte(class, '.')+1:] }
+
+// refuse returns an error if the login module has an option that would make Java log in as somebody else.
+func (t *translation) refuse(options ...string) error {
+	for _, option := range options {
+		if text := t.module.options[option]; text != "" && !strings.EqualFold(text, "false") {
+			return fmt.Errorf("%s: evenkeel does not support the option %s", jaasProperty, option)
+		}
+	}
+	return nil
+}
+
+func (t *translation) translateKerberos() error {
+	if t.copyFirst("sasl.kerberos.keytab_file", "keyTab") == "" && len(given(t.kafka.SASL, "password", "password_file", "kerberos.keytab_file")) == 0 {
+		return errors.New(jaasProperty + ": needs keyTab and principal; evenkeel cannot use a ticket cache")
+	}
+	property, principal := t.first("principal")
+	user, realm, _ := strings.Cut(principal, "@")
+	t.set("sasl.username", property, user)
+	t.set("sasl.kerberos.realm", property, realm)
+	if t.properties["sasl.kerberos.service.name"] == "" {
+		t.copyFirst("sasl.kerberos.service_name", "serviceName")
+	}
+	// Java gets the file by an option of the JVM, and MIT's tools by this variable.
+	if t.kafka.SASL.Kerberos.ConfigFile == defaultKerberos.ConfigFile {
+		t.set("sasl.kerberos.config_file", "krb5.conf, which the variable KRB5_CONFIG names", os.Getenv("KRB5_CONFIG"))
+	}
+	return nil
+}
+
+func (t *translation) translateOAuth() error {
+	if handler := t.properties[handlerProperty]; handler != "" && !slices.Contains(tokenHandlers, simpleName(handler)) {
+		return fmt.Errorf("%s: evenkeel does not know %s; let another program write tokens to kafka.sasl.oauth.token_file", handlerProperty, handler)
+	}
+	for _, option := range slices.Sorted(maps.Keys(t.module.options)) {
+		if name, isExtension := strings.CutPrefix(option, "extension_"); isExtension {
+			t.copyFirst("sasl.oauth.extensions."+name, option)
+		}
+	}
+	property, endpoint := t.first("sasl.oauthbearer.token.endpoint.url", "oauth.token.endpoint.uri")
+	if u, err := url.Parse(endpoint); err == nil && u.Scheme == "file" {
+		t.set("sasl.oauth.token_file", property, cmp.Or(u.Path, u.Opaque))
+		return nil
+	}
+	if t.copyFirst("sasl.oauth.token_file", "oauth.access.token.location") != "" {
+		return nil
+	}
+	t.set("sasl.oauth.token_url", property, endpoint)
+	if strings.HasPrefix(endpoint, "http:") {
+		t.set("sasl.oauth.allow_http", property, "true")
+	} else {
+		t.copyOption("sasl.oauth.ca_file", "ssl.truststore.location", "oauth.ssl.truststore.location")
+		t.copyOption("sasl.oauth.ca_password", "ssl.truststore.password", "oauth.ssl.truststore.password")
+	}
+	t.copyFirst("sasl.oauth.client_id", "sasl.oauthbearer.client.credentials.client.id", "clientId", "oauth.client.id")
+	t.copyFirst("sasl.oauth.client_secret", "sasl.oauthbearer.client.credentials.client.secret", "clientSecret", "oauth.client.secret")
+	t.copyFirst("sasl.oauth.scopes", "sasl.oauthbearer.scope", "scope", "oauth.scope")
+	return t.refuse("oauth.username", "oauth.refresh.token", "oauth.audience")
+}
+
+// copyOption is copyFirst for options of the login module alone. A property of the same name is for the brokers.
+func (t *translation) copyOption(key string, options ...string) {
+	t.copyFirst(key, append(slices.DeleteFunc(options, func(o string) bool { return t.module.options[o] == "" }), "an option")...)
+}
+
+// mskRegion finds the region in the address of a broker.
+var mskRegion = regexp.MustCompile(`\.kafka(?:-serverless)?\.([a-z0-9-]+)\.amazonaws\.com`)
+
+func (t *translation) translateIAM() error {
+	t.copyFirst("sasl.aws.role_arn", "awsRoleArn")
+	t.copyFirst("sasl.aws.profile", "awsProfileName")
+	region := cmp.Or(os.Getenv("AWS_REGION"), os.Getenv("AWS_DEFAULT_REGION"))
+	if found := mskRegion.FindStringSubmatch(t.properties["bootstrap.servers"] + strings.Join(t.kafka.Brokers, ",")); found != nil {
+		region = found[1]
+	}
+	if t.kafka.SASL.AWS.Region == "" {
+		t.set("sasl.aws.region", "the region in the brokers' names or in the variable AWS_REGION", region)
+	}
+	return t.refuse("awsRoleAccessKeyId", "awsRoleExternalId")
+}
+
+// doubleEncoded matches a character in UTF-8 that was read as Latin-1.
+var doubleEncoded = regexp.MustCompile(`[\x{c2}-\x{f4}][\x{80}-\x{bf}]`)
+
+// checkValues finds values that do not mean what they look like.
+func (t *translation) checkValues() error {
+	for _, one := range t.settings {
+		if t.properties["config.providers"] != "" && strings.Contains(one.text, "${") {
+			return errors.New(one.property + ": evenkeel has no config.providers; write the value itself")
+		}
+		if doubleEncoded.MatchString(one.text) {
+			t.warnings = append(t.warnings, one.property+` looks like UTF-8, but is read as Latin-1, as in Java; write such characters as \uXXXX`)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,157 @@
+package config
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+	"unicode/utf16"
+	"unicode/utf8"
+
+	"github.com/google/go-cmp/cmp"
+)
+
+// withProperties returns the section kafka that results from a properties file and from other keys.
+func withProperties(t *testing.T, properties, keys string) (Kafka, []error, error) {
+	t.Helper()
+	file := filepath.Join(t.TempDir(), "client.properties")
+	if err := os.WriteFile(file, []byte(properties), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	cfg, err := Parse("evenkeel.yml", fmt.Appendf(nil, "clusters: [{name: a, kafka: {command_config: %q, %s}}]", file, keys))
+	if err != nil {
+		return Kafka{}, nil, err
+	}
+	cfg.Clusters[0].Kafka.CommandConfig = ""
+	return cfg.Clusters[0].Kafka, cfg.Warnings, nil
+}
+
+const (
+	scramModule = "org.apache.kafka.common.security.scram.ScramLoginModule"
+	oauthLogin  = "bootstrap.servers=k:1\nsecurity.protocol=SASL_SSL\nsasl.mechanism=OAUTHBEARER\n" +
+		"sasl.jaas.config=org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required "
+	scramLogin = "bootstrap.servers=k:1\nsecurity.protocol=SASL_SSL\nsasl.mechanism=SCRAM-SHA-512\nsasl.jaas.config=" + scramModule + " required "
+)
+
+// TestCommandConfig compares properties with the keys that mean the same.
+func TestCommandConfig(t *testing.T) {
+	existing := filepath.Join(t.TempDir(), "file")
+	if err := os.WriteFile(existing, nil, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	t.Setenv("KRB5_CONFIG", existing)
+	const secure = "brokers: k:1, tls: {enabled: true}, "
+	for name, c := range map[string]struct{ properties, want string }{
+		"plain text": {"bootstrap.servers=k:1, k:2\ngroup.id=x\nssl.truststore.location=/unused\nsecurity.protocol=plaintext", "brokers: [k:1, k:2]"},
+		"Java's syntax": {
+			"# comment \\\n! comment\n  bootstrap.servers : k:1 \nsecurity.protocol\tSASL_SSL\nsasl.mechanism=PLAIN\nsasl.mechanism=SCRAM-SHA-256\n" +
+				"ssl.endpoint.identification.algorithm\nsasl.jaas.config=" + scramModule + " required \\\n  /* who */ username=ann \\\n" +
+				`  password="\u00e4\uD83D\uDE00 #${x};//\\"\\\\";\`,
+			`brokers: k:1, tls: {enabled: true, skip_name_check: true}, sasl: {mechanism: SCRAM-SHA-256, username: ann, password: 'ä😀 #$${x};//"\'}`,
+		},
+		"Kerberos": {
+			"bootstrap.servers=k:1\nsecurity.protocol=SASL_SSL\nsasl.jaas.config=com.sun.security.auth.module.Krb5LoginModule required " +
+				`useKeyTab=true keyTab="FILE" serviceName="broker" principal="ann/host@EXAMPLE.ORG";`,
+			secure + "sasl: {mechanism: GSSAPI, username: ann/host, kerberos: {realm: EXAMPLE.ORG, keytab_file: FILE, config_file: FILE, service_name: broker}}",
+		},
+		"OAuth": {
+			oauthLogin + "clientId='ann' clientSecret='s' scope='a b' extension_logicalCluster='lkc';\nsasl.oauthbearer.token.endpoint.url=https://login/token",
+			secure + "sasl: {mechanism: OAUTHBEARER, oauth: {token_url: 'https://login/token', client_id: ann, client_secret: s, scopes: [a, b], extensions: {logicalCluster: lkc}}}",
+		},
+		"OAuth of Strimzi": {
+			oauthLogin + `oauth.client.id="ann" oauth.client.secret="s" oauth.token.endpoint.uri="http://login/token";`,
+			secure + "sasl: {mechanism: OAUTHBEARER, oauth: {token_url: 'http://login/token', allow_http: true, client_id: ann, client_secret: s}}",
+		},
+		"a token in a file": {oauthLogin + ";\nsasl.oauthbearer.token.endpoint.url=file://FILE", secure + "sasl: {mechanism: OAUTHBEARER, oauth: {token_file: FILE}}"},
+		"MSK": {
+			"bootstrap.servers=b-1.a.c2.kafka.eu-west-1.amazonaws.com:9098\nsecurity.protocol=SASL_SSL\nsasl.mechanism=AWS_MSK_IAM\n" +
+				`sasl.jaas.config=software.amazon.msk.auth.iam.IAMLoginModule required awsProfileName="p";`,
+			"brokers: b-1.a.c2.kafka.eu-west-1.amazonaws.com:9098, tls: {enabled: true}, sasl: {mechanism: AWS_MSK_IAM, aws: {region: eu-west-1, profile: p}}",
+		},
+	} {
+		cfg, err := Parse("want.yml", fmt.Appendf(nil, "clusters: [{name: a, kafka: {%s}}]", strings.ReplaceAll(c.want, "FILE", existing)))
+		if err != nil {
+			t.Fatalf("%s: %v", name, err)
+		}
+		text := strings.ReplaceAll(c.properties, "FILE", existing)
+		for spelling, saved := range map[string]string{
+			"LF":            text,
+			"CR LF and BOM": "\ufeff" + strings.ReplaceAll(text, "\n", "\r\n"),
+			"CR":            strings.ReplaceAll(text, "\n", "\r"),
+			"Latin-1":       strings.ReplaceAll(text, `\u00e4`, "\xe4") + "\n\n",
+		} {
+			got, _, err := withProperties(t, saved, "")
+			if diff := cmp.Diff(cfg.Clusters[0].Kafka, got); err != nil || diff != "" {
+				t.Errorf("%s, %s: %v\n%s", name, spelling, err, diff)
+			}
+		}
+	}
+}
+
+// TestCommandConfigErrors checks that errors and warnings name what is wrong, and not the password.
+func TestCommandConfigErrors(t *testing.T) {
+	const account = `username="ann" password="hunter2";`
+	for _, c := range []struct{ properties, keys, want string }{
+		{scramLogin + account, "brokers: k:2", "kafka.brokers: .* bootstrap.servers"},
+		{scramLogin + account, "sasl: {password: hunter22}", "sasl.password: .* password in sasl.jaas.config"},
+		{scramLogin + account, "tls: {enabled: false}", "tls.enabled: .* security.protocol"},
+		{scramLogin + account, "brokers: k:1, sasl: {username: ann}", "^$"},
+		{scramLogin + `username="ann";`, "sasl: {password: hunter2}", "^$"},
+		{scramLogin + `username="ann";`, "", "password in sasl.jaas.config: required"},
+		{scramLogin + `username="ann" password="hunter2"`, "", "sasl.jaas.config: must be"},
+		{scramLogin + `username="ann" password="hunter2;`, "", "sasl.jaas.config: must be"},
+		{scramLogin + `username=“ann” password=“hunter2”;`, "", "straight quotes"},
+		{scramLogin + "\n" + account, "", "sasl.jaas.config: must be"},
+		{scramLogin + `tokenauth=true ` + account, "", "tokenauth"},
+		{scramLogin + `username="ann" password="hunter2ä";`, "", "Latin-1"},
+		{scramLogin + `username="ann" password="${file:hunter2}";` + "\nconfig.providers=file", "", "config.providers"},
+		{strings.Replace(scramLogin, scramModule, "com.example.OwnModule", 1) + account, "", "com.example.OwnModule"},
+		{strings.Replace(scramLogin, "sasl.mechanism", "#", 1) + account, "", "sasl.mechanism: is missing"},
+		{strings.Replace(scramLogin, "SCRAM-SHA-512", "SCRAM", 1) + account, "", "sasl.mechanism: must be one of"},
+		{strings.Replace(scramLogin, "security.protocol", "#", 1) + account, "", "no effect without security.protocol"},
+		{scramLogin + account + "\nssl.truststore.location=/missing", "", "ssl.truststore.location: the file cannot be read"},
+		{scramLogin + account + "\nssl.key.password=\\uhunter2", "", "line 5"},
+		{"bootstrap.servers=k", "", "bootstrap.servers: must be HOST:PORT"},
+		{"security.protocol=SASL_SSL", "brokers: k:1", "sasl.jaas.config: required"},
+		{"\xff\xfeb\x00", "", "UTF-16"},
+		{oauthLogin + ";\nsasl.login.callback.handler.class=com.example.Handler", "", "com.example.Handler"},
+	} {
+		_, warnings, err := withProperties(t, c.properties, c.keys)
+		said := ""
+		if err := errors.Join(append(warnings, err)...); err != nil {
+			said = err.Error()
+		}
+		if !regexp.MustCompile(c.want).MatchString(said) || strings.Contains(said, "hunter") {
+			t.Errorf("%s\nwith %s: got %q, want %s", c.properties, c.keys, said, c.want)
+		}
+	}
+}
+
+// FuzzProperties checks that any password arrives as it was meant, and that no text makes the parsers panic.
+func FuzzProperties(f *testing.F) {
+	f.Add(`a"b\c 'd'; /* e */ ä=`)
+	f.Add("😀\t\\u00")
+	f.Fuzz(func(t *testing.T, password string) {
+		_, _ = parseProperties([]byte(password))
+		_, _ = parseJAAS(scramModule + " required " + password)
+		if !utf8.ValidString(password) {
+			return
+		}
+		entry := scramModule + ` required password="` + strings.NewReplacer(`\`, `\\`, `"`, `\"`).Replace(password) + `";`
+		text := jaasProperty + "="
+		for _, unit := range utf16.Encode([]rune(entry)) {
+			text += fmt.Sprintf(`\u%04x`, unit)
+		}
+		values, err := parseProperties([]byte(text))
+		if err != nil {
+			t.Fatal(err)
+		}
+		module, err := parseJAAS(values[jaasProperty])
+		if got := module.options["password"]; err != nil || got != password {
+			t.Errorf("got %q (%v), want %q", got, err, password)
+		}
+	})
+}

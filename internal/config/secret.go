@@ -1,0 +1,51 @@
+package config
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"regexp"
+	"strings"
+
+	promconfig "github.com/prometheus/common/config"
+)
+
+// maxSecret is the maximum size of a secret file in bytes.
+const maxSecret = 64 << 10
+
+var blankLinesAtEnd = regexp.MustCompile(`[\r\n]\s*$`)
+
+// ReadSecret returns inline, or the content of file if it is set, without what editors add: a byte order mark,
+// and line breaks and blank lines at the end. Errors name the file but do not contain its content.
+func ReadSecret(inline promconfig.Secret, file string) (string, error) {
+	if file == "" {
+		return string(inline), nil
+	}
+	f, err := os.Open(file)
+	if err != nil {
+		return "", fmt.Errorf("secret: %w", err)
+	}
+	defer f.Close()
+	data, err := io.ReadAll(io.LimitReader(f, maxSecret+1))
+	if err != nil {
+		return "", fmt.Errorf("secret: %w", err)
+	}
+	if len(data) > maxSecret {
+		return "", fmt.Errorf("secret in %s: %w", file, errTooLarge)
+	}
+	if bytes.HasPrefix(data, []byte{0xff, 0xfe}) || bytes.HasPrefix(data, []byte{0xfe, 0xff}) {
+		return "", fmt.Errorf("secret in %s: the file is in UTF-16; save it as UTF-8", file)
+	}
+	text := blankLinesAtEnd.ReplaceAllString(strings.TrimPrefix(string(data), "\ufeff"), "")
+	if text == "" {
+		return "", fmt.Errorf("secret in %s: %w", file, errEmpty)
+	}
+	return text, nil
+}
+
+var (
+	errEmpty    = errors.New("file is empty")
+	errTooLarge = errors.New("file is larger than 64 KiB")
+)

@@ -1,5 +1,0 @@
-clusters:
-  - name: prod
-    kafka:
-      brokers: [k1:9092]
-      tls: {enabled: true, cert_file: testdata/files/ca-first.pem, key_file: testdata/files/key.pem}

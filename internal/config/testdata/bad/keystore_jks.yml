@@ -1,5 +1,0 @@
-clusters:
-  - name: prod
-    kafka:
-      brokers: [k1:9092]
-      tls: {enabled: true, ca_file: testdata/files/truststore.jks}

@@ -1,5 +1,0 @@
-clusters:
-  - name: prod
-    kafka:
-      brokers: [k1:9092]
-      sasl: {mechanism: GSSAPI, username: evenkeel, kerberos: {keytab_file: testdata/good/same_without_defaults.yml}}
