@@ -76,7 +76,12 @@ func build(cfg config.Alerts, forPrometheus bool) ([]File, error) {
 		if groups[file] == nil {
 			groups[file] = &rulefmt.RuleGroup{Name: "evenkeel-" + strings.TrimSuffix(file, ".yml")}
 		}
-		groups[file].Rules = append(groups[file].Rules, rule(&a, cfg))
+		r := rule(&a, cfg)
+		if forPrometheus {
+			r.Expr = keepLabels(r.Expr, cfg.ClusterLabels)
+			addDiagnosis(r.Annotations, &a)
+		}
+		groups[file].Rules = append(groups[file].Rules, r)
 	}
 	var files []File
 	for _, name := range slices.Sorted(maps.Keys(groups)) {
@@ -124,8 +129,9 @@ func merge(all ...map[string]string) map[string]string {
 	return merged
 }
 
-// sharedName is true for a name that several clusters have. One of them cannot refute the problems of another.
-const sharedName = "count by (kafka_cluster) (group by (kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1"
+// sharedName is true for a name that several clusters have. One of them cannot refute the problems of another. The
+// order of the labels keeps keepLabels from counting them apart.
+const sharedName = "count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1"
 
 // expression compares the start of the problem, which a restart does not change, so that it needs no "for". Its
 // value is the start. The problem has lasted until its last sample: without a staleness marker, as after
@@ -167,6 +173,46 @@ func PendingExpr(expr string) string {
 // usual label with which people tell the targets of several clusters apart.
 func withClusterLabel(expr string) string {
 	return strings.NewReplacer("(kafka_cluster)", "(kafka_cluster, cluster)", "(kafka_cluster,", "(kafka_cluster, cluster,").Replace(expr)
+}
+
+// ownLabels are those that the rules set or need themselves.
+var ownLabels = []string{"alert", "broker", "cluster", "collector", "consumergroup", "instance", "job", "kafka_cluster", "severity", "shard", "topic", "zk_server"}
+
+// keepLabels adds the labels of the clusters wherever an expression groups by kafka_cluster.
+func keepLabels(expr string, names []string) string {
+	const by = "by (kafka_cluster, cluster"
+	kept := by
+	for _, name := range slices.Compact(slices.Sorted(slices.Values(names))) {
+		if model.LegacyValidation.IsValidLabelName(name) && !slices.Contains(ownLabels, name) {
+			kept += ", " + name
+		}
+	}
+	return strings.ReplaceAll(expr, by, kept)
+}
+
+// addDiagnosis adds the annotations that evenkeel's own evaluator gets from the problem itself. Prometheus looks them
+// up in a metric: as labels of the alert, they would make it another one whenever they change.
+func addDiagnosis(annotations map[string]string, a *problems.Alert) {
+	if a.Name == absent {
+		return
+	}
+	names := []string{"kafka_cluster", "cluster"}
+	if a.Expr == "" {
+		names = append(names, "kafka_cluster_id")
+	}
+	if a.Label != "" {
+		names = append(names, a.Label)
+	}
+	lookUp := fmt.Sprintf("{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,%s=%%q})` $labels.%s | query }}",
+		a.Name, strings.Join(names, "=%q,"), strings.Join(names, " $labels."))
+	for _, name := range problems.DiagnosisNames {
+		value := fmt.Sprintf(`{{ first . | label %q }}`, name)
+		if fallback := annotations[name]; fallback != "" {
+			value = fmt.Sprintf(`{{ or (first . | label %q) %q }}{{ else }}%s`, name, fallback, fallback)
+		}
+		annotations[name] = lookUp + value + "{{ end }}"
+	}
+	annotations["as_of"] = lookUp + "{{ first . | value | humanizeTimestamp }}{{ end }}"
 }
 
 // comparison compares the value of an alert with its threshold.

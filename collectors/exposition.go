@@ -8,6 +8,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/metrics"
+	"github.com/evenkeel/evenkeel/internal/problems"
 )
 
 // autoPartitions is the number of partitions per shard above which topics.per_partition: auto
@@ -22,6 +23,8 @@ type Exposition struct {
 	panicked  map[string]int       // panics by collector
 	succeeded map[string]time.Time // by collector: end of the last successful poll
 	limited   bool                 // the last snapshot had too many partitions for series of each
+
+	diagnoses map[problems.AlertKey]heldDiagnosis
 }
 
 // NewExposition returns an exposition for the snapshots of a cluster.

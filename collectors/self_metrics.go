@@ -2,14 +2,11 @@ package collectors
 
 import (
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/kafka"
 	"github.com/evenkeel/evenkeel/internal/metrics"
-	"github.com/evenkeel/evenkeel/internal/problems"
 )
 
 // selfMetrics are about evenkeel itself, or must not disappear while polls fail.
@@ -19,6 +16,12 @@ var selfMetrics = []metric{
 		"Unix time when a problem that causes an alert began. Absent if there is none. Only a cluster with the name default has a kafka_cluster_id.",
 		problemLabels,
 		writeProblems,
+	),
+	custom(
+		"kafka_problem_diagnosis_timestamp_seconds",
+		"Unix time when the texts for the annotations of an alert were taken: at its start, shortly before it fires, and when more than their numbers change.",
+		diagnosisLabels,
+		writeDiagnoses,
 	),
 	eachCollector.value("evenkeel_collector_success",
 		"Whether the last poll read all data of the collector, apart from that of brokers that are down.",
@@ -104,32 +107,6 @@ var selfMetrics = []metric{
 			w.Bool(ok && groups.Limited, "groups_without_members")
 			w.Bool(ok && groups.OldLimited, "old_groups")
 		}),
-}
-
-// problemLabels are the name of the alert and its labels.
-var problemLabels = []string{"alert", "severity", "broker", "consumergroup", "zk_server", "collector", "kafka_cluster_id"}
-
-// writeProblems writes what causes alerts. Except for the first one, shards write only the problems of their
-// groups and their own.
-func writeProblems(v *view, w *metrics.Writer) {
-	alerts := problems.DefaultAlerts()
-	// A name that somebody has chosen identifies the cluster.
-	id := ""
-	if v.Cluster == config.DefaultClusterName {
-		id = v.clusterIdentity()
-	}
-	for _, state := range problems.ActiveAlerts(append(v.RiskFindings(), v.Problems...)) {
-		subject := alerts[state.Name].Label
-		isOwn := subject == "consumergroup" || strings.HasPrefix(state.Name, "Evenkeel")
-		if !isOwn && !v.exposition.cfg.Shard.First() {
-			continue
-		}
-		values := []string{state.Name, state.Severity, "", "", "", "", id}
-		if i := slices.Index(problemLabels, subject); i >= 0 {
-			values[i] = state.Subject
-		}
-		w.Int(state.Start.Unix(), values...)
-	}
 }
 
 var eachCollector = each[Collector]{"collector", func(v *view, do func(string, *Collector)) {

@@ -1,5 +1,5 @@
 # An example of an Alertmanager configuration for evenkeel's alerts, which need no inhibition
-# rules. Replace the receivers.
+# rules. Replace the addresses of the receivers.
 route:
   receiver: chat                  # warnings
   group_by: [kafka_cluster, cluster, kafka_cluster_id, alertname]
@@ -7,6 +7,13 @@ route:
   group_interval: 5m
   repeat_interval: 12h
   routes:
+    # A team gets the alerts on its own consumer groups, one message for each group. Add a route
+    # for each team. Labels of a cluster, such as env="prod", can be matched too.
+    - matchers: [component="consumers", consumergroup=~"billing.*"]
+      receiver: billing
+      group_by: [kafka_cluster, cluster, kafka_cluster_id, alertname, consumergroup]
+      routes:
+        - {matchers: [severity="critical"], receiver: pager}
     - matchers: [severity="critical"]
       receiver: pager
       group_wait: 10s
@@ -20,12 +27,39 @@ route:
       repeat_interval: 5m
 
 receivers:
+  # A webhook gets all annotations as JSON.
   - name: pager
     webhook_configs:
       - url: http://pager.example.org/alertmanager
   - name: chat
-    webhook_configs:
-      - url: http://chat.example.org/alertmanager
+    slack_configs:
+      - &message
+        api_url: http://chat.example.org/kafka
+        send_resolved: true
+        title: '[{{ .Status | toUpper }}] {{ .CommonLabels.alertname }} in {{ .CommonLabels.kafka_cluster }}'
+        title_link: '{{ .CommonAnnotations.problem_url }}'
+        # The same template fits the text of other receivers. Anybody can name a consumer group,
+        # so the characters that begin links and mentions in Slack are escaped.
+        text: |-
+          {{ define "evenkeel.text" }}{{ . | reReplaceAll "&" "&amp;" | reReplaceAll "<" "&lt;" }}{{ end }}
+          {{- range .Alerts.Firing }}{{ with .Annotations }}
+          *{{ template "evenkeel.text" or .problem .description }}*
+          {{- with .as_of }} (as of {{ . }}){{ end }}
+          {{- with .reason }}
+          Why: {{ template "evenkeel.text" . }}{{ end }}
+          {{- with .effects }}
+          Effects: {{ template "evenkeel.text" . }}{{ end }}
+          {{- with .action }}
+          Do: {{ template "evenkeel.text" . }}{{ end }}
+          {{ with .problem_url }}<{{ . }}|Status page> {{ end }}<{{ .runbook_url }}|Runbook>
+          {{ end }}{{ end }}
+          {{- range .Alerts.Resolved }}
+          Resolved: {{ template "evenkeel.text" .Annotations.summary }}
+          {{- end }}
+  - name: billing
+    slack_configs:
+      - <<: *message
+        api_url: http://chat.example.org/billing
   - name: deadmanssnitch
     webhook_configs:
       - url: http://deadman.example.org/evenkeel

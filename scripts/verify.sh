@@ -48,7 +48,7 @@ part() {
 	probe) tests ./test/acceptance '^TestProbe' ;;
 	timing) tests ./test/acceptance '^Test(ExpectedLoss|EventLatency|EventLatencyKRaft|LagUnderLoad)$' -parallel 1 ;;
 	peers) tests ./test/acceptance '^TestFaultyPeers$' && tests ./test/fieldcases '^TestPeakMemory$' ;;
-	alerts) tests ./test/acceptance '^TestAlertScenarios$' ;;
+	alerts) tests ./test/acceptance '^Test(AlertScenarios|Notifications)$' -parallel 1 ;;
 	quiet) tests ./test/acceptance '^TestQuiet' -parallel 2 ;;
 	faults) tests ./test/acceptance '^TestFaults$' ;;
 	*)

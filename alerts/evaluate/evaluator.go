@@ -39,6 +39,8 @@ type Poll struct {
 	// Unavailable reports whether a metric could not be read in this poll. Rules that use
 	// such a metric are frozen.
 	Unavailable func(metric string) bool
+	// Annotate may change the annotations of an alert after their templates were expanded. It may be nil.
+	Annotate func(alert labels.Labels, annotations *labels.Builder)
 }
 
 // Options are the options of an Evaluator.
@@ -125,19 +127,20 @@ func (e *Evaluator) Observe(ctx context.Context, p Poll) (changed bool) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	defer e.publish()
-	return e.store.add(p.At, p.Samples) && e.evaluateRules(ctx, p.At, p.Unavailable)
+	return e.store.add(p.At, p.Samples) && e.evaluateRules(ctx, p)
 }
 
-func (e *Evaluator) evaluateRules(ctx context.Context, now time.Time, unavailable func(metric string) bool) (changed bool) {
+func (e *Evaluator) evaluateRules(ctx context.Context, p Poll) (changed bool) {
+	now := p.At
 	for _, r := range e.rules {
-		if e.mustFreeze(r.Rule, unavailable) {
+		if e.mustFreeze(r.Rule, p.Unavailable) {
 			r.Frozen = true
 			continue
 		}
-		active, err := e.evaluate(ctx, r.Rule, r.Expr, now)
+		active, err := e.evaluate(ctx, r.Rule, r.Expr, p)
 		r.waiting = nil
 		if err == nil && r.PendingExpr != "" {
-			r.waiting, err = e.evaluate(ctx, r.Rule, r.PendingExpr, now)
+			r.waiting, err = e.evaluate(ctx, r.Rule, r.PendingExpr, p)
 		}
 		if ctx.Err() != nil {
 			return changed // labels and annotations may contain errors of canceled queries
@@ -180,7 +183,8 @@ func (e *Evaluator) setError(r *ruleState, err error) {
 
 // evaluate returns the alerts for the current results of one of a rule's expressions, by key. Their
 // states are not set.
-func (e *Evaluator) evaluate(ctx context.Context, r *Rule, expr string, now time.Time) (map[string]*Alert, error) {
+func (e *Evaluator) evaluate(ctx context.Context, r *Rule, expr string, p Poll) (map[string]*Alert, error) {
+	now := p.At
 	// Most rules select problems that do not exist. A query would take longer than the poll.
 	if r.needsFirst && len(e.store.find(r.selectors[0])) == 0 {
 		return nil, nil
@@ -194,6 +198,11 @@ func (e *Evaluator) evaluate(ctx context.Context, r *Rule, expr string, now time
 	for _, s := range vector {
 		data := x.data(s)
 		alertLabels := labels.NewBuilder(s.Metric).Del(model.MetricNameLabel)
+		for name, value := range e.opts.Environment.AlertLabels {
+			if !s.Metric.Has(name) {
+				alertLabels.Set(name, value)
+			}
+		}
 		for name, text := range r.Labels {
 			alertLabels.Set(name, x.expand(ctx, r.Name, text, data))
 		}
@@ -201,7 +210,11 @@ func (e *Evaluator) evaluate(ctx context.Context, r *Rule, expr string, now time
 		for name, text := range r.Annotations {
 			annotations.Set(name, x.expand(ctx, r.Name, text, data))
 		}
-		a := &Alert{Labels: alertLabels.Set(labels.AlertName, r.Name).Labels(), Annotations: annotations.Labels(), Value: model.SampleValue(s.F)}
+		a := &Alert{Labels: alertLabels.Set(labels.AlertName, r.Name).Labels(), Value: model.SampleValue(s.F)}
+		if p.Annotate != nil {
+			p.Annotate(a.Labels, annotations)
+		}
+		a.Annotations = annotations.Labels()
 		if active[a.key()] != nil {
 			return nil, fmt.Errorf("two results have the same labels %s", a.Labels)
 		}

@@ -106,7 +106,7 @@ func (g *testGroup) replay(t *testing.T, rules []*Rule, interval time.Duration) 
 					e.store.add(epoch.Add(time.Duration(step)*time.Duration(g.Interval)), slices.Values(polls[step]))
 				}
 			}
-			e.evaluateRules(t.Context(), epoch.Add(at), nil)
+			e.evaluateRules(t.Context(), Poll{At: epoch.Add(at)})
 		}
 		e.publish()
 		if diff := gocmp.Diff(test.want(), firing(t, e)); diff != "" {

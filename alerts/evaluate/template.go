@@ -19,6 +19,8 @@ const templateVars = "{{$labels := .Labels}}{{$externalLabels := .ExternalLabels
 type Environment struct {
 	ExternalURL    url.URL // empty if it is unknown
 	ExternalLabels map[string]string
+	// AlertLabels are added to the alerts that lack them.
+	AlertLabels map[string]string
 }
 
 type expander struct {

@@ -61,7 +61,8 @@ type activePlan struct {
 	evaluators map[string]*evaluate.Evaluator // by cluster, and of Process; empty if alerts are not evaluated
 	senders    []*notify.Sender
 	// gathers is true if a rule uses a metric of evenkeel's own registry.
-	gathers bool
+	gathers     bool
+	externalURL string
 
 	ctx  context.Context // of its evaluations and senders; done when the plan is replaced
 	stop context.CancelFunc
@@ -97,6 +98,7 @@ func (m *Manager) Apply(plan *Plan) error {
 	old.stop()
 	m.sending.Wait() // so that no old state of an alert arrives after a new one
 	next := &activePlan{used: plan.used, gathers: plan.gathers, evaluators: map[string]*evaluate.Evaluator{}, senders: senders}
+	next.externalURL = plan.environment.ExternalURL.String()
 	next.ctx, next.stop = context.WithCancel(m.ctx)
 	for name, opts := range plan.evaluators {
 		opts.Logger = m.log
@@ -136,8 +138,9 @@ func (m *Manager) Observe(s *cluster.Snapshot, encoded collectors.Encoded) {
 	}
 	m.queue[s.Cluster] = func() {
 		m.evaluate(active, s.Cluster, evaluate.Poll{
-			At:      s.Finished,
-			Samples: pollSamples(s.Cluster, encoded.Samples, m.gather(active, s.Cluster)),
+			At:       s.Finished,
+			Samples:  pollSamples(s.Cluster, encoded.Samples, m.gather(active, s.Cluster)),
+			Annotate: annotator(s, active.externalURL),
 			Unavailable: func(metric string) bool {
 				collector, _ := collectorOf(metric)
 				return encoded.Failed[collector]

@@ -59,9 +59,9 @@ func NewPlan(cfg *config.Config) (*Plan, error) {
 		evaluators:    map[string]evaluate.Options{},
 		used:          map[string]bool{},
 	}
-	p.addEvaluator(Process, processRules, 4*processInterval)
+	p.addEvaluator(Process, processRules, 4*processInterval, nil)
 	for _, c := range cfg.Clusters {
-		p.addEvaluator(c.Name, clusterRules, watch.MaxAge(c.Poll))
+		p.addEvaluator(c.Name, clusterRules, watch.MaxAge(c.Poll), c.Labels)
 	}
 	for _, r := range clusterRules {
 		for _, metric := range r.Reads() {
@@ -74,10 +74,12 @@ func NewPlan(cfg *config.Config) (*Plan, error) {
 	return p, nil
 }
 
-func (p *Plan) addEvaluator(name string, rules []*evaluate.Rule, maxGap time.Duration) {
+func (p *Plan) addEvaluator(name string, rules []*evaluate.Rule, maxGap time.Duration, clusterLabels map[string]string) {
+	environment := p.environment
+	environment.AlertLabels = clusterLabels
 	p.evaluators[name] = evaluate.Options{
 		Rules:          rules,
-		Environment:    p.environment,
+		Environment:    environment,
 		MaxGap:         maxGap,
 		IsReachability: isReachability,
 	}

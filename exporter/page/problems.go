@@ -8,6 +8,7 @@ import (
 	"github.com/evenkeel/evenkeel/alerts"
 	"github.com/evenkeel/evenkeel/exporter/api"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/problems"
 )
 
 // problemCard is a problem with links. The paths are relative to the cluster's overview, which
@@ -34,7 +35,7 @@ func (c *current) problemCard(p *cluster.Problem) problemCard {
 	card := problemCard{
 		Problem: *p,
 		Class:   severityClasses[p.Severity],
-		Runbook: runbookPath(p.Alert, c.Name, p.Key.String()),
+		Runbook: runbookPath(p.Alert, c.Name, p.Key),
 		Firing:  api.FormatAlert(p.ActiveAlerts(), c.Now),
 	}
 	if !p.Observed {
@@ -75,11 +76,11 @@ func (c *current) pathOf(name string) string {
 
 // runbookPath returns the path of a runbook for a problem, relative to /. It is empty if there is
 // none.
-func runbookPath(alert, cluster, problem string) string {
+func runbookPath(alert, clusterName string, key cluster.ProblemKey) string {
 	if _, ok := alerts.Runbook(alert); !ok {
 		return ""
 	}
-	return "runbooks/" + url.PathEscape(alert) + "?" + url.Values{"cluster": {cluster}, "problem": {problem}}.Encode()
+	return problems.RunbookPath(alert, clusterName, key)
 }
 
 // problemCards returns the current problems with these keys.

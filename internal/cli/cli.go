@@ -89,13 +89,13 @@ func Run(args []string) int {
 		fmt.Println(version.Print("evenkeel"))
 		return 0
 	case "rules":
-		if flag := o.setClusterFlag(); flag != "" {
+		if flag := o.setClusterFlag(); flag != "" && flag != "--kafka.labels" {
 			log.Warn("Flag has no effect on the rules, and keeps a default configuration file from being read", "flag", flag)
 		}
 		if o.rulesCompat != "" {
 			return runCompatRules(o.rulesCompat, o.rulesOutput)
 		}
-		return runRules(o.configFile, o.rulesOutput)
+		return runRules(o.configFile, o.rulesOutput, o.kafkaExporter.labelNames()...)
 	case "config-check":
 		return runConfigCheck(o.configCheckFile)
 	}

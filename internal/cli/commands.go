@@ -236,8 +236,9 @@ func runConfigCheck(file string) int {
 	return 0
 }
 
-// runRules writes the alerting rules. The configuration file is optional.
-func runRules(configFile, directory string) int {
+// runRules writes the alerting rules. The configuration file is optional. The rules keep the labels of its clusters,
+// and those that flags name.
+func runRules(configFile, directory string, clusterLabels ...string) int {
 	cfg := new(config.Config)
 	var err error
 	if configFile != "" {
@@ -245,6 +246,7 @@ func runRules(configFile, directory string) int {
 	}
 	var files []alerts.File
 	if err == nil {
+		cfg.Alerts.ClusterLabels = append(cfg.Alerts.ClusterLabels, clusterLabels...)
 		files, err = alerts.ForPrometheus(cfg.Alerts)
 	}
 	if err != nil {

@@ -190,6 +190,15 @@ func (k *kafkaExporter) labels() (flags []config.Flag) {
 	return flags
 }
 
+func (k *kafkaExporter) labelNames() (names []string) {
+	for _, f := range k.labels() {
+		if name, isLabel := strings.CutPrefix(f.Key, "labels."); isLabel {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
 // warnUnless warns about flags that have a value, although the one that switches them on is off.
 func (k *kafkaExporter) warnUnless(needed string, names ...string) {
 	for _, name := range names {

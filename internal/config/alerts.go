@@ -23,6 +23,8 @@ type Alerts struct {
 	Overrides     map[string]AlertOverride `yaml:"overrides"`  // by the name of the alert
 	RuleFiles     []string                 `yaml:"rule_files"` // none: the built-in rules
 	Alertmanagers []Alertmanager           `yaml:"alertmanagers" list:"words"`
+	// ClusterLabels are the names of the clusters' labels, which the rules for Prometheus keep.
+	ClusterLabels []string `yaml:"-"`
 }
 
 // AlertOverride changes the rules of an alert. Zero fields change nothing.

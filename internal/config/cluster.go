@@ -48,6 +48,8 @@ type Cluster struct {
 	Shard     Shard      `yaml:"-"` // from a flag, because instances share the file
 	// AlertOverrides are those of all clusters, from Alerts.
 	AlertOverrides map[string]AlertOverride `yaml:"-"`
+	// ExternalURL is that of Web.
+	ExternalURL string `yaml:"-"`
 }
 
 // Kafka describes how to connect to the brokers.

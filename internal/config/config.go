@@ -119,6 +119,7 @@ func (s *source) config(root *yaml.Node, locate func(error) error) (*Config, err
 			warnings = append(warnings, within(path, warning))
 		}
 		c.AlertOverrides = cfg.Alerts.Overrides
+		c.ExternalURL = cfg.Web.ExternalURL
 		c.complete()
 	}
 	if err := cfg.validate(); err != nil {
@@ -143,6 +144,7 @@ func LoadAlerts(path string) (*Config, error) {
 	if err != nil {
 		return nil, err
 	}
+	clusterLabels := labelNames(root)
 	if root.Kind == yaml.MappingNode {
 		for i := len(root.Content) - 2; i >= 0; i -= 2 {
 			if slices.Contains([]string{"clusters", "state_file", "web"}, root.Content[i].Value) {
@@ -163,7 +165,21 @@ func LoadAlerts(path string) (*Config, error) {
 	for _, warning := range cfg.Alerts.warnings() {
 		cfg.Warnings = append(cfg.Warnings, s.locate(warning))
 	}
+	cfg.Alerts.ClusterLabels = clusterLabels
 	return cfg, nil
+}
+
+// labelNames returns the names of the labels of all clusters, however invalid the rest of them is.
+func labelNames(root *yaml.Node) (names []string) {
+	var file struct {
+		Clusters []struct{ Labels map[string]any }
+	}
+	// The decoder goes on after a value of the wrong type.
+	_ = root.Decode(&file)
+	for _, c := range file.Clusters {
+		names = slices.AppendSeq(names, maps.Keys(c.Labels))
+	}
+	return names
 }
 
 // validate returns an error for the first invalid value.

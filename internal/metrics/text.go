@@ -30,16 +30,16 @@ var (
 	escapedInQuotes = strings.NewReplacer(`\`, `\\`, "\n", `\n`, `"`, `\"`)
 )
 
-// maxLabelValue is the maximum length of a label value in bytes. A name of 32 KB, which Kafka
+// MaxLabelValue is the maximum length of a label value in bytes. A name of 32 KB, which Kafka
 // allows for groups, would be repeated in every sample.
-const maxLabelValue = 1000
+const MaxLabelValue = 1000
 
 // labelValue returns s as it is exported: in valid UTF-8, because Prometheus would reject the
 // whole scrape, and if it is too long with a checksum instead of its end.
 func labelValue(s string) string {
-	if len(s) > maxLabelValue {
+	if len(s) > MaxLabelValue {
 		sum := fmt.Sprintf("...%08x", crc32.ChecksumIEEE([]byte(s)))
-		s = strings.ToValidUTF8(s[:maxLabelValue-len(sum)], "") + sum
+		s = strings.ToValidUTF8(s[:MaxLabelValue-len(sum)], "") + sum
 	}
 	return strings.ToValidUTF8(s, "\uFFFD")
 }

@@ -76,7 +76,7 @@ func TestLongLabelValues(t *testing.T) {
 		t.Fatal(err)
 	}
 	text := render(t, part)
-	if len(text) > names*each*(maxLabelValue+100) {
+	if len(text) > names*each*(MaxLabelValue+100) {
 		t.Errorf("%d MB for %d samples", len(text)>>20, names*each)
 	}
 	distinct := map[string]bool{}

@@ -114,20 +114,20 @@ func (p *finding) addCondition(alert string) {
 
 // setAlerts sets the alerts of a problem whose conditions are true. The first one is active, and so
 // are those that have fired: an alert only ends with its own condition.
-func (p *finding) setAlerts(table Alerts, before map[alertKey]cluster.AlertState, now time.Time) {
+func (p *finding) setAlerts(table Alerts, before map[AlertKey]cluster.AlertState, now time.Time) {
 	p.Alerts = nil
 	for _, name := range p.conditions {
 		a := table[name]
 		if a.Disabled {
 			continue
 		}
-		key := alertKey{name: name}
+		key := AlertKey{Name: name}
 		if a.Label != "" {
-			key.subject = p.Subject
+			key.Subject = p.Subject
 		}
 		state, known := before[key]
 		if !known || state.Start.After(now) { // the clock may have been wrong
-			state = cluster.AlertState{Name: name, Subject: key.subject, Start: now}
+			state = cluster.AlertState{Name: name, Subject: key.Subject, Start: now}
 		}
 		state.Severity = cmp.Or(a.Severity, p.objectiveSeverity)
 		state.Fires = state.Start.Add(a.After)
@@ -144,16 +144,16 @@ func (p *finding) setAlerts(table Alerts, before map[alertKey]cluster.AlertState
 	p.Severity = problemSeverity(&p.Alerts[0])
 }
 
-// alertKey identifies an alert in a cluster.
-type alertKey struct{ name, subject string }
+// AlertKey identifies an alert in a cluster.
+type AlertKey struct{ Name, Subject string }
 
 // alertStates returns the alerts of problems. If several problems cause the same one, the earliest start
 // counts.
-func alertStates(problems []cluster.Problem) map[alertKey]cluster.AlertState {
-	all := map[alertKey]cluster.AlertState{}
+func alertStates(problems []cluster.Problem) map[AlertKey]cluster.AlertState {
+	all := map[AlertKey]cluster.AlertState{}
 	for _, p := range problems {
 		for _, state := range p.Alerts {
-			key := alertKey{state.Name, state.Subject}
+			key := AlertKey{state.Name, state.Subject}
 			known, found := all[key]
 			if found && known.Start.Before(state.Start) {
 				state.Start = known.Start
@@ -169,7 +169,7 @@ func alertStates(problems []cluster.Problem) map[alertKey]cluster.AlertState {
 // ActiveAlerts returns the alerts that problems cause, sorted by name and subject.
 func ActiveAlerts(problems []cluster.Problem) []cluster.AlertState {
 	all := alertStates(problems)
-	maps.DeleteFunc(all, func(_ alertKey, state cluster.AlertState) bool { return !state.Active })
+	maps.DeleteFunc(all, func(_ AlertKey, state cluster.AlertState) bool { return !state.Active })
 	return slices.SortedFunc(maps.Values(all), func(a, b cluster.AlertState) int {
 		return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.Subject, b.Subject))
 	})

@@ -19,6 +19,16 @@ because evenkeel has the same configuration and applies them. */ -}}
 {{- $_ := set $overrides $alert $override }}
 {{- end }}
 {{- end }}
+{{- /* Alerts keep the labels of their cluster, except those that the rules set or need themselves. */ -}}
+{{- $names := list }}
+{{- range default list (get .Values.config "clusters") }}
+{{- $names = concat $names (keys (default dict .labels)) }}
+{{- end }}
+{{- $by := "by (kafka_cluster, cluster" }}
+{{- $kept := $by }}
+{{- range without $names "alert" "broker" "cluster" "collector" "consumergroup" "instance" "job" "kafka_cluster" "severity" "shard" "topic" "zk_server" | uniq | sortAlpha }}
+{{- $kept = printf "%s, %s" $kept . }}
+{{- end }}
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
@@ -39,6 +49,7 @@ spec:
         {{- $override := default dict (get $overrides .alert) }}
         {{- $labels := merge (dict) (default dict (get $override "labels")) .labels $alerts.labels }}
         {{- $rule := set . "labels" $labels }}
+        {{- $_ := set $rule "expr" (replace $by $kept $rule.expr) }}
         {{- with get $override "severity" }}
         {{- $_ := set $labels "severity" . }}
         {{- $_ := set $rule "expr" (replace ", severity)" ")" $rule.expr) }}

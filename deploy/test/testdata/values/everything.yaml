@@ -11,6 +11,7 @@ configKind: Secret
 config:
   clusters:
     - name: prod
+      labels: {env: prod, cluster: eu}
       kafka: {brokers: [k1:9092]}
       zookeeper: {servers: [zk1:2181]}
       rebalance: {mode: auto, windows: [{cron: "0 1 * * *", duration: 4h, time_zone: Europe/Berlin}]}

@@ -1,0 +1,99 @@
+package collectors
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/metrics"
+	"github.com/evenkeel/evenkeel/internal/problems"
+)
+
+// problemLabels are the name of the alert and its labels.
+var problemLabels = []string{"alert", "severity", "broker", "consumergroup", "zk_server", "collector", "kafka_cluster_id"}
+
+var diagnosisLabels = slices.Concat(problemLabels, problems.DiagnosisNames)
+
+// activeAlerts yields the alerts with the values of their problemLabels. Except for the first one, shards have only
+// the alerts on their groups and on themselves.
+func (v *view) activeAlerts(yield func(cluster.AlertState, []string) bool) {
+	alerts := problems.DefaultAlerts()
+	// A name that somebody has chosen identifies the cluster.
+	id := ""
+	if v.Cluster == config.DefaultClusterName {
+		id = v.clusterIdentity()
+	}
+	for _, state := range problems.ActiveAlerts(append(v.RiskFindings(), v.Problems...)) {
+		subject := alerts[state.Name].Label
+		isOwn := subject == "consumergroup" || strings.HasPrefix(state.Name, "Evenkeel")
+		if !isOwn && !v.exposition.cfg.Shard.First() {
+			continue
+		}
+		values := []string{state.Name, state.Severity, "", "", "", "", id}
+		if i := slices.Index(problemLabels, subject); i >= 0 {
+			values[i] = state.Subject
+		}
+		if !yield(state, values) {
+			return
+		}
+	}
+}
+
+func writeProblems(v *view, w *metrics.Writer) {
+	for state, values := range v.activeAlerts {
+		w.Int(state.Start.Unix(), values...)
+	}
+}
+
+// heldDiagnosis is a diagnosis that stays as it is, because each change of a label is another series in Prometheus.
+type heldDiagnosis struct {
+	problems.Diagnosis
+	taken time.Time
+}
+
+// minHold is how long a diagnosis stays although the problem has changed.
+const minHold = 5 * time.Minute
+
+func writeDiagnoses(v *view, w *metrics.Writer) {
+	e := v.exposition
+	current := problems.Diagnose(v.Snapshot, e.cfg.ExternalURL)
+	all := make(map[problems.AlertKey]heldDiagnosis, len(current))
+	for state, values := range v.activeAlerts {
+		key := problems.AlertKey{Name: state.Name, Subject: state.Subject}
+		held, exists := e.diagnoses[key]
+		// The last poll before the alert fires is the one whose texts the first notification has.
+		lastPoll := state.Fires.Add(-e.cfg.Poll.Interval - e.cfg.Poll.Timeout)
+		isDue := held.taken.Before(lastPoll) && !v.Finished.Before(lastPoll)
+		hasChanged := v.Finished.Sub(held.taken).Abs() >= minHold && differsInWords(held.Diagnosis, current[key])
+		if !exists || isDue || hasChanged {
+			held = heldDiagnosis{current[key], v.Finished}
+		}
+		all[key] = held
+		w.Int(held.taken.Unix(), append(values, forLabels(held.Diagnosis).Values()...)...)
+	}
+	e.diagnoses = all
+}
+
+// quantity matches a number with the word after it, such as "59 s" and "2 min".
+var quantity = regexp.MustCompile(`[0-9][0-9.]*( \w+)?`)
+
+func differsInWords(a, b problems.Diagnosis) bool {
+	return !slices.EqualFunc(a.Values(), b.Values(), func(a, b string) bool {
+		return a == b || quantity.ReplaceAllString(a, "") == quantity.ReplaceAllString(b, "")
+	})
+}
+
+// forLabels replaces what must not be shortened to fit into a label: people paste commands, and follow links.
+func forLabels(d problems.Diagnosis) problems.Diagnosis {
+	if len(d.Action) > metrics.MaxLabelValue {
+		d.Action = "See the status page, or run evenkeel check."
+	}
+	if len(d.ProblemURL) > metrics.MaxLabelValue || len(d.RunbookURL) > metrics.MaxLabelValue {
+		d.ProblemURL = ""
+		d.RunbookURL = ""
+	}
+	return d
+}

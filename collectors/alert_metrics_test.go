@@ -1,0 +1,46 @@
+package collectors
+
+import (
+	"fmt"
+	"log/slog"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
+	"github.com/evenkeel/evenkeel/internal/metrics"
+)
+
+// TestDiagnosisIsSteady has a group whose numbers change in every poll, and whose cause changes once.
+func TestDiagnosisIsSteady(t *testing.T) {
+	cfg := testConfig(t)
+	cfg.ExternalURL = "https://evenkeel.example.org/kafka/"
+	e := NewExposition(cfg, metrics.NewEncoder(), slog.New(slog.DiscardHandler))
+	var series []string
+	for at := time.Duration(0); at < 3*time.Hour; at += cfg.Poll.Interval {
+		s := clustertest.Unreadable(at, nil)
+		p := cluster.Problem{
+			Key: cluster.GroupKey("a/b"), Text: "late", Observed: true, Reason: "stalled for " + cluster.Duration(at),
+			Effects: []cluster.Effect{{Text: fmt.Sprint(at.Seconds(), " messages wait")}},
+			Alerts:  []cluster.AlertState{{Name: "KafkaConsumerGroupLagging", Subject: "a/b", Active: true, Fires: clustertest.T0.Add(10 * time.Minute)}},
+		}
+		if at >= time.Hour {
+			p.Reason = "no members"
+			p.Action = strings.Repeat("long ", 300)
+		}
+		s.Problems = []cluster.Problem{p}
+		encoded, err := e.Encode(s, func(name string) bool { return name == "kafka_problem_diagnosis_timestamp_seconds" })
+		if err != nil || len(encoded.Samples) != 1 {
+			t.Fatalf("got %v, %v", encoded.Samples, err)
+		}
+		series = append(series, strings.Join(encoded.Samples[0].Labels, "|"))
+	}
+	series = slices.Compact(series)
+	want := []string{"stalled for 0 s", "stalled for 9 min", "no members|3600 messages wait|See the status page"}
+	const link = "|https://evenkeel.example.org/kafka/clusters/c/groups/a%2Fb|"
+	if !slices.EqualFunc(series, want, strings.Contains) || !strings.Contains(series[0], link) {
+		t.Errorf("got %q, want %q with %s", series, want, link)
+	}
+}

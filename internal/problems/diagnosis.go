@@ -1,0 +1,89 @@
+package problems
+
+import (
+	"net/url"
+	"slices"
+	"strings"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+)
+
+// Diagnosis is what the notification of an alert says about its problem.
+type Diagnosis struct {
+	Problem string
+	Reason  string
+	Effects string
+	Action  string
+	// ProblemURL and RunbookURL lead to the status page. They are empty if its address is unknown.
+	ProblemURL string
+	RunbookURL string
+}
+
+// DiagnosisNames are the annotations for the values of [Diagnosis.Values].
+var DiagnosisNames = []string{"problem", "reason", "effects", "action", "problem_url", "runbook_url"}
+
+// Values returns the fields in their order.
+func (d Diagnosis) Values() []string {
+	return []string{d.Problem, d.Reason, d.Effects, d.Action, d.ProblemURL, d.RunbookURL}
+}
+
+// Diagnose returns the diagnosis of each active alert. If several problems cause one alert, it is that of the most
+// important problem. The address of the status page may be empty.
+func Diagnose(s *cluster.Snapshot, externalURL string) map[AlertKey]Diagnosis {
+	causes := map[AlertKey][]*cluster.Problem{}
+	all := slices.Concat(s.Problems, s.RiskFindings())
+	for i := range all {
+		for _, a := range all[i].ActiveAlerts() {
+			key := AlertKey{a.Name, a.Subject}
+			causes[key] = append(causes[key], &all[i])
+		}
+	}
+	diagnoses := make(map[AlertKey]Diagnosis, len(causes))
+	for key, problems := range causes {
+		d := diagnose(problems[0])
+		if more := len(problems) - 1; more > 0 {
+			d.Problem += " (and " + cluster.Plural(more, "more problem", "more problems") + ")"
+		}
+		if root := strings.TrimSuffix(externalURL, "/"); root != "" {
+			d.ProblemURL = root + "/clusters/" + url.PathEscape(s.Cluster) + viewOf(problems[0].Key)
+			d.RunbookURL = root + "/" + RunbookPath(key.Name, s.Cluster, problems[0].Key)
+		}
+		diagnoses[key] = d
+	}
+	return diagnoses
+}
+
+func diagnose(p *cluster.Problem) Diagnosis {
+	d := Diagnosis{Problem: p.Text, Reason: p.Reason, Action: p.Action}
+	if !p.Observed {
+		d.Problem += " (the last poll could not check this)"
+	}
+	var effects []string
+	for _, e := range p.Effects {
+		effects = append(effects, e.String())
+	}
+	d.Effects = strings.Join(effects, "; ")
+	if p.Command != "" {
+		d.Action += " Run: " + p.Command
+	}
+	return d
+}
+
+// viewOf returns the path of the view that shows a problem, relative to the cluster's overview.
+func viewOf(key cluster.ProblemKey) string {
+	switch key.Kind {
+	case cluster.KindBroker:
+		return "/brokers/" + key.Subject
+	case cluster.KindGroup:
+		return "/groups/" + url.PathEscape(key.Subject)
+	case cluster.KindRisk:
+		return "/risks"
+	default:
+		return ""
+	}
+}
+
+// RunbookPath returns the path of an alert's runbook for a problem, relative to the root of the status page.
+func RunbookPath(alert, clusterName string, key cluster.ProblemKey) string {
+	return "runbooks/" + url.PathEscape(alert) + "?" + url.Values{"cluster": {clusterName}, "problem": {key.String()}}.Encode()
+}
