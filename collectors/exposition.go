@@ -24,12 +24,21 @@ type Exposition struct {
 	succeeded map[string]time.Time // by collector: end of the last successful poll
 	limited   bool                 // the last snapshot had too many partitions for series of each
 
+	previous map[string]metrics.Part // by collector: its part of the last snapshot
+
 	diagnoses map[problems.AlertKey]heldDiagnosis
 }
 
 // NewExposition returns an exposition for the snapshots of a cluster.
 func NewExposition(cfg config.Cluster, enc *metrics.Encoder, log *slog.Logger) *Exposition {
-	return &Exposition{cfg: cfg, enc: enc, log: log, panicked: map[string]int{}, succeeded: map[string]time.Time{}}
+	return &Exposition{
+		cfg:       cfg,
+		enc:       enc,
+		log:       log,
+		panicked:  map[string]int{},
+		succeeded: map[string]time.Time{},
+		previous:  map[string]metrics.Part{},
+	}
 }
 
 // Encoded is a snapshot in exposition format.
@@ -51,7 +60,11 @@ func (e *Exposition) Encode(s *cluster.Snapshot, wanted func(metric string) bool
 	v := &view{Snapshot: s, exposition: e, perPartition: exposesPartitions(e.cfg, s), failed: out.Failed}
 	e.logLimit(s, !v.perPartition && e.cfg.Topics.PerPartition == config.PerPartitionAuto)
 	for _, c := range applying(s) {
-		part, samples, err := e.enc.Encode(s.Cluster, e.cfg.Labels, wanted, func(w *metrics.Writer) { c.emit(v, w) })
+		part, samples, err := e.enc.Encode(s.Cluster, e.cfg.Labels, wanted, func(w *metrics.Writer) {
+			w.Reuse(e.previous[c.Name])
+			c.emit(v, w)
+		})
+		e.previous[c.Name] = part
 		if err != nil {
 			e.panicked[c.Name]++
 			out.Err = fmt.Errorf("collector %s panicked", c.Name)

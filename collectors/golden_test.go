@@ -41,7 +41,7 @@ func TestGolden(t *testing.T) {
 func exposition(t *testing.T, parts ...metrics.Part) string {
 	t.Helper()
 	var buf bytes.Buffer
-	if err := metrics.WriteText(&buf, Families(), parts...); err != nil {
+	if err := metrics.NewPage(false, Families(), parts...).WriteText(&buf); err != nil {
 		t.Fatal(err)
 	}
 	return buf.String()

@@ -12,7 +12,6 @@ import (
 	"net"
 	"slices"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -55,7 +54,6 @@ type Exporter struct {
 	encoder  *metrics.Encoder
 	state    *state.File
 	alerting *alerting.Manager
-	scrapes  atomic.Int32 // in progress
 	api      *api.Handler
 	page     *page.Handler
 

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"cmp"
 	"fmt"
-	"io"
 	"maps"
 	"mime"
 	"net/http"
@@ -13,7 +12,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/klauspost/compress/gzip"
 	dto "github.com/prometheus/client_model/go"
 	"github.com/prometheus/common/expfmt"
 
@@ -23,10 +21,6 @@ import (
 
 // families is the order of the clusters' metrics.
 var families = collectors.Families()
-
-// maxCompressed is the number of scrapes that are compressed at the same time. Further ones get plain
-// text, because each compression takes 1 MB until the client has read the response.
-const maxCompressed = 20
 
 // serveMetrics writes the encoded metrics of all clusters and evenkeel's own registry. If
 // the snapshot of a cluster is too old, it writes only evenkeel's metrics about the cluster.
@@ -44,10 +38,9 @@ func (e *Exporter) serveMetrics(w http.ResponseWriter, r *http.Request) {
 		parts = append(parts, p.Encoded.Self)
 	}
 	format := expfmt.NewFormat(expfmt.TypeTextPlain)
-	write := metrics.WriteText
-	if requiresOpenMetrics(r) {
+	openMetrics := requiresOpenMetrics(r)
+	if openMetrics {
 		format = expfmt.NewFormat(expfmt.TypeOpenMetrics)
-		write = metrics.WriteOpenMetrics
 	}
 	own, err := e.encodeOwnMetrics(format)
 	if err != nil {
@@ -57,30 +50,16 @@ func (e *Exporter) serveMetrics(w http.ResponseWriter, r *http.Request) {
 	h := w.Header()
 	h.Set("Content-Type", string(format))
 	h.Set("Vary", "Accept, Accept-Encoding")
-	var body io.Writer = w
-	scrapes := e.scrapes.Add(1)
-	defer e.scrapes.Add(-1)
-	if scrapes <= maxCompressed && acceptsGzip(r) {
+	page := metrics.NewPage(openMetrics, families, parts...)
+	page.Append(own)
+	write := page.WriteText
+	if acceptsGzip(r) {
 		h.Set("Content-Encoding", "gzip")
-		compressor := newCompressor(w)
-		defer compressor.Close()
-		body = compressor
+		write = page.WriteGzip
 	}
-	err = write(body, families, parts...)
-	if err == nil {
-		_, err = body.Write(own)
-	}
-	if err != nil {
+	if err := write(w); err != nil {
 		e.log.Debug("Failed to write metrics", "remote", r.RemoteAddr, "err", err)
 	}
-}
-
-func newCompressor(w io.Writer) *gzip.Writer {
-	compressor, err := gzip.NewWriterLevel(w, gzip.BestSpeed)
-	if err != nil {
-		panic(err) // cannot fail for a valid level
-	}
-	return compressor
 }
 
 // requiresOpenMetrics reports whether the client accepts OpenMetrics, but not the text format.

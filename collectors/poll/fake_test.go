@@ -463,7 +463,7 @@ func metricsOf(t *testing.T, cfg config.Cluster, s *cluster.Snapshot) string {
 	}
 	var text strings.Builder
 	parts := slices.Concat(encoded.Cluster, []metrics.Part{encoded.Self})
-	if err := metrics.WriteText(&text, collectors.Families(), parts...); err != nil {
+	if err := metrics.NewPage(false, collectors.Families(), parts...).WriteText(&text); err != nil {
 		t.Fatal(err)
 	}
 	return text.String()

@@ -4,8 +4,6 @@ import (
 	"fmt"
 	"runtime/debug"
 	"sync"
-
-	"github.com/klauspost/compress/s2"
 )
 
 // Encoder encodes the samples of any number of clusters, one at a time, because it has large buffers.
@@ -16,10 +14,9 @@ type Encoder struct {
 
 // NewEncoder returns an Encoder.
 func NewEncoder() *Encoder {
-	return &Encoder{w: Writer{
-		text:       make([]byte, 0, chunkSize+4<<10), // with space for the last line
-		compressor: s2.NewWriter(nil, s2.WriterConcurrency(1), s2.WriterBlockSize(chunkSize)),
-	}}
+	e := &Encoder{w: Writer{compressor: newCompressor()}}
+	e.w.reset()
+	return e
 }
 
 // Sample is an encoded sample, without the label kafka_cluster.
@@ -36,7 +33,10 @@ type Sample struct {
 func (e *Encoder) Encode(cluster string, labels map[string]string, wanted func(name string) bool, emit func(*Writer)) (part Part, samples []Sample, err error) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	e.w.reset(cluster, labels, wanted)
+	defer e.w.reset()
+	e.w.cluster = cluster
+	e.w.labels = labels
+	e.w.wanted = wanted
 	defer func() {
 		if v := recover(); v != nil {
 			part = Part{}
@@ -45,14 +45,15 @@ func (e *Encoder) Encode(cluster string, labels map[string]string, wanted func(n
 		}
 	}()
 	emit(&e.w)
-	e.w.end()
+	e.w.flush()
 	return Part{segments: e.w.segments}, e.w.collected, nil
 }
 
-// segment contains the sample lines of one family of one cluster.
+// segment contains consecutive samples of one family of one cluster.
 type segment struct {
-	family     *Family
-	compressed []byte // with S2
+	family *Family
+	hash   uint64 // of the batch; 0 for a histogram
+	chunk  chunk
 }
 
 // Part contains the encoded samples of one cluster. It is immutable. The zero value is

@@ -72,7 +72,7 @@ func emitLarge(w *Writer) {
 func render(t testing.TB, parts ...Part) string {
 	t.Helper()
 	var out bytes.Buffer
-	if err := WriteText(&out, order, parts...); err != nil {
+	if err := NewPage(false, order, parts...).WriteText(&out); err != nil {
 		t.Fatal(err)
 	}
 	return out.String()

@@ -1,6 +1,6 @@
 // Package metrics declares metric families and encodes them in the Prometheus text format or in
-// OpenMetrics. The samples of a snapshot are encoded once and kept compressed, which takes a tenth of
-// the memory.
+// OpenMetrics. The samples of a snapshot are kept compressed as a scrape sends them, and encoded again only where they
+// differ from those of the previous snapshot.
 package metrics
 
 import (

@@ -1,47 +1,43 @@
 package metrics
 
-import (
-	"bytes"
-	"fmt"
-	"io"
+import "io"
 
-	"github.com/klauspost/compress/s2"
-)
-
-// WriteText writes the samples of all parts in the Prometheus text format. Families are in the given
-// order, clusters in the order of parts. Families without samples are omitted.
-func WriteText(w io.Writer, order []*Family, parts ...Part) error {
-	return write(w, false, order, parts)
+// Page is the answer to a scrape.
+type Page struct {
+	chunks []chunk
 }
 
-// WriteOpenMetrics is like WriteText, but writes the OpenMetrics format. It lacks the last line,
-// "# EOF".
-func WriteOpenMetrics(w io.Writer, order []*Family, parts ...Part) error {
-	return write(w, true, order, parts)
-}
-
-func write(w io.Writer, openMetrics bool, order []*Family, parts []Part) error {
-	segments := make(map[string][]segment, len(order)) // by family
+// NewPage returns a page with the samples of all parts, in the Prometheus text format or in OpenMetrics without the
+// last line, "# EOF". Families are in the given order, clusters in the order of parts. Families without samples are
+// omitted.
+func NewPage(openMetrics bool, order []*Family, parts ...Part) *Page {
+	byFamily := make(map[string][]chunk, len(order))
 	for _, part := range parts {
 		for _, s := range part.segments {
-			segments[s.family.Name] = append(segments[s.family.Name], s)
+			byFamily[s.family.Name] = append(byFamily[s.family.Name], s.chunk)
 		}
 	}
-	samples := s2.NewReader(nil, s2.ReaderMaxBlockSize(chunkSize))
-	buffer := make([]byte, 32<<10)
+	p := &Page{}
 	for _, f := range order {
-		if len(segments[f.Name]) == 0 {
-			continue
-		}
-		if _, err := io.WriteString(w, header(f, openMetrics)); err != nil {
-			return fmt.Errorf("write metrics: %w", err)
-		}
-		for _, s := range segments[f.Name] {
-			samples.Reset(bytes.NewReader(s.compressed))
-			if _, err := io.CopyBuffer(w, samples, buffer); err != nil {
-				return fmt.Errorf("write metrics: %w", err)
-			}
+		if len(byFamily[f.Name]) > 0 {
+			p.Append([]byte(header(f, openMetrics)))
+			p.chunks = append(p.chunks, byFamily[f.Name]...)
 		}
 	}
-	return nil
+	return p
+}
+
+// Append adds text to the end of the page.
+func (p *Page) Append(text []byte) {
+	p.chunks = append(p.chunks, chunkOf(text))
+}
+
+// WriteText writes the page uncompressed.
+func (p *Page) WriteText(w io.Writer) error {
+	return writeText(w, p.chunks)
+}
+
+// WriteGzip writes the page compressed, which takes less time.
+func (p *Page) WriteGzip(w io.Writer) error {
+	return writeGzip(w, p.chunks)
 }

@@ -1,9 +1,12 @@
 package metrics
 
 import (
+	"bytes"
+	"compress/gzip"
 	"errors"
 	"io"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -38,7 +41,7 @@ func TestOpenMetricsPage(t *testing.T) {
 		"untyped", "unknown",
 	).Replace(smallText)
 	var got strings.Builder
-	if err := WriteOpenMetrics(&got, order, encode(t, "prod", emitSmall)); err != nil || got.String() != want {
+	if err := NewPage(true, order, encode(t, "prod", emitSmall)).WriteText(&got); err != nil || got.String() != want {
 		t.Errorf("%v, text:\n%s\nwant:\n%s", err, got.String(), want)
 	}
 }
@@ -94,7 +97,7 @@ func (w *brokenPipe) Write(p []byte) (int, error) {
 func TestWriteError(t *testing.T) {
 	part := encode(t, "prod", emitSmall)
 	for n := range smallText {
-		if err := WriteText(&brokenPipe{left: n}, order, part); !errors.Is(err, io.ErrClosedPipe) {
+		if err := NewPage(false, order, part).WriteText(&brokenPipe{left: n}); !errors.Is(err, io.ErrClosedPipe) {
 			t.Errorf("write error after %d bytes: got error %v", n, err)
 		}
 	}
@@ -116,4 +119,80 @@ func TestChunkBoundaries(t *testing.T) {
 			t.Fatalf("sample %d: %v, want %v", i, m, want)
 		}
 	}
+}
+
+// TestRandomPolls changes a few samples in each poll. The page must be what a new encoder writes, also for a client
+// that reads only the first file of a gzip stream.
+func TestRandomPolls(t *testing.T) {
+	random := rand.New(rand.NewPCG(5, 6))
+	type sample struct {
+		labels []string
+		value  float64
+	}
+	samples := make([]sample, 3*batchSize)
+	for i := range samples {
+		samples[i].labels = []string{"topic-" + Itoa(i/100), Itoa(i % 100)}
+	}
+	cluster := "prod"
+	emit := func(w *Writer) {
+		w.Begin(leader)
+		for _, s := range samples {
+			w.Float(s.value, s.labels...)
+		}
+	}
+	encoder := NewEncoder()
+	var previous Part
+	reused := 0
+	for poll := range 30 {
+		i := random.IntN(len(samples))
+		switch poll % 5 {
+		case 0:
+			samples[i].value = random.Float64()
+		case 1:
+			samples[i].labels[0] = ""
+		case 2:
+			samples[i].labels = []string{samples[i].labels[0] + samples[i].labels[1], ""}
+		case 3:
+			samples = slices.Delete(samples, i, i+1)
+		case 4:
+			cluster += "x"
+		}
+		part, _, err := encoder.Encode(cluster, nil, nil, func(w *Writer) {
+			w.Reuse(previous)
+			emit(w)
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if poll > 0 && &part.segments[0].chunk.deflated[0] == &previous.segments[0].chunk.deflated[0] {
+			reused++
+		}
+		previous = part
+		page := NewPage(false, order, part)
+		page.Append([]byte("# EOF\n"))
+		if gunzip(t, page) != render(t, encode(t, cluster, emit))+"# EOF\n" {
+			t.Fatalf("poll %d: the page differs from that of a new encoder", poll)
+		}
+	}
+	if reused == 0 {
+		t.Error("the first chunk was never reused")
+	}
+}
+
+func gunzip(t *testing.T, page *Page) string {
+	t.Helper()
+	var file bytes.Buffer
+	if err := page.WriteGzip(&file); err != nil {
+		t.Fatal(err)
+	}
+	r, err := gzip.NewReader(&file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	r.Multistream(false)
+	text, err := io.ReadAll(r)
+	if err != nil || file.Len() > 0 {
+		t.Fatalf("%v, with %d bytes left", err, file.Len())
+	}
+	return string(text)
 }

@@ -3,9 +3,12 @@ package metrics
 import (
 	"fmt"
 	"hash/crc32"
+	"maps"
 	"math"
+	"slices"
 	"strconv"
 	"strings"
+	"unicode/utf8"
 )
 
 // header returns the lines HELP and TYPE. Only these differ between the formats.
@@ -29,6 +32,43 @@ var (
 	escapedInText   = strings.NewReplacer(`\`, `\\`, "\n", `\n`)
 	escapedInQuotes = strings.NewReplacer(`\`, `\\`, "\n", `\n`, `"`, `\"`)
 )
+
+// lineFormat is the constant text of a family's lines. An element precedes each label value, and the last one precedes
+// the sample value.
+type lineFormat []string
+
+// newLineFormat returns the format of a family with kafka_cluster and those of labels that it does not have itself.
+func newLineFormat(f *Family, cluster string, labels map[string]string) (format lineFormat) {
+	open := f.Name + "{" + ClusterLabel + `="` + escapedInQuotes.Replace(labelValue(cluster)) + `"`
+	for _, label := range slices.Sorted(maps.Keys(labels)) {
+		if !slices.Contains(f.Labels, label) {
+			open += "," + label + `="` + escapedInQuotes.Replace(labelValue(labels[label])) + `"`
+		}
+	}
+	for _, label := range f.Labels {
+		format = append(format, open+","+label+`="`)
+		open = `"`
+	}
+	return append(format, open+"} ")
+}
+
+// appendSeries appends a line up to its sample value.
+func (f lineFormat) appendSeries(b []byte, escaped [][]byte) []byte {
+	for i, value := range escaped {
+		b = append(b, f[i]...)
+		b = append(b, value...)
+	}
+	return append(b, f[len(escaped)]...)
+}
+
+// appendLabelValue appends a label value as it stands between the quotes.
+func appendLabelValue(b, value []byte) []byte {
+	special := func(c byte) bool { return c == '\\' || c == '"' || c == '\n' || c >= utf8.RuneSelf }
+	if len(value) <= MaxLabelValue && !slices.ContainsFunc(value, special) {
+		return append(b, value...)
+	}
+	return append(b, escapedInQuotes.Replace(labelValue(string(value)))...)
+}
 
 // MaxLabelValue is the maximum length of a label value in bytes. A name of 32 KB, which Kafka
 // allows for groups, would be repeated in every sample.

@@ -154,8 +154,8 @@ func TestInts(t *testing.T) {
 		w.Bool(true, "yes")
 		w.Bool(false, "no")
 	})
-	want := `kafka_isr_shrinks_total{kafka_cluster="c",broker="max"} 9223372036854775807
-kafka_isr_shrinks_total{kafka_cluster="c",broker="min"} -9223372036854775808
+	want := `kafka_isr_shrinks_total{kafka_cluster="c",broker="max"} 9.223372036854776e+18
+kafka_isr_shrinks_total{kafka_cluster="c",broker="min"} -9.223372036854776e+18
 kafka_isr_shrinks_total{kafka_cluster="c",broker="yes"} 1
 kafka_isr_shrinks_total{kafka_cluster="c",broker="no"} 0
 `
