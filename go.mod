@@ -2,6 +2,9 @@ module github.com/evenkeel/evenkeel
 
 go 1.26.7
 
+// Trust stores of Java contain such certificates, and one of them would make a whole PKCS #12 file unreadable.
+godebug x509negativeserial=1
+
 require (
 	github.com/IBM/sarama v1.61.1
 	github.com/KimMachineGun/automemlimit v1.0.2

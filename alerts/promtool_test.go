@@ -66,7 +66,7 @@ func TestCompatValues(t *testing.T) {
 // TestRulesInPrometheus checks what only a Prometheus server sees: instances that are gone, several clusters with
 // one name, and series without staleness markers.
 func TestRulesInPrometheus(t *testing.T) {
-	files, err := alerts.ForPrometheus(config.Alerts{})
+	files, err := alerts.ForPrometheus(config.Alerts{ClusterLabels: []string{"env"}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -74,7 +74,7 @@ func TestRulesInPrometheus(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, name := range []string{"absent.yml", "same-name.yml", "federation.yml"} {
+	for _, name := range []string{"absent.yml", "same-name.yml", "federation.yml", "labels.yml"} {
 		testRules(t, alerts.File{Content: joined}, name)
 	}
 }
@@ -123,6 +123,11 @@ func TestAlertmanagerExamples(t *testing.T) {
 		if err := os.WriteFile(operator, config, 0o600); err != nil {
 			t.Fatal(err)
 		}
+	}
+	team := []string{"component=consumers", "consumergroup=billing", "severity=critical"}
+	out, err := exec.Command("amtool", append([]string{"config", "routes", "test", "--config.file=../deploy/alertmanager.yml"}, team...)...).Output()
+	if got := lastLine(string(out)); err != nil || got != "pager,billing" {
+		t.Errorf("%v goes to %q (%v), want the pager and the team", team, got, err)
 	}
 	for file, watchdog := range map[string]string{"../deploy/alertmanager.yml": "deadmanssnitch", operator: "null"} {
 		if out, err := exec.Command("amtool", "check-config", file).CombinedOutput(); err != nil {

@@ -78,8 +78,10 @@ func build(cfg config.Alerts, forPrometheus bool) ([]File, error) {
 		}
 		r := rule(&a, cfg)
 		if forPrometheus {
-			r.Expr = keepLabels(r.Expr, cfg.ClusterLabels)
-			addDiagnosis(r.Annotations, &a)
+			const by = "by (kafka_cluster, cluster"
+			kept := keptLabels(cfg.ClusterLabels)
+			r.Expr = strings.ReplaceAll(r.Expr, by, strings.Join(append([]string{by}, kept...), ", "))
+			addDiagnosis(r.Annotations, &a, kept)
 		}
 		groups[file].Rules = append(groups[file].Rules, r)
 	}
@@ -178,25 +180,20 @@ func withClusterLabel(expr string) string {
 // ownLabels are those that the rules set or need themselves.
 var ownLabels = []string{"alert", "broker", "cluster", "collector", "consumergroup", "instance", "job", "kafka_cluster", "severity", "shard", "topic", "zk_server"}
 
-// keepLabels adds the labels of the clusters wherever an expression groups by kafka_cluster.
-func keepLabels(expr string, names []string) string {
-	const by = "by (kafka_cluster, cluster"
-	kept := by
-	for _, name := range slices.Compact(slices.Sorted(slices.Values(names))) {
-		if model.LegacyValidation.IsValidLabelName(name) && !slices.Contains(ownLabels, name) {
-			kept += ", " + name
-		}
-	}
-	return strings.ReplaceAll(expr, by, kept)
+// keptLabels returns those labels of the clusters by which expressions group.
+func keptLabels(names []string) []string {
+	return slices.DeleteFunc(slices.Compact(slices.Sorted(slices.Values(names))), func(name string) bool {
+		return !model.LegacyValidation.IsValidLabelName(name) || slices.Contains(ownLabels, name)
+	})
 }
 
 // addDiagnosis adds the annotations that evenkeel's own evaluator gets from the problem itself. Prometheus looks them
 // up in a metric: as labels of the alert, they would make it another one whenever they change.
-func addDiagnosis(annotations map[string]string, a *problems.Alert) {
+func addDiagnosis(annotations map[string]string, a *problems.Alert, clusterLabels []string) {
 	if a.Name == absent {
 		return
 	}
-	names := []string{"kafka_cluster", "cluster"}
+	names := append([]string{"kafka_cluster", "cluster"}, clusterLabels...)
 	if a.Expr == "" {
 		names = append(names, "kafka_cluster_id")
 	}

@@ -77,12 +77,13 @@ func writeDiagnoses(v *view, w *metrics.Writer) {
 	e.diagnoses = all
 }
 
-// quantity matches a number with the word after it, such as "59 s" and "2 min".
-var quantity = regexp.MustCompile(`[0-9][0-9.]*( \w+)?`)
+// quantity matches a number with the word after it, such as "59 s" and "2 min". Its first group matches the numbers
+// that are names instead, as in "broker 2", "kafka2:9092" and "/brokers/2".
+var quantity = regexp.MustCompile(`(?i)((?:broker|controller)s? \d+(?:(?:, | and )\d+)*|[a-z/:=-]\d[\d.]*)|\d[\d.]*(?: \w+)?`)
 
 func differsInWords(a, b problems.Diagnosis) bool {
 	return !slices.EqualFunc(a.Values(), b.Values(), func(a, b string) bool {
-		return a == b || quantity.ReplaceAllString(a, "") == quantity.ReplaceAllString(b, "")
+		return a == b || quantity.ReplaceAllString(a, "$1") == quantity.ReplaceAllString(b, "$1")
 	})
 }
 

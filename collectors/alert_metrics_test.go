@@ -11,6 +11,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
 	"github.com/evenkeel/evenkeel/internal/metrics"
+	"github.com/evenkeel/evenkeel/internal/problems"
 )
 
 // TestDiagnosisIsSteady has a group whose numbers change in every poll, and whose cause changes once.
@@ -42,5 +43,20 @@ func TestDiagnosisIsSteady(t *testing.T) {
 	const link = "|https://evenkeel.example.org/kafka/clusters/c/groups/a%2Fb|"
 	if !slices.EqualFunc(series, want, strings.Contains) || !strings.Contains(series[0], link) {
 		t.Errorf("got %q, want %q with %s", series, want, link)
+	}
+}
+
+func TestDiffersInWords(t *testing.T) {
+	for texts, want := range map[[2]string]bool{
+		{"late for 59 s (3.5 GB)", "late for 2 min (900 MB)"}:  false,
+		{"1 message waits", "70 messages waits"}:               false,
+		{"Start broker 2 first", "Start broker 3 first"}:       true,
+		{"Brokers 1, 2 and 3 fail", "Brokers 1, 2 and 4 fail"}: true,
+		{"kafka2:9092", "kafka3:9092"}:                         true,
+		{"/clusters/c/brokers/2", "/clusters/c/brokers/3"}:     true,
+	} {
+		if got := differsInWords(problems.Diagnosis{Reason: texts[0]}, problems.Diagnosis{Reason: texts[1]}); got != want {
+			t.Errorf("%q: got %t", texts, got)
+		}
 	}
 }

@@ -13,7 +13,8 @@ route:
       receiver: billing
       group_by: [kafka_cluster, cluster, kafka_cluster_id, alertname, consumergroup]
       routes:
-        - {matchers: [severity="critical"], receiver: pager}
+        - {matchers: [severity="critical"], receiver: pager, group_wait: 10s, repeat_interval: 4h, continue: true}
+        - {receiver: billing}
     - matchers: [severity="critical"]
       receiver: pager
       group_wait: 10s

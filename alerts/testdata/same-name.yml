@@ -18,6 +18,12 @@ tests:
         exp_alerts:
           - exp_labels: {kafka_cluster: default, kafka_cluster_id: A, component: kafka, severity: critical}
             exp_annotations:
+              action: ""
+              as_of: ""
+              effects: ""
+              problem: ""
+              problem_url: ""
+              reason: ""
               summary: No broker of default can be reached (at a:9092)
               description: >-
                 evenkeel cannot reach any broker of default, or cannot open a new connection to any. Status: tls_error. Since 1970-01-01 00:01:00 +0000 UTC.

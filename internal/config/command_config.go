@@ -174,7 +174,7 @@ func (t *translation) first(names ...string) (property, text string) {
 }
 
 func (t *translation) translate() error {
-	t.copy("brokers", "bootstrap.servers")
+	t.set("brokers", "bootstrap.servers", withoutRepetitions(t.properties["bootstrap.servers"]))
 	protocol := strings.ToUpper(t.properties[protocolProperty])
 	if !slices.Contains([]string{"", "PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"}, protocol) {
 		return errors.New(protocolProperty + ": must be PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL; a # after a value begins no comment")
@@ -199,6 +199,18 @@ func (t *translation) translate() error {
 		}
 	}
 	return nil
+}
+
+// withoutRepetitions returns a list with each element once. Java accepts an address twice, and our own keys do not.
+func withoutRepetitions(list string) string {
+	var elements []string
+	for element := range strings.SplitSeq(list, ",") {
+		element = strings.TrimSpace(element)
+		if !slices.Contains(elements, element) {
+			elements = append(elements, element)
+		}
+	}
+	return strings.Join(elements, ",")
 }
 
 func (t *translation) translateTLS() {
@@ -253,7 +265,11 @@ func simpleName(class string) string { return class[strings.LastIndexByte(class,
 // refuse returns an error if the login module has an option that would make Java log in as somebody else.
 func (t *translation) refuse(options ...string) error {
 	for _, option := range options {
-		if text := t.module.options[option]; text != "" && !strings.EqualFold(text, "false") {
+		text := t.module.options[option]
+		if strings.HasPrefix(option, "oauth.") {
+			_, text = t.first(option)
+		}
+		if text != "" && !strings.EqualFold(text, "false") {
 			return fmt.Errorf("%s: evenkeel does not support the option %s", jaasProperty, option)
 		}
 	}
@@ -271,6 +287,8 @@ func (t *translation) translateKerberos() error {
 	if t.properties["sasl.kerberos.service.name"] == "" {
 		t.copyFirst("sasl.kerberos.service_name", "serviceName")
 	}
+	// Java does not negotiate FAST, which fails with Active Directory.
+	t.kafka.SASL.Kerberos.DisableFAST = true
 	// Java gets the file by an option of the JVM, and MIT's tools by this variable.
 	if t.kafka.SASL.Kerberos.ConfigFile == defaultKerberos.ConfigFile {
 		t.set("sasl.kerberos.config_file", "krb5.conf, which the variable KRB5_CONFIG names", os.Getenv("KRB5_CONFIG"))
@@ -299,18 +317,23 @@ func (t *translation) translateOAuth() error {
 	if strings.HasPrefix(endpoint, "http:") {
 		t.set("sasl.oauth.allow_http", property, "true")
 	} else {
-		t.copyOption("sasl.oauth.ca_file", "ssl.truststore.location", "oauth.ssl.truststore.location")
-		t.copyOption("sasl.oauth.ca_password", "ssl.truststore.password", "oauth.ssl.truststore.password")
+		t.copyEndpointTLS("sasl.oauth.ca_file", "ssl.truststore.location")
+		t.copyEndpointTLS("sasl.oauth.ca_password", "ssl.truststore.password")
 	}
 	t.copyFirst("sasl.oauth.client_id", "sasl.oauthbearer.client.credentials.client.id", "clientId", "oauth.client.id")
 	t.copyFirst("sasl.oauth.client_secret", "sasl.oauthbearer.client.credentials.client.secret", "clientSecret", "oauth.client.secret")
 	t.copyFirst("sasl.oauth.scopes", "sasl.oauthbearer.scope", "scope", "oauth.scope")
-	return t.refuse("oauth.username", "oauth.refresh.token", "oauth.audience")
+	return t.refuse("oauth.username", "oauth.refresh.token", "oauth.audience",
+		"ssl.truststore.certificates", "oauth.ssl.truststore.certificates", "ssl.keystore.location", "ssl.keystore.key")
 }
 
-// copyOption is copyFirst for options of the login module alone. A property of the same name is for the brokers.
-func (t *translation) copyOption(key string, options ...string) {
-	t.copyFirst(key, append(slices.DeleteFunc(options, func(o string) bool { return t.module.options[o] == "" }), "an option")...)
+// copyEndpointTLS sets a key for the token endpoint to an option of the login module, or to Strimzi's name for it. A
+// property of the same name is for the brokers.
+func (t *translation) copyEndpointTLS(key, option string) {
+	if t.module.options[option] == "" {
+		option = "oauth." + option
+	}
+	t.copyFirst(key, option)
 }
 
 // mskRegion finds the region in the address of a broker.

@@ -3,6 +3,7 @@ package config
 import (
 	"errors"
 	"fmt"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -39,13 +40,15 @@ const (
 // TestCommandConfig compares properties with the keys that mean the same.
 func TestCommandConfig(t *testing.T) {
 	existing := filepath.Join(t.TempDir(), "file")
-	if err := os.WriteFile(existing, nil, 0o600); err != nil {
+	server := httptest.NewTLSServer(nil)
+	server.Close()
+	if err := os.WriteFile(existing, server.Certificate().Raw, 0o600); err != nil {
 		t.Fatal(err)
 	}
 	t.Setenv("KRB5_CONFIG", existing)
 	const secure = "brokers: k:1, tls: {enabled: true}, "
 	for name, c := range map[string]struct{ properties, want string }{
-		"plain text": {"bootstrap.servers=k:1, k:2\ngroup.id=x\nssl.truststore.location=/unused\nsecurity.protocol=plaintext", "brokers: [k:1, k:2]"},
+		"plain text": {"bootstrap.servers=k:1, k:2,k:1\ngroup.id=x\nssl.truststore.location=/unused\nsecurity.protocol=plaintext", "brokers: [k:1, k:2]"},
 		"Java's syntax": {
 			"# comment \\\n! comment\n  bootstrap.servers : k:1 \nsecurity.protocol\tSASL_SSL\nsasl.mechanism=PLAIN\nsasl.mechanism=SCRAM-SHA-256\n" +
 				"ssl.endpoint.identification.algorithm\nsasl.jaas.config=" + scramModule + " required \\\n  /* who */ username=ann \\\n" +
@@ -55,7 +58,7 @@ func TestCommandConfig(t *testing.T) {
 		"Kerberos": {
 			"bootstrap.servers=k:1\nsecurity.protocol=SASL_SSL\nsasl.jaas.config=com.sun.security.auth.module.Krb5LoginModule required " +
 				`useKeyTab=true keyTab="FILE" serviceName="broker" principal="ann/host@EXAMPLE.ORG";`,
-			secure + "sasl: {mechanism: GSSAPI, username: ann/host, kerberos: {realm: EXAMPLE.ORG, keytab_file: FILE, config_file: FILE, service_name: broker}}",
+			secure + "sasl: {mechanism: GSSAPI, username: ann/host, kerberos: {realm: EXAMPLE.ORG, keytab_file: FILE, config_file: FILE, service_name: broker, disable_fast: true}}",
 		},
 		"OAuth": {
 			oauthLogin + "clientId='ann' clientSecret='s' scope='a b' extension_logicalCluster='lkc';\nsasl.oauthbearer.token.endpoint.url=https://login/token",
@@ -64,6 +67,10 @@ func TestCommandConfig(t *testing.T) {
 		"OAuth of Strimzi": {
 			oauthLogin + `oauth.client.id="ann" oauth.client.secret="s" oauth.token.endpoint.uri="http://login/token";`,
 			secure + "sasl: {mechanism: OAUTHBEARER, oauth: {token_url: 'http://login/token', allow_http: true, client_id: ann, client_secret: s}}",
+		},
+		"OAuth with its own authority": {
+			oauthLogin + ";\noauth.client.id=ann\noauth.client.secret=s\noauth.token.endpoint.uri=https://login/token\noauth.ssl.truststore.location=FILE",
+			secure + "sasl: {mechanism: OAUTHBEARER, oauth: {token_url: 'https://login/token', ca_file: FILE, client_id: ann, client_secret: s}}",
 		},
 		"a token in a file": {oauthLogin + ";\nsasl.oauthbearer.token.endpoint.url=file://FILE", secure + "sasl: {mechanism: OAUTHBEARER, oauth: {token_file: FILE}}"},
 		"MSK": {
@@ -114,6 +121,7 @@ func TestCommandConfigErrors(t *testing.T) {
 		{strings.Replace(scramLogin, "security.protocol", "#", 1) + account, "", "no effect without security.protocol"},
 		{scramLogin + account + "\nssl.truststore.location=/missing", "", "ssl.truststore.location: the file cannot be read"},
 		{scramLogin + account + "\nssl.key.password=\\uhunter2", "", "line 5"},
+		{oauthLogin + `ssl.truststore.certificates="x";`, "", "does not support the option ssl.truststore.certificates"},
 		{"bootstrap.servers=k", "", "bootstrap.servers: must be HOST:PORT"},
 		{"security.protocol=SASL_SSL", "brokers: k:1", "sasl.jaas.config: required"},
 		{"\xff\xfeb\x00", "", "UTF-16"},

@@ -119,7 +119,16 @@ func (s *Store) chainOf(key crypto.PrivateKey) (tls.Certificate, error) {
 		return tls.Certificate{}, errors.New("TLS cannot use this type of key")
 	}
 	public, _ := signer.Public().(interface{ Equal(crypto.PublicKey) bool })
-	i := slices.IndexFunc(s.Certificates, func(c *x509.Certificate) bool { return public != nil && public.Equal(c.PublicKey) })
+	// A store may also have the self-signed certificate with which keytool has made the key, or one before a renewal.
+	i := -1
+	for j, c := range s.Certificates {
+		if public == nil || !public.Equal(c.PublicKey) {
+			continue
+		}
+		if i < 0 || isPreferred(c, s.Certificates[i]) {
+			i = j
+		}
+	}
 	if i < 0 {
 		return tls.Certificate{}, errors.New("no certificate belongs to the key")
 	}
@@ -132,6 +141,15 @@ func (s *Store) chainOf(key crypto.PrivateKey) (tls.Certificate, error) {
 		pair.Certificate = append(pair.Certificate, c.Raw)
 	}
 	return pair, nil
+}
+
+// isPreferred compares two certificates of a key: one that another has signed wins, and else the later one.
+func isPreferred(a, b *x509.Certificate) bool {
+	isSigned := func(c *x509.Certificate) bool { return !bytes.Equal(c.RawSubject, c.RawIssuer) }
+	if isSigned(a) != isSigned(b) {
+		return isSigned(a)
+	}
+	return a.NotAfter.After(b.NotAfter)
 }
 
 // issuersOf returns a certificate, the one that has signed it, and so on.

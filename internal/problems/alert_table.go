@@ -230,6 +230,8 @@ const absentExpr = "absent(evenkeel_build_info)" +
 	" or time() - max by (kafka_cluster) (evenkeel_poll_timestamp_seconds" +
 	" or last_over_time(evenkeel_poll_timestamp_seconds[1d]) unless on (job, instance, cluster) evenkeel_build_info) > 120" +
 	" and on () evenkeel_build_info" +
+	// The labels of the cluster may have changed.
+	" unless on (kafka_cluster) time() - evenkeel_poll_timestamp_seconds <= 120" +
 	// No poll has succeeded since the start.
 	" or group by (kafka_cluster) (evenkeel_poll_failures_total) unless on (kafka_cluster) evenkeel_poll_timestamp_seconds" +
 	// Polls fail so often that the analysis may never get beyond its first one.

@@ -1,15 +1,18 @@
 package security
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	krb5config "github.com/jcmturner/gokrb5/v8/config"
+	"github.com/jcmturner/gokrb5/v8/iana/etypeID"
 
 	"github.com/evenkeel/evenkeel/internal/config"
 )
@@ -41,19 +44,52 @@ func loadKrb5Conf(path string) (*krb5config.Config, error) {
 	}
 	// gokrb5 has another default than MIT Kerberos and Java.
 	setOnce(c.defaults, "dns_lookup_kdc", "true")
-	settings, err := krb5config.NewFromString(c.String())
-	if err != nil {
-		return nil, err
+	return krb5config.NewFromString(c.String())
+}
+
+// forLibrary returns the value of a default in a spelling that gokrb5 understands.
+func forLibrary(key, value string) string {
+	lower := strings.ToLower(value)
+	size, _ := strconv.Atoi(value)
+	switch {
+	case strings.HasSuffix(key, "_enctypes"):
+		return expandEnctypes(lower)
+	case key == "udp_preference_limit" && size > maxUDP:
+		return strconv.Itoa(maxUDP)
+	case key != "default_realm" && (lower == "on" || lower == "off"):
+		return strconv.FormatBool(lower == "on")
 	}
-	// gokrb5 does not know the names of families, such as aes and DEFAULT.
-	usual := krb5config.New().LibDefaults
-	if len(settings.LibDefaults.DefaultTktEnctypeIDs) == 0 {
-		settings.LibDefaults.DefaultTktEnctypeIDs = usual.DefaultTktEnctypeIDs
+	return value
+}
+
+// maxUDP is the highest udp_preference_limit that has an effect.
+const maxUDP = 32700
+
+const aesEnctypes = "aes256-cts-hmac-sha1-96 aes128-cts-hmac-sha1-96 aes256-cts-hmac-sha384-192 aes128-cts-hmac-sha256-128"
+
+// enctypeFamilies are the names that stand for several types of encryption.
+var enctypeFamilies = map[string]string{
+	"aes":     aesEnctypes,
+	"default": aesEnctypes + " des3-cbc-sha1-kd rc4-hmac",
+	"des3":    "des3-cbc-sha1-kd",
+	"rc4":     "rc4-hmac",
+}
+
+// expandEnctypes resolves commas, families, and the signs that add and remove types.
+func expandEnctypes(list string) string {
+	var types []string
+	for entry := range strings.FieldsSeq(strings.ReplaceAll(list, ",", " ")) {
+		name := strings.TrimLeft(entry, "+-")
+		for member := range strings.FieldsSeq(cmp.Or(enctypeFamilies[name], name)) {
+			isMember := func(other string) bool { return etypeID.ETypesByName[other] == etypeID.ETypesByName[member] }
+			if strings.HasPrefix(entry, "-") {
+				types = slices.DeleteFunc(types, isMember)
+			} else if !slices.ContainsFunc(types, isMember) {
+				types = append(types, member)
+			}
+		}
 	}
-	if len(settings.LibDefaults.DefaultTGSEnctypeIDs) == 0 {
-		settings.LibDefaults.DefaultTGSEnctypeIDs = usual.DefaultTGSEnctypeIDs
-	}
-	return settings, nil
+	return strings.Join(types, " ")
 }
 
 var (
@@ -123,7 +159,8 @@ func (c *krb5Conf) include(path string, isDirectory bool) {
 func (c *krb5Conf) set(scope []string, key, value string) {
 	switch {
 	case slices.Equal(scope, []string{"libdefaults"}) && slices.Contains(krb5Defaults, strings.ToLower(key)):
-		setOnce(c.defaults, strings.ToLower(key), value)
+		key = strings.ToLower(key)
+		setOnce(c.defaults, key, forLibrary(key, value))
 	case slices.Equal(scope, []string{"domain_realm"}):
 		setOnce(c.domains, key, value)
 	case len(scope) == 2 && scope[0] == "realms" && strings.EqualFold(key, "kdc"):

@@ -59,3 +59,25 @@ includedir /does/not/exist
 		}
 	}
 }
+
+func TestKrb5ConfSpellings(t *testing.T) {
+	for list, want := range map[string][]int32{
+		"aes256-cts-hmac-sha1-96, rc4-hmac": {18, 23},
+		"AES256-CTS rc4":                    {18, 23},
+		"aes rc4-hmac":                      {18, 17, 20, 19, 23},
+		"DEFAULT -des3 -aes128-cts +rc4":    {18, 20, 19, 23},
+	} {
+		path := filepath.Join(t.TempDir(), "krb5.conf")
+		text := "[libdefaults]\nforwardable = on\nudp_preference_limit = 65535\ndefault_tkt_enctypes = " + list
+		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		c, err := loadKrb5Conf(path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := c.LibDefaults.DefaultTktEnctypeIDs; !slices.Equal(got, want) || !c.LibDefaults.Forwardable {
+			t.Errorf("%s: got %v, want %v and forwardable tickets", list, got, want)
+		}
+	}
+}

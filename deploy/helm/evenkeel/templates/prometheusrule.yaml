@@ -26,8 +26,12 @@ because evenkeel has the same configuration and applies them. */ -}}
 {{- end }}
 {{- $by := "by (kafka_cluster, cluster" }}
 {{- $kept := $by }}
+{{- $matchers := ",cluster=%q" }}
+{{- $arguments := " $labels.cluster " }}
 {{- range without $names "alert" "broker" "cluster" "collector" "consumergroup" "instance" "job" "kafka_cluster" "severity" "shard" "topic" "zk_server" | uniq | sortAlpha }}
 {{- $kept = printf "%s, %s" $kept . }}
+{{- $matchers = printf "%s,%s=%%q" $matchers . }}
+{{- $arguments = printf "%s$labels.%s " $arguments . }}
 {{- end }}
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
@@ -50,6 +54,9 @@ spec:
         {{- $labels := merge (dict) (default dict (get $override "labels")) .labels $alerts.labels }}
         {{- $rule := set . "labels" $labels }}
         {{- $_ := set $rule "expr" (replace $by $kept $rule.expr) }}
+        {{- range $name, $text := $rule.annotations }}
+        {{- $_ := set $rule.annotations $name ($text | replace ",cluster=%q" $matchers | replace " $labels.cluster " $arguments) }}
+        {{- end }}
         {{- with get $override "severity" }}
         {{- $_ := set $labels "severity" . }}
         {{- $_ := set $rule "expr" (replace ", severity)" ")" $rule.expr) }}
