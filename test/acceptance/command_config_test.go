@@ -56,8 +56,10 @@ func TestCommandConfig(t *testing.T) {
 			address := c.Listener(login.listener)[0]
 			text := strings.ReplaceAll(login.properties, "DIR", dir)
 			file := tempFile(t, text)
+			// With a hosts file, Java would ask for the principal kafka/localhost.
 			must(t, c.Paste(ctx, fmt.Sprintf(
-				"JAVA_TOOL_OPTIONS=-Djava.security.krb5.conf=%s kafka-topics.sh --bootstrap-server %s --command-config %s --list | grep -x test",
+				"JAVA_TOOL_OPTIONS='-Djava.security.krb5.conf=%s -Djdk.net.hosts.file=/dev/null' "+
+					"kafka-topics.sh --bootstrap-server %s --command-config %s --list | grep -x test",
 				krb5, address, file)))
 			fromWindows := tempFile(t, "\ufeffbootstrap.servers="+address+"\r\n"+strings.ReplaceAll(text, "\n", "\r\n"))
 			for _, flags := range [][]string{{"--kafka.brokers=" + address, "--command-config=" + file}, {"--command-config=" + fromWindows}} {
