@@ -103,7 +103,7 @@ func leaderOf(metadata *cluster.TopicMetadata, at Partition) *int32 {
 		return nil
 	}
 	if p := t.Partition(at.ID); p != nil && p.LeaderKnown() && p.Leader != cluster.NoLeader {
-		return &p.Leader
+		return new(p.Leader) // a pointer into the snapshot would keep it alive in the journal
 	}
 	return nil
 }
@@ -143,5 +143,5 @@ func (c *Candidate) leader() *int32 {
 	if c.Leader == cluster.NoLeader {
 		return nil
 	}
-	return &c.Leader
+	return new(c.Leader)
 }

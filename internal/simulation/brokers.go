@@ -89,7 +89,7 @@ func (c *Cluster) Start(b *Broker) {
 func (c *Cluster) Kill(b *Broker) {
 	b.isStopped = true
 	b.isFrozen = false
-	for _, client := range c.clients {
+	for client := range c.liveClients {
 		client.lose(b)
 	}
 }

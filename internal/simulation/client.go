@@ -9,6 +9,7 @@ import (
 	"strings"
 	"syscall"
 	"time"
+	"weak"
 
 	"github.com/evenkeel/evenkeel/collectors/poll"
 	"github.com/evenkeel/evenkeel/internal/cluster"
@@ -98,8 +99,17 @@ func (c *Cluster) newClient(notify func(cluster.Trigger), onRequest func()) *cli
 		connections: map[kafka.Node]*Broker{},
 		identified:  map[kafka.Node]bool{},
 	}
-	c.clients = append(c.clients, created)
+	c.clients = append(c.clients, weak.Make(created))
 	return created
+}
+
+// liveClients yields the clients that evenkeel still has. The cluster must not keep the memory of others alive.
+func (c *Cluster) liveClients(yield func(*client) bool) {
+	for _, pointer := range c.clients {
+		if live := pointer.Value(); live != nil && !yield(live) {
+			return
+		}
+	}
 }
 
 // roundTrip calls answer with the cluster locked, and returns when the response has arrived.

@@ -17,7 +17,7 @@ type zooKeeperClient struct{ client *client }
 
 // fireWatches notifies the readers that watch znodes.
 func (c *Cluster) fireWatches() {
-	for _, client := range c.clients {
+	for client := range c.liveClients {
 		if client.hasWatches {
 			client.signal(cluster.TriggerWatch)
 		}

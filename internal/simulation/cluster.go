@@ -7,6 +7,7 @@ package simulation
 import (
 	"sync"
 	"time"
+	"weak"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/kafka"
@@ -54,7 +55,7 @@ type Cluster struct {
 	leader     int
 	// createdTopics counts the topics, which gives each its ID.
 	createdTopics int64
-	clients       []*client
+	clients       []weak.Pointer[client] // see liveClients
 }
 
 // New returns a healthy cluster with three brokers, three voters and the offsets topic.

@@ -159,6 +159,7 @@ func (i *instance) onRequest() {
 	if i != i.life.evenkeel {
 		return
 	}
+	i.life.snapshots.mark()
 	select {
 	case i.life.requested <- struct{}{}:
 	default:

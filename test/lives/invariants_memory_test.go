@@ -4,10 +4,17 @@ import (
 	"log/slog"
 	"reflect"
 	"regexp"
+	"runtime"
 	"strings"
+	"sync"
 	"testing/synctest"
+	"time"
+	"weak"
 
+	"github.com/evenkeel/evenkeel/exporter"
 	"github.com/evenkeel/evenkeel/exporter/state"
+	"github.com/evenkeel/evenkeel/exporter/watch"
+	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
 // checkMemory checks that neither the memory of evenkeel nor its state file contains the names of deleted things.
@@ -24,6 +31,64 @@ func (l *life) checkMemory(names []string) {
 			if path, found := w.strings[name]; found {
 				l.violate(where+" keeps what was deleted", "%s is in %s", name, path)
 			}
+		}
+	}
+}
+
+// snapshotTrail has a weak pointer into each snapshot of an instance. Unlike a heapWalk, the garbage collector also sees
+// closures, and pointers to a field that keep a whole array alive.
+type snapshotTrail struct {
+	mu       sync.Mutex
+	exporter *exporter.Exporter
+	watcher  *watch.Watcher
+	marks    map[weak.Pointer[cluster.Partition]]time.Time
+}
+
+// follow finds the watcher, which a reload replaces. evenkeel must be at rest. A restart begins a new trail.
+func (s *snapshotTrail) follow(e *exporter.Exporter) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if e != s.exporter {
+		s.exporter = e
+		s.marks = map[weak.Pointer[cluster.Partition]]time.Time{}
+	}
+	s.watcher = (*watch.Watcher)(reflect.ValueOf(e).Elem().FieldByName("watchers").Index(0).UnsafePointer())
+}
+
+// mark adds the current snapshot, and reports whether it has topics.
+func (s *snapshotTrail) mark() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.watcher == nil {
+		return false
+	}
+	published, _ := s.watcher.Current(time.Now())
+	if published == nil {
+		return false
+	}
+	metadata, ok := published.Snapshot.Metadata.Get()
+	for i := 0; ok && i < len(metadata.Topics); i++ {
+		if partitions := metadata.Topics[i].Partitions; len(partitions) > 0 {
+			s.marks[weak.Make(&partitions[0])] = published.Snapshot.Finished
+		}
+	}
+	return ok
+}
+
+// checkOldSnapshots checks that nothing keeps the partitions of an old snapshot alive.
+func (l *life) checkOldSnapshots() {
+	const oldest = 10 * time.Minute
+	synctest.Wait()
+	l.snapshots.follow(l.evenkeel.exporter)
+	if !l.snapshots.mark() {
+		return
+	}
+	runtime.GC()
+	l.snapshots.mu.Lock()
+	defer l.snapshots.mu.Unlock()
+	for partition, at := range l.snapshots.marks {
+		if time.Since(at) > oldest && partition.Value() != nil {
+			l.violate("the memory keeps an old snapshot", "it is %s old", time.Since(at).Round(time.Second))
 		}
 	}
 }

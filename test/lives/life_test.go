@@ -42,8 +42,9 @@ type life struct {
 	// twin has the same life, but is not restarted. It is nil in a life without restarts.
 	twin *instance
 
-	alerts alertInvariants
-	texts  textInvariants
+	alerts    alertInvariants
+	texts     textInvariants
+	snapshots snapshotTrail
 
 	mu        sync.Mutex
 	step      int
@@ -132,6 +133,9 @@ func (l *life) run(steps []string) {
 		l.stepped = time.Now()
 		s := findStep(line)
 		s.do(l, s.match(line))
+	}
+	if l.holds() && l.evenkeel.isRunning() {
+		l.checkOldSnapshots()
 	}
 }
 
@@ -225,6 +229,7 @@ func (l *life) endMinute() {
 // check checks what evenkeel says now.
 func (l *life) check() {
 	synctest.Wait()
+	l.snapshots.follow(l.evenkeel.exporter)
 	said := l.evenkeel.report()
 	l.tracef("%s %v", said.verdict, said.alerts())
 	l.checkTexts(said)
