@@ -66,7 +66,18 @@ func run(ctx context.Context, others []string) error {
 	}
 	defer func() { _ = c.Stop() }()
 	evenkeel := binary + " --kafka.brokers=$BROKER --zookeeper.servers=$ZOOKEEPER --web.listen-address=$LISTEN"
-	fmt.Println("| exporter | scrapes | CPU each | brokers' CPU each | median scrape | resident |\n|---|---|---|---|---|---|")
+	bare, err := newBareClient(c.Bootstrap()[0])
+	defer bare.close()
+	if err != nil {
+		return err
+	}
+	if err := printRequestCosts(c, bare); err != nil {
+		return err
+	}
+	fmt.Println("\n| exporter | scrapes | CPU each | brokers' CPU each | median scrape | resident |\n|---|---|---|---|---|---|")
+	if err := printFloor(ctx, c, bare); err != nil {
+		return err
+	}
 	for _, command := range append([]string{evenkeel}, others...) {
 		row, err := measure(ctx, c, command)
 		if err != nil {
@@ -85,8 +96,12 @@ func measure(ctx context.Context, c *testbed.Cluster, command string) (string, e
 	}
 	listen := listener.Addr().String()
 	_ = listener.Close()
+	state, err := os.MkdirTemp(c.Dir(), "state-")
+	if err != nil {
+		return "", err
+	}
 	cmd := exec.CommandContext(ctx, "sh", "-c", "exec "+command)
-	cmd.Env = append(os.Environ(), "BROKER="+c.Bootstrap()[0], "ZOOKEEPER="+c.ZooKeeperConnect(), "LISTEN="+listen, "STATE_DIRECTORY="+c.Dir())
+	cmd.Env = append(os.Environ(), "BROKER="+c.Bootstrap()[0], "ZOOKEEPER="+c.ZooKeeperConnect(), "LISTEN="+listen, "STATE_DIRECTORY="+state)
 	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	if err := cmd.Start(); err != nil {
 		return "", err
@@ -97,7 +112,7 @@ func measure(ctx context.Context, c *testbed.Cluster, command string) (string, e
 	}()
 	url := "http://" + listen + "/metrics"
 	for range 60 { // until it listens and has filled its caches
-		_, err = scrape(ctx, url)
+		err = scrape(ctx, url)
 		if err == nil {
 			break
 		}
@@ -108,21 +123,11 @@ func measure(ctx context.Context, c *testbed.Cluster, command string) (string, e
 	}
 	time.Sleep(2 * interval)
 
-	idle, err := cpuOf(c, cmd.Process.Pid)
-	if err != nil {
-		return "", err
-	}
 	var took []time.Duration
-	for started := time.Now(); time.Since(started) < duration; {
-		next := time.After(interval)
-		each, err := scrape(ctx, url)
-		if err != nil {
-			return "", err
-		}
-		took = append(took, each)
-		<-next
-	}
-	used, err := cpuOf(c, cmd.Process.Pid)
+	used, err := cpuDuring(c, cmd.Process.Pid, func() (err error) {
+		took, err = repeat(ctx, func() error { return scrape(ctx, url) })
+		return err
+	})
 	if err != nil {
 		return "", err
 	}
@@ -135,31 +140,51 @@ func measure(ctx context.Context, c *testbed.Cluster, command string) (string, e
 	slices.Sort(took)
 	n := time.Duration(len(took))
 	return fmt.Sprintf("| %s | %d | %v | %v | %v | %s |", filepath.Base(strings.Fields(command)[0]), n,
-		(used.exporter-idle.exporter)/n, (used.brokers-idle.brokers)/n, took[n/2].Round(time.Millisecond), strings.TrimSpace(resident)), nil
+		used.exporter/n, used.brokers/n, took[n/2].Round(time.Millisecond), strings.TrimSpace(resident)), nil
 }
 
-func scrape(ctx context.Context, url string) (time.Duration, error) {
+// repeat calls f in each interval of a measurement, and returns how long the calls took.
+func repeat(ctx context.Context, f func() error) (took []time.Duration, err error) {
+	for started := time.Now(); time.Since(started) < duration && ctx.Err() == nil; {
+		called := time.Now()
+		if err := f(); err != nil {
+			return nil, err
+		}
+		took = append(took, time.Since(called))
+		time.Sleep(interval - time.Since(called))
+	}
+	return took, ctx.Err()
+}
+
+func scrape(ctx context.Context, url string) error {
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
 	if err != nil {
-		return 0, err
+		return err
 	}
 	request.Header.Set("Accept-Encoding", "gzip") // do not decompress it here
-	started := time.Now()
 	response, err := http.DefaultClient.Do(request)
 	if err != nil {
-		return 0, err
+		return err
 	}
 	defer response.Body.Close()
 	_, err = io.Copy(io.Discard, response.Body)
 	if response.StatusCode != http.StatusOK {
 		err = errors.New(response.Status)
 	}
-	return time.Since(started), err
+	return err
 }
 
-// cpuTimes are the CPU times since the processes started.
 type cpuTimes struct{ exporter, brokers time.Duration }
 
+// cpuDuring returns the CPU times that an exporter and the brokers need while f runs.
+func cpuDuring(c *testbed.Cluster, exporter int, f func() error) (cpuTimes, error) {
+	before, beforeErr := cpuOf(c, exporter)
+	err := f()
+	after, afterErr := cpuOf(c, exporter)
+	return cpuTimes{after.exporter - before.exporter, after.brokers - before.brokers}, cmp.Or(err, beforeErr, afterErr)
+}
+
+// cpuOf returns the CPU times since the processes started.
 func cpuOf(c *testbed.Cluster, exporter int) (used cpuTimes, err error) {
 	used.exporter, err = testbed.CPU(exporter)
 	for _, b := range c.Brokers() {

@@ -1,0 +1,183 @@
+//go:build linux
+
+package main
+
+import (
+	"bytes"
+	"context"
+	"encoding/binary"
+	"fmt"
+	"io"
+	"net"
+	"os"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/evenkeel/evenkeel/test/testbed"
+)
+
+// bareClient sends requests that were encoded before, and throws the answers away. No exporter can cost less.
+type bareClient struct {
+	conns []net.Conn
+	// calls are those of one kind of request, by its name.
+	calls map[string][]call
+}
+
+type call struct {
+	conn  net.Conn
+	frame []byte
+}
+
+// The first kinds of requests are sent in each poll, and the others once a minute.
+var (
+	inEachPoll  = []string{"Metadata", "ListGroups", "DescribeGroups", "OffsetFetch", "ListOffsets, start", "ListOffsets, end"}
+	onceAMinute = []string{"ListOffsets, last stable", "DescribeLogDirs"}
+)
+
+// newBareClient prepares the requests for a cluster in which nothing changes.
+func newBareClient(bootstrap string) (*bareClient, error) {
+	c := &bareClient{calls: map[string][]call{}}
+	conn, err := c.dial(bootstrap)
+	if err != nil {
+		return c, err
+	}
+	metadata := &kmsg.MetadataResponse{Version: 12}
+	if err := c.add("Metadata", conn, &kmsg.MetadataRequest{Version: 12}).decode(metadata); err != nil {
+		return c, err
+	}
+	for _, b := range metadata.Brokers {
+		conn, err := c.dial(net.JoinHostPort(b.Host, strconv.Itoa(int(b.Port))))
+		if err != nil {
+			return c, err
+		}
+		listed := &kmsg.ListGroupsResponse{Version: 4}
+		if err := c.add("ListGroups", conn, &kmsg.ListGroupsRequest{Version: 4}).decode(listed); err != nil {
+			return c, err
+		}
+		describe := &kmsg.DescribeGroupsRequest{Version: 5}
+		fetch := &kmsg.OffsetFetchRequest{Version: 8}
+		for _, g := range listed.Groups {
+			describe.Groups = append(describe.Groups, g.Group)
+			fetch.Groups = append(fetch.Groups, kmsg.OffsetFetchRequestGroup{Group: g.Group})
+		}
+		c.add("DescribeGroups", conn, describe)
+		c.add("OffsetFetch", conn, fetch)
+		c.add("ListOffsets, start", conn, listOffsets(metadata, b.NodeID, -2, 0))
+		c.add("ListOffsets, end", conn, listOffsets(metadata, b.NodeID, -1, 0))
+		c.add("ListOffsets, last stable", conn, listOffsets(metadata, b.NodeID, -1, 1))
+		c.add("DescribeLogDirs", conn, &kmsg.DescribeLogDirsRequest{Version: 4})
+	}
+	return c, nil
+}
+
+func listOffsets(metadata *kmsg.MetadataResponse, leader int32, timestamp int64, isolation int8) kmsg.Request {
+	request := &kmsg.ListOffsetsRequest{Version: 6, ReplicaID: -1, IsolationLevel: isolation}
+	for _, topic := range metadata.Topics {
+		t := kmsg.ListOffsetsRequestTopic{Topic: *topic.Topic}
+		for _, p := range topic.Partitions {
+			if p.Leader == leader {
+				t.Partitions = append(t.Partitions, kmsg.ListOffsetsRequestTopicPartition{Partition: p.Partition, CurrentLeaderEpoch: -1, Timestamp: timestamp})
+			}
+		}
+		request.Topics = append(request.Topics, t)
+	}
+	return request
+}
+
+func (c *bareClient) dial(address string) (net.Conn, error) {
+	conn, err := net.DialTimeout("tcp", address, time.Minute)
+	if err == nil {
+		c.conns = append(c.conns, conn)
+	}
+	return conn, err
+}
+
+func (c *bareClient) close() {
+	for _, conn := range c.conns {
+		_ = conn.Close()
+	}
+}
+
+func (c *bareClient) add(kind string, conn net.Conn, request kmsg.Request) call {
+	added := call{conn, kmsg.NewRequestFormatter(kmsg.FormatterClientID("bare")).AppendRequest(nil, request, 0)}
+	c.calls[kind] = append(c.calls[kind], added)
+	return added
+}
+
+// send sends all requests of some kinds.
+func (c *bareClient) send(kinds ...string) error {
+	for _, kind := range kinds {
+		for _, call := range c.calls[kind] {
+			if err := call.send(io.Discard); err != nil {
+				return fmt.Errorf("%s: %w", kind, err)
+			}
+		}
+	}
+	return nil
+}
+
+func (c call) send(answer io.Writer) error {
+	if err := c.conn.SetDeadline(time.Now().Add(time.Minute)); err != nil {
+		return err
+	}
+	if _, err := c.conn.Write(c.frame); err != nil {
+		return err
+	}
+	var size uint32
+	if err := binary.Read(c.conn, binary.BigEndian, &size); err != nil {
+		return err
+	}
+	_, err := io.CopyN(answer, c.conn, int64(size))
+	return err
+}
+
+func (c call) decode(response kmsg.Response) error {
+	const header = 5 // the correlation ID, and no tagged fields
+	var answer bytes.Buffer
+	if err := c.send(&answer); err != nil {
+		return err
+	}
+	answer.Next(header)
+	return response.ReadFrom(answer.Bytes())
+}
+
+// printRequestCosts prints what each kind of request costs the brokers, when they have had time to optimize their code.
+func printRequestCosts(c *testbed.Cluster, bare *bareClient) error {
+	const repetitions = 100
+	fmt.Println("| request | brokers' CPU |\n|---|---|")
+	for _, kind := range slices.Concat(inEachPoll, onceAMinute) {
+		var used cpuTimes
+		var err error
+		for range 2 {
+			used, err = cpuDuring(c, os.Getpid(), func() error { return bare.send(slices.Repeat([]string{kind}, repetitions)...) })
+			if err != nil {
+				return err
+			}
+		}
+		fmt.Printf("| %s | %v |\n", kind, used.brokers/repetitions)
+	}
+	return nil
+}
+
+// printFloor prints the rows without an exporter, and with a bare client.
+func printFloor(ctx context.Context, c *testbed.Cluster, bare *bareClient) error {
+	for _, row := range []struct {
+		name  string
+		kinds []string
+	}{{"none", nil}, {"a bare client", inEachPoll}} {
+		var took []time.Duration
+		used, err := cpuDuring(c, os.Getpid(), func() (err error) {
+			took, err = repeat(ctx, func() error { return bare.send(row.kinds...) })
+			return err
+		})
+		if err != nil {
+			return err
+		}
+		n := time.Duration(len(took))
+		fmt.Printf("| %s | | %v | %v | | |\n", row.name, used.exporter/n, used.brokers/n)
+	}
+	return nil
+}
