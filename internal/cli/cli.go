@@ -61,8 +61,9 @@ type clusterFlag struct {
 	set bool // by the user
 }
 
-// gcPercent trades a little CPU for memory: each poll leaves a whole snapshot as garbage.
-const gcPercent = 50
+// gcPercent leaves just enough room for what a poll allocates, which is about half of the live heap. So the garbage
+// is collected once, after the poll.
+const gcPercent = 60
 
 // Run runs evenkeel with the arguments after the program name and returns the exit status.
 func Run(args []string) int {

@@ -215,6 +215,7 @@ func saramaConfig(d existingConnDialer) *sarama.Config {
 type socket struct {
 	net.Conn
 	correlation int32         // correlation id of the last request sent by roundTrip
+	buffer      []byte        // for the requests of roundTrip, and some responses
 	legacySASL  atomic.Bool   // during a login with SaslHandshake v0, where responses may be empty
 	maxSize     atomic.Uint32 // maximum response size in roundTrip; 0 for maxSmallResponse
 

@@ -62,8 +62,18 @@ func (e *setupError) Unwrap() error { return e.err }
 
 // groupError adds the broker and the group to an error.
 func groupError(n Node, group string, err error) error {
-	return fmt.Errorf("%s: group %q: %w", n, group, err)
+	return &errorOfGroup{n, group, err}
 }
+
+// errorOfGroup gets its text late, because each group has one until the response replaces it.
+type errorOfGroup struct {
+	node  Node
+	group string
+	err   error
+}
+
+func (e *errorOfGroup) Error() string { return fmt.Sprintf("%s: group %q: %v", e.node, e.group, e.err) }
+func (e *errorOfGroup) Unwrap() error { return e.err }
 
 // partitionError adds the broker and the partition to an error.
 func partitionError(n Node, topic string, partition int32, err error) error {

@@ -3,6 +3,7 @@ package kafka
 import (
 	"context"
 	"errors"
+	"maps"
 	"math"
 	"slices"
 	"time"
@@ -50,42 +51,24 @@ type LogOffsets struct {
 // ListOffsets returns the offsets of many partitions at one position, in one request. The partitions of a topic
 // must be sorted, and the node must lead them. The error is only for a failure of the request.
 func (c *Client) ListOffsets(ctx context.Context, n Node, position Position, requested map[string][]int32) (LogOffsets, error) {
-	request := kmsg.NewPtrListOffsetsRequest()
-	versions := versionRange{newest: maxListOffsetsVersion}
-	timestamp := int64(position)
-	if position == LastStable {
-		request.IsolationLevel = readCommitted
-		versions.oldest = lastStableVersion
-		timestamp = int64(Latest)
-	}
-	offsets := make(map[string][]cluster.Offset, len(requested))
-	for topic, partitions := range requested {
-		for _, id := range partitions {
-			addPartition(request, topic, len(partitions), id, timestamp)
-		}
-		offsets[topic] = make([]cluster.Offset, len(partitions))
-	}
-	if len(request.Topics) == 0 {
+	if !slices.ContainsFunc(slices.Collect(maps.Values(requested)), func(ids []int32) bool { return len(ids) > 0 }) {
 		return LogOffsets{}, nil
 	}
-	response, err := request.RequestWith(ctx, c.to(n, versions))
+	request := &positionRequest{ListOffsetsRequest: kmsg.NewListOffsetsRequest(), partitions: requested, timestamp: int64(position)}
+	versions := versionRange{newest: maxListOffsetsVersion}
+	if position == LastStable {
+		request.IsolationLevel = readCommitted
+		request.timestamp = int64(Latest)
+		versions.oldest = lastStableVersion
+	}
+	answer, err := c.to(n, versions).Request(ctx, request)
 	if err != nil {
 		return LogOffsets{}, err
 	}
-	result := LogOffsets{Offsets: offsets}
-	for _, topic := range response.Topics {
-		ids := requested[topic.Topic]
-		for _, p := range topic.Partitions {
-			i, isRequested := slices.BinarySearch(ids, p.Partition)
-			if !isRequested {
-				continue
-			}
-			o := partitionOffset(n, topic.Topic, p)
-			offsets[topic.Topic][i] = o.Offset
-			if o.Err != nil {
-				result.Errs = append(result.Errs, o.Err)
-			}
-		}
+	response := answer.(*positionResponse)
+	result := LogOffsets{Offsets: response.offsets}
+	for _, p := range response.failed {
+		result.Errs = append(result.Errs, partitionError(n, p.Topic, p.Partition, sarama.KError(p.code)))
 	}
 	return result, nil
 }
@@ -153,9 +136,6 @@ func addPartition(request *kmsg.ListOffsetsRequest, topic string, partitions int
 func partitionOffset(n Node, topic string, p kmsg.ListOffsetsResponseTopicPartition) PartitionOffset {
 	if p.ErrorCode != 0 {
 		return PartitionOffset{Err: partitionError(n, topic, p.Partition, sarama.KError(p.ErrorCode))}
-	}
-	if len(p.OldStyleOffsets) > 0 { // version 0, used before Kafka 0.10.1
-		return PartitionOffset{Offset: cluster.OffsetAt(p.OldStyleOffsets[0])}
 	}
 	o := PartitionOffset{Offset: cluster.OffsetAt(p.Offset)}
 	if o.Offset.Known() && p.Timestamp >= 0 {

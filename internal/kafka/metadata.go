@@ -1,7 +1,6 @@
 package kafka
 
 import (
-	"cmp"
 	"context"
 	"encoding/base64"
 	"errors"
@@ -87,7 +86,7 @@ func topicMetadata(response *kmsg.MetadataResponse) *cluster.TopicMetadata {
 			}
 			t.Partitions = append(t.Partitions, converted)
 		}
-		slices.SortFunc(t.Partitions, func(a, b cluster.Partition) int { return cmp.Compare(a.ID, b.ID) })
+		sortByPartition(t.Partitions, func(p *cluster.Partition) int32 { return p.ID })
 		all.Topics = append(all.Topics, t)
 	}
 	slices.SortFunc(all.Topics, func(a, b cluster.Topic) int { return strings.Compare(a.Name, b.Name) })

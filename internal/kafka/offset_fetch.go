@@ -1,7 +1,6 @@
 package kafka
 
 import (
-	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -76,31 +75,23 @@ func (c *Client) CommittedOffsetsOf(ctx context.Context, n Node, groups []string
 	if len(groups) == 0 {
 		return nil, nil
 	}
-	request := kmsg.NewPtrOffsetFetchRequest()
+	request := &batchRequest{}
 	for _, group := range groups {
 		g := kmsg.NewOffsetFetchRequestGroup()
 		g.Group = group
 		request.Groups = append(request.Groups, g)
 	}
-	response, err := request.RequestWith(ctx, c.to(n, versionRange{batchVersion, batchVersion}))
+	response, err := c.to(n, versionRange{batchVersion, batchVersion}).Request(ctx, request)
 	if err != nil {
 		return nil, err
 	}
 	all := missingCommits(n, groups)
-	for _, group := range response.Groups {
-		if group.ErrorCode != 0 {
-			all[group.Group] = GroupCommits{Err: groupError(n, group.Group, sarama.KError(group.ErrorCode))}
+	for _, group := range response.(*batchResponse).groups {
+		if group.code != 0 {
+			all[group.name] = GroupCommits{Err: groupError(n, group.name, sarama.KError(group.code))}
 			continue
 		}
-		commits := make([]cluster.GroupOffsets, 0, len(group.Topics))
-		for _, topic := range group.Topics {
-			t := cluster.GroupOffsets{Topic: topic.Topic, Commits: make([]cluster.Commit, 0, len(topic.Partitions))}
-			for _, p := range topic.Partitions {
-				addCommit(&t, p.Partition, p.Offset, p.ErrorCode)
-			}
-			commits = append(commits, t)
-		}
-		all[group.Group] = GroupCommits{Topics: sortCommits(commits)}
+		all[group.name] = GroupCommits{Topics: sortCommits(group.topics)}
 	}
 	return all, nil
 }
@@ -137,7 +128,7 @@ func sortCommits(topics []cluster.GroupOffsets) []cluster.GroupOffsets {
 	topics = slices.DeleteFunc(topics, func(t cluster.GroupOffsets) bool { return len(t.Commits) == 0 })
 	slices.SortFunc(topics, func(a, b cluster.GroupOffsets) int { return strings.Compare(a.Topic, b.Topic) })
 	for _, t := range topics {
-		slices.SortFunc(t.Commits, func(a, b cluster.Commit) int { return cmp.Compare(a.Partition, b.Partition) })
+		sortByPartition(t.Commits, func(c *cluster.Commit) int32 { return c.Partition })
 	}
 	return topics
 }

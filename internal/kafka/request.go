@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"time"
 
@@ -142,7 +143,8 @@ func (s *socket) roundTrip(request kmsg.Request) ([]byte, error) {
 	defer s.maxSize.Store(0)
 	s.correlation++
 	formatter := kmsg.NewRequestFormatter(kmsg.FormatterClientID(clientID))
-	if _, err := s.Write(formatter.AppendRequest(nil, request, s.correlation)); err != nil {
+	s.buffer = formatter.AppendRequest(s.buffer[:0], request, s.correlation)
+	if _, err := s.Write(s.buffer); err != nil {
 		return nil, err
 	}
 	var head [8]byte // size and correlation id
@@ -152,31 +154,26 @@ func (s *socket) roundTrip(request kmsg.Request) ([]byte, error) {
 	if int32(binary.BigEndian.Uint32(head[4:])) != s.correlation {
 		return nil, errCorrelation
 	}
-	body := make([]byte, binary.BigEndian.Uint32(head[:])-4) // the size was checked by Read
+	body := s.bufferFor(request, int(binary.BigEndian.Uint32(head[:])-4)) // the size was checked by Read
 	if _, err := io.ReadFull(s, body); err != nil {
 		return nil, err
 	}
 	if request.IsFlexible() && request.Key() != kmsg.ApiVersions.Int16() {
-		body = skipTags(body)
+		header := decoder{data: body}
+		header.skipTags() // Kafka has not defined any yet
+		body = header.data
 	}
 	return body, nil
 }
 
-// skipTags skips the tagged fields of the response header. Kafka has not defined any yet.
-func skipTags(data []byte) []byte {
-	uvarint := func() uint64 {
-		value, n := binary.Uvarint(data)
-		if n <= 0 {
-			data = nil
-			return 0
-		}
-		data = data[n:]
-		return value
+// bufferFor returns the memory for a response. The large ones that each broker sends in each poll share a buffer.
+// They have no fields of bytes, which would refer to it.
+func (s *socket) bufferFor(request kmsg.Request, size int) []byte {
+	switch kmsg.Key(request.Key()) {
+	case kmsg.ListOffsets, kmsg.OffsetFetch:
+		s.buffer = slices.Grow(s.buffer[:0], size)
+		return s.buffer[:size]
+	default:
+		return make([]byte, size)
 	}
-	for fields := uvarint(); fields > 0 && len(data) > 0; fields-- {
-		uvarint() // number of the field
-		size := uvarint()
-		data = data[min(size, uint64(len(data))):]
-	}
-	return data
 }

@@ -179,7 +179,7 @@ type exposures []exposure
 // add adds a partition, unless it was the last one, and reports whether it did.
 func (all *exposures) add(t *cluster.Topic, p *cluster.Partition) bool {
 	if len(*all) == 0 || all.last().topic != t {
-		*all = append(*all, exposure{topic: t})
+		*all = append(*all, exposure{topic: t, partitions: make([]*cluster.Partition, 0, len(t.Partitions))})
 	}
 	e := all.last()
 	if len(e.partitions) > 0 && e.partitions[len(e.partitions)-1] == p {

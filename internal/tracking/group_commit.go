@@ -9,6 +9,10 @@ type evaluatedTopic struct {
 	*cluster.Topic
 	offsets *cluster.GroupOffsets
 	history *topicHistory
+	logs    []log // by partition
+	// lost is the number of messages that the group has lost since the previous poll, if isLostKnown is true.
+	lost        int
+	isLostKnown bool
 	// isAbandoned is true if the group was never seen to consume the topic, so that it does not count.
 	isAbandoned bool
 	// isExpected is true if somebody needs to know that the group loses messages of the topic.
@@ -53,7 +57,7 @@ func (e *groupEvaluator) recordCommit(t *evaluatedTopic, p *cluster.Partition, c
 	h := t.history.partition(p.ID)
 	hasChanged := h.record(e.slot, c.Offset)
 	if t.offsets.ShareLags != nil {
-		hasChanged = h.recordShared(e.slot, c.Offset, shareLag(t.offsets, p)) || hasChanged
+		hasChanged = t.history.recordShared(p.ID, e.slot, c.Offset, shareLag(t.offsets, p)) || hasChanged
 	}
 	if !hasChanged || !e.history.known {
 		return false
@@ -66,8 +70,8 @@ func (e *groupEvaluator) recordCommit(t *evaluatedTopic, p *cluster.Partition, c
 
 // observePartition fills the window for a partition whose offsets are known, and returns its oldest unread message.
 func (e *groupEvaluator) observePartition(t *evaluatedTopic, p *cluster.Partition) oldestMessage {
-	l := &e.logs[t.Name].logs[p.ID]
-	e.fillWindow(t.history.partition(p.ID), l)
+	l := &t.logs[p.ID]
+	e.fillWindow(t.history.partition(p.ID), t.history.shared[p.ID], l)
 	last := e.window.last()
 	next := max(last.committed, last.start)
 	if t.offsets.ShareLags != nil {
@@ -90,24 +94,25 @@ func (e *groupEvaluator) countLost(t *evaluatedTopic, p *cluster.Partition, befo
 	// Since the previous poll, a late group may have continued at the start of the log. After a gap in the
 	// observations, it may as well have read everything.
 	isRecent := e.observations > 1 && h.commits[e.previousSlot()] >= 0
-	if isRecent && t.Settings.MaxAge() > 0 && !e.memory.LateSince.IsZero() {
+	if isRecent && !e.memory.LateSince.IsZero() && t.Settings.MaxAge() > 0 {
 		committed = before
 		h.start = p.Start
 	}
 	n := h.countDeleted(committed, p.Start, t.history.wasExpected)
-	e.history.lost[t.Name] += n
+	t.lost += n
+	t.isLostKnown = true
 	if n > 0 {
 		e.memory.LostAt = e.now
 	}
 }
 
 // fillWindow sets the points of the window to the latest observations without a gap.
-func (e *groupEvaluator) fillWindow(h *partitionHistory, l *log) {
+func (e *groupEvaluator) fillWindow(h *partitionHistory, shared *sharedHistory, l *log) {
 	point := func(slot int) point {
 		p := point{at: e.times[slot], committed: h.commits[slot], start: l.starts[slot], end: l.ends[slot]}
-		if h.shared != nil {
+		if shared != nil {
 			p.start = p.committed
-			p.end = p.committed + h.shared.lags[slot]
+			p.end = p.committed + shared.lags[slot]
 		}
 		return p
 	}

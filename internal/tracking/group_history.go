@@ -32,15 +32,15 @@ type topicHistory struct {
 	topic       cluster.Topic // only ID and Created are set
 	wasExpected bool          // the group was expected to consume the topic in the previous snapshot
 	partitions  []partitionHistory
+	shared      map[int32]*sharedHistory // by partition; only for share groups
 }
 
+// partitionHistory takes more memory than anything else. Without pointers, the garbage collector need not read it.
 type partitionHistory struct {
-	commits      [windowSlots]int64 // by slot; -1 if unknown
-	lastCommit   int64              // last known offset, noCommit or unknownCommit
-	start        cluster.Offset     // of the log in the previous snapshot
-	deleted      int64              // deleted messages after lastCommit
-	deletedKnown bool
-	shared       *sharedHistory // only for share groups
+	commits    [windowSlots]int64 // by slot; -1 if unknown
+	lastCommit int64              // last known offset, noCommit or unknownCommit
+	start      cluster.Offset     // of the log in the previous snapshot
+	deleted    cluster.Offset     // the number of deleted messages after lastCommit
 }
 
 // sharedHistory contains the progress of a share group. Its members process messages in any order,
@@ -53,16 +53,20 @@ type sharedHistory struct {
 
 // recordShared adds the start offset and lag of a share group and reports whether its position
 // changed.
-func (p *partitionHistory) recordShared(slot int, startOffset cluster.Offset, lag int64) (changed bool) {
+func (t *topicHistory) recordShared(id int32, slot int, startOffset cluster.Offset, lag int64) (changed bool) {
+	p := t.partition(id)
 	if !startOffset.Known() || lag < 0 {
 		p.commits[slot] = -1
 		return false
 	}
 	start := startOffset.Int()
-	if p.shared == nil {
-		p.shared = &sharedHistory{start: start, position: start, lag: lag}
+	if t.shared == nil {
+		t.shared = map[int32]*sharedHistory{}
 	}
-	s := p.shared
+	if t.shared[id] == nil {
+		t.shared[id] = &sharedHistory{start: start, position: start, lag: lag}
+	}
+	s := t.shared[id]
 	position := max(start, s.position+max(s.lag-lag, 0))
 	if start < s.start {
 		position = start // the offsets were reset
@@ -98,6 +102,7 @@ func (g *groupHistory) topic(topic *cluster.Topic) *topicHistory {
 		g.topics[topic.Name] = t
 	} else if same, _ := t.topic.Same(topic); !same {
 		t.wasExpected = false
+		t.shared = nil
 		for i := range t.partitions {
 			t.partitions[i] = partitionHistory{commits: noOffsets, lastCommit: t.partitions[i].lastCommit}
 		}
@@ -171,11 +176,10 @@ func (p *partitionHistory) countDeleted(committed int64, start cluster.Offset, w
 		return 0
 	}
 	deleted := max(before.Int()-committed, 0)
-	if wasExpected && p.deletedKnown && deleted > p.deleted {
-		n = int(deleted - p.deleted)
+	if wasExpected && p.deleted.Known() && deleted > p.deleted.Int() {
+		n = int(deleted - p.deleted.Int())
 	}
-	p.deleted = deleted
-	p.deletedKnown = true
+	p.deleted = cluster.OffsetAt(deleted)
 	return n
 }
 

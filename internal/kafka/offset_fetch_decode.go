@@ -1,0 +1,63 @@
+package kafka
+
+import (
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+)
+
+// batchRequest is OffsetFetch in batchVersion, which has the largest response of a poll. kmsg would allocate a struct
+// and a string for each commit, so this file decodes it. BenchmarkDecodeCommits measures what that saves.
+type batchRequest struct{ kmsg.OffsetFetchRequest }
+
+// ResponseKind returns an empty response.
+func (r *batchRequest) ResponseKind() kmsg.Response {
+	return &batchResponse{OffsetFetchResponse: kmsg.OffsetFetchResponse{Version: r.Version}}
+}
+
+type batchResponse struct {
+	kmsg.OffsetFetchResponse // only has the version and the throttle time
+
+	groups []fetchedGroup
+}
+
+type fetchedGroup struct {
+	name   string
+	topics []cluster.GroupOffsets
+	code   int16
+}
+
+// ReadFrom decodes a response.
+func (r *batchResponse) ReadFrom(body []byte) error {
+	d := &decoder{data: body}
+	r.ThrottleMillis = d.int32()
+	for n := d.length(); n > 0 && d.err == nil; n-- {
+		g := fetchedGroup{name: string(d.take(d.length()))}
+		for n := d.length(); n > 0 && d.err == nil; n-- {
+			g.topics = append(g.topics, decodeCommits(d))
+		}
+		g.code = d.int16()
+		d.skipTags()
+		r.groups = append(r.groups, g)
+	}
+	d.skipTags()
+	return d.err
+}
+
+// decodeCommits decodes a topic.
+func decodeCommits(d *decoder) cluster.GroupOffsets {
+	const minCommitSize = 20
+	t := cluster.GroupOffsets{Topic: string(d.take(d.length()))}
+	n := d.length()
+	t.Commits = make([]cluster.Commit, 0, min(n, len(d.data)/minCommitSize))
+	for ; n > 0 && d.err == nil; n-- {
+		partition := d.int32()
+		offset := d.int64()
+		d.int32()          // the leader epoch
+		d.take(d.length()) // the consumer's own text
+		addCommit(&t, partition, offset, d.int16())
+		d.skipTags()
+	}
+	d.skipTags()
+	return t
+}
