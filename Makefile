@@ -58,7 +58,7 @@ lint:
 	done
 
 bench:
-	go test -run "^$$" -bench . -benchmem ./test/bench ./internal/kafka ./internal/zookeeper
+	go test -run "^$$" -bench . -benchmem ./test/bench ./internal/metrics ./internal/kafka ./internal/zookeeper
 	go run ./test/bench/compare
 	go run ./test/bench/scale
 

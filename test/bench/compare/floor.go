@@ -31,10 +31,10 @@ type call struct {
 	frame []byte
 }
 
-// The first kinds of requests are sent in each poll, and the others once a minute.
+// The first kinds of requests are sent in each poll, and the others less often.
 var (
-	inEachPoll  = []string{"Metadata", "ListGroups", "DescribeGroups", "OffsetFetch", "ListOffsets, start", "ListOffsets, end"}
-	onceAMinute = []string{"ListOffsets, last stable", "DescribeLogDirs"}
+	inEachPoll = []string{"Metadata", "ListGroups", "DescribeGroups", "OffsetFetch", "ListOffsets, start", "ListOffsets, end"}
+	lessOften  = []string{"ListOffsets, last stable", "DescribeLogDirs"}
 )
 
 // newBareClient prepares the requests for a cluster in which nothing changes.
@@ -148,7 +148,7 @@ func (c call) decode(response kmsg.Response) error {
 func printRequestCosts(c *testbed.Cluster, bare *bareClient) error {
 	const repetitions = 100
 	fmt.Println("| request | brokers' CPU |\n|---|---|")
-	for _, kind := range slices.Concat(inEachPoll, onceAMinute) {
+	for _, kind := range slices.Concat(inEachPoll, lessOften) {
 		var used cpuTimes
 		var err error
 		for range 2 {
