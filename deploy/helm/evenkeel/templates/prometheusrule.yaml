@@ -22,7 +22,7 @@ because evenkeel has the same configuration and applies them. */ -}}
 {{- /* Alerts keep the labels of their cluster, except those that the rules set or need themselves. */ -}}
 {{- $names := list }}
 {{- range default list (get .Values.config "clusters") }}
-{{- $names = concat $names (keys (default dict .labels)) }}
+{{- $names = concat $names (keys (default dict (get . "labels"))) }}
 {{- end }}
 {{- $by := "by (kafka_cluster, cluster" }}
 {{- $kept := $by }}
@@ -55,7 +55,9 @@ spec:
         {{- $rule := set . "labels" $labels }}
         {{- $_ := set $rule "expr" (replace $by $kept $rule.expr) }}
         {{- range $name, $text := $rule.annotations }}
+        {{- if contains "kafka_problem_diagnosis" $text }}
         {{- $_ := set $rule.annotations $name ($text | replace ",cluster=%q" $matchers | replace " $labels.cluster " $arguments) }}
+        {{- end }}
         {{- end }}
         {{- with get $override "severity" }}
         {{- $_ := set $labels "severity" . }}
