@@ -6,7 +6,7 @@ import (
 	"math"
 )
 
-// decoder reads the fields of a response in a flexible version. After an error, all values are 0.
+// decoder reads the fields of a response in a flexible version. After an error, the values mean nothing.
 type decoder struct {
 	data []byte
 	err  error

@@ -3,9 +3,7 @@ package kafka
 import (
 	"context"
 	"errors"
-	"maps"
 	"math"
-	"slices"
 	"time"
 
 	"github.com/IBM/sarama"
@@ -49,9 +47,14 @@ type LogOffsets struct {
 }
 
 // ListOffsets returns the offsets of many partitions at one position, in one request. The partitions of a topic
-// must be sorted, and the node must lead them. The error is only for a failure of the request.
+// must be sorted, and the node must lead them. The error is only for a failure of the request. Requested must not be
+// changed afterwards, because an abandoned call may still read it.
 func (c *Client) ListOffsets(ctx context.Context, n Node, position Position, requested map[string][]int32) (LogOffsets, error) {
-	if !slices.ContainsFunc(slices.Collect(maps.Values(requested)), func(ids []int32) bool { return len(ids) > 0 }) {
+	partitions := 0
+	for _, ids := range requested {
+		partitions += len(ids)
+	}
+	if partitions == 0 {
 		return LogOffsets{}, nil
 	}
 	request := &positionRequest{ListOffsetsRequest: kmsg.NewListOffsetsRequest(), partitions: requested, timestamp: int64(position)}

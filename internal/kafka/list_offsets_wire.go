@@ -9,6 +9,9 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
+// wireVersion is the version of ListOffsets whose format this file knows.
+const wireVersion = 6
+
 // positionRequest is ListOffsets for one position in many partitions. With kmsg, its request and its response would be
 // a quarter of the garbage of a poll. So this file writes and reads the version of current releases itself, and leaves
 // the older ones to kmsg. BenchmarkListOffsetsWire measures what that saves.
@@ -21,7 +24,7 @@ type positionRequest struct {
 
 // AppendTo appends the body of the request.
 func (r *positionRequest) AppendTo(b []byte) []byte {
-	if r.Version != maxListOffsetsVersion {
+	if r.Version != wireVersion {
 		return r.withTopics().AppendTo(b)
 	}
 	const (
@@ -81,7 +84,7 @@ type failedPartition struct {
 
 // ReadFrom decodes a response.
 func (r *positionResponse) ReadFrom(body []byte) error {
-	if r.Version != maxListOffsetsVersion {
+	if r.Version != wireVersion {
 		return r.readWithKmsg(body)
 	}
 	d := &decoder{data: body}

@@ -169,11 +169,13 @@ func (s *socket) roundTrip(request kmsg.Request) ([]byte, error) {
 // bufferFor returns the memory for a response. The large ones that each broker sends in each poll share a buffer.
 // They have no fields of bytes, which would refer to it.
 func (s *socket) bufferFor(request kmsg.Request, size int) []byte {
-	switch kmsg.Key(request.Key()) {
-	case kmsg.ListOffsets, kmsg.OffsetFetch:
-		s.buffer = slices.Grow(s.buffer[:0], size)
-		return s.buffer[:size]
-	default:
+	// Each connection keeps the buffer for as long as it is open.
+	const maxKept = 1 << 20
+	key := kmsg.Key(request.Key())
+	isFrequent := key == kmsg.ListOffsets || key == kmsg.OffsetFetch
+	if !isFrequent || size > maxKept {
 		return make([]byte, size)
 	}
+	s.buffer = slices.Grow(s.buffer[:0], size)
+	return s.buffer[:size]
 }

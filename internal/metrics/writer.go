@@ -46,7 +46,7 @@ func (w *Writer) Begin(f *Family) {
 	w.batch.reset(len(f.Labels))
 }
 
-// Int writes a sample like Float.
+// Int writes a sample like Float. Above 2^53 it rounds, as Prometheus does.
 func (w *Writer) Int(v int64, labelValues ...string) {
 	w.Float(float64(v), labelValues...)
 }

@@ -9,10 +9,6 @@ type evaluatedTopic struct {
 	*cluster.Topic
 	offsets *cluster.GroupOffsets
 	history *topicHistory
-	logs    []log // by partition
-	// lost is the number of messages that the group has lost since the previous poll, if isLostKnown is true.
-	lost        int
-	isLostKnown bool
 	// isAbandoned is true if the group was never seen to consume the topic, so that it does not count.
 	isAbandoned bool
 	// isExpected is true if somebody needs to know that the group loses messages of the topic.
@@ -70,7 +66,7 @@ func (e *groupEvaluator) recordCommit(t *evaluatedTopic, p *cluster.Partition, c
 
 // observePartition fills the window for a partition whose offsets are known, and returns its oldest unread message.
 func (e *groupEvaluator) observePartition(t *evaluatedTopic, p *cluster.Partition) oldestMessage {
-	l := &t.logs[p.ID]
+	l := &e.logs[t.Name].logs[p.ID]
 	e.fillWindow(t.history.partition(p.ID), t.history.shared[p.ID], l)
 	last := e.window.last()
 	next := max(last.committed, last.start)
@@ -99,8 +95,7 @@ func (e *groupEvaluator) countLost(t *evaluatedTopic, p *cluster.Partition, befo
 		h.start = p.Start
 	}
 	n := h.countDeleted(committed, p.Start, t.history.wasExpected)
-	t.lost += n
-	t.isLostKnown = true
+	e.history.lost[t.Name] += n
 	if n > 0 {
 		e.memory.LostAt = e.now
 	}

@@ -124,7 +124,7 @@ func (e *groupEvaluator) verdictWithoutPartitions() cluster.GroupVerdict {
 
 func (e *groupEvaluator) evaluateTopic(topic *cluster.Topic, offsets *cluster.GroupOffsets) {
 	g := e.group
-	t := evaluatedTopic{Topic: topic, offsets: offsets, history: e.history.topic(topic), logs: e.logs[topic.Name].logs}
+	t := evaluatedTopic{Topic: topic, offsets: offsets, history: e.history.topic(topic)}
 	t.isAbandoned = e.isAbandoned(topic.Name)
 	t.isExpected = !t.isAbandoned && e.isExpected()
 	t.isUnread = !e.memory.UnreadSince[topic.Name].IsZero()
@@ -134,9 +134,6 @@ func (e *groupEvaluator) evaluateTopic(topic *cluster.Topic, offsets *cluster.Gr
 		e.evaluateCommit(&t, c)
 		lag, _ := offsets.Lag(*c, topic)
 		hasLag = hasLag || lag > 0
-	}
-	if t.isLostKnown {
-		e.history.lost[topic.Name] += t.lost
 	}
 	t.history.wasExpected = t.isExpected
 	if t.isAbandoned {

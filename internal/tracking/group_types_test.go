@@ -1,6 +1,7 @@
 package tracking
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -109,4 +110,17 @@ func TestMembersMissing(t *testing.T) {
 	run("none for a window", windowSlots, cluster.StatusMembersMissing)
 	run("none for an hour", int(time.Hour/interval), cluster.StatusMembersMissing)
 	run("none for a day", int(24*time.Hour/interval), cluster.StatusOK)
+}
+
+// TestTopicThatNobodyHasCommitted has an application that stores its offsets elsewhere.
+func TestTopicThatNobodyHasCommitted(t *testing.T) {
+	f := newProgressTest(t)
+	other := f.topic
+	other.Name = "elsewhere"
+	other.Partitions = slices.Clone(other.Partitions)
+	f.more = []cluster.Topic{other}
+	f.group.Assigned = map[string][]int32{other.Name: {0}}
+	g := f.polls(3, nil)
+	clustertest.Equal(t, "topic", g.Topics[0].Topic, other.Name)
+	clustertest.Equal(t, "partitions without commit", len(g.Topics[0].Uncommitted), 1)
 }
