@@ -268,14 +268,15 @@ func (s *simulation) end(partition int32, at time.Time) int64 {
 func describeConfigs(resource kmsg.DescribeConfigsRequestResource) kmsg.DescribeConfigsResponseResource {
 	described := kmsg.DescribeConfigsResponseResource{ResourceType: resource.ResourceType, ResourceName: resource.ResourceName}
 	for name, value := range map[string]string{
-		"min.insync.replicas":          "2",
-		"retention.ms":                 "604800000",
-		"retention.bytes":              "-1",
-		"cleanup.policy":               "delete",
-		"remote.storage.enable":        "false",
-		"offsets.retention.minutes":    "10080",
-		"zookeeper.session.timeout.ms": "18000",
-		"auto.leader.rebalance.enable": "true",
+		"min.insync.replicas":            "2",
+		"unclean.leader.election.enable": "false",
+		"retention.ms":                   "604800000",
+		"retention.bytes":                "-1",
+		"cleanup.policy":                 "delete",
+		"remote.storage.enable":          "false",
+		"offsets.retention.minutes":      "10080",
+		"zookeeper.session.timeout.ms":   "18000",
+		"auto.leader.rebalance.enable":   "true",
 	} {
 		if slices.Contains(resource.ConfigNames, name) {
 			described.Configs = append(described.Configs, kmsg.DescribeConfigsResponseResourceConfig{Name: name, Value: &value})
