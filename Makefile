@@ -27,7 +27,7 @@ GOTEST := go test -race -tags cluster -timeout 30m
 GOTESTSUM := go run gotest.tools/gotestsum@v1.13.0 --format pkgname --format-hide-empty-pkg
 ACCEPTANCE := github.com/evenkeel/evenkeel/test/acceptance
 
-.PHONY: bench build check deb demo fuzz lint pictures release-check release-snapshot simulate soak test update verify
+.PHONY: bench build check deb demo fuzz lint pictures release release-check release-snapshot simulate soak test update verify
 
 build:
 	CGO_ENABLED=0 go build -trimpath -ldflags '$(LDFLAGS)' -o bin/evenkeel .
@@ -93,8 +93,14 @@ GORELEASER := go run github.com/goreleaser/goreleaser/v2@v2.15.2
 release-check:
 	$(GORELEASER) check
 
+RELEASE = PATH="$$(go env GOPATH)/bin:$$PATH" && go install github.com/CycloneDX/cyclonedx-gomod/cmd/cyclonedx-gomod@v1.10.0 && $(GORELEASER) release --clean
+
 release-snapshot:
-	PATH="$$(go env GOPATH)/bin:$$PATH" && go install github.com/CycloneDX/cyclonedx-gomod/cmd/cyclonedx-gomod@v1.10.0 && $(GORELEASER) release --snapshot --clean --skip=docker
+	$(RELEASE) --snapshot --skip=docker
+
+# The workflow for a tag runs this. It publishes.
+release:
+	$(RELEASE)
 
 # The version contains the time, since apt installs nothing that has the version of the installed package.
 deb: build
