@@ -105,7 +105,7 @@ var lagCollector = &Collector{
 				return g.LagTime.Duration().Seconds(), g.LagTime.Known()
 			}),
 		eachGroup.samples("kafka_consumergroup_lost_messages_total",
-			"Total number of messages deleted before the group committed them, while it had members.",
+			"Total number of messages deleted before the group committed them. Not counted for groups that nobody expects to consume.",
 			[]string{"topic"},
 			func(_ *view, w *metrics.Writer, g *cluster.Group) {
 				writeTopics(w, g, g.Lost, func(n int) float64 { return float64(n) })

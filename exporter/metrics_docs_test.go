@@ -60,7 +60,7 @@ func TestMetricsPageIsUpToDate(t *testing.T) {
 	b.WriteString("Alerts, if evenkeel evaluates them, see [alerts.md](alerts.md):\n\n")
 	writeTable(&b, alerting.Metrics)
 	b.WriteString("The evenkeel process, in addition to `go_*` and `process_*`:\n\n| name | meaning |\n|---|---|\n")
-	gathered, err := newExporter(t, twoClusters, Options{}).registry.Gather()
+	gathered, err := newExporter(t, twoClusters, Options{DroppedLogLines: func() uint64 { return 0 }}).registry.Gather()
 	if err != nil {
 		t.Fatal(err)
 	}
