@@ -24,7 +24,8 @@ type Exposition struct {
 	succeeded map[string]time.Time // by collector: end of the last successful poll
 	limited   bool                 // the last snapshot had too many partitions for series of each
 
-	previous map[string]metrics.Part // by collector: its part of the last snapshot
+	// previous contains the metrics of the last snapshot, by collector.
+	previous map[string]metrics.Part
 
 	diagnoses map[problems.AlertKey]heldDiagnosis
 }

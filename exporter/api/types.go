@@ -134,14 +134,16 @@ type Broker struct {
 
 // LogDir describes a log directory of a broker.
 type LogDir struct {
-	Path        string `json:"path"`
-	Failed      bool   `json:"failed"`
-	SizeBytes   *int64 `json:"size_bytes,omitempty"` // of all logs
+	Path   string `json:"path"`
+	Failed bool   `json:"failed"`
+	// SizeBytes is the size of all logs.
+	SizeBytes   *int64 `json:"size_bytes,omitempty"`
 	TotalBytes  *int64 `json:"total_bytes,omitempty"`
 	UsableBytes *int64 `json:"usable_bytes,omitempty"`
 	// FullAt is when the disk will be full if it keeps filling as it does.
-	FullAt  *time.Time `json:"full_at,omitempty"`
-	Growing []string   `json:"growing,omitempty"` // the topics that fill it, the fastest first
+	FullAt *time.Time `json:"full_at,omitempty"`
+	// Growing contains the topics that fill the disk, the fastest first.
+	Growing []string `json:"growing,omitempty"`
 }
 
 // PartitionSummary counts the partitions of a cluster.

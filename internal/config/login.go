@@ -87,10 +87,11 @@ type OAuth struct {
 	ClientSecret     promconfig.Secret `yaml:"client_secret"`
 	ClientSecretFile string            `yaml:"client_secret_file"` // instead of ClientSecret; read again for each token
 	Scopes           []string          `yaml:"scopes" list:"words"`
-	CAFile           string            `yaml:"ca_file"` // for TokenURL; "": the system's certificates
-	CAPassword       promconfig.Secret `yaml:"ca_password"`
-	AllowHTTP        bool              `yaml:"allow_http"`
-	Extensions       map[string]string `yaml:"extensions"` // sent to brokers (RFC 7628, section 3.1)
+	// CAFile contains the authorities that are trusted for TokenURL. If it is empty, those of the system are.
+	CAFile     string            `yaml:"ca_file"`
+	CAPassword promconfig.Secret `yaml:"ca_password"`
+	AllowHTTP  bool              `yaml:"allow_http"`
+	Extensions map[string]string `yaml:"extensions"` // sent to brokers (RFC 7628, section 3.1)
 }
 
 // AWS has the settings of AWS_MSK_IAM. Credentials come from the default chain of the AWS SDK.

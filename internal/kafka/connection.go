@@ -214,10 +214,11 @@ func saramaConfig(d existingConnDialer) *sarama.Config {
 // reads some login responses of up to 4 GiB.
 type socket struct {
 	net.Conn
-	correlation int32         // correlation id of the last request sent by roundTrip
-	buffer      []byte        // for the requests of roundTrip, and some responses
-	legacySASL  atomic.Bool   // during a login with SaslHandshake v0, where responses may be empty
-	maxSize     atomic.Uint32 // maximum response size in roundTrip; 0 for maxSmallResponse
+	correlation int32 // correlation id of the last request sent by roundTrip
+	// buffer holds the request of roundTrip, and then its response if bufferFor allows that.
+	buffer     []byte
+	legacySASL atomic.Bool   // during a login with SaslHandshake v0, where responses may be empty
+	maxSize    atomic.Uint32 // maximum response size in roundTrip; 0 for maxSmallResponse
 
 	// State of the response stream. Only one goroutine may read at a time.
 	length     [4]byte // size field of the next response

@@ -45,7 +45,8 @@ func (d *decoder) length() int { return max(d.uvarint()-1, 0) }
 
 func (d *decoder) skipTags() {
 	for n := d.uvarint(); n > 0 && d.err == nil; n-- {
-		d.uvarint() // the number of the field
+		// Each field has a number, a size and its bytes.
+		d.uvarint()
 		d.take(d.uvarint())
 	}
 }

@@ -28,7 +28,8 @@ func (r *positionRequest) AppendTo(b []byte) []byte {
 		return r.withTopics().AppendTo(b)
 	}
 	const (
-		none   = 1<<32 - 1 // as the ID of a replica, or the epoch of a leader
+		// none is -1, which stands for no replica ID and for an unknown leader epoch.
+		none   = 1<<32 - 1
 		noTags = 0
 	)
 	b = append(binary.BigEndian.AppendUint32(b, none), byte(r.IsolationLevel))
@@ -70,7 +71,8 @@ func (r *positionRequest) ResponseKind() kmsg.Response {
 }
 
 type positionResponse struct {
-	kmsg.ListOffsetsResponse // for the version and the throttle time
+	// The embedded response holds the version and the throttle time.
+	kmsg.ListOffsetsResponse
 
 	partitions map[string][]int32
 	offsets    map[string][]cluster.Offset // in the order of partitions

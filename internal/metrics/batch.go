@@ -10,7 +10,7 @@ import (
 const batchSize = 2048
 
 // batch holds consecutive samples of a family, in a tenth of the size of their text. Most batches are the same as in
-// the previous poll. Their hash tells so before any text is written; BenchmarkEncode measures what that saves.
+// the previous poll. Their hash shows that before any text is written; BenchmarkEncode measures what that saves.
 //
 // For each label, a sample has a 0 if the value is that of the previous sample, and else its length plus 1 and its
 // bytes. The eight bytes of the sample's value follow.
