@@ -98,7 +98,7 @@ func (a *Analysis) Update(r Reading) Result {
 	a.progress.Observe(s, r.TimestampOffsets)
 	result := Result{Snapshot: s, Events: tracking.Events(a.previous, s, changes)}
 	s.Problems, result.Started, result.Resolved = a.problems.Update(s)
-	a.reassignments = tracking.FollowReassignments(s, a.reassignments)
+	a.reassignments = tracking.FollowReassignments(s, r.Reassignments, a.reassignments)
 	s.Reassignments = a.reassignments
 	s.Transactions = a.transactions.Observe(s, r.Transactions)
 	s.Risks, result.FoundRisks, result.EndedRisks = a.risks.Update(s)

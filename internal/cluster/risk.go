@@ -75,7 +75,9 @@ type Reassignment struct {
 	PartitionName
 	// Replicas distinguish another move of the partition.
 	Replicas []int32 `json:"replicas"`
-	// Copying is the lowest number of new replicas outside the ISR so far.
+	// Awaited are the replicas that must join the ISR before the move ends.
+	Awaited []int32 `json:"awaited,omitempty"`
+	// Copying is the lowest number of these replicas so far.
 	Copying int `json:"copying"`
 	// BytesLeft is the least that these replicas have lacked. It is nil until their sizes are known.
 	BytesLeft *int64 `json:"bytes_left,omitempty"`

@@ -19,15 +19,15 @@ func (a *assessment) checkReassignments() {
 		return
 	}
 	var all exposures
-	progressed := map[*cluster.Partition]time.Time{}
+	stalled := map[*cluster.Partition]cluster.Reassignment{}
 	for _, move := range s.Reassignments {
 		t := a.metadata.Topic(move.Topic)
 		if p := t.Partition(move.Partition); p != nil && move.IsStalled {
 			all.add(t, p)
-			progressed[p] = move.Progressed
+			stalled[p] = move
 		}
 	}
-	if n := len(s.Reassignments) - len(progressed); n > 0 {
+	if n := len(s.Reassignments) - len(stalled); n > 0 {
 		a.Note = cluster.Partitions(n, "is", "are") + " being moved, and not known to have stalled."
 	}
 	all = a.rank(all)
@@ -36,10 +36,10 @@ func (a *assessment) checkReassignments() {
 	}
 	partitions := all.partitionNames()
 	worst := all[0].partitions[0]
-	reason, action := a.whyStalled(all[0].topic, worst)
+	reason, action := a.whyStalled(all[0].topic, worst, stalled[worst].Awaited)
 	a.Finding = &cluster.Problem{
 		Text:    "The reassignment of " + all.subject() + " makes no progress",
-		Reason:  fmt.Sprintf("%s has got no closer for %s: %s", partitions.first[0], cluster.Duration(s.Finished.Sub(progressed[worst])), reason),
+		Reason:  fmt.Sprintf("%s has got no closer for %s: %s", partitions.first[0], cluster.Duration(s.Finished.Sub(stalled[worst].Progressed)), reason),
 		Effects: []cluster.Effect{partitions.effect("the old replicas of %s stay in use", cluster.Partitions(partitions.count, "", ""))},
 		Action:  action,
 	}
@@ -49,11 +49,10 @@ func (a *assessment) checkReassignments() {
 	}
 }
 
-func (a *assessment) whyStalled(t *cluster.Topic, p *cluster.Partition) (reason, action string) {
+func (a *assessment) whyStalled(t *cluster.Topic, p *cluster.Partition, copying []int32) (reason, action string) {
 	if p.Leader == cluster.NoLeader {
 		return "it has no leader", "Start the brokers of its in-sync replicas."
 	}
-	copying := slices.DeleteFunc(slices.Clone(p.Adding), p.InISR)
 	for _, id := range copying {
 		if a.snapshot.IsUnregistered(id) {
 			return fmt.Sprintf("broker %d is down", id), fmt.Sprintf("Start broker %d.", id)

@@ -188,11 +188,16 @@ func (c *Cluster) Reassign(p *Partition, target []int32) {
 	c.fireWatches()
 }
 
-// finishReassignment removes the old replicas when all new ones are in sync.
+// finishReassignment removes the old replicas when all new ones are in sync. Up to Kafka 2.3, those
+// that stay must be in sync, too.
 func (c *Cluster) finishReassignment(p *Partition) {
 	isBehind := func(replica int32) bool { return !slices.Contains(p.ISR, replica) }
 	canLead := func(replica int32) bool { return c.canLead(p, replica) }
-	if slices.ContainsFunc(p.Adding, isBehind) || !slices.ContainsFunc(p.target, canLead) {
+	awaited := p.Adding
+	if !c.Identity.Reassignments {
+		awaited = p.target
+	}
+	if slices.ContainsFunc(awaited, isBehind) || !slices.ContainsFunc(p.target, canLead) {
 		return
 	}
 	p.Replicas = p.target

@@ -44,7 +44,8 @@ const (
 )
 
 // FollowReassignments returns the progress of the partitions that are being moved, sorted by name.
-func FollowReassignments(s *cluster.Snapshot, before []cluster.Reassignment) (all []cluster.Reassignment) {
+// A controller up to Kafka 2.3 waits for all requested replicas, also for those that are not new.
+func FollowReassignments(s *cluster.Snapshot, requested cluster.Reassignments, before []cluster.Reassignment) (all []cluster.Reassignment) {
 	metadata, ok := s.Metadata.Get()
 	if !ok || metadata.ReassignmentsUnknown || metadata.StatesUnknown {
 		return before
@@ -63,6 +64,8 @@ func FollowReassignments(s *cluster.Snapshot, before []cluster.Reassignment) (al
 			move = before[i]
 		}
 		if p.State == cluster.StateRecorded {
+			isAwaited := func(id int32) bool { return slices.Contains(p.Adding, id) || slices.Contains(requested[name], id) }
+			move.Awaited = slices.DeleteFunc(slices.Clone(p.Replicas), func(id int32) bool { return p.InISR(id) || !isAwaited(id) })
 			observeCopy(s, p, &move)
 		}
 		all = append(all, move)
@@ -72,7 +75,7 @@ func FollowReassignments(s *cluster.Snapshot, before []cluster.Reassignment) (al
 
 // observeCopy looks for progress. A replica that grows more slowly than its leader makes none.
 func observeCopy(s *cluster.Snapshot, p *cluster.Partition, move *cluster.Reassignment) {
-	copying := slices.DeleteFunc(slices.Clone(p.Adding), p.InISR)
+	copying := move.Awaited
 	isOffline := func(id int32) bool { return s.IsUnregistered(id) || slices.Contains(p.Offline, id) }
 	isBlocked := p.Leader == cluster.NoLeader || slices.ContainsFunc(copying, isOffline)
 	copied, left, isMeasured := measureCopy(s, move.PartitionName, p.Leader, copying)

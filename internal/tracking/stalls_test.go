@@ -42,7 +42,7 @@ func TestStalledReassignments(t *testing.T) {
 			default:
 				brokers[1].LogDirs = withSize(int64(size - '0'))
 			}
-			moves = FollowReassignments(clustertest.NewSnapshot(time.Duration(i)*5*time.Minute, clustertest.Partitions(p), brokers...), moves)
+			moves = FollowReassignments(clustertest.NewSnapshot(time.Duration(i)*5*time.Minute, clustertest.Partitions(p), brokers...), nil, moves)
 			got += map[bool]string{false: ".", true: "S"}[moves[0].IsStalled]
 		}
 		clustertest.Equal(t, name, got, c.want)
