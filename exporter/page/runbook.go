@@ -58,7 +58,7 @@ func (h *Handler) runbook(w http.ResponseWriter, r *http.Request) {
 				query.Set("problem", p.Key.String())
 			}
 			if len(content.Problems) == 1 {
-				addProblem(names, &p)
+				addProblem(names, &p, l.Cluster.Snapshot)
 			}
 		}
 	}
@@ -113,23 +113,33 @@ func (c *current) placeholders() map[string]string {
 	return names
 }
 
-// addProblem adds the broker or group of a problem, with a partition that it affects.
-func addProblem(names map[string]string, p *cluster.Problem) {
+// addProblem adds the broker or group of a problem, with the first topic or partition that it affects.
+func addProblem(names map[string]string, p *cluster.Problem, s *cluster.Snapshot) {
 	switch p.Key.Kind {
-	case cluster.KindBroker:
+	case cluster.KindBroker, cluster.KindLogDir, cluster.KindDisk, cluster.KindWrites, cluster.KindRegistrations, cluster.KindISR:
 		names["BROKER"] = p.Key.Subject
 	case cluster.KindGroup:
 		names["GROUP"] = p.Key.Subject
 	}
-	for _, e := range p.Effects {
-		for _, name := range e.Names {
-			i := strings.LastIndexByte(name, '-')
-			if _, err := strconv.Atoi(name[i+1:]); i > 0 && err == nil {
-				names["TOPIC"] = name[:i]
-				names["PARTITION"] = name[i+1:]
-				return
-			}
-		}
+	metadata, ok := s.Metadata.Get()
+	i := slices.IndexFunc(p.Effects, func(e cluster.Effect) bool { return len(e.Names) > 0 })
+	if ok && i >= 0 {
+		addAffected(names, p.Effects[i].Names[0], metadata)
+	}
+}
+
+// addAffected adds a topic or a partition. A name such as orders-2 can be both, and then it adds nothing.
+func addAffected(names map[string]string, name string, metadata *cluster.TopicMetadata) {
+	i := strings.LastIndexByte(name, '-')
+	id, err := strconv.ParseInt(name[i+1:], 10, 32)
+	isPartition := i > 0 && err == nil && metadata.Topic(name[:i]).Partition(int32(id)) != nil
+	isTopic := metadata.Topic(name) != nil
+	switch {
+	case isTopic && !isPartition:
+		names["TOPIC"] = name
+	case isPartition && !isTopic:
+		names["TOPIC"] = name[:i]
+		names["PARTITION"] = name[i+1:]
 	}
 }
 

@@ -35,6 +35,29 @@ func TestPlaceholders(t *testing.T) {
 	}
 }
 
+func TestPlaceholdersOfProblem(t *testing.T) {
+	partitions := []cluster.Partition{{ID: 0}, {ID: 1}}
+	s := &cluster.Snapshot{Metadata: cluster.NewResult(&cluster.TopicMetadata{Topics: []cluster.Topic{
+		{Name: "orders", Partitions: partitions},
+		{Name: "orders-1", Partitions: partitions},
+		{Name: "orders-2024", Partitions: partitions},
+	}})}
+	for affected, want := range map[string]string{
+		"orders":        "3 orders PARTITION",
+		"orders-0":      "3 orders 0",
+		"orders-1":      "3 TOPIC PARTITION",
+		"orders-2024":   "3 orders-2024 PARTITION",
+		"orders-2024-1": "3 orders-2024 1",
+		"server-1":      "3 TOPIC PARTITION",
+	} {
+		names := map[string]string{}
+		addProblem(names, &cluster.Problem{Key: cluster.KindLogDir.OfBroker(3), Effects: []cluster.Effect{{}, {Names: []string{affected}}}}, s)
+		if got := fillIn("BROKER TOPIC PARTITION", names, ""); got != want {
+			t.Errorf("%s: %s, want %s", affected, got, want)
+		}
+	}
+}
+
 func TestFillIn(t *testing.T) {
 	names := map[string]string{"CLUSTER": "prod", "GROUP": "$(reboot)", "BROKER": "2"}
 	text := "`x{c=\"CLUSTER\"} BROKERS BROKER GROUP TOPIC` [a](KafkaBrokerDown.md) [b](../../docs/lag.md#x) [c](https://example.org/x.md)"

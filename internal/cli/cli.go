@@ -170,7 +170,7 @@ func (o *options) newApp() *kingpin.Application {
 	o.web = webflag.AddFlags(serve, ":9308")
 	o.kafkaExporter.addServer(serve)
 	serve.Flag("shard", "Shard i/n, with i from 0, if several instances share the groups and partition series of the same clusters.").StringVar(&o.shard)
-	boolVar(serve.Flag("web.enable-lifecycle", "Enable POST /-/reload and /-/rebalance/..., which require authentication."), &o.enableLifecycle)
+	boolVar(serve.Flag("web.enable-lifecycle", "Enable POST /-/reload and, for authenticated users, /-/rebalance/..."), &o.enableLifecycle)
 
 	check := app.Command("check", "Poll the clusters once and print a report. Exit status: 0 healthy, 1 warning, 2 critical, 3 unknown.")
 	check.Flag("cluster", "Cluster to check (repeatable). Default: all.").StringsVar(&o.check.Clusters)

@@ -96,7 +96,7 @@ func unreadCause(g *cluster.Group) (reason, action string) {
 	if more := len(g.UnreadTopics) - 1; more > 0 {
 		reason += ", nor " + cluster.Plural(more, "other topic", "other topics")
 	}
-	action = fmt.Sprintf("Start the consumer of %s. If the group should no longer read it, delete its offsets, and with them its position: %s",
+	action = fmt.Sprintf("Start the consumer of %s. If the group should no longer read it, delete its offsets, and with them its position (from Kafka 2.4): %s",
 		first.Topic, deleteOffsets(g, first.Topic))
 	return reason, action
 }
