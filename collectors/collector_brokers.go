@@ -36,7 +36,7 @@ var brokersCollector = &Collector{
 				}
 			}),
 		single("kafka_brokers",
-			"Number of brokers that are registered and answer.",
+			"Number of brokers that are registered, answer and accept new connections.",
 			func(v *view) (float64, bool) {
 				return number(v.BrokersUp())
 			}),
@@ -58,7 +58,7 @@ var brokersCollector = &Collector{
 				return boolean(controller.Exists, read)
 			}),
 		single("kafka_controller_changes_total",
-			"Total number of times that another controller became active between two polls.",
+			"Total number of controller elections, including those that the same node won again. At most one is seen between two polls.",
 			func(v *view) (float64, bool) {
 				return float64(v.History.ControllerChanges), true
 			}),
@@ -91,7 +91,7 @@ var brokersCollector = &Collector{
 				return b.Probe.Took.Seconds(), b.Probe.Answered()
 			}),
 		ofCertificates("kafka_broker_certificate_expiry_timestamp_seconds",
-			"Unix time when the first certificate expires of the chain that the broker presented last.",
+			"Unix time of the earliest expiry in the certificate chain that the broker presented last.",
 			cluster.RoleBroker, "broker"),
 		ofLoad("kafka_broker_replicas",
 			"Number of replicas assigned to the broker.",

@@ -47,7 +47,7 @@ var disksCollector = &Collector{
 		),
 		eachTopic.value(
 			"kafka_topic_message_size_bytes",
-			"Average size of a message of the topic on the disk. Absent for compacted topics.",
+			"Average size of a message of the topic on the disk. Absent for compacted topics, and if all replicas together hold fewer than 100 messages.",
 			func(_ *view, t *cluster.Topic) (float64, bool) { return t.MessageSize() },
 		),
 	},

@@ -114,14 +114,14 @@ var isrCollector = &Collector{
 			}),
 		eachTopic.value(
 			"kafka_topic_retention_seconds",
-			"How long messages of the topic are kept (retention.ms). Absent if there is no limit.",
+			"How long messages of the topic are kept (retention.ms). Absent if there is no limit, or if the topic is only compacted.",
 			func(_ *view, t *cluster.Topic) (float64, bool) {
 				return t.Settings.RetentionTime.Seconds(), t.Settings.Deletes() && t.Settings.RetentionTime > 0
 			},
 		),
 		eachTopic.value(
 			"kafka_topic_retention_bytes",
-			"Size from which on old messages of a partition are deleted (retention.bytes). Absent if there is no limit.",
+			"Size of a partition above which its old messages are deleted (retention.bytes). Absent if there is no limit, or if the topic is only compacted.",
 			func(_ *view, t *cluster.Topic) (float64, bool) {
 				return number(t.Settings.RetentionBytes, t.Settings.Deletes() && t.Settings.RetentionBytes > 0)
 			},

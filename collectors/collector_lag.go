@@ -30,7 +30,7 @@ var lagCollector = &Collector{
 				return number(p.Stable.Int(), p.Stable.Before(p.End))
 			}),
 		eachTopic.value("kafka_log_truncations_total",
-			"Total number of partitions of the topic whose end offset decreased.",
+			"Total number of times that the end offset of a partition of the topic decreased.",
 			func(v *view, t *cluster.Topic) (float64, bool) {
 				return float64(v.History.Truncations[t.Name]), true
 			}),
@@ -76,7 +76,7 @@ var lagCollector = &Collector{
 				}
 			}),
 		eachGroup.value("kafka_consumergroup_rebalances_total",
-			"Total number of rebalances of the group. In the classic protocol, at most one is seen between two polls, and none if the members stay the same.",
+			"Total number of rebalances of the group. In the classic protocol, at most one is seen between two polls, and none that starts and ends between them with the same members.",
 			func(_ *view, g *cluster.Group) (float64, bool) {
 				return float64(g.Rebalances), true
 			}),
@@ -105,7 +105,7 @@ var lagCollector = &Collector{
 				return g.LagTime.Duration().Seconds(), g.LagTime.Known()
 			}),
 		eachGroup.samples("kafka_consumergroup_lost_messages_total",
-			"Total number of messages deleted before the group committed them. Not counted for groups that nobody expects to consume.",
+			"Total number of messages deleted before the group committed them. Not counted for share groups, and for groups that nobody expects to consume.",
 			[]string{"topic"},
 			func(_ *view, w *metrics.Writer, g *cluster.Group) {
 				writeTopics(w, g, g.Lost, func(n int) float64 { return float64(n) })
@@ -117,7 +117,7 @@ var lagCollector = &Collector{
 				writeTopics(w, g, g.ExpectedLoss, seconds)
 			}),
 		eachGroup.value("kafka_consumergroup_expected_catch_up_timestamp_seconds",
-			"Unix time when the group will have no lag, at its current speed. Absent if its lag does not decrease.",
+			"Unix time when the group will have no lag, at its current speed. Absent unless its status is catching_up.",
 			func(_ *view, g *cluster.Group) (float64, bool) {
 				return timestamp(g.ExpectedCatchUp)
 			}),

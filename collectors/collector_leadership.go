@@ -35,7 +35,7 @@ var leadershipCollector = &Collector{
 				return load.PreferredLeaders, z.AssignmentKnown
 			}),
 		eachBroker.value("kafka_broker_leader_imbalance_ratio",
-			"Ratio of partitions with their preferred replica on the broker that it does not lead, as computed by Kafka's controller. Absent if there are none.",
+			"Of the partitions whose preferred leader is the broker, the share that it does not lead. Kafka's controller uses the same ratio. Absent if the broker is the preferred leader of none.",
 			func(v *view, b *cluster.Broker) (float64, bool) {
 				if v.Summary == nil || !v.Summary.StatesKnown {
 					return 0, false
@@ -53,13 +53,13 @@ var leadershipCollector = &Collector{
 				}
 			}),
 		ofSummary("kafka_preferred_leader_skew_ratio",
-			"Number of partitions of the broker that is the preferred leader of most, divided by the average of all brokers with replicas. 1 if replicas are assigned evenly. Elections do not change it.",
+			"Highest number of preferred leaders on one broker, divided by the average of all brokers with replicas. 1 if replicas are assigned evenly. Elections do not change it.",
 			func(z *cluster.Summary) (float64, bool) {
 				_, skew, known := z.PreferredLeaderSkew()
 				return skew, known
 			}),
 		single("kafka_leader_imbalance_since_timestamp_seconds",
-			"Unix time since when the imbalance ratio of a broker has been above the threshold. Absent if none is.",
+			"Unix time since when the imbalance ratio of a broker has been above 0.1. Absent if none is.",
 			func(v *view) (float64, bool) {
 				since := v.History.ImbalanceSince
 				return seconds(since), !since.IsZero() && v.Summary != nil && v.Summary.StatesKnown

@@ -7,7 +7,7 @@ import (
 
 var probeCollector = &Collector{
 	Name: "probe",
-	Help: "What records that evenkeel writes and reads show, by the broker that leads their partition. Absent unless the [probe](probe.md) is enabled.",
+	Help: "Records that evenkeel writes and reads back, by the broker that leads their partition. Absent unless the [probe](probe.md) is enabled.",
 	applies: func(s *cluster.Snapshot) bool {
 		for i := range s.Brokers {
 			if s.Brokers[i].EndToEnd != nil {
@@ -35,12 +35,12 @@ var probeCollector = &Collector{
 		),
 		ofProbe(
 			"kafka_probe_records_lost_total",
-			"Acknowledged records that are missing in the log between others.",
+			"Acknowledged records that are missing from the log, although the records before and after them are there.",
 			func(e *cluster.EndToEnd) (float64, bool) { return number(e.Lost, true) },
 		),
 		ofProbe(
 			"kafka_probe_records_repeated_total",
-			"Records that are in the log again, because they were sent again after an error.",
+			"Records that are in the log more than once, because they were sent again after an error.",
 			func(e *cluster.EndToEnd) (float64, bool) { return number(e.Repeated, true) },
 		),
 		probeHistogram(
@@ -55,12 +55,12 @@ var probeCollector = &Collector{
 		),
 		ofProbe(
 			"kafka_probe_recent_acknowledgment_seconds",
-			"Third quartile of the times until the last nine records were acknowledged.",
+			"75th percentile of the acknowledgment times of the last nine records, without failed attempts.",
 			func(e *cluster.EndToEnd) (float64, bool) { return e.AckTime.Seconds(), e.AckTime > 0 },
 		),
 		ofProbe(
 			"kafka_probe_waiting_seconds",
-			"How long the broker has not acknowledged any record. 0 if it acknowledged the last one.",
+			"How long the broker has not acknowledged any record. 0 if it acknowledged the last one, or rejected it for a reason such as a missing permission.",
 			func(e *cluster.EndToEnd) (float64, bool) { return e.Waiting.Seconds(), true },
 		),
 	},

@@ -17,7 +17,7 @@ var zookeeperCollector = &Collector{
 				return boolean(s.Up(), s.Status != cluster.ServerUnknown)
 			}),
 		ofCertificates("zk_server_certificate_expiry_timestamp_seconds",
-			"Unix time when the first certificate expires of the chain that the server presented last.",
+			"Unix time of the earliest expiry in the certificate chain that the server presented last.",
 			cluster.RoleZooKeeper, "zk_server"),
 		eachServer.samples("zk_server_mode",
 			"Mode of the server: 1 for the current mode, 0 for all others. shared is an address that leads to several servers, such as a load balancer.",
@@ -62,7 +62,7 @@ var zookeeperCollector = &Collector{
 		),
 		ofEnsemble(
 			"zk_ensemble_leaders",
-			"Number of leaders and standalone servers. 1 if other servers serve, which proves a leader. Absent if unknown.",
+			"Number of leaders and standalone servers. Also 1 if no configured server is the leader but the ensemble has a quorum. Absent if unknown.",
 			func(e *cluster.Ensemble) (float64, bool) { return number(e.Leaders()) },
 		),
 		ofEnsemble(

@@ -33,11 +33,13 @@ var metricsNotes = map[string]string{
 - In KRaft with dedicated controllers, ` + "`kafka_broker_is_controller`" + ` is 0 for every broker.`,
 	"isr": `- Without ZooKeeper, leaders and ISRs are missing [while no controller is active](troubleshooting.md#no-active-controller).
 - Topics that are being deleted are omitted, except in the metrics about deletions.
-- The metrics about ` + "`min.insync.replicas`" + ` are missing for topics whose setting is unknown, and the totals if that is so for any topic. The setting is read every five minutes.
+- The metrics about ` + "`min.insync.replicas`" + ` are missing for a topic whose setting is unknown. The totals of the cluster are then missing, too.
 - Releases that do not report failed log directories have no reason ` + "`log_dir_offline`" + `; such replicas count as ` + "`lagging`" + `.
 - Up to Kafka 2.3, a replica counts as being added by a reassignment if evenkeel has not seen it assigned or in sync before.
 - Up to Kafka 2.6 with ZooKeeper, the counters of ISR changes include replicas that left and returned between two polls.`,
-	"lag": "See [consumer lag](lag.md) for how lag in seconds and the status of a group are determined.",
+	"lag": `- See [consumer lag](lag.md) for how lag in seconds and the status of a group are determined.
+- Nobody expects a group to consume if it has no members and is [unused, left behind, replaced or copied](lag.md#groups-that-are-behind-and-do-not-alert).
+- If a group has offsets in a topic, but evenkeel has only seen it consume other topics, this topic does not count for the group's status, maximum lag and lost messages.`,
 }
 
 // TestMetricsPageIsUpToDate compares docs/metrics.md with the declared metrics.
