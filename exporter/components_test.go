@@ -144,7 +144,7 @@ func TestProblemsAfterReload(t *testing.T) {
 	awaitProblem(t, e, componentKey(cluster.ComponentConfiguration), false)
 	failed := rebalance.Run{Ended: time.Now(), Result: rebalance.Failed, Counts: map[rebalance.PartitionResult]int{rebalance.NotRestored: 1}}
 	e.currentWatchers()[0].Rebalancer.Journal.Add(failed)
-	awaitProblem(t, e, cluster.ProblemKey{Kind: cluster.KindElection}, true)
+	awaitProblem(t, e, cluster.KeyElection, true)
 }
 
 func TestEveryPollFails(t *testing.T) {

@@ -56,7 +56,7 @@ func overview(c *current, _ *http.Request) (any, error) {
 func (o *overviewContent) addProblems(c *current) {
 	for i := range c.Snapshot.Problems {
 		p := c.problemCard(&c.Snapshot.Problems[i])
-		if p.Key.Kind == cluster.KindImbalance {
+		if p.Key == cluster.KeyImbalance {
 			if e := c.elections(); e != nil {
 				p.Outlook = e.outlook(c.Now)
 			}

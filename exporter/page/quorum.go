@@ -44,10 +44,10 @@ type nodeRow struct {
 
 // quorumProblems are the problems that the view shows.
 var quorumProblems = []cluster.ProblemKey{
-	{Kind: cluster.KindEnsemble},
-	{Kind: cluster.KindLeaders},
-	{Kind: cluster.KindController},
-	{Kind: cluster.KindVoters},
+	cluster.KeyEnsemble,
+	cluster.KeyLeaders,
+	cluster.KeyController,
+	cluster.KeyVoters,
 }
 
 func quorum(c *current, _ *http.Request) (any, error) {

@@ -118,7 +118,7 @@ func TestCheckReportsStart(t *testing.T) {
 	since := time.Now().Add(-time.Hour).Truncate(time.Second)
 	saveState(t, file, func(c *state.Cluster) {
 		quorumLost := cluster.AlertState{Name: "ZooKeeperQuorumLost", Start: since}
-		c.Problems = problems.Saved{At: time.Now(), Problems: []cluster.Problem{{Key: cluster.ProblemKey{Kind: cluster.KindEnsemble}, Since: since, Alerts: []cluster.AlertState{quorumLost}}}}
+		c.Problems = problems.Saved{At: time.Now(), Problems: []cluster.Problem{{Key: cluster.KeyEnsemble, Since: since, Alerts: []cluster.AlertState{quorumLost}}}}
 	})
 	if p := first(); !p.Since.Equal(since) || len(p.Alerts) != 1 || !p.Alerts[0].Start.Equal(since) {
 		t.Errorf("with a state file: %+v, want since %v", p, since)

@@ -8,31 +8,31 @@ import (
 // ProblemKind is a kind of problem. The state file contains the values, so they must not change.
 type ProblemKind string
 
-// The kinds of problems that a cluster can have only once.
-const (
-	KindEnsemble      ProblemKind = "ensemble"
-	KindLeaders       ProblemKind = "ensemble leaders"
-	KindHiddenModes   ProblemKind = "hidden ZooKeeper modes"
-	KindUnreachable   ProblemKind = "unreachable"
-	KindController    ProblemKind = "controller"
-	KindVoters        ProblemKind = "voters"
-	KindBrokersDown   ProblemKind = "brokers down"
-	KindOffline       ProblemKind = "offline"
-	KindReplicasLag   ProblemKind = "lagging replicas"
-	KindMinISR        ProblemKind = "min ISR"
-	KindDataLoss      ProblemKind = "data loss"
-	KindImbalance     ProblemKind = "imbalance"
-	KindElection      ProblemKind = "election"
-	KindStuckElection ProblemKind = "stuck election"
-	KindDeletions     ProblemKind = "deletions"
-	KindSkew          ProblemKind = "skew"
-	KindProbe         ProblemKind = "probe"
-	KindSlowWrites    ProblemKind = "slow writes"
-	KindHiddenTopics  ProblemKind = "hidden topics"
-	KindUnconfirmed   ProblemKind = "unconfirmed"
-	KindSkippedGroups ProblemKind = "skipped groups"
-	KindStatus        ProblemKind = "status"
-	KindLocal         ProblemKind = "local"
+// The keys of the problems that a cluster can have only once.
+var (
+	KeyEnsemble      = ProblemKey{Kind: "ensemble"}
+	KeyLeaders       = ProblemKey{Kind: "ensemble leaders"}
+	KeyHiddenModes   = ProblemKey{Kind: "hidden ZooKeeper modes"}
+	KeyUnreachable   = ProblemKey{Kind: "unreachable"}
+	KeyController    = ProblemKey{Kind: "controller"}
+	KeyVoters        = ProblemKey{Kind: "voters"}
+	KeyBrokersDown   = ProblemKey{Kind: "brokers down"}
+	KeyOffline       = ProblemKey{Kind: "offline"}
+	KeyReplicasLag   = ProblemKey{Kind: "lagging replicas"}
+	KeyMinISR        = ProblemKey{Kind: "min ISR"}
+	KeyDataLoss      = ProblemKey{Kind: "data loss"}
+	KeyImbalance     = ProblemKey{Kind: "imbalance"}
+	KeyElection      = ProblemKey{Kind: "election"}
+	KeyStuckElection = ProblemKey{Kind: "stuck election"}
+	KeyDeletions     = ProblemKey{Kind: "deletions"}
+	KeySkew          = ProblemKey{Kind: "skew"}
+	KeyProbe         = ProblemKey{Kind: "probe"}
+	KeySlowWrites    = ProblemKey{Kind: "slow writes"}
+	KeyHiddenTopics  = ProblemKey{Kind: "hidden topics"}
+	KeyUnconfirmed   = ProblemKey{Kind: "unconfirmed"}
+	KeySkippedGroups = ProblemKey{Kind: "skipped groups"}
+	KeyStatus        = ProblemKey{Kind: "status"}
+	KeyLocal         = ProblemKey{Kind: "local"}
 )
 
 // The kinds of problems whose subject is the ID of a broker.

@@ -31,11 +31,11 @@ func (d *detector) checkBrokers() {
 		d.addClusterRefuses()
 	}
 	if !slices.ContainsFunc(s.Brokers, func(b cluster.Broker) bool { return b.Probe.Answered() }) {
-		d.unchecked.add(keyUnreachable)
+		d.unchecked.add(cluster.KeyUnreachable)
 	}
 	if !s.Registrations.OK() {
 		d.unchecked.addKind(cluster.KindBroker)
-		d.unchecked.add(keyBrokersDown)
+		d.unchecked.add(cluster.KeyBrokersDown)
 	}
 	if d.manyBrokersDown() {
 		d.addBrokersDown()
@@ -121,7 +121,7 @@ func (d *detector) lostRacks() (racks names, brokers int) {
 
 func (d *detector) addBrokersDown() {
 	p := finding{count: d.brokersDown.count, Problem: cluster.Problem{
-		Key: keyBrokersDown, Alert: "KafkaManyBrokersDown",
+		Key: cluster.KeyBrokersDown, Alert: "KafkaManyBrokersDown",
 		Text:   d.brokersDown.effect("%d of %d brokers are down", d.brokersDown.count, d.brokers).String(),
 		Action: "Start the brokers.",
 	}}
@@ -152,7 +152,7 @@ func (d *detector) addBrokersDown() {
 // failed probe. Failed bootstrap addresses are not reported anywhere else.
 func (d *detector) addClusterUnreachable() {
 	p := finding{Problem: cluster.Problem{
-		Key: keyUnreachable, Alert: "KafkaClusterUnreachable", Visibility: true,
+		Key: cluster.KeyUnreachable, Alert: "KafkaClusterUnreachable", Visibility: true,
 		Text:   fmt.Sprintf("evenkeel cannot reach any broker (%d tried)", d.snapshot.BrokersProbed),
 		Action: "Check whether clients can reach the brokers, and evenkeel's configuration and network.",
 	}}
@@ -170,7 +170,7 @@ func (d *detector) addClusterUnreachable() {
 func (d *detector) addClusterRefuses() {
 	brokers := d.snapshot.Brokers
 	first := slices.IndexFunc(brokers, func(b cluster.Broker) bool { return b.RefusesConnections() })
-	p := finding{Problem: cluster.Problem{Key: keyUnreachable, Alert: "KafkaClusterUnreachable", Text: "No broker accepts new connections"}}
+	p := finding{Problem: cluster.Problem{Key: cluster.KeyUnreachable, Alert: "KafkaClusterUnreachable", Text: "No broker accepts new connections"}}
 	p.explainRefusal(brokers[first].Contact())
 	d.addFinding(p)
 }
@@ -252,9 +252,9 @@ func (d *detector) addBrokerDown(b *cluster.Broker) {
 	if i := d.impacts.byCause[p.Key]; isRemoved && (i == nil || i.offline.count == 0) { // otherwise only this broker has the messages
 		d.addLeftovers(&p.Problem, b)
 	}
-	if !isRemoved && d.isDetected(keyBrokersDown) {
+	if !isRemoved && d.isDetected(cluster.KeyBrokersDown) {
 		p.Part = true
-		p.partOf = keyBrokersDown
+		p.partOf = cluster.KeyBrokersDown
 	}
 	d.addWithImpact(p)
 }
@@ -262,10 +262,10 @@ func (d *detector) addBrokerDown(b *cluster.Broker) {
 func (d *detector) addBrokerUnreachable(b *cluster.Broker) *finding {
 	contact := b.Contact()
 	e := explainError(string(contact.Status), contact.Err)
-	p := finding{partOf: keyUnreachable, Problem: cluster.Problem{
+	p := finding{partOf: cluster.KeyUnreachable, Problem: cluster.Problem{
 		Key: cluster.BrokerKey(b.ID), Alert: "KafkaBrokerUnreachable",
 		Subject: fmt.Sprint(b.ID), Text: b.Name() + " does not respond", Reason: e.reason, Action: e.action,
-		Part: d.isDetected(keyUnreachable),
+		Part: d.isDetected(cluster.KeyUnreachable),
 	}}
 	if contact.Status == cluster.BrokerUnresolvable {
 		p.Action = "Clients may be affected too. Check its advertised.listeners (advertised.host.name on old releases)."

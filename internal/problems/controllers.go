@@ -14,17 +14,17 @@ func (d *detector) checkController() {
 	switch c, ok := d.snapshot.Controller.Get(); {
 	case !ok && errors.Is(err, cluster.ErrNoController): // perhaps evenkeel's request failed, not the controller
 		d.add(cluster.Problem{
-			Key: keyController, Alert: "KafkaStatusUnknown", Visibility: true,
+			Key: cluster.KeyController, Alert: "KafkaStatusUnknown", Visibility: true,
 			Text:    "evenkeel cannot confirm that a controller is active",
 			Effects: []cluster.Effect{{Text: "leaders and ISRs are unknown"}},
 			Action:  "Check that a majority of the controllers is running, and that the brokers respond in time.",
 		}).setCause("unconfirmed", err)
 	case !ok:
-		d.unchecked.add(keyController)
+		d.unchecked.add(cluster.KeyController)
 	case c.Exists || d.ensembleDown: // without a quorum there can be no controller
 	default:
 		d.addFinding(finding{tolerated: failoverPeriod, Problem: cluster.Problem{
-			Key: keyController, Alert: "KafkaNoController",
+			Key: cluster.KeyController, Alert: "KafkaNoController",
 			Text:    "The cluster has no active controller",
 			Effects: []cluster.Effect{{Text: "no partition gets a new leader, and topics cannot be changed"}},
 			Action:  "Check that a majority of the controllers is running, and their logs.",
@@ -38,7 +38,7 @@ func (d *detector) checkQuorum() {
 	q, ok := d.snapshot.Quorum.Get()
 	if !ok {
 		if d.snapshot.Mode != cluster.ModeZooKeeper {
-			d.unchecked.add(keyVoters)
+			d.unchecked.add(cluster.KeyVoters)
 		}
 		return
 	}
@@ -47,7 +47,7 @@ func (d *detector) checkQuorum() {
 		return
 	}
 	p := finding{tolerated: failoverPeriod, Problem: cluster.Problem{
-		Key: keyVoters, Severity: cluster.SeverityInfo, Alert: "KafkaQuorumAtRisk",
+		Key: cluster.KeyVoters, Severity: cluster.SeverityInfo, Alert: "KafkaQuorumAtRisk",
 		Text:   fmt.Sprintf("Controller %d is not available", missing[0].ID),
 		Reason: whyMissing(missing),
 		Action: "Start the controller, or check its log and network. Restart no other controller before it is back.",

@@ -15,7 +15,7 @@ func (d *detector) checkImbalance() {
 		return
 	}
 	p := finding{count: imbalanced, tolerated: d.alerts["KafkaLeadershipImbalanced"].After, Problem: cluster.Problem{
-		Key: keyImbalance, Alert: "KafkaLeadershipImbalanced",
+		Key: cluster.KeyImbalance, Alert: "KafkaLeadershipImbalanced",
 
 		Text: "Leadership is imbalanced",
 		Effects: []cluster.Effect{{
@@ -43,11 +43,11 @@ func (d *detector) electionStuck() bool {
 // checkStuckElection adds an election in ZooKeeper that the controller does not process. Up to Kafka 2.1,
 // one that names a missing partition blocks it. Another controller removes it.
 func (d *detector) checkStuckElection() {
-	if !d.electionStuck() || d.isDetected(keyImbalance) {
+	if !d.electionStuck() || d.isDetected(cluster.KeyImbalance) {
 		return
 	}
 	d.add(cluster.Problem{
-		Key: keyStuckElection, Severity: cluster.SeverityInfo, Alert: "EvenkeelElectionFailed",
+		Key: cluster.KeyStuckElection, Severity: cluster.SeverityInfo, Alert: "EvenkeelElectionFailed",
 		Since:   d.snapshot.ElectionRequested,
 		Text:    "An election of preferred leaders is stuck",
 		Reason:  "the controller does not process /admin/preferred_replica_election",
@@ -70,7 +70,7 @@ func (d *detector) checkElection() {
 	}
 	failed := names{first: e.Partitions[:min(maxNames, len(e.Partitions))], count: e.Count}
 	d.add(cluster.Problem{
-		Key: keyElection, Alert: "EvenkeelElectionFailed",
+		Key: cluster.KeyElection, Alert: "EvenkeelElectionFailed",
 		Since:  e.Ended,
 		Text:   "An election of preferred leaders failed",
 		Reason: e.Reason,

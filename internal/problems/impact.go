@@ -113,13 +113,13 @@ func (i *impacts) addPartition(t *cluster.Topic, p *cluster.Partition) {
 	}
 	missing := p.MissingReplicas()
 	if hasTooFewReplicas(t, p) { // writes fail even if all replicas return
-		i.of(keyMinISR).underMinISR.add(name)
+		i.of(cluster.KeyMinISR).underMinISR.add(name)
 		health = cluster.PartitionUnderReplicated
 		if len(missing) == 0 {
 			return
 		}
 	}
-	for _, cause := range i.causes(p, missing, keyReplicasLag) {
+	for _, cause := range i.causes(p, missing, cluster.KeyReplicasLag) {
 		if health == cluster.PartitionUnderMinISR {
 			i.of(cause).underMinISR.add(name)
 		} else {
@@ -140,11 +140,11 @@ func (i *impacts) addOffline(t *cluster.Topic, p *cluster.Partition) {
 	if len(electable) == 0 { // unknown
 		electable = p.Replicas
 	}
-	causes := i.causes(p, electable, keyOffline)
+	causes := i.causes(p, electable, cluster.KeyOffline)
 	for _, cause := range causes {
 		i.of(cause).offline.add(name.String())
 	}
-	if slices.Contains(causes, keyBrokersDown) { // any of these brokers helps
+	if slices.Contains(causes, cluster.KeyBrokersDown) { // any of these brokers helps
 		for _, id := range electable {
 			if i.isDownWithOthers(i.snapshot.Broker(id)) {
 				i.of(cluster.BrokerKey(id)).offline.add(name.String())
@@ -160,7 +160,7 @@ func (i *impacts) causes(p *cluster.Partition, replicas []int32, otherwise clust
 		var cause cluster.ProblemKey
 		switch b := i.snapshot.Broker(id); {
 		case i.isDownWithOthers(b):
-			cause = keyBrokersDown
+			cause = cluster.KeyBrokersDown
 		case b == nil || b.Status() != cluster.BrokerAlive && b.Status() != cluster.BrokerUnknown:
 			cause = cluster.BrokerKey(id)
 		case b.Probe.Answered() && b.AcceptsNothing():

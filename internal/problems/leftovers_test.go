@@ -48,7 +48,7 @@ func TestLeftovers(t *testing.T) {
 		"3.9": "--bootstrap-server h:9092",
 	} {
 		d := with(1, release)
-		if d.isDetected(keyBrokersDown) {
+		if d.isDetected(cluster.KeyBrokersDown) {
 			t.Errorf("%s: a forgotten replica makes two brokers down", release)
 		}
 		if got := action(d); !strings.Contains(got, "'"+file+"'") || !strings.Contains(got, address) {
@@ -56,7 +56,7 @@ func TestLeftovers(t *testing.T) {
 		}
 	}
 	d := with(6, "3.9")
-	if !d.isDetected(keyBrokersDown) || strings.Contains(action(d), "replicas") {
+	if !d.isDetected(cluster.KeyBrokersDown) || strings.Contains(action(d), "replicas") {
 		t.Errorf("a broker with many replicas counts as removed: %+v", d.problems)
 	}
 }

@@ -11,7 +11,7 @@ import (
 // some partitions is unknown, the others may still have problems.
 func (d *detector) checkPartitions() {
 	if !d.partitionsKnown() {
-		d.unchecked.add(keyOffline, keyReplicasLag, keyMinISR, keyImbalance)
+		d.unchecked.add(cluster.KeyOffline, cluster.KeyReplicasLag, cluster.KeyMinISR, cluster.KeyImbalance)
 		d.unchecked.addKind(cluster.KindLogDir)
 	}
 	if d.snapshot.Summary == nil {
@@ -20,15 +20,15 @@ func (d *detector) checkPartitions() {
 	if !d.snapshot.Summary.LogDirsKnown { // after the loss of a controller, or while a topic is new
 		d.unchecked.addKind(cluster.KindLogDir)
 	}
-	if d.impacts.byCause[keyOffline] != nil {
+	if d.impacts.byCause[cluster.KeyOffline] != nil {
 		d.addWithImpact(finding{count: d.snapshot.Summary.Offline, tolerated: failoverPeriod, Problem: cluster.Problem{
-			Key: keyOffline, Alert: alertOffline,
+			Key: cluster.KeyOffline, Alert: alertOffline,
 			Text:   "Partitions have no leader",
 			Reason: "although their brokers are running",
 			Action: "Check the log of the controller (controller.log).",
 		}})
 	}
-	if i := d.impacts.byCause[keyReplicasLag]; i != nil {
+	if i := d.impacts.byCause[cluster.KeyReplicasLag]; i != nil {
 		d.addLaggingReplicas(i)
 	}
 	d.checkMinISR()
@@ -41,9 +41,9 @@ func (d *detector) checkPartitions() {
 // with acks=all.
 func (d *detector) checkMinISR() {
 	if !d.snapshot.Summary.MinISRKnown {
-		d.unchecked.add(keyMinISR)
+		d.unchecked.add(cluster.KeyMinISR)
 	}
-	if d.impacts.byCause[keyMinISR] == nil {
+	if d.impacts.byCause[cluster.KeyMinISR] == nil {
 		return
 	}
 	metadata, _ := d.snapshot.Metadata.Get()
@@ -57,7 +57,7 @@ func (d *detector) checkMinISR() {
 	}
 	replicas := fewest[first.Name]
 	p := finding{count: d.snapshot.Summary.UnderMinISR, Problem: cluster.Problem{
-		Key: keyMinISR, Alert: alertUnderMinISR,
+		Key: cluster.KeyMinISR, Alert: alertUnderMinISR,
 		Text:   fmt.Sprintf("Topic %s has fewer replicas than min.insync.replicas", first.Name),
 		Reason: fmt.Sprintf("%s has %s, and min.insync.replicas=%d", first.Name, cluster.Plural(replicas, "replica", "replicas"), first.MinISR),
 		Action: "Add replicas with kafka-reassign-partitions.sh. Or lower the setting, so that Kafka acknowledges messages with fewer copies: " +
@@ -75,7 +75,7 @@ func (d *detector) addLaggingReplicas(i *impact) {
 		count:     d.snapshot.Summary.UnderReplicated[cluster.MissingLagging],
 		tolerated: d.alerts["KafkaUnderReplicated"].After,
 		Problem: cluster.Problem{
-			Key: keyReplicasLag, Alert: "KafkaUnderReplicated",
+			Key: cluster.KeyReplicasLag, Alert: "KafkaUnderReplicated",
 
 			Reason: "they do not keep up with their leaders, or still catch up after a restart",
 			Action: "Wait if a broker was restarted. Otherwise check disks, network and load.",

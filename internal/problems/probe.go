@@ -18,7 +18,7 @@ func (d *detector) checkWrites() {
 		switch {
 		case b.IsDown():
 		case b.EndToEnd == nil || !b.Probe.Answered():
-			d.unchecked.add(cluster.KindWrites.OfBroker(b.ID), keySlowWrites)
+			d.unchecked.add(cluster.KindWrites.OfBroker(b.ID), cluster.KeySlowWrites)
 		case b.AcceptsNothing():
 			d.addHangingBroker(b)
 		case b.EndToEnd.AckTime > 0 && d.alerts.exceeds("KafkaWritesSlow", b.EndToEnd.AckTime.Seconds()):
@@ -51,7 +51,7 @@ func (d *detector) addSlowWrites(leaders map[int32]bool, slowest time.Duration) 
 		}
 	}
 	p := cluster.Problem{
-		Key: keySlowWrites, Alert: "KafkaWritesSlow",
+		Key: cluster.KeySlowWrites, Alert: "KafkaWritesSlow",
 		Text:   fmt.Sprintf("Writes through %s take %g s", through.brokers(), slowest.Round(10*time.Millisecond).Seconds()),
 		Reason: "these brokers or one of their followers are slow",
 		Action: "Check the disks, the load and the network of the brokers and their followers.",

@@ -17,7 +17,7 @@ func (d *detector) checkProbe() {
 	}
 	// Without metadata, the cause is unknown, and another problem says that evenkeel is blind.
 	if s.Probing.IsStarting || !s.Metadata.OK() {
-		d.unchecked.add(keyProbe)
+		d.unchecked.add(cluster.KeyProbe)
 	}
 	unprobed := slices.DeleteFunc(slices.Clone(s.Probing.Unprobed), func(id int32) bool { return s.Broker(id).AcceptsNothing() })
 	if len(unprobed) == 0 || !s.Metadata.OK() {
@@ -28,7 +28,7 @@ func (d *detector) checkProbe() {
 		brokers.add(fmt.Sprint(id))
 	}
 	p := finding{isCommon: true, Problem: cluster.Problem{
-		Key: keyProbe, Alert: "EvenkeelCollectorFailing", Subject: "probe", Visibility: true,
+		Key: cluster.KeyProbe, Alert: "EvenkeelCollectorFailing", Subject: "probe", Visibility: true,
 		Text:    "The probe does not check " + brokers.brokers(),
 		Effects: []cluster.Effect{{Text: "evenkeel would not notice a disk that hangs"}},
 	}}

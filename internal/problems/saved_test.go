@@ -14,12 +14,12 @@ import (
 
 func TestProblemsOfEarlierReleases(t *testing.T) {
 	for text, want := range map[string]cluster.ProblemKey{
-		"ensemble":                  keyEnsemble,
-		"ensemble leaders":          keyLeaders,
-		"brokers down":              keyBrokersDown,
+		"ensemble":                  cluster.KeyEnsemble,
+		"ensemble leaders":          cluster.KeyLeaders,
+		"brokers down":              cluster.KeyBrokersDown,
 		"broker 2":                  cluster.BrokerKey(2),
 		"log directory 2":           cluster.KindLogDir.OfBroker(2),
-		"slow writes":               keySlowWrites,
+		"slow writes":               cluster.KeySlowWrites,
 		"slow z1:2181":              {Kind: cluster.KindSlowServer, Subject: "z1:2181"},
 		"group ":                    cluster.GroupKey(""),
 		"group  broker 1 ":          cluster.GroupKey(" broker 1 "),

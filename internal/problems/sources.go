@@ -37,7 +37,7 @@ func (d *detector) checkLocal() {
 	}
 	e := explain(reason)
 	d.add(cluster.Problem{
-		Key: keyLocal, Alert: "EvenkeelCollectorFailing", Subject: "local", Visibility: true,
+		Key: cluster.KeyLocal, Alert: "EvenkeelCollectorFailing", Subject: "local", Visibility: true,
 		Text: e.reason, Action: e.action,
 		Effects: []cluster.Effect{unchecked.effect("%s cannot be checked", cluster.Plural(unchecked.count, "server", "servers"))},
 	}).setCause(reason, cause)
@@ -47,12 +47,12 @@ func (d *detector) checkLocal() {
 func (d *detector) checkPermissions() {
 	if d.snapshot.HiddenTopics {
 		d.add(cluster.Problem{
-			Key: keyHiddenTopics, Severity: cluster.SeverityInfo, Alert: "EvenkeelCollectorFailing", Visibility: true,
+			Key: cluster.KeyHiddenTopics, Severity: cluster.SeverityInfo, Alert: "EvenkeelCollectorFailing", Visibility: true,
 			Text:   "Some topics are hidden from evenkeel",
 			Action: "Grant its user DESCRIBE on all topics.",
 		})
 	} else if !d.snapshot.Groups.OK() {
-		d.unchecked.add(keyHiddenTopics)
+		d.unchecked.add(cluster.KeyHiddenTopics)
 	}
 }
 
@@ -60,20 +60,20 @@ func (d *detector) checkPermissions() {
 func (d *detector) checkLimits() {
 	if d.snapshot.Unconfirmed {
 		d.add(cluster.Problem{
-			Key: keyUnconfirmed, Severity: cluster.SeverityInfo, Alert: "KafkaNoController", Visibility: true,
+			Key: cluster.KeyUnconfirmed, Severity: cluster.SeverityInfo, Alert: "KafkaNoController", Visibility: true,
 			Text:   "evenkeel would not notice if this cluster lost its controller",
 			Reason: "these brokers cannot confirm that one is active",
 			Action: "If the cluster uses ZooKeeper, set zookeeper.servers.",
 		})
 	} else if !d.snapshot.Metadata.OK() {
-		d.unchecked.add(keyUnconfirmed)
+		d.unchecked.add(cluster.KeyUnconfirmed)
 	}
 	switch groups, ok := d.snapshot.Groups.Get(); {
 	case !ok:
-		d.unchecked.add(keySkippedGroups)
+		d.unchecked.add(cluster.KeySkippedGroups)
 	case groups.Limited || groups.OldLimited:
 		d.add(cluster.Problem{
-			Key: keySkippedGroups, Severity: cluster.SeverityInfo, Alert: "EvenkeelCollectorFailing", Visibility: true,
+			Key: cluster.KeySkippedGroups, Severity: cluster.SeverityInfo, Alert: "EvenkeelCollectorFailing", Visibility: true,
 			Text:   "Some consumer groups are not monitored",
 			Reason: "there are too many that this release returns only one by one",
 			Action: "Name the groups that nobody needs in groups.exclude.",
@@ -93,11 +93,11 @@ func (d *detector) checkStatus() {
 		return
 	}
 	if slices.ContainsFunc(d.problems, finding.isCritical) {
-		d.unchecked.add(keyStatus)
+		d.unchecked.add(cluster.KeyStatus)
 		return
 	}
 	p := finding{tolerated: retryPeriod, isCommon: true, Problem: cluster.Problem{
-		Key: keyStatus, Alert: "KafkaStatusUnknown", Subject: "isr", Visibility: true,
+		Key: cluster.KeyStatus, Alert: "KafkaStatusUnknown", Subject: "isr", Visibility: true,
 		Text:   "The status of the cluster is unknown",
 		Reason: "evenkeel has no current list of its brokers, or does not know the leader and ISR of every partition",
 		Action: "See the other problems, and docs/troubleshooting.md.",
@@ -143,7 +143,7 @@ func (d *detector) addDeadAddresses(faults []cluster.Fault) {
 	for _, f := range faults {
 		address, isBootstrap := strings.CutPrefix(f.Target, cluster.BootstrapAddress)
 		isKnown := slices.ContainsFunc(d.snapshot.Brokers, func(b cluster.Broker) bool { return b.Address == address })
-		if !isBootstrap || isKnown || d.isDetected(keyUnreachable) {
+		if !isBootstrap || isKnown || d.isDetected(cluster.KeyUnreachable) {
 			continue
 		}
 		d.add(cluster.Problem{
@@ -191,9 +191,9 @@ func (d *detector) addSourceFailed(source cluster.Source, err error) {
 func (d *detector) isEffect(source cluster.Source) bool {
 	switch source {
 	case cluster.SourceRegistry:
-		return d.ensembleDown || d.isDetected(keyController)
+		return d.ensembleDown || d.isDetected(cluster.KeyController)
 	case cluster.SourcePartitions, cluster.SourceQuorum:
-		return d.isDetected(keyController)
+		return d.isDetected(cluster.KeyController)
 	default:
 		return false
 	}

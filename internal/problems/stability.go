@@ -25,7 +25,7 @@ func (d *detector) checkStability() {
 			lost.add(topic)
 		}
 		d.add(cluster.Problem{
-			Key: keyDataLoss, Alert: "KafkaUncleanElection",
+			Key: cluster.KeyDataLoss, Alert: "KafkaUncleanElection",
 			Since:   h.DataLoss.At,
 			Text:    "Messages were lost",
 			Reason:  "a replica that was not in sync became the leader, or a log was truncated",

@@ -15,7 +15,7 @@ const stuckDeletion = time.Hour
 func (d *detector) checkDeletions() {
 	metadata, read := d.snapshot.Metadata.Get()
 	if !read || !metadata.DeletionsKnown {
-		d.unchecked.add(keyDeletions)
+		d.unchecked.add(cluster.KeyDeletions)
 		return
 	}
 	var waiting, inUse, down names
@@ -48,7 +48,7 @@ func (d *detector) checkDeletions() {
 		}
 	}
 	p := cluster.Problem{
-		Key: keyDeletions, Severity: cluster.SeverityInfo, Since: since,
+		Key: cluster.KeyDeletions, Severity: cluster.SeverityInfo, Since: since,
 		Text: "Topics wait for their deletion",
 		Effects: []cluster.Effect{
 			waiting.effect("%s marked for deletion, but not deleted", cluster.Plural(waiting.count, "topic is", "topics are")),
@@ -80,7 +80,7 @@ const (
 func (d *detector) checkSkew() {
 	s := d.snapshot.Summary
 	if s == nil || !s.AssignmentKnown {
-		d.unchecked.add(keySkew)
+		d.unchecked.add(cluster.KeySkew)
 		return
 	}
 	broker, skew, known := s.PreferredLeaderSkew()
@@ -89,7 +89,7 @@ func (d *detector) checkSkew() {
 		return
 	}
 	d.add(cluster.Problem{
-		Key: keySkew, Severity: cluster.SeverityInfo, Alert: "KafkaLeadershipImbalanced",
+		Key: cluster.KeySkew, Severity: cluster.SeverityInfo, Alert: "KafkaLeadershipImbalanced",
 		Text:   fmt.Sprintf("Broker %d is the preferred leader of %d of %d partitions", broker, n, s.Partitions),
 		Reason: "replicas are assigned unevenly, so elections do not balance the load",
 		Action: "Reassign partitions so that each broker comes first in the replicas of as many.",

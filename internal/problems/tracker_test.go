@@ -219,19 +219,19 @@ func TestEffectsBelongToCauses(t *testing.T) {
 		{"below the minimum ISR", clustertest.Metadata(clustertest.WithMinISR(clustertest.Topic("t", clustertest.Part(0, []int32{0, 1}, 1, []int32{1})), 2)), clustertest.Brokers("fenced up"),
 			map[string]string{"broker 0": "under min ISR 1"}, "broker 0", cluster.Critical},
 		{"only the last broker of the ISR helps", clustertest.Partitions(clustertest.Part(0, []int32{0, 1}, cluster.NoLeader, []int32{1})), clustertest.Brokers("down down up"),
-			map[string]string{keyBrokersDown.String(): "offline 1, groups 1", "broker 1": "offline 1", "broker 0": ""}, "brokers down, broker 1, broker 0", cluster.Critical},
+			map[string]string{cluster.KeyBrokersDown.String(): "offline 1, groups 1", "broker 1": "offline 1", "broker 0": ""}, "brokers down, broker 1, broker 0", cluster.Critical},
 		{"only a broker of the ELR helps", clustertest.Partitions(clustertest.WithELR(clustertest.Part(0, []int32{0, 1, 2}, cluster.NoLeader, nil), 1)), clustertest.Brokers("down down up"),
-			map[string]string{keyBrokersDown.String(): "offline 1, groups 1", "broker 1": "offline 1", "broker 0": ""}, "brokers down, broker 1, broker 0", cluster.Critical},
+			map[string]string{cluster.KeyBrokersDown.String(): "offline 1, groups 1", "broker 1": "offline 1", "broker 0": ""}, "brokers down, broker 1, broker 0", cluster.Critical},
 		{"a frozen broker", clustertest.Partitions(clustertest.Part(0, []int32{0, 1}, 0, []int32{0, 1})), []cluster.Broker{hung, clustertest.Alive(1)},
 			map[string]string{"broker 0": "unreachable 1"}, "broker 0", cluster.Warning},
 		{"a failed disk", withDirs(clustertest.Topic("t", failedDisk, other)), clustertest.Brokers("up up"),
 			map[string]string{"log directory 0": "under-replicated 1"}, "log directory 0", cluster.Warning},
 		{"a lagging replica", clustertest.Partitions(clustertest.Part(0, []int32{0, 1}, 0, []int32{0})), clustertest.Brokers("up up"),
-			map[string]string{keyReplicasLag.String(): "under-replicated 1"}, keyReplicasLag.String(), cluster.Healthy},
+			map[string]string{cluster.KeyReplicasLag.String(): "under-replicated 1"}, cluster.KeyReplicasLag.String(), cluster.Healthy},
 		{"lagging below the minimum ISR", clustertest.Metadata(clustertest.WithMinISR(clustertest.Topic("t", clustertest.Part(0, []int32{0, 1}, 0, []int32{0})), 2)), clustertest.Brokers("up up"),
-			map[string]string{keyReplicasLag.String(): "under min ISR 1"}, keyReplicasLag.String(), cluster.Critical},
+			map[string]string{cluster.KeyReplicasLag.String(): "under min ISR 1"}, cluster.KeyReplicasLag.String(), cluster.Critical},
 		{"no reason is known", clustertest.Partitions(clustertest.Part(0, []int32{0}, cluster.NoLeader, []int32{0})), []cluster.Broker{clustertest.Alive(0)},
-			map[string]string{keyOffline.String(): "offline 1, groups 1"}, keyOffline.String(), cluster.Critical},
+			map[string]string{cluster.KeyOffline.String(): "offline 1, groups 1"}, cluster.KeyOffline.String(), cluster.Critical},
 		{"decommissioned", clustertest.Partitions(clustertest.Part(0, []int32{1}, 1, []int32{1})), clustertest.Brokers("down up"), nil, "", cluster.Healthy},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -277,15 +277,15 @@ func TestProblemsOfZooKeeper(t *testing.T) {
 		verdict  cluster.Verdict
 	}{
 		{"healthy", []cluster.Server{leader, follower, server("z3", cluster.ModeFollower, cluster.ServerOK)}, "", cluster.Healthy},
-		{"one of three is down", []cluster.Server{leader, follower, dead}, keyEnsemble.String(), cluster.Warning},
+		{"one of three is down", []cluster.Server{leader, follower, dead}, cluster.KeyEnsemble.String(), cluster.Warning},
 		{
 			"one of five is down",
 			[]cluster.Server{leader, follower, dead, server("z4", cluster.ModeFollower, cluster.ServerOK), server("z5", cluster.ModeFollower, cluster.ServerOK)},
-			keyEnsemble.String(),
+			cluster.KeyEnsemble.String(),
 			cluster.Healthy,
 		},
-		{"no quorum", []cluster.Server{notServing, dead, dead}, keyEnsemble.String(), cluster.Critical},
-		{"split", []cluster.Server{leader, server("z4", cluster.ModeLeader, cluster.ServerOK)}, keyLeaders.String(), cluster.Critical},
+		{"no quorum", []cluster.Server{notServing, dead, dead}, cluster.KeyEnsemble.String(), cluster.Critical},
+		{"split", []cluster.Server{leader, server("z4", cluster.ModeLeader, cluster.ServerOK)}, cluster.KeyLeaders.String(), cluster.Critical},
 	} {
 		s := clustertest.NewSnapshot(0, clustertest.Metadata(), clustertest.Alive(0))
 		s.Ensemble = &cluster.Ensemble{Servers: c.servers}
@@ -318,7 +318,7 @@ func TestZooKeeperLosesQuorum(t *testing.T) {
 			)
 		}
 		_, started, resolved := ps.Update(s)
-		clustertest.Equal(t, fmt.Sprint("started in poll ", i), clustertest.Keys(started), keyEnsemble.String())
+		clustertest.Equal(t, fmt.Sprint("started in poll ", i), clustertest.Keys(started), cluster.KeyEnsemble.String())
 		clustertest.Equal(t, fmt.Sprint("resolved in poll ", i), clustertest.Keys(resolved), "")
 	}
 }
@@ -485,7 +485,7 @@ func TestProblemsOfUnstableCluster(t *testing.T) {
 			c.Losses = []cluster.Loss{{Topic: "t"}}
 		}
 	}
-	clustertest.Equal(t, "unclean election", play(2, time.Minute, unclean), keyDataLoss.String())
+	clustertest.Equal(t, "unclean election", play(2, time.Minute, unclean), cluster.KeyDataLoss.String())
 	clustertest.Equal(t, "unclean election long ago", play(20, time.Minute, unclean), "")
 }
 
@@ -497,15 +497,15 @@ func TestProblemsOfSources(t *testing.T) {
 		problems string
 		verdict  cluster.Verdict
 	}{
-		{"no controller", func(s *cluster.Snapshot) { s.Controller = cluster.NewResult(cluster.Controller{}) }, keyController.String(), cluster.Critical},
+		{"no controller", func(s *cluster.Snapshot) { s.Controller = cluster.NewResult(cluster.Controller{}) }, cluster.KeyController.String(), cluster.Critical},
 		{"no controller answers", func(s *cluster.Snapshot) {
 			err := fmt.Errorf("%w: timeout", cluster.ErrNoController)
 			s.Registrations = cluster.FailedResult[map[int32]*cluster.Registration](err)
 			s.Controller = cluster.FailedResult[cluster.Controller](err)
 			s.Outcomes[cluster.SourceRegistry] = cluster.Outcome{Err: err}
 			s.Outcomes[cluster.SourceQuorum] = cluster.Outcome{Err: err}
-		}, keyController.String(), cluster.Unknown},
-		{"no broker responds", func(s *cluster.Snapshot) { s.BrokersResponding = 0 }, keyUnreachable.String(), cluster.Unknown},
+		}, cluster.KeyController.String(), cluster.Unknown},
+		{"no broker responds", func(s *cluster.Snapshot) { s.BrokersResponding = 0 }, cluster.KeyUnreachable.String(), cluster.Unknown},
 		{"partitions unreadable", func(s *cluster.Snapshot) {
 			s.Metadata = cluster.FailedResult[*cluster.TopicMetadata](errors.New("not read"))
 			s.Summary = nil
@@ -523,8 +523,8 @@ func TestProblemsOfSources(t *testing.T) {
 		}, "fault groups broker 0", cluster.Healthy},
 		{"skipped groups", func(s *cluster.Snapshot) { s.Groups = cluster.NewResult(&cluster.Groups{Limited: true}) }, "skipped groups", cluster.Healthy},
 		{"no proof of a controller", func(s *cluster.Snapshot) { s.Unconfirmed = true }, "unconfirmed", cluster.Healthy},
-		{"hidden topics", func(s *cluster.Snapshot) { s.HiddenTopics = true }, keyHiddenTopics.String(), cluster.Healthy},
-		{"imbalanced", func(s *cluster.Snapshot) { s.History.Imbalanced = 1 }, keyImbalance.String(), cluster.Healthy},
+		{"hidden topics", func(s *cluster.Snapshot) { s.HiddenTopics = true }, cluster.KeyHiddenTopics.String(), cluster.Healthy},
+		{"imbalanced", func(s *cluster.Snapshot) { s.History.Imbalanced = 1 }, cluster.KeyImbalance.String(), cluster.Healthy},
 	} {
 		s := clustertest.NewSnapshot(0, healthy, clustertest.Alive(0))
 		c.change(s)
@@ -563,7 +563,7 @@ func TestProblemsClusterUnreachable(t *testing.T) {
 		Err:    errors.New("bootstrap address k:9092: the login failed"),
 	}}}
 	ps := detect(s)
-	i := slices.IndexFunc(ps, func(p cluster.Problem) bool { return p.Key == keyUnreachable })
+	i := slices.IndexFunc(ps, func(p cluster.Problem) bool { return p.Key == cluster.KeyUnreachable })
 	if i < 0 || ps[i].State != string(cluster.BrokerAuthError) || !strings.Contains(ps[i].Detail, "bootstrap address k:9092") {
 		t.Errorf("problems %v", ps)
 	}

@@ -22,7 +22,7 @@ func (d *detector) checkEnsemble() {
 	switch {
 	case e.Retired():
 		d.add(cluster.Problem{
-			Key: keyEnsemble, Rank: rankSource, Severity: cluster.SeverityInfo, Alert: "EvenkeelCollectorFailing", Visibility: true,
+			Key: cluster.KeyEnsemble, Rank: rankSource, Severity: cluster.SeverityInfo, Alert: "EvenkeelCollectorFailing", Visibility: true,
 			Text:   "ZooKeeper is not available, but the cluster has migrated to KRaft and does not need it",
 			Action: "Remove the ZooKeeper servers from evenkeel's configuration, and set kafka.brokers.",
 		}).setCause("", failed.err())
@@ -40,7 +40,7 @@ func (d *detector) checkEnsemble() {
 
 func (d *detector) addQuorumLost(e *cluster.Ensemble, failed failedServers) {
 	p := cluster.Problem{
-		Key: keyEnsemble, Alert: "ZooKeeperQuorumLost",
+		Key: cluster.KeyEnsemble, Alert: "ZooKeeperQuorumLost",
 		Text:    "ZooKeeper has no quorum",
 		Reason:  "not serving: " + failed.String(),
 		Effects: []cluster.Effect{{Text: "Kafka cannot elect leaders or change topics, and loses brokers whose sessions expire"}},
@@ -61,7 +61,7 @@ func (d *detector) addQuorumLost(e *cluster.Ensemble, failed failedServers) {
 // they may still serve other clients.
 func (d *detector) addEnsembleUnreachable(e *cluster.Ensemble, failed failedServers) {
 	p := cluster.Problem{
-		Key: keyEnsemble, Alert: "ZooKeeperQuorumLost", Visibility: true,
+		Key: cluster.KeyEnsemble, Alert: "ZooKeeperQuorumLost", Visibility: true,
 		Text:   "evenkeel cannot reach ZooKeeper",
 		Reason: failed.String(),
 		Action: "Check that the ZooKeeper servers are running, and the addresses in evenkeel's configuration.",
@@ -83,7 +83,7 @@ func (d *detector) addEnsembleUnreachable(e *cluster.Ensemble, failed failedServ
 func (d *detector) checkLeaders(e *cluster.Ensemble) {
 	if n, known := e.Leaders(); known && n > 1 {
 		d.add(cluster.Problem{
-			Key: keyLeaders, Alert: "ZooKeeperMultipleLeaders",
+			Key: cluster.KeyLeaders, Alert: "ZooKeeperMultipleLeaders",
 			Text:   fmt.Sprintf("ZooKeeper has %d leaders", n),
 			Reason: "the configured servers belong to different ensembles",
 			Action: "Compare the server lists in the configuration of the ZooKeeper servers.",
@@ -101,7 +101,7 @@ func (d *detector) checkVoters(e *cluster.Ensemble, failed failedServers) {
 		return
 	}
 	p := cluster.Problem{
-		Key: keyEnsemble, Rank: rankVoters, Severity: cluster.SeverityInfo, Alert: "ZooKeeperQuorumAtRisk",
+		Key: cluster.KeyEnsemble, Rank: rankVoters, Severity: cluster.SeverityInfo, Alert: "ZooKeeperQuorumAtRisk",
 		Text:   fmt.Sprintf("Only %d of %d ZooKeeper servers are available", len(e.Servers)-len(failed), len(e.Servers)),
 		Reason: failed.String(),
 		Action: failed.actions(),
@@ -128,7 +128,7 @@ func (d *detector) checkHiddenModes(e *cluster.Ensemble) {
 		return
 	}
 	d.add(cluster.Problem{
-		Key: keyHiddenModes, Severity: cluster.SeverityInfo, Alert: "EvenkeelCollectorFailing", Visibility: true,
+		Key: cluster.KeyHiddenModes, Severity: cluster.SeverityInfo, Alert: "EvenkeelCollectorFailing", Visibility: true,
 		Text:    "The modes of ZooKeeper servers are hidden from evenkeel",
 		Effects: []cluster.Effect{hidden.effect("%s not checked", cluster.Plural(hidden.count, "server is", "servers are"))},
 		Action:  "Add srvr to 4lw.commands.whitelist in their configuration.",
