@@ -234,6 +234,5 @@ func (r *pollState) controllerMetadata(ctx context.Context, brokers *zookeeper.B
 // isElecting reports whether servers have no leader, and fewer follow one than a quorum takes.
 func isElecting(e *cluster.Ensemble) bool {
 	serving, known := e.ServingVoters()
-	looking := slices.ContainsFunc(e.Servers, func(s cluster.Server) bool { return s.Mode == cluster.ModeNotServing })
-	return looking && known && serving <= e.ExpectedVoters()/2
+	return e.HasMode(cluster.ModeNotServing) && known && serving <= e.ExpectedVoters()/2
 }

@@ -107,8 +107,7 @@ func (e *Ensemble) ServingVoters() (n int, known bool) {
 	if known {
 		return n, true
 	}
-	unknown := slices.ContainsFunc(e.Servers, func(s Server) bool { return s.Mode == ModeUnknown })
-	return e.countVoters(), !unknown && !e.incomplete()
+	return e.countVoters(), !e.HasMode(ModeUnknown) && !e.incomplete()
 }
 
 // countedByLeader returns how many voters are in sync according to the leader, itself included.
@@ -135,31 +134,26 @@ func (e *Ensemble) Retired() bool {
 // incomplete reports whether there are voters that are not configured, or are behind a shared
 // address.
 func (e *Ensemble) incomplete() bool {
-	others := 0
-	serving := false
-	answered := true
-	for i := range e.Servers {
-		s := &e.Servers[i]
-		switch s.Mode {
-		case ModeShared:
-			return true
-		case ModeObserver:
-			others++
-		case ModeUnreachable, ModeUnknown:
-			answered = false
-		}
-		serving = serving || s.Mode.Serving()
-		if e.IsOutdated(s) {
-			others++
-		}
+	if e.HasMode(ModeShared) {
+		return true
 	}
 	if voters, known := e.Voters(); known {
-		return len(e.Servers)-others < voters
+		possibleVoters := slices.DeleteFunc(slices.Clone(e.Servers), func(s Server) bool { return s.Mode == ModeObserver || e.IsOutdated(&s) })
+		return len(possibleVoters) < voters
 	}
 	// Servers only serve with a leader, and a leader only with followers.
-	withoutLeader := serving && answered && e.countServers(isLeader) == 0
+	withoutLeader := e.anyServes() && !e.HasMode(ModeUnreachable, ModeUnknown, ModeLeader, ModeStandalone)
 	onlyLeader := len(e.Servers) == 1 && e.Servers[0].Mode == ModeLeader
 	return withoutLeader || onlyLeader
+}
+
+// HasMode reports whether any server is in one of the modes.
+func (e *Ensemble) HasMode(modes ...ServerMode) bool {
+	return slices.ContainsFunc(e.Servers, func(s Server) bool { return slices.Contains(modes, s.Mode) })
+}
+
+func (e *Ensemble) anyServes() bool {
+	return slices.ContainsFunc(e.Servers, func(s Server) bool { return s.Mode.Serving() })
 }
 
 func isLeader(s *Server) bool { return s.Mode == ModeLeader || s.Mode == ModeStandalone }
@@ -172,12 +166,7 @@ func (e *Ensemble) Leaders() (n int, known bool) {
 	if quorum, _ := e.HasQuorum(); quorum || n > 0 {
 		return max(n, 1), true
 	}
-	for i := range e.Servers {
-		if m := e.Servers[i].Mode; m == ModeUnreachable || m == ModeUnknown {
-			return 0, false
-		}
-	}
-	return 0, !e.Retired() && !e.incomplete()
+	return 0, !e.HasMode(ModeUnreachable, ModeUnknown) && !e.Retired() && !e.incomplete()
 }
 
 // HasQuorum returns whether any server is part of a serving quorum. What a session experiences
@@ -208,7 +197,7 @@ func (e *Ensemble) HasQuorum() (quorum, known bool) {
 
 // CommitsNothing reports whether servers say that they serve, but the leader does not answer.
 func (e *Ensemble) CommitsNothing() bool {
-	return e.Stuck && slices.ContainsFunc(e.Servers, func(s Server) bool { return s.Mode.Serving() })
+	return e.Stuck && e.anyServes()
 }
 
 // Voters returns the number of voting members, from the ensemble's configuration or from

@@ -71,15 +71,14 @@ func (q *Quorum) caughtUpWithin(r QuorumReplica, limit time.Duration) bool {
 // Lag returns how many records a replica is behind the leader. It is unknown if one of the
 // log end offsets is.
 func (q *Quorum) Lag(r QuorumReplica) (lag int64, known bool) {
-	for _, v := range q.Voters {
-		if v.ID == q.Leader {
-			if r.LogEnd.Known() && v.LogEnd.Before(r.LogEnd) {
-				return 0, true // fetched after the leader's offset was read
-			}
-			return Lag(v.LogEnd, r.LogEnd)
-		}
+	leader := q.Voter(q.Leader)
+	if leader == nil {
+		return 0, false
 	}
-	return 0, false
+	if leader.LogEnd.Before(r.LogEnd) {
+		return 0, true // fetched after the leader's offset was read
+	}
+	return Lag(leader.LogEnd, r.LogEnd)
 }
 
 // Unique returns the replicas with one entry for each node. A node with a new disk has another one for the old disk

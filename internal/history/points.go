@@ -90,12 +90,8 @@ func (h *History) Points(now time.Time) []Point {
 // Samples returns the values of a figure within the last hour, oldest first. The caller owns
 // the slice.
 func (h *History) Samples(f Figure, now time.Time) (samples []Sample) {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	for i := range h.points {
-		if now.Sub(h.points[i].At) <= Span {
-			samples = append(samples, Sample{h.points[i].At, h.points[i].Values[f]})
-		}
+	for _, p := range h.Points(now) {
+		samples = append(samples, Sample{p.At, p.Values[f]})
 	}
 	return samples
 }

@@ -54,10 +54,8 @@ func (d *detector) checkAddresses() {
 		return
 	}
 	isReadable := map[int32]bool{} // for each leader
-	for i := range metadata.Topics {
-		for _, p := range metadata.Topics[i].Partitions {
-			isReadable[p.Leader] = isReadable[p.Leader] || p.End.Known()
-		}
+	for _, p := range metadata.Partitions() {
+		isReadable[p.Leader] = isReadable[p.Leader] || p.End.Known()
 	}
 	brokers := map[string]*names{}
 	works := map[string]bool{}
@@ -157,10 +155,7 @@ func (d *detector) addClusterUnreachable() {
 		Action: "Check whether clients can reach the brokers, and evenkeel's configuration and network.",
 	}}
 	if faults := d.snapshot.Outcomes[cluster.SourceProbes].Faults; len(faults) > 0 {
-		e := explainError(faults[0].Reason, faults[0].Err)
-		p.Reason = e.reason
-		p.Action = e.action
-		p.setCause(faults[0].Reason, faults[0].Err)
+		p.explainFailure(faults[0].Reason, faults[0].Err)
 	}
 	d.addFinding(p)
 }
@@ -178,9 +173,7 @@ func (d *detector) addClusterRefuses() {
 // explainRefusal says why new connections fail while old ones work. That is normal while a broker stops.
 func (p *finding) explainRefusal(failure cluster.Probe) {
 	const limits = "Check max.connections, max.connections.per.ip, the broker's limit of open files, and the firewall."
-	e := explainError(string(failure.Status), failure.Err)
-	p.Reason = e.reason
-	p.Action = e.action
+	p.explainFailure(string(failure.Status), failure.Err)
 	switch failure.Status {
 	case cluster.BrokerTimeout, cluster.BrokerRefused, cluster.BrokerProtocolError:
 		p.Action = limits
@@ -190,7 +183,6 @@ func (p *finding) explainRefusal(failure cluster.Probe) {
 	}
 	p.Effects = append(p.Effects, cluster.Effect{Text: "clients that connect now may fail, while evenkeel still uses its old connections"})
 	p.tolerated = failoverPeriod
-	p.setCause(string(failure.Status), failure.Err)
 }
 
 func (d *detector) checkBroker(b *cluster.Broker) {
@@ -261,16 +253,15 @@ func (d *detector) addBrokerDown(b *cluster.Broker) {
 
 func (d *detector) addBrokerUnreachable(b *cluster.Broker) *finding {
 	contact := b.Contact()
-	e := explainError(string(contact.Status), contact.Err)
 	p := finding{partOf: cluster.KeyUnreachable, Problem: cluster.Problem{
 		Key: cluster.BrokerKey(b.ID), Alert: "KafkaBrokerUnreachable",
-		Subject: fmt.Sprint(b.ID), Text: b.Name() + " does not respond", Reason: e.reason, Action: e.action,
+		Subject: fmt.Sprint(b.ID), Text: b.Name() + " does not respond",
 		Part: d.isDetected(cluster.KeyUnreachable),
 	}}
+	p.explainFailure(string(contact.Status), contact.Err)
 	if contact.Status == cluster.BrokerUnresolvable {
 		p.Action = "Clients may be affected too. Check its advertised.listeners (advertised.host.name on old releases)."
 	}
-	p.setCause(string(contact.Status), contact.Err)
 	// A broker that is added or removed is registered for a moment without listening. No client needs it.
 	if b.Drained && contact.Status == cluster.BrokerRefused {
 		p.tolerated = retryPeriod

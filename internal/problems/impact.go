@@ -69,13 +69,9 @@ func newImpacts(s *cluster.Snapshot, severalDown bool) *impacts {
 		return i
 	}
 	for _, internal := range []bool{false, true} { // name the users' topics first
-		for j := range metadata.Topics {
-			t := &metadata.Topics[j]
-			if t.Deleting || strings.HasPrefix(t.Name, "__") != internal {
-				continue
-			}
-			for k := range t.Partitions {
-				i.addPartition(t, &t.Partitions[k])
+		for t, p := range metadata.Partitions() {
+			if !t.Deleting && strings.HasPrefix(t.Name, "__") == internal {
+				i.addPartition(t, p)
 			}
 		}
 	}
@@ -104,7 +100,7 @@ func (i *impacts) addPartition(t *cluster.Topic, p *cluster.Partition) {
 	if health == cluster.PartitionHealthy && !unreachable {
 		return
 	}
-	name := cluster.PartitionName{Topic: t.Name, Partition: p.ID}.String()
+	name := partitionName(t, p).String()
 	if unreachable {
 		i.of(cluster.BrokerKey(p.Leader)).unreachable.add(name)
 	}
@@ -135,7 +131,7 @@ func hasTooFewReplicas(t *cluster.Topic, p *cluster.Partition) bool {
 
 // addOffline adds a partition without a leader. The causes are the brokers that could lead it.
 func (i *impacts) addOffline(t *cluster.Topic, p *cluster.Partition) {
-	name := cluster.PartitionName{Topic: t.Name, Partition: p.ID}
+	name := partitionName(t, p)
 	electable := p.Electable()
 	if len(electable) == 0 { // unknown
 		electable = p.Replicas

@@ -25,29 +25,25 @@ func (d *detector) addLeftovers(p *cluster.Problem, b *cluster.Broker) {
 func (d *detector) moveAway(broker int32) (moves []cluster.Move) {
 	metadata, _ := d.snapshot.Metadata.Get()
 	plan := newPlanner(d.snapshot)
-	for i := range metadata.Topics {
-		t := &metadata.Topics[i]
-		for j := range t.Partitions {
-			p := &t.Partitions[j]
-			at := slices.Index(p.Replicas, broker)
-			if at < 0 || t.Deleting || len(moves) == maxMoves {
-				continue
-			}
-			// The command would replace a running reassignment.
-			if len(p.Adding) > 0 {
-				continue
-			}
-			replicas := slices.Delete(slices.Clone(p.Replicas), at, at+1)
-			if id, ok := plan.choose(replicas); ok {
-				replicas = slices.Insert(replicas, at, id)
-				plan.added[id]++
-			}
-			// Without a target, the command would lower the replication factor although a broker only lacks space.
-			if len(replicas) < len(p.Replicas) && d.hasOtherBroker(p.Replicas) {
-				continue
-			}
-			moves = append(moves, cluster.Move{PartitionName: partitionName(t, p), Replicas: replicas})
+	for t, p := range metadata.Partitions() {
+		at := slices.Index(p.Replicas, broker)
+		if at < 0 || t.Deleting || len(moves) == maxMoves {
+			continue
 		}
+		// The command would replace a running reassignment.
+		if len(p.Adding) > 0 {
+			continue
+		}
+		replicas := slices.Delete(slices.Clone(p.Replicas), at, at+1)
+		if id, ok := plan.choose(replicas); ok {
+			replicas = slices.Insert(replicas, at, id)
+			plan.added[id]++
+		}
+		// Without a target, the command would lower the replication factor although a broker only lacks space.
+		if len(replicas) < len(p.Replicas) && d.hasOtherBroker(p.Replicas) {
+			continue
+		}
+		moves = append(moves, cluster.Move{PartitionName: partitionName(t, p), Replicas: replicas})
 	}
 	return moves
 }

@@ -2,7 +2,6 @@ package problems
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
@@ -44,7 +43,7 @@ func Overview(s *cluster.Snapshot) string {
 	}
 	switch e := s.Ensemble; {
 	case e == nil || s.Mode == cluster.ModeKRaft:
-	case slices.ContainsFunc(e.Servers, func(s cluster.Server) bool { return s.Mode == cluster.ModeShared }):
+	case e.HasMode(cluster.ModeShared):
 		parts = append(parts, "ZooKeeper servers behind one address")
 	default:
 		parts = append(parts, fmt.Sprintf("ZooKeeper %d of %d", len(e.Servers)-len(failedServersOf(e)), len(e.Servers)))

@@ -11,7 +11,7 @@ import (
 // checkWrites adds the brokers that accept no records of the probe, or accept them slowly. Those that do not
 // respond are problems themselves.
 func (d *detector) checkWrites() {
-	slow := map[int32]bool{}
+	var slow []int32
 	slowest := time.Duration(0)
 	for i := range d.snapshot.Brokers {
 		b := &d.snapshot.Brokers[i]
@@ -22,7 +22,7 @@ func (d *detector) checkWrites() {
 		case b.AcceptsNothing():
 			d.addHangingBroker(b)
 		case b.EndToEnd.AckTime > 0 && d.alerts.exceeds("KafkaWritesSlow", b.EndToEnd.AckTime.Seconds()):
-			slow[b.ID] = true
+			slow = append(slow, b.ID)
 			slowest = max(slowest, b.EndToEnd.AckTime)
 		}
 	}
@@ -43,12 +43,10 @@ func (d *detector) addHangingBroker(b *cluster.Broker) {
 }
 
 // addSlowWrites adds that writes through some leaders are slow. One slow follower delays all of its leaders.
-func (d *detector) addSlowWrites(leaders map[int32]bool, slowest time.Duration) {
+func (d *detector) addSlowWrites(leaders []int32, slowest time.Duration) {
 	var through names
-	for i := range d.snapshot.Brokers {
-		if id := d.snapshot.Brokers[i].ID; leaders[id] {
-			through.add(fmt.Sprint(id))
-		}
+	for _, id := range leaders {
+		through.add(fmt.Sprint(id))
 	}
 	p := cluster.Problem{
 		Key: cluster.KeySlowWrites, Alert: "KafkaWritesSlow",
@@ -65,7 +63,7 @@ func (d *detector) addSlowWrites(leaders map[int32]bool, slowest time.Duration) 
 
 // delaysAll returns the broker that has a replica of each partition with slow writes, and of no other. There may be
 // none, or several.
-func (d *detector) delaysAll(slow map[int32]bool) (broker int32, ok bool) {
+func (d *detector) delaysAll(slow []int32) (broker int32, ok bool) {
 	if d.snapshot.ProbeTopic == nil {
 		return 0, false
 	}
@@ -74,7 +72,7 @@ func (d *detector) delaysAll(slow map[int32]bool) (broker int32, ok bool) {
 		suspects = append(suspects, d.snapshot.Brokers[i].ID)
 	}
 	for _, p := range d.snapshot.ProbeTopic.Partitions {
-		suspects = slices.DeleteFunc(suspects, func(id int32) bool { return slices.Contains(p.ISR, id) != slow[p.Leader] })
+		suspects = slices.DeleteFunc(suspects, func(id int32) bool { return p.InISR(id) != slices.Contains(slow, p.Leader) })
 	}
 	if len(suspects) != 1 {
 		return 0, false

@@ -156,14 +156,15 @@ func (d *detector) addDeadAddresses(faults []cluster.Fault) {
 	}
 }
 
-// sourceCollectors contains the collector that fails with a source. Without the others, either the status
-// of the whole cluster is unknown, or only a detail is.
+// sourceCollectors contains the collector that fails with a source. Without the others, the status
+// of the whole cluster is unknown.
 var sourceCollectors = map[cluster.Source]string{
 	cluster.SourceEnsemble: "zookeeper",
 	cluster.SourceProbes:   "brokers",
 	cluster.SourceGroups:   "lag",
 	cluster.SourceOffsets:  "lag",
 	cluster.SourceQuorum:   "quorum",
+	cluster.SourceConfigs:  "configs",
 	cluster.SourceLogDirs:  "disks",
 }
 
@@ -173,11 +174,8 @@ func (d *detector) addSourceFailed(source cluster.Source, err error) {
 		Text:   "evenkeel cannot read " + sourceNames[source],
 		Action: "See the error, and docs/troubleshooting.md.",
 	}}
-	switch source {
-	case cluster.SourceRegistry, cluster.SourcePartitions:
+	if source == cluster.SourceRegistry || source == cluster.SourcePartitions {
 		p.Alert = "KafkaStatusUnknown"
-	case cluster.SourceConfigs:
-		p.Subject = faultSubjects[source]
 	}
 	if errors.Is(err, cluster.ErrRefused) {
 		p.Severity = cluster.SeverityInfo

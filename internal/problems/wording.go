@@ -49,15 +49,16 @@ func explain(state string) explanation {
 	return explanation{reason: strings.ReplaceAll(state, "_", " ")}
 }
 
-// explainError is like explain, but knows the common causes in the error.
-func explainError(state string, err error) explanation {
+// explainFailure sets why a broker cannot be reached, and what to do.
+func (p *finding) explainFailure(state string, err error) {
+	p.setCause(state, err)
+	e := explain(state)
+	p.Reason = e.reason
+	p.Action = e.action
 	if security.IsExpired(err) {
-		return explanation{
-			"the TLS handshake fails, because the broker's certificate has expired or is not valid yet",
-			"Renew the certificate. If it is valid, check the clock of evenkeel's machine.",
-		}
+		p.Reason = "the TLS handshake fails, because the broker's certificate has expired or is not valid yet"
+		p.Action = "Renew the certificate. If it is valid, check the clock of evenkeel's machine."
 	}
-	return explain(state)
 }
 
 func inUTC(t time.Time) string { return t.UTC().Format("2006-01-02 15:04 MST") }
