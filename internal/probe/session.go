@@ -153,17 +153,13 @@ func (s *session) attempt(client *kafka.Client, to *leader, partition int32, sen
 		return false
 	}
 	p.finish(to.ID, started, time.Since(sent.sent), err)
-	switch {
-	case err == nil:
-		s.mu.Lock()
-		sent.acked = offset
-		s.mu.Unlock()
-		return true
-	case kafka.Reason(err) == cluster.ReasonPermission:
-		return true
-	default:
-		return false
+	if err != nil {
+		return kafka.Reason(err) == cluster.ReasonPermission
 	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	sent.acked = offset
+	return true
 }
 
 func (s *session) readAll(ctx context.Context, partition int32) {

@@ -75,7 +75,9 @@ func (c *Counters) Observe(next *cluster.Snapshot, changes Changes) cluster.Hist
 	if len(c.history.Losses) > 0 {
 		c.history.DataLoss = newDataLoss(next.Finished, c.history.Losses)
 	}
-	observeStability(&c.history, next, changes, c.SlowQueue)
+	observeRegistrations(&c.history, next)
+	observeISRSteps(&c.history, next, changes)
+	observeQueues(&c.history, next, c.SlowQueue)
 	at := next.Finished.Round(0) // without the monotonic clock
 	if at.After(c.history.At) {
 		c.history.At = at

@@ -225,7 +225,6 @@ func (e *groupEvaluator) finish() {
 	m.Seen = e.now
 	if !g.OffsetsUnknown {
 		e.history.known = true
-		e.history.retain(g.Topics)
 		e.forgetTopics()
 	}
 	// A verdict needs several polls, so what depends on it is remembered.

@@ -2,7 +2,6 @@ package tracking
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -109,15 +108,6 @@ func (g *groupHistory) topic(topic *cluster.Topic) *topicHistory {
 	}
 	t.topic = cluster.Topic{ID: topic.ID, Created: topic.Created}
 	return t
-}
-
-func (g *groupHistory) retain(topics []cluster.GroupOffsets) {
-	removed := func(topic string) bool {
-		_, found := findTopic(topics, topic)
-		return !found
-	}
-	maps.DeleteFunc(g.topics, func(topic string, _ *topicHistory) bool { return removed(topic) })
-	maps.DeleteFunc(g.lost, func(topic string, _ int) bool { return removed(topic) })
 }
 
 // dropMissingPartitions removes the commits of partitions that do not exist. Kafka keeps the

@@ -66,6 +66,8 @@ func (e *groupEvaluator) forgetTopics() {
 		_, hasOffsets := findTopic(e.group.Topics, name)
 		return !hasOffsets
 	}
+	maps.DeleteFunc(e.history.topics, func(topic string, _ *topicHistory) bool { return isGone(topic) })
+	maps.DeleteFunc(e.history.lost, func(topic string, _ int) bool { return isGone(topic) })
 	m.Consumed = slices.DeleteFunc(m.Consumed, isGone)
 	maps.DeleteFunc(m.UnreadSince, func(topic string, _ time.Time) bool { return isGone(topic) })
 	maps.DeleteFunc(m.Arrived, func(topic string, _ map[int32]time.Time) bool { return isGone(topic) })

@@ -279,12 +279,9 @@ var noOffsets = func() (offsets [windowSlots]int64) {
 	return offsets
 }()
 
-// The histories of groups that are missing from the snapshots are kept for groupRetentionIntervals, but
+// The histories of groups that are missing from the snapshots are kept for a window, but
 // at least for minGroupRetention, which should be longer than an outage of a coordinator.
-const (
-	groupRetentionIntervals = windowSlots
-	minGroupRetention       = 5 * time.Minute
-)
+const minGroupRetention = 5 * time.Minute
 
 // prune removes data that is no longer needed. The marks of messages that groups consume next are
 // kept, even if the commits or log offsets could not be read in this poll.
@@ -297,7 +294,7 @@ func (p *Progress) prune(now time.Time) {
 	}
 	for name, g := range p.groups {
 		m := p.memories[name]
-		if m == nil || now.Sub(m.Seen) > max(groupRetentionIntervals*p.interval, minGroupRetention) {
+		if m == nil || now.Sub(m.Seen) > max(p.windowLength(), minGroupRetention) {
 			delete(p.groups, name)
 			continue
 		}

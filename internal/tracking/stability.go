@@ -13,13 +13,6 @@ const (
 	isrStep            = 2 * time.Minute
 )
 
-// observeStability updates what only a series of polls shows.
-func observeStability(h *cluster.History, next *cluster.Snapshot, changes Changes, slowQueue float64) {
-	observeRegistrations(h, next)
-	observeISRSteps(h, next, changes)
-	observeQueues(h, next, slowQueue)
-}
-
 func observeRegistrations(h *cluster.History, next *cluster.Snapshot) {
 	before := h.RegisteredSince
 	h.RegisteredSince = map[int32]time.Time{}
