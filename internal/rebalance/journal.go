@@ -2,7 +2,6 @@ package rebalance
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"slices"
 	"strings"
@@ -266,7 +265,7 @@ func (r *Runner) recordDryRun(d Decision) {
 		run.Partitions = append(run.Partitions, Outcome{Partition: c.Partition, Before: c.leader(), Result: Planned})
 	}
 	r.count(&run)
-	r.log.InfoContext(context.Background(), "Dry run: preferred leaders would be elected now", "partitions", len(plan), "batches", run.Batches)
+	r.log.Info("Dry run: preferred leaders would be elected now", "partitions", len(plan), "batches", run.Batches)
 }
 
 // count adds a run to the journal and the counters.

@@ -74,20 +74,16 @@ func (o *Observer) observeBrokers(s *cluster.Snapshot) {
 func (o *Observer) observeReplicas(s *cluster.Snapshot) {
 	metadata, _ := s.Metadata.Get()
 	replicas := map[Partition]replicaStatus{}
-	for i := range metadata.Topics {
-		t := &metadata.Topics[i]
-		for j := range t.Partitions {
-			p := &t.Partitions[j]
-			preferred, ok := p.Preferred()
-			if !ok || p.State != cluster.StateRecorded || p.Leader == preferred || p.Reassigning || !p.InISR(preferred) {
-				continue
-			}
-			at := Partition{t.Name, p.ID}
-			if before, ok := o.replicas[at]; ok && before.preferred == preferred {
-				replicas[at] = before
-			} else {
-				replicas[at] = replicaStatus{preferred: preferred, since: o.clock}
-			}
+	for t, p := range metadata.Partitions() {
+		preferred, ok := p.Preferred()
+		if !ok || p.State != cluster.StateRecorded || p.Leader == preferred || p.Reassigning || !p.InISR(preferred) {
+			continue
+		}
+		at := Partition{t.Name, p.ID}
+		if before, ok := o.replicas[at]; ok && before.preferred == preferred {
+			replicas[at] = before
+		} else {
+			replicas[at] = replicaStatus{preferred: preferred, since: o.clock}
 		}
 	}
 	o.replicas = replicas

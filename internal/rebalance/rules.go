@@ -244,7 +244,7 @@ func (e *evaluation) unstable(*Candidate) (message string, until time.Time) {
 			continue
 		}
 		brokers++
-		if !e.registered(id) {
+		if e.s.IsUnregistered(id) {
 			if !e.s.Summary.HasLeftovers(id) && !e.isDownForADay(id) {
 				unhealthy = append(unhealthy, id)
 			}
@@ -262,15 +262,6 @@ func (e *evaluation) unstable(*Candidate) (message string, until time.Time) {
 func (e *evaluation) isDownForADay(broker int32) bool {
 	b := e.s.Broker(broker)
 	return b != nil && !b.DownSince.IsZero() && e.s.Finished.Sub(b.DownSince) >= 24*time.Hour
-}
-
-func (e *evaluation) registered(broker int32) bool {
-	b := e.s.Broker(broker)
-	if b == nil {
-		return false
-	}
-	registered, known := b.Registered()
-	return registered && known
 }
 
 // outsideWindow returns when the next maintenance window opens, unless one is open now. When the
@@ -297,7 +288,7 @@ func (e *evaluation) outsideWindow(*Candidate) (message string, opens time.Time)
 func (e *evaluation) replicaUnavailable(c *Candidate) (message string, until time.Time) {
 	b := e.s.Broker(c.Preferred)
 	switch {
-	case !e.registered(c.Preferred):
+	case e.s.IsUnregistered(c.Preferred):
 		message = fmt.Sprintf("broker %d is down", c.Preferred)
 	case !b.Probe.Answered():
 		message = fmt.Sprintf("broker %d does not respond", c.Preferred)

@@ -136,7 +136,7 @@ func (r *Runner) Serve(ctx context.Context) {
 		case <-r.polled:
 		case <-r.ordered:
 		}
-		r.recoverPanic(func() { r.turn(ctx) })
+		r.turn(ctx)
 	}
 }
 
@@ -151,17 +151,15 @@ func (r *Runner) resign(ctx context.Context) {
 	}
 }
 
-func (r *Runner) recoverPanic(f func()) {
-	defer func() {
-		if v := recover(); v != nil {
-			r.log.Error("Election failed", "err", fmt.Sprint("panic: ", v), "stack", string(debug.Stack()))
-		}
-	}()
-	f()
+func (r *Runner) recoverPanic() {
+	if v := recover(); v != nil {
+		r.log.Error("Election failed", "err", fmt.Sprint("panic: ", v), "stack", string(debug.Stack()))
+	}
 }
 
 // turn decides, and acts on the decision.
 func (r *Runner) turn(ctx context.Context) {
+	defer r.recoverPanic()
 	r.mu.Lock()
 	unreleased := r.unreleased
 	r.mu.Unlock()

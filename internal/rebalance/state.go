@@ -140,11 +140,8 @@ func (s *State) observe(metadata *cluster.TopicMetadata, now time.Time) (changed
 // hasLost returns whether a preferred leader does not lead a partition.
 func hasLost(metadata *cluster.TopicMetadata, broker int32, at Partition) bool {
 	t := metadata.Topic(at.Topic)
-	if t == nil || t.Deleting {
-		return false
-	}
 	p := t.Partition(at.ID)
-	if p == nil || !p.LeaderKnown() {
+	if p == nil || t.Deleting || !p.LeaderKnown() {
 		return false
 	}
 	preferred, ok := p.Preferred()

@@ -95,14 +95,7 @@ func isElected(metadata *cluster.TopicMetadata, c Candidate) bool {
 
 // leaderOf returns the leader of a partition, nil if it has none or is unknown.
 func leaderOf(metadata *cluster.TopicMetadata, at Partition) *int32 {
-	if metadata == nil {
-		return nil
-	}
-	t := metadata.Topic(at.Topic)
-	if t == nil {
-		return nil
-	}
-	if p := t.Partition(at.ID); p != nil && p.LeaderKnown() && p.Leader != cluster.NoLeader {
+	if p := metadata.Topic(at.Topic).Partition(at.ID); p != nil && p.LeaderKnown() && p.Leader != cluster.NoLeader {
 		return new(p.Leader) // a pointer into the snapshot would keep it alive in the journal
 	}
 	return nil
