@@ -180,6 +180,7 @@ func (r *pollState) finishProbes() {
 		}
 		r.probes.wait(context.Background()) // each probe has its own deadline
 		faults := append(r.listBrokers(), r.listBootstrap()...)
+		r.Release = oldestRelease(r.Brokers)
 		r.detectMissingController()
 		if mode := r.reportedMode(); mode != "" {
 			r.Mode = mode

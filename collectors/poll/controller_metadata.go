@@ -87,14 +87,11 @@ func (r *pollState) readFromBrokers(ctx context.Context) {
 		started := time.Now()
 		r.setOutcome(cluster.SourcePartitions, cluster.Outcome{Started: started, Finished: started, Err: dependsOn(cluster.SourceProbes)})
 		v, faults := r.findMetadata(ctx)
-		if v == nil {
-			err := errNoMetadata
+		if v == nil { // does not count as loss of the controller
 			if len(faults) == 0 {
-				err = dependsOn(cluster.SourceProbes)
-			} else {
-				err = fmt.Errorf("%w: %w", err, faults[len(faults)-1].Err)
+				return nil, dependsOn(cluster.SourceProbes)
 			}
-			return faults, err // does not count as loss of the controller
+			return faults, fmt.Errorf("%w: %w", errNoMetadata, faults[len(faults)-1].Err)
 		}
 		r.ClusterID = v.metadata.ClusterID
 		r.reportedBrokers = v.metadata.Brokers

@@ -56,13 +56,12 @@ func setDuration(d *time.Duration, text string, unit time.Duration) {
 // offsetsRetention returns how long Kafka keeps the offsets of groups that nobody uses: the default if the
 // brokers do not say, and 0 if their release is unknown.
 func (r *pollState) offsetsRetention() time.Duration {
-	release := oldestRelease(r.Brokers)
 	switch {
 	case r.reader.offsetsRetention > 0:
 		return r.reader.offsetsRetention
-	case release == "":
+	case r.Release == "":
 		return 0
-	case cluster.OlderRelease(release, "2.0"): // KIP-186
+	case r.IsOlderThan("2.0"): // KIP-186
 		return 24 * time.Hour
 	default:
 		return 7 * 24 * time.Hour

@@ -14,7 +14,6 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/kafka"
-	"github.com/evenkeel/evenkeel/internal/zookeeper"
 )
 
 const (
@@ -75,12 +74,11 @@ func (r *pollState) readConfigs(ctx context.Context) {
 			return nil, nil
 		}
 		faults := r.refreshConfigs(ctx, metadata)
-		release := oldestRelease(r.Brokers)
 		for i := range metadata.Topics {
 			t := &metadata.Topics[i]
 			known := r.reader.configs[t.Name]
 			t.MinISR = known.minISR
-			t.StrictMinISR = release != "" && cluster.OlderRelease(release, "3.7") // KAFKA-15583
+			t.StrictMinISR = r.IsOlderThan("3.7") // KAFKA-15583
 			t.Settings = known.settings
 			t.SettingsUnreadable = known.damaged
 			t.HasSettings = known.isRead
@@ -196,7 +194,7 @@ func (r *pollState) configsFromBroker(ctx context.Context, n kafka.Node, topics 
 func (r *pollState) configsFromZooKeeper(ctx context.Context, topics []string) (topicConfigs, []cluster.Fault) {
 	reported, faults, err := r.reader.registry.TopicConfigs(ctx, topics)
 	if err != nil {
-		return nil, append(faults, cluster.Fault{Target: "ZooKeeper", Reason: zookeeper.Reason(err), Err: err})
+		return nil, append(faults, zooKeeperFault("ZooKeeper", err))
 	}
 	configs := parseTopicConfigs(reported)
 	for _, topic := range topics {

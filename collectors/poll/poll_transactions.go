@@ -31,7 +31,7 @@ func (r *pollState) scanTransactions(ctx context.Context) {
 		scan.Err = errOtherShard
 		return
 	}
-	if release := oldestRelease(r.Brokers); release != "" && cluster.OlderRelease(release, firstTransactionRelease) {
+	if r.IsOlderThan(firstTransactionRelease) {
 		return
 	}
 	led := partitionsByLeader(metadata, func(t *cluster.Topic) bool { return !t.Deleting })

@@ -38,7 +38,7 @@ func (r *pollState) readEnsemble(ctx context.Context) (faults []cluster.Fault) {
 		r.Ensemble.Stuck = r.Ensemble.Stuck || r.prev.Ensemble.Stuck
 	}
 	if quorum, _ := r.Ensemble.HasQuorum(); quorum {
-		faults = append(faults, cluster.Fault{Target: "znode /zookeeper/config", Reason: zookeeper.Reason(err), Err: err})
+		faults = append(faults, zooKeeperFault("znode /zookeeper/config", err))
 	}
 	return faults
 }
@@ -68,11 +68,7 @@ func (r *pollState) readRegistry(ctx context.Context) {
 		r.ElectionPending = !requested.IsZero() || electionErr != nil
 		r.ElectionRequested = requested
 		if electionErr != nil {
-			faults = append(faults, cluster.Fault{
-				Target: "znode /admin/preferred_replica_election",
-				Reason: zookeeper.Reason(electionErr),
-				Err:    electionErr,
-			})
+			faults = append(faults, zooKeeperFault("znode /admin/preferred_replica_election", electionErr))
 		}
 		return faults, nil
 	})
@@ -158,10 +154,14 @@ func hasTime(ctx context.Context, need time.Duration) bool {
 	return time.Until(deadline) >= need
 }
 
+func zooKeeperFault(target string, err error) cluster.Fault {
+	return cluster.Fault{Target: target, Reason: zookeeper.Reason(err), Err: err}
+}
+
 // zooKeeperFaults returns at least one fault if err is set, so that it is counted.
 func zooKeeperFaults(faults []cluster.Fault, err error) []cluster.Fault {
 	if err != nil && len(faults) == 0 {
-		return []cluster.Fault{{Target: "ZooKeeper", Reason: zookeeper.Reason(err), Err: err}}
+		return []cluster.Fault{zooKeeperFault("ZooKeeper", err)}
 	}
 	return faults
 }

@@ -166,13 +166,13 @@ func (p *Reader) coordinator(group string) (n kafka.Node, exists bool, err error
 		return n, false, dependsOn(cluster.SourcePartitions)
 	}
 	topic := metadata.Topic(cluster.OffsetsTopic)
-	var partition *cluster.Partition
-	if topic != nil {
-		partition = topic.Partition(kafka.CoordinatorPartition(group, int32(len(topic.Partitions))))
-	}
 	for i := range s.Brokers {
-		if b := &s.Brokers[i]; b.Probe.Answered() && (topic == nil || partition != nil && partition.LeaderKnown() && partition.Leader == b.ID) {
-			return kafka.NodeOf(b), topic != nil, nil
+		b := &s.Brokers[i]
+		if !b.Probe.Answered() {
+			continue
+		}
+		if node := kafka.NodeOf(b); topic == nil || isCoordinator(node, group, topic) {
+			return node, topic != nil, nil
 		}
 	}
 	return n, false, fmt.Errorf("the coordinator of group %q is unknown or does not respond", group)

@@ -29,7 +29,6 @@ func (r *pollState) finish() analysis.Reading {
 	}
 	r.markRefused()
 	p.retriable.filter(s.Outcomes, s.Started, p.cfg.Poll.Interval)
-	s.Release = oldestRelease(s.Brokers)
 	s.Requests = p.requests.counts()
 	if s.Ensemble != nil {
 		s.Ensemble.Optional = s.Mode == cluster.ModeKRaft

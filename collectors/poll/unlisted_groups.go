@@ -203,7 +203,7 @@ func (r *pollState) readOldGroups(ctx context.Context) (old oldGroups) {
 	old.OldGroups, old.faults, err = r.reader.registry.OldGroups(ctx, r.reader.wantsGroup)
 	if err != nil {
 		old.failed = true
-		old.faults = append(old.faults, cluster.Fault{Target: "znode /consumers", Reason: zookeeper.Reason(err), Err: err})
+		old.faults = append(old.faults, zooKeeperFault("znode /consumers", err))
 	}
 	return old
 }
