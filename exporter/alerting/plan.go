@@ -212,7 +212,7 @@ func isGathered(metric string) bool {
 
 // isProcessMetric reports whether a metric describes evenkeel's own process.
 func isProcessMetric(metric string) bool {
-	return hasPrefix(metric, "go_", "process_", "evenkeel_build_", "evenkeel_config_", "evenkeel_state_", "evenkeel_alert")
+	return hasPrefix(metric, "go_", "process_", "evenkeel_build_", "evenkeel_config_", "evenkeel_log_lines_", "evenkeel_state_", "evenkeel_alert")
 }
 
 // isReachability reports whether a metric keeps its value when a cluster cannot be reached.
