@@ -107,8 +107,13 @@ func (s *Snapshot) CreateProbeTopicCommand(topic string) string {
 	if len(missing) == 0 {
 		return ""
 	}
-	return fmt.Sprintf("kafka-topics.sh %s --create --topic %s --replica-assignment %s --config retention.ms=3600000 --config segment.ms=600000",
+	command := fmt.Sprintf("kafka-topics.sh %s --create --topic %s --replica-assignment %s --config retention.ms=3600000 --config segment.ms=600000",
 		s.ToolAddress("2.2"), topic, replicaAssignment(missing))
+	// The default of the brokers is meant for three replicas.
+	if len(missing[0]) < 3 {
+		command += " --config min.insync.replicas=1"
+	}
+	return command
 }
 
 // AddProbePartitionsCommand returns the command that adds the missing partitions, or "" while too few brokers run.
