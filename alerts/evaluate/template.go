@@ -10,10 +10,9 @@ import (
 	"github.com/prometheus/common/model"
 	"github.com/prometheus/prometheus/promql"
 	"github.com/prometheus/prometheus/template"
-)
 
-// templateVars defines the same variables as Prometheus does for alert templates.
-const templateVars = "{{$labels := .Labels}}{{$externalLabels := .ExternalLabels}}{{$externalURL := .ExternalURL}}{{$value := .Value}}"
+	"github.com/evenkeel/evenkeel/internal/config"
+)
 
 // Environment contains the external URL and labels that templates can use.
 type Environment struct {
@@ -37,7 +36,7 @@ func (x *expander) expand(ctx context.Context, alert, text string, data any) str
 	}
 	expanded, err := template.NewTemplateExpander(
 		ctx,
-		templateVars+text,
+		config.TemplateVariables+text,
 		"__alert_"+alert,
 		data,
 		model.TimeFromUnixNano(x.now.UnixNano()),

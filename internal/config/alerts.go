@@ -88,12 +88,14 @@ func validLabels(labels map[string]string) error {
 	return nil
 }
 
+// TemplateVariables defines the same variables as Prometheus does for the templates of alerts.
+const TemplateVariables = "{{$labels := .Labels}}{{$externalLabels := .ExternalLabels}}{{$externalURL := .ExternalURL}}{{$value := .Value}}"
+
 // validTemplate checks the value of a label as Prometheus does.
 func validTemplate(text string) error {
-	const variables = "{{$labels := .Labels}}{{$externalLabels := .ExternalLabels}}{{$externalURL := .ExternalURL}}{{$value := .Value}}"
 	data := template.AlertTemplateData(nil, nil, "", promql.Sample{})
 	noResult := func(context.Context, string, time.Time) (promql.Vector, error) { return nil, nil }
-	expander := template.NewTemplateExpander(context.Background(), variables+text, "", data, 0, noResult, &url.URL{}, nil)
+	expander := template.NewTemplateExpander(context.Background(), TemplateVariables+text, "", data, 0, noResult, &url.URL{}, nil)
 	// Most errors of an expansion depend on the alert. An unknown field, such as one of Helm, does not.
 	_, err := expander.Expand()
 	if expander.ParseTest() != nil || strings.Contains(fmt.Sprint(err), "can't evaluate field") {
