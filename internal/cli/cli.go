@@ -295,13 +295,16 @@ func (o *options) configuration() (*config.Config, func() (*config.Config, error
 	if err != nil {
 		return nil, nil, err
 	}
-	if o.configFile == "" {
-		warnUnknownVariables(new(options).newApp())
-		cfg, err := config.FromFlags(o.clusterFlags()...)
+	finish := func(cfg *config.Config, err error) (*config.Config, error) {
 		if err == nil {
 			logWarnings(cfg)
 			shard.Take(cfg)
 		}
+		return cfg, err
+	}
+	if o.configFile == "" {
+		warnUnknownVariables(new(options).newApp())
+		cfg, err := finish(config.FromFlags(o.clusterFlags()...))
 		return cfg, nil, err
 	}
 	if flag := o.setClusterFlag(); flag != "" {
@@ -312,14 +315,7 @@ func (o *options) configuration() (*config.Config, func() (*config.Config, error
 			slog.Warn("The environment variable of a flag has no effect with a configuration file", "flag", "--"+f.Name, "file", o.configFile)
 		}
 	}
-	load := func() (*config.Config, error) {
-		cfg, err := config.Load(o.configFile)
-		if err == nil {
-			logWarnings(cfg)
-			shard.Take(cfg)
-		}
-		return cfg, err
-	}
+	load := func() (*config.Config, error) { return finish(config.Load(o.configFile)) }
 	cfg, err := load()
 	return cfg, load, err
 }

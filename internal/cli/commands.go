@@ -115,7 +115,7 @@ func wait(done <-chan struct{}, log *slog.Logger) {
 func shutdown(server *http.Server, log *slog.Logger) {
 	ctx, cancel := context.WithTimeout(context.Background(), shutdownTimeout)
 	defer cancel()
-	if err := server.Shutdown(ctx); err != nil && !errors.Is(err, http.ErrServerClosed) {
+	if err := server.Shutdown(ctx); err != nil {
 		log.Warn("Failed to shut down web server", "err", err)
 	}
 }

@@ -23,16 +23,21 @@ const (
 
 // ReadFile reads a configuration file or a rule file, unless it is too large.
 func ReadFile(path string) ([]byte, error) {
+	data, err := readStart(path, maxFileSize+1)
+	if len(data) > maxFileSize {
+		return nil, fmt.Errorf("%s is larger than the limit of %d MiB", path, maxFileSize>>20)
+	}
+	return data, err
+}
+
+// readStart reads at most n bytes of a file.
+func readStart(path string, n int64) ([]byte, error) {
 	f, err := os.Open(path)
 	if err != nil {
 		return nil, err
 	}
 	defer f.Close()
-	data, err := io.ReadAll(io.LimitReader(f, maxFileSize+1))
-	if len(data) > maxFileSize {
-		return nil, fmt.Errorf("%s is larger than the limit of %d MiB", path, maxFileSize>>20)
-	}
-	return data, err
+	return io.ReadAll(io.LimitReader(f, n))
 }
 
 // foreignText is text that editors, web pages and chats add, and that errors of the YAML library do not name.

@@ -4,8 +4,6 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
-	"io"
-	"os"
 	"regexp"
 	"strings"
 
@@ -23,12 +21,7 @@ func ReadSecret(inline promconfig.Secret, file string) (string, error) {
 	if file == "" {
 		return string(inline), nil
 	}
-	f, err := os.Open(file)
-	if err != nil {
-		return "", fmt.Errorf("secret: %w", err)
-	}
-	defer f.Close()
-	data, err := io.ReadAll(io.LimitReader(f, maxSecret+1))
+	data, err := readStart(file, maxSecret+1)
 	if err != nil {
 		return "", fmt.Errorf("secret: %w", err)
 	}

@@ -39,7 +39,7 @@ func (s Shard) Take(c *Config) {
 // of its name, modulo the number of shards, is the index. The hash must never change, or two
 // releases would both monitor a group, or neither, during an upgrade.
 func (s Shard) Owns(name string) bool {
-	if s.Of <= 1 {
+	if s.Whole() {
 		return true
 	}
 	h := fnv.New32a()

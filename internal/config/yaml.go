@@ -326,22 +326,17 @@ func readScalar(text string, v reflect.Value, tag reflect.StructTag) (err error)
 		return to.UnmarshalText([]byte(text))
 	case **regexp.Regexp:
 		*to, err = parseExpression(text)
-		return err
 	case *time.Duration:
 		*to, err = ParseDuration(text)
 		if err == nil && *to < time.Duration(minimum) {
 			err = errors.New("must be longer than 0")
 		}
-		return err
 	case *bool:
 		*to, err = ParseBool(text)
-		return err
 	case *int:
 		*to, err = ParseInt(text, minimum)
-		return err
 	case *float64:
 		*to, err = parseNumber(text)
-		return err
 	default:
 		choices := tag.Get("choices")
 		if choices != "" && text != v.String() { // the default is valid, also if it is ""
@@ -353,7 +348,7 @@ func readScalar(text string, v reflect.Value, tag reflect.StructTag) (err error)
 		}
 		v.SetString(text)
 	}
-	return nil
+	return err
 }
 
 // parseExpression returns nil for "", which would match everything.
