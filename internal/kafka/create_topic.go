@@ -10,21 +10,14 @@ import (
 // CreateTopic creates a topic with the given replicas of each partition. The node must be the active
 // controller, or in KRaft any broker. It requires Kafka 0.10.1.
 func (c *Client) CreateTopic(ctx context.Context, n Node, name string, replicas [][]int32, settings map[string]string) error {
-	topic := kmsg.NewCreateTopicsRequestTopic()
-	topic.Topic = name
-	topic.NumPartitions = -1 // as in ReplicaAssignment
-	topic.ReplicationFactor = -1
+	// The number of partitions and the replication factor follow from ReplicaAssignment.
+	topic := kmsg.CreateTopicsRequestTopic{Topic: name, NumPartitions: -1, ReplicationFactor: -1}
 	for i, ids := range replicas {
-		assignment := kmsg.NewCreateTopicsRequestTopicReplicaAssignment()
-		assignment.Partition = int32(i)
-		assignment.Replicas = ids
+		assignment := kmsg.CreateTopicsRequestTopicReplicaAssignment{Partition: int32(i), Replicas: ids}
 		topic.ReplicaAssignment = append(topic.ReplicaAssignment, assignment)
 	}
 	for key, value := range settings {
-		setting := kmsg.NewCreateTopicsRequestTopicConfig()
-		setting.Name = key
-		setting.Value = &value
-		topic.Configs = append(topic.Configs, setting)
+		topic.Configs = append(topic.Configs, kmsg.CreateTopicsRequestTopicConfig{Name: key, Value: &value})
 	}
 	request := kmsg.NewPtrCreateTopicsRequest()
 	request.TimeoutMillis = timeoutMillis(ctx)
@@ -48,13 +41,9 @@ func RefusesSettings(err error) bool {
 // AddPartitions adds partitions with the given replicas to a topic that has count partitions. The node must
 // be the active controller, or in KRaft any broker. It requires Kafka 1.0.
 func (c *Client) AddPartitions(ctx context.Context, n Node, name string, count int, replicas [][]int32) error {
-	topic := kmsg.NewCreatePartitionsRequestTopic()
-	topic.Topic = name
-	topic.Count = int32(count + len(replicas))
+	topic := kmsg.CreatePartitionsRequestTopic{Topic: name, Count: int32(count + len(replicas))}
 	for _, ids := range replicas {
-		assignment := kmsg.NewCreatePartitionsRequestTopicAssignment()
-		assignment.Replicas = ids
-		topic.Assignment = append(topic.Assignment, assignment)
+		topic.Assignment = append(topic.Assignment, kmsg.CreatePartitionsRequestTopicAssignment{Replicas: ids})
 	}
 	request := kmsg.NewPtrCreatePartitionsRequest()
 	request.TimeoutMillis = timeoutMillis(ctx)

@@ -52,10 +52,7 @@ func (c *Client) describeConfigs(
 ) (map[string]map[string]string, map[string]error, error) {
 	request := kmsg.NewPtrDescribeConfigsRequest()
 	for _, name := range names {
-		resource := kmsg.NewDescribeConfigsRequestResource()
-		resource.ResourceType = kind
-		resource.ResourceName = name
-		resource.ConfigNames = settings
+		resource := kmsg.DescribeConfigsRequestResource{ResourceType: kind, ResourceName: name, ConfigNames: settings}
 		request.Resources = append(request.Resources, resource)
 	}
 	to := c.to(n, versionRange{newest: 4})

@@ -60,11 +60,11 @@ func (c *Client) DescribeGroups(ctx context.Context, n Node, groupType string, g
 	}
 	described := make(map[string]DescribedGroup, len(groups))
 	for _, name := range groups {
-		described[name] = DescribedGroup{Err: groupError(n, name, errNotInResponse)}
+		described[name] = DescribedGroup{Err: &groupError{n, name, errNotInResponse}}
 	}
 	add := func(name string, code int16, message *string, group DescribedGroup) {
 		if err := to.codeError(code, message); err != nil {
-			group = DescribedGroup{Err: groupError(n, name, err)}
+			group = DescribedGroup{Err: &groupError{n, name, err}}
 		}
 		described[name] = group
 	}

@@ -20,9 +20,7 @@ type EligibleLeaders struct {
 func (c *Client) EligibleLeaders(ctx context.Context, n Node, topics []string) (all []EligibleLeaders, err error) {
 	request := kmsg.NewPtrDescribeTopicPartitionsRequest()
 	for _, name := range topics {
-		topic := kmsg.NewDescribeTopicPartitionsRequestTopic()
-		topic.Topic = name
-		request.Topics = append(request.Topics, topic)
+		request.Topics = append(request.Topics, kmsg.DescribeTopicPartitionsRequestTopic{Topic: name})
 	}
 	for {
 		response, err := request.RequestWith(ctx, c.to(n, versionRange{}))
@@ -35,10 +33,7 @@ func (c *Client) EligibleLeaders(ctx context.Context, n Node, topics []string) (
 		if response.NextCursor == nil || len(page) == 0 {
 			return all, nil
 		}
-		next := kmsg.NewDescribeTopicPartitionsRequestCursor()
-		next.Topic = response.NextCursor.Topic
-		next.Partition = response.NextCursor.Partition
-		request.Cursor = &next
+		request.Cursor = &kmsg.DescribeTopicPartitionsRequestCursor{Topic: response.NextCursor.Topic, Partition: response.NextCursor.Partition}
 	}
 }
 

@@ -70,10 +70,8 @@ func newElectLeadersRequest(partitions map[string][]int32) *kmsg.ElectLeadersReq
 		if len(partitions[name]) == 0 {
 			continue
 		}
-		topic := kmsg.NewElectLeadersRequestTopic()
-		topic.Topic = name
-		topic.Partitions = slices.Compact(slices.Sorted(slices.Values(partitions[name])))
-		request.Topics = append(request.Topics, topic)
+		ids := slices.Compact(slices.Sorted(slices.Values(partitions[name])))
+		request.Topics = append(request.Topics, kmsg.ElectLeadersRequestTopic{Topic: name, Partitions: ids})
 	}
 	if len(request.Topics) == 0 {
 		return nil

@@ -60,20 +60,16 @@ type setupError struct {
 func (e *setupError) Error() string { return e.action + ": " + e.err.Error() }
 func (e *setupError) Unwrap() error { return e.err }
 
-// groupError adds the broker and the group to an error.
-func groupError(n Node, group string, err error) error {
-	return &errorOfGroup{n, group, err}
-}
-
-// errorOfGroup gets its text late, because each group has one until the response replaces it.
-type errorOfGroup struct {
+// groupError adds the broker and the group to an error. It gets its text late, because each group has one until the
+// response replaces it.
+type groupError struct {
 	node  Node
 	group string
 	err   error
 }
 
-func (e *errorOfGroup) Error() string { return fmt.Sprintf("%s: group %q: %v", e.node, e.group, e.err) }
-func (e *errorOfGroup) Unwrap() error { return e.err }
+func (e *groupError) Error() string { return fmt.Sprintf("%s: group %q: %v", e.node, e.group, e.err) }
+func (e *groupError) Unwrap() error { return e.err }
 
 // partitionError adds the broker and the partition to an error.
 func partitionError(n Node, topic string, partition int32, err error) error {

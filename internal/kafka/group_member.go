@@ -116,8 +116,7 @@ func (l *GroupLock) coordinator() (n Node, exists bool, err error) {
 // createOffsetsTopic makes a broker create the topic that stores groups, and always returns an
 // error. Joining is possible after the next poll.
 func (l *GroupLock) createOffsetsTopic(ctx context.Context, n Node) error {
-	request := kmsg.NewPtrFindCoordinatorRequest()
-	request.CoordinatorKey = l.opts.Group
+	request := &kmsg.FindCoordinatorRequest{CoordinatorKey: l.opts.Group}
 	_, err := request.RequestWith(ctx, l.client.to(n, versionRange{newest: 2}))
 	return cmp.Or(err, errNoOffsetsTopic)
 }
@@ -137,10 +136,7 @@ func (l *GroupLock) sendJoin(ctx context.Context, n Node) (*kmsg.JoinGroupRespon
 	request.ProtocolType = LockProtocol
 	request.SessionTimeoutMillis = int32(lockSession.Milliseconds())
 	request.RebalanceTimeoutMillis = request.SessionTimeoutMillis
-	protocol := kmsg.NewJoinGroupRequestProtocol()
-	protocol.Name = LockProtocol
-	protocol.Metadata = metadata
-	request.Protocols = append(request.Protocols, protocol)
+	request.Protocols = []kmsg.JoinGroupRequestProtocol{{Name: LockProtocol, Metadata: metadata}}
 	ctx, cancel := context.WithTimeout(ctx, lockSession+defaultTimeout) // it waits for the other members
 	defer cancel()
 	to := l.client.to(n, versionRange{newest: 4})
@@ -160,19 +156,14 @@ func (l *GroupLock) sendJoin(ctx context.Context, n Node) (*kmsg.JoinGroupRespon
 
 // sync sends the assignment if this process is the leader, and returns it.
 func (l *GroupLock) sync(ctx context.Context, n Node, g *kmsg.JoinGroupResponse) (assigned lockAssignment, err error) {
-	request := kmsg.NewPtrSyncGroupRequest()
-	request.Group = l.opts.Group
-	request.Generation = g.Generation
-	request.MemberID = g.MemberID
+	request := &kmsg.SyncGroupRequest{Group: l.opts.Group, Generation: g.Generation, MemberID: g.MemberID}
 	if g.LeaderID == g.MemberID {
 		data, err := json.Marshal(l.assign(g.Members))
 		if err != nil {
 			return assigned, err
 		}
 		for _, m := range g.Members {
-			assignment := kmsg.NewSyncGroupRequestGroupAssignment()
-			assignment.MemberID = m.MemberID
-			assignment.MemberAssignment = data
+			assignment := kmsg.SyncGroupRequestGroupAssignment{MemberID: m.MemberID, MemberAssignment: data}
 			request.GroupAssignment = append(request.GroupAssignment, assignment)
 		}
 	}
@@ -224,11 +215,8 @@ func (l *GroupLock) heartbeat(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	request := kmsg.NewPtrHeartbeatRequest()
 	l.mu.Lock()
-	request.Group = l.opts.Group
-	request.Generation = l.gen
-	request.MemberID = l.id
+	request := &kmsg.HeartbeatRequest{Group: l.opts.Group, Generation: l.gen, MemberID: l.id}
 	l.mu.Unlock()
 	to := l.client.to(n, versionRange{newest: 2})
 	response, err := request.RequestWith(ctx, to)
@@ -249,9 +237,7 @@ func (l *GroupLock) leave(ctx context.Context) {
 	if err != nil || id == "" {
 		return
 	}
-	request := kmsg.NewPtrLeaveGroupRequest()
-	request.Group = l.opts.Group
-	request.MemberID = id
+	request := &kmsg.LeaveGroupRequest{Group: l.opts.Group, MemberID: id}
 	// Otherwise the membership ends with the session.
 	_, _ = request.RequestWith(ctx, l.client.to(n, versionRange{newest: 2}))
 }

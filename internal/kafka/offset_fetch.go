@@ -57,7 +57,7 @@ func (c *Client) CommittedOffsets(ctx context.Context, n Node, group string, par
 		commits = append(commits, t)
 	}
 	if code != sarama.ErrNoError {
-		return nil, groupError(n, group, code)
+		return nil, &groupError{n, group, code}
 	}
 	return sortCommits(commits), nil
 }
@@ -88,7 +88,7 @@ func (c *Client) CommittedOffsetsOf(ctx context.Context, n Node, groups []string
 	all := missingCommits(n, groups)
 	for _, group := range response.(*batchResponse).groups {
 		if group.code != 0 {
-			all[group.name] = GroupCommits{Err: groupError(n, group.name, sarama.KError(group.code))}
+			all[group.name] = GroupCommits{Err: &groupError{n, group.name, sarama.KError(group.code)}}
 			continue
 		}
 		all[group.name] = GroupCommits{Topics: sortCommits(group.topics)}
@@ -100,7 +100,7 @@ func (c *Client) CommittedOffsetsOf(ctx context.Context, n Node, groups []string
 func missingCommits(n Node, groups []string) map[string]GroupCommits {
 	commits := make(map[string]GroupCommits, len(groups))
 	for _, group := range groups {
-		commits[group] = GroupCommits{Err: groupError(n, group, errNotInResponse)}
+		commits[group] = GroupCommits{Err: &groupError{n, group, errNotInResponse}}
 	}
 	return commits
 }

@@ -26,9 +26,9 @@ func NewLogin(c config.SASL) (Login, error) {
 	case config.Plain:
 		prepare = passwordLogin(c, sarama.SASLTypePlaintext, nil)
 	case config.ScramSHA256:
-		prepare = passwordLogin(c, sarama.SASLTypeSCRAMSHA256, newScramSHA256)
+		prepare = passwordLogin(c, sarama.SASLTypeSCRAMSHA256, scram.SHA256)
 	case config.ScramSHA512:
-		prepare = passwordLogin(c, sarama.SASLTypeSCRAMSHA512, newScramSHA512)
+		prepare = passwordLogin(c, sarama.SASLTypeSCRAMSHA512, scram.SHA512)
 	case config.GSSAPI:
 		prepare = kerberosLogin(c)
 	case config.OAuthBearer:
@@ -68,8 +68,8 @@ func (e *credentialsError) Unwrap() error {
 	return nil
 }
 
-// passwordLogin returns a login with user and password. Scram is nil for PLAIN.
-func passwordLogin(c config.SASL, mechanism sarama.SASLMechanism, scram func() sarama.SCRAMClient) Login {
+// passwordLogin returns a login with user and password. Only SCRAM uses the hash.
+func passwordLogin(c config.SASL, mechanism sarama.SASLMechanism, hash scram.HashGeneratorFcn) Login {
 	return func(_ context.Context, conf *sarama.Config) error {
 		password, err := config.ReadSecret(c.Password, c.PasswordFile)
 		if err != nil {
@@ -79,7 +79,7 @@ func passwordLogin(c config.SASL, mechanism sarama.SASLMechanism, scram func() s
 		sasl.Mechanism = mechanism
 		sasl.User = c.Username
 		sasl.Password = password
-		sasl.SCRAMClientGeneratorFunc = scram
+		sasl.SCRAMClientGeneratorFunc = func() sarama.SCRAMClient { return &scramClient{hash: hash} }
 		return nil
 	}
 }
@@ -89,9 +89,6 @@ type scramClient struct {
 	hash         scram.HashGeneratorFcn
 	conversation *scram.ClientConversation
 }
-
-func newScramSHA256() sarama.SCRAMClient { return &scramClient{hash: scram.SHA256} }
-func newScramSHA512() sarama.SCRAMClient { return &scramClient{hash: scram.SHA512} }
 
 // Begin starts the conversation.
 func (s *scramClient) Begin(user, password, authzID string) error {

@@ -27,7 +27,7 @@ func (c *Client) ShareGroupOffsets(ctx context.Context, n Node, groups []string)
 	offsets := missingCommits(n, groups)
 	for _, g := range response.Groups {
 		if err := to.codeError(g.ErrorCode, g.ErrorMessage); err != nil {
-			offsets[g.GroupID] = GroupCommits{Err: groupError(n, g.GroupID, err)}
+			offsets[g.GroupID] = GroupCommits{Err: &groupError{n, g.GroupID, err}}
 			continue
 		}
 		var topics []cluster.GroupOffsets

@@ -68,11 +68,11 @@ func must(err error) {
 	}
 }
 
-// writeText writes the text of chunks.
-func writeText(w io.Writer, chunks []chunk) error {
+// WriteText writes the page uncompressed.
+func (p *Page) WriteText(w io.Writer) error {
 	text := flate.NewReader(nil)
 	buffer := make([]byte, 32<<10)
-	for _, c := range chunks {
+	for _, c := range p.chunks {
 		must(text.(flate.Resetter).Reset(bytes.NewReader(c.deflated), nil))
 		if _, err := io.CopyBuffer(w, io.LimitReader(text, int64(c.size)), buffer); err != nil {
 			return err
@@ -81,8 +81,8 @@ func writeText(w io.Writer, chunks []chunk) error {
 	return nil
 }
 
-// writeGzip writes chunks as a file in the format of RFC 1952.
-func writeGzip(w io.Writer, chunks []chunk) error {
+// WriteGzip writes the page as a file in the format of RFC 1952, which takes less time than WriteText.
+func (p *Page) WriteGzip(w io.Writer) error {
 	const (
 		header    = "\x1f\x8b\x08\x00\x00\x00\x00\x00\x00\xff" // no name, time or operating system
 		lastBlock = "\x01\x00\x00\xff\xff"                     // empty
@@ -91,7 +91,7 @@ func writeGzip(w io.Writer, chunks []chunk) error {
 		return err
 	}
 	var crc, size uint32
-	for _, c := range chunks {
+	for _, c := range p.chunks {
 		if _, err := w.Write(c.deflated); err != nil {
 			return err
 		}

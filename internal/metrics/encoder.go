@@ -39,8 +39,6 @@ func (e *Encoder) Encode(cluster string, labels map[string]string, wanted func(n
 	e.w.wanted = wanted
 	defer func() {
 		if v := recover(); v != nil {
-			part = Part{}
-			samples = nil
 			err = fmt.Errorf("panic: %v\n%s", v, debug.Stack())
 		}
 	}()

@@ -1,7 +1,5 @@
 package metrics
 
-import "io"
-
 // Page is the answer to a scrape.
 type Page struct {
 	chunks []chunk
@@ -30,14 +28,4 @@ func NewPage(openMetrics bool, order []*Family, parts ...Part) *Page {
 // Append adds text to the end of the page.
 func (p *Page) Append(text []byte) {
 	p.chunks = append(p.chunks, chunkOf(text))
-}
-
-// WriteText writes the page uncompressed.
-func (p *Page) WriteText(w io.Writer) error {
-	return writeText(w, p.chunks)
-}
-
-// WriteGzip writes the page compressed, which takes less time.
-func (p *Page) WriteGzip(w io.Writer) error {
-	return writeGzip(w, p.chunks)
 }

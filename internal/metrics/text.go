@@ -15,15 +15,13 @@ import (
 func header(f *Family, openMetrics bool) string {
 	name := f.Name
 	kind := f.Type
+	help := escapedInText.Replace(f.Help)
 	if openMetrics {
 		name = strings.TrimSuffix(name, "_total")
+		help = escapedInQuotes.Replace(f.Help)
 	}
 	if openMetrics && kind == Untyped {
 		kind = "unknown"
-	}
-	help := escapedInText.Replace(f.Help)
-	if openMetrics {
-		help = escapedInQuotes.Replace(f.Help)
 	}
 	return "# HELP " + name + " " + help + "\n# TYPE " + name + " " + string(kind) + "\n"
 }
