@@ -145,7 +145,7 @@ func brokers(c *current, r *http.Request) (any, error) {
 	)
 	if c.Snapshot != nil {
 		content.Upgrade = c.Snapshot.Upgrade()
-		content.ClassicGroups = content.Upgrade.ClassicGroups[:min(len(content.Upgrade.ClassicGroups), maxImpactNames)]
+		content.ClassicGroups = shorten(content.Upgrade.ClassicGroups, maxImpactNames).Names
 	}
 	return content, nil
 }
@@ -165,13 +165,7 @@ type brokerContent struct {
 // impactList names the partitions that a restart of a broker would affect.
 type impactList struct {
 	Title string
-	Names []cluster.PartitionName // at most maxImpactNames
-	More  int
-}
-
-func newImpactList(title string, names []cluster.PartitionName) impactList {
-	n := min(len(names), maxImpactNames)
-	return impactList{title, names[:n], len(names) - n}
+	shortList[cluster.PartitionName]
 }
 
 func broker(c *current, r *http.Request) (any, error) {
@@ -187,9 +181,9 @@ func broker(c *current, r *http.Request) (any, error) {
 		IsUnprobed: c.Snapshot.ProbeTopic != nil && !slices.Contains(c.Snapshot.ProbedBrokers(), b),
 		MoveProbe:  impact.MoveProbe,
 		Impact: []impactList{
-			newImpactList("Would go offline", impact.Offline),
-			newImpactList("Would be below min ISR", impact.UnderMinISR),
-			newImpactList("Have no other replica", impact.Unreplicated),
+			{"Would go offline", shorten(impact.Offline, maxImpactNames)},
+			{"Would be below min ISR", shorten(impact.UnderMinISR, maxImpactNames)},
+			{"Have no other replica", shorten(impact.Unreplicated, maxImpactNames)},
 		},
 	}, nil
 }

@@ -156,14 +156,13 @@ type commitRow struct {
 
 type groupContent struct {
 	groupRow
-	Stale       *Stale
-	Problems    []problemCard
-	Details     *cluster.Group // empty for a group with offsets in ZooKeeper
-	Lost        int            // messages that were deleted before the group consumed them
-	Clients     []cluster.GroupClient
-	MoreClients int // that are not shown
-	Rows        []commitRow
-	Table       *tableState
+	Stale    *Stale
+	Problems []problemCard
+	Details  *cluster.Group // empty for a group with offsets in ZooKeeper
+	Lost     int            // messages that were deleted before the group consumed them
+	Clients  shortList[cluster.GroupClient]
+	Rows     []commitRow
+	Table    *tableState
 }
 
 func group(c *current, r *http.Request) (any, error) {
@@ -189,7 +188,7 @@ func group(c *current, r *http.Request) (any, error) {
 			content.Lost += n
 		}
 		content.Details = g
-		content.setClients(g.Clients)
+		content.Clients = shorten(slices.SortedFunc(slices.Values(g.Clients), compareClients), rowsPerPage)
 		commits = commitRows(s, g.Topics, g.Owners())
 	}
 	content.Problems = c.problemCards(cluster.GroupKey(name))
@@ -215,14 +214,8 @@ func (g groupContent) Consumes() bool { return cluster.ConsumesTopics(g.Protocol
 // HasTasks reports whether the members have Kafka Streams tasks.
 func (g groupContent) HasTasks() bool { return g.Protocol == cluster.GroupTypeStreams }
 
-// setClients sets the members that are shown.
-func (g *groupContent) setClients(clients []cluster.GroupClient) {
-	clients = slices.SortedFunc(slices.Values(clients), func(a, b cluster.GroupClient) int {
-		return cmp.Or(strings.Compare(a.ID, b.ID), strings.Compare(a.Host, b.Host))
-	})
-	shown := min(len(clients), rowsPerPage)
-	g.Clients = clients[:shown]
-	g.MoreClients = len(clients) - shown
+func compareClients(a, b cluster.GroupClient) int {
+	return cmp.Or(strings.Compare(a.ID, b.ID), strings.Compare(a.Host, b.Host))
 }
 
 func comparePartitions(a, b *commitRow) int {

@@ -35,8 +35,10 @@ func (c *current) problemCard(p *cluster.Problem) problemCard {
 	card := problemCard{
 		Problem: *p,
 		Class:   severityClasses[p.Severity],
-		Runbook: runbookPath(p.Alert, c.Name, p.Key),
 		Firing:  api.FormatAlert(p.ActiveAlerts(), c.Now),
+	}
+	if _, ok := alerts.Runbook(p.Alert); ok {
+		card.Runbook = problems.RunbookPath(p.Alert, c.Name, p.Key)
 	}
 	if !p.Observed {
 		card.Class = classUnknown
@@ -72,15 +74,6 @@ func (c *current) pathOf(name string) string {
 		}
 	}
 	return ""
-}
-
-// runbookPath returns the path of a runbook for a problem, relative to /. It is empty if there is
-// none.
-func runbookPath(alert, clusterName string, key cluster.ProblemKey) string {
-	if _, ok := alerts.Runbook(alert); !ok {
-		return ""
-	}
-	return problems.RunbookPath(alert, clusterName, key)
 }
 
 // problemCards returns the current problems with these keys.

@@ -108,15 +108,12 @@ func newNodeRow(q *cluster.Quorum, n cluster.QuorumReplica, voter bool) nodeRow 
 }
 
 func newServerRow(server cluster.Server) serverRow {
-	row := serverRow{Server: server, State: string(server.Mode), Class: classGood}
 	switch server.Status {
 	case cluster.ServerOK:
+		return serverRow{server, string(server.Mode), classGood}
 	case cluster.ServerUnknown, cluster.ServerNotAllowed:
-		row.State = string(server.Status)
-		row.Class = classUnknown
+		return serverRow{server, string(server.Status), classUnknown}
 	default:
-		row.State = string(server.Status)
-		row.Class = classWarn
+		return serverRow{server, string(server.Status), classWarn}
 	}
-	return row
 }

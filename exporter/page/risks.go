@@ -48,17 +48,7 @@ type risksContent struct {
 type checkRow struct {
 	cluster.Risk
 	State, Class     string
-	Topics, Accepted topicList
-}
-
-type topicList struct {
-	Names []string
-	More  int
-}
-
-func newTopicList(names []string) topicList {
-	n := min(len(names), maxRiskTopics)
-	return topicList{names[:n], len(names) - n}
+	Topics, Accepted shortList[string]
 }
 
 func risks(c *current, _ *http.Request) (any, error) {
@@ -70,7 +60,9 @@ func risks(c *current, _ *http.Request) (any, error) {
 		if risk.Finding != nil {
 			content.Findings = append(content.Findings, c.problemCard(risk.Finding))
 		}
-		row := checkRow{Risk: risk, State: "none", Class: classGood, Topics: newTopicList(risk.Topics), Accepted: newTopicList(risk.Accepted)}
+		row := checkRow{Risk: risk, State: "none", Class: classGood}
+		row.Topics = shorten(risk.Topics, maxRiskTopics)
+		row.Accepted = shorten(risk.Accepted, maxRiskTopics)
 		switch present, known := risk.IsPresent(); {
 		case present:
 			row.State = "found"

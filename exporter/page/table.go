@@ -118,6 +118,17 @@ func (t *tableState) Column(key, title, class string) Column {
 	return c
 }
 
+// shortList is the beginning of a list, and the number of entries that are not shown.
+type shortList[T any] struct {
+	Names []T
+	More  int
+}
+
+func shorten[T any](all []T, limit int) shortList[T] {
+	n := min(len(all), limit)
+	return shortList[T]{all[:n], len(all) - n}
+}
+
 // largestFirst compares optional numbers. Unknown values are last.
 func largestFirst[T cmp.Ordered](a, b *T) int {
 	switch {
