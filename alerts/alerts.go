@@ -2,21 +2,14 @@
 // server and evenkeel's own evaluator use the same rules.
 package alerts
 
-import (
-	"embed"
-	"io/fs"
-)
+import "embed"
 
 //go:embed runbooks/*.md
 var runbooks embed.FS
 
 // Runbook returns the runbook of an alert in Markdown. Ok is false if there is none.
 func Runbook(alert string) (page []byte, ok bool) {
-	name := "runbooks/" + alert + ".md"
-	if !fs.ValidPath(name) {
-		return nil, false
-	}
-	page, err := runbooks.ReadFile(name)
+	page, err := runbooks.ReadFile("runbooks/" + alert + ".md")
 	return page, err == nil
 }
 

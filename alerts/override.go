@@ -58,13 +58,7 @@ var threshold = regexp.MustCompile(`[0-9.]+(?:[eE][-+]?[0-9]+)?( # threshold)`)
 // Override applies the labels and overrides of the configuration to the user's own rule files. An override
 // for an alert that is neither built in nor in the files is an error.
 func Override(files []File, cfg config.Alerts) ([]File, error) {
-	known := map[string]bool{}
-	for _, name := range problems.AlertNames() {
-		known[name] = true
-	}
-	for name := range Replaced {
-		known[name] = true
-	}
+	known := slices.Concat(problems.AlertNames(), slices.Collect(maps.Keys(Replaced)))
 	changed := make([]File, 0, len(files))
 	for _, f := range files {
 		var rules rulefmt.RuleGroups
@@ -73,7 +67,7 @@ func Override(files []File, cfg config.Alerts) ([]File, error) {
 		}
 		for i := range rules.Groups {
 			for _, r := range rules.Groups[i].Rules {
-				known[r.Alert] = true
+				known = append(known, r.Alert)
 			}
 			if err := overrideGroup(&rules.Groups[i], cfg); err != nil {
 				return nil, err
@@ -85,7 +79,8 @@ func Override(files []File, cfg config.Alerts) ([]File, error) {
 		}
 		changed = append(changed, File{Name: f.Name, Content: content})
 	}
-	return changed, checkOverrides(cfg, slices.Sorted(maps.Keys(known)))
+	slices.Sort(known)
+	return changed, checkOverrides(cfg, slices.Compact(known))
 }
 
 func checkOverrides(cfg config.Alerts, known []string) error {

@@ -1,10 +1,10 @@
 package exporter
 
 import (
+	"errors"
 	"fmt"
 	"maps"
 	"net/http"
-	"strings"
 )
 
 // Handler returns the handler of all routes. Cross-origin POST requests are rejected.
@@ -70,14 +70,12 @@ func (e *Exporter) serveHealthy(w http.ResponseWriter, _ *http.Request) {
 
 // serveReady responds with 503 until a broker of every cluster has responded.
 func (e *Exporter) serveReady(w http.ResponseWriter, _ *http.Request) {
-	var reasons []string
+	var errs []error
 	for _, watcher := range e.currentWatchers() {
-		if err := watcher.Ready(); err != nil {
-			reasons = append(reasons, err.Error())
-		}
+		errs = append(errs, watcher.Ready())
 	}
-	if len(reasons) > 0 {
-		http.Error(w, strings.Join(reasons, "\n"), http.StatusServiceUnavailable)
+	if err := errors.Join(errs...); err != nil {
+		http.Error(w, err.Error(), http.StatusServiceUnavailable)
 		return
 	}
 	fmt.Fprintln(w, "evenkeel is ready.")

@@ -22,10 +22,8 @@ type Sample struct {
 }
 
 func (s *Sample) label(name string) string {
-	for i, n := range s.Names {
-		if n == name {
-			return s.Values[i]
-		}
+	if i := slices.Index(s.Names, name); i >= 0 {
+		return s.Values[i]
 	}
 	return ""
 }

@@ -57,12 +57,9 @@ type Manager struct {
 
 // activePlan is a plan with its evaluators and senders. It is immutable.
 type activePlan struct {
-	used       map[string]bool                // metrics in the rules for clusters
+	*Plan
 	evaluators map[string]*evaluate.Evaluator // by cluster, and of Process; empty if alerts are not evaluated
 	senders    []*notify.Sender
-	// gathers is true if a rule uses a metric of evenkeel's own registry.
-	gathers     bool
-	externalURL string
 
 	ctx  context.Context // of its evaluations and senders; done when the plan is replaced
 	stop context.CancelFunc
@@ -81,7 +78,7 @@ func NewManager(file *state.File, process prometheus.Gatherer, healthy func() er
 		evaluating: map[string]bool{},
 	}
 	m.ctx, m.stop = context.WithCancel(context.Background())
-	m.active.Store(&activePlan{stop: func() {}})
+	m.active.Store(&activePlan{Plan: &Plan{}, stop: func() {}})
 	return m
 }
 
@@ -97,10 +94,9 @@ func (m *Manager) Apply(plan *Plan) error {
 	old := m.active.Load()
 	old.stop()
 	m.sending.Wait() // so that no old state of an alert arrives after a new one
-	next := &activePlan{used: plan.used, gathers: plan.gathers, evaluators: map[string]*evaluate.Evaluator{}, senders: senders}
-	next.externalURL = plan.environment.ExternalURL.String()
+	next := &activePlan{Plan: plan, evaluators: map[string]*evaluate.Evaluator{}, senders: senders}
 	next.ctx, next.stop = context.WithCancel(m.ctx)
-	for name, opts := range plan.evaluators {
+	for name, opts := range plan.options {
 		opts.Logger = m.log
 		if name != Process {
 			opts.Logger = m.log.With("kafka_cluster", name)
@@ -140,7 +136,7 @@ func (m *Manager) Observe(s *cluster.Snapshot, encoded collectors.Encoded) {
 		m.evaluate(active, s.Cluster, evaluate.Poll{
 			At:       s.Finished,
 			Samples:  pollSamples(s.Cluster, encoded.Samples, m.gather(active, s.Cluster)),
-			Annotate: annotator(s, active.externalURL),
+			Annotate: annotator(s, active.environment.ExternalURL.String()),
 			Unavailable: func(metric string) bool {
 				collector, _ := collectorOf(metric)
 				return encoded.Failed[collector]

@@ -28,7 +28,7 @@ import (
 type Plan struct {
 	alertmanagers []config.Alertmanager
 	environment   evaluate.Environment
-	evaluators    map[string]evaluate.Options // by cluster, and of Process
+	options       map[string]evaluate.Options // by cluster, and of Process
 	used          map[string]bool             // metrics in the rules for clusters
 	// gathers is true if a rule uses a metric that polls do not encode.
 	gathers bool
@@ -56,7 +56,7 @@ func NewPlan(cfg *config.Config) (*Plan, error) {
 	p := &Plan{
 		alertmanagers: cfg.Alerts.Alertmanagers,
 		environment:   evaluate.Environment{ExternalURL: *externalURL, ExternalLabels: cfg.Alerts.Labels},
-		evaluators:    map[string]evaluate.Options{},
+		options:       map[string]evaluate.Options{},
 		used:          map[string]bool{},
 	}
 	p.addEvaluator(Process, processRules, 4*processInterval, nil)
@@ -77,7 +77,7 @@ func NewPlan(cfg *config.Config) (*Plan, error) {
 func (p *Plan) addEvaluator(name string, rules []*evaluate.Rule, maxGap time.Duration, clusterLabels map[string]string) {
 	environment := p.environment
 	environment.AlertLabels = clusterLabels
-	p.evaluators[name] = evaluate.Options{
+	p.options[name] = evaluate.Options{
 		Rules:          rules,
 		Environment:    environment,
 		MaxGap:         maxGap,

@@ -42,8 +42,8 @@ func TestPlanSeparatesProcessRules(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	clusterRules := p.evaluators["a"].Rules
-	processRules := p.evaluators[Process].Rules
+	clusterRules := p.options["a"].Rules
+	processRules := p.options[Process].Rules
 	if len(clusterRules) != 1 || len(processRules) != 1 || !p.used["kafka_partitions"] || p.used["go_goroutines"] {
 		t.Errorf("%d rules for clusters, %d for the process, used metrics %v", len(clusterRules), len(processRules), p.used)
 	}

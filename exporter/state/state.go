@@ -289,7 +289,8 @@ func (f *File) run() {
 // write replaces the file. It logs the first of several failures, and the recovery.
 func (f *File) write() error {
 	f.mu.Lock()
-	c := f.content()
+	c := content{Version: formatVersion, Clusters: maps.Clone(f.clusters), Alerts: f.clusters[Process].Alerts}
+	delete(c.Clusters, Process)
 	samples := f.unsaved
 	before := f.err
 	f.unsaved = nil
@@ -317,12 +318,6 @@ func (f *File) write() error {
 	f.err = err
 	f.writing = time.Time{}
 	return err
-}
-
-func (f *File) content() content {
-	c := content{Version: formatVersion, Clusters: maps.Clone(f.clusters), Alerts: f.clusters[Process].Alerts}
-	delete(c.Clusters, Process)
-	return c
 }
 
 // writeFile replaces a file atomically, also if the machine crashes. The name of the
