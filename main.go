@@ -2,8 +2,10 @@
 package main
 
 import (
+	"cmp"
 	_ "embed"
 	"os"
+	"runtime/debug"
 	"strings"
 
 	"github.com/prometheus/common/version"
@@ -15,8 +17,17 @@ import (
 var release string
 
 func main() {
-	if version.Version == "" { // by go install and go build
+	completeVersion()
+	os.Exit(cli.Run(os.Args[1:]))
+}
+
+// completeVersion sets what the Makefile would have set, in a binary from go build or go install.
+func completeVersion() {
+	if version.Version == "" {
 		version.Version = strings.TrimSpace(release)
 	}
-	os.Exit(cli.Run(os.Args[1:]))
+	// A downloaded module has a checksum, but no repository. Its version is a tag, or ends with the commit.
+	if info, ok := debug.ReadBuildInfo(); ok && info.Main.Sum != "" {
+		version.Revision = cmp.Or(version.Revision, info.Main.Version)
+	}
 }
