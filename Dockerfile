@@ -3,7 +3,9 @@
 #   docker build --build-arg REVISION=$(git rev-parse --short HEAD) -t evenkeel .
 
 # Cross-compile, which is faster than emulating the target platform.
-FROM --platform=$BUILDPLATFORM golang:1.26-bookworm AS build
+FROM --platform=$BUILDPLATFORM golang:1.26-trixie AS build
+# A cached image may be older than go.mod demands. Go then downloads that release.
+ENV GOTOOLCHAIN=auto
 WORKDIR /src
 COPY go.mod go.sum ./
 RUN --mount=type=cache,target=/go/pkg/mod go mod download
@@ -17,7 +19,7 @@ RUN --mount=type=cache,target=/go/pkg/mod --mount=type=cache,target=/root/.cache
 RUN mkdir -p /out/state
 
 # This image contains CA certificates, for token endpoints and AWS, and an unprivileged user.
-FROM gcr.io/distroless/static-debian12:nonroot
+FROM gcr.io/distroless/static-debian13:nonroot
 ARG REVISION=unknown
 ARG VERSION=unknown
 LABEL org.opencontainers.image.title="evenkeel" \

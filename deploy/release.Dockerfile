@@ -7,7 +7,7 @@ RUN mkdir /state
 
 # It holds the certificates of public authorities (for token endpoints and AWS) and a user;
 # time zones are in the binary.
-FROM gcr.io/distroless/static-debian12:nonroot
+FROM gcr.io/distroless/static-debian13:nonroot
 ARG REVISION=unknown
 ARG VERSION=unknown
 LABEL org.opencontainers.image.title="evenkeel" \
