@@ -6,6 +6,7 @@
 #   http://localhost:3000  Grafana      http://localhost:9093  Alertmanager
 #
 # Then break something: docker compose -f deploy/compose.yml kill kafka2
+# The status page shows it at once, and KafkaBrokerDown fires after ten minutes.
 #
 # Not for production: nothing is encrypted, and nobody logs in. All ports are on loopback.
 # The receivers in alertmanager.yml are examples: Alertmanager shows the alerts, and says in
@@ -31,6 +32,13 @@ x-kafka-environment: &kafka-environment
   # Leadership stays where it falls, for evenkeel to show and to put back.
   KAFKA_AUTO_LEADER_REBALANCE_ENABLE: "false"
   KAFKA_HEAP_OPTS: -Xms256m -Xmx512m
+x-client: &client
+  image: confluentinc/cp-kafka:7.9.0
+  init: true
+  entrypoint: [sh, -c]
+  environment:
+    BROKERS: kafka1:9092,kafka2:9092,kafka3:9092
+    KAFKA_HEAP_OPTS: -Xmx128m
 
 services:
   zookeeper:
@@ -72,7 +80,36 @@ services:
     volumes:
       - kafka3:/var/lib/kafka/data
 
-  # It waits for nobody: that a cluster is not there yet is what it is made to tell.
+  # Creating a topic fails until all three brokers have registered.
+  topics:
+    <<: *client
+    depends_on: [kafka1, kafka2, kafka3]
+    command:
+      - |
+        for topic in orders payments; do
+          until kafka-topics --bootstrap-server $$BROKERS --create --if-not-exists --topic $$topic \
+            --partitions 6 --replication-factor 3 --config retention.ms=86400000
+          do sleep 2; done
+        done
+  producer:
+    <<: *client
+    restart: unless-stopped
+    depends_on:
+      topics: {condition: service_completed_successfully}
+    command:
+      - |
+        exec kafka-producer-perf-test --topic orders --throughput 20 --record-size 100 --num-records 1000000000 \
+          --producer-props bootstrap.servers=$$BROKERS acks=all
+  consumer:
+    <<: *client
+    restart: unless-stopped
+    depends_on:
+      topics: {condition: service_completed_successfully}
+    command:
+      - |
+        exec kafka-console-consumer --bootstrap-server $$BROKERS --topic orders --group billing >/dev/null
+
+  # evenkeel does not wait for the cluster: it reports that the cluster is not there yet.
   evenkeel:
     image: evenkeel:compose
     build:
@@ -117,7 +154,7 @@ services:
       GF_AUTH_BASIC_ENABLED: "false"
     volumes:
       - ./grafana/provisioning:/etc/grafana/provisioning:ro
-      - ../dashboards:/var/lib/grafana/dashboards/evenkeel:ro
+      - ./helm/evenkeel/dashboards:/var/lib/grafana/dashboards/evenkeel:ro
 
 volumes:
   zookeeper-data:

@@ -5,4 +5,4 @@ providers:
     type: file
     allowUiUpdates: true
     options:
-      path: /var/lib/grafana/dashboards/evenkeel # the folder dashboards/ of evenkeel
+      path: /var/lib/grafana/dashboards/evenkeel # a directory with only the files dashboards/*.json
