@@ -4,6 +4,7 @@ import (
 	"path/filepath"
 	"reflect"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -117,6 +118,31 @@ func TestNames(t *testing.T) {
 func TestSecrets(t *testing.T) {
 	for _, o := range ofType[*core.ConfigMap](helm(t, "{configKind: Secret, config: {clusters: [{name: x, kafka: {sasl: {password: hidden}}}]}}")) {
 		t.Errorf("ConfigMap %s: %v", o.Name, o.Data)
+	}
+}
+
+// TestSecretNames mounts Secrets with names that volumes cannot have.
+func TestSecretNames(t *testing.T) {
+	names := []string{"kafka-tls", "kafka.tls", strings.Repeat("a", 57), strings.Repeat("a.", 126) + "a"}
+	all := helm(t, "{secrets: [{name: %s}]}", strings.Join(names, "}, {name: "))
+	checkResources(t, all)
+	pod := ofType[*apps.Deployment](all)[0].Spec.Template.Spec
+	secrets := map[string]string{}
+	for _, v := range pod.Volumes {
+		if errs := validation.IsDNS1123Label(v.Name); len(errs) > 0 {
+			t.Errorf("volume %s: %v", v.Name, errs)
+		}
+		if v.Secret != nil {
+			secrets[v.Name] = v.Secret.SecretName
+		}
+	}
+	for _, name := range names {
+		isMounted := func(m core.VolumeMount) bool {
+			return secrets[m.Name] == name && m.MountPath == "/etc/evenkeel/secrets/"+name
+		}
+		if !slices.ContainsFunc(pod.Containers[0].VolumeMounts, isMounted) {
+			t.Errorf("%s is not mounted", name)
+		}
 	}
 }
 

@@ -59,6 +59,15 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
 {{- end }}
 {{- end }}
 
+{{- /* The name of a Secret may have dots and 253 characters, that of a volume no dots and 63. */ -}}
+{{- define "evenkeel.secretVolume" -}}
+{{- if or (contains "." .) (gt (len .) 56) -}}
+secret-{{ sha256sum . | trunc 16 }}
+{{- else -}}
+secret-{{ . }}
+{{- end -}}
+{{- end }}
+
 {{- /* global.imagePullSecrets may contain names instead of objects, as in other charts. */ -}}
 {{- define "evenkeel.imagePullSecrets" -}}
 {{- range concat (default list (get .Values.global "imagePullSecrets")) .Values.imagePullSecrets }}

@@ -53,7 +53,7 @@ namespace choose a group, and reject others.
 {{- define "evenkeel.mounts" -}}
 - {name: config, mountPath: /etc/evenkeel/config, readOnly: true}
 {{- range .Values.secrets }}
-- {name: {{ printf "secret-%s" .name | quote }}, mountPath: {{ printf "/etc/evenkeel/secrets/%s" .name | quote }}, readOnly: true}
+- {name: {{ include "evenkeel.secretVolume" .name | quote }}, mountPath: {{ printf "/etc/evenkeel/secrets/%s" .name | quote }}, readOnly: true}
 {{- end }}
 {{- if .Values.web.config.secret }}
 - {name: web, mountPath: /etc/evenkeel/web, readOnly: true}
@@ -75,7 +75,7 @@ namespace choose a group, and reject others.
   configMap: {name: {{ .workload.config | quote }}}
   {{- end }}
 {{- range $values.secrets }}
-- name: {{ printf "secret-%s" .name | quote }}
+- name: {{ include "evenkeel.secretVolume" .name | quote }}
   secret: {secretName: {{ .name | quote }}}
 {{- end }}
 {{- if $values.web.config.secret }}
