@@ -83,6 +83,7 @@ func TestZooKeeperLoadBalancer(t *testing.T) {
 	must(t, err)
 	queries := b.queries.Load()
 	p.waitForPolls(15)
+	queries = b.queries.Load() - queries
 	after, err := p.scrape()
 	must(t, err)
 	polls := 0.0
@@ -90,7 +91,7 @@ func TestZooKeeperLoadBalancer(t *testing.T) {
 		name := `evenkeel_polls_total{trigger="` + trigger + `"}`
 		polls += after.values[name] - before.values[name]
 	}
-	if n := float64(b.queries.Load() - queries); polls < 10 || n > polls+1 {
+	if n := float64(queries); polls < 10 || n > polls+1 {
 		t.Errorf("%v queries in %v polls", n, polls)
 	}
 	if name := `zk_mode_changes_total{zk_server="` + address + `"}`; after.values[name] != before.values[name] {
