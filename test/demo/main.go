@@ -110,7 +110,7 @@ func printInfo(c *testbed.Cluster, w *evenkeel, took time.Duration) {
 	for _, b := range c.Brokers() {
 		fmt.Printf("    %-14s %-18s pid %d\n", b.Name(), b.Addr(), b.PID())
 	}
-	fmt.Println()
+	fmt.Printf("\n    To watch it with an evenkeel of your own: --zookeeper.servers=%s\n\n", c.ZooKeeperConnect())
 }
 
 // evenkeel is the running evenkeel process.
