@@ -77,7 +77,7 @@ type Reassignment struct {
 	Replicas []int32 `json:"replicas"`
 	// Awaited are the replicas that must join the ISR before the move ends.
 	Awaited []int32 `json:"awaited,omitempty"`
-	// Copying is the lowest number of these replicas so far.
+	// Copying is the lowest number of new replicas outside the ISR so far.
 	Copying int `json:"copying"`
 	// BytesLeft is the least that these replicas have lacked. It is nil until their sizes are known.
 	BytesLeft *int64 `json:"bytes_left,omitempty"`

@@ -49,6 +49,43 @@ func TestStalledReassignments(t *testing.T) {
 	}
 }
 
+// TestReplicaThatStays has a new replica that is stuck, and a poll every five minutes for each letter. The letter
+// says whether another requested replica is in sync (i), lags (l) or is down (-).
+func TestReplicaThatStays(t *testing.T) {
+	for name, c := range map[string]struct {
+		states   string
+		hasSizes bool
+		want     string
+	}{
+		"flaps":               {"iiiiliil-i-i", true, "...SSSSSSSSS"},
+		"dies, without sizes": {"ii----i", false, ".....S."},
+	} {
+		var moves []cluster.Reassignment
+		got := ""
+		for i, state := range c.states {
+			p := clustertest.Part(0, []int32{0, 1, 2}, 0, []int32{0})
+			p.Reassigning = true
+			p.Adding = []int32{2}
+			brokers := clustertest.Brokers("up up up")
+			if c.hasSizes {
+				brokers[0].LogDirs = withSize(1000)
+				brokers[1].LogDirs = withSize(990)
+				brokers[2].LogDirs = withSize(100)
+			}
+			switch state {
+			case 'i':
+				p.ISR = []int32{0, 1}
+			case '-':
+				brokers[1] = clustertest.Down(1)
+			}
+			s := clustertest.NewSnapshot(time.Duration(i)*5*time.Minute, clustertest.Partitions(p), brokers...)
+			moves = FollowReassignments(s, cluster.Reassignments{{Topic: "t"}: {1, 2}}, moves)
+			got += map[bool]string{false: ".", true: "S"}[moves[0].IsStalled]
+		}
+		clustertest.Equal(t, name, got, c.want)
+	}
+}
+
 func withSize(bytes int64) []cluster.LogDir {
 	return []cluster.LogDir{{Sizes: map[cluster.PartitionName]int64{{Topic: "t"}: bytes}}}
 }
