@@ -41,7 +41,8 @@ func TestDashboards(t *testing.T) {
 	maps.Copy(queries, recorded)
 	maps.DeleteFunc(queries, func(_, expr string) bool { return usesKRaft(expr) && !strings.Contains(expr, "or ") }) // see TestRestartCheck
 	maps.Copy(queries, compatQueries(t, strings.TrimPrefix(p.url, "http://")))
-	prometheus.waitForResults(t, queries, time.Minute)
+	// A broker that twice fails to describe its log directories in time is asked again after two minutes.
+	prometheus.waitForResults(t, queries, 5*time.Minute)
 }
 
 // compatRules returns files with the recording rules for dashboards of other exporters, and a query for each
