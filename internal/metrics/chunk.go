@@ -54,10 +54,22 @@ func (c *compressor) end() chunk {
 	return c.chunk
 }
 
+// minCompressed is the size below which a text is stored as it is. Each scrape has the headers of all families, and
+// compressing them would take most of its time.
+const minCompressed = 1024
+
 // chunkOf makes a chunk of a short text, without the memory of a compressor.
 func chunkOf(text []byte) chunk {
 	var out bytes.Buffer
-	must(flate.StatelessDeflate(&out, text, false, nil))
+	if n := len(text); n < minCompressed {
+		// A stored block has its type, its length, and the complement of the length.
+		out.Write([]byte{0, byte(n), byte(n >> 8), ^byte(n), ^byte(n >> 8)})
+		out.Write(text)
+		// An empty block makes a reader return the text without waiting for more.
+		out.Write([]byte{0, 0, 0, 0xff, 0xff})
+	} else {
+		must(flate.StatelessDeflate(&out, text, false, nil))
+	}
 	return chunk{deflated: out.Bytes(), size: len(text), crc: crc32.ChecksumIEEE(text)}
 }
 
