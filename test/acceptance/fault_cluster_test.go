@@ -301,9 +301,11 @@ func (s *faultTest) differencesFromHealthy(now samples) error {
 	for _, series := range moved {
 		family, _, _ := strings.Cut(series, "{")
 		ofOffsets := strings.HasSuffix(family, "_offset") && strings.Contains(series, `topic="__consumer_offsets"`) // changes with every commit
-		if !endsWithAny(family, volatileMetrics) && !ofOffsets {
-			was, had := s.healthy.values[series]
-			is, has := now.values[series]
+		was, had := s.healthy.values[series]
+		is, has := now.values[series]
+		// After a scan during a fault, this risk is unknown until the next one, two minutes later.
+		awaitsScan := strings.Contains(series, `kind="hanging_transaction"`) && is == 0
+		if !endsWithAny(family, volatileMetrics) && !ofOffsets && !awaitsScan {
 			wrong = append(wrong, fmt.Sprintf("%s: %v (%v), was %v (%v)", series, is, has, was, had))
 		}
 	}
