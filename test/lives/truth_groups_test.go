@@ -119,10 +119,12 @@ func (t *truth) observeConsumption(g *group, known *groupTruth) {
 func (t *truth) observeWaits(g *group, known *groupTruth) {
 	var wait time.Duration
 	var lag int64
-	for p, offset := range t.committed(g) {
+	for p := range t.positions(g) {
 		if !t.isReadable(p) {
 			known.hidden = time.Now()
 		}
+	}
+	for p, offset := range t.committed(g) {
 		if offset < p.Start || g.Skipped.Equal(time.Now()) {
 			known.lost = time.Now()
 		}
