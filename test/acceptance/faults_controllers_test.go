@@ -21,6 +21,10 @@ const (
 	frozenControllerReplaced = 45 * time.Second
 )
 
+// afterSeparateController is afterController for controllers whose settings evenkeel cannot read. It assumes their
+// default session timeout of 9 s instead of 3 s.
+func afterSeparateController() time.Duration { return afterController() + 6*time.Second }
+
 func init() {
 	on := []string{"4.4.0"}
 	registerFaults(
@@ -28,7 +32,7 @@ func init() {
 			name:     "active_controller_killed",
 			cluster:  controllerCluster,
 			releases: on,
-			recovers: afterController,
+			recovers: afterSeparateController,
 			duration: controllerReplaced + 5*time.Second,
 			begin: func(s *faultTest) []expectation {
 				s.kill(s.controller())
@@ -39,7 +43,7 @@ func init() {
 			name:     "active_controller_frozen",
 			cluster:  controllerCluster,
 			releases: on,
-			recovers: afterController,
+			recovers: afterSeparateController,
 			duration: frozenControllerReplaced + 5*time.Second,
 			begin: func(s *faultTest) []expectation {
 				s.freeze(s.controller())
@@ -47,7 +51,7 @@ func init() {
 			},
 		},
 		&fault{
-			name: "all_controllers_killed", cluster: controllerCluster, releases: on, recovers: afterController,
+			name: "all_controllers_killed", cluster: controllerCluster, releases: on, recovers: afterSeparateController,
 			begin: func(s *faultTest) []expectation {
 				s.kill(s.c.Controllers()...)
 				return s.expectControllerOutage()
@@ -55,7 +59,7 @@ func init() {
 		},
 		&fault{
 			name: "all_controllers_frozen", cluster: controllerCluster, releases: on,
-			recovers: func() time.Duration { return 2*time.Second + afterController() }, // they first elect a leader
+			recovers: func() time.Duration { return 2*time.Second + afterSeparateController() }, // they first elect a leader
 			begin: func(s *faultTest) []expectation {
 				s.freeze(s.c.Controllers()...)
 				return s.expectControllerOutage()
