@@ -83,14 +83,26 @@ func (l *life) checkOldSnapshots() {
 	if !l.snapshots.mark() {
 		return
 	}
-	runtime.GC()
-	l.snapshots.mu.Lock()
-	defer l.snapshots.mu.Unlock()
-	for partition, at := range l.snapshots.marks {
-		if time.Since(at) > oldest && partition.Value() != nil {
-			l.violate("the memory keeps an old snapshot", "it is %s old", time.Since(at).Round(time.Second))
+	// A watch.Cache drops its value some time after one collection, and only the next one frees it.
+	for range 100 {
+		runtime.GC()
+		if l.snapshots.oldestAlive() <= oldest {
+			return
 		}
 	}
+	l.violate("the memory keeps an old snapshot", "it is %s old", l.snapshots.oldestAlive().Round(time.Second))
+}
+
+// oldestAlive returns the age of the oldest snapshot whose partitions are in memory.
+func (s *snapshotTrail) oldestAlive() (age time.Duration) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for partition, at := range s.marks {
+		if partition.Value() != nil {
+			age = max(age, time.Since(at))
+		}
+	}
+	return age
 }
 
 // heapWalk finds the strings that a value refers to.
