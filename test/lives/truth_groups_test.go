@@ -168,7 +168,9 @@ func (t *truth) allowGroupAlerts(g *group, known *groupTruth) {
 		}
 		isLate = isLate || offset > p.End || wait > t.settings.maxLag(g.Name)-slack
 		isNear := wait > p.Topic.Retention/3 || wait > 0 && time.Since(t.reconfigured) < settingsAge
-		t.allow(isNear, about("KafkaConsumerGroupWillLoseMessages", g.Name))
+		// The time until a loss is compared with the group's oldest message, which may be in another topic.
+		isNearerThanOldest := wait > 0 && p.Topic.Retention-wait < known.wait+slack
+		t.allow(isNear || isNearerThanOldest, about("KafkaConsumerGroupWillLoseMessages", g.Name))
 	}
 	// A late group stays late when its topic is created again, until it commits there.
 	staysLate := known.wasLate && g.Speed == 0 && len(t.positions(g)) > len(t.committed(g))
