@@ -61,6 +61,9 @@ type Exporter struct {
 	reloadSuccessful prometheus.Gauge
 	reloadTimestamp  prometheus.Gauge
 
+	// gathering lets one scrape at a time read the registry, so that many scrapes leave CPU time for the polls.
+	gathering sync.Mutex
+
 	lifecycle sync.Mutex // serializes reloads with the start and end of Run
 	phase     phase      // guarded by lifecycle
 

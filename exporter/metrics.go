@@ -71,6 +71,8 @@ func requiresOpenMetrics(r *http.Request) bool {
 
 // encodeOwnMetrics encodes evenkeel's own registry, and the end of the page.
 func (e *Exporter) encodeOwnMetrics(format expfmt.Format) ([]byte, error) {
+	e.gathering.Lock()
+	defer e.gathering.Unlock()
 	gathered, err := e.registry.Gather()
 	if err != nil {
 		return nil, fmt.Errorf("gather evenkeel's own metrics: %w", err)
