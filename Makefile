@@ -36,11 +36,12 @@ demo:
 	@echo "Compiling the demo ..."
 	@go build -o bin/demo ./test/demo & build=$$!; ./scripts/setup.sh demo && wait $$build && exec bin/demo --story=$(STORY)
 
-# Real clusters come last and alone: they need both cores.
+# Real clusters come last and alone: they need both cores. Go would cache their result, because it does not
+# know that they build the binary.
 test: check
 	@./scripts/setup.sh test
 	$(GOTESTSUM) --raw-command -- sh -c '$(GOTEST) -json $$(go list ./... | grep -vx $(ACCEPTANCE)); status=$$?; \
-		$(GOTEST) -json -parallel 4 $(ACCEPTANCE) && exit $$status'
+		$(GOTEST) -json -count 1 -parallel 4 $(ACCEPTANCE) && exit $$status'
 
 verify:
 	@./scripts/setup.sh verify
