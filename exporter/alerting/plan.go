@@ -28,8 +28,10 @@ import (
 type Plan struct {
 	alertmanagers []config.Alertmanager
 	environment   evaluate.Environment
-	options       map[string]evaluate.Options // by cluster, and of Process
-	used          map[string]bool             // metrics in the rules for clusters
+	// options has the options of each cluster's evaluator, and under the key Process those for evenkeel itself.
+	options map[string]evaluate.Options
+	// used contains the metrics that the rules for clusters read.
+	used map[string]bool
 	// gathers is true if a rule uses a metric that polls do not encode.
 	gathers bool
 }

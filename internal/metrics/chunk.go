@@ -10,7 +10,7 @@ import (
 )
 
 // chunk is a piece of a page, compressed by itself with DEFLATE. It ends at the end of a byte, and does not end the
-// stream. So chunks can be sent one after the other as a single gzip file, and a scrape has nothing to compress.
+// stream. So chunks can be sent one after the other as a single gzip file, which a scrape need not compress again.
 // BenchmarkScrape measures what that saves. A gzip file for each chunk would be simpler, but curl reads only the first.
 type chunk struct {
 	deflated []byte
