@@ -115,6 +115,7 @@ func TestUnprobed(t *testing.T) {
 		records    cluster.EndToEnd
 	}{
 		"--create --topic probe --replica-assignment 1 ": {},
+		"--config min.insync.replicas=1":                 {},
 		"--partitions 2 --replica-assignment 2,1":        {partitions: []cluster.Partition{clustertest.Part(0, all[1:], 2, all[1:])}},
 		"auto.leader.rebalance.enable":                   {partitions: []cluster.Partition{clustertest.Part(0, all, 2, all)}},
 		"WRITE and READ":                                 {[]cluster.Partition{led}, cluster.EndToEnd{ReadErr: sarama.ErrTopicAuthorizationFailed}},
