@@ -21,10 +21,25 @@ const (
 
 // logDirs are the log directories of a broker.
 type logDirs struct {
-	dirs  []cluster.LogDir // as last read
-	read  time.Time        // zero if they were never read
-	tried time.Time
-	err   error // of the last try
+	dirs         []cluster.LogDir // as last read
+	read         time.Time        // zero if they were never read
+	due          time.Time        // of the next try; zero before the first
+	err          error            // of the last try
+	failingSince time.Time
+}
+
+// recordTry sets the time of the next try. After a failure, that is as far ahead as the failures have lasted:
+// a short overload soon leaves the page, and a broker that keeps failing is asked no more often than others.
+func (d *logDirs) recordTry(now time.Time, err error) {
+	if d.err == nil {
+		d.failingSince = now
+	}
+	d.err = err
+	wait := logDirInterval
+	if err != nil {
+		wait = min(wait, now.Sub(d.failingSince))
+	}
+	d.due = now.Add(wait)
 }
 
 // readLogDirs reads the log directories of the brokers whose turn it is, and adds what is known of all.
@@ -42,7 +57,7 @@ func (r *pollState) readLogDirs(ctx context.Context) {
 			case known.err != nil:
 				faults = append(faults, brokerFault(n.ID, known.err))
 				err = known.err
-			case !known.tried.IsZero():
+			case !known.due.IsZero():
 				succeeded = true
 			}
 		}
@@ -61,8 +76,8 @@ func (r *pollState) refreshLogDirs(ctx context.Context, nodes []kafka.Node) {
 		known[n.ID] = cmp.Or(r.reader.logDirs[n.ID], &logDirs{})
 	}
 	r.reader.logDirs = known
-	due := slices.DeleteFunc(slices.Clone(nodes), func(n kafka.Node) bool { return r.Started.Sub(known[n.ID].tried) < logDirInterval })
-	slices.SortStableFunc(due, func(a, b kafka.Node) int { return known[a.ID].tried.Compare(known[b.ID].tried) })
+	due := slices.DeleteFunc(slices.Clone(nodes), func(n kafka.Node) bool { return r.Started.Before(known[n.ID].due) })
+	slices.SortStableFunc(due, func(a, b kafka.Node) int { return known[a.ID].due.Compare(known[b.ID].due) })
 	share := float64(r.reader.cfg.Poll.Interval) / float64(logDirInterval)
 	turns := int(math.Ceil(share * float64(len(nodes))))
 	due = due[:min(turns, len(due))]
@@ -81,11 +96,7 @@ func (r *pollState) refreshLogDirs(ctx context.Context, nodes []kafka.Node) {
 	})
 	for i, n := range due {
 		d := known[n.ID]
-		d.tried = r.Started
-		if errs[i] != nil && d.err == nil {
-			d.tried = time.Time{} // the next poll tries it again, but only once
-		}
-		d.err = errs[i]
+		d.recordTry(r.Started, errs[i])
 		if d.read.Before(r.Started) {
 			continue
 		}

@@ -4,6 +4,8 @@ import (
 	"os"
 	"slices"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/IBM/sarama"
 
@@ -54,19 +56,28 @@ func TestLogDirsRefused(t *testing.T) {
 	}
 }
 
-// TestLogDirsAreReadAgain checks that one lost request does not hide log directories for minutes, and that those of a
+// TestLogDirsAreReadAgain checks that a few lost requests do not hide log directories for minutes, and that those of a
 // broker that never answers are not requested with each poll.
 func TestLogDirsAreReadAgain(t *testing.T) {
-	f := newFake()
-	f.identity.LogDirs = true
-	f.fail["log dirs 0"] = os.ErrDeadlineExceeded
-	p := poller(t, f)
-	for range 9 {
-		p.poll(t)
-	}
-	if calls := f.calls("log dirs"); !slices.Equal(calls, []string{"log dirs 0", "log dirs 0", "log dirs 1"}) {
-		t.Errorf("got requests %q", calls)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		f := newFake()
+		f.identity.LogDirs = true
+		f.fail["log dirs 0"] = os.ErrDeadlineExceeded
+		p := poller(t, f)
+		var tries []int
+		for second := 0; second < 400; second += 10 {
+			f.requests = nil
+			p.poll(t)
+			if slices.Contains(f.calls("log dirs"), "log dirs 0") {
+				tries = append(tries, second)
+			}
+			time.Sleep(10 * time.Second)
+		}
+		// The second poll is the turn of the other broker.
+		if want := []int{0, 20, 40, 80, 160, 280}; !slices.Equal(tries, want) {
+			t.Errorf("requests after %v seconds, want %v", tries, want)
+		}
+	})
 }
 
 // TestSomeLogDirsAreUnknown has a broker that can describe only one of its directories.
