@@ -36,7 +36,7 @@ func testPreferredLeaderElection(t *testing.T, spec testbed.Spec) {
 	c := testbed.StartT(t, spec)
 	must(t, c.CreateTopic(ctx, "test", assignment))
 	p := startWithRebalancer(t, c, "mode: auto, "+fastPolicy)
-	w := startClientWorkload(t, c)
+	w := startConsumers(t, c)
 	balanced := p.waitForMetrics("a balanced cluster", time.Minute, `evenkeel_rebalance_mode{mode="auto"} 1`, "evenkeel_rebalance_is_leader 1",
 		"evenkeel_rebalance_candidates 0", `evenkeel_rebalance_blocked{reason="paused"} 0`, partitionSample("kafka_topic_partition_leader", 0, 0))
 
@@ -48,6 +48,10 @@ func testPreferredLeaderElection(t *testing.T, spec testbed.Spec) {
 		`evenkeel_rebalance_blocked{reason="replica_unavailable"} >0`,
 		"evenkeel_rebalance_candidates 0",
 	)
+	// The producer starts only now, because sarama may give up messages while a partition has no leader.
+	producer, err := c.StartProducer(ctx, "test", 100)
+	must(t, err)
+	w.producer = producer
 	must(t, c.Broker(0).Start(ctx))
 	p.waitForMetrics(
 		"its leaders are back",
@@ -143,13 +147,12 @@ type clientWorkload struct {
 	assigned *testbed.Consumer
 }
 
-func startClientWorkload(t *testing.T, c *testbed.Cluster) *clientWorkload {
+// startConsumers returns a workload that has no producer yet.
+func startConsumers(t *testing.T, c *testbed.Cluster) *clientWorkload {
 	t.Helper()
 	ctx := t.Context()
 	w := &clientWorkload{t: t}
 	var err error
-	w.producer, err = c.StartProducer(ctx, "test", 50)
-	must(t, err)
 	w.assigned, err = c.StartJavaConsumer(ctx, testbed.JavaConsumerSpec{
 		Group:      "assigned",
 		Topics:     []string{"test"},
