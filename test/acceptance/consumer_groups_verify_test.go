@@ -167,12 +167,16 @@ func transactions(t *testing.T, release string) {
 	must(t, successor.Begin())
 	must(t, successor.Send(ctx, "test", 0, 1))
 	must(t, successor.Commit(ctx))
-	p.waitForMetrics(
-		"the transaction was aborted",
-		time.Minute,
-		statusOf("readers", "ok"),
-		lagOf("readers", 0, 0),
-		"!kafka_topic_partition_last_stable_offset",
-		statusOf("idle", "stalled"),
-	)
+	p.waitForMetrics("the transaction was aborted", time.Minute,
+		statusOf("readers", "ok"), lagOf("readers", 0, 0), "!kafka_topic_partition_last_stable_offset")
+
+	// Records of one minute may all be aborted. A later one shows that the other group still hangs.
+	time.Sleep(time.Until(openSince.Add(time.Minute)))
+	must(t, successor.Begin())
+	must(t, successor.Send(ctx, "test", 0, 1))
+	must(t, successor.Commit(ctx))
+	polls := `evenkeel_polls_total{trigger="interval"}`
+	before := p.waitForMetrics("a poll", time.Second, polls+" >0").values[polls]
+	p.waitForMetrics("the group hangs in an idle partition", time.Minute,
+		fmt.Sprintf("%s >%v", polls, before+3), statusOf("idle", "stalled"), statusOf("readers", "ok"))
 }
