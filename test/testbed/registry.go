@@ -218,8 +218,19 @@ func (r zkRegistry) addPartitions(ctx context.Context, topic string, present int
 	return r.setZnode(ctx, name, data, version)
 }
 
+// deleteTopic waits until the controller removes the request. It does that last, after the topic and its settings.
 func (r zkRegistry) deleteTopic(ctx context.Context, name string) error {
-	return r.createZnode(ctx, "/admin/delete_topics/"+name, nil)
+	request := "/admin/delete_topics/" + name
+	if err := r.createZnode(ctx, request, nil); err != nil {
+		return err
+	}
+	return waitFor(ctx, "wait for the controller", func() error {
+		_, err := r.znode(ctx, request)
+		if errors.Is(err, zk.ErrNoNode) {
+			return nil
+		}
+		return errors.Join(errors.New(request+" is still there"), err)
+	})
 }
 
 func (r zkRegistry) partitions(ctx context.Context, topic string) ([]Partition, error) {
