@@ -21,15 +21,21 @@ const (
 
 // logDirs are the log directories of a broker.
 type logDirs struct {
-	dirs         []cluster.LogDir // as last read
-	read         time.Time        // zero if they were never read
-	due          time.Time        // of the next try; zero before the first
-	err          error            // of the last try
+	// dirs contains the directories that the broker reported last.
+	dirs []cluster.LogDir
+	// read is when the broker reported them, or zero if it never has.
+	read time.Time
+	// due is the time of the next request. It is zero before the first one.
+	due time.Time
+	// err is the error of the last request.
+	err error
+	// failingSince is when the requests began to fail. It is valid only while err is set.
 	failingSince time.Time
 }
 
-// recordTry sets the time of the next try. After a failure, that is as far ahead as the failures have lasted:
-// a short overload soon leaves the page, and a broker that keeps failing is asked no more often than others.
+// recordTry stores the result of a request and schedules the next one. After a failure, it waits as long as the
+// requests have been failing, up to logDirInterval. So the problem ends soon after a short overload, and a broker
+// that keeps failing gets no more requests than others.
 func (d *logDirs) recordTry(now time.Time, err error) {
 	if d.err == nil {
 		d.failingSince = now
