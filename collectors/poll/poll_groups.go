@@ -392,6 +392,7 @@ func subscribed(d kafka.DescribedGroup) []string {
 
 func (g *coordinatedGroups) addGroup(group cluster.Group) {
 	group.Coordinator = g.node.ID
+	group.OmitsDeletedTopics = !g.identity.AllOffsets
 	group.Quiet = g.reader.cfg.Groups.IsQuiet(group.Name)
 	if o, promised := g.reader.cfg.Groups.Objective(group.Name); promised {
 		group.MaxLag = o.MaxLag

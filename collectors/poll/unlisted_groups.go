@@ -164,9 +164,12 @@ func (g *coordinatedGroups) readWithoutMembers(ctx context.Context, name string)
 	if err == nil && allTopics {
 		g.fullyRead = append(g.fullyRead, name)
 	}
+	isDeleted := func(topic string) bool { return g.metadata.Topic(topic) == nil }
 	switch {
 	case err != nil:
 		g.failGroup(err)
+	case len(offsets) == 0 && !g.identity.AllOffsets && slices.ContainsFunc(topics, isDeleted):
+		// Its offsets in a deleted topic cannot be requested, and return when the topic is created again.
 	case len(offsets) == 0:
 		g.deleted = append(g.deleted, name)
 	default:

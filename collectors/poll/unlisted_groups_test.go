@@ -183,3 +183,23 @@ func TestUnlistedGroupError(t *testing.T) {
 		t.Errorf("got faults %+v, want one", faults)
 	}
 }
+
+func TestUnlistedGroupOutlivesItsTopic(t *testing.T) {
+	f := newFake()
+	p := poller(t, f)
+	p.poll(t)
+	metadata := f.registry.Metadata
+	commits := f.commits
+	all, _ := metadata.Get()
+	f.groups = nil
+	f.commits = nil
+	f.registry.Metadata = cluster.NewResult(&cluster.TopicMetadata{Topics: all.Topics[:1]})
+	if got := groupNames(p.poll(t)); len(got) > 0 {
+		t.Errorf("without its topic: got groups %q", got)
+	}
+	f.commits = commits
+	f.registry.Metadata = metadata
+	if got := groupNames(p.poll(t)); !slices.Equal(got, []string{"g"}) {
+		t.Errorf("after the topic was created again: got groups %q", got)
+	}
+}

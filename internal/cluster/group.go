@@ -58,6 +58,9 @@ type Group struct {
 	Critical       bool           // missing the objective is critical
 	Topics         []GroupOffsets // sorted by topic
 	OffsetsUnknown bool           // the committed offsets could not be read
+	// OmitsDeletedTopics is true if the coordinator may have offsets in deleted topics that Topics lacks. Up to
+	// Kafka 0.10.1, it returns offsets only for given partitions.
+	OmitsDeletedTopics bool
 
 	// The following fields are set by package tracking.
 	SavedGroup

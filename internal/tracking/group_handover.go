@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
 // In a handover, one group starts to consume the same topics when another one stops. That may be chance, so the
@@ -18,19 +20,28 @@ const (
 )
 
 // findHandovers updates the successors of the groups that have just stopped.
-func (p *Progress) findHandovers(now time.Time) {
+func (p *Progress) findHandovers(now time.Time, metadata *cluster.TopicMetadata) {
 	started := map[string][]string{}
 	for name, m := range p.memories {
-		if now.Sub(m.ActiveSince) <= 2*handoverTime && len(m.Consumed) > 0 {
-			topics := strings.Join(m.Consumed, " ")
+		if now.Sub(m.ActiveSince) > 2*handoverTime {
+			continue
+		}
+		if topics := joinExisting(m.Consumed, metadata); topics != "" {
 			started[topics] = append(started[topics], name)
 		}
 	}
 	for name, m := range p.memories {
 		if idle := now.Sub(m.lastActive()); idle > 0 && idle <= handoverTime {
-			p.findSuccessors(name, started[strings.Join(m.Consumed, " ")])
+			p.findSuccessors(name, started[joinExisting(m.Consumed, metadata)])
 		}
 	}
+}
+
+// joinExisting joins the names of the topics that exist. Old releases keep the offsets in deleted topics, which a
+// successor never consumes.
+func joinExisting(topics []string, metadata *cluster.TopicMetadata) string {
+	isDeleted := func(name string) bool { return metadata.Topic(name) == nil }
+	return strings.Join(slices.DeleteFunc(slices.Clone(topics), isDeleted), " ")
 }
 
 // findSuccessors sets the successors of a stopped group. The candidates have lately started to consume its topics.

@@ -62,12 +62,17 @@ func (m *GroupMemory) setConsumed(topic string) {
 // forgetTopics forgets the topics in which the group has no offsets any more.
 func (e *groupEvaluator) forgetTopics() {
 	m := e.memory
+	hasOffsets := func(name string) bool {
+		_, found := findTopic(e.group.Topics, name)
+		return found
+	}
 	isGone := func(name string) bool {
-		_, hasOffsets := findTopic(e.group.Topics, name)
-		return !hasOffsets
+		// Hidden offsets return when the topic is created again.
+		mayBeHidden := e.group.OmitsDeletedTopics && e.metadata.Topic(name) == nil
+		return !hasOffsets(name) && !mayBeHidden
 	}
 	maps.DeleteFunc(e.history.topics, func(topic string, _ *topicHistory) bool { return isGone(topic) })
-	maps.DeleteFunc(e.history.lost, func(topic string, _ int) bool { return isGone(topic) })
+	maps.DeleteFunc(e.history.lost, func(topic string, _ int) bool { return !hasOffsets(topic) })
 	m.Consumed = slices.DeleteFunc(m.Consumed, isGone)
 	maps.DeleteFunc(m.UnreadSince, func(topic string, _ time.Time) bool { return isGone(topic) })
 	maps.DeleteFunc(m.Arrived, func(topic string, _ map[int32]time.Time) bool { return isGone(topic) })

@@ -109,7 +109,7 @@ func (p *Progress) Observe(s *cluster.Snapshot, results []TimestampOffset) {
 	p.previous = s.Finished
 	unread := s.UnreadGroupPartitions()
 	p.hadAllGroups = !slices.Contains(unread, true)
-	p.findHandovers(s.Finished)
+	p.findHandovers(s.Finished, metadata)
 	groups.Old = slices.Clone(groups.Old) // they are shared between snapshots
 	for i := range groups.Old {
 		topics := slices.Clone(groups.Old[i].Topics)
