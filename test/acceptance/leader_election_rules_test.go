@@ -5,6 +5,7 @@ package acceptance
 import (
 	"fmt"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -176,7 +177,16 @@ func TestElectionWithFailedDisk(t *testing.T) {
 // TestReorderedReplicas changes the preferred leaders of some partitions during a run.
 func TestReorderedReplicas(t *testing.T) {
 	c := startElectionCluster(t, testbed.Spec{Kafka: "2.4.1"})
-	p := startWithRebalancer(t, c, "mode: auto, settle: 100ms, batch_size: 5, batch_pause: 2s")
+	// The controller answers an election only after the reassignment, which needs seconds on a busy machine.
+	file := filepath.Join(t.TempDir(), "evenkeel.yml")
+	writeConfig(t, file, fmt.Sprintf(`clusters:
+  - name: c
+    kafka: {brokers: [%s]}
+    zookeeper: {servers: [%s]}
+    poll: {interval: 500ms, timeout: 20s}
+    rebalance: {mode: auto, settle: 100ms, batch_size: 5, batch_pause: 2s}
+`, strings.Join(c.Bootstrap(), ", "), c.ZooKeeperConnect()))
+	p := start(t, "--config.file="+file)
 	loseLeadership(t, c, p)
 	p.waitForMetrics("a run", time.Minute, started)
 	var moves []string
