@@ -203,3 +203,22 @@ func TestUnlistedGroupOutlivesItsTopic(t *testing.T) {
 		t.Errorf("after the topic was created again: got groups %q", got)
 	}
 }
+
+// A service that returns all offsets of a group hides none in deleted topics.
+func TestUnlistedGroupEndsWithItsOffsets(t *testing.T) {
+	f := newFake()
+	f.identity.AllOffsets = true
+	p := poller(t, f)
+	p.poll(t)
+	if p.groups["g"] == nil {
+		t.Fatal("the group is not remembered")
+	}
+	all, _ := f.registry.Metadata.Get()
+	f.groups = nil
+	f.commits = nil
+	f.registry.Metadata = cluster.NewResult(&cluster.TopicMetadata{Topics: all.Topics[:1]})
+	p.poll(t)
+	if p.groups["g"] != nil {
+		t.Error("the group is still remembered")
+	}
+}
