@@ -3,6 +3,7 @@ package cli
 import (
 	"encoding"
 	"encoding/json"
+	"fmt"
 	"log/slog"
 	"net/http"
 	"net/http/httptest"
@@ -17,11 +18,13 @@ import (
 	"github.com/prometheus/prometheus/model/labels"
 
 	"github.com/evenkeel/evenkeel/alerts"
+	"github.com/evenkeel/evenkeel/alerts/evaluate"
 	"github.com/evenkeel/evenkeel/exporter"
 	"github.com/evenkeel/evenkeel/exporter/api"
 	"github.com/evenkeel/evenkeel/exporter/state"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/problems"
 	"github.com/evenkeel/evenkeel/internal/rebalance"
 )
 
@@ -37,6 +40,7 @@ func TestReleases(t *testing.T) {
 		"metrics":   release.checkMetrics,
 		"fields":    release.checkFields,
 		"elections": release.checkElectionState,
+		"rules":     release.checkRules,
 		"server":    release.checkServer,
 	}
 	for _, folder := range folders {
@@ -84,9 +88,9 @@ var (
 	metricRow  = regexp.MustCompile(`(?m)^\| (\w+) \| (?:(?:gauge|counter) \| ([^|]*) \|)?`)
 )
 
-// checkMetrics compares with docs/metrics.md, which is generated from the code. It does not have the
-// labels of evenkeel's own metrics, and few of the zk_* metrics that are passed on from the servers.
-func (r release) checkMetrics() {
+// documentedMetrics returns the labels of each metric in docs/metrics.md, which is generated from the code. It does
+// not have the labels of evenkeel's own metrics, and few of the zk_* metrics that are passed on from the servers.
+func (r release) documentedMetrics() map[string][]string {
 	page, err := os.ReadFile("../../docs/metrics.md")
 	if err != nil {
 		r.Fatal(err)
@@ -95,6 +99,11 @@ func (r release) checkMetrics() {
 	for _, row := range metricRow.FindAllStringSubmatch(string(page), -1) {
 		rows[row[1]] = strings.Split(strings.TrimSpace(row[2]), ", ")
 	}
+	return rows
+}
+
+func (r release) checkMetrics() {
+	rows := r.documentedMetrics()
 	for _, line := range r.lines("metrics.txt") {
 		metric := metricLine.FindStringSubmatch(line)
 		if metric == nil {
@@ -195,6 +204,90 @@ func (r release) checkElectionState() {
 			r.Errorf("broker %d is excluded for ever", broker)
 		}
 	}
+	r.checkNothingLost("znode-state.json", s)
+}
+
+// convertedReleases stored some values in a form that is converted when it is read.
+var convertedReleases = []string{"486c67c", "11bad41", "05245d8"}
+
+// checkNothingLost checks that what was read from a JSON file still has every value of the file.
+func (r release) checkNothingLost(name string, loaded any) {
+	if slices.Contains(convertedReleases, filepath.Base(r.folder)) {
+		return
+	}
+	written, err := json.Marshal(loaded)
+	if err != nil {
+		r.Fatal(err)
+	}
+	kept := r.valuesByPath(written)
+	for path, want := range r.valuesByPath(r.read(name)) {
+		if got := kept[path]; got != want {
+			r.Errorf("%s: %s is %v, want %v", name, path, got, want)
+		}
+	}
+}
+
+// valuesByPath returns the strings, numbers and booleans of a JSON document.
+func (r release) valuesByPath(data []byte) map[string]any {
+	var document any
+	if err := json.Unmarshal(data, &document); err != nil {
+		r.Fatal(err)
+	}
+	values := map[string]any{}
+	addValues(values, "", document)
+	return values
+}
+
+func addValues(values map[string]any, path string, node any) {
+	switch node := node.(type) {
+	case map[string]any:
+		for key, child := range node {
+			addValues(values, path+"."+key, child)
+		}
+	case []any:
+		for i, child := range node {
+			addValues(values, fmt.Sprintf("%s[%d]", path, i), child)
+		}
+	default:
+		values[path] = node
+	}
+}
+
+// removedAlerts are alerts of 486c67c that have no successor. That release had no overrides, so no
+// configuration names them.
+var removedAlerts = []string{
+	"EvenkeelElectionBlocked",
+	"EvenkeelElectionPingPong",
+	"KafkaAdvertisedListenerUnresolvable",
+	"KafkaAtMinISR",
+	"KafkaBrokerRecentlyRestarted",
+}
+
+// checkRules checks that the alerts of the release still exist or have a successor, and that evenkeel
+// still has the metrics that their rules read.
+func (r release) checkRules() {
+	files, err := filepath.Glob(filepath.Join(r.folder, "alerts/*.yml"))
+	if err != nil || len(files) == 0 {
+		r.Fatalf("rule files %v, %v", files, err)
+	}
+	documented := r.documentedMetrics()
+	known := slices.Concat(problems.AlertNames(), removedAlerts)
+	for _, file := range files {
+		rules, err := evaluate.Parse(file, r.read("alerts/"+filepath.Base(file)))
+		if err != nil || len(rules) == 0 {
+			r.Fatalf("%s: %d rules, %v", file, len(rules), err)
+		}
+		for _, rule := range rules {
+			if !slices.Contains(known, alerts.CurrentName(rule.Name)) {
+				r.Errorf("alert %s is gone", rule.Name)
+			}
+			for _, metric := range rule.Reads() {
+				if _, found := documented[metric]; !found {
+					r.Errorf("alert %s: metric %s is gone", rule.Name, metric)
+				}
+			}
+		}
+	}
 }
 
 // checkServer starts with the configuration and the state file of the release, and requests all
@@ -232,22 +325,25 @@ func (r release) checkStateFile(path string) {
 		r.Fatal(err)
 	}
 	var stored struct {
+		Version  int                                                    `json:"version"`
 		Clusters map[string]struct{ Problems struct{ Problems []any } } `json:"clusters"`
 	}
 	if err := json.Unmarshal(r.read("state.json"), &stored); err != nil {
 		r.Fatal(err)
 	}
 	isOutage := func(p cluster.Problem) bool { return p.Key == cluster.BrokerKey(1) && !p.Since.IsZero() }
+	clusters := map[string]state.Cluster{}
 	for name := range stored.Clusters {
 		c := file.Cluster(name)
-		problems := c.Problems.Problems
+		clusters[name] = c
+		restored := c.Problems.Problems
 		switch {
 		case len(c.Brokers) != 2 || c.Brokers[1].Address != "127.0.0.1:9093":
 			r.Errorf("%s: brokers %+v", name, c.Brokers)
 		case len(c.Rebalance.Runs) != 1 || len(c.Rebalance.Runs[0].Partitions) != 1:
 			r.Errorf("%s: elections %+v", name, c.Rebalance.Runs)
-		case !slices.ContainsFunc(problems, isOutage), len(problems) < len(stored.Clusters[name].Problems.Problems):
-			r.Errorf("%s: problems %+v", name, problems)
+		case !slices.ContainsFunc(restored, isOutage), len(restored) < len(stored.Clusters[name].Problems.Problems):
+			r.Errorf("%s: problems %+v", name, restored)
 		case len(c.Alerts) == 0:
 			r.Errorf("%s has no alerts", name)
 		}
@@ -255,6 +351,11 @@ func (r release) checkStateFile(path string) {
 	if len(stored.Clusters) == 0 || len(file.Cluster(state.Process).Alerts) == 0 {
 		r.Error("the state file of the release has no clusters, or no alerts on evenkeel")
 	}
+	r.checkNothingLost("state.json", map[string]any{
+		"version":  stored.Version,
+		"clusters": clusters,
+		"alerts":   file.Cluster(state.Process).Alerts,
+	})
 }
 
 // TestFormerThreshold checks that a threshold which an alert had in 11bad41 does not stop the start.
