@@ -25,6 +25,9 @@ import (
 // DialFunc connects to addr, a HOST:PORT, before ctx ends.
 type DialFunc func(ctx context.Context, network, addr string) (net.Conn, error)
 
+// DialSocket opens the connections of [Dialer]. Only tests replace it, by a network in memory.
+var DialSocket DialFunc = new(net.Dialer).DialContext
+
 // Dialer returns a function that connects as configured, with TLS if it is enabled. TLS
 // errors are of type [*Error]. Errors of TCP and of the context are returned as they are.
 func Dialer(c config.TLS) DialFunc {
@@ -58,7 +61,7 @@ func Dialer(c config.TLS) DialFunc {
 // dialTCP connects without TLS. Without a free file descriptor, lookups fail with "no such
 // host", so it returns the actual cause.
 func dialTCP(ctx context.Context, network, addr string) (net.Conn, error) {
-	conn, err := new(net.Dialer).DialContext(ctx, network, addr)
+	conn, err := DialSocket(ctx, network, addr)
 	if _, ok := errors.AsType[*net.DNSError](err); ok {
 		file, openErr := os.Open(os.DevNull)
 		if IsOutOfResources(openErr) {

@@ -9,11 +9,13 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"go.uber.org/goleak"
 
 	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/fakenet"
 )
 
 // serve calls handle for each connection until the test ends.
@@ -55,7 +57,7 @@ func serveTLS(t *testing.T, conf func() *tls.Config) (addr string) {
 // dial connects and reads the greeting.
 func dial(t *testing.T, c config.TLS, addr string) error {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	conn, err := Dialer(c)(ctx, "tcp", addr)
 	if err != nil {
@@ -138,36 +140,40 @@ func TestServerWithoutTLS(t *testing.T) {
 
 // A peer that does not respond is a timeout, not a TLS error.
 func TestHandshakeTimeout(t *testing.T) {
-	addr := serve(t, func(conn net.Conn) { _, _ = io.Copy(io.Discard, conn) })
-	dialled := Dialer(config.TLS{Enabled: true})
+	synctest.Test(t, func(t *testing.T) {
+		usual := DialSocket
+		DialSocket = fakenet.Dial
+		defer func() { DialSocket = usual }()
+		silent, err := fakenet.Listen("tcp", fakenet.Host+":0")
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer silent.Close()
+		addr := silent.Addr().String()
+		dialled := Dialer(config.TLS{Enabled: true})
 
-	ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
-	defer cancel()
-	_, err := dialled(ctx, "tcp", addr)
-	if !errors.Is(err, context.DeadlineExceeded) || IsTLS(err) {
-		t.Errorf("after the deadline: got error %v", err)
-	}
-	if !strings.Contains(err.Error(), "TLS handshake with "+addr) {
-		t.Errorf("got error %v, want one with the operation and address", err)
-	}
+		ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
+		defer cancel()
+		_, err = dialled(ctx, "tcp", addr)
+		if !errors.Is(err, context.DeadlineExceeded) || IsTLS(err) {
+			t.Errorf("after the deadline: got error %v", err)
+		}
+		if !strings.Contains(err.Error(), "TLS handshake with "+addr) {
+			t.Errorf("got error %v, want one with the operation and address", err)
+		}
 
-	ctx, cancel = context.WithCancel(t.Context())
-	defer time.AfterFunc(50*time.Millisecond, cancel).Stop()
-	if _, err := dialled(ctx, "tcp", addr); !errors.Is(err, context.Canceled) || IsTLS(err) {
-		t.Errorf("canceled: got error %v", err)
-	}
+		ctx, cancel = context.WithCancel(t.Context())
+		defer time.AfterFunc(50*time.Millisecond, cancel).Stop()
+		if _, err := dialled(ctx, "tcp", addr); !errors.Is(err, context.Canceled) || IsTLS(err) {
+			t.Errorf("canceled: got error %v", err)
+		}
+	})
 }
 
 // Errors before the handshake are not TLS errors.
 func TestTCPErrors(t *testing.T) {
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	addr := listener.Addr().String()
-	if err := listener.Close(); err != nil {
-		t.Fatal(err)
-	}
+	// The kernel gives this port to no other test, unlike one that was just closed.
+	const addr = "127.0.0.1:1"
 	for _, enabled := range []bool{false, true} {
 		var op *net.OpError
 		if err := dial(t, config.TLS{Enabled: enabled}, addr); !errors.As(err, &op) || op.Op != "dial" || IsTLS(err) {
