@@ -9,6 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/fakenet"
 )
 
 func TestParseMembers(t *testing.T) {
@@ -56,43 +57,43 @@ func FuzzMembers(f *testing.F) {
 }
 
 func TestMembers(t *testing.T) {
-	t.Parallel()
-	z := newFakeZooKeeper(t)
-	s := newTestSession(t, SessionOptions{Chroot: "/kafka"}, z)
-	read := func() []cluster.Member {
-		t.Helper()
-		members, err := s.Members(within(t))
-		if err != nil {
-			t.Error(err)
+	fakenet.Test(t, func(t *testing.T) {
+		z := newFakeZooKeeper(t)
+		s := newTestSession(t, SessionOptions{Chroot: "/kafka"}, z)
+		read := func() []cluster.Member {
+			t.Helper()
+			members, err := s.Members(within(t))
+			if err != nil {
+				t.Error(err)
+			}
+			return members
 		}
-		return members
-	}
-	if got := read(); got != nil {
-		t.Errorf("no znode: got %v", got)
-	}
-	z.set("/zookeeper/config", "server.1=zk1:2888:3888:participant;2181\nserver.2=zk2:2888:3888:observer;2181\nversion=0")
-	want := []cluster.Member{{Host: "zk1", Port: 2181, Voting: true}, {Host: "zk2", Port: 2181}}
-	if diff := cmp.Diff(want, read()); diff != "" {
-		t.Error(diff)
-	}
-	z.set("/zookeeper/config", "server.1=invalid")
-	if members, err := s.Members(within(t)); members != nil || Reason(err) != string(cluster.ServerBadReply) {
-		t.Errorf("invalid configuration: got %v, error %v", members, err)
-	}
-	z.forbid("/zookeeper/config")
-	if got := read(); got != nil {
-		t.Errorf("no permission: got %v", got)
-	}
-	z.whenGreeted(func(int) action { return drop })
-	z.dropAll()
-	if members, err := s.Members(within(t)); err == nil {
-		t.Errorf("no session: got %v, want an error", members)
-	}
+		if got := read(); got != nil {
+			t.Errorf("no znode: got %v", got)
+		}
+		z.set("/zookeeper/config", "server.1=zk1:2888:3888:participant;2181\nserver.2=zk2:2888:3888:observer;2181\nversion=0")
+		want := []cluster.Member{{Host: "zk1", Port: 2181, Voting: true}, {Host: "zk2", Port: 2181}}
+		if diff := cmp.Diff(want, read()); diff != "" {
+			t.Error(diff)
+		}
+		z.set("/zookeeper/config", "server.1=invalid")
+		if members, err := s.Members(within(t)); members != nil || Reason(err) != string(cluster.ServerBadReply) {
+			t.Errorf("invalid configuration: got %v, error %v", members, err)
+		}
+		z.forbid("/zookeeper/config")
+		if got := read(); got != nil {
+			t.Errorf("no permission: got %v", got)
+		}
+		z.whenGreeted(func(int) action { return drop })
+		z.dropAll()
+		if members, err := s.Members(within(t)); err == nil {
+			t.Errorf("no session: got %v, want an error", members)
+		}
+	})
 }
 
 // TestMembersWithoutLeader covers servers that accept clients although the leader does not answer.
 func TestMembersWithoutLeader(t *testing.T) {
-	t.Parallel()
 	for name, prepare := range map[string]func(*fakeZooKeeper){
 		"no session": func(z *fakeZooKeeper) { z.whenGreeted(func(int) action { return hang }) },
 		"no sync": func(z *fakeZooKeeper) {
@@ -104,8 +105,7 @@ func TestMembersWithoutLeader(t *testing.T) {
 			})
 		},
 	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
+		fakenet.Run(t, name, func(t *testing.T) {
 			z := newFakeZooKeeper(t)
 			prepare(z)
 			s := newTestSession(t, SessionOptions{}, z)

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/fakenet"
 )
 
 func readOne(t *testing.T, e *Ensemble) (cluster.Server, []cluster.Fault) {
@@ -22,34 +23,36 @@ func readOne(t *testing.T, e *Ensemble) (cluster.Server, []cluster.Fault) {
 }
 
 func TestEnsembleReleases(t *testing.T) {
-	releases := []string{"3.9.5", "3.4.6", "3.8.6", "3.5.10", "3.6.4"}
-	var names []string
-	for _, release := range releases {
-		s := newWordServer(t, says(map[string]string{
-			"srvr": recorded(t, release, "srvr.txt"), "mntr": recorded(t, release, "mntr.txt"),
-		}))
-		names = append(names, s.name())
-	}
-	out, faults := NewEnsemble(names, EnsembleOptions{}).Read(t.Context())
-	if len(faults) > 0 {
-		t.Fatalf("faults: %v", faults)
-	}
-	for i, s := range out.Servers {
-		if s.Name != names[i] || s.Address != names[i] || s.Version != releases[i] || s.Err != nil ||
-			s.Status != cluster.ServerOK || !s.Mode.Serving() {
-			t.Errorf("server %d: %+v", i, s)
+	fakenet.Test(t, func(t *testing.T) {
+		releases := []string{"3.9.5", "3.4.6", "3.8.6", "3.5.10", "3.6.4"}
+		var names []string
+		for _, release := range releases {
+			s := newWordServer(t, says(map[string]string{
+				"srvr": recorded(t, release, "srvr.txt"), "mntr": recorded(t, release, "mntr.txt"),
+			}))
+			names = append(names, s.name())
 		}
-		if _, ok := s.Stats["zk_watch_count"]; !ok {
-			t.Errorf("%s: nothing from mntr", s.Version)
+		out, faults := NewEnsemble(names, EnsembleOptions{}).Read(t.Context())
+		if len(faults) > 0 {
+			t.Fatalf("faults: %v", faults)
 		}
-	}
-	// srvr reports 402, and mntr 404 a moment later.
-	if got := out.Servers[0].Stats["zk_packets_received"]; got != 402 {
-		t.Errorf("zk_packets_received = %v, want srvr's 402", got)
-	}
-	if n, known := out.Voters(); !known || n != 3 {
-		t.Errorf("voters %d (%v), want 3", n, known)
-	}
+		for i, s := range out.Servers {
+			if s.Name != names[i] || s.Address != names[i] || s.Version != releases[i] || s.Err != nil ||
+				s.Status != cluster.ServerOK || !s.Mode.Serving() {
+				t.Errorf("server %d: %+v", i, s)
+			}
+			if _, ok := s.Stats["zk_watch_count"]; !ok {
+				t.Errorf("%s: nothing from mntr", s.Version)
+			}
+		}
+		// srvr reports 402, and mntr 404 a moment later.
+		if got := out.Servers[0].Stats["zk_packets_received"]; got != 402 {
+			t.Errorf("zk_packets_received = %v, want srvr's 402", got)
+		}
+		if n, known := out.Voters(); !known || n != 3 {
+			t.Errorf("voters %d (%v), want 3", n, known)
+		}
+	})
 }
 
 // TestServerStatus covers all statuses of a server.
@@ -78,7 +81,7 @@ func TestServerStatus(t *testing.T) {
 		{"no such name", nil, opErr(&net.DNSError{Err: "no such host", Name: "zk1", IsNotFound: true}), cluster.ModeUnreachable, cluster.ServerUnresolvable},
 		{"name server silent", nil, opErr(&net.DNSError{Err: "i/o timeout", Name: "zk1", IsTimeout: true}), cluster.ModeUnreachable, cluster.ServerUnresolvable},
 	} {
-		t.Run(c.name, func(t *testing.T) {
+		fakenet.Run(t, c.name, func(t *testing.T) {
 			name := "zk1:2181"
 			if c.answer != nil {
 				name = newWordServer(t, c.answer).name()
@@ -101,40 +104,41 @@ func TestServerStatus(t *testing.T) {
 }
 
 func TestConnectionRefused(t *testing.T) {
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
+	// Nothing listens on this port, and the kernel gives it to no other test.
+	const name = "127.0.0.1:1"
+	// The real network has the real clock, so the dial must not have the deadline of the query.
+	dial := func(_ context.Context, network, address string) (net.Conn, error) {
+		return defaultDial(t.Context(), network, address)
 	}
-	name := l.Addr().String()
-	_ = l.Close()
-	got, _ := readOne(t, NewEnsemble([]string{name}, EnsembleOptions{}))
+	got, _ := readOne(t, NewEnsemble([]string{name}, EnsembleOptions{Dial: dial}))
 	if got.Status != cluster.ServerRefused || !errors.Is(got.Err, syscall.ECONNREFUSED) {
 		t.Errorf("status %s, error %v", got.Status, got.Err)
 	}
 }
 
 func TestReadHangingServer(t *testing.T) {
-	t.Parallel()
-	good := newWordServer(t, says(map[string]string{"srvr": recorded(t, "3.4.6", "srvr.txt")}))
-	frozen := newWordServer(t, hangs)
-	e := NewEnsemble([]string{frozen.name(), good.name()}, EnsembleOptions{})
+	fakenet.Test(t, func(t *testing.T) {
+		good := newWordServer(t, says(map[string]string{"srvr": recorded(t, "3.4.6", "srvr.txt")}))
+		frozen := newWordServer(t, hangs)
+		e := NewEnsemble([]string{frozen.name(), good.name()}, EnsembleOptions{})
 
-	ctx, cancel := context.WithTimeout(t.Context(), time.Second)
-	defer cancel()
-	started := time.Now()
-	out, _ := e.Read(ctx)
-	if took := time.Since(started); took > 10*time.Second {
-		t.Errorf("took %v with a second to go", took)
-	}
-	if s := out.Servers[0]; s.Mode != cluster.ModeUnreachable || s.Status != cluster.ServerTimeout || !errors.Is(s.Err, context.DeadlineExceeded) {
-		t.Errorf("frozen server: %+v", s)
-	}
-	if s := out.Servers[1]; s.Mode != cluster.ModeLeader {
-		t.Errorf("good server: %+v", s)
-	}
+		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+		defer cancel()
+		started := time.Now()
+		out, _ := e.Read(ctx)
+		if took := time.Since(started); took != time.Second {
+			t.Errorf("took %v with a second to go", took)
+		}
+		if s := out.Servers[0]; s.Mode != cluster.ModeUnreachable || s.Status != cluster.ServerTimeout || !errors.Is(s.Err, context.DeadlineExceeded) {
+			t.Errorf("frozen server: %+v", s)
+		}
+		if s := out.Servers[1]; s.Mode != cluster.ModeLeader {
+			t.Errorf("good server: %+v", s)
+		}
 
-	frozen.become(says(map[string]string{"srvr": recorded(t, "3.6.4", "srvr.txt")}))
-	if out, _ := e.Read(t.Context()); out.Servers[0].Mode != cluster.ModeFollower {
-		t.Errorf("thawed server: %+v", out.Servers[0])
-	}
+		frozen.become(says(map[string]string{"srvr": recorded(t, "3.6.4", "srvr.txt")}))
+		if out, _ := e.Read(t.Context()); out.Servers[0].Mode != cluster.ModeFollower {
+			t.Errorf("thawed server: %+v", out.Servers[0])
+		}
+	})
 }

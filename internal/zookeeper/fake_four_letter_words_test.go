@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"sync"
 	"testing"
+
+	"github.com/evenkeel/evenkeel/internal/fakenet"
 )
 
 // wordServer is a fake server for four-letter words.
@@ -22,7 +24,7 @@ type wordServer struct {
 
 func newWordServer(t testing.TB, answer func(word string, conn net.Conn)) *wordServer {
 	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
+	l, err := fakenet.Listen("tcp", fakenet.Host+":0")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -13,6 +13,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"github.com/evenkeel/evenkeel/internal/fakenet"
 )
 
 // fakeZooKeeper is a fake server with a tree in memory. Unlike a real one, it can hang, drop
@@ -73,7 +75,7 @@ const (
 
 func newFakeZooKeeper(t testing.TB) *fakeZooKeeper {
 	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
+	l, err := fakenet.Listen("tcp", fakenet.Host+":0")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/fakenet"
 )
 
 // stats returns the statistics of srvr in its order.
@@ -139,21 +140,22 @@ func TestParseMntrOddLines(t *testing.T) {
 }
 
 func TestMntrNotAllowed(t *testing.T) {
-	s := newWordServer(t, says(map[string]string{"srvr": recorded(t, "3.5.10", "srvr.txt")}))
-	e := NewEnsemble([]string{s.name()}, EnsembleOptions{})
-	for _, want := range [][]string{{"srvr", "mntr"}, {"srvr"}} {
-		if got, faults := readOne(t, e); got.Mode != cluster.ModeLeader || len(faults) > 0 {
-			t.Errorf("mode %s, faults %v", got.Mode, faults)
+	fakenet.Test(t, func(t *testing.T) {
+		s := newWordServer(t, says(map[string]string{"srvr": recorded(t, "3.5.10", "srvr.txt")}))
+		e := NewEnsemble([]string{s.name()}, EnsembleOptions{})
+		for _, want := range [][]string{{"srvr", "mntr"}, {"srvr"}} {
+			if got, faults := readOne(t, e); got.Mode != cluster.ModeLeader || len(faults) > 0 {
+				t.Errorf("mode %s, faults %v", got.Mode, faults)
+			}
+			// A new mode is confirmed by several queries.
+			if received := slices.Compact(s.requests()); !slices.Equal(received, want) {
+				t.Errorf("received %v, want %v", received, want)
+			}
 		}
-		// A new mode is confirmed by several queries.
-		if received := slices.Compact(s.requests()); !slices.Equal(received, want) {
-			t.Errorf("received %v, want %v", received, want)
-		}
-	}
+	})
 }
 
 func TestMntrErrors(t *testing.T) {
-	t.Parallel()
 	srvr := recorded(t, "3.4.6", "srvr.txt")
 	for name, c := range map[string]struct {
 		mntr   func(string, net.Conn)
@@ -165,8 +167,7 @@ func TestMntrErrors(t *testing.T) {
 		"closes":        {says(map[string]string{"mntr": ""}), cluster.ServerRefused},
 		"lost a quorum": {says(map[string]string{"mntr": notServingReply}), cluster.ServerNotServing},
 	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
+		fakenet.Run(t, name, func(t *testing.T) {
 			s := newWordServer(t, func(word string, conn net.Conn) {
 				if word == "srvr" {
 					_, _ = io.WriteString(conn, srvr)

@@ -12,6 +12,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/fakenet"
 )
 
 const (
@@ -47,162 +48,168 @@ func wantHeld(t *testing.T, l *Lock, path, want string, ours bool) {
 }
 
 func TestLockReadsOnly(t *testing.T) {
-	t.Parallel()
-	z := newFakeZooKeeper(t)
-	l := newTestLock(t, z, "one")
-	if greeted, _, _ := z.counts(); greeted != 0 {
-		t.Error("connected before the first call")
-	}
-	if data, version, err := l.Load(within(t)); data != nil || version != -1 || err != nil {
-		t.Errorf("got %q, version %d, %v", data, version, err)
-	}
-	if err := l.Holds(within(t)); !errors.Is(err, cluster.ErrNotHeld) || !strings.Contains(err.Error(), actingPath) {
-		t.Errorf("got error %v, want ErrNotHeld with the path", err)
-	}
-	if err := l.Resign(within(t)); err != nil {
-		t.Error(err)
-	}
-	wantWrites(t, z)
-	if timeout := l.session.opts.Timeout; timeout != 6*time.Second {
-		t.Errorf("got session timeout %v", timeout)
-	}
+	fakenet.Test(t, func(t *testing.T) {
+		z := newFakeZooKeeper(t)
+		l := newTestLock(t, z, "one")
+		if greeted, _, _ := z.counts(); greeted != 0 {
+			t.Error("connected before the first call")
+		}
+		if data, version, err := l.Load(within(t)); data != nil || version != -1 || err != nil {
+			t.Errorf("got %q, version %d, %v", data, version, err)
+		}
+		if err := l.Holds(within(t)); !errors.Is(err, cluster.ErrNotHeld) || !strings.Contains(err.Error(), actingPath) {
+			t.Errorf("got error %v, want ErrNotHeld with the path", err)
+		}
+		if err := l.Resign(within(t)); err != nil {
+			t.Error(err)
+		}
+		wantWrites(t, z)
+		if timeout := l.session.opts.Timeout; timeout != 6*time.Second {
+			t.Errorf("got session timeout %v", timeout)
+		}
+	})
 }
 
 func TestLock(t *testing.T) {
-	t.Parallel()
-	z := newFakeZooKeeper(t)
-	one := newTestLock(t, z, "one")
-	two := newTestLock(t, z, "two")
-	for path := range claims {
-		wantHeld(t, one, path, "one", true)
-		wantHeld(t, two, path, "one", false)
-		wantHeld(t, one, path, "one", true)
-		node := z.node(path)
-		var claim claimJSON
-		if err := json.Unmarshal(node.data, &claim); err != nil || node.owner == 0 || claim.Holder != "one" || time.Since(claim.Since) > time.Hour {
-			t.Errorf("got %s %+v: %s", path, node, node.data)
+	fakenet.Test(t, func(t *testing.T) {
+		z := newFakeZooKeeper(t)
+		one := newTestLock(t, z, "one")
+		two := newTestLock(t, z, "two")
+		for path := range claims {
+			wantHeld(t, one, path, "one", true)
+			wantHeld(t, two, path, "one", false)
+			wantHeld(t, one, path, "one", true)
+			node := z.node(path)
+			var claim claimJSON
+			if err := json.Unmarshal(node.data, &claim); err != nil || node.owner == 0 || claim.Holder != "one" || time.Since(claim.Since) > time.Hour {
+				t.Errorf("got %s %+v: %s", path, node, node.data)
+			}
 		}
-	}
-	if err := one.Holds(within(t)); err != nil {
-		t.Error(err)
-	}
-	if err := two.Holds(within(t)); !errors.Is(err, cluster.ErrNotHeld) || !strings.HasSuffix(err.Error(), " one") {
-		t.Errorf("got error %v, want ErrNotHeld with the holder", err)
-	}
-	if err := errors.Join(two.Done(within(t)), two.Resign(within(t))); err != nil || z.node(actingPath) == nil {
-		t.Errorf("the lock of another process was released: %v", err)
-	}
-	if err := one.Done(within(t)); err != nil || one.Holds(within(t)) == nil {
-		t.Errorf("the lock was not released: %v", err)
-	}
-	wantHeld(t, two, actingPath, "two", true)
-	wantHeld(t, two, leaderPath, "one", false)
-	if err := one.Resign(within(t)); err != nil {
-		t.Error(err)
-	}
-	wantHeld(t, two, leaderPath, "two", true)
-	two.Close()
-	wantHeld(t, one, actingPath, "one", true)
-	if _, _, err := two.Lead(within(t)); !errors.Is(err, errClosed) {
-		t.Errorf("closed lock: got error %v", err)
-	}
-	if node := z.node(lockPath); node.owner != 0 || node.acl != "31 world:anyone" {
-		t.Errorf("got parent %+v", node)
-	}
+		if err := one.Holds(within(t)); err != nil {
+			t.Error(err)
+		}
+		if err := two.Holds(within(t)); !errors.Is(err, cluster.ErrNotHeld) || !strings.HasSuffix(err.Error(), " one") {
+			t.Errorf("got error %v, want ErrNotHeld with the holder", err)
+		}
+		if err := errors.Join(two.Done(within(t)), two.Resign(within(t))); err != nil || z.node(actingPath) == nil {
+			t.Errorf("the lock of another process was released: %v", err)
+		}
+		if err := one.Done(within(t)); err != nil || one.Holds(within(t)) == nil {
+			t.Errorf("the lock was not released: %v", err)
+		}
+		wantHeld(t, two, actingPath, "two", true)
+		wantHeld(t, two, leaderPath, "one", false)
+		if err := one.Resign(within(t)); err != nil {
+			t.Error(err)
+		}
+		wantHeld(t, two, leaderPath, "two", true)
+		two.Close()
+		wantHeld(t, one, actingPath, "one", true)
+		if _, _, err := two.Lead(within(t)); !errors.Is(err, errClosed) {
+			t.Errorf("closed lock: got error %v", err)
+		}
+		if node := z.node(lockPath); node.owner != 0 || node.acl != "31 world:anyone" {
+			t.Errorf("got parent %+v", node)
+		}
+	})
 }
 
 func TestLockAfterExpiredSession(t *testing.T) {
-	t.Parallel()
-	z := newFakeZooKeeper(t)
-	one := newTestLock(t, z, "one")
-	two := newTestLock(t, z, "two")
-	wantHeld(t, one, leaderPath, "one", true)
-	wantHeld(t, one, actingPath, "one", true)
-	z.dropAll() // closes the connection, not the session
-	if err := one.Holds(within(t)); err != nil {
-		t.Error(err)
-	}
-	z.expire()
-	if err := one.Holds(within(t)); !errors.Is(err, cluster.ErrNotHeld) {
-		t.Errorf("got error %v, want ErrNotHeld", err)
-	}
-	wantHeld(t, one, actingPath, "one", true)
-	z.expire()
-	wantHeld(t, two, actingPath, "two", true)
-	if err := one.Holds(within(t)); !errors.Is(err, cluster.ErrNotHeld) {
-		t.Errorf("got error %v, want ErrNotHeld", err)
-	}
-	wantHeld(t, one, actingPath, "two", false)
-	wantHeld(t, one, leaderPath, "one", true)
+	fakenet.Test(t, func(t *testing.T) {
+		z := newFakeZooKeeper(t)
+		one := newTestLock(t, z, "one")
+		two := newTestLock(t, z, "two")
+		wantHeld(t, one, leaderPath, "one", true)
+		wantHeld(t, one, actingPath, "one", true)
+		z.dropAll() // closes the connection, not the session
+		if err := one.Holds(within(t)); err != nil {
+			t.Error(err)
+		}
+		z.expire()
+		if err := one.Holds(within(t)); !errors.Is(err, cluster.ErrNotHeld) {
+			t.Errorf("got error %v, want ErrNotHeld", err)
+		}
+		wantHeld(t, one, actingPath, "one", true)
+		z.expire()
+		wantHeld(t, two, actingPath, "two", true)
+		if err := one.Holds(within(t)); !errors.Is(err, cluster.ErrNotHeld) {
+			t.Errorf("got error %v, want ErrNotHeld", err)
+		}
+		wantHeld(t, one, actingPath, "two", false)
+		wantHeld(t, one, leaderPath, "one", true)
+	})
 }
 
 func TestLockForeignZnodes(t *testing.T) {
-	t.Parallel()
-	z := newFakeZooKeeper(t)
-	l := newTestLock(t, z, "one")
-	z.set(actingPath, `{"holder":"somebody"}`) // not ephemeral
-	if _, acting, err := l.Act(within(t)); acting || err == nil || !strings.Contains(err.Error(), actingPath) {
-		t.Errorf("got acting %v, error %v, want one with the path", acting, err)
-	}
-	if err := l.Holds(within(t)); !errors.Is(err, cluster.ErrNotHeld) {
-		t.Errorf("got error %v, want ErrNotHeld", err)
-	}
-	for data, want := range map[string]string{
-		"invalid": "session 0xfffffffffffffff0", "": "session 0xfffffffffffffff0", `{"holder":7}`: "session 0xfffffffffffffff0",
-		`{"holder":"` + strings.Repeat("x", 1000) + `"}`: strings.Repeat("x", maxHolder),
-	} {
-		z.own(leaderPath, data)
-		wantHeld(t, l, leaderPath, want, false)
-	}
-	if err := l.Resign(within(t)); err != nil || z.node(actingPath) == nil || z.node(leaderPath) == nil {
-		t.Errorf("znodes of other processes were deleted: %v", err)
-	}
-	z.forbid(leaderPath)
-	if _, _, err := l.Lead(within(t)); Reason(err) != cluster.ReasonPermission {
-		t.Errorf("no permission: got error %v", err)
-	}
+	fakenet.Test(t, func(t *testing.T) {
+		z := newFakeZooKeeper(t)
+		l := newTestLock(t, z, "one")
+		z.set(actingPath, `{"holder":"somebody"}`) // not ephemeral
+		if _, acting, err := l.Act(within(t)); acting || err == nil || !strings.Contains(err.Error(), actingPath) {
+			t.Errorf("got acting %v, error %v, want one with the path", acting, err)
+		}
+		if err := l.Holds(within(t)); !errors.Is(err, cluster.ErrNotHeld) {
+			t.Errorf("got error %v, want ErrNotHeld", err)
+		}
+		for data, want := range map[string]string{
+			"invalid": "session 0xfffffffffffffff0", "": "session 0xfffffffffffffff0", `{"holder":7}`: "session 0xfffffffffffffff0",
+			`{"holder":"` + strings.Repeat("x", 1000) + `"}`: strings.Repeat("x", maxHolder),
+		} {
+			z.own(leaderPath, data)
+			wantHeld(t, l, leaderPath, want, false)
+		}
+		if err := l.Resign(within(t)); err != nil || z.node(actingPath) == nil || z.node(leaderPath) == nil {
+			t.Errorf("znodes of other processes were deleted: %v", err)
+		}
+		z.forbid(leaderPath)
+		if _, _, err := l.Lead(within(t)); Reason(err) != cluster.ReasonPermission {
+			t.Errorf("no permission: got error %v", err)
+		}
+	})
 }
 
 // The chroot is not created. The authenticated user owns the znode.
 func TestLockPath(t *testing.T) {
-	t.Parallel()
-	z := newFakeZooKeeper(t)
-	z.writable = true
-	l := NewLock(SessionOptions{Servers: []string{z.name()}, Chroot: "/kafka", Auth: digest(passwordOf(secret))}, "/a/b", "one")
-	t.Cleanup(l.Close)
-	if _, _, err := l.Act(within(t)); !errors.Is(err, zk.ErrNoNode) || z.node("/kafka") != nil {
-		t.Errorf("no chroot: got error %v", err)
-	}
-	z.set("/kafka", "")
-	if holder, acting, err := l.Act(within(t)); holder != "one" || !acting || err != nil {
-		t.Errorf("got holder %q, acting %v, %v", holder, acting, err)
-	}
-	for _, path := range []string{"/kafka/a", "/kafka/a/b", "/kafka/a/b/acting"} {
-		if node := z.node(path); node == nil || node.acl != "31 auth:, 1 world:anyone" {
-			t.Errorf("got %s %+v", path, node)
+	fakenet.Test(t, func(t *testing.T) {
+		z := newFakeZooKeeper(t)
+		z.writable = true
+		l := NewLock(SessionOptions{Servers: []string{z.name()}, Chroot: "/kafka", Auth: digest(passwordOf(secret))}, "/a/b", "one")
+		t.Cleanup(l.Close)
+		if _, _, err := l.Act(within(t)); !errors.Is(err, zk.ErrNoNode) || z.node("/kafka") != nil {
+			t.Errorf("no chroot: got error %v", err)
 		}
-	}
+		z.set("/kafka", "")
+		if holder, acting, err := l.Act(within(t)); holder != "one" || !acting || err != nil {
+			t.Errorf("got holder %q, acting %v, %v", holder, acting, err)
+		}
+		for _, path := range []string{"/kafka/a", "/kafka/a/b", "/kafka/a/b/acting"} {
+			if node := z.node(path); node == nil || node.acl != "31 auth:, 1 world:anyone" {
+				t.Errorf("got %s %+v", path, node)
+			}
+		}
+	})
 }
 
 func TestLockHangingServer(t *testing.T) {
-	t.Parallel()
-	z := newFakeZooKeeper(t)
-	l := newTestLock(t, z, "one")
-	wantHeld(t, l, actingPath, "one", true)
-	z.when(func(int32, string) action { return hang })
-	ctx, cancel := context.WithTimeout(t.Context(), 300*time.Millisecond)
-	defer cancel()
-	if err := l.Holds(ctx); err == nil || errors.Is(err, cluster.ErrNotHeld) || Reason(err) != string(cluster.ServerTimeout) {
-		t.Errorf("got error %v, want a timeout", err)
-	}
-	z.when(nil)
-	// The session was closed, but lives until its timeout.
-	wantHeld(t, l, actingPath, "one", false)
-	if err := l.Holds(within(t)); !errors.Is(err, cluster.ErrNotHeld) {
-		t.Errorf("got error %v, want ErrNotHeld", err)
-	}
-	z.expire()
-	wantHeld(t, l, actingPath, "one", true)
+	fakenet.Test(t, func(t *testing.T) {
+		z := newFakeZooKeeper(t)
+		l := newTestLock(t, z, "one")
+		wantHeld(t, l, actingPath, "one", true)
+		z.when(func(int32, string) action { return hang })
+		ctx, cancel := context.WithTimeout(t.Context(), 300*time.Millisecond)
+		defer cancel()
+		if err := l.Holds(ctx); err == nil || errors.Is(err, cluster.ErrNotHeld) || Reason(err) != string(cluster.ServerTimeout) {
+			t.Errorf("got error %v, want a timeout", err)
+		}
+		z.when(nil)
+		// The session was closed, but lives until its timeout.
+		wantHeld(t, l, actingPath, "one", false)
+		if err := l.Holds(within(t)); !errors.Is(err, cluster.ErrNotHeld) {
+			t.Errorf("got error %v, want ErrNotHeld", err)
+		}
+		z.expire()
+		wantHeld(t, l, actingPath, "one", true)
+	})
 }
 
 // first returns a hook with an action on the first request of a type.
@@ -219,7 +226,6 @@ func first(op int32, path string, do func() action) func(int32, string) action {
 
 // The connection is lost during a request: read the znode to find out whether it succeeded.
 func TestLockLostResponse(t *testing.T) {
-	t.Parallel()
 	for name, lose := range map[string]func(z *fakeZooKeeper) action{
 		"done":     func(*fakeZooKeeper) action { return dropAfter },
 		"not done": func(*fakeZooKeeper) action { return drop },
@@ -228,8 +234,7 @@ func TestLockLostResponse(t *testing.T) {
 			return drop
 		},
 	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
+		fakenet.Run(t, name, func(t *testing.T) {
 			z := newFakeZooKeeper(t)
 			l := newTestLock(t, z, "one")
 			wantHeld(t, l, leaderPath, "one", true) // including parents
@@ -252,24 +257,25 @@ func TestLockLostResponse(t *testing.T) {
 
 // Another process acquires the lock while our session expires.
 func TestLockTakenMeanwhile(t *testing.T) {
-	t.Parallel()
-	z := newFakeZooKeeper(t)
-	l := newTestLock(t, z, "one")
-	wantHeld(t, l, leaderPath, "one", true)
-	take := func() action {
-		z.expire()
-		z.own(actingPath, `{"holder":"other"}`)
-		return drop
-	}
-	z.when(first(opCreate, actingPath, take))
-	wantHeld(t, l, actingPath, "other", false)
-	z.remove(actingPath)
-	wantHeld(t, l, actingPath, "one", true)
-	z.when(first(opDelete, actingPath, take))
-	if err := l.Done(within(t)); err != nil || z.node(actingPath) == nil {
-		t.Errorf("%v, and the other's is gone", err)
-	}
-	wantHeld(t, l, actingPath, "other", false)
+	fakenet.Test(t, func(t *testing.T) {
+		z := newFakeZooKeeper(t)
+		l := newTestLock(t, z, "one")
+		wantHeld(t, l, leaderPath, "one", true)
+		take := func() action {
+			z.expire()
+			z.own(actingPath, `{"holder":"other"}`)
+			return drop
+		}
+		z.when(first(opCreate, actingPath, take))
+		wantHeld(t, l, actingPath, "other", false)
+		z.remove(actingPath)
+		wantHeld(t, l, actingPath, "one", true)
+		z.when(first(opDelete, actingPath, take))
+		if err := l.Done(within(t)); err != nil || z.node(actingPath) == nil {
+			t.Errorf("%v, and the other's is gone", err)
+		}
+		wantHeld(t, l, actingPath, "other", false)
+	})
 }
 
 // own makes a znode ephemeral, owned by a session of another client.
@@ -284,31 +290,32 @@ func (z *fakeZooKeeper) own(path, data string) {
 // A request that waits while the session expires must not be sent in the next session, where
 // it could delete another's znode.
 func TestLockDoesNotSendInNextSession(t *testing.T) {
-	t.Parallel()
-	z := newFakeZooKeeper(t)
-	l := newTestLock(t, z, "one")
-	wantHeld(t, l, actingPath, "one", true)
-	z.when(func(op int32, _ string) action {
-		if op == opSync {
-			return drop
+	fakenet.Test(t, func(t *testing.T) {
+		z := newFakeZooKeeper(t)
+		l := newTestLock(t, z, "one")
+		wantHeld(t, l, actingPath, "one", true)
+		z.when(func(op int32, _ string) action {
+			if op == opSync {
+				return drop
+			}
+			return answer
+		})
+		_, err := callOnce(within(t), l.session, true, func(conn *client) (none struct{}, err error) {
+			z.whenGreeted(func(int) action { return drop }) // so that it has to wait
+			z.expire()
+			z.own(actingPath, `{"holder":"other"}`)
+			eventually(t, "the connection is lost", func() bool { return conn.State() != zk.StateHasSession })
+			deleted := make(chan error, 1)
+			go func() { deleted <- conn.Delete(actingPath, 0) }()
+			z.whenGreeted(nil)
+			return none, <-deleted
+		})
+		if err == nil || z.node(actingPath) == nil {
+			t.Errorf("got error %v, znode %+v", err, z.node(actingPath))
 		}
-		return answer
+		z.when(nil)
+		wantHeld(t, l, actingPath, "other", false)
 	})
-	_, err := callOnce(within(t), l.session, true, func(conn *client) (none struct{}, err error) {
-		z.whenGreeted(func(int) action { return drop }) // so that it has to wait
-		z.expire()
-		z.own(actingPath, `{"holder":"other"}`)
-		eventually(t, "the connection is lost", func() bool { return conn.State() != zk.StateHasSession })
-		deleted := make(chan error, 1)
-		go func() { deleted <- conn.Delete(actingPath, 0) }()
-		z.whenGreeted(nil)
-		return none, <-deleted
-	})
-	if err == nil || z.node(actingPath) == nil {
-		t.Errorf("got error %v, znode %+v", err, z.node(actingPath))
-	}
-	z.when(nil)
-	wantHeld(t, l, actingPath, "other", false)
 }
 
 func mustLoad(t *testing.T, l *Lock, want string, wantVersion int32) {
@@ -325,48 +332,48 @@ func store(t *testing.T, l *Lock, data string, version int32) (int32, error) {
 }
 
 func TestStore(t *testing.T) {
-	t.Parallel()
-	z := newFakeZooKeeper(t)
-	one := newTestLock(t, z, "one")
-	two := newTestLock(t, z, "two")
-	for i, data := range []string{"first", "second"} {
-		version, err := store(t, one, data, int32(i)-1)
-		if err != nil || version != int32(i) {
-			t.Errorf("got version %d, %v", version, err)
+	fakenet.Test(t, func(t *testing.T) {
+		z := newFakeZooKeeper(t)
+		one := newTestLock(t, z, "one")
+		two := newTestLock(t, z, "two")
+		for i, data := range []string{"first", "second"} {
+			version, err := store(t, one, data, int32(i)-1)
+			if err != nil || version != int32(i) {
+				t.Errorf("got version %d, %v", version, err)
+			}
+			mustLoad(t, two, data, version)
 		}
-		mustLoad(t, two, data, version)
-	}
-	if node := z.node(statePath0); node.owner != 0 {
-		t.Errorf("got state %+v, want a persistent znode", node)
-	}
-	for _, stale := range []int32{-1, 0, 2} {
-		if version, err := store(t, two, "third", stale); version != stale || !errors.Is(err, cluster.ErrStale) || !strings.Contains(err.Error(), statePath0) {
-			t.Errorf("version %d: got %d, %v, want ErrStale with the path", stale, version, err)
+		if node := z.node(statePath0); node.owner != 0 {
+			t.Errorf("got state %+v, want a persistent znode", node)
 		}
-	}
-	// The same data, which another process wrote.
-	if _, err := store(t, two, "second", 0); !errors.Is(err, cluster.ErrStale) {
-		t.Errorf("got error %v, want ErrStale", err)
-	}
-	mustLoad(t, two, "second", 1)
-	z.remove(statePath0)
-	if _, err := store(t, two, "third", 1); !errors.Is(err, cluster.ErrStale) {
-		t.Errorf("deleted state: got error %v", err)
-	}
-	before := z.written()
-	if _, err := two.Store(within(t), make([]byte, maxRequest+1), -1); !errors.Is(err, errTooLarge) {
-		t.Errorf("too large: got error %v", err)
-	}
-	if diff := cmp.Diff(before, z.written()); diff != "" {
-		t.Errorf("data that is too large was sent: %s", diff)
-	}
-	if version, err := two.Store(within(t), make([]byte, maxRequest), -1); version != 0 || err != nil {
-		t.Errorf("maximum size: got version %d, %v", version, err)
-	}
+		for _, stale := range []int32{-1, 0, 2} {
+			if version, err := store(t, two, "third", stale); version != stale || !errors.Is(err, cluster.ErrStale) || !strings.Contains(err.Error(), statePath0) {
+				t.Errorf("version %d: got %d, %v, want ErrStale with the path", stale, version, err)
+			}
+		}
+		// The same data, which another process wrote.
+		if _, err := store(t, two, "second", 0); !errors.Is(err, cluster.ErrStale) {
+			t.Errorf("got error %v, want ErrStale", err)
+		}
+		mustLoad(t, two, "second", 1)
+		z.remove(statePath0)
+		if _, err := store(t, two, "third", 1); !errors.Is(err, cluster.ErrStale) {
+			t.Errorf("deleted state: got error %v", err)
+		}
+		before := z.written()
+		if _, err := two.Store(within(t), make([]byte, maxRequest+1), -1); !errors.Is(err, errTooLarge) {
+			t.Errorf("too large: got error %v", err)
+		}
+		if diff := cmp.Diff(before, z.written()); diff != "" {
+			t.Errorf("data that is too large was sent: %s", diff)
+		}
+		if version, err := two.Store(within(t), make([]byte, maxRequest), -1); version != 0 || err != nil {
+			t.Errorf("maximum size: got version %d, %v", version, err)
+		}
+	})
 }
 
 func TestStoreLostResponse(t *testing.T) {
-	t.Parallel()
 	for name, lose := range map[string]func(z *fakeZooKeeper) (_ action, stale bool){
 		"not done": func(*fakeZooKeeper) (action, bool) { return drop, false },
 		"the session has expired": func(z *fakeZooKeeper) (action, bool) {
@@ -375,8 +382,7 @@ func TestStoreLostResponse(t *testing.T) {
 		},
 		"changed by another process": func(z *fakeZooKeeper) (action, bool) { z.set(statePath0, "other's"); return drop, true },
 	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
+		fakenet.Run(t, name, func(t *testing.T) {
 			for _, begin := range []int32{-1, 0} {
 				z := newFakeZooKeeper(t)
 				l := newTestLock(t, z, "one")
@@ -408,30 +414,31 @@ func TestStoreLostResponse(t *testing.T) {
 // TestLockElection checks that an election is only written by the session that has the right to act,
 // and for the current state.
 func TestLockElection(t *testing.T) {
-	t.Parallel()
-	z, _, c := newElectable(t, nil)
-	one := newTestLock(t, z, "one")
-	two := newTestLock(t, z, "two")
-	requested := map[string][]int32{"t": {0}}
-	elect := func(l *Lock, version int32, want error) {
-		t.Helper()
-		if _, err := l.ElectPreferred(within(t), requested, version); !errors.Is(err, want) {
-			t.Errorf("%s, version %d: got %v, want %v", l.self, version, err, want)
+	fakenet.Test(t, func(t *testing.T) {
+		z, _, c := newElectable(t, nil)
+		one := newTestLock(t, z, "one")
+		two := newTestLock(t, z, "two")
+		requested := map[string][]int32{"t": {0}}
+		elect := func(l *Lock, version int32, want error) {
+			t.Helper()
+			if _, err := l.ElectPreferred(within(t), requested, version); !errors.Is(err, want) {
+				t.Errorf("%s, version %d: got %v, want %v", l.self, version, err, want)
+			}
 		}
-	}
-	wantHeld(t, one, actingPath, "one", true)
-	if _, err := one.Store(within(t), []byte("a"), noState); err != nil {
-		t.Fatal(err)
-	}
-	elect(one, 0, nil)
-	elect(two, 0, cluster.ErrNotHeld)
-	if _, err := two.Store(within(t), []byte("paused"), 0); err != nil {
-		t.Fatal(err)
-	}
-	elect(one, 0, cluster.ErrStale)
-	z.expire()
-	elect(one, 1, cluster.ErrNotHeld)
-	if n := len(c.all()); n != 1 {
-		t.Errorf("%d elections, want 1", n)
-	}
+		wantHeld(t, one, actingPath, "one", true)
+		if _, err := one.Store(within(t), []byte("a"), noState); err != nil {
+			t.Fatal(err)
+		}
+		elect(one, 0, nil)
+		elect(two, 0, cluster.ErrNotHeld)
+		if _, err := two.Store(within(t), []byte("paused"), 0); err != nil {
+			t.Fatal(err)
+		}
+		elect(one, 0, cluster.ErrStale)
+		z.expire()
+		elect(one, 1, cluster.ErrNotHeld)
+		if n := len(c.all()); n != 1 {
+			t.Errorf("%d elections, want 1", n)
+		}
+	})
 }

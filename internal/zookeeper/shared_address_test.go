@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/fakenet"
 )
 
 func srvrOf(mode string, received int) string {
@@ -46,7 +47,7 @@ func TestSharedAddress(t *testing.T) {
 		{"follower", "follower"},
 		{"follower", "observer"},
 	} {
-		t.Run(strings.Join(modes, ","), func(t *testing.T) {
+		fakenet.Run(t, strings.Join(modes, ","), func(t *testing.T) {
 			s := newWordServer(t, takesTurns(modes...))
 			e := NewEnsemble([]string{s.name()}, EnsembleOptions{})
 			eventually(t, "the address is recognized", func() bool {
@@ -71,32 +72,36 @@ func TestSharedAddress(t *testing.T) {
 }
 
 func TestSharedAddressWithoutQuorum(t *testing.T) {
-	s := newWordServer(t, takesTurns("leader", "follower"))
-	e := NewEnsemble([]string{s.name()}, EnsembleOptions{})
-	eventually(t, "the address is recognized", func() bool {
-		out, _ := readOne(t, e)
-		return out.Mode == cluster.ModeShared
+	fakenet.Test(t, func(t *testing.T) {
+		s := newWordServer(t, takesTurns("leader", "follower"))
+		e := NewEnsemble([]string{s.name()}, EnsembleOptions{})
+		eventually(t, "the address is recognized", func() bool {
+			out, _ := readOne(t, e)
+			return out.Mode == cluster.ModeShared
+		})
+		s.become(takesTurns(""))
+		if out, faults := readOne(t, e); out.Mode != cluster.ModeNotServing || len(faults) != 1 {
+			t.Errorf("%+v, faults %v", out, faults)
+		}
 	})
-	s.become(takesTurns(""))
-	if out, faults := readOne(t, e); out.Mode != cluster.ModeNotServing || len(faults) != 1 {
-		t.Errorf("%+v, faults %v", out, faults)
-	}
 }
 
 // A server whose mode changes is not a shared address.
 func TestElectionIsNoSharedAddress(t *testing.T) {
-	s := newWordServer(t, takesTurns("follower"))
-	e := NewEnsemble([]string{s.name()}, EnsembleOptions{})
-	for _, mode := range []string{"leader", "follower", "", "leader", "observer", "follower"} {
-		s.become(takesTurns(mode))
-		want := cluster.ServerMode(mode)
-		if mode == "" {
-			want = cluster.ModeNotServing
+	fakenet.Test(t, func(t *testing.T) {
+		s := newWordServer(t, takesTurns("follower"))
+		e := NewEnsemble([]string{s.name()}, EnsembleOptions{})
+		for _, mode := range []string{"leader", "follower", "", "leader", "observer", "follower"} {
+			s.become(takesTurns(mode))
+			want := cluster.ServerMode(mode)
+			if mode == "" {
+				want = cluster.ModeNotServing
+			}
+			if out, _ := readOne(t, e); out.Mode != want {
+				t.Errorf("mode %s, want %s", out.Mode, want)
+			}
 		}
-		if out, _ := readOne(t, e); out.Mode != want {
-			t.Errorf("mode %s, want %s", out.Mode, want)
-		}
-	}
+	})
 }
 
 // TestSilentLeader covers ensembles whose leader does not serve clients (leaderServes=no).
@@ -114,7 +119,7 @@ func TestSilentLeader(t *testing.T) {
 		{[]string{"follower", ""}, nil, -1}, // one of them may have failed, and another lead
 		{[]string{"follower", "", "", "follower", "follower"}, nil, -1},
 	} {
-		t.Run(fmt.Sprintf("%q %q", c.modes, c.then), func(t *testing.T) {
+		fakenet.Run(t, fmt.Sprintf("%q %q", c.modes, c.then), func(t *testing.T) {
 			var servers []*wordServer
 			var names []string
 			for _, mode := range c.modes {

@@ -7,11 +7,11 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"time"
 
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/fakenet"
 )
 
 // statesRead returns the number of state reads.
@@ -28,84 +28,90 @@ func statesRead(z *fakeZooKeeper, read map[string]int) (n int) {
 }
 
 func TestStateCache(t *testing.T) {
-	z, s, h := newWatched(t, SessionOptions{})
-	read := z.readPaths()
-	expect := func(what string, want int) {
-		t.Helper()
-		readAll(t, s)
-		if n := statesRead(z, read); n != want {
-			t.Errorf("%s: %d states were read, want %d", what, n, want)
+	fakenet.Test(t, func(t *testing.T) {
+		z, s, h := newWatched(t, SessionOptions{})
+		read := z.readPaths()
+		expect := func(what string, want int) {
+			t.Helper()
+			readAll(t, s)
+			if n := statesRead(z, read); n != want {
+				t.Errorf("%s: %d states were read, want %d", what, n, want)
+			}
 		}
-	}
-	changed := strings.TrimPrefix(statePath("t", 1), "/kafka")
-	expect("first read", 2)
-	expect("no change", 0)
-	z.set(statePath("t", 1), state01)
-	h.expect(t, changed)
-	expect("one changed", 1)
-	z.remove(statePath("t", 1))
-	h.expect(t, changed)
-	expect("one removed", 2) // it may have been created meanwhile
-	expect("still missing", 2)
-	z.set(statePath("t", 1), "invalid")
-	expect("one invalid", 1)
-	expect("still invalid", 0)
-	z.set(statePath("t", 1), state01)
-	h.expect(t, changed)
-	expect("valid again", 1)
-	expect("no change after that", 0)
-	z.dropAll()
-	h.expect(t, sessionChange)
-	expect("connection lost", 2)
+		changed := strings.TrimPrefix(statePath("t", 1), "/kafka")
+		expect("first read", 2)
+		expect("no change", 0)
+		z.set(statePath("t", 1), state01)
+		h.expect(t, changed)
+		expect("one changed", 1)
+		z.remove(statePath("t", 1))
+		h.expect(t, changed)
+		expect("one removed", 2) // it may have been created meanwhile
+		expect("still missing", 2)
+		z.set(statePath("t", 1), "invalid")
+		expect("one invalid", 1)
+		expect("still invalid", 0)
+		z.set(statePath("t", 1), state01)
+		h.expect(t, changed)
+		expect("valid again", 1)
+		expect("no change after that", 0)
+		z.dropAll()
+		h.expect(t, sessionChange)
+		expect("connection lost", 2)
+	})
 }
 
 // TestPartitionsOfSlowServer reads partitions from a server that has answered half of the requests at the
 // deadline. The next call keeps the connection and what was read.
 func TestPartitionsOfSlowServer(t *testing.T) {
-	z, s, h := newWatched(t, SessionOptions{})
-	const partitions = 4 * maxInFlight
-	z.set("/kafka/brokers/topics/large", `{"version":1,"partitions":{`+strings.Join(partitionList(partitions), ",")+`}}`)
-	for p := range partitions {
-		z.set(statePath("large", p), state01)
-	}
-	read := z.readPaths()
-	ctx, cancel := context.WithCancel(t.Context())
-	defer cancel()
-	count := z.react
-	states := 0
-	z.when(func(op int32, path string) action {
-		if strings.HasSuffix(path, "/state") {
-			states++
+	fakenet.Test(t, func(t *testing.T) {
+		z, s, h := newWatched(t, SessionOptions{})
+		const partitions = 4 * maxInFlight
+		z.set("/kafka/brokers/topics/large", `{"version":1,"partitions":{`+strings.Join(partitionList(partitions), ",")+`}}`)
+		for p := range partitions {
+			z.set(statePath("large", p), state01)
 		}
-		if states == partitions/2 {
-			cancel()
+		read := z.readPaths()
+		ctx, cancel := context.WithCancel(t.Context())
+		defer cancel()
+		count := z.react
+		states := 0
+		z.when(func(op int32, path string) action {
+			if strings.HasSuffix(path, "/state") {
+				states++
+			}
+			if states == partitions/2 {
+				cancel()
+			}
+			return count(op, path)
+		})
+		if got := readRegistry(ctx, s); got.Metadata.OK() {
+			t.Fatal("all partitions were read")
 		}
-		return count(op, path)
+		readAll(t, s)
+		if n := statesRead(z, read); n > partitions+2*maxInFlight {
+			t.Errorf("%d states were read for %d partitions", n, partitions)
+		}
+		if greeted, _, _ := z.counts(); greeted != 1 {
+			t.Errorf("%d connections, want 1", greeted)
+		}
+		if got := h.all(); len(got) > 0 {
+			t.Errorf("got events %q, want none", got)
+		}
 	})
-	if got := readRegistry(ctx, s); got.Metadata.OK() {
-		t.Fatal("all partitions were read")
-	}
-	readAll(t, s)
-	if n := statesRead(z, read); n > partitions+2*maxInFlight {
-		t.Errorf("%d states were read for %d partitions", n, partitions)
-	}
-	if greeted, _, _ := z.counts(); greeted != 1 {
-		t.Errorf("%d connections, want 1", greeted)
-	}
-	if got := h.all(); len(got) > 0 {
-		t.Errorf("got events %q, want none", got)
-	}
 }
 
 func TestStateCacheIsNotShared(t *testing.T) {
-	_, s, _ := newWatched(t, SessionOptions{})
-	for range 3 {
-		isr := mustRead(t, readRegistry(within(t), s).Metadata).Topic("t").Partition(0).ISR
-		if !cmp.Equal(isr, []int32{0, 1}) {
-			t.Fatalf("got ISR %v", isr)
+	fakenet.Test(t, func(t *testing.T) {
+		_, s, _ := newWatched(t, SessionOptions{})
+		for range 3 {
+			isr := mustRead(t, readRegistry(within(t), s).Metadata).Topic("t").Partition(0).ISR
+			if !cmp.Equal(isr, []int32{0, 1}) {
+				t.Fatalf("got ISR %v", isr)
+			}
+			isr[0] = 99
 		}
-		isr[0] = 99
-	}
+	})
 }
 
 // tree changes random znodes.
@@ -156,66 +162,83 @@ func sameAsFresh(t *testing.T, round int, kept, fresh *Session) {
 // TestStateCacheWithFailures changes thousands of random znodes before and during reads, while
 // connections are lost and sessions expire. The cache must always match a full read.
 func TestStateCacheWithFailures(t *testing.T) {
-	t.Parallel()
-	z, s, _ := newWatched(t, SessionOptions{})
-	fresh := newTestSession(t, SessionOptions{Chroot: "/kafka"}, z)
-	r := tree{z}
-	for round := range 100 {
-		for range rand.IntN(12) {
-			r.change()
+	fakenet.Test(t, func(t *testing.T) {
+		z, s, _ := newWatched(t, SessionOptions{})
+		fresh := newTestSession(t, SessionOptions{Chroot: "/kafka"}, z)
+		r := tree{z}
+		for round := range 100 {
+			for range rand.IntN(12) {
+				r.change()
+			}
+			if rand.IntN(3) == 0 { // during the read
+				z.when(func(_ int32, path string) action {
+					if rand.IntN(4) == 0 && strings.HasPrefix(path, "/kafka") {
+						r.change()
+					}
+					if rand.IntN(1000) == 0 {
+						return drop
+					}
+					return answer
+				})
+				readRegistry(within(t), s)
+				z.when(nil)
+			}
+			switch rand.IntN(50) {
+			case 0:
+				z.dropAll()
+			case 1:
+				z.expire()
+			}
+			sameAsFresh(t, round, s, fresh)
 		}
-		if rand.IntN(3) == 0 { // during the read
-			z.when(func(_ int32, path string) action {
-				if rand.IntN(4) == 0 && strings.HasPrefix(path, "/kafka") {
-					r.change()
-				}
-				if rand.IntN(1000) == 0 {
-					return drop
-				}
-				return answer
-			})
-			readRegistry(within(t), s)
-			z.when(nil)
-		}
-		switch rand.IntN(50) {
-		case 0:
-			z.dropAll()
-		case 1:
-			z.expire()
-		}
-		sameAsFresh(t, round, s, fresh)
-	}
+	})
 }
 
 // TestStateCacheConcurrentChanges changes znodes concurrently with reads.
 func TestStateCacheConcurrentChanges(t *testing.T) {
-	t.Parallel()
-	z, s, _ := newWatched(t, SessionOptions{})
-	fresh := newTestSession(t, SessionOptions{Chroot: "/kafka"}, z)
-	r := tree{z}
-	for round := range 15 {
-		stop := make(chan struct{})
-		var wg sync.WaitGroup
-		wg.Go(func() {
-			for n := 0; !isClosed(stop); n++ {
-				r.change()
-				if rand.IntN(2000) == 0 {
-					z.dropAll()
+	fakenet.Test(t, func(t *testing.T) {
+		z, s, _ := newWatched(t, SessionOptions{})
+		fresh := newTestSession(t, SessionOptions{Chroot: "/kafka"}, z)
+		r := tree{z}
+		// Requests set the pace of the changes, because the clock stands still during a read.
+		requested := make(chan struct{})
+		z.when(func(int32, string) action {
+			if rand.IntN(4) == 0 {
+				select {
+				case requested <- struct{}{}:
+				default:
 				}
-				time.Sleep(time.Duration(rand.IntN(100)) * time.Microsecond)
 			}
+			return answer
 		})
-		var readers sync.WaitGroup
-		for range 2 {
-			readers.Go(func() {
-				for range 10 {
-					readRegistry(within(t), s)
+		for round := range 15 {
+			stop := make(chan struct{})
+			var wg sync.WaitGroup
+			wg.Go(func() {
+				for {
+					select {
+					case <-requested:
+					case <-stop:
+						return
+					}
+					r.change()
+					if rand.IntN(2000) == 0 {
+						z.dropAll()
+					}
 				}
 			})
+			var readers sync.WaitGroup
+			for range 2 {
+				readers.Go(func() {
+					for range 10 {
+						readRegistry(within(t), s)
+					}
+				})
+			}
+			readers.Wait()
+			close(stop)
+			wg.Wait()
+			sameAsFresh(t, round, s, fresh)
 		}
-		readers.Wait()
-		close(stop)
-		wg.Wait()
-		sameAsFresh(t, round, s, fresh)
-	}
+	})
 }
