@@ -11,6 +11,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/fakenet"
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
 
@@ -120,7 +121,7 @@ func (f *fakeBroker) requestKeys() string {
 // Kafka 0.10 to 2.3 reject newer ApiVersions requests with a v0 response, and the client
 // tries v0.
 func TestObserve(t *testing.T) {
-	f := newFakeBroker(t, func(r fakeRequest) fakeResponse {
+	f := newFakeBrokerOn(t, listenInMemory(t), func(r fakeRequest) fakeResponse {
 		if r.key != keyAPIVersions {
 			return emptyListOffsets()
 		}
@@ -133,7 +134,7 @@ func TestObserve(t *testing.T) {
 			int16(keyListOffsets).int16(0).int16(1).response()
 	})
 	var o requestRecorder
-	c := NewClient(Options{Observe: o.observe})
+	c := NewClient(Options{Dial: fakenet.Dial, Observe: o.observe})
 	t.Cleanup(c.Close)
 	for range 2 {
 		if _, err := c.Probe(testContext(t), f.node(4)); err != nil {
@@ -154,5 +155,7 @@ func TestObserve(t *testing.T) {
 
 // No test may leak a goroutine.
 func TestMain(m *testing.M) {
+	// Token endpoints are real HTTP servers, which a busy machine may stall.
+	tokenTimeout = patience
 	goleak.VerifyTestMain(m, goleak.IgnoreAnyFunction(testbed.SpawnerFunction))
 }

@@ -23,15 +23,16 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/fakenet"
 	"github.com/evenkeel/evenkeel/internal/memory"
 	"github.com/evenkeel/evenkeel/internal/security"
 )
 
-// serveConns starts a listener that calls serve for each connection until the test ends. It
+// serveConns starts a listener in memory that calls serve for each connection until the test ends. It
 // returns the address.
 func serveConns(t *testing.T, serve func(net.Conn)) string {
 	t.Helper()
-	listener := listen(t)
+	listener := listenInMemory(t)
 	var mu sync.Mutex
 	var conns []net.Conn
 	var done sync.WaitGroup
@@ -100,43 +101,43 @@ func frame(length uint32, rest string) string {
 }
 
 func TestProbeErrors(t *testing.T) {
-	t.Parallel()
-	closed := listen(t)
 	for _, tt := range []struct {
-		name string
-		addr string
-		want cluster.BrokerStatus
+		name  string
+		addr  string
+		serve func(net.Conn)
+		want  cluster.BrokerStatus
 	}{
-		{"no listener", closed.Addr().String(), cluster.BrokerRefused},
-		{"no such host", "no..such.host:9092", cluster.BrokerUnresolvable},
-		{"no port", "k3", cluster.BrokerUnresolvable},
-		{"no response", serveConns(t, neverRespond), cluster.BrokerTimeout},
-		{"closed immediately", serveConns(t, func(net.Conn) {}), cluster.BrokerProtocolError},
-		{"truncated size", serveConns(t, sendOnce("\x00\x00")), cluster.BrokerTimeout},
-		{"HTTP", serveConns(t, sendOnce("HTTP/1.1 400 Bad Request\r\n\r\n")), cluster.BrokerProtocolError},
-		{"a TLS alert", serveConns(t, sendOnce("\x15\x03\x03\x00\x02\x02\x46")), cluster.BrokerTLSError},
-		{"size of 4 GiB", serveConns(t, sendOnce(frame(1<<32-1, "\x00\x00\x00\x00"))), cluster.BrokerProtocolError},
-		{"size of 0", serveConns(t, sendOnce(frame(0, ""))), cluster.BrokerProtocolError},
-		{"truncated response", serveConns(t, sendOnce(frame(maxSmallResponse, "\x00\x00\x00\x00abc"))), cluster.BrokerTimeout},
-		{"wrong correlation id", serveConns(t, sendOnce(frame(8, "\x00\x00\x00\x63\x00\x00\x00\x00"))), cluster.BrokerProtocolError},
-		{"endless zeros", serveConns(t, sendForever(strings.Repeat("\x00", 4096))), cluster.BrokerProtocolError},
-		{"endless text", serveConns(t, sendForever(strings.Repeat("garbage ", 512))), cluster.BrokerProtocolError},
-		{"invalid array length", serveConns(t, sendOnce(frame(8, "\x00\x00\x00\x00\x7f\xff\xff\xff"))), cluster.BrokerProtocolError},
-		{"trailing data", serveConns(t, sendOnce(frame(12, "\x00\x00\x00\x00\x00\x00\x00\x00abcd"))), cluster.BrokerProtocolError},
+		{"no listener", refusingAddr, nil, cluster.BrokerRefused},
+		{"no such host", "no..such.host:9092", nil, cluster.BrokerUnresolvable},
+		{"no port", "k3", nil, cluster.BrokerUnresolvable},
+		{"no response", "", neverRespond, cluster.BrokerTimeout},
+		{"closed immediately", "", func(net.Conn) {}, cluster.BrokerProtocolError},
+		{"truncated size", "", sendOnce("\x00\x00"), cluster.BrokerTimeout},
+		{"HTTP", "", sendOnce("HTTP/1.1 400 Bad Request\r\n\r\n"), cluster.BrokerProtocolError},
+		{"a TLS alert", "", sendOnce("\x15\x03\x03\x00\x02\x02\x46"), cluster.BrokerTLSError},
+		{"size of 4 GiB", "", sendOnce(frame(1<<32-1, "\x00\x00\x00\x00")), cluster.BrokerProtocolError},
+		{"size of 0", "", sendOnce(frame(0, "")), cluster.BrokerProtocolError},
+		{"truncated response", "", sendOnce(frame(maxSmallResponse, "\x00\x00\x00\x00abc")), cluster.BrokerTimeout},
+		{"wrong correlation id", "", sendOnce(frame(8, "\x00\x00\x00\x63\x00\x00\x00\x00")), cluster.BrokerProtocolError},
+		{"endless zeros", "", sendForever(strings.Repeat("\x00", 4096)), cluster.BrokerProtocolError},
+		{"endless text", "", sendForever(strings.Repeat("garbage ", 512)), cluster.BrokerProtocolError},
+		{"invalid array length", "", sendOnce(frame(8, "\x00\x00\x00\x00\x7f\xff\xff\xff")), cluster.BrokerProtocolError},
+		{"trailing data", "", sendOnce(frame(12, "\x00\x00\x00\x00\x00\x00\x00\x00abcd")), cluster.BrokerProtocolError},
 	} {
-		_ = closed.Close() // only now, so that no other listener of the table gets its port
 		// Registration 1 starts with ListOffsets, 2 with Metadata, and 5 with ApiVersions.
 		for _, registration := range []int{1, 2, 5} {
-			t.Run(fmt.Sprintf("%s, as registration %d", tt.name, registration), func(t *testing.T) {
-				t.Parallel()
+			fakenet.Run(t, fmt.Sprintf("%s, as registration %d", tt.name, registration), func(t *testing.T) {
 				ctx, cancel := context.WithTimeout(t.Context(), 300*time.Millisecond)
 				defer cancel()
 				n := Node{ID: 7, Addr: tt.addr, Registration: registration}
-				_, err := newTestClient(t).Probe(ctx, n)
+				if tt.serve != nil {
+					n.Addr = serveConns(t, tt.serve)
+				}
+				_, err := newClientInMemory(t, nil).Probe(ctx, n)
 				if got := Status(err); got != tt.want {
 					t.Errorf("registration %d: status %s of %v, want %s", registration, got, err, tt.want)
 				}
-				if err == nil || !strings.HasPrefix(err.Error(), "broker 7 at "+tt.addr+": ") {
+				if err == nil || !strings.HasPrefix(err.Error(), "broker 7 at "+n.Addr+": ") {
 					t.Errorf("registration %d: the error does not name the broker: %v", registration, err)
 				}
 			})
@@ -145,23 +146,25 @@ func TestProbeErrors(t *testing.T) {
 }
 
 func TestInvalidResponseSizes(t *testing.T) {
-	for _, registration := range []int{2, 5} {
-		for _, length := range []uint32{0, 3, uint32(memory.MaxResponse()) + 1, 1<<32 - 1} {
-			addr := serveConns(t, sendForever(frame(length, "")))
-			ctx, cancel := context.WithTimeout(t.Context(), 300*time.Millisecond)
-			var before, after runtime.MemStats
-			runtime.ReadMemStats(&before)
-			_, err := newTestClient(t).Probe(ctx, Node{Addr: addr, Registration: registration})
-			runtime.ReadMemStats(&after)
-			cancel()
-			if err == nil {
-				t.Errorf("registration %d, length %d: no error", registration, length)
-			}
-			if allocated := after.TotalAlloc - before.TotalAlloc; allocated > 10<<20 {
-				t.Errorf("registration %d, length %d: %d MiB were allocated", registration, length, allocated>>20)
+	fakenet.Test(t, func(t *testing.T) {
+		for _, registration := range []int{2, 5} {
+			for _, length := range []uint32{0, 3, uint32(memory.MaxResponse()) + 1, 1<<32 - 1} {
+				addr := serveConns(t, sendForever(frame(length, "")))
+				ctx, cancel := context.WithTimeout(t.Context(), 300*time.Millisecond)
+				var before, after runtime.MemStats
+				runtime.ReadMemStats(&before)
+				_, err := newClientInMemory(t, nil).Probe(ctx, Node{Addr: addr, Registration: registration})
+				runtime.ReadMemStats(&after)
+				cancel()
+				if err == nil {
+					t.Errorf("registration %d, length %d: no error", registration, length)
+				}
+				if allocated := after.TotalAlloc - before.TotalAlloc; allocated > 10<<20 {
+					t.Errorf("registration %d, length %d: %d MiB were allocated", registration, length, allocated>>20)
+				}
 			}
 		}
-	}
+	})
 }
 
 // Responses are checked in the same way however the connection splits them.
@@ -183,50 +186,53 @@ func FuzzCheckFrames(f *testing.F) {
 
 // Small responses are decoded by sarama, which allocates much memory for invalid sizes.
 func TestMaxSmallResponse(t *testing.T) {
-	t.Parallel()
-	for name, login := range map[string]Login{"ApiVersions": nil, "login": plainLogin} {
-		c := NewClient(Options{Login: login})
-		t.Cleanup(c.Close)
-		registration := 4
-		if login != nil {
-			registration = 2 // logs in first
-		}
-		for _, length := range []uint32{maxSmallResponse, maxSmallResponse + 1} {
-			n := Node{Addr: serveConns(t, sendForever(frame(length, ""))), Registration: registration}
-			ctx, cancel := context.WithTimeout(t.Context(), 300*time.Millisecond)
-			_, err := c.Probe(ctx, n)
-			cancel()
-			var errs *frameError
-			if err == nil || errors.As(err, &errs) != (length > maxSmallResponse) {
-				t.Errorf("%s, a response of %d bytes: %v", name, length, err)
+	fakenet.Test(t, func(t *testing.T) {
+		for name, login := range map[string]Login{"ApiVersions": nil, "login": plainLogin} {
+			c := NewClient(Options{Dial: fakenet.Dial, Login: login})
+			t.Cleanup(c.Close)
+			registration := 4
+			if login != nil {
+				registration = 2 // logs in first
+			}
+			for _, length := range []uint32{maxSmallResponse, maxSmallResponse + 1} {
+				n := Node{Addr: serveConns(t, sendForever(frame(length, ""))), Registration: registration}
+				ctx, cancel := context.WithTimeout(t.Context(), 300*time.Millisecond)
+				_, err := c.Probe(ctx, n)
+				cancel()
+				var errs *frameError
+				if err == nil || errors.As(err, &errs) != (length > maxSmallResponse) {
+					t.Errorf("%s, a response of %d bytes: %v", name, length, err)
+				}
 			}
 		}
-	}
+	})
 }
 
 func TestHangingBroker(t *testing.T) {
-	n := Node{Addr: serveConns(t, neverRespond), Registration: 2}
-	ours := goleak.IgnoreCurrent() // excludes the listener
-	c := NewClient(Options{})
-	const timeout = 20 * time.Millisecond
-	for i := range 100 {
-		ctx, cancel := context.WithTimeout(t.Context(), timeout)
-		var err error
-		if i%2 == 0 {
-			_, err = c.Probe(ctx, n)
-		} else {
-			_, err = c.ListGroups(ctx, n)
+	fakenet.Test(t, func(t *testing.T) {
+		n := Node{Addr: serveConns(t, neverRespond), Registration: 2}
+		ours := goleak.IgnoreCurrent() // excludes the listener
+		c := NewClient(Options{Dial: fakenet.Dial})
+		const timeout = 20 * time.Millisecond
+		for i := range 100 {
+			ctx, cancel := context.WithTimeout(t.Context(), timeout)
+			var err error
+			if i%2 == 0 {
+				_, err = c.Probe(ctx, n)
+			} else {
+				_, err = c.ListGroups(ctx, n)
+			}
+			cancel()
+			if Status(err) != cluster.BrokerTimeout {
+				t.Fatalf("call %d: %v, want a timeout", i, err)
+			}
 		}
-		cancel()
-		if Status(err) != cluster.BrokerTimeout {
-			t.Fatalf("call %d: %v, want a timeout", i, err)
-		}
-	}
-	c.Close()
-	goleak.VerifyNone(t, ours)
+		c.Close()
+		goleak.VerifyNone(t, ours)
+	})
 }
 
-// certificate returns a self-signed certificate.
+// certificate returns a self-signed certificate. It has no start, so that it is also valid on a fake clock.
 func certificate(t *testing.T, name string) tls.Certificate {
 	t.Helper()
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
@@ -235,7 +241,7 @@ func certificate(t *testing.T, name string) tls.Certificate {
 	}
 	template := &x509.Certificate{
 		SerialNumber: big.NewInt(1), Subject: pkix.Name{CommonName: name}, DNSNames: []string{name},
-		NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(time.Hour), IsCA: true, BasicConstraintsValid: true,
+		NotAfter: time.Now().Add(time.Hour), IsCA: true, BasicConstraintsValid: true,
 	}
 	der, err := x509.CreateCertificate(rand.Reader, template, template, key.Public(), key)
 	if err != nil {
@@ -245,7 +251,7 @@ func certificate(t *testing.T, name string) tls.Certificate {
 }
 
 // tlsDialer returns a dialer that trusts one certificate.
-func tlsDialer(t *testing.T, c tls.Certificate, name string) func(ctx context.Context, network, addr string) (net.Conn, error) {
+func tlsDialer(t *testing.T, dial security.DialFunc, c tls.Certificate, name string) security.DialFunc {
 	t.Helper()
 	root, err := x509.ParseCertificate(c.Certificate[0])
 	if err != nil {
@@ -254,12 +260,20 @@ func tlsDialer(t *testing.T, c tls.Certificate, name string) func(ctx context.Co
 	conf := &tls.Config{RootCAs: x509.NewCertPool(), ServerName: name, MinVersion: tls.VersionTLS12}
 	conf.RootCAs.AddCert(root)
 	return func(ctx context.Context, network, addr string) (net.Conn, error) {
-		conn, err := (&tls.Dialer{Config: conf}).DialContext(ctx, network, addr)
-		var op *net.OpError
-		if err != nil && ctx.Err() == nil && (!errors.As(err, &op) || op.Op != "dial") {
-			err = &security.Error{Err: err} // like security.Dialer
+		raw, err := dial(ctx, network, addr)
+		if err != nil {
+			return nil, err
 		}
-		return conn, err
+		conn := tls.Client(raw, conf)
+		err = conn.HandshakeContext(ctx)
+		if err == nil {
+			return conn, nil
+		}
+		_ = raw.Close()
+		if ctx.Err() != nil {
+			return nil, err
+		}
+		return nil, &security.Error{Err: err} // like security.Dialer
 	}
 }
 
@@ -292,15 +306,10 @@ func TestTLS(t *testing.T) {
 		{"plaintext response", sendOnce("HTTP/1.1 400 Bad Request\r\n\r\n"), own, "k1", cluster.BrokerTLSError},
 		{"no response", neverRespond, own, "k1", cluster.BrokerTimeout},
 	} {
-		t.Run(tt.name, func(t *testing.T) {
-			c := NewClient(Options{Dial: tlsDialer(t, tt.trust, tt.as)})
+		fakenet.Run(t, tt.name, func(t *testing.T) {
+			c := NewClient(Options{Dial: tlsDialer(t, fakenet.Dial, tt.trust, tt.as)})
 			t.Cleanup(c.Close)
-			ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
-			if tt.want == cluster.BrokerTimeout {
-				ctx, cancel = context.WithTimeout(t.Context(), 200*time.Millisecond)
-			}
-			defer cancel()
-			_, err := c.Probe(ctx, Node{ID: 1, Addr: serveConns(t, tt.serve), Registration: 2})
+			_, err := c.Probe(testContext(t), Node{ID: 1, Addr: serveConns(t, tt.serve), Registration: 2})
 			if Status(err) != tt.want {
 				t.Errorf("Probe: %v (%s), want %s", err, Status(err), tt.want)
 			}
@@ -308,13 +317,24 @@ func TestTLS(t *testing.T) {
 	}
 }
 
+// The errors of the real network have the same statuses as those in memory.
+func TestRealDialErrors(t *testing.T) {
+	for addr, want := range map[string]cluster.BrokerStatus{
+		refusingAddr:         cluster.BrokerRefused,
+		"no..such.host:9092": cluster.BrokerUnresolvable,
+		"k3":                 cluster.BrokerUnresolvable,
+	} {
+		if _, err := newTestClient(t).Probe(testContext(t), Node{Addr: addr}); Status(err) != want {
+			t.Errorf("%s: status %s of %v, want %s", addr, Status(err), err, want)
+		}
+	}
+}
+
 // Refused connections are recognized with a custom dialer.
 func TestRefusedWithDialer(t *testing.T) {
-	closed := listen(t)
-	_ = closed.Close()
-	c := NewClient(Options{Dial: tlsDialer(t, certificate(t, "k1"), "k1")})
+	c := NewClient(Options{Dial: tlsDialer(t, security.DialSocket, certificate(t, "k1"), "k1")})
 	t.Cleanup(c.Close)
-	_, err := c.Probe(testContext(t), Node{Addr: closed.Addr().String(), Registration: 2})
+	_, err := c.Probe(testContext(t), Node{Addr: refusingAddr, Registration: 2})
 	if Status(err) != cluster.BrokerRefused {
 		t.Errorf("Probe: %v (%s), want refused", err, Status(err))
 	}

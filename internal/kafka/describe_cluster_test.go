@@ -3,6 +3,7 @@ package kafka
 import (
 	"encoding/hex"
 	"errors"
+	"net"
 	"reflect"
 	"testing"
 
@@ -10,12 +11,19 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/fakenet"
 )
 
 // newKRaftBroker starts a fake broker that supports the requests of Kafka 4.4.
 func newKRaftBroker(t *testing.T, handle func(fakeRequest) fakeResponse) *fakeBroker {
 	t.Helper()
-	f := newFakeBroker(t, func(r fakeRequest) fakeResponse {
+	return newKRaftBrokerOn(t, listen(t), handle)
+}
+
+// newKRaftBrokerOn is like newKRaftBroker with the given listener.
+func newKRaftBrokerOn(t *testing.T, listener net.Listener, handle func(fakeRequest) fakeResponse) *fakeBroker {
+	t.Helper()
+	f := newFakeBrokerOn(t, listener, func(r fakeRequest) fakeResponse {
 		if r.key == keyAPIVersions {
 			return apiVersionsResponse(apiVersions44)
 		}
@@ -26,23 +34,25 @@ func newKRaftBroker(t *testing.T, handle func(fakeRequest) fakeResponse) *fakeBr
 }
 
 func TestReassignments(t *testing.T) {
-	f := newKRaftBroker(t, func(r fakeRequest) fakeResponse {
-		return r.answer(&kmsg.ListPartitionReassignmentsResponse{Topics: []kmsg.ListPartitionReassignmentsResponseTopic{
-			{Topic: "orders", Partitions: []kmsg.ListPartitionReassignmentsResponseTopicPartition{
-				{Partition: 3, Replicas: []int32{1, 2, 3}, AddingReplicas: []int32{3}, RemovingReplicas: []int32{1}},
-			}},
-		}})
+	fakenet.Test(t, func(t *testing.T) {
+		f := newKRaftBrokerOn(t, listenInMemory(t), func(r fakeRequest) fakeResponse {
+			return r.answer(&kmsg.ListPartitionReassignmentsResponse{Topics: []kmsg.ListPartitionReassignmentsResponseTopic{
+				{Topic: "orders", Partitions: []kmsg.ListPartitionReassignmentsResponseTopicPartition{
+					{Partition: 3, Replicas: []int32{1, 2, 3}, AddingReplicas: []int32{3}, RemovingReplicas: []int32{1}},
+				}},
+			}})
+		})
+		got, err := newClientInMemory(t, nil).Reassignments(t.Context(), f.node(0))
+		want := Moves{"orders": {3: {3}}}
+		if err != nil || !reflect.DeepEqual(got, want) {
+			t.Errorf("Reassignments = %+v, %v; want %+v", got, err, want)
+		}
+		sent := kmsg.NewPtrListPartitionReassignmentsRequest()
+		f.readOnly(keyReassignments, sent)
+		if sent.Topics != nil || sent.TimeoutMillis != int32(defaultTimeout.Milliseconds()) {
+			t.Errorf("%+v was sent, want a request for all topics", sent)
+		}
 	})
-	got, err := newTestClient(t).Reassignments(t.Context(), f.node(0))
-	want := Moves{"orders": {3: {3}}}
-	if err != nil || !reflect.DeepEqual(got, want) {
-		t.Errorf("Reassignments = %+v, %v; want %+v", got, err, want)
-	}
-	sent := kmsg.NewPtrListPartitionReassignmentsRequest()
-	f.readOnly(keyReassignments, sent)
-	if sent.Topics != nil || sent.TimeoutMillis != int32(defaultTimeout.Milliseconds()) {
-		t.Errorf("%+v was sent, want a request for all topics", sent)
-	}
 }
 
 func TestReassignmentsErrors(t *testing.T) {

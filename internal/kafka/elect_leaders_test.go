@@ -38,7 +38,7 @@ func TestElectPreferred(t *testing.T) {
 				}})
 			})
 			n := f.node(5)
-			elected, err := newTestClient(t).ElectPreferred(t.Context(), n, map[string][]int32{"orders": {7, 0, 7}, "bills": {3}, "empty": nil}, nil)
+			elected, err := newTestClient(t).ElectPreferred(testContext(t), n, map[string][]int32{"orders": {7, 0, 7}, "bills": {3}, "empty": nil}, nil)
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -197,10 +197,10 @@ func logInTo(t *testing.T, login Login, addr string, handshake int16) (*sarama.B
 	conf := sarama.NewConfig()
 	conf.Version = sarama.V2_2_0_0
 	conf.ApiVersionsRequest = false
-	conf.Net.DialTimeout = 20 * time.Second
-	conf.Net.ReadTimeout = 20 * time.Second
-	conf.Net.WriteTimeout = 20 * time.Second
-	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
+	conf.Net.DialTimeout = patience
+	conf.Net.ReadTimeout = patience
+	conf.Net.WriteTimeout = patience
+	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
 	if err := login(ctx, conf); err != nil {
 		return nil, err

@@ -13,6 +13,8 @@ import (
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/evenkeel/evenkeel/internal/fakenet"
 )
 
 // API keys.
@@ -132,6 +134,20 @@ func listen(t *testing.T) net.Listener {
 	t.Cleanup(func() { _ = listener.Close() })
 	return listener
 }
+
+// listenInMemory is like listen for tests with a fake clock. Their clients need [fakenet.Dial].
+func listenInMemory(t *testing.T) net.Listener {
+	t.Helper()
+	listener, err := fakenet.Listen("tcp", fakenet.Host+":0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = listener.Close() })
+	return listener
+}
+
+// refusingAddr refuses connections. The kernel gives its port to no other test, unlike one that was just closed.
+const refusingAddr = "127.0.0.1:1"
 
 func (f *fakeBroker) node(registration int) Node {
 	return Node{ID: 3, Addr: f.listener.Addr().String(), Registration: registration}

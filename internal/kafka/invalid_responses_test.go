@@ -8,6 +8,7 @@ import (
 	"io"
 	"maps"
 	"net"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -16,6 +17,7 @@ import (
 	"github.com/IBM/sarama"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/fakenet"
 )
 
 // invalidResponses are ways in which a port may respond without speaking the protocol.
@@ -41,6 +43,20 @@ var invalidResponses = map[string]func(conn net.Conn, correlation []byte){
 		_, _ = conn.Write(append(append([]byte{0, 0, 4, 4}, correlation...), bytes.Repeat([]byte{0xff}, 1024)...))
 		neverRespond(conn)
 	},
+}
+
+// unfinishedResponses are those of invalidResponses for whose end the client waits until its deadline.
+var unfinishedResponses = []string{"truncated response", "one byte at a time"}
+
+// notifyingConn calls written after each write.
+type notifyingConn struct {
+	net.Conn
+	written func()
+}
+
+func (c notifyingConn) Write(p []byte) (int, error) {
+	defer c.written()
+	return c.Conn.Write(p)
 }
 
 func writeForever(conn net.Conn, what []byte) {
@@ -121,9 +137,9 @@ var allCalls = map[int16]func(ctx context.Context, c *Client, n Node) error{
 
 // newInvalidBroker starts a broker that accepts logins and calls respond for requests with
 // the given key.
-func newInvalidBroker(t *testing.T, at int16, respond func(net.Conn, []byte)) *fakeBroker {
+func newInvalidBroker(t *testing.T, listener net.Listener, at int16, respond func(net.Conn, []byte)) *fakeBroker {
 	t.Helper()
-	f := newFakeBroker(t, func(r fakeRequest) fakeResponse {
+	f := newFakeBrokerOn(t, listener, func(r fakeRequest) fakeResponse {
 		switch r.key {
 		case at:
 			return fakeResponse{serveConn: respond}
@@ -142,7 +158,6 @@ func newInvalidBroker(t *testing.T, at int16, respond func(net.Conn, []byte)) *f
 // Any invalid response results in an error that names the broker, by the deadline and
 // without a panic.
 func TestInvalidResponses(t *testing.T) {
-	t.Parallel()
 	steps := map[int16]func(context.Context, *Client, Node) error{}
 	for _, key := range []int16{keyAPIVersions, keySaslHandshake, keySaslAuthenticate} {
 		steps[key] = func(ctx context.Context, c *Client, n Node) error {
@@ -153,15 +168,21 @@ func TestInvalidResponses(t *testing.T) {
 	maps.Copy(steps, allCalls)
 	for name, respond := range invalidResponses {
 		for key, call := range steps {
-			t.Run(fmt.Sprintf("%s at request %d", name, key), func(t *testing.T) {
-				t.Parallel()
-				f := newInvalidBroker(t, key, respond)
-				c, _ := newLoginClient(t)
-				ctx, cancel := context.WithTimeout(t.Context(), 150*time.Millisecond)
+			fakenet.Run(t, fmt.Sprintf("%s at request %d", name, key), func(t *testing.T) {
+				deadline := newManualDeadline()
+				isLogin := key == keySaslHandshake || key == keySaslAuthenticate
+				f := newInvalidBroker(t, listenInMemory(t), key, func(conn net.Conn, correlation []byte) {
+					if isLogin && slices.Contains(unfinishedResponses, name) {
+						conn = notifyingConn{conn, deadline.pass}
+					}
+					respond(conn, correlation)
+				})
+				c := newClientInMemory(t, plainLogin)
+				ctx, cancel := context.WithTimeout(deadline, 150*time.Millisecond)
 				defer cancel()
 				started := time.Now()
 				err := call(ctx, c, f.node(5))
-				if took := time.Since(started); took > 5*time.Second {
+				if took := time.Since(started); took > 150*time.Millisecond {
 					t.Errorf("call took %v", took)
 				}
 				if err == nil || !strings.HasPrefix(err.Error(), f.node(5).String()+": ") {
@@ -179,29 +200,31 @@ func TestInvalidResponses(t *testing.T) {
 
 // A response may have the right size, but any content. It causes no panic.
 func TestInvalidContent(t *testing.T) {
-	const size = 1 << 16
-	for key, call := range allCalls {
-		for _, fill := range []string{"\x00", "\x01", "\x02", "\x10", "\x7f", "\x80\x80\x02", "\xff"} {
-			content := append(make([]byte, 5), bytes.Repeat([]byte(fill), size)...) // after tagged fields and throttle time
-			f := newInvalidBroker(t, key, func(conn net.Conn, correlation []byte) {
-				_, _ = conn.Write(append(append([]byte{0, 1, 0, 4}, correlation...), content[:size]...))
-				neverRespond(conn)
-			})
-			c, _ := newLoginClient(t)
-			ctx, cancel := context.WithTimeout(t.Context(), time.Second)
-			err := call(ctx, c, f.node(5))
-			cancel()
-			c.Close()
-			if Reason(err) == cluster.ReasonPanic {
-				t.Errorf("request %d, response of %q: %v", key, fill, err)
+	fakenet.Test(t, func(t *testing.T) {
+		const size = 1 << 16
+		for key, call := range allCalls {
+			for _, fill := range []string{"\x00", "\x01", "\x02", "\x10", "\x7f", "\x80\x80\x02", "\xff"} {
+				content := append(make([]byte, 5), bytes.Repeat([]byte(fill), size)...) // after tagged fields and throttle time
+				f := newInvalidBroker(t, listenInMemory(t), key, func(conn net.Conn, correlation []byte) {
+					_, _ = conn.Write(append(append([]byte{0, 1, 0, 4}, correlation...), content[:size]...))
+					neverRespond(conn)
+				})
+				c := newClientInMemory(t, plainLogin)
+				ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+				err := call(ctx, c, f.node(5))
+				cancel()
+				c.Close()
+				if Reason(err) == cluster.ReasonPanic {
+					t.Errorf("request %d, response of %q: %v", key, fill, err)
+				}
 			}
 		}
-	}
+	})
 }
 
-// watchdog panics if decoding takes longer than ten seconds.
+// watchdog panics if decoding does not end.
 func watchdog(what string) *time.Timer {
-	return time.AfterFunc(10*time.Second, func() { panic(what + ": decoding takes more than ten seconds") })
+	return time.AfterFunc(patience, func() { panic(what + ": decoding does not end") })
 }
 
 // cannedConn is a connection that responds to a login, if there are login responses, and

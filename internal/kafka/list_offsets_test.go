@@ -11,12 +11,16 @@ import (
 	"github.com/IBM/sarama"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/fakenet"
 )
+
+// patience limits what must succeed. No test that passes waits for it.
+const patience = time.Minute
 
 // testContext returns a context with a generous deadline.
 func testContext(t *testing.T) context.Context {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	t.Cleanup(cancel)
 	return ctx
 }
@@ -29,10 +33,18 @@ func newTestClient(t *testing.T) *Client {
 	return c
 }
 
+// newClientInMemory returns a client for the listeners of listenInMemory. Login may be nil.
+func newClientInMemory(t *testing.T, login Login) *Client {
+	t.Helper()
+	c := NewClient(Options{Dial: fakenet.Dial, Login: login})
+	t.Cleanup(c.Close)
+	return c
+}
+
 func TestProbeRequest(t *testing.T) {
 	f := newFakeBroker(t, func(fakeRequest) fakeResponse { return emptyListOffsets() })
 	latency, err := newTestClient(t).Probe(testContext(t), f.node(2))
-	if err != nil || latency <= 0 || latency > 20*time.Second {
+	if err != nil || latency <= 0 || latency > patience {
 		t.Fatalf("Probe = %v, %v", latency, err)
 	}
 	// Replica id and no topics.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -12,6 +13,7 @@ import (
 	"github.com/IBM/sarama"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/fakenet"
 )
 
 // The login uses the newest version that both support. Sarama derives the version of
@@ -130,7 +132,7 @@ func TestRenewLogin(t *testing.T) {
 			}
 		})
 		c, _ := newLoginClient(t)
-		ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
+		ctx, cancel := context.WithTimeout(t.Context(), patience)
 		for len(f.received(keySaslAuthenticate)) < 4 {
 			if err := allCalls[key](ctx, c, f.node(5)); err != nil {
 				t.Fatalf("%s: %v", name, err)
@@ -303,15 +305,44 @@ func TestMissingCredentials(t *testing.T) {
 	}
 }
 
+// manualDeadline is a context whose deadline passes when the test says so. A fake clock stands still during a login,
+// because sarama makes its caller wait for a mutex.
+type manualDeadline struct {
+	context.Context
+	passed chan struct{}
+	pass   func()
+}
+
+func newManualDeadline() *manualDeadline {
+	d := &manualDeadline{Context: context.Background(), passed: make(chan struct{})}
+	d.pass = sync.OnceFunc(func() { close(d.passed) })
+	return d
+}
+
+func (d *manualDeadline) Done() <-chan struct{} { return d.passed }
+
+func (d *manualDeadline) Err() error {
+	select {
+	case <-d.passed:
+		return context.DeadlineExceeded
+	default:
+		return nil
+	}
+}
+
 // A timeout during the login is not a rejected login.
 func TestLoginTimeout(t *testing.T) {
-	f := newFakeBroker(t, func(fakeRequest) fakeResponse { return fakeResponse{} })
-	c, _ := newLoginClient(t)
-	ctx, cancel := context.WithTimeout(t.Context(), 200*time.Millisecond)
-	defer cancel()
-	if _, err := c.Probe(ctx, f.node(1)); Status(err) != cluster.BrokerTimeout {
-		t.Errorf("Probe: %v (%s), want a timeout", err, Status(err))
-	}
+	fakenet.Test(t, func(t *testing.T) {
+		ctx := newManualDeadline()
+		f := newFakeBrokerOn(t, listenInMemory(t), func(fakeRequest) fakeResponse {
+			ctx.pass()
+			return fakeResponse{}
+		})
+		c := newClientInMemory(t, plainLogin)
+		if _, err := c.Probe(ctx, f.node(1)); Status(err) != cluster.BrokerTimeout {
+			t.Errorf("Probe: %v (%s), want a timeout", err, Status(err))
+		}
+	})
 }
 
 // A broker that accepted a login before and now closes the connection is shutting down. It

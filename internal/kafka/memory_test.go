@@ -42,11 +42,11 @@ func TestResponseMemory(t *testing.T) {
 			go func() { heap <- peakHeap(stop) }()
 			var wg sync.WaitGroup
 			for range brokers {
-				f := newInvalidBroker(t, key, respond)
+				f := newInvalidBroker(t, listen(t), key, respond)
 				c, _ := newLoginClient(t)
 				wg.Go(func() {
 					defer c.Close()
-					ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
+					ctx, cancel := context.WithTimeout(t.Context(), patience)
 					defer cancel()
 					err := call(ctx, c, f.node(5))
 					var tooLarge *frameError

@@ -26,13 +26,13 @@ func TestMessages(t *testing.T) {
 	for _, versions := range [][2]int16{{1, 1}, {2, 3}, {9, 12}} { // Kafka 0.9, 0.10 and 3.0
 		broker, n := newMessageBroker(t, versions[0], min(versions[1], 10))
 		c := newTestClient(t)
-		if _, err := c.Produce(t.Context(), n, "probe", 1, nil, []byte("a")); err != nil {
+		if _, err := c.Produce(testContext(t), n, "probe", 1, nil, []byte("a")); err != nil {
 			t.Error(err)
 		}
-		if _, err := c.Produce(t.Context(), n, "probe", 0, nil, []byte("a")); !IsRejection(err) {
+		if _, err := c.Produce(testContext(t), n, "probe", 0, nil, []byte("a")); !IsRejection(err) {
 			t.Errorf("write to another broker's partition: %v", err)
 		}
-		messages, err := c.Fetch(t.Context(), n, "probe", 1, 7)
+		messages, err := c.Fetch(testContext(t), n, "probe", 1, 7)
 		if err != nil || len(messages) != 1 || messages[0].Offset != 7 || string(messages[0].Value) != "a" {
 			t.Errorf("read %+v, %v", messages, err)
 		}

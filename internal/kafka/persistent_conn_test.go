@@ -13,47 +13,49 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/fakenet"
 )
 
 // Logins may block even if the socket is closed, for example while a KDC does not respond.
 func TestAbandonedCall(t *testing.T) {
-	t.Parallel()
-	f := newFakeBroker(t, func(r fakeRequest) fakeResponse {
-		if r.key == keyAPIVersions {
-			return apiVersionsResponse(map[int16]int16{keyListGroups: 0, keyListOffsets: 1, keySaslHandshake: 1, keySaslAuthenticate: 1})
+	fakenet.Test(t, func(t *testing.T) {
+		f := newFakeBrokerOn(t, listenInMemory(t), func(r fakeRequest) fakeResponse {
+			if r.key == keyAPIVersions {
+				return apiVersionsResponse(map[int16]int16{keyListGroups: 0, keyListOffsets: 1, keySaslHandshake: 1, keySaslAuthenticate: 1})
+			}
+			if r.key == keySaslHandshake || r.key == keySaslAuthenticate {
+				return saslResponse(r, 0)
+			}
+			return emptyResponse(r)
+		})
+		unblock := make(chan struct{})
+		var logins atomic.Int32
+		c := NewClient(Options{Dial: fakenet.Dial, Login: func(ctx context.Context, conf *sarama.Config) error {
+			if logins.Add(1) == 1 {
+				<-unblock
+			}
+			return plainLogin(ctx, conf)
+		}})
+		t.Cleanup(c.Close)
+		n := f.node(5)
+		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+		defer cancel()
+		_, err := c.Probe(ctx, n)
+		if !errors.Is(err, ErrAbandoned) || Status(err) != cluster.BrokerTimeout || Reason(err) != cluster.ReasonAbandoned {
+			t.Errorf("blocked call = %v, want it abandoned", err)
 		}
-		if r.key == keySaslHandshake || r.key == keySaslAuthenticate {
-			return saslResponse(r, 0)
+		_, err = c.Probe(testContext(t), n)
+		if !errors.Is(err, ErrAbandoned) {
+			t.Errorf("the next call = %v, want an error at once", err)
 		}
-		return emptyResponse(r)
-	})
-	unblock := make(chan struct{})
-	var logins atomic.Int32
-	c := NewClient(Options{Login: func(ctx context.Context, conf *sarama.Config) error {
-		if logins.Add(1) == 1 {
-			<-unblock
+		if _, err := c.ListGroups(testContext(t), n); err != nil {
+			t.Errorf("call on the other connection: %v", err)
 		}
-		return plainLogin(ctx, conf)
-	}})
-	t.Cleanup(c.Close)
-	n := f.node(5)
-	ctx, cancel := context.WithTimeout(t.Context(), time.Second) // for reaching the login
-	defer cancel()
-	_, err := c.Probe(ctx, n)
-	if !errors.Is(err, ErrAbandoned) || Status(err) != cluster.BrokerTimeout || Reason(err) != cluster.ReasonAbandoned {
-		t.Errorf("blocked call = %v, want it abandoned", err)
-	}
-	_, err = c.Probe(testContext(t), n)
-	if !errors.Is(err, ErrAbandoned) {
-		t.Errorf("the next call = %v, want an error at once", err)
-	}
-	if _, err := c.ListGroups(testContext(t), n); err != nil {
-		t.Errorf("call on the other connection: %v", err)
-	}
-	close(unblock)
-	eventually(t, "calls succeed again", func() bool {
-		_, err := c.Probe(testContext(t), n)
-		return err == nil
+		close(unblock)
+		eventually(t, "calls succeed again", func() bool {
+			_, err := c.Probe(testContext(t), n)
+			return err == nil
+		})
 	})
 }
 
@@ -73,12 +75,11 @@ func TestThrottled(t *testing.T) {
 		{"for long while connecting", keyAPIVersions, time.Hour, false, 0, false},
 		{"by an old release", keyListGroups, time.Hour, true, 3, true},
 	} {
-		t.Run(tt.name, func(t *testing.T) {
-			t.Parallel()
+		fakenet.Run(t, tt.name, func(t *testing.T) {
 			var mu sync.Mutex
 			var throttledUntil time.Time
 			requests := 0
-			f := newFakeBroker(t, func(r fakeRequest) fakeResponse {
+			f := newFakeBrokerOn(t, listenInMemory(t), func(r fakeRequest) fakeResponse {
 				mu.Lock()
 				defer mu.Unlock()
 				if time.Now().Before(throttledUntil) && !tt.old {
@@ -101,7 +102,7 @@ func TestThrottled(t *testing.T) {
 					{ApiKey: keyListGroups, MaxVersion: newest},
 				}})
 			})
-			c, losses := newClientWithLost(t, Options{})
+			c, losses := newClientWithLost(t, Options{Dial: fakenet.Dial})
 			var err error
 			for range 3 {
 				_, err = c.ListGroups(testContext(t), f.node(5))
@@ -166,28 +167,30 @@ func TestConcurrentUse(t *testing.T) {
 
 // Calls that wait for the connection respect their own deadlines.
 func TestWaitingCallDeadline(t *testing.T) {
-	c := newTestClient(t)
-	n := Node{Addr: serveConns(t, neverRespond), Registration: 2}
-	var done sync.WaitGroup
-	for i := range 10 {
-		done.Go(func() {
-			timeout := time.Duration(20*(i+1)) * time.Millisecond
-			ctx, cancel := context.WithTimeout(t.Context(), timeout)
-			defer cancel()
-			started := time.Now()
-			_, err := c.ListGroups(ctx, n)
-			if took := time.Since(started); Status(err) != cluster.BrokerTimeout || took > timeout+abandonAfter*3/4 {
-				t.Errorf("call %d: %v after %v, want a timeout after %v", i, err, took, timeout)
-			}
-		})
-	}
-	done.Wait()
+	fakenet.Test(t, func(t *testing.T) {
+		c := newClientInMemory(t, nil)
+		n := Node{Addr: serveConns(t, neverRespond), Registration: 2}
+		var done sync.WaitGroup
+		for i := range 10 {
+			done.Go(func() {
+				timeout := time.Duration(20*(i+1)) * time.Millisecond
+				ctx, cancel := context.WithTimeout(t.Context(), timeout)
+				defer cancel()
+				started := time.Now()
+				_, err := c.ListGroups(ctx, n)
+				if took := time.Since(started); Status(err) != cluster.BrokerTimeout || took != timeout {
+					t.Errorf("call %d: %v after %v, want a timeout after %v", i, err, took, timeout)
+				}
+			})
+		}
+		done.Wait()
+	})
 }
 
 // eventually waits until condition is true.
 func eventually(t *testing.T, what string, condition func() bool) {
 	t.Helper()
-	for deadline := time.Now().Add(20 * time.Second); !condition(); time.Sleep(time.Millisecond) {
+	for deadline := time.Now().Add(patience); !condition(); time.Sleep(time.Millisecond) {
 		if time.Now().After(deadline) {
 			t.Fatalf("timeout waiting until %s", what)
 		}
@@ -254,7 +257,7 @@ func TestClose(t *testing.T) {
 	c := NewClient(Options{})
 	done := make(chan error)
 	go func() {
-		_, err := c.Probe(context.Background(), f.node(2))
+		_, err := c.Probe(testContext(t), f.node(2))
 		done <- err
 	}()
 	<-received
@@ -383,13 +386,13 @@ func TestKilledBrokerIsRefused(t *testing.T) {
 }
 
 func TestNodesWithSameAddress(t *testing.T) {
-	f := newFakeBroker(t, func(r fakeRequest) fakeResponse {
+	f := newFakeBrokerOn(t, listenInMemory(t), func(r fakeRequest) fakeResponse {
 		if r.key == keyAPIVersions {
 			return apiVersionsResponse(map[int16]int16{keyListOffsets: 1})
 		}
 		return emptyListOffsets()
 	})
-	c := newTestClient(t)
+	c := newClientInMemory(t, nil)
 	bootstrap := f.node(0)
 	bootstrap.ID = -1
 	for range 2 {

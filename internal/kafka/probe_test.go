@@ -57,7 +57,7 @@ func TestLost(t *testing.T) {
 	}{
 		"closed":          {listen(t), Options{}, (*fakeBroker).closeConns},
 		"reset":           {listen(t), Options{}, (*fakeBroker).reset},
-		"closed with TLS": {tls.NewListener(listen(t), inTLS), Options{Dial: tlsDialer(t, own, "k1")}, (*fakeBroker).closeConns},
+		"closed with TLS": {tls.NewListener(listen(t), inTLS), Options{Dial: tlsDialer(t, new(net.Dialer).DialContext, own, "k1")}, (*fakeBroker).closeConns},
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := newFakeBrokerOn(t, c.listener, emptyResponse)

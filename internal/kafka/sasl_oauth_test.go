@@ -125,7 +125,7 @@ func TestOAuthLoginRenewal(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for deadline := time.Now().Add(20 * time.Second); broker.loginCount() < 3; {
+	for deadline := time.Now().Add(patience); broker.loginCount() < 3; {
 		if _, err := client.ListGroups(&sarama.ListGroupsRequest{}); err != nil {
 			t.Fatal(err)
 		}
@@ -307,13 +307,12 @@ func TestTokenURLIsRedacted(t *testing.T) {
 		fmt.Fprintf(w, `{"error": "invalid_request", "error_description": "not at %s"}`, r.RequestURI)
 	}))
 	t.Cleanup(echo.Close)
-	stopped := httptest.NewServer(http.NotFoundHandler())
-	stopped.Close()
+	const stopped = "http://" + refusingAddr
 	for name, tt := range map[string]struct{ url, want string }{
-		"refused":         {stopped.URL + "/token?" + query, "token endpoint " + stopped.URL + "/token: "},
+		"refused":         {stopped + "/token?" + query, "token endpoint " + stopped + "/token: "},
 		"repeated":        {echo.URL + "/token?" + query, "token endpoint " + echo.URL + "/token: status 400 Bad Request: "},
-		"with a fragment": {stopped.URL + "/token?" + query + "#hunter4", "token endpoint " + stopped.URL + "/token: "},
-		"with a user":     {strings.Replace(stopped.URL, "//", "//me:hunter4@", 1), "token endpoint " + stopped.URL + ": "},
+		"with a fragment": {stopped + "/token?" + query + "#hunter4", "token endpoint " + stopped + "/token: "},
+		"with a user":     {strings.Replace(stopped, "//", "//me:hunter4@", 1), "token endpoint " + stopped + ": "},
 		"not a URL":       {"http://[hunter4", "token endpoint (invalid token_url): "},
 	} {
 		c := e.sasl()

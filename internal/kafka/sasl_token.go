@@ -16,10 +16,10 @@ import (
 	"github.com/evenkeel/evenkeel/internal/config"
 )
 
-const (
-	// tokenTimeout is the maximum time for fetching a token.
-	tokenTimeout = 5 * time.Second
+// tokenTimeout is the maximum time for fetching a token. Only tests change it.
+var tokenTimeout = 5 * time.Second
 
+const (
 	// tokenRetryDelay is how long a token error is cached, because the connections to all
 	// brokers need a token at the same time.
 	tokenRetryDelay = 5 * time.Second

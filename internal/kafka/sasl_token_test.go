@@ -303,7 +303,7 @@ func TestAWSRole(t *testing.T) {
 
 func TestAWSWithoutCredentials(t *testing.T) {
 	isolateAWS(t)
-	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
 	err := newLogin(t, awsSASL(config.AWS{Region: "eu-central-1"}))(ctx, sarama.NewConfig())
 	var credentials *credentialsError
