@@ -39,24 +39,23 @@ type fakeCluster struct {
 }
 
 // newCluster starts the servers. All steps of a case use the same servers.
-func newCluster(t *testing.T, w *world) *fakeCluster {
+func newCluster(t *testing.T, n network, w *world) *fakeCluster {
 	t.Helper()
 	c := &fakeCluster{world: w, zooKeepers: map[string]*fakeServer{}, brokerServer: map[int32]*fakeServer{}}
-	host := newHost()
 	for name := range w.ZooKeeper {
 		var turn atomic.Int32
-		c.zooKeepers[name] = newFakeServer(t, host, func(conn net.Conn) { c.serveZooKeeper(name, int(turn.Add(1)-1), conn) })
+		c.zooKeepers[name] = newFakeServer(t, n, func(conn net.Conn) { c.serveZooKeeper(name, int(turn.Add(1)-1), conn) })
 	}
 	for id := range w.Brokers {
-		c.brokerServer[id] = newFakeServer(t, host, func(conn net.Conn) { c.serveBroker(id, conn) })
+		c.brokerServer[id] = newFakeServer(t, n, func(conn net.Conn) { c.serveBroker(id, conn) })
 	}
-	c.balancer = newFakeServer(t, host, func(conn net.Conn) {
+	c.balancer = newFakeServer(t, n, func(conn net.Conn) {
 		c.mu.Lock()
 		id := c.firstBroker()
 		c.mu.Unlock()
 		c.serveBroker(id, conn)
 	})
-	c.silent = newFakeServer(t, host, hang)
+	c.silent = newFakeServer(t, n, hang)
 	c.startServers(t)
 	return c
 }

@@ -24,6 +24,9 @@ const (
 	largestScrape = 100 << 20 // twice as large as without long names
 )
 
+// loopback is the real network, which another process can reach.
+var loopback = network{"127.0.0.1", net.Listen}
+
 // TestPeakMemory runs evenkeel on a cluster with 20,000 partitions and 1,000 groups, while others
 // try to exhaust its memory.
 func TestPeakMemory(t *testing.T) {
@@ -46,11 +49,11 @@ func TestPeakMemory(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			w := largeWorld(c.groups)
-			fake := newCluster(t, w)
+			fake := newCluster(t, loopback, w)
 			text := "clusters:\n  - name: large\n    poll: {interval: 5s, timeout: 5s}\n    kafka: {brokers: [" + fake.brokerServer[0].addr + "]}\n"
 			for i := range 3 {
 				if c.responses > 0 {
-					s := newFakeServer(t, "127.0.0.1", func(conn net.Conn) { fake.serveLarge(conn, c.responses) })
+					s := newFakeServer(t, loopback, func(conn net.Conn) { fake.serveLarge(conn, c.responses) })
 					text += fmt.Sprintf("  - name: hostile-%d\n    poll: {interval: 1s, timeout: 1s}\n    kafka: {brokers: [%q]}\n", i, s.addr)
 				}
 			}

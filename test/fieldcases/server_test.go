@@ -1,19 +1,19 @@
 package fieldcases
 
 import (
-	"fmt"
 	"io"
 	"net"
-	"runtime"
 	"sync"
-	"sync/atomic"
 	"testing"
+
+	"github.com/evenkeel/evenkeel/internal/fakenet"
 )
 
-// fakeServer accepts connections on loopback. It keeps its address while it is down.
+// fakeServer accepts connections. It keeps its address while it is down.
 type fakeServer struct {
-	addr  string
-	serve func(net.Conn)
+	network network
+	addr    string
+	serve   func(net.Conn)
 
 	mu       sync.Mutex
 	listener net.Listener // nil while the server is down
@@ -21,26 +21,23 @@ type fakeServer struct {
 	running  sync.WaitGroup
 }
 
-var hosts atomic.Int32
-
-// newHost returns a loopback address that no other case uses. Otherwise a port that refuses
-// connections in one case could be opened by another one.
-func newHost() string {
-	if runtime.GOOS != "linux" {
-		return "127.0.0.1"
-	}
-	n := hosts.Add(1)
-	return fmt.Sprintf("127.1.%d.%d", n/250, n%250+1)
+// network is where fake servers listen.
+type network struct {
+	host   string
+	listen func(network, address string) (net.Listener, error)
 }
 
+// inMemory is the network of the cases, which run with a fake clock.
+var inMemory = network{fakenet.Host, fakenet.Listen}
+
 // newFakeServer starts a server that is stopped when the test ends.
-func newFakeServer(t *testing.T, host string, serve func(net.Conn)) *fakeServer {
+func newFakeServer(t *testing.T, n network, serve func(net.Conn)) *fakeServer {
 	t.Helper()
-	listener, err := net.Listen("tcp", net.JoinHostPort(host, "0"))
+	listener, err := n.listen("tcp", net.JoinHostPort(n.host, "0"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	s := &fakeServer{addr: listener.Addr().String(), serve: serve, conns: map[net.Conn]bool{}, listener: listener}
+	s := &fakeServer{network: n, addr: listener.Addr().String(), serve: serve, conns: map[net.Conn]bool{}, listener: listener}
 	s.running.Go(func() { s.accept(listener) })
 	t.Cleanup(s.stop)
 	return s
@@ -54,7 +51,7 @@ func (s *fakeServer) start(t *testing.T) {
 	if s.listener != nil {
 		return
 	}
-	listener, err := net.Listen("tcp", s.addr)
+	listener, err := s.network.listen("tcp", s.addr)
 	if err != nil {
 		t.Fatal(err)
 	}
