@@ -166,17 +166,19 @@ func TestPanicInAProbe(t *testing.T) {
 }
 
 func TestAddressesAreProbedOnce(t *testing.T) {
-	f := newFake()
-	p := poller(t, f)
-	p.poll(t)
-	f.requests = nil
-	p.poll(t)
-	if got := f.calls("probe"); !slices.Equal(got, []string{"probe 0 b:9000", "probe 1 b:9001"}) {
-		t.Errorf("got probes %q", got)
-	}
-	if len(f.retained) != 2 || f.retained[0].Addr != "b:9000" || f.retained[1].Addr != "b:9001" {
-		t.Errorf("connections are kept to %v", f.retained)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		f := newFake()
+		p := poller(t, f)
+		p.poll(t)
+		f.requests = nil
+		p.poll(t)
+		if got := f.calls("probe"); !slices.Equal(got, []string{"probe 0 b:9000", "probe 1 b:9001"}) {
+			t.Errorf("got probes %q", got)
+		}
+		if len(f.retained) != 2 || f.retained[0].Addr != "b:9000" || f.retained[1].Addr != "b:9001" {
+			t.Errorf("connections are kept to %v", f.retained)
+		}
+	})
 }
 
 func TestProbeTimeout(t *testing.T) {
@@ -194,44 +196,48 @@ func TestProbeTimeout(t *testing.T) {
 }
 
 func TestBrokerWithoutAddress(t *testing.T) {
-	f := newFake()
-	f.registration(0).Endpoints = nil
-	f.registration(0).Rack = "r0"
-	s := poller(t, f).poll(t)
-	if requests := f.calls("probe"); !slices.Equal(requests, []string{"probe 1 b:9001"}) {
-		t.Errorf("got probes %q", requests)
-	}
-	b := s.Broker(0)
-	if _, known := b.Up(); known || b.Status() != cluster.BrokerUnknown || b.Probe.Err == nil || b.Rack != "r0" {
-		t.Errorf("got broker 0 %+v", b)
-	}
-	faults := s.Outcomes[cluster.SourceProbes].Faults
-	if len(faults) != 1 || faults[0].Reason != string(cluster.BrokerUnknown) || faults[0].Err == nil {
-		t.Errorf("got faults %+v", faults)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		f := newFake()
+		f.registration(0).Endpoints = nil
+		f.registration(0).Rack = "r0"
+		s := poller(t, f).poll(t)
+		if requests := f.calls("probe"); !slices.Equal(requests, []string{"probe 1 b:9001"}) {
+			t.Errorf("got probes %q", requests)
+		}
+		b := s.Broker(0)
+		if _, known := b.Up(); known || b.Status() != cluster.BrokerUnknown || b.Probe.Err == nil || b.Rack != "r0" {
+			t.Errorf("got broker 0 %+v", b)
+		}
+		faults := s.Outcomes[cluster.SourceProbes].Faults
+		if len(faults) != 1 || faults[0].Reason != string(cluster.BrokerUnknown) || faults[0].Err == nil {
+			t.Errorf("got faults %+v", faults)
+		}
+	})
 }
 
 // If all brokers have moved, only the bootstrap addresses lead to them.
 func TestBootstrapIfNoKnownBrokerAnswers(t *testing.T) {
-	f := newFake()
-	p := poller(t, f)
-	p.cfg.Kafka.Brokers = []string{"k:9092"}
-	for i, step := range []struct {
-		down bool
-		want int
-	}{{false, 1}, {false, 0}, {true, 0}, {true, 1}, {true, 1}, {false, 1}, {false, 0}} {
-		f.fail = map[string]error{}
-		if step.down {
-			f.fail["probe 0 b:9000"] = errors.New("refused")
-			f.fail["probe 1 b:9001"] = errors.New("refused")
+	synctest.Test(t, func(t *testing.T) {
+		f := newFake()
+		p := poller(t, f)
+		p.cfg.Kafka.Brokers = []string{"k:9092"}
+		for i, step := range []struct {
+			down bool
+			want int
+		}{{false, 1}, {false, 0}, {true, 0}, {true, 1}, {true, 1}, {false, 1}, {false, 0}} {
+			f.fail = map[string]error{}
+			if step.down {
+				f.fail["probe 0 b:9000"] = errors.New("refused")
+				f.fail["probe 1 b:9001"] = errors.New("refused")
+			}
+			f.requests = nil
+			p.poll(t)
+			if requests := f.calls("probe -1"); len(requests) != step.want {
+				t.Errorf("poll %d: got requests %q, want %d", i, requests, step.want)
+			}
+			if kept := slices.ContainsFunc(f.retained, func(n kafka.Node) bool { return n.Addr == "k:9092" }); kept != (step.want == 1) {
+				t.Errorf("poll %d: connections are kept to %v", i, f.retained)
+			}
 		}
-		f.requests = nil
-		p.poll(t)
-		if requests := f.calls("probe -1"); len(requests) != step.want {
-			t.Errorf("poll %d: got requests %q, want %d", i, requests, step.want)
-		}
-		if kept := slices.ContainsFunc(f.retained, func(n kafka.Node) bool { return n.Addr == "k:9092" }); kept != (step.want == 1) {
-			t.Errorf("poll %d: connections are kept to %v", i, f.retained)
-		}
-	}
+	})
 }

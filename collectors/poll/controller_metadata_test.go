@@ -79,114 +79,122 @@ func kraftPoller(t *testing.T, f *fakeCluster) *Poller {
 }
 
 func TestKRaftCluster(t *testing.T) {
-	f := newKRaft()
-	p := kraftPoller(t, f)
-	s := p.poll(t)
-	if s.Mode != cluster.ModeKRaft || s.Release != "4.4" || s.ClusterID != "id" || len(s.Brokers) != 3 {
-		t.Fatalf("got mode %s, release %s, id %s, %d brokers", s.Mode, s.Release, s.ClusterID, len(s.Brokers))
-	}
-	if got := s.Broker(2).Status(); got != cluster.BrokerFenced {
-		t.Errorf("broker 2 is %s, want fenced", got)
-	}
-	if z := s.Summary; !z.StatesKnown || !z.RegistryKnown || !z.LogDirsKnown || z.Offline != 0 || z.UnderReplicated[cluster.MissingLagging] != 1 {
-		t.Errorf("got summary %+v", z)
-	}
-	if c, ok := s.Controller.Get(); !ok || c != (cluster.Controller{ID: 1, Exists: true, Named: true}) {
-		t.Errorf("got controller %+v, %v, want the leader of the quorum", c, ok)
-	}
-	if z := s.Summary; !z.MinISRKnown || z.UnderMinISR != 1 {
-		t.Errorf("got min.insync.replicas known %v, %d partitions below, want 1", z.MinISRKnown, z.UnderMinISR)
-	}
-	if got := f.calls("metadata"); len(got) != 1 {
-		t.Errorf("got metadata requests %q, want 1", got)
-	}
-	if s.Permissions == nil || s.Permissions.Alter || !s.Permissions.Describe {
-		t.Errorf("got permissions %+v, want only DESCRIBE", s.Permissions)
-	}
-	for _, source := range cluster.Sources {
-		if err := s.Outcomes[source].Err; err != nil {
-			t.Errorf("%s: %v", source, err)
+	synctest.Test(t, func(t *testing.T) {
+		f := newKRaft()
+		p := kraftPoller(t, f)
+		s := p.poll(t)
+		if s.Mode != cluster.ModeKRaft || s.Release != "4.4" || s.ClusterID != "id" || len(s.Brokers) != 3 {
+			t.Fatalf("got mode %s, release %s, id %s, %d brokers", s.Mode, s.Release, s.ClusterID, len(s.Brokers))
 		}
-	}
-	f.requests = nil
-	p.poll(t)
-	if got := f.calls("probe"); !slices.Equal(got, []string{"probe 0 b:9000", "probe 1 b:9001", "probe 2 b:9002"}) {
-		t.Errorf("second poll: got %q, want probes of all known brokers", got)
-	}
-	if got := f.calls("configs"); len(got) != 0 {
-		t.Errorf("second poll: got %q, want cached settings", got)
-	}
+		if got := s.Broker(2).Status(); got != cluster.BrokerFenced {
+			t.Errorf("broker 2 is %s, want fenced", got)
+		}
+		if z := s.Summary; !z.StatesKnown || !z.RegistryKnown || !z.LogDirsKnown || z.Offline != 0 || z.UnderReplicated[cluster.MissingLagging] != 1 {
+			t.Errorf("got summary %+v", z)
+		}
+		if c, ok := s.Controller.Get(); !ok || c != (cluster.Controller{ID: 1, Exists: true, Named: true}) {
+			t.Errorf("got controller %+v, %v, want the leader of the quorum", c, ok)
+		}
+		if z := s.Summary; !z.MinISRKnown || z.UnderMinISR != 1 {
+			t.Errorf("got min.insync.replicas known %v, %d partitions below, want 1", z.MinISRKnown, z.UnderMinISR)
+		}
+		if got := f.calls("metadata"); len(got) != 1 {
+			t.Errorf("got metadata requests %q, want 1", got)
+		}
+		if s.Permissions == nil || s.Permissions.Alter || !s.Permissions.Describe {
+			t.Errorf("got permissions %+v, want only DESCRIBE", s.Permissions)
+		}
+		for _, source := range cluster.Sources {
+			if err := s.Outcomes[source].Err; err != nil {
+				t.Errorf("%s: %v", source, err)
+			}
+		}
+		f.requests = nil
+		p.poll(t)
+		if got := f.calls("probe"); !slices.Equal(got, []string{"probe 0 b:9000", "probe 1 b:9001", "probe 2 b:9002"}) {
+			t.Errorf("second poll: got %q, want probes of all known brokers", got)
+		}
+		if got := f.calls("configs"); len(got) != 0 {
+			t.Errorf("second poll: got %q, want cached settings", got)
+		}
+	})
 }
 
 func TestFeatures(t *testing.T) {
-	f := newKRaft()
-	f.features = map[string]cluster.Feature{"metadata.version": {Supported: 29, Finalized: 25}}
-	if s := kraftPoller(t, f).poll(t); !maps.Equal(s.Features, f.features) {
-		t.Errorf("got %v, want %v", s.Features, f.features)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		f := newKRaft()
+		f.features = map[string]cluster.Feature{"metadata.version": {Supported: 29, Finalized: 25}}
+		if s := kraftPoller(t, f).poll(t); !maps.Equal(s.Features, f.features) {
+			t.Errorf("got %v, want %v", s.Features, f.features)
+		}
+	})
 }
 
 // Eligible leader replicas are only requested for topics below their minimum ISR.
 func TestEligibleLeaders(t *testing.T) {
-	f := newKRaft()
-	f.identity.EligibleLeaders = true
-	f.eligible = []kafka.EligibleLeaders{
-		{PartitionName: cluster.PartitionName{Topic: "test", Partition: 0}, Replicas: []int32{0}},
-		{PartitionName: cluster.PartitionName{Topic: "test", Partition: 1}, Replicas: []int32{0}, LeaderEpoch: 1},
-		{PartitionName: cluster.PartitionName{Topic: "deleted"}},
-	}
-	s := kraftPoller(t, f).poll(t)
-	if got := f.calls("eligible leaders"); !slices.Equal(got, []string{"eligible leaders -1 [test]"}) {
-		t.Errorf("got requests %q", got)
-	}
-	metadata, _ := s.Metadata.Get()
-	if p := metadata.Topic("test").Partitions; !slices.Equal(p[0].ELR, []int32{0}) || p[1].ELR != nil {
-		t.Errorf("got %+v, want no ELR from another leader epoch", p)
-	}
-	f.features = map[string]cluster.Feature{elrFeature: {Supported: 1}}
-	f.requests = nil
-	p := kraftPoller(t, f)
-	p.poll(t)
-	if got := f.calls("eligible leaders"); len(got) != 0 {
-		t.Errorf("got requests %q although the feature is off", got)
-	}
-	f = newKRaft()
-	f.identity.EligibleLeaders = true
-	f.fail["eligible leaders -1 [test]"] = errors.New("no")
-	if o := kraftPoller(t, f).poll(t).Outcomes[cluster.SourceRegistry]; o.Err != nil || len(o.Faults) != 1 {
-		t.Errorf("failed request: got outcome %+v", o)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		f := newKRaft()
+		f.identity.EligibleLeaders = true
+		f.eligible = []kafka.EligibleLeaders{
+			{PartitionName: cluster.PartitionName{Topic: "test", Partition: 0}, Replicas: []int32{0}},
+			{PartitionName: cluster.PartitionName{Topic: "test", Partition: 1}, Replicas: []int32{0}, LeaderEpoch: 1},
+			{PartitionName: cluster.PartitionName{Topic: "deleted"}},
+		}
+		s := kraftPoller(t, f).poll(t)
+		if got := f.calls("eligible leaders"); !slices.Equal(got, []string{"eligible leaders -1 [test]"}) {
+			t.Errorf("got requests %q", got)
+		}
+		metadata, _ := s.Metadata.Get()
+		if p := metadata.Topic("test").Partitions; !slices.Equal(p[0].ELR, []int32{0}) || p[1].ELR != nil {
+			t.Errorf("got %+v, want no ELR from another leader epoch", p)
+		}
+		f.features = map[string]cluster.Feature{elrFeature: {Supported: 1}}
+		f.requests = nil
+		p := kraftPoller(t, f)
+		p.poll(t)
+		if got := f.calls("eligible leaders"); len(got) != 0 {
+			t.Errorf("got requests %q although the feature is off", got)
+		}
+		f = newKRaft()
+		f.identity.EligibleLeaders = true
+		f.fail["eligible leaders -1 [test]"] = errors.New("no")
+		if o := kraftPoller(t, f).poll(t).Outcomes[cluster.SourceRegistry]; o.Err != nil || len(o.Faults) != 1 {
+			t.Errorf("failed request: got outcome %+v", o)
+		}
+	})
 }
 
 // A leader is elected after a poll has read the metadata, and before it reads the eligible leaders.
 func TestUncleanElectionDuringPoll(t *testing.T) {
-	partition := cluster.Partition{
-		State:    cluster.StateRecorded,
-		Replicas: []int32{2, 1},
-		Leader:   cluster.NoLeader,
-		Version:  cluster.NoVersion,
-	}
-	name := cluster.PartitionName{Topic: "test"}
-	f := newKRaft()
-	f.identity.EligibleLeaders = true
-	f.metadata = func() *kafka.Metadata {
-		m := metadataOf()
-		m.TopicMetadata.Topic("test").Partitions[0] = partition
-		return m
-	}
-	f.eligible = []kafka.EligibleLeaders{{PartitionName: name, Replicas: []int32{2}}}
-	p := kraftPoller(t, f)
-	p.poll(t)
+	synctest.Test(t, func(t *testing.T) {
+		partition := cluster.Partition{
+			State:    cluster.StateRecorded,
+			Replicas: []int32{2, 1},
+			Leader:   cluster.NoLeader,
+			Version:  cluster.NoVersion,
+		}
+		name := cluster.PartitionName{Topic: "test"}
+		f := newKRaft()
+		f.identity.EligibleLeaders = true
+		f.metadata = func() *kafka.Metadata {
+			m := metadataOf()
+			m.TopicMetadata.Topic("test").Partitions[0] = partition
+			return m
+		}
+		f.eligible = []kafka.EligibleLeaders{{PartitionName: name, Replicas: []int32{2}}}
+		p := kraftPoller(t, f)
+		p.poll(t)
 
-	f.eligible = []kafka.EligibleLeaders{{PartitionName: name, LeaderEpoch: 1}}
-	p.poll(t)
+		f.eligible = []kafka.EligibleLeaders{{PartitionName: name, LeaderEpoch: 1}}
+		p.poll(t)
 
-	partition.Leader = 1
-	partition.LeaderEpoch = 1
-	partition.ISR = []int32{1}
-	if got := p.poll(t).History.UncleanElections; got != 1 {
-		t.Errorf("got %d unclean elections, want 1", got)
-	}
+		partition.Leader = 1
+		partition.LeaderEpoch = 1
+		partition.ISR = []int32{1}
+		if got := p.poll(t).History.UncleanElections; got != 1 {
+			t.Errorf("got %d unclean elections, want 1", got)
+		}
+	})
 }
 
 // Brokers keep serving leaders and ISRs without a controller.
@@ -251,192 +259,216 @@ func TestControllerUnknownIfMostBrokersAreDown(t *testing.T) {
 }
 
 func TestControllerCheckWithoutPermission(t *testing.T) {
-	f := newKRaft()
-	f.failReassignments(sarama.ErrClusterAuthorizationFailed)
-	f.metadata = func() *kafka.Metadata { // metadata lacks topics that the user may not DESCRIBE
-		m := metadataOf()
-		m.TopicMetadata.Topics = nil
-		return m
-	}
-	s := kraftPoller(t, f).poll(t)
-	if _, known := s.Controller.Get(); known || s.Summary.StatesKnown {
-		t.Error("unconfirmed data is reported")
-	}
-	if got := f.calls("reassignments"); len(got) != 1 {
-		t.Errorf("got %q, want one request, because other brokers would refuse it as well", got)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		f := newKRaft()
+		f.failReassignments(sarama.ErrClusterAuthorizationFailed)
+		f.metadata = func() *kafka.Metadata { // metadata lacks topics that the user may not DESCRIBE
+			m := metadataOf()
+			m.TopicMetadata.Topics = nil
+			return m
+		}
+		s := kraftPoller(t, f).poll(t)
+		if _, known := s.Controller.Get(); known || s.Summary.StatesKnown {
+			t.Error("unconfirmed data is reported")
+		}
+		if got := f.calls("reassignments"); len(got) != 1 {
+			t.Errorf("got %q, want one request, because other brokers would refuse it as well", got)
+		}
+	})
 }
 
 // ZooKeeper is in use but not configured: only the controller can confirm.
 func TestControllerFromMetadata(t *testing.T) {
-	f := newKRaft()
-	f.identity.Mode = cluster.ModeZooKeeper
-	f.identity.Quorum = false
-	f.fail["reassignments -1"] = sarama.ErrNotController
-	f.fail["reassignments 1"] = sarama.ErrNotController
-	p := kraftPoller(t, f)
-	for range 2 {
-		f.requests = nil
-		s := p.poll(t)
-		if c, ok := s.Controller.Get(); !ok || c != (cluster.Controller{ID: 0, Exists: true, Named: true}) || !s.Summary.StatesKnown {
-			t.Errorf("got controller %+v, %v; states known %v", c, ok, s.Summary.StatesKnown)
+	synctest.Test(t, func(t *testing.T) {
+		f := newKRaft()
+		f.identity.Mode = cluster.ModeZooKeeper
+		f.identity.Quorum = false
+		f.fail["reassignments -1"] = sarama.ErrNotController
+		f.fail["reassignments 1"] = sarama.ErrNotController
+		p := kraftPoller(t, f)
+		for range 2 {
+			f.requests = nil
+			s := p.poll(t)
+			if c, ok := s.Controller.Get(); !ok || c != (cluster.Controller{ID: 0, Exists: true, Named: true}) || !s.Summary.StatesKnown {
+				t.Errorf("got controller %+v, %v; states known %v", c, ok, s.Summary.StatesKnown)
+			}
 		}
-	}
-	if got := f.calls("reassignments"); !slices.Equal(got, []string{"reassignments 0"}) {
-		t.Errorf("second poll: got %q, want one request to the controller", got)
-	}
+		if got := f.calls("reassignments"); !slices.Equal(got, []string{"reassignments 0"}) {
+			t.Errorf("second poll: got %q, want one request to the controller", got)
+		}
+	})
 }
 
 func TestUnconfirmedMetadata(t *testing.T) {
-	f := newKRaft()
-	f.identity = kafka.Identity{
-		Release:             "1.1",
-		Mode:                cluster.ModeZooKeeper,
-		SupportsAPIVersions: true,
-		EmptyGroups:         true,
-		AllOffsets:          true,
-		NamesController:     true,
-		HasAssignment:       true,
-	}
-	s := kraftPoller(t, f).poll(t)
-	if !s.Unconfirmed || !s.Summary.StatesKnown || !s.Registrations.OK() {
-		t.Errorf("got unconfirmed %v, states %v, registrations %v, want all true", s.Unconfirmed, s.Summary.StatesKnown, s.Registrations.OK())
-	}
-	f.identity.HasAssignment = false // up to 0.10
-	s = kraftPoller(t, f).poll(t)
-	metadata, _ := s.Metadata.Get()
-	if p := metadata.Topic("test").Partition(0); s.Summary.AssignmentKnown || p.Replicas != nil || p.ISR != nil || p.State != cluster.StateLeader || p.Leader != 1 {
-		t.Errorf("got assignment known %v, partition %+v, want only its leader", s.Summary.AssignmentKnown, p)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		f := newKRaft()
+		f.identity = kafka.Identity{
+			Release:             "1.1",
+			Mode:                cluster.ModeZooKeeper,
+			SupportsAPIVersions: true,
+			EmptyGroups:         true,
+			AllOffsets:          true,
+			NamesController:     true,
+			HasAssignment:       true,
+		}
+		s := kraftPoller(t, f).poll(t)
+		if !s.Unconfirmed || !s.Summary.StatesKnown || !s.Registrations.OK() {
+			t.Errorf("got unconfirmed %v, states %v, registrations %v, want all true", s.Unconfirmed, s.Summary.StatesKnown, s.Registrations.OK())
+		}
+		f.identity.HasAssignment = false // up to 0.10
+		s = kraftPoller(t, f).poll(t)
+		metadata, _ := s.Metadata.Get()
+		if p := metadata.Topic("test").Partition(0); s.Summary.AssignmentKnown || p.Replicas != nil || p.ISR != nil || p.State != cluster.StateLeader || p.Leader != 1 {
+			t.Errorf("got assignment known %v, partition %+v, want only its leader", s.Summary.AssignmentKnown, p)
+		}
+	})
 }
 
 // A service that only speaks the protocol does not report ISRs.
 func TestProtocolOnly(t *testing.T) {
-	f := newKRaft()
-	f.identity.Mode = ""
-	f.identity.Quorum = false
-	p := kraftPoller(t, f)
-	s := p.poll(t)
-	metadata, _ := s.Metadata.Get()
-	if !metadata.LeadersOnly || s.Summary.AssignmentKnown || s.Brokers == nil {
-		t.Errorf("got leaders only %v, assignment known %v", metadata.LeadersOnly, s.Summary.AssignmentKnown)
-	}
-	if got := f.calls("offsets"); len(got) == 0 {
-		t.Error("offsets not requested")
-	}
+	synctest.Test(t, func(t *testing.T) {
+		f := newKRaft()
+		f.identity.Mode = ""
+		f.identity.Quorum = false
+		p := kraftPoller(t, f)
+		s := p.poll(t)
+		metadata, _ := s.Metadata.Get()
+		if !metadata.LeadersOnly || s.Summary.AssignmentKnown || s.Brokers == nil {
+			t.Errorf("got leaders only %v, assignment known %v", metadata.LeadersOnly, s.Summary.AssignmentKnown)
+		}
+		if got := f.calls("offsets"); len(got) == 0 {
+			t.Error("offsets not requested")
+		}
+	})
 }
 
 func TestEnsembleMembers(t *testing.T) {
-	f := newFake()
-	f.members = []cluster.Member{{}, {}}
-	s := poller(t, f).poll(t)
-	if len(s.Ensemble.Members) != 2 || len(s.Outcomes[cluster.SourceEnsemble].Faults) != 0 {
-		t.Errorf("got members %v, faults %v, want 2 and none", s.Ensemble.Members, s.Outcomes[cluster.SourceEnsemble].Faults)
-	}
-	f.fail["members"] = errors.New("invalid")
-	s = poller(t, f).poll(t)
-	if o := s.Outcomes[cluster.SourceEnsemble]; o.Err != nil || len(o.Faults) != 1 {
-		t.Errorf("got outcome %+v, want one fault", o)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		f := newFake()
+		f.members = []cluster.Member{{}, {}}
+		s := poller(t, f).poll(t)
+		if len(s.Ensemble.Members) != 2 || len(s.Outcomes[cluster.SourceEnsemble].Faults) != 0 {
+			t.Errorf("got members %v, faults %v, want 2 and none", s.Ensemble.Members, s.Outcomes[cluster.SourceEnsemble].Faults)
+		}
+		f.fail["members"] = errors.New("invalid")
+		s = poller(t, f).poll(t)
+		if o := s.Outcomes[cluster.SourceEnsemble]; o.Err != nil || len(o.Faults) != 1 {
+			t.Errorf("got outcome %+v, want one fault", o)
+		}
+	})
 }
 
 // Brokers in metadata are probed even if the metadata is not valid.
 func TestProbeBrokersOfInvalidMetadata(t *testing.T) {
-	f := newKRaft()
-	f.failReassignments(context.DeadlineExceeded)
-	f.fail["probe 1 b:9001"] = errors.New("refused")
-	s := kraftPoller(t, f).poll(t)
-	if b := s.Broker(1); b == nil || b.Address != "b:9001" || b.Probe.Err == nil {
-		t.Errorf("got broker 1 %+v", b)
-	}
-	if err := s.Outcomes[cluster.SourceQuorum].Err; !errors.Is(err, cluster.ErrDepends) {
-		t.Errorf("quorum: got error %v, want ErrDepends", err)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		f := newKRaft()
+		f.failReassignments(context.DeadlineExceeded)
+		f.fail["probe 1 b:9001"] = errors.New("refused")
+		s := kraftPoller(t, f).poll(t)
+		if b := s.Broker(1); b == nil || b.Address != "b:9001" || b.Probe.Err == nil {
+			t.Errorf("got broker 1 %+v", b)
+		}
+		if err := s.Outcomes[cluster.SourceQuorum].Err; !errors.Is(err, cluster.ErrDepends) {
+			t.Errorf("quorum: got error %v, want ErrDepends", err)
+		}
+	})
 }
 
 // The broker registered between the two responses.
 func TestNewBrokerIsNotFenced(t *testing.T) {
-	f := newKRaft()
-	f.clusterView.Brokers[2].Fenced = false
-	p := kraftPoller(t, f)
-	p.known = tracking.KnownBrokers{2: {ID: 2, Address: "b:9002", LastSeen: time.Now()}}
-	if got := p.poll(t).Broker(2).Status(); got != cluster.BrokerUnregistered {
-		t.Errorf("broker 2 is %s, want unregistered", got)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		f := newKRaft()
+		f.clusterView.Brokers[2].Fenced = false
+		p := kraftPoller(t, f)
+		p.known = tracking.KnownBrokers{2: {ID: 2, Address: "b:9002", LastSeen: time.Now()}}
+		if got := p.poll(t).Broker(2).Status(); got != cluster.BrokerUnregistered {
+			t.Errorf("broker 2 is %s, want unregistered", got)
+		}
+	})
 }
 
 func TestQuorumWithoutController(t *testing.T) {
-	f := newKRaft()
-	f.failReassignments(errors.New("no controller"))
-	s := kraftPoller(t, f).poll(t)
-	if requests := f.calls("quorum"); len(requests) != 0 || s.Quorum.OK() {
-		t.Errorf("got requests %q, quorum read %v, want none", requests, s.Quorum.OK())
-	}
-	if err := s.Outcomes[cluster.SourceQuorum].Err; !errors.Is(err, cluster.ErrDepends) {
-		t.Errorf("got error %v, want ErrDepends", err)
-	}
-	metricstest.WantSeries(t, metricsOf(t, testConfig(t), s),
-		`evenkeel_collector_success{collector="quorum"} 0`, "!kafka_quorum_voters", "!kafka_quorum_leader_id")
+	synctest.Test(t, func(t *testing.T) {
+		f := newKRaft()
+		f.failReassignments(errors.New("no controller"))
+		s := kraftPoller(t, f).poll(t)
+		if requests := f.calls("quorum"); len(requests) != 0 || s.Quorum.OK() {
+			t.Errorf("got requests %q, quorum read %v, want none", requests, s.Quorum.OK())
+		}
+		if err := s.Outcomes[cluster.SourceQuorum].Err; !errors.Is(err, cluster.ErrDepends) {
+			t.Errorf("got error %v, want ErrDepends", err)
+		}
+		metricstest.WantSeries(t, metricsOf(t, testConfig(t), s),
+			`evenkeel_collector_success{collector="quorum"} 0`, "!kafka_quorum_voters", "!kafka_quorum_leader_id")
+	})
 }
 
 // A source that is refused from the start is missing data. If the permission is lost later, that is a fault.
 func TestQuorumRefused(t *testing.T) {
-	f := newKRaft()
-	f.setOffsets(3)
-	f.fail["quorum"] = sarama.ErrClusterAuthorizationFailed
-	p := kraftPoller(t, f)
-	s := p.poll(t)
-	metricstest.WantSeries(t, metricsOf(t, testConfig(t), s),
-		`!evenkeel_collector_success{collector="quorum"}`,
-		`evenkeel_collector_success{collector="brokers"} 1`,
-		`evenkeel_collector_success{collector="isr"} 1`,
-		`evenkeel_collector_success{collector="leadership"} 1`,
-		`evenkeel_collector_success{collector="lag"} 1`,
-		"kafka_active_controllers 1", "!kafka_broker_is_controller", "!kafka_quorum_voters")
-	delete(f.fail, "quorum")
-	s = p.poll(t)
-	metricstest.WantSeries(t, metricsOf(t, testConfig(t), s),
-		`evenkeel_collector_success{collector="quorum"} 1`, `kafka_broker_is_controller{broker="1"} 1`, "kafka_quorum_voters 2")
-	f.fail["quorum"] = sarama.ErrClusterAuthorizationFailed
-	s = p.poll(t)
-	metricstest.WantSeries(t, metricsOf(t, testConfig(t), s),
-		`evenkeel_collector_success{collector="quorum"} 0`, `evenkeel_collector_errors_total{collector="quorum",reason="permission"} 2`)
+	synctest.Test(t, func(t *testing.T) {
+		f := newKRaft()
+		f.setOffsets(3)
+		f.fail["quorum"] = sarama.ErrClusterAuthorizationFailed
+		p := kraftPoller(t, f)
+		s := p.poll(t)
+		metricstest.WantSeries(t, metricsOf(t, testConfig(t), s),
+			`!evenkeel_collector_success{collector="quorum"}`,
+			`evenkeel_collector_success{collector="brokers"} 1`,
+			`evenkeel_collector_success{collector="isr"} 1`,
+			`evenkeel_collector_success{collector="leadership"} 1`,
+			`evenkeel_collector_success{collector="lag"} 1`,
+			"kafka_active_controllers 1", "!kafka_broker_is_controller", "!kafka_quorum_voters")
+		delete(f.fail, "quorum")
+		s = p.poll(t)
+		metricstest.WantSeries(t, metricsOf(t, testConfig(t), s),
+			`evenkeel_collector_success{collector="quorum"} 1`, `kafka_broker_is_controller{broker="1"} 1`, "kafka_quorum_voters 2")
+		f.fail["quorum"] = sarama.ErrClusterAuthorizationFailed
+		s = p.poll(t)
+		metricstest.WantSeries(t, metricsOf(t, testConfig(t), s),
+			`evenkeel_collector_success{collector="quorum"} 0`, `evenkeel_collector_errors_total{collector="quorum",reason="permission"} 2`)
+	})
 }
 
 func TestQuorumUnsupported(t *testing.T) {
-	f := newKRaft()
-	f.identity.Quorum = false
-	s := kraftPoller(t, f).poll(t)
-	if requests := f.calls("quorum"); len(requests) != 0 {
-		t.Errorf("got requests %q, want none", requests)
-	}
-	metricstest.WantSeries(t, metricsOf(t, testConfig(t), s), "kafka_active_controllers 1", "!kafka_broker_is_controller")
+	synctest.Test(t, func(t *testing.T) {
+		f := newKRaft()
+		f.identity.Quorum = false
+		s := kraftPoller(t, f).poll(t)
+		if requests := f.calls("quorum"); len(requests) != 0 {
+			t.Errorf("got requests %q, want none", requests)
+		}
+		metricstest.WantSeries(t, metricsOf(t, testConfig(t), s), "kafka_active_controllers 1", "!kafka_broker_is_controller")
+	})
 }
 
 func TestCollectorsThatDoNotApply(t *testing.T) {
-	kraft := metricsOf(t, testConfig(t), kraftPoller(t, newKRaft()).poll(t))
-	old := metricsOf(t, testConfig(t), poller(t, newFake()).poll(t))
-	for name, c := range map[string]struct{ text, applies, absent string }{
-		"kraft":     {kraft, "quorum", "zookeeper"},
-		"zookeeper": {old, "zookeeper", "quorum"},
-	} {
-		metricstest.WantSeries(t, c.text, `evenkeel_collector_success{collector="`+c.applies+`"} 1`)
-		if strings.Contains(c.text, `collector="`+c.absent+`"`) {
-			t.Errorf("%s: the collector %s has metrics", name, c.absent)
+	synctest.Test(t, func(t *testing.T) {
+		kraft := metricsOf(t, testConfig(t), kraftPoller(t, newKRaft()).poll(t))
+		old := metricsOf(t, testConfig(t), poller(t, newFake()).poll(t))
+		for name, c := range map[string]struct{ text, applies, absent string }{
+			"kraft":     {kraft, "quorum", "zookeeper"},
+			"zookeeper": {old, "zookeeper", "quorum"},
+		} {
+			metricstest.WantSeries(t, c.text, `evenkeel_collector_success{collector="`+c.applies+`"} 1`)
+			if strings.Contains(c.text, `collector="`+c.absent+`"`) {
+				t.Errorf("%s: the collector %s has metrics", name, c.absent)
+			}
 		}
-	}
+	})
 }
 
 func TestOffsetsAndGroupsWithoutController(t *testing.T) {
-	for _, err := range []error{sarama.ErrClusterAuthorizationFailed, context.DeadlineExceeded} {
-		f := newKRaft()
-		f.failReassignments(err)
-		s := kraftPoller(t, f).poll(t)
-		groups, ok := s.Groups.Get()
-		if !ok || len(groups.Groups) != 1 || len(f.calls("offsets")) == 0 || !s.Broker(0).Probe.Answered() {
-			t.Errorf("%v: groups read %v, offsets requested %d times, broker 0 %+v", err, ok, len(f.calls("offsets")), s.Broker(0).Probe)
+	synctest.Test(t, func(t *testing.T) {
+		for _, err := range []error{sarama.ErrClusterAuthorizationFailed, context.DeadlineExceeded} {
+			f := newKRaft()
+			f.failReassignments(err)
+			s := kraftPoller(t, f).poll(t)
+			groups, ok := s.Groups.Get()
+			if !ok || len(groups.Groups) != 1 || len(f.calls("offsets")) == 0 || !s.Broker(0).Probe.Answered() {
+				t.Errorf("%v: groups read %v, offsets requested %d times, broker 0 %+v", err, ok, len(f.calls("offsets")), s.Broker(0).Probe)
+			}
 		}
-	}
+	})
 }
 
 // An unused ZooKeeper may still contain topics but no registrations. That must not look like
@@ -460,64 +492,70 @@ func TestUnusedZooKeeper(t *testing.T) {
 }
 
 func TestUnreachableController(t *testing.T) {
-	f := newKRaft()
-	f.identity.Mode = cluster.ModeZooKeeper
-	f.identity.Quorum = false
-	f.fail["probe 0 b:9000"] = errors.New("filtered")
-	for _, id := range []string{"-1", "1"} {
-		f.fail["reassignments "+id] = sarama.ErrNotController
-	}
-	p := kraftPoller(t, f)
-	if _, known := p.poll(t).Controller.Get(); known {
-		t.Error("a controller, or its absence, is reported")
-	}
-	f.metadata = func() *kafka.Metadata {
-		m := metadataOf()
-		m.Controller = -1
-		return m
-	}
-	f.clusterView.Brokers[2].Fenced = false // else it counts as not answering
-	f.fail = map[string]error{
-		"reassignments -1": sarama.ErrNotController,
-		"reassignments 0":  sarama.ErrNotController,
-		"reassignments 1":  sarama.ErrNotController,
-	}
-	if c, known := kraftPoller(t, f).poll(t).Controller.Get(); !known || c.Exists {
-		t.Errorf("got controller %+v, %v, want none", c, known)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		f := newKRaft()
+		f.identity.Mode = cluster.ModeZooKeeper
+		f.identity.Quorum = false
+		f.fail["probe 0 b:9000"] = errors.New("filtered")
+		for _, id := range []string{"-1", "1"} {
+			f.fail["reassignments "+id] = sarama.ErrNotController
+		}
+		p := kraftPoller(t, f)
+		if _, known := p.poll(t).Controller.Get(); known {
+			t.Error("a controller, or its absence, is reported")
+		}
+		f.metadata = func() *kafka.Metadata {
+			m := metadataOf()
+			m.Controller = -1
+			return m
+		}
+		f.clusterView.Brokers[2].Fenced = false // else it counts as not answering
+		f.fail = map[string]error{
+			"reassignments -1": sarama.ErrNotController,
+			"reassignments 0":  sarama.ErrNotController,
+			"reassignments 1":  sarama.ErrNotController,
+		}
+		if c, known := kraftPoller(t, f).poll(t).Controller.Get(); !known || c.Exists {
+			t.Errorf("got controller %+v, %v, want none", c, known)
+		}
+	})
 }
 
 func TestProtocolOnlyWithoutController(t *testing.T) {
-	for _, err := range []error{sarama.ErrClusterAuthorizationFailed, sarama.ErrUnsupportedVersion, context.DeadlineExceeded} {
-		f := newKRaft()
-		f.identity.Mode = ""
-		f.identity.Quorum = false
-		f.failReassignments(err)
-		s := kraftPoller(t, f).poll(t)
-		metadata, _ := s.Metadata.Get()
-		if _, known := s.Controller.Get(); known || !s.Registrations.OK() || metadata.Topic("test").Partition(0).State != cluster.StateLeader || !s.Groups.OK() {
-			t.Errorf("%v: got controller known %v, registrations %v, groups %v", err, known, s.Registrations.OK(), s.Groups.OK())
+	synctest.Test(t, func(t *testing.T) {
+		for _, err := range []error{sarama.ErrClusterAuthorizationFailed, sarama.ErrUnsupportedVersion, context.DeadlineExceeded} {
+			f := newKRaft()
+			f.identity.Mode = ""
+			f.identity.Quorum = false
+			f.failReassignments(err)
+			s := kraftPoller(t, f).poll(t)
+			metadata, _ := s.Metadata.Get()
+			if _, known := s.Controller.Get(); known || !s.Registrations.OK() || metadata.Topic("test").Partition(0).State != cluster.StateLeader || !s.Groups.OK() {
+				t.Errorf("%v: got controller known %v, registrations %v, groups %v", err, known, s.Registrations.OK(), s.Groups.OK())
+			}
 		}
-	}
+	})
 }
 
 // The controller does not know a new broker yet and reports its replicas as offline.
 func TestMetadataWithOtherBrokers(t *testing.T) {
-	f := newModern()
-	f.metadata = func() *kafka.Metadata {
-		m := metadataOf()
-		delete(m.Brokers, 1)
-		return m
-	}
-	p := poller(t, f)
-	for range 2 {
-		s := p.poll(t)
-		metadata, _ := s.Metadata.Get()
-		if metadata.OfflineReplicasKnown || len(metadata.Topics) != 3 {
-			t.Errorf("got %d topics, offline replicas known %v, want the metadata from ZooKeeper",
-				len(metadata.Topics), metadata.OfflineReplicasKnown)
+	synctest.Test(t, func(t *testing.T) {
+		f := newModern()
+		f.metadata = func() *kafka.Metadata {
+			m := metadataOf()
+			delete(m.Brokers, 1)
+			return m
 		}
-	}
+		p := poller(t, f)
+		for range 2 {
+			s := p.poll(t)
+			metadata, _ := s.Metadata.Get()
+			if metadata.OfflineReplicasKnown || len(metadata.Topics) != 3 {
+				t.Errorf("got %d topics, offline replicas known %v, want the metadata from ZooKeeper",
+					len(metadata.Topics), metadata.OfflineReplicasKnown)
+			}
+		}
+	})
 }
 
 // A broker that hangs on Metadata must not delay others or count as a controller loss.
@@ -541,19 +579,21 @@ func TestHangingMetadata(t *testing.T) {
 
 // During an upgrade, prefer the broker that supports the request.
 func TestPreferBrokerThatCanConfirm(t *testing.T) {
-	f := newKRaft()
-	f.identity.Mode = cluster.ModeZooKeeper
-	f.identity.Quorum = false
-	f.identity.Reassignments = false
-	newer := f.identity
-	newer.Reassignments = true
-	f.identities = map[int32]kafka.Identity{0: newer}
-	p := kraftPoller(t, f)
-	p.known = tracking.KnownBrokers{0: {ID: 0, Address: "b:9000"}, 1: {ID: 1, Address: "b:9001"}}
-	p.cfg.Kafka.Brokers = nil
-	if s := p.poll(t); s.Unconfirmed || len(f.calls("metadata 1")) != 0 && len(f.calls("metadata 0")) == 0 {
-		t.Errorf("got unconfirmed %v, requests %q", s.Unconfirmed, f.calls("metadata"))
-	}
+	synctest.Test(t, func(t *testing.T) {
+		f := newKRaft()
+		f.identity.Mode = cluster.ModeZooKeeper
+		f.identity.Quorum = false
+		f.identity.Reassignments = false
+		newer := f.identity
+		newer.Reassignments = true
+		f.identities = map[int32]kafka.Identity{0: newer}
+		p := kraftPoller(t, f)
+		p.known = tracking.KnownBrokers{0: {ID: 0, Address: "b:9000"}, 1: {ID: 1, Address: "b:9001"}}
+		p.cfg.Kafka.Brokers = nil
+		if s := p.poll(t); s.Unconfirmed || len(f.calls("metadata 1")) != 0 && len(f.calls("metadata 0")) == 0 {
+			t.Errorf("got unconfirmed %v, requests %q", s.Unconfirmed, f.calls("metadata"))
+		}
+	})
 }
 
 func (f *fakeCluster) failReassignments(err error) {
@@ -563,10 +603,12 @@ func (f *fakeCluster) failReassignments(err error) {
 }
 
 func TestFaultOfBootstrapAddress(t *testing.T) {
-	f := newKRaft()
-	f.failReassignments(errors.New("timeout"))
-	faults := kraftPoller(t, f).poll(t).Outcomes[cluster.SourceRegistry].Faults
-	if !slices.ContainsFunc(faults, func(f cluster.Fault) bool { return strings.HasPrefix(f.Target, cluster.BootstrapAddress) }) {
-		t.Errorf("no fault names the bootstrap address: %v", faults)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		f := newKRaft()
+		f.failReassignments(errors.New("timeout"))
+		faults := kraftPoller(t, f).poll(t).Outcomes[cluster.SourceRegistry].Faults
+		if !slices.ContainsFunc(faults, func(f cluster.Fault) bool { return strings.HasPrefix(f.Target, cluster.BootstrapAddress) }) {
+			t.Errorf("no fault names the bootstrap address: %v", faults)
+		}
+	})
 }

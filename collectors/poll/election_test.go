@@ -79,7 +79,7 @@ func TestElect(t *testing.T) {
 		"migration, no broker has migrated": {withController(electing(newModern()), 3000), poller, by(0)},
 		"migration, broker 1 has migrated":  {mixed(), withZooKeeper, by(0)},
 	} {
-		t.Run(name, func(t *testing.T) {
+		runInBubble(t, name, func(t *testing.T) {
 			p := c.by(t, c.f)
 			p.poll(t) // brokers have ids after the first poll
 			s := p.poll(t)
@@ -144,7 +144,7 @@ func TestElectErrors(t *testing.T) {
 			s.Broker(1).Registration = nil
 		}, errNoElectLeaders, ""},
 	} {
-		t.Run(name, func(t *testing.T) {
+		runInBubble(t, name, func(t *testing.T) {
 			p := poller(t, c.f)
 			s := p.poll(t)
 			c.change(p, s)
@@ -160,70 +160,76 @@ func TestElectErrors(t *testing.T) {
 }
 
 func TestElectNoPartitions(t *testing.T) {
-	for _, f := range []*fakeCluster{newFake(), electing(newModern())} {
-		p := poller(t, f)
-		s := p.poll(t)
-		for _, requested := range []map[string][]int32{nil, {}, {"test": nil}, {"test": {}, "hidden": nil}} {
-			if reported, err := p.Elect(t.Context(), s, requested, anyTime); reported != nil || err != nil {
-				t.Errorf("partitions %v: got %v, %v, want no election", requested, reported, err)
+	synctest.Test(t, func(t *testing.T) {
+		for _, f := range []*fakeCluster{newFake(), electing(newModern())} {
+			p := poller(t, f)
+			s := p.poll(t)
+			for _, requested := range []map[string][]int32{nil, {}, {"test": nil}, {"test": {}, "hidden": nil}} {
+				if reported, err := p.Elect(t.Context(), s, requested, anyTime); reported != nil || err != nil {
+					t.Errorf("partitions %v: got %v, %v, want no election", requested, reported, err)
+				}
+			}
+			if requests := f.calls("elect "); len(requests) > 0 {
+				t.Errorf("got requests %q, want none", requests)
 			}
 		}
-		if requests := f.calls("elect "); len(requests) > 0 {
-			t.Errorf("got requests %q, want none", requests)
-		}
-	}
+	})
 }
 
 func TestElectPartlyWritten(t *testing.T) {
-	requested := map[string][]int32{"test": {0, 1}, "gone": {4}, "none": nil}
-	for name, c := range map[string]struct {
-		written map[string][]int32
-		lost    error
-		not     []string
-	}{
-		"all written":                 {nil, nil, nil},
-		"all written, not processed":  {nil, zookeeper.ErrElectionStuck, nil},
-		"partly written":              {map[string][]int32{"test": {1}}, nil, []string{"gone-4", "test-0"}},
-		"partly written, unprocessed": {map[string][]int32{"test": {1}}, zookeeper.ErrElectionStuck, []string{"gone-4", "test-0"}},
-		"no partition exists":         {map[string][]int32{}, nil, []string{"gone-4", "test-0", "test-1"}},
-	} {
-		f := newFake()
-		f.written = c.written
-		f.lost = c.lost
-		p := poller(t, f)
-		reported, err := p.Elect(t.Context(), p.poll(t), requested, anyTime)
-		if !errors.Is(err, c.lost) || len(reported) != 2 || len(reported["test"]) != 2 || len(reported["gone"]) != 1 {
-			t.Errorf("%s: got %v, %v", name, reported, err)
-		}
-		var not []string
-		for topic, partitions := range reported {
-			for id, err := range partitions {
-				if errors.Is(err, collectors.ErrNotWritten) && strings.Contains(err.Error(), fmt.Sprintf("%q, partition %d: ", topic, id)) {
-					not = append(not, fmt.Sprintf("%s-%d", topic, id))
-				} else if err != nil {
-					t.Errorf("%s: %v", name, err)
+	synctest.Test(t, func(t *testing.T) {
+		requested := map[string][]int32{"test": {0, 1}, "gone": {4}, "none": nil}
+		for name, c := range map[string]struct {
+			written map[string][]int32
+			lost    error
+			not     []string
+		}{
+			"all written":                 {nil, nil, nil},
+			"all written, not processed":  {nil, zookeeper.ErrElectionStuck, nil},
+			"partly written":              {map[string][]int32{"test": {1}}, nil, []string{"gone-4", "test-0"}},
+			"partly written, unprocessed": {map[string][]int32{"test": {1}}, zookeeper.ErrElectionStuck, []string{"gone-4", "test-0"}},
+			"no partition exists":         {map[string][]int32{}, nil, []string{"gone-4", "test-0", "test-1"}},
+		} {
+			f := newFake()
+			f.written = c.written
+			f.lost = c.lost
+			p := poller(t, f)
+			reported, err := p.Elect(t.Context(), p.poll(t), requested, anyTime)
+			if !errors.Is(err, c.lost) || len(reported) != 2 || len(reported["test"]) != 2 || len(reported["gone"]) != 1 {
+				t.Errorf("%s: got %v, %v", name, reported, err)
+			}
+			var not []string
+			for topic, partitions := range reported {
+				for id, err := range partitions {
+					if errors.Is(err, collectors.ErrNotWritten) && strings.Contains(err.Error(), fmt.Sprintf("%q, partition %d: ", topic, id)) {
+						not = append(not, fmt.Sprintf("%s-%d", topic, id))
+					} else if err != nil {
+						t.Errorf("%s: %v", name, err)
+					}
 				}
 			}
+			slices.Sort(not)
+			if !slices.Equal(not, c.not) {
+				t.Errorf("%s: got not written %q, want %q", name, not, c.not)
+			}
 		}
-		slices.Sort(not)
-		if !slices.Equal(not, c.not) {
-			t.Errorf("%s: got not written %q, want %q", name, not, c.not)
-		}
-	}
+	})
 }
 
 func TestElectNotWritten(t *testing.T) {
-	f := newFake()
-	f.fail["elect by znode map[test:[0 1]]"] = fmt.Errorf("write: %w", zookeeper.ErrElectionPending)
-	p := poller(t, f)
-	if reported, err := p.Elect(t.Context(), p.poll(t), testPartitions, anyTime); reported != nil || !errors.Is(err, zookeeper.ErrElectionPending) {
-		t.Errorf("got %v, %v, want ErrElectionPending", reported, err)
-	}
-	p.registry = nothingLeft{registryOf{f}}
-	reported, err := p.Elect(t.Context(), p.poll(t), testPartitions, anyTime)
-	if err != nil || !errors.Is(reported["test"][0], collectors.ErrNotWritten) || !errors.Is(reported["test"][1], collectors.ErrNotWritten) {
-		t.Errorf("got %v, %v, want collectors.ErrNotWritten for both partitions", reported, err)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		f := newFake()
+		f.fail["elect by znode map[test:[0 1]]"] = fmt.Errorf("write: %w", zookeeper.ErrElectionPending)
+		p := poller(t, f)
+		if reported, err := p.Elect(t.Context(), p.poll(t), testPartitions, anyTime); reported != nil || !errors.Is(err, zookeeper.ErrElectionPending) {
+			t.Errorf("got %v, %v, want ErrElectionPending", reported, err)
+		}
+		p.registry = nothingLeft{registryOf{f}}
+		reported, err := p.Elect(t.Context(), p.poll(t), testPartitions, anyTime)
+		if err != nil || !errors.Is(reported["test"][0], collectors.ErrNotWritten) || !errors.Is(reported["test"][1], collectors.ErrNotWritten) {
+			t.Errorf("got %v, %v, want collectors.ErrNotWritten for both partitions", reported, err)
+		}
+	})
 }
 
 // nothingLeft is a registry without the requested partitions.
@@ -234,23 +240,25 @@ func (nothingLeft) ElectPreferred(context.Context, map[string][]int32) (map[stri
 }
 
 func TestElectResults(t *testing.T) {
-	f := electing(newModern())
-	f.elected = map[string]map[int32]error{"test": {0: nil, 1: sarama.ErrNotController}}
-	p := poller(t, f)
-	s := p.poll(t)
-	if reported, err := p.Elect(t.Context(), s, testPartitions, anyTime); err != nil || reported["test"][0] != nil || !errors.Is(reported["test"][1], kafka.ErrNotController) {
-		t.Errorf("got %v, %v, want a result for each partition", reported, err)
-	}
-	if want := (kafka.Node{ID: 0, Addr: "b:9000", Registration: 5}); f.elector != want {
-		t.Errorf("election sent to %+v, want %+v, as in the poll", f.elector, want)
-	}
-	f.fail["elect by 0 map[test:[0 1]]"] = sarama.ErrNotController
-	if reported, err := p.Elect(t.Context(), s, testPartitions, anyTime); reported != nil || !errors.Is(err, kafka.ErrNotController) {
-		t.Errorf("got %v, %v, want a not-controller error", reported, err)
-	}
-	if requests := f.calls("elect by znode"); len(requests) > 0 {
-		t.Errorf("got requests %q, want none", requests)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		f := electing(newModern())
+		f.elected = map[string]map[int32]error{"test": {0: nil, 1: sarama.ErrNotController}}
+		p := poller(t, f)
+		s := p.poll(t)
+		if reported, err := p.Elect(t.Context(), s, testPartitions, anyTime); err != nil || reported["test"][0] != nil || !errors.Is(reported["test"][1], kafka.ErrNotController) {
+			t.Errorf("got %v, %v, want a result for each partition", reported, err)
+		}
+		if want := (kafka.Node{ID: 0, Addr: "b:9000", Registration: 5}); f.elector != want {
+			t.Errorf("election sent to %+v, want %+v, as in the poll", f.elector, want)
+		}
+		f.fail["elect by 0 map[test:[0 1]]"] = sarama.ErrNotController
+		if reported, err := p.Elect(t.Context(), s, testPartitions, anyTime); reported != nil || !errors.Is(err, kafka.ErrNotController) {
+			t.Errorf("got %v, %v, want a not-controller error", reported, err)
+		}
+		if requests := f.calls("elect by znode"); len(requests) > 0 {
+			t.Errorf("got requests %q, want none", requests)
+		}
+	})
 }
 
 func TestElectTimeout(t *testing.T) {
@@ -280,74 +288,80 @@ func TestElectTimeout(t *testing.T) {
 
 // Run with the race detector.
 func TestElectDuringPoll(t *testing.T) {
-	for _, f := range []*fakeCluster{newFake(), electing(newModern()), electing(newKRaft())} {
-		p := withZooKeeper(t, f)
-		p.poll(t)
-		s := p.Poll(t.Context(), cluster.TriggerRun).Snapshot
-		var polling sync.WaitGroup
-		polling.Go(func() {
+	synctest.Test(t, func(t *testing.T) {
+		for _, f := range []*fakeCluster{newFake(), electing(newModern()), electing(newKRaft())} {
+			p := withZooKeeper(t, f)
+			p.poll(t)
+			s := p.Poll(t.Context(), cluster.TriggerRun).Snapshot
+			var polling sync.WaitGroup
+			polling.Go(func() {
+				for range 3 {
+					p.Poll(t.Context(), cluster.TriggerInterval)
+				}
+			})
 			for range 3 {
-				p.Poll(t.Context(), cluster.TriggerInterval)
+				if _, err := p.Elect(t.Context(), s, testPartitions, anyTime); err != nil {
+					t.Error(err)
+				}
 			}
-		})
-		for range 3 {
-			if _, err := p.Elect(t.Context(), s, testPartitions, anyTime); err != nil {
-				t.Error(err)
+			polling.Wait()
+			if requests := f.calls("elect "); len(requests) != 3 {
+				t.Errorf("got requests %q, want 3", requests)
 			}
 		}
-		polling.Wait()
-		if requests := f.calls("elect "); len(requests) != 3 {
-			t.Errorf("got requests %q, want 3", requests)
-		}
-	}
+	})
 }
 
 func TestElectionPending(t *testing.T) {
-	p := poller(t, newFake())
-	if s := p.poll(t); s.ElectionPending || len(s.Outcomes[cluster.SourceRegistry].Faults) > 0 {
-		t.Errorf("election reported as pending: %+v", s.Outcomes[cluster.SourceRegistry])
-	}
-	f := newFake()
-	f.pending = true
-	if s := poller(t, f).poll(t); !s.ElectionPending {
-		t.Error("pending election not reported")
-	}
-	// An election counts as pending if the znode cannot be read.
-	f = newFake()
-	f.fail["election pending"] = context.DeadlineExceeded
-	s := poller(t, f).poll(t)
-	o := s.Outcomes[cluster.SourceRegistry]
-	if !s.ElectionPending || o.Err != nil || len(o.Faults) != 1 || o.Faults[0].Reason != string(cluster.ServerTimeout) || !s.Registrations.OK() {
-		t.Errorf("got pending %v, outcome %+v", s.ElectionPending, o)
-	}
-	f.fail["registry"] = context.DeadlineExceeded
-	s = poller(t, f).poll(t)
-	if o := s.Outcomes[cluster.SourceRegistry]; s.ElectionPending || o.Err == nil || len(o.Faults) != 1 {
-		t.Errorf("got pending %v, outcome %+v", s.ElectionPending, o)
-	}
-	// The znode is ignored in KRaft mode.
-	f = newKRaft()
-	f.pending = true
-	p = withZooKeeper(t, f)
-	for i, want := range []int{1, 1} {
-		if s := p.poll(t); s.ElectionPending || len(f.calls("election pending")) != want {
-			t.Errorf("poll %d: got pending %v, checked %d times", i, s.ElectionPending, len(f.calls("election pending")))
+	synctest.Test(t, func(t *testing.T) {
+		p := poller(t, newFake())
+		if s := p.poll(t); s.ElectionPending || len(s.Outcomes[cluster.SourceRegistry].Faults) > 0 {
+			t.Errorf("election reported as pending: %+v", s.Outcomes[cluster.SourceRegistry])
 		}
-	}
+		f := newFake()
+		f.pending = true
+		if s := poller(t, f).poll(t); !s.ElectionPending {
+			t.Error("pending election not reported")
+		}
+		// An election counts as pending if the znode cannot be read.
+		f = newFake()
+		f.fail["election pending"] = context.DeadlineExceeded
+		s := poller(t, f).poll(t)
+		o := s.Outcomes[cluster.SourceRegistry]
+		if !s.ElectionPending || o.Err != nil || len(o.Faults) != 1 || o.Faults[0].Reason != string(cluster.ServerTimeout) || !s.Registrations.OK() {
+			t.Errorf("got pending %v, outcome %+v", s.ElectionPending, o)
+		}
+		f.fail["registry"] = context.DeadlineExceeded
+		s = poller(t, f).poll(t)
+		if o := s.Outcomes[cluster.SourceRegistry]; s.ElectionPending || o.Err == nil || len(o.Faults) != 1 {
+			t.Errorf("got pending %v, outcome %+v", s.ElectionPending, o)
+		}
+		// The znode is ignored in KRaft mode.
+		f = newKRaft()
+		f.pending = true
+		p = withZooKeeper(t, f)
+		for i, want := range []int{1, 1} {
+			if s := p.poll(t); s.ElectionPending || len(f.calls("election pending")) != want {
+				t.Errorf("poll %d: got pending %v, checked %d times", i, s.ElectionPending, len(f.calls("election pending")))
+			}
+		}
+	})
 }
 
 func TestLeaderRebalance(t *testing.T) {
-	f := newKRaft()
-	if s := kraftPoller(t, f).poll(t); s.LeaderRebalance != nil {
-		t.Errorf("got %v for an invalid value, want nil", *s.LeaderRebalance)
-	}
-	f.brokerConfigs = map[string]string{leaderRebalanceKey: "false"}
-	p := kraftPoller(t, f)
-	for range 2 { // the second poll does not read it
-		if s := p.poll(t); s.LeaderRebalance == nil || *s.LeaderRebalance {
-			t.Errorf("got %v, want false", s.LeaderRebalance)
+	synctest.Test(t, func(t *testing.T) {
+		f := newKRaft()
+		if s := kraftPoller(t, f).poll(t); s.LeaderRebalance != nil {
+			t.Errorf("got %v for an invalid value, want nil", *s.LeaderRebalance)
 		}
-	}
+		f.brokerConfigs = map[string]string{leaderRebalanceKey: "false"}
+		p := kraftPoller(t, f)
+		for range 2 { // the second poll does not read it
+			if s := p.poll(t); s.LeaderRebalance == nil || *s.LeaderRebalance {
+				t.Errorf("got %v, want false", s.LeaderRebalance)
+			}
+		}
+	})
 }
 
 func TestNoZooKeeperLockWithoutZooKeeper(t *testing.T) {

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/evenkeel/evenkeel/collectors"
@@ -477,6 +478,12 @@ func newPoller(cfg config.Cluster, saved Memory, e ensembleReader, r registryRea
 	p.brokers = b
 	p.analysis.Restore(saved, time.Now())
 	return p
+}
+
+// runInBubble runs a subtest with a fake clock, on which no poll exceeds its timeout because the machine is busy.
+func runInBubble(t *testing.T, name string, test func(*testing.T)) {
+	t.Helper()
+	t.Run(name, func(t *testing.T) { synctest.Test(t, test) })
 }
 
 func poller(t *testing.T, f *fakeCluster) *Poller {

@@ -17,20 +17,22 @@ import (
 )
 
 func TestNewConnectionsAreSpread(t *testing.T) {
-	f := newFake()
-	p := poller(t, f)
-	p.poll(t)
-	var turns []string
-	for i := 1; i <= 2*connectPolls; i++ {
-		f.requests = nil
+	synctest.Test(t, func(t *testing.T) {
+		f := newFake()
+		p := poller(t, f)
 		p.poll(t)
-		for _, call := range f.calls("connect") {
-			turns = append(turns, fmt.Sprintf("%d: %s", i, call))
+		var turns []string
+		for i := 1; i <= 2*connectPolls; i++ {
+			f.requests = nil
+			p.poll(t)
+			for _, call := range f.calls("connect") {
+				turns = append(turns, fmt.Sprintf("%d: %s", i, call))
+			}
 		}
-	}
-	if want := []string{"10: connect 1", "20: connect 0", "30: connect 1", "40: connect 0"}; !slices.Equal(turns, want) {
-		t.Errorf("new connections in polls %q, want %q", turns, want)
-	}
+		if want := []string{"10: connect 1", "20: connect 0", "30: connect 1", "40: connect 0"}; !slices.Equal(turns, want) {
+			t.Errorf("new connections in polls %q, want %q", turns, want)
+		}
+	})
 }
 
 func TestNewConnectionsFail(t *testing.T) {
@@ -141,17 +143,19 @@ func TestQuorumAlertOutlastsBrokerProblem(t *testing.T) {
 }
 
 func TestQuorumWithoutTimes(t *testing.T) {
-	for end, want := range map[int64]cluster.Verdict{999_990: cluster.Healthy, 5: cluster.Warning} {
-		f, p := healthyKRaft(t)
-		f.quorum = &cluster.Quorum{Leader: 100, Voters: []cluster.QuorumReplica{
-			{ID: 100, LogEnd: cluster.OffsetAt(1e6)},
-			{ID: 101, LogEnd: cluster.OffsetAt(1e6)},
-			{ID: 102, LogEnd: cluster.OffsetAt(end)},
-		}}
-		if s := p.poll(t); s.Verdict() != want {
-			t.Errorf("a voter at offset %d: %v", end, s.Problems)
+	synctest.Test(t, func(t *testing.T) {
+		for end, want := range map[int64]cluster.Verdict{999_990: cluster.Healthy, 5: cluster.Warning} {
+			f, p := healthyKRaft(t)
+			f.quorum = &cluster.Quorum{Leader: 100, Voters: []cluster.QuorumReplica{
+				{ID: 100, LogEnd: cluster.OffsetAt(1e6)},
+				{ID: 101, LogEnd: cluster.OffsetAt(1e6)},
+				{ID: 102, LogEnd: cluster.OffsetAt(end)},
+			}}
+			if s := p.poll(t); s.Verdict() != want {
+				t.Errorf("a voter at offset %d: %v", end, s.Problems)
+			}
 		}
-	}
+	})
 }
 
 func TestCertificateOfUnreachableBroker(t *testing.T) {

@@ -115,77 +115,83 @@ func TestMinISRRefreshesOldestFirst(t *testing.T) {
 }
 
 func TestMinISROfDeletedTopics(t *testing.T) {
-	f := newKRaft()
-	f.topicsOf(3)
-	whole := f.metadata
-	f.metadata = func() *kafka.Metadata {
-		m := whole()
-		m.TopicMetadata.Topics[1].Deleting = true
-		m.TopicMetadata.Topics[2].Unreadable = true
-		m.TopicMetadata.Topics[2].Partitions = nil
-		return m
-	}
-	p := kraftPoller(t, f)
-	p.poll(t)
-	if requests := f.takeSettings(); len(requests) != 1 || !slices.Equal(requests[0], []string{"t0000"}) {
-		t.Errorf("got requests %q, want t0000", requests)
-	}
-	f.metadata = func() *kafka.Metadata {
-		m := whole()
-		m.TopicMetadata.Topics = m.TopicMetadata.Topics[1:]
-		return m
-	}
-	p.poll(t)
-	if _, kept := p.configs["t0000"]; kept {
-		t.Error("a deleted topic is cached")
-	}
-	f.takeSettings()
-	f.metadata = whole
-	f.configs["t0000"] = "2"
-	s := p.poll(t)
-	if requests := f.takeSettings(); len(requests) != 1 || minISROf(t, s, "t0000") != 2 {
-		t.Errorf("recreated topic: got requests %q, min.insync.replicas %d", requests, minISROf(t, s, "t0000"))
-	}
+	synctest.Test(t, func(t *testing.T) {
+		f := newKRaft()
+		f.topicsOf(3)
+		whole := f.metadata
+		f.metadata = func() *kafka.Metadata {
+			m := whole()
+			m.TopicMetadata.Topics[1].Deleting = true
+			m.TopicMetadata.Topics[2].Unreadable = true
+			m.TopicMetadata.Topics[2].Partitions = nil
+			return m
+		}
+		p := kraftPoller(t, f)
+		p.poll(t)
+		if requests := f.takeSettings(); len(requests) != 1 || !slices.Equal(requests[0], []string{"t0000"}) {
+			t.Errorf("got requests %q, want t0000", requests)
+		}
+		f.metadata = func() *kafka.Metadata {
+			m := whole()
+			m.TopicMetadata.Topics = m.TopicMetadata.Topics[1:]
+			return m
+		}
+		p.poll(t)
+		if _, kept := p.configs["t0000"]; kept {
+			t.Error("a deleted topic is cached")
+		}
+		f.takeSettings()
+		f.metadata = whole
+		f.configs["t0000"] = "2"
+		s := p.poll(t)
+		if requests := f.takeSettings(); len(requests) != 1 || minISROf(t, s, "t0000") != 2 {
+			t.Errorf("recreated topic: got requests %q, min.insync.replicas %d", requests, minISROf(t, s, "t0000"))
+		}
+	})
 }
 
 func TestMinISRWithoutPermission(t *testing.T) {
-	f := newKRaft()
-	f.refused = map[string]error{
-		"test":               fmt.Errorf("topic test: %w", sarama.ErrTopicAuthorizationFailed),
-		cluster.OffsetsTopic: fmt.Errorf("topic o: %w", sarama.ErrTopicAuthorizationFailed),
-	}
-	p := kraftPoller(t, f)
-	s := p.poll(t)
-	o := s.Outcomes[cluster.SourceConfigs]
-	if o.Err != nil || len(o.Faults) != 1 || o.Faults[0].Reason != cluster.ReasonPermission {
-		t.Errorf("outcome %+v, want one fault", o)
-	}
-	if n := minISROf(t, s, "test"); n != 0 || s.Summary.MinISRKnown {
-		t.Errorf("got min.insync.replicas %d, all known %v", n, s.Summary.MinISRKnown)
-	}
-	metricstest.WantSeries(t, metricsOf(t, testConfig(t), s), `evenkeel_collector_success{collector="isr"} 1`,
-		`evenkeel_collector_errors_total{collector="isr",reason="permission"} 1`,
-		"kafka_offline_partitions 0", "!kafka_under_min_isr_partitions", "!kafka_topic_min_in_sync_replicas")
-	f.takeSettings()
-	if s := p.poll(t); len(f.takeSettings()) != 0 || len(s.Outcomes[cluster.SourceConfigs].Faults) != 1 {
-		t.Error("a topic without permission is requested in every poll, or its fault is missing")
-	}
+	synctest.Test(t, func(t *testing.T) {
+		f := newKRaft()
+		f.refused = map[string]error{
+			"test":               fmt.Errorf("topic test: %w", sarama.ErrTopicAuthorizationFailed),
+			cluster.OffsetsTopic: fmt.Errorf("topic o: %w", sarama.ErrTopicAuthorizationFailed),
+		}
+		p := kraftPoller(t, f)
+		s := p.poll(t)
+		o := s.Outcomes[cluster.SourceConfigs]
+		if o.Err != nil || len(o.Faults) != 1 || o.Faults[0].Reason != cluster.ReasonPermission {
+			t.Errorf("outcome %+v, want one fault", o)
+		}
+		if n := minISROf(t, s, "test"); n != 0 || s.Summary.MinISRKnown {
+			t.Errorf("got min.insync.replicas %d, all known %v", n, s.Summary.MinISRKnown)
+		}
+		metricstest.WantSeries(t, metricsOf(t, testConfig(t), s), `evenkeel_collector_success{collector="isr"} 1`,
+			`evenkeel_collector_errors_total{collector="isr",reason="permission"} 1`,
+			"kafka_offline_partitions 0", "!kafka_under_min_isr_partitions", "!kafka_topic_min_in_sync_replicas")
+		f.takeSettings()
+		if s := p.poll(t); len(f.takeSettings()) != 0 || len(s.Outcomes[cluster.SourceConfigs].Faults) != 1 {
+			t.Error("a topic without permission is requested in every poll, or its fault is missing")
+		}
+	})
 }
 
 func TestMinISROfNewTopic(t *testing.T) {
-	f := newKRaft()
-	f.refused = map[string]error{"test": sarama.ErrUnknownTopicOrPartition}
-	p := kraftPoller(t, f)
-	s := p.poll(t)
-	if o := s.Outcomes[cluster.SourceConfigs]; o.Err != nil || len(o.Faults) != 0 || minISROf(t, s, "test") != 0 || minISROf(t, s, cluster.OffsetsTopic) != 1 {
-		t.Errorf("got outcome %+v", o)
-	}
-	f.refused = nil
-	f.takeSettings()
-	s = p.poll(t)
-	if requests := f.takeSettings(); len(requests) != 1 || !slices.Equal(requests[0], []string{"test"}) || minISROf(t, s, "test") != 2 {
-		t.Errorf("got requests %q, min.insync.replicas %d", requests, minISROf(t, s, "test"))
-	}
+	synctest.Test(t, func(t *testing.T) {
+		f := newKRaft()
+		f.refused = map[string]error{"test": sarama.ErrUnknownTopicOrPartition}
+		p := kraftPoller(t, f)
+		s := p.poll(t)
+		if o := s.Outcomes[cluster.SourceConfigs]; o.Err != nil || len(o.Faults) != 0 || minISROf(t, s, "test") != 0 || minISROf(t, s, cluster.OffsetsTopic) != 1 {
+			t.Errorf("got outcome %+v", o)
+		}
+		f.refused = nil
+		f.takeSettings()
+		s = p.poll(t)
+		if requests := f.takeSettings(); len(requests) != 1 || !slices.Equal(requests[0], []string{"test"}) || minISROf(t, s, "test") != 2 {
+			t.Errorf("got requests %q, min.insync.replicas %d", requests, minISROf(t, s, "test"))
+		}
+	})
 }
 
 func TestMinISRKeptOnError(t *testing.T) {
@@ -219,90 +225,98 @@ func TestMinISRWithoutTime(t *testing.T) {
 }
 
 func TestInvalidMinISR(t *testing.T) {
-	for _, invalid := range []string{"x", "0", "-1", ""} {
-		f := newKRaft()
-		f.configs["test"] = invalid
-		s := kraftPoller(t, f).poll(t)
-		if minISROf(t, s, "test") != 0 || minISROf(t, s, cluster.OffsetsTopic) != 1 {
-			t.Errorf("%q: got min.insync.replicas %d, and %d for the other topic", invalid, minISROf(t, s, "test"), minISROf(t, s, cluster.OffsetsTopic))
+	synctest.Test(t, func(t *testing.T) {
+		for _, invalid := range []string{"x", "0", "-1", ""} {
+			f := newKRaft()
+			f.configs["test"] = invalid
+			s := kraftPoller(t, f).poll(t)
+			if minISROf(t, s, "test") != 0 || minISROf(t, s, cluster.OffsetsTopic) != 1 {
+				t.Errorf("%q: got min.insync.replicas %d, and %d for the other topic", invalid, minISROf(t, s, "test"), minISROf(t, s, cluster.OffsetsTopic))
+			}
 		}
-	}
+	})
 }
 
 func TestMinISRFromZooKeeper(t *testing.T) {
-	for name, c := range map[string]struct {
-		znode        string
-		brokers      int // kafka.min_insync_replicas
-		damaged      map[string]bool
-		test, hidden int
-		known        bool // for the other topics
-		faults       int
-	}{
-		"topic setting and default": {znode: "2", brokers: 1, test: 2, hidden: 1, known: true},
-		"only topic setting":        {znode: "2", test: 2},
-		"damaged znode":             {znode: "2", brokers: 1, damaged: map[string]bool{"hidden": true}, test: 2, known: true, faults: 1},
-		"invalid":                   {znode: "x", brokers: 1, hidden: 1, known: true, faults: 1},
-		"only damaged znodes":       {brokers: 1, damaged: map[string]bool{"hidden": true, "test": true, cluster.OffsetsTopic: true}, faults: 3},
-	} {
-		f := newFake()
-		f.znodes = map[string]string{"test": c.znode}
-		f.damaged = c.damaged
-		p := poller(t, f)
-		p.cfg.Kafka.MinInsyncReplicas = c.brokers
-		s := p.poll(t)
-		test := minISROf(t, s, "test")
-		hidden := minISROf(t, s, "hidden")
-		if test != c.test || hidden != c.hidden {
-			t.Errorf("%s: got %d and %d, want %d and %d", name, test, hidden, c.test, c.hidden)
+	synctest.Test(t, func(t *testing.T) {
+		for name, c := range map[string]struct {
+			znode        string
+			brokers      int // kafka.min_insync_replicas
+			damaged      map[string]bool
+			test, hidden int
+			known        bool // for the other topics
+			faults       int
+		}{
+			"topic setting and default": {znode: "2", brokers: 1, test: 2, hidden: 1, known: true},
+			"only topic setting":        {znode: "2", test: 2},
+			"damaged znode":             {znode: "2", brokers: 1, damaged: map[string]bool{"hidden": true}, test: 2, known: true, faults: 1},
+			"invalid":                   {znode: "x", brokers: 1, hidden: 1, known: true, faults: 1},
+			"only damaged znodes":       {brokers: 1, damaged: map[string]bool{"hidden": true, "test": true, cluster.OffsetsTopic: true}, faults: 3},
+		} {
+			f := newFake()
+			f.znodes = map[string]string{"test": c.znode}
+			f.damaged = c.damaged
+			p := poller(t, f)
+			p.cfg.Kafka.MinInsyncReplicas = c.brokers
+			s := p.poll(t)
+			test := minISROf(t, s, "test")
+			hidden := minISROf(t, s, "hidden")
+			if test != c.test || hidden != c.hidden {
+				t.Errorf("%s: got %d and %d, want %d and %d", name, test, hidden, c.test, c.hidden)
+			}
+			if s.Summary.MinISRKnown != c.known {
+				t.Errorf("%s: got min.insync.replicas known %v, want %v", name, s.Summary.MinISRKnown, c.known)
+			}
+			if requests := f.calls("configs"); len(requests) != 0 {
+				t.Errorf("%s: got requests %q to brokers that do not support them", name, requests)
+			}
+			f.takeSettings()
+			s = p.poll(t)
+			if o := s.Outcomes[cluster.SourceConfigs]; o.Err != nil || len(o.Faults) != c.faults {
+				t.Errorf("%s: got outcome %+v in the second poll", name, o)
+			}
+			if again := slices.Concat(f.takeSettings()...); len(again) != c.faults {
+				t.Errorf("%s: the next poll read the settings of %q, want only damaged ones", name, again)
+			}
 		}
-		if s.Summary.MinISRKnown != c.known {
-			t.Errorf("%s: got min.insync.replicas known %v, want %v", name, s.Summary.MinISRKnown, c.known)
-		}
-		if requests := f.calls("configs"); len(requests) != 0 {
-			t.Errorf("%s: got requests %q to brokers that do not support them", name, requests)
-		}
-		f.takeSettings()
-		s = p.poll(t)
-		if o := s.Outcomes[cluster.SourceConfigs]; o.Err != nil || len(o.Faults) != c.faults {
-			t.Errorf("%s: got outcome %+v in the second poll", name, o)
-		}
-		if again := slices.Concat(f.takeSettings()...); len(again) != c.faults {
-			t.Errorf("%s: the next poll read the settings of %q, want only damaged ones", name, again)
-		}
-	}
+	})
 }
 
 func TestRetention(t *testing.T) {
-	for name, c := range map[string]struct {
-		settings map[string]string
-		want     time.Duration
-	}{
-		"deleted by age":     {map[string]string{retentionKey: "3600000", retentionBytesKey: "-1", cleanupPolicyKey: "delete"}, time.Hour},
-		"also compacted":     {map[string]string{retentionKey: "3600000", retentionBytesKey: "-1", cleanupPolicyKey: "compact,delete"}, time.Hour},
-		"only compacted":     {map[string]string{retentionKey: "3600000", retentionBytesKey: "-1", cleanupPolicyKey: "compact"}, 0},
-		"perhaps by size":    {map[string]string{retentionKey: "3600000", retentionBytesKey: "1000", cleanupPolicyKey: "delete"}, 0},
-		"kept forever":       {map[string]string{retentionKey: "-1", retentionBytesKey: "-1", cleanupPolicyKey: "delete"}, 0},
-		"almost forever":     {map[string]string{retentionKey: "9223372036854775807", retentionBytesKey: "-1", cleanupPolicyKey: "delete"}, math.MaxInt64 / 1_000_000 * 1_000_000},
-		"only the own value": {map[string]string{retentionKey: "3600000"}, time.Hour}, // from ZooKeeper
-		"unknown":            {nil, 0},
-	} {
-		f := newKRaft()
-		f.topicSettings = c.settings
-		metadata, _ := kraftPoller(t, f).poll(t).Metadata.Get()
-		if got := metadata.Topic("test").Settings.MaxAge(); got != c.want {
-			t.Errorf("%s: got %v, want %v", name, got, c.want)
+	synctest.Test(t, func(t *testing.T) {
+		for name, c := range map[string]struct {
+			settings map[string]string
+			want     time.Duration
+		}{
+			"deleted by age":     {map[string]string{retentionKey: "3600000", retentionBytesKey: "-1", cleanupPolicyKey: "delete"}, time.Hour},
+			"also compacted":     {map[string]string{retentionKey: "3600000", retentionBytesKey: "-1", cleanupPolicyKey: "compact,delete"}, time.Hour},
+			"only compacted":     {map[string]string{retentionKey: "3600000", retentionBytesKey: "-1", cleanupPolicyKey: "compact"}, 0},
+			"perhaps by size":    {map[string]string{retentionKey: "3600000", retentionBytesKey: "1000", cleanupPolicyKey: "delete"}, 0},
+			"kept forever":       {map[string]string{retentionKey: "-1", retentionBytesKey: "-1", cleanupPolicyKey: "delete"}, 0},
+			"almost forever":     {map[string]string{retentionKey: "9223372036854775807", retentionBytesKey: "-1", cleanupPolicyKey: "delete"}, math.MaxInt64 / 1_000_000 * 1_000_000},
+			"only the own value": {map[string]string{retentionKey: "3600000"}, time.Hour}, // from ZooKeeper
+			"unknown":            {nil, 0},
+		} {
+			f := newKRaft()
+			f.topicSettings = c.settings
+			metadata, _ := kraftPoller(t, f).poll(t).Metadata.Get()
+			if got := metadata.Topic("test").Settings.MaxAge(); got != c.want {
+				t.Errorf("%s: got %v, want %v", name, got, c.want)
+			}
 		}
-	}
+	})
 }
 
 func TestMinISRProtocolOnly(t *testing.T) {
-	f := newKRaft()
-	f.identity.Mode = ""
-	f.identity.Quorum = false // only speaks the protocol
-	s := kraftPoller(t, f).poll(t)
-	if o := s.Outcomes[cluster.SourceConfigs]; len(f.calls("configs")) != 0 || o.Err != nil || len(o.Faults) != 0 || minISROf(t, s, "test") != 0 {
-		t.Errorf("got requests %q, outcome %+v", f.calls("configs"), o)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		f := newKRaft()
+		f.identity.Mode = ""
+		f.identity.Quorum = false // only speaks the protocol
+		s := kraftPoller(t, f).poll(t)
+		if o := s.Outcomes[cluster.SourceConfigs]; len(f.calls("configs")) != 0 || o.Err != nil || len(o.Faults) != 0 || minISROf(t, s, "test") != 0 {
+			t.Errorf("got requests %q, outcome %+v", f.calls("configs"), o)
+		}
+	})
 }
 
 func TestSessionTimeout(t *testing.T) {

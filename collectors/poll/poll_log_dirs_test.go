@@ -14,46 +14,50 @@ import (
 )
 
 func TestLogDirs(t *testing.T) {
-	f := newFake()
-	f.identity.LogDirs = true
-	dir := cluster.LogDir{Path: "/data", Logs: map[string]cluster.TopicLogs{"test": {Replicas: 2, Bytes: 500}}}
-	f.logDirs = map[int32][]cluster.LogDir{0: {dir}, 1: {dir}}
-	p := poller(t, f)
-	p.cfg.Kafka.LogDirCapacity = 2000
+	synctest.Test(t, func(t *testing.T) {
+		f := newFake()
+		f.identity.LogDirs = true
+		dir := cluster.LogDir{Path: "/data", Logs: map[string]cluster.TopicLogs{"test": {Replicas: 2, Bytes: 500}}}
+		f.logDirs = map[int32][]cluster.LogDir{0: {dir}, 1: {dir}}
+		p := poller(t, f)
+		p.cfg.Kafka.LogDirCapacity = 2000
 
-	s := p.poll(t)
-	if n := len(f.calls("log dirs")); n != 1 {
-		t.Errorf("the first poll reads from %d brokers, want one after the other", n)
-	}
-	metricstest.WantSeries(t, metricsOf(t, p.cfg, s), "!kafka_topic_size_bytes")
-	p.poll(t)
-	s = p.poll(t)
-	if calls := f.calls("log dirs"); len(calls) != 2 || calls[0] == calls[1] {
-		t.Errorf("got requests %q, want one to each broker", calls)
-	}
-	metricstest.WantSeries(t, metricsOf(t, p.cfg, s),
-		"!evenkeel_collector_success{collector=\"disks\"} 0",
-		`kafka_broker_log_dir_size_bytes{broker="0",log_dir="/data"} 500`,
-		`kafka_broker_log_dir_usable_bytes{broker="1",log_dir="/data"} 1500`,
-		`kafka_topic_size_bytes{topic="test"} 1000`,
-	)
+		s := p.poll(t)
+		if n := len(f.calls("log dirs")); n != 1 {
+			t.Errorf("the first poll reads from %d brokers, want one after the other", n)
+		}
+		metricstest.WantSeries(t, metricsOf(t, p.cfg, s), "!kafka_topic_size_bytes")
+		p.poll(t)
+		s = p.poll(t)
+		if calls := f.calls("log dirs"); len(calls) != 2 || calls[0] == calls[1] {
+			t.Errorf("got requests %q, want one to each broker", calls)
+		}
+		metricstest.WantSeries(t, metricsOf(t, p.cfg, s),
+			"!evenkeel_collector_success{collector=\"disks\"} 0",
+			`kafka_broker_log_dir_size_bytes{broker="0",log_dir="/data"} 500`,
+			`kafka_broker_log_dir_usable_bytes{broker="1",log_dir="/data"} 1500`,
+			`kafka_topic_size_bytes{topic="test"} 1000`,
+		)
+	})
 }
 
 // Services refuse the request to everybody, which is no fault.
 func TestLogDirsRefused(t *testing.T) {
-	f := newFake()
-	f.identity.LogDirs = true
-	f.fail["log dirs 0"] = sarama.ErrClusterAuthorizationFailed
-	f.fail["log dirs 1"] = sarama.ErrClusterAuthorizationFailed
-	p := poller(t, f)
-	p.poll(t)
-	s := p.poll(t)
-	metricstest.WantSeries(t, metricsOf(t, p.cfg, s), "!kafka_broker_log_dir_size_bytes", `!evenkeel_collector_success{collector="disks"}`)
-	for _, problem := range s.Problems {
-		if problem.Severity != cluster.SeverityInfo && problem.Subject == "disks" {
-			t.Errorf("got problem %v", problem)
+	synctest.Test(t, func(t *testing.T) {
+		f := newFake()
+		f.identity.LogDirs = true
+		f.fail["log dirs 0"] = sarama.ErrClusterAuthorizationFailed
+		f.fail["log dirs 1"] = sarama.ErrClusterAuthorizationFailed
+		p := poller(t, f)
+		p.poll(t)
+		s := p.poll(t)
+		metricstest.WantSeries(t, metricsOf(t, p.cfg, s), "!kafka_broker_log_dir_size_bytes", `!evenkeel_collector_success{collector="disks"}`)
+		for _, problem := range s.Problems {
+			if problem.Severity != cluster.SeverityInfo && problem.Subject == "disks" {
+				t.Errorf("got problem %v", problem)
+			}
 		}
-	}
+	})
 }
 
 // TestLogDirsAreReadAgain checks that a few lost requests do not hide log directories for minutes, and that those of a
@@ -94,16 +98,18 @@ func TestLogDirsFailAgain(t *testing.T) {
 
 // TestSomeLogDirsAreUnknown has a broker that can describe only one of its directories.
 func TestSomeLogDirsAreUnknown(t *testing.T) {
-	f := newFake()
-	f.identity.LogDirs = true
-	f.logDirs = map[int32][]cluster.LogDir{0: {{Path: "/data"}}, 1: {{Path: "/data"}}}
-	f.fail["log dirs 0"] = sarama.ErrUnknown
-	p := poller(t, f)
-	p.cfg.Kafka.LogDirCapacity = 2000
-	p.poll(t)
-	p.poll(t)
-	metricstest.WantSeries(t, metricsOf(t, p.cfg, p.poll(t)),
-		`evenkeel_collector_success{collector="disks"} 0`,
-		`kafka_broker_log_dir_usable_bytes{broker="0",log_dir="/data"} 2000`,
-	)
+	synctest.Test(t, func(t *testing.T) {
+		f := newFake()
+		f.identity.LogDirs = true
+		f.logDirs = map[int32][]cluster.LogDir{0: {{Path: "/data"}}, 1: {{Path: "/data"}}}
+		f.fail["log dirs 0"] = sarama.ErrUnknown
+		p := poller(t, f)
+		p.cfg.Kafka.LogDirCapacity = 2000
+		p.poll(t)
+		p.poll(t)
+		metricstest.WantSeries(t, metricsOf(t, p.cfg, p.poll(t)),
+			`evenkeel_collector_success{collector="disks"} 0`,
+			`kafka_broker_log_dir_usable_bytes{broker="0",log_dir="/data"} 2000`,
+		)
+	})
 }

@@ -15,64 +15,70 @@ import (
 )
 
 func TestOffsets(t *testing.T) {
-	f := newFake()
-	f.offsets = map[kafka.Position]map[string]map[int32]cluster.Offset{
-		kafka.Latest:   {"test": {0: cluster.OffsetAt(105)}, "__consumer_offsets": {0: cluster.OffsetAt(9)}},
-		kafka.Earliest: {"test": {0: cluster.OffsetAt(5), 1: cluster.OffsetAt(7)}, "__consumer_offsets": {0: cluster.OffsetAt(0)}},
-	}
-	s := poller(t, f).poll(t)
-	metadata, _ := s.Metadata.Get()
-	p0 := metadata.Topic("test").Partition(0)
-	p1 := metadata.Topic("test").Partition(1)
-	if p0.Start.Int() != 5 || p0.End.Int() != 105 || p1.Start.Int() != 7 || p1.End.Known() {
-		t.Errorf("got offsets %d to %d and %d to %d", p0.Start.Int(), p0.End.Int(), p1.Start.Int(), p1.End.Int())
-	}
-	o := s.Outcomes[cluster.SourceOffsets]
-	if o.Err != nil || len(o.Faults) != 1 {
-		t.Errorf("got outcome %+v, want one fault for the missing offset", o)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		f := newFake()
+		f.offsets = map[kafka.Position]map[string]map[int32]cluster.Offset{
+			kafka.Latest:   {"test": {0: cluster.OffsetAt(105)}, "__consumer_offsets": {0: cluster.OffsetAt(9)}},
+			kafka.Earliest: {"test": {0: cluster.OffsetAt(5), 1: cluster.OffsetAt(7)}, "__consumer_offsets": {0: cluster.OffsetAt(0)}},
+		}
+		s := poller(t, f).poll(t)
+		metadata, _ := s.Metadata.Get()
+		p0 := metadata.Topic("test").Partition(0)
+		p1 := metadata.Topic("test").Partition(1)
+		if p0.Start.Int() != 5 || p0.End.Int() != 105 || p1.Start.Int() != 7 || p1.End.Known() {
+			t.Errorf("got offsets %d to %d and %d to %d", p0.Start.Int(), p0.End.Int(), p1.Start.Int(), p1.End.Int())
+		}
+		o := s.Outcomes[cluster.SourceOffsets]
+		if o.Err != nil || len(o.Faults) != 1 {
+			t.Errorf("got outcome %+v, want one fault for the missing offset", o)
+		}
+	})
 }
 
 func TestOffsetsWithoutLeader(t *testing.T) {
-	f := newFake()
-	f.topic("__consumer_offsets").Deleting = true
-	f.topic("test").Partitions[0].Leader = cluster.NoLeader
-	f.topic("test").Partitions[1].State = cluster.StateUnknown
-	f.topic("test").Partitions[1].Leader = cluster.NoLeader
-	s := poller(t, f).poll(t)
-	if requests := f.calls("offsets"); len(requests) > 0 {
-		t.Errorf("got requests %q, want none", requests)
-	}
-	if o := s.Outcomes[cluster.SourceOffsets]; o.Err != nil || len(o.Faults) > 0 {
-		t.Errorf("got outcome %+v, want no fault", o)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		f := newFake()
+		f.topic("__consumer_offsets").Deleting = true
+		f.topic("test").Partitions[0].Leader = cluster.NoLeader
+		f.topic("test").Partitions[1].State = cluster.StateUnknown
+		f.topic("test").Partitions[1].Leader = cluster.NoLeader
+		s := poller(t, f).poll(t)
+		if requests := f.calls("offsets"); len(requests) > 0 {
+			t.Errorf("got requests %q, want none", requests)
+		}
+		if o := s.Outcomes[cluster.SourceOffsets]; o.Err != nil || len(o.Faults) > 0 {
+			t.Errorf("got outcome %+v, want no fault", o)
+		}
+	})
 }
 
 func TestOffsetsErrors(t *testing.T) {
-	const (
-		leader0 = "offsets 0 -1 map[test:[0]]"
-		leader1 = "offsets 1 -1 map[__consumer_offsets:[0] test:[1]]"
-	)
-	f := newFake()
-	broken := errors.New("broken")
-	f.fail[leader0] = broken
-	if err := poller(t, f).poll(t).Outcomes[cluster.SourceOffsets].Err; err != nil {
-		t.Errorf("one leader answered: got error %v", err)
-	}
-	if requests := f.calls("offsets 0"); !slices.Equal(requests, []string{leader0}) {
-		t.Errorf("got further requests to the failed leader: %q", requests)
-	}
-	f.fail[leader1] = broken
-	if err := poller(t, f).poll(t).Outcomes[cluster.SourceOffsets].Err; !errors.Is(err, broken) {
-		t.Errorf("no leader answered: got error %v", err)
-	}
-	f.fail = map[string]error{"probe 0 b:9000": broken, "probe 1 b:9001": broken}
-	s := poller(t, f).poll(t)
-	for _, source := range []cluster.Source{cluster.SourceGroups, cluster.SourceOffsets} {
-		if err := s.Outcomes[source].Err; !errors.Is(err, cluster.ErrDepends) {
-			t.Errorf("%s: got error %v, want ErrDepends", source, err)
+	synctest.Test(t, func(t *testing.T) {
+		const (
+			leader0 = "offsets 0 -1 map[test:[0]]"
+			leader1 = "offsets 1 -1 map[__consumer_offsets:[0] test:[1]]"
+		)
+		f := newFake()
+		broken := errors.New("broken")
+		f.fail[leader0] = broken
+		if err := poller(t, f).poll(t).Outcomes[cluster.SourceOffsets].Err; err != nil {
+			t.Errorf("one leader answered: got error %v", err)
 		}
-	}
+		if requests := f.calls("offsets 0"); !slices.Equal(requests, []string{leader0}) {
+			t.Errorf("got further requests to the failed leader: %q", requests)
+		}
+		f.fail[leader1] = broken
+		if err := poller(t, f).poll(t).Outcomes[cluster.SourceOffsets].Err; !errors.Is(err, broken) {
+			t.Errorf("no leader answered: got error %v", err)
+		}
+		f.fail = map[string]error{"probe 0 b:9000": broken, "probe 1 b:9001": broken}
+		s := poller(t, f).poll(t)
+		for _, source := range []cluster.Source{cluster.SourceGroups, cluster.SourceOffsets} {
+			if err := s.Outcomes[source].Err; !errors.Is(err, cluster.ErrDepends) {
+				t.Errorf("%s: got error %v, want ErrDepends", source, err)
+			}
+		}
+	})
 }
 
 // laggard is a cluster whose group g lags in partition 0 of test, led by broker 0.

@@ -78,26 +78,28 @@ func TestMoreSevere(t *testing.T) {
 // If evenkeel has run out of file descriptors, or must not send requests because of a quota, it knows nothing
 // about the brokers.
 func TestProbesNotSent(t *testing.T) {
-	for reason, err := range map[string]error{cluster.ReasonLocal: syscall.EMFILE, cluster.ReasonThrottled: cluster.ErrThrottled} {
-		f := newFake()
-		f.fail["probe 0 b:9000"] = err
-		f.fail["probe 1 b:9001"] = err
-		s := poller(t, f).poll(t)
-		if s.BrokersProbed != 0 || s.Broker(0).Status() != cluster.BrokerUnknown {
-			t.Errorf("%s: got %d probed brokers, broker 0 is %s", reason, s.BrokersProbed, s.Broker(0).Status())
-		}
-		if o := s.Outcomes[cluster.SourceProbes]; len(o.Faults) != 2 || o.Faults[0].Reason != reason {
-			t.Errorf("%s: got outcome %+v", reason, o)
-		}
-		explained := false
-		for _, problem := range s.Problems {
-			explained = explained || problem.State == reason
-			if problem.Key == cluster.BrokerKey(0) && !problem.Visibility {
-				t.Errorf("%s: got problem %+v", reason, problem)
+	synctest.Test(t, func(t *testing.T) {
+		for reason, err := range map[string]error{cluster.ReasonLocal: syscall.EMFILE, cluster.ReasonThrottled: cluster.ErrThrottled} {
+			f := newFake()
+			f.fail["probe 0 b:9000"] = err
+			f.fail["probe 1 b:9001"] = err
+			s := poller(t, f).poll(t)
+			if s.BrokersProbed != 0 || s.Broker(0).Status() != cluster.BrokerUnknown {
+				t.Errorf("%s: got %d probed brokers, broker 0 is %s", reason, s.BrokersProbed, s.Broker(0).Status())
+			}
+			if o := s.Outcomes[cluster.SourceProbes]; len(o.Faults) != 2 || o.Faults[0].Reason != reason {
+				t.Errorf("%s: got outcome %+v", reason, o)
+			}
+			explained := false
+			for _, problem := range s.Problems {
+				explained = explained || problem.State == reason
+				if problem.Key == cluster.BrokerKey(0) && !problem.Visibility {
+					t.Errorf("%s: got problem %+v", reason, problem)
+				}
+			}
+			if !explained {
+				t.Errorf("%s: got problems %+v, want one with the reason", reason, s.Problems)
 			}
 		}
-		if !explained {
-			t.Errorf("%s: got problems %+v, want one with the reason", reason, s.Problems)
-		}
-	}
+	})
 }

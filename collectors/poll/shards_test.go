@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
@@ -82,14 +83,16 @@ func TestShardsCoverAllSeries(t *testing.T) {
 }
 
 func TestShardRequests(t *testing.T) {
-	f := crowded()
-	p := poller(t, f)
-	p.cfg.Shard = config.Shard{Index: 1, Of: 3}
-	p.poll(t)
-	if n := len(f.calls("commits")); n == 0 || n > 25 {
-		t.Errorf("read the commits of %d of 40 groups", n)
-	}
-	if requests := strings.Join(f.calls("offsets 1"), ""); strings.Contains(requests, "test:") || !strings.Contains(requests, "topic-") {
-		t.Errorf("got requests %s, want only the topics of this shard", requests)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		f := crowded()
+		p := poller(t, f)
+		p.cfg.Shard = config.Shard{Index: 1, Of: 3}
+		p.poll(t)
+		if n := len(f.calls("commits")); n == 0 || n > 25 {
+			t.Errorf("read the commits of %d of 40 groups", n)
+		}
+		if requests := strings.Join(f.calls("offsets 1"), ""); strings.Contains(requests, "test:") || !strings.Contains(requests, "topic-") {
+			t.Errorf("got requests %s, want only the topics of this shard", requests)
+		}
+	})
 }

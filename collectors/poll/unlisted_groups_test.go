@@ -64,49 +64,53 @@ func TestWatchedGroupsWithShards(t *testing.T) {
 }
 
 func TestUnlistedGroupsLimit(t *testing.T) {
-	f := newFake()
-	f.groups = nil
-	p := poller(t, f)
-	for i := range maxUnlistedGroups + 1 {
-		name := fmt.Sprintf("g%04d", i)
-		p.groups.add(name, time.Now(), "test")
-		f.commits[name] = f.commits["g"]
-	}
-	s := p.poll(t)
-	groups, _ := s.Groups.Get()
-	if n := len(f.calls("commits")); n != maxUnlistedGroups || len(groups.Groups) != n || !groups.Limited {
-		t.Errorf("got %d requests, %d groups, limited %t", n, len(groups.Groups), groups.Limited)
-	}
-	metricstest.WantSeries(t, metricsOf(t, p.cfg, s), `evenkeel_limited{what="groups_without_members"} 1`)
-	for i := range maxKnownGroups {
-		p.groups.add(fmt.Sprintf("h%05d", i), time.Now(), "test")
-	}
-	f.groups = map[int32][]string{1: {"new"}}
-	f.commits["new"] = f.commits["g"]
-	p.poll(t)
-	if n := len(p.groups); n != maxKnownGroups {
-		t.Errorf("%d groups are cached", n)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		f := newFake()
+		f.groups = nil
+		p := poller(t, f)
+		for i := range maxUnlistedGroups + 1 {
+			name := fmt.Sprintf("g%04d", i)
+			p.groups.add(name, time.Now(), "test")
+			f.commits[name] = f.commits["g"]
+		}
+		s := p.poll(t)
+		groups, _ := s.Groups.Get()
+		if n := len(f.calls("commits")); n != maxUnlistedGroups || len(groups.Groups) != n || !groups.Limited {
+			t.Errorf("got %d requests, %d groups, limited %t", n, len(groups.Groups), groups.Limited)
+		}
+		metricstest.WantSeries(t, metricsOf(t, p.cfg, s), `evenkeel_limited{what="groups_without_members"} 1`)
+		for i := range maxKnownGroups {
+			p.groups.add(fmt.Sprintf("h%05d", i), time.Now(), "test")
+		}
+		f.groups = map[int32][]string{1: {"new"}}
+		f.commits["new"] = f.commits["g"]
+		p.poll(t)
+		if n := len(p.groups); n != maxKnownGroups {
+			t.Errorf("%d groups are cached", n)
+		}
+	})
 }
 
 // Brokers up to Kafka 0.10.1 forget groups that only joined, and do not list groups without members.
 func TestShortLivedGroups(t *testing.T) {
-	f := newFake()
-	p := poller(t, f)
-	f.described = map[string]kafka.DescribedGroup{}
-	f.commits = map[string][]cluster.GroupOffsets{"payments": f.commits["g"]}
-	for i := range maxUnlistedGroups + 1 {
-		name := fmt.Sprintf("console-consumer-%05d", i)
-		f.groups[1] = []string{name, "payments"}
-		f.described["1 "+name] = kafka.DescribedGroup{State: "PreparingRebalance", Members: 1}
+	synctest.Test(t, func(t *testing.T) {
+		f := newFake()
+		p := poller(t, f)
+		f.described = map[string]kafka.DescribedGroup{}
+		f.commits = map[string][]cluster.GroupOffsets{"payments": f.commits["g"]}
+		for i := range maxUnlistedGroups + 1 {
+			name := fmt.Sprintf("console-consumer-%05d", i)
+			f.groups[1] = []string{name, "payments"}
+			f.described["1 "+name] = kafka.DescribedGroup{State: "PreparingRebalance", Members: 1}
+			p.poll(t)
+		}
+		f.groups[1] = nil
 		p.poll(t)
-	}
-	f.groups[1] = nil
-	p.poll(t)
-	s := p.poll(t)
-	if got := groupNames(s); !slices.Equal(got, []string{"payments"}) || len(p.groups) != 1 {
-		t.Errorf("got groups %q, %d are remembered", got, len(p.groups))
-	}
+		s := p.poll(t)
+		if got := groupNames(s); !slices.Equal(got, []string{"payments"}) || len(p.groups) != 1 {
+			t.Errorf("got groups %q, %d are remembered", got, len(p.groups))
+		}
+	})
 }
 
 func TestOldGroups(t *testing.T) {
@@ -157,68 +161,76 @@ func TestOldGroups(t *testing.T) {
 }
 
 func TestNoOldGroupsInKRaft(t *testing.T) {
-	f := newFake()
-	p := poller(t, f)
-	p.last.Store(&cluster.Snapshot{Mode: cluster.ModeKRaft})
-	f.metadata = metadataOf
-	f.identity = kraftIdentity
-	p.poll(t)
-	if n := len(f.calls("old groups")); n > 0 {
-		t.Errorf("got %d requests to ZooKeeper, want none", n)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		f := newFake()
+		p := poller(t, f)
+		p.last.Store(&cluster.Snapshot{Mode: cluster.ModeKRaft})
+		f.metadata = metadataOf
+		f.identity = kraftIdentity
+		p.poll(t)
+		if n := len(f.calls("old groups")); n > 0 {
+			t.Errorf("got %d requests to ZooKeeper, want none", n)
+		}
+	})
 }
 
 func TestUnlistedGroupError(t *testing.T) {
-	f := newFake()
-	f.identity.AllOffsets = true
-	f.identity.EmptyGroups = true
-	f.identity.BatchOffsets = true
-	f.fail["commits 1 [g]"] = errors.New("broken")
-	s := poller(t, f).poll(t)
-	groups, _ := s.Groups.Get()
-	if g := groups.Groups[0]; !g.OffsetsUnknown || g.Verdict.Reason != "the committed offsets could not be read" {
-		t.Errorf("got group %+v", g)
-	}
-	if faults := s.Outcomes[cluster.SourceGroups].Faults; len(faults) != 1 {
-		t.Errorf("got faults %+v, want one", faults)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		f := newFake()
+		f.identity.AllOffsets = true
+		f.identity.EmptyGroups = true
+		f.identity.BatchOffsets = true
+		f.fail["commits 1 [g]"] = errors.New("broken")
+		s := poller(t, f).poll(t)
+		groups, _ := s.Groups.Get()
+		if g := groups.Groups[0]; !g.OffsetsUnknown || g.Verdict.Reason != "the committed offsets could not be read" {
+			t.Errorf("got group %+v", g)
+		}
+		if faults := s.Outcomes[cluster.SourceGroups].Faults; len(faults) != 1 {
+			t.Errorf("got faults %+v, want one", faults)
+		}
+	})
 }
 
 func TestUnlistedGroupOutlivesItsTopic(t *testing.T) {
-	f := newFake()
-	p := poller(t, f)
-	p.poll(t)
-	metadata := f.registry.Metadata
-	commits := f.commits
-	all, _ := metadata.Get()
-	f.groups = nil
-	f.commits = nil
-	f.registry.Metadata = cluster.NewResult(&cluster.TopicMetadata{Topics: all.Topics[:1]})
-	if got := groupNames(p.poll(t)); len(got) > 0 {
-		t.Errorf("without its topic: got groups %q", got)
-	}
-	f.commits = commits
-	f.registry.Metadata = metadata
-	if got := groupNames(p.poll(t)); !slices.Equal(got, []string{"g"}) {
-		t.Errorf("after the topic was created again: got groups %q", got)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		f := newFake()
+		p := poller(t, f)
+		p.poll(t)
+		metadata := f.registry.Metadata
+		commits := f.commits
+		all, _ := metadata.Get()
+		f.groups = nil
+		f.commits = nil
+		f.registry.Metadata = cluster.NewResult(&cluster.TopicMetadata{Topics: all.Topics[:1]})
+		if got := groupNames(p.poll(t)); len(got) > 0 {
+			t.Errorf("without its topic: got groups %q", got)
+		}
+		f.commits = commits
+		f.registry.Metadata = metadata
+		if got := groupNames(p.poll(t)); !slices.Equal(got, []string{"g"}) {
+			t.Errorf("after the topic was created again: got groups %q", got)
+		}
+	})
 }
 
 // A service that returns all offsets of a group hides none in deleted topics.
 func TestUnlistedGroupEndsWithItsOffsets(t *testing.T) {
-	f := newFake()
-	f.identity.AllOffsets = true
-	p := poller(t, f)
-	p.poll(t)
-	if p.groups["g"] == nil {
-		t.Fatal("the group is not remembered")
-	}
-	all, _ := f.registry.Metadata.Get()
-	f.groups = nil
-	f.commits = nil
-	f.registry.Metadata = cluster.NewResult(&cluster.TopicMetadata{Topics: all.Topics[:1]})
-	p.poll(t)
-	if p.groups["g"] != nil {
-		t.Error("the group is still remembered")
-	}
+	synctest.Test(t, func(t *testing.T) {
+		f := newFake()
+		f.identity.AllOffsets = true
+		p := poller(t, f)
+		p.poll(t)
+		if p.groups["g"] == nil {
+			t.Fatal("the group is not remembered")
+		}
+		all, _ := f.registry.Metadata.Get()
+		f.groups = nil
+		f.commits = nil
+		f.registry.Metadata = cluster.NewResult(&cluster.TopicMetadata{Topics: all.Topics[:1]})
+		p.poll(t)
+		if p.groups["g"] != nil {
+			t.Error("the group is still remembered")
+		}
+	})
 }
