@@ -18,7 +18,7 @@ import (
 )
 
 // autoElections is a cluster without ZooKeeper that does not respond.
-const autoElections = "clusters: [{name: a, kafka: {brokers: ['127.0.0.1:1']}, poll: {interval: 1s, timeout: 1s}, rebalance: {mode: auto, lock_path: ''}}]\n"
+const autoElections = "clusters: [{name: a, kafka: {brokers: ['127.0.0.1:1']}, poll: {interval: 1m, timeout: 1m}, rebalance: {mode: auto, lock_path: ''}}]\n"
 
 // awaitProblem polls until the first cluster has a problem, or no longer has it.
 func awaitProblem(t *testing.T, e *Exporter, key cluster.ProblemKey, want bool) {
@@ -137,7 +137,7 @@ func TestProblemsAfterReload(t *testing.T) {
 		t.Fatal("an invalid file was accepted")
 	}
 	awaitProblem(t, e, componentKey(cluster.ComponentConfiguration), true)
-	file = strings.Replace(autoElections, "interval: 1s", "interval: 2s", 1)
+	file = strings.Replace(autoElections, "interval: 1m, timeout: 1m", "interval: 50s, timeout: 50s", 1)
 	if err := e.Reload(); err != nil {
 		t.Fatal(err)
 	}
@@ -148,7 +148,7 @@ func TestProblemsAfterReload(t *testing.T) {
 }
 
 func TestEveryPollFails(t *testing.T) {
-	fast := strings.Replace(autoElections, "interval: 1s, timeout: 1s", "interval: 20ms, timeout: 20ms", 1)
+	fast := strings.Replace(autoElections, "interval: 1m, timeout: 1m", "interval: 20ms, timeout: 20ms", 1)
 	e := newExporter(t, fast+"alerts: {evaluate: true}", Options{})
 	e.currentWatchers()[0].Components = func() cluster.ComponentErrors { panic("planted") }
 	defer start(t, e)()
@@ -156,6 +156,8 @@ func TestEveryPollFails(t *testing.T) {
 		response, _ := fetch(t, e, "GET", "/-/healthy")
 		return response.StatusCode == http.StatusServiceUnavailable
 	})
+	// On a busy machine, that can happen before the first poll.
+	snapshottest.Eventually(t, "a poll fails", func() bool { return e.currentWatchers()[0].Failures().Total > 0 })
 	_, page := fetch(t, e, "GET", "/clusters/a")
 	snapshottest.Contains(t, page, "planted")
 	_, text := fetch(t, e, "GET", "/metrics")

@@ -14,11 +14,11 @@ import (
 	"github.com/evenkeel/evenkeel/internal/rebalance"
 )
 
-const (
-	controlHeaderTimeout = 5 * time.Second
-	// controlStopTimeout limits how long a manual election may take to finish its batch.
-	controlStopTimeout = 10 * time.Second
-)
+// controlHeaderTimeout limits how long a command may take to send its request. Only tests change it.
+var controlHeaderTimeout = 5 * time.Second
+
+// controlStopTimeout limits how long a manual election may take to finish its batch.
+const controlStopTimeout = 10 * time.Second
 
 // serveControl accepts commands of the same user and group on a Unix socket beside the state file, until the
 // returned function is called. Without a state file it does nothing.

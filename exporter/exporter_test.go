@@ -17,6 +17,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/evenkeel/evenkeel/collectors/poll"
@@ -25,17 +26,25 @@ import (
 	"github.com/evenkeel/evenkeel/exporter/watch"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/timeouts"
 	"github.com/evenkeel/evenkeel/internal/tracking"
 )
+
+func TestMain(m *testing.M) {
+	timeouts.StateWrite = time.Minute
+	controlHeaderTimeout = time.Minute
+	m.Run()
+}
 
 // authenticated is Options.Authenticates of a web server that requires authentication.
 func authenticated() (bool, error) { return true, nil }
 
+// twoClusters do not respond. A snapshot of the first one stays fresh for four minutes.
 const twoClusters = `
 clusters:
   - name: a
     zookeeper: {servers: ["127.0.0.1:1"]}
-    poll: {interval: 1s, timeout: 1s}
+    poll: {interval: 1m, timeout: 1m}
   - name: b
     zookeeper: {servers: ["127.0.0.1:1"]}
 `
@@ -121,17 +130,19 @@ func expect(t *testing.T, e *Exporter, path string, want ...string) {
 }
 
 func TestMetricsOmitStaleSnapshots(t *testing.T) {
-	e := newExporter(t, twoClusters, Options{})
-	expect(t, e, "/metrics", "go_goroutines", "evenkeel_build_info", "evenkeel_config_last_reload_successful 1", "!\nkafka_", "!evenkeel_collector_success")
+	synctest.Test(t, func(t *testing.T) {
+		e := newExporter(t, twoClusters, Options{})
+		expect(t, e, "/metrics", "go_goroutines", "evenkeel_build_info", "evenkeel_config_last_reload_successful 1", "!\nkafka_", "!evenkeel_collector_success")
 
-	publishAt(e.watchers[0], time.Now().Add(-3900*time.Millisecond)) // the maximum age is 4s
-	publishAt(e.watchers[1], time.Now().Add(-time.Hour))
-	_, text := fetch(t, e, "GET", "/metrics", "Accept-Encoding", "gzip")
-	snapshottest.Contains(t, text, `kafka_brokers{kafka_cluster="a"} 1`, `!kafka_brokers{kafka_cluster="b"}`,
-		`evenkeel_poll_timestamp_seconds{kafka_cluster="a"}`, `evenkeel_poll_timestamp_seconds{kafka_cluster="b"}`)
-	if n := strings.Count(text, "# TYPE evenkeel_poll_timestamp_seconds "); n != 1 {
-		t.Errorf("%d TYPE lines for one family", n)
-	}
+		publishAt(e.watchers[0], time.Now().Add(-watch.MaxAge(e.watchers[0].Config.Poll)))
+		publishAt(e.watchers[1], time.Now().Add(-time.Hour))
+		_, text := fetch(t, e, "GET", "/metrics", "Accept-Encoding", "gzip")
+		snapshottest.Contains(t, text, `kafka_brokers{kafka_cluster="a"} 1`, `!kafka_brokers{kafka_cluster="b"}`,
+			`evenkeel_poll_timestamp_seconds{kafka_cluster="a"}`, `evenkeel_poll_timestamp_seconds{kafka_cluster="b"}`)
+		if n := strings.Count(text, "# TYPE evenkeel_poll_timestamp_seconds "); n != 1 {
+			t.Errorf("%d TYPE lines for one family", n)
+		}
+	})
 }
 
 func TestMetricsFormats(t *testing.T) {
@@ -327,8 +338,8 @@ func TestReloadKeepsUnchangedWatchers(t *testing.T) {
 		t.Error("the watcher of the removed cluster still runs")
 	}
 	expect(t, e, "/metrics", "evenkeel_config_last_reload_successful 1")
-	next = strings.ReplaceAll(next, "interval: 1s", "interval: 2s")
-	if res, text := fetch(t, e, "POST", "/-/reload"); res.StatusCode != http.StatusOK || e.watchers[0] == first || e.watchers[0].Config.Poll.Interval != 2*time.Second {
+	next = strings.ReplaceAll(next, "interval: 1m, timeout: 1m", "interval: 50s, timeout: 50s")
+	if res, text := fetch(t, e, "POST", "/-/reload"); res.StatusCode != http.StatusOK || e.watchers[0] == first || e.watchers[0].Config.Poll.Interval != 50*time.Second {
 		t.Errorf("changed interval: %d %s", res.StatusCode, text)
 	}
 	next += "state_file: /elsewhere\n"

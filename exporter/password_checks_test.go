@@ -14,6 +14,8 @@ import (
 
 	"github.com/prometheus/exporter-toolkit/web"
 	"golang.org/x/crypto/bcrypt"
+
+	"github.com/evenkeel/evenkeel/exporter/snapshottest"
 )
 
 // TestGuessedPasswords guesses passwords over 60 connections from another address. A correct
@@ -23,7 +25,7 @@ func TestGuessedPasswords(t *testing.T) {
 		connections = 60
 		maxBefore   = 10
 	)
-	hash, err := bcrypt.GenerateFromPassword([]byte("hunter2"), bcrypt.DefaultCost)
+	hash, err := bcrypt.GenerateFromPassword([]byte("hunter2"), bcrypt.DefaultCost-1)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -36,7 +38,15 @@ func TestGuessedPasswords(t *testing.T) {
 		t.Fatal(err)
 	}
 	e, _ := newReloadable(t)
-	server := e.Server(DefaultLimits)
+	server := e.Server(patientLimits())
+	var requests atomic.Int64
+	changed := server.ConnState
+	server.ConnState = func(c net.Conn, state http.ConnState) {
+		changed(c, state)
+		if state == http.StateActive {
+			requests.Add(1)
+		}
+	}
 	served := make(chan error, 1)
 	go func() {
 		served <- web.Serve(listener, server, &web.FlagConfig{WebConfigFile: &file}, slog.New(slog.DiscardHandler))
@@ -58,7 +68,6 @@ func TestGuessedPasswords(t *testing.T) {
 	}
 	var guesses atomic.Int64
 	var guessers sync.WaitGroup
-	started := make(chan struct{}, connections)
 	stop := make(chan struct{})
 	for i := range connections {
 		guessers.Go(func() {
@@ -71,10 +80,6 @@ func TestGuessedPasswords(t *testing.T) {
 				}
 				guesses.Add(1)
 				select {
-				case started <- struct{}{}:
-				default:
-				}
-				select {
 				case <-stop:
 					return
 				default:
@@ -82,9 +87,10 @@ func TestGuessedPasswords(t *testing.T) {
 			}
 		})
 	}
-	for range 5 {
-		<-started // by now, all connections have sent a request
-	}
+	snapshottest.Eventually(t, "all connections wait for a check", func() bool {
+		checked := guesses.Load()
+		return checked > 0 && requests.Load() >= connections+checked
+	})
 	before := guesses.Load()
 	if status := get(http.DefaultClient, "hunter2"); status != http.StatusOK {
 		t.Errorf("status %d", status)

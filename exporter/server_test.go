@@ -23,7 +23,9 @@ import (
 	"github.com/evenkeel/evenkeel/exporter/snapshottest"
 	"github.com/evenkeel/evenkeel/exporter/watch"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/fakenet"
 	"github.com/evenkeel/evenkeel/internal/metrics"
+	"github.com/evenkeel/evenkeel/internal/security"
 )
 
 // waitTimeout limits how long a test waits for a condition.
@@ -54,19 +56,35 @@ func publishMetrics(t testing.TB, w *watch.Watcher, size int) {
 type testServer struct {
 	t           *testing.T
 	address     string
+	connect     security.DialFunc
 	active      atomic.Int32 // requests
 	connections sync.Map     // open net.Conn
 }
 
-// listen serves e until the end of the test. The write buffer of the kernel is small, so that
-// a client that does not read blocks the server soon.
+// listen serves e on a real port until the end of the test.
 func listen(t *testing.T, e *Exporter, limits Limits) *testServer {
 	t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
-	s := &testServer{t: t, address: l.Addr().String()}
+	return serve(t, e, limits, l, new(net.Dialer).DialContext)
+}
+
+// listenInMemory is like listen for tests with a fake clock.
+func listenInMemory(t *testing.T, e *Exporter, limits Limits) *testServer {
+	t.Helper()
+	l, err := fakenet.Listen("tcp", fakenet.Host+":0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	return serve(t, e, limits, l, fakenet.Dial)
+}
+
+// serve serves e until the end of the test. The write buffer is small, so that a client that does not
+// read blocks the server soon.
+func serve(t *testing.T, e *Exporter, limits Limits, l net.Listener, connect security.DialFunc) *testServer {
+	s := &testServer{t: t, address: l.Addr().String(), connect: connect}
 	server := e.Server(limits)
 	inner := server.Handler
 	server.Handler = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -80,7 +98,7 @@ func listen(t *testing.T, e *Exporter, limits Limits) *testServer {
 		switch state {
 		case http.StateNew:
 			s.connections.Store(c, true)
-			if err := c.(*net.TCPConn).SetWriteBuffer(64 << 10); err != nil {
+			if err := c.(interface{ SetWriteBuffer(int) error }).SetWriteBuffer(64 << 10); err != nil {
 				t.Error(err)
 			}
 		case http.StateClosed:
@@ -103,7 +121,7 @@ func listen(t *testing.T, e *Exporter, limits Limits) *testServer {
 // dial connects and sends text.
 func (s *testServer) dial(text string) net.Conn {
 	s.t.Helper()
-	conn, err := net.Dial("tcp", s.address)
+	conn, err := s.connect(s.t.Context(), "tcp", s.address)
 	if err != nil {
 		s.t.Fatal(err)
 	}
@@ -127,7 +145,15 @@ func (s *testServer) idle() bool {
 	return left == 0
 }
 
-// shortLimits returns limits for which a test can wait.
+// patientLimits returns limits that even a busy machine does not exceed on the real clock.
+func patientLimits() Limits {
+	l := DefaultLimits
+	l.Request = 2 * waitTimeout
+	l.Answer = 2 * waitTimeout
+	return l
+}
+
+// shortLimits returns limits for tests with a fake clock.
 func shortLimits() Limits {
 	l := DefaultLimits
 	l.Request = 300 * time.Millisecond
@@ -138,16 +164,15 @@ func shortLimits() Limits {
 }
 
 func TestSlowRequestsAreClosed(t *testing.T) {
-	t.Parallel()
-	e, reloads := newReloadable(t)
 	for name, begin := range map[string]string{
 		"head":    "GET /metrics HTTP/1.1\r\nHost: x\r\nX-Slow: ",
 		"body":    "POST /-/healthy HTTP/1.1\r\nHost: x\r\nContent-Length: 60000\r\n\r\n",
 		"silence": "",
 		"between": "GET /-/healthy HTTP/1.1\r\nHost: x\r\n\r\n",
 	} {
-		t.Run(name, func(t *testing.T) {
-			s := listen(t, e, shortLimits())
+		fakenet.Run(t, name, func(t *testing.T) {
+			e, reloads := newReloadable(t)
+			s := listenInMemory(t, e, shortLimits())
 			conn := s.dial(begin)
 			snapshottest.Eventually(t, "connected", func() bool { return !s.idle() })
 			snapshottest.Eventually(t, "closed", func() bool {
@@ -156,97 +181,108 @@ func TestSlowRequestsAreClosed(t *testing.T) {
 				}
 				return s.idle()
 			})
+			if *reloads != 0 {
+				t.Errorf("reloaded %d times", *reloads)
+			}
 		})
-	}
-	if *reloads != 0 {
-		t.Errorf("reloaded %d times", *reloads)
 	}
 }
 
 // TestSlowReaderIsDisconnected reads one byte per second, with and without compression.
 func TestSlowReaderIsDisconnected(t *testing.T) {
-	e, _ := newReloadable(t)
-	publishMetrics(t, e.watchers[0], 4<<20)
-	s := listen(t, e, shortLimits())
-	for _, header := range []string{"", "Accept-Encoding: gzip\r\n"} {
-		conn := s.dial("GET /metrics HTTP/1.1\r\nHost: x\r\n" + header + "\r\n")
-		snapshottest.Eventually(t, "response started", func() bool { return s.active.Load() == 1 })
-		stop := make(chan struct{})
-		var reader sync.WaitGroup
-		reader.Go(func() {
-			for {
-				select {
-				case <-stop:
-					return
-				case <-time.After(time.Second):
-					_, _ = conn.Read(make([]byte, 1))
+	fakenet.Test(t, func(t *testing.T) {
+		e, _ := newReloadable(t)
+		publishMetrics(t, e.watchers[0], 1<<20)
+		s := listenInMemory(t, e, shortLimits())
+		for _, header := range []string{"", "Accept-Encoding: gzip\r\n"} {
+			conn := s.dial("GET /metrics HTTP/1.1\r\nHost: x\r\n" + header + "\r\n")
+			snapshottest.Eventually(t, "response started", func() bool { return s.active.Load() == 1 })
+			stop := make(chan struct{})
+			var reader sync.WaitGroup
+			reader.Go(func() {
+				for {
+					select {
+					case <-stop:
+						return
+					case <-time.After(time.Second):
+						_, _ = conn.Read(make([]byte, 1))
+					}
 				}
+			})
+			snapshottest.Eventually(t, "disconnected", func() bool { return s.active.Load() == 0 && s.idle() })
+			close(stop)
+			reader.Wait()
+			rest, err := io.ReadAll(conn) // the rest of the buffer
+			if bytes.HasSuffix(rest, []byte("\r\n0\r\n\r\n")) {
+				t.Errorf("received the complete response of %d bytes: %v", len(rest), err)
 			}
-		})
-		snapshottest.Eventually(t, "disconnected", func() bool { return s.active.Load() == 0 && s.idle() })
-		close(stop)
-		reader.Wait()
-		rest, err := io.ReadAll(conn) // the rest of the kernels' buffers, or a reset
-		if bytes.HasSuffix(rest, []byte("\r\n0\r\n\r\n")) {
-			t.Errorf("received the complete response of %d bytes: %v", len(rest), err)
 		}
-	}
+	})
 }
 
 func TestSlowHTTP2ReaderIsDisconnected(t *testing.T) {
-	t.Parallel()
-	e, _ := newReloadable(t)
-	publishMetrics(t, e.watchers[0], 16<<20) // the client buffers 4 MB
-	server := httptest.NewUnstartedServer(nil)
-	limits := shortLimits()
-	limits.Request = waitTimeout // a TLS handshake takes long on a busy machine
-	server.Config = e.Server(limits)
-	inner := server.Config.Handler
-	done := make(chan int, 1)
-	server.Config.Handler = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		inner.ServeHTTP(w, r)
-		done <- r.ProtoMajor
-	})
-	server.EnableHTTP2 = true
-	server.StartTLS()
-	defer server.Close()
-	req, err := http.NewRequestWithContext(t.Context(), http.MethodGet, server.URL+"/metrics", nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	req.Header.Set("Accept-Encoding", "identity")
-	res, err := server.Client().Do(req)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer res.Body.Close()
-	select {
-	case major := <-done:
-		if major != 2 {
-			t.Errorf("HTTP/%d, want HTTP/2", major)
+	fakenet.Test(t, func(t *testing.T) {
+		e, _ := newReloadable(t)
+		publishMetrics(t, e.watchers[0], 1<<20)
+		l, err := fakenet.Listen("tcp", fakenet.Host+":0")
+		if err != nil {
+			t.Fatal(err)
 		}
-	case <-time.After(waitTimeout):
-		t.Fatal("the stream was not closed")
-	}
-	if n, err := io.Copy(io.Discard, res.Body); err == nil {
-		t.Errorf("received the complete response of %d bytes", n)
-	}
+		limits := shortLimits()
+		limits.Request = 2 * waitTimeout
+		server := &httptest.Server{Listener: l, Config: e.Server(limits)}
+		inner := server.Config.Handler
+		done := make(chan int, 1)
+		server.Config.Handler = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			inner.ServeHTTP(w, r)
+			done <- r.ProtoMajor
+		})
+		server.EnableHTTP2 = true
+		server.StartTLS()
+		defer server.Close()
+		transport := server.Client().Transport.(*http.Transport)
+		transport.DialContext = fakenet.Dial
+		transport.TLSClientConfig.ServerName = "example.com"
+		transport.HTTP2 = &http.HTTP2Config{MaxReceiveBufferPerStream: 64 << 10}
+		req, err := http.NewRequestWithContext(t.Context(), http.MethodGet, server.URL+"/metrics", nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		req.Header.Set("Accept-Encoding", "identity")
+		res, err := server.Client().Do(req)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer res.Body.Close()
+		select {
+		case major := <-done:
+			if major != 2 {
+				t.Errorf("HTTP/%d, want HTTP/2", major)
+			}
+		case <-time.After(waitTimeout):
+			t.Fatal("the stream was not closed")
+		}
+		if n, err := io.Copy(io.Discard, res.Body); err == nil {
+			t.Errorf("received the complete response of %d bytes", n)
+		}
+	})
 }
 
 func TestRequestTimeoutDoesNotLimitResponse(t *testing.T) {
-	t.Parallel()
-	e, _ := newReloadable(t)
-	publishMetrics(t, e.watchers[0], 2<<20)
-	l := shortLimits()
-	l.Answer = waitTimeout
-	l.Rate = 1 << 10
-	s := listen(t, e, l)
-	conn := s.dial("GET /metrics HTTP/1.1\r\nHost: x\r\n\r\n")
-	snapshottest.Eventually(t, "response started", func() bool { return s.active.Load() == 1 })
-	time.Sleep(2 * l.Request)
-	if n := s.readResponse(conn); n < 2<<20 {
-		t.Errorf("received only %d bytes", n)
-	}
+	fakenet.Test(t, func(t *testing.T) {
+		e, _ := newReloadable(t)
+		publishMetrics(t, e.watchers[0], 1<<20)
+		l := shortLimits()
+		l.Answer = waitTimeout
+		l.Rate = 1 << 10
+		s := listenInMemory(t, e, l)
+		conn := s.dial("GET /metrics HTTP/1.1\r\nHost: x\r\n\r\n")
+		snapshottest.Eventually(t, "response started", func() bool { return s.active.Load() == 1 })
+		time.Sleep(2 * l.Request)
+		if n := s.readResponse(conn); n < 1<<20 {
+			t.Errorf("received only %d bytes", n)
+		}
+	})
 }
 
 // readResponse reads a response and returns the length of its body.
@@ -310,9 +346,7 @@ func TestConcurrentScrapesShareMemory(t *testing.T) {
 	)
 	e, _ := newReloadable(t)
 	publishMetrics(t, e.watchers[0], size)
-	l := DefaultLimits
-	l.Answer = 2 * waitTimeout // all scrapes wait for the last one
-	s := listen(t, e, l)
+	s := listen(t, e, patientLimits())
 	before := memoryInUse()
 	var conns []net.Conn
 	for i := range scrapes {
@@ -354,7 +388,7 @@ func TestLargeRequestsAreRejected(t *testing.T) {
 		inFlight = 16 << 20 // kernels buffer a few megabytes
 	)
 	e, reloads := newReloadable(t)
-	s := listen(t, e, DefaultLimits)
+	s := listen(t, e, patientLimits())
 	head := s.dial("GET /metrics HTTP/1.1\r\nHost: x\r\n")
 	sent := s.flood(head, "X-Large: "+strings.Repeat("x", 1000)+"\r\n", large)
 	if sent > inFlight {
@@ -415,8 +449,7 @@ func TestHalfSentRequests(t *testing.T) {
 	)
 	defer debug.SetMemoryLimit(debug.SetMemoryLimit(384 << 20 * 9 / 10))
 	e, _ := newReloadable(t)
-	l := DefaultLimits
-	l.Request = 2 * waitTimeout // they stay until the end
+	l := patientLimits()
 	s := listen(t, e, l)
 	before := memoryInUse()
 	most := int64(0)

@@ -16,7 +16,13 @@ import (
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/problems"
 	"github.com/evenkeel/evenkeel/internal/rebalance"
+	"github.com/evenkeel/evenkeel/internal/timeouts"
 )
+
+func TestMain(m *testing.M) {
+	timeouts.StateWrite = time.Minute
+	m.Run()
+}
 
 func TestCheckUnreachableCluster(t *testing.T) {
 	t.Parallel()
@@ -46,7 +52,7 @@ const twoClusters = `
 clusters:
   - name: a
     zookeeper: {servers: ["127.0.0.1:1"]}
-    poll: {interval: 1s, timeout: 1s}
+    poll: {interval: 1m, timeout: 1m}
   - name: b
     zookeeper: {servers: ["127.0.0.1:1"]}
 `

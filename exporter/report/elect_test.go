@@ -14,7 +14,7 @@ import (
 // TestCommandsWithoutBroker checks that commands name the cause at once if no broker responds.
 func TestCommandsWithoutBroker(t *testing.T) {
 	t.Parallel()
-	cfg, err := config.Parse("test.yml", []byte(`clusters: [{name: a, kafka: {brokers: ["127.0.0.1:1"]}}]`))
+	cfg, err := config.Parse("test.yml", []byte(`clusters: [{name: a, kafka: {brokers: ["127.0.0.1:1"]}, poll: {interval: 1m, timeout: 1m}}]`))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -19,6 +19,7 @@ import (
 	"github.com/evenkeel/evenkeel/alerts/evaluate"
 	"github.com/evenkeel/evenkeel/collectors/poll"
 	"github.com/evenkeel/evenkeel/internal/rebalance"
+	"github.com/evenkeel/evenkeel/internal/timeouts"
 )
 
 // Process is the name under which the alerts on evenkeel's own process are stored.
@@ -54,9 +55,6 @@ type Rebalance struct {
 	State rebalance.State `json:"state,omitzero"` // only if it is not stored in ZooKeeper
 	Runs  []rebalance.Run `json:"runs,omitempty"` // newest first
 }
-
-// writeTimeout is how long a caller waits for the disk.
-const writeTimeout = 5 * time.Second
 
 // File is the state file. Without a path the state is kept in memory, where it
 // survives reloads only.
@@ -192,7 +190,7 @@ func (f *File) Missing() error { return f.missing }
 func (f *File) Err() error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if !f.writing.IsZero() && time.Since(f.writing) > writeTimeout {
+	if !f.writing.IsZero() && time.Since(f.writing) > timeouts.StateWrite {
 		return f.hangs()
 	}
 	return f.err
@@ -227,7 +225,7 @@ func (f *File) Flush() error {
 		return nil
 	}
 	written := make(chan error, 1)
-	timeout := time.After(writeTimeout)
+	timeout := time.After(timeouts.StateWrite)
 	select {
 	case f.flushes <- written:
 	case <-timeout:
@@ -242,7 +240,7 @@ func (f *File) Flush() error {
 }
 
 func (f *File) hangs() error {
-	return fmt.Errorf("state_file %s: not written within %s: %w", f.path, writeTimeout, errDiskHangs)
+	return fmt.Errorf("state_file %s: not written within %s: %w", f.path, timeouts.StateWrite, errDiskHangs)
 }
 
 // Close removes all clusters except the named ones, writes the file and releases it. It
@@ -260,7 +258,7 @@ func (f *File) Close(clusters []string) {
 	close(f.closing)
 	select {
 	case <-f.closed:
-	case <-time.After(writeTimeout):
+	case <-time.After(timeouts.StateWrite):
 		f.log.Error("State file not written", "err", f.hangs())
 	}
 }

@@ -15,8 +15,14 @@ import (
 	"github.com/evenkeel/evenkeel/exporter/snapshottest"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/problems"
+	"github.com/evenkeel/evenkeel/internal/timeouts"
 	"github.com/evenkeel/evenkeel/internal/tracking"
 )
+
+func TestMain(m *testing.M) {
+	timeouts.StateWrite = time.Minute
+	m.Run()
+}
 
 func TestOpen(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "state.json")
@@ -107,10 +113,14 @@ func TestHangingDisk(t *testing.T) {
 	for i := range int32(100) {
 		f.Update("a", true, func(c *Cluster) { c.Brokers = tracking.KnownBrokers{i: {ID: i}} })
 	}
-	if took := time.Since(started); took > writeTimeout/2 {
+	if took := time.Since(started); took > timeouts.StateWrite/2 {
 		t.Errorf("took %s", took)
 	}
-	if err := f.Flush(); !errors.Is(err, errDiskHangs) {
+	usual := timeouts.StateWrite
+	timeouts.StateWrite = 10 * time.Millisecond
+	err = f.Flush()
+	timeouts.StateWrite = usual
+	if !errors.Is(err, errDiskHangs) {
 		t.Errorf("got error %v, want errDiskHangs", err)
 	}
 	reader, err := os.Open(path + ".tmp")

@@ -9,12 +9,13 @@ import (
 	"github.com/evenkeel/evenkeel/exporter/snapshottest"
 	"github.com/evenkeel/evenkeel/internal/analysis"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/fakenet"
 )
 
 // TestPanicCostsOnePoll checks that the next poll continues with the problems that were saved.
 func TestPanicCostsOnePoll(t *testing.T) {
 	var log strings.Builder
-	w := newTestWatcher(t, unreachable, everySecond, slog.New(slog.NewTextHandler(&log, nil)))
+	w := newTestWatcher(t, unreachable, everyMinute, slog.New(slog.NewTextHandler(&log, nil)))
 	defer w.reader.Close()
 	before, _ := w.poll(t.Context(), cluster.TriggerInterval)
 	w.analysis = new(analysis.Analysis) // causes the panic
@@ -33,7 +34,7 @@ func TestPanicCostsOnePoll(t *testing.T) {
 
 // TestSecondPanicDropsSavedState covers a panic that the saved state causes.
 func TestSecondPanicDropsSavedState(t *testing.T) {
-	w := newTestWatcher(t, unreachable, everySecond, slog.New(slog.DiscardHandler))
+	w := newTestWatcher(t, unreachable, everyMinute, slog.New(slog.DiscardHandler))
 	defer w.reader.Close()
 	before, _ := w.poll(t.Context(), cluster.TriggerInterval)
 	for range 2 {
@@ -47,7 +48,7 @@ func TestSecondPanicDropsSavedState(t *testing.T) {
 }
 
 func TestPollsFromNothingAreNoProgress(t *testing.T) {
-	w := newTestWatcher(t, unreachable, everySecond, slog.New(slog.DiscardHandler))
+	w := newTestWatcher(t, unreachable, everyMinute, slog.New(slog.DiscardHandler))
 	defer w.reader.Close()
 	w.poll(t.Context(), cluster.TriggerInterval)
 	progress := w.lastPoll.Load()
@@ -64,14 +65,16 @@ func TestPollsFromNothingAreNoProgress(t *testing.T) {
 }
 
 func TestFailedPollsAreNoProgress(t *testing.T) {
-	w := newTestWatcher(t, unreachable, "interval: 50ms, timeout: 50ms", slog.New(slog.DiscardHandler))
-	w.Rebalancer.Journal = nil // causes a panic in every poll
-	w.Start()
-	defer w.Stop()
-	snapshottest.Eventually(t, "the watcher is not healthy", func() bool { return w.Healthy(time.Now()) != nil })
-	failed := w.Failures().Total
-	snapshottest.Eventually(t, "another poll fails", func() bool { return w.Failures().Total > failed })
-	if w.Healthy(time.Now()) == nil {
-		t.Error("healthy again after a poll that failed")
-	}
+	fakenet.Test(t, func(t *testing.T) {
+		w := newTestWatcher(t, unreachable, "interval: 50ms, timeout: 50ms", slog.New(slog.DiscardHandler))
+		w.Rebalancer.Journal = nil // causes a panic in every poll
+		w.Start()
+		defer w.Stop()
+		snapshottest.Eventually(t, "the watcher is not healthy", func() bool { return w.Healthy(time.Now()) != nil })
+		failed := w.Failures().Total
+		snapshottest.Eventually(t, "another poll fails", func() bool { return w.Failures().Total > failed })
+		if w.Healthy(time.Now()) == nil {
+			t.Error("healthy again after a poll that failed")
+		}
+	})
 }

@@ -3,7 +3,6 @@ package watch
 import (
 	"fmt"
 	"log/slog"
-	"net"
 	"path/filepath"
 	"runtime/debug"
 	"slices"
@@ -20,10 +19,19 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
 	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/fakenet"
 	"github.com/evenkeel/evenkeel/internal/metrics"
 	"github.com/evenkeel/evenkeel/internal/rebalance"
+	"github.com/evenkeel/evenkeel/internal/security"
+	"github.com/evenkeel/evenkeel/internal/timeouts"
 	"github.com/evenkeel/evenkeel/internal/tracking"
 )
+
+func TestMain(m *testing.M) {
+	timeouts.StateWrite = time.Minute
+	security.DialSocket = fakenet.Dial
+	m.Run()
+}
 
 // noAlerts has no alerting rules.
 type noAlerts struct{}
@@ -52,12 +60,12 @@ func newTestWatcher(t *testing.T, address, poll string, log *slog.Logger) *Watch
 
 const (
 	unreachable = "127.0.0.1:1"
-	everySecond = "interval: 1s, timeout: 1s"
+	everyMinute = "interval: 1m, timeout: 1m"
 )
 
 func TestPublishLogsChanges(t *testing.T) {
 	var log strings.Builder
-	w := newTestWatcher(t, unreachable, everySecond, slog.New(slog.NewTextHandler(&log, nil)))
+	w := newTestWatcher(t, unreachable, everyMinute, slog.New(slog.NewTextHandler(&log, nil)))
 	defer w.reader.Close()
 	w.Handle(poll.Result{
 		Snapshot: &cluster.Snapshot{Cluster: "a", Finished: time.Now()},
@@ -80,7 +88,7 @@ func TestPublishLogsChanges(t *testing.T) {
 func TestMemoryWarning(t *testing.T) {
 	defer debug.SetMemoryLimit(debug.SetMemoryLimit(-1))
 	var log strings.Builder
-	w := newTestWatcher(t, unreachable, everySecond, slog.New(slog.NewTextHandler(&log, nil)))
+	w := newTestWatcher(t, unreachable, everyMinute, slog.New(slog.NewTextHandler(&log, nil)))
 	defer w.reader.Close()
 	w.freeMemory()
 	if log.Len() > 0 {
@@ -96,7 +104,7 @@ func TestMemoryWarning(t *testing.T) {
 
 func TestLossesAreLogged(t *testing.T) {
 	var log strings.Builder
-	w := newTestWatcher(t, unreachable, everySecond, slog.New(slog.NewTextHandler(&log, nil)))
+	w := newTestWatcher(t, unreachable, everyMinute, slog.New(slog.NewTextHandler(&log, nil)))
 	defer w.reader.Close()
 	losses := []cluster.Loss{
 		{Topic: "t", Partition: 1, Unclean: true, OldLeader: cluster.NoLeader, NewLeader: 2, Before: cluster.OffsetAt(9)},
@@ -115,7 +123,7 @@ func TestLossesAreLogged(t *testing.T) {
 }
 
 func TestExcludedBrokerIsNoProblem(t *testing.T) {
-	w := newTestWatcher(t, unreachable, everySecond+`}, rebalance: {lock_path: ""`, slog.New(slog.DiscardHandler))
+	w := newTestWatcher(t, unreachable, everyMinute+`}, rebalance: {lock_path: ""`, slog.New(slog.DiscardHandler))
 	defer w.reader.Close()
 	if _, err := w.Rebalancer.Execute(t.Context(), rebalance.Command{Action: rebalance.Exclude, Broker: 3, For: time.Hour}); err != nil {
 		t.Fatal(err)
@@ -131,7 +139,7 @@ func TestExcludedBrokerIsNoProblem(t *testing.T) {
 // TestFailedElectionIsProblem has a run that failed before a restart.
 func TestFailedElectionIsProblem(t *testing.T) {
 	t.Parallel()
-	w := newTestWatcher(t, unreachable, everySecond, slog.New(slog.DiscardHandler))
+	w := newTestWatcher(t, unreachable, everyMinute, slog.New(slog.DiscardHandler))
 	defer w.reader.Close()
 	w.Rebalancer.Journal.Add(rebalance.Run{Ended: time.Now(), Result: rebalance.Failed, Counts: map[rebalance.PartitionResult]int{rebalance.NotRestored: 1}})
 	restarted, err := New(w.Config, w.state, metrics.NewEncoder(), w.alerts, w.log)
@@ -146,19 +154,20 @@ func TestFailedElectionIsProblem(t *testing.T) {
 }
 
 func TestEventStartsPoll(t *testing.T) {
-	t.Parallel()
-	w := newTestWatcher(t, unreachable, "interval: 1m, timeout: 1s", slog.New(slog.DiscardHandler))
-	w.Start()
-	defer w.Stop()
-	waitForPolls(t, w, cluster.TriggerInterval, 1)
-	for range 1000 {
-		w.notify(cluster.TriggerWatch)
-	}
-	waitForPolls(t, w, cluster.TriggerWatch, 1)
-	polls := w.current.Load().Snapshot.History.Polls
-	if polls[cluster.TriggerInterval] != 1 || polls[cluster.TriggerWatch] != 1 {
-		t.Errorf("polls by trigger: %v", polls)
-	}
+	fakenet.Test(t, func(t *testing.T) {
+		w := newTestWatcher(t, unreachable, "interval: 1m, timeout: 1s", slog.New(slog.DiscardHandler))
+		w.Start()
+		defer w.Stop()
+		waitForPolls(t, w, cluster.TriggerInterval, 1)
+		for range 1000 {
+			w.notify(cluster.TriggerWatch)
+		}
+		waitForPolls(t, w, cluster.TriggerWatch, 1)
+		polls := w.current.Load().Snapshot.History.Polls
+		if polls[cluster.TriggerInterval] != 1 || polls[cluster.TriggerWatch] != 1 {
+			t.Errorf("polls by trigger: %v", polls)
+		}
+	})
 }
 
 func waitForPolls(t *testing.T, w *Watcher, trigger cluster.Trigger, n int) {
@@ -171,7 +180,7 @@ func waitForPolls(t *testing.T, w *Watcher, trigger cluster.Trigger, n int) {
 
 func TestProblemsSurviveRestart(t *testing.T) {
 	t.Parallel()
-	first := newTestWatcher(t, unreachable, everySecond, slog.New(slog.DiscardHandler))
+	first := newTestWatcher(t, unreachable, everyMinute, slog.New(slog.DiscardHandler))
 	first.Start()
 	waitForPolls(t, first, cluster.TriggerInterval, 1)
 	first.Stop()
@@ -193,7 +202,7 @@ func TestProblemsSurviveRestart(t *testing.T) {
 func TestRegistrationsSurviveKill(t *testing.T) {
 	t.Parallel()
 	path := filepath.Join(t.TempDir(), "state.json")
-	killed := newTestWatcher(t, unreachable, everySecond, slog.New(slog.DiscardHandler))
+	killed := newTestWatcher(t, unreachable, everyMinute, slog.New(slog.DiscardHandler))
 	defer killed.reader.Close()
 	file, err := state.Open(path, killed.log)
 	if err != nil {
@@ -234,7 +243,7 @@ func TestRegistrationsSurviveKill(t *testing.T) {
 func TestNewProblemIsWrittenAtOnce(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		path := filepath.Join(t.TempDir(), "state.json")
-		w := newTestWatcher(t, unreachable, everySecond, slog.New(slog.DiscardHandler))
+		w := newTestWatcher(t, unreachable, everyMinute, slog.New(slog.DiscardHandler))
 		defer w.reader.Close()
 		file, err := state.Open(path, w.log)
 		if err != nil {
@@ -258,20 +267,22 @@ func TestNewProblemIsWrittenAtOnce(t *testing.T) {
 
 // The result of a canceled poll is incomplete, so it must not be published.
 func TestCanceledPollIsNotPublished(t *testing.T) {
-	silent, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer silent.Close()
-	w := newTestWatcher(t, silent.Addr().String(), "interval: 15s, timeout: 10s", slog.New(slog.DiscardHandler))
-	w.Start()
-	conn, err := silent.Accept() // the poll has started
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer conn.Close()
-	w.Stop()
-	if w.current.Load() != nil {
-		t.Error("a canceled poll was published")
-	}
+	fakenet.Test(t, func(t *testing.T) {
+		silent, err := fakenet.Listen("tcp", fakenet.Host+":0")
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer silent.Close()
+		w := newTestWatcher(t, silent.Addr().String(), everyMinute, slog.New(slog.DiscardHandler))
+		w.Start()
+		conn, err := silent.Accept() // the poll has started
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer conn.Close()
+		w.Stop()
+		if w.current.Load() != nil {
+			t.Error("a canceled poll was published")
+		}
+	})
 }
