@@ -17,6 +17,7 @@ import (
 // TestDiagnosisIsSteady has a group whose numbers change in every poll, and whose cause changes once.
 func TestDiagnosisIsSteady(t *testing.T) {
 	cfg := testConfig(t)
+	cfg.Poll.Interval = 30 * time.Second
 	cfg.ExternalURL = "https://evenkeel.example.org/kafka/"
 	e := NewExposition(cfg, metrics.NewEncoder(), slog.New(slog.DiscardHandler))
 	var series []string

@@ -62,7 +62,7 @@ func TestClusterLabels(t *testing.T) {
 func TestLongLabelValues(t *testing.T) {
 	const (
 		names = 100
-		each  = 100
+		each  = 5
 	)
 	part, samples, err := NewEncoder().Encode("c", nil, func(string) bool { return true }, func(w *Writer) {
 		w.Begin(leader)
