@@ -2,7 +2,6 @@ package testbed
 
 import (
 	"net"
-	"strconv"
 	"testing"
 )
 
@@ -25,16 +24,12 @@ func TestPorts(t *testing.T) {
 }
 
 func TestClaimPort(t *testing.T) {
+	// The port is reserved in another directory, so that no other test takes it while it is free.
+	var reserved portSet
+	defer reserved.release()
+	port := reserved.next()
 	dir := t.TempDir()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	_, text, err := net.SplitHostPort(l.Addr().String())
-	if err != nil {
-		t.Fatal(err)
-	}
-	port, err := strconv.Atoi(text)
+	l, err := net.Listen("tcp", loopback(port))
 	if err != nil {
 		t.Fatal(err)
 	}

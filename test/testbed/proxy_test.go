@@ -7,13 +7,14 @@ import (
 	"io"
 	"net"
 	"os"
+	"strings"
 	"syscall"
 	"testing"
 	"time"
 )
 
 // deadline is generous, because no successful test waits for it.
-const deadline = 20 * time.Second
+const deadline = time.Minute
 
 // silence is how long tests wait for data that must not arrive. On a busy machine, a failure may
 // be missed.
@@ -227,13 +228,14 @@ func TestProxyThrottle(t *testing.T) {
 		t.Errorf("401 bytes took %v at 1000 bytes a second", took)
 	}
 	w.Throttle(1)
-	c.say(t, "slow")
+	slow := strings.Repeat("x", int(deadline/time.Second))
+	c.say(t, slow)
 	first, err := c.hear(silence)
 	if !errors.Is(err, os.ErrDeadlineExceeded) {
 		t.Fatalf("heard %q, %v; want less than a line", first, err)
 	}
 	w.Restore()
-	if rest, err := c.hear(deadline); err != nil || first+rest != "slow\n" {
+	if rest, err := c.hear(deadline); err != nil || first+rest != slow+"\n" {
 		t.Errorf("heard %q and %q, %v", first, rest, err)
 	}
 }
@@ -263,6 +265,10 @@ func TestProxyClosed(t *testing.T) {
 	c := call(t, w)
 	w.Blackhole()
 	c.say(t, "held")
+	// The port stays reserved, so that no other test listens on it.
+	reserved := portSet{locks: w.port.locks}
+	defer reserved.release()
+	w.port.locks = nil
 	w.Close()
 	c.wantReset(t)
 	w.Restore()
