@@ -114,13 +114,16 @@ func TestOverrideOfRuleFiles(t *testing.T) {
 // TestThresholds checks that each threshold can be compared in a rule.
 func TestThresholds(t *testing.T) {
 	threshold := 1000.0
+	overrides := map[string]config.AlertOverride{}
 	for _, a := range problems.DefaultAlerts() {
-		if a.Unit == "" {
-			continue
+		if a.Unit != "" {
+			overrides[a.Name] = config.AlertOverride{Threshold: &threshold}
 		}
-		got := rules(t, config.Alerts{Overrides: map[string]config.AlertOverride{a.Name: {Threshold: &threshold}}})
-		if _, err := parser.NewParser(parser.Options{}).ParseExpr(got[a.Name].Expr); err != nil {
-			t.Errorf("%s: %v", a.Name, err)
+	}
+	got := rules(t, config.Alerts{Overrides: overrides})
+	for name := range overrides {
+		if _, err := parser.NewParser(parser.Options{}).ParseExpr(got[name].Expr); err != nil {
+			t.Errorf("%s: %v", name, err)
 		}
 	}
 }
