@@ -6,9 +6,9 @@ cd "$(dirname "$0")/.."
 dir=bin/verify
 mkdir -p "$dir"
 
-offline="vulnerabilities rules months fleet lives model fuzz deploy dashboards"
+offline="vulnerabilities rules months fleet lives model races fuzz deploy dashboards"
 waiting="disks" # small brokers whose disks fill for 25 minutes
-clusters="clients releases groups elections logins page exporter peers probe risks timing alerts quiet faults"
+clusters="testbed stalls clients releases groups elections logins page exporter peers probe risks timing alerts quiet faults"
 
 # tests PACKAGE REGEXP [FLAG...]: runs tests that have the build tag verify. TestEveryTestIsRun
 # reads these lines.
@@ -26,9 +26,12 @@ part() {
 	lives) go test -count 1 -timeout 60m -v -run '^TestSeeds$' ./test/lives -seeds 1-1000 -limit 10m ;;
 	rules) tests ./alerts '^Test(Promtool|RulesInPrometheus|CompatValues|AlertmanagerExamples)$' ;;
 	model) tests ./internal/rebalance '^Test(Model|Mutants)$' ;;
+	races) go test -race -timeout 60m ./... ;; # includes the simulations, unlike make test
 	fuzz) make fuzz ;;
 	deploy) go test -C deploy/test -count 1 -timeout 60m ./... ;;
 	dashboards) go test -C dashboards/generate -count 1 . ;;
+	testbed) tests ./test/testbed '^Test(ExpireSession|Failure)$' ;;
+	stalls) ./scripts/stall.sh go test -race -tags cluster -count 1 -timeout 60m -parallel 3 ./test/acceptance ;;
 	clients)
 		tests ./internal/kafka '^Test(ElectLeadersOfReleases|GroupLockOfReleases|LogDirsOfReleases|KerberosWithRealKDC)$' -race &&
 			tests ./internal/zookeeper 'OfReleases$|^TestObserverAndReadOnlyServer$' -race

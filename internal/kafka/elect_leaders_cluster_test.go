@@ -70,7 +70,7 @@ func TestElectLeadersOfReleases(t *testing.T) {
 			}
 			requested := map[string][]int32{"orders": {0, 1, 9}, "none": {0}}
 			client := newTestClient(t)
-			if err := c.Broker(0).Kill(); err != nil {
+			if err := c.Broker(0).KillAndExpire(t.Context()); err != nil {
 				t.Fatal(err)
 			}
 			awaitTopic(t, c, 0, 1, 1)

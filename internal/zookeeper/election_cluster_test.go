@@ -32,7 +32,7 @@ func startElectable(t *testing.T, spec testbed.Spec) (*testbed.Cluster, SessionO
 	must(c.CreateTopic(t.Context(), "doomed", [][]int32{{0, 1}}))
 	opts := SessionOptions{Servers: []string{c.ZooKeeper(0).Addr()}, Chroot: "/kafka"}
 	s := newTestSession(t, opts)
-	must(c.Broker(0).Kill())
+	must(c.Broker(0).KillAndExpire(t.Context()))
 	awaitLeaders(t, s, 1, 1, 1)
 	must(c.Broker(0).Start(t.Context()))
 	awaitISR(t, s)

@@ -3,8 +3,10 @@
 package acceptance
 
 import (
+	"context"
 	"errors"
 	"os"
+	"sync"
 	"testing"
 	"time"
 
@@ -18,7 +20,11 @@ import (
 // time.
 func TestAlertScenarios(t *testing.T) {
 	ctx := t.Context()
-	a := newAlertTest(t)
+	a := newAlertTest(t, testbed.Spec{
+		SessionTimeout:   testbed.ShortSession,
+		Properties:       map[string]string{"replica.lag.time.max.ms": "2000", "replica.fetch.wait.max.ms": "200"},
+		BrokerProperties: map[int]map[string]string{2: {"replica.fetch.max.bytes": "2000", "replica.fetch.response.max.bytes": "8000"}},
+	}, "2s")
 	a.alone = true
 	a.slow = []string{"KafkaConsumerGroupLagging/warning", "KafkaLeadershipImbalanced/warning"}
 	startConsumer := a.stopConsumer()
@@ -78,6 +84,39 @@ func TestAlertScenarios(t *testing.T) {
 	})
 }
 
+func (a *alertTest) testGroupStalled() {
+	a.scenario("group stalled", "KafkaConsumerGroupLagging/warning", func(t *testing.T) (end func()) {
+		must(t, a.c.Produce(a.t.Context(), "test", 0, 5))
+		must(t, a.c.CommitOffset(a.t.Context(), "stuck", "test", 0, 1))
+		stop := startIdleConsumer(t, a.c, "stuck", "test")
+		return func() {
+			stop()
+			deleteGroup(t, a.c, "stuck") // its lag would cause another alert
+		}
+	})
+}
+
+func deleteGroup(t *testing.T, c *testbed.Cluster, name string) {
+	t.Helper()
+	conf := sarama.NewConfig()
+	conf.Version = sarama.V2_0_0_0
+	admin, err := sarama.NewClusterAdmin(c.Bootstrap(), conf)
+	must(t, err)
+	defer func() { must(t, admin.Close()) }()
+	must(t, admin.DeleteConsumerGroup(name))
+}
+
+func (a *alertTest) testQuorumLost() {
+	a.scenario("quorum lost", "ZooKeeperQuorumLost/critical", func(t *testing.T) func() {
+		must(t, a.c.ZooKeeper(0).Kill())
+		must(t, a.c.ZooKeeper(1).Kill())
+		return func() {
+			must(t, a.c.ZooKeeper(0).Start(a.t.Context()))
+			must(t, a.c.ZooKeeper(1).Start(a.t.Context()))
+		}
+	})
+}
+
 // stopConsumer creates a group, stops its only consumer, and returns a function that starts it
 // again.
 func (a *alertTest) stopConsumer() (start func() *testbed.Consumer) {
@@ -122,4 +161,48 @@ func newAdmin(t *testing.T, c *testbed.Cluster) sarama.ClusterAdmin {
 	must(t, err)
 	t.Cleanup(func() { _ = admin.Close() })
 	return admin
+}
+
+// startIdleConsumer starts a group member that reads but never commits. It runs until stop is
+// called or the test ends.
+func startIdleConsumer(t *testing.T, c *testbed.Cluster, group, topic string) (stop func()) {
+	t.Helper()
+	conf := sarama.NewConfig()
+	conf.Version = sarama.V2_8_0_0
+	conf.Consumer.Offsets.AutoCommit.Enable = false
+	member, err := sarama.NewConsumerGroup(c.Bootstrap(), group, conf)
+	must(t, err)
+	ctx, cancel := context.WithCancel(t.Context())
+	ended := make(chan struct{})
+	go func() {
+		defer close(ended)
+		for ctx.Err() == nil {
+			_ = member.Consume(ctx, []string{topic}, idleHandler{}) // errors are retried
+		}
+	}()
+	stop = sync.OnceFunc(func() {
+		cancel()
+		<-ended
+		must(t, member.Close())
+	})
+	t.Cleanup(stop)
+	return stop
+}
+
+// idleHandler discards messages.
+type idleHandler struct{}
+
+func (idleHandler) Setup(sarama.ConsumerGroupSession) error   { return nil }
+func (idleHandler) Cleanup(sarama.ConsumerGroupSession) error { return nil }
+func (idleHandler) ConsumeClaim(s sarama.ConsumerGroupSession, expected sarama.ConsumerGroupClaim) error {
+	for {
+		select {
+		case <-s.Context().Done():
+			return nil
+		case _, open := <-expected.Messages():
+			if !open {
+				return nil
+			}
+		}
+	}
 }

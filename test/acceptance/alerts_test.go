@@ -19,8 +19,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/IBM/sarama"
-
 	"github.com/evenkeel/evenkeel/alerts"
 	evenkeelconfig "github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/test/testbed"
@@ -49,52 +47,16 @@ type alertTest struct {
 }
 
 // TestAlerts checks that evenkeel's evaluator and a Prometheus server with the same rules send the
-// same alerts to their Alertmanagers.
+// same alert to their Alertmanagers. See TestAlertScenarios for other faults.
 func TestAlerts(t *testing.T) {
 	t.Parallel()
-	a := newAlertTest(t)
-	a.testGroupStalled()
-	a.testBrokerKilled()
-	a.testQuorumLost()
-}
-
-func (a *alertTest) testGroupStalled() {
-	a.scenario("group stalled", "KafkaConsumerGroupLagging/warning", func(t *testing.T) (end func()) {
-		must(t, a.c.Produce(a.t.Context(), "test", 0, 5))
-		must(t, a.c.CommitOffset(a.t.Context(), "stuck", "test", 0, 1))
-		stop := startIdleConsumer(t, a.c, "stuck", "test")
-		return func() {
-			stop()
-			deleteGroup(t, a.c, "stuck") // its lag would cause another alert
-		}
-	})
-}
-
-func deleteGroup(t *testing.T, c *testbed.Cluster, name string) {
-	t.Helper()
-	conf := sarama.NewConfig()
-	conf.Version = sarama.V2_0_0_0
-	admin, err := sarama.NewClusterAdmin(c.Bootstrap(), conf)
-	must(t, err)
-	defer func() { must(t, admin.Close()) }()
-	must(t, admin.DeleteConsumerGroup(name))
+	newAlertTest(t, testbed.Spec{ZooKeepers: 1}, pollTimeout).testBrokerKilled()
 }
 
 func (a *alertTest) testBrokerKilled() {
 	a.scenario("broker killed", "KafkaBrokerDown/warning", func(t *testing.T) func() {
-		must(t, a.c.Broker(2).Kill())
+		must(t, a.c.Broker(2).KillAndExpire(a.t.Context()))
 		return func() { must(t, a.c.Broker(2).Start(a.t.Context())) }
-	})
-}
-
-func (a *alertTest) testQuorumLost() {
-	a.scenario("quorum lost", "ZooKeeperQuorumLost/critical", func(t *testing.T) func() {
-		must(t, a.c.ZooKeeper(0).Kill())
-		must(t, a.c.ZooKeeper(1).Kill())
-		return func() {
-			must(t, a.c.ZooKeeper(0).Start(a.t.Context()))
-			must(t, a.c.ZooKeeper(1).Start(a.t.Context()))
-		}
 	})
 }
 
@@ -117,15 +79,15 @@ func hastenedRules(t *testing.T, rules func(evenkeelconfig.Alerts) ([]alerts.Fil
 // username is the user that evenkeel logs in as.
 const username = "alice"
 
-func newAlertTest(t *testing.T) *alertTest {
+// newAlertTest adds three brokers and a login to the spec.
+func newAlertTest(t *testing.T, spec testbed.Spec, pollTimeout string) *alertTest {
 	ctx := t.Context()
 	a := &alertTest{t: t, own: newWebhookReceiver(t), prom: newWebhookReceiver(t), started: time.Now()}
-	a.c = testbed.StartT(t, testbed.Spec{
-		Kafka: "3.9.2", Brokers: 3, Users: map[string]string{username: "first"},
-		Listeners:        []testbed.Listener{{Name: "SECURE", Protocol: "SASL_PLAINTEXT", Mechanisms: []string{"SCRAM-SHA-512"}}},
-		Properties:       map[string]string{"replica.lag.time.max.ms": "2000", "replica.fetch.wait.max.ms": "200"},
-		BrokerProperties: map[int]map[string]string{2: {"replica.fetch.max.bytes": "2000", "replica.fetch.response.max.bytes": "8000"}},
-	})
+	spec.Kafka = "3.9.2"
+	spec.Brokers = 3
+	spec.Users = map[string]string{username: "first"}
+	spec.Listeners = []testbed.Listener{{Name: "SECURE", Protocol: "SASL_PLAINTEXT", Mechanisms: []string{"SCRAM-SHA-512"}}}
+	a.c = testbed.StartT(t, spec)
 	must(t, a.c.CreateTopic(ctx, "test", [][]int32{{0, 1, 2}, {1, 2, 0}, {2, 0, 1}, {2, 1, 0}}))
 	must(t, a.c.CreateTopicWith(ctx, "strict", [][]int32{{0, 1}}, map[string]string{"min.insync.replicas": "2"}))
 	_, err := a.c.StartProducer(ctx, "test", 50)
@@ -143,7 +105,7 @@ func newAlertTest(t *testing.T) *alertTest {
     kafka:
       listener: SECURE
       sasl: {mechanism: SCRAM-SHA-512, username: %s, password_file: %q}
-    poll: {interval: 500ms, timeout: 2s}
+    poll: {interval: 500ms, timeout: %s}
     groups: {objectives: [{max_lag: 30s}]}
 alerts:
   evaluate: true
@@ -154,6 +116,7 @@ state_file: %q
 		a.c.ZooKeeperConnect(),
 		username,
 		a.password,
+		pollTimeout,
 		strings.Join(hastenedRules(t, alerts.ForEvaluator), `", "`),
 		a.ownAM.url,
 		filepath.Join(dir, "state.json")))
@@ -326,18 +289,17 @@ func (s *service) start() {
 	s.cmd.Stderr = s.log
 	s.cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	must(s.t, s.cmd.Start())
-	for deadline := time.Now().Add(30 * time.Second); ; time.Sleep(50 * time.Millisecond) {
+	waitFor(s.t, s.name+" is ready", time.Minute, func() error {
 		res, err := http.Get(s.url + "/-/ready")
-		if err == nil {
-			res.Body.Close()
-			if res.StatusCode == http.StatusOK {
-				return
-			}
+		if err != nil {
+			return err
 		}
-		if time.Now().After(deadline) {
-			s.t.Fatalf("%s is not ready within 30 s (%v):\n%s", s.name, err, s.log)
+		defer res.Body.Close()
+		if res.StatusCode != http.StatusOK {
+			return errors.New(res.Status)
 		}
-	}
+		return nil
+	})
 }
 
 func (s *service) kill() {
@@ -392,7 +354,7 @@ func startAlertmanager(t *testing.T, p *webhookReceiver) *service {
 	dir := t.TempDir()
 	file := filepath.Join(dir, "alertmanager.yml")
 	writeConfig(t, file, fmt.Sprintf(stockAlertmanagerConfig, p.URL))
-	address := freeAddress(t)
+	address := testbed.FreeAddress(t)
 	return newService(
 		t,
 		"Alertmanager",
@@ -417,7 +379,7 @@ rule_files: ["%[2]s"]
 scrape_configs: [{job_name: evenkeel, static_configs: [{targets: ["%[3]s"]}]}]
 alerting: {alertmanagers: [{static_configs: [{targets: ["%[4]s"]}]}]}
 `, every, strings.Join(rules, `", "`), host(target), host(alertmanager)))
-	address := freeAddress(t)
+	address := testbed.FreeAddress(t)
 	return newService(t, "Prometheus", address, "prometheus", "--config.file="+file, "--storage.tsdb.path="+filepath.Join(dir, "data"),
 		"--web.listen-address="+address, "--rules.alert.resend-delay=5s")
 }

@@ -178,7 +178,7 @@ func leastPrivileges(t *testing.T, c *testbed.Cluster, user string) {
 type config struct{ strings.Builder }
 
 func (f *config) add(c *testbed.Cluster, name, listener, tls, sasl string) {
-	fmt.Fprintf(f, "  - name: %s\n    poll: {interval: 5s, timeout: 5s}\n    kafka:\n      brokers: [%s]\n", name, strings.Join(c.Listener(listener), ", "))
+	fmt.Fprintf(f, "  - name: %s\n    poll: {interval: %s, timeout: %[2]s}\n    kafka:\n      brokers: [%s]\n", name, pollTimeout, strings.Join(c.Listener(listener), ", "))
 	if tls != "" {
 		fmt.Fprintf(f, "      %s\n", tls)
 	}

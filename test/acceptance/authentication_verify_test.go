@@ -203,7 +203,7 @@ func testZooKeeperSASL(t *testing.T, kafka, mechanism string) {
 			"zk_ensemble_has_quorum 1",
 		)
 	}
-	must(t, c.Broker(0).Kill())
+	must(t, c.Broker(0).KillAndExpire(ctx))
 	p.waitForClusterMetrics("kafka", "the other broker leads", time.Minute, partitionSample("kafka_topic_partition_leader", 0, 1))
 	must(t, c.Broker(0).Start(ctx))
 	p.waitForClusterMetrics("kafka", "the broker is back", time.Minute, partitionSample("kafka_topic_partition_in_sync_replica", 0, 2))

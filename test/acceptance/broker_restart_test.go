@@ -3,16 +3,13 @@
 package acceptance
 
 import (
-	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
-	"github.com/IBM/sarama"
 	"github.com/go-zookeeper/zk"
 
 	"github.com/evenkeel/evenkeel/test/testbed"
@@ -26,21 +23,18 @@ func TestBrokerRestart(t *testing.T) {
 	testBrokerRestart(t, "0.9.0.1")
 }
 
-// metadataLag is the maximum delay until brokers receive updates from the controller. The measured
-// delay is a few hundred milliseconds.
+// metadataLag is the maximum delay until brokers receive updates from the controller, unless one of them
+// stalls; see stateChecker.window. The measured delay is a few hundred milliseconds.
 const metadataLag = time.Second
 
 // testBrokerRestart kills and restarts a broker and elects preferred leaders. It compares every
 // sample of /metrics with the state in ZooKeeper during the poll.
 func testBrokerRestart(t *testing.T, kafka string) {
 	ctx := t.Context()
-	c := testbed.StartT(t, testbed.Spec{Kafka: kafka, Chroot: "/kafka"})
+	c := testbed.StartT(t, testbed.Spec{Kafka: kafka, Chroot: "/kafka", OneJVM: true})
 	must(t, c.CreateTopic(ctx, "test", assignment))
-	if kafka == "2.1.1" {
-		moveController(t, c, 0)
-	}
 	recorder := record(t, c, readZooKeeper)
-	p := start(t, "--zookeeper.servers="+c.ZooKeeperConnect(), "--poll.interval=900ms", "--poll.timeout=5s", "--cluster.name=story")
+	p := start(t, pollFlags("--zookeeper.servers="+c.ZooKeeperConnect(), "--cluster.name=story")...)
 	checker := startChecker(t, p, recorder)
 	if version := release(kafka); version == "2.8" || version[0] >= '3' {
 		checker.lag = metadataLag // evenkeel reads metadata from brokers once the controller is confirmed
@@ -85,6 +79,12 @@ func testBrokerRestart(t *testing.T, kafka string) {
 
 	must(t, c.Broker(0).Kill())
 	checker.killed(0)
+	p.waitForMetrics("broker 0 is dead, but still registered", 30*time.Second,
+		`kafka_broker_registered{broker="0"} 1`,
+		`kafka_broker_up{broker="0"} 0`,
+		`kafka_broker_status{broker="0",status="refused"} 1`,
+	)
+	must(t, c.Broker(0).ExpireSession(ctx))
 	p.waitForMetrics("broker 0 is dead", 30*time.Second,
 		"kafka_brokers 1",
 		"kafka_brokers_expected 2",
@@ -157,21 +157,6 @@ func testBrokerRestart(t *testing.T, kafka string) {
 	)
 }
 
-// moveController makes another broker the controller. In Kafka 2.1, a follower stays in the ISR if
-// it dies while it is the controller and nothing is produced.
-func moveController(t *testing.T, c *testbed.Cluster, from int) {
-	t.Helper()
-	controller, err := c.Controller(t.Context())
-	must(t, err)
-	if controller.ID() != from {
-		return
-	}
-	must(t, controller.Freeze()) // otherwise it could become the controller again
-	must(t, c.ZK().Delete(c.Path("/controller"), -1))
-	_, err = c.Controller(t.Context())
-	must(t, errors.Join(err, controller.Thaw()))
-}
-
 // release returns MAJOR.MINOR of a release.
 func release(kafka string) string {
 	parts := strings.Split(kafka, ".")
@@ -195,63 +180,5 @@ func must(t *testing.T, err error) {
 	t.Helper()
 	if err != nil {
 		t.Fatal(err)
-	}
-}
-
-// startBusyCluster starts three brokers with the given properties, a producer for topic "test",
-// and a consumer of group "readers".
-func startBusyCluster(t *testing.T, properties map[string]string, assignment [][]int32) *testbed.Cluster {
-	t.Helper()
-	ctx := t.Context()
-	c := testbed.StartT(t, testbed.Spec{Kafka: "3.9.2", Brokers: 3, Properties: properties})
-	must(t, c.CreateTopic(ctx, "test", assignment))
-	_, err := c.StartProducer(ctx, "test", 20)
-	must(t, err)
-	_, err = c.StartJavaConsumer(ctx, testbed.JavaConsumerSpec{Group: "readers", Topics: []string{"test"}})
-	must(t, err)
-	return c
-}
-
-// startIdleConsumer starts a group member that reads but never commits. It runs until stop is
-// called or the test ends.
-func startIdleConsumer(t *testing.T, c *testbed.Cluster, group, topic string) (stop func()) {
-	t.Helper()
-	conf := sarama.NewConfig()
-	conf.Version = sarama.V2_8_0_0
-	conf.Consumer.Offsets.AutoCommit.Enable = false
-	member, err := sarama.NewConsumerGroup(c.Bootstrap(), group, conf)
-	must(t, err)
-	ctx, cancel := context.WithCancel(t.Context())
-	ended := make(chan struct{})
-	go func() {
-		defer close(ended)
-		for ctx.Err() == nil {
-			_ = member.Consume(ctx, []string{topic}, idleHandler{}) // errors are retried
-		}
-	}()
-	stop = sync.OnceFunc(func() {
-		cancel()
-		<-ended
-		must(t, member.Close())
-	})
-	t.Cleanup(stop)
-	return stop
-}
-
-// idleHandler discards messages.
-type idleHandler struct{}
-
-func (idleHandler) Setup(sarama.ConsumerGroupSession) error   { return nil }
-func (idleHandler) Cleanup(sarama.ConsumerGroupSession) error { return nil }
-func (idleHandler) ConsumeClaim(s sarama.ConsumerGroupSession, expected sarama.ConsumerGroupClaim) error {
-	for {
-		select {
-		case <-s.Context().Done():
-			return nil
-		case _, open := <-expected.Messages():
-			if !open {
-				return nil
-			}
-		}
 	}
 }

@@ -27,7 +27,7 @@ func run(t *testing.T, args ...string) (code int, stdout, stderr string) {
 	cmd.Stdout = &out
 	cmd.Stderr = &errs
 	must(t, cmd.Start())
-	timer := time.AfterFunc(time.Minute, func() { _ = cmd.Process.Kill() })
+	timer := time.AfterFunc(slowdown*time.Minute, func() { _ = cmd.Process.Kill() })
 	defer timer.Stop()
 	_ = cmd.Wait() // see the exit status
 	return cmd.ProcessState.ExitCode(), out.String(), errs.String()
@@ -96,7 +96,7 @@ func TestUsageErrors(t *testing.T) {
 // the configuration by signal and by HTTP, and restarts evenkeel with a state file.
 func TestCheckReloadAndState(t *testing.T) {
 	t.Parallel()
-	c := testbed.StartT(t, testbed.Spec{OneJVM: true})
+	c := testbed.StartT(t, testbed.Spec{ZooKeepers: 1})
 	must(t, c.CreateTopic(t.Context(), "test", assignment))
 	flag := "--zookeeper.servers=" + c.ZooKeeperConnect()
 	dir := t.TempDir()
@@ -105,11 +105,11 @@ func TestCheckReloadAndState(t *testing.T) {
 	config := func(name string) string {
 		return "clusters:\n  - name: " + name + "\n" +
 			"    zookeeper: {servers: [" + c.ZooKeeperConnect() + "]}\n" +
-			"    poll: {interval: 1s, timeout: 1s}\n" +
+			"    poll: " + pollConfig + "\n" +
 			"state_file: " + state + "\n"
 	}
 
-	code, stdout, stderr := run(t, "check", flag)
+	code, stdout, stderr := run(t, pollFlags("check", flag)...)
 	if code != 0 || !strings.Contains(stdout, "cluster default: healthy") {
 		t.Errorf("check of a healthy cluster: status %d\n%s%s", code, stdout, stderr)
 	}
@@ -119,7 +119,7 @@ func TestCheckReloadAndState(t *testing.T) {
 	p.waitForMetrics("polled", 15*time.Second, "kafka_brokers 2", "evenkeel_config_last_reload_successful 1")
 	testReload(t, p, file, config)
 
-	must(t, c.Broker(0).Kill())
+	must(t, c.Broker(0).KillAndExpire(t.Context()))
 	p.waitForMetrics(
 		"broker 0 is down, and broker 1 leads its partitions",
 		30*time.Second,
@@ -128,7 +128,7 @@ func TestCheckReloadAndState(t *testing.T) {
 		"kafka_offline_partitions 0",
 		`kafka_under_replicated_partitions{reason="broker_down"} 2`,
 	)
-	code, stdout, _ = run(t, "check", flag, "--output=json")
+	code, stdout, _ = run(t, pollFlags("check", flag, "--output=json")...)
 	var report struct{ Verdict string }
 	if err := json.Unmarshal([]byte(stdout), &report); err != nil || code != 1 || report.Verdict != "warning" {
 		t.Errorf("check of a damaged cluster: status %d, %+v, %v", code, report, err)
@@ -259,12 +259,12 @@ func TestManPage(t *testing.T) {
 func TestStatusPage(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
-	c := testbed.StartT(t, testbed.Spec{OneJVM: true})
+	c := testbed.StartT(t, testbed.Spec{ZooKeepers: 1})
 	must(t, c.CreateTopic(ctx, "test", assignment))
-	p := start(t, "--zookeeper.servers="+c.ZooKeeperConnect(), "--poll.interval=1s", "--cluster.name=prod")
+	p := start(t, pollFlags("--zookeeper.servers="+c.ZooKeeperConnect(), "--cluster.name=prod")...)
 	b := openTab(startBrowser(t), t, "page", p.url+"/", 1200, true)
 	b.waitForText(time.Minute, "prod", "healthy", c.Broker(0).Addr())
-	must(t, c.Broker(0).Kill())
+	must(t, c.Broker(0).KillAndExpire(ctx))
 	b.waitForText(time.Minute, "1 problem", "Broker 0 (", "is down")
 	b.checkConsole()
 }

@@ -43,23 +43,23 @@ func (k *groupTest) releaseAtLeast(release string) bool {
 func testConsumerGroups(t *testing.T, release string) {
 	ctx := t.Context()
 	k := &groupTest{t: t, release: release}
-	k.c = testbed.StartT(t, testbed.Spec{Kafka: release})
+	k.c = testbed.StartT(t, testbed.Spec{Kafka: release, Brokers: 2, ZooKeepers: 1})
 	must(t, k.c.CreateTopic(ctx, "test", [][]int32{{0, 1}, {1, 0}}))
 	k.produce(20)
 	must(t, k.c.CommitOffset(ctx, "commits", "test", 0, 7))
 	k.startHangingMember()
-	k.p = startWithGroups(t, k.c, "{interval: 1s, timeout: 1s}",
+	k.p = startWithGroups(t, k.c, pollConfig,
 		`{watch: [commits, assigned], objectives: [{match: "^members", max_lag: 10s, severity: critical}], quiet: "^assigned"}`)
 	k.startConsumers()
-	k.p.waitForMetrics("everything is consumed", time.Minute, k.each(func(group string) []string {
+	consumed := k.p.waitForMetrics("everything is consumed", time.Minute, k.each(func(group string) []string {
 		return []string{lagOf(group, 0, 0), lagOf(group, 1, 0), ageOf(group, 0, 0), statusOf(group, "ok")}
 	})...)
 	k.checkMembers()
 	for _, c := range k.running {
-		must(t, c.Kill())
+		must(t, c.Stop())
 	}
 	k.produce(5)
-	k.p.waitForMetrics("five more wait in each partition", time.Minute, k.each(func(group string) []string {
+	behind := k.p.waitForMetrics("five more wait in each partition", time.Minute, k.each(func(group string) []string {
 		return []string{
 			lagOf(group, 0, 5),
 			lagOf(group, 1, 5),
@@ -74,7 +74,7 @@ func testConsumerGroups(t *testing.T, release string) {
 			fmt.Sprintf(`kafka_consumergroup_state{consumergroup=%q,state="Empty"} 1`, group),
 		}
 	})...)
-	k.checkAges()
+	k.checkAges(consumed, behind)
 	k.checkRestart()
 }
 
@@ -230,16 +230,21 @@ func (k *groupTest) checkEqual(shown samples, family, group string, lags []testb
 	}
 }
 
-// checkAges checks the age of the oldest unread message. All messages were written after the
-// groups had caught up.
-func (k *groupTest) checkAges() {
+// checkAges checks the age of the oldest unread message, which was written between the polls of two samples.
+func (k *groupTest) checkAges(before, after samples) {
 	k.t.Helper()
 	shown, err := k.p.scrape()
 	must(k.t, err)
+	earliest, _ := pollTime(before)
+	_, latest := pollTime(after)
+	started, ended := pollTime(shown)
+	// Ages are rounded to seconds.
+	least := started.Sub(latest).Seconds() - 1
+	most := ended.Sub(earliest).Seconds() + 1
 	for _, group := range k.groups {
 		age, known := shown.values[fmt.Sprintf(`kafka_consumergroup_max_lag_seconds{consumergroup=%q}`, group)]
-		if !known || age < 9 || age > 120 { // the group's observation window has passed
-			k.t.Errorf("group %s is behind by %v s (%t)", group, age, known)
+		if !known || age < least || age > most {
+			k.t.Errorf("group %s is behind by %v s (%t), want %.1f to %.1f s", group, age, known, least, most)
 		}
 	}
 }

@@ -75,14 +75,21 @@ func testConsumerGroupsDuringOutage(t *testing.T, release string) {
 
 	must(t, c.Broker(victim).Kill())
 	var during []samples
-	p.waitFor("all is as before, but for the broker", 90*time.Second, func() error {
-		s, err := p.scrape()
-		if err != nil {
-			return err
-		}
-		during = append(during, s)
-		return s.missing(append(all, `kafka_broker_up{broker="1"} 0`, partitionSample("kafka_topic_partition_leader", 1, 2))...)
-	})
+	sampleUntil := func(what string, want ...string) {
+		t.Helper()
+		p.waitFor(what, 90*time.Second, func() error {
+			s, err := p.scrape()
+			if err != nil {
+				return err
+			}
+			during = append(during, s)
+			return s.missing(want...)
+		})
+	}
+	sampleUntil("the broker is down", `kafka_broker_up{broker="1"} 0`)
+	must(t, c.Broker(victim).ExpireSession(ctx))
+	sampleUntil("all is as before, but for the broker",
+		append(all, `kafka_broker_up{broker="1"} 0`, partitionSample("kafka_topic_partition_leader", 1, 2))...)
 	absent := 0
 	sums := 0
 	for _, s := range during {

@@ -19,6 +19,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/evenkeel/evenkeel/alerts"
+	"github.com/evenkeel/evenkeel/test/testbed"
 )
 
 // TestDashboards runs every query of the dashboards in a Prometheus server, with one value and
@@ -35,7 +36,7 @@ func TestDashboards(t *testing.T) {
 	p := start(t, "--config.file="+file)
 	p.waitForMetrics("the group is followed", time.Minute, statusOf("readers", "ok"), `kafka_consumergroup_members{consumergroup="readers"} 1`)
 	rules, recorded := compatRules(t)
-	prometheus := startPrometheus(t, p.url, "http://"+freeAddress(t), "1s", rules)
+	prometheus := startPrometheus(t, p.url, "http://"+testbed.FreeAddress(t), "1s", rules)
 
 	queries := dashboardQueries(t)
 	maps.Copy(queries, recorded)

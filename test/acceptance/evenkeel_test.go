@@ -9,7 +9,6 @@ import (
 	"flag"
 	"fmt"
 	"io"
-	"net"
 	"net/http"
 	"os"
 	"os/exec"
@@ -44,6 +43,20 @@ func TestMain(m *testing.M) {
 	}
 	os.RemoveAll(dir)
 	os.Exit(code)
+}
+
+// pollTimeout is evenkeel's timeout unless a test needs polls that time out. The first stage of a poll gets half of it.
+const pollTimeout = "30s"
+
+// Polls follow each other quickly. Only an interval below a second allows a timeout that is longer.
+const (
+	pollInterval = "900ms"
+	pollConfig   = "{interval: " + pollInterval + ", timeout: " + pollTimeout + "}"
+)
+
+// pollFlags adds pollConfig to flags.
+func pollFlags(flags ...string) []string {
+	return append(flags, "--poll.interval="+pollInterval, "--poll.timeout="+pollTimeout)
 }
 
 // program is a running evenkeel process.
@@ -96,7 +109,8 @@ func newCommand(t *testing.T, args ...string) *exec.Cmd {
 	state, err := os.MkdirTemp(filepath.Dir(binary), "state-")
 	must(t, err)
 	cmd := exec.Command(binary, args...)
-	cmd.Env = append(os.Environ(), "STATE_DIRECTORY="+state)
+	// The race detector would sleep for a second at each exit.
+	cmd.Env = append(os.Environ(), "GORACE=atexit_sleep_ms=0", "STATE_DIRECTORY="+state)
 	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	return cmd
 }
@@ -104,7 +118,7 @@ func newCommand(t *testing.T, args ...string) *exec.Cmd {
 // newProgram returns an evenkeel that will listen at a free port.
 func newProgram(t *testing.T, flags ...string) *program {
 	t.Helper()
-	address := freeAddress(t)
+	address := testbed.FreeAddress(t)
 	p := &program{t: t, url: "http://" + address, log: &logBuffer{}}
 	p.cmd = newCommand(t, append(flags, "--web.listen-address="+address)...)
 	p.cmd.Stdout = p.log
@@ -127,14 +141,6 @@ func (p *program) awaitListening() {
 		_, err := p.get("/-/healthy")
 		return err
 	})
-}
-
-func freeAddress(t *testing.T) string {
-	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	must(t, err)
-	defer l.Close()
-	return l.Addr().String()
 }
 
 // stop sends SIGTERM and checks that evenkeel exits in time, with status 0, and without data
@@ -204,7 +210,7 @@ func (p *program) checkPageReports(alert string) {
 
 // get returns the body of a page, or an error with the body if the status is not 200.
 func (p *program) get(path string) (string, error) {
-	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
+	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, p.url+path, nil)
 	if err != nil {
@@ -244,23 +250,31 @@ func (p *program) getJSON(path string, into any) {
 const slowdown = 5
 
 // waitFor waits until check returns nil, and fails the test with the last error after slowdown
-// times limit.
+// times limit, but at least a minute.
 func (p *program) waitFor(what string, limit time.Duration, check func() error) {
 	p.t.Helper()
-	p.waitForStrict(what, slowdown*limit, check)
+	waitFor(p.t, what, limit, check)
 }
 
-// waitForStrict is waitFor without the extended timeout.
-func (p *program) waitForStrict(what string, limit time.Duration, check func() error) {
-	p.t.Helper()
+func waitFor(t *testing.T, what string, limit time.Duration, check func() error) {
+	t.Helper()
+	waitForStrict(t, what, max(slowdown*limit, time.Minute), check)
+}
+
+// waitForStrict is waitFor without the extended timeout. It gives up at once if a server fails by itself.
+func waitForStrict(t *testing.T, what string, limit time.Duration, check func() error) {
+	t.Helper()
 	deadline := time.Now().Add(limit)
 	for {
 		err := check()
 		if err == nil {
 			return
 		}
+		if failure := testbed.Failure(t); failure != nil {
+			t.Fatalf("%v\nThis is no fault of evenkeel. The test was waiting for: %s", failure, what)
+		}
 		if time.Now().After(deadline) {
-			p.t.Fatalf("not within %v: %s: %v", limit, what, err)
+			t.Fatalf("not within %v: %s: %v", limit, what, err)
 		}
 		time.Sleep(100 * time.Millisecond)
 	}

@@ -21,7 +21,7 @@ var eventFlags = []string{"--poll.interval=1m", "--poll.timeout=5s"}
 func (p *program) waitForEvent(what string, want ...string) {
 	p.t.Helper()
 	started := time.Now()
-	p.waitForStrict(what, eventTimeout, func() error {
+	waitForStrict(p.t, what, eventTimeout, func() error {
 		s, err := p.scrape()
 		if err != nil {
 			return err
@@ -48,7 +48,7 @@ func (p *program) waitUntilIdle() {
 
 func TestEventLatency(t *testing.T) {
 	t.Parallel()
-	c := testbed.StartT(t, testbed.Spec{})
+	c := testbed.StartT(t, testbed.Spec{SessionTimeout: testbed.ShortSession})
 	ctx := t.Context()
 	must(t, c.CreateTopic(ctx, "test", assignment))
 	p := start(t, append(eventFlags, "--zookeeper.servers="+c.ZooKeeperConnect())...)

@@ -66,8 +66,12 @@ func (s *faultTest) open() {
 		return
 	}
 	s.close()
+	// These tests measure how soon evenkeel shows a session that expires by itself.
+	spec := s.cluster.spec(s.release)
+	spec.SessionTimeout = testbed.ShortSession
+	spec.MemberSessionTimeout = testbed.ShortSession
 	var err error
-	s.c, err = testbed.Start(s.t.Context(), s.cluster.spec(s.release))
+	s.c, err = testbed.Start(s.t.Context(), spec)
 	must(s.t, err)
 	s.trusted.Store(int32(len(s.c.Brokers()) - 1))
 	setup := s.cluster.setup

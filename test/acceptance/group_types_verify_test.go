@@ -16,10 +16,10 @@ func TestGroupTypes(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
 	k := &groupTest{t: t, release: "4.4.0"}
-	k.c = testbed.StartT(t, testbed.Spec{Kafka: k.release})
+	k.c = testbed.StartT(t, testbed.Spec{Kafka: k.release, MemberSessionTimeout: testbed.ShortSession})
 	must(t, k.c.CreateTopic(ctx, "test", [][]int32{{0, 1}, {1, 0}}))
 	k.produce(12)
-	k.p = startWithGroups(t, k.c, "{interval: 500ms, timeout: 5s}", "{}")
+	k.p = startWithGroups(t, k.c, pollConfig, "{}")
 
 	t.Run("share", k.testShareGroup)
 	t.Run("streams", k.testStreams)

@@ -15,7 +15,7 @@ import (
 func TestKRaftControllerOutage(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
-	c := testbed.StartT(t, testbed.Spec{Kafka: "4.4.0", Controllers: 3, Brokers: 2})
+	c := testbed.StartT(t, testbed.Spec{Kafka: "4.4.0", Controllers: 3, Brokers: 2, SessionTimeout: testbed.ShortSession})
 	must(t, c.CreateTopic(ctx, "test", assignment))
 	must(t, c.CreateTopic(ctx, "move", [][]int32{{0}}))
 	must(t, c.ProduceBytes(ctx, "move", 0, 4<<20))

@@ -27,17 +27,10 @@ func testBrokerRestartKRaft(t *testing.T, kafka, dead string) {
 	must(t, c.CreateTopicWith(ctx, "test", [][]int32{{2, 1, 0}, {0, 2, 1}, {1, 0, 2}}, map[string]string{"min.insync.replicas": "2"}))
 	must(t, c.Produce(ctx, "test", 0, 10))
 	must(t, c.CommitOffset(ctx, "story", "test", 0, 4)) // creates __consumer_offsets
-	must(t, c.ElectPreferred(ctx, "__consumer_offsets"))
 
 	// Node 1 stays up and provides the expected state.
 	recorder := record(t, c, readMetadataOf(t, c, 1))
-	p := start(
-		t,
-		"--kafka.brokers="+c.Bootstrap()[0]+","+c.Bootstrap()[1],
-		"--poll.interval=400ms",
-		"--poll.timeout=5s",
-		"--cluster.name=story",
-	)
+	p := start(t, pollFlags("--kafka.brokers="+c.Bootstrap()[0]+","+c.Bootstrap()[1], "--cluster.name=story")...)
 	checker := startChecker(t, p, recorder)
 	checker.lag = metadataLag
 
@@ -76,6 +69,7 @@ func testBrokerRestartKRaft(t *testing.T, kafka, dead string) {
 
 	must(t, c.Broker(2).Kill())
 	checker.killed(2)
+	must(t, c.Broker(2).ExpireSession(ctx))
 	p.waitForMetrics("node 2 is dead", 60*time.Second,
 		"kafka_brokers 2",
 		"kafka_brokers_expected 3",

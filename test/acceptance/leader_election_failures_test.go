@@ -31,13 +31,13 @@ func testElectionInterruptions(t *testing.T, kafka string) {
 		m.in(t).interrupt(func() {
 			controller, err := c.Controller(ctx)
 			must(t, err)
-			must(t, controller.Kill())
+			must(t, controller.KillAndExpire(ctx))
 			must(t, controller.Start(ctx))
 		})
 	})
 	t.Run("the preferred leader is killed", func(t *testing.T) {
 		m.in(t).interrupt(func() {
-			must(t, c.Broker(0).Kill())
+			must(t, c.Broker(0).KillAndExpire(ctx))
 			must(t, c.Broker(0).Start(ctx))
 		})
 	})

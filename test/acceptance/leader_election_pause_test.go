@@ -73,7 +73,7 @@ func loseLeadership(t *testing.T, c *testbed.Cluster, p *program) {
 	t.Helper()
 	p.waitForMetrics("a balanced cluster", time.Minute, `kafka_broker_leader_imbalance_ratio{broker="0"} 0`, "kafka_offline_partitions 0",
 		`kafka_under_replicated_partitions{reason="lagging"} 0`, `kafka_under_replicated_partitions{reason="broker_down"} 0`)
-	must(t, c.Broker(0).Kill())
+	must(t, c.Broker(0).KillAndExpire(t.Context()))
 	p.waitForMetrics("others lead", time.Minute, `kafka_broker_leaders{broker="0"} 0`, "kafka_offline_partitions 0")
 	must(t, c.Broker(0).Start(t.Context()))
 }

@@ -97,8 +97,8 @@ func TestDownForADay(t *testing.T) {
 	p, _ := startWithAdmin(t, c, "mode: off", state)
 	loseLeadership(t, c, p)
 	p.waitForMetrics("broker 0 is in sync", time.Minute, `kafka_not_preferred_partitions{electable="true"} 3`)
-	must(t, c.Broker(1).Kill())
-	must(t, c.Broker(2).Kill())
+	must(t, c.Broker(1).KillAndExpire(ctx))
+	must(t, c.Broker(2).KillAndExpire(ctx))
 	p.waitForMetrics("two are down", time.Minute, `kafka_broker_registered{broker="1"} 0`, `kafka_broker_registered{broker="2"} 0`)
 	p.stop()
 	const policy = "mode: auto, settle: 100ms"

@@ -5,7 +5,6 @@ package acceptance
 import (
 	"fmt"
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -49,7 +48,7 @@ func TestCrashLoop(t *testing.T) {
 				return
 			default:
 			}
-			if err := c.Broker(2).Kill(); err != nil {
+			if err := c.Broker(2).KillAndExpire(ctx); err != nil {
 				done <- err
 				return
 			}
@@ -78,7 +77,7 @@ func TestForgottenReplica(t *testing.T) {
 			loseLeadership(t, c, observer)
 			observer.waitForMetrics("broker 0 is in sync", time.Minute, `kafka_not_preferred_partitions{electable="true"} 40`)
 			must(t, c.Broker(3).Terminate(ctx))
-			must(t, c.Broker(2).Kill())
+			must(t, c.Broker(2).KillAndExpire(ctx))
 			observer.waitForMetrics("both are down", time.Minute, `kafka_broker_registered{broker="2"} 0`, `kafka_broker_registered{broker="3"} 0`)
 			p := startWithRebalancer(t, c, "mode: auto, settle: 2s")
 			s := p.waitForMetrics("the leaders of broker 0 return", 2*time.Minute, balanced, `kafka_broker_registered{broker="2"} 0`)
@@ -177,16 +176,7 @@ func TestElectionWithFailedDisk(t *testing.T) {
 // TestReorderedReplicas changes the preferred leaders of some partitions during a run.
 func TestReorderedReplicas(t *testing.T) {
 	c := startElectionCluster(t, testbed.Spec{Kafka: "2.4.1"})
-	// The controller answers an election only after the reassignment, which needs seconds on a busy machine.
-	file := filepath.Join(t.TempDir(), "evenkeel.yml")
-	writeConfig(t, file, fmt.Sprintf(`clusters:
-  - name: c
-    kafka: {brokers: [%s]}
-    zookeeper: {servers: [%s]}
-    poll: {interval: 500ms, timeout: 20s}
-    rebalance: {mode: auto, settle: 100ms, batch_size: 5, batch_pause: 2s}
-`, strings.Join(c.Bootstrap(), ", "), c.ZooKeeperConnect()))
-	p := start(t, "--config.file="+file)
+	p := startWithRebalancer(t, c, "mode: auto, settle: 100ms, batch_size: 5, batch_pause: 2s")
 	loseLeadership(t, c, p)
 	p.waitForMetrics("a run", time.Minute, started)
 	var moves []string

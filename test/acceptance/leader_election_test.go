@@ -23,10 +23,10 @@ const fastPolicy = "settle: 100ms, batch_pause: 200ms"
 // preferred leaders again, with the znode of Kafka up to 2.1 and with the API.
 func TestPreferredLeaderElection(t *testing.T) {
 	t.Parallel()
-	for _, kafka := range []string{"0.9.0.1", "4.4.0"} {
-		t.Run(kafka, func(t *testing.T) {
+	for _, spec := range []testbed.Spec{{Kafka: "0.9.0.1", ZooKeepers: 1}, {Kafka: "4.4.0", Brokers: 2, Controllers: 1}} {
+		t.Run(spec.Kafka, func(t *testing.T) {
 			t.Parallel()
-			testPreferredLeaderElection(t, testbed.Spec{Kafka: kafka})
+			testPreferredLeaderElection(t, spec)
 		})
 	}
 }
@@ -40,7 +40,7 @@ func testPreferredLeaderElection(t *testing.T, spec testbed.Spec) {
 	balanced := p.waitForMetrics("a balanced cluster", time.Minute, `evenkeel_rebalance_mode{mode="auto"} 1`, "evenkeel_rebalance_is_leader 1",
 		"evenkeel_rebalance_candidates 0", `evenkeel_rebalance_blocked{reason="paused"} 0`, partitionSample("kafka_topic_partition_leader", 0, 0))
 
-	must(t, c.Broker(0).Kill())
+	must(t, c.Broker(0).KillAndExpire(ctx))
 	p.waitForMetrics(
 		"broker 0 is dead",
 		time.Minute,
@@ -90,8 +90,8 @@ func rebalanceConfig(t *testing.T, c *testbed.Cluster, policy string) (file stri
 func writeRebalanceConfig(t *testing.T, c *testbed.Cluster, zookeeper, policy string) (file string) {
 	t.Helper()
 	file = filepath.Join(t.TempDir(), "evenkeel.yml")
-	writeConfig(t, file, fmt.Sprintf("clusters:\n  - name: c\n    kafka: {brokers: [%s]}\n%s    poll: {interval: 500ms, timeout: 3s}\n    rebalance: {%s}\n",
-		strings.Join(c.Bootstrap(), ", "), zookeeper, policy))
+	writeConfig(t, file, fmt.Sprintf("clusters:\n  - name: c\n    kafka: {brokers: [%s]}\n%s    poll: {interval: 500ms, timeout: %s}\n    rebalance: {%s}\n",
+		strings.Join(c.Bootstrap(), ", "), zookeeper, pollTimeout, policy))
 	return file
 }
 
@@ -169,44 +169,41 @@ func startConsumers(t *testing.T, c *testbed.Cluster) *clientWorkload {
 // Duplicates are allowed only after a rebalance or a producer retry.
 func (w *clientWorkload) check(ctx context.Context) {
 	w.t.Helper()
+	waitFor(w.t, "enough messages", time.Minute, func() error {
+		if acked := w.producer.Acked(); acked < 100 {
+			return fmt.Errorf("%d are acknowledged", acked)
+		}
+		return nil
+	})
 	must(w.t, w.producer.Stop(ctx))
 	sent := w.producer.Sent()
-	if w.producer.Failed() > 0 || w.producer.Acked() != sent || sent < 100 {
+	if w.producer.Failed() > 0 || w.producer.Acked() != sent {
 		w.t.Errorf("of %d messages %d were acknowledged and %d given up: %v", sent, w.producer.Acked(), w.producer.Failed(), w.producer.Failure())
 	}
 	for name, consumer := range map[string]*testbed.Consumer{"the consumer with assign()": w.assigned, "the member of a group": w.member} {
-		all := w.awaitRead(ctx, name, consumer, sent)
+		all := w.awaitRead(name, consumer, sent)
 		w.checkOrder(name, all)
 	}
 }
 
 // awaitRead returns the messages read by a consumer when it has read all.
-func (w *clientWorkload) awaitRead(ctx context.Context, name string, consumer *testbed.Consumer, sent int64) []testbed.ConsumedMessage {
+func (w *clientWorkload) awaitRead(name string, consumer *testbed.Consumer, sent int64) (all []testbed.ConsumedMessage) {
 	w.t.Helper()
-	ctx, cancel := context.WithTimeout(ctx, time.Minute)
-	defer cancel()
-	for {
-		all, err := consumer.Messages()
+	waitFor(w.t, name+" has read all messages", time.Minute, func() (err error) {
+		all, err = consumer.Messages()
 		must(w.t, err)
 		values := map[string]bool{}
 		for _, r := range all {
 			values[r.Value] = true
 		}
-		var missing []string
 		for i := range sent {
 			if value := fmt.Sprint("message ", i); !values[value] {
-				missing = append(missing, value)
+				return fmt.Errorf("it has %d of %d, and lacks %q", len(values), sent, value)
 			}
 		}
-		if len(missing) == 0 {
-			return all
-		}
-		select {
-		case <-ctx.Done():
-			w.t.Fatalf("%s lacks %d of %d messages, such as %q", name, len(missing), sent, missing[0])
-		case <-time.After(200 * time.Millisecond):
-		}
-	}
+		return nil
+	})
+	return all
 }
 
 // checkOrder fails the test if a consumer skipped or repeated messages between two assignments.

@@ -17,7 +17,7 @@ import (
 func TestListenerDies(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
-	c := testbed.StartT(t, testbed.Spec{Kafka: "4.4.0", Brokers: 1})
+	c := testbed.StartT(t, testbed.Spec{Kafka: "4.4.0", Brokers: 1, MemberSessionTimeout: testbed.ShortSession})
 	for _, topic := range []string{"orders", "payments"} {
 		must(t, c.CreateTopicWith(ctx, topic, [][]int32{{0}}, nil))
 		_, err := c.StartProducer(ctx, topic, 20)

@@ -47,7 +47,7 @@ func startInbox(t *testing.T) *inbox {
 	// A webhook gets all alerts, too.
 	text = strings.Replace(text, "  routes:\n", "  routes:\n    - {receiver: pager, group_by: [alertname], continue: true}\n", 1)
 	text = strings.Replace(text, "\nreceivers:", "    - receiver: chat\nreceivers:", 1)
-	address := freeAddress(t)
+	address := testbed.FreeAddress(t)
 	in.alertmanager = newService(t, "Alertmanager", address, "prometheus-alertmanager", "--config.file="+tempFile(t, text),
 		"--storage.path="+t.TempDir(), "--web.listen-address="+address, "--cluster.listen-address=")
 	return in
@@ -74,7 +74,7 @@ func TestNotifications(t *testing.T) {
 	must(t, err)
 	own := startInbox(t)
 	ofPrometheus := startInbox(t)
-	address := freeAddress(t)
+	address := testbed.FreeAddress(t)
 	file := tempFile(t, fmt.Sprintf(`clusters:
   - name: prod
     labels: {env: production}
@@ -99,7 +99,7 @@ web: {external_url: "http://%s/"}
 	must(t, c.CommitOffset(ctx, group, "orders", 0, 7))
 	_, err = c.StartJavaConsumer(ctx, testbed.JavaConsumerSpec{Group: group, Topics: []string{"orders"}, NeverCommits: true})
 	must(t, err)
-	must(t, c.Broker(2).Kill())
+	must(t, c.Broker(2).KillAndExpire(ctx))
 	links := regexp.MustCompile(`_url:(http://\S+?)[ \]]`)
 	for way, in := range map[string]*inbox{"evenkeel": own, "Prometheus": ofPrometheus} {
 		for _, texts := range [][]string{

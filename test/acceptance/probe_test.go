@@ -149,7 +149,7 @@ func testProbe(t *testing.T, kafka string) {
 	t.Log("a broker is killed")
 	before, err = p.scrape()
 	must(t, err)
-	must(t, c.Broker(2).Kill())
+	must(t, c.Broker(2).KillAndExpire(ctx))
 	must(t, c.Broker(2).Start(ctx))
 	restoreLeaders(t, c)
 	awaitRecords(t, p, before)

@@ -90,7 +90,7 @@ func TestQuietTopicGrowsWithoutItsGroup(t *testing.T) {
 	p.waitForMetrics("no failed poll", time.Second, "evenkeel_poll_failures_total 0", lagOf("audit", 0, 5))
 	p.waitForVerdict("healthy")
 
-	must(t, c.Broker(1).Kill())
+	must(t, c.Broker(1).KillAndExpire(ctx))
 	p.waitForMetrics("a broker is down", 30*time.Second, `kafka_broker_up{broker="1"} 0`)
 	p.waitForAlert(receiver, "KafkaBrokerDown/warning", "Broker 1 of prod")
 	p.waitForVerdict("warning", "Broker 1")

@@ -39,12 +39,12 @@ func TestRestartCheck(t *testing.T) {
 	)
 	quorum := dashboardQueries(t)
 	maps.DeleteFunc(quorum, func(name, expr string) bool { return !usesKRaft(expr) || !strings.HasSuffix(name, "/all") })
-	startPrometheus(t, p.url, "http://"+freeAddress(t), "1s", nil).waitForResults(t, quorum, time.Minute)
+	startPrometheus(t, p.url, "http://"+testbed.FreeAddress(t), "1s", nil).waitForResults(t, quorum, time.Minute)
 
 	check(0, "0")
 	check(3, "7")
 	check(3, "first")
-	must(t, c.Broker(2).Kill())
+	must(t, c.Broker(2).KillAndExpire(ctx))
 	p.waitForMetrics(
 		"the broker is down, and its replicas are out of sync",
 		time.Minute,
@@ -54,7 +54,7 @@ func TestRestartCheck(t *testing.T) {
 	)
 	check(2, "0", "strict-0", "strict-1")
 	check(0, "2") // already down
-	must(t, c.Broker(1).Kill())
+	must(t, c.Broker(1).KillAndExpire(ctx))
 	p.waitForMetrics("another broker is down", time.Minute, `kafka_broker_registered{broker="1"} 0`)
 	check(2, "0", "pair-0")
 	must(t, c.Broker(1).Start(ctx))

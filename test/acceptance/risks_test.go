@@ -171,7 +171,7 @@ func (c *riskyCluster) compareLoss(topics []string, nodes string, brokers ...int
 	}
 	var gone []string
 	for _, id := range brokers {
-		must(t, c.Broker(id).Kill())
+		must(t, c.Broker(id).KillAndExpire(t.Context()))
 		gone = append(gone, fmt.Sprintf(`kafka_broker_registered{broker="%d"} 0`, id), fmt.Sprintf(`kafka_broker_leaders{broker="%d"} 0`, id))
 	}
 	c.evenkeel.waitForClusterMetrics("prod", "the controller has noticed", 2*time.Minute, append(gone, fmt.Sprint("kafka_offline_partitions ", len(offline)))...)

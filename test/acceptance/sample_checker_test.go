@@ -84,7 +84,7 @@ func (j *stateChecker) finish(minCount int, often ...string) {
 		from, to := pollTime(s)
 		from = from.Add(-clockSlack)
 		to = to.Add(clockSlack)
-		for _, lie := range s.mismatches(j.recorder.possible(from.Add(-j.lag), to.Add(j.lag)), compared) {
+		for _, lie := range s.mismatches(j.recorder.possible(j.window(from, to)), compared) {
 			j.t.Errorf("%v: %s between %v and %v", s.at, lie, from, to)
 		}
 		j.checkUp(s, from, to, compared)
@@ -97,6 +97,29 @@ func (j *stateChecker) finish(minCount int, often ...string) {
 			j.t.Errorf("%s was compared only %d times", series, compared[series])
 		}
 	}
+}
+
+// window returns the time in which the values of a poll must have been true. A broker that stalls has old metadata
+// for that long, and delays a poll, so the window includes the slow polls that it touches.
+func (j *stateChecker) window(from, to time.Time) (time.Time, time.Time) {
+	if j.lag == 0 {
+		return from, to
+	}
+	earliest := from
+	latest := to
+	for _, s := range j.samples {
+		started, ended := pollTime(s)
+		if ended.Sub(started) < j.lag || ended.Before(from.Add(-j.lag)) || started.After(to.Add(j.lag)) {
+			continue
+		}
+		if started.Before(earliest) {
+			earliest = started
+		}
+		if ended.After(latest) {
+			latest = ended
+		}
+	}
+	return earliest.Add(-j.lag), latest.Add(j.lag)
 }
 
 // mismatches returns the series whose values are not among the possible ones. It counts the

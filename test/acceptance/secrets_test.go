@@ -339,7 +339,7 @@ func (s *secretsTest) commands(t *testing.T, file string, output map[string]stri
 	say := func(what string, want int, args ...string) {
 		cmd := newCommand(t, args...)
 		cmd.Env = append(cmd.Env, s.env...)
-		timer := time.AfterFunc(time.Minute, func() { _ = cmd.Process.Kill() })
+		timer := time.AfterFunc(slowdown*time.Minute, func() { _ = cmd.Process.Kill() })
 		defer timer.Stop()
 		out, err := cmd.CombinedOutput()
 		output[what] = string(out)

@@ -48,7 +48,7 @@ func TestZooKeeperFailures(t *testing.T) {
 	c := testbed.StartT(t, testbed.Spec{})
 	must(t, c.CreateTopic(ctx, "test", assignment))
 	recorder := record(t, c, readZooKeeper)
-	p := start(t, "--zookeeper.servers="+c.ZooKeeperConnect(), "--poll.interval=900ms", "--poll.timeout=5s")
+	p := start(t, pollFlags("--zookeeper.servers="+c.ZooKeeperConnect())...)
 	checker := startChecker(t, p, recorder) // Kafka's metrics must be correct during all failures
 	kafka := []string{
 		"kafka_brokers 2", "kafka_offline_partitions 0", "kafka_active_controllers 1", partitionSample("kafka_topic_partition_leader", 0, 0),
@@ -178,12 +178,9 @@ func (p *program) waitForPolls(n float64) {
 // TestFrozenBrokerBeforeSessionTimeout checks a broker that is registered but does not respond.
 func TestFrozenBrokerBeforeSessionTimeout(t *testing.T) {
 	t.Parallel()
-	c := testbed.StartT(t, testbed.Spec{
-		OneJVM:     true,
-		Properties: map[string]string{"zookeeper.session.timeout.ms": "60000", "zookeeper.connection.timeout.ms": "60000"},
-	})
+	c := testbed.StartT(t, testbed.Spec{ZooKeepers: 1, SessionTimeout: 5 * time.Minute})
 	must(t, c.CreateTopic(t.Context(), "test", assignment))
-	p := start(t, "--zookeeper.servers="+c.ZooKeeperConnect(), "--poll.interval=1s", "--poll.timeout=1s")
+	p := start(t, "--zookeeper.servers="+c.ZooKeeperConnect(), "--poll.interval=900ms", "--poll.timeout=4s")
 	p.waitForMetrics("all in order", 30*time.Second, "kafka_brokers 2")
 	must(t, c.Broker(1).Freeze())
 	p.waitForMetrics("registered, and silent", 30*time.Second, `kafka_broker_registered{broker="1"} 1`, `kafka_broker_up{broker="1"} 0`,

@@ -19,7 +19,7 @@ import (
 func TestFrozenBroker(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
-	c := testbed.StartT(t, testbed.Spec{OneJVM: true})
+	c := testbed.StartT(t, testbed.Spec{OneJVM: true, SessionTimeout: testbed.ShortSession})
 	must(t, c.CreateTopic(ctx, "test", assignment))
 	p := start(t, "--zookeeper.servers="+c.ZooKeeperConnect(), "--poll.interval=200ms", "--poll.timeout=3s")
 	p.waitForMetrics("all in order", 30*time.Second, "kafka_brokers 2", `evenkeel_collector_success{collector="lag"} 1`)
@@ -135,6 +135,9 @@ func TestStartBeforeCluster(t *testing.T) {
 	}
 	started.Wait()
 	p.waitForMetrics("the ensemble came", 60*time.Second, "zk_ensemble_has_quorum 1", "zk_ensemble_serving_voters 3")
+	for _, b := range c.Brokers() {
+		must(t, b.ExpireSession(ctx))
+	}
 	for _, b := range c.Brokers() {
 		must(t, b.Start(ctx))
 	}

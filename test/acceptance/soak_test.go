@@ -46,7 +46,7 @@ func TestSoak(t *testing.T) {
 		seed = rand.Uint64()
 	}
 	t.Logf("-soak.seed=%d", seed)
-	c := testbed.StartT(t, testbed.Spec{Kafka: "3.9.2", Brokers: 3})
+	c := testbed.StartT(t, testbed.Spec{Kafka: "3.9.2", Brokers: 3, SessionTimeout: testbed.ShortSession})
 	must(t, c.CreateTopic(t.Context(), "test", [][]int32{{0, 1, 2}, {1, 2, 0}, {2, 0, 1}}))
 	must(t, c.Produce(t.Context(), "test", 0, 10))
 	must(t, c.CommitOffset(t.Context(), "readers", "test", 0, 4))

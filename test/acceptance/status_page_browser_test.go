@@ -115,7 +115,7 @@ func evaluate[T any](b *tab, expression string) T {
 
 // text returns the visible text.
 func (b *tab) text() (string, error) {
-	ctx, cancel := context.WithTimeout(b.ctx, 10*time.Second)
+	ctx, cancel := context.WithTimeout(b.ctx, time.Minute)
 	defer cancel()
 	return chromedp.Run(ctx, chromedp.Text(chromedp.CSS("body")))
 }
@@ -124,8 +124,7 @@ func (b *tab) text() (string, error) {
 // absent.
 func (b *tab) waitForText(limit time.Duration, want ...string) {
 	b.t.Helper()
-	deadline := time.Now().Add(slowdown * limit)
-	for {
+	waitFor(b.t, b.name, limit, func() error {
 		text, err := b.text()
 		for _, w := range want {
 			if unwanted, no := strings.CutPrefix(w, "!"); no && strings.Contains(text, unwanted) {
@@ -134,14 +133,11 @@ func (b *tab) waitForText(limit time.Duration, want ...string) {
 				err = errors.Join(err, fmt.Errorf("it does not say %q", w))
 			}
 		}
-		if err == nil {
-			return
+		if err != nil {
+			return fmt.Errorf("%w\n%s", err, text)
 		}
-		if time.Now().After(deadline) {
-			b.t.Fatalf("%s: not within %v: %v\n%s", b.name, limit, err, text)
-		}
-		time.Sleep(100 * time.Millisecond)
-	}
+		return nil
+	})
 }
 
 // setDarkMode sets the preferred color scheme.

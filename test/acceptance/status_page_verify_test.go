@@ -105,7 +105,7 @@ alerts: {evaluate: true}
 	}
 	checkKeyboard(l.wide)
 
-	must(t, c.Broker(0).Kill())
+	must(t, c.Broker(0).KillAndExpire(ctx))
 	l.waitForText(
 		"page-lost",
 		"1 problem",
@@ -182,7 +182,7 @@ func TestStatusPageOfSeveralClusters(t *testing.T) {
   - name: away
     kafka: {brokers: [%s]}
     poll: {interval: 1s, timeout: 1s}
-`, c.ZooKeeperConnect(), freeAddress(t)))
+`, c.ZooKeeperConnect(), testbed.FreeAddress(t)))
 	p := start(t, "--config.file="+file)
 	l := openStatusPages(t, p.url+"/")
 	l.waitForText("page-overview", "here", "healthy", "2 / 2", "away", "unknown", "evenkeel cannot reach any broker")
@@ -191,4 +191,18 @@ func TestStatusPageOfSeveralClusters(t *testing.T) {
 	for _, b := range []*tab{l.wide, l.phone, l.plain} {
 		b.checkConsole()
 	}
+}
+
+// startBusyCluster starts three brokers with the given properties, a producer for topic "test",
+// and a consumer of group "readers".
+func startBusyCluster(t *testing.T, properties map[string]string, assignment [][]int32) *testbed.Cluster {
+	t.Helper()
+	ctx := t.Context()
+	c := testbed.StartT(t, testbed.Spec{Kafka: "3.9.2", Brokers: 3, Properties: properties})
+	must(t, c.CreateTopic(ctx, "test", assignment))
+	_, err := c.StartProducer(ctx, "test", 20)
+	must(t, err)
+	_, err = c.StartJavaConsumer(ctx, testbed.JavaConsumerSpec{Group: "readers", Topics: []string{"test"}})
+	must(t, err)
+	return c
 }

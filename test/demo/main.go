@@ -42,7 +42,10 @@ func demo(ctx context.Context, address string, story bool) (err error) {
 	go func() { built <- build(ctx, binary) }()
 	go func() { _, _ = testbed.Fetch(ctx, "kafka-"+testbed.DefaultKafka, os.Stdout) }() // Start reports errors
 	c, err := testbed.Start(ctx, testbed.Spec{
-		Log: os.Stdout, Properties: map[string]string{"replica.lag.time.max.ms": "2000"}, // default 10 s
+		Log: os.Stdout,
+		// The story waits for both, as on any cluster. They are short, but outlast a busy machine's pauses.
+		SessionTimeout: 10 * time.Second,
+		Properties:     map[string]string{"replica.lag.time.max.ms": "6000"},
 	})
 	if err != nil {
 		return err
@@ -124,7 +127,7 @@ type evenkeel struct {
 const config = `clusters:
   - name: demo
     zookeeper: {servers: [%s]}
-    poll: {interval: 1s, timeout: 1s}
+    poll: {interval: 900ms, timeout: 10s}
     rebalance: {mode: auto, settle: 5s, batch_pause: 1s}
 alerts: {evaluate: true}
 `

@@ -33,7 +33,7 @@ type status struct {
 
 // await waits until done returns true for evenkeel's status.
 func (w *evenkeel) await(ctx context.Context, done func(status) bool) (status, error) {
-	ctx, cancel := context.WithTimeout(ctx, 90*time.Second)
+	ctx, cancel := context.WithTimeout(ctx, 5*time.Minute)
 	defer cancel()
 	var last error
 	for {

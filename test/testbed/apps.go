@@ -86,7 +86,7 @@ func (c *Cluster) StartConnectWorker(ctx context.Context, group string) (*Consum
 			"status.storage.replication.factor": "1",
 			"offset.storage.partitions":         "1",
 			"status.storage.partitions":         "1",
-			"session.timeout.ms":                "3000",
+			"session.timeout.ms":                millis(c.spec.MemberSessionTimeout),
 			"heartbeat.interval.ms":             "500",
 		},
 	})

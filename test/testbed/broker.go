@@ -1,11 +1,9 @@
 package testbed
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"maps"
 	"os"
 	"path/filepath"
@@ -71,7 +69,7 @@ func (c *Cluster) newBroker(plan brokerPlan) (s *Server, listeners []string, err
 		return nil, nil, err
 	}
 	own := plan.nodes[plan.id]
-	s = &Server{name: plan.name, id: plan.id, addr: loopback(own.client), quorumAddr: loopback(own.controller)}
+	s = &Server{cluster: c, name: plan.name, id: plan.id, addr: loopback(own.client), quorumAddr: loopback(own.controller)}
 	s.disks, err = c.newDisks(dir)
 	if err != nil {
 		return nil, nil, err
@@ -107,7 +105,10 @@ func (c *Cluster) newBroker(plan brokerPlan) (s *Server, listeners []string, err
 		if err := logHasStarted(s.process); err != nil {
 			return err
 		}
-		return c.registry.registered(ctx, s)
+		if err := c.registry.registered(ctx, s); err != nil {
+			return err
+		}
+		return c.watchSession(ctx, s)
 	}
 	c.setDisk(s)
 	return s, listeners, c.setClock(s)
@@ -120,18 +121,8 @@ var startedLine = regexp.MustCompile(`\[Kafka ?Server (id=)?\d+\],? started|\[Ka
 
 // logHasStarted searches the log of the current process for startedLine.
 func logHasStarted(p *process) error {
-	f, err := os.Open(p.log)
-	if err != nil {
-		return err
-	}
-	defer f.Close()
-	log, err := io.ReadAll(io.NewSectionReader(f, p.logStart(), 1<<30))
-	if err != nil {
-		return err
-	}
-	if !startedLine.Match(log) {
-		last := bytes.TrimSpace(log)
-		return fmt.Errorf("%s has not finished its start; its log %s ends with %q", p.name, p.log, last[bytes.LastIndexByte(last, '\n')+1:])
+	if err := logged(p.log, p.logStart(), startedLine); err != nil {
+		return fmt.Errorf("%s has not finished its start: %w", p.name, err)
 	}
 	return nil
 }
@@ -141,8 +132,8 @@ type brokerPorts struct{ client, controller int }
 
 // commonProperties returns settings for every release. Releases ignore unknown settings with a
 // warning.
-func commonProperties(brokers int, dataDirs string) map[string]string {
-	replication := strconv.Itoa(min(3, brokers))
+func commonProperties(spec Spec, dataDirs string) map[string]string {
+	replication := strconv.Itoa(min(3, spec.Brokers))
 	return map[string]string{
 		"log.dirs":                         dataDirs,
 		"num.network.threads":              "2",
@@ -155,6 +146,7 @@ func commonProperties(brokers int, dataDirs string) map[string]string {
 		"controlled.shutdown.enable":       "true",
 		"group.initial.rebalance.delay.ms": "0",
 		"group.min.session.timeout.ms":     "1000",
+		"offsets.commit.timeout.ms":        millis(spec.requestTimeout()),
 		// Retry quickly if the controller is still busy.
 		"controlled.shutdown.retry.backoff.ms":             "200",
 		"offsets.topic.num.partitions":                     "4",
@@ -172,11 +164,14 @@ func commonProperties(brokers int, dataDirs string) map[string]string {
 
 // brokerProperties returns server.properties of a broker that uses ZooKeeper.
 func brokerProperties(spec Spec, id int, ports brokerPorts, connect, dataDirs string) map[string]string {
-	p := commonProperties(spec.Brokers, dataDirs)
+	p := commonProperties(spec, dataDirs)
 	p["broker.id"] = strconv.Itoa(id)
 	p["zookeeper.connect"] = connect
-	p["zookeeper.session.timeout.ms"] = "3000"
-	p["zookeeper.connection.timeout.ms"] = "30000"
+	p["zookeeper.session.timeout.ms"] = millis(spec.SessionTimeout)
+	p["zookeeper.connection.timeout.ms"] = millis(defaultTimeout)
+	if spec.SessionTimeout >= DefaultSession {
+		p["replica.lag.time.max.ms"] = millis(spec.SessionTimeout) // The default is 10 s before Kafka 2.5.
+	}
 	p["listeners"] = "PLAINTEXT://" + loopback(ports.client)
 	maps.Copy(p, spec.Properties)
 	maps.Copy(p, spec.BrokerProperties[id])

@@ -37,12 +37,15 @@ func archiveOptions(archive string) []string {
 	}
 }
 
-// saveClasses creates the archive of the running program, unless there is one. Without it, programs only start
-// more slowly, so it returns no error if Java cannot create it.
-func (p *process) saveClasses(ctx context.Context) error {
-	if p.archive == "" || isFile(p.archive) {
+// saveClasses creates the archive of the running program, unless there is one. This suspends the program for
+// seconds, so it must no longer be in use. Without an archive, programs only start more slowly, so it returns no
+// error if Java cannot create it.
+func (p *process) saveClasses() error {
+	if p.archive == "" || isFile(p.archive) || !p.responsive() {
 		return nil
 	}
+	ctx, cancel := context.WithTimeout(context.Background(), defaultTimeout)
+	defer cancel()
 	unlock, err := lockFile(ctx, p.archive+".lock")
 	if err != nil {
 		return err

@@ -11,24 +11,25 @@ import (
 	"github.com/IBM/sarama"
 )
 
-const dialTimeout = 3 * time.Second
-
 // clientConfig returns sarama's configuration for the oldest release in the cluster.
 func (c *Cluster) clientConfig() *sarama.Config {
 	conf := sarama.NewConfig()
 	conf.ClientID = "testbed"
 	conf.Version = c.oldest().protocol
 	conf.ApiVersionsRequest = c.oldest().apiVersions()
-	conf.Net.DialTimeout = dialTimeout
-	conf.Net.ReadTimeout = 5 * time.Second
-	conf.Net.WriteTimeout = 5 * time.Second
+	timeout := c.spec.requestTimeout()
+	conf.Net.DialTimeout = timeout
+	conf.Net.ReadTimeout = timeout
+	conf.Net.WriteTimeout = timeout
 	if c.spec.Proxies && !c.release.hasNamedListeners() {
 		conf.Net.Proxy.Enable = true
 		conf.Net.Proxy.Dialer = directDialer{c}
 	}
-	conf.Metadata.Timeout = 15 * time.Second
+	conf.Metadata.Timeout = 3 * timeout
 	conf.Producer.RequiredAcks = sarama.WaitForAll
-	conf.Producer.Timeout = 3 * time.Second // must be below the read timeout
+	// Brokers must give up before the client does.
+	conf.Producer.Timeout = c.spec.SessionTimeout
+	conf.Admin.Timeout = c.spec.SessionTimeout
 	conf.Producer.Return.Successes = true
 	conf.Producer.Retry.Max = 1200
 	conf.Producer.Retry.Backoff = 250 * time.Millisecond
@@ -39,7 +40,6 @@ func (c *Cluster) clientConfig() *sarama.Config {
 // create it.
 func (c *Cluster) metadata(addr string) (*sarama.MetadataResponse, error) {
 	conf := c.clientConfig()
-	conf.Net.ReadTimeout = 2 * time.Second
 	b := sarama.NewBroker(addr)
 	if err := b.Open(conf); err != nil {
 		return nil, err
@@ -93,8 +93,8 @@ func (c *Cluster) produce(ctx context.Context, topic string, partition int32, va
 	conf := c.clientConfig()
 	conf.Producer.Partitioner = sarama.NewManualPartitioner
 	// A retry after a late response would write the messages twice.
-	conf.Producer.Timeout = 25 * time.Second
-	conf.Net.ReadTimeout = 30 * time.Second
+	conf.Producer.Timeout = time.Minute
+	conf.Net.ReadTimeout = 2 * time.Minute
 	var messages []*sarama.ProducerMessage
 	for _, value := range values {
 		messages = append(messages, &sarama.ProducerMessage{Topic: topic, Partition: partition, Value: sarama.StringEncoder(value)})
@@ -145,7 +145,7 @@ func (c *Cluster) CommitOffset(ctx context.Context, group, topic string, partiti
 	}
 	request.AddBlock(topic, partition, offset, sarama.ReceiveTime, "")
 	err := c.withClient(ctx, func(client sarama.Client) error {
-		return waitFor(ctx, "commit", func() error {
+		return c.waitFor(ctx, "commit", func() error {
 			return commit(client, request, topic, partition)
 		})
 	})
@@ -180,7 +180,7 @@ func commit(client sarama.Client, request *sarama.OffsetCommitRequest, topic str
 }
 
 // CreateTopic creates a topic. Partition p is assigned to the brokers in assignment[p]; the first
-// one is the preferred leader. It returns when every partition has a leader and a full ISR, and
+// one is the preferred leader. It returns when every partition has that leader and a full ISR, and
 // every responsive broker has the topic in its metadata.
 func (c *Cluster) CreateTopic(ctx context.Context, name string, assignment [][]int32) error {
 	return c.CreateTopicWith(ctx, name, assignment, nil)
@@ -196,7 +196,8 @@ func (c *Cluster) CreateTopicWith(ctx context.Context, name string, assignment [
 
 // AddPartitions adds partitions to a topic. See CreateTopic for assignment. With ZooKeeper, it
 // writes the topic's znode without validation, as Kafka's own tool did: partitions assigned to
-// stopped brokers have no leader. It returns when the new partitions have a leader and a full ISR.
+// stopped brokers have no leader. It returns when the new partitions have their preferred leaders
+// and full ISRs.
 func (c *Cluster) AddPartitions(ctx context.Context, topic string, assignment [][]int32) error {
 	present, err := c.Partitions(ctx, topic)
 	if err != nil {
@@ -208,20 +209,32 @@ func (c *Cluster) AddPartitions(ctx context.Context, topic string, assignment []
 	return c.awaitLeaders(ctx, topic, len(present), len(present)+len(assignment))
 }
 
-// awaitLeaders waits until a topic has count partitions, those starting at first have a leader and
-// a full ISR, and every responsive broker has them in its metadata.
+// awaitLeaders waits until a topic has count partitions, those starting at first have their preferred leaders and
+// full ISRs, and every responsive broker has these leaders in its metadata.
 func (c *Cluster) awaitLeaders(ctx context.Context, topic string, first, count int) error {
+	var added []Partition
 	err := c.WaitForTopic(ctx, topic, func(partitions []Partition) bool {
-		return len(partitions) == count && !slices.ContainsFunc(partitions[first:], func(p Partition) bool {
-			return p.Leader < 0 || len(p.ISR) != len(p.Replicas)
-		})
+		if len(partitions) != count {
+			return false
+		}
+		added = partitions[first:]
+		return !slices.ContainsFunc(added, func(p Partition) bool { return p.Leader < 0 || len(p.ISR) != len(p.Replicas) })
 	})
 	if err != nil {
 		return err
 	}
-	return waitFor(ctx, "wait until the brokers know topic "+topic, func() error {
+	// The controller chooses another leader if the preferred one has only just been restarted.
+	for _, p := range added {
+		if p.Leader == p.Replicas[0] {
+			continue
+		}
+		if err := c.ElectPreferred(ctx, topic, p.ID); err != nil {
+			return err
+		}
+	}
+	return c.waitFor(ctx, "wait until the brokers know topic "+topic, func() error {
 		for _, s := range c.responsive() {
-			if err := c.knowsTopic(s, topic, first, count); err != nil {
+			if err := c.knowsPreferredLeaders(s, topic, added); err != nil {
 				return err
 			}
 		}
@@ -235,7 +248,7 @@ func (c *Cluster) DeleteTopic(ctx context.Context, name string) error {
 	if err := c.registry.deleteTopic(ctx, name); err != nil {
 		return fmt.Errorf("testbed: delete topic %s: %w", name, err)
 	}
-	return waitFor(ctx, "wait until topic "+name+" is deleted", func() error {
+	return c.waitFor(ctx, "wait until topic "+name+" is deleted", func() error {
 		_, err := c.registry.partitions(ctx, name)
 		if errors.Is(err, errNoTopic) {
 			return nil
@@ -256,7 +269,7 @@ func (c *Cluster) Partitions(ctx context.Context, topic string) ([]Partition, er
 
 // WaitForTopic waits until ok returns true for the result of Partitions.
 func (c *Cluster) WaitForTopic(ctx context.Context, topic string, ok func([]Partition) bool) error {
-	return waitFor(ctx, "wait for topic "+topic, func() error {
+	return c.waitFor(ctx, "wait for topic "+topic, func() error {
 		partitions, err := c.registry.partitions(ctx, topic)
 		if err != nil {
 			return err
@@ -288,20 +301,28 @@ func (c *Cluster) ElectPreferred(ctx context.Context, topic string, partitions .
 	return nil
 }
 
-// knowsTopic returns an error until the broker's metadata has count partitions and a leader for
-// each partition starting at first.
-func (c *Cluster) knowsTopic(s *Server, topic string, first, count int) error {
+// knowsPreferredLeaders returns an error until the broker's metadata has the preferred leaders of the partitions.
+func (c *Cluster) knowsPreferredLeaders(s *Server, topic string, partitions []Partition) error {
 	metadata, err := c.metadata(s.addr)
 	if err != nil {
 		return fmt.Errorf("metadata of %s: %w", s.name, err)
 	}
+	leaders := make(map[int32]int32)
 	for _, t := range metadata.Topics {
-		if t.Name == topic && len(t.Partitions) == count &&
-			!slices.ContainsFunc(t.Partitions, func(p *sarama.PartitionMetadata) bool { return int(p.ID) >= first && p.Leader < 0 }) {
-			return nil
+		if t.Name != topic {
+			continue
+		}
+		for _, p := range t.Partitions {
+			leaders[p.ID] = p.Leader
 		}
 	}
-	return fmt.Errorf("the metadata of %s does not include topic %s or a leader", s.name, topic)
+	for _, p := range partitions {
+		leader, known := leaders[p.ID]
+		if !known || leader != p.Replicas[0] {
+			return fmt.Errorf("the metadata of %s does not have broker %d as the leader of %s/%d", s.name, p.Replicas[0], topic, p.ID)
+		}
+	}
+	return nil
 }
 
 // authorizerProperties returns the settings that enable the release's authorizer, if requested by
@@ -349,7 +370,7 @@ func (c *Cluster) Allow(
 	if err != nil {
 		return fmt.Errorf("testbed: allow %s on %s %s: %w", user, resource.String(), name, err)
 	}
-	return waitFor(ctx, "wait until the brokers have loaded the ACLs of "+user, func() error {
+	return c.waitFor(ctx, "wait until the brokers have loaded the ACLs of "+user, func() error {
 		for _, s := range c.responsive() {
 			if err := c.knowsACLs(s, acls); err != nil {
 				return fmt.Errorf("%s: %w", s.name, err)

@@ -2,7 +2,6 @@ package testbed
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
@@ -37,6 +36,12 @@ type Cluster struct {
 	nodes          nodes
 	zkProxies      []*Proxy // one per ZooKeeper server, for clients
 
+	failure struct {
+		sync.Mutex
+		err     error
+		checked time.Time
+	}
+
 	mu           sync.Mutex
 	zk           *zk.Conn // opened on first use
 	processes    []*process
@@ -52,7 +57,7 @@ type Cluster struct {
 // Start starts a cluster. It returns when the ensemble and the cluster have a leader and a
 // controller, and every broker has completed startup and knows the other brokers. The caller must
 // call Stop. If Start fails, no process is left running, and the error contains the end of the
-// failedSuffix process's log.
+// failed process's log.
 func Start(ctx context.Context, spec Spec) (*Cluster, error) {
 	spec, rel, err := spec.withDefaults()
 	if err != nil {
@@ -162,7 +167,7 @@ func launch(ctx context.Context, servers []*Server) error {
 
 // awaitReady waits until there is a controller and every broker knows all brokers.
 func (c *Cluster) awaitReady(ctx context.Context) error {
-	return waitFor(ctx, "wait until the brokers know each other", func() error {
+	return c.waitFor(ctx, "wait until the brokers know each other", func() error {
 		if err := c.registry.hasController(ctx); err != nil {
 			return err
 		}
@@ -291,8 +296,9 @@ func (c *Cluster) stopAll() error {
 	if conn != nil {
 		conn.Close()
 	}
-	for _, p := range processes {
-		errs = append(errs, p.retire())
+	// Clients and brokers end before ZooKeeper, so that they do not keep trying to reach it.
+	for _, p := range slices.Backward(processes) {
+		errs = append(errs, p.saveClasses(), p.retire())
 	}
 	for _, cleanup := range slices.Backward(cleanups) {
 		errs = append(errs, cleanup())
@@ -308,7 +314,7 @@ func (c *Cluster) stopAll() error {
 // waits until there is a leader.
 func (c *Cluster) ZooKeeperLeader(ctx context.Context) (*Server, error) {
 	var leader *Server
-	err := waitFor(ctx, "find the leader of the ensemble", func() error {
+	err := c.waitFor(ctx, "find the leader of the ensemble", func() error {
 		last := errors.New("no ZooKeeper server runs")
 		for _, s := range c.zookeepers {
 			if !s.responsive() {
@@ -336,19 +342,15 @@ func (c *Cluster) Controller(ctx context.Context) (*Server, error) {
 		return c.quorumLeader(ctx)
 	}
 	var controller *Server
-	err := waitFor(ctx, "find the controller", func() error {
-		data, err := c.znode(ctx, "/controller")
+	err := c.waitFor(ctx, "find the controller", func() error {
+		id, err := c.controllerID(ctx)
 		if err != nil {
 			return err
 		}
-		var holder struct{ BrokerID int }
-		if err := json.Unmarshal(data, &holder); err != nil {
-			return fmt.Errorf("znode /controller: %w", err)
+		if id < 0 || id >= len(c.brokers) {
+			return fmt.Errorf("the controller is an unknown broker, %d", id)
 		}
-		if holder.BrokerID < 0 || holder.BrokerID >= len(c.brokers) {
-			return fmt.Errorf("the controller is an unknown broker, %d", holder.BrokerID)
-		}
-		controller = c.brokers[holder.BrokerID]
+		controller = c.brokers[id]
 		return nil
 	})
 	return controller, err

@@ -162,5 +162,5 @@ func (d directDialer) Dial(network, addr string) (net.Conn, error) {
 		addr = behind
 	}
 	d.mu.Unlock()
-	return net.DialTimeout(network, addr, dialTimeout)
+	return net.DialTimeout(network, addr, d.spec.requestTimeout())
 }

@@ -13,7 +13,7 @@ import (
 // Consumer is a running consumer of a group, in a separate process. It starts at the group's
 // committed offset, or at the beginning if there is none, and commits five times per second. (An
 // additional member of a group with offsets in ZooKeeper starts at the end.) After Kill, the group
-// removes it with its session timeout of 3 s.
+// removes it with its session timeout; see Spec.MemberSessionTimeout.
 type Consumer struct{ *process }
 
 // Stop makes the consumer leave its group and ends it. It can be called more than once.

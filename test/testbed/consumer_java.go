@@ -10,6 +10,7 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/IBM/sarama"
 	"github.com/go-zookeeper/zk"
@@ -81,7 +82,7 @@ func (c *Cluster) startMember(ctx context.Context, spec JavaConsumerSpec) (*Cons
 		return nil, err
 	}
 	bootstrap, properties := c.direct()
-	maps.Copy(properties, spec.properties())
+	maps.Copy(properties, spec.properties(c.spec.MemberSessionTimeout))
 	properties["bootstrap.servers"] = strings.Join(bootstrap, ",")
 	// Clients of 4.0 require at least Java 11.
 	classes, err := compiled(ctx, "member-"+rel.version, "Member", memberSource, "11", classpath)
@@ -96,12 +97,12 @@ func (c *Cluster) startMember(ctx context.Context, spec JavaConsumerSpec) (*Cons
 }
 
 // properties returns the consumer's settings without bootstrap.servers.
-func (spec JavaConsumerSpec) properties() map[string]string {
+func (spec JavaConsumerSpec) properties(session time.Duration) map[string]string {
 	p := map[string]string{
 		"group.id":                spec.Group,
 		"auto.commit.interval.ms": "200",
 		"auto.offset.reset":       "earliest",
-		"session.timeout.ms":      "3000",
+		"session.timeout.ms":      millis(session),
 		"heartbeat.interval.ms":   "500",
 		"metadata.max.age.ms":     "2000", // limits the delay until it finds new topics and leaders
 		"key.deserializer":        byteArrayDeserializer,

@@ -4,7 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strconv"
 	"strings"
+	"time"
 
 	"github.com/go-zookeeper/zk"
 )
@@ -46,26 +48,27 @@ func (c *Cluster) startOldProgram(ctx context.Context, name, group, storage, top
 		args = append(args, "--from-beginning")
 	}
 	return c.startProgram(consumerProgram{
-		name: name, group: group, properties: oldProperties(name, group, storage),
+		name: name, group: group, properties: oldProperties(name, group, storage, c.spec.MemberSessionTimeout),
 		classpath: classpath, main: "kafka.tools.ConsoleConsumer", silent: true,
 		args: func(file string) []string { return append([]string{"--consumer.config", file}, args...) },
 	})
 }
 
 // oldProperties returns the settings of the old consumer.
-func oldProperties(name, group, storage string) map[string]string {
+func oldProperties(name, group, storage string, session time.Duration) map[string]string {
+	const backoff = 500 * time.Millisecond
 	return map[string]string{
 		"group.id":                     group,
 		"consumer.id":                  name,
 		"offsets.storage":              storage,
 		"dual.commit.enabled":          "false",
 		"auto.commit.interval.ms":      "200",
-		"zookeeper.session.timeout.ms": "3000",
+		"zookeeper.session.timeout.ms": millis(session),
 		"zookeeper.sync.time.ms":       "200",
-		"rebalance.backoff.ms":         "500",
+		"rebalance.backoff.ms":         millis(backoff),
 		// Retry for longer than the session timeout of a killed member, which keeps its partitions
 		// until then.
-		"rebalance.max.retries": "20",
+		"rebalance.max.retries": strconv.Itoa(int(3 * session / backoff)),
 	}
 }
 

@@ -124,6 +124,7 @@ func fillFile(space string) string { return filepath.Join(space, "filling") }
 // otherwise within about five. From Kafka 1.0, it takes the disk offline and exits when no disk is
 // left; older releases exit immediately and cannot start until RestoreDisk is called.
 func (s *Server) FailDisk(dir int) error {
+	s.undisturbed.Store(false)
 	d := s.disks[dir]
 	// Replace the directory with a dangling link. Otherwise a starting broker would create an
 	// empty directory.

@@ -6,7 +6,7 @@
 //
 //	c := testbed.StartT(t, testbed.Spec{})           // stopped at the end of the test
 //	err := c.CreateTopic(ctx, "test", [][]int32{{0, 1}, {1, 0}})
-//	err = c.Broker(0).Kill()                         // SIGKILL
+//	err = c.Broker(0).KillAndExpire(ctx)             // SIGKILL, and the end of its session
 //	err = c.Broker(0).Start(ctx)                     // same port and data
 //	err = c.ElectPreferred(ctx, "test")
 //
@@ -59,17 +59,20 @@
 // [Start] returns when the ensemble has a leader, the cluster has a controller, and every broker
 // has completed startup and knows the others. Brokers register and listen earlier; a broker that
 // is frozen or killed before its startup is complete may never recover. CreateTopic returns when
-// every partition has a leader and a full ISR, Kill when the process is reaped, Server.Start and
-// Upgrade when the server is ready, and StartReassignment when the reassignment is in progress.
+// every partition has its preferred leader and a full ISR, Kill when the process is reaped, Server.Start
+// and Upgrade when the server is ready, and StartReassignment when the reassignment is in progress.
 //
 // Every call returns when its context is done. Without a deadline, each step may take five minutes. The
 // error says what the call was waiting for and includes the last error.
 //
 // # Timeouts
 //
-// ZooKeeper's tick is 500 ms, and sessions of brokers and consumers expire after 3 s. Starting a
-// killed broker can take up to 3 s, because releases before 2.2 do not start while their previous
-// registration exists.
+// A server fails only when a test makes it fail: sessions and requests outlast the pauses of a busy machine. To let
+// the cluster notice a killed broker at once, call [Server.KillAndExpire]. To wait for a session that expires by
+// itself, as that of a frozen broker, set Spec.SessionTimeout or Spec.MemberSessionTimeout to [ShortSession].
+//
+// If a server exits or loses its session all the same, calls that wait return [ErrServerFailed]. Other waits should
+// check [Failure].
 //
 // # Processes
 //

@@ -41,19 +41,20 @@ func kraftProperties(spec Spec, id int, ports []brokerPorts, dataDir string) map
 
 // quorumProperties returns the settings of all KRaft nodes.
 func quorumProperties(spec Spec, id int, ports []brokerPorts, dataDir string) map[string]string {
-	p := commonProperties(spec.Brokers, dataDir)
+	p := commonProperties(spec, dataDir)
 	maps.Copy(p, map[string]string{
-		"node.id":                        strconv.Itoa(id),
-		"controller.quorum.voters":       quorumVoters(spec, ports),
-		"controller.listener.names":      "CONTROLLER",
-		"listener.security.protocol.map": "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT",
-		"broker.session.timeout.ms":      "3000",
-		"broker.heartbeat.interval.ms":   "500",
+		"node.id":                                strconv.Itoa(id),
+		"controller.quorum.voters":               quorumVoters(spec, ports),
+		"controller.listener.names":              "CONTROLLER",
+		"listener.security.protocol.map":         "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT",
+		"broker.session.timeout.ms":              millis(spec.SessionTimeout),
+		"initial.broker.registration.timeout.ms": millis(defaultTimeout),
+		"broker.heartbeat.interval.ms":           "500",
 	})
 	// In the new group protocols, brokers define the session timeout.
 	for _, groupType := range []string{"consumer", "share", "streams"} {
 		for _, prefix := range []string{"", "min."} {
-			p["group."+groupType+"."+prefix+"session.timeout.ms"] = "3000"
+			p["group."+groupType+"."+prefix+"session.timeout.ms"] = millis(spec.MemberSessionTimeout)
 			p["group."+groupType+"."+prefix+"heartbeat.interval.ms"] = "500"
 		}
 	}
@@ -135,7 +136,7 @@ func (c *Cluster) addControllers(java string) error {
 		if err != nil {
 			return fmt.Errorf("testbed: controller %d: %w", id, err)
 		}
-		s := &Server{name: fmt.Sprintf("controller %d", id), id: id, addr: loopback(c.nodes.ports[c.spec.Brokers+i].controller)}
+		s := &Server{cluster: c, name: fmt.Sprintf("controller %d", id), id: id, addr: loopback(c.nodes.ports[c.spec.Brokers+i].controller)}
 		s.quorumAddr = s.addr
 		s.process = c.newProcess(s.name, name, javaCommand(java, c.log4j, c.kafkaClasspath, nil, "kafka.Kafka", file))
 		s.ready = func(context.Context) error { return logHasStarted(s.process) }
@@ -187,13 +188,13 @@ func (c *Cluster) formattedData(ctx context.Context) (string, error) {
 // return any live broker as the controller.
 func (c *Cluster) quorumLeader(ctx context.Context) (*Server, error) {
 	var leader *Server
-	err := waitFor(ctx, "find the active controller", func() error {
+	err := c.waitFor(ctx, "find the active controller", func() error {
 		last := errors.New("no controller runs")
 		for _, s := range c.quorum() {
 			if !s.responsive() {
 				continue
 			}
-			last = checkQuorumLeader(s)
+			last = c.checkQuorumLeader(s)
 			if last == nil {
 				leader = s
 				return nil
@@ -206,14 +207,14 @@ func (c *Cluster) quorumLeader(ctx context.Context) (*Server, error) {
 
 // checkQuorumLeader returns an error unless the controller is the quorum's leader. Only the leader
 // answers DescribeQuorum.
-func checkQuorumLeader(s *Server) error {
+func (c *Cluster) checkQuorumLeader(s *Server) error {
 	topic := kmsg.NewDescribeQuorumRequestTopic()
 	topic.Topic = "__cluster_metadata"
 	topic.Partitions = []kmsg.DescribeQuorumRequestTopicPartition{{Partition: 0}}
 	request := kmsg.NewPtrDescribeQuorumRequest()
 	request.Topics = append(request.Topics, topic)
-	response, err := requestFromController(s.quorumAddr, request)
-	if err != nil {
+	response := kmsg.NewPtrDescribeQuorumResponse()
+	if err := c.askController(s, request, response); err != nil {
 		return fmt.Errorf("%s: %w", s.name, err)
 	}
 	code := response.ErrorCode
@@ -231,30 +232,29 @@ func checkQuorumLeader(s *Server) error {
 	return nil
 }
 
-// requestFromController sends a request, version 0, over a new connection.
-func requestFromController(addr string, request *kmsg.DescribeQuorumRequest) (*kmsg.DescribeQuorumResponse, error) {
-	conn, err := net.DialTimeout("tcp", addr, time.Second)
+// askController sends a request, version 0, over a new connection, and fills the response.
+func (c *Cluster) askController(s *Server, request kmsg.Request, response kmsg.Response) error {
+	conn, err := net.DialTimeout("tcp", s.quorumAddr, c.spec.requestTimeout())
 	if err != nil {
-		return nil, err
+		return err
 	}
 	defer conn.Close()
-	_ = conn.SetDeadline(time.Now().Add(2 * time.Second))
+	_ = conn.SetDeadline(time.Now().Add(c.spec.requestTimeout()))
 	if _, err := conn.Write(kmsg.NewRequestFormatter(kmsg.FormatterClientID("testbed")).AppendRequest(nil, request, 1)); err != nil {
-		return nil, err
+		return err
 	}
 	var size int32
 	if err := binary.Read(conn, binary.BigEndian, &size); err != nil {
-		return nil, err
+		return err
 	}
 	// The response starts with the correlation ID and an empty list of tagged fields.
 	const header = 5
 	if size < header || size > 1<<20 {
-		return nil, fmt.Errorf("an answer of %d bytes", size)
+		return fmt.Errorf("an answer of %d bytes", size)
 	}
 	body := make([]byte, size)
 	if _, err := io.ReadFull(conn, body); err != nil {
-		return nil, err
+		return err
 	}
-	response := kmsg.NewPtrDescribeQuorumResponse()
-	return response, response.ReadFrom(body[header:])
+	return response.ReadFrom(body[header:])
 }

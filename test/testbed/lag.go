@@ -64,6 +64,9 @@ func (c *Cluster) describeGroup(ctx context.Context, group, main string) ([]Tool
 	if !c.oldest().protocol.IsAtLeast(sarama.V0_10_1_0) {
 		args = append(args, "--new-consumer")
 	}
+	if c.oldest().protocol.IsAtLeast(sarama.V2_0_0_0) {
+		args = append(args, "--timeout", millis(c.spec.requestTimeout()))
+	}
 	if len(properties) > 0 {
 		file, err := c.toolProperties(properties)
 		if err != nil {
@@ -84,7 +87,7 @@ func (c *Cluster) OldToolLags(ctx context.Context, group string) ([]ToolLag, err
 	if c.oldest().protocol.IsAtLeast(sarama.V0_11_0_0) {
 		return c.runLagTool(ctx, group, oldGroupTool, append(args, "--describe"))
 	}
-	return c.runLagTool(ctx, group, "kafka.tools.ConsumerOffsetChecker", args)
+	return c.runLagTool(ctx, group, "kafka.tools.ConsumerOffsetChecker", append(args, "--socket.timeout.ms", millis(c.spec.requestTimeout())))
 }
 
 // toolProperties writes a tool's connection settings to a file.

@@ -69,7 +69,7 @@ func (m *Migration) Join(ctx context.Context, brokerID int) error {
 
 // AwaitDualWrite returns when the KRaft controller has copied the metadata.
 func (m *Migration) AwaitDualWrite(ctx context.Context) error {
-	return waitFor(ctx, "copy the metadata to KRaft", func() error {
+	return m.c.waitFor(ctx, "copy the metadata to KRaft", func() error {
 		log, err := os.ReadFile(m.c.controllers[0].LogFile())
 		if err == nil && !bytes.Contains(log, []byte("DUAL_WRITE")) {
 			err = errors.New("the controller does not write to ZooKeeper yet")

@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"testing"
 )
 
 const (
@@ -46,6 +47,13 @@ func (s *portSet) next() int {
 		}
 	}
 	panic(fmt.Sprintf("testbed: no free port between %d and %d", lowestPort, high))
+}
+
+// FreeAddress returns an address of 127.0.0.1 that nothing else uses until the end of the test.
+func FreeAddress(t testing.TB) string {
+	var ports portSet
+	t.Cleanup(ports.release)
+	return loopback(ports.next())
 }
 
 // release releases the ports. Each file is removed before it is unlocked, so that a process that

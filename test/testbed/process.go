@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strconv"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"time"
 )
@@ -24,6 +25,8 @@ type process struct {
 	silent bool // standard output is data, not a log: discard it
 	// archive is the file for its classes, or ""; see classArchive.
 	archive string
+	// undisturbed is set from when a server is ready until a fault is injected into it.
+	undisturbed atomic.Bool
 
 	mu     sync.Mutex
 	cmd    *exec.Cmd
@@ -44,6 +47,7 @@ func (p *process) start() error {
 	if err := p.startable(); err != nil {
 		return err
 	}
+	p.undisturbed.Store(false)
 	out, err := os.OpenFile(p.log, os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o644)
 	if err != nil {
 		return fmt.Errorf("testbed: start %s: %w", p.name, err)
@@ -161,6 +165,7 @@ func (p *process) signal(sig syscall.Signal) (<-chan struct{}, error) {
 	if !p.alive() {
 		return nil, fmt.Errorf("testbed: %v to %s: %w", sig, p.name, errNotRunning)
 	}
+	p.undisturbed.Store(false)
 	// os.Process tracks whether the process is reaped, so the signal cannot reach another process
 	// with the same PID.
 	if err := p.cmd.Process.Signal(sig); err != nil && !errors.Is(err, os.ErrProcessDone) {

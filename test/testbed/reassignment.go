@@ -48,7 +48,7 @@ func (c *Cluster) startReassignment(ctx context.Context, topic string, partition
 		return err
 	}
 	// Without a throttle, it may complete before it is observed.
-	return waitFor(ctx, "wait until it is in progress", func() error {
+	return c.waitFor(ctx, "wait until it is in progress", func() error {
 		moving, err := c.registry.reassigning(ctx, topic)
 		if err != nil || slices.Contains(moving, partition) {
 			return err
@@ -79,7 +79,7 @@ func (c *Cluster) FinishReassignment(ctx context.Context, topic string) error {
 }
 
 func (c *Cluster) awaitSettled(ctx context.Context, topic string) error {
-	return waitFor(ctx, "wait until no partition of "+topic+" is being moved", func() error {
+	return c.waitFor(ctx, "wait until no partition of "+topic+" is being moved", func() error {
 		moving, err := c.registry.reassigning(ctx, topic)
 		if err == nil && len(moving) > 0 {
 			err = fmt.Errorf("%v are", moving)
@@ -167,7 +167,7 @@ func (c *Cluster) watchLogs() func(ctx context.Context, topic, value string) err
 	return func(ctx context.Context, topic, value string) error {
 		// The first alternative is logged with ZooKeeper, the second in KRaft mode.
 		taken := regexp.MustCompile(`(Processing override for entityPath: topics/|Updating topic )` + regexp.QuoteMeta(topic) + ` with (new )?config.*` + regexp.QuoteMeta(value))
-		return waitFor(ctx, "wait until the brokers know the settings of topic "+topic, func() error {
+		return c.waitFor(ctx, "wait until the brokers know the settings of topic "+topic, func() error {
 			for _, s := range brokers {
 				if !s.responsive() {
 					continue

@@ -8,7 +8,6 @@ import (
 	"path"
 	"slices"
 	"strconv"
-	"time"
 
 	"github.com/IBM/sarama"
 	"github.com/go-zookeeper/zk"
@@ -21,6 +20,10 @@ type registry interface {
 	unregistered(ctx context.Context, id int) error
 	// registered returns an error until a broker is registered.
 	registered(ctx context.Context, s *Server) error
+	// expire ends the session of a killed broker, and waits for the controller if necessary.
+	expire(ctx context.Context, s *Server) error
+	// expiryLine returns what is logged when the current session of a broker expires.
+	expiryLine(ctx context.Context, s *Server) (logLine, error)
 	// hasController returns an error while there is no controller.
 	hasController(ctx context.Context) error
 	createTopic(ctx context.Context, name string, assignment [][]int32, config map[string]string) error
@@ -145,13 +148,28 @@ func (r kraftRegistry) elect(ctx context.Context, topic string, partitions []int
 // zkRegistry reads and writes ZooKeeper like Kafka's own tools of the supported releases.
 type zkRegistry struct{ *Cluster }
 
+func brokerZnode(id int) string { return "/brokers/ids/" + strconv.Itoa(id) }
+
+// controllerID returns the ID in the controller's znode.
+func (c *Cluster) controllerID(ctx context.Context) (int, error) {
+	data, err := c.znode(ctx, "/controller")
+	if err != nil {
+		return 0, err
+	}
+	var holder struct{ BrokerID int }
+	if err := json.Unmarshal(data, &holder); err != nil {
+		return 0, fmt.Errorf("znode /controller: %w", err)
+	}
+	return holder.BrokerID, nil
+}
+
 func (r zkRegistry) registered(ctx context.Context, s *Server) error {
-	_, err := r.znode(ctx, "/brokers/ids/"+strconv.Itoa(s.id))
+	_, err := r.znode(ctx, brokerZnode(s.id))
 	return err
 }
 
 func (r zkRegistry) unregistered(ctx context.Context, id int) error {
-	switch _, err := r.znode(ctx, "/brokers/ids/"+strconv.Itoa(id)); {
+	switch _, err := r.znode(ctx, brokerZnode(id)); {
 	case err == nil:
 		return fmt.Errorf("broker %d is still registered by its former session", id)
 	case errors.Is(err, zk.ErrNoNode):
@@ -224,7 +242,7 @@ func (r zkRegistry) deleteTopic(ctx context.Context, name string) error {
 	if err := r.createZnode(ctx, request, nil); err != nil {
 		return err
 	}
-	return waitFor(ctx, "wait for the controller", func() error {
+	return r.waitFor(ctx, "wait for the controller", func() error {
 		_, err := r.znode(ctx, request)
 		if errors.Is(err, zk.ErrNoNode) {
 			return nil
@@ -278,7 +296,7 @@ func (r zkRegistry) elect(ctx context.Context, topic string, partitions []int32)
 		return err
 	}
 	// Another election may be in progress; it takes milliseconds.
-	err = waitFor(ctx, "ask for an election", func() error {
+	err = r.waitFor(ctx, "ask for an election", func() error {
 		err := r.createZnode(ctx, electionZnode, data)
 		if err != nil && !errors.Is(err, zk.ErrNodeExists) {
 			return permanent{err}
@@ -288,7 +306,7 @@ func (r zkRegistry) elect(ctx context.Context, topic string, partitions []int32)
 	if err != nil {
 		return err
 	}
-	return waitFor(ctx, "wait until the controller has taken the election", func() error {
+	return r.waitFor(ctx, "wait until the controller has taken the election", func() error {
 		_, err := r.znode(ctx, electionZnode)
 		if errors.Is(err, zk.ErrNoNode) {
 			return nil
@@ -307,9 +325,8 @@ func (c *Cluster) ZK() *zk.Conn {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.zk == nil {
-		// Connect fails only if the list is empty. The short session timeout makes the client
-		// leave a frozen server soon.
-		conn, _, err := zk.Connect(addresses(c.zookeepers), 3*time.Second, zk.WithLogger(quiet{}), zk.WithLogInfo(false))
+		// Connect fails only if the list is empty.
+		conn, _, err := zk.Connect(addresses(c.zookeepers), c.spec.SessionTimeout, zk.WithLogger(quiet{}), zk.WithLogInfo(false))
 		if err != nil {
 			panic("testbed: " + err.Error())
 		}
@@ -329,7 +346,7 @@ func (c *Cluster) Path(znode string) string { return c.spec.Chroot + znode }
 // onZnode calls f with the full path of a Kafka znode. It has its own timeout, because the client
 // blocks while there is no quorum.
 func onZnode[T any](ctx context.Context, c *Cluster, name string, f func(conn *zk.Conn, path string) (T, error)) (T, error) {
-	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
+	ctx, cancel := context.WithTimeout(ctx, c.spec.requestTimeout())
 	defer cancel()
 	value, err := await(ctx, func() (T, error) { return f(c.ZK(), c.Path(name)) })
 	if err != nil {
@@ -379,6 +396,15 @@ func (c *Cluster) createZnode(ctx context.Context, name string, data []byte) err
 	_, err := onZnode(ctx, c, name, func(conn *zk.Conn, path string) (string, error) {
 		return conn.Create(path, data, 0, zk.WorldACL(zk.PermAll))
 	})
+	return err
+}
+
+// deleteZnode deletes one of Kafka's znodes, if it exists.
+func (c *Cluster) deleteZnode(ctx context.Context, name string) error {
+	_, err := onZnode(ctx, c, name, func(conn *zk.Conn, path string) (struct{}, error) { return struct{}{}, conn.Delete(path, -1) })
+	if errors.Is(err, zk.ErrNoNode) {
+		return nil
+	}
 	return err
 }
 

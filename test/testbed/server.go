@@ -4,11 +4,13 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"sync/atomic"
 )
 
 // Server is a ZooKeeper server, broker, or controller. It is safe for concurrent use.
 type Server struct {
 	*process
+	cluster   *Cluster
 	name      string
 	id        int
 	addr      string
@@ -29,6 +31,8 @@ type Server struct {
 	canStart func(ctx context.Context) error
 	// ready returns an error until the running server is ready.
 	ready func(ctx context.Context) error
+	// expiry is what other servers log if the broker's session expires. It is nil if the session is not watched.
+	expiry atomic.Pointer[logLine]
 }
 
 // Name returns "broker 0", "controller 3000" or "ZooKeeper server 1".
@@ -36,6 +40,8 @@ func (s *Server) Name() string { return s.name }
 
 // ID returns the broker ID, controller ID, or ZooKeeper server ID, which starts at 1.
 func (s *Server) ID() int { return s.id }
+
+func (s *Server) isBroker() bool { return len(s.disks) > 0 }
 
 // Addr returns the address for clients, as host:port. It does not change.
 func (s *Server) Addr() string { return s.addr }
@@ -54,7 +60,7 @@ func (s *Server) Start(ctx context.Context) error {
 		return err
 	}
 	if s.canStart != nil {
-		err := waitFor(ctx, "before the start of "+s.name, func() error { return s.canStart(ctx) })
+		err := s.cluster.waitFor(ctx, "before the start of "+s.name, func() error { return s.canStart(ctx) })
 		if err != nil {
 			return err
 		}
@@ -75,7 +81,7 @@ func (s *Server) Restart(ctx context.Context) error {
 
 // await waits until the started server is ready. It returns immediately if the process ends.
 func (s *Server) await(ctx context.Context) error {
-	err := waitFor(ctx, "start "+s.name, func() error {
+	err := s.cluster.waitFor(ctx, "start "+s.name, func() error {
 		if err := s.ended(); err != nil {
 			return permanent{err}
 		}
@@ -84,7 +90,9 @@ func (s *Server) await(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return s.saveClasses(ctx)
+	// A disk with a size limit may become full through ordinary writes.
+	s.undisturbed.Store(!s.isBroker() || s.cluster.spec.LogDirBytes == 0)
+	return nil
 }
 
 // ReplaceBroker starts another broker with the ID of an existing one. The replacement has its own

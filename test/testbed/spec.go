@@ -1,6 +1,7 @@
 package testbed
 
 import (
+	"cmp"
 	"io"
 	"maps"
 	"os"
@@ -44,6 +45,11 @@ type Spec struct {
 	AdminServer bool
 	// Chroot is Kafka's path in ZooKeeper, such as "/kafka". It is created.
 	Chroot string
+	// SessionTimeout is how long ZooKeeper or the controller waits for a broker. The timeouts of requests, replicas
+	// and ZooKeeper's followers follow from it. The default is DefaultSession; see Server.KillAndExpire.
+	SessionTimeout time.Duration
+	// MemberSessionTimeout is how long a group waits for a member. The default is DefaultSession.
+	MemberSessionTimeout time.Duration
 	// Properties are additional settings of all brokers and separate controllers. They override
 	// the testbed's settings.
 	Properties map[string]string
@@ -126,6 +132,8 @@ func (s Spec) withDefaults() (Spec, kafkaRelease, error) {
 	if s.LogDirs == 0 {
 		s.LogDirs = 1
 	}
+	s.SessionTimeout = cmp.Or(s.SessionTimeout, DefaultSession)
+	s.MemberSessionTimeout = cmp.Or(s.MemberSessionTimeout, DefaultSession)
 	s.Chroot = strings.TrimRight(s.Chroot, "/")
 	return s, rel, nil
 }

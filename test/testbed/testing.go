@@ -2,14 +2,21 @@ package testbed
 
 import (
 	"context"
+	"errors"
 	"os"
 	"path/filepath"
+	"strings"
+	"sync"
 	"testing"
 	"time"
 )
 
+// clusters maps the running clusters of StartT to the names of their tests.
+var clusters sync.Map
+
 // StartT starts a cluster and stops it at the end of the test. If the cluster does not start, the
-// test fails immediately. If the test fails, the logs of all processes are kept; see [LogDir].
+// test fails immediately. If the test fails, the logs of all processes are kept; see [LogDir]. If a server has
+// failed by itself, the test's output says so.
 func StartT(t testing.TB, spec Spec) *Cluster {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
@@ -18,8 +25,13 @@ func StartT(t testing.TB, spec Spec) *Cluster {
 	if err != nil {
 		t.Fatal(err)
 	}
+	clusters.Store(c, t.Name())
 	t.Cleanup(func() {
+		clusters.Delete(c)
 		if t.Failed() {
+			if err := c.findFailure(); err != nil {
+				t.Error(err)
+			}
 			c.keepLogs(t)
 		}
 		if err := c.Stop(); err != nil {
@@ -27,6 +39,18 @@ func StartT(t testing.TB, spec Spec) *Cluster {
 		}
 	})
 	return c
+}
+
+// Failure returns the [Cluster.Failure] of the clusters that a test or its parents have started with StartT. A test
+// that waits for something should give up when it is not nil.
+func Failure(t testing.TB) error {
+	var errs []error
+	for c, owner := range clusters.Range {
+		if strings.HasPrefix(t.Name()+"/", owner.(string)+"/") {
+			errs = append(errs, c.(*Cluster).Failure())
+		}
+	}
+	return errors.Join(errs...)
 }
 
 // keepLogs copies the log of every process to the test's artifact directory.

@@ -123,7 +123,7 @@ func (c *Cluster) writeUser(ctx context.Context, user string, config map[string]
 // awaitScram waits until the users can log in to every responsive broker with every SCRAM
 // mechanism it supports.
 func (c *Cluster) awaitScram(ctx context.Context, users map[string]string) error {
-	return waitFor(ctx, "wait until the SCRAM users can log in", func() error {
+	return c.waitFor(ctx, "wait until the SCRAM users can log in", func() error {
 		for _, l := range c.spec.Listeners {
 			if err := c.tryScram(l, users); err != nil {
 				return err

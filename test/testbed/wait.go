@@ -21,7 +21,7 @@ type permanent struct{ error }
 func waitFor(ctx context.Context, what string, try func() error) error {
 	ctx, cancel := withDeadline(ctx)
 	defer cancel()
-	tick := time.NewTicker(20 * time.Millisecond)
+	tick := time.NewTicker(50 * time.Millisecond)
 	defer tick.Stop()
 	for {
 		err := try()

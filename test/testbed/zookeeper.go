@@ -20,10 +20,13 @@ type zkPorts struct{ client, peer, election, admin int }
 // zooProperties returns the zoo.cfg of the server with the given index.
 func zooProperties(spec Spec, index int, ports []zkPorts, dataDir string) map[string]string {
 	own := ports[index]
+	const tick = 500 * time.Millisecond
+	ticks := int(spec.requestTimeout() / tick)
 	p := map[string]string{
-		"tickTime":          "500", // session timeouts of 1 to 10 s
-		"initLimit":         "20",
-		"syncLimit":         "10",
+		"tickTime":          millis(tick),
+		"maxSessionTimeout": millis(defaultTimeout),
+		"initLimit":         strconv.Itoa(2 * ticks),
+		"syncLimit":         strconv.Itoa(ticks),
 		"dataDir":           dataDir,
 		"clientPort":        strconv.Itoa(own.client),
 		"clientPortAddress": "127.0.0.1",
@@ -95,6 +98,7 @@ func (c *Cluster) addZooKeepers(ctx context.Context, java string) error {
 
 func (c *Cluster) addZooKeeper(index int, ports zkPorts, proc *process) error {
 	s := &Server{
+		cluster: c,
 		name:    fmt.Sprintf("ZooKeeper server %d", index+1),
 		id:      index + 1,
 		addr:    loopback(ports.client),
