@@ -4,7 +4,7 @@
 #
 # make build    bin/evenkeel
 # make simulate SEEDS=1-200  random lives of a simulated cluster
-# make lint     golangci-lint on all code
+# make lint     gofmt, go vet and golangci-lint on all code
 # make update   golden files, and what is generated from rules, dashboards and chart
 # make pictures  the dashboards in six states, and those in the documentation; needs Node.js 20
 # make bench    benchmarks, and what evenkeel needs for clusters of all sizes
@@ -22,11 +22,6 @@ FUZZTIME ?= 5s
 SOAK ?= 2h
 SEEDS ?= 1-200
 
-# One set of flags, so that everything is compiled once.
-GOTEST := go test -race -tags cluster -timeout 30m
-GOTESTSUM := go run gotest.tools/gotestsum@v1.13.0 --format pkgname --format-hide-empty-pkg
-ACCEPTANCE := github.com/evenkeel/evenkeel/test/acceptance
-
 .PHONY: bench build check deb demo fuzz lint pictures release release-check release-snapshot simulate soak test update verify
 
 build:
@@ -36,12 +31,8 @@ demo:
 	@echo "Compiling the demo ..."
 	@go build -o bin/demo ./test/demo & build=$$!; ./scripts/setup.sh demo && wait $$build && exec bin/demo --story=$(STORY)
 
-# Real clusters come last and alone: they need both cores. Go would cache their result, because it does not
-# know that they build the binary.
-test: check
-	@./scripts/setup.sh test
-	$(GOTESTSUM) --raw-command -- sh -c '$(GOTEST) -json $$(go list ./... | grep -vx $(ACCEPTANCE)); status=$$?; \
-		$(GOTEST) -json -count 1 -parallel 4 $(ACCEPTANCE) && exit $$status'
+test:
+	@./scripts/test.sh
 
 verify:
 	@./scripts/setup.sh verify
@@ -52,7 +43,7 @@ check:
 	go vet -race -tags 'cluster verify' ./...
 
 # Every module, since the linter does not enter others.
-lint:
+lint: check
 	@for module in . deploy/test dashboards/generate; do \
 		echo "golangci-lint $$module"; \
 		(cd $$module && go run github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0 run) || exit 1; \
