@@ -134,8 +134,8 @@ func TestMetricsOmitStaleSnapshots(t *testing.T) {
 		e := newExporter(t, twoClusters, Options{})
 		expect(t, e, "/metrics", "go_goroutines", "evenkeel_build_info", "evenkeel_config_last_reload_successful 1", "!\nkafka_", "!evenkeel_collector_success")
 
-		publishAt(e.watchers[0], time.Now().Add(-watch.MaxAge(e.watchers[0].Config.Poll)))
-		publishAt(e.watchers[1], time.Now().Add(-time.Hour))
+		publishAt(e.watchers[0], time.Now().Add(-4*time.Minute))
+		publishAt(e.watchers[1], time.Now().Add(-56*time.Second)) // With the default poll settings, the limit is 55 s.
 		_, text := fetch(t, e, "GET", "/metrics", "Accept-Encoding", "gzip")
 		snapshottest.Contains(t, text, `kafka_brokers{kafka_cluster="a"} 1`, `!kafka_brokers{kafka_cluster="b"}`,
 			`evenkeel_poll_timestamp_seconds{kafka_cluster="a"}`, `evenkeel_poll_timestamp_seconds{kafka_cluster="b"}`)

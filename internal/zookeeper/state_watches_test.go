@@ -222,7 +222,7 @@ func TestStateCacheConcurrentChanges(t *testing.T) {
 						return
 					}
 					r.change()
-					if rand.IntN(2000) == 0 {
+					if rand.IntN(100) == 0 {
 						z.dropAll()
 					}
 				}
