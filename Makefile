@@ -1,5 +1,5 @@
 # make demo     a real cluster on this machine, watched by evenkeel: start here
-# make test     all that a change must pass: minutes
+# make test     the tests that every change must pass: minutes
 # make verify   everything else: over two hours; PARTS="faults alerts" runs some of it
 #
 # make build    bin/evenkeel
@@ -40,7 +40,7 @@ verify:
 
 check:
 	@test -z "$$(gofmt -l .)" || { echo "gofmt -w these:"; gofmt -l .; exit 1; }
-	go vet -race -tags 'cluster verify' ./...
+	go vet -tags 'cluster verify' ./...
 
 # Every module, since the linter does not enter others.
 lint: check

@@ -1,6 +1,6 @@
 #!/bin/bash
-# test.sh: runs all that a change must pass. It prints a line every half minute.
-set -u
+# test.sh: runs the tests that every change must pass. It prints a line every half minute.
+set -uo pipefail
 cd "$(dirname "$0")/.."
 
 acceptance=./test/acceptance
@@ -11,12 +11,6 @@ simulations='Test(AlertScenes|Weeks|Cases|Seeds|Model|DisksThat[A-Za-z]*|RandomD
 # The race detector would sleep for a second at each exit.
 export GORACE=atexit_sleep_ms=0
 
-# prepare installs and downloads what the real clusters need. Tests would fetch missing jars, too, but only later.
-prepare() {
-	./scripts/setup.sh test || return
-	go run $flags ./test/testbed/cmd fetch kafka-0.9.0.1 kafka-3.9.2 kafka-4.4.0 kafka-tools-4.4.0 zookeeper-3.4.6 zookeeper-3.8.6 >/dev/null
-}
-
 # run leaves go vet to make lint.
 run() {
 	go test -json -vet off -timeout 30m "$@" || status=1
@@ -24,8 +18,8 @@ run() {
 
 tests() {
 	status=0
-	run $flags -skip "^$simulations\$" $(go list ./... | grep -vx "$(go list $acceptance)")
-	run -run "^$simulations\$" $(grep -rlE --include '*_test.go' "^func $simulations\(" . | xargs -n 1 dirname | sort -u)
+	run $flags -skip "^$simulations\$" $packages
+	run -tags cluster -run "^$simulations\$" $(grep -rlE --include '*_test.go' "^func $simulations\(" . | xargs -n 1 dirname | sort -u)
 	# Real clusters come last and alone. Go would cache their result, because it does not know that they build the binary.
 	run $flags -count 1 -parallel 3 $acceptance
 	return $status
@@ -40,12 +34,18 @@ heartbeat() {
 echo "On 2 cores, this takes about 6 minutes, or 10 the first time."
 heartbeat &
 trap "kill $!" EXIT
-echo "Compiling, and fetching what is missing ..."
-go build $flags ./... &
-build=$!
-prepare
-prepared=$?
-wait $build && [ $prepared = 0 ] || exit 1
+./scripts/setup.sh test || exit
+echo "Compiling, and fetching missing jars ..."
+# Tests would fetch the jars, too, but then nothing would compile during the download.
+go run $flags ./test/testbed/cmd fetch kafka-0.9.0.1 kafka-3.9.2 kafka-4.4.0 kafka-tools-4.4.0 zookeeper-3.4.6 zookeeper-3.8.6 >/dev/null &
+fetch=$!
+go build $flags ./...
+built=$?
+wait $fetch && [ $built = 0 ] || exit 1
+packages=$(go list ./... | grep -vx "$(go list $acceptance)") || exit
 export -f run tests
-export acceptance flags simulations
-go run gotest.tools/gotestsum@v1.13.0 --format pkgname --format-hide-empty-pkg --raw-command -- bash -c tests
+export acceptance flags packages simulations
+go run gotest.tools/gotestsum@v1.13.0 --format pkgname --format-hide-empty-pkg --raw-command -- "$BASH" -c tests || {
+	echo "The tests have failed; see above." >&2
+	exit 1
+}
