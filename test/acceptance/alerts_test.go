@@ -79,8 +79,8 @@ func hastenedRules(t *testing.T, rules func(evenkeelconfig.Alerts) ([]alerts.Fil
 // username is the user that evenkeel logs in as.
 const username = "alice"
 
-// newAlertTest adds three brokers and a login to the spec.
-func newAlertTest(t *testing.T, spec testbed.Spec, pollTimeout string) *alertTest {
+// newAlertTest adds three brokers and a login to the spec. The timeout is that of evenkeel's polls.
+func newAlertTest(t *testing.T, spec testbed.Spec, timeout string) *alertTest {
 	ctx := t.Context()
 	a := &alertTest{t: t, own: newWebhookReceiver(t), prom: newWebhookReceiver(t), started: time.Now()}
 	spec.Kafka = "3.9.2"
@@ -116,7 +116,7 @@ state_file: %q
 		a.c.ZooKeeperConnect(),
 		username,
 		a.password,
-		pollTimeout,
+		timeout,
 		strings.Join(hastenedRules(t, alerts.ForEvaluator), `", "`),
 		a.ownAM.url,
 		filepath.Join(dir, "state.json")))

@@ -3,6 +3,7 @@
 package acceptance
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -109,7 +110,7 @@ func TestCheckReloadAndState(t *testing.T) {
 			"state_file: " + state + "\n"
 	}
 
-	code, stdout, stderr := run(t, pollFlags("check", flag)...)
+	code, stdout, stderr := runCheck(t, c, flag)
 	if code != 0 || !strings.Contains(stdout, "cluster default: healthy") {
 		t.Errorf("check of a healthy cluster: status %d\n%s%s", code, stdout, stderr)
 	}
@@ -128,7 +129,7 @@ func TestCheckReloadAndState(t *testing.T) {
 		"kafka_offline_partitions 0",
 		`kafka_under_replicated_partitions{reason="broker_down"} 2`,
 	)
-	code, stdout, _ = run(t, pollFlags("check", flag, "--output=json")...)
+	code, stdout, _ = runCheck(t, c, flag, "--output=json")
 	var report struct{ Verdict string }
 	if err := json.Unmarshal([]byte(stdout), &report); err != nil || code != 1 || report.Verdict != "warning" {
 		t.Errorf("check of a damaged cluster: status %d, %+v, %v", code, report, err)
@@ -148,6 +149,35 @@ func TestCheckReloadAndState(t *testing.T) {
 	if code != 3 || !strings.Contains(stdout, "cluster default: unknown") {
 		t.Errorf("check of a dead cluster: status %d\n%s", code, stdout)
 	}
+}
+
+// runCheck runs the check command at a time when ZooKeeper does not stall. Whatever the poll timeout, evenkeel
+// reports a server that takes 3 s, so a run during which the test itself waited that long is void, even if it passed.
+func runCheck(t *testing.T, c *testbed.Cluster, flags ...string) (code int, stdout, stderr string) {
+	t.Helper()
+	waitFor(t, "a check while ZooKeeper answers", time.Minute, func() error {
+		ctx, cancel := context.WithCancel(t.Context())
+		defer cancel()
+		slowest := make(chan time.Duration, 1)
+		go func() { slowest <- slowestZooKeeperAnswer(ctx, c) }()
+		code, stdout, stderr = run(t, pollFlags(append([]string{"check"}, flags...)...)...)
+		cancel()
+		if took := <-slowest; took > 2*time.Second {
+			return fmt.Errorf("ZooKeeper took %v to answer the test", took)
+		}
+		return nil
+	})
+	return code, stdout, stderr
+}
+
+// slowestZooKeeperAnswer asks ZooKeeper for its mode until ctx is done.
+func slowestZooKeeperAnswer(ctx context.Context, c *testbed.Cluster) (slowest time.Duration) {
+	for ; ctx.Err() == nil; time.Sleep(100 * time.Millisecond) {
+		asked := time.Now()
+		_, _ = c.ZooKeeperLeader(ctx) // Only the time matters.
+		slowest = max(slowest, time.Since(asked))
+	}
+	return slowest
 }
 
 func testReload(t *testing.T, p *program, file string, config func(string) string) {

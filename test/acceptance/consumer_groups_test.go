@@ -238,8 +238,8 @@ func (k *groupTest) checkAges(before, after samples) {
 	earliest, _ := pollTime(before)
 	_, latest := pollTime(after)
 	started, ended := pollTime(shown)
-	// Ages are rounded to seconds.
-	least := started.Sub(latest).Seconds() - 1
+	// Ages are rounded to seconds. The groups have been behind for a whole window, which is at least 6 s.
+	least := max(started.Sub(latest).Seconds()-1, 6)
 	most := ended.Sub(earliest).Seconds() + 1
 	for _, group := range k.groups {
 		age, known := shown.values[fmt.Sprintf(`kafka_consumergroup_max_lag_seconds{consumergroup=%q}`, group)]

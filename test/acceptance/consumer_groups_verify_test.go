@@ -45,8 +45,6 @@ func testConsumerGroupsDuringOutage(t *testing.T, release string) {
 			must(t, c.CommitOffset(ctx, fmt.Sprintf("group-%d", g), "test", p, int64(g)))
 		}
 	}
-	must(t, c.ElectPreferred(ctx, "test"))
-	must(t, c.ElectPreferred(ctx, "__consumer_offsets"))
 	var all, names []string
 	for g := range outageGroups {
 		name := fmt.Sprintf("group-%d", g)

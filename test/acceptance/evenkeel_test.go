@@ -271,7 +271,7 @@ func waitForStrict(t *testing.T, what string, limit time.Duration, check func() 
 			return
 		}
 		if failure := testbed.Failure(t); failure != nil {
-			t.Fatalf("%v\nThis is no fault of evenkeel. The test was waiting for: %s", failure, what)
+			t.Fatalf("%v\nSo the test gave up waiting for: %s", failure, what)
 		}
 		if time.Now().After(deadline) {
 			t.Fatalf("not within %v: %s: %v", limit, what, err)

@@ -224,7 +224,7 @@ func TestProbeDuringRestarts(t *testing.T) {
 			}
 			p := startProbing(t, c)
 			restarts := 0
-			for began := time.Now(); time.Since(began) < *probeFor; restarts++ {
+			for began := time.Now(); restarts < 3 || time.Since(began) < *probeFor; restarts++ {
 				before, err := p.scrape()
 				must(t, err)
 				must(t, c.Broker(restarts%3).Terminate(ctx))

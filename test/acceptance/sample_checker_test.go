@@ -6,6 +6,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"sync"
 	"testing"
 	"time"
 )
@@ -17,6 +18,7 @@ type stateChecker struct {
 	recorder *stateRecorder
 	cancel   context.CancelFunc
 	done     chan struct{}
+	mu       sync.Mutex // guards samples until done is closed
 	samples  []samples
 	dead     map[int][]interval // when each broker's process was not running
 	// lag is the maximum difference between brokers' metadata, if evenkeel or the recorder reads
@@ -34,7 +36,9 @@ func startChecker(t *testing.T, p *program, recorder *stateRecorder) *stateCheck
 		defer close(j.done)
 		for ctx.Err() == nil {
 			if s, err := p.scrape(); err == nil {
+				j.mu.Lock()
 				j.samples = append(j.samples, s)
+				j.mu.Unlock()
 			} else {
 				t.Errorf("scrape: %v", err)
 			}
@@ -52,7 +56,32 @@ func startChecker(t *testing.T, p *program, recorder *stateRecorder) *stateCheck
 func (j *stateChecker) killed(broker int) {
 	j.dead[broker] = append(j.dead[broker], interval{from: time.Now()})
 }
-func (j *stateChecker) starting(broker int) { j.dead[broker][len(j.dead[broker])-1].to = time.Now() }
+
+func (j *stateChecker) starting(broker int) {
+	j.t.Helper()
+	j.awaitSamples()
+	j.dead[broker][len(j.dead[broker])-1].to = time.Now()
+}
+
+// awaitSamples waits until the current state has been sampled often enough, however soon the test would go on.
+func (j *stateChecker) awaitSamples() {
+	j.t.Helper()
+	since := time.Now().Add(clockSlack)
+	waitFor(j.t, "samples of new polls", time.Minute, func() error {
+		j.mu.Lock()
+		defer j.mu.Unlock()
+		count := 0
+		for _, s := range j.samples {
+			if started, _ := pollTime(s); started.After(since) {
+				count++
+			}
+		}
+		if count < 10 {
+			return fmt.Errorf("there are %d", count)
+		}
+		return nil
+	})
+}
 
 // restarted is called instead if the exact time of the outage is unknown. The broker's state is
 // not checked afterwards.
@@ -70,6 +99,7 @@ const clockSlack = 20 * time.Millisecond
 // at least half as many polls.
 func (j *stateChecker) finish(minCount int, often ...string) {
 	j.t.Helper()
+	j.awaitSamples()
 	j.cancel()
 	<-j.done
 	j.recorder.stop()
@@ -105,21 +135,17 @@ func (j *stateChecker) window(from, to time.Time) (time.Time, time.Time) {
 	if j.lag == 0 {
 		return from, to
 	}
-	earliest := from
-	latest := to
+	const longestStall = 10 * time.Second
+	var before, after time.Duration
 	for _, s := range j.samples {
 		started, ended := pollTime(s)
-		if ended.Sub(started) < j.lag || ended.Before(from.Add(-j.lag)) || started.After(to.Add(j.lag)) {
-			continue
-		}
-		if started.Before(earliest) {
-			earliest = started
-		}
-		if ended.After(latest) {
-			latest = ended
+		isSlow := ended.Sub(started) > j.lag
+		if isSlow && ended.After(from.Add(-j.lag)) && started.Before(to.Add(j.lag)) {
+			before = max(before, from.Sub(started))
+			after = max(after, ended.Sub(to))
 		}
 	}
-	return earliest.Add(-j.lag), latest.Add(j.lag)
+	return from.Add(-j.lag - min(before, longestStall)), to.Add(j.lag + min(after, longestStall))
 }
 
 // mismatches returns the series whose values are not among the possible ones. It counts the

@@ -61,6 +61,7 @@ func TestZooKeeperFailures(t *testing.T) {
 			kafka,
 			"zk_ensemble_leaders 1",
 			"zk_ensemble_has_quorum 1",
+			"zk_ensemble_serving_voters 3",
 			`kafka_topic_partition_current_offset{partition="1",topic="test"} 0`,
 		)...,
 	)
@@ -129,7 +130,6 @@ func TestZooKeeperFailures(t *testing.T) {
 		append(kafka, "zk_ensemble_leaders 1", "zk_ensemble_has_quorum 1", "zk_ensemble_serving_voters 3",
 			`evenkeel_collector_success{collector="isr"} 1`)...,
 	)
-	p.waitForPolls(3)
 	checker.finish(
 		3,
 		"kafka_offline_partitions",

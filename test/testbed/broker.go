@@ -170,7 +170,7 @@ func brokerProperties(spec Spec, id int, ports brokerPorts, connect, dataDirs st
 	p["zookeeper.session.timeout.ms"] = millis(spec.SessionTimeout)
 	p["zookeeper.connection.timeout.ms"] = millis(defaultTimeout)
 	if spec.SessionTimeout >= DefaultSession {
-		p["replica.lag.time.max.ms"] = millis(spec.SessionTimeout) // The default is 10 s before Kafka 2.5.
+		p["replica.lag.time.max.ms"] = "30000" // This is the default only from Kafka 2.5 on.
 	}
 	p["listeners"] = "PLAINTEXT://" + loopback(ports.client)
 	maps.Copy(p, spec.Properties)

@@ -52,11 +52,13 @@ func (p *process) saveClasses() error {
 	}
 	defer unlock()
 	jcmd, err := findJava("jcmd")
-	if err != nil || isFile(p.archive) {
+	// The process may have ended meanwhile, and for jcmd, 0 means all JVMs.
+	pid := p.PID()
+	if err != nil || pid == 0 || isFile(p.archive) {
 		return nil
 	}
 	created := p.archive + ".new"
-	_ = exec.CommandContext(ctx, jcmd, strconv.Itoa(p.PID()), "VM.cds", "dynamic_dump", created).Run()
+	_ = exec.CommandContext(ctx, jcmd, strconv.Itoa(pid), "VM.cds", "dynamic_dump", created).Run()
 	if isFile(created) {
 		return os.Rename(created, p.archive)
 	}

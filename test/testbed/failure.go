@@ -10,8 +10,7 @@ import (
 	"time"
 )
 
-// ErrServerFailed means that a server failed although nobody made it fail. What a test sees afterwards says nothing
-// about the program under test.
+// ErrServerFailed means that a server failed although the test did not make it fail.
 var ErrServerFailed = errors.New("a server of the test cluster failed by itself")
 
 // failureInterval limits how often Cluster.Failure reads the logs.

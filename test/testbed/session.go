@@ -53,11 +53,20 @@ func (s *Server) ExpireSession(ctx context.Context) error {
 // expire deletes the broker's ephemeral znodes. The controller moves first: up to Kafka 2.1, a new controller leaves
 // brokers in the ISRs that were unregistered before it took over.
 func (r zkRegistry) expire(ctx context.Context, s *Server) error {
-	controller, err := r.controllerID(ctx)
-	if err != nil && !errors.Is(err, zk.ErrNoNode) {
+	isController := false
+	// The testbed's client may still have to reconnect after a fault of ZooKeeper.
+	err := r.waitFor(ctx, "find the controller", func() error {
+		id, err := r.controllerID(ctx)
+		if errors.Is(err, zk.ErrNoNode) {
+			return nil
+		}
+		isController = id == s.id
+		return err
+	})
+	if err != nil {
 		return err
 	}
-	if err == nil && controller == s.id {
+	if isController {
 		if err := r.moveController(ctx); err != nil {
 			return err
 		}

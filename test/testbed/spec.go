@@ -45,8 +45,8 @@ type Spec struct {
 	AdminServer bool
 	// Chroot is Kafka's path in ZooKeeper, such as "/kafka". It is created.
 	Chroot string
-	// SessionTimeout is how long ZooKeeper or the controller waits for a broker. The timeouts of requests, replicas
-	// and ZooKeeper's followers follow from it. The default is DefaultSession; see Server.KillAndExpire.
+	// SessionTimeout is how long ZooKeeper or the controller waits for a broker. The timeouts of requests and of
+	// ZooKeeper's followers follow from it. The default is DefaultSession; see Server.KillAndExpire.
 	SessionTimeout time.Duration
 	// MemberSessionTimeout is how long a group waits for a member. The default is DefaultSession.
 	MemberSessionTimeout time.Duration

@@ -84,6 +84,7 @@ func (p *process) reconfigure(classpath string, properties map[string]string) er
 	}
 	argv[i+1] = classpath
 	p.argv = argv
+	p.archive = classArchive(argv)
 	// The last argument is the properties file. The last value of a key wins.
 	f, err := os.OpenFile(argv[len(argv)-1], os.O_WRONLY|os.O_APPEND, 0)
 	if err != nil {

@@ -198,13 +198,12 @@ func cpuOf(c *testbed.Cluster, exporter int) (used cpuTimes, err error) {
 // startCluster starts the cluster and creates its topics and committed offsets.
 func startCluster(ctx context.Context) (c *testbed.Cluster, err error) {
 	c, err = testbed.Start(ctx, testbed.Spec{
-		Kafka: "3.9.2", Brokers: brokers, ZooKeepers: 1, Log: os.Stderr,
+		Kafka: "3.9.2", Brokers: brokers, ZooKeepers: 1, SessionTimeout: 30 * time.Second, Log: os.Stderr,
 		BrokerOptions: []string{"-Xmx1g"}, ZooKeeperOptions: []string{"-Xmx512m"},
 		// Thousands of small logs need small indexes. A broker may miss heartbeats while it creates them.
 		Properties: map[string]string{
-			"log.index.size.max.bytes":     "4096",
-			"log.segment.bytes":            "1048576",
-			"zookeeper.session.timeout.ms": "30000",
+			"log.index.size.max.bytes": "4096",
+			"log.segment.bytes":        "1048576",
 		},
 	})
 	if err != nil {
