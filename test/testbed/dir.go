@@ -20,6 +20,9 @@ func (c *Cluster) makeDir() error {
 	if err != nil {
 		return fmt.Errorf("testbed: %w", err)
 	}
+	if err := os.Mkdir(c.ShellDir(), 0o755); err != nil {
+		return fmt.Errorf("testbed: %w", err)
+	}
 	c.log4j = filepath.Join(c.dir, "log4j.properties")
 	if err := os.WriteFile(c.log4j, log4jProperties, 0o644); err != nil {
 		return fmt.Errorf("testbed: %w", err)

@@ -151,13 +151,7 @@ func output(ctx context.Context, name string, args ...string) (stdout, stderr st
 	cmd := exec.CommandContext(ctx, name, args...)
 	cmd.Stdout = &out
 	cmd.Stderr = &errs
-	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
-	cmd.WaitDelay = time.Second
-	err = spawn(cmd)
-	if err == nil {
-		err = cmd.Wait()
-	}
-	if err != nil && !errors.Is(err, exec.ErrWaitDelay) { // a child process keeps the output open
+	if err := runGroup(cmd); err != nil {
 		return "", "", fmt.Errorf(
 			"%s: %w\n%s\n%s",
 			strings.Join(cmd.Args, " "),
@@ -167,6 +161,20 @@ func output(ctx context.Context, name string, args ...string) (stdout, stderr st
 		)
 	}
 	return out.String(), errs.String(), nil
+}
+
+// runGroup runs a command in a process group of its own, which is killed when the command's context is done.
+func runGroup(cmd *exec.Cmd) error {
+	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
+	cmd.WaitDelay = time.Second
+	if err := spawn(cmd); err != nil {
+		return err
+	}
+	// ErrWaitDelay only means that a child process keeps the output open.
+	if err := cmd.Wait(); !errors.Is(err, exec.ErrWaitDelay) {
+		return err
+	}
+	return nil
 }
 
 // checkSums compares the files in dir with sums in the format of sha256sum. The error lists every

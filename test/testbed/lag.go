@@ -6,8 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"os/exec"
-	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -28,17 +26,12 @@ type ToolLag struct {
 // Results are ordered by topic and partition. On 0.9, the tool does not find groups without
 // members. The caller owns the slice.
 func (c *Cluster) ToolLags(ctx context.Context, group string) ([]ToolLag, error) {
-	rel := c.oldest()
-	main := oldGroupTool
-	if rel.tools != "" {
-		main = "org.apache.kafka.tools.consumer.group.ConsumerGroupCommand"
-	}
-	return c.describeGroup(ctx, group, main)
+	return c.describeGroup(ctx, group, c.oldest().toolClasses()["kafka-consumer-groups.sh"])
 }
 
 // GroupTool runs kafka-consumer-groups.sh of a release from 4.0 on.
 func (c *Cluster) GroupTool(ctx context.Context, args ...string) error {
-	argv, err := c.toolCommand(ctx, "org.apache.kafka.tools.consumer.group.ConsumerGroupCommand", args...)
+	argv, err := c.toolCommand(ctx, groupTool, args...)
 	if err != nil {
 		return err
 	}
@@ -48,13 +41,13 @@ func (c *Cluster) GroupTool(ctx context.Context, args ...string) error {
 
 // ShareToolLags is ToolLags for a share group. Committed is the start offset, and End is unknown.
 func (c *Cluster) ShareToolLags(ctx context.Context, group string) ([]ToolLag, error) {
-	return c.describeGroup(ctx, group, "org.apache.kafka.tools.consumer.group.ShareGroupCommand")
+	return c.describeGroup(ctx, group, shareGroupTool)
 }
 
 // StreamsToolLags is ToolLags for a group of the streams protocol. The tool prints only partitions
 // that are assigned to members, and no offsets.
 func (c *Cluster) StreamsToolLags(ctx context.Context, group string) ([]ToolLag, error) {
-	return c.describeGroup(ctx, group, "org.apache.kafka.tools.streams.StreamsGroupCommand")
+	return c.describeGroup(ctx, group, streamsGroupTool)
 }
 
 // describeGroup runs a tool that describes groups.
@@ -77,8 +70,6 @@ func (c *Cluster) describeGroup(ctx context.Context, group, main string) ([]Tool
 	return c.runLagTool(ctx, group, main, args)
 }
 
-const oldGroupTool = "kafka.admin.ConsumerGroupCommand"
-
 // OldToolLags runs ConsumerOffsetChecker (up to 0.10.2) or ConsumerGroupCommand (before 2.0) for a
 // group of the old consumer. Results are ordered by topic and partition. The caller owns the
 // slice.
@@ -97,71 +88,6 @@ func (c *Cluster) toolProperties(properties map[string]string) (file string, err
 		return "", err
 	}
 	return f.Name(), errors.Join(f.Close(), writeProperties(f.Name(), properties))
-}
-
-// ReassignmentTool returns the command that runs the release's kafka-reassign-partitions.sh, without its
-// arguments.
-func (c *Cluster) ReassignmentTool(ctx context.Context) ([]string, error) {
-	return c.toolCommand(ctx, c.toolClasses()["kafka-reassign-partitions.sh"])
-}
-
-// toolClasses returns the main classes of the release's scripts.
-func (c *Cluster) toolClasses() map[string]string {
-	mains := map[string]string{
-		"kafka-topics.sh":              "kafka.admin.TopicCommand",
-		"kafka-configs.sh":             "kafka.admin.ConfigCommand",
-		"kafka-reassign-partitions.sh": "kafka.admin.ReassignPartitionsCommand",
-	}
-	if c.oldest().tools != "" {
-		mains["kafka-transactions.sh"] = "org.apache.kafka.tools.TransactionsCommand"
-		mains["kafka-topics.sh"] = "org.apache.kafka.tools.TopicCommand"
-		mains["kafka-reassign-partitions.sh"] = "org.apache.kafka.tools.reassign.ReassignPartitionsCommand"
-	}
-	if c.oldest().version == "4.4.0" {
-		mains["kafka-configs.sh"] = "org.apache.kafka.tools.ConfigCommand"
-	}
-	return mains
-}
-
-// Paste runs a command line that uses scripts of the release, such as kafka-topics.sh; see toolClasses.
-func (c *Cluster) Paste(ctx context.Context, line string) error {
-	dir, err := os.MkdirTemp(c.dir, "shell-")
-	if err != nil {
-		return err
-	}
-	for name, main := range c.toolClasses() {
-		argv, err := c.toolCommand(ctx, main)
-		if err != nil {
-			return err
-		}
-		script := fmt.Appendf(nil, "#!/bin/sh\nexec '%s' \"$@\"\n", strings.Join(argv, "' '"))
-		if err := os.WriteFile(filepath.Join(dir, name), script, 0o755); err != nil {
-			return err
-		}
-	}
-	shell := exec.CommandContext(ctx, "sh", "-c", line)
-	shell.Dir = dir
-	shell.Env = append(os.Environ(), "PATH="+dir+":"+os.Getenv("PATH"))
-	if out, err := shell.CombinedOutput(); err != nil {
-		return fmt.Errorf("testbed: %s: %w\n%s", line, err, out)
-	}
-	return nil
-}
-
-// toolCommand returns the command that runs one of the release's tools.
-func (c *Cluster) toolCommand(ctx context.Context, main string, args ...string) ([]string, error) {
-	rel, classpath, err := c.clientJars(ctx)
-	if err != nil {
-		return nil, err
-	}
-	if rel.tools != "" {
-		jars, err := Fetch(ctx, rel.tools, c.spec.Log)
-		if err != nil {
-			return nil, err
-		}
-		classpath = filepath.Join(jars, "*") + string(filepath.ListSeparator) + classpath
-	}
-	return javaCommand(c.java, c.log4j, classpath, nil, main, args...), nil
 }
 
 // runLagTool runs one of the release's tools and parses its output.

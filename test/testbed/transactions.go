@@ -4,8 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"path/filepath"
-	"strings"
 	"sync"
 	"time"
 
@@ -162,19 +160,7 @@ const HangingProducer = 4711
 
 // AbortByProducer aborts a hanging transaction with the tool of a later release, as Kafka before 3.0 requires.
 func (c *Cluster) AbortByProducer(ctx context.Context, topic string, partition int32) error {
-	var classpath []string
-	for _, set := range []string{"kafka-tools-3.9.2", "kafka-3.9.2"} {
-		jars, err := Fetch(ctx, set, c.spec.Log)
-		if err != nil {
-			return err
-		}
-		classpath = append(classpath, filepath.Join(jars, "*"))
-	}
-	argv := javaCommand(c.java, c.log4j, strings.Join(classpath, string(filepath.ListSeparator)), nil, "org.apache.kafka.tools.TransactionsCommand",
-		"--bootstrap-server", c.responsive()[0].addr, "abort", "--topic", topic, "--partition", fmt.Sprint(partition),
-		"--producer-id", fmt.Sprint(HangingProducer), "--producer-epoch", "0", "--coordinator-epoch", "0")
-	if stdout, stderr, err := output(ctx, argv[0], argv[1:]...); err != nil {
-		return fmt.Errorf("testbed: abort the transaction in %s/%d: %w\n%s%s", topic, partition, err, stdout, stderr)
-	}
-	return nil
+	return c.Paste(ctx, fmt.Sprintf(
+		"kafka-transactions.sh --bootstrap-server %s abort --topic %s --partition %d --producer-id %d --producer-epoch 0 --coordinator-epoch 0",
+		c.responsive()[0].addr, shellQuote(topic), partition, HangingProducer))
 }
