@@ -262,7 +262,7 @@ func (f *fakeCluster) Connect(ctx context.Context, n kafka.Node) error {
 	return f.note(ctx, fmt.Sprintf("connect %d", n.ID))
 }
 
-func (f *fakeCluster) LogDirs(ctx context.Context, n kafka.Node, _ ...string) ([]cluster.LogDir, error) {
+func (f *fakeCluster) LogDirs(ctx context.Context, n kafka.Node) ([]cluster.LogDir, error) {
 	err := f.note(ctx, fmt.Sprintf("log dirs %d", n.ID))
 	return f.logDirs[n.ID], err
 }

@@ -31,6 +31,8 @@ type logDirs struct {
 	err error
 	// failingSince is when the requests began to fail. It is valid only while err is set.
 	failingSince time.Time
+	// hadOfflineReplicas is true if the metadata of the last poll showed offline replicas on the broker.
+	hadOfflineReplicas bool
 }
 
 // recordTry stores the result of a request and schedules the next one. After a failure, it waits as long as the
@@ -75,24 +77,46 @@ func (r *pollState) readLogDirs(ctx context.Context) {
 	r.addLogDirs()
 }
 
-// refreshLogDirs reads from so many brokers that each has its turn once in an interval.
+// dueForLogDirs returns so many brokers that each has its turn once in an interval. A broker that was never asked does
+// not wait for its turn, because a command polls only once. Nor does one whose replicas have just gone offline: only its
+// answer tells a failed disk from a shutdown.
+func (r *pollState) dueForLogDirs(nodes []kafka.Node) []kafka.Node {
+	known := r.reader.logDirs
+	offline := map[int32]bool{}
+	if metadata, ok := r.Metadata.Get(); ok {
+		for _, p := range metadata.Partitions() {
+			for _, id := range p.Offline {
+				offline[id] = true
+			}
+		}
+	}
+	var urgent, due []kafka.Node
+	for _, n := range nodes {
+		d := known[n.ID]
+		switch {
+		case d.due.IsZero(), offline[n.ID] && !d.hadOfflineReplicas:
+			urgent = append(urgent, n)
+		case !r.Started.Before(d.due):
+			due = append(due, n)
+		}
+		d.hadOfflineReplicas = offline[n.ID]
+	}
+	slices.SortStableFunc(due, func(a, b kafka.Node) int { return known[a.ID].due.Compare(known[b.ID].due) })
+	share := float64(r.reader.cfg.Poll.Interval) / float64(logDirInterval)
+	turns := int(math.Ceil(share * float64(len(nodes))))
+	return append(urgent, due[:min(turns, len(due))]...)
+}
+
+// refreshLogDirs reads from the brokers that are due.
 func (r *pollState) refreshLogDirs(ctx context.Context, nodes []kafka.Node) {
 	known := make(map[int32]*logDirs, len(nodes))
 	for _, n := range nodes {
 		known[n.ID] = cmp.Or(r.reader.logDirs[n.ID], &logDirs{})
 	}
 	r.reader.logDirs = known
-	due := slices.DeleteFunc(slices.Clone(nodes), func(n kafka.Node) bool { return r.Started.Before(known[n.ID].due) })
-	slices.SortStableFunc(due, func(a, b kafka.Node) int { return known[a.ID].due.Compare(known[b.ID].due) })
-	share := float64(r.reader.cfg.Poll.Interval) / float64(logDirInterval)
-	turns := int(math.Ceil(share * float64(len(nodes))))
-	due = due[:min(turns, len(due))]
-	var moved []string
-	for _, move := range r.prev.Reassignments {
-		moved = append(moved, move.Topic)
-	}
+	due := r.dueForLogDirs(nodes)
 	errs := concurrently(due, func(_ int, n kafka.Node) error {
-		dirs, err := r.reader.brokers.LogDirs(ctx, n, moved...)
+		dirs, err := r.reader.brokers.LogDirs(ctx, n)
 		// With an error, there may still be some directories.
 		if len(dirs) > 0 {
 			known[n.ID].dirs = dirs

@@ -23,14 +23,14 @@ func TestLogDirs(t *testing.T) {
 		p.cfg.Kafka.LogDirCapacity = 2000
 
 		s := p.poll(t)
-		if n := len(f.calls("log dirs")); n != 1 {
-			t.Errorf("the first poll reads from %d brokers, want one after the other", n)
-		}
-		metricstest.WantSeries(t, metricsOf(t, p.cfg, s), "!kafka_topic_size_bytes")
 		p.poll(t)
-		s = p.poll(t)
 		if calls := f.calls("log dirs"); len(calls) != 2 || calls[0] == calls[1] {
 			t.Errorf("got requests %q, want one to each broker", calls)
+		}
+		time.Sleep(logDirInterval)
+		p.poll(t)
+		if n := len(f.calls("log dirs")); n != 3 {
+			t.Errorf("got %d requests, want 3: after the first poll, the brokers take turns", n)
 		}
 		metricstest.WantSeries(t, metricsOf(t, p.cfg, s),
 			"!evenkeel_collector_success{collector=\"disks\"} 0",
@@ -77,8 +77,7 @@ func TestLogDirsAreReadAgain(t *testing.T) {
 			}
 			time.Sleep(10 * time.Second)
 		}
-		// The second poll is the turn of the other broker.
-		if want := []int{0, 20, 40, 80, 160, 280}; !slices.Equal(tries, want) {
+		if want := []int{0, 10, 20, 40, 80, 160, 280}; !slices.Equal(tries, want) {
 			t.Errorf("requests after %v seconds, want %v", tries, want)
 		}
 	})

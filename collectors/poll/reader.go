@@ -342,7 +342,7 @@ type brokerClient interface {
 	CommittedOffsetsOf(ctx context.Context, n kafka.Node, groups []string) (map[string]kafka.GroupCommits, error)
 	ShareGroupOffsets(ctx context.Context, n kafka.Node, groups []string) (map[string]kafka.GroupCommits, error)
 	ListOffsets(ctx context.Context, n kafka.Node, position kafka.Position, requested map[string][]int32) (kafka.LogOffsets, error)
-	LogDirs(ctx context.Context, n kafka.Node, moved ...string) ([]cluster.LogDir, error)
+	LogDirs(ctx context.Context, n kafka.Node) ([]cluster.LogDir, error)
 	OffsetsSince(ctx context.Context, n kafka.Node, requested map[string]map[int32]time.Time) (kafka.Offsets, error)
 	Retain(nodes []kafka.Node)
 }

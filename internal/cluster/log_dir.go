@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"time"
@@ -13,8 +14,10 @@ type LogDir struct {
 	Logs   map[string]TopicLogs // by topic
 	Total  int64                // of the volume; 0 if unknown
 	Usable int64                // free bytes of the volume; valid if Total is known
-	// Sizes has the replicas of the topics that are being moved.
-	Sizes map[PartitionName]int64
+	// Sizes contains the replicas of each topic, sorted by partition.
+	Sizes map[string][]ReplicaSize
+	// IsCordoned is true if the directory takes no new replicas (KIP-1066).
+	IsCordoned bool
 
 	// The following fields are the same for all log directories on a disk.
 
@@ -25,6 +28,15 @@ type LogDir struct {
 	// LeastUsable is the least free space of the last day.
 	LeastUsable int64
 }
+
+// ReplicaSize is the size of a replica of a known topic.
+type ReplicaSize struct {
+	Partition int32
+	Bytes     int64
+}
+
+// Compare sorts by partition.
+func (r ReplicaSize) Compare(o ReplicaSize) int { return cmp.Compare(r.Partition, o.Partition) }
 
 // GrowingTopic is something that fills a disk.
 type GrowingTopic struct {
@@ -96,14 +108,20 @@ func (b *Broker) HasFailedLogDir() bool {
 	return slices.ContainsFunc(b.LogDirs, func(d LogDir) bool { return d.Failed })
 }
 
-// ReplicaSize returns the size of a replica of a topic that is being moved. The broker may be nil.
+// IsCordoned reports whether Kafka refuses to give the broker new replicas.
+func (b *Broker) IsCordoned() bool {
+	return len(b.LogDirs) > 0 && !slices.ContainsFunc(b.LogDirs, func(d LogDir) bool { return !d.IsCordoned })
+}
+
+// ReplicaSize returns the size of a replica. The broker may be nil.
 func (b *Broker) ReplicaSize(name PartitionName) (bytes int64, known bool) {
 	if b == nil {
 		return 0, false
 	}
 	for i := range b.LogDirs {
-		if size, found := b.LogDirs[i].Sizes[name]; found {
-			bytes = max(bytes, size)
+		sizes := b.LogDirs[i].Sizes[name.Topic]
+		if j, found := slices.BinarySearchFunc(sizes, ReplicaSize{Partition: name.Partition}, ReplicaSize.Compare); found {
+			bytes = max(bytes, sizes[j].Bytes)
 			known = true
 		}
 	}

@@ -30,6 +30,8 @@ type QuorumReplica struct {
 	// Behind is how long ago the replica last had all records, by the leader's clock. It is unknown if that has not
 	// happened since the leader was elected.
 	Behind Age
+	// Directory is the ID of its metadata directory. It is empty for the voters of a static quorum.
+	Directory string
 }
 
 // maxVoterDelay is how long a voter may be behind until it counts as down.
@@ -52,6 +54,17 @@ func (q *Quorum) Voter(id int32) *QuorumReplica {
 
 // Follows reports whether a replica keeps up with the leader.
 func (q *Quorum) Follows(r QuorumReplica) bool { return q.caughtUpWithin(r, maxVoterDelay) }
+
+// HasNewDisk reports whether a voter runs with another metadata directory. A dynamic quorum knows its voters by their
+// directories, so the node is only an observer.
+func (q *Quorum) HasNewDisk(voter QuorumReplica) bool {
+	if voter.Directory == "" || q.Follows(voter) {
+		return false
+	}
+	return slices.ContainsFunc(q.Observers, func(o QuorumReplica) bool {
+		return o.ID == voter.ID && o.Directory != voter.Directory && q.Follows(o)
+	})
+}
 
 // caughtUpWithin reports whether a replica had all records not long ago. If the leader reports no times, as before
 // Kafka 3.3, only the offsets show it.

@@ -2,6 +2,7 @@ package kafka
 
 import (
 	"context"
+	"encoding/base64"
 	"errors"
 	"time"
 
@@ -59,6 +60,9 @@ func quorumReplicas(states []kmsg.DescribeQuorumResponseTopicPartitionReplicaSta
 	var replicas []cluster.QuorumReplica
 	for _, s := range states {
 		r := cluster.QuorumReplica{ID: s.ReplicaID, LogEnd: cluster.OffsetAt(s.LogEndOffset)}
+		if s.ReplicaDirectoryID != [16]byte{} {
+			r.Directory = base64.RawURLEncoding.EncodeToString(s.ReplicaDirectoryID[:])
+		}
 		if leaderTime > 0 && s.LastCaughtUpTimestamp > 0 {
 			r.Behind = cluster.AgeOf(time.Duration(max(leaderTime-s.LastCaughtUpTimestamp, 0)) * time.Millisecond)
 		}

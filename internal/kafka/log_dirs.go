@@ -13,9 +13,8 @@ import (
 )
 
 // LogDirs returns the log directories of the node with the sizes of the replicas in them, sorted by path. If the
-// broker cannot describe some, such as volumes without a mount point, it returns an error and the others. For
-// the topics that are being moved, which must be sorted, it keeps the size of each replica.
-func (c *Client) LogDirs(ctx context.Context, n Node, moved ...string) ([]cluster.LogDir, error) {
+// broker cannot describe some, such as volumes without a mount point, it returns an error and the others.
+func (c *Client) LogDirs(ctx context.Context, n Node) ([]cluster.LogDir, error) {
 	to := c.to(n, versionRange{newest: 5})
 	response, err := kmsg.NewPtrDescribeLogDirsRequest().RequestWith(ctx, to)
 	if err == nil {
@@ -29,7 +28,7 @@ func (c *Client) LogDirs(ctx context.Context, n Node, moved ...string) ([]cluste
 	}
 	dirs := make([]cluster.LogDir, 0, len(response.Dirs))
 	for _, d := range response.Dirs {
-		dir := cluster.LogDir{Path: d.Dir, Logs: make(map[string]cluster.TopicLogs, len(d.Topics))}
+		dir := cluster.LogDir{Path: d.Dir, IsCordoned: d.IsCordoned}
 		dir.Failed = sarama.KError(d.ErrorCode) == sarama.ErrKafkaStorageError
 		if d.ErrorCode != 0 && !dir.Failed {
 			err = to.wrap(fmt.Errorf("log directory %s: %w", d.Dir, sarama.KError(d.ErrorCode)))
@@ -39,27 +38,25 @@ func (c *Client) LogDirs(ctx context.Context, n Node, moved ...string) ([]cluste
 			dir.Total = d.TotalBytes
 			dir.Usable = d.UsableBytes
 		}
-		for _, t := range d.Topics {
-			var logs cluster.TopicLogs
-			for _, p := range t.Partitions {
-				logs.Add(cluster.TopicLogs{Replicas: 1, Bytes: p.Size, Largest: p.Partition, LargestBytes: p.Size})
-			}
-			dir.Logs[t.Topic] = logs
-			if _, isMoved := slices.BinarySearch(moved, t.Topic); isMoved {
-				addSizes(&dir, t)
-			}
-		}
+		addLogs(&dir, d.Topics)
 		dirs = append(dirs, dir)
 	}
 	slices.SortFunc(dirs, func(a, b cluster.LogDir) int { return strings.Compare(a.Path, b.Path) })
 	return dirs, err
 }
 
-func addSizes(dir *cluster.LogDir, t kmsg.DescribeLogDirsResponseDirTopic) {
-	if dir.Sizes == nil {
-		dir.Sizes = map[cluster.PartitionName]int64{}
-	}
-	for _, p := range t.Partitions {
-		dir.Sizes[cluster.PartitionName{Topic: t.Topic, Partition: p.Partition}] = p.Size
+func addLogs(dir *cluster.LogDir, topics []kmsg.DescribeLogDirsResponseDirTopic) {
+	dir.Logs = make(map[string]cluster.TopicLogs, len(topics))
+	dir.Sizes = make(map[string][]cluster.ReplicaSize, len(topics))
+	for _, t := range topics {
+		var logs cluster.TopicLogs
+		sizes := make([]cluster.ReplicaSize, 0, len(t.Partitions))
+		for _, p := range t.Partitions {
+			logs.Add(cluster.TopicLogs{Replicas: 1, Bytes: p.Size, Largest: p.Partition, LargestBytes: p.Size})
+			sizes = append(sizes, cluster.ReplicaSize{Partition: p.Partition, Bytes: p.Size})
+		}
+		slices.SortFunc(sizes, cluster.ReplicaSize.Compare)
+		dir.Logs[t.Topic] = logs
+		dir.Sizes[t.Topic] = sizes
 	}
 }

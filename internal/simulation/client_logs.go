@@ -83,12 +83,12 @@ func (l *Log) firstSince(since time.Time) kafka.PartitionOffset {
 	return kafka.PartitionOffset{}
 }
 
-func (c *client) LogDirs(ctx context.Context, n kafka.Node, moved ...string) ([]cluster.LogDir, error) {
+func (c *client) LogDirs(ctx context.Context, n kafka.Node) ([]cluster.LogDir, error) {
 	return request(ctx, c, n, DescribeLogDirs, func(b *Broker) (dirs []cluster.LogDir, err error) {
 		for i, d := range b.Disks {
 			dir := cluster.LogDir{Path: fmt.Sprint("/data", i), Failed: d.HasFailed}
 			if !d.HasFailed {
-				c.addLogs(&dir, b, d, moved)
+				c.addLogs(&dir, b, d)
 			}
 			dirs = append(dirs, dir)
 		}
@@ -97,17 +97,15 @@ func (c *client) LogDirs(ctx context.Context, n kafka.Node, moved ...string) ([]
 }
 
 // addLogs adds the replicas on a disk to its description. From Kafka 3.3 on, that has the size of the volume, too.
-func (c *Cluster) addLogs(dir *cluster.LogDir, b *Broker, d *Disk, moved []string) {
-	dir.Sizes = map[cluster.PartitionName]int64{}
+func (c *Cluster) addLogs(dir *cluster.LogDir, b *Broker, d *Disk) {
+	dir.Sizes = map[string][]cluster.ReplicaSize{}
 	dir.Logs = map[string]cluster.TopicLogs{}
 	for p := range c.Partitions() {
 		if slices.Contains(p.Replicas, b.ID) && b.DiskOf(p) == d {
 			logs := dir.Logs[p.Topic.Name]
 			logs.Add(cluster.TopicLogs{Replicas: 1, Bytes: p.Bytes(b), Largest: p.ID, LargestBytes: p.Bytes(b)})
 			dir.Logs[p.Topic.Name] = logs
-			if slices.Contains(moved, p.Topic.Name) {
-				dir.Sizes[cluster.PartitionName{Topic: p.Topic.Name, Partition: p.ID}] = p.Bytes(b)
-			}
+			dir.Sizes[p.Topic.Name] = append(dir.Sizes[p.Topic.Name], cluster.ReplicaSize{Partition: p.ID, Bytes: p.Bytes(b)})
 		}
 	}
 	if !cluster.OlderRelease(c.Identity.Release, "3.3") {
