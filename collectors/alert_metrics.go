@@ -89,8 +89,12 @@ func differsInWords(a, b problems.Diagnosis) bool {
 
 // forLabels replaces what must not be shortened to fit into a label: people paste commands, and follow links.
 func forLabels(d problems.Diagnosis) problems.Diagnosis {
+	const reference = "See the status page, or run evenkeel check."
 	if len(d.Action) > metrics.MaxLabelValue {
-		d.Action = "See the status page, or run evenkeel check."
+		d.Action = strings.TrimSpace(d.Caution + " " + reference)
+	}
+	if len(d.Action) > metrics.MaxLabelValue {
+		d.Action = reference
 	}
 	if len(d.ProblemURL) > metrics.MaxLabelValue || len(d.RunbookURL) > metrics.MaxLabelValue {
 		d.ProblemURL = ""

@@ -30,6 +30,7 @@ func (r *pollState) finish() analysis.Reading {
 	r.markRefused()
 	p.retriable.filter(s.Outcomes, s.Started, p.cfg.Poll.Interval)
 	s.Requests = p.requests.counts()
+	s.IsSecured = p.cfg.Kafka.TLS.Enabled || p.cfg.Kafka.SASL.Mechanism != ""
 	if s.Ensemble != nil {
 		s.Ensemble.Optional = s.Mode == cluster.ModeKRaft
 		s.Ensemble.Chroot = p.cfg.ZooKeeper.Chroot

@@ -77,6 +77,7 @@ func describeProblem(p *cluster.Problem) Problem {
 		Title:     p.Text,
 		Reason:    p.Reason,
 		Action:    p.Action,
+		Steps:     p.Steps,
 		Detail:    p.Detail,
 		Seen:      p.Observed,
 		Part:      p.Part,

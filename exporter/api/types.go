@@ -68,6 +68,8 @@ type Problem struct {
 	Part      bool      `json:"part,omitempty"`    // belongs to a greater problem, which has the effects
 	Alert     string    `json:"alert"`             // built-in alert for this problem
 	Runbook   string    `json:"runbook,omitempty"`
+	// Steps are the action as a list, each with at most one command.
+	Steps cluster.Steps `json:"steps,omitempty"`
 	// Alerts report the problem now, or will. The most severe one is the first.
 	Alerts []cluster.AlertState `json:"alerts,omitempty"`
 }

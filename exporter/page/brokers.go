@@ -157,9 +157,9 @@ type brokerContent struct {
 	brokerRow
 	Problems []problemCard
 	Impact   []impactList
-	// IsUnprobed is true if the probe leaves the broker out, and MoveProbe is the command that empties it.
+	// IsUnprobed is true if the probe leaves the broker out, and MoveProbe are the steps that empty it.
 	IsUnprobed bool
-	MoveProbe  string
+	MoveProbe  cluster.Steps
 }
 
 // impactList names the partitions that a restart of a broker would affect.
@@ -179,7 +179,7 @@ func broker(c *current, r *http.Request) (any, error) {
 		brokerRow:  c.brokerRow(b),
 		Problems:   c.problemCards(cluster.BrokerKey(b.ID)),
 		IsUnprobed: c.Snapshot.ProbeTopic != nil && !slices.Contains(c.Snapshot.ProbedBrokers(), b),
-		MoveProbe:  impact.MoveProbe,
+		MoveProbe:  impact.ProbeSteps,
 		Impact: []impactList{
 			{"Would go offline", shorten(impact.Offline, maxImpactNames)},
 			{"Would be below min ISR", shorten(impact.UnderMinISR, maxImpactNames)},

@@ -48,6 +48,7 @@ func (h *Handler) runbook(w http.ResponseWriter, r *http.Request) {
 	if watcher := watch.Find(h.watchers(), r.URL.Query().Get("cluster")); watcher != nil {
 		l.Cluster = h.current(watcher, l.Now)
 		names = l.Cluster.placeholders()
+		text = addClientConfig(text, l.Cluster.Snapshot)
 		query.Set("cluster", watcher.Config.Name)
 		for _, p := range l.Cluster.problemsOf(l.Title) {
 			if key := r.URL.Query().Get("problem"); key != "" && key != p.Key.String() {
@@ -151,6 +152,24 @@ var (
 	// because anybody who may use a group can choose its name.
 	safeName = regexp.MustCompile(`^[\w.:/-]+$`)
 )
+
+// toolCall matches a call of one of Kafka's tools up to its address, and the rest of the command.
+var toolCall = regexp.MustCompile("(kafka-[a-z-]+\\.sh) --bootstrap-server BOOTSTRAP_SERVER([^`\n]*)")
+
+// addClientConfig gives the commands of a runbook the option for TLS and the login, if the cluster needs it. The
+// snapshot may be nil.
+func addClientConfig(text []byte, s *cluster.Snapshot) []byte {
+	if s == nil || !s.IsSecured {
+		return text
+	}
+	return toolCall.ReplaceAllFunc(text, func(call []byte) []byte {
+		if bytes.Contains(call, []byte("--command-config")) {
+			return call
+		}
+		option, file := s.ClientConfig(string(toolCall.FindSubmatch(call)[1]))
+		return toolCall.ReplaceAll(call, []byte("${1} --bootstrap-server BOOTSTRAP_SERVER "+option+" "+file+"${2}"))
+	})
+}
 
 // fillIn replaces the placeholders of a runbook and makes its links work here. Links to other
 // runbooks keep the query.

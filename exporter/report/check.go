@@ -276,9 +276,24 @@ func writeDetails(b *strings.Builder, p *api.Problem) {
 	}
 	line("why: ", p.Reason)
 	line("error: ", p.Detail)
-	line("what to do: ", p.Action)
+	if len(p.Steps) > 0 {
+		line("", "what to do:")
+		writeSteps(b, "        ", p.Steps)
+	} else {
+		line("what to do: ", p.Action)
+	}
 	line("alert: ", alert)
 	if p.Severity != cluster.SeverityInfo.String() {
 		line("runbook: ", p.Runbook)
+	}
+}
+
+// writeSteps gives each command a line of its own.
+func writeSteps(b *strings.Builder, indent string, steps cluster.Steps) {
+	for i, step := range steps {
+		fmt.Fprintf(b, "%s%d. %s\n", indent, i+1, step.Text)
+		if step.Command != "" {
+			fmt.Fprintf(b, "%s     %s\n", indent, step.Command)
+		}
 	}
 }

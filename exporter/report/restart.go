@@ -24,6 +24,7 @@ type restartReport struct {
 	Verdict string `json:"verdict"`
 	Reason  string `json:"reason,omitempty"`
 	*cluster.RestartImpact
+	cluster.Obstacle
 
 	name    string
 	verdict cluster.Verdict
@@ -46,6 +47,7 @@ func newRestartReport(s *cluster.Snapshot, opts CheckOptions) (*restartReport, e
 	if len(ids) == 1 {
 		r.Broker = &ids[0]
 	}
+	r.Obstacle = s.RestartObstacle(ids, r.RestartImpact)
 	r.verdict, r.Reason = r.RestartImpact.Verdict()
 	r.Verdict = map[cluster.Verdict]string{cluster.Healthy: "yes", cluster.Critical: "no", cluster.Unknown: "unknown"}[r.verdict]
 	return r, nil
@@ -55,7 +57,7 @@ func newRestartReport(s *cluster.Snapshot, opts CheckOptions) (*restartReport, e
 const restartPause = 5 * time.Second
 
 // checkRestart reports whether the nodes can be restarted. With opts.Wait, it polls until that is so and all others
-// are back, or until the time is over. It returns Healthy, Critical or Unknown.
+// are back, until the time is over, or until waiting cannot help. It returns Healthy, Critical or Unknown.
 func checkRestart(ctx context.Context, opts CheckOptions, poll func() *cluster.Snapshot) (cluster.Verdict, error) {
 	deadline := time.Now().Add(opts.Wait)
 	lastStatus := ""
@@ -75,10 +77,13 @@ func checkRestart(ctx context.Context, opts CheckOptions, poll func() *cluster.S
 		case isAllowed && !wasAllowed && slices.ContainsFunc(r.Nodes, func(id int32) bool { return isVoter(s, id) }):
 			// Another controller may have been stopped a moment ago, which only a later poll shows.
 			pause = cluster.FetchTimeout
-		case isAllowed, isOver:
+		case isAllowed, isOver, r.IsPermanent:
 			return r.verdict, r.print(opts)
 		default:
 			status = fmt.Sprintf("waiting to restart %s of %s: %s", r.name, s.Cluster, r.Reason)
+			if r.Repair != "" {
+				status += "\n  " + r.Repair
+			}
 		}
 		if status != lastStatus && !opts.JSON {
 			fmt.Fprintln(opts.Out, status)
@@ -111,8 +116,12 @@ func (r *restartReport) write(out io.Writer, color colors) error {
 	writePartitions(&b, "would go offline", r.Offline)
 	writePartitions(&b, "acks=all would fail", r.UnderMinISR)
 	writePartitions(&b, "no other replica", r.Unreplicated)
-	if r.MoveProbe != "" {
-		fmt.Fprintf(&b, "  before you remove it, move the replicas of the probe: %s\n", r.MoveProbe)
+	if r.Repair != "" {
+		fmt.Fprintf(&b, "  %s\n", r.Repair)
+	}
+	if len(r.ProbeSteps) > 0 {
+		b.WriteString("  before you remove it, move the replicas of the probe:\n")
+		writeSteps(&b, "    ", r.ProbeSteps)
 	}
 	_, err := io.WriteString(out, b.String())
 	return err

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -12,6 +13,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/exporter/api"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
 )
 
 // restartSnapshot returns a cluster with one topic and three brokers, of which the third is
@@ -223,6 +225,42 @@ func TestRestartOfController(t *testing.T) {
 			verdict, err := checkRestart(t.Context(), CheckOptions{Restart: &c.restart, Out: &out}, poll)
 			if err != nil || verdict != c.want || !strings.Contains(out.String(), c.says) {
 				t.Errorf("%s: %v (%v): %s, want %v", name, verdict, err, &out, c.want)
+			}
+		})
+	}
+}
+
+func TestWaitingCannotHelp(t *testing.T) {
+	const wait = 5 * time.Minute
+	for name, c := range map[string]struct {
+		// replicas are those of a partition with a minimum ISR of 2. Broker 4 is down, and has no others.
+		replicas []int32
+		nodes    []int32
+		voters   []cluster.QuorumReplica
+		downFor  time.Duration
+		took     time.Duration
+		says     string
+	}{
+		"two replicas":     {replicas: []int32{1, 2}, nodes: []int32{1}, says: "check --risks"},
+		"two brokers":      {replicas: []int32{1, 2, 3}, nodes: []int32{1, 2}, says: "fewer at a time"},
+		"one controller":   {replicas: []int32{1, 2, 3}, nodes: []int32{1}, voters: []cluster.QuorumReplica{{ID: 1}}, says: "no majority"},
+		"a removed broker": {replicas: []int32{1, 2, 4}, nodes: []int32{1}, downFor: time.Hour, says: "move its replicas"},
+		"a small broker":   {replicas: []int32{1, 2, 4}, nodes: []int32{1}, downFor: time.Minute, took: wait, says: "min ISR\n  If broker 4 was removed"},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			all := []int32{1, 2, 3}
+			busy := clustertest.Topic("busy", slices.Repeat([]cluster.Partition{clustertest.Part(0, all, 1, all)}, 9)...)
+			inSync := slices.DeleteFunc(slices.Clone(c.replicas), func(id int32) bool { return id == 4 })
+			orders := clustertest.Topic("orders", clustertest.Part(0, c.replicas, 1, inSync))
+			metadata := clustertest.Metadata(clustertest.WithMinISR(busy, 1), clustertest.WithMinISR(orders, 2))
+			s := clustertest.NewSnapshot(0, metadata, clustertest.Brokers("up up up up down")...)
+			s.Broker(4).DownSince = s.Finished.Add(-c.downFor)
+			s.Quorum = cluster.NewResult(&cluster.Quorum{Leader: 1, Voters: c.voters})
+			var out strings.Builder
+			started := time.Now()
+			verdict, err := checkOnce(t, s, CheckOptions{RestartNodes: Nodes{IDs: c.nodes}, Wait: wait, Out: &out})
+			if err != nil || verdict != cluster.Critical || time.Since(started) != c.took || !strings.Contains(out.String(), c.says) {
+				t.Errorf("%s: %v (%v) after %s:\n%s", name, verdict, err, time.Since(started), &out)
 			}
 		})
 	}

@@ -50,9 +50,6 @@ func (r *clusterReport) writeRisks(out io.Writer, withDetails bool) error {
 func writeRiskDetails(b *strings.Builder, risk api.Risk) {
 	if p := risk.Finding; p != nil && p.Seen {
 		writeDetails(b, p)
-		if risk.Command != "" {
-			fmt.Fprintf(b, "      command: %s\n", risk.Command)
-		}
 		if p.Severity == cluster.SeverityInfo.String() {
 			fmt.Fprintf(b, "      runbook: %s\n", p.Runbook)
 		}

@@ -3,43 +3,114 @@ package cluster
 import (
 	"encoding/json"
 	"fmt"
+	"regexp"
+	"slices"
 	"strings"
 )
+
+// clientConfigFile is not the file that evenkeel may have been given, because evenkeel's user should only read.
+const clientConfigFile = "admin.properties"
+
+var (
+	legalTopic = regexp.MustCompile(`^[\w.-]+$`)
+	plainWord  = regexp.MustCompile(`^[\w./-][\w./:,=-]*$`)
+)
+
+// TopicName is the name of a topic as a word of a command.
+type TopicName string
+
+// IsLegal reports whether Kafka accepts the name. A znode can have any.
+func (t TopicName) IsLegal() bool {
+	const maxLength = 249
+	return legalTopic.MatchString(string(t)) && len(t) <= maxLength && t != "." && t != ".."
+}
+
+// Command returns a command for a shell, with each word quoted if it needs that. It returns "" if a word is an illegal
+// [TopicName], or has characters that cannot be pasted.
+func Command(words ...any) string {
+	quoted := make([]string, 0, len(words))
+	for _, word := range words {
+		if topic, isTopic := word.(TopicName); isTopic && !topic.IsLegal() {
+			return ""
+		}
+		text := fmt.Sprint(word)
+		if Printable(text) != text {
+			return ""
+		}
+		if !plainWord.MatchString(text) {
+			text = "'" + strings.ReplaceAll(text, "'", `'\''`) + "'"
+		}
+		quoted = append(quoted, text)
+	}
+	return strings.Join(quoted, " ")
+}
 
 // IsOlderThan reports whether a broker is known to have an older release than MAJOR.MINOR.
 func (s *Snapshot) IsOlderThan(release string) bool {
 	return s.Release != "" && OlderRelease(s.Release, release)
 }
 
-// ToolAddress returns the option of one of Kafka's tools that names the cluster. Before the release since, the tool
-// needs ZooKeeper.
-func (s *Snapshot) ToolAddress(since string) string {
-	if s.IsOlderThan(since) {
-		if s.Ensemble == nil {
-			return "--zookeeper ZOOKEEPER_SERVER"
-		}
-		var servers []string
-		for _, server := range s.Ensemble.Servers {
-			servers = append(servers, server.Name)
-		}
-		return "--zookeeper " + strings.Join(servers, ",") + s.Ensemble.Chroot
+// needsZooKeeperBefore contains the release from which a tool works without ZooKeeper.
+var needsZooKeeperBefore = map[string]string{
+	"kafka-topics.sh":              "2.2",
+	"kafka-configs.sh":             "2.6",
+	"kafka-reassign-partitions.sh": "2.6",
+}
+
+// ToolCommand returns the [Command] that runs one of Kafka's tools on the cluster.
+func (s *Snapshot) ToolCommand(tool string, args ...any) string {
+	words := []any{tool, "--bootstrap-server", s.BootstrapServer()}
+	if option, file := s.ClientConfig(tool); option != "" {
+		words = append(words, option, file)
 	}
+	if release, found := needsZooKeeperBefore[tool]; found && s.IsOlderThan(release) {
+		words = []any{tool, "--zookeeper", s.zooKeeperConnect()}
+	}
+	return Command(slices.Concat(words, args)...)
+}
+
+// ClientConfig returns the option and the file that give a tool its settings for TLS and the login. Both are empty if
+// the brokers need none.
+func (s *Snapshot) ClientConfig(tool string) (option, file string) {
+	switch {
+	case !s.IsSecured:
+		return "", ""
+	case tool == "kafka-leader-election.sh" && s.IsOlderThan("4.2"):
+		return "--admin.config", clientConfigFile
+	default:
+		return "--command-config", clientConfigFile
+	}
+}
+
+// BootstrapServer returns the address of a running broker, or a placeholder.
+func (s *Snapshot) BootstrapServer() string {
 	for i := range s.Brokers {
 		if b := &s.Brokers[i]; b.Status() == BrokerAlive {
-			return "--bootstrap-server " + b.Address
+			return b.Address
 		}
 	}
-	return "--bootstrap-server BOOTSTRAP_SERVER"
+	return "BOOTSTRAP_SERVER"
+}
+
+func (s *Snapshot) zooKeeperConnect() string {
+	if s.Ensemble == nil {
+		return "ZOOKEEPER_SERVER"
+	}
+	var servers []string
+	for _, server := range s.Ensemble.Servers {
+		servers = append(servers, server.Name)
+	}
+	return strings.Join(servers, ",") + s.Ensemble.Chroot
 }
 
 // ConfigCommand returns the command that changes a setting of a topic.
-func (s *Snapshot) ConfigCommand(topic, key string, value int64) string {
-	return s.AlterTopicCommand(topic, fmt.Sprintf("--add-config %s=%d", key, value))
+func (s *Snapshot) ConfigCommand(topic, key string, value any) string {
+	return s.AlterTopicCommand(topic, "--add-config", fmt.Sprintf("%s=%v", key, value))
 }
 
 // AlterTopicCommand returns the command that changes the settings of a topic as an option says.
-func (s *Snapshot) AlterTopicCommand(topic, option string) string {
-	return fmt.Sprintf("kafka-configs.sh %s --alter --entity-type topics --entity-name %s %s", s.ToolAddress("2.6"), topic, option)
+func (s *Snapshot) AlterTopicCommand(topic, option, value string) string {
+	return s.ToolCommand("kafka-configs.sh", "--alter", "--entity-type", "topics", "--entity-name", TopicName(topic), option, value)
 }
 
 // Move is a partition in the file of a reassignment.
@@ -48,17 +119,61 @@ type Move struct {
 	Replicas []int32 `json:"replicas"`
 }
 
-// ReassignCommand returns the commands that give partitions other replicas.
-func (s *Snapshot) ReassignCommand(moves []Move) string { return s.reassignCommand(moves, "--execute") }
-
-// CancelCommand returns the commands that cancel reassignments, from Kafka 2.6 on. Other moves keep their throttle.
-func (s *Snapshot) CancelCommand(moves []Move) string {
-	return s.reassignCommand(moves, "--cancel --preserve-throttles")
+// WhyNoReassignment returns a sentence on why no reassignment can start now, or "" if one can.
+func (s *Snapshot) WhyNoReassignment() string {
+	isMoved := s.Summary != nil && s.Summary.Reassigning > 0
+	if !isMoved && !s.ProbeTopic.IsBeingMoved() {
+		return ""
+	}
+	return "Wait until the running reassignment has ended, because Kafka's tool refuses another one. Then evenkeel suggests a command."
 }
 
-func (s *Snapshot) reassignCommand(moves []Move, action string) string {
+// ReassignSteps returns the steps that give partitions other replicas. The text says what that does and costs.
+func (s *Snapshot) ReassignSteps(text string, moves []Move) Steps {
+	if s.Summary == nil || !s.Summary.ReassignmentsKnown {
+		text += " The tool refuses that while another reassignment runs, which evenkeel cannot see."
+	}
+	const file = "evenkeel-move.json"
+	return Steps{
+		{"Save the new replicas to a file.", saveCommand(file, moves)},
+		{text, s.ToolCommand("kafka-reassign-partitions.sh", "--reassignment-json-file", file, "--execute")},
+	}
+}
+
+// AwaitReassignmentsCommand returns the command that ends when no partition is being moved, from Kafka 2.6 on.
+func (s *Snapshot) AwaitReassignmentsCommand() string {
+	return "until " + s.ToolCommand("kafka-reassign-partitions.sh", "--list") + " | grep 'No partition reassignments'; do sleep 10; done"
+}
+
+// CancelSteps returns the steps that cancel reassignments, from Kafka 2.6 on. Other moves keep their throttle.
+func (s *Snapshot) CancelSteps(moves []Move) Steps {
+	const file = "evenkeel-move.json"
+	return Steps{
+		{"To give up the reassignment instead, save its partitions to a file.", saveCommand(file, moves)},
+		{
+			fmt.Sprintf("Cancel it for %s, which discards what was copied.", Partitions(len(moves), "", "")),
+			s.ToolCommand("kafka-reassign-partitions.sh", "--reassignment-json-file", file, "--cancel", "--preserve-throttles"),
+		},
+	}
+}
+
+// UncleanElectionSteps returns the steps that let replicas lead which lack messages.
+func (s *Snapshot) UncleanElectionSteps(partitions []PartitionName) Steps {
+	const file = "evenkeel-elect.json"
+	text := fmt.Sprintf("Only if the data cannot be saved, elect another leader for %s. "+
+		"That LOSES all messages which the new leader lacks, also acknowledged ones.", Partitions(len(partitions), "", ""))
+	if s.IsOlderThan("2.4") {
+		return Steps{{Text: text + " The runbook of KafkaOfflinePartitions shows how."}}
+	}
+	return Steps{
+		{"Only if the data cannot be saved, list the partitions in a file.", saveCommand(file, partitions)},
+		{text, s.ToolCommand("kafka-leader-election.sh", "--election-type", "UNCLEAN", "--path-to-json-file", file)},
+	}
+}
+
+// saveCommand returns the command that writes partitions to a file for Kafka's tools.
+func saveCommand[P Move | PartitionName](file string, partitions []P) string {
 	// Strings and numbers can always be encoded.
-	file, _ := json.Marshal(map[string]any{"version": 1, "partitions": moves})
-	return fmt.Sprintf("echo '%s' > evenkeel-move.json && kafka-reassign-partitions.sh %s --reassignment-json-file evenkeel-move.json %s",
-		file, s.ToolAddress("2.6"), action)
+	content, _ := json.Marshal(map[string]any{"version": 1, "partitions": partitions})
+	return Command("echo", string(content)) + " > " + file
 }

@@ -191,6 +191,11 @@ func (t *Topic) Identity() string { return cmp.Or(t.ID, strconv.FormatInt(t.Crea
 // may be nil: commits can outlive it.
 func (t *Topic) IsMonitored() bool { return t != nil && !t.Deleting && !t.Excluded }
 
+// IsBeingMoved reports whether a partition of the topic is being reassigned. The topic may be nil.
+func (t *Topic) IsBeingMoved() bool {
+	return t != nil && slices.ContainsFunc(t.Partitions, func(p Partition) bool { return p.Reassigning })
+}
+
 // Partition returns the partition with the given ID, or nil, also if the topic is nil. It reads only the
 // IDs, so other fields may be written concurrently.
 func (t *Topic) Partition(id int32) *Partition {

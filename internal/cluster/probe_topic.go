@@ -107,13 +107,15 @@ func (s *Snapshot) CreateProbeTopicCommand(topic string) string {
 	if len(missing) == 0 {
 		return ""
 	}
-	command := fmt.Sprintf("kafka-topics.sh %s --create --topic %s --replica-assignment %s --config retention.ms=3600000 --config segment.ms=600000",
-		s.ToolAddress("2.2"), topic, replicaAssignment(missing))
+	args := []any{
+		"--create", "--topic", TopicName(topic), "--replica-assignment", replicaAssignment(missing),
+		"--config", "retention.ms=3600000", "--config", "segment.ms=600000",
+	}
 	// The default of the brokers is meant for three replicas.
 	if len(missing[0]) < 3 {
-		command += " --config min.insync.replicas=1"
+		args = append(args, "--config", "min.insync.replicas=1")
 	}
-	return command
+	return s.ToolCommand("kafka-topics.sh", args...)
 }
 
 // AddProbePartitionsCommand returns the command that adds the missing partitions, or "" while too few brokers run.
@@ -127,8 +129,8 @@ func (s *Snapshot) AddProbePartitionsCommand() string {
 		all = append(all, s.ProbeTopic.Partitions[i].Replicas)
 	}
 	all = append(all, missing...)
-	return fmt.Sprintf("kafka-topics.sh %s --alter --topic %s --partitions %d --replica-assignment %s",
-		s.ToolAddress("2.2"), s.ProbeTopic.Name, len(all), replicaAssignment(all))
+	return s.ToolCommand("kafka-topics.sh", "--alter", "--topic", TopicName(s.ProbeTopic.Name),
+		"--partitions", len(all), "--replica-assignment", replicaAssignment(all))
 }
 
 // replicaAssignment returns the replicas of partitions as kafka-topics.sh wants them, such as "1:2,2:1".
@@ -140,12 +142,14 @@ func replicaAssignment(partitions [][]int32) string {
 	return strings.Join(texts, ",")
 }
 
-// MoveProbeCommand returns the command that moves the replicas of the probe away from brokers without other
-// replicas. It returns "" if there are none to move.
-func (s *Snapshot) MoveProbeCommand() string {
-	running := s.runningProbedBrokers()
+// MoveProbeSteps returns the steps that move the replicas of the probe away from brokers without other replicas.
+func (s *Snapshot) MoveProbeSteps() Steps {
+	running := slices.DeleteFunc(s.runningProbedBrokers(), (*Broker).IsCordoned)
 	if s.ProbeTopic == nil || len(running) == 0 {
-		return ""
+		return nil
+	}
+	if wait := s.WhyNoReassignment(); wait != "" {
+		return Steps{{Text: wait}}
 	}
 	probed := s.ProbedBrokers()
 	var moves []Move
@@ -162,9 +166,9 @@ func (s *Snapshot) MoveProbeCommand() string {
 		moves = append(moves, Move{PartitionName{s.ProbeTopic.Name, p.ID}, s.addReplicas(kept, len(p.Replicas), running)})
 	}
 	if len(moves) == 0 {
-		return ""
+		return nil
 	}
-	return s.ReassignCommand(moves)
+	return s.ReassignSteps("Move the replicas of the probe, which hold an hour of its records.", moves)
 }
 
 // HasOnlyProbeReplicas reports whether the replicas of the probe are all that is left on a broker.

@@ -56,7 +56,9 @@ type Problem struct {
 	Visibility bool       `json:"visibility,omitempty"` // evenkeel cannot see part of the cluster; the cluster itself may be healthy
 	Part       bool       `json:"part,omitempty"`       // belongs to a greater problem, which has the effects
 
-	// Command repairs a risk. Action says what it does.
+	// Steps are the action as a list, unless it is a single step without a command. [Problem.Advise] sets them.
+	Steps Steps `json:"steps,omitempty"`
+	// Command has all commands for a risk in one line. The action of a risk has only the texts.
 	Command string `json:"command,omitempty"`
 
 	Rank uint8 `json:"-"`    // problems of the same severity are sorted by rank

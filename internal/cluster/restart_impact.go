@@ -38,11 +38,16 @@ type RestartImpact struct {
 	OthersNotReady string `json:"others_not_ready,omitempty"`
 	// MoveProbe is the command that empties a single broker, if the replicas of the probe are all that is left on it.
 	MoveProbe string `json:"move_probe,omitempty"`
+	// ProbeSteps are the same as a list.
+	ProbeSteps Steps `json:"-"`
 	// HiddenTopics is true if the impact only covers the topics that evenkeel may see.
 	HiddenTopics bool `json:"hidden_topics,omitempty"`
 	// Unknown is why the impact is not fully known. It is empty if the other fields are
 	// complete.
 	Unknown string `json:"unknown,omitempty"`
+
+	// awaited is the broker in OthersNotReady if it is not running.
+	awaited *Broker
 }
 
 // Verdict returns Healthy if the nodes can be restarted now, Critical if not, and Unknown if
@@ -66,7 +71,7 @@ func (r *RestartImpact) Verdict() (verdict Verdict, reason string) {
 		return Healthy, Partitions(len(r.Unreplicated), "", "") + " without another replica would go offline"
 	case r.HiddenTopics:
 		return Healthy, "for the topics that evenkeel may see"
-	case r.MoveProbe != "":
+	case len(r.ProbeSteps) > 0:
 		return Healthy, "only replicas of the probe are left on it"
 	default:
 		return Healthy, ""
@@ -114,7 +119,8 @@ func (s *Snapshot) impactOnNodes(nodes []int32, doubts doubts) *RestartImpact {
 		HiddenTopics: s.HiddenTopics,
 	}
 	if len(nodes) == 1 && s.HasOnlyProbeReplicas(nodes[0]) {
-		impact.MoveProbe = s.MoveProbeCommand()
+		impact.ProbeSteps = s.MoveProbeSteps().withClientConfig()
+		impact.MoveProbe = impact.ProbeSteps.Command()
 	}
 	quorum, _ := s.Quorum.Get()
 	for _, id := range nodes {
@@ -216,6 +222,7 @@ func (s *Snapshot) RollingRestartImpact(nodes ...int32) *RestartImpact {
 		switch {
 		case known && !up:
 			impact.OthersNotReady = b.Name() + " is not running"
+			impact.awaited = b
 		case s.Summary != nil && s.Summary.Load(b.ID).OutOfSync > 0:
 			impact.OthersNotReady = fmt.Sprintf("%s is not in sync for %s", b.Name(), Partitions(s.Summary.Load(b.ID).OutOfSync, "", ""))
 		}

@@ -61,6 +61,8 @@ type Snapshot struct {
 	// LeaderRebalance is the last known value of auto.leader.rebalance.enable, or nil.
 	LeaderRebalance *bool
 	Features        map[string]Feature // by name; nil if unknown
+	// IsSecured is true if evenkeel connects to the brokers with TLS or a login.
+	IsSecured bool
 	// HiddenTopics is true if brokers are known to hide topics from evenkeel's user.
 	HiddenTopics bool
 	Permissions  *Permissions // of evenkeel's user; nil if unknown

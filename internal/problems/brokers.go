@@ -126,7 +126,7 @@ func (d *detector) addBrokersDown() {
 	var last names // brokers with the last in-sync replicas of offline partitions
 	for i := range d.snapshot.Brokers {
 		b := &d.snapshot.Brokers[i]
-		if impact := d.impacts.byCause[cluster.BrokerKey(b.ID)]; b.IsDown() && impact != nil && impact.offline.count > 0 {
+		if b.IsDown() && d.impacts.byCause[cluster.BrokerKey(b.ID)].hasOffline() {
 			last.add(fmt.Sprint(b.ID))
 		}
 	}
@@ -143,6 +143,7 @@ func (d *detector) addBrokersDown() {
 	default:
 		p.Action += " Look for a common cause, such as a host, the network or a deployment."
 	}
+	d.warnOfEmptyDisk(&p)
 	d.addWithImpact(p)
 }
 
@@ -209,13 +210,14 @@ func (d *detector) checkBroker(b *cluster.Broker) {
 func (d *detector) addBrokerWithoutAddress(b *cluster.Broker) {
 	p := cluster.Problem{
 		Key: cluster.BrokerKey(b.ID), Alert: "KafkaBrokerUnreachable", Subject: fmt.Sprint(b.ID), Visibility: true,
-		Text:   fmt.Sprintf("Broker %d cannot be checked", b.ID),
-		Reason: "none of its listeners matches evenkeel's configuration",
-		Action: "Set kafka.tls and kafka.sasl, or kafka.listener, so that one matches.",
+		Text: fmt.Sprintf("Broker %d cannot be checked", b.ID),
 	}
 	if b.HasDamagedRegistration() {
 		p.Reason = "its registration has no valid address"
-		p.Action = "Restart the broker, so that it registers again."
+		p.Advise(d.checkRestart(b.ID), cluster.Step{Text: "Restart the broker, so that it registers again."})
+	} else {
+		p.Reason = "none of its listeners matches evenkeel's configuration"
+		p.Action = "Set kafka.tls and kafka.sasl, or kafka.listener, so that one matches."
 	}
 	d.add(p).setCause(string(cluster.BrokerUnknown), b.Probe.Err)
 }
@@ -241,7 +243,9 @@ func (d *detector) addBrokerDown(b *cluster.Broker) {
 	}
 	p.State = string(b.Status())
 	isRemoved := d.snapshot.IsRemoved(b)
-	if i := d.impacts.byCause[p.Key]; isRemoved && (i == nil || i.offline.count == 0) { // otherwise only this broker has the messages
+	d.warnOfEmptyDisk(&p)
+	// Nobody can copy a partition whose messages are only on this broker.
+	if isRemoved && !d.impacts.byCause[p.Key].hasOffline() {
 		d.addLeftovers(&p.Problem, b)
 	}
 	if !isRemoved && d.isDetected(cluster.KeyBrokersDown) {

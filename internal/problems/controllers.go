@@ -27,7 +27,7 @@ func (d *detector) checkController() {
 			Key: cluster.KeyController, Alert: "KafkaNoController",
 			Text:    "The cluster has no active controller",
 			Effects: []cluster.Effect{{Text: "no partition gets a new leader, and topics cannot be changed"}},
-			Action:  "Check that a majority of the controllers is running, and their logs.",
+			Action:  "Check that a majority of the controllers is running, and their logs. Do not format or empty the disk of any.",
 		}})
 	}
 }
@@ -56,6 +56,10 @@ func (d *detector) checkQuorum() {
 	if len(missing) > 1 {
 		p.Text = fmt.Sprintf("Only %d of %d controllers are available", available, len(q.Voters))
 	}
+	replaced := slices.IndexFunc(missing, q.HasNewDisk)
+	if replaced >= 0 {
+		d.explainNewDisk(&p, missing[replaced])
+	}
 	if available <= len(q.Voters)/2+1 {
 		p.Effects = []cluster.Effect{{Text: "if another controller fails, the cluster has no active controller"}}
 		p.isCovered = d.addToBrokers(missing, p.Effects[0])
@@ -64,6 +68,30 @@ func (d *detector) checkQuorum() {
 		}
 	}
 	d.addFinding(p)
+}
+
+// explainNewDisk says how a controller with a new disk becomes a voter again. Removing a voter that is missing never
+// costs the others their majority.
+func (d *detector) explainNewDisk(p *finding, voter cluster.QuorumReplica) {
+	const tool = "kafka-metadata-quorum.sh"
+	s := d.snapshot
+	add := fmt.Sprintf("On controller %d, add it again. Replace controller.properties by its configuration file.", voter.ID)
+	if s.IsSecured {
+		add += " Use a copy that also has the TLS and login settings of an administrator."
+	}
+	p.Reason = fmt.Sprintf("controller %d runs with a new metadata directory, so it is only an observer", voter.ID)
+	p.Action = "Restart no other controller before this one votes again. " + keepSteps
+	p.Advise(
+		cluster.Step{
+			Text: "Remove its old directory from the quorum.",
+			// The tool would take an ID that starts with a hyphen for an option.
+			Command: s.ToolCommand(tool, "remove-controller", "--controller-id", voter.ID, "--controller-directory-id="+voter.Directory),
+		},
+		cluster.Step{
+			Text:    add,
+			Command: cluster.Command(tool, "--bootstrap-server", s.BootstrapServer(), "--command-config", "controller.properties", "add-controller"),
+		},
+	)
 }
 
 // addToBrokers adds an effect to the problems of controllers that are brokers as well. It reports whether each

@@ -3,6 +3,7 @@ package problems
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
@@ -17,10 +18,13 @@ type detector struct {
 	ensembleDown bool // ZooKeeper has no quorum or cannot be reached
 	brokers      int  // with replicas
 	brokersDown  names
+	filling      []fillingDisk
+	// before contains the problems of the last poll.
+	before map[cluster.ProblemKey]finding
 }
 
-func detectProblems(s *cluster.Snapshot, alerts Alerts, onlyGroups bool) *detector {
-	d := &detector{snapshot: s, alerts: alerts, onlyGroups: onlyGroups, unchecked: newUnchecked()}
+func detectProblems(s *cluster.Snapshot, ps *Tracker) *detector {
+	d := &detector{snapshot: s, alerts: ps.Table, onlyGroups: ps.OnlyGroups, before: ps.current, unchecked: newUnchecked()}
 	d.countBrokers()
 	d.impacts = newImpacts(s, d.manyBrokersDown())
 	d.checkEnsemble()
@@ -51,6 +55,12 @@ func (d *detector) isDetected(key cluster.ProblemKey) bool {
 	return slices.ContainsFunc(d.problems, func(p finding) bool { return p.Key == key })
 }
 
+// hasLasted reports whether a problem was first found at least a period ago.
+func (d *detector) hasLasted(key cluster.ProblemKey, period time.Duration) bool {
+	old, found := d.before[key]
+	return found && d.snapshot.Finished.Sub(old.Since) >= period
+}
+
 func (d *detector) add(p cluster.Problem) *finding { return d.addFinding(finding{Problem: p}) }
 
 // addFinding adds a problem. It causes its alert, unless its severity is SeverityInfo.
@@ -70,7 +80,7 @@ func (d *detector) addWithImpact(p finding) *finding {
 	p.Effects = append(i.effects(), p.Effects...)
 	p.Size = i.size()
 	p.effectsUnknown = !d.partitionsKnown()
-	if i != nil && i.offline.count > 0 && d.alerts.exceeds(alertOffline, float64(d.snapshot.Summary.Offline)) {
+	if i.hasOffline() && d.alerts.exceeds(alertOffline, float64(d.snapshot.Summary.Offline)) {
 		p.addCondition(alertOffline)
 	}
 	if i != nil && i.underMinISR.count > 0 && d.alerts.exceeds(alertUnderMinISR, float64(d.snapshot.Summary.UnderMinISR)) {

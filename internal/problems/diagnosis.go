@@ -14,6 +14,8 @@ type Diagnosis struct {
 	Reason  string
 	Effects string
 	Action  string
+	// Caution stands in for an action that is too long.
+	Caution string
 	// ProblemURL and RunbookURL lead to the status page. They are empty if its address is unknown.
 	ProblemURL string
 	RunbookURL string
@@ -54,7 +56,7 @@ func Diagnose(s *cluster.Snapshot, externalURL string) map[AlertKey]Diagnosis {
 }
 
 func diagnose(p *cluster.Problem) Diagnosis {
-	d := Diagnosis{Problem: p.Text, Reason: p.Reason, Action: p.Action}
+	d := Diagnosis{Problem: p.Text, Reason: p.Reason, Action: p.Action, Caution: p.Caution()}
 	if !p.Observed {
 		d.Problem += " (the last poll could not check this)"
 	}
@@ -63,8 +65,8 @@ func diagnose(p *cluster.Problem) Diagnosis {
 		effects = append(effects, e.String())
 	}
 	d.Effects = strings.Join(effects, "; ")
-	if p.Command != "" {
-		d.Action += " Run: " + p.Command
+	if p.Steps != nil {
+		d.Action = p.Steps.String()
 	}
 	return d
 }

@@ -45,30 +45,10 @@ func (d *detector) checkDisks() {
 	}
 }
 
-// checkLogDirs adds the failed log directories of a broker. The broker reports them every few minutes, and the
-// metadata shows their replicas at once.
-func (d *detector) checkLogDirs(b *cluster.Broker) {
-	// Without offline replicas, only the next report of the broker can end the problem.
-	key := cluster.KindDisk.OfBroker(b.ID)
-	var reasons []string
-	if summary := d.snapshot.Summary; summary != nil && summary.Load(b.ID).OfflineReplicas > 0 {
-		key = cluster.KindLogDir.OfBroker(b.ID)
-		reasons = append(reasons, cluster.Plural(summary.Load(b.ID).OfflineReplicas, "replica is", "replicas are")+" offline")
-	}
-	for _, dir := range b.LogDirs {
-		if dir.Failed {
-			reasons = append(reasons, dir.Path+" has failed")
-		}
-	}
-	if len(reasons) == 0 {
-		return
-	}
-	d.addWithImpact(finding{Problem: cluster.Problem{
-		Key: key, Alert: "KafkaLogDirOffline", Subject: fmt.Sprint(b.ID),
-		Text:   b.Name() + " has a failed log directory",
-		Reason: strings.Join(reasons, ", "),
-		Action: "Check the disk and the log of the broker (server.log). Replace the disk and restart the broker.",
-	}})
+// fillingDisk is a disk that is nearly full, or will soon be.
+type fillingDisk struct {
+	broker int32
+	disk   *cluster.Disk
 }
 
 // checkSpace adds a disk that is nearly full, or will soon be.
@@ -96,8 +76,9 @@ func (d *detector) checkSpace(b *cluster.Broker, disk *cluster.Disk) {
 		Text:    b.Name() + " has a disk that is nearly full",
 		Reason:  spaceOf(disk),
 		Effects: []cluster.Effect{{Text: "when it is full, the broker stops or takes the log directory offline"}},
-		Action:  d.howToFree(disk),
 	}}
+	p.Advise(d.howToFree(disk)...)
+	d.filling = append(d.filling, fillingDisk{b.ID, disk})
 	if left > 0 && left < diskResolvedTime {
 		p.Text = fmt.Sprintf("%s has a disk that will be full at %s", b.Name(), inUTC(disk.Full))
 	}
@@ -142,11 +123,10 @@ func contentName(topic string) string {
 }
 
 // howToFree returns what to do about the greatest cause.
-func (d *detector) howToFree(disk *cluster.Disk) string {
-	const (
-		addSpace   = "Add disk space, or move replicas to other brokers."
-		otherFiles = "Look for files on the disk that are not in a log directory, such as the broker's own logs, or add disk space."
-	)
+func (d *detector) howToFree(disk *cluster.Disk) cluster.Steps {
+	addSpace := cluster.Steps{{Text: "Add disk space, or move replicas to brokers that have room for them."}}
+	otherFiles := cluster.Steps{{Text: "Look for files on the disk that are not in a log directory, such as old copies of server.log, or add disk space. " +
+		"The *.log files in a log directory are messages: never delete them."}}
 	if len(disk.Growing) == 0 {
 		if disk.OtherFiles() > disk.Total/10 {
 			return otherFiles
@@ -158,7 +138,7 @@ func (d *detector) howToFree(disk *cluster.Disk) string {
 	case g.Topic == cluster.OtherFiles:
 		return otherFiles
 	case g.IsCopied:
-		return "Add disk space, or cancel the reassignment of topic " + g.Topic + "."
+		return cluster.Steps{{Text: "Add disk space, or cancel the reassignment of topic " + g.Topic + " if its old replicas are in sync."}}
 	}
 	metadata, _ := d.snapshot.Metadata.Get()
 	t := metadata.Topic(g.Topic)
@@ -166,12 +146,12 @@ func (d *detector) howToFree(disk *cluster.Disk) string {
 	if t == nil || t.Settings.CleanupPolicy != "delete" || strings.HasPrefix(t.Name, "_") {
 		return addSpace
 	}
-	return addSpace + " " + d.howToShorten(t, float64(disk.Logs[g.Topic].Bytes)/g.Rate)
+	return append(addSpace, d.howToShorten(t, float64(disk.Logs[g.Topic].Bytes)/g.Rate))
 }
 
 // howToShorten returns the command that halves what a topic keeps on the disks, and what it costs. At its pace, the
 // topic has grown to its size within some seconds.
-func (d *detector) howToShorten(t *cluster.Topic, seconds float64) string {
+func (d *detector) howToShorten(t *cluster.Topic, seconds float64) cluster.Step {
 	retention := t.Settings.OnDisk()
 	stored := time.Duration(min(seconds, cmp.Or(retention.Time, cluster.Forever).Seconds())) * time.Second
 	half := (stored / 2).Truncate(time.Minute)
@@ -182,11 +162,14 @@ func (d *detector) howToShorten(t *cluster.Topic, seconds float64) string {
 		half = half.Truncate(24 * time.Hour)
 	}
 	if half == 0 {
-		return "Stop the producers of topic " + t.Name + "."
+		return cluster.Step{Text: "Until then, stop the producers of topic " + t.Name + "."}
 	}
-	effect := "Or DELETE all messages of topic %s that are older than %s, whether they were read or not"
+	effect := "Only if you cannot, DELETE all messages of topic %s that are older than %s, whether they were read or not."
 	if t.Settings.Local.Key != "" {
-		effect = "Or keep the messages of topic %s on the brokers for only %s, and older ones in tiered storage"
+		effect = "Or keep the messages of topic %s on the brokers for only %s, and older ones in tiered storage."
 	}
-	return fmt.Sprintf(effect, t.Name, cluster.Duration(half)) + ": " + d.snapshot.ConfigCommand(t.Name, retention.Key, half.Milliseconds())
+	return cluster.Step{
+		Text:    fmt.Sprintf(effect, t.Name, cluster.Duration(half)),
+		Command: d.snapshot.ConfigCommand(t.Name, retention.Key, half.Milliseconds()),
+	}
 }

@@ -21,11 +21,12 @@ func (d *detector) checkImbalance() {
 		Effects: []cluster.Effect{{
 			Text: cluster.Partitions(imbalanced, "is", "are") + " not led by the preferred leader, and some brokers do more work than others",
 		}},
-		Action: "Run evenkeel elect, or wait if Kafka or evenkeel restores preferred leaders automatically.",
 	}}
 	if d.electionStuck() {
 		p.Reason = "an earlier election is stuck and blocks others"
-		p.Action = d.unblockElections() + " Then run evenkeel elect."
+		p.Advise(append(d.unblockElections(), cluster.Step{Text: "Then run evenkeel elect."})...)
+	} else {
+		p.Action = "Run evenkeel elect, or wait if Kafka or evenkeel restores preferred leaders automatically."
 	}
 	d.addFinding(p)
 }
@@ -52,14 +53,14 @@ func (d *detector) checkStuckElection() {
 		Text:    "An election of preferred leaders is stuck",
 		Reason:  "the controller does not process /admin/preferred_replica_election",
 		Effects: []cluster.Effect{{Text: "it blocks all other elections of preferred leaders"}},
-		Action:  d.unblockElections(),
-	})
+	}).Advise(d.unblockElections()...)
 }
 
-func (d *detector) unblockElections() string {
+func (d *detector) unblockElections() cluster.Steps {
 	controller, _ := d.snapshot.Controller.Get()
-	return fmt.Sprintf("Restart broker %d, the controller. The next one removes /admin/preferred_replica_election; do not delete it yourself.",
+	restart := fmt.Sprintf("Restart broker %d, the controller. The next one removes /admin/preferred_replica_election; do not delete it yourself.",
 		controller.ID)
+	return cluster.Steps{d.checkRestart(controller.ID), {Text: restart}}
 }
 
 // checkElection adds that evenkeel could not restore preferred leaders.

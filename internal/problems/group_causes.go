@@ -2,7 +2,6 @@ package problems
 
 import (
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
@@ -17,10 +16,11 @@ const (
 
 // groupActions contains what to do about a group by its status.
 var groupActions = map[cluster.GroupStatus]string{
-	cluster.StatusStopped:        startConsumers,
-	cluster.StatusStalled:        "Check the logs of its consumers: they fail at a message again and again, or wait for something else, such as a database.",
-	cluster.StatusBlocked:        "Restart the producer of the open transaction, or abort it with kafka-transactions.sh, which discards its messages.",
-	cluster.StatusAhead:          "Reset the offsets of the group. Look for an unclean election or a topic that was created again.",
+	cluster.StatusStopped: startConsumers,
+	cluster.StatusStalled: "Check the logs of its consumers: they fail at a message again and again, or wait for something else, such as a database.",
+	cluster.StatusBlocked: "Restart the producer of the open transaction, or wait for its timeout. Abort it only if kafka-transactions.sh find-hanging lists it.",
+	cluster.StatusAhead: "Look for an unclean election or a topic that was created again. Then stop the group, and reset its offsets in these partitions: " +
+		"the earliest offset repeats messages, and the latest skips them.",
 	cluster.StatusRewound:        "Ask who has reset its offsets. The group reads these messages again.",
 	cluster.StatusMembersMissing: "Restart the members that are missing, such as Kafka Connect workers.",
 	cluster.StatusSlow:           "Add consumers, or check why they are slow.",
@@ -29,21 +29,21 @@ var groupActions = map[cluster.GroupStatus]string{
 }
 
 // groupCause returns why a group does not read its messages in time, and what to do.
-func groupCause(g *cluster.Group, now time.Time) (reason, action string) {
+func groupCause(s *cluster.Snapshot, g *cluster.Group) (reason string, action cluster.Step) {
 	verdict := knownVerdict(g)
 	// MembersSeen includes old consumers.
-	hasNoMembers := g.Members == 0 && g.MembersSeen.Before(now)
+	hasNoMembers := g.Members == 0 && g.MembersSeen.Before(s.Finished)
 	switch {
 	case !cluster.ConsumesTopics(g.Protocol):
-		return verdict.Reason, groupActions[verdict.Status]
+		return verdict.Reason, cluster.Step{Text: groupActions[verdict.Status]}
 	case hasNoMembers && !g.KeepsRebalancing:
-		return causeWithoutMembers(g, verdict)
+		return causeWithoutMembers(s, g, verdict)
 	case len(g.UnreadTopics) > 0 && mayHaveStopped(verdict.Status):
-		return unreadCause(g)
+		return unreadCause(s, g)
 	case g.KeepsRebalancing && verdict.Status != cluster.StatusBlocked:
-		return "it keeps rebalancing; " + verdict.Reason, checkPolling
+		return "it keeps rebalancing; " + verdict.Reason, cluster.Step{Text: checkPolling}
 	default:
-		return verdict.Reason, groupActions[verdict.Status]
+		return verdict.Reason, cluster.Step{Text: groupActions[verdict.Status]}
 	}
 }
 
@@ -71,38 +71,42 @@ func knownVerdict(g *cluster.Group) cluster.GroupVerdict {
 }
 
 // causeWithoutMembers returns the cause for a group that has no members.
-func causeWithoutMembers(g *cluster.Group, verdict cluster.GroupVerdict) (reason, action string) {
+func causeWithoutMembers(s *cluster.Snapshot, g *cluster.Group, verdict cluster.GroupVerdict) (reason string, action cluster.Step) {
 	switch {
 	case commitsWithoutMembers(g) && mayHaveStopped(verdict.Status):
-		return verdict.Reason, "Its last commits came from no member, as those of Flink jobs do. " +
-			"Check whether its application runs, and whether its checkpoints succeed."
+		return verdict.Reason, cluster.Step{Text: "Its last commits came from no member, as those of Flink jobs do. " +
+			"Check whether its application runs, and whether its checkpoints succeed."}
 	case commitsWithoutMembers(g):
-		return verdict.Reason, groupActions[verdict.Status]
+		return verdict.Reason, cluster.Step{Text: groupActions[verdict.Status]}
 	case g.MembersSeen.IsZero():
-		return verdict.Reason, "Check whether its application runs. " + deleteGroup
+		return verdict.Reason, cluster.Step{Text: "Check whether its application runs. " + deleteGroup}
 	}
 	reason = "it has had no members since " + inUTC(g.MembersSeen)
 	if len(g.UnreadTopics) == 0 {
-		return reason, startConsumers
+		return reason, cluster.Step{Text: startConsumers}
 	}
-	unread, action := unreadCause(g)
-	return reason + "; " + unread, "Start its consumers. " + action
+	unread, action := unreadCause(s, g)
+	action.Text = "Start its consumers. " + action.Text
+	return reason + "; " + unread, action
 }
 
 // unreadCause returns the cause for a group whose members have gone on without some of its topics.
-func unreadCause(g *cluster.Group) (reason, action string) {
+func unreadCause(s *cluster.Snapshot, g *cluster.Group) (reason string, action cluster.Step) {
 	first := g.UnreadTopics[0]
 	reason = fmt.Sprintf("no member has read topic %s since %s", first.Topic, inUTC(first.Since))
 	if more := len(g.UnreadTopics) - 1; more > 0 {
 		reason += ", nor " + cluster.Plural(more, "other topic", "other topics")
 	}
-	action = fmt.Sprintf("Start the consumer of %s. If the group should no longer read it, delete its offsets, and with them its position (from Kafka 2.4): %s",
-		first.Topic, deleteOffsets(g, first.Topic))
+	action.Text = "Start the consumer of " + first.Topic + "."
+	if !s.IsOlderThan("2.4") {
+		action.Text += " Only if the group should no longer read it, DELETE its offsets, and with them its position."
+		action.Command = deleteOffsets(s, g, first.Topic)
+	}
 	return reason, action
 }
 
 // deleteOffsets returns the command that deletes the offsets of a group in one topic.
-func deleteOffsets(g *cluster.Group, topic string) string {
+func deleteOffsets(s *cluster.Snapshot, g *cluster.Group, topic string) string {
 	tool := "kafka-consumer-groups.sh"
 	option := "--topic"
 	switch g.Protocol {
@@ -112,20 +116,7 @@ func deleteOffsets(g *cluster.Group, topic string) string {
 		tool = "kafka-streams-groups.sh"
 		option = "--input-topic"
 	}
-	return fmt.Sprintf("%s --bootstrap-server BOOTSTRAP_SERVER --delete-offsets --group %s %s %s", tool, shellWord(g.Name), option, topic)
-}
-
-// shellWord quotes a name for a shell, unless it needs no quotes.
-func shellWord(name string) string {
-	const plain = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-"
-	switch {
-	case name != "" && strings.Trim(name, plain) == "":
-		return name
-	case cluster.Printable(name) != name:
-		return "GROUP"
-	default:
-		return "'" + strings.ReplaceAll(name, "'", `'\''`) + "'"
-	}
+	return s.ToolCommand(tool, "--delete-offsets", "--group", g.Name, option, cluster.TopicName(topic))
 }
 
 // describeWait returns how long the oldest unread message has waited, and how long is usual.

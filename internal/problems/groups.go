@@ -24,7 +24,7 @@ func (d *detector) checkGroups() {
 		if !g.Alerts() {
 			continue
 		}
-		if p, ok := groupProblem(d.snapshot, g); ok {
+		if p, ok := d.groupProblem(g); ok {
 			if lag := waitingMessages(g, metadata); lag > 0 {
 				p.Effects = append(p.Effects, cluster.Effect{Text: cluster.Plural(int(lag), "message waits", "messages wait")})
 				p.Size = int(lag)
@@ -58,16 +58,19 @@ func expiredGroupProblem(g *cluster.ExpiredGroup) finding {
 		Alert:  "KafkaConsumerGroupLostMessages",
 		Text:   "Kafka deleted the offsets of consumer group " + cluster.Printable(g.Name),
 		Reason: "nobody had used the group since " + inUTC(g.Active),
-		Action: "Before you start its consumers, reset its offsets to that time. Otherwise they skip messages or read all of them again.",
+		Action: "Before you start its consumers, reset its offsets to that time, or earlier if it was behind. " +
+			"Otherwise they skip messages or read all of them again.",
 	}}
 }
 
 // groupProblem returns the most important problem of a group. What stops or stalls is information until the
 // group is late.
-func groupProblem(s *cluster.Snapshot, g *cluster.Group) (p finding, found bool) {
+func (d *detector) groupProblem(g *cluster.Group) (p finding, found bool) {
+	s := d.snapshot
 	name := cluster.Printable(g.Name)
 	p = finding{objectiveSeverity: "warning", Problem: cluster.Problem{Key: cluster.GroupKey(g.Name), Subject: g.Name, Since: g.LateSince}}
-	p.Reason, p.Action = groupCause(g, s.Finished)
+	reason, action := groupCause(s, g)
+	p.Reason = reason
 	if g.Critical {
 		p.objectiveSeverity = "critical"
 	}
@@ -84,7 +87,8 @@ func groupProblem(s *cluster.Snapshot, g *cluster.Group) (p finding, found bool)
 		p.count = countLost(g)
 		p.Text = fmt.Sprintf("Consumer group %s lost messages", name)
 		p.Reason = "they were deleted by retention before the group consumed them; " + p.Reason
-		p.Action = "Increase retention.ms of the topic until the group has caught up. " + p.Action
+		p.Advise(d.keepMessages(lostTopics(g)...)...)
+		p.Advise(cluster.Step{Text: "Before you start or restart its consumers, set auto.offset.reset=earliest, or they skip the remaining messages too."})
 	case lossIsNear && g.NextLossTopic == "":
 		p.State = "losing messages"
 		p.Alert = "KafkaConsumerGroupWillLoseMessages"
@@ -97,7 +101,7 @@ func groupProblem(s *cluster.Snapshot, g *cluster.Group) (p finding, found bool)
 		p.Since = time.Time{}
 		p.Text = fmt.Sprintf("Consumer group %s will lose messages of topic %s %s", name, g.NextLossTopic, cluster.In(g.NextLoss.Sub(s.Finished)))
 		p.Reason = "retention will delete them before the group consumes them; " + p.Reason
-		p.Action = "Increase retention.ms of the topic. " + p.Action
+		p.Advise(d.keepMessages(g.NextLossTopic)...)
 	case g.Verdict.Status == cluster.StatusMembersMissing:
 		p.Alert = "KafkaGroupMembersMissing"
 		p.Since = g.MembersMissingSince
@@ -106,7 +110,7 @@ func groupProblem(s *cluster.Snapshot, g *cluster.Group) (p finding, found bool)
 		p.State = "late"
 		p.Alert = "KafkaConsumerGroupLagging"
 		p.Text = fmt.Sprintf("Consumer group %s is late", name)
-		p.Action += objectiveAdvice(g, s.Finished)
+		action.Text += objectiveAdvice(g, s.Finished)
 		if g.Waited.Known() {
 			p.Effects = []cluster.Effect{{Text: describeWait(g)}}
 		}
@@ -119,6 +123,7 @@ func groupProblem(s *cluster.Snapshot, g *cluster.Group) (p finding, found bool)
 	default:
 		return finding{}, false
 	}
+	p.Advise(action)
 	return p, true
 }
 

@@ -63,19 +63,6 @@ func TestGroupWithEmptyName(t *testing.T) {
 	clustertest.Equal(t, "problems", clustertest.Keys(current), "")
 }
 
-// People paste the command, and a group may have any name.
-func TestShellWord(t *testing.T) {
-	for name, want := range map[string]string{
-		"shop-1.a_b": "shop-1.a_b",
-		"":           "''",
-		"a b; rm $x": "'a b; rm $x'",
-		"it's":       `'it'\''s'`,
-		"a\nb":       "GROUP",
-	} {
-		clustertest.Equal(t, name, shellWord(name), want)
-	}
-}
-
 func TestObjectiveAdvice(t *testing.T) {
 	now := clustertest.T0.Add(time.Hour)
 	for name, c := range map[string]struct {

@@ -35,6 +35,8 @@ func (i *impact) effects() (all []cluster.Effect) {
 	return all
 }
 
+func (i *impact) hasOffline() bool { return i != nil && i.offline.count > 0 }
+
 // isCritical reports whether clients are affected.
 func (i *impact) isCritical() bool { return i != nil && i.offline.count+i.underMinISR.count > 0 }
 
@@ -129,13 +131,18 @@ func hasTooFewReplicas(t *cluster.Topic, p *cluster.Partition) bool {
 	return len(p.Replicas) < t.MinISROf(p)
 }
 
+// completeReplicas returns the replicas that have all messages. If Kafka names none, it may be any.
+func completeReplicas(p *cluster.Partition) []int32 {
+	if electable := p.Electable(); len(electable) > 0 {
+		return electable
+	}
+	return p.Replicas
+}
+
 // addOffline adds a partition without a leader. The causes are the brokers that could lead it.
 func (i *impacts) addOffline(t *cluster.Topic, p *cluster.Partition) {
 	name := partitionName(t, p)
-	electable := p.Electable()
-	if len(electable) == 0 { // unknown
-		electable = p.Replicas
-	}
+	electable := completeReplicas(p)
 	causes := i.causes(p, electable, cluster.KeyOffline)
 	for _, cause := range causes {
 		i.of(cause).offline.add(name.String())

@@ -15,42 +15,73 @@ func (d *detector) addLeftovers(p *cluster.Problem, b *cluster.Broker) {
 	n := d.snapshot.Summary.Load(b.ID).Replicas
 	p.Text = fmt.Sprintf("%s is down, and %s left on it", b.Name(), cluster.Plural(n, "replica is", "replicas are"))
 	p.Reason = "it has far fewer replicas than other brokers, as if it was removed"
-	p.Action = "Start the broker."
-	if moves := d.moveAway(b.ID); len(moves) > 0 {
-		p.Action += " If it was removed, move its replicas: " + d.snapshot.ReassignCommand(moves)
-	}
+	p.Advise(cluster.Step{Text: "Only if it was removed for good, move its replicas to other brokers."})
+	p.Advise(d.moveAway(b.ID)...)
 }
 
-// moveAway replaces a broker in the replicas of its partitions by those with the fewest replicas.
-func (d *detector) moveAway(broker int32) (moves []cluster.Move) {
+// moveAway returns the steps that replace a broker in the replicas of its partitions.
+func (d *detector) moveAway(broker int32) cluster.Steps {
+	if wait := d.snapshot.WhyNoReassignment(); wait != "" {
+		return cluster.Steps{{Text: wait}}
+	}
 	metadata, _ := d.snapshot.Metadata.Get()
 	plan := newPlanner(d.snapshot)
+	var shrunk, unplaced names
 	for t, p := range metadata.Partitions() {
-		at := slices.Index(p.Replicas, broker)
-		if at < 0 || t.Deleting || len(moves) == maxMoves {
+		if !slices.Contains(p.Replicas, broker) || t.Deleting || len(plan.moves) == maxMoves {
 			continue
 		}
-		// The command would replace a running reassignment.
-		if len(p.Adding) > 0 {
+		// The reassignment could not end while the partition has a replica on another removed broker.
+		replicas := slices.DeleteFunc(slices.Clone(p.Replicas), d.isRemoved)
+		if len(replicas) == 0 || !plan.canMove(t, p, replicas) {
 			continue
 		}
-		replicas := slices.Delete(slices.Clone(p.Replicas), at, at+1)
-		if id, ok := plan.choose(replicas); ok {
-			replicas = slices.Insert(replicas, at, id)
-			plan.added[id]++
+		name := partitionName(t, p)
+		replicas = plan.refill(name, p.Replicas, replicas)
+		switch {
+		case len(replicas) == len(p.Replicas):
+			plan.move(t, p, replicas)
+		case d.hasOtherBroker(replicas), len(replicas) < t.MinISR:
+			unplaced.add(name.String())
+		default:
+			shrunk.add(name.String())
+			plan.move(t, p, replicas)
 		}
-		// Without a target, the command would lower the replication factor although a broker only lacks space.
-		if len(replicas) < len(p.Replicas) && d.hasOtherBroker(p.Replicas) {
-			continue
-		}
-		moves = append(moves, cluster.Move{PartitionName: partitionName(t, p), Replicas: replicas})
 	}
-	return moves
+	steps := plan.space.checks()
+	if shrunk.count > 0 {
+		steps = append(steps, cluster.Step{Text: "Add a broker first, or accept fewer replicas for " + shrunk.of("partition") + "."})
+	}
+	steps = append(steps, plan.reassignSteps()...)
+	if unplaced.count > 0 {
+		steps = append(steps, cluster.Step{Text: "Provide a running broker with free space for " + unplaced.of("partition") + "." + plan.describeRefusals()})
+	}
+	return append(steps, plan.skippedSteps()...)
 }
 
-// hasOtherBroker reports whether a running broker has none of some replicas.
+// refill puts other brokers in the places of the old replicas that are not kept, as far as there are any.
+func (p *planner) refill(name cluster.PartitionName, old, kept []int32) []int32 {
+	for at, gone := range old {
+		if slices.Contains(kept, gone) {
+			continue
+		}
+		id, ok := p.choose(name, kept)
+		if !ok {
+			break
+		}
+		kept = slices.Insert(kept, at, id)
+	}
+	return kept
+}
+
+func (d *detector) isRemoved(broker int32) bool {
+	b := d.snapshot.Broker(broker)
+	return b != nil && d.snapshot.IsRemoved(b)
+}
+
+// hasOtherBroker reports whether a broker has none of some replicas. It may be down for now.
 func (d *detector) hasOtherBroker(replicas []int32) bool {
 	return slices.ContainsFunc(d.snapshot.Brokers, func(b cluster.Broker) bool {
-		return b.Status() == cluster.BrokerAlive && !slices.Contains(replicas, b.ID)
+		return !d.snapshot.IsRemoved(&b) && !slices.Contains(replicas, b.ID)
 	})
 }

@@ -1,6 +1,7 @@
 package problems
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -17,7 +18,7 @@ func TestLeftovers(t *testing.T) {
 			if int(id) < replicas {
 				on[1] = 4
 			}
-			parts = append(parts, clustertest.Part(id, on, on[0], on[:1]))
+			parts = append(parts, clustertest.Part(id, on, on[0], slices.DeleteFunc(slices.Clone(on), func(id int32) bool { return id > 2 && id != on[0] })))
 		}
 		s := clustertest.NewSnapshot(
 			0,
@@ -30,7 +31,7 @@ func TestLeftovers(t *testing.T) {
 		s.Release = release
 		s.Mode = cluster.ModeZooKeeper
 		s.Ensemble = &cluster.Ensemble{Servers: []cluster.Server{{Name: "zk1:2181"}, {Name: "zk2:2181"}}, Chroot: "/kafka"}
-		return detectProblems(s, DefaultAlerts(), false)
+		return detectProblems(s, &Tracker{Table: DefaultAlerts()})
 	}
 	action := func(d *detector) string {
 		for _, p := range d.problems {

@@ -60,9 +60,9 @@ func (d *detector) checkMinISR() {
 		Key: cluster.KeyMinISR, Alert: alertUnderMinISR,
 		Text:   fmt.Sprintf("Topic %s has fewer replicas than min.insync.replicas", first.Name),
 		Reason: fmt.Sprintf("%s has %s, and min.insync.replicas=%d", first.Name, cluster.Plural(replicas, "replica", "replicas"), first.MinISR),
-		Action: "Add replicas with kafka-reassign-partitions.sh. Or lower the setting, so that Kafka acknowledges messages with fewer copies: " +
-			d.snapshot.ConfigCommand(first.Name, "min.insync.replicas", int64(replicas)),
+		Action: "Add replicas, as evenkeel check --risks shows. Take the next step only if producers cannot wait for that.",
 	}}
+	p.Advise(lowerMinISR(d.snapshot, first, replicas))
 	if len(fewest) > 1 {
 		p.Text = fmt.Sprintf("%d topics have fewer replicas than min.insync.replicas", len(fewest))
 	}
@@ -101,6 +101,34 @@ func (d *detector) addLaggingReplicas(i *impact) {
 	d.explainThrottle(&p)
 	if i.isCritical() {
 		p.tolerated = 0
+		d.explainReassignment(&p, lagging.count > 0)
 	}
 	d.addWithImpact(p)
+}
+
+// explainReassignment names a partition that is below its minimum ISR only because its new replicas are not in sync yet.
+func (d *detector) explainReassignment(problem *finding, hasOtherCause bool) {
+	metadata, _ := d.snapshot.Metadata.Get()
+	for t, p := range metadata.Partitions() {
+		if len(p.Adding) == 0 || len(p.MissingReplicas()) > 0 || p.Health(t.MinISROf(p), nil) != cluster.PartitionUnderMinISR {
+			continue
+		}
+		reason := fmt.Sprintf("a reassignment adds replicas to %s, and min.insync.replicas=%d applies before they are in sync", partitionName(t, p), t.MinISR)
+		if hasOtherCause {
+			problem.Reason += "; " + reason
+		} else {
+			problem.Text = "A reassignment keeps topic " + t.Name + " below its minimum ISR"
+			problem.Reason = reason
+			problem.Action = ""
+		}
+		if !t.StrictMinISR {
+			problem.Effects = append(problem.Effects, cluster.Effect{Text: "their consumers get no new messages"})
+		}
+		problem.Advise(
+			cluster.Step{Text: "Wait until the reassignment is complete. Take the next steps only if clients cannot wait."},
+			lowerMinISR(d.snapshot, t, len(p.ISR)),
+			cluster.Step{Text: fmt.Sprintf("When the reassignment is complete, set it back to %d.", t.MinISR)},
+		)
+		return
+	}
 }

@@ -3,52 +3,93 @@ package problems
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"math"
 	"slices"
-	"strings"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
-const (
-	// usualReplicas is the replication factor that suggestions raise a topic to.
-	usualReplicas = 3
-	// minCopies is the lowest min.insync.replicas that is suggested. With one copy, a lost disk loses acknowledged
-	// messages.
-	minCopies = 2
-	// maxRepairs limits the partitions in a command for a risk. The offsets topic has 50 by default.
-	maxRepairs = 50
-)
+// usualReplicas is the replication factor that suggestions raise a topic to.
+const usualReplicas = 3
 
-// planner chooses brokers for the replicas in suggested commands.
+// planner chooses brokers for the replicas in a suggested reassignment.
 type planner struct {
 	snapshot *cluster.Snapshot
-	// candidates run, have free space, and have a rack if others do.
+	space    *space
+	// candidates can take new replicas.
 	candidates []*cluster.Broker
+	// refusals says why running brokers did not get some replica.
+	refusals map[int32]string
+	// skipped contains the partitions that must not be moved, by the reason.
+	skipped map[string]*names
 	// added counts the replicas that the plan has given each broker.
 	added map[int32]int
+	moves []cluster.Move
+	// isThrottled is true if an existing throttle applies to one of the copies.
+	isThrottled bool
 }
 
 func newPlanner(s *cluster.Snapshot) *planner {
-	p := &planner{snapshot: s, added: map[int32]int{}}
+	p := &planner{snapshot: s, space: newSpace(s), refusals: map[int32]string{}, skipped: map[string]*names{}, added: map[int32]int{}}
 	hasRacks := len(s.Racks()) > 0
+	isFilling := func(d cluster.LogDir) bool { return !d.Full.IsZero() && d.Full.Sub(s.Finished) < diskWarningTime }
 	for i := range s.Brokers {
-		b := &s.Brokers[i]
-		isRackUnknown := hasRacks && b.Rack == ""
-		if b.Status() == cluster.BrokerAlive && !isRackUnknown && !slices.ContainsFunc(b.LogDirs, lacksSpace) {
+		switch b := &s.Brokers[i]; {
+		case b.Status() != cluster.BrokerAlive:
+		case hasRacks && b.Rack == "":
+			p.refusals[b.ID] = "has no rack"
+		case b.IsCordoned():
+			p.refusals[b.ID] = "is cordoned"
+		case b.HasFailedLogDir(), b.AcceptsNothing(), s.Summary.Load(b.ID).OfflineReplicas > 0:
+			p.refusals[b.ID] = "cannot store messages now"
+		case s.Summary.Load(b.ID).OutOfSync > 0:
+			p.refusals[b.ID] = "has replicas that are out of sync"
+		case slices.ContainsFunc(b.LogDirs, isFilling):
+			p.refusals[b.ID] = "has a disk that will soon be full"
+		default:
 			p.candidates = append(p.candidates, b)
 		}
 	}
 	return p
 }
 
-func lacksSpace(d cluster.LogDir) bool { return d.Failed || 10*d.Usable < d.Total }
+// canMove reports whether a partition may be part of the plan, which needs some of its replicas.
+func (p *planner) canMove(t *cluster.Topic, partition *cluster.Partition, needed []int32) bool {
+	// A reassignment that keeps such a replica may never end.
+	isMissing := func(id int32) bool { return !partition.InISR(id) || p.snapshot.IsUnregistered(id) }
+	var reason string
+	switch {
+	case !cluster.TopicName(t.Name).IsLegal():
+		reason = "Kafka does not allow the name"
+	case len(partition.Observers) > 0:
+		reason = "placement constraints decide where the replicas are"
+	case partition.Leader == cluster.NoLeader, slices.ContainsFunc(needed, isMissing):
+		reason = "the replicas have to be in sync first"
+	default:
+		return true
+	}
+	p.skipped[reason] = cmp.Or(p.skipped[reason], &names{})
+	p.skipped[reason].add(cluster.Printable(partitionName(t, partition).String()))
+	return false
+}
 
-// choose returns the running broker for another replica of a partition. It is in the rack that has the fewest of the
+var tooFull = fmt.Sprintf("would have a disk that is over %d %% full", maxDiskPercent)
+
+// choose returns the broker for another replica of a partition. It has room, is in the rack that has the fewest of the
 // others, and has the fewest replicas of all topics.
-func (p *planner) choose(others []int32) (id int32, ok bool) {
+func (p *planner) choose(name cluster.PartitionName, others []int32) (id int32, ok bool) {
 	s := p.snapshot
-	free := slices.DeleteFunc(slices.Clone(p.candidates), func(b *cluster.Broker) bool { return slices.Contains(others, b.ID) })
+	var free []*cluster.Broker
+	for _, b := range p.candidates {
+		switch {
+		case slices.Contains(others, b.ID):
+		case p.space.fits(name, b.ID):
+			free = append(free, b)
+		default:
+			p.refusals[b.ID] = tooFull
+		}
+	}
 	if len(free) == 0 {
 		return 0, false
 	}
@@ -64,14 +105,14 @@ func (p *planner) load(b *cluster.Broker) int {
 	return cmp.Or(replicas, math.MaxInt32/2) + p.added[b.ID]
 }
 
-// repair returns better replicas for a partition, and how many of them are left after the worst loss.
-type repair func(p *planner, t *cluster.Topic, replicas []int32) (better []int32, left int)
+// placement returns better replicas for a partition, and how many of them are left after the worst loss.
+type placement func(*planner, *cluster.Topic, *cluster.Partition) (better []int32, left int)
 
 // addReplicas repairs a partition that needs each of its replicas.
-func (p *planner) addReplicas(t *cluster.Topic, replicas []int32) (better []int32, left int) {
-	better = slices.Clone(replicas)
+func (p *planner) addReplicas(t *cluster.Topic, partition *cluster.Partition) (better []int32, left int) {
+	better = slices.Clone(partition.Replicas)
 	for len(better) < usualReplicas {
-		id, ok := p.choose(better)
+		id, ok := p.choose(partitionName(t, partition), better)
 		if !ok {
 			break
 		}
@@ -79,18 +120,18 @@ func (p *planner) addReplicas(t *cluster.Topic, replicas []int32) (better []int3
 	}
 	// With a second replica that it needs too, the partition would depend on two brokers instead of one.
 	if len(better) < usualReplicas && t.MinISR >= len(better) {
-		better = replicas
+		better = partition.Replicas
 	}
 	return better, len(better) - 1
 }
 
 // spreadReplicas repairs a partition with too many replicas in one rack. The preferred leader stays.
-func (p *planner) spreadReplicas(_ *cluster.Topic, replicas []int32) (better []int32, left int) {
+func (p *planner) spreadReplicas(t *cluster.Topic, partition *cluster.Partition) (better []int32, left int) {
 	s := p.snapshot
-	better = slices.Clone(replicas)
+	better = slices.Clone(partition.Replicas)
 	for i := len(better) - 1; i > 0; i-- {
 		others := slices.Delete(slices.Clone(better), i, i+1)
-		id, ok := p.choose(others)
+		id, ok := p.choose(partitionName(t, partition), others)
 		old := s.Broker(better[i])
 		if ok && old != nil && s.CountInRack(others, s.Broker(id).Rack) < s.CountInRack(others, old.Rack) {
 			better[i] = id
@@ -115,109 +156,51 @@ func fullestRack(s *cluster.Snapshot, replicas []int32) (rack string, most int) 
 	return rack, most
 }
 
-// plan is what repairs some topics.
-type plan struct {
-	moves []cluster.Move
-	// commands lower min.insync.replicas of the topics in lowered.
-	commands []string
-	lowered  names
-	// pausing contains the topics that accept no writes until a new replica is in sync.
-	pausing names
-	// isCut is true if there are more than maxRepairs partitions to move, and isIncomplete if no command ends the risk
-	// of some topic.
-	isCut        bool
-	isIncomplete bool
-}
-
-// addTopic adds the moves of a topic, and lowers its minimum ISR if they are not enough.
-func (p *planner) addTopic(to *plan, e exposure, fix repair) {
-	t := e.topic
-	fewestLeft := t.MinISR
-	pauses := false
-	// One partition more than fits into the command shows that it is cut.
-	for _, partition := range e.partitions[:min(len(e.partitions), maxRepairs+1)] {
-		// Placement constraints decide where observers are. A reassignment that keeps a dead replica may never end.
-		if len(partition.Observers) > 0 || slices.ContainsFunc(partition.Replicas, p.snapshot.IsUnregistered) {
-			to.isIncomplete = true
-			continue
-		}
-		better, left := fix(p, t, partition.Replicas)
-		if !slices.Equal(better, partition.Replicas) {
-			if len(to.moves) == maxRepairs {
-				to.isCut = true
-				break
-			}
-			p.count(partition.Replicas, better)
-			to.moves = append(to.moves, cluster.Move{PartitionName: partitionName(t, partition), Replicas: better})
-			// From Kafka 3.7 on, the minimum is at most the number of replicas, which a reassignment raises at once.
-			pauses = pauses || len(partition.Replicas) < min(t.MinISR, left)
-		}
-		to.isIncomplete = to.isIncomplete || left == 0
-		fewestLeft = min(fewestLeft, left)
-	}
-	if pauses {
-		to.pausing.add(t.Name)
-	}
-	switch {
-	case fewestLeft == t.MinISR:
-	case fewestLeft >= minCopies:
-		to.commands = append(to.commands, p.snapshot.ConfigCommand(t.Name, "min.insync.replicas", int64(fewestLeft)))
-		to.lowered.add(t.Name)
-	default:
-		to.isIncomplete = true
-	}
-}
-
-func (p *planner) count(before, after []int32) {
-	for _, id := range before {
+// move adds the new replicas of a partition to the plan.
+func (p *planner) move(t *cluster.Topic, partition *cluster.Partition, replicas []int32) {
+	name := partitionName(t, partition)
+	for _, id := range partition.Replicas {
 		p.added[id]--
 	}
-	for _, id := range after {
+	for _, id := range replicas {
 		p.added[id]++
+		if !slices.Contains(partition.Replicas, id) {
+			p.space.add(name, id)
+			_, isThrottled := p.snapshot.ThrottleOfCopy(t, partition, id)
+			p.isThrottled = p.isThrottled || isThrottled
+		}
 	}
+	p.moves = append(p.moves, cluster.Move{PartitionName: name, Replicas: replicas})
 }
 
-// suggest adds the command for the worst topics to the finding. Otherwise is the action for what no command repairs.
-func (a *assessment) suggest(all exposures, fix repair, otherwise string) {
-	s := a.snapshot
-	sentences := []string{a.Finding.Action}
-	defer func() { a.Finding.Action = strings.TrimSpace(strings.Join(sentences, " ")) }()
-	// A plan without some brokers would be a worse one, and would copy data during an outage.
-	if slices.ContainsFunc(s.Brokers, func(b cluster.Broker) bool { return b.Status() != cluster.BrokerAlive && !s.IsRemoved(&b) }) {
-		sentences = append(sentences, "Get all brokers running first. Then evenkeel suggests a command.")
-		return
+// reassignSteps returns the steps that start the moves, if there are any.
+func (p *planner) reassignSteps() cluster.Steps {
+	if len(p.moves) == 0 {
+		return nil
 	}
-	var p plan
-	planner := newPlanner(s)
-	for _, e := range all.worst() {
-		planner.addTopic(&p, e, fix)
+	cost := "That copies " + p.space.amount() + " at full speed, unless you add --throttle."
+	switch {
+	case len(p.space.copied) == 0:
+		cost = "That copies nothing."
+	case p.isThrottled:
+		cost = "That copies " + p.space.amount() + " through an existing throttle, and never ends if producers write faster."
 	}
-	if p.isIncomplete {
-		sentences = append(sentences, otherwise)
-	}
-	sentences = append(sentences, p.describe()...)
-	if len(p.moves) > 0 {
-		p.commands = append(p.commands, s.ReassignCommand(p.moves))
-	}
-	a.Finding.Command = joinCommands(p.commands)
-	if len(p.commands) > 0 {
-		sentences = append(sentences, strings.TrimSpace(all.coverage()))
-	}
+	return p.snapshot.ReassignSteps(fmt.Sprintf("Reassign %s. %s", cluster.Partitions(len(p.moves), "", ""), cost), p.moves)
 }
 
-// describe returns sentences on what the commands do, and what that costs.
-func (p *plan) describe() (sentences []string) {
-	if p.lowered.count > 0 {
-		sentences = append(sentences, fmt.Sprintf("Lower min.insync.replicas of %s, so that Kafka acknowledges messages with fewer copies.", p.lowered.of("topic")))
+// skippedSteps names the partitions that canMove has refused.
+func (p *planner) skippedSteps() (steps cluster.Steps) {
+	for _, reason := range slices.Sorted(maps.Keys(p.skipped)) {
+		steps = append(steps, cluster.Step{Text: fmt.Sprintf("There is no command for %s: %s.", p.skipped[reason].of("partition"), reason)})
 	}
-	if len(p.moves) > 0 {
-		sentences = append(sentences, fmt.Sprintf("Copy %s to other brokers. That runs at full speed, unless you add --throttle.", cluster.Partitions(len(p.moves), "", "")))
-	}
-	if p.pausing.count > 0 {
-		sentences = append(sentences, fmt.Sprintf("Producers with acks=all fail for %s until the first copy is complete.", p.pausing.of("topic")))
-	}
-	if p.isCut {
-		sentences = append(sentences, "After that, evenkeel suggests the next partitions.")
+	return steps
+}
+
+// describeRefusals returns a sentence to append for each of the first brokers that could not take a replica.
+func (p *planner) describeRefusals() (sentences string) {
+	ids := slices.Sorted(maps.Keys(p.refusals))
+	for _, id := range ids[:min(len(ids), maxNames)] {
+		sentences += fmt.Sprintf(" Broker %d %s.", id, p.refusals[id])
 	}
 	return sentences
 }

@@ -36,18 +36,16 @@ func (d *detector) addHangingBroker(b *cluster.Broker) {
 		Key: cluster.KindWrites.OfBroker(b.ID), Alert: "KafkaBrokerAcceptsNothing", Subject: fmt.Sprint(b.ID),
 		Text:   b.Name() + " accepts no messages",
 		Reason: "its disk may hang",
-		Action: "Check the disks of the broker, and its log. Then restart it, so that other brokers lead its partitions.",
+		Action: "Check the disks of the broker, and its log.",
 	}})
+	p.Advise(d.checkRestart(b.ID), cluster.Step{Text: "Restart it, so that other brokers lead its partitions." + keepData})
 	p.Effects = append([]cluster.Effect{{Text: "clients cannot write to the partitions that it leads"}}, p.Effects...)
 	p.setCause("rejected", b.EndToEnd.Err)
 }
 
 // addSlowWrites adds that writes through some leaders are slow. One slow follower delays all of its leaders.
 func (d *detector) addSlowWrites(leaders []int32, slowest time.Duration) {
-	var through names
-	for _, id := range leaders {
-		through.add(fmt.Sprint(id))
-	}
+	through := brokerNames(leaders)
 	p := cluster.Problem{
 		Key: cluster.KeySlowWrites, Alert: "KafkaWritesSlow",
 		Text:   fmt.Sprintf("Writes through %s take %g s", through.brokers(), slowest.Round(10*time.Millisecond).Seconds()),

@@ -23,10 +23,7 @@ func (d *detector) checkProbe() {
 	if len(unprobed) == 0 || !s.Metadata.OK() {
 		return
 	}
-	var brokers names
-	for _, id := range unprobed {
-		brokers.add(fmt.Sprint(id))
-	}
+	brokers := brokerNames(unprobed)
 	p := finding{isCommon: true, Problem: cluster.Problem{
 		Key: cluster.KeyProbe, Alert: "EvenkeelCollectorFailing", Subject: "probe", Visibility: true,
 		Text:    "The probe does not check " + brokers.brokers(),
@@ -53,14 +50,14 @@ func (d *detector) explainProbe(p *finding, b *cluster.Broker) {
 		p.Severity = cluster.SeverityInfo
 	case s.ProbeTopic == nil:
 		p.Reason = "topic " + topic + " does not exist"
-		p.Action = creationAction(s.Probing.TopicErr, "CREATE", s.CreateProbeTopicCommand(topic))
+		p.Advise(creationStep(s.Probing.TopicErr, "CREATE", s.CreateProbeTopicCommand(topic)))
 		p.setCause("no topic", s.Probing.TopicErr)
 	case s.ProbeTopic.Deleting:
 		p.Reason = "topic " + topic + " is being deleted"
 		p.Action = "Start all brokers that have its replicas, so that Kafka completes the deletion. Or set probe.topic to another name."
 	case partition == nil:
 		p.Reason = fmt.Sprintf("broker %d is the preferred leader of no partition of %s", b.ID, topic)
-		p.Action = creationAction(s.Probing.TopicErr, "ALTER", s.AddProbePartitionsCommand())
+		p.Advise(creationStep(s.Probing.TopicErr, "ALTER", s.AddProbePartitionsCommand()))
 		p.setCause("no partition", s.Probing.TopicErr)
 	case partition.Leader != b.ID:
 		p.Reason = fmt.Sprintf("broker %d does not lead its partition of %s", b.ID, topic)
@@ -74,16 +71,16 @@ func (d *detector) explainProbe(p *finding, b *cluster.Broker) {
 	}
 }
 
-// creationAction returns what to do about partitions that evenkeel has not created.
-func creationAction(err error, permission, command string) string {
+// creationStep returns what to do about partitions that evenkeel has not created.
+func creationStep(err error, permission, command string) cluster.Step {
 	switch {
 	case command == "":
-		return "Start the brokers that are down: too few run for the replicas of a partition. " +
-			"If they were removed, set probe.topic to another name."
+		return cluster.Step{Text: "Start the brokers that are down: too few run for the replicas of a partition. " +
+			"If they were removed, set probe.topic to another name."}
 	case kafka.IsUnauthorized(err):
-		return "Grant " + permission + " on the topic, or run: " + command
+		return cluster.Step{Text: "Grant " + permission + " on the topic, or create the partitions yourself.", Command: command}
 	default:
-		return "Run: " + command
+		return cluster.Step{Text: "Create the partitions.", Command: command}
 	}
 }
 
@@ -99,11 +96,14 @@ func (d *detector) explainRecords(p *finding, partition *cluster.Partition, reco
 		p.Action = "Grant WRITE and READ on topic " + topic + "."
 	case kafka.LacksReplicas(err):
 		p.Reason = "too few replicas of " + topic + " are in sync"
-		p.Action = "Start or repair the brokers that have its replicas."
-		if slices.ContainsFunc(partition.MissingReplicas(), s.HasOnlyProbeReplicas) {
-			p.Action = "If brokers were removed, move its replicas: " + s.MoveProbeCommand()
-		} else if len(partition.MissingReplicas()) == 0 {
-			p.Action = "Lower its minimum: " + s.ConfigCommand(topic, "min.insync.replicas", 1)
+		switch missing := partition.MissingReplicas(); {
+		case slices.ContainsFunc(missing, s.HasOnlyProbeReplicas):
+			p.Action = "If brokers were removed, move its replicas."
+			p.Advise(s.MoveProbeSteps()...)
+		case len(missing) == 0:
+			p.Advise(lowerMinISR(s, s.ProbeTopic, 1))
+		default:
+			p.Action = "Start or repair the brokers that have its replicas."
 		}
 	case records.Err != nil:
 		p.Reason = "Kafka does not accept its records"

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
@@ -67,7 +66,7 @@ func (a *assessment) checkBrokerLoss() {
 	if len(p.Replicas) > 1 {
 		a.Finding.Reason = fmt.Sprintf("%s has %d replicas, and min.insync.replicas=%d", partitionName(worst.topic, p), len(p.Replicas), worst.topic.MinISR)
 	}
-	a.suggest(all, (*planner).addReplicas, "Some partitions need more running brokers with free space, or a lower min.insync.replicas.")
+	a.suggest(all, (*planner).addReplicas, "Some partitions need more running brokers with free space.")
 }
 
 func (a *assessment) checkRackLoss() {
@@ -159,7 +158,9 @@ func (a *assessment) reportLosses(d domains, all exposures, quorumLosses []int) 
 	if len(quorumLosses) > 0 {
 		effect := fmt.Sprintf("without %s, the controllers would have no quorum, and nobody would elect new leaders", d.oneOf(quorumLosses))
 		a.Finding.Effects = slices.Insert(a.Finding.Effects, 0, cluster.Effect{Text: effect})
-		a.Finding.Action = fmt.Sprintf("Run at least three controllers, each on another %s.", map[string]string{"broker": "node", "rack": "rack"}[d.noun])
+		place := map[string]string{"broker": "node", "rack": "rack"}[d.noun]
+		a.Finding.Action = "Run at least three controllers, each on another " + place + ". " +
+			"Add or move only one at a time: a majority with empty logs erases the cluster's metadata."
 	}
 }
 
@@ -244,5 +245,5 @@ func (a *assessment) reportTwoRacks(all exposures) {
 	effect := fmt.Sprintf("with two racks, the loss of one stops producers with acks=all for %s, wherever the replicas are",
 		cluster.Plural(len(all), "topic", "topics"))
 	a.Finding.Effects = append(a.Finding.Effects, cluster.Effect{Text: effect})
-	a.Finding.Action = strings.TrimSpace("Add a third rack, or keep min.insync.replicas replicas in each of the two. " + a.Finding.Action)
+	a.Finding.Advise(cluster.Step{Text: "Add a third rack, or keep min.insync.replicas replicas in each of the two."})
 }

@@ -2,7 +2,6 @@ package problems
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
@@ -31,18 +30,19 @@ func (a *assessment) checkUncleanElection() {
 	if len(all) == 0 {
 		return
 	}
-	var commands []string
-	for _, e := range all.worst() {
-		commands = append(commands, a.snapshot.AlterTopicCommand(e.topic.Name, "--add-config "+key+"=false"))
-	}
 	topics := all.names()
 	a.Finding = &cluster.Problem{
 		Text:    "An unclean election can lose acknowledged messages of " + all.subject(),
 		Reason:  key + " is true, for the topic or as the default of the brokers",
 		Effects: []cluster.Effect{topics.effect("if the last in-sync replica fails, one that lacks messages becomes the leader")},
-		Action:  "Turn the setting off. A partition then stays offline until an in-sync replica returns." + all.coverage(),
-		Command: joinCommands(commands),
 	}
+	for _, e := range all.worst() {
+		a.Finding.Advise(cluster.Step{
+			Text:    "Turn the setting off for topic " + e.topic.Name + ". A partition then stays offline until an in-sync replica returns.",
+			Command: a.snapshot.ConfigCommand(e.topic.Name, key, false),
+		})
+	}
+	a.Finding.Advise(all.coverage()...)
 }
 
 func (a *assessment) checkThrottles() {
@@ -53,7 +53,7 @@ func (a *assessment) checkThrottles() {
 	}
 	var all exposures
 	for t := range a.topicsWithSettings {
-		if len(t.ThrottleLists) == 0 || isBeingMoved(t) {
+		if len(t.ThrottleLists) == 0 || t.IsBeingMoved() {
 			continue
 		}
 		for i := range t.Partitions {
@@ -72,13 +72,19 @@ func (a *assessment) checkThrottles() {
 		Text:    "A replication throttle was left on " + all.subject(),
 		Reason:  reason + ", although the topic is not being moved",
 		Effects: []cluster.Effect{topics.effect("a replica that falls out of sync, as in a restart, catches up slowly or never")},
-		Action:  unthrottleAction + all.coverage(),
-		Command: unthrottleCommand(s, all),
 	}
-}
-
-func isBeingMoved(t *cluster.Topic) bool {
-	return slices.ContainsFunc(t.Partitions, func(p cluster.Partition) bool { return p.Reassigning })
+	// A broker that is down uses the throttle when it returns, perhaps with an empty disk.
+	for _, e := range all {
+		if c, found := findThrottledCopy(s, e.topic, func(int32) bool { return true }); found {
+			a.Finding.Text = "A replication throttle is set on " + all.subject()
+			a.Finding.Action = fmt.Sprintf("Wait until broker %d is in sync, or raise the throttle. %s", c.follower, keepThrottle)
+			return
+		}
+	}
+	for _, e := range all.worst() {
+		a.Finding.Advise(unthrottle(s, e.topic))
+	}
+	a.Finding.Advise(all.coverage()...)
 }
 
 // findThrottle describes a throttle on a replica of a partition. Any replica may become the leader or a follower.
@@ -109,51 +115,72 @@ func toRate(bytesPerSecond int64) string {
 	return " to " + cluster.Size(bytesPerSecond) + "/s"
 }
 
-const unthrottleAction = "Remove the lists of throttled replicas. Replicas then catch up at full speed."
+const keepThrottle = "Do not remove it yet: a copy at full speed can slow down all clients."
 
-// unthrottleCommand leaves the rates of the brokers alone, since the reassignments of other topics may need them.
-func unthrottleCommand(s *cluster.Snapshot, all exposures) string {
-	var commands []string
-	for _, e := range all.worst() {
-		var keys []string
-		for _, side := range cluster.ThrottleSides {
-			if e.topic.ThrottleLists[side] != nil {
-				keys = append(keys, side.ListKey())
+// unthrottle leaves the rates of the brokers alone, since the reassignments of other topics may need them.
+func unthrottle(s *cluster.Snapshot, t *cluster.Topic) cluster.Step {
+	var keys []string
+	for _, side := range cluster.ThrottleSides {
+		if t.ThrottleLists[side] != nil {
+			keys = append(keys, side.ListKey())
+		}
+	}
+	return cluster.Step{
+		Text:    "Remove the lists of throttled replicas from topic " + t.Name + ". Its replicas then catch up at full speed.",
+		Command: s.AlterTopicCommand(t.Name, "--delete-config", strings.Join(keys, ",")),
+	}
+}
+
+// throttledCopy is a follower that is out of sync, and catches up through a throttle.
+type throttledCopy struct {
+	partition *cluster.Partition
+	follower  int32
+	rate      int64
+}
+
+// findThrottledCopy returns the first throttled copy of a topic whose follower counts.
+func findThrottledCopy(s *cluster.Snapshot, t *cluster.Topic, counts func(follower int32) bool) (throttledCopy, bool) {
+	for i := range t.Partitions {
+		p := &t.Partitions[i]
+		if len(t.ThrottleLists) == 0 || p.State != cluster.StateRecorded {
+			continue
+		}
+		for _, id := range p.MissingReplicas() {
+			if rate, isThrottled := s.ThrottleOfCopy(t, p, id); isThrottled && counts(id) {
+				return throttledCopy{p, id, rate}, true
 			}
 		}
-		commands = append(commands, s.AlterTopicCommand(e.topic.Name, "--delete-config "+strings.Join(keys, ",")))
 	}
-	return joinCommands(commands)
+	return throttledCopy{}, false
 }
 
 // explainThrottle names the throttle that holds back replicas which are out of sync, if there is one.
 func (d *detector) explainThrottle(problem *finding) {
 	s := d.snapshot
 	metadata, _ := s.Metadata.Get()
-	var all exposures
-	limit := ""
-	for t, p := range metadata.Partitions() {
-		if len(t.ThrottleLists) == 0 || p.State != cluster.StateRecorded {
+	for i := range metadata.Topics {
+		t := &metadata.Topics[i]
+		c, found := findThrottledCopy(s, t, func(id int32) bool { return !s.IsUnregistered(id) })
+		if !found {
 			continue
 		}
-		for _, id := range p.MissingReplicas() {
-			rate, isThrottled := s.ThrottleOfCopy(t, p, id)
-			if !isThrottled || s.IsUnregistered(id) {
-				continue
-			}
-			if limit == "" {
-				limit = fmt.Sprintf("%s to broker %d%s", partitionName(t, p), id, toRate(rate))
-			}
-			all.add(t, p)
-		}
-	}
-	if limit == "" {
+		problem.Reason = fmt.Sprintf("a replication throttle limits the copying of %s to broker %d%s", partitionName(t, c.partition), c.follower, toRate(c.rate))
+		problem.Action = "Wait until the replicas are in sync, or raise the throttle. " + keepThrottle
+		problem.Advise(raiseThrottle(s, t, c.partition.ID, c.partition.Leader, cluster.LeaderSide)...)
+		problem.Advise(raiseThrottle(s, t, c.partition.ID, c.follower, cluster.FollowerSide)...)
 		return
 	}
-	problem.Reason = "a replication throttle limits the copying of " + limit
-	all = slices.DeleteFunc(all, func(e exposure) bool { return isBeingMoved(e.topic) })
-	problem.Action = "Raise the throttle of the reassignment, or wait until it is complete."
-	if len(all) > 0 {
-		problem.Action = unthrottleAction + " Run: " + unthrottleCommand(s, all)
+}
+
+// raiseThrottle returns a step if a broker limits one side of a partition. Only a person knows which rate the network
+// and the disks can bear.
+func raiseThrottle(s *cluster.Snapshot, t *cluster.Topic, partition, broker int32, side cluster.ThrottleSide) cluster.Steps {
+	if _, isThrottled := s.Throttle(t, partition, broker, side); !isThrottled {
+		return nil
 	}
+	return cluster.Steps{{
+		Text: fmt.Sprintf("To raise it on broker %d, replace BYTES_PER_SECOND by a rate well above that of the producers.", broker),
+		Command: s.ToolCommand("kafka-configs.sh", "--alter", "--entity-type", "brokers", "--entity-name", broker,
+			"--add-config", side.RateKey()+"=BYTES_PER_SECOND"),
+	}}
 }

@@ -44,14 +44,24 @@ func (a *assessment) checkReassignments() {
 		Action:  action,
 	}
 	if moves := cancelable(s, all.worst()); len(moves) > 0 && !s.IsOlderThan("2.6") {
-		a.Finding.Action += fmt.Sprintf(" Or cancel it for %s, which discards what was copied.", cluster.Partitions(len(moves), "", "")) + all.coverage()
-		a.Finding.Command = s.CancelCommand(moves)
+		a.Finding.Advise(slices.Concat(s.CancelSteps(moves), all.coverage())...)
 	}
 }
 
 func (a *assessment) whyStalled(t *cluster.Topic, p *cluster.Partition, copying []int32) (reason, action string) {
 	if p.Leader == cluster.NoLeader {
-		return "it has no leader", "Start the brokers of its in-sync replicas."
+		return "it has no leader", "Start the brokers of its in-sync replicas." + keepData
+	}
+	// Kafka lists the replicas that stay before those that the reassignment removes.
+	if missing := p.MissingReplicas(); len(copying) == 0 && len(missing) > 0 {
+		reason = fmt.Sprintf("its new replicas are in sync, but it waits for the one on broker %d", missing[0])
+		if a.snapshot.IsUnregistered(missing[0]) {
+			return reason + ", which is down", fmt.Sprintf("Start broker %d.", missing[0])
+		}
+		return reason, fmt.Sprintf("Check the disks of broker %d, and ReplicaFetcher errors in its log.", missing[0])
+	}
+	if len(copying) == 0 {
+		return "all its replicas are in sync, but the controller does not complete it", "Check the log of the controller (controller.log)."
 	}
 	for _, id := range copying {
 		if a.snapshot.IsUnregistered(id) {
@@ -63,7 +73,9 @@ func (a *assessment) whyStalled(t *cluster.Topic, p *cluster.Partition, copying 
 			return fmt.Sprintf("a throttle limits the copying to broker %d%s", id, toRate(rate)), "Raise the throttle well above the rate of the producers."
 		}
 	}
-	return "its new replicas do not catch up with the leader", "Check the disks of the new replicas, and ReplicaFetcher errors in the logs of their brokers."
+	brokers := brokerNames(copying)
+	return "the copy to " + brokers.brokers() + " does not catch up with the leader",
+		"Check the disks of " + brokers.brokers() + ", and ReplicaFetcher errors in server.log."
 }
 
 // cancelable returns the partitions that would still accept writes without their new replicas, at most maxRepairs.
@@ -72,7 +84,7 @@ func cancelable(s *cluster.Snapshot, all exposures) (moves []cluster.Move) {
 		for _, p := range e.partitions {
 			left := slices.DeleteFunc(slices.Clone(p.ISR), func(id int32) bool { return s.IsUnregistered(id) || slices.Contains(p.Adding, id) })
 			needed := min(e.topic.MinISR, len(p.Replicas)-len(p.Adding))
-			if len(left) >= max(needed, 1) {
+			if len(left) >= max(needed, 1) && cluster.TopicName(e.topic.Name).IsLegal() {
 				moves = append(moves, cluster.Move{PartitionName: partitionName(e.topic, p), Replicas: p.Replicas})
 			}
 		}
@@ -149,11 +161,38 @@ func transactionEffects(all exposures) (effects []cluster.Effect) {
 // suggestAbort suggests to abort one transaction, since each needs a decision.
 func (a *assessment) suggestAbort(open cluster.OpenTransaction) {
 	if a.snapshot.IsOlderThan("3.0") {
-		a.Finding.Action = "Abort the transaction. Before Kafka 3.0, that takes the ID of its producer; see the runbook."
+		a.Finding.Action = "Abort the transaction, which DISCARDS its messages. Before Kafka 3.0, that takes the ID of its producer; see the runbook."
 		return
 	}
-	tool := "kafka-transactions.sh " + a.snapshot.ToolAddress("3.0")
-	partition := fmt.Sprintf("--topic %s --partition %d", open.Topic, open.Partition)
-	a.Finding.Action = "First confirm that no coordinator knows the transaction, as the runbook shows. Then abort it, which DISCARDS its messages."
-	a.Finding.Command = fmt.Sprintf("%s abort %s --start-offset %d", tool, partition, open.Offset)
+	topic := cluster.TopicName(open.Topic)
+	offset := fmt.Sprint(open.Offset)
+	text := "Only if it is listed, abort it, which DISCARDS its messages."
+	if !startsAtStableOffset(a.metadata.Topic(open.Topic), open) {
+		offset = "START_OFFSET"
+		text += " Replace START_OFFSET by its StartOffset in the list, because retention may have deleted its first message."
+	}
+	find := []any{"find-hanging", "--topic", topic, "--partition", open.Partition}
+	// The tool lists only transactions that are older than this, in minutes.
+	if timeout := a.snapshot.Transactions.MaxTimeout; timeout > 0 && timeout < defaultTransactionTimeout {
+		find = append(find, "--max-transaction-timeout", int(timeout.Minutes()))
+	}
+	a.Finding.Advise(
+		cluster.Step{
+			Text:    "List the transactions that no coordinator knows.",
+			Command: a.snapshot.ToolCommand("kafka-transactions.sh", find...),
+		},
+		cluster.Step{
+			Text:    text,
+			Command: a.snapshot.ToolCommand("kafka-transactions.sh", "abort", "--topic", topic, "--partition", open.Partition, "--start-offset", offset),
+		},
+	)
+}
+
+// startsAtStableOffset reports whether a transaction is known to begin at the last stable offset. Once its first
+// message is deleted, that offset is the start of the log instead.
+func startsAtStableOffset(t *cluster.Topic, open cluster.OpenTransaction) bool {
+	if open.Offset == 0 || t.Settings.CleanupPolicy == "compact" {
+		return true
+	}
+	return t.Partition(open.Partition).Start.Before(cluster.OffsetAt(open.Offset))
 }

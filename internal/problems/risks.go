@@ -116,6 +116,10 @@ func (a *assessment) run(check riskCheck) {
 		a.Finding.Key = check.key()
 		a.Finding.Alert = check.alert
 	}
+	if a.Finding != nil && a.Finding.Steps != nil {
+		a.Finding.Action = a.Finding.Steps.Text()
+		a.Finding.Command = a.Finding.Steps.Command()
+	}
 }
 
 // TopicRisks returns the findings of one topic, each with the command for this topic alone.
@@ -235,17 +239,14 @@ func (all exposures) subject() string {
 	return cluster.Plural(len(all), "topic", "topics")
 }
 
-// coverage returns a sentence that follows an action if its command leaves out topics.
-func (all exposures) coverage() string {
+// coverage returns a last step if the commands leave out topics.
+func (all exposures) coverage() cluster.Steps {
 	if len(all) <= maxNames {
-		return ""
+		return nil
 	}
-	return " The command is for the first topics. The status page of each topic has its own."
+	return cluster.Steps{{Text: "These steps are for the first topics. The status page of each topic has its own."}}
 }
 
 func partitionName(t *cluster.Topic, p *cluster.Partition) cluster.PartitionName {
 	return cluster.PartitionName{Topic: t.Name, Partition: p.ID}
 }
-
-// joinCommands returns a line for a shell, which stops at the first command that fails.
-func joinCommands(commands []string) string { return strings.Join(commands, " && ") }

@@ -121,7 +121,6 @@ func TestLosses(t *testing.T) {
 				`rack_loss \[orders\].*loss of rack a.*"replicas":\[1,4,3\]`,
 			},
 		},
-		"writes pause":        {inRacks("abc", onBrokers("t", 2, 1)), []string{"until the first copy is complete"}},
 		"too few brokers":     {inRacks("--", onBrokers("t", 2, 1), onBrokers("u", 2, 1, 2)), []string{"need more running brokers", "!kafka-"}},
 		"more than the racks": {inRacks("aabc", onBrokers("t", 3, 1, 2, 3, 4)), []string{"rack_loss.*min.insync.replicas=2", "!reassign"}},
 		"two racks": {
@@ -162,7 +161,7 @@ func TestUnknownKeepsRisks(t *testing.T) {
 	}
 	tracker := newRisks()
 	wantText(t, describeRisks(tracker, inRacks("---", onBrokers("ledger", 3, 1, 2, 3))), "broker_loss .* seen=true")
-	wantText(t, describeRisks(tracker, clustertest.Unreadable(0, errors.New("timeout"))), "broker_loss .* seen=false")
+	wantText(t, describeRisks(tracker, clustertest.Unreadable(0, errors.New("timeout"))), "broker_loss .* seen=false", "!kafka-")
 	wantText(t, describeRisks(tracker, inRacks("---", unread("ledger"))), "broker_loss .* seen=false", "broker: unknown")
 	wantText(t, describeRisks(tracker, inRacks("---", onBrokers("ledger", 2, 1, 2, 3), unread("secret"))), "broker_loss unknown", "!seen")
 }
@@ -178,7 +177,7 @@ func TestThrottles(t *testing.T) {
 		s.ThrottleRates = map[int32]cluster.ThrottleRates{1: none, 2: rates, 3: rate}
 		return s
 	}
-	const found = "--delete-config follower.replication.throttled.replicas(\n|$)"
+	const found = "limits the (replication|copying) of t-0"
 	for name, c := range map[string]struct {
 		s            *cluster.Snapshot
 		risk, reason string

@@ -235,7 +235,7 @@ func (d *detector) addFaults(source cluster.Source, faults []cluster.Fault) {
 		case cluster.ReasonDamaged:
 			p.Text = "Data in ZooKeeper is damaged: " + f.Target
 			p.Reason = "somebody or a tool has written invalid data"
-			p.Action = "Correct it with zookeeper-shell.sh. Kafka's next controller reads it, too."
+			p.Action = "Save the znode, then correct it with zookeeper-shell.sh. Kafka acts on what you write: wrong replicas or a wrong ISR lose messages."
 		}
 		d.addFinding(p).setCause(f.Reason, f.Err)
 	}

@@ -30,7 +30,8 @@ func (d *detector) checkStability() {
 			Text:    "Messages were lost",
 			Reason:  "a replica that was not in sync became the leader, or a log was truncated",
 			Effects: []cluster.Effect{lost.effect("%s affected", cluster.Plural(lost.count, "topic is", "topics are"))},
-			Action:  "Tell the owners of these topics. Check unclean.leader.election.enable.",
+			Action: "If the old leader is still down, copy its data before you start it, because it then deletes what the new leader lacks. " +
+				"Tell the owners of these topics. Check unclean.leader.election.enable.",
 		})
 	}
 	for i := range s.Brokers {

@@ -64,9 +64,10 @@ func whyNotDeleted(down, inUse names) (reason, action string) {
 		return "replicas are on " + down.brokers() + ", which Kafka waits for", "Start " + down.brokers() + "."
 	case inUse.count > 0:
 		return "clients can still use them: delete.topic.enable is off, or a reassignment is moving them",
-			"Set delete.topic.enable=true on all brokers. To keep a topic, delete its znode below /admin/delete_topics first."
+			"To keep a topic that is still in use, first delete its znode below /admin/delete_topics. " +
+				"Then set delete.topic.enable=true on all brokers, which DELETES all marked topics."
 	default:
-		return "the controller does not delete them", "Check the log of the controller (controller.log), and restart it."
+		return "the controller does not delete them", "Check the log of the controller (controller.log). Restart it when evenkeel check --restart says yes."
 	}
 }
 
@@ -92,6 +93,6 @@ func (d *detector) checkSkew() {
 		Key: cluster.KeySkew, Severity: cluster.SeverityInfo, Alert: "KafkaLeadershipImbalanced",
 		Text:   fmt.Sprintf("Broker %d is the preferred leader of %d of %d partitions", broker, n, s.Partitions),
 		Reason: "replicas are assigned unevenly, so elections do not balance the load",
-		Action: "Reassign partitions so that each broker comes first in the replicas of as many.",
+		Action: "Change the order of the replicas with a reassignment, so that each broker comes first equally often. That copies nothing.",
 	})
 }

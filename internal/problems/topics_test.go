@@ -10,7 +10,7 @@ import (
 )
 
 func problemKeys(s *cluster.Snapshot) (keys []string) {
-	for _, p := range detectProblems(s, DefaultAlerts(), false).problems {
+	for _, p := range detectProblems(s, &Tracker{Table: DefaultAlerts()}).problems {
 		keys = append(keys, p.Key.String())
 	}
 	return keys

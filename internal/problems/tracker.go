@@ -124,7 +124,7 @@ func (ps *Tracker) Update(s *cluster.Snapshot) (current, started, resolved []clu
 	if ps.Table == nil {
 		ps.Table = DefaultAlerts()
 	}
-	return ps.follow(detectProblems(s, ps.Table, ps.OnlyGroups))
+	return ps.follow(detectProblems(s, ps))
 }
 
 // follow compares what was detected in a snapshot with the problems so far.
@@ -185,6 +185,7 @@ func (ps *Tracker) resolve(unchecked *unchecked, seen map[cluster.ProblemKey]boo
 			ps.current[key] = p
 		case unchecked.contains(key), unchecked.hasJustLost(key, ps.last):
 			p.Observed = false
+			p.WithdrawCommands()
 			ps.current[key] = p
 		default:
 			delete(ps.current, key)

@@ -173,7 +173,7 @@ func TestFailedDiskUnobserved(t *testing.T) {
 
 // effects returns the effects of a problem as "offline, under-replicated".
 func effectsOf(s *cluster.Snapshot, key string) string {
-	i := detectProblems(s, DefaultAlerts(), false).impacts.byCause[earlierKey(key)]
+	i := detectProblems(s, &Tracker{Table: DefaultAlerts()}).impacts.byCause[earlierKey(key)]
 	if i == nil {
 		return ""
 	}

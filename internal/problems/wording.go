@@ -2,6 +2,7 @@ package problems
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -63,6 +64,9 @@ func (p *finding) explainFailure(state string, err error) {
 
 func inUTC(t time.Time) string { return t.UTC().Format("2006-01-02 15:04 MST") }
 
+// keepSteps begins a repair that ends its finding before the last step.
+const keepSteps = "Keep a copy of all these steps, because evenkeel no longer shows them once you have begun."
+
 // maxNames limits the names in an effect.
 const maxNames = 3
 
@@ -77,6 +81,14 @@ func (n *names) add(name string) {
 	if len(n.first) < maxNames {
 		n.first = append(n.first, name)
 	}
+}
+
+// brokerNames returns the IDs in their order, each once.
+func brokerNames(ids []int32) (all names) {
+	for _, id := range slices.Compact(slices.Sorted(slices.Values(ids))) {
+		all.add(fmt.Sprint(id))
+	}
+	return all
 }
 
 func (n *names) effect(format string, args ...any) cluster.Effect {

@@ -49,9 +49,9 @@ func (d *detector) addQuorumLost(e *cluster.Ensemble, failed failedServers) {
 	if e.CommitsNothing() {
 		p.Text = "ZooKeeper does not answer clients"
 		p.Reason = "its servers say that they serve, but the leader commits nothing"
-		p.Action = "Stop the leader, and start it again when another server leads."
+		p.Action = "Stop the leader, and start it again when another server leads, or after a minute."
 		if i := slices.IndexFunc(e.Servers, func(s cluster.Server) bool { return s.Mode == cluster.ModeLeader }); i >= 0 {
-			p.Action = "Stop the leader, " + e.Servers[i].Name + ", and start it again when another server leads."
+			p.Action = "Stop the leader, " + e.Servers[i].Name + ", and start it again when another server leads, or after a minute."
 		}
 	}
 	d.add(p)

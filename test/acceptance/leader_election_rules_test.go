@@ -87,7 +87,7 @@ func TestForgottenReplica(t *testing.T) {
 				}
 			}
 			must(t, c.Broker(2).Start(ctx))
-			pasteAction(t, c, p, "move its replicas: ")
+			pasteAction(t, c, p, "move its replicas")
 			p.waitForMetrics(
 				"the replica is moved",
 				time.Minute,
@@ -98,7 +98,7 @@ func TestForgottenReplica(t *testing.T) {
 	}
 }
 
-// pasteAction waits for a problem whose action has some words, and runs the command that follows them.
+// pasteAction waits for a problem whose action has some words, and runs its commands.
 func pasteAction(t *testing.T, c *testbed.Cluster, p *program, words string) {
 	t.Helper()
 	command := ""
@@ -106,7 +106,7 @@ func pasteAction(t *testing.T, c *testbed.Cluster, p *program, words string) {
 		var described api.Cluster
 		p.getJSON("/api/v1/clusters/c", &described)
 		for _, problem := range described.Troubles {
-			if _, proposed, found := strings.Cut(problem.Action, words); found {
+			if proposed := problem.Steps.Command(); proposed != "" && strings.Contains(problem.Action, words) {
 				t.Logf("%s: %s. %s", problem.Text, problem.Reason, problem.Action)
 				command = proposed
 				return nil

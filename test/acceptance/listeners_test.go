@@ -46,8 +46,7 @@ alerts: {evaluate: true, overrides: {KafkaConsumerGroupLagging: {for: 1s}}}
 		rebalances := of("rebalances_total", "")
 		p.waitForMetrics("the rebalance is counted", time.Second, fmt.Sprintf("%s >%v", rebalances, before.values[rebalances]))
 
-		_, command, _ := strings.Cut(problem.Action, "kafka-consumer-groups.sh ")
-		must(t, c.GroupTool(ctx, strings.Fields(strings.Replace(command, "BOOTSTRAP_SERVER", c.Bootstrap()[0], 1))...))
+		must(t, c.Paste(ctx, problem.Steps.Command()))
 		p.waitForMetrics("the problem ends", 10*time.Second, "!kafka_problem_start_timestamp_seconds", of("status", `,status="ok"`)+" 1")
 	}
 }

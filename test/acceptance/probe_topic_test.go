@@ -3,12 +3,14 @@
 package acceptance
 
 import (
+	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
 
@@ -47,14 +49,15 @@ func TestProbeGrowAndShrink(t *testing.T) {
 
 			moveTest(0, 1, 2)
 			p.waitForMetrics("it is drained", time.Minute, `kafka_broker_replicas{broker="3"} 0`)
-			_, said, _ := run(t, "check", probeConfig(t, c), "--restart=3")
+			_, said, _ := run(t, "check", probeConfig(t, c), "--restart=3", "--output=json")
 			t.Log(said)
-			_, command, found := strings.Cut(said, "move the replicas of the probe: ")
+			var impact cluster.RestartImpact
+			must(t, json.Unmarshal([]byte(said), &impact))
 			page, err := p.get("/clusters/c/brokers/3")
-			if !found || !strings.Contains(page, "kafka-reassign-partitions.sh") {
+			if impact.MoveProbe == "" || !strings.Contains(page, "kafka-reassign-partitions.sh") {
 				t.Fatalf("check or the page has no command: %v\n%s", err, page)
 			}
-			must(t, c.Paste(ctx, command))
+			must(t, c.Paste(ctx, impact.MoveProbe))
 			p.waitForPolls(20)
 			if probeHasReplicaOn(t, c, 3) {
 				t.Error("the drained broker has a replica of the probe")
@@ -101,7 +104,7 @@ func TestProbeRepairs(t *testing.T) {
 
 	must(t, c.Broker(2).Terminate(ctx))
 	must(t, c.Broker(3).Terminate(ctx))
-	pasteAction(t, c, p, "If brokers were removed, move its replicas: ")
+	pasteAction(t, c, p, "If brokers were removed, move its replicas")
 	p.awaitProblem(unprobed, false, time.Minute)
 	if strings.Contains(p.log.String(), acceptsNothing) {
 		t.Errorf("a broker seemed to accept nothing:\n%s", p.log)

@@ -1,0 +1,111 @@
+package cluster
+
+import (
+	"fmt"
+	"slices"
+	"time"
+)
+
+// removedAfter is how long a broker with hardly any replicas may be down until nobody waits for it. Before that, it
+// cannot be told from a small broker that restarts.
+const removedAfter = 10 * time.Minute
+
+// Obstacle is what somebody has to repair before nodes can be restarted.
+type Obstacle struct {
+	// Repair says what to do. It is empty if waiting may be enough.
+	Repair string `json:"repair,omitempty"`
+	// IsPermanent is true if waiting cannot help.
+	IsPermanent bool `json:"permanent,omitempty"`
+}
+
+func permanent(format string, args ...any) Obstacle {
+	return Obstacle{Repair: "Waiting cannot help: " + fmt.Sprintf(format, args...), IsPermanent: true}
+}
+
+// RestartObstacle returns what has to be repaired if the impact forbids the restart of some nodes.
+func (s *Snapshot) RestartObstacle(nodes []int32, impact *RestartImpact) Obstacle {
+	if verdict, _ := impact.Verdict(); verdict != Critical {
+		return Obstacle{}
+	}
+	if o := s.quorumObstacle(nodes, impact); o.IsPermanent {
+		return o
+	}
+	metadata, _ := s.Metadata.Get()
+	awaited := impact.awaited
+	for _, name := range slices.Concat(impact.Offline, impact.UnderMinISR) {
+		t := metadata.Topic(name.Topic)
+		p := t.Partition(name.Partition)
+		if p.Reassigning {
+			continue
+		}
+		voting := p.Replicas[:len(p.Replicas)-len(p.Observers)]
+		needed := max(t.MinISROf(p), 1)
+		// A partition that rejects writes in any case only has to keep a leader.
+		if needed > len(voting) {
+			needed = 1
+		}
+		others := slices.DeleteFunc(slices.Clone(voting), func(id int32) bool { return slices.Contains(nodes, id) })
+		if len(others) < needed {
+			return layoutObstacle(name, len(voting), needed)
+		}
+		if b := s.neededRemovedBroker(others, needed); b != nil {
+			awaited = b
+		}
+	}
+	return s.brokerObstacle(awaited)
+}
+
+func (s *Snapshot) quorumObstacle(nodes []int32, impact *RestartImpact) Obstacle {
+	q, ok := s.Quorum.Get()
+	if !ok {
+		return Obstacle{}
+	}
+	if impact.LosesQuorum && s.LosesQuorum(nodes, AllInSync) {
+		return permanent("the other controllers are no majority of the %d. Restart fewer at a time, or run at least three.", len(q.Voters))
+	}
+	needsVoters := impact.LosesQuorum || impact.OthersNotReady != ""
+	for _, v := range q.Voters {
+		if needsVoters && q.HasNewDisk(v) && !slices.Contains(nodes, v.ID) {
+			return permanent("controller %d has a new disk, and does not vote. evenkeel check shows how to add it to the quorum.", v.ID)
+		}
+	}
+	return Obstacle{}
+}
+
+func layoutObstacle(name PartitionName, replicas, needed int) Obstacle {
+	if replicas > needed {
+		return permanent("%s needs %d of its %d replicas, and too many are on these brokers. Restart fewer at a time.", name, needed, replicas)
+	}
+	return permanent("%s has %d replicas, and min.insync.replicas requires all of them. evenkeel check --risks shows how to repair that.",
+		name, replicas)
+}
+
+// neededRemovedBroker returns a broker that looks removed, if too few of some replicas are on other brokers.
+func (s *Snapshot) neededRemovedBroker(replicas []int32, needed int) (removed *Broker) {
+	left := len(replicas)
+	for _, id := range replicas {
+		if b := s.Broker(id); b != nil && s.IsRemoved(b) {
+			removed = b
+			left--
+		}
+	}
+	if left >= needed {
+		return nil
+	}
+	return removed
+}
+
+// brokerObstacle returns what to do about a broker that has to return first. It may be nil.
+func (s *Snapshot) brokerObstacle(b *Broker) Obstacle {
+	const move = "move its replicas to other brokers"
+	switch {
+	case b == nil || !b.IsDown():
+		return Obstacle{}
+	case !s.IsRemoved(b):
+		return Obstacle{Repair: fmt.Sprintf("If broker %d was removed, waiting cannot help: %s.", b.ID, move)}
+	case b.DownSince.IsZero() || s.Finished.Sub(b.DownSince) < removedAfter:
+		return Obstacle{Repair: fmt.Sprintf("If broker %d was removed, waiting cannot help: %s, as evenkeel check shows.", b.ID, move)}
+	default:
+		return permanent("broker %d seems to have been removed. Start it, or %s, as evenkeel check shows.", b.ID, move)
+	}
+}

@@ -1,0 +1,92 @@
+package cluster
+
+import (
+	"slices"
+	"strings"
+)
+
+// Step is one step of a repair.
+type Step struct {
+	// Text says what to do, and what that costs.
+	Text string `json:"text"`
+	// Command does it in a shell. It may be empty.
+	Command string `json:"command,omitempty"`
+}
+
+// Steps are the steps of a repair, in their order.
+type Steps []Step
+
+// String returns texts and commands. Each command ends its line, so that nobody copies a sentence with it.
+func (steps Steps) String() string {
+	var b strings.Builder
+	for _, step := range steps {
+		if step.Command == "" {
+			b.WriteString(step.Text + " ")
+		} else {
+			b.WriteString(step.Text + " Run: " + step.Command + "\n")
+		}
+	}
+	return strings.TrimSpace(b.String())
+}
+
+// Text returns the texts without the commands.
+func (steps Steps) Text() string {
+	var texts []string
+	for _, step := range steps {
+		texts = append(texts, step.Text)
+	}
+	return strings.Join(texts, " ")
+}
+
+// Command returns all commands as one line, which stops at the first that fails.
+func (steps Steps) Command() string {
+	var commands []string
+	for _, step := range steps {
+		if step.Command != "" {
+			commands = append(commands, step.Command)
+		}
+	}
+	return strings.Join(commands, " && ")
+}
+
+// withClientConfig explains the file of settings before the first command that needs it.
+func (steps Steps) withClientConfig() Steps {
+	explanation := Step{Text: "Put the TLS and login settings of an administrator into " + clientConfigFile + ", for Kafka's tools."}
+	first := slices.IndexFunc(steps, func(step Step) bool { return strings.Contains(step.Command, "config "+clientConfigFile) })
+	if first < 0 || slices.Contains(steps, explanation) {
+		return steps
+	}
+	return slices.Insert(steps, first, explanation)
+}
+
+// Advise adds steps after those that the problem has, or after its action.
+func (p *Problem) Advise(steps ...Step) {
+	if p.Steps == nil && p.Action != "" {
+		p.Steps = Steps{{Text: p.Action}}
+	}
+	p.Steps = slices.Concat(p.Steps, steps).withClientConfig()
+	p.Action = p.Steps.String()
+	// A single sentence is no list.
+	if len(p.Steps) == 1 && p.Steps[0].Command == "" {
+		p.Steps = nil
+	}
+}
+
+// WithdrawCommands removes the commands of a problem that cannot be checked, because they may no longer fit the cluster.
+func (p *Problem) WithdrawCommands() {
+	if p.Command == "" && p.Steps.Command() == "" {
+		return
+	}
+	p.Action = strings.TrimSpace(p.Caution() + " evenkeel shows the steps again when it can check this.")
+	p.Steps = nil
+	p.Command = ""
+}
+
+// Caution returns what is safe to follow without the other steps: the first one, if it has no command. The steps for a
+// risk only make sense together.
+func (p *Problem) Caution() string {
+	if p.Key.Kind == KindRisk || len(p.Steps) == 0 || p.Steps[0].Command != "" {
+		return ""
+	}
+	return p.Steps[0].Text
+}

@@ -1,0 +1,69 @@
+package problems
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+)
+
+// lostTopics returns the first topics in which a group has lost messages. After a restart of evenkeel, it may be any.
+func lostTopics(g *cluster.Group) []string {
+	topics := slices.DeleteFunc(slices.Sorted(maps.Keys(g.Lost)), func(topic string) bool { return g.Lost[topic] == 0 })
+	if len(topics) == 0 && len(g.Topics) == 1 {
+		return []string{g.Topics[0].Topic}
+	}
+	return topics[:min(len(topics), maxNames)]
+}
+
+// keepMessages returns the steps that keep the unread messages of some topics. It must be called after checkDisks.
+func (d *detector) keepMessages(topics ...string) (steps cluster.Steps) {
+	metadata, _ := d.snapshot.Metadata.Get()
+	for _, name := range topics {
+		t := metadata.Topic(name)
+		if t == nil {
+			continue
+		}
+		increase := fmt.Sprintf("%s of topic %s until the group has caught up", limitsOf(t), name)
+		text := "Increase " + increase + ", if the disks have room."
+		if filling := d.fillingBrokers(t); filling.count > 0 {
+			text = "First add disk space to " + filling.brokers() + ", because a full disk stops its broker. Then increase " + increase + "."
+		}
+		steps = append(steps, cluster.Step{Text: text})
+	}
+	if len(steps) == 0 {
+		return cluster.Steps{{Text: "Increase " + anyLimit + " of its topics until the group has caught up, if the disks have room."}}
+	}
+	return steps
+}
+
+const anyLimit = "retention.ms and, if it is set, retention.bytes"
+
+// limitsOf names the settings that delete the messages of a topic. If there are two, each takes over when the other
+// is raised.
+func limitsOf(t *cluster.Topic) string {
+	size := fmt.Sprintf("retention.bytes (now %s)", cluster.Size(t.Settings.RetentionBytes))
+	switch {
+	case t.Settings.RetentionBytes == 0:
+		return anyLimit
+	case t.Settings.RetentionBytes < 0:
+		return "retention.ms"
+	// Kafka never shortens a log below this size, unless its messages are too old.
+	case t.Settings.RetentionTime < 0, t.Logs.LargestBytes >= t.Settings.RetentionBytes:
+		return size
+	default:
+		return size + " and retention.ms"
+	}
+}
+
+// fillingBrokers returns the brokers that have a topic on a disk which is filling.
+func (d *detector) fillingBrokers(t *cluster.Topic) names {
+	var ids []int32
+	for _, f := range d.filling {
+		if f.disk.Logs[t.Name].Replicas > 0 {
+			ids = append(ids, f.broker)
+		}
+	}
+	return brokerNames(ids)
+}

@@ -1,0 +1,138 @@
+package problems
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+)
+
+// shutdownPeriod is how long a broker that shuts down may have offline replicas.
+const shutdownPeriod = time.Minute
+
+// checkLogDirs adds the failed log directories of a broker. The metadata shows their replicas as offline before the
+// broker reports them, but it shows the same during a shutdown.
+func (d *detector) checkLogDirs(b *cluster.Broker) {
+	// Without offline replicas, only the next report of the broker can end the problem.
+	key := cluster.KindDisk.OfBroker(b.ID)
+	var reasons []string
+	if summary := d.snapshot.Summary; summary != nil && summary.Load(b.ID).OfflineReplicas > 0 {
+		key = cluster.KindLogDir.OfBroker(b.ID)
+		reasons = append(reasons, cluster.Plural(summary.Load(b.ID).OfflineReplicas, "replica is", "replicas are")+" offline")
+	}
+	for _, dir := range b.LogDirs {
+		if dir.Failed {
+			reasons = append(reasons, dir.Path+" has failed")
+		}
+	}
+	if len(reasons) == 0 {
+		return
+	}
+	p := finding{Problem: cluster.Problem{
+		Key: key, Alert: "KafkaLogDirOffline", Subject: fmt.Sprint(b.ID),
+		Text:   b.Name() + " has a failed log directory",
+		Reason: strings.Join(reasons, ", "),
+	}}
+	if b.HasFailedLogDir() || d.hasLasted(key, shutdownPeriod) {
+		p.Advise(d.repairDisk(b)...)
+		d.addWithImpact(p)
+		return
+	}
+	p.Text = b.Name() + " has offline replicas"
+	p.Reason += ", which is normal while a broker shuts down"
+	p.Action = "Wait if the broker is being stopped. Otherwise look for storage errors in its log (server.log), and keep the data of its disks."
+	if !d.impacts.byCause[key].isCritical() {
+		p.tolerated = shutdownPeriod
+	}
+	d.addWithImpact(p)
+}
+
+// repairDisk returns what to do about a failed log directory.
+func (d *detector) repairDisk(b *cluster.Broker) cluster.Steps {
+	last := d.lastCopiesOn(b)
+	if last.all.count == 0 && d.seesAllPartitions() {
+		return cluster.Steps{
+			{Text: "Check whether the disk is full or broken, in the log of the broker (server.log)."},
+			d.checkRestart(b.ID),
+			{Text: "Enlarge or replace the disk, and restart the broker. Use an empty disk only while no partition is offline."},
+		}
+	}
+	what := "a partition that evenkeel cannot see"
+	if last.all.count > 0 {
+		what = last.all.of("partition")
+	}
+	steps := cluster.Steps{
+		{Text: "Do NOT start the broker with an empty disk: the failed one may have the only complete copy of " + what + ". " + emptyLeader},
+	}
+	if last.otherBrokers.count > 0 {
+		steps = append(steps, cluster.Step{Text: "Bring back " + last.otherBrokers.brokers() + ", which can lead without a loss."})
+	}
+	steps = append(steps,
+		d.checkRestart(b.ID),
+		cluster.Step{Text: "Save the data: enlarge or repair the disk, or copy its files to a new one. Then restart the broker."},
+	)
+	if len(last.electable) > 0 {
+		steps = append(steps, d.snapshot.UncleanElectionSteps(last.electable)...)
+	}
+	end := "Use an empty disk only when no partition is offline any more."
+	if last.unreplicated.count > 0 {
+		end = fmt.Sprintf("Use an empty disk only when no partition with several replicas is offline. It LOSES all messages of %s.",
+			last.unreplicated.of("partition"))
+	}
+	return append(steps, cluster.Step{Text: end})
+}
+
+// lastCopies are partitions in a failed log directory that no other running broker has all messages of.
+type lastCopies struct {
+	all          names
+	unreplicated names
+	// electable can only get a leader by an unclean election, and have a running replica for it.
+	electable []cluster.PartitionName
+	// otherBrokers have complete copies, but are not available either.
+	otherBrokers names
+}
+
+func (d *detector) lastCopiesOn(b *cluster.Broker) (last lastCopies) {
+	s := d.snapshot
+	metadata, ok := s.Metadata.Get()
+	if !ok {
+		return last
+	}
+	var otherBrokers []int32
+	for t, p := range metadata.Partitions() {
+		name := partitionName(t, p)
+		complete := completeReplicas(p)
+		if t.Deleting || !slices.Contains(complete, b.ID) || !mayHaveFailed(b, name, p) {
+			continue
+		}
+		works := func(id int32) bool {
+			other := s.Broker(id)
+			return other != nil && other.Status() == cluster.BrokerAlive && !mayHaveFailed(other, name, p)
+		}
+		if p.Leader != cluster.NoLeader && slices.ContainsFunc(p.ISR, works) {
+			continue
+		}
+		last.all.add(name.String())
+		switch {
+		case len(p.Replicas) == 1:
+			last.unreplicated.add(name.String())
+		case len(p.Electable()) > 1:
+			otherBrokers = append(otherBrokers, complete...)
+		case slices.ContainsFunc(p.Replicas, works) && cluster.TopicName(t.Name).IsLegal() && len(last.electable) < maxRepairs:
+			last.electable = append(last.electable, name)
+		}
+	}
+	last.otherBrokers = brokerNames(slices.DeleteFunc(otherBrokers, func(id int32) bool { return id == b.ID }))
+	return last
+}
+
+// mayHaveFailed reports whether a replica is offline, or in none of the log directories that its broker has left.
+func mayHaveFailed(b *cluster.Broker, name cluster.PartitionName, p *cluster.Partition) bool {
+	if slices.Contains(p.Offline, b.ID) {
+		return true
+	}
+	_, isReported := b.ReplicaSize(name)
+	return b.HasFailedLogDir() && !isReported
+}
