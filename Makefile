@@ -50,7 +50,7 @@ lint: check
 	done
 
 bench:
-	go test -run "^$$" -bench . -benchmem ./test/bench ./internal/metrics ./internal/kafka ./internal/zookeeper
+	go test -run "^$$" -bench . -benchmem ./test/bench ./internal/metrics ./internal/kafka ./internal/problems ./internal/zookeeper
 	go run ./test/bench/compare
 	go run ./test/bench/scale
 

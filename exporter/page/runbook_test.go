@@ -89,3 +89,17 @@ func TestQueryIsNotRendered(t *testing.T) {
 		t.Errorf("%d %s", w.Code, body)
 	}
 }
+
+func TestAddClientConfig(t *testing.T) {
+	const address = " --bootstrap-server BOOTSTRAP_SERVER "
+	for command, want := range map[string]string{
+		"kafka-topics.sh" + address + "--list":                      "--command-config admin.properties --list",
+		"kafka-leader-election.sh" + address + "--help":             "--admin.config admin.properties --help",
+		"kafka-metadata-quorum.sh" + address + "--command-config c": "--command-config c",
+	} {
+		got := addClientConfig([]byte(command), &cluster.Snapshot{IsSecured: true, Release: "3.9"})
+		if !strings.HasSuffix(string(got), address+want) {
+			t.Errorf("got %s, want %s", got, want)
+		}
+	}
+}

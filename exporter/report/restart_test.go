@@ -265,3 +265,12 @@ func TestWaitingCannotHelp(t *testing.T) {
 		})
 	}
 }
+
+func TestEligibleLeaderOnFailedDisk(t *testing.T) {
+	p := clustertest.WithELR(clustertest.Part(0, []int32{0, 1}, 1, []int32{1}), 0)
+	p.Offline = []int32{0}
+	s := clustertest.NewSnapshot(0, clustertest.Metadata(clustertest.WithMinISR(clustertest.Topic("t", p), 2)), clustertest.Brokers("up up")...)
+	if verdict, err := checkOnce(t, s, CheckOptions{Restart: new(int32(1)), Out: io.Discard}); verdict != cluster.Critical {
+		t.Errorf("got %v, %v", verdict, err)
+	}
+}

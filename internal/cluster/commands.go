@@ -113,6 +113,8 @@ func (s *Snapshot) AlterTopicCommand(topic, option, value string) string {
 	return s.ToolCommand("kafka-configs.sh", "--alter", "--entity-type", "topics", "--entity-name", TopicName(topic), option, value)
 }
 
+const moveFile = "evenkeel-move.json"
+
 // Move is a partition in the file of a reassignment.
 type Move struct {
 	PartitionName
@@ -133,10 +135,9 @@ func (s *Snapshot) ReassignSteps(text string, moves []Move) Steps {
 	if s.Summary == nil || !s.Summary.ReassignmentsKnown {
 		text += " The tool refuses that while another reassignment runs, which evenkeel cannot see."
 	}
-	const file = "evenkeel-move.json"
 	return Steps{
-		{"Save the new replicas to a file.", saveCommand(file, moves)},
-		{text, s.ToolCommand("kafka-reassign-partitions.sh", "--reassignment-json-file", file, "--execute")},
+		{"Save the new replicas to a file.", saveCommand(moveFile, moves)},
+		{text, s.ToolCommand("kafka-reassign-partitions.sh", "--reassignment-json-file", moveFile, "--execute")},
 	}
 }
 
@@ -147,12 +148,11 @@ func (s *Snapshot) AwaitReassignmentsCommand() string {
 
 // CancelSteps returns the steps that cancel reassignments, from Kafka 2.6 on. Other moves keep their throttle.
 func (s *Snapshot) CancelSteps(moves []Move) Steps {
-	const file = "evenkeel-move.json"
 	return Steps{
-		{"To give up the reassignment instead, save its partitions to a file.", saveCommand(file, moves)},
+		{"To give up the reassignment instead, save its partitions to a file.", saveCommand(moveFile, moves)},
 		{
 			fmt.Sprintf("Cancel it for %s, which discards what was copied.", Partitions(len(moves), "", "")),
-			s.ToolCommand("kafka-reassign-partitions.sh", "--reassignment-json-file", file, "--cancel", "--preserve-throttles"),
+			s.ToolCommand("kafka-reassign-partitions.sh", "--reassignment-json-file", moveFile, "--cancel", "--preserve-throttles"),
 		},
 	}
 }

@@ -94,11 +94,16 @@ func (p *prediction) inSync(partition *Partition) []int32 {
 	case partition.State != StateRecorded:
 		return nil
 	}
-	isGone := func(id int32) bool { return !p.serving[id] }
+	isGone := func(id int32) bool { return !p.serves(partition, id) }
 	if slices.ContainsFunc(partition.ISR, isGone) {
 		return slices.DeleteFunc(slices.Clone(partition.ISR), isGone)
 	}
 	return partition.ISR
+}
+
+// serves reports whether a replica works. The last in-sync replica stays in the ISR when its broker or disk fails.
+func (p *prediction) serves(partition *Partition, broker int32) bool {
+	return p.serving[broker] && !slices.Contains(partition.Offline, broker)
 }
 
 func (p *prediction) countLost(replicas []int32) {
@@ -123,7 +128,7 @@ func (p *prediction) hasEligibleLeader(partition *Partition, lostSet int) bool {
 	return p.basis == AsItIs && slices.ContainsFunc(partition.ELR, func(id int32) bool {
 		set, isInSet := p.setOf[id]
 		isLost := isInSet && set == lostSet
-		return p.serving[id] && !isLost
+		return p.serves(partition, id) && !isLost
 	})
 }
 

@@ -1,7 +1,6 @@
 package cluster
 
 import (
-	"cmp"
 	"maps"
 	"slices"
 	"time"
@@ -14,8 +13,8 @@ type LogDir struct {
 	Logs   map[string]TopicLogs // by topic
 	Total  int64                // of the volume; 0 if unknown
 	Usable int64                // free bytes of the volume; valid if Total is known
-	// Sizes contains the replicas of each topic, sorted by partition.
-	Sizes map[string][]ReplicaSize
+	// Sizes contains all replicas, sorted by name.
+	Sizes []ReplicaSize
 	// IsCordoned is true if the directory takes no new replicas (KIP-1066).
 	IsCordoned bool
 
@@ -29,14 +28,11 @@ type LogDir struct {
 	LeastUsable int64
 }
 
-// ReplicaSize is the size of a replica of a known topic.
+// ReplicaSize is the size of a replica.
 type ReplicaSize struct {
-	Partition int32
-	Bytes     int64
+	PartitionName
+	Bytes int64
 }
-
-// Compare sorts by partition.
-func (r ReplicaSize) Compare(o ReplicaSize) int { return cmp.Compare(r.Partition, o.Partition) }
 
 // GrowingTopic is something that fills a disk.
 type GrowingTopic struct {
@@ -119,8 +115,8 @@ func (b *Broker) ReplicaSize(name PartitionName) (bytes int64, known bool) {
 		return 0, false
 	}
 	for i := range b.LogDirs {
-		sizes := b.LogDirs[i].Sizes[name.Topic]
-		if j, found := slices.BinarySearchFunc(sizes, ReplicaSize{Partition: name.Partition}, ReplicaSize.Compare); found {
+		sizes := b.LogDirs[i].Sizes
+		if j, found := slices.BinarySearchFunc(sizes, name, ReplicaSize.Compare); found {
 			bytes = max(bytes, sizes[j].Bytes)
 			known = true
 		}

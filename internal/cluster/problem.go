@@ -60,6 +60,8 @@ type Problem struct {
 	Steps Steps `json:"steps,omitempty"`
 	// Command has all commands for a risk in one line. The action of a risk has only the texts.
 	Command string `json:"command,omitempty"`
+	// Copies contains how many bytes the steps copy to each broker.
+	Copies map[int32]int64 `json:"-"`
 
 	Rank uint8 `json:"-"`    // problems of the same severity are sorted by rank
 	Size int   `json:"size"` // then by the number of affected partitions

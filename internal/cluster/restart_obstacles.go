@@ -27,7 +27,7 @@ func (s *Snapshot) RestartObstacle(nodes []int32, impact *RestartImpact) Obstacl
 	if verdict, _ := impact.Verdict(); verdict != Critical {
 		return Obstacle{}
 	}
-	if o := s.quorumObstacle(nodes, impact); o.IsPermanent {
+	if o := s.quorumObstacle(nodes, impact); o.Repair != "" {
 		return o
 	}
 	metadata, _ := s.Metadata.Get()
@@ -66,7 +66,8 @@ func (s *Snapshot) quorumObstacle(nodes []int32, impact *RestartImpact) Obstacle
 	needsVoters := impact.LosesQuorum || impact.OthersNotReady != ""
 	for _, v := range q.Voters {
 		if needsVoters && q.HasNewDisk(v) && !slices.Contains(nodes, v.ID) {
-			return permanent("controller %d has a new disk, and does not vote. evenkeel check shows how to add it to the quorum.", v.ID)
+			// Some setups add the controller again by themselves.
+			return Obstacle{Repair: fmt.Sprintf("Controller %d has a new disk, and votes only after it was added again, as evenkeel check shows.", v.ID)}
 		}
 	}
 	return Obstacle{}
@@ -97,15 +98,11 @@ func (s *Snapshot) neededRemovedBroker(replicas []int32, needed int) (removed *B
 
 // brokerObstacle returns what to do about a broker that has to return first. It may be nil.
 func (s *Snapshot) brokerObstacle(b *Broker) Obstacle {
-	const move = "move its replicas to other brokers"
-	switch {
-	case b == nil || !b.IsDown():
+	if b == nil || !b.IsDown() || b.Probe.Answered() {
 		return Obstacle{}
-	case !s.IsRemoved(b):
-		return Obstacle{Repair: fmt.Sprintf("If broker %d was removed, waiting cannot help: %s.", b.ID, move)}
-	case b.DownSince.IsZero() || s.Finished.Sub(b.DownSince) < removedAfter:
-		return Obstacle{Repair: fmt.Sprintf("If broker %d was removed, waiting cannot help: %s, as evenkeel check shows.", b.ID, move)}
-	default:
-		return permanent("broker %d seems to have been removed. Start it, or %s, as evenkeel check shows.", b.ID, move)
 	}
+	if s.IsRemoved(b) && !b.DownSince.IsZero() && s.Finished.Sub(b.DownSince) >= removedAfter {
+		return permanent("broker %d seems to have been removed. Start it, or move its replicas as evenkeel check shows.", b.ID)
+	}
+	return Obstacle{Repair: fmt.Sprintf("If broker %d was removed, waiting cannot help: move its replicas to other brokers.", b.ID)}
 }

@@ -80,6 +80,7 @@ func (p *Problem) WithdrawCommands() {
 	p.Action = strings.TrimSpace(p.Caution() + " evenkeel shows the steps again when it can check this.")
 	p.Steps = nil
 	p.Command = ""
+	p.Copies = nil
 }
 
 // Caution returns what is safe to follow without the other steps: the first one, if it has no command. The steps for a

@@ -47,16 +47,19 @@ func (c *Client) LogDirs(ctx context.Context, n Node) ([]cluster.LogDir, error) 
 
 func addLogs(dir *cluster.LogDir, topics []kmsg.DescribeLogDirsResponseDirTopic) {
 	dir.Logs = make(map[string]cluster.TopicLogs, len(topics))
-	dir.Sizes = make(map[string][]cluster.ReplicaSize, len(topics))
+	replicas := 0
+	for _, t := range topics {
+		replicas += len(t.Partitions)
+	}
+	dir.Sizes = make([]cluster.ReplicaSize, 0, replicas)
 	for _, t := range topics {
 		var logs cluster.TopicLogs
-		sizes := make([]cluster.ReplicaSize, 0, len(t.Partitions))
 		for _, p := range t.Partitions {
 			logs.Add(cluster.TopicLogs{Replicas: 1, Bytes: p.Size, Largest: p.Partition, LargestBytes: p.Size})
-			sizes = append(sizes, cluster.ReplicaSize{Partition: p.Partition, Bytes: p.Size})
+			name := cluster.PartitionName{Topic: t.Topic, Partition: p.Partition}
+			dir.Sizes = append(dir.Sizes, cluster.ReplicaSize{PartitionName: name, Bytes: p.Size})
 		}
-		slices.SortFunc(sizes, cluster.ReplicaSize.Compare)
 		dir.Logs[t.Topic] = logs
-		dir.Sizes[t.Topic] = sizes
 	}
+	slices.SortFunc(dir.Sizes, func(a, b cluster.ReplicaSize) int { return a.Compare(b.PartitionName) })
 }

@@ -44,10 +44,9 @@ func withDisks(s *cluster.Snapshot, free ...int64) *cluster.Snapshot {
 	metadata, _ := s.Metadata.Get()
 	for i, mb := range free {
 		dir := cluster.LogDir{Path: "/data", Total: 1000e6, Usable: mb * 1e6, LeastUsable: mb * 1e6, Logs: map[string]cluster.TopicLogs{}}
-		dir.Sizes = map[string][]cluster.ReplicaSize{}
 		for t, p := range metadata.Partitions() {
 			if slices.Contains(p.Replicas, s.Brokers[i].ID) {
-				dir.Sizes[t.Name] = append(dir.Sizes[t.Name], cluster.ReplicaSize{Partition: p.ID, Bytes: 40e6})
+				dir.Sizes = append(dir.Sizes, cluster.ReplicaSize{PartitionName: partitionName(t, p), Bytes: 40e6})
 				dir.Logs[t.Name] = cluster.TopicLogs{Replicas: dir.Logs[t.Name].Replicas + 1}
 			}
 		}
@@ -88,7 +87,13 @@ func TestAdviceOnFailedDisk(t *testing.T) {
 		s.Broker(1).LogDirs = []cluster.LogDir{{Path: "/a", Failed: true}}
 		return s
 	}, []variant{
-		{"the only copy", nil, []string{"(?s)" + keep + ".*Save the data.*LOSES.*UNCLEAN", "!" + replace}},
+		{"the only copy", nil, []string{"(?s)" + keep + ".*Save the data.*LOSES.*UNCLEAN", "!" + replace, "!stopped now"}},
+		{"the broker does not say so", func(s *cluster.Snapshot, _ *cluster.Partition) { s.Broker(1).LogDirs = nil }, []string{"^critical.*" + keep}},
+		{"two failed disks", func(_ *cluster.Snapshot, p *cluster.Partition) {
+			p.ISR = nil
+			p.ELR = []int32{1, 2}
+			p.Offline = p.ELR
+		}, []string{"UNCLEAN", "!Bring back"}},
 		{"an eligible leader", func(_ *cluster.Snapshot, p *cluster.Partition) {
 			p.ISR = nil
 			p.ELR = []int32{1}
@@ -167,6 +172,10 @@ func TestPlanForLeftovers(t *testing.T) {
 		{"copies add up", nil, []string{"copies 40 MB", `!"partition":1`, "free space for partition t-1"}},
 		{"the target is restarting", func(s *cluster.Snapshot, _ *cluster.Partition) { withDown(s, 3) }, []string{"!kafka-"}},
 		{"a replica lags", func(_ *cluster.Snapshot, p *cluster.Partition) { p.ISR = []int32{1} }, []string{"no command for partition t-0", `!"partition":0`}},
+		{"no other broker", func(_ *cluster.Snapshot, p *cluster.Partition) {
+			p.Replicas = []int32{1, 2, 3, 4}
+			p.ISR = p.Replicas[:3]
+		}, []string{"fewer replicas for partition t-0"}},
 		{"the target lags", func(s *cluster.Snapshot, _ *cluster.Partition) { topicOf(s, "busy").Partitions[0].ISR = []int32{1, 2} }, []string{"!kafka-"}},
 		{"another reassignment", func(_ *cluster.Snapshot, p *cluster.Partition) { p.Reassigning = true }, []string{"running reassignment", "!kafka-"}},
 	})
@@ -281,4 +290,30 @@ func TestNoCommandForIllegalName(t *testing.T) {
 	unclean.StrictMinISR = true
 	wantText(t, advice(inRacks("---", unclean)), "does not allow the name", "!kafka-|json")
 	wantText(t, advice(inRacks("---", onBrokers(name, 1, 1), onBrokers("t", 1, 1))), `"topic":"t"`, `!"topic":"x`)
+}
+
+func TestPlansShareSpace(t *testing.T) {
+	for free, want := range map[int64]string{180: `rack_loss.*\[1,4,3\]`, 179: "!rack_loss.*kafka-"} {
+		s := withDisks(inRacks("aabc", onBrokers("t", 2, 1, 3), onBrokers("u", 2, 1, 2, 3)), 500, 500, 500, free)
+		wantText(t, advice(s), `broker_loss.*\[1,3,4\]`, want)
+	}
+}
+
+func TestLongPlanIsCut(t *testing.T) {
+	wantText(t, advice(inRacks("---", withPartitions(51, onBrokers("t", 1, 1)))), "Reassign 50 partitions.*the next partitions")
+}
+
+func BenchmarkPlan(b *testing.B) {
+	for name, replicas := range map[string][]int32{"no risk": {1, 2, 3}, "risk": {1}} {
+		topics := []cluster.Topic{onBrokers("t", 1, replicas...)}
+		for i := range int32(20_000) {
+			topics = append(topics, withPartitions(10, onBrokers(fmt.Sprint("topic-", i), 2, 1+i%10, 2+i%10, 3+i%10)))
+		}
+		s := withDisks(inRacks("------------", topics...), slices.Repeat([]int64{500}, 12)...)
+		b.Run(name, func(b *testing.B) {
+			for b.Loop() {
+				newRisks().Update(s)
+			}
+		})
+	}
 }

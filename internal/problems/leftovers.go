@@ -2,6 +2,7 @@ package problems
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
@@ -16,16 +17,18 @@ func (d *detector) addLeftovers(p *cluster.Problem, b *cluster.Broker) {
 	p.Text = fmt.Sprintf("%s is down, and %s left on it", b.Name(), cluster.Plural(n, "replica is", "replicas are"))
 	p.Reason = "it has far fewer replicas than other brokers, as if it was removed"
 	p.Advise(cluster.Step{Text: "Only if it was removed for good, move its replicas to other brokers."})
-	p.Advise(d.moveAway(b.ID)...)
+	if wait := d.snapshot.WhyNoReassignment(); wait != "" {
+		p.Advise(cluster.Step{Text: wait})
+		return
+	}
+	plan := newPlanner(d.snapshot, d.problems)
+	p.Advise(d.moveAway(plan, b.ID)...)
+	p.Copies = plan.space.copied
 }
 
 // moveAway returns the steps that replace a broker in the replicas of its partitions.
-func (d *detector) moveAway(broker int32) cluster.Steps {
-	if wait := d.snapshot.WhyNoReassignment(); wait != "" {
-		return cluster.Steps{{Text: wait}}
-	}
+func (d *detector) moveAway(plan *planner, broker int32) cluster.Steps {
 	metadata, _ := d.snapshot.Metadata.Get()
-	plan := newPlanner(d.snapshot)
 	var shrunk, unplaced names
 	for t, p := range metadata.Partitions() {
 		if !slices.Contains(p.Replicas, broker) || t.Deleting || len(plan.moves) == maxMoves {
@@ -49,6 +52,10 @@ func (d *detector) moveAway(broker int32) cluster.Steps {
 		}
 	}
 	steps := plan.space.checks()
+	emptied := brokerNames(slices.DeleteFunc(slices.Collect(maps.Keys(plan.added)), func(id int32) bool { return plan.added[id] >= 0 }))
+	if emptied.count > 1 {
+		steps = append(steps, cluster.Step{Text: "Go on only if " + emptied.brokers() + " were all removed, because they share partitions."})
+	}
 	if shrunk.count > 0 {
 		steps = append(steps, cluster.Step{Text: "Add a broker first, or accept fewer replicas for " + shrunk.of("partition") + "."})
 	}

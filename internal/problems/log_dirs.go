@@ -41,8 +41,9 @@ func (d *detector) checkLogDirs(b *cluster.Broker) {
 		return
 	}
 	p.Text = b.Name() + " has offline replicas"
-	p.Reason += ", which is normal while a broker shuts down"
-	p.Action = "Wait if the broker is being stopped. Otherwise look for storage errors in its log (server.log), and keep the data of its disks."
+	p.Reason += "; either the broker is shutting down, or it has lost a log directory"
+	p.Action = "Wait if the broker is being stopped. Otherwise look for storage errors in its log (server.log)."
+	d.warnOfEmptyDisk(&p)
 	if !d.impacts.byCause[key].isCritical() {
 		p.tolerated = shutdownPeriod
 	}
@@ -103,8 +104,7 @@ func (d *detector) lastCopiesOn(b *cluster.Broker) (last lastCopies) {
 	var otherBrokers []int32
 	for t, p := range metadata.Partitions() {
 		name := partitionName(t, p)
-		complete := completeReplicas(p)
-		if t.Deleting || !slices.Contains(complete, b.ID) || !mayHaveFailed(b, name, p) {
+		if t.Deleting || !slices.Contains(completeReplicas(p), b.ID) || !mayHaveFailed(b, name, p) {
 			continue
 		}
 		works := func(id int32) bool {
@@ -115,11 +115,15 @@ func (d *detector) lastCopiesOn(b *cluster.Broker) (last lastCopies) {
 			continue
 		}
 		last.all.add(name.String())
+		intact := slices.DeleteFunc(slices.Clone(p.Electable()), func(id int32) bool {
+			other := s.Broker(id)
+			return other != nil && !other.IsDown() && mayHaveFailed(other, name, p)
+		})
 		switch {
 		case len(p.Replicas) == 1:
 			last.unreplicated.add(name.String())
-		case len(p.Electable()) > 1:
-			otherBrokers = append(otherBrokers, complete...)
+		case len(intact) > 0:
+			otherBrokers = append(otherBrokers, intact...)
 		case slices.ContainsFunc(p.Replicas, works) && cluster.TopicName(t.Name).IsLegal() && len(last.electable) < maxRepairs:
 			last.electable = append(last.electable, name)
 		}

@@ -3,6 +3,7 @@ package problems
 import (
 	"cmp"
 	"fmt"
+	"slices"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
@@ -60,7 +61,7 @@ func (d *detector) checkMinISR() {
 		Key: cluster.KeyMinISR, Alert: alertUnderMinISR,
 		Text:   fmt.Sprintf("Topic %s has fewer replicas than min.insync.replicas", first.Name),
 		Reason: fmt.Sprintf("%s has %s, and min.insync.replicas=%d", first.Name, cluster.Plural(replicas, "replica", "replicas"), first.MinISR),
-		Action: "Add replicas, as evenkeel check --risks shows. Take the next step only if producers cannot wait for that.",
+		Action: "Add replicas. If there are enough brokers, evenkeel check --risks shows how. Take the next step only if producers cannot wait for that.",
 	}}
 	p.Advise(lowerMinISR(d.snapshot, first, replicas))
 	if len(fewest) > 1 {
@@ -124,10 +125,14 @@ func (d *detector) explainReassignment(problem *finding, hasOtherCause bool) {
 		if !t.StrictMinISR {
 			problem.Effects = append(problem.Effects, cluster.Effect{Text: "their consumers get no new messages"})
 		}
+		first := "Wait until the reassignment is complete."
+		if i := slices.IndexFunc(p.Adding, d.snapshot.IsUnregistered); i >= 0 {
+			first = fmt.Sprintf("Start broker %d, which gets a new replica.", p.Adding[i])
+		}
 		problem.Advise(
-			cluster.Step{Text: "Wait until the reassignment is complete. Take the next steps only if clients cannot wait."},
+			cluster.Step{Text: first + " Take the next steps only if clients cannot wait. " + keepSteps},
 			lowerMinISR(d.snapshot, t, len(p.ISR)),
-			cluster.Step{Text: fmt.Sprintf("When the reassignment is complete, set it back to %d.", t.MinISR)},
+			restoreMinISR(d.snapshot, t, t.MinISR),
 		)
 		return
 	}

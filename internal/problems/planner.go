@@ -30,8 +30,8 @@ type planner struct {
 	isThrottled bool
 }
 
-func newPlanner(s *cluster.Snapshot) *planner {
-	p := &planner{snapshot: s, space: newSpace(s), refusals: map[int32]string{}, skipped: map[string]*names{}, added: map[int32]int{}}
+func newPlanner(s *cluster.Snapshot, others []finding) *planner {
+	p := &planner{snapshot: s, space: newSpace(s, others), refusals: map[int32]string{}, skipped: map[string]*names{}, added: map[int32]int{}}
 	hasRacks := len(s.Racks()) > 0
 	isFilling := func(d cluster.LogDir) bool { return !d.Full.IsZero() && d.Full.Sub(s.Finished) < diskWarningTime }
 	for i := range s.Brokers {
@@ -80,11 +80,12 @@ var tooFull = fmt.Sprintf("would have a disk that is over %d %% full", maxDiskPe
 // others, and has the fewest replicas of all topics.
 func (p *planner) choose(name cluster.PartitionName, others []int32) (id int32, ok bool) {
 	s := p.snapshot
+	size, _ := p.space.size(name)
 	var free []*cluster.Broker
 	for _, b := range p.candidates {
 		switch {
 		case slices.Contains(others, b.ID):
-		case p.space.fits(name, b.ID):
+		case p.space.fits(size, b.ID):
 			free = append(free, b)
 		default:
 			p.refusals[b.ID] = tooFull

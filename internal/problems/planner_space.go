@@ -13,8 +13,7 @@ const maxDiskPercent = 90
 
 // space adds up what a plan copies to each broker.
 type space struct {
-	// sizes contains the size of each partition's largest replica, by topic and partition. It is negative if unknown.
-	sizes map[string][]int64
+	snapshot *cluster.Snapshot
 	// room is how much each broker can take. It lacks the brokers whose free space is unknown.
 	room map[int32]int64
 	// copied is how much each broker gets. If hasUnknownSizes is set, some get more.
@@ -22,52 +21,72 @@ type space struct {
 	hasUnknownSizes bool
 }
 
-func newSpace(s *cluster.Snapshot) *space {
-	sp := &space{sizes: map[string][]int64{}, room: map[int32]int64{}, copied: map[int32]int64{}}
-	metadata, _ := s.Metadata.Get()
-	// Log directories are read every few minutes. What a broker lacked of its replicas then, as during the last plan
-	// or with a new disk, takes space by now or soon.
-	lacking := map[int32]int64{}
-	for i := range s.Brokers {
-		lacking[s.Brokers[i].ID] = -sp.addSizes(&s.Brokers[i], metadata)
-	}
-	for t, p := range metadata.Partitions() {
-		size, _ := sp.size(partitionName(t, p))
-		for _, id := range p.Replicas {
-			lacking[id] += size
+// newSpace leaves room for the plans of other findings, because somebody may run all of them.
+func newSpace(s *cluster.Snapshot, others []finding) *space {
+	sp := &space{snapshot: s, room: map[int32]int64{}, copied: map[int32]int64{}}
+	taken := lackingBytes(s)
+	reserve := func(p *cluster.Problem) {
+		for id, bytes := range p.Copies {
+			taken[id] += bytes
 		}
+	}
+	for i := range s.Problems {
+		reserve(&s.Problems[i])
+	}
+	for i := range others {
+		reserve(&others[i].Problem)
 	}
 	for i := range s.Brokers {
 		b := &s.Brokers[i]
 		if room, known := roomOn(b); known {
-			sp.room[b.ID] = room - max(lacking[b.ID], 0)
+			sp.room[b.ID] = room - taken[b.ID]
 		}
 	}
 	return sp
 }
 
-// addSizes records the sizes of a broker's replicas, and returns the sum of those that are still assigned to it.
-func (sp *space) addSizes(b *cluster.Broker, metadata *cluster.TopicMetadata) (assigned int64) {
-	for i := range b.LogDirs {
-		for topic, replicas := range b.LogDirs[i].Sizes {
-			t := metadata.Topic(topic)
-			if t != nil && sp.sizes[topic] == nil {
-				sp.sizes[topic] = slices.Repeat([]int64{-1}, len(t.Partitions))
-			}
-			sizes := sp.sizes[topic]
-			for _, r := range replicas {
-				p := t.Partition(r.Partition)
-				if p == nil || uint(p.ID) >= uint(len(sizes)) {
-					continue
-				}
-				sizes[p.ID] = max(sizes[p.ID], r.Bytes)
-				if slices.Contains(p.Replicas, b.ID) {
-					assigned += r.Bytes
-				}
+// lackingBytes returns how much each broker lacked of its replicas when its log directories were read, as during the
+// last plan or with a new disk. That takes space by now, or soon.
+func lackingBytes(s *cluster.Snapshot) map[int32]int64 {
+	cursors := map[int32]sizeCursor{}
+	for i := range s.Brokers {
+		b := &s.Brokers[i]
+		for j := range b.LogDirs {
+			cursors[b.ID] = append(cursors[b.ID], b.LogDirs[j].Sizes)
+		}
+	}
+	lacking := map[int32]int64{}
+	metadata, _ := s.Metadata.Get()
+	var sizes []int64
+	for t, p := range metadata.Partitions() {
+		sizes = sizes[:0]
+		for _, id := range p.Replicas {
+			sizes = append(sizes, cursors[id].advance(partitionName(t, p)))
+		}
+		for i, id := range p.Replicas {
+			if bytes := slices.Max(sizes) - sizes[i]; bytes > 0 {
+				lacking[id] += bytes
 			}
 		}
 	}
-	return assigned
+	return lacking
+}
+
+// sizeCursor contains the replicas that are still to come in each log directory of a broker. Searching for each
+// replica of a large cluster would take too long.
+type sizeCursor [][]cluster.ReplicaSize
+
+// advance returns the size of a replica, or 0. The names must come in their order.
+func (c sizeCursor) advance(name cluster.PartitionName) (bytes int64) {
+	for i := range c {
+		for len(c[i]) > 0 && c[i][0].Compare(name) <= 0 {
+			if c[i][0].PartitionName == name {
+				bytes = max(bytes, c[i][0].Bytes)
+			}
+			c[i] = c[i][1:]
+		}
+	}
+	return bytes
 }
 
 // roomOn returns how much fits on the fullest disk of a broker. The broker chooses the disk of a new replica, and does
@@ -85,17 +104,22 @@ func roomOn(b *cluster.Broker) (bytes int64, known bool) {
 	return slices.Min(rooms), true
 }
 
+// size returns the size of a partition's largest replica. It is unknown without that of the leader, which is copied.
 func (sp *space) size(name cluster.PartitionName) (bytes int64, known bool) {
-	sizes := sp.sizes[name.Topic]
-	if uint(name.Partition) >= uint(len(sizes)) || sizes[name.Partition] < 0 {
-		return 0, false
+	metadata, _ := sp.snapshot.Metadata.Get()
+	p := metadata.Topic(name.Topic).Partition(name.Partition)
+	for _, id := range p.Replicas {
+		size, isKnown := sp.snapshot.Broker(id).ReplicaSize(name)
+		bytes = max(bytes, size)
+		if id == p.Leader {
+			known = isKnown
+		}
 	}
-	return sizes[name.Partition], true
+	return bytes, known
 }
 
-// fits reports whether a broker has room for a partition, as far as that is known.
-func (sp *space) fits(name cluster.PartitionName, broker int32) bool {
-	size, _ := sp.size(name)
+// fits reports whether a broker has room for some bytes more, as far as that is known.
+func (sp *space) fits(size int64, broker int32) bool {
 	room, known := sp.room[broker]
 	return !known || sp.copied[broker]+size <= room
 }

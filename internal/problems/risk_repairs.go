@@ -34,17 +34,23 @@ func (a *assessment) suggest(all exposures, fix placement, otherwise string) {
 	s := a.snapshot
 	wait := s.WhyNoReassignment()
 	// A plan without some brokers would be a worse one, and would copy data during an outage.
-	if slices.ContainsFunc(s.Brokers, func(b cluster.Broker) bool { return b.Status() != cluster.BrokerAlive && !s.IsRemoved(&b) }) {
-		wait = "Get all brokers running first. Then evenkeel suggests a command."
+	for i := range s.Brokers {
+		b := &s.Brokers[i]
+		isReady := b.Status() == cluster.BrokerAlive && s.Summary.Load(b.ID).OutOfSync == 0
+		if !isReady && !s.IsRemoved(b) {
+			wait = fmt.Sprintf("evenkeel suggests a command when it sees broker %d running and in sync.", b.ID)
+			break
+		}
 	}
 	if wait != "" {
 		a.Finding.Advise(cluster.Step{Text: wait})
 		return
 	}
-	r := lossRepair{planner: newPlanner(s)}
+	r := lossRepair{planner: newPlanner(s, a.others)}
 	for _, e := range all.worst() {
 		r.addTopic(e, fix)
 	}
+	a.Finding.Copies = r.space.copied
 	steps := r.steps()
 	if len(steps) > 0 {
 		steps = append(steps, all.coverage()...)
@@ -112,10 +118,15 @@ func (r *lossRepair) keepWriting(t *cluster.Topic, finalMinISR int) {
 		Text:    fmt.Sprintf("Set min.insync.replicas of topic %s to 1, which already applies to partitions with one replica. %s", t.Name, outage),
 		Command: r.snapshot.ConfigCommand(t.Name, minISRKey, 1),
 	})
-	r.after = append(r.after, cluster.Step{
-		Text:    fmt.Sprintf("Raise min.insync.replicas of topic %s to %d. Until then, an acknowledged message may have one copy.", t.Name, finalMinISR),
-		Command: r.snapshot.ConfigCommand(t.Name, minISRKey, finalMinISR),
-	})
+	r.after = append(r.after, restoreMinISR(r.snapshot, t, finalMinISR))
+}
+
+func restoreMinISR(s *cluster.Snapshot, t *cluster.Topic, to int) cluster.Step {
+	return cluster.Step{
+		Text: fmt.Sprintf("When the reassignment has ended or was refused, raise min.insync.replicas of topic %s to %d. "+
+			"Until then, acknowledged messages may have fewer copies.", t.Name, to),
+		Command: s.ConfigCommand(t.Name, minISRKey, to),
+	}
 }
 
 func lowerMinISR(s *cluster.Snapshot, t *cluster.Topic, to int) cluster.Step {

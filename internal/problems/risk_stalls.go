@@ -56,7 +56,7 @@ func (a *assessment) whyStalled(t *cluster.Topic, p *cluster.Partition, copying 
 	if missing := p.MissingReplicas(); len(copying) == 0 && len(missing) > 0 {
 		reason = fmt.Sprintf("its new replicas are in sync, but it waits for the one on broker %d", missing[0])
 		if a.snapshot.IsUnregistered(missing[0]) {
-			return reason + ", which is down", fmt.Sprintf("Start broker %d.", missing[0])
+			return reason + ", which is down", a.startAwaited(missing[0])
 		}
 		return reason, fmt.Sprintf("Check the disks of broker %d, and ReplicaFetcher errors in its log.", missing[0])
 	}
@@ -65,7 +65,7 @@ func (a *assessment) whyStalled(t *cluster.Topic, p *cluster.Partition, copying 
 	}
 	for _, id := range copying {
 		if a.snapshot.IsUnregistered(id) {
-			return fmt.Sprintf("broker %d is down", id), fmt.Sprintf("Start broker %d.", id)
+			return fmt.Sprintf("broker %d is down", id), a.startAwaited(id)
 		}
 	}
 	for _, id := range copying {
@@ -76,6 +76,15 @@ func (a *assessment) whyStalled(t *cluster.Topic, p *cluster.Partition, copying 
 	brokers := brokerNames(copying)
 	return "the copy to " + brokers.brokers() + " does not catch up with the leader",
 		"Check the disks of " + brokers.brokers() + ", and ReplicaFetcher errors in server.log."
+}
+
+// startAwaited returns what to do about a broker that a reassignment waits for.
+func (a *assessment) startAwaited(broker int32) string {
+	action := fmt.Sprintf("Start broker %d.", broker)
+	if !a.snapshot.IsOlderThan("2.6") {
+		action += " If it is gone for good, leave it out of the reassignment's file, and execute that again with --additional."
+	}
+	return action
 }
 
 // cancelable returns the partitions that would still accept writes without their new replicas, at most maxRepairs.

@@ -39,6 +39,8 @@ type assessment struct {
 	// isForTopic is true if the metadata has only one topic. What concerns the whole cluster is left out then.
 	isForTopic bool
 	accepted   config.Risks
+	// others are the findings of the checks before this one.
+	others []finding
 
 	// named contains the names in the finding of the poll before, which stays if keepsFinding is set.
 	named        []string
@@ -62,7 +64,7 @@ func NewRiskTracker(alerts Alerts, accepted config.Risks, saved Saved, now time.
 func (r *RiskTracker) Update(s *cluster.Snapshot) (risks []cluster.Risk, found, ended []cluster.Problem) {
 	d := &detector{snapshot: s, alerts: r.findings.Table, unchecked: newUnchecked()}
 	for _, check := range riskChecks {
-		a := r.assess(s, check)
+		a := r.assess(s, check, d.problems)
 		if a.Finding != nil {
 			d.add(*a.Finding)
 		}
@@ -80,8 +82,8 @@ func (r *RiskTracker) Update(s *cluster.Snapshot) (risks []cluster.Risk, found, 
 	return risks, found, ended
 }
 
-func (r *RiskTracker) assess(s *cluster.Snapshot, check riskCheck) *assessment {
-	a := &assessment{snapshot: s, accepted: r.accepted}
+func (r *RiskTracker) assess(s *cluster.Snapshot, check riskCheck, others []finding) *assessment {
+	a := &assessment{snapshot: s, accepted: r.accepted, others: others}
 	a.metadata, _ = s.Metadata.Get()
 	for _, effect := range r.findings.current[check.key()].Effects {
 		a.named = append(a.named, effect.Names...)
@@ -124,15 +126,17 @@ func (a *assessment) run(check riskCheck) {
 
 // TopicRisks returns the findings of one topic, each with the command for this topic alone.
 func TopicRisks(s *cluster.Snapshot, topic *cluster.Topic) (findings []cluster.Problem) {
+	var others []finding
 	for i, risk := range s.Risks {
 		if !slices.Contains(risk.Topics, topic.Name) {
 			continue
 		}
-		a := &assessment{snapshot: s, metadata: &cluster.TopicMetadata{Topics: []cluster.Topic{*topic}}, isForTopic: true}
+		a := &assessment{snapshot: s, metadata: &cluster.TopicMetadata{Topics: []cluster.Topic{*topic}}, isForTopic: true, others: others}
 		a.run(riskChecks[i])
 		if a.Finding != nil {
 			a.Finding.Observed = true
 			findings = append(findings, *a.Finding)
+			others = append(others, finding{Problem: *a.Finding})
 		}
 	}
 	return findings

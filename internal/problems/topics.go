@@ -93,6 +93,6 @@ func (d *detector) checkSkew() {
 		Key: cluster.KeySkew, Severity: cluster.SeverityInfo, Alert: "KafkaLeadershipImbalanced",
 		Text:   fmt.Sprintf("Broker %d is the preferred leader of %d of %d partitions", broker, n, s.Partitions),
 		Reason: "replicas are assigned unevenly, so elections do not balance the load",
-		Action: "Change the order of the replicas with a reassignment, so that each broker comes first equally often. That copies nothing.",
+		Action: "Reassign partitions so that each broker is the first replica equally often. Where you can, change only the order, which copies nothing.",
 	})
 }

@@ -98,14 +98,14 @@ func (c *client) LogDirs(ctx context.Context, n kafka.Node) ([]cluster.LogDir, e
 
 // addLogs adds the replicas on a disk to its description. From Kafka 3.3 on, that has the size of the volume, too.
 func (c *Cluster) addLogs(dir *cluster.LogDir, b *Broker, d *Disk) {
-	dir.Sizes = map[string][]cluster.ReplicaSize{}
 	dir.Logs = map[string]cluster.TopicLogs{}
 	for p := range c.Partitions() {
 		if slices.Contains(p.Replicas, b.ID) && b.DiskOf(p) == d {
 			logs := dir.Logs[p.Topic.Name]
 			logs.Add(cluster.TopicLogs{Replicas: 1, Bytes: p.Bytes(b), Largest: p.ID, LargestBytes: p.Bytes(b)})
 			dir.Logs[p.Topic.Name] = logs
-			dir.Sizes[p.Topic.Name] = append(dir.Sizes[p.Topic.Name], cluster.ReplicaSize{Partition: p.ID, Bytes: p.Bytes(b)})
+			name := cluster.PartitionName{Topic: p.Topic.Name, Partition: p.ID}
+			dir.Sizes = append(dir.Sizes, cluster.ReplicaSize{PartitionName: name, Bytes: p.Bytes(b)})
 		}
 	}
 	if !cluster.OlderRelease(c.Identity.Release, "3.3") {
