@@ -2,6 +2,7 @@ package problems
 
 import (
 	"fmt"
+	"os"
 	"slices"
 	"testing"
 	"time"
@@ -191,6 +192,9 @@ func TestSecondReplicaStopsNoClient(t *testing.T) {
 		}, []string{withoutOutage}},
 		{"before", func(s *cluster.Snapshot, _ *cluster.Partition) { topicOf(s, "t").StrictMinISR = true }, []string{`\| echo .*--execute\n`}},
 		{"an unknown minimum", func(s *cluster.Snapshot, _ *cluster.Partition) { topicOf(s, "t").MinISR = 0 }, []string{"stand still", "!add-config"}},
+		{"an outdated minimum", func(s *cluster.Snapshot, _ *cluster.Partition) {
+			s.Outcomes[cluster.SourceConfigs] = cluster.Outcome{Faults: []cluster.Fault{{Reason: string(cluster.BrokerTimeout), Err: os.ErrDeadlineExceeded}}}
+		}, []string{"broker_loss", "!kafka-"}},
 		{"somebody has started the copy", func(_ *cluster.Snapshot, p *cluster.Partition) {
 			p.Replicas = []int32{1, 2, 3}
 			p.Adding = []int32{2, 3}
@@ -273,6 +277,8 @@ func TestAbortOffset(t *testing.T) {
 			PartitionName: cluster.PartitionName{Topic: "t"}, TopicID: topic.Identity(), Offset: 10, Since: s.Finished.Add(-time.Hour), Seen: s.Finished,
 		}}
 		wantText(t, advice(s), "find-hanging.* abort .*--start-offset "+want+"\n")
+		topic.Partitions[0].Leader = cluster.NoLeader
+		wantText(t, advice(s), "hanging_transaction", "!kafka-")
 	}
 }
 

@@ -32,17 +32,7 @@ type lossRepair struct {
 // suggest adds the steps for the worst topics to the finding. Otherwise is the advice for what no command repairs.
 func (a *assessment) suggest(all exposures, fix placement, otherwise string) {
 	s := a.snapshot
-	wait := s.WhyNoReassignment()
-	// A plan without some brokers would be a worse one, and would copy data during an outage.
-	for i := range s.Brokers {
-		b := &s.Brokers[i]
-		isReady := b.Status() == cluster.BrokerAlive && s.Summary.Load(b.ID).OutOfSync == 0
-		if !isReady && !s.IsRemoved(b) {
-			wait = fmt.Sprintf("evenkeel suggests a command when it sees broker %d running and in sync.", b.ID)
-			break
-		}
-	}
-	if wait != "" {
+	if wait := whyNoPlan(s); wait != "" {
 		a.Finding.Advise(cluster.Step{Text: wait})
 		return
 	}
@@ -59,6 +49,25 @@ func (a *assessment) suggest(all exposures, fix placement, otherwise string) {
 		steps = append(steps, cluster.Step{Text: otherwise + r.describeRefusals()})
 	}
 	a.Finding.Advise(slices.Concat(steps, r.skippedSteps())...)
+}
+
+// whyNoPlan returns a sentence on why the repair of a risk has to wait, or "".
+func whyNoPlan(s *cluster.Snapshot) string {
+	// A plan without some brokers would be a worse one, and would copy data during an outage.
+	for i := range s.Brokers {
+		b := &s.Brokers[i]
+		isReady := b.Status() == cluster.BrokerAlive && s.Summary.Load(b.ID).OutOfSync == 0
+		if !isReady && !s.IsRemoved(b) {
+			return fmt.Sprintf("evenkeel suggests a command when it sees broker %d running and in sync.", b.ID)
+		}
+	}
+	// Topics keep their last known settings while requests fail. Forbidden and damaged settings are unknown instead.
+	for _, fault := range s.Outcomes[cluster.SourceConfigs].Faults {
+		if fault.Reason != cluster.ReasonPermission && fault.Reason != cluster.ReasonDamaged {
+			return "evenkeel suggests a command when it can read min.insync.replicas again."
+		}
+	}
+	return s.WhyNoReassignment()
 }
 
 // addTopic adds the moves of a topic, and lowers its minimum ISR if they are not enough.

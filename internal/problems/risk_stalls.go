@@ -169,6 +169,11 @@ func transactionEffects(all exposures) (effects []cluster.Effect) {
 
 // suggestAbort suggests to abort one transaction, since each needs a decision.
 func (a *assessment) suggestAbort(open cluster.OpenTransaction) {
+	t := a.metadata.Topic(open.Topic)
+	if t.Partition(open.Partition).Leader == cluster.NoLeader {
+		a.Finding.Action = "evenkeel suggests a command when the partition has a leader again."
+		return
+	}
 	if a.snapshot.IsOlderThan("3.0") {
 		a.Finding.Action = "Abort the transaction, which DISCARDS its messages. Before Kafka 3.0, that takes the ID of its producer; see the runbook."
 		return
@@ -176,7 +181,7 @@ func (a *assessment) suggestAbort(open cluster.OpenTransaction) {
 	topic := cluster.TopicName(open.Topic)
 	offset := fmt.Sprint(open.Offset)
 	text := "Only if it is listed, abort it, which DISCARDS its messages."
-	if !startsAtStableOffset(a.metadata.Topic(open.Topic), open) {
+	if !startsAtStableOffset(t, open) {
 		offset = "START_OFFSET"
 		text += " Replace START_OFFSET by its StartOffset in the list, because retention may have deleted its first message."
 	}
