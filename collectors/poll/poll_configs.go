@@ -148,7 +148,7 @@ func (r *pollState) topicsToRefresh(metadata *cluster.TopicMetadata, now time.Ti
 			continue
 		case m.damaged: // every poll reports it
 			unread = append(unread, t.Name)
-		case now.Sub(m.read) >= maxConfigAge:
+		case now.Sub(m.read) >= maxConfigAge, m.minISR == 1 && isPartlyReplicated(t):
 			old = append(old, t.Name)
 		}
 		memory[t.Name] = m
@@ -156,6 +156,18 @@ func (r *pollState) topicsToRefresh(metadata *cluster.TopicMetadata, now time.Ti
 	r.reader.configs = memory
 	slices.SortFunc(old, func(a, b string) int { return cmp.Compare(memory[a].read.UnixNano(), memory[b].read.UnixNano()) })
 	return append(unread, old[:min(len(old), configsBatch)]...)
+}
+
+// isPartlyReplicated reports whether only some partitions of a topic have a single replica, as between two repairs. A
+// repair lowers min.insync.replicas for a while, and the next one must not be planned with that value.
+func isPartlyReplicated(t *cluster.Topic) bool {
+	single := 0
+	for i := range t.Partitions {
+		if len(t.Partitions[i].Replicas) == 1 {
+			single++
+		}
+	}
+	return single > 0 && single < len(t.Partitions)
 }
 
 // configsFromBroker requests the effective settings, which include broker defaults.
