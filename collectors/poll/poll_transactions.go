@@ -25,7 +25,11 @@ func (r *pollState) scanTransactions(ctx context.Context) {
 		return
 	}
 	r.reader.transactionsScanned = r.Started
-	scan := &tracking.TransactionScan{Open: map[cluster.PartitionName]int64{}, MaxTimeout: r.reader.transactionTimeout}
+	scan := &tracking.TransactionScan{
+		Open:       map[cluster.PartitionName]int64{},
+		Starts:     map[cluster.PartitionName]cluster.Offset{},
+		MaxTimeout: r.reader.transactionTimeout,
+	}
 	r.transactionScan = scan
 	if !r.reader.cfg.Shard.First() {
 		scan.Err = errOtherShard
@@ -47,6 +51,7 @@ func (r *pollState) scanTransactions(ctx context.Context) {
 		}
 		delete(led, n.ID)
 		maps.Copy(scan.Open, results[i].Open)
+		maps.Copy(scan.Starts, results[i].Starts)
 		scan.Unread = append(scan.Unread, results[i].Unread...)
 		scan.Err = cmp.Or(scan.Err, results[i].Err)
 	}
@@ -100,7 +105,37 @@ func (r *pollState) scanLeader(
 			}
 		}
 	}
-	return scan, nil
+	scan.Starts, err = r.startsOf(ctx, n, metadata, scan.Open)
+	return scan, err
+}
+
+// startsOf returns the log start offsets that the poll lacks for some partitions, as for those of excluded topics.
+func (r *pollState) startsOf(
+	ctx context.Context,
+	n kafka.Node,
+	metadata *cluster.TopicMetadata,
+	open map[cluster.PartitionName]int64,
+) (map[cluster.PartitionName]cluster.Offset, error) {
+	missing := map[string][]int32{}
+	for _, name := range slices.SortedFunc(maps.Keys(open), cluster.PartitionName.Compare) {
+		if !metadata.Topic(name.Topic).Partition(name.Partition).Start.Known() {
+			missing[name.Topic] = append(missing[name.Topic], name.Partition)
+		}
+	}
+	starts := map[cluster.PartitionName]cluster.Offset{}
+	if len(missing) == 0 {
+		return starts, nil
+	}
+	response, err := r.reader.brokers.ListOffsets(ctx, n, kafka.Earliest, missing)
+	if err != nil {
+		return nil, err
+	}
+	for topic, ids := range missing {
+		for i, id := range ids {
+			starts[cluster.PartitionName{Topic: topic, Partition: id}] = response.Offsets[topic][i]
+		}
+	}
+	return starts, nil
 }
 
 // missingEnds requests the end offsets of the topics for which the poll has none.

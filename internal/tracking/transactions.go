@@ -1,6 +1,7 @@
 package tracking
 
 import (
+	"cmp"
 	"errors"
 	"maps"
 	"slices"
@@ -18,6 +19,8 @@ var errNoScan = errors.New("no recent poll has read the last stable offsets")
 type TransactionScan struct {
 	// Open contains the last stable offsets that are below the end.
 	Open map[cluster.PartitionName]int64
+	// Starts contains the log start offsets of these partitions that the snapshot lacks.
+	Starts map[cluster.PartitionName]cluster.Offset
 	// Unread contains the partitions without a result, and Err says why.
 	Unread []cluster.PartitionName
 	Err    error
@@ -67,7 +70,8 @@ func (t *Transactions) add(s *cluster.Snapshot, scan *TransactionScan) {
 		open := cluster.OpenTransaction{PartitionName: name, TopicID: topic.Identity(), Offset: offset, Since: s.Finished, Seen: s.Finished}
 		old := t.open[name]
 		// When retention deletes the first message of a transaction, the last stable offset follows the start of the log.
-		isSame := offset == old.Offset || offset <= topic.Partition(name.Partition).Start.Int()
+		start := cmp.Or(topic.Partition(name.Partition).Start, scan.Starts[name])
+		isSame := offset == old.Offset || offset <= start.Int()
 		if isSame && old.TopicID == open.TopicID && old.Since.Before(open.Since) {
 			open.Since = old.Since
 		}
