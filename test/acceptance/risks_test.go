@@ -4,6 +4,7 @@ package acceptance
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"maps"
 	"os"
@@ -14,18 +15,22 @@ import (
 	"testing"
 	"time"
 
+	"github.com/IBM/sarama"
+
 	"github.com/evenkeel/evenkeel/exporter/api"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
 
-// riskyCluster has brokers 0 and 1 in rack a, 2 in b and 3 in c, and an evenkeel that watches them.
+// riskyCluster is a cluster with an evenkeel that watches it.
 type riskyCluster struct {
 	*testbed.Cluster
 	t         *testing.T
 	evenkeel  *program
 	flags     []string
 	stateFile string
+	// kafkaConfig is the section kafka of the configuration.
+	kafkaConfig string
 }
 
 func onRiskyClusters(t *testing.T, test func(c *riskyCluster)) {
@@ -34,9 +39,10 @@ func onRiskyClusters(t *testing.T, test func(c *riskyCluster)) {
 	}
 }
 
+// startRiskyCluster starts brokers 0 and 1 in rack a, 2 in b and 3 in c.
 func startRiskyCluster(t *testing.T, kafka string) *riskyCluster {
 	spec := testbed.Spec{
-		Kafka: kafka, Brokers: 4, ZooKeepers: 1,
+		Kafka: kafka, Brokers: 4,
 		BrokerProperties: map[int]map[string]string{},
 		Properties: map[string]string{
 			"offsets.topic.replication.factor":          "1",
@@ -44,19 +50,34 @@ func startRiskyCluster(t *testing.T, kafka string) *riskyCluster {
 			"transaction.partition.verification.enable": "false",
 		},
 	}
-	if kafka == "4.4.0" {
-		spec.Controllers = 1
-	}
 	for id, rack := range []string{"a", "a", "b", "c"} {
 		spec.BrokerProperties[id] = map[string]string{"broker.rack": rack}
 	}
+	return watchCluster(t, spec)
+}
+
+// watchCluster starts a cluster and its evenkeel. On Kafka 4, evenkeel and the suggested commands need TLS.
+func watchCluster(t *testing.T, spec testbed.Spec) *riskyCluster {
+	spec.ZooKeepers = 1
+	if spec.Kafka == "4.4.0" {
+		spec.Controllers = 1
+		spec.Listeners = []testbed.Listener{{Name: "TLS", Protocol: "SSL"}}
+	}
 	c := &riskyCluster{Cluster: testbed.StartT(t, spec), t: t, stateFile: filepath.Join(t.TempDir(), "state.json")}
-	// Transactions must be found in excluded topics, too.
-	c.flags = []string{"--config.file=" + tempFile(t, fmt.Sprintf(
-		"{state_file: %q, clusters: [{name: prod, kafka: {brokers: %q}, poll: {interval: 2s}, topics: {exclude: ^__}}]}",
-		c.stateFile, strings.Join(c.Bootstrap(), ",")))}
+	c.kafkaConfig = fmt.Sprintf("{brokers: %q}", strings.Join(c.Bootstrap(), ","))
+	if pki := c.PKI(); pki != nil {
+		c.kafkaConfig = fmt.Sprintf("{brokers: %q, tls: {enabled: true, ca_file: %q}}", strings.Join(c.Listener("TLS"), ","), pki.CAFile)
+		writeConfig(t, filepath.Join(c.ShellDir(), "admin.properties"), "security.protocol=SSL\nssl.truststore.type=PEM\nssl.truststore.location="+pki.CAFile)
+	}
+	c.flags = c.flagsFor(c.stateFile)
 	c.evenkeel = start(t, c.flags...)
 	return c
+}
+
+func (c *riskyCluster) flagsFor(stateFile string) []string {
+	// Transactions must be found in excluded topics, too.
+	return []string{"--config.file=" + tempFile(c.t, fmt.Sprintf(
+		"{state_file: %q, clusters: [{name: prod, kafka: %s, poll: {interval: 2s}, topics: {exclude: ^__}}]}", stateFile, c.kafkaConfig))}
 }
 
 func (c *riskyCluster) create(topic string, minISR int, replicas ...int32) {
@@ -75,7 +96,7 @@ func (c *riskyCluster) check(into any, flags ...string) (status int) {
 // await waits until a risk is known to be present or absent.
 func (c *riskyCluster) await(kind cluster.RiskKind, present bool, limit time.Duration) (risk api.Risk) {
 	c.t.Helper()
-	c.evenkeel.waitFor(fmt.Sprintf("%s is %v", kind, present), limit, func() error {
+	waitFor(c.t, fmt.Sprintf("%s is %v", kind, present), limit, func() error {
 		var report struct{ Clusters []struct{ Risks []api.Risk } }
 		c.check(&report)
 		risks := report.Clusters[0].Risks
@@ -93,16 +114,61 @@ func (c *riskyCluster) await(kind cluster.RiskKind, present bool, limit time.Dur
 func (c *riskyCluster) repair(kind cluster.RiskKind, limit time.Duration, topics ...string) {
 	c.t.Helper()
 	risk := c.await(kind, true, limit)
-	c.t.Logf("%s\nwhy: %s\n%s\n%s", risk.Finding.Text, risk.Finding.Reason, risk.Finding.Action, risk.Command)
+	c.t.Logf("%s\nwhy: %s\n%s", risk.Finding.Text, risk.Finding.Reason, risk.Finding.Steps)
 	if !slices.Equal(risk.Topics, topics) {
 		c.t.Errorf("%s: topics %v, want %v", kind, risk.Topics, topics)
 	}
 	must(c.t, c.Paste(c.t.Context(), risk.Command))
 }
 
+// follow runs the commands of steps one by one, after replacing pairs of old and new words. It returns the last output.
+func (c *riskyCluster) follow(steps cluster.Steps, replacements ...string) (output string) {
+	c.t.Helper()
+	for _, step := range steps {
+		if args, isOwn := strings.CutPrefix(step.Command, "evenkeel "); isOwn {
+			if status, out, errs := run(c.t, slices.Concat(strings.Fields(args), c.flags)...); status != 0 {
+				c.t.Fatalf("%s: status %d\n%s%s", step.Command, status, out, errs)
+			}
+			continue
+		}
+		var err error
+		output, err = c.Shell(c.t.Context(), strings.NewReplacer(replacements...).Replace(step.Command))
+		must(c.t, err)
+	}
+	return output
+}
+
+// backdate skips a wait. Once the state file matches a pattern, it sets the times with some key to half an hour ago.
+func (c *riskyCluster) backdate(pattern, key string) {
+	waitFor(c.t, "the state has "+pattern, 5*time.Minute, func() error {
+		data, err := os.ReadFile(c.stateFile)
+		if err == nil && !regexp.MustCompile(pattern).Match(data) {
+			err = fmt.Errorf("the state is %s", data)
+		}
+		return err
+	})
+	c.evenkeel.stop()
+	data, err := os.ReadFile(c.stateFile)
+	must(c.t, err)
+	earlier := fmt.Appendf(nil, `%q:%q`, key, time.Now().Add(-30*time.Minute).Format(time.RFC3339))
+	must(c.t, os.WriteFile(c.stateFile, regexp.MustCompile(`"`+key+`": ?"[^"]*"`).ReplaceAll(data, earlier), 0o600))
+	c.evenkeel.restart()
+}
+
+func (c *riskyCluster) awaitMetrics(what string, want ...string) {
+	c.t.Helper()
+	waitFor(c.t, what, 3*time.Minute, func() error {
+		s, err := c.evenkeel.scrapeOf("prod")
+		if err != nil {
+			return err
+		}
+		return s.missing(want...)
+	})
+}
+
 func (c *riskyCluster) awaitInSync() {
 	// The last poll of the running evenkeel may be older than a reassignment.
-	c.evenkeel.waitFor("no partition is being moved", 3*time.Minute, func() error {
+	waitFor(c.t, "no partition is being moved", 3*time.Minute, func() error {
 		var report struct {
 			Clusters []struct{ Partitions api.PartitionSummary }
 		}
@@ -112,8 +178,9 @@ func (c *riskyCluster) awaitInSync() {
 		}
 		return nil
 	})
-	c.evenkeel.waitForClusterMetrics("prod", "all replicas are in sync", 3*time.Minute,
-		"kafka_brokers 4",
+	c.awaitMetrics("all replicas are in sync",
+		fmt.Sprint("kafka_brokers ", len(c.Brokers())),
+		`kafka_under_replicated_partitions{reason="log_dir_offline"} 0`,
 		"kafka_offline_partitions 0",
 		"kafka_reassigning_partitions 0",
 		`kafka_under_replicated_partitions{reason="lagging"} 0`,
@@ -157,7 +224,7 @@ func (c *riskyCluster) createAllLayouts() (topics []string) {
 func (c *riskyCluster) compareLoss(topics []string, nodes string, brokers ...int) (failed map[string]bool) {
 	t := c.t
 	var impact cluster.RestartImpact
-	c.evenkeel.waitFor("the impact is known", time.Minute, func() error {
+	waitFor(c.t, "the impact is known", time.Minute, func() error {
 		impact = cluster.RestartImpact{}
 		if c.check(&impact, "--restart="+nodes); impact.Unknown != "" {
 			return fmt.Errorf("got %+v", impact)
@@ -249,34 +316,27 @@ func TestRiskCommands(t *testing.T) {
 	})
 }
 
-// repairStalledMove skips the wait by making the last progress in the state file older.
 func (c *riskyCluster) repairStalledMove() {
 	t := c.t
 	must(t, c.StartReassignment(t.Context(), "moved", 0, []int32{0, 3}, 1))
 	c.await(cluster.RiskLeftoverThrottle, false, time.Minute)
-	c.evenkeel.waitFor("the sizes of the replicas are known", 5*time.Minute, func() error {
-		data, err := os.ReadFile(c.stateFile)
-		if err == nil && !strings.Contains(string(data), `"bytes_left"`) {
-			err = fmt.Errorf("the state is %s", data)
-		}
-		return err
-	})
-	c.evenkeel.stop()
-	data, err := os.ReadFile(c.stateFile)
-	must(t, err)
-	earlier := fmt.Appendf(nil, `"progressed":%q`, time.Now().Add(-15*time.Minute).Format(time.RFC3339))
-	must(t, os.WriteFile(c.stateFile, regexp.MustCompile(`"progressed": ?"[^"]*"`).ReplaceAll(data, earlier), 0o600))
-	c.evenkeel = start(t, c.flags...)
+	c.backdate(`"bytes_left"`, "progressed")
 	c.repair(cluster.RiskStalledReassignment, 5*time.Minute, "moved")
 	c.await(cluster.RiskStalledReassignment, false, time.Minute)
 }
 
-// abortTransactions aborts the one in the offsets topic, and then that in orders.
+// abortTransactions aborts the one in the offsets topic, and then that in orders, whose first message is deleted.
 func (c *riskyCluster) abortTransactions() {
 	t := c.t
+	c.backdate(`(?s)"topic_id".*"topic_id"`, "since")
+	must(t, c.Produce(t.Context(), "orders", 0, 10))
+	must(t, c.CommitOffset(t.Context(), "billing", "orders", 0, 11))
+	admin, err := sarama.NewClusterAdmin(c.Bootstrap(), nil)
+	must(t, err)
+	must(t, errors.Join(admin.DeleteRecords("orders", map[int32]int64{0: 5}), admin.Close()))
 	for _, topics := range [][]string{{cluster.OffsetsTopic, "orders"}, {"orders"}} {
 		var risk api.Risk
-		c.evenkeel.waitFor(fmt.Sprint("transactions hang in ", topics), 10*time.Minute, func() error {
+		waitFor(c.t, fmt.Sprint("transactions hang in ", topics), 10*time.Minute, func() error {
 			risk = c.await(cluster.RiskHangingTransaction, true, 10*time.Minute)
 			if !slices.Equal(risk.Topics, topics) {
 				return fmt.Errorf("got %+v", risk)
@@ -284,7 +344,15 @@ func (c *riskyCluster) abortTransactions() {
 			return nil
 		})
 		if risk.Command != "" {
-			c.repair(cluster.RiskHangingTransaction, time.Minute, topics...)
+			steps := risk.Finding.Steps
+			list := c.follow(steps[:len(steps)-1])
+			t.Logf("%s\n%s", steps, list)
+			// The columns after the ID of the producer are two epochs and the start offset.
+			row := regexp.MustCompile(fmt.Sprint(testbed.HangingProducer, `\s+\S+\s+\S+\s+(\d+)`)).FindStringSubmatch(list)
+			if row == nil {
+				t.Fatal("the transaction is not listed")
+			}
+			c.follow(steps[len(steps)-1:], "START_OFFSET", row[1])
 			continue
 		}
 		t.Logf("%s\nwhy: %s\n%s", risk.Finding.Text, risk.Finding.Reason, risk.Finding.Action)
