@@ -11,6 +11,9 @@ simulations='Test(AlertScenes|Weeks|Cases|Seeds|Model|DisksThat[A-Za-z]*|RandomD
 # The race detector would sleep for a second at each exit.
 export GORACE=atexit_sleep_ms=0
 
+# Without data for debuggers, the builds with the race detector take less time. Tests pass this on to their own builds.
+lean="$(go env GOFLAGS 2>/dev/null) -gcflags=all=-dwarf=false"
+
 # run leaves go vet to make lint.
 run() {
 	go test -json -vet off -timeout 30m "$@" || status=1
@@ -18,10 +21,10 @@ run() {
 
 tests() {
 	status=0
-	run $flags -skip "^$simulations\$" $packages
+	GOFLAGS=$lean run $flags -skip "^$simulations\$" $packages
 	run -tags cluster -run "^$simulations\$" $(grep -rlE --include '*_test.go' "^func $simulations\(" . | xargs -n 1 dirname | sort -u)
 	# Real clusters come last and alone. Go would cache their result, because it does not know that they build the binary.
-	run $flags -count 1 -parallel 3 $acceptance
+	GOFLAGS=$lean run $flags -count 1 -parallel 3 $acceptance
 	return $status
 }
 
@@ -31,20 +34,20 @@ heartbeat() {
 	done
 }
 
-echo "On 2 cores, this takes about 6 minutes, or 10 the first time."
+echo "On 2 cores, this takes about 6 minutes, or 12 the first time."
 heartbeat &
 trap "kill $!" EXIT
 ./scripts/setup.sh test || exit
 echo "Compiling, and fetching missing jars ..."
 # Tests would fetch the jars, too, but then nothing would compile during the download.
-go run $flags ./test/testbed/cmd fetch kafka-0.9.0.1 kafka-3.9.2 kafka-4.4.0 kafka-tools-4.4.0 zookeeper-3.4.6 zookeeper-3.8.6 >/dev/null &
+GOFLAGS=$lean go run $flags ./test/testbed/cmd fetch kafka-0.9.0.1 kafka-3.9.2 kafka-4.4.0 kafka-tools-4.4.0 zookeeper-3.4.6 zookeeper-3.8.6 >/dev/null &
 fetch=$!
-go build $flags ./...
+GOFLAGS=$lean go build $flags ./...
 built=$?
 wait $fetch && [ $built = 0 ] || exit 1
 packages=$(go list ./... | grep -vx "$(go list $acceptance)") || exit
 export -f run tests
-export acceptance flags packages simulations
+export acceptance flags lean packages simulations
 go run gotest.tools/gotestsum@v1.13.0 --format pkgname --format-hide-empty-pkg --raw-command -- "$BASH" -c tests || {
 	echo "The tests have failed; see above." >&2
 	exit 1
