@@ -51,6 +51,14 @@ func quorumProperties(spec Spec, id int, ports []brokerPorts, dataDir string) ma
 		"initial.broker.registration.timeout.ms": millis(defaultTimeout),
 		"broker.heartbeat.interval.ms":           "500",
 	})
+	if spec.DynamicQuorum {
+		var controllers []string
+		for _, own := range ports[spec.Brokers:] {
+			controllers = append(controllers, loopback(own.controller))
+		}
+		p["controller.quorum.bootstrap.servers"] = strings.Join(controllers, ",")
+		delete(p, "controller.quorum.voters")
+	}
 	// In the new group protocols, brokers define the session timeout.
 	for _, groupType := range []string{"consumer", "share", "streams"} {
 		for _, prefix := range []string{"", "min."} {
@@ -147,6 +155,29 @@ func (c *Cluster) addControllers(java string) error {
 	}
 	return nil
 }
+
+// formatDynamicQuorum replaces the data of the controllers. It needs the storage tool, because the data names the voters.
+func (c *Cluster) formatDynamicQuorum(ctx context.Context) error {
+	var voters []string
+	for _, s := range c.controllers {
+		// The ID of a directory has the same format as that of a cluster.
+		voters = append(voters, fmt.Sprintf("%d@%s:%s", s.id, s.addr, newClusterID()))
+	}
+	for _, s := range c.controllers {
+		if err := os.RemoveAll(s.MetadataDir()); err != nil {
+			return fmt.Errorf("testbed: format %s: %w", s.name, err)
+		}
+		err := c.Paste(ctx, fmt.Sprintf("kafka-storage.sh format -t %s -c %s --initial-controllers %s",
+			c.nodes.clusterID, shellQuote(s.PropertiesFile()), strings.Join(voters, ",")))
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// MetadataDir returns the directory with the metadata log of a KRaft node.
+func (s *Server) MetadataDir() string { return filepath.Join(filepath.Dir(s.PropertiesFile()), "data") }
 
 // quorum returns the KRaft nodes that are controllers.
 func (c *Cluster) quorum() []*Server {

@@ -52,6 +52,13 @@ func (s *Server) AdminAddr() string { return s.adminAddr }
 // LogFile returns the path of the server's log. Restarts append to it.
 func (s *Server) LogFile() string { return s.log }
 
+// PropertiesFile returns the path of the configuration of a broker or controller.
+func (s *Server) PropertiesFile() string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.argv[len(s.argv)-1]
+}
+
 // Start starts a stopped server with the same port and data. It returns when a broker is
 // registered and has completed startup, when a ZooKeeper server serves requests, or when a
 // controller has caught up. The latter two need a quorum.

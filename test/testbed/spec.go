@@ -2,6 +2,7 @@ package testbed
 
 import (
 	"cmp"
+	"errors"
 	"io"
 	"maps"
 	"os"
@@ -36,6 +37,8 @@ type Spec struct {
 	// Controllers is the number of separate KRaft controllers, with IDs from 3000. The default is
 	// 0: brokers are also controllers.
 	Controllers int
+	// DynamicQuorum lets voters be added and removed, from Kafka 3.9 on. It requires Controllers.
+	DynamicQuorum bool
 	// ZooKeeperOnly starts no brokers.
 	ZooKeeperOnly bool
 	// OneJVM runs all ZooKeeper servers in one JVM. It saves time and memory, but the servers
@@ -105,6 +108,9 @@ func (s Spec) withDefaults() (Spec, kafkaRelease, error) {
 	rel, err := findKafka(s.Kafka)
 	if err != nil {
 		return s, rel, err
+	}
+	if s.DynamicQuorum && s.Controllers == 0 {
+		return s, rel, errors.New("testbed: Spec.DynamicQuorum requires Spec.Controllers")
 	}
 	if s.KRaft {
 		rel.zookeeper = ""

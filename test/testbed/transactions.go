@@ -106,13 +106,19 @@ func (t *Transactions) do(ctx context.Context, what string, f func(sarama.SyncPr
 // HangTransaction writes a transactional message that no coordinator knows of, as one does that arrives after its
 // transaction was aborted. From Kafka 3.6 on, that requires transaction.partition.verification.enable=false.
 func (c *Cluster) HangTransaction(ctx context.Context, topic string, partition int32) error {
+	return c.HangTransactionSince(ctx, topic, partition, time.Now())
+}
+
+// HangTransactionSince is HangTransaction with the timestamp of the message. By default, find-hanging of
+// kafka-transactions.sh lists only transactions that are older than 15 minutes.
+func (c *Cluster) HangTransactionSince(ctx context.Context, topic string, partition int32, since time.Time) error {
 	request := &sarama.ProduceRequest{Version: 3, TransactionalID: new("hanging"), RequiredAcks: sarama.WaitForAll, Timeout: 3000}
 	request.AddBatch(topic, partition, &sarama.RecordBatch{
 		Version:         2,
 		ProducerID:      HangingProducer,
 		IsTransactional: true,
-		FirstTimestamp:  time.Now(),
-		MaxTimestamp:    time.Now(),
+		FirstTimestamp:  since,
+		MaxTimestamp:    since,
 		Records:         []*sarama.Record{{Key: []byte("key"), Value: []byte("message")}},
 	})
 	return c.withClient(ctx, func(client sarama.Client) error {
