@@ -8,7 +8,7 @@ mkdir -p "$dir"
 
 offline="vulnerabilities rules months fleet lives model races fuzz deploy dashboards"
 waiting="disks" # small brokers whose disks fill for 25 minutes
-clusters="testbed stalls clients releases groups elections logins page exporter peers probe risks advice timing alerts quiet faults"
+clusters="testbed stalls clients releases groups elections logins page exporter peers probe risks advice runbooks timing alerts quiet faults"
 
 # tests PACKAGE REGEXP [FLAG...]: runs tests that have the build tag verify. TestEveryTestIsRun
 # reads these lines.
@@ -49,6 +49,7 @@ part() {
 	exporter) tests ./test/acceptance '^Test(FrozenBroker|StartBeforeCluster|UnresolvableAdvertisedListener|BootstrapServersOnly|KRaftControllerOutage|KRaftMigration|RestartCheck|RollingRestart|EligibleLeaders|PollingDoesNotAffectClients|Sharding|ZooKeeperLoadBalancer|ZooKeeperLoadBalancerFailures)$' ;;
 	risks) tests ./test/acceptance '^TestRisk(Predictions|Commands|Page)$' ;;
 	advice) tests ./test/acceptance '^TestAdvice$' ;;
+	runbooks) tests ./test/acceptance '^Test(RunbookCommands|ReplacedController)$' ;;
 	probe) tests ./test/acceptance '^TestProbe' ;;
 	timing) tests ./test/acceptance '^Test(ExpectedLoss|EventLatency|EventLatencyKRaft|LagUnderLoad)$' -parallel 1 ;;
 	peers) tests ./test/acceptance '^TestFaultyPeers$' && tests ./test/fieldcases '^TestPeakMemory$' ;;
