@@ -242,6 +242,18 @@ func TestControllerWithNewDisk(t *testing.T) {
 	}
 }
 
+func TestRemovedVoterIsStillMissing(t *testing.T) {
+	s := withVoters(inRacks("-"), 101, 102, 103)
+	q, _ := s.Quorum.Get()
+	q.Voters[0].Directory = "a"
+	q.Voters[2].Behind = cluster.AgeOf(time.Hour)
+	var tracker Tracker
+	tracker.Update(s)
+	q.Voters = q.Voters[:2]
+	wantText(t, describeProblems(&tracker, s), "^warning.*add-controller")
+	wantText(t, describeProblems(&tracker, withVoters(s, 101, 102, 103)), "^$")
+}
+
 func TestMoveWaitsForReplicaThatStays(t *testing.T) {
 	topic := onBrokers("t", 1, 1, 2, 4, 3)
 	p := &topic.Partitions[0]

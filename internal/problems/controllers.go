@@ -9,6 +9,11 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
+const (
+	quorumTool        = "kafka-metadata-quorum.sh"
+	noSpareController = "if another controller fails, the cluster has no active controller"
+)
+
 func (d *detector) checkController() {
 	err := d.snapshot.Outcomes[cluster.SourceRegistry].Err
 	switch c, ok := d.snapshot.Controller.Get(); {
@@ -44,6 +49,7 @@ func (d *detector) checkQuorum() {
 	}
 	missing := slices.DeleteFunc(slices.Clone(q.Voters), q.Follows)
 	if len(missing) == 0 {
+		d.checkRemovedVoter(q)
 		return
 	}
 	p := finding{tolerated: failoverPeriod, Problem: cluster.Problem{
@@ -61,7 +67,7 @@ func (d *detector) checkQuorum() {
 		d.explainNewDisk(&p, missing[replaced])
 	}
 	if available <= len(q.Voters)/2+1 {
-		p.Effects = []cluster.Effect{{Text: "if another controller fails, the cluster has no active controller"}}
+		p.Effects = []cluster.Effect{{Text: noSpareController}}
 		p.isCovered = d.addToBrokers(missing, p.Effects[0])
 		if !p.isCovered {
 			p.Severity = cluster.SeverityWarning
@@ -73,25 +79,41 @@ func (d *detector) checkQuorum() {
 // explainNewDisk says how a controller with a new disk becomes a voter again. Removing a voter that is missing never
 // costs the others their majority.
 func (d *detector) explainNewDisk(p *finding, voter cluster.QuorumReplica) {
-	const tool = "kafka-metadata-quorum.sh"
-	s := d.snapshot
-	add := fmt.Sprintf("On controller %d, add it again. Replace controller.properties by its configuration file.", voter.ID)
-	if s.IsSecured {
-		add += " Use a copy that also has the TLS and login settings of an administrator."
-	}
 	p.Reason = fmt.Sprintf("controller %d runs with a new metadata directory, so it is only an observer", voter.ID)
 	p.Action = "Restart no other controller before this one votes again. " + keepSteps
 	p.Advise(
 		cluster.Step{
 			Text: "Remove its old directory from the quorum.",
 			// The tool would take an ID that starts with a hyphen for an option.
-			Command: s.ToolCommand(tool, "remove-controller", "--controller-id", voter.ID, "--controller-directory-id="+voter.Directory),
+			Command: d.snapshot.ToolCommand(quorumTool, "remove-controller", "--controller-id", voter.ID, "--controller-directory-id="+voter.Directory),
 		},
-		cluster.Step{
-			Text:    add,
-			Command: cluster.Command(tool, "--bootstrap-server", s.BootstrapServer(), "--command-config", "controller.properties", "add-controller"),
-		},
+		d.addController(),
 	)
+}
+
+// checkRemovedVoter keeps the problem if the missing voter of three was removed, but none was added yet.
+func (d *detector) checkRemovedVoter(q *cluster.Quorum) {
+	if len(q.Voters) != 2 || q.Voters[0].Directory == "" {
+		return
+	}
+	d.addFinding(finding{onlyOngoing: true, Problem: cluster.Problem{
+		Key: cluster.KeyVoters, Alert: "KafkaQuorumAtRisk",
+		Text:    "Only two controllers vote",
+		Effects: []cluster.Effect{{Text: noSpareController}},
+		Action:  "Restart neither of them. Start a third controller, and wait until it has caught up as an observer.",
+	}}).Advise(d.addController())
+}
+
+func (d *detector) addController() cluster.Step {
+	s := d.snapshot
+	text := "On the machine of that controller, add it to the quorum. Replace controller.properties by its configuration file."
+	if s.IsSecured {
+		text += " Use a copy that also has the TLS and login settings of an administrator."
+	}
+	return cluster.Step{
+		Text:    text,
+		Command: cluster.Command(quorumTool, "--bootstrap-server", s.BootstrapServer(), "--command-config", "controller.properties", "add-controller"),
+	}
 }
 
 // addToBrokers adds an effect to the problems of controllers that are brokers as well. It reports whether each

@@ -53,11 +53,15 @@ func (d *detector) checkLogDirs(b *cluster.Broker) {
 // repairDisk returns what to do about a failed log directory.
 func (d *detector) repairDisk(b *cluster.Broker) cluster.Steps {
 	last := d.lastCopiesOn(b)
+	format := ""
+	if d.snapshot.Mode == cluster.ModeKRaft {
+		format = " An empty disk must be formatted as the runbook shows."
+	}
 	if last.all.count == 0 && d.seesAllPartitions() {
 		return cluster.Steps{
 			{Text: "Check whether the disk is full or broken, in the log of the broker (server.log)."},
 			d.checkRestart(b.ID),
-			{Text: "Enlarge or replace the disk, and restart the broker. Use an empty disk only while no partition is offline."},
+			{Text: "Enlarge or replace the disk, and restart the broker. Use an empty disk only while no partition is offline." + format},
 		}
 	}
 	what := "a partition that evenkeel cannot see"
@@ -82,7 +86,7 @@ func (d *detector) repairDisk(b *cluster.Broker) cluster.Steps {
 		end = fmt.Sprintf("Use an empty disk only when no partition with several replicas is offline. It LOSES all messages of %s.",
 			last.unreplicated.of("partition"))
 	}
-	return append(steps, cluster.Step{Text: end})
+	return append(steps, cluster.Step{Text: end + format})
 }
 
 // lastCopies are partitions in a failed log directory that no other running broker has all messages of.

@@ -160,7 +160,7 @@ func (a *assessment) reportLosses(d domains, all exposures, quorumLosses []int) 
 		a.Finding.Effects = slices.Insert(a.Finding.Effects, 0, cluster.Effect{Text: effect})
 		place := map[string]string{"broker": "node", "rack": "rack"}[d.noun]
 		a.Finding.Action = "Run at least three controllers, each on another " + place + ". " +
-			"Add or move only one at a time: a majority with empty logs erases the cluster's metadata."
+			"Add them one at a time, which takes a dynamic quorum. A majority with empty logs erases the cluster's metadata."
 	}
 }
 

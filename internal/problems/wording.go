@@ -65,7 +65,7 @@ func (p *finding) explainFailure(state string, err error) {
 func inUTC(t time.Time) string { return t.UTC().Format("2006-01-02 15:04 MST") }
 
 // keepSteps begins a repair that ends its finding before the last step.
-const keepSteps = "Keep a copy of all these steps, because evenkeel no longer shows them once you have begun."
+const keepSteps = "Keep a copy of all these steps, because evenkeel may no longer show them once you have begun."
 
 // maxNames limits the names in an effect.
 const maxNames = 3

@@ -36,11 +36,9 @@ func TestReplacedController(t *testing.T) {
 	r.fill("DIRECTORY_ID", nodes, fmt.Sprintf(`(?m)^%d\s+(\S+).*Follower`, controller.ID()))
 	commands := []string{r.command(alert, "remove-controller"), r.command(alert, "add-controller")}
 	r.awaitProblemWith(commands)
-	for _, command := range commands {
-		r.shell(command)
-		r.evenkeel.waitForPolls(2)
-		t.Logf("problems: %+v", r.problems())
-	}
+	r.shell(commands[0])
+	r.awaitProblemWith(commands[1:])
+	r.shell(commands[1])
 	r.evenkeel.waitForMetrics("the controller votes again", time.Minute, "kafka_quorum_voters 3", isUp)
 	r.await("the problems", "[]", func() (any, error) { return r.problems(), nil })
 
