@@ -185,7 +185,16 @@ func (c *Cluster) Reassign(p *Partition, target []int32) {
 	p.Replicas = slices.Concat(p.Replicas, p.Adding)
 	p.target = target
 	p.moved = time.Now()
+	// With nothing to copy, the controller completes the move at once.
+	if len(p.Adding) == 0 {
+		c.control()
+	}
 	c.fireWatches()
+}
+
+// IsReassigning reports whether any partition is being moved.
+func (c *Cluster) IsReassigning() bool {
+	return slices.ContainsFunc(slices.Collect(c.Partitions()), (*Partition).IsMoving)
 }
 
 // finishReassignment removes the old replicas when all new ones are in sync. Up to Kafka 2.3, those

@@ -1,6 +1,7 @@
 package simulation
 
 import (
+	"cmp"
 	"iter"
 	"maps"
 	"slices"
@@ -56,6 +57,11 @@ type Partition struct {
 	due float64
 }
 
+func (p *Partition) String() string { return p.name().String() }
+
+// OldReplicas returns the replicas without those that a reassignment is adding.
+func (p *Partition) OldReplicas() []int32 { return p.Replicas[:len(p.Replicas)-len(p.Adding)] }
+
 // IsMoving reports whether the partition is being reassigned.
 func (p *Partition) IsMoving() bool { return p.target != nil }
 
@@ -68,19 +74,25 @@ func (p *Partition) IsHeldBack(b *Broker) bool {
 // MovedSince returns when the last reassignment began.
 func (p *Partition) MovedSince() time.Time { return p.moved }
 
-// Bytes returns the size of the replica on a broker.
-func (p *Partition) Bytes(b *Broker) int64 {
+// Size returns the size of a replica that is in sync.
+func (p *Partition) Size() int64 {
 	bytes := (p.End - p.Start) * MessageSize
 	if compacted := p.Topic.Compacted; compacted > 0 {
 		bytes = min(bytes, compacted+bytes%compacted)
 	}
-	if slices.Contains(p.Adding, b.ID) && !slices.Contains(p.ISR, b.ID) && p.IsHeldBack(b) {
+	return bytes
+}
+
+// Bytes returns the size of the replica on a broker. A new replica grows at an even pace.
+func (p *Partition) Bytes(b *Broker) int64 {
+	if !slices.Contains(p.Adding, b.ID) || slices.Contains(p.ISR, b.ID) {
+		return p.Size()
+	}
+	if p.IsHeldBack(b) {
 		return 0
 	}
-	if copying := time.Since(p.moved); slices.Contains(p.Adding, b.ID) && copying < p.Topic.CopyTime {
-		bytes = int64(float64(bytes) * float64(copying) / float64(p.Topic.CopyTime))
-	}
-	return bytes
+	copied := float64(time.Since(p.moved)) / float64(cmp.Or(p.Topic.CopyTime, copyTime))
+	return int64(float64(p.Size()) * min(copied, 1))
 }
 
 // Partitions returns all partitions, sorted by topic and ID.
