@@ -45,6 +45,8 @@ type life struct {
 	alerts    alertInvariants
 	texts     textInvariants
 	snapshots snapshotTrail
+	// repaired contains the finding of each repair that somebody has carried out.
+	repaired []string
 
 	mu        sync.Mutex
 	step      int
@@ -65,8 +67,8 @@ func (v *violation) String() string {
 	return fmt.Sprintf("%s\nafter %s: %s", v.kind, v.after.Round(time.Second), v.detail)
 }
 
-// play plays a script with a fake clock, until its first violation.
-func play(t *testing.T, s script) (v *violation) {
+// play plays a script with a fake clock, until its first violation. It also returns the findings that were repaired.
+func play(t *testing.T, s script) (v *violation, repaired []string) {
 	synctest.Test(t, func(t *testing.T) {
 		l := newLife(t, s)
 		defer func() {
@@ -77,10 +79,11 @@ func play(t *testing.T, s script) (v *violation) {
 				i.stop()
 			}
 			v = l.violation
+			repaired = l.repaired
 		}()
 		l.run(s.steps)
 	})
-	return v
+	return v, repaired
 }
 
 func newLife(t *testing.T, s script) *life {

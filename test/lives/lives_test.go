@@ -49,7 +49,7 @@ func TestCases(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if v := play(t, s); v != nil {
+			if v, _ := play(t, s); v != nil {
 				t.Error(v)
 			}
 		})
@@ -65,7 +65,7 @@ func TestSeeds(t *testing.T) {
 	// If evenkeel panics in a goroutine of its own, the stack trace shows the seed as a label.
 	t.Setenv("GODEBUG", "tracebacklabels=1")
 	next := make(chan uint64)
-	results := &results{t: t}
+	results := &results{t: t, repairs: map[string]int{}}
 	var workers sync.WaitGroup
 	for range runtime.GOMAXPROCS(0) {
 		workers.Go(func() {
@@ -85,6 +85,9 @@ func TestSeeds(t *testing.T) {
 	}
 	close(next)
 	workers.Wait()
+	for _, finding := range values["FINDING"] {
+		fmt.Printf("repairs of %s: %d\n", finding, results.repairs[finding])
+	}
 	fmt.Printf("%d of %d seeds hold\n", played-results.failed, played)
 }
 
@@ -107,13 +110,16 @@ type results struct {
 
 	mu     sync.Mutex
 	failed int
+	// repairs counts the repairs by finding.
+	repairs map[string]int
 	// shrunken contains the kinds of violations whose steps were printed.
 	shrunken []string
 }
 
 func (r *results) play(seed uint64) {
 	s := generate(seed)
-	v := play(r.t, s)
+	v, repaired := play(r.t, s)
+	r.countRepairs(repaired)
 	if v == nil {
 		return
 	}
@@ -124,6 +130,14 @@ func (r *results) play(seed uint64) {
 	}
 	s, v = shrink(r.t, s, v)
 	fmt.Printf("seed %d fails: %s\nThe fewest steps, for a file in test/lives/testdata:\n\n%s\n", seed, v, s)
+}
+
+func (r *results) countRepairs(findings []string) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, finding := range findings {
+		r.repairs[finding]++
+	}
 }
 
 // add counts a violation, and reports whether to search its fewest steps.

@@ -67,6 +67,10 @@ var values = map[string][]string{
 	"FILLTIME":   {"1m", "20m", "1h", "3h"},
 	"DELAY":      {"5ms", "15ms", "25ms", "35ms", "45ms", "55ms", "65ms", "75ms", "85ms", "95ms"},
 	"FAIL":       {"hang", "break"},
+	"PERCENT":    {"70", "78", "82", "86", "89"},
+	"FINDING": {
+		"broker_loss", "rack_loss", leftovers, "unclean_election", "leftover_throttle", "stalled_reassignment", "hanging_transaction",
+	},
 	"REQUEST": {
 		string(simulation.Metadata), string(simulation.DescribeCluster), string(simulation.DescribeQuorum),
 		string(simulation.Reassignments), string(simulation.DescribeConfigs), string(simulation.DescribeLogDirs),
@@ -135,13 +139,37 @@ const (
 	dayEach = 40
 )
 
-// openings are the first steps of most lives, one of each row. They cause alerts, so that later steps meet some.
+// openings are the first steps of half of the lives, one of each row. They cause alerts, so that later steps meet some.
 var openings = [][]string{
 	{"", "", "subscribe group GROUP to TOPICS"},
 	{"", "", "", "stop broker BROKER", "kill broker BROKER", "stop the Connect workers"},
 	{"wait 6m"},
 	{"stop group GROUP", "stop group GROUP", "hang group GROUP", "keep group GROUP rebalancing"},
 	{"wait 12m", "wait 25m", "wait 40m"},
+}
+
+// repairOpenings are the first steps of other lives. They lead to repairs, often of large topics on tight disks.
+var repairOpenings = [][]string{
+	{
+		"",
+		"delete topic TOPIC; create topic TOPIC with PARTITIONS partitions and REPLICAS replicas",
+		"delete topic TOPIC; create topic TOPIC with PARTITIONS partitions and 1 replicas; set min.insync.replicas of TOPIC to 2",
+	},
+	{"flood topic TOPIC; flood topic orders; wait 3m; write 2 messages a second to TOPIC; write 2 messages a second to orders"},
+	{
+		"",
+		"move a partition of orders to a new broker; wait 6m",
+		"move a partition of orders to a new broker; wait 6m; stop broker 3",
+		"drain and stop broker 2; start broker 2; move a partition of orders to 3 brokers from 0 on; wait 6m; stop broker 2",
+	},
+	{
+		"", "", "add a broker",
+		"hang a transaction on TOPIC; wait 25m",
+		"move a partition of TOPIC to a new broker that lags; wait 25m",
+		"list the replicas of TOPIC as throttled; give broker 1 a throttle rate; allow unclean elections for TOPIC",
+	},
+	{"", "fill all disks to PERCENT percent", "fill all disks to PERCENT percent"},
+	{"", "follow the advice", "follow the advice"},
 }
 
 // generate returns the life of a seed.
@@ -153,11 +181,9 @@ func generate(seed uint64) script {
 	// Bugs need several changes to the same subject, so half of the steps share their group and topic.
 	favorites := arguments{}
 	fill(random, "GROUP TOPIC", favorites)
-	if random.IntN(3) > 0 {
-		for _, choices := range openings {
-			if line := choose(random, choices); line != "" {
-				s.steps = append(s.steps, fill(random, line, favorites))
-			}
+	for _, choices := range choose(random, [][][]string{nil, openings, openings, openings, repairOpenings, repairOpenings}) {
+		if lines := choose(random, choices); lines != "" {
+			s.steps = append(s.steps, strings.Split(fill(random, lines, favorites), "; ")...)
 		}
 	}
 	// What evenkeel forgets in a restart shows only if that follows a change.
@@ -186,6 +212,9 @@ func generate(seed uint64) script {
 		}
 		if random.IntN(4) > 0 {
 			s.steps = append(s.steps, fill(random, "wait DURATION", a))
+		}
+		if random.IntN(8) == 0 {
+			s.steps = append(s.steps, "follow the advice")
 		}
 	}
 	s.steps = append(s.steps, "heal everything")

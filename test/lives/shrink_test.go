@@ -28,7 +28,7 @@ func shrink(t *testing.T, s script, v *violation) (script, *violation) {
 
 // try takes other steps if they have the same kind of violation.
 func (sh *shrinker) try(steps []string) bool {
-	v := play(sh.t, script{sh.script.release, steps})
+	v, _ := play(sh.t, script{sh.script.release, steps})
 	if v == nil || v.kind != sh.violation.kind {
 		return false
 	}

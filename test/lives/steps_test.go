@@ -115,6 +115,7 @@ var diskSteps = []step{
 		do:   onDisk(func(d *disk, a arguments) { d.OtherRate = float64(d.Size) / a.duration("FILLTIME").Seconds() }),
 	},
 	{text: "delete the other files of broker BROKER", do: onDisk(func(d *disk, _ arguments) { deleteOtherFiles(d) })},
+	{text: "fill all disks to PERCENT percent", do: func(l *life, a arguments) { l.fillDisks(a.number("PERCENT") / 100) }},
 	{text: "enlarge a disk of broker BROKER", do: onDisk(func(d *disk, _ arguments) { d.Size *= 2 })},
 	{
 		text: "flood topic TOPIC",
@@ -125,6 +126,21 @@ var diskSteps = []step{
 
 // floodRate fills a disk in 40 minutes.
 const floodRate = 40000
+
+// fillDisks lets other programs fill each disk up to a share of its size, within a minute.
+func (l *life) fillDisks(share float64) {
+	setRates := func(share float64) {
+		for _, b := range l.Brokers {
+			for _, d := range b.Disks {
+				missing := share*float64(d.Size) - float64(l.UsedBytes(b, d))
+				d.OtherRate = max(missing, 0) / time.Minute.Seconds()
+			}
+		}
+	}
+	l.change(func() { setRates(share) })
+	l.wait(time.Minute)
+	l.change(func() { setRates(0) })
+}
 
 // riskSteps turn on the alerts on risks, for the whole life.
 var riskSteps = []step{
@@ -207,16 +223,19 @@ var settingSteps = []step{
 var timeSteps = []step{
 	{text: "wait DURATION", do: func(l *life, a arguments) { l.wait(a.duration("DURATION")) }},
 	{text: "wait until DELAY into the next poll", do: func(l *life, a arguments) { l.waitIntoPoll(a.duration("DELAY")) }},
+	{text: "follow the advice", do: func(l *life, _ arguments) { l.followAdvice() }},
+	{text: "expect a repair of FINDING", do: (*life).expectRepair},
 	{text: "heal everything", do: func(l *life, _ arguments) { l.heal() }},
 	{text: "delete everything and wait a day", do: func(l *life, _ arguments) { l.deleteEverything() }},
 }
 
 type (
-	topic  = simulation.Topic
-	group  = simulation.Group
-	broker = simulation.Broker
-	disk   = simulation.Disk
-	action = func(*life, arguments)
+	topic     = simulation.Topic
+	partition = simulation.Partition
+	group     = simulation.Group
+	broker    = simulation.Broker
+	disk      = simulation.Disk
+	action    = func(*life, arguments)
 )
 
 func onCluster(do action) action {

@@ -66,12 +66,17 @@ func (t *truth) observeDisk(b *broker, d *disk) {
 
 // mayFill reports whether a disk would be nearly full within some days if nothing were deleted.
 func (t *truth) mayFill(b *broker, d *disk) bool {
+	const days = 4 * 24 * time.Hour
+	return float64(t.UsedBytes(b, d))+t.growth(b, d)*days.Seconds() > 0.9*float64(d.Size)
+}
+
+// growth returns how many bytes producers and other programs write to a disk in a second.
+func (t *truth) growth(b *broker, d *disk) float64 {
 	growth := d.OtherRate
 	for p := range t.Partitions() {
 		if slices.Contains(p.Replicas, b.ID) && b.DiskOf(p) == d {
 			growth += p.Topic.Rate * simulation.MessageSize
 		}
 	}
-	const days = 4 * 24 * time.Hour
-	return float64(t.UsedBytes(b, d))+growth*days.Seconds() > 0.9*float64(d.Size)
+	return growth
 }

@@ -110,3 +110,37 @@ func (t *truth) observeStalls(p *simulation.Partition) {
 		t.demandRisk(15*time.Minute+4*readingInterval, about("a move is stuck since", p.MovedSince()), 5*time.Minute, stalled)
 	}
 }
+
+// hasFinding reports whether a partition has what the repair of a finding should end.
+func (t *truth) hasFinding(p *partition, finding string) bool {
+	switch finding {
+	case "broker_loss":
+		return t.failsWithout(p, func(b *broker) bool { return b.ID == p.Replicas[0] })
+	case "rack_loss":
+		return slices.ContainsFunc(t.Brokers, func(lost *broker) bool {
+			return t.failsWithout(p, func(b *broker) bool { return b.Rack == lost.Rack })
+		})
+	case "unclean_election":
+		return p.Topic.AllowsUnclean
+	case "leftover_throttle":
+		return p.Topic.IsThrottled
+	case "stalled_reassignment":
+		return p.IsMoving()
+	case "hanging_transaction":
+		return p.OpenFor() > 0
+	case leftovers:
+		return slices.ContainsFunc(p.Replicas, func(id int32) bool { return !t.Brokers[id].IsRegistered })
+	default:
+		panic("unknown finding " + finding)
+	}
+}
+
+// hasLaggingReplica reports whether a replica of a broker is out of sync, and is not a new one.
+func (t *truth) hasLaggingReplica(b *broker) bool {
+	for p := range t.Partitions() {
+		if slices.Contains(p.OldReplicas(), b.ID) && !slices.Contains(p.ISR, b.ID) {
+			return true
+		}
+	}
+	return false
+}
