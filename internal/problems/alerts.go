@@ -101,8 +101,9 @@ func problemSeverity(s *cluster.AlertState) cluster.Severity {
 
 // Alerts on the effects of a problem.
 const (
-	alertOffline     = "KafkaOfflinePartitions"
-	alertUnderMinISR = "KafkaUnderMinISR"
+	alertOffline         = "KafkaOfflinePartitions"
+	alertUnderMinISR     = "KafkaUnderMinISR"
+	alertUnderReplicated = "KafkaUnderReplicated"
 )
 
 // addCondition adds an alert whose condition is true.

@@ -277,6 +277,10 @@ func (d *detector) addBrokerUnreachable(b *cluster.Broker) *finding {
 	if p.Part {
 		return d.addFinding(p)
 	}
+	// The delay of this alert runs meanwhile, in case the replicas stay out of sync when the broker responds again.
+	if i := d.impacts.byCause[p.Key]; i != nil && i.underReplicated.count > 0 && d.alerts.exceeds(alertUnderReplicated, float64(i.underReplicated.count)) {
+		p.addCondition(alertUnderReplicated)
+	}
 	return d.addWithImpact(p)
 }
 

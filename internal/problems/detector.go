@@ -61,6 +61,18 @@ func (d *detector) hasLasted(key cluster.ProblemKey, period time.Duration) bool 
 	return found && d.snapshot.Finished.Sub(old.Since) >= period
 }
 
+// alertStart returns when the condition of an alert without a subject began, or zero if it was false in the last poll.
+func (d *detector) alertStart(alert string) time.Time {
+	for _, p := range d.before {
+		for _, state := range p.Alerts {
+			if state.Name == alert && state.Start.Before(d.snapshot.Finished) {
+				return state.Start
+			}
+		}
+	}
+	return time.Time{}
+}
+
 func (d *detector) add(p cluster.Problem) *finding { return d.addFinding(finding{Problem: p}) }
 
 // addFinding adds a problem. It causes its alert, unless its severity is SeverityInfo.

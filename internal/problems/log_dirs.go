@@ -15,6 +15,10 @@ const shutdownPeriod = time.Minute
 // checkLogDirs adds the failed log directories of a broker. The metadata shows their replicas as offline before the
 // broker reports them, but it shows the same during a shutdown.
 func (d *detector) checkLogDirs(b *cluster.Broker) {
+	// After the loss of a controller, or while a topic is new, only full ISRs show that no replica is offline.
+	if z := d.snapshot.Summary; z != nil && !z.LogDirsKnown && z.Load(b.ID).OutOfSync+z.Offline > 0 {
+		d.unchecked.add(cluster.KindLogDir.OfBroker(b.ID))
+	}
 	// Without offline replicas, only the next report of the broker can end the problem.
 	key := cluster.KindDisk.OfBroker(b.ID)
 	var reasons []string

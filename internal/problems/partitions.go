@@ -18,9 +18,6 @@ func (d *detector) checkPartitions() {
 	if d.snapshot.Summary == nil {
 		return
 	}
-	if !d.snapshot.Summary.LogDirsKnown { // after the loss of a controller, or while a topic is new
-		d.unchecked.addKind(cluster.KindLogDir)
-	}
 	if d.impacts.byCause[cluster.KeyOffline] != nil {
 		d.addWithImpact(finding{count: d.snapshot.Summary.Offline, tolerated: failoverPeriod, Problem: cluster.Problem{
 			Key: cluster.KeyOffline, Alert: alertOffline,
@@ -74,9 +71,9 @@ func (d *detector) checkMinISR() {
 func (d *detector) addLaggingReplicas(i *impact) {
 	p := finding{
 		count:     d.snapshot.Summary.UnderReplicated[cluster.MissingLagging],
-		tolerated: d.alerts["KafkaUnderReplicated"].After,
+		tolerated: d.alerts[alertUnderReplicated].After,
 		Problem: cluster.Problem{
-			Key: cluster.KeyReplicasLag, Alert: "KafkaUnderReplicated",
+			Key: cluster.KeyReplicasLag, Alert: alertUnderReplicated, Since: d.alertStart(alertUnderReplicated),
 
 			Reason: "they do not keep up with their leaders, or still catch up after a restart",
 			Action: "Wait if a broker was restarted. Otherwise check disks, network and load.",
