@@ -126,7 +126,12 @@ func (r *pollState) refreshLogDirs(ctx context.Context, nodes []kafka.Node) {
 	})
 	for i, n := range due {
 		d := known[n.ID]
+		isFirst := d.due.IsZero()
 		d.recordTry(r.Started, errs[i])
+		// The turns begin within the first interval, or the last broker would wait for two.
+		if isFirst && d.err == nil {
+			d.due = r.Started.Add(logDirInterval * time.Duration(i+1) / time.Duration(len(due)))
+		}
 		if d.read.Before(r.Started) {
 			continue
 		}
