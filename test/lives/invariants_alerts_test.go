@@ -151,7 +151,7 @@ func (l *life) mayDiffer(alert string) bool {
 	}
 	b := l.Brokers[slices.IndexFunc(l.Brokers, func(b *broker) bool { return fmt.Sprint(b.ID) == subjectOf(alert) })]
 	// A forecast fades after the growth has ended, and the last reading of a broker counts while it is away.
-	fades := name == "KafkaDiskFilling" && !slices.ContainsFunc(b.Disks, func(d *disk) bool { return l.truth.mayFill(b, d) })
+	fades := name == "KafkaDiskFilling" && !slices.ContainsFunc(b.Disks, func(d *disk) bool { return l.truth.mayFill(b, d, 0.95) })
 	return fades || !b.IsReachable()
 }
 

@@ -40,7 +40,7 @@ func (t *truth) observeDisk(b *broker, d *disk) {
 	// An alert goes on while the disk cannot be read.
 	isHidden := !b.IsReachable() || t.isObstructed()
 	seemsFilling := isHidden && time.Since(known.filling) < growthAge
-	if t.mayFill(b, d) || seemsFilling {
+	if t.mayFill(b, d, 0.9) || seemsFilling {
 		known.filling = time.Now()
 	}
 	seemsFailed := isHidden && time.Since(known.failed) < diskAge
@@ -64,10 +64,10 @@ func (t *truth) observeDisk(b *broker, d *disk) {
 	}
 }
 
-// mayFill reports whether a disk would be nearly full within some days if nothing were deleted.
-func (t *truth) mayFill(b *broker, d *disk) bool {
+// mayFill reports whether a disk would pass a share of its size within some days if nothing were deleted.
+func (t *truth) mayFill(b *broker, d *disk, share float64) bool {
 	const days = 4 * 24 * time.Hour
-	return float64(t.UsedBytes(b, d))+t.growth(b, d)*days.Seconds() > 0.9*float64(d.Size)
+	return float64(t.UsedBytes(b, d))+t.growth(b, d)*days.Seconds() > share*float64(d.Size)
 }
 
 // growth returns how many bytes producers and other programs write to a disk in a second.
