@@ -79,7 +79,7 @@ func (r *pollState) readLogDirs(ctx context.Context) {
 
 // dueForLogDirs returns so many brokers that each has its turn once in an interval. A broker that was never asked does
 // not wait for its turn, because a command polls only once. Nor does one whose replicas have just gone offline: only its
-// answer tells a failed disk from a shutdown.
+// answer distinguishes a failed disk from a shutdown.
 func (r *pollState) dueForLogDirs(nodes []kafka.Node) []kafka.Node {
 	known := r.reader.logDirs
 	offline := map[int32]bool{}

@@ -44,3 +44,12 @@ func TestStepsAsText(t *testing.T) {
 	clustertest.Equal(t, "text", p.Steps.Text(), "Look. Save. Start.")
 	clustertest.Equal(t, "command", p.Steps.Command(), "a && b")
 }
+
+func TestWithdrawCommands(t *testing.T) {
+	var p cluster.Problem
+	p.Advise(cluster.Step{Text: "First.", Command: (&cluster.Snapshot{IsSecured: true}).ToolCommand("tool")}, cluster.Step{Text: "Second."})
+	p.WithdrawCommands()
+	if p.Steps != nil || !strings.HasPrefix(p.Action, "First. evenkeel") {
+		t.Errorf("got %q and %q", p.Action, p.Steps)
+	}
+}

@@ -7,7 +7,7 @@ import (
 )
 
 // removedAfter is how long a broker with hardly any replicas may be down until nobody waits for it. Before that, it
-// cannot be told from a small broker that restarts.
+// looks like a small broker that restarts.
 const removedAfter = 10 * time.Minute
 
 // Obstacle is what somebody has to repair before nodes can be restarted.

@@ -49,14 +49,15 @@ func (steps Steps) Command() string {
 	return strings.Join(commands, " && ")
 }
 
+var writeClientConfig = Step{Text: "Put the TLS and login settings of an administrator into " + clientConfigFile + ", for Kafka's tools."}
+
 // withClientConfig explains the file of settings before the first command that needs it.
 func (steps Steps) withClientConfig() Steps {
-	explanation := Step{Text: "Put the TLS and login settings of an administrator into " + clientConfigFile + ", for Kafka's tools."}
 	first := slices.IndexFunc(steps, func(step Step) bool { return strings.Contains(step.Command, "config "+clientConfigFile) })
-	if first < 0 || slices.Contains(steps, explanation) {
+	if first < 0 || slices.Contains(steps, writeClientConfig) {
 		return steps
 	}
-	return slices.Insert(steps, first, explanation)
+	return slices.Insert(steps, first, writeClientConfig)
 }
 
 // Advise adds steps after those that the problem has, or after its action.
@@ -83,11 +84,12 @@ func (p *Problem) WithdrawCommands() {
 	p.Copies = nil
 }
 
-// Caution returns what is safe to follow without the other steps: the first one, if it has no command. The steps for a
-// risk only make sense together.
+// Caution returns the text of the first step, which must be safe to follow without the others. The steps for a risk
+// only make sense together.
 func (p *Problem) Caution() string {
-	if p.Key.Kind == KindRisk || len(p.Steps) == 0 || p.Steps[0].Command != "" {
+	first := slices.IndexFunc(p.Steps, func(step Step) bool { return step != writeClientConfig })
+	if p.Key.Kind == KindRisk || first < 0 {
 		return ""
 	}
-	return p.Steps[0].Text
+	return p.Steps[first].Text
 }

@@ -78,7 +78,7 @@ func (r *repair) checkSpace(b *broker, d *disk) {
 	if 10*peak <= 9*d.Size {
 		return
 	}
-	// Somebody who is told to check the space makes room. That is no excuse if evenkeel can read the space itself.
+	// Somebody who is asked to check the space makes room. That is no excuse if evenkeel can read the space itself.
 	isUnknown := r.UsesZooKeeper() || r.truth.isObstructed()
 	if isUnknown && r.mentions("unknown") {
 		d.Size = 2 * peak
