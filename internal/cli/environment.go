@@ -49,9 +49,9 @@ func unquote(text string) string {
 	return escaped.Replace(text)
 }
 
-// otherVariables matches the variables that are no flags: those of evenkeel and its packages, and those that
+// otherVariables matches the variables that are no flags: those of evenkeel, its packages and its test bed, and those that
 // Kubernetes sets for a service.
-var otherVariables = regexp.MustCompile(`^EVENKEEL_(CONFIG|CONFIG_FILE|VERSION|ARGS)$|_SERVICE_(HOST|PORT)|_PORT($|_\d)`)
+var otherVariables = regexp.MustCompile(`^EVENKEEL_(CONFIG|CONFIG_FILE|VERSION|ARGS|TESTBED_CACHE)$|_SERVICE_(HOST|PORT)|_PORT($|_\d)`)
 
 // warnUnknownVariables warns about variables that look like those of flags. With a configuration file, any variable may
 // be in use.
