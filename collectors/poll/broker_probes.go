@@ -9,7 +9,6 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/kafka"
-	"github.com/evenkeel/evenkeel/internal/tracking"
 )
 
 // brokerProbes probe brokers concurrently, each address once per poll.
@@ -157,8 +156,13 @@ func (p *brokerProbes) answered() []kafka.Node {
 	return nodes
 }
 
-func nodeOf(b tracking.KnownBroker) kafka.Node {
-	return kafka.Node{ID: b.ID, Addr: b.Address, Registration: b.RegistrationVersion}
+// knownNodes returns the nodes at which a poll looks for the known brokers. After the probes, use [kafka.NodeOf].
+func (p *Reader) knownNodes() []kafka.Node {
+	var nodes []kafka.Node
+	for _, b := range p.known {
+		nodes = append(nodes, kafka.Node{ID: b.ID, Addr: b.Address, Registration: b.RegistrationVersion})
+	}
+	return nodes
 }
 
 // finishProbes waits for the probes and creates the list of known brokers.
@@ -170,13 +174,8 @@ func (r *pollState) finishProbes() {
 		}
 		r.checkID()
 		r.reader.known = r.reader.known.Remember(r.reportedBrokers, r.Registrations, r.Metadata, address, time.Now())
-		for id, b := range r.reader.known {
-			if probe := r.probes.of(id, b.Address); probe != nil && b.RegistrationVersion == 0 {
-				// During a migration to KRaft, a broker may be registered in ZooKeeper as well.
-				b.RegistrationVersion = probe.node.Registration
-				r.reader.known[id] = b
-			}
-			r.probes.start(nodeOf(b))
+		for _, n := range r.reader.knownNodes() {
+			r.probes.start(n)
 		}
 		r.probes.wait(context.Background()) // each probe has its own deadline
 		faults := append(r.listBrokers(), r.listBootstrap()...)
@@ -224,9 +223,10 @@ func (r *pollState) listBrokers() (faults []cluster.Fault) {
 			Probe: cluster.Probe{Status: cluster.BrokerUnknown}, DownSince: k.DownSince, Drained: k.Drained}
 		if probe := r.probes.of(k.ID, k.Address); probe != nil {
 			b.Probe = probe.result
-			nodes = append(nodes, nodeOf(k))
+			b.RegistrationVersion = probe.node.Registration
+			nodes = append(nodes, probe.node)
 			if b.Probe.Answered() {
-				b.Release = r.reader.brokers.Identity(nodeOf(k)).Release
+				b.Release = r.reader.brokers.Identity(probe.node).Release
 			}
 			faults = append(faults, r.countProbe(fmt.Sprintf("broker %d at %s", k.ID, k.Address), b.Probe)...)
 		} else if b.Registration != nil {

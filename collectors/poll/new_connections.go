@@ -24,9 +24,9 @@ type connectionCheck struct {
 // function waits for them, and adds the failures to the brokers of the snapshot.
 func (r *pollState) openConnections(ctx context.Context) (finish func()) {
 	var due []kafka.Node
-	for _, b := range r.reader.known.Sorted() {
-		if check := r.reader.connections[b.ID]; check != nil && check.due <= r.reader.polls {
-			due = append(due, nodeOf(b))
+	for _, n := range r.reader.knownNodes() {
+		if check := r.reader.connections[n.ID]; check != nil && check.due <= r.reader.polls {
+			due = append(due, n)
 		}
 	}
 	done := make(chan []error, 1)

@@ -96,8 +96,8 @@ func (r *pollState) runStage1(ctx context.Context) {
 		})
 	}
 	// Probe known brokers right away, so that a hanging ZooKeeper does not delay the probes.
-	for _, b := range r.reader.known {
-		r.probes.start(nodeOf(b))
+	for _, n := range r.reader.knownNodes() {
+		r.probes.start(n)
 	}
 	r.bootstrapNodes = r.bootstrapToProbe()
 	for _, n := range r.bootstrapNodes {

@@ -53,7 +53,7 @@ func (r *pollState) answering() []kafka.Node {
 	var nodes []kafka.Node
 	for i := range r.Brokers {
 		if b := &r.Brokers[i]; b.Probe.Answered() && !b.IsDown() {
-			nodes = append(nodes, nodeOf(r.reader.known[b.ID]))
+			nodes = append(nodes, kafka.NodeOf(b))
 		}
 	}
 	return nodes

@@ -93,11 +93,7 @@ type Node struct {
 
 // NodeOf returns a broker of a snapshot.
 func NodeOf(b *cluster.Broker) Node {
-	n := Node{ID: b.ID, Addr: b.Address}
-	if b.Registration != nil {
-		n.Registration = b.Registration.Version
-	}
-	return n
+	return Node{ID: b.ID, Addr: b.Address, Registration: b.RegistrationVersion}
 }
 
 // String returns the node's name for logs and errors.
