@@ -105,6 +105,7 @@ var scenes = []scene{
 		s.topic.Partitions[0].LeaderEpoch = 2
 	}},
 	{"KafkaNoController", minutes(1), func(s *sceneSnapshot, _ int) { s.Controller = cluster.NewResult(cluster.Controller{}) }},
+	{"KafkaMetadataOutdated", minutes(5), func(s *sceneSnapshot, _ int) { s.OutdatedBroker = new(int32(2)) }},
 	{"KafkaQuorumAtRisk", minutes(5), func(s *sceneSnapshot, _ int) { s.setVoters(101, 102, 103) }},
 	{"KafkaBrokerDown", minutes(10), func(s *sceneSnapshot, _ int) { // a combined node
 		s.setVoters(1, 3, 2)

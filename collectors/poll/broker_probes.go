@@ -184,6 +184,11 @@ func (r *pollState) finishProbes() {
 		if mode := r.reportedMode(); mode != "" {
 			r.Mode = mode
 		}
+		if r.HasKRaftController() != r.prev.HasKRaftController() {
+			// These are settings of the former controller.
+			r.LeaderRebalance = nil
+			r.reader.sessionTimeout = 0
+		}
 		if r.BrokersProbed == 0 && len(faults) > 0 {
 			return faults, faults[0].Err // there are brokers, but no address to probe
 		}
@@ -220,13 +225,13 @@ func (r *pollState) listBrokers() (faults []cluster.Fault) {
 	var nodes []kafka.Node
 	for _, k := range r.reader.known.Sorted() {
 		b := cluster.Broker{ID: k.ID, Address: k.Address, Rack: k.Rack, Registration: registered[k.ID], RegistryRead: read,
-			Probe: cluster.Probe{Status: cluster.BrokerUnknown}, DownSince: k.DownSince, Drained: k.Drained}
+			Probe: cluster.Probe{Status: cluster.BrokerUnknown}, DownSince: k.DownSince, Drained: k.Drained, Mode: k.Mode}
 		if probe := r.probes.of(k.ID, k.Address); probe != nil {
 			b.Probe = probe.result
 			b.RegistrationVersion = probe.node.Registration
 			nodes = append(nodes, probe.node)
 			if b.Probe.Answered() {
-				b.Release = r.reader.brokers.Identity(probe.node).Release
+				r.identify(&b)
 			}
 			faults = append(faults, r.countProbe(fmt.Sprintf("broker %d at %s", k.ID, k.Address), b.Probe)...)
 		} else if b.Registration != nil {
@@ -240,6 +245,19 @@ func (r *pollState) listBrokers() (faults []cluster.Fault) {
 	// Keep the clients of the bootstrap addresses, which know about failed logins.
 	r.reader.brokers.Retain(append(nodes, r.bootstrapNodes...))
 	return faults
+}
+
+// identify adds release and mode to a broker that has responded, and remembers the mode.
+func (r *pollState) identify(b *cluster.Broker) {
+	identity := r.reader.brokers.Identity(kafka.NodeOf(b))
+	b.Release = identity.Release
+	b.Mode = identity.Mode
+	if identity.IsMigrating {
+		b.Mode = cluster.ModeMigration
+	}
+	known := r.reader.known[b.ID]
+	known.Mode = b.Mode
+	r.reader.known[b.ID] = known
 }
 
 func (r *pollState) listBootstrap() (faults []cluster.Fault) {

@@ -93,6 +93,7 @@ func (r *pollState) readFromBrokers(ctx context.Context) {
 			}
 			return faults, fmt.Errorf("%w: %w", errNoMetadata, faults[len(faults)-1].Err)
 		}
+		v = r.compareBrokers(ctx, v)
 		r.ClusterID = v.metadata.ClusterID
 		r.reportedBrokers = v.metadata.Brokers
 		r.Features = v.features
@@ -104,8 +105,8 @@ func (r *pollState) readFromBrokers(ctx context.Context) {
 	})
 }
 
-// findMetadata queries brokers until a controller confirms the metadata. If none does, it
-// returns the first response.
+// findMetadata queries brokers until a controller confirms metadata that is not outdated. If none
+// does, it returns the first response.
 func (r *pollState) findMetadata(ctx context.Context) (first *brokerMetadata, faults []cluster.Fault) {
 	preferred := r.lastController()
 	for queried := 0; queried < maxMetadataBrokers; {
@@ -129,10 +130,14 @@ func (r *pollState) findMetadata(ctx context.Context) (first *brokerMetadata, fa
 			first = v
 		}
 		switch {
+		case v.controllerErr == nil && r.isOutdated(v):
+			r.OutdatedBroker = new(n.ID)
+			preferred = r.reader.newest.broker
 		case v.controllerErr == nil, errors.Is(v.controllerErr, errNotSupported), kafka.Reason(v.controllerErr) == cluster.ReasonPermission:
 			return first, faults
-		case errors.Is(v.controllerErr, kafka.ErrNotController):
-			// With ZooKeeper, only the controller itself can confirm.
+		case errors.Is(v.controllerErr, kafka.ErrNotController), v.identity.IsMigrating:
+			// With ZooKeeper, only the controller itself can confirm. Until a KRaft controller takes over, other
+			// brokers in migration mode do not even answer.
 			preferred = v.metadata.Controller
 		default:
 			faults = append(faults, nodeFault(n, v.controllerErr))
@@ -176,9 +181,8 @@ func (r *pollState) applyMetadata(v *brokerMetadata) error {
 		r.controllerUnreachable = v.controllerUnreachable()
 		metadata.ReassignmentsUnknown = v.controllerErr != nil
 		addMoves(metadata, v.moves)
-		if !r.reader.metadataValidity.observe(time.Now(), v.controllerErr == nil, r.sessionTimeout(v)) {
+		if err := r.validate(v); err != nil {
 			clearStates(metadata)
-			err := v.whyStale()
 			r.Registrations = cluster.FailedResult[map[int32]*cluster.Registration](err)
 			return err
 		}
@@ -187,9 +191,15 @@ func (r *pollState) applyMetadata(v *brokerMetadata) error {
 	return nil
 }
 
-// whyStale returns why the metadata may be stale.
-func (v *brokerMetadata) whyStale() error {
+// validate returns why the metadata may be stale. Otherwise it keeps it as the newest.
+func (r *pollState) validate(v *brokerMetadata) error {
+	isValid := r.reader.metadataValidity.observe(time.Now(), v.controllerErr == nil, r.sessionTimeout(v))
 	switch {
+	case isValid && r.isOutdated(v):
+		return errOutdated
+	case isValid:
+		r.reader.newest = newestMetadata{v.metadata.TopicMetadata, v.node.ID}
+		return nil
 	case v.controllerErr == nil:
 		return errControllerReturned
 	case kafka.Reason(v.controllerErr) == cluster.ReasonPermission:
@@ -217,7 +227,7 @@ func (v *brokerMetadata) controllerUnreachable() bool {
 func (r *pollState) setController(v *brokerMetadata) {
 	switch c := v.metadata.Controller; {
 	case protocolOnly(v.identity):
-	case v.identity.Mode == cluster.ModeKRaft || r.Mode == cluster.ModeKRaft:
+	case v.identity.Mode == cluster.ModeKRaft || r.HasKRaftController():
 		if v.controllerErr == nil {
 			r.Controller = cluster.NewResult(cluster.Controller{Exists: true})
 		}

@@ -95,26 +95,20 @@ func hasPartitions(requested map[string][]int32) bool {
 // elector returns the broker to send the election to, or whether to write it to ZooKeeper.
 func (p *Reader) elector(s *cluster.Snapshot) (n kafka.Node, byZnode bool, err error) {
 	controller, read := s.Controller.Get()
-	registered, registryRead := s.Registrations.Get()
 	switch {
 	case !read:
 		return n, false, fmt.Errorf("%w: %w", errControllerUnknown, s.Controller.Err())
 	case !controller.Exists:
 		return n, false, errNoController
-	case s.Mode == cluster.ModeKRaft:
+	case s.HasKRaftController():
 		n, err = p.kraftForwarder(s)
 		return n, false, err
 	case s.Mode != cluster.ModeZooKeeper:
 		return n, false, errModeUnknown
 	case !controller.Named:
 		return n, false, errControllerUnknown
-	case !registryRead:
+	case !s.Registrations.OK():
 		return n, false, fmt.Errorf("registered brokers unknown: %w", s.Registrations.Err())
-	case registered[controller.ID] == nil:
-		// During a migration, a KRaft controller is registered in ZooKeeper. It ignores
-		// elections there.
-		n, err = p.kraftForwarder(s)
-		return n, false, err
 	default:
 		return p.electThroughController(s.Broker(controller.ID), controller.ID)
 	}

@@ -35,13 +35,22 @@ func electing(f *fakeCluster) *fakeCluster {
 	return f
 }
 
+// dualWrite is a cluster whose brokers are in ZooKeeper mode, after a KRaft controller has taken over.
+func dualWrite() *fakeCluster {
+	f := electing(newModern())
+	f.kraftLeads = true
+	f.registry.Controller = kraftController
+	return f
+}
+
 // mixed is a cluster during its migration: broker 1 and the controller are in KRaft mode.
 func mixed() *fakeCluster {
-	f := electing(newModern())
+	f := dualWrite()
 	kraft := f.identity
 	kraft.Mode = cluster.ModeKRaft
+	kraft.Quorum = true
 	f.identities = map[int32]kafka.Identity{1: kraft}
-	f.registry.Controller = kraftController
+	f.clusterView = &kafka.ClusterDescription{}
 	return f
 }
 
@@ -76,7 +85,7 @@ func TestElect(t *testing.T) {
 		"KRaft":                             {electing(newKRaft()), kraftPoller, by(0)},
 		"KRaft, unused ZooKeeper":           {electing(newKRaft()), withZooKeeper, by(0)},
 		"KRaft, broker 0 does not respond":  {withoutResponse(electing(newKRaft()), "0 b:9000"), kraftPoller, by(1)},
-		"migration, no broker has migrated": {withController(electing(newModern()), 3000), poller, by(0)},
+		"migration, no broker has migrated": {dualWrite(), poller, by(0)},
 		"migration, broker 1 has migrated":  {mixed(), withZooKeeper, by(0)},
 	} {
 		runInBubble(t, name, func(t *testing.T) {
@@ -135,7 +144,7 @@ func TestElectErrors(t *testing.T) {
 		}, nil, "broker 0 at b:9000"},
 		"ZooKeeper not configured": {newFake(), func(p *Poller, _ *cluster.Snapshot) { p.registry = nil }, nil, "zookeeper.servers"},
 		"old brokers, KRaft controller": {newFake(), func(_ *Poller, s *cluster.Snapshot) {
-			s.Controller = kraftController
+			s.DualWrite = true
 		}, errNoElectLeaders, ""},
 		"old brokers, KRaft": {newFake(), func(_ *Poller, s *cluster.Snapshot) { s.Mode = cluster.ModeKRaft }, errNoElectLeaders, ""},
 		"brokers down, KRaft": {electing(newModern()), func(_ *Poller, s *cluster.Snapshot) {
@@ -340,7 +349,7 @@ func TestElectionPending(t *testing.T) {
 		f = newKRaft()
 		f.pending = true
 		p = withZooKeeper(t, f)
-		for i, want := range []int{1, 1} {
+		for i, want := range []int{0, 0} {
 			if s := p.poll(t); s.ElectionPending || len(f.calls("election pending")) != want {
 				t.Errorf("poll %d: got pending %v, checked %d times", i, s.ElectionPending, len(f.calls("election pending")))
 			}

@@ -49,6 +49,7 @@ type fakeCluster struct {
 	types      map[string]string
 	// Responses about the cluster. Reassignments succeed unless they fail or hang.
 	metadata    func() *kafka.Metadata
+	frozen      map[int32]bool // brokers that keep serving metadataOf
 	clusterView *kafka.ClusterDescription
 	quorum      *cluster.Quorum
 	eligible    []kafka.EligibleLeaders
@@ -207,6 +208,9 @@ func (f *fakeCluster) Identity(n kafka.Node) kafka.Identity {
 func (f *fakeCluster) Metadata(ctx context.Context, n kafka.Node) (*kafka.Metadata, error) {
 	if err := f.note(ctx, fmt.Sprintf("metadata %d", n.ID)); err != nil {
 		return nil, err
+	}
+	if f.frozen[n.ID] {
+		return metadataOf(), nil
 	}
 	return f.metadata(), nil
 }

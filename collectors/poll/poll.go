@@ -1,6 +1,7 @@
 package poll
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -23,7 +24,6 @@ type pollState struct {
 	reportedBrokers       map[int32]*cluster.Registration       // brokers in the metadata, even if it is not valid
 	controllerUnreachable bool                                  // a broker answered, but could not reach a controller
 	reassignments         cluster.Result[cluster.Reassignments] // requested in ZooKeeper
-	migrating             bool                                  // a KRaft controller took over ZooKeeper
 	bootstrapNodes        []kafka.Node                          // bootstrap addresses being probed
 	lookups               tracking.OffsetLookups                // offsets to request in addition
 	timestampOffsets      []tracking.TimestampOffset            // their results
@@ -114,28 +114,35 @@ func (r *pollState) runStage1(ctx context.Context) {
 // readBrokersAndPartitions reads from ZooKeeper or from the brokers, depending on the mode
 // that the brokers report. ZooKeeper may be configured, but no longer in use.
 func (r *pollState) readBrokersAndPartitions(ctx context.Context) {
-	if r.reader.registry == nil || r.Mode == cluster.ModeKRaft {
+	if r.reader.registry == nil || r.hasMigratedBroker(ctx) {
 		r.readFromBrokers(ctx)
 		return
 	}
 	r.readRegistry(ctx)
-	found := !r.migrating || r.findMigratedBrokers(ctx)
-	if registered, _ := r.Registrations.Get(); r.Mode == "" || len(registered) == 0 || r.migrating {
+	if registered, _ := r.Registrations.Get(); !r.DualWrite && len(registered) == 0 {
 		// Wait for the brokers to report their mode.
 		r.probes.wait(ctx)
 	}
-	if r.reportedMode() == cluster.ModeKRaft {
-		r.Mode = cluster.ModeKRaft
-		r.ElectionPending = false // KRaft controllers ignore elections in ZooKeeper
-		r.readFromBrokers(ctx)
+	if r.DualWrite || r.reportedMode() == cluster.ModeKRaft {
+		r.readAfterTakeover(ctx)
 		return
 	}
-	if !found {
-		r.failMigrated()
-		return
-	}
+	r.reader.newest = newestMetadata{}
 	controller, read := r.Controller.Get()
 	r.reader.metadataValidity.observe(time.Now(), read && controller.Exists, r.reader.minInvalidTime)
+}
+
+// hasMigratedBroker reports whether a broker in KRaft mode responds, so that the poll need not wait for ZooKeeper. If
+// no broker responds soon, the mode of the last poll counts.
+func (r *pollState) hasMigratedBroker(ctx context.Context) bool {
+	if r.Mode == cluster.ModeZooKeeper && !r.prev.Migration().IsRunning {
+		return false
+	}
+	ctx, cancel := withShare(ctx, 2*maxMetadataBrokers)
+	defer cancel()
+	r.probes.wait(ctx)
+	r.Mode = cmp.Or(r.reportedMode(), r.Mode)
+	return r.Mode == cluster.ModeKRaft
 }
 
 // reportedMode returns the mode reported by the brokers that have answered so far. During a

@@ -34,7 +34,7 @@ func (r *pollState) readBrokerConfigs(ctx context.Context, n kafka.Node) {
 	setDuration(&r.reader.offsetsRetention, values[offsetsRetentionKey], time.Minute)
 	setDuration(&r.reader.transactionTimeout, values[transactionTimeoutKey], time.Millisecond)
 	// In KRaft, controllers are often processes of their own, whose settings cannot be read.
-	if r.Mode == cluster.ModeKRaft && !strings.Contains(values[processRolesKey], "controller") {
+	if r.HasKRaftController() && !strings.Contains(values[processRolesKey], "controller") {
 		return
 	}
 	if on, err := strconv.ParseBool(values[leaderRebalanceKey]); err == nil {

@@ -105,6 +105,10 @@ func (r *pollState) refreshConfigs(ctx context.Context, metadata *cluster.TopicM
 	defer func() { r.reader.configFaults = faults }()
 	read := r.configsFromZooKeeper
 	if nodes := r.answeringWith(func(i kafka.Identity) bool { return i.Configs }); len(nodes) > 0 {
+		// A broker in ZooKeeper mode reads the settings there, and one of its threads waits until ZooKeeper answers.
+		if migrated := r.answeringWith(func(i kafka.Identity) bool { return i.Mode == cluster.ModeKRaft }); len(migrated) > 0 {
+			nodes = migrated
+		}
 		r.readBrokerConfigs(ctx, nodes[0])
 		read = func(ctx context.Context, topics []string) (topicConfigs, []cluster.Fault) {
 			return r.configsFromBroker(ctx, nodes[0], topics)

@@ -83,10 +83,14 @@ func (r *pollState) readBrokersAndTopics(ctx context.Context) (*zookeeper.Broker
 		if err != nil {
 			return nil, err
 		}
-		r.migrating = brokers.KRaft
+		r.DualWrite = brokers.KRaft
 		r.detectListeners(ctx, brokers.Registrations)
 		for _, b := range brokers.Registrations {
 			r.startProbe(b)
+		}
+		if r.DualWrite {
+			r.Controller = brokers.Controller
+			return brokers, nil
 		}
 		partitions := cluster.Outcome{Started: time.Now()}
 		metadata, metadataErr := r.controllerMetadata(ctx, brokers)
@@ -117,36 +121,21 @@ func (r *pollState) readBrokersAndTopics(ctx context.Context) (*zookeeper.Broker
 
 var errMigrated = errors.New("the cluster migrates or has migrated to KRaft, and no broker answers that knows its state: set kafka.brokers")
 
-// findMigratedBrokers probes the brokers that are not registered in ZooKeeper because they have
-// migrated to KRaft. It returns false if no broker returned the list.
-func (r *pollState) findMigratedBrokers(ctx context.Context) bool {
-	queried := map[kafka.Node]bool{}
-	for len(queried) < maxMetadataBrokers {
-		n, ok := r.probes.waitFor(ctx, func(n kafka.Node) bool { return !queried[n] })
-		if !ok {
-			return false
-		}
-		queried[n] = true
-		callCtx, cancel := withShare(ctx, maxMetadataBrokers)
-		reported, err := r.reader.brokers.Metadata(callCtx, n)
-		cancel()
-		if err == nil && len(reported.Brokers) > 0 {
-			for _, b := range reported.Brokers {
-				r.startProbe(b)
-			}
-			return true
-		}
-	}
-	return false
-}
-
-// failMigrated discards what ZooKeeper contains about a cluster that it no longer leads.
-func (r *pollState) failMigrated() {
+// readAfterTakeover reads from the brokers after a KRaft controller has taken over. What ZooKeeper has then is a copy:
+// /controller stays when the controllers fail, and nobody processes elections there.
+func (r *pollState) readAfterTakeover(ctx context.Context) {
+	named, _ := r.Controller.Get()
+	r.ElectionPending = false
 	r.Registrations = cluster.FailedResult[map[int32]*cluster.Registration](errMigrated)
 	r.Controller = cluster.FailedResult[cluster.Controller](errMigrated)
 	r.Metadata = cluster.FailedResult[*cluster.TopicMetadata](errMigrated)
-	r.setOutcome(cluster.SourcePartitions, cluster.Outcome{Started: r.Started, Finished: time.Now(), Err: dependsOn(cluster.SourceRegistry)})
-	r.source(cluster.SourceRegistry, func() ([]cluster.Fault, error) { return zooKeeperFaults(nil, errMigrated), errMigrated })
+	r.readFromBrokers(ctx)
+	if !r.Metadata.OK() && len(r.reader.cfg.Kafka.Brokers) == 0 {
+		r.source(cluster.SourceRegistry, func() ([]cluster.Fault, error) { return zooKeeperFaults(nil, errMigrated), errMigrated })
+	}
+	if confirmed, _ := r.Controller.Get(); confirmed.Exists && named.Exists && r.DualWrite {
+		r.Controller = cluster.NewResult(cluster.Controller{ID: named.ID, Exists: true, Named: true})
+	}
 }
 
 func hasTime(ctx context.Context, need time.Duration) bool {
@@ -189,11 +178,10 @@ const minMetadataVersion = 5
 
 // controllerMetadata requests the partitions from the controller, which takes one request
 // instead of one for each znode. It returns nil if they have to be read from ZooKeeper:
-// because a broker is too old, because a controller was lost recently and metadata may be
-// stale, or because the controller is in KRaft mode. The error says why a request failed; it has
-// half of the remaining time.
+// because a broker is too old, or because a controller was lost recently and metadata may be
+// stale. The error says why a request failed; it has half of the remaining time.
 func (r *pollState) controllerMetadata(ctx context.Context, brokers *zookeeper.Brokers) (*cluster.TopicMetadata, error) {
-	if r.reader.metadataValidity.stale(time.Now(), r.reader.minInvalidTime) || len(brokers.Registrations) == 0 || brokers.KRaft {
+	if r.reader.metadataValidity.stale(time.Now(), r.reader.minInvalidTime) || len(brokers.Registrations) == 0 {
 		return nil, nil
 	}
 	for _, b := range brokers.Registrations {

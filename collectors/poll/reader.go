@@ -49,6 +49,7 @@ type Reader struct {
 	retriable          retriableErrors
 	oldGroups          oldGroups
 	metadataValidity   metadataValidity
+	newest             newestMetadata
 	minInvalidTime     time.Duration // minimum time for which metadata is invalid after a controller loss, if ZooKeeper is available
 	listeners          []string      // detected listeners, the preferred ones first
 	sessionTimeout     time.Duration // how long controllers wait for a broker; 0 if unknown

@@ -32,7 +32,7 @@ func (r *pollState) finish() analysis.Reading {
 	s.Requests = p.requests.counts()
 	s.IsSecured = p.cfg.Kafka.TLS.Enabled || p.cfg.Kafka.SASL.Mechanism != ""
 	if s.Ensemble != nil {
-		s.Ensemble.Optional = s.Mode == cluster.ModeKRaft
+		s.Ensemble.Optional = s.Mode == cluster.ModeKRaft && !s.Migration().IsRunning
 		s.Ensemble.Chroot = p.cfg.ZooKeeper.Chroot
 	}
 	return analysis.Reading{
@@ -75,7 +75,7 @@ func (r *pollState) excludeTopics() {
 // tell which of them take place.
 func (r *pollState) requestedReassignments() cluster.Reassignments {
 	metadata, ok := r.Metadata.Get()
-	if !ok || r.reader.registry == nil || r.Mode == cluster.ModeKRaft || r.recordsReassignments() {
+	if !ok || r.reader.registry == nil || r.HasKRaftController() || r.recordsReassignments() {
 		return nil
 	}
 	requested, read := r.reassignments.Get()

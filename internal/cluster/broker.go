@@ -81,6 +81,8 @@ type Broker struct {
 	RegistryRead bool          // whether the registrations could be read
 	Release      string        // MAJOR.MINOR detected in this poll; may be empty
 	Probe        Probe
+	// Mode is what the broker reported when it last responded. It is empty if that is unknown.
+	Mode Mode
 	// RegistrationVersion is the [Registration.Version] with which the poll has connected. It selects the connections.
 	RegistrationVersion int
 	// NewConnection is the last attempt to open another connection to a broker that responds. It is nil unless that

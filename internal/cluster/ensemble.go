@@ -91,7 +91,7 @@ type Ensemble struct {
 	// Stuck is true if a server that says that it serves did not answer what takes the leader, such
 	// as to grant a session, and no server has done so since.
 	Stuck bool
-	// Optional is true if the cluster has migrated to KRaft, so that ZooKeeper may be stopped.
+	// Optional is true if all brokers have migrated to KRaft, so that ZooKeeper may be stopped.
 	// Without a quorum, nothing else is known about the ensemble then.
 	Optional bool
 }

@@ -15,6 +15,7 @@ var (
 	KeyHiddenModes   = ProblemKey{Kind: "hidden ZooKeeper modes"}
 	KeyUnreachable   = ProblemKey{Kind: "unreachable"}
 	KeyController    = ProblemKey{Kind: "controller"}
+	KeyOutdated      = ProblemKey{Kind: "outdated metadata"}
 	KeyVoters        = ProblemKey{Kind: "voters"}
 	KeyBrokersDown   = ProblemKey{Kind: "brokers down"}
 	KeyOffline       = ProblemKey{Kind: "offline"}

@@ -12,6 +12,8 @@ type Mode string
 const (
 	ModeZooKeeper Mode = "zookeeper"
 	ModeKRaft     Mode = "kraft"
+	// ModeMigration is the mode of a broker that uses ZooKeeper, and accepts a KRaft controller. No cluster has it.
+	ModeMigration Mode = "migration"
 )
 
 // Quorum is the state of the KRaft controller quorum, as returned by DescribeQuorum.

@@ -189,9 +189,9 @@ func (s *Snapshot) generalDoubt() string {
 	case !s.Summary.StatesKnown:
 		return "the ISR of some partitions is unknown"
 	case !s.Summary.MinISRKnown:
-		return MinISRUnknown
+		return cmp.Or(s.MetadataDoubt(), MinISRUnknown)
 	default:
-		return ""
+		return s.MetadataDoubt()
 	}
 }
 

@@ -43,6 +43,11 @@ type Snapshot struct {
 	ProbeTopic        *Topic // the topic of the probe, which Metadata does not contain; nil if there is none
 	Groups            Result[*Groups]
 	Quorum            Result[*Quorum] // KRaft controller quorum
+	// DualWrite is true if ZooKeeper shows that a KRaft controller has taken over. It is not read while Mode is KRaft.
+	DualWrite bool
+	// OutdatedBroker is a broker that serves older metadata than another one, or nil. Its ID is -1 if it is only known
+	// by a bootstrap address.
+	OutdatedBroker *int32
 	// Unconfirmed is true if this release cannot confirm that a controller is active.
 	// Its metadata may be stale.
 	Unconfirmed bool

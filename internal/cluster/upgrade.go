@@ -30,7 +30,7 @@ const groupVersion = "group.version"
 
 // Upgrade returns what the cluster still uses of older releases, as far as known.
 func (s *Snapshot) Upgrade() Upgrade {
-	u := Upgrade{ZooKeeper: s.Mode == ModeZooKeeper, Releases: map[string][]int32{}}
+	u := Upgrade{ZooKeeper: s.Mode == ModeZooKeeper || s.Migration().IsRunning, Releases: map[string][]int32{}}
 	for i := range s.Brokers {
 		if b := &s.Brokers[i]; b.Release != "" {
 			u.Releases[b.Release] = append(u.Releases[b.Release], b.ID)

@@ -80,6 +80,7 @@ func (c *brokerConn) fetchAPIVersions() error {
 		c.apiVersions[key.ApiKey] = versionRange{oldest: key.MinVersion, newest: key.MaxVersion}
 	}
 	c.identity = newIdentity(c.apiVersions, featuresOf(response)[metadataVersion].Supported)
+	c.identity.IsMigrating = response.ZkMigrationReady && c.identity.Mode == cluster.ModeZooKeeper
 	return nil
 }
 

@@ -15,6 +15,9 @@ type Identity struct {
 	Release string       // MAJOR.MINOR, such as 0.10 or 4.4; at most the latest known release; "" if unknown
 	Mode    cluster.Mode // "" if unknown, as for services that only implement the protocol
 
+	// IsMigrating is true if a broker in ZooKeeper mode accepts a KRaft controller.
+	IsMigrating bool
+
 	SupportsAPIVersions bool // the broker supports ApiVersions
 
 	EmptyGroups  bool // ListGroups includes groups that have commits but no members (0.10.2; unknown for services)

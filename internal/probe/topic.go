@@ -136,7 +136,11 @@ func controller(s *cluster.Snapshot) (n kafka.Node, known bool) {
 	for i := range s.Brokers {
 		b := &s.Brokers[i]
 		up, _ := b.Up()
-		if up && (s.Mode == cluster.ModeKRaft || c.Named && c.ID == b.ID) {
+		isController := c.Named && c.ID == b.ID
+		if !isController && !s.HasKRaftController() {
+			continue
+		}
+		if up {
 			return kafka.NodeOf(b), true
 		}
 	}

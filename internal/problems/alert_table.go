@@ -41,6 +41,11 @@ var alertTable = []Alert{
 		Description: "Nobody elects leaders in CLUSTER. If a broker fails now, its partitions go offline. Topics cannot be created or changed.",
 	},
 	{
+		Name: "KafkaMetadataOutdated", Severity: "critical", After: 5 * time.Minute, Component: "kafka",
+		Summary:     "The brokers of CLUSTER disagree about leaders and ISRs",
+		Description: "A broker of CLUSTER does not learn what the controller decides. Clients cannot use some new topics, and some partitions with a new leader.",
+	},
+	{
 		Name: "KafkaUncleanElection", Severity: "critical", Component: "kafka",
 		Summary:     "Messages were lost in CLUSTER",
 		Description: "CLUSTER elected a leader from outside the ISR, or the end offset of a partition decreased. evenkeel's log names the partitions.",

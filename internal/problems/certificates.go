@@ -44,7 +44,7 @@ func (d *detector) checkCertificates() {
 // isUnused reports whether a chain is that of a broker that was removed, or of a ZooKeeper that is no longer needed.
 func (d *detector) isUnused(role cluster.CertificateRole, chain cluster.Chain) bool {
 	if role == cluster.RoleZooKeeper {
-		return d.snapshot.Mode == cluster.ModeKRaft
+		return d.snapshot.Mode == cluster.ModeKRaft && !d.snapshot.Migration().IsRunning
 	}
 	return role == cluster.RoleBroker && slices.ContainsFunc(d.snapshot.Brokers, func(b cluster.Broker) bool {
 		return fmt.Sprint(b.ID) == chain.Holder && d.snapshot.IsDecommissioned(&b)

@@ -26,7 +26,9 @@ func (d *detector) checkController() {
 		}).setCause("unconfirmed", err)
 	case !ok:
 		d.unchecked.add(cluster.KeyController)
-	case c.Exists || d.ensembleDown: // without a quorum there can be no controller
+	case c.Exists:
+	case d.ensembleDown && !d.snapshot.HasKRaftController():
+		// Without a quorum, no broker can be the controller.
 	default:
 		d.addFinding(finding{tolerated: failoverPeriod, Problem: cluster.Problem{
 			Key: cluster.KeyController, Alert: "KafkaNoController",
@@ -37,12 +39,36 @@ func (d *detector) checkController() {
 	}
 }
 
+// checkOutdatedMetadata adds that a broker does not learn what the controller decides.
+func (d *detector) checkOutdatedMetadata() {
+	s := d.snapshot
+	if !s.Registrations.OK() {
+		d.unchecked.add(cluster.KeyOutdated)
+	}
+	if s.OutdatedBroker == nil {
+		return
+	}
+	p := finding{tolerated: retryPeriod, onlyOngoing: d.ensembleDown, Problem: cluster.Problem{
+		Key: cluster.KeyOutdated, Alert: "KafkaMetadataOutdated",
+		Text:    "The brokers disagree about leaders and ISRs",
+		Effects: []cluster.Effect{{Text: "clients cannot use some new topics, and some partitions with a new leader"}},
+		Action:  "Check the logs of this broker and of the controller, and the network between them. Restart no other broker.",
+	}}
+	if b := s.Broker(*s.OutdatedBroker); b != nil {
+		p.Reason = cluster.BrokerTarget(b.ID) + " serves outdated metadata"
+	}
+	if s.Migration().IsRunning {
+		p.Action = "Check that ZooKeeper has a quorum, and that the KRaft controller reaches it and the brokers. Restart no broker."
+	}
+	d.addFinding(p)
+}
+
 // checkQuorum adds the KRaft controllers that do not follow their leader. That is only a warning if the quorum cannot
 // lose another one. It must be called after checkBrokers.
 func (d *detector) checkQuorum() {
 	q, ok := d.snapshot.Quorum.Get()
 	if !ok {
-		if d.snapshot.Mode != cluster.ModeZooKeeper {
+		if d.snapshot.Mode != cluster.ModeZooKeeper || d.snapshot.Migration().IsRunning {
 			d.unchecked.add(cluster.KeyVoters)
 		}
 		return

@@ -29,6 +29,7 @@ func detectProblems(s *cluster.Snapshot, ps *Tracker) *detector {
 	d.impacts = newImpacts(s, d.manyBrokersDown())
 	d.checkEnsemble()
 	d.checkController()
+	d.checkOutdatedMetadata()
 	d.checkBrokers()
 	d.checkQuorum()
 	d.checkPartitions()

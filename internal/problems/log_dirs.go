@@ -1,6 +1,7 @@
 package problems
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -58,7 +59,7 @@ func (d *detector) checkLogDirs(b *cluster.Broker) {
 func (d *detector) repairDisk(b *cluster.Broker) cluster.Steps {
 	last := d.lastCopiesOn(b)
 	format := ""
-	if d.snapshot.Mode == cluster.ModeKRaft {
+	if cmp.Or(b.Mode, d.snapshot.Mode) == cluster.ModeKRaft {
 		format = " An empty disk must be formatted as the runbook shows."
 	}
 	if last.all.count == 0 && d.seesAllPartitions() {

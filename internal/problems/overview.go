@@ -14,7 +14,11 @@ func Overview(s *cluster.Snapshot) string {
 	if s.Release != "" {
 		kafka += " " + s.Release
 	}
-	if s.Mode == cluster.ModeKRaft {
+	m := s.Migration()
+	switch {
+	case m.IsRunning:
+		kafka += fmt.Sprintf(" (migrating: %d of %d brokers)", m.Migrated, m.Migrated+m.Remaining)
+	case s.Mode == cluster.ModeKRaft:
 		kafka += " (KRaft)"
 	}
 	parts := []string{kafka}
@@ -42,7 +46,7 @@ func Overview(s *cluster.Snapshot) string {
 		parts = append(parts, cluster.Partitions(s.Summary.Partitions, "", ""))
 	}
 	switch e := s.Ensemble; {
-	case e == nil || s.Mode == cluster.ModeKRaft:
+	case e == nil || e.Optional:
 	case e.HasMode(cluster.ModeShared):
 		parts = append(parts, "ZooKeeper servers behind one address")
 	default:

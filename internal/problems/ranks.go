@@ -26,6 +26,7 @@ var ranks = map[cluster.ProblemKind]uint8{
 	cluster.KeyEnsemble.Kind:      rankEnsemble,
 	cluster.KeyLeaders.Kind:       rankEnsemble,
 	cluster.KeyController.Kind:    rankController,
+	cluster.KeyOutdated.Kind:      rankController,
 	cluster.KeyBrokersDown.Kind:   rankBrokersDown,
 	cluster.KindBroker:            rankBroker,
 	cluster.KindSharedAddress:     rankBroker,

@@ -9,6 +9,9 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
+const removeZooKeeper = "If the migration is finalized, set kafka.brokers in evenkeel's configuration, and remove the section zookeeper. " +
+	"Otherwise start ZooKeeper."
+
 // checkEnsemble checks ZooKeeper. A server that is down is only a warning if the ensemble
 // cannot lose another one.
 func (d *detector) checkEnsemble() {
@@ -23,13 +26,14 @@ func (d *detector) checkEnsemble() {
 	case e.Retired():
 		d.add(cluster.Problem{
 			Key: cluster.KeyEnsemble, Rank: rankSource, Severity: cluster.SeverityInfo, Alert: "EvenkeelCollectorFailing", Visibility: true,
-			Text:   "ZooKeeper is not available, but the cluster has migrated to KRaft and does not need it",
-			Action: "Remove the ZooKeeper servers from evenkeel's configuration, and set kafka.brokers.",
+			Text:    "ZooKeeper is not available, but all brokers have migrated to KRaft",
+			Effects: []cluster.Effect{{Text: "the commands elect, pause, resume and exclude fail if their lock is in ZooKeeper"}},
+			Action:  removeZooKeeper,
 		}).setCause("", failed.err())
 	case known && !quorum:
 		d.ensembleDown = true
 		d.addQuorumLost(e, failed)
-	case !known && !d.snapshot.Registrations.OK():
+	case !known && !d.snapshot.Registrations.OK(), !known && d.snapshot.Mode == cluster.ModeKRaft:
 		d.ensembleDown = true
 		d.addEnsembleUnreachable(e, failed)
 	default:
@@ -54,7 +58,21 @@ func (d *detector) addQuorumLost(e *cluster.Ensemble, failed failedServers) {
 			p.Action = "Stop the leader, " + e.Servers[i].Name + ", and start it again when another server leads, or after a minute."
 		}
 	}
+	d.explainMigration(&p)
 	d.add(p)
+}
+
+// explainMigration says why a cluster with brokers in KRaft mode still needs ZooKeeper. Everything else about such a
+// cluster can be read and looks healthy, so this problem has to decide the verdict.
+func (d *detector) explainMigration(p *cluster.Problem) {
+	m := d.snapshot.Migration()
+	if m.Migrated == 0 {
+		return
+	}
+	remaining := cluster.Plural(m.Remaining, "broker has", "brokers have")
+	p.Effects = []cluster.Effect{{Text: remaining + " not migrated to KRaft, and cannot learn of new leaders and topics without ZooKeeper"}}
+	p.Action += " Restart no broker until ZooKeeper works."
+	p.Visibility = false
 }
 
 // addEnsembleUnreachable adds that no server reports its state. If most of them run but reject evenkeel,
@@ -76,6 +94,8 @@ func (d *detector) addEnsembleUnreachable(e *cluster.Ensemble, failed failedServ
 		p.Alert = "KafkaStatusUnknown"
 		p.Text = "ZooKeeper rejects evenkeel"
 		p.Action = failed.actions()
+	} else {
+		d.explainMigration(&p)
 	}
 	d.add(p).setCause("", failed.err())
 }

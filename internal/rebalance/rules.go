@@ -226,6 +226,8 @@ func (e *evaluation) noController(*Candidate) (message string, until time.Time) 
 		e.s.Broker(controller.ID) != nil &&
 		!e.s.Broker(controller.ID).Probe.Answered():
 		message = fmt.Sprintf("broker %d, the controller, does not respond", controller.ID)
+	case e.s.MetadataDoubt() != "":
+		message = e.s.MetadataDoubt()
 	case e.s.Ensemble != nil && e.s.Mode != cluster.ModeKRaft:
 		if quorum, known := e.s.Ensemble.HasQuorum(); known && !quorum {
 			message = "ZooKeeper has no quorum"

@@ -1,0 +1,84 @@
+package poll
+
+import (
+	"errors"
+	"syscall"
+	"testing"
+	"testing/synctest"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/kafka"
+)
+
+// shrinkISR lets the controller remove broker 0 from another ISR.
+func (f *fakeCluster) shrinkISR() {
+	f.metadata = func() *kafka.Metadata {
+		m := metadataOf()
+		p := m.TopicMetadata.Topic("test").Partition(1)
+		p.ISR = []int32{1}
+		p.LeaderEpoch++
+		return m
+	}
+}
+
+func TestFrozenBrokerDuringMigration(t *testing.T) {
+	for name, newPoller := range map[string]func(*testing.T, *fakeCluster) *Poller{"ZooKeeper": poller, "brokers": kraftPoller, "both": withZooKeeper} {
+		runInBubble(t, name, func(t *testing.T) {
+			f := mixed()
+			f.frozen = map[int32]bool{-1: true, 0: true}
+			f.shrinkISR()
+			p := newPoller(t, f)
+			for i := range 10 {
+				s := p.poll(t)
+				if s.Summary.UnderMinISR != 2 || s.Problem(cluster.KeyOutdated) == nil || s.RestartImpact(0).Unknown == "" {
+					t.Fatalf("poll %d: %d partitions below min ISR, problems %v, restart %+v", i, s.Summary.UnderMinISR, s.Problems, s.RestartImpact(0))
+				}
+			}
+			f.frozen = nil
+			if s := p.poll(t); s.Problem(cluster.KeyOutdated) != nil {
+				t.Errorf("the brokers agree again, but got %v", s.Problems)
+			}
+		})
+	}
+}
+
+func TestOlderMetadataIsNotUsed(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f := newKRaft()
+		f.shrinkISR()
+		p := kraftPoller(t, f)
+		p.poll(t)
+		p.poll(t)
+		f.frozen = map[int32]bool{0: true}
+		f.fail["probe 1 b:9001"] = syscall.ECONNREFUSED
+		if s := p.poll(t); !errors.Is(s.Registrations.Err(), errOutdated) || s.Summary.StatesKnown {
+			t.Errorf("with only the frozen broker: got %v", s.Registrations.Err())
+		}
+		delete(f.fail, "probe 1 b:9001")
+		for i := range 5 {
+			if s := p.poll(t); s.Summary.UnderMinISR != 2 || s.OutdatedBroker == nil || *s.OutdatedBroker != 0 {
+				t.Errorf("poll %d with both: %d partitions below min ISR, problems %v", i, s.Summary.UnderMinISR, s.Problems)
+			}
+		}
+		f.metadata = metadataOf
+		p.poll(t)
+		if s := p.poll(t); !s.IsStatusKnown() || s.OutdatedBroker != nil {
+			t.Errorf("after the whole cluster went back: got %v", s.Problems)
+		}
+	})
+}
+
+func TestDualWriteNeedsAnActiveController(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f := dualWrite()
+		p := poller(t, f)
+		if s := p.poll(t); s.Controller != kraftController || s.RestartImpact(0).Unknown != "" {
+			t.Errorf("got controller %+v, restart %+v", s.Controller, s.RestartImpact(0))
+		}
+		f.hang["reassignments 0"] = true
+		f.hang["reassignments 1"] = true
+		if s := p.poll(t); s.Problem(cluster.KeyController) == nil || s.RestartImpact(0).Unknown == "" {
+			t.Errorf("got problems %v, restart %+v", s.Problems, s.RestartImpact(0))
+		}
+	})
+}

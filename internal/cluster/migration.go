@@ -1,0 +1,57 @@
+package cluster
+
+// Migration counts the brokers of a cluster by their modes.
+type Migration struct {
+	// Migrated brokers are in KRaft mode, and Remaining ones still need ZooKeeper.
+	Migrated  int
+	Remaining int
+	// IsRunning is true from the first broker in migration mode until the last one is in KRaft mode.
+	IsRunning bool
+}
+
+// Migration returns how far the migration from ZooKeeper to KRaft is. A broker that is down counts with its last mode.
+func (s *Snapshot) Migration() Migration {
+	var m Migration
+	hasBegun := s.DualWrite
+	for i := range s.Brokers {
+		b := &s.Brokers[i]
+		if b.Mode == "" || s.IsDecommissioned(b) {
+			continue
+		}
+		hasBegun = hasBegun || b.Mode != ModeZooKeeper
+		if b.Mode == ModeKRaft {
+			m.Migrated++
+		} else {
+			m.Remaining++
+		}
+	}
+	m.IsRunning = hasBegun && m.Remaining > 0
+	return m
+}
+
+// HasKRaftController reports whether the controller is known to be in KRaft mode. All brokers forward requests to it.
+func (s *Snapshot) HasKRaftController() bool { return s.Mode == ModeKRaft || s.DualWrite }
+
+// migrationDoubt returns why brokers may not learn what the controller decides. During a migration, it informs those
+// in ZooKeeper mode only after it has written a change to ZooKeeper.
+func (s *Snapshot) migrationDoubt() string {
+	if !s.Migration().IsRunning {
+		return ""
+	}
+	if s.Ensemble == nil {
+		return "the cluster migrates to KRaft and still needs ZooKeeper, which evenkeel cannot check: set zookeeper.servers"
+	}
+	if quorum, _ := s.Ensemble.HasQuorum(); !quorum {
+		return "ZooKeeper is not available, and some brokers still need it"
+	}
+	return ""
+}
+
+// MetadataDoubt returns why some brokers may act on other leaders and ISRs than those of the snapshot, or "". Then no
+// leader must change.
+func (s *Snapshot) MetadataDoubt() string {
+	if s.OutdatedBroker != nil {
+		return "the brokers disagree about leaders and ISRs"
+	}
+	return s.migrationDoubt()
+}
