@@ -148,6 +148,7 @@ func (r *pollState) refreshLogDirs(ctx context.Context, nodes []kafka.Node) {
 // setCapacity sets the size of a volume that the broker does not report.
 func (r *pollState) setCapacity(d *cluster.LogDir) {
 	if capacity := int64(r.reader.cfg.Kafka.LogDirCapacity); d.Total == 0 && capacity > 0 && !d.Failed {
+		d.IsEstimated = true
 		d.Total = capacity
 		d.Usable = max(capacity-d.Size(), 0)
 	}

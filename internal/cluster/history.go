@@ -48,6 +48,8 @@ type SavedHistory struct {
 	SlowSince       map[string]time.Time  `json:"slow_since,omitempty"`     // by ZooKeeper server: when its queue became long
 	ImbalanceSince  time.Time             `json:"imbalance_since,omitzero"` // zero if leadership is balanced or this is unknown
 	DataLoss        DataLoss              `json:"data_loss,omitzero"`
+	// Software contains the release and mode with which each broker was last up, such as "3.9 kraft".
+	Software map[int32]string `json:"software,omitempty"`
 }
 
 // Loss is a partition that lost messages.

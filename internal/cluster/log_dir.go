@@ -13,6 +13,8 @@ type LogDir struct {
 	Logs   map[string]TopicLogs // by topic
 	Total  int64                // of the volume; 0 if unknown
 	Usable int64                // free bytes of the volume; valid if Total is known
+	// IsEstimated is true if Total is configured, and Usable is all that the logs leave of it.
+	IsEstimated bool
 	// Sizes contains all replicas, sorted by name.
 	Sizes []ReplicaSize
 	// IsCordoned is true if the directory takes no new replicas (KIP-1066).

@@ -187,6 +187,16 @@ func (t *Topic) Same(o *Topic) (same, certain bool) {
 // Identity returns a text that differs for a recreated topic. It is "0" if the release has nothing that does.
 func (t *Topic) Identity() string { return cmp.Or(t.ID, strconv.FormatInt(t.Created, 10)) }
 
+// HasIdentity reports whether an earlier Identity may be that of this topic. An upgrade gives old topics an ID.
+func (t *Topic) HasIdentity(identity string) bool {
+	earlier := Topic{ID: identity}
+	if created, err := strconv.ParseInt(identity, 10, 64); err == nil {
+		earlier = Topic{Created: created}
+	}
+	same, _ := t.Same(&earlier)
+	return same
+}
+
 // IsMonitored reports whether there are series of the topic, and the lag of groups includes it. The topic
 // may be nil: commits can outlive it.
 func (t *Topic) IsMonitored() bool { return t != nil && !t.Deleting && !t.Excluded }

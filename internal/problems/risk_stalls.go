@@ -128,7 +128,7 @@ func (a *assessment) checkTransactions() {
 	for _, open := range found.Lasting {
 		t := a.metadata.Topic(open.Topic)
 		p := t.Partition(open.Partition)
-		if p != nil && t.Identity() == open.TopicID && open.Seen.Sub(open.Since) >= timeout+abortTime {
+		if p != nil && t.HasIdentity(open.TopicID) && open.Seen.Sub(open.Since) >= timeout+abortTime {
 			all.add(t, p)
 			hanging[p] = open
 		}

@@ -37,7 +37,9 @@ func (d *detector) checkStability() {
 	for i := range s.Brokers {
 		b := &s.Brokers[i]
 		if n := len(h.Registrations[b.ID]); d.alerts.exceeds("KafkaBrokerFlapping", float64(n)) {
-			d.addFinding(finding{count: n, Problem: cluster.Problem{
+			// Only its first response shows whether the broker was restarted for an upgrade.
+			isStarting := !b.IsDown() && !b.Probe.Answered()
+			d.addFinding(finding{count: n, onlyOngoing: isStarting, Problem: cluster.Problem{
 				Key: cluster.KindRegistrations.OfBroker(b.ID), Alert: "KafkaBrokerFlapping", Subject: fmt.Sprint(b.ID),
 				Text:   fmt.Sprintf("%s registered %d times within an hour", b.Name(), n),
 				Action: "Check whether it is restarted again and again, and its log (server.log) for session timeouts.",

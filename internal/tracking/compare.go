@@ -106,14 +106,14 @@ func Events(prev, next *cluster.Snapshot, c Changes) []string {
 	events := serverModeEvents(prev.Ensemble, next.Ensemble)
 	add := func(format string, args ...any) { events = append(events, fmt.Sprintf(format, args...)) }
 	if before, ok := prev.Controller.Get(); ok {
-		if after, ok := next.Controller.Get(); ok && before != after && after.Named && (before.Named || !before.Exists) {
+		if after, ok := next.Controller.Get(); ok && isAnotherTerm(before, after) && after.Named && (before.Named || !before.Exists) {
 			add("Node %d became the active controller", after.ID)
 		}
 	}
 	for i := range next.Brokers {
 		b := &next.Brokers[i]
 		old := prev.Broker(b.ID)
-		if old != nil && old.Registration != nil && b.Registration != nil && old.Registration.Session != b.Registration.Session {
+		if hasSession(old) && hasSession(b) && old.Registration.Session != b.Registration.Session {
 			add("Broker %d registered again", b.ID)
 		}
 	}
@@ -130,6 +130,11 @@ func Events(prev, next *cluster.Snapshot, c Changes) []string {
 		add("%s joined the ISR", cluster.Plural(n, "replica", "replicas"))
 	}
 	return events
+}
+
+// hasSession reports whether the registration of a broker was read from ZooKeeper. The broker may be nil.
+func hasSession(b *cluster.Broker) bool {
+	return b != nil && b.Registration != nil && b.Registration.Session != 0
 }
 
 func serverModeEvents(prev, next *cluster.Ensemble) (events []string) {

@@ -189,6 +189,7 @@ func TestEvents(t *testing.T) {
 		clustertest.Partitions(versioned(clustertest.Part(0, []int32{0, 1}, 1, []int32{1}), 4)),
 		clustertest.Brokers("up up")...,
 	)
+	a.Brokers[0].Registration = &cluster.Registration{ID: 0, Session: 8}
 	b.Brokers[0].Registration = &cluster.Registration{ID: 0, Session: 9}
 	b.Controller = cluster.NewResult(cluster.Controller{ID: 0, Exists: true, Named: true})
 	a.Ensemble = &cluster.Ensemble{Servers: []cluster.Server{{Name: "z1", Mode: cluster.ModeFollower}}}

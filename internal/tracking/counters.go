@@ -77,6 +77,7 @@ func (c *Counters) Observe(next *cluster.Snapshot, changes Changes) cluster.Hist
 	}
 	observeRegistrations(&c.history, next)
 	observeISRSteps(&c.history, next, changes)
+	observeUpgrades(&c.history, next)
 	observeQueues(&c.history, next, c.SlowQueue)
 	at := next.Finished.Round(0) // without the monotonic clock
 	if at.After(c.history.At) {
@@ -134,10 +135,18 @@ func (c *Counters) observeController(next *cluster.Snapshot) {
 	if !active.Exists || !active.Named {
 		return
 	}
-	if c.controller.Exists && c.controller != active {
+	if c.controller.Exists && isAnotherTerm(c.controller, active) {
 		c.history.ControllerChanges++
 	}
 	c.controller = active
+}
+
+// isAnotherTerm reports whether a controller was elected in between. Not every source reports terms.
+func isAnotherTerm(before, after cluster.Controller) bool {
+	if before.Election == 0 || after.Election == 0 {
+		after.Election = before.Election
+	}
+	return before != after
 }
 
 func (c *Counters) observeOutcomes(next *cluster.Snapshot) {

@@ -37,6 +37,8 @@ const (
 	minShare = 0.01
 	// usedSpace stands for everything on a disk. No topic can have this name.
 	usedSpace = "(used)"
+	// onlyLogs marks a disk whose usedSpace lacks other files, because the broker does not report its free space.
+	onlyLogs = "(only logs)"
 )
 
 // NewDisks returns disks with the sizes of an earlier process, which may be nil.
@@ -194,6 +196,14 @@ func (r *diskReading) add(name string, before logSizes, logs cluster.TopicLogs, 
 // addSpace adds what is on the disk besides the topics, and predicts when it will be full.
 func (r *diskReading) addSpace() {
 	disk := r.disk
+	used := r.before[usedSpace]
+	switch {
+	case disk.Total == 0, disk.IsEstimated:
+		r.sizes[onlyLogs] = logSizes{{r.now, disk.Size()}}
+	case len(r.before[onlyLogs]) > 0:
+		// The broker was upgraded. The other files have always been there.
+		used = nil
+	}
 	if disk.Total == 0 {
 		r.sizes[usedSpace] = logSizes{{r.now, disk.Size()}}
 		return
@@ -201,7 +211,7 @@ func (r *diskReading) addSpace() {
 	if other := disk.OtherFiles(); other > 0 {
 		r.add(cluster.OtherFiles, r.before[cluster.OtherFiles], cluster.TopicLogs{Bytes: other}, TopicLog{})
 	}
-	used := r.before[usedSpace].with(r.now, disk.Total-disk.Usable).recent(day, 2)
+	used = used.with(r.now, disk.Total-disk.Usable).recent(day, 2)
 	r.sizes[usedSpace] = used
 	peak, _ := used.largest(0, day)
 	disk.LeastUsable = disk.Total - peak.bytes

@@ -220,3 +220,24 @@ func TestForecastOutlastsChanges(t *testing.T) {
 		}
 	}
 }
+
+// TestUpgradeRevealsOtherFiles has a broker that begins to report its free space. Nothing grows.
+func TestUpgradeRevealsOtherFiles(t *testing.T) {
+	for name, old := range map[string]cluster.LogDir{
+		"unknown size":    {},
+		"configured size": {Total: 100 * gigabyte, Usable: 80 * gigabyte, IsEstimated: true},
+	} {
+		var saved SavedDisks
+		upgraded := cluster.LogDir{Total: 100 * gigabyte, Usable: 50 * gigabyte}
+		for i, dir := range []cluster.LogDir{old, old, upgraded, upgraded} {
+			dir.Logs = map[string]cluster.TopicLogs{"orders": {Bytes: 20 * gigabyte, Replicas: 1}}
+			dirs := []cluster.LogDir{dir}
+			disks := NewDisks(saved)
+			disks.Observe(1, dirs, clustertest.T0.Add(time.Duration(i)*readingInterval), func(string) TopicLog { return TopicLog{} })
+			saved = disks.Saved()
+			if !dirs[0].Full.IsZero() {
+				t.Errorf("%s, reading %d: full at %v", name, i, dirs[0].Full)
+			}
+		}
+	}
+}

@@ -25,8 +25,9 @@ func observeRegistrations(h *cluster.History, next *cluster.Snapshot) {
 			continue
 		}
 		h.RegisteredSince[b.ID] = since
-		// Without a recent poll, the broker may have registered long ago.
-		if seen && !since.IsZero() && !since.Equal(last) && !h.At.IsZero() {
+		// Without a recent poll, the broker may have registered long ago. An earlier time is from ZooKeeper, which
+		// evenkeel did not read before.
+		if seen && since.After(last) && !h.At.IsZero() {
 			h.Registrations[b.ID] = append(h.Registrations[b.ID], next.Finished)
 		}
 	}
@@ -39,6 +40,33 @@ func observeISRSteps(h *cluster.History, next *cluster.Snapshot, changes Changes
 		if shrinks > 0 && !slices.ContainsFunc(h.ISRSteps[id], step.Equal) {
 			h.ISRSteps[id] = append(h.ISRSteps[id], step)
 		}
+	}
+}
+
+// observeUpgrades takes back the restart of a broker that has returned with another release or mode. Somebody has
+// planned it.
+func observeUpgrades(h *cluster.History, next *cluster.Snapshot) {
+	before := h.Software
+	h.Software = map[int32]string{}
+	for i := range next.Brokers {
+		b := &next.Brokers[i]
+		software, seen := before[b.ID]
+		if registered, _ := b.Registered(); registered && b.Release != "" {
+			software = b.Release + " " + string(b.Mode)
+		}
+		if software != "" {
+			h.Software[b.ID] = software
+		}
+		if seen && software != before[b.ID] {
+			dropLast(h.Registrations, b.ID)
+			dropLast(h.ISRSteps, b.ID)
+		}
+	}
+}
+
+func dropLast(times map[int32][]time.Time, broker int32) {
+	if n := len(times[broker]); n > 0 {
+		times[broker] = times[broker][:n-1]
 	}
 }
 

@@ -61,7 +61,7 @@ func (t *Transactions) add(s *cluster.Snapshot, scan *TransactionScan) {
 	metadata, _ := s.Metadata.Get()
 	all := make(map[cluster.PartitionName]cluster.OpenTransaction, len(scan.Open))
 	for _, name := range scan.Unread {
-		if old, found := t.open[name]; found && old.TopicID == metadata.Topic(name.Topic).Identity() {
+		if old, found := t.open[name]; found && metadata.Topic(name.Topic).HasIdentity(old.TopicID) {
 			all[name] = old
 		}
 	}
