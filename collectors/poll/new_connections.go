@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/kafka"
 )
 
@@ -25,7 +26,11 @@ type connectionCheck struct {
 func (r *pollState) openConnections(ctx context.Context) (finish func()) {
 	var due []kafka.Node
 	for _, n := range r.reader.knownNodes() {
-		if check := r.reader.connections[n.ID]; check != nil && check.due <= r.reader.polls {
+		check := r.reader.connections[n.ID]
+		if check == nil {
+			continue
+		}
+		if check.due <= r.reader.polls || r.mayBeElected(n.ID) {
 			due = append(due, n)
 		}
 	}
@@ -37,6 +42,20 @@ func (r *pollState) openConnections(ctx context.Context) (finish func()) {
 		r.recordConnections(due, <-done)
 		r.addConnections()
 	}
+}
+
+// mayBeElected reports whether an election may give leadership to a broker after this poll. Its clients would have
+// to connect to it then.
+func (r *pollState) mayBeElected(broker int32) bool {
+	z := r.prev.Summary
+	if z == nil || !z.StatesKnown {
+		return r.Trigger == cluster.TriggerRun
+	}
+	if z.Load(broker).NotLeading == 0 {
+		return false
+	}
+	isAutomatic := r.reader.cfg.Rebalance.Mode == config.ModeAuto && r.reader.cfg.Shard.First()
+	return isAutomatic || r.Trigger == cluster.TriggerRun
 }
 
 // recordConnections stores the results of new connections. One that failed is tried in every poll. When one starts

@@ -12,6 +12,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/exporter/snapshottest"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/problems"
 	"github.com/evenkeel/evenkeel/internal/security"
 )
@@ -171,4 +172,24 @@ func TestCertificateOfUnreachableBroker(t *testing.T) {
 		f.fail["probe 0 b:9000"] = io.EOF
 		snapshottest.Contains(t, metricsOf(t, p.cfg, restarted.poll(t)), `alert="KafkaCertificateExpiring"`)
 	})
+}
+
+// Broker 0 of the fake waits for leadership.
+func TestNewConnectionBeforeAnElection(t *testing.T) {
+	for name, c := range map[string]struct {
+		mode    config.Mode
+		trigger cluster.Trigger
+	}{"while it settles": {config.ModeAuto, cluster.TriggerInterval}, "before a batch": {config.ModeOff, cluster.TriggerRun}} {
+		runInBubble(t, name, func(t *testing.T) {
+			f := newFake()
+			p := poller(t, f)
+			p.cfg.Rebalance.Mode = c.mode
+			p.poll(t)
+			f.fail["connect 0"] = io.EOF
+			s := p.Poll(t.Context(), c.trigger).Snapshot
+			if len(f.calls("connect")) != 1 || len(s.BrokerProblems(0)) != 1 {
+				t.Errorf("got %q, problems %v", f.calls("connect"), s.Problems)
+			}
+		})
+	}
 }

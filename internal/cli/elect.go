@@ -29,7 +29,7 @@ func (f *electFlags) add(cmd *kingpin.CmdClause) {
 	countVar(cmd.Flag("max", "Maximum number of partitions, 0 for no limit."), &f.Max)
 	boolVar(cmd.Flag("dry-run", "Only print the plan."), &f.DryRun)
 	boolVar(cmd.Flag("yes", "Do not ask for confirmation."), &f.Yes)
-	boolVar(cmd.Flag("force", "Elect all preferred leaders that are in sync, even if elections are paused, the cluster is unstable, or they are excluded or have not settled."), &f.Force)
+	boolVar(cmd.Flag("force", "Elect all preferred leaders that are in sync, even if elections are paused, the cluster is unstable, or they are excluded, have a problem or have not settled."), &f.Force)
 	cmd.Flag("override", "Replaced by --force.").Hidden().StringsVar(&f.overrides)
 }
 

@@ -56,6 +56,9 @@ type Problem struct {
 	Visibility bool       `json:"visibility,omitempty"` // evenkeel cannot see part of the cluster; the cluster itself may be healthy
 	Part       bool       `json:"part,omitempty"`       // belongs to a greater problem, which has the effects
 
+	// Brokers have this problem themselves, and it can hurt their clients. They get no leadership.
+	Brokers []int32 `json:"brokers,omitempty"`
+
 	// Steps are the action as a list, unless it is a single step without a command. [Problem.Advise] sets them.
 	Steps Steps `json:"steps,omitempty"`
 	// Command has all commands for a risk in one line. The action of a risk has only the texts.
@@ -112,6 +115,17 @@ func (s *Snapshot) Problem(key ProblemKey) *Problem {
 		}
 	}
 	return nil
+}
+
+// BrokerProblems returns the problems that a broker has itself, the most important first.
+func (s *Snapshot) BrokerProblems(id int32) []Problem {
+	var own []Problem
+	for i := range s.Problems {
+		if slices.Contains(s.Problems[i].Brokers, id) {
+			own = append(own, s.Problems[i])
+		}
+	}
+	return own
 }
 
 // Effect is something that follows from a problem.

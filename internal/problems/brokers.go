@@ -57,7 +57,7 @@ func (d *detector) checkAddresses() {
 	for _, p := range metadata.Partitions() {
 		isReadable[p.Leader] = isReadable[p.Leader] || p.End.Known()
 	}
-	brokers := map[string]*names{}
+	brokers := map[string][]int32{}
 	works := map[string]bool{}
 	unreadable := map[string]bool{}
 	for i := range d.snapshot.Brokers {
@@ -65,19 +65,17 @@ func (d *detector) checkAddresses() {
 		if registered, _ := b.Registered(); !registered || b.Address == "" {
 			continue
 		}
-		if brokers[b.Address] == nil {
-			brokers[b.Address] = &names{}
-		}
-		brokers[b.Address].add(fmt.Sprint(b.ID))
+		brokers[b.Address] = append(brokers[b.Address], b.ID)
 		readable, leads := isReadable[b.ID]
 		works[b.Address] = works[b.Address] || readable
 		unreadable[b.Address] = unreadable[b.Address] || leads && !readable
 	}
-	for address, sharing := range brokers {
+	for address, ids := range brokers {
 		if works[address] && unreadable[address] {
+			sharing := brokerNames(ids)
 			d.add(cluster.Problem{
 				Key:   cluster.ProblemKey{Kind: cluster.KindSharedAddress, Subject: address},
-				Alert: "EvenkeelCollectorFailing", Subject: "offsets",
+				Alert: "EvenkeelCollectorFailing", Subject: "offsets", Brokers: ids,
 				Text:   fmt.Sprintf("The %s advertise one address, %s", sharing.brokers(), address),
 				Reason: "it leads to only one of them, so clients cannot use the partitions of the others",
 				Action: "Give each broker an address of its own in advertised.listeners.",

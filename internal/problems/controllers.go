@@ -55,6 +55,7 @@ func (d *detector) checkOutdatedMetadata() {
 		Action:  "Check the logs of this broker and of the controller, and the network between them. Restart no other broker.",
 	}}
 	if b := s.Broker(*s.OutdatedBroker); b != nil {
+		p.Brokers = []int32{b.ID}
 		p.Reason = cluster.BrokerTarget(b.ID) + " serves outdated metadata"
 	}
 	if s.Migration().IsRunning {

@@ -3,6 +3,7 @@ package problems
 import (
 	"cmp"
 	"slices"
+	"strconv"
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
@@ -79,6 +80,9 @@ func (d *detector) add(p cluster.Problem) *finding { return d.addFinding(finding
 // addFinding adds a problem. It causes its alert, unless its severity is SeverityInfo.
 func (d *detector) addFinding(p finding) *finding {
 	p.Rank = cmp.Or(p.Rank, ranks[p.Key.Kind])
+	if id, err := strconv.ParseInt(p.Subject, 10, 32); err == nil && d.alerts[p.Alert].Label == "broker" {
+		p.Brokers = []int32{int32(id)}
+	}
 	if p.Severity != cluster.SeverityInfo && d.alerts.exceeds(p.Alert, float64(p.count)) {
 		p.addCondition(p.Alert)
 	}

@@ -53,6 +53,7 @@ func (d *detector) addSlowWrites(leaders []int32, slowest time.Duration) {
 		Action: "Check the disks, the load and the network of the brokers and their followers.",
 	}
 	if suspect, ok := d.delaysAll(leaders); ok {
+		p.Brokers = []int32{suspect}
 		p.Reason = fmt.Sprintf("broker %d is slow", suspect)
 		p.Action = "Check the disks, the load and the network of this broker."
 	}

@@ -62,6 +62,8 @@ type Run struct {
 	Partitions []Outcome               `json:"partitions,omitempty"` // in the order of the batches
 	// LeftOut is the number of partitions that were removed to save space.
 	LeftOut int `json:"partitions_left_out,omitempty"`
+	// Repaired is when all partitions of a run that failed had their preferred leaders, whoever elected them.
+	Repaired time.Time `json:"repaired,omitzero"`
 }
 
 // Outcome is the result of one partition in a run.
@@ -164,8 +166,48 @@ func (j *Journal) Notes() []Note {
 	return slices.Clone(j.notes)
 }
 
-// failurePeriod is how long a failed run is a problem, unless later runs restore its partitions.
+// failurePeriod is how long a failed run is a problem, unless its partitions get their preferred leaders.
 const failurePeriod = time.Hour
+
+func (r *Run) needsRepair() bool {
+	hasFailed := r.Result == Failed || r.Counts[NotRestored] > 0
+	return hasFailed && r.Repaired.IsZero()
+}
+
+// markRepaired ends the failures of recent runs whose preferred leaders are back.
+func (j *Journal) markRepaired(s *cluster.Snapshot) {
+	if s == nil || unreadable(s) != "" {
+		return
+	}
+	hasChanged := false
+	j.mu.Lock()
+	for i := range j.runs {
+		run := &j.runs[i]
+		if run.needsRepair() && s.Finished.Sub(run.Ended) < failurePeriod && run.hasItsLeaders(s) {
+			run.Repaired = s.Finished
+			hasChanged = true
+		}
+	}
+	j.mu.Unlock()
+	if hasChanged && j.save != nil {
+		j.save(j.Runs())
+	}
+}
+
+func (r *Run) hasItsLeaders(s *cluster.Snapshot) bool {
+	if r.LeftOut > 0 {
+		return s.Summary.MaxImbalance() == 0
+	}
+	metadata, _ := s.Metadata.Get()
+	return !slices.ContainsFunc(r.Partitions, func(o Outcome) bool {
+		p := metadata.Topic(o.Topic).Partition(o.ID)
+		if p == nil || o.Result == Restored || o.Result == NotNeeded {
+			return false
+		}
+		preferred, _ := p.Preferred()
+		return p.Leader != preferred
+	})
+}
 
 // LastFailure returns the last run that failed and is still a problem, or nil.
 func (j *Journal) LastFailure(now time.Time) *cluster.FailedElection {
@@ -178,7 +220,7 @@ func (j *Journal) LastFailure(now time.Time) *cluster.FailedElection {
 		if age < 0 || age >= failurePeriod { // the clock may have been wrong
 			continue
 		}
-		if run.Result == Failed || run.Counts[NotRestored] > 0 {
+		if run.needsRepair() {
 			if failure := run.failure(restored); failure.Count > 0 {
 				return failure
 			}

@@ -103,3 +103,22 @@ func TestJournalIsBounded(t *testing.T) {
 		t.Errorf("%d notes", n)
 	}
 }
+
+func TestFailureEndsWhenLeadersAreBack(t *testing.T) {
+	saved := []Run{{
+		Ended: t0, Result: Failed, Counts: map[PartitionResult]int{NotRestored: 1},
+		Partitions: []Outcome{{Partition: Partition{"t00", 2}, Result: NotRestored}},
+	}}
+	for i, c := range []struct {
+		leader    int32
+		isProblem bool
+	}{{1, true}, {0, false}, {1, false}} {
+		scene := newScene(3, 4)
+		scene.topics[0].Partitions[2].Leader = c.leader
+		j := NewJournal(saved, func(runs []Run) { saved = runs })
+		j.markRepaired(scene.snapshot(poll))
+		if got := j.LastFailure(t0.Add(poll)); (got != nil) != c.isProblem {
+			t.Errorf("poll %d: got failure %+v", i, got)
+		}
+	}
+}

@@ -22,8 +22,9 @@ func TestMutants(t *testing.T) {
 		}
 	}
 	for _, reason := range Reasons {
-		if reason == MetadataUnavailable || reason == ReplicaUnavailable {
-			continue // the first is no rule, and the second is only needed for manual elections with Force
+		// The first is no rule. The others also start the settle time again, so only manual elections need them.
+		if reason == MetadataUnavailable || reason == ReplicaUnavailable || reason == BrokerProblem {
+			continue
 		}
 		t.Run("without "+string(reason), func(t *testing.T) { expectNoticed(t, reason, without(reason)) })
 	}

@@ -7,7 +7,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
-// Observer measures for how long brokers have been up, and for how long the preferred
+// Observer measures for how long brokers have served clients without a problem, and for how long the preferred
 // leaders of partitions that others lead have been in sync. It is not safe for concurrent use.
 //
 // Time is only counted if it was observed: after a gap, such as a suspended process or a cluster
@@ -38,6 +38,7 @@ func NewObserver(maxGap time.Duration) *Observer { return &Observer{maxGap: maxG
 // Observe adds a snapshot. It must be called with all snapshots in order.
 func (o *Observer) Observe(s *cluster.Snapshot) {
 	if unreadable(s) != "" {
+		maps.DeleteFunc(o.brokers, func(id int32, _ brokerStatus) bool { return isUnfit(s, id) })
 		return
 	}
 	if step := s.Finished.Sub(o.last); step < 0 || Elapsed(o.last, s.Finished) > o.maxGap {
@@ -58,7 +59,7 @@ func (o *Observer) observeBrokers(s *cluster.Snapshot) {
 		now := brokerStatus{since: o.clock}
 		if b := s.Broker(id); b != nil {
 			registered, _ := b.Registered()
-			now.up = registered && b.Probe.Answered()
+			now.up = registered && !isUnfit(s, id)
 			if registered {
 				now.session = b.Registration.Session
 			}
@@ -69,6 +70,12 @@ func (o *Observer) observeBrokers(s *cluster.Snapshot) {
 		brokers[id] = now
 	}
 	o.brokers = brokers
+}
+
+// isUnfit reports whether a broker does not respond to new clients, or has another problem of its own.
+func isUnfit(s *cluster.Snapshot, id int32) bool {
+	b := s.Broker(id)
+	return b == nil || !b.Contact().Answered() || len(s.BrokerProblems(id)) > 0
 }
 
 func (o *Observer) observeReplicas(s *cluster.Snapshot) {

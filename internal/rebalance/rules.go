@@ -27,6 +27,7 @@ const (
 
 	ReplicaUnavailable Reason = "replica_unavailable"
 	Excluded           Reason = "excluded"
+	BrokerProblem      Reason = "broker_problem"
 	Settling           Reason = "settling"
 	Backoff            Reason = "backoff"
 )
@@ -34,7 +35,7 @@ const (
 // Reasons lists all reasons in the order in which they are checked.
 var Reasons = []Reason{
 	MetadataUnavailable, NotLeader, Paused, Unauthorized, NoController, ClusterUnstable, OutsideWindow,
-	ReplicaUnavailable, Excluded, Settling, Backoff,
+	ReplicaUnavailable, Excluded, BrokerProblem, Settling, Backoff,
 }
 
 // Forceable reports whether a manual election with Force ignores the reason.
@@ -65,6 +66,7 @@ var clusterRules = []rule{
 var partitionRules = []rule{
 	{reason: ReplicaUnavailable, check: (*evaluation).replicaUnavailable},
 	{reason: Excluded, forceable: true, check: (*evaluation).excluded},
+	{reason: BrokerProblem, forceable: true, check: (*evaluation).brokerProblem},
 	{reason: Settling, forceable: true, check: (*evaluation).unsettled},
 	{reason: Backoff, automatic: true, check: (*evaluation).backoff},
 }
@@ -82,7 +84,8 @@ func decide(s *cluster.Snapshot, p Policy, m Memory, now time.Time, clusterRules
 		d.Blocked = &Block{Reason: MetadataUnavailable, Message: message}
 		return d
 	}
-	e := &evaluation{s: s, p: &p, m: &m, now: now, settling: map[int32]bool{}}
+	e := &evaluation{s: s, p: &p, m: &m, now: now, settling: map[int32]time.Duration{}, problems: map[int32]string{}}
+	e.findBrokerProblems()
 	e.findCandidates(&d, partitionRules)
 	for _, r := range clusterRules {
 		if message, until := e.apply(r, nil); message != "" {
@@ -101,8 +104,23 @@ type evaluation struct {
 	now time.Time
 	// partition is that of the current candidate.
 	partition *cluster.Partition
-	// settling contains the brokers that have settling replicas of topics that are not internal.
-	settling map[int32]bool
+	// settling contains how long the replicas of each broker still settle, apart from those of internal topics.
+	settling map[int32]time.Duration
+	// problems contains why each broker with a problem of its own gets no leadership.
+	problems map[int32]string
+}
+
+func (e *evaluation) findBrokerProblems() {
+	// The most important problem comes first, and has to win.
+	for _, p := range slices.Backward(e.s.Problems) {
+		isFlapping := p.Key.Kind == cluster.KindRegistrations || p.Key.Kind == cluster.KindISR
+		if isFlapping && e.p.Manual.waived().Settling {
+			continue
+		}
+		for _, id := range p.Brokers {
+			e.problems[id] = fmt.Sprintf("broker %d has the problem %s", id, p.Alert)
+		}
+	}
 }
 
 func (e *evaluation) apply(r rule, c *Candidate) (message string, until time.Time) {
@@ -296,6 +314,8 @@ func (e *evaluation) replicaUnavailable(c *Candidate) (message string, until tim
 		message = fmt.Sprintf("broker %d does not respond", c.Preferred)
 	case b.RefusesConnections():
 		message = fmt.Sprintf("broker %d accepts no new connections", c.Preferred)
+	case !b.Contact().Answered():
+		message = fmt.Sprintf("evenkeel could not try a new connection to broker %d", c.Preferred)
 	case b.AcceptsNothing():
 		message = fmt.Sprintf("broker %d accepts no messages", c.Preferred)
 	case e.partition.Reassigning:
@@ -320,6 +340,10 @@ func (e *evaluation) excluded(c *Candidate) (string, time.Time) {
 	return "", time.Time{}
 }
 
+func (e *evaluation) brokerProblem(c *Candidate) (string, time.Time) {
+	return e.problems[c.Preferred], time.Time{}
+}
+
 // unsettled also makes internal topics wait for the other partitions of their broker, but only for
 // another settle time: a replica that leaves the ISR again and again must not block them.
 func (e *evaluation) unsettled(c *Candidate) (string, time.Time) {
@@ -327,15 +351,17 @@ func (e *evaluation) unsettled(c *Candidate) (string, time.Time) {
 		return "", time.Time{}
 	}
 	ready := e.m.Observer.readyFor(c)
-	settle := e.p.Settle
-	if isInternal(c.Topic) && e.settling[c.Preferred] {
-		settle *= 2
+	left := e.p.Settle - ready
+	withOthers := max(left, e.settling[c.Preferred])
+	if isInternal(c.Topic) {
+		left = min(withOthers, left+e.p.Settle)
+	} else {
+		e.settling[c.Preferred] = withOthers
 	}
-	if ready >= settle {
+	if left <= 0 {
 		return "", time.Time{}
 	}
-	e.settling[c.Preferred] = e.settling[c.Preferred] || !isInternal(c.Topic)
-	until := e.now.Add(settle - ready)
+	until := e.now.Add(left)
 	if ready >= e.p.Settle {
 		return fmt.Sprintf("internal topics wait for other partitions of broker %d", c.Preferred), until
 	}

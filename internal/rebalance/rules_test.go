@@ -90,6 +90,14 @@ func opened(ago time.Duration) change {
 	}
 }
 
+func troubled(kind cluster.ProblemKind, broker int32) change {
+	return func(c *scene) { c.problems = []cluster.Problem{{Key: kind.OfBroker(broker), Brokers: []int32{broker}}} }
+}
+
+func newConnection(status cluster.BrokerStatus) change {
+	return func(c *scene) { c.brokers[0].NewConnection = &cluster.Probe{Status: status} }
+}
+
 func observedFor(d time.Duration) change {
 	return func(c *scene) { c.memory.Observer = c.observed(d) }
 }
@@ -167,11 +175,15 @@ func TestRules(t *testing.T) {
 			func(c *scene) { c.policy.ExcludeBrokers = []int{0} },
 			func(c *scene) { c.policy.ExcludeBrokers = []int{1} },
 		},
-		"excluded topic":   {Excluded, func(c *scene) { c.policy.Topics.Exclude = regexp.MustCompile("t00") }, nothing},
-		"settling":         {Settling, observedFor(10*time.Minute - poll), observedFor(10 * time.Minute)},
-		"one loss":         {Backoff, lost(20*time.Minute - 1), lost(20 * time.Minute)},
-		"three losses":     {Backoff, lost(3*time.Hour, 2*time.Hour, 80*time.Minute-1), lost(3*time.Hour, 2*time.Hour, 80*time.Minute)},
-		"losses a day ago": {Backoff, lost(24*time.Hour-1, 40*time.Minute-1), lost(24*time.Hour, 39*time.Minute)},
+		"excluded topic":       {Excluded, func(c *scene) { c.policy.Topics.Exclude = regexp.MustCompile("t00") }, nothing},
+		"full disk":            {BrokerProblem, troubled(cluster.KindDisk, 0), troubled(cluster.KindDisk, 1)},
+		"no new connection":    {ReplicaUnavailable, newConnection(cluster.BrokerRefused), nothing},
+		"connection not tried": {ReplicaUnavailable, newConnection(cluster.BrokerUnknown), nothing},
+		"outdated broker":      {NoController, amend(func(s *cluster.Snapshot) { s.OutdatedBroker = new(int32(2)) }), nothing},
+		"settling":             {Settling, observedFor(10*time.Minute - poll), observedFor(10 * time.Minute)},
+		"one loss":             {Backoff, lost(20*time.Minute - 1), lost(20 * time.Minute)},
+		"three losses":         {Backoff, lost(3*time.Hour, 2*time.Hour, 80*time.Minute-1), lost(3*time.Hour, 2*time.Hour, 80*time.Minute)},
+		"losses a day ago":     {Backoff, lost(24*time.Hour-1, 40*time.Minute-1), lost(24*time.Hour, 39*time.Minute)},
 	} {
 		c := newScene(4, 4)
 		tt.blocked(c)
@@ -256,6 +268,9 @@ func TestManualPlan(t *testing.T) {
 		"paused":                     {Manual{}, paused, 0},
 		"paused, forced":             {Manual{Force: true}, paused, 4},
 		"settling":                   {Manual{}, observedFor(time.Minute), 0},
+		"full disk":                  {Manual{Waived: Waivers{Settling: true}}, troubled(cluster.KindDisk, 0), 0},
+		"full disk, forced":          {Manual{Force: true}, troubled(cluster.KindDisk, 0), 4},
+		"flapping, waived":           {Manual{Waived: Waivers{Settling: true}}, troubled(cluster.KindISR, 0), 4},
 		"settling, forced":           {Manual{Force: true}, observedFor(0), 4},
 		"unstable":                   {Manual{}, down(2, 3), 0},
 		"unstable, forced":           {Manual{Force: true}, down(2, 3), 4},
@@ -378,5 +393,21 @@ func TestWithoutWindows(t *testing.T) {
 func TestLeapDayComes(t *testing.T) {
 	if outside, opens := outsideWindow(t0, berlin("0 12 29 2 *", time.Hour)); !outside || opens.UTC().Format(time.DateOnly) != "2028-02-29" {
 		t.Errorf("outside %v, opens %v", outside, opens)
+	}
+}
+
+func TestAnnouncedEndOfSettling(t *testing.T) {
+	c := newScene(3, 4)
+	internal := c.topics[0]
+	internal.Name = cluster.OffsetsTopic
+	c.topics = slices.Insert(c.topics, 0, internal)
+	observedFor(4 * time.Minute)(c)
+	d := c.decide()
+	if len(d.Waiting) != 1 || d.Waiting[0].Partitions != 8 || d.Waiting[0].Until.Sub(d.At) != 6*time.Minute {
+		t.Errorf("got %+v, want all partitions in six minutes", d)
+	}
+	observedFor(10 * time.Minute)(c)
+	if d := c.decide(); len(d.Plan()) != 8 {
+		t.Errorf("six minutes later: %+v", d)
 	}
 }

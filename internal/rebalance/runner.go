@@ -162,7 +162,9 @@ func (r *Runner) turn(ctx context.Context) {
 	defer r.recoverPanic()
 	r.mu.Lock()
 	unreleased := r.unreleased
+	last := r.last
 	r.mu.Unlock()
+	r.Journal.markRepaired(last)
 	if unreleased {
 		r.release(ctx)
 	}
