@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -171,7 +172,12 @@ func (f *File) forgetOthers(clusters []config.Cluster) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	for _, c := range clusters {
-		if !c.SharesAddress(f.clusters[c.Name].Addresses) {
+		// After a migration to KRaft, the addresses of brokers replace those of ZooKeeper.
+		addresses := slices.Clone(f.clusters[c.Name].Addresses)
+		for _, b := range f.clusters[c.Name].Brokers {
+			addresses = append(addresses, b.Address)
+		}
+		if !c.SharesAddress(addresses) {
 			delete(f.clusters, c.Name)
 			delete(f.samples, c.Name)
 		}

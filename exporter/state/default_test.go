@@ -117,7 +117,7 @@ func TestOtherClusterOfTheSameName(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	brokers := tracking.KnownBrokers{1: {ID: 1}}
+	brokers := tracking.KnownBrokers{1: {ID: 1, Address: "k3:9092"}}
 	f.Update("default", false, func(c *Cluster) {
 		c.Addresses = []string{"k1:9092", "k2:9092"}
 		c.Brokers = brokers
@@ -130,6 +130,7 @@ func TestOtherClusterOfTheSameName(t *testing.T) {
 		want         int
 	}{
 		{"default", "k2:9092", true, 1},
+		{"default", "k3:9092", true, 1},
 		{"default", "other:9092", true, 0},
 		{"default", "other:9092", false, 1},
 		{"old", "k1:9092", true, 0},

@@ -52,7 +52,7 @@ type Cluster struct {
 
 // Rebalance is the state of automatic elections in a cluster.
 type Rebalance struct {
-	State rebalance.State `json:"state,omitzero"` // only if it is not stored in ZooKeeper
+	State rebalance.State `json:"state,omitzero"` // a copy, if it is stored in ZooKeeper
 	Runs  []rebalance.Run `json:"runs,omitempty"` // newest first
 }
 

@@ -2,6 +2,8 @@ package watch
 
 import (
 	"context"
+	"errors"
+	"fmt"
 	"strings"
 	"sync"
 
@@ -12,6 +14,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/kafka"
 	"github.com/evenkeel/evenkeel/internal/rebalance"
+	"github.com/evenkeel/evenkeel/internal/zookeeper"
 )
 
 // useRebalancer sets the rebalancer and its lock.
@@ -65,7 +68,7 @@ type Lock interface {
 	Close()
 }
 
-// StateFile is where an instance keeps the state of elections if there is no ZooKeeper.
+// StateFile is where an instance keeps the state of elections, or its copy of the one in ZooKeeper.
 type StateFile struct {
 	State      rebalance.State             // that this instance knew last
 	Save       func(rebalance.State) error // may be nil
@@ -91,8 +94,8 @@ func useLock(opts *rebalance.Options, reader *poll.Reader, path string, file Sta
 		return nil
 	}
 	if lock := reader.ZooKeeperLock(path, elections.ProcessName()); lock != nil {
-		opts.Lock = lock
-		opts.Store = &rebalance.Store{Data: lock}
+		opts.Lock = zooKeeperLock{lock}
+		opts.Store = rebalance.NewZooKeeperStore(zooKeeperLock{lock}, file.State, file.Save)
 		opts.CheckAccess = func(ctx context.Context, s *cluster.Snapshot) error {
 			return lock.CheckAccess(ctx, reader.WritesElections(s))
 		}
@@ -118,4 +121,42 @@ func useLock(opts *rebalance.Options, reader *poll.Reader, path string, file Sta
 	opts.Store = store
 	opts.CheckAccess = func(ctx context.Context, _ *cluster.Snapshot) error { return lock.CheckAccess(ctx) }
 	return lock
+}
+
+// zooKeeperLock adds what to do to the errors that commands print.
+type zooKeeperLock struct{ *zookeeper.Lock }
+
+// Act implements rebalance.Locker.
+func (l zooKeeperLock) Act(ctx context.Context) (holder string, acting bool, err error) {
+	holder, acting, err = l.Lock.Act(ctx)
+	return holder, acting, withMigrationHint(err)
+}
+
+// Load implements rebalance.VersionedData.
+func (l zooKeeperLock) Load(ctx context.Context) (data []byte, version int32, err error) {
+	data, version, err = l.Lock.Load(ctx)
+	return data, version, withMigrationHint(err)
+}
+
+func withMigrationHint(err error) error {
+	if err == nil || zookeeper.IsUnauthorized(err) {
+		return err
+	}
+	return fmt.Errorf("%w; if the migration to KRaft is finalized, set kafka.brokers and remove zookeeper.servers", err)
+}
+
+// retiredLock returns an error if the lock is in a ZooKeeper that was stopped after a migration, and something depends
+// on it. The error names what a change of the configuration must not lose.
+func (w *Watcher) retiredLock(s *cluster.Snapshot) error {
+	if _, ok := w.lock.(*zookeeper.Lock); !ok || s.Ensemble == nil || !s.Ensemble.Retired() {
+		return nil
+	}
+	orders := w.state.Cluster(w.Config.Name).Rebalance.State.Orders(s.Finished)
+	if len(orders) > 0 {
+		return errors.New("last seen in ZooKeeper: " + strings.Join(orders, "; "))
+	}
+	if w.Config.Rebalance.Mode == config.ModeOff {
+		return nil
+	}
+	return errors.New("this instance knows of no pause or exclusion in ZooKeeper")
 }

@@ -73,6 +73,7 @@ func (w *Watcher) analyze(reading analysis.Reading) analysis.Result {
 		w.prober.Report(s)
 	}
 	s.Components = w.components(s.Finished)
+	s.Components[cluster.ComponentLock] = w.retiredLock(s)
 	return w.analysis.Update(reading)
 }
 

@@ -12,6 +12,7 @@ const (
 	ComponentRules         Component = "rules"
 	ComponentControlSocket Component = "control socket"
 	ComponentElections     Component = "elections"
+	ComponentLock          Component = "lock"
 	// ComponentStateFile fails if the state file cannot be read or written, and ComponentStateDirectory if there is
 	// no place for one.
 	ComponentStateFile      Component = "state file"

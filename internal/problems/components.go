@@ -47,6 +47,12 @@ var componentProblems = map[cluster.Component]struct {
 		effect: "preferred leaders are not restored",
 		action: "Find out whether somebody had paused elections or excluded a broker. Then run evenkeel resume.",
 	},
+	cluster.ComponentLock: {
+		text:      "evenkeel cannot elect leaders, because its lock is in a ZooKeeper that is not available",
+		effect:    "preferred leaders are not restored",
+		action:    removeZooKeeper + " Without a state file, a restart of evenkeel then ends a pause or exclusion: order it again.",
+		tolerated: retryPeriod,
+	},
 	cluster.ComponentStateFile: {
 		text:   "evenkeel cannot keep its state",
 		effect: withoutState,

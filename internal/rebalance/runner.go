@@ -198,8 +198,8 @@ func (r *Runner) decide(ctx context.Context, p Policy) Decision {
 	if p.Mode != config.ModeOff || p.Manual != nil {
 		r.updateAccess(ctx)
 		m = r.memory(ctx, p)
-	} else if r.isImbalanced() {
-		m.State, _ = r.state(ctx) // an excluded broker is no problem, even without elections
+	} else if r.needsState() {
+		m.State, _ = r.state(ctx)
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -215,10 +215,15 @@ func (r *Runner) decide(ctx context.Context, p Policy) Decision {
 	return d
 }
 
-func (r *Runner) isImbalanced() bool {
+// needsState reports whether the state matters even without elections: the imbalance of an excluded broker is no
+// problem, and a migration is the last chance to copy the state from ZooKeeper.
+func (r *Runner) needsState() bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.last != nil && !r.last.History.ImbalanceSince.IsZero()
+	if r.last == nil {
+		return false
+	}
+	return !r.last.History.ImbalanceSince.IsZero() || r.last.HasKRaftController()
 }
 
 // updateAccess checks the permissions from time to time.

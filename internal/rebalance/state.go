@@ -65,6 +65,20 @@ func (o Order) String() string {
 	return text
 }
 
+// Orders describes the pause and the exclusions that apply now.
+func (s State) Orders(now time.Time) []string {
+	var texts []string
+	if s.Paused.active(now) {
+		texts = append(texts, "elections are paused "+s.Paused.String())
+	}
+	for _, broker := range slices.Sorted(maps.Keys(s.Excluded)) {
+		if order := s.Excluded[broker]; order.active(now) {
+			texts = append(texts, fmt.Sprintf("broker %d is excluded %s", broker, order))
+		}
+	}
+	return texts
+}
+
 // Marshal returns the data that instances share.
 func (s State) Marshal() []byte {
 	s.Version = stateVersion

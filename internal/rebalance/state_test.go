@@ -198,3 +198,24 @@ func FuzzParseState(f *testing.F) {
 		}
 	})
 }
+
+// TestPauseOutlastsZooKeeper pauses through another process, and then replaces ZooKeeper by an empty one and by none.
+func TestPauseOutlastsZooKeeper(t *testing.T) {
+	znode := &localData{version: -1}
+	if _, err := NewZooKeeperStore(znode, State{}, nil).update(t.Context(), func(s *State) { s.Paused = &Order{By: "ann"} }); err != nil {
+		t.Fatal(err)
+	}
+	var file State
+	server := NewZooKeeperStore(znode, file, func(s State) error {
+		file = s
+		return nil
+	})
+	if _, err := server.load(t.Context()); err != nil || file.Revision < 1 {
+		t.Fatalf("got copy %+v, %v", file, err)
+	}
+	for _, store := range []*Store{NewZooKeeperStore(&localData{version: -1}, file, nil), NewLocalStore(file, nil)} {
+		if state, err := store.load(t.Context()); err != nil || len(state.Orders(t0)) != 1 {
+			t.Errorf("got %+v, %v", state, err)
+		}
+	}
+}

@@ -26,6 +26,9 @@ type Store struct {
 	// Persistent reports whether the state outlives a restart of all instances. Nil: it always does.
 	Persistent func() bool
 
+	// initial is the state until Data has one. It may be nil.
+	initial []byte
+
 	mu    sync.Mutex
 	saved int32 // last revision that was passed to Save
 }
@@ -35,9 +38,29 @@ func NewLocalStore(saved State, save func(State) error) *Store {
 	return &Store{Data: &localData{data: saved.Marshal(), version: saved.Revision}, Save: save, saved: saved.Revision}
 }
 
+// NewZooKeeperStore returns a store that keeps a copy of a znode with save, which may be nil, and starts from the saved
+// state if there is no znode. So a pause holds when somebody removes ZooKeeper from the configuration, or adds it.
+func NewZooKeeperStore(znode VersionedData, saved State, save func(State) error) *Store {
+	s := &Store{Data: znode, initial: saved.Marshal(), saved: -1}
+	if save == nil {
+		return s
+	}
+	s.Save = func(state State) error {
+		// The versions of a znode start at 0, which in the state file means that there is no state.
+		state.Revision++
+		// ZooKeeper has the state, and the state file reports its own errors.
+		_ = save(state)
+		return nil
+	}
+	return s
+}
+
 // load returns the state. The caller owns it.
 func (s *Store) load(ctx context.Context) (State, error) {
 	data, revision, err := s.Data.Load(ctx)
+	if err == nil && revision < 0 && s.initial != nil {
+		return parseState(s.initial, revision)
+	}
 	if err != nil || revision < 0 {
 		return State{Revision: revision}, err
 	}
