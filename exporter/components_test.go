@@ -30,7 +30,7 @@ func awaitProblem(t *testing.T, e *Exporter, key cluster.ProblemKey, want bool) 
 }
 
 func componentKey(c cluster.Component) cluster.ProblemKey {
-	return cluster.ProblemKey{Kind: cluster.KindComponent, Subject: string(c)}
+	return cluster.ProblemKey{Kind: "component", Subject: string(c)}
 }
 
 // startWithDefaultFile starts an exporter whose default state file is at a path.
@@ -144,7 +144,7 @@ func TestProblemsAfterReload(t *testing.T) {
 	awaitProblem(t, e, componentKey(cluster.ComponentConfiguration), false)
 	failed := rebalance.Run{Ended: time.Now(), Result: rebalance.Failed, Counts: map[rebalance.PartitionResult]int{rebalance.NotRestored: 1}}
 	e.currentWatchers()[0].Rebalancer.Journal.Add(failed)
-	awaitProblem(t, e, cluster.KeyElection, true)
+	awaitProblem(t, e, cluster.ProblemKey{Kind: "election"}, true)
 }
 
 func TestEveryPollFails(t *testing.T) {

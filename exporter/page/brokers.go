@@ -10,6 +10,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/exporter/api"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/problems"
 )
 
 // brokerRow is a broker in a table.
@@ -60,7 +61,13 @@ func (c *current) stateOf(row *brokerRow, b *cluster.Broker) (state, class strin
 	if problem != nil {
 		since = " for " + api.FormatAge(problem.Since, c.Now)
 	}
+	own := c.Snapshot.BrokerProblems(b.ID)
 	switch status := b.Status(); {
+	case status == cluster.BrokerAlive && len(own) > 0:
+		if what, ok := strings.CutPrefix(own[0].Text, b.Name()); ok {
+			return "up, but" + what, classOf(&own[0])
+		}
+		return "up, but has a problem", classOf(&own[0])
 	case status == cluster.BrokerAlive && row.OutOfSync != nil && *row.OutOfSync > 0:
 		return "up, " + api.Plural(*row.OutOfSync, "replica") + " out of sync", classPlain
 	case status == cluster.BrokerAlive:
@@ -157,6 +164,8 @@ type brokerContent struct {
 	brokerRow
 	Problems []problemCard
 	Impact   []impactList
+	// FillingDirs contains the class of each log directory on a disk that has a problem.
+	FillingDirs map[string]string
 	// IsUnprobed is true if the probe leaves the broker out, and MoveProbe are the steps that empty it.
 	IsUnprobed bool
 	MoveProbe  cluster.Steps
@@ -176,14 +185,29 @@ func broker(c *current, r *http.Request) (any, error) {
 	b := c.Snapshot.Broker(int32(id))
 	impact := c.Snapshot.RestartImpact(b.ID)
 	return brokerContent{
-		brokerRow:  c.brokerRow(b),
-		Problems:   c.problemCards(cluster.BrokerKey(b.ID)),
-		IsUnprobed: c.Snapshot.ProbeTopic != nil && !slices.Contains(c.Snapshot.ProbedBrokers(), b),
-		MoveProbe:  impact.ProbeSteps,
+		brokerRow:   c.brokerRow(b),
+		Problems:    c.problemCards(problems.SubjectBroker, fmt.Sprint(b.ID)),
+		FillingDirs: c.fillingDirs(b),
+		IsUnprobed:  c.Snapshot.ProbeTopic != nil && !slices.Contains(c.Snapshot.ProbedBrokers(), b),
+		MoveProbe:   impact.ProbeSteps,
 		Impact: []impactList{
 			{"Would go offline", shorten(impact.Offline, maxImpactNames)},
 			{"Would be below min ISR", shorten(impact.UnderMinISR, maxImpactNames)},
 			{"Have no other replica", shorten(impact.Unreplicated, maxImpactNames)},
 		},
 	}, nil
+}
+
+func (c *current) fillingDirs(b *cluster.Broker) map[string]string {
+	classes := map[string]string{}
+	for _, disk := range cluster.Disks(b.LogDirs) {
+		key := cluster.KindDisk.OfBroker(b.ID)
+		key.Item = disk.Path
+		if p := c.problem(key); p != nil {
+			for _, path := range disk.Paths {
+				classes[path] = cmp.Or(classOf(p), classUnknown)
+			}
+		}
+	}
+	return classes
 }

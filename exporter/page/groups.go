@@ -11,6 +11,7 @@ import (
 	"github.com/evenkeel/evenkeel/exporter/api"
 	"github.com/evenkeel/evenkeel/exporter/watch"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/problems"
 )
 
 // groupRow is a group in a table.
@@ -191,7 +192,7 @@ func group(c *current, r *http.Request) (any, error) {
 		content.Clients = shorten(slices.SortedFunc(slices.Values(g.Clients), compareClients), rowsPerPage)
 		commits = commitRows(s, g.Topics, g.Owners())
 	}
-	content.Problems = c.problemCards(cluster.GroupKey(name))
+	content.Problems = c.problemCards(problems.SubjectGroup, name)
 	slices.SortStableFunc(commits, func(a, b commitRow) int {
 		return cmp.Or(compareClasses(a.Class, b.Class), largestFirst(a.Lag, b.Lag), comparePartitions(&a, &b))
 	})

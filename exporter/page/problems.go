@@ -76,12 +76,13 @@ func (c *current) pathOf(name string) string {
 	return ""
 }
 
-// problemCards returns the current problems with these keys.
-func (c *current) problemCards(keys ...cluster.ProblemKey) (cards []problemCard) {
-	for _, key := range keys {
-		if p := c.problem(key); p != nil {
-			cards = append(cards, c.problemCard(p))
-		}
+// problemCards returns the current problems of a subject.
+func (c *current) problemCards(subject problems.Subject, name string) (cards []problemCard) {
+	if c.Snapshot == nil {
+		return nil
+	}
+	for _, p := range problems.Of(c.Snapshot, subject, name) {
+		cards = append(cards, c.problemCard(&p))
 	}
 	return cards
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/exporter/api"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/problems"
 )
 
 type quorumContent struct {
@@ -42,16 +43,8 @@ type nodeRow struct {
 	State, Class string
 }
 
-// quorumProblems are the problems that the view shows.
-var quorumProblems = []cluster.ProblemKey{
-	cluster.KeyEnsemble,
-	cluster.KeyLeaders,
-	cluster.KeyController,
-	cluster.KeyVoters,
-}
-
 func quorum(c *current, _ *http.Request) (any, error) {
-	content := quorumContent{Controller: "unknown", Problems: c.problemCards(quorumProblems...)}
+	content := quorumContent{Controller: "unknown", Problems: c.problemCards(problems.SubjectQuorum, "")}
 	if c.Snapshot == nil {
 		content.Reason = c.NoData()
 		return content, nil

@@ -17,6 +17,7 @@ import (
 	"github.com/evenkeel/evenkeel/alerts"
 	"github.com/evenkeel/evenkeel/exporter/watch"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/problems"
 )
 
 // repository is where the other documents are published that runbooks link to.
@@ -75,17 +76,17 @@ func (h *Handler) runbook(w http.ResponseWriter, r *http.Request) {
 }
 
 // problemsOf returns the current problems with an alert.
-func (c *current) problemsOf(alert string) (problems []cluster.Problem) {
+func (c *current) problemsOf(alert string) (found []cluster.Problem) {
 	if c.Snapshot == nil {
 		return nil
 	}
 	for _, p := range slices.Concat(c.Snapshot.Problems, c.Snapshot.RiskFindings()) {
 		causes := slices.ContainsFunc(p.Alerts, func(a cluster.AlertState) bool { return a.Name == alert })
 		if p.Alert == alert || causes {
-			problems = append(problems, p)
+			found = append(found, p)
 		}
 	}
-	return problems
+	return found
 }
 
 // placeholders returns the values of the placeholders in runbooks that depend on the cluster.
@@ -116,10 +117,10 @@ func (c *current) placeholders() map[string]string {
 
 // addProblem adds the broker or group of a problem, with the first topic or partition that it affects.
 func addProblem(names map[string]string, p *cluster.Problem, s *cluster.Snapshot) {
-	switch p.Key.Kind {
-	case cluster.KindBroker, cluster.KindLogDir, cluster.KindDisk, cluster.KindWrites, cluster.KindRegistrations, cluster.KindISR:
+	switch problems.SubjectOf(p.Key) {
+	case problems.SubjectBroker:
 		names["BROKER"] = p.Key.Subject
-	case cluster.KindGroup:
+	case problems.SubjectGroup:
 		names["GROUP"] = p.Key.Subject
 	}
 	metadata, ok := s.Metadata.Get()

@@ -5,35 +5,22 @@ import (
 	"strings"
 )
 
-// ProblemKind is a kind of problem. The state file contains the values, so they must not change.
+// ProblemKind is a kind of problem. The state file contains the values, so they must not change. The table
+// of package problems has all kinds. Those that other code refers to have a name here.
 type ProblemKind string
 
 // The keys of the problems that a cluster can have only once.
 var (
-	KeyEnsemble      = ProblemKey{Kind: "ensemble"}
-	KeyLeaders       = ProblemKey{Kind: "ensemble leaders"}
-	KeyHiddenModes   = ProblemKey{Kind: "hidden ZooKeeper modes"}
-	KeyUnreachable   = ProblemKey{Kind: "unreachable"}
-	KeyController    = ProblemKey{Kind: "controller"}
-	KeyOutdated      = ProblemKey{Kind: "outdated metadata"}
-	KeyVoters        = ProblemKey{Kind: "voters"}
-	KeyBrokersDown   = ProblemKey{Kind: "brokers down"}
-	KeyOffline       = ProblemKey{Kind: "offline"}
-	KeyReplicasLag   = ProblemKey{Kind: "lagging replicas"}
-	KeyMinISR        = ProblemKey{Kind: "min ISR"}
-	KeyDataLoss      = ProblemKey{Kind: "data loss"}
-	KeyImbalance     = ProblemKey{Kind: "imbalance"}
-	KeyElection      = ProblemKey{Kind: "election"}
-	KeyStuckElection = ProblemKey{Kind: "stuck election"}
-	KeyDeletions     = ProblemKey{Kind: "deletions"}
-	KeySkew          = ProblemKey{Kind: "skew"}
-	KeyProbe         = ProblemKey{Kind: "probe"}
-	KeySlowWrites    = ProblemKey{Kind: "slow writes"}
-	KeyHiddenTopics  = ProblemKey{Kind: "hidden topics"}
-	KeyUnconfirmed   = ProblemKey{Kind: "unconfirmed"}
-	KeySkippedGroups = ProblemKey{Kind: "skipped groups"}
-	KeyStatus        = ProblemKey{Kind: "status"}
-	KeyLocal         = ProblemKey{Kind: "local"}
+	KeyEnsemble    = ProblemKey{Kind: "ensemble"}
+	KeyUnreachable = ProblemKey{Kind: "unreachable"}
+	KeyController  = ProblemKey{Kind: "controller"}
+	KeyOutdated    = ProblemKey{Kind: "outdated metadata"}
+	KeyVoters      = ProblemKey{Kind: "voters"}
+	KeyBrokersDown = ProblemKey{Kind: "brokers down"}
+	KeyOffline     = ProblemKey{Kind: "offline"}
+	KeyReplicasLag = ProblemKey{Kind: "lagging replicas"}
+	KeyMinISR      = ProblemKey{Kind: "min ISR"}
+	KeyImbalance   = ProblemKey{Kind: "imbalance"}
 )
 
 // The kinds of problems whose subject is the ID of a broker.
@@ -46,16 +33,10 @@ const (
 	KindISR           ProblemKind = "isr"
 )
 
-// The kinds of problems whose subject is a group, an address, a [CertificateRole], a [Component] or a [Source].
+// The kinds of problems whose subject is a group or a [Source].
 const (
-	KindComponent     ProblemKind = "component"
-	KindCertificate   ProblemKind = "certificate"
-	KindGroup         ProblemKind = "group"
-	KindSharedAddress ProblemKind = "address"
-	KindBootstrap     ProblemKind = "bootstrap address"
-	KindSlowServer    ProblemKind = "slow"
-	KindSource        ProblemKind = "source"
-	KindFault         ProblemKind = "fault"
+	KindGroup ProblemKind = "group"
+	KindFault ProblemKind = "fault"
 )
 
 // KindRisk is the kind of the findings in [Snapshot.Risks]. Their subject is a [RiskKind].

@@ -4,229 +4,236 @@ import "time"
 
 // alertTable has all alerts, the most important first. Of several alerts on one problem, the first of
 // the most severe ones fires.
-var alertTable = []Alert{
-	{
+var alertTable []Alert
+
+func declare(a Alert) *Alert {
+	alertTable = append(alertTable, a)
+	return &a
+}
+
+var (
+	alertClusterUnreachable = declare(Alert{
 		Name: "KafkaClusterUnreachable", Severity: "critical", After: 2 * time.Minute, Component: "kafka",
 		Refuted:     `kafka_cluster_reachable == 1`,
 		Summary:     "No broker of CLUSTER can be reached",
 		Description: "evenkeel cannot reach any broker of CLUSTER, or cannot open a new connection to any.STATUS",
-	},
-	{
+	})
+	alertZooKeeperQuorumLost = declare(Alert{
 		Name: "ZooKeeperQuorumLost", Severity: "critical", After: time.Minute, Component: "zookeeper",
 		Refuted:     `zk_ensemble_has_quorum == 1`,
 		Summary:     "The ZooKeeper ensemble of CLUSTER has no quorum",
 		Description: "Kafka cannot elect leaders or change topics, and loses brokers whose sessions expire.",
-	},
-	{
+	})
+	alertStatusUnknown = declare(Alert{
 		Name: "KafkaStatusUnknown", Severity: "critical", After: 5 * time.Minute, Component: "evenkeel",
 		Refuted:     `min by (kafka_cluster, instance) (evenkeel_collector_success{collector=~"isr|brokers"}) == 1`,
 		Summary:     "The status of CLUSTER is unknown",
 		Description: "evenkeel cannot read the brokers or partitions of CLUSTER. Other alerts on this cluster may not fire.",
-	},
-	{
+	})
+	alertOffline = declare(Alert{
 		Name: "KafkaOfflinePartitions", Severity: "critical", After: time.Minute, Component: "kafka",
 		Unit: "partitions", Value: "max by (kafka_cluster) (kafka_offline_partitions)",
 		Summary:     "Partitions of CLUSTER are offline",
 		Description: "COUNT partitions of CLUSTER have no leader. Clients can neither write to them nor read them.",
-	},
-	{
+	})
+	alertUnderMinISR = declare(Alert{
 		Name: "KafkaUnderMinISR", Severity: "critical", After: 2 * time.Minute, Component: "kafka",
 		Unit: "partitions", Value: "max by (kafka_cluster) (kafka_under_min_isr_partitions)",
 		Summary:     "Partitions of CLUSTER reject writes with acks=all",
 		Description: "COUNT partitions of CLUSTER have fewer in-sync replicas than min.insync.replicas. From Kafka 3.7 on, consumers get no new messages from them.",
-	},
-	{
+	})
+	alertNoController = declare(Alert{
 		Name: "KafkaNoController", Severity: "critical", After: time.Minute, Component: "kafka",
 		Summary:     "CLUSTER has no active controller",
 		Description: "Nobody elects leaders in CLUSTER. If a broker fails now, its partitions go offline. Topics cannot be created or changed.",
-	},
-	{
+	})
+	alertMetadataOutdated = declare(Alert{
 		Name: "KafkaMetadataOutdated", Severity: "critical", After: 5 * time.Minute, Component: "kafka",
 		Summary:     "The brokers of CLUSTER disagree about leaders and ISRs",
 		Description: "A broker of CLUSTER does not learn what the controller decides. Clients cannot use some new topics, and some partitions with a new leader.",
-	},
-	{
+	})
+	alertUncleanElection = declare(Alert{
 		Name: "KafkaUncleanElection", Severity: "critical", Component: "kafka",
 		Summary:     "Messages were lost in CLUSTER",
 		Description: "CLUSTER elected a leader from outside the ISR, or the end offset of a partition decreased. evenkeel's log names the partitions.",
-	},
-	{
+	})
+	alertManyBrokersDown = declare(Alert{
 		Name: "KafkaManyBrokersDown", Severity: "critical", After: 2 * time.Minute, Component: "kafka",
-		Threshold: 2, AtLeast: true, Unit: "brokers, and a tenth of all or a rack",
+		Threshold: 2, AtLeast: true, Unit: "brokers, and more than a tenth of all or a rack",
 		Value: "count by (kafka_cluster) (max by (kafka_cluster, broker) (kafka_broker_registered) == 0" +
 			" and on (kafka_cluster, broker) max by (kafka_cluster, broker) (4 * kafka_broker_replicas)" +
 			" >= on (kafka_cluster) group_left avg by (kafka_cluster) (kafka_broker_replicas > 0))",
 		Summary:     "Several brokers of CLUSTER are down",
 		Description: "COUNT brokers of CLUSTER, a whole rack or more than a tenth of all, have replicas but are not registered.",
-	},
-	{
+	})
+	alertZooKeeperMultipleLeaders = declare(Alert{
 		Name: "ZooKeeperMultipleLeaders", Severity: "critical", After: time.Minute, Component: "zookeeper",
 		Summary:     "The ZooKeeper ensemble of CLUSTER has several leaders",
 		Description: "The servers configured for CLUSTER belong to different ensembles with different data.",
-	},
-	{
+	})
+	alertBrokerDown = declare(Alert{
 		Name: "KafkaBrokerDown", Severity: "warning", After: 10 * time.Minute, Component: "kafka", Label: "broker",
 		Summary:     "Broker SUBJECT of CLUSTER is down",
 		Description: "Broker SUBJECT of CLUSTER has replicas but is not registered.",
-	},
-	{
+	})
+	alertBrokerUnreachable = declare(Alert{
 		Name: "KafkaBrokerUnreachable", Severity: "warning", After: 5 * time.Minute, Component: "kafka", Label: "broker",
 		Refuted:     `kafka_broker_up == 1`,
 		Summary:     "Broker SUBJECT of CLUSTER cannot be reached",
 		Description: "Broker SUBJECT of CLUSTER is registered, but evenkeel cannot reach it, or cannot open a new connection to it.STATUS",
-	},
-	{
+	})
+	alertBrokerAcceptsNothing = declare(Alert{
 		Name: "KafkaBrokerAcceptsNothing", Severity: "critical", After: time.Minute, Component: "kafka", Label: "broker",
 		Summary:     "Broker SUBJECT of CLUSTER accepts no messages",
 		Description: "Broker SUBJECT of CLUSTER responds, but acknowledges no messages. Its disk may hang.",
-	},
-	{
+	})
+	alertLogDirOffline = declare(Alert{
 		Name: "KafkaLogDirOffline", Severity: "warning", After: time.Minute, Component: "kafka", Label: "broker",
 		Summary:     "A log directory of broker SUBJECT of CLUSTER has failed",
 		Description: "Broker SUBJECT of CLUSTER has taken a log directory offline, with any replicas in it.",
-	},
-	{
+	})
+	alertDiskFilling = declare(Alert{
 		Name: "KafkaDiskFilling", After: 3 * time.Minute, Component: "kafka", Label: "broker",
 		Threshold: 5, Unit: "percent of free space",
 		Summary:     "A disk of broker SUBJECT of CLUSTER will soon be full",
 		Description: "A disk of broker SUBJECT of CLUSTER is nearly full, or will be full within 36 hours. The broker then stops, or takes the log directory offline.",
-	},
-	{
+	})
+	alertUnderReplicated = declare(Alert{
 		Name: "KafkaUnderReplicated", Severity: "warning", After: 15 * time.Minute, Component: "kafka",
 		Unit: "partitions", Value: `max by (kafka_cluster) (kafka_under_replicated_partitions{reason="lagging"})`,
 		Summary:     "Partitions of CLUSTER have lagging replicas",
 		Description: "Replicas of COUNT partitions of CLUSTER are out of sync, although their brokers are running.",
-	},
-	{
+	})
+	alertWritesSlow = declare(Alert{
 		Name: "KafkaWritesSlow", Severity: "warning", After: 5 * time.Minute, Component: "kafka",
 		Threshold: 2, AtLeast: true, Unit: "seconds", Value: "max by (kafka_cluster) (kafka_probe_recent_acknowledgment_seconds)",
 		Summary:     "Writes to CLUSTER are slow",
 		Description: "A broker of CLUSTER needs COUNT seconds to acknowledge a message with acks=all.",
-	},
-	{
+	})
+	alertISRFlapping = declare(Alert{
 		Name: "KafkaISRFlapping", Severity: "warning", Component: "kafka", Label: "broker",
 		Threshold: 4, AtLeast: true, Unit: "times in 30 minutes",
 		Value:       "count_over_time((max by (kafka_cluster, broker) (increase(kafka_isr_shrinks_total[2m15s])) > 0)[30m:2m])",
 		Summary:     "Replicas of broker SUBJECT of CLUSTER leave the ISR repeatedly",
 		Description: "Replicas of broker SUBJECT of CLUSTER left the ISR again and again within 30 minutes.",
-	},
-	{
+	})
+	alertBrokerFlapping = declare(Alert{
 		Name: "KafkaBrokerFlapping", Severity: "warning", Component: "kafka", Label: "broker",
 		Threshold: 3, AtLeast: true, Unit: "registrations in an hour",
 		Value:       "max by (kafka_cluster, broker) (changes(kafka_broker_registered_timestamp_seconds[1h]))",
 		Summary:     "Broker SUBJECT of CLUSTER restarts repeatedly",
 		Description: "Broker SUBJECT of CLUSTER registered again and again within an hour.",
-	},
-	{
+	})
+	alertLeadershipImbalanced = declare(Alert{
 		Name: "KafkaLeadershipImbalanced", Severity: "warning", After: 30 * time.Minute, Component: "kafka",
 		Unit: "partitions", Value: `max by (kafka_cluster) (kafka_not_preferred_partitions{electable="true"})`,
 		Summary:     "The leadership of CLUSTER is imbalanced",
 		Description: "COUNT partitions of CLUSTER are not led by their preferred leader, although it is in sync.",
-	},
-	{
+	})
+	alertQuorumAtRisk = declare(Alert{
 		Name: "KafkaQuorumAtRisk", Severity: "warning", After: 5 * time.Minute, Component: "kafka",
 		Summary:     "The controller quorum of CLUSTER cannot lose another controller",
 		Description: "A KRaft controller of CLUSTER does not follow the leader. If another one fails, there is no active controller.",
-	},
-	{
+	})
+	alertZooKeeperQuorumAtRisk = declare(Alert{
 		Name: "ZooKeeperQuorumAtRisk", Severity: "warning", After: 5 * time.Minute, Component: "zookeeper",
 		Refuted:     `zk_ensemble_serving_voters > floor(zk_ensemble_voters / 2) + 1`,
 		Summary:     "The ZooKeeper ensemble of CLUSTER cannot lose another server",
 		Description: "If another ZooKeeper server of CLUSTER fails, there is no quorum.",
-	},
-	{
+	})
+	alertCertificateExpiring = declare(Alert{
 		Name: "KafkaCertificateExpiring", Severity: "warning", After: 5 * time.Minute, Component: "kafka",
 		Summary:     "A certificate of CLUSTER expires soon",
 		Description: "A certificate of the brokers of CLUSTER, of its ZooKeeper servers or of evenkeel expires within 14 days. After that, new connections fail.",
-	},
-	{
+	})
+	alertZooKeeperSlow = declare(Alert{
 		Name: "ZooKeeperSlow", Severity: "warning", After: 5 * time.Minute, Component: "zookeeper", Label: "zk_server",
 		Threshold: 10, Unit: "queued requests", Value: "max by (kafka_cluster, zk_server) (min_over_time(zk_outstanding_requests[2m]))",
 		Summary:     "ZooKeeper server SUBJECT of CLUSTER is slow",
 		Description: "Requests are always queued in ZooKeeper server SUBJECT of CLUSTER.",
-	},
-	{
+	})
+	alertLostMessages = declare(Alert{
 		Name: "KafkaConsumerGroupLostMessages", Severity: "warning", Component: "consumers", Label: "consumergroup",
 		Unit:        "messages in 15 minutes",
 		Value:       "sum by (kafka_cluster, consumergroup) (max by (kafka_cluster, consumergroup, topic) (increase(kafka_consumergroup_lost_messages_total[15m])))",
 		Summary:     "Consumer group SUBJECT of CLUSTER lost messages",
 		Description: "Retention deleted messages before group SUBJECT of CLUSTER consumed them.",
-	},
-	{
+	})
+	alertWillLoseMessages = declare(Alert{
 		Name: "KafkaConsumerGroupWillLoseMessages", Severity: "warning", After: 2 * time.Minute, Component: "consumers", Label: "consumergroup",
 		Summary:     "Consumer group SUBJECT of CLUSTER will lose messages",
 		Description: "Retention will soon delete messages that group SUBJECT of CLUSTER has not consumed.",
-	},
-	{
+	})
+	alertLagging = declare(Alert{
 		Name: "KafkaConsumerGroupLagging", After: 5 * time.Minute, Component: "consumers", Label: "consumergroup",
 		Summary:     "Consumer group SUBJECT of CLUSTER is late",
 		Description: "The oldest unread message of group SUBJECT of CLUSTER has waited longer than its lag objective, and that is not its usual rhythm.",
-	},
-	{
+	})
+	alertMembersMissing = declare(Alert{
 		Name: "KafkaGroupMembersMissing", Severity: "warning", After: 5 * time.Minute, Component: "consumers", Label: "consumergroup",
 		Summary:     "Group SUBJECT of CLUSTER has lost members",
 		Description: "Group SUBJECT of CLUSTER had more members before. They may be Kafka Connect workers.",
-	},
+	})
 	// The alerts on risks are off until an override names them.
-	{
+	alertBrokerLossRisk = declare(Alert{
 		Name: "KafkaBrokerLossRisk", Severity: "warning", After: 30 * time.Minute, Component: "kafka", Disabled: true,
 		Summary:     "CLUSTER would not survive the loss of a broker",
 		Description: "If one broker of CLUSTER stops, partitions go offline or reject writes, or the controllers lose their quorum.",
-	},
-	{
+	})
+	alertRackLossRisk = declare(Alert{
 		Name: "KafkaRackLossRisk", Severity: "warning", After: 30 * time.Minute, Component: "kafka", Disabled: true,
 		Summary:     "CLUSTER would not survive the loss of a rack",
 		Description: "If one rack of CLUSTER fails, partitions go offline or reject writes, or the controllers lose their quorum.",
-	},
-	{
+	})
+	alertUncleanElectionRisk = declare(Alert{
 		Name: "KafkaUncleanElectionRisk", Severity: "warning", After: 30 * time.Minute, Component: "kafka", Disabled: true,
 		Summary:     "Topics of CLUSTER allow unclean elections",
 		Description: "If the last in-sync replica of such a topic in CLUSTER fails, acknowledged messages are lost.",
-	},
-	{
+	})
+	alertLeftoverThrottleRisk = declare(Alert{
 		Name: "KafkaLeftoverThrottleRisk", Severity: "warning", After: time.Hour, Component: "kafka", Disabled: true,
 		Summary:     "A replication throttle was left in CLUSTER",
 		Description: "Replicas in CLUSTER that fall out of sync catch up slowly or never.",
-	},
-	{
+	})
+	alertStalledReassignmentRisk = declare(Alert{
 		Name: "KafkaStalledReassignmentRisk", Severity: "warning", After: 5 * time.Minute, Component: "kafka", Disabled: true,
 		Summary:     "A reassignment in CLUSTER makes no progress",
 		Description: "The new replicas of a partition of CLUSTER get no closer to their leader.",
-	},
-	{
+	})
+	alertHangingTransactionRisk = declare(Alert{
 		Name: "KafkaHangingTransactionRisk", Severity: "warning", After: 5 * time.Minute, Component: "kafka", Disabled: true,
 		Summary:     "A transaction hangs in CLUSTER",
 		Description: "A transaction in CLUSTER has outlasted its timeout. It blocks consumers with read_committed, and compaction.",
-	},
-	{
+	})
+	alertElectionFailed = declare(Alert{
 		Name: "EvenkeelElectionFailed", Severity: "warning", Component: "evenkeel",
 		Summary:     "An election of preferred leaders failed in CLUSTER",
 		Description: "evenkeel could not restore all preferred leaders of CLUSTER. GET /api/v1/elections lists the partitions and the reason.",
-	},
-	{
+	})
+	alertCollectorFailing = declare(Alert{
 		Name: "EvenkeelCollectorFailing", Severity: "warning", After: 10 * time.Minute, Component: "evenkeel", Label: "collector",
 		Refuted:     `evenkeel_collector_success == 1 unless on (kafka_cluster) evenkeel_shards`,
 		Summary:     "Collector SUBJECT of CLUSTER fails",
 		Description: "The metrics of collector SUBJECT are missing for CLUSTER. Alerts that need them cannot fire.",
-	},
-	{
+	})
+	alertDegraded = declare(Alert{
 		Name: "EvenkeelDegraded", Severity: "warning", After: 10 * time.Minute, Component: "evenkeel",
 		Summary:     "A part of the evenkeel that watches CLUSTER does not work",
 		Description: "evenkeel cannot keep its state, reload its configuration, evaluate or send alerts, or has hit a bug. The status page of CLUSTER says which.",
-	},
-	{
+	})
+	_ = declare(Alert{
 		Name: "EvenkeelAbsent", Severity: "critical", After: 2 * time.Minute, Component: "evenkeel",
 		Expr:        absentExpr,
 		Summary:     "{{ if $labels.kafka_cluster }}CLUSTER is{{ else }}Kafka clusters are{{ end }} not monitored",
 		Description: "Prometheus has no current metrics of evenkeel, or not those of all its shards. Alerts on {{ if $labels.kafka_cluster }}CLUSTER{{ else }}Kafka clusters{{ end }} cannot fire.",
-	},
-	{
+	})
+	_ = declare(Alert{
 		Name: "EvenkeelWatchdog", Severity: "none", Component: "evenkeel",
 		Expr:        "vector(1)",
 		Summary:     "Alerts of evenkeel are delivered",
 		Description: "This alert always fires. Send it to a service that notifies you when it stops arriving.",
-	},
-}
+	})
+)
 
 // absentExpr is true for a cluster that no evenkeel watches. Prometheus remembers a cluster for a day, unless its
 // instance still runs without it, as after a change of the configuration.

@@ -50,8 +50,8 @@ func DefaultAlerts() Alerts {
 }
 
 // exceeds reports whether a value exceeds the threshold of an alert, if it has one.
-func (alerts Alerts) exceeds(name string, value float64) bool {
-	a := alerts[name]
+func (alerts Alerts) exceeds(alert *Alert, value float64) bool {
+	a := alerts[alert.Name]
 	switch {
 	case a.Unit == "":
 		return true
@@ -99,17 +99,10 @@ func problemSeverity(s *cluster.AlertState) cluster.Severity {
 	return cmp.Or(severities[alertTable[importance(s.Name)].Severity], cluster.SeverityWarning)
 }
 
-// Alerts on the effects of a problem.
-const (
-	alertOffline         = "KafkaOfflinePartitions"
-	alertUnderMinISR     = "KafkaUnderMinISR"
-	alertUnderReplicated = "KafkaUnderReplicated"
-)
-
 // addCondition adds an alert whose condition is true.
-func (p *finding) addCondition(alert string) {
-	if !slices.Contains(p.conditions, alert) {
-		p.conditions = append(p.conditions, alert)
+func (p *finding) addCondition(alert *Alert) {
+	if !slices.Contains(p.conditions, alert.Name) {
+		p.conditions = append(p.conditions, alert.Name)
 	}
 }
 

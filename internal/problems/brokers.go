@@ -22,7 +22,7 @@ func (d *detector) countBrokers() {
 	}
 }
 
-func (d *detector) checkBrokers() {
+func (d *detector) checkReachable() {
 	s := d.snapshot
 	if s.BrokersProbed > 0 && s.BrokersResponding == 0 && (d.brokersDown.count == 0 || d.brokersDown.count < d.brokers) {
 		d.addClusterUnreachable()
@@ -30,33 +30,38 @@ func (d *detector) checkBrokers() {
 	if s.RefusesConnections() {
 		d.addClusterRefuses()
 	}
-	if !slices.ContainsFunc(s.Brokers, func(b cluster.Broker) bool { return b.Probe.Answered() }) {
-		d.unchecked.add(cluster.KeyUnreachable)
+}
+
+func (d *detector) seesAnyBroker(*cluster.Problem) bool {
+	return slices.ContainsFunc(d.snapshot.Brokers, func(b cluster.Broker) bool { return b.Probe.Answered() })
+}
+
+// seesAddress reports whether an address is known not to be shared any more, or offsets could be read there.
+func (d *detector) seesAddress(p *cluster.Problem) bool {
+	s := d.snapshot
+	sharing := slices.DeleteFunc(slices.Clone(s.Brokers), func(b cluster.Broker) bool { return b.Address != p.Key.Subject })
+	if len(sharing) < 2 {
+		return s.Registrations.OK()
 	}
-	if !s.Registrations.OK() {
-		d.unchecked.addKind(cluster.KindBroker)
-		d.unchecked.add(cluster.KeyBrokersDown)
+	isReadable := d.readableLeaders()
+	return s.Registrations.OK() && slices.ContainsFunc(sharing, func(b cluster.Broker) bool { return isReadable[b.ID] })
+}
+
+// readableLeaders returns for each leader whether the end of one of its partitions could be read.
+func (d *detector) readableLeaders() map[int32]bool {
+	isReadable := map[int32]bool{}
+	if metadata, ok := d.snapshot.Metadata.Get(); ok {
+		for _, p := range metadata.Partitions() {
+			isReadable[p.Leader] = isReadable[p.Leader] || p.End.Known()
+		}
 	}
-	if d.manyBrokersDown() {
-		d.addBrokersDown()
-	}
-	for i := range s.Brokers {
-		d.checkBroker(&s.Brokers[i])
-	}
-	d.checkAddresses()
+	return isReadable
 }
 
 // checkAddresses checks whether several brokers advertise one address, such as that of a load balancer, and the
 // partitions of one of them cannot be read there.
 func (d *detector) checkAddresses() {
-	metadata, ok := d.snapshot.Metadata.Get()
-	if !ok {
-		return
-	}
-	isReadable := map[int32]bool{} // for each leader
-	for _, p := range metadata.Partitions() {
-		isReadable[p.Leader] = isReadable[p.Leader] || p.End.Known()
-	}
+	isReadable := d.readableLeaders()
 	brokers := map[string][]int32{}
 	works := map[string]bool{}
 	unreadable := map[string]bool{}
@@ -74,8 +79,8 @@ func (d *detector) checkAddresses() {
 		if works[address] && unreadable[address] {
 			sharing := brokerNames(ids)
 			d.add(cluster.Problem{
-				Key:   cluster.ProblemKey{Kind: cluster.KindSharedAddress, Subject: address},
-				Alert: "EvenkeelCollectorFailing", Subject: "offsets", Brokers: ids,
+				Key:     cluster.ProblemKey{Subject: address},
+				Subject: "offsets", Brokers: ids,
 				Text:   fmt.Sprintf("The %s advertise one address, %s", sharing.brokers(), address),
 				Reason: "it leads to only one of them, so clients cannot use the partitions of the others",
 				Action: "Give each broker an address of its own in advertised.listeners.",
@@ -87,8 +92,7 @@ func (d *detector) checkAddresses() {
 // manyBrokersDown reports whether so many brokers are down that they are one problem: several, and more than a tenth
 // or a whole rack.
 func (d *detector) manyBrokersDown() bool {
-	const alert = "KafkaManyBrokersDown"
-	if d.alerts[alert].Disabled || !d.alerts.exceeds(alert, float64(d.brokersDown.count)) {
+	if d.alerts[alertManyBrokersDown.Name].Disabled || !d.alerts.exceeds(alertManyBrokersDown, float64(d.brokersDown.count)) {
 		return false
 	}
 	racks, brokers := d.lostRacks()
@@ -115,9 +119,12 @@ func (d *detector) lostRacks() (racks names, brokers int) {
 	return racks, brokers
 }
 
-func (d *detector) addBrokersDown() {
+func (d *detector) checkBrokersDown() {
+	if !d.manyBrokersDown() {
+		return
+	}
 	p := finding{count: d.brokersDown.count, Problem: cluster.Problem{
-		Key: cluster.KeyBrokersDown, Alert: "KafkaManyBrokersDown",
+		Key:    cluster.KeyBrokersDown,
 		Text:   d.brokersDown.effect("%d of %d brokers are down", d.brokersDown.count, d.brokers).String(),
 		Action: "Start the brokers.",
 	}}
@@ -149,9 +156,9 @@ func (d *detector) addBrokersDown() {
 // failed probe. Failed bootstrap addresses are not reported anywhere else.
 func (d *detector) addClusterUnreachable() {
 	p := finding{Problem: cluster.Problem{
-		Key: cluster.KeyUnreachable, Alert: "KafkaClusterUnreachable", Visibility: true,
-		Text:   fmt.Sprintf("evenkeel cannot reach any broker (%d tried)", d.snapshot.BrokersProbed),
-		Action: "Check whether clients can reach the brokers, and evenkeel's configuration and network.",
+		Visibility: true,
+		Text:       fmt.Sprintf("evenkeel cannot reach any broker (%d tried)", d.snapshot.BrokersProbed),
+		Action:     "Check whether clients can reach the brokers, and evenkeel's configuration and network.",
 	}}
 	if faults := d.snapshot.Outcomes[cluster.SourceProbes].Faults; len(faults) > 0 {
 		p.explainFailure(faults[0].Reason, faults[0].Err)
@@ -164,7 +171,7 @@ func (d *detector) addClusterUnreachable() {
 func (d *detector) addClusterRefuses() {
 	brokers := d.snapshot.Brokers
 	first := slices.IndexFunc(brokers, func(b cluster.Broker) bool { return b.RefusesConnections() })
-	p := finding{Problem: cluster.Problem{Key: cluster.KeyUnreachable, Alert: "KafkaClusterUnreachable", Text: "No broker accepts new connections"}}
+	p := finding{Problem: cluster.Problem{Text: "No broker accepts new connections"}}
 	p.explainRefusal(brokers[first].Contact())
 	d.addFinding(p)
 }
@@ -190,14 +197,16 @@ func (d *detector) checkBroker(b *cluster.Broker) {
 	case d.snapshot.IsDecommissioned(b):
 	case !b.RegistryRead:
 		// A broker that was known to be down is still considered down.
-		if status != cluster.BrokerUnknown {
-			d.addBrokerUnreachable(b).probeOnly = true
+		old, isOngoing := d.before[cluster.BrokerKey(b.ID)]
+		knewMore := isOngoing && old.State != string(status)
+		if status != cluster.BrokerUnknown && !knewMore {
+			d.addBrokerUnreachable(b)
 		}
 	case status == cluster.BrokerAlive:
 	case status == cluster.BrokerUnregistered || status == cluster.BrokerFenced:
 		d.addBrokerDown(b)
 	case status == cluster.BrokerUnknown && b.Address != "":
-		d.unchecked.add(cluster.BrokerKey(b.ID)) // see checkLocal
+		// checkLocal reports that.
 	case status == cluster.BrokerUnknown:
 		d.addBrokerWithoutAddress(b)
 	default:
@@ -205,9 +214,13 @@ func (d *detector) checkBroker(b *cluster.Broker) {
 	}
 }
 
+func (d *detector) seesBroker(b *cluster.Broker) bool {
+	return b.RegistryRead && b.Status() != cluster.BrokerUnknown
+}
+
 func (d *detector) addBrokerWithoutAddress(b *cluster.Broker) {
 	p := cluster.Problem{
-		Key: cluster.BrokerKey(b.ID), Alert: "KafkaBrokerUnreachable", Subject: fmt.Sprint(b.ID), Visibility: true,
+		Key: cluster.BrokerKey(b.ID), Visibility: true,
 		Text: fmt.Sprintf("Broker %d cannot be checked", b.ID),
 	}
 	if b.HasDamagedRegistration() {
@@ -222,7 +235,7 @@ func (d *detector) addBrokerWithoutAddress(b *cluster.Broker) {
 
 func (d *detector) addBrokerDown(b *cluster.Broker) {
 	p := finding{Problem: cluster.Problem{
-		Key: cluster.BrokerKey(b.ID), Rank: rankBrokerDown, Alert: "KafkaBrokerDown", Subject: fmt.Sprint(b.ID),
+		Key: cluster.BrokerKey(b.ID), Rank: rankBrokerDown, Alert: alertBrokerDown.Name,
 		Text:   b.Name() + " is down",
 		Reason: "it is not registered",
 		Action: "Start the broker. If it does not start, its log (server.log) says why.",
@@ -253,11 +266,11 @@ func (d *detector) addBrokerDown(b *cluster.Broker) {
 	d.addWithImpact(p)
 }
 
-func (d *detector) addBrokerUnreachable(b *cluster.Broker) *finding {
+func (d *detector) addBrokerUnreachable(b *cluster.Broker) {
 	contact := b.Contact()
 	p := finding{partOf: cluster.KeyUnreachable, Problem: cluster.Problem{
-		Key: cluster.BrokerKey(b.ID), Alert: "KafkaBrokerUnreachable",
-		Subject: fmt.Sprint(b.ID), Text: b.Name() + " does not respond",
+		Key:  cluster.BrokerKey(b.ID),
+		Text: b.Name() + " does not respond",
 		Part: d.isDetected(cluster.KeyUnreachable),
 	}}
 	p.explainFailure(string(contact.Status), contact.Err)
@@ -273,13 +286,14 @@ func (d *detector) addBrokerUnreachable(b *cluster.Broker) *finding {
 		p.explainRefusal(contact)
 	}
 	if p.Part {
-		return d.addFinding(p)
+		d.addFinding(p)
+		return
 	}
 	// The delay of this alert runs meanwhile, in case the replicas stay out of sync when the broker responds again.
 	if i := d.impacts.byCause[p.Key]; i != nil && i.underReplicated.count > 0 && d.alerts.exceeds(alertUnderReplicated, float64(i.underReplicated.count)) {
 		p.addCondition(alertUnderReplicated)
 	}
-	return d.addWithImpact(p)
+	d.addWithImpact(p)
 }
 
 // hasNoReplicas reports whether a broker is known to have no replicas.

@@ -10,18 +10,12 @@ import (
 // checkCertificates adds one problem for each role with certificates that expire soon.
 func (d *detector) checkCertificates() {
 	for role, chains := range d.snapshot.Certificates {
-		key := cluster.ProblemKey{Kind: cluster.KindCertificate, Subject: string(role)}
-		if len(chains) == 0 {
-			d.unchecked.add(key)
-		}
+		key := cluster.ProblemKey{Subject: string(role)}
 		var expiring []cluster.Certificate
 		holders := map[cluster.Certificate]*names{}
 		for _, chain := range chains {
 			if d.isUnused(role, chain) {
 				continue
-			}
-			if len(chain.Certificates) == 0 {
-				d.unchecked.add(key)
 			}
 			for _, c := range chain.Certificates {
 				if !c.ExpiresSoon(d.snapshot.Finished) {
@@ -41,6 +35,15 @@ func (d *detector) checkCertificates() {
 	}
 }
 
+func (d *detector) seesCertificates(p *cluster.Problem) bool {
+	role := cluster.CertificateRole(p.Key.Subject)
+	chains, usesTLS := d.snapshot.Certificates[role]
+	if len(chains) == 0 {
+		return !usesTLS
+	}
+	return !slices.ContainsFunc(chains, func(c cluster.Chain) bool { return len(c.Certificates) == 0 && !d.isUnused(role, c) })
+}
+
 // isUnused reports whether a chain is that of a broker that was removed, or of a ZooKeeper that is no longer needed.
 func (d *detector) isUnused(role cluster.CertificateRole, chain cluster.Chain) bool {
 	if role == cluster.RoleZooKeeper {
@@ -54,7 +57,7 @@ func (d *detector) isUnused(role cluster.CertificateRole, chain cluster.Chain) b
 // addExpiringCertificate adds the certificate that expires first, and how many others follow soon.
 func (d *detector) addExpiringCertificate(key cluster.ProblemKey, c cluster.Certificate, holders *names, others int) {
 	p := cluster.Problem{
-		Key: key, Alert: "KafkaCertificateExpiring",
+		Key:    key,
 		Reason: "its subject is " + cluster.Printable(c.Subject),
 		Action: "Renew the certificate.",
 	}

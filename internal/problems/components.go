@@ -78,21 +78,18 @@ const PanicPeriod = 5 * time.Minute
 
 // checkComponents adds what evenkeel itself fails to do.
 func (d *detector) checkComponents() {
-	if d.snapshot.Components == nil {
-		d.unchecked.addKind(cluster.KindComponent)
-	}
 	for component, err := range d.snapshot.Components {
 		if err == nil {
 			continue
 		}
 		words := componentProblems[component]
 		p := finding{isCommon: true, tolerated: words.tolerated, Problem: cluster.Problem{
-			Key:   cluster.ProblemKey{Kind: cluster.KindComponent, Subject: string(component)},
-			Alert: "EvenkeelDegraded", Visibility: true,
-			Text:    words.text,
-			Effects: []cluster.Effect{{Text: words.effect}},
-			Action:  words.action,
-			Detail:  err.Error(),
+			Key:        cluster.ProblemKey{Subject: string(component)},
+			Visibility: true,
+			Text:       words.text,
+			Effects:    []cluster.Effect{{Text: words.effect}},
+			Action:     words.action,
+			Detail:     err.Error(),
 		}}
 		if words.isInfo {
 			p.Severity = cluster.SeverityInfo

@@ -19,19 +19,16 @@ func (d *detector) checkController() {
 	switch c, ok := d.snapshot.Controller.Get(); {
 	case !ok && errors.Is(err, cluster.ErrNoController): // perhaps evenkeel's request failed, not the controller
 		d.add(cluster.Problem{
-			Key: cluster.KeyController, Alert: "KafkaStatusUnknown", Visibility: true,
+			Alert: alertStatusUnknown.Name, Visibility: true,
 			Text:    "evenkeel cannot confirm that a controller is active",
 			Effects: []cluster.Effect{{Text: "leaders and ISRs are unknown"}},
 			Action:  "Check that a majority of the controllers is running, and that the brokers respond in time.",
 		}).setCause("unconfirmed", err)
-	case !ok:
-		d.unchecked.add(cluster.KeyController)
-	case c.Exists:
+	case !ok, c.Exists:
 	case d.ensembleDown && !d.snapshot.HasKRaftController():
 		// Without a quorum, no broker can be the controller.
 	default:
 		d.addFinding(finding{tolerated: failoverPeriod, Problem: cluster.Problem{
-			Key: cluster.KeyController, Alert: "KafkaNoController",
 			Text:    "The cluster has no active controller",
 			Effects: []cluster.Effect{{Text: "no partition gets a new leader, and topics cannot be changed"}},
 			Action:  "Check that a majority of the controllers is running, and their logs. Do not format or empty the disk of any.",
@@ -39,17 +36,18 @@ func (d *detector) checkController() {
 	}
 }
 
+func (d *detector) seesController(*cluster.Problem) bool { return d.snapshot.Controller.OK() }
+
 // checkOutdatedMetadata adds that a broker does not learn what the controller decides.
 func (d *detector) checkOutdatedMetadata() {
 	s := d.snapshot
-	if !s.Registrations.OK() {
-		d.unchecked.add(cluster.KeyOutdated)
-	}
 	if s.OutdatedBroker == nil {
 		return
 	}
-	p := finding{tolerated: retryPeriod, onlyOngoing: d.ensembleDown, Problem: cluster.Problem{
-		Key: cluster.KeyOutdated, Alert: "KafkaMetadataOutdated",
+	if d.ensembleDown && !d.isOngoing(cluster.KeyOutdated) {
+		return
+	}
+	p := finding{tolerated: retryPeriod, Problem: cluster.Problem{
 		Text:    "The brokers disagree about leaders and ISRs",
 		Effects: []cluster.Effect{{Text: "clients cannot use some new topics, and some partitions with a new leader"}},
 		Action:  "Check the logs of this broker and of the controller, and the network between them. Restart no other broker.",
@@ -65,13 +63,10 @@ func (d *detector) checkOutdatedMetadata() {
 }
 
 // checkQuorum adds the KRaft controllers that do not follow their leader. That is only a warning if the quorum cannot
-// lose another one. It must be called after checkBrokers.
+// lose another one.
 func (d *detector) checkQuorum() {
 	q, ok := d.snapshot.Quorum.Get()
 	if !ok {
-		if d.snapshot.Mode != cluster.ModeZooKeeper || d.snapshot.Migration().IsRunning {
-			d.unchecked.add(cluster.KeyVoters)
-		}
 		return
 	}
 	missing := slices.DeleteFunc(slices.Clone(q.Voters), q.Follows)
@@ -80,10 +75,10 @@ func (d *detector) checkQuorum() {
 		return
 	}
 	p := finding{tolerated: failoverPeriod, Problem: cluster.Problem{
-		Key: cluster.KeyVoters, Severity: cluster.SeverityInfo, Alert: "KafkaQuorumAtRisk",
-		Text:   fmt.Sprintf("Controller %d is not available", missing[0].ID),
-		Reason: whyMissing(missing),
-		Action: "Start the controller, or check its log and network. Restart no other controller before it is back.",
+		Severity: cluster.SeverityInfo,
+		Text:     fmt.Sprintf("Controller %d is not available", missing[0].ID),
+		Reason:   whyMissing(missing),
+		Action:   "Start the controller, or check its log and network. Restart no other controller before it is back.",
 	}}
 	available := len(q.Voters) - len(missing)
 	if len(missing) > 1 {
@@ -95,12 +90,19 @@ func (d *detector) checkQuorum() {
 	}
 	if available <= len(q.Voters)/2+1 {
 		p.Effects = []cluster.Effect{{Text: noSpareController}}
-		p.isCovered = d.addToBrokers(missing, p.Effects[0])
-		if !p.isCovered {
+		old := d.before[cluster.KeyVoters]
+		hasFired := len(old.Alerts) > 0 && !d.snapshot.Finished.Before(old.Alerts[0].Fires)
+		isCovered := d.addToBrokers(missing, noSpareController)
+		if hasFired || !isCovered {
 			p.Severity = cluster.SeverityWarning
 		}
 	}
 	d.addFinding(p)
+}
+
+func (d *detector) seesQuorum(*cluster.Problem) bool {
+	hasNone := d.snapshot.Mode == cluster.ModeZooKeeper && !d.snapshot.Migration().IsRunning
+	return hasNone || d.snapshot.Quorum.OK()
 }
 
 // explainNewDisk says how a controller with a new disk becomes a voter again. Removing a voter that is missing never
@@ -120,15 +122,14 @@ func (d *detector) explainNewDisk(p *finding, voter cluster.QuorumReplica) {
 
 // checkRemovedVoter keeps the problem if the missing voter of three was removed, but none was added yet.
 func (d *detector) checkRemovedVoter(q *cluster.Quorum) {
-	if len(q.Voters) != 2 || q.Voters[0].Directory == "" {
+	if len(q.Voters) != 2 || q.Voters[0].Directory == "" || !d.isOngoing(cluster.KeyVoters) {
 		return
 	}
-	d.addFinding(finding{onlyOngoing: true, Problem: cluster.Problem{
-		Key: cluster.KeyVoters, Alert: "KafkaQuorumAtRisk",
+	d.add(cluster.Problem{
 		Text:    "Only two controllers vote",
 		Effects: []cluster.Effect{{Text: noSpareController}},
 		Action:  "Restart neither of them. Start a third controller, and wait until it has caught up as an observer.",
-	}}).Advise(d.addController())
+	}).Advise(d.addController())
 }
 
 func (d *detector) addController() cluster.Step {
@@ -145,12 +146,12 @@ func (d *detector) addController() cluster.Step {
 
 // addToBrokers adds an effect to the problems of controllers that are brokers as well. It reports whether each
 // controller has such a problem, whose alert is then the only one.
-func (d *detector) addToBrokers(controllers []cluster.QuorumReplica, effect cluster.Effect) bool {
+func (d *detector) addToBrokers(controllers []cluster.QuorumReplica, effect string) bool {
 	added := 0
 	for i := range d.problems {
 		p := &d.problems[i]
 		if slices.ContainsFunc(controllers, func(v cluster.QuorumReplica) bool { return p.Key == cluster.BrokerKey(v.ID) }) {
-			p.Effects = append(p.Effects, effect)
+			p.Effects = append(p.Effects, cluster.Effect{Text: effect})
 			added++
 		}
 	}

@@ -1,56 +1,51 @@
 package problems
 
 import (
-	"cmp"
 	"slices"
-	"strconv"
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
+// detector finds the problems of one snapshot.
 type detector struct {
-	snapshot     *cluster.Snapshot
-	alerts       Alerts
+	snapshot *cluster.Snapshot
+	alerts   Alerts
+	// kind is the one that is being checked.
+	kind     *kind
+	problems []finding
+	// before contains the problems of the last poll, and previous is its detector. That is nil in the first poll.
+	before   map[cluster.ProblemKey]finding
+	previous *detector
+
 	onlyGroups   bool // see Tracker.OnlyGroups
 	impacts      *impacts
-	problems     []finding
-	unchecked    *unchecked
 	ensembleDown bool // ZooKeeper has no quorum or cannot be reached
 	brokers      int  // with replicas
 	brokersDown  names
 	filling      []fillingDisk
-	// before contains the problems of the last poll.
-	before map[cluster.ProblemKey]finding
+	// groups is nil if they could not be read. unreadGroups is set for the partitions of the offsets topic whose
+	// groups may be missing.
+	groups       map[string]*cluster.Group
+	unreadGroups []bool
+	unseenRisks  []cluster.ProblemKey
 }
 
 func detectProblems(s *cluster.Snapshot, ps *Tracker) *detector {
-	d := &detector{snapshot: s, alerts: ps.Table, onlyGroups: ps.OnlyGroups, before: ps.current, unchecked: newUnchecked()}
+	d := &detector{snapshot: s, alerts: ps.Table, onlyGroups: ps.OnlyGroups, before: ps.current, previous: ps.last}
 	d.countBrokers()
 	d.impacts = newImpacts(s, d.manyBrokersDown())
-	d.checkEnsemble()
-	d.checkController()
-	d.checkOutdatedMetadata()
-	d.checkBrokers()
-	d.checkQuorum()
-	d.checkPartitions()
-	d.checkDisks()
-	d.checkWrites()
-	d.checkProbe()
-	d.checkStuckElection()
-	d.checkElection()
-	d.checkDeletions()
-	d.checkSkew()
-	d.checkStability()
-	d.checkGroups()
-	d.checkCertificates()
-	d.checkPermissions()
-	d.checkLocal()
-	d.checkSources()
-	d.checkLimits()
-	d.checkComponents()
-	d.checkStatus()
+	for i := range kinds {
+		d.kind = &kinds[i]
+		d.kind.check(d)
+	}
 	return d
+}
+
+// isOngoing reports whether the last poll had a problem.
+func (d *detector) isOngoing(key cluster.ProblemKey) bool {
+	_, found := d.before[key]
+	return found
 }
 
 func (d *detector) isDetected(key cluster.ProblemKey) bool {
@@ -64,10 +59,10 @@ func (d *detector) hasLasted(key cluster.ProblemKey, period time.Duration) bool 
 }
 
 // alertStart returns when the condition of an alert without a subject began, or zero if it was false in the last poll.
-func (d *detector) alertStart(alert string) time.Time {
+func (d *detector) alertStart(alert *Alert) time.Time {
 	for _, p := range d.before {
 		for _, state := range p.Alerts {
-			if state.Name == alert && state.Start.Before(d.snapshot.Finished) {
+			if state.Name == alert.Name && state.Start.Before(d.snapshot.Finished) {
 				return state.Start
 			}
 		}
@@ -77,14 +72,13 @@ func (d *detector) alertStart(alert string) time.Time {
 
 func (d *detector) add(p cluster.Problem) *finding { return d.addFinding(finding{Problem: p}) }
 
-// addFinding adds a problem. It causes its alert, unless its severity is SeverityInfo.
+// addFinding adds a problem of the kind that is being checked, which completes it. It causes its alert, unless its
+// severity is SeverityInfo.
 func (d *detector) addFinding(p finding) *finding {
-	p.Rank = cmp.Or(p.Rank, ranks[p.Key.Kind])
-	if id, err := strconv.ParseInt(p.Subject, 10, 32); err == nil && d.alerts[p.Alert].Label == "broker" {
-		p.Brokers = []int32{int32(id)}
-	}
-	if p.Severity != cluster.SeverityInfo && d.alerts.exceeds(p.Alert, float64(p.count)) {
-		p.addCondition(p.Alert)
+	d.kind.complete(&p.Problem)
+	alert := d.alerts[p.Alert]
+	if p.Severity != cluster.SeverityInfo && d.alerts.exceeds(&alert, float64(p.count)) {
+		p.addCondition(&alert)
 	}
 	d.problems = append(d.problems, p)
 	return &d.problems[len(d.problems)-1]
@@ -93,6 +87,7 @@ func (d *detector) addFinding(p finding) *finding {
 // addWithImpact adds a problem with the effects that are assigned to its key. Effects on clients have
 // alerts of their own.
 func (d *detector) addWithImpact(p finding) *finding {
+	d.kind.complete(&p.Problem)
 	i := d.impacts.byCause[p.Key]
 	p.Effects = append(i.effects(), p.Effects...)
 	p.Size = i.size()

@@ -73,12 +73,12 @@ func diagnose(p *cluster.Problem) Diagnosis {
 
 // viewOf returns the path of the view that shows a problem, relative to the cluster's overview.
 func viewOf(key cluster.ProblemKey) string {
-	switch key.Kind {
-	case cluster.KindBroker:
+	switch SubjectOf(key) {
+	case SubjectBroker:
 		return "/brokers/" + key.Subject
-	case cluster.KindGroup:
+	case SubjectGroup:
 		return "/groups/" + url.PathEscape(key.Subject)
-	case cluster.KindRisk:
+	case SubjectRisk:
 		return "/risks"
 	default:
 		return ""

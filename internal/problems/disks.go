@@ -12,8 +12,6 @@ import (
 )
 
 const (
-	alertDiskFilling = "KafkaDiskFilling"
-
 	// diskWarningTime is how long before a disk is full somebody has to know.
 	diskWarningTime = 36 * time.Hour
 	// diskResolvedTime is how much time must be left again, because sizes go up and down.
@@ -25,24 +23,21 @@ const (
 	maxNamedTopics = 3
 )
 
-// checkDisks adds the log directories that have failed, and the disks that will soon be full.
-func (d *detector) checkDisks() {
-	for i := range d.snapshot.Brokers {
-		b := &d.snapshot.Brokers[i]
-		d.checkLogDirs(b)
-		if b.LogDirs == nil && !d.snapshot.IsDecommissioned(b) {
-			d.unchecked.add(cluster.KindDisk.OfBroker(b.ID))
-		}
-		// If all replicas are offline, only the log directories show whether one has failed.
-		if summary := d.snapshot.Summary; b.LogDirs == nil && summary != nil && summary.Load(b.ID).ShuttingDown {
-			d.unchecked.add(cluster.KindLogDir.OfBroker(b.ID))
-		}
-		for _, disk := range cluster.Disks(b.LogDirs) {
-			if disk.Total > 0 {
-				d.checkSpace(b, disk)
-			}
+// checkDisks adds the disks that will soon be full. It also adds failed log directories without offline replicas,
+// because only the next report of the broker can end that problem.
+func (d *detector) checkDisks(b *cluster.Broker) {
+	if b.HasFailedLogDir() && !d.isDetected(cluster.KindLogDir.OfBroker(b.ID)) {
+		d.addFailedLogDirs(b)
+	}
+	for _, disk := range cluster.Disks(b.LogDirs) {
+		if disk.Total > 0 {
+			d.checkSpace(b, disk)
 		}
 	}
+}
+
+func (d *detector) seesDisks(b *cluster.Broker) bool {
+	return b.LogDirs != nil || d.snapshot.IsDecommissioned(b)
 }
 
 // fillingDisk is a disk that is nearly full, or will soon be.
@@ -57,7 +52,7 @@ func (d *detector) checkSpace(b *cluster.Broker, disk *cluster.Disk) {
 	if !disk.Full.IsZero() {
 		left = disk.Full.Sub(d.snapshot.Finished)
 	}
-	threshold := d.alerts[alertDiskFilling].Threshold
+	threshold := d.alerts[alertDiskFilling.Name].Threshold
 	percent := func(bytes int64) float64 { return 100 * float64(bytes) / float64(disk.Total) }
 	isLow := percent(disk.Usable) < threshold
 	// Each deleted segment frees some space for a while.
@@ -71,14 +66,17 @@ func (d *detector) checkSpace(b *cluster.Broker, disk *cluster.Disk) {
 	}
 	key := cluster.KindDisk.OfBroker(b.ID)
 	key.Item = disk.Path
-	p := finding{objectiveSeverity: "warning", onlyOngoing: !isLow && left >= diskWarningTime, Problem: cluster.Problem{
-		Key: key, Alert: alertDiskFilling, Subject: fmt.Sprint(b.ID),
+	d.filling = append(d.filling, fillingDisk{b.ID, disk})
+	if !isLow && left >= diskWarningTime && !d.isOngoing(key) {
+		return
+	}
+	p := finding{objectiveSeverity: "warning", Problem: cluster.Problem{
+		Key:     key,
 		Text:    b.Name() + " has a disk that is nearly full",
 		Reason:  spaceOf(disk),
 		Effects: []cluster.Effect{{Text: "when it is full, the broker stops or takes the log directory offline"}},
 	}}
 	p.Advise(d.howToFree(disk)...)
-	d.filling = append(d.filling, fillingDisk{b.ID, disk})
 	if left > 0 && left < diskResolvedTime {
 		p.Text = fmt.Sprintf("%s has a disk that will be full at %s", b.Name(), inUTC(disk.Full))
 	}

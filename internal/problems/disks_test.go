@@ -71,9 +71,9 @@ func TestFreeSpace(t *testing.T) {
 		0:  {{0, 0, 0}},
 	} {
 		tracker := Tracker{Table: DefaultAlerts()}
-		alert := tracker.Table[alertDiskFilling]
+		alert := tracker.Table[alertDiskFilling.Name]
 		alert.Threshold = threshold
-		tracker.Table[alertDiskFilling] = alert
+		tracker.Table[alertDiskFilling.Name] = alert
 		for _, step := range steps {
 			// Two directories on a volume are one problem.
 			first := cluster.LogDir{Path: "/a", Total: 100e9, Usable: step.usable * 1e9, LeastUsable: step.least * 1e9}

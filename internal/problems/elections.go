@@ -11,12 +11,10 @@ import (
 // is not available, its broker is the problem.
 func (d *detector) checkImbalance() {
 	imbalanced := d.snapshot.History.Imbalanced
-	if imbalanced == 0 {
+	if imbalanced == 0 || !d.partitionsKnown() {
 		return
 	}
-	p := finding{count: imbalanced, tolerated: d.alerts["KafkaLeadershipImbalanced"].After, Problem: cluster.Problem{
-		Key: cluster.KeyImbalance, Alert: "KafkaLeadershipImbalanced",
-
+	p := finding{count: imbalanced, tolerated: d.alerts[alertLeadershipImbalanced.Name].After, Problem: cluster.Problem{
 		Text: "Leadership is imbalanced",
 		Effects: []cluster.Effect{{
 			Text: cluster.Partitions(imbalanced, "is", "are") + " not led by the preferred leader, and some brokers do more work than others",
@@ -48,11 +46,11 @@ func (d *detector) checkStuckElection() {
 		return
 	}
 	d.add(cluster.Problem{
-		Key: cluster.KeyStuckElection, Severity: cluster.SeverityInfo, Alert: "EvenkeelElectionFailed",
-		Since:   d.snapshot.ElectionRequested,
-		Text:    "An election of preferred leaders is stuck",
-		Reason:  "the controller does not process /admin/preferred_replica_election",
-		Effects: []cluster.Effect{{Text: "it blocks all other elections of preferred leaders"}},
+		Severity: cluster.SeverityInfo,
+		Since:    d.snapshot.ElectionRequested,
+		Text:     "An election of preferred leaders is stuck",
+		Reason:   "the controller does not process /admin/preferred_replica_election",
+		Effects:  []cluster.Effect{{Text: "it blocks all other elections of preferred leaders"}},
 	}).Advise(d.unblockElections()...)
 }
 
@@ -71,7 +69,6 @@ func (d *detector) checkElection() {
 	}
 	failed := names{first: e.Partitions[:min(maxNames, len(e.Partitions))], count: e.Count}
 	d.add(cluster.Problem{
-		Key: cluster.KeyElection, Alert: "EvenkeelElectionFailed",
 		Since:  e.Ended,
 		Text:   "An election of preferred leaders failed",
 		Reason: e.Reason,

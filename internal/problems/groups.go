@@ -1,10 +1,12 @@
 package problems
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/kafka"
 )
 
 // checkGroups adds the consumer groups that have a problem. Groups that cause no alerts have
@@ -14,14 +16,15 @@ func (d *detector) checkGroups() {
 	groups, groupsOK := d.snapshot.Groups.Get()
 	metadata, metadataOK := d.snapshot.Metadata.Get()
 	if !groupsOK || !metadataOK {
-		d.unchecked.addKind(cluster.KindGroup)
 		return
 	}
-	found := make(map[string]bool, len(groups.Groups))
+	d.groups = make(map[string]*cluster.Group, len(groups.Groups))
+	d.unreadGroups = d.snapshot.UnreadGroupPartitions()
 	for i := range groups.Groups {
 		g := &groups.Groups[i]
-		found[g.Name] = true
-		if !g.Alerts() {
+		d.groups[g.Name] = g
+		isExplained := d.impacts.groups[g.Name] && !d.isOngoing(cluster.GroupKey(g.Name))
+		if !g.Alerts() || isExplained {
 			continue
 		}
 		if p, ok := d.groupProblem(g); ok {
@@ -29,19 +32,31 @@ func (d *detector) checkGroups() {
 				p.Effects = append(p.Effects, cluster.Effect{Text: cluster.Plural(int(lag), "message waits", "messages wait")})
 				p.Size = int(lag)
 			}
-			p.onlyOngoing = d.impacts.groups[g.Name]
 			d.addFinding(p)
-		} else if g.Verdict.Status == cluster.StatusUnknown && !isOnTime(g) {
-			d.unchecked.add(cluster.GroupKey(g.Name))
 		}
 	}
-	d.unchecked.foundGroups = found
-	d.unchecked.unreadPartitions = d.snapshot.UnreadGroupPartitions()
 	for i := range groups.Expired {
-		if g := &groups.Expired[i]; !d.unchecked.mayMissGroup(g.Name) {
+		if g := &groups.Expired[i]; d.groups[g.Name] != nil || d.lacksGroup(g.Name) {
 			d.addFinding(expiredGroupProblem(g))
 		}
 	}
+}
+
+func (d *detector) seesGroup(p *cluster.Problem) bool {
+	name := p.Key.Subject
+	if g := d.groups[name]; g != nil {
+		return !g.Alerts() || g.Verdict.Status != cluster.StatusUnknown || isOnTime(g)
+	}
+	// While a coordinator moves, one poll may find its groups neither at the old broker nor at the new one.
+	return d.lacksGroup(name) && cmp.Or(d.previous, d).lacksGroup(name)
+}
+
+// lacksGroup reports whether the coordinator of a group was read, and did not list it.
+func (d *detector) lacksGroup(name string) bool {
+	if d.groups == nil || d.groups[name] != nil {
+		return false
+	}
+	return len(d.unreadGroups) == 0 || !d.unreadGroups[kafka.CoordinatorPartition(name, int32(len(d.unreadGroups)))]
 }
 
 // isOnTime reports whether a group is known to meet its objective, which needs no status.
@@ -54,8 +69,8 @@ func isOnTime(g *cluster.Group) bool {
 
 func expiredGroupProblem(g *cluster.ExpiredGroup) finding {
 	return finding{count: 1, Problem: cluster.Problem{
-		Key: cluster.GroupKey(g.Name), State: "lost offsets", Subject: g.Name, Since: g.Seen,
-		Alert:  "KafkaConsumerGroupLostMessages",
+		Key: cluster.GroupKey(g.Name), State: "lost offsets", Since: g.Seen,
+		Alert:  alertLostMessages.Name,
 		Text:   "Kafka deleted the offsets of consumer group " + cluster.Printable(g.Name),
 		Reason: "nobody had used the group since " + inUTC(g.Active),
 		Action: "Before you start its consumers, reset its offsets to that time, or earlier if it was behind. " +
@@ -68,20 +83,20 @@ func expiredGroupProblem(g *cluster.ExpiredGroup) finding {
 func (d *detector) groupProblem(g *cluster.Group) (p finding, found bool) {
 	s := d.snapshot
 	name := cluster.Printable(g.Name)
-	p = finding{objectiveSeverity: "warning", Problem: cluster.Problem{Key: cluster.GroupKey(g.Name), Subject: g.Name, Since: g.LateSince}}
+	p = finding{objectiveSeverity: "warning", Problem: cluster.Problem{Key: cluster.GroupKey(g.Name), Since: g.LateSince}}
 	reason, action := groupCause(s, g)
 	p.Reason = reason
 	if g.Critical {
 		p.objectiveSeverity = "critical"
 	}
 	if !g.LateSince.IsZero() {
-		p.conditions = []string{"KafkaConsumerGroupLagging"}
+		p.addCondition(alertLagging)
 	}
 	lossIsNear := !g.NextLoss.IsZero()
 	switch {
 	case isLosing(g, s.Finished):
 		p.State = "lost messages"
-		p.Alert = "KafkaConsumerGroupLostMessages"
+		p.Alert = alertLostMessages.Name
 		p.Since = g.LostAt
 		p.Lasts = dataLossPeriod
 		p.count = countLost(g)
@@ -91,24 +106,23 @@ func (d *detector) groupProblem(g *cluster.Group) (p finding, found bool) {
 		p.Advise(cluster.Step{Text: "Before you start or restart its consumers, set auto.offset.reset=earliest, or they skip the remaining messages too."})
 	case lossIsNear && g.NextLossTopic == "":
 		p.State = "losing messages"
-		p.Alert = "KafkaConsumerGroupWillLoseMessages"
+		p.Alert = alertWillLoseMessages.Name
 		p.Since = time.Time{}
 		p.Text = fmt.Sprintf("Consumer group %s will lose its offsets %s", name, cluster.In(g.NextLoss.Sub(s.Finished)))
 		p.Reason = "Kafka deletes the offsets of groups that nobody uses; " + p.Reason
 	case lossIsNear:
 		p.State = "losing messages"
-		p.Alert = "KafkaConsumerGroupWillLoseMessages"
+		p.Alert = alertWillLoseMessages.Name
 		p.Since = time.Time{}
 		p.Text = fmt.Sprintf("Consumer group %s will lose messages of topic %s %s", name, g.NextLossTopic, cluster.In(g.NextLoss.Sub(s.Finished)))
 		p.Reason = "retention will delete them before the group consumes them; " + p.Reason
 		p.Advise(d.keepMessages(g.NextLossTopic)...)
 	case g.Verdict.Status == cluster.StatusMembersMissing:
-		p.Alert = "KafkaGroupMembersMissing"
+		p.Alert = alertMembersMissing.Name
 		p.Since = g.MembersMissingSince
 		p.Text = fmt.Sprintf("Group %s has lost members", name)
 	case !g.LateSince.IsZero():
 		p.State = "late"
-		p.Alert = "KafkaConsumerGroupLagging"
 		p.Text = fmt.Sprintf("Consumer group %s is late", name)
 		action.Text += objectiveAdvice(g, s.Finished)
 		if g.Waited.Known() {
@@ -117,7 +131,6 @@ func (d *detector) groupProblem(g *cluster.Group) (p finding, found bool) {
 	case g.Stuck() && g.UsualWait == 0:
 		p.State = "stuck"
 		p.Severity = cluster.SeverityInfo
-		p.Alert = "KafkaConsumerGroupLagging"
 		p.Since = stuckSince(g, s.Finished)
 		p.Text = fmt.Sprintf("Consumer group %s reads nothing", name)
 	default:

@@ -16,27 +16,33 @@ const shutdownPeriod = time.Minute
 // checkLogDirs adds the failed log directories of a broker. The metadata shows their replicas as offline before the
 // broker reports them, but it shows the same during a shutdown.
 func (d *detector) checkLogDirs(b *cluster.Broker) {
+	if z := d.snapshot.Summary; z != nil && z.Load(b.ID).OfflineReplicas > 0 {
+		d.addFailedLogDirs(b, cluster.Plural(z.Load(b.ID).OfflineReplicas, "replica is", "replicas are")+" offline")
+	}
+}
+
+func (d *detector) seesLogDirs(b *cluster.Broker) bool {
+	if !d.partitionsKnown() {
+		return false
+	}
+	z := d.snapshot.Summary
+	// If all replicas are offline, only the log directories show whether one has failed.
+	if b.LogDirs == nil && z.Load(b.ID).ShuttingDown {
+		return false
+	}
 	// After the loss of a controller, or while a topic is new, only full ISRs show that no replica is offline.
-	if z := d.snapshot.Summary; z != nil && !z.LogDirsKnown && z.Load(b.ID).OutOfSync+z.Offline > 0 {
-		d.unchecked.add(cluster.KindLogDir.OfBroker(b.ID))
-	}
-	// Without offline replicas, only the next report of the broker can end the problem.
-	key := cluster.KindDisk.OfBroker(b.ID)
-	var reasons []string
-	if summary := d.snapshot.Summary; summary != nil && summary.Load(b.ID).OfflineReplicas > 0 {
-		key = cluster.KindLogDir.OfBroker(b.ID)
-		reasons = append(reasons, cluster.Plural(summary.Load(b.ID).OfflineReplicas, "replica is", "replicas are")+" offline")
-	}
+	return z.LogDirsKnown || z.Load(b.ID).OutOfSync+z.Offline == 0
+}
+
+func (d *detector) addFailedLogDirs(b *cluster.Broker, reasons ...string) {
+	key := d.kind.name.OfBroker(b.ID)
 	for _, dir := range b.LogDirs {
 		if dir.Failed {
 			reasons = append(reasons, dir.Path+" has failed")
 		}
 	}
-	if len(reasons) == 0 {
-		return
-	}
 	p := finding{Problem: cluster.Problem{
-		Key: key, Alert: "KafkaLogDirOffline", Subject: fmt.Sprint(b.ID),
+		Key: key, Alert: alertLogDirOffline.Name,
 		Text:   b.Name() + " has a failed log directory",
 		Reason: strings.Join(reasons, ", "),
 	}}

@@ -8,39 +8,24 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
-// checkPartitions adds the problems of partitions whose cause is not a broker that is down. If the state of
-// some partitions is unknown, the others may still have problems.
-func (d *detector) checkPartitions() {
-	if !d.partitionsKnown() {
-		d.unchecked.add(cluster.KeyOffline, cluster.KeyReplicasLag, cluster.KeyMinISR, cluster.KeyImbalance)
-		d.unchecked.addKind(cluster.KindLogDir)
-	}
-	if d.snapshot.Summary == nil {
-		return
-	}
+// checkOffline adds the partitions without a leader whose cause is no broker.
+func (d *detector) checkOffline() {
 	if d.impacts.byCause[cluster.KeyOffline] != nil {
 		d.addWithImpact(finding{count: d.snapshot.Summary.Offline, tolerated: failoverPeriod, Problem: cluster.Problem{
-			Key: cluster.KeyOffline, Alert: alertOffline,
 			Text:   "Partitions have no leader",
 			Reason: "although their brokers are running",
 			Action: "Check the log of the controller (controller.log).",
 		}})
 	}
-	if i := d.impacts.byCause[cluster.KeyReplicasLag]; i != nil {
-		d.addLaggingReplicas(i)
-	}
-	d.checkMinISR()
-	if d.partitionsKnown() {
-		d.checkImbalance()
-	}
+}
+
+func (d *detector) seesMinISR(*cluster.Problem) bool {
+	return d.partitionsKnown() && d.snapshot.Summary.MinISRKnown
 }
 
 // checkMinISR adds the topics with fewer replicas than min.insync.replicas. Up to Kafka 3.6, they reject all writes
 // with acks=all.
 func (d *detector) checkMinISR() {
-	if !d.snapshot.Summary.MinISRKnown {
-		d.unchecked.add(cluster.KeyMinISR)
-	}
 	if d.impacts.byCause[cluster.KeyMinISR] == nil {
 		return
 	}
@@ -55,7 +40,6 @@ func (d *detector) checkMinISR() {
 	}
 	replicas := fewest[first.Name]
 	p := finding{count: d.snapshot.Summary.UnderMinISR, Problem: cluster.Problem{
-		Key: cluster.KeyMinISR, Alert: alertUnderMinISR,
 		Text:   fmt.Sprintf("Topic %s has fewer replicas than min.insync.replicas", first.Name),
 		Reason: fmt.Sprintf("%s has %s, and min.insync.replicas=%d", first.Name, cluster.Plural(replicas, "replica", "replicas"), first.MinISR),
 		Action: "Add replicas. If there are enough brokers, evenkeel check --risks shows how. Take the next step only if producers cannot wait for that.",
@@ -67,13 +51,17 @@ func (d *detector) checkMinISR() {
 	d.addWithImpact(p)
 }
 
-// addLaggingReplicas adds the brokers that are running, but have replicas that are out of sync.
-func (d *detector) addLaggingReplicas(i *impact) {
+// checkLaggingReplicas adds the brokers that are running, but have replicas that are out of sync.
+func (d *detector) checkLaggingReplicas() {
+	i := d.impacts.byCause[cluster.KeyReplicasLag]
+	if i == nil {
+		return
+	}
 	p := finding{
 		count:     d.snapshot.Summary.UnderReplicated[cluster.MissingLagging],
-		tolerated: d.alerts[alertUnderReplicated].After,
+		tolerated: d.alerts[alertUnderReplicated.Name].After,
 		Problem: cluster.Problem{
-			Key: cluster.KeyReplicasLag, Alert: alertUnderReplicated, Since: d.alertStart(alertUnderReplicated),
+			Since: d.alertStart(alertUnderReplicated),
 
 			Reason: "they do not keep up with their leaders, or still catch up after a restart",
 			Action: "Wait if a broker was restarted. Otherwise check disks, network and load.",

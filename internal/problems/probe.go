@@ -8,46 +8,46 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
-// checkWrites adds the brokers that accept no records of the probe, or accept them slowly. Those that do not
-// respond are problems themselves.
-func (d *detector) checkWrites() {
-	var slow []int32
-	slowest := time.Duration(0)
-	for i := range d.snapshot.Brokers {
-		b := &d.snapshot.Brokers[i]
-		switch {
-		case b.IsDown():
-		case b.EndToEnd == nil || !b.Probe.Answered():
-			d.unchecked.add(cluster.KindWrites.OfBroker(b.ID), cluster.KeySlowWrites)
-		case b.AcceptsNothing():
-			d.addHangingBroker(b)
-		case b.EndToEnd.AckTime > 0 && d.alerts.exceeds("KafkaWritesSlow", b.EndToEnd.AckTime.Seconds()):
-			slow = append(slow, b.ID)
-			slowest = max(slowest, b.EndToEnd.AckTime)
-		}
+// checkWrites adds a broker that accepts no records of the probe. One that does not respond has another problem.
+func (d *detector) checkWrites(b *cluster.Broker) {
+	if !isProbed(b) || !b.AcceptsNothing() {
+		return
 	}
-	if len(slow) > 0 {
-		d.addSlowWrites(slow, slowest)
-	}
-}
-
-func (d *detector) addHangingBroker(b *cluster.Broker) {
 	p := d.addWithImpact(finding{Problem: cluster.Problem{
-		Key: cluster.KindWrites.OfBroker(b.ID), Alert: "KafkaBrokerAcceptsNothing", Subject: fmt.Sprint(b.ID),
+		Key:    cluster.KindWrites.OfBroker(b.ID),
 		Text:   b.Name() + " accepts no messages",
 		Reason: "its disk may hang",
 		Action: "Check the disks of the broker, and its log.",
 	}})
 	p.Advise(d.checkRestart(b.ID), cluster.Step{Text: "Restart it, so that other brokers lead its partitions." + keepData})
-	p.Effects = append([]cluster.Effect{{Text: "clients cannot write to the partitions that it leads"}}, p.Effects...)
+	p.Effects = slices.Insert(p.Effects, 0, cluster.Effect{Text: "clients cannot write to the partitions that it leads"})
 	p.setCause("rejected", b.EndToEnd.Err)
 }
 
-// addSlowWrites adds that writes through some leaders are slow. One slow follower delays all of its leaders.
-func (d *detector) addSlowWrites(leaders []int32, slowest time.Duration) {
+func isProbed(b *cluster.Broker) bool { return !b.IsDown() && b.EndToEnd != nil && b.Probe.Answered() }
+
+func (d *detector) seesWrites(b *cluster.Broker) bool { return b.IsDown() || isProbed(b) }
+
+func (d *detector) seesAllWrites(*cluster.Problem) bool {
+	return !slices.ContainsFunc(d.snapshot.Brokers, func(b cluster.Broker) bool { return !d.seesWrites(&b) })
+}
+
+// checkSlowWrites adds that writes through some leaders are slow. One slow follower delays all of its leaders.
+func (d *detector) checkSlowWrites() {
+	var leaders []int32
+	slowest := time.Duration(0)
+	for i := range d.snapshot.Brokers {
+		b := &d.snapshot.Brokers[i]
+		if isProbed(b) && !b.AcceptsNothing() && b.EndToEnd.AckTime > 0 && d.alerts.exceeds(alertWritesSlow, b.EndToEnd.AckTime.Seconds()) {
+			leaders = append(leaders, b.ID)
+			slowest = max(slowest, b.EndToEnd.AckTime)
+		}
+	}
+	if len(leaders) == 0 {
+		return
+	}
 	through := brokerNames(leaders)
 	p := cluster.Problem{
-		Key: cluster.KeySlowWrites, Alert: "KafkaWritesSlow",
 		Text:   fmt.Sprintf("Writes through %s take %g s", through.brokers(), slowest.Round(10*time.Millisecond).Seconds()),
 		Reason: "these brokers or one of their followers are slow",
 		Action: "Check the disks, the load and the network of the brokers and their followers.",
@@ -57,7 +57,7 @@ func (d *detector) addSlowWrites(leaders []int32, slowest time.Duration) {
 		p.Reason = fmt.Sprintf("broker %d is slow", suspect)
 		p.Action = "Check the disks, the load and the network of this broker."
 	}
-	d.add(p).addCondition(p.Alert)
+	d.add(p).addCondition(alertWritesSlow)
 }
 
 // delaysAll returns the broker that has a replica of each partition with slow writes, and of no other. There may be

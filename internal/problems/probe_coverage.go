@@ -15,17 +15,13 @@ func (d *detector) checkProbe() {
 	if s.Probing == nil {
 		return
 	}
-	// Without metadata, the cause is unknown, and another problem says that evenkeel is blind.
-	if s.Probing.IsStarting || !s.Metadata.OK() {
-		d.unchecked.add(cluster.KeyProbe)
-	}
 	unprobed := slices.DeleteFunc(slices.Clone(s.Probing.Unprobed), func(id int32) bool { return s.Broker(id).AcceptsNothing() })
 	if len(unprobed) == 0 || !s.Metadata.OK() {
 		return
 	}
 	brokers := brokerNames(unprobed)
 	p := finding{isCommon: true, Problem: cluster.Problem{
-		Key: cluster.KeyProbe, Alert: "EvenkeelCollectorFailing", Subject: "probe", Visibility: true,
+		Subject: "probe", Visibility: true,
 		Text:    "The probe does not check " + brokers.brokers(),
 		Effects: []cluster.Effect{{Text: "evenkeel would not notice a disk that hangs"}},
 	}}
@@ -33,6 +29,14 @@ func (d *detector) checkProbe() {
 	first := max(slices.IndexFunc(unprobed, func(id int32) bool { return !slices.Contains(s.Probing.Leaving, id) }), 0)
 	d.explainProbe(&p, s.Broker(unprobed[first]))
 	d.addFinding(p)
+}
+
+func (d *detector) seesProbe(*cluster.Problem) bool {
+	s := d.snapshot
+	if s.Probing == nil {
+		return true
+	}
+	return !s.Probing.IsStarting && s.Metadata.OK()
 }
 
 // explainProbe sets why a broker is not probed, and what to do.

@@ -14,17 +14,24 @@ import (
 type riskCheck struct {
 	kind  cluster.RiskKind
 	title string
-	alert string
+	alert *Alert
 	run   func(*assessment)
 }
 
 var riskChecks = []riskCheck{
-	{cluster.RiskBrokerLoss, "Loss of a broker", "KafkaBrokerLossRisk", (*assessment).checkBrokerLoss},
-	{cluster.RiskRackLoss, "Loss of a rack", "KafkaRackLossRisk", (*assessment).checkRackLoss},
-	{cluster.RiskUncleanElection, "Unclean elections", "KafkaUncleanElectionRisk", (*assessment).checkUncleanElection},
-	{cluster.RiskLeftoverThrottle, "Leftover throttles", "KafkaLeftoverThrottleRisk", (*assessment).checkThrottles},
-	{cluster.RiskStalledReassignment, "Stalled reassignments", "KafkaStalledReassignmentRisk", (*assessment).checkReassignments},
-	{cluster.RiskHangingTransaction, "Hanging transactions", "KafkaHangingTransactionRisk", (*assessment).checkTransactions},
+	{cluster.RiskBrokerLoss, "Loss of a broker", alertBrokerLossRisk, (*assessment).checkBrokerLoss},
+	{cluster.RiskRackLoss, "Loss of a rack", alertRackLossRisk, (*assessment).checkRackLoss},
+	{cluster.RiskUncleanElection, "Unclean elections", alertUncleanElectionRisk, (*assessment).checkUncleanElection},
+	{cluster.RiskLeftoverThrottle, "Leftover throttles", alertLeftoverThrottleRisk, (*assessment).checkThrottles},
+	{cluster.RiskStalledReassignment, "Stalled reassignments", alertStalledReassignmentRisk, (*assessment).checkReassignments},
+	{cluster.RiskHangingTransaction, "Hanging transactions", alertHangingTransactionRisk, (*assessment).checkTransactions},
+}
+
+// riskKind is the kind of all findings of these checks.
+var riskKind = kind{
+	name:    cluster.KindRisk,
+	subject: SubjectRisk,
+	sees:    func(d *detector, p *cluster.Problem) bool { return !slices.Contains(d.unseenRisks, p.Key) },
 }
 
 func (c riskCheck) key() cluster.ProblemKey {
@@ -62,14 +69,14 @@ func NewRiskTracker(alerts Alerts, accepted config.Risks, saved Saved, now time.
 
 // Update returns the result of each check, the findings that are new, and those that have ended.
 func (r *RiskTracker) Update(s *cluster.Snapshot) (risks []cluster.Risk, found, ended []cluster.Problem) {
-	d := &detector{snapshot: s, alerts: r.findings.Table, unchecked: newUnchecked()}
+	d := &detector{snapshot: s, alerts: r.findings.Table, kind: &riskKind}
 	for _, check := range riskChecks {
 		a := r.assess(s, check, d.problems)
 		if a.Finding != nil {
 			d.add(*a.Finding)
 		}
 		if a.keepsFinding {
-			d.unchecked.add(check.key())
+			d.unseenRisks = append(d.unseenRisks, check.key())
 		}
 		risks = append(risks, a.Risk)
 	}
@@ -116,7 +123,7 @@ func (a *assessment) run(check riskCheck) {
 	check.run(a)
 	if a.Finding != nil {
 		a.Finding.Key = check.key()
-		a.Finding.Alert = check.alert
+		a.Finding.Alert = check.alert.Name
 	}
 	if a.Finding != nil && a.Finding.Steps != nil {
 		a.Finding.Action = a.Finding.Steps.Text()

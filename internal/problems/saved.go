@@ -49,10 +49,11 @@ func (s *Saved) UnmarshalJSON(data []byte) error {
 // earlierKey parses a key that earlier releases stored as text: the kind, then the subject, then the item.
 func earlierKey(text string) cluster.ProblemKey {
 	key := cluster.ProblemKey{Kind: cluster.ProblemKind(text)}
-	if _, isKind := ranks[key.Kind]; isKind {
-		return key
-	}
-	for kind := range ranks {
+	for i := range kinds {
+		kind := kinds[i].name
+		if text == string(kind) {
+			return cluster.ProblemKey{Kind: kind}
+		}
 		if subject, found := strings.CutPrefix(text, string(kind)+" "); found {
 			key = cluster.ProblemKey{Kind: kind, Subject: subject}
 		}

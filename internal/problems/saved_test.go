@@ -15,17 +15,17 @@ import (
 func TestProblemsOfEarlierReleases(t *testing.T) {
 	for text, want := range map[string]cluster.ProblemKey{
 		"ensemble":                  cluster.KeyEnsemble,
-		"ensemble leaders":          cluster.KeyLeaders,
+		"ensemble leaders":          cluster.ProblemKey{Kind: "ensemble leaders"},
 		"brokers down":              cluster.KeyBrokersDown,
 		"broker 2":                  cluster.BrokerKey(2),
 		"log directory 2":           cluster.KindLogDir.OfBroker(2),
-		"slow writes":               cluster.KeySlowWrites,
-		"slow z1:2181":              {Kind: cluster.KindSlowServer, Subject: "z1:2181"},
+		"slow writes":               cluster.ProblemKey{Kind: "slow writes"},
+		"slow z1:2181":              {Kind: "slow", Subject: "z1:2181"},
 		"group ":                    cluster.GroupKey(""),
 		"group  broker 1 ":          cluster.GroupKey(" broker 1 "),
 		"disk 1 /my data":           {Kind: cluster.KindDisk, Subject: "1", Item: "/my data"},
 		"fault groups broker 1":     {Kind: cluster.KindFault, Subject: "groups", Item: "broker 1"},
-		"bootstrap address k1:9092": {Kind: cluster.KindBootstrap, Subject: "k1:9092"},
+		"bootstrap address k1:9092": {Kind: "bootstrap address", Subject: "k1:9092"},
 	} {
 		var migrated, again Saved
 		earlier := fmt.Appendf(nil, `{"at": "2026-01-02T03:04:05Z", "problems": [{"key": %q, "severity": 1, "rank": 5, "text": "x"}]}`, text)

@@ -37,7 +37,7 @@ func (d *detector) checkLocal() {
 	}
 	e := explain(reason)
 	d.add(cluster.Problem{
-		Key: cluster.KeyLocal, Alert: "EvenkeelCollectorFailing", Subject: "local", Visibility: true,
+		Subject: "local", Visibility: true,
 		Text: e.reason, Action: e.action,
 		Effects: []cluster.Effect{unchecked.effect("%s cannot be checked", cluster.Plural(unchecked.count, "server", "servers"))},
 	}).setCause(reason, cause)
@@ -47,33 +47,32 @@ func (d *detector) checkLocal() {
 func (d *detector) checkPermissions() {
 	if d.snapshot.HiddenTopics {
 		d.add(cluster.Problem{
-			Key: cluster.KeyHiddenTopics, Severity: cluster.SeverityInfo, Alert: "EvenkeelCollectorFailing", Visibility: true,
+			Severity: cluster.SeverityInfo, Visibility: true,
 			Text:   "Some topics are hidden from evenkeel",
 			Action: "Grant its user DESCRIBE on all topics.",
 		})
-	} else if !d.snapshot.Groups.OK() {
-		d.unchecked.add(cluster.KeyHiddenTopics)
 	}
 }
 
-// checkLimits adds what evenkeel cannot see on this release.
-func (d *detector) checkLimits() {
+func (d *detector) checkUnconfirmed() {
 	if d.snapshot.Unconfirmed {
 		d.add(cluster.Problem{
-			Key: cluster.KeyUnconfirmed, Severity: cluster.SeverityInfo, Alert: "KafkaNoController", Visibility: true,
+			Severity: cluster.SeverityInfo, Visibility: true,
 			Text:   "evenkeel would not notice if this cluster lost its controller",
 			Reason: "these brokers cannot confirm that one is active",
 			Action: "If the cluster uses ZooKeeper, set zookeeper.servers.",
 		})
-	} else if !d.snapshot.Metadata.OK() {
-		d.unchecked.add(cluster.KeyUnconfirmed)
 	}
-	switch groups, ok := d.snapshot.Groups.Get(); {
-	case !ok:
-		d.unchecked.add(cluster.KeySkippedGroups)
-	case groups.Limited || groups.OldLimited:
+}
+
+func (d *detector) checkSkippedGroups() {
+	groups, ok := d.snapshot.Groups.Get()
+	if !ok {
+		return
+	}
+	if groups.Limited || groups.OldLimited {
 		d.add(cluster.Problem{
-			Key: cluster.KeySkippedGroups, Severity: cluster.SeverityInfo, Alert: "EvenkeelCollectorFailing", Visibility: true,
+			Severity: cluster.SeverityInfo, Visibility: true,
 			Text:   "Some consumer groups are not monitored",
 			Reason: "there are too many that this release returns only one by one",
 			Action: "Name the groups that nobody needs in groups.exclude.",
@@ -81,28 +80,26 @@ func (d *detector) checkLimits() {
 	}
 }
 
-// checkStatus is the backstop of all other checks: a status that stays unknown alerts, whatever the cause. It must be
-// called last.
+// checkStatus is the backstop of all other checks: a status that stays unknown alerts, whatever the cause.
 func (d *detector) checkStatus() {
-	s := d.snapshot
-	if s.IsStatusKnown() {
-		return
-	}
-	err := cmp.Or(s.Outcomes[cluster.SourceRegistry].Err, s.Outcomes[cluster.SourcePartitions].Err)
-	if errors.Is(err, cluster.ErrRefused) {
-		return
-	}
-	if slices.ContainsFunc(d.problems, finding.isCritical) {
-		d.unchecked.add(cluster.KeyStatus)
+	if d.seesStatus(nil) || slices.ContainsFunc(d.problems, finding.isCritical) {
 		return
 	}
 	p := finding{tolerated: retryPeriod, isCommon: true, Problem: cluster.Problem{
-		Key: cluster.KeyStatus, Alert: "KafkaStatusUnknown", Subject: "isr", Visibility: true,
+		Subject: "isr", Visibility: true,
 		Text:   "The status of the cluster is unknown",
 		Reason: "evenkeel has no current list of its brokers, or does not know the leader and ISR of every partition",
 		Action: "See the other problems, and docs/troubleshooting.md.",
 	}}
-	d.addFinding(p).setCause("", err)
+	d.addFinding(p).setCause("", d.statusError())
+}
+
+func (d *detector) statusError() error {
+	return cmp.Or(d.snapshot.Outcomes[cluster.SourceRegistry].Err, d.snapshot.Outcomes[cluster.SourcePartitions].Err)
+}
+
+func (d *detector) seesStatus(*cluster.Problem) bool {
+	return d.snapshot.IsStatusKnown() || errors.Is(d.statusError(), cluster.ErrRefused)
 }
 
 // isCritical reports whether the finding has an alert that is critical by default.
@@ -110,45 +107,43 @@ func (p finding) isCritical() bool {
 	return slices.ContainsFunc(p.conditions, func(alert string) bool { return alertTable[importance(alert)].Severity == "critical" })
 }
 
-func sourceKey(source cluster.Source) cluster.ProblemKey {
-	return cluster.ProblemKey{Kind: cluster.KindSource, Subject: string(source)}
-}
-
-// checkSources adds the sources that could not be read, or only in part. Single
-// brokers and ZooKeeper servers have been checked above.
+// checkSources adds the sources that could not be read, unless another problem is the cause.
 func (d *detector) checkSources() {
 	for _, source := range cluster.Sources {
-		o := d.snapshot.Outcomes[source]
-		if o.Err != nil {
-			d.unchecked.add(cluster.ProblemKey{Kind: cluster.KindFault, Subject: string(source)})
+		switch err := d.snapshot.Outcomes[source].Err; {
+		case err == nil:
+		case d.onlyGroups && source == cluster.SourceGroups:
+			d.addSourceFailed(source, err)
+		case !errors.Is(err, cluster.ErrDepends) && !errors.Is(err, cluster.ErrNotReady) && !d.isEffect(source):
+			d.addSourceFailed(source, err)
 		}
-		switch {
-		case d.onlyGroups && source == cluster.SourceGroups && o.Err != nil:
-			d.addSourceFailed(source, o.Err)
-		case errors.Is(o.Err, cluster.ErrDepends), errors.Is(o.Err, cluster.ErrNotReady), o.Err != nil && d.isEffect(source):
-			d.unchecked.add(sourceKey(source))
-		case o.Err != nil:
-			d.addSourceFailed(source, o.Err)
-		case source == cluster.SourceProbes:
-			d.addDeadAddresses(o.Faults)
-		case source != cluster.SourceEnsemble:
+	}
+}
+
+// checkFaults adds the sources that could only be read in part. Brokers and ZooKeeper servers have their own checks.
+func (d *detector) checkFaults() {
+	for source, o := range d.snapshot.Outcomes {
+		if o.Err == nil && source != cluster.SourceProbes && source != cluster.SourceEnsemble {
 			d.addFaults(source, o.Faults)
 		}
 	}
 }
 
-// addDeadAddresses adds addresses in the configuration that do not answer, unless a broker that has been checked
-// above is known to have them.
-func (d *detector) addDeadAddresses(faults []cluster.Fault) {
-	for _, f := range faults {
+func (d *detector) seesSource(p *cluster.Problem) bool {
+	return d.snapshot.Outcomes[cluster.Source(p.Key.Subject)].Err == nil
+}
+
+// checkBootstrap adds addresses in the configuration that do not answer, unless a broker is known to have them.
+func (d *detector) checkBootstrap() {
+	for _, f := range d.snapshot.Outcomes[cluster.SourceProbes].Faults {
 		address, isBootstrap := strings.CutPrefix(f.Target, cluster.BootstrapAddress)
 		isKnown := slices.ContainsFunc(d.snapshot.Brokers, func(b cluster.Broker) bool { return b.Address == address })
-		if !isBootstrap || isKnown || d.isDetected(cluster.KeyUnreachable) {
+		if !isBootstrap || isKnown || d.isDetected(cluster.KeyUnreachable) || f.Reason == cluster.ReasonLocal {
 			continue
 		}
 		d.add(cluster.Problem{
-			Key:      cluster.ProblemKey{Kind: cluster.KindBootstrap, Subject: address},
-			Severity: cluster.SeverityInfo, Alert: "KafkaBrokerUnreachable", Visibility: true,
+			Key:      cluster.ProblemKey{Subject: address},
+			Severity: cluster.SeverityInfo, Visibility: true,
 			Text:   "No broker responds at " + address + ", which is configured in kafka.brokers",
 			Reason: explain(f.Reason).reason,
 			Action: "Start the broker. If it was removed, correct the configuration.",
@@ -156,30 +151,35 @@ func (d *detector) addDeadAddresses(faults []cluster.Fault) {
 	}
 }
 
-// sourceCollectors contains the collector that fails with a source. Without the others, the status
-// of the whole cluster is unknown.
-var sourceCollectors = map[cluster.Source]string{
-	cluster.SourceEnsemble: "zookeeper",
-	cluster.SourceProbes:   "brokers",
-	cluster.SourceGroups:   "lag",
-	cluster.SourceOffsets:  "lag",
-	cluster.SourceQuorum:   "quorum",
-	cluster.SourceConfigs:  "configs",
-	cluster.SourceLogDirs:  "disks",
+// sources describes what a poll reads.
+var sources = map[cluster.Source]struct {
+	name string
+	// collector fails with the source. Without one, the status of the whole cluster is unknown.
+	collector string
+}{
+	cluster.SourceEnsemble:   {"ZooKeeper server states", "zookeeper"},
+	cluster.SourceProbes:     {"broker states", "brokers"},
+	cluster.SourceRegistry:   {"broker registrations", ""},
+	cluster.SourcePartitions: {"partition metadata", ""},
+	cluster.SourceGroups:     {"consumer groups", "lag"},
+	cluster.SourceOffsets:    {"log offsets", "lag"},
+	cluster.SourceQuorum:     {"KRaft quorum information", "quorum"},
+	cluster.SourceConfigs:    {"min.insync.replicas settings", "configs"},
+	cluster.SourceLogDirs:    {"log directories", "disks"},
 }
 
 func (d *detector) addSourceFailed(source cluster.Source, err error) {
 	p := finding{tolerated: retryPeriod, Problem: cluster.Problem{
-		Key: sourceKey(source), Alert: "EvenkeelCollectorFailing", Subject: sourceCollectors[source], Visibility: true,
-		Text:   "evenkeel cannot read " + sourceNames[source],
+		Key: cluster.ProblemKey{Subject: string(source)}, Subject: sources[source].collector, Visibility: true,
+		Text:   "evenkeel cannot read " + sources[source].name,
 		Action: "See the error, and docs/troubleshooting.md.",
 	}}
-	if source == cluster.SourceRegistry || source == cluster.SourcePartitions {
-		p.Alert = "KafkaStatusUnknown"
+	if p.Subject == "" {
+		p.Alert = alertStatusUnknown.Name
 	}
 	if errors.Is(err, cluster.ErrRefused) {
 		p.Severity = cluster.SeverityInfo
-		p.Text = "evenkeel may not read " + sourceNames[source]
+		p.Text = "evenkeel may not read " + sources[source].name
 		p.Action = "If you manage the permissions of this cluster, see docs/security.md."
 	}
 	d.addFinding(p).setCause("", err)
@@ -197,17 +197,8 @@ func (d *detector) isEffect(source cluster.Source) bool {
 	}
 }
 
-// faultSubjects contains the sources whose faults alert, because they hide other alerts, with the value of the label
-// collector. Faults of the other sources make the status unknown; see checkStatus.
-var faultSubjects = map[cluster.Source]string{
-	cluster.SourceGroups:  "lag",
-	cluster.SourceOffsets: "lag",
-	cluster.SourceLogDirs: "disks",
-	cluster.SourceConfigs: "configs",
-}
-
 // addFaults adds the targets of a source that could not be read. A broker that is down is a problem of its own. A
-// damaged znode hides only itself, so it is information.
+// damaged znode hides only itself, so it is information. So is a fault of a source without a collector; see checkStatus.
 func (d *detector) addFaults(source cluster.Source, faults []cluster.Fault) {
 	for _, f := range faults {
 		key := cluster.ProblemKey{Kind: cluster.KindFault, Subject: string(source), Item: f.Target}
@@ -218,8 +209,8 @@ func (d *detector) addFaults(source cluster.Source, faults []cluster.Fault) {
 			continue
 		}
 		p := finding{tolerated: retryPeriod, Problem: cluster.Problem{
-			Key: key, Alert: "EvenkeelCollectorFailing", Subject: faultSubjects[source], Visibility: true,
-			Text:   fmt.Sprintf("evenkeel cannot read some %s", sourceNames[source]),
+			Key: key, Subject: sources[source].collector, Visibility: true,
+			Text:   fmt.Sprintf("evenkeel cannot read some %s", sources[source].name),
 			Reason: f.Target + ": " + explain(f.Reason).reason,
 			Action: "See the error, and docs/troubleshooting.md.",
 		}}

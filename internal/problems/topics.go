@@ -13,11 +13,10 @@ const stuckDeletion = time.Hour
 // checkDeletions adds topics that have been waiting for their deletion for long. Kafka deletes a topic when
 // all brokers with a replica are running and no reassignment moves it.
 func (d *detector) checkDeletions() {
-	metadata, read := d.snapshot.Metadata.Get()
-	if !read || !metadata.DeletionsKnown {
-		d.unchecked.add(cluster.KeyDeletions)
+	if !d.seesDeletions(nil) {
 		return
 	}
+	metadata, _ := d.snapshot.Metadata.Get()
 	var waiting, inUse, down names
 	since := d.snapshot.Finished
 	replicas := map[int32]bool{} // brokers with replicas of these topics
@@ -48,7 +47,7 @@ func (d *detector) checkDeletions() {
 		}
 	}
 	p := cluster.Problem{
-		Key: cluster.KeyDeletions, Severity: cluster.SeverityInfo, Since: since,
+		Severity: cluster.SeverityInfo, Since: since,
 		Text: "Topics wait for their deletion",
 		Effects: []cluster.Effect{
 			waiting.effect("%s marked for deletion, but not deleted", cluster.Plural(waiting.count, "topic is", "topics are")),
@@ -56,6 +55,11 @@ func (d *detector) checkDeletions() {
 	}
 	p.Reason, p.Action = whyNotDeleted(down, inUse)
 	d.add(p)
+}
+
+func (d *detector) seesDeletions(*cluster.Problem) bool {
+	metadata, read := d.snapshot.Metadata.Get()
+	return read && metadata.DeletionsKnown
 }
 
 func whyNotDeleted(down, inUse names) (reason, action string) {
@@ -80,8 +84,7 @@ const (
 // checkSkew adds that replicas are assigned so unevenly that preferred leaders do not spread the load.
 func (d *detector) checkSkew() {
 	s := d.snapshot.Summary
-	if s == nil || !s.AssignmentKnown {
-		d.unchecked.add(cluster.KeySkew)
+	if !seesAssignment(d, nil) {
 		return
 	}
 	broker, skew, known := s.PreferredLeaderSkew()
@@ -90,9 +93,9 @@ func (d *detector) checkSkew() {
 		return
 	}
 	d.add(cluster.Problem{
-		Key: cluster.KeySkew, Severity: cluster.SeverityInfo, Alert: "KafkaLeadershipImbalanced",
-		Text:   fmt.Sprintf("Broker %d is the preferred leader of %d of %d partitions", broker, n, s.Partitions),
-		Reason: "replicas are assigned unevenly, so elections do not balance the load",
-		Action: "Reassign partitions so that each broker is the first replica equally often. Where you can, change only the order, which copies nothing.",
+		Severity: cluster.SeverityInfo,
+		Text:     fmt.Sprintf("Broker %d is the preferred leader of %d of %d partitions", broker, n, s.Partitions),
+		Reason:   "replicas are assigned unevenly, so elections do not balance the load",
+		Action:   "Reassign partitions so that each broker is the first replica equally often. Where you can, change only the order, which copies nothing.",
 	})
 }

@@ -32,7 +32,7 @@ func TestStuckDeletion(t *testing.T) {
 		m := clustertest.Metadata(doomed, clustertest.Topic("t", clustertest.Part(0, []int32{1}, 1, []int32{1})))
 		m.DeletionsKnown = c.known
 		s := clustertest.NewSnapshot(0, m, clustertest.Alive(1))
-		if keys := problemKeys(s); slices.Contains(keys, cluster.KeyDeletions.String()) != c.stuck {
+		if keys := problemKeys(s); slices.Contains(keys, cluster.ProblemKey{Kind: "deletions"}.String()) != c.stuck {
 			t.Errorf("%s: problems %v", name, keys)
 		}
 		clustertest.Equal(t, name+": verdict", s.Verdict(), cluster.Healthy)
@@ -66,7 +66,7 @@ func TestSkew(t *testing.T) {
 		if _, skew, known := s.Summary.PreferredLeaderSkew(); !known || skew != c.skew {
 			t.Errorf("%v: skew %v, known %v, want %v", c.leaders, skew, known, c.skew)
 		}
-		if keys := problemKeys(s); slices.Contains(keys, cluster.KeySkew.String()) != c.problem {
+		if keys := problemKeys(s); slices.Contains(keys, cluster.ProblemKey{Kind: "skew"}.String()) != c.problem {
 			t.Errorf("%v: problems %v", c.leaders, keys)
 		}
 	}
@@ -90,7 +90,7 @@ func TestStuckElection(t *testing.T) {
 	} {
 		s.ElectionRequested = c.requested
 		s.Controller = cluster.NewResult(c.controller)
-		if keys := problemKeys(s); slices.Contains(keys, cluster.KeyStuckElection.String()) != c.stuck {
+		if keys := problemKeys(s); slices.Contains(keys, cluster.ProblemKey{Kind: "stuck election"}.String()) != c.stuck {
 			t.Errorf("%s: problems %v", name, keys)
 		}
 	}

@@ -19,11 +19,6 @@ type finding struct {
 	tolerated         time.Duration      // how long no action is needed, because the problem usually resolves itself
 	// isCommon is true if the problem is tolerated even in the first poll, where its age is unknown.
 	isCommon bool
-	// onlyOngoing is true if the problem follows from another one, unless it started before.
-	onlyOngoing bool
-	// isCovered is true if other problems alert instead, unless this one has fired before they started.
-	isCovered bool
-	probeOnly bool // based on the probe alone; does not replace a problem with more information
 	// effectsUnknown is true if the partitions could not be read, so that the effects that were
 	// observed before still count.
 	effectsUnknown bool
@@ -60,23 +55,15 @@ func (p *finding) isTolerated(now time.Time) bool {
 	return now.Sub(p.Since) < p.tolerated
 }
 
-// continues takes over what the polls before have found out about the same problem.
-func (p *finding) continues(old *finding, now time.Time) {
-	p.Since = old.Since
-	p.OrEarlier = old.OrEarlier
-	if p.isCovered && len(old.Alerts) > 0 && !now.Before(old.Alerts[0].Fires) {
-		p.addCondition(p.Alert)
-	}
-	if !p.effectsUnknown {
-		return
-	}
+// keepEffects keeps what was observed before the partitions became unreadable.
+func (p *finding) keepEffects(old *finding) {
 	if old.Size > p.Size {
 		p.Effects = old.Effects
 		p.Size = old.Size
 	}
-	for _, a := range old.Alerts {
-		if a.Name == alertOffline || a.Name == alertUnderMinISR {
-			p.addCondition(a.Name)
+	for _, alert := range []*Alert{alertOffline, alertUnderMinISR} {
+		if slices.ContainsFunc(old.Alerts, func(a cluster.AlertState) bool { return a.Name == alert.Name }) {
+			p.addCondition(alert)
 		}
 	}
 }
@@ -87,7 +74,7 @@ func (p *finding) replaces(old *finding) bool {
 	if p.Key.Kind == cluster.KindGroup {
 		return p.State != old.State
 	}
-	return p.Rank == rankEnsemble && old.Alert == "ZooKeeperQuorumAtRisk"
+	return p.Rank == rankEnsemble && old.Alert == alertZooKeeperQuorumAtRisk.Name
 }
 
 // Tracker tracks the problems of a cluster from poll to poll.
@@ -97,7 +84,7 @@ type Tracker struct {
 	// that needs an alert of its own, whatever the cause.
 	OnlyGroups bool
 	current    map[cluster.ProblemKey]finding
-	last       *unchecked // of the last snapshot; nil before the first
+	last       *detector // of the last snapshot; nil before the first
 }
 
 // Restore restores saved problems before the first Update, so that their start is known, and also
@@ -109,7 +96,7 @@ func (ps *Tracker) Restore(saved Saved, now time.Time) {
 	ps.current = map[cluster.ProblemKey]finding{}
 	for _, saved := range saved.Problems {
 		p := finding{Problem: saved, restored: true}
-		p.Rank = ranks[p.Key.Kind]
+		kindOf(p.Key).complete(&p.Problem)
 		if len(p.Alerts) == 0 && p.Severity != cluster.SeverityInfo {
 			p.Alerts = earlierAlerts(&p.Problem)
 		}
@@ -137,18 +124,19 @@ func (ps *Tracker) follow(detected *detector) (current, started, resolved []clus
 	seen := make(map[cluster.ProblemKey]bool)
 	for _, p := range detected.problems {
 		old, ongoing := ps.current[p.Key]
-		if p.probeOnly && ongoing && p.State != old.State || p.onlyOngoing && !ongoing {
-			continue
-		}
 		seen[p.Key] = true
 		p.Observed = true
 		if p.Since.IsZero() {
 			p.Since = s.Finished
-			p.OrEarlier = ps.last.contains(p.Key)
+			p.OrEarlier = ps.last == nil || !kindOf(p.Key).sees(ps.last, &p.Problem)
 		}
 		replaced := ongoing && p.replaces(&old)
 		if ongoing && !replaced {
-			p.continues(&old, s.Finished)
+			p.Since = old.Since
+			p.OrEarlier = old.OrEarlier
+		}
+		if p.effectsUnknown {
+			p.keepEffects(&old)
 		}
 		p.setAlerts(ps.Table, alerts, s.Finished)
 		p.inFirstPoll = old.inFirstPoll || ps.last == nil && !ongoing
@@ -162,8 +150,10 @@ func (ps *Tracker) follow(detected *detector) (current, started, resolved []clus
 		}
 		ps.current[p.Key] = p
 	}
-	resolved = ps.resolve(detected.unchecked, seen, s.Finished)
-	ps.last = detected.unchecked
+	resolved = ps.resolve(detected, seen, s.Finished)
+	// A chain of detectors would keep all snapshots in memory.
+	detected.previous = nil
+	ps.last = detected
 	current = ps.problems()
 	slices.SortFunc(current, compareProblems)
 	slices.SortFunc(started, compareProblems)
@@ -172,7 +162,7 @@ func (ps *Tracker) follow(detected *detector) (current, started, resolved []clus
 }
 
 // resolve removes the problems that a snapshot has refuted, and returns them. Seen contains those that it has.
-func (ps *Tracker) resolve(unchecked *unchecked, seen map[cluster.ProblemKey]bool, now time.Time) (resolved []cluster.Problem) {
+func (ps *Tracker) resolve(d *detector, seen map[cluster.ProblemKey]bool, now time.Time) (resolved []cluster.Problem) {
 	for key, p := range ps.current {
 		if greater, ok := ps.current[p.partOf]; p.Part && ok && !greater.isTolerated(now) {
 			p.Severity = greater.Severity
@@ -183,7 +173,7 @@ func (ps *Tracker) resolve(unchecked *unchecked, seen map[cluster.ProblemKey]boo
 		case p.restored && now.Sub(p.Since) < p.Lasts:
 			p.Observed = true // nothing can refute a past event
 			ps.current[key] = p
-		case unchecked.contains(key), unchecked.hasJustLost(key, ps.last):
+		case !kindOf(key).sees(d, &p.Problem):
 			p.Observed = false
 			p.WithdrawCommands()
 			ps.current[key] = p

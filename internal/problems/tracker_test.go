@@ -47,7 +47,7 @@ func TestProblemsStartAndResolve(t *testing.T) {
 	clustertest.Equal(t, "started when unreadable", clustertest.Keys(started), "source partitions, source registry")
 	clustertest.Equal(t, "resolved when unreadable", clustertest.Keys(resolved), "")
 	for _, p := range current {
-		if seen := p.Key.Kind == cluster.KindSource; p.Observed != seen {
+		if seen := p.Key.Kind == "source"; p.Observed != seen {
 			t.Errorf("%s: observed = %v", p.Key, p.Observed)
 		}
 	}
@@ -285,7 +285,7 @@ func TestProblemsOfZooKeeper(t *testing.T) {
 			cluster.Healthy,
 		},
 		{"no quorum", []cluster.Server{notServing, dead, dead}, cluster.KeyEnsemble.String(), cluster.Critical},
-		{"split", []cluster.Server{leader, server("z4", cluster.ModeLeader, cluster.ServerOK)}, cluster.KeyLeaders.String(), cluster.Critical},
+		{"split", []cluster.Server{leader, server("z4", cluster.ModeLeader, cluster.ServerOK)}, cluster.ProblemKey{Kind: "ensemble leaders"}.String(), cluster.Critical},
 	} {
 		s := clustertest.NewSnapshot(0, clustertest.Metadata(), clustertest.Alive(0))
 		s.Ensemble = &cluster.Ensemble{Servers: c.servers}
@@ -485,7 +485,7 @@ func TestProblemsOfUnstableCluster(t *testing.T) {
 			c.Losses = []cluster.Loss{{Topic: "t"}}
 		}
 	}
-	clustertest.Equal(t, "unclean election", play(2, time.Minute, unclean), cluster.KeyDataLoss.String())
+	clustertest.Equal(t, "unclean election", play(2, time.Minute, unclean), cluster.ProblemKey{Kind: "data loss"}.String())
 	clustertest.Equal(t, "unclean election long ago", play(20, time.Minute, unclean), "")
 }
 
@@ -523,7 +523,7 @@ func TestProblemsOfSources(t *testing.T) {
 		}, "fault groups broker 0", cluster.Healthy},
 		{"skipped groups", func(s *cluster.Snapshot) { s.Groups = cluster.NewResult(&cluster.Groups{Limited: true}) }, "skipped groups", cluster.Healthy},
 		{"no proof of a controller", func(s *cluster.Snapshot) { s.Unconfirmed = true }, "unconfirmed", cluster.Healthy},
-		{"hidden topics", func(s *cluster.Snapshot) { s.HiddenTopics = true }, cluster.KeyHiddenTopics.String(), cluster.Healthy},
+		{"hidden topics", func(s *cluster.Snapshot) { s.HiddenTopics = true }, cluster.ProblemKey{Kind: "hidden topics"}.String(), cluster.Healthy},
 		{"imbalanced", func(s *cluster.Snapshot) { s.History.Imbalanced = 1 }, cluster.KeyImbalance.String(), cluster.Healthy},
 	} {
 		s := clustertest.NewSnapshot(0, healthy, clustertest.Alive(0))
@@ -744,7 +744,7 @@ func TestReconnectToZooKeeper(t *testing.T) {
 	}{{2 * time.Second, cluster.SeverityInfo}, {retryPeriod + 2*time.Second, cluster.SeverityCritical}} {
 		s := ensemble(c.at, cluster.ModeStandalone)
 		s.Problems, _, _ = ps.Update(s)
-		if p := s.Problem(sourceKey(cluster.SourceRegistry)); p == nil || p.Severity != c.want {
+		if p := s.Problem((cluster.ProblemKey{Kind: "source", Subject: string(cluster.SourceRegistry)})); p == nil || p.Severity != c.want {
 			t.Errorf("after %v: got %+v, want %v", c.at, p, c.want)
 		}
 	}
@@ -768,7 +768,7 @@ func TestProblemsBesideUnknownPartition(t *testing.T) {
 		s.Problems, _, _ = problems.Update(s)
 		offlineAlerts := 0
 		for _, a := range s.Problems[0].Alerts {
-			if a.Name == alertOffline {
+			if a.Name == alertOffline.Name {
 				offlineAlerts++
 			}
 		}
@@ -779,7 +779,7 @@ func TestProblemsBesideUnknownPartition(t *testing.T) {
 	s := clustertest.NewSnapshot(3*time.Minute, clustertest.Metadata(healthy), clustertest.Alive(1), clustertest.Down(2))
 	s.Problems, _, _ = problems.Update(s)
 	for _, a := range s.Problems[0].Alerts {
-		if a.Name == alertOffline || a.Name == alertUnderMinISR {
+		if a.Name == alertOffline.Name || a.Name == alertUnderMinISR.Name {
 			t.Errorf("alert %s although no partition is offline", a.Name)
 		}
 	}

@@ -10,18 +10,6 @@ import (
 	"github.com/evenkeel/evenkeel/internal/security"
 )
 
-var sourceNames = map[cluster.Source]string{
-	cluster.SourceEnsemble:   "ZooKeeper server states",
-	cluster.SourceProbes:     "broker states",
-	cluster.SourceRegistry:   "broker registrations",
-	cluster.SourcePartitions: "partition metadata",
-	cluster.SourceGroups:     "consumer groups",
-	cluster.SourceOffsets:    "log offsets",
-	cluster.SourceQuorum:     "KRaft quorum information",
-	cluster.SourceConfigs:    "min.insync.replicas settings",
-	cluster.SourceLogDirs:    "log directories",
-}
-
 type explanation struct{ reason, action string }
 
 var explanations = map[string]explanation{

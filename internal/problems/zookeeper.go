@@ -19,13 +19,12 @@ func (d *detector) checkEnsemble() {
 	if e == nil {
 		return
 	}
-	d.checkHiddenModes(e)
 	failed := failedServersOf(e)
 	quorum, known := e.HasQuorum()
 	switch {
 	case e.Retired():
 		d.add(cluster.Problem{
-			Key: cluster.KeyEnsemble, Rank: rankSource, Severity: cluster.SeverityInfo, Alert: "EvenkeelCollectorFailing", Visibility: true,
+			Rank: rankSource, Severity: cluster.SeverityInfo, Alert: alertCollectorFailing.Name, Visibility: true,
 			Text:    "ZooKeeper is not available, but all brokers have migrated to KRaft",
 			Effects: []cluster.Effect{{Text: "the commands elect, pause, resume and exclude fail if their lock is in ZooKeeper"}},
 			Action:  removeZooKeeper,
@@ -37,14 +36,12 @@ func (d *detector) checkEnsemble() {
 		d.ensembleDown = true
 		d.addEnsembleUnreachable(e, failed)
 	default:
-		d.checkLeaders(e)
 		d.checkVoters(e, failed)
 	}
 }
 
 func (d *detector) addQuorumLost(e *cluster.Ensemble, failed failedServers) {
 	p := cluster.Problem{
-		Key: cluster.KeyEnsemble, Alert: "ZooKeeperQuorumLost",
 		Text:    "ZooKeeper has no quorum",
 		Reason:  "not serving: " + failed.String(),
 		Effects: []cluster.Effect{{Text: "Kafka cannot elect leaders or change topics, and loses brokers whose sessions expire"}},
@@ -79,10 +76,10 @@ func (d *detector) explainMigration(p *cluster.Problem) {
 // they may still serve other clients.
 func (d *detector) addEnsembleUnreachable(e *cluster.Ensemble, failed failedServers) {
 	p := cluster.Problem{
-		Key: cluster.KeyEnsemble, Alert: "ZooKeeperQuorumLost", Visibility: true,
-		Text:   "evenkeel cannot reach ZooKeeper",
-		Reason: failed.String(),
-		Action: "Check that the ZooKeeper servers are running, and the addresses in evenkeel's configuration.",
+		Visibility: true,
+		Text:       "evenkeel cannot reach ZooKeeper",
+		Reason:     failed.String(),
+		Action:     "Check that the ZooKeeper servers are running, and the addresses in evenkeel's configuration.",
 	}
 	rejecting := 0
 	for _, s := range e.Servers {
@@ -91,7 +88,7 @@ func (d *detector) addEnsembleUnreachable(e *cluster.Ensemble, failed failedServ
 		}
 	}
 	if rejecting > len(e.Servers)/2 {
-		p.Alert = "KafkaStatusUnknown"
+		p.Alert = alertStatusUnknown.Name
 		p.Text = "ZooKeeper rejects evenkeel"
 		p.Action = failed.actions()
 	} else {
@@ -100,15 +97,50 @@ func (d *detector) addEnsembleUnreachable(e *cluster.Ensemble, failed failedServ
 	d.add(p).setCause("", failed.err())
 }
 
-func (d *detector) checkLeaders(e *cluster.Ensemble) {
+func (d *detector) checkLeaders() {
+	e := d.snapshot.Ensemble
+	if e == nil || d.ensembleDown || e.Retired() {
+		return
+	}
 	if n, known := e.Leaders(); known && n > 1 {
+		leaders := d.servers(func(s *cluster.Server) bool { return s.Mode == cluster.ModeLeader || s.Mode == cluster.ModeStandalone })
 		d.add(cluster.Problem{
-			Key: cluster.KeyLeaders, Alert: "ZooKeeperMultipleLeaders",
-			Text:   fmt.Sprintf("ZooKeeper has %d leaders", n),
-			Reason: "the configured servers belong to different ensembles",
-			Action: "Compare the server lists in the configuration of the ZooKeeper servers.",
+			Text:    fmt.Sprintf("ZooKeeper has %d leaders", n),
+			Reason:  "the configured servers belong to different ensembles",
+			Effects: []cluster.Effect{leaders.effect("each may have other data")},
+			Action:  "Compare the server lists in the configuration of the ZooKeeper servers.",
 		})
 	}
+}
+
+// servers returns the names of the matching ZooKeeper servers.
+func (d *detector) servers(matches func(*cluster.Server) bool) (all names) {
+	if e := d.snapshot.Ensemble; e != nil {
+		for i := range e.Servers {
+			if matches(&e.Servers[i]) {
+				all.add(e.Servers[i].Name)
+			}
+		}
+	}
+	return all
+}
+
+func (d *detector) seesEnsemble(*cluster.Problem) bool {
+	return d.servers(func(s *cluster.Server) bool { return s.Status == cluster.ServerUnknown }).count == 0
+}
+
+// seesServers reports whether the servers that a problem names have answered, or are known to be stopped.
+func (d *detector) seesServers(p *cluster.Problem) bool {
+	named := []string{p.Key.Subject}
+	for _, e := range p.Effects {
+		named = append(named, e.Names...)
+	}
+	silent := d.servers(func(s *cluster.Server) bool {
+		isStopped := s.Status == cluster.ServerRefused && !errors.Is(s.Err, cluster.ErrDropped)
+		hasAnswered := s.Status == cluster.ServerOK || s.Status == cluster.ServerNotServing
+		return slices.Contains(named, s.Name) && !isStopped && !hasAnswered
+	})
+	return silent.count == 0 || d.snapshot.Ensemble.Retired()
 }
 
 // checkVoters checks whether the ensemble can lose another server.
@@ -121,7 +153,7 @@ func (d *detector) checkVoters(e *cluster.Ensemble, failed failedServers) {
 		return
 	}
 	p := cluster.Problem{
-		Key: cluster.KeyEnsemble, Rank: rankVoters, Severity: cluster.SeverityInfo, Alert: "ZooKeeperQuorumAtRisk",
+		Rank: rankVoters, Severity: cluster.SeverityInfo, Alert: alertZooKeeperQuorumAtRisk.Name,
 		Text:   fmt.Sprintf("Only %d of %d ZooKeeper servers are available", len(e.Servers)-len(failed), len(e.Servers)),
 		Reason: failed.String(),
 		Action: failed.actions(),
@@ -137,18 +169,13 @@ func (d *detector) checkVoters(e *cluster.Ensemble, failed failedServers) {
 	d.add(p)
 }
 
-func (d *detector) checkHiddenModes(e *cluster.Ensemble) {
-	hidden := names{}
-	for i := range e.Servers {
-		if e.Servers[i].Status == cluster.ServerNotAllowed {
-			hidden.add(e.Servers[i].Name)
-		}
-	}
+func (d *detector) checkHiddenModes() {
+	hidden := d.servers(func(s *cluster.Server) bool { return s.Status == cluster.ServerNotAllowed })
 	if hidden.count == 0 {
 		return
 	}
 	d.add(cluster.Problem{
-		Key: cluster.KeyHiddenModes, Severity: cluster.SeverityInfo, Alert: "EvenkeelCollectorFailing", Visibility: true,
+		Severity: cluster.SeverityInfo, Visibility: true,
 		Text:    "The modes of ZooKeeper servers are hidden from evenkeel",
 		Effects: []cluster.Effect{hidden.effect("%s not checked", cluster.Plural(hidden.count, "server is", "servers are"))},
 		Action:  "Add srvr to 4lw.commands.whitelist in their configuration.",

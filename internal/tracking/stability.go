@@ -1,6 +1,7 @@
 package tracking
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -78,14 +79,13 @@ func observeQueues(h *cluster.History, next *cluster.Snapshot, slowQueue float64
 	h.SlowSince = map[string]time.Time{}
 	for i := range next.Ensemble.Servers {
 		server := &next.Ensemble.Servers[i]
-		if server.Stats["zk_outstanding_requests"] <= slowQueue {
-			continue
+		since, wasSlow := before[server.Name]
+		switch {
+		case server.Stats["zk_outstanding_requests"] > slowQueue:
+			h.SlowSince[server.Name] = cmp.Or(since, next.Finished)
+		case wasSlow && server.Status != cluster.ServerOK:
+			h.SlowSince[server.Name] = since
 		}
-		since, ongoing := before[server.Name]
-		if !ongoing {
-			since = next.Finished
-		}
-		h.SlowSince[server.Name] = since
 	}
 }
 

@@ -1,0 +1,227 @@
+package exporter
+
+import (
+	"html"
+	"net/http/httptest"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/evenkeel/evenkeel/collectors/poll"
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/problems"
+	"github.com/evenkeel/evenkeel/internal/tracking"
+)
+
+// otherProblems cause the kinds of problems that the scenes of alerts lack.
+var otherProblems = []func(*sceneSnapshot, int){
+	func(s *sceneSnapshot, _ int) { s.setServer(2, cluster.ModeUnknown, cluster.ServerNotAllowed) },
+	func(s *sceneSnapshot, _ int) {
+		s.topic.MinISR = 4
+		s.topic.StrictMinISR = true
+	},
+	func(s *sceneSnapshot, _ int) { s.Probing = &cluster.Probing{Topic: "probe", Unprobed: []int32{2}} },
+	func(s *sceneSnapshot, _ int) { s.FailedElection = &cluster.FailedElection{Ended: s.Finished, Count: 1} },
+	func(s *sceneSnapshot, _ int) { s.topic.DeletionRequested = s.Finished.Add(-2 * time.Hour) },
+	func(s *sceneSnapshot, _ int) { s.HiddenTopics = true },
+	func(s *sceneSnapshot, _ int) { s.Unconfirmed = true },
+	func(s *sceneSnapshot, _ int) { s.Groups = cluster.NewResult(&cluster.Groups{Limited: true}) },
+	func(s *sceneSnapshot, _ int) { s.setServer(2, cluster.ModeUnknown, cluster.ServerUnknown) },
+	func(s *sceneSnapshot, _ int) {
+		s.Broker(2).Address = s.Broker(1).Address
+		s.topic.Partitions[1].End = cluster.UnknownOffset
+	},
+	func(s *sceneSnapshot, _ int) {
+		s.ElectionPending = true
+		s.ElectionRequested = s.Finished.Add(-time.Hour)
+	},
+	func(s *sceneSnapshot, _ int) {
+		for p := s.topic.Partitions[0]; len(s.topic.Partitions) < 40; {
+			p.ID = int32(len(s.topic.Partitions))
+			s.topic.Partitions = append(s.topic.Partitions, p)
+		}
+	},
+	func(s *sceneSnapshot, _ int) {
+		s.Outcomes[cluster.SourceProbes] = cluster.Outcome{Faults: []cluster.Fault{{Target: cluster.BootstrapAddress + "old:9092", Reason: "refused"}}}
+	},
+}
+
+// blindSpots take from a snapshot what a poll lacks if one source fails.
+var blindSpots = []func(*sceneSnapshot){
+	(*sceneSnapshot).loseServers, (*sceneSnapshot).loseGroups, (*sceneSnapshot).losePartitions, (*sceneSnapshot).loseRegistry,
+	(*sceneSnapshot).loseDisks, (*sceneSnapshot).loseBrokers,
+}
+
+func (s *sceneSnapshot) loseServers() {
+	for i, server := range s.Ensemble.Servers {
+		if server.Status != cluster.ServerUnknown {
+			s.Ensemble.Servers[i] = cluster.Server{Name: server.Name, Mode: cluster.ModeUnreachable, Status: cluster.ServerTimeout}
+		}
+	}
+}
+
+func (s *sceneSnapshot) loseGroups() {
+	s.Groups = cluster.FailedResult[*cluster.Groups](cluster.ErrDepends)
+	s.Outcomes[cluster.SourceGroups] = cluster.Outcome{Err: cluster.ErrDepends}
+	s.HiddenTopics = false
+}
+
+func (s *sceneSnapshot) losePartitions() {
+	s.loseGroups()
+	s.Metadata = cluster.FailedResult[*cluster.TopicMetadata](cluster.ErrDepends)
+	s.Outcomes[cluster.SourcePartitions] = cluster.Outcome{Err: cluster.ErrDepends}
+	s.Unconfirmed = false
+}
+
+func (s *sceneSnapshot) loseRegistry() {
+	s.losePartitions()
+	s.Registrations = cluster.FailedResult[map[int32]*cluster.Registration](os.ErrDeadlineExceeded)
+	s.Controller = cluster.FailedResult[cluster.Controller](os.ErrDeadlineExceeded)
+	s.Quorum = cluster.FailedResult[*cluster.Quorum](cluster.ErrDepends)
+	s.ElectionPending = false
+	s.OutdatedBroker = nil
+	for i := range s.Brokers {
+		s.Brokers[i].Registration = nil
+		s.Brokers[i].RegistryRead = false
+	}
+}
+
+// loseDisks also takes what only a running evenkeel knows.
+func (s *sceneSnapshot) loseDisks() {
+	s.Components = nil
+	for i := range s.Brokers {
+		s.Brokers[i].LogDirs = nil
+		s.Brokers[i].EndToEnd = nil
+	}
+}
+
+func (s *sceneSnapshot) loseBrokers() {
+	s.loseRegistry()
+	s.loseDisks()
+	s.BrokersProbed = 0
+	s.BrokersResponding = 0
+	s.Outcomes[cluster.SourceProbes] = cluster.Outcome{Err: os.ErrDeadlineExceeded}
+	for i := range s.Brokers {
+		s.Brokers[i].Probe.Status = cluster.BrokerUnknown
+		s.Brokers[i].NewConnection = nil
+	}
+	for role := range s.Certificates {
+		s.Certificates[role] = nil
+	}
+}
+
+// judged is a series of polls without an exporter.
+type judged struct {
+	counters *tracking.Counters
+	tracker  problems.Tracker
+	last     *cluster.Snapshot
+	now      time.Time
+}
+
+func (j *judged) poll(change func(*sceneSnapshot)) *cluster.Snapshot {
+	j.now = j.now.Add(scenePoll)
+	s := newSceneSnapshot(j.now)
+	s.Components = cluster.ComponentErrors{}
+	s.Mode = ""
+	s.Quorum = cluster.NewResult(&cluster.Quorum{})
+	metadata, _ := s.Metadata.Get()
+	metadata.DeletionsKnown = true
+	for i := range s.Brokers {
+		s.Brokers[i].LogDirs = []cluster.LogDir{}
+		s.Brokers[i].EndToEnd = &cluster.EndToEnd{}
+	}
+	change(s)
+	if s.Metadata.OK() {
+		s.Summary = cluster.Summarize(metadata, s.Brokers)
+	}
+	s.History = j.counters.Observe(s.Snapshot, tracking.Compare(j.last, s.Snapshot))
+	s.Problems, _, _ = j.tracker.Update(s.Snapshot)
+	j.last = s.Snapshot
+	return j.last
+}
+
+// TestKinds causes every kind of problem. The page of its subject must show it, it must stay while any source cannot
+// be read, and it must end in a healthy cluster.
+func TestKinds(t *testing.T) {
+	t.Parallel()
+	all := slices.Clone(scenes)
+	for _, change := range otherProblems {
+		all = append(all, scene{polls: 1, change: change})
+	}
+	e := newExporter(t, `{clusters: [{name: a, zookeeper: {servers: ["127.0.0.1:1"]}, poll: {interval: 1h}}]}`, Options{})
+	missing := problems.Kinds()
+	for _, sc := range all {
+		j := &judged{counters: tracking.NewCounters(), now: time.Now().Add(-time.Duration(sc.polls) * scenePoll)}
+		for i := range sc.polls {
+			j.poll(func(s *sceneSnapshot) { sc.change(s, i) })
+		}
+		found := j.last.Problems
+		e.currentWatchers()[0].Handle(poll.Result{Snapshot: j.last})
+		for _, p := range found {
+			delete(missing, p.Key.Kind)
+			checkDeclared(t, &p)
+			checkPageOf(t, e, &p)
+		}
+		for i, lose := range blindSpots {
+			s := j.poll(func(s *sceneSnapshot) {
+				sc.change(s, sc.polls-1)
+				lose(s)
+			})
+			for _, p := range found {
+				if s.Problem(p.Key) == nil {
+					t.Errorf("%s has ended with blind spot %d", p.Key, i)
+				}
+			}
+		}
+		j.poll(func(*sceneSnapshot) {})
+		j.now = j.now.Add(time.Hour)
+		if s := j.poll(func(*sceneSnapshot) {}); len(s.Problems) > 0 {
+			t.Errorf("a healthy cluster still has %v", s.Problems)
+		}
+	}
+	for kind := range missing {
+		t.Errorf("no scene causes a problem of kind %q", kind)
+	}
+}
+
+func checkDeclared(t *testing.T, p *cluster.Problem) {
+	t.Helper()
+	declared := []string{"KafkaOfflinePartitions", "KafkaUnderMinISR"}
+	for _, a := range problems.Kinds()[p.Key.Kind] {
+		declared = append(declared, a.Name)
+	}
+	for _, a := range p.Alerts {
+		if !slices.Contains(declared, a.Name) {
+			t.Errorf("%s has the alert %s, which its kind does not declare", p.Key, a.Name)
+		}
+	}
+}
+
+func checkPageOf(t *testing.T, e *Exporter, p *cluster.Problem) {
+	t.Helper()
+	path := "/clusters/a" + map[problems.Subject]string{
+		problems.SubjectQuorum: "/quorum",
+		problems.SubjectServer: "/quorum",
+		problems.SubjectBroker: "/brokers/" + p.Key.Subject,
+		problems.SubjectGroup:  "/groups/" + p.Key.Subject,
+	}[problems.SubjectOf(p.Key)]
+	r := httptest.NewRecorder()
+	e.Handler().ServeHTTP(r, httptest.NewRequest("GET", "http://localhost"+path, nil))
+	// The head of every page names the worst problem, but only its card has the action. Notes have no card.
+	page := html.UnescapeString(r.Body.String())
+	action, _, _ := strings.Cut(p.Action, ".")
+	if p.Severity == cluster.SeverityInfo {
+		action = ""
+	}
+	if !strings.Contains(page, action) || !strings.Contains(page, p.Text) {
+		t.Errorf("%s does not show %q", path, p.Text)
+	}
+	if strings.Contains(path, "/brokers/") && strings.Contains(page, `good">up<`) {
+		t.Errorf("%s calls the broker up, despite %q", path, p.Text)
+	}
+	if p.Key.Kind == cluster.KindDisk && strings.Contains(page, `good">ok<`) {
+		t.Errorf("%s calls the disk ok, despite %q", path, p.Text)
+	}
+}
