@@ -95,7 +95,12 @@ func (c *Collector) succeeded(s *cluster.Snapshot) bool {
 
 // hasProblem reports whether a problem says that a part of the collector's data cannot be read.
 func (c *Collector) hasProblem(s *cluster.Snapshot) bool {
-	return slices.ContainsFunc(s.Problems, func(p cluster.Problem) bool { return p.Visibility && p.Observed && p.Subject == c.Name })
+	return slices.ContainsFunc(s.Problems, func(p cluster.Problem) bool {
+		if p.Key.Kind == cluster.KindNotReady {
+			return p.Observed && slices.Contains(c.Sources, cluster.Source(p.Key.Item))
+		}
+		return p.Visibility && p.Observed && p.Subject == c.Name
+	})
 }
 
 // topics returns the topics to expose, without those being deleted. The caller must not modify

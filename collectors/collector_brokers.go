@@ -17,7 +17,7 @@ var brokersCollector = &Collector{
 		single("kafka_cluster_reachable",
 			"Whether any broker answered in the last poll and accepts new connections. Absent if no address of a broker is known.",
 			func(v *view) (float64, bool) {
-				return boolean(v.Reachable() && !v.RefusesConnections(), v.BrokersProbed > 0)
+				return boolean(v.Reachable() && !v.RefusesConnections() && v.MisadvertisedLeader() == nil, v.BrokersProbed > 0)
 			}),
 		custom("kafka_cluster_info",
 			"Information about the cluster: its id, the release of the oldest broker (MAJOR.MINOR) and the mode (zookeeper or kraft). Always 1.",

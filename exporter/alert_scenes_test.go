@@ -16,6 +16,7 @@ import (
 	"github.com/evenkeel/evenkeel/alerts/evaluate"
 	"github.com/evenkeel/evenkeel/collectors/poll"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/kafka"
 	"github.com/evenkeel/evenkeel/internal/problems"
 	"github.com/evenkeel/evenkeel/internal/tracking"
 )
@@ -154,6 +155,9 @@ var scenes = []scene{
 	{"KafkaBrokerAcceptsNothing", minutes(1), func(s *sceneSnapshot, poll int) {
 		s.Broker(2).EndToEnd = &cluster.EndToEnd{Waiting: time.Minute + time.Duration(poll)*scenePoll}
 		s.leaveISR(2)
+	}},
+	{"KafkaBrokerNotReady", minutes(5), func(s *sceneSnapshot, _ int) {
+		s.Outcomes[cluster.SourceGroups] = cluster.Outcome{Faults: []cluster.Fault{{Target: "broker 2", Reason: cluster.ReasonRetriable, Err: kafka.ErrLoading}}}
 	}},
 	{"KafkaWritesSlow", minutes(5), func(s *sceneSnapshot, _ int) {
 		s.Broker(2).EndToEnd = &cluster.EndToEnd{AckTime: 4 * time.Second}

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/evenkeel/evenkeel/alerts"
 	"github.com/evenkeel/evenkeel/collectors/poll"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/problems"
@@ -191,6 +192,10 @@ func checkDeclared(t *testing.T, p *cluster.Problem) {
 	declared := []string{"KafkaOfflinePartitions", "KafkaUnderMinISR"}
 	for _, a := range problems.Kinds()[p.Key.Kind] {
 		declared = append(declared, a.Name)
+	}
+	// The API names the runbook of information in the same field.
+	if _, hasRunbook := alerts.Runbook(p.Alert); hasRunbook != slices.Contains(declared, p.Alert) {
+		t.Errorf("%s names %s, but its kind declares %v", p.Key, p.Alert, declared)
 	}
 	for _, a := range p.Alerts {
 		if !slices.Contains(declared, a.Name) {

@@ -265,6 +265,9 @@ func (r *pollState) listBootstrap() (faults []cluster.Fault) {
 	for _, n := range r.bootstrapNodes {
 		isReached := r.BrokersResponding > 0
 		fault := r.countProbe(cluster.BootstrapAddress+n.Addr, r.probes.of(n.ID, n.Addr).result)
+		if len(fault) == 0 && !r.isAdvertised(n.Addr) {
+			r.UnadvertisedAddress = n.Addr
+		}
 		if len(fault) > 0 {
 			dead = append(dead, n)
 			if isReached {

@@ -27,7 +27,7 @@ func (c *peerCertificates) dialer(cfg config.TLS) security.DialFunc {
 	dial := security.Dialer(cfg)
 	return func(ctx context.Context, network, address string) (net.Conn, error) {
 		conn, err := dial(ctx, network, address)
-		if chain := security.PeerChain(conn); chain != nil {
+		if chain := security.PeerChain(conn, cfg); chain != nil {
 			c.mu.Lock()
 			defer c.mu.Unlock()
 			c.byAddress[address] = describeCertificates(chain)

@@ -249,6 +249,10 @@ func (f *fakeCluster) CommittedOffsetsOf(ctx context.Context, n kafka.Node, grou
 	return all, f.note(ctx, fmt.Sprintf("commits %d %v", n.ID, groups))
 }
 
+func (f *fakeCluster) HasPendingOffsets(ctx context.Context, _ kafka.Node, group string) (bool, error) {
+	return false, f.note(ctx, "pending offsets "+group)
+}
+
 func (f *fakeCluster) ShareGroupOffsets(ctx context.Context, n kafka.Node, groups []string) (map[string]kafka.GroupCommits, error) {
 	all := map[string]kafka.GroupCommits{}
 	for _, g := range groups {

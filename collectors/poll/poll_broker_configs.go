@@ -74,8 +74,9 @@ const throttleInterval = 2 * time.Minute
 // throttleRates is the last attempt to read the rates of a broker.
 type throttleRates struct {
 	// rates is nil if the attempt failed.
-	rates cluster.ThrottleRates
-	tried time.Time
+	rates    cluster.ThrottleRates
+	isDenied bool
+	tried    time.Time
 }
 
 // readThrottleRates reads the rates of all brokers while a topic lists throttled replicas.
@@ -95,6 +96,7 @@ func (r *pollState) readThrottleRates(ctx context.Context) {
 		}
 		attempts[i] = throttleRates{tried: r.Started}
 		values, err := r.reader.brokers.BrokerConfigs(ctx, n, cluster.LeaderSide.RateKey(), cluster.FollowerSide.RateKey())
+		attempts[i].isDenied = kafka.IsUnauthorized(err)
 		if err == nil {
 			attempts[i].rates = parseThrottleRates(values)
 		}
@@ -104,6 +106,7 @@ func (r *pollState) readThrottleRates(ctx context.Context) {
 	r.ThrottleRates = make(map[int32]cluster.ThrottleRates, len(nodes))
 	for i, n := range nodes {
 		r.reader.throttleRates[n.ID] = attempts[i]
+		r.ThrottleRatesDenied = r.ThrottleRatesDenied || attempts[i].isDenied
 		if attempts[i].rates != nil {
 			r.ThrottleRates[n.ID] = attempts[i].rates
 		}

@@ -179,6 +179,7 @@ type coordinatedGroups struct {
 	incomplete bool            // a group may be missing because of an error
 	truncated  bool            // there are more unlisted groups than are read
 	listed     int             // number of listed groups of all protocol types
+	hasNoList  bool
 	groups     []cluster.Group
 	topics     map[string][]string          // by group: topics that it consumes
 	deleted    []string                     // unlisted groups without committed offsets
@@ -233,6 +234,14 @@ func (g *coordinatedGroups) read(ctx context.Context) error {
 // those of the previous poll and report the error as a fault.
 func (g *coordinatedGroups) list(ctx context.Context) ([]kafka.ListedGroup, error) {
 	listed, err := g.reader.brokers.ListGroups(ctx, g.node)
+	cfg := g.reader.cfg.Groups
+	excludesAll := cfg.Exclude != nil && cfg.Exclude.String() == ".*"
+	needsNoList := len(cfg.Watch) > 0 || excludesAll
+	if errors.Is(err, kafka.ErrNoGroupList) && needsNoList {
+		g.identity.EmptyGroups = false
+		g.hasNoList = true
+		return nil, nil
+	}
 	if !errors.Is(err, kafka.ErrLoading) {
 		return listed, err
 	}

@@ -358,7 +358,11 @@ func TestFailingCoordinatorAlerts(t *testing.T) {
 			p.poll(t)
 			time.Sleep(time.Minute)
 			text := metricsOf(t, p.cfg, p.poll(t))
-			for _, want := range []string{`alert="EvenkeelCollectorFailing"`, `evenkeel_collector_success{kafka_cluster="c",collector="lag"} 0`} {
+			alert := `alert="EvenkeelCollectorFailing"`
+			if name == "it never loads" {
+				alert = `alert="KafkaBrokerNotReady"`
+			}
+			for _, want := range []string{alert, `evenkeel_collector_success{kafka_cluster="c",collector="lag"} 0`} {
 				if !strings.Contains(text, want) {
 					t.Errorf("%s: missing %s", name, want)
 				}

@@ -147,3 +147,32 @@ func (r *pollState) missingEnds(ctx context.Context, n kafka.Node, metadata *clu
 	}
 	return r.reader.brokers.ListOffsets(ctx, n, kafka.Latest, missing)
 }
+
+// findHeldOffsets asks whether a transaction that stays open in the offsets topic belongs to a group that had stalled
+// in the last poll.
+func (r *pollState) findHeldOffsets(ctx context.Context) {
+	groups, isRead := r.Groups.Get()
+	before, wasRead := r.prev.Groups.Get()
+	metadata, _ := r.Metadata.Get()
+	offsets := metadata.Topic(cluster.OffsetsTopic)
+	if !isRead || !wasRead || offsets == nil || len(r.prev.Transactions.Lasting) == 0 {
+		return
+	}
+	hasStalled := map[string]bool{}
+	for i := range before.Groups {
+		hasStalled[before.Groups[i].Name] = before.Groups[i].Verdict.Status == cluster.StatusStalled
+	}
+	for i := range groups.Groups {
+		g := &groups.Groups[i]
+		if !hasStalled[g.Name] {
+			continue
+		}
+		stored := cluster.PartitionName{Topic: offsets.Name, Partition: kafka.CoordinatorPartition(g.Name, int32(len(offsets.Partitions)))}
+		if slices.ContainsFunc(r.prev.Transactions.Lasting, func(t cluster.OpenTransaction) bool { return t.PartitionName == stored }) {
+			// After an error, the group keeps its problem with the general cause.
+			if isHeld, _ := r.reader.brokers.HasPendingOffsets(ctx, kafka.NodeOf(r.Broker(g.Coordinator)), g.Name); isHeld {
+				g.OffsetsHeldIn = &stored
+			}
+		}
+	}
+}

@@ -43,6 +43,7 @@ func New(cfg config.Cluster, saved Memory, log *slog.Logger) (*Poller, error) {
 	if err != nil {
 		return nil, err
 	}
+	reader.isCommand = true
 	p := &Poller{Reader: reader, analysis: analysis.New(cfg, table)}
 	p.analysis.Restore(saved, time.Now())
 	return p, nil

@@ -29,6 +29,7 @@ type Reader struct {
 	// goroutines and must not block. It may be nil, and must be set before the first poll.
 	Notify func(cluster.Trigger)
 
+	isCommand      bool
 	cfg            config.Cluster
 	clusterID      string         // ID that was last read; "" if unknown
 	ensemble       ensembleReader // nil without ZooKeeper, like registry
@@ -274,6 +275,7 @@ func (p *Reader) Read(ctx context.Context, trigger cluster.Trigger, lookups trac
 			Cluster:         p.cfg.Name,
 			Trigger:         trigger,
 			Started:         started,
+			IsSinglePoll:    p.isCommand && p.polls == 0,
 			Outcomes:        map[cluster.Source]cluster.Outcome{},
 			Mode:            prev.Mode, // until brokers report another one
 			LeaderRebalance: prev.LeaderRebalance,
@@ -298,6 +300,8 @@ func (p *Reader) Read(ctx context.Context, trigger cluster.Trigger, lookups trac
 	r.readLogDirs(ctx)
 	r.readThrottleRates(ctx)
 	r.scanTransactions(ctx)
+	r.findHeldOffsets(ctx)
+	r.findMisadvertised(ctx)
 	finishConnections()
 	r.addCertificates()
 	p.polls++
@@ -341,6 +345,7 @@ type brokerClient interface {
 	DescribeGroups(ctx context.Context, n kafka.Node, groupType string, groups []string) (map[string]kafka.DescribedGroup, error)
 	CommittedOffsets(ctx context.Context, n kafka.Node, group string, requested map[string][]int32) ([]cluster.GroupOffsets, error)
 	CommittedOffsetsOf(ctx context.Context, n kafka.Node, groups []string) (map[string]kafka.GroupCommits, error)
+	HasPendingOffsets(ctx context.Context, n kafka.Node, group string) (bool, error)
 	ShareGroupOffsets(ctx context.Context, n kafka.Node, groups []string) (map[string]kafka.GroupCommits, error)
 	ListOffsets(ctx context.Context, n kafka.Node, position kafka.Position, requested map[string][]int32) (kafka.LogOffsets, error)
 	LogDirs(ctx context.Context, n kafka.Node) ([]cluster.LogDir, error)

@@ -45,6 +45,8 @@ func (e *retriableErrors) filter(outcomes map[cluster.Source]cluster.Outcome, no
 			seen[key] = since
 			if now.Sub(since) >= max(minRetriable, retriablePolls*interval) {
 				kept = append(kept, f)
+			} else {
+				o.Passing = append(o.Passing, f)
 			}
 		}
 		if len(kept) == 0 && kafka.IsRetriable(o.Err) {

@@ -176,7 +176,11 @@ func (g *coordinatedGroups) readWithoutMembers(ctx context.Context, name string)
 		for _, t := range offsets {
 			g.topics[name] = append(g.topics[name], t.Topic)
 		}
-		g.addGroup(cluster.Group{Name: name, State: cluster.GroupEmpty, Members: 0, Topics: offsets})
+		group := cluster.Group{Name: name, State: cluster.GroupEmpty, Members: 0, Topics: offsets}
+		if g.hasNoList {
+			group = cluster.Group{Name: name, Members: cluster.UnknownMembers, Idle: cluster.UnknownMembers, Topics: offsets}
+		}
+		g.addGroup(group)
 	}
 }
 

@@ -71,6 +71,11 @@ type Probe struct {
 // Answered reports whether the broker responded.
 func (p Probe) Answered() bool { return p.Status == BrokerAlive }
 
+// LeadsNowhere reports whether nothing answers at the probed address.
+func (p Probe) LeadsNowhere() bool {
+	return p.Status == BrokerRefused || p.Status == BrokerTimeout || p.Status == BrokerUnresolvable
+}
+
 // Broker is a known broker: it is registered or has replicas, or was seen within the
 // last 24 hours (see tracking.KnownFor).
 type Broker struct {
@@ -81,6 +86,8 @@ type Broker struct {
 	RegistryRead bool          // whether the registrations could be read
 	Release      string        // MAJOR.MINOR detected in this poll; may be empty
 	Probe        Probe
+	// AnswersAt is a bootstrap address that leads to the broker, if Address does not.
+	AnswersAt string
 	// Mode is what the broker reported when it last responded. It is empty if that is unknown.
 	Mode Mode
 	// RegistrationVersion is the [Registration.Version] with which the poll has connected. It selects the connections.

@@ -58,6 +58,8 @@ type Group struct {
 	Critical       bool           // missing the objective is critical
 	Topics         []GroupOffsets // sorted by topic
 	OffsetsUnknown bool           // the committed offsets could not be read
+	// OffsetsHeldIn is the partition of the offsets topic in which an open transaction has commits of the group, or nil.
+	OffsetsHeldIn *PartitionName
 	// OmitsDeletedTopics is true if the coordinator may have offsets in deleted topics that Topics lacks. Up to
 	// Kafka 0.10.1, it returns offsets only for given partitions.
 	OmitsDeletedTopics bool

@@ -31,6 +31,8 @@ const (
 	KindWrites        ProblemKind = "writes"
 	KindRegistrations ProblemKind = "registrations"
 	KindISR           ProblemKind = "isr"
+	// KindNotReady has a [Source] as its item.
+	KindNotReady ProblemKind = "not ready"
 )
 
 // The kinds of problems whose subject is a group or a [Source].

@@ -189,14 +189,30 @@ func (s *Snapshot) generalDoubt() string {
 	case !s.Summary.StatesKnown:
 		return "the ISR of some partitions is unknown"
 	case !s.Summary.MinISRKnown:
-		return cmp.Or(s.MetadataDoubt(), MinISRUnknown)
+		return cmp.Or(s.MetadataDoubt(), "min.insync.replicas of some topics is unknown: "+s.WhySettingsUnknown())
 	default:
 		return s.MetadataDoubt()
 	}
 }
 
-// MinISRUnknown says that the minimum ISR of some topics is unknown, and what helps.
-const MinISRUnknown = "min.insync.replicas of some topics is unknown (set kafka.min_insync_replicas if this release does not report it)"
+// WhySettingsUnknown returns why settings of some topics are missing, and what helps.
+func (s *Snapshot) WhySettingsUnknown() string {
+	metadata, _ := s.Metadata.Get()
+	faults := s.Outcomes[SourceConfigs].Faults
+	isUnread := func(t Topic) bool { return !t.HasSettings && !t.Deleting && !t.Unreadable }
+	switch {
+	case slices.ContainsFunc(faults, func(f Fault) bool { return f.Reason == ReasonPermission }) && !s.IsOlderThan("0.11"):
+		return "grant evenkeel DESCRIBE_CONFIGS on them"
+	case len(faults) > 0:
+		return "the request for their settings has failed"
+	case slices.ContainsFunc(metadata.Topics, isUnread):
+		return "evenkeel has not read their settings yet"
+	case s.IsOlderThan("0.11"):
+		return "this release does not report the brokers' value, so set kafka.min_insync_replicas to it in evenkeel's configuration file"
+	default:
+		return "the brokers do not report it"
+	}
+}
 
 // doubtOthers names another broker that may have just died. It stays in the ISRs until its session expires.
 func (s *Snapshot) doubtOthers(nodes []int32) string {

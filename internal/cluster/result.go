@@ -67,6 +67,8 @@ type Outcome struct {
 	Finished time.Time
 	Err      error   // set if the source failed for the whole cluster
 	Faults   []Fault // failures of single targets, unordered
+	// Passing are retriable errors that are too new to count as faults.
+	Passing []Fault
 }
 
 // BootstrapAddress starts the target of faults of an address in the configuration.

@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"cmp"
+	"slices"
 	"sort"
 	"time"
 )
@@ -43,6 +44,10 @@ type Snapshot struct {
 	ProbeTopic        *Topic // the topic of the probe, which Metadata does not contain; nil if there is none
 	Groups            Result[*Groups]
 	Quorum            Result[*Quorum] // KRaft controller quorum
+	// IsSinglePoll is true for the first poll of a command, which cannot wait for a problem to pass.
+	IsSinglePoll bool
+	// UnadvertisedAddress is a bootstrap address that has answered in this poll, and that no broker advertises.
+	UnadvertisedAddress string
 	// DualWrite is true if ZooKeeper shows that a KRaft controller has taken over. It is not read while Mode is KRaft.
 	DualWrite bool
 	// OutdatedBroker is a broker that serves older metadata than another one, or nil. Its ID is -1 if it is only known
@@ -75,8 +80,10 @@ type Snapshot struct {
 	Certificates map[CertificateRole][]Chain
 	// ThrottleRates is only read while a topic lists throttled replicas. It lacks the brokers whose rates are unknown.
 	ThrottleRates map[int32]ThrottleRates
-	Transactions  Transactions
-	Reassignments []Reassignment
+	// ThrottleRatesDenied is true if a permission to read them is missing.
+	ThrottleRatesDenied bool
+	Transactions        Transactions
+	Reassignments       []Reassignment
 	// Risks has an entry for each kind.
 	Risks []Risk
 
@@ -158,6 +165,28 @@ func (s *Snapshot) RefusesConnections() bool {
 		}
 	}
 	return refusing > 0 && refusing == responding
+}
+
+// MisadvertisedLeader returns a broker that cannot be reached if only a bootstrap address answers, and no leader at
+// the address that it advertises. Otherwise it returns nil.
+func (s *Snapshot) MisadvertisedLeader() (first *Broker) {
+	if s.UnadvertisedAddress == "" {
+		return nil
+	}
+	knowsLeaders := s.Summary != nil && s.Summary.StatesKnown && s.Summary.Partitions > 0
+	isFound := slices.ContainsFunc(s.Brokers, func(b Broker) bool { return b.AnswersAt != "" })
+	for i := range s.Brokers {
+		b := &s.Brokers[i]
+		switch {
+		case b.IsDown(), b.Address == "":
+		case isFound && knowsLeaders && s.Summary.Load(b.ID).Leaders == 0:
+		case !b.Probe.LeadsNowhere():
+			return nil
+		case first == nil, b.AnswersAt == s.UnadvertisedAddress:
+			first = b
+		}
+	}
+	return first
 }
 
 // RequestCount counts the requests of one type since the process started.

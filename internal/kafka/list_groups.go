@@ -2,11 +2,17 @@ package kafka
 
 import (
 	"context"
+	"errors"
+	"fmt"
 	"slices"
 	"strings"
 
+	"github.com/IBM/sarama"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
+
+// ErrNoGroupList is returned by services that lack ListGroups.
+var ErrNoGroupList = errors.New("this service does not list its groups")
 
 // ListedGroup is a group in a ListGroups response.
 type ListedGroup struct {
@@ -22,6 +28,9 @@ func (c *Client) ListGroups(ctx context.Context, n Node) ([]ListedGroup, error) 
 	response, err := kmsg.NewPtrListGroupsRequest().RequestWith(ctx, to)
 	if err == nil {
 		err = to.responseError(response.ErrorCode, nil) // then the list is incomplete
+	}
+	if errors.Is(err, ErrUnsupported) || hasCode(err, sarama.ErrUnsupportedVersion, sarama.ErrInvalidRequest) {
+		return nil, fmt.Errorf("%w: %w", ErrNoGroupList, err)
 	}
 	if err != nil {
 		return nil, err

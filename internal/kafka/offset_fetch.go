@@ -62,6 +62,26 @@ func (c *Client) CommittedOffsets(ctx context.Context, n Node, group string, par
 	return sortCommits(commits), nil
 }
 
+// HasPendingOffsets reports whether an open transaction has committed offsets of a group. Consumers that take over
+// these partitions wait for its end (KIP-447, Kafka 2.5).
+func (c *Client) HasPendingOffsets(ctx context.Context, n Node, group string) (bool, error) {
+	request := kmsg.NewPtrOffsetFetchRequest()
+	request.Group = group
+	request.RequireStable = true
+	response, err := request.RequestWith(ctx, c.to(n, versionRange{maxSingleGroupVersion, maxSingleGroupVersion}))
+	if err != nil {
+		return false, err
+	}
+	for _, topic := range response.Topics {
+		for _, p := range topic.Partitions {
+			if p.ErrorCode == int16(sarama.ErrUnstableOffsetCommit) {
+				return true, nil
+			}
+		}
+	}
+	return false, nil
+}
+
 // GroupCommits are the committed offsets of a group.
 type GroupCommits struct {
 	Topics []cluster.GroupOffsets // sorted by topic and partition

@@ -87,6 +87,11 @@ var (
 		Summary:     "Broker SUBJECT of CLUSTER accepts no messages",
 		Description: "Broker SUBJECT of CLUSTER responds, but acknowledges no messages. Its disk may hang.",
 	})
+	alertBrokerNotReady = declare(Alert{
+		Name: "KafkaBrokerNotReady", Severity: "warning", After: 5 * time.Minute, Component: "kafka", Label: "broker",
+		Summary:     "Broker SUBJECT of CLUSTER does not serve some of its groups or partitions",
+		Description: "Broker SUBJECT of CLUSTER keeps answering that it is not ready, for example because it still loads consumer groups.",
+	})
 	alertLogDirOffline = declare(Alert{
 		Name: "KafkaLogDirOffline", Severity: "warning", After: time.Minute, Component: "kafka", Label: "broker",
 		Summary:     "A log directory of broker SUBJECT of CLUSTER has failed",

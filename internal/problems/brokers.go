@@ -3,6 +3,7 @@ package problems
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/security"
@@ -24,12 +25,29 @@ func (d *detector) countBrokers() {
 
 func (d *detector) checkReachable() {
 	s := d.snapshot
-	if s.BrokersProbed > 0 && s.BrokersResponding == 0 && (d.brokersDown.count == 0 || d.brokersDown.count < d.brokers) {
+	switch b := s.MisadvertisedLeader(); {
+	case s.BrokersProbed > 0 && s.BrokersResponding == 0 && !d.allBrokersDown():
 		d.addClusterUnreachable()
-	}
-	if s.RefusesConnections() {
+	case s.RefusesConnections():
 		d.addClusterRefuses()
+	case b != nil:
+		d.add(cluster.Problem{
+			Text:    "No leader can be reached at the address that it advertises",
+			Reason:  fmt.Sprintf("the cluster answers at %s, but advertises %s for broker %d", s.UnadvertisedAddress, b.Address, b.ID),
+			Effects: []cluster.Effect{{Text: "clients that connect from here can neither write nor read"}},
+			Action:  correctListeners,
+		}).setCause(string(b.Probe.Status), b.Probe.Err)
 	}
+}
+
+const correctListeners = "Set advertised.listeners to an address that clients reach; with Docker, that of the host and the published port. " +
+	"If other clients need the present address, add a listener instead, or run evenkeel in their network."
+
+func (d *detector) allBrokersDown() bool { return d.brokers > 0 && d.brokersDown.count == d.brokers }
+
+// seesReachable reports whether a broker responds, or ZooKeeper shows that none can.
+func (d *detector) seesReachable(p *cluster.Problem) bool {
+	return d.seesAnyBroker(p) || d.allBrokersDown()
 }
 
 func (d *detector) seesAnyBroker(*cluster.Problem) bool {
@@ -126,7 +144,7 @@ func (d *detector) checkBrokersDown() {
 	p := finding{count: d.brokersDown.count, Problem: cluster.Problem{
 		Key:    cluster.KeyBrokersDown,
 		Text:   d.brokersDown.effect("%d of %d brokers are down", d.brokersDown.count, d.brokers).String(),
-		Action: "Start the brokers.",
+		Action: startBrokers,
 	}}
 	var last names // brokers with the last in-sync replicas of offline partitions
 	for i := range d.snapshot.Brokers {
@@ -138,18 +156,38 @@ func (d *detector) checkBrokersDown() {
 	if last.count > 0 && last.count < d.brokersDown.count {
 		p.Action = "Start " + last.brokers() + " first: no other broker has all messages of the offline partitions."
 	}
+	d.explainSilence(&p)
 	switch racks, brokers := d.lostRacks(); {
 	case racks.count == 1 && brokers == d.brokersDown.count:
 		p.Text = fmt.Sprintf("Rack %s is down (%s)", racks.first[0], d.brokersDown.brokers())
 		p.Action += " Check the power and the network of the rack, or the status of the zone."
 	case racks.count > 0:
-		p.Reason = "no broker is left in " + racks.of("rack")
+		p.Reason = strings.TrimSuffix("no broker is left in "+racks.of("rack")+"; "+p.Reason, "; ")
 		p.Action += " Look for a common cause, such as power, the network or a deployment."
 	default:
 		p.Action += " Look for a common cause, such as a host, the network or a deployment."
 	}
 	d.warnOfEmptyDisk(&p)
 	d.addWithImpact(p)
+}
+
+const startBrokers = "Start the brokers."
+
+// explainSilence says what is found at the addresses of the brokers that are down. Their processes may still run.
+func (d *detector) explainSilence(p *finding) {
+	byStatus := map[cluster.BrokerStatus][]int32{}
+	for i := range d.snapshot.Brokers {
+		if b := &d.snapshot.Brokers[i]; d.impacts.isDownWithOthers(b) {
+			byStatus[b.Probe.Status] = append(byStatus[b.Probe.Status], b.ID)
+		}
+	}
+	if len(byStatus[cluster.BrokerRefused]) == d.brokersDown.count {
+		p.Reason = "they refuse connections"
+	}
+	if silent := brokerNames(byStatus[cluster.BrokerTimeout]); silent.count > 0 {
+		p.Reason = "requests to " + silent.brokers() + " time out, as if processes hang or machines are cut off"
+		p.Action = "Check their processes, machines and network. " + strings.Replace(p.Action, startBrokers, "Restart those that hang or have stopped.", 1)
+	}
 }
 
 // addClusterUnreachable adds that no broker responds, with the cause of the first
@@ -276,6 +314,12 @@ func (d *detector) addBrokerUnreachable(b *cluster.Broker) {
 	p.explainFailure(string(contact.Status), contact.Err)
 	if contact.Status == cluster.BrokerUnresolvable {
 		p.Action = "Clients may be affected too. Check its advertised.listeners (advertised.host.name on old releases)."
+	}
+	if b.AnswersAt != "" {
+		p.Reason = fmt.Sprintf("it answers at %s, but advertises %s", b.AnswersAt, b.Address)
+	}
+	if b.AnswersAt != "" || d.snapshot.MisadvertisedLeader() != nil {
+		p.Action = correctListeners
 	}
 	// A broker that is added or removed is registered for a moment without listening. No client needs it.
 	if b.Drained && contact.Status == cluster.BrokerRefused {

@@ -83,7 +83,7 @@ func (d *detector) checkComponents() {
 			continue
 		}
 		words := componentProblems[component]
-		p := finding{isCommon: true, tolerated: words.tolerated, Problem: cluster.Problem{
+		p := finding{tolerated: words.tolerated, Problem: cluster.Problem{
 			Key:        cluster.ProblemKey{Subject: string(component)},
 			Visibility: true,
 			Text:       words.text,

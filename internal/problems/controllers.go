@@ -27,13 +27,25 @@ func (d *detector) checkController() {
 	case !ok, c.Exists:
 	case d.ensembleDown && !d.snapshot.HasKRaftController():
 		// Without a quorum, no broker can be the controller.
+	case d.hasNoBrokerLeft() && !d.hasFired(cluster.KeyController):
+		// The problem of the brokers is critical, and one of them would be the controller.
 	default:
-		d.addFinding(finding{tolerated: failoverPeriod, Problem: cluster.Problem{
+		p := d.addFinding(finding{tolerated: failoverPeriod, Problem: cluster.Problem{
 			Text:    "The cluster has no active controller",
 			Effects: []cluster.Effect{{Text: "no partition gets a new leader, and topics cannot be changed"}},
 			Action:  "Check that a majority of the controllers is running, and their logs. Do not format or empty the disk of any.",
 		}})
+		if d.snapshot.Ensemble != nil && !d.snapshot.HasKRaftController() {
+			p.Action = "Check that the brokers reach ZooKeeper, and look for errors in their controller.log."
+		}
 	}
+}
+
+// hasNoBrokerLeft reports whether all partitions are offline because no broker is registered.
+func (d *detector) hasNoBrokerLeft() bool {
+	s := d.snapshot
+	isUp := func(b cluster.Broker) bool { return !b.IsDown() }
+	return s.Summary != nil && s.Summary.Offline > 0 && !slices.ContainsFunc(s.Brokers, isUp)
 }
 
 func (d *detector) seesController(*cluster.Problem) bool { return d.snapshot.Controller.OK() }
@@ -90,10 +102,8 @@ func (d *detector) checkQuorum() {
 	}
 	if available <= len(q.Voters)/2+1 {
 		p.Effects = []cluster.Effect{{Text: noSpareController}}
-		old := d.before[cluster.KeyVoters]
-		hasFired := len(old.Alerts) > 0 && !d.snapshot.Finished.Before(old.Alerts[0].Fires)
 		isCovered := d.addToBrokers(missing, noSpareController)
-		if hasFired || !isCovered {
+		if d.hasFired(cluster.KeyVoters) || !isCovered {
 			p.Severity = cluster.SeverityWarning
 		}
 	}

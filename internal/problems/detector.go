@@ -48,6 +48,12 @@ func (d *detector) isOngoing(key cluster.ProblemKey) bool {
 	return found
 }
 
+// hasFired reports whether a problem of the last poll has an alert that fires.
+func (d *detector) hasFired(key cluster.ProblemKey) bool {
+	alerts := d.before[key].Alerts
+	return len(alerts) > 0 && !d.snapshot.Finished.Before(alerts[0].Fires)
+}
+
 func (d *detector) isDetected(key cluster.ProblemKey) bool {
 	return slices.ContainsFunc(d.problems, func(p finding) bool { return p.Key == key })
 }

@@ -36,15 +36,44 @@ func groupCause(s *cluster.Snapshot, g *cluster.Group) (reason string, action cl
 	switch {
 	case !cluster.ConsumesTopics(g.Protocol):
 		return verdict.Reason, cluster.Step{Text: groupActions[verdict.Status]}
+	case g.OffsetsHeldIn != nil:
+		return fmt.Sprintf("an open transaction in %s holds its offsets, and consumers wait until that ends", g.OffsetsHeldIn),
+			cluster.Step{Text: groupActions[cluster.StatusBlocked]}
 	case hasNoMembers && !g.KeepsRebalancing:
 		return causeWithoutMembers(s, g, verdict)
 	case len(g.UnreadTopics) > 0 && mayHaveStopped(verdict.Status):
 		return unreadCause(s, g)
 	case g.KeepsRebalancing && verdict.Status != cluster.StatusBlocked:
 		return "it keeps rebalancing; " + verdict.Reason, cluster.Step{Text: checkPolling}
+	case hasHotPartitions(g):
+		return verdict.Reason, cluster.Step{Text: "More consumers cannot help: each partition that is behind has a member to itself. " +
+			"Make the processing faster, or let the producers spread their keys over more partitions, which changes the order of messages."}
 	default:
 		return verdict.Reason, cluster.Step{Text: groupActions[verdict.Status]}
 	}
+}
+
+// hasHotPartitions reports whether a group reads too slowly only in partitions whose members have no other.
+func hasHotPartitions(g *cluster.Group) bool {
+	if !isReading(g.Verdict.Status) || g.Protocol == cluster.GroupTypeShare {
+		return false
+	}
+	owners := g.Owners()
+	for _, offsets := range g.Topics {
+		for _, c := range offsets.Commits {
+			members := owners[cluster.PartitionName{Topic: offsets.Topic, Partition: c.Partition}]
+			isAlone := len(members) == 1 && len(members[0].Assigned) == 1 && len(members[0].Assigned[offsets.Topic]) == 1
+			if isReading(c.Verdict) && !isAlone {
+				return false
+			}
+		}
+	}
+	return len(owners) > 0
+}
+
+// isReading reports whether a group is behind, but commits.
+func isReading(status cluster.GroupStatus) bool {
+	return status == cluster.StatusSlow || status == cluster.StatusCatchingUp
 }
 
 func mayHaveStopped(status cluster.GroupStatus) bool {
@@ -130,12 +159,11 @@ func describeWait(g *cluster.Group) string {
 
 // objectiveAdvice returns which objective would fit a late group, if its wait may be normal.
 func objectiveAdvice(g *cluster.Group, now time.Time) string {
-	isReading := g.Verdict.Status == cluster.StatusSlow || g.Verdict.Status == cluster.StatusCatchingUp
 	isSteady := now.Sub(g.LateSince) > 2*g.Waited.Duration()
 	switch {
 	case g.Critical, g.UsualWait > 0, len(g.UnreadTopics) > 0, !g.Waited.Known():
 		return ""
-	case isSteady && isReading:
+	case isSteady && isReading(g.Verdict.Status):
 		return fmt.Sprintf(" If it is always this far behind, it stays late until it has an objective that fits, such as max_lag: %s.",
 			fittingObjective(g.Waited.Duration()))
 	case g.Waited.Duration() <= g.EarlierWait+g.EarlierWait/4:

@@ -36,7 +36,7 @@ var kinds = []kind{
 		[]*Alert{alertNoController, alertStatusUnknown},
 	},
 	{cluster.KeyOutdated.Kind, SubjectCluster, rankController, (*detector).checkOutdatedMetadata, seesRegistry, []*Alert{alertMetadataOutdated}},
-	{cluster.KeyUnreachable.Kind, SubjectCluster, rankUnreachable, (*detector).checkReachable, (*detector).seesAnyBroker, []*Alert{alertClusterUnreachable}},
+	{cluster.KeyUnreachable.Kind, SubjectCluster, rankUnreachable, (*detector).checkReachable, (*detector).seesReachable, []*Alert{alertClusterUnreachable}},
 	{cluster.KeyBrokersDown.Kind, SubjectCluster, rankBrokersDown, (*detector).checkBrokersDown, seesRegistry, []*Alert{alertManyBrokersDown}},
 	{
 		cluster.KindBroker, SubjectBroker, rankBroker, eachBroker((*detector).checkBroker), itsBroker((*detector).seesBroker),
@@ -57,6 +57,7 @@ var kinds = []kind{
 		cluster.KindWrites, SubjectBroker, rankBroker, eachBroker((*detector).checkWrites), itsBroker((*detector).seesWrites),
 		[]*Alert{alertBrokerAcceptsNothing},
 	},
+	{cluster.KindNotReady, SubjectBroker, rankBroker, eachBroker((*detector).checkReady), (*detector).seesReady, []*Alert{alertBrokerNotReady}},
 	{"slow writes", SubjectCluster, rankUnstable, (*detector).checkSlowWrites, (*detector).seesAllWrites, []*Alert{alertWritesSlow}},
 	{"probe", SubjectCluster, rankSource, (*detector).checkProbe, (*detector).seesProbe, []*Alert{alertCollectorFailing}},
 	{"stuck election", SubjectCluster, rankImbalance, (*detector).checkStuckElection, seesRegistry, []*Alert{alertElectionFailed}},

@@ -26,7 +26,11 @@ func (d *detector) checkWrites(b *cluster.Broker) {
 
 func isProbed(b *cluster.Broker) bool { return !b.IsDown() && b.EndToEnd != nil && b.Probe.Answered() }
 
-func (d *detector) seesWrites(b *cluster.Broker) bool { return b.IsDown() || isProbed(b) }
+func (d *detector) seesWrites(b *cluster.Broker) bool {
+	// The probe was switched off, or another instance has taken it over.
+	hasStopped := d.snapshot.Components != nil && d.snapshot.Probing == nil
+	return hasStopped || b.IsDown() || isProbed(b)
+}
 
 func (d *detector) seesAllWrites(*cluster.Problem) bool {
 	return !slices.ContainsFunc(d.snapshot.Brokers, func(b cluster.Broker) bool { return !d.seesWrites(&b) })

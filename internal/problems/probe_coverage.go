@@ -20,7 +20,7 @@ func (d *detector) checkProbe() {
 		return
 	}
 	brokers := brokerNames(unprobed)
-	p := finding{isCommon: true, Problem: cluster.Problem{
+	p := finding{Problem: cluster.Problem{
 		Subject: "probe", Visibility: true,
 		Text:    "The probe does not check " + brokers.brokers(),
 		Effects: []cluster.Effect{{Text: "evenkeel would not notice a disk that hangs"}},

@@ -102,10 +102,11 @@ func countVoting(p *cluster.Partition) int { return len(p.Replicas) - len(p.Obse
 
 // findLosses returns the partitions that the loss of one of the domains would harm, if they count.
 func (a *assessment) findLosses(d domains, counts func(*cluster.Topic, *cluster.Partition) bool) exposures {
+	minISRUnknown := "min.insync.replicas of some topics is unknown: " + a.snapshot.WhySettingsUnknown()
 	for t := range a.topicsWithSettings {
 		// Old releases never report the setting, so there is nothing to wait for.
 		if t.MinISR == 0 && !a.accepted.Accepts(string(a.Kind), t.Name) {
-			a.Unknown = cluster.MinISRUnknown
+			a.Unknown = minISRUnknown
 		}
 	}
 	var all exposures

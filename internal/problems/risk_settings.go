@@ -98,9 +98,7 @@ func (a *assessment) findThrottle(t *cluster.Topic, p *cluster.Partition) (descr
 				return fmt.Sprintf("broker %d limits the replication of %s%s", id, partitionName(t, p), toRate(rate)), true
 			}
 			if t.ThrottleLists[side].Has(p.ID, id) && a.snapshot.ThrottleRates[id] == nil {
-				a.doubt(t, fmt.Sprintf(
-					"topic %s lists throttled replicas, but the rate of broker %d could not be read, which takes Kafka 1.1 and DESCRIBE_CONFIGS on the cluster",
-					t.Name, id))
+				a.doubt(t, fmt.Sprintf("topic %s lists throttled replicas, but the rate of broker %d %s", t.Name, id, whyNoRates(a.snapshot)))
 			}
 		}
 	}
@@ -183,4 +181,15 @@ func raiseThrottle(s *cluster.Snapshot, t *cluster.Topic, partition, broker int3
 		Command: s.ToolCommand("kafka-configs.sh", "--alter", "--entity-type", "brokers", "--entity-name", broker,
 			"--add-config", side.RateKey()+"=BYTES_PER_SECOND"),
 	}}
+}
+
+func whyNoRates(s *cluster.Snapshot) string {
+	switch {
+	case s.IsOlderThan("1.1"):
+		return "cannot be read before Kafka 1.1"
+	case s.ThrottleRatesDenied:
+		return "cannot be read without DESCRIBE_CONFIGS on the cluster"
+	default:
+		return "could not be read"
+	}
 }

@@ -167,11 +167,12 @@ func (a *assessment) doubt(t *cluster.Topic, reason string) {
 
 // topicsWithSettings returns the topics whose settings were read, and doubts the others.
 func (a *assessment) topicsWithSettings(yield func(*cluster.Topic) bool) {
+	unknown := "the settings of some topics are unknown: " + a.snapshot.WhySettingsUnknown()
 	for i := range a.metadata.Topics {
 		switch t := &a.metadata.Topics[i]; {
 		case t.Deleting:
 		case !t.HasSettings:
-			a.doubt(t, "the settings of some topics could not be read, which takes DESCRIBE_CONFIGS on them")
+			a.doubt(t, unknown)
 		case !yield(t):
 			return
 		}

@@ -100,7 +100,7 @@ func TestLosses(t *testing.T) {
 	}{
 		"too few replicas":        {inRacks("---", strict), []string{"broker: no,", "replicas=2 && "}},
 		"damaged settings":        {inRacks("---", damaged, onBrokers("t", 2, 1, 2, 3)), []string{"broker: unknown"}},
-		"hidden topics":           {hidden, []string{"broker: unknown. Of any rack: unknown", "broker_loss unknown"}},
+		"hidden topics":           {hidden, []string{"broker: unknown .*hidden.* Of any rack: unknown", "broker_loss unknown"}},
 		"a full disk":             {full, []string{"rack_loss", "!kafka-"}},
 		"a target without a rack": {inRacks("aab-", onBrokers("t", 2, 1, 2, 3)), []string{"loss of rack a", "!kafka-"}},
 		"on a removed broker":     {withDown(inRacks("----", busy, onBrokers("old", 1, 4)), 4), []string{"broker_loss", "!kafka-"}},

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/kafka"
 )
 
 // checkLocal adds that evenkeel itself failed to query servers. That is no fault of theirs.
@@ -85,7 +86,7 @@ func (d *detector) checkStatus() {
 	if d.seesStatus(nil) || slices.ContainsFunc(d.problems, finding.isCritical) {
 		return
 	}
-	p := finding{tolerated: retryPeriod, isCommon: true, Problem: cluster.Problem{
+	p := finding{tolerated: retryPeriod, Problem: cluster.Problem{
 		Subject: "isr", Visibility: true,
 		Text:   "The status of the cluster is unknown",
 		Reason: "evenkeel has no current list of its brokers, or does not know the leader and ISR of every partition",
@@ -111,7 +112,7 @@ func (p finding) isCritical() bool {
 func (d *detector) checkSources() {
 	for _, source := range cluster.Sources {
 		switch err := d.snapshot.Outcomes[source].Err; {
-		case err == nil:
+		case err == nil, d.isKafkasFault(source, err):
 		case d.onlyGroups && source == cluster.SourceGroups:
 			d.addSourceFailed(source, err)
 		case !errors.Is(err, cluster.ErrDepends) && !errors.Is(err, cluster.ErrNotReady) && !d.isEffect(source):
@@ -177,6 +178,10 @@ func (d *detector) addSourceFailed(source cluster.Source, err error) {
 	if p.Subject == "" {
 		p.Alert = alertStatusUnknown.Name
 	}
+	if errors.Is(err, kafka.ErrNoGroupList) {
+		p.Reason = kafka.ErrNoGroupList.Error()
+		p.Action = `Name the groups to monitor in groups.watch. To monitor none, set groups.exclude to ".*".`
+	}
 	if errors.Is(err, cluster.ErrRefused) {
 		p.Severity = cluster.SeverityInfo
 		p.Text = "evenkeel may not read " + sources[source].name
@@ -202,7 +207,7 @@ func (d *detector) isEffect(source cluster.Source) bool {
 func (d *detector) addFaults(source cluster.Source, faults []cluster.Fault) {
 	for _, f := range faults {
 		key := cluster.ProblemKey{Kind: cluster.KindFault, Subject: string(source), Item: f.Target}
-		if d.isFailedBroker(f.Target) {
+		if d.isFailedBroker(f.Target) || d.isKafkasFault(source, f.Err) {
 			continue
 		}
 		if f.Refused && d.isDetected(key) { // it must not replace another fault of this target
@@ -218,8 +223,6 @@ func (d *detector) addFaults(source cluster.Source, faults []cluster.Fault) {
 			p.Severity = cluster.SeverityInfo
 			p.Subject = ""
 		}
-		// Requests for offsets fail for a moment whenever leaders move.
-		p.isCommon = source == cluster.SourceOffsets
 		switch f.Reason {
 		case cluster.ReasonPermission:
 			p.Action = "Grant the permission (docs/security.md), or exclude these groups or topics in the configuration."

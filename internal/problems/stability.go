@@ -57,13 +57,22 @@ func (d *detector) checkISRs(b *cluster.Broker) {
 func (d *detector) checkSlowServers() {
 	for server, since := range d.snapshot.History.SlowSince {
 		isRead := d.servers(func(s *cluster.Server) bool { return s.Name == server && s.Status == cluster.ServerOK }).count > 0
-		if isRead && d.snapshot.Finished.Sub(since) >= slowPeriod {
-			d.add(cluster.Problem{
-				Key:    cluster.ProblemKey{Subject: server},
-				Text:   "ZooKeeper server " + server + " is slow",
-				Reason: "requests have been waiting in it for minutes",
-				Action: "Check its disk, garbage collection and load.",
-			}).addCondition(alertZooKeeperSlow)
+		if !isRead {
+			continue
 		}
+		p := finding{Problem: cluster.Problem{
+			Key:    cluster.ProblemKey{Subject: server},
+			Text:   "ZooKeeper server " + server + " is slow",
+			Reason: "requests have been waiting in it for minutes",
+			Action: "Check its disk, garbage collection and load.",
+		}}
+		if d.snapshot.Finished.Sub(since) < slowPeriod {
+			if !d.snapshot.IsSinglePoll {
+				continue
+			}
+			p.Reason = "requests are waiting in it"
+			p.tolerated = slowPeriod
+		}
+		d.addFinding(p).addCondition(alertZooKeeperSlow)
 	}
 }

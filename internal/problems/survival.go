@@ -142,8 +142,15 @@ func (s Survival) String() string {
 		return ""
 	}
 	text := "Survives the loss of any broker: " + s.Broker.String()
-	if s.Rack != nil {
-		text += ". Of any rack: " + s.Rack.String()
+	if s.Broker.Reason != "" {
+		text += " (" + s.Broker.Reason + ")"
+	}
+	if s.Rack == nil {
+		return text
+	}
+	text += ". Of any rack: " + s.Rack.String()
+	if s.Rack.Reason != "" && s.Rack.Reason != s.Broker.Reason {
+		text += " (" + s.Rack.Reason + ")"
 	}
 	return text
 }

@@ -17,13 +17,12 @@ type finding struct {
 	count             int                // what the alert compares with its threshold
 	partOf            cluster.ProblemKey // key of the greater problem, if Part is set
 	tolerated         time.Duration      // how long no action is needed, because the problem usually resolves itself
-	// isCommon is true if the problem is tolerated even in the first poll, where its age is unknown.
-	isCommon bool
+	// mayBeOld is true if the first poll has found the problem, and no recent state file shows that it is new.
+	mayBeOld bool
 	// effectsUnknown is true if the partitions could not be read, so that the effects that were
 	// observed before still count.
 	effectsUnknown bool
 	restored       bool             // from the state file, and not observed since
-	inFirstPoll    bool             // the first poll found it
 	reported       *cluster.Problem // as it was last returned as started; only Text and Alert are set
 }
 
@@ -46,13 +45,9 @@ const (
 	catchUpPeriod  = 15 * time.Minute
 )
 
-// isTolerated reports whether a problem is so new that it probably resolves itself. One that the
-// first poll found may be old, but most replicas that are out of sync do catch up.
+// isTolerated reports whether a problem is so new that it probably resolves itself.
 func (p *finding) isTolerated(now time.Time) bool {
-	if p.inFirstPoll && !p.isCommon && p.tolerated < catchUpPeriod {
-		return false
-	}
-	return now.Sub(p.Since) < p.tolerated
+	return !p.mayBeOld && now.Sub(p.Since) < p.tolerated
 }
 
 // keepEffects keeps what was observed before the partitions became unreadable.
@@ -84,6 +79,7 @@ type Tracker struct {
 	// that needs an alert of its own, whatever the cause.
 	OnlyGroups bool
 	current    map[cluster.ProblemKey]finding
+	savedAt    time.Time
 	last       *detector // of the last snapshot; nil before the first
 }
 
@@ -94,6 +90,7 @@ func (ps *Tracker) Restore(saved Saved, now time.Time) {
 		return
 	}
 	ps.current = map[cluster.ProblemKey]finding{}
+	ps.savedAt = saved.At
 	for _, saved := range saved.Problems {
 		p := finding{Problem: saved, restored: true}
 		kindOf(p.Key).complete(&p.Problem)
@@ -139,7 +136,12 @@ func (ps *Tracker) follow(detected *detector) (current, started, resolved []clus
 			p.keepEffects(&old)
 		}
 		p.setAlerts(ps.Table, alerts, s.Finished)
-		p.inFirstPoll = old.inFirstPoll || ps.last == nil && !ongoing
+		p.mayBeOld = old.mayBeOld
+		// Most replicas catch up, and a running evenkeel can wait to see that.
+		waits := !s.IsSinglePoll && p.tolerated >= catchUpPeriod
+		if ps.last == nil && !waits {
+			p.mayBeOld = s.Finished.Sub(ps.savedAt) >= p.tolerated
+		}
 		if p.isTolerated(s.Finished) {
 			p.Severity = cluster.SeverityInfo
 		}

@@ -514,7 +514,7 @@ func TestProblemsOfSources(t *testing.T) {
 		{"a source that depends on a failed one", func(s *cluster.Snapshot) { s.Outcomes[cluster.SourceGroups] = cluster.Outcome{Err: cluster.ErrDepends} }, "", cluster.Healthy},
 		{"a single fault", func(s *cluster.Snapshot) {
 			s.Outcomes[cluster.SourceOffsets] = cluster.Outcome{Faults: []cluster.Fault{{Target: "broker 0", Reason: "timeout"}}}
-		}, "fault offsets broker 0", cluster.Healthy},
+		}, "fault offsets broker 0", cluster.Warning},
 		{"a coordinator that fails", func(s *cluster.Snapshot) {
 			s.Outcomes[cluster.SourceGroups] = cluster.Outcome{Faults: []cluster.Fault{{Target: "broker 0", Reason: "timeout"}}}
 		}, "fault groups broker 0", cluster.Warning},

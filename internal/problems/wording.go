@@ -38,16 +38,37 @@ func explain(state string) explanation {
 	return explanation{reason: strings.ReplaceAll(state, "_", " ")}
 }
 
+// explainError is explain with what the error of a TLS handshake adds. Owner is "broker" or "server".
+func explainError(state string, err error, owner string) explanation {
+	const fails = "the TLS handshake fails, because "
+	switch authority := security.ExpiredAuthority(err); {
+	case authority != nil:
+		return explanation{
+			fmt.Sprintf(fails+"the certificate of the CA %s is only valid from %s to %s; Java clients that trust this CA directly may still work",
+				cluster.Printable(authority.Subject.String()), inUTC(authority.NotBefore), inUTC(authority.NotAfter)),
+			"Renew the certificate of this CA, and put the new one into evenkeel's tls.ca_file or trust store, and into those of the clients.",
+		}
+	case security.IsExpired(err):
+		return explanation{
+			fails + "the " + owner + "'s certificate has expired or is not valid yet",
+			"Renew the certificate. If it is valid, check the clock of evenkeel's machine.",
+		}
+	case security.HasOnlyCommonName(err):
+		return explanation{
+			fails + "the " + owner + "'s certificate has its name only in the CN, which Java clients accept and evenkeel does not",
+			"Issue it again with a subject alternative name. Or set tls.skip_name_check, with which evenkeel accepts any certificate of the CA.",
+		}
+	default:
+		return explain(state)
+	}
+}
+
 // explainFailure sets why a broker cannot be reached, and what to do.
 func (p *finding) explainFailure(state string, err error) {
 	p.setCause(state, err)
-	e := explain(state)
+	e := explainError(state, err, "broker")
 	p.Reason = e.reason
 	p.Action = e.action
-	if security.IsExpired(err) {
-		p.Reason = "the TLS handshake fails, because the broker's certificate has expired or is not valid yet"
-		p.Action = "Renew the certificate. If it is valid, check the clock of evenkeel's machine."
-	}
 }
 
 func inUTC(t time.Time) string { return t.UTC().Format("2006-01-02 15:04 MST") }

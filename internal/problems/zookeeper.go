@@ -213,7 +213,9 @@ func failedServersOf(e *cluster.Ensemble) (failed failedServers) {
 		case s.Status == cluster.ServerOK, s.Status == cluster.ServerUnknown, s.Status == cluster.ServerNotAllowed:
 			continue
 		case s.Status == cluster.ServerTLSError:
-			f.action = explain(string(cluster.ServerTLSError)).action
+			why := explainError(string(s.Status), s.Err, "server")
+			f.reason = why.reason
+			f.action = why.action
 		case e.IsOutdated(s):
 			f.reason += ", but the ensemble does not miss it"
 			f.action = "If the server was replaced or removed, correct zookeeper.servers in evenkeel's configuration. Otherwise, check that evenkeel can reach it."

@@ -14,12 +14,17 @@ import (
 // PeerChain returns the certificates on which the trust in the other side of a connection rests, nil without TLS.
 // Of several chains it returns the one that lasts longest. If none was verified, only the peer's own certificate
 // counts.
-func PeerChain(conn net.Conn) []*x509.Certificate {
+func PeerChain(conn net.Conn, c config.TLS) []*x509.Certificate {
 	encrypted, ok := conn.(*tls.Conn)
 	if !ok {
 		return nil
 	}
 	state := encrypted.ConnectionState()
+	if c.SkipNameCheck && !c.InsecureSkipVerify {
+		// The handshake has done the same, but the connection does not keep the result.
+		roots, _ := c.Roots()
+		state.VerifiedChains, _ = verifyChain(state.PeerCertificates, roots)
+	}
 	if len(state.VerifiedChains) == 0 {
 		return state.PeerCertificates[:1]
 	}
@@ -46,4 +51,20 @@ func ClientChain(c config.TLS) (chain []*x509.Certificate) {
 func IsExpired(err error) bool {
 	invalid, ok := errors.AsType[x509.CertificateInvalidError](err)
 	return ok && invalid.Reason == x509.Expired
+}
+
+// ExpiredAuthority returns the certificate for which IsExpired is true, unless it is that of the server itself.
+func ExpiredAuthority(err error) *x509.Certificate {
+	invalid, _ := errors.AsType[x509.CertificateInvalidError](err)
+	failed, ok := errors.AsType[*tls.CertificateVerificationError](err)
+	if !ok || !IsExpired(err) || invalid.Cert.Equal(failed.UnverifiedCertificates[0]) {
+		return nil
+	}
+	return invalid.Cert
+}
+
+// HasOnlyCommonName reports whether a handshake failed because the server's certificate has no alternative names.
+func HasOnlyCommonName(err error) bool {
+	wrong, ok := errors.AsType[x509.HostnameError](err)
+	return ok && len(wrong.Certificate.DNSNames)+len(wrong.Certificate.IPAddresses) == 0
 }

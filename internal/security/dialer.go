@@ -91,23 +91,26 @@ func ClientTLS(c config.TLS) (*tls.Config, error) {
 	}
 	if c.SkipNameCheck && !c.InsecureSkipVerify {
 		conf.InsecureSkipVerify = true // replaced by VerifyConnection
-		conf.VerifyConnection = func(state tls.ConnectionState) error { return verifyChain(state.PeerCertificates, conf.RootCAs) }
+		conf.VerifyConnection = func(state tls.ConnectionState) error {
+			_, err := verifyChain(state.PeerCertificates, conf.RootCAs)
+			return err
+		}
 	}
 	return conf, nil
 }
 
 // verifyChain checks that a CA has signed the certificate of a server, whatever name it has. The first certificate is
 // that of the server.
-func verifyChain(certificates []*x509.Certificate, roots *x509.CertPool) error {
+func verifyChain(certificates []*x509.Certificate, roots *x509.CertPool) ([][]*x509.Certificate, error) {
 	opts := x509.VerifyOptions{Roots: roots, Intermediates: x509.NewCertPool()}
 	for _, c := range certificates[1:] {
 		opts.Intermediates.AddCert(c)
 	}
-	_, err := certificates[0].Verify(opts)
+	chains, err := certificates[0].Verify(opts)
 	if err != nil {
-		return &tls.CertificateVerificationError{UnverifiedCertificates: certificates, Err: err}
+		return nil, &tls.CertificateVerificationError{UnverifiedCertificates: certificates, Err: err}
 	}
-	return nil
+	return chains, nil
 }
 
 // handshakeError returns an [*Error] unless the handshake timed out or was canceled.

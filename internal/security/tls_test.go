@@ -1,6 +1,7 @@
 package security
 
 import (
+	"crypto/rand"
 	"crypto/tls"
 	"crypto/x509"
 	"net"
@@ -199,5 +200,34 @@ func TestInvalidFiles(t *testing.T) {
 		tc.c.Enabled = true
 		_, err := Dialer(tc.c)(t.Context(), "tcp", "127.0.0.1:1")
 		t.Run(name, func(t *testing.T) { expect(t, err, names(tc.names)) })
+	}
+}
+
+func TestExpiryOfTheAuthority(t *testing.T) {
+	a := newAuthority(t)
+	own := a.issue(t, nil)
+	addr := serveTLS(t, func() *tls.Config { return &tls.Config{Certificates: []tls.Certificate{own}} })
+	expired := *a.cert
+	expired.NotAfter = time.Now().Add(-time.Minute)
+	der, err := x509.CreateCertificate(rand.Reader, &expired, &expired, a.key.Public(), a.key)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, skipsName := range []bool{false, true} {
+		f := newFiles(t)
+		f.writeCA(t, a)
+		c := config.TLS{Enabled: true, CAFile: f.ca, SkipNameCheck: skipsName}
+		conn, err := Dialer(c)(t.Context(), "tcp", addr)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if chain := PeerChain(conn, c); len(chain) != 2 {
+			t.Errorf("skip_name_check %v: got %d certificates, want that of the CA too", skipsName, len(chain))
+		}
+		_ = conn.Close()
+		writePEM(t, f.ca, "CERTIFICATE", der)
+		if err := dial(t, c, addr); ExpiredAuthority(err) == nil {
+			t.Errorf("skip_name_check %v: no expired CA in %v", skipsName, err)
+		}
 	}
 }

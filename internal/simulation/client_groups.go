@@ -136,3 +136,8 @@ func (c *Cluster) commits(b *Broker, group string, requested map[string][]int32)
 	}
 	return response
 }
+
+// HasPendingOffsets returns false, because no simulated group commits in transactions.
+func (c *client) HasPendingOffsets(ctx context.Context, n kafka.Node, _ string) (bool, error) {
+	return request(ctx, c, n, OffsetFetch, func(*Broker) (bool, error) { return false, nil })
+}

@@ -127,6 +127,7 @@ type evenkeel struct {
 const config = `clusters:
   - name: demo
     zookeeper: {servers: [%s]}
+    kafka: {min_insync_replicas: 1}
     poll: {interval: 900ms, timeout: 10s}
     rebalance: {mode: auto, settle: 5s, batch_pause: 1s}
 alerts: {evaluate: true}

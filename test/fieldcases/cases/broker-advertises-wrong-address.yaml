@@ -6,6 +6,6 @@ topics:
   orders:
     partitions: [{replicas: [1], end: 100}]
 expect:
-  kafka_cluster_reachable: 1
+  kafka_cluster_reachable: 0
   kafka_broker_up: 0
   kafka_broker_status{status="refused"}: 1

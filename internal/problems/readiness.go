@@ -1,0 +1,71 @@
+package problems
+
+import (
+	"errors"
+	"slices"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/kafka"
+)
+
+// isKafkasFault reports whether clients get the same error. Polls leave such errors out while they are new. Shards
+// without alerts on the cluster report them as their own.
+func (d *detector) isKafkasFault(source cluster.Source, err error) bool {
+	isForClients := source == cluster.SourceGroups || source == cluster.SourceOffsets
+	// Clients do not ask a broker that only lists a group.
+	return isForClients && !kafka.HasNoGroup(err) && kafka.IsRetriable(err) && !d.onlyGroups
+}
+
+// checkReady adds a broker that keeps answering with errors that should pass, unless another problem explains them.
+func (d *detector) checkReady(b *cluster.Broker) {
+	for _, source := range []cluster.Source{cluster.SourceGroups, cluster.SourceOffsets} {
+		faults := d.snapshot.Outcomes[source].Faults
+		// Requests for offsets fail whenever a leader moves during a poll, so one poll is no evidence.
+		if d.snapshot.IsSinglePoll && source == cluster.SourceGroups {
+			faults = slices.Concat(faults, d.snapshot.Outcomes[source].Passing)
+		}
+		i := slices.IndexFunc(faults, func(f cluster.Fault) bool {
+			return f.Target == cluster.BrokerTarget(b.ID) && d.isKafkasFault(source, f.Err)
+		})
+		if i < 0 || d.isOutOfService(b) {
+			continue
+		}
+		p := finding{tolerated: retryPeriod, Problem: cluster.Problem{
+			Key:     cluster.KindNotReady.OfBroker(b.ID),
+			Text:    b.Name() + " does not serve some partitions that it leads",
+			Effects: []cluster.Effect{{Text: "consumers cannot find their offsets in these partitions, and other requests may fail too"}},
+			Action:  "Look for the cause of the error in the log of the broker (server.log).",
+			Detail:  faults[i].Err.Error(),
+		}}
+		p.Key.Item = string(source)
+		if source == cluster.SourceGroups {
+			p.Text = b.Name() + " does not serve some consumer groups that it coordinates"
+			p.Effects[0].Text = "these groups can neither join nor commit, and their lag is unknown"
+		}
+		if errors.Is(faults[i].Err, kafka.ErrLoading) {
+			p.Reason = "it is still loading them from " + cluster.OffsetsTopic
+			p.Action = "Wait, because a restart begins the loading again. If that topic is large, check that the log cleaner runs (log-cleaner.log)."
+		}
+		d.addFinding(p)
+	}
+}
+
+// isOutOfService reports whether clients fail at a broker for a reason that was found before.
+func (d *detector) isOutOfService(b *cluster.Broker) bool {
+	return slices.ContainsFunc(d.problems, func(p finding) bool {
+		return slices.Contains(p.Brokers, b.ID) && p.Key.Kind != cluster.KindNotReady && p.Key.Kind != cluster.KindDisk
+	})
+}
+
+func (d *detector) seesReady(p *cluster.Problem) bool {
+	id := brokerID(p.Key.Subject)
+	if d.snapshot.IsUnregistered(id) {
+		return true
+	}
+	b := d.snapshot.Broker(id)
+	o := d.snapshot.Outcomes[cluster.Source(p.Key.Item)]
+	hasFailed := slices.ContainsFunc(slices.Concat(o.Faults, o.Passing), func(f cluster.Fault) bool {
+		return f.Target == cluster.BrokerTarget(id) && f.Reason != cluster.ReasonPermission
+	})
+	return b != nil && b.Probe.Answered() && o.Err == nil && !hasFailed
+}
