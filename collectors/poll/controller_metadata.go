@@ -94,6 +94,9 @@ func (r *pollState) readFromBrokers(ctx context.Context) {
 			return faults, fmt.Errorf("%w: %w", errNoMetadata, faults[len(faults)-1].Err)
 		}
 		v = r.compareBrokers(ctx, v)
+		if r.isFrozen(ctx, v) {
+			return append(faults, nodeFault(v.node, errFrozen)), errFrozen
+		}
 		r.ClusterID = v.metadata.ClusterID
 		r.reportedBrokers = v.metadata.Brokers
 		r.Features = v.features
@@ -131,7 +134,7 @@ func (r *pollState) findMetadata(ctx context.Context) (first *brokerMetadata, fa
 		}
 		switch {
 		case v.controllerErr == nil && r.isOutdated(v):
-			r.OutdatedBroker = new(n.ID)
+			r.olderBroker = new(n.ID)
 			preferred = r.reader.newest.broker
 		case v.controllerErr == nil, errors.Is(v.controllerErr, errNotSupported), kafka.Reason(v.controllerErr) == cluster.ReasonPermission:
 			return first, faults
@@ -196,6 +199,7 @@ func (r *pollState) validate(v *brokerMetadata) error {
 	isValid := r.reader.metadataValidity.observe(time.Now(), v.controllerErr == nil, r.sessionTimeout(v))
 	switch {
 	case isValid && r.isOutdated(v):
+		r.OutdatedBroker = new(v.node.ID)
 		return errOutdated
 	case isValid:
 		r.reader.newest = newestMetadata{v.metadata.TopicMetadata, v.node.ID}

@@ -49,6 +49,7 @@ func mixed() *fakeCluster {
 	kraft := f.identity
 	kraft.Mode = cluster.ModeKRaft
 	kraft.Quorum = true
+	f.identity.IsMigrating = true
 	f.identities = map[int32]kafka.Identity{1: kraft}
 	f.clusterView = &kafka.ClusterDescription{}
 	return f

@@ -1,9 +1,11 @@
 package poll
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
+	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/kafka"
@@ -29,84 +31,157 @@ func (r *pollState) isOutdated(v *brokerMetadata) bool {
 	return v.node.ID != newest.broker && tracking.IsOlder(v.metadata.TopicMetadata, newest.topics)
 }
 
-// compareBrokers asks a second broker during a migration, and while one is known to be outdated. It returns the
-// response to use.
+var errFrozen = errors.New("only a broker in ZooKeeper mode returned metadata, which stands still while ZooKeeper is not available")
+
+// isFrozen reports whether a response is from a broker that learns nothing from its KRaft controller.
+func (r *pollState) isFrozen(ctx context.Context, v *brokerMetadata) bool {
+	if r.reader.registry == nil || r.DualWrite || v.identity.Mode != cluster.ModeZooKeeper {
+		return false
+	}
+	_, err := r.reader.registry.Members(ctx)
+	return err != nil
+}
+
+// propagationTime is how long a change may take from one broker to all.
+const propagationTime = time.Second
+
+// compareBrokers asks other brokers if there is a reason to doubt a response. It returns the response to use.
 func (r *pollState) compareBrokers(ctx context.Context, v *brokerMetadata) *brokerMetadata {
-	n, ok := r.secondBroker(ctx, v)
-	if !ok {
-		return v
-	}
-	other, err := r.fetchMetadata(ctx, n)
-	if err != nil {
-		r.OutdatedBroker = r.prev.OutdatedBroker
-		return v
-	}
-	if other.controllerErr == nil && other.isNewerThan(v) {
-		v, other = other, v
-	}
-	if v.controllerErr == nil && hasMissedChange(other.metadata.TopicMetadata, v.metadata.TopicMetadata, r.reader.newest.topics) {
-		r.OutdatedBroker = new(other.node.ID)
+	for _, n := range r.brokersToCompare(ctx, v) {
+		other, err := r.fetchMetadata(ctx, n)
+		if err != nil {
+			r.OutdatedBroker = r.prev.OutdatedBroker
+			continue
+		}
+		isAsConfirmed := other.controllerErr == nil || v.controllerErr != nil
+		if isAsConfirmed && other.isNewerThan(v) {
+			v, other = other, v
+		}
+		if v.controllerErr != nil {
+			break
+		}
+		if r.keepDiffering(ctx, v, other) {
+			r.OutdatedBroker = new(other.node.ID)
+			break
+		}
 	}
 	return v
 }
 
-// isNewerThan prefers a broker in KRaft mode, which reads the log of the controller.
+// brokersToCompare returns no broker in most polls. Each one costs another Metadata request.
+func (r *pollState) brokersToCompare(ctx context.Context, first *brokerMetadata) []kafka.Node {
+	// A controller that is a broker has answered itself.
+	if first.identity.Mode != cluster.ModeKRaft && !first.identity.IsMigrating && !r.HasKRaftController() {
+		return nil
+	}
+	suspect := cmp.Or(r.prev.OutdatedBroker, r.olderBroker)
+	if newest := r.reader.newest; suspect == nil && newest.broker != first.node.ID && hasLargerISR(first.metadata.TopicMetadata, newest.topics) {
+		suspect = &newest.broker
+	}
+	if suspect != nil || r.reader.polls == 0 || r.prev.Migration().IsRunning {
+		ctx, cancel := withShare(ctx, maxMetadataBrokers)
+		defer cancel()
+		r.probes.wait(ctx)
+	}
+	migrated, remaining := r.othersByMode(first)
+	var nodes []kafka.Node
+	switch {
+	case first.identity.Mode != cluster.ModeKRaft && len(migrated) == 0:
+		return nil
+	case first.identity.Mode != cluster.ModeKRaft, r.IsSinglePoll, suspect != nil && *suspect == first.node.ID:
+		nodes = append(nodes, migrated[:min(len(migrated), 1)]...)
+	}
+	for i, n := range slices.Concat(remaining, migrated) {
+		isSuspect := suspect != nil && n.ID == *suspect
+		hasTurn := i < len(remaining) && (i+r.reader.polls)%len(remaining) < maxCompared
+		if isSuspect || hasTurn {
+			nodes = append(nodes, n)
+		}
+	}
+	return nodes
+}
+
+// maxCompared is how many of the brokers in ZooKeeper mode a poll asks during a migration.
+const maxCompared = 2
+
+// othersByMode returns the other brokers that respond. An outdated broker may not list those that have migrated.
+func (r *pollState) othersByMode(first *brokerMetadata) (migrated, remaining []kafka.Node) {
+	nodes := r.probes.answered()
+	slices.SortFunc(nodes, func(a, b kafka.Node) int { return cmp.Compare(a.ID, b.ID) })
+	for _, n := range nodes {
+		isListed := first.metadata.Brokers[n.ID] != nil
+		switch mode := r.reader.brokers.Identity(n).Mode; {
+		case n.ID < 0, n.ID == first.node.ID, n.Addr == first.node.Addr:
+		case mode == cluster.ModeKRaft && isListed, mode == cluster.ModeKRaft && mode != first.identity.Mode:
+			migrated = append(migrated, n)
+		case mode == cluster.ModeZooKeeper && isListed:
+			remaining = append(remaining, n)
+		}
+	}
+	return migrated, remaining
+}
+
+// isNewerThan compares leader epochs, and then prefers a broker in KRaft mode, which reads the log of the controller.
+// An ISR can change without a new epoch. Then the smaller one counts, which hides no problem.
 func (v *brokerMetadata) isNewerThan(other *brokerMetadata) bool {
-	if tracking.IsOlder(v.metadata.TopicMetadata, other.metadata.TopicMetadata) {
+	own := v.metadata.TopicMetadata
+	others := other.metadata.TopicMetadata
+	switch {
+	case tracking.IsOlder(own, others):
 		return false
-	}
-	if tracking.IsOlder(other.metadata.TopicMetadata, v.metadata.TopicMetadata) {
+	case tracking.IsOlder(others, own):
 		return true
+	case v.identity.Mode != other.identity.Mode:
+		return v.identity.Mode == cluster.ModeKRaft
+	default:
+		return hasLargerISR(others, own)
 	}
-	return v.identity.Mode == cluster.ModeKRaft && other.identity.Mode != cluster.ModeKRaft
 }
 
-// secondBroker returns the broker that was outdated in the last poll, or else one in another mode than the first.
-func (r *pollState) secondBroker(ctx context.Context, first *brokerMetadata) (second kafka.Node, ok bool) {
-	ctx, cancel := withShare(ctx, maxMetadataBrokers)
-	defer cancel()
-	r.probes.wait(ctx)
-	for _, n := range r.probes.answered() {
-		mode := r.reader.brokers.Identity(n).Mode
-		switch {
-		case n.ID == first.node.ID, first.metadata.Brokers[n.ID] == nil:
-		case mode == cluster.ModeKRaft && first.identity.Mode == cluster.ModeZooKeeper:
-			return n, true
-		case r.wasOutdated(n.ID), r.wasOutdated(first.node.ID), mode != first.identity.Mode && !ok:
-			second = n
-			ok = true
-		}
-	}
-	return second, ok
-}
-
-func (r *pollState) wasOutdated(broker int32) bool {
-	return r.prev.OutdatedBroker != nil && *r.prev.OutdatedBroker == broker
-}
-
-// hasMissedChange reports whether a broker's metadata lacks the current state of a partition. What has changed since
-// the metadata before may still be on its way. That metadata is nil in the first poll.
-func hasMissedChange(served, current, before *cluster.TopicMetadata) bool {
-	for t, p := range current.Partitions() {
-		if p.State != cluster.StateRecorded || hasReached(served, t.Name, p) {
-			continue
-		}
-		if before == nil || hasReached(before, t.Name, p) {
+// hasLargerISR reports whether a partition has more in-sync replicas than in other metadata, which may be nil.
+func hasLargerISR(m, other *cluster.TopicMetadata) bool {
+	for t, p := range m.Partitions() {
+		if o := other.Topic(t.Name).Partition(p.ID); o != nil && len(p.ISR) > len(o.ISR) {
 			return true
 		}
 	}
 	return false
 }
 
-// hasReached reports whether metadata has a state of a partition, or a later one. A replica joins the ISR without a
-// new leader epoch.
-func hasReached(m *cluster.TopicMetadata, topic string, state *cluster.Partition) bool {
-	p := m.Topic(topic).Partition(state.ID)
-	if p == nil {
+// keepDiffering reports whether two brokers differ about a partition, and both repeat their answer a moment later.
+func (r *pollState) keepDiffering(ctx context.Context, a, b *brokerMetadata) bool {
+	var differing []cluster.PartitionName
+	for _, v := range []*brokerMetadata{a, b} {
+		for t, p := range v.metadata.TopicMetadata.Partitions() {
+			if name := (cluster.PartitionName{Topic: t.Name, Partition: p.ID}); !agree(a.metadata, b.metadata, name) {
+				differing = append(differing, name)
+			}
+		}
+	}
+	if len(differing) == 0 {
 		return false
 	}
-	if p.LeaderEpoch != state.LeaderEpoch {
-		return p.LeaderEpoch > state.LeaderEpoch
+	pause, cancel := withShare(ctx, 2)
+	defer cancel()
+	select {
+	case <-pause.Done():
+	case <-time.After(propagationTime):
 	}
-	return !slices.ContainsFunc(state.ISR, func(id int32) bool { return !p.InISR(id) })
+	for _, v := range []*brokerMetadata{b, a} {
+		if later, err := r.reader.brokers.Metadata(ctx, v.node); err == nil {
+			differing = slices.DeleteFunc(differing, func(name cluster.PartitionName) bool { return !agree(v.metadata, later, name) })
+		}
+	}
+	return len(differing) > 0
+}
+
+// agree reports whether two responses have the same state of a partition, or both lack it.
+func agree(a, b *kafka.Metadata, name cluster.PartitionName) bool {
+	p := a.TopicMetadata.Topic(name.Topic).Partition(name.Partition)
+	q := b.TopicMetadata.Topic(name.Topic).Partition(name.Partition)
+	if p == nil || q == nil {
+		return p == q
+	}
+	isMissing := func(id int32) bool { return !q.InISR(id) }
+	return p.LeaderEpoch == q.LeaderEpoch && len(p.ISR) == len(q.ISR) && !slices.ContainsFunc(p.ISR, isMissing)
 }

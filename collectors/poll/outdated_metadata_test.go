@@ -5,6 +5,7 @@ import (
 	"syscall"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/kafka"
@@ -79,6 +80,65 @@ func TestDualWriteNeedsAnActiveController(t *testing.T) {
 		f.hang["reassignments 1"] = true
 		if s := p.poll(t); s.Problem(cluster.KeyController) == nil || s.RestartImpact(0).Unknown == "" {
 			t.Errorf("got problems %v, restart %+v", s.Problems, s.RestartImpact(0))
+		}
+	})
+}
+
+// Recent releases change an ISR without a new leader epoch.
+func TestFrozenBrokerWithTheSameEpochs(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f := newKRaft()
+		f.frozen = map[int32]bool{0: true}
+		f.metadata = func() *kafka.Metadata {
+			m := metadataOf()
+			m.TopicMetadata.Topic("test").Partition(1).ISR = []int32{1}
+			return m
+		}
+		p := kraftPoller(t, f)
+		p.poll(t)
+		// Polls ask the controller first.
+		f.quorum.Leader = 0
+		p.poll(t)
+		for i := range 5 {
+			if s := p.poll(t); s.Summary.UnderMinISR != 2 || s.MetadataDoubt() == "" {
+				t.Errorf("poll %d: %d partitions below min ISR, problems %v", i, s.Summary.UnderMinISR, s.Problems)
+			}
+		}
+	})
+}
+
+func TestChangeOnItsWayIsNoDisagreement(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f := mixed()
+		p := withZooKeeper(t, f)
+		p.poll(t)
+		f.metadata = func() *kafka.Metadata {
+			f.shrinkISR()
+			return metadataOf()
+		}
+		if s := p.poll(t); s.MetadataDoubt() != "" || s.Summary.UnderMinISR != 2 {
+			t.Errorf("got %d partitions below min ISR, problems %v", s.Summary.UnderMinISR, s.Problems)
+		}
+	})
+}
+
+func TestMigrationEndsDespiteADeadBroker(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f := mixed()
+		p := kraftPoller(t, f)
+		p.poll(t)
+		f.fail["probe 0 b:9000"] = syscall.ECONNREFUSED
+		f.metadata = func() *kafka.Metadata {
+			m := metadataOf()
+			delete(m.Brokers, 0)
+			return m
+		}
+		if s := p.poll(t); !s.Migration().IsRunning || s.MetadataDoubt() != "" {
+			t.Errorf("got %+v, %q", s.Migration(), s.MetadataDoubt())
+		}
+		time.Sleep(25 * time.Hour)
+		if s := p.poll(t); s.Migration().IsRunning {
+			t.Errorf("a day later: %+v", s.Migration())
 		}
 	})
 }

@@ -27,6 +27,7 @@ type pollState struct {
 	bootstrapNodes        []kafka.Node                          // bootstrap addresses being probed
 	lookups               tracking.OffsetLookups                // offsets to request in addition
 	timestampOffsets      []tracking.TimestampOffset            // their results
+	olderBroker           *int32                                // has returned older metadata than another broker before
 	logDirsRead           map[int32]time.Time
 	transactionScan       *tracking.TransactionScan
 }

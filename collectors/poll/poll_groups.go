@@ -210,6 +210,10 @@ func (g *coordinatedGroups) read(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	// A broker with outdated metadata may not know which groups it coordinates.
+	if g.OutdatedBroker != nil {
+		g.incomplete = g.incomplete || *g.OutdatedBroker == g.node.ID || g.identity.IsMigrating
+	}
 	g.listed = len(listed)
 	g.monitored = map[string]kafka.ListedGroup{}
 	listed = append(listed, g.deletedGroups(listed)...)

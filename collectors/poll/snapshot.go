@@ -32,7 +32,9 @@ func (r *pollState) finish() analysis.Reading {
 	s.Requests = p.requests.counts()
 	s.IsSecured = p.cfg.Kafka.TLS.Enabled || p.cfg.Kafka.SASL.Mechanism != ""
 	if s.Ensemble != nil {
-		s.Ensemble.Optional = s.Mode == cluster.ModeKRaft && !s.Migration().IsRunning
+		m := s.Migration()
+		usesKRaft := s.Mode == cluster.ModeKRaft || m.Migrated > 0
+		s.Ensemble.Optional = usesKRaft && !m.IsRunning
 		s.Ensemble.Chroot = p.cfg.ZooKeeper.Chroot
 	}
 	return analysis.Reading{

@@ -145,6 +145,8 @@ func (e *manualElection) printPlan(d rebalance.Decision) {
 	switch {
 	case len(d.Plan()) > 0:
 		e.printf("plan: elect the preferred leaders of %s", api.Plural(len(d.Plan()), "partition"))
+	case d.Skipped()[rebalance.BrokerProblem] > 0:
+		e.printf("repair what evenkeel check shows for these brokers: with --force, the clients of their partitions may fail")
 	case forceable:
 		e.printf("use --force to elect the replicas that are in sync anyway")
 	case emptyPlanStatus(d) == ElectDone:

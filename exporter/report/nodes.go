@@ -112,7 +112,7 @@ func isVoter(s *cluster.Snapshot, id int32) bool {
 func unreadNodes(s *cluster.Snapshot) error {
 	switch {
 	case !s.Registrations.OK():
-		return errors.New("registered brokers could not be read")
+		return fmt.Errorf("registered brokers could not be read: %w", s.Registrations.Err())
 	case s.Mode == cluster.ModeKRaft && !s.Quorum.OK():
 		return errors.New("the quorum of the controllers could not be read")
 	default:

@@ -107,7 +107,7 @@ func OpenFor(cfg *config.Config, log *slog.Logger) (*File, error) {
 	case cfg.DefaultStateFile && cfg.StateFile == "":
 		f.missing = errNoDirectory
 	case cfg.DefaultStateFile:
-		f.forgetOthers(cfg.Clusters)
+		f.pauseElections(f.forgetOthers(cfg.Clusters), "all addresses of the cluster have changed")
 	}
 	// People may create the file that they configure.
 	if f.wasEmpty && (cfg.DefaultStateFile || wasUsed) {
@@ -167,8 +167,8 @@ func ReadFor(cfg *config.Config, log *slog.Logger) (*File, error) {
 
 // forgetOthers removes the state of clusters that only have the name of a configured one. All
 // configurations of a user share the default file, and clusters configured by flags have the same
-// name unless the user sets it.
-func (f *File) forgetOthers(clusters []config.Cluster) {
+// name unless the user sets it. It returns the clusters whose removed state had a pause or an exclusion.
+func (f *File) forgetOthers(clusters []config.Cluster) (hadOrders []config.Cluster) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	for _, c := range clusters {
@@ -178,10 +178,14 @@ func (f *File) forgetOthers(clusters []config.Cluster) {
 			addresses = append(addresses, b.Address)
 		}
 		if !c.SharesAddress(addresses) {
+			if len(f.clusters[c.Name].Rebalance.State.Orders(time.Now())) > 0 {
+				hadOrders = append(hadOrders, c)
+			}
 			delete(f.clusters, c.Name)
 			delete(f.samples, c.Name)
 		}
 	}
+	return hadOrders
 }
 
 // Path returns the path of the file, "" if the state is kept in memory.

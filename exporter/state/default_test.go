@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/rebalance"
 	"github.com/evenkeel/evenkeel/internal/tracking"
 )
 
@@ -145,5 +146,25 @@ func TestOtherClusterOfTheSameName(t *testing.T) {
 		if err != nil || len(f.Cluster(c.name).Brokers) != c.want {
 			t.Errorf("%+v: got %+v, %v", c, f.Cluster(c.name), err)
 		}
+	}
+}
+
+func TestPauseIsNotLostWithTheAddresses(t *testing.T) {
+	log := slog.New(slog.DiscardHandler)
+	c := config.Cluster{Name: "c", Kafka: config.Kafka{Brokers: []string{"bootstrap:9092"}}}
+	cfg := &config.Config{StateFile: filepath.Join(t.TempDir(), "state.json"), DefaultStateFile: true, Clusters: []config.Cluster{c}}
+	for _, wantsPause := range []bool{false, true} {
+		f, err := OpenFor(cfg, log)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := f.Cluster("c").Rebalance.State.Paused; (got != nil) != wantsPause {
+			t.Errorf("got pause %v, want one: %v", got, wantsPause)
+		}
+		f.Update("c", true, func(c *Cluster) {
+			c.Addresses = []string{"z1:2181/"}
+			c.Rebalance.State.Paused = &rebalance.Order{By: "ann"}
+		})
+		f.Close([]string{"c"})
 	}
 }

@@ -142,7 +142,7 @@ func withMigrationHint(err error) error {
 	if err == nil || zookeeper.IsUnauthorized(err) {
 		return err
 	}
-	return fmt.Errorf("%w; if the migration to KRaft is finalized, set kafka.brokers and remove zookeeper.servers", err)
+	return fmt.Errorf("the lock is in ZooKeeper (after a finalized migration to KRaft, set kafka.brokers and remove the section zookeeper): %w", err)
 }
 
 // retiredLock returns an error if the lock is in a ZooKeeper that was stopped after a migration, and something depends

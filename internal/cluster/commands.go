@@ -123,6 +123,9 @@ type Move struct {
 
 // WhyNoReassignment returns a sentence on why no reassignment can start now, or "" if one can.
 func (s *Snapshot) WhyNoReassignment() string {
+	if doubt := s.MetadataDoubt(); doubt != "" {
+		return "evenkeel suggests no command now, because " + doubt + "."
+	}
 	isMoved := s.Summary != nil && s.Summary.Reassigning > 0
 	if !isMoved && !s.ProbeTopic.IsBeingMoved() {
 		return ""

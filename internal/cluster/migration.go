@@ -1,5 +1,10 @@
 package cluster
 
+import (
+	"slices"
+	"time"
+)
+
 // Migration counts the brokers of a cluster by their modes.
 type Migration struct {
 	// Migrated brokers are in KRaft mode, and Remaining ones still need ZooKeeper.
@@ -9,13 +14,15 @@ type Migration struct {
 	IsRunning bool
 }
 
-// Migration returns how far the migration from ZooKeeper to KRaft is. A broker that is down counts with its last mode.
+// Migration returns how far the migration from ZooKeeper to KRaft is. A broker that is down counts with its last mode
+// for a day.
 func (s *Snapshot) Migration() Migration {
 	var m Migration
 	hasBegun := s.DualWrite
 	for i := range s.Brokers {
 		b := &s.Brokers[i]
-		if b.Mode == "" || s.IsDecommissioned(b) {
+		isGone := !b.DownSince.IsZero() && s.Finished.Sub(b.DownSince) >= 24*time.Hour
+		if b.Mode == "" || isGone || s.IsDecommissioned(b) {
 			continue
 		}
 		hasBegun = hasBegun || b.Mode != ModeZooKeeper
@@ -35,7 +42,8 @@ func (s *Snapshot) HasKRaftController() bool { return s.Mode == ModeKRaft || s.D
 // migrationDoubt returns why brokers may not learn what the controller decides. During a migration, it informs those
 // in ZooKeeper mode only after it has written a change to ZooKeeper.
 func (s *Snapshot) migrationDoubt() string {
-	if !s.Migration().IsRunning {
+	usesZooKeeper := func(b Broker) bool { return b.Mode != ModeKRaft && !b.IsDown() }
+	if !slices.ContainsFunc(s.Brokers, usesZooKeeper) || !s.Migration().IsRunning {
 		return ""
 	}
 	if s.Ensemble == nil {

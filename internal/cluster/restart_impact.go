@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 )
@@ -127,7 +128,7 @@ func (s *Snapshot) impactOnNodes(nodes []int32, doubts doubts) *RestartImpact {
 		switch {
 		case s.Broker(id) == nil && quorum.Voter(id) != nil:
 			impact.Down = impact.Down && !quorum.Follows(*quorum.Voter(id))
-		case s.Mode == ModeKRaft && quorum == nil && s.IsUnregistered(id):
+		case s.Mode == ModeKRaft && quorum == nil && s.IsUnregistered(id), s.DualWrite && s.Broker(id) == nil:
 			impact.Down = false
 			impact.Unknown = quorumUnknown
 		case !s.IsUnregistered(id):
@@ -180,6 +181,8 @@ func (d *doubts) add(brokers []int32, doubt string) {
 
 func (s *Snapshot) generalDoubt() string {
 	switch {
+	case errors.Is(s.Registrations.Err(), ErrNoController):
+		return "no active controller answers"
 	case !s.Registrations.OK() || !s.Metadata.OK():
 		return "broker registrations or partition metadata could not be read"
 	case s.Unconfirmed:
@@ -242,6 +245,10 @@ func (s *Snapshot) RollingRestartImpact(nodes ...int32) *RestartImpact {
 		case s.Summary != nil && s.Summary.Load(b.ID).OutOfSync > 0:
 			impact.OthersNotReady = fmt.Sprintf("%s is not in sync for %s", b.Name(), Partitions(s.Summary.Load(b.ID).OutOfSync, "", ""))
 		}
+	}
+	knowsISRs := s.Summary != nil && s.Summary.StatesKnown
+	if impact.Down && !knowsISRs {
+		impact.OthersNotReady = cmp.Or(impact.OthersNotReady, "The other brokers are not known to be in sync")
 	}
 	quorum, ok := s.Quorum.Get()
 	if !ok || impact.OthersNotReady != "" {

@@ -290,6 +290,9 @@ func (d *detector) addBrokerDown(b *cluster.Broker) {
 	case b.Probe.Status != cluster.BrokerUnknown:
 		p.Reason += ", and " + explain(string(b.Probe.Status)).reason
 	}
+	if d.snapshot.Migration().IsRunning && b.Mode != cluster.ModeKRaft {
+		p.Action = "Check first that ZooKeeper has a quorum: the broker cannot start without it. " + p.Action
+	}
 	p.State = string(b.Status())
 	isRemoved := d.snapshot.IsRemoved(b)
 	d.warnOfEmptyDisk(&p)

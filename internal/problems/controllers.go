@@ -66,7 +66,7 @@ func (d *detector) checkOutdatedMetadata() {
 	}}
 	if b := s.Broker(*s.OutdatedBroker); b != nil {
 		p.Brokers = []int32{b.ID}
-		p.Reason = cluster.BrokerTarget(b.ID) + " serves outdated metadata"
+		p.Reason = cluster.BrokerTarget(b.ID) + " seems to serve outdated metadata"
 	}
 	if s.Migration().IsRunning {
 		p.Action = "Check that ZooKeeper has a quorum, and that the KRaft controller reaches it and the brokers. Restart no broker."

@@ -14,14 +14,6 @@ func Overview(s *cluster.Snapshot) string {
 	if s.Release != "" {
 		kafka += " " + s.Release
 	}
-	m := s.Migration()
-	switch {
-	case m.IsRunning:
-		kafka += fmt.Sprintf(" (migrating: %d of %d brokers)", m.Migrated, m.Migrated+m.Remaining)
-	case s.Mode == cluster.ModeKRaft:
-		kafka += " (KRaft)"
-	}
-	parts := []string{kafka}
 	up := 0
 	total := 0
 	for i := range s.Brokers {
@@ -35,6 +27,14 @@ func Overview(s *cluster.Snapshot) string {
 			up++
 		}
 	}
+	m := s.Migration()
+	switch {
+	case m.IsRunning:
+		kafka += fmt.Sprintf(" (migrating: %d of %d brokers)", m.Migrated, total)
+	case s.Mode == cluster.ModeKRaft:
+		kafka += " (KRaft)"
+	}
+	parts := []string{kafka}
 	switch {
 	case total == 0:
 	case up == total:

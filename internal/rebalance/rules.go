@@ -1,6 +1,7 @@
 package rebalance
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -199,6 +200,8 @@ func unreadable(s *cluster.Snapshot) string {
 		return "partition metadata could not be read: " + s.Metadata.Err().Error()
 	case z == nil || !z.AssignmentKnown:
 		return "the assignment of some partitions could not be read"
+	case errors.Is(s.Registrations.Err(), cluster.ErrNoController):
+		return "no active controller answers"
 	case !z.StatesKnown:
 		return "leader and ISR of some partitions could not be read"
 	case !z.RegistryKnown || !s.Registrations.OK():

@@ -39,7 +39,7 @@ func NewLocalStore(saved State, save func(State) error) *Store {
 }
 
 // NewZooKeeperStore returns a store that keeps a copy of a znode with save, which may be nil, and starts from the saved
-// state if there is no znode. So a pause holds when somebody removes ZooKeeper from the configuration, or adds it.
+// state if there is no znode. So a pause holds when somebody removes ZooKeeper from the configuration.
 func NewZooKeeperStore(znode VersionedData, saved State, save func(State) error) *Store {
 	s := &Store{Data: znode, initial: saved.Marshal(), saved: -1}
 	if save == nil {
@@ -58,14 +58,28 @@ func NewZooKeeperStore(znode VersionedData, saved State, save func(State) error)
 // load returns the state. The caller owns it.
 func (s *Store) load(ctx context.Context) (State, error) {
 	data, revision, err := s.Data.Load(ctx)
-	if err == nil && revision < 0 && s.initial != nil {
-		return parseState(s.initial, revision)
-	}
-	if err != nil || revision < 0 {
+	if err != nil {
 		return State{Revision: revision}, err
+	}
+	if revision < 0 {
+		return s.loadMissing(revision)
 	}
 	_ = s.Keep(data, revision) // elections do not depend on the disk
 	return parseState(data, revision)
+}
+
+// loadMissing returns the state while none is stored. If somebody has deleted the znode, its versions begin again.
+func (s *Store) loadMissing(revision int32) (State, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.initial == nil {
+		return State{Revision: revision}, nil
+	}
+	if s.saved >= 0 {
+		s.saved = -1
+		s.initial = State{}.Marshal()
+	}
+	return parseState(s.initial, revision)
 }
 
 // replace replaces the revision that was loaded, and returns the new one.

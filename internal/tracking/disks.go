@@ -39,6 +39,8 @@ const (
 	usedSpace = "(used)"
 	// onlyLogs marks a disk whose usedSpace lacks other files, because the broker does not report its free space.
 	onlyLogs = "(only logs)"
+	// copyOf, followed by a topic, marks that a new replica of the topic was being copied at the last reading.
+	copyOf = "(copy)"
 )
 
 // NewDisks returns disks with the sizes of an earlier process, which may be nil.
@@ -63,6 +65,10 @@ func (d *Disks) Observe(broker int32, dirs []cluster.LogDir, now time.Time, log 
 			sizes:       map[string]logSizes{},
 			knownBefore: d.known[broker],
 			known:       known,
+		}
+		// An upgrade has shown that several directories share the disk. The sizes before are those of only one.
+		if len(disk.Paths) > 1 && !disk.IsEstimated && len(r.before[onlyLogs]) > 0 {
+			r.before = nil
 		}
 		r.addTopics(log)
 		r.addSpace()
@@ -157,11 +163,16 @@ func (r *diskReading) addLargeTopic(topic string, l TopicLog, minSize int64) {
 		// Nothing is deleted until the oldest message reaches the new retention, as in a new topic of that age.
 		before = grownSizes(r.now, logs.Bytes, keptBefore)
 	}
+	if len(r.before[copyOf+topic]) > 0 && !l.IsAdded {
+		// The copy may have become larger than expected.
+		before = flatSizes(before.last().at, logs.Bytes)
+	}
 	if !l.IsAdded || r.fillsDisk(before, logs, l) {
 		r.add(topic, before, logs, l)
 		return
 	}
 	r.known[r.key(topic)] = knownContent{log: l}
+	r.sizes[copyOf+topic] = logSizes{{r.now, logs.Bytes}}
 	// A copy ends at a known size. Afterwards, it must not look like a growth of the topic.
 	sizes := before.with(r.now, logs.Bytes).recent(time.Hour, 1)
 	r.sizes[topic] = append(flatSizes(sizes[0].at.Add(-time.Hour), logs.Bytes+l.missing(logs)), sizes...)
