@@ -14,6 +14,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/kafka"
+	"github.com/evenkeel/evenkeel/internal/tracking"
 )
 
 const (
@@ -99,7 +100,7 @@ func (r *pollState) readConfigs(ctx context.Context) {
 func (r *pollState) refreshConfigs(ctx context.Context, metadata *cluster.TopicMetadata) (faults []cluster.Fault) {
 	now := time.Now()
 	due := r.topicsToRefresh(metadata, now)
-	if len(due) == 0 || ctx.Err() != nil {
+	if len(due) == 0 || ctx.Err() != nil || r.mayBlockBroker(metadata) {
 		return r.reader.configFaults
 	}
 	defer func() { r.reader.configFaults = faults }()
@@ -109,9 +110,10 @@ func (r *pollState) refreshConfigs(ctx context.Context, metadata *cluster.TopicM
 		if migrated := r.answeringWith(func(i kafka.Identity) bool { return i.Mode == cluster.ModeKRaft }); len(migrated) > 0 {
 			nodes = migrated
 		}
-		r.readBrokerConfigs(ctx, nodes[0])
+		n := nodes[r.reader.configTimeouts.count%len(nodes)]
+		r.readBrokerConfigs(ctx, n)
 		read = func(ctx context.Context, topics []string) (topicConfigs, []cluster.Fault) {
-			return r.configsFromBroker(ctx, nodes[0], topics)
+			return r.configsFromBroker(ctx, n, topics)
 		}
 	} else if r.reader.registry == nil || len(r.answering()) == 0 {
 		return nil
@@ -130,6 +132,34 @@ func (r *pollState) refreshConfigs(ctx context.Context, metadata *cluster.TopicM
 		}
 	}
 	return faults
+}
+
+// configTimeouts are the requests for settings that have timed out in a row.
+type configTimeouts struct {
+	count int
+	last  time.Time
+	pause time.Duration
+}
+
+func (t *configTimeouts) add(now time.Time) {
+	t.count++
+	t.last = now
+	t.pause = min(max(3*t.pause, time.Minute), 24*time.Hour)
+}
+
+// mayBlockBroker reports whether the last request for settings may still wait for a ZooKeeper that evenkeel cannot
+// see. Each such request takes one of the broker's eight threads, and without them it serves no client.
+func (r *pollState) mayBlockBroker(metadata *cluster.TopicMetadata) bool {
+	t := &r.reader.configTimeouts
+	if r.reader.registry != nil || r.Mode != cluster.ModeZooKeeper || time.Since(t.last) >= t.pause {
+		return false
+	}
+	// A new topic or leader shows that ZooKeeper works.
+	before, wasRead := r.prev.Metadata.Get()
+	if !wasRead {
+		return true
+	}
+	return len(metadata.Topics) <= len(before.Topics) && !tracking.IsOlder(before, metadata)
 }
 
 // topicsToRefresh returns all new and damaged topics and a batch of the oldest ones. It also removes
@@ -177,6 +207,11 @@ func isPartlyReplicated(t *cluster.Topic) bool {
 // configsFromBroker requests the effective settings, which include broker defaults.
 func (r *pollState) configsFromBroker(ctx context.Context, n kafka.Node, topics []string) (topicConfigs, []cluster.Fault) {
 	reported, refused, err := r.reader.brokers.TopicConfigs(ctx, n, topics, topicKeys...)
+	if err == nil {
+		r.reader.configTimeouts = configTimeouts{}
+	} else if kafka.Status(err) == cluster.BrokerTimeout {
+		r.reader.configTimeouts.add(time.Now())
+	}
 	if err != nil {
 		return nil, []cluster.Fault{brokerFault(n.ID, err)}
 	}

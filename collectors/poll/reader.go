@@ -61,8 +61,9 @@ type Reader struct {
 	certificates       peerCertificates
 	configs            topicConfigs
 	logDirs            map[int32]*logDirs // by broker
-	configFaults       []cluster.Fault    // faults of the last request for settings
-	polls              int                // number of polls so far
+	configTimeouts     configTimeouts
+	configFaults       []cluster.Fault // faults of the last request for settings
+	polls              int             // number of polls so far
 	requests           *requestCounter
 	closers            []func() // close the connections
 
