@@ -104,6 +104,7 @@ func (c *weekCase) create(w *week) {
 	w.OffsetsRetention = cmp.Or(time.Duration(c.OffsetsRetention), 365*day)
 	w.Identity.LogDirs = c.Disk > 0
 	for _, b := range w.Brokers {
+		b.Identity = w.Identity
 		b.Disks = []*simulation.Disk{{Size: int64(c.Disk)}}
 	}
 	if c.Objectives != "" {

@@ -6,13 +6,15 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/kafka"
 )
 
 // Broker is a Kafka broker.
 type Broker struct {
-	ID    int32
-	Rack  string
-	Disks []*Disk
+	ID       int32
+	Rack     string
+	Disks    []*Disk
+	Identity kafka.Identity
 
 	// IsCutOff is true if the network drops the packets of evenkeel. Other clients reach the broker.
 	IsCutOff bool
@@ -28,6 +30,8 @@ type Broker struct {
 	// Registrations and ISRExits contain each time that the broker registered, and that its replicas left an ISR.
 	Registrations []time.Time
 	ISRExits      []time.Time
+	// Elected is when an election of a client last made it a leader.
+	Elected time.Time
 
 	isStopped bool
 	isFrozen  bool
@@ -51,6 +55,9 @@ func (b *Broker) Serves() bool { return !b.isStopped && !b.isFrozen && b.session
 // IsReachable reports whether a new connection of evenkeel would work.
 func (b *Broker) IsReachable() bool { return b.Serves() && !b.IsCutOff && !b.RefusesConnections }
 
+// ReportsDiskSize reports whether the broker tells the size and the free space of its disks.
+func (b *Broker) ReportsDiskSize() bool { return !cluster.OlderRelease(b.Identity.Release, "3.3") }
+
 // Address returns where the broker listens.
 func (b *Broker) Address() string { return fmt.Sprintf("%s:%d", b.host(), port) }
 
@@ -65,6 +72,7 @@ func (c *Cluster) AddBroker() *Broker {
 		ID:        id,
 		Rack:      string('a' + id%3),
 		Disks:     []*Disk{{Size: 1e12}, {Size: 1e12}},
+		Identity:  c.Identity,
 		isStopped: true,
 	}
 	c.Brokers = append(c.Brokers, b)
@@ -106,7 +114,7 @@ func (c *Cluster) Freeze(b *Broker) { b.isFrozen = !b.isStopped }
 // FailDisk breaks the last disk of a broker. Before Kafka 1.0, that ends the process.
 func (c *Cluster) FailDisk(b *Broker) {
 	b.Disks[len(b.Disks)-1].HasFailed = true
-	if !c.Identity.LogDirs {
+	if !b.Identity.LogDirs {
 		c.Kill(b)
 	}
 	c.control()

@@ -22,7 +22,7 @@ const bootstrap = "kafka:9092"
 // Addresses returns the keys of a cluster in evenkeel's configuration that lead to this one, in one line of YAML.
 func (c *Cluster) Addresses() string {
 	keys := fmt.Sprintf("kafka: {brokers: [%q]}", bootstrap)
-	if c.UsesZooKeeper() {
+	if c.IsZooKeeperConfigured {
 		keys += ", zookeeper: {servers: ['" + strings.Join(zooKeeperServers, "', '") + "']}"
 	}
 	return keys
@@ -68,8 +68,8 @@ type client struct {
 
 	// connections contains the broker at the other end of each open connection.
 	connections map[kafka.Node]*Broker
-	// identified contains the nodes that ever had a connection.
-	identified map[kafka.Node]bool
+	// identities contains what the last connection to each node has shown.
+	identities map[kafka.Node]kafka.Identity
 	// hasWatches is true once the reader has read the brokers from ZooKeeper.
 	hasWatches bool
 	signaled   time.Time
@@ -83,7 +83,7 @@ func (c *Cluster) Connector(onRequest func()) poll.Connector {
 		defer c.Unlock()
 		brokers := c.newClient(notify, onRequest)
 		clients := poll.Clients{Brokers: brokers, Elections: c.newClient(func(cluster.Trigger) {}, func() {})}
-		if c.UsesZooKeeper() {
+		if c.IsZooKeeperConfigured {
 			clients.Ensemble = zooKeeperClient{brokers}
 			clients.Registry = zooKeeperClient{brokers}
 		}
@@ -97,7 +97,7 @@ func (c *Cluster) newClient(notify func(cluster.Trigger), onRequest func()) *cli
 		notify:      notify,
 		onRequest:   onRequest,
 		connections: map[kafka.Node]*Broker{},
-		identified:  map[kafka.Node]bool{},
+		identities:  map[kafka.Node]kafka.Identity{},
 	}
 	c.clients = append(c.clients, weak.Make(created))
 	return created
@@ -175,7 +175,7 @@ func (c *client) connection(n kafka.Node) (*Broker, error) {
 		return nil, ErrHangs
 	}
 	c.connections[n] = b
-	c.identified[n] = true
+	c.identities[n] = b.Identity
 	return b, nil
 }
 
@@ -219,10 +219,7 @@ func (c *client) signal(trigger cluster.Trigger) {
 func (c *client) Identity(n kafka.Node) kafka.Identity {
 	c.Lock()
 	defer c.Unlock()
-	if !c.identified[n] {
-		return kafka.Identity{}
-	}
-	return c.Cluster.Identity
+	return c.identities[n]
 }
 
 func (c *client) Probe(ctx context.Context, n kafka.Node) (time.Duration, error) {
@@ -237,5 +234,6 @@ func (c *client) Connect(ctx context.Context, n kafka.Node) error {
 func (c *client) Retain(nodes []kafka.Node) {
 	c.Lock()
 	defer c.Unlock()
+	maps.DeleteFunc(c.identities, func(n kafka.Node, _ kafka.Identity) bool { return !slices.Contains(nodes, n) })
 	maps.DeleteFunc(c.connections, func(n kafka.Node, _ *Broker) bool { return !slices.Contains(nodes, n) })
 }

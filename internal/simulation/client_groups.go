@@ -14,7 +14,7 @@ import (
 // coordinates returns nil if a broker can answer requests for the groups in a partition of the offsets topic.
 func (c *Cluster) coordinates(b *Broker, p *Partition) error {
 	switch {
-	case p.Leader != b.ID || b.DiskOf(p).HasFailed:
+	case !c.leads(b, p) || b.DiskOf(p).HasFailed:
 		return kafka.ErrNotCoordinator
 	case time.Since(p.elected) < loadTime:
 		return kafka.ErrLoading

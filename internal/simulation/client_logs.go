@@ -18,7 +18,7 @@ func (c *Cluster) ledBy(b *Broker, topic string, id int32) (*Partition, error) {
 	switch {
 	case p == nil:
 		return nil, kafka.ErrUnknownTopic
-	case p.Leader != b.ID:
+	case !c.leads(b, p):
 		return nil, sarama.ErrNotLeaderForPartition
 	case b.DiskOf(p).HasFailed:
 		return nil, sarama.ErrKafkaStorageError
@@ -108,7 +108,7 @@ func (c *Cluster) addLogs(dir *cluster.LogDir, b *Broker, d *Disk) {
 			dir.Sizes = append(dir.Sizes, cluster.ReplicaSize{PartitionName: name, Bytes: p.Bytes(b)})
 		}
 	}
-	if !cluster.OlderRelease(c.Identity.Release, "3.3") {
+	if b.ReportsDiskSize() {
 		dir.Total = d.Size
 		dir.Usable = max(d.Size-c.UsedBytes(b, d), 0)
 	}

@@ -12,20 +12,25 @@ import (
 
 const (
 	clusterID = "simulated"
-	// firstController is the node ID of the first KRaft controller.
-	firstController = 3000
+	// FirstController is the node ID of the first KRaft controller.
+	FirstController = 3000
 )
 
 func (c *client) Metadata(ctx context.Context, n kafka.Node) (*kafka.Metadata, error) {
-	return request(ctx, c, n, Metadata, func(*Broker) (*kafka.Metadata, error) {
+	return request(ctx, c, n, Metadata, func(asked *Broker) (*kafka.Metadata, error) {
+		known := c.knownTo(asked)
 		m := &kafka.Metadata{
 			Brokers:       map[int32]*cluster.Registration{},
 			ClusterID:     clusterID,
-			Controller:    c.controller,
-			TopicMetadata: c.topicMetadata(c.describePartition),
+			Controller:    known.controller,
+			TopicMetadata: known.topicMetadata(known.describePartition),
+		}
+		// Brokers name any broker instead of a KRaft controller.
+		if c.Controllers.Exists() {
+			m.Controller = asked.ID
 		}
 		m.TopicMetadata.OfflineReplicasKnown = true
-		for _, b := range c.Brokers {
+		for _, b := range known.Brokers {
 			if b.IsRegistered {
 				m.Brokers[b.ID] = b.registration()
 			}
@@ -103,15 +108,19 @@ func (p *Partition) name() cluster.PartitionName {
 
 func (c *client) Features(ctx context.Context, n kafka.Node) (map[string]cluster.Feature, error) {
 	return request(ctx, c, n, "", func(*Broker) (map[string]cluster.Feature, error) {
+		if !c.Cluster.Identity.EligibleLeaders {
+			return map[string]cluster.Feature{}, nil
+		}
 		return map[string]cluster.Feature{"eligible.leader.replicas.version": {Finalized: 1}}, nil
 	})
 }
 
 func (c *client) DescribeCluster(ctx context.Context, n kafka.Node) (*kafka.ClusterDescription, error) {
-	return request(ctx, c, n, DescribeCluster, func(*Broker) (*kafka.ClusterDescription, error) {
+	return request(ctx, c, n, DescribeCluster, func(asked *Broker) (*kafka.ClusterDescription, error) {
 		d := &kafka.ClusterDescription{Brokers: map[int32]*cluster.Registration{}}
-		for _, b := range c.Brokers {
-			if len(b.Registrations) > 0 {
+		for _, b := range c.knownTo(asked).Brokers {
+			isListedIfFenced := len(b.Registrations) > 0 && !cluster.OlderRelease(asked.Identity.Release, "4.0")
+			if b.IsRegistered || isListedIfFenced {
 				d.Brokers[b.ID] = b.registration()
 			}
 		}
@@ -122,7 +131,7 @@ func (c *client) DescribeCluster(ctx context.Context, n kafka.Node) (*kafka.Clus
 // reachController returns nil if a broker is the controller, or can forward a request to it.
 func (c *Cluster) reachController(b *Broker) error {
 	switch {
-	case c.UsesZooKeeper() && b.ID != c.controller:
+	case !c.Controllers.Exists() && b.ID != c.controller:
 		return kafka.ErrNotController
 	case !c.HasQuorum():
 		return ErrHangs
@@ -153,9 +162,12 @@ func put[V any](byTopic map[string]map[int32]V, topic string, partition int32, v
 
 func (c *client) Quorum(ctx context.Context, n kafka.Node) (*cluster.Quorum, error) {
 	return request(ctx, c, n, DescribeQuorum, func(b *Broker) (*cluster.Quorum, error) {
-		q := &cluster.Quorum{Leader: firstController + int32(c.leader)}
-		for i, v := range c.Voters {
-			voter := cluster.QuorumReplica{ID: firstController + int32(i), LogEnd: cluster.OffsetAt(0), Behind: cluster.AgeOf(0)}
+		if !b.Identity.Quorum {
+			return nil, kafka.ErrUnsupported
+		}
+		q := &cluster.Quorum{Leader: FirstController + int32(c.Controllers.leader)}
+		for i, v := range c.Controllers.Voters {
+			voter := cluster.QuorumReplica{ID: FirstController + int32(i), LogEnd: cluster.OffsetAt(0), Behind: cluster.AgeOf(0)}
 			if !v.Runs() {
 				voter.Behind = cluster.AgeOf(time.Since(v.Stopped))
 			}
@@ -210,6 +222,7 @@ func (c *Cluster) electOne(p *Partition) error {
 	if !c.ElectPreferred(p) {
 		return kafka.ErrPreferredNotAvailable
 	}
+	c.Brokers[p.Leader].Elected = time.Now()
 	return nil
 }
 

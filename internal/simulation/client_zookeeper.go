@@ -1,6 +1,7 @@
 package simulation
 
 import (
+	"cmp"
 	"context"
 	"syscall"
 	"time"
@@ -18,7 +19,7 @@ type zooKeeperClient struct{ client *client }
 // fireWatches notifies the readers that watch znodes.
 func (c *Cluster) fireWatches() {
 	for client := range c.liveClients {
-		if client.hasWatches {
+		if client.hasWatches && !c.HasMigrated() {
 			client.signal(cluster.TriggerWatch)
 		}
 	}
@@ -28,7 +29,7 @@ func (c *Cluster) fireWatches() {
 func znodeRequest[T any](ctx context.Context, z zooKeeperClient, kind Request, answer func(*Cluster) T) (T, error) {
 	c := z.client.Cluster
 	return roundTrip(ctx, z.client, "ZooKeeper", c.Latency, func() (none T, err error) {
-		if !c.HasQuorum() {
+		if !c.ZooKeeper.HasMajority() {
 			return none, syscall.ECONNREFUSED
 		}
 		if failure, fails := c.Failures[kind]; fails {
@@ -44,7 +45,7 @@ func (z zooKeeperClient) Read(context.Context) (*cluster.Ensemble, []cluster.Fau
 	defer c.Unlock()
 	e := &cluster.Ensemble{}
 	var faults []cluster.Fault
-	for i, v := range c.Voters {
+	for i, v := range c.ZooKeeper.Voters {
 		s := cluster.Server{Name: zooKeeperServers[i], Address: zooKeeperServers[i], Mode: cluster.ModeFollower, Status: cluster.ServerOK}
 		switch {
 		case !v.Runs():
@@ -52,10 +53,10 @@ func (z zooKeeperClient) Read(context.Context) (*cluster.Ensemble, []cluster.Fau
 			s.Status = cluster.ServerRefused
 			s.Err = syscall.ECONNREFUSED
 			faults = append(faults, cluster.Fault{Target: s.Name, Reason: string(s.Status), Err: s.Err})
-		case !c.HasQuorum():
+		case !c.ZooKeeper.HasMajority():
 			s.Mode = cluster.ModeNotServing
 			s.Status = cluster.ServerNotServing
-		case i == c.leader:
+		case i == c.ZooKeeper.leader:
 			s.Mode = cluster.ModeLeader
 		}
 		e.Servers = append(e.Servers, s)
@@ -71,8 +72,9 @@ func (z zooKeeperClient) Brokers(ctx context.Context) (*zookeeper.Brokers, error
 	return znodeRequest(ctx, z, BrokerZnodes, func(c *Cluster) *zookeeper.Brokers {
 		z.client.hasWatches = true
 		brokers := &zookeeper.Brokers{Registrations: map[int32]*cluster.Registration{}, Controller: c.controllerZnode()}
+		brokers.KRaft = c.Controllers.Exists()
 		for _, b := range c.Brokers {
-			if b.IsRegistered {
+			if c.hasZnode(b) {
 				brokers.Registrations[b.ID] = c.brokerZnode(b)
 			}
 		}
@@ -83,7 +85,17 @@ func (z zooKeeperClient) Brokers(ctx context.Context) (*zookeeper.Brokers, error
 	})
 }
 
+// hasZnode reports whether a broker is registered in ZooKeeper, which notices a failure without KRaft controllers, too.
+func (c *Cluster) hasZnode(b *Broker) bool {
+	hasExpired := !c.HasQuorum() && !b.Serves()
+	return b.UsesZooKeeper() && b.IsRegistered && !hasExpired
+}
+
+// controllerZnode returns /controller. That of a KRaft controller stays when the controller fails.
 func (c *Cluster) controllerZnode() cluster.Result[cluster.Controller] {
+	if c.Controllers.Exists() {
+		return cluster.NewResult(cluster.Controller{ID: FirstController + int32(c.Controllers.leader), Exists: true, Named: true})
+	}
 	if !c.Brokers[c.controller].IsRegistered {
 		return cluster.NewResult(cluster.Controller{})
 	}
@@ -107,7 +119,7 @@ func (c *Cluster) brokerZnode(b *Broker) *cluster.Registration {
 func (z zooKeeperClient) Topics(ctx context.Context, brokers *zookeeper.Brokers, metadata *cluster.TopicMetadata) (zookeeper.Topics, error) {
 	return znodeRequest(ctx, z, TopicZnodes, func(c *Cluster) zookeeper.Topics {
 		if metadata == nil {
-			metadata = c.topicZnodes()
+			metadata = cmp.Or(c.lastCopy, c).topicZnodes()
 		}
 		metadata.DeletionsKnown = true
 		return zookeeper.Topics{
@@ -123,7 +135,7 @@ func (z zooKeeperClient) Topics(ctx context.Context, brokers *zookeeper.Brokers,
 func (c *Cluster) haveChanged(brokers *zookeeper.Brokers) bool {
 	for _, b := range c.Brokers {
 		read, wasRegistered := brokers.Registrations[b.ID]
-		if wasRegistered != b.IsRegistered {
+		if wasRegistered != c.hasZnode(b) {
 			return true
 		}
 		if wasRegistered && read.Session != int64(len(b.Registrations)) {

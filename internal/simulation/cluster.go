@@ -21,6 +21,12 @@ var Releases = map[string]kafka.Identity{
 		EmptyGroups: true, AllOffsets: true, Timestamps: true, StableOffsets: true, NamesController: true,
 		HasAssignment: true, Configs: true, LogDirs: true, Reassignments: true, DescribesCluster: true, ElectLeaders: true,
 	},
+	bridgeRelease: {
+		Release: bridgeRelease, Mode: cluster.ModeZooKeeper, SupportsAPIVersions: true,
+		EmptyGroups: true, AllOffsets: true, Timestamps: true, StableOffsets: true, NamesController: true,
+		HasAssignment: true, Configs: true, LogDirs: true, Reassignments: true, DescribesCluster: true, ElectLeaders: true,
+		BatchOffsets: true,
+	},
 	"4.4": {
 		Release: "4.4", Mode: cluster.ModeKRaft, SupportsAPIVersions: true,
 		EmptyGroups: true, AllOffsets: true, Timestamps: true, StableOffsets: true, NamesController: true,
@@ -33,13 +39,19 @@ var Releases = map[string]kafka.Identity{
 type Cluster struct {
 	sync.Mutex
 
+	// Identity is that of new brokers. It changes when the last broker is upgraded or migrated.
 	Identity kafka.Identity
 	// Brokers are in the order of their IDs, which start at 0.
-	Brokers []*Broker
-	// Voters are the ZooKeeper servers or the KRaft controllers.
-	Voters []*Voter
-	Topics map[string]*Topic
-	Groups map[string]*Group
+	Brokers     []*Broker
+	ZooKeeper   Quorum
+	Controllers Quorum
+	Topics      map[string]*Topic
+	Groups      map[string]*Group
+
+	// IsMigrating is true from when KRaft controllers take over until the migration is finalized.
+	IsMigrating bool
+	// IsZooKeeperConfigured is true if new readers get the addresses of ZooKeeper.
+	IsZooKeeperConfigured bool
 
 	// OffsetsRetention is how long the offsets of an inactive group are kept.
 	OffsetsRetention time.Duration
@@ -50,9 +62,10 @@ type Cluster struct {
 	ElectionRequested time.Time
 
 	advanced time.Time
-	// controller is the broker that is the controller with ZooKeeper, and leader the voter that leads.
+	// controller is the broker that is the controller with ZooKeeper.
 	controller int32
-	leader     int
+	// lastCopy is the metadata in ZooKeeper while KRaft controllers do not update it, and nil otherwise.
+	lastCopy *Cluster
 	// createdTopics counts the topics, which gives each its ID.
 	createdTopics int64
 	clients       []weak.Pointer[client] // see liveClients
@@ -62,12 +75,17 @@ type Cluster struct {
 func New(identity kafka.Identity) *Cluster {
 	c := &Cluster{
 		Identity:         identity,
-		Voters:           []*Voter{{}, {}, {}},
 		Topics:           map[string]*Topic{},
 		Groups:           map[string]*Group{},
 		OffsetsRetention: 7 * 24 * time.Hour,
 		Failures:         map[Request]Failure{},
 		advanced:         time.Now(),
+	}
+	if c.UsesZooKeeper() {
+		c.ZooKeeper = newQuorum()
+		c.IsZooKeeperConfigured = true
+	} else {
+		c.Controllers = newQuorum()
 	}
 	for range 3 {
 		c.AddBroker()
@@ -93,6 +111,3 @@ func (c *Cluster) Advance() {
 	}
 	c.advanced = time.Now()
 }
-
-// UsesZooKeeper reports whether the voters are ZooKeeper servers.
-func (c *Cluster) UsesZooKeeper() bool { return c.Identity.Mode == cluster.ModeZooKeeper }

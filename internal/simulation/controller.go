@@ -15,44 +15,9 @@ const (
 	copyTime = 3 * time.Minute
 )
 
-// Voter is a ZooKeeper server or a KRaft controller.
-type Voter struct {
-	// Stopped is when it was stopped. It is zero while the voter runs.
-	Stopped time.Time
-}
-
-// Runs reports whether the voter runs.
-func (v *Voter) Runs() bool { return v.Stopped.IsZero() }
-
-// StopVoter stops a voter.
-func (c *Cluster) StopVoter(v *Voter) {
-	if v.Runs() {
-		v.Stopped = time.Now()
-	}
-	c.control()
-	c.fireWatches()
-}
-
-// StartVoter starts a voter.
-func (c *Cluster) StartVoter(v *Voter) {
-	v.Stopped = time.Time{}
-	c.control()
-}
-
-// HasQuorum reports whether most voters run. Otherwise the metadata of the cluster stays as it is.
-func (c *Cluster) HasQuorum() bool {
-	running := 0
-	for _, v := range c.Voters {
-		if v.Runs() {
-			running++
-		}
-	}
-	return 2*running > len(c.Voters)
-}
-
-// HasController reports whether a controller is active. With ZooKeeper, that is one of the brokers.
+// HasController reports whether a controller is active. Without KRaft controllers, that is one of the brokers.
 func (c *Cluster) HasController() bool {
-	if c.UsesZooKeeper() {
+	if !c.Controllers.Exists() {
 		return c.HasQuorum() && c.Brokers[c.controller].Serves()
 	}
 	return c.HasQuorum()
@@ -60,11 +25,11 @@ func (c *Cluster) HasController() bool {
 
 // control does what the quorum, the controller and the leaders do. It never elects a leader from outside the ISR.
 func (c *Cluster) control() {
+	c.ZooKeeper.electLeader()
+	c.Controllers.electLeader()
+	c.updateLastCopy()
 	if !c.HasQuorum() {
 		return
-	}
-	if !c.Voters[c.leader].Runs() {
-		c.leader = slices.IndexFunc(c.Voters, (*Voter).Runs)
 	}
 	c.expireSessions()
 	c.updatePartitions()
@@ -84,7 +49,8 @@ func (c *Cluster) expireSessions() {
 // registerBrokers registers the brokers that run. One of them becomes the controller if there is none.
 func (c *Cluster) registerBrokers() {
 	for _, b := range c.Brokers {
-		if !b.IsRegistered && !b.isStopped && !b.isFrozen {
+		awaitsZooKeeper := b.UsesZooKeeper() && !c.ZooKeeper.HasMajority()
+		if !b.IsRegistered && !b.isStopped && !b.isFrozen && !awaitsZooKeeper {
 			b.IsRegistered = true
 			b.session = b.starts
 			b.Registrations = append(b.Registrations, time.Now())
@@ -153,6 +119,10 @@ func (c *Cluster) updateISR(p *Partition) {
 			b.ISRExits = append(b.ISRExits, time.Now())
 		}
 	}
+	// During a migration, each ISR that shrinks begins an epoch. One that grows does not.
+	if c.IsMigrating && len(isr) < len(p.ISR) {
+		p.epoch++
+	}
 	p.ISR = isr
 	p.version++
 	c.fireWatches()
@@ -163,7 +133,7 @@ func (c *Cluster) isInSync(p *Partition, replica int32) bool {
 	switch {
 	case replica == p.Leader:
 		return true
-	case b.Lags || !c.IsOnline(p, replica):
+	case b.Lags || !c.IsOnline(p, replica) || !c.canFetch(b, p):
 		return false
 	case slices.Contains(p.ISR, replica):
 		return true

@@ -68,7 +68,7 @@ func (s *Shell) Run(command string) (output string, err error) {
 
 func (s *Shell) canConnect(option, address string) bool {
 	if option == "--zookeeper" {
-		return s.cluster.UsesZooKeeper() && address == strings.Join(zooKeeperServers, ",")
+		return cluster.OlderRelease(s.cluster.Identity.Release, "3.0") && address == strings.Join(zooKeeperServers, ",")
 	}
 	if cluster.OlderRelease(s.cluster.Identity.Release, "2.6") {
 		return false

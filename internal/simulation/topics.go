@@ -191,7 +191,11 @@ func (c *Cluster) DeleteTopic(t *Topic) {
 
 // HasLeader reports whether a broker handles the requests for a partition.
 func (c *Cluster) HasLeader(p *Partition) bool {
-	return p.Leader != cluster.NoLeader && c.Brokers[p.Leader].Serves() && c.IsOnline(p, p.Leader)
+	if p.Leader == cluster.NoLeader {
+		return false
+	}
+	leader := c.Brokers[p.Leader]
+	return leader.Serves() && c.leads(leader, p) && c.IsOnline(p, p.Leader)
 }
 
 // IsUnderMinISR reports whether the leader of a partition rejects writes. From Kafka 3.7 on, the minimum is at most

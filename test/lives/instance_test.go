@@ -25,6 +25,9 @@ import (
 // nothing is a name that no topic and no group has.
 const nothing = "nothing"
 
+// settle is how long a broker must have served clients before evenkeel elects it.
+const settle = 5 * time.Minute
+
 // settings are what people have configured in evenkeel, or ordered it to do.
 type settings struct {
 	interval      time.Duration
@@ -70,7 +73,7 @@ clusters:
      poll: {interval: %s},
      topics: {exclude: %s},
      groups: {exclude: %s, quiet: %s, objectives: [{match: %s, severity: %s, max_lag: %s}]},
-     rebalance: {mode: %q, settle: 5m, lock_path: ""}}
+     rebalance: {mode: %q, settle: %s, lock_path: ""}}
 `
 
 // instance is an evenkeel with its state directory.
@@ -120,7 +123,7 @@ func (i *instance) load() (*config.Config, error) {
 		overrides = strings.Join(riskAlerts, ": {enabled: true}, ") + ": {enabled: true}"
 	}
 	return config.Parse("evenkeel.yml", fmt.Appendf(nil, configuration, i.stateFile(), overrides, i.life.Addresses(), s.interval,
-		s.excludedTopic, s.excludedGroup, s.quietGroup, s.objective.group, s.objective.severity, s.objective.maxLag, s.mode))
+		s.excludedTopic, s.excludedGroup, s.quietGroup, s.objective.group, s.objective.severity, s.objective.maxLag, s.mode, settle))
 }
 
 func (i *instance) isRunning() bool { return i.exporter != nil }

@@ -162,14 +162,3 @@ func (l *life) seeTheSame(subject string) bool {
 	}
 	return !l.truth.isHidden(subject) && !l.truth.refuses() && !l.truth.isPastDifferent
 }
-
-// checkElections checks that evenkeel has only elected while it may. It must be called before the settings change.
-func (l *life) checkElections() {
-	isNew := l.ElectionRequested.After(l.changed)
-	if isNew && l.settings.isPaused {
-		l.violate("an election during a pause", "evenkeel has elected although it is paused")
-	}
-	if isNew && l.settings.mode != "auto" {
-		l.violate("an election in another mode than auto", "evenkeel has elected in mode %s", l.settings.mode)
-	}
-}

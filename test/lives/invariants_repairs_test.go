@@ -79,7 +79,7 @@ func (r *repair) checkSpace(b *broker, d *disk) {
 		return
 	}
 	// Somebody who is asked to check the space makes room. That is no excuse if evenkeel can read the space itself.
-	isUnknown := r.UsesZooKeeper() || r.truth.isObstructed()
+	isUnknown := !b.ReportsDiskSize() || r.truth.isObstructed()
 	if isUnknown && r.mentions("unknown") {
 		d.Size = 2 * peak
 		return

@@ -47,6 +47,8 @@ type life struct {
 	snapshots snapshotTrail
 	// repaired contains the finding of each repair that somebody has carried out.
 	repaired []string
+	// reported contains the alert of each problem that evenkeel has shown, even if it never fired.
+	reported map[string]bool
 
 	mu        sync.Mutex
 	step      int
@@ -95,6 +97,7 @@ func newLife(t *testing.T, s script) *life {
 		nextMinute: time.Now().Add(time.Minute),
 		requested:  make(chan struct{}, 1),
 		alerts:     newAlertInvariants(),
+		reported:   map[string]bool{},
 	}
 	l.settings.alertsOnRisks = slices.ContainsFunc(s.steps, func(line string) bool {
 		return slices.ContainsFunc(riskSteps, func(risky step) bool { return risky.text == findStep(line).text })
@@ -236,6 +239,9 @@ func (l *life) check() {
 	said := l.evenkeel.report()
 	l.tracef("%s %v", said.verdict, said.alerts())
 	l.checkTexts(said)
+	for _, p := range said.problems {
+		l.reported[p.Alert] = true
+	}
 	// Scrapes and pages take longer than all other checks, so most are left out while only messages arrive.
 	if time.Since(l.stepped) <= 2*time.Minute || time.Now().Minute()%8 == 0 {
 		l.checkPage(said)
@@ -248,6 +254,8 @@ func (l *life) check() {
 	l.Lock()
 	defer l.Unlock()
 	l.truth.observeElections()
+	l.checkElections()
+	l.checkPublishedRestarts()
 	l.checkTwin(said, twin)
 	l.checkFaults(said)
 	l.checkCauses(said)
@@ -293,9 +301,7 @@ func (l *life) heal() {
 
 func (l *life) healInfrastructure() {
 	clear(l.Failures)
-	for _, v := range l.Voters {
-		l.StartVoter(v)
-	}
+	l.startVoters()
 	for _, b := range l.Brokers {
 		healNetwork(b)
 		b.Lags = false

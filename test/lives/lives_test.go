@@ -20,6 +20,7 @@ import (
 
 var (
 	seeds    = flag.String("seeds", "1-3", "seeds to play: one, or FROM-TO")
+	with     = flag.String("with", "", "play only the seeds whose steps contain this text")
 	limit    = flag.Duration("limit", 0, "time after which no further seed starts; 0 for none")
 	shrunken = flag.Int("shrink", 3, "number of failures whose fewest steps are searched")
 	trace    = flag.Bool("trace", false, "print the steps, evenkeel's log and its alerts")
@@ -80,8 +81,10 @@ func TestSeeds(t *testing.T) {
 		if *limit > 0 && time.Since(started) > *limit {
 			break
 		}
-		next <- seed
-		played++
+		if strings.Contains(generate(seed).String(), *with) {
+			next <- seed
+			played++
+		}
 	}
 	close(next)
 	workers.Wait()

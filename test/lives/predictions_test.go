@@ -2,7 +2,6 @@ package lives
 
 import (
 	"fmt"
-	"log/slog"
 	"maps"
 	"math/rand/v2"
 	"slices"
@@ -10,9 +9,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/evenkeel/evenkeel/collectors/poll"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/problems"
 	"github.com/evenkeel/evenkeel/internal/simulation"
 )
@@ -74,20 +71,6 @@ func (l *layout) settle() {
 	}
 }
 
-func (l *layout) poll() *cluster.Snapshot {
-	cfg, err := config.Parse("evenkeel.yml", fmt.Appendf(nil, "clusters: [{name: prod, %s}]", l.Addresses()))
-	if err != nil {
-		l.t.Fatal(err)
-	}
-	poller, err := poll.New(cfg.Clusters[0], poll.Memory{}, slog.New(slog.DiscardHandler))
-	if err != nil {
-		l.t.Fatal(err)
-	}
-	defer poller.Close()
-	poller.UseConnector(l.Connector(func() {}))
-	return poller.Poll(l.t.Context(), cluster.TriggerInterval).Snapshot
-}
-
 // failing returns the partitions that reject producers with acks=all.
 func (l *layout) failing() map[cluster.PartitionName]bool {
 	names := map[cluster.PartitionName]bool{}
@@ -125,7 +108,7 @@ func (l *layout) lose(s *cluster.Snapshot, brokers []int32, topics map[string]bo
 }
 
 func (l *layout) compareRisks() {
-	s := l.poll()
+	s := pollOnce(l.t, l.Cluster)
 	survival := problems.Survive(s)
 	failed := map[string]bool{}
 	for _, b := range l.Brokers {
@@ -152,5 +135,5 @@ func (l *layout) compareTopics(loss string, failed map[string]bool, atRisk []str
 func (l *layout) compareWithLaggingBroker() {
 	l.Brokers[l.random.IntN(len(l.Brokers))].Lags = true
 	l.Advance()
-	l.lose(l.poll(), l.someBrokers(1+l.random.IntN(2)), map[string]bool{})
+	l.lose(pollOnce(l.t, l.Cluster), l.someBrokers(1+l.random.IntN(2)), map[string]bool{})
 }

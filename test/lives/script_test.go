@@ -2,7 +2,6 @@ package lives
 
 import (
 	"fmt"
-	"maps"
 	"math/rand/v2"
 	"regexp"
 	"slices"
@@ -68,6 +67,7 @@ var values = map[string][]string{
 	"DELAY":      {"5ms", "15ms", "25ms", "35ms", "45ms", "55ms", "65ms", "75ms", "85ms", "95ms"},
 	"FAIL":       {"hang", "break"},
 	"PERCENT":    {"70", "78", "82", "86", "89"},
+	"ALERT":      {},
 	"FINDING": {
 		"broker_loss", "rack_loss", leftovers, "unclean_election", "leftover_throttle", "stalled_reassignment", "hanging_transaction",
 	},
@@ -122,7 +122,7 @@ func (s *step) match(line string) arguments {
 
 // findStep returns the step that a line describes, or nil.
 func findStep(line string) *step {
-	for _, steps := range slices.Concat(themes, [][]step{timeSteps}) {
+	for _, steps := range slices.Concat(themes, [][]step{timeSteps, migrationSteps, outageSteps, expectations}) {
 		for i := range steps {
 			if steps[i].match(line) != nil {
 				return &steps[i]
@@ -172,10 +172,12 @@ var repairOpenings = [][]string{
 	{"", "follow the advice", "follow the advice"},
 }
 
+// releases are those that lives start with, in turns. Their number shares no factor with dayEach.
+var releases = []string{"0.9", "2.8", "4.4", "0.9", "3.9", "4.4", "2.8"}
+
 // generate returns the life of a seed.
 func generate(seed uint64) script {
 	random := rand.New(rand.NewPCG(seed, 0))
-	releases := slices.Sorted(maps.Keys(simulation.Releases))
 	s := script{release: releases[seed%uint64(len(releases))]}
 	mix := chooseMix(random)
 	// Bugs need several changes to the same subject, so half of the steps share their group and topic.
@@ -189,8 +191,12 @@ func generate(seed uint64) script {
 	// What evenkeel forgets in a restart shows only if that follows a change.
 	restartsOften := random.IntN(4) == 0
 	var undo []string
-	for range changesOfLife {
+	for _, planned := range planMigration(random, s.release) {
+		s.steps = append(s.steps, planned...)
 		chosen := choose(random, mix)
+		if slices.Contains(s.steps, startMigration) && random.IntN(4) == 0 {
+			chosen = choose(random, outageSteps)
+		}
 		a := arguments{}
 		if random.IntN(2) == 0 {
 			a = arguments{"GROUP": favorites["GROUP"], "TOPIC": favorites["TOPIC"]}
@@ -207,6 +213,9 @@ func generate(seed uint64) script {
 			s.steps = append(s.steps, fill(random, "wait until DELAY into the next poll", a))
 		}
 		s.steps = append(s.steps, line)
+		if random.IntN(4) == 0 {
+			s.steps = append(s.steps, "run check --restart")
+		}
 		if restartsOften && random.IntN(2) == 0 {
 			s.steps = append(s.steps, "restart evenkeel")
 		}

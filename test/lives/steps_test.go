@@ -181,9 +181,17 @@ func (l *life) moveToNewBroker(t *topic, lags bool) {
 }
 
 var quorumSteps = []step{
-	{text: "stop voter VOTER", undo: "start voter VOTER", do: onCluster(func(l *life, a arguments) { l.StopVoter(l.Voters[a.count("VOTER")]) })},
-	{text: "start voter VOTER", do: onCluster(func(l *life, a arguments) { l.StartVoter(l.Voters[a.count("VOTER")]) })},
+	{text: "stop voter VOTER", undo: "start voter VOTER", do: onCluster(func(l *life, a arguments) { l.StopVoter(l.firstVoters()[a.count("VOTER")]) })},
+	{text: "start voter VOTER", do: onCluster(func(l *life, a arguments) { l.StartVoter(l.firstVoters()[a.count("VOTER")]) })},
 	{text: "elect the preferred leaders", do: onCluster(func(l *life, _ arguments) { l.electPreferred() })},
+}
+
+// firstVoters returns the ZooKeeper servers or the controllers, whichever the cluster has had from its start.
+func (l *life) firstVoters() []*simulation.Voter {
+	if l.ZooKeeper.Exists() {
+		return l.ZooKeeper.Voters
+	}
+	return l.Controllers.Voters
 }
 
 var requestSteps = []step{
@@ -224,7 +232,7 @@ var timeSteps = []step{
 	{text: "wait DURATION", do: func(l *life, a arguments) { l.wait(a.duration("DURATION")) }},
 	{text: "wait until DELAY into the next poll", do: func(l *life, a arguments) { l.waitIntoPoll(a.duration("DELAY")) }},
 	{text: "follow the advice", do: func(l *life, _ arguments) { l.followAdvice() }},
-	{text: "expect a repair of FINDING", do: (*life).expectRepair},
+	{text: "run check --restart", do: func(l *life, _ arguments) { l.runRestartCheck() }},
 	{text: "heal everything", do: func(l *life, _ arguments) { l.heal() }},
 	{text: "delete everything and wait a day", do: func(l *life, _ arguments) { l.deleteEverything() }},
 }

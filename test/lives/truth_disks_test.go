@@ -58,8 +58,7 @@ func (t *truth) observeDisk(b *broker, d *disk) {
 		t.demandAfter(diskAge, about("a log directory is offline on broker", b.ID), time.Minute, failed, offline, underMinISR)
 		return
 	}
-	// Of the simulated releases, only the newest reports free space.
-	if !t.UsesZooKeeper() && float64(d.Size-used) <= max(known.pace, 0)*lastWarning.Seconds() {
+	if b.ReportsDiskSize() && float64(d.Size-used) <= max(known.pace, 0)*lastWarning.Seconds() {
 		t.demandAfter(2*diskAge, about("a disk runs full on broker", b.ID), 3*time.Minute, filling)
 	}
 }

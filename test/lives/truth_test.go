@@ -34,6 +34,7 @@ type truth struct {
 	missedExit time.Time
 	// isPastDifferent is true if evenkeel has lost a connection in a restart that its twin has kept.
 	isPastDifferent bool
+	brokers         map[*broker]*brokerTruth
 	disks           map[*disk]*diskTruth
 	groups          map[string]*groupTruth
 }
@@ -74,7 +75,14 @@ const (
 )
 
 func newTruth(c *simulation.Cluster, s *settings) *truth {
-	return &truth{Cluster: c, settings: s, causes: map[string]bool{}, disks: map[*disk]*diskTruth{}, groups: map[string]*groupTruth{}}
+	return &truth{
+		Cluster:  c,
+		settings: s,
+		causes:   map[string]bool{},
+		brokers:  map[*broker]*brokerTruth{},
+		disks:    map[*disk]*diskTruth{},
+		groups:   map[string]*groupTruth{},
+	}
 }
 
 // about returns the name of an alert with its subject.
@@ -85,7 +93,7 @@ func (t *truth) observe() {
 	t.before = t.faults
 	t.faults = map[string]*fault{}
 	t.observeAccess()
-	t.observeQuorum()
+	t.observeQuorums()
 	t.observeBrokers()
 	for p := range t.Partitions() {
 		t.observePartition(p)
@@ -102,8 +110,9 @@ func (t *truth) observe() {
 }
 
 // observeElections notes the only cause that arises between the changes: an election by evenkeel, which may fail.
+// A failure matters until the leaders are back.
 func (t *truth) observeElections() {
-	t.allow(time.Since(t.ElectionRequested) < time.Hour, "EvenkeelElectionFailed")
+	t.allow(time.Since(t.ElectionRequested) < time.Hour && slices.ContainsFunc(t.Brokers, t.awaitsLeadership), "EvenkeelElectionFailed")
 }
 
 // allow notes that alerts have a cause.
@@ -149,7 +158,7 @@ func (t *truth) observeAccess() {
 		t.isPastDifferent = true
 	}
 	isReachable := slices.ContainsFunc(t.Brokers, (*broker).IsReachable)
-	if len(t.Failures) > 0 || !t.HasController() || !isReachable {
+	if len(t.Failures) > 0 || !t.isControlled() || !isReachable {
 		t.obstruct()
 		t.allow(true, "KafkaStatusUnknown", "EvenkeelCollectorFailing")
 	}
@@ -162,25 +171,41 @@ func (t *truth) observeAccess() {
 			t.demand(about("all requests fail:", request), 10*time.Minute, "EvenkeelCollectorFailing")
 		}
 	}
-	// Without ZooKeeper, only the controller answers this request.
+	// Only this request shows that a KRaft controller is active.
 	_, fails := t.Failures[simulation.Reassignments]
-	t.allow(fails && !t.UsesZooKeeper(), "KafkaNoController")
+	t.allow(fails && t.Controllers.Exists(), "KafkaNoController")
 }
 
-func (t *truth) observeQuorum() {
-	atRisk := "KafkaQuorumAtRisk"
-	lost := "KafkaNoController"
-	if t.UsesZooKeeper() {
-		atRisk = "ZooKeeperQuorumAtRisk"
-		lost = "ZooKeeperQuorumLost"
-	}
+// isControlled reports whether a controller is active, and all brokers learn what it decides.
+func (t *truth) isControlled() bool {
+	lacksZooKeeper := t.UsesZooKeeper() && !t.ZooKeeper.HasMajority()
+	return t.HasController() && !lacksZooKeeper
+}
+
+func (t *truth) observeQuorums() {
 	t.allow(!t.HasController(), "KafkaNoController")
-	if !t.HasQuorum() {
-		t.demand("there is no quorum", time.Minute, lost)
+	if t.Controllers.Exists() {
+		t.observeQuorum(&t.Controllers, "KRaft", "KafkaQuorumAtRisk", "KafkaNoController")
 	}
-	for i, v := range t.Voters {
-		if !v.Runs() {
-			t.demand(about("a voter is down:", i), 5*time.Minute, atRisk, lost)
+	if t.UsesZooKeeper() {
+		t.observeQuorum(&t.ZooKeeper, "ZooKeeper", "ZooKeeperQuorumAtRisk", "ZooKeeperQuorumLost")
+		return
+	}
+	// evenkeel watches the servers in its configuration, even if no broker needs them.
+	isServerDown := slices.ContainsFunc(t.ZooKeeper.Voters, func(v *simulation.Voter) bool { return !v.Runs() })
+	t.allow(t.IsZooKeeperConfigured && isServerDown && t.ZooKeeper.HasMajority(), "ZooKeeperQuorumAtRisk")
+}
+
+func (t *truth) observeQuorum(q *simulation.Quorum, name, atRisk, lost string) {
+	if !q.HasMajority() {
+		t.demand(name+" has no quorum", time.Minute, lost)
+	}
+	// Only brokers in KRaft mode describe the quorum of the controllers.
+	isDescribed := q == &t.ZooKeeper || slices.ContainsFunc(t.Brokers, func(b *broker) bool { return b.IsReachable() && b.Identity.Quorum })
+	for i, v := range q.Voters {
+		t.allow(!v.Runs(), atRisk)
+		if !v.Runs() && isDescribed {
+			t.demand(about("a voter of "+name+" is down:", i), 5*time.Minute, atRisk, lost)
 		}
 	}
 }
@@ -207,8 +232,7 @@ func (t *truth) observeBrokers() {
 			down++
 			t.allow(true, about("KafkaBrokerDown", b.ID))
 		}
-		t.allow(countWithin(b.Registrations, time.Hour+slack) >= 3, about("KafkaBrokerFlapping", b.ID))
-		t.allow(countWithin(b.ISRExits, 30*time.Minute+slack) >= 4, about("KafkaISRFlapping", b.ID))
+		t.observePast(b)
 		if slices.ContainsFunc(b.ISRExits, t.isAtRestart) {
 			t.missedExit = t.restarted
 		}

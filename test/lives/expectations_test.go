@@ -1,0 +1,50 @@
+package lives
+
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+	"testing/synctest"
+	"time"
+
+	"github.com/evenkeel/evenkeel/exporter/api"
+)
+
+// expectations are steps of cases. They demand more than the invariants, which must hold in any life.
+var expectations = []step{
+	{text: "expect a repair of FINDING", do: (*life).expectRepair},
+	expect("the alert ALERT", func(l *life, a arguments) bool {
+		return slices.ContainsFunc(l.evenkeel.report().alerts(), func(alert string) bool { return alertName(alert) == a["ALERT"] })
+	}),
+	expect("no alert", func(l *life, _ arguments) bool { return len(l.evenkeel.report().firing) == 0 }),
+	expect("no problem with ALERT so far", func(l *life, a arguments) bool { return !l.reported[a["ALERT"]] }),
+	expect("the preferred leaders", func(l *life, _ arguments) bool { return !slices.ContainsFunc(l.Brokers, l.truth.awaitsLeadership) }),
+	expect("no election so far", func(l *life, _ arguments) bool { return l.ElectionRequested.IsZero() }),
+	expect("an election at the announced time", (*life).electsAsAnnounced),
+	expect("a yes for broker BROKER", func(l *life, a arguments) bool {
+		return isYes(pollOnce(l.t, l.Cluster).RollingRestartImpact(int32(a.count("BROKER"))))
+	}),
+	expect("the progress of the migration", func(l *life, _ arguments) bool {
+		migrated := slices.DeleteFunc(slices.Clone(l.Brokers), (*broker).UsesZooKeeper)
+		return strings.Contains(l.evenkeel.get(pages[0]), fmt.Sprintf("migrating: %d of %d brokers", len(migrated), len(l.Brokers)))
+	}),
+}
+
+// electsAsAnnounced waits for the end of what blocks elections, and reports whether the next poll has started one.
+func (l *life) electsAsAnnounced(arguments) bool {
+	var elections struct{ Clusters [1]api.Rebalance }
+	l.evenkeel.must(json.Unmarshal([]byte(l.evenkeel.get("/api/v1/elections")), &elections))
+	announced := elections.Clusters[0].Blocked[0].Until
+	l.wait(time.Until(announced) + 2*l.settings.interval)
+	return !announced.IsZero() && !l.ElectionRequested.Before(announced)
+}
+
+func expect(what string, holds func(*life, arguments) bool) step {
+	return step{text: "expect " + what, do: func(l *life, a arguments) {
+		synctest.Wait()
+		if !holds(l, a) {
+			l.violate("expected "+fill(nil, what, a), "%s", l.evenkeel.report())
+		}
+	}}
+}

@@ -1,0 +1,33 @@
+package lives
+
+import "time"
+
+// electionTime is how long an election may take after evenkeel's last look at the broker.
+const electionTime = time.Second
+
+// checkElections checks the elections of evenkeel since the last change. It must be called before the next one.
+func (l *life) checkElections() {
+	isNew := l.ElectionRequested.After(l.changed)
+	if isNew && l.settings.isPaused {
+		l.violate("an election during a pause", "evenkeel has elected although it is paused")
+	}
+	if isNew && l.settings.mode != "auto" {
+		l.violate("an election in another mode than auto", "evenkeel has elected in mode %s", l.settings.mode)
+	}
+	for _, b := range l.Brokers {
+		if b.Elected.After(l.changed) {
+			l.checkElected(b, l.truth.brokers[b])
+		}
+	}
+}
+
+// checkElected checks that a broker had served clients for the time to settle when evenkeel elected it.
+func (l *life) checkElected(b *broker, known *brokerTruth) {
+	if failed := b.Elected.Sub(known.failingSince); !known.failingSince.IsZero() && failed > electionTime {
+		l.violate("an election of a broker that fails", "broker %d had not served new clients for %s", b.ID, failed)
+	}
+	registered := b.Registrations[len(b.Registrations)-1]
+	if served := min(b.Elected.Sub(known.recovered), b.Elected.Sub(registered)); served < settle-electionTime {
+		l.violate("an election of a broker that has not settled", "broker %d had served clients for %s", b.ID, served)
+	}
+}

@@ -1,0 +1,99 @@
+package lives
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/simulation"
+)
+
+const startMigration = "start the migration"
+
+// migrationSteps lead from Kafka 2.8 to KRaft. Each does nothing before its turn.
+var migrationSteps = []step{
+	{text: "upgrade broker BROKER", do: onBroker((*life).Upgrade)},
+	{text: "upgrade all brokers", do: roll((*life).Upgrade)},
+	{text: "restart all brokers", do: roll((*life).restartBroker)},
+	{text: startMigration, do: onCluster(func(l *life, _ arguments) { l.StartMigration() })},
+	{text: "migrate broker BROKER", do: onBroker((*life).Migrate)},
+	{text: "migrate all brokers", do: roll((*life).Migrate)},
+	{text: "finalize the migration", do: onCluster(func(l *life, _ arguments) { l.FinalizeMigration() })},
+	{text: "retire ZooKeeper", do: onCluster(func(l *life, _ arguments) {
+		if l.HasMigrated() {
+			l.stopVoters(l.ZooKeeper, 3)
+		}
+	})},
+	{text: "remove ZooKeeper from the configuration", do: func(l *life, a arguments) {
+		if l.HasMigrated() {
+			reload(func(*settings, arguments) { l.IsZooKeeperConfigured = false })(l, a)
+		}
+	}},
+}
+
+// outageSteps are mixed into a life once it migrates.
+var outageSteps = []step{
+	{text: "stop a controller", undo: "start all voters", do: onCluster(func(l *life, _ arguments) { l.stopVoters(l.Controllers, 1) })},
+	{text: "stop two controllers", undo: "start all voters", do: onCluster(func(l *life, _ arguments) { l.stopVoters(l.Controllers, 2) })},
+	{text: "stop two ZooKeeper servers", undo: "start all voters", do: onCluster(func(l *life, _ arguments) { l.stopVoters(l.ZooKeeper, 2) })},
+	{text: "start all voters", do: onCluster(func(l *life, _ arguments) { l.startVoters() })},
+}
+
+func (l *life) stopVoters(q simulation.Quorum, n int) {
+	for _, v := range q.Voters[:min(n, len(q.Voters))] {
+		l.StopVoter(v)
+	}
+}
+
+func (l *life) startVoters() {
+	for _, v := range slices.Concat(l.ZooKeeper.Voters, l.Controllers.Voters) {
+		l.StartVoter(v)
+	}
+}
+
+// roll restarts the brokers one by one.
+func roll(restart func(*life, *broker)) action {
+	return func(l *life, _ arguments) {
+		for _, b := range l.Brokers {
+			l.change(func() { restart(l, b) })
+			l.wait(2 * time.Minute)
+		}
+	}
+}
+
+// planMigration returns the steps of an upgrade and a migration that come before each change of a life.
+func planMigration(random *rand.Rand, release string) (plan [changesOfLife][]string) {
+	upgrade := planRoll(random, "upgrade")
+	migration := slices.Concat(
+		// Brokers need a restart to take part, which may be that of their upgrade.
+		[]string{choose(random, []string{"", "restart all brokers; "}) + "start all voters; " + startMigration},
+		planRoll(random, "migrate"),
+		[]string{"finalize the migration", "retire ZooKeeper", "remove ZooKeeper from the configuration"},
+	)
+	var phases []string
+	switch release {
+	case "2.8":
+		phases = choose(random, [][]string{nil, upgrade, slices.Concat(upgrade, migration), slices.Concat(upgrade, migration)})
+	case "3.9":
+		// Some lives stay in the middle of the migration.
+		phases = migration[:choose(random, []int{2, 3, len(migration), len(migration)})]
+	}
+	turns := random.Perm(changesOfLife)[:len(phases)]
+	slices.Sort(turns)
+	for i, turn := range turns {
+		plan[turn] = strings.Split(phases[i], "; ")
+	}
+	return plan
+}
+
+// planRoll returns three phases: one for each of two brokers, which may be down for a while, and one for the others.
+func planRoll(random *rand.Rand, verb string) (phases []string) {
+	for _, id := range random.Perm(3)[:2] {
+		before := choose(random, []string{"", "stop broker BROKER; wait 2m; ", "wait until DELAY into the next poll; "})
+		after := choose(random, []string{"", "; wait 2m", "; wait 8m", "; restart evenkeel"})
+		phases = append(phases, fill(random, before+verb+" broker BROKER"+after, arguments{"BROKER": fmt.Sprint(id)}))
+	}
+	return append(phases, verb+" all brokers")
+}

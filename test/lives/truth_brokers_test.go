@@ -1,0 +1,80 @@
+package lives
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/kafka"
+)
+
+// brokerTruth is what has happened to a broker.
+type brokerTruth struct {
+	// identity is the release and mode with which it has served last, and served when that was.
+	identity kafka.Identity
+	served   time.Time
+	// plannedStarts and plannedExits are the registrations and exits from ISRs of restarts that changed the identity.
+	plannedStarts []time.Time
+	plannedExits  []time.Time
+
+	// failingSince is since when a new client could not use it. It is zero if one can.
+	failingSince time.Time
+	// watchedSince is since when it has been failing while it waits for leadership.
+	watchedSince time.Time
+	// recovered is the end of the last failure that cannot have been between two polls.
+	recovered time.Time
+}
+
+func (t *truth) observePast(b *broker) {
+	known := cmp.Or(t.brokers[b], &brokerTruth{identity: b.Identity})
+	t.brokers[b] = known
+	t.observeRestarts(b, known)
+	t.observeService(b, known)
+}
+
+// observeRestarts notes the causes of flapping. A restart that changes the release or the mode is none.
+func (t *truth) observeRestarts(b *broker, known *brokerTruth) {
+	if b.Serves() && b.Identity != known.identity {
+		known.identity = b.Identity
+		known.plannedStarts = append(known.plannedStarts, time.Now())
+		if i := slices.IndexFunc(b.ISRExits, func(exit time.Time) bool { return !exit.Before(known.served) }); i >= 0 {
+			known.plannedExits = append(known.plannedExits, b.ISRExits[i])
+		}
+	}
+	if b.Serves() {
+		known.served = time.Now()
+	}
+	starts := countWithin(b.Registrations, time.Hour+slack) - countWithin(known.plannedStarts, time.Hour+slack)
+	exits := countWithin(b.ISRExits, 30*time.Minute+slack) - countWithin(known.plannedExits, 30*time.Minute+slack)
+	t.allow(starts >= 3, about("KafkaBrokerFlapping", b.ID))
+	t.allow(exits >= 4, about("KafkaISRFlapping", b.ID))
+}
+
+// observeService notes when a broker serves clients. evenkeel promises a new connection in every poll only to brokers
+// that wait for leadership.
+func (t *truth) observeService(b *broker, known *brokerTruth) {
+	if !known.watchedSince.IsZero() && time.Since(known.watchedSince) > t.settings.interval {
+		known.recovered = time.Now()
+	}
+	fails := !b.Serves() || b.RefusesConnections
+	known.failingSince = since(known.failingSince, fails)
+	known.watchedSince = since(known.watchedSince, fails && t.awaitsLeadership(b))
+}
+
+// since returns since when a condition holds, or zero if it does not. Start is the last result.
+func since(start time.Time, holds bool) time.Time {
+	if !holds {
+		return time.Time{}
+	}
+	return cmp.Or(start, time.Now())
+}
+
+// awaitsLeadership reports whether a broker is the preferred leader of a partition that it does not lead.
+func (t *truth) awaitsLeadership(b *broker) bool {
+	for p := range t.Partitions() {
+		if p.Replicas[0] == b.ID && p.Leader != b.ID {
+			return true
+		}
+	}
+	return false
+}
