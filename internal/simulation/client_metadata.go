@@ -130,8 +130,11 @@ func (c *client) DescribeCluster(ctx context.Context, n kafka.Node) (*kafka.Clus
 
 // reachController returns nil if a broker is the controller, or can forward a request to it.
 func (c *Cluster) reachController(b *Broker) error {
+	isOtherBroker := !c.Controllers.Exists() && b.ID != c.controller
 	switch {
-	case !c.Controllers.Exists() && b.ID != c.controller:
+	case isOtherBroker && b.Identity.IsMigrating && !c.Brokers[c.controller].Identity.IsMigrating:
+		return ErrHangs
+	case isOtherBroker:
 		return kafka.ErrNotController
 	case !c.HasQuorum():
 		return ErrHangs
@@ -247,7 +250,10 @@ func (c *client) TopicConfigs(
 	topics []string,
 	_ ...string,
 ) (map[string]map[string]string, map[string]error, error) {
-	settings, err := request(ctx, c, n, DescribeConfigs, func(*Broker) (map[string]map[string]string, error) {
+	settings, err := request(ctx, c, n, DescribeConfigs, func(b *Broker) (map[string]map[string]string, error) {
+		if c.lacksZooKeeper(b) {
+			return nil, ErrHangs
+		}
 		return c.topicSettings(topics), nil
 	})
 	return settings, nil, err

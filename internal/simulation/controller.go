@@ -49,8 +49,7 @@ func (c *Cluster) expireSessions() {
 // registerBrokers registers the brokers that run. One of them becomes the controller if there is none.
 func (c *Cluster) registerBrokers() {
 	for _, b := range c.Brokers {
-		awaitsZooKeeper := b.UsesZooKeeper() && !c.ZooKeeper.HasMajority()
-		if !b.IsRegistered && !b.isStopped && !b.isFrozen && !awaitsZooKeeper {
+		if !b.IsRegistered && !b.isStopped && !b.isFrozen && !c.lacksZooKeeper(b) {
 			b.IsRegistered = true
 			b.session = b.starts
 			b.Registrations = append(b.Registrations, time.Now())

@@ -16,6 +16,10 @@ func (b *Broker) UsesZooKeeper() bool { return b.Identity.Mode == cluster.ModeZo
 // UsesZooKeeper reports whether any broker is in ZooKeeper mode.
 func (c *Cluster) UsesZooKeeper() bool { return c.Identity.Mode == cluster.ModeZooKeeper }
 
+func (c *Cluster) lacksZooKeeper(b *Broker) bool {
+	return b.UsesZooKeeper() && !c.ZooKeeper.HasMajority()
+}
+
 // Upgrade restarts a broker of Kafka 2.8 with the release that can migrate.
 func (c *Cluster) Upgrade(b *Broker) {
 	if b.Identity.Release == "2.8" {
@@ -23,10 +27,19 @@ func (c *Cluster) Upgrade(b *Broker) {
 	}
 }
 
-// StartMigration lets three KRaft controllers take over, if all brokers are upgraded. They copy each change to
+// Prepare restarts a broker in migration mode, if all brokers are upgraded.
+func (c *Cluster) Prepare(b *Broker) {
+	identity := Releases[bridgeRelease]
+	if c.Identity == identity && b.Identity == identity {
+		identity.IsMigrating = true
+		c.restartAs(b, identity)
+	}
+}
+
+// StartMigration lets three KRaft controllers take over, if all brokers are prepared. They copy each change to
 // ZooKeeper, and then send it to the brokers in ZooKeeper mode.
 func (c *Cluster) StartMigration() {
-	if c.Identity.Release == bridgeRelease && !c.Controllers.Exists() && c.HasController() {
+	if c.Identity.IsMigrating && !c.Controllers.Exists() && c.HasController() {
 		c.Controllers = newQuorum()
 		c.IsMigrating = true
 		c.fireWatches()
@@ -36,7 +49,7 @@ func (c *Cluster) StartMigration() {
 // Migrate restarts a broker in KRaft mode, if the migration has started.
 func (c *Cluster) Migrate(b *Broker) {
 	if c.IsMigrating && b.UsesZooKeeper() {
-		identity := b.Identity
+		identity := Releases[bridgeRelease]
 		identity.Mode = cluster.ModeKRaft
 		identity.Quorum = true
 		c.restartAs(b, identity)

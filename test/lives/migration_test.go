@@ -16,7 +16,8 @@ const startMigration = "start the migration"
 var migrationSteps = []step{
 	{text: "upgrade broker BROKER", do: onBroker((*life).Upgrade)},
 	{text: "upgrade all brokers", do: roll((*life).Upgrade)},
-	{text: "restart all brokers", do: roll((*life).restartBroker)},
+	{text: "prepare broker BROKER", do: onBroker((*life).Prepare)},
+	{text: "prepare all brokers", do: roll((*life).Prepare)},
 	{text: startMigration, do: onCluster(func(l *life, _ arguments) { l.StartMigration() })},
 	{text: "migrate broker BROKER", do: onBroker((*life).Migrate)},
 	{text: "migrate all brokers", do: roll((*life).Migrate)},
@@ -67,8 +68,7 @@ func roll(restart func(*life, *broker)) action {
 func planMigration(random *rand.Rand, release string) (plan [changesOfLife][]string) {
 	upgrade := planRoll(random, "upgrade")
 	migration := slices.Concat(
-		// Brokers need a restart to take part, which may be that of their upgrade.
-		[]string{choose(random, []string{"", "restart all brokers; "}) + "start all voters; " + startMigration},
+		[]string{fill(random, "prepare broker BROKER", arguments{}), "prepare all brokers; start all voters; " + startMigration},
 		planRoll(random, "migrate"),
 		[]string{"finalize the migration", "retire ZooKeeper", "remove ZooKeeper from the configuration"},
 	)
@@ -78,7 +78,7 @@ func planMigration(random *rand.Rand, release string) (plan [changesOfLife][]str
 		phases = choose(random, [][]string{nil, upgrade, slices.Concat(upgrade, migration), slices.Concat(upgrade, migration)})
 	case "3.9":
 		// Some lives stay in the middle of the migration.
-		phases = migration[:choose(random, []int{2, 3, len(migration), len(migration)})]
+		phases = migration[:choose(random, []int{2, 3, 4, len(migration), len(migration)})]
 	}
 	turns := random.Perm(changesOfLife)[:len(phases)]
 	slices.Sort(turns)
