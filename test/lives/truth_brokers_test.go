@@ -16,6 +16,9 @@ type brokerTruth struct {
 	// plannedStarts and plannedExits are the registrations and exits from ISRs of restarts that changed the identity.
 	plannedStarts []time.Time
 	plannedExits  []time.Time
+	// kraftSince is since when evenkeel can reach it in KRaft mode, and isSeenInKRaft is true once a poll must have.
+	kraftSince    time.Time
+	isSeenInKRaft bool
 
 	// failingSince is since when a new client could not use it. It is zero if one can.
 	failingSince time.Time
@@ -30,6 +33,18 @@ func (t *truth) observePast(b *broker) {
 	t.brokers[b] = known
 	t.observeRestarts(b, known)
 	t.observeService(b, known)
+	t.observeMode(b, known)
+}
+
+// observeMode notes that a broker seems to need ZooKeeper until evenkeel has reached it in KRaft mode.
+func (t *truth) observeMode(b *broker, known *brokerTruth) {
+	known.isSeenInKRaft = known.isSeenInKRaft || t.hasLastedAPoll(known.kraftSince)
+	known.kraftSince = since(known.kraftSince, b.IsReachable() && !b.UsesZooKeeper())
+	t.allow(!known.isSeenInKRaft && t.IsZooKeeperConfigured && !t.ZooKeeper.HasMajority(), "ZooKeeperQuorumLost")
+}
+
+func (t *truth) hasLastedAPoll(start time.Time) bool {
+	return !start.IsZero() && time.Since(start) > t.settings.interval
 }
 
 // observeRestarts notes the causes of flapping. A restart that changes the release or the mode is none.
@@ -53,7 +68,7 @@ func (t *truth) observeRestarts(b *broker, known *brokerTruth) {
 // observeService notes when a broker serves clients. evenkeel promises a new connection in every poll only to brokers
 // that wait for leadership.
 func (t *truth) observeService(b *broker, known *brokerTruth) {
-	if !known.watchedSince.IsZero() && time.Since(known.watchedSince) > t.settings.interval {
+	if t.hasLastedAPoll(known.watchedSince) {
 		known.recovered = time.Now()
 	}
 	fails := !b.Serves() || b.RefusesConnections
