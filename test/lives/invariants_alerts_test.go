@@ -146,6 +146,9 @@ func (l *life) mayDiffer(alert string) bool {
 	if name == "KafkaISRFlapping" {
 		return time.Since(l.truth.missedExit) < 30*time.Minute+lingering
 	}
+	if name == "ZooKeeperQuorumLost" && !l.UsesZooKeeper() {
+		return slices.ContainsFunc(l.Brokers, func(b *broker) bool { return !l.truth.brokers[b].isSeenInKRaft })
+	}
 	if name != "KafkaLogDirOffline" && name != "KafkaDiskFilling" {
 		return false
 	}
