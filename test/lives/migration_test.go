@@ -67,9 +67,15 @@ func roll(restart func(*life, *broker)) action {
 // planMigration returns the steps of an upgrade and a migration that come before each change of a life.
 func planMigration(random *rand.Rand, release string) (plan [changesOfLife][]string) {
 	upgrade := planRoll(random, "upgrade")
+	toKRaft := planRoll(random, "migrate")
+	// Brokers only disagree if something changes while their modes differ and ZooKeeper has no quorum.
+	if random.IntN(3) == 0 {
+		toKRaft[0] += "; stop two ZooKeeper servers; " + fill(random, choose(random, slices.Concat(brokerSteps, topicSteps)).text, arguments{})
+		toKRaft[2] = "start all voters; " + toKRaft[2]
+	}
 	migration := slices.Concat(
 		[]string{fill(random, "prepare broker BROKER", arguments{}), "prepare all brokers; start all voters; " + startMigration},
-		planRoll(random, "migrate"),
+		toKRaft,
 		[]string{"finalize the migration", "retire ZooKeeper", "remove ZooKeeper from the configuration"},
 	)
 	var phases []string
