@@ -184,6 +184,7 @@ func (t *truth) isControlled() bool {
 
 func (t *truth) observeQuorums() {
 	t.allow(!t.HasController(), "KafkaNoController")
+	t.allow(t.IsMigrating && t.UsesZooKeeper() && !t.ZooKeeper.HasMajority(), "KafkaMetadataOutdated")
 	if t.Controllers.Exists() {
 		t.observeQuorum(&t.Controllers, "KRaft", "KafkaQuorumAtRisk", "KafkaNoController")
 	}
