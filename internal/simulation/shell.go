@@ -59,11 +59,16 @@ func (s *Shell) Run(command string) (output string, err error) {
 	}
 	for _, usage := range usages {
 		args := regexp.MustCompile("^" + usage.pattern + "$").FindStringSubmatch(tool[1] + " " + tool[4])
-		if args != nil && !cluster.OlderRelease(s.cluster.Identity.Release, usage.since) {
+		if args != nil && !s.runsOlderThan(usage.since) {
 			return usage.run(s, args[1:])
 		}
 	}
 	return "", ErrUnknownCommand
+}
+
+// runsOlderThan reports whether a registered broker is older than a release. Tools do not talk to other brokers.
+func (s *Shell) runsOlderThan(release string) bool {
+	return slices.ContainsFunc(s.cluster.Brokers, func(b *Broker) bool { return b.IsRegistered && cluster.OlderRelease(b.Identity.Release, release) })
 }
 
 func (s *Shell) canConnect(option, address string) bool {

@@ -81,8 +81,12 @@ func (t *truth) harmOfRestart(b *broker) string {
 	if !b.Serves() {
 		return ""
 	}
-	if !t.isControlled() {
+	if !t.HasController() {
 		return "no controller can hand its partitions over"
+	}
+	needsZooKeeper := func(b *broker) bool { return b.Serves() && b.UsesZooKeeper() }
+	if !t.ZooKeeper.HasMajority() && slices.ContainsFunc(t.Brokers, needsZooKeeper) {
+		return "brokers in ZooKeeper mode would not learn of new leaders"
 	}
 	for p := range t.Partitions() {
 		now := *p
