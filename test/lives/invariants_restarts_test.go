@@ -64,7 +64,8 @@ func (l *life) checkRestarts(s *cluster.Snapshot, who string) {
 		}
 	}
 	// check polls twice to notice a controller that has just stopped.
-	if !s.Quorum.OK() || slices.ContainsFunc(l.Controllers.Voters, func(v *simulation.Voter) bool { return s.Started.Sub(v.Stopped) <= cluster.FetchTimeout }) {
+	hasJustStopped := func(v *simulation.Voter) bool { return s.Started.Sub(v.Stopped) <= cluster.FetchTimeout }
+	if !s.Quorum.OK() || slices.ContainsFunc(l.Controllers.Voters, hasJustStopped) {
 		return
 	}
 	for i, v := range l.Controllers.Voters {

@@ -181,7 +181,9 @@ func (l *life) moveToNewBroker(t *topic, lags bool) {
 }
 
 var quorumSteps = []step{
-	{text: "stop voter VOTER", undo: "start voter VOTER", do: onCluster(func(l *life, a arguments) { l.StopVoter(l.firstVoters()[a.count("VOTER")]) })},
+	{text: "stop voter VOTER", undo: "start voter VOTER", do: onCluster(func(l *life, a arguments) {
+		l.StopVoter(l.firstVoters()[a.count("VOTER")])
+	})},
 	{text: "start voter VOTER", do: onCluster(func(l *life, a arguments) { l.StartVoter(l.firstVoters()[a.count("VOTER")]) })},
 	{text: "elect the preferred leaders", do: onCluster(func(l *life, _ arguments) { l.electPreferred() })},
 }
