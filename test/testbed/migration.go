@@ -1,13 +1,11 @@
 package testbed
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
-	"os"
 	"strconv"
 )
 
@@ -20,7 +18,12 @@ type Migration struct {
 
 // StartMigration starts a KRaft controller in migration mode. It waits for the brokers to register.
 func (c *Cluster) StartMigration(ctx context.Context) (*Migration, error) {
-	if err := c.addMigrationController(ctx); err != nil {
+	return c.StartMigrationWith(ctx, 1)
+}
+
+// StartMigrationWith is StartMigration with a quorum of several controllers; see Cluster.Controllers.
+func (c *Cluster) StartMigrationWith(ctx context.Context, controllers int) (*Migration, error) {
+	if err := c.addMigrationControllers(ctx, controllers); err != nil {
 		return nil, fmt.Errorf("testbed: migrate to KRaft: %w", err)
 	}
 	m := &Migration{c: c, quorum: map[string]string{
@@ -28,11 +31,11 @@ func (c *Cluster) StartMigration(ctx context.Context) (*Migration, error) {
 		"controller.listener.names":      "CONTROLLER",
 		"listener.security.protocol.map": "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT",
 	}}
-	return m, c.controllers[0].Start(ctx)
+	return m, launch(ctx, c.controllers)
 }
 
-// addMigrationController creates the controller without starting it.
-func (c *Cluster) addMigrationController(ctx context.Context) error {
+// addMigrationControllers creates the controllers without starting them.
+func (c *Cluster) addMigrationControllers(ctx context.Context, count int) error {
 	data, err := c.znode(ctx, "/cluster/id")
 	if err != nil {
 		return err
@@ -41,9 +44,11 @@ func (c *Cluster) addMigrationController(ctx context.Context) error {
 	if err := json.Unmarshal(data, &cluster); err != nil {
 		return err
 	}
-	c.spec.Controllers = 1
+	c.spec.Controllers = count
 	c.nodes.clusterID = cluster.ID
-	c.nodes.ports = append(c.nodes.ports, brokerPorts{controller: c.ports.next()})
+	for range count {
+		c.nodes.ports = append(c.nodes.ports, brokerPorts{controller: c.ports.next()})
+	}
 	c.nodes.formatted, err = c.formattedData(ctx)
 	if err != nil {
 		return err
@@ -51,11 +56,17 @@ func (c *Cluster) addMigrationController(ctx context.Context) error {
 	if err := c.addControllers(c.java); err != nil {
 		return err
 	}
-	return c.controllers[0].reconfigure(c.kafkaClasspath, map[string]string{
-		"zookeeper.metadata.migration.enable": "true",
-		"zookeeper.connect":                   c.ZooKeeperConnect(),
-		"inter.broker.listener.name":          "PLAINTEXT",
-	})
+	for _, s := range c.controllers {
+		err := s.reconfigure(c.kafkaClasspath, map[string]string{
+			"zookeeper.metadata.migration.enable": "true",
+			"zookeeper.connect":                   c.ZooKeeperConnect(),
+			"inter.broker.listener.name":          "PLAINTEXT",
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // Join restarts a broker in migration mode. When all brokers have joined, the KRaft controller
@@ -70,11 +81,10 @@ func (m *Migration) Join(ctx context.Context, brokerID int) error {
 // AwaitDualWrite returns when the KRaft controller has copied the metadata.
 func (m *Migration) AwaitDualWrite(ctx context.Context) error {
 	return m.c.waitFor(ctx, "copy the metadata to KRaft", func() error {
-		log, err := os.ReadFile(m.c.controllers[0].LogFile())
-		if err == nil && !bytes.Contains(log, []byte("DUAL_WRITE")) {
-			err = errors.New("the controller does not write to ZooKeeper yet")
+		if countInLogs(m.c.controllers, "DUAL_WRITE") == 0 {
+			return errors.New("the controller does not write to ZooKeeper yet")
 		}
-		return err
+		return nil
 	})
 }
 
@@ -88,16 +98,20 @@ func (m *Migration) Move(ctx context.Context, brokerID int) error {
 	})
 }
 
-// Finalize restarts the controller without ZooKeeper, which is no longer needed.
+// Finalize restarts one controller after the other without ZooKeeper, which is no longer needed.
 func (m *Migration) Finalize(ctx context.Context) error {
-	controller := m.c.controllers[0]
-	if err := controller.Terminate(ctx); err != nil {
-		return err
+	for _, controller := range m.c.controllers {
+		if err := controller.Terminate(ctx); err != nil {
+			return err
+		}
+		if err := controller.reconfigure(m.c.kafkaClasspath, map[string]string{"zookeeper.metadata.migration.enable": "false"}); err != nil {
+			return err
+		}
+		if err := controller.Start(ctx); err != nil {
+			return err
+		}
 	}
-	if err := controller.reconfigure(m.c.kafkaClasspath, map[string]string{"zookeeper.metadata.migration.enable": "false"}); err != nil {
-		return err
-	}
-	return controller.Start(ctx)
+	return nil
 }
 
 // StopZooKeeper kills all ZooKeeper servers.
