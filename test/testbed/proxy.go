@@ -70,14 +70,19 @@ func (w *Proxy) Blackhole() {
 // Refuse resets all connections and refuses new ones, as if nothing listened on the port. It ends
 // Blackhole.
 func (w *Proxy) Refuse() {
+	w.RefuseNew()
+	w.Reset()
+	w.update(func(f *proxyFaults) { f.blackhole = false })
+}
+
+// RefuseNew refuses new connections. Open connections keep working.
+func (w *Proxy) RefuseNew() {
 	w.mu.Lock()
+	defer w.mu.Unlock()
 	if w.listener != nil {
 		_ = w.listener.Close() // nothing to do about an error
 		w.listener = nil
 	}
-	w.mu.Unlock()
-	w.Reset()
-	w.update(func(f *proxyFaults) { f.blackhole = false })
 }
 
 // Reset resets all connections. It does not affect new connections.

@@ -1,0 +1,180 @@
+//go:build cluster && verify
+
+package acceptance
+
+import (
+	"context"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/evenkeel/evenkeel/exporter/api"
+	"github.com/evenkeel/evenkeel/test/testbed"
+)
+
+// guardSettle is several polls long, so that an election that does not wait for it comes clearly too early.
+const guardSettle = 8 * time.Second
+
+// TestElectionWithRefusedConnections lets the preferred leader refuse new connections right before its election. It
+// still answers on those that evenkeel has open.
+func TestElectionWithRefusedConnections(t *testing.T) {
+	for _, spec := range []testbed.Spec{{Kafka: "0.9.0.1", ZooKeepers: 1}, {Kafka: "4.4.0", Controllers: 1}} {
+		t.Run(spec.Kafka, func(t *testing.T) {
+			t.Parallel()
+			spec.Proxies = true
+			c := testbed.StartT(t, spec)
+			p, file := startBeforeElection(t, c)
+			c.Proxy(0).RefuseNew()
+			expectExit(t, exitYes, file, "resume")
+			p.waitForMetrics("it is blocked", guardSettle, `evenkeel_rebalance_blocked{reason="replica_unavailable"} 1`)
+			expectExit(t, exitNo, file, "elect", "--yes", "--force")
+			p.waitForPolls(5)
+			checkNotElected(t, c, "test")
+
+			restored := time.Now()
+			c.Proxy(0).Restore()
+			awaitPreferredLeaders(t, c, "test")
+			if waited := time.Since(restored); waited < guardSettle {
+				t.Errorf("broker 0 was elected %v after it accepted connections again, want at least %v", waited, guardSettle)
+			}
+			p.waitForMetrics("no run has failed", guardSettle, `evenkeel_rebalance_runs_total{result="success"} 1`,
+				`evenkeel_rebalance_runs_total{result="failed"} 0`)
+		})
+	}
+}
+
+// TestElectionWithFillingDisk leaves the preferred leader less than 1% of its disk. Kafka 0.9 does not report disks.
+func TestElectionWithFillingDisk(t *testing.T) {
+	t.Parallel()
+	const capacity = 200 << 20
+	c := testbed.StartT(t, testbed.Spec{Kafka: "4.4.0", Controllers: 1, LogDirBytes: capacity})
+	p, file := startBeforeElection(t, c)
+	var disk syscall.Statfs_t
+	must(t, syscall.Statfs(c.Broker(0).LogDirs()[0], &disk))
+	must(t, c.Broker(0).TakeSpace(0, int(disk.Bavail)*int(disk.Bsize)-capacity/150))
+	// evenkeel reads the disks at its start, and otherwise only every two minutes.
+	p.restart()
+	p.awaitSeverity("KafkaDiskFilling", "critical")
+	expectExit(t, exitYes, file, "resume")
+	p.waitForPolls(2 * guardSettle.Seconds())
+	checkNotElected(t, c, "test")
+	p.waitForMetrics("it is blocked", guardSettle, `evenkeel_rebalance_blocked{reason="broker_problem"} 1`)
+	expectExit(t, exitNo, file, "check")
+	expectExit(t, exitNo, file, "elect", "--yes")
+	checkNotElected(t, c, "test")
+	expectExit(t, exitYes, file, "elect", "--yes", "--force")
+	awaitPreferredLeaders(t, c, "test")
+}
+
+// TestFailedElectionEnds hides an election from the controller until evenkeel has given up. The leader then returns
+// without another run.
+func TestFailedElectionEnds(t *testing.T) {
+	t.Parallel()
+	// The session of the controller must outlast the run.
+	c := testbed.StartT(t, testbed.Spec{Kafka: "0.9.0.1", ZooKeepers: 1, ZooKeeperProxies: true, SessionTimeout: 3 * time.Minute})
+	p, file := startBeforeElection(t, c)
+	controller, err := c.Controller(t.Context())
+	must(t, err)
+	proxy := controller.ZooKeeperProxies()[0]
+	proxy.Blackhole()
+	expectExit(t, exitFailed, file, "elect", "--yes", "--force")
+	p.awaitSeverity("EvenkeelElectionFailed", "warning")
+	proxy.Restore()
+	awaitPreferredLeaders(t, c, "test")
+	p.waitForVerdict("healthy")
+	expectExit(t, exitYes, file, "check")
+}
+
+// startBeforeElection starts evenkeel in mode auto, and returns when only a pause keeps it from electing broker 0 for
+// the one partition of topic "test".
+func startBeforeElection(t *testing.T, c *testbed.Cluster) (p *program, file string) {
+	t.Helper()
+	must(t, c.CreateTopic(t.Context(), "test", [][]int32{{0, 1}}))
+	brokers := c.ProxiedBootstrap()
+	if brokers == nil {
+		brokers = c.Bootstrap()
+	}
+	text := fmt.Sprintf(`state_file: %s
+clusters:
+  - name: c
+    kafka: {brokers: [%s], listener: %q}
+    poll: %s
+    rebalance: {mode: auto, settle: %s, lock_path: ""}
+`, filepath.Join(t.TempDir(), "state.json"), strings.Join(brokers, ", "), c.ProxyListener(), pollConfig, guardSettle)
+	if len(c.ZooKeepers()) > 0 {
+		text += fmt.Sprintf("    zookeeper: {servers: [%s]}\n", c.ZooKeeperConnect())
+	}
+	file = tempFile(t, text)
+	p = start(t, "--config.file="+file)
+	p.waitForMetrics("it runs the elections", time.Minute, "evenkeel_rebalance_is_leader 1")
+	expectExit(t, exitYes, file, "pause")
+	loseLeadership(t, c, p)
+	p.waitForMetrics("broker 0 has settled", time.Minute, "evenkeel_rebalance_candidates 1", `evenkeel_rebalance_blocked{reason="settling"} 0`)
+	return p, file
+}
+
+// These are sets of exit statuses of the commands. For check, yes means healthy, and no means critical.
+var (
+	exitYes     = []int{0}
+	exitFailed  = []int{1}
+	exitNo      = []int{2}
+	exitUnknown = []int{3}
+	exitNotYes  = []int{2, 3}
+)
+
+// expectExit runs a command with a configuration file, checks its exit status, and returns all its output.
+func expectExit(t *testing.T, want []int, file string, args ...string) string {
+	t.Helper()
+	code, out, errs := run(t, append(args, "--config.file="+file, "--log.level=error")...)
+	t.Logf("%v with %s:\n%s%s", args, filepath.Base(file), out, errs)
+	if !slices.Contains(want, code) {
+		t.Errorf("%v exits with %d, want one of %v", args, code, want)
+	}
+	return out + errs
+}
+
+func (p *program) status() (c api.Cluster) {
+	p.t.Helper()
+	p.getJSON("/api/v1/clusters/c", &c)
+	return c
+}
+
+// awaitSeverity waits for a problem with an alert and a severity.
+func (p *program) awaitSeverity(alert, severity string) {
+	p.t.Helper()
+	p.waitFor(alert+" is "+severity, 30*time.Second, func() error {
+		problems := p.status().Troubles
+		for _, problem := range problems {
+			if problem.Alert == alert && problem.Severity == severity {
+				return nil
+			}
+		}
+		return fmt.Errorf("the problems are %+v", problems)
+	})
+}
+
+// awaitPreferredLeaders waits until Kafka says that all partitions of a topic have their preferred leaders.
+func awaitPreferredLeaders(t *testing.T, c *testbed.Cluster, topic string) {
+	t.Helper()
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	must(t, c.WaitForTopic(ctx, topic, func(partitions []testbed.Partition) bool {
+		return !slices.ContainsFunc(partitions, func(p testbed.Partition) bool { return p.Leader != p.Replicas[0] })
+	}))
+}
+
+// checkNotElected ends the test if a partition of a topic has its preferred leader.
+func checkNotElected(t *testing.T, c *testbed.Cluster, topic string) {
+	t.Helper()
+	partitions, err := c.Partitions(t.Context(), topic)
+	must(t, err)
+	for _, p := range partitions {
+		if p.Leader == p.Replicas[0] {
+			t.Fatalf("broker %d was elected for %s-%d", p.Leader, topic, p.ID)
+		}
+	}
+}
