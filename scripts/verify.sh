@@ -8,7 +8,7 @@ mkdir -p "$dir"
 
 offline="vulnerabilities rules months fleet lives model races fuzz deploy dashboards"
 waiting="disks" # small brokers whose disks fill for 25 minutes
-clusters="testbed stalls clients releases groups elections logins page exporter peers probe risks advice runbooks timing alerts quiet faults"
+clusters="testbed stalls clients releases groups elections logins page exporter migration peers probe risks advice runbooks timing alerts quiet faults"
 
 # tests PACKAGE REGEXP [FLAG...]: runs tests that have the build tag verify. TestEveryTestIsRun
 # reads these lines.
@@ -46,7 +46,8 @@ part() {
 			tests ./test/acceptance '^Test(CommandConfig|KerberosAuthentication|ListenersFromZooKeeper|ZooKeeperSASL)$'
 		;;
 	page) tests ./test/acceptance '^Test(StatusPageUpdates|StatusPageOfSeveralClusters|Dashboards)$' ;;
-	exporter) tests ./test/acceptance '^Test(FrozenBroker|StartBeforeCluster|UnresolvableAdvertisedListener|BootstrapServersOnly|KRaftControllerOutage|KRaftMigration|RestartCheck|RollingRestart|EligibleLeaders|PollingDoesNotAffectClients|Sharding|ZooKeeperLoadBalancer|ZooKeeperLoadBalancerFailures)$' ;;
+	exporter) tests ./test/acceptance '^Test(FrozenBroker|StartBeforeCluster|UnresolvableAdvertisedListener|BootstrapServersOnly|KRaftControllerOutage|RestartCheck|RollingRestart|EligibleLeaders|PollingDoesNotAffectClients|Sharding|ZooKeeperLoadBalancer|ZooKeeperLoadBalancerFailures)$' ;;
+	migration) tests ./test/acceptance '^TestKRaftMigration' -parallel 1 ;;
 	risks) tests ./test/acceptance '^TestRisk(Predictions|Commands|Page)$' ;;
 	advice) tests ./test/acceptance '^TestAdvice$' ;;
 	runbooks) tests ./test/acceptance '^Test(RunbookCommands|ReplacedController)$' ;;
