@@ -262,6 +262,10 @@ func (m *migrationTest) loseZooKeeperQuorum() {
 	for _, s := range stopped {
 		must(m.t, s.Start(ctx))
 	}
+	// After the outage, the active controller may fail to write to ZooKeeper for good. The next one starts anew.
+	for _, s := range m.c.Controllers() {
+		must(m.t, s.Restart(ctx))
+	}
 	// A new leader of ZooKeeper renews all sessions, and a broker exits if its ID is taken.
 	waitFor(m.t, "the session of broker 2 expires", testbed.DefaultSession, func() error {
 		exists, _, err := m.c.ZK().Exists("/brokers/ids/2")
