@@ -77,11 +77,15 @@ func (s *snapshotTrail) mark() bool {
 
 // checkOldSnapshots checks that nothing keeps the partitions of an old snapshot alive.
 func (l *life) checkOldSnapshots() {
-	const oldest = 10 * time.Minute
+	oldest := 10 * time.Minute
 	synctest.Wait()
 	l.snapshots.follow(l.evenkeel.exporter)
 	if !l.snapshots.mark() {
 		return
+	}
+	// While groups cannot be read, the page shows the last known ones.
+	if last := l.snapshots.watcher.LastComplete(); last != nil {
+		oldest = max(oldest, time.Since(last.Finished))
 	}
 	// A watch.Cache drops its value some time after one collection, and only the next one frees it.
 	for range 100 {
