@@ -244,6 +244,8 @@ func (g *coordinatedGroups) list(ctx context.Context) ([]kafka.ListedGroup, erro
 	if errors.Is(err, kafka.ErrNoGroupList) && needsNoList {
 		g.identity.EmptyGroups = false
 		g.hasNoList = true
+		// A group that was listed before may still exist.
+		g.incomplete = !excludesAll
 		return nil, nil
 	}
 	if !errors.Is(err, kafka.ErrLoading) {

@@ -40,7 +40,8 @@ func (d *detector) checkReachable() {
 	}
 }
 
-const correctListeners = "Set advertised.listeners to an address that clients reach; with Docker, that of the host and the published port. " +
+const correctListeners = "If the advertised address is right, check the network, firewall and port forwarding to it. " +
+	"Otherwise set advertised.listeners to an address that clients reach; with Docker, that of the host and the published port. " +
 	"If other clients need the present address, add a listener instead, or run evenkeel in their network."
 
 func (d *detector) allBrokersDown() bool { return d.brokers > 0 && d.brokersDown.count == d.brokers }

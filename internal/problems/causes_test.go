@@ -72,6 +72,10 @@ func TestHotPartition(t *testing.T) {
 		if _, action := groupCause(&cluster.Snapshot{}, g); (action.Text == groupActions[cluster.StatusSlow]) != c.moreCanHelp {
 			t.Errorf("%s: got %q", name, action.Text)
 		}
+		g.Verdict.Status = cluster.StatusCatchingUp
+		if _, action := groupCause(&cluster.Snapshot{}, g); (action.Text == waitForGroup) == c.moreCanHelp {
+			t.Errorf("%s, catching up: got %q", name, action.Text)
+		}
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 
 const (
 	deleteGroup    = "If nobody needs the group, delete it and its position with kafka-consumer-groups.sh (from Kafka 1.1)."
+	waitForGroup   = "Wait until it has caught up."
 	startConsumers = "Start its consumers. " + deleteGroup
 	checkPolling   = "Check first whether its consumers need longer than max.poll.interval.ms for a batch: " +
 		"then increase that, or decrease max.poll.records. Otherwise look for consumers that crash or lose their connection."
@@ -45,6 +46,8 @@ func groupCause(s *cluster.Snapshot, g *cluster.Group) (reason string, action cl
 		return unreadCause(s, g)
 	case g.KeepsRebalancing && verdict.Status != cluster.StatusBlocked:
 		return "it keeps rebalancing; " + verdict.Reason, cluster.Step{Text: checkPolling}
+	case verdict.Status == cluster.StatusCatchingUp && hasHotPartitions(g):
+		return verdict.Reason, cluster.Step{Text: waitForGroup}
 	case hasHotPartitions(g):
 		return verdict.Reason, cluster.Step{Text: "More consumers cannot help: each partition that is behind has a member to itself. " +
 			"Make the processing faster, or let the producers spread their keys over more partitions, which changes the order of messages."}

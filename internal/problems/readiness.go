@@ -27,7 +27,11 @@ func (d *detector) checkReady(b *cluster.Broker) {
 		i := slices.IndexFunc(faults, func(f cluster.Fault) bool {
 			return f.Target == cluster.BrokerTarget(b.ID) && d.isKafkasFault(source, f.Err)
 		})
-		if i < 0 || d.isOutOfService(b) {
+		if i < 0 {
+			continue
+		}
+		// No other problem says that groups cannot commit.
+		if source == cluster.SourceOffsets && d.isOutOfService(b) {
 			continue
 		}
 		p := finding{tolerated: retryPeriod, Problem: cluster.Problem{

@@ -80,7 +80,8 @@ type Tracker struct {
 	OnlyGroups bool
 	current    map[cluster.ProblemKey]finding
 	savedAt    time.Time
-	last       *detector // of the last snapshot; nil before the first
+	// last is the detector of the last snapshot, or nil before the first.
+	last *detector
 }
 
 // Restore restores saved problems before the first Update, so that their start is known, and also

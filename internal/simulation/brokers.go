@@ -55,7 +55,7 @@ func (b *Broker) Serves() bool { return !b.isStopped && !b.isFrozen && b.session
 // IsReachable reports whether a new connection of evenkeel would work.
 func (b *Broker) IsReachable() bool { return b.Serves() && !b.IsCutOff && !b.RefusesConnections }
 
-// ReportsDiskSize reports whether the broker tells the size and the free space of its disks.
+// ReportsDiskSize reports whether the broker returns the size and the free space of its disks.
 func (b *Broker) ReportsDiskSize() bool { return !cluster.OlderRelease(b.Identity.Release, "3.3") }
 
 // Address returns where the broker listens.

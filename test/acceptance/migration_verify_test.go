@@ -262,7 +262,7 @@ func (m *migrationTest) loseZooKeeperQuorum() {
 	for _, s := range stopped {
 		must(m.t, s.Start(ctx))
 	}
-	// After the outage, the active controller may fail to write to ZooKeeper for good. The next one starts anew.
+	// After the outage, the active controller may fail to write to ZooKeeper for good. The next one should not.
 	for _, s := range m.c.Controllers() {
 		must(m.t, s.Restart(ctx))
 	}
