@@ -2,6 +2,7 @@ package exporter
 
 import (
 	"html"
+	"net/http"
 	"net/http/httptest"
 	"os"
 	"slices"
@@ -213,7 +214,7 @@ func checkPageOf(t *testing.T, e *Exporter, p *cluster.Problem) {
 		problems.SubjectGroup:  "/groups/" + p.Key.Subject,
 	}[problems.SubjectOf(p.Key)]
 	r := httptest.NewRecorder()
-	e.Handler().ServeHTTP(r, httptest.NewRequest("GET", "http://localhost"+path, nil))
+	e.Handler().ServeHTTP(r, httptest.NewRequest(http.MethodGet, "http://localhost"+path, nil))
 	// The head of every page names the worst problem, but only its card has the action. Notes have no card.
 	page := html.UnescapeString(r.Body.String())
 	action, _, _ := strings.Cut(p.Action, ".")

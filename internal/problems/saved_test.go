@@ -15,11 +15,11 @@ import (
 func TestProblemsOfEarlierReleases(t *testing.T) {
 	for text, want := range map[string]cluster.ProblemKey{
 		"ensemble":                  cluster.KeyEnsemble,
-		"ensemble leaders":          cluster.ProblemKey{Kind: "ensemble leaders"},
+		"ensemble leaders":          {Kind: "ensemble leaders"},
 		"brokers down":              cluster.KeyBrokersDown,
 		"broker 2":                  cluster.BrokerKey(2),
 		"log directory 2":           cluster.KindLogDir.OfBroker(2),
-		"slow writes":               cluster.ProblemKey{Kind: "slow writes"},
+		"slow writes":               {Kind: "slow writes"},
 		"slow z1:2181":              {Kind: "slow", Subject: "z1:2181"},
 		"group ":                    cluster.GroupKey(""),
 		"group  broker 1 ":          cluster.GroupKey(" broker 1 "),
