@@ -49,7 +49,7 @@ part() {
 	exporter) tests ./test/acceptance '^Test(FrozenBroker|StartBeforeCluster|UnresolvableAdvertisedListener|BootstrapServersOnly|KRaftControllerOutage|RestartCheck|RollingRestart|EligibleLeaders|PollingDoesNotAffectClients|PollingWithoutZooKeeper|Sharding|ZooKeeperLoadBalancer|ZooKeeperLoadBalancerFailures)$' ;;
 	migration) tests ./test/acceptance '^TestKRaftMigration' -parallel 1 ;;
 	risks) tests ./test/acceptance '^TestRisk(Predictions|Commands|Page)$' ;;
-	advice) tests ./test/acceptance '^TestAdvice$' ;;
+	advice) tests ./test/acceptance '^Test(Advice|WrongAdvertisedAddress|TransactionHoldsOffsets)$' ;;
 	runbooks) tests ./test/acceptance '^Test(RunbookCommands|ReplacedController)$' ;;
 	probe) tests ./test/acceptance '^TestProbe' ;;
 	timing) tests ./test/acceptance '^Test(ExpectedLoss|EventLatency|EventLatencyKRaft|LagUnderLoad)$' -parallel 1 ;;
