@@ -158,21 +158,26 @@ func (r *pollState) findHeldOffsets(ctx context.Context) {
 	if !isRead || !wasRead || offsets == nil || len(r.prev.Transactions.Lasting) == 0 {
 		return
 	}
-	hasStalled := map[string]bool{}
+	stalled := map[string]*cluster.Group{}
 	for i := range before.Groups {
-		hasStalled[before.Groups[i].Name] = before.Groups[i].Verdict.Status == cluster.StatusStalled
+		if g := &before.Groups[i]; g.Verdict.Status == cluster.StatusStalled {
+			stalled[g.Name] = g
+		}
 	}
 	for i := range groups.Groups {
 		g := &groups.Groups[i]
-		if !hasStalled[g.Name] {
+		if stalled[g.Name] == nil {
 			continue
 		}
 		stored := cluster.PartitionName{Topic: offsets.Name, Partition: kafka.CoordinatorPartition(g.Name, int32(len(offsets.Partitions)))}
-		if slices.ContainsFunc(r.prev.Transactions.Lasting, func(t cluster.OpenTransaction) bool { return t.PartitionName == stored }) {
-			// After an error, the group keeps its problem with the general cause.
-			if isHeld, _ := r.reader.brokers.HasPendingOffsets(ctx, kafka.NodeOf(r.Broker(g.Coordinator)), g.Name); isHeld {
-				g.OffsetsHeldIn = &stored
-			}
+		if !slices.ContainsFunc(r.prev.Transactions.Lasting, func(t cluster.OpenTransaction) bool { return t.PartitionName == stored }) {
+			continue
+		}
+		switch isHeld, err := r.reader.brokers.HasPendingOffsets(ctx, kafka.NodeOf(r.Broker(g.Coordinator)), g.Name); {
+		case err != nil:
+			g.OffsetsHeldIn = stalled[g.Name].OffsetsHeldIn
+		case isHeld:
+			g.OffsetsHeldIn = &stored
 		}
 	}
 }

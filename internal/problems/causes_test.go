@@ -10,6 +10,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
+	"github.com/evenkeel/evenkeel/internal/kafka"
 )
 
 func TestSinglePollToleratesOnlyWhatIsKnownToBeNew(t *testing.T) {
@@ -119,5 +120,13 @@ func TestAdviceOnUnknownSettings(t *testing.T) {
 				t.Errorf("%s: got %q", name, line)
 			}
 		}
+	}
+}
+
+func TestBrokerWithoutMetadata(t *testing.T) {
+	s := clustertest.NewSnapshot(0, clustertest.Metadata(), clustertest.Brokers("up")...)
+	s.Outcomes[cluster.SourceRegistry] = cluster.Outcome{Err: kafka.ErrIncomplete}
+	if found := detect(s); !strings.Contains(found[0].Action, "advertised.listeners") {
+		t.Errorf("got %#v", found)
 	}
 }

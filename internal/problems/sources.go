@@ -178,16 +178,26 @@ func (d *detector) addSourceFailed(source cluster.Source, err error) {
 	if p.Subject == "" {
 		p.Alert = alertStatusUnknown.Name
 	}
-	if errors.Is(err, kafka.ErrNoGroupList) {
-		p.Reason = kafka.ErrNoGroupList.Error()
-		p.Action = `Name the groups to monitor in groups.watch. To monitor none, set groups.exclude to ".*".`
-	}
+	p.explainError(err)
 	if errors.Is(err, cluster.ErrRefused) {
 		p.Severity = cluster.SeverityInfo
 		p.Text = "evenkeel may not read " + sources[source].name
 		p.Action = "If you manage the permissions of this cluster, see docs/security.md."
 	}
 	d.addFinding(p).setCause("", err)
+}
+
+// explainError sets the reason and the action for an error with a known cause.
+func (p *finding) explainError(err error) {
+	switch {
+	case errors.Is(err, kafka.ErrNoGroupList):
+		p.Reason = kafka.ErrNoGroupList.Error()
+		p.Action = `Name the groups to monitor in groups.watch. To monitor none, set groups.exclude to ".*".`
+	case errors.Is(err, kafka.ErrIncomplete):
+		p.Reason = "a broker answers, but has received no metadata from the controller"
+		p.Action = "Check that a controller is active, and that it reaches the broker at the address in advertised.listeners. " +
+			"Even a single broker connects to itself there."
+	}
 }
 
 // isEffect reports whether a source cannot be read because of a problem that was added before.
@@ -231,6 +241,7 @@ func (d *detector) addFaults(source cluster.Source, faults []cluster.Fault) {
 			p.Reason = "somebody or a tool has written invalid data"
 			p.Action = "Save the znode, then correct it with zookeeper-shell.sh. Kafka acts on what you write: wrong replicas or a wrong ISR lose messages."
 		}
+		p.explainError(f.Err)
 		d.addFinding(p).setCause(f.Reason, f.Err)
 	}
 }
