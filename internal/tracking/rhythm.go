@@ -10,8 +10,8 @@ const (
 
 	// maxWaits limits the waits that are remembered of a group.
 	maxWaits = 128
-	// minJitter is how far a wait may always be off the beat. It covers the change to daylight saving time.
-	minJitter = 75 * time.Minute
+	// clockJitter is how far a daily or weekly wait may be off the beat. It covers the change to daylight saving time.
+	clockJitter = 75 * time.Minute
 )
 
 // Wait lasts from the writing of a message that then misses the objective of a group until the group is on time again.
@@ -26,14 +26,22 @@ type Waits []Wait
 
 // usual returns the usual length of a wait that starts at a time: that of two earlier waits that lead up to it at even
 // intervals. It returns 0 if there is no such rhythm.
+//
+// Among many outages, some pair is always on the beat. So the pair must look like a schedule: messages wait for most
+// of the time, as for a job, or the two waits are alike, and are daily, weekly or the last ones.
 func (all Waits) usual(start time.Time) (usual time.Duration) {
 	for i, second := range all {
 		interval := start.Sub(second.Start)
 		beat := second.Start.Add(-interval)
+		isJob := interval <= 2*second.Length
 		for _, first := range all[:i].around(beat, jitter(second.Length, interval)) {
 			length := min(first.Length, second.Length)
-			isOnBeat := first.Start.Sub(beat).Abs() <= jitter(length, interval)
-			if isOnBeat && interval <= maxInterval(length) {
+			if first.Start.Sub(beat).Abs() > jitter(length, interval) || interval > maxInterval(length) {
+				continue
+			}
+			isRegular := isDayOrWeek(interval) || first == all[len(all)-2]
+			isLoad := isRegular && (first.Length-second.Length).Abs() <= length/2
+			if isJob || isLoad {
 				usual = max(usual, length)
 			}
 		}
@@ -79,7 +87,14 @@ func slack(length time.Duration) time.Duration { return min(length/4, max(2*time
 
 // jitter returns how far the start of a wait may be off the beat.
 func jitter(length, interval time.Duration) time.Duration {
-	return max(min(max(slack(length), minJitter), interval/4), 0)
+	if isDayOrWeek(interval) {
+		return max(slack(length), clockJitter)
+	}
+	return max(min(slack(length), interval/4), 0)
+}
+
+func isDayOrWeek(interval time.Duration) bool {
+	return min((interval-day).Abs(), (interval-week).Abs()) <= clockJitter
 }
 
 // maxInterval returns the longest interval of a rhythm. Short waits that are weeks apart are outages.

@@ -29,7 +29,11 @@ func TestRhythm(t *testing.T) {
 		"off the beat":             {waitsAt(3*hour, 0, day), 2*day + 2*hour, 0},
 		"hourly, off the beat":     {waitsAt(hour/2, 0, hour), 2*hour + hour/2, 0},
 		"others in between":        {waitsAt(3*hour, 0, 2*day, week, week+day), 2 * week, 3 * hour},
-		"the shorter one counts":   {waitsAt(3*hour, 0).with(waitsAt(hour, day)[0]), 2 * day, hour},
+		"the shorter one counts":   {waitsAt(4*hour, 0).with(waitsAt(3*hour, day)[0]), 2 * day, 3 * hour},
+		"different lengths":        {waitsAt(3*hour, 0).with(waitsAt(hour, day)[0]), 2 * day, 0},
+		"every third day":          {waitsAt(hour, 0, 3*day), 6 * day, hour},
+		"on the beat by chance":    {waitsAt(hour, 0, 3*day, 4*day), 6 * day, 0},
+		"after a missed run":       {waitsAt(5*hour, 0, 5*hour, 10*hour, 15*hour).with(waitsAt(10*hour, 20*hour)[0]), 30 * hour, 5 * hour},
 		"outages two weeks apart":  {waitsAt(3*hour, 0, 2*week), 4 * week, 0},
 		"monthly":                  {waitsAt(30*day, 0, 31*day), 61 * day, 30 * day},
 		"before the earlier waits": {waitsAt(3*hour, 2*day, 3*day), day, 0},
@@ -48,4 +52,59 @@ func TestWaitsAreLimited(t *testing.T) {
 	}
 	clustertest.Equal(t, "waits", len(all), maxWaits)
 	clustertest.Equal(t, "waits a month later", len(all.with(Wait{Start: start.Add(30 * day), Length: time.Hour})), 1)
+}
+
+// playWaits plays 90 days of 300 groups. From the third week on, it returns which percentage of the waits keeps a
+// rhythm, and which never alerts. Next returns the start and the length of the wait after a time.
+func playWaits(next func(random *rand.Rand, after time.Duration) (start, length time.Duration)) (inRhythm, silent float64) {
+	all := 0.0
+	for seed := range uint64(300) {
+		random := rand.New(rand.NewPCG(seed, 1))
+		var m GroupMemory
+		for at, length := next(random, 0); at < 90*day; at, length = next(random, at+length) {
+			start := clustertest.T0.Add(at)
+			usual := m.Waits.usual(start)
+			m.Wait = CurrentWait{Wait: Wait{Start: start, Length: length}, Usual: usual}
+			m.endWait()
+			if at < 2*week {
+				continue
+			}
+			all++
+			if usual > 0 {
+				inRhythm++
+			}
+			if length <= longestUsual(usual)+5*time.Minute {
+				silent++
+			}
+		}
+	}
+	return 100 * inRhythm / all, 100 * silent / all
+}
+
+func TestRandomOutagesAreNoRhythm(t *testing.T) {
+	for _, c := range []struct {
+		perDay float64
+		// The lengths of the outages are in minutes.
+		shortest  int
+		longest   int
+		maxSilent float64
+	}{{1, 30, 120, 3}, {2, 30, 120, 10}, {1, 30, 40, 3}, {2, 30, 40, 10}, {1, 30, 480, 3}} {
+		inRhythm, silent := playWaits(func(random *rand.Rand, after time.Duration) (start, length time.Duration) {
+			pause := time.Duration(random.ExpFloat64() / c.perDay * float64(day))
+			return after + pause, time.Duration(c.shortest+random.IntN(c.longest-c.shortest)) * time.Minute
+		})
+		t.Logf("%+v: %.1f %% count as a rhythm, %.1f %% never alert", c, inRhythm, silent)
+		if silent > c.maxSilent {
+			t.Fail()
+		}
+	}
+}
+
+func TestNightlyLoadsOfVaryingSize(t *testing.T) {
+	_, silent := playWaits(func(random *rand.Rand, after time.Duration) (start, length time.Duration) {
+		return after.Truncate(day) + day + time.Duration(random.IntN(30))*time.Minute, time.Duration(80+random.IntN(40)) * time.Minute
+	})
+	if silent < 98 {
+		t.Errorf("%.1f %% of the nights alert", 100-silent)
+	}
 }
