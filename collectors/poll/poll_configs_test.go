@@ -291,7 +291,7 @@ func TestRetention(t *testing.T) {
 			"deleted by age":     {map[string]string{retentionKey: "3600000", retentionBytesKey: "-1", cleanupPolicyKey: "delete"}, time.Hour},
 			"also compacted":     {map[string]string{retentionKey: "3600000", retentionBytesKey: "-1", cleanupPolicyKey: "compact,delete"}, time.Hour},
 			"only compacted":     {map[string]string{retentionKey: "3600000", retentionBytesKey: "-1", cleanupPolicyKey: "compact"}, 0},
-			"perhaps by size":    {map[string]string{retentionKey: "3600000", retentionBytesKey: "1000", cleanupPolicyKey: "delete"}, 0},
+			"perhaps by size":    {map[string]string{retentionKey: "3600000", retentionBytesKey: "1000", cleanupPolicyKey: "delete"}, time.Hour},
 			"kept forever":       {map[string]string{retentionKey: "-1", retentionBytesKey: "-1", cleanupPolicyKey: "delete"}, 0},
 			"almost forever":     {map[string]string{retentionKey: "9223372036854775807", retentionBytesKey: "-1", cleanupPolicyKey: "delete"}, math.MaxInt64 / 1_000_000 * 1_000_000},
 			"only the own value": {map[string]string{retentionKey: "3600000"}, time.Hour}, // from ZooKeeper

@@ -18,6 +18,7 @@ var (
 	produces   = regexp.MustCompile(`^([\d.]+)/s$`)
 	aborts     = regexp.MustCompile(`^aborts (\d+) records$`)
 	retention  = regexp.MustCompile(`^retention (\w+)$`)
+	keeps      = regexp.MustCompile(`^keeps (\S+)$`)
 	partitions = regexp.MustCompile(`^partitions (\d+)$`)
 	compacted  = regexp.MustCompile(`^compacted to (\S+)$`)
 	copied     = regexp.MustCompile(`^copied to a new broker in (\w+)$`)
@@ -38,6 +39,8 @@ func (w *week) setTopic(t *simulation.Topic, does string) {
 		t.Rate, _ = strconv.ParseFloat(produces.FindStringSubmatch(does)[1], 64)
 	case retention.MatchString(does):
 		t.Retention = parseDay(w.t, retention.FindStringSubmatch(does)[1])
+	case keeps.MatchString(does):
+		t.RetentionBytes = parseSize(w.t, keeps.FindStringSubmatch(does)[1])
 	case partitions.MatchString(does):
 		n, _ := strconv.Atoi(partitions.FindStringSubmatch(does)[1])
 		for range n - len(t.Partitions) {
@@ -76,6 +79,9 @@ func (w *week) setGroup(g *simulation.Group, does string) {
 	case does == "hangs at the last partition":
 		g.Run(1, simulation.Unlimited)
 		g.SkipsLastPartition = true
+	case does == "reads up to markers":
+		g.Run(1, simulation.Unlimited)
+		g.StopsAtMarkers = true
 	case does == "reset to the start":
 		g.Run(0, 0)
 		for _, p := range w.Subscribed(g) {

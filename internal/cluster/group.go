@@ -97,6 +97,8 @@ type Group struct {
 	// behind. NextLossTopic is "" if the group loses its offsets, because it has no members.
 	NextLoss      time.Time
 	NextLossTopic string
+	// NextLossIsBySize is true if retention.bytes deletes these messages.
+	NextLossIsBySize bool
 }
 
 // UnreadTopic is a topic that no member of a group has consumed since a time.

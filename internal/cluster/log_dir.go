@@ -168,12 +168,12 @@ func (t *Topic) Size() (bytes int64, known bool) {
 	return t.Logs.Bytes, replicas > 0 && t.Logs.Replicas >= replicas
 }
 
-// MessageSize returns the average size of a message on the disk. In compacted topics, many messages are missing, and
-// in small ones, the size is not that of the messages alone.
+// MessageSize returns the average size of a message on the disk. In compacted and tiered topics, many messages are
+// missing there, and in small ones, the size is not that of the messages alone.
 func (t *Topic) MessageSize() (bytes float64, known bool) {
 	const minMessages = 100
 	size, known := t.Size()
-	if !known || t.Settings.CleanupPolicy != "delete" {
+	if !known || t.Settings.CleanupPolicy != "delete" || t.Settings.Local.Key != "" {
 		return 0, false
 	}
 	stored := int64(0) // on all brokers

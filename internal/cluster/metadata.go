@@ -154,10 +154,10 @@ func (s TopicSettings) OnDisk() Retention {
 // Deletes reports whether old messages are deleted.
 func (s TopicSettings) Deletes() bool { return strings.Contains(s.CleanupPolicy, "delete") }
 
-// MaxAge returns the age at which messages are deleted. It is 0 if that is unknown, if they are kept forever or
-// only compacted, or if their size may delete them earlier.
+// MaxAge returns the age at which messages are deleted at the latest. It is 0 if that is unknown, or if they are kept
+// forever or only compacted.
 func (s TopicSettings) MaxAge() time.Duration {
-	if s.RetentionBytes > 0 || s.CleanupPolicy != "" && !s.Deletes() {
+	if s.CleanupPolicy != "" && !s.Deletes() {
 		return 0
 	}
 	return max(s.RetentionTime, 0)

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
@@ -36,6 +37,20 @@ func (d *detector) keepMessages(topics ...string) (steps cluster.Steps) {
 		return cluster.Steps{{Text: "Increase " + anyLimit + " of its topics until the group has caught up, if the disks have room."}}
 	}
 	return steps
+}
+
+// describeLoss returns when and why a group will lose messages.
+func (d *detector) describeLoss(g *cluster.Group) (when, why string) {
+	left := g.NextLoss.Sub(d.snapshot.Finished)
+	when = cluster.In(left)
+	if g.NextLossIsBySize {
+		return when, "its unread messages will outgrow retention.bytes if producers keep their pace"
+	}
+	metadata, _ := d.snapshot.Metadata.Get()
+	if t := metadata.Topic(g.NextLossTopic); t != nil && t.Settings.RetentionBytes > 0 && left >= time.Second {
+		when += " at the latest"
+	}
+	return when, "retention will delete them before the group consumes them"
 }
 
 const anyLimit = "retention.ms and, if it is set, retention.bytes"

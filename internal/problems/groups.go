@@ -114,8 +114,9 @@ func (d *detector) groupProblem(g *cluster.Group) (p finding, found bool) {
 		p.State = "losing messages"
 		p.Alert = alertWillLoseMessages.Name
 		p.Since = time.Time{}
-		p.Text = fmt.Sprintf("Consumer group %s will lose messages of topic %s %s", name, g.NextLossTopic, cluster.In(g.NextLoss.Sub(s.Finished)))
-		p.Reason = "retention will delete them before the group consumes them; " + p.Reason
+		when, why := d.describeLoss(g)
+		p.Text = fmt.Sprintf("Consumer group %s will lose messages of topic %s %s", name, g.NextLossTopic, when)
+		p.Reason = why + "; " + p.Reason
 		p.Advise(d.keepMessages(g.NextLossTopic)...)
 	case g.Verdict.Status == cluster.StatusMembersMissing:
 		p.Alert = alertMembersMissing.Name

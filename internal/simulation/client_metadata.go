@@ -282,6 +282,9 @@ func (c *Cluster) topicSettings(topics []string) map[string]map[string]string {
 		if t.IsThrottled {
 			all[name]["follower.replication.throttled.replicas"] = "*"
 		}
+		if t.RetentionBytes > 0 {
+			all[name]["retention.bytes"] = fmt.Sprint(t.RetentionBytes)
+		}
 		if t.Retention > 0 {
 			all[name]["retention.ms"] = fmt.Sprint(t.Retention.Milliseconds())
 		}

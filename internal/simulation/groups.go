@@ -31,6 +31,9 @@ type Group struct {
 	IsRebalancing bool
 	// SkipsLastPartition is true if the application commits nothing for the last partition of each topic.
 	SkipsLastPartition bool
+	// StopsAtMarkers is true if each batch ends with a transaction marker, and the application commits only the
+	// messages that it gets. Others commit their position, which passes markers and aborted transactions.
+	StopsAtMarkers bool
 	// Commits contains the committed offsets by topic and partition.
 	Commits map[string]map[int32]int64
 
@@ -117,7 +120,7 @@ func (c *Cluster) consume(g *Group) {
 			g.Skipped = time.Now()
 		}
 		position := min(max(committed, p.Start), p.End)
-		g.Commit(p, max(position, min(position+most, p.readableEnd())))
+		g.Commit(p, max(position, min(position+most, p.readableEnd(g))))
 	}
 }
 

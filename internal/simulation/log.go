@@ -112,11 +112,14 @@ func (l *Log) IsAborted(offset int64) bool {
 	return l.transaction.isAborted && offset >= l.transaction.start && l.End == l.transaction.end
 }
 
-// readableEnd returns up to where a consumer commits. It does not pass an aborted transaction before it gets the
-// next message.
-func (l *Log) readableEnd() int64 {
-	if l.IsAborted(l.End) {
-		return max(l.transaction.start, l.Start)
+// readableEnd returns up to where a group commits.
+func (l *Log) readableEnd(g *Group) int64 {
+	switch {
+	case !g.StopsAtMarkers:
+		return l.lastStable()
+	case l.IsAborted(l.End):
+		return l.transaction.start - 1
+	default:
+		return l.lastStable() - 1
 	}
-	return l.lastStable()
 }

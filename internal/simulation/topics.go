@@ -22,6 +22,8 @@ type Topic struct {
 	MinISR int
 	// Retention is 0 if messages are kept for ever.
 	Retention time.Duration
+	// RetentionBytes limits the size of each partition, unless it is 0.
+	RetentionBytes int64
 	// Compacted is the size of a partition after a compaction, which runs when that size has doubled. It is 0 if the
 	// topic is not compacted.
 	Compacted int64
@@ -227,6 +229,9 @@ func (c *Cluster) produce(p *Partition) {
 		segment := max(retention/24, time.Minute)
 		expired := (time.Since(p.Topic.created) - retention).Truncate(segment)
 		p.Start = p.OffsetSince(p.Topic.created.Add(expired))
+	}
+	if limit := p.Topic.RetentionBytes; limit > 0 {
+		p.Start = max(p.Start, p.End-limit/MessageSize)
 	}
 }
 

@@ -2,7 +2,6 @@ package tracking
 
 import (
 	"cmp"
-	"slices"
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
@@ -12,13 +11,22 @@ import (
 const maxForecast = 365 * 24 * time.Hour
 
 // forecast updates the forecasts of the group with those for the current partition.
-func (e *groupEvaluator) forecast(topic *cluster.Topic, c *cluster.Commit) {
+func (e *groupEvaluator) forecast(t *evaluatedTopic, c *cluster.Commit, oldest oldestMessage) {
 	g := e.group
-	switch c.Verdict {
-	case cluster.StatusOK, cluster.StatusUnknown, cluster.StatusAhead, cluster.StatusRewound:
+	switch {
+	case c.Verdict == cluster.StatusOK, c.Verdict == cluster.StatusAhead, c.Verdict == cluster.StatusRewound:
+		return
+	case oldest.mayBeInvisible && !oldest.isPending:
+		return
+	case c.Verdict == cluster.StatusUnknown, oldest.isPending:
+		// A forecast needs several polls, so the last one stays meanwhile.
+		if at, exists := e.memory.ExpectedLoss[t.Name]; exists && e.mayLose(t, c, at) {
+			e.expectLoss(t, at, t.logs.LosesBySize)
+		}
 		return
 	}
-	at := e.window.expectedLoss(e.now, c.LagTime, topic.Settings.MaxAge())
+	retention, isBySize := e.retention(t, c.LagTime)
+	at := e.window.expectedLoss(e.now, c.LagTime, retention)
 	if c.Verdict == cluster.StatusCatchingUp {
 		catchUp := e.window.expectedCatchUp(e.now)
 		if catchUp.After(g.ExpectedCatchUp) {
@@ -28,32 +36,57 @@ func (e *groupEvaluator) forecast(topic *cluster.Topic, c *cluster.Commit) {
 			return
 		}
 	}
-	if at.IsZero() {
-		return
-	}
-	if g.ExpectedLoss == nil {
-		g.ExpectedLoss = map[string]time.Time{}
-	}
-	if first, exists := g.ExpectedLoss[topic.Name]; !exists || at.Before(first) {
-		g.ExpectedLoss[topic.Name] = at
+	if !at.IsZero() {
+		e.expectLoss(t, at, isBySize)
 	}
 }
 
-// mayLose reports whether an earlier forecast of a loss in a topic may still hold.
-func (e *groupEvaluator) mayLose(name string, at time.Time) bool {
-	topic := monitoredTopic(e.metadata, name)
-	if topic == nil {
-		return false
+// expectLoss sets when the group loses messages of a topic, unless another partition loses them earlier.
+func (e *groupEvaluator) expectLoss(t *evaluatedTopic, at time.Time, isBySize bool) {
+	g := e.group
+	if g.ExpectedLoss == nil {
+		g.ExpectedLoss = map[string]time.Time{}
 	}
-	i, hasOffsets := findTopic(e.group.Topics, name)
-	if !hasOffsets {
-		return e.group.OffsetsUnknown
+	if first, exists := g.ExpectedLoss[t.Name]; !exists || at.Before(first) {
+		g.ExpectedLoss[t.Name] = at
+		t.logs.LosesBySize = isBySize
 	}
-	// It does not if all unread messages are far too young, as after a reset of the offsets.
-	deletedAge := topic.Settings.MaxAge() - at.Sub(e.now)
-	return slices.ContainsFunc(e.group.Topics[i].Commits, func(c cluster.Commit) bool {
-		return !c.LagTime.Known() || c.LagTime.Duration() >= deletedAge/2
-	})
+}
+
+// retention returns at which age the oldest unread message of the current partition is deleted, or 0 if that is
+// unknown. For retention.bytes, it assumes that producers keep the pace at which they wrote the unread messages.
+func (e *groupEvaluator) retention(t *evaluatedTopic, age cluster.Age) (retention time.Duration, isBySize bool) {
+	byTime := t.Settings.MaxAge()
+	limit := t.logs.maxMessages(t.Topic)
+	if limit == 0 || age.Duration() <= 0 {
+		return byTime, false
+	}
+	unread := float64(e.window.last().lag())
+	pace := unread / age.Duration().Seconds()
+	// The input of a job may arrive in one batch, long before its run.
+	if e.memory.Wait.Usual > 0 && e.memory.LateSince.IsZero() {
+		pace = min(pace, e.window.rate(func(p point) int64 { return p.end }))
+	}
+	full := forecast(e.now, max(limit-unread, 0), pace)
+	bySize := age.Duration() + full.Sub(e.now)
+	if full.IsZero() || bySize >= cmp.Or(byTime, cluster.Forever) {
+		return byTime, false
+	}
+	return bySize, true
+}
+
+// mayLose reports whether an earlier forecast may still hold for the current partition. It does not if the unread
+// messages are far too few or too young, as after a reset of the offsets.
+func (e *groupEvaluator) mayLose(t *evaluatedTopic, c *cluster.Commit, at time.Time) bool {
+	switch {
+	case !c.LagTime.Known():
+		return true
+	case t.logs.LosesBySize:
+		return float64(e.window.last().lag()) >= t.logs.maxMessages(t.Topic)/4
+	default:
+		deletedAge := t.Settings.MaxAge() - at.Sub(e.now)
+		return c.LagTime.Duration() >= deletedAge/2
+	}
 }
 
 // findNextLoss sets when the group will lose messages first, if it has less time left than it is behind.
@@ -80,6 +113,7 @@ func (e *groupEvaluator) findNextLoss() {
 	}
 	g.NextLoss = at
 	g.NextLossTopic = topic
+	g.NextLossIsBySize = m.Logs[topic].LosesBySize
 }
 
 // expectedLoss returns when retention will delete the first message that the group has not

@@ -54,8 +54,9 @@ func (e *groupEvaluator) waited() cluster.Age {
 		return cluster.UnknownAge
 	case !e.oldest.mayBeInvisible:
 		return cluster.AgeOf(age)
-	case e.memory.LateSince.After(e.memory.CommitsChanged):
-		// The group has read nothing since it became late, so these may be the messages that made it late.
+	case e.memory.LateSince.After(e.memory.CommitsChanged) && e.memory.LastCause.Status != cluster.StatusBlocked:
+		// The group has read nothing since it became late, so these may be the messages that made it late. If it
+		// waited for a transaction, that has ended.
 		return cluster.UnknownAge
 	default:
 		return cluster.AgeOf(max(age, 0))
@@ -87,9 +88,11 @@ func (e *groupEvaluator) findOldest(p cluster.PartitionName, l *log, next int64)
 	if w.last().lag() == 0 {
 		return oldestMessage{age: cluster.AgeOf(0)}
 	}
-	w.writtenApart = w.hasTransactions && l.isWrittenApart(next)
+	w.writtenApart = w.mayStopAtMarkers && l.isWrittenApart(next)
+	// After a restart, the last stable offset may yet show that a transaction blocks the group.
+	invisible := oldestMessage{isUnknown: true, mayBeInvisible: true, isPending: !w.lastStable.Known() && !w.committed()}
 	if w.mayBeInvisible() {
-		return oldestMessage{isUnknown: true, mayBeInvisible: true}
+		return invisible
 	}
 	age := e.lagTime(p, l, next)
 	switch {
@@ -97,8 +100,8 @@ func (e *groupEvaluator) findOldest(p cluster.PartitionName, l *log, next int64)
 		return oldestMessage{isUnknown: true, isAgeless: true, atLeast: l.leastAge(next, e.now)}
 	case !age.Known():
 		return oldestMessage{isUnknown: true, isPending: true}
-	case w.hasTransactions && e.mayBeAborted(p, l, next):
-		return oldestMessage{isUnknown: true, mayBeInvisible: true}
+	case w.mayStopAtMarkers && e.mayBeAborted(p, l, next):
+		return invisible
 	default:
 		return oldestMessage{age: age}
 	}

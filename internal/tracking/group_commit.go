@@ -9,6 +9,7 @@ type evaluatedTopic struct {
 	*cluster.Topic
 	offsets *cluster.GroupOffsets
 	history *topicHistory
+	logs    GroupLogs
 	// isAbandoned is true if the group was never seen to consume the topic, so that it does not count.
 	isAbandoned bool
 	// isExpected is true if somebody needs to know that the group loses messages of the topic.
@@ -26,7 +27,7 @@ func (e *groupEvaluator) evaluateCommit(t *evaluatedTopic, c *cluster.Commit) {
 	h := t.history.partition(p.ID)
 	before := h.lastCommit
 	hasChanged := e.recordCommit(t, p, c)
-	e.window = window{members: e.members, lastStable: p.Stable, hasTransactions: e.hasTransactions}
+	e.window = window{members: e.members, lastStable: p.Stable}
 	if t.isAbandoned || t.isUnread {
 		e.window.members = 0
 	}
@@ -45,7 +46,7 @@ func (e *groupEvaluator) evaluateCommit(t *evaluatedTopic, c *cluster.Commit) {
 	r := e.window.matchRule()
 	c.Verdict = r.status
 	e.addRule(r, cluster.PartitionName{Topic: t.Name, Partition: p.ID})
-	e.forecast(t.Topic, c)
+	e.forecast(t, c, oldest)
 }
 
 // recordCommit adds a commit to the history, and reports whether it has changed.
@@ -73,6 +74,10 @@ func (e *groupEvaluator) observePartition(t *evaluatedTopic, p *cluster.Partitio
 	if t.offsets.ShareLags != nil {
 		// The oldest of N messages that are not processed is at most N before the end.
 		next = p.End.Int() - last.lag()
+	}
+	if e.hasTransactions {
+		t.logs.observeEnd(p.ID, &e.window)
+		e.window.mayStopAtMarkers = !t.logs.hasReachedEnd(p.ID)
 	}
 	if e.hasTransactions && last.lag() > 0 && e.window.isPausing() {
 		request(e.lookups.LastStable, t.Name, p.ID, true)

@@ -124,7 +124,8 @@ func (e *groupEvaluator) verdictWithoutPartitions() cluster.GroupVerdict {
 
 func (e *groupEvaluator) evaluateTopic(topic *cluster.Topic, offsets *cluster.GroupOffsets) {
 	g := e.group
-	t := evaluatedTopic{Topic: topic, offsets: offsets, history: e.history.topic(topic)}
+	t := evaluatedTopic{Topic: topic, offsets: offsets, history: e.history.topic(topic), logs: e.memory.Logs[topic.Name]}
+	t.logs.observeSize(topic)
 	t.isAbandoned = e.isAbandoned(topic.Name)
 	t.isExpected = !t.isAbandoned && e.isExpected()
 	t.isUnread = !e.memory.UnreadSince[topic.Name].IsZero()
@@ -135,6 +136,7 @@ func (e *groupEvaluator) evaluateTopic(topic *cluster.Topic, offsets *cluster.Gr
 		lag, _ := offsets.Lag(*c, topic)
 		hasLag = hasLag || lag > 0
 	}
+	e.memory.setLogs(topic.Name, t.logs)
 	t.history.wasExpected = t.isExpected
 	if t.isAbandoned {
 		g.AbandonedTopics = append(g.AbandonedTopics, topic.Name)
@@ -226,20 +228,16 @@ func (e *groupEvaluator) finish() {
 	if !g.OffsetsUnknown {
 		e.history.known = true
 		e.forgetTopics()
-	}
-	// A verdict needs several polls, so what depends on it is remembered.
-	isKnown := g.Verdict.Status != cluster.StatusUnknown
-	if isKnown || g.HasNothingToRead || g.ExpectedLoss != nil {
 		m.ExpectedLoss = g.ExpectedLoss
 	} else {
 		// Earlier snapshots share the map.
 		m.ExpectedLoss = maps.Clone(m.ExpectedLoss)
-		maps.DeleteFunc(m.ExpectedLoss, func(topic string, at time.Time) bool { return !e.mayLose(topic, at) })
+		maps.DeleteFunc(m.ExpectedLoss, func(topic string, _ time.Time) bool { return monitoredTopic(e.metadata, topic) == nil })
 	}
 	switch {
 	case m.LateSince.IsZero():
 		m.LastCause = cluster.GroupVerdict{}
-	case isKnown && g.Verdict.Status != cluster.StatusOK:
+	case g.Verdict.Status != cluster.StatusUnknown && g.Verdict.Status != cluster.StatusOK:
 		m.LastCause = g.Verdict
 		m.LastCauseAt = e.now
 	}

@@ -44,6 +44,7 @@ type GroupMemory struct {
 	UnreadSince map[string]time.Time `json:"unread_since,omitempty"`
 	// Arrived contains when messages began to wait in a partition without a commit, by topic.
 	Arrived map[string]map[int32]time.Time `json:"arrived,omitempty"`
+	Logs    map[string]GroupLogs           `json:"logs,omitempty"`
 
 	// Oldest is when the oldest unread message was written, or first seen if that is unknown. It is zero if there is
 	// none.
@@ -102,6 +103,7 @@ func (m *GroupMemory) clone() GroupMemory {
 	copied := *m
 	copied.Consumed = slices.Clone(m.Consumed)
 	copied.UnreadSince = maps.Clone(m.UnreadSince)
+	copied.Logs = maps.Clone(m.Logs)
 	copied.Arrived = maps.Clone(m.Arrived)
 	for topic, partitions := range copied.Arrived {
 		copied.Arrived[topic] = maps.Clone(partitions)

@@ -75,6 +75,7 @@ func (e *groupEvaluator) forgetTopics() {
 	maps.DeleteFunc(e.history.lost, func(topic string, _ int) bool { return !hasOffsets(topic) })
 	m.Consumed = slices.DeleteFunc(m.Consumed, isGone)
 	maps.DeleteFunc(m.UnreadSince, func(topic string, _ time.Time) bool { return isGone(topic) })
+	maps.DeleteFunc(m.Logs, func(topic string, _ GroupLogs) bool { return isGone(topic) })
 	maps.DeleteFunc(m.Arrived, func(topic string, _ map[int32]time.Time) bool { return isGone(topic) })
 }
 

@@ -37,8 +37,9 @@ type window struct {
 	points     []point
 	members    int            // members that may consume the topic, or UnknownMembers
 	lastStable cluster.Offset // last stable offset, if it was queried
-	// hasTransactions is true if the log may contain aborted transactions and transaction markers.
-	hasTransactions bool
+	// mayStopAtMarkers is true if the log may contain aborted transactions and transaction markers that the group
+	// does not commit.
+	mayStopAtMarkers bool
 	// writtenAtOnce is true if all unread messages may have been written within a minute, and writtenApart if they are
 	// known to have been written over a longer time than a transaction lasts.
 	writtenAtOnce bool
@@ -106,13 +107,21 @@ func (w *window) blockedByTransaction() bool {
 // mayBeInvisible reports whether the lag may consist of transaction markers or an aborted transaction, which
 // consumers skip and some never commit. Once something is written after it, it cannot.
 func (w *window) mayBeInvisible() bool {
-	if !w.hasTransactions || w.writtenApart || w.hasOpenTransaction() || !w.isIdle() {
+	if !w.mayStopAtMarkers || w.writtenApart || w.hasOpenTransaction() || !w.isIdle() {
 		return false
 	}
 	if w.last().lag() <= maxMarkers {
 		return true
 	}
 	return w.members > 0 && w.writtenAtOnce
+}
+
+// restsBeforeMarker reports whether the group has just read all but the last of some records that arrived together.
+func (w *window) restsBeforeMarker() bool {
+	if w.last().lag() != 1 || !w.committed() || !w.isIdle() {
+		return false
+	}
+	return !slices.ContainsFunc(w.points, func(p point) bool { return p.end == w.last().committed })
 }
 
 // isPausing reports whether the committed offset is known not to have changed since the previous observation.
