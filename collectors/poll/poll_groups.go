@@ -409,6 +409,7 @@ func (g *coordinatedGroups) addGroup(group cluster.Group) {
 	group.Coordinator = g.node.ID
 	group.OmitsDeletedTopics = !g.identity.AllOffsets
 	group.Quiet = g.reader.cfg.Groups.IsQuiet(group.Name)
+	group.IsWatched = slices.Contains(g.reader.cfg.Groups.Watch, group.Name)
 	if o, promised := g.reader.cfg.Groups.Objective(group.Name); promised {
 		group.MaxLag = o.MaxLag
 		group.Critical = o.Severity == config.SeverityCritical

@@ -58,6 +58,8 @@ type Group struct {
 	Critical       bool           // missing the objective is critical
 	Topics         []GroupOffsets // sorted by topic
 	OffsetsUnknown bool           // the committed offsets could not be read
+	// IsWatched is true if groups.watch names the group.
+	IsWatched bool
 	// OffsetsHeldIn is the partition of the offsets topic in which an open transaction has commits of the group, or nil.
 	OffsetsHeldIn *PartitionName
 	// OmitsDeletedTopics is true if the coordinator may have offsets in deleted topics that Topics lacks. Up to
@@ -80,6 +82,8 @@ type Group struct {
 	UnreadTopics []UnreadTopic
 	// Abandoned is true if nobody expects the group to consume.
 	Abandoned bool
+	// WasUsedBriefly is true if the only reason is that it had members for a few minutes after it was created.
+	WasUsedBriefly bool
 	// Exemption says why the group does not alert, although it is behind.
 	Exemption string
 	// Waited is the age of the oldest message that is known to wait.

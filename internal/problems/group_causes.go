@@ -37,6 +37,8 @@ func groupCause(s *cluster.Snapshot, g *cluster.Group) (reason string, action cl
 	switch {
 	case !cluster.ConsumesTopics(g.Protocol):
 		return verdict.Reason, cluster.Step{Text: groupActions[verdict.Status]}
+	case g.Verdict.Status == cluster.StatusOK && g.LateSince.IsZero():
+		return "", cluster.Step{}
 	case g.OffsetsHeldIn != nil:
 		return fmt.Sprintf("an open transaction in %s holds its offsets, and consumers wait until that ends", g.OffsetsHeldIn),
 			cluster.Step{Text: groupActions[cluster.StatusBlocked]}

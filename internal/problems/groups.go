@@ -3,15 +3,22 @@ package problems
 import (
 	"cmp"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/kafka"
 )
 
-// checkGroups adds the consumer groups that have a problem. Groups that cause no alerts have
-// none. A group that waits for a partition without a leader keeps its
-// problem, but gets no new one.
+// Some states of the problem of a group.
+const (
+	stateUnused = "unused"
+	stateStuck  = "stuck"
+	stateLate   = "late"
+)
+
+// checkGroups adds the consumer groups that have a problem. A group that waits for a partition without a leader keeps
+// its problem, but gets no new one.
 func (d *detector) checkGroups() {
 	groups, groupsOK := d.snapshot.Groups.Get()
 	metadata, metadataOK := d.snapshot.Metadata.Get()
@@ -23,6 +30,9 @@ func (d *detector) checkGroups() {
 	for i := range groups.Groups {
 		g := &groups.Groups[i]
 		d.groups[g.Name] = g
+		if g.WasUsedBriefly && !g.Quiet && waitingMessages(g, metadata) > 0 {
+			d.add(briefGroupProblem(g))
+		}
 		isExplained := d.impacts.groups[g.Name] && !d.isOngoing(cluster.GroupKey(g.Name))
 		if !g.Alerts() || isExplained {
 			continue
@@ -44,11 +54,21 @@ func (d *detector) checkGroups() {
 
 func (d *detector) seesGroup(p *cluster.Problem) bool {
 	name := p.Key.Subject
-	if g := d.groups[name]; g != nil {
-		return !g.Alerts() || g.Verdict.Status != cluster.StatusUnknown || isOnTime(g)
+	switch g := d.groups[name]; {
+	case g == nil:
+		// While a coordinator moves, one poll may find its groups neither at the old broker nor at the new one.
+		return d.lacksGroup(name) && cmp.Or(d.previous, d).lacksGroup(name)
+	case g.Verdict.Status != cluster.StatusUnknown, g.HasNothingToRead, g.Quiet:
+		return true
+	case p.State == stateUnused:
+		return !g.WasUsedBriefly
+	case g.Abandoned:
+		return true
+	case p.State == stateStuck:
+		return hasMovedOn(g, p.Since, d.snapshot.Finished)
+	default:
+		return g.Waited.Known() && g.Waited.Duration() <= g.MaxLag
 	}
-	// While a coordinator moves, one poll may find its groups neither at the old broker nor at the new one.
-	return d.lacksGroup(name) && cmp.Or(d.previous, d).lacksGroup(name)
 }
 
 // lacksGroup reports whether the coordinator of a group was read, and did not list it.
@@ -59,12 +79,23 @@ func (d *detector) lacksGroup(name string) bool {
 	return len(d.unreadGroups) == 0 || !d.unreadGroups[kafka.CoordinatorPartition(name, int32(len(d.unreadGroups)))]
 }
 
-// isOnTime reports whether a group is known to meet its objective, which needs no status.
-func isOnTime(g *cluster.Group) bool {
-	if g.HasNothingToRead {
+// hasMovedOn reports whether a group is known to have committed the messages that waited at a time.
+func hasMovedOn(g *cluster.Group, since, now time.Time) bool {
+	if g.Waited == cluster.AgeOf(0) {
 		return true
 	}
-	return g.Waited.Known() && g.Waited.Duration() <= g.MaxLag
+	// Ages are estimates, so only a much younger message is another one.
+	return g.CommitsChanged.After(since) && g.Waited.Known() && g.Waited.Duration() < now.Sub(since)/2
+}
+
+// briefGroupProblem is information, because the group may also belong to a new application that has failed.
+func briefGroupProblem(g *cluster.Group) cluster.Problem {
+	return cluster.Problem{
+		Key: cluster.GroupKey(g.Name), State: stateUnused, Severity: cluster.SeverityInfo,
+		Text:   "Consumer group " + cluster.Printable(g.Name) + " is no longer used",
+		Reason: g.Exemption,
+		Action: "If it should be running, start its consumers, and name it in groups.watch to get alerts. " + deleteGroup,
+	}
 }
 
 func expiredGroupProblem(g *cluster.ExpiredGroup) finding {
@@ -101,7 +132,7 @@ func (d *detector) groupProblem(g *cluster.Group) (p finding, found bool) {
 		p.Lasts = dataLossPeriod
 		p.count = countLost(g)
 		p.Text = fmt.Sprintf("Consumer group %s lost messages", name)
-		p.Reason = "they were deleted by retention before the group consumed them; " + p.Reason
+		p.Reason = strings.TrimSuffix("they were deleted by retention before the group consumed them; "+p.Reason, "; ")
 		p.Advise(d.keepMessages(lostTopics(g)...)...)
 		p.Advise(cluster.Step{Text: "Before you start or restart its consumers, set auto.offset.reset=earliest, or they skip the remaining messages too."})
 	case lossIsNear && g.NextLossTopic == "":
@@ -123,21 +154,23 @@ func (d *detector) groupProblem(g *cluster.Group) (p finding, found bool) {
 		p.Since = g.MembersMissingSince
 		p.Text = fmt.Sprintf("Group %s has lost members", name)
 	case !g.LateSince.IsZero():
-		p.State = "late"
+		p.State = stateLate
 		p.Text = fmt.Sprintf("Consumer group %s is late", name)
 		action.Text += objectiveAdvice(g, s.Finished)
 		if g.Waited.Known() {
 			p.Effects = []cluster.Effect{{Text: describeWait(g)}}
 		}
 	case g.Stuck() && g.UsualWait == 0:
-		p.State = "stuck"
+		p.State = stateStuck
 		p.Severity = cluster.SeverityInfo
 		p.Since = stuckSince(g, s.Finished)
 		p.Text = fmt.Sprintf("Consumer group %s reads nothing", name)
 	default:
 		return finding{}, false
 	}
-	p.Advise(action)
+	if action.Text != "" {
+		p.Advise(action)
+	}
 	return p, true
 }
 

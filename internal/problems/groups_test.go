@@ -79,3 +79,9 @@ func TestObjectiveAdvice(t *testing.T) {
 		clustertest.Equal(t, name, regexp.MustCompile(`max_lag: \w+`).FindString(objectiveAdvice(&g, now)), c.want)
 	}
 }
+
+func TestRecoveredGroupHasNoCause(t *testing.T) {
+	g := &cluster.Group{Members: 1, KeepsRebalancing: true, Verdict: cluster.GroupVerdict{Status: cluster.StatusOK, Reason: "no lag"}}
+	reason, action := groupCause(&cluster.Snapshot{}, g)
+	clustertest.Equal(t, "reason and action", reason+action.Text, "")
+}

@@ -1,6 +1,9 @@
 package tracking
 
 import (
+	"cmp"
+	"time"
+
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
@@ -43,6 +46,8 @@ func (e *groupEvaluator) evaluateCommit(t *evaluatedTopic, c *cluster.Commit) {
 	oldest.isRead = oldest.isAgeless && hasChanged
 	e.oldest.add(oldest)
 	e.window.missesObjective = e.group.MaxLag > 0 && oldest.age.Duration() > e.group.MaxLag
+	// The age limits the time, in case the group has committed while evenkeel did not run.
+	e.window.withoutCommit = min(time.Duration(e.now.Unix()-h.changed)*time.Second, max(oldest.age.Duration(), oldest.atLeast))
 	r := e.window.matchRule()
 	c.Verdict = r.status
 	e.addRule(r, cluster.PartitionName{Topic: t.Name, Partition: p.ID})
@@ -56,9 +61,13 @@ func (e *groupEvaluator) recordCommit(t *evaluatedTopic, p *cluster.Partition, c
 	if t.offsets.ShareLags != nil {
 		hasChanged = t.history.recordShared(p.ID, e.slot, c.Offset, shareLag(t.offsets, p)) || hasChanged
 	}
+	if h.changed == 0 {
+		h.changed = cmp.Or(e.memory.CommitsChanged, e.memory.Known).Unix()
+	}
 	if !hasChanged || !e.history.known {
 		return false
 	}
+	h.changed = e.now.Unix()
 	e.memory.observeActivity(e.now)
 	e.memory.CommitsChanged = e.now
 	e.memory.setConsumed(t.Name)

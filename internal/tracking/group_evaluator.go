@@ -72,6 +72,7 @@ func (e *groupEvaluator) start(g *cluster.Group) {
 		members:     countMembers(g, e.found),
 	}
 	e.memory.migrate(g)
+	e.memory.observeGap(e.now)
 	if e.members > 0 {
 		e.memory.observeActivity(e.now)
 		e.memory.MembersSeen = e.now
@@ -102,6 +103,7 @@ func (o *observation) memoryOf(group string) *GroupMemory {
 		m = &GroupMemory{Format: memoryFormat, Known: o.now, Established: !o.hadAllGroups}
 		if o.now.Sub(o.previous) <= handoverTime {
 			m.ActiveSince = o.now
+			m.IsBrief = o.hadAllGroups
 		}
 		o.memories[group] = m
 	}

@@ -4,6 +4,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
@@ -29,8 +30,33 @@ func (e *groupEvaluator) whyNotExpected() string {
 		return "group " + cluster.Printable(m.ReplacedBy) + " has taken over its topics"
 	case e.history.pattern != "" && !m.Established:
 		return "its name looks generated, and it was used for less than a day after it was created"
+	case e.wasUsedBriefly():
+		return usedBriefly
 	default:
 		return ""
+	}
+}
+
+const (
+	briefUse    = 15 * time.Minute
+	usedBriefly = "it had members only in the first minutes after it was created"
+)
+
+// wasUsedBriefly reports whether a group without members looks like a single run of a console consumer. Its protocol
+// shows that it had members, even if no poll saw them.
+func (e *groupEvaluator) wasUsedBriefly() bool {
+	g := e.group
+	if g.Critical || g.IsWatched || e.memory.Established || !e.memory.IsBrief {
+		return false
+	}
+	hadMembers := g.Protocol != "" || !e.memory.MembersSeen.IsZero()
+	return hadMembers && cluster.ConsumesTopics(g.Protocol)
+}
+
+// observeGap clears IsBrief if the members may have gone on while evenkeel could not see them.
+func (m *GroupMemory) observeGap(now time.Time) {
+	if m.IsBrief && m.MembersSeen.Equal(m.Seen) {
+		m.IsBrief = now.Sub(m.Known) < briefUse
 	}
 }
 
@@ -39,6 +65,7 @@ func (e *groupEvaluator) explainExemption() {
 	g := e.group
 	reason := e.whyNotExpected()
 	g.Abandoned = reason != ""
+	g.WasUsedBriefly = reason == usedBriefly
 	switch {
 	case g.Quiet && e.hasLag:
 		g.Exemption = "it is listed in groups.quiet"

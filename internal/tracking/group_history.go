@@ -40,6 +40,8 @@ type partitionHistory struct {
 	lastCommit int64              // last known offset, noCommit or unknownCommit
 	start      cluster.Offset     // of the log in the previous snapshot
 	deleted    cluster.Offset     // the number of deleted messages after lastCommit
+	// changed is the Unix time since which lastCommit is taken to be the same.
+	changed int64
 }
 
 // sharedHistory contains the progress of a share group. Its members process messages in any order,

@@ -2,6 +2,7 @@ package tracking
 
 import (
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -56,9 +57,7 @@ func TestConsumedTopicsSurviveRestart(t *testing.T) {
 	f.group.Members = 0
 	before := f.hang(time.Hour)
 
-	saved := f.progress.Memory()
-	f.progress = NewProgress(interval)
-	f.progress.Restore(saved)
+	f.restart()
 	after := f.hang(time.Hour)
 	if !slices.Equal(after.AbandonedTopics, []string{"t"}) || after.Verdict != before.Verdict {
 		t.Errorf("%v without the topics %q, want %v without t", after.Verdict, after.AbandonedTopics, before.Verdict)
@@ -227,5 +226,76 @@ func TestRememberedForecast(t *testing.T) {
 	f.commits[0] = 50
 	if got := f.poll().ExpectedLoss; len(got) != 1 || !got["t"].Equal(loss) {
 		t.Errorf("got %v, want only the forecast for t", got)
+	}
+}
+
+// restart replaces the Progress by one that has only what the state file contains.
+func (f *progressTest) restart() {
+	saved := f.progress.Memory()
+	f.progress = NewProgress(interval)
+	f.progress.Restore(saved)
+}
+
+func TestTimeWithoutCommits(t *testing.T) {
+	f := newProgressTest(t)
+	// The other partition is read all the time.
+	f.beforePoll = func() {
+		f.commits[1]++
+		f.end(1, f.commits[1])
+	}
+	if reason := f.hang(25*time.Minute + 2*interval).Verdict.Reason; !strings.Contains(reason, " 25 min ") {
+		t.Errorf("got %q", reason)
+	}
+}
+
+func TestStuckGroupStaysWhileUnknown(t *testing.T) {
+	f := newProgressTest(t)
+	var tracker problems.Tracker
+	f.hang(5 * time.Minute)
+	f.last.Summary = nil
+	clustertest.Equal(t, "problems before", len(f.problems(&tracker)), 1)
+	for i := range 2 * windowSlots {
+		f.commits[0] = 100
+		if i%7 == 0 {
+			f.commits[0] = -2
+		}
+		clustertest.Equal(t, "status", f.poll().Verdict.Status, cluster.StatusUnknown)
+		clustertest.Equal(t, "problems", len(f.problems(&tracker)), 1)
+	}
+	f.catchUp()
+	clustertest.Equal(t, "problems after a commit", len(f.problems(&tracker)), 0)
+}
+
+func TestBrieflyUsedGroup(t *testing.T) {
+	for name, c := range map[string]struct {
+		use  func(f *progressTest)
+		want cluster.Severity
+	}{
+		"between two polls":     {func(*progressTest) {}, cluster.SeverityInfo},
+		"for minutes":           {func(f *progressTest) { f.hang(5 * time.Minute) }, cluster.SeverityInfo},
+		"for longer":            {func(f *progressTest) { f.hang(20 * time.Minute) }, cluster.SeverityWarning},
+		"watched":               {func(f *progressTest) { f.group.IsWatched = true }, cluster.SeverityWarning},
+		"critical":              {func(f *progressTest) { f.group.Critical = true }, cluster.SeverityCritical},
+		"never had members":     {func(f *progressTest) { f.group.Protocol = "" }, cluster.SeverityWarning},
+		"found after a restart": {(*progressTest).restart, cluster.SeverityWarning},
+		"for an unknown time": {func(f *progressTest) {
+			f.poll()
+			f.now = f.now.Add(time.Hour)
+		}, cluster.SeverityWarning},
+	} {
+		f := newProgressTest(t)
+		f.poll()
+		f.group.Name = "debug"
+		f.group.Protocol = "consumer"
+		c.use(f)
+		f.group.Members = 0
+		f.poll()
+		f.restart()
+		f.hang(time.Hour)
+		f.topic.Partitions[0].Start = cluster.OffsetAt(200)
+		f.polls(3, nil)
+		if found := f.problems(&problems.Tracker{}); len(found) != 1 || found[0].Severity != c.want {
+			t.Errorf("%s: got %#v, want %s", name, found, c.want)
+		}
 	}
 }

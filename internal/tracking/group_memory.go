@@ -30,6 +30,8 @@ type GroupMemory struct {
 	Dormant bool `json:"dormant,omitempty"`
 	// Established is true if it was used for a day, or may have been before evenkeel looked.
 	Established bool `json:"established,omitempty"`
+	// IsBrief is true if evenkeel saw it being created, and it was not used after its first minutes.
+	IsBrief bool `json:"brief,omitempty"`
 	// ActiveSince is when it last started after a pause. It is zero if evenkeel has not seen that.
 	ActiveSince time.Time `json:"active_since,omitzero"`
 	// Successors started with its topics when it last stopped. ReplacedBy is the one that does its work.
@@ -71,6 +73,7 @@ func (m *GroupMemory) observeActivity(now time.Time) {
 	m.Dormant = false
 	m.ReplacedBy = ""
 	m.Established = m.Established || now.Sub(m.Known) >= day
+	m.IsBrief = m.IsBrief && now.Sub(m.Known) < briefUse
 }
 
 // lastActive returns when the group last had members or committed; zero if evenkeel has not seen that.

@@ -46,6 +46,8 @@ type window struct {
 	writtenApart  bool
 	// missesObjective is true if the oldest unread message is older than the objective of the group.
 	missesObjective bool
+	// withoutCommit is for how long messages have waited without a commit. It may be longer than the window.
+	withoutCommit time.Duration
 }
 
 func (w *window) first() point { return w.points[0] }
@@ -131,12 +133,12 @@ func (w *window) isPausing() bool {
 }
 
 // sinceCommit returns for how long the committed offset is known to have been the same.
-func (w *window) sinceCommit(now time.Time) time.Duration {
+func (w *window) sinceCommit(now time.Time) string {
 	i := len(w.points) - 1
 	for i > 0 && w.points[i-1].committed == w.last().committed {
 		i--
 	}
-	return now.Sub(w.points[i].at).Round(time.Second)
+	return cluster.Duration(max(now.Sub(w.points[i].at), w.withoutCommit))
 }
 
 // isIdle reports whether neither the log nor the committed offset changed since the previous observation.

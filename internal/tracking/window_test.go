@@ -57,7 +57,7 @@ func TestWindowEvaluate(t *testing.T) {
 		{"no consumers", window{points: run(fixed(40), fixed(50))}, cluster.StatusStopped, ""},
 		{"no consumers, growing lag", window{points: run(fixed(40), rising(50, 5))}, cluster.StatusStopped, ""},
 		{"commits without members", window{points: run(rising(40, 10), rising(50, 10))}, cluster.StatusOK, ""},
-		{"hanging consumer", window{points: run(fixed(40), rising(50, 5)), members: 2}, cluster.StatusStalled, "2m30s"},
+		{"hanging consumer", window{points: run(fixed(40), rising(50, 5)), members: 2}, cluster.StatusStalled, "2 min"},
 		{"hanging consumer at the last message", window{points: run(fixed(49), fixed(50)), members: 2}, cluster.StatusStalled, ""},
 		{"no commits, unknown members", window{points: run(fixed(40), fixed(50)), members: cluster.UnknownMembers}, cluster.StatusUnknown, ""},
 		{
