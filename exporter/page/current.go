@@ -53,16 +53,11 @@ var severityClasses = map[cluster.Severity]string{
 }
 
 // problems returns the problems that need somebody.
-func (c *current) problems() (problems []cluster.Problem) {
+func (c *current) problems() []cluster.Problem {
 	if c.Snapshot == nil {
 		return nil
 	}
-	for _, p := range c.Snapshot.Problems {
-		if p.Severity != cluster.SeverityInfo {
-			problems = append(problems, p)
-		}
-	}
-	return problems
+	return slices.DeleteFunc(problems.Fold(c.Snapshot.Problems), func(p cluster.Problem) bool { return p.Severity == cluster.SeverityInfo })
 }
 
 // Path returns the path of the overview, relative to /. It is also the prefix of the other views.

@@ -12,6 +12,7 @@ import (
 	"github.com/evenkeel/evenkeel/exporter/watch"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/history"
+	"github.com/evenkeel/evenkeel/internal/problems"
 )
 
 // Limits of the overview, which should fit on a screen.
@@ -54,8 +55,8 @@ func overview(c *current, _ *http.Request) (any, error) {
 }
 
 func (o *overviewContent) addProblems(c *current) {
-	for i := range c.Snapshot.Problems {
-		p := c.problemCard(&c.Snapshot.Problems[i])
+	for _, problem := range problems.Fold(c.Snapshot.Problems) {
+		p := c.problemCard(&problem)
 		if p.Key == cluster.KeyImbalance {
 			if e := c.elections(); e != nil {
 				p.Outlook = e.outlook(c.Now)

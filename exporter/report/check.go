@@ -19,6 +19,7 @@ import (
 	"github.com/evenkeel/evenkeel/exporter/state"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/problems"
 	"github.com/evenkeel/evenkeel/internal/rebalance"
 )
 
@@ -125,7 +126,11 @@ func Check(ctx context.Context, cfg *config.Config, opts CheckOptions) (cluster.
 			worst = worst.Worse(riskVerdict(s))
 		}
 		elections := newElectionsReport(file.Cluster(s.Cluster).Rebalance.Runs, s.Finished)
-		reports = append(reports, clusterReport{describe(s), newGroupsReport(s), elections})
+		shown := *s
+		if !opts.JSON {
+			shown.Problems = problems.Fold(s.Problems)
+		}
+		reports = append(reports, clusterReport{describe(&shown), newGroupsReport(s), elections})
 	}
 	if opts.JSON {
 		return worst, writeJSON(opts.Out, map[string]any{"verdict": worst.String(), "clusters": reports})

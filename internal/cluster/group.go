@@ -117,6 +117,8 @@ type SavedGroup struct {
 	CommitsChanged time.Time `json:"committed,omitzero"` // last time that a commit changed; zero if none did
 	LateSince      time.Time `json:"late,omitzero"`      // zero if the group is not late
 	LostAt         time.Time `json:"lost_at,omitzero"`   // last time that Lost increased; zero if it never did
+	// Host is where the last members ran, if that was one host.
+	Host string `json:"host,omitempty"`
 	// LastCause is the last known verdict on a late group.
 	LastCause   GroupVerdict `json:"cause,omitzero"`
 	LastCauseAt time.Time    `json:"cause_at,omitzero"`

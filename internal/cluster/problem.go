@@ -59,6 +59,9 @@ type Problem struct {
 	// Brokers have this problem themselves, and it can hurt their clients. They get no leadership.
 	Brokers []int32 `json:"brokers,omitempty"`
 
+	// Outage is the same for the problems of groups that stopped together, and otherwise nil.
+	Outage *SharedOutage `json:"-"`
+
 	// Steps are the action as a list, unless it is a single step without a command. [Problem.Advise] sets them.
 	Steps Steps `json:"steps,omitempty"`
 	// Command has all commands for a risk in one line. The action of a risk has only the texts.
@@ -74,6 +77,12 @@ type Problem struct {
 	// Alerts are those whose conditions are true, the first one to report the problem first. None: the
 	// problem causes no alert.
 	Alerts []AlertState `json:"alerts,omitempty"`
+}
+
+// SharedOutage is an outage of several consumer groups.
+type SharedOutage struct {
+	// Reason says when they stopped, and what they have in common.
+	Reason string
 }
 
 // Summary names the problem and its most important effect.

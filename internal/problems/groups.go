@@ -45,6 +45,7 @@ func (d *detector) checkGroups() {
 			d.addFinding(p)
 		}
 	}
+	d.relateStoppedGroups()
 	for i := range groups.Expired {
 		if g := &groups.Expired[i]; d.groups[g.Name] != nil || d.lacksGroup(g.Name) {
 			d.addFinding(expiredGroupProblem(g))

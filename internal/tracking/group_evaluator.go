@@ -76,6 +76,7 @@ func (e *groupEvaluator) start(g *cluster.Group) {
 	if e.members > 0 {
 		e.memory.observeActivity(e.now)
 		e.memory.MembersSeen = e.now
+		e.memory.Host = commonHost(g.Clients)
 	}
 	e.isCopied = e.hasCopiedOffsets()
 	e.history.rebalances.observe(g, e.now)
@@ -279,4 +280,12 @@ func countMembers(g *cluster.Group, all *cluster.Groups) int {
 	default:
 		return g.Members + old
 	}
+}
+
+// commonHost returns the host of all members, or "" if there are several.
+func commonHost(members []cluster.GroupClient) string {
+	if len(members) == 0 || slices.ContainsFunc(members, func(m cluster.GroupClient) bool { return m.Host != members[0].Host }) {
+		return ""
+	}
+	return members[0].Host
 }

@@ -1,0 +1,145 @@
+package problems
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+)
+
+// Groups that stop together usually have one cause. Their problems stay apart, because teams route alerts by group.
+
+const (
+	minStoppedTogether = 3
+	// stoppedWithin covers a minute, and the intervals of commits and polls.
+	stoppedWithin = 2 * time.Minute
+
+	findCommonCause = "Look first for a common cause, such as a deployment, a host, credentials or a database."
+)
+
+// stoppedGroup is a group that commits nothing, for a reason that evenkeel does not know.
+type stoppedGroup struct {
+	*cluster.Group
+	problem *finding
+	at      time.Time
+}
+
+// relateStoppedGroups adds to the problems of groups how many others stopped with them.
+func (d *detector) relateStoppedGroups() {
+	var stopped []stoppedGroup
+	for i := range d.problems {
+		p := &d.problems[i]
+		if g := d.groups[p.Key.Subject]; g != nil && p.Key.Kind == cluster.KindGroup {
+			if at := stopTime(g); !at.IsZero() && d.snapshot.Finished.Sub(at) > stoppedWithin {
+				stopped = append(stopped, stoppedGroup{g, p, at})
+			}
+		}
+	}
+	slices.SortStableFunc(stopped, func(a, b stoppedGroup) int { return a.at.Compare(b.at) })
+	for len(stopped) > 0 {
+		n := 1
+		for n < len(stopped) && stopped[n].at.Sub(stopped[0].at) <= stoppedWithin {
+			n++
+		}
+		if n < minStoppedTogether {
+			stopped = stopped[1:]
+			continue
+		}
+		d.relate(stopped[:n])
+		stopped = stopped[n:]
+	}
+}
+
+// stopTime returns when a group lost its members or made its last commit. It is zero if the group has not stopped, or
+// has a cause of its own.
+func stopTime(g *cluster.Group) time.Time {
+	switch status := knownVerdict(g).Status; {
+	case status != cluster.StatusStopped && status != cluster.StatusStalled:
+		return time.Time{}
+	case g.Abandoned, g.OffsetsHeldIn != nil, len(g.UnreadTopics) > 0:
+		return time.Time{}
+	case g.Members == 0 && g.MembersSeen.After(g.CommitsChanged):
+		return g.MembersSeen
+	default:
+		return g.CommitsChanged
+	}
+}
+
+func (d *detector) relate(groups []stoppedGroup) {
+	shared := d.describeShared(groups)
+	outage := &cluster.SharedOutage{Reason: "they were last seen working at about " + inUTC(groups[0].at) + shared}
+	for _, g := range groups {
+		p := g.problem
+		p.Reason = fmt.Sprintf("%d other groups stopped with it%s; %s", len(groups)-1, shared, p.Reason)
+		// A loss of messages is more urgent, and has its own advice.
+		if p.State == stateStuck || p.State == stateLate {
+			p.Outage = outage
+			p.Action = findCommonCause + " " + p.Action
+		}
+	}
+}
+
+// describeShared returns what all groups have in common, as the end of a sentence.
+func (d *detector) describeShared(groups []stoppedGroup) string {
+	first := groups[0]
+	hasOneHost := first.Host != ""
+	hasOneCoordinator := d.brokers > 1
+	readers := map[string]int{}
+	var topics names
+	for _, g := range groups {
+		hasOneHost = hasOneHost && g.Host == first.Host
+		hasOneCoordinator = hasOneCoordinator && g.Coordinator == first.Coordinator
+		for _, offsets := range g.Topics {
+			if !g.HasAbandoned(offsets.Topic) {
+				readers[offsets.Topic]++
+			}
+			if readers[offsets.Topic] == len(groups) {
+				topics.add(offsets.Topic)
+			}
+		}
+	}
+	var shared []string
+	if hasOneHost {
+		shared = append(shared, "host "+cluster.Printable(first.Host))
+	}
+	if hasOneCoordinator {
+		shared = append(shared, cluster.BrokerTarget(first.Coordinator)+" as coordinator")
+	}
+	if topics.count > 0 {
+		shared = append(shared, topics.of("topic"))
+	}
+	if len(shared) == 0 {
+		return ""
+	}
+	return ", and share " + strings.Join(shared, " and ")
+}
+
+// maxFoldedNames limits the groups that one problem names.
+const maxFoldedNames = 10
+
+// Fold returns sorted problems as people read them: groups that stopped together are one problem, with the place and
+// the severity of the worst.
+func Fold(all []cluster.Problem) (folded []cluster.Problem) {
+	groups := map[*cluster.SharedOutage][]string{}
+	for _, p := range all {
+		if p.Outage != nil {
+			groups[p.Outage] = append(groups[p.Outage], cluster.Printable(p.Subject))
+		}
+		if len(groups[p.Outage]) <= 1 {
+			folded = append(folded, p)
+		}
+	}
+	for i := range folded {
+		p := &folded[i]
+		if n := len(groups[p.Outage]); n > 1 {
+			listed := names{first: groups[p.Outage][:min(n, maxFoldedNames)], count: n}
+			p.Text = fmt.Sprintf("%d consumer groups stopped together", n)
+			p.Reason = p.Outage.Reason
+			p.Effects = []cluster.Effect{listed.effect("messages wait for each of them")}
+			p.Action = findCommonCause + " Then check that their consumers run, and read their logs."
+		}
+	}
+	return folded
+}
