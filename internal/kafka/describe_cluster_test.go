@@ -36,6 +36,9 @@ func newKRaftBrokerOn(t *testing.T, listener net.Listener, handle func(fakeReque
 func TestReassignments(t *testing.T) {
 	fakenet.Test(t, func(t *testing.T) {
 		f := newKRaftBrokerOn(t, listenInMemory(t), func(r fakeRequest) fakeResponse {
+			if r.key == keyDescribeQuorum {
+				return r.answer(&kmsg.DescribeQuorumResponse{})
+			}
 			return r.answer(&kmsg.ListPartitionReassignmentsResponse{Topics: []kmsg.ListPartitionReassignmentsResponseTopic{
 				{Topic: "orders", Partitions: []kmsg.ListPartitionReassignmentsResponseTopicPartition{
 					{Partition: 3, Replicas: []int32{1, 2, 3}, AddingReplicas: []int32{3}, RemovingReplicas: []int32{1}},
@@ -53,6 +56,24 @@ func TestReassignments(t *testing.T) {
 			t.Errorf("%+v was sent, want a request for all topics", sent)
 		}
 	})
+}
+
+func TestFormerLeaderIsNoController(t *testing.T) {
+	for code, isActive := range map[sarama.KError]bool{
+		sarama.ErrNotLeaderForPartition:      false,
+		sarama.ErrRequestTimedOut:            false,
+		sarama.ErrClusterAuthorizationFailed: true,
+	} {
+		f := newKRaftBroker(t, func(r fakeRequest) fakeResponse {
+			if r.key == keyDescribeQuorum {
+				return r.answer(&kmsg.DescribeQuorumResponse{ErrorCode: int16(code)})
+			}
+			return r.answer(&kmsg.ListPartitionReassignmentsResponse{})
+		})
+		if _, err := newTestClient(t).Reassignments(testContext(t), f.node(0)); (err == nil) != isActive {
+			t.Errorf("code %d: got %v", code, err)
+		}
+	}
 }
 
 func TestReassignmentsErrors(t *testing.T) {

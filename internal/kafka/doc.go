@@ -11,7 +11,7 @@
 //     for a frozen broker.
 //   - ListOffsets for all partitions that a broker leads.
 //   - Metadata for all topics or for none, and DescribeCluster.
-//   - ListPartitionReassignments and DescribeQuorum.
+//   - ListPartitionReassignments and DescribeQuorum; during a migration also UpdateFeatures, to validate no update.
 //   - DescribeTopicPartitions for topics whose ISR is below the minimum.
 //   - DescribeConfigs for some settings of existing topics or of the broker, and DescribeLogDirs.
 //   - ListGroups, DescribeGroups, ConsumerGroupDescribe, ShareGroupDescribe and

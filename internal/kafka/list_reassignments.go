@@ -4,15 +4,16 @@ import (
 	"context"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
 // Moves are the ongoing reassignments: the replicas being added, by topic and partition.
 type Moves map[string]map[int32][]int32
 
-// Reassignments returns the ongoing reassignments. Only the active controller can answer:
-// with ZooKeeper, other brokers return an error (see [ErrNotController]), and in KRaft they
-// forward the request. So a response proves that there is an active controller. Without
-// one, the call may take until the deadline of ctx.
+// Reassignments returns the ongoing reassignments, and fails unless a controller is active. With ZooKeeper, other
+// brokers than the controller return [ErrNotController]. In KRaft they forward the request, and without a controller
+// the call may take until the deadline of ctx.
 func (c *Client) Reassignments(ctx context.Context, n Node) (Moves, error) {
 	request := kmsg.NewPtrListPartitionReassignmentsRequest()
 	request.Topics = nil // all
@@ -21,6 +22,9 @@ func (c *Client) Reassignments(ctx context.Context, n Node) (Moves, error) {
 	response, err := request.RequestWith(ctx, to)
 	if err == nil {
 		err = to.responseError(response.ErrorCode, response.ErrorMessage)
+	}
+	if err == nil {
+		err = c.checkControllerLeads(ctx, n)
 	}
 	if err != nil {
 		return nil, err
@@ -33,6 +37,35 @@ func (c *Client) Reassignments(ctx context.Context, n Node) (Moves, error) {
 		}
 	}
 	return moves, nil
+}
+
+// checkControllerLeads sends a request that only the leader of the KRaft quorum answers. One that has lost its majority
+// still lists reassignments, and brokers keep asking it. A refusal says nothing about the controller.
+func (c *Client) checkControllerLeads(ctx context.Context, n Node) (err error) {
+	switch identity := c.Identity(n); {
+	case identity.Quorum:
+		_, err = c.Quorum(ctx, n)
+	case identity.IsMigrating:
+		err = c.validateNoUpdate(ctx, n)
+	}
+	if IsRetriable(err) || Status(err) == cluster.BrokerTimeout {
+		return err
+	}
+	return nil
+}
+
+// validateNoUpdate lets the controller validate an empty list of changes. Brokers in migration mode forward no reading
+// request that needs the leader.
+func (c *Client) validateNoUpdate(ctx context.Context, n Node) error {
+	request := kmsg.NewPtrUpdateFeaturesRequest()
+	request.ValidateOnly = true
+	request.TimeoutMillis = timeoutMillis(ctx)
+	to := c.to(n, versionRange{oldest: 1, newest: 1})
+	response, err := request.RequestWith(ctx, to)
+	if err != nil {
+		return err
+	}
+	return to.responseError(response.ErrorCode, response.ErrorMessage)
 }
 
 // timeoutMillis returns the request timeout for the broker, from the deadline of ctx.

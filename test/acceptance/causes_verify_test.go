@@ -5,6 +5,7 @@ package acceptance
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -139,4 +140,25 @@ func (p *program) awaitNoAlert() {
 		}
 		return nil
 	})
+}
+
+// TestControllerResigns freezes the followers of the controller, which then resigns, but keeps answering some requests.
+func TestControllerResigns(t *testing.T) {
+	t.Parallel()
+	c := testbed.StartT(t, testbed.Spec{Kafka: "4.4.0", Controllers: 3, Brokers: 2})
+	p := startWithObjective(t, c.Broker(0).Addr())
+	s := p.waitForMetrics("a quorum", time.Minute, "kafka_quorum_voters 3")
+	frozen := followersOf(c, int(s.values["kafka_quorum_leader_id"]))
+	for _, follower := range frozen {
+		must(t, follower.Freeze())
+	}
+	p.awaitCause("KafkaNoController", time.Minute)
+	for _, follower := range frozen {
+		must(t, follower.Thaw())
+	}
+	p.awaitNoAlert()
+}
+
+func followersOf(c *testbed.Cluster, leader int) []*testbed.Server {
+	return slices.DeleteFunc(slices.Clone(c.Controllers()), func(s *testbed.Server) bool { return int(s.ID()) == leader })
 }

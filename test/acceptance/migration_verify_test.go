@@ -3,6 +3,7 @@
 package acceptance
 
 import (
+	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
@@ -151,11 +152,13 @@ func (m *migrationTest) missesZooKeeper(i *migrationInstance) bool {
 }
 
 func (m *migrationTest) checkCommands(i *migrationInstance, config string) {
-	m.checkProgress(i, i.expect(exitYes, config, "check"))
 	if m.missesZooKeeper(i) {
+		// This instance elects nothing, and a single poll warns of the imbalance.
+		m.checkProgress(i, i.expect([]int{0, 1}, config, "check"))
 		i.expect(exitUnknown, config, "check", "--restart=0")
 		return
 	}
+	m.checkProgress(i, i.expect(exitYes, config, "check"))
 	for id := range 3 {
 		i.expect(exitYes, config, "check", fmt.Sprint("--restart=", id))
 	}
@@ -211,10 +214,15 @@ func (m *migrationTest) restartEvenkeel() {
 	m.checkPhase("evenkeel restarted")
 }
 
-// loseControllerQuorum freezes two controllers in dual write. The znode /controller still names one.
+// loseControllerQuorum freezes the two following controllers in dual write. The znode /controller still names their
+// leader, which resigns, but keeps answering some requests.
 func (m *migrationTest) loseControllerQuorum() {
 	m.displaceLeaders()
-	frozen := m.c.Controllers()[:2]
+	data, _, err := m.c.ZK().Get("/controller")
+	must(m.t, err)
+	var leader struct{ BrokerID int }
+	must(m.t, json.Unmarshal(data, &leader))
+	frozen := followersOf(m.c, leader.BrokerID)
 	for _, s := range frozen {
 		must(m.t, s.Freeze())
 	}
