@@ -244,6 +244,9 @@ func (s *Snapshot) RollingRestartImpact(nodes ...int32) *RestartImpact {
 			impact.awaited = b
 		case s.Summary != nil && s.Summary.Load(b.ID).OutOfSync > 0:
 			impact.OthersNotReady = fmt.Sprintf("%s is not in sync for %s", b.Name(), Partitions(s.Summary.Load(b.ID).OutOfSync, "", ""))
+		// These releases do not record whether a replica that a reassignment names is new, or is catching up.
+		case s.IsOlderThan("2.4") && s.isAdding(b.ID):
+			impact.OthersNotReady = b.Name() + " is not in sync for a partition that is being moved"
 		}
 	}
 	knowsISRs := s.Summary != nil && s.Summary.StatesKnown
@@ -260,4 +263,16 @@ func (s *Snapshot) RollingRestartImpact(nodes ...int32) *RestartImpact {
 		}
 	}
 	return impact
+}
+
+// isAdding reports whether a reassignment waits for a replica on a broker.
+func (s *Snapshot) isAdding(broker int32) bool {
+	if metadata, ok := s.Metadata.Get(); ok {
+		for _, p := range metadata.Partitions() {
+			if slices.Contains(p.Adding, broker) {
+				return true
+			}
+		}
+	}
+	return false
 }
