@@ -160,5 +160,5 @@ func TestControllerResigns(t *testing.T) {
 }
 
 func followersOf(c *testbed.Cluster, leader int) []*testbed.Server {
-	return slices.DeleteFunc(slices.Clone(c.Controllers()), func(s *testbed.Server) bool { return int(s.ID()) == leader })
+	return slices.DeleteFunc(slices.Clone(c.Controllers()), func(s *testbed.Server) bool { return s.ID() == leader })
 }
