@@ -22,7 +22,13 @@ const keepFiring = model.Duration(5 * time.Minute)
 
 // fileNames are the names of the rule files by the component of their alerts. They must stay the same, so
 // that an upgrade replaces the files.
-var fileNames = map[string]string{"kafka": "kafka.yml", "consumers": "groups.yml", "zookeeper": "zookeeper.yml", "evenkeel": "evenkeel.yml"}
+var fileNames = map[string]string{
+	"kafka":     "kafka.yml",
+	"consumers": "groups.yml",
+	"topics":    "groups.yml",
+	"zookeeper": "zookeeper.yml",
+	"evenkeel":  "evenkeel.yml",
+}
 
 // File is a rule file in Prometheus' format.
 type File struct {

@@ -13,12 +13,12 @@ import (
 )
 
 // problemLabels are the name of the alert and its labels.
-var problemLabels = []string{"alert", "severity", "broker", "consumergroup", "zk_server", "collector", "kafka_cluster_id"}
+var problemLabels = []string{"alert", "severity", "broker", "consumergroup", "topic", "zk_server", "collector", "kafka_cluster_id"}
 
 var diagnosisLabels = slices.Concat(problemLabels, problems.DiagnosisNames)
 
 // activeAlerts yields the alerts with the values of their problemLabels. Except for the first one, shards have only
-// the alerts on their groups and on themselves.
+// the alerts on their groups and topics, and on themselves.
 func (v *view) activeAlerts(yield func(cluster.AlertState, []string) bool) {
 	alerts := problems.DefaultAlerts()
 	// A name that somebody has chosen identifies the cluster.
@@ -28,11 +28,11 @@ func (v *view) activeAlerts(yield func(cluster.AlertState, []string) bool) {
 	}
 	for _, state := range problems.ActiveAlerts(append(v.RiskFindings(), v.Problems...)) {
 		subject := alerts[state.Name].Label
-		isOwn := subject == "consumergroup" || strings.HasPrefix(state.Name, "Evenkeel")
+		isOwn := subject == "consumergroup" || subject == "topic" || strings.HasPrefix(state.Name, "Evenkeel")
 		if !isOwn && !v.exposition.cfg.Shard.First() {
 			continue
 		}
-		values := []string{state.Name, state.Severity, "", "", "", "", id}
+		values := []string{state.Name, state.Severity, "", "", "", "", "", id}
 		if i := slices.Index(problemLabels, subject); i >= 0 {
 			values[i] = state.Subject
 		}

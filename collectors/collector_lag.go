@@ -29,6 +29,13 @@ var lagCollector = &Collector{
 			func(p *cluster.Partition) (float64, bool) {
 				return number(p.Stable.Int(), p.Stable.Before(p.End))
 			}),
+		eachTopic.value("kafka_topic_last_message_timestamp_seconds",
+			"Time at which evenkeel last found new messages in the topic. Only for topics with an objective, from their first new message on.",
+			func(v *view, t *cluster.Topic) (float64, bool) {
+				traffic := v.Traffic.Topics[t.Name]
+				at, known := traffic.LastMessage()
+				return number(at.Unix(), known && traffic.HasObjective())
+			}),
 		eachTopic.value("kafka_log_truncations_total",
 			"Total number of times that the end offset of a partition of the topic decreased.",
 			func(v *view, t *cluster.Topic) (float64, bool) {

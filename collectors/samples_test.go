@@ -90,6 +90,7 @@ func storySnapshot() *cluster.Snapshot {
 			{ID: 1, Address: "b1:9092", Rack: "r1", RegistryRead: true, Registration: reg1, Probe: cluster.Probe{Status: cluster.BrokerAlive, Took: 2 * time.Millisecond}, EndToEnd: probed()},
 		},
 		BrokersProbed: 2, BrokersResponding: 1,
+		Traffic: cluster.Traffic{Topics: map[string]cluster.TopicTraffic{"test": {SilentSince: t0, Rate: 1, IsCurrent: true, Severity: "warning"}}},
 		Metadata: cluster.NewResult(&cluster.TopicMetadata{DeletionsKnown: true, Topics: []cluster.Topic{
 			{
 				Name:              "dying",

@@ -64,6 +64,12 @@ func (s *sceneSnapshot) leaveISR(id int32) {
 	}
 }
 
+func (s *sceneSnapshot) setTraffic(traffic cluster.TopicTraffic) {
+	traffic.IsCurrent = true
+	traffic.Severity = "warning"
+	s.Traffic.Topics = map[string]cluster.TopicTraffic{s.topic.Name: traffic}
+}
+
 func (s *sceneSnapshot) fail(broker int32, status cluster.BrokerStatus) {
 	s.Broker(broker).Probe = cluster.Probe{Status: status}
 	s.BrokersResponding--
@@ -181,6 +187,12 @@ var scenes = []scene{
 	}},
 	{"KafkaBrokerFlapping", minutes(30), func(s *sceneSnapshot, _ int) {
 		s.Broker(2).Registration.Registered = s.Finished.Truncate(5 * time.Minute)
+	}},
+	{"KafkaTopicSilent", minutes(2), func(s *sceneSnapshot, _ int) {
+		s.setTraffic(cluster.TopicTraffic{SilentSince: s.Finished.Add(-time.Hour), Rate: 5, MaxSilence: time.Minute})
+	}},
+	{"KafkaTopicUnexpectedMessages", minutes(0), func(s *sceneSnapshot, _ int) {
+		s.setTraffic(cluster.TopicTraffic{SilentSince: s.Finished, Unexpected: 1, UnexpectedSince: s.Finished})
 	}},
 	{"KafkaGroupMembersMissing", minutes(5), func(s *sceneSnapshot, _ int) { s.setGroupStatus(cluster.StatusMembersMissing, 1) }},
 	{"KafkaConsumerGroupLagging", minutes(20), func(s *sceneSnapshot, poll int) {

@@ -13,6 +13,7 @@ import (
 	"github.com/evenkeel/evenkeel/alerts"
 	"github.com/evenkeel/evenkeel/collectors/poll"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/problems"
 	"github.com/evenkeel/evenkeel/internal/tracking"
 )
@@ -27,6 +28,7 @@ var otherProblems = []func(*sceneSnapshot, int){
 	func(s *sceneSnapshot, _ int) { s.Probing = &cluster.Probing{Topic: "probe", Unprobed: []int32{2}} },
 	func(s *sceneSnapshot, _ int) { s.FailedElection = &cluster.FailedElection{Ended: s.Finished, Count: 1} },
 	func(s *sceneSnapshot, _ int) { s.topic.DeletionRequested = s.Finished.Add(-2 * time.Hour) },
+	func(s *sceneSnapshot, _ int) { s.Traffic.Unmatched = []string{"^typo"} },
 	func(s *sceneSnapshot, _ int) { s.HiddenTopics = true },
 	func(s *sceneSnapshot, _ int) { s.Unconfirmed = true },
 	func(s *sceneSnapshot, _ int) { s.Groups = cluster.NewResult(&cluster.Groups{Limited: true}) },
@@ -75,6 +77,7 @@ func (s *sceneSnapshot) losePartitions() {
 	s.Metadata = cluster.FailedResult[*cluster.TopicMetadata](cluster.ErrDepends)
 	s.Outcomes[cluster.SourcePartitions] = cluster.Outcome{Err: cluster.ErrDepends}
 	s.Unconfirmed = false
+	s.Traffic = tracking.FollowTraffic(s.Snapshot, &config.Cluster{}, s.Traffic.Topics)
 }
 
 func (s *sceneSnapshot) loseRegistry() {
@@ -211,6 +214,7 @@ func checkPageOf(t *testing.T, e *Exporter, p *cluster.Problem) {
 		problems.SubjectQuorum: "/quorum",
 		problems.SubjectServer: "/quorum",
 		problems.SubjectBroker: "/brokers/" + p.Key.Subject,
+		problems.SubjectTopic:  "/topics/" + p.Key.Subject,
 		problems.SubjectGroup:  "/groups/" + p.Key.Subject,
 	}[problems.SubjectOf(p.Key)]
 	r := httptest.NewRecorder()

@@ -9,6 +9,8 @@ var topicStates = []state{
 		red,
 		`count by (topic) (max by (topic, partition) (kafka_topic_partition_in_sync_replica{topic=~"$topic"}) < on (topic) group_left max by (topic) (kafka_topic_min_in_sync_replicas{topic=~"$topic"}))`,
 	},
+	{"silent", orange, `max by (topic) (kafka_problem_start_timestamp_seconds{alert="KafkaTopicSilent",topic=~"$topic"})`},
+	{"unexpected messages", orange, `max by (topic) (kafka_problem_start_timestamp_seconds{alert="KafkaTopicUnexpectedMessages",topic=~"$topic"})`},
 	{"under-replicated", orange, `sum by (topic) (max by (topic, partition) (kafka_topic_partition_under_replicated_partition{topic=~"$topic"})) > 0`},
 	{"leaders misplaced", yellow, topicMisplaced + ` > 0`},
 	{"healthy", green, `max by (topic) (kafka_topic_partitions{topic=~"$topic"})`},
@@ -40,6 +42,7 @@ func topics() *dashboard.DashboardBuilder {
 			column{header: "Min ISR", expr: `max by (topic) (kafka_topic_min_in_sync_replicas{topic=~"$topic"})`},
 			column{header: "Not on preferred leader", expr: topicMisplaced},
 			column{header: "Messages/s", expr: "sum by (topic) (" + topicProduced + ")"},
+			column{header: "Silent for", expr: `time() - max by (topic) (kafka_topic_last_message_timestamp_seconds{topic=~"$topic"})`, config: unit("s")},
 			column{header: "Messages stored", expr: "sum by (topic) (" + topicStored + ")"},
 			column{header: "Size", expr: `max by (topic) (kafka_topic_size_bytes{topic=~"$topic"})`, config: unit("bytes")},
 		).Height(12)).

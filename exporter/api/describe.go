@@ -62,6 +62,7 @@ func DescribeSnapshot(s *cluster.Snapshot, details bool) Cluster {
 	if details {
 		c.Upgrade = s.Upgrade()
 		c.Topics = describeTopics(s)
+		c.SilentSince = describeSilence(s)
 		c.Groups = describeGroups(s)
 		c.OldGroups = describeOldGroups(s)
 	}
@@ -275,4 +276,14 @@ func errorText(err error) string {
 		return ""
 	}
 	return err.Error()
+}
+
+func describeSilence(s *cluster.Snapshot) map[string]time.Time {
+	since := map[string]time.Time{}
+	for name, t := range s.Traffic.Topics {
+		if t.IsCurrent {
+			since[name] = t.SilentSince
+		}
+	}
+	return since
 }

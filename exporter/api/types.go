@@ -9,26 +9,27 @@ import (
 
 // Cluster describes the last snapshot of a cluster. Unknown values are omitted, never 0 or "".
 type Cluster struct {
-	Name       string                 `json:"name"`
-	PolledAt   *time.Time             `json:"polled_at,omitempty"`
-	Stale      bool                   `json:"stale"` // the last snapshot is too old to show, or there is none
-	Verdict    string                 `json:"verdict,omitempty"`
-	Overview   string                 `json:"overview,omitempty"` // size of the cluster in a line
-	Reachable  *bool                  `json:"reachable,omitempty"`
-	ID         string                 `json:"cluster_id,omitempty"`
-	Release    string                 `json:"release,omitempty"`
-	Mode       string                 `json:"mode,omitempty"`
-	Controller *int32                 `json:"controller,omitempty"`
-	Shard      string                 `json:"shard,omitempty"` // i/n if this instance covers only a share of the groups
-	Troubles   []Problem              `json:"troubles"`
-	Sources    map[string]Source      `json:"sources,omitempty"`
-	Ensemble   *Ensemble              `json:"zookeeper,omitempty"`
-	Quorum     *Quorum                `json:"quorum,omitempty"`
-	Brokers    []Broker               `json:"brokers,omitempty"`
-	Upgrade    cluster.Upgrade        `json:"upgrade,omitzero"` // what the cluster still uses of older releases
-	Summary    *PartitionSummary      `json:"partitions,omitempty"`
-	Topics     map[string][]Partition `json:"topics,omitempty"`
-	Groups     map[string]Group       `json:"groups,omitempty"`
+	Name        string                 `json:"name"`
+	PolledAt    *time.Time             `json:"polled_at,omitempty"`
+	Stale       bool                   `json:"stale"` // the last snapshot is too old to show, or there is none
+	Verdict     string                 `json:"verdict,omitempty"`
+	Overview    string                 `json:"overview,omitempty"` // size of the cluster in a line
+	Reachable   *bool                  `json:"reachable,omitempty"`
+	ID          string                 `json:"cluster_id,omitempty"`
+	Release     string                 `json:"release,omitempty"`
+	Mode        string                 `json:"mode,omitempty"`
+	Controller  *int32                 `json:"controller,omitempty"`
+	Shard       string                 `json:"shard,omitempty"` // i/n if this instance covers only a share of the groups
+	Troubles    []Problem              `json:"troubles"`
+	Sources     map[string]Source      `json:"sources,omitempty"`
+	Ensemble    *Ensemble              `json:"zookeeper,omitempty"`
+	Quorum      *Quorum                `json:"quorum,omitempty"`
+	Brokers     []Broker               `json:"brokers,omitempty"`
+	Upgrade     cluster.Upgrade        `json:"upgrade,omitzero"` // what the cluster still uses of older releases
+	Summary     *PartitionSummary      `json:"partitions,omitempty"`
+	Topics      map[string][]Partition `json:"topics,omitempty"`
+	SilentSince map[string]time.Time   `json:"silent_since,omitempty"`
+	Groups      map[string]Group       `json:"groups,omitempty"`
 	// Groups of old consumers with offsets in ZooKeeper.
 	OldGroups map[string]OldGroup `json:"old_groups,omitempty"`
 	// Survives says whether all topics would stay usable if a broker or a rack was lost now.

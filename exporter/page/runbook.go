@@ -115,13 +115,10 @@ func (c *current) placeholders() map[string]string {
 	return names
 }
 
-// addProblem adds the broker or group of a problem, with the first topic or partition that it affects.
+// addProblem adds the subject of a problem, with the first topic or partition that it affects.
 func addProblem(names map[string]string, p *cluster.Problem, s *cluster.Snapshot) {
-	switch problems.SubjectOf(p.Key) {
-	case problems.SubjectBroker:
-		names["BROKER"] = p.Key.Subject
-	case problems.SubjectGroup:
-		names["GROUP"] = p.Key.Subject
+	if placeholder := problems.SubjectOf(p.Key).Placeholder(); placeholder != "" {
+		names[placeholder] = p.Key.Subject
 	}
 	metadata, ok := s.Metadata.Get()
 	i := slices.IndexFunc(p.Effects, func(e cluster.Effect) bool { return len(e.Names) > 0 })

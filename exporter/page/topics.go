@@ -6,9 +6,11 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/evenkeel/evenkeel/exporter/api"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/problems"
 )
 
 // topicRow is a topic in a table. Pointers are nil if the value is unknown.
@@ -24,6 +26,8 @@ type topicRow struct {
 	BytesIn      *int64             // per second, of one replica
 	Uneven       *cluster.TopicLogs // if a partition is much larger than others
 	Groups       int                // that read it
+	// Silence says for how long no message has come, or is empty.
+	Silence string
 
 	health cluster.PartitionHealth
 }
@@ -46,11 +50,37 @@ func topicRows(s *cluster.Snapshot) []topicRow {
 	}
 	registered := s.RegisteredBrokers()
 	rows := make([]topicRow, 0, len(metadata.Topics))
+	own := map[string]*cluster.Problem{}
+	for i, p := range s.Problems {
+		if problems.SubjectOf(p.Key) == problems.SubjectTopic {
+			own[p.Subject] = &s.Problems[i]
+		}
+	}
 	for i := range metadata.Topics {
-		rows = append(rows, newTopicRow(&metadata.Topics[i], registered, readers[metadata.Topics[i].Name]))
+		t := &metadata.Topics[i]
+		row := newTopicRow(t, registered, readers[t.Name])
+		row.Silence = describeSilence(s.Traffic.Topics[t.Name], s.Finished)
+		if p := own[t.Name]; p != nil && row.health == cluster.PartitionHealthy {
+			row.State = string(p.Key.Kind)
+			row.Class = severityClasses[p.Severity]
+			// The topic is sorted and filtered like the least unhealthy ones.
+			row.health = cluster.PartitionUnderReplicated
+		}
+		rows = append(rows, row)
 	}
 	slices.SortStableFunc(rows, func(a, b topicRow) int { return cmp.Compare(a.health, b.health) })
 	return rows
+}
+
+func describeSilence(t cluster.TopicTraffic, now time.Time) string {
+	switch silence := now.Sub(t.SilentSince); {
+	case !t.IsCurrent || silence < time.Minute:
+		return ""
+	case t.Rate == 0:
+		return "none for at least " + cluster.Duration(silence)
+	default:
+		return "none for " + cluster.Duration(silence)
+	}
 }
 
 // groupsOf returns the groups of a result that may be nil.
@@ -175,6 +205,7 @@ type topicContent struct {
 	Table *tableState
 	Reads []readerRow
 
+	Problems      []problemCard
 	Risks         []problemCard
 	AcceptedRisks []string
 }
@@ -182,8 +213,9 @@ type topicContent struct {
 func topic(c *current, r *http.Request) (any, error) {
 	name := r.PathValue("topic")
 	s, stale := c.lastTopics()
+	content := topicContent{topicRow: topicRow{Name: name}, Stale: stale, Problems: c.problemCards(problems.SubjectTopic, name)}
 	if s == nil {
-		return topicContent{topicRow: topicRow{Name: name}, Stale: stale}, nil
+		return content, nil
 	}
 	metadata, _ := s.Metadata.Get()
 	t := metadata.Topic(name)
@@ -191,7 +223,6 @@ func topic(c *current, r *http.Request) (any, error) {
 		return nil, fmt.Errorf("no topic %q", name)
 	}
 	rows := c.tablesOf(s)
-	content := topicContent{Stale: stale}
 	content.topicRow = rows.topics[slices.IndexFunc(rows.topics, func(t topicRow) bool { return t.Name == name })]
 	content.Kept = kept(t.Settings)
 	registered := s.RegisteredBrokers()

@@ -26,6 +26,7 @@ type Analysis struct {
 	disks    *tracking.Disks
 	problems *problems.Tracker
 
+	traffic       map[string]cluster.TopicTraffic
 	transactions  *tracking.Transactions
 	reassignments []cluster.Reassignment
 	risks         *problems.RiskTracker
@@ -96,6 +97,8 @@ func (a *Analysis) Update(r Reading) Result {
 	changes := tracking.Compare(a.previous, s)
 	s.History = a.counters.Observe(s, changes)
 	a.progress.Observe(s, r.TimestampOffsets)
+	s.Traffic = tracking.FollowTraffic(s, &a.cfg, a.traffic)
+	a.traffic = s.Traffic.Topics
 	result := Result{Snapshot: s, Events: tracking.Events(a.previous, s, changes)}
 	s.Problems, result.Started, result.Resolved = a.problems.Update(s)
 	a.reassignments = tracking.FollowReassignments(s, r.Reassignments, a.reassignments)

@@ -17,6 +17,7 @@ type Saved struct {
 	Problems  problems.Saved                  `json:"problems,omitzero"`
 	History   cluster.SavedHistory            `json:"history,omitzero"`
 	Groups    map[string]tracking.GroupMemory `json:"groups,omitempty"`
+	Traffic   map[string]cluster.TopicTraffic `json:"traffic,omitempty"`
 	Disks     tracking.SavedDisks             `json:"disks,omitempty"`
 	Permitted map[cluster.Source]Permitted    `json:"permitted,omitempty"`
 	// Refusing contains the addresses of the brokers that accept no new connections.
@@ -40,6 +41,7 @@ func (a *Analysis) Save(s *cluster.Snapshot) Saved {
 		Problems: problems.Saved{At: s.Finished, Problems: s.Problems},
 		History:  s.History.SavedHistory,
 		Groups:   a.progress.Memory(),
+		Traffic:  s.Traffic.Topics,
 		Disks:    a.disks.Saved(),
 
 		Risks:         s.RiskFindings(),
@@ -56,6 +58,7 @@ func (a *Analysis) Restore(saved Saved, now time.Time) {
 	a.counters.Restore(saved.History, now)
 	a.progress = tracking.NewProgress(a.cfg.Poll.Interval)
 	a.progress.Restore(saved.Groups)
+	a.traffic = saved.Traffic
 	a.disks = tracking.NewDisks(saved.Disks)
 	a.problems = &problems.Tracker{Table: a.alerts, OnlyGroups: !a.cfg.Shard.First()}
 	a.problems.Restore(saved.Problems, now)

@@ -84,6 +84,7 @@ type Snapshot struct {
 	ThrottleRatesDenied bool
 	Transactions        Transactions
 	Reassignments       []Reassignment
+	Traffic             Traffic
 	// Risks has an entry for each kind.
 	Risks []Risk
 

@@ -117,10 +117,19 @@ type Filter struct {
 	Exclude *regexp.Regexp `yaml:"exclude"` // nil: no name
 }
 
-// Topics selects the topics with series of their own.
+// Topics selects the topics with series of their own, and their objectives.
 type Topics struct {
 	Filter       `yaml:",inline"`
-	PerPartition PerPartition `yaml:"per_partition" choices:"auto, true, false"`
+	PerPartition PerPartition     `yaml:"per_partition" choices:"auto, true, false"`
+	Objectives   []TopicObjective `yaml:"objectives"`
+}
+
+// TopicObjective is the traffic that some topics should have. It has either MaxSilence or Expect.
+type TopicObjective struct {
+	Match      *regexp.Regexp `yaml:"match"`
+	MaxSilence time.Duration  `yaml:"max_silence" min:"1"`
+	Expect     string         `yaml:"expect" choices:"nothing"`
+	Severity   Severity       `yaml:"severity" choices:"warning, critical"`
 }
 
 // PerPartition is whether topics have series for each partition.
@@ -287,6 +296,7 @@ func (c *Cluster) validate() error {
 	return cmp.Or(
 		within("kafka", c.Kafka.validate()),
 		within("poll", c.Poll.validate()),
+		within("topics", c.Topics.validate()),
 		within("groups", c.Groups.validate()),
 		within("rebalance", c.Rebalance.validate()),
 		within("probe", c.Probe.validate()),
@@ -375,6 +385,21 @@ func (z *ZooKeeper) validate() error {
 func (p Poll) validate() error {
 	if p.Timeout > p.Interval && p.Interval >= time.Second {
 		return errorAt("timeout", "must not be longer than the poll interval of %s, unless that is under 1s", p.Interval)
+	}
+	return nil
+}
+
+func (t *Topics) validate() error {
+	for i, o := range t.Objectives {
+		at := fmt.Sprintf("objectives[%d]", i)
+		switch {
+		case o.Match == nil:
+			return errorAt(at+".match", "required: a regular expression for the names of topics")
+		case o.MaxSilence == 0 && o.Expect == "":
+			return errorAt(at, "needs max_silence, such as 30m, or expect: nothing")
+		case o.MaxSilence > 0 && o.Expect != "":
+			return errorAt(at+".expect", "cannot be combined with max_silence")
+		}
 	}
 	return nil
 }

@@ -456,3 +456,20 @@ func TestDefaultStateFile(t *testing.T) {
 		}
 	}
 }
+
+func TestWrongTopicObjectives(t *testing.T) {
+	for objective, key := range map[string]string{
+		"{max_silence: 5m}":                            ".match",
+		"{match: '(', max_silence: 5m}":                ".match",
+		"{match: a}":                                   "",
+		"{match: a, max_silence: -5m}":                 ".max_silence",
+		"{match: a, expect: none}":                     ".expect",
+		"{match: a, expect: nothing, max_silence: 5m}": ".expect",
+		"{match: a, expect: nothing, severity: page}":  ".severity",
+	} {
+		_, err := Parse("test.yml", []byte("clusters: [{name: a, kafka: {brokers: ['k:1']}, topics: {objectives: ["+objective+"]}}]"))
+		if err == nil || !strings.Contains(err.Error(), "topics.objectives[0]"+key) {
+			t.Errorf("%s: got %v", objective, err)
+		}
+	}
+}

@@ -193,6 +193,8 @@ func newValue(t reflect.Type) reflect.Value {
 		*value = defaultCluster()
 	case *ZooKeeper:
 		*value = defaultZooKeeper
+	case *TopicObjective:
+		value.Severity = SeverityWarning
 	case *Objective:
 		*value = defaultObjective
 	}

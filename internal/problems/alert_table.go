@@ -179,6 +179,16 @@ var (
 		Summary:     "Group SUBJECT of CLUSTER has lost members",
 		Description: "Group SUBJECT of CLUSTER had more members before. They may be Kafka Connect workers.",
 	})
+	alertTopicSilent = declare(Alert{
+		Name: "KafkaTopicSilent", After: 2 * time.Minute, Component: "topics", Label: "topic",
+		Summary:     "Topic SUBJECT of CLUSTER gets no messages",
+		Description: "No partition of topic SUBJECT of CLUSTER has got a message for longer than its objective allows.",
+	})
+	alertUnexpectedMessages = declare(Alert{
+		Name: "KafkaTopicUnexpectedMessages", Component: "topics", Label: "topic",
+		Summary:     "Topic SUBJECT of CLUSTER got unexpected messages",
+		Description: "Topic SUBJECT of CLUSTER got messages in the last hour, although its objective expects none. They may be dead letters.",
+	})
 	// The alerts on risks are off until an override names them.
 	alertBrokerLossRisk = declare(Alert{
 		Name: "KafkaBrokerLossRisk", Severity: "warning", After: 30 * time.Minute, Component: "kafka", Disabled: true,
@@ -224,7 +234,7 @@ var (
 	alertDegraded = declare(Alert{
 		Name: "EvenkeelDegraded", Severity: "warning", After: 10 * time.Minute, Component: "evenkeel",
 		Summary:     "A part of the evenkeel that watches CLUSTER does not work",
-		Description: "evenkeel cannot keep its state, reload its configuration, evaluate or send alerts, or has hit a bug. The status page of CLUSTER says which.",
+		Description: "evenkeel cannot keep its state, reload or apply its configuration, evaluate or send alerts, or has hit a bug. The status page of CLUSTER says which.",
 	})
 	_ = declare(Alert{
 		Name: "EvenkeelAbsent", Severity: "critical", After: 2 * time.Minute, Component: "evenkeel",

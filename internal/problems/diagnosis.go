@@ -73,16 +73,13 @@ func diagnose(p *cluster.Problem) Diagnosis {
 
 // viewOf returns the path of the view that shows a problem, relative to the cluster's overview.
 func viewOf(key cluster.ProblemKey) string {
-	switch SubjectOf(key) {
-	case SubjectBroker:
-		return "/brokers/" + key.Subject
-	case SubjectGroup:
-		return "/groups/" + url.PathEscape(key.Subject)
-	case SubjectRisk:
-		return "/risks"
-	default:
-		return ""
+	if named, ok := namedSubjects[SubjectOf(key)]; ok {
+		return named.path + url.PathEscape(key.Subject)
 	}
+	if SubjectOf(key) == SubjectRisk {
+		return "/risks"
+	}
+	return ""
 }
 
 // RunbookPath returns the path of an alert's runbook for a problem, relative to the root of the status page.

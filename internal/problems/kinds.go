@@ -71,6 +71,10 @@ var kinds = []kind{
 		cluster.KindGroup, SubjectGroup, rankGroup, (*detector).checkGroups, (*detector).seesGroup,
 		[]*Alert{alertLagging, alertWillLoseMessages, alertLostMessages, alertMembersMissing},
 	},
+	{"silent", SubjectTopic, rankGroup, (*detector).checkSilentTopics, (*detector).seesTraffic, []*Alert{alertTopicSilent}},
+	{"unexpected messages", SubjectTopic, rankGroup, (*detector).checkUnexpectedMessages, (*detector).seesTraffic, []*Alert{alertUnexpectedMessages}},
+	{"idle", SubjectCluster, rankGroup, (*detector).checkIdle, (*detector).seesIdle, []*Alert{alertTopicSilent}},
+	{"topic objective", SubjectCluster, rankSource, (*detector).checkTopicObjectives, seesMetadata, []*Alert{alertDegraded}},
 	{"certificate", SubjectCluster, rankUnstable, (*detector).checkCertificates, (*detector).seesCertificates, []*Alert{alertCertificateExpiring}},
 	{"hidden topics", SubjectCluster, rankSource, (*detector).checkPermissions, seesGroups, []*Alert{alertCollectorFailing}},
 	{"local", SubjectCluster, rankSource, (*detector).checkLocal, needsNothing, []*Alert{alertCollectorFailing}},
@@ -100,7 +104,7 @@ const (
 	rankSource
 )
 
-// Subject is what has a problem. The key of the problem names the ZooKeeper server, broker, group or risk.
+// Subject is what has a problem. The key of the problem names the ZooKeeper server, broker, group, topic or risk.
 type Subject uint8
 
 // The subjects. SubjectQuorum is the ZooKeeper ensemble or the controllers.
@@ -110,8 +114,19 @@ const (
 	SubjectServer
 	SubjectBroker
 	SubjectGroup
+	SubjectTopic
 	SubjectRisk
 )
+
+// namedSubjects have a page each, below a path, and a placeholder in runbooks.
+var namedSubjects = map[Subject]struct{ path, placeholder string }{
+	SubjectBroker: {"/brokers/", "BROKER"},
+	SubjectGroup:  {"/groups/", "GROUP"},
+	SubjectTopic:  {"/topics/", "TOPIC"},
+}
+
+// Placeholder returns what stands for the name of the subject in runbooks, or "".
+func (s Subject) Placeholder() string { return namedSubjects[s].placeholder }
 
 // SubjectOf returns what has a problem.
 func SubjectOf(key cluster.ProblemKey) Subject { return kindOf(key).subject }

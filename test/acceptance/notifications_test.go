@@ -72,6 +72,10 @@ func TestNotifications(t *testing.T) {
 	must(t, c.CreateTopic(ctx, "orders", onThreeBrokers))
 	_, err := c.StartProducer(ctx, "orders", 20)
 	must(t, err)
+	must(t, c.CreateTopic(ctx, "clicks", onThreeBrokers))
+	must(t, c.CreateTopic(ctx, "orders.DLT", onThreeBrokers))
+	clicks, err := c.StartProducer(ctx, "clicks", 20)
+	must(t, err)
 	own := startInbox(t)
 	ofPrometheus := startInbox(t)
 	address := testbed.FreeAddress(t)
@@ -81,10 +85,11 @@ func TestNotifications(t *testing.T) {
     zookeeper: {servers: [%s]}
     poll: {interval: 2s}
     groups: {objectives: [{max_lag: 30s}]}
+    topics: {per_partition: false, objectives: [{match: DLT, expect: nothing}, {match: '.*', max_silence: 30s}]}
 alerts:
   evaluate: true
   alertmanagers: [{url: %q}]
-  overrides: {KafkaBrokerDown: {for: 30s}, KafkaConsumerGroupLagging: {for: 30s}}
+  overrides: {KafkaBrokerDown: {for: 30s}, KafkaConsumerGroupLagging: {for: 30s}, KafkaTopicSilent: {for: 10s}}
 web: {external_url: "http://%s/"}
 `, c.ZooKeeperConnect(), own.alertmanager.url, address))
 	p := &program{t: t, url: "http://" + address, log: &logBuffer{}, cmd: newCommand(t, "--config.file="+file, "--web.listen-address="+address)}
@@ -99,6 +104,9 @@ web: {external_url: "http://%s/"}
 	must(t, c.CommitOffset(ctx, group, "orders", 0, 7))
 	_, err = c.StartJavaConsumer(ctx, testbed.JavaConsumerSpec{Group: group, Topics: []string{"orders"}, NeverCommits: true})
 	must(t, err)
+	p.waitForMetrics("clicks arrive", time.Minute, `kafka_topic_last_message_timestamp_seconds{topic="clicks"} >0`)
+	must(t, clicks.Stop(ctx))
+	must(t, c.Produce(ctx, "orders.DLT", 0, 1))
 	must(t, c.Broker(2).KillAndExpire(ctx))
 	links := regexp.MustCompile(`_url:(http://\S+?)[ \]]`)
 	for way, in := range map[string]*inbox{"evenkeel": own, "Prometheus": ofPrometheus} {
@@ -106,6 +114,8 @@ web: {external_url: "http://%s/"}
 			{"/alertmanager", "KafkaBrokerDown", "env:production", "reason:it is not registered", "action:Start the broker", "under-replicated (orders-"},
 			{"/alertmanager", "KafkaConsumerGroupLagging", "env:production", "reason:orders, partition", "action:Check the logs", "messages wait"},
 			{"/kafka", "Broker 2 (", "Why: it is not registered", "Do: Start the broker", "/clusters/prod/brokers/2|"},
+			{"/kafka", "Topic clicks gets no messages", "/clusters/prod/topics/clicks|"},
+			{"/kafka", "Topic orders.DLT got 1 unexpected message"},
 			{"/billing", "billing &lt;!here> is late", "Do: Check the logs"},
 		} {
 			message := ""

@@ -1,0 +1,44 @@
+package cluster
+
+import "time"
+
+// Traffic is when topics got messages.
+type Traffic struct {
+	// Topics contains the monitored topics of this shard.
+	Topics map[string]TopicTraffic
+	// Unmatched contains the patterns of the objectives that apply to no topic.
+	Unmatched []string
+	IsShard   bool
+}
+
+// TopicTraffic is what the end offsets of a topic have shown. The state file contains the fields with a JSON name.
+type TopicTraffic struct {
+	Identity string `json:"id"`
+	// End is the sum of the end offsets. Checked is when all of them were last read, or zero if they never were.
+	End     int64     `json:"end"`
+	Checked time.Time `json:"checked,omitzero"`
+	// SilentSince is the last poll that found new messages, or else the first one that read the topic.
+	SilentSince time.Time `json:"silent_since,omitzero"`
+	// Rate is how many messages came in a second, in the minutes up to then. It is 0 if evenkeel has seen none.
+	Rate float32 `json:"rate,omitempty"`
+	// Unexpected is how many messages came since UnexpectedSince, although the objective expects none.
+	Unexpected      int64     `json:"unexpected,omitempty"`
+	UnexpectedSince time.Time `json:"unexpected_since,omitzero"`
+
+	// IsCurrent is true if this poll has shown whether messages came. WasWatched is true if a recent one has, too.
+	IsCurrent  bool `json:"-"`
+	WasWatched bool `json:"-"`
+	// IsInternal is true if Kafka or its tools write the messages.
+	IsInternal bool `json:"-"`
+	// Severity is that of the objective, or empty without one. If that has no MaxSilence, it expects nothing.
+	Severity   string        `json:"-"`
+	MaxSilence time.Duration `json:"-"`
+}
+
+// HasObjective reports whether the configuration says which traffic the topic should have.
+func (t TopicTraffic) HasObjective() bool { return t.Severity != "" }
+
+// LastMessage returns when the topic last got a message, if evenkeel has seen that and would know of a later one.
+func (t TopicTraffic) LastMessage() (at time.Time, known bool) {
+	return t.SilentSince, t.IsCurrent && t.Rate > 0
+}

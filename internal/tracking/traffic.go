@@ -1,0 +1,143 @@
+package tracking
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/config"
+)
+
+const (
+	// unexpectedPeriod is for how long unexpected messages count after the last one.
+	unexpectedPeriod = time.Hour
+	// ratePeriod is over about how long the rate of a topic is averaged.
+	ratePeriod = 5 * time.Minute
+)
+
+// FollowTraffic compares the end offsets of a snapshot with what was known before.
+func FollowTraffic(s *cluster.Snapshot, cfg *config.Cluster, before map[string]cluster.TopicTraffic) cluster.Traffic {
+	all := cluster.Traffic{Topics: make(map[string]cluster.TopicTraffic, len(before)), IsShard: !cfg.Shard.Whole()}
+	metadata, ok := s.Metadata.Get()
+	// Only valid metadata shows that a topic is gone.
+	if !ok || metadata.StatesUnknown {
+		for name, traffic := range before {
+			traffic.IsCurrent = false
+			all.Topics[name] = traffic
+		}
+	}
+	if !ok {
+		return all
+	}
+	objectives := cfg.Topics.Objectives
+	isUsed := make([]bool, len(objectives))
+	for i := range metadata.Topics {
+		t := &metadata.Topics[i]
+		if !t.IsMonitored() {
+			continue
+		}
+		traffic := before[t.Name]
+		traffic.IsInternal = isInternalTopic(t.Name) || t.Name == cfg.Probe.Topic
+		if j := findObjective(objectives, t.Name, traffic.IsInternal); j >= 0 {
+			isUsed[j] = true
+			traffic.Severity = string(objectives[j].Severity)
+			traffic.MaxSilence = objectives[j].MaxSilence
+		} else {
+			traffic.Severity = ""
+			traffic.MaxSilence = 0
+		}
+		if cfg.Shard.Owns(t.Name) {
+			observeTraffic(&traffic, t, s.Finished)
+			all.Topics[t.Name] = traffic
+		}
+	}
+	for i, o := range objectives {
+		if !isUsed[i] {
+			all.Unmatched = append(all.Unmatched, o.Match.String())
+		}
+	}
+	return all
+}
+
+// isInternalTopic recognizes the topics of Kafka, of MirrorMaker, and the default ones of Kafka Connect.
+func isInternalTopic(name string) bool {
+	switch name {
+	case "heartbeats", "connect-offsets", "connect-status", "connect-configs":
+		return true
+	}
+	return strings.HasPrefix(name, "_") || strings.HasSuffix(name, ".heartbeats") || strings.HasSuffix(name, ".internal")
+}
+
+// findObjective returns the index of the first objective that matches, or -1. A pattern for all names, such as .*,
+// leaves out internal topics.
+func findObjective(objectives []config.TopicObjective, topic string, isInternal bool) int {
+	return slices.IndexFunc(objectives, func(o config.TopicObjective) bool {
+		isLeftOut := isInternal && o.Match.MatchString("")
+		return !isLeftOut && o.Match.MatchString(topic)
+	})
+}
+
+func observeTraffic(traffic *cluster.TopicTraffic, t *cluster.Topic, now time.Time) {
+	end, isComplete := sumEnds(t)
+	unchecked := now.Sub(traffic.Checked).Abs()
+	switch {
+	case traffic.Checked.IsZero():
+		traffic.End = end
+		traffic.SilentSince = now
+	case !t.HasIdentity(traffic.Identity):
+		traffic.End = 0
+	case end < traffic.End && unchecked < time.Minute:
+		// A new leader may briefly report an older end. Its return to the true one is no message.
+		isComplete = false
+	}
+	// The clock may have been set back.
+	if traffic.SilentSince.After(now) {
+		traffic.SilentSince = now
+	}
+	traffic.Identity = t.Identity()
+	traffic.WasWatched = unchecked <= cluster.MaxSavedAge
+	traffic.IsCurrent = isComplete || end > traffic.End
+	if end > traffic.End {
+		addMessages(traffic, end-traffic.End, now)
+	}
+	if isComplete {
+		traffic.End = end
+		traffic.Checked = now
+	}
+	isOver := isComplete && now.Sub(traffic.SilentSince) >= unexpectedPeriod
+	if isOver || !traffic.HasObjective() || traffic.MaxSilence > 0 {
+		traffic.Unexpected = 0
+		traffic.UnexpectedSince = time.Time{}
+	}
+}
+
+// sumEnds returns the sum of the end offsets, or a lower limit if some cannot be read.
+func sumEnds(t *cluster.Topic) (sum int64, isComplete bool) {
+	isComplete = !t.Unreadable && len(t.Partitions) > 0
+	for i := range t.Partitions {
+		p := &t.Partitions[i]
+		if p.End.Known() {
+			sum += p.End.Int()
+			continue
+		}
+		isComplete = false
+		sum += max(p.LastKnownEnd.Int(), 0)
+	}
+	return sum, isComplete
+}
+
+func addMessages(traffic *cluster.TopicTraffic, n int64, now time.Time) {
+	took := max(now.Sub(traffic.SilentSince), time.Second).Seconds()
+	weight := min(took/ratePeriod.Seconds(), 1)
+	if traffic.Rate == 0 {
+		weight = 1
+	}
+	traffic.Rate = float32(weight*float64(n)/took + (1-weight)*float64(traffic.Rate))
+	traffic.End += n
+	traffic.SilentSince = now
+	if traffic.Unexpected == 0 {
+		traffic.UnexpectedSince = traffic.Checked
+	}
+	traffic.Unexpected += n
+}
