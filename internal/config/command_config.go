@@ -21,7 +21,7 @@ const (
 	protocolProperty = "security.protocol"
 	jaasProperty     = "sasl.jaas.config"
 	handlerProperty  = "sasl.login.callback.handler.class"
-	iamHandler       = "IAMOAuthBearerLoginCallbackHandler"
+	iamHandler       = "software.amazon.msk.auth.iam.IAMOAuthBearerLoginCallbackHandler"
 )
 
 // tlsProperties contains the key below kafka.tls for each property.
@@ -38,6 +38,10 @@ var tlsProperties = map[string]string{
 
 // tokenHandlers are the classes that get tokens as evenkeel does: those of Kafka and of Strimzi.
 var tokenHandlers = []string{"OAuthBearerLoginCallbackHandler", "JaasClientOauthLoginCallbackHandler"}
+
+var errProviders = errors.New("config.providers are not supported; write the value itself, or remove it and set the login in kafka.sasl")
+
+const useTokenFile = "let another program write tokens to kafka.sasl.oauth.token_file"
 
 // setting is a key below kafka, and the property that it comes from. A setting without text only names the property
 // in errors.
@@ -226,7 +230,13 @@ func (t *translation) translateTLS() {
 
 func (t *translation) translateLogin() (err error) {
 	mechanism := strings.ToUpper(cmp.Or(t.properties["sasl.mechanism"], string(GSSAPI)))
-	if simpleName(t.properties[handlerProperty]) == iamHandler {
+	handler := t.properties[handlerProperty]
+	// A continued line may have added a secret.
+	if handler != "" && !className.MatchString(handler) {
+		return errors.New(handlerProperty + `: must be the name of a class; check for a \ at the end of its line`)
+	}
+	// Other vendors use the same name in their own package. Shaded jars add a prefix.
+	if strings.HasSuffix(handler, iamHandler) {
 		mechanism = string(AWSMSKIAM)
 	}
 	t.set("sasl.mechanism", "sasl.mechanism", mechanism)
@@ -236,6 +246,9 @@ func (t *translation) translateLogin() (err error) {
 			return nil
 		}
 		return errors.New(jaasProperty + ": required; evenkeel does not read the file in java.security.auth.login.config")
+	}
+	if strings.HasPrefix(t.properties[jaasProperty], "${") {
+		return fmt.Errorf("%s: %w", jaasProperty, errProviders)
 	}
 	t.module, err = parseJAAS(t.properties[jaasProperty])
 	if err != nil {
@@ -276,8 +289,13 @@ func (t *translation) refuse(options ...string) error {
 	return nil
 }
 
+// keytabPrefix matches what Java removes from the name of a keytab.
+var keytabPrefix = regexp.MustCompile(`^(?i:file):(//)?`)
+
 func (t *translation) translateKerberos() error {
-	if t.copyFirst("sasl.kerberos.keytab_file", "keyTab") == "" && len(given(t.kafka.SASL, "password", "password_file", "kerberos.keytab_file")) == 0 {
+	property, keytab := t.first("keyTab")
+	t.set("sasl.kerberos.keytab_file", property, keytabPrefix.ReplaceAllString(keytab, ""))
+	if keytab == "" && len(given(t.kafka.SASL, "password", "password_file", "kerberos.keytab_file")) == 0 {
 		return errors.New(jaasProperty + ": needs keyTab and principal; evenkeel cannot use a ticket cache")
 	}
 	property, principal := t.first("principal")
@@ -296,14 +314,41 @@ func (t *translation) translateKerberos() error {
 	return nil
 }
 
-func (t *translation) translateOAuth() error {
-	if handler := t.properties[handlerProperty]; handler != "" && !slices.Contains(tokenHandlers, simpleName(handler)) {
-		return fmt.Errorf("%s: evenkeel does not know %s; let another program write tokens to kafka.sasl.oauth.token_file", handlerProperty, handler)
+// warn adds a warning for an option that evenkeel does not use.
+func (t *translation) warn(option, instead string) {
+	_, isOption := t.module.options[option]
+	_, isProperty := t.properties[option]
+	if isOption || isProperty {
+		t.warnings = append(t.warnings, option+" has no effect: "+instead)
 	}
-	for _, option := range slices.Sorted(maps.Keys(t.module.options)) {
-		if name, isExtension := strings.CutPrefix(option, "extension_"); isExtension {
-			t.copyFirst("sasl.oauth.extensions."+name, option)
+}
+
+// names returns the sorted options of the login module and properties that have a value.
+func (t *translation) names() []string {
+	all := slices.AppendSeq(slices.Collect(maps.Keys(t.module.options)), maps.Keys(t.properties))
+	slices.Sort(all)
+	return slices.DeleteFunc(all, func(name string) bool {
+		_, text := t.first(name)
+		return text == ""
+	})
+}
+
+var (
+	extensionName = regexp.MustCompile(`^(?:extension_|oauth\.sasl\.extension\.)(.+)`)
+	assertionName = regexp.MustCompile(`^(?:sasl\.oauthbearer|oauth\.client)\.assertion`)
+)
+
+func (t *translation) translateOAuth() error {
+	for _, name := range t.names() {
+		if found := extensionName.FindStringSubmatch(name); found != nil {
+			t.copyFirst("sasl.oauth.extensions."+found[1], name)
 		}
+	}
+	if t.kafka.SASL.OAuth.TokenFile != "" {
+		return nil
+	}
+	if handler := t.properties[handlerProperty]; handler != "" && !slices.Contains(tokenHandlers, simpleName(handler)) {
+		return fmt.Errorf("%s: %s is not supported; %s", handlerProperty, handler, useTokenFile)
 	}
 	property, endpoint := t.first("sasl.oauthbearer.token.endpoint.url", "oauth.token.endpoint.uri")
 	if u, err := url.Parse(endpoint); err == nil && u.Scheme == "file" {
@@ -321,7 +366,13 @@ func (t *translation) translateOAuth() error {
 		t.copyEndpointTLS("sasl.oauth.ca_password", "ssl.truststore.password")
 	}
 	t.copyFirst("sasl.oauth.client_id", "sasl.oauthbearer.client.credentials.client.id", "clientId", "oauth.client.id")
-	t.copyFirst("sasl.oauth.client_secret", "sasl.oauthbearer.client.credentials.client.secret", "clientSecret", "oauth.client.secret")
+	secret := t.copyFirst("sasl.oauth.client_secret", "sasl.oauthbearer.client.credentials.client.secret", "clientSecret", "oauth.client.secret")
+	hasSecret := secret != "" || len(given(t.kafka.SASL.OAuth, "client_secret", "client_secret_file")) > 0
+	if !hasSecret && slices.ContainsFunc(t.names(), assertionName.MatchString) {
+		return errors.New("client assertions are not supported; use a client secret, or " + useTokenFile)
+	}
+	t.warn("oauth.client.credentials.grant.type", "evenkeel always sends client_credentials")
+	t.warn("oauth.ssl.endpoint.identification.algorithm", "evenkeel always checks the name of the token endpoint")
 	t.copyFirst("sasl.oauth.scopes", "sasl.oauthbearer.scope", "scope", "oauth.scope")
 	return t.refuse("oauth.username", "oauth.refresh.token", "oauth.audience",
 		"ssl.truststore.certificates", "oauth.ssl.truststore.certificates", "ssl.keystore.location", "ssl.keystore.key")
@@ -342,6 +393,8 @@ var mskRegion = regexp.MustCompile(`\.kafka(?:-serverless)?\.([a-z0-9-]+)\.amazo
 func (t *translation) translateIAM() error {
 	t.copyFirst("sasl.aws.role_arn", "awsRoleArn")
 	t.copyFirst("sasl.aws.profile", "awsProfileName")
+	t.warn("awsRoleSessionName", "the session is named evenkeel")
+	t.warn("awsStsRegion", "evenkeel asks STS in the region of the brokers")
 	region := cmp.Or(os.Getenv("AWS_REGION"), os.Getenv("AWS_DEFAULT_REGION"))
 	if found := mskRegion.FindStringSubmatch(t.properties["bootstrap.servers"] + strings.Join(t.kafka.Brokers, ",")); found != nil {
 		region = found[1]
@@ -359,7 +412,7 @@ var doubleEncoded = regexp.MustCompile(`[\x{c2}-\x{f4}][\x{80}-\x{bf}]`)
 func (t *translation) checkValues() error {
 	for _, one := range t.settings {
 		if t.properties["config.providers"] != "" && strings.Contains(one.text, "${") {
-			return errors.New(one.property + ": evenkeel has no config.providers; write the value itself")
+			return fmt.Errorf("%s: %w", one.property, errProviders)
 		}
 		if doubleEncoded.MatchString(one.text) {
 			t.warnings = append(t.warnings, one.property+` looks like UTF-8, but is read as Latin-1, as in Java; write such characters as \uXXXX`)

@@ -55,9 +55,19 @@ func TestCommandConfig(t *testing.T) {
 				`  password="\u00e4\uD83D\uDE00 #${x};//\\"\\\\";\`,
 			`brokers: k:1, tls: {enabled: true, skip_name_check: true}, sasl: {mechanism: SCRAM-SHA-256, username: ann, password: 'ä😀 #$${x};//"\'}`,
 		},
+		"continued at the key":     {"bootstrap.servers=k:1\n=====\nsecurity.\\\n protocol\\\n  =SSL", secure},
+		"continued before the key": {"bootstrap.servers=k:1\n\\\nsecurity.protocol=SSL", secure},
+		"extensions of Strimzi": {
+			oauthLogin + `oauth.sasl.extension.pool="a" oauth.access.token.location="FILE";`,
+			secure + "sasl: {mechanism: OAUTHBEARER, oauth: {token_file: FILE, extensions: {pool: a}}}",
+		},
+		"MSK with OAUTHBEARER": {
+			oauthLogin + ";\nbootstrap.servers=b.kafka.r.amazonaws.com:1\n" + handlerProperty + "=" + iamHandler,
+			"brokers: b.kafka.r.amazonaws.com:1, tls: {enabled: true}, sasl: {mechanism: AWS_MSK_IAM, aws: {region: r}}",
+		},
 		"Kerberos": {
 			"bootstrap.servers=k:1\nsecurity.protocol=SASL_SSL\nsasl.jaas.config=com.sun.security.auth.module.Krb5LoginModule required " +
-				`useKeyTab=true keyTab="FILE" serviceName="broker" principal="ann/host@EXAMPLE.ORG";`,
+				`useKeyTab=true keyTab="file://FILE" serviceName="broker" principal="ann/host@EXAMPLE.ORG";`,
 			secure + "sasl: {mechanism: GSSAPI, username: ann/host, kerberos: {realm: EXAMPLE.ORG, keytab_file: FILE, config_file: FILE, service_name: broker, disable_fast: true}}",
 		},
 		"OAuth": {
@@ -100,6 +110,7 @@ func TestCommandConfig(t *testing.T) {
 
 // TestCommandConfigErrors checks that errors and warnings name what is wrong, and not the password.
 func TestCommandConfigErrors(t *testing.T) {
+	const strimzi = oauthLogin + `oauth.client.id="ann" oauth.client.secret="hunter2" oauth.token.endpoint.uri="https://login/token" `
 	const account = `username="ann" password="hunter2";`
 	for _, c := range []struct{ properties, keys, want string }{
 		{scramLogin + account, "brokers: k:2", "kafka.brokers: .* bootstrap.servers"},
@@ -126,6 +137,16 @@ func TestCommandConfigErrors(t *testing.T) {
 		{"security.protocol=SASL_SSL", "brokers: k:1", "sasl.jaas.config: required"},
 		{"\xff\xfeb\x00", "", "UTF-16"},
 		{oauthLogin + ";\nsasl.login.callback.handler.class=com.example.Handler", "", "com.example.Handler"},
+		{oauthLogin + ";\n" + handlerProperty + "=com.example.Handler", "sasl: {oauth: {token_file: secret.go}}", "^$"},
+		{oauthLogin + ";\n" + handlerProperty + "=com.ibm.IAMOAuthBearerLoginCallbackHandler", "sasl: {aws: {region: r}}", "com.ibm.*token_file"},
+		{oauthLogin + ";\n" + handlerProperty + "=a.B \\\nsecret=hunter2", "", handlerProperty},
+		{oauthLogin + `oauth.client.assertion="hunter2";`, "", "assertions.*token_file"},
+		{strimzi + `oauth.client.credentials.grant.type="x";`, "", "grant.type"},
+		{strimzi + `oauth.ssl.endpoint.identification.algorithm="";`, "", "identification"},
+		{oauthLogin + "awsStsRegion=a awsRoleSessionName=b;\n" + handlerProperty + "=" + iamHandler, "sasl: {aws: {region: r}}", "SessionName.*\n.*StsRegion"},
+		{scramLogin + "\nsasl.jaas.config=${file:hunter2}", "", "config.providers"},
+		{scramLogin + strings.Repeat("/* ", 50_000), "", "sasl.jaas.config: must be"},
+		{scramLogin + strings.Repeat(`\\" `, 50_000), "", "sasl.jaas.config: must be"},
 	} {
 		_, warnings, err := withProperties(t, c.properties, c.keys)
 		said := ""
@@ -162,4 +183,15 @@ func FuzzProperties(f *testing.F) {
 			t.Errorf("got %q (%v), want %q", got, err, password)
 		}
 	})
+}
+
+func TestKeyStoreWithoutKey(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "empty.jks")
+	if err := os.WriteFile(file, append([]byte("\xfe\xed\xfe\xed\x00\x00\x00\x02"), make([]byte, 24)...), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	_, warnings, err := withProperties(t, "security.protocol=SSL\nssl.keystore.location="+file, "brokers: k:1")
+	if err != nil || len(warnings) != 1 {
+		t.Errorf("got %v with the warnings %v", err, warnings)
+	}
 }

@@ -115,8 +115,9 @@ func (s *source) config(root *yaml.Node, locate func(error) error) (*Config, err
 			return nil, locate(s.atProperty(err))
 		}
 		warnings = append(warnings, ofFile...)
-		if warning := c.Kafka.SASL.OAuth.warning(); warning != nil {
-			warnings = append(warnings, within(path, warning))
+		warnings = append(warnings, within(path, c.Kafka.SASL.OAuth.warning()), within(path+".kafka", c.Kafka.TLS.warning()))
+		if c.ZooKeeper != nil {
+			warnings = append(warnings, within(path+".zookeeper", c.ZooKeeper.TLS.warning()))
 		}
 		c.AlertOverrides = cfg.Alerts.Overrides
 		c.ExternalURL = cfg.Web.ExternalURL
@@ -126,7 +127,9 @@ func (s *source) config(root *yaml.Node, locate func(error) error) (*Config, err
 		return nil, locate(s.atProperty(err))
 	}
 	for _, warning := range slices.Concat(warnings, cfg.limitPollIntervals(), cfg.Alerts.warnings()) {
-		cfg.Warnings = append(cfg.Warnings, locate(s.atProperty(warning)))
+		if warning != nil {
+			cfg.Warnings = append(cfg.Warnings, locate(s.atProperty(warning)))
+		}
 	}
 	return cfg, nil
 }

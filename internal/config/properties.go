@@ -9,13 +9,15 @@ import (
 	"strconv"
 	"strings"
 	"unicode/utf16"
-
-	"github.com/magiconair/properties"
 )
 
+const propertyBlanks = " \t\f"
+
 var (
-	surrogatePair = regexp.MustCompile(`(?i)\\u(d[89ab][0-9a-f]{2})\\u(d[c-f][0-9a-f]{2})`)
-	lineOfError   = regexp.MustCompile(`^properties: Line (\d+)`)
+	lineEnds = strings.NewReplacer("\r\n", "\n", "\r", "\n")
+	// propertyKey matches a key with its separator.
+	propertyKey    = regexp.MustCompile(`^((?:[^\\=: \t\f]|\\.)*)[ \t\f]*[=:]?`)
+	propertyEscape = regexp.MustCompile(`(?:\\u[0-9a-fA-F]{4})+|\\.`)
 )
 
 // parseProperties parses a properties file as Kafka's tools do, and trims the values as its clients do.
@@ -27,28 +29,50 @@ func parseProperties(data []byte) (map[string]string, error) {
 	if !isUTF8 {
 		text = fromLatin1(data)
 	}
-	// The library continues no line that ends with CR LF or with the file, and reads each half of a pair alone.
-	text = strings.ReplaceAll(text, "\r\n", "\n") + "\n"
-	text = surrogatePair.ReplaceAllStringFunc(text, func(pair string) string {
-		high, _ := strconv.ParseInt(pair[2:6], 16, 32)
-		low, _ := strconv.ParseInt(pair[8:], 16, 32)
-		return string(utf16.DecodeRune(rune(high), rune(low)))
-	})
-	loader := properties.Loader{Encoding: properties.UTF8, DisableExpansion: true}
-	parsed, err := loader.LoadBytes([]byte(text))
-	if err != nil {
-		// The rest of the error may quote a password.
-		place := "a line"
-		if found := lineOfError.FindStringSubmatch(err.Error()); found != nil {
-			place = "line " + found[1]
+	values := map[string]string{}
+	var joined strings.Builder
+	for i, line := range strings.Split(lineEnds.Replace(text)+"\n", "\n") {
+		line = strings.TrimLeft(line, propertyBlanks)
+		if joined.Len() == 0 && strings.IndexAny(line, "#!") == 0 {
+			continue
 		}
-		return nil, fmt.Errorf(`%s has no key, or a \u without four hexadecimal digits; write each \ of a path twice`, place)
-	}
-	values := parsed.Map()
-	for key, value := range values {
-		values[key] = strings.TrimFunc(value, func(r rune) bool { return r <= ' ' })
+		if backslashes := len(line) - len(strings.TrimRight(line, `\`)); backslashes%2 == 1 {
+			joined.WriteString(line[:len(line)-1])
+			continue
+		}
+		line = joined.String() + line
+		joined.Reset()
+		found := propertyKey.FindStringSubmatch(line)
+		key, keyOK := unescapeProperty(found[1])
+		value, valueOK := unescapeProperty(line[len(found[0]):])
+		if !keyOK || !valueOK {
+			return nil, fmt.Errorf(`line %d has a \u without four hexadecimal digits; write each \ of a path twice`, i+1)
+		}
+		if line != "" {
+			values[key] = strings.TrimFunc(value, func(r rune) bool { return r <= ' ' })
+		}
 	}
 	return values, nil
+}
+
+func unescapeProperty(escaped string) (text string, ok bool) {
+	ok = true
+	text = propertyEscape.ReplaceAllStringFunc(escaped, func(escape string) string {
+		if i := strings.IndexByte("fnrt", escape[1]); i >= 0 {
+			return "\f\n\r\t"[i : i+1]
+		}
+		if escape[1] != 'u' {
+			return escape[1:]
+		}
+		var units []uint16
+		for digits := range strings.SplitSeq(escape[2:], `\u`) {
+			unit, err := strconv.ParseUint(digits, 16, 16)
+			ok = ok && err == nil
+			units = append(units, uint16(unit))
+		}
+		return string(utf16.Decode(units))
+	})
+	return text, ok
 }
 
 func fromLatin1(data []byte) string {
@@ -66,8 +90,9 @@ type loginModule struct {
 }
 
 var (
-	// jaasToken matches a comment, a text in quotes, a word or any other character.
-	jaasToken  = regexp.MustCompile(`(?s)/\*.*?\*/|//[^\n]*|"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|[^\s="';]+|\S`)
+	// jaasToken matches a comment, a text in quotes, a word or any other character. What is not closed takes the
+	// rest of the text, so that nothing is searched twice.
+	jaasToken  = regexp.MustCompile(`(?s)/\*.*?(?:\*/|$)|//[^\n]*|"(?:[^"\\]|\\.?)*(?:"|$)|'(?:[^'\\]|\\.?)*(?:'|$)|[^\s="';]+|\S`)
 	jaasEscape = regexp.MustCompile(`(?s)\\([0-3][0-7]{2}|[0-7]{1,2}|.)`)
 	className  = regexp.MustCompile(`^[\w$]+(\.[\w$]+)+$`)
 )

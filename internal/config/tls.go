@@ -153,6 +153,10 @@ func (t TLS) KeyPairs() ([]tls.Certificate, error) {
 	if !cert.isSet() {
 		return nil, nil
 	}
+	// As in Java, a key store without a key means that there is no client certificate.
+	if store, err := cert.read(); err == nil && store.IsTrustStore() && !key.isSet() {
+		return nil, nil
+	}
 	certificates, err := cert.readCertificates()
 	if err != nil {
 		return nil, err
@@ -185,6 +189,14 @@ func (t TLS) KeyPairs() ([]tls.Certificate, error) {
 		return nil, errorAt(holder.sourceKey(), "%w", err)
 	}
 	return pairs, nil
+}
+
+// warning returns that the key store has no effect, or nil.
+func (t TLS) warning() error {
+	if pairs, err := t.KeyPairs(); err != nil || len(pairs) > 0 || !t.HasCertificate() {
+		return nil
+	}
+	return errorAt("tls.cert_file", "the store has no private key, so evenkeel sends no client certificate")
 }
 
 func (t TLS) validate() error {

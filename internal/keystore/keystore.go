@@ -91,6 +91,9 @@ func parse(data []byte, password string) (*Store, error) {
 // HasKey reports whether the store has a private key.
 func (s *Store) HasKey() bool { return len(s.keys) > 0 }
 
+// IsTrustStore reports whether it is a store in JKS or PKCS #12 format without a private key.
+func (s *Store) IsTrustStore() bool { return !s.isOrdered && !s.HasKey() }
+
 // KeyPairs returns the keys of a store, each with its chain from the certificates of another store or of the same.
 func KeyPairs(keys, certificates *Store, password string) (pairs []tls.Certificate, err error) {
 	err = errors.New("it has no private key")

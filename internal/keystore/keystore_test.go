@@ -145,3 +145,16 @@ func FuzzParse(f *testing.F) {
 		}
 	})
 }
+
+func TestTooManyIterations(t *testing.T) {
+	data := newWorkshop(t).run(export + "-iter 1000 -in chain.pem -inkey client.key")
+	if n := countIterations(data, 0); n != 3000 {
+		t.Errorf("%d iterations, want 1000 each for the key, the certificates and the checksum", n)
+	}
+	var file pfx
+	unmarshal(data, &file)
+	file.MAC = sequence(sequence(hmacWithSHA256, []byte("digest")), []byte("salt"), 2_000_000_000)
+	if _, err := Parse(marshal(file), "secret"); !errors.Is(err, errIterations) {
+		t.Errorf("got %v", err)
+	}
+}

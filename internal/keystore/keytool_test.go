@@ -34,6 +34,7 @@ func TestFilesOfKeytool(t *testing.T) {
 		"JKS trust store, password unused": {trust + "-storetype JKS", "", ""},
 		"key store":                        {convert + addCA, "secret", "secret"},
 		"key store of Java 8":              {convert + legacy, "secret", "secret"},
+		"JKS beyond Latin-1":               {"export LC_ALL=C.UTF-8; " + convert + asJKS + " -deststorepass geld€1 -destkeypass geld€1", "geld€1", "geld€1"},
 		"JKS key store":                    {convert + asJKS + addCA, "secret", "secret"},
 		"JKS with two keys and passwords":  {convert + asJKS + " -srcalias client -destkeypass second" + addKey, "secret", "second"},
 	})

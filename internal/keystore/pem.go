@@ -48,6 +48,9 @@ func decryptBlock(block *pem.Block, password string) (crypto.PrivateKey, error) 
 
 // decryptPKCS8 knows PBES2, which OpenSSL uses by default, and the older scheme of PKCS #12, which Java needs.
 func decryptPKCS8(der []byte, password string) (crypto.PrivateKey, error) {
+	if countIterations(der, 0) > maxIterations {
+		return nil, errIterations
+	}
 	if key, _, err := pkcs8.ParsePrivateKey(der, []byte(password)); err == nil {
 		return key, nil
 	}

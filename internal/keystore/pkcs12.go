@@ -23,6 +23,9 @@ import (
 // placeholder for what is missing, and hands the result to DecodeChain. RFC 7292 has the structures.
 
 func parsePKCS12(data []byte, password string) (*Store, error) {
+	if countIterations(data, 0) > maxIterations {
+		return nil, errIterations
+	}
 	key, first, others, err := pkcs12.DecodeChain(data, password)
 	switch {
 	case err == nil:
@@ -48,6 +51,34 @@ func parsePKCS12(data []byte, password string) (*Store, error) {
 		s.Certificates = append(append(s.Certificates, first), others...)
 	}
 	return s, nil
+}
+
+// maxIterations limits the time for deriving the keys of a file from its password to some seconds.
+const maxIterations = 15_000_000
+
+var errIterations = errors.New("its password needs more than the limit of 15 million iterations; export it again with fewer")
+
+// countIterations adds up the counts of iterations in DER. In all schemes, that is the number after the salt.
+func countIterations(der []byte, depth int) (sum int64) {
+	const maxDepth = 24
+	followsSalt := false
+	for depth < maxDepth {
+		var value asn1.RawValue
+		rest, err := asn1.Unmarshal(der, &value)
+		if err != nil {
+			break
+		}
+		var count int64
+		if followsSalt && unmarshal(value.FullBytes, &count) {
+			sum += min(max(count, 0), maxIterations+1)
+		}
+		followsSalt = value.Class == asn1.ClassUniversal && value.Tag == asn1.TagOctetString
+		if value.IsCompound || followsSalt {
+			sum += countIterations(value.Bytes, depth+1)
+		}
+		der = rest
+	}
+	return sum
 }
 
 // decryptAsPKCS12 decrypts a key in PKCS #8, which is what PKCS #12 contains.
