@@ -5,9 +5,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"maps"
 	"net/http"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -32,7 +34,7 @@ func (e *Exporter) serveRemoteCommand(w http.ResponseWriter, r *http.Request) {
 
 // serveCommand executes the command in the request's path.
 func (e *Exporter) serveCommand(w http.ResponseWriter, r *http.Request) {
-	command, err := commandFromRequest(r)
+	command, ignored, err := commandFromRequest(r)
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusBadRequest)
 		return
@@ -51,6 +53,9 @@ func (e *Exporter) serveCommand(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, err.Error(), http.StatusBadGateway)
 		return
 	}
+	if len(ignored) > 0 {
+		result += "; warning: ignored " + strings.Join(ignored, ", ")
+	}
 	log.Info("Rebalance command accepted", "result", result)
 	local := watcher.Config.ZooKeeper == nil || watcher.Config.Rebalance.LockPath == ""
 	if local && watcher.Config.Rebalance.Mode != config.ModeAuto {
@@ -62,45 +67,68 @@ func (e *Exporter) serveCommand(w http.ResponseWriter, r *http.Request) {
 // commandParameters contains the parameters of all commands.
 var commandParameters = []string{"broker", "by", "cluster", "for", "reason"}
 
-// checkParameters returns an error unless everything in a request is a known parameter.
-func checkParameters(r *http.Request) error {
+// looksMeant matches text that may be meant to limit a command, so that it must not be ignored.
+var looksMeant = regexp.MustCompile(`(?i)\bfor\b|broker|cluster|duration|until|expir|ttl|hours|minutes|\b\d+[smhd]\b`)
+
+// checkParameters parses a request, and returns what it has besides known parameters.
+func checkParameters(r *http.Request) (ignored []string, err error) {
 	const maxForm = 1 << 20
 	if err := r.ParseForm(); err != nil {
-		return fmt.Errorf("invalid parameters: %w", err)
+		return nil, fmt.Errorf("invalid parameters: %w", err)
 	}
-	err := r.ParseMultipartForm(maxForm)
+	err = r.ParseMultipartForm(maxForm)
 	if err != nil && !errors.Is(err, http.ErrNotMultipart) {
-		return fmt.Errorf("invalid form: %w", err)
+		return nil, fmt.Errorf("invalid form: %w", err)
 	}
 	if err == nil && len(r.MultipartForm.File) > 0 {
-		return errors.New("the form has a file: send its content as a value")
+		return nil, errors.New("the form has a file: send its content as a value")
 	}
 	// A form has been read by now, so any rest of the body is something else.
-	if n, _ := r.Body.Read(make([]byte, 1)); n > 0 && err != nil {
-		return errors.New("the body is not a form: put the parameters into the query, such as ?for=2h")
+	rest, _ := io.ReadAll(io.LimitReader(r.Body, maxForm))
+	if looksMeant.Match(rest) {
+		return nil, errors.New("the body is not a form: put the parameters into the query, such as ?for=2h")
+	}
+	if !isEmptyJSON(string(rest)) {
+		ignored = append(ignored, "the body")
 	}
 	for _, name := range slices.Sorted(maps.Keys(r.Form)) {
-		if !slices.Contains(commandParameters, name) {
-			return fmt.Errorf("unknown parameter %.40q: use a query or a form with %s", name, strings.Join(commandParameters, ", "))
-		}
-		if len(slices.Compact(slices.Clone(r.Form[name]))) > 1 {
-			return fmt.Errorf("parameter %s has several values: send one request for each", name)
+		switch isKnown := slices.Contains(commandParameters, name); {
+		case isKnown && len(slices.Compact(slices.Clone(r.Form[name]))) > 1:
+			return nil, fmt.Errorf("parameter %s has several values: send one request for each", name)
+		case isKnown:
+		case looksMeant.MatchString(name + "=" + r.FormValue(name)):
+			return nil, fmt.Errorf("unknown parameter %.40q: use a query or a form with %s", name, strings.Join(commandParameters, ", "))
+		// curl sends any body as a form.
+		case !isEmptyJSON(name):
+			ignored = append(ignored, fmt.Sprintf("parameter %.40q", name))
 		}
 	}
-	return nil
+	return ignored, nil
 }
 
-func commandFromRequest(r *http.Request) (c rebalance.Command, err error) {
-	if err := checkParameters(r); err != nil {
-		return c, err
+func isEmptyJSON(text string) bool { return strings.Trim(text, "{} \t\r\n") == "" }
+
+// commandFromRequest also returns the parts of the request that have no effect.
+func commandFromRequest(r *http.Request) (c rebalance.Command, ignored []string, err error) {
+	ignored, err = checkParameters(r)
+	if err != nil {
+		return c, nil, err
 	}
+	if r.Form.Has("for") && r.FormValue("for") == "" {
+		ignored = append(ignored, `the empty parameter "for"`)
+	}
+	c, err = commandFromForm(r)
+	return c, ignored, err
+}
+
+func commandFromForm(r *http.Request) (c rebalance.Command, err error) {
 	user, _, _ := r.BasicAuth()
 	c = rebalance.Command{
 		Action: rebalance.Action(path.Base(r.URL.Path)),
 		By:     cmp.Or(user, r.FormValue("by")),
 		Reason: r.FormValue("reason"),
 	}
-	if r.Form.Has("for") {
+	if r.FormValue("for") != "" {
 		c.For, err = config.ParseDuration(r.FormValue("for"))
 		if err != nil {
 			return c, fmt.Errorf("invalid parameter for=%q: %w", r.FormValue("for"), err)
@@ -118,7 +146,7 @@ func commandFromRequest(r *http.Request) (c rebalance.Command, err error) {
 		return c, nil
 	case err != nil:
 		return c, fmt.Errorf("invalid parameter broker=%q: use a broker ID, such as broker=3", r.FormValue("broker"))
-	case !r.Form.Has("for"):
+	case r.FormValue("for") == "":
 		return c, errors.New("missing query parameter: for")
 	}
 	return c, nil

@@ -70,7 +70,6 @@ func TestAdminActions(t *testing.T) {
 		{"exclude?broker=3", http.StatusBadRequest, "missing query parameter: for", func() bool { return len(status().Excluded) == 0 }},
 		{"pause?for=soon", http.StatusBadRequest, "must be a duration", func() bool { return status().Paused == nil }},
 		{"pause?duration=2h", http.StatusBadRequest, "unknown parameter", func() bool { return status().Paused == nil }},
-		{"pause?for=", http.StatusBadRequest, "must be a duration", func() bool { return status().Paused == nil }},
 		{"pause?for=1h&for=2h", http.StatusBadRequest, "several values", func() bool { return status().Paused == nil }},
 		{"pause?for=2h;reason=a", http.StatusBadRequest, "invalid parameters", func() bool { return status().Paused == nil }},
 		{"pause?broker=3", http.StatusBadRequest, "use exclude", func() bool { return status().Paused == nil }},
@@ -204,7 +203,7 @@ func TestBodiesOfCommands(t *testing.T) {
 	} {
 		r := httptest.NewRequest(http.MethodPost, "/-/rebalance/pause", strings.NewReader(c.body))
 		r.Header.Set("Content-Type", c.contentType)
-		command, err := commandFromRequest(r)
+		command, _, err := commandFromRequest(r)
 		if isUnderstood := command.For == 2*time.Hour; isUnderstood != c.isValid || (err == nil) != c.isValid {
 			t.Errorf("%+v: got %+v, %v", c, command, err)
 		}
@@ -224,12 +223,12 @@ func TestQueriesAreUnderstoodOrRefused(t *testing.T) {
 		query := first + choose(separators) + choose(names) + choose(values)
 		r := httptest.NewRequest(http.MethodPost, "/-/rebalance/pause", nil)
 		r.URL.RawQuery = query
-		command, err := commandFromRequest(r)
+		command, ignored, err := commandFromRequest(r)
 		if err != nil {
 			continue
 		}
 		accepted++
-		if command.For != 2*time.Hour {
+		if command.For != 2*time.Hour && len(ignored) == 0 {
 			t.Errorf("%s pauses for %s", query, command.For)
 		}
 	}
@@ -246,6 +245,29 @@ func TestExcludeUnknownBroker(t *testing.T) {
 	for broker, warns := range map[string]bool{"1": false, "77": true} {
 		if _, text := fetch(t, e, "POST", "/-/rebalance/exclude?for=1h&broker="+broker); strings.Contains(text, "warning") != warns {
 			t.Errorf("broker %s: %s", broker, text)
+		}
+	}
+}
+
+// Scripts send such requests, and the first releases did what they mean.
+func TestHarmlessPartsOfCommands(t *testing.T) {
+	for _, c := range []struct {
+		target   string
+		body     string
+		want     time.Duration
+		warnings int
+	}{
+		{"pause?for=&reason=x", "", 0, 1},
+		{"pause?for=2h", "{}", 2 * time.Hour, 0},
+		{"resume", "{}\n", 0, 0},
+		{"pause?for=2h&ticket=17", "", 2 * time.Hour, 1},
+	} {
+		for _, contentType := range []string{"application/json", "application/x-www-form-urlencoded"} {
+			r := httptest.NewRequest(http.MethodPost, "/-/rebalance/"+c.target, strings.NewReader(c.body))
+			r.Header.Set("Content-Type", contentType)
+			if command, ignored, err := commandFromRequest(r); err != nil || command.For != c.want || len(ignored) != c.warnings {
+				t.Errorf("%+v as %s: got %+v, %q, %v", c, contentType, command, ignored, err)
+			}
 		}
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"log/slog"
 	"net/url"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -117,6 +118,15 @@ func ruleFiles(cfg config.Alerts) ([]alerts.File, error) {
 
 const maxRules = 5000
 
+// foreignKeys matches an error that lists only keys which change no rule: any beside groups, and those of Thanos, Mimir
+// and vmalert. Other unknown keys are probably misspelled.
+var foreignKeys = regexp.MustCompile(`^.*(\n.*field (.* in type rulefmt\.RuleGroups|` +
+	`(partial_response_strategy|source_tenants|tenant|type|concurrency|params|headers|debug|update_entries_limit) not found .*))+$`)
+
+func parseGroups(content []byte, ignoreUnknown bool) (*rulefmt.RuleGroups, []error) {
+	return rulefmt.Parse(content, ignoreUnknown, model.UTF8Validation, parser.NewParser(parser.Options{}), slog.New(slog.DiscardHandler))
+}
+
 // countRules checks a rule file as the user wrote it, so that errors have its lines.
 func countRules(name string, content []byte) (count int, err error) {
 	doc, err := config.ParseDocument(name, content)
@@ -126,11 +136,18 @@ func countRules(name string, content []byte) (count int, err error) {
 	if doc == nil {
 		return 0, nil
 	}
-	var manifest struct{ Kind string }
+	var manifest struct {
+		Kind   string
+		Groups any
+	}
 	if doc.Decode(&manifest) == nil && manifest.Kind != "" {
 		return 0, fmt.Errorf("rule file %s:%d: this is a manifest for Kubernetes; the file must have only what is below spec", name, doc.Line)
 	}
-	groups, errs := rulefmt.Parse(content, false, model.UTF8Validation, parser.NewParser(parser.Options{}), slog.New(slog.DiscardHandler))
+	groups, errs := parseGroups(content, false)
+	if len(errs) > 0 && foreignKeys.MatchString(errs[0].Error()) && manifest.Groups != nil {
+		slog.Warn("Rule file has keys without effect", "path", name, "keys", errs[0])
+		groups, errs = parseGroups(content, true)
+	}
 	if len(errs) > 0 {
 		return 0, fmt.Errorf("rule file %s: %w", name, errs[0])
 	}

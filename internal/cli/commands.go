@@ -175,7 +175,10 @@ func checkStart(cfg *config.Config) error {
 	quiet := slog.New(slog.DiscardHandler)
 	secrets := cfg.SecretFiles()
 	for _, key := range slices.Sorted(maps.Keys(secrets)) {
-		if _, err := config.ReadSecret("", secrets[key]); err != nil {
+		switch _, err := config.ReadSecret("", secrets[key]); {
+		case errors.Is(err, config.ErrEmpty) && strings.HasSuffix(key, "token_file"):
+			slog.Warn("The token file is still empty: logins fail until it is written", "key", key)
+		case err != nil:
 			return fmt.Errorf("%s: %w", key, err)
 		}
 	}

@@ -149,11 +149,7 @@ func LoadAlerts(path string) (*Config, error) {
 	}
 	clusterLabels := labelNames(root)
 	if root.Kind == yaml.MappingNode {
-		for i := len(root.Content) - 2; i >= 0; i -= 2 {
-			if slices.Contains([]string{"clusters", "state_file", "web"}, root.Content[i].Value) {
-				root.Content = slices.Delete(root.Content, i, i+2)
-			}
-		}
+		s.dropOtherSections(root)
 	}
 	if err := s.expand(root); err != nil {
 		return nil, err
@@ -171,6 +167,25 @@ func LoadAlerts(path string) (*Config, error) {
 	cfg.Alerts.ClusterLabels = clusterLabels
 	return cfg, nil
 }
+
+// dropOtherSections removes all keys but alerts. Without that key, an unknown one stays, because it may be misspelled.
+func (s *source) dropOtherSections(root *yaml.Node) {
+	for i := len(root.Content) - 2; i >= 0; i -= 2 {
+		switch key := root.Content[i]; {
+		case slices.Contains([]string{"clusters", "state_file", "web"}, key.Value):
+		case key.Value == "alerts", key.Tag == "!!merge":
+			continue
+		case hasAnchor(root.Content[i+1]):
+		case valueOf(root, "alerts") == nil:
+			continue
+		default:
+			s.warnings = append(s.warnings, fmt.Errorf("%s:%d: this key is unknown, and has no effect", s.file, key.Line))
+		}
+		root.Content = slices.Delete(root.Content, i, i+2)
+	}
+}
+
+func hasAnchor(n *yaml.Node) bool { return n.Anchor != "" || slices.ContainsFunc(n.Content, hasAnchor) }
 
 // labelNames returns the names of the labels of all clusters, however invalid the rest of them is.
 func labelNames(root *yaml.Node) (names []string) {

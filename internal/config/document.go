@@ -62,7 +62,7 @@ func ParseDocument(name string, data []byte) (*yaml.Node, error) {
 	case len(docs) > 1:
 		return nil, fmt.Errorf("%s:%d: only one YAML document is read, and this is in a second one; remove the --- above", name, docs[1].Line)
 	}
-	if n, problem := findMisread(docs[0], strings.Split(string(data), "\n")); n != nil {
+	if n, problem := findMisread(docs[0], strings.Split(string(data), "\n"), false); n != nil {
 		return nil, fmt.Errorf("%s:%d: %s", name, n.Line, problem)
 	}
 	// Decoding rejects keys that are given twice, and aliases that contain themselves.
@@ -111,19 +111,21 @@ var curlyQuoted = regexp.MustCompile(`^[“”„‘’‚][^“”„‘’‚]
 // knownTags are those that do not change a value.
 var knownTags = []string{"!!str", "!!int", "!!float", "!!bool", "!!null", "!!map", "!!seq", "!!merge"}
 
-// findMisread returns the first node that does not mean what it looks like, or nil.
-func findMisread(n *yaml.Node, lines []string) (found *yaml.Node, problem string) {
+// findMisread returns the first node that does not mean what it looks like, or nil. Prose, as in the annotations
+// of a rule, may have any quotes.
+func findMisread(n *yaml.Node, lines []string, isProse bool) (found *yaml.Node, problem string) {
 	isPlain := n.Kind == yaml.ScalarNode && n.Style == 0
 	switch {
 	case n.Style&yaml.TaggedStyle != 0 && !slices.Contains(knownTags, n.Tag), isPlain && hasEmptyTag(n, lines):
 		return n, "YAML drops a word that begins with ! as a tag; put the value in quotes"
-	case isPlain && curlyQuoted.MatchString(n.Value):
+	case isPlain && !isProse && curlyQuoted.MatchString(n.Value):
 		return n, `the value is in curly quotes, as word processors write them; replace them by ", or put " around them`
 	case n.Kind == yaml.MappingNode && len(n.Content) > 2*maxKeys:
 		return n, fmt.Sprintf("the mapping has more than the limit of %d keys", maxKeys)
 	}
-	for _, child := range n.Content {
-		if found, problem := findMisread(child, lines); found != nil {
+	for i, child := range n.Content {
+		isAnnotations := i%2 == 1 && n.Content[i-1].Value == "annotations"
+		if found, problem := findMisread(child, lines, isProse || isAnnotations); found != nil {
 			return found, problem
 		}
 	}

@@ -33,12 +33,13 @@ func ReadSecret(inline promconfig.Secret, file string) (string, error) {
 	}
 	text := blankLinesAtEnd.ReplaceAllString(strings.TrimPrefix(string(data), "\ufeff"), "")
 	if text == "" {
-		return "", fmt.Errorf("secret in %s: %w", file, errEmpty)
+		return "", fmt.Errorf("secret in %s: %w", file, ErrEmpty)
 	}
 	return text, nil
 }
 
 var (
-	errEmpty    = errors.New("file is empty")
+	// ErrEmpty is the error of a file without a secret.
+	ErrEmpty    = errors.New("file is empty")
 	errTooLarge = errors.New("file is larger than 64 KiB")
 )

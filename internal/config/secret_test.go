@@ -47,7 +47,7 @@ func TestReadSecretErrors(t *testing.T) {
 		}
 	}
 	for file, want := range map[string]error{
-		empty:                      errEmpty,
+		empty:                      ErrEmpty,
 		large:                      errTooLarge,
 		filepath.Join(dir, "none"): fs.ErrNotExist,
 	} {

@@ -165,7 +165,11 @@ func (s *source) read(n *yaml.Node, v reflect.Value, tag reflect.StructTag, path
 // readSecret reads a password, where a part that YAML drops is hard to find.
 func (s *source) readSecret(n *yaml.Node, secret *promconfig.Secret, path string) error {
 	if n.Anchor != "" && !s.aliased[n] {
-		return errorAt(path, "YAML drops a word that begins with & as an anchor; put the value in quotes")
+		err := errorAt(path, "YAML drops a word that begins with & as an anchor; put the value in quotes if it has that word")
+		if n.Value == "" {
+			return err
+		}
+		s.warnings = append(s.warnings, s.locate(err))
 	}
 	if n.Style == 0 && n.LineComment != "" && !strings.HasPrefix(n.LineComment, "# ") {
 		s.warnings = append(s.warnings, s.locate(errorAt(path, "ends before the #, which begins a comment; put the value in quotes if it has a #")))
