@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"math"
+	"slices"
 	"time"
 
 	"github.com/IBM/sarama"
@@ -47,33 +48,47 @@ type LogOffsets struct {
 }
 
 // ListOffsets returns the offsets of many partitions at one position, in one request. The partitions of a topic
-// must be sorted, and the node must lead them. The error is only for a failure of the request. Requested must not be
-// changed afterwards, because an abandoned call may still read it.
+// must be sorted, and the node must lead them. The error is only for a failure of the request.
 func (c *Client) ListOffsets(ctx context.Context, n Node, position Position, requested map[string][]int32) (LogOffsets, error) {
-	partitions := 0
-	for _, ids := range requested {
-		partitions += len(ids)
-	}
-	if partitions == 0 {
-		return LogOffsets{}, nil
-	}
-	request := &positionRequest{ListOffsetsRequest: kmsg.NewListOffsetsRequest(), partitions: requested, timestamp: int64(position)}
+	request := kmsg.NewPtrListOffsetsRequest()
 	versions := versionRange{newest: maxListOffsetsVersion}
 	if position == LastStable {
 		request.IsolationLevel = readCommitted
-		request.timestamp = int64(Latest)
+		position = Latest
 		versions.oldest = lastStableVersion
 	}
-	answer, err := c.to(n, versions).Request(ctx, request)
+	result := LogOffsets{Offsets: make(map[string][]cluster.Offset, len(requested))}
+	for topic, ids := range requested {
+		result.Offsets[topic] = make([]cluster.Offset, len(ids))
+		for _, id := range ids {
+			addPartition(request, topic, len(ids), id, int64(position))
+		}
+	}
+	if len(request.Topics) == 0 {
+		return LogOffsets{}, nil
+	}
+	response, err := request.RequestWith(ctx, c.to(n, versions))
 	if err != nil {
 		return LogOffsets{}, err
 	}
-	response := answer.(*positionResponse)
-	result := LogOffsets{Offsets: response.offsets}
-	for _, p := range response.failed {
-		result.Errs = append(result.Errs, partitionError(n, p.Topic, p.Partition, sarama.KError(p.code)))
+	for _, topic := range response.Topics {
+		result.add(n, topic, requested[topic.Topic])
 	}
 	return result, nil
+}
+
+// add adds the partitions of a topic that were requested.
+func (l *LogOffsets) add(n Node, topic kmsg.ListOffsetsResponseTopic, requested []int32) {
+	offsets := l.Offsets[topic.Topic]
+	for _, p := range topic.Partitions {
+		if i, isRequested := slices.BinarySearch(requested, p.Partition); isRequested {
+			o := partitionOffset(n, topic.Topic, p)
+			offsets[i] = o.Offset
+			if o.Err != nil {
+				l.Errs = append(l.Errs, o.Err)
+			}
+		}
+	}
 }
 
 // PartitionOffset is the first message of a partition at or after a timestamp.
@@ -139,6 +154,10 @@ func addPartition(request *kmsg.ListOffsetsRequest, topic string, partitions int
 func partitionOffset(n Node, topic string, p kmsg.ListOffsetsResponseTopicPartition) PartitionOffset {
 	if p.ErrorCode != 0 {
 		return PartitionOffset{Err: partitionError(n, topic, p.Partition, sarama.KError(p.ErrorCode))}
+	}
+	// Before Kafka 0.10.1, the response has a list.
+	if len(p.OldStyleOffsets) > 0 {
+		p.Offset = p.OldStyleOffsets[0]
 	}
 	o := PartitionOffset{Offset: cluster.OffsetAt(p.Offset)}
 	if o.Offset.Known() && p.Timestamp >= 0 {

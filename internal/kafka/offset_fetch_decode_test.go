@@ -69,10 +69,26 @@ func BenchmarkDecodeCommits(b *testing.B) {
 		b.Run(name, func(b *testing.B) {
 			b.ReportAllocs()
 			for b.Loop() {
-				if err := request.ResponseKind().ReadFrom(body); err != nil {
+				response := request.ResponseKind()
+				if err := response.ReadFrom(body); err != nil {
 					b.Fatal(err)
+				}
+				if ofKmsg, ok := response.(*kmsg.OffsetFetchResponse); ok {
+					convertCommits(ofKmsg)
 				}
 			}
 		})
+	}
+}
+
+// convertCommits does what a poll would have to do with the response of kmsg.
+func convertCommits(response *kmsg.OffsetFetchResponse) {
+	for _, g := range response.Groups {
+		for _, topic := range g.Topics {
+			t := cluster.GroupOffsets{Topic: topic.Topic, Commits: make([]cluster.Commit, 0, len(topic.Partitions))}
+			for _, p := range topic.Partitions {
+				addCommit(&t, p.Partition, p.Offset, p.ErrorCode)
+			}
+		}
 	}
 }
