@@ -5,6 +5,7 @@ package poll_test
 import (
 	"fmt"
 	"math"
+	"strings"
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/simulation"
@@ -17,10 +18,16 @@ type pattern struct {
 	schedule func(f *fleet, g *fleetGroup)
 }
 
-const blueGreen = "blue-green"
+const (
+	blueGreen = "blue-green"
+	// failsDaily ends the names of the patterns that fail about once a day.
+	failsDaily = "-fails-daily"
+)
 
 var patterns = []pattern{
-	{"steady", 60, (*fleet).scheduleDeployments},
+	{"steady", 48, (*fleet).scheduleDeployments},
+	{"steady" + failsDaily, 10, (*fleet).scheduleDeployments},
+	{"hourly" + failsDaily, 2, job(minutesOfHour, 5, 5)},
 	{"sink-30m", 6, func(f *fleet, g *fleetGroup) {
 		g.keepsMember = true
 		job(30, 1, 0)(f, g)
@@ -111,6 +118,16 @@ func (f *fleet) scheduleFailures(g *fleetGroup) {
 	}
 }
 
+// scheduleDailyFailures adds about one failure a day, of 30 to 120 minutes.
+func (f *fleet) scheduleDailyFailures(g *fleetGroup) {
+	pause := func() int { return int(f.random.ExpFloat64() * minutesOfDay) }
+	for at := pause(); at <= f.end-minutesOfDay; at += pause() {
+		lasts := 30 + f.random.IntN(90)
+		fill(g.failures, at, lasts, stops+failure(f.random.IntN(3)))
+		at += lasts
+	}
+}
+
 // fleetGroup is a group with a twin that never fails. The twin is the truth, and evenkeel does not see it.
 type fleetGroup struct {
 	*simulation.Group
@@ -126,10 +143,12 @@ type fleetGroup struct {
 	delay    time.Duration
 
 	// twin contains the offsets of the twin in the last minutes, the current one first.
-	twin      [objective + 1]int64
-	isBehind  bool
-	backlogs  []backlog
-	threshold thresholdRule
+	twin [objective + 1]int64
+	// longestWait is the highest age of a message that waited for the twin.
+	longestWait time.Duration
+	isBehind    bool
+	backlogs    []backlog
+	threshold   thresholdRule
 }
 
 // backlog is a time in which a group is behind its twin. From due on, it is behind by more than its objective.
@@ -151,7 +170,15 @@ func (f *fleet) addGroup(p pattern) {
 		capacity:  math.MaxInt32,
 	}
 	p.schedule(f, g)
-	f.scheduleFailures(g)
+	if strings.HasSuffix(p.name, failsDaily) {
+		f.scheduleDailyFailures(g)
+	} else {
+		f.scheduleFailures(g)
+	}
+	// Random failures rarely hit the run of a job. So the first group of each pattern hangs for the last 16 days.
+	if len(f.groups) == 0 || f.groups[len(f.groups)-1].pattern != p.name {
+		fill(g.failures, f.end-16*minutesOfDay, f.end, hangs)
+	}
 	f.register(g)
 	if p.name == blueGreen {
 		f.addPartner(g)
@@ -193,6 +220,7 @@ func (g *fleetGroup) work(minute int) {
 	if isStarted := g.runs[minute] || g.keepsMember; isStarted && g.failures[minute] != stops {
 		g.Members = 1
 	}
+	g.longestWait = max(g.longestWait, g.partition.Age(g.twin[0]))
 	g.observeBacklog(minute, offset)
 	g.threshold.observe(minute, g.partition.Age(offset))
 }

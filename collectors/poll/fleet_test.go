@@ -18,7 +18,7 @@ import (
 const (
 	minutesOfHour = 60
 	minutesOfDay  = 24 * minutesOfHour
-	// learned is when outages begin, and from when on false alerts count.
+	// learned is from when on outages and false alerts count.
 	learned = 14 * minutesOfDay
 	// objective is the default one, and allowance how much longer an alert may take.
 	objective = 15
@@ -116,12 +116,15 @@ type score struct {
 	// inTime counts the outages with a new alert within the objective and the allowance.
 	inTime      int
 	falseAlerts int
+	// long counts the outages that outlast the group's longest usual wait, and noticed those with an alert by then.
+	long    int
+	noticed int
 }
 
 func (s *score) add(g *fleetGroup, alerts []int) {
 	s.groups++
 	for _, b := range g.backlogs {
-		if !b.isOutage() {
+		if !b.isOutage() || b.from < learned {
 			continue
 		}
 		s.outages++
@@ -133,6 +136,24 @@ func (s *score) add(g *fleetGroup, alerts []int) {
 		hasCause := slices.ContainsFunc(g.backlogs, func(b backlog) bool { return at >= b.from && at <= b.to+allowance })
 		if !hasCause && at >= learned {
 			s.falseAlerts++
+		}
+	}
+}
+
+// addLong counts the outages that no rhythm can excuse. An alert from before counts if it still fires.
+func (s *score) addLong(g *fleetGroup, alerts []firing) {
+	for _, b := range g.backlogs {
+		deadline := b.due + allowance + int(g.longestWait.Minutes())
+		// Daily failures are short, so those of an hour must alert while they last.
+		if strings.HasSuffix(g.pattern, failsDaily) && b.to-b.from >= minutesOfHour {
+			deadline = min(deadline, b.to)
+		}
+		if !b.isOutage() || b.from < learned || b.to < deadline {
+			continue
+		}
+		s.long++
+		if slices.ContainsFunc(alerts, func(a firing) bool { return int(a.from.Minutes()) <= deadline && int(a.seen.Minutes()) >= b.from }) {
+			s.noticed++
 		}
 	}
 }
@@ -165,18 +186,29 @@ func (f *fleet) falseRate(s *score) float64 {
 
 func (f *fleet) check() {
 	starts := map[string][]int{}
+	alerts := map[string][]firing{}
 	for _, a := range f.alerts() {
 		_, group, _ := strings.Cut(a.alert, " ")
 		starts[group] = append(starts[group], int(a.from/time.Minute))
+		alerts[group] = append(alerts[group], a)
 	}
 	f.scores("lag above 15 minutes", func(g *fleetGroup) []int { return g.threshold.alerts })
 	scores := f.scores("evenkeel", func(g *fleetGroup) []int { return starts[g.Name] })
-	steady := scores["steady"]
-	if steady.outages == 0 || steady.inTime*100 < steady.outages*99 {
-		f.t.Errorf("%d of %d outages of steady groups alert in time, want 99 %%", steady.inTime, steady.outages)
+	for name, percent := range map[string]int{"steady": 99, "steady" + failsDaily: 97} {
+		s := scores[name]
+		if s.outages == 0 || s.inTime*100 < s.outages*percent || s.falseAlerts > 0 {
+			f.t.Errorf("%s: %d of %d outages alert in time, want %d %%; %d false alerts", name, s.inTime, s.outages, percent, s.falseAlerts)
+		}
 	}
-	if steady.falseAlerts > 0 {
-		f.t.Errorf("%d false alerts for steady groups", steady.falseAlerts)
+	for _, g := range f.groups {
+		scores[g.pattern].addLong(g, alerts[g.Name])
+	}
+	for _, p := range patterns {
+		s := scores[p.name]
+		f.t.Logf("%-18s %3d of %3d long outages noticed", p.name, s.noticed, s.long)
+		if s.long == 0 || s.noticed*100 < s.long*90 {
+			f.t.Errorf("%s: too few long outages are noticed, want 90 %%", p.name)
+		}
 	}
 	if rate := f.falseRate(scores["all"]); rate > 0.2 {
 		f.t.Errorf("%.3f false alerts for each group and month, want at most 0.2", rate)
