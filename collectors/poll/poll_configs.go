@@ -49,14 +49,15 @@ var topicKeys = []string{
 type topicConfigs map[string]topicConfig
 
 type topicConfig struct {
-	minISR    int            // 0 if unknown
-	damaged   bool           // the settings of this topic cannot be read, but those of others can
-	denial    *cluster.Fault // nil unless the permission to read them is missing
-	settings  cluster.TopicSettings
-	tiered    string // remote.storage.enable; "" if unknown
-	placement placement
-	read      time.Time
-	topic     cluster.Topic // id and znode, to detect that a topic was recreated
+	minISR   int            // 0 if unknown
+	damaged  bool           // the settings of this topic cannot be read, but those of others can
+	denial   *cluster.Fault // nil unless the permission to read them is missing
+	settings cluster.TopicSettings
+	// saysIfTiered is true if the broker has reported whether the topic is in tiered storage.
+	saysIfTiered bool
+	placement    placement
+	read         time.Time
+	topic        cluster.Topic // id and znode, to detect that a topic was recreated
 
 	isRead        bool
 	unclean       *bool
@@ -277,7 +278,7 @@ func parseTopicConfigs(reported map[string]map[string]string) topicConfigs {
 			isRead:        true,
 			minISR:        max(minISR, 0),
 			settings:      parseSettings(values),
-			tiered:        max(values[tieredKey], values[tieredConfluentKey]),
+			saysIfTiered:  values[tieredKey] != "" || values[tieredConfluentKey] != "",
 			placement:     parsePlacement(values[placementKey]),
 			throttleLists: parseThrottleLists(values),
 		}
@@ -333,9 +334,11 @@ func parseRetention(values map[string]string, prefix string) cluster.Retention {
 
 // isLocal reports whether a topic is known not to be in tiered storage.
 func (r *pollState) isLocal(n kafka.Node, topic string) bool {
+	if c := r.reader.configs[topic]; c.saysIfTiered {
+		return !c.settings.IsTiered()
+	}
 	release := r.reader.brokers.Identity(n).Release
-	tiered := r.reader.configs[topic].tiered
-	return tiered == "false" || tiered == "" && release != "" && cluster.OlderRelease(release, firstTieredRelease)
+	return release != "" && cluster.OlderRelease(release, firstTieredRelease)
 }
 
 // Confluent Server has observers: replicas that are not expected in the ISR. Metadata does not

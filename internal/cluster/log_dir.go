@@ -173,7 +173,7 @@ func (t *Topic) Size() (bytes int64, known bool) {
 func (t *Topic) MessageSize() (bytes float64, known bool) {
 	const minMessages = 100
 	size, known := t.Size()
-	if !known || t.Settings.CleanupPolicy != "delete" || t.Settings.Local.Key != "" {
+	if !known || t.Settings.CleanupPolicy != "delete" || t.Settings.IsTiered() {
 		return 0, false
 	}
 	stored := int64(0) // on all brokers

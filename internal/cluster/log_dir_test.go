@@ -47,3 +47,16 @@ func TestSizeIsRounded(t *testing.T) {
 		}
 	}
 }
+
+func TestTieredTopicHasNoMessageSize(t *testing.T) {
+	topic := cluster.Topic{
+		Settings:   cluster.TopicSettings{CleanupPolicy: "delete"},
+		Logs:       cluster.TopicLogs{Replicas: 1, Bytes: 5000},
+		Partitions: []cluster.Partition{{Replicas: []int32{0}, Start: cluster.OffsetAt(0), End: cluster.OffsetAt(1000)}},
+	}
+	_, wasKnown := topic.MessageSize()
+	topic.Settings.Local.Key = "local.retention.ms"
+	if size, known := topic.MessageSize(); known || !wasKnown {
+		t.Errorf("got %g, %t; known without tiers: %t", size, known, wasKnown)
+	}
+}

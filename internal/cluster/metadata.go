@@ -151,6 +151,9 @@ func (s TopicSettings) OnDisk() Retention {
 	return r
 }
 
+// IsTiered reports whether old messages move to tiered storage.
+func (s TopicSettings) IsTiered() bool { return s.Local != Retention{} }
+
 // Deletes reports whether old messages are deleted.
 func (s TopicSettings) Deletes() bool { return strings.Contains(s.CleanupPolicy, "delete") }
 

@@ -153,7 +153,7 @@ func (d *detector) checkVoters(e *cluster.Ensemble, failed failedServers) {
 		return
 	}
 	p := cluster.Problem{
-		Rank: rankVoters, Severity: cluster.SeverityInfo, Alert: alertZooKeeperQuorumAtRisk.Name,
+		Rank: rankVoters, Alert: alertZooKeeperQuorumAtRisk.Name,
 		Text:   fmt.Sprintf("Only %d of %d ZooKeeper servers are available", len(e.Servers)-len(failed), len(e.Servers)),
 		Reason: failed.String(),
 		Action: failed.actions(),
@@ -163,8 +163,9 @@ func (d *detector) checkVoters(e *cluster.Ensemble, failed failedServers) {
 		p.Reason = failed[0].reason
 	}
 	if atRisk {
-		p.Severity = 0
 		p.Effects = []cluster.Effect{{Text: "if another server fails, ZooKeeper has no quorum"}}
+	} else {
+		p.Severity = cluster.SeverityInfo
 	}
 	d.add(p)
 }

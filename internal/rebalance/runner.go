@@ -127,7 +127,9 @@ func (r *Runner) Serve(ctx context.Context) {
 	defer r.resign(ctx)
 	defer func() {
 		r.cancel()
-		r.idle <- <-r.idle // wait for a manual run
+		// A manual run holds the token until it has ended. Later ones need it to find out that they are cancelled.
+		token := <-r.idle
+		r.idle <- token
 	}()
 	for {
 		select {
