@@ -77,7 +77,7 @@ func (s *sceneSnapshot) losePartitions() {
 	s.Metadata = cluster.FailedResult[*cluster.TopicMetadata](cluster.ErrDepends)
 	s.Outcomes[cluster.SourcePartitions] = cluster.Outcome{Err: cluster.ErrDepends}
 	s.Unconfirmed = false
-	s.Traffic = tracking.FollowTraffic(s.Snapshot, &config.Cluster{}, s.Traffic.Topics)
+	s.Traffic = tracking.FollowTraffic(s.Snapshot, s.Snapshot, &config.Cluster{}, s.Traffic.Topics)
 }
 
 func (s *sceneSnapshot) loseRegistry() {

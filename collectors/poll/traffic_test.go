@@ -82,6 +82,9 @@ func TestDeadLetters(t *testing.T) {
 		w.expectAfter(time.Minute, "unexpected messages orders.dlq")
 		w.DeleteTopic(w.Topics[letters.Name])
 		w.expectAfter(time.Minute, "topic objective dlq$")
+		w.addTopic("first.dlq", 0, 0)
+		w.Topics["first.dlq"].Partitions[0].End++
+		w.expectAfter(time.Minute, "unexpected messages first.dlq")
 	})
 }
 

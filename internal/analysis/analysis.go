@@ -97,7 +97,7 @@ func (a *Analysis) Update(r Reading) Result {
 	changes := tracking.Compare(a.previous, s)
 	s.History = a.counters.Observe(s, changes)
 	a.progress.Observe(s, r.TimestampOffsets)
-	s.Traffic = tracking.FollowTraffic(s, &a.cfg, a.traffic)
+	s.Traffic = tracking.FollowTraffic(s, a.previous, &a.cfg, a.traffic)
 	a.traffic = s.Traffic.Topics
 	result := Result{Snapshot: s, Events: tracking.Events(a.previous, s, changes)}
 	s.Problems, result.Started, result.Resolved = a.problems.Update(s)

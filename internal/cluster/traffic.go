@@ -17,6 +17,10 @@ type TopicTraffic struct {
 	// End is the sum of the end offsets. Checked is when all of them were last read, or zero if they never were.
 	End     int64     `json:"end"`
 	Checked time.Time `json:"checked,omitzero"`
+	// Ends contains the last known end of each partition, if the topic has an objective.
+	Ends []int64 `json:"ends,omitempty"`
+	// LowerSince is since when the sum has been below End.
+	LowerSince time.Time `json:"lower_since,omitzero"`
 	// SilentSince is the last poll that found new messages, or else the first one that read the topic.
 	SilentSince time.Time `json:"silent_since,omitzero"`
 	// Rate is how many messages came in a second, in the minutes up to then. It is 0 if evenkeel has seen none.

@@ -93,7 +93,7 @@ func hasMovedOn(g *cluster.Group, since, now time.Time) bool {
 func briefGroupProblem(g *cluster.Group) cluster.Problem {
 	return cluster.Problem{
 		Key: cluster.GroupKey(g.Name), State: stateUnused, Severity: cluster.SeverityInfo,
-		Text:   "Consumer group " + cluster.Printable(g.Name) + " is no longer used",
+		Text:   "Consumer group " + cluster.Printable(g.Name) + " has stopped soon after it was created",
 		Reason: g.Exemption,
 		Action: "If it should be running, start its consumers, and name it in groups.watch to get alerts. " + deleteGroup,
 	}

@@ -54,9 +54,11 @@ func (e *groupEvaluator) waited() cluster.Age {
 		return cluster.UnknownAge
 	case !e.oldest.mayBeInvisible:
 		return cluster.AgeOf(age)
-	case e.memory.LateSince.After(e.memory.CommitsChanged) && e.memory.LastCause.Status != cluster.StatusBlocked:
-		// The group has read nothing since it became late, so these may be the messages that made it late. If it
-		// waited for a transaction, that has ended.
+	case e.memory.LastCause.Status == cluster.StatusBlocked && e.members > 0:
+		// The transaction for which the members waited has ended, and they skip it if it was aborted.
+		return cluster.AgeOf(max(age, 0))
+	case e.memory.LateSince.After(e.memory.CommitsChanged):
+		// The group has read nothing since it became late, so these may be the messages that made it late.
 		return cluster.UnknownAge
 	default:
 		return cluster.AgeOf(max(age, 0))

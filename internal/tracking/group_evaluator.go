@@ -132,6 +132,9 @@ func (e *groupEvaluator) evaluateTopic(topic *cluster.Topic, offsets *cluster.Gr
 	t.isAbandoned = e.isAbandoned(topic.Name)
 	t.isExpected = !t.isAbandoned && e.isExpected()
 	t.isUnread = !e.memory.UnreadSince[topic.Name].IsZero()
+	if at, exists := e.memory.ExpectedLoss[topic.Name]; exists && topic.Unreadable {
+		e.expectLoss(&t, at, t.logs.LosesBySize)
+	}
 	hasLag := false
 	for i := range offsets.Commits {
 		c := &offsets.Commits[i]

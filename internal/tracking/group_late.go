@@ -105,6 +105,8 @@ func (e *groupEvaluator) updateLate(age time.Duration) {
 		g.Exemption = "it started behind, and is late as soon as it is seen not to catch up"
 	default:
 		m.LateSince = e.now
+		// The alert of a new group must not end when its members die.
+		m.IsBrief = false
 	}
 }
 

@@ -278,6 +278,10 @@ func TestBrieflyUsedGroup(t *testing.T) {
 		"critical":              {func(f *progressTest) { f.group.Critical = true }, cluster.SeverityCritical},
 		"never had members":     {func(f *progressTest) { f.group.Protocol = "" }, cluster.SeverityWarning},
 		"found after a restart": {(*progressTest).restart, cluster.SeverityWarning},
+		"late with members": {func(f *progressTest) {
+			f.group.MaxLag = time.Minute
+			f.hang(10 * time.Minute)
+		}, cluster.SeverityWarning},
 		"for an unknown time": {func(f *progressTest) {
 			f.poll()
 			f.now = f.now.Add(time.Hour)
@@ -297,5 +301,16 @@ func TestBrieflyUsedGroup(t *testing.T) {
 		if found := f.problems(&problems.Tracker{}); len(found) != 1 || found[0].Severity != c.want {
 			t.Errorf("%s: got %#v, want %s", name, found, c.want)
 		}
+	}
+}
+
+func TestForecastOutlastsUnreadableTopic(t *testing.T) {
+	f := newProgressTest(t)
+	f.topic.Settings.RetentionTime = 90 * time.Minute
+	want := f.hang(time.Hour).NextLoss
+	f.topic.Unreadable = true
+	f.topic.Partitions = nil
+	if got := f.poll().NextLoss; got.IsZero() || !got.Equal(want) {
+		t.Errorf("got %s, want %s", got, want)
 	}
 }

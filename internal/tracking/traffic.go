@@ -1,6 +1,7 @@
 package tracking
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -17,7 +18,7 @@ const (
 )
 
 // FollowTraffic compares the end offsets of a snapshot with what was known before.
-func FollowTraffic(s *cluster.Snapshot, cfg *config.Cluster, before map[string]cluster.TopicTraffic) cluster.Traffic {
+func FollowTraffic(s, previous *cluster.Snapshot, cfg *config.Cluster, before map[string]cluster.TopicTraffic) cluster.Traffic {
 	all := cluster.Traffic{Topics: make(map[string]cluster.TopicTraffic, len(before)), IsShard: !cfg.Shard.Whole()}
 	metadata, ok := s.Metadata.Get()
 	// Only valid metadata shows that a topic is gone.
@@ -37,7 +38,11 @@ func FollowTraffic(s *cluster.Snapshot, cfg *config.Cluster, before map[string]c
 		if !t.IsMonitored() {
 			continue
 		}
-		traffic := before[t.Name]
+		traffic, isKnown := before[t.Name]
+		// Many dead-letter topics are created by their first message.
+		if !isKnown && lacksTopic(previous, t.Name) {
+			traffic = cluster.TopicTraffic{Identity: t.Identity(), Checked: previous.Finished, SilentSince: previous.Finished}
+		}
 		traffic.IsInternal = isInternalTopic(t.Name) || t.Name == cfg.Probe.Topic
 		if j := findObjective(objectives, t.Name, traffic.IsInternal); j >= 0 {
 			isUsed[j] = true
@@ -60,6 +65,11 @@ func FollowTraffic(s *cluster.Snapshot, cfg *config.Cluster, before map[string]c
 	return all
 }
 
+func lacksTopic(s *cluster.Snapshot, name string) bool {
+	metadata, ok := s.Metadata.Get()
+	return ok && !metadata.StatesUnknown && !s.HiddenTopics && metadata.Topic(name) == nil
+}
+
 // isInternalTopic recognizes the topics of Kafka, of MirrorMaker, and the default ones of Kafka Connect.
 func isInternalTopic(name string) bool {
 	switch name {
@@ -79,24 +89,28 @@ func findObjective(objectives []config.TopicObjective, topic string, isInternal 
 }
 
 func observeTraffic(traffic *cluster.TopicTraffic, t *cluster.Topic, now time.Time) {
-	end, isComplete := sumEnds(t)
-	unchecked := now.Sub(traffic.Checked).Abs()
-	switch {
-	case traffic.Checked.IsZero():
+	if !t.HasIdentity(traffic.Identity) {
+		traffic.End = 0
+		traffic.Ends = nil
+	}
+	end, isComplete := updateEnds(traffic, t)
+	if traffic.Checked.IsZero() {
 		traffic.End = end
 		traffic.SilentSince = now
-	case !t.HasIdentity(traffic.Identity):
-		traffic.End = 0
-	case end < traffic.End && unchecked < time.Minute:
-		// A new leader may briefly report an older end. Its return to the true one is no message.
-		isComplete = false
+	}
+	// A new leader may briefly report an older end. Its return to the true one is no message.
+	if isComplete && end < traffic.End {
+		traffic.LowerSince = cmp.Or(traffic.LowerSince, now)
+		isComplete = now.Sub(traffic.LowerSince).Abs() >= time.Minute
+	} else {
+		traffic.LowerSince = time.Time{}
 	}
 	// The clock may have been set back.
 	if traffic.SilentSince.After(now) {
 		traffic.SilentSince = now
 	}
 	traffic.Identity = t.Identity()
-	traffic.WasWatched = unchecked <= cluster.MaxSavedAge
+	traffic.WasWatched = now.Sub(traffic.Checked).Abs() <= cluster.MaxSavedAge
 	traffic.IsCurrent = isComplete || end > traffic.End
 	if end > traffic.End {
 		addMessages(traffic, end-traffic.End, now)
@@ -112,17 +126,22 @@ func observeTraffic(traffic *cluster.TopicTraffic, t *cluster.Topic, now time.Ti
 	}
 }
 
-// sumEnds returns the sum of the end offsets, or a lower limit if some cannot be read.
-func sumEnds(t *cluster.Topic) (sum int64, isComplete bool) {
+// updateEnds returns the sum of the end offsets, or a lower limit if some cannot be read.
+func updateEnds(traffic *cluster.TopicTraffic, t *cluster.Topic) (sum int64, isComplete bool) {
 	isComplete = !t.Unreadable && len(t.Partitions) > 0
-	for i := range t.Partitions {
-		p := &t.Partitions[i]
-		if p.End.Known() {
-			sum += p.End.Int()
-			continue
+	ends := make([]int64, len(t.Partitions))
+	copy(ends, traffic.Ends)
+	for i := range ends {
+		if end := t.Partitions[i].End; end.Known() {
+			ends[i] = end.Int()
+		} else {
+			isComplete = false
 		}
-		isComplete = false
-		sum += max(p.LastKnownEnd.Int(), 0)
+		sum += ends[i]
+	}
+	traffic.Ends = nil
+	if traffic.HasObjective() {
+		traffic.Ends = ends
 	}
 	return sum, isComplete
 }

@@ -1,0 +1,34 @@
+package tracking
+
+import (
+	"regexp"
+	"testing"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
+	"github.com/evenkeel/evenkeel/internal/config"
+)
+
+func TestUnexpectedMessagesDuringOutages(t *testing.T) {
+	cfg := &config.Cluster{}
+	cfg.Topics.Objectives = []config.TopicObjective{{Match: regexp.MustCompile("t"), Severity: config.SeverityWarning}}
+	for name, c := range map[string]struct {
+		// ends are those of two partitions in each poll, or -1 if unknown.
+		ends [][2]int64
+		want int64
+	}{
+		"a new leader has an older end": {[][2]int64{{50, 50}, {-1, 50}, {-1, 50}, {45, 50}, {50, 50}}, 0},
+		"a log is truncated":            {[][2]int64{{50, 50}, {20, 50}, {20, 50}, {21, 50}}, 1},
+		"a partition stays offline":     {[][2]int64{{50, 50}, {-1, 50}, {-1, 52}}, 2},
+		"a partition is read late":      {[][2]int64{{-1, 50}, {50, 50}}, 0},
+	} {
+		var traffic cluster.Traffic
+		for i, ends := range c.ends {
+			topic := clustertest.Topic("t", cluster.Partition{End: cluster.OffsetAt(ends[0])}, cluster.Partition{ID: 1, End: cluster.OffsetAt(ends[1])})
+			s := &cluster.Snapshot{Finished: clustertest.T0.Add(time.Duration(i) * time.Minute), Metadata: cluster.NewResult(clustertest.Metadata(topic))}
+			traffic = FollowTraffic(s, &cluster.Snapshot{}, cfg, traffic.Topics)
+		}
+		clustertest.Equal(t, name, traffic.Topics["t"].Unexpected, c.want)
+	}
+}
