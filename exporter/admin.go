@@ -68,7 +68,7 @@ func (e *Exporter) serveCommand(w http.ResponseWriter, r *http.Request) {
 var commandParameters = []string{"broker", "by", "cluster", "for", "reason"}
 
 // looksMeant matches text that may be meant to limit a command, so that it must not be ignored.
-var looksMeant = regexp.MustCompile(`(?i)\bfor\b|broker|cluster|duration|until|expir|ttl|hours|minutes|\b\d+[smhd]\b`)
+var looksMeant = regexp.MustCompile(`(?i)\b(for|id|time|(\d+[smhd])+)\b|broker|cluster|dry|duration|until|expir|ttl|hours|minutes|seconds`)
 
 // checkParameters parses a request, and returns what it has besides known parameters.
 func checkParameters(r *http.Request) (ignored []string, err error) {

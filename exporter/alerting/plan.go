@@ -139,12 +139,13 @@ func countRules(name string, content []byte) (count int, err error) {
 	var manifest struct {
 		Kind   string
 		Groups any
+		Rules  any
 	}
 	if doc.Decode(&manifest) == nil && manifest.Kind != "" {
 		return 0, fmt.Errorf("rule file %s:%d: this is a manifest for Kubernetes; the file must have only what is below spec", name, doc.Line)
 	}
 	groups, errs := parseGroups(content, false)
-	if len(errs) > 0 && foreignKeys.MatchString(errs[0].Error()) && manifest.Groups != nil {
+	if len(errs) > 0 && foreignKeys.MatchString(errs[0].Error()) && manifest.Groups != nil && manifest.Rules == nil {
 		slog.Warn("Rule file has keys without effect", "path", name, "keys", errs[0])
 		groups, errs = parseGroups(content, true)
 	}

@@ -230,13 +230,8 @@ func (t *translation) translateTLS() {
 
 func (t *translation) translateLogin() (err error) {
 	mechanism := strings.ToUpper(cmp.Or(t.properties["sasl.mechanism"], string(GSSAPI)))
-	handler := t.properties[handlerProperty]
-	// A continued line may have added a secret.
-	if handler != "" && !className.MatchString(handler) {
-		return errors.New(handlerProperty + `: must be the name of a class; check for a \ at the end of its line`)
-	}
 	// Other vendors use the same name in their own package. Shaded jars add a prefix.
-	if strings.HasSuffix(handler, iamHandler) {
+	if strings.HasSuffix(t.properties[handlerProperty], iamHandler) {
 		mechanism = string(AWSMSKIAM)
 	}
 	t.set("sasl.mechanism", "sasl.mechanism", mechanism)
@@ -348,6 +343,10 @@ func (t *translation) translateOAuth() error {
 		return nil
 	}
 	if handler := t.properties[handlerProperty]; handler != "" && !slices.Contains(tokenHandlers, simpleName(handler)) {
+		// A continued line may have added a secret.
+		if !className.MatchString(handler) {
+			handler = `this value (check for a \ at the end of its line)`
+		}
 		return fmt.Errorf("%s: %s is not supported; %s", handlerProperty, handler, useTokenFile)
 	}
 	property, endpoint := t.first("sasl.oauthbearer.token.endpoint.url", "oauth.token.endpoint.uri")
