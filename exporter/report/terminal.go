@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"strings"
 	"unicode"
+	"unicode/utf16"
 	"unicode/utf8"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
@@ -33,7 +34,10 @@ func (t Terminal) Write(text []byte) (int, error) {
 		if unicode.IsPrint(r) || r == '\n' {
 			safe.WriteRune(r)
 		} else {
-			fmt.Fprintf(&safe, `\u%04x`, r) // also valid in JSON
+			// The text may be JSON, whose escapes are UTF-16.
+			for _, unit := range utf16.AppendRune(nil, r) {
+				fmt.Fprintf(&safe, `\u%04x`, unit)
+			}
 		}
 		rest = rest[size:]
 	}
