@@ -37,10 +37,13 @@ receivers:
       - &message
         api_url: http://chat.example.org/kafka
         send_resolved: true
-        title: '[{{ .Status | toUpper }}] {{ .CommonLabels.alertname }} in {{ .CommonLabels.kafka_cluster }}'
+        title: &title '[{{ .Status | toUpper }}] {{ .CommonLabels.alertname }} in {{ .CommonLabels.kafka_cluster }}'
+        # The default has the name of the consumer group, unescaped.
+        fallback: *title
         title_link: '{{ .CommonAnnotations.problem_url }}'
-        # The same template fits the text of other receivers. Anybody can name a consumer group,
-        # so the characters that begin links and mentions in Slack are escaped.
+        # Anybody can name a consumer group, so the characters that begin links and mentions in
+        # Slack are escaped. Other receivers would show these escapes, also in commands. For them,
+        # use {{ define "evenkeel.text" }}{{ . }}{{ end }} as the first line.
         text: |-
           {{ define "evenkeel.text" }}{{ . | reReplaceAll "&" "&amp;" | reReplaceAll "<" "&lt;" }}{{ end }}
           {{- range .Alerts.Firing }}{{ with .Annotations }}
@@ -61,6 +64,13 @@ receivers:
     slack_configs:
       - <<: *message
         api_url: http://chat.example.org/billing
+  # For e-mail, use this receiver in a route. The default message has all annotations.
+  - name: mail
+    email_configs:
+      - to: kafka@example.org
+        from: alertmanager@example.org
+        smarthost: mail.example.org:587
+        send_resolved: true
   - name: deadmanssnitch
     webhook_configs:
       - url: http://deadman.example.org/evenkeel

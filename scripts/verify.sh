@@ -24,7 +24,7 @@ part() {
 	months) tests ./collectors/poll '^(TestMonths|TestMemoryOfManyGroups|TestUpgradeKeepsRhythms)$' ;;
 	fleet) tests ./collectors/poll '^TestFleet$' ;;
 	lives) go test -count 1 -timeout 60m -v -run '^TestSeeds$' ./test/lives -seeds 1-1000 -limit 10m ;;
-	rules) tests ./alerts '^Test(Promtool|RulesInPrometheus|CompatValues|AlertmanagerExamples)$' ;;
+	rules) tests ./alerts '^Test(Promtool|RulesInPrometheus|CompatValues|AlertmanagerExamples|AlertmanagerMessages)$' ;;
 	model) tests ./internal/rebalance '^Test(Model|Mutants)$' ;;
 	races) go test -race -timeout 60m ./... ;; # includes the simulations, unlike make test
 	fuzz) make fuzz ;;
