@@ -37,13 +37,17 @@ archives:
       - LICENSE
       - README.md
       - CHANGELOG.md
-      - docs/**/*
+      - CONTRIBUTING.md
+      - SECURITY.md
+      - docs/*.md
+      - docs/images
       - {src: bin/package/alerts/*.yml, dst: alerts}
       - alerts/runbooks/*.md
       - dashboards/*.json
       - deploy/alertmanager.yml
       - deploy/prometheus.yml
-      - deploy/grafana/**/*
+      - deploy/grafana
+      - deploy/helm
       - deploy/systemd/*
 
 checksum:
@@ -56,6 +60,10 @@ sboms:
     args: [bin, -json, -output, $document, $artifact]
     documents:
       - "evenkeel-{{ .Version }}.{{ .Os }}-{{ .Arch }}{{ with .Arm }}v{{ . }}{{ end }}.cdx.json"
+
+# A tag such as v1.0.0-rc.1 makes a prerelease.
+release:
+  prerelease: auto
 
 snapshot:
   version_template: "{{ .Version }}-SNAPSHOT-{{ .ShortCommit }}"
