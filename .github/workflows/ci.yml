@@ -18,7 +18,7 @@ jobs:
       # The image may be older than the release of Go that go.mod names.
       GOTOOLCHAIN: auto
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0
           persist-credentials: false
