@@ -74,7 +74,7 @@ func TestRulesInPrometheus(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, name := range []string{"absent.yml", "same-name.yml", "federation.yml", "labels.yml"} {
+	for _, name := range []string{"absent.yml", "same-name.yml", "federation.yml", "labels.yml", "diagnosis.yml"} {
 		testRules(t, alerts.File{Content: joined}, name)
 	}
 }

@@ -63,11 +63,11 @@ func TestOverride(t *testing.T) {
 	if r := got["KafkaNoController"]; r.Labels["severity"] != "critical" || r.Labels["namespace"] != "kafka" {
 		t.Errorf("without an override: %+v", r)
 	}
-	if r := got["KafkaBrokerUnreachable"]; !strings.Contains(r.Expr, " - 300 ") || r.Labels["team"] != "storage" || r.Labels["component"] != "disk" {
+	if r := got["KafkaBrokerUnreachable"]; !strings.Contains(r.Expr, " - 300\n") || r.Labels["team"] != "storage" || r.Labels["component"] != "disk" {
 		t.Errorf("changed for and labels: %+v", r)
 	}
 	// The running evenkeel may have another threshold.
-	if r := got["ZooKeeperSlow"]; !strings.HasSuffix(r.Expr, " > 1.2345675e+06") || r.For != model.Duration(5*time.Minute) {
+	if r := got["ZooKeeperSlow"]; !strings.Contains(r.Expr, " > 1.2345675e+06,") || r.For != model.Duration(5*time.Minute) {
 		t.Errorf("changed threshold: %+v", r)
 	}
 }

@@ -4,6 +4,9 @@ import "time"
 
 // alertTable has all alerts, the most important first. Of several alerts on one problem, the first of
 // the most severe ones fires.
+//
+// In PromQL, $on stands for the labels that identify a cluster, and $by for these and the configured labels
+// that its alerts keep.
 var alertTable []Alert
 
 func declare(a Alert) *Alert {
@@ -26,19 +29,19 @@ var (
 	})
 	alertStatusUnknown = declare(Alert{
 		Name: "KafkaStatusUnknown", Severity: "critical", After: 5 * time.Minute, Component: "evenkeel",
-		Refuted:     `min by (kafka_cluster, instance) (evenkeel_collector_success{collector=~"isr|brokers"}) == 1`,
+		Refuted:     `min by ($by, instance) (evenkeel_collector_success{collector=~"isr|brokers"}) == 1`,
 		Summary:     "The status of CLUSTER is unknown",
 		Description: "evenkeel cannot read the brokers or partitions of CLUSTER. Other alerts on this cluster may not fire.",
 	})
 	alertOffline = declare(Alert{
 		Name: "KafkaOfflinePartitions", Severity: "critical", After: time.Minute, Component: "kafka",
-		Unit: "partitions", Value: "max by (kafka_cluster) (kafka_offline_partitions)",
+		Unit: "partitions", Value: "max by ($by) (kafka_offline_partitions)",
 		Summary:     "Partitions of CLUSTER are offline",
 		Description: "COUNT partitions of CLUSTER have no leader. Clients can neither write to them nor read them.",
 	})
 	alertUnderMinISR = declare(Alert{
 		Name: "KafkaUnderMinISR", Severity: "critical", After: 2 * time.Minute, Component: "kafka",
-		Unit: "partitions", Value: "max by (kafka_cluster) (kafka_under_min_isr_partitions)",
+		Unit: "partitions", Value: "max by ($by) (kafka_under_min_isr_partitions)",
 		Summary:     "Partitions of CLUSTER reject writes with acks=all",
 		Description: "COUNT partitions of CLUSTER have fewer in-sync replicas than min.insync.replicas. From Kafka 3.7 on, consumers get no new messages from them.",
 	})
@@ -60,9 +63,9 @@ var (
 	alertManyBrokersDown = declare(Alert{
 		Name: "KafkaManyBrokersDown", Severity: "critical", After: 2 * time.Minute, Component: "kafka",
 		Threshold: 2, AtLeast: true, Unit: "brokers, and more than a tenth of all or a rack",
-		Value: "count by (kafka_cluster) (max by (kafka_cluster, broker) (kafka_broker_registered) == 0" +
-			" and on (kafka_cluster, broker) max by (kafka_cluster, broker) (4 * kafka_broker_replicas)" +
-			" >= on (kafka_cluster) group_left avg by (kafka_cluster) (kafka_broker_replicas > 0))",
+		Value: "count by ($by) (max by ($by, broker) (kafka_broker_registered) == 0" +
+			" and on ($on, broker) max by ($by, broker) (4 * kafka_broker_replicas)" +
+			" >= on ($on) group_left avg by ($by) (kafka_broker_replicas > 0))",
 		Summary:     "Several brokers of CLUSTER are down",
 		Description: "COUNT brokers of CLUSTER, a whole rack or more than a tenth of all, have replicas but are not registered.",
 	})
@@ -105,33 +108,33 @@ var (
 	})
 	alertUnderReplicated = declare(Alert{
 		Name: "KafkaUnderReplicated", Severity: "warning", After: 15 * time.Minute, Component: "kafka",
-		Unit: "partitions", Value: `max by (kafka_cluster) (kafka_under_replicated_partitions{reason="lagging"})`,
+		Unit: "partitions", Value: `max by ($by) (kafka_under_replicated_partitions{reason="lagging"})`,
 		Summary:     "Partitions of CLUSTER have lagging replicas",
 		Description: "Replicas of COUNT partitions of CLUSTER are out of sync, although their brokers are running.",
 	})
 	alertWritesSlow = declare(Alert{
 		Name: "KafkaWritesSlow", Severity: "warning", After: 5 * time.Minute, Component: "kafka",
-		Threshold: 2, AtLeast: true, Unit: "seconds", Value: "max by (kafka_cluster) (kafka_probe_recent_acknowledgment_seconds)",
+		Threshold: 2, AtLeast: true, Unit: "seconds", Value: "max by ($by) (kafka_probe_recent_acknowledgment_seconds)",
 		Summary:     "Writes to CLUSTER are slow",
 		Description: "A broker of CLUSTER needs COUNT seconds to acknowledge a message with acks=all.",
 	})
 	alertISRFlapping = declare(Alert{
 		Name: "KafkaISRFlapping", Severity: "warning", Component: "kafka", Label: "broker",
 		Threshold: 4, AtLeast: true, Unit: "times in 30 minutes",
-		Value:       "count_over_time((max by (kafka_cluster, broker) (increase(kafka_isr_shrinks_total[2m15s])) > 0)[30m:2m])",
+		Value:       "count_over_time((max by ($by, broker) (increase(kafka_isr_shrinks_total[2m15s])) > 0)[30m:2m])",
 		Summary:     "Replicas of broker SUBJECT of CLUSTER leave the ISR repeatedly",
 		Description: "Replicas of broker SUBJECT of CLUSTER left the ISR again and again within 30 minutes.",
 	})
 	alertBrokerFlapping = declare(Alert{
 		Name: "KafkaBrokerFlapping", Severity: "warning", Component: "kafka", Label: "broker",
 		Threshold: 3, AtLeast: true, Unit: "registrations in an hour",
-		Value:       "max by (kafka_cluster, broker) (changes(kafka_broker_registered_timestamp_seconds[1h]))",
+		Value:       "max by ($by, broker) (changes(kafka_broker_registered_timestamp_seconds[1h]))",
 		Summary:     "Broker SUBJECT of CLUSTER restarts repeatedly",
 		Description: "Broker SUBJECT of CLUSTER registered again and again within an hour.",
 	})
 	alertLeadershipImbalanced = declare(Alert{
 		Name: "KafkaLeadershipImbalanced", Severity: "warning", After: 30 * time.Minute, Component: "kafka",
-		Unit: "partitions", Value: `max by (kafka_cluster) (kafka_not_preferred_partitions{electable="true"})`,
+		Unit: "partitions", Value: `max by ($by) (kafka_not_preferred_partitions{electable="true"})`,
 		Summary:     "The leadership of CLUSTER is imbalanced",
 		Description: "COUNT partitions of CLUSTER are not led by their preferred leader, although it is in sync.",
 	})
@@ -153,14 +156,14 @@ var (
 	})
 	alertZooKeeperSlow = declare(Alert{
 		Name: "ZooKeeperSlow", Severity: "warning", After: 5 * time.Minute, Component: "zookeeper", Label: "zk_server",
-		Threshold: 10, Unit: "queued requests", Value: "max by (kafka_cluster, zk_server) (min_over_time(zk_outstanding_requests[2m]))",
+		Threshold: 10, Unit: "queued requests", Value: "max by ($by, zk_server) (min_over_time(zk_outstanding_requests[2m]))",
 		Summary:     "ZooKeeper server SUBJECT of CLUSTER is slow",
 		Description: "Requests are always queued in ZooKeeper server SUBJECT of CLUSTER.",
 	})
 	alertLostMessages = declare(Alert{
 		Name: "KafkaConsumerGroupLostMessages", Severity: "warning", Component: "consumers", Label: "consumergroup",
 		Unit:        "messages in 15 minutes",
-		Value:       "sum by (kafka_cluster, consumergroup) (max by (kafka_cluster, consumergroup, topic) (increase(kafka_consumergroup_lost_messages_total[15m])))",
+		Value:       "sum by ($by, consumergroup) (max by ($by, consumergroup, topic) (increase(kafka_consumergroup_lost_messages_total[15m])))",
 		Summary:     "Consumer group SUBJECT of CLUSTER lost messages",
 		Description: "Retention deleted messages before group SUBJECT of CLUSTER consumed them.",
 	})
@@ -227,7 +230,7 @@ var (
 	})
 	alertCollectorFailing = declare(Alert{
 		Name: "EvenkeelCollectorFailing", Severity: "warning", After: 10 * time.Minute, Component: "evenkeel", Label: "collector",
-		Refuted:     `evenkeel_collector_success == 1 unless on (kafka_cluster) evenkeel_shards`,
+		Refuted:     `evenkeel_collector_success == 1 unless on ($on) evenkeel_shards`,
 		Summary:     "Collector SUBJECT of CLUSTER fails",
 		Description: "The metrics of collector SUBJECT are missing for CLUSTER. Alerts that need them cannot fire.",
 	})
@@ -252,20 +255,26 @@ var (
 
 // absentExpr is true for a cluster that no evenkeel watches. Prometheus remembers a cluster for a day, unless its
 // instance still runs without it, as after a change of the configuration.
-const absentExpr = "absent(evenkeel_build_info)" +
-	// The polls of a cluster are old, or its instances are gone while others run.
-	" or time() - max by (kafka_cluster) (evenkeel_poll_timestamp_seconds" +
-	" or last_over_time(evenkeel_poll_timestamp_seconds[1d]) unless on (job, instance, cluster) evenkeel_build_info) > 120" +
-	" and on () evenkeel_build_info" +
-	// The labels of the cluster may have changed.
-	" unless on (kafka_cluster) time() - evenkeel_poll_timestamp_seconds <= 120" +
-	// No poll has succeeded since the start.
-	" or group by (kafka_cluster) (evenkeel_poll_failures_total) unless on (kafka_cluster) evenkeel_poll_timestamp_seconds" +
-	// Polls fail so often that the analysis may never get beyond its first one.
-	" or min by (kafka_cluster) (increase(evenkeel_poll_failures_total[10m])) > 4" +
-	// One of several clusters with the default name is gone. A new instance may not have learned its ID yet.
-	` or group by (kafka_cluster, kafka_cluster_id) (last_over_time(evenkeel_cluster_known{kafka_cluster="default"}[1d]) == 1` +
-	" unless on (job, instance, cluster) evenkeel_cluster_known unless on (address) evenkeel_cluster_known == 0)" +
-	" unless on (kafka_cluster_id) evenkeel_cluster_known and on (kafka_cluster) evenkeel_cluster_known" +
-	// A shard is gone.
-	" or count by (kafka_cluster) (count by (kafka_cluster, shard) (evenkeel_shard_info)) < max by (kafka_cluster) (evenkeel_shards)"
+const absentExpr = `absent(evenkeel_build_info)
+# The polls of a cluster are old, or its instances are gone while others run.
+or time() - max by ($by) (
+    evenkeel_poll_timestamp_seconds
+    or last_over_time(evenkeel_poll_timestamp_seconds[1d]) unless on (job, instance, cluster) evenkeel_build_info
+  ) > 120
+  and on () evenkeel_build_info
+  # The labels of the cluster may have changed.
+  unless on ($on) time() - evenkeel_poll_timestamp_seconds <= 120
+# No poll has succeeded since the start.
+or group by ($by) (evenkeel_poll_failures_total) unless on ($on) evenkeel_poll_timestamp_seconds
+# Polls fail so often that the analysis may never get beyond its first one.
+or min by ($by) (increase(evenkeel_poll_failures_total[10m])) > 4
+# One of several clusters with the default name is gone. A new instance may not have learned its ID yet.
+or group by ($by, kafka_cluster_id) (
+    last_over_time(evenkeel_cluster_known{kafka_cluster="default"}[1d]) == 1
+    unless on (job, instance, cluster) evenkeel_cluster_known
+    unless on (address) evenkeel_cluster_known == 0
+  )
+  unless on (kafka_cluster_id) evenkeel_cluster_known
+  and on ($on) evenkeel_cluster_known
+# A shard is gone.
+or count by ($by) (count by ($by, shard) (evenkeel_shard_info)) < max by ($by) (evenkeel_shards)`

@@ -5,665 +5,677 @@ metadata:
   labels: {app.kubernetes.io/name: evenkeel}
 spec:
   # Generated with `evenkeel rules` by make update.
+  # evenkeel decides what is wrong. Most rules only wait until a problem has lasted for the seconds
+  # that they subtract. Rules share the annotations that look up evenkeel's diagnosis, and
+  # label_replace passes the name of the alert to them.
   groups:
-      - name: evenkeel-absent
-        rules:
-          - alert: EvenkeelAbsent
-            expr: absent(evenkeel_build_info) or time() - max by (kafka_cluster, cluster) (evenkeel_poll_timestamp_seconds or last_over_time(evenkeel_poll_timestamp_seconds[1d]) unless on (job, instance, cluster) evenkeel_build_info) > 120 and on () evenkeel_build_info unless on (kafka_cluster, cluster) time() - evenkeel_poll_timestamp_seconds <= 120 or group by (kafka_cluster, cluster) (evenkeel_poll_failures_total) unless on (kafka_cluster, cluster) evenkeel_poll_timestamp_seconds or min by (kafka_cluster, cluster) (increase(evenkeel_poll_failures_total[10m])) > 4 or group by (kafka_cluster, cluster, kafka_cluster_id) (last_over_time(evenkeel_cluster_known{kafka_cluster="default"}[1d]) == 1 unless on (job, instance, cluster) evenkeel_cluster_known unless on (address) evenkeel_cluster_known == 0) unless on (kafka_cluster_id) evenkeel_cluster_known and on (kafka_cluster, cluster) evenkeel_cluster_known or count by (kafka_cluster, cluster) (count by (kafka_cluster, cluster, shard) (evenkeel_shard_info)) < max by (kafka_cluster, cluster) (evenkeel_shards)
-            for: 2m
-            keep_firing_for: 5m
-            labels:
-              component: evenkeel
-              severity: critical
-            annotations:
-              description: Prometheus has no current metrics of evenkeel, or not those of all its shards. Alerts on {{ if $labels.kafka_cluster }}{{ $labels.kafka_cluster }}{{ else }}Kafka clusters{{ end }} cannot fire.
-              runbook_url: https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/EvenkeelAbsent.md
-              summary: '{{ if $labels.kafka_cluster }}{{ $labels.kafka_cluster }} is{{ else }}Kafka clusters are{{ end }} not monitored{{ with $labels.cluster }} ({{ . }}){{ end }}{{ range query `topk by (kafka_cluster_id) (1, last_over_time(evenkeel_cluster_known[1d]))` }}{{ if eq .Labels.kafka_cluster_id $labels.kafka_cluster_id }} (at {{ .Labels.address }}){{ end }}{{ end }}'
-      - name: evenkeel-evenkeel
-        rules:
-          - alert: KafkaStatusUnknown
-            expr: max by (kafka_cluster, cluster, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="KafkaStatusUnknown"}) <= max by (kafka_cluster, cluster, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="KafkaStatusUnknown"})) - 300 unless on (kafka_cluster, cluster) (min by (kafka_cluster, cluster, instance) (evenkeel_collector_success{collector=~"isr|brokers"}) == 1 unless on (kafka_cluster, cluster) count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1)
-            keep_firing_for: 5m
-            labels:
-              component: evenkeel
-              severity: critical
-            annotations:
-              action: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaStatusUnknown",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "action" }}{{ end }}'
-              as_of: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaStatusUnknown",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | value | humanizeTimestamp }}{{ end }}'
-              description: evenkeel cannot read the brokers or partitions of {{ $labels.kafka_cluster }}. Other alerts on this cluster may not fire. Since {{ $value | humanizeTimestamp }}.
-              effects: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaStatusUnknown",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "effects" }}{{ end }}'
-              problem: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaStatusUnknown",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "problem" }}{{ end }}'
-              problem_url: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaStatusUnknown",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "problem_url" }}{{ end }}'
-              reason: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaStatusUnknown",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "reason" }}{{ end }}'
-              runbook_url: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaStatusUnknown",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ or (first . | label "runbook_url") "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaStatusUnknown.md" }}{{ else }}https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaStatusUnknown.md{{ end }}'
-              summary: The status of {{ $labels.kafka_cluster }} is unknown{{ with $labels.cluster }} ({{ . }}){{ end }}{{ range query `topk by (kafka_cluster_id) (1, evenkeel_cluster_known)` }}{{ if eq .Labels.kafka_cluster_id $labels.kafka_cluster_id }} (at {{ .Labels.address }}){{ end }}{{ end }}
-          - alert: EvenkeelElectionFailed
-            expr: min by (kafka_cluster, cluster, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="EvenkeelElectionFailed"}) <= max by (kafka_cluster, cluster, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="EvenkeelElectionFailed"})) - 0
-            keep_firing_for: 5m
-            labels:
-              component: evenkeel
-              severity: warning
-            annotations:
-              action: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="EvenkeelElectionFailed",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "action" }}{{ end }}'
-              as_of: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="EvenkeelElectionFailed",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | value | humanizeTimestamp }}{{ end }}'
-              description: evenkeel could not restore all preferred leaders of {{ $labels.kafka_cluster }}. GET /api/v1/elections lists the partitions and the reason. Since {{ $value | humanizeTimestamp }}.
-              effects: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="EvenkeelElectionFailed",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "effects" }}{{ end }}'
-              problem: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="EvenkeelElectionFailed",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "problem" }}{{ end }}'
-              problem_url: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="EvenkeelElectionFailed",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "problem_url" }}{{ end }}'
-              reason: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="EvenkeelElectionFailed",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "reason" }}{{ end }}'
-              runbook_url: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="EvenkeelElectionFailed",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ or (first . | label "runbook_url") "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/EvenkeelElectionFailed.md" }}{{ else }}https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/EvenkeelElectionFailed.md{{ end }}'
-              summary: An election of preferred leaders failed in {{ $labels.kafka_cluster }}{{ with $labels.cluster }} ({{ . }}){{ end }}{{ range query `topk by (kafka_cluster_id) (1, evenkeel_cluster_known)` }}{{ if eq .Labels.kafka_cluster_id $labels.kafka_cluster_id }} (at {{ .Labels.address }}){{ end }}{{ end }}
-          - alert: EvenkeelCollectorFailing
-            expr: max by (kafka_cluster, cluster, collector, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="EvenkeelCollectorFailing"}) <= max by (kafka_cluster, cluster, collector, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="EvenkeelCollectorFailing"})) - 600 unless on (kafka_cluster, cluster, collector) (evenkeel_collector_success == 1 unless on (kafka_cluster, cluster) evenkeel_shards unless on (kafka_cluster, cluster) count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1)
-            keep_firing_for: 5m
-            labels:
-              component: evenkeel
-              severity: warning
-            annotations:
-              action: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="EvenkeelCollectorFailing",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,collector=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.collector | query }}{{ first . | label "action" }}{{ end }}'
-              as_of: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="EvenkeelCollectorFailing",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,collector=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.collector | query }}{{ first . | value | humanizeTimestamp }}{{ end }}'
-              description: The metrics of collector {{ $labels.collector }} are missing for {{ $labels.kafka_cluster }}. Alerts that need them cannot fire. Since {{ $value | humanizeTimestamp }}.
-              effects: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="EvenkeelCollectorFailing",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,collector=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.collector | query }}{{ first . | label "effects" }}{{ end }}'
-              problem: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="EvenkeelCollectorFailing",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,collector=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.collector | query }}{{ first . | label "problem" }}{{ end }}'
-              problem_url: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="EvenkeelCollectorFailing",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,collector=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.collector | query }}{{ first . | label "problem_url" }}{{ end }}'
-              reason: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="EvenkeelCollectorFailing",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,collector=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.collector | query }}{{ first . | label "reason" }}{{ end }}'
-              runbook_url: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="EvenkeelCollectorFailing",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,collector=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.collector | query }}{{ or (first . | label "runbook_url") "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/EvenkeelCollectorFailing.md" }}{{ else }}https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/EvenkeelCollectorFailing.md{{ end }}'
-              summary: Collector {{ $labels.collector }} of {{ $labels.kafka_cluster }} fails{{ with $labels.cluster }} ({{ . }}){{ end }}{{ range query `topk by (kafka_cluster_id) (1, evenkeel_cluster_known)` }}{{ if eq .Labels.kafka_cluster_id $labels.kafka_cluster_id }} (at {{ .Labels.address }}){{ end }}{{ end }}
-          - alert: EvenkeelDegraded
-            expr: min by (kafka_cluster, cluster, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="EvenkeelDegraded"}) <= max by (kafka_cluster, cluster, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="EvenkeelDegraded"})) - 600
-            keep_firing_for: 5m
-            labels:
-              component: evenkeel
-              severity: warning
-            annotations:
-              action: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="EvenkeelDegraded",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "action" }}{{ end }}'
-              as_of: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="EvenkeelDegraded",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | value | humanizeTimestamp }}{{ end }}'
-              description: evenkeel cannot keep its state, reload or apply its configuration, evaluate or send alerts, or has hit a bug. The status page of {{ $labels.kafka_cluster }} says which. Since {{ $value | humanizeTimestamp }}.
-              effects: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="EvenkeelDegraded",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "effects" }}{{ end }}'
-              problem: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="EvenkeelDegraded",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "problem" }}{{ end }}'
-              problem_url: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="EvenkeelDegraded",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "problem_url" }}{{ end }}'
-              reason: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="EvenkeelDegraded",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "reason" }}{{ end }}'
-              runbook_url: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="EvenkeelDegraded",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ or (first . | label "runbook_url") "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/EvenkeelDegraded.md" }}{{ else }}https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/EvenkeelDegraded.md{{ end }}'
-              summary: A part of the evenkeel that watches {{ $labels.kafka_cluster }} does not work{{ with $labels.cluster }} ({{ . }}){{ end }}{{ range query `topk by (kafka_cluster_id) (1, evenkeel_cluster_known)` }}{{ if eq .Labels.kafka_cluster_id $labels.kafka_cluster_id }} (at {{ .Labels.address }}){{ end }}{{ end }}
-      - name: evenkeel-groups
-        rules:
-          - alert: KafkaConsumerGroupLostMessages
-            expr: min by (kafka_cluster, cluster, consumergroup, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="KafkaConsumerGroupLostMessages"}) <= max by (kafka_cluster, cluster, consumergroup, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="KafkaConsumerGroupLostMessages"})) - 0
-            keep_firing_for: 5m
-            labels:
-              component: consumers
-              severity: warning
-            annotations:
-              action: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaConsumerGroupLostMessages",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,consumergroup=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.consumergroup | query }}{{ first . | label "action" }}{{ end }}'
-              as_of: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaConsumerGroupLostMessages",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,consumergroup=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.consumergroup | query }}{{ first . | value | humanizeTimestamp }}{{ end }}'
-              description: Retention deleted messages before group {{ $labels.consumergroup }} of {{ $labels.kafka_cluster }} consumed them. Since {{ $value | humanizeTimestamp }}.
-              effects: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaConsumerGroupLostMessages",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,consumergroup=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.consumergroup | query }}{{ first . | label "effects" }}{{ end }}'
-              problem: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaConsumerGroupLostMessages",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,consumergroup=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.consumergroup | query }}{{ first . | label "problem" }}{{ end }}'
-              problem_url: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaConsumerGroupLostMessages",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,consumergroup=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.consumergroup | query }}{{ first . | label "problem_url" }}{{ end }}'
-              reason: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaConsumerGroupLostMessages",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,consumergroup=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.consumergroup | query }}{{ first . | label "reason" }}{{ end }}'
-              runbook_url: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaConsumerGroupLostMessages",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,consumergroup=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.consumergroup | query }}{{ or (first . | label "runbook_url") "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaConsumerGroupLostMessages.md" }}{{ else }}https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaConsumerGroupLostMessages.md{{ end }}'
-              summary: Consumer group {{ $labels.consumergroup }} of {{ $labels.kafka_cluster }} lost messages{{ with $labels.cluster }} ({{ . }}){{ end }}{{ range query `topk by (kafka_cluster_id) (1, evenkeel_cluster_known)` }}{{ if eq .Labels.kafka_cluster_id $labels.kafka_cluster_id }} (at {{ .Labels.address }}){{ end }}{{ end }}
-          - alert: KafkaConsumerGroupWillLoseMessages
-            expr: min by (kafka_cluster, cluster, consumergroup, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="KafkaConsumerGroupWillLoseMessages"}) <= max by (kafka_cluster, cluster, consumergroup, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="KafkaConsumerGroupWillLoseMessages"})) - 120
-            keep_firing_for: 5m
-            labels:
-              component: consumers
-              severity: warning
-            annotations:
-              action: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaConsumerGroupWillLoseMessages",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,consumergroup=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.consumergroup | query }}{{ first . | label "action" }}{{ end }}'
-              as_of: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaConsumerGroupWillLoseMessages",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,consumergroup=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.consumergroup | query }}{{ first . | value | humanizeTimestamp }}{{ end }}'
-              description: Retention will soon delete messages that group {{ $labels.consumergroup }} of {{ $labels.kafka_cluster }} has not consumed. Since {{ $value | humanizeTimestamp }}.
-              effects: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaConsumerGroupWillLoseMessages",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,consumergroup=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.consumergroup | query }}{{ first . | label "effects" }}{{ end }}'
-              problem: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaConsumerGroupWillLoseMessages",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,consumergroup=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.consumergroup | query }}{{ first . | label "problem" }}{{ end }}'
-              problem_url: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaConsumerGroupWillLoseMessages",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,consumergroup=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.consumergroup | query }}{{ first . | label "problem_url" }}{{ end }}'
-              reason: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaConsumerGroupWillLoseMessages",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,consumergroup=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.consumergroup | query }}{{ first . | label "reason" }}{{ end }}'
-              runbook_url: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaConsumerGroupWillLoseMessages",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,consumergroup=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.consumergroup | query }}{{ or (first . | label "runbook_url") "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaConsumerGroupWillLoseMessages.md" }}{{ else }}https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaConsumerGroupWillLoseMessages.md{{ end }}'
-              summary: Consumer group {{ $labels.consumergroup }} of {{ $labels.kafka_cluster }} will lose messages{{ with $labels.cluster }} ({{ . }}){{ end }}{{ range query `topk by (kafka_cluster_id) (1, evenkeel_cluster_known)` }}{{ if eq .Labels.kafka_cluster_id $labels.kafka_cluster_id }} (at {{ .Labels.address }}){{ end }}{{ end }}
-          - alert: KafkaConsumerGroupLagging
-            expr: min by (kafka_cluster, cluster, consumergroup, kafka_cluster_id, severity) (kafka_problem_start_timestamp_seconds{alert="KafkaConsumerGroupLagging"}) <= max by (kafka_cluster, cluster, consumergroup, kafka_cluster_id, severity) (timestamp(kafka_problem_start_timestamp_seconds{alert="KafkaConsumerGroupLagging"})) - 300
-            keep_firing_for: 5m
-            labels:
-              component: consumers
-              severity: '{{ $labels.severity }}'
-            annotations:
-              action: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaConsumerGroupLagging",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,consumergroup=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.consumergroup | query }}{{ first . | label "action" }}{{ end }}'
-              as_of: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaConsumerGroupLagging",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,consumergroup=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.consumergroup | query }}{{ first . | value | humanizeTimestamp }}{{ end }}'
-              description: The oldest unread message of group {{ $labels.consumergroup }} of {{ $labels.kafka_cluster }} has waited longer than its lag objective, and that is not its usual rhythm. Since {{ $value | humanizeTimestamp }}.
-              effects: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaConsumerGroupLagging",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,consumergroup=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.consumergroup | query }}{{ first . | label "effects" }}{{ end }}'
-              problem: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaConsumerGroupLagging",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,consumergroup=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.consumergroup | query }}{{ first . | label "problem" }}{{ end }}'
-              problem_url: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaConsumerGroupLagging",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,consumergroup=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.consumergroup | query }}{{ first . | label "problem_url" }}{{ end }}'
-              reason: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaConsumerGroupLagging",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,consumergroup=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.consumergroup | query }}{{ first . | label "reason" }}{{ end }}'
-              runbook_url: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaConsumerGroupLagging",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,consumergroup=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.consumergroup | query }}{{ or (first . | label "runbook_url") "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaConsumerGroupLagging.md" }}{{ else }}https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaConsumerGroupLagging.md{{ end }}'
-              summary: Consumer group {{ $labels.consumergroup }} of {{ $labels.kafka_cluster }} is late{{ with $labels.cluster }} ({{ . }}){{ end }}{{ range query `topk by (kafka_cluster_id) (1, evenkeel_cluster_known)` }}{{ if eq .Labels.kafka_cluster_id $labels.kafka_cluster_id }} (at {{ .Labels.address }}){{ end }}{{ end }}
-          - alert: KafkaGroupMembersMissing
-            expr: min by (kafka_cluster, cluster, consumergroup, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="KafkaGroupMembersMissing"}) <= max by (kafka_cluster, cluster, consumergroup, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="KafkaGroupMembersMissing"})) - 300
-            keep_firing_for: 5m
-            labels:
-              component: consumers
-              severity: warning
-            annotations:
-              action: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaGroupMembersMissing",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,consumergroup=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.consumergroup | query }}{{ first . | label "action" }}{{ end }}'
-              as_of: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaGroupMembersMissing",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,consumergroup=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.consumergroup | query }}{{ first . | value | humanizeTimestamp }}{{ end }}'
-              description: Group {{ $labels.consumergroup }} of {{ $labels.kafka_cluster }} had more members before. They may be Kafka Connect workers. Since {{ $value | humanizeTimestamp }}.
-              effects: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaGroupMembersMissing",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,consumergroup=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.consumergroup | query }}{{ first . | label "effects" }}{{ end }}'
-              problem: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaGroupMembersMissing",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,consumergroup=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.consumergroup | query }}{{ first . | label "problem" }}{{ end }}'
-              problem_url: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaGroupMembersMissing",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,consumergroup=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.consumergroup | query }}{{ first . | label "problem_url" }}{{ end }}'
-              reason: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaGroupMembersMissing",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,consumergroup=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.consumergroup | query }}{{ first . | label "reason" }}{{ end }}'
-              runbook_url: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaGroupMembersMissing",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,consumergroup=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.consumergroup | query }}{{ or (first . | label "runbook_url") "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaGroupMembersMissing.md" }}{{ else }}https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaGroupMembersMissing.md{{ end }}'
-              summary: Group {{ $labels.consumergroup }} of {{ $labels.kafka_cluster }} has lost members{{ with $labels.cluster }} ({{ . }}){{ end }}{{ range query `topk by (kafka_cluster_id) (1, evenkeel_cluster_known)` }}{{ if eq .Labels.kafka_cluster_id $labels.kafka_cluster_id }} (at {{ .Labels.address }}){{ end }}{{ end }}
-          - alert: KafkaTopicSilent
-            expr: min by (kafka_cluster, cluster, topic, kafka_cluster_id, severity) (kafka_problem_start_timestamp_seconds{alert="KafkaTopicSilent"}) <= max by (kafka_cluster, cluster, topic, kafka_cluster_id, severity) (timestamp(kafka_problem_start_timestamp_seconds{alert="KafkaTopicSilent"})) - 120
-            keep_firing_for: 5m
-            labels:
-              component: topics
-              severity: '{{ $labels.severity }}'
-            annotations:
-              action: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaTopicSilent",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,topic=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.topic | query }}{{ first . | label "action" }}{{ end }}'
-              as_of: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaTopicSilent",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,topic=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.topic | query }}{{ first . | value | humanizeTimestamp }}{{ end }}'
-              description: No partition of topic {{ $labels.topic }} of {{ $labels.kafka_cluster }} has got a message for longer than its objective allows. Since {{ $value | humanizeTimestamp }}.
-              effects: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaTopicSilent",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,topic=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.topic | query }}{{ first . | label "effects" }}{{ end }}'
-              problem: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaTopicSilent",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,topic=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.topic | query }}{{ first . | label "problem" }}{{ end }}'
-              problem_url: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaTopicSilent",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,topic=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.topic | query }}{{ first . | label "problem_url" }}{{ end }}'
-              reason: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaTopicSilent",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,topic=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.topic | query }}{{ first . | label "reason" }}{{ end }}'
-              runbook_url: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaTopicSilent",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,topic=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.topic | query }}{{ or (first . | label "runbook_url") "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaTopicSilent.md" }}{{ else }}https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaTopicSilent.md{{ end }}'
-              summary: Topic {{ $labels.topic }} of {{ $labels.kafka_cluster }} gets no messages{{ with $labels.cluster }} ({{ . }}){{ end }}{{ range query `topk by (kafka_cluster_id) (1, evenkeel_cluster_known)` }}{{ if eq .Labels.kafka_cluster_id $labels.kafka_cluster_id }} (at {{ .Labels.address }}){{ end }}{{ end }}
-          - alert: KafkaTopicUnexpectedMessages
-            expr: min by (kafka_cluster, cluster, topic, kafka_cluster_id, severity) (kafka_problem_start_timestamp_seconds{alert="KafkaTopicUnexpectedMessages"}) <= max by (kafka_cluster, cluster, topic, kafka_cluster_id, severity) (timestamp(kafka_problem_start_timestamp_seconds{alert="KafkaTopicUnexpectedMessages"})) - 0
-            keep_firing_for: 5m
-            labels:
-              component: topics
-              severity: '{{ $labels.severity }}'
-            annotations:
-              action: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaTopicUnexpectedMessages",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,topic=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.topic | query }}{{ first . | label "action" }}{{ end }}'
-              as_of: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaTopicUnexpectedMessages",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,topic=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.topic | query }}{{ first . | value | humanizeTimestamp }}{{ end }}'
-              description: Topic {{ $labels.topic }} of {{ $labels.kafka_cluster }} got messages in the last hour, although its objective expects none. They may be dead letters. Since {{ $value | humanizeTimestamp }}.
-              effects: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaTopicUnexpectedMessages",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,topic=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.topic | query }}{{ first . | label "effects" }}{{ end }}'
-              problem: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaTopicUnexpectedMessages",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,topic=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.topic | query }}{{ first . | label "problem" }}{{ end }}'
-              problem_url: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaTopicUnexpectedMessages",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,topic=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.topic | query }}{{ first . | label "problem_url" }}{{ end }}'
-              reason: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaTopicUnexpectedMessages",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,topic=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.topic | query }}{{ first . | label "reason" }}{{ end }}'
-              runbook_url: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaTopicUnexpectedMessages",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,topic=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.topic | query }}{{ or (first . | label "runbook_url") "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaTopicUnexpectedMessages.md" }}{{ else }}https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaTopicUnexpectedMessages.md{{ end }}'
-              summary: Topic {{ $labels.topic }} of {{ $labels.kafka_cluster }} got unexpected messages{{ with $labels.cluster }} ({{ . }}){{ end }}{{ range query `topk by (kafka_cluster_id) (1, evenkeel_cluster_known)` }}{{ if eq .Labels.kafka_cluster_id $labels.kafka_cluster_id }} (at {{ .Labels.address }}){{ end }}{{ end }}
-      - name: evenkeel-kafka
-        rules:
-          - alert: KafkaClusterUnreachable
-            expr: max by (kafka_cluster, cluster, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="KafkaClusterUnreachable"}) <= max by (kafka_cluster, cluster, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="KafkaClusterUnreachable"})) - 120 unless on (kafka_cluster, cluster) (kafka_cluster_reachable == 1 unless on (kafka_cluster, cluster) count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1)
-            keep_firing_for: 5m
-            labels:
-              component: kafka
-              severity: critical
-            annotations:
-              action: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaClusterUnreachable",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "action" }}{{ end }}'
-              as_of: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaClusterUnreachable",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | value | humanizeTimestamp }}{{ end }}'
-              description: 'evenkeel cannot reach any broker of {{ $labels.kafka_cluster }}, or cannot open a new connection to any.{{ range query `group by (kafka_cluster, cluster, status) (kafka_broker_status{status!="alive"} == 1)` }}{{ if and (eq .Labels.kafka_cluster $labels.kafka_cluster) (eq .Labels.cluster $labels.cluster) (eq .Labels.broker $labels.broker) }} Status: {{ .Labels.status }}.{{ end }}{{ end }} Since {{ $value | humanizeTimestamp }}.'
-              effects: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaClusterUnreachable",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "effects" }}{{ end }}'
-              problem: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaClusterUnreachable",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "problem" }}{{ end }}'
-              problem_url: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaClusterUnreachable",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "problem_url" }}{{ end }}'
-              reason: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaClusterUnreachable",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "reason" }}{{ end }}'
-              runbook_url: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaClusterUnreachable",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ or (first . | label "runbook_url") "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaClusterUnreachable.md" }}{{ else }}https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaClusterUnreachable.md{{ end }}'
-              summary: No broker of {{ $labels.kafka_cluster }} can be reached{{ with $labels.cluster }} ({{ . }}){{ end }}{{ range query `topk by (kafka_cluster_id) (1, evenkeel_cluster_known)` }}{{ if eq .Labels.kafka_cluster_id $labels.kafka_cluster_id }} (at {{ .Labels.address }}){{ end }}{{ end }}
-          - alert: KafkaOfflinePartitions
-            expr: min by (kafka_cluster, cluster, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="KafkaOfflinePartitions"}) <= max by (kafka_cluster, cluster, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="KafkaOfflinePartitions"})) - 60
-            keep_firing_for: 5m
-            labels:
-              component: kafka
-              severity: critical
-            annotations:
-              action: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaOfflinePartitions",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "action" }}{{ end }}'
-              as_of: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaOfflinePartitions",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | value | humanizeTimestamp }}{{ end }}'
-              description: '{{ $count := "Some" }}{{ range query `max by (kafka_cluster, cluster) (kafka_offline_partitions)` }}{{ if and .Value (eq .Labels.kafka_cluster $labels.kafka_cluster) (eq .Labels.cluster $labels.cluster) }}{{ $count = .Value }}{{ end }}{{ end }}{{ $count }} partitions of {{ $labels.kafka_cluster }} have no leader. Clients can neither write to them nor read them. Since {{ $value | humanizeTimestamp }}.'
-              effects: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaOfflinePartitions",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "effects" }}{{ end }}'
-              problem: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaOfflinePartitions",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "problem" }}{{ end }}'
-              problem_url: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaOfflinePartitions",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "problem_url" }}{{ end }}'
-              reason: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaOfflinePartitions",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "reason" }}{{ end }}'
-              runbook_url: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaOfflinePartitions",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ or (first . | label "runbook_url") "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaOfflinePartitions.md" }}{{ else }}https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaOfflinePartitions.md{{ end }}'
-              summary: Partitions of {{ $labels.kafka_cluster }} are offline{{ with $labels.cluster }} ({{ . }}){{ end }}{{ range query `topk by (kafka_cluster_id) (1, evenkeel_cluster_known)` }}{{ if eq .Labels.kafka_cluster_id $labels.kafka_cluster_id }} (at {{ .Labels.address }}){{ end }}{{ end }}
-          - alert: KafkaUnderMinISR
-            expr: min by (kafka_cluster, cluster, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="KafkaUnderMinISR"}) <= max by (kafka_cluster, cluster, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="KafkaUnderMinISR"})) - 120
-            keep_firing_for: 5m
-            labels:
-              component: kafka
-              severity: critical
-            annotations:
-              action: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaUnderMinISR",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "action" }}{{ end }}'
-              as_of: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaUnderMinISR",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | value | humanizeTimestamp }}{{ end }}'
-              description: '{{ $count := "Some" }}{{ range query `max by (kafka_cluster, cluster) (kafka_under_min_isr_partitions)` }}{{ if and .Value (eq .Labels.kafka_cluster $labels.kafka_cluster) (eq .Labels.cluster $labels.cluster) }}{{ $count = .Value }}{{ end }}{{ end }}{{ $count }} partitions of {{ $labels.kafka_cluster }} have fewer in-sync replicas than min.insync.replicas. From Kafka 3.7 on, consumers get no new messages from them. Since {{ $value | humanizeTimestamp }}.'
-              effects: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaUnderMinISR",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "effects" }}{{ end }}'
-              problem: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaUnderMinISR",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "problem" }}{{ end }}'
-              problem_url: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaUnderMinISR",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "problem_url" }}{{ end }}'
-              reason: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaUnderMinISR",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "reason" }}{{ end }}'
-              runbook_url: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaUnderMinISR",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ or (first . | label "runbook_url") "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaUnderMinISR.md" }}{{ else }}https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaUnderMinISR.md{{ end }}'
-              summary: Partitions of {{ $labels.kafka_cluster }} reject writes with acks=all{{ with $labels.cluster }} ({{ . }}){{ end }}{{ range query `topk by (kafka_cluster_id) (1, evenkeel_cluster_known)` }}{{ if eq .Labels.kafka_cluster_id $labels.kafka_cluster_id }} (at {{ .Labels.address }}){{ end }}{{ end }}
-          - alert: KafkaNoController
-            expr: min by (kafka_cluster, cluster, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="KafkaNoController"}) <= max by (kafka_cluster, cluster, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="KafkaNoController"})) - 60
-            keep_firing_for: 5m
-            labels:
-              component: kafka
-              severity: critical
-            annotations:
-              action: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaNoController",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "action" }}{{ end }}'
-              as_of: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaNoController",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | value | humanizeTimestamp }}{{ end }}'
-              description: Nobody elects leaders in {{ $labels.kafka_cluster }}. If a broker fails now, its partitions go offline. Topics cannot be created or changed. Since {{ $value | humanizeTimestamp }}.
-              effects: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaNoController",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "effects" }}{{ end }}'
-              problem: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaNoController",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "problem" }}{{ end }}'
-              problem_url: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaNoController",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "problem_url" }}{{ end }}'
-              reason: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaNoController",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "reason" }}{{ end }}'
-              runbook_url: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaNoController",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ or (first . | label "runbook_url") "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaNoController.md" }}{{ else }}https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaNoController.md{{ end }}'
-              summary: '{{ $labels.kafka_cluster }} has no active controller{{ with $labels.cluster }} ({{ . }}){{ end }}{{ range query `topk by (kafka_cluster_id) (1, evenkeel_cluster_known)` }}{{ if eq .Labels.kafka_cluster_id $labels.kafka_cluster_id }} (at {{ .Labels.address }}){{ end }}{{ end }}'
-          - alert: KafkaMetadataOutdated
-            expr: min by (kafka_cluster, cluster, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="KafkaMetadataOutdated"}) <= max by (kafka_cluster, cluster, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="KafkaMetadataOutdated"})) - 300
-            keep_firing_for: 5m
-            labels:
-              component: kafka
-              severity: critical
-            annotations:
-              action: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaMetadataOutdated",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "action" }}{{ end }}'
-              as_of: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaMetadataOutdated",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | value | humanizeTimestamp }}{{ end }}'
-              description: A broker of {{ $labels.kafka_cluster }} does not learn what the controller decides. Clients cannot use some new topics, and some partitions with a new leader. Since {{ $value | humanizeTimestamp }}.
-              effects: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaMetadataOutdated",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "effects" }}{{ end }}'
-              problem: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaMetadataOutdated",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "problem" }}{{ end }}'
-              problem_url: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaMetadataOutdated",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "problem_url" }}{{ end }}'
-              reason: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaMetadataOutdated",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "reason" }}{{ end }}'
-              runbook_url: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaMetadataOutdated",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ or (first . | label "runbook_url") "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaMetadataOutdated.md" }}{{ else }}https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaMetadataOutdated.md{{ end }}'
-              summary: The brokers of {{ $labels.kafka_cluster }} disagree about leaders and ISRs{{ with $labels.cluster }} ({{ . }}){{ end }}{{ range query `topk by (kafka_cluster_id) (1, evenkeel_cluster_known)` }}{{ if eq .Labels.kafka_cluster_id $labels.kafka_cluster_id }} (at {{ .Labels.address }}){{ end }}{{ end }}
-          - alert: KafkaUncleanElection
-            expr: min by (kafka_cluster, cluster, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="KafkaUncleanElection"}) <= max by (kafka_cluster, cluster, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="KafkaUncleanElection"})) - 0
-            keep_firing_for: 5m
-            labels:
-              component: kafka
-              severity: critical
-            annotations:
-              action: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaUncleanElection",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "action" }}{{ end }}'
-              as_of: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaUncleanElection",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | value | humanizeTimestamp }}{{ end }}'
-              description: '{{ $labels.kafka_cluster }} elected a leader from outside the ISR, or the end offset of a partition decreased. evenkeel''s log names the partitions. Since {{ $value | humanizeTimestamp }}.'
-              effects: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaUncleanElection",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "effects" }}{{ end }}'
-              problem: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaUncleanElection",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "problem" }}{{ end }}'
-              problem_url: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaUncleanElection",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "problem_url" }}{{ end }}'
-              reason: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaUncleanElection",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "reason" }}{{ end }}'
-              runbook_url: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaUncleanElection",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ or (first . | label "runbook_url") "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaUncleanElection.md" }}{{ else }}https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaUncleanElection.md{{ end }}'
-              summary: Messages were lost in {{ $labels.kafka_cluster }}{{ with $labels.cluster }} ({{ . }}){{ end }}{{ range query `topk by (kafka_cluster_id) (1, evenkeel_cluster_known)` }}{{ if eq .Labels.kafka_cluster_id $labels.kafka_cluster_id }} (at {{ .Labels.address }}){{ end }}{{ end }}
-          - alert: KafkaManyBrokersDown
-            expr: min by (kafka_cluster, cluster, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="KafkaManyBrokersDown"}) <= max by (kafka_cluster, cluster, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="KafkaManyBrokersDown"})) - 120
-            keep_firing_for: 5m
-            labels:
-              component: kafka
-              severity: critical
-            annotations:
-              action: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaManyBrokersDown",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "action" }}{{ end }}'
-              as_of: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaManyBrokersDown",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | value | humanizeTimestamp }}{{ end }}'
-              description: '{{ $count := "Some" }}{{ range query `count by (kafka_cluster, cluster) (max by (kafka_cluster, cluster, broker) (kafka_broker_registered) == 0 and on (kafka_cluster, cluster, broker) max by (kafka_cluster, cluster, broker) (4 * kafka_broker_replicas) >= on (kafka_cluster, cluster) group_left avg by (kafka_cluster, cluster) (kafka_broker_replicas > 0))` }}{{ if and .Value (eq .Labels.kafka_cluster $labels.kafka_cluster) (eq .Labels.cluster $labels.cluster) }}{{ $count = .Value }}{{ end }}{{ end }}{{ $count }} brokers of {{ $labels.kafka_cluster }}, a whole rack or more than a tenth of all, have replicas but are not registered. Since {{ $value | humanizeTimestamp }}.'
-              effects: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaManyBrokersDown",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "effects" }}{{ end }}'
-              problem: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaManyBrokersDown",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "problem" }}{{ end }}'
-              problem_url: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaManyBrokersDown",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "problem_url" }}{{ end }}'
-              reason: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaManyBrokersDown",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "reason" }}{{ end }}'
-              runbook_url: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaManyBrokersDown",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ or (first . | label "runbook_url") "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaManyBrokersDown.md" }}{{ else }}https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaManyBrokersDown.md{{ end }}'
-              summary: Several brokers of {{ $labels.kafka_cluster }} are down{{ with $labels.cluster }} ({{ . }}){{ end }}{{ range query `topk by (kafka_cluster_id) (1, evenkeel_cluster_known)` }}{{ if eq .Labels.kafka_cluster_id $labels.kafka_cluster_id }} (at {{ .Labels.address }}){{ end }}{{ end }}
-          - alert: KafkaBrokerDown
-            expr: min by (kafka_cluster, cluster, broker, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="KafkaBrokerDown"}) <= max by (kafka_cluster, cluster, broker, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="KafkaBrokerDown"})) - 600
-            keep_firing_for: 5m
-            labels:
-              component: kafka
-              severity: warning
-            annotations:
-              action: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaBrokerDown",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.broker | query }}{{ first . | label "action" }}{{ end }}'
-              as_of: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaBrokerDown",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.broker | query }}{{ first . | value | humanizeTimestamp }}{{ end }}'
-              description: Broker {{ $labels.broker }} of {{ $labels.kafka_cluster }} has replicas but is not registered. Since {{ $value | humanizeTimestamp }}.
-              effects: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaBrokerDown",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.broker | query }}{{ first . | label "effects" }}{{ end }}'
-              problem: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaBrokerDown",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.broker | query }}{{ first . | label "problem" }}{{ end }}'
-              problem_url: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaBrokerDown",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.broker | query }}{{ first . | label "problem_url" }}{{ end }}'
-              reason: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaBrokerDown",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.broker | query }}{{ first . | label "reason" }}{{ end }}'
-              runbook_url: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaBrokerDown",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.broker | query }}{{ or (first . | label "runbook_url") "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaBrokerDown.md" }}{{ else }}https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaBrokerDown.md{{ end }}'
-              summary: Broker {{ $labels.broker }} of {{ $labels.kafka_cluster }} is down{{ with $labels.cluster }} ({{ . }}){{ end }}{{ range query `topk by (kafka_cluster_id) (1, evenkeel_cluster_known)` }}{{ if eq .Labels.kafka_cluster_id $labels.kafka_cluster_id }} (at {{ .Labels.address }}){{ end }}{{ end }}
-          - alert: KafkaBrokerUnreachable
-            expr: max by (kafka_cluster, cluster, broker, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="KafkaBrokerUnreachable"}) <= max by (kafka_cluster, cluster, broker, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="KafkaBrokerUnreachable"})) - 300 unless on (kafka_cluster, cluster, broker) (kafka_broker_up == 1 unless on (kafka_cluster, cluster) count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1)
-            keep_firing_for: 5m
-            labels:
-              component: kafka
-              severity: warning
-            annotations:
-              action: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaBrokerUnreachable",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.broker | query }}{{ first . | label "action" }}{{ end }}'
-              as_of: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaBrokerUnreachable",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.broker | query }}{{ first . | value | humanizeTimestamp }}{{ end }}'
-              description: 'Broker {{ $labels.broker }} of {{ $labels.kafka_cluster }} is registered, but evenkeel cannot reach it, or cannot open a new connection to it.{{ range query `group by (kafka_cluster, cluster, status, broker) (kafka_broker_status{status!="alive"} == 1)` }}{{ if and (eq .Labels.kafka_cluster $labels.kafka_cluster) (eq .Labels.cluster $labels.cluster) (eq .Labels.broker $labels.broker) }} Status: {{ .Labels.status }}.{{ end }}{{ end }} Since {{ $value | humanizeTimestamp }}.'
-              effects: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaBrokerUnreachable",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.broker | query }}{{ first . | label "effects" }}{{ end }}'
-              problem: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaBrokerUnreachable",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.broker | query }}{{ first . | label "problem" }}{{ end }}'
-              problem_url: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaBrokerUnreachable",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.broker | query }}{{ first . | label "problem_url" }}{{ end }}'
-              reason: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaBrokerUnreachable",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.broker | query }}{{ first . | label "reason" }}{{ end }}'
-              runbook_url: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaBrokerUnreachable",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.broker | query }}{{ or (first . | label "runbook_url") "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaBrokerUnreachable.md" }}{{ else }}https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaBrokerUnreachable.md{{ end }}'
-              summary: Broker {{ $labels.broker }} of {{ $labels.kafka_cluster }} cannot be reached{{ with $labels.cluster }} ({{ . }}){{ end }}{{ range query `topk by (kafka_cluster_id) (1, evenkeel_cluster_known)` }}{{ if eq .Labels.kafka_cluster_id $labels.kafka_cluster_id }} (at {{ .Labels.address }}){{ end }}{{ end }}
-          - alert: KafkaBrokerAcceptsNothing
-            expr: min by (kafka_cluster, cluster, broker, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="KafkaBrokerAcceptsNothing"}) <= max by (kafka_cluster, cluster, broker, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="KafkaBrokerAcceptsNothing"})) - 60
-            keep_firing_for: 5m
-            labels:
-              component: kafka
-              severity: critical
-            annotations:
-              action: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaBrokerAcceptsNothing",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.broker | query }}{{ first . | label "action" }}{{ end }}'
-              as_of: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaBrokerAcceptsNothing",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.broker | query }}{{ first . | value | humanizeTimestamp }}{{ end }}'
-              description: Broker {{ $labels.broker }} of {{ $labels.kafka_cluster }} responds, but acknowledges no messages. Its disk may hang. Since {{ $value | humanizeTimestamp }}.
-              effects: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaBrokerAcceptsNothing",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.broker | query }}{{ first . | label "effects" }}{{ end }}'
-              problem: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaBrokerAcceptsNothing",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.broker | query }}{{ first . | label "problem" }}{{ end }}'
-              problem_url: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaBrokerAcceptsNothing",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.broker | query }}{{ first . | label "problem_url" }}{{ end }}'
-              reason: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaBrokerAcceptsNothing",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.broker | query }}{{ first . | label "reason" }}{{ end }}'
-              runbook_url: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaBrokerAcceptsNothing",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.broker | query }}{{ or (first . | label "runbook_url") "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaBrokerAcceptsNothing.md" }}{{ else }}https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaBrokerAcceptsNothing.md{{ end }}'
-              summary: Broker {{ $labels.broker }} of {{ $labels.kafka_cluster }} accepts no messages{{ with $labels.cluster }} ({{ . }}){{ end }}{{ range query `topk by (kafka_cluster_id) (1, evenkeel_cluster_known)` }}{{ if eq .Labels.kafka_cluster_id $labels.kafka_cluster_id }} (at {{ .Labels.address }}){{ end }}{{ end }}
-          - alert: KafkaBrokerNotReady
-            expr: min by (kafka_cluster, cluster, broker, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="KafkaBrokerNotReady"}) <= max by (kafka_cluster, cluster, broker, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="KafkaBrokerNotReady"})) - 300
-            keep_firing_for: 5m
-            labels:
-              component: kafka
-              severity: warning
-            annotations:
-              action: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaBrokerNotReady",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.broker | query }}{{ first . | label "action" }}{{ end }}'
-              as_of: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaBrokerNotReady",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.broker | query }}{{ first . | value | humanizeTimestamp }}{{ end }}'
-              description: Broker {{ $labels.broker }} of {{ $labels.kafka_cluster }} keeps answering that it is not ready, for example because it still loads consumer groups. Since {{ $value | humanizeTimestamp }}.
-              effects: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaBrokerNotReady",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.broker | query }}{{ first . | label "effects" }}{{ end }}'
-              problem: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaBrokerNotReady",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.broker | query }}{{ first . | label "problem" }}{{ end }}'
-              problem_url: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaBrokerNotReady",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.broker | query }}{{ first . | label "problem_url" }}{{ end }}'
-              reason: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaBrokerNotReady",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.broker | query }}{{ first . | label "reason" }}{{ end }}'
-              runbook_url: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaBrokerNotReady",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.broker | query }}{{ or (first . | label "runbook_url") "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaBrokerNotReady.md" }}{{ else }}https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaBrokerNotReady.md{{ end }}'
-              summary: Broker {{ $labels.broker }} of {{ $labels.kafka_cluster }} does not serve some of its groups or partitions{{ with $labels.cluster }} ({{ . }}){{ end }}{{ range query `topk by (kafka_cluster_id) (1, evenkeel_cluster_known)` }}{{ if eq .Labels.kafka_cluster_id $labels.kafka_cluster_id }} (at {{ .Labels.address }}){{ end }}{{ end }}
-          - alert: KafkaLogDirOffline
-            expr: min by (kafka_cluster, cluster, broker, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="KafkaLogDirOffline"}) <= max by (kafka_cluster, cluster, broker, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="KafkaLogDirOffline"})) - 60
-            keep_firing_for: 5m
-            labels:
-              component: kafka
-              severity: warning
-            annotations:
-              action: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaLogDirOffline",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.broker | query }}{{ first . | label "action" }}{{ end }}'
-              as_of: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaLogDirOffline",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.broker | query }}{{ first . | value | humanizeTimestamp }}{{ end }}'
-              description: Broker {{ $labels.broker }} of {{ $labels.kafka_cluster }} has taken a log directory offline, with any replicas in it. Since {{ $value | humanizeTimestamp }}.
-              effects: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaLogDirOffline",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.broker | query }}{{ first . | label "effects" }}{{ end }}'
-              problem: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaLogDirOffline",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.broker | query }}{{ first . | label "problem" }}{{ end }}'
-              problem_url: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaLogDirOffline",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.broker | query }}{{ first . | label "problem_url" }}{{ end }}'
-              reason: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaLogDirOffline",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.broker | query }}{{ first . | label "reason" }}{{ end }}'
-              runbook_url: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaLogDirOffline",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.broker | query }}{{ or (first . | label "runbook_url") "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaLogDirOffline.md" }}{{ else }}https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaLogDirOffline.md{{ end }}'
-              summary: A log directory of broker {{ $labels.broker }} of {{ $labels.kafka_cluster }} has failed{{ with $labels.cluster }} ({{ . }}){{ end }}{{ range query `topk by (kafka_cluster_id) (1, evenkeel_cluster_known)` }}{{ if eq .Labels.kafka_cluster_id $labels.kafka_cluster_id }} (at {{ .Labels.address }}){{ end }}{{ end }}
-          - alert: KafkaDiskFilling
-            expr: min by (kafka_cluster, cluster, broker, kafka_cluster_id, severity) (kafka_problem_start_timestamp_seconds{alert="KafkaDiskFilling"}) <= max by (kafka_cluster, cluster, broker, kafka_cluster_id, severity) (timestamp(kafka_problem_start_timestamp_seconds{alert="KafkaDiskFilling"})) - 180
-            keep_firing_for: 5m
-            labels:
-              component: kafka
-              severity: '{{ $labels.severity }}'
-            annotations:
-              action: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaDiskFilling",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.broker | query }}{{ first . | label "action" }}{{ end }}'
-              as_of: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaDiskFilling",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.broker | query }}{{ first . | value | humanizeTimestamp }}{{ end }}'
-              description: A disk of broker {{ $labels.broker }} of {{ $labels.kafka_cluster }} is nearly full, or will be full within 36 hours. The broker then stops, or takes the log directory offline. Since {{ $value | humanizeTimestamp }}.
-              effects: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaDiskFilling",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.broker | query }}{{ first . | label "effects" }}{{ end }}'
-              problem: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaDiskFilling",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.broker | query }}{{ first . | label "problem" }}{{ end }}'
-              problem_url: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaDiskFilling",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.broker | query }}{{ first . | label "problem_url" }}{{ end }}'
-              reason: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaDiskFilling",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.broker | query }}{{ first . | label "reason" }}{{ end }}'
-              runbook_url: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaDiskFilling",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.broker | query }}{{ or (first . | label "runbook_url") "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaDiskFilling.md" }}{{ else }}https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaDiskFilling.md{{ end }}'
-              summary: A disk of broker {{ $labels.broker }} of {{ $labels.kafka_cluster }} will soon be full{{ with $labels.cluster }} ({{ . }}){{ end }}{{ range query `topk by (kafka_cluster_id) (1, evenkeel_cluster_known)` }}{{ if eq .Labels.kafka_cluster_id $labels.kafka_cluster_id }} (at {{ .Labels.address }}){{ end }}{{ end }}
-          - alert: KafkaUnderReplicated
-            expr: min by (kafka_cluster, cluster, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="KafkaUnderReplicated"}) <= max by (kafka_cluster, cluster, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="KafkaUnderReplicated"})) - 900
-            keep_firing_for: 5m
-            labels:
-              component: kafka
-              severity: warning
-            annotations:
-              action: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaUnderReplicated",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "action" }}{{ end }}'
-              as_of: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaUnderReplicated",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | value | humanizeTimestamp }}{{ end }}'
-              description: Replicas of {{ $count := "some" }}{{ range query `max by (kafka_cluster, cluster) (kafka_under_replicated_partitions{reason="lagging"})` }}{{ if and .Value (eq .Labels.kafka_cluster $labels.kafka_cluster) (eq .Labels.cluster $labels.cluster) }}{{ $count = .Value }}{{ end }}{{ end }}{{ $count }} partitions of {{ $labels.kafka_cluster }} are out of sync, although their brokers are running. Since {{ $value | humanizeTimestamp }}.
-              effects: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaUnderReplicated",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "effects" }}{{ end }}'
-              problem: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaUnderReplicated",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "problem" }}{{ end }}'
-              problem_url: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaUnderReplicated",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "problem_url" }}{{ end }}'
-              reason: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaUnderReplicated",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "reason" }}{{ end }}'
-              runbook_url: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaUnderReplicated",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ or (first . | label "runbook_url") "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaUnderReplicated.md" }}{{ else }}https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaUnderReplicated.md{{ end }}'
-              summary: Partitions of {{ $labels.kafka_cluster }} have lagging replicas{{ with $labels.cluster }} ({{ . }}){{ end }}{{ range query `topk by (kafka_cluster_id) (1, evenkeel_cluster_known)` }}{{ if eq .Labels.kafka_cluster_id $labels.kafka_cluster_id }} (at {{ .Labels.address }}){{ end }}{{ end }}
-          - alert: KafkaWritesSlow
-            expr: min by (kafka_cluster, cluster, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="KafkaWritesSlow"}) <= max by (kafka_cluster, cluster, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="KafkaWritesSlow"})) - 300
-            keep_firing_for: 5m
-            labels:
-              component: kafka
-              severity: warning
-            annotations:
-              action: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaWritesSlow",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "action" }}{{ end }}'
-              as_of: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaWritesSlow",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | value | humanizeTimestamp }}{{ end }}'
-              description: A broker of {{ $labels.kafka_cluster }} needs {{ $count := "some" }}{{ range query `max by (kafka_cluster, cluster) (kafka_probe_recent_acknowledgment_seconds)` }}{{ if and .Value (eq .Labels.kafka_cluster $labels.kafka_cluster) (eq .Labels.cluster $labels.cluster) }}{{ $count = .Value }}{{ end }}{{ end }}{{ $count }} seconds to acknowledge a message with acks=all. Since {{ $value | humanizeTimestamp }}.
-              effects: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaWritesSlow",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "effects" }}{{ end }}'
-              problem: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaWritesSlow",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "problem" }}{{ end }}'
-              problem_url: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaWritesSlow",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "problem_url" }}{{ end }}'
-              reason: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaWritesSlow",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "reason" }}{{ end }}'
-              runbook_url: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaWritesSlow",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ or (first . | label "runbook_url") "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaWritesSlow.md" }}{{ else }}https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaWritesSlow.md{{ end }}'
-              summary: Writes to {{ $labels.kafka_cluster }} are slow{{ with $labels.cluster }} ({{ . }}){{ end }}{{ range query `topk by (kafka_cluster_id) (1, evenkeel_cluster_known)` }}{{ if eq .Labels.kafka_cluster_id $labels.kafka_cluster_id }} (at {{ .Labels.address }}){{ end }}{{ end }}
-          - alert: KafkaISRFlapping
-            expr: min by (kafka_cluster, cluster, broker, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="KafkaISRFlapping"}) <= max by (kafka_cluster, cluster, broker, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="KafkaISRFlapping"})) - 0
-            keep_firing_for: 5m
-            labels:
-              component: kafka
-              severity: warning
-            annotations:
-              action: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaISRFlapping",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.broker | query }}{{ first . | label "action" }}{{ end }}'
-              as_of: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaISRFlapping",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.broker | query }}{{ first . | value | humanizeTimestamp }}{{ end }}'
-              description: Replicas of broker {{ $labels.broker }} of {{ $labels.kafka_cluster }} left the ISR again and again within 30 minutes. Since {{ $value | humanizeTimestamp }}.
-              effects: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaISRFlapping",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.broker | query }}{{ first . | label "effects" }}{{ end }}'
-              problem: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaISRFlapping",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.broker | query }}{{ first . | label "problem" }}{{ end }}'
-              problem_url: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaISRFlapping",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.broker | query }}{{ first . | label "problem_url" }}{{ end }}'
-              reason: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaISRFlapping",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.broker | query }}{{ first . | label "reason" }}{{ end }}'
-              runbook_url: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaISRFlapping",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.broker | query }}{{ or (first . | label "runbook_url") "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaISRFlapping.md" }}{{ else }}https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaISRFlapping.md{{ end }}'
-              summary: Replicas of broker {{ $labels.broker }} of {{ $labels.kafka_cluster }} leave the ISR repeatedly{{ with $labels.cluster }} ({{ . }}){{ end }}{{ range query `topk by (kafka_cluster_id) (1, evenkeel_cluster_known)` }}{{ if eq .Labels.kafka_cluster_id $labels.kafka_cluster_id }} (at {{ .Labels.address }}){{ end }}{{ end }}
-          - alert: KafkaBrokerFlapping
-            expr: min by (kafka_cluster, cluster, broker, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="KafkaBrokerFlapping"}) <= max by (kafka_cluster, cluster, broker, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="KafkaBrokerFlapping"})) - 0
-            keep_firing_for: 5m
-            labels:
-              component: kafka
-              severity: warning
-            annotations:
-              action: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaBrokerFlapping",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.broker | query }}{{ first . | label "action" }}{{ end }}'
-              as_of: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaBrokerFlapping",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.broker | query }}{{ first . | value | humanizeTimestamp }}{{ end }}'
-              description: Broker {{ $labels.broker }} of {{ $labels.kafka_cluster }} registered again and again within an hour. Since {{ $value | humanizeTimestamp }}.
-              effects: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaBrokerFlapping",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.broker | query }}{{ first . | label "effects" }}{{ end }}'
-              problem: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaBrokerFlapping",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.broker | query }}{{ first . | label "problem" }}{{ end }}'
-              problem_url: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaBrokerFlapping",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.broker | query }}{{ first . | label "problem_url" }}{{ end }}'
-              reason: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaBrokerFlapping",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.broker | query }}{{ first . | label "reason" }}{{ end }}'
-              runbook_url: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaBrokerFlapping",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.broker | query }}{{ or (first . | label "runbook_url") "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaBrokerFlapping.md" }}{{ else }}https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaBrokerFlapping.md{{ end }}'
-              summary: Broker {{ $labels.broker }} of {{ $labels.kafka_cluster }} restarts repeatedly{{ with $labels.cluster }} ({{ . }}){{ end }}{{ range query `topk by (kafka_cluster_id) (1, evenkeel_cluster_known)` }}{{ if eq .Labels.kafka_cluster_id $labels.kafka_cluster_id }} (at {{ .Labels.address }}){{ end }}{{ end }}
-          - alert: KafkaLeadershipImbalanced
-            expr: min by (kafka_cluster, cluster, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="KafkaLeadershipImbalanced"}) <= max by (kafka_cluster, cluster, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="KafkaLeadershipImbalanced"})) - 1800
-            keep_firing_for: 5m
-            labels:
-              component: kafka
-              severity: warning
-            annotations:
-              action: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaLeadershipImbalanced",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "action" }}{{ end }}'
-              as_of: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaLeadershipImbalanced",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | value | humanizeTimestamp }}{{ end }}'
-              description: '{{ $count := "Some" }}{{ range query `max by (kafka_cluster, cluster) (kafka_not_preferred_partitions{electable="true"})` }}{{ if and .Value (eq .Labels.kafka_cluster $labels.kafka_cluster) (eq .Labels.cluster $labels.cluster) }}{{ $count = .Value }}{{ end }}{{ end }}{{ $count }} partitions of {{ $labels.kafka_cluster }} are not led by their preferred leader, although it is in sync. Since {{ $value | humanizeTimestamp }}.'
-              effects: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaLeadershipImbalanced",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "effects" }}{{ end }}'
-              problem: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaLeadershipImbalanced",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "problem" }}{{ end }}'
-              problem_url: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaLeadershipImbalanced",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "problem_url" }}{{ end }}'
-              reason: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaLeadershipImbalanced",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "reason" }}{{ end }}'
-              runbook_url: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaLeadershipImbalanced",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ or (first . | label "runbook_url") "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaLeadershipImbalanced.md" }}{{ else }}https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaLeadershipImbalanced.md{{ end }}'
-              summary: The leadership of {{ $labels.kafka_cluster }} is imbalanced{{ with $labels.cluster }} ({{ . }}){{ end }}{{ range query `topk by (kafka_cluster_id) (1, evenkeel_cluster_known)` }}{{ if eq .Labels.kafka_cluster_id $labels.kafka_cluster_id }} (at {{ .Labels.address }}){{ end }}{{ end }}
-          - alert: KafkaQuorumAtRisk
-            expr: min by (kafka_cluster, cluster, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="KafkaQuorumAtRisk"}) <= max by (kafka_cluster, cluster, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="KafkaQuorumAtRisk"})) - 300
-            keep_firing_for: 5m
-            labels:
-              component: kafka
-              severity: warning
-            annotations:
-              action: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaQuorumAtRisk",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "action" }}{{ end }}'
-              as_of: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaQuorumAtRisk",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | value | humanizeTimestamp }}{{ end }}'
-              description: A KRaft controller of {{ $labels.kafka_cluster }} does not follow the leader. If another one fails, there is no active controller. Since {{ $value | humanizeTimestamp }}.
-              effects: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaQuorumAtRisk",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "effects" }}{{ end }}'
-              problem: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaQuorumAtRisk",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "problem" }}{{ end }}'
-              problem_url: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaQuorumAtRisk",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "problem_url" }}{{ end }}'
-              reason: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaQuorumAtRisk",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "reason" }}{{ end }}'
-              runbook_url: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaQuorumAtRisk",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ or (first . | label "runbook_url") "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaQuorumAtRisk.md" }}{{ else }}https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaQuorumAtRisk.md{{ end }}'
-              summary: The controller quorum of {{ $labels.kafka_cluster }} cannot lose another controller{{ with $labels.cluster }} ({{ . }}){{ end }}{{ range query `topk by (kafka_cluster_id) (1, evenkeel_cluster_known)` }}{{ if eq .Labels.kafka_cluster_id $labels.kafka_cluster_id }} (at {{ .Labels.address }}){{ end }}{{ end }}
-          - alert: KafkaCertificateExpiring
-            expr: min by (kafka_cluster, cluster, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="KafkaCertificateExpiring"}) <= max by (kafka_cluster, cluster, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="KafkaCertificateExpiring"})) - 300
-            keep_firing_for: 5m
-            labels:
-              component: kafka
-              severity: warning
-            annotations:
-              action: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaCertificateExpiring",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "action" }}{{ end }}'
-              as_of: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaCertificateExpiring",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | value | humanizeTimestamp }}{{ end }}'
-              description: A certificate of the brokers of {{ $labels.kafka_cluster }}, of its ZooKeeper servers or of evenkeel expires within 14 days. After that, new connections fail. Since {{ $value | humanizeTimestamp }}.
-              effects: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaCertificateExpiring",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "effects" }}{{ end }}'
-              problem: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaCertificateExpiring",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "problem" }}{{ end }}'
-              problem_url: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaCertificateExpiring",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "problem_url" }}{{ end }}'
-              reason: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaCertificateExpiring",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "reason" }}{{ end }}'
-              runbook_url: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaCertificateExpiring",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ or (first . | label "runbook_url") "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaCertificateExpiring.md" }}{{ else }}https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaCertificateExpiring.md{{ end }}'
-              summary: A certificate of {{ $labels.kafka_cluster }} expires soon{{ with $labels.cluster }} ({{ . }}){{ end }}{{ range query `topk by (kafka_cluster_id) (1, evenkeel_cluster_known)` }}{{ if eq .Labels.kafka_cluster_id $labels.kafka_cluster_id }} (at {{ .Labels.address }}){{ end }}{{ end }}
-          - alert: KafkaBrokerLossRisk
-            expr: min by (kafka_cluster, cluster, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="KafkaBrokerLossRisk"}) <= max by (kafka_cluster, cluster, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="KafkaBrokerLossRisk"})) - 1800
-            keep_firing_for: 5m
-            labels:
-              component: kafka
-              severity: warning
-            annotations:
-              action: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaBrokerLossRisk",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "action" }}{{ end }}'
-              as_of: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaBrokerLossRisk",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | value | humanizeTimestamp }}{{ end }}'
-              description: If one broker of {{ $labels.kafka_cluster }} stops, partitions go offline or reject writes, or the controllers lose their quorum. Since {{ $value | humanizeTimestamp }}.
-              effects: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaBrokerLossRisk",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "effects" }}{{ end }}'
-              problem: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaBrokerLossRisk",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "problem" }}{{ end }}'
-              problem_url: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaBrokerLossRisk",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "problem_url" }}{{ end }}'
-              reason: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaBrokerLossRisk",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "reason" }}{{ end }}'
-              runbook_url: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaBrokerLossRisk",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ or (first . | label "runbook_url") "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaBrokerLossRisk.md" }}{{ else }}https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaBrokerLossRisk.md{{ end }}'
-              summary: '{{ $labels.kafka_cluster }} would not survive the loss of a broker{{ with $labels.cluster }} ({{ . }}){{ end }}{{ range query `topk by (kafka_cluster_id) (1, evenkeel_cluster_known)` }}{{ if eq .Labels.kafka_cluster_id $labels.kafka_cluster_id }} (at {{ .Labels.address }}){{ end }}{{ end }}'
-          - alert: KafkaRackLossRisk
-            expr: min by (kafka_cluster, cluster, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="KafkaRackLossRisk"}) <= max by (kafka_cluster, cluster, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="KafkaRackLossRisk"})) - 1800
-            keep_firing_for: 5m
-            labels:
-              component: kafka
-              severity: warning
-            annotations:
-              action: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaRackLossRisk",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "action" }}{{ end }}'
-              as_of: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaRackLossRisk",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | value | humanizeTimestamp }}{{ end }}'
-              description: If one rack of {{ $labels.kafka_cluster }} fails, partitions go offline or reject writes, or the controllers lose their quorum. Since {{ $value | humanizeTimestamp }}.
-              effects: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaRackLossRisk",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "effects" }}{{ end }}'
-              problem: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaRackLossRisk",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "problem" }}{{ end }}'
-              problem_url: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaRackLossRisk",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "problem_url" }}{{ end }}'
-              reason: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaRackLossRisk",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "reason" }}{{ end }}'
-              runbook_url: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaRackLossRisk",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ or (first . | label "runbook_url") "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaRackLossRisk.md" }}{{ else }}https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaRackLossRisk.md{{ end }}'
-              summary: '{{ $labels.kafka_cluster }} would not survive the loss of a rack{{ with $labels.cluster }} ({{ . }}){{ end }}{{ range query `topk by (kafka_cluster_id) (1, evenkeel_cluster_known)` }}{{ if eq .Labels.kafka_cluster_id $labels.kafka_cluster_id }} (at {{ .Labels.address }}){{ end }}{{ end }}'
-          - alert: KafkaUncleanElectionRisk
-            expr: min by (kafka_cluster, cluster, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="KafkaUncleanElectionRisk"}) <= max by (kafka_cluster, cluster, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="KafkaUncleanElectionRisk"})) - 1800
-            keep_firing_for: 5m
-            labels:
-              component: kafka
-              severity: warning
-            annotations:
-              action: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaUncleanElectionRisk",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "action" }}{{ end }}'
-              as_of: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaUncleanElectionRisk",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | value | humanizeTimestamp }}{{ end }}'
-              description: If the last in-sync replica of such a topic in {{ $labels.kafka_cluster }} fails, acknowledged messages are lost. Since {{ $value | humanizeTimestamp }}.
-              effects: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaUncleanElectionRisk",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "effects" }}{{ end }}'
-              problem: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaUncleanElectionRisk",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "problem" }}{{ end }}'
-              problem_url: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaUncleanElectionRisk",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "problem_url" }}{{ end }}'
-              reason: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaUncleanElectionRisk",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "reason" }}{{ end }}'
-              runbook_url: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaUncleanElectionRisk",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ or (first . | label "runbook_url") "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaUncleanElectionRisk.md" }}{{ else }}https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaUncleanElectionRisk.md{{ end }}'
-              summary: Topics of {{ $labels.kafka_cluster }} allow unclean elections{{ with $labels.cluster }} ({{ . }}){{ end }}{{ range query `topk by (kafka_cluster_id) (1, evenkeel_cluster_known)` }}{{ if eq .Labels.kafka_cluster_id $labels.kafka_cluster_id }} (at {{ .Labels.address }}){{ end }}{{ end }}
-          - alert: KafkaLeftoverThrottleRisk
-            expr: min by (kafka_cluster, cluster, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="KafkaLeftoverThrottleRisk"}) <= max by (kafka_cluster, cluster, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="KafkaLeftoverThrottleRisk"})) - 3600
-            keep_firing_for: 5m
-            labels:
-              component: kafka
-              severity: warning
-            annotations:
-              action: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaLeftoverThrottleRisk",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "action" }}{{ end }}'
-              as_of: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaLeftoverThrottleRisk",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | value | humanizeTimestamp }}{{ end }}'
-              description: Replicas in {{ $labels.kafka_cluster }} that fall out of sync catch up slowly or never. Since {{ $value | humanizeTimestamp }}.
-              effects: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaLeftoverThrottleRisk",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "effects" }}{{ end }}'
-              problem: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaLeftoverThrottleRisk",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "problem" }}{{ end }}'
-              problem_url: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaLeftoverThrottleRisk",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "problem_url" }}{{ end }}'
-              reason: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaLeftoverThrottleRisk",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "reason" }}{{ end }}'
-              runbook_url: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaLeftoverThrottleRisk",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ or (first . | label "runbook_url") "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaLeftoverThrottleRisk.md" }}{{ else }}https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaLeftoverThrottleRisk.md{{ end }}'
-              summary: A replication throttle was left in {{ $labels.kafka_cluster }}{{ with $labels.cluster }} ({{ . }}){{ end }}{{ range query `topk by (kafka_cluster_id) (1, evenkeel_cluster_known)` }}{{ if eq .Labels.kafka_cluster_id $labels.kafka_cluster_id }} (at {{ .Labels.address }}){{ end }}{{ end }}
-          - alert: KafkaStalledReassignmentRisk
-            expr: min by (kafka_cluster, cluster, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="KafkaStalledReassignmentRisk"}) <= max by (kafka_cluster, cluster, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="KafkaStalledReassignmentRisk"})) - 300
-            keep_firing_for: 5m
-            labels:
-              component: kafka
-              severity: warning
-            annotations:
-              action: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaStalledReassignmentRisk",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "action" }}{{ end }}'
-              as_of: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaStalledReassignmentRisk",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | value | humanizeTimestamp }}{{ end }}'
-              description: The new replicas of a partition of {{ $labels.kafka_cluster }} get no closer to their leader. Since {{ $value | humanizeTimestamp }}.
-              effects: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaStalledReassignmentRisk",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "effects" }}{{ end }}'
-              problem: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaStalledReassignmentRisk",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "problem" }}{{ end }}'
-              problem_url: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaStalledReassignmentRisk",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "problem_url" }}{{ end }}'
-              reason: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaStalledReassignmentRisk",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "reason" }}{{ end }}'
-              runbook_url: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaStalledReassignmentRisk",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ or (first . | label "runbook_url") "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaStalledReassignmentRisk.md" }}{{ else }}https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaStalledReassignmentRisk.md{{ end }}'
-              summary: A reassignment in {{ $labels.kafka_cluster }} makes no progress{{ with $labels.cluster }} ({{ . }}){{ end }}{{ range query `topk by (kafka_cluster_id) (1, evenkeel_cluster_known)` }}{{ if eq .Labels.kafka_cluster_id $labels.kafka_cluster_id }} (at {{ .Labels.address }}){{ end }}{{ end }}
-          - alert: KafkaHangingTransactionRisk
-            expr: min by (kafka_cluster, cluster, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="KafkaHangingTransactionRisk"}) <= max by (kafka_cluster, cluster, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="KafkaHangingTransactionRisk"})) - 300
-            keep_firing_for: 5m
-            labels:
-              component: kafka
-              severity: warning
-            annotations:
-              action: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaHangingTransactionRisk",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "action" }}{{ end }}'
-              as_of: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaHangingTransactionRisk",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | value | humanizeTimestamp }}{{ end }}'
-              description: A transaction in {{ $labels.kafka_cluster }} has outlasted its timeout. It blocks consumers with read_committed, and compaction. Since {{ $value | humanizeTimestamp }}.
-              effects: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaHangingTransactionRisk",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "effects" }}{{ end }}'
-              problem: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaHangingTransactionRisk",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "problem" }}{{ end }}'
-              problem_url: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaHangingTransactionRisk",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "problem_url" }}{{ end }}'
-              reason: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaHangingTransactionRisk",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "reason" }}{{ end }}'
-              runbook_url: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaHangingTransactionRisk",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ or (first . | label "runbook_url") "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaHangingTransactionRisk.md" }}{{ else }}https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaHangingTransactionRisk.md{{ end }}'
-              summary: A transaction hangs in {{ $labels.kafka_cluster }}{{ with $labels.cluster }} ({{ . }}){{ end }}{{ range query `topk by (kafka_cluster_id) (1, evenkeel_cluster_known)` }}{{ if eq .Labels.kafka_cluster_id $labels.kafka_cluster_id }} (at {{ .Labels.address }}){{ end }}{{ end }}
-      - name: evenkeel-zookeeper
-        rules:
-          - alert: ZooKeeperQuorumLost
-            expr: max by (kafka_cluster, cluster, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="ZooKeeperQuorumLost"}) <= max by (kafka_cluster, cluster, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="ZooKeeperQuorumLost"})) - 60 unless on (kafka_cluster, cluster) (zk_ensemble_has_quorum == 1 unless on (kafka_cluster, cluster) count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1)
-            keep_firing_for: 5m
-            labels:
-              component: zookeeper
-              severity: critical
-            annotations:
-              action: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="ZooKeeperQuorumLost",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "action" }}{{ end }}'
-              as_of: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="ZooKeeperQuorumLost",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | value | humanizeTimestamp }}{{ end }}'
-              description: Kafka cannot elect leaders or change topics, and loses brokers whose sessions expire. Since {{ $value | humanizeTimestamp }}.
-              effects: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="ZooKeeperQuorumLost",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "effects" }}{{ end }}'
-              problem: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="ZooKeeperQuorumLost",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "problem" }}{{ end }}'
-              problem_url: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="ZooKeeperQuorumLost",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "problem_url" }}{{ end }}'
-              reason: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="ZooKeeperQuorumLost",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "reason" }}{{ end }}'
-              runbook_url: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="ZooKeeperQuorumLost",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ or (first . | label "runbook_url") "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/ZooKeeperQuorumLost.md" }}{{ else }}https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/ZooKeeperQuorumLost.md{{ end }}'
-              summary: The ZooKeeper ensemble of {{ $labels.kafka_cluster }} has no quorum{{ with $labels.cluster }} ({{ . }}){{ end }}{{ range query `topk by (kafka_cluster_id) (1, evenkeel_cluster_known)` }}{{ if eq .Labels.kafka_cluster_id $labels.kafka_cluster_id }} (at {{ .Labels.address }}){{ end }}{{ end }}
-          - alert: ZooKeeperMultipleLeaders
-            expr: min by (kafka_cluster, cluster, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="ZooKeeperMultipleLeaders"}) <= max by (kafka_cluster, cluster, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="ZooKeeperMultipleLeaders"})) - 60
-            keep_firing_for: 5m
-            labels:
-              component: zookeeper
-              severity: critical
-            annotations:
-              action: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="ZooKeeperMultipleLeaders",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "action" }}{{ end }}'
-              as_of: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="ZooKeeperMultipleLeaders",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | value | humanizeTimestamp }}{{ end }}'
-              description: The servers configured for {{ $labels.kafka_cluster }} belong to different ensembles with different data. Since {{ $value | humanizeTimestamp }}.
-              effects: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="ZooKeeperMultipleLeaders",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "effects" }}{{ end }}'
-              problem: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="ZooKeeperMultipleLeaders",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "problem" }}{{ end }}'
-              problem_url: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="ZooKeeperMultipleLeaders",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "problem_url" }}{{ end }}'
-              reason: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="ZooKeeperMultipleLeaders",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "reason" }}{{ end }}'
-              runbook_url: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="ZooKeeperMultipleLeaders",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ or (first . | label "runbook_url") "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/ZooKeeperMultipleLeaders.md" }}{{ else }}https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/ZooKeeperMultipleLeaders.md{{ end }}'
-              summary: The ZooKeeper ensemble of {{ $labels.kafka_cluster }} has several leaders{{ with $labels.cluster }} ({{ . }}){{ end }}{{ range query `topk by (kafka_cluster_id) (1, evenkeel_cluster_known)` }}{{ if eq .Labels.kafka_cluster_id $labels.kafka_cluster_id }} (at {{ .Labels.address }}){{ end }}{{ end }}
-          - alert: ZooKeeperQuorumAtRisk
-            expr: max by (kafka_cluster, cluster, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="ZooKeeperQuorumAtRisk"}) <= max by (kafka_cluster, cluster, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="ZooKeeperQuorumAtRisk"})) - 300 unless on (kafka_cluster, cluster) (zk_ensemble_serving_voters > floor(zk_ensemble_voters / 2) + 1 unless on (kafka_cluster, cluster) count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1)
-            keep_firing_for: 5m
-            labels:
-              component: zookeeper
-              severity: warning
-            annotations:
-              action: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="ZooKeeperQuorumAtRisk",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "action" }}{{ end }}'
-              as_of: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="ZooKeeperQuorumAtRisk",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | value | humanizeTimestamp }}{{ end }}'
-              description: If another ZooKeeper server of {{ $labels.kafka_cluster }} fails, there is no quorum. Since {{ $value | humanizeTimestamp }}.
-              effects: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="ZooKeeperQuorumAtRisk",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "effects" }}{{ end }}'
-              problem: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="ZooKeeperQuorumAtRisk",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "problem" }}{{ end }}'
-              problem_url: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="ZooKeeperQuorumAtRisk",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "problem_url" }}{{ end }}'
-              reason: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="ZooKeeperQuorumAtRisk",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ first . | label "reason" }}{{ end }}'
-              runbook_url: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="ZooKeeperQuorumAtRisk",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id | query }}{{ or (first . | label "runbook_url") "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/ZooKeeperQuorumAtRisk.md" }}{{ else }}https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/ZooKeeperQuorumAtRisk.md{{ end }}'
-              summary: The ZooKeeper ensemble of {{ $labels.kafka_cluster }} cannot lose another server{{ with $labels.cluster }} ({{ . }}){{ end }}{{ range query `topk by (kafka_cluster_id) (1, evenkeel_cluster_known)` }}{{ if eq .Labels.kafka_cluster_id $labels.kafka_cluster_id }} (at {{ .Labels.address }}){{ end }}{{ end }}
-          - alert: ZooKeeperSlow
-            expr: min by (kafka_cluster, cluster, zk_server, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="ZooKeeperSlow"}) <= max by (kafka_cluster, cluster, zk_server, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="ZooKeeperSlow"})) - 300
-            keep_firing_for: 5m
-            labels:
-              component: zookeeper
-              severity: warning
-            annotations:
-              action: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="ZooKeeperSlow",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,zk_server=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.zk_server | query }}{{ first . | label "action" }}{{ end }}'
-              as_of: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="ZooKeeperSlow",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,zk_server=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.zk_server | query }}{{ first . | value | humanizeTimestamp }}{{ end }}'
-              description: Requests are always queued in ZooKeeper server {{ $labels.zk_server }} of {{ $labels.kafka_cluster }}. Since {{ $value | humanizeTimestamp }}.
-              effects: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="ZooKeeperSlow",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,zk_server=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.zk_server | query }}{{ first . | label "effects" }}{{ end }}'
-              problem: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="ZooKeeperSlow",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,zk_server=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.zk_server | query }}{{ first . | label "problem" }}{{ end }}'
-              problem_url: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="ZooKeeperSlow",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,zk_server=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.zk_server | query }}{{ first . | label "problem_url" }}{{ end }}'
-              reason: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="ZooKeeperSlow",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,zk_server=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.zk_server | query }}{{ first . | label "reason" }}{{ end }}'
-              runbook_url: '{{ with printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="ZooKeeperSlow",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,zk_server=%q})` $labels.kafka_cluster $labels.cluster $labels.kafka_cluster_id $labels.zk_server | query }}{{ or (first . | label "runbook_url") "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/ZooKeeperSlow.md" }}{{ else }}https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/ZooKeeperSlow.md{{ end }}'
-              summary: ZooKeeper server {{ $labels.zk_server }} of {{ $labels.kafka_cluster }} is slow{{ with $labels.cluster }} ({{ . }}){{ end }}{{ range query `topk by (kafka_cluster_id) (1, evenkeel_cluster_known)` }}{{ if eq .Labels.kafka_cluster_id $labels.kafka_cluster_id }} (at {{ .Labels.address }}){{ end }}{{ end }}
+    - name: evenkeel-absent
+      rules:
+        - alert: EvenkeelAbsent
+          expr: |-
+            absent(evenkeel_build_info)
+            # The polls of a cluster are old, or its instances are gone while others run.
+            or time() - max by (kafka_cluster, cluster) (
+                evenkeel_poll_timestamp_seconds
+                or last_over_time(evenkeel_poll_timestamp_seconds[1d]) unless on (job, instance, cluster) evenkeel_build_info
+              ) > 120
+              and on () evenkeel_build_info
+              # The labels of the cluster may have changed.
+              unless on (kafka_cluster, cluster) time() - evenkeel_poll_timestamp_seconds <= 120
+            # No poll has succeeded since the start.
+            or group by (kafka_cluster, cluster) (evenkeel_poll_failures_total) unless on (kafka_cluster, cluster) evenkeel_poll_timestamp_seconds
+            # Polls fail so often that the analysis may never get beyond its first one.
+            or min by (kafka_cluster, cluster) (increase(evenkeel_poll_failures_total[10m])) > 4
+            # One of several clusters with the default name is gone. A new instance may not have learned its ID yet.
+            or group by (kafka_cluster, cluster, kafka_cluster_id) (
+                last_over_time(evenkeel_cluster_known{kafka_cluster="default"}[1d]) == 1
+                unless on (job, instance, cluster) evenkeel_cluster_known
+                unless on (address) evenkeel_cluster_known == 0
+              )
+              unless on (kafka_cluster_id) evenkeel_cluster_known
+              and on (kafka_cluster, cluster) evenkeel_cluster_known
+            # A shard is gone.
+            or count by (kafka_cluster, cluster) (count by (kafka_cluster, cluster, shard) (evenkeel_shard_info)) < max by (kafka_cluster, cluster) (evenkeel_shards)
+          for: 2m
+          keep_firing_for: 5m
+          labels:
+            component: evenkeel
+            severity: critical
+          annotations:
+            description: Prometheus has no current metrics of evenkeel, or not those of all its shards. Alerts on {{ if $labels.kafka_cluster }}{{ $labels.kafka_cluster }}{{ else }}Kafka clusters{{ end }} cannot fire.
+            runbook_url: https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/EvenkeelAbsent.md
+            summary: '{{ if $labels.kafka_cluster }}{{ $labels.kafka_cluster }} is{{ else }}Kafka clusters are{{ end }} not monitored{{ with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, last_over_time(evenkeel_cluster_known{kafka_cluster_id=%q}[1d]))` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}'
+    - name: evenkeel-evenkeel
+      rules:
+        - alert: KafkaStatusUnknown
+          expr: |-
+            label_replace(
+              max by (kafka_cluster, cluster, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="KafkaStatusUnknown"})
+              <= max by (kafka_cluster, cluster, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="KafkaStatusUnknown"})) - 300
+              unless on (kafka_cluster, cluster) (
+                min by (kafka_cluster, cluster, instance) (evenkeel_collector_success{collector=~"isr|brokers"}) == 1
+                unless on (kafka_cluster, cluster) count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
+              ),
+              "__name__", "KafkaStatusUnknown", "", "")
+          keep_firing_for: 5m
+          labels:
+            component: evenkeel
+            severity: critical
+          annotations:
+            description: evenkeel cannot read the brokers or partitions of {{ $labels.kafka_cluster }}. Other alerts on this cluster may not fire. Since {{ $value | humanizeTimestamp }}.
+            summary: The status of {{ $labels.kafka_cluster }} is unknown{{ with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
+            <<: &diagnosis1
+              action: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") | query }}{{ label "action" . }}{{ end }}'
+              as_of: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") | query }}{{ value . | humanizeTimestamp }}{{ end }}'
+              effects: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") | query }}{{ label "effects" . }}{{ end }}'
+              problem: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") | query }}{{ label "problem" . }}{{ end }}'
+              problem_url: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") | query }}{{ label "problem_url" . }}{{ end }}'
+              reason: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") | query }}{{ label "reason" . }}{{ end }}'
+              runbook_url: '{{ $url := printf "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/%s.md" (or $labels.__name__ $labels.alertname "") }}{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") | query }}{{ $url = or (label "runbook_url" .) $url }}{{ end }}{{ $url }}'
+        - alert: EvenkeelElectionFailed
+          expr: |-
+            label_replace(
+              min by (kafka_cluster, cluster, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="EvenkeelElectionFailed"})
+              <= max by (kafka_cluster, cluster, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="EvenkeelElectionFailed"})) - 0,
+              "__name__", "EvenkeelElectionFailed", "", "")
+          keep_firing_for: 5m
+          labels:
+            component: evenkeel
+            severity: warning
+          annotations:
+            description: evenkeel could not restore all preferred leaders of {{ $labels.kafka_cluster }}. GET /api/v1/elections lists the partitions and the reason. Since {{ $value | humanizeTimestamp }}.
+            summary: An election of preferred leaders failed in {{ $labels.kafka_cluster }}{{ with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
+            <<: *diagnosis1
+        - alert: EvenkeelCollectorFailing
+          expr: |-
+            label_replace(
+              max by (kafka_cluster, cluster, collector, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="EvenkeelCollectorFailing"})
+              <= max by (kafka_cluster, cluster, collector, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="EvenkeelCollectorFailing"})) - 600
+              unless on (kafka_cluster, cluster, collector) (
+                evenkeel_collector_success == 1 unless on (kafka_cluster, cluster) evenkeel_shards
+                unless on (kafka_cluster, cluster) count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
+              ),
+              "__name__", "EvenkeelCollectorFailing", "", "")
+          keep_firing_for: 5m
+          labels:
+            component: evenkeel
+            severity: warning
+          annotations:
+            description: The metrics of collector {{ $labels.collector }} are missing for {{ $labels.kafka_cluster }}. Alerts that need them cannot fire. Since {{ $value | humanizeTimestamp }}.
+            summary: Collector {{ $labels.collector }} of {{ $labels.kafka_cluster }} fails{{ with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
+            <<: &diagnosis2
+              action: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,collector=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.collector "") | query }}{{ label "action" . }}{{ end }}'
+              as_of: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,collector=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.collector "") | query }}{{ value . | humanizeTimestamp }}{{ end }}'
+              effects: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,collector=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.collector "") | query }}{{ label "effects" . }}{{ end }}'
+              problem: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,collector=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.collector "") | query }}{{ label "problem" . }}{{ end }}'
+              problem_url: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,collector=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.collector "") | query }}{{ label "problem_url" . }}{{ end }}'
+              reason: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,collector=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.collector "") | query }}{{ label "reason" . }}{{ end }}'
+              runbook_url: '{{ $url := printf "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/%s.md" (or $labels.__name__ $labels.alertname "") }}{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,collector=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.collector "") | query }}{{ $url = or (label "runbook_url" .) $url }}{{ end }}{{ $url }}'
+        - alert: EvenkeelDegraded
+          expr: |-
+            label_replace(
+              min by (kafka_cluster, cluster, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="EvenkeelDegraded"})
+              <= max by (kafka_cluster, cluster, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="EvenkeelDegraded"})) - 600,
+              "__name__", "EvenkeelDegraded", "", "")
+          keep_firing_for: 5m
+          labels:
+            component: evenkeel
+            severity: warning
+          annotations:
+            description: evenkeel cannot keep its state, reload or apply its configuration, evaluate or send alerts, or has hit a bug. The status page of {{ $labels.kafka_cluster }} says which. Since {{ $value | humanizeTimestamp }}.
+            summary: A part of the evenkeel that watches {{ $labels.kafka_cluster }} does not work{{ with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
+            <<: *diagnosis1
+    - name: evenkeel-groups
+      rules:
+        - alert: KafkaConsumerGroupLostMessages
+          expr: |-
+            label_replace(
+              min by (kafka_cluster, cluster, consumergroup, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="KafkaConsumerGroupLostMessages"})
+              <= max by (kafka_cluster, cluster, consumergroup, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="KafkaConsumerGroupLostMessages"})) - 0,
+              "__name__", "KafkaConsumerGroupLostMessages", "", "")
+          keep_firing_for: 5m
+          labels:
+            component: consumers
+            severity: warning
+          annotations:
+            description: Retention deleted messages before group {{ reReplaceAll `[\p{Cc}\pZ]` " " (or $labels.consumergroup "") }} of {{ $labels.kafka_cluster }} consumed them. Since {{ $value | humanizeTimestamp }}.
+            summary: Consumer group {{ reReplaceAll `[\p{Cc}\pZ]` " " (or $labels.consumergroup "") }} of {{ $labels.kafka_cluster }} lost messages{{ with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
+            <<: &diagnosis3
+              action: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,consumergroup=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.consumergroup "") | query }}{{ label "action" . }}{{ end }}'
+              as_of: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,consumergroup=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.consumergroup "") | query }}{{ value . | humanizeTimestamp }}{{ end }}'
+              effects: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,consumergroup=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.consumergroup "") | query }}{{ label "effects" . }}{{ end }}'
+              problem: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,consumergroup=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.consumergroup "") | query }}{{ label "problem" . }}{{ end }}'
+              problem_url: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,consumergroup=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.consumergroup "") | query }}{{ label "problem_url" . }}{{ end }}'
+              reason: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,consumergroup=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.consumergroup "") | query }}{{ label "reason" . }}{{ end }}'
+              runbook_url: '{{ $url := printf "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/%s.md" (or $labels.__name__ $labels.alertname "") }}{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,consumergroup=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.consumergroup "") | query }}{{ $url = or (label "runbook_url" .) $url }}{{ end }}{{ $url }}'
+        - alert: KafkaConsumerGroupWillLoseMessages
+          expr: |-
+            label_replace(
+              min by (kafka_cluster, cluster, consumergroup, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="KafkaConsumerGroupWillLoseMessages"})
+              <= max by (kafka_cluster, cluster, consumergroup, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="KafkaConsumerGroupWillLoseMessages"})) - 120,
+              "__name__", "KafkaConsumerGroupWillLoseMessages", "", "")
+          keep_firing_for: 5m
+          labels:
+            component: consumers
+            severity: warning
+          annotations:
+            description: Retention will soon delete messages that group {{ reReplaceAll `[\p{Cc}\pZ]` " " (or $labels.consumergroup "") }} of {{ $labels.kafka_cluster }} has not consumed. Since {{ $value | humanizeTimestamp }}.
+            summary: Consumer group {{ reReplaceAll `[\p{Cc}\pZ]` " " (or $labels.consumergroup "") }} of {{ $labels.kafka_cluster }} will lose messages{{ with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
+            <<: *diagnosis3
+        - alert: KafkaConsumerGroupLagging
+          expr: |-
+            label_replace(
+              min by (kafka_cluster, cluster, consumergroup, kafka_cluster_id, severity) (kafka_problem_start_timestamp_seconds{alert="KafkaConsumerGroupLagging"})
+              <= max by (kafka_cluster, cluster, consumergroup, kafka_cluster_id, severity) (timestamp(kafka_problem_start_timestamp_seconds{alert="KafkaConsumerGroupLagging"})) - 300,
+              "__name__", "KafkaConsumerGroupLagging", "", "")
+          keep_firing_for: 5m
+          labels:
+            component: consumers
+            severity: '{{ $labels.severity }}'
+          annotations:
+            description: The oldest unread message of group {{ reReplaceAll `[\p{Cc}\pZ]` " " (or $labels.consumergroup "") }} of {{ $labels.kafka_cluster }} has waited longer than its lag objective, and that is not its usual rhythm. Since {{ $value | humanizeTimestamp }}.
+            summary: Consumer group {{ reReplaceAll `[\p{Cc}\pZ]` " " (or $labels.consumergroup "") }} of {{ $labels.kafka_cluster }} is late{{ with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
+            <<: *diagnosis3
+        - alert: KafkaGroupMembersMissing
+          expr: |-
+            label_replace(
+              min by (kafka_cluster, cluster, consumergroup, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="KafkaGroupMembersMissing"})
+              <= max by (kafka_cluster, cluster, consumergroup, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="KafkaGroupMembersMissing"})) - 300,
+              "__name__", "KafkaGroupMembersMissing", "", "")
+          keep_firing_for: 5m
+          labels:
+            component: consumers
+            severity: warning
+          annotations:
+            description: Group {{ reReplaceAll `[\p{Cc}\pZ]` " " (or $labels.consumergroup "") }} of {{ $labels.kafka_cluster }} had more members before. They may be Kafka Connect workers. Since {{ $value | humanizeTimestamp }}.
+            summary: Group {{ reReplaceAll `[\p{Cc}\pZ]` " " (or $labels.consumergroup "") }} of {{ $labels.kafka_cluster }} has lost members{{ with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
+            <<: *diagnosis3
+        - alert: KafkaTopicSilent
+          expr: |-
+            label_replace(
+              min by (kafka_cluster, cluster, topic, kafka_cluster_id, severity) (kafka_problem_start_timestamp_seconds{alert="KafkaTopicSilent"})
+              <= max by (kafka_cluster, cluster, topic, kafka_cluster_id, severity) (timestamp(kafka_problem_start_timestamp_seconds{alert="KafkaTopicSilent"})) - 120,
+              "__name__", "KafkaTopicSilent", "", "")
+          keep_firing_for: 5m
+          labels:
+            component: topics
+            severity: '{{ $labels.severity }}'
+          annotations:
+            description: No partition of topic {{ $labels.topic }} of {{ $labels.kafka_cluster }} has got a message for longer than its objective allows. Since {{ $value | humanizeTimestamp }}.
+            summary: Topic {{ $labels.topic }} of {{ $labels.kafka_cluster }} gets no messages{{ with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
+            <<: &diagnosis4
+              action: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,topic=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.topic "") | query }}{{ label "action" . }}{{ end }}'
+              as_of: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,topic=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.topic "") | query }}{{ value . | humanizeTimestamp }}{{ end }}'
+              effects: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,topic=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.topic "") | query }}{{ label "effects" . }}{{ end }}'
+              problem: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,topic=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.topic "") | query }}{{ label "problem" . }}{{ end }}'
+              problem_url: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,topic=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.topic "") | query }}{{ label "problem_url" . }}{{ end }}'
+              reason: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,topic=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.topic "") | query }}{{ label "reason" . }}{{ end }}'
+              runbook_url: '{{ $url := printf "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/%s.md" (or $labels.__name__ $labels.alertname "") }}{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,topic=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.topic "") | query }}{{ $url = or (label "runbook_url" .) $url }}{{ end }}{{ $url }}'
+        - alert: KafkaTopicUnexpectedMessages
+          expr: |-
+            label_replace(
+              min by (kafka_cluster, cluster, topic, kafka_cluster_id, severity) (kafka_problem_start_timestamp_seconds{alert="KafkaTopicUnexpectedMessages"})
+              <= max by (kafka_cluster, cluster, topic, kafka_cluster_id, severity) (timestamp(kafka_problem_start_timestamp_seconds{alert="KafkaTopicUnexpectedMessages"})) - 0,
+              "__name__", "KafkaTopicUnexpectedMessages", "", "")
+          keep_firing_for: 5m
+          labels:
+            component: topics
+            severity: '{{ $labels.severity }}'
+          annotations:
+            description: Topic {{ $labels.topic }} of {{ $labels.kafka_cluster }} got messages in the last hour, although its objective expects none. They may be dead letters. Since {{ $value | humanizeTimestamp }}.
+            summary: Topic {{ $labels.topic }} of {{ $labels.kafka_cluster }} got unexpected messages{{ with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
+            <<: *diagnosis4
+    - name: evenkeel-kafka
+      rules:
+        - alert: KafkaClusterUnreachable
+          expr: |-
+            label_replace(
+              max by (kafka_cluster, cluster, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="KafkaClusterUnreachable"})
+              <= max by (kafka_cluster, cluster, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="KafkaClusterUnreachable"})) - 120
+              unless on (kafka_cluster, cluster) (
+                kafka_cluster_reachable == 1
+                unless on (kafka_cluster, cluster) count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
+              ),
+              "__name__", "KafkaClusterUnreachable", "", "")
+          keep_firing_for: 5m
+          labels:
+            component: kafka
+            severity: critical
+          annotations:
+            description: 'evenkeel cannot reach any broker of {{ $labels.kafka_cluster }}, or cannot open a new connection to any.{{ range query `group by (kafka_cluster, cluster, status) (kafka_broker_status{status!="alive"} == 1)` }}{{ if and (eq .Labels.kafka_cluster $labels.kafka_cluster) (eq .Labels.cluster $labels.cluster) (eq .Labels.broker $labels.broker) }} Status: {{ .Labels.status }}.{{ end }}{{ end }} Since {{ $value | humanizeTimestamp }}.'
+            summary: No broker of {{ $labels.kafka_cluster }} can be reached{{ with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
+            <<: *diagnosis1
+        - alert: KafkaOfflinePartitions
+          expr: |-
+            label_replace(
+              min by (kafka_cluster, cluster, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="KafkaOfflinePartitions"})
+              <= max by (kafka_cluster, cluster, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="KafkaOfflinePartitions"})) - 60,
+              "__name__", "KafkaOfflinePartitions", "", "")
+          keep_firing_for: 5m
+          labels:
+            component: kafka
+            severity: critical
+          annotations:
+            description: '{{ $count := "Some" }}{{ range query `max by (kafka_cluster, cluster) (kafka_offline_partitions)` }}{{ if and .Value (eq .Labels.kafka_cluster $labels.kafka_cluster) (eq .Labels.cluster $labels.cluster) }}{{ $count = .Value }}{{ end }}{{ end }}{{ $count }} partitions of {{ $labels.kafka_cluster }} have no leader. Clients can neither write to them nor read them. Since {{ $value | humanizeTimestamp }}.'
+            summary: Partitions of {{ $labels.kafka_cluster }} are offline{{ with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
+            <<: *diagnosis1
+        - alert: KafkaUnderMinISR
+          expr: |-
+            label_replace(
+              min by (kafka_cluster, cluster, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="KafkaUnderMinISR"})
+              <= max by (kafka_cluster, cluster, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="KafkaUnderMinISR"})) - 120,
+              "__name__", "KafkaUnderMinISR", "", "")
+          keep_firing_for: 5m
+          labels:
+            component: kafka
+            severity: critical
+          annotations:
+            description: '{{ $count := "Some" }}{{ range query `max by (kafka_cluster, cluster) (kafka_under_min_isr_partitions)` }}{{ if and .Value (eq .Labels.kafka_cluster $labels.kafka_cluster) (eq .Labels.cluster $labels.cluster) }}{{ $count = .Value }}{{ end }}{{ end }}{{ $count }} partitions of {{ $labels.kafka_cluster }} have fewer in-sync replicas than min.insync.replicas. From Kafka 3.7 on, consumers get no new messages from them. Since {{ $value | humanizeTimestamp }}.'
+            summary: Partitions of {{ $labels.kafka_cluster }} reject writes with acks=all{{ with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
+            <<: *diagnosis1
+        - alert: KafkaNoController
+          expr: |-
+            label_replace(
+              min by (kafka_cluster, cluster, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="KafkaNoController"})
+              <= max by (kafka_cluster, cluster, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="KafkaNoController"})) - 60,
+              "__name__", "KafkaNoController", "", "")
+          keep_firing_for: 5m
+          labels:
+            component: kafka
+            severity: critical
+          annotations:
+            description: Nobody elects leaders in {{ $labels.kafka_cluster }}. If a broker fails now, its partitions go offline. Topics cannot be created or changed. Since {{ $value | humanizeTimestamp }}.
+            summary: '{{ $labels.kafka_cluster }} has no active controller{{ with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}'
+            <<: *diagnosis1
+        - alert: KafkaMetadataOutdated
+          expr: |-
+            label_replace(
+              min by (kafka_cluster, cluster, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="KafkaMetadataOutdated"})
+              <= max by (kafka_cluster, cluster, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="KafkaMetadataOutdated"})) - 300,
+              "__name__", "KafkaMetadataOutdated", "", "")
+          keep_firing_for: 5m
+          labels:
+            component: kafka
+            severity: critical
+          annotations:
+            description: A broker of {{ $labels.kafka_cluster }} does not learn what the controller decides. Clients cannot use some new topics, and some partitions with a new leader. Since {{ $value | humanizeTimestamp }}.
+            summary: The brokers of {{ $labels.kafka_cluster }} disagree about leaders and ISRs{{ with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
+            <<: *diagnosis1
+        - alert: KafkaUncleanElection
+          expr: |-
+            label_replace(
+              min by (kafka_cluster, cluster, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="KafkaUncleanElection"})
+              <= max by (kafka_cluster, cluster, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="KafkaUncleanElection"})) - 0,
+              "__name__", "KafkaUncleanElection", "", "")
+          keep_firing_for: 5m
+          labels:
+            component: kafka
+            severity: critical
+          annotations:
+            description: '{{ $labels.kafka_cluster }} elected a leader from outside the ISR, or the end offset of a partition decreased. evenkeel''s log names the partitions. Since {{ $value | humanizeTimestamp }}.'
+            summary: Messages were lost in {{ $labels.kafka_cluster }}{{ with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
+            <<: *diagnosis1
+        - alert: KafkaManyBrokersDown
+          expr: |-
+            label_replace(
+              min by (kafka_cluster, cluster, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="KafkaManyBrokersDown"})
+              <= max by (kafka_cluster, cluster, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="KafkaManyBrokersDown"})) - 120,
+              "__name__", "KafkaManyBrokersDown", "", "")
+          keep_firing_for: 5m
+          labels:
+            component: kafka
+            severity: critical
+          annotations:
+            description: '{{ $count := "Some" }}{{ range query `count by (kafka_cluster, cluster) (max by (kafka_cluster, cluster, broker) (kafka_broker_registered) == 0 and on (kafka_cluster, cluster, broker) max by (kafka_cluster, cluster, broker) (4 * kafka_broker_replicas) >= on (kafka_cluster, cluster) group_left avg by (kafka_cluster, cluster) (kafka_broker_replicas > 0))` }}{{ if and .Value (eq .Labels.kafka_cluster $labels.kafka_cluster) (eq .Labels.cluster $labels.cluster) }}{{ $count = .Value }}{{ end }}{{ end }}{{ $count }} brokers of {{ $labels.kafka_cluster }}, a whole rack or more than a tenth of all, have replicas but are not registered. Since {{ $value | humanizeTimestamp }}.'
+            summary: Several brokers of {{ $labels.kafka_cluster }} are down{{ with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
+            <<: *diagnosis1
+        - alert: KafkaBrokerDown
+          expr: |-
+            label_replace(
+              min by (kafka_cluster, cluster, broker, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="KafkaBrokerDown"})
+              <= max by (kafka_cluster, cluster, broker, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="KafkaBrokerDown"})) - 600,
+              "__name__", "KafkaBrokerDown", "", "")
+          keep_firing_for: 5m
+          labels:
+            component: kafka
+            severity: warning
+          annotations:
+            description: Broker {{ $labels.broker }} of {{ $labels.kafka_cluster }} has replicas but is not registered. Since {{ $value | humanizeTimestamp }}.
+            summary: Broker {{ $labels.broker }} of {{ $labels.kafka_cluster }} is down{{ with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
+            <<: &diagnosis5
+              action: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.broker "") | query }}{{ label "action" . }}{{ end }}'
+              as_of: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.broker "") | query }}{{ value . | humanizeTimestamp }}{{ end }}'
+              effects: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.broker "") | query }}{{ label "effects" . }}{{ end }}'
+              problem: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.broker "") | query }}{{ label "problem" . }}{{ end }}'
+              problem_url: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.broker "") | query }}{{ label "problem_url" . }}{{ end }}'
+              reason: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.broker "") | query }}{{ label "reason" . }}{{ end }}'
+              runbook_url: '{{ $url := printf "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/%s.md" (or $labels.__name__ $labels.alertname "") }}{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.broker "") | query }}{{ $url = or (label "runbook_url" .) $url }}{{ end }}{{ $url }}'
+        - alert: KafkaBrokerUnreachable
+          expr: |-
+            label_replace(
+              max by (kafka_cluster, cluster, broker, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="KafkaBrokerUnreachable"})
+              <= max by (kafka_cluster, cluster, broker, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="KafkaBrokerUnreachable"})) - 300
+              unless on (kafka_cluster, cluster, broker) (
+                kafka_broker_up == 1
+                unless on (kafka_cluster, cluster) count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
+              ),
+              "__name__", "KafkaBrokerUnreachable", "", "")
+          keep_firing_for: 5m
+          labels:
+            component: kafka
+            severity: warning
+          annotations:
+            description: 'Broker {{ $labels.broker }} of {{ $labels.kafka_cluster }} is registered, but evenkeel cannot reach it, or cannot open a new connection to it.{{ range query `group by (kafka_cluster, cluster, status, broker) (kafka_broker_status{status!="alive"} == 1)` }}{{ if and (eq .Labels.kafka_cluster $labels.kafka_cluster) (eq .Labels.cluster $labels.cluster) (eq .Labels.broker $labels.broker) }} Status: {{ .Labels.status }}.{{ end }}{{ end }} Since {{ $value | humanizeTimestamp }}.'
+            summary: Broker {{ $labels.broker }} of {{ $labels.kafka_cluster }} cannot be reached{{ with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
+            <<: *diagnosis5
+        - alert: KafkaBrokerAcceptsNothing
+          expr: |-
+            label_replace(
+              min by (kafka_cluster, cluster, broker, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="KafkaBrokerAcceptsNothing"})
+              <= max by (kafka_cluster, cluster, broker, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="KafkaBrokerAcceptsNothing"})) - 60,
+              "__name__", "KafkaBrokerAcceptsNothing", "", "")
+          keep_firing_for: 5m
+          labels:
+            component: kafka
+            severity: critical
+          annotations:
+            description: Broker {{ $labels.broker }} of {{ $labels.kafka_cluster }} responds, but acknowledges no messages. Its disk may hang. Since {{ $value | humanizeTimestamp }}.
+            summary: Broker {{ $labels.broker }} of {{ $labels.kafka_cluster }} accepts no messages{{ with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
+            <<: *diagnosis5
+        - alert: KafkaBrokerNotReady
+          expr: |-
+            label_replace(
+              min by (kafka_cluster, cluster, broker, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="KafkaBrokerNotReady"})
+              <= max by (kafka_cluster, cluster, broker, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="KafkaBrokerNotReady"})) - 300,
+              "__name__", "KafkaBrokerNotReady", "", "")
+          keep_firing_for: 5m
+          labels:
+            component: kafka
+            severity: warning
+          annotations:
+            description: Broker {{ $labels.broker }} of {{ $labels.kafka_cluster }} keeps answering that it is not ready, for example because it still loads consumer groups. Since {{ $value | humanizeTimestamp }}.
+            summary: Broker {{ $labels.broker }} of {{ $labels.kafka_cluster }} does not serve some of its groups or partitions{{ with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
+            <<: *diagnosis5
+        - alert: KafkaLogDirOffline
+          expr: |-
+            label_replace(
+              min by (kafka_cluster, cluster, broker, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="KafkaLogDirOffline"})
+              <= max by (kafka_cluster, cluster, broker, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="KafkaLogDirOffline"})) - 60,
+              "__name__", "KafkaLogDirOffline", "", "")
+          keep_firing_for: 5m
+          labels:
+            component: kafka
+            severity: warning
+          annotations:
+            description: Broker {{ $labels.broker }} of {{ $labels.kafka_cluster }} has taken a log directory offline, with any replicas in it. Since {{ $value | humanizeTimestamp }}.
+            summary: A log directory of broker {{ $labels.broker }} of {{ $labels.kafka_cluster }} has failed{{ with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
+            <<: *diagnosis5
+        - alert: KafkaDiskFilling
+          expr: |-
+            label_replace(
+              min by (kafka_cluster, cluster, broker, kafka_cluster_id, severity) (kafka_problem_start_timestamp_seconds{alert="KafkaDiskFilling"})
+              <= max by (kafka_cluster, cluster, broker, kafka_cluster_id, severity) (timestamp(kafka_problem_start_timestamp_seconds{alert="KafkaDiskFilling"})) - 180,
+              "__name__", "KafkaDiskFilling", "", "")
+          keep_firing_for: 5m
+          labels:
+            component: kafka
+            severity: '{{ $labels.severity }}'
+          annotations:
+            description: A disk of broker {{ $labels.broker }} of {{ $labels.kafka_cluster }} is nearly full, or will be full within 36 hours. The broker then stops, or takes the log directory offline. Since {{ $value | humanizeTimestamp }}.
+            summary: A disk of broker {{ $labels.broker }} of {{ $labels.kafka_cluster }} will soon be full{{ with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
+            <<: *diagnosis5
+        - alert: KafkaUnderReplicated
+          expr: |-
+            label_replace(
+              min by (kafka_cluster, cluster, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="KafkaUnderReplicated"})
+              <= max by (kafka_cluster, cluster, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="KafkaUnderReplicated"})) - 900,
+              "__name__", "KafkaUnderReplicated", "", "")
+          keep_firing_for: 5m
+          labels:
+            component: kafka
+            severity: warning
+          annotations:
+            description: Replicas of {{ $count := "some" }}{{ range query `max by (kafka_cluster, cluster) (kafka_under_replicated_partitions{reason="lagging"})` }}{{ if and .Value (eq .Labels.kafka_cluster $labels.kafka_cluster) (eq .Labels.cluster $labels.cluster) }}{{ $count = .Value }}{{ end }}{{ end }}{{ $count }} partitions of {{ $labels.kafka_cluster }} are out of sync, although their brokers are running. Since {{ $value | humanizeTimestamp }}.
+            summary: Partitions of {{ $labels.kafka_cluster }} have lagging replicas{{ with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
+            <<: *diagnosis1
+        - alert: KafkaWritesSlow
+          expr: |-
+            label_replace(
+              min by (kafka_cluster, cluster, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="KafkaWritesSlow"})
+              <= max by (kafka_cluster, cluster, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="KafkaWritesSlow"})) - 300,
+              "__name__", "KafkaWritesSlow", "", "")
+          keep_firing_for: 5m
+          labels:
+            component: kafka
+            severity: warning
+          annotations:
+            description: A broker of {{ $labels.kafka_cluster }} needs {{ $count := "some" }}{{ range query `max by (kafka_cluster, cluster) (kafka_probe_recent_acknowledgment_seconds)` }}{{ if and .Value (eq .Labels.kafka_cluster $labels.kafka_cluster) (eq .Labels.cluster $labels.cluster) }}{{ $count = .Value }}{{ end }}{{ end }}{{ $count }} seconds to acknowledge a message with acks=all. Since {{ $value | humanizeTimestamp }}.
+            summary: Writes to {{ $labels.kafka_cluster }} are slow{{ with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
+            <<: *diagnosis1
+        - alert: KafkaISRFlapping
+          expr: |-
+            label_replace(
+              min by (kafka_cluster, cluster, broker, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="KafkaISRFlapping"})
+              <= max by (kafka_cluster, cluster, broker, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="KafkaISRFlapping"})) - 0,
+              "__name__", "KafkaISRFlapping", "", "")
+          keep_firing_for: 5m
+          labels:
+            component: kafka
+            severity: warning
+          annotations:
+            description: Replicas of broker {{ $labels.broker }} of {{ $labels.kafka_cluster }} left the ISR again and again within 30 minutes. Since {{ $value | humanizeTimestamp }}.
+            summary: Replicas of broker {{ $labels.broker }} of {{ $labels.kafka_cluster }} leave the ISR repeatedly{{ with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
+            <<: *diagnosis5
+        - alert: KafkaBrokerFlapping
+          expr: |-
+            label_replace(
+              min by (kafka_cluster, cluster, broker, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="KafkaBrokerFlapping"})
+              <= max by (kafka_cluster, cluster, broker, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="KafkaBrokerFlapping"})) - 0,
+              "__name__", "KafkaBrokerFlapping", "", "")
+          keep_firing_for: 5m
+          labels:
+            component: kafka
+            severity: warning
+          annotations:
+            description: Broker {{ $labels.broker }} of {{ $labels.kafka_cluster }} registered again and again within an hour. Since {{ $value | humanizeTimestamp }}.
+            summary: Broker {{ $labels.broker }} of {{ $labels.kafka_cluster }} restarts repeatedly{{ with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
+            <<: *diagnosis5
+        - alert: KafkaLeadershipImbalanced
+          expr: |-
+            label_replace(
+              min by (kafka_cluster, cluster, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="KafkaLeadershipImbalanced"})
+              <= max by (kafka_cluster, cluster, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="KafkaLeadershipImbalanced"})) - 1800,
+              "__name__", "KafkaLeadershipImbalanced", "", "")
+          keep_firing_for: 5m
+          labels:
+            component: kafka
+            severity: warning
+          annotations:
+            description: '{{ $count := "Some" }}{{ range query `max by (kafka_cluster, cluster) (kafka_not_preferred_partitions{electable="true"})` }}{{ if and .Value (eq .Labels.kafka_cluster $labels.kafka_cluster) (eq .Labels.cluster $labels.cluster) }}{{ $count = .Value }}{{ end }}{{ end }}{{ $count }} partitions of {{ $labels.kafka_cluster }} are not led by their preferred leader, although it is in sync. Since {{ $value | humanizeTimestamp }}.'
+            summary: The leadership of {{ $labels.kafka_cluster }} is imbalanced{{ with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
+            <<: *diagnosis1
+        - alert: KafkaQuorumAtRisk
+          expr: |-
+            label_replace(
+              min by (kafka_cluster, cluster, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="KafkaQuorumAtRisk"})
+              <= max by (kafka_cluster, cluster, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="KafkaQuorumAtRisk"})) - 300,
+              "__name__", "KafkaQuorumAtRisk", "", "")
+          keep_firing_for: 5m
+          labels:
+            component: kafka
+            severity: warning
+          annotations:
+            description: A KRaft controller of {{ $labels.kafka_cluster }} does not follow the leader. If another one fails, there is no active controller. Since {{ $value | humanizeTimestamp }}.
+            summary: The controller quorum of {{ $labels.kafka_cluster }} cannot lose another controller{{ with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
+            <<: *diagnosis1
+        - alert: KafkaCertificateExpiring
+          expr: |-
+            label_replace(
+              min by (kafka_cluster, cluster, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="KafkaCertificateExpiring"})
+              <= max by (kafka_cluster, cluster, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="KafkaCertificateExpiring"})) - 300,
+              "__name__", "KafkaCertificateExpiring", "", "")
+          keep_firing_for: 5m
+          labels:
+            component: kafka
+            severity: warning
+          annotations:
+            description: A certificate of the brokers of {{ $labels.kafka_cluster }}, of its ZooKeeper servers or of evenkeel expires within 14 days. After that, new connections fail. Since {{ $value | humanizeTimestamp }}.
+            summary: A certificate of {{ $labels.kafka_cluster }} expires soon{{ with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
+            <<: *diagnosis1
+        - alert: KafkaBrokerLossRisk
+          expr: |-
+            label_replace(
+              min by (kafka_cluster, cluster, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="KafkaBrokerLossRisk"})
+              <= max by (kafka_cluster, cluster, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="KafkaBrokerLossRisk"})) - 1800,
+              "__name__", "KafkaBrokerLossRisk", "", "")
+          keep_firing_for: 5m
+          labels:
+            component: kafka
+            severity: warning
+          annotations:
+            description: If one broker of {{ $labels.kafka_cluster }} stops, partitions go offline or reject writes, or the controllers lose their quorum. Since {{ $value | humanizeTimestamp }}.
+            summary: '{{ $labels.kafka_cluster }} would not survive the loss of a broker{{ with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}'
+            <<: *diagnosis1
+        - alert: KafkaRackLossRisk
+          expr: |-
+            label_replace(
+              min by (kafka_cluster, cluster, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="KafkaRackLossRisk"})
+              <= max by (kafka_cluster, cluster, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="KafkaRackLossRisk"})) - 1800,
+              "__name__", "KafkaRackLossRisk", "", "")
+          keep_firing_for: 5m
+          labels:
+            component: kafka
+            severity: warning
+          annotations:
+            description: If one rack of {{ $labels.kafka_cluster }} fails, partitions go offline or reject writes, or the controllers lose their quorum. Since {{ $value | humanizeTimestamp }}.
+            summary: '{{ $labels.kafka_cluster }} would not survive the loss of a rack{{ with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}'
+            <<: *diagnosis1
+        - alert: KafkaUncleanElectionRisk
+          expr: |-
+            label_replace(
+              min by (kafka_cluster, cluster, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="KafkaUncleanElectionRisk"})
+              <= max by (kafka_cluster, cluster, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="KafkaUncleanElectionRisk"})) - 1800,
+              "__name__", "KafkaUncleanElectionRisk", "", "")
+          keep_firing_for: 5m
+          labels:
+            component: kafka
+            severity: warning
+          annotations:
+            description: If the last in-sync replica of such a topic in {{ $labels.kafka_cluster }} fails, acknowledged messages are lost. Since {{ $value | humanizeTimestamp }}.
+            summary: Topics of {{ $labels.kafka_cluster }} allow unclean elections{{ with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
+            <<: *diagnosis1
+        - alert: KafkaLeftoverThrottleRisk
+          expr: |-
+            label_replace(
+              min by (kafka_cluster, cluster, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="KafkaLeftoverThrottleRisk"})
+              <= max by (kafka_cluster, cluster, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="KafkaLeftoverThrottleRisk"})) - 3600,
+              "__name__", "KafkaLeftoverThrottleRisk", "", "")
+          keep_firing_for: 5m
+          labels:
+            component: kafka
+            severity: warning
+          annotations:
+            description: Replicas in {{ $labels.kafka_cluster }} that fall out of sync catch up slowly or never. Since {{ $value | humanizeTimestamp }}.
+            summary: A replication throttle was left in {{ $labels.kafka_cluster }}{{ with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
+            <<: *diagnosis1
+        - alert: KafkaStalledReassignmentRisk
+          expr: |-
+            label_replace(
+              min by (kafka_cluster, cluster, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="KafkaStalledReassignmentRisk"})
+              <= max by (kafka_cluster, cluster, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="KafkaStalledReassignmentRisk"})) - 300,
+              "__name__", "KafkaStalledReassignmentRisk", "", "")
+          keep_firing_for: 5m
+          labels:
+            component: kafka
+            severity: warning
+          annotations:
+            description: The new replicas of a partition of {{ $labels.kafka_cluster }} get no closer to their leader. Since {{ $value | humanizeTimestamp }}.
+            summary: A reassignment in {{ $labels.kafka_cluster }} makes no progress{{ with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
+            <<: *diagnosis1
+        - alert: KafkaHangingTransactionRisk
+          expr: |-
+            label_replace(
+              min by (kafka_cluster, cluster, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="KafkaHangingTransactionRisk"})
+              <= max by (kafka_cluster, cluster, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="KafkaHangingTransactionRisk"})) - 300,
+              "__name__", "KafkaHangingTransactionRisk", "", "")
+          keep_firing_for: 5m
+          labels:
+            component: kafka
+            severity: warning
+          annotations:
+            description: A transaction in {{ $labels.kafka_cluster }} has outlasted its timeout. It blocks consumers with read_committed, and compaction. Since {{ $value | humanizeTimestamp }}.
+            summary: A transaction hangs in {{ $labels.kafka_cluster }}{{ with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
+            <<: *diagnosis1
+    - name: evenkeel-zookeeper
+      rules:
+        - alert: ZooKeeperQuorumLost
+          expr: |-
+            label_replace(
+              max by (kafka_cluster, cluster, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="ZooKeeperQuorumLost"})
+              <= max by (kafka_cluster, cluster, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="ZooKeeperQuorumLost"})) - 60
+              unless on (kafka_cluster, cluster) (
+                zk_ensemble_has_quorum == 1
+                unless on (kafka_cluster, cluster) count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
+              ),
+              "__name__", "ZooKeeperQuorumLost", "", "")
+          keep_firing_for: 5m
+          labels:
+            component: zookeeper
+            severity: critical
+          annotations:
+            description: Kafka cannot elect leaders or change topics, and loses brokers whose sessions expire. Since {{ $value | humanizeTimestamp }}.
+            summary: The ZooKeeper ensemble of {{ $labels.kafka_cluster }} has no quorum{{ with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
+            <<: *diagnosis1
+        - alert: ZooKeeperMultipleLeaders
+          expr: |-
+            label_replace(
+              min by (kafka_cluster, cluster, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="ZooKeeperMultipleLeaders"})
+              <= max by (kafka_cluster, cluster, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="ZooKeeperMultipleLeaders"})) - 60,
+              "__name__", "ZooKeeperMultipleLeaders", "", "")
+          keep_firing_for: 5m
+          labels:
+            component: zookeeper
+            severity: critical
+          annotations:
+            description: The servers configured for {{ $labels.kafka_cluster }} belong to different ensembles with different data. Since {{ $value | humanizeTimestamp }}.
+            summary: The ZooKeeper ensemble of {{ $labels.kafka_cluster }} has several leaders{{ with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
+            <<: *diagnosis1
+        - alert: ZooKeeperQuorumAtRisk
+          expr: |-
+            label_replace(
+              max by (kafka_cluster, cluster, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="ZooKeeperQuorumAtRisk"})
+              <= max by (kafka_cluster, cluster, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="ZooKeeperQuorumAtRisk"})) - 300
+              unless on (kafka_cluster, cluster) (
+                zk_ensemble_serving_voters > floor(zk_ensemble_voters / 2) + 1
+                unless on (kafka_cluster, cluster) count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
+              ),
+              "__name__", "ZooKeeperQuorumAtRisk", "", "")
+          keep_firing_for: 5m
+          labels:
+            component: zookeeper
+            severity: warning
+          annotations:
+            description: If another ZooKeeper server of {{ $labels.kafka_cluster }} fails, there is no quorum. Since {{ $value | humanizeTimestamp }}.
+            summary: The ZooKeeper ensemble of {{ $labels.kafka_cluster }} cannot lose another server{{ with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
+            <<: *diagnosis1
+        - alert: ZooKeeperSlow
+          expr: |-
+            label_replace(
+              min by (kafka_cluster, cluster, zk_server, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="ZooKeeperSlow"})
+              <= max by (kafka_cluster, cluster, zk_server, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="ZooKeeperSlow"})) - 300,
+              "__name__", "ZooKeeperSlow", "", "")
+          keep_firing_for: 5m
+          labels:
+            component: zookeeper
+            severity: warning
+          annotations:
+            description: Requests are always queued in ZooKeeper server {{ $labels.zk_server }} of {{ $labels.kafka_cluster }}. Since {{ $value | humanizeTimestamp }}.
+            summary: ZooKeeper server {{ $labels.zk_server }} of {{ $labels.kafka_cluster }} is slow{{ with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
+            <<: &diagnosis6
+              action: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,zk_server=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.zk_server "") | query }}{{ label "action" . }}{{ end }}'
+              as_of: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,zk_server=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.zk_server "") | query }}{{ value . | humanizeTimestamp }}{{ end }}'
+              effects: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,zk_server=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.zk_server "") | query }}{{ label "effects" . }}{{ end }}'
+              problem: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,zk_server=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.zk_server "") | query }}{{ label "problem" . }}{{ end }}'
+              problem_url: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,zk_server=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.zk_server "") | query }}{{ label "problem_url" . }}{{ end }}'
+              reason: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,zk_server=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.zk_server "") | query }}{{ label "reason" . }}{{ end }}'
+              runbook_url: '{{ $url := printf "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/%s.md" (or $labels.__name__ $labels.alertname "") }}{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,zk_server=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.zk_server "") | query }}{{ $url = or (label "runbook_url" .) $url }}{{ end }}{{ $url }}'

@@ -27,11 +27,12 @@ because evenkeel has the same configuration and applies them. */ -}}
 {{- $by := "by (kafka_cluster, cluster" }}
 {{- $kept := $by }}
 {{- $matchers := ",cluster=%q" }}
-{{- $arguments := " $labels.cluster " }}
+{{- $argument := `(or $labels.cluster "")` }}
+{{- $arguments := $argument }}
 {{- range without $names "alert" "broker" "cluster" "collector" "consumergroup" "instance" "job" "kafka_cluster" "severity" "shard" "topic" "zk_server" | uniq | sortAlpha }}
 {{- $kept = printf "%s, %s" $kept . }}
 {{- $matchers = printf "%s,%s=%%q" $matchers . }}
-{{- $arguments = printf "%s$labels.%s " $arguments . }}
+{{- $arguments = printf `%s (or $labels.%s "")` $arguments . }}
 {{- end }}
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
@@ -56,7 +57,7 @@ spec:
         {{- $_ := set $rule "expr" (replace $by $kept $rule.expr) }}
         {{- range $name, $text := $rule.annotations }}
         {{- if contains "kafka_problem_diagnosis" $text }}
-        {{- $_ := set $rule.annotations $name ($text | replace ",cluster=%q" $matchers | replace " $labels.cluster " $arguments) }}
+        {{- $_ := set $rule.annotations $name ($text | replace ",cluster=%q" $matchers | replace $argument $arguments) }}
         {{- end }}
         {{- end }}
         {{- with get $override "severity" }}

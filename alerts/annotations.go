@@ -1,0 +1,109 @@
+package alerts
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/prometheus/prometheus/model/rulefmt"
+
+	"github.com/evenkeel/evenkeel/internal/problems"
+)
+
+const diagnosisMetric = "kafka_problem_diagnosis_timestamp_seconds"
+
+// alertName is the name of the alert in a template. Prometheus has no $labels.alertname, and old releases of vmalert
+// have no $labels.__name__.
+const alertName = "(or $labels.__name__ $labels.alertname \"\")"
+
+// addDiagnosis adds the annotations that evenkeel's own evaluator gets from the problem itself. Prometheus looks them
+// up in a metric: as labels of the alert, they would make it another one whenever they change. Annotations share no
+// variables, so each needs a query.
+func addDiagnosis(r *rulefmt.Rule, a *problems.Alert, kept []string) {
+	// Rules can share templates that do not name the alert. The metric name reaches them without becoming a label.
+	r.Expr = fmt.Sprintf("label_replace(\n%s,\n  \"__name__\", %q, \"\", \"\")", indent(r.Expr), a.Name)
+
+	names := slices.Concat(identity, kept)
+	if a.Expr == "" {
+		names = append(names, "kafka_cluster_id")
+	}
+	if a.Label != "" {
+		names = append(names, a.Label)
+	}
+	matchers := []string{"alert=%q"}
+	values := []string{alertName}
+	for _, name := range names {
+		matchers = append(matchers, name+"=%q")
+		values = append(values, labelValue(name))
+	}
+	lookUp := func(body string) string {
+		query := fmt.Sprintf("topk(1, %s{%s})", diagnosisMetric, strings.Join(matchers, ","))
+		return fmt.Sprintf("{{ range printf `%s` %s | query }}{{ %s }}{{ end }}", query, strings.Join(values, " "), body)
+	}
+	for _, name := range problems.DiagnosisNames {
+		r.Annotations[name] = lookUp(fmt.Sprintf("label %q .", name))
+	}
+	r.Annotations["as_of"] = lookUp("value . | humanizeTimestamp")
+	published := fmt.Sprintf("{{ $url := printf %q %s }}", RunbookURL("%s"), alertName)
+	r.Annotations["runbook_url"] = published + lookUp(`$url = or (label "runbook_url" .) $url`) + "{{ $url }}"
+}
+
+func indent(text string) string {
+	return "  " + strings.Join(strings.Split(text, "\n"), "\n  ")
+}
+
+// labelValue returns a label as an argument in a template. In old releases of vmalert, a missing label is nil.
+func labelValue(name string) string {
+	return `(or $labels.` + name + ` "")`
+}
+
+// annotation replaces the placeholders of a text by the template language of Prometheus.
+func annotation(a *problems.Alert, text string) string {
+	subject := "$labels." + a.Label
+	// Anybody can name a group, and a line break in the name would add a line to the notification.
+	if a.Label == "consumergroup" {
+		subject = "reReplaceAll `[\\p{Cc}\\pZ]` \" \" " + labelValue(a.Label)
+	}
+	return strings.NewReplacer(
+		"CLUSTER", "{{ $labels.kafka_cluster }}",
+		"SUBJECT", "{{ "+subject+" }}",
+		"STATUS", brokerStatus(a),
+		"COUNT", count(a, text),
+	).Replace(text)
+}
+
+// count returns a template for the value of an alert in a text. An alert goes on while its value is unknown or 0.
+func count(a *problems.Alert, text string) string {
+	unknown := "some"
+	if strings.HasPrefix(text, "COUNT") {
+		unknown = "Some"
+	}
+	return `{{ $count := "` + unknown + `" }}{{ range query ` + "`" + promQL(a.Value, nil) + "` }}" +
+		"{{ if and .Value (eq .Labels.kafka_cluster $labels.kafka_cluster) (eq .Labels.cluster $labels.cluster) }}{{ $count = .Value }}{{ end }}" +
+		"{{ end }}{{ $count }}"
+}
+
+// brokerStatus returns a template for why the brokers of an alert cannot be reached.
+func brokerStatus(a *problems.Alert) string {
+	by := "kafka_cluster, cluster, status"
+	if a.Label != "" {
+		by += ", " + a.Label
+	}
+	return "{{ range query `group by (" + by + `) (kafka_broker_status{status!="alive"} == 1)` + "` }}" +
+		"{{ if and (eq .Labels.kafka_cluster $labels.kafka_cluster) (eq .Labels.cluster $labels.cluster) (eq .Labels.broker $labels.broker) }}" +
+		" Status: {{ .Labels.status }}.{{ end }}{{ end }}"
+}
+
+// whichCluster returns a template for what distinguishes clusters with the same name: the label cluster, and for the
+// default name an address.
+func whichCluster(a *problems.Alert) string {
+	known := "evenkeel_cluster_known{kafka_cluster_id=%q}"
+	switch a.Name {
+	case watchdog:
+		return ""
+	case absent:
+		known = "last_over_time(" + known + "[1d])"
+	}
+	return "{{ with $labels.cluster }} ({{ . }}){{ end }}" +
+		"{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, " + known + ")` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}"
+}

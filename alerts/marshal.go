@@ -1,0 +1,81 @@
+package alerts
+
+import (
+	"bytes"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/prometheus/prometheus/model/rulefmt"
+	"go.yaml.in/yaml/v3"
+)
+
+// Join returns the rules of several files as a single one.
+func Join(files []File) ([]byte, error) {
+	var groups []rulefmt.RuleGroup
+	for _, f := range files {
+		var rules rulefmt.RuleGroups
+		if err := yaml.Unmarshal(f.Content, &rules); err != nil {
+			return nil, fmt.Errorf("rule file %s: %w", f.Name, err)
+		}
+		groups = append(groups, rules.Groups...)
+	}
+	return marshal(groups...)
+}
+
+const header = `evenkeel decides what is wrong. Most rules only wait until a problem has lasted for the seconds
+that they subtract. Rules share the annotations that look up evenkeel's diagnosis, and
+label_replace passes the name of the alert to them.`
+
+// marshal returns a rule file for people to review.
+func marshal(groups ...rulefmt.RuleGroup) ([]byte, error) {
+	var root yaml.Node
+	if err := root.Encode(rulefmt.RuleGroups{Groups: groups}); err != nil {
+		return nil, err
+	}
+	anchors := map[string]string{}
+	shareDiagnoses(&root, anchors)
+	if len(anchors) > 0 {
+		root.HeadComment = header
+	}
+	var content bytes.Buffer
+	encoder := yaml.NewEncoder(&content)
+	encoder.SetIndent(2)
+	if err := encoder.Encode(&root); err != nil {
+		return nil, err
+	}
+	err := encoder.Close()
+	return content.Bytes(), err
+}
+
+// shareDiagnoses gives the annotations that look up a diagnosis an anchor, and replaces their repetitions by an
+// alias. The keys of anchors are the texts of these annotations.
+func shareDiagnoses(node *yaml.Node, anchors map[string]string) {
+	for _, child := range node.Content {
+		shareDiagnoses(child, anchors)
+	}
+	if node.Kind != yaml.MappingNode {
+		return
+	}
+	var own []*yaml.Node
+	var text strings.Builder
+	shared := &yaml.Node{Kind: yaml.MappingNode}
+	for pair := range slices.Chunk(node.Content, 2) {
+		if strings.Contains(pair[1].Value, "`topk(1, "+diagnosisMetric) {
+			shared.Content = append(shared.Content, pair...)
+			fmt.Fprintln(&text, pair[0].Value, pair[1].Value)
+		} else {
+			own = append(own, pair...)
+		}
+	}
+	if shared.Content == nil {
+		return
+	}
+	if anchor, ok := anchors[text.String()]; ok {
+		shared = &yaml.Node{Kind: yaml.AliasNode, Value: anchor}
+	} else {
+		shared.Anchor = fmt.Sprintf("diagnosis%d", len(anchors)+1)
+		anchors[text.String()] = shared.Anchor
+	}
+	node.Content = slices.Concat(own, []*yaml.Node{{Kind: yaml.ScalarNode, Value: "<<"}, shared})
+}

@@ -1,0 +1,31 @@
+rule_files: [rules.yml]
+evaluation_interval: 1m
+tests:
+  - name: an alert gets its own diagnosis, although others are newer
+    interval: 1m
+    input_series:
+      - {series: 'kafka_problem_start_timestamp_seconds{alert="KafkaConsumerGroupLagging", kafka_cluster="c", consumergroup="a\nb", severity="warning"}', values: 60x10}
+      - series: >-
+          kafka_problem_diagnosis_timestamp_seconds{alert="KafkaConsumerGroupLagging", kafka_cluster="c", consumergroup="a\nb",
+          problem="P", reason="R", effects="E", action="A", problem_url="http://e/p", runbook_url="http://e/r"}
+        values: 120x10
+      - {series: 'kafka_problem_diagnosis_timestamp_seconds{alert="KafkaGroupMembersMissing", kafka_cluster="c", consumergroup="a\nb"}', values: 180x10}
+      - {series: 'kafka_problem_diagnosis_timestamp_seconds{alert="KafkaConsumerGroupLagging", kafka_cluster="c", consumergroup="other"}', values: 180x10}
+      - {series: 'kafka_problem_diagnosis_timestamp_seconds{alert="KafkaConsumerGroupLagging", kafka_cluster="c", consumergroup="a\nb", env="dev"}', values: 180x10}
+    alert_rule_test:
+      - alertname: KafkaConsumerGroupLagging
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {kafka_cluster: c, consumergroup: "a\nb", component: consumers, severity: warning}
+            exp_annotations:
+              problem: P
+              reason: R
+              effects: E
+              action: A
+              as_of: 1970-01-01 00:02:00 +0000 UTC
+              problem_url: http://e/p
+              runbook_url: http://e/r
+              summary: Consumer group a b of c is late
+              description: >-
+                The oldest unread message of group a b of c has waited longer than its lag objective, and that is not its usual rhythm.
+                Since 1970-01-01 00:01:00 +0000 UTC.
