@@ -175,9 +175,9 @@ func (f *fleet) addGroup(p pattern) {
 	} else {
 		f.scheduleFailures(g)
 	}
-	// Random failures rarely hit the run of a job. So the first group of each pattern hangs for the last 16 days.
+	// Random failures rarely hit the run of a job. So the first group of each pattern hangs for the last 20 days.
 	if len(f.groups) == 0 || f.groups[len(f.groups)-1].pattern != p.name {
-		fill(g.failures, f.end-16*minutesOfDay, f.end, hangs)
+		fill(g.failures, f.end-20*minutesOfDay, f.end, hangs)
 	}
 	f.register(g)
 	if p.name == blueGreen {

@@ -41,12 +41,26 @@ func (all Waits) usual(start time.Time) (usual time.Duration) {
 			}
 			isRegular := isDayOrWeek(interval) || first == all[len(all)-2]
 			isLoad := isRegular && (first.Length-second.Length).Abs() <= length/2
-			if isJob || isLoad {
+			if isJob {
 				usual = max(usual, length)
+			} else if isLoad {
+				usual = max(usual, all.reachedTwice(length+2*slack(length)))
 			}
 		}
 	}
 	return usual
+}
+
+// reachedTwice returns the second longest of the waits up to a length. Loads vary, so the last two may be short ones.
+func (all Waits) reachedTwice(limit time.Duration) (second time.Duration) {
+	var longest time.Duration
+	for _, w := range all {
+		if w.Length <= limit {
+			second = max(second, min(longest, w.Length))
+			longest = max(longest, w.Length)
+		}
+	}
+	return second
 }
 
 // longest returns the length of the longest wait that may become part of a rhythm with one that starts at a time.

@@ -102,9 +102,10 @@ func TestRandomOutagesAreNoRhythm(t *testing.T) {
 
 func TestNightlyLoadsOfVaryingSize(t *testing.T) {
 	_, silent := playWaits(func(random *rand.Rand, after time.Duration) (start, length time.Duration) {
-		return after.Truncate(day) + day + time.Duration(random.IntN(30))*time.Minute, time.Duration(80+random.IntN(40)) * time.Minute
+		return after.Truncate(day) + day + time.Duration(random.IntN(30))*time.Minute, time.Duration(75+random.IntN(50)) * time.Minute
 	})
-	if silent < 98 {
-		t.Errorf("%.1f %% of the nights alert", 100-silent)
+	t.Logf("%.1f %% of the nights alert", 100-silent)
+	if silent < 99.5 {
+		t.Fail()
 	}
 }
