@@ -47,6 +47,15 @@ func withShare(ctx context.Context, parts int) (context.Context, context.CancelF
 	return context.WithTimeout(ctx, time.Until(deadline)/time.Duration(parts))
 }
 
+// leaveTime runs a read that leaves a fifth of the remaining time to later reads. Otherwise a request that hangs in
+// every poll would keep them from ever running.
+func leaveTime(ctx context.Context, read func(context.Context)) {
+	deadline, _ := ctx.Deadline()
+	ctx, cancel := context.WithTimeout(ctx, time.Until(deadline)*4/5)
+	defer cancel()
+	read(ctx)
+}
+
 // source reads a source and records its outcome. A panic only fails this source.
 func (r *pollState) source(source cluster.Source, read func() ([]cluster.Fault, error)) {
 	o := cluster.Outcome{Started: time.Now()}

@@ -213,12 +213,12 @@ func TestMinISRKeptOnError(t *testing.T) {
 	})
 }
 
-func TestMinISRWithoutTime(t *testing.T) {
+func TestMinISRWhileOffsetsHang(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := newKRaft()
 		f.hang["offsets 1 -1 map[__consumer_offsets:[0] test:[0 1]]"] = true
 		s := kraftPoller(t, f).poll(t)
-		if o := s.Outcomes[cluster.SourceConfigs]; len(f.calls("configs")) != 0 || len(o.Faults) != 0 || len(s.Outcomes[cluster.SourceOffsets].Faults) == 0 {
+		if o := s.Outcomes[cluster.SourceConfigs]; len(f.calls("configs")) != 1 || len(o.Faults) != 0 || len(s.Outcomes[cluster.SourceOffsets].Faults) == 0 {
 			t.Errorf("got requests %q, outcome %+v", f.calls("configs"), o)
 		}
 	})
