@@ -22,6 +22,8 @@ type Broker struct {
 	RefusesConnections bool
 	// Lags is true if its replicas do not keep up with their leaders.
 	Lags bool
+	// KeepsLoading is true if it never finishes loading the groups that it coordinates.
+	KeepsLoading bool
 	// HasThrottleRate is true if it limits the followers of throttled topics.
 	HasThrottleRate bool
 

@@ -144,15 +144,20 @@ func request[T any](ctx context.Context, c *client, n kafka.Node, kind Request, 
 		if err != nil {
 			return none, err
 		}
-		failure, fails := c.Failures[kind]
-		if !fails {
-			return answer(b)
+		if c.Fails(b, kind) {
+			return none, c.Failures[kind].Err
 		}
-		if failure.Broker != nil && failure.Broker != b {
-			return answer(b)
-		}
-		return none, failure.Err
+		return answer(b)
 	})
+}
+
+// Fails reports whether the requests of a kind fail at a broker.
+func (c *Cluster) Fails(b *Broker, kind Request) bool {
+	failure, fails := c.Failures[kind]
+	if !fails {
+		return false
+	}
+	return failure.Broker == nil || failure.Broker == b
 }
 
 // latency differs a little between nodes, so that the order of their responses does not depend on the scheduler.

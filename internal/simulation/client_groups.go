@@ -16,18 +16,22 @@ func (c *Cluster) coordinates(b *Broker, p *Partition) error {
 	switch {
 	case !c.leads(b, p) || b.DiskOf(p).HasFailed:
 		return kafka.ErrNotCoordinator
-	case time.Since(p.elected) < loadTime:
+	case b.isLoading(p):
 		return kafka.ErrLoading
 	default:
 		return nil
 	}
 }
 
+func (b *Broker) isLoading(p *Partition) bool {
+	return b.KeepsLoading || time.Since(p.elected) < loadTime
+}
+
 func (c *client) ListGroups(ctx context.Context, n kafka.Node) ([]kafka.ListedGroup, error) {
 	return request(ctx, c, n, ListGroups, func(b *Broker) (listed []kafka.ListedGroup, err error) {
 		leads := false
 		for _, p := range c.Topics[cluster.OffsetsTopic].Partitions {
-			if p.Leader == b.ID && time.Since(p.elected) < loadTime {
+			if p.Leader == b.ID && b.isLoading(p) {
 				return nil, kafka.ErrLoading
 			}
 			leads = leads || p.Leader == b.ID

@@ -189,7 +189,7 @@ func (c *client) ElectPreferred(
 	if err := confirm(); err != nil {
 		return nil, err
 	}
-	c.noteElection()
+	c.noteElection(requested)
 	return request(ctx, c, n, ElectLeaders, func(b *Broker) (map[string]map[int32]error, error) {
 		if err := c.reachController(b); err != nil {
 			return nil, err
@@ -198,10 +198,16 @@ func (c *client) ElectPreferred(
 	})
 }
 
-func (c *Cluster) noteElection() {
+// noteElection notes a request for elections. Each counts as failed until the preferred replica leads.
+func (c *Cluster) noteElection(requested map[string][]int32) {
 	c.Lock()
 	defer c.Unlock()
 	c.ElectionRequested = time.Now()
+	for p := range c.Partitions() {
+		if slices.Contains(requested[p.Topic.Name], p.ID) && p.Leader != p.Replicas[0] {
+			p.ElectionFailed = time.Now()
+		}
+	}
 }
 
 // elect holds the elections that a client requests.

@@ -184,7 +184,7 @@ func (z zooKeeperClient) PendingElection(ctx context.Context) (time.Time, error)
 }
 
 func (z zooKeeperClient) ElectPreferred(ctx context.Context, requested map[string][]int32) (map[string][]int32, error) {
-	z.client.noteElection()
+	z.client.noteElection(requested)
 	return znodeRequest(ctx, z, ElectLeaders, func(c *Cluster) map[string][]int32 {
 		c.elect(requested)
 		return requested

@@ -96,6 +96,9 @@ func (c *Cluster) setLeader(p *Partition, leader int32) {
 	if leader == p.Leader {
 		return
 	}
+	if leader == p.Replicas[0] {
+		p.ElectionFailed = time.Time{}
+	}
 	p.Leader = leader
 	p.elected = time.Now()
 	p.epoch++

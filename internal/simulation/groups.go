@@ -27,6 +27,8 @@ type Group struct {
 	// Speed is how many messages of each partition the application reads in a second. It commits nothing if that is
 	// 0, and needs no members to commit.
 	Speed float64
+	// Period is the time between the runs of a job. It is 0 if the application reads all the time.
+	Period time.Duration
 	// IsRebalancing is true if the members never get their partitions.
 	IsRebalancing bool
 	// SkipsLastPartition is true if the application commits nothing for the last partition of each topic.
@@ -62,6 +64,7 @@ func (c *Cluster) AddGroup(name string, topics ...string) *Group {
 func (g *Group) Run(members int, speed float64) {
 	g.Members = members
 	g.Speed = speed
+	g.Period = 0
 	g.IsRebalancing = false
 	g.SkipsLastPartition = false
 }
@@ -103,10 +106,19 @@ func (c *Cluster) OffsetsPartition(group string) *Partition {
 	return partitions[kafka.CoordinatorPartition(group, int32(len(partitions)))]
 }
 
+// HasCoordinator reports whether a broker accepts the commits of a group.
+func (c *Cluster) HasCoordinator(g *Group) bool {
+	p := c.OffsetsPartition(g.Name)
+	return c.HasLeader(p) && !c.Brokers[p.Leader].KeepsLoading
+}
+
 // consume lets the application read and commit. It starts at the start of the log, and continues at the end if its
 // offset is beyond.
 func (c *Cluster) consume(g *Group) {
-	if g.Speed == 0 || g.IsRebalancing || !c.HasLeader(c.OffsetsPartition(g.Name)) {
+	if g.Speed == 0 || g.IsRebalancing || !c.HasCoordinator(g) {
+		return
+	}
+	if g.Period > 0 && !time.Now().Truncate(g.Period).After(c.advanced) {
 		return
 	}
 	most := int64(g.Speed * time.Since(c.advanced).Seconds())

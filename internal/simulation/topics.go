@@ -47,6 +47,8 @@ type Partition struct {
 	ISR      []int32
 	// Adding contains the new replicas of a reassignment.
 	Adding []int32
+	// ElectionFailed is when a client last asked for the preferred leader in vain. It is zero once that replica leads.
+	ElectionFailed time.Time
 	Log
 
 	// target contains the replicas after the reassignment that started at moved.
