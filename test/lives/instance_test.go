@@ -38,6 +38,7 @@ type settings struct {
 	mode          string
 	isPaused      bool
 	alertsOnRisks bool
+	disabledAlert string
 }
 
 type objective struct {
@@ -63,6 +64,24 @@ func (s *settings) maxLag(group string) time.Duration {
 		return s.objective.maxLag
 	}
 	return 15 * time.Minute
+}
+
+func (s *settings) isCritical(group string) bool {
+	return group == s.objective.group && s.objective.severity == "critical"
+}
+
+// overrides returns the entries of alerts.overrides.
+func (s *settings) overrides() string {
+	var entries []string
+	for _, alert := range riskAlerts {
+		if s.alertsOnRisks && alert != s.disabledAlert {
+			entries = append(entries, alert+": {enabled: true}")
+		}
+	}
+	if s.disabledAlert != "" {
+		entries = append(entries, s.disabledAlert+": {enabled: false}")
+	}
+	return strings.Join(entries, ", ")
 }
 
 const configuration = `
@@ -118,11 +137,7 @@ func (i *instance) load() (*config.Config, error) {
 	if i == i.life.twin {
 		s.mode = "off"
 	}
-	overrides := ""
-	if s.alertsOnRisks {
-		overrides = strings.Join(riskAlerts, ": {enabled: true}, ") + ": {enabled: true}"
-	}
-	return config.Parse("evenkeel.yml", fmt.Appendf(nil, configuration, i.stateFile(), overrides, i.life.Addresses(), s.interval,
+	return config.Parse("evenkeel.yml", fmt.Appendf(nil, configuration, i.stateFile(), s.overrides(), i.life.Addresses(), s.interval,
 		s.excludedTopic, s.excludedGroup, s.quietGroup, s.objective.group, s.objective.severity, s.objective.maxLag, s.mode, settle))
 }
 

@@ -1,7 +1,6 @@
 package lives
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -13,6 +12,12 @@ const (
 	patience = 20 * time.Minute
 	// lingering is how long an alert may fire without a cause. The rules keep it for five minutes.
 	lingering = 5*time.Minute + slack
+)
+
+// The kinds of violations for an alert that does not fire. Its name follows.
+const (
+	missingAlert   = "missing "
+	blindAndSilent = "blind and silent instead of "
 )
 
 // alertInvariants counts the minutes in which evenkeel ran.
@@ -51,15 +56,19 @@ func (l *life) checkFaults(said report) {
 		if !f.isHidden {
 			f.visible += time.Minute
 		}
-		f.healthy = count(f.healthy, said.verdict == "healthy")
+		if f.visible > f.firesWithin && !admits && !said.firesAny(f.alerts[1:]) {
+			l.demanded[alertName(f.alerts[0])] = true
+		}
+		// A problem whose alert is disabled is only information.
+		f.healthy = count(f.healthy, said.verdict == "healthy" && l.settings.disabledAlert == "")
 		f.silent = count(f.silent, !fires && !admits)
 		switch name := alertName(f.alerts[0]); {
 		case f.healthy > f.shownWithin:
 			l.violate("healthy instead of "+name, "%s for %s, but %s", what, f.healthy, said)
 		case f.visible > f.firesWithin && !fires && !admits:
-			l.violate("missing "+name, "%s for %s, but %s", what, f.visible, said)
+			l.violate(missingAlert+name, "%s for %s, but %s", what, f.visible, said)
 		case f.silent > f.firesWithin+patience:
-			l.violate("blind and silent instead of "+name, "%s for %s, but %s", what, f.silent, said)
+			l.violate(blindAndSilent+name, "%s for %s, but %s", what, f.silent, said)
 		}
 	}
 }
@@ -68,7 +77,7 @@ func (l *life) checkFaults(said report) {
 func (l *life) admitsBlindness(said report) bool {
 	for alert := range said.firing {
 		name := alertName(alert)
-		if slices.Contains(blindAlerts, name) || name == offline || name == "KafkaBrokerUnreachable" {
+		if slices.Contains(blindAlerts, name) || name == offline || name == "KafkaBrokerUnreachable" || name == "KafkaBrokerNotReady" {
 			return true
 		}
 	}
@@ -91,8 +100,8 @@ func (l *life) checkCauses(said report) {
 	// The time for which a rule keeps its alert stands still between the last saved state and a start.
 	isStarting := time.Since(l.truth.restarted) <= slack
 	for alert := range withoutCause {
-		subject := subjectOf(alert)
-		if !isStarting && !l.truth.isHidden(subject) && !l.truth.isWarmingUp(subject) {
+		isUnknown := l.truth.hides(alert) || l.truth.isWarmingUp(subjectOf(alert)) || l.truth.isRecoveryUnknown(alert)
+		if !isStarting && !isUnknown {
 			withoutCause[alert] += time.Minute
 		}
 	}
@@ -111,57 +120,4 @@ func (l *life) checkCauses(said report) {
 			l.violate("false "+alertName(alert), "%s has had no cause for %s, but %s", alert, since, said)
 		}
 	}
-}
-
-// checkTwin checks that restarts of evenkeel do not change its alerts.
-func (l *life) checkTwin(said, twin report) {
-	differing := map[string]time.Duration{}
-	for _, alert := range slices.Concat(said.alerts(), twin.alerts()) {
-		subject := subjectOf(alert)
-		// Which alert on a group fires may depend on a single poll. The twin does not elect.
-		same := append(groupAlerts(subject), alert)
-		// So may whether a failed log directory alerts before its effects on clients do.
-		if alertName(alert) == "KafkaLogDirOffline" {
-			same = append(same, offline, underMinISR)
-		}
-		differs := said.firesAny(same) != twin.firesAny(same) && alert != "EvenkeelElectionFailed"
-		// The additional poll after a restart may see a short event that the twin misses.
-		if strings.HasSuffix(alertName(alert), "Flapping") && said.firesAny(same) {
-			differs = false
-		}
-		if l.mayDiffer(alert) {
-			differs = false
-		}
-		differing[alert] = count(l.alerts.differing[alert], differs && l.seeTheSame(subject))
-		if differing[alert] > l.truth.warmUp(subject)+lingering+slack {
-			l.violate("restarts change "+alertName(alert), "%s\nWithout restarts, %s", said, twin)
-		}
-	}
-	l.alerts.differing = differing
-}
-
-// mayDiffer reports whether an alert depends on a moment at which only one of evenkeel and its twin has looked.
-func (l *life) mayDiffer(alert string) bool {
-	name := alertName(alert)
-	if name == "KafkaISRFlapping" {
-		return time.Since(l.truth.missedExit) < 30*time.Minute+lingering
-	}
-	if name == "ZooKeeperQuorumLost" && !l.UsesZooKeeper() {
-		return slices.ContainsFunc(l.Brokers, func(b *broker) bool { return !l.truth.brokers[b].isSeenInKRaft })
-	}
-	if name != "KafkaLogDirOffline" && name != "KafkaDiskFilling" {
-		return false
-	}
-	b := l.Brokers[slices.IndexFunc(l.Brokers, func(b *broker) bool { return fmt.Sprint(b.ID) == subjectOf(alert) })]
-	// A forecast fades after the growth has ended, and the last reading of a broker counts while it is away.
-	fades := name == "KafkaDiskFilling" && !slices.ContainsFunc(b.Disks, func(d *disk) bool { return l.truth.mayFill(b, d, 0.95) })
-	return fades || !b.IsReachable()
-}
-
-// seeTheSame reports whether evenkeel and its twin can both see a subject. Only the twin keeps its connections.
-func (l *life) seeTheSame(subject string) bool {
-	if g := l.truth.groups[subject]; g != nil && g.isResetMissed {
-		return false
-	}
-	return !l.truth.isHidden(subject) && !l.truth.refuses() && !l.truth.isPastDifferent
 }

@@ -79,7 +79,7 @@ func (r *repair) checkSpace(b *broker, d *disk) {
 		return
 	}
 	// Somebody who is asked to check the space makes room. That is no excuse if evenkeel can read the space itself.
-	isUnknown := !b.ReportsDiskSize() || r.truth.isObstructed()
+	isUnknown := !b.ReportsDiskSize() || r.truth.hidesRepairs()
 	if isUnknown && r.mentions("unknown") {
 		d.Size = 2 * peak
 		return
@@ -108,7 +108,7 @@ func (r *repair) checkResult() (cured []string) {
 		}
 	}
 	// While evenkeel cannot read everything, it may repeat a command that somebody has already run.
-	if len(cured) == 0 && !r.truth.isObstructed() {
+	if len(cured) == 0 && !r.truth.hidesRepairs() {
 		r.fail("helps no partition", "the finding remains for %v", slices.Compact(remaining))
 	}
 	return slices.DeleteFunc(cured, func(topic string) bool { return slices.Contains(remaining, topic) })
@@ -124,7 +124,7 @@ func (r *repair) checkFindingEnds(cured []string) {
 			return
 		}
 	}
-	if !r.truth.isObstructed() {
+	if !r.truth.hidesRepairs() {
 		r.fail("does not end the finding", "%v are repaired, but %s", cured, r.evenkeel.report())
 	}
 }

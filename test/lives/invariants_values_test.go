@@ -162,7 +162,7 @@ func (l *life) checkValues(said report) {
 			l.checkValue(s, value, trueValue)
 		}
 		other, twinHasIt := twin[s]
-		if twinHasIt && s.name() == maxLagSeconds && l.seeTheSame(s.label("consumergroup")) && !isAbout(value, other) {
+		if twinHasIt && s.name() == maxLagSeconds && l.seeTheSame(about(maxLagSeconds, s.label("consumergroup"))) && !isAbout(value, other) {
 			l.violate("restarts change "+s.name(), "%s is %v, but %v without restarts", s, value, other)
 		}
 	}

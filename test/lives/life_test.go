@@ -45,14 +45,21 @@ type life struct {
 	alerts    alertInvariants
 	texts     textInvariants
 	snapshots snapshotTrail
-	// repaired contains the finding of each repair that somebody has carried out.
-	repaired []string
+	coverage
 	// reported contains the alert of each problem that evenkeel has shown, even if it never fired.
 	reported map[string]bool
 
 	mu        sync.Mutex
 	step      int
 	violation *violation
+}
+
+// coverage is what a life has put to the test.
+type coverage struct {
+	// repaired contains the finding of each repair that somebody has carried out.
+	repaired []string
+	// demanded contains the alerts that had to fire, while no other alert could stand in for them.
+	demanded map[string]bool
 }
 
 // violation is an invariant that does not hold.
@@ -69,8 +76,8 @@ func (v *violation) String() string {
 	return fmt.Sprintf("%s\nafter %s: %s", v.kind, v.after.Round(time.Second), v.detail)
 }
 
-// play plays a script with a fake clock, until its first violation. It also returns the findings that were repaired.
-func play(t *testing.T, s script) (v *violation, repaired []string) {
+// play plays a script with a fake clock, until its first violation.
+func play(t *testing.T, s script) (v *violation, covered coverage) {
 	synctest.Test(t, func(t *testing.T) {
 		l := newLife(t, s)
 		defer func() {
@@ -81,11 +88,11 @@ func play(t *testing.T, s script) (v *violation, repaired []string) {
 				i.stop()
 			}
 			v = l.violation
-			repaired = l.repaired
+			covered = l.coverage
 		}()
 		l.run(s.steps)
 	})
-	return v, repaired
+	return v, covered
 }
 
 func newLife(t *testing.T, s script) *life {
@@ -97,11 +104,13 @@ func newLife(t *testing.T, s script) *life {
 		nextMinute: time.Now().Add(time.Minute),
 		requested:  make(chan struct{}, 1),
 		alerts:     newAlertInvariants(),
+		coverage:   coverage{demanded: map[string]bool{}},
 		reported:   map[string]bool{},
 	}
 	l.settings.alertsOnRisks = slices.ContainsFunc(s.steps, func(line string) bool {
 		return slices.ContainsFunc(riskSteps, func(risky step) bool { return risky.text == findStep(line).text })
 	})
+	l.settings.disabledAlert = s.disabledAlert
 	l.truth = newTruth(l.Cluster, l.settings)
 	l.Latency = 10 * time.Millisecond
 	for _, b := range l.Brokers {
@@ -270,6 +279,10 @@ func (l *life) stopFor(d time.Duration) {
 	l.change(func() {
 		// evenkeel cannot know whether the faults have lasted all the time.
 		clear(l.truth.faults)
+		l.truth.events = newEvents()
+		for _, known := range l.truth.groups {
+			clear(known.seenLosses)
+		}
 		l.truth.obstruct()
 	})
 	for _, i := range l.instances() {
@@ -305,6 +318,7 @@ func (l *life) healInfrastructure() {
 	for _, b := range l.Brokers {
 		healNetwork(b)
 		b.Lags = false
+		b.KeepsLoading = false
 		b.HasThrottleRate = false
 		for _, d := range b.Disks {
 			deleteOtherFiles(d)

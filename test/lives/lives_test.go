@@ -6,6 +6,7 @@ import (
 	"context"
 	"flag"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -66,7 +67,7 @@ func TestSeeds(t *testing.T) {
 	// If evenkeel panics in a goroutine of its own, the stack trace shows the seed as a label.
 	t.Setenv("GODEBUG", "tracebacklabels=1")
 	next := make(chan uint64)
-	results := &results{t: t, repairs: map[string]int{}}
+	results := &results{t: t, repairs: map[string]int{}, demands: map[string]int{}}
 	var workers sync.WaitGroup
 	for range runtime.GOMAXPROCS(0) {
 		workers.Go(func() {
@@ -90,6 +91,9 @@ func TestSeeds(t *testing.T) {
 	workers.Wait()
 	for _, finding := range values["FINDING"] {
 		fmt.Printf("repairs of %s: %d\n", finding, results.repairs[finding])
+	}
+	for _, alert := range slices.Sorted(maps.Keys(results.demands)) {
+		fmt.Printf("seeds that demand %s: %d\n", alert, results.demands[alert])
 	}
 	fmt.Printf("%d of %d seeds hold\n", played-results.failed, played)
 }
@@ -115,14 +119,16 @@ type results struct {
 	failed int
 	// repairs counts the repairs by finding.
 	repairs map[string]int
+	// demands counts the seeds that have demanded each alert.
+	demands map[string]int
 	// shrunken contains the kinds of violations whose steps were printed.
 	shrunken []string
 }
 
 func (r *results) play(seed uint64) {
 	s := generate(seed)
-	v, repaired := play(r.t, s)
-	r.countRepairs(repaired)
+	v, covered := play(r.t, s)
+	r.count(covered)
 	if v == nil {
 		return
 	}
@@ -135,10 +141,13 @@ func (r *results) play(seed uint64) {
 	fmt.Printf("seed %d fails: %s\nThe fewest steps, for a file in test/lives/testdata:\n\n%s\n", seed, v, s)
 }
 
-func (r *results) countRepairs(findings []string) {
+func (r *results) count(covered coverage) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	for _, finding := range findings {
+	for alert := range covered.demanded {
+		r.demands[alert]++
+	}
+	for _, finding := range covered.repaired {
 		r.repairs[finding]++
 	}
 }

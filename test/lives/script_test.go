@@ -16,6 +16,8 @@ import (
 type script struct {
 	release string
 	steps   []string
+	// disabledAlert is switched off in evenkeel, but not in the truth.
+	disabledAlert string
 }
 
 func (s script) String() string {
@@ -61,6 +63,7 @@ var values = map[string][]string{
 	"SEVERITY":   {"warning", "critical"},
 	"MODE":       {"auto", "auto", "dry_run", "off"},
 	"INTERVAL":   {"15s", "1m", "1m"},
+	"PERIOD":     {"10m", "24m"},
 	"DOWNTIME":   {"2m", "10m", "40m"},
 	"DURATION":   {"25s", "1m", "1m", "2m", "2m", "3m", "6m", "12m", "25m", "40m"},
 	"FILLTIME":   {"1m", "20m", "1h", "3h"},
@@ -172,6 +175,21 @@ var repairOpenings = [][]string{
 	{"", "follow the advice", "follow the advice"},
 }
 
+// Incidents need several steps in the right order, which chance would hardly ever choose.
+var (
+	crashLoop   = strings.Repeat("stop broker BROKER; wait 2m; start broker BROKER; wait 2m; ", 3) + "wait 5m"
+	unstableISR = strings.Repeat("let the replicas of broker BROKER lag; wait 2m; let the replicas of broker BROKER catch up; wait 2m; ", 4) +
+		"wait 4m"
+	uncleanElection = "let the replicas of broker 1 lag; let the replicas of broker 2 lag; wait 2m; stop broker 0; wait 2m; elect unclean leaders; " +
+		"let the replicas of broker 1 catch up; let the replicas of broker 2 catch up; wait 3m; start broker 0; wait 4m"
+	// With the usual minimum, KafkaUnderMinISR would fire instead.
+	twoBrokersDown = "set min.insync.replicas of orders to 1; set min.insync.replicas of payments to 1; wait 6m; " +
+		"kill broker 1; kill broker 2; wait 8m; start broker 1; start broker 2"
+	lossOfMessages = "hang group shipping; wait 37m"
+
+	incidents = []string{crashLoop, unstableISR, uncleanElection, twoBrokersDown, lossOfMessages}
+)
+
 // releases are those that lives start with, in turns. Their number shares no factor with dayEach.
 var releases = []string{"0.9", "2.8", "4.4", "0.9", "3.9", "4.4", "2.8"}
 
@@ -191,8 +209,16 @@ func generate(seed uint64) script {
 	// What evenkeel forgets in a restart shows only if that follows a change.
 	restartsOften := random.IntN(4) == 0
 	var undo []string
-	for _, planned := range planMigration(random, s.release) {
+	// Half of the lives have an incident. It takes the place of two changes, so that they last no longer.
+	incidentTurn := random.IntN(2 * changesOfLife)
+	for turn, planned := range planMigration(random, s.release) {
 		s.steps = append(s.steps, planned...)
+		if turn == incidentTurn {
+			s.steps = append(s.steps, strings.Split(fill(random, choose(random, incidents), arguments{}), "; ")...)
+		}
+		if turn == incidentTurn || turn == incidentTurn+1 {
+			continue
+		}
 		chosen := choose(random, mix)
 		if slices.Contains(s.steps, startMigration) && random.IntN(4) == 0 {
 			chosen = choose(random, outageSteps)

@@ -16,7 +16,7 @@ type shrinker struct {
 
 // shrink returns the fewest and shortest steps that it finds for a violation.
 func shrink(t *testing.T, s script, v *violation) (script, *violation) {
-	sh := &shrinker{t: t, script: script{s.release, s.steps[:v.step+1]}, violation: v}
+	sh := &shrinker{t: t, script: script{release: s.release, steps: s.steps[:v.step+1]}, violation: v}
 	for size := len(sh.script.steps) / 2; size > 0; size /= 2 {
 		sh.remove(size)
 	}
@@ -28,7 +28,7 @@ func shrink(t *testing.T, s script, v *violation) (script, *violation) {
 
 // try takes other steps if they have the same kind of violation.
 func (sh *shrinker) try(steps []string) bool {
-	v, _ := play(sh.t, script{sh.script.release, steps})
+	v, _ := play(sh.t, script{release: sh.script.release, steps: steps})
 	if v == nil || v.kind != sh.violation.kind {
 		return false
 	}

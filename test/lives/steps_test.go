@@ -63,6 +63,10 @@ var groupSteps = []step{
 		g.Run(1, simulation.Unlimited)
 		g.SkipsLastPartition = true
 	})},
+	{text: "run group GROUP every PERIOD", do: onGroup(func(_ *life, g *group, a arguments) {
+		g.Run(0, simulation.Unlimited)
+		g.Period = a.duration("PERIOD")
+	})},
 	{text: "slow down group GROUP", do: onGroup(func(_ *life, g *group, _ arguments) { g.Run(1, 0.3) })},
 	{text: "keep group GROUP rebalancing", do: onGroup(func(_ *life, g *group, _ arguments) {
 		g.Run(1, 0)
@@ -104,6 +108,12 @@ var brokerSteps = []step{
 		do:   onBroker(func(_ *life, b *broker) { b.Lags = true }),
 	},
 	{text: "let the replicas of broker BROKER catch up", do: onBroker(func(_ *life, b *broker) { b.Lags = false })},
+	{
+		text: "let broker BROKER keep loading groups",
+		undo: "let broker BROKER finish loading groups",
+		do:   onBroker(func(_ *life, b *broker) { b.KeepsLoading = true }),
+	},
+	{text: "let broker BROKER finish loading groups", do: onBroker(func(_ *life, b *broker) { b.KeepsLoading = false })},
 	{text: "elect the preferred leaders", do: onCluster(func(l *life, _ arguments) { l.electPreferred() })},
 	{text: "elect unclean leaders", do: onCluster(func(l *life, _ arguments) { l.electUnclean() })},
 }
@@ -300,7 +310,7 @@ func resetTo(offset func(*simulation.Partition) int64) action {
 		known.reset = time.Now()
 		// Old releases do not list a group without members, so evenkeel only finds it if it still remembers it.
 		if !g.Exists() && !l.Identity.EmptyGroups {
-			known.isResetMissed = true
+			known.isPastMissed = true
 		}
 		for _, p := range l.Subscribed(g) {
 			g.Commit(p, offset(p))

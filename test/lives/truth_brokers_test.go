@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/kafka"
 )
 
@@ -51,6 +52,7 @@ func (t *truth) hasLastedAPoll(start time.Time) bool {
 func (t *truth) observeRestarts(b *broker, known *brokerTruth) {
 	if b.Serves() && b.Identity != known.identity {
 		known.identity = b.Identity
+		delete(t.events.brokers, b)
 		known.plannedStarts = append(known.plannedStarts, time.Now())
 		if i := slices.IndexFunc(b.ISRExits, func(exit time.Time) bool { return !exit.Before(known.served) }); i >= 0 {
 			known.plannedExits = append(known.plannedExits, b.ISRExits[i])
@@ -92,4 +94,43 @@ func (t *truth) awaitsLeadership(b *broker) bool {
 		}
 	}
 	return false
+}
+
+// observeManyDown adds a fault if several brokers are down. One with hardly any replicas may have been removed.
+func (t *truth) observeManyDown() {
+	replicas := map[int32]int{}
+	total := 0
+	for p := range t.Partitions() {
+		for _, id := range p.Replicas {
+			replicas[id]++
+			total++
+		}
+	}
+	down := 0
+	for id, n := range replicas {
+		hasItsShare := 2*n*len(replicas) >= total
+		if hasItsShare && !t.Brokers[id].IsRegistered {
+			down++
+		}
+	}
+	if down > 1 && 10*down > len(t.Brokers) {
+		t.demand("several brokers are down", 2*time.Minute, "KafkaManyBrokersDown", offline, underMinISR)
+	}
+}
+
+// passingErrors is how long a broker may answer that it is not ready before that is a problem.
+const passingErrors = 3 * time.Minute
+
+// observeReadiness notes a leader that responds, but does not serve its partition or the groups in it.
+func (t *truth) observeReadiness(p *partition) {
+	if p.Leader == cluster.NoLeader || !t.Brokers[p.Leader].Serves() {
+		return
+	}
+	b := t.Brokers[p.Leader]
+	notReady := about("KafkaBrokerNotReady", b.ID)
+	isLoading := b.KeepsLoading && p.Topic.Name == cluster.OffsetsTopic
+	t.allow(isLoading || !t.HasLeader(p), notReady)
+	if isLoading && b.IsReachable() && time.Since(t.restarted) > passingErrors {
+		t.demandAfter(passingErrors, about("groups are not loaded by broker", b.ID), 5*time.Minute, notReady)
+	}
 }

@@ -38,7 +38,7 @@ func (t *truth) observeDisk(b *broker, d *disk) {
 		known.measured = time.Now()
 	}
 	// An alert goes on while the disk cannot be read.
-	isHidden := !b.IsReachable() || t.isObstructed()
+	isHidden := !b.IsReachable() || t.hides(about("KafkaDiskFilling", b.ID))
 	seemsFilling := isHidden && time.Since(known.filling) < growthAge
 	if t.mayFill(b, d, 0.9) || seemsFilling {
 		known.filling = time.Now()

@@ -16,31 +16,43 @@ type groupTruth struct {
 	// for which that has lasted long enough to be noticed.
 	consuming map[string]time.Time
 	expected  map[string]bool
-	// wait is the age of its oldest unread message, and pastWaits contains the highest ages of those that were read.
-	wait      time.Duration
-	pastWaits []time.Duration
-	wasLate   bool
+	// wait is the age of its oldest unread message.
+	wait time.Duration
+	// outage is since when the script keeps its application from reading. It is zero while that runs, even as a job.
+	outage time.Time
+	// period is the longest one with which the script has run it as a job, and regularRuns counts its last runs that
+	// evenkeel has seen go as scheduled.
+	period      time.Duration
+	regularRuns int
+	// created is when Kafka last did not have the group, and used when it last had members in sight of evenkeel.
+	created time.Time
+	used    time.Time
 	// lag is the number of unread messages, and caughtUp when that last fell.
 	lag      int64
 	caughtUp time.Time
 	// lost is when retention last deleted an unread message.
-	lost   time.Time
+	lost time.Time
+	// seenLosses contains by topic when evenkeel must last have seen that happen.
+	seenLosses map[string]time.Time
+	// hasSeenLoss is true from such a loss until the group is on time again.
+	hasSeenLoss bool
+	// unread contains the first offset of each partition that it has neither read nor lost.
+	unread map[*partition]int64
 	hidden time.Time
-	// reset is when somebody last reset its offsets. If evenkeel restarted then, it has missed that for good.
-	reset         time.Time
-	isResetMissed bool
+	// reset is when somebody last reset its offsets.
+	reset time.Time
+	// isPastMissed is true if evenkeel has missed something that its twin saw. That matters until the group has recovered.
+	isPastMissed bool
 }
 
 func (t *truth) observeGroup(g *group) {
 	known := t.groups[g.Name]
 	if known == nil {
-		known = &groupTruth{consuming: map[string]time.Time{}, expected: map[string]bool{}}
+		known = &groupTruth{consuming: map[string]time.Time{}, expected: map[string]bool{}, seenLosses: map[string]time.Time{}}
 		t.groups[g.Name] = known
 	}
-	if !t.isReadable(t.OffsetsPartition(g.Name)) {
-		known.hidden = time.Now()
-	}
-	known.isResetMissed = known.isResetMissed || t.isAtRestart(known.reset)
+	t.observeGroupAccess(g, known)
+	t.observeMissedPast(g, known)
 	if g.Name == workerGroup {
 		if g.Members < workers {
 			f := t.demandAfter(statusTime, "workers are missing", 5*time.Minute, about("KafkaGroupMembersMissing", g.Name))
@@ -51,18 +63,76 @@ func (t *truth) observeGroup(g *group) {
 	}
 	t.observeConsumption(g, known)
 	t.observeWaits(g, known)
-	if g.Name != t.settings.excludedGroup && g.Name != t.settings.quietGroup {
-		t.allowGroupAlerts(g, known)
-		t.demandGroupAlerts(g, known)
+	t.observeLosses(g, known)
+	if g.Name == t.settings.excludedGroup || g.Name == t.settings.quietGroup {
+		return
 	}
+	t.allowGroupAlerts(g, known)
+	if !t.isUsedBriefly(g, known) {
+		t.demandGroupAlerts(g, known)
+		t.demandLossAlerts(g, known)
+	}
+}
+
+// isUsedBriefly reports whether a group was only used in its first quarter of an hour, which the documentation exempts.
+func (t *truth) isUsedBriefly(g *group, known *groupTruth) bool {
+	if g.Members > 0 || known.created.IsZero() || t.settings.isCritical(g.Name) {
+		return false
+	}
+	return known.used.Sub(known.created) <= 15*time.Minute+slack
+}
+
+// observeGroupAccess notes that evenkeel cannot read the coordinator of a group, or a leader of its partitions.
+func (t *truth) observeGroupAccess(g *group, known *groupTruth) {
+	stored := t.OffsetsPartition(g.Name)
+	if !t.HasCoordinator(g) || !t.isReadable(stored, simulation.ListGroups, simulation.DescribeGroups, simulation.OffsetFetch) {
+		known.hidden = time.Now()
+	}
+	for p, offset := range t.positions(g) {
+		if !t.isReadable(p, simulation.ListOffsets) {
+			known.hidden = time.Now()
+		}
+		// Timestamps are only requested for topics whose settings rule out tiered storage.
+		lacksTimestamps := !t.isReadable(p, simulation.ListTimestamps) || t.fails(nil, simulation.DescribeConfigs)
+		if lacksTimestamps && t.Identity.Timestamps && !t.hasSeenWrite(p, offset) {
+			known.hidden = time.Now()
+		}
+	}
+}
+
+// hasSeenWrite reports whether evenkeel has been running since a message was written.
+func (t *truth) hasSeenWrite(p *partition, offset int64) bool {
+	return p.Age(offset) <= time.Since(t.restarted)
+}
+
+func (t *truth) observeMissedPast(g *group, known *groupTruth) {
+	if t.isAtRestart(known.reset) || time.Since(t.lostConnection) <= slack {
+		known.isPastMissed = true
+	} else if known.isPastMissed && !t.isHidden(g.Name) && t.hasRecovered(g, known) {
+		known.isPastMissed = false
+	}
+}
+
+// hasRecovered reports whether a group has its members, and has been seen to read all its topics to their end.
+func (t *truth) hasRecovered(g *group, known *groupTruth) bool {
+	for p, offset := range t.positions(g) {
+		if offset != p.End || time.Since(known.consuming[p.Topic.Name]) < slack {
+			return false
+		}
+	}
+	return g.Members > 0 && time.Since(known.lost) > lossPeriod
 }
 
 func (t *truth) isAtRestart(at time.Time) bool {
 	return !at.IsZero() && at.Sub(t.restarted).Abs() <= time.Minute
 }
 
-func (t *truth) isReadable(p *simulation.Partition) bool {
-	return t.HasLeader(p) && t.Brokers[p.Leader].IsReachable()
+// isReadable reports whether the leader of a partition answers some requests of evenkeel.
+func (t *truth) isReadable(p *simulation.Partition, requests ...simulation.Request) bool {
+	if !t.HasLeader(p) || !t.Brokers[p.Leader].IsReachable() {
+		return false
+	}
+	return !slices.ContainsFunc(requests, func(request simulation.Request) bool { return t.Fails(t.Brokers[p.Leader], request) })
 }
 
 // isHidden reports whether evenkeel cannot read all about a group, or has only just become able to.
@@ -101,6 +171,12 @@ func (t *truth) committed(g *group) map[*simulation.Partition]int64 {
 
 // observeConsumption updates the topics that evenkeel has seen the group consume.
 func (t *truth) observeConsumption(g *group, known *groupTruth) {
+	if !g.Exists() {
+		known.created = time.Now()
+	}
+	if g.Members > 0 && !t.isHidden(g.Name) {
+		known.used = time.Now()
+	}
 	for _, name := range values["TOPIC"] {
 		isMonitored := g.Name != t.settings.excludedGroup && name != t.settings.excludedTopic
 		if !isMonitored || g.Commits[name] == nil || t.Topics[name] == nil {
@@ -119,11 +195,6 @@ func (t *truth) observeConsumption(g *group, known *groupTruth) {
 func (t *truth) observeWaits(g *group, known *groupTruth) {
 	var wait time.Duration
 	var lag int64
-	for p := range t.positions(g) {
-		if !t.isReadable(p) {
-			known.hidden = time.Now()
-		}
-	}
 	for p, offset := range t.committed(g) {
 		if offset < p.Start || g.Skipped.Equal(time.Now()) {
 			known.lost = time.Now()
@@ -133,14 +204,50 @@ func (t *truth) observeWaits(g *group, known *groupTruth) {
 			lag += p.End - offset
 		}
 	}
-	if wait < known.wait {
-		known.pastWaits = append(known.pastWaits, known.wait)
-	}
+	t.observeSchedule(g, known, wait)
 	if lag < known.lag {
 		known.caughtUp = time.Now()
 	}
 	known.wait = wait
 	known.lag = lag
+}
+
+// learningRuns is how many waits of a job may alert before evenkeel knows its rhythm.
+const learningRuns = 4
+
+// observeSchedule notes what the script has told the application to do, and counts the runs of a job.
+func (t *truth) observeSchedule(g *group, known *groupTruth, wait time.Duration) {
+	known.outage = since(known.outage, g.Speed == 0)
+	known.period = max(known.period, g.Period)
+	isDisturbed := t.isHidden(g.Name) || t.isWarmingUp(g.Name) || time.Since(known.lost) < g.Period
+	hasRun := wait == 0 && known.wait >= g.Period-time.Minute
+	switch {
+	case g.Period <= t.settings.maxLag(g.Name), isDisturbed, wait > g.Period:
+		known.regularRuns = 0
+	case hasRun:
+		known.regularRuns++
+	case wait < known.wait:
+		known.regularRuns = 0
+	}
+}
+
+// excusedWait returns how long messages may wait for a group because the script has scheduled it. Earlier outages
+// excuse nothing, and neither does a schedule if the objective is critical.
+func (t *truth) excusedWait(g *group, known *groupTruth) time.Duration {
+	if t.settings.isCritical(g.Name) {
+		return 0
+	}
+	return known.period * 3 / 2
+}
+
+// isRecoveryUnknown reports whether an alert is on an application that is still out, and has no lag to judge it by. The
+// lag of a partition without a commit is unknown, and a problem that cannot be checked stays.
+func (t *truth) isRecoveryUnknown(alert string) bool {
+	g := t.Groups[subjectOf(alert)]
+	if alertName(alert) != "KafkaConsumerGroupLagging" || t.groups[g.Name].outage.IsZero() {
+		return false
+	}
+	return len(t.positions(g)) > len(t.committed(g))
 }
 
 // positions returns the committed offsets of a group, and the start of the other logs of its topics.
@@ -160,48 +267,44 @@ func (t *truth) positions(g *group) map[*simulation.Partition]int64 {
 // allowGroupAlerts notes the causes in all partitions that a group reads or has read.
 func (t *truth) allowGroupAlerts(g *group, known *groupTruth) {
 	lagging := about("KafkaConsumerGroupLagging", g.Name)
+	isLearned := known.regularRuns >= learningRuns && !t.settings.isCritical(g.Name)
 	isLate := false
 	for p, offset := range t.positions(g) {
 		wait := p.Age(offset)
 		if p.IsAborted(offset) && g.Speed > 0 {
 			continue
 		}
-		isLate = isLate || offset > p.End || wait > t.settings.maxLag(g.Name)-slack
+		isScheduled := isLearned && wait <= g.Period
+		isOverdue := wait > t.settings.maxLag(g.Name)-slack && !isScheduled
+		isLate = isLate || offset > p.End || isOverdue
 		isNear := wait > p.Topic.Retention/3 || wait > 0 && time.Since(t.reconfigured) < settingsAge
 		// The time until a loss is compared with the group's oldest message, which may be in another topic.
 		isNearerThanOldest := wait > 0 && p.Topic.Retention-wait < known.wait+slack
-		t.allow(isNear || isNearerThanOldest, about("KafkaConsumerGroupWillLoseMessages", g.Name))
+		t.allow(isNear || isNearerThanOldest, about(willLose, g.Name))
 	}
-	// A late group stays late when its topic is created again, until it commits there.
-	staysLate := known.wasLate && g.Speed == 0 && len(t.positions(g)) > len(t.committed(g))
-	known.wasLate = isLate || staysLate
-	t.allow(known.wasLate, lagging)
+	t.allow(isLate, lagging)
 	// A loss is reported for a quarter of an hour, and until the group is on time again.
 	isStillLate := isLate && !known.lost.IsZero()
-	t.allow(isStillLate || time.Since(known.lost) < 15*time.Minute, about("KafkaConsumerGroupLostMessages", g.Name))
+	t.allow(isStillLate || time.Since(known.lost) < lossPeriod, about(lostMessages, g.Name))
 }
 
-// demandGroupAlerts adds a fault if messages wait that the group is expected to read, and it does not catch up. A
-// wait that is not much longer than two earlier ones may be usual for the group.
+// demandGroupAlerts adds a fault if messages wait that the group is expected to read, and it does not catch up.
 func (t *truth) demandGroupAlerts(g *group, known *groupTruth) {
-	limit := t.settings.maxLag(g.Name)
-	slices.Sort(known.pastWaits)
-	if n := len(known.pastWaits); n >= 2 {
-		limit = max(limit, known.pastWaits[n-2]*3/2)
-	}
+	limit := max(t.settings.maxLag(g.Name), t.excusedWait(g, known))
 	if known.wait <= limit || time.Since(known.caughtUp) <= slack {
 		return
 	}
-	f := t.demandAfter(t.warmUp(g.Name), "messages wait for group "+g.Name, 5*time.Minute, groupAlerts(g.Name)...)
-	f.isHidden = t.isHidden(g.Name)
+	f := t.demandAfter(t.warmUp(g.Name), waitingFault(g), 5*time.Minute, groupAlerts(g.Name)...)
 	f.needsAges = true
 }
+
+func waitingFault(g *group) string { return "messages wait for group " + g.Name }
 
 // groupAlerts returns the alerts on messages that wait for a group. A more important one fires instead of the first.
 func groupAlerts(group string) []string {
 	return []string{
 		about("KafkaConsumerGroupLagging", group),
-		about("KafkaConsumerGroupWillLoseMessages", group),
-		about("KafkaConsumerGroupLostMessages", group),
+		about(willLose, group),
+		about(lostMessages, group),
 	}
 }

@@ -21,8 +21,10 @@ type truth struct {
 	// causes contains the alerts that have had a cause since it was cleared.
 	causes map[string]bool
 
-	// obstructed is the last time that evenkeel could not read the whole cluster.
+	// obstructed is the last time that evenkeel could not read the brokers and partitions.
 	obstructed time.Time
+	// failed contains the last time that each request failed.
+	failed map[failedRequest]time.Time
 	// restarted is when evenkeel was last started or reloaded.
 	restarted time.Time
 	// reconfigured is when a setting of a topic was last changed.
@@ -32,11 +34,14 @@ type truth struct {
 	electedUnclean time.Time
 	// missedExit is when evenkeel last restarted while replicas left an ISR, which it then cannot count.
 	missedExit time.Time
-	// isPastDifferent is true if evenkeel has lost a connection in a restart that its twin has kept.
-	isPastDifferent bool
-	brokers         map[*broker]*brokerTruth
-	disks           map[*disk]*diskTruth
-	groups          map[string]*groupTruth
+	// lostConnection is the last time that evenkeel lacked a connection that its twin has kept, because of a restart.
+	lostConnection time.Time
+	// refusingSince is since when any broker refuses new connections.
+	refusingSince time.Time
+	events        *events
+	brokers       map[*broker]*brokerTruth
+	disks         map[*disk]*diskTruth
+	groups        map[string]*groupTruth
 }
 
 // fault is something that a person must learn of if it lasts.
@@ -78,6 +83,8 @@ func newTruth(c *simulation.Cluster, s *settings) *truth {
 	return &truth{
 		Cluster:  c,
 		settings: s,
+		failed:   map[failedRequest]time.Time{},
+		events:   newEvents(),
 		causes:   map[string]bool{},
 		brokers:  map[*broker]*brokerTruth{},
 		disks:    map[*disk]*diskTruth{},
@@ -95,8 +102,12 @@ func (t *truth) observe() {
 	t.observeAccess()
 	t.observeQuorums()
 	t.observeBrokers()
+	t.observeManyDown()
+	t.observeEvents()
 	for p := range t.Partitions() {
 		t.observePartition(p)
+		t.observeReadiness(p)
+		t.observeElection(p)
 	}
 	if t.settings.alertsOnRisks {
 		t.observeRisks()
@@ -107,12 +118,6 @@ func (t *truth) observe() {
 	t.allow(time.Since(t.reconfigured) < settingsAge, underMinISR)
 	t.allow(time.Since(t.recreated) < time.Second, underMinISR)
 	t.allow(time.Since(t.electedUnclean) < 15*time.Minute, "KafkaUncleanElection")
-}
-
-// observeElections notes the only cause that arises between the changes: an election by evenkeel, which may fail.
-// A failure matters until the leaders are back.
-func (t *truth) observeElections() {
-	t.allow(time.Since(t.ElectionRequested) < time.Hour && slices.ContainsFunc(t.Brokers, t.awaitsLeadership), "EvenkeelElectionFailed")
 }
 
 // allow notes that alerts have a cause.
@@ -134,15 +139,10 @@ func (t *truth) demandAfter(tolerated time.Duration, what string, delay time.Dur
 	f.alerts = alerts
 	f.shownWithin = tolerated + slack
 	f.firesWithin = tolerated + delay + slack
-	f.isHidden = t.isObstructed()
+	f.isHidden = t.hides(alerts[0])
 	t.faults[what] = f
 	return f
 }
-
-func (t *truth) obstruct() { t.obstructed = time.Now() }
-
-// isObstructed reports whether evenkeel cannot read everything, or has only just become able to.
-func (t *truth) isObstructed() bool { return time.Since(t.obstructed) <= slack }
 
 // blindAlerts say that evenkeel cannot see everything.
 var blindAlerts = []string{
@@ -154,16 +154,26 @@ func (t *truth) refuses() bool {
 }
 
 func (t *truth) observeAccess() {
-	if t.refuses() && t.isAtRestart(time.Now()) {
-		t.isPastDifferent = true
+	if !t.refusingSince.IsZero() && t.refusingSince.Sub(t.restarted) <= time.Minute {
+		t.lostConnection = time.Now()
 	}
+	t.refusingSince = since(t.refusingSince, t.refuses())
 	isReachable := slices.ContainsFunc(t.Brokers, (*broker).IsReachable)
-	if len(t.Failures) > 0 || !t.isControlled() || !isReachable {
+	hidesStatus := t.observeFailures()
+	if hidesStatus || !t.isControlled() || !isReachable {
 		t.obstruct()
 		t.allow(true, "KafkaStatusUnknown", "EvenkeelCollectorFailing")
 	}
+	t.allow(len(t.Failures) > 0, "EvenkeelCollectorFailing")
+	if failure, fails := t.Failures[simulation.Metadata]; fails && failure.Broker == nil && !t.UsesZooKeeper() {
+		t.demand("no broker returns metadata", 5*time.Minute, "KafkaStatusUnknown")
+	}
 	if !isReachable {
-		t.demandAfter(connectionsAge, "no broker can be reached", 2*time.Minute,
+		var tolerated time.Duration
+		if t.refuses() {
+			tolerated = connectionsAge
+		}
+		t.demandAfter(tolerated, "no broker can be reached", 2*time.Minute,
 			"KafkaClusterUnreachable", "KafkaManyBrokersDown", offline)
 	}
 	for _, request := range []simulation.Request{simulation.ListGroups, simulation.ListOffsets} {

@@ -1,0 +1,90 @@
+package lives
+
+import (
+	"slices"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/simulation"
+)
+
+// checkTwin checks that restarts of evenkeel do not change its alerts. Each exception ends with its reason.
+func (l *life) checkTwin(said, twin report) {
+	differing := map[string]time.Duration{}
+	for _, alert := range slices.Concat(said.alerts(), twin.alerts()) {
+		same := l.equivalents(alert)
+		differs := said.firesAny(same) != twin.firesAny(same) && l.seeTheSame(alert) && !l.mayDiffer(alert, said)
+		differing[alert] = count(l.alerts.differing[alert], differs)
+		if differing[alert] > l.truth.warmUp(subjectOf(alert))+lingering+slack {
+			l.violate("restarts change "+alertName(alert), "%s\nWithout restarts, %s", said, twin)
+		}
+	}
+	l.alerts.differing = differing
+}
+
+// equivalents returns an alert and those that may fire instead. A single poll can decide whether an alert fires before
+// a more important one replaces it.
+func (l *life) equivalents(alert string) []string {
+	name := alertName(alert)
+	known := l.truth.groups[subjectOf(alert)]
+	switch {
+	case name == "KafkaLogDirOffline":
+		return []string{alert, offline, underMinISR}
+	case known == nil, subjectOf(alert) == workerGroup:
+		return []string{alert}
+	// A short loss may fall between two polls, and a forecast after a restart needs timestamps.
+	case name == lostMessages && known.hasSeenLoss, name == willLose && l.Identity.Timestamps:
+		return l.truth.withReplacements(alert)
+	default:
+		return groupAlerts(subjectOf(alert))
+	}
+}
+
+// mayDiffer reports whether an alert depends on a moment at which only one of evenkeel and its twin has looked.
+func (l *life) mayDiffer(alert string, said report) bool {
+	t := l.truth
+	b := t.brokerOf(alert)
+	_, fires := said.firing[alert]
+	switch alertName(alert) {
+	case "EvenkeelElectionFailed":
+		// The twin does not elect.
+		return true
+	case "EvenkeelCollectorFailing":
+		// Only an instance that has not seen a message arrive asks for its timestamp.
+		return fires && t.fails(nil, simulation.ListTimestamps)
+	case "KafkaISRFlapping":
+		hasSeenMore := fires && hasUnwitnessed(b.ISRExits, t.events.brokers[b].exits, 30*time.Minute)
+		return hasSeenMore || time.Since(t.missedExit) < 30*time.Minute+lingering
+	case "KafkaBrokerFlapping":
+		return fires && hasUnwitnessed(b.Registrations[1:], t.events.brokers[b].registrations, time.Hour)
+	case "KafkaUncleanElection":
+		return t.events.electedUnclean.Before(t.electedUnclean) && time.Since(t.electedUnclean) < lossPeriod+lingering
+	case "ZooKeeperQuorumLost":
+		return !l.UsesZooKeeper() && slices.ContainsFunc(l.Brokers, func(b *broker) bool { return !t.brokers[b].isSeenInKRaft })
+	case "KafkaLogDirOffline":
+		// The last reading of a broker counts while it is away.
+		return !b.IsReachable()
+	case "KafkaDiskFilling":
+		// A forecast fades after the growth has ended.
+		return !b.IsReachable() || !slices.ContainsFunc(b.Disks, func(d *disk) bool { return t.mayFill(b, d, 0.95) })
+	default:
+		return false
+	}
+}
+
+// hasUnwitnessed reports whether polls may have missed an event of a period. A restart adds a poll and shifts the
+// others, so evenkeel may have seen a short event that its twin has not.
+func hasUnwitnessed(all, witnessed []time.Time, period time.Duration) bool {
+	return countWithin(all, period+slack) > countWithin(witnessed, period)
+}
+
+// seeTheSame reports whether evenkeel and its twin have both seen what an alert needs. Only the twin keeps its
+// connections. Apart from those on groups, no alert looks back for more than an hour.
+func (l *life) seeTheSame(alert string) bool {
+	if l.truth.hides(alert) || l.truth.refuses() {
+		return false
+	}
+	if g := l.truth.groups[subjectOf(alert)]; g != nil {
+		return !g.isPastMissed
+	}
+	return time.Since(l.truth.lostConnection) > time.Hour
+}

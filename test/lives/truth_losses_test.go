@@ -1,0 +1,86 @@
+package lives
+
+import (
+	"maps"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/simulation"
+)
+
+const (
+	lostMessages = "KafkaConsumerGroupLostMessages"
+	willLose     = "KafkaConsumerGroupWillLoseMessages"
+)
+
+// observeLosses notes that retention deletes unread messages while evenkeel watches.
+func (t *truth) observeLosses(g *group, known *groupTruth) {
+	isWatched := !t.isHidden(g.Name) && time.Since(t.restarted) > slack && time.Since(known.reset) > slack
+	waiting := t.before[waitingFault(g)]
+	isKnownLate := waiting != nil && waiting.visible > t.warmUp(g.Name) && !t.fails(nil, simulation.DescribeConfigs)
+	before := known.unread
+	known.unread = map[*partition]int64{}
+	for p, offset := range t.committed(g) {
+		known.unread[p] = max(offset, p.Start)
+		first, wasCommitted := before[p]
+		// Only a group that is known to be too slow cannot have read the messages just before they were deleted.
+		isTooSlow := isKnownLate && g.Speed < p.Topic.Rate
+		isEvident := offset < p.Start || isTooSlow
+		if isWatched && wasCommitted && first < p.Start && isEvident {
+			known.seenLosses[p.Topic.Name] = time.Now()
+		}
+	}
+	isExempt := t.isUsedBriefly(g, known) || g.Name == t.settings.quietGroup
+	maps.DeleteFunc(known.seenLosses, func(topic string, at time.Time) bool {
+		return isExempt || !known.expected[topic] || time.Since(at) > lossPeriod-slack
+	})
+	if len(known.seenLosses) > 0 {
+		known.hasSeenLoss = true
+	} else if known.wait <= t.settings.maxLag(g.Name) {
+		known.hasSeenLoss = false
+	}
+}
+
+// demandLossAlerts adds the faults of a group that has lost messages, or soon will.
+func (t *truth) demandLossAlerts(g *group, known *groupTruth) {
+	if len(known.seenLosses) > 0 {
+		t.demand("messages are lost for group "+g.Name, 0, t.withReplacements(about(lostMessages, g.Name))...)
+	}
+	if t.mustForeseeLoss(g, known) {
+		t.demand("messages will be lost for group "+g.Name, 2*time.Minute, t.withReplacements(about(willLose, g.Name))...)
+	}
+}
+
+// mustForeseeLoss reports whether a group reads nothing, and a message has used up half of the topic's retention.
+func (t *truth) mustForeseeLoss(g *group, known *groupTruth) bool {
+	if known.outage.IsZero() || known.wait <= t.excusedWait(g, known) || t.fails(nil, simulation.DescribeConfigs) {
+		return false
+	}
+	// A forecast needs the speed of the group in the last polls.
+	for _, disturbed := range []time.Time{known.outage, known.reset, known.hidden, t.obstructed, t.restarted, t.reconfigured} {
+		if time.Since(disturbed) <= statusTime {
+			return false
+		}
+	}
+	for p, offset := range t.committed(g) {
+		isAgeKnown := t.Identity.Timestamps || t.hasSeenWrite(p, offset)
+		// Ages are accurate to a tenth, or to two polls.
+		age := min(p.Age(offset)*9/10, p.Age(offset)-2*time.Minute)
+		if known.expected[p.Topic.Name] && isAgeKnown && !p.IsAborted(offset) && age > p.Topic.Retention/2 {
+			return true
+		}
+	}
+	return false
+}
+
+// withReplacements returns an alert on a loss, and the more severe or important ones that fire instead of it.
+func (t *truth) withReplacements(alert string) []string {
+	group := subjectOf(alert)
+	alerts := []string{alert}
+	if alertName(alert) == willLose {
+		alerts = append(alerts, about(lostMessages, group))
+	}
+	if t.settings.isCritical(group) {
+		alerts = append(alerts, about("KafkaConsumerGroupLagging", group))
+	}
+	return alerts
+}

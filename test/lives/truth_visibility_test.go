@@ -1,0 +1,111 @@
+package lives
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/simulation"
+)
+
+// neededRequests contains the requests that an alert needs, besides those for brokers and partitions. A request that
+// fails hides no other alert. What hides a group depends on its coordinator and its leaders; see observeGroupAccess.
+var neededRequests = map[string][]simulation.Request{
+	"KafkaQuorumAtRisk":   {simulation.DescribeQuorum},
+	"KafkaLogDirOffline":  {simulation.DescribeLogDirs},
+	"KafkaDiskFilling":    {simulation.DescribeLogDirs},
+	"KafkaBrokerNotReady": {simulation.ListGroups, simulation.DescribeGroups, simulation.OffsetFetch, simulation.ListOffsets},
+	underMinISR:           {simulation.DescribeConfigs},
+	brokerLoss:            {simulation.DescribeConfigs},
+	rackLoss:              {simulation.DescribeConfigs},
+	unclean:               {simulation.DescribeConfigs},
+	throttled:             {simulation.DescribeConfigs},
+	stalled:               {simulation.DescribeLogDirs},
+	hanging:               {simulation.ListOffsets},
+}
+
+// failedRequest is a kind of request that has failed at a broker, or everywhere if that is nil.
+type failedRequest struct {
+	request simulation.Request
+	broker  *broker
+}
+
+// observeFailures notes the requests that fail. Those for brokers and partitions hide everything.
+func (t *truth) observeFailures() (hidesStatus bool) {
+	for request, failure := range t.Failures {
+		t.failed[failedRequest{request, failure.Broker}] = time.Now()
+		hidesStatus = hidesStatus || t.showsStatus(request)
+	}
+	return hidesStatus
+}
+
+// showsStatus reports whether the brokers and partitions of this cluster are read with a request.
+func (t *truth) showsStatus(request simulation.Request) bool {
+	switch request {
+	case simulation.BrokerZnodes, simulation.TopicZnodes:
+		return t.UsesZooKeeper()
+	case simulation.Metadata, simulation.DescribeCluster, simulation.Reassignments:
+		return t.Identity.DescribesCluster
+	default:
+		return false
+	}
+}
+
+// fails reports whether one of some requests fails at a broker, or has only just stopped failing. A nil broker stands
+// for any.
+func (t *truth) fails(b *broker, requests ...simulation.Request) bool {
+	for failed, at := range t.failed {
+		isThere := b == nil || failed.broker == nil || failed.broker == b
+		if isThere && slices.Contains(requests, failed.request) && time.Since(at) <= slack {
+			return true
+		}
+	}
+	return false
+}
+
+func (t *truth) obstruct() { t.obstructed = time.Now() }
+
+// isObstructed reports whether evenkeel cannot read the brokers and partitions, or has only just become able to.
+func (t *truth) isObstructed() bool { return time.Since(t.obstructed) <= slack }
+
+// hides reports whether evenkeel cannot read what an alert needs, or has only just become able to.
+func (t *truth) hides(alert string) bool {
+	return t.isHidden(subjectOf(alert)) || t.fails(t.brokerOf(alert), neededRequests[alertName(alert)]...)
+}
+
+// hidesRepairs reports whether evenkeel cannot read all that it needs to find risks and to plan their repair.
+func (t *truth) hidesRepairs() bool { return slices.ContainsFunc(riskAlerts, t.hides) }
+
+// brokerOf returns the subject of an alert, or nil if that is no broker.
+func (t *truth) brokerOf(alert string) *broker {
+	for _, b := range t.Brokers {
+		if fmt.Sprint(b.ID) == subjectOf(alert) {
+			return b
+		}
+	}
+	return nil
+}
+
+// transition contains since when something is in the state before an event, or in the state after it.
+type transition struct {
+	before time.Time
+	after  time.Time
+}
+
+// witnesses reports once that evenkeel must have seen an event: the same process has polled in the state before it,
+// and in the state after it. The documentation promises nothing for a change that is undone before the next poll.
+func (t *truth) witnesses(event *transition, isBefore, isAfter bool) bool {
+	if t.isObstructed() {
+		*event = transition{}
+		return false
+	}
+	if t.hasLastedAPoll(event.after) {
+		isSameProcess := event.after.Sub(t.restarted) > time.Minute
+		*event = transition{before: since(time.Time{}, isBefore)}
+		return isSameProcess
+	}
+	wasSeenBefore := !event.after.IsZero() || t.hasLastedAPoll(event.before)
+	event.after = since(event.after, isAfter && wasSeenBefore)
+	event.before = since(event.before, isBefore)
+	return false
+}
