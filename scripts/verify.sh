@@ -6,7 +6,7 @@ cd "$(dirname "$0")/.."
 dir=bin/verify
 mkdir -p "$dir"
 
-offline="vulnerabilities rules months fleet lives model races fuzz deploy dashboards"
+offline="vulnerabilities rules months fleet lives demands model races fuzz deploy dashboards"
 waiting="disks" # small brokers whose disks fill for 25 minutes
 clusters="testbed stalls clients releases groups elections logins page exporter migration peers probe risks advice runbooks timing alerts quiet faults"
 
@@ -25,6 +25,7 @@ part() {
 	fleet) tests ./collectors/poll '^TestFleet$' ;;
 	lives) go test -count 1 -timeout 60m -v -run '^TestSeeds$' ./test/lives -seeds 1-1000 -limit 10m ;;
 	rules) tests ./alerts '^Test(Promtool|RulesInPrometheus|CompatValues|AlertmanagerExamples|AlertmanagerMessages)$' ;;
+	demands) tests ./test/lives '^TestDisabledAlerts$' ;;
 	model) tests ./internal/rebalance '^Test(Model|Mutants)$' ;;
 	races) go test -race -timeout 60m ./... ;; # includes the simulations, unlike make test
 	fuzz) make fuzz ;;
