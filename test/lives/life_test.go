@@ -195,6 +195,10 @@ func (l *life) change(do func()) {
 	l.Lock()
 	defer l.Unlock()
 	l.checkElections()
+	// An election by evenkeel may have ended a fault that this change brings back.
+	if l.ElectionRequested.After(l.changed) {
+		l.truth.observe()
+	}
 	do()
 	l.changed = time.Now()
 	l.truth.observe()

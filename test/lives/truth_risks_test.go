@@ -60,14 +60,14 @@ func (t *truth) observeLayout(p *simulation.Partition) {
 	losesBroker := t.failsWithout(p, func(b *broker) bool { return b.ID == p.Replicas[0] })
 	t.allow(losesBroker, brokerLoss)
 	if losesBroker && brokers > 1 {
-		t.demandRisk(settingsAge, "a partition needs each of its brokers", 30*time.Minute, brokerLoss)
+		t.demandRisk(settingsAge, "a partition needs each of its brokers in "+p.Topic.Name, 30*time.Minute, brokerLoss)
 	}
 	for rack := range racks {
 		losesRack := !losesBroker && t.failsWithout(p, func(b *broker) bool { return b.Rack == rack })
 		t.allow(losesRack, rackLoss)
 		// Kafka 0.9 has no racks.
 		if losesRack && len(racks) > 1 && t.Identity.Configs {
-			t.demandRisk(settingsAge, "a partition needs a rack", 30*time.Minute, rackLoss)
+			t.demandRisk(settingsAge, "a partition needs a rack in "+p.Topic.Name, 30*time.Minute, rackLoss)
 		}
 	}
 }
