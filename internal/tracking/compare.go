@@ -86,7 +86,7 @@ func isrWrites(old, cur *cluster.Partition) int {
 // provenUnclean reports whether the new leader certainly lacked messages when it was
 // elected: it was not electable, and no other replica was elected since the old state.
 // The latter is certain if the version of the state znode increased by exactly one, or
-// without znodes, if all electable replicas were unregistered in both snapshots.
+// without znodes, if all electable replicas were offline in both snapshots.
 func provenUnclean(prev, next *cluster.Snapshot, old, cur *cluster.Partition) bool {
 	electable := old.Electable()
 	if slices.Contains(electable, cur.Leader) {
@@ -96,8 +96,13 @@ func provenUnclean(prev, next *cluster.Snapshot, old, cur *cluster.Partition) bo
 		return cur.Version == old.Version+1
 	}
 	return len(electable) > 0 && !slices.ContainsFunc(electable, func(id int32) bool {
-		return !prev.IsUnregistered(id) || !next.IsUnregistered(id)
+		return !isOffline(prev, old, id) || !isOffline(next, cur, id)
 	})
+}
+
+// isOffline reports whether a replica is on a broker that is not registered, or in a log directory that has failed.
+func isOffline(s *cluster.Snapshot, p *cluster.Partition, replica int32) bool {
+	return s.IsUnregistered(replica) || slices.Contains(p.Offline, replica)
 }
 
 // Events describes the changes between two snapshots that are not problems:
