@@ -130,8 +130,14 @@ func (d *detector) checkFaults() {
 	}
 }
 
+// seesSource reports whether a source was read, or all brokers answer that they are not ready. That is their problem.
 func (d *detector) seesSource(p *cluster.Problem) bool {
-	return d.snapshot.Outcomes[cluster.Source(p.Key.Subject)].Err == nil
+	source := cluster.Source(p.Key.Subject)
+	o := d.snapshot.Outcomes[source]
+	if o.Err == nil {
+		return true
+	}
+	return len(o.Faults) > 0 && !slices.ContainsFunc(o.Faults, func(f cluster.Fault) bool { return !d.isKafkasFault(source, f.Err) })
 }
 
 // checkBootstrap adds addresses in the configuration that do not answer, unless a broker is known to have them.
