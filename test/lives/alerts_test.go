@@ -40,7 +40,7 @@ var demandingLives = map[string]string{
 	throttled:                   "Kafka 4.4; list the replicas of orders as throttled; give broker 1 a throttle rate; wait 71m",
 	stalled:                     "Kafka 4.4; move a partition of orders to a new broker that lags; wait 33m",
 	hanging:                     "Kafka 4.4; hang a transaction on orders; wait 37m",
-	"EvenkeelElectionFailed":    "Kafka 4.4; let ElectLeaders requests break; restart broker 1; wait 18m",
+	"EvenkeelElectionFailed":    "Kafka 4.4; " + failedElection,
 	"EvenkeelCollectorFailing":  "Kafka 4.4; let ListGroups requests break; wait 15m",
 }
 

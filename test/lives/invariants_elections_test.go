@@ -1,6 +1,12 @@
 package lives
 
-import "time"
+import (
+	"encoding/json"
+	"time"
+
+	"github.com/evenkeel/evenkeel/exporter/api"
+	"github.com/evenkeel/evenkeel/internal/rebalance"
+)
 
 // electionTime is how long an election may take after evenkeel's last look at the broker.
 const electionTime = time.Second
@@ -29,5 +35,27 @@ func (l *life) checkElected(b *broker, known *brokerTruth) {
 	registered := b.Registrations[len(b.Registrations)-1]
 	if served := min(b.Elected.Sub(known.recovered), b.Elected.Sub(registered)); served < settle-electionTime {
 		l.violate("an election of a broker that has not settled", "broker %d had served clients for %s", b.ID, served)
+	}
+}
+
+// checkJournal checks the results of the elections since the last change. A wrong failure would not show as an alert,
+// because that ends as soon as the preferred leaders are back.
+func (l *life) checkJournal() {
+	if !l.ElectionRequested.After(l.changed) || l.truth.isObstructed() {
+		return
+	}
+	var journal api.Elections
+	l.evenkeel.must(json.Unmarshal([]byte(l.evenkeel.get("/api/v1/elections")), &journal))
+	for _, run := range journal.Runs {
+		if !run.Started.After(l.changed) {
+			continue
+		}
+		for _, o := range run.Partitions {
+			p := l.Partition(o.Topic, o.ID)
+			isSuccess := o.Result == rebalance.Restored || o.Result == rebalance.NotNeeded
+			if p != nil && isSuccess != p.ElectionFailed.IsZero() {
+				l.violate("a wrong result of an election", "broker %d leads %s with replicas %v, but the result is %q", p.Leader, p, p.Replicas, o.Result)
+			}
+		}
 	}
 }

@@ -268,6 +268,7 @@ func (l *life) check() {
 	defer l.Unlock()
 	l.truth.observeElections()
 	l.checkElections()
+	l.checkJournal()
 	l.checkPublishedRestarts()
 	l.checkTwin(said, twin)
 	l.checkFaults(said)

@@ -186,8 +186,9 @@ var (
 	twoBrokersDown = "set min.insync.replicas of orders to 1; set min.insync.replicas of payments to 1; wait 6m; " +
 		"kill broker 1; kill broker 2; wait 8m; start broker 1; start broker 2"
 	lossOfMessages = "hang group shipping; wait 37m"
+	failedElection = "let ElectLeaders requests break; restart broker 1; wait 16m; heal ElectLeaders requests"
 
-	incidents = []string{crashLoop, unstableISR, uncleanElection, twoBrokersDown, lossOfMessages}
+	incidents = []string{crashLoop, unstableISR, uncleanElection, twoBrokersDown, lossOfMessages, failedElection}
 )
 
 // releases are those that lives start with, in turns. Their number shares no factor with dayEach.
