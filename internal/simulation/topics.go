@@ -75,6 +75,9 @@ func (p *Partition) IsHeldBack(b *Broker) bool {
 	return isThrottled || b.Lags
 }
 
+// LeaderSince returns when the leader last changed.
+func (p *Partition) LeaderSince() time.Time { return p.elected }
+
 // MovedSince returns when the last reassignment began.
 func (p *Partition) MovedSince() time.Time { return p.moved }
 

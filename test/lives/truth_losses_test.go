@@ -55,13 +55,17 @@ func (t *truth) mustForeseeLoss(g *group, known *groupTruth) bool {
 	if known.outage.IsZero() || known.wait <= t.excusedWait(g, known) || t.fails(nil, simulation.DescribeConfigs) {
 		return false
 	}
-	// A forecast needs the speed of the group in the last polls.
-	for _, disturbed := range []time.Time{known.outage, known.reset, known.hidden, t.obstructed, t.restarted, t.reconfigured} {
+	// A forecast needs the speed of the group in the last polls. A poll may miss it while a coordinator or leader moves.
+	moved := t.OffsetsPartition(g.Name).LeaderSince()
+	for _, disturbed := range []time.Time{known.outage, known.reset, known.hidden, t.obstructed, t.restarted, t.reconfigured, moved} {
 		if time.Since(disturbed) <= statusTime {
 			return false
 		}
 	}
 	for p, offset := range t.committed(g) {
+		if time.Since(p.LeaderSince()) <= statusTime {
+			continue
+		}
 		isAgeKnown := t.Identity.Timestamps || t.hasSeenWrite(p, offset)
 		// Ages are accurate to a tenth, or to two polls.
 		age := min(p.Age(offset)*9/10, p.Age(offset)-2*time.Minute)
