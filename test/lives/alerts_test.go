@@ -34,6 +34,9 @@ var demandingLives = map[string]string{
 	willLose:                    "Kafka 4.4; " + lossOfMessages,
 	"KafkaConsumerGroupLagging": "Kafka 4.4; stop group billing; wait 37m",
 	"KafkaGroupMembersMissing":  "Kafka 4.4; stop the Connect workers; wait 21m",
+	topicSilent:                 "Kafka 4.4; let topic orders be silent for at most 5m; stop the producers of orders; wait 13m",
+	unexpectedMessages:          "Kafka 4.4; make orders a dead-letter topic; wait 6m",
+	"EvenkeelDegraded":          "Kafka 4.4; make clicks a dead-letter topic; wait 15m",
 	brokerLoss:                  "Kafka 4.4; forbid unclean elections for orders; set min.insync.replicas of orders to 3; wait 41m",
 	rackLoss:                    "Kafka 4.4; move a partition of orders to a new broker; wait 46m",
 	unclean:                     "Kafka 4.4; allow unclean elections for orders; wait 41m",
@@ -55,8 +58,7 @@ var unreachableAlerts = map[string]struct{ file, test string }{
 	"ZooKeeperSlow":            {"exporter/alert_scenes_test.go", "TestAlertScenes"},
 	// Simulated metadata is only outdated while ZooKeeper has no quorum, and then ZooKeeperQuorumLost fires instead.
 	"KafkaMetadataOutdated": {"exporter/alert_scenes_test.go", "TestAlertScenes"},
-	// No step breaks evenkeel itself, and lives have neither Prometheus nor Alertmanager.
-	"EvenkeelDegraded": {"exporter/alert_scenes_test.go", "TestAlertScenes"},
+	// Lives have neither Prometheus nor Alertmanager.
 	"EvenkeelAbsent":   {"test/acceptance/quiet_faults_verify_test.go", "TestQuietClustersWithSameName"},
 	"EvenkeelWatchdog": {"test/acceptance/alerts_test.go", "TestAlerts"},
 }

@@ -35,6 +35,7 @@ type settings struct {
 	excludedGroup string
 	quietGroup    string
 	objective     objective
+	traffic       trafficObjective
 	mode          string
 	isPaused      bool
 	alertsOnRisks bool
@@ -45,6 +46,23 @@ type objective struct {
 	group    string
 	severity string
 	maxLag   time.Duration
+}
+
+// trafficObjective is the entry of topics.objectives, if it has a topic. Without maxSilence, it expects nothing.
+type trafficObjective struct {
+	topic      string
+	maxSilence time.Duration
+}
+
+func (o trafficObjective) String() string {
+	switch {
+	case o.topic == "":
+		return ""
+	case o.maxSilence == 0:
+		return fmt.Sprintf("{match: %s, expect: nothing}", o.topic)
+	default:
+		return fmt.Sprintf("{match: %s, max_silence: %s}", o.topic, o.maxSilence)
+	}
 }
 
 func newSettings() *settings {
@@ -90,7 +108,7 @@ alerts: {evaluate: true, overrides: {%s}}
 clusters:
   - {name: prod, %s,
      poll: {interval: %s},
-     topics: {exclude: %s},
+     topics: {exclude: %s, objectives: [%s]},
      groups: {exclude: %s, quiet: %s, objectives: [{match: %s, severity: %s, max_lag: %s}]},
      rebalance: {mode: %q, settle: %s, lock_path: ""}}
 `
@@ -138,7 +156,8 @@ func (i *instance) load() (*config.Config, error) {
 		s.mode = "off"
 	}
 	return config.Parse("evenkeel.yml", fmt.Appendf(nil, configuration, i.stateFile(), s.overrides(), i.life.Addresses(), s.interval,
-		s.excludedTopic, s.excludedGroup, s.quietGroup, s.objective.group, s.objective.severity, s.objective.maxLag, s.mode, settle))
+		s.excludedTopic, s.traffic,
+		s.excludedGroup, s.quietGroup, s.objective.group, s.objective.severity, s.objective.maxLag, s.mode, settle))
 }
 
 func (i *instance) isRunning() bool { return i.exporter != nil }
@@ -277,17 +296,18 @@ func (i *instance) report() report {
 	}
 	for _, a := range alerts.Data.Alerts {
 		if a.State == evaluate.Firing {
-			subject := a.Labels.Get("broker") + a.Labels.Get("consumergroup")
+			subject := a.Labels.Get("broker") + a.Labels.Get("consumergroup") + a.Labels.Get("topic")
 			r.firing[strings.TrimSpace(a.Labels.Get("alertname")+" "+subject)] = a
 		}
 	}
 	return r
 }
 
-// isQuiet reports whether evenkeel sees nothing wrong at all, apart from where the replicas are.
+// isQuiet reports whether evenkeel sees nothing wrong at all, apart from where the replicas are and that producers rest.
 func (r report) isQuiet() bool {
 	alerts := slices.DeleteFunc(r.alerts(), func(alert string) bool { return alert == brokerLoss || alert == rackLoss })
-	return r.verdict == "healthy" && len(r.problems)+len(alerts) == 0
+	problems := slices.DeleteFunc(slices.Clone(r.problems), func(p api.Problem) bool { return p.Title == idleNote })
+	return r.verdict == "healthy" && len(problems)+len(alerts) == 0
 }
 
 func (r report) alerts() []string { return slices.Sorted(maps.Keys(r.firing)) }

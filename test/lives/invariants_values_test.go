@@ -161,6 +161,9 @@ func (l *life) checkValues(said report) {
 		if trueValue := trueValues[s.name()]; trueValue != nil {
 			l.checkValue(s, value, trueValue)
 		}
+		if s.name() == lastMessage {
+			l.checkLastMessage(s, value)
+		}
 		other, twinHasIt := twin[s]
 		if twinHasIt && s.name() == maxLagSeconds && l.seeTheSame(about(maxLagSeconds, s.label("consumergroup"))) && !isAbout(value, other) {
 			l.violate("restarts change "+s.name(), "%s is %v, but %v without restarts", s, value, other)

@@ -269,6 +269,7 @@ func (l *life) check() {
 	l.truth.observeElections()
 	l.checkElections()
 	l.checkJournal()
+	l.checkIdleNote(said)
 	l.checkPublishedRestarts()
 	l.checkTwin(said, twin)
 	l.checkFaults(said)
@@ -288,6 +289,14 @@ func (l *life) stopFor(d time.Duration) {
 		for _, known := range l.truth.groups {
 			clear(known.seenLosses)
 		}
+		for _, known := range l.truth.traffic {
+			// Messages that came meanwhile count as if they came now.
+			if time.Since(known.noticed) <= d+slack {
+				known.noticed = time.Now()
+				known.seen = time.Time{}
+				known.unexpected = time.Time{}
+			}
+		}
 		l.truth.obstruct()
 	})
 	for _, i := range l.instances() {
@@ -303,6 +312,9 @@ const (
 
 // heal ends all faults, and checks that all problems and alerts end.
 func (l *life) heal() {
+	if l.settings.traffic.topic != "" {
+		removeTrafficObjective(l, nil)
+	}
 	l.change(l.healInfrastructure)
 	l.change(l.healApplications)
 	l.wait(5 * time.Minute)

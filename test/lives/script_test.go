@@ -64,6 +64,7 @@ var values = map[string][]string{
 	"MODE":       {"auto", "auto", "dry_run", "off"},
 	"INTERVAL":   {"15s", "1m", "1m"},
 	"PERIOD":     {"10m", "24m"},
+	"SILENCE":    {"5m", "15m"},
 	"DOWNTIME":   {"2m", "10m", "40m"},
 	"DURATION":   {"25s", "1m", "1m", "2m", "2m", "3m", "6m", "12m", "25m", "40m"},
 	"FILLTIME":   {"1m", "20m", "1h", "3h"},
@@ -146,6 +147,7 @@ const (
 var openings = [][]string{
 	{"", "", "subscribe group GROUP to TOPICS"},
 	{"", "", "", "stop broker BROKER", "kill broker BROKER", "stop the Connect workers"},
+	{"", "", "", "", "let topic TOPIC be silent for at most SILENCE; stop the producers of TOPIC"},
 	{"wait 6m"},
 	{"stop group GROUP", "stop group GROUP", "hang group GROUP", "keep group GROUP rebalancing"},
 	{"wait 12m", "wait 25m", "wait 40m"},

@@ -21,7 +21,9 @@ type step struct {
 }
 
 // themes contains the steps that seeds choose from. A life has steps of some of the themes.
-var themes = [][]step{topicSteps, groupSteps, groupSteps, brokerSteps, diskSteps, quorumSteps, requestSteps, restartSteps, settingSteps, riskSteps}
+var themes = [][]step{
+	topicSteps, trafficSteps, groupSteps, groupSteps, brokerSteps, diskSteps, quorumSteps, requestSteps, restartSteps, settingSteps, riskSteps,
+}
 
 var topicSteps = []step{
 	{text: "create topic TOPIC with PARTITIONS partitions and REPLICAS replicas", do: onCluster((*life).createTopic)},
@@ -53,6 +55,19 @@ var topicSteps = []step{
 		do:   onTopic(func(l *life, t *topic, _ arguments) { l.BeginTransaction(t.Partitions[0], 50) }),
 	},
 	{text: "abort the transaction on TOPIC", do: onTopic(func(_ *life, t *topic, _ arguments) { t.Partitions[0].AbortTransaction() })},
+}
+
+var trafficSteps = []step{
+	{text: "let topic TOPIC be silent for at most SILENCE", do: reload(func(s *settings, a arguments) {
+		s.traffic = trafficObjective{topic: a["TOPIC"], maxSilence: a.duration("SILENCE")}
+	})},
+	{text: "make TOPIC a dead-letter topic", do: reload(func(s *settings, a arguments) { s.traffic = trafficObjective{topic: a["TOPIC"]} })},
+	{text: "remove the objective for topics", do: removeTrafficObjective},
+	{text: "stop the producers of TOPIC", undo: "write 2 messages a second to TOPIC", do: onTopic(func(_ *life, t *topic, _ arguments) { t.Rate = 0 })},
+}
+
+func removeTrafficObjective(l *life, a arguments) {
+	reload(func(s *settings, _ arguments) { s.traffic = trafficObjective{} })(l, a)
 }
 
 var groupSteps = []step{

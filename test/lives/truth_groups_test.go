@@ -135,10 +135,16 @@ func (t *truth) isReadable(p *simulation.Partition, requests ...simulation.Reque
 	return !slices.ContainsFunc(requests, func(request simulation.Request) bool { return t.Fails(t.Brokers[p.Leader], request) })
 }
 
-// isHidden reports whether evenkeel cannot read all about a group, or has only just become able to.
-func (t *truth) isHidden(group string) bool {
-	known := t.groups[group]
-	return t.isObstructed() || known != nil && time.Since(known.hidden) <= slack
+// isHidden reports whether evenkeel cannot read all about a group or a topic, or has only just become able to.
+func (t *truth) isHidden(subject string) bool {
+	var hidden time.Time
+	if known := t.groups[subject]; known != nil {
+		hidden = known.hidden
+	}
+	if known := t.traffic[subject]; known != nil {
+		hidden = known.hidden
+	}
+	return t.isObstructed() || time.Since(hidden) <= slack
 }
 
 // warmUp returns how long evenkeel needs after its start to judge a subject. Without timestamps in the logs, it can

@@ -42,6 +42,7 @@ type truth struct {
 	brokers       map[*broker]*brokerTruth
 	disks         map[*disk]*diskTruth
 	groups        map[string]*groupTruth
+	traffic       map[string]*trafficTruth
 }
 
 // fault is something that a person must learn of if it lasts.
@@ -83,6 +84,7 @@ func newTruth(c *simulation.Cluster, s *settings) *truth {
 	return &truth{
 		Cluster:  c,
 		settings: s,
+		traffic:  map[string]*trafficTruth{},
 		failed:   map[failedRequest]time.Time{},
 		events:   newEvents(),
 		causes:   map[string]bool{},
@@ -104,6 +106,7 @@ func (t *truth) observe() {
 	t.observeBrokers()
 	t.observeManyDown()
 	t.observeEvents()
+	t.observeTraffic()
 	for p := range t.Partitions() {
 		t.observePartition(p)
 		t.observeReadiness(p)
