@@ -30,6 +30,7 @@ type Waits []Wait
 // Among many outages, some pair is always on the beat. So the pair must look like a schedule: messages wait for most
 // of the time, as for a job, or the two waits are alike, and are daily, weekly or the last ones.
 func (all Waits) usual(start time.Time) (usual time.Duration) {
+	hasJob := false
 	for i, second := range all {
 		interval := start.Sub(second.Start)
 		beat := second.Start.Add(-interval)
@@ -41,14 +42,17 @@ func (all Waits) usual(start time.Time) (usual time.Duration) {
 			}
 			isRegular := isDayOrWeek(interval) || first == all[len(all)-2]
 			isLoad := isRegular && (first.Length-second.Length).Abs() <= length/2
-			if isJob {
+			if isJob || isLoad {
 				usual = max(usual, length)
-			} else if isLoad {
-				usual = max(usual, all.reachedTwice(length+2*slack(length)))
+				hasJob = hasJob || isJob
 			}
 		}
 	}
-	return usual
+	// The longer waits of a job are outages.
+	if hasJob {
+		return usual
+	}
+	return all.reachedTwice(usual + 2*slack(usual))
 }
 
 // reachedTwice returns the second longest of the waits up to a length. Loads vary, so the last two may be short ones.

@@ -33,6 +33,7 @@ func TestRhythm(t *testing.T) {
 		"different lengths":        {waitsAt(3*hour, 0).with(waitsAt(hour, day)[0]), 2 * day, 0},
 		"every third day":          {waitsAt(hour, 0, 3*day), 6 * day, hour},
 		"on the beat by chance":    {waitsAt(hour, 0, 3*day, 4*day), 6 * day, 0},
+		"a job with two outages":   {append(waitsAt(28*hour, -4*week, -3*week), waitsAt(day, 0, week, 12*day, 13*day)...), 2 * week, day},
 		"after a missed run":       {waitsAt(5*hour, 0, 5*hour, 10*hour, 15*hour).with(waitsAt(10*hour, 20*hour)[0]), 30 * hour, 5 * hour},
 		"outages two weeks apart":  {waitsAt(3*hour, 0, 2*week), 4 * week, 0},
 		"monthly":                  {waitsAt(30*day, 0, 31*day), 61 * day, 30 * day},
