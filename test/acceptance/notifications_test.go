@@ -104,7 +104,7 @@ web: {external_url: "http://%s/"}
 	must(t, c.CommitOffset(ctx, group, "orders", 0, 7))
 	_, err = c.StartJavaConsumer(ctx, testbed.JavaConsumerSpec{Group: group, Topics: []string{"orders"}, NeverCommits: true})
 	must(t, err)
-	p.waitForMetrics("clicks arrive", time.Minute, `kafka_topic_last_message_timestamp_seconds{topic="clicks"} >0`)
+	p.waitForMetrics("clicks arrive", time.Minute, `kafka_topic_last_message_timestamp_seconds{env="production",topic="clicks"} >0`)
 	must(t, clicks.Stop(ctx))
 	must(t, c.Produce(ctx, "orders.DLT", 0, 1))
 	must(t, c.Broker(2).KillAndExpire(ctx))
