@@ -111,7 +111,7 @@ web: {external_url: "http://%s/"}
 	links := regexp.MustCompile(`_url:(http://\S+?)[ \]]`)
 	for way, in := range map[string]*inbox{"evenkeel": own, "Prometheus": ofPrometheus} {
 		for _, texts := range [][]string{
-			{"/alertmanager", "KafkaBrokerDown", "env:production", "reason:it is not registered", "action:Start the broker", "under-replicated (orders-"},
+			{"/alertmanager", "KafkaBrokerDown", "env:production", "reason:it is not registered", "action:Start the broker", "under-replicated (clicks-"},
 			{"/alertmanager", "KafkaConsumerGroupLagging", "env:production", "reason:orders, partition", "action:Check the logs", "messages wait"},
 			{"/kafka", "Broker 2 (", "Why: it is not registered", "Do: Start the broker", "/clusters/prod/brokers/2|"},
 			{"/kafka", "Topic clicks gets no messages", "/clusters/prod/topics/clicks|"},
