@@ -31,7 +31,7 @@ func TestGroupsStopTogether(t *testing.T) {
 	clustertest.Equal(t, "alerts", len(ActiveAlerts(s.Problems)), 32)
 	for i, g := range groups {
 		reason := s.Problem(cluster.GroupKey(g.Name)).Reason
-		for word, want := range map[string]bool{"29 ": i < 30, "10.0.0.7": i < 30, "orders": i < 30, "own-": false, "broker": false} {
+		for word, want := range map[string]bool{"29": i < 30, "10.0.0.7": i < 30, "orders": i < 30, "own-": false, "broker": false} {
 			clustertest.Equal(t, word+" in "+reason, strings.Contains(reason, word), want)
 		}
 	}

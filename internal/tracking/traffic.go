@@ -44,13 +44,12 @@ func FollowTraffic(s, previous *cluster.Snapshot, cfg *config.Cluster, before ma
 			traffic = cluster.TopicTraffic{Identity: t.Identity(), Checked: previous.Finished, SilentSince: previous.Finished}
 		}
 		traffic.IsInternal = isInternalTopic(t.Name) || t.Name == cfg.Probe.Topic
+		traffic.Severity = ""
+		traffic.MaxSilence = 0
 		if j := findObjective(objectives, t.Name, traffic.IsInternal); j >= 0 {
 			isUsed[j] = true
 			traffic.Severity = string(objectives[j].Severity)
 			traffic.MaxSilence = objectives[j].MaxSilence
-		} else {
-			traffic.Severity = ""
-			traffic.MaxSilence = 0
 		}
 		if cfg.Shard.Owns(t.Name) {
 			observeTraffic(&traffic, t, s.Finished)
