@@ -74,6 +74,8 @@ func (c *Counters) Observe(next *cluster.Snapshot, changes Changes) cluster.Hist
 	c.history.Losses = slices.Concat(changes.Losses, c.observeEnds(next))
 	if len(c.history.Losses) > 0 {
 		c.history.DataLoss = newDataLoss(next.Finished, c.history.Losses)
+	} else if next.Finished.Sub(c.history.DataLoss.At) > time.Hour {
+		c.history.DataLoss.Topics = nil
 	}
 	observeRegistrations(&c.history, next)
 	observeISRSteps(&c.history, next, changes)
