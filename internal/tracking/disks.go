@@ -39,6 +39,8 @@ const (
 	usedSpace = "(used)"
 	// onlyLogs marks a disk whose usedSpace lacks other files, because the broker does not report its free space.
 	onlyLogs = "(only logs)"
+	// directories has the number of log directories in place of a size, if several seem to share the disk.
+	directories = "(directories)"
 	// copyOf, followed by a topic, marks that a new replica of the topic was being copied at the last reading.
 	copyOf = "(copy)"
 )
@@ -70,6 +72,7 @@ func (d *Disks) Observe(broker int32, dirs []cluster.LogDir, now time.Time, log 
 		if len(disk.Paths) > 1 && !disk.IsEstimated && len(r.before[onlyLogs]) > 0 {
 			r.before = nil
 		}
+		r.countDirectories(int64(len(disk.Paths)))
 		r.addTopics(log)
 		r.addSpace()
 		saved[disk.Path] = r.sizes
@@ -113,6 +116,18 @@ type diskReading struct {
 	known       map[contentKey]knownContent
 	// missing is how much the broker has yet to copy from others.
 	missing int64
+}
+
+// countDirectories forgets the sizes of other files if a directory turns out to have a disk of its own. Its logs were
+// subtracted from them.
+func (r *diskReading) countDirectories(n int64) {
+	if n > 1 {
+		r.sizes[directories] = logSizes{{r.now, n}}
+	}
+	if before := r.before[directories]; len(before) > 0 && before.last().bytes > n {
+		r.before = maps.Clone(r.before)
+		delete(r.before, cluster.OtherFiles)
+	}
 }
 
 // addTopics adds each large topic, and the small ones together.
