@@ -101,6 +101,10 @@ func (e *groupEvaluator) countLost(t *evaluatedTopic, p *cluster.Partition, befo
 	}
 	h := t.history.partition(p.ID)
 	committed := h.lastCommit
+	// A restart forgets the start of the log, but not that a loss was due.
+	if !h.start.Known() && committed < p.Start.Int() && e.isFirstLossDue(t.Name) {
+		e.memory.LostAt = e.now
+	}
 	// Since the previous poll, a late group may have continued at the start of the log. After a gap in the
 	// observations, it may as well have read everything.
 	isRecent := e.observations > 1 && h.commits[e.previousSlot()] >= 0
@@ -113,6 +117,13 @@ func (e *groupEvaluator) countLost(t *evaluatedTopic, p *cluster.Partition, befo
 	if n > 0 {
 		e.memory.LostAt = e.now
 	}
+}
+
+// isFirstLossDue reports whether the forecast for a topic has passed, and the group has lost nothing since it is late.
+func (e *groupEvaluator) isFirstLossDue(topic string) bool {
+	m := e.memory
+	due, exists := m.ExpectedLoss[topic]
+	return exists && !due.After(e.now) && m.LostAt.Before(m.LateSince)
 }
 
 // fillWindow sets the points of the window to the latest observations without a gap.

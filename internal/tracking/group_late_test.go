@@ -314,3 +314,14 @@ func TestForecastOutlastsUnreadableTopic(t *testing.T) {
 		t.Errorf("got %s, want %s", got, want)
 	}
 }
+
+func TestLossDuringRestart(t *testing.T) {
+	for start, isLost := range map[int64]bool{100: false, 101: true} {
+		f := newProgressTest(t)
+		f.topic.Settings.RetentionTime = time.Hour
+		f.hang(61 * time.Minute)
+		f.restart()
+		f.topic.Partitions[0].Start = cluster.OffsetAt(start)
+		clustertest.Equal(t, "has lost messages", !f.poll().LostAt.IsZero(), isLost)
+	}
+}
