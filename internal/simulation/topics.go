@@ -206,11 +206,12 @@ func (c *Cluster) HasLeader(p *Partition) bool {
 }
 
 // IsUnderMinISR reports whether the leader of a partition rejects writes. From Kafka 3.7 on, the minimum is at most
-// the number of replicas.
+// the number of replicas. During an upgrade, the model assumes the worst leader that is registered.
 func (c *Cluster) IsUnderMinISR(p *Partition) bool {
 	minISR := p.Topic.MinISR
-	if !cluster.OlderRelease(c.Identity.Release, "3.7") {
-		minISR = min(minISR, len(p.Replicas))
+	isOld := func(b *Broker) bool { return b.IsRegistered && cluster.OlderRelease(b.Identity.Release, "3.7") }
+	if minISR > len(p.Replicas) && !slices.ContainsFunc(c.Brokers, isOld) {
+		minISR = len(p.Replicas)
 	}
 	return p.Leader != cluster.NoLeader && len(p.ISR) < minISR
 }
