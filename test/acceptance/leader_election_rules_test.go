@@ -157,7 +157,7 @@ func TestElectionZnodeNotWritable(t *testing.T) {
 	)
 }
 
-// TestElectionWithFailedDisk fails one of two disks. The partitions on the other one are elected.
+// TestElectionWithFailedDisk checks that a broker with a failed disk gets no leadership, not even on its other disk.
 func TestElectionWithFailedDisk(t *testing.T) {
 	if os.Getuid() != 0 {
 		t.Skip("disks need root")
@@ -169,8 +169,9 @@ func TestElectionWithFailedDisk(t *testing.T) {
 	must(t, c.Broker(0).FailDisk(1))
 	observer.waitForMetrics("some replicas are lost", time.Minute, `kafka_not_preferred_partitions{electable="false"} >0`)
 	p := startWithRebalancer(t, c, "mode: auto, settle: 2s, batch_pause: 200ms")
-	p.waitForMetrics("the others lead", time.Minute, started, `kafka_not_preferred_partitions{electable="true"} 0`,
-		`kafka_not_preferred_partitions{electable="false"} >0`, `evenkeel_rebalance_blocked{reason="replica_unavailable"} >0`)
+	p.waitForPolls(10)
+	p.waitForMetrics("no replica leads", time.Minute, `kafka_broker_leaders{broker="0"} 0`,
+		`evenkeel_rebalance_blocked{reason="broker_problem"} >0`, `evenkeel_rebalance_blocked{reason="replica_unavailable"} >0`)
 }
 
 // TestReorderedReplicas changes the preferred leaders of some partitions during a run.
