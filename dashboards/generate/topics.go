@@ -40,7 +40,6 @@ func topics() *dashboard.DashboardBuilder {
 			column{header: "Partitions", expr: `max by (topic) (kafka_topic_partitions{topic=~"$topic"})`},
 			column{header: "Replicas", expr: `max by (topic) (kafka_topic_partition_replicas{topic=~"$topic"})`},
 			column{header: "Min ISR", expr: `max by (topic) (kafka_topic_min_in_sync_replicas{topic=~"$topic"})`},
-			column{header: "Not on preferred leader", expr: topicMisplaced},
 			column{header: "Messages/s", expr: "sum by (topic) (" + topicProduced + ")"},
 			column{header: "Silent for", expr: `time() - max by (topic) (kafka_topic_last_message_timestamp_seconds{topic=~"$topic"})`, config: unit("s")},
 			column{header: "Messages stored", expr: "sum by (topic) (" + topicStored + ")"},
