@@ -58,7 +58,7 @@ type life struct {
 type coverage struct {
 	// repaired contains the finding of each repair that somebody has carried out.
 	repaired []string
-	// demanded contains the alerts that had to fire, while no other alert could stand in for them.
+	// demanded contains the alerts that had to fire, while no other alert could replace them.
 	demanded map[string]bool
 }
 

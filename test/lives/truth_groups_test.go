@@ -221,7 +221,7 @@ func (t *truth) observeWaits(g *group, known *groupTruth) {
 // learningRuns is how many waits of a job may alert before evenkeel knows its rhythm.
 const learningRuns = 4
 
-// observeSchedule notes what the script has told the application to do, and counts the runs of a job.
+// observeSchedule notes what the application does by the script, and counts the runs of a job.
 func (t *truth) observeSchedule(g *group, known *groupTruth, wait time.Duration) {
 	known.outage = since(known.outage, g.Speed == 0)
 	known.period = max(known.period, g.Period)
