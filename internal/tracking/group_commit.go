@@ -108,7 +108,7 @@ func (e *groupEvaluator) countLost(t *evaluatedTopic, p *cluster.Partition, befo
 	// Since the previous poll, a late group may have continued at the start of the log. After a gap in the
 	// observations, it may as well have read everything.
 	isRecent := e.observations > 1 && h.commits[e.previousSlot()] >= 0
-	if isRecent && !e.memory.LateSince.IsZero() && t.Settings.MaxAge() > 0 {
+	if isRecent && !e.memory.LateSince.IsZero() && t.isLimited(p) {
 		committed = before
 		h.start = p.Start
 	}
@@ -117,6 +117,14 @@ func (e *groupEvaluator) countLost(t *evaluatedTopic, p *cluster.Partition, befo
 	if n > 0 {
 		e.memory.LostAt = e.now
 	}
+}
+
+// isLimited reports whether retention may move the start of a log. Otherwise its consumers delete what they have read.
+func (t *evaluatedTopic) isLimited(p *cluster.Partition) bool {
+	limit := t.logs.maxMessages(t.Topic)
+	// The size of a message is only an average.
+	isFull := limit > 0 && float64(p.End.Int()-p.Start.Int()) >= 0.9*limit
+	return isFull || t.Settings.MaxAge() > 0
 }
 
 // isFirstLossDue reports whether the forecast for a topic has passed, and the group has lost nothing since it is late.

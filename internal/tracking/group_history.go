@@ -39,7 +39,8 @@ type partitionHistory struct {
 	commits    [windowSlots]int64 // by slot; -1 if unknown
 	lastCommit int64              // last known offset, noCommit or unknownCommit
 	start      cluster.Offset     // of the log in the previous snapshot
-	deleted    cluster.Offset     // the number of deleted messages after lastCommit
+	// counted is the offset up to which deleted messages have been counted.
+	counted cluster.Offset
 	// changed is the Unix time since which lastCommit is taken to be the same.
 	changed int64
 }
@@ -167,11 +168,10 @@ func (p *partitionHistory) countDeleted(committed int64, start cluster.Offset, w
 	if !before.Known() {
 		return 0
 	}
-	deleted := max(before.Int()-committed, 0)
-	if wasExpected && p.deleted.Known() && deleted > p.deleted.Int() {
-		n = int(deleted - p.deleted.Int())
+	if wasExpected && p.counted.Known() {
+		n = int(max(before.Int()-max(committed, p.counted.Int()), 0))
 	}
-	p.deleted = cluster.OffsetAt(deleted)
+	p.counted = before
 	return n
 }
 
