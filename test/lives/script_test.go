@@ -59,6 +59,7 @@ var values = map[string][]string{
 	"REPLICAS":   {"1", "2", "3"},
 	"RATE":       {"0", "0", "0.01", "2", "2000"},
 	"RETENTION":  {"20m", "1h", "168h"},
+	"MEGABYTES":  {"5", "50", "0"},
 	"OBJECTIVE":  {"5m", "15m", "1h"},
 	"SEVERITY":   {"warning", "critical"},
 	"MODE":       {"auto", "auto", "dry_run", "off"},
@@ -188,9 +189,10 @@ var (
 	twoBrokersDown = "set min.insync.replicas of orders to 1; set min.insync.replicas of payments to 1; wait 6m; " +
 		"kill broker 1; kill broker 2; wait 8m; start broker 1; start broker 2"
 	lossOfMessages = "hang group shipping; wait 37m"
+	lossBySize     = "limit each partition of orders to 5 MB; wait 6m; hang group billing; wait 37m"
 	failedElection = "let ElectLeaders requests break; restart broker 1; wait 16m; heal ElectLeaders requests"
 
-	incidents = []string{crashLoop, unstableISR, uncleanElection, twoBrokersDown, lossOfMessages, failedElection}
+	incidents = []string{crashLoop, unstableISR, uncleanElection, twoBrokersDown, lossOfMessages, lossBySize, failedElection}
 )
 
 // releases are those that lives start with, in turns. Their number shares no factor with dayEach.

@@ -40,14 +40,11 @@ var topicSteps = []step{
 	{text: "move a partition of TOPIC to REPLICAS brokers from BROKER on", do: onTopic(func(l *life, t *topic, a arguments) {
 		l.Reassign(t.Partitions[0], l.Place(a.count("BROKER"), a.count("REPLICAS")))
 	})},
-	{text: "set the retention of TOPIC to RETENTION", do: onTopic(func(l *life, t *topic, a arguments) {
-		t.Retention = a.duration("RETENTION")
-		l.truth.reconfigured = time.Now()
+	{text: "set the retention of TOPIC to RETENTION", do: configure(func(t *topic, a arguments) { t.Retention = a.duration("RETENTION") })},
+	{text: "limit each partition of TOPIC to MEGABYTES MB", do: configure(func(t *topic, a arguments) {
+		t.RetentionBytes = int64(a.number("MEGABYTES") * 1e6)
 	})},
-	{text: "set min.insync.replicas of TOPIC to REPLICAS", do: onTopic(func(l *life, t *topic, a arguments) {
-		t.MinISR = a.count("REPLICAS")
-		l.truth.reconfigured = time.Now()
-	})},
+	{text: "set min.insync.replicas of TOPIC to REPLICAS", do: configure(func(t *topic, a arguments) { t.MinISR = a.count("REPLICAS") })},
 	{text: "write RATE messages a second to TOPIC", do: onTopic(func(_ *life, t *topic, a arguments) { t.Rate = a.number("RATE") })},
 	{
 		text: "begin a transaction on TOPIC",
@@ -169,10 +166,18 @@ func (l *life) fillDisks(share float64) {
 
 // riskSteps turn on the alerts on risks, for the whole life.
 var riskSteps = []step{
-	{text: "allow unclean elections for TOPIC", undo: "forbid unclean elections for TOPIC", do: configure(func(t *topic) { t.AllowsUnclean = true })},
-	{text: "forbid unclean elections for TOPIC", do: configure(func(t *topic) { t.AllowsUnclean = false })},
-	{text: "list the replicas of TOPIC as throttled", undo: "list no replicas of TOPIC", do: configure(func(t *topic) { t.IsThrottled = true })},
-	{text: "list no replicas of TOPIC", do: configure(func(t *topic) { t.IsThrottled = false })},
+	{
+		text: "allow unclean elections for TOPIC",
+		undo: "forbid unclean elections for TOPIC",
+		do:   configure(func(t *topic, _ arguments) { t.AllowsUnclean = true }),
+	},
+	{text: "forbid unclean elections for TOPIC", do: configure(func(t *topic, _ arguments) { t.AllowsUnclean = false })},
+	{
+		text: "list the replicas of TOPIC as throttled",
+		undo: "list no replicas of TOPIC",
+		do:   configure(func(t *topic, _ arguments) { t.IsThrottled = true }),
+	},
+	{text: "list no replicas of TOPIC", do: configure(func(t *topic, _ arguments) { t.IsThrottled = false })},
 	{text: "give broker BROKER a throttle rate", undo: "remove the throttle rate of broker BROKER", do: setThrottleRate(true)},
 	{text: "remove the throttle rate of broker BROKER", do: setThrottleRate(false)},
 	{text: "hang a transaction on TOPIC", do: onTopic(func(l *life, t *topic, _ arguments) { l.BeginTransaction(t.Partitions[0], 50) })},
@@ -180,9 +185,9 @@ var riskSteps = []step{
 	{text: "move a partition of TOPIC to a new broker", do: onTopic(func(l *life, t *topic, _ arguments) { l.moveToNewBroker(t, false) })},
 }
 
-func configure(set func(*topic)) action {
-	return onTopic(func(l *life, t *topic, _ arguments) {
-		set(t)
+func configure(set func(*topic, arguments)) action {
+	return onTopic(func(l *life, t *topic, a arguments) {
+		set(t, a)
 		l.truth.reconfigured = time.Now()
 	})
 }

@@ -283,10 +283,15 @@ func (t *truth) allowGroupAlerts(g *group, known *groupTruth) {
 		isScheduled := isLearned && wait <= g.Period
 		isOverdue := wait > t.settings.maxLag(g.Name)-slack && !isScheduled
 		isLate = isLate || offset > p.End || isOverdue
-		isNear := wait > p.Topic.Retention/3 || wait > 0 && time.Since(t.reconfigured) < settingsAge
+		isNear := wait > maxAge(p)/3 || wait > 0 && time.Since(t.reconfigured) < settingsAge
 		// The time until a loss is compared with the group's oldest message, which may be in another topic.
-		isNearerThanOldest := wait > 0 && p.Topic.Retention-wait < known.wait+slack
+		isNearerThanOldest := wait > 0 && maxAge(p)-wait < known.wait+slack
 		t.allow(isNear || isNearerThanOldest, about(willLose, g.Name))
+		// The same holds for retention.bytes, at the pace at which the unread messages came.
+		if used := usedSize(p, offset); used > 0 {
+			left := wait.Seconds() * (1 - used) / used
+			t.allow(used > 1.0/3 || left < (known.wait+slack).Seconds(), about(willLose, g.Name))
+		}
 	}
 	t.allow(isLate, lagging)
 	// A loss is reported for a quarter of an hour, and until the group is on time again.

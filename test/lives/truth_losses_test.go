@@ -1,7 +1,9 @@
 package lives
 
 import (
+	"cmp"
 	"maps"
+	"slices"
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/simulation"
@@ -50,7 +52,8 @@ func (t *truth) demandLossAlerts(g *group, known *groupTruth) {
 	}
 }
 
-// mustForeseeLoss reports whether a group reads nothing, and a message has used up half of the topic's retention.
+// mustForeseeLoss reports whether a group reads nothing, and its unread messages have used up half of the topic's
+// retention, by time or by size.
 func (t *truth) mustForeseeLoss(g *group, known *groupTruth) bool {
 	if known.outage.IsZero() || known.wait <= t.excusedWait(g, known) || t.fails(nil, simulation.DescribeConfigs) {
 		return false
@@ -69,12 +72,42 @@ func (t *truth) mustForeseeLoss(g *group, known *groupTruth) bool {
 		isAgeKnown := t.Identity.Timestamps || t.hasSeenWrite(p, offset)
 		// Ages are accurate to a tenth, or to two polls.
 		age := min(p.Age(offset)*9/10, p.Age(offset)-2*time.Minute)
-		if known.expected[p.Topic.Name] && isAgeKnown && !p.IsAborted(offset) && age > p.Topic.Retention/2 {
+		if !known.expected[p.Topic.Name] || !isAgeKnown || p.IsAborted(offset) {
+			continue
+		}
+		if age > maxAge(p)/2 {
+			return true
+		}
+		// The size of a message is computed from sizes that are some minutes old.
+		if t.knowsSizes() && usedSize(p, offset) > 0.55 {
 			return true
 		}
 	}
 	return false
 }
+
+func maxAge(p *partition) time.Duration { return cmp.Or(p.Topic.Retention, 1000*time.Hour) }
+
+// usedSize returns the share of retention.bytes that the messages from an offset on take, or 0 without that limit.
+func usedSize(p *partition, offset int64) float64 {
+	if p.Topic.RetentionBytes == 0 {
+		return 0
+	}
+	return float64((p.End-max(offset, p.Start))*simulation.MessageSize) / float64(p.Topic.RetentionBytes)
+}
+
+// observeSizes notes when the size of a log cannot be read. The size of a message needs those of all replicas.
+func (t *truth) observeSizes() {
+	lacksBroker := slices.ContainsFunc(t.Brokers, func(b *broker) bool {
+		hasFailedDisk := slices.ContainsFunc(b.Disks, func(d *disk) bool { return d.HasFailed })
+		return t.hasReplicas(b) && (hasFailedDisk || !b.IsReachable())
+	})
+	if lacksBroker || !t.Identity.LogDirs || t.fails(nil, simulation.DescribeLogDirs) {
+		t.sizesHidden = time.Now()
+	}
+}
+
+func (t *truth) knowsSizes() bool { return time.Since(t.sizesHidden) > diskAge+slack }
 
 // withReplacements returns an alert on a loss, and the more severe or important ones that fire instead of it.
 func (t *truth) withReplacements(alert string) []string {

@@ -25,6 +25,8 @@ type truth struct {
 	obstructed time.Time
 	// failed contains the last time that each request failed.
 	failed map[failedRequest]time.Time
+	// sizesHidden is the last time that evenkeel could not read the size of a log.
+	sizesHidden time.Time
 	// restarted is when evenkeel was last started or reloaded.
 	restarted time.Time
 	// reconfigured is when a setting of a topic was last changed.
@@ -104,6 +106,7 @@ func (t *truth) observe() {
 	t.observeAccess()
 	t.observeQuorums()
 	t.observeBrokers()
+	t.observeSizes()
 	t.observeManyDown()
 	t.observeEvents()
 	t.observeTraffic()
@@ -162,8 +165,8 @@ func (t *truth) observeAccess() {
 	}
 	t.refusingSince = since(t.refusingSince, t.refuses())
 	isReachable := slices.ContainsFunc(t.Brokers, (*broker).IsReachable)
-	hidesStatus := t.observeFailures()
-	if hidesStatus || !t.isControlled() || !isReachable {
+	t.observeFailures()
+	if !t.isStatusReadable() || !t.isControlled() {
 		t.obstruct()
 		t.allow(true, "KafkaStatusUnknown", "EvenkeelCollectorFailing")
 	}

@@ -30,25 +30,25 @@ type failedRequest struct {
 	broker  *broker
 }
 
-// observeFailures notes the requests that fail. Those for brokers and partitions hide everything.
-func (t *truth) observeFailures() (hidesStatus bool) {
+// observeFailures notes the requests that fail.
+func (t *truth) observeFailures() {
 	for request, failure := range t.Failures {
 		t.failed[failedRequest{request, failure.Broker}] = time.Now()
-		hidesStatus = hidesStatus || t.showsStatus(request)
 	}
-	return hidesStatus
 }
 
-// showsStatus reports whether the brokers and partitions of this cluster are read with a request.
-func (t *truth) showsStatus(request simulation.Request) bool {
-	switch request {
-	case simulation.BrokerZnodes, simulation.TopicZnodes:
-		return t.UsesZooKeeper()
-	case simulation.Metadata, simulation.DescribeCluster, simulation.Reassignments:
-		return t.Identity.DescribesCluster
-	default:
+// isStatusReadable reports whether any source has the brokers and partitions: ZooKeeper, or with KRaft controllers
+// one broker that returns metadata and lets the controller confirm it.
+func (t *truth) isStatusReadable() bool {
+	if t.UsesZooKeeper() && (t.Fails(nil, simulation.BrokerZnodes) || t.Fails(nil, simulation.TopicZnodes)) {
 		return false
 	}
+	return slices.ContainsFunc(t.Brokers, func(b *broker) bool {
+		if t.Controllers.Exists() && (t.Fails(b, simulation.Metadata) || t.Fails(b, simulation.Reassignments)) {
+			return false
+		}
+		return b.IsReachable()
+	})
 }
 
 // fails reports whether one of some requests fails at a broker, or has only just stopped failing. A nil broker stands
