@@ -27,7 +27,7 @@ func (l *GroupLogs) hasReachedEnd(partition int32) bool {
 // transactions.
 func (l *GroupLogs) observeEnd(partition int32, w *window) {
 	last := w.last()
-	hasChanged := last.committed == last.end && last.end > 0
+	hasChanged := last.committed == last.end
 	if l.hasReachedEnd(partition) {
 		hasChanged = w.restsBeforeMarker()
 	}
