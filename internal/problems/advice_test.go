@@ -207,7 +207,6 @@ func TestAdviceOnRetention(t *testing.T) {
 	checkVariants(t, func() *cluster.Snapshot {
 		topic := onBrokers("t", 1, 1)
 		topic.Settings = cluster.TopicSettings{CleanupPolicy: "delete", RetentionTime: time.Hour, RetentionBytes: 1e6}
-		topic.Logs.LargestBytes = 1e6
 		g := lateGroup("billing")
 		g.LostAt = clustertest.T0
 		g.Lost = map[string]int{"t": 5, "u": 0}
@@ -215,9 +214,9 @@ func TestAdviceOnRetention(t *testing.T) {
 		s.Groups = cluster.NewResult(&cluster.Groups{Groups: []cluster.Group{g}})
 		return s
 	}, []variant{
-		{"the size", nil, []string{"retention.bytes .* of topic t", "!retention.ms", "auto.offset.reset"}},
+		{"both limits", nil, []string{"retention.bytes .* and retention.ms of topic t", "auto.offset.reset"}},
+		{"the size", func(s *cluster.Snapshot, _ *cluster.Partition) { topicOf(s, "t").Settings.RetentionTime = -1 }, []string{"retention.bytes", "!retention.ms"}},
 		{"the time", func(s *cluster.Snapshot, _ *cluster.Partition) { topicOf(s, "t").Settings.RetentionBytes = -1 }, []string{"retention.ms", "!retention.bytes"}},
-		{"either", func(s *cluster.Snapshot, _ *cluster.Partition) { topicOf(s, "t").Logs.LargestBytes = 0 }, []string{"retention.ms", "retention.bytes"}},
 		{"a full disk", func(s *cluster.Snapshot, _ *cluster.Partition) { withDisks(s, 10) }, []string{"First add disk space to broker 1"}},
 	})
 }

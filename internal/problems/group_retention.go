@@ -64,8 +64,7 @@ func limitsOf(t *cluster.Topic) string {
 		return anyLimit
 	case t.Settings.RetentionBytes < 0:
 		return "retention.ms"
-	// Kafka never shortens a log below this size, unless its messages are too old.
-	case t.Settings.RetentionTime < 0, t.Logs.LargestBytes >= t.Settings.RetentionBytes:
+	case t.Settings.RetentionTime < 0:
 		return size
 	default:
 		return size + " and retention.ms"
