@@ -70,6 +70,13 @@ var commandParameters = []string{"broker", "by", "cluster", "for", "reason"}
 // looksMeant matches text that may be meant to limit a command, so that it must not be ignored.
 var looksMeant = regexp.MustCompile(`(?i)\b(for|id|time|(\d+[smhd])+)\b|broker|cluster|dry|duration|until|expir|ttl|hours|minutes|seconds`)
 
+// prose matches a field of JSON or of a form that holds free text, in which any word may occur.
+var prose = regexp.MustCompile(`(?is)"(reason|comment|message|description)"\s*:\s*"(\\.|[^"\\])*"|^(comment|message|description)=.*`)
+
+func mayLimitCommand(text string) bool {
+	return looksMeant.MatchString(prose.ReplaceAllString(text, ""))
+}
+
 // checkParameters parses a request, and returns what it has besides known parameters.
 func checkParameters(r *http.Request) (ignored []string, err error) {
 	const maxForm = 1 << 20
@@ -85,7 +92,7 @@ func checkParameters(r *http.Request) (ignored []string, err error) {
 	}
 	// A form has been read by now, so any rest of the body is something else.
 	rest, _ := io.ReadAll(io.LimitReader(r.Body, maxForm))
-	if looksMeant.Match(rest) {
+	if mayLimitCommand(string(rest)) {
 		return nil, errors.New("the body is not a form: put the parameters into the query, such as ?for=2h")
 	}
 	if !isEmptyJSON(string(rest)) {
@@ -96,7 +103,7 @@ func checkParameters(r *http.Request) (ignored []string, err error) {
 		case isKnown && len(slices.Compact(slices.Clone(r.Form[name]))) > 1:
 			return nil, fmt.Errorf("parameter %s has several values: send one request for each", name)
 		case isKnown:
-		case looksMeant.MatchString(name + "=" + r.FormValue(name)):
+		case mayLimitCommand(name + "=" + r.FormValue(name)):
 			return nil, fmt.Errorf("unknown parameter %.40q: use a query or a form with %s", name, strings.Join(commandParameters, ", "))
 		// curl sends any body as a form.
 		case !isEmptyJSON(name):

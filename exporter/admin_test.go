@@ -261,6 +261,8 @@ func TestHarmlessPartsOfCommands(t *testing.T) {
 		{"pause?for=2h", "{}", 2 * time.Hour, 0},
 		{"resume", "{}\n", 0, 0},
 		{"pause?for=2h&ticket=17", "", 2 * time.Hour, 1},
+		{"pause?for=2h", `{"reason": "window for broker upgrades"}`, 2 * time.Hour, 1},
+		{"pause?for=2h&comment=broker+upgrade", "", 2 * time.Hour, 1},
 	} {
 		for _, contentType := range []string{"application/json", "application/x-www-form-urlencoded"} {
 			r := httptest.NewRequest(http.MethodPost, "/-/rebalance/"+c.target, strings.NewReader(c.body))

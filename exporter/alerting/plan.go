@@ -121,7 +121,7 @@ const maxRules = 5000
 // foreignKeys matches an error that lists only keys which change no rule: any beside groups, and those of Thanos, Mimir
 // and vmalert. Other unknown keys are probably misspelled.
 var foreignKeys = regexp.MustCompile(`^.*(\n.*field (.* in type rulefmt\.RuleGroups|` +
-	`(partial_response_strategy|source_tenants|tenant|type|concurrency|params|headers|debug|update_entries_limit) not found .*))+$`)
+	`(x-\S+|namespace|partial_response_strategy|source_tenants|tenant|type|concurrency|params|headers|debug|update_entries_limit) not found .*))+$`)
 
 func parseGroups(content []byte, ignoreUnknown bool) (*rulefmt.RuleGroups, []error) {
 	return rulefmt.Parse(content, ignoreUnknown, model.UTF8Validation, parser.NewParser(parser.Options{}), slog.New(slog.DiscardHandler))

@@ -20,7 +20,10 @@ x-labels: &l {severity: page}
 groups:
   - name: g
     partial_response_strategy: warn
-    rules: [{alert: A, expr: kafka_brokers < 1, labels: *l, annotations: {summary: “Down”}}]`,
+    x-text: &text {summary: “Down”}
+    rules:
+      - {alert: A, expr: kafka_brokers < 1, labels: *l, annotations: {summary: “Down”}}
+      - {alert: B, expr: kafka_brokers < 2, annotations: *text}`,
 		"evenkeel.yml": `
 clusters:
   - {name: a, kafka: {brokers: ["127.0.0.1:1"], sasl: {mechanism: PLAIN, username: a, password: &pw secret}}}

@@ -124,7 +124,7 @@ func findMisread(n *yaml.Node, lines []string, isProse bool) (found *yaml.Node, 
 		return n, fmt.Sprintf("the mapping has more than the limit of %d keys", maxKeys)
 	}
 	for i, child := range n.Content {
-		isAnnotations := i%2 == 1 && n.Content[i-1].Value == "annotations"
+		isAnnotations := i%2 == 1 && slices.Contains([]string{"annotations", "summary", "description"}, n.Content[i-1].Value)
 		if found, problem := findMisread(child, lines, isProse || isAnnotations); found != nil {
 			return found, problem
 		}
