@@ -36,8 +36,8 @@ func (e *groupEvaluator) evaluateCommit(t *evaluatedTopic, c *cluster.Commit) {
 	}
 	oldest := oldestMessage{isUnknown: true, isPending: true}
 	if c.Offset.Known() && p.Start.Known() && p.End.Known() && h.commits[e.slot] >= 0 {
-		e.countLost(t, p, before)
 		oldest = e.observePartition(t, p)
+		e.countLost(t, p, before)
 	}
 	c.LagTime = oldest.age
 	if t.isAbandoned {
@@ -105,10 +105,11 @@ func (e *groupEvaluator) countLost(t *evaluatedTopic, p *cluster.Partition, befo
 	if !h.start.Known() && committed < p.Start.Int() && e.isFirstLossDue(t.Name) {
 		e.memory.LostAt = e.now
 	}
-	// Since the previous poll, a late group may have continued at the start of the log. After a gap in the
+	// Since the previous poll, a late or slow group may have continued at the start of the log. After a gap in the
 	// observations, it may as well have read everything.
 	isRecent := e.observations > 1 && h.commits[e.previousSlot()] >= 0
-	if isRecent && !e.memory.LateSince.IsZero() && t.isLimited(p) {
+	isBehind := !e.memory.LateSince.IsZero() || e.window.matchRule() == &ruleSlow
+	if isRecent && isBehind && t.isLimited(p) {
 		committed = before
 		h.start = p.Start
 	}
