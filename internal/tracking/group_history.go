@@ -88,6 +88,8 @@ const (
 )
 
 func (g *groupHistory) clearSlot(slot int) {
+	// A poll may miss the group. The slot must not keep the members of a whole window ago.
+	g.members[slot] = g.members[(slot+windowSlots-1)%windowSlots]
 	for _, t := range g.topics {
 		for i := range t.partitions {
 			t.partitions[i].commits[slot] = -1
