@@ -117,6 +117,10 @@ func (i *impacts) addPartition(t *cluster.Topic, p *cluster.Partition) {
 			return
 		}
 	}
+	// A new replica would let writes succeed, too.
+	if health == cluster.PartitionUnderMinISR {
+		missing = append(missing, slices.DeleteFunc(slices.Clone(p.Adding), p.InISR)...)
+	}
 	for _, cause := range i.causes(p, missing, cluster.KeyReplicasLag) {
 		if health == cluster.PartitionUnderMinISR {
 			i.of(cause).underMinISR.add(name)
