@@ -20,7 +20,8 @@ func (d *detector) checkSilentTopics() {
 			continue
 		}
 		key := cluster.ProblemKey{Kind: d.kind.name, Subject: name}
-		if !d.hasFired(key) && d.rejectsWrites(name) {
+		// An outage does not explain a silence that was a problem before.
+		if !d.isOngoing(key) && d.rejectsWrites(name) {
 			continue
 		}
 		p := finding{objectiveSeverity: t.Severity, Problem: cluster.Problem{
