@@ -17,6 +17,8 @@ type brokerTruth struct {
 	// plannedStarts and plannedExits are the registrations and exits from ISRs of restarts that changed the identity.
 	plannedStarts []time.Time
 	plannedExits  []time.Time
+	// isPlanHidden is true until evenkeel can reach it after such a restart, and learn the new identity.
+	isPlanHidden bool
 	// kraftSince is since when evenkeel can reach it in KRaft mode, and isSeenInKRaft is true once a poll must have.
 	kraftSince    time.Time
 	isSeenInKRaft bool
@@ -52,7 +54,7 @@ func (t *truth) hasLastedAPoll(start time.Time) bool {
 func (t *truth) observeRestarts(b *broker, known *brokerTruth) {
 	if b.Serves() && b.Identity != known.identity {
 		known.identity = b.Identity
-		delete(t.events.brokers, b)
+		known.isPlanHidden = true
 		known.plannedStarts = append(known.plannedStarts, time.Now())
 		if i := slices.IndexFunc(b.ISRExits, func(exit time.Time) bool { return !exit.Before(known.served) }); i >= 0 {
 			known.plannedExits = append(known.plannedExits, b.ISRExits[i])
@@ -63,6 +65,11 @@ func (t *truth) observeRestarts(b *broker, known *brokerTruth) {
 	}
 	starts := countWithin(b.Registrations, time.Hour+slack) - countWithin(known.plannedStarts, time.Hour+slack)
 	exits := countWithin(b.ISRExits, 30*time.Minute+slack) - countWithin(known.plannedExits, 30*time.Minute+slack)
+	if known.isPlanHidden {
+		delete(t.events.brokers, b)
+		known.isPlanHidden = !b.IsReachable()
+		exits++
+	}
 	t.allow(starts >= 3, about("KafkaBrokerFlapping", b.ID))
 	t.allow(exits >= 4, about("KafkaISRFlapping", b.ID))
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/simulation"
 )
 
@@ -284,9 +285,9 @@ func (t *truth) observePartition(p *simulation.Partition) {
 	if t.IsUnderMinISR(p) {
 		t.demandAfter(settingsAge, "a partition rejects writes", 2*time.Minute, underMinISR, offline)
 	}
-	if preferred := p.Replicas[0]; t.HasLeader(p) && p.Leader != preferred && slices.Contains(p.ISR, preferred) {
+	if preferred := p.Replicas[0]; p.Leader != cluster.NoLeader && p.Leader != preferred && slices.Contains(p.ISR, preferred) {
 		t.allow(true, "KafkaLeadershipImbalanced")
-		if !p.IsMoving() && t.Brokers[preferred].IsReachable() {
+		if t.HasLeader(p) && !p.IsMoving() && t.Brokers[preferred].IsReachable() {
 			t.demandAfter(30*time.Minute, "leadership is imbalanced", 0, "KafkaLeadershipImbalanced")
 		}
 	}

@@ -40,8 +40,10 @@ func (t *truth) observeFailures() {
 // isStatusReadable reports whether any source has the brokers and partitions: ZooKeeper, or with KRaft controllers
 // one broker that returns metadata and lets the controller confirm it.
 func (t *truth) isStatusReadable() bool {
-	if t.UsesZooKeeper() && (t.Fails(nil, simulation.BrokerZnodes) || t.Fails(nil, simulation.TopicZnodes)) {
-		return false
+	for _, request := range []simulation.Request{simulation.BrokerZnodes, simulation.TopicZnodes} {
+		if _, fails := t.Failures[request]; fails && t.UsesZooKeeper() {
+			return false
+		}
 	}
 	return slices.ContainsFunc(t.Brokers, func(b *broker) bool {
 		if t.Controllers.Exists() && (t.Fails(b, simulation.Metadata) || t.Fails(b, simulation.Reassignments)) {
