@@ -28,6 +28,7 @@ const (
 	LagSeconds
 	ResponseMillis
 	ImbalancePercent
+	NotPreferredPartitions
 	figures
 )
 
@@ -115,30 +116,38 @@ func (f Figure) Read(s *cluster.Snapshot) (value float64, known bool) {
 		return 0, false
 	}
 	summary := s.Summary
-	if summary == nil || !summary.StatesKnown || !summary.RegistryKnown && f != ImbalancePercent {
+	if summary == nil || !summary.StatesKnown {
 		return 0, false
 	}
 	switch f {
 	case OfflinePartitions:
-		return float64(summary.Offline), true
+		return float64(summary.Offline), summary.RegistryKnown
 	case UnderMinISRPartitions:
-		return float64(summary.UnderMinISR), summary.MinISRKnown
+		return float64(summary.UnderMinISR), summary.RegistryKnown && summary.MinISRKnown
 	case UnderReplicatedPartitions:
-		return float64(summary.TotalUnderReplicated()), true
+		return float64(summary.TotalUnderReplicated()), summary.RegistryKnown
+	case NotPreferredPartitions:
+		return float64(summary.Electable + summary.NotElectable), summary.RegistryKnown
 	default:
 		return 100 * summary.MaxImbalance(), true
 	}
 }
 
+// allGroups returns the groups, unless some may be missing, or the problem of one could not be checked.
+func allGroups(s *cluster.Snapshot) (all []cluster.Group, known bool) {
+	groups, ok := s.Groups.Get()
+	if !ok || !s.Metadata.OK() || slices.Contains(s.UnreadGroupPartitions(), true) {
+		return nil, false
+	}
+	isUnchecked := func(p cluster.Problem) bool { return !p.Observed && p.Key.Kind == cluster.KindGroup }
+	return groups.Groups, !slices.ContainsFunc(s.Problems, isUnchecked)
+}
+
 // stuckGroups is unknown while a group that may be stuck cannot be checked.
 func stuckGroups(s *cluster.Snapshot) (n float64, known bool) {
-	groups, ok := s.Groups.Get()
-	unchecked := func(p cluster.Problem) bool { return !p.Observed && p.Key.Kind == cluster.KindGroup }
-	if !ok || slices.ContainsFunc(s.Problems, unchecked) {
-		return 0, false
-	}
-	for i := range groups.Groups {
-		g := &groups.Groups[i]
+	groups, known := allGroups(s)
+	for i := range groups {
+		g := &groups[i]
 		if g.Verdict.Status == cluster.StatusUnknown && !g.LateSince.IsZero() {
 			return 0, false
 		}
@@ -146,22 +155,36 @@ func stuckGroups(s *cluster.Snapshot) (n float64, known bool) {
 			n++
 		}
 	}
-	return n, true
+	return n, known
 }
 
-// maxLagSeconds returns the highest known lag time of all groups that are not quiet.
+// maxLagSeconds returns the highest lag time of the groups that alert. It is unknown while that of a group is missing
+// which may have the highest. Some groups never have one, such as those that rest before a transaction marker.
 func maxLagSeconds(s *cluster.Snapshot) (highest float64, known bool) {
-	groups, ok := s.Groups.Get()
+	groups, ok := allGroups(s)
 	if !ok {
 		return 0, false
 	}
-	for i := range groups.Groups {
-		if g := &groups.Groups[i]; g.Alerts() && g.LagTime.Known() {
+	metadata, _ := s.Metadata.Get()
+	for i := range groups {
+		switch g := &groups[i]; {
+		case !g.Alerts():
+		case g.LagTime.Known():
 			highest = max(highest, g.LagTime.Duration().Seconds())
 			known = true
+		case g.Stuck(), !g.LateSince.IsZero(), hasUnknownOffsets(g, metadata):
+			return 0, false
 		}
 	}
 	return highest, known
+}
+
+// hasUnknownOffsets reports whether the poll could not read the commits of a group, or the end of a log that it consumes.
+func hasUnknownOffsets(g *cluster.Group, metadata *cluster.TopicMetadata) bool {
+	return g.OffsetsUnknown || slices.ContainsFunc(g.Topics, func(offsets cluster.GroupOffsets) bool {
+		topic := metadata.Topic(offsets.Topic)
+		return slices.ContainsFunc(offsets.Commits, func(c cluster.Commit) bool { return c.Verdict != "" && !topic.End(c.Partition).Known() })
+	})
 }
 
 func maxResponseMillis(s *cluster.Snapshot) (highest float64, known bool) {
