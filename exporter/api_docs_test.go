@@ -112,7 +112,7 @@ func (o objects) fields(t reflect.Type) map[string]string {
 		switch {
 		case field.Anonymous:
 			maps.Copy(all, o.fields(field.Type))
-		case name == "-":
+		case name == "-", !field.IsExported():
 		case strings.Contains(options, "omit"):
 			all[name] = o.describe(field.Type) + "?"
 		default:

@@ -40,7 +40,7 @@ func TestPageShowsLastKnownValues(t *testing.T) {
 		Outcomes:      map[cluster.Source]cluster.Outcome{cluster.SourcePartitions: {Err: err}, cluster.SourceGroups: {Err: cluster.ErrDepends}},
 	}
 	w.Handle(poll.Result{Snapshot: blind})
-	expect(t, e, "/", `<strong>unknown</strong> <small>0 at `+known.Format("15:04"), `class="health unknown"`, "!No problems")
+	expect(t, e, "/", `<strong>unknown</strong> <small>was 0 at `+known.Format("15:04"), `class="health unknown"`, "!No problems")
 	expect(t, e, "/clusters/a/topics", "Last known values, from "+known.Format("15:04:05")+" UTC: no broker answers.", `class="old"`, `/topics/t">t</a>`)
 	expect(t, e, "/clusters/a/topics/t", "Last known values", "Partitions")
 	expect(t, e, "/clusters/a/groups", "Last known values")
@@ -84,7 +84,7 @@ func TestPageShowsGroups(t *testing.T) {
 		"&lt;bad&gt;/..</a>",
 		`<span class="state warn">stalled</span>`,
 		"3 (1 idle)",
-		"3 min 20 s",
+		"3 min",
 		"&lt;t&gt;, partition 0: it hangs",
 		`<span class="state unknown">stopped (quiet)</span>`,
 		"offsets in ZooKeeper",
@@ -133,12 +133,14 @@ func TestPageShowsOutage(t *testing.T) {
 		"and 1 more",
 		`href="runbooks/KafkaBrokerDown?cluster=a&amp;problem=broker&#43;1"`,
 		"1 / 2",
-		"not up: 1",
+		"broker 1 is down",
+		"2 of 4 partitions",
+		"If another broker fails now",
 		"4 partitions would go offline",
 		"KafkaBrokerDown fires in 9 min",
 	)
 	publishPoll(w, problems, back, false, 2, 2)
-	expect(t, e, "/", "Replicas on broker 1 are out of sync", "resolved after 10s: Broker 1 (b1:9092) is down")
+	expect(t, e, "/", "Replicas on broker 1 are out of sync", "resolved after 10 s: Broker 1 (b1:9092) is down")
 	publishPoll(w, problems, inSync, false, 2, 1, 2)
 	expect(t, e, "/", "Leadership is imbalanced", "It is unknown whether an election follows.")
 	publishPoll(w, problems, leads, false, 1, 1, 2)

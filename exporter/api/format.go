@@ -7,27 +7,15 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
-// FormatSeconds formats a duration with its two largest units, "unknown" for nil.
+// FormatSeconds formats a duration, such as "23 min". It returns "unknown" for nil.
 func FormatSeconds(seconds *float64) string {
-	if seconds == nil {
-		return "unknown"
-	}
-	d := time.Duration(*seconds * float64(time.Second))
-	s := int(d/time.Second) % 60
-	m := int(d/time.Minute) % 60
-	h := int(d/time.Hour) % 24
-	days := int(d / (24 * time.Hour))
 	switch {
-	case days > 0:
-		return fmt.Sprintf("%d d %d h", days, h)
-	case h > 0:
-		return fmt.Sprintf("%d h %d min", h, m)
-	case m > 0:
-		return fmt.Sprintf("%d min %d s", m, s)
-	case s > 0 || d == 0:
-		return fmt.Sprintf("%d s", s)
-	default:
+	case seconds == nil:
+		return "unknown"
+	case *seconds > 0 && *seconds < 1:
 		return "< 1 s"
+	default:
+		return cluster.Duration(time.Duration(*seconds * float64(time.Second)))
 	}
 }
 
@@ -36,7 +24,7 @@ func FormatAge(start, end time.Time) string {
 	return cluster.Duration(max(end.Sub(start), 0))
 }
 
-// FormatSince returns since when there is a problem, such as "since 03:04 UTC (8 min 15 s)". It is
+// FormatSince returns since when there is a problem, such as "since 03:04 UTC (8 min)". It is
 // empty if that is unknown.
 func (p *Problem) FormatSince(now time.Time) string {
 	if p.Since.IsZero() {
@@ -46,8 +34,7 @@ func (p *Problem) FormatSince(now time.Time) string {
 	if p.OrEarlier {
 		return "since " + at + " or earlier"
 	}
-	seconds := now.Sub(p.Since).Seconds()
-	return fmt.Sprintf("since %s (%s)", at, FormatSeconds(&seconds))
+	return fmt.Sprintf("since %s (%s)", at, FormatAge(p.Since, now))
 }
 
 // FormatAlert returns when the first of a problem's active alerts fires, such as "KafkaBrokerDown fires

@@ -150,7 +150,7 @@ func MissingGroups(s *cluster.Snapshot, groups *cluster.Groups) []string {
 			text += ": " + faults[0].Err.Error()
 		}
 		if len(faults) > 1 {
-			text += fmt.Sprintf(" (and %d more)", len(faults)-1)
+			text += fmt.Sprintf(" (and %s more)", cluster.Count(len(faults)-1))
 		}
 		missing = append(missing, text+".")
 	}
@@ -161,7 +161,7 @@ func MissingGroups(s *cluster.Snapshot, groups *cluster.Groups) []string {
 		}
 	}
 	if unread > 0 {
-		missing = append(missing, fmt.Sprintf("Groups whose committed offsets could not be read: %d.", unread))
+		missing = append(missing, fmt.Sprintf("Groups whose committed offsets could not be read: %s.", cluster.Count(unread)))
 	}
 	if groups.Limited {
 		missing = append(missing, "There are more groups without members than evenkeel reads from this Kafka release.")

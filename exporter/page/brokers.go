@@ -136,6 +136,11 @@ type brokersContent struct {
 	ClassicGroups []string
 }
 
+// HasRacks reports whether the table needs a column for racks.
+func (c brokersContent) HasRacks() bool {
+	return slices.ContainsFunc(c.Rows, func(b brokerRow) bool { return b.Rack != "" })
+}
+
 func brokers(c *current, r *http.Request) (any, error) {
 	var content brokersContent
 	text := func(b *brokerRow) string {

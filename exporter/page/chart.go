@@ -1,8 +1,8 @@
 package page
 
 import (
+	"cmp"
 	"fmt"
-	"math"
 	"strings"
 	"time"
 
@@ -23,19 +23,18 @@ const minChartSpan = 4 * time.Minute
 // the line reaches their lowest and highest value, so that short peaks are visible.
 type chart struct {
 	Line, Area string
-	Top        string          // value at the upper edge; empty if no value is known
+	Top        string          // value at the upper edge; empty if no value is above 0
 	Ticks      []string        // times, evenly spaced
 	Peak       *history.Sample // the worst value
 	Last       *history.Sample // last known value
 }
 
-// newChart draws samples, oldest first. If low values are the bad ones, as for brokers that are
-// up, the scale does not start at 0. After maxGap without a sample, the value is unknown.
+// newChart draws samples, oldest first, on a scale that starts at 0. If low is true, the lowest value is the worst.
+// After maxGap without a sample, the value is unknown.
 func newChart(samples []history.Sample, now time.Time, low bool, maxGap time.Duration, format func(float64) string) *chart {
 	c := &chart{}
 	span := minChartSpan
 	top := 0.0
-	bottom := math.Inf(1)
 	for i := range samples {
 		s := &samples[i]
 		if !s.Known {
@@ -45,7 +44,6 @@ func newChart(samples []history.Sample, now time.Time, low bool, maxGap time.Dur
 			span = min(max(span, now.Sub(s.At)), history.Span)
 		}
 		top = max(top, s.Max)
-		bottom = min(bottom, s.Min)
 		c.Last = s
 		if c.Peak == nil || !low && s.Max >= c.Peak.Max || low && s.Min <= c.Peak.Min {
 			c.Peak = s
@@ -57,27 +55,19 @@ func newChart(samples []history.Sample, now time.Time, low bool, maxGap time.Dur
 	if c.Last == nil {
 		return c
 	}
-	c.Top = format(top)
-	if !low {
-		bottom = 0
+	if top > 0 {
+		c.Top = format(top)
 	}
-	if top == bottom { // a flat line: at the top if low values are the bad ones
-		if low {
-			bottom--
-		} else {
-			top++
-		}
-	}
-	c.draw(samples, now, span, maxGap, bottom, top)
+	c.draw(samples, now, span, maxGap, cmp.Or(top, 1))
 	return c
 }
 
-// draw sets the paths. The chart shows a time span until now, and values from bottom to top.
-func (c *chart) draw(samples []history.Sample, now time.Time, span, maxGap time.Duration, bottom, top float64) {
+// draw sets the paths. The chart shows a time span until now, and values from 0 to top.
+func (c *chart) draw(samples []history.Sample, now time.Time, span, maxGap time.Duration, top float64) {
 	x := func(t time.Time) float64 {
 		return chartWidth * max(1-now.Sub(t).Seconds()/span.Seconds(), 0)
 	}
-	y := func(v float64) float64 { return chartHeight - 2 - (chartHeight-4)*(v-bottom)/(top-bottom) }
+	y := func(v float64) float64 { return chartHeight - 2 - (chartHeight-4)*v/top }
 	var line, area strings.Builder
 	continues := false // the line, from the sample before
 	for i, s := range samples {

@@ -24,7 +24,7 @@ func TestChart(t *testing.T) {
 		{"peak between two polls", []history.Sample{sample(60, 0, 0, 0), sample(30, 0, 10, 0)}, false, "M0.0 38.0V38.0H300.0V38.0V2.0V38.0H600.0", 1},
 		{"gap", []history.Sample{sample(60, 5, 5, 5), unknown, sample(10, 5, 5, 5)}, false, "M0.0 2.0V2.0H400.0M500.0 2.0V2.0H600.0", 2},
 		{"first minutes", []history.Sample{sample(2, 0, 0, 0)}, false, "M300.0 38.0V38.0H600.0", 0},
-		{"low values are bad", []history.Sample{sample(60, 3, 3, 3), sample(30, 2, 3, 3)}, true, "M0.0 2.0V2.0H300.0V38.0V2.0V2.0H600.0", 1},
+		{"low values are bad", []history.Sample{sample(60, 3, 3, 3), sample(30, 2, 3, 3)}, true, "M0.0 2.0V2.0H300.0V14.0V2.0V2.0H600.0", 1},
 		{"constant", []history.Sample{sample(60, 0, 0, 0)}, false, "M0.0 38.0V38.0H600.0", 0},
 		{"all brokers up", []history.Sample{sample(60, 3, 3, 3)}, true, "M0.0 2.0V2.0H600.0", 0},
 	} {

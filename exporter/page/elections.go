@@ -15,9 +15,10 @@ import (
 )
 
 type electionsContent struct {
-	Status *electionStatus // nil if another instance runs the elections of this cluster
-	Rows   []runRow
-	Table  *tableState
+	Status       *electionStatus // nil if another instance runs the elections of this cluster
+	Rows         []runRow
+	Table        *tableState
+	NotPreferred tile
 }
 
 // electionStatus is what the rebalancer does, from a single decision.
@@ -41,7 +42,7 @@ type runRow struct {
 const maxFailedPartitions = 5
 
 func elections(c *current, r *http.Request) (any, error) {
-	content := electionsContent{Status: c.elections()}
+	content := electionsContent{Status: c.elections(), NotPreferred: c.tile(notPreferred)}
 	if content.Status == nil {
 		return content, nil
 	}
@@ -127,7 +128,7 @@ func newRunRow(run rebalance.Run) runRow {
 	var counts []string
 	for _, result := range append(slices.Clone(rebalance.PartitionResults), rebalance.Unverified, rebalance.Planned) {
 		if n := run.Counts[result]; n > 0 {
-			counts = append(counts, fmt.Sprintf("%d %s", n, strings.ReplaceAll(string(result), "_", " ")))
+			counts = append(counts, fmt.Sprintf("%s %s", cluster.Count(n), strings.ReplaceAll(string(result), "_", " ")))
 		}
 	}
 	row.Counts = strings.Join(counts, ", ")

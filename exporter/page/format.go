@@ -29,9 +29,9 @@ var templateFuncs = template.FuncMap{
 		for _, ids := range assigned {
 			n += len(ids)
 		}
-		return formatCount(n)
+		return cluster.Count(n)
 	},
-	"count": formatCount[int],
+	"count": cluster.Count[int],
 	"size": func(bytes *int64) string {
 		if bytes == nil {
 			return "unknown"
@@ -51,20 +51,16 @@ var templateFuncs = template.FuncMap{
 		}
 		return formatShort(1000**seconds) + " ms"
 	},
-	"iso":     func(t time.Time) string { return t.UTC().Format(time.RFC3339) },
-	"age":     api.FormatSeconds,
-	"for":     api.FormatAge,
-	"clock":   clock,
-	"dated":   dated,
-	"seconds": func(d time.Duration) string { return fmt.Sprintf("%.1f s", d.Seconds()) },
-	"words":   func(text any) string { return strings.ReplaceAll(fmt.Sprint(text), "_", " ") },
-	"plural":  api.Plural,
-	"percent": func(ratio any) string {
-		if r, ok := ratio.(*float64); ok {
-			ratio = *r
-		}
-		return fmt.Sprintf("%.0f %%", 100*ratio.(float64))
-	},
+	"iso":      func(t time.Time) string { return t.UTC().Format(time.RFC3339) },
+	"age":      api.FormatSeconds,
+	"for":      api.FormatAge,
+	"duration": cluster.Duration,
+	"clock":    clock,
+	"dated":    dated,
+	"seconds":  func(d time.Duration) string { return fmt.Sprintf("%.1f s", d.Seconds()) },
+	"words":    func(text any) string { return strings.ReplaceAll(fmt.Sprint(text), "_", " ") },
+	"plural":   api.Plural,
+	"percent":  func(ratio float64) string { return fmt.Sprintf("%.0f %%", 100*ratio) },
 }
 
 // pair passes two values to a template: a page or its path, and what to show.
@@ -79,25 +75,16 @@ func formatMembers(members, idle *int) string {
 	return text
 }
 
-// formatCount formats a number with separators, such as "5,513".
-func formatCount[T int | int32 | int64](n T) string {
-	text := strconv.FormatInt(int64(n), 10)
-	for i := len(text) - 3; i > 0 && text[i-1] != '-'; i -= 3 {
-		text = text[:i] + "," + text[i:]
-	}
-	return text
-}
-
 // formatOptional formats the value of a pointer, "unknown" for nil.
 func formatOptional(v any) string {
 	switch v := v.(type) {
 	case *int:
 		if v != nil {
-			return formatCount(*v)
+			return cluster.Count(*v)
 		}
 	case *int64:
 		if v != nil {
-			return formatCount(*v)
+			return cluster.Count(*v)
 		}
 	case *bool:
 		if v != nil && *v {

@@ -1,14 +1,18 @@
 package page
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+)
 
 func TestFormat(t *testing.T) {
 	for _, tt := range []struct{ got, want string }{
-		{formatCount(0), "0"},
-		{formatCount(999), "999"},
-		{formatCount(5513), "5,513"},
-		{formatCount(-1234567), "-1,234,567"},
-		{formatCount(-123), "-123"},
+		{cluster.Count(0), "0"},
+		{cluster.Count(999), "999"},
+		{cluster.Count(5513), "5,513"},
+		{cluster.Count(-1234567), "-1,234,567"},
+		{cluster.Count(-123), "-123"},
 		{formatShort(0), "0"},
 		{formatShort(7), "7"},
 		{formatShort(2.34), "2.3"},

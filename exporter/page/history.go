@@ -12,18 +12,18 @@ import (
 )
 
 type historyContent struct {
-	Charts      []tile
-	Events      []history.Event
-	Table       *tableState
-	Evaluated   bool // evenkeel evaluates the alerting rules
-	Alerts      []alertRow
-	FailedRules int
-	Interval    time.Duration
-	Failed      []history.FailedPoll
+	Charts          []tile
+	Events          []history.Event
+	Table           *tableState
+	Evaluated       bool // evenkeel evaluates the alerting rules
+	Alerts          []alertRow
+	FailedRules     int
+	IntervalSeconds *float64
+	Failed          []history.FailedPoll
 }
 
 func pastEvents(c *current, r *http.Request) (any, error) {
-	content := historyContent{Charts: append(c.Tiles(), c.Charts()...), Interval: c.watcher.Config.Poll.Interval}
+	content := historyContent{Charts: append(c.Tiles(), c.Charts()...), IntervalSeconds: new(c.watcher.Config.Poll.Interval.Seconds())}
 	content.Events, content.Table = selectRows(r, c.watcher.History.Events(c.Now),
 		func(e *history.Event) string { return e.Text },
 		func(e *history.Event) bool { return e.Bad },

@@ -4,8 +4,6 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
-	"strconv"
-	"strings"
 	"time"
 
 	"github.com/evenkeel/evenkeel/exporter/api"
@@ -18,7 +16,7 @@ import (
 // Limits of the overview, which should fit on a screen.
 const (
 	maxCards        = 4
-	overviewBrokers = 8
+	overviewBrokers = 9
 	overviewGroups  = 8
 	overviewEvents  = 10
 )
@@ -92,7 +90,7 @@ type figure struct {
 	format      func(float64) string
 }
 
-func formatWhole(v float64) string { return formatCount(int(v)) }
+func formatWhole(v float64) string { return cluster.Count(int(v)) }
 
 var (
 	headTiles = []figure{
@@ -112,8 +110,9 @@ var (
 			false,
 			func(v float64) string { return formatShort(v) + " ms" },
 		},
-		{history.ImbalancePercent, "Leader imbalance", "/elections", false, func(v float64) string { return fmt.Sprintf("%.0f %%", v) }},
+		notPreferred,
 	}
+	notPreferred = figure{history.NotPreferredPartitions, "Not on preferred leader", "/elections", false, formatWhole}
 )
 
 // Tiles returns the key figures.
@@ -138,19 +137,22 @@ func (c *current) tile(f figure) tile {
 		t.Value = "unknown"
 		t.Class = classUnknown
 		if last := t.Chart.Last; last != nil {
-			t.Note = f.format(last.Last) + " at " + minute(last.At)
+			t.Note = "was " + f.format(last.Last) + " at " + minute(last.At)
 		}
 		return t
 	}
 	t.Value = f.format(value)
 	t.Class = c.tileClass(f.Figure, value)
-	if f.Figure == history.BrokersUp {
+	switch f.Figure {
+	case history.BrokersUp:
 		t.Value, t.Note = c.brokersUp(int(value))
+	case history.NotPreferredPartitions:
+		t.Value += " of " + api.Plural(c.Snapshot.Summary.Partitions, "partition")
 	}
 	if peak := t.Chart.Peak; t.Note == "" && peak != nil {
 		switch {
 		case f.low && peak.Min < value:
-			t.Note = f.format(peak.Min) + " at " + minute(peak.At)
+			t.Note = "only " + f.format(peak.Min) + " at " + minute(peak.At)
 		case !f.low && f.format(peak.Max) != t.Value && peak.Max > value:
 			t.Note = "max " + f.format(peak.Max) + " at " + minute(peak.At)
 		}
@@ -195,7 +197,8 @@ func (c *current) tileClass(f history.Figure, value float64) string {
 // brokersUp returns how many of the brokers are up, and which are not.
 func (c *current) brokersUp(up int) (value, note string) {
 	total := 0
-	down := []string{}
+	var failed []*cluster.Broker
+	state := "down"
 	for i := range c.Snapshot.Brokers {
 		b := &c.Snapshot.Brokers[i]
 		if c.Snapshot.IsDecommissioned(b) {
@@ -203,15 +206,17 @@ func (c *current) brokersUp(up int) (value, note string) {
 		}
 		total++
 		if isUp, known := b.Up(); known && !isUp {
-			down = append(down, strconv.Itoa(int(b.ID)))
+			failed = append(failed, b)
+			if !b.IsDown() {
+				state = "unreachable"
+			}
 		}
 	}
-	const maxNamed = 3
-	if len(down) > 0 {
-		note = "not up: " + strings.Join(down[:min(len(down), maxNamed)], ", ")
-	}
-	if len(down) > maxNamed {
-		note += ", …"
+	switch {
+	case len(failed) == 1:
+		note = fmt.Sprintf("broker %d is %s", failed[0].ID, state)
+	case len(failed) > 1:
+		note = fmt.Sprintf("%d brokers are %s", len(failed), state)
 	}
 	return fmt.Sprintf("%d / %d", up, total), note
 }

@@ -60,7 +60,7 @@ func risks(c *current, _ *http.Request) (any, error) {
 		if risk.Finding != nil {
 			content.Findings = append(content.Findings, c.problemCard(risk.Finding))
 		}
-		row := checkRow{Risk: risk, State: "none", Class: classGood}
+		row := checkRow{Risk: risk, State: "not found", Class: classGood}
 		row.Topics = shorten(risk.Topics, maxRiskTopics)
 		row.Accepted = shorten(risk.Accepted, maxRiskTopics)
 		switch present, known := risk.IsPresent(); {

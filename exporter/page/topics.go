@@ -131,7 +131,7 @@ func newTopicRow(t *cluster.Topic, registered map[int32]bool, groups int) topicR
 		row.State = "unknown"
 		row.Class = classUnknown
 	case row.health != cluster.PartitionHealthy && len(t.Partitions) > 1:
-		row.State = fmt.Sprintf("%d %s", affected, row.State)
+		row.State = api.Plural(affected, "partition") + " " + row.State
 	}
 	return row
 }
@@ -256,8 +256,7 @@ func kept(settings cluster.TopicSettings) string {
 	}
 	var limits []string
 	if settings.RetentionTime > 0 {
-		seconds := settings.RetentionTime.Seconds()
-		limits = append(limits, api.FormatSeconds(&seconds))
+		limits = append(limits, cluster.Duration(settings.RetentionTime))
 	}
 	if settings.RetentionBytes > 0 {
 		limits = append(limits, cluster.Size(settings.RetentionBytes)+" of each partition")

@@ -48,10 +48,10 @@ func TestTopicRows(t *testing.T) {
 	if want := `leader-down: offline (bad)
 new: offline (bad)
 no-leader: offline (bad)
-below-minimum: 2 below min ISR (bad)
+below-minimum: 2 partitions below min ISR (bad)
 unknown: unknown (unknown)
 unreadable: unknown (unknown)
-at-minimum: 1 at min ISR (warn)
+at-minimum: 1 partition at min ISR (warn)
 replicated: under-replicated (warn)
 deleting: being deleted (unknown)
 healthy: ok (good)
@@ -62,11 +62,11 @@ healthy: ok (good)
 
 func TestKept(t *testing.T) {
 	for want, settings := range map[string]cluster.TopicSettings{
-		"":                                   {},
-		"the last message of each key":       {CleanupPolicy: "compact", RetentionTime: time.Hour},
-		"for ever":                           {CleanupPolicy: "delete", RetentionTime: -1, RetentionBytes: -1},
-		"7 d 0 h, or 1 GB of each partition": {CleanupPolicy: "delete", RetentionTime: 7 * 24 * time.Hour, RetentionBytes: 1e9},
-		"1 h 0 min":                          {CleanupPolicy: "compact,delete", RetentionTime: time.Hour, RetentionBytes: -1},
+		"":                                  {},
+		"the last message of each key":      {CleanupPolicy: "compact", RetentionTime: time.Hour},
+		"for ever":                          {CleanupPolicy: "delete", RetentionTime: -1, RetentionBytes: -1},
+		"7 days, or 1 GB of each partition": {CleanupPolicy: "delete", RetentionTime: 7 * 24 * time.Hour, RetentionBytes: 1e9},
+		"60 min":                            {CleanupPolicy: "compact,delete", RetentionTime: time.Hour, RetentionBytes: -1},
 	} {
 		if got := kept(settings); got != want {
 			t.Errorf("%+v: %q, want %q", settings, got, want)

@@ -124,7 +124,7 @@ func emptyPlanStatus(d rebalance.Decision) int {
 func (e *manualElection) printPlan(d rebalance.Decision) {
 	for i, c := range d.Candidates {
 		if i == maxPlanLines {
-			e.printf("  ... and %d more", len(d.Candidates)-maxPlanLines)
+			e.printf("  ... and %s more", cluster.Count(len(d.Candidates)-maxPlanLines))
 			break
 		}
 		e.printf("  %s-%d: leader %s, preferred leader %d", c.Topic, c.ID, formatLeader(c.Leader), c.Preferred)
@@ -178,7 +178,7 @@ func (e *manualElection) printRun(run *rebalance.Run) {
 	}
 	var counts []string
 	for _, result := range slices.Sorted(maps.Keys(run.Counts)) {
-		counts = append(counts, fmt.Sprintf("%d %s", run.Counts[result], result))
+		counts = append(counts, fmt.Sprintf("%s %s", cluster.Count(run.Counts[result]), result))
 	}
 	e.printf("%s in %.1f s: %s", run.Result, run.Seconds, strings.Join(counts, ", "))
 	if run.Reason != "" {

@@ -91,16 +91,16 @@ func (r *groupsReport) lines() []string {
 	if r.Old != nil {
 		old = *r.Old
 	}
-	head := fmt.Sprintf("%s, %d with members", api.Plural(r.Total, "group"), r.WithMembers)
+	head := fmt.Sprintf("%s, %s with members", api.Plural(r.Total, "group"), cluster.Count(r.WithMembers))
 	for _, part := range []struct {
 		n    int
 		text string
 	}{
-		{r.MembersUnknown, "%d with unknown members"}, {r.LagUnknown, "%d with unknown lag"},
-		{r.Quiet, "%d quiet"}, {old, "%d of old consumers in ZooKeeper"},
+		{r.MembersUnknown, "with unknown members"}, {r.LagUnknown, "with unknown lag"},
+		{r.Quiet, "quiet"}, {old, "of old consumers in ZooKeeper"},
 	} {
 		if part.n > 0 {
-			head += ", " + fmt.Sprintf(part.text, part.n)
+			head += ", " + cluster.Count(part.n) + " " + part.text
 		}
 	}
 	if r.Total == 0 && old == 0 {
@@ -115,7 +115,7 @@ func (r *groupsReport) lines() []string {
 	}
 	lines = append(lines, groupTable(r.Attention)...)
 	if r.More > 0 {
-		lines = append(lines, fmt.Sprintf("  and %d more", r.More))
+		lines = append(lines, fmt.Sprintf("  and %s more", cluster.Count(r.More)))
 	}
 	return lines
 }

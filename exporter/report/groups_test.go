@@ -42,7 +42,7 @@ func onePoll() *cluster.Snapshot {
 }
 
 func TestGroupsReport(t *testing.T) {
-	want := `8 groups, 6 with members, 1 with unknown members, 2 with unknown lag, 1 quiet, 1 of old consumers in ZooKeeper, largest lag: 1099 messages ("bad\x1b[2Jname")
+	want := `8 groups, 6 with members, 1 with unknown members, 2 with unknown lag, 1 quiet, 1 of old consumers in ZooKeeper, largest lag: 1,099 messages ("bad\x1b[2Jname")
   Some groups could not be read: broker 3: timeout.
   Groups whose committed offsets could not be read: 1.
   ahead  ahead of log, 1 member

@@ -134,7 +134,7 @@ func writePartitions(b *strings.Builder, impact string, names []cluster.Partitio
 	fmt.Fprintf(b, "  %s:", impact)
 	for i, name := range names {
 		if i == maxPartitionNames {
-			fmt.Fprintf(b, " and %d more", len(names)-maxPartitionNames)
+			fmt.Fprintf(b, " and %s more", cluster.Count(len(names)-maxPartitionNames))
 			break
 		}
 		fmt.Fprintf(b, " %s", name)

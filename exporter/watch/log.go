@@ -43,7 +43,7 @@ func (w *Watcher) logChanges(r poll.Result) {
 		if !problem.OrEarlier {
 			duration := at.Sub(problem.Since).Round(time.Second)
 			attrs = append(attrs, "duration", duration)
-			resolved = fmt.Sprintf("resolved after %s: %s", duration, problem.Text)
+			resolved = fmt.Sprintf("resolved after %s: %s", cluster.Duration(duration), problem.Text)
 		}
 		w.log.Info("Problem resolved", attrs...)
 		if problem.Severity != cluster.SeverityInfo {

@@ -155,7 +155,7 @@ func (e Effect) String() string {
 func JoinNames(first []string, more int) string {
 	text := strings.Join(first, ", ")
 	if more > 0 {
-		text += fmt.Sprintf(" and %d more", more)
+		text += " and " + Count(more) + " more"
 	}
 	return text
 }

@@ -19,7 +19,16 @@ func Plural(n int, singular, plural string) string {
 	if n == 1 {
 		return "1 " + singular
 	}
-	return fmt.Sprintf("%d %s", n, plural)
+	return Count(n) + " " + plural
+}
+
+// Count returns a number with separators, such as "5,513". It is not for IDs and offsets, which people copy.
+func Count[T int | int64](n T) string {
+	text := strconv.FormatInt(int64(n), 10)
+	for i := len(text) - 3; i > 0 && text[i-1] != '-'; i -= 3 {
+		text = text[:i] + "," + text[i:]
+	}
+	return text
 }
 
 // Printable quotes a group name with control characters, which Kafka allows and a terminal
@@ -44,10 +53,10 @@ func Size(bytes int64) string {
 	return fmt.Sprintf("%.3g EB", size)
 }
 
-// Duration returns a duration with its largest unit, such as "23 min".
+// Duration returns a duration in the largest unit of which it has at least two, such as "23 min".
 func Duration(d time.Duration) string {
 	switch {
-	case d < time.Minute:
+	case d < 2*time.Minute:
 		return fmt.Sprintf("%d s", d/time.Second)
 	case d < 2*time.Hour:
 		return fmt.Sprintf("%d min", d/time.Minute)

@@ -72,7 +72,7 @@ func (d *detector) relate(groups []stoppedGroup) {
 	outage := &cluster.SharedOutage{Reason: "they were last seen working at about " + inUTC(groups[0].at) + shared}
 	for _, g := range groups {
 		p := g.problem
-		p.Reason = fmt.Sprintf("%d other groups stopped with it%s; %s", len(groups)-1, shared, p.Reason)
+		p.Reason = fmt.Sprintf("%s other groups stopped with it%s; %s", cluster.Count(len(groups)-1), shared, p.Reason)
 		// A loss of messages is more urgent, and has its own advice.
 		if p.State == stateStuck || p.State == stateLate {
 			p.Outage = outage
@@ -135,7 +135,7 @@ func Fold(all []cluster.Problem) (folded []cluster.Problem) {
 		p := &folded[i]
 		if n := len(groups[p.Outage]); n > 1 {
 			listed := names{first: groups[p.Outage][:min(n, maxFoldedNames)], count: n}
-			p.Text = fmt.Sprintf("%d consumer groups stopped together", n)
+			p.Text = cluster.Count(n) + " consumer groups stopped together"
 			p.Reason = p.Outage.Reason
 			p.Effects = []cluster.Effect{listed.effect("messages wait for each of them")}
 			p.Action = findCommonCause + " Then check that their consumers run, and read their logs."

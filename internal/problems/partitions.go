@@ -46,7 +46,7 @@ func (d *detector) checkMinISR() {
 	}}
 	p.Advise(lowerMinISR(d.snapshot, first, replicas))
 	if len(fewest) > 1 {
-		p.Text = fmt.Sprintf("%d topics have fewer replicas than min.insync.replicas", len(fewest))
+		p.Text = cluster.Count(len(fewest)) + " topics have fewer replicas than min.insync.replicas"
 	}
 	d.addWithImpact(p)
 }

@@ -40,7 +40,11 @@ func newRisks(accepted ...config.AcceptedRisk) *RiskTracker {
 // describeRisks updates the risks of a snapshot, and returns all that they say.
 func describeRisks(tracker *RiskTracker, s *cluster.Snapshot) string {
 	s.Risks, _, _ = tracker.Update(s)
-	text := Survive(s).String() + "\n"
+	survival := Survive(s)
+	text := survival.String() + "\n"
+	if survival.Broker != nil && survival.Broker.IsTemporary {
+		text += "temporary\n"
+	}
 	for _, r := range s.Risks {
 		if r.Unknown != "" {
 			text += fmt.Sprintf("%s unknown: %s\n", r.Kind, r.Unknown)
@@ -98,17 +102,17 @@ func TestLosses(t *testing.T) {
 		s    *cluster.Snapshot
 		want []string
 	}{
-		"too few replicas":        {inRacks("---", strict), []string{"broker: no,", "replicas=2 && "}},
-		"damaged settings":        {inRacks("---", damaged, onBrokers("t", 2, 1, 2, 3)), []string{"broker: unknown"}},
-		"hidden topics":           {hidden, []string{"broker: unknown .*hidden.* Of any rack: unknown", "broker_loss unknown"}},
+		"too few replicas":        {inRacks("---", strict), []string{"1 topic may reject", "replicas=2 && "}},
+		"damaged settings":        {inRacks("---", damaged, onBrokers("t", 2, 1, 2, 3)), []string{"broker fails now, the effect is unknown"}},
+		"hidden topics":           {hidden, []string{"or a rack fails now, .*unknown.*hidden", "broker_loss unknown"}},
 		"a full disk":             {full, []string{"rack_loss", "!kafka-"}},
 		"a target without a rack": {inRacks("aab-", onBrokers("t", 2, 1, 2, 3)), []string{"loss of rack a", "!kafka-"}},
 		"on a removed broker":     {withDown(inRacks("----", busy, onBrokers("old", 1, 4)), 4), []string{"broker_loss", "!kafka-"}},
-		"well laid out":           {inRacks("aabc", onBrokers("t", 2, 1, 3, 4)), []string{"^Survives the loss of any broker: yes. Of any rack: yes\n$"}},
+		"well laid out":           {inRacks("aabc", onBrokers("t", 2, 1, 3, 4)), []string{"^If a broker or a rack fails now, all topics keep working.\n$"}},
 		"one broker":              {inRacks("a", onBrokers("t", 1, 1)), []string{"^\n$"}},
-		"no racks":                {inRacks("---", onBrokers("t", 2, 1, 2, 3)), []string{"broker: yes\n$"}},
-		"one rack":                {inRacks("aaa", onBrokers("t", 2, 1, 2, 3)), []string{"broker: yes\n$"}},
-		"being moved":             {inRacks("aabc", moving), []string{"not now", "!_loss"}},
+		"no racks":                {inRacks("---", onBrokers("t", 2, 1, 2, 3)), []string{"broker fails now, all topics keep working.\n$"}},
+		"one rack":                {inRacks("aaa", onBrokers("t", 2, 1, 2, 3)), []string{"broker fails now, all topics keep working.\n$"}},
+		"being moved":             {inRacks("aabc", moving), []string{"temporary", "!_loss"}},
 		"internal first": {
 			inRacks("---", onBrokers("_schemas", 1, 1), onBrokers("Audit", 1, 1), onBrokers("__consumer_offsets", 3, 1, 2, 3), onBrokers("b", 2, 1, 2)),
 			[]string{`\[__consumer_offsets _schemas Audit b\]`, "could not commit", "first topics", `!"topic":"b"`},
@@ -116,7 +120,7 @@ func TestLosses(t *testing.T) {
 		"each kind of layout": {
 			inRacks("aabc", onBrokers("orders", 2, 1, 2, 3), onBrokers("audit", 1, 4), onBrokers("ledger", 3, 1, 3, 4)),
 			[]string{
-				"broker: no, 2 topics. Of any rack: no, 3 topics",
+				"broker fails now, 2 topics may reject writes. If a rack fails now, 3 topics",
 				`broker_loss \[audit ledger\].*ledger --add-config min.insync.replicas=2 && .*"audit","partition":0,"replicas":\[4,2,3\]`,
 				`rack_loss \[orders\].*loss of rack a.*"replicas":\[1,4,3\]`,
 			},
@@ -125,15 +129,15 @@ func TestLosses(t *testing.T) {
 		"more than the racks": {inRacks("aabc", onBrokers("t", 3, 1, 2, 3, 4)), []string{"rack_loss.*min.insync.replicas=2", "!reassign"}},
 		"two racks": {
 			inRacks("aabb", onBrokers("t", 2, 1, 2, 3), onBrokers("u", 2, 1, 3, 4)),
-			[]string{"rack: no, 2 topics", "only two racks", "!kafka-"},
+			[]string{"rack fails now, 2 topics", "only two racks", "!kafka-"},
 		},
-		"two racks are enough": {inRacks("aabb", onBrokers("t", 2, 1, 2, 3, 4)), []string{"rack: yes\n$"}},
+		"two racks are enough": {inRacks("aabb", onBrokers("t", 2, 1, 2, 3, 4)), []string{"rack fails now, all topics keep working.\n$"}},
 		"two racks, one used":  {inRacks("aabb", onBrokers("t", 1, 1, 2)), []string{`"replicas":\[1,3\]`, "!third rack"}},
-		"a rack is unknown":    {inRacks("ab-", onBrokers("t", 2, 1, 2, 3)), []string{"rack: unknown", "rack_loss unknown", "!two racks"}},
-		"a broker is down":     {withDown(inRacks("abc", onBrokers("t", 2, 1, 2, 3)), 3), []string{"broker: not now, 1 topic", "!_loss"}},
+		"a rack is unknown":    {inRacks("ab-", onBrokers("t", 2, 1, 2, 3)), []string{"rack fails now, the effect is unknown", "rack_loss unknown", "!two racks"}},
+		"a broker is down":     {withDown(inRacks("abc", onBrokers("t", 2, 1, 2, 3)), 3), []string{"another broker or a rack fails now, 1 topic", "temporary", "!_loss"}},
 		"no plan in an outage": {withDown(inRacks("abc", onBrokers("t", 2, 1, 2, 3), onBrokers("u", 1, 1)), 3), []string{"broker_loss", "!kafka-"}},
-		"one controller":       {withVoters(inRacks("abc", onBrokers("t", 2, 1, 2, 3)), 2), []string{"broker: no, the contr", "loss of broker 2", "!rack_loss"}},
-		"two voters in a rack": {withVoters(inRacks("aabc", onBrokers("t", 2, 1, 3, 4)), 1, 2, 3), []string{"broker: yes", "rack_loss.*rack a"}},
+		"one controller":       {withVoters(inRacks("abc", onBrokers("t", 2, 1, 2, 3)), 2), []string{"broker or a rack fails now, the contr", "loss of broker 2", "!rack_loss"}},
+		"two voters in a rack": {withVoters(inRacks("aabc", onBrokers("t", 2, 1, 3, 4)), 1, 2, 3), []string{"broker fails now, all topics", "rack_loss.*rack a"}},
 	} {
 		t.Run(name, func(t *testing.T) { wantText(t, describeRisks(newRisks(), c.s), c.want...) })
 	}
@@ -142,8 +146,8 @@ func TestLosses(t *testing.T) {
 func TestAcceptedRisks(t *testing.T) {
 	s := inRacks("aabc", onBrokers("scratch-1", 1, 1), onBrokers("scratch-2", 1, 1, 2))
 	scratch := config.AcceptedRisk{Kind: "broker_loss", Topics: regexp.MustCompile("^scratch")}
-	wantText(t, describeRisks(newRisks(scratch), s), "broker: yes, except for 1 accepted", "rack: no, 1 topic", "!broker_loss", `rack_loss \[scratch-2\]`)
-	wantText(t, describeRisks(newRisks(scratch, config.AcceptedRisk{Kind: "rack_loss"}), s), "rack: yes, except for 2", "!_loss")
+	wantText(t, describeRisks(newRisks(scratch), s), "broker fails now, all .* except for 1", "rack fails now, 1 topic", "!broker_loss", `rack_loss \[scratch-2\]`)
+	wantText(t, describeRisks(newRisks(scratch, config.AcceptedRisk{Kind: "rack_loss"}), s), "rack fails now, all .* except for 2", "!_loss")
 	for _, check := range riskChecks {
 		text := fmt.Sprintf("clusters: [{name: a, kafka: {brokers: k:1}, risks: {accept: [{kind: %s}]}}]", check.kind)
 		if _, err := config.Parse("evenkeel.yml", []byte(text)); err != nil {
@@ -162,7 +166,7 @@ func TestUnknownKeepsRisks(t *testing.T) {
 	tracker := newRisks()
 	wantText(t, describeRisks(tracker, inRacks("---", onBrokers("ledger", 3, 1, 2, 3))), "broker_loss .* seen=true")
 	wantText(t, describeRisks(tracker, clustertest.Unreadable(0, errors.New("timeout"))), "broker_loss .* seen=false", "!kafka-")
-	wantText(t, describeRisks(tracker, inRacks("---", unread("ledger"))), "broker_loss .* seen=false", "broker: unknown")
+	wantText(t, describeRisks(tracker, inRacks("---", unread("ledger"))), "broker_loss .* seen=false", "broker fails now, the effect is unknown")
 	wantText(t, describeRisks(tracker, inRacks("---", onBrokers("ledger", 2, 1, 2, 3), unread("secret"))), "broker_loss unknown", "!seen")
 }
 

@@ -1,7 +1,9 @@
 package problems
 
 import (
+	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
@@ -11,6 +13,8 @@ import (
 type Survival struct {
 	Broker *Answer `json:"broker,omitempty"`
 	Rack   *Answer `json:"rack,omitempty"`
+
+	isBrokerDown bool
 }
 
 // Answer is the answer for one kind of loss.
@@ -33,6 +37,7 @@ func Survive(s *cluster.Snapshot) (survival Survival) {
 	for _, risk := range s.Risks {
 		byKind[risk.Kind] = risk
 	}
+	survival.isBrokerDown = slices.ContainsFunc(s.Brokers, func(b cluster.Broker) bool { return b.IsDown() && !s.IsDecommissioned(&b) })
 	ofBroker := byKind[cluster.RiskBrokerLoss]
 	if brokers := brokerDomains(s); len(brokers.sets) > 1 {
 		survival.Broker = answer(s, brokers, ofBroker)
@@ -118,39 +123,52 @@ func isTemporary(s *cluster.Snapshot, d domains, risks []cluster.Risk) bool {
 	return !hasTopics && !slices.ContainsFunc(d.sets, func(set []int32) bool { return s.LosesQuorum(set, cluster.AllInSync) })
 }
 
-// String returns the answer in a few words, such as "no, 1 topic".
+// String returns what the loss would do, such as "3 topics may reject writes". Which of the topics do so depends on
+// the broker or rack.
 func (a *Answer) String() string {
-	text := a.Verdict
-	if a.IsTemporary {
-		text = "not now"
-	}
 	switch {
 	case a.LosesQuorum:
-		return text + ", the controllers would lose their quorum"
+		return "the controllers may lose their quorum"
 	case a.Topics > 0:
-		return text + ", " + cluster.Plural(a.Topics, "topic", "topics")
-	case a.Accepted > 0 && a.Verdict == "yes":
-		return text + ", except for " + cluster.Plural(a.Accepted, "accepted topic", "accepted topics")
+		return cluster.Plural(a.Topics, "topic", "topics") + " may reject writes"
+	case a.Verdict != "yes":
+		return "the effect is unknown, because " + a.Reason
+	case a.Accepted > 0:
+		return "all topics keep working, except for " + cluster.Count(a.Accepted) + " whose risk is accepted"
 	default:
-		return text
+		return "all topics keep working"
 	}
 }
 
-// String returns both answers in a line, or "" if there are none.
+// Prediction is a sentence in two parts: a condition such as "If a rack fails now", and what follows.
+type Prediction struct {
+	Condition string
+	Answer    *Answer
+}
+
+// Predictions returns a sentence for each answer, or one for both if they are the same.
+func (s Survival) Predictions() []Prediction {
+	broker := "If a broker"
+	if s.isBrokerDown {
+		broker = "If another broker"
+	}
+	switch {
+	case s.Broker == nil:
+		return nil
+	case s.Rack == nil:
+		return []Prediction{{broker + " fails now", s.Broker}}
+	case s.Rack.String() == s.Broker.String():
+		return []Prediction{{broker + " or a rack fails now", s.Broker}}
+	default:
+		return []Prediction{{broker + " fails now", s.Broker}, {"If a rack fails now", s.Rack}}
+	}
+}
+
+// String returns the predictions in a line, or "" if there are none.
 func (s Survival) String() string {
-	if s.Broker == nil {
-		return ""
+	var sentences []string
+	for _, p := range s.Predictions() {
+		sentences = append(sentences, fmt.Sprintf("%s, %s.", p.Condition, p.Answer))
 	}
-	text := "Survives the loss of any broker: " + s.Broker.String()
-	if s.Broker.Reason != "" {
-		text += " (" + s.Broker.Reason + ")"
-	}
-	if s.Rack == nil {
-		return text
-	}
-	text += ". Of any rack: " + s.Rack.String()
-	if s.Rack.Reason != "" && s.Rack.Reason != s.Broker.Reason {
-		text += " (" + s.Rack.Reason + ")"
-	}
-	return text
+	return strings.Join(sentences, " ")
 }

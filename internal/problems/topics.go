@@ -94,7 +94,7 @@ func (d *detector) checkSkew() {
 	}
 	d.add(cluster.Problem{
 		Severity: cluster.SeverityInfo,
-		Text:     fmt.Sprintf("Broker %d is the preferred leader of %d of %d partitions", broker, n, s.Partitions),
+		Text:     fmt.Sprintf("Broker %d is the preferred leader of %s of %s partitions", broker, cluster.Count(n), cluster.Count(s.Partitions)),
 		Reason:   "replicas are assigned unevenly, so elections do not balance the load",
 		Action:   "Reassign partitions so that each broker is the first replica equally often. Where you can, change only the order, which copies nothing.",
 	})

@@ -40,9 +40,9 @@ func (d *detector) checkSilentTopics() {
 func describeRate(perSecond float32) string {
 	switch {
 	case perSecond >= 1:
-		return fmt.Sprintf("about %.0f a second", perSecond)
+		return "about " + cluster.Count(int(perSecond+0.5)) + " a second"
 	case perSecond*3600 >= 1:
-		return fmt.Sprintf("about %.0f an hour", perSecond*3600)
+		return "about " + cluster.Count(int(perSecond*3600+0.5)) + " an hour"
 	default:
 		return "less than one an hour"
 	}

@@ -7,8 +7,6 @@ import (
 	"strconv"
 	"time"
 
-	prommodel "github.com/prometheus/common/model"
-
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
@@ -188,7 +186,7 @@ func unusable(s *cluster.Snapshot, maxAge time.Duration, now time.Time) string {
 		return "this release cannot confirm that a controller is active: set zookeeper.servers"
 	}
 	if age := Elapsed(s.Finished, now); age > maxAge {
-		return fmt.Sprintf("the last poll ended %s ago", prommodel.Duration(age.Round(time.Second)))
+		return fmt.Sprintf("the last poll ended %s ago", cluster.Duration(age))
 	}
 	return unreadable(s)
 }
@@ -368,7 +366,7 @@ func (e *evaluation) unsettled(c *Candidate) (string, time.Time) {
 	if ready >= e.p.Settle {
 		return fmt.Sprintf("internal topics wait for other partitions of broker %d", c.Preferred), until
 	}
-	return fmt.Sprintf("the replica on broker %d has been available for less than %s", c.Preferred, prommodel.Duration(e.p.Settle)), until
+	return fmt.Sprintf("the replica on broker %d has been available for less than %s", c.Preferred, cluster.Duration(e.p.Settle)), until
 }
 
 func (e *evaluation) backoff(c *Candidate) (string, time.Time) {

@@ -217,7 +217,7 @@ func (w *run) remaining(d Decision, s *cluster.Snapshot) error {
 	for _, b := range d.Waiting[:min(len(d.Waiting), 3)] {
 		messages = append(messages, b.Message)
 	}
-	return fmt.Errorf("%w for %d partitions: %s", ErrBlocked, left, strings.Join(messages, "; "))
+	return fmt.Errorf("%w for %s: %s", ErrBlocked, cluster.Plural(left, "partition", "partitions"), strings.Join(messages, "; "))
 }
 
 // begin saves that a batch is elected, unless the state has changed since the decision.

@@ -126,7 +126,7 @@ func outcome(c Candidate, metadata *cluster.TopicMetadata, responses map[string]
 	case o.After == nil:
 		o.Error = "the partition has no leader"
 	default:
-		o.Error = fmt.Sprintf("broker %d is still the leader after %s", *o.After, verifyTimeout)
+		o.Error = fmt.Sprintf("broker %d is still the leader after %s", *o.After, cluster.Duration(verifyTimeout))
 	}
 	return o
 }

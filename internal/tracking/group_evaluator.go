@@ -197,7 +197,7 @@ func (e *groupEvaluator) summarize() {
 	if e.worst != nil && e.worst.status != cluster.StatusOK {
 		where := fmt.Sprintf("%s, partition %d", e.where.Topic, e.where.Partition)
 		if e.others > 0 {
-			where += fmt.Sprintf(" and %d more", e.others)
+			where += " and " + cluster.Count(e.others) + " more"
 		}
 		g.Verdict.Reason = where + ": " + g.Verdict.Reason
 	}

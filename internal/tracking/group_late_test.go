@@ -243,7 +243,7 @@ func TestTimeWithoutCommits(t *testing.T) {
 		f.commits[1]++
 		f.end(1, f.commits[1])
 	}
-	if reason := f.hang(25*time.Minute + 2*interval).Verdict.Reason; !strings.Contains(reason, " 25 min ") {
+	if reason := f.hang(25*time.Minute + 2*interval).Verdict.Reason; !strings.Contains(reason, " 25 min") {
 		t.Errorf("got %q", reason)
 	}
 }

@@ -230,6 +230,8 @@ func newRule(status cluster.GroupStatus, reason func(w *window, now time.Time) s
 	return rule{status: status, rank: slices.Index(cluster.GroupStatuses, status), reason: reason}
 }
 
+func messages(n int64) string { return cluster.Plural(int(n), "message", "messages") }
+
 func fixedReason(text string) func(*window, time.Time) string {
 	return func(*window, time.Time) string { return text }
 }
@@ -243,45 +245,43 @@ var (
 	ruleNeverCommitted = newRule(cluster.StatusStalled, fixedReason("messages have arrived, but the group has never committed an offset for it"))
 	ruleAhead          = newRule(cluster.StatusAhead, func(w *window, _ time.Time) string {
 		p := w.last()
-		return fmt.Sprintf("the committed offset %d is %d beyond the end of the log: messages were lost, the topic was recreated, or the offset was copied from another cluster",
-			p.committed, p.committed-p.end)
+		return fmt.Sprintf("the committed offset %d is %s beyond the end of the log: messages were lost, the topic was recreated, or the offset was copied from another cluster",
+			p.committed, cluster.Count(p.committed-p.end))
 	})
 	ruleNoLag = newRule(cluster.StatusOK, fixedReason("no lag"))
 
 	ruleInvisible = newRule(cluster.StatusUnknown, func(w *window, _ time.Time) string {
-		return fmt.Sprintf("the last %d records may be transaction markers or an aborted transaction, which consumers skip", w.last().lag())
+		return cluster.Plural(int(w.last().lag()), "unread record may be a transaction marker", "unread records may be transaction markers") +
+			" or part of an aborted transaction, which consumers skip"
 	})
 	ruleCaughtUp = newRule(cluster.StatusOK, func(w *window, now time.Time) string {
-		return fmt.Sprintf("the lag was 0 within the last %s", w.duration(now))
+		return "the lag was 0 within the last " + cluster.Duration(w.duration(now))
 	})
 	ruleTooFewPoints = newRule(cluster.StatusUnknown, func(w *window, now time.Time) string {
-		return fmt.Sprintf("lag of %d messages, observed for only %s", w.last().lag(), w.duration(now))
+		return fmt.Sprintf("lag of %s, observed for only %s", messages(w.last().lag()), cluster.Duration(w.duration(now)))
 	})
 	ruleBlocked = newRule(cluster.StatusBlocked, func(w *window, _ time.Time) string {
-		return fmt.Sprintf("an open transaction blocks %d messages from offset %d on", w.last().end-w.lastStable.Int(), w.lastStable.Int())
+		return fmt.Sprintf("an open transaction blocks %s from offset %d on", messages(w.last().end-w.lastStable.Int()), w.lastStable.Int())
 	})
 	ruleUnknownMembers = newRule(cluster.StatusUnknown, func(w *window, now time.Time) string {
-		return fmt.Sprintf("no new commits for %s with a lag of %d messages, and the group members are unknown", w.sinceCommit(now), w.last().lag())
+		return fmt.Sprintf("no new commits for %s, and the group members are unknown", w.sinceCommit(now))
 	})
 	ruleStopped = newRule(cluster.StatusStopped, func(w *window, now time.Time) string {
-		return fmt.Sprintf("no member consumes it, and there were no new commits for %s with a lag of %d messages",
-			w.sinceCommit(now), w.last().lag())
+		return "no member consumes it, and there were no new commits for " + w.sinceCommit(now)
 	})
 	ruleStalled = newRule(cluster.StatusStalled, func(w *window, now time.Time) string {
-		return fmt.Sprintf("the members made no new commits for %s with a lag of %d messages", w.sinceCommit(now), w.last().lag())
+		return "the members made no new commits for " + w.sinceCommit(now)
 	})
 
 	ruleRewound = newRule(cluster.StatusRewound, func(w *window, _ time.Time) string {
-		return fmt.Sprintf("the committed offset moved back to %d, and the lag is %d messages", w.last().committed, w.last().lag())
+		return fmt.Sprintf("the committed offset moved back to %d, and the lag is %s", w.last().committed, messages(w.last().lag()))
 	})
 	ruleKeepsUp = newRule(cluster.StatusOK, fixedReason("the group keeps up with the producers"))
 	ruleSlow    = newRule(cluster.StatusSlow, func(w *window, _ time.Time) string {
-		return fmt.Sprintf("the group commits, but its lag does not decrease: %d messages now, %d before", w.last().lag(), w.first().lag())
+		return fmt.Sprintf("the group commits, but its lag does not decrease: %s now, %s before", messages(w.last().lag()), cluster.Count(w.first().lag()))
 	})
-	ruleBehind = newRule(cluster.StatusSlow, func(w *window, _ time.Time) string {
-		return fmt.Sprintf("the group commits, but later than its objective allows, with a lag of %d messages", w.last().lag())
-	})
+	ruleBehind     = newRule(cluster.StatusSlow, fixedReason("the group commits, but later than its objective allows"))
 	ruleCatchingUp = newRule(cluster.StatusCatchingUp, func(w *window, _ time.Time) string {
-		return fmt.Sprintf("the lag is decreasing: %d messages now, %d before", w.last().lag(), w.first().lag())
+		return fmt.Sprintf("the lag is decreasing: %s now, %s before", messages(w.last().lag()), cluster.Count(w.first().lag()))
 	})
 )

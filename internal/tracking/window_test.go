@@ -66,7 +66,7 @@ func TestWindowEvaluate(t *testing.T) {
 			cluster.StatusOK,
 			"",
 		},
-		{"no commits for less than a window", window{points: run(fixed(40), fixed(50))[:5], members: 1}, cluster.StatusUnknown, "1m0s"},
+		{"no commits for less than a window", window{points: run(fixed(40), fixed(50))[:5], members: 1}, cluster.StatusUnknown, "60 s"},
 
 		{"open transaction", window{points: run(fixed(40), rising(50, 5)), members: 1, lastStable: cluster.OffsetAt(40), mayStopAtMarkers: true}, cluster.StatusBlocked, " 40 "},
 		{"open transaction with two messages", window{points: run(fixed(48), fixed(50)), members: 1, lastStable: cluster.OffsetAt(48), mayStopAtMarkers: true}, cluster.StatusBlocked, ""},
@@ -93,7 +93,8 @@ func TestWindowEvaluate(t *testing.T) {
 		{"decreasing lag, rare commits", window{points: run(func(i int64) int64 { return i / 4 * 400 }, rising(5000, 10)), members: 1}, cluster.StatusCatchingUp, ""},
 
 		{"messages deleted", window{points: from(50, run(fixed(40), fixed(50))), members: 1}, cluster.StatusOK, ""},
-		{"some messages deleted", window{points: from(45, run(fixed(40), fixed(50))), members: 1}, cluster.StatusStalled, " 5 "},
+		{"some messages deleted", window{points: from(45, run(fixed(40), fixed(50))), members: 1}, cluster.StatusStalled, ""},
+		{"deleted messages are no lag", window{points: from(45, run(fixed(40), fixed(50)))[:5], members: 1}, cluster.StatusUnknown, " 5 "},
 		{
 			"messages deleted, then new ones",
 			window{points: append(from(50, run(fixed(40), fixed(50))[:10]), point{at: clustertest.T0.Add(10 * interval), committed: 40, start: 50, end: 55}), members: 1},

@@ -112,7 +112,7 @@ alerts: {evaluate: true}
 		"Broker 0 (",
 		"is down",
 		"2 / 3",
-		"not up: 0",
+		"broker 0 is down",
 		"1 partition is offline: audit-0",
 		"would be below min ISR",
 	)

@@ -19,6 +19,8 @@ var (
 	badValue = regexp.MustCompile(`%!|<nil>|<no value>|NaN|\bInf\b|\(\)|(^|[ (])-\d|0001-01-01|1970-01-01|\bpanic`)
 	// badSentence matches the gap that an empty list or name leaves, and the count of nothing.
 	badSentence = regexp.MustCompile(`  | [,.;:]( |$)|^ | $|\[\]|(^|[ (])0 (partitions|messages wait|brokers|replicas|topics)`)
+	// badNumber matches a count without separators, a plural of one, and a duration as Go writes it.
+	badNumber = regexp.MustCompile(`(^|[ (])(\d{4,} (more|messages|records|partitions)|1 (messages|records|partitions|topics|groups))\b|\dm\d+s\b`)
 )
 
 // pages are looked at in turns.
@@ -49,11 +51,13 @@ type textInvariants struct {
 func (l *life) checkTexts(said report) {
 	for _, p := range slices.Concat(said.problems, said.risks) {
 		for _, text := range slices.Concat([]string{p.Text, p.Title, p.Reason, p.Action, p.Detail}, p.Effects) {
-			l.checkText("a problem", text, badValue, badSentence)
+			l.checkText("a problem", text, badValue, badSentence, badNumber)
 		}
 	}
 	for _, a := range said.firing {
-		a.Annotations.Range(func(annotation labels.Label) { l.checkText("an alert", annotation.Value, badValue, badSentence) })
+		a.Annotations.Range(func(annotation labels.Label) {
+			l.checkText("an alert", annotation.Value, badValue, badSentence, badNumber)
+		})
 	}
 }
 
@@ -69,7 +73,7 @@ func (l *life) checkPage(said report) {
 		return
 	}
 	for _, text := range visibleTexts(page) {
-		l.checkText(path, html.UnescapeString(text), badValue)
+		l.checkText(path, html.UnescapeString(text), badValue, badNumber)
 		if text == "healthy" && path == pages[0] && said.verdict != "healthy" {
 			l.violate("the page says healthy", "%s", said)
 		}
