@@ -37,7 +37,7 @@ func (e *groupEvaluator) evaluateCommit(t *evaluatedTopic, c *cluster.Commit) {
 	oldest := oldestMessage{isUnknown: true, isPending: true}
 	if c.Offset.Known() && p.Start.Known() && p.End.Known() && h.commits[e.slot] >= 0 {
 		oldest = e.observePartition(t, p)
-		e.countLost(t, p, before)
+		e.countLost(t, p, before, oldest.age)
 	}
 	c.LagTime = oldest.age
 	if t.isAbandoned {
@@ -95,7 +95,7 @@ func (e *groupEvaluator) observePartition(t *evaluatedTopic, p *cluster.Partitio
 }
 
 // countLost counts the messages that were deleted before the group consumed them. Before is the previous commit.
-func (e *groupEvaluator) countLost(t *evaluatedTopic, p *cluster.Partition, before int64) {
+func (e *groupEvaluator) countLost(t *evaluatedTopic, p *cluster.Partition, before int64, age cluster.Age) {
 	if !t.isExpected || t.offsets.ShareLags != nil {
 		return
 	}
@@ -108,7 +108,7 @@ func (e *groupEvaluator) countLost(t *evaluatedTopic, p *cluster.Partition, befo
 	// Since the previous poll, a late or slow group may have continued at the start of the log. After a gap in the
 	// observations, it may as well have read everything.
 	isRecent := e.observations > 1 && h.commits[e.previousSlot()] >= 0
-	isBehind := !e.memory.LateSince.IsZero() || e.window.matchRule() == &ruleSlow
+	isBehind := !e.memory.LateSince.IsZero() || e.window.matchRule() == &ruleSlow || e.staysNearRetention(t, age)
 	if isRecent && isBehind && t.isLimited(p) {
 		committed = before
 		h.start = p.Start
@@ -118,6 +118,16 @@ func (e *groupEvaluator) countLost(t *evaluatedTopic, p *cluster.Partition, befo
 	if n > 0 {
 		e.memory.LostAt = e.now
 	}
+}
+
+// staysNearRetention reports whether the unread messages take half of the retention, and the group has not just started
+// with them. Its status does not show that, because skipping deleted messages looks like progress.
+func (e *groupEvaluator) staysNearRetention(t *evaluatedTopic, age cluster.Age) bool {
+	if w := &e.window; !w.isFull() || w.caughtUp() || w.rewound() {
+		return false
+	}
+	retention, _ := e.retention(t, age)
+	return retention > 0 && age.Duration() >= retention/2
 }
 
 // isLimited reports whether retention may move the start of a log. Otherwise its consumers delete what they have read.

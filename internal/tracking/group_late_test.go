@@ -325,3 +325,38 @@ func TestLossDuringRestart(t *testing.T) {
 		clustertest.Equal(t, "has lost messages", !f.poll().LostAt.IsZero(), isLost)
 	}
 }
+
+// Kafka deletes a whole segment at once, and a consumer skips to the new start before the next poll.
+func TestLossBetweenTwoPolls(t *testing.T) {
+	const (
+		written    = 100
+		retention  = 7 * time.Minute
+		keptPolls  = int64(retention / interval)
+		inProgress = 10
+	)
+	for name, c := range map[string]struct {
+		speed         int64
+		deletesItself bool
+		isLost        bool
+	}{
+		"too slow":                 {speed: written / 5, isLost: true},
+		"keeps up":                 {speed: written},
+		"deletes what it has read": {speed: written, deletesItself: true},
+	} {
+		f := newProgressTest(t)
+		f.topic.Settings.RetentionTime = retention
+		p := &f.topic.Partitions[0]
+		g := f.polls(240, func() {
+			end := p.End.Int() + written
+			f.end(0, end)
+			if end/written%keptPolls == 0 {
+				p.Start = cluster.OffsetAt(end - keptPolls*written)
+			}
+			f.commits[0] = min(max(f.commits[0], p.Start.Int())+c.speed, end-inProgress)
+			if c.deletesItself {
+				p.Start = cluster.OffsetAt(f.commits[0])
+			}
+		})
+		clustertest.Equal(t, name, f.now.Sub(g.LostAt) < 2*retention, c.isLost)
+	}
+}
