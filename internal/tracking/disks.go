@@ -39,8 +39,8 @@ const (
 	usedSpace = "(used)"
 	// onlyLogs marks a disk whose usedSpace lacks other files, because the broker does not report its free space.
 	onlyLogs = "(only logs)"
-	// directories has the number of log directories in place of a size, if several seem to share the disk.
-	directories = "(directories)"
+	// sharedWith, followed by a path, is another log directory that seems to be on the disk.
+	sharedWith = "(shared)"
 	// copyOf, followed by a topic, marks that a new replica of the topic was being copied at the last reading.
 	copyOf = "(copy)"
 )
@@ -72,7 +72,7 @@ func (d *Disks) Observe(broker int32, dirs []cluster.LogDir, now time.Time, log 
 		if len(disk.Paths) > 1 && !disk.IsEstimated && len(r.before[onlyLogs]) > 0 {
 			r.before = nil
 		}
-		r.countDirectories(int64(len(disk.Paths)))
+		r.addDirectories(dirs, disk.Paths[1:])
 		r.addTopics(log)
 		r.addSpace()
 		saved[disk.Path] = r.sizes
@@ -118,15 +118,16 @@ type diskReading struct {
 	missing int64
 }
 
-// countDirectories forgets the sizes of other files if a directory turns out to have a disk of its own. Its logs were
-// subtracted from them.
-func (r *diskReading) countDirectories(n int64) {
-	if n > 1 {
-		r.sizes[directories] = logSizes{{r.now, n}}
-	}
-	if before := r.before[directories]; len(before) > 0 && before.last().bytes > n {
-		r.before = maps.Clone(r.before)
-		delete(r.before, cluster.OtherFiles)
+// addDirectories marks the directories that share the disk. If one turns out to be on another disk, it forgets the
+// sizes of other files, because its logs were subtracted from them.
+func (r *diskReading) addDirectories(all []cluster.LogDir, sharing []string) {
+	for _, dir := range all {
+		if slices.Contains(sharing, dir.Path) {
+			r.sizes[sharedWith+dir.Path] = logSizes{{r.now, dir.Size()}}
+		} else if len(r.before[sharedWith+dir.Path]) > 0 {
+			r.before = maps.Clone(r.before)
+			delete(r.before, cluster.OtherFiles)
+		}
 	}
 }
 
