@@ -76,14 +76,13 @@ func FollowReassignments(s *cluster.Snapshot, requested cluster.Reassignments, b
 // observeCopy looks for progress. A replica that grows more slowly than its leader makes none.
 func observeCopy(s *cluster.Snapshot, p *cluster.Partition, move *cluster.Reassignment) {
 	copying := slices.DeleteFunc(slices.Clone(p.Adding), p.InISR)
-	isOffline := func(id int32) bool { return s.IsUnregistered(id) || slices.Contains(p.Offline, id) }
 	copied, left, isMeasured := measureCopy(s, move.PartitionName, p.Leader, copying)
 	// If the sizes show the progress, a replica that stays must not hide a stall by failing and returning.
 	needed := move.Awaited
 	if isMeasured {
 		needed = copying
 	}
-	isBlocked := p.Leader == cluster.NoLeader || slices.ContainsFunc(needed, isOffline)
+	isBlocked := p.Leader == cluster.NoLeader || slices.ContainsFunc(needed, func(id int32) bool { return isOffline(s, p, id) })
 	// After an outage or with a new disk, the copy has more to catch up than before.
 	hasResumed := move.IsBlocked && !isBlocked
 	hasRestarted := isMeasured && copied < move.BytesCopied/2
