@@ -9,6 +9,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/kafka"
+	"github.com/evenkeel/evenkeel/internal/timeouts"
 	"github.com/evenkeel/evenkeel/internal/tracking"
 )
 
@@ -163,10 +164,7 @@ func (r *pollState) keepDiffering(ctx context.Context, a, b *brokerMetadata) boo
 	}
 	pause, cancel := withShare(ctx, 2)
 	defer cancel()
-	select {
-	case <-pause.Done():
-	case <-time.After(propagationTime):
-	}
+	timeouts.Sleep(pause, propagationTime)
 	for _, v := range []*brokerMetadata{b, a} {
 		if later, err := r.reader.brokers.Metadata(ctx, v.node); err == nil {
 			differing = slices.DeleteFunc(differing, func(name cluster.PartitionName) bool { return !agree(v.metadata, later, name) })

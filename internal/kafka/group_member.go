@@ -10,6 +10,8 @@ import (
 
 	"github.com/IBM/sarama"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/evenkeel/evenkeel/internal/timeouts"
 )
 
 // run keeps this process a member of the group until ctx is done.
@@ -26,11 +28,11 @@ func (l *GroupLock) run(ctx context.Context) {
 		})
 		switch {
 		case IsUnauthorized(err):
-			sleep(ctx, lockDeniedPause)
+			timeouts.Sleep(ctx, lockDeniedPause)
 		case errors.Is(err, errNoOffsetsTopic):
-			sleep(ctx, lockSession) // brokers log an error if they cannot create it
+			timeouts.Sleep(ctx, lockSession) // brokers log an error if they cannot create it
 		case err != nil:
-			sleep(ctx, lockRetryPause)
+			timeouts.Sleep(ctx, lockRetryPause)
 		}
 	}
 	l.leave(context.WithoutCancel(ctx))

@@ -85,13 +85,3 @@ func (p *persistentConn) stopIdleWatch() {
 		p.dropConn()
 	}
 }
-
-// sleep waits for d. It returns false if ctx ends first.
-func sleep(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-time.After(d):
-		return true
-	case <-ctx.Done():
-		return false
-	}
-}

@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/timeouts"
 )
 
 // throttle is until when a broker asked this client to wait because it has exceeded a quota. The broker
@@ -44,7 +45,7 @@ func (t *throttle) wait(ctx context.Context) error {
 	if left <= 0 {
 		return nil
 	}
-	if left >= timeLeft(ctx) || !sleep(ctx, left) {
+	if left >= timeLeft(ctx) || !timeouts.Sleep(ctx, left) {
 		return fmt.Errorf("%w, and the broker accepts no requests for another %v: raise the quota of its user or client ID",
 			cluster.ErrThrottled, left.Round(time.Millisecond))
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/kafka"
+	"github.com/evenkeel/evenkeel/internal/timeouts"
 )
 
 const (
@@ -134,7 +135,7 @@ func (s *session) write(ctx context.Context, client *kafka.Client, to *leader, p
 		if to != nil && s.attempt(client, to, partition, sent) {
 			return
 		}
-		if time.Since(sent.sent) > maxRetries || !sleep(ctx, delay) {
+		if time.Since(sent.sent) > maxRetries || !timeouts.Sleep(ctx, delay) {
 			return
 		}
 		to = s.leader(partition)
@@ -167,7 +168,7 @@ func (s *session) readAll(ctx context.Context, partition int32) {
 	defer client.Close()
 	records := s.records[partition]
 	delay := time.Duration(0)
-	for sleep(ctx, delay) {
+	for timeouts.Sleep(ctx, delay) {
 		s.mu.Lock()
 		from := records.start()
 		s.mu.Unlock()
@@ -211,15 +212,5 @@ func (s *session) read(client *kafka.Client, partition int32, from int64) (next 
 				return next, nil
 			}
 		}
-	}
-}
-
-// sleep returns false if ctx ends before.
-func sleep(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-ctx.Done():
-		return false
-	case <-time.After(d):
-		return true
 	}
 }

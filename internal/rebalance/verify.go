@@ -9,6 +9,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/kafka"
+	"github.com/evenkeel/evenkeel/internal/timeouts"
 )
 
 // verify reads the leaders of a batch, records the results, and returns how many are right.
@@ -75,10 +76,8 @@ func (w *run) awaitLeaders(ctx context.Context, batch []Candidate, responses map
 		if !canChange || left <= 0 {
 			return metadata
 		}
-		select {
-		case <-ctx.Done():
+		if !timeouts.Sleep(ctx, min(pause, left)) {
 			return metadata
-		case <-time.After(min(pause, left)):
 		}
 	}
 }

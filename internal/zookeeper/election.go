@@ -15,6 +15,7 @@ import (
 	"github.com/go-zookeeper/zk"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/timeouts"
 )
 
 var (
@@ -139,16 +140,7 @@ func (s *Session) electionExists(ctx context.Context, e election) (bool, error) 
 // awaitElection waits until the znode is deleted. It retries failed reads.
 func (s *Session) awaitElection(ctx context.Context, e election, started time.Time) error {
 	var failed error
-	for pause := minElectionPause; ; pause = min(2*pause, maxElectionPause) {
-		select {
-		case <-time.After(pause):
-		case <-ctx.Done():
-			if failed != nil {
-				return fmt.Errorf("wait for the election: %w", failed)
-			}
-			return fmt.Errorf("%s%s: %w after %v: %w",
-				s.opts.Chroot, electionPath, ErrElectionStuck, time.Since(started).Round(time.Millisecond), ctx.Err())
-		}
+	for pause := minElectionPause; timeouts.Sleep(ctx, pause); pause = min(2*pause, maxElectionPause) {
 		there, err := s.electionExists(ctx, e)
 		switch {
 		case err == nil && !there:
@@ -159,6 +151,11 @@ func (s *Session) awaitElection(ctx context.Context, e election, started time.Ti
 			failed = err
 		}
 	}
+	if failed != nil {
+		return fmt.Errorf("wait for the election: %w", failed)
+	}
+	return fmt.Errorf("%s%s: %w after %v: %w",
+		s.opts.Chroot, electionPath, ErrElectionStuck, time.Since(started).Round(time.Millisecond), ctx.Err())
 }
 
 // election is the data to write and the checks of its transaction.

@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"github.com/go-zookeeper/zk"
+
+	"github.com/evenkeel/evenkeel/internal/timeouts"
 )
 
 const (
@@ -242,12 +244,8 @@ func call[T any](ctx context.Context, s *Session, f func(*client) (T, error)) (v
 		if try == maxTries || !electing && !errors.Is(err, errConnectionLost) {
 			return value, err
 		}
-		if electing {
-			select {
-			case <-time.After(electionTime):
-			case <-ctx.Done():
-				return value, err
-			}
+		if electing && !timeouts.Sleep(ctx, electionTime) {
+			return value, err
 		}
 	}
 }
