@@ -3,7 +3,6 @@ package poll
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"runtime/debug"
 	"sync"
@@ -11,6 +10,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/kafka"
+	"github.com/evenkeel/evenkeel/internal/panics"
 	"github.com/evenkeel/evenkeel/internal/tracking"
 )
 
@@ -78,11 +78,7 @@ func concurrently(nodes []kafka.Node, f func(i int, n kafka.Node) error) []error
 	var wg sync.WaitGroup
 	for i, n := range nodes {
 		wg.Go(func() {
-			defer func() {
-				if v := recover(); v != nil {
-					errs[i] = panicked(v)
-				}
-			}()
+			defer panics.Recover(&errs[i])
 			errs[i] = f(i, n)
 		})
 	}
@@ -169,11 +165,7 @@ func (r *pollState) reportedMode() (mode cluster.Mode) {
 // brokerFault returns the fault of a broker. The target must not vary between polls, since it
 // identifies the problem.
 func brokerFault(id int32, err error) cluster.Fault {
-	reason := kafka.Reason(err)
-	if errors.Is(err, errPanic) {
-		reason = cluster.ReasonPanic
-	}
-	return cluster.Fault{Target: cluster.BrokerTarget(id), Reason: reason, Err: err}
+	return cluster.Fault{Target: cluster.BrokerTarget(id), Reason: kafka.Reason(err), Err: err}
 }
 
 // nodeFault returns the fault of a broker, or of a bootstrap address, which has no ID.
@@ -185,10 +177,7 @@ func nodeFault(n kafka.Node, err error) cluster.Fault {
 	return fault
 }
 
-// errPanic is the error of a recovered panic.
-var errPanic = errors.New("panic")
-
-func panicked(v any) error { return fmt.Errorf("%w: %v", errPanic, v) }
+func panicked(v any) error { return fmt.Errorf("%w: %v", panics.Err, v) }
 
 func dependsOn(source cluster.Source) error {
 	return fmt.Errorf("%w (%s)", cluster.ErrDepends, source)

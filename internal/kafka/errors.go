@@ -12,6 +12,7 @@ import (
 	"github.com/IBM/sarama"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/panics"
 	"github.com/evenkeel/evenkeel/internal/security"
 )
 
@@ -47,9 +48,6 @@ func (e *timeoutError) Error() string {
 }
 
 func (e *timeoutError) Unwrap() error { return context.DeadlineExceeded }
-
-// errPanic is a panic while a response was decoded.
-var errPanic = errors.New("panic while decoding the response")
 
 // setupError is an error of a request during connection setup.
 type setupError struct {
@@ -151,7 +149,7 @@ func Reason(err error) string {
 	switch {
 	case errors.Is(err, ErrAbandoned):
 		return cluster.ReasonAbandoned
-	case errors.Is(err, errPanic):
+	case errors.Is(err, panics.Err):
 		return cluster.ReasonPanic
 	case isThrottled(err):
 		return cluster.ReasonThrottled

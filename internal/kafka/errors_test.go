@@ -16,6 +16,7 @@ import (
 	"github.com/IBM/sarama"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/panics"
 	"github.com/evenkeel/evenkeel/internal/security"
 )
 
@@ -52,7 +53,7 @@ func TestStatusAndReason(t *testing.T) {
 		{io.EOF, cluster.BrokerProtocolError, ""},
 		{sarama.ErrInsufficientData, cluster.BrokerProtocolError, ""},
 		{sarama.PacketDecodingError{Info: "invalid length"}, cluster.BrokerProtocolError, ""},
-		{errPanic, cluster.BrokerProtocolError, cluster.ReasonPanic},
+		{panics.Err, cluster.BrokerProtocolError, cluster.ReasonPanic},
 		{&frameError{length: [4]byte{'H', 'T', 'T', 'P'}}, cluster.BrokerProtocolError, ""},
 		{&frameError{length: [4]byte{21, 3, 3, 0}}, cluster.BrokerTLSError, ""},
 		{tls.RecordHeaderError{Msg: "first record does not look like a TLS handshake"}, cluster.BrokerTLSError, ""},
@@ -96,7 +97,7 @@ func TestRecoverPanic(t *testing.T) {
 	_, err := withConn(testContext(t), c, f.node(2), "ListGroups", func(*brokerConn) (int, error) {
 		panic("slice bounds out of range")
 	})
-	if !errors.Is(err, errPanic) {
+	if !errors.Is(err, panics.Err) {
 		t.Errorf("call = %v, want the panic", err)
 	}
 	if _, err := c.ListGroups(testContext(t), f.node(2)); err != nil {

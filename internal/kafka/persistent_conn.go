@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"sync/atomic"
 	"time"
+
+	"github.com/evenkeel/evenkeel/internal/panics"
 )
 
 // abandonAfter is how long a call may take to return after its socket was closed. That
@@ -116,11 +118,7 @@ func callOnce[T any](ctx context.Context, p *persistentConn, api string, do func
 
 // recoverPanic returns a panic in do as an error.
 func recoverPanic[T any](do func(*brokerConn) (T, error), conn *brokerConn) (value T, err error) {
-	defer func() {
-		if reason := recover(); reason != nil {
-			err = fmt.Errorf("%w: %v", errPanic, reason)
-		}
-	}()
+	defer panics.Recover(&err)
 	return do(conn)
 }
 

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/panics"
 )
 
 const (
@@ -67,11 +68,8 @@ func (e *Ensemble) Read(ctx context.Context) (*cluster.Ensemble, []cluster.Fault
 	var wg sync.WaitGroup
 	for i, s := range e.servers {
 		wg.Go(func() {
-			errs[i] = safely(func() (err error) {
-				out.Servers[i], err = s.read(ctx, e.opts)
-				return err
-			})
-			if errors.Is(errs[i], errPanic) {
+			out.Servers[i], errs[i] = s.read(ctx, e.opts)
+			if errors.Is(errs[i], panics.Err) {
 				out.Servers[i] = s.failed("", errs[i])
 			}
 			dropServerStats(&out.Servers[i])
@@ -108,7 +106,8 @@ type server struct {
 }
 
 // read queries the mode and the statistics. The error may only concern the statistics.
-func (s *server) read(ctx context.Context, opts EnsembleOptions) (cluster.Server, error) {
+func (s *server) read(ctx context.Context, opts EnsembleOptions) (_ cluster.Server, err error) {
+	defer panics.Recover(&err)
 	ctx, cancel := context.WithTimeout(ctx, serverTimeout)
 	defer cancel()
 

@@ -9,6 +9,7 @@ import (
 	"github.com/go-zookeeper/zk"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/panics"
 	"github.com/evenkeel/evenkeel/internal/security"
 )
 
@@ -47,7 +48,7 @@ func Reason(err error) string {
 	case errors.Is(err, zk.ErrNoAuth), errors.Is(err, zk.ErrAuthFailed),
 		errors.Is(err, errCredentials), errors.Is(err, errAuthRequired):
 		return cluster.ReasonPermission
-	case errors.Is(err, errPanic):
+	case errors.Is(err, panics.Err):
 		return cluster.ReasonPanic
 	case errors.Is(err, errWantsTLS), security.IsTLS(err):
 		return string(cluster.ServerTLSError)

@@ -12,6 +12,7 @@ import (
 
 	"github.com/go-zookeeper/zk"
 
+	"github.com/evenkeel/evenkeel/internal/panics"
 	"github.com/evenkeel/evenkeel/internal/timeouts"
 )
 
@@ -266,11 +267,9 @@ func callOnce[T any](ctx context.Context, s *Session, final bool, f func(*client
 	go func() {
 		defer c.calls.Done()
 		var r result
-		r.err = safely(func() (err error) {
-			r.value, err = f(c)
-			return err
-		})
-		done <- r
+		defer func() { done <- r }()
+		defer panics.Recover(&r.err)
+		r.value, r.err = f(c)
 	}()
 	select {
 	case r := <-done:

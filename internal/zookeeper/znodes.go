@@ -9,8 +9,10 @@ import (
 	"time"
 
 	"github.com/go-zookeeper/zk"
+	"golang.org/x/sync/errgroup"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/panics"
 )
 
 // maxInFlight is the maximum number of concurrent reads. A distant server answers so many in each round trip.
@@ -114,43 +116,27 @@ func isZnodeError(err error) bool {
 // each calls f for every index below n, at most maxInFlight at a time. It stops after the
 // first error and returns it.
 func each(n int, f func(i int) error) error {
-	var (
-		next   atomic.Int64
-		first  error
-		once   sync.Once
-		failed atomic.Bool
-		wg     sync.WaitGroup
-	)
+	var next atomic.Int64
+	workers, ctx := errgroup.WithContext(context.Background())
 	for range min(n, maxInFlight) {
-		wg.Go(func() {
-			for i := int(next.Add(1)) - 1; i < n && !failed.Load(); i = int(next.Add(1)) - 1 {
-				if err := safely(func() error { return f(i) }); err != nil {
-					once.Do(func() { first = err })
-					failed.Store(true)
+		workers.Go(func() (err error) {
+			defer panics.Recover(&err)
+			for err == nil && ctx.Err() == nil {
+				i := int(next.Add(1)) - 1
+				if i >= n {
+					break
 				}
+				err = f(i)
 			}
+			return err
 		})
 	}
-	wg.Wait()
-	return first
+	return workers.Wait()
 }
 
 // together calls functions concurrently, so that they take one round trip. It returns the first error.
 func together(reads ...func() error) error {
 	return each(len(reads), func(i int) error { return reads[i]() })
-}
-
-// errPanic is the error of a recovered panic.
-var errPanic = errors.New("panic")
-
-// safely calls f and returns a panic as an error.
-func safely(f func() error) (err error) {
-	defer func() {
-		if v := recover(); v != nil {
-			err = fmt.Errorf("%w: %v", errPanic, v)
-		}
-	}()
-	return f()
 }
 
 // maxFaults is the maximum number of faults to report individually.
