@@ -84,10 +84,11 @@ func passwordLogin(c config.SASL, mechanism sarama.SASLMechanism, hash scram.Has
 	}
 }
 
-// scramClient implements sarama.SCRAMClient (RFC 5802).
+// scramClient implements sarama.SCRAMClient (RFC 5802). The conversation fails if the broker rejects the login or
+// cannot prove that it knows the password.
 type scramClient struct {
-	hash         scram.HashGeneratorFcn
-	conversation *scram.ClientConversation
+	hash scram.HashGeneratorFcn
+	*scram.ClientConversation
 }
 
 // Begin starts the conversation.
@@ -96,13 +97,6 @@ func (s *scramClient) Begin(user, password, authzID string) error {
 	if err != nil {
 		return err
 	}
-	s.conversation = client.NewConversation()
+	s.ClientConversation = client.NewConversation()
 	return nil
 }
-
-// Step returns the response to a challenge. It fails if the broker rejects the login or
-// cannot prove that it knows the password.
-func (s *scramClient) Step(challenge string) (string, error) { return s.conversation.Step(challenge) }
-
-// Done reports whether the conversation has ended.
-func (s *scramClient) Done() bool { return s.conversation.Done() }

@@ -31,12 +31,8 @@ func kerberosLogin(c config.SASL) Login {
 			gss.AuthType = sarama.KRB5_KEYTAB_AUTH
 			gss.KeyTabPath = k.KeytabFile
 		} else {
-			password, err := config.ReadSecret(c.Password, c.PasswordFile)
-			if err != nil {
-				return err
-			}
 			gss.AuthType = sarama.KRB5_USER_AUTH
-			gss.Password = password
+			gss.Password = client.Credentials.Password()
 		}
 		conf.Net.SASL.Mechanism = sarama.SASLTypeGSSAPI
 		conf.Net.SASL.GSSAPI = gss

@@ -35,10 +35,12 @@ func oauthTokens(c config.OAuth) func(context.Context) (*oauth2.Token, error) {
 		if err != nil {
 			return nil, err
 		}
-		transport, err := tokenTransport(c.TLS())
+		conf, err := security.ClientTLS(c.TLS())
 		if err != nil {
 			return nil, fmt.Errorf("token endpoint %s: %w", endpoint, err)
 		}
+		// Tokens are requested too rarely to keep connections open.
+		transport := &http.Transport{Proxy: http.ProxyFromEnvironment, TLSClientConfig: conf, DisableKeepAlives: true}
 		defer transport.CloseIdleConnections()
 		client := &http.Client{
 			Transport: transport,
@@ -61,23 +63,8 @@ func splitURL(text string) (safe, query string) {
 	if err != nil {
 		return "(invalid token_url)", "" // the request fails with this error
 	}
-	query = u.RawQuery
-	u.User = nil
-	u.RawQuery = ""
-	u.ForceQuery = false
-	u.Fragment = ""
-	u.RawFragment = ""
-	return u.String(), query
-}
-
-// tokenTransport returns a transport that respects the proxy environment variables. Tokens
-// are requested too rarely to keep connections open.
-func tokenTransport(settings config.TLS) (*http.Transport, error) {
-	conf, err := security.ClientTLS(settings)
-	if err != nil {
-		return nil, err
-	}
-	return &http.Transport{Proxy: http.ProxyFromEnvironment, TLSClientConfig: conf, DisableKeepAlives: true}, nil
+	public := url.URL{Scheme: u.Scheme, Host: u.Host, Path: u.Path, RawPath: u.RawPath}
+	return public.String(), u.RawQuery
 }
 
 // describeTokenError shortens the library's error, which contains the response body.

@@ -177,7 +177,7 @@ func TestSCRAMExample(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s := &scramClient{hash: scram.SHA256, conversation: client.WithNonceGenerator(func() string { return "rOprNGfwEbeRWgbNEkqO" }).NewConversation()}
+	s := &scramClient{hash: scram.SHA256, ClientConversation: client.WithNonceGenerator(func() string { return "rOprNGfwEbeRWgbNEkqO" }).NewConversation()}
 	for _, step := range [][2]string{
 		{"", "n,,n=user,r=rOprNGfwEbeRWgbNEkqO"},
 		{

@@ -44,7 +44,12 @@ func newTokenCache(fetch func(context.Context) (*oauth2.Token, error)) *tokenCac
 
 // get returns a valid token.
 func (c *tokenCache) get(ctx context.Context) (string, error) {
-	ctx, cancel := withTokenTimeout(ctx)
+	limit := tokenTimeout
+	// A token gets less time than the call, so that the error names the token and not the broker.
+	if deadline, ok := ctx.Deadline(); ok {
+		limit = min(limit, time.Until(deadline)*3/4)
+	}
+	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	select {
 	case c.sem <- struct{}{}:
@@ -75,16 +80,6 @@ func (c *tokenCache) get(ctx context.Context) (string, error) {
 	c.err = nil
 	c.until = now.Add(life)
 	return c.text, nil
-}
-
-// withTokenTimeout limits the time for a token to less than that of the call, so that the
-// error names the token and not the broker.
-func withTokenTimeout(ctx context.Context) (context.Context, context.CancelFunc) {
-	limit := tokenTimeout
-	if deadline, ok := ctx.Deadline(); ok {
-		limit = min(limit, time.Until(deadline)*3/4)
-	}
-	return context.WithTimeout(ctx, limit)
 }
 
 // tokenLogin returns a login with bearer tokens (RFC 7628).
