@@ -47,6 +47,9 @@ func NewClient(opts Options) *Client {
 	if opts.Observe == nil {
 		opts.Observe = func(string, error) {}
 	}
+	if opts.Dial == nil {
+		opts.Dial = new(net.Dialer).DialContext
+	}
 	c := &Client{opts: opts, now: time.Now, brokers: map[brokerKey]*brokerState{}}
 	c.ctx, c.cancel = context.WithCancel(context.Background())
 	return c

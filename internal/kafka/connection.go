@@ -68,11 +68,11 @@ func isRefusedMetadata(err error) bool {
 
 // dialConn opens a connection with the given version of SaslHandshake.
 func dialConn(ctx context.Context, cfg *dialConfig, handshake int16) (*brokerConn, error) {
-	s, err := cfg.dial(ctx)
+	s, err := cfg.Dial(ctx, "tcp", cfg.addr)
 	if err != nil {
 		return nil, err
 	}
-	conn := &brokerConn{cfg: cfg, socket: s}
+	conn := &brokerConn{cfg: cfg, socket: &socket{Conn: s, correlation: -1}}
 	stop := context.AfterFunc(ctx, conn.closeSocket)
 	err = conn.setUp(ctx, handshake)
 	if !stop() && err == nil {
@@ -138,19 +138,6 @@ type dialConfig struct {
 	brokerKey
 	throttle *throttle // of the broker
 	is09     bool      // the broker once answered like Kafka 0.9
-}
-
-// dial opens the socket.
-func (p *dialConfig) dial(ctx context.Context) (*socket, error) {
-	connect := p.Dial
-	if connect == nil {
-		connect = new(net.Dialer).DialContext
-	}
-	conn, err := connect(ctx, "tcp", p.addr)
-	if err != nil {
-		return nil, err
-	}
-	return &socket{Conn: conn, correlation: -1}, nil
 }
 
 // isDialError reports whether err occurred while connecting, before anything was sent.

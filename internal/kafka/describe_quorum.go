@@ -21,8 +21,7 @@ var errNoQuorum = errors.New("metadata partition missing in response")
 // request to the active controller.
 func (c *Client) Quorum(ctx context.Context, n Node) (*cluster.Quorum, error) {
 	request := kmsg.NewPtrDescribeQuorumRequest()
-	topic := kmsg.NewDescribeQuorumRequestTopic()
-	topic.Topic = metadataTopic
+	topic := kmsg.DescribeQuorumRequestTopic{Topic: metadataTopic}
 	topic.Partitions = []kmsg.DescribeQuorumRequestTopicPartition{{Partition: 0}}
 	request.Topics = append(request.Topics, topic)
 	to := c.to(n, versionRange{newest: 2})

@@ -24,10 +24,7 @@
 // consumers. For the probe, [Client.CreateTopic] and [Client.AddPartitions] change its topic, and
 // [Client.Produce] writes to it. Nothing else in the package changes the cluster.
 //
-// Some read requests have side effects and are avoided. Metadata for an unknown topic
-// creates it if auto.create.topics.enable is set, which is the default. FindCoordinator
-// creates __consumer_offsets; use [CoordinatorPartition] instead. Sarama's Client,
-// ClusterAdmin, SyncProducer and Consumer send such requests, so only its Broker is used.
+// Some read requests have side effects and are avoided; see "Doing no harm" in docs/design.md.
 //
 // # Release detection
 //
@@ -38,17 +35,6 @@
 // no topics. Kafka 0.9 answers that with a v0 response. The detection is repeated for each
 // connection, because the broker may have been upgraded or downgraded.
 //
-// # Libraries
-//
-// Sarama's Broker opens connections, logs in, produces and fetches. All other requests and responses are those of
-// kmsg, sent on the same connection, because sarama does not support all of them and sleeps while a
-// broker throttles the client. [Client] converts the responses into evenkeel's own types.
-//
-// # Limits
-//
-// Responses are refused if they claim to be larger than expected for the request, or than the
-// available memory allows (see memory.MaxResponse).
-//
 // # Timeouts
 //
 // Every call returns by the deadline of its context, which closes the socket. If the call is
@@ -58,7 +44,4 @@
 // Each broker has two connections, one of them only for probes. They are kept open between
 // calls and reopened if the broker closed them. If [Options.Lost] is set, the idle probe
 // connection is monitored, which detects a killed broker within milliseconds.
-//
-// After a rejected login, the next one is delayed by 30 seconds. Until then, calls return the last
-// login error.
 package kafka

@@ -116,8 +116,6 @@ func partition(from kmsg.MetadataResponseTopicPartition) cluster.Partition {
 		p.State = cluster.StateUnknown
 		return p
 	}
-	if p.Leader < 0 {
-		p.Leader = cluster.NoLeader
-	}
+	p.Leader = max(p.Leader, cluster.NoLeader)
 	return p
 }

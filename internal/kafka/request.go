@@ -20,7 +20,8 @@ import (
 var errCorrelation = errors.New("correlation id does not match the request")
 
 // requestor sends requests to a broker, in the newest of some versions that the broker supports. It
-// implements kmsg.Requestor, which the RequestWith method of every request needs.
+// implements kmsg.Requestor, which the RequestWith method of every request needs. Sarama does not support all
+// requests, and sleeps while a broker throttles the client.
 type requestor struct {
 	client   *Client
 	node     Node
