@@ -111,7 +111,10 @@ func (s *server) read(ctx context.Context, opts EnsembleOptions) (_ cluster.Serv
 	ctx, cancel := context.WithTimeout(ctx, serverTimeout)
 	defer cancel()
 
-	server := s.queryMode(ctx, opts.Dial)
+	server := s.query(ctx, opts.Dial)
+	if s.observe(server) {
+		server = s.queryShared(ctx, opts.Dial, server)
+	}
 	if server.Err != nil && server.Status != cluster.ServerNotAllowed {
 		return server, server.Err
 	}

@@ -169,9 +169,7 @@ func release(full string) string {
 	if i := strings.LastIndexByte(version, '-'); i >= 0 {
 		version = strings.TrimRight(version[:i], "-")
 	}
-	odd := func(c rune) bool {
-		return (c < '0' || c > '9') && (c < 'a' || c > 'z') && (c < 'A' || c > 'Z') && !strings.ContainsRune(".-_+", c)
-	}
+	odd := func(c rune) bool { return notInMetricName(c) && !strings.ContainsRune(".-+", c) }
 	if len(version) > 64 || strings.ContainsFunc(version, odd) {
 		return ""
 	}

@@ -41,9 +41,7 @@ type Lock struct {
 // such as "host1:9308 pid 77". The default session timeout is six seconds. NewLock does not
 // connect. The caller must close the lock.
 func NewLock(opts SessionOptions, path, self string) *Lock {
-	if opts.Timeout <= 0 {
-		opts.Timeout = lockTimeout
-	}
+	opts.Timeout = cmp.Or(opts.Timeout, lockTimeout)
 	opts.exclusive = true
 	session := NewSession(opts)
 	return &Lock{session: session, path: session.opts.Chroot + "/" + strings.Trim(path, "/"), self: self}
@@ -72,16 +70,10 @@ func (l *Lock) ElectPreferred(ctx context.Context, requested map[string][]int32,
 // elections is set, preferred leader elections; see [IsUnauthorized]. It writes nothing, since its
 // transactions contain a check that always fails.
 func (l *Lock) CheckAccess(ctx context.Context, elections bool) error {
-	paths := []string{l.path + "/access"}
-	if elections {
-		paths = append(paths, l.session.opts.Chroot+electionPath)
+	if err := l.checkCreate(ctx, l.path+"/access"); err != nil || !elections {
+		return err
 	}
-	for _, path := range paths {
-		if err := l.checkCreate(ctx, path); err != nil {
-			return err
-		}
-	}
-	return nil
+	return l.checkCreate(ctx, l.session.opts.Chroot+electionPath)
 }
 
 // impossibleVersion is a version that a new znode does not have.

@@ -180,7 +180,7 @@ func (s *Session) readOldOffsets(ctx context.Context, groups []*oldGroup, starte
 	if offsets > maxOldOffsets {
 		return errOldOffsets
 	}
-	return each(len(reads), func(i int) error { return reads[i]() })
+	return together(reads...)
 }
 
 // parseOldOffset parses an offset in decimal digits.

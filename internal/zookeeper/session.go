@@ -1,6 +1,7 @@
 package zookeeper
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -82,18 +83,14 @@ type client struct {
 // NewSession returns a session. It does not connect.
 func NewSession(opts SessionOptions) *Session {
 	opts.Chroot = strings.TrimRight(opts.Chroot, "/")
-	if opts.Timeout <= 0 {
-		opts.Timeout = defaultSessionTimeout
-	}
+	opts.Timeout = cmp.Or(opts.Timeout, defaultSessionTimeout)
 	if opts.Dial == nil {
 		opts.Dial = defaultDial
 	}
 	if opts.Changed == nil {
 		opts.Changed = func(string) {}
 	}
-	if opts.Log == nil {
-		opts.Log = slog.New(slog.DiscardHandler)
-	}
+	opts.Log = cmp.Or(opts.Log, slog.New(slog.DiscardHandler))
 	return &Session{opts: opts, auth: authenticator{prepare: opts.Auth}, connecting: make(chan struct{}, 1)}
 }
 
@@ -131,7 +128,7 @@ func (s *Session) drop(c *client, last []byte) {
 	s.last = last
 	_ = c.connection.Close()
 	s.ending.Go(c.close)
-	s.notify(sessionChange)
+	s.opts.Changed(sessionChange)
 }
 
 // connected returns the client for a call, or nil if there is none. The caller must end the call.

@@ -26,15 +26,6 @@ var ensembleStats = map[string]bool{
 	"zk_outstanding_requests": true, // high in every poll only if all servers are slow
 }
 
-// queryMode queries the mode and basic statistics.
-func (s *server) queryMode(ctx context.Context, dial DialFunc) cluster.Server {
-	server := s.query(ctx, dial)
-	if s.observe(server) {
-		return s.queryShared(ctx, dial, server)
-	}
-	return server
-}
-
 // observe records a response. It returns whether the address is, or may be, shared by several
 // servers, because this response does not fit the last one.
 func (s *server) observe(server cluster.Server) (shared bool) {

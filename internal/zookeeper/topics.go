@@ -3,10 +3,13 @@ package zookeeper
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strconv"
 	"time"
+
+	"github.com/go-zookeeper/zk"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
@@ -29,6 +32,9 @@ type Topics struct {
 	Faults []cluster.Fault // znodes that could not be read or parsed; also set with an error
 }
 
+// newTopicAge is how long brokers may take to learn of a new topic.
+const newTopicAge = time.Minute
+
 // Topics reads the partitions that metadata lacks, which topics are being deleted, and which
 // reassignments were requested. Metadata comes from the controller; Topics takes ownership of it. Without
 // it, which is nil, every partition is read from ZooKeeper. Topics returns by the
@@ -38,20 +44,9 @@ type Topics struct {
 // takes over partitions in between would appear to lead without being registered, which
 // looks like an outage. Topics therefore checks at the end whether the registered brokers
 // are still the same.
-func (s *Session) Topics(ctx context.Context, brokers *Brokers, metadata *cluster.TopicMetadata) (Topics, error) {
+func (s *Session) Topics(ctx context.Context, brokers *Brokers, metadata *cluster.TopicMetadata) (t Topics, err error) {
 	f := &faults{}
-	t, err := s.readTopicMetadata(ctx, brokers, metadata, f)
-	t.Faults = f.all()
-	return t, err
-}
-
-// newTopicAge is how long brokers may take to learn of a new topic.
-const newTopicAge = time.Minute
-
-// readTopicMetadata reads the topics that are being deleted last. Kafka creates the
-// deletion mark before it removes the first state, and removes it after the topic: a
-// topic that was incomplete because of its deletion is marked by then, or gone.
-func (s *Session) readTopicMetadata(ctx context.Context, brokers *Brokers, metadata *cluster.TopicMetadata, f *faults) (Topics, error) {
+	defer func() { t.Faults = f.all() }()
 	fromController := metadata != nil
 	if !fromController {
 		metadata = &cluster.TopicMetadata{Topics: []cluster.Topic{}}
@@ -68,6 +63,8 @@ func (s *Session) readTopicMetadata(ctx context.Context, brokers *Brokers, metad
 	if err := deniedTopics(topics, f); err != nil {
 		return Topics{}, err
 	}
+	// Deletions are read last. Kafka creates the mark before it removes the first state, and removes it after the
+	// topic: a topic that was incomplete because of its deletion is marked by then, or gone.
 	changes, err := s.readTopicChanges(ctx, brokers.Registrations, f)
 	if err != nil {
 		return Topics{}, err
@@ -76,17 +73,16 @@ func (s *Session) readTopicMetadata(ctx context.Context, brokers *Brokers, metad
 	if err != nil {
 		return Topics{}, err
 	}
-	hidden := false
-	for _, t := range topics {
-		metadata.Topics = append(metadata.Topics, *t)
-		hidden = hidden || fromController && time.Since(t.CreatedAt) > newTopicAge
+	t = Topics{Metadata: metadata, Reassignments: changes.reassignments}
+	for _, topic := range topics {
+		metadata.Topics = append(metadata.Topics, *topic)
+		t.Hidden = t.Hidden || fromController && time.Since(topic.CreatedAt) > newTopicAge
 	}
 	if len(topics) > 0 {
 		metadata.OfflineReplicasKnown = false
 		slices.SortFunc(metadata.Topics, func(a, b cluster.Topic) int { return cmp.Compare(a.Name, b.Name) })
 	}
 	changes.apply(metadata)
-	t := Topics{Metadata: metadata, Hidden: hidden, Reassignments: changes.reassignments}
 	if err := s.checkBrokers(ctx, brokers, &t, f); err != nil {
 		return Topics{}, err
 	}
@@ -162,4 +158,88 @@ func (s *Session) dropInconsistent(metadata *cluster.TopicMetadata, before map[i
 				s.opts.Chroot, topicsPath, dropped),
 		})
 	}
+}
+
+const topicsPath = "/brokers/topics"
+
+// readTopics reads topics and the states of their partitions. It leaves out deleted topics.
+func (s *Session) readTopics(ctx context.Context, names []string, f *faults) ([]*cluster.Topic, error) {
+	topics := make([]*cluster.Topic, len(names))
+	err := each(len(names), func(i int) (err error) {
+		topics[i], err = s.readTopic(ctx, names[i], f)
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	topics = slices.DeleteFunc(topics, func(t *cluster.Topic) bool { return t == nil })
+
+	var reads []func() error
+	for _, t := range topics {
+		for i := range t.Partitions {
+			if p := &t.Partitions[i]; !p.Unreadable {
+				reads = append(reads, func() error { return s.readState(ctx, t.Name, p, f) })
+			}
+		}
+	}
+	return topics, together(reads...)
+}
+
+// readTopic reads the assignment of a topic. It returns nil if the topic was deleted.
+func (s *Session) readTopic(ctx context.Context, name string, f *faults) (*cluster.Topic, error) {
+	path := topicsPath + "/" + name
+	node, err := s.get(ctx, path)
+	switch {
+	case errors.Is(err, zk.ErrNoNode):
+		return nil, nil
+	case err != nil:
+		return &cluster.Topic{Name: name, Unreadable: true}, s.ignoreZnodeError(path, err, f)
+	}
+	t := &cluster.Topic{Name: name, Created: node.stat.Czxid, CreatedAt: time.UnixMilli(node.stat.Ctime)}
+	t.ID, t.Partitions, err = parseTopic(node.data)
+	if err != nil {
+		f.add(s.target(path), s.damaged(path, err))
+		t.Unreadable = len(t.Partitions) == 0
+	}
+	return t, nil
+}
+
+// readState reads the state of a partition.
+func (s *Session) readState(ctx context.Context, topic string, p *cluster.Partition, f *faults) error {
+	path := pathOfState(cluster.PartitionName{Topic: topic, Partition: p.ID})
+	data, version, err := s.getWatched(ctx, path)
+	switch {
+	case errors.Is(err, zk.ErrNoNode):
+		p.State = cluster.StateAbsent
+		return nil
+	case err != nil:
+		p.Unreadable = true
+		return s.ignoreZnodeError(path, err, f)
+	}
+	p.Version = version
+	if err := parseState(data, p); err != nil {
+		p.Unreadable = p.State == cluster.StateUnknown
+		f.add(s.target(path), s.damaged(path, err))
+	}
+	return nil
+}
+
+// isIncomplete reports whether a topic lacks the state of a partition and is not being deleted: it may have been
+// deleted meanwhile, or deleted and created again. Otherwise the controller has not written the state yet.
+func (c topicChanges) isIncomplete(t *cluster.Topic) bool { return lacksState(t) && !c.isDeleting(t) }
+
+// rereadIncomplete reads incomplete topics again.
+func (s *Session) rereadIncomplete(ctx context.Context, topics []*cluster.Topic, changes topicChanges, f *faults) ([]*cluster.Topic, error) {
+	var names []string
+	for _, t := range topics {
+		if changes.isIncomplete(t) {
+			names = append(names, t.Name)
+		}
+	}
+	reread, err := s.readTopics(ctx, names, f)
+	return append(slices.DeleteFunc(topics, changes.isIncomplete), reread...), err
+}
+
+func lacksState(t *cluster.Topic) bool {
+	return slices.ContainsFunc(t.Partitions, func(p cluster.Partition) bool { return p.State == cluster.StateAbsent })
 }

@@ -117,13 +117,6 @@ func (s *Session) handleEvent(c *client, event zk.Event) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.client == c && event.Type > 0 { // a watch has fired
-		s.notify(strings.TrimPrefix(event.Path, s.opts.Chroot))
-	}
-}
-
-// notify reports a change. The caller holds the lock.
-func (s *Session) notify(what string) {
-	if !s.closed {
-		s.opts.Changed(what)
+		s.opts.Changed(strings.TrimPrefix(event.Path, s.opts.Chroot))
 	}
 }
