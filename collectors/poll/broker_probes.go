@@ -1,8 +1,8 @@
 package poll
 
 import (
+	"cmp"
 	"context"
-	"fmt"
 	"slices"
 	"sync"
 	"time"
@@ -181,9 +181,7 @@ func (r *pollState) finishProbes() {
 		faults := append(r.listBrokers(), r.listBootstrap()...)
 		r.Release = oldestRelease(r.Brokers)
 		r.detectMissingController()
-		if mode := r.reportedMode(); mode != "" {
-			r.Mode = mode
-		}
+		r.Mode = cmp.Or(r.reportedMode(), r.Mode)
 		if r.HasKRaftController() != r.prev.HasKRaftController() {
 			// These are settings of the former controller.
 			r.LeaderRebalance = nil
@@ -233,7 +231,7 @@ func (r *pollState) listBrokers() (faults []cluster.Fault) {
 			if b.Probe.Answered() {
 				r.identify(&b)
 			}
-			faults = append(faults, r.countProbe(fmt.Sprintf("broker %d at %s", k.ID, k.Address), b.Probe)...)
+			faults = append(faults, r.countProbe(probe.node.String(), b.Probe)...)
 		} else if b.Registration != nil {
 			_, b.Probe.Err = r.reader.address(b.Registration)
 			fault := brokerFault(k.ID, b.Probe.Err)

@@ -52,7 +52,12 @@ func (p *Reader) Elect(
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	if byZnode {
-		written, err := p.writeElection(ctx, requested, f)
+		var written map[string][]int32
+		if p.lock != nil {
+			written, err = p.lock.ElectPreferred(ctx, requested, f.Revision)
+		} else {
+			written, err = p.registry.ElectPreferred(ctx, requested)
+		}
 		if written == nil && err != nil {
 			return nil, err
 		}
@@ -60,17 +65,6 @@ func (p *Reader) Elect(
 	}
 	defer p.electionClient.Retain(nil) // elections are rare, so close the connection
 	return p.electionClient.ElectPreferred(ctx, n, requested, func() error { return f.Confirm(ctx) })
-}
-
-func (p *Reader) writeElection(
-	ctx context.Context,
-	requested map[string][]int32,
-	f rebalance.Fence,
-) (written map[string][]int32, err error) {
-	if p.lock != nil {
-		return p.lock.ElectPreferred(ctx, requested, f.Revision)
-	}
-	return p.registry.ElectPreferred(ctx, requested)
 }
 
 // WritesElections reports whether elections are written to ZooKeeper.
@@ -117,9 +111,8 @@ func (p *Reader) elector(s *cluster.Snapshot) (n kafka.Node, byZnode bool, err e
 // kraftForwarder returns a broker that forwards ElectLeaders to a KRaft controller. During a
 // migration, brokers in ZooKeeper mode do so, too.
 func (p *Reader) kraftForwarder(s *cluster.Snapshot) (kafka.Node, error) {
-	for i := range s.Brokers {
-		b := &s.Brokers[i]
-		if n := kafka.NodeOf(b); b.Probe.Answered() && !b.IsDown() && p.brokers.Identity(n).ElectLeaders {
+	for _, n := range answering(s) {
+		if p.brokers.Identity(n).ElectLeaders {
 			return n, nil
 		}
 	}

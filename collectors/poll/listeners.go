@@ -30,7 +30,7 @@ func (p *Reader) address(b *cluster.Registration) (string, error) {
 	case p.cfg.Kafka.Listener != "":
 		return "", fmt.Errorf("no listener %q registered, only %s: change kafka.listener", p.cfg.Kafka.Listener, describeListeners(b.Endpoints))
 	default:
-		return "", fmt.Errorf("no %s listener registered, only %s: set kafka.tls and kafka.sasl", p.protocol(), describeListeners(b.Endpoints))
+		return "", fmt.Errorf("no %s listener registered, only %s: set kafka.tls and kafka.sasl", p.cfg.Kafka.Protocol(), describeListeners(b.Endpoints))
 	}
 }
 
@@ -72,23 +72,7 @@ func (p *Reader) matches(e cluster.Endpoint) bool {
 	case listener != "":
 		return e.Listener == listener
 	default:
-		return e.Protocol == p.protocol()
-	}
-}
-
-// protocol returns the security protocol according to kafka.tls and kafka.sasl.
-func (p *Reader) protocol() string {
-	tls := p.cfg.Kafka.TLS.Enabled
-	sasl := p.cfg.Kafka.SASL.Mechanism != ""
-	switch {
-	case tls && sasl:
-		return "SASL_SSL"
-	case sasl:
-		return "SASL_PLAINTEXT"
-	case tls:
-		return "SSL"
-	default:
-		return "PLAINTEXT"
+		return e.Protocol == p.cfg.Kafka.Protocol()
 	}
 }
 

@@ -116,7 +116,7 @@ func (r *pollState) refreshConfigs(ctx context.Context, metadata *cluster.TopicM
 		read = func(ctx context.Context, topics []string) (topicConfigs, []cluster.Fault) {
 			return r.configsFromBroker(ctx, n, topics)
 		}
-	} else if r.reader.registry == nil || len(r.answering()) == 0 {
+	} else if r.reader.registry == nil || len(answering(r.Snapshot)) == 0 {
 		return nil
 	}
 	for batch := range slices.Chunk(due, configsBatch) {
@@ -174,11 +174,9 @@ func (r *pollState) topicsToRefresh(metadata *cluster.TopicMetadata, now time.Ti
 			continue
 		}
 		m, known := r.reader.configs[t.Name]
-		if same, _ := m.topic.Same(t); !same {
-			known = false
-		}
+		same, _ := m.topic.Same(t)
 		switch {
-		case !known:
+		case !known, !same:
 			unread = append(unread, t.Name)
 			continue
 		case m.damaged: // every poll reports it
@@ -229,9 +227,7 @@ func (r *pollState) configsFromBroker(ctx context.Context, n kafka.Node, topics 
 			configs[topic] = topicConfig{denial: &fault}
 		}
 		count++
-		if first == nil {
-			first = fmt.Errorf("topic %s: %w", topic, err)
-		}
+		first = cmp.Or(first, fmt.Errorf("topic %s: %w", topic, err))
 	}
 	var faults []cluster.Fault
 	if first != nil {

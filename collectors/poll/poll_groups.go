@@ -30,7 +30,7 @@ func (r *pollState) readCoordinators(ctx context.Context) ([]cluster.Fault, erro
 	if !ok {
 		return nil, dependsOn(cluster.SourcePartitions)
 	}
-	coordinators := r.answering()
+	coordinators := answering(r.Snapshot)
 	if len(coordinators) == 0 {
 		return nil, fmt.Errorf("%w (no broker answers)", cluster.ErrDepends)
 	}
@@ -49,10 +49,9 @@ func (r *pollState) readCoordinators(ctx context.Context) ([]cluster.Fault, erro
 
 // answering returns the registered brokers that answered their probe. Only these are queried
 // further in this poll.
-func (r *pollState) answering() []kafka.Node {
-	var nodes []kafka.Node
-	for i := range r.Brokers {
-		if b := &r.Brokers[i]; b.Probe.Answered() && !b.IsDown() {
+func answering(s *cluster.Snapshot) (nodes []kafka.Node) {
+	for i := range s.Brokers {
+		if b := &s.Brokers[i]; b.Probe.Answered() && !b.IsDown() {
 			nodes = append(nodes, kafka.NodeOf(b))
 		}
 	}
@@ -61,7 +60,7 @@ func (r *pollState) answering() []kafka.Node {
 
 // answeringWith returns the brokers of answering that have a capability.
 func (r *pollState) answeringWith(has func(kafka.Identity) bool) []kafka.Node {
-	return slices.DeleteFunc(r.answering(), func(n kafka.Node) bool { return !has(r.reader.brokers.Identity(n)) })
+	return slices.DeleteFunc(answering(r.Snapshot), func(n kafka.Node) bool { return !has(r.reader.brokers.Identity(n)) })
 }
 
 // joinGroups stores the groups of all coordinators in the snapshot, and what is remembered of them. The errors are
@@ -88,8 +87,13 @@ func (r *pollState) joinGroups(all []coordinatedGroups, errs []error, old oldGro
 	// It may have been created since the metadata was read, so report it in the second poll.
 	r.HiddenTopics = r.HiddenTopics || hidden && r.reader.offsetsTopicHidden
 	r.reader.offsetsTopicHidden = hidden
-	limited := false
-	var incomplete []int32
+	groups := &cluster.Groups{
+		Groups:           mergeGroups(all),
+		OffsetsRetention: r.offsetsRetention(),
+		Old:              old.Groups,
+		OldLimited:       old.Limited,
+		OldUnknown:       old.failed,
+	}
 	for i := range all {
 		for group, topics := range all[i].topics {
 			r.reader.groups.add(group, r.Started, topics...)
@@ -103,23 +107,15 @@ func (r *pollState) joinGroups(all []coordinatedGroups, errs []error, old oldGro
 		for _, group := range all[i].deleted {
 			r.reader.groups.remove(group)
 		}
-		limited = limited || all[i].truncated
+		groups.Limited = groups.Limited || all[i].truncated
 		if all[i].incomplete {
-			incomplete = append(incomplete, all[i].node.ID)
+			groups.FailedCoordinators = append(groups.FailedCoordinators, all[i].node.ID)
 		}
 	}
 	r.reader.oldGroups = old
 	r.addOldGroups(old.Groups)
 	r.reader.groups.forget(r.Started)
-	r.Groups = cluster.NewResult(&cluster.Groups{
-		Groups:             mergeGroups(all),
-		FailedCoordinators: incomplete,
-		Limited:            limited,
-		OffsetsRetention:   r.offsetsRetention(),
-		Old:                old.Groups,
-		OldLimited:         old.Limited,
-		OldUnknown:         old.failed,
-	})
+	r.Groups = cluster.NewResult(groups)
 	return faults, nil
 }
 

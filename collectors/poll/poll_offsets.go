@@ -20,10 +20,11 @@ func (r *pollState) readOffsets(ctx context.Context) {
 			return nil, dependsOn(cluster.SourcePartitions)
 		}
 		led := r.monitoredByLeader(metadata)
-		leaders := slices.DeleteFunc(r.answering(), func(n kafka.Node) bool { return len(led[n.ID]) == 0 })
-		results := make([]leaderResult, len(leaders))
+		leaders := slices.DeleteFunc(answering(r.Snapshot), func(n kafka.Node) bool { return len(led[n.ID]) == 0 })
+		results := make([]leaderReader, len(leaders))
 		errs := concurrently(leaders, func(i int, n kafka.Node) error {
-			return r.readLeader(ctx, n, metadata, led[n.ID], &results[i])
+			results[i] = leaderReader{pollState: r, node: n, metadata: metadata, led: led[n.ID]}
+			return results[i].read(ctx)
 		})
 		answered := false
 		for i, a := range results {
@@ -32,7 +33,7 @@ func (r *pollState) readOffsets(ctx context.Context) {
 			}
 			faults = append(faults, a.faults...)
 			answered = answered || a.answered
-			r.timestampOffsets = append(r.timestampOffsets, a.timestampOffsets...)
+			r.timestampOffsets = append(r.timestampOffsets, a.found...)
 		}
 		switch {
 		case answered || len(led) == 0:
@@ -97,44 +98,48 @@ func (r *pollState) committedTopics() map[string]bool {
 	return topics
 }
 
-// leaderResult is the result of querying one leader. Its offsets are stored in the metadata.
-type leaderResult struct {
-	answered         bool // at least one request succeeded
-	faults           []cluster.Fault
-	timestampOffsets []tracking.TimestampOffset
+// leaderReader reads offsets from one broker. Several may run at the same time, since their partitions differ.
+type leaderReader struct {
+	*pollState
+	node     kafka.Node
+	metadata *cluster.TopicMetadata
+	led      map[string][]int32
+
+	answered bool // at least one request succeeded
+	faults   []cluster.Fault
+	found    []tracking.TimestampOffset
 }
 
-// readLeader requests offsets from one leader and stores them in the metadata. It may run
-// concurrently for different leaders, since their partitions differ.
-func (r *pollState) readLeader(
-	ctx context.Context,
-	n kafka.Node,
-	metadata *cluster.TopicMetadata,
-	requested map[string][]int32,
-	a *leaderResult,
-) error {
-	fault := func(err error) { a.faults = append(a.faults, brokerFault(n.ID, err)) }
+// read requests the offsets of the partitions that the broker leads.
+func (r *leaderReader) read(ctx context.Context) error {
 	for _, position := range []kafka.Position{kafka.Latest, kafka.Earliest} {
-		offsets, err := r.reader.brokers.ListOffsets(ctx, n, position, requested)
-		if err != nil {
+		if err := r.readPosition(ctx, position, r.led); err != nil {
 			return err // the second request would fail as well
 		}
-		a.answered = true
-		if err := setOffsets(metadata, requested, position, offsets); err != nil {
-			fault(err)
-		}
 	}
-	if err := r.readLastStable(ctx, n, metadata, requested); err != nil {
-		fault(err)
-	}
-	offsets, err := r.lookUpWithBackoff(ctx, n, requested)
-	if err != nil {
-		f := brokerFault(n.ID, err)
+	r.addFault(r.readLastStable(ctx))
+	if err := r.lookUpWithBackoff(ctx); err != nil {
+		f := brokerFault(r.node.ID, err)
 		f.Target += ", looking up timestamps"
-		a.faults = append(a.faults, f)
+		r.faults = append(r.faults, f)
 	}
-	a.timestampOffsets = offsets
 	return nil
+}
+
+func (r *leaderReader) addFault(err error) {
+	if err != nil {
+		r.faults = append(r.faults, brokerFault(r.node.ID, err))
+	}
+}
+
+// readPosition stores offsets in the metadata. The error is only for a failure of the request.
+func (r *leaderReader) readPosition(ctx context.Context, position kafka.Position, requested map[string][]int32) error {
+	offsets, err := r.reader.brokers.ListOffsets(ctx, r.node, position, requested)
+	if err == nil {
+		r.answered = true
+		r.addFault(setOffsets(r.metadata, requested, position, offsets))
+	}
+	return err
 }
 
 // setOffsets stores offsets in the metadata. The error contains the number of partitions
@@ -176,42 +181,34 @@ func setOffsets(metadata *cluster.TopicMetadata, requested map[string][]int32, p
 const maxTimestampLookups = 2000
 
 // readLastStable requests the last stable offsets that consumer groups may be waiting for.
-func (r *pollState) readLastStable(ctx context.Context, n kafka.Node, metadata *cluster.TopicMetadata, led map[string][]int32) error {
+func (r *leaderReader) readLastStable(ctx context.Context) error {
 	requested := map[string][]int32{}
 	for topic, wanted := range r.lookups.LastStable {
-		for _, id := range led[topic] {
+		for _, id := range r.led[topic] {
 			if wanted[id] {
 				requested[topic] = append(requested[topic], id)
 			}
 		}
 	}
-	if len(requested) == 0 || !r.reader.brokers.Identity(n).StableOffsets {
+	if len(requested) == 0 || !r.reader.brokers.Identity(r.node).StableOffsets {
 		return nil
 	}
-	offsets, err := r.reader.brokers.ListOffsets(ctx, n, kafka.LastStable, requested)
-	if err != nil {
-		return err
-	}
-	return setOffsets(metadata, requested, kafka.LastStable, offsets)
+	return r.readPosition(ctx, kafka.LastStable, requested)
 }
 
 // lookUpTimestamps requests offsets by timestamp. It does not for old releases, which have no timestamps, and for
 // topics in tiered storage, which the broker might have to fetch.
-func (r *pollState) lookUpTimestamps(
-	ctx context.Context,
-	n kafka.Node,
-	led map[string][]int32,
-) (offsets []tracking.TimestampOffset, err error) {
+func (r *leaderReader) lookUpTimestamps(ctx context.Context) error {
 	requested := map[string]map[int32]time.Time{}
 	left := maxTimestampLookups
 	for topic, wanted := range r.lookups.Since {
-		isSupported := r.reader.brokers.Identity(n).Timestamps && r.isLocal(n, topic)
-		for _, id := range led[topic] {
+		isSupported := r.reader.brokers.Identity(r.node).Timestamps && r.isLocal(r.node, topic)
+		for _, id := range r.led[topic] {
 			since, ok := wanted[id]
 			switch {
 			case !ok:
 			case !isSupported:
-				offsets = append(offsets, tracking.TimestampOffset{Topic: topic, Partition: id, Unsupported: true})
+				r.found = append(r.found, tracking.TimestampOffset{Topic: topic, Partition: id, Unsupported: true})
 			case left > 0:
 				if requested[topic] == nil {
 					requested[topic] = map[int32]time.Time{}
@@ -222,22 +219,17 @@ func (r *pollState) lookUpTimestamps(
 		}
 	}
 	if len(requested) == 0 {
-		return offsets, nil
+		return nil
 	}
-	response, err := r.reader.brokers.OffsetsSince(ctx, n, requested)
+	response, err := r.reader.brokers.OffsetsSince(ctx, r.node, requested)
 	if err != nil {
-		return offsets, err
+		return err
 	}
-	found, err := timestampOffsetsFrom(response, requested)
-	return append(offsets, found...), err
+	return r.addTimestamps(response, requested)
 }
 
-// timestampOffsetsFrom converts the response. The error is that of one of the failed
-// partitions.
-func timestampOffsetsFrom(
-	response kafka.Offsets,
-	requested map[string]map[int32]time.Time,
-) (offsets []tracking.TimestampOffset, failed error) {
+// addTimestamps converts the response. The error is that of one of the failed partitions.
+func (r *leaderReader) addTimestamps(response kafka.Offsets, requested map[string]map[int32]time.Time) (failed error) {
 	for topic, partitions := range requested {
 		for id, since := range partitions {
 			f := response[topic][id]
@@ -246,7 +238,7 @@ func timestampOffsetsFrom(
 				failed = moreSevere(failed, f.Err)
 				continue
 			}
-			offsets = append(offsets, tracking.TimestampOffset{
+			r.found = append(r.found, tracking.TimestampOffset{
 				Topic:       topic,
 				Partition:   id,
 				Asked:       since,
@@ -256,7 +248,7 @@ func timestampOffsetsFrom(
 			})
 		}
 	}
-	return offsets, failed
+	return failed
 }
 
 const (
@@ -275,22 +267,22 @@ type failedLookup struct {
 
 // lookUpWithBackoff requests offsets by timestamp unless the leader failed recently. It uses
 // at most half of the remaining time.
-func (r *pollState) lookUpWithBackoff(ctx context.Context, n kafka.Node, led map[string][]int32) ([]tracking.TimestampOffset, error) {
+func (r *leaderReader) lookUpWithBackoff(ctx context.Context) error {
 	if len(r.lookups.Since) == 0 {
-		return nil, nil
+		return nil
 	}
-	if last, ok := r.reader.failedLookups.Load(n.ID); ok && r.Started.Sub(last.(failedLookup).at) < timestampBackoff {
-		return nil, last.(failedLookup).err
+	if last, ok := r.reader.failedLookups.Load(r.node.ID); ok && r.Started.Sub(last.(failedLookup).at) < timestampBackoff {
+		return last.(failedLookup).err
 	}
 	ctx, cancelShare := withShare(ctx, 2)
 	defer cancelShare()
 	ctx, cancel := context.WithTimeout(ctx, timestampTimeout)
 	defer cancel()
-	offsets, err := r.lookUpTimestamps(ctx, n, led)
+	err := r.lookUpTimestamps(ctx)
 	if err == nil {
-		r.reader.failedLookups.Delete(n.ID)
+		r.reader.failedLookups.Delete(r.node.ID)
 	} else if !kafka.IsRetriable(err) {
-		r.reader.failedLookups.Store(n.ID, failedLookup{r.Started, err})
+		r.reader.failedLookups.Store(r.node.ID, failedLookup{r.Started, err})
 	}
-	return offsets, err
+	return err
 }

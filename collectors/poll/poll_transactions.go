@@ -42,7 +42,8 @@ func (r *pollState) scanTransactions(ctx context.Context) {
 	leaders := r.answeringWith(func(i kafka.Identity) bool { return i.StableOffsets })
 	results := make([]tracking.TransactionScan, len(leaders))
 	errs := concurrently(leaders, func(i int, n kafka.Node) (err error) {
-		results[i], err = r.scanLeader(ctx, n, metadata, led[n.ID])
+		leader := leaderReader{pollState: r, node: n, metadata: metadata, led: led[n.ID]}
+		results[i], err = leader.scan(ctx)
 		return err
 	})
 	for i, n := range leaders {
@@ -68,29 +69,24 @@ func (r *pollState) scanTransactions(ctx context.Context) {
 	}
 }
 
-// scanLeader finds the open transactions of the partitions that a broker leads.
-func (r *pollState) scanLeader(
-	ctx context.Context,
-	n kafka.Node,
-	metadata *cluster.TopicMetadata,
-	led map[string][]int32,
-) (tracking.TransactionScan, error) {
+// scan finds the open transactions of the partitions that a broker leads.
+func (r *leaderReader) scan(ctx context.Context) (tracking.TransactionScan, error) {
 	scan := tracking.TransactionScan{Open: map[cluster.PartitionName]int64{}}
-	if len(led) == 0 {
+	if len(r.led) == 0 {
 		return scan, nil
 	}
 	// The ends come first: a stable offset that is read later is only lower because of a transaction.
-	ends, err := r.missingEnds(ctx, n, metadata, led)
+	ends, err := r.missingEnds(ctx)
 	if err != nil {
 		return scan, err
 	}
-	stable, err := r.reader.brokers.ListOffsets(ctx, n, kafka.LastStable, led)
+	stable, err := r.reader.brokers.ListOffsets(ctx, r.node, kafka.LastStable, r.led)
 	if err != nil {
 		return scan, err
 	}
 	scan.Err = cmp.Or(slices.Concat(ends.Errs, stable.Errs)...)
-	for topic, ids := range led {
-		t := metadata.Topic(topic)
+	for topic, ids := range r.led {
+		t := r.metadata.Topic(topic)
 		for i, id := range ids {
 			name := cluster.PartitionName{Topic: topic, Partition: id}
 			end := t.End(id)
@@ -105,20 +101,15 @@ func (r *pollState) scanLeader(
 			}
 		}
 	}
-	scan.Starts, err = r.startsOf(ctx, n, metadata, scan.Open)
+	scan.Starts, err = r.startsOf(ctx, scan.Open)
 	return scan, err
 }
 
 // startsOf returns the log start offsets that the poll lacks for some partitions, as for those of excluded topics.
-func (r *pollState) startsOf(
-	ctx context.Context,
-	n kafka.Node,
-	metadata *cluster.TopicMetadata,
-	open map[cluster.PartitionName]int64,
-) (map[cluster.PartitionName]cluster.Offset, error) {
+func (r *leaderReader) startsOf(ctx context.Context, open map[cluster.PartitionName]int64) (map[cluster.PartitionName]cluster.Offset, error) {
 	missing := map[string][]int32{}
 	for _, name := range slices.SortedFunc(maps.Keys(open), cluster.PartitionName.Compare) {
-		if !metadata.Topic(name.Topic).Partition(name.Partition).Start.Known() {
+		if !r.metadata.Topic(name.Topic).Partition(name.Partition).Start.Known() {
 			missing[name.Topic] = append(missing[name.Topic], name.Partition)
 		}
 	}
@@ -126,7 +117,7 @@ func (r *pollState) startsOf(
 	if len(missing) == 0 {
 		return starts, nil
 	}
-	response, err := r.reader.brokers.ListOffsets(ctx, n, kafka.Earliest, missing)
+	response, err := r.reader.brokers.ListOffsets(ctx, r.node, kafka.Earliest, missing)
 	if err != nil {
 		return nil, err
 	}
@@ -139,13 +130,13 @@ func (r *pollState) startsOf(
 }
 
 // missingEnds requests the end offsets of the topics for which the poll has none.
-func (r *pollState) missingEnds(ctx context.Context, n kafka.Node, metadata *cluster.TopicMetadata, led map[string][]int32) (kafka.LogOffsets, error) {
-	missing := maps.Clone(led)
-	maps.DeleteFunc(missing, func(topic string, ids []int32) bool { return metadata.Topic(topic).End(ids[0]).Known() })
+func (r *leaderReader) missingEnds(ctx context.Context) (kafka.LogOffsets, error) {
+	missing := maps.Clone(r.led)
+	maps.DeleteFunc(missing, func(topic string, ids []int32) bool { return r.metadata.Topic(topic).End(ids[0]).Known() })
 	if len(missing) == 0 {
 		return kafka.LogOffsets{}, nil
 	}
-	return r.reader.brokers.ListOffsets(ctx, n, kafka.Latest, missing)
+	return r.reader.brokers.ListOffsets(ctx, r.node, kafka.Latest, missing)
 }
 
 // findHeldOffsets asks whether a transaction that stays open in the offsets topic belongs to a group that had stalled

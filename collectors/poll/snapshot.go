@@ -90,7 +90,7 @@ func (r *pollState) requestedReassignments() cluster.Reassignments {
 // recordsReassignments reports whether the brokers record reassignments in the topics.
 func (r *pollState) recordsReassignments() bool {
 	able := r.answeringWith(func(i kafka.Identity) bool { return i.Reassignments })
-	return len(able) > 0 && len(able) == len(r.answering())
+	return len(able) > 0 && len(able) == len(answering(r.Snapshot))
 }
 
 // oldestRelease returns the release of the oldest registered broker as MAJOR.MINOR, or "" if

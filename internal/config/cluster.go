@@ -318,15 +318,15 @@ func (p *Probe) validate() error {
 func (k *Kafka) trimBrokers() {
 	for i, broker := range k.Brokers {
 		protocol, address, found := strings.Cut(broker, "://")
-		if found && strings.EqualFold(protocol, k.protocol()) {
+		if found && strings.EqualFold(protocol, k.Protocol()) {
 			broker = address
 		}
 		k.Brokers[i] = strings.TrimSuffix(broker, "/")
 	}
 }
 
-// protocol returns Kafka's name of the security protocol.
-func (k *Kafka) protocol() string {
+// Protocol returns Kafka's name of the security protocol.
+func (k *Kafka) Protocol() string {
 	protocol := "PLAINTEXT"
 	if k.TLS.Enabled {
 		protocol = "SSL"
@@ -339,7 +339,7 @@ func (k *Kafka) protocol() string {
 
 func (k *Kafka) validate() error {
 	if i := slices.IndexFunc(k.Brokers, func(b string) bool { return strings.Contains(b, "://") }); i >= 0 {
-		return errorAt(fmt.Sprintf("brokers[%d]", i), "must be HOST:PORT; the protocol before :// is not %s, which follows from tls and sasl", k.protocol())
+		return errorAt(fmt.Sprintf("brokers[%d]", i), "must be HOST:PORT; the protocol before :// is not %s, which follows from tls and sasl", k.Protocol())
 	}
 	return cmp.Or(
 		validServers("brokers", k.Brokers),
