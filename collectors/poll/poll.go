@@ -1,9 +1,12 @@
+// Package poll reads the state of a cluster.
+//
+// A [Reader] reads brokers, topics, groups and ZooKeeper servers within a deadline. Package analysis judges
+// what it has read.
 package poll
 
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"runtime/debug"
 	"sync"
 	"time"
@@ -160,25 +163,4 @@ func (r *pollState) reportedMode() (mode cluster.Mode) {
 		}
 	}
 	return mode
-}
-
-// brokerFault returns the fault of a broker. The target must not vary between polls, since it
-// identifies the problem.
-func brokerFault(id int32, err error) cluster.Fault {
-	return cluster.Fault{Target: cluster.BrokerTarget(id), Reason: kafka.Reason(err), Err: err}
-}
-
-// nodeFault returns the fault of a broker, or of a bootstrap address, which has no ID.
-func nodeFault(n kafka.Node, err error) cluster.Fault {
-	fault := brokerFault(n.ID, err)
-	if n.ID < 0 {
-		fault.Target = cluster.BootstrapAddress + n.Addr
-	}
-	return fault
-}
-
-func panicked(v any) error { return fmt.Errorf("%w: %v", panics.Err, v) }
-
-func dependsOn(source cluster.Source) error {
-	return fmt.Errorf("%w (%s)", cluster.ErrDepends, source)
 }

@@ -1,0 +1,133 @@
+package poll
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/kafka"
+	"github.com/evenkeel/evenkeel/internal/panics"
+)
+
+// brokerFault returns the fault of a broker. The target must not vary between polls, since it
+// identifies the problem.
+func brokerFault(id int32, err error) cluster.Fault {
+	return cluster.Fault{Target: cluster.BrokerTarget(id), Reason: kafka.Reason(err), Err: err}
+}
+
+// nodeFault returns the fault of a broker, or of a bootstrap address, which has no ID.
+func nodeFault(n kafka.Node, err error) cluster.Fault {
+	fault := brokerFault(n.ID, err)
+	if n.ID < 0 {
+		fault.Target = cluster.BootstrapAddress + n.Addr
+	}
+	return fault
+}
+
+func panicked(v any) error { return fmt.Errorf("%w: %v", panics.Err, v) }
+
+func dependsOn(source cluster.Source) error {
+	return fmt.Errorf("%w (%s)", cluster.ErrDepends, source)
+}
+
+// Retriable errors are part of normal transitions: a leader was just elected, a coordinator is
+// loading its groups. They are only reported if they last for this time, and for this number
+// of polls.
+const (
+	minRetriable   = time.Minute
+	retriablePolls = 3
+)
+
+// retriableErrors contains when each retriable error was first seen, if it was also seen in
+// the last poll.
+type retriableErrors map[retriableKey]time.Time
+
+type retriableKey struct {
+	source cluster.Source
+	target string
+}
+
+// filter removes the retriable faults that have not lasted long enough from the outcomes of a
+// poll.
+func (e *retriableErrors) filter(outcomes map[cluster.Source]cluster.Outcome, now time.Time, interval time.Duration) {
+	last := *e
+	seen := retriableErrors{}
+	for source, o := range outcomes {
+		var kept []cluster.Fault
+		for _, f := range o.Faults {
+			if f.Reason != cluster.ReasonRetriable {
+				kept = append(kept, f)
+				continue
+			}
+			key := retriableKey{source, f.Target}
+			since, known := last[key]
+			if !known {
+				since = now
+			}
+			seen[key] = since
+			if now.Sub(since) >= max(minRetriable, retriablePolls*interval) {
+				kept = append(kept, f)
+			} else {
+				o.Passing = append(o.Passing, f)
+			}
+		}
+		if len(kept) == 0 && kafka.IsRetriable(o.Err) {
+			o.Err = fmt.Errorf("%w: %w", cluster.ErrNotReady, o.Err)
+		}
+		o.Faults = kept
+		outcomes[source] = o
+	}
+	*e = seen
+}
+
+// moreSevere returns the error to report for several partitions: the first one that is not
+// retriable, if any.
+func moreSevere(first, next error) error {
+	if first == nil || next != nil && kafka.IsRetriable(first) && !kafka.IsRetriable(next) {
+		return next
+	}
+	return first
+}
+
+// permissionMemory is how long a permission that was taken away counts as a fault. After that, it was intended.
+const permissionMemory = 7 * 24 * time.Hour
+
+// markRefused marks the errors and faults of what the user has never been allowed to read. Only a poll without any
+// failure shows that all of a source is permitted: a broker that does not answer denies nothing.
+func (r *pollState) markRefused() {
+	allAnswer := !slices.ContainsFunc(r.Brokers, func(b cluster.Broker) bool { return !b.IsDown() && !b.Probe.Answered() })
+	for source, o := range r.Outcomes {
+		permitted := r.reader.permitted[source]
+		last := permitted.All
+		if r.hasData(source) {
+			permitted.Some = r.Finished
+		} else {
+			last = permitted.Some
+		}
+		if o.Err == nil && len(o.Faults) == 0 && allAnswer {
+			permitted.All = r.Finished
+		}
+		r.reader.permitted[source] = permitted
+		if r.Finished.Sub(last) < permissionMemory {
+			continue
+		}
+		if kafka.Reason(o.Err) == cluster.ReasonPermission {
+			o.Err = fmt.Errorf("%w: %w", cluster.ErrRefused, o.Err)
+		}
+		for i := range o.Faults {
+			o.Faults[i].Refused = isDenial(o.Faults[i])
+		}
+		r.Outcomes[source] = o
+	}
+}
+
+// hasData reports whether the poll has read at least a part of a source.
+func (r *pollState) hasData(source cluster.Source) bool {
+	if groups, ok := r.Groups.Get(); ok && source == cluster.SourceGroups {
+		return slices.ContainsFunc(groups.Groups, func(g cluster.Group) bool { return !g.OffsetsUnknown })
+	}
+	return r.Outcomes[source].Err == nil
+}
+
+func isDenial(f cluster.Fault) bool { return f.Reason == cluster.ReasonPermission }
