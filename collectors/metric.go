@@ -139,12 +139,7 @@ func number[T int | int32 | int64 | float64](n T, known bool) (float64, bool) {
 	return float64(n), known
 }
 
-func boolean(is, known bool) (float64, bool) {
-	if is {
-		return 1, known
-	}
-	return 0, known
-}
+func boolean(is, known bool) (float64, bool) { return metrics.BoolValue(is), known }
 
 func timestamp(t time.Time) (float64, bool) { return seconds(t), !t.IsZero() }
 

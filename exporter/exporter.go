@@ -7,7 +7,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"iter"
 	"log/slog"
 	"net"
 	"slices"
@@ -101,7 +100,7 @@ func New(cfg *config.Config, opts Options) (*Exporter, error) {
 	}
 	e.registry.MustRegister(e.reloadSuccessful, e.reloadTimestamp, versioncollector.NewCollector("evenkeel"),
 		promcollectors.NewGoCollector(), promcollectors.NewProcessCollector(promcollectors.ProcessCollectorOpts{}),
-		rebalance.Collector{Runners: e.runners()}, watch.Collector(e.currentWatchers))
+		rebalance.Collector{Runners: e.runners}, watch.Collector(e.currentWatchers))
 	if opts.DroppedLogLines != nil {
 		e.registry.MustRegister(prometheus.NewCounterFunc(prometheus.CounterOpts{
 			Name: "evenkeel_log_lines_dropped_total",
@@ -273,12 +272,10 @@ func (e *Exporter) recordReload(err error) {
 	e.mu.Lock()
 	e.reloadErr = err
 	e.mu.Unlock()
-	if err != nil {
-		e.reloadSuccessful.Set(0)
-		return
+	e.reloadSuccessful.Set(metrics.BoolValue(err == nil))
+	if err == nil {
+		e.reloadTimestamp.Set(float64(time.Now().UnixMilli()) / 1000)
 	}
-	e.reloadSuccessful.Set(1)
-	e.reloadTimestamp.Set(float64(time.Now().UnixMilli()) / 1000)
 }
 
 // currentWatchers returns the watchers in configuration order. The slice is a copy.
@@ -312,19 +309,14 @@ func (e *Exporter) components() cluster.ComponentErrors {
 }
 
 func (e *Exporter) statePersistent() float64 {
-	if !e.state.Persistent() || e.state.Err() != nil {
-		return 0
-	}
-	return 1
+	return metrics.BoolValue(e.state.Persistent() && e.state.Err() == nil)
 }
 
 // runners yields the current rebalancers by cluster.
-func (e *Exporter) runners() iter.Seq2[string, *rebalance.Runner] {
-	return func(yield func(string, *rebalance.Runner) bool) {
-		for _, w := range e.currentWatchers() {
-			if w.Rebalancer != nil && !yield(w.Config.Name, w.Rebalancer) {
-				return
-			}
+func (e *Exporter) runners(yield func(string, *rebalance.Runner) bool) {
+	for _, w := range e.currentWatchers() {
+		if w.Rebalancer != nil && !yield(w.Config.Name, w.Rebalancer) {
+			return
 		}
 	}
 }

@@ -3,6 +3,9 @@ package metrics
 import (
 	"fmt"
 	"runtime/debug"
+	"slices"
+	"strconv"
+	"strings"
 	"sync"
 )
 
@@ -58,4 +61,154 @@ type segment struct {
 // empty.
 type Part struct {
 	segments []segment
+}
+
+// textBuffer is the amount of text that is collected before it is compressed.
+const textBuffer = 64 << 10
+
+// Writer receives the samples of one cluster from the callback of Encoder.Encode. It must
+// not be used after the callback has returned.
+type Writer struct {
+	cluster string
+	labels  map[string]string
+	family  *Family
+	format  lineFormat // of the family
+
+	wanted    func(name string) bool // selects the families whose samples are returned; may be nil
+	collect   bool                   // the samples of the current family are returned
+	collected []Sample
+
+	batch      batch
+	text       []byte // not compressed yet
+	compressor *compressor
+	reusable   map[uint64]chunk // by the hash of their batch
+	segments   []segment
+}
+
+// Reuse offers the result of the previous poll. Samples that have not changed are not encoded again.
+func (w *Writer) Reuse(previous Part) {
+	for _, s := range previous.segments {
+		w.reusable[s.hash] = s.chunk
+	}
+}
+
+// Begin starts a family, to which the following samples belong. Families without samples
+// are omitted.
+func (w *Writer) Begin(f *Family) {
+	w.flush()
+	w.family = f
+	w.format = newLineFormat(f, w.cluster, w.labels)
+	w.collect = w.wanted != nil && w.wanted(f.Name)
+	w.batch.reset(len(f.Labels))
+}
+
+// Int writes a sample like Float. Above 2^53 it rounds, as Prometheus does.
+func (w *Writer) Int(v int64, labelValues ...string) {
+	w.Float(float64(v), labelValues...)
+}
+
+// Float writes a sample. Label values are in the order of Family.Labels and may contain any bytes. It panics if their
+// number is wrong. Unknown values should be omitted by the caller, not written as NaN.
+func (w *Writer) Float(v float64, labelValues ...string) {
+	w.check(labelValues)
+	w.batch.add(v, labelValues)
+	if w.batch.samples == batchSize {
+		w.flush()
+	}
+	if w.collect {
+		w.keep(v, labelValues)
+	}
+}
+
+// Bool writes a sample with the value 1 for true and 0 for false.
+func (w *Writer) Bool(v bool, labelValues ...string) {
+	w.Float(BoolValue(v), labelValues...)
+}
+
+// BoolValue returns 1 for true and 0 for false.
+func BoolValue(b bool) float64 {
+	if b {
+		return 1
+	}
+	return 0
+}
+
+// Histogram writes the samples of a histogram. Counts has an element for each bucket, which does not include the
+// smaller ones; the last bucket has no limit.
+func (w *Writer) Histogram(limits []float64, counts []int, sum float64, labelValues ...string) {
+	w.check(labelValues)
+	var escaped [][]byte
+	for _, v := range labelValues {
+		escaped = append(escaped, appendLabelValue(nil, []byte(v)))
+	}
+	series := string(w.format.appendSeries(nil, escaped))
+	labels := strings.TrimSuffix(strings.TrimPrefix(series, w.family.Name), "} ")
+	var text []byte
+	write := func(suffix, le string, value float64) {
+		text = append(text, w.family.Name+suffix+labels+le+"} "...)
+		text = append(appendFloat(text, value), '\n')
+	}
+	total := 0
+	for i, n := range counts {
+		total += n
+		limit := "+Inf"
+		if i < len(limits) {
+			limit = strconv.FormatFloat(limits[i], 'g', -1, 64)
+		}
+		write("_bucket", `,le="`+limit+`"`, float64(total))
+	}
+	write("_sum", "", sum)
+	write("_count", "", float64(total))
+	w.segments = append(w.segments, segment{family: w.family, chunk: chunkOf(text)})
+}
+
+func (w *Writer) check(values []string) {
+	if len(values) != len(w.family.Labels) {
+		panic(fmt.Sprintf("metric %s: got %d label values for labels %q", w.family.Name, len(values), w.family.Labels))
+	}
+}
+
+func (w *Writer) keep(v float64, values []string) {
+	labels := slices.Clone(values)
+	for i, label := range labels {
+		labels[i] = labelValue(label) // as in the encoded text
+	}
+	w.collected = append(w.collected, Sample{Family: w.family, Value: v, Labels: labels})
+}
+
+// flush turns the batch into a segment.
+func (w *Writer) flush() {
+	if w.batch.samples == 0 {
+		return
+	}
+	hash := w.batch.hash(w.format)
+	c, found := w.reusable[hash]
+	if !found {
+		c = w.compress()
+	}
+	w.segments = append(w.segments, segment{family: w.family, hash: hash, chunk: c})
+	w.batch.reset(len(w.family.Labels))
+}
+
+// compress returns the text of the batch as a chunk.
+func (w *Writer) compress() chunk {
+	w.compressor.begin()
+	text := w.text[:0]
+	for v, labels := range w.batch.all {
+		text = w.format.appendSeries(text, labels)
+		text = append(appendFloat(text, v), '\n')
+		if len(text) >= textBuffer {
+			w.compressor.write(text)
+			text = text[:0]
+		}
+	}
+	w.compressor.write(text)
+	w.text = text
+	return w.compressor.end()
+}
+
+// reset forgets everything but the buffers.
+func (w *Writer) reset() {
+	w.batch.reset(0)
+	*w = Writer{batch: w.batch, text: w.text, compressor: w.compressor, reusable: map[uint64]chunk{}}
 }

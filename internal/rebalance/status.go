@@ -40,52 +40,39 @@ func (r *Runner) Status() Status {
 }
 
 var (
-	modeMetric       = metrics.NewFamily("evenkeel_rebalance_mode", "1 for the configured mode, else 0.", metrics.ClusterLabel, "mode")
-	candidatesMetric = metrics.NewFamily(
+	modeMetric       = newMetric("evenkeel_rebalance_mode", "1 for the configured mode, else 0.", "mode")
+	candidatesMetric = newMetric(
 		"evenkeel_rebalance_candidates",
 		"Partitions whose preferred leader can be elected, unless all elections are blocked.",
-		metrics.ClusterLabel,
 	)
-	blockedMetric = metrics.NewFamily(
+	blockedMetric = newMetric(
 		"evenkeel_rebalance_blocked",
 		"Partitions whose preferred leader is not elected now, by reason.",
-		metrics.ClusterLabel,
 		"reason",
 	)
-	skippedMetric = metrics.NewFamily(
+	skippedMetric = newMetric(
 		"evenkeel_rebalance_skipped",
 		"Deprecated, use evenkeel_rebalance_blocked. The same without the reasons that block all elections.",
-		metrics.ClusterLabel,
 		"reason",
 	)
-	runsMetric = metrics.NewFamily(
-		"evenkeel_rebalance_runs_total",
-		"Runs since the process started, including dry runs.",
-		metrics.ClusterLabel,
-		"result",
-	)
-	partitionsMetric = metrics.NewFamily(
+	runsMetric       = newMetric("evenkeel_rebalance_runs_total", "Runs since the process started, including dry runs.", "result")
+	partitionsMetric = newMetric(
 		"evenkeel_rebalance_partitions_total",
 		"Partitions for which elections were requested since the process started.",
-		metrics.ClusterLabel,
 		"result",
 	)
-	lastRunMetric = metrics.NewFamily(
+	lastRunMetric = newMetric(
 		"evenkeel_rebalance_last_run_timestamp_seconds",
 		"End of the last run or dry run. Missing if there was none.",
-		metrics.ClusterLabel,
 	)
-	runningMetric = metrics.NewFamily(
-		"evenkeel_rebalance_run_in_progress",
-		"Whether this instance is electing leaders.",
-		metrics.ClusterLabel,
-	)
-	leaderMetric = metrics.NewFamily(
-		"evenkeel_rebalance_is_leader",
-		"Whether this instance runs the elections in mode auto.",
-		metrics.ClusterLabel,
-	)
+	runningMetric = newMetric("evenkeel_rebalance_run_in_progress", "Whether this instance is electing leaders.")
+	leaderMetric  = newMetric("evenkeel_rebalance_is_leader", "Whether this instance runs the elections in mode auto.")
 )
+
+// newMetric declares a metric of each cluster.
+func newMetric(name, help string, labels ...string) *metrics.Family {
+	return metrics.NewFamily(name, help, append([]string{metrics.ClusterLabel}, labels...)...)
+}
 
 // Metrics are the metrics of runners.
 var Metrics = []*metrics.Family{
@@ -116,7 +103,7 @@ func (c Collector) Collect(ch chan<- prometheus.Metric) {
 func (r *Runner) collect(send func(f *metrics.Family, v float64, labels ...string)) {
 	s := r.Status()
 	for _, mode := range []config.Mode{config.ModeOff, config.ModeDryRun, config.ModeAuto} {
-		send(modeMetric, boolValue(s.Mode == mode), string(mode))
+		send(modeMetric, metrics.BoolValue(s.Mode == mode), string(mode))
 	}
 	if d := s.Decision; d.Known() && time.Since(d.At) <= r.opts.Policy.MaxAge {
 		send(candidatesMetric, float64(len(d.Candidates)))
@@ -142,13 +129,6 @@ func (r *Runner) collect(send func(f *metrics.Family, v float64, labels ...strin
 	if runs := r.Journal.Runs(); len(runs) > 0 {
 		send(lastRunMetric, float64(runs[0].Ended.UnixMilli())/1000)
 	}
-	send(runningMetric, boolValue(s.Running))
-	send(leaderMetric, boolValue(s.Leader))
-}
-
-func boolValue(b bool) float64 {
-	if b {
-		return 1
-	}
-	return 0
+	send(runningMetric, metrics.BoolValue(s.Running))
+	send(leaderMetric, metrics.BoolValue(s.Leader))
 }
