@@ -48,10 +48,7 @@ func (r *Runner) Execute(ctx context.Context, c Command) (result string, err err
 			delete(s.Excluded, c.Broker)
 			result = fmt.Sprintf("broker %d no longer excluded from elections", c.Broker)
 		default:
-			if s.Excluded == nil {
-				s.Excluded = map[int32]Order{}
-			}
-			s.Excluded[c.Broker] = order
+			put(&s.Excluded, c.Broker, order)
 			result = fmt.Sprintf("broker %d excluded from elections%s", c.Broker, until)
 		}
 	})

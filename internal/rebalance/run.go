@@ -259,12 +259,8 @@ func (w *run) elect(ctx context.Context, s *cluster.Snapshot, batch []Candidate,
 	defer func() { w.saveProgress(nil) }()
 	electCtx, cancel := context.WithTimeout(ctx, electTimeout)
 	defer cancel()
-	results, err := w.opts.Elect(
-		electCtx,
-		s,
-		partitions,
-		Fence{Revision: revision, Confirm: func(ctx context.Context) error { return w.confirm(ctx, revision) }},
-	)
+	fence := Fence{Revision: revision, Confirm: func(ctx context.Context) error { return w.confirm(ctx, revision) }}
+	results, err := w.opts.Elect(electCtx, s, partitions, fence)
 	if denied := deniedError(results, err); denied != nil {
 		w.deny(denied, deniedInterval)
 		return false, fmt.Errorf("%w: %s", ErrBlocked, deniedMessage(denied))

@@ -1,6 +1,13 @@
+// Package rebalance elects preferred leaders when that is safe.
+//
+// [Decide] applies the rules to a snapshot. It is a pure function: what earlier snapshots
+// showed is in the [Observer], and what outlives a process is in the [State]. A [Runner]
+// decides after every poll. It elects in batches, decides again before each of them, and reads
+// the leaders afterwards, since a response to an election proves nothing.
 package rebalance
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -206,9 +213,7 @@ func (r *Runner) decide(ctx context.Context, p Policy) Decision {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	m.Observer = r.observer
-	if m.Unauthorized == "" {
-		m.Unauthorized = r.denied
-	}
+	m.Unauthorized = cmp.Or(m.Unauthorized, r.denied)
 	d := Decide(r.last, p, m, time.Now())
 	d.revision = m.State.Revision
 	if p.Manual == nil {

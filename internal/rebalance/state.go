@@ -117,15 +117,17 @@ func parseState(data []byte, revision int32) (State, error) {
 // addElected remembers what the last election has elected. A broker that gets leadership in several
 // batches is judged by the last ones.
 func (s *State) addElected(c Candidate) {
-	if s.Elected == nil {
-		s.Elected = map[int32][]Partition{}
+	sample := append(slices.Clone(s.Elected[c.Preferred]), c.Partition)
+	put(&s.Elected, c.Preferred, sample[max(len(sample)-maxSample, 0):])
+	put(&s.ElectedAt, c.Preferred, s.LastElection)
+}
+
+// put sets the entry of a broker. The maps of a state are nil until they have one.
+func put[V any](m *map[int32]V, broker int32, value V) {
+	if *m == nil {
+		*m = map[int32]V{}
 	}
-	if s.ElectedAt == nil {
-		s.ElectedAt = map[int32]time.Time{}
-	}
-	s.ElectedAt[c.Preferred] = s.LastElection
-	s.Elected[c.Preferred] = append(s.Elected[c.Preferred], c.Partition)
-	s.Elected[c.Preferred] = s.Elected[c.Preferred][max(len(s.Elected[c.Preferred])-maxSample, 0):]
+	(*m)[broker] = value
 }
 
 // observe notes the brokers that have lost leadership again after an election, and returns
@@ -141,10 +143,7 @@ func (s *State) observe(metadata *cluster.TopicMetadata, now time.Time) (changed
 		if 2*lost < len(sample) {
 			continue
 		}
-		if s.Losses == nil {
-			s.Losses = map[int32][]time.Time{}
-		}
-		s.Losses[broker] = append(s.recentLosses(broker, now), now)
+		put(&s.Losses, broker, append(s.recentLosses(broker, now), now))
 		delete(s.Elected, broker)
 		changed = true
 	}

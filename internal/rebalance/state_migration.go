@@ -62,16 +62,10 @@ func (f *firstState) migrate() State {
 		}
 	}
 	for _, loss := range f.Losses {
-		if s.Losses == nil {
-			s.Losses = map[int32][]time.Time{}
-		}
-		s.Losses[loss.Broker] = append(s.Losses[loss.Broker], loss.At)
+		put(&s.Losses, loss.Broker, append(s.Losses[loss.Broker], loss.At))
 	}
 	for broker, until := range f.Excluded {
-		if s.Excluded == nil {
-			s.Excluded = map[int32]Order{}
-		}
-		s.Excluded[broker] = Order{Until: until}
+		put(&s.Excluded, broker, Order{Until: until})
 	}
 	return s
 }
