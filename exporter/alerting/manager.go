@@ -9,17 +9,21 @@ import (
 	"log/slog"
 	"maps"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/prometheus/model/labels"
 
+	"github.com/evenkeel/evenkeel/alerts"
 	"github.com/evenkeel/evenkeel/alerts/evaluate"
 	"github.com/evenkeel/evenkeel/alerts/notify"
 	"github.com/evenkeel/evenkeel/collectors"
 	"github.com/evenkeel/evenkeel/exporter/state"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/problems"
 )
 
 const (
@@ -44,7 +48,7 @@ type Manager struct {
 	queueMu     sync.Mutex        // never held during an evaluation
 	queue       map[string]func() // the evaluation of the newest poll, by cluster
 	evaluating  map[string]bool
-	skipped     uint64
+	skipped     atomic.Uint64
 	evaluations sync.WaitGroup
 
 	ctx  context.Context // of all evaluations and senders; done when Run or Close ends them
@@ -85,16 +89,12 @@ func NewManager(file *state.File, process prometheus.Gatherer, healthy func() er
 // Apply replaces the plan. Clusters that are in both plans keep their alerts. Evaluations in
 // progress are canceled: their polls may lack metrics of the new rules.
 func (m *Manager) Apply(plan *Plan) error {
-	senders, err := m.newSenders(plan)
-	if err != nil {
-		return err
-	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	old := m.active.Load()
 	old.stop()
 	m.sending.Wait() // so that no old state of an alert arrives after a new one
-	next := &activePlan{Plan: plan, evaluators: map[string]*evaluate.Evaluator{}, senders: senders}
+	next := &activePlan{Plan: plan, evaluators: map[string]*evaluate.Evaluator{}, senders: m.newSenders(plan)}
 	next.ctx, next.stop = context.WithCancel(m.ctx)
 	for name, opts := range plan.options {
 		opts.Logger = m.log
@@ -130,7 +130,7 @@ func (m *Manager) Observe(s *cluster.Snapshot, encoded collectors.Encoded) {
 	m.queueMu.Lock()
 	defer m.queueMu.Unlock()
 	if _, waiting := m.queue[s.Cluster]; waiting {
-		m.skipped++
+		m.skipped.Add(1)
 	}
 	m.queue[s.Cluster] = func() {
 		m.evaluate(active, s.Cluster, evaluate.Poll{
@@ -291,4 +291,24 @@ func (m *Manager) notifications() []evaluate.Alert {
 		}
 	}
 	return all
+}
+
+var builtIn = problems.DefaultAlerts()
+
+// annotator returns a function that adds the diagnosis of its problem to an alert. A rule of the user with the name of
+// a built-in alert gets it too, except for the annotations that it sets itself.
+func annotator(s *cluster.Snapshot, externalURL string) func(labels.Labels, *labels.Builder) {
+	diagnoses := problems.Diagnose(s, externalURL)
+	return func(alert labels.Labels, annotations *labels.Builder) {
+		name := alert.Get(labels.AlertName)
+		key := problems.AlertKey{Name: name, Subject: alert.Get(builtIn[name].Label)}
+		for i, text := range diagnoses[key].Values() {
+			annotation := problems.DiagnosisNames[i]
+			own := annotations.Get(annotation)
+			isFree := own == "" || own == alerts.RunbookURL(name)
+			if text != "" && isFree {
+				annotations.Set(annotation, strings.ToValidUTF8(text, "?"))
+			}
+		}
+	}
 }

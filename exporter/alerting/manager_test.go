@@ -79,8 +79,8 @@ func TestPollsDoNotWaitForEvaluation(t *testing.T) {
 	close(resume)
 	<-observed
 	m.Wait()
-	if m.skipped != 1 {
-		t.Errorf("%d polls skipped, want 1", m.skipped)
+	if m.skipped.Load() != 1 {
+		t.Errorf("%d polls skipped, want 1", m.skipped.Load())
 	}
 }
 

@@ -62,10 +62,7 @@ func (m *Manager) Collect(ch chan<- prometheus.Metric) {
 	if len(active.evaluators) == 0 {
 		return
 	}
-	m.queueMu.Lock()
-	skipped := m.skipped
-	m.queueMu.Unlock()
-	ch <- skippedMetric.Sample(float64(skipped))
+	ch <- skippedMetric.Sample(float64(m.skipped.Load()))
 	for _, s := range active.senders {
 		sent, failed := s.Counts()
 		ch <- sentMetric.Sample(float64(sent), s.Name())

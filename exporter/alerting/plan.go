@@ -17,6 +17,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/alerts"
 	"github.com/evenkeel/evenkeel/alerts/evaluate"
+	"github.com/evenkeel/evenkeel/alerts/notify"
 	"github.com/evenkeel/evenkeel/collectors"
 	"github.com/evenkeel/evenkeel/exporter/watch"
 	"github.com/evenkeel/evenkeel/internal/config"
@@ -27,7 +28,7 @@ import (
 // Plan is the validated alerting configuration with its rules. It is empty if alerts are not
 // evaluated.
 type Plan struct {
-	alertmanagers []config.Alertmanager
+	alertmanagers []notify.Options
 	environment   evaluate.Environment
 	// options has the options of each cluster's evaluator, and under the key Process those for evenkeel itself.
 	options map[string]evaluate.Options
@@ -51,16 +52,17 @@ func NewPlan(cfg *config.Config) (*Plan, error) {
 	if err != nil {
 		return nil, err
 	}
+	p := &Plan{
+		environment: evaluate.Environment{ExternalURL: *externalURL, ExternalLabels: cfg.Alerts.Labels},
+		options:     map[string]evaluate.Options{},
+		used:        map[string]bool{},
+	}
 	for i, am := range cfg.Alerts.Alertmanagers {
-		if _, err := newClient(am); err != nil {
+		client, err := newClient(am)
+		if err != nil {
 			return nil, fmt.Errorf("alerts.alertmanagers[%d]: %w", i, err)
 		}
-	}
-	p := &Plan{
-		alertmanagers: cfg.Alerts.Alertmanagers,
-		environment:   evaluate.Environment{ExternalURL: *externalURL, ExternalLabels: cfg.Alerts.Labels},
-		options:       map[string]evaluate.Options{},
-		used:          map[string]bool{},
+		p.alertmanagers = append(p.alertmanagers, notify.Options{URL: am.URL, Client: client, Redact: redactPassword(am.BasicAuth)})
 	}
 	p.addEvaluator(Process, processRules, 4*processInterval, nil)
 	for _, c := range cfg.Clusters {

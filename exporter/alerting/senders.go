@@ -2,7 +2,6 @@ package alerting
 
 import (
 	"context"
-	"fmt"
 	"net/http"
 	"strings"
 
@@ -15,23 +14,14 @@ import (
 
 // newSenders returns a sender for each Alertmanager. After a reload they send all alerts
 // again, which Alertmanagers deduplicate.
-func (m *Manager) newSenders(plan *Plan) ([]*notify.Sender, error) {
-	var senders []*notify.Sender
-	for i, am := range plan.alertmanagers {
-		client, err := newClient(am)
-		if err != nil {
-			return nil, fmt.Errorf("alerts.alertmanagers[%d]: %w", i, err)
-		}
-		senders = append(senders, notify.New(notify.Options{
-			URL:          am.URL,
-			Client:       client,
-			Alerts:       m.notifications,
-			GeneratorURL: plan.environment.ExternalURL.String(),
-			Redact:       redactPassword(am.BasicAuth),
-			Logger:       m.log,
-		}))
+func (m *Manager) newSenders(plan *Plan) (senders []*notify.Sender) {
+	for _, opts := range plan.alertmanagers {
+		opts.Alerts = m.notifications
+		opts.GeneratorURL = plan.environment.ExternalURL.String()
+		opts.Logger = m.log
+		senders = append(senders, notify.New(opts))
 	}
-	return senders, nil
+	return senders
 }
 
 // newClient returns the HTTP client for an Alertmanager. Changed files are read again.
