@@ -2,7 +2,11 @@
 // server and evenkeel's own evaluator use the same rules.
 package alerts
 
-import "embed"
+import (
+	"embed"
+
+	"github.com/evenkeel/evenkeel/internal/config"
+)
 
 //go:embed runbooks/*.md
 var runbooks embed.FS
@@ -16,4 +20,22 @@ func Runbook(alert string) (page []byte, ok bool) {
 // RunbookURL returns where the runbook of an alert is published.
 func RunbookURL(alert string) string {
 	return "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/" + alert + ".md"
+}
+
+// Files returns the built-in rules for a Prometheus server, without overrides.
+func Files() []File { return withoutOverrides(ForPrometheus) }
+
+// Joined returns Files as a single file.
+func Joined() ([]byte, error) { return Join(Files()) }
+
+// Evaluable returns the built-in rules for evenkeel's own evaluator, without overrides.
+func Evaluable() []File { return withoutOverrides(ForEvaluator) }
+
+func withoutOverrides(build func(config.Alerts) ([]File, error)) []File {
+	files, err := build(config.Alerts{})
+	// Only overrides can be invalid.
+	if err != nil {
+		panic(err)
+	}
+	return files
 }

@@ -1,6 +1,7 @@
 package alerts
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -38,9 +39,7 @@ func Table(overrides map[string]config.AlertOverride) (problems.Alerts, error) {
 			return nil, fmt.Errorf("alerts.overrides.%s: %w", name, errNoThreshold)
 		}
 		a.Disabled = o.Enabled != nil && !*o.Enabled
-		if o.Severity != "" {
-			a.Severity = o.Severity
-		}
+		a.Severity = cmp.Or(o.Severity, a.Severity)
 		if o.For != nil {
 			a.After = *o.For
 		}
