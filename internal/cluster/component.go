@@ -1,5 +1,7 @@
 package cluster
 
+import "errors"
+
 // Component is a part of evenkeel itself that can fail. The state file contains the values.
 type Component string
 
@@ -21,3 +23,11 @@ const (
 
 // ComponentErrors contains why components do not work. The error of one that works is nil.
 type ComponentErrors map[Component]error
+
+// Errors of the locks with which several instances of evenkeel coordinate.
+var (
+	// ErrNotHeld means that this process does not have the right to act.
+	ErrNotHeld = errors.New("lock not held by this process")
+	// ErrStale means that the state was changed since it was loaded. Load it again.
+	ErrStale = errors.New("state was changed meanwhile")
+)

@@ -30,12 +30,7 @@ var ServerModes = []ServerMode{
 
 // Serving reports whether a server in this mode serves reads and writes.
 func (m ServerMode) Serving() bool {
-	switch m {
-	case ModeLeader, ModeFollower, ModeObserver, ModeStandalone, ModeShared:
-		return true
-	default:
-		return false
-	}
+	return slices.Contains([]ServerMode{ModeLeader, ModeFollower, ModeObserver, ModeStandalone, ModeShared}, m)
 }
 
 // ServerStatus is the result of querying a ZooKeeper server.

@@ -24,12 +24,7 @@ const (
 // Kafka Connect workers, for example, only share work. The protocol type of groups that only commit
 // offsets is empty.
 func ConsumesTopics(protocolType string) bool {
-	switch protocolType {
-	case "", "consumer", GroupTypeShare, GroupTypeStreams:
-		return true
-	default:
-		return false
-	}
+	return slices.Contains([]string{"", "consumer", GroupTypeShare, GroupTypeStreams}, protocolType)
 }
 
 // Group is a group that Kafka coordinates. Most of them consume topics.

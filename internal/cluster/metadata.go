@@ -257,9 +257,12 @@ func (p *TopicMetadata) Topic(name string) *Topic {
 	return &p.Topics[i]
 }
 
-// Partitions returns all partitions with their topics.
+// Partitions returns all partitions with their topics. There are none if the metadata is nil.
 func (p *TopicMetadata) Partitions() iter.Seq2[*Topic, *Partition] {
 	return func(yield func(*Topic, *Partition) bool) {
+		if p == nil {
+			return
+		}
 		for i := range p.Topics {
 			t := &p.Topics[i]
 			for j := range t.Partitions {

@@ -267,11 +267,10 @@ func (s *Snapshot) RollingRestartImpact(nodes ...int32) *RestartImpact {
 
 // isAdding reports whether a reassignment waits for a replica on a broker.
 func (s *Snapshot) isAdding(broker int32) bool {
-	if metadata, ok := s.Metadata.Get(); ok {
-		for _, p := range metadata.Partitions() {
-			if slices.Contains(p.Adding, broker) {
-				return true
-			}
+	metadata, _ := s.Metadata.Get()
+	for _, p := range metadata.Partitions() {
+		if slices.Contains(p.Adding, broker) {
+			return true
 		}
 	}
 	return false

@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"time"
@@ -35,10 +36,7 @@ func (r Result[T]) Err() error {
 	if r.ok {
 		return nil
 	}
-	if r.err == nil {
-		return errNotRead
-	}
-	return r.err
+	return cmp.Or(r.err, errNotRead)
 }
 
 // Source is a data source of a poll. When a source fails, the collectors that

@@ -305,11 +305,9 @@ func (s *summarizer) addLeader(p *Partition) {
 	}
 	leader := s.broker(p.Leader)
 	leader.Leaders++
-	if !leader.registered {
-		s.Offline++
-		return
-	}
 	switch {
+	case !leader.registered:
+		s.Offline++
 	case leader.notProbed, leader.probe == BrokerAlive:
 	case leader.probe == BrokerUnknown:
 		s.ProbesKnown = false
