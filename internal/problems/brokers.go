@@ -69,10 +69,8 @@ func (d *detector) seesAddress(p *cluster.Problem) bool {
 // readableLeaders returns for each leader whether the end of one of its partitions could be read.
 func (d *detector) readableLeaders() map[int32]bool {
 	isReadable := map[int32]bool{}
-	if metadata, ok := d.snapshot.Metadata.Get(); ok {
-		for _, p := range metadata.Partitions() {
-			isReadable[p.Leader] = isReadable[p.Leader] || p.End.Known()
-		}
+	for _, p := range d.metadata.Partitions() {
+		isReadable[p.Leader] = isReadable[p.Leader] || p.End.Known()
 	}
 	return isReadable
 }

@@ -10,6 +10,8 @@ import (
 // detector finds the problems of one snapshot.
 type detector struct {
 	snapshot *cluster.Snapshot
+	// metadata is nil if it could not be read.
+	metadata *cluster.TopicMetadata
 	alerts   Alerts
 	// kind is the one that is being checked.
 	kind     *kind
@@ -33,6 +35,7 @@ type detector struct {
 
 func detectProblems(s *cluster.Snapshot, ps *Tracker) *detector {
 	d := &detector{snapshot: s, alerts: ps.Table, onlyGroups: ps.OnlyGroups, before: ps.current, previous: ps.last}
+	d.metadata, _ = s.Metadata.Get()
 	d.countBrokers()
 	d.impacts = newImpacts(s, d.manyBrokersDown())
 	for i := range kinds {

@@ -138,8 +138,7 @@ func (d *detector) howToFree(disk *cluster.Disk) cluster.Steps {
 	case g.IsCopied:
 		return cluster.Steps{{Text: "Add disk space, or cancel the reassignment of topic " + g.Topic + " if its old replicas are in sync."}}
 	}
-	metadata, _ := d.snapshot.Metadata.Get()
-	t := metadata.Topic(g.Topic)
+	t := d.metadata.Topic(g.Topic)
 	// Compacted topics hold state, and so do the topics of Kafka and its tools, whose names start with an underscore.
 	if t == nil || t.Settings.CleanupPolicy != "delete" || strings.HasPrefix(t.Name, "_") {
 		return addSpace

@@ -20,9 +20,8 @@ func lostTopics(g *cluster.Group) []string {
 
 // keepMessages returns the steps that keep the unread messages of some topics. It must be called after checkDisks.
 func (d *detector) keepMessages(topics ...string) (steps cluster.Steps) {
-	metadata, _ := d.snapshot.Metadata.Get()
 	for _, name := range topics {
-		t := metadata.Topic(name)
+		t := d.metadata.Topic(name)
 		if t == nil {
 			continue
 		}
@@ -46,8 +45,7 @@ func (d *detector) describeLoss(g *cluster.Group) (when, why string) {
 	if g.NextLossIsBySize {
 		return when, "its unread messages will outgrow retention.bytes if producers keep their pace"
 	}
-	metadata, _ := d.snapshot.Metadata.Get()
-	if t := metadata.Topic(g.NextLossTopic); t != nil && t.Settings.RetentionBytes > 0 && left >= time.Second {
+	if t := d.metadata.Topic(g.NextLossTopic); t != nil && t.Settings.RetentionBytes > 0 && left >= time.Second {
 		when += " at the latest"
 	}
 	return when, "retention will delete them before the group consumes them"

@@ -20,9 +20,8 @@ const (
 // checkGroups adds the consumer groups that have a problem. A group that waits for a partition without a leader keeps
 // its problem, but gets no new one.
 func (d *detector) checkGroups() {
-	groups, groupsOK := d.snapshot.Groups.Get()
-	metadata, metadataOK := d.snapshot.Metadata.Get()
-	if !groupsOK || !metadataOK {
+	groups, ok := d.snapshot.Groups.Get()
+	if !ok || d.metadata == nil {
 		return
 	}
 	d.groups = make(map[string]*cluster.Group, len(groups.Groups))
@@ -30,7 +29,7 @@ func (d *detector) checkGroups() {
 	for i := range groups.Groups {
 		g := &groups.Groups[i]
 		d.groups[g.Name] = g
-		if g.WasUsedBriefly && !g.Quiet && waitingMessages(g, metadata) > 0 {
+		if g.WasUsedBriefly && !g.Quiet && waitingMessages(g, d.metadata) > 0 {
 			d.add(briefGroupProblem(g))
 		}
 		isExplained := d.impacts.groups[g.Name] && !d.isOngoing(cluster.GroupKey(g.Name))
@@ -38,7 +37,7 @@ func (d *detector) checkGroups() {
 			continue
 		}
 		if p, ok := d.groupProblem(g); ok {
-			if lag := waitingMessages(g, metadata); lag > 0 {
+			if lag := waitingMessages(g, d.metadata); lag > 0 {
 				p.Effects = append(p.Effects, cluster.Effect{Text: cluster.Plural(int(lag), "message waits", "messages wait")})
 				p.Size = int(lag)
 			}

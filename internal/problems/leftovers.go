@@ -28,9 +28,8 @@ func (d *detector) addLeftovers(p *cluster.Problem, b *cluster.Broker) {
 
 // moveAway returns the steps that replace a broker in the replicas of its partitions.
 func (d *detector) moveAway(plan *planner, broker int32) cluster.Steps {
-	metadata, _ := d.snapshot.Metadata.Get()
 	var shrunk, unplaced names
-	for t, p := range metadata.Partitions() {
+	for t, p := range d.metadata.Partitions() {
 		if !slices.Contains(p.Replicas, broker) || t.Deleting || len(plan.moves) == maxMoves {
 			continue
 		}

@@ -112,12 +112,8 @@ type lastCopies struct {
 
 func (d *detector) lastCopiesOn(b *cluster.Broker) (last lastCopies) {
 	s := d.snapshot
-	metadata, ok := s.Metadata.Get()
-	if !ok {
-		return last
-	}
 	var otherBrokers []int32
-	for t, p := range metadata.Partitions() {
+	for t, p := range d.metadata.Partitions() {
 		name := partitionName(t, p)
 		if t.Deleting || !slices.Contains(completeReplicas(p), b.ID) || !mayHaveFailed(b, name, p) {
 			continue

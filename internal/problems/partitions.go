@@ -29,10 +29,9 @@ func (d *detector) checkMinISR() {
 	if d.impacts.byCause[cluster.KeyMinISR] == nil {
 		return
 	}
-	metadata, _ := d.snapshot.Metadata.Get()
 	fewest := map[string]int{}
 	var first *cluster.Topic
-	for t, p := range metadata.Partitions() {
+	for t, p := range d.metadata.Partitions() {
 		if !t.Deleting && hasTooFewReplicas(t, p) {
 			first = cmp.Or(first, t)
 			fewest[t.Name] = min(len(p.Replicas), cmp.Or(fewest[t.Name], t.MinISR))
@@ -94,8 +93,7 @@ func (d *detector) checkLaggingReplicas() {
 
 // explainReassignment names a partition that is below its minimum ISR only because its new replicas are not in sync yet.
 func (d *detector) explainReassignment(problem *finding, hasOtherCause bool) {
-	metadata, _ := d.snapshot.Metadata.Get()
-	for t, p := range metadata.Partitions() {
+	for t, p := range d.metadata.Partitions() {
 		if len(p.Adding) == 0 || len(p.MissingReplicas()) > 0 || p.Health(t.MinISROf(p), nil) != cluster.PartitionUnderMinISR {
 			continue
 		}

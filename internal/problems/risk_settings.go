@@ -155,9 +155,8 @@ func findThrottledCopy(s *cluster.Snapshot, t *cluster.Topic, counts func(follow
 // explainThrottle names the throttle that holds back replicas which are out of sync, if there is one.
 func (d *detector) explainThrottle(problem *finding) {
 	s := d.snapshot
-	metadata, _ := s.Metadata.Get()
-	for i := range metadata.Topics {
-		t := &metadata.Topics[i]
+	for i := range d.metadata.Topics {
+		t := &d.metadata.Topics[i]
 		c, found := findThrottledCopy(s, t, func(id int32) bool { return !s.IsUnregistered(id) })
 		if !found {
 			continue

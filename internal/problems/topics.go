@@ -16,12 +16,11 @@ func (d *detector) checkDeletions() {
 	if !d.seesDeletions(nil) {
 		return
 	}
-	metadata, _ := d.snapshot.Metadata.Get()
 	var waiting, inUse, down names
 	since := d.snapshot.Finished
 	replicas := map[int32]bool{} // brokers with replicas of these topics
-	for i := range metadata.Topics {
-		t := &metadata.Topics[i]
+	for i := range d.metadata.Topics {
+		t := &d.metadata.Topics[i]
 		if t.DeletionRequested.IsZero() || d.snapshot.Finished.Sub(t.DeletionRequested) < stuckDeletion {
 			continue
 		}
@@ -58,8 +57,7 @@ func (d *detector) checkDeletions() {
 }
 
 func (d *detector) seesDeletions(*cluster.Problem) bool {
-	metadata, read := d.snapshot.Metadata.Get()
-	return read && metadata.DeletionsKnown
+	return d.metadata != nil && d.metadata.DeletionsKnown
 }
 
 func whyNotDeleted(down, inUse names) (reason, action string) {

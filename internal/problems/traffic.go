@@ -50,8 +50,7 @@ func describeRate(perSecond float32) string {
 
 // rejectsWrites reports whether an outage, which has its own alert, keeps producers from a topic.
 func (d *detector) rejectsWrites(topic string) bool {
-	metadata, _ := d.snapshot.Metadata.Get()
-	t := metadata.Topic(topic)
+	t := d.metadata.Topic(topic)
 	return d.isDetected(cluster.KeyUnreachable) || slices.ContainsFunc(t.Partitions, func(p cluster.Partition) bool {
 		return p.State == cluster.StateRecorded && len(p.ISR) < min(t.MinISR, len(p.Replicas))
 	})
@@ -73,8 +72,7 @@ func (d *detector) checkUnexpectedMessages() {
 
 func (d *detector) seesTraffic(p *cluster.Problem) bool {
 	t := d.snapshot.Traffic.Topics[p.Key.Subject]
-	metadata, ok := d.snapshot.Metadata.Get()
-	isDropped := ok && !metadata.StatesUnknown && !t.HasObjective()
+	isDropped := d.metadata != nil && !d.metadata.StatesUnknown && !t.HasObjective()
 	return t.IsCurrent || isDropped
 }
 
