@@ -94,11 +94,10 @@ func (d *detector) checkAddresses() {
 	}
 	for address, ids := range brokers {
 		if works[address] && unreadable[address] {
-			sharing := brokerNames(ids)
 			d.add(cluster.Problem{
 				Key:     cluster.ProblemKey{Subject: address},
 				Subject: "offsets", Brokers: ids,
-				Text:   fmt.Sprintf("The %s advertise one address, %s", sharing.brokers(), address),
+				Text:   fmt.Sprintf("The %s advertise one address, %s", brokerNames(ids).brokers(), address),
 				Reason: "it leads to only one of them, so clients cannot use the partitions of the others",
 				Action: "Give each broker an address of its own in advertised.listeners.",
 			})
@@ -148,7 +147,7 @@ func (d *detector) checkBrokersDown() {
 	var last names // brokers with the last in-sync replicas of offline partitions
 	for i := range d.snapshot.Brokers {
 		b := &d.snapshot.Brokers[i]
-		if b.IsDown() && d.impacts.byCause[cluster.BrokerKey(b.ID)].hasOffline() {
+		if b.IsDown() && d.impacts.of(cluster.BrokerKey(b.ID)).hasOffline() {
 			last.add(fmt.Sprint(b.ID))
 		}
 	}
@@ -296,7 +295,7 @@ func (d *detector) addBrokerDown(b *cluster.Broker) {
 	isRemoved := d.snapshot.IsRemoved(b)
 	d.warnOfEmptyDisk(&p)
 	// Nobody can copy a partition whose messages are only on this broker.
-	if isRemoved && !d.impacts.byCause[p.Key].hasOffline() {
+	if isRemoved && !d.impacts.of(p.Key).hasOffline() {
 		d.addLeftovers(&p.Problem, b)
 	}
 	if !isRemoved && d.isDetected(cluster.KeyBrokersDown) {
@@ -336,7 +335,7 @@ func (d *detector) addBrokerUnreachable(b *cluster.Broker) {
 		return
 	}
 	// The delay of this alert runs meanwhile, in case the replicas stay out of sync when the broker responds again.
-	if i := d.impacts.byCause[p.Key]; i != nil && i.underReplicated.count > 0 && d.alerts.exceeds(alertUnderReplicated, float64(i.underReplicated.count)) {
+	if n := d.impacts.of(p.Key).underReplicated.count; n > 0 && d.alerts.exceeds(alertUnderReplicated, float64(n)) {
 		p.addCondition(alertUnderReplicated)
 	}
 	d.addWithImpact(p)

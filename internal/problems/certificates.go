@@ -61,17 +61,16 @@ func (d *detector) addExpiringCertificate(key cluster.ProblemKey, c cluster.Cert
 		Reason: "its subject is " + cluster.Printable(c.Subject),
 		Action: "Renew the certificate.",
 	}
-	listed := cluster.JoinNames(holders.first, holders.count-len(holders.first))
 	var owner, effect string
 	switch cluster.CertificateRole(key.Subject) {
 	case cluster.RoleBroker:
 		owner = holders.brokers()
 		effect = "after that, clients cannot connect"
 	case cluster.RoleZooKeeper:
-		owner = "ZooKeeper at " + listed
+		owner = "ZooKeeper at " + holders.String()
 		effect = "after that, brokers cannot connect to it"
 	case cluster.RoleEvenkeel:
-		owner = "evenkeel for " + listed
+		owner = "evenkeel for " + holders.String()
 		effect = "after that, evenkeel cannot connect"
 		p.Action = "Replace tls.cert_file and tls.key_file. evenkeel reads them again without a restart."
 	}

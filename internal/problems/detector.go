@@ -97,14 +97,14 @@ func (d *detector) addFinding(p finding) *finding {
 // alerts of their own.
 func (d *detector) addWithImpact(p finding) *finding {
 	d.kind.complete(&p.Problem)
-	i := d.impacts.byCause[p.Key]
+	i := d.impacts.of(p.Key)
 	p.Effects = append(i.effects(), p.Effects...)
 	p.Size = i.size()
 	p.effectsUnknown = !d.partitionsKnown()
 	if i.hasOffline() && d.alerts.exceeds(alertOffline, float64(d.snapshot.Summary.Offline)) {
 		p.addCondition(alertOffline)
 	}
-	if i != nil && i.underMinISR.count > 0 && d.alerts.exceeds(alertUnderMinISR, float64(d.snapshot.Summary.UnderMinISR)) {
+	if i.underMinISR.count > 0 && d.alerts.exceeds(alertUnderMinISR, float64(d.snapshot.Summary.UnderMinISR)) {
 		p.addCondition(alertUnderMinISR)
 	}
 	return d.addFinding(p)

@@ -14,9 +14,6 @@ type impact struct {
 
 // effects returns the effects, the most important first.
 func (i *impact) effects() (all []cluster.Effect) {
-	if i == nil {
-		return nil
-	}
 	if n := i.offline.count; n > 0 {
 		all = append(all, i.offline.effect("%s offline", cluster.Partitions(n, "is", "are")))
 	}
@@ -35,16 +32,13 @@ func (i *impact) effects() (all []cluster.Effect) {
 	return all
 }
 
-func (i *impact) hasOffline() bool { return i != nil && i.offline.count > 0 }
+func (i *impact) hasOffline() bool { return i.offline.count > 0 }
 
 // isCritical reports whether clients are affected.
-func (i *impact) isCritical() bool { return i != nil && i.offline.count+i.underMinISR.count > 0 }
+func (i *impact) isCritical() bool { return i.offline.count+i.underMinISR.count > 0 }
 
 // size returns the number of affected partitions, to sort problems of the same kind.
 func (i *impact) size() int {
-	if i == nil {
-		return 0
-	}
 	return i.offline.count + i.underMinISR.count + i.unreachable.count + i.underReplicated.count
 }
 
@@ -81,6 +75,7 @@ func newImpacts(s *cluster.Snapshot, severalDown bool) *impacts {
 	return i
 }
 
+// of returns the impact of a cause, which is empty until something is added.
 func (i *impacts) of(cause cluster.ProblemKey) *impact {
 	if i.byCause[cause] == nil {
 		i.byCause[cause] = &impact{}
@@ -98,17 +93,13 @@ func (i *impacts) addPartition(t *cluster.Topic, p *cluster.Partition) {
 		return
 	}
 	probe := i.snapshot.Broker(p.Leader).Probe.Status
-	unreachable := probe != cluster.BrokerAlive && probe != cluster.BrokerUnknown
-	if health == cluster.PartitionHealthy && !unreachable {
-		return
-	}
-	name := partitionName(t, p).String()
-	if unreachable {
-		i.of(cluster.BrokerKey(p.Leader)).unreachable.add(name)
+	if probe != cluster.BrokerAlive && probe != cluster.BrokerUnknown {
+		i.of(cluster.BrokerKey(p.Leader)).unreachable.add(partitionName(t, p).String())
 	}
 	if health == cluster.PartitionHealthy {
 		return
 	}
+	name := partitionName(t, p).String()
 	missing := p.MissingReplicas()
 	if hasTooFewReplicas(t, p) { // writes fail even if all replicas return
 		i.of(cluster.KeyMinISR).underMinISR.add(name)

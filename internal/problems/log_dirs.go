@@ -55,7 +55,7 @@ func (d *detector) addFailedLogDirs(b *cluster.Broker, reasons ...string) {
 	p.Reason += "; either the broker is shutting down, or it has lost a log directory"
 	p.Action = "Wait if the broker is being stopped. Otherwise look for storage errors in its log (server.log)."
 	d.warnOfEmptyDisk(&p)
-	if !d.impacts.byCause[key].isCritical() {
+	if !d.impacts.of(key).isCritical() {
 		p.tolerated = shutdownPeriod
 	}
 	d.addWithImpact(p)

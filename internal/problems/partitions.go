@@ -10,7 +10,7 @@ import (
 
 // checkOffline adds the partitions without a leader whose cause is no broker.
 func (d *detector) checkOffline() {
-	if d.impacts.byCause[cluster.KeyOffline] != nil {
+	if d.impacts.of(cluster.KeyOffline).hasOffline() {
 		d.addWithImpact(finding{count: d.snapshot.Summary.Offline, tolerated: failoverPeriod, Problem: cluster.Problem{
 			Text:   "Partitions have no leader",
 			Reason: "although their brokers are running",
@@ -26,7 +26,7 @@ func (d *detector) seesMinISR(*cluster.Problem) bool {
 // checkMinISR adds the topics with fewer replicas than min.insync.replicas. Up to Kafka 3.6, they reject all writes
 // with acks=all.
 func (d *detector) checkMinISR() {
-	if d.impacts.byCause[cluster.KeyMinISR] == nil {
+	if d.impacts.of(cluster.KeyMinISR).size() == 0 {
 		return
 	}
 	fewest := map[string]int{}
@@ -52,8 +52,8 @@ func (d *detector) checkMinISR() {
 
 // checkLaggingReplicas adds the brokers that are running, but have replicas that are out of sync.
 func (d *detector) checkLaggingReplicas() {
-	i := d.impacts.byCause[cluster.KeyReplicasLag]
-	if i == nil {
+	i := d.impacts.of(cluster.KeyReplicasLag)
+	if i.size() == 0 {
 		return
 	}
 	p := finding{

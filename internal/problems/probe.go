@@ -50,9 +50,8 @@ func (d *detector) checkSlowWrites() {
 	if len(leaders) == 0 {
 		return
 	}
-	through := brokerNames(leaders)
 	p := cluster.Problem{
-		Text:   fmt.Sprintf("Writes through %s take %g s", through.brokers(), slowest.Round(10*time.Millisecond).Seconds()),
+		Text:   fmt.Sprintf("Writes through %s take %g s", brokerNames(leaders).brokers(), slowest.Round(10*time.Millisecond).Seconds()),
 		Reason: "these brokers or one of their followers are slow",
 		Action: "Check the disks, the load and the network of the brokers and their followers.",
 	}

@@ -19,10 +19,9 @@ func (d *detector) checkProbe() {
 	if len(unprobed) == 0 || !s.Metadata.OK() {
 		return
 	}
-	brokers := brokerNames(unprobed)
 	p := finding{Problem: cluster.Problem{
 		Subject: "probe", Visibility: true,
-		Text:    "The probe does not check " + brokers.brokers(),
+		Text:    "The probe does not check " + brokerNames(unprobed).brokers(),
 		Effects: []cluster.Effect{{Text: "evenkeel would not notice a disk that hangs"}},
 	}}
 	// A broker that is leaving must not excuse the others.

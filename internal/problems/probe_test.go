@@ -27,7 +27,7 @@ func TestWrites(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			c.broker.ID = 3
 			c.broker.Probe.Status = cluster.BrokerAlive
-			d := &detector{kind: &kind{}, snapshot: &cluster.Snapshot{Brokers: []cluster.Broker{c.broker}}, alerts: DefaultAlerts(), impacts: &impacts{}}
+			d := &detector{kind: &kind{}, snapshot: &cluster.Snapshot{Brokers: []cluster.Broker{c.broker}}, alerts: DefaultAlerts(), impacts: &impacts{byCause: map[cluster.ProblemKey]*impact{}}}
 			d.checkWrites(&c.broker)
 			d.checkSlowWrites()
 			got := ""
@@ -73,7 +73,7 @@ func TestSlowWrites(t *testing.T) {
 				}
 				s.Brokers = append(s.Brokers, b)
 			}
-			d := &detector{kind: &kind{}, snapshot: s, alerts: DefaultAlerts(), impacts: &impacts{}}
+			d := &detector{kind: &kind{}, snapshot: s, alerts: DefaultAlerts(), impacts: &impacts{byCause: map[cluster.ProblemKey]*impact{}}}
 			d.checkSlowWrites()
 			if len(d.problems) != 1 || d.problems[0].Text != c.text || d.problems[0].Reason != c.reason {
 				t.Errorf("got problems %+v, want %q, because %s", d.problems, c.text, c.reason)

@@ -20,8 +20,7 @@ func (d *detector) seesAllPartitions() bool {
 
 // warnOfEmptyDisk adds to the advice to start brokers that they need their data, unless others are known to have it.
 func (d *detector) warnOfEmptyDisk(p *finding) {
-	i := d.impacts.byCause[p.Key]
-	if i.hasOffline() || !d.seesAllPartitions() {
+	if d.impacts.of(p.Key).hasOffline() || !d.seesAllPartitions() {
 		p.Action += keepData
 	}
 }

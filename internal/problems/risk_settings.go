@@ -30,11 +30,10 @@ func (a *assessment) checkUncleanElection() {
 	if len(all) == 0 {
 		return
 	}
-	topics := all.names()
 	a.Finding = &cluster.Problem{
 		Text:    "An unclean election can lose acknowledged messages of " + all.subject(),
 		Reason:  key + " is true, for the topic or as the default of the brokers",
-		Effects: []cluster.Effect{topics.effect("if the last in-sync replica fails, one that lacks messages becomes the leader")},
+		Effects: []cluster.Effect{all.names().effect("if the last in-sync replica fails, one that lacks messages becomes the leader")},
 	}
 	for _, e := range all.worst() {
 		a.Finding.Advise(cluster.Step{
@@ -67,11 +66,10 @@ func (a *assessment) checkThrottles() {
 		return
 	}
 	reason, _ := a.findThrottle(all[0].topic, all[0].partitions[0])
-	topics := all.names()
 	a.Finding = &cluster.Problem{
 		Text:    "A replication throttle was left on " + all.subject(),
 		Reason:  reason + ", although the topic is not being moved",
-		Effects: []cluster.Effect{topics.effect("a replica that falls out of sync, as in a restart, catches up slowly or never")},
+		Effects: []cluster.Effect{all.names().effect("a replica that falls out of sync, as in a restart, catches up slowly or never")},
 	}
 	// A broker that is down uses the throttle when it returns, perhaps with an empty disk.
 	for _, e := range all {

@@ -173,10 +173,7 @@ func TestFailedDiskUnobserved(t *testing.T) {
 
 // effects returns the effects of a problem as "offline, under-replicated".
 func effectsOf(s *cluster.Snapshot, key string) string {
-	i := detectProblems(s, &Tracker{Table: DefaultAlerts()}).impacts.byCause[earlierKey(key)]
-	if i == nil {
-		return ""
-	}
+	i := detectProblems(s, &Tracker{Table: DefaultAlerts()}).impacts.of(earlierKey(key))
 	var found []string
 	for _, e := range []struct {
 		name string

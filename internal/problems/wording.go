@@ -100,17 +100,19 @@ func brokerNames(ids []int32) (all names) {
 	return all
 }
 
-func (n *names) effect(format string, args ...any) cluster.Effect {
+func (n names) effect(format string, args ...any) cluster.Effect {
 	return cluster.Effect{Text: fmt.Sprintf(format, args...), Names: n.first, More: n.count - len(n.first)}
 }
 
 // brokers returns the names as "broker 1" or "brokers 1, 2, 3 and 4 more".
-func (n *names) brokers() string { return n.of("broker") }
+func (n names) brokers() string { return n.of("broker") }
 
 // of returns the names after what they name, such as "rack a" or "racks a, b".
-func (n *names) of(noun string) string {
+func (n names) of(noun string) string {
 	if n.count > 1 {
 		noun += "s"
 	}
-	return noun + " " + cluster.JoinNames(n.first, n.count-len(n.first))
+	return noun + " " + n.String()
 }
+
+func (n names) String() string { return cluster.JoinNames(n.first, n.count-len(n.first)) }

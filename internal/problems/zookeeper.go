@@ -28,7 +28,8 @@ func (d *detector) checkEnsemble() {
 			Text:    "ZooKeeper is not available, but all brokers have migrated to KRaft",
 			Effects: []cluster.Effect{{Text: "the commands elect, pause, resume and exclude fail if their lock is in ZooKeeper"}},
 			Action:  removeZooKeeper,
-		}).setCause("", failed.err())
+			Detail:  failed.errorText(),
+		})
 	case known && !quorum:
 		d.ensembleDown = true
 		d.addQuorumLost(e, failed)
@@ -81,20 +82,18 @@ func (d *detector) addEnsembleUnreachable(e *cluster.Ensemble, failed failedServ
 		Reason:     failed.String(),
 		Action:     "Check that the ZooKeeper servers are running, and the addresses in evenkeel's configuration.",
 	}
-	rejecting := 0
-	for _, s := range e.Servers {
-		if s.Status == cluster.ServerTLSError || errors.Is(s.Err, cluster.ErrDropped) {
-			rejecting++
-		}
-	}
-	if rejecting > len(e.Servers)/2 {
+	rejecting := d.servers(func(s *cluster.Server) bool {
+		return s.Status == cluster.ServerTLSError || errors.Is(s.Err, cluster.ErrDropped)
+	})
+	if rejecting.count > len(e.Servers)/2 {
 		p.Alert = alertStatusUnknown.Name
 		p.Text = "ZooKeeper rejects evenkeel"
 		p.Action = failed.actions()
 	} else {
 		d.explainMigration(&p)
 	}
-	d.add(p).setCause("", failed.err())
+	p.Detail = failed.errorText()
+	d.add(p)
 }
 
 func (d *detector) checkLeaders() {
@@ -185,10 +184,9 @@ func (d *detector) checkHiddenModes() {
 
 // failedServer is a ZooKeeper server that does not respond as expected.
 type failedServer struct {
-	name   string
-	reason string
-	action string
-	err    error
+	explanation
+	name string
+	err  error
 }
 
 type failedServers []failedServer
@@ -197,12 +195,8 @@ type failedServers []failedServer
 func failedServersOf(e *cluster.Ensemble) (failed failedServers) {
 	for i := range e.Servers {
 		s := &e.Servers[i]
-		f := failedServer{
-			name:   s.Name,
-			reason: explain(string(s.Status)).reason,
-			action: "Start the ZooKeeper servers that are down.",
-			err:    s.Err,
-		}
+		f := failedServer{explanation: explain(string(s.Status)), name: s.Name, err: s.Err}
+		f.action = "Start the ZooKeeper servers that are down."
 		switch {
 		case s.Mode.Serving() && e.CommitsNothing():
 			f.reason = "it does not answer clients"
@@ -214,9 +208,7 @@ func failedServersOf(e *cluster.Ensemble) (failed failedServers) {
 		case s.Status == cluster.ServerOK, s.Status == cluster.ServerUnknown, s.Status == cluster.ServerNotAllowed:
 			continue
 		case s.Status == cluster.ServerTLSError:
-			why := explainError(string(s.Status), s.Err, "server")
-			f.reason = why.reason
-			f.action = why.action
+			f.explanation = explainError(string(s.Status), s.Err, "server")
 		case e.IsOutdated(s):
 			f.reason += ", but the ensemble does not miss it"
 			f.action = "If the server was replaced or removed, correct zookeeper.servers in evenkeel's configuration. Otherwise, check that evenkeel can reach it."
@@ -246,15 +238,12 @@ func (f failedServers) actions() string {
 	return strings.Join(actions, " ")
 }
 
-func (f failedServers) err() error {
+func (f failedServers) errorText() string {
 	var texts []string
 	for _, s := range f {
 		if s.err != nil {
 			texts = append(texts, s.err.Error())
 		}
 	}
-	if len(texts) == 0 {
-		return nil
-	}
-	return errors.New(strings.Join(texts, "; "))
+	return strings.Join(texts, "; ")
 }
