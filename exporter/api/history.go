@@ -36,12 +36,11 @@ var figures = []struct {
 
 // History returns figures of the last hour of a cluster.
 func (h *Handler) History(w http.ResponseWriter, r *http.Request) {
-	if watcher := FindWatcher(w, r, h.watchers()); watcher != nil {
-		WriteJSON(w, describeHistory(watcher.History.Points(time.Now())))
+	watcher := FindWatcher(w, r, h.watchers())
+	if watcher == nil {
+		return
 	}
-}
-
-func describeHistory(points []history.Point) History {
+	points := watcher.History.Points(time.Now())
 	out := History{At: []float64{}}
 	for _, p := range points {
 		out.At = append(out.At, float64(p.At.UnixMilli())/1000)
@@ -54,5 +53,5 @@ func describeHistory(points []history.Point) History {
 		}
 		out.Figures = append(out.Figures, Figure{Name: f.name, Title: f.title, Unit: f.unit, Values: values})
 	}
-	return out
+	WriteJSON(w, out)
 }

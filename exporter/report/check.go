@@ -149,21 +149,20 @@ func Check(ctx context.Context, cfg *config.Config, opts CheckOptions) (cluster.
 func describe(s *cluster.Snapshot) api.Cluster {
 	c := api.DescribeSnapshot(s, false)
 	startUnknown := func(a cluster.AlertState) bool { return !a.Start.Before(s.Started) }
-	var all []*api.Problem
-	for i := range c.Troubles {
-		all = append(all, &c.Troubles[i])
-	}
-	for _, risk := range c.Risks {
-		if risk.Finding != nil {
-			all = append(all, risk.Finding)
-		}
-	}
-	for _, p := range all {
+	forgetStart := func(p *api.Problem) {
 		if p.OrEarlier && !p.Since.Before(s.Started) {
 			p.Since = time.Time{}
 			p.OrEarlier = false
 		}
 		p.Alerts = slices.DeleteFunc(p.Alerts, startUnknown)
+	}
+	for i := range c.Troubles {
+		forgetStart(&c.Troubles[i])
+	}
+	for _, risk := range c.Risks {
+		if risk.Finding != nil {
+			forgetStart(risk.Finding)
+		}
 	}
 	return c
 }

@@ -52,7 +52,7 @@ func Elect(ctx context.Context, cfg *config.Config, opts ElectOptions) (int, err
 		return ElectUnknown, fmt.Errorf("cluster %s: %w", c.Name, err)
 	}
 	defer e.close()
-	return (&manualElection{opts, e}).run(ctx)
+	return opts.run(ctx, e)
 }
 
 func selectCluster(all []config.Cluster, name string) (config.Cluster, error) {
@@ -69,40 +69,34 @@ func selectCluster(all []config.Cluster, name string) (config.Cluster, error) {
 	return selected[0], nil
 }
 
-// manualElection is one run of `evenkeel elect`.
-type manualElection struct {
-	opts    ElectOptions
-	elector elector
-}
-
-func (e *manualElection) printf(format string, args ...any) {
-	fmt.Fprintf(e.opts.Out, format+"\n", args...)
+func (o ElectOptions) printf(format string, args ...any) {
+	fmt.Fprintf(o.Out, format+"\n", args...)
 }
 
 // run prints the plan, asks for confirmation and elects.
-func (e *manualElection) run(ctx context.Context) (int, error) {
-	d, err := e.elector.plan(ctx, e.opts.Manual)
+func (o ElectOptions) run(ctx context.Context, e elector) (int, error) {
+	d, err := e.plan(ctx, o.Manual)
 	if err != nil {
 		return ElectUnknown, err
 	}
-	e.printPlan(d)
+	o.printPlan(d)
 	switch {
 	case len(d.Plan()) == 0:
 		return emptyPlanStatus(d), nil
-	case e.opts.DryRun:
+	case o.DryRun:
 		return ElectDone, nil
-	case !e.opts.Yes && !e.confirm(len(d.Plan())):
-		e.printf("canceled")
+	case !o.Yes && !o.confirm(len(d.Plan())):
+		o.printf("canceled")
 		return ElectForbidden, nil
 	}
-	run, err := e.elector.elect(ctx, e.opts.Manual, d)
+	run, err := e.elect(ctx, o.Manual, d)
 	switch {
 	case errors.Is(err, rebalance.ErrRunning), errors.Is(err, rebalance.ErrBlocked), errors.Is(err, errRejected):
 		return ElectForbidden, err
 	case err != nil:
 		return ElectUnknown, fmt.Errorf("election not started: %w", err)
 	}
-	e.printRun(run)
+	o.printRun(run)
 	if run.Result == rebalance.Success {
 		return ElectDone, nil
 	}
@@ -121,13 +115,13 @@ func emptyPlanStatus(d rebalance.Decision) int {
 	}
 }
 
-func (e *manualElection) printPlan(d rebalance.Decision) {
+func (o ElectOptions) printPlan(d rebalance.Decision) {
 	for i, c := range d.Candidates {
 		if i == maxPlanLines {
-			e.printf("  ... and %s more", cluster.Count(len(d.Candidates)-maxPlanLines))
+			o.printf("  ... and %s more", cluster.Count(len(d.Candidates)-maxPlanLines))
 			break
 		}
-		e.printf("  %s-%d: leader %s, preferred leader %d", c.Topic, c.ID, formatLeader(c.Leader), c.Preferred)
+		o.printf("  %s-%d: leader %s, preferred leader %d", c.Topic, c.ID, formatLeader(c.Leader), c.Preferred)
 	}
 	forceable := false
 	for _, b := range d.Blocks() {
@@ -136,21 +130,21 @@ func (e *manualElection) printPlan(d rebalance.Decision) {
 			until = ", until " + b.Until.UTC().Format(time.DateTime+" MST")
 		}
 		if b.Partitions > 0 {
-			e.printf("%s blocked: %s%s", api.Plural(b.Partitions, "partition"), b.Message, until)
+			o.printf("%s blocked: %s%s", api.Plural(b.Partitions, "partition"), b.Message, until)
 		} else {
-			e.printf("elections blocked: %s%s", b.Message, until)
+			o.printf("elections blocked: %s%s", b.Message, until)
 		}
 		forceable = forceable || b.Reason.Forceable()
 	}
 	switch {
 	case len(d.Plan()) > 0:
-		e.printf("plan: elect the preferred leaders of %s", api.Plural(len(d.Plan()), "partition"))
+		o.printf("plan: elect the preferred leaders of %s", api.Plural(len(d.Plan()), "partition"))
 	case d.Skipped()[rebalance.BrokerProblem] > 0:
-		e.printf("repair what evenkeel check shows for these brokers: with --force, the clients of their partitions may fail")
+		o.printf("repair what evenkeel check shows for these brokers: with --force, the clients of their partitions may fail")
 	case forceable:
-		e.printf("use --force to elect the replicas that are in sync anyway")
+		o.printf("use --force to elect the replicas that are in sync anyway")
 	case emptyPlanStatus(d) == ElectDone:
-		e.printf("nothing to elect: all partitions are led by their preferred leaders")
+		o.printf("nothing to elect: all partitions are led by their preferred leaders")
 	}
 }
 
@@ -162,26 +156,26 @@ func formatLeader(id int32) string {
 }
 
 // confirm asks for confirmation. The end of the input is a no.
-func (e *manualElection) confirm(partitions int) bool {
-	fmt.Fprintf(e.opts.Out, "Elect the preferred leaders of %s now? [y/N] ", api.Plural(partitions, "partition"))
-	answer, _ := bufio.NewReader(e.opts.In).ReadString('\n')
+func (o ElectOptions) confirm(partitions int) bool {
+	fmt.Fprintf(o.Out, "Elect the preferred leaders of %s now? [y/N] ", api.Plural(partitions, "partition"))
+	answer, _ := bufio.NewReader(o.In).ReadString('\n')
 	answer = strings.ToLower(strings.TrimSpace(answer))
 	return answer == "y" || answer == "yes"
 }
 
-func (e *manualElection) printRun(run *rebalance.Run) {
+func (o ElectOptions) printRun(run *rebalance.Run) {
 	for _, p := range run.Partitions {
 		if p.Result == rebalance.Restored || p.Result == rebalance.NotNeeded {
 			continue
 		}
-		e.printf("  %s-%d: %s: %s", p.Topic, p.ID, p.Result, p.Error)
+		o.printf("  %s-%d: %s: %s", p.Topic, p.ID, p.Result, p.Error)
 	}
 	var counts []string
 	for _, result := range slices.Sorted(maps.Keys(run.Counts)) {
 		counts = append(counts, fmt.Sprintf("%s %s", cluster.Count(run.Counts[result]), result))
 	}
-	e.printf("%s in %.1f s: %s", run.Result, run.Seconds, strings.Join(counts, ", "))
+	o.printf("%s in %.1f s: %s", run.Result, run.Seconds, strings.Join(counts, ", "))
 	if run.Reason != "" {
-		e.printf("stopped early: %s", run.Reason)
+		o.printf("stopped early: %s", run.Reason)
 	}
 }

@@ -64,7 +64,7 @@ func (s *server) close() { s.client.CloseIdleConnections() }
 // same name.
 func (s *server) monitors(ctx context.Context, c config.Cluster) bool {
 	var addresses []string
-	text, err := s.post(ctx, "addresses", nil, nil)
+	text, err := s.post(ctx, "addresses", url.Values{}, nil)
 	if err == nil {
 		err = json.Unmarshal(text, &addresses)
 	}
@@ -86,7 +86,7 @@ func (s *server) sendElect(ctx context.Context, request api.ElectRequest) (respo
 	if err != nil {
 		return response, err
 	}
-	text, err := s.post(ctx, "elect", nil, body)
+	text, err := s.post(ctx, "elect", url.Values{}, body)
 	if err == nil {
 		err = json.Unmarshal(text, &response)
 	}
@@ -100,9 +100,6 @@ func (s *server) execute(ctx context.Context, c rebalance.Command) (string, erro
 }
 
 func (s *server) post(ctx context.Context, path string, values url.Values, body []byte) ([]byte, error) {
-	if values == nil {
-		values = url.Values{}
-	}
 	values.Set("cluster", s.cluster)
 	request, err := http.NewRequestWithContext(ctx, http.MethodPost, "http://evenkeel/"+path+"?"+values.Encode(), bytes.NewReader(body))
 	if err != nil {

@@ -98,15 +98,12 @@ func checkRestart(ctx context.Context, opts CheckOptions, poll func() *cluster.S
 	}
 }
 
+// print writes the report as JSON or text.
 func (r *restartReport) print(opts CheckOptions) error {
 	if opts.JSON {
 		return writeJSON(opts.Out, r)
 	}
-	return r.write(opts.Out, colors(opts.Color))
-}
-
-// write writes the report as text.
-func (r *restartReport) write(out io.Writer, color colors) error {
+	color := colors(opts.Color)
 	var b strings.Builder
 	answer := map[string]func(string) string{"yes": color.green, "no": color.red, "unknown": color.yellow}[r.Verdict](r.Verdict)
 	if r.Reason != "" {
@@ -123,7 +120,7 @@ func (r *restartReport) write(out io.Writer, color colors) error {
 		b.WriteString("  before you remove it, move the replicas of the probe:\n")
 		writeSteps(&b, "    ", r.ProbeSteps)
 	}
-	_, err := io.WriteString(out, b.String())
+	_, err := io.WriteString(opts.Out, b.String())
 	return err
 }
 
