@@ -8,8 +8,8 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
-// What evenkeel has seen a group consume, the group is expected to consume, as long as it has offsets there and the
-// topic is monitored.
+// What evenkeel has seen a group consume, the group is expected to consume, as long as the topic is monitored and the
+// group has offsets there or subscribes to it.
 
 // isMemberTopic reports whether members of a group subscribe to a topic or have partitions of it.
 func isMemberTopic(g *cluster.Group, topic string) bool {
@@ -73,7 +73,10 @@ func (e *groupEvaluator) forgetTopics() {
 	}
 	maps.DeleteFunc(e.history.topics, func(topic string, _ *topicHistory) bool { return isGone(topic) })
 	maps.DeleteFunc(e.history.lost, func(topic string, _ int) bool { return !hasOffsets(topic) })
-	m.Consumed = slices.DeleteFunc(m.Consumed, isGone)
+	// Kafka deletes the offsets with their topic. Members that still subscribe to it must commit once it is back.
+	m.Consumed = slices.DeleteFunc(m.Consumed, func(topic string) bool {
+		return isGone(topic) && !isMemberTopic(e.group, topic) && !e.group.State.IsRebalancing()
+	})
 	maps.DeleteFunc(m.UnreadSince, func(topic string, _ time.Time) bool { return isGone(topic) })
 	maps.DeleteFunc(m.Logs, func(topic string, _ GroupLogs) bool { return isGone(topic) })
 	maps.DeleteFunc(m.Arrived, func(topic string, _ map[int32]time.Time) bool { return isGone(topic) })
@@ -119,16 +122,17 @@ func isUncommitted(p *cluster.Partition, commits []cluster.Commit) bool {
 }
 
 // observeArrivals returns when messages began to wait in the partitions of a topic that have no commit. Older messages
-// do not count, because a consumer may start at the end of a log. Neither does a topic without any commit, because
-// the application may store its offsets elsewhere.
+// do not count, because a consumer may start at the end of a log. Neither does a topic that never had a commit,
+// because the application may store its offsets elsewhere.
 func (e *groupEvaluator) observeArrivals(topic *cluster.Topic, offsets *cluster.GroupOffsets) map[int32]time.Time {
 	m := e.memory
 	if e.group.OffsetsUnknown {
 		return nil
 	}
+	expectsCommits := len(offsets.Commits) > 0 || m.hasConsumed(topic.Name)
 	for _, id := range offsets.Uncommitted {
 		isFirst := m.Arrived[topic.Name][id].IsZero()
-		if isFirst && len(offsets.Commits) > 0 && e.hasGrown(topic, id) {
+		if isFirst && expectsCommits && e.hasGrown(topic, id) {
 			if m.Arrived == nil {
 				m.Arrived = map[string]map[int32]time.Time{}
 			}
@@ -137,7 +141,7 @@ func (e *groupEvaluator) observeArrivals(topic *cluster.Topic, offsets *cluster.
 	}
 	arrived := m.Arrived[topic.Name]
 	maps.DeleteFunc(arrived, func(id int32, _ time.Time) bool {
-		return len(offsets.Commits) == 0 || !isUncommitted(topic.Partition(id), offsets.Commits)
+		return !expectsCommits || !isUncommitted(topic.Partition(id), offsets.Commits)
 	})
 	if len(arrived) == 0 {
 		delete(m.Arrived, topic.Name)
@@ -150,7 +154,7 @@ func (e *groupEvaluator) hasGrown(topic *cluster.Topic, id int32) bool {
 	if !isTracked(topic, id) {
 		return false
 	}
-	ends := &e.logs[topic.Name].logs[id].ends
+	ends := &e.addLog(topic).logs[id].ends
 	before := ends[e.previousSlot()]
 	return before >= 0 && ends[e.slot] > before
 }
