@@ -80,7 +80,7 @@ func count(a *problems.Alert, text string) string {
 	}
 	return `{{ $count := "` + unknown + `" }}{{ range query ` + "`" + promQL(a.Value, nil) + "` }}" +
 		"{{ if and .Value (eq .Labels.kafka_cluster $labels.kafka_cluster) (eq .Labels.cluster $labels.cluster) }}{{ $count = .Value }}{{ end }}" +
-		"{{ end }}{{ $count }}"
+		"{{ end }}{{ print $count | reReplaceAll `(\\d)(\\d{3})$` `$1,$2` }}"
 }
 
 // brokerStatus returns a template for why the brokers of an alert cannot be reached.
