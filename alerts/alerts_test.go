@@ -85,7 +85,7 @@ func TestDocumentedAlerts(t *testing.T) {
 func row(a problems.Alert) string {
 	severity := a.Severity
 	if severity == "" {
-		severity = map[string]string{"broker": "by the space and time left", "consumergroup": "of the objective"}[a.Label]
+		severity = map[string]string{"broker": "by the space and time left", "consumergroup": "of the objective", "topic": "of the objective"}[a.Label]
 	}
 	after := ""
 	if a.After > 0 {

@@ -38,7 +38,7 @@ var metricsNotes = map[string]string{
 - Up to Kafka 2.3, a replica counts as being added by a reassignment if evenkeel has not seen it assigned or in sync before.
 - Up to Kafka 2.6 with ZooKeeper, the counters of ISR changes include replicas that left and returned between two polls.`,
 	"lag": `- See [consumer lag](lag.md) for how lag in seconds and the status of a group are determined.
-- Nobody expects a group to consume if it has no members and is [unused, left behind, replaced or copied](lag.md#groups-that-are-behind-and-do-not-alert).
+- Nobody expects a group to consume if it has no members and is [unused, left behind, used briefly, replaced or copied](lag.md#groups-that-are-behind-and-do-not-alert).
 - If a group has offsets in a topic, but evenkeel has only seen it consume other topics, this topic does not count for the group's status, maximum lag and lost messages.`,
 }
 
