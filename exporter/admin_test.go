@@ -70,6 +70,7 @@ func TestAdminActions(t *testing.T) {
 		{"exclude?broker=3", http.StatusBadRequest, "missing query parameter: for", func() bool { return len(status().Excluded) == 0 }},
 		{"pause?for=soon", http.StatusBadRequest, "must be a duration", func() bool { return status().Paused == nil }},
 		{"pause?duration=2h", http.StatusBadRequest, "unknown parameter", func() bool { return status().Paused == nil }},
+		{"pause?dry_run=true", http.StatusBadRequest, "unknown parameter", func() bool { return status().Paused == nil }},
 		{"pause?for=1h&for=2h", http.StatusBadRequest, "several values", func() bool { return status().Paused == nil }},
 		{"pause?for=2h;reason=a", http.StatusBadRequest, "invalid parameters", func() bool { return status().Paused == nil }},
 		{"pause?broker=3", http.StatusBadRequest, "use exclude", func() bool { return status().Paused == nil }},
