@@ -96,6 +96,9 @@ remaining() {
 	done
 }
 
+# On a busy machine, a download would use up the time in which a test's cluster has to start.
+go run ./test/testbed/cmd fetch >/dev/null || exit
+
 if [ $# = 0 ]; then
 	# What needs no cluster uses the CPU time that clusters leave.
 	(renice -n 19 $BASHPID >/dev/null; run $(remaining $offline)) &
