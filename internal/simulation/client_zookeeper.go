@@ -59,6 +59,10 @@ func (z zooKeeperClient) Read(context.Context) (*cluster.Ensemble, []cluster.Fau
 		case i == c.ZooKeeper.leader:
 			s.Mode = cluster.ModeLeader
 		}
+		if s.Status == cluster.ServerOK {
+			s.Version = "3.8.4"
+			s.Stats = map[string]float64{"zk_outstanding_requests": float64(v.Outstanding), "zk_avg_latency": c.Latency.Seconds() * 1000}
+		}
 		e.Servers = append(e.Servers, s)
 	}
 	return e, faults

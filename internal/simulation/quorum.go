@@ -37,6 +37,8 @@ func (q *Quorum) electLeader() {
 type Voter struct {
 	// Stopped is when it was stopped. It is zero while the voter runs.
 	Stopped time.Time
+	// Outstanding is how many requests wait in a ZooKeeper server.
+	Outstanding int
 }
 
 // Runs reports whether the voter runs.
