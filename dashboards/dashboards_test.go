@@ -40,7 +40,7 @@ type panel struct {
 	}
 }
 
-type query struct{ Name, RefID, Expr string }
+type query struct{ Name, RefID, Expr, TitleFormat, TextFormat string }
 
 func load(t *testing.T) map[string]dashboard {
 	t.Helper()
@@ -105,7 +105,11 @@ func checkColumns(p panel) (problems []string) {
 		}
 	}
 	for _, target := range p.Targets {
-		if field := "Value #" + target.RefID; organize.RenameByName[field] == "" && !organize.ExcludeByName[field] {
+		field := "Value"
+		if len(p.Targets) > 1 {
+			field += " #" + target.RefID
+		}
+		if organize.RenameByName[field] == "" && !organize.ExcludeByName[field] {
 			problems = append(problems, "column without a header: "+field)
 		}
 	}
@@ -145,7 +149,7 @@ func TestQueries(t *testing.T) {
 	}
 }
 
-var variables = strings.NewReplacer("$__rate_interval", "1m", "$__range", "1h")
+var variables = strings.NewReplacer("$__rate_interval", "1m", "$__interval", "1m", "$__range", "1h")
 
 // checkQuery returns what is wrong with a query: an unknown metric or label, another cluster's
 // data, the series of several evenkeel instances side by side, or a function for another type of
@@ -158,6 +162,10 @@ func checkQuery(expr string, declared map[string]metric) (problems []string) {
 	parser.Inspect(tree, func(node parser.Node, path []parser.Node) error {
 		v, ok := node.(*parser.VectorSelector)
 		if !ok {
+			return nil
+		}
+		// This metric belongs to no cluster, and only shows which instances run.
+		if v.Name == "evenkeel_build_info" {
 			return nil
 		}
 		m, ok := declared[v.Name]
@@ -225,10 +233,14 @@ func metrics(t *testing.T) map[string]metric {
 	if err != nil {
 		t.Fatal(err)
 	}
-	all := map[string]metric{}
-	rows := regexp.MustCompile(`(?m)^\| ([a-z0-9_]+) \| (gauge|counter|untyped) \| ([^|]*) \|`)
+	// The page lists this metric without its type.
+	all := map[string]metric{"evenkeel_poll_failures_total": {kind: "counter"}}
+	rows := regexp.MustCompile(`(?m)^\| ([a-z0-9_]+) \| (gauge|counter|histogram|untyped) \| ([^|]*) \|`)
 	for _, row := range rows.FindAllStringSubmatch(string(page), -1) {
 		all[row[1]] = metric{row[2], strings.Split(strings.ReplaceAll(strings.TrimSpace(row[3]), " ", ""), ",")}
+		if row[2] == "histogram" {
+			all[row[1]+"_bucket"] = metric{"counter", append(all[row[1]].labels, "le")}
+		}
 	}
 	return all
 }

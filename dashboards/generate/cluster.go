@@ -3,6 +3,7 @@ package main
 import (
 	"github.com/grafana/grafana-foundation-sdk/go/common"
 	"github.com/grafana/grafana-foundation-sdk/go/dashboard"
+	"github.com/grafana/grafana-foundation-sdk/go/timeseries"
 )
 
 var brokerColors = colors(map[string]string{
@@ -19,6 +20,7 @@ func cluster() *dashboard.DashboardBuilder {
 			green,
 			worst(clusterStates),
 		).Mappings(mappings(clusterStates)).Text(common.NewVizTextDisplayOptionsBuilder().ValueSize(32)))).
+		WithPanel(problemTable(false).Height(7)).
 		WithPanel(graph("Messages per second", "Messages produced to the ten busiest topics. Good: no sudden change.", "short",
 			"{{topic}}", "topk(10, sum by (topic) ("+produced+"))")).
 		WithPanel(timeline(
@@ -46,8 +48,8 @@ func cluster() *dashboard.DashboardBuilder {
 			column{header: "Response time", expr: `max by (broker) (kafka_broker_response_seconds{})`, config: unit("s")},
 			column{header: "Registered for", expr: `time() - max by (broker) (kafka_broker_registered_timestamp_seconds{})`, config: unit("s")},
 		)).
-		WithPanel(graph("Under-replicated partitions", "By reason: the broker is down, its log directory failed, or the replica is too slow. Good: none.", "short",
-			"{{reason}}", `max by (reason) (kafka_under_replicated_partitions{}) > 0`)).
+		WithPanel(graph("Under-replicated partitions", "By reason: the broker is down, its log directory failed, or the replica is too slow. Good: 0.", "short",
+			"{{reason}}", `max by (reason) (kafka_under_replicated_partitions{})`)).
 		WithPanel(graph("Free disk space", "Of each log directory. Good: no line reaches 0."+runbook("KafkaDiskFilling"), "bytes",
 			"broker {{broker}}: {{log_dir}}", `min by (broker, log_dir) (kafka_broker_log_dir_usable_bytes{})`)).
 		WithPanel(graph("Leaders by broker", "Good: level lines. After a restart, a broker leads nothing until a preferred leader election.", "short",
@@ -68,6 +70,8 @@ func cluster() *dashboard.DashboardBuilder {
 				"{{reason}}",
 				`max by (reason) (evenkeel_rebalance_blocked{}) > 0`,
 			))).
+		WithRow(probeRow()).
+		WithRow(certificateRow()).
 		WithRow(dashboard.NewRowBuilder("evenkeel").Collapsed(true).
 			WithPanel(timeline(
 				"Collectors",
@@ -79,4 +83,57 @@ func cluster() *dashboard.DashboardBuilder {
 			)).
 			WithPanel(graph("Requests to brokers per second", "What evenkeel itself sends to the cluster.", "short",
 				"{{api}}", `sum by (api) (rate(evenkeel_kafka_requests_total{}[$__rate_interval])) > 0`)))
+}
+
+// probeRow is collapsed, because the probe is off by default.
+func probeRow() *dashboard.RowBuilder {
+	byBroker := func(title, description, unit, expr string) *timeseries.PanelBuilder {
+		return graph(title, description, unit, "broker {{broker}}", expr).NoValue("no data: is probe.enabled set?")
+	}
+	percentile := func(histogram string) string {
+		return `histogram_quantile(0.99, sum by (broker, le) (rate(` + histogram + `_bucket{}[$__rate_interval])))`
+	}
+	return dashboard.NewRowBuilder("Probe").Collapsed(true).
+		WithPanel(byBroker(
+			"Time to write",
+			"99th percentile of the time until all in-sync replicas have a record of the probe. Good: no sudden change."+runbook("KafkaWritesSlow"),
+			"s",
+			percentile("kafka_probe_acknowledgment_duration_seconds"),
+		)).
+		WithPanel(byBroker(
+			"Time to write and read back",
+			"99th percentile of the time until the probe has read its record. Good: little more than the time to write.",
+			"s",
+			percentile("kafka_probe_read_duration_seconds"),
+		)).
+		WithPanel(byBroker(
+			"Time without an accepted write",
+			"How long a broker has acknowledged no record of the probe. Good: 0."+runbook("KafkaBrokerAcceptsNothing"),
+			"s",
+			`max by (broker) (kafka_probe_waiting_seconds{})`,
+		)).
+		WithPanel(byBroker(
+			"Records lost",
+			"Records of the probe that were acknowledged, but are missing from the log. Good: 0.",
+			"short",
+			`max by (broker) (increase(kafka_probe_records_lost_total{}[$__rate_interval]))`,
+		))
+}
+
+// certificateRow is collapsed, because a certificate that expires soon is in the table of problems.
+func certificateRow() *dashboard.RowBuilder {
+	const daysLeft = `floor((min by (holder) (
+  label_replace(kafka_broker_certificate_expiry_timestamp_seconds{}, "holder", "broker $1", "broker", "(.*)")
+  or label_replace(zk_server_certificate_expiry_timestamp_seconds{}, "holder", "ZooKeeper server $1", "zk_server", "(.*)")
+  or label_replace(evenkeel_certificate_expiry_timestamp_seconds{}, "holder", "evenkeel, as a client of $1", "target", "(.*)")
+) - time()) / 86400)`
+	certificates := grid(
+		"Certificates",
+		"Days until the first certificate of each chain expires. Negative if it has expired."+runbook("KafkaCertificateExpiring"),
+		"Days left",
+		column{header: "Certificate of", label: "holder"},
+		column{header: "Days left", expr: daysLeft, config: unit("none")},
+	)
+	return dashboard.NewRowBuilder("Certificates").Collapsed(true).
+		WithPanel(certificates.SortBy(ascending("Days left")).NoValue("no data: does evenkeel connect with TLS?").Span(12))
 }

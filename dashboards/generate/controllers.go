@@ -47,8 +47,8 @@ func controllers() *dashboard.DashboardBuilder {
 			"Active controller",
 			"The broker or KRaft node that elects partition leaders. Good: one."+runbook("KafkaNoController"),
 			plain,
-			`label_replace(max by (broker) (kafka_broker_is_controller{}) == 1, "node", "$1", "broker", "(.*)")
-or max by (node) (kafka_quorum_node_role{role="leader"}) == 1`,
+			`label_replace(max by (broker) (kafka_broker_is_controller{}) == 1, "node", "broker $1", "broker", "(.*)")
+or label_replace(max by (node) (kafka_quorum_node_role{role="leader"}) == 1, "node", "node $1", "node", "(.*)")`,
 		).TextMode(common.BigValueTextModeName).Span(8)).
 		WithPanel(timeline(
 			"Server modes",

@@ -82,7 +82,7 @@ func groupTable() *table.PanelBuilder {
 		column{
 			header: "Group",
 			label:  "consumergroup",
-			config: link("groups", "kafka_cluster", "${kafka_cluster}", "consumergroup", "${__value.raw}"),
+			config: append(link("groups", "kafka_cluster", "${kafka_cluster}", "consumergroup", "${__value.raw}"), width(300)),
 		},
 		column{
 			header: "Status",

@@ -4,20 +4,26 @@ import "github.com/grafana/grafana-foundation-sdk/go/dashboard"
 
 // clusterStates are the states of a cluster, the worst first.
 var clusterStates = []state{
+	{"not monitored", red, `group by (kafka_cluster) (` + notPolled + `)`},
 	{"unreachable", red, `max by (kafka_cluster) (kafka_cluster_reachable{}) == 0`},
 	{"partitions offline", red, `max by (kafka_cluster) (kafka_offline_partitions{}) > 0`},
 	{"no ZooKeeper quorum", red, `max by (kafka_cluster) (zk_ensemble_has_quorum{}) == 0`},
 	{"no controller", red, `max by (kafka_cluster) (kafka_active_controllers{}) == 0`},
 	{"below min ISR", red, `max by (kafka_cluster) (kafka_under_min_isr_partitions{}) > 0`},
+	{"critical problem", red, `group by (kafka_cluster) (kafka_problem_start_timestamp_seconds{` + ofKafka + `,severity="critical"})`},
 	{"broker down", orange, brokersDown + ` > 0`},
 	{"ZooKeeper server down", orange, `count by (kafka_cluster) (max by (kafka_cluster, zk_server) (zk_up{}) == 0)`},
 	{"under-replicated", orange, underReplicated + ` > 0`},
+	{"warning", orange, `group by (kafka_cluster) (kafka_problem_start_timestamp_seconds{` + ofKafka + `,alert!="KafkaLeadershipImbalanced"})`},
 	{"leaders misplaced", yellow, `max by (kafka_cluster) (kafka_not_preferred_partitions{electable="true"}) > 0`},
 	{"healthy", green, `max by (kafka_cluster) (kafka_offline_partitions{}) + max by (kafka_cluster) (kafka_brokers{})`},
 	{"unknown", grey, `max by (kafka_cluster) (evenkeel_poll_timestamp_seconds{})`},
 }
 
 const (
+	// ofKafka selects the problems that count for the state of a cluster.
+	ofKafka = ofCluster + `,alert!~"Evenkeel.*"`
+
 	brokersDown     = `max by (kafka_cluster) (kafka_brokers_expected{}) - max by (kafka_cluster) (kafka_brokers{})`
 	underReplicated = `sum by (kafka_cluster) (max by (kafka_cluster, reason) (kafka_under_replicated_partitions{}))`
 	notPreferred    = `sum by (kafka_cluster) (max by (kafka_cluster, electable) (kafka_not_preferred_partitions{}))`
@@ -74,6 +80,7 @@ func overview() *dashboard.DashboardBuilder {
 			orange,
 			"sum("+stuckGroups+")",
 		)).
+		WithPanel(problemTable(true).Height(9)).
 		WithPanel(grid("Clusters", "One row for each cluster, with its worst problem. Click a name to see the cluster.", "State",
 			column{header: "Cluster", label: "kafka_cluster", config: link("cluster", "kafka_cluster", "${__value.raw}")},
 			column{header: "State", expr: worst(clusterStates), config: colored(mappings(clusterStates))},

@@ -36,8 +36,10 @@ func newBoard(name, title, description string, severalClusters bool) *dashboard.
 		WithVariable(variable("job", "Job", "label_values(evenkeel_build_info, job)", true)).
 		WithVariable(variable("kafka_cluster", "Cluster", `label_values(evenkeel_poll_timestamp_seconds{job=~"$job"}, kafka_cluster)`, severalClusters)).
 		Link(dashboard.NewDashboardLinkBuilder("Kafka").Type(dashboard.DashboardLinkTypeDashboards).Tags([]string{"evenkeel"}).IncludeVars(true).KeepTime(true)).
-		Annotation(event("Broker down", red, "Broker {{broker}} of {{kafka_cluster}} is down",
-			`1 - min by (kafka_cluster, broker) (min_over_time(kafka_broker_registered{}[1m]))`)).
+		Annotation(problemEvent("Critical problems", red, ofCluster+`,severity="critical"`)).
+		Annotation(problemEvent("Warnings", orange, ofCluster+`,severity!="critical"`)).
+		// Only the start is marked: the shades of thirty late groups would cover the chart.
+		Annotation(problemEvent("Problems of groups and topics", "purple", `consumergroup!=""`, `topic!=""`).UseValueForTime(true)).
 		Annotation(event("Broker registered", green, "Broker {{broker}} of {{kafka_cluster}} registered",
 			`1000 * max by (kafka_cluster, broker) (kafka_broker_registered_timestamp_seconds{})`).UseValueForTime(true)).
 		Annotation(event("Preferred leader election", "blue", "evenkeel: election in {{kafka_cluster}}, {{result}}",
@@ -69,7 +71,11 @@ func query(expr string) string {
 
 // runbook returns a link for a description.
 func runbook(alert string) string {
-	return fmt.Sprintf(" [Runbook](%s/blob/main/alerts/runbooks/%s.md)", repository, alert)
+	return " [Runbook](" + runbookURL(alert) + ")"
+}
+
+func runbookURL(alert string) string {
+	return repository + "/blob/main/alerts/runbooks/" + alert + ".md"
 }
 
 // state is a condition and what to show while it is true.
@@ -142,7 +148,7 @@ func timeline(title, description, none string, values []dashboard.ValueMapping, 
 }
 
 // column is a column of a table: a label of the rows, a value, or a label of the series that expr
-// returns.
+// returns. A column without a header is hidden.
 type column struct {
 	header, label, expr string
 	config              []dashboard.DynamicConfigValue
@@ -152,12 +158,20 @@ func unit(name string) []dashboard.DynamicConfigValue {
 	return []dashboard.DynamicConfigValue{{Id: "unit", Value: name}}
 }
 
-// colored fills the cells with the colors of the mappings.
+func width(pixels int) dashboard.DynamicConfigValue {
+	return dashboard.DynamicConfigValue{Id: "custom.width", Value: pixels}
+}
+
+// colored is a filled column that is wide enough for any state.
 func colored(values []dashboard.ValueMapping) []dashboard.DynamicConfigValue {
+	return append(filled(values), width(190))
+}
+
+// filled fills the cells with the colors of the mappings.
+func filled(values []dashboard.ValueMapping) []dashboard.DynamicConfigValue {
 	return []dashboard.DynamicConfigValue{
 		{Id: "mappings", Value: values},
 		{Id: "custom.cellOptions", Value: map[string]string{"type": "color-background", "mode": "basic"}},
-		{Id: "custom.width", Value: 190},
 		{Id: "custom.align", Value: "left"},
 	}
 }
@@ -171,6 +185,25 @@ func link(board string, variables ...string) []dashboard.DynamicConfigValue {
 	return []dashboard.DynamicConfigValue{{Id: "links", Value: []map[string]string{{"title": "Open", "url": url}}}}
 }
 
+// ascending sorts a table by a column, the lowest values first.
+func ascending(header string) []cog.Builder[common.TableSortByFieldState] {
+	return []cog.Builder[common.TableSortByFieldState]{common.NewTableSortByFieldStateBuilder().DisplayName(header).Desc(false)}
+}
+
+// valueField returns Grafana's name for the values of a query, which depends on whether the table has other queries.
+func valueField(columns []column, refID rune) string {
+	queries := 0
+	for _, c := range columns {
+		if c.expr != "" {
+			queries++
+		}
+	}
+	if queries == 1 {
+		return "Value"
+	}
+	return "Value #" + string(refID)
+}
+
 // grid is a table with a row for each set of labels that the columns have in common, the highest
 // values of the column sortBy first.
 func grid(title, description, sortBy string, columns ...column) *table.PanelBuilder {
@@ -181,9 +214,13 @@ func grid(title, description, sortBy string, columns ...column) *table.PanelBuil
 	names := map[string]string{}
 	refID := 'A'
 	for i, c := range columns {
+		if c.header == "" {
+			hidden[c.label] = true
+			continue
+		}
 		field := c.label
 		if c.expr != "" {
-			value := "Value #" + string(refID)
+			value := valueField(columns, refID)
 			p.WithTarget(instant(c.expr).Format(prometheus.PromQueryFormatTable).RefId(string(refID)))
 			refID++
 			if field == "" {

@@ -35,7 +35,7 @@ func topics() *dashboard.DashboardBuilder {
 			`topk(10, sum by (topic) (max by (consumergroup, topic) (clamp_min(deriv(kafka_consumergroup_current_offset_sum{topic=~"$topic"}[$__rate_interval]), 0))))`,
 		)).
 		WithPanel(grid("Topics", "One row for each topic, the worst first. Click a name to see its partitions below.", "State",
-			column{header: "Topic", label: "topic", config: link("topics", "kafka_cluster", "${kafka_cluster}", "topic", "${__value.raw}")},
+			column{header: "Topic", label: "topic", config: append(link("topics", "kafka_cluster", "${kafka_cluster}", "topic", "${__value.raw}"), width(300))},
 			column{header: "State", expr: worst(topicStates), config: colored(mappings(topicStates))},
 			column{header: "Partitions", expr: `max by (topic) (kafka_topic_partitions{topic=~"$topic"})`},
 			column{header: "Replicas", expr: `max by (topic) (kafka_topic_partition_replicas{topic=~"$topic"})`},

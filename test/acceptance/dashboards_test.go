@@ -32,6 +32,8 @@ func TestDashboards(t *testing.T) {
     zookeeper: {servers: [%s]}
     poll: {interval: 1s, timeout: 1s}
     rebalance: {mode: dry_run, settle: 1s}
+    probe: {enabled: true}
+    topics: {objectives: [{match: test, max_silence: 1h}]}
 `, c.ZooKeeperConnect()))
 	p := start(t, "--config.file="+file)
 	p.waitForMetrics("the group is followed", time.Minute, statusOf("readers", "ok"), `kafka_consumergroup_members{consumergroup="readers"} 1`)
@@ -39,6 +41,11 @@ func TestDashboards(t *testing.T) {
 	prometheus := startPrometheus(t, p.url, "http://"+testbed.FreeAddress(t), "1s", rules)
 
 	queries := dashboardQueries(t)
+	for name, expr := range queries {
+		if needsProblemOrTLS(expr) {
+			queries[name] = "(" + expr + ") or vector(0)"
+		}
+	}
 	maps.Copy(queries, recorded)
 	maps.DeleteFunc(queries, func(_, expr string) bool { return usesKRaft(expr) && !strings.Contains(expr, "or ") }) // see TestRestartCheck
 	maps.Copy(queries, compatQueries(t, strings.TrimPrefix(p.url, "http://")))
@@ -69,6 +76,12 @@ func compatRules(t *testing.T) (files []string, queries map[string]string) {
 	return files, queries
 }
 
+// needsProblemOrTLS reports whether a query has no result for a healthy cluster without TLS. Prometheus only has to
+// accept it here. The tests in dashboards/ check its results.
+func needsProblemOrTLS(expr string) bool {
+	return strings.Contains(expr, "min_over_time(kafka_problem_") || strings.Contains(expr, "_certificate_expiry_")
+}
+
 // usesKRaft reports whether a query uses metrics that exist only in KRaft mode.
 func usesKRaft(expr string) bool { return strings.Contains(expr, "kafka_quorum_") }
 
@@ -82,6 +95,7 @@ func dashboardQueries(t *testing.T) map[string]string {
 	}
 	one := strings.NewReplacer(
 		"$__rate_interval", "10s",
+		"$__interval", "1m",
 		"$__range", "1m",
 		"$job", "evenkeel",
 		"$kafka_cluster", "c",
@@ -90,6 +104,7 @@ func dashboardQueries(t *testing.T) map[string]string {
 	)
 	all := strings.NewReplacer(
 		"$__rate_interval", "10s",
+		"$__interval", "1m",
 		"$__range", "1m",
 		"$job", ".*",
 		"$kafka_cluster", ".*",

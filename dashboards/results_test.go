@@ -1,0 +1,233 @@
+package dashboards_test
+
+import (
+	"fmt"
+	"log/slog"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/prometheus/prometheus/model/labels"
+	"github.com/prometheus/prometheus/promql/parser"
+
+	"github.com/evenkeel/evenkeel/alerts/evaluate"
+	"github.com/evenkeel/evenkeel/internal/problems"
+)
+
+// The times of the two scrapes of a test, in Unix seconds.
+const (
+	earlier = 9970
+	now     = 10000
+)
+
+// series returns a line of a scrape. The instance "a1" watches the cluster "a".
+func series(instance, metric, labels string, value int) string {
+	return fmt.Sprintf(`%s{instance=%q,kafka_cluster=%q,%s} %d`, metric, instance, instance[:1], labels, value)
+}
+
+func running(instance string) string {
+	return fmt.Sprintf(`evenkeel_build_info{instance=%q} 1`, instance)
+}
+
+func polled(instance string, at int) []string {
+	return []string{running(instance), series(instance, "evenkeel_poll_timestamp_seconds", "", at)}
+}
+
+func shard(instance, index string, at int) []string {
+	return append(polled(instance, at),
+		series(instance, "evenkeel_shard_info", `shard="`+index+`"`, 1),
+		series(instance, "evenkeel_shards", "", 2),
+	)
+}
+
+func problem(instance, labels, reason string, start int) []string {
+	return []string{
+		series(instance, "kafka_problem_start_timestamp_seconds", labels, start),
+		series(instance, "kafka_problem_diagnosis_timestamp_seconds", fmt.Sprintf("%s,reason=%q", labels, reason), start),
+	}
+}
+
+// results evaluates a query after two scrapes. It returns the given labels and the value of each series, sorted.
+func results(t *testing.T, expr string, before, current []string, shown ...string) (rows []string) {
+	t.Helper()
+	expr = strings.NewReplacer("$job", ".*", "$kafka_cluster", ".*").Replace(variables.Replace(expr))
+	rules, err := evaluate.Parse("query", fmt.Appendf(nil, "groups: [{name: query, rules: [{alert: Query, expr: %q}]}]", expr))
+	if err != nil {
+		t.Fatal(err)
+	}
+	e := evaluate.New(evaluate.Options{
+		Rules:          rules,
+		MaxGap:         time.Hour,
+		IsReachability: func(string) bool { return true },
+		Logger:         slog.New(slog.NewTextHandler(t.Output(), nil)),
+	})
+	e.Observe(t.Context(), evaluate.Poll{At: time.Unix(earlier, 0), Samples: slices.Values(parseScrape(t, before))})
+	e.Observe(t.Context(), evaluate.Poll{At: time.Unix(now, 0), Samples: slices.Values(parseScrape(t, current))})
+	for _, a := range e.Alerts() {
+		if a.State != evaluate.Firing {
+			continue
+		}
+		var cells []string
+		for _, name := range shown {
+			if a.Labels.Has(name) {
+				cells = append(cells, a.Labels.Get(name))
+			}
+		}
+		rows = append(rows, strings.Join(append(cells, a.Value.String()), " "))
+	}
+	slices.Sort(rows)
+	return rows
+}
+
+func parseScrape(t *testing.T, lines []string) (samples []evaluate.Sample) {
+	t.Helper()
+	for _, line := range lines {
+		end := strings.LastIndex(line, " ")
+		parsed, err := parser.NewParser(parser.Options{}).ParseMetric(line[:end])
+		if err != nil {
+			t.Fatal(err)
+		}
+		value, err := strconv.ParseFloat(line[end+1:], 64)
+		if err != nil {
+			t.Fatal(err)
+		}
+		s := evaluate.Sample{Metric: parsed.Get("__name__"), Value: value}
+		parsed.Range(func(l labels.Label) {
+			if l.Name != "__name__" {
+				s.Names = append(s.Names, l.Name)
+				s.Values = append(s.Values, l.Value)
+			}
+		})
+		samples = append(samples, s)
+	}
+	return samples
+}
+
+// clusterQuery returns the first query of a panel of the cluster's dashboard.
+func clusterQuery(t *testing.T, title string) string {
+	t.Helper()
+	panels := load(t)["evenkeel-cluster.json"].Panels
+	i := slices.IndexFunc(panels, func(p panel) bool { return p.Title == title })
+	if i < 0 {
+		t.Fatalf("no panel %q", title)
+	}
+	return panels[i].Targets[0].Expr
+}
+
+const (
+	brokerDown = `alert="KafkaBrokerDown",severity="warning",broker="4"`
+	degraded   = `alert="EvenkeelDegraded",severity="warning"`
+	lateGroup  = `alert="KafkaConsumerGroupLagging",severity="warning",consumergroup=`
+)
+
+func TestProblemTable(t *testing.T) {
+	expr := clusterQuery(t, "Problems")
+	for name, c := range map[string]struct{ before, current, want []string }{
+		"healthy clusters": {
+			current: slices.Concat(polled("a1", now), polled("b1", now)),
+			want:    []string{"ok NaN"},
+		},
+		"no metrics": {want: []string{"critical EvenkeelAbsent NaN"}},
+		"two instances with different words": {
+			current: slices.Concat(
+				polled("a1", now), problem("a1", brokerDown, "refused", now-60),
+				polled("a2", now), problem("a2", brokerDown, "fenced", now-50),
+			),
+			want: []string{"warning a KafkaBrokerDown 60"},
+		},
+		"two shards": {
+			current: slices.Concat(
+				shard("a1", "0", now), problem("a1", degraded, "", now-9), problem("a1", lateGroup+`"x"`, "", now-1),
+				shard("a2", "1", now), problem("a2", degraded, "", now-9), problem("a2", lateGroup+`"y"`, "", now-2),
+			),
+			want: []string{"warning a EvenkeelDegraded 9", "warning a KafkaConsumerGroupLagging 1", "warning a KafkaConsumerGroupLagging 2"},
+		},
+		"a shard no longer polls": {
+			current: slices.Concat(shard("a1", "0", now), shard("a2", "1", now-600)),
+			want:    []string{"critical a EvenkeelAbsent NaN"},
+		},
+		"the instance of one cluster is gone": {
+			before:  polled("a1", earlier),
+			current: polled("b1", now),
+			want:    []string{"critical a EvenkeelAbsent 30"},
+		},
+		"polls have stopped": {
+			current: polled("a1", now-600),
+			want:    []string{"critical a EvenkeelAbsent 600"},
+		},
+		"no poll has succeeded": {
+			current: append(polled("b1", now), running("a1"), series("a1", "evenkeel_poll_failures_total", "", 3)),
+			want:    []string{"critical a EvenkeelAbsent NaN"},
+		},
+		"an instance hangs with an old problem": {
+			current: slices.Concat(polled("a1", now-600), problem("a1", brokerDown, "", now-700), polled("a2", now)),
+			want:    []string{"ok NaN"},
+		},
+		"a cluster was removed from the configuration": {
+			before:  polled("a1", earlier),
+			current: append(polled("b1", now), running("a1")),
+			want:    []string{"ok NaN"},
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			if got := results(t, expr, c.before, c.current, "severity", "kafka_cluster", "alert"); !slices.Equal(got, c.want) {
+				t.Errorf("got %q, want %q", got, c.want)
+			}
+		})
+	}
+}
+
+// TestProblemAnnotations checks that each problem is marked once, although two instances report it and it has ended
+// between two steps. Risks, whose alerts are off by default, are not marked.
+func TestProblemAnnotations(t *testing.T) {
+	var scrape, want []string
+	for name, alert := range problems.DefaultAlerts() {
+		labels := fmt.Sprintf("alert=%q,severity=%q", name, alert.Severity)
+		if alert.Label != "" {
+			labels += "," + alert.Label + `="1"`
+		}
+		scrape = slices.Concat(scrape, problem("a1", labels, "", 7), problem("a2", labels, "", 8))
+		if !alert.Disabled {
+			want = append(want, name+" 7000")
+		}
+	}
+	slices.Sort(want)
+	for file, d := range load(t) {
+		var got []string
+		for _, a := range d.Annotations.List {
+			got = append(got, results(t, a.Expr, scrape, nil, "alert")...)
+		}
+		slices.Sort(got)
+		if !slices.Equal(got, want) {
+			t.Errorf("%s: got %q, want %q", file, got, want)
+		}
+	}
+}
+
+// TestAnnotationTexts checks that no name that a client chooses gets into a title or text, which Grafana renders as HTML.
+func TestAnnotationTexts(t *testing.T) {
+	trusted := regexp.MustCompile(`{{(alert|severity|broker|kafka_cluster|result)}}`)
+	for file, d := range load(t) {
+		for _, a := range d.Annotations.List {
+			if text := trusted.ReplaceAllString(a.TitleFormat+a.TextFormat, ""); strings.Contains(text, "{{") {
+				t.Errorf("%s: %s: %s", file, a.Name, text)
+			}
+		}
+	}
+}
+
+func TestCertificateTable(t *testing.T) {
+	const day = 86400
+	got := results(t, clusterQuery(t, "Certificates"), nil, []string{
+		series("a1", "kafka_broker_certificate_expiry_timestamp_seconds", `broker="1"`, now+30*day),
+		series("a2", "kafka_broker_certificate_expiry_timestamp_seconds", `broker="1"`, now+90*day),
+		series("a1", "zk_server_certificate_expiry_timestamp_seconds", `zk_server="zk1:2281"`, now-1),
+		series("a1", "evenkeel_certificate_expiry_timestamp_seconds", `target="kafka"`, now+day-1),
+	})
+	if want := []string{"-1", "0", "30"}; !slices.Equal(got, want) {
+		t.Errorf("got %q days, want %q", got, want)
+	}
+}
