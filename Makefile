@@ -6,7 +6,7 @@
 # make simulate SEEDS=1-200  random lives of a simulated cluster
 # make lint     gofmt, go vet and golangci-lint on all code
 # make update   golden files, and what is generated from rules, dashboards and chart
-# make pictures  the dashboards in six states, and those in the documentation; needs Node.js 20
+# make pictures  the pictures of the dashboards and the status page; needs Node.js 20
 # make bench    benchmarks, and what evenkeel needs for clusters of all sizes
 # make soak     faults for two hours, or SOAK=10m
 # make deb      the Debian package
@@ -77,8 +77,11 @@ update:
 pictures:
 	@./scripts/setup.sh test
 	npm install --prefix dashboards/preview --no-audit --no-fund --no-package-lock
-	node dashboards/preview/preview.mjs bin/pictures
-	for picture in docs/images/dashboard-*.png; do cp bin/pictures/$${picture##*/} docs/images; done
+	rm -rf bin/recording bin/pictures
+	mkdir -p bin/recording
+	go test -count 1 ./test/pictures -output "$(CURDIR)/bin/recording"
+	node dashboards/preview/preview.mjs bin/recording bin/pictures
+	for picture in docs/images/*.png; do cp bin/pictures/$${picture##*/} docs/images || exit 1; done
 
 GORELEASER := go run github.com/goreleaser/goreleaser/v2@v2.15.2
 

@@ -17,7 +17,7 @@ standardTransformersRegistry.setInit(() => [standardTransformers.mergeTransforme
 const settings = (names, isCustom) => names.map((path) => ({ id: isCustom ? `custom.${path}` : path, path, name: path, isCustom, process: (v) => v, shouldApply: () => true }));
 const fieldConfigRegistry = new FieldConfigOptionsRegistry(() => [
   ...settings(['unit', 'decimals', 'min', 'max', 'noValue', 'color', 'thresholds', 'mappings', 'links']),
-  ...settings(['align', 'cellOptions', 'width', 'drawStyle', 'lineWidth', 'fillOpacity', 'showPoints', 'thresholdsStyle'], true),
+  ...settings(['align', 'cellOptions', 'width', 'wrapText', 'inspect', 'drawStyle', 'lineWidth', 'fillOpacity', 'showPoints', 'thresholdsStyle'], true),
 ]);
 
 // frames converts results as Grafana's data source does.
@@ -29,7 +29,7 @@ function frames({ targets }) {
       return [{ refId, length: result.length, fields: [
         { name: 'Time', type: FieldType.time, config: {}, values: result.map((s) => s.values[0][0] * 1000) },
         ...labels.map((label) => ({ name: label, type: FieldType.string, config: {}, values: result.map((s) => s.metric[label] ?? '') })),
-        { name: `Value #${refId}`, type: FieldType.number, config: {}, values: result.map((s) => parseFloat(s.values[0][1])) },
+        { name: targets.length > 1 ? `Value #${refId}` : 'Value', type: FieldType.number, config: {}, values: result.map((s) => parseFloat(s.values[0][1])) },
       ] }];
     }
     return result.map(({ metric, values }) => {
@@ -78,8 +78,8 @@ const panels = {
           if (event.to < from || event.from > to) continue;
           ctx.fillStyle = theme.visualization.getColorByName(color);
           ctx.fillRect(left, bbox.top + bbox.height, Math.max(right - left, 3), 5);
-          ctx.globalAlpha = 0.12;
-          ctx.fillRect(left, bbox.top, Math.max(right - left, 3), bbox.height);
+          ctx.globalAlpha = event.from === event.to ? 0.7 : 0.1;
+          ctx.fillRect(left, bbox.top, Math.max(right - left, 1), bbox.height);
           ctx.globalAlpha = 1;
         }
       });
@@ -105,9 +105,9 @@ const panels = {
 };
 
 function Content({ panel, data, width, height }) {
-  const Panel = panels[panel.type], { noValue } = panel.fieldConfig.defaults;
-  return data.length ? <Panel panel={panel} data={data} width={width} height={height} />
-    : <div style={{ display: 'grid', placeItems: 'center', height, color: theme.colors.text.secondary, fontSize: panel.type === 'stat' ? 30 : 14 }}>{noValue}</div>;
+  const Panel = panels[panel.type];
+  // preview.mjs looks for this attribute.
+  return data.length > 0 && <div data-drawn={panel.id} style={{ width, height }}><Panel panel={panel} data={data} width={width} height={height} /></div>;
 }
 
 const column = (window.innerWidth - 24) / 24;

@@ -1,25 +1,19 @@
-// node preview.mjs DIRECTORY [BOARD-STATE...]
-// Draws the dashboards, each in all states or only the named ones, as DIRECTORY/dashboard-BOARD-STATE.png.
-import { execFileSync, spawn } from 'node:child_process';
-import { createReadStream, existsSync, mkdirSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+// node preview.mjs RECORDING DIRECTORY [NAME...]
+// Draws the pictures that test/pictures has recorded, or only the named ones, as DIRECTORY/NAME.png. It fails if a panel is empty.
+import { execFile, execFileSync, spawn } from 'node:child_process';
+import { createReadStream, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { promisify } from 'node:util';
 import { build } from 'esbuild';
 
-const minute = 60, start = Date.UTC(2026, 0, 5, 9) / 1000; // as in scenes.go
-const states = {
-  'healthy': { cluster: 'payments', at: 12 * minute },
-  'broker-down': { cluster: 'payments', at: 17 * minute },
-  'broker-returned': { cluster: 'payments', at: 22 * minute },
-  'zookeeper-down': { cluster: 'payments', at: 29 * minute },
-  'kraft': { cluster: 'logs', at: 20 * minute },
-  'large': { cluster: 'events', at: 35 * minute },
-};
-const boards = ['overview', 'cluster', 'topics', 'groups', 'controllers'], range = 12 * minute, step = 30;
-const width = 1600;
+const minute = 60, range = 60 * minute, step = 30;
+const dashboardWidth = 1600;
+const pageSize = { width: 1400, height: 900 };
 
-const [directory, ...chosen] = process.argv.slice(2), here = import.meta.dirname;
+const [recording, directory, ...chosen] = process.argv.slice(2), here = import.meta.dirname;
 const images = join(here, 'node_modules/@grafana/ui/dist/public');
 const temporary = mkdtempSync(join(tmpdir(), 'preview-')), port = 20000 + (process.pid % 20000);
 let page; // the dashboard that the browser opens
@@ -44,10 +38,10 @@ async function query(kind, parameters) {
 }
 
 // load runs the queries of a dashboard.
-async function load(board, { cluster, at }) {
+async function load({ dashboard: board, cluster, time: to }) {
   const dashboard = JSON.parse(readFileSync(join(here, `../evenkeel-${board}.json`)));
-  const to = start + at, from = to - range, chosen = { job: 'All', kafka_cluster: board === 'overview' ? 'All' : cluster };
-  const replace = (text) => text.replace(/\$([a-z_]+)/g, (_, name) => ({ __rate_interval: `${4 * step}s`, __range: `${range}s` })[name] ?? (chosen[name] ?? 'All').replace('All', '.*'));
+  const from = to - range, chosen = { job: 'All', kafka_cluster: board === 'overview' ? 'All' : cluster };
+  const replace = (text) => text.replace(/\$([a-z_]+)/g, (_, name) => ({ __interval: `${minute}s`, __rate_interval: `${4 * step}s`, __range: `${range}s` })[name] ?? (chosen[name] ?? 'All').replace('All', '.*'));
   const series = (expr, step) => query('query_range', { query: replace(expr), start: from, end: to, step });
   for (const panel of dashboard.panels) {
     for (const target of panel.targets ?? []) {
@@ -69,21 +63,36 @@ async function load(board, { cluster, at }) {
   return { dashboard, events, step, from: from * 1000, to: to * 1000, variables: dashboard.templating.list.map((v) => [v.label, chosen[v.name] ?? (v.type === 'query' ? 'All' : 'Prometheus')]) };
 }
 
-async function shoot(file) {
-  const height = 64 + 38 * Math.max(...page.dashboard.panels.map(({ gridPos: p }) => p.y + p.h));
-  const browser = spawn('chromium', ['--headless=new', '--no-sandbox', '--disable-gpu', '--hide-scrollbars', `--user-data-dir=${join(temporary, 'browser')}`,
-    `--window-size=${width},${height}`, '--virtual-time-budget=8000', `--screenshot=${file}`, `http://127.0.0.1:${server.address().port}/`], { stdio: 'ignore' });
-  const code = await new Promise((done) => browser.on('exit', done));
-  if (code !== 0) throw new Error(`chromium ended with ${code}`);
+// shoot saves a picture of an address, and returns the HTML that the browser has shown.
+async function shoot(name, url, { width, height }) {
+  const { stdout } = await promisify(execFile)('chromium', [
+    '--headless=new', '--disable-gpu', '--hide-scrollbars', '--no-first-run', '--disable-background-networking', '--disable-component-update', '--disable-sync',
+    ...(process.getuid?.() === 0 ? ['--no-sandbox'] : []),
+    `--user-data-dir=${join(temporary, 'browser')}`, `--window-size=${width},${height}`, '--virtual-time-budget=8000',
+    `--screenshot=${resolve(directory, `${name}.png`)}`, '--dump-dom', url,
+  ], { maxBuffer: Infinity });
+  return stdout;
+}
+
+async function drawDashboard(picture) {
+  page = await load(picture);
+  const { panels } = page.dashboard;
+  const height = 64 + 38 * Math.max(...panels.map(({ gridPos: p }) => p.y + p.h));
+  const html = await shoot(picture.name, `http://127.0.0.1:${server.address().port}/`, { width: dashboardWidth, height });
+  for (const { id, title } of panels.filter((p) => p.targets)) {
+    if (!html.includes(`data-drawn="${id}"`)) {
+      console.error(`${picture.name}: the panel "${title}" is empty`);
+      process.exitCode = 1;
+    }
+  }
 }
 
 let prometheus;
 try {
-  const metrics = join(temporary, 'metrics'), data = join(temporary, 'data');
-  execFileSync('go', ['run', '.'], { cwd: here, stdio: ['ignore', openSync(metrics, 'w'), 'inherit'] });
+  const metrics = join(recording, 'metrics.txt'), data = join(temporary, 'data');
   execFileSync('promtool', ['tsdb', 'create-blocks-from', 'openmetrics', metrics, data], { stdio: ['ignore', 'ignore', 'inherit'] });
   writeFileSync(join(temporary, 'prometheus.yml'), '');
-  prometheus = spawn('prometheus', [`--config.file=${join(temporary, 'prometheus.yml')}`, `--storage.tsdb.path=${data}`, '--storage.tsdb.retention.time=100y', '--query.lookback-delta=45s', `--web.listen-address=127.0.0.1:${port}`], { stdio: 'ignore' });
+  prometheus = spawn('prometheus', [`--config.file=${join(temporary, 'prometheus.yml')}`, `--storage.tsdb.path=${data}`, '--storage.tsdb.retention.time=100y', '--query.lookback-delta=29s', `--web.listen-address=127.0.0.1:${port}`], { stdio: 'ignore' });
   await build({
     entryPoints: [join(here, 'page.jsx')], outdir: join(temporary, 'page'), bundle: true, splitting: true, format: 'esm', jsx: 'automatic', logLevel: 'error',
     define: { 'process.env.NODE_ENV': '"production"', global: 'window' }, loader: Object.fromEntries(['.svg', '.png', '.woff', '.woff2', '.ttf'].map((e) => [e, 'file'])),
@@ -91,12 +100,10 @@ try {
   while (!(await fetch(`http://127.0.0.1:${port}/-/ready`).catch(() => ({}))).ok) await new Promise((done) => setTimeout(done, 200));
   await new Promise((done) => server.listen(0, '127.0.0.1', done));
   mkdirSync(directory, { recursive: true });
-  for (const board of boards) {
-    for (const [name, state] of Object.entries(states)) {
-      if (chosen.length && !chosen.includes(`${board}-${name}`)) continue;
-      page = await load(board, state);
-      await shoot(resolve(directory, `dashboard-${board}-${name}.png`));
-    }
+  for (const picture of JSON.parse(readFileSync(join(recording, 'pictures.json')))) {
+    if (chosen.length && !chosen.includes(picture.name)) continue;
+    if (picture.dashboard) await drawDashboard(picture);
+    else await shoot(picture.name, pathToFileURL(join(recording, `${picture.name}.html`)).href, pageSize);
   }
 } finally {
   prometheus?.kill();

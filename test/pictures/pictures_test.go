@@ -1,0 +1,59 @@
+// Package pictures plays the morning that the pictures in the documentation show, on simulated clusters that the real
+// evenkeel watches. It is a test because only tests have a fake clock. dashboards/preview draws what it records.
+package pictures
+
+import (
+	"flag"
+	"testing"
+	"testing/synctest"
+	"time"
+)
+
+var output = flag.String("output", "", "directory for the metrics, the status pages and the list of pictures")
+
+func TestRecord(t *testing.T) {
+	if *output == "" {
+		t.Skip("make pictures runs this")
+	}
+	synctest.Test(t, func(t *testing.T) {
+		time.Sleep(time.Until(time.Date(2026, 1, 5, 8, 0, 0, 0, time.UTC)))
+		prod := newSite("prod", "4.4", 9, "checkout", "catalog", "users", "search", "billing", "stock")
+		payments := newSite("payments", "3.9", 3, "cards", "refunds")
+		logs := newSite("logs", "4.4", 3, "access")
+		prod.addRisks()
+
+		r := newRecorder(t, prod, payments, logs)
+		page := r.watch(prod)
+		// A second instance must not double anything.
+		r.watch(payments)
+		r.watch(payments)
+		ofLogs := r.watch(logs)
+
+		r.runUntil("08:20")
+		prod.change(func() { prod.Stop(prod.Brokers[7]) })
+		r.runUntil("08:23")
+		prod.change(func() { prod.Start(prod.Brokers[7]) })
+		r.runUntil("08:42")
+		r.savePage("risks", page, "/clusters/prod/risks")
+		r.addDashboard("cluster", "healthy", prod)
+
+		prod.change(func() { prod.Groups["stock-audit-indexer"].Run(3, 0) })
+		r.runUntil("09:01")
+		prod.change(func() { prod.Kill(prod.Brokers[4]) })
+		r.runUntil("09:04")
+		payments.change(func() { payments.StopVoter(payments.ZooKeeper.Voters[0]) })
+		r.runUntil("09:13")
+		r.savePage("lost", page, "/clusters/prod")
+		r.addDashboard("overview", "broker-down", prod)
+		r.addDashboard("cluster", "broker-down", prod)
+		r.addDashboard("topics", "broker-down", prod)
+		r.addDashboard("groups", "stalled", prod)
+		r.addDashboard("controllers", "zookeeper-down", payments)
+		r.addDashboard("controllers", "kraft", prod)
+
+		r.stopScraping(ofLogs)
+		r.runUntil("09:17")
+		r.addDashboard("overview", "not-monitored", logs)
+		r.finish()
+	})
+}

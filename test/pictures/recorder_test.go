@@ -1,0 +1,181 @@
+package pictures
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"log/slog"
+	"net"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/evenkeel/evenkeel/exporter"
+	"github.com/evenkeel/evenkeel/internal/config"
+)
+
+const scrapeInterval = 30 * time.Second
+
+// recorder advances the clusters, and scrapes their instances of evenkeel as Prometheus would.
+type recorder struct {
+	t         *testing.T
+	sites     []*site
+	instances []*instance
+	// metrics contains all scrapes, in the OpenMetrics format.
+	metrics  bytes.Buffer
+	pictures []picture
+}
+
+type instance struct {
+	name    string
+	handler http.Handler
+}
+
+// picture is a dashboard at a time. Without a dashboard, it is the status page in the file NAME.html.
+type picture struct {
+	Name      string `json:"name"`
+	Dashboard string `json:"dashboard,omitempty"`
+	Cluster   string `json:"cluster,omitempty"`
+	Time      int64  `json:"time,omitempty"`
+}
+
+func newRecorder(t *testing.T, sites ...*site) *recorder {
+	return &recorder{t: t, sites: sites}
+}
+
+func (r *recorder) must(err error) {
+	r.t.Helper()
+	if err != nil {
+		r.t.Fatal(err)
+	}
+}
+
+const configuration = `
+state_file: %q
+alerts: {evaluate: true}
+clusters: [{name: %s, %s, rebalance: {mode: auto, lock_path: ""}}]
+`
+
+// watch starts an evenkeel for a cluster, until the end of the test.
+func (r *recorder) watch(s *site) *instance {
+	// Polls must not start at the instant at which the clusters advance.
+	time.Sleep(100 * time.Millisecond)
+	stateFile := filepath.Join(r.t.TempDir(), "state.json")
+	cfg, err := config.Parse("evenkeel.yml", fmt.Appendf(nil, configuration, stateFile, s.name, s.Addresses()))
+	r.must(err)
+	e, err := exporter.New(cfg, exporter.Options{
+		Logger:        slog.New(slog.DiscardHandler),
+		Connector:     s.Connector(func() {}),
+		ListenControl: func(string) (net.Listener, error) { return make(idleListener), nil },
+	})
+	r.must(err)
+	var running sync.WaitGroup
+	running.Go(func() { e.Run(r.t.Context()) })
+	r.t.Cleanup(running.Wait)
+	i := &instance{name: fmt.Sprintf("evenkeel%d:9308", len(r.instances)), handler: e.Handler()}
+	r.instances = append(r.instances, i)
+	return i
+}
+
+// idleListener is a control socket to which nobody connects. A real one would keep the fake clock from advancing.
+type idleListener chan struct{}
+
+func (l idleListener) Accept() (net.Conn, error) {
+	<-l
+	return nil, net.ErrClosed
+}
+
+func (l idleListener) Close() error {
+	close(l)
+	return nil
+}
+
+func (l idleListener) Addr() net.Addr { return &net.UnixAddr{} }
+
+func (r *recorder) stopScraping(gone *instance) {
+	r.instances = slices.DeleteFunc(r.instances, func(i *instance) bool { return i == gone })
+}
+
+// runUntil lets time pass until a time of the day, such as "08:20".
+func (r *recorder) runUntil(clock string) {
+	const step = 5 * time.Second
+	for time.Now().UTC().Format("15:04") < clock {
+		time.Sleep(time.Until(time.Now().Truncate(step).Add(step)))
+		for _, s := range r.sites {
+			s.change(s.advance)
+		}
+		if time.Now().Truncate(scrapeInterval).Equal(time.Now()) {
+			for _, i := range r.instances {
+				r.scrape(i)
+			}
+		}
+	}
+}
+
+func (r *recorder) scrape(i *instance) {
+	target := fmt.Sprintf(`job="evenkeel",instance=%q`, i.name)
+	for line := range strings.Lines(r.get(i, "/metrics")) {
+		// The dashboards use no series without labels.
+		name, rest, hasLabels := strings.Cut(strings.TrimSpace(line), "{")
+		if hasLabels && !strings.HasPrefix(name, "#") {
+			fmt.Fprintf(&r.metrics, "%s{%s,%s %d\n", name, target, rest, time.Now().Unix())
+		}
+	}
+}
+
+func (r *recorder) get(i *instance, path string) string {
+	response := httptest.NewRecorder()
+	i.handler.ServeHTTP(response, httptest.NewRequestWithContext(r.t.Context(), http.MethodGet, "http://localhost"+path, http.NoBody))
+	if response.Code != http.StatusOK {
+		r.t.Fatalf("%s%s: %d %s", i.name, path, response.Code, response.Body)
+	}
+	return response.Body.String()
+}
+
+var (
+	script  = regexp.MustCompile(`<script.*?</script>`)
+	asset   = regexp.MustCompile(`"[./]*assets/([\w.-]+)[^"]*"`)
+	unknown = regexp.MustCompile(`(?i)>[^<]*unknown[^<]*<`)
+)
+
+// savePage saves a status page with its assets. It drops the script, which would report that evenkeel is gone.
+func (r *recorder) savePage(name string, i *instance, path string) {
+	page := script.ReplaceAllString(r.get(i, path), "")
+	if found := unknown.FindAllString(page, -1); found != nil {
+		r.t.Errorf("%s has unknown values: %q", path, found)
+	}
+	for _, match := range asset.FindAllStringSubmatch(page, -1) {
+		r.write(match[1], []byte(r.get(i, "/assets/"+match[1])))
+	}
+	r.write("page-"+name+".html", []byte(asset.ReplaceAllString(page, `"$1"`)))
+	r.pictures = append(r.pictures, picture{Name: "page-" + name})
+}
+
+// addDashboard asks for a picture of a dashboard as it is now. The overview shows all clusters.
+func (r *recorder) addDashboard(dashboard, state string, s *site) {
+	r.pictures = append(r.pictures, picture{
+		Name:      "dashboard-" + dashboard + "-" + state,
+		Dashboard: dashboard,
+		Cluster:   s.name,
+		Time:      time.Now().Unix(),
+	})
+}
+
+func (r *recorder) finish() {
+	r.metrics.WriteString("# EOF\n")
+	r.write("metrics.txt", r.metrics.Bytes())
+	list, err := json.Marshal(r.pictures)
+	r.must(err)
+	r.write("pictures.json", list)
+}
+
+func (r *recorder) write(name string, content []byte) {
+	r.must(os.WriteFile(filepath.Join(*output, name), content, 0o600))
+}
