@@ -14,6 +14,16 @@ var groupColors = colors(map[string]string{
 const ofObjective = `max by (consumergroup) (kafka_consumergroup_max_lag_seconds{consumergroup=~"$consumergroup"})
 / on (consumergroup) min by (consumergroup) (kafka_consumergroup_lag_objective_seconds{consumergroup=~"$consumergroup"})`
 
+// consumed is the rate of commits by a label, for the ten values that are busiest over the whole time range. If they
+// were chosen at each step, a group that stops would leave the chart, and the legend would keep its last rate.
+func consumed(label string) string {
+	offsets := `kafka_consumergroup_current_offset_sum{` + label + `=~"$` + label + `"}`
+	sum := func(expr string) string {
+		return `sum by (` + label + `) (max by (consumergroup, topic) (` + expr + `))`
+	}
+	return sum(`clamp_min(deriv(`+offsets+`[$__rate_interval]), 0)`) + "\nand topk(10, " + sum(`delta(`+offsets+`[$__range] @ end())`) + ")"
+}
+
 func groups() *dashboard.DashboardBuilder {
 	count := func(groups string) string { return "count(" + groups + ")\nor sum(" + noGroups + ")" }
 	inStatus := func(status string) string {
@@ -67,7 +77,7 @@ func groups() *dashboard.DashboardBuilder {
 			"{{consumergroup}}", "topk(10, "+ofObjective+") > 0.1")).
 		WithPanel(graph("Messages consumed per second", "Committed by the ten busiest groups. Good: no sudden change.", "short",
 			"{{consumergroup}}",
-			`topk(10, sum by (consumergroup) (max by (consumergroup, topic) (clamp_min(deriv(kafka_consumergroup_current_offset_sum{consumergroup=~"$consumergroup"}[$__rate_interval]), 0))))`)).
+			consumed("consumergroup"))).
 		WithRow(dashboard.NewRowBuilder("Partitions").Collapsed(true).
 			WithPanel(graph("Lag by partition", "The ten partitions with the highest lag. One line far above the others: one slow consumer, or one busy key.", "short",
 				"{{consumergroup}} {{topic}}/{{partition}}",

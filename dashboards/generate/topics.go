@@ -32,7 +32,7 @@ func topics() *dashboard.DashboardBuilder {
 			"Messages for which consumer groups committed offsets, for the ten busiest topics. A topic with two groups counts twice.",
 			"short",
 			"{{topic}}",
-			`topk(10, sum by (topic) (max by (consumergroup, topic) (clamp_min(deriv(kafka_consumergroup_current_offset_sum{topic=~"$topic"}[$__rate_interval]), 0))))`,
+			consumed("topic"),
 		)).
 		WithPanel(grid("Topics", "One row for each topic, the worst first. Click a name to see its partitions below.", "State",
 			column{header: "Topic", label: "topic", config: append(link("topics", "kafka_cluster", "${kafka_cluster}", "topic", "${__value.raw}"), width(300))},
