@@ -116,6 +116,8 @@ type diskReading struct {
 	known       map[contentKey]knownContent
 	// missing is how much the broker has yet to copy from others.
 	missing int64
+	// joined contains when each further directory began to share the disk. Its logs then made the sizes jump.
+	joined []time.Time
 }
 
 // addDirectories marks the directories that share the disk. If one turns out to be on another disk, it forgets the
@@ -123,7 +125,9 @@ type diskReading struct {
 func (r *diskReading) addDirectories(all []cluster.LogDir, sharing []string) {
 	for _, dir := range all {
 		if slices.Contains(sharing, dir.Path) {
-			r.sizes[sharedWith+dir.Path] = logSizes{{r.now, dir.Size()}}
+			first := r.before[sharedWith+dir.Path].with(r.now, dir.Size())[0]
+			r.sizes[sharedWith+dir.Path] = logSizes{first}
+			r.joined = append(r.joined, first.at)
 		} else if len(r.before[sharedWith+dir.Path]) > 0 {
 			r.before = maps.Clone(r.before)
 			delete(r.before, cluster.OtherFiles)
@@ -211,7 +215,10 @@ func (r *diskReading) key(name string) contentKey { return contentKey{r.disk.Pat
 
 func (r *diskReading) add(name string, before logSizes, logs cluster.TopicLogs, l TopicLog) {
 	sizes := before.with(r.now, logs.Bytes)
-	batches := r.knownBefore[r.key(name)].batches.with(sizes)
+	batches := r.knownBefore[r.key(name)].batches
+	if next := batches.with(sizes); !slices.ContainsFunc(r.joined, next.last.Equal) {
+		batches = next
+	}
 	r.sizes[name] = sizes
 	r.known[r.key(name)] = knownContent{l, batches}
 	rate, lasts := sizes.forecast(l, logs.Replicas, batches.goOn(r.now))
