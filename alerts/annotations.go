@@ -68,19 +68,15 @@ func annotation(a *problems.Alert, text string) string {
 		"CLUSTER", "{{ $labels.kafka_cluster }}",
 		"SUBJECT", "{{ "+subject+" }}",
 		"STATUS", brokerStatus(a),
-		"COUNT", count(a, text),
+		"COUNT", count(a),
 	).Replace(text)
 }
 
 // count returns a template for the value of an alert in a text. An alert goes on while its value is unknown or 0.
-func count(a *problems.Alert, text string) string {
-	unknown := "some"
-	if strings.HasPrefix(text, "COUNT") {
-		unknown = "Some"
-	}
-	return `{{ $count := "` + unknown + `" }}{{ range query ` + "`" + promQL(a.Value, nil) + "` }}" +
+func count(a *problems.Alert) string {
+	return `{{ $count := "some" }}{{ range query ` + "`" + promQL(a.Value, nil) + "` }}" +
 		"{{ if and .Value (eq .Labels.kafka_cluster $labels.kafka_cluster) (eq .Labels.cluster $labels.cluster) }}{{ $count = .Value }}{{ end }}" +
-		"{{ end }}{{ print $count | reReplaceAll `(\\d)(\\d{3})$` `$1,$2` }}"
+		"{{ end }}{{ print $count | reReplaceAll `^(\\d+)(\\d{3})$` `$1,$2` }}"
 }
 
 // brokerStatus returns a template for why the brokers of an alert cannot be reached.

@@ -37,13 +37,13 @@ var (
 		Name: "KafkaOfflinePartitions", Severity: "critical", After: time.Minute, Component: "kafka",
 		Unit: "partitions", Value: "max by ($by) (kafka_offline_partitions)",
 		Summary:     "Partitions of CLUSTER are offline",
-		Description: "COUNT partitions of CLUSTER have no leader. Clients can neither write to them nor read them.",
+		Description: "CLUSTER has no leader for COUNT of its partitions. Clients can neither write nor read there.",
 	})
 	alertUnderMinISR = declare(Alert{
 		Name: "KafkaUnderMinISR", Severity: "critical", After: 2 * time.Minute, Component: "kafka",
 		Unit: "partitions", Value: "max by ($by) (kafka_under_min_isr_partitions)",
 		Summary:     "Partitions of CLUSTER reject writes with acks=all",
-		Description: "COUNT partitions of CLUSTER have fewer in-sync replicas than min.insync.replicas. From Kafka 3.7 on, consumers get no new messages from them.",
+		Description: "CLUSTER has fewer in-sync replicas than min.insync.replicas for COUNT of its partitions. From Kafka 3.7 on, consumers get no new messages there.",
 	})
 	alertNoController = declare(Alert{
 		Name: "KafkaNoController", Severity: "critical", After: time.Minute, Component: "kafka",
@@ -67,7 +67,7 @@ var (
 			" and on ($on, broker) max by ($by, broker) (4 * kafka_broker_replicas)" +
 			" >= on ($on) group_left avg by ($by) (kafka_broker_replicas > 0))",
 		Summary:     "Several brokers of CLUSTER are down",
-		Description: "COUNT brokers of CLUSTER, a whole rack or more than a tenth of all, have replicas but are not registered.",
+		Description: "CLUSTER has lost COUNT of its brokers with replicas: a whole rack, or more than a tenth of all.",
 	})
 	alertZooKeeperMultipleLeaders = declare(Alert{
 		Name: "ZooKeeperMultipleLeaders", Severity: "critical", After: time.Minute, Component: "zookeeper",
@@ -110,7 +110,7 @@ var (
 		Name: "KafkaUnderReplicated", Severity: "warning", After: 15 * time.Minute, Component: "kafka",
 		Unit: "partitions", Value: `max by ($by) (kafka_under_replicated_partitions{reason="lagging"})`,
 		Summary:     "Partitions of CLUSTER have lagging replicas",
-		Description: "Replicas of COUNT partitions of CLUSTER are out of sync, although their brokers are running.",
+		Description: "CLUSTER has replicas out of sync in COUNT of its partitions, although their brokers are running.",
 	})
 	alertWritesSlow = declare(Alert{
 		Name: "KafkaWritesSlow", Severity: "warning", After: 5 * time.Minute, Component: "kafka",
@@ -136,7 +136,7 @@ var (
 		Name: "KafkaLeadershipImbalanced", Severity: "warning", After: 30 * time.Minute, Component: "kafka",
 		Unit: "partitions", Value: `max by ($by) (kafka_not_preferred_partitions{electable="true"})`,
 		Summary:     "The leadership of CLUSTER is imbalanced",
-		Description: "COUNT partitions of CLUSTER are not led by their preferred leader, although it is in sync.",
+		Description: "In COUNT of the partitions of CLUSTER, the preferred leader is in sync but does not lead.",
 	})
 	alertQuorumAtRisk = declare(Alert{
 		Name: "KafkaQuorumAtRisk", Severity: "warning", After: 5 * time.Minute, Component: "kafka",

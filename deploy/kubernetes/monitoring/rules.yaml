@@ -256,7 +256,7 @@ spec:
             component: kafka
             severity: critical
           annotations:
-            description: '{{ $count := "Some" }}{{ range query `max by (kafka_cluster, cluster) (kafka_offline_partitions)` }}{{ if and .Value (eq .Labels.kafka_cluster $labels.kafka_cluster) (eq .Labels.cluster $labels.cluster) }}{{ $count = .Value }}{{ end }}{{ end }}{{ print $count | reReplaceAll `(\d)(\d{3})$` `$1,$2` }} partitions of {{ $labels.kafka_cluster }} have no leader. Clients can neither write to them nor read them. Since {{ $value | humanizeTimestamp }}.'
+            description: '{{ $labels.kafka_cluster }} has no leader for {{ $count := "some" }}{{ range query `max by (kafka_cluster, cluster) (kafka_offline_partitions)` }}{{ if and .Value (eq .Labels.kafka_cluster $labels.kafka_cluster) (eq .Labels.cluster $labels.cluster) }}{{ $count = .Value }}{{ end }}{{ end }}{{ print $count | reReplaceAll `^(\d+)(\d{3})$` `$1,$2` }} of its partitions. Clients can neither write nor read there. Since {{ $value | humanizeTimestamp }}.'
             summary: Partitions of {{ $labels.kafka_cluster }} are offline{{ with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
             <<: *diagnosis1
         - alert: KafkaUnderMinISR
@@ -270,7 +270,7 @@ spec:
             component: kafka
             severity: critical
           annotations:
-            description: '{{ $count := "Some" }}{{ range query `max by (kafka_cluster, cluster) (kafka_under_min_isr_partitions)` }}{{ if and .Value (eq .Labels.kafka_cluster $labels.kafka_cluster) (eq .Labels.cluster $labels.cluster) }}{{ $count = .Value }}{{ end }}{{ end }}{{ print $count | reReplaceAll `(\d)(\d{3})$` `$1,$2` }} partitions of {{ $labels.kafka_cluster }} have fewer in-sync replicas than min.insync.replicas. From Kafka 3.7 on, consumers get no new messages from them. Since {{ $value | humanizeTimestamp }}.'
+            description: '{{ $labels.kafka_cluster }} has fewer in-sync replicas than min.insync.replicas for {{ $count := "some" }}{{ range query `max by (kafka_cluster, cluster) (kafka_under_min_isr_partitions)` }}{{ if and .Value (eq .Labels.kafka_cluster $labels.kafka_cluster) (eq .Labels.cluster $labels.cluster) }}{{ $count = .Value }}{{ end }}{{ end }}{{ print $count | reReplaceAll `^(\d+)(\d{3})$` `$1,$2` }} of its partitions. From Kafka 3.7 on, consumers get no new messages there. Since {{ $value | humanizeTimestamp }}.'
             summary: Partitions of {{ $labels.kafka_cluster }} reject writes with acks=all{{ with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
             <<: *diagnosis1
         - alert: KafkaNoController
@@ -326,7 +326,7 @@ spec:
             component: kafka
             severity: critical
           annotations:
-            description: '{{ $count := "Some" }}{{ range query `count by (kafka_cluster, cluster) (max by (kafka_cluster, cluster, broker) (kafka_broker_registered) == 0 and on (kafka_cluster, cluster, broker) max by (kafka_cluster, cluster, broker) (4 * kafka_broker_replicas) >= on (kafka_cluster, cluster) group_left avg by (kafka_cluster, cluster) (kafka_broker_replicas > 0))` }}{{ if and .Value (eq .Labels.kafka_cluster $labels.kafka_cluster) (eq .Labels.cluster $labels.cluster) }}{{ $count = .Value }}{{ end }}{{ end }}{{ print $count | reReplaceAll `(\d)(\d{3})$` `$1,$2` }} brokers of {{ $labels.kafka_cluster }}, a whole rack or more than a tenth of all, have replicas but are not registered. Since {{ $value | humanizeTimestamp }}.'
+            description: '{{ $labels.kafka_cluster }} has lost {{ $count := "some" }}{{ range query `count by (kafka_cluster, cluster) (max by (kafka_cluster, cluster, broker) (kafka_broker_registered) == 0 and on (kafka_cluster, cluster, broker) max by (kafka_cluster, cluster, broker) (4 * kafka_broker_replicas) >= on (kafka_cluster, cluster) group_left avg by (kafka_cluster, cluster) (kafka_broker_replicas > 0))` }}{{ if and .Value (eq .Labels.kafka_cluster $labels.kafka_cluster) (eq .Labels.cluster $labels.cluster) }}{{ $count = .Value }}{{ end }}{{ end }}{{ print $count | reReplaceAll `^(\d+)(\d{3})$` `$1,$2` }} of its brokers with replicas: a whole rack, or more than a tenth of all. Since {{ $value | humanizeTimestamp }}.'
             summary: Several brokers of {{ $labels.kafka_cluster }} are down{{ with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
             <<: *diagnosis1
         - alert: KafkaBrokerDown
@@ -435,7 +435,7 @@ spec:
             component: kafka
             severity: warning
           annotations:
-            description: Replicas of {{ $count := "some" }}{{ range query `max by (kafka_cluster, cluster) (kafka_under_replicated_partitions{reason="lagging"})` }}{{ if and .Value (eq .Labels.kafka_cluster $labels.kafka_cluster) (eq .Labels.cluster $labels.cluster) }}{{ $count = .Value }}{{ end }}{{ end }}{{ print $count | reReplaceAll `(\d)(\d{3})$` `$1,$2` }} partitions of {{ $labels.kafka_cluster }} are out of sync, although their brokers are running. Since {{ $value | humanizeTimestamp }}.
+            description: '{{ $labels.kafka_cluster }} has replicas out of sync in {{ $count := "some" }}{{ range query `max by (kafka_cluster, cluster) (kafka_under_replicated_partitions{reason="lagging"})` }}{{ if and .Value (eq .Labels.kafka_cluster $labels.kafka_cluster) (eq .Labels.cluster $labels.cluster) }}{{ $count = .Value }}{{ end }}{{ end }}{{ print $count | reReplaceAll `^(\d+)(\d{3})$` `$1,$2` }} of its partitions, although their brokers are running. Since {{ $value | humanizeTimestamp }}.'
             summary: Partitions of {{ $labels.kafka_cluster }} have lagging replicas{{ with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
             <<: *diagnosis1
         - alert: KafkaWritesSlow
@@ -449,7 +449,7 @@ spec:
             component: kafka
             severity: warning
           annotations:
-            description: A broker of {{ $labels.kafka_cluster }} needs {{ $count := "some" }}{{ range query `max by (kafka_cluster, cluster) (kafka_probe_recent_acknowledgment_seconds)` }}{{ if and .Value (eq .Labels.kafka_cluster $labels.kafka_cluster) (eq .Labels.cluster $labels.cluster) }}{{ $count = .Value }}{{ end }}{{ end }}{{ print $count | reReplaceAll `(\d)(\d{3})$` `$1,$2` }} seconds to acknowledge a message with acks=all. Since {{ $value | humanizeTimestamp }}.
+            description: A broker of {{ $labels.kafka_cluster }} needs {{ $count := "some" }}{{ range query `max by (kafka_cluster, cluster) (kafka_probe_recent_acknowledgment_seconds)` }}{{ if and .Value (eq .Labels.kafka_cluster $labels.kafka_cluster) (eq .Labels.cluster $labels.cluster) }}{{ $count = .Value }}{{ end }}{{ end }}{{ print $count | reReplaceAll `^(\d+)(\d{3})$` `$1,$2` }} seconds to acknowledge a message with acks=all. Since {{ $value | humanizeTimestamp }}.
             summary: Writes to {{ $labels.kafka_cluster }} are slow{{ with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
             <<: *diagnosis1
         - alert: KafkaISRFlapping
@@ -491,7 +491,7 @@ spec:
             component: kafka
             severity: warning
           annotations:
-            description: '{{ $count := "Some" }}{{ range query `max by (kafka_cluster, cluster) (kafka_not_preferred_partitions{electable="true"})` }}{{ if and .Value (eq .Labels.kafka_cluster $labels.kafka_cluster) (eq .Labels.cluster $labels.cluster) }}{{ $count = .Value }}{{ end }}{{ end }}{{ print $count | reReplaceAll `(\d)(\d{3})$` `$1,$2` }} partitions of {{ $labels.kafka_cluster }} are not led by their preferred leader, although it is in sync. Since {{ $value | humanizeTimestamp }}.'
+            description: In {{ $count := "some" }}{{ range query `max by (kafka_cluster, cluster) (kafka_not_preferred_partitions{electable="true"})` }}{{ if and .Value (eq .Labels.kafka_cluster $labels.kafka_cluster) (eq .Labels.cluster $labels.cluster) }}{{ $count = .Value }}{{ end }}{{ end }}{{ print $count | reReplaceAll `^(\d+)(\d{3})$` `$1,$2` }} of the partitions of {{ $labels.kafka_cluster }}, the preferred leader is in sync but does not lead. Since {{ $value | humanizeTimestamp }}.
             summary: The leadership of {{ $labels.kafka_cluster }} is imbalanced{{ with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
             <<: *diagnosis1
         - alert: KafkaQuorumAtRisk
