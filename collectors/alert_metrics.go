@@ -77,9 +77,9 @@ func writeDiagnoses(v *view, w *metrics.Writer) {
 	e.diagnoses = all
 }
 
-// quantity matches a number with the word after it, such as "59 s" and "2 min". Its first group matches the numbers
-// that are names instead, as in "broker 2", "kafka2:9092" and "/brokers/2".
-var quantity = regexp.MustCompile(`(?i)((?:broker|controller)s? \d+(?:(?:, | and )\d+)*|[a-z/:=-]\d[\d.]*)|\d[\d.]*(?: \w+)?`)
+// quantity matches a number with the word after it, such as "59 s" and "1,200 messages". Its first group matches the
+// numbers that are names instead, as in "broker 2", "kafka2:9092" and "/brokers/2".
+var quantity = regexp.MustCompile(`(?i)((?:broker|controller)s? \d+(?:(?:, | and )\d+)*|[a-z/:=-]\d[\d.]*)|\d[\d.]*(?:,\d{3})*(?: \w+)?`)
 
 func differsInWords(a, b problems.Diagnosis) bool {
 	return !slices.EqualFunc(a.Values(), b.Values(), func(a, b string) bool {

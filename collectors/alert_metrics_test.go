@@ -61,3 +61,10 @@ func TestDiffersInWords(t *testing.T) {
 		}
 	}
 }
+
+// A lag that passes a thousand must not start another series.
+func TestSeparatorsAreNoWords(t *testing.T) {
+	if differsInWords(problems.Diagnosis{Effects: "999 messages wait"}, problems.Diagnosis{Effects: "1,234,567 messages wait"}) {
+		t.Error("the diagnosis has changed")
+	}
+}
