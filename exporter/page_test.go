@@ -108,6 +108,17 @@ func TestPageShowsGroups(t *testing.T) {
 	expect(t, e, "/clusters/a/groups/quiet", exemption)
 }
 
+func TestPageFoldsStoppedGroups(t *testing.T) {
+	s := snapshottest.Groups()
+	outage := &cluster.SharedOutage{}
+	for _, name := range []string{"a", "b", "c"} {
+		s.Problems = append(s.Problems, cluster.Problem{Key: cluster.GroupKey(name), Severity: cluster.SeverityWarning, Observed: true, Outage: outage})
+	}
+	e := newExporter(t, oneCluster, Options{})
+	e.watchers[0].Handle(poll.Result{Snapshot: s})
+	expect(t, e, "/", "<title>1 problem", "3 consumer groups")
+}
+
 func TestPageShowsOutage(t *testing.T) {
 	e := newExporter(t, oneCluster, Options{})
 	w := e.currentWatchers()[0]

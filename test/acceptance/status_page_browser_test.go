@@ -9,7 +9,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
@@ -177,24 +176,6 @@ func (b *tab) checkAccessibility(axe string) {
 	}
 	for _, v := range compared.Violations {
 		b.t.Errorf("%s: %s", b.name, v)
-	}
-}
-
-// screenshot takes a screenshot. If WRITE_DOCS is set, it replaces the picture with this name in
-// docs/images, if there is one.
-func (b *tab) screenshot(name string) {
-	b.t.Helper()
-	evaluate[int](b, "document.activeElement.blur(); scrollTo(0, 0); 1")
-	ctx, cancel := context.WithTimeout(b.ctx, time.Minute)
-	defer cancel()
-	image, err := chromedp.Run(ctx, chromedp.CaptureScreenshot())
-	must(b.t, err)
-	if len(image) < 10_000 {
-		b.t.Errorf("%s: a picture of %d bytes", name, len(image))
-	}
-	file := filepath.Join("../../docs/images", name+".png")
-	if _, err := os.Stat(file); err == nil && os.Getenv("WRITE_DOCS") != "" {
-		must(b.t, os.WriteFile(file, image, 0o644))
 	}
 }
 

@@ -38,7 +38,7 @@ func openStatusPages(t *testing.T, url string) *statusPages {
 }
 
 // waitForText waits until all tabs have the wanted texts, and checks the layout and accessibility.
-func (l *statusPages) waitForText(what string, want ...string) {
+func (l *statusPages) waitForText(want ...string) {
 	l.t.Helper()
 	for _, b := range []*tab{l.wide, l.phone, l.plain} {
 		b.waitForText(2*time.Minute, want...)
@@ -49,8 +49,6 @@ func (l *statusPages) waitForText(what string, want ...string) {
 		l.wide.checkAccessibility(l.axe)
 	}
 	l.phone.checkAccessibility(l.axe)
-	l.wide.screenshot(what)
-	l.phone.screenshot(what + "-phone")
 }
 
 // checkViews opens the other views of a cluster and checks their layout and accessibility.
@@ -96,7 +94,7 @@ alerts: {evaluate: true}
 	p.waitForMetrics("the group is followed", time.Minute, statusOf("readers", "ok"), statusOf("shipping", "ok"))
 	l := openStatusPages(t, p.url+"/")
 
-	l.waitForText("page-healthy", "prod", "healthy", "No problems", "3 / 3", "/s", "readers")
+	l.waitForText("prod", "healthy", "No problems", "3 / 3", "/s", "readers")
 	if n := evaluate[int](l.wide, "document.querySelectorAll('.tile .line[d^=M]').length"); n != 6 {
 		t.Errorf("%d figures have a chart, want 6", n)
 	}
@@ -107,7 +105,6 @@ alerts: {evaluate: true}
 
 	must(t, c.Broker(0).KillAndExpire(ctx))
 	l.waitForText(
-		"page-lost",
 		"1 problem",
 		"Broker 0 (",
 		"is down",
@@ -131,13 +128,13 @@ alerts: {evaluate: true}
 	})
 	l.other.run(chromedp.Navigate(p.url + "/clusters/prod/history"))
 	must(t, c.Broker(0).Start(ctx))
-	l.waitForText("page-back", "Leadership is imbalanced", "An election follows")
+	l.waitForText("Leadership is imbalanced", "An election follows")
 	l.other.waitForText(time.Minute, "resolved after ")
-	l.waitForText("page-balanced", "healthy", "No problems", "!Leadership is imbalanced")
+	l.waitForText("healthy", "No problems", "!Leadership is imbalanced")
 
 	must(t, c.ZooKeeper(1).Kill())
 	must(t, c.ZooKeeper(2).Kill())
-	l.waitForText("page-no-quorum", "ZooKeeper has no quorum", "unknown", "Last known values")
+	l.waitForText("ZooKeeper has no quorum", "unknown", "Last known values")
 	if text := evaluate[string](l.wide, "document.getElementById('brokers').innerText"); strings.Contains(text, "yes") {
 		t.Errorf("brokers can be restarted although nothing is known about them:\n%s", text)
 	}
@@ -185,7 +182,7 @@ func TestStatusPageOfSeveralClusters(t *testing.T) {
 `, c.ZooKeeperConnect(), testbed.FreeAddress(t)))
 	p := start(t, "--config.file="+file)
 	l := openStatusPages(t, p.url+"/")
-	l.waitForText("page-overview", "here", "healthy", "2 / 2", "away", "unknown", "evenkeel cannot reach any broker")
+	l.waitForText("here", "healthy", "2 / 2", "away", "unknown", "evenkeel cannot reach any broker")
 	l.wide.run(chromedp.Click(chromedp.CSS(`a[href="clusters/here"]`)))
 	l.wide.waitForText(time.Minute, "No problems", "away")
 	for _, b := range []*tab{l.wide, l.phone, l.plain} {
