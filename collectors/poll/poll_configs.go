@@ -231,7 +231,7 @@ func (r *pollState) configsFromBroker(ctx context.Context, n kafka.Node, topics 
 	}
 	var faults []cluster.Fault
 	if first != nil {
-		first = fmt.Errorf("read the settings of %d topics, first error: %w", count, first)
+		first = fmt.Errorf("read the settings of %s, first error: %w", cluster.Plural(count, "topic", "topics"), first)
 		faults = append(faults, brokerFault(n.ID, first))
 	}
 	return configs, faults

@@ -173,7 +173,7 @@ func setOffsets(metadata *cluster.TopicMetadata, requested map[string][]int32, p
 	if missing > len(response.Errs) {
 		first = moreSevere(first, kafka.ErrNoOffset)
 	}
-	return fmt.Errorf("no offset for %d partitions, one of the errors: %w", missing, first)
+	return fmt.Errorf("no offset for %s, one of the errors: %w", cluster.Plural(missing, "partition", "partitions"), first)
 }
 
 // maxTimestampLookups is the maximum number of partitions in one request. For each, the leader

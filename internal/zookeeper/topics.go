@@ -154,8 +154,8 @@ func (s *Session) dropInconsistent(metadata *cluster.TopicMetadata, before map[i
 		f.list = append(f.list, cluster.Fault{
 			Target: s.target(idsPath),
 			Reason: string(cluster.ServerTimeout),
-			Err: fmt.Errorf("brokers registered or left while %s%s was being read: state of %d partitions is unknown",
-				s.opts.Chroot, topicsPath, dropped),
+			Err: fmt.Errorf("brokers registered or left while %s%s was being read: state of %s is unknown",
+				s.opts.Chroot, topicsPath, cluster.Plural(dropped, "partition", "partitions")),
 		})
 	}
 }

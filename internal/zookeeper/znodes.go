@@ -166,9 +166,9 @@ func (f *faults) all() []cluster.Fault {
 	}
 	last := f.list[maxFaults-1]
 	return append(f.list, cluster.Fault{
-		Target: fmt.Sprintf("%d more znodes", f.more),
+		Target: cluster.Plural(f.more, "more znode", "more znodes"),
 		Reason: last.Reason,
-		Err:    fmt.Errorf("%d more znodes could not be read or parsed, one of the errors: %w", f.more, last.Err),
+		Err:    fmt.Errorf("%s could not be read or parsed, one of the errors: %w", cluster.Plural(f.more, "more znode", "more znodes"), last.Err),
 	})
 }
 
