@@ -179,7 +179,7 @@ func (r *pollState) finishProbes() {
 		}
 		r.probes.wait(context.Background()) // each probe has its own deadline
 		faults := append(r.listBrokers(), r.listBootstrap()...)
-		r.Release = oldestRelease(r.Brokers)
+		r.Release = oldestRelease(r.Brokers, r.reader.known)
 		r.detectMissingController()
 		r.Mode = cmp.Or(r.reportedMode(), r.Mode)
 		if r.HasKRaftController() != r.prev.HasKRaftController() {
@@ -245,7 +245,7 @@ func (r *pollState) listBrokers() (faults []cluster.Fault) {
 	return faults
 }
 
-// identify adds release and mode to a broker that has responded, and remembers the mode.
+// identify adds release and mode to a broker that has responded, and remembers them.
 func (r *pollState) identify(b *cluster.Broker) {
 	identity := r.reader.brokers.Identity(kafka.NodeOf(b))
 	b.Release = identity.Release
@@ -255,6 +255,7 @@ func (r *pollState) identify(b *cluster.Broker) {
 	}
 	known := r.reader.known[b.ID]
 	known.Mode = b.Mode
+	known.Release = b.Release
 	r.reader.known[b.ID] = known
 }
 

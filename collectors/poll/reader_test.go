@@ -342,7 +342,7 @@ func TestOldestRelease(t *testing.T) {
 		"0.10": {unread},
 		"":     {registered("")},
 	} {
-		if got := oldestRelease(brokers); got != want {
+		if got := oldestRelease(brokers, nil); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}

@@ -1,6 +1,7 @@
 package poll
 
 import (
+	"cmp"
 	"errors"
 	"slices"
 	"time"
@@ -8,6 +9,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/analysis"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/kafka"
+	"github.com/evenkeel/evenkeel/internal/tracking"
 )
 
 // IsPartial reports whether a poll did not read the registered brokers and partitions, although evenkeel may.
@@ -93,14 +95,17 @@ func (r *pollState) recordsReassignments() bool {
 	return len(able) > 0 && len(able) == len(answering(r.Snapshot))
 }
 
-// oldestRelease returns the release of the oldest registered broker as MAJOR.MINOR, or "" if
-// unknown.
-func oldestRelease(brokers []cluster.Broker) string {
+// oldestRelease returns the release of the oldest registered broker as MAJOR.MINOR, or "" if unknown. A broker that
+// does not respond counts with its last release, because it may still serve clients.
+func oldestRelease(brokers []cluster.Broker, known tracking.KnownBrokers) string {
 	oldest := ""
 	for i := range brokers {
-		b := &brokers[i]
-		if b.Release != "" && !b.IsDown() && (oldest == "" || cluster.OlderRelease(b.Release, oldest)) {
-			oldest = b.Release
+		release := cmp.Or(brokers[i].Release, known[brokers[i].ID].Release)
+		if release == "" || brokers[i].IsDown() {
+			continue
+		}
+		if oldest == "" || cluster.OlderRelease(release, oldest) {
+			oldest = release
 		}
 	}
 	return oldest

@@ -21,8 +21,9 @@ type KnownBroker struct {
 	RegistrationVersion int       `json:"registration_version,omitempty"`
 	Rack                string    `json:"rack,omitempty"`
 	LastSeen            time.Time `json:"last_seen"`
-	// Mode is what the broker reported when it last responded.
-	Mode cluster.Mode `json:"mode,omitempty"`
+	// Mode and Release are what the broker reported when it last responded.
+	Mode    cluster.Mode `json:"mode,omitempty"`
+	Release string       `json:"release,omitempty"`
 	// DownSince is the end of the first poll that found the broker down, if no later poll found it running.
 	// Nobody knows whether it was running between two polls, even if evenkeel was off for hours.
 	DownSince time.Time `json:"down_since,omitzero"`
