@@ -19,8 +19,8 @@ type trafficTruth struct {
 	topic *topic
 	// found is when that last changed.
 	found time.Time
-	// end is the sum of its end offsets.
-	end int64
+	// ends contains the sum of the end offsets of each topic that had the name.
+	ends map[*topic]int64
 	// written is the time of the last message, and noticed when evenkeel could first see it, or the new topic.
 	written time.Time
 	noticed time.Time
@@ -34,7 +34,7 @@ type trafficTruth struct {
 
 func (t *truth) observeTraffic() {
 	for _, name := range slices.Compact(slices.Clone(values["TOPIC"])) {
-		known := cmp.Or(t.traffic[name], &trafficTruth{})
+		known := cmp.Or(t.traffic[name], &trafficTruth{ends: map[*topic]int64{}})
 		t.traffic[name] = known
 		t.observeWrites(name, known)
 	}
@@ -60,7 +60,7 @@ func (t *truth) observeWrites(name string, known *trafficTruth) {
 		current = nil
 	}
 	if current != known.topic {
-		*known = trafficTruth{topic: current, found: time.Now(), noticed: time.Now(), written: known.written}
+		*known = trafficTruth{topic: current, found: time.Now(), noticed: time.Now(), written: known.written, ends: known.ends}
 	}
 	if current == nil {
 		return
@@ -75,8 +75,8 @@ func (t *truth) observeWrites(name string, known *trafficTruth) {
 			known.rejected = time.Now()
 		}
 	}
-	hasGrown := end > known.end
-	known.end = end
+	hasGrown := end > known.ends[current]
+	known.ends[current] = end
 	if hasGrown {
 		known.written = time.Now()
 	}
