@@ -106,7 +106,8 @@ func newAlertTest(t *testing.T, spec testbed.Spec, timeout string) *alertTest {
       listener: SECURE
       sasl: {mechanism: SCRAM-SHA-512, username: %s, password_file: %q}
     poll: {interval: 500ms, timeout: %s}
-    groups: {objectives: [{max_lag: 30s}]}
+    # A group that was only used for minutes alerts if it is watched.
+    groups: {watch: [left], objectives: [{max_lag: 30s}]}
 alerts:
   evaluate: true
   rule_files: ["%s"]
