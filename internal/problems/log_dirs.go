@@ -16,8 +16,12 @@ const shutdownPeriod = time.Minute
 // checkLogDirs adds the failed log directories of a broker. The metadata shows their replicas as offline before the
 // broker reports them, but it shows the same during a shutdown.
 func (d *detector) checkLogDirs(b *cluster.Broker) {
-	if z := d.snapshot.Summary; z != nil && z.Load(b.ID).OfflineReplicas > 0 {
+	switch z := d.snapshot.Summary; {
+	case z != nil && z.Load(b.ID).OfflineReplicas > 0:
 		d.addFailedLogDirs(b, cluster.Plural(z.Load(b.ID).OfflineReplicas, "replica is", "replicas are")+" offline")
+	case b.HasFailedLogDir() && d.partitionsKnown() && d.isOngoing(cluster.KindLogDir.OfBroker(b.ID)) && !d.seesLogDirs(b):
+		// ZooKeeper does not show offline replicas, but the broker confirms the problem. Its effects may have changed.
+		d.addFailedLogDirs(b)
 	}
 }
 
