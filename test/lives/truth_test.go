@@ -302,7 +302,7 @@ func (t *truth) observeReplica(p *simulation.Partition, b *broker) {
 	case b.DiskOf(p).HasFailed:
 		// ZooKeeper shows that the replica is out of sync, and only the controller says why.
 		isCutOff := slices.ContainsFunc(t.Brokers, func(b *broker) bool { return b.Serves() && !b.IsReachable() })
-		t.allow(t.isObstructed() || isCutOff, "KafkaUnderReplicated")
+		t.allow(t.isObstructed() || isCutOff || t.fails(nil, simulation.Metadata), "KafkaUnderReplicated")
 		t.demand(about("a disk has failed on broker", b.ID), time.Minute,
 			about("KafkaLogDirOffline", b.ID), about("KafkaBrokerUnreachable", b.ID), offline, underMinISR)
 	case slices.Contains(p.ISR, b.ID):
