@@ -72,7 +72,12 @@ func (t *truth) isObstructed() bool { return time.Since(t.obstructed) <= slack }
 
 // hides reports whether evenkeel cannot read what an alert needs, or has only just become able to.
 func (t *truth) hides(alert string) bool {
-	return t.isHidden(subjectOf(alert)) || t.fails(t.brokerOf(alert), neededRequests[alertName(alert)]...)
+	b := t.brokerOf(alert)
+	// Only the broker itself can show that it is ready again.
+	if alertName(alert) == "KafkaBrokerNotReady" && b.IsRegistered && !b.IsReachable() {
+		return true
+	}
+	return t.isHidden(subjectOf(alert)) || t.fails(b, neededRequests[alertName(alert)]...)
 }
 
 // hidesRepairs reports whether evenkeel cannot read all that it needs to find risks and to plan their repair.
