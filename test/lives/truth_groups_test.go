@@ -277,7 +277,7 @@ func (t *truth) allowGroupAlerts(g *group, known *groupTruth) {
 	isLate := false
 	for p, offset := range t.positions(g) {
 		wait := p.Age(offset)
-		if p.IsAborted(offset) && g.Speed > 0 {
+		if p.IsAborted(offset) && g.Speed > 0 && slices.Contains(g.Topics, p.Topic.Name) {
 			continue
 		}
 		isScheduled := isLearned && wait <= g.Period
