@@ -1,7 +1,6 @@
 package problems
 
 import (
-	"cmp"
 	"fmt"
 	"strings"
 	"time"
@@ -56,8 +55,12 @@ func (d *detector) seesGroup(p *cluster.Problem) bool {
 	name := p.Key.Subject
 	switch g := d.groups[name]; {
 	case g == nil:
-		// While a coordinator moves, one poll may find its groups neither at the old broker nor at the new one.
-		return d.lacksGroup(name) && cmp.Or(d.previous, d).lacksGroup(name)
+		// While a coordinator moves, one poll may find its groups neither at the old broker nor at the new one. Only a
+		// command cannot wait for a second poll.
+		if d.previous == nil {
+			return d.snapshot.IsSinglePoll && d.lacksGroup(name)
+		}
+		return d.lacksGroup(name) && d.previous.lacksGroup(name)
 	case g.Verdict.Status != cluster.StatusUnknown, g.HasNothingToRead, g.Quiet:
 		return true
 	case p.State == stateUnused:
