@@ -155,14 +155,17 @@ func (a *assessment) doubtAll(reason string) {
 	a.keepsFinding = true
 }
 
-// doubt records that a topic could not be checked. That only keeps a finding which names the topic, since the settings
-// of other topics may stay unreadable for ever.
+// doubt records that a topic could not be checked. That keeps a finding which names the topic. Other topics keep it only
+// while requests fail, since forbidden or damaged settings may stay unreadable for ever.
 func (a *assessment) doubt(t *cluster.Topic, reason string) {
 	if a.accepted.Accepts(string(a.Kind), t.Name) {
 		return
 	}
 	a.Unknown = cmp.Or(a.Unknown, reason)
-	a.keepsFinding = a.keepsFinding || slices.Contains(a.named, t.Name)
+	requestsFail := slices.ContainsFunc(a.snapshot.Outcomes[cluster.SourceConfigs].Faults, func(f cluster.Fault) bool {
+		return !f.Refused && f.Reason != cluster.ReasonPermission && f.Reason != cluster.ReasonDamaged
+	})
+	a.keepsFinding = a.keepsFinding || requestsFail || slices.Contains(a.named, t.Name)
 }
 
 // topicsWithSettings returns the topics whose settings were read, and doubts the others.

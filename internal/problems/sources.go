@@ -223,6 +223,10 @@ func (d *detector) isEffect(source cluster.Source) bool {
 func (d *detector) addFaults(source cluster.Source, faults []cluster.Fault) {
 	for _, f := range faults {
 		key := cluster.ProblemKey{Kind: cluster.KindFault, Subject: string(source), Item: f.Target}
+		// After each timeout, the next poll asks another broker for the settings. That is still the same problem.
+		if source == cluster.SourceConfigs && f.Reason == string(cluster.BrokerTimeout) {
+			key.Item = ""
+		}
 		if d.isFailedBroker(f.Target) || d.isKafkasFault(source, f.Err) {
 			continue
 		}

@@ -17,6 +17,7 @@ var expectations = []step{
 	expect("the alert ALERT", func(l *life, a arguments) bool {
 		return slices.ContainsFunc(l.evenkeel.report().alerts(), func(alert string) bool { return alertName(alert) == a["ALERT"] })
 	}),
+	expect("a warning", func(l *life, _ arguments) bool { return l.evenkeel.report().verdict == "warning" }),
 	expect("one alert", func(l *life, _ arguments) bool { return len(l.evenkeel.report().firing) == 1 }),
 	expect("no alert", func(l *life, _ arguments) bool { return len(l.evenkeel.report().firing) == 0 }),
 	expect("no problem with ALERT so far", func(l *life, a arguments) bool { return !l.reported[a["ALERT"]] }),
