@@ -374,7 +374,7 @@ func (e *evaluation) backoff(c *Candidate) (string, time.Time) {
 	if !e.now.Before(until) {
 		return "", time.Time{}
 	}
-	return fmt.Sprintf("broker %d lost leadership again after an election, %d times within a day", c.Preferred, losses), until
+	return fmt.Sprintf("broker %d lost leadership again after an election, %s within a day", c.Preferred, cluster.Plural(losses, "time", "times")), until
 }
 
 // Elapsed returns the time between two readings of the clock, including the time for which the
