@@ -124,7 +124,9 @@ func (r *repair) checkFindingEnds(cured []string) {
 			return
 		}
 	}
-	if !r.truth.hidesRepairs() {
+	// Only the leader of a partition can show that its transaction has ended.
+	isUnscanned := r.finding == "hanging_transaction" && slices.ContainsFunc(cured, r.truth.isHidden)
+	if !r.truth.hidesRepairs() && !isUnscanned {
 		r.fail("does not end the finding", "%v are repaired, but %s", cured, r.evenkeel.report())
 	}
 }

@@ -171,7 +171,8 @@ func (t *truth) observeAccess() {
 		t.obstruct()
 		t.allow(true, "KafkaStatusUnknown", "EvenkeelCollectorFailing")
 	}
-	t.allow(len(t.Failures) > 0, "EvenkeelCollectorFailing")
+	hasOffsets := slices.ContainsFunc(slices.Collect(t.Partitions()), func(p *partition) bool { return t.isReadable(p) })
+	t.allow(len(t.Failures) > 0 || !hasOffsets, "EvenkeelCollectorFailing")
 	if failure, fails := t.Failures[simulation.Metadata]; fails && failure.Broker == nil && !t.UsesZooKeeper() {
 		t.demand("no broker returns metadata", 5*time.Minute, "KafkaStatusUnknown")
 	}
