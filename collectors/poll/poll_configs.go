@@ -76,11 +76,13 @@ func (r *pollState) readConfigs(ctx context.Context) {
 			return nil, nil
 		}
 		faults := r.refreshConfigs(ctx, metadata)
+		// KAFKA-15583 has limited the minimum ISR to the number of replicas.
+		isStrict := r.IsOlderThan("3.7")
 		for i := range metadata.Topics {
 			t := &metadata.Topics[i]
 			known := r.reader.configs[t.Name]
 			t.MinISR = known.minISR
-			t.StrictMinISR = r.IsOlderThan("3.7") // KAFKA-15583
+			t.StrictMinISR = isStrict
 			t.Settings = known.settings
 			t.SettingsUnreadable = known.damaged
 			t.HasSettings = known.isRead

@@ -108,8 +108,7 @@ func (e *groupEvaluator) countLost(t *evaluatedTopic, p *cluster.Partition, befo
 	// Since the previous poll, a late or slow group may have continued at the start of the log. After a gap in the
 	// observations, it may as well have read everything.
 	isRecent := e.observations > 1 && h.commits[e.previousSlot()] >= 0
-	isBehind := !e.memory.LateSince.IsZero() || e.window.matchRule() == &ruleSlow || e.staysNearRetention(t, age)
-	if isRecent && isBehind && t.isLimited(p) {
+	if isRecent && before < p.Start.Int() && e.maySkip(t, age) && t.isLimited(p) {
 		committed = before
 		h.start = p.Start
 	}
@@ -118,6 +117,11 @@ func (e *groupEvaluator) countLost(t *evaluatedTopic, p *cluster.Partition, befo
 	if n > 0 {
 		e.memory.LostAt = e.now
 	}
+}
+
+// maySkip reports whether the group is so far behind that retention may overtake it between two polls.
+func (e *groupEvaluator) maySkip(t *evaluatedTopic, age cluster.Age) bool {
+	return !e.memory.LateSince.IsZero() || e.window.matchRule() == &ruleSlow || e.staysNearRetention(t, age)
 }
 
 // staysNearRetention reports whether the unread messages take half of the retention, and the group has not just started
