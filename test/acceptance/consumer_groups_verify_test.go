@@ -140,7 +140,7 @@ func transactions(t *testing.T, release string) {
 	_, err = c.StartJavaConsumer(ctx, testbed.JavaConsumerSpec{Group: "readers", Topics: []string{"test"}, ReadCommitted: true})
 	must(t, err)
 
-	p := startWithGroups(t, c, "{interval: 1s, timeout: 1s}", "{}")
+	p := startWithGroups(t, c, pollConfig, "{}")
 	p.waitForMetrics("all is consumed", time.Minute, statusOf("readers", "ok"), lagOf("readers", 0, 0), lagOf("careful", 0, 1))
 	p.waitForMetrics("what is left may be a marker", time.Minute, statusOf("careful", "unknown"),
 		`!kafka_consumergroup_lag_seconds{consumergroup="careful",partition="0",topic="test"}`, `evenkeel_polls_total{trigger="interval"} >12`)

@@ -30,7 +30,7 @@ func TestDashboards(t *testing.T) {
 	file := tempFile(t, fmt.Sprintf(`clusters:
   - name: c
     zookeeper: {servers: [%s]}
-    poll: {interval: 1s, timeout: 1s}
+    poll: `+pollConfig+`
     rebalance: {mode: dry_run, settle: 1s}
     probe: {enabled: true}
     topics: {objectives: [{match: test, max_silence: 1h}]}

@@ -23,7 +23,7 @@ func TestExpectedLoss(t *testing.T) {
 	must(t, c.CommitOffset(ctx, "slow", "test", 0, 0))
 	_, err := c.StartProducer(ctx, "test", 100)
 	must(t, err)
-	file := tempFile(t, fmt.Sprintf(`clusters: [{name: c, kafka: {brokers: ["%s"]}, poll: {interval: 1s, timeout: 1s}}]
+	file := tempFile(t, fmt.Sprintf(`clusters: [{name: c, kafka: {brokers: ["%s"]}, poll: `+pollConfig+`}]
 alerts: {evaluate: true, overrides: {KafkaConsumerGroupWillLoseMessages: {for: 5s}}}
 `, strings.Join(c.Bootstrap(), `", "`)))
 	p := start(t, "--config.file="+file)

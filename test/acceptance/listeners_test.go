@@ -24,7 +24,7 @@ func TestListenerDies(t *testing.T) {
 		must(t, err)
 	}
 	file := tempFile(t, fmt.Sprintf(`clusters:
-  - {name: c, kafka: {brokers: [%q]}, poll: {interval: 1s, timeout: 1s}, groups: {objectives: [{match: ".*", max_lag: 15s, severity: warning}]}}
+  - {name: c, kafka: {brokers: [%q]}, poll: `+pollConfig+`, groups: {objectives: [{match: ".*", max_lag: 15s, severity: warning}]}}
 alerts: {evaluate: true, overrides: {KafkaConsumerGroupLagging: {for: 1s}}}
 `, c.Bootstrap()[0]))
 	p := start(t, "--config.file="+file)
