@@ -7,6 +7,7 @@ import (
 	"net"
 	"net/url"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -77,6 +78,7 @@ func TestProgramFor020(t *testing.T) {
 	t.Run("alerts", useAlertsOf020)
 	t.Run("state", useStateOf020)
 	t.Run("poll", usePollOf020)
+	t.Run("commands", useCommandsOf020)
 	t.Run("exporter", useExporterOf020)
 	t.Run("risks", useRisksOf020)
 	t.Run("testbed", useTestbedOf020)
@@ -145,6 +147,25 @@ func usePollOf020(*testing.T) {
 		[]func(*poll.Reader, poll.Memory) poll.Memory{(*poll.Reader).Save},
 		[]func(*poll.Reader, poll.Connector){(*poll.Reader).UseConnector},
 		collectors.Encoded{Err: context.Canceled},
+	}
+}
+
+// useCommandsOf020 uses methods of an internal type, which needs no import.
+func useCommandsOf020(t *testing.T) {
+	s := snapshottest.Groups()
+	address := s.ToolAddress("2.6")
+	for command, end := range map[string]string{
+		s.ConfigCommand("t", "retention.ms", 5):                  "--entity-name t --add-config retention.ms=5",
+		s.AlterTopicCommand("t", "--delete-config retention.ms"): "--entity-name t --delete-config retention.ms",
+		s.ReassignCommand(nil):                                   "--execute",
+		s.CancelCommand(nil):                                     "--cancel --preserve-throttles",
+	} {
+		if !strings.Contains(command, ".sh "+address+" --") || !strings.HasSuffix(command, end) {
+			t.Errorf("got %q, want a command with %q and %q", command, address, end)
+		}
+	}
+	if command := s.MoveProbeCommand(); command != "" {
+		t.Errorf("got %q without a probe", command)
 	}
 }
 

@@ -140,6 +140,7 @@ func (r *pollState) refreshLogDirs(ctx context.Context, nodes []kafka.Node) {
 				delete(d.dirs[j].Logs, r.reader.cfg.Probe.Topic)
 			}
 			r.setCapacity(&d.dirs[j])
+			d.dirs[j].SetSizes(r.prev.Reassignments)
 		}
 		r.logDirsRead[n.ID] = d.read
 	}

@@ -104,13 +104,14 @@ func (s *Snapshot) zooKeeperConnect() string {
 }
 
 // ConfigCommand returns the command that changes a setting of a topic.
-func (s *Snapshot) ConfigCommand(topic, key string, value any) string {
-	return s.AlterTopicCommand(topic, "--add-config", fmt.Sprintf("%s=%v", key, value))
+func (s *Snapshot) ConfigCommand(topic, key string, value int64) string {
+	return s.TopicConfigsCommand(topic, "--add-config", fmt.Sprintf("%s=%d", key, value))
 }
 
-// AlterTopicCommand returns the command that changes the settings of a topic as an option says.
-func (s *Snapshot) AlterTopicCommand(topic, option, value string) string {
-	return s.ToolCommand("kafka-configs.sh", "--alter", "--entity-type", "topics", "--entity-name", TopicName(topic), option, value)
+// TopicConfigsCommand returns the command that changes the settings of a topic as the options say.
+func (s *Snapshot) TopicConfigsCommand(topic string, options ...any) string {
+	alter := []any{"--alter", "--entity-type", "topics", "--entity-name", TopicName(topic)}
+	return s.ToolCommand("kafka-configs.sh", slices.Concat(alter, options)...)
 }
 
 const moveFile = "evenkeel-move.json"

@@ -15,8 +15,10 @@ type LogDir struct {
 	Usable int64                // free bytes of the volume; valid if Total is known
 	// IsEstimated is true if Total is configured, and Usable is all that the logs leave of it.
 	IsEstimated bool
-	// Sizes contains all replicas, sorted by name.
-	Sizes []ReplicaSize
+	// Replicas contains all replicas, sorted by name.
+	Replicas []ReplicaSize
+	// Sizes contains the replicas of the topics that are being moved, for other modules.
+	Sizes map[PartitionName]int64
 	// IsCordoned is true if the directory takes no new replicas (KIP-1066).
 	IsCordoned bool
 
@@ -117,7 +119,7 @@ func (b *Broker) ReplicaSize(name PartitionName) (bytes int64, known bool) {
 		return 0, false
 	}
 	for i := range b.LogDirs {
-		sizes := b.LogDirs[i].Sizes
+		sizes := b.LogDirs[i].Replicas
 		if j, found := slices.BinarySearchFunc(sizes, name, ReplicaSize.Compare); found {
 			bytes = max(bytes, sizes[j].Bytes)
 			known = true

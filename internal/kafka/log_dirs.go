@@ -51,15 +51,15 @@ func addLogs(dir *cluster.LogDir, topics []kmsg.DescribeLogDirsResponseDirTopic)
 	for _, t := range topics {
 		replicas += len(t.Partitions)
 	}
-	dir.Sizes = make([]cluster.ReplicaSize, 0, replicas)
+	dir.Replicas = make([]cluster.ReplicaSize, 0, replicas)
 	for _, t := range topics {
 		var logs cluster.TopicLogs
 		for _, p := range t.Partitions {
 			logs.Add(cluster.TopicLogs{Replicas: 1, Bytes: p.Size, Largest: p.Partition, LargestBytes: p.Size})
 			name := cluster.PartitionName{Topic: t.Topic, Partition: p.Partition}
-			dir.Sizes = append(dir.Sizes, cluster.ReplicaSize{PartitionName: name, Bytes: p.Size})
+			dir.Replicas = append(dir.Replicas, cluster.ReplicaSize{PartitionName: name, Bytes: p.Size})
 		}
 		dir.Logs[t.Topic] = logs
 	}
-	slices.SortFunc(dir.Sizes, func(a, b cluster.ReplicaSize) int { return a.Compare(b.PartitionName) })
+	slices.SortFunc(dir.Replicas, func(a, b cluster.ReplicaSize) int { return a.Compare(b.PartitionName) })
 }

@@ -47,7 +47,7 @@ func withDisks(s *cluster.Snapshot, free ...int64) *cluster.Snapshot {
 		dir := cluster.LogDir{Path: "/data", Total: 1000e6, Usable: mb * 1e6, LeastUsable: mb * 1e6, Logs: map[string]cluster.TopicLogs{}}
 		for t, p := range metadata.Partitions() {
 			if slices.Contains(p.Replicas, s.Brokers[i].ID) {
-				dir.Sizes = append(dir.Sizes, cluster.ReplicaSize{PartitionName: partitionName(t, p), Bytes: 40e6})
+				dir.Replicas = append(dir.Replicas, cluster.ReplicaSize{PartitionName: partitionName(t, p), Bytes: 40e6})
 				dir.Logs[t.Name] = cluster.TopicLogs{Replicas: dir.Logs[t.Name].Replicas + 1}
 			}
 		}

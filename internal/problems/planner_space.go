@@ -52,7 +52,7 @@ func lackingBytes(s *cluster.Snapshot) map[int32]int64 {
 	for i := range s.Brokers {
 		b := &s.Brokers[i]
 		for j := range b.LogDirs {
-			cursors[b.ID] = append(cursors[b.ID], b.LogDirs[j].Sizes)
+			cursors[b.ID] = append(cursors[b.ID], b.LogDirs[j].Replicas)
 		}
 	}
 	lacking := map[int32]int64{}

@@ -134,14 +134,14 @@ func restoreMinISR(s *cluster.Snapshot, t *cluster.Topic, to int) cluster.Step {
 	return cluster.Step{
 		Text: fmt.Sprintf("When the reassignment has ended or was refused, raise min.insync.replicas of topic %s to %d. "+
 			"Until then, acknowledged messages may have fewer copies.", t.Name, to),
-		Command: s.ConfigCommand(t.Name, minISRKey, to),
+		Command: s.ConfigCommand(t.Name, minISRKey, int64(to)),
 	}
 }
 
 func lowerMinISR(s *cluster.Snapshot, t *cluster.Topic, to int) cluster.Step {
 	return cluster.Step{
 		Text:    fmt.Sprintf("Lower min.insync.replicas of topic %s to %d. Kafka then acknowledges messages with fewer copies.", t.Name, to),
-		Command: s.ConfigCommand(t.Name, minISRKey, to),
+		Command: s.ConfigCommand(t.Name, minISRKey, int64(to)),
 	}
 }
 

@@ -38,7 +38,7 @@ func (a *assessment) checkUncleanElection() {
 	for _, e := range all.worst() {
 		a.Finding.Advise(cluster.Step{
 			Text:    "Turn the setting off for topic " + e.topic.Name + ". A partition then stays offline until an in-sync replica returns.",
-			Command: a.snapshot.ConfigCommand(e.topic.Name, key, false),
+			Command: a.snapshot.TopicConfigsCommand(e.topic.Name, "--add-config", key+"=false"),
 		})
 	}
 	a.Finding.Advise(all.coverage()...)
@@ -123,7 +123,7 @@ func unthrottle(s *cluster.Snapshot, t *cluster.Topic) cluster.Step {
 	}
 	return cluster.Step{
 		Text:    "Remove the lists of throttled replicas from topic " + t.Name + ". Its replicas then catch up at full speed.",
-		Command: s.AlterTopicCommand(t.Name, "--delete-config", strings.Join(keys, ",")),
+		Command: s.TopicConfigsCommand(t.Name, "--delete-config", strings.Join(keys, ",")),
 	}
 }
 

@@ -105,7 +105,7 @@ func (c *Cluster) addLogs(dir *cluster.LogDir, b *Broker, d *Disk) {
 			logs.Add(cluster.TopicLogs{Replicas: 1, Bytes: p.Bytes(b), Largest: p.ID, LargestBytes: p.Bytes(b)})
 			dir.Logs[p.Topic.Name] = logs
 			name := cluster.PartitionName{Topic: p.Topic.Name, Partition: p.ID}
-			dir.Sizes = append(dir.Sizes, cluster.ReplicaSize{PartitionName: name, Bytes: p.Bytes(b)})
+			dir.Replicas = append(dir.Replicas, cluster.ReplicaSize{PartitionName: name, Bytes: p.Bytes(b)})
 		}
 	}
 	if b.ReportsDiskSize() {

@@ -87,7 +87,7 @@ func TestReplicaThatStays(t *testing.T) {
 }
 
 func withSize(bytes int64) []cluster.LogDir {
-	return []cluster.LogDir{{Sizes: []cluster.ReplicaSize{{PartitionName: cluster.PartitionName{Topic: "t"}, Bytes: bytes}}}}
+	return []cluster.LogDir{{Replicas: []cluster.ReplicaSize{{PartitionName: cluster.PartitionName{Topic: "t"}, Bytes: bytes}}}}
 }
 
 // TestLastingTransactions has a scan for each letter. A digit is the last stable offset of an open transaction, ? a
