@@ -53,7 +53,7 @@ func problem(instance, labels, reason string, start int) []string {
 // results evaluates a query after two scrapes. It returns the given labels and the value of each series, sorted.
 func results(t *testing.T, expr string, before, current []string, shown ...string) (rows []string) {
 	t.Helper()
-	expr = strings.NewReplacer("$job", ".*", "$kafka_cluster", ".*").Replace(variables.Replace(expr))
+	expr = strings.NewReplacer("$job", ".*", "$kafka_cluster", ".*", "$topic", ".*").Replace(variables.Replace(expr))
 	rules, err := evaluate.Parse("query", fmt.Appendf(nil, "groups: [{name: query, rules: [{alert: Query, expr: %q}]}]", expr))
 	if err != nil {
 		t.Fatal(err)
@@ -109,12 +109,17 @@ func parseScrape(t *testing.T, lines []string) (samples []evaluate.Sample) {
 // clusterQuery returns the first query of a panel of the cluster's dashboard.
 func clusterQuery(t *testing.T, title string) string {
 	t.Helper()
-	panels := load(t)["evenkeel-cluster.json"].Panels
+	return panelOf(t, "cluster", title).Targets[0].Expr
+}
+
+func panelOf(t *testing.T, board, title string) panel {
+	t.Helper()
+	panels := load(t)["evenkeel-"+board+".json"].Panels
 	i := slices.IndexFunc(panels, func(p panel) bool { return p.Title == title })
 	if i < 0 {
 		t.Fatalf("no panel %q", title)
 	}
-	return panels[i].Targets[0].Expr
+	return panels[i]
 }
 
 const (

@@ -33,7 +33,8 @@ func cluster() *dashboard.DashboardBuilder {
 		).ShowValue(common.VisibilityModeNever)).
 		WithPanel(grid(
 			"Brokers",
-			"One row for each broker. Partitions at risk would go offline or reject writes if the broker stopped now: restart it only at 0. A partition can count for both.",
+			"One row for each broker. Partitions at risk would go offline or reject writes if the broker stopped now. A partition can count for both. "+
+				"A restart can be unsafe at 0, too: run `evenkeel check --restart=ID` first.",
 			"Out of sync",
 			column{header: "Broker", label: "broker"},
 			column{header: "State", label: "status", expr: `max by (broker, status) (kafka_broker_status{}) == 1`, config: colored(brokerColors)},

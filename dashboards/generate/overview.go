@@ -11,11 +11,13 @@ var clusterStates = []state{
 	{"no controller", red, `max by (kafka_cluster) (kafka_active_controllers{}) == 0`},
 	{"below min ISR", red, `max by (kafka_cluster) (kafka_under_min_isr_partitions{}) > 0`},
 	{"critical problem", red, `group by (kafka_cluster) (kafka_problem_start_timestamp_seconds{` + ofKafka + `,severity="critical"})`},
+	{"shard missing", red, `group by (kafka_cluster) (` + shardMissing + `)`},
 	{"broker down", orange, brokersDown + ` > 0`},
 	{"ZooKeeper server down", orange, `count by (kafka_cluster) (max by (kafka_cluster, zk_server) (zk_up{}) == 0)`},
 	{"under-replicated", orange, underReplicated + ` > 0`},
 	{"warning", orange, `group by (kafka_cluster) (kafka_problem_start_timestamp_seconds{` + ofKafka + `,alert!="KafkaLeadershipImbalanced"})`},
 	{"leaders misplaced", yellow, `max by (kafka_cluster) (kafka_not_preferred_partitions{electable="true"}) > 0`},
+	{"unconfirmed", grey, `min by (kafka_cluster) (evenkeel_limited{what="controller_unconfirmed"}) == 1`},
 	{"healthy", green, `max by (kafka_cluster) (kafka_offline_partitions{}) + max by (kafka_cluster) (kafka_brokers{})`},
 	{"unknown", grey, `max by (kafka_cluster) (evenkeel_poll_timestamp_seconds{})`},
 }
@@ -33,13 +35,21 @@ const (
   max by (kafka_cluster, consumergroup) (kafka_consumergroup_status{status=~"stopped|stalled|blocked_by_transaction"}) == 1
   and on (kafka_cluster, consumergroup) max by (kafka_cluster, consumergroup) (kafka_consumergroup_lag_objective_seconds{})
 ) or ` + noGroups
-	// noGroups is 0 for each cluster whose groups are known. A count has no result if there is
+	// noGroups is 0 for each cluster whose groups are all known. A count has no result if there is
 	// nothing to count.
-	noGroups = `0 * max by (kafka_cluster) (kafka_partitions{}) and on (kafka_cluster) max by (kafka_cluster) (evenkeel_collector_success{collector="lag"}) == 1`
+	noGroups = `0 * max by (kafka_cluster) (kafka_partitions{}) and on (kafka_cluster) max by (kafka_cluster) (evenkeel_collector_success{collector="lag"}) == 1
+unless group by (kafka_cluster) (evenkeel_collector_success{collector="lag"} == 0 and on (job, instance, kafka_cluster) evenkeel_shards{})
+unless ` + shardMissing
 	// produced is the number of messages per second of each partition. A truncated log is no
 	// negative production.
 	produced = `max by (kafka_cluster, topic, partition) (clamp_min(deriv(kafka_topic_partition_current_offset{topic!="__consumer_offsets"}[$__rate_interval]), 0))`
 )
+
+// total adds up a count of problems that has a series for each cluster. It is 0 only if the count of every cluster is known.
+func total(count string) string {
+	unknown := `group by (kafka_cluster) (evenkeel_poll_timestamp_seconds{} or ` + notPolled + `) unless on (kafka_cluster) (` + count + `)`
+	return "sum(" + count + ") > 0\nor sum(" + count + ") unless on () (" + unknown + ")"
+}
 
 // withHealth adds a number for each kind of problem.
 func withHealth(board *dashboard.DashboardBuilder) *dashboard.DashboardBuilder {
@@ -48,27 +58,27 @@ func withHealth(board *dashboard.DashboardBuilder) *dashboard.DashboardBuilder {
 			"Brokers down",
 			"Brokers that are not registered or do not answer. Good: 0."+runbook("KafkaBrokerDown"),
 			red,
-			"sum("+brokersDown+")",
+			total(brokersDown),
 		)).
 		WithPanel(tile(
 			"Offline partitions",
 			"Partitions without a leader: nobody can read or write them. Good: 0."+runbook("KafkaOfflinePartitions"),
 			red,
-			`sum(max by (kafka_cluster) (kafka_offline_partitions{}))`,
+			total(`max by (kafka_cluster) (kafka_offline_partitions{})`),
 		)).
 		WithPanel(tile("Below min ISR", "Partitions that reject writes with acks=all. Good: 0."+runbook("KafkaUnderMinISR"), red,
-			`sum(max by (kafka_cluster) (kafka_under_min_isr_partitions{}))`)).
+			total(`max by (kafka_cluster) (kafka_under_min_isr_partitions{})`))).
 		WithPanel(tile(
 			"Under-replicated",
 			"Partitions with a replica out of sync. Good: 0, except while a broker restarts."+runbook("KafkaUnderReplicated"),
 			orange,
-			"sum("+underReplicated+")",
+			total(underReplicated),
 		)).
 		WithPanel(tile(
 			"Not on preferred leader",
 			"Partitions that another broker than the preferred one leads. Good: back to 0 soon after a restart."+runbook("KafkaLeadershipImbalanced"),
 			yellow,
-			"sum("+notPreferred+")",
+			total(notPreferred),
 		))
 }
 
@@ -78,7 +88,7 @@ func overview() *dashboard.DashboardBuilder {
 			"Groups stuck",
 			"Consumer groups that consume nothing although messages are waiting. Good: 0."+runbook("KafkaConsumerGroupLagging"),
 			orange,
-			"sum("+stuckGroups+")",
+			total(stuckGroups),
 		)).
 		WithPanel(problemTable(true).Height(9)).
 		WithPanel(grid("Clusters", "One row for each cluster, with its worst problem. Click a name to see the cluster.", "State",

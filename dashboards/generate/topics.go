@@ -11,12 +11,16 @@ var topicStates = []state{
 	},
 	{"silent", orange, `max by (topic) (kafka_problem_start_timestamp_seconds{alert="KafkaTopicSilent",topic=~"$topic"})`},
 	{"unexpected messages", orange, `max by (topic) (kafka_problem_start_timestamp_seconds{alert="KafkaTopicUnexpectedMessages",topic=~"$topic"})`},
-	{"under-replicated", orange, `sum by (topic) (max by (topic, partition) (kafka_topic_partition_under_replicated_partition{topic=~"$topic"})) > 0`},
+	{"under-replicated", orange, `sum by (topic) (` + topicUnderReplicated + `) > 0`},
 	{"leaders misplaced", yellow, topicMisplaced + ` > 0`},
-	{"healthy", green, `max by (topic) (kafka_topic_partitions{topic=~"$topic"})`},
+	{"healthy", green, `count by (topic) (` + topicUnderReplicated + `) == ` + topicPartitions},
+	{"unknown", grey, topicPartitions},
 }
 
 const (
+	topicPartitions      = `max by (topic) (kafka_topic_partitions{topic=~"$topic"})`
+	topicUnderReplicated = `max by (topic, partition) (kafka_topic_partition_under_replicated_partition{topic=~"$topic"})`
+
 	topicMisplaced = `sum by (topic) (1 - max by (topic, partition) (kafka_topic_partition_leader_is_preferred{topic=~"$topic"}))`
 	topicProduced  = `max by (topic, partition) (clamp_min(deriv(kafka_topic_partition_current_offset{topic=~"$topic"}[$__rate_interval]), 0))`
 	topicStored    = `max by (topic, partition) (kafka_topic_partition_current_offset{topic=~"$topic"}) - max by (topic, partition) (kafka_topic_partition_oldest_offset{topic=~"$topic"})`
@@ -34,10 +38,10 @@ func topics() *dashboard.DashboardBuilder {
 			"{{topic}}",
 			consumed("topic"),
 		)).
-		WithPanel(grid("Topics", "One row for each topic, the worst first. Click a name to see its partitions below.", "State",
+		WithPanel(grid("Topics", "One row for each topic, the worst first. Click a name to see its partitions below. The state needs topics.per_partition.", "State",
 			column{header: "Topic", label: "topic", config: append(link("topics", "kafka_cluster", "${kafka_cluster}", "topic", "${__value.raw}"), width(300))},
 			column{header: "State", expr: worst(topicStates), config: colored(mappings(topicStates))},
-			column{header: "Partitions", expr: `max by (topic) (kafka_topic_partitions{topic=~"$topic"})`},
+			column{header: "Partitions", expr: topicPartitions},
 			column{header: "Replicas", expr: `max by (topic) (kafka_topic_partition_replicas{topic=~"$topic"})`},
 			column{header: "Min ISR", expr: `max by (topic) (kafka_topic_min_in_sync_replicas{topic=~"$topic"})`},
 			column{header: "Messages/s", expr: "sum by (topic) (" + topicProduced + ")"},
