@@ -10,12 +10,15 @@ offline="vulnerabilities rules months fleet lives demands model races fuzz deplo
 waiting="disks" # small brokers whose disks fill for 25 minutes
 clusters="testbed stalls clients releases groups elections logins page exporter migration peers probe risks advice runbooks timing alerts quiet faults"
 
+# A part that needs no cluster may wait for CPU time until the last cluster has stopped.
+timeout=3h
+
 # tests PACKAGE REGEXP [FLAG...]: runs tests that have the build tag verify. TestEveryTestIsRun
 # reads these lines.
 tests() {
 	package=$1 run=$2
 	shift 2
-	go run gotest.tools/gotestsum@v1.13.0 --format testname -- -tags 'cluster verify' -count 1 -timeout 60m -parallel 4 -run "$run" "$@" "$package"
+	go run gotest.tools/gotestsum@v1.13.0 --format testname -- -tags 'cluster verify' -count 1 -timeout $timeout -parallel 4 -run "$run" "$@" "$package"
 }
 
 part() {
@@ -23,16 +26,16 @@ part() {
 	vulnerabilities) ./scripts/vuln.sh ;;
 	months) tests ./collectors/poll '^(TestMonths|TestMemoryOfManyGroups|TestUpgradeKeepsRhythms)$' ;;
 	fleet) tests ./collectors/poll '^TestFleet$' ;;
-	lives) go test -count 1 -timeout 60m -v -run '^TestSeeds$' ./test/lives -seeds 1-1000 -limit 10m ;;
+	lives) go test -count 1 -timeout $timeout -v -run '^TestSeeds$' ./test/lives -seeds 1-1000 -limit 10m ;;
 	rules) tests ./alerts '^Test(Promtool|RulesInPrometheus|CompatValues|AlertmanagerExamples|AlertmanagerMessages)$' ;;
 	demands) tests ./test/lives '^TestDisabledAlerts$' ;;
 	model) tests ./internal/rebalance '^Test(Model|Mutants)$' ;;
-	races) go test -race -timeout 60m ./... ;; # includes the simulations, unlike make test
+	races) go test -race -timeout $timeout ./... ;; # includes the simulations, unlike make test
 	fuzz) make fuzz ;;
-	deploy) go test -C deploy/test -count 1 -timeout 60m ./... ;;
+	deploy) go test -C deploy/test -count 1 -timeout $timeout ./... ;;
 	dashboards) go test -C dashboards/generate -count 1 . ;;
 	testbed) tests ./test/testbed '^Test(ExpireSession|Failure)$' ;;
-	stalls) ./scripts/stall.sh go test -race -tags cluster -count 1 -timeout 60m -parallel 3 ./test/acceptance ;;
+	stalls) ./scripts/stall.sh go test -race -tags cluster -count 1 -timeout $timeout -parallel 3 ./test/acceptance ;;
 	clients)
 		tests ./internal/kafka '^Test(ElectLeadersOfReleases|GroupLockOfReleases|LogDirsOfReleases|KerberosWithRealKDC)$' -race &&
 			tests ./internal/zookeeper 'OfReleases$|^TestObserverAndReadOnlyServer$' -race
