@@ -85,11 +85,17 @@ type layout struct {
 	Clusters []string // if there are several
 	Cluster  *current // nil on the list of clusters
 	Content  any
+	// Shard is empty if this instance monitors all groups and topics.
+	Shard string
 }
 
 func (h *Handler) newLayout(root, view string, now time.Time) *layout {
 	l := &layout{Root: root, View: view, Version: h.version, Now: now}
-	if watchers := h.watchers(); len(watchers) > 1 {
+	watchers := h.watchers()
+	if len(watchers) > 0 && !watchers[0].Config.Shard.Whole() {
+		l.Shard = watchers[0].Config.Shard.String()
+	}
+	if len(watchers) > 1 {
 		for _, w := range watchers {
 			l.Clusters = append(l.Clusters, w.Config.Name)
 		}

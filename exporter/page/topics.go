@@ -25,7 +25,7 @@ type topicRow struct {
 	Size         *int64             // on all brokers
 	BytesIn      *int64             // per second, of one replica
 	Uneven       *cluster.TopicLogs // if a partition is much larger than others
-	Groups       int                // that read it
+	Groups       *int               // that read it
 	// Silence says for how long no message has come, or is empty.
 	Silence string
 
@@ -39,6 +39,7 @@ func topicRows(s *cluster.Snapshot) []topicRow {
 		return nil
 	}
 	readers := map[string]int{}
+	knowsReaders := hasAllCommits(s)
 	groups, _ := s.Groups.Get()
 	for i := range groupsOf(groups) {
 		g := &groups.Groups[i]
@@ -58,7 +59,8 @@ func topicRows(s *cluster.Snapshot) []topicRow {
 	}
 	for i := range metadata.Topics {
 		t := &metadata.Topics[i]
-		row := newTopicRow(t, registered, readers[t.Name])
+		row := newTopicRow(t, registered)
+		row.Groups = api.Optional(readers[t.Name], knowsReaders)
 		row.Silence = describeSilence(s.Traffic.Topics[t.Name], s.Finished)
 		if p := own[t.Name]; p != nil && row.health == cluster.PartitionHealthy {
 			row.State = string(p.Key.Kind)
@@ -70,6 +72,15 @@ func topicRows(s *cluster.Snapshot) []topicRow {
 	}
 	slices.SortStableFunc(rows, func(a, b topicRow) int { return cmp.Compare(a.health, b.health) })
 	return rows
+}
+
+// hasAllCommits reports whether the commits of every group were read. The snapshot must have metadata.
+func hasAllCommits(s *cluster.Snapshot) bool {
+	groups, ok := s.Groups.Get()
+	if !ok || slices.Contains(s.UnreadGroupPartitions(), true) {
+		return false
+	}
+	return !slices.ContainsFunc(groups.Groups, func(g cluster.Group) bool { return g.OffsetsUnknown })
 }
 
 func describeSilence(t cluster.TopicTraffic, now time.Time) string {
@@ -91,8 +102,8 @@ func groupsOf(groups *cluster.Groups) []cluster.Group {
 	return groups.Groups
 }
 
-func newTopicRow(t *cluster.Topic, registered map[int32]bool, groups int) topicRow {
-	row := topicRow{Name: t.Name, Partitions: len(t.Partitions), MinISR: t.MinISR, Groups: groups, health: cluster.PartitionHealthy}
+func newTopicRow(t *cluster.Topic, registered map[int32]bool) topicRow {
+	row := topicRow{Name: t.Name, Partitions: len(t.Partitions), MinISR: t.MinISR, health: cluster.PartitionHealthy}
 	messages := int64(0)
 	known := !t.Unreadable
 	affected := 0
@@ -168,7 +179,7 @@ func topics(c *current, r *http.Request) (any, error) {
 		column[topicRow]{"rate", func(a, b *topicRow) int { return largestFirst(a.Rate, b.Rate) }},
 		column[topicRow]{"messages", func(a, b *topicRow) int { return largestFirst(a.Messages, b.Messages) }},
 		column[topicRow]{"size", func(a, b *topicRow) int { return largestFirst(a.Size, b.Size) }},
-		column[topicRow]{"groups", func(a, b *topicRow) int { return cmp.Compare(b.Groups, a.Groups) }},
+		column[topicRow]{"groups", func(a, b *topicRow) int { return largestFirst(a.Groups, b.Groups) }},
 	)
 	return content, nil
 }

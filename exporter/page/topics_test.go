@@ -60,6 +60,21 @@ healthy: ok (good)
 	}
 }
 
+func TestUnknownReaders(t *testing.T) {
+	for name, groups := range map[string]cluster.Result[*cluster.Groups]{
+		"all read":           cluster.NewResult(&cluster.Groups{}),
+		"none read":          {},
+		"failed coordinator": cluster.NewResult(&cluster.Groups{FailedCoordinators: []int32{1}}),
+		"unknown commits":    cluster.NewResult(&cluster.Groups{Groups: []cluster.Group{{OffsetsUnknown: true}}}),
+	} {
+		s := snapshottest.Groups()
+		s.Groups = groups
+		if isKnown := topicRows(s)[0].Groups != nil; isKnown != (name == "all read") {
+			t.Errorf("%s: the number of readers is known: %t", name, isKnown)
+		}
+	}
+}
+
 func TestKept(t *testing.T) {
 	for want, settings := range map[string]cluster.TopicSettings{
 		"":                                  {},

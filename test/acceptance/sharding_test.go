@@ -57,6 +57,10 @@ func TestSharding(t *testing.T) {
 		}
 		return nil
 	})
+	page, err := shards[1].get("/")
+	if err != nil || !strings.Contains(page, "shard 1/3") {
+		t.Errorf("the page does not name its shard: %v\n%s", err, page)
+	}
 }
 
 // shardMetrics returns the metrics of the cluster, without values that change between polls.

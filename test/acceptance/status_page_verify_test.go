@@ -102,6 +102,7 @@ alerts: {evaluate: true}
 		t.Errorf("%d of 3 brokers can be restarted", n)
 	}
 	checkKeyboard(l.wide)
+	checkSelection(l.wide)
 
 	must(t, c.Broker(0).KillAndExpire(ctx))
 	l.waitForText(
@@ -202,4 +203,21 @@ func startBusyCluster(t *testing.T, properties map[string]string, assignment [][
 	_, err = c.StartJavaConsumer(ctx, testbed.JavaConsumerSpec{Group: "readers", Topics: []string{"test"}})
 	must(t, err)
 	return c
+}
+
+// checkSelection checks that the page marks a part that it does not update because its text is selected.
+func checkSelection(b *tab) {
+	b.t.Helper()
+	awaitMarks := func(want int) {
+		waitFor(b.t, "parts that are marked as outdated", time.Minute, func() error {
+			if n := evaluate[int](b, "document.querySelectorAll('.paused').length"); n != want {
+				return fmt.Errorf("got %d, want %d", n, want)
+			}
+			return nil
+		})
+	}
+	evaluate[bool](b, "getSelection().selectAllChildren(document.getElementById('time')); true")
+	awaitMarks(1)
+	evaluate[bool](b, "getSelection().removeAllRanges(); true")
+	awaitMarks(0)
 }

@@ -6,12 +6,15 @@
   const live = (root) => [...root.querySelectorAll('[data-live]')];
   const ids = (root) => live(root).map((e) => e.id).join(' ');
 
-  // replace shows a new version of an element. It keeps scroll positions and the focus, and
-  // leaves the element alone while text in it is selected.
+  // replace shows a new version of an element. It keeps scroll positions and the focus. While
+  // text in the element is selected, it only marks the element as outdated.
   function replace(old, fresh) {
     if (old.outerHTML === fresh.outerHTML) return;
     const selection = document.getSelection();
-    if (!selection.isCollapsed && old.contains(selection.anchorNode)) return;
+    if (!selection.isCollapsed && old.contains(selection.anchorNode)) {
+      old.classList.add('paused');
+      return;
+    }
     const scrolled = [...old.querySelectorAll('.scroll')].map((e) => e.scrollLeft);
     const focusable = 'a, [tabindex]';
     const focus = [...old.querySelectorAll(focusable)].indexOf(document.activeElement);
