@@ -27,7 +27,7 @@ func (l *life) equivalents(alert string) []string {
 	name := alertName(alert)
 	known := l.truth.groups[subjectOf(alert)]
 	switch {
-	case name == "KafkaLogDirOffline":
+	case name == "KafkaLogDirOffline", name == "KafkaManyBrokersDown":
 		return []string{alert, offline, underMinISR}
 	case known == nil, subjectOf(alert) == workerGroup:
 		return []string{alert}
