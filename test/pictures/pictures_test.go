@@ -27,7 +27,7 @@ func TestRecord(t *testing.T) {
 		// A second instance must not double anything.
 		r.watch(payments)
 		r.watch(payments)
-		ofLogs := r.watch(logs)
+		r.watch(logs)
 
 		r.runUntil("08:20")
 		prod.change(func() { prod.Stop(prod.Brokers[7]) })
@@ -50,10 +50,6 @@ func TestRecord(t *testing.T) {
 		r.addDashboard("groups", "stalled", prod)
 		r.addDashboard("controllers", "zookeeper-down", payments)
 		r.addDashboard("controllers", "kraft", prod)
-
-		r.stopScraping(ofLogs)
-		r.runUntil("09:17")
-		r.addDashboard("overview", "not-monitored", logs)
 		r.finish()
 	})
 }

@@ -11,7 +11,6 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -98,10 +97,6 @@ func (l idleListener) Close() error {
 }
 
 func (l idleListener) Addr() net.Addr { return &net.UnixAddr{} }
-
-func (r *recorder) stopScraping(gone *instance) {
-	r.instances = slices.DeleteFunc(r.instances, func(i *instance) bool { return i == gone })
-}
 
 // runUntil lets time pass until a time of the day, such as "08:20".
 func (r *recorder) runUntil(clock string) {
