@@ -26,6 +26,7 @@ func (s *faultTest) check(f *fault, e *observations) {
 		}
 	}
 	s.checkState(f, e)
+	s.checkResolved()
 	s.checkLog(f, e.log)
 	s.t.Logf("started %v, duration %v; healthy metrics %v after the recovery of the cluster, which took %v; slowest scrape %v of %d",
 		e.started.Format(time.TimeOnly), e.ended.Sub(e.started).Round(time.Millisecond), e.recovered.Sub(e.healthySince).Round(time.Millisecond),
@@ -160,24 +161,38 @@ var message = regexp.MustCompile(`level=(\w+) .*?msg=("(?:[^"\\]|\\.)*"|\S+)(?:.
 // partitionAttributes are those of a message about a single partition.
 var partitionAttributes = regexp.MustCompile(`topic=\S+ partition=\d+`)
 
-// checkLog checks that each problem is logged once, and that all problems are resolved at the end.
+// checkLog checks that each problem is logged once.
 func (s *faultTest) checkLog(f *fault, log string) {
 	s.t.Helper()
 	for _, line := range repeatedMessages(log, max(1, f.maxLogged)) {
 		s.t.Error(line)
 	}
-	var left struct {
-		Troubles []struct{ Text, Alert string }
-	}
-	s.p.getJSON("/api/v1/clusters/faults", &left)
-	for _, p := range left.Troubles {
-		if !slices.Contains(lastingProblems, p.Alert) {
-			s.t.Errorf("never resolved: %s", p.Text)
-		}
-	}
 	if s.t.Failed() {
 		s.t.Logf("evenkeel's log:\n%s", log)
 	}
+}
+
+// checkResolved checks that the problems of a fault end. That takes a poll, also if the metrics are healthy without one.
+func (s *faultTest) checkResolved() {
+	s.t.Helper()
+	s.until(time.Now().Add(nextPollTimeout()), func() bool { return len(s.unresolved()) == 0 })
+	for _, text := range s.unresolved() {
+		s.t.Errorf("never resolved: %s", text)
+	}
+}
+
+// unresolved returns the current problems that a healthy cluster should not have.
+func (s *faultTest) unresolved() (texts []string) {
+	var current struct {
+		Troubles []struct{ Text, Alert string }
+	}
+	s.p.getJSON("/api/v1/clusters/faults", &current)
+	for _, p := range current.Troubles {
+		if !slices.Contains(lastingProblems, p.Alert) {
+			texts = append(texts, p.Text)
+		}
+	}
+	return texts
 }
 
 // lastingProblems are the alerts of problems that are reported for a while after a fault, and of the
