@@ -84,6 +84,7 @@ type fakeRegistry struct {
 	Registrations cluster.Result[map[int32]*cluster.Registration]
 	Controller    cluster.Result[cluster.Controller]
 	Metadata      cluster.Result[*cluster.TopicMetadata]
+	Reassignments cluster.Result[cluster.Reassignments]
 }
 
 func (f *fakeCluster) note(ctx context.Context, call string) error {
@@ -140,6 +141,7 @@ func (f *fakeCluster) Topics(ctx context.Context, b *zookeeper.Brokers, metadata
 		f.registryRead()
 	}
 	topics := zookeeper.Topics{Metadata: metadata, Controller: b.Controller, BrokersChanged: f.brokersChange}
+	topics.Reassignments = f.registry.Reassignments
 	if metadata == nil {
 		topics.Metadata, _ = f.registry.Metadata.Get()
 	}
