@@ -60,7 +60,7 @@ func (l *life) mayDiffer(alert string, said report) bool {
 		return t.events.electedUnclean.Before(t.electedUnclean) && time.Since(t.electedUnclean) < lossPeriod+lingering
 	case brokerLoss, rackLoss:
 		// If only the twin has polled between the deletion and the creation of a topic, only its delay starts again.
-		return fires && time.Since(t.recreated) < 30*time.Minute
+		return fires && time.Since(t.brieflyGone) < 30*time.Minute
 	case "ZooKeeperQuorumLost":
 		return !l.UsesZooKeeper() && slices.ContainsFunc(l.Brokers, func(b *broker) bool { return !t.brokers[b].isSeenInKRaft })
 	case "KafkaLogDirOffline":

@@ -28,13 +28,13 @@ var themes = [][]step{
 var topicSteps = []step{
 	{text: "create topic TOPIC with PARTITIONS partitions and REPLICAS replicas", do: onCluster((*life).createTopic)},
 	{text: "recreate topic TOPIC with PARTITIONS partitions and REPLICAS replicas", do: onTopic(func(l *life, t *topic, a arguments) {
-		l.DeleteTopic(t)
+		l.deleteTopic(t)
 		l.createTopic(a)
 	})},
 	{
 		text: "delete topic TOPIC",
 		undo: "create topic TOPIC with PARTITIONS partitions and REPLICAS replicas",
-		do:   onTopic(func(l *life, t *topic, _ arguments) { l.DeleteTopic(t) }),
+		do:   onTopic(func(l *life, t *topic, _ arguments) { l.deleteTopic(t) }),
 	},
 	{text: "add a partition to TOPIC", do: onTopic(func(l *life, t *topic, _ arguments) { l.AddPartition(t) })},
 	{text: "move a partition of TOPIC to REPLICAS brokers from BROKER on", do: onTopic(func(l *life, t *topic, a arguments) {
@@ -342,6 +342,11 @@ func setWorkers(n int) action {
 	return onCluster(func(l *life, _ arguments) { l.Groups[workerGroup].Run(n, 0) })
 }
 
+func (l *life) deleteTopic(t *topic) {
+	l.DeleteTopic(t)
+	l.truth.deleted[t.Name] = time.Now()
+}
+
 func (l *life) createTopic(a arguments) {
 	t := l.CreateTopic(a["TOPIC"], a.count("PARTITIONS"), a.count("REPLICAS"))
 	if t != nil {
@@ -349,6 +354,9 @@ func (l *life) createTopic(a arguments) {
 		t.MinISR = min(2, a.count("REPLICAS"))
 		t.Retention = usualRetention
 		l.truth.recreated = time.Now()
+		if time.Since(l.truth.deleted[t.Name]) < time.Minute {
+			l.truth.brieflyGone = time.Now()
+		}
 	}
 }
 

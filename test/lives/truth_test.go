@@ -32,6 +32,10 @@ type truth struct {
 	restarted time.Time
 	// reconfigured is when a setting of a topic was last changed.
 	reconfigured time.Time
+	// deleted contains the last time that each topic was deleted.
+	deleted map[string]time.Time
+	// brieflyGone is when a topic last came back so soon that a restart of evenkeel can hide its absence.
+	brieflyGone time.Time
 	// recreated is when a topic was last created. A poll may combine its settings with the partitions of the old one.
 	recreated      time.Time
 	electedUnclean time.Time
@@ -89,6 +93,7 @@ func newTruth(c *simulation.Cluster, s *settings) *truth {
 		settings: s,
 		traffic:  map[string]*trafficTruth{},
 		failed:   map[failedRequest]time.Time{},
+		deleted:  map[string]time.Time{},
 		events:   newEvents(),
 		causes:   map[string]bool{},
 		brokers:  map[*broker]*brokerTruth{},
