@@ -156,6 +156,9 @@ func (l *life) fillDisks(share float64) {
 			for _, d := range b.Disks {
 				missing := share*float64(d.Size) - float64(l.UsedBytes(b, d))
 				d.OtherRate = max(missing, 0) / time.Minute.Seconds()
+				if missing > 0 {
+					l.truth.noteBatch(b, d, int64(missing))
+				}
 			}
 		}
 	}

@@ -26,6 +26,19 @@ type diskTruth struct {
 	// filling and failed are when evenkeel last had a reason to think so.
 	filling time.Time
 	failed  time.Time
+	// batch is when other programs last wrote much at once. Until batchOverdue, their next batch may fill the disk.
+	batch        time.Time
+	batchOverdue time.Time
+}
+
+// noteBatch notes that other programs write some bytes at once. After two batches within a day, a third is expected.
+func (t *truth) noteBatch(b *broker, d *disk, bytes int64) {
+	known := t.disks[d]
+	pause := time.Since(known.batch)
+	known.batch = time.Now()
+	if pause < 24*time.Hour && t.UsedBytes(b, d)+2*bytes > d.Size {
+		known.batchOverdue = time.Now().Add(pause*3/2 + 2*diskAge)
+	}
 }
 
 func (t *truth) observeDisk(b *broker, d *disk) {
@@ -50,6 +63,7 @@ func (t *truth) observeDisk(b *broker, d *disk) {
 	filling := about("KafkaDiskFilling", b.ID)
 	failed := about("KafkaLogDirOffline", b.ID)
 	t.allow(time.Since(known.filling) < growthAge, filling)
+	t.allow(time.Now().Before(known.batchOverdue), filling)
 	t.allow(time.Since(known.failed) < diskAge, failed)
 	if !b.IsReachable() || !t.Identity.LogDirs {
 		return
