@@ -112,7 +112,7 @@ func init() {
 			},
 		},
 		&fault{
-			name: "invalid_configuration", cluster: defaultCluster, releases: bothEnds, duration: time.Second,
+			name: "invalid_configuration", cluster: defaultCluster, releases: bothEnds,
 			begin: func(s *faultTest) []expectation {
 				good, err := os.ReadFile(s.file)
 				must(s.t, err)
