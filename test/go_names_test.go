@@ -236,3 +236,62 @@ func useTestbedOf020(*testing.T) {
 		[]func(*testbed.Server) []*testbed.Proxy{(*testbed.Server).ZooKeeperProxies},
 	}
 }
+
+// TestProgramFor030 is for release 0.3.0.
+func TestProgramFor030(t *testing.T) {
+	joined, err := alerts.Join(alerts.Files())
+	if err != nil || !bytes.Contains(joined, []byte("KafkaTopicSilent")) {
+		t.Errorf("got %s, %v", joined, err)
+	}
+	file, err := state.Read("../internal/cli/testdata/releases/0.3.0/state.json", slog.New(slog.DiscardHandler))
+	if err != nil || len(file.Cluster("prod").Traffic) == 0 {
+		t.Errorf("got %+v, %v", file, err)
+	}
+	_ = []any{
+		api.Cluster{SilentSince: map[string]time.Time{}},
+		api.Problem{}.Steps.Command(),
+		watch.StateFile{Persistent: true},
+	}
+	t.Run("snapshot", useSnapshotOf030)
+	t.Run("testbed", useTestbedOf030)
+}
+
+func useSnapshotOf030(t *testing.T) {
+	s := snapshottest.Groups()
+	if command := s.TopicConfigsCommand("t", "--describe"); !strings.HasSuffix(command, "--entity-name t --describe") {
+		t.Errorf("got %q", command)
+	}
+	_ = []any{
+		[]func() string{s.AwaitReassignmentsCommand, s.BootstrapServer, s.MetadataDoubt, s.WhyNoReassignment, s.WhySettingsUnknown},
+		[]func() bool{s.HasKRaftController},
+		[]func(string) (string, string){s.ClientConfig},
+		[]func(string, ...any) string{s.ToolCommand},
+		s.BrokerProblems(1),
+		s.CancelSteps(nil),
+		s.Migration(),
+		s.MisadvertisedLeader(),
+		s.MoveProbeSteps(),
+		s.ReassignSteps("", nil),
+		s.RestartObstacle,
+		s.UncleanElectionSteps,
+	}
+}
+
+// useTestbedOf030 starts no cluster.
+func useTestbedOf030(*testing.T) {
+	_ = []any{
+		testbed.ErrServerFailed,
+		testbed.Spec{DynamicQuorum: true, SessionTimeout: testbed.DefaultSession, MemberSessionTimeout: testbed.ShortSession},
+		[]func(testing.TB) error{testbed.Failure},
+		[]func(testing.TB) string{testbed.FreeAddress},
+		[]func(*testbed.Cluster) error{(*testbed.Cluster).Failure},
+		[]func(*testbed.Cluster) string{(*testbed.Cluster).ShellDir},
+		[]func(*testbed.Cluster, context.Context) ([]string, error){(*testbed.Cluster).ReassignmentTool},
+		[]func(*testbed.Cluster, context.Context, int) (*testbed.Migration, error){(*testbed.Cluster).StartMigrationWith},
+		[]func(*testbed.Cluster, context.Context, string) (string, error){(*testbed.Cluster).Shell},
+		[]func(*testbed.Cluster, context.Context, string, int32, time.Time) error{(*testbed.Cluster).HangTransactionSince},
+		[]func(*testbed.Proxy){(*testbed.Proxy).RefuseNew},
+		[]func(*testbed.Server) string{(*testbed.Server).MetadataDir, (*testbed.Server).PropertiesFile},
+		[]func(*testbed.Server, context.Context) error{(*testbed.Server).ExpireSession, (*testbed.Server).KillAndExpire},
+	}
+}
