@@ -35,20 +35,47 @@ func defaultDirectories() []string {
 	return dirs
 }
 
-// CreateDefault returns the path of the state file for a server without a configured one. It is in
-// the first directory that the server can write, which is created if only its parent exists.
+// CreateDefault returns the path of the state file for a server without a configured one. It is in the first
+// directory that the server can write or create, unless an earlier directory has become read-only with newer state in it.
 func CreateDefault() (string, error) { return createIn(defaultDirectories()) }
 
 func createIn(dirs []string) (string, error) {
 	var reasons []string
+	readOnly := ""
 	for _, dir := range dirs {
+		path := filepath.Join(dir, defaultName)
 		err := createDirectory(dir)
 		if err == nil {
-			return filepath.Join(dir, defaultName), nil
+			return newerFile(path, readOnly), nil
+		}
+		if !errors.Is(err, errOtherOwner) && !belongsToOtherUser(path) {
+			readOnly = newerFile(readOnly, path)
 		}
 		reasons = append(reasons, err.Error())
 	}
+	if readOnly != "" {
+		return readOnly, nil
+	}
 	return "", errors.New(strings.Join(reasons, "; "))
+}
+
+// newerFile returns the path of the file that was written last. If neither exists, it returns the first.
+func newerFile(first, second string) string {
+	secondInfo, err := os.Stat(second)
+	if err != nil {
+		return first
+	}
+	firstInfo, err := os.Stat(first)
+	if err != nil || secondInfo.ModTime().After(firstInfo.ModTime()) {
+		return second
+	}
+	return first
+}
+
+// belongsToOtherUser reports whether a file belongs to neither this user nor root, who owns mounted volumes.
+func belongsToOtherUser(path string) bool {
+	var info unix.Stat_t
+	return unix.Stat(path, &info) == nil && info.Uid != 0 && int(info.Uid) != os.Geteuid()
 }
 
 var errOtherOwner = errors.New("belongs to another user")
@@ -58,13 +85,10 @@ func createDirectory(dir string) error {
 	if err != nil {
 		return err
 	}
-	var info unix.Stat_t
-	err = unix.Stat(dir, &info)
-	if err == nil {
-		err = unix.Access(dir, unix.W_OK|unix.X_OK)
-	}
-	if err == nil && os.Geteuid() == 0 && info.Uid != 0 {
-		err = errOtherOwner // who could not read a file that root leaves there
+	err = unix.Faccessat(unix.AT_FDCWD, dir, unix.W_OK|unix.X_OK, unix.AT_EACCESS)
+	// A trial as root must not replace the state of a service.
+	if err == nil && os.Geteuid() == 0 && belongsToOtherUser(dir) {
+		err = errOtherOwner
 	}
 	if err != nil {
 		return &fs.PathError{Op: "write to", Path: dir, Err: err}
@@ -103,10 +127,16 @@ func OpenFor(cfg *config.Config, log *slog.Logger) (*File, error) {
 		return nil, err
 	case err != nil:
 		LogMissing(log, err)
-		return openInMemory(cfg, err, log), nil
+		f = openInMemory(cfg, err, log)
 	case cfg.DefaultStateFile && cfg.StateFile == "":
 		f.missing = errNoDirectory
-	case cfg.DefaultStateFile:
+	}
+	// The other process may be the one that this one replaces, so its pauses count if it has the same clusters.
+	if errors.Is(err, ErrInUse) {
+		f.forgetOthers(cfg.Clusters)
+		return f, nil
+	}
+	if cfg.DefaultStateFile {
 		f.pauseElections(f.forgetOthers(cfg.Clusters), "all addresses of the cluster have changed")
 	}
 	// People may create the file that they configure.
@@ -122,15 +152,17 @@ func OpenFor(cfg *config.Config, log *slog.Logger) (*File, error) {
 // openInMemory returns the state of a server whose default file could not be opened.
 func openInMemory(cfg *config.Config, cause error, log *slog.Logger) *File {
 	if f, err := Read(cfg.StateFile, log); err == nil {
-		// Another process has the file, perhaps the one that this one replaces. Its pauses count.
 		f.path = ""
-		f.missing = cause
-		f.forgetOthers(cfg.Clusters)
+		if errors.Is(cause, ErrInUse) {
+			f.missing = cause
+		} else {
+			f.err = cause
+		}
 		return f
 	}
 	f := &File{log: log, clusters: map[string]Cluster{}, err: cause}
 	// With the lock, this process gets the control socket, through which people resume the elections.
-	f.lock, _ = lockFile(cfg.StateFile + lockSuffix)
+	f.lock, _ = lockFile(cfg.StateFile)
 	f.pauseElections(cfg.Clusters, "state_file "+cfg.StateFile+" cannot be read")
 	return f
 }

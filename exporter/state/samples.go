@@ -8,16 +8,14 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
-	"os"
+
+	"github.com/evenkeel/evenkeel/internal/memory"
 )
 
 // SamplesSuffix is appended to the path of the state file for the samples of alerting
 // rules. They have a file of their own because they are many times larger and may be lost:
 // rules with a range then see only samples since the restart.
 const SamplesSuffix = ".samples"
-
-// maxSamplesSize limits the uncompressed size of the samples file.
-const maxSamplesSize = 1 << 30
 
 // TakeSamples returns the samples of a cluster that were read at startup, nil if there
 // are none, and releases them.
@@ -41,7 +39,7 @@ func (f *File) writeSamples(all map[string][]byte) {
 	packed := gzip.NewWriter(&buf)
 	err := errors.Join(gob.NewEncoder(packed).Encode(all), packed.Close())
 	if err == nil {
-		err = writeFile(f.path+SamplesSuffix, buf.Bytes())
+		err = writeFile(f.path, SamplesSuffix, buf.Bytes())
 	}
 	if err != nil {
 		f.log.Error("Failed to write samples for alerting rules", "path", f.path+SamplesSuffix, "err", err)
@@ -51,7 +49,7 @@ func (f *File) writeSamples(all map[string][]byte) {
 // readSamples reads the samples file. Errors are only logged, since evenkeel can run
 // without it.
 func (f *File) readSamples() {
-	packed, err := os.ReadFile(f.path + SamplesSuffix)
+	packed, err := readFile(f.path + SamplesSuffix)
 	if errors.Is(err, fs.ErrNotExist) {
 		return
 	}
@@ -69,7 +67,7 @@ func unpackSamples(packed []byte) (map[string][]byte, error) {
 		return nil, err
 	}
 	all := map[string][]byte{}
-	if err := gob.NewDecoder(io.LimitReader(r, maxSamplesSize)).Decode(&all); err != nil {
+	if err := gob.NewDecoder(io.LimitReader(r, memory.MaxStateFile())).Decode(&all); err != nil {
 		return nil, fmt.Errorf("decode samples: %w", err)
 	}
 	return all, nil

@@ -13,7 +13,6 @@ import (
 	"os"
 	"slices"
 	"sync"
-	"syscall"
 	"time"
 
 	"github.com/evenkeel/evenkeel/alerts/evaluate"
@@ -95,9 +94,9 @@ func Open(path string, log *slog.Logger) (*File, error) {
 	if err != nil || path == "" {
 		return f, err
 	}
-	f.lock, err = lockFile(path + lockSuffix)
+	f.lock, err = lockFile(path)
 	if err != nil {
-		return nil, fmt.Errorf("state_file %s: %w", path, err)
+		return nil, fmt.Errorf("state_file %s: %w", path, withOwnerHint(err, path))
 	}
 	f.readSamples()
 	f.changed = make(chan struct{}, 1)
@@ -114,13 +113,13 @@ func Read(path string, log *slog.Logger) (*File, error) {
 	if path == "" {
 		return f, nil
 	}
-	data, err := os.ReadFile(path)
+	data, err := readFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		f.wasMissing = true
 		return f, nil
 	}
 	if err != nil {
-		return nil, fmt.Errorf("state_file: %w", err)
+		return nil, fmt.Errorf("state_file: %w", withOwnerHint(err, path))
 	}
 	if len(bytes.TrimSpace(data)) == 0 {
 		log.Warn("State file is empty: starting without known brokers, problems, elections and alerts", "path", path)
@@ -156,25 +155,6 @@ func decode(data []byte, c *content) error {
 		return fmt.Errorf("not an evenkeel state file: it has version %d", c.Version)
 	}
 	return nil
-}
-
-// lockFile locks a file until it is closed or the process ends.
-func lockFile(path string) (*os.File, error) {
-	file, err := os.OpenFile(path, os.O_CREATE|os.O_RDWR, 0o600)
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil, nil // writing the state file fails as well, and is logged
-	}
-	if err != nil {
-		return nil, err
-	}
-	err = syscall.Flock(int(file.Fd()), syscall.LOCK_EX|syscall.LOCK_NB)
-	if errors.Is(err, syscall.EWOULDBLOCK) {
-		err = ErrInUse
-	}
-	if err != nil {
-		return nil, errors.Join(err, file.Close())
-	}
-	return file, nil
 }
 
 // Persistent reports whether the state survives a restart.
@@ -222,7 +202,7 @@ func (f *File) Update(name string, important bool, update func(*Cluster)) {
 // Flush writes the file now. It gives up if the disk hangs.
 func (f *File) Flush() error {
 	if f.flushes == nil {
-		return nil
+		return f.Err()
 	}
 	written := make(chan error, 1)
 	timeout := time.After(timeouts.StateWrite)
@@ -296,7 +276,7 @@ func (f *File) write() error {
 	f.mu.Unlock()
 	data, err := json.MarshalIndent(c, "", "  ")
 	if err == nil {
-		err = writeFile(f.path, append(data, '\n'))
+		err = writeFile(f.path, "", append(data, '\n'))
 	}
 	if samples != nil {
 		f.writeSamples(samples)
@@ -315,27 +295,5 @@ func (f *File) write() error {
 	defer f.mu.Unlock()
 	f.err = err
 	f.writing = time.Time{}
-	return err
-}
-
-// writeFile replaces a file atomically, also if the machine crashes. The name of the
-// temporary file is fixed, so that a killed process leaves one at most.
-func writeFile(path string, data []byte) error {
-	tmp := path + ".tmp"
-	file, err := os.OpenFile(tmp, os.O_CREATE|os.O_WRONLY|os.O_TRUNC, 0o640) // the group may run evenkeel check
-	if err != nil {
-		return err
-	}
-	_, err = file.Write(data)
-	if err == nil {
-		err = file.Sync()
-	}
-	err = errors.Join(err, file.Close())
-	if err == nil {
-		err = os.Rename(tmp, path)
-	}
-	if err != nil {
-		err = errors.Join(err, os.Remove(tmp))
-	}
 	return err
 }

@@ -31,6 +31,9 @@ func MaxResponse() int { return int(min(max(limit()/24, 4<<20), 100<<20)) }
 // headers takes up to 100 KB.
 func MaxConnections() int { return int(min(max(limit()/(700<<10), 100), 10_000)) }
 
+// MaxStateFile returns the maximum size of the state file. Reading or writing it takes several times as much memory.
+func MaxStateFile() int64 { return max(limit()/4, 16<<20) }
+
 // allocated is how much had been allocated at the last collection.
 var allocated atomic.Uint64
 

@@ -54,9 +54,10 @@ var componentProblems = map[cluster.Component]struct {
 		tolerated: retryPeriod,
 	},
 	cluster.ComponentStateFile: {
-		text:   "evenkeel cannot keep its state",
+		text:   "evenkeel cannot save its state",
 		effect: withoutState,
-		action: "Check the file and its disk. If it is damaged, move it away and restart evenkeel.",
+		action: "Make sure that evenkeel can write the file and its directory, and that the disk is not full. " +
+			"If the file is damaged, move it away. If the problem remains, restart evenkeel and repeat any recent pause or exclusion.",
 	},
 	cluster.ComponentStateDirectory: {
 		text:   "evenkeel runs without a state file",

@@ -1,0 +1,114 @@
+package state
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"syscall"
+
+	"github.com/evenkeel/evenkeel/internal/memory"
+)
+
+var errTooLarge = errors.New("exceeds the size limit")
+
+func checkSize(path string, size int64) error {
+	limit := memory.MaxStateFile()
+	if size <= limit {
+		return nil
+	}
+	return fmt.Errorf("%s %w of %d MiB; if it is damaged, move it away, otherwise raise the memory limit or GOMEMLIMIT", path, errTooLarge, limit>>20)
+}
+
+// readFile reads a file, unless it is too large.
+func readFile(path string) ([]byte, error) {
+	file, err := os.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	defer file.Close()
+	info, err := file.Stat()
+	if err != nil {
+		return nil, err
+	}
+	if err := checkSize(path, info.Size()); err != nil {
+		return nil, err
+	}
+	data := make([]byte, info.Size())
+	_, err = io.ReadFull(file, data)
+	return data, err
+}
+
+// writeFile replaces the state file, or the file next to it with a suffix. That is atomic, even if the machine crashes.
+// The name of the temporary file is fixed, so that a killed process leaves one at most.
+func writeFile(stateFile, suffix string, data []byte) error {
+	path := stateFile + suffix
+	// The next start would refuse a file that is too large.
+	if err := checkSize(path, int64(len(data))); err != nil {
+		return err
+	}
+	tmp := path + ".tmp"
+	file, err := os.OpenFile(tmp, os.O_CREATE|os.O_WRONLY|os.O_TRUNC|syscall.O_NOFOLLOW, 0o640) // the group may run evenkeel check
+	if err != nil {
+		return err
+	}
+	keepOwner(tmp, stateFile)
+	_, err = file.Write(data)
+	if err == nil {
+		err = file.Sync()
+	}
+	err = errors.Join(err, file.Close())
+	if err == nil {
+		err = os.Rename(tmp, path)
+	}
+	if err != nil {
+		err = errors.Join(err, os.Remove(tmp))
+	}
+	return err
+}
+
+// lockFile locks a state file until the result is closed or the process ends.
+func lockFile(stateFile string) (*os.File, error) {
+	path := stateFile + lockSuffix
+	file, err := os.OpenFile(path, os.O_CREATE|os.O_RDWR, 0o600)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil // writing the state file fails as well, and is logged
+	}
+	if err != nil {
+		return nil, err
+	}
+	err = syscall.Flock(int(file.Fd()), syscall.LOCK_EX|syscall.LOCK_NB)
+	if errors.Is(err, syscall.EWOULDBLOCK) {
+		err = ErrInUse
+	}
+	if err != nil {
+		return nil, errors.Join(err, file.Close())
+	}
+	keepOwner(path, stateFile)
+	return file, nil
+}
+
+// keepOwner gives a file that root has created to the owner of the state file, or else to the owner of its directory.
+// Otherwise a single run with sudo would lock the service out.
+func keepOwner(path, stateFile string) {
+	if os.Geteuid() != 0 {
+		return
+	}
+	for _, model := range []string{stateFile, filepath.Dir(stateFile)} {
+		var info syscall.Stat_t
+		if syscall.Stat(model, &info) == nil && info.Uid != 0 {
+			// Root may lack this capability in a container or on NFS. The state must be saved there, too.
+			_ = os.Lchown(path, int(info.Uid), int(info.Gid))
+			return
+		}
+	}
+}
+
+func withOwnerHint(err error, stateFile string) error {
+	if !errors.Is(err, fs.ErrPermission) {
+		return err
+	}
+	return fmt.Errorf("%w; %s* and their directory must belong to the user that runs the server", err, stateFile)
+}
