@@ -39,6 +39,8 @@ func (e *Exporter) serveCommand(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, err.Error(), http.StatusBadRequest)
 		return
 	}
+	e.commands.RLock()
+	defer e.commands.RUnlock()
 	watcher, err := e.watcherFromRequest(r)
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusBadRequest)

@@ -63,6 +63,9 @@ type Exporter struct {
 	// gathering lets one scrape at a time read the registry, so that many scrapes leave CPU time for the polls.
 	gathering sync.Mutex
 
+	// commands keeps a pause from reaching a watcher whose successor has already copied its state.
+	commands sync.RWMutex
+
 	lifecycle sync.Mutex // serializes reloads with the start and end of Run
 	phase     phase      // guarded by lifecycle
 
@@ -238,33 +241,45 @@ func (e *Exporter) reload() error {
 
 // apply replaces the configuration, unless it is invalid.
 func (e *Exporter) apply(cfg *config.Config) error {
+	replaced, err := e.replaceWatchers(cfg)
+	if e.phase == running {
+		stopWatchers(replaced)
+	}
+	return err
+}
+
+// replaceWatchers switches to the watchers of a configuration, and returns those that the caller must stop.
+func (e *Exporter) replaceWatchers(cfg *config.Config) (replaced []*watch.Watcher, err error) {
 	plan, err := alerting.NewPlan(cfg)
 	if err != nil {
-		return err
+		return nil, err
 	}
+	e.commands.Lock()
+	defer e.commands.Unlock()
 	old := e.currentWatchers()
 	watchers, err := e.newWatchers(cfg, old)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	if err := e.alerting.Apply(plan); err != nil {
-		return err
+		return nil, err
 	}
-	if e.phase == running {
-		for _, w := range watchers {
-			if !slices.Contains(old, w) {
-				w.Start()
-			}
+	for _, w := range old {
+		if !slices.Contains(watchers, w) {
+			w.MarkReplaced()
+			replaced = append(replaced, w)
+		}
+	}
+	for _, w := range watchers {
+		if e.phase == running && !slices.Contains(old, w) {
+			w.Start()
 		}
 	}
 	e.mu.Lock()
+	defer e.mu.Unlock()
 	e.cfg = cfg
 	e.watchers = watchers
-	e.mu.Unlock()
-	if e.phase == running {
-		stopWatchers(slices.DeleteFunc(old, func(w *watch.Watcher) bool { return slices.Contains(watchers, w) }))
-	}
-	return nil
+	return replaced, nil
 }
 
 // recordReload records the result of a reload.

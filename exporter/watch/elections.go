@@ -36,8 +36,14 @@ func (w *Watcher) useRebalancer() {
 		}),
 	}
 	kept := StateFile{
-		State:      saved.State,
-		Save:       func(s rebalance.State) error { return save(func(r *state.Rebalance) { r.State = s }) },
+		State: saved.State,
+		Save: func(s rebalance.State) error {
+			return save(func(r *state.Rebalance) {
+				if !w.isReplaced.Load() {
+					r.State = s
+				}
+			})
+		},
 		Persistent: file.Persistent(),
 	}
 	w.lock = useLock(&opts, w.reader, w.Config.Rebalance.LockPath, kept)

@@ -66,6 +66,7 @@ type Watcher struct {
 	reached    atomic.Bool // a broker has responded since the start
 
 	warnedOfMemory atomic.Bool
+	isReplaced     atomic.Bool
 	stopElections  func()
 	cancel         context.CancelFunc
 	done           chan struct{}
@@ -147,6 +148,10 @@ func (w *Watcher) Start() {
 		w.prober.Start()
 	}
 }
+
+// MarkReplaced keeps the watcher from saving its pauses and exclusions, which are outdated as soon as its successor
+// accepts a command. It may still be finishing a batch of elections.
+func (w *Watcher) MarkReplaced() { w.isReplaced.Store(true) }
 
 // Stop stops the rebalancer and the polling. It waits for the current poll, which ends by
 // its deadline at the latest.
