@@ -122,6 +122,79 @@ func TestStateCannotBeWritten(t *testing.T) {
 	snapshottest.Contains(t, text, "evenkeel_state_persistent 1")
 }
 
+// TestCommandsOnFullDisk checks that the answer to a command matches its effect.
+func TestCommandsOnFullDisk(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "s")
+	if err := os.Mkdir(path+".tmp", 0o700); err != nil {
+		t.Fatal(err)
+	}
+	e, stop := startWithDefaultFile(t, path)
+	defer stop()
+	runner := e.currentWatchers()[0].Rebalancer
+	for _, action := range []rebalance.Action{rebalance.Pause, rebalance.Resume} {
+		result, err := runner.Execute(t.Context(), rebalance.Command{Action: action})
+		if err != nil || !strings.Contains(result, path) {
+			t.Errorf("%s: got %q, %v, want a warning that names the file", action, result, err)
+		}
+		if isPaused := runner.CheckPause(t.Context()) != nil; isPaused != (action == rebalance.Pause) {
+			t.Errorf("%s: paused is %t", action, isPaused)
+		}
+	}
+}
+
+func TestEphemeralState(t *testing.T) {
+	const withZooKeeper = "clusters: [{name: a, zookeeper: {servers: ['127.0.0.1:1']}, poll: {interval: 1s}, rebalance: {mode: auto}}]"
+	for name, c := range map[string]struct {
+		yaml        string
+		isEphemeral bool
+		wantsAlert  bool
+	}{
+		"volume":    {yaml: autoElections},
+		"auto":      {yaml: autoElections, isEphemeral: true, wantsAlert: true},
+		"dry run":   {yaml: strings.Replace(autoElections, "auto", "dry_run", 1), isEphemeral: true},
+		"ZooKeeper": {yaml: withZooKeeper, isEphemeral: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			cfg, err := config.Parse("test.yml", []byte(c.yaml))
+			if err != nil {
+				t.Fatal(err)
+			}
+			cfg.StateFile = filepath.Join(t.TempDir(), "s")
+			metric := "evenkeel_state_persistent 1"
+			if c.isEphemeral {
+				cfg.EphemeralDir = filepath.Dir(cfg.StateFile)
+				metric = "evenkeel_state_persistent 0"
+			}
+			e, err := New(cfg, Options{Logger: slog.New(slog.DiscardHandler)})
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer start(t, e)()
+			awaitProblem(t, e, componentKey(cluster.ComponentStateVolume), c.isEphemeral)
+			awaitProblem(t, e, componentKey(cluster.ComponentPauses), c.wantsAlert)
+			expect(t, e, "/metrics", metric)
+			if c.wantsAlert {
+				expect(t, e, "/metrics", `alert="EvenkeelDegraded"`)
+			}
+			if c.yaml == withZooKeeper {
+				return
+			}
+			for _, action := range []rebalance.Action{rebalance.Pause, rebalance.Exclude} {
+				result, err := e.currentWatchers()[0].Rebalancer.Execute(t.Context(), rebalance.Command{Action: action, For: time.Hour})
+				if err != nil || strings.Contains(result, "persistence.enabled") != c.isEphemeral {
+					t.Errorf("%s: got %q, %v", action, result, err)
+				}
+			}
+		})
+	}
+}
+
+func TestAutoModeWithoutStateFile(t *testing.T) {
+	e := newExporter(t, autoElections+`state_file: ""`, Options{})
+	defer start(t, e)()
+	awaitProblem(t, e, componentKey(cluster.ComponentPauses), true)
+}
+
 func TestUnreachableAlertmanagerIsProblem(t *testing.T) {
 	e := newExporter(t, autoElections+"alerts: {evaluate: true, alertmanagers: [{url: 'http://127.0.0.1:1'}]}", Options{})
 	defer start(t, e)()

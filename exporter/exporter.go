@@ -115,12 +115,12 @@ func New(cfg *config.Config, opts Options) (*Exporter, error) {
 	if err != nil {
 		return nil, err
 	}
-	if e.state.Persistent() {
+	if e.state.Path() != "" {
 		e.log.Info("Using state file", "path", e.state.Path())
 	}
 	e.registry.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "evenkeel_state_persistent",
-		Help: "Whether the state survives a restart: there is a state file, and it can be written.",
+		Help: "Whether the state survives a restart: there is a state file, it can be written, and it is not deleted with the pod or container.",
 	}, e.statePersistent))
 	e.alerting = alerting.NewManager(e.state, e.registry, e.healthy, e.log)
 	e.registry.MustRegister(e.alerting)
@@ -320,11 +320,12 @@ func (e *Exporter) components() cluster.ComponentErrors {
 		cluster.ComponentRules:          e.alerting.RuleErr(),
 		cluster.ComponentStateFile:      e.state.Err(),
 		cluster.ComponentStateDirectory: e.state.Missing(),
+		cluster.ComponentStateVolume:    e.state.Ephemeral(),
 	}
 }
 
 func (e *Exporter) statePersistent() float64 {
-	return metrics.BoolValue(e.state.Persistent() && e.state.Err() == nil)
+	return metrics.BoolValue(e.state.Persistent())
 }
 
 // runners yields the current rebalancers by cluster.

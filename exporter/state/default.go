@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/prometheus/procfs"
 	"golang.org/x/sys/unix"
 
 	"github.com/evenkeel/evenkeel/internal/config"
@@ -138,6 +139,11 @@ func OpenFor(cfg *config.Config, log *slog.Logger) (*File, error) {
 	}
 	if cfg.DefaultStateFile {
 		f.pauseElections(f.forgetOthers(cfg.Clusters), "all addresses of the cluster have changed")
+	}
+	if f.path != "" {
+		// Only Linux lists its mounts.
+		mounts, _ := procfs.GetMounts()
+		f.ephemeral = checkEphemeral(f.path, cfg.EphemeralDir, mounts)
 	}
 	// People may create the file that they configure.
 	if f.wasEmpty && (cfg.DefaultStateFile || wasUsed) {

@@ -67,7 +67,8 @@ type File struct {
 	wasEmpty   bool
 	wasMissing bool
 	// missing is why there is no file although the configuration allows one.
-	missing error
+	missing   error
+	ephemeral error
 
 	mu       sync.Mutex // never held during I/O
 	clusters map[string]Cluster
@@ -157,8 +158,8 @@ func decode(data []byte, c *content) error {
 	return nil
 }
 
-// Persistent reports whether the state survives a restart.
-func (f *File) Persistent() bool { return f.path != "" }
+// Persistent reports whether the state survives a restart, and the replacement of a pod or container.
+func (f *File) Persistent() bool { return f.path != "" && f.ephemeral == nil && f.Err() == nil }
 
 // Locked reports whether this process has locked the file, even if it cannot use its content.
 func (f *File) Locked() bool { return f.lock != nil }

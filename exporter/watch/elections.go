@@ -44,7 +44,7 @@ func (w *Watcher) useRebalancer() {
 				}
 			})
 		},
-		Persistent: file.Persistent(),
+		file: file,
 	}
 	w.lock = useLock(&opts, w.reader, w.Config.Rebalance.LockPath, kept)
 	if _, ok := w.lock.(*kafka.GroupLock); ok && w.Config.Rebalance.Mode != config.ModeAuto {
@@ -79,11 +79,21 @@ type StateFile struct {
 	State      rebalance.State             // that this instance knew last
 	Save       func(rebalance.State) error // may be nil
 	Persistent bool                        // the state outlives a restart
+
+	// file replaces Persistent in a server, whose disk can fail and recover.
+	file *state.File
+}
+
+func (f StateFile) isPersistent() bool {
+	if f.file != nil {
+		return f.file.Persistent()
+	}
+	return f.Persistent
 }
 
 func (f StateFile) newStore() *rebalance.Store {
 	store := rebalance.NewLocalStore(f.State, f.Save)
-	store.Persistent = func() bool { return f.Persistent }
+	store.Persistent = f.isPersistent
 	return store
 }
 
@@ -113,7 +123,7 @@ func useLock(opts *rebalance.Options, reader *poll.Reader, path string, file Sta
 		Holder:     elections.ProcessName(),
 		Leads:      opts.Policy.Mode == config.ModeAuto,
 		Version:    -1,
-		Persistent: file.Persistent,
+		Persistent: file.isPersistent,
 		Save:       func(data []byte, version int32) { _ = store.Keep(data, version) }, // the state file logs errors
 	}
 	if file.State.Revision > 0 {
@@ -149,6 +159,18 @@ func withMigrationHint(err error) error {
 		return err
 	}
 	return fmt.Errorf("the lock is in ZooKeeper (after a finalized migration to KRaft, set kafka.brokers and remove the section zookeeper): %w", err)
+}
+
+// volatilePauses returns an error if neither ZooKeeper nor a durable file stores pauses. Other instances do not count,
+// because this one may start before them. A file that cannot be written is already a problem of its own.
+func (w *Watcher) volatilePauses() error {
+	if _, ok := w.lock.(*zookeeper.Lock); ok || w.state.Err() != nil {
+		return nil
+	}
+	if w.state.Path() == "" {
+		return errors.New("there is no state file")
+	}
+	return w.state.Ephemeral()
 }
 
 // retiredLock returns an error if the lock is in a ZooKeeper that was stopped after a migration, and something depends

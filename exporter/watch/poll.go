@@ -93,6 +93,7 @@ func (w *Watcher) components(now time.Time) cluster.ComponentErrors {
 		if pause := w.Rebalancer.Status().Paused; pause != nil && pause.StateLost {
 			errs[cluster.ComponentElections] = errors.New(pause.Reason)
 		}
+		errs[cluster.ComponentPauses] = w.volatilePauses()
 	}
 	return errs
 }

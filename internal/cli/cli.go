@@ -42,6 +42,7 @@ type options struct {
 	kafkaExporter    kafkaExporter
 	configFile       string
 	shard            string
+	ephemeralDir     string
 	web              *web.FlagConfig
 	enableLifecycle  bool
 	check            report.CheckOptions
@@ -170,6 +171,10 @@ func (o *options) newApp() *kingpin.Application {
 	o.web = webflag.AddFlags(serve, ":9308")
 	o.kafkaExporter.addServer(serve)
 	serve.Flag("shard", "Shard i/n, with i from 0, if several instances share the groups and partition series of the same clusters.").StringVar(&o.shard)
+	serve.Flag(
+		"state.ephemeral-dir",
+		"Directory that is deleted with the pod or container, such as an emptyDir. A state file in it does not count as persistent.",
+	).PlaceHolder("DIR").StringVar(&o.ephemeralDir)
 	boolVar(serve.Flag("web.enable-lifecycle", "Enable POST /-/reload and, for authenticated users, /-/rebalance/..."), &o.enableLifecycle)
 
 	check := app.Command("check", "Poll the clusters once and print a report. Exit status: 0 healthy, 1 warning, 2 critical, 3 unknown.")

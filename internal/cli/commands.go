@@ -60,6 +60,7 @@ func runServe(ctx context.Context, cfg *config.Config, load func() (*config.Conf
 			state.LogMissing(log, err)
 		}
 	}
+	cfg.EphemeralDir = o.ephemeralDir
 	e, err := exporter.New(cfg, exporter.Options{
 		Load:            load,
 		EnableLifecycle: o.enableLifecycle,

@@ -19,6 +19,10 @@ const (
 	// no place for one.
 	ComponentStateFile      Component = "state file"
 	ComponentStateDirectory Component = "state directory"
+	// ComponentStateVolume fails if the state file is deleted with the pod or container.
+	ComponentStateVolume Component = "state volume"
+	// ComponentPauses fails if the mode is auto, and nothing durable would store a pause.
+	ComponentPauses Component = "pauses"
 )
 
 // ComponentErrors contains why components do not work. The error of one that works is nil.

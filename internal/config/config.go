@@ -34,7 +34,9 @@ type Config struct {
 	// DefaultStateFile is true if the configuration does not set StateFile, not even to "". The
 	// program may then choose a path.
 	DefaultStateFile bool `yaml:"-"`
-	Web              Web  `yaml:"web"`
+	// EphemeralDir is a directory that is deleted with the pod or container. It comes from a flag, and may be empty.
+	EphemeralDir string `yaml:"-"`
+	Web          Web    `yaml:"web"`
 	// Warnings are about deprecated settings, in one line each like errors.
 	Warnings []error `yaml:"-"`
 }

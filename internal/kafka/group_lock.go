@@ -72,8 +72,8 @@ type GroupLockOptions struct {
 	Version int32
 	// Save saves a state that another process has stored. It may be nil.
 	Save func(data []byte, version int32)
-	// Persistent is true if this process still knows the state after a restart.
-	Persistent bool
+	// Persistent reports whether this process would still know the state after a restart. It may be nil.
+	Persistent func() bool
 }
 
 // lockState is the state that the processes share.

@@ -126,10 +126,11 @@ func (l *GroupLock) createOffsetsTopic(ctx context.Context, n Node) error {
 // sendJoin joins the group, or updates what the other members know of this one.
 func (l *GroupLock) sendJoin(ctx context.Context, n Node) (*kmsg.JoinGroupResponse, error) {
 	l.mu.Lock()
-	self := lockMember{Holder: l.opts.Holder, Leads: l.opts.Leads, Acts: l.wants, Persistent: l.opts.Persistent, lockState: l.assigned.lockState}
+	self := lockMember{Holder: l.opts.Holder, Leads: l.opts.Leads, Acts: l.wants, lockState: l.assigned.lockState}
 	request := kmsg.NewPtrJoinGroupRequest()
 	request.MemberID = l.id
 	l.mu.Unlock()
+	self.Persistent = l.opts.Persistent != nil && l.opts.Persistent()
 	metadata, err := json.Marshal(self)
 	if err != nil {
 		return nil, err

@@ -6,7 +6,13 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
-const withoutState = "a restart loses known brokers, problems, what it has learned about groups and disks, and without ZooKeeper a pause of elections"
+const (
+	savedState = "known brokers, when problems started, what evenkeel has learned about consumer groups and disks, " +
+		"the election journal and, without ZooKeeper, election pauses and exclusions"
+	withoutState = "a restart loses " + savedState
+	useVolume    = "Put the state file (state_file) on a persistent volume. With the Helm chart, set persistence.enabled=true. " +
+		"The volume starts empty, so repeat any pause or exclusion afterwards."
+)
 
 // componentProblems contains what it means if a component of evenkeel fails.
 var componentProblems = map[cluster.Component]struct {
@@ -64,6 +70,17 @@ var componentProblems = map[cluster.Component]struct {
 		effect: withoutState,
 		action: "Set state_file in the configuration, or the environment variable STATE_DIRECTORY to a directory of its own that it can write.",
 		isInfo: true,
+	},
+	cluster.ComponentStateVolume: {
+		text:   "evenkeel's state file is not on a persistent volume",
+		effect: "a new pod or container loses " + savedState,
+		action: useVolume,
+		isInfo: true,
+	},
+	cluster.ComponentPauses: {
+		text:   "Automatic elections are on, but a pause would not survive a restart of evenkeel",
+		effect: "a new pod or process may elect leaders during a pause, or on an excluded broker",
+		action: useVolume,
 	},
 	cluster.ComponentControlSocket: {
 		text:   "evenkeel has no control socket",

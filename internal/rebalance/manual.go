@@ -3,6 +3,7 @@ package rebalance
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"time"
 )
@@ -52,7 +53,8 @@ func (r *Runner) Execute(ctx context.Context, c Command) (result string, err err
 			result = fmt.Sprintf("broker %d excluded from elections%s", c.Broker, until)
 		}
 	})
-	if err != nil {
+	// A command takes effect even on a full disk, since a pause must always work.
+	if err != nil && !errors.Is(err, errNotSaved) {
 		return "", err
 	}
 	r.mu.Lock()
@@ -65,8 +67,12 @@ func (r *Runner) Execute(ctx context.Context, c Command) (result string, err err
 		result += fmt.Sprintf("; warning: no broker %d is known in this cluster", c.Broker)
 	}
 	blocks := c.Action == Pause || c.Action == Exclude && c.For > 0
-	if blocks && r.opts.Store.Persistent != nil && !r.opts.Store.Persistent() {
-		result += "; a restart of evenkeel ends this, because there is neither ZooKeeper nor a state_file"
+	switch {
+	case err != nil:
+		result += "; warning: a restart of evenkeel may undo this, because " + err.Error()
+	case blocks && r.opts.Store.Persistent != nil && !r.opts.Store.Persistent():
+		result += "; warning: a restart of evenkeel or a new pod may undo this, because neither ZooKeeper nor a state_file " +
+			"on a writable, persistent volume stores it (Helm: persistence.enabled=true)"
 	}
 	return result, nil
 }

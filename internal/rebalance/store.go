@@ -3,6 +3,7 @@ package rebalance
 import (
 	"context"
 	"errors"
+	"fmt"
 	"sync"
 	"time"
 
@@ -31,6 +32,8 @@ type Store struct {
 
 	mu    sync.Mutex
 	saved int32 // last revision that was passed to Save
+	// saveErr is the result of saving that revision.
+	saveErr error
 }
 
 // NewLocalStore returns the store of a single instance, with the state that was saved last.
@@ -87,19 +90,26 @@ func (s *Store) replace(ctx context.Context, state State) (revision int32, err e
 	return s.Data.Store(ctx, state.Marshal(), state.Revision)
 }
 
-// Keep calls Save with a state that is newer than the last one.
+// errNotSaved means that a change is in effect, but is not in the state file.
+var errNotSaved = errors.New("the state file could not be written")
+
+// Keep calls Save with a state that is newer than the last one. It returns the result of the last call.
 func (s *Store) Keep(data []byte, revision int32) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.Save == nil || revision <= s.saved {
-		return nil
+		return s.saveErr
 	}
 	state, err := parseState(data, revision)
 	if err != nil {
 		return err
 	}
 	s.saved = revision
-	return s.Save(state)
+	s.saveErr = s.Save(state)
+	if s.saveErr != nil {
+		s.saveErr = fmt.Errorf("%w: %w", errNotSaved, s.saveErr)
+	}
+	return s.saveErr
 }
 
 // maxSaves limits how often a change is repeated because others change the state as well.

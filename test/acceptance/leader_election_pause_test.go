@@ -7,6 +7,7 @@ import (
 	"io"
 	"net/http"
 	"os"
+	"strings"
 	"syscall"
 	"testing"
 	"time"
@@ -66,6 +67,34 @@ func TestSuspendedInstance(t *testing.T) {
 			first.waitForMetrics("the first one knows", time.Minute, "evenkeel_rebalance_is_leader 0", "evenkeel_rebalance_run_in_progress 0")
 		})
 	}
+}
+
+// TestReplacedPod plays a rolling update of a pod with an emptyDir, on a cluster without ZooKeeper.
+func TestReplacedPod(t *testing.T) {
+	c := startElectionCluster(t, testbed.Spec{Kafka: "4.4.0"})
+	file := "--config.file=" + rebalanceConfig(t, c, "mode: auto, settle: 100ms")
+	old := start(t, file, "--state.ephemeral-dir=/")
+	old.waitForMetrics("it runs the elections", time.Minute, "evenkeel_rebalance_is_leader 1", "evenkeel_state_persistent 0")
+	old.checkPageReports("EvenkeelDegraded")
+	for _, command := range [][]string{{"pause"}, {"exclude", "2", "--for=1h"}} {
+		code, out, errs := run(t, append(command, file)...)
+		if code != 0 || !strings.Contains(out, "persistence.enabled") {
+			t.Errorf("%s: status %d, says %q %s", command, code, out, errs)
+		}
+	}
+	began := time.Now()
+	p := start(t, file, "--state.ephemeral-dir=/")
+	p.waitFor("the new pod has the pause and the exclusion", time.Minute, func() error {
+		if status := p.elections().Clusters[0]; status.Paused == nil || len(status.Excluded) != 1 {
+			return fmt.Errorf("got %+v", status)
+		}
+		return nil
+	})
+	t.Logf("the handover took %s", time.Since(began))
+	old.stop()
+	loseLeadership(t, c, p)
+	p.waitForMetrics("the pause lasts", time.Minute, "evenkeel_rebalance_is_leader 1", `evenkeel_rebalance_blocked{reason="paused"} >39`)
+	expectNoMoreElections(t, p)
 }
 
 // loseLeadership kills broker 0, waits until others lead its partitions, and restarts it.
