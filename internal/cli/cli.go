@@ -41,6 +41,7 @@ type options struct {
 	cluster          []*clusterFlag
 	kafkaExporter    kafkaExporter
 	configFile       string
+	autoReload       autoReload
 	shard            string
 	ephemeralDir     string
 	web              *web.FlagConfig
@@ -171,6 +172,10 @@ func (o *options) newApp() *kingpin.Application {
 	o.web = webflag.AddFlags(serve, ":9308")
 	o.kafkaExporter.addServer(serve)
 	serve.Flag("shard", "Shard i/n, with i from 0, if several instances share the groups and partition series of the same clusters.").StringVar(&o.shard)
+	durationVar(serve.Flag(
+		"config.auto-reload-interval",
+		"How often to check the configuration file for changes and reload it, such as 30s. Default: never.",
+	), &o.autoReload.interval)
 	serve.Flag(
 		"state.ephemeral-dir",
 		"Directory that is deleted with the pod or container, such as an emptyDir. A state file in it does not count as persistent.",
@@ -308,6 +313,9 @@ func (o *options) configuration() (*config.Config, func() (*config.Config, error
 		return cfg, err
 	}
 	if o.configFile == "" {
+		if o.autoReload.interval > 0 {
+			slog.Warn("Flag has no effect without a configuration file", "flag", "--config.auto-reload-interval")
+		}
 		warnUnknownVariables(new(options).newApp())
 		cfg, err := finish(config.FromFlags(o.clusterFlags()...))
 		return cfg, nil, err
@@ -320,6 +328,7 @@ func (o *options) configuration() (*config.Config, func() (*config.Config, error
 			slog.Warn("The environment variable of a flag has no effect with a configuration file", "flag", "--"+f.Name, "file", o.configFile)
 		}
 	}
+	o.autoReload.watch(o.configFile)
 	load := func() (*config.Config, error) { return finish(config.Load(o.configFile)) }
 	cfg, err := load()
 	return cfg, load, err

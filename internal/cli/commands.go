@@ -82,6 +82,7 @@ func runServe(ctx context.Context, cfg *config.Config, load func() (*config.Conf
 	go func() { serverError <- listen(server) }()
 	hangups := make(chan os.Signal, 1)
 	signal.Notify(hangups, syscall.SIGHUP)
+	go o.autoReload.run(ctx, e.Reload)
 	done := make(chan struct{})
 	go func() {
 		e.Run(ctx)
