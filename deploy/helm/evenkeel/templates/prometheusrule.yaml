@@ -34,49 +34,67 @@ because evenkeel has the same configuration and applies them. */ -}}
 {{- $matchers = printf "%s,%s=%%q" $matchers . }}
 {{- $arguments = printf `%s (or $labels.%s "")` $arguments . }}
 {{- end }}
+{{- /*
+`kubectl apply` copies a resource as JSON into an annotation, which is limited to 262 kB. Rules
+beyond 200 kB go into the next resource. Each resource maps group names to rules.
+*/ -}}
+{{- $resources := list }}
+{{- $free := 0 }}
+{{- range $group := (.Files.Get "rules.yml" | fromYaml).groups }}
+{{- range .rules }}
+{{- $known = append $known .alert }}
+{{- $override := default dict (get $overrides .alert) }}
+{{- $labels := merge (dict) (default dict (get $override "labels")) .labels $alerts.labels }}
+{{- $rule := set . "labels" $labels }}
+{{- $_ := set $rule "expr" (replace $by $kept $rule.expr) }}
+{{- range $name, $text := $rule.annotations }}
+{{- if contains "kafka_problem_diagnosis" $text }}
+{{- $_ := set $rule.annotations $name ($text | replace ",cluster=%q" $matchers | replace $argument $arguments) }}
+{{- end }}
+{{- end }}
+{{- with get $override "severity" }}
+{{- $_ := set $labels "severity" . }}
+{{- $_ := set $rule "expr" (replace ", severity)" ")" $rule.expr) }}
+{{- end }}
+{{- with get $override "for" }}
+{{- if hasKey $rule "for" }}
+{{- $_ := set $rule "for" . }}
+{{- else }}
+{{- $start := printf ")) - %s" (include "evenkeel.seconds" .) }}
+{{- $_ := set $rule "expr" (regexReplaceAll "\\)\\) - [0-9]+" $rule.expr $start) }}
+{{- end }}
+{{- end }}
+{{- if ne (get $override "enabled" | toString) "false" }}
+{{- $size := toJson $rule | len }}
+{{- if gt $size $free }}
+{{- $resources = append $resources dict }}
+{{- $free = 200000 }}
+{{- end }}
+{{- $free = sub $free $size }}
+{{- $groups := last $resources }}
+{{- $_ := set $groups $group.name (append (default list (get $groups $group.name)) $rule) }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- range $i, $groups := $resources }}
+---
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
-  name: {{ include "evenkeel.fullname" . | quote }}
-  namespace: {{ default (include "evenkeel.namespace" .) .Values.prometheusRule.namespace | quote }}
+  name: "{{ include "evenkeel.fullname" $ }}{{ if $i }}-rules-{{ add1 $i }}{{ end }}"
+  namespace: {{ default (include "evenkeel.namespace" $) $.Values.prometheusRule.namespace | quote }}
   labels:
-    {{- include "evenkeel.labels" . | nindent 4 }}
-    {{- with .Values.prometheusRule.labels }}
+    {{- include "evenkeel.labels" $ | nindent 4 }}
+    {{- with $.Values.prometheusRule.labels }}
     {{- toYaml . | nindent 4 }}
     {{- end }}
 spec:
   groups:
-    {{- range (.Files.Get "rules.yml" | fromYaml).groups }}
-    - name: {{ .name | quote }}
-      rules:
-        {{- range .rules }}
-        {{- $known = append $known .alert }}
-        {{- $override := default dict (get $overrides .alert) }}
-        {{- $labels := merge (dict) (default dict (get $override "labels")) .labels $alerts.labels }}
-        {{- $rule := set . "labels" $labels }}
-        {{- $_ := set $rule "expr" (replace $by $kept $rule.expr) }}
-        {{- range $name, $text := $rule.annotations }}
-        {{- if contains "kafka_problem_diagnosis" $text }}
-        {{- $_ := set $rule.annotations $name ($text | replace ",cluster=%q" $matchers | replace $argument $arguments) }}
-        {{- end }}
-        {{- end }}
-        {{- with get $override "severity" }}
-        {{- $_ := set $labels "severity" . }}
-        {{- $_ := set $rule "expr" (replace ", severity)" ")" $rule.expr) }}
-        {{- end }}
-        {{- with get $override "for" }}
-        {{- if hasKey $rule "for" }}
-        {{- $_ := set $rule "for" . }}
-        {{- else }}
-        {{- $start := printf ")) - %s" (include "evenkeel.seconds" .) }}
-        {{- $_ := set $rule "expr" (regexReplaceAll "\\)\\) - [0-9]+" $rule.expr $start) }}
-        {{- end }}
-        {{- end }}
-        {{- if ne (get $override "enabled" | toString) "false" }}
-        - {{- toYaml $rule | nindent 10 }}
-        {{- end }}
-        {{- end }}
+    {{- range $name, $rules := $groups }}
+    - name: {{ quote $name }}
+      rules: {{ toYaml $rules | nindent 8 }}
     {{- end }}
+{{- end }}
 {{- range $name, $_ := $overrides }}
 {{- if and (not (has $name $known)) (not (hasKey $alerts "rule_files")) }}{{ fail (printf "config.alerts.overrides.%s: unknown alert" $name) }}{{ end }}
 {{- end }}
