@@ -7,6 +7,9 @@ spec:
   replicas: 1
   revisionHistoryLimit: 3
   strategy: {type: RollingUpdate, rollingUpdate: {maxUnavailable: 0, maxSurge: 1}}
+  # The old pod keeps running until the new one has polled Kafka and taken over a pause of elections.
+  # This leaves time for two failed polls.
+  minReadySeconds: 60
   selector:
     matchLabels: {app.kubernetes.io/name: evenkeel}
   template:
@@ -24,6 +27,7 @@ spec:
           image: ghcr.io/evenkeel/evenkeel
           env:
             - {name: EVENKEEL_CONFIG, value: /etc/evenkeel/config/evenkeel.yml}
+            - {name: EVENKEEL_STATE_EPHEMERAL_DIR, value: /var/lib/evenkeel}
           ports:
             - {name: http, containerPort: 9308, protocol: TCP}
           livenessProbe:
@@ -54,7 +58,6 @@ spec:
           configMap: {name: evenkeel}
         - name: kafka
           secret: {secretName: evenkeel-kafka, optional: true}
-        # To keep the state when the pod is deleted, use a PersistentVolumeClaim, fsGroup: 65532
-        # and the strategy Recreate.
+        # The state is lost with the pod. The overlay ../kubernetes-persistent keeps it.
         - name: state
           emptyDir: {sizeLimit: 1Gi}

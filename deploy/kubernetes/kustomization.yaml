@@ -1,4 +1,5 @@
-# evenkeel for one namespace, without Helm: kubectl apply -k deploy/kubernetes
+# evenkeel for one namespace, without Helm: kubectl apply -k deploy/kubernetes-persistent
+# That overlay adds a volume to this base.
 # Change evenkeel.yml and, under images, newName first. With the Prometheus operator add monitoring/, too:
 # kubectl apply -k deploy/kubernetes/monitoring
 apiVersion: kustomize.config.k8s.io/v1beta1

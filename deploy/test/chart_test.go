@@ -48,6 +48,7 @@ func checkResources(t *testing.T, all []runtime.Object) {
 	deployments := ofType[*apps.Deployment](all)
 	for _, d := range deployments {
 		pod := d.Spec.Template.Spec
+		checkState(t, d)
 		container := pod.Containers[0].SecurityContext
 		if !*container.ReadOnlyRootFilesystem || *container.AllowPrivilegeEscalation || container.Capabilities.Drop[0] != "ALL" {
 			t.Errorf("%s: container has too many rights: %v", d.Name, container)
@@ -63,7 +64,8 @@ func checkResources(t *testing.T, all []runtime.Object) {
 		}
 		selected := 0
 		for _, d := range deployments {
-			if labels.SelectorFromSet(s.Spec.Selector).Matches(labels.Set(d.Spec.Template.Labels)) {
+			pod := labels.Set(d.Spec.Template.Labels)
+			if !pod.Has("evenkeel/replica") && labels.SelectorFromSet(s.Spec.Selector).Matches(pod) {
 				selected++
 			}
 		}
@@ -81,8 +83,14 @@ func checkResources(t *testing.T, all []runtime.Object) {
 // TestDefaults checks that the chart runs evenkeel like the plain manifests: once, and with the same
 // resources, rights and probes.
 func TestDefaults(t *testing.T) {
-	chart := ofType[*apps.Deployment](helm(t, ""))[0]
-	plain := ofType[*apps.Deployment](kustomize(t, "../kubernetes"))[0]
+	compareDeployments(t, "", "../kubernetes")
+	compareDeployments(t, "persistence: {enabled: true}", "../kubernetes-persistent")
+}
+
+func compareDeployments(t *testing.T, values, directory string) {
+	t.Helper()
+	chart := ofType[*apps.Deployment](helm(t, "%s", values))[0]
+	plain := ofType[*apps.Deployment](kustomize(t, directory))[0]
 	if *chart.Spec.Replicas != 1 {
 		t.Errorf("%d replicas", *chart.Spec.Replicas)
 	}
@@ -98,6 +106,7 @@ func TestDefaults(t *testing.T) {
 		return []any{
 			d.Name, d.Namespace, d.Spec.Replicas, d.Spec.Strategy, pod.ServiceAccountName, pod.SecurityContext,
 			c.Env, c.Ports, c.Resources, c.SecurityContext, c.LivenessProbe, c.ReadinessProbe,
+			d.Spec.MinReadySeconds, stateVolume(d),
 		}
 	}
 	if got, want := common(chart), common(plain); !reflect.DeepEqual(got, want) {
@@ -157,6 +166,21 @@ func TestChecksum(t *testing.T) {
 	}
 }
 
+func TestExistingConfigIsReloaded(t *testing.T) {
+	d := ofType[*apps.Deployment](helm(t, "existingConfig: {secret: x}"))[0]
+	if !hasEnv(d, "EVENKEEL_CONFIG_AUTO_RELOAD_INTERVAL", "30s") {
+		t.Errorf("got %v", d.Spec.Template.Spec.Containers[0].Env)
+	}
+}
+
+// TestHookPod checks that network policies and injectors treat the pod of `helm test` like evenkeel.
+func TestHookPod(t *testing.T) {
+	pod := ofType[*core.Pod](helm(t, "{podLabels: {a: b}, podAnnotations: {c: d}}"))[0]
+	if pod.Labels["a"] != "b" || pod.Annotations["c"] != "d" {
+		t.Errorf("labels %v, annotations %v", pod.Labels, pod.Annotations)
+	}
+}
+
 // TestProbes checks that evenkeel is not restarted because probes cannot log in or speak TLS.
 func TestProbes(t *testing.T) {
 	for config, isOpen := range map[string]bool{
@@ -202,7 +226,7 @@ func TestImage(t *testing.T) {
 // TestConflicts has values that the schema allows, but that contradict each other or name an unknown alert.
 func TestConflicts(t *testing.T) {
 	for _, text := range []string{
-		"{replicaCount: 2, persistence: {enabled: true}}",
+		"{replicaCount: 2, persistence: {enabled: true}, layout: perCluster, config: {clusters: [{name: a, kafka: {}}, {name: a-replica-1, kafka: {}}]}}",
 		"{shards: 2, persistence: {enabled: true, existingClaim: x}}",
 		"{layout: perCluster, config: {clusters: [{name: a_b, kafka: {}}, {name: a.b, kafka: {}}]}}",
 		"{layout: perCluster, existingConfig: {secret: x}}",

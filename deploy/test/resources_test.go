@@ -75,8 +75,8 @@ type release struct {
 	apiVersions []string         // of the Kubernetes cluster, besides the usual ones
 }
 
-// helm returns the resources of the chart in the namespace monitoring.
-func (r release) helm(t *testing.T, v chartutil.Values) ([]runtime.Object, error) {
+// render returns the files of the chart in the namespace monitoring.
+func (r release) render(t *testing.T, v chartutil.Values) (map[string]string, error) {
 	t.Helper()
 	c := loadChart(t)
 	if r.defaults != nil {
@@ -90,7 +90,23 @@ func (r release) helm(t *testing.T, v chartutil.Values) ([]runtime.Object, error
 		return nil, err
 	}
 	// Unlike in Helm, missing values are errors.
-	files, err := engine.Engine{Strict: true}.Render(c, all)
+	return engine.Engine{Strict: true}.Render(c, all)
+}
+
+// notes returns what Helm prints after an installation with values in YAML.
+func notes(t *testing.T, text string) string {
+	t.Helper()
+	files, err := release{name: "evenkeel"}.render(t, values(t, text))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return files["evenkeel/templates/NOTES.txt"]
+}
+
+// helm returns the resources of the chart.
+func (r release) helm(t *testing.T, v chartutil.Values) ([]runtime.Object, error) {
+	t.Helper()
+	files, err := r.render(t, v)
 	if err != nil {
 		return nil, err
 	}

@@ -43,11 +43,11 @@ logFormat: logfmt               # logfmt, json
 extraArgs: []                   # more [flags](../../../docs/configuration.md)
 
 persistence:
-  enabled: false                # keep the state file in a volume. Otherwise it is lost with the pod
+  enabled: false                # recommended: give each replica a volume for its [state](#state)
   size: 1Gi
   storageClass: ""              # default: the default of the Kubernetes cluster
   accessModes: [ReadWriteOnce]
-  existingClaim: ""             # an existing PersistentVolumeClaim, with a single Deployment
+  existingClaim: ""             # an existing PersistentVolumeClaim for the first replica; not with several shards or per-cluster Deployments
 
 # There is no CPU limit, because throttling delays polls
 resources:
@@ -66,7 +66,7 @@ service:
   labels: {}
 
 ingress:
-  enabled: false                # requires a single Deployment
+  enabled: false                # not with several shards or per-cluster Deployments
   className: ""
   annotations: {}
   hosts: []                     # [{host: evenkeel.example.org, paths: [{path: /, pathType: Prefix}]}]

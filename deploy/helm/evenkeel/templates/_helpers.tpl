@@ -81,8 +81,8 @@ secret-{{ . }}
 {{- end }}
 
 {{- /*
-A list of Deployments as JSON: one for each cluster with layout perCluster, and for each
-shard. The shards of a cluster have the same configuration.
+A list of workloads as JSON: one for each cluster with layout perCluster, and for each
+shard. The shards of a cluster have the same configuration. Each workload has a Service.
 */ -}}
 {{- define "evenkeel.workloads" -}}
 {{- $root := . }}
@@ -110,10 +110,40 @@ shard. The shards of a cluster have the same configuration.
 {{- $workloads = append $workloads (dict "name" $name "config" $one.config "part" $one.part "content" $one.content "shard" $i) }}
 {{- end }}
 {{- end }}
-{{- if and .Values.persistence.enabled (gt (int .Values.replicaCount) 1) }}{{ fail "persistence: replicaCount must be 1, because each instance needs its own state file" }}{{ end }}
 {{- if and .Values.persistence.existingClaim (gt (len $workloads) 1) }}{{ fail "persistence.existingClaim: several Deployments cannot share a state file" }}{{ end }}
 {{- if and .Values.ingress.enabled (gt (len $workloads) 1) }}{{ fail "ingress: not supported with several Deployments; create an Ingress for each Service" }}{{ end }}
 {{- $workloads | toJson }}
+{{- end }}
+
+{{- /*
+A list of Deployments as JSON. With persistence, each replica of a workload is a Deployment with its
+own claim. The first one has the name of the workload, so scaling does not touch its pod or data. A
+StatefulSet could not take over its claim.
+*/ -}}
+{{- define "evenkeel.deployments" -}}
+{{- $count := 1 }}
+{{- $replicas := int .Values.replicaCount }}
+{{- if and .Values.persistence.enabled (gt $replicas 1) }}
+{{- $count = $replicas }}
+{{- $replicas = 1 }}
+{{- end }}
+{{- $deployments := list }}
+{{- $names := list }}
+{{- range $workload := include "evenkeel.workloads" . | fromJsonArray }}
+{{- range $i := until $count }}
+{{- $name := $workload.name }}
+{{- $existingClaim := $.Values.persistence.existingClaim }}
+{{- if $i }}
+{{- $name = printf "%s-replica-%d" $name $i }}
+{{- $existingClaim = "" }}
+{{- end }}
+{{- if has $name $names }}{{ fail (printf "config.clusters: a cluster and a replica have the same name in Kubernetes, %s" $name) }}{{ end }}
+{{- $names = append $names $name }}
+{{- $own := dict "name" $name "replica" $i "replicas" $replicas "existingClaim" $existingClaim }}
+{{- $deployments = append $deployments (merge $own $workload) }}
+{{- end }}
+{{- end }}
+{{- $deployments | toJson }}
 {{- end }}
 
 {{- /* The section alerts of the configuration, as JSON. Alerts have the label namespace, which

@@ -84,7 +84,7 @@ namespace choose a group, and reject others.
 {{- end }}
 - name: state
   {{- if and $values.persistence.enabled (not (hasKey . "isTest")) }}
-  persistentVolumeClaim: {claimName: {{ default (printf "%s-state" .workload.name) $values.persistence.existingClaim | quote }}}
+  persistentVolumeClaim: {claimName: {{ default (printf "%s-state" .workload.name) .workload.existingClaim | quote }}}
   {{- else }}
   emptyDir: {sizeLimit: {{ $values.persistence.size | quote }}}
   {{- end }}
@@ -129,12 +129,21 @@ tolerations: {{ toYaml . | nindent 2 }}
 
 {{- /* The same for the container. */ -}}
 {{- define "evenkeel.containerFields" -}}
-{{- $values := .Values -}}
-image: {{ include "evenkeel.image" . | quote }}
+{{- $values := .root.Values -}}
+image: {{ include "evenkeel.image" .root | quote }}
 imagePullPolicy: {{ $values.image.pullPolicy }}
 env:
   - name: EVENKEEL_CONFIG
     value: /etc/evenkeel/config/{{ if $values.existingConfig.secret }}{{ $values.existingConfig.key }}{{ else }}evenkeel.yml{{ end }}
+  {{- if not (hasKey . "isTest") }}
+  {{- /* Older images ignore these variables, but would reject the flags. */}}
+  {{- if not $values.persistence.enabled }}
+  - {name: EVENKEEL_STATE_EPHEMERAL_DIR, value: /var/lib/evenkeel}
+  {{- end }}
+  {{- if $values.existingConfig.secret }}
+  - {name: EVENKEEL_CONFIG_AUTO_RELOAD_INTERVAL, value: 30s}
+  {{- end }}
+  {{- end }}
   {{- with $values.extraEnv }}
   {{- toYaml . | nindent 2 }}
   {{- end }}

@@ -1,6 +1,6 @@
 {{- $root := . }}
 {{- $values := .Values }}
-{{- range include "evenkeel.workloads" . | fromJsonArray }}
+{{- range include "evenkeel.deployments" . | fromJsonArray }}
 {{- $workload := . }}
 ---
 apiVersion: apps/v1
@@ -15,19 +15,25 @@ metadata:
   annotations: {{ toYaml . | nindent 4 }}
   {{- end }}
 spec:
-  replicas: {{ $values.replicaCount }}
+  replicas: {{ .replicas }}
   revisionHistoryLimit: 3
   {{- if $values.persistence.enabled }}
   # Two pods cannot use the same state file.
   strategy: {type: Recreate}
   {{- else }}
   strategy: {type: RollingUpdate, rollingUpdate: {maxUnavailable: 0, maxSurge: 1}}
+  # The old pod keeps running until the new one has polled Kafka and taken over a pause of elections.
+  # This leaves time for two failed polls.
+  minReadySeconds: 60
   {{- end }}
   selector:
     matchLabels:
       {{- include "evenkeel.selector" $root | nindent 6 }}
       app.kubernetes.io/component: {{ .part | quote }}
       evenkeel/shard: {{ printf "%d" (int .shard) | quote }}
+      {{- with .replica }}
+      evenkeel/replica: {{ quote . }}
+      {{- end }}
   template:
     metadata:
       labels:
@@ -37,6 +43,9 @@ spec:
         {{- include "evenkeel.labels" $root | nindent 8 }}
         app.kubernetes.io/component: {{ .part | quote }}
         evenkeel/shard: {{ printf "%d" (int .shard) | quote }}
+        {{- with .replica }}
+        evenkeel/replica: {{ quote . }}
+        {{- end }}
       annotations:
         {{- with $values.podAnnotations }}
         {{- toYaml . | nindent 8 }}
@@ -52,7 +61,7 @@ spec:
       terminationGracePeriodSeconds: {{ $values.terminationGracePeriodSeconds }}
       containers:
         - name: evenkeel
-          {{- include "evenkeel.containerFields" $root | nindent 10 }}
+          {{- include "evenkeel.containerFields" (dict "root" $root) | nindent 10 }}
           args: {{ include "evenkeel.args" (dict "root" $root "workload" .) | nindent 12 }}
           ports:
             - {name: http, containerPort: 9308, protocol: TCP}

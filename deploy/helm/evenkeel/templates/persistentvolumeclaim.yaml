@@ -1,6 +1,7 @@
-{{- if and .Values.persistence.enabled (not .Values.persistence.existingClaim) }}
+{{- if .Values.persistence.enabled }}
 {{- $root := . }}
-{{- range include "evenkeel.workloads" . | fromJsonArray }}
+{{- range include "evenkeel.deployments" . | fromJsonArray }}
+{{- if not .existingClaim }}
 ---
 apiVersion: v1
 kind: PersistentVolumeClaim
@@ -17,5 +18,6 @@ spec:
   {{- end }}
   resources:
     requests: {storage: {{ $root.Values.persistence.size | quote }}}
+{{- end }}
 {{- end }}
 {{- end }}

@@ -8,8 +8,11 @@ kind: Pod
 metadata:
   name: {{ printf "%s-test" .config | quote }}
   namespace: {{ include "evenkeel.namespace" $root | quote }}
-  labels: {{ include "evenkeel.labels" $root | nindent 4 }}
+  labels: {{ merge (include "evenkeel.labels" $root | fromYaml) (default dict $root.Values.podLabels) | toYaml | nindent 4 }}
   annotations:
+    {{- with $root.Values.podAnnotations }}
+    {{- toYaml . | nindent 4 }}
+    {{- end }}
     helm.sh/hook: test
     helm.sh/hook-delete-policy: before-hook-creation
 spec:
@@ -18,7 +21,7 @@ spec:
   containers:
     - name: check
       args: [check]
-      {{- include "evenkeel.containerFields" $root | nindent 6 }}
+      {{- include "evenkeel.containerFields" (dict "root" $root "isTest" true) | nindent 6 }}
       volumeMounts: {{ include "evenkeel.mounts" $root | nindent 8 }}
   volumes: {{ include "evenkeel.volumes" (dict "root" $root "workload" . "isTest" true) | nindent 4 }}
 {{- end }}

@@ -1,0 +1,10 @@
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata:
+  name: evenkeel-state
+  labels: {app.kubernetes.io/name: evenkeel, app.kubernetes.io/part-of: evenkeel}
+spec:
+  # Add storageClassName if your cluster has no default StorageClass.
+  accessModes: [ReadWriteOnce]
+  resources:
+    requests: {storage: 1Gi}
