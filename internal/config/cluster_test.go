@@ -181,3 +181,14 @@ func TestLoadAlerts(t *testing.T) {
 		t.Errorf("invalid label: %v", err)
 	}
 }
+
+// TestBooleanMode checks that false turns elections off, and that true does not turn them on.
+func TestBooleanMode(t *testing.T) {
+	const start = "clusters: [{name: c, kafka: {brokers: [k:9092]}, rebalance: "
+	if got := parse(t, start+"{mode: false}}]").Clusters[0].Rebalance.Mode; got != ModeOff {
+		t.Errorf("false means %s", got)
+	}
+	if _, err := Parse("f.yml", []byte(start+"{mode: true}}]")); err == nil {
+		t.Error("true is accepted")
+	}
+}

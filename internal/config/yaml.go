@@ -372,16 +372,20 @@ func parseExpression(text string) (*regexp.Regexp, error) {
 // canonical returns the choice that text means.
 func canonical(text string, choices []string) (choice string, ok bool) {
 	letters := strings.NewReplacer("-", "", "_", "", " ", "")
-	boolean := ""
-	if value, err := ParseBool(text); err == nil {
-		boolean = strconv.FormatBool(value)
-	}
 	for _, choice := range choices {
-		if strings.EqualFold(letters.Replace(text), letters.Replace(choice)) || choice == boolean {
+		if strings.EqualFold(letters.Replace(text), letters.Replace(choice)) || isSameBool(text, choice) {
 			return choice, true
 		}
 	}
 	return "", false
+}
+
+// isSameBool reports whether two words mean the same boolean. Tools that use YAML 1.1, such as Helm and Ansible,
+// rewrite off as false.
+func isSameBool(a, b string) bool {
+	first, errFirst := ParseBool(a)
+	second, errSecond := ParseBool(b)
+	return errFirst == nil && errSecond == nil && first == second
 }
 
 var (

@@ -176,3 +176,22 @@ AlertmanagerConfig resources require. */ -}}
 {{- end }}
 {{- toYaml $config }}
 {{- end }}
+
+{{- /*
+A line for each name, password, label or pattern below .value that Helm has read as a boolean or a
+number. The original text is lost, and may have been different: no, 1.10 or 0123.
+*/ -}}
+{{- define "evenkeel.unquoted" -}}
+{{- $isText := regexMatch `\.(labels|extensions|watch|scopes)\.|(name|password|secret|client_id|realm|profile|listener|include|exclude|match|quiet|\.topics?)$` .path }}
+{{- $isConverted := has (kindOf .value) (list "bool" "float64") }}
+{{- $hasConvertedKey := regexMatch `\.(true|false)$` .path }}
+{{- if has (kindOf .value) (list "map" "slice") }}
+{{- range $key, $value := .value }}
+{{- include "evenkeel.unquoted" (dict "path" (printf "%s.%v" $.path $key) "value" $value) }}
+{{- end }}
+{{- else if $isText }}
+{{- if or $isConverted $hasConvertedKey }}
+     {{ .path }}
+{{- end }}
+{{- end }}
+{{- end }}

@@ -24,6 +24,14 @@ with null are still null.
 {{- $_ := unset $values "additionalLabels" }}
 {{- end }}
 
+{{- /* Helm reads off as false, which older images reject. */ -}}
+{{- range default list (get .Values.config "clusters") }}
+{{- $rebalance := default dict (get . "rebalance") }}
+{{- if eq (get $rebalance "mode" | toString) "false" }}
+{{- $_ := set $rebalance "mode" "off" }}
+{{- end }}
+{{- end }}
+
 {{- /* The values that are missing in a release, with the defaults of values.yaml. */ -}}
 {{- define "evenkeel.addedValues" -}}
 namespaceOverride: ""
