@@ -258,6 +258,12 @@ func runRules(configFile, directory string, clusterLabels ...string) int {
 		return fail(exitInvalid, err)
 	}
 	logWarnings(cfg)
+	// If all alerts of a file are disabled, an empty file replaces the one that was written before.
+	for _, builtIn := range alerts.Files() {
+		if !slices.ContainsFunc(files, func(f alerts.File) bool { return f.Name == builtIn.Name }) {
+			files = append(files, alerts.File{Name: builtIn.Name, Content: []byte("groups: []\n")})
+		}
+	}
 	return writeRules(files, directory)
 }
 

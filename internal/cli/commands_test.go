@@ -118,6 +118,22 @@ func TestWarnings(t *testing.T) {
 	}
 }
 
+// TestRulesOfDisabledGroup disables the only alert of a file that has already been written.
+func TestRulesOfDisabledGroup(t *testing.T) {
+	dir := t.TempDir()
+	file := filepath.Join(dir, "evenkeel.yml")
+	if err := os.WriteFile(file, []byte("alerts: {overrides: {EvenkeelAbsent: {enabled: false}}}"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if runRules("", dir) != 0 || runRules(file, dir) != 0 {
+		t.Fatal("the rules were not written")
+	}
+	rules, err := os.ReadFile(filepath.Join(dir, "evenkeel-absent.yml"))
+	if err != nil || bytes.Contains(rules, []byte("EvenkeelAbsent")) {
+		t.Errorf("got %s (%v)", rules, err)
+	}
+}
+
 // TestCommandsCreateNoState checks that only a server creates the directory of the state file.
 func TestCommandsCreateNoState(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "evenkeel")
