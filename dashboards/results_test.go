@@ -171,6 +171,11 @@ func TestProblemTable(t *testing.T) {
 			current: slices.Concat(polled("a1", now-600), problem("a1", brokerDown, "", now-700), polled("a2", now)),
 			want:    []string{"ok NaN"},
 		},
+		"a cluster was renamed": {
+			before:  append(polled("a1", earlier), series("a1", "evenkeel_cluster_known", `kafka_cluster_id="A"`, 1)),
+			current: append(polled("b1", now), series("b1", "evenkeel_cluster_known", `kafka_cluster_id="A"`, 1)),
+			want:    []string{"ok NaN"},
+		},
 		"a cluster was removed from the configuration": {
 			before:  polled("a1", earlier),
 			current: append(polled("b1", now), running("a1")),

@@ -132,3 +132,70 @@ tests:
     promql_expr_test:
       - {expr: 'count(ALERTS{alertname="EvenkeelAbsent"}) or vector(0)', eval_time: 10m, exp_samples: [{labels: '{}', value: 0}]}
       - {expr: 'count(ALERTS{alertstate="firing", alertname="EvenkeelAbsent"}) or vector(0)', eval_time: 50m, exp_samples: [{labels: '{}', value: 1}]}
+  - name: a rolling update renames a cluster, whose first pod never reached it
+    interval: 1m
+    input_series:
+      - {series: 'evenkeel_build_info{instance="a"}', values: 1x5 stale}
+      - {series: 'evenkeel_poll_timestamp_seconds{kafka_cluster="default", instance="a"}', values: 0+60x5 stale}
+      - {series: 'evenkeel_cluster_known{kafka_cluster="default", instance="a", kafka_cluster_id="typo:9092"}', values: 0x5 stale}
+      - {series: 'evenkeel_build_info{instance="b"}', values: _x4 1x16 stale}
+      - {series: 'evenkeel_poll_timestamp_seconds{kafka_cluster="default", instance="b"}', values: _x4 240+60x16 stale}
+      - {series: 'evenkeel_cluster_known{kafka_cluster="default", instance="b", kafka_cluster_id="A"}', values: _x4 1x16 stale}
+      - {series: 'evenkeel_build_info{instance="c"}', values: _x18 1x42}
+      - {series: 'evenkeel_poll_timestamp_seconds{kafka_cluster="prod", instance="c"}', values: _x18 1080+60x42}
+      - {series: 'evenkeel_cluster_known{kafka_cluster="prod", instance="c", kafka_cluster_id="A"}', values: _x18 1x42}
+    promql_expr_test:
+      - {expr: 'count(count_over_time(ALERTS{alertname="EvenkeelAbsent"}[1h])) or vector(0)', eval_time: 50m, exp_samples: [{labels: '{}', value: 0}]}
+  - name: a rename is rolled back
+    interval: 1m
+    input_series:
+      - {series: 'evenkeel_build_info{instance="a"}', values: 1x10 stale}
+      - {series: 'evenkeel_poll_timestamp_seconds{kafka_cluster="old", instance="a"}', values: 0+60x10 stale}
+      - {series: 'evenkeel_cluster_known{kafka_cluster="old", instance="a", kafka_cluster_id="A"}', values: 1x10 stale}
+      - {series: 'evenkeel_build_info{instance="b"}', values: _x9 1x21 stale}
+      - {series: 'evenkeel_poll_timestamp_seconds{kafka_cluster="new", instance="b"}', values: _x9 540+60x21 stale}
+      - {series: 'evenkeel_cluster_known{kafka_cluster="new", instance="b", kafka_cluster_id="A"}', values: _x9 1x21 stale}
+      - {series: 'evenkeel_build_info{instance="c"}', values: _x29 1x31}
+      - {series: 'evenkeel_poll_timestamp_seconds{kafka_cluster="old", instance="c"}', values: _x29 1740+60x31}
+      - {series: 'evenkeel_cluster_known{kafka_cluster="old", instance="c", kafka_cluster_id="A"}', values: _x29 1x31}
+    promql_expr_test:
+      - {expr: 'count(count_over_time(ALERTS{alertname="EvenkeelAbsent"}[1h])) or vector(0)', eval_time: 50m, exp_samples: [{labels: '{}', value: 0}]}
+  - name: a renamed cluster loses its instance
+    interval: 1m
+    input_series:
+      - {series: 'evenkeel_build_info{instance="a"}', values: 1x10 stale}
+      - {series: 'evenkeel_poll_timestamp_seconds{kafka_cluster="old", instance="a"}', values: 0+60x10 stale}
+      - {series: 'evenkeel_cluster_known{kafka_cluster="old", instance="a", kafka_cluster_id="A"}', values: 1x10 stale}
+      - {series: 'evenkeel_build_info{instance="b"}', values: _x9 1x21 stale}
+      - {series: 'evenkeel_poll_timestamp_seconds{kafka_cluster="new", instance="b"}', values: _x9 540+60x21 stale}
+      - {series: 'evenkeel_cluster_known{kafka_cluster="new", instance="b", kafka_cluster_id="A"}', values: _x9 1x21 stale}
+      - {series: 'evenkeel_build_info{instance="c"}', values: 1x60}
+      - {series: 'evenkeel_poll_timestamp_seconds{kafka_cluster="test", instance="c"}', values: 0+60x60}
+      - {series: 'evenkeel_cluster_known{kafka_cluster="test", instance="c", kafka_cluster_id="B"}', values: 1x60}
+    promql_expr_test:
+      - {expr: 'count(ALERTS{alertstate="firing", alertname="EvenkeelAbsent", kafka_cluster="new"})', eval_time: 50m, exp_samples: [{labels: '{}', value: 1}]}
+  - name: two teams monitor a cluster under different names, and one instance stops
+    interval: 1m
+    input_series:
+      - {series: 'evenkeel_build_info{instance="a"}', values: 1x30 stale}
+      - {series: 'evenkeel_poll_timestamp_seconds{kafka_cluster="billing", instance="a"}', values: 0+60x30 stale}
+      - {series: 'evenkeel_cluster_known{kafka_cluster="billing", instance="a", kafka_cluster_id="A"}', values: 1x30 stale}
+      - {series: 'evenkeel_build_info{instance="b"}', values: 1x60}
+      - {series: 'evenkeel_poll_timestamp_seconds{kafka_cluster="search", instance="b"}', values: 0+60x60}
+      - {series: 'evenkeel_cluster_known{kafka_cluster="search", instance="b", kafka_cluster_id="A"}', values: 1x60}
+    promql_expr_test:
+      - {expr: 'count(ALERTS{alertstate="firing", alertname="EvenkeelAbsent", kafka_cluster="billing"})', eval_time: 50m, exp_samples: [{labels: '{}', value: 1}]}
+  - name: one default cluster is renamed, and another loses its instance
+    interval: 1m
+    input_series:
+      - {series: 'evenkeel_build_info{instance="a"}', values: 1x10 stale}
+      - {series: 'evenkeel_poll_timestamp_seconds{kafka_cluster="default", instance="a"}', values: 0+60x10 stale}
+      - {series: 'evenkeel_cluster_known{kafka_cluster="default", instance="a", kafka_cluster_id="A"}', values: 1x10 stale}
+      - {series: 'evenkeel_build_info{instance="b"}', values: _x9 1x51}
+      - {series: 'evenkeel_poll_timestamp_seconds{kafka_cluster="prod", instance="b"}', values: _x9 540+60x51}
+      - {series: 'evenkeel_cluster_known{kafka_cluster="prod", instance="b", kafka_cluster_id="A"}', values: _x9 1x51}
+      - {series: 'evenkeel_build_info{instance="c"}', values: 1x30 stale}
+      - {series: 'evenkeel_poll_timestamp_seconds{kafka_cluster="default", instance="c"}', values: 0+60x30 stale}
+      - {series: 'evenkeel_cluster_known{kafka_cluster="default", instance="c", kafka_cluster_id="B"}', values: 1x30 stale}
+    promql_expr_test:
+      - {expr: 'count(ALERTS{alertstate="firing", alertname="EvenkeelAbsent", kafka_cluster="default"})', eval_time: 50m, exp_samples: [{labels: '{}', value: 1}]}

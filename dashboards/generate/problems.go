@@ -28,10 +28,17 @@ const (
 (time() - min by (` + problemLabels + `) (kafka_problem_start_timestamp_seconds{}` + whilePolling + `))`
 
 	// notPolled is the age of the last poll of each cluster that no instance polls. A cluster is remembered for a day,
-	// unless its instance still runs without it.
+	// unless its instance still runs without it, or it was renamed, as in EvenkeelAbsent.
 	notPolled = `time() - max by (kafka_cluster) (
   evenkeel_poll_timestamp_seconds{}
-  or last_over_time(evenkeel_poll_timestamp_seconds{}[1d]) unless on (job, instance) evenkeel_build_info
+  or topk by (kafka_cluster) (1, last_over_time(evenkeel_poll_timestamp_seconds{}[1d]) unless on (job, instance) evenkeel_build_info)
+  unless on (job, instance, kafka_cluster) (
+    last_over_time(evenkeel_cluster_known{}[1d])
+    and on (kafka_cluster_id) evenkeel_cluster_known{}
+    unless on (kafka_cluster_id) count_over_time(
+      (count by (kafka_cluster_id) (group by (kafka_cluster_id, kafka_cluster) (evenkeel_cluster_known{})) > 1)[1d:1m]
+    ) > 15
+  )
 ) unless group by (kafka_cluster) (` + polling + `)
 or NaN * group by (kafka_cluster) (evenkeel_poll_failures_total{} unless on (kafka_cluster) evenkeel_poll_timestamp_seconds{})`
 

@@ -254,12 +254,21 @@ var (
 )
 
 // absentExpr is true for a cluster that no evenkeel watches. Prometheus remembers a cluster for a day, unless its
-// instance still runs without it, as after a change of the configuration.
+// instance still runs without it, as after a change of the configuration, or it was renamed. The rule has no list of
+// the configured names, because it also covers instances with other configurations.
 const absentExpr = `absent(evenkeel_build_info)
 # The polls of a cluster are old, or its instances are gone while others run.
 or time() - max by ($by) (
     evenkeel_poll_timestamp_seconds
-    or last_over_time(evenkeel_poll_timestamp_seconds[1d]) unless on (job, instance, cluster) evenkeel_build_info
+    or topk by ($by) (1, last_over_time(evenkeel_poll_timestamp_seconds[1d]) unless on (job, instance, cluster) evenkeel_build_info)
+    # A cluster was renamed if its ID is still monitored, unless it had two names for over 15 minutes.
+    unless on (job, instance, $on) (
+      last_over_time(evenkeel_cluster_known[1d])
+      and on (cluster, kafka_cluster_id) evenkeel_cluster_known
+      unless on (cluster, kafka_cluster_id) count_over_time(
+        (count by (cluster, kafka_cluster_id) (group by (cluster, kafka_cluster_id, kafka_cluster) (evenkeel_cluster_known)) > 1)[1d:1m]
+      ) > 15
+    )
   ) > 120
   and on () evenkeel_build_info
   # The labels of the cluster may have changed.

@@ -11,7 +11,15 @@ groups:
           # The polls of a cluster are old, or its instances are gone while others run.
           or time() - max by (kafka_cluster, cluster) (
               evenkeel_poll_timestamp_seconds
-              or last_over_time(evenkeel_poll_timestamp_seconds[1d]) unless on (job, instance, cluster) evenkeel_build_info
+              or topk by (kafka_cluster, cluster) (1, last_over_time(evenkeel_poll_timestamp_seconds[1d]) unless on (job, instance, cluster) evenkeel_build_info)
+              # A cluster was renamed if its ID is still monitored, unless it had two names for over 15 minutes.
+              unless on (job, instance, kafka_cluster, cluster) (
+                last_over_time(evenkeel_cluster_known[1d])
+                and on (cluster, kafka_cluster_id) evenkeel_cluster_known
+                unless on (cluster, kafka_cluster_id) count_over_time(
+                  (count by (cluster, kafka_cluster_id) (group by (cluster, kafka_cluster_id, kafka_cluster) (evenkeel_cluster_known)) > 1)[1d:1m]
+                ) > 15
+              )
             ) > 120
             and on () evenkeel_build_info
             # The labels of the cluster may have changed.
