@@ -8,7 +8,7 @@ mkdir -p "$dir"
 
 offline="vulnerabilities rules months fleet lives demands model races fuzz deploy dashboards"
 waiting="disks" # small brokers whose disks fill for 25 minutes
-clusters="testbed stalls clients releases groups elections logins page exporter migration peers probe risks advice runbooks timing alerts quiet faults"
+clusters="kubernetes testbed stalls clients releases groups elections logins page exporter migration peers probe risks advice runbooks timing alerts quiet faults"
 
 # A part that needs no cluster may wait for CPU time until the last cluster has stopped.
 timeout=3h
@@ -33,6 +33,7 @@ part() {
 	races) go test -race -timeout $timeout ./... ;; # includes the simulations, unlike make test
 	fuzz) make fuzz ;;
 	deploy) go test -C deploy/test -count 1 -timeout $timeout ./... ;;
+	kubernetes) ./deploy/test/apiserver.sh ;;
 	dashboards) go test -C dashboards/generate -count 1 . ;;
 	testbed) tests ./test/testbed '^Test(ExpireSession|Failure)$' ;;
 	stalls) ./scripts/stall.sh go test -race -tags cluster -count 1 -timeout $timeout -parallel 3 ./test/acceptance ;;
