@@ -3,6 +3,7 @@ package exporter
 import (
 	"encoding/json"
 	"errors"
+	"fmt"
 	"math/rand/v2"
 	"net/http"
 	"net/http/httptest"
@@ -139,6 +140,29 @@ func TestElectionsSurviveReload(t *testing.T) {
 	old.Journal.Add(rebalance.Run{})
 	if len(r.Journal.Runs()) != 1 {
 		t.Error("the journal misses a run that a reload interrupted")
+	}
+}
+
+func TestPauseSurvivesRename(t *testing.T) {
+	const template = "{state_file: %s/s, clusters: [{name: %s, kafka: {brokers: [k1:9092]}}, {name: other, kafka: {brokers: [k2:9092]}}]}"
+	dir := t.TempDir()
+	load := func() (*config.Config, error) {
+		return config.Parse("test.yml", fmt.Appendf(nil, template, dir, "reloaded"))
+	}
+	e := newExporter(t, fmt.Sprintf(template, dir, "first"), Options{Load: load})
+	if _, err := e.currentWatchers()[0].Rebalancer.Execute(t.Context(), rebalance.Command{Action: rebalance.Pause}); err != nil {
+		t.Fatal(err)
+	}
+	if err := e.Reload(); err != nil {
+		t.Fatal(err)
+	}
+	e.closeState()
+	e = newExporter(t, fmt.Sprintf(template, dir, "restarted"), Options{})
+	defer e.closeState()
+	for _, w := range e.currentWatchers() {
+		if isPaused := w.Rebalancer.CheckPause(t.Context()) != nil; isPaused != (w.Config.Name != "other") {
+			t.Errorf("cluster %s: paused is %t", w.Config.Name, isPaused)
+		}
 	}
 }
 

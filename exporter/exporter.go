@@ -256,6 +256,7 @@ func (e *Exporter) replaceWatchers(cfg *config.Config) (replaced []*watch.Watche
 	}
 	e.commands.Lock()
 	defer e.commands.Unlock()
+	e.state.FollowRenames(cfg.Clusters)
 	old := e.currentWatchers()
 	watchers, err := e.newWatchers(cfg, old)
 	if err != nil {

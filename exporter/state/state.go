@@ -17,6 +17,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/alerts/evaluate"
 	"github.com/evenkeel/evenkeel/collectors/poll"
+	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/rebalance"
 	"github.com/evenkeel/evenkeel/internal/timeouts"
 )
@@ -196,6 +197,30 @@ func (f *File) Update(name string, important bool, update func(*Cluster)) {
 		select {
 		case f.changed <- struct{}{}:
 		default: // already noted, or there is no file
+		}
+	}
+}
+
+// FollowRenames gives a renamed cluster the pause and the exclusions that it had under its former name.
+func (f *File) FollowRenames(clusters []config.Cluster) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	unconfigured := maps.Clone(f.clusters)
+	for _, c := range clusters {
+		delete(unconfigured, c.Name)
+	}
+	for _, former := range unconfigured {
+		elections := former.Rebalance.State
+		if len(elections.Orders(time.Now())) == 0 {
+			continue
+		}
+		for _, c := range clusters {
+			own := f.clusters[c.Name]
+			if c.SharesAddress(former.Addresses) && elections.Revision > own.Rebalance.State.Revision {
+				own.Addresses = c.Addresses()
+				own.Rebalance.State = elections
+				f.clusters[c.Name] = own
+			}
 		}
 	}
 }

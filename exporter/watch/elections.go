@@ -23,7 +23,10 @@ func (w *Watcher) useRebalancer() {
 	file := w.state
 	saved := file.Cluster(name).Rebalance
 	save := func(update func(*state.Rebalance)) error { // without a state file, it survives reloads only
-		file.Update(name, false, func(c *state.Cluster) { update(&c.Rebalance) })
+		file.Update(name, false, func(c *state.Cluster) {
+			c.Addresses = w.Config.Addresses()
+			update(&c.Rebalance)
+		})
 		return file.Flush()
 	}
 	opts := rebalance.Options{
