@@ -2,6 +2,7 @@ package testbed
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"os/exec"
@@ -47,6 +48,10 @@ func (p *process) saveClasses() error {
 	ctx, cancel := context.WithTimeout(context.Background(), defaultTimeout)
 	defer cancel()
 	unlock, err := lockFile(ctx, p.archive+".lock")
+	if errors.Is(err, os.ErrPermission) {
+		// Another user has filled the cache.
+		return nil
+	}
 	if err != nil {
 		return err
 	}

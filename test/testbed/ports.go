@@ -1,12 +1,10 @@
 package testbed
 
 import (
-	"errors"
 	"fmt"
 	"math/rand/v2"
 	"net"
 	"os"
-	"path/filepath"
 	"strconv"
 	"strings"
 	"sync"
@@ -18,28 +16,24 @@ const (
 	ephemeralGuess = 32768 // Linux's default
 )
 
-// portSet has the ports of one cluster. Each is reserved by a lock on a file until release is called,
-// because a stopped broker does not listen and could otherwise lose its port to another cluster. It is
-// safe for concurrent use.
+// portSet has the TCP ports of one cluster. A stopped broker does not listen and could lose its port to another
+// cluster, so each port is reserved by binding the UDP port with the same number. Unlike a lock file, that works
+// across users and leaves nothing behind. It is safe for concurrent use.
 type portSet struct {
 	mu    sync.Mutex
-	locks []*os.File
+	locks []net.PacketConn
 }
 
 // next reserves a free port of 127.0.0.1. It is below the ephemeral range, so that outgoing
 // connections cannot take the port of a stopped server.
 func (s *portSet) next() int {
-	dir := filepath.Join(os.TempDir(), "evenkeel-testbed-ports")
-	if err := os.MkdirAll(dir, 0o777); err != nil {
-		panic("testbed: reserve a port: " + err.Error())
-	}
 	high := ephemeralStart()
 	if high-lowestPort < 1000 { // unusual range: use the default
 		high = ephemeralGuess
 	}
 	for range 100 * (high - lowestPort) {
 		port := lowestPort + rand.IntN(high-lowestPort)
-		if lock := claimPort(dir, port); lock != nil {
+		if lock := claimPort(port); lock != nil {
 			s.mu.Lock()
 			defer s.mu.Unlock()
 			s.locks = append(s.locks, lock)
@@ -56,37 +50,27 @@ func FreeAddress(t testing.TB) string {
 	return loopback(ports.next())
 }
 
-// release releases the ports. Each file is removed before it is unlocked, so that a process that
-// gets the lock can detect the removal.
+// release releases the ports.
 func (s *portSet) release() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for _, f := range s.locks {
-		_ = os.Remove(f.Name())
-		_ = f.Close()
+	for _, lock := range s.locks {
+		_ = lock.Close()
 	}
 	s.locks = nil
 }
 
-// claimPort returns the locked file of a free port, or nil.
-func claimPort(dir string, port int) *os.File {
-	name := filepath.Join(dir, strconv.Itoa(port))
-	f, err := os.OpenFile(name, os.O_RDWR|os.O_CREATE, 0o666)
+// claimPort returns the socket that reserves a port, or nil if the port is not free.
+func claimPort(port int) net.PacketConn {
+	lock, err := net.ListenPacket("udp", loopback(port))
 	if err != nil {
-		return nil // owned by another user
+		return nil
 	}
-	if tryLock(f) && sameFile(f, name) && canListen(port) {
-		return f
+	if !canListen(port) {
+		_ = lock.Close()
+		return nil
 	}
-	_ = f.Close()
-	return nil
-}
-
-// sameFile reports whether name still refers to the open file.
-func sameFile(f *os.File, name string) bool {
-	held, err := f.Stat()
-	now, err2 := os.Stat(name)
-	return errors.Join(err, err2) == nil && os.SameFile(held, now)
+	return lock
 }
 
 func canListen(port int) bool {

@@ -2,11 +2,13 @@ package testbed
 
 import (
 	"net"
+	"os"
 	"testing"
 )
 
 func TestPorts(t *testing.T) {
-	t.Setenv("TMPDIR", t.TempDir())
+	// Reservations need no directory, which another user could own.
+	t.Setenv("TMPDIR", os.DevNull)
 	var sets [2]portSet
 	seen := map[int]bool{}
 	for range 20 {
@@ -24,32 +26,32 @@ func TestPorts(t *testing.T) {
 }
 
 func TestClaimPort(t *testing.T) {
-	// The port is reserved in another directory, so that no other test takes it while it is free.
-	var reserved portSet
-	defer reserved.release()
-	port := reserved.next()
-	dir := t.TempDir()
+	// Other tests do not take ports below lowestPort.
+	port := lowestPort - 1 - os.Getpid()%5000
+	for !canListen(port) {
+		port--
+	}
 	l, err := net.Listen("tcp", loopback(port))
 	if err != nil {
 		t.Fatal(err)
 	}
-	if claimPort(dir, port) != nil {
+	if claimPort(port) != nil {
 		t.Error("claimed a port that is in use")
 	}
 	if err := l.Close(); err != nil {
 		t.Fatal(err)
 	}
-	lock := claimPort(dir, port)
+	lock := claimPort(port)
 	if lock == nil {
 		t.Fatal("could not claim a free port")
 	}
-	if claimPort(dir, port) != nil {
+	if claimPort(port) != nil {
 		t.Error("claimed a port twice")
 	}
 	set := portSet{}
 	set.locks = append(set.locks, lock)
 	set.release()
-	if again := claimPort(dir, port); again == nil {
+	if again := claimPort(port); again == nil {
 		t.Error("could not claim a port that was given up")
 	} else if err := again.Close(); err != nil {
 		t.Error(err)
