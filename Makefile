@@ -4,10 +4,10 @@
 #
 # make build    bin/evenkeel
 # make simulate SEEDS=1-200  random lives of a simulated cluster
-# make lint     gofmt, go vet and golangci-lint on all code
+# make lint     gofmt, go vet (also for macOS) and golangci-lint on all code
 # make update   golden files, and what is generated from rules, dashboards and chart
 # make pictures  the pictures of the dashboards and the status page; needs Node.js 20
-# make bench    benchmarks, and what evenkeel needs for clusters of all sizes
+# make bench    benchmarks, and what evenkeel needs for clusters of all sizes; needs Linux
 # make soak     faults for two hours, or SOAK=10m
 # make deb      the Debian package
 # make release-snapshot  archives, packages and SBOMs
@@ -22,14 +22,20 @@ FUZZTIME ?= 5s
 SOAK ?= 2h
 SEEDS ?= 1-200
 
+# On macOS, the default is too long for the path of a Unix socket.
+ifeq ($(shell uname),Darwin)
+export TMPDIR := /tmp
+endif
+
 .PHONY: bench build check deb demo fuzz lint pictures release release-check release-snapshot simulate soak test update verify
 
 build:
 	CGO_ENABLED=0 go build -trimpath -ldflags '$(LDFLAGS)' -o bin/evenkeel .
 
+# go tool keeps the binary in the user's cache and, unlike go run, passes signals on. With -n it only compiles.
 demo:
 	@echo "Compiling the demo ..."
-	@go build -o bin/demo ./test/demo & build=$$!; ./scripts/setup.sh demo && wait $$build && exec bin/demo --story=$(STORY)
+	@go tool -n demo >/dev/null & build=$$!; ./scripts/setup.sh demo && wait $$build && exec go tool demo --story=$(STORY)
 
 test:
 	@./scripts/test.sh
@@ -45,6 +51,8 @@ check:
 # Every module, since the linter does not enter others.
 lint: check
 	@for module in . deploy/test dashboards/generate; do \
+		echo "go vet for macOS $$module"; \
+		GOOS=darwin GOARCH=arm64 go vet -C $$module -tags 'cluster verify' ./... || exit 1; \
 		echo "golangci-lint $$module"; \
 		(cd $$module && go run github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0 run) || exit 1; \
 	done
@@ -57,7 +65,7 @@ bench:
 simulate:
 	@go test -c -o bin/lives ./test/lives
 	@bin/lives -test.run '^TestSeeds$$' -test.timeout 0 -seeds $(SEEDS) $(if $(TRACE),-trace -shrink 0) | grep --line-buffered -vE '^(PASS|FAIL|--- FAIL)' | tee bin/lives.log
-	@tail -n 1 bin/lives.log | grep -qE '^([0-9]+) of \1 seeds hold$$'
+	@tail -n 1 bin/lives.log | grep -q '^\([0-9][0-9]*\) of \1 seeds hold$$'
 
 soak:
 	@./scripts/setup.sh test

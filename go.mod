@@ -5,6 +5,8 @@ go 1.26.7
 // Trust stores of Java contain such certificates, and one of them would make a whole PKCS #12 file unreadable.
 godebug x509negativeserial=1
 
+tool github.com/evenkeel/evenkeel/test/demo
+
 require (
 	github.com/IBM/sarama v1.61.1
 	github.com/KimMachineGun/automemlimit v1.0.2

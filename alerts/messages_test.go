@@ -21,6 +21,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/evenkeel/evenkeel/internal/testhost"
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
 
@@ -77,7 +78,7 @@ func startAlertmanager(t *testing.T, receiverURL, smarthost string) string {
 		t.Fatal(err)
 	}
 	address := testbed.FreeAddress(t)
-	cmd := exec.CommandContext(t.Context(), "prometheus-alertmanager",
+	cmd := exec.CommandContext(t.Context(), testhost.Program(t, "alertmanager"),
 		"--config.file="+file, "--storage.path="+dir, "--web.listen-address="+address, "--cluster.listen-address=")
 	cmd.Stderr = t.Output()
 	if err := cmd.Start(); err != nil {

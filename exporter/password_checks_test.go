@@ -16,11 +16,13 @@ import (
 	"golang.org/x/crypto/bcrypt"
 
 	"github.com/evenkeel/evenkeel/exporter/snapshottest"
+	"github.com/evenkeel/evenkeel/internal/testhost"
 )
 
 // TestGuessedPasswords guesses passwords over 60 connections from another address. A correct
 // scrape must not wait for all of them.
 func TestGuessedPasswords(t *testing.T) {
+	testhost.NeedLinux(t, "the address 127.0.0.2")
 	const (
 		connections = 60
 		maxBefore   = 10

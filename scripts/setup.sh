@@ -10,24 +10,25 @@ missing=""
 need() {
 	command=$1
 	shift
-	command -v "$command" >/dev/null 2>&1 || missing="$missing $*"
+	"${0%/*}/../internal/testhost/find-program.sh" "$command" >/dev/null || missing="$missing $*"
 }
 
-PATH="$PATH:/usr/sbin" # only root's PATH has it on Debian
 need mvn maven # with a Java runtime; fetches the jars of Kafka and ZooKeeper
 if [ "$1" != demo ]; then
 	need gcc gcc libc6-dev # links what go test -race compiles
 	need javac default-jdk-headless
 	need openssl openssl
+	need ps procps
 	need prometheus prometheus
-	need prometheus-alertmanager prometheus-alertmanager
-	need chromium chromium fonts-dejavu-core
+	need alertmanager prometheus-alertmanager
+	need chrome chromium fonts-dejavu-core
 fi
 if [ "$1" = verify ]; then
 	need curl curl
+	PATH="$PATH:/usr/sbin" # only root's PATH has it on Debian
 	need krb5kdc krb5-kdc
 	need kadmin.local krb5-admin-server
-	need systemd-analyze systemd
+	[ "$(uname)" != Linux ] || need systemd-analyze systemd
 fi
 [ -n "$missing" ] || exit 0
 

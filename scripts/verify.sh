@@ -104,8 +104,8 @@ remaining() {
 go run ./test/testbed/cmd fetch >/dev/null || exit
 
 if [ $# = 0 ]; then
-	# What needs no cluster uses the CPU time that clusters leave.
-	(renice -n 19 $BASHPID >/dev/null; run $(remaining $offline)) &
+	# What needs no cluster uses the CPU time that clusters leave. Bash 3.2 has no BASHPID.
+	(sh -c 'renice -n 19 -p $PPID' >/dev/null; run $(remaining $offline)) &
 	run $(remaining $waiting) &
 	run $(remaining $clusters)
 	wait

@@ -14,6 +14,7 @@ const dashboardWidth = 1600;
 const pageSize = { width: 1400, height: 900 };
 
 const [recording, directory, ...chosen] = process.argv.slice(2), here = import.meta.dirname;
+const chrome = execFileSync(join(here, '../../internal/testhost/find-program.sh'), ['chrome'], { encoding: 'utf8' }).trim();
 const images = join(here, 'node_modules/@grafana/ui/dist/public');
 const temporary = mkdtempSync(join(tmpdir(), 'preview-')), port = 20000 + (process.pid % 20000);
 let page; // the dashboard that the browser opens
@@ -65,7 +66,7 @@ async function load({ dashboard: board, cluster, time: to }) {
 
 // shoot saves a picture of an address, and returns the HTML that the browser has shown.
 async function shoot(name, url, { width, height }) {
-  const { stdout } = await promisify(execFile)('chromium', [
+  const { stdout } = await promisify(execFile)(chrome, [
     '--headless=new', '--disable-gpu', '--hide-scrollbars', '--no-first-run', '--disable-background-networking', '--disable-component-update', '--disable-sync',
     ...(process.getuid?.() === 0 ? ['--no-sandbox'] : []),
     `--user-data-dir=${join(temporary, 'browser')}`, `--window-size=${width},${height}`, '--virtual-time-budget=8000',

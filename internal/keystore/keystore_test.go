@@ -20,6 +20,9 @@ type workshop struct {
 
 func newWorkshop(t testing.TB) *workshop {
 	w := &workshop{t, t.TempDir()}
+	if version := w.run("openssl version > out"); bytes.HasPrefix(version, []byte("LibreSSL")) {
+		t.Skipf("needs the options of OpenSSL 3, found %s", version)
+	}
 	const request = "openssl req -x509 -nodes -newkey ec -pkeyopt ec_paramgen_curve:P-256 "
 	w.run(request + "-subj /CN=ca -keyout ca.key -out ca.pem")
 	w.run(request + "-subj /CN=middle -keyout middle.key -out middle.pem -CA ca.pem -CAkey ca.key")
@@ -52,7 +55,7 @@ const export = "openssl pkcs12 -export -out out -passout pass:secret "
 
 var opensslRecipes = map[string]recipe{
 	"PEM":                   {"cat chain.pem client.key > out", "", "unused"},
-	"PEM from Windows":      {`printf '\357\273\277' > out; cat client.key chain.pem | sed 's/$/\r/' >> out`, "", "unused"},
+	"PEM from Windows":      {`printf '\357\273\277' > out; cat client.key chain.pem | awk '{ print $0 "\r" }' >> out`, "", "unused"},
 	"PEM in one line":       {`cat chain.pem client.key | tr '\n' ' ' > out`, "", "unused"},
 	"PEM in another order":  {"cat middle.pem client.pem client.key > out", "", "unused"},
 	"DER":                   {"openssl x509 -in middle.pem -outform DER -out out", "", ""},

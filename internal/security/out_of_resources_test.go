@@ -9,11 +9,13 @@ import (
 	"testing"
 
 	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/testhost"
 )
 
 // Without free file descriptors, neither connections nor DNS lookups are possible. Not
 // parallel, because it affects the whole process.
 func TestIsOutOfResources(t *testing.T) {
+	testhost.NeedLinux(t, "DNS lookups that open a socket in this process")
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)

@@ -15,12 +15,12 @@ import (
 	"slices"
 	"strings"
 	"sync"
-	"syscall"
 	"testing"
 	"time"
 
 	"github.com/evenkeel/evenkeel/alerts"
 	evenkeelconfig "github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/testhost"
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
 
@@ -285,10 +285,10 @@ type service struct {
 
 func (s *service) start() {
 	s.t.Helper()
-	s.cmd = exec.Command(s.argv[0], s.argv[1:]...)
+	s.cmd = exec.Command(testhost.Program(s.t, s.argv[0]), s.argv[1:]...)
 	s.cmd.Stdout = s.log
 	s.cmd.Stderr = s.log
-	s.cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
+	s.cmd.SysProcAttr = testhost.ChildAttributes()
 	must(s.t, s.cmd.Start())
 	waitFor(s.t, s.name+" is ready", time.Minute, func() error {
 		res, err := http.Get(s.url + "/-/ready")
@@ -312,9 +312,6 @@ func (s *service) kill() {
 
 func newService(t *testing.T, name, address string, argv ...string) *service {
 	t.Helper()
-	if _, err := exec.LookPath(argv[0]); err != nil {
-		t.Fatalf("%v: make test installs it", err)
-	}
 	s := &service{t: t, name: name, argv: argv, url: "http://" + address, log: &logBuffer{}}
 	t.Cleanup(func() {
 		if t.Failed() {
@@ -360,7 +357,7 @@ func startAlertmanager(t *testing.T, p *webhookReceiver) *service {
 		t,
 		"Alertmanager",
 		address,
-		"prometheus-alertmanager",
+		"alertmanager",
 		"--config.file="+file,
 		"--storage.path="+filepath.Join(dir, "data"),
 		"--web.listen-address="+address,

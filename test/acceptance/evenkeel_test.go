@@ -19,6 +19,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/evenkeel/evenkeel/internal/testhost"
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
 
@@ -34,7 +35,7 @@ func TestMain(m *testing.M) {
 		panic(err)
 	}
 	binary = filepath.Join(dir, "evenkeel")
-	build := exec.Command("go", "build", fmt.Sprintf("-race=%t", !*noRace), "-o", binary, "../..")
+	build := exec.Command("go", "build", "-buildvcs=false", fmt.Sprintf("-race=%t", !*noRace), "-o", binary, "../..")
 	build.Stdout = os.Stderr
 	build.Stderr = os.Stderr
 	code := 1
@@ -111,7 +112,7 @@ func newCommand(t *testing.T, args ...string) *exec.Cmd {
 	cmd := exec.Command(binary, args...)
 	// The race detector would sleep for a second at each exit.
 	cmd.Env = append(os.Environ(), "GORACE=atexit_sleep_ms=0", "STATE_DIRECTORY="+state)
-	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
+	cmd.SysProcAttr = testhost.ChildAttributes()
 	return cmd
 }
 

@@ -72,6 +72,9 @@ func (s *faultTest) open() {
 	spec.MemberSessionTimeout = testbed.ShortSession
 	var err error
 	s.c, err = testbed.Start(s.t.Context(), spec)
+	if errors.Is(err, errors.ErrUnsupported) {
+		s.t.Skip(err)
+	}
 	must(s.t, err)
 	s.trusted.Store(int32(len(s.c.Brokers()) - 1))
 	setup := s.cluster.setup

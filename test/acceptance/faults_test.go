@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/evenkeel/evenkeel/internal/testhost"
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
 
@@ -15,6 +16,7 @@ import (
 // the cluster. It logs and checks how soon evenkeel shows each change, so no other test may run at the
 // same time.
 func TestFaults(t *testing.T) {
+	testhost.NeedLinux(t, "the resource usage in /proc")
 	for _, release := range faultReleases {
 		t.Run(release, func(t *testing.T) {
 			for _, b := range testClusters() {

@@ -48,7 +48,7 @@ func startInbox(t *testing.T) *inbox {
 	text = strings.Replace(text, "  routes:\n", "  routes:\n    - {receiver: pager, group_by: [alertname], continue: true}\n", 1)
 	text = strings.Replace(text, "\nreceivers:", "    - receiver: chat\nreceivers:", 1)
 	address := testbed.FreeAddress(t)
-	in.alertmanager = newService(t, "Alertmanager", address, "prometheus-alertmanager", "--config.file="+tempFile(t, text),
+	in.alertmanager = newService(t, "Alertmanager", address, "alertmanager", "--config.file="+tempFile(t, text),
 		"--storage.path="+t.TempDir(), "--web.listen-address="+address, "--cluster.listen-address=")
 	return in
 }

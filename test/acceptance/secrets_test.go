@@ -17,6 +17,7 @@ import (
 	"net/http"
 	"net/url"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -258,7 +259,7 @@ func TestSecretsAreNotExposed(t *testing.T) {
 	writeConfig(t, file, strings.ReplaceAll(s.config, ", password: ", ", password:"))
 	output["reload of a broken configuration"] = s.request(t, p, http.MethodPost, "/-/reload")
 	writeConfig(t, file, s.config)
-	arguments, err := os.ReadFile(fmt.Sprintf("/proc/%d/cmdline", p.cmd.Process.Pid))
+	arguments, err := exec.Command("ps", "-ww", "-o", "args=", "-p", fmt.Sprint(p.cmd.Process.Pid)).Output()
 	must(t, err)
 	output["arguments"] = string(arguments)
 	p.stop()

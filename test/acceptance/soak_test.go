@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/evenkeel/evenkeel/internal/testhost"
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
 
@@ -41,6 +42,7 @@ type soak struct {
 // after another, beside peers that are always faulty. All values must be right, resource usage must
 // not grow, and the log must match the faults.
 func TestSoak(t *testing.T) {
+	testhost.NeedLinux(t, "the resource usage in /proc")
 	seed := *soakSeed
 	if seed == 0 {
 		seed = rand.Uint64()

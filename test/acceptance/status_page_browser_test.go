@@ -9,7 +9,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -21,6 +20,7 @@ import (
 	"github.com/chromedp/cdproto/emulation"
 	"github.com/chromedp/chromedp"
 
+	"github.com/evenkeel/evenkeel/internal/testhost"
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
 
@@ -38,8 +38,7 @@ type tab struct {
 // context.
 func startBrowser(t *testing.T) context.Context {
 	t.Helper()
-	path, err := exec.LookPath("chromium")
-	must(t, err)
+	path := testhost.Program(t, "chrome")
 	options := slices.Clone(chromedp.DefaultExecAllocatorOptions[:])
 	options = append(options, chromedp.ExecPath(path), chromedp.NoSandbox, chromedp.DisableGPU,
 		chromedp.UserDataDir(t.TempDir()), chromedp.WSURLReadTimeout(time.Minute))

@@ -17,6 +17,7 @@ import (
 
 	"github.com/alecthomas/kingpin/v2"
 
+	"github.com/evenkeel/evenkeel/internal/testhost"
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
 
@@ -37,7 +38,13 @@ func main() {
 func demo(ctx context.Context, address string, story bool) (err error) {
 	started := time.Now()
 	fmt.Println("Starting 3 ZooKeeper 3.4.6 servers and 2 Kafka 0.9.0.1 brokers while evenkeel compiles ...")
-	const binary = "bin/evenkeel"
+	// The repository may belong to another user.
+	dir, err := os.MkdirTemp("", "evenkeel-demo-")
+	if err != nil {
+		return err
+	}
+	defer os.RemoveAll(dir)
+	binary := filepath.Join(dir, "evenkeel")
 	built := make(chan error, 1)
 	go func() { built <- build(ctx, binary) }()
 	go func() { _, _ = testbed.Fetch(ctx, "kafka-"+testbed.DefaultKafka, os.Stdout) }() // Start reports errors
@@ -86,9 +93,9 @@ func demo(ctx context.Context, address string, story bool) (err error) {
 	return nil
 }
 
-// build compiles evenkeel.
+// build compiles evenkeel without asking Git, which refuses to read the repository of another user.
 func build(ctx context.Context, binary string) error {
-	cmd := exec.CommandContext(ctx, "go", "build", "-o", binary, ".")
+	cmd := exec.CommandContext(ctx, "go", "build", "-buildvcs=false", "-o", binary, ".")
 	cmd.Stdout = os.Stdout
 	cmd.Stderr = os.Stderr
 	if err := cmd.Run(); err != nil {
@@ -150,7 +157,8 @@ func startEvenkeel(ctx context.Context, binary, address string, c *testbed.Clust
 	cmd.Stdout = log
 	cmd.Stderr = log
 	// Run evenkeel in its own process group, so that Ctrl-C does not stop it before the cluster.
-	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGTERM}
+	cmd.SysProcAttr = testhost.ChildAttributes()
+	cmd.SysProcAttr.Setpgid = true
 	if err := cmd.Start(); err != nil {
 		return nil, err
 	}

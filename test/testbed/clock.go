@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"time"
 )
 
@@ -17,6 +18,9 @@ var clockSource []byte
 
 // preloaded returns the path of a compiled library for LD_PRELOAD.
 func preloaded(ctx context.Context, name string, source []byte) (string, error) {
+	if runtime.GOOS != "linux" {
+		return "", fmt.Errorf("testbed: %w: Spec.MovableClocks and Spec.HangingDisks need Linux for LD_PRELOAD", errors.ErrUnsupported)
+	}
 	dir, err := cached(ctx, name, source, func(dir string) error {
 		cc, err := exec.LookPath("cc")
 		if err != nil {

@@ -10,6 +10,9 @@ import (
 
 // mountSpace mounts an in-memory file system of a size.
 func mountSpace(dir string, bytes int64) (unmount func() error, err error) {
+	if os.Geteuid() != 0 {
+		return nil, errors.ErrUnsupported
+	}
 	if err := unix.Mount("tmpfs", dir, "tmpfs", 0, fmt.Sprint("size=", bytes)); err != nil {
 		return nil, os.NewSyscallError("mount", err)
 	}

@@ -16,12 +16,15 @@ var clusters sync.Map
 
 // StartT starts a cluster and stops it at the end of the test. If the cluster does not start, the
 // test fails immediately. If the test fails, the logs of all processes are kept; see [LogDir]. If a server has
-// failed by itself, the test's output says so.
+// failed by itself, the test's output says so. If the spec needs Linux or root, the test is skipped without them.
 func StartT(t testing.TB, spec Spec) *Cluster {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 	defer cancel()
 	c, err := Start(ctx, spec)
+	if errors.Is(err, errors.ErrUnsupported) {
+		t.Skip(err)
+	}
 	if err != nil {
 		t.Fatal(err)
 	}
