@@ -3,28 +3,38 @@
 set -uo pipefail
 cd "$(dirname "$0")/.."
 
-acceptance=./test/acceptance
-# One set of flags, so that everything is compiled once.
-flags="-race -tags cluster"
-# The race detector makes these simulations five times as slow, so it checks them only in make verify.
-simulations='Test(AlertScenes|Weeks|Cases|Seeds|Model|DisksThat[A-Za-z]*|RandomDisks)'
+# The race detector makes tests five times as slow. Here it checks the packages that share data between goroutines,
+# and the binary on real clusters. make verify checks everything with it.
+concurrent="./alerts/notify ./collectors/poll ./exporter ./exporter/alerting ./exporter/report ./exporter/state ./exporter/watch
+	./internal/cli ./internal/history ./internal/kafka ./internal/metrics ./internal/probe ./internal/rebalance ./internal/zookeeper"
+# These tests of the same packages run without it.
+simulations='Test(AlertScenes|Weeks|Model|ShortLivedGroups)'
 # The race detector would sleep for a second at each exit.
 export GORACE=atexit_sleep_ms=0
+# Git refuses to read the repository of another user.
+export GOFLAGS="$(go env GOFLAGS 2>/dev/null) -buildvcs=false"
 
-# Without data for debuggers, the builds with the race detector take less time. Tests pass this on to their own builds.
-lean="$(go env GOFLAGS 2>/dev/null) -gcflags=all=-dwarf=false"
+# Builds with the race detector leave out data for debuggers, and do not optimize the largest libraries. The other
+# builds keep Go's defaults, so that they share the cache with make demo and go test.
+lean="$GOFLAGS -ldflags=-w -gcflags=all=-dwarf=false"
+for library in github.com/{aws,IBM,jcmturner,twmb,yuin} go.opentelemetry.io google.golang.org; do
+	lean="$lean '-gcflags=$library/...=-dwarf=false -N -l'"
+done
+# The compiler and the linker are a third faster with less garbage collection. Tests keep the default.
+export GOGC=400
 
 # run leaves go vet to make lint.
 run() {
-	go test -json -vet off -timeout 30m "$@" || status=1
+	go test -json -tags cluster -exec 'env GOGC=100' -vet off -timeout 30m "$@" || status=1
 }
 
 tests() {
 	status=0
-	GOFLAGS=$lean run $flags -skip "^$simulations\$" $packages
-	run -tags cluster -run "^$simulations\$" $(grep -rlE --include '*_test.go' "^func $simulations\(" . | xargs -n 1 dirname | sort -u)
-	# Real clusters come last and alone. Go would cache their result, because it does not know that they build the binary.
-	GOFLAGS=$lean run $flags -count 1 -parallel 3 $acceptance
+	run $others
+	run -run "^$simulations\$" $(grep -rlE --include '*_test.go' "^func $simulations\(" . | xargs -n 1 dirname | sort -u)
+	GOFLAGS=$lean run -race -skip "^$simulations\$" $concurrent
+	# Real clusters come last and alone. They inherit GOFLAGS to build the binary with the race detector.
+	GOFLAGS=$lean run -gcflags=all= -gcflags='github.com/chromedp/...=-N -l' -count 1 -parallel 3 ./test/acceptance
 	return $status
 }
 
@@ -34,20 +44,23 @@ heartbeat() {
 	done
 }
 
-echo "On 2 cores, this takes about 6 minutes, or 12 the first time."
+echo "On 2 cores, this takes about 4 minutes, or 8 the first time."
 heartbeat &
 trap "kill $!" EXIT
-./scripts/setup.sh test || exit
+# Compile while packages and jars are downloaded. Errors are left to the later builds, since gcc may still be missing.
+go build ./test/testbed 2>/dev/null &
+build=$!
+./scripts/setup.sh test || { kill $build 2>/dev/null; exit 1; }
 echo "Compiling, and fetching missing jars ..."
-# Tests would fetch the jars, too, but then nothing would compile during the download.
-GOFLAGS=$lean go run $flags ./test/testbed/cmd fetch kafka-0.9.0.1 kafka-3.9.2 kafka-4.4.0 kafka-tools-4.4.0 zookeeper-3.4.6 zookeeper-3.8.6 >/dev/null &
+wait $build
+go run ./test/testbed/cmd fetch kafka-0.9.0.1 kafka-4.4.0 kafka-tools-4.4.0 zookeeper-3.4.6 zookeeper-3.8.6 >/dev/null &
 fetch=$!
-GOFLAGS=$lean go build $flags ./...
+GOFLAGS=$lean go build -race ./internal/cli
 built=$?
 wait $fetch && [ $built = 0 ] || exit 1
-packages=$(go list ./... | grep -vx "$(go list $acceptance)") || exit
+others=$(go list ./... | grep -vxF "$(go list $concurrent ./test/acceptance)") || exit
 export -f run tests
-export acceptance flags lean packages simulations
+export concurrent lean others simulations
 go run gotest.tools/gotestsum@v1.13.0 --format pkgname --format-hide-empty-pkg --raw-command -- "$BASH" -c tests || {
 	echo "The tests have failed; see above." >&2
 	exit 1

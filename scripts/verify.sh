@@ -30,7 +30,7 @@ part() {
 	rules) tests ./alerts '^Test(Promtool|RulesInPrometheus|CompatValues|AlertmanagerExamples|AlertmanagerMessages)$' ;;
 	demands) tests ./test/lives '^TestDisabledAlerts$' ;;
 	model) tests ./internal/rebalance '^Test(Model|Mutants)$' ;;
-	races) go test -race -timeout $timeout ./... ;; # includes the simulations, unlike make test
+	races) go test -race -timeout $timeout ./... ;; # all packages and simulations, unlike make test
 	fuzz) make fuzz ;;
 	deploy) go test -C deploy/test -count 1 -timeout $timeout ./... ;;
 	kubernetes) ./deploy/test/apiserver.sh ;;

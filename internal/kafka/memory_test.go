@@ -34,7 +34,8 @@ func TestResponseMemory(t *testing.T) {
 						return
 					}
 				}
-				neverRespond(conn)
+				// Hang up at the next request, which would otherwise wait for its deadline.
+				_, _ = conn.Read(make([]byte, 1))
 			}
 			runtime.GC()
 			stop := make(chan struct{})

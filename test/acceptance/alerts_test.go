@@ -50,7 +50,7 @@ type alertTest struct {
 // same alert to their Alertmanagers. See TestAlertScenarios for other faults.
 func TestAlerts(t *testing.T) {
 	t.Parallel()
-	newAlertTest(t, testbed.Spec{ZooKeepers: 1}, pollTimeout).testBrokerKilled()
+	newAlertTest(t, testbed.Spec{Kafka: "0.9.0.1", ZooKeepers: 1}, pollTimeout).testBrokerKilled()
 }
 
 func (a *alertTest) testBrokerKilled() {
@@ -79,14 +79,22 @@ func hastenedRules(t *testing.T, rules func(evenkeelconfig.Alerts) ([]alerts.Fil
 // username is the user that evenkeel logs in as.
 const username = "alice"
 
-// newAlertTest adds three brokers and a login to the spec. The timeout is that of evenkeel's polls.
+// newAlertTest adds three brokers to the spec. Unless the spec names a release, they run Kafka 3.9 with SASL. The
+// timeout is that of evenkeel's polls.
 func newAlertTest(t *testing.T, spec testbed.Spec, timeout string) *alertTest {
 	ctx := t.Context()
 	a := &alertTest{t: t, own: newWebhookReceiver(t), prom: newWebhookReceiver(t), started: time.Now()}
-	spec.Kafka = "3.9.2"
+	dir := t.TempDir()
 	spec.Brokers = 3
-	spec.Users = map[string]string{username: "first"}
-	spec.Listeners = []testbed.Listener{{Name: "SECURE", Protocol: "SASL_PLAINTEXT", Mechanisms: []string{"SCRAM-SHA-512"}}}
+	kafka := "min_insync_replicas: 1"
+	if spec.Kafka == "" {
+		spec.Kafka = "3.9.2"
+		spec.Users = map[string]string{username: "first"}
+		spec.Listeners = []testbed.Listener{{Name: "SECURE", Protocol: "SASL_PLAINTEXT", Mechanisms: []string{"SCRAM-SHA-512"}}}
+		a.password = filepath.Join(dir, "password")
+		must(t, os.WriteFile(a.password, []byte("first\n"), 0o600))
+		kafka = fmt.Sprintf("listener: SECURE, sasl: {mechanism: SCRAM-SHA-512, username: %s, password_file: %q}", username, a.password)
+	}
 	a.c = testbed.StartT(t, spec)
 	must(t, a.c.CreateTopic(ctx, "test", [][]int32{{0, 1, 2}, {1, 2, 0}, {2, 0, 1}, {2, 1, 0}}))
 	must(t, a.c.CreateTopicWith(ctx, "strict", [][]int32{{0, 1}}, map[string]string{"min.insync.replicas": "2"}))
@@ -95,16 +103,11 @@ func newAlertTest(t *testing.T, spec testbed.Spec, timeout string) *alertTest {
 
 	a.ownAM = startAlertmanager(t, a.own)
 	promAM := startAlertmanager(t, a.prom)
-	dir := t.TempDir()
-	a.password = filepath.Join(dir, "password")
-	must(t, os.WriteFile(a.password, []byte("first\n"), 0o600))
 	file := filepath.Join(dir, "config.yml")
 	writeConfig(t, file, fmt.Sprintf(`clusters:
   - name: c
     zookeeper: {servers: [%s]}
-    kafka:
-      listener: SECURE
-      sasl: {mechanism: SCRAM-SHA-512, username: %s, password_file: %q}
+    kafka: {%s}
     poll: {interval: 500ms, timeout: %s}
     # A group that was only used for minutes alerts if it is watched.
     groups: {watch: [left], objectives: [{max_lag: 30s}]}
@@ -115,8 +118,7 @@ alerts:
 state_file: %q
 `,
 		a.c.ZooKeeperConnect(),
-		username,
-		a.password,
+		kafka,
 		timeout,
 		strings.Join(hastenedRules(t, alerts.ForEvaluator), `", "`),
 		a.ownAM.url,

@@ -35,7 +35,7 @@ func TestMain(m *testing.M) {
 		panic(err)
 	}
 	binary = filepath.Join(dir, "evenkeel")
-	build := exec.Command("go", "build", "-buildvcs=false", fmt.Sprintf("-race=%t", !*noRace), "-o", binary, "../..")
+	build := exec.Command("go", "build", fmt.Sprintf("-race=%t", !*noRace), "-o", binary, "../..")
 	build.Stdout = os.Stderr
 	build.Stderr = os.Stderr
 	code := 1

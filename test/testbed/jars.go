@@ -132,7 +132,9 @@ func resolve(ctx context.Context, pom []byte, dir string) error {
 	if err := errors.Join(err, file.Close()); err != nil {
 		return err
 	}
-	return run(ctx, mvn, "-q", "-B", "-f", file.Name(), "dependency:copy-dependencies",
+	// Maven runs too briefly to profit from the optimizing compiler.
+	options := "MAVEN_OPTS=-XX:TieredStopAtLevel=1 " + os.Getenv("MAVEN_OPTS")
+	return run(ctx, "env", options, mvn, "-q", "-B", "-f", file.Name(), "dependency:copy-dependencies",
 		"-DoutputDirectory="+dir, "-DincludeScope=runtime")
 }
 
