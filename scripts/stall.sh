@@ -2,8 +2,6 @@
 # stall.sh COMMAND...: runs tests as if the machine stalled. Every half minute, it suspends one of the servers
 # that the command has started for five seconds. STALL_EVERY and STALL_FOR change the seconds. It requires Linux.
 set -u
-# make verify reports 77 as skipped.
-[ "$(uname)" = Linux ] || { echo "stall.sh needs Linux for /proc"; exit 77; }
 every=${STALL_EVERY:-30}
 duration=${STALL_FOR:-5}
 

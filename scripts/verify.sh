@@ -21,6 +21,11 @@ tests() {
 	go run gotest.tools/gotestsum@v1.13.0 --format testname -- -tags 'cluster verify' -count 1 -timeout $timeout -parallel 4 -run "$run" "$@" "$package"
 }
 
+# linux FEATURE: skips a part on other systems.
+linux() {
+	[ "$(uname)" = Linux ] || { echo "needs Linux for $1"; return 77; }
+}
+
 part() {
 	case $1 in
 	vulnerabilities) ./scripts/vuln.sh ;;
@@ -32,11 +37,11 @@ part() {
 	model) tests ./internal/rebalance '^Test(Model|Mutants)$' ;;
 	races) go test -race -timeout $timeout ./... ;; # all packages and simulations, unlike make test
 	fuzz) make fuzz ;;
-	deploy) go test -C deploy/test -count 1 -timeout $timeout ./... ;;
+	deploy) linux "unshare, dpkg and GNU tar" && go test -C deploy/test -count 1 -timeout $timeout ./... ;;
 	kubernetes) ./deploy/test/apiserver.sh ;;
 	dashboards) go test -C dashboards/generate -count 1 . ;;
 	testbed) tests ./test/testbed '^Test(ExpireSession|Failure)$' ;;
-	stalls) ./scripts/stall.sh go test -race -tags cluster -count 1 -timeout $timeout -parallel 3 ./test/acceptance ;;
+	stalls) linux /proc && ./scripts/stall.sh go test -race -tags cluster -count 1 -timeout $timeout -parallel 3 ./test/acceptance ;;
 	clients)
 		tests ./internal/kafka '^Test(ElectLeadersOfReleases|GroupLockOfReleases|LogDirsOfReleases|KerberosWithRealKDC)$' -race &&
 			tests ./internal/zookeeper 'OfReleases$|^TestObserverAndReadOnlyServer$' -race
