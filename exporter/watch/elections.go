@@ -19,12 +19,14 @@ import (
 
 // useRebalancer sets the rebalancer and its lock.
 func (w *Watcher) useRebalancer() {
+	// The journal outlives this watcher, so its function must not refer to w.
 	name := w.Config.Name
+	addresses := w.Config.Addresses()
 	file := w.state
 	saved := file.Cluster(name).Rebalance
 	save := func(update func(*state.Rebalance)) error { // without a state file, it survives reloads only
 		file.Update(name, false, func(c *state.Cluster) {
-			c.Addresses = w.Config.Addresses()
+			c.Addresses = addresses
 			update(&c.Rebalance)
 		})
 		return file.Flush()
