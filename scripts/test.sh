@@ -3,10 +3,10 @@
 set -uo pipefail
 cd "$(dirname "$0")/.."
 
-# The race detector makes tests five times as slow. Here it checks the packages that share data between goroutines,
+# The race detector makes tests five times as slow. Here it checks the packages with the most concurrency,
 # and the binary on real clusters. make verify checks everything with it.
 concurrent="./alerts/notify ./collectors/poll ./exporter ./exporter/alerting ./exporter/report ./exporter/state ./exporter/watch
-	./internal/cli ./internal/history ./internal/kafka ./internal/metrics ./internal/probe ./internal/rebalance ./internal/zookeeper"
+	./internal/kafka ./internal/probe ./internal/rebalance ./internal/zookeeper"
 # These tests of the same packages run without it.
 simulations='Test(AlertScenes|Weeks|Model|ShortLivedGroups)'
 # The race detector would sleep for a second at each exit.

@@ -28,6 +28,7 @@ func TestPreferredLeaderElectionOnReleases(t *testing.T) {
 	}
 	leadersComeBack("3.3.2 without ZooKeeper", testbed.Spec{Kafka: "3.3.2", KRaft: true})
 	leadersComeBack("4.4.0 with brokers that are controllers", testbed.Spec{Kafka: "4.4.0"})
+	leadersComeBack("4.4.0 with one controller", testbed.Spec{Kafka: "4.4.0", Brokers: 2, Controllers: 1})
 	leadersComeBack("4.4.0 with controllers of their own", testbed.Spec{Kafka: "4.4.0", Brokers: 2, Controllers: 3})
 }
 
