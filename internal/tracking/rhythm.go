@@ -28,10 +28,12 @@ type Waits []Wait
 // intervals. It returns 0 if there is no such rhythm.
 //
 // Among many outages, some pair is always on the beat. So the pair must look like a schedule: messages wait for most
-// of the time, as for a job, or the two waits are alike, and are daily, weekly or the last ones.
+// of the time, as for a job, or the two waits are alike, and are daily, weekly or the last ones, and are not
+// outnumbered by waits that fit no schedule.
 func (all Waits) usual(start time.Time) (usual time.Duration) {
 	hasJob := false
-	for i, second := range all {
+	// Going back in time finds a job first, after which few loads are long enough to need the costly isSchedule.
+	for i, second := range slices.Backward(all) {
 		interval := start.Sub(second.Start)
 		beat := second.Start.Add(-interval)
 		isJob := interval <= 2*second.Length
@@ -41,7 +43,7 @@ func (all Waits) usual(start time.Time) (usual time.Duration) {
 				continue
 			}
 			isRegular := isDayOrWeek(interval) || first == all[len(all)-2]
-			isLoad := isRegular && (first.Length-second.Length).Abs() <= length/2
+			isLoad := !isJob && length > usual && isRegular && first.isLike(second) && all.isSchedule(Wait{Start: start, Length: length}, interval)
 			if isJob || isLoad {
 				usual = max(usual, length)
 				hasJob = hasJob || isJob
@@ -53,6 +55,59 @@ func (all Waits) usual(start time.Time) (usual time.Duration) {
 		return usual
 	}
 	return all.reachedTwice(usual + 2*slack(usual))
+}
+
+func (w Wait) isLike(other Wait) bool {
+	return (w.Length - other.Length).Abs() <= min(w.Length, other.Length)/2
+}
+
+// certainBeats is how many earlier waits at even intervals are too many to be chance.
+const certainBeats = 4
+
+// isSchedule reports whether a new wait that follows two others at an interval is more than chance. At least half of
+// the waits of a comparable length must belong to such a series, unless this series is long.
+func (all Waits) isSchedule(next Wait, interval time.Duration) bool {
+	series := all.before(next, interval)
+	if len(series) == certainBeats {
+		return true
+	}
+	isScheduled := map[Wait]bool{}
+	mark := func(w Wait, earlier Waits) {
+		for _, w := range append(earlier, w) {
+			isScheduled[w] = isScheduled[w] || len(earlier) >= 2
+		}
+	}
+	mark(next, series)
+	for i, w := range all[1:] {
+		for _, interval := range []time.Duration{w.Start.Sub(all[i].Start), day, week} {
+			mark(w, all[:i+1].before(w, interval))
+		}
+	}
+	votes := 1
+	for _, w := range all {
+		switch {
+		case w.Length > 3*next.Length, 3*w.Length < next.Length:
+		case isScheduled[w]:
+			votes++
+		default:
+			votes--
+		}
+	}
+	return votes >= 0
+}
+
+// before returns up to certainBeats waits that are like a wait, and lead up to it at an interval.
+func (all Waits) before(w Wait, interval time.Duration) (series Waits) {
+	for start := w.Start; len(series) < certainBeats; {
+		near := all.around(start.Add(-interval), jitter(w.Length, interval))
+		i := slices.IndexFunc(near, w.isLike)
+		if i < 0 {
+			break
+		}
+		series = append(series, near[i])
+		start = near[i].Start
+	}
+	return series
 }
 
 // reachedTwice returns the second longest of the waits up to a length. Loads vary, so the last two may be short ones.

@@ -32,6 +32,9 @@ func TestRhythm(t *testing.T) {
 		"the shorter one counts":   {waitsAt(4*hour, 0).with(waitsAt(3*hour, day)[0]), 2 * day, 3 * hour},
 		"different lengths":        {waitsAt(3*hour, 0).with(waitsAt(hour, day)[0]), 2 * day, 0},
 		"every third day":          {waitsAt(hour, 0, 3*day), 6 * day, hour},
+		"two loads a day":          {waitsAt(hour, 0, 7*hour, day, day+7*hour), 2 * day, hour},
+		"outnumbered":              {waitsAt(hour, 0, 5*hour, 14*hour, day, day+9*hour, day+20*hour), 2 * day, 0},
+		"long series, outnumbered": {waitsAt(hour, 0, 4*hour, 15*hour, day, 31*hour, 44*hour, 2*day, 58*hour, 3*day, 89*hour), 4 * day, hour},
 		"on the beat by chance":    {waitsAt(hour, 0, 3*day, 4*day), 6 * day, 0},
 		"a job with two outages":   {append(waitsAt(28*hour, -4*week, -3*week), waitsAt(day, 0, week, 12*day, 13*day)...), 2 * week, day},
 		"after a missed run":       {waitsAt(5*hour, 0, 5*hour, 10*hour, 15*hour).with(waitsAt(10*hour, 20*hour)[0]), 30 * hour, 5 * hour},
@@ -89,7 +92,7 @@ func TestRandomOutagesAreNoRhythm(t *testing.T) {
 		shortest  int
 		longest   int
 		maxSilent float64
-	}{{1, 30, 120, 3}, {2, 30, 120, 10}, {1, 30, 40, 3}, {2, 30, 40, 10}, {1, 30, 480, 3}} {
+	}{{1, 30, 120, 3}, {2, 30, 120, 3}, {3, 30, 120, 5}, {3, 40, 85, 5}, {1, 30, 40, 3}, {2, 30, 40, 3}, {1, 30, 480, 3}} {
 		inRhythm, silent := playWaits(func(random *rand.Rand, after time.Duration) (start, length time.Duration) {
 			pause := time.Duration(random.ExpFloat64() / c.perDay * float64(day))
 			return after + pause, time.Duration(c.shortest+random.IntN(c.longest-c.shortest)) * time.Minute
