@@ -21,6 +21,7 @@ const (
 	minISRKey          = "min.insync.replicas"
 	retentionKey       = "retention.ms"
 	retentionBytesKey  = "retention.bytes"
+	segmentPrefix      = "segment."
 	cleanupPolicyKey   = "cleanup.policy"
 	uncleanKey         = "unclean.leader.election.enable"
 	tieredKey          = "remote.storage.enable"
@@ -41,6 +42,7 @@ const (
 // topicKeys are the settings that are read of each topic.
 var topicKeys = []string{
 	minISRKey, retentionKey, retentionBytesKey, cleanupPolicyKey, placementKey,
+	segmentPrefix + "ms", segmentPrefix + "bytes",
 	uncleanKey, cluster.LeaderSide.ListKey(), cluster.FollowerSide.ListKey(),
 	tieredKey, localPrefix + "ms", localPrefix + "bytes",
 	tieredConfluentKey, localConfluentPrefix + "ms", localConfluentPrefix + "bytes",
@@ -304,10 +306,13 @@ func parseThrottleLists(values map[string]string) (lists map[cluster.ThrottleSid
 
 func parseSettings(values map[string]string) cluster.TopicSettings {
 	retention := parseRetention(values, "retention.")
+	segment := parseRetention(values, segmentPrefix)
 	settings := cluster.TopicSettings{
 		CleanupPolicy:  values[cleanupPolicyKey],
 		RetentionTime:  retention.Time,
 		RetentionBytes: retention.Bytes,
+		SegmentTime:    segment.Time,
+		SegmentBytes:   segment.Bytes,
 	}
 	switch {
 	case strings.EqualFold(values[tieredKey], "true"):

@@ -19,6 +19,7 @@ var (
 	aborts     = regexp.MustCompile(`^aborts (\d+) records$`)
 	retention  = regexp.MustCompile(`^retention (\w+)$`)
 	keeps      = regexp.MustCompile(`^keeps (\S+)$`)
+	segments   = regexp.MustCompile(`^segments of (\S+)$`)
 	partitions = regexp.MustCompile(`^partitions (\d+)$`)
 	compacted  = regexp.MustCompile(`^compacted to (\S+)$`)
 	copied     = regexp.MustCompile(`^copied to a new broker in (\w+)$`)
@@ -41,6 +42,8 @@ func (w *week) setTopic(t *simulation.Topic, does string) {
 		t.Retention = parseDay(w.t, retention.FindStringSubmatch(does)[1])
 	case keeps.MatchString(does):
 		t.RetentionBytes = parseSize(w.t, keeps.FindStringSubmatch(does)[1])
+	case segments.MatchString(does):
+		t.SegmentBytes = parseSize(w.t, segments.FindStringSubmatch(does)[1])
 	case partitions.MatchString(does):
 		n, _ := strconv.Atoi(partitions.FindStringSubmatch(does)[1])
 		for range n - len(t.Partitions) {

@@ -118,6 +118,9 @@ type TopicSettings struct {
 	CleanupPolicy  string        // such as "delete" or "compact"; "" if unknown
 	RetentionTime  time.Duration // retention.ms; 0 if unknown, and negative if there is no limit
 	RetentionBytes int64         // retention.bytes of each partition; 0 if unknown, and negative if there is no limit
+	// SegmentTime and SegmentBytes are segment.ms and segment.bytes, or 0 if unknown.
+	SegmentTime  time.Duration
+	SegmentBytes int64
 	// Local is how much of a topic in tiered storage stays on the brokers. It is zero for other topics.
 	Local Retention
 }

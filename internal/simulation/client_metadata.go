@@ -281,6 +281,8 @@ func (c *Cluster) topicSettings(topics []string) map[string]map[string]string {
 			"cleanup.policy":        policy,
 			"retention.ms":          "-1",
 			"retention.bytes":       "-1",
+			"segment.ms":            "604800000",
+			"segment.bytes":         fmt.Sprint(t.SegmentBytes),
 			"remote.storage.enable": "false",
 
 			"unclean.leader.election.enable": fmt.Sprint(t.AllowsUnclean),

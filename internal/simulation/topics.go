@@ -24,6 +24,8 @@ type Topic struct {
 	Retention time.Duration
 	// RetentionBytes limits the size of each partition, unless it is 0.
 	RetentionBytes int64
+	// SegmentBytes is how much RetentionBytes deletes at a time. With 0, it deletes single messages.
+	SegmentBytes int64
 	// Compacted is the size of a partition after a compaction, which runs when that size has doubled. It is 0 if the
 	// topic is not compacted.
 	Compacted int64
@@ -237,7 +239,8 @@ func (c *Cluster) produce(p *Partition) {
 		p.Start = p.OffsetSince(p.Topic.created.Add(expired))
 	}
 	if limit := p.Topic.RetentionBytes; limit > 0 {
-		p.Start = max(p.Start, p.End-limit/MessageSize)
+		segment := max(p.Topic.SegmentBytes/MessageSize, 1)
+		p.Start = max(p.Start, (p.End-limit/MessageSize)/segment*segment)
 	}
 }
 

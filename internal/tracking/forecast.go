@@ -67,12 +67,20 @@ func (e *groupEvaluator) retention(t *evaluatedTopic, age cluster.Age) (retentio
 	if e.memory.Wait.Usual > 0 && e.memory.LateSince.IsZero() {
 		pace = min(pace, e.window.rate(func(p point) int64 { return p.end }))
 	}
-	full := forecast(e.now, max(limit-unread, 0), pace)
+	full := forecast(e.now, max(limit+t.restOfSegment(e.window.last(), pace)-unread, 0), pace)
 	bySize := age.Duration() + full.Sub(e.now)
 	if full.IsZero() || bySize >= cmp.Or(byTime, cluster.Forever) {
 		return byTime, false
 	}
 	return bySize, true
+}
+
+// restOfSegment estimates how many unread messages belong to the oldest segment once that is complete. Kafka deletes
+// a segment only when the later ones alone fill retention.bytes. Where those begin is too uncertain to count on.
+func (t *evaluatedTopic) restOfSegment(p point, pace float64) float64 {
+	segment := min(float64(t.Settings.SegmentBytes)/t.logs.MessageSize, t.Settings.SegmentTime.Seconds()*pace)
+	read := max(p.committed-p.start, 0)
+	return max(segment-float64(read), 0)
 }
 
 // mayLose reports whether an earlier forecast may still hold for the current partition. It does not if the unread
