@@ -75,6 +75,8 @@ type Group struct {
 	AbandonedTopics []string
 	// UnreadTopics have lag. The group has consumed them, but its members have gone on without them.
 	UnreadTopics []UnreadTopic
+	// UncommittedTopics have had new messages for longer than the objective, but their members have never committed there.
+	UncommittedTopics []string
 	// Abandoned is true if nobody expects the group to consume.
 	Abandoned bool
 	// WasUsedBriefly is true if the only reason is that it had members for a few minutes after it was created.

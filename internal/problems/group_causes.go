@@ -9,6 +9,7 @@ import (
 
 const (
 	deleteGroup    = "If nobody needs the group, delete it and its position with kafka-consumer-groups.sh (from Kafka 1.1)."
+	checkJob       = "This group assigns partitions manually, as Flink does. Check that its application is running, and that its checkpoints succeed."
 	waitForGroup   = "Wait until it has caught up."
 	startConsumers = "Start its consumers. " + deleteGroup
 	checkPolling   = "Check first whether its consumers need longer than max.poll.interval.ms for a batch: " +
@@ -107,9 +108,12 @@ func knownVerdict(g *cluster.Group) cluster.GroupVerdict {
 // causeWithoutMembers returns the cause for a group that has no members.
 func causeWithoutMembers(s *cluster.Snapshot, g *cluster.Group, verdict cluster.GroupVerdict) (reason string, action cluster.Step) {
 	switch {
+	case commitsWithoutMembers(g) && len(g.UnreadTopics) > 0:
+		reason, action = unreadCause(s, g)
+		action.Text = checkJob + " " + action.Text
+		return reason, action
 	case commitsWithoutMembers(g) && mayHaveStopped(verdict.Status):
-		return verdict.Reason, cluster.Step{Text: "Its last commits came from no member, as those of Flink jobs do. " +
-			"Check whether its application runs, and whether its checkpoints succeed."}
+		return verdict.Reason, cluster.Step{Text: checkJob}
 	case commitsWithoutMembers(g):
 		return verdict.Reason, cluster.Step{Text: groupActions[verdict.Status]}
 	case g.MembersSeen.IsZero():

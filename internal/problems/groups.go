@@ -11,9 +11,10 @@ import (
 
 // Some states of the problem of a group.
 const (
-	stateUnused = "unused"
-	stateStuck  = "stuck"
-	stateLate   = "late"
+	stateUnused      = "unused"
+	stateStuck       = "stuck"
+	stateLate        = "late"
+	stateUncommitted = "uncommitted"
 )
 
 // checkGroups adds the consumer groups that have a problem. A group that waits for a partition without a leader keeps
@@ -65,6 +66,8 @@ func (d *detector) seesGroup(p *cluster.Problem) bool {
 		return true
 	case p.State == stateUnused:
 		return !g.WasUsedBriefly
+	case p.State == stateUncommitted:
+		return !g.OffsetsUnknown
 	case g.Abandoned:
 		return true
 	case p.State == stateStuck:
@@ -98,6 +101,20 @@ func briefGroupProblem(g *cluster.Group) cluster.Problem {
 		Text:   "Consumer group " + cluster.Printable(g.Name) + " has stopped soon after it was created",
 		Reason: g.Exemption,
 		Action: "If it should be running, start its consumers, and name it in groups.watch to get alerts. " + deleteGroup,
+	}
+}
+
+// uncommittedProblem is information, because the application may store its offsets elsewhere.
+func uncommittedProblem(g *cluster.Group) cluster.Problem {
+	var topics names
+	for _, topic := range g.UncommittedTopics {
+		topics.add(topic)
+	}
+	return cluster.Problem{
+		Key: cluster.GroupKey(g.Name), State: stateUncommitted, Severity: cluster.SeverityInfo,
+		Text:   "Consumer group " + cluster.Printable(g.Name) + " has never committed an offset in " + topics.of("topic"),
+		Reason: "messages have arrived in partitions that its members own, so its lag there is unknown",
+		Action: "Check the consumer logs, unless the application stores these offsets outside Kafka.",
 	}
 }
 
@@ -168,6 +185,8 @@ func (d *detector) groupProblem(g *cluster.Group) (p finding, found bool) {
 		p.Severity = cluster.SeverityInfo
 		p.Since = stuckSince(g, s.Finished)
 		p.Text = fmt.Sprintf("Consumer group %s reads nothing", name)
+	case len(g.UncommittedTopics) > 0:
+		return finding{Problem: uncommittedProblem(g)}, true
 	default:
 		return finding{}, false
 	}

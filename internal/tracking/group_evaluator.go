@@ -57,6 +57,7 @@ func (e *groupEvaluator) evaluate(g *cluster.Group) {
 		}
 	}
 	e.summarize()
+	e.observeDormancy()
 	e.judge()
 	e.explainExemption()
 	e.finish()
@@ -86,6 +87,7 @@ func (e *groupEvaluator) start(g *cluster.Group) {
 		e.addUncommitted()
 	}
 	e.observeAssignment()
+	e.observeManualAssignment()
 }
 
 func (o *observation) historyOf(group string) *groupHistory {
@@ -129,9 +131,11 @@ func (e *groupEvaluator) evaluateTopic(topic *cluster.Topic, offsets *cluster.Gr
 	g := e.group
 	t := evaluatedTopic{Topic: topic, offsets: offsets, history: e.history.topic(topic), logs: e.memory.Logs[topic.Name]}
 	t.logs.observeSize(topic)
-	t.isAbandoned = e.isAbandoned(topic.Name)
+	arrived := e.observeArrivals(topic, offsets)
+	mustCount := e.isDeclared() && len(offsets.Commits) > 0
+	t.isAbandoned = e.isLeftover(topic.Name) && !mustCount && len(arrived) == 0
 	t.isExpected = !t.isAbandoned && e.isExpected()
-	t.isUnread = !e.memory.UnreadSince[topic.Name].IsZero()
+	t.isUnread = !e.unreadSince(topic.Name).IsZero()
 	if at, exists := e.memory.ExpectedLoss[topic.Name]; exists && topic.Unreadable {
 		e.expectLoss(&t, at, t.logs.LosesBySize)
 	}
@@ -152,29 +156,39 @@ func (e *groupEvaluator) evaluateTopic(topic *cluster.Topic, offsets *cluster.Gr
 		return
 	}
 	e.hasLag = e.hasLag || hasLag
-	if since := e.memory.UnreadSince[topic.Name]; hasLag && !since.IsZero() && since.Before(e.now) {
+	if since := e.unreadSince(topic.Name); hasLag && !since.IsZero() && since.Before(e.now) {
 		g.UnreadTopics = append(g.UnreadTopics, cluster.UnreadTopic{Topic: topic.Name, Since: since})
 	}
-	e.evaluateUncommitted(topic, offsets)
+	e.evaluateUncommitted(offsets, arrived)
 }
 
 // evaluateUncommitted adds the partitions of a topic that have no commit.
-func (e *groupEvaluator) evaluateUncommitted(topic *cluster.Topic, offsets *cluster.GroupOffsets) {
-	if len(offsets.Uncommitted) == 0 && e.memory.Arrived[topic.Name] == nil {
+func (e *groupEvaluator) evaluateUncommitted(offsets *cluster.GroupOffsets, arrived map[int32]time.Time) {
+	if len(offsets.Uncommitted)+len(arrived) == 0 {
 		return
 	}
-	arrived := e.observeArrivals(topic, offsets)
+	g := e.group
+	e.hasUncommitted = true
+	expectsCommits := e.expectsCommits(offsets)
+	var longest time.Duration
 	for _, id := range slices.Sorted(maps.Keys(arrived)) {
 		waited := e.now.Sub(arrived[id])
-		e.oldest.add(oldestMessage{atLeast: waited})
-		if waited >= min(e.windowLength(), e.group.MaxLag) {
-			e.addRule(&ruleNeverCommitted, cluster.PartitionName{Topic: topic.Name, Partition: id})
+		longest = max(longest, waited)
+		if expectsCommits && waited >= min(e.windowLength(), g.MaxLag) {
+			e.addRule(&ruleNeverCommitted, cluster.PartitionName{Topic: offsets.Topic, Partition: id})
 		}
 	}
 	for _, id := range offsets.Uncommitted {
-		e.addRule(&ruleUncommitted, cluster.PartitionName{Topic: topic.Name, Partition: id})
+		e.addRule(&ruleUncommitted, cluster.PartitionName{Topic: offsets.Topic, Partition: id})
 	}
-	e.hasUncommitted = e.hasUncommitted || len(offsets.Uncommitted) > 0 || len(arrived) > 0
+	if expectsCommits {
+		e.oldest.add(oldestMessage{atLeast: longest})
+		return
+	}
+	e.oldest.add(oldestMessage{age: cluster.AgeOf(0)})
+	if longest > g.MaxLag {
+		g.UncommittedTopics = append(g.UncommittedTopics, offsets.Topic)
+	}
 }
 
 // addRule sets the verdict of the group if the rule that matches a partition is the worst.

@@ -16,19 +16,59 @@ var generatedName = regexp.MustCompile(`-[bcdfghjklmnpqrstvwxz2456789]{8,10}-[bc
 // isExpected reports whether somebody needs to know if the group does not consume.
 func (e *groupEvaluator) isExpected() bool { return e.whyNotExpected() == "" }
 
+// isDeclared reports whether the configuration says that the group matters. What evenkeel has not seen is then no excuse.
+func (e *groupEvaluator) isDeclared() bool { return e.group.Critical || e.group.IsWatched }
+
+// observeDormancy decides whether a group that was never seen to consume had been retired before evenkeel first saw it.
+func (e *groupEvaluator) observeDormancy() {
+	m := e.memory
+	if m.Expected || m.Dormant {
+		return
+	}
+	inactive := day
+	if e.history.pattern != "" {
+		inactive = time.Hour
+	}
+	sinceFirstSight := e.now.Sub(m.Known)
+	wasFarBehind := e.oldest.age.Duration()-sinceFirstSight >= inactive
+	// Retention that overtakes a group later on is a loss.
+	wasOvertaken := sinceFirstSight < e.windowLength() && m.LateSince.IsZero() && e.isOvertaken()
+	m.Dormant = wasFarBehind || wasOvertaken
+}
+
+// isOvertaken reports whether retention has deleted unread messages in every topic in which the group has lag.
+func (e *groupEvaluator) isOvertaken() (isOvertaken bool) {
+	for _, offsets := range e.group.Topics {
+		topic := monitoredTopic(e.metadata, offsets.Topic)
+		if topic == nil || hasNoLag(&offsets, topic) {
+			continue
+		}
+		isOvertaken = slices.ContainsFunc(offsets.Commits, func(c cluster.Commit) bool {
+			p := topic.Partition(c.Partition)
+			return p != nil && c.Offset.Before(p.Start)
+		})
+		if !isOvertaken {
+			return false
+		}
+	}
+	return isOvertaken
+}
+
 // whyNotExpected returns the evidence that nobody expects the group to consume, or "" if there is none.
 func (e *groupEvaluator) whyNotExpected() string {
 	m := e.memory
 	switch {
 	case e.members > 0:
 		return ""
+	case e.isDeclared() && !m.Expected:
+		return ""
 	case m.Dormant:
-		return "evenkeel has never seen it consume, and it was more than a day behind when evenkeel first saw it"
+		return "it had long been inactive when evenkeel first saw it, and has not consumed since"
 	case e.isCopied:
 		return "it has never had members here, and MirrorMaker copies all of its topics from another cluster"
 	case e.isReplaced():
 		return "group " + cluster.Printable(m.ReplacedBy) + " has taken over its topics"
-	case e.history.pattern != "" && !m.Established:
+	case e.history.pattern != "" && !m.Established && !e.group.IsWatched:
 		return "its name looks generated, and it was used for less than a day after it was created"
 	case e.wasUsedBriefly():
 		return usedBriefly
@@ -46,7 +86,7 @@ const (
 // shows that it had members, even if no poll saw them.
 func (e *groupEvaluator) wasUsedBriefly() bool {
 	g := e.group
-	if g.Critical || g.IsWatched || e.memory.Established || !e.memory.IsBrief {
+	if e.isDeclared() || e.memory.Established || !e.memory.IsBrief {
 		return false
 	}
 	hadMembers := g.Protocol != "" || !e.memory.MembersSeen.IsZero()
@@ -72,7 +112,7 @@ func (e *groupEvaluator) explainExemption() {
 	case g.Abandoned && e.hasLag:
 		g.Exemption = reason
 	case g.Exemption == "" && e.memory.LateSince.IsZero() && e.abandonedLag != "":
-		g.Exemption = "messages wait in topic " + e.abandonedLag + ", but evenkeel has only seen the group consume other topics"
+		g.Exemption = "messages are waiting in topic " + e.abandonedLag + ", but evenkeel has only seen the group consume other topics"
 	}
 }
 
@@ -89,7 +129,7 @@ func mirrorPrefixes(metadata *cluster.TopicMetadata) (prefixes []string) {
 
 // hasCopiedOffsets reports whether the group consumes in another cluster, from which MirrorMaker copies its offsets.
 func (e *groupEvaluator) hasCopiedOffsets() bool {
-	if len(e.mirrors) == 0 || !e.memory.MembersSeen.IsZero() || e.group.Critical {
+	if len(e.mirrors) == 0 || !e.memory.MembersSeen.IsZero() || e.isDeclared() {
 		return false
 	}
 	for _, offsets := range e.group.Topics {

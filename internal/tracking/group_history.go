@@ -115,6 +115,15 @@ func (g *groupHistory) topic(topic *cluster.Topic) *topicHistory {
 	return t
 }
 
+// hasAdvanced reports whether a committed offset is higher than the last one that was recorded.
+func (g *groupHistory) hasAdvanced(offsets cluster.GroupOffsets) bool {
+	t := g.topics[offsets.Topic]
+	return t != nil && slices.ContainsFunc(offsets.Commits, func(c cluster.Commit) bool {
+		isRecorded := c.Partition >= 0 && int(c.Partition) < len(t.partitions)
+		return isRecorded && cluster.OffsetAt(t.partitions[c.Partition].lastCommit).Before(c.Offset)
+	})
+}
+
 // dropMissingPartitions removes the commits of partitions that do not exist. Kafka keeps the
 // commits of a topic that was deleted and created again with fewer partitions.
 func dropMissingPartitions(topics []cluster.GroupOffsets, metadata *cluster.TopicMetadata) {

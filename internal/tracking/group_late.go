@@ -142,9 +142,6 @@ func (m *GroupMemory) observeOldest(age time.Duration, now time.Time) {
 	if age > 0 {
 		m.Oldest = now.Add(-age)
 	}
-	if age > 0 && m.Known.Sub(m.Oldest) >= day {
-		m.Dormant = !m.Expected
-	}
 }
 
 // endWait remembers the current wait, if there is one.

@@ -26,7 +26,7 @@ type GroupMemory struct {
 
 	// Expected is true if the group was seen with members or new commits.
 	Expected bool `json:"expected,omitempty"`
-	// Dormant is true if it never was, and was more than a day behind when it was first found.
+	// Dormant is true if it never was, and had long been inactive when it was first found.
 	Dormant bool `json:"dormant,omitempty"`
 	// Established is true if it was used for a day, or may have been before evenkeel looked.
 	Established bool `json:"established,omitempty"`
@@ -39,7 +39,7 @@ type GroupMemory struct {
 	ReplacedBy string   `json:"replaced_by,omitempty"`
 
 	// Consumed contains the sorted topics that the group was seen to consume. KnowsTopics is true if evenkeel has seen
-	// the partitions of members, so that it would know of others.
+	// the partitions of members, or commits without members, so that it would know of others.
 	Consumed    []string `json:"consumed,omitempty"`
 	KnowsTopics bool     `json:"knows_topics,omitempty"`
 	// UnreadSince contains since when the members have no longer consumed one of these topics.

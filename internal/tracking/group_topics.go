@@ -41,9 +41,39 @@ func (e *groupEvaluator) observeAssignment() {
 	}
 }
 
-// isAbandoned reports whether the group has offsets in a topic, but was only ever seen to consume others.
-func (e *groupEvaluator) isAbandoned(topic string) bool {
+// observeManualAssignment learns the topics of a group that has no members, such as a Flink job, from its commits. It
+// must be called before they are recorded.
+func (e *groupEvaluator) observeManualAssignment() {
+	g := e.group
+	m := e.memory
+	if !m.MembersSeen.IsZero() || e.members != 0 || !slices.ContainsFunc(g.Topics, e.history.hasAdvanced) {
+		return
+	}
+	// In a group that once had members, a single change may be an offset reset.
+	m.KnowsTopics = m.KnowsTopics || g.Protocol == "" || m.Dormant || !m.CommitsChanged.IsZero()
+	for _, offsets := range g.Topics {
+		if e.history.hasAdvanced(offsets) || hasNoLag(&offsets, e.metadata.Topic(offsets.Topic)) {
+			m.setConsumed(offsets.Topic)
+		}
+	}
+}
+
+func hasNoLag(offsets *cluster.GroupOffsets, topic *cluster.Topic) bool {
+	lag, known := offsets.LagSum(topic)
+	return known && lag == 0
+}
+
+// isLeftover reports whether the group was only ever seen to consume other topics than this one.
+func (e *groupEvaluator) isLeftover(topic string) bool {
 	return e.memory.KnowsTopics && e.members <= e.group.Members && !e.memory.hasConsumed(topic)
+}
+
+// unreadSince returns since when the group has gone on without a topic, or zero if it has not.
+func (e *groupEvaluator) unreadSince(topic string) time.Time {
+	if e.isLeftover(topic) {
+		return e.memory.Known
+	}
+	return e.memory.UnreadSince[topic]
 }
 
 func (m *GroupMemory) hasConsumed(topic string) bool {
@@ -86,7 +116,8 @@ func (e *groupEvaluator) forgetTopics() {
 // commit only after the first message.
 func (e *groupEvaluator) addUncommitted() {
 	g := e.group
-	for _, name := range slices.Sorted(maps.Keys(g.Assigned)) {
+	assigned := e.lastAssigned()
+	for _, name := range slices.Sorted(maps.Keys(assigned)) {
 		topic := monitoredTopic(e.metadata, name)
 		i, found := findTopic(g.Topics, name)
 		var commits []cluster.Commit
@@ -94,7 +125,7 @@ func (e *groupEvaluator) addUncommitted() {
 			commits = g.Topics[i].Commits
 		}
 		var uncommitted []int32
-		for _, id := range g.Assigned[name] {
+		for _, id := range assigned[name] {
 			if isUncommitted(topic.Partition(id), commits) {
 				uncommitted = append(uncommitted, id)
 			}
@@ -111,6 +142,29 @@ func (e *groupEvaluator) addUncommitted() {
 	}
 }
 
+// lastAssigned returns the partitions of the members. During a rebalance, it returns those that were waiting for a first
+// commit, so that their wait does not start again.
+func (e *groupEvaluator) lastAssigned() map[string][]int32 {
+	if e.group.Assigned != nil || !e.group.State.IsRebalancing() {
+		return e.group.Assigned
+	}
+	assigned := map[string][]int32{}
+	for topic, partitions := range e.memory.Arrived {
+		assigned[topic] = slices.Collect(maps.Keys(partitions))
+	}
+	return assigned
+}
+
+// expectsCommits reports whether a partition without a commit counts as lagging. It does not if the application may
+// store the offsets of this topic elsewhere.
+func (e *groupEvaluator) expectsCommits(offsets *cluster.GroupOffsets) bool {
+	hasCommits := func(o cluster.GroupOffsets) bool { return len(o.Commits) > 0 }
+	if hasCommits(*offsets) || e.memory.hasConsumed(offsets.Topic) {
+		return true
+	}
+	return e.isDeclared() && slices.ContainsFunc(e.group.Topics, hasCommits)
+}
+
 // isUncommitted reports whether a partition may contain messages, and has no commit.
 func isUncommitted(p *cluster.Partition, commits []cluster.Commit) bool {
 	if p == nil {
@@ -122,17 +176,15 @@ func isUncommitted(p *cluster.Partition, commits []cluster.Commit) bool {
 }
 
 // observeArrivals returns when messages began to wait in the partitions of a topic that have no commit. Older messages
-// do not count, because a consumer may start at the end of a log. Neither does a topic that never had a commit,
-// because the application may store its offsets elsewhere.
+// do not count, because a consumer may start at the end of a log.
 func (e *groupEvaluator) observeArrivals(topic *cluster.Topic, offsets *cluster.GroupOffsets) map[int32]time.Time {
 	m := e.memory
 	if e.group.OffsetsUnknown {
 		return nil
 	}
-	expectsCommits := len(offsets.Commits) > 0 || m.hasConsumed(topic.Name)
 	for _, id := range offsets.Uncommitted {
 		isFirst := m.Arrived[topic.Name][id].IsZero()
-		if isFirst && expectsCommits && e.hasGrown(topic, id) {
+		if isFirst && e.hasGrown(topic, id) {
 			if m.Arrived == nil {
 				m.Arrived = map[string]map[int32]time.Time{}
 			}
@@ -141,7 +193,7 @@ func (e *groupEvaluator) observeArrivals(topic *cluster.Topic, offsets *cluster.
 	}
 	arrived := m.Arrived[topic.Name]
 	maps.DeleteFunc(arrived, func(id int32, _ time.Time) bool {
-		return !expectsCommits || !isUncommitted(topic.Partition(id), offsets.Commits)
+		return !isUncommitted(topic.Partition(id), offsets.Commits)
 	})
 	if len(arrived) == 0 {
 		delete(m.Arrived, topic.Name)
