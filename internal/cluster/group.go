@@ -119,10 +119,21 @@ type SavedGroup struct {
 	// LastCause is the last known verdict on a late group.
 	LastCause   GroupVerdict `json:"cause,omitzero"`
 	LastCauseAt time.Time    `json:"cause_at,omitzero"`
+	Symptom     GroupSymptom `json:"symptom,omitempty"`
 	// ExpectedLoss contains when retention will delete messages that the group has not consumed, by
 	// topic. Topics are missing if the group stays ahead of the retention, or if that is unknown.
 	ExpectedLoss map[string]time.Time `json:"expected_loss,omitempty"`
 }
+
+// GroupSymptom is a likely cause of lag that the status alone does not show.
+type GroupSymptom string
+
+// The symptoms. With HotPartitions, each partition that is behind has a member to itself.
+const (
+	CrashLoop     GroupSymptom = "crash_loop"
+	RebalanceLoop GroupSymptom = "rebalance_loop"
+	HotPartitions GroupSymptom = "hot_partitions"
+)
 
 // GroupClient is a member of a group.
 type GroupClient struct {
@@ -369,6 +380,11 @@ var GroupStatuses = []GroupStatus{
 // IsStuck reports whether messages wait, and none are consumed.
 func (s GroupStatus) IsStuck() bool {
 	return s == StatusStopped || s == StatusStalled || s == StatusBlocked
+}
+
+// IsReading reports whether a group is behind, but commits.
+func IsReading(status GroupStatus) bool {
+	return status == StatusSlow || status == StatusCatchingUp
 }
 
 // GroupVerdict is the status of a group with an explanation.

@@ -57,25 +57,12 @@ func TestAllBrokersHang(t *testing.T) {
 }
 
 func TestHotPartition(t *testing.T) {
-	for name, c := range map[string]struct {
-		members     [][]int32
-		moreCanHelp bool
-	}{
-		"a member for each partition":    {[][]int32{{0}, {1}, {2}}, false},
-		"a member for the hot one":       {[][]int32{{0}, {1, 2}}, false},
-		"its member has another as well": {[][]int32{{0, 1}, {2}}, true},
-	} {
-		g := &cluster.Group{Members: len(c.members), Verdict: cluster.GroupVerdict{Status: cluster.StatusSlow}}
-		g.Topics = []cluster.GroupOffsets{{Topic: "t", Commits: []cluster.Commit{{Verdict: cluster.StatusSlow}, {Partition: 1, Verdict: cluster.StatusOK}}}}
-		for _, partitions := range c.members {
-			g.Clients = append(g.Clients, cluster.GroupClient{Assigned: map[string][]int32{"t": partitions}})
-		}
-		if _, action := groupCause(&cluster.Snapshot{}, g); (action.Text == groupActions[cluster.StatusSlow]) != c.moreCanHelp {
-			t.Errorf("%s: got %q", name, action.Text)
-		}
-		g.Verdict.Status = cluster.StatusCatchingUp
-		if _, action := groupCause(&cluster.Snapshot{}, g); (action.Text == waitForGroup) == c.moreCanHelp {
-			t.Errorf("%s, catching up: got %q", name, action.Text)
+	for _, status := range []cluster.GroupStatus{cluster.StatusSlow, cluster.StatusCatchingUp} {
+		g := &cluster.Group{Members: 1, Verdict: cluster.GroupVerdict{Status: status}}
+		for _, g.Symptom = range []cluster.GroupSymptom{"", cluster.HotPartitions} {
+			if _, action := groupCause(&cluster.Snapshot{}, g); (action.Text == groupActions[status]) != (g.Symptom == "") {
+				t.Errorf("%s with symptom %q: got %q", status, g.Symptom, action.Text)
+			}
 		}
 	}
 }

@@ -12,7 +12,9 @@ const (
 	checkJob       = "This group assigns partitions manually, as Flink does. Check that its application is running, and that its checkpoints succeed."
 	waitForGroup   = "Wait until it has caught up."
 	startConsumers = "Start its consumers. " + deleteGroup
-	checkPolling   = "Check first whether its consumers need longer than max.poll.interval.ms for a batch: " +
+	checkCrashes   = "Find out why its consumers exit: check the logs of their previous runs for a message that they cannot process, " +
+		"and look for out-of-memory kills and failed health checks. If the processes keep running, max.poll.interval.ms may be too short."
+	checkPolling = "Check first whether its consumers need longer than max.poll.interval.ms for a batch: " +
 		"then increase that, or decrease max.poll.records. Otherwise look for consumers that crash or lose their connection."
 )
 
@@ -47,39 +49,18 @@ func groupCause(s *cluster.Snapshot, g *cluster.Group) (reason string, action cl
 		return causeWithoutMembers(s, g, verdict)
 	case len(g.UnreadTopics) > 0 && mayHaveStopped(verdict.Status):
 		return unreadCause(s, g)
+	case g.Symptom == cluster.CrashLoop && verdict.Status != cluster.StatusBlocked:
+		return "its members leave soon after they join, which looks like a crash loop; " + verdict.Reason, cluster.Step{Text: checkCrashes}
 	case g.KeepsRebalancing && verdict.Status != cluster.StatusBlocked:
 		return "it keeps rebalancing; " + verdict.Reason, cluster.Step{Text: checkPolling}
-	case verdict.Status == cluster.StatusCatchingUp && hasHotPartitions(g):
+	case verdict.Status == cluster.StatusCatchingUp && g.Symptom == cluster.HotPartitions:
 		return verdict.Reason, cluster.Step{Text: waitForGroup}
-	case hasHotPartitions(g):
+	case g.Symptom == cluster.HotPartitions:
 		return verdict.Reason, cluster.Step{Text: "More consumers cannot help: each partition that is behind has a member to itself. " +
 			"Make the processing faster, or let the producers spread their keys over more partitions, which changes the order of messages."}
 	default:
 		return verdict.Reason, cluster.Step{Text: groupActions[verdict.Status]}
 	}
-}
-
-// hasHotPartitions reports whether a group reads too slowly only in partitions whose members have no other.
-func hasHotPartitions(g *cluster.Group) bool {
-	if !isReading(g.Verdict.Status) || g.Protocol == cluster.GroupTypeShare {
-		return false
-	}
-	owners := g.Owners()
-	for _, offsets := range g.Topics {
-		for _, c := range offsets.Commits {
-			members := owners[cluster.PartitionName{Topic: offsets.Topic, Partition: c.Partition}]
-			isAlone := len(members) == 1 && len(members[0].Assigned) == 1 && len(members[0].Assigned[offsets.Topic]) == 1
-			if isReading(c.Verdict) && !isAlone {
-				return false
-			}
-		}
-	}
-	return len(owners) > 0
-}
-
-// isReading reports whether a group is behind, but commits.
-func isReading(status cluster.GroupStatus) bool {
-	return status == cluster.StatusSlow || status == cluster.StatusCatchingUp
 }
 
 func mayHaveStopped(status cluster.GroupStatus) bool {
@@ -172,7 +153,7 @@ func objectiveAdvice(g *cluster.Group, now time.Time) string {
 	switch {
 	case g.Critical, g.UsualWait > 0, len(g.UnreadTopics) > 0, !g.Waited.Known():
 		return ""
-	case isSteady && isReading(g.Verdict.Status):
+	case isSteady && cluster.IsReading(g.Verdict.Status):
 		return fmt.Sprintf(" If it is always this far behind, it stays late until it has an objective that fits, such as max_lag: %s.",
 			fittingObjective(g.Waited.Duration()))
 	case g.Waited.Duration() <= g.EarlierWait+g.EarlierWait/4:

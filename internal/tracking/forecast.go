@@ -10,10 +10,13 @@ import (
 // maxForecast is how far a forecast may look ahead.
 const maxForecast = 365 * 24 * time.Hour
 
-// forecast updates the forecasts of the group with those for the current partition.
-func (e *groupEvaluator) forecast(t *evaluatedTopic, c *cluster.Commit, oldest oldestMessage) {
+// forecast updates the forecasts of the group with those for the current partition. IsPausing is true if the
+// whole window has no commit.
+func (e *groupEvaluator) forecast(t *evaluatedTopic, c *cluster.Commit, oldest oldestMessage, isPausing bool) {
 	g := e.group
 	switch {
+	case isPausing && c.LagTime.Known() && e.isNearRetention(t, c.LagTime):
+		// Waiting for the next checkpoint must not delay the warning.
 	case c.Verdict == cluster.StatusOK, c.Verdict == cluster.StatusAhead, c.Verdict == cluster.StatusRewound:
 		return
 	case oldest.mayBeInvisible && !oldest.isPending:

@@ -2,7 +2,6 @@ package tracking
 
 import (
 	"cmp"
-	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
@@ -29,6 +28,7 @@ func (e *groupEvaluator) evaluateCommit(t *evaluatedTopic, c *cluster.Commit) {
 	}
 	h := t.history.partition(p.ID)
 	before := h.lastCommit
+	gap := h.sinceCommit(e.now)
 	hasChanged := e.recordCommit(t, p, c)
 	e.window = window{members: e.members, lastStable: p.Stable}
 	if t.isAbandoned || t.isUnread {
@@ -38,20 +38,30 @@ func (e *groupEvaluator) evaluateCommit(t *evaluatedTopic, c *cluster.Commit) {
 	if c.Offset.Known() && p.Start.Known() && p.End.Known() && h.commits[e.slot] >= 0 {
 		oldest = e.observePartition(t, p)
 		e.countLost(t, p, before, oldest.age)
+		if hasChanged {
+			e.recordCheckpoint(t, p.ID, gap)
+		}
 	}
 	c.LagTime = oldest.age
 	if t.isAbandoned {
 		return
 	}
+	if hasChanged && h.lastCommit < before {
+		e.hasRewound = true
+	}
 	oldest.isRead = oldest.isAgeless && hasChanged
 	e.oldest.add(oldest)
 	e.window.missesObjective = e.group.MaxLag > 0 && oldest.age.Duration() > e.group.MaxLag
 	// The age limits the time, in case the group has committed while evenkeel did not run.
-	e.window.withoutCommit = min(time.Duration(e.now.Unix()-h.changed)*time.Second, max(oldest.age.Duration(), oldest.atLeast))
+	e.window.withoutCommit = min(h.sinceCommit(e.now), max(oldest.age.Duration(), oldest.atLeast))
 	r := e.window.matchRule()
+	byPolls := r.status
+	if points := t.history.checkpoints[p.ID]; !t.isUnread && e.isBetweenCommits(points, h.sinceCommit(e.now), oldest.age) {
+		r = e.matchCheckpoints(r, points, oldest)
+	}
 	c.Verdict = r.status
 	e.addRule(r, cluster.PartitionName{Topic: t.Name, Partition: p.ID})
-	e.forecast(t, c, oldest)
+	e.forecast(t, c, oldest, byPolls.IsStuck())
 }
 
 // recordCommit adds a commit to the history, and reports whether it has changed.
@@ -130,6 +140,10 @@ func (e *groupEvaluator) staysNearRetention(t *evaluatedTopic, age cluster.Age) 
 	if w := &e.window; !w.isFull() || w.caughtUp() || w.rewound() {
 		return false
 	}
+	return e.isNearRetention(t, age)
+}
+
+func (e *groupEvaluator) isNearRetention(t *evaluatedTopic, age cluster.Age) bool {
 	retention, _ := e.retention(t, age)
 	return retention > 0 && age.Duration() >= retention/2
 }

@@ -40,9 +40,13 @@ type groupEvaluator struct {
 	where  cluster.PartitionName
 	others int
 
-	oldest         oldestMessage
-	hasUncommitted bool
-	hasLag         bool
+	oldest           oldestMessage
+	hasUncommitted   bool
+	hasLag           bool
+	hasRewound       bool
+	hasNewCheckpoint bool
+	// hasCheckpoints is true if a partition was judged by its checkpoints.
+	hasCheckpoints bool
 	// abandonedLag is a topic with lag that the group was never seen to consume.
 	abandonedLag string
 }
@@ -213,7 +217,7 @@ func (e *groupEvaluator) summarize() {
 		if e.others > 0 {
 			where += " and " + cluster.Count(e.others) + " more"
 		}
-		g.Verdict.Reason = where + ": " + g.Verdict.Reason
+		g.Verdict.Reason = where + ": " + g.Verdict.Reason + describeStalledClient(g)
 	}
 	// An age of 0 would mean that nothing waits.
 	mayBeMore := e.hasUncommitted && e.oldest.age.Duration() <= e.oldest.atLeast
@@ -224,7 +228,7 @@ func (e *groupEvaluator) summarize() {
 		g.ExpectedCatchUp = time.Time{}
 	}
 	g.Rebalances = e.history.rebalances.count
-	g.KeepsRebalancing = e.history.rebalances.isLoop(e.now)
+	e.observeSymptom()
 }
 
 // hasNothingToRead reports whether the group is known to have neither a commit nor a waiting message in the monitored

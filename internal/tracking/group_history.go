@@ -32,6 +32,8 @@ type topicHistory struct {
 	wasExpected bool          // the group was expected to consume the topic in the previous snapshot
 	partitions  []partitionHistory
 	shared      map[int32]*sharedHistory // by partition; only for share groups
+	// checkpoints has entries only for partitions with infrequent commits.
+	checkpoints map[int32][]point
 }
 
 // partitionHistory takes more memory than anything else. Without pointers, the garbage collector need not read it.
@@ -107,6 +109,7 @@ func (g *groupHistory) topic(topic *cluster.Topic) *topicHistory {
 	} else if same, _ := t.topic.Same(topic); !same {
 		t.wasExpected = false
 		t.shared = nil
+		t.checkpoints = nil
 		for i := range t.partitions {
 			t.partitions[i] = partitionHistory{commits: noOffsets, lastCommit: t.partitions[i].lastCommit}
 		}
@@ -153,6 +156,10 @@ func (t *topicHistory) partition(id int32) *partitionHistory {
 		t.partitions = append(t.partitions, partitionHistory{commits: noOffsets, lastCommit: noCommit})
 	}
 	return &t.partitions[id]
+}
+
+func (p *partitionHistory) sinceCommit(now time.Time) time.Duration {
+	return time.Duration(now.Unix()-p.changed) * time.Second
 }
 
 func (p *partitionHistory) record(slot int, commit cluster.Offset) (changed bool) {

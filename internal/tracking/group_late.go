@@ -39,6 +39,7 @@ func (e *groupEvaluator) judge() {
 		m.Wait = CurrentWait{}
 		m.setOnTime()
 	}
+	e.observeRewind()
 	g.Waited = e.waited()
 	// While the age is unknown, a late group stays late.
 	if !g.Waited.Known() {
@@ -52,10 +53,26 @@ func (e *groupEvaluator) judge() {
 	if age <= g.MaxLag {
 		m.endWait()
 		m.setOnTime()
+		m.ReplaySince = time.Time{}
 		return
 	}
 	e.updateWait(age)
 	e.updateLate(age)
+}
+
+// observeRewind starts a replay if offsets have moved back. The partitions may move in different polls. A group that is
+// rewound again before it has caught up may be doing that forever, so it is late.
+func (e *groupEvaluator) observeRewind() {
+	m := e.memory
+	switch {
+	case !e.hasRewound, e.now.Sub(m.ReplaySince) < e.windowLength():
+	case !m.ReplaySince.IsZero():
+		m.ReplaySince = time.Time{}
+		m.LateSince = cmp.Or(m.LateSince, e.now)
+	case m.LateSince.IsZero():
+		m.forgetWaiting()
+		m.ReplaySince = e.now
+	}
 }
 
 // updateWait updates the wait of a group whose oldest message is older than the objective.
@@ -70,6 +87,11 @@ func (e *groupEvaluator) updateWait(age time.Duration) {
 	}
 	m.Wait.Length = max(m.Wait.Length, age)
 	m.Wait.Observed = e.now
+	// It takes some polls until the ages in all partitions are known.
+	if e.now.Sub(m.ReplaySince) < 2*e.windowLength() {
+		m.Wait.Backlog = m.Wait.Length
+		m.Wait.IsIrregular = true
+	}
 }
 
 // isAnotherWait reports whether the oldest message belongs to another wait than the current one.
@@ -99,10 +121,15 @@ func (e *groupEvaluator) updateLate(age time.Duration) {
 		m.setOnTime()
 		m.Wait.Backlog = age
 	case !m.LateSince.IsZero():
+		// The consumers may be started a while after the reset.
+		isReplaying := !m.ReplaySince.IsZero() && g.Verdict.Status == cluster.StatusCatchingUp
+		if isReplaying && e.worksOffBacklog(age) {
+			m.setOnTime()
+		}
 	case e.isInRhythm(age):
 		g.Exemption = fmt.Sprintf("it waits in its usual rhythm, and is late after %s", cluster.Duration(longestUsual(m.Wait.Usual)))
 	case e.worksOffBacklog(age):
-		g.Exemption = "it started behind, and is late as soon as it is seen not to catch up"
+		g.Exemption = "it started with a backlog or its offsets were reset, and it alerts unless it keeps catching up"
 	default:
 		m.LateSince = e.now
 		// The alert of a new group must not end when its members die.
@@ -127,7 +154,16 @@ func (e *groupEvaluator) worksOffBacklog(age time.Duration) bool {
 	if e.group.Critical || isAging {
 		return false
 	}
-	if status := e.group.Verdict.Status; status != cluster.StatusUnknown {
+	status := e.group.Verdict.Status
+	// Between checkpoints the status is minutes old, so it is no excuse for a group that has just fallen behind.
+	if e.hasCheckpoints && m.Wait.Backlog <= longestUsual(e.group.MaxLag) {
+		return false
+	}
+	// A replay has until its first commits to show that it is catching up.
+	if e.now.Sub(m.ReplaySince) < e.windowLength()+min(2*m.CommitInterval, e.group.MaxLag) {
+		return true
+	}
+	if status != cluster.StatusUnknown {
 		m.Overdue = time.Time{}
 		return status == cluster.StatusCatchingUp
 	}
@@ -166,6 +202,7 @@ func (m *GroupMemory) setOnTime() {
 // forgetWaiting forgets the messages that waited. The group has not read them, so their wait is no part of a rhythm.
 func (m *GroupMemory) forgetWaiting() {
 	m.Oldest = time.Time{}
+	m.ReplaySince = time.Time{}
 	m.Wait = CurrentWait{}
 	m.setOnTime()
 }

@@ -55,6 +55,10 @@ type GroupMemory struct {
 	Waits  Waits       `json:"waits,omitempty"`
 	// Overdue is since when the group would be late, if it were known not to catch up.
 	Overdue time.Time `json:"overdue,omitzero"`
+	// ReplaySince is when the offsets of a group that was not late moved back. It is zero once the group has caught up.
+	ReplaySince time.Time `json:"replay_since,omitzero"`
+	// CommitInterval is the time between its last checkpoints, or 0 if it commits frequently.
+	CommitInterval time.Duration `json:"commit_interval,omitempty"`
 	// Hours is what earlier releases stored instead of Waits; see migrate.
 	Hours []int32 `json:"usual,omitempty"`
 

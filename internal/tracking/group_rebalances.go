@@ -14,6 +14,13 @@ const (
 	loopPeriod     = 15 * time.Minute
 )
 
+// Such a group is in a crash loop if the last crashLoopLives members left within shortLife of joining. That includes
+// the default session timeout, for which Kafka keeps a member that has crashed.
+const (
+	crashLoopLives = 2
+	shortLife      = 90 * time.Second
+)
+
 var memberSeed = maphash.MakeSeed()
 
 // rebalances counts the rebalances of a group. The classic protocol has no counter, so it misses those that start and
@@ -29,6 +36,10 @@ type rebalances struct {
 	members uint64
 	// polls is for how many polls the current rebalance has lasted.
 	polls int
+	// joined contains when each member was first seen, by the hash of its ID. That is zero for those of the first poll.
+	joined map[uint64]time.Time
+	// shortLives counts how often a short-lived member has left since a long-lived one did.
+	shortLives int
 }
 
 func (r *rebalances) observe(g *cluster.Group, now time.Time) {
@@ -38,6 +49,9 @@ func (r *rebalances) observe(g *cluster.Group, now time.Time) {
 	var members uint64
 	for i := range g.Clients {
 		members += maphash.String(memberSeed, g.Clients[i].MemberID)
+	}
+	if members != r.members {
+		r.observeMembers(g.Clients, now)
 	}
 	isChanging := g.State.IsRebalancing() || members != r.members
 	switch {
@@ -53,6 +67,29 @@ func (r *rebalances) observe(g *cluster.Group, now time.Time) {
 	r.polls++
 	if !g.State.IsRebalancing() {
 		r.polls = 0
+	}
+}
+
+func (r *rebalances) observeMembers(clients []cluster.GroupClient, now time.Time) {
+	left := r.joined
+	r.joined = make(map[uint64]time.Time, len(clients))
+	for i := range clients {
+		id := maphash.String(memberSeed, clients[i].MemberID)
+		joined, isOld := left[id]
+		if !isOld && r.isKnown {
+			joined = now
+		}
+		r.joined[id] = joined
+		delete(left, id)
+	}
+	for _, joined := range left {
+		if now.Sub(joined) < shortLife {
+			r.shortLives++
+			return
+		}
+	}
+	if len(left) > 0 {
+		r.shortLives = 0
 	}
 }
 

@@ -34,9 +34,11 @@ func (p point) lag() int64 { return max(p.end-max(p.committed, p.start), 0) }
 // window contains the data that determines the status of a group for one partition.
 type window struct {
 	// points contains one observation per interval. The last one is the current one.
-	points     []point
-	members    int            // members that may consume the topic, or UnknownMembers
-	lastStable cluster.Offset // last stable offset, if it was queried
+	points []point
+	// checkpoints are set if the trend of the lag follows from them instead of the points.
+	checkpoints []point
+	members     int            // members that may consume the topic, or UnknownMembers
+	lastStable  cluster.Offset // last stable offset, if it was queried
 	// mayStopAtMarkers is true if the log may contain aborted transactions and transaction markers that the group
 	// does not commit.
 	mayStopAtMarkers bool
@@ -82,14 +84,32 @@ func (w *window) lagOnlyGrew() bool {
 	return w.last().lag() > w.first().lag()
 }
 
+// trend returns the observations that show how fast the group is.
+func (w *window) trend() []point {
+	if w.checkpoints != nil {
+		return w.checkpoints
+	}
+	return w.points
+}
+
+func (w *window) describeTrend() string {
+	when := "now"
+	if w.checkpoints != nil {
+		when = "after the last commit"
+	}
+	points := w.trend()
+	return fmt.Sprintf("%s %s, %s before", messages(points[len(points)-1].lag()), when, cluster.Count(points[0].lag()))
+}
+
 // rate returns how much a value changes in a second, from the first to the last third of the
 // window. Single points vary too much with the time of the commits.
 func (w *window) rate(value func(point) int64) float64 {
 	var change int64
 	var took time.Duration
-	for i := range max(len(w.points)/3, 1) {
-		from := w.points[i]
-		to := w.points[len(w.points)-1-i]
+	points := w.trend()
+	for i := range max(len(points)/3, 1) {
+		from := points[i]
+		to := points[len(points)-1-i]
 		change += value(to) - value(from)
 		took += to.at.Sub(from.at)
 	}
@@ -270,18 +290,21 @@ var (
 		return "no member consumes it, and there were no new commits for " + w.sinceCommit(now)
 	})
 	ruleStalled = newRule(cluster.StatusStalled, func(w *window, now time.Time) string {
-		return "the members made no new commits for " + w.sinceCommit(now)
+		return "no new commits for " + w.sinceCommit(now)
 	})
+
+	ruleBetweenCommits = newRule(cluster.StatusOK, fixedReason("the group commits infrequently, and its next commit is not overdue"))
+	ruleAwaitsCommit   = newRule(cluster.StatusUnknown, fixedReason("the group commits infrequently, so its speed is not known yet"))
 
 	ruleRewound = newRule(cluster.StatusRewound, func(w *window, _ time.Time) string {
 		return fmt.Sprintf("the committed offset moved back to %d, and the lag is %s", w.last().committed, messages(w.last().lag()))
 	})
 	ruleKeepsUp = newRule(cluster.StatusOK, fixedReason("the group keeps up with the producers"))
 	ruleSlow    = newRule(cluster.StatusSlow, func(w *window, _ time.Time) string {
-		return fmt.Sprintf("the group commits, but its lag does not decrease: %s now, %s before", messages(w.last().lag()), cluster.Count(w.first().lag()))
+		return "the group is committing, but its lag is not decreasing: " + w.describeTrend()
 	})
 	ruleBehind     = newRule(cluster.StatusSlow, fixedReason("the group commits, but later than its objective allows"))
 	ruleCatchingUp = newRule(cluster.StatusCatchingUp, func(w *window, _ time.Time) string {
-		return fmt.Sprintf("the lag is decreasing: %s now, %s before", messages(w.last().lag()), cluster.Count(w.first().lag()))
+		return "the lag is decreasing: " + w.describeTrend()
 	})
 )

@@ -1,5 +1,5 @@
 # An operator resets a group to the start of a week of messages. It catches up in nine hours.
-# Right: No alert about a loss. One KafkaConsumerGroupLagging is acceptable.
+# Right: No alert.
 topics: {orders: {rate: 10, retention: 1w}}
 groups: {app: {topics: [orders]}}
 steps:
@@ -8,5 +8,3 @@ steps:
   - {for: 2m, app: reset to the start}
   - {for: 2d, app: reads 200/s}
 restarts: 3d
-alerts:
-  - {alert: KafkaConsumerGroupLagging app, from: 9d10h, by: 9d11h, to: any, may: true}
