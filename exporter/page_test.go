@@ -67,11 +67,11 @@ func TestPageShowsGroups(t *testing.T) {
 	workers := snapshottest.Group("workers", cluster.StatusMembersMissing, nil)
 	workers.Protocol = "connect"
 	workers.Clients = []cluster.GroupClient{{ID: "connect-1", Host: "10.0.0.2"}}
-	all := []cluster.Group{bad, quiet, workers}
+	all := []cluster.Group{bad}
 	for i := range 130 {
 		all = append(all, snapshottest.Group(fmt.Sprintf("fine %03d", i), cluster.StatusOK, snapshottest.Committed(100)))
 	}
-	s := snapshottest.Groups(all...)
+	s := snapshottest.Groups(append(all, quiet, workers)...)
 	groups, _ := s.Groups.Get()
 	groups.Old = []cluster.OldGroup{{Name: "old", Members: 1, Topics: snapshottest.Committed(93)}, {Name: "quiet", Members: 1}}
 	s.Outcomes = map[cluster.Source]cluster.Outcome{

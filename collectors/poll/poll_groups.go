@@ -113,7 +113,7 @@ func (r *pollState) joinGroups(all []coordinatedGroups, errs []error, old oldGro
 		}
 	}
 	r.reader.oldGroups = old
-	r.addOldGroups(old.Groups)
+	r.addOldGroups(groups, metadata.Topic(cluster.OffsetsTopic) != nil)
 	r.reader.groups.forget(r.Started)
 	r.Groups = cluster.NewResult(groups)
 	return faults, nil
@@ -404,13 +404,17 @@ func subscribed(d kafka.DescribedGroup) []string {
 func (g *coordinatedGroups) addGroup(group cluster.Group) {
 	group.Coordinator = g.node.ID
 	group.OmitsDeletedTopics = !g.identity.AllOffsets
-	group.Quiet = g.reader.cfg.Groups.IsQuiet(group.Name)
-	group.IsWatched = slices.Contains(g.reader.cfg.Groups.Watch, group.Name)
-	if o, promised := g.reader.cfg.Groups.Objective(group.Name); promised {
-		group.MaxLag = o.MaxLag
-		group.Critical = o.Severity == config.SeverityCritical
-	}
+	g.reader.configureGroup(&group)
 	g.groups = append(g.groups, group)
+}
+
+// configureGroup sets what the configuration says about a group.
+func (p *Reader) configureGroup(group *cluster.Group) {
+	objective, alerts := p.cfg.Groups.Objective(group.Name)
+	group.Quiet = !alerts
+	group.MaxLag = objective.MaxLag
+	group.Critical = objective.Severity == config.SeverityCritical
+	group.IsWatched = slices.Contains(p.cfg.Groups.Watch, group.Name)
 }
 
 func (p *Reader) wantsGroup(group string) bool {

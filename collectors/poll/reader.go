@@ -205,7 +205,7 @@ func newReader(cfg config.Cluster, saved Memory, log *slog.Logger) *Reader {
 	p.restoreRefusing(saved.Refusing)
 	p.last.Store(&cluster.Snapshot{})
 	for name, memory := range saved.Groups {
-		if !p.wantsGroup(name) {
+		if !p.wantsGroup(name) || memory.InZooKeeper {
 			continue
 		}
 		p.groups.add(name, memory.Known, memory.Topics...)

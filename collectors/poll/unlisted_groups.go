@@ -10,7 +10,6 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/kafka"
-	"github.com/evenkeel/evenkeel/internal/zookeeper"
 )
 
 // Brokers up to Kafka 0.10.1 and some services do not list groups without members, and return committed
@@ -181,45 +180,5 @@ func (g *coordinatedGroups) readWithoutMembers(ctx context.Context, name string)
 			group = cluster.Group{Name: name, Members: cluster.UnknownMembers, Idle: cluster.UnknownMembers, Topics: offsets}
 		}
 		g.addGroup(group)
-	}
-}
-
-// oldGroups are the groups of old consumers, which register in ZooKeeper.
-type oldGroups struct {
-	zookeeper.OldGroups
-	failed bool
-	faults []cluster.Fault
-	readAt time.Time // start of the poll that read them
-}
-
-// readOldGroups reads the groups of old consumers from ZooKeeper, at most once per interval.
-func (r *pollState) readOldGroups(ctx context.Context) (old oldGroups) {
-	defer func() {
-		if v := recover(); v != nil {
-			old = oldGroups{failed: true, faults: []cluster.Fault{{Target: "evenkeel", Reason: cluster.ReasonPanic, Err: panicked(v)}}}
-		}
-	}()
-	if r.reader.registry == nil || r.Mode == cluster.ModeKRaft {
-		return old
-	}
-	if last := r.reader.oldGroups; !last.failed && r.Started.Sub(last.readAt) < r.reader.cfg.Poll.Interval*3/4 {
-		return last
-	}
-	var err error
-	old.readAt = r.Started
-	old.OldGroups, old.faults, err = r.reader.registry.OldGroups(ctx, r.reader.wantsGroup)
-	if err != nil {
-		old.failed = true
-		old.faults = append(old.faults, zooKeeperFault("znode /consumers", err))
-	}
-	return old
-}
-
-// addOldGroups remembers groups without offsets in ZooKeeper, which may commit to Kafka.
-func (r *pollState) addOldGroups(groups []cluster.OldGroup) {
-	for _, g := range groups {
-		if len(g.Topics) == 0 {
-			r.reader.groups.add(g.Name, r.Started, g.Subscribed...)
-		}
 	}
 }

@@ -41,24 +41,7 @@ func SummarizeGroups(s *cluster.Snapshot, groups *cluster.Groups) []GroupSummary
 	summaries := make([]GroupSummary, 0, len(groups.Groups))
 	for i := range groups.Groups {
 		g := &groups.Groups[i]
-		lag, partitions := sumLag(g.Topics, metadata, g.AbandonedTopics)
-		summary := GroupSummary{
-			Group:           g.Name,
-			Protocol:        g.Protocol,
-			Quiet:           !g.Alerts(),
-			Status:          cmp.Or(g.Verdict.Status, cluster.StatusUnknown),
-			Reason:          g.Verdict.Reason,
-			MemberErrors:    errorTexts(g.MemberErrors),
-			AbandonedTopics: g.AbandonedTopics,
-			Exemption:       g.Exemption,
-			Members:         optionalMembers(g.Members),
-			Idle:            optionalMembers(g.Idle),
-			State:           g.State,
-			Lag:             lag,
-			MaxLagSeconds:   optionalSeconds(g.LagTime),
-			Coordinator:     g.Coordinator,
-			NoOffsets:       partitions == 0 && !g.OffsetsUnknown,
-		}
+		summary := summarizeGroup(g, metadata)
 		if summary.Members != nil {
 			*summary.Members += oldMembers[g.Name]
 		}
@@ -66,6 +49,27 @@ func SummarizeGroups(s *cluster.Snapshot, groups *cluster.Groups) []GroupSummary
 	}
 	slices.SortFunc(summaries, compareGroups)
 	return summaries
+}
+
+func summarizeGroup(g *cluster.Group, metadata *cluster.TopicMetadata) GroupSummary {
+	lag, partitions := sumLag(g.Topics, metadata, g.AbandonedTopics)
+	return GroupSummary{
+		Group:           g.Name,
+		Protocol:        g.Protocol,
+		Quiet:           !g.Alerts(),
+		Status:          cmp.Or(g.Verdict.Status, cluster.StatusUnknown),
+		Reason:          g.Verdict.Reason,
+		MemberErrors:    errorTexts(g.MemberErrors),
+		AbandonedTopics: g.AbandonedTopics,
+		Exemption:       g.Exemption,
+		Members:         optionalMembers(g.Members),
+		Idle:            optionalMembers(g.Idle),
+		State:           g.State,
+		Lag:             lag,
+		MaxLagSeconds:   optionalSeconds(g.LagTime),
+		Coordinator:     g.Coordinator,
+		NoOffsets:       partitions == 0 && !g.OffsetsUnknown,
+	}
 }
 
 // sumLag returns the lag of a group, nil if the lag of a partition is unknown or there are
@@ -125,14 +129,15 @@ func sortKey[T int64 | float64](g *GroupSummary, value *T) float64 {
 // HasLag reports whether the group is known to lag.
 func (g *GroupSummary) HasLag() bool { return g.Lag != nil && *g.Lag > 0 }
 
-// SummarizeOldGroups returns the groups with offsets in ZooKeeper. Unknown lags come first,
-// then the largest.
+// SummarizeOldGroups returns the groups with offsets in ZooKeeper, the most urgent first.
 func SummarizeOldGroups(s *cluster.Snapshot, groups *cluster.Groups) []GroupSummary {
 	metadata, _ := s.Metadata.Get()
 	var summaries []GroupSummary
 	for i := range groups.Old {
 		g := &groups.Old[i]
-		if len(g.Topics) > 0 {
+		if judged := cluster.FindGroup(groups.InZooKeeper, g.Name); judged != nil {
+			summaries = append(summaries, summarizeGroup(judged, metadata))
+		} else if len(g.Topics) > 0 {
 			lag, _ := sumLag(g.Topics, metadata, nil)
 			summaries = append(summaries, GroupSummary{Group: g.Name, Members: optionalMembers(g.Members), Lag: lag, Status: cluster.StatusUnknown})
 		}

@@ -34,9 +34,12 @@ func groupRows(s *cluster.Snapshot) []groupRow {
 	}
 	summaries := api.SummarizeGroups(s, groups)
 	rows := make([]groupRow, 0, len(summaries)+len(groups.Old))
-	for _, g := range summaries {
-		row := groupRow{GroupSummary: g, Class: severityClasses[severities[cluster.GroupKey(g.Group)]]}
+	for i, g := range slices.Concat(summaries, api.SummarizeOldGroups(s, groups)) {
+		row := groupRow{GroupSummary: g, InZooKeeper: i >= len(summaries), Class: severityClasses[severities[cluster.GroupKey(g.Group)]]}
 		switch {
+		case row.InZooKeeper && cluster.FindGroup(groups.InZooKeeper, g.Group) == nil:
+			row.Class = classUnknown
+			row.Reason = "not evaluated, because the group also exists in Kafka"
 		case row.Class != classPlain:
 		case g.Status == cluster.StatusOK:
 			row.Class = classGood
@@ -44,9 +47,6 @@ func groupRows(s *cluster.Snapshot) []groupRow {
 			row.Class = classUnknown
 		}
 		rows = append(rows, row)
-	}
-	for _, g := range api.SummarizeOldGroups(s, groups) {
-		rows = append(rows, groupRow{GroupSummary: g, InZooKeeper: true, Class: classUnknown})
 	}
 	slices.SortStableFunc(rows, func(a, b groupRow) int {
 		if a.Class == classGood && b.Class == classGood {
@@ -60,8 +60,6 @@ func groupRows(s *cluster.Snapshot) []groupRow {
 // StatusText returns the status in words.
 func (g groupRow) StatusText() string {
 	switch {
-	case g.InZooKeeper:
-		return "offsets in ZooKeeper"
 	case g.Quiet && g.Status != cluster.StatusOK:
 		return strings.ReplaceAll(string(g.Status), "_", " ") + " (quiet)"
 	default:
@@ -71,6 +69,9 @@ func (g groupRow) StatusText() string {
 
 // Kind returns what the members are, or "" for consumers.
 func (g groupRow) Kind() string {
+	if g.InZooKeeper {
+		return "offsets in ZooKeeper"
+	}
 	switch g.Protocol {
 	case "", "consumer":
 		return ""
@@ -159,7 +160,7 @@ type groupContent struct {
 	groupRow
 	Stale    *Stale
 	Problems []problemCard
-	Details  *cluster.Group // empty for a group with offsets in ZooKeeper
+	Details  *cluster.Group // empty if the group was not evaluated
 	Lost     int            // messages that were deleted before the group consumed them
 	Clients  shortList[cluster.GroupClient]
 	Rows     []commitRow
@@ -174,17 +175,17 @@ func group(c *current, r *http.Request) (any, error) {
 	}
 	groups, _ := s.Groups.Get()
 	rows := c.tablesOf(s).groups
-	i := slices.IndexFunc(rows, func(g groupRow) bool { return g.Group == name })
+	inKafka := cluster.FindGroup(groups.Groups, name)
+	i := slices.IndexFunc(rows, func(g groupRow) bool { return g.Group == name && g.InZooKeeper == (inKafka == nil) })
 	if i < 0 {
 		return nil, fmt.Errorf("no group %q", name)
 	}
 	content := groupContent{groupRow: c.withCharts(rows[i : i+1])[0], Stale: stale, Details: &cluster.Group{}}
 	var commits []commitRow
-	if content.InZooKeeper {
+	if g := cmp.Or(inKafka, cluster.FindGroup(groups.InZooKeeper, name)); g == nil {
 		old := slices.IndexFunc(groups.Old, func(g cluster.OldGroup) bool { return g.Name == name })
 		commits = commitRows(s, groups.Old[old].Topics, nil)
 	} else {
-		g := &groups.Groups[slices.IndexFunc(groups.Groups, func(g cluster.Group) bool { return g.Name == name })]
 		for _, n := range g.Lost {
 			content.Lost += n
 		}

@@ -1,7 +1,10 @@
 package cluster
 
 import (
+	"iter"
 	"slices"
+	"sort"
+	"strings"
 	"time"
 )
 
@@ -60,6 +63,11 @@ type Group struct {
 	// OmitsDeletedTopics is true if the coordinator may have offsets in deleted topics that Topics lacks. Up to
 	// Kafka 0.10.1, it returns offsets only for given partitions.
 	OmitsDeletedTopics bool
+
+	// InZooKeeper is true if old consumers store the offsets there. The group then has no coordinator, and LastCommit is
+	// when one of these znodes was last written.
+	InZooKeeper bool
+	LastCommit  time.Time
 
 	// The following fields are set by package tracking.
 	SavedGroup
@@ -194,6 +202,12 @@ type OldGroup struct {
 	// partitions of.
 	Subscribed []string
 	Topics     []GroupOffsets // offsets committed to ZooKeeper, sorted by topic
+	// Owned contains the partitions that have an owner, by topic. It is nil if unknown, and without members.
+	Owned map[string][]int32
+	// LastCommit is when an offset was last written, or zero if unknown.
+	LastCommit time.Time
+	// OffsetsUnknown is true if Topics may be incomplete.
+	OffsetsUnknown bool
 }
 
 // GroupOffsets contains the committed offsets of a group for one topic.
@@ -261,6 +275,10 @@ type Commit struct {
 type Groups struct {
 	Groups []Group    // sorted by name
 	Old    []OldGroup // sorted by name; nil if ZooKeeper is not used
+	// InZooKeeper contains those of Old whose lag is judged, because they have no offsets in Kafka.
+	InZooKeeper []Group
+	// UnreadInZooKeeper contains the names of such groups that this poll could not read. It is set by package tracking.
+	UnreadInZooKeeper map[string]bool
 	// FailedCoordinators are the brokers that answered their probe, but whose groups may be incomplete.
 	FailedCoordinators []int32
 	// Limited is true if some groups without members were skipped. This happens only on
@@ -273,6 +291,37 @@ type Groups struct {
 	// OldUnknown is true if the groups in ZooKeeper could not be read. OldLimited is true
 	// if some of them were skipped because there are too many.
 	OldUnknown, OldLimited bool
+}
+
+// AllGroups yields the groups whose lag is judged, wherever they store their offsets.
+func AllGroups(groups *Groups) iter.Seq[*Group] {
+	return func(yield func(*Group) bool) {
+		for _, list := range [][]Group{groups.Groups, groups.InZooKeeper} {
+			for i := range list {
+				if !yield(&list[i]) {
+					return
+				}
+			}
+		}
+	}
+}
+
+// FindGroup returns a group from a list that is sorted by name, or nil.
+func FindGroup(groups []Group, name string) *Group {
+	i, found := sort.Find(len(groups), func(i int) int { return strings.Compare(name, groups[i].Name) })
+	if !found {
+		return nil
+	}
+	return &groups[i]
+}
+
+// CloneOffsets returns a copy whose commits may be changed.
+func CloneOffsets(topics []GroupOffsets) []GroupOffsets {
+	topics = slices.Clone(topics)
+	for i := range topics {
+		topics[i].Commits = slices.Clone(topics[i].Commits)
+	}
+	return topics
 }
 
 // UnreadGroupPartitions returns for each partition of the offsets topic whether its groups may be missing, because its

@@ -140,7 +140,7 @@ func allGroups(s *cluster.Snapshot) (all []cluster.Group, known bool) {
 		return nil, false
 	}
 	isUnchecked := func(p cluster.Problem) bool { return !p.Observed && p.Key.Kind == cluster.KindGroup }
-	return groups.Groups, !slices.ContainsFunc(s.Problems, isUnchecked)
+	return append(slices.Clip(groups.Groups), groups.InZooKeeper...), !slices.ContainsFunc(s.Problems, isUnchecked)
 }
 
 // stuckGroups is unknown while a group that may be stuck cannot be checked.

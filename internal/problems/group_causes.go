@@ -47,6 +47,9 @@ func groupCause(s *cluster.Snapshot, g *cluster.Group) (reason string, action cl
 			cluster.Step{Text: groupActions[cluster.StatusBlocked]}
 	case hasNoMembers && !g.KeepsRebalancing:
 		return causeWithoutMembers(s, g, verdict)
+	case g.InZooKeeper && g.Assigned != nil && len(g.Assigned) == 0:
+		return "its consumers are registered in ZooKeeper, but no partition has an owner",
+			cluster.Step{Text: "Look for a failed rebalance in the consumer logs, and restart the consumers."}
 	case len(g.UnreadTopics) > 0 && mayHaveStopped(verdict.Status):
 		return unreadCause(s, g)
 	case g.Symptom == cluster.CrashLoop && verdict.Status != cluster.StatusBlocked:
@@ -117,8 +120,11 @@ func unreadCause(s *cluster.Snapshot, g *cluster.Group) (reason string, action c
 		reason += ", nor " + cluster.Plural(more, "other topic", "other topics")
 	}
 	action.Text = "Start the consumer of " + first.Topic + "."
-	if !s.IsOlderThan("2.4") {
-		action.Text += " Only if the group should no longer read it, DELETE its offsets, and with them its position."
+	switch {
+	case g.InZooKeeper:
+		action.Text += " Only if the group should no longer read it, DELETE its committed offsets below /consumers in ZooKeeper."
+	case !s.IsOlderThan("2.4"):
+		action.Text += " Only if the group should no longer read it, DELETE its committed offsets for this topic."
 		action.Command = deleteOffsets(s, g, first.Topic)
 	}
 	return reason, action

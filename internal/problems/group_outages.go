@@ -85,7 +85,7 @@ func (d *detector) relate(groups []stoppedGroup) {
 func (d *detector) describeShared(groups []stoppedGroup) string {
 	first := groups[0]
 	hasOneHost := first.Host != ""
-	hasOneCoordinator := d.brokers > 1
+	hasOneCoordinator := d.brokers > 1 && !first.InZooKeeper
 	readers := map[string]int{}
 	var topics names
 	for _, g := range groups {

@@ -26,8 +26,7 @@ func (d *detector) checkGroups() {
 	}
 	d.groups = make(map[string]*cluster.Group, len(groups.Groups))
 	d.unreadGroups = d.snapshot.UnreadGroupPartitions()
-	for i := range groups.Groups {
-		g := &groups.Groups[i]
+	for g := range cluster.AllGroups(groups) {
 		d.groups[g.Name] = g
 		if g.WasUsedBriefly && !g.Quiet && waitingMessages(g, d.metadata) > 0 {
 			d.add(briefGroupProblem(g))
@@ -80,6 +79,9 @@ func (d *detector) seesGroup(p *cluster.Problem) bool {
 // lacksGroup reports whether the coordinator of a group was read, and did not list it.
 func (d *detector) lacksGroup(name string) bool {
 	if d.groups == nil || d.groups[name] != nil {
+		return false
+	}
+	if groups, _ := d.snapshot.Groups.Get(); groups.UnreadInZooKeeper[name] {
 		return false
 	}
 	return len(d.unreadGroups) == 0 || !d.unreadGroups[kafka.CoordinatorPartition(name, int32(len(d.unreadGroups)))]

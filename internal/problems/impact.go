@@ -189,8 +189,7 @@ func (i *impacts) addGroups() {
 	if !ok || len(i.offline) == 0 {
 		return
 	}
-	for j := range groups.Groups {
-		g := &groups.Groups[j]
+	for g := range cluster.AllGroups(groups) {
 		if g.Quiet || g.Members == 0 {
 			continue
 		}

@@ -76,6 +76,7 @@ func (e *groupEvaluator) start(g *cluster.Group) {
 		memory:      e.memoryOf(g.Name),
 		members:     countMembers(g, e.found),
 	}
+	e.memory.InZooKeeper = g.InZooKeeper
 	e.memory.migrate(g)
 	e.memory.observeGap(e.now)
 	if e.members > 0 {
@@ -287,6 +288,9 @@ func (e *groupEvaluator) describeRhythm() {
 
 // countMembers returns the number of members of a group, including old consumers, which register in ZooKeeper.
 func countMembers(g *cluster.Group, all *cluster.Groups) int {
+	if g.InZooKeeper {
+		return g.Members
+	}
 	i, found := slices.BinarySearchFunc(all.Old, g.Name, func(o cluster.OldGroup, name string) int { return strings.Compare(o.Name, name) })
 	old := 0
 	if found {

@@ -33,7 +33,8 @@ func (e *groupEvaluator) observeDormancy() {
 	wasFarBehind := e.oldest.age.Duration()-sinceFirstSight >= inactive
 	// Retention that overtakes a group later on is a loss.
 	wasOvertaken := sinceFirstSight < e.windowLength() && m.LateSince.IsZero() && e.isOvertaken()
-	m.Dormant = wasFarBehind || wasOvertaken
+	hadStopped := !e.group.LastCommit.IsZero() && m.Known.Sub(e.group.LastCommit) >= inactive
+	m.Dormant = hadStopped || wasFarBehind || wasOvertaken
 }
 
 // isOvertaken reports whether retention has deleted unread messages in every topic in which the group has lag.

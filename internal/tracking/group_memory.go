@@ -24,6 +24,9 @@ type GroupMemory struct {
 	// Protocol is set if the group does not consume topics. Kafka deletes such a group soon after its last member.
 	Protocol string `json:"protocol,omitempty"`
 
+	// InZooKeeper is true if the group stores its offsets there.
+	InZooKeeper bool `json:"in_zookeeper,omitempty"`
+
 	// Expected is true if the group was seen with members or new commits.
 	Expected bool `json:"expected,omitempty"`
 	// Dormant is true if it never was, and had long been inactive when it was first found.
@@ -90,7 +93,7 @@ func (m *GroupMemory) lastActive() time.Time {
 
 // expires returns when Kafka deletes the offsets of a group that stays inactive; zero if that is unknown.
 func (m *GroupMemory) expires(retention time.Duration) time.Time {
-	if m.lastActive().IsZero() || retention == 0 {
+	if m.lastActive().IsZero() || retention == 0 || m.InZooKeeper {
 		return time.Time{}
 	}
 	return m.lastActive().Add(retention)

@@ -93,6 +93,7 @@ func (p *Progress) Observe(s *cluster.Snapshot, results []TimestampOffset) {
 		return
 	}
 	p.advanceSlot(s.Finished)
+	p.chooseOffsetStorage(groups)
 	p.addLogs(metadata, groups)
 	p.observeLogs(metadata, s.Outcomes[cluster.SourceOffsets], results)
 	e := groupEvaluator{observation: &observation{
@@ -103,25 +104,43 @@ func (p *Progress) Observe(s *cluster.Snapshot, results []TimestampOffset) {
 		hasTransactions: metadata.Topic(transactionsTopic) != nil,
 		mirrors:         mirrorPrefixes(metadata),
 	}}
-	for i := range groups.Groups {
-		e.evaluate(&groups.Groups[i])
+	for g := range cluster.AllGroups(groups) {
+		e.evaluate(g)
 	}
 	p.previous = s.Finished
 	unread := s.UnreadGroupPartitions()
-	p.hadAllGroups = !slices.Contains(unread, true)
+	p.hadAllGroups = !slices.Contains(unread, true) && !groups.OldUnknown
 	p.findHandovers(s.Finished, metadata)
 	groups.Old = slices.Clone(groups.Old) // they are shared between snapshots
 	for i := range groups.Old {
-		topics := slices.Clone(groups.Old[i].Topics)
-		for j := range topics {
-			topics[j].Commits = slices.Clone(topics[j].Commits)
-		}
+		topics := cluster.CloneOffsets(groups.Old[i].Topics)
 		dropMissingPartitions(topics, metadata)
 		groups.Old[i].Topics = topics
 	}
 	groups.Expired = p.expired(s.Finished, groups.OffsetsRetention)
-	p.forget(s.Finished, unread, groups.OffsetsRetention)
+	p.forget(s.Finished, unread, groups)
 	p.prune(s.Finished)
+}
+
+// chooseOffsetStorage keeps the offsets of a group in Kafka apart from those of the same name in ZooKeeper. Those in
+// Kafka count, even while their coordinator is down.
+func (p *Progress) chooseOffsetStorage(groups *cluster.Groups) {
+	groups.InZooKeeper = slices.DeleteFunc(groups.InZooKeeper, func(g cluster.Group) bool {
+		m := p.memories[g.Name]
+		return m != nil && !m.InZooKeeper
+	})
+	groups.UnreadInZooKeeper = map[string]bool{}
+	for name, m := range p.memories {
+		switch {
+		case !m.InZooKeeper:
+		case cluster.FindGroup(groups.Groups, name) != nil:
+			m.InZooKeeper = false
+			m.Dormant = false
+			delete(p.groups, name)
+		case groups.OldUnknown, groups.OldLimited:
+			groups.UnreadInZooKeeper[name] = cluster.FindGroup(groups.InZooKeeper, name) == nil
+		}
+	}
 }
 
 // expired returns the late groups whose offsets Kafka has deleted.
@@ -155,18 +174,18 @@ func (p *Progress) Restore(saved map[string]GroupMemory) {
 
 // forget removes the memory of groups that were not found for a day, or for a week if their coordinator does not
 // answer. Unread contains that for each partition of the offsets topic.
-func (p *Progress) forget(now time.Time, unread []bool, retention time.Duration) {
+func (p *Progress) forget(now time.Time, unread []bool, groups *cluster.Groups) {
 	for name, m := range p.memories {
 		missing := now.Sub(m.Seen).Abs()
 		// A coordinator that has just moved may lack a group for a moment.
 		if missing <= p.resolution {
 			continue
 		}
-		isDeleted := !unread[kafka.CoordinatorPartition(name, int32(len(unread)))]
+		isDeleted := !unread[kafka.CoordinatorPartition(name, int32(len(unread)))] && !groups.UnreadInZooKeeper[name]
 		switch {
 		case missing >= week, isDeleted && missing >= day:
 			delete(p.memories, name)
-		case isDeleted && !m.hasExpired(retention):
+		case isDeleted && !m.hasExpired(groups.OffsetsRetention):
 			// A new group of this name has other offsets.
 			m.forgetWaiting()
 			m.ExpectedLoss = nil
@@ -203,9 +222,9 @@ func (p *Progress) advanceSlot(now time.Time) {
 
 // addLogs adds the logs of topics that groups have commits for.
 func (p *Progress) addLogs(metadata *cluster.TopicMetadata, groups *cluster.Groups) {
-	for i := range groups.Groups {
-		for j := range groups.Groups[i].Topics {
-			if topic := monitoredTopic(metadata, groups.Groups[i].Topics[j].Topic); topic != nil {
+	for g := range cluster.AllGroups(groups) {
+		for i := range g.Topics {
+			if topic := monitoredTopic(metadata, g.Topics[i].Topic); topic != nil {
 				p.addLog(topic)
 			}
 		}

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/go-zookeeper/zk"
@@ -41,12 +42,14 @@ type oldGroup struct {
 	cluster.OldGroup
 	faults faults
 	read   time.Time
+	// mu guards LastCommit while the offsets are read.
+	mu sync.Mutex
 }
 
 // OldGroups reads the groups of old high-level consumers that match. The result must not be
 // changed, and calls must not overlap. Offsets that cannot be read are unknown and have a fault.
 //
-// It reads three znodes for each group, one for each topic and one for each offset. Groups
+// It reads three znodes for each group, up to two for each topic and one for each offset. Groups
 // without members are only read every two minutes. No watches are set, since these znodes
 // change several times a second. It reads at most 2,000 groups, and fails if there are more
 // than 50,000 offsets.
@@ -82,7 +85,7 @@ func (s *Session) OldGroups(ctx context.Context, match func(group string) bool) 
 		for _, fault := range g.faults.list {
 			all.add(fault.Target, fault.Err)
 		}
-		if g.Members != 0 || len(g.Subscribed) > 0 || len(g.Topics) > 0 {
+		if g.Members != 0 || len(g.Subscribed) > 0 || len(g.Topics) > 0 || g.OffsetsUnknown {
 			out.Groups = append(out.Groups, g.OldGroup)
 		}
 	}
@@ -117,8 +120,7 @@ func (s *Session) readOldGroup(ctx context.Context, name string) (*oldGroup, err
 	if g.Members == 0 && cached != nil && time.Since(cached.read) < maxGroupAge {
 		return cached, nil
 	}
-	g.Subscribed, _, err = s.children(ctx, path+"/owners", &g.faults)
-	if err != nil {
+	if err := s.readOwners(ctx, path+"/owners", g); err != nil {
 		return nil, err
 	}
 	if len(g.Subscribed) == 0 && len(ids) > 0 { // no partition assigned yet
@@ -127,15 +129,17 @@ func (s *Session) readOldGroup(ctx context.Context, name string) (*oldGroup, err
 			return nil, err
 		}
 	}
-	topics, _, err := s.children(ctx, path+"/offsets", &g.faults)
+	topics, isListed, err := s.children(ctx, path+"/offsets", &g.faults)
 	if err != nil {
 		return nil, err
 	}
+	g.OffsetsUnknown = !isListed
 	for _, topic := range topics {
-		commits, err := s.readOldPartitions(ctx, path+"/offsets/"+topic, &g.faults)
+		commits, isListed, err := s.readOldPartitions(ctx, path+"/offsets/"+topic, &g.faults)
 		if err != nil {
 			return nil, err
 		}
+		g.OffsetsUnknown = g.OffsetsUnknown || !isListed
 		if len(commits) > 0 {
 			g.Topics = append(g.Topics, cluster.GroupOffsets{Topic: topic, Commits: commits})
 		}
@@ -143,9 +147,30 @@ func (s *Session) readOldGroup(ctx context.Context, name string) (*oldGroup, err
 	return g, nil
 }
 
-// readOldPartitions returns the partitions that have offsets, without these.
-func (s *Session) readOldPartitions(ctx context.Context, path string, f *faults) (commits []cluster.Commit, err error) {
-	names, _, err := s.children(ctx, path, f)
+// readOwners reads the topics that a group has ever owned, and the partitions that its members own now.
+func (s *Session) readOwners(ctx context.Context, path string, g *oldGroup) error {
+	topics, ok, err := s.children(ctx, path, &g.faults)
+	g.Subscribed = topics
+	if !ok || g.Members <= 0 {
+		return err
+	}
+	owned := map[string][]int32{}
+	for _, topic := range topics {
+		partitions, ok, err := s.readOldPartitions(ctx, path+"/"+topic, &g.faults)
+		if !ok {
+			return err
+		}
+		for _, p := range partitions {
+			owned[topic] = append(owned[topic], p.Partition)
+		}
+	}
+	g.Owned = owned
+	return nil
+}
+
+// readOldPartitions returns the partitions below a znode, without their offsets.
+func (s *Session) readOldPartitions(ctx context.Context, path string, f *faults) (commits []cluster.Commit, ok bool, err error) {
+	names, ok, err := s.children(ctx, path, f)
 	for _, name := range names {
 		id, err := parseID(name)
 		if err != nil {
@@ -155,7 +180,7 @@ func (s *Session) readOldPartitions(ctx context.Context, path string, f *faults)
 		commits = append(commits, cluster.Commit{Partition: id})
 	}
 	slices.SortFunc(commits, func(a, b cluster.Commit) int { return int(a.Partition) - int(b.Partition) })
-	return commits, err
+	return commits, ok, err
 }
 
 // readOldOffsets reads the committed offsets of the groups that were not read before started.
@@ -169,11 +194,7 @@ func (s *Session) readOldOffsets(ctx context.Context, groups []*oldGroup, starte
 				continue
 			}
 			for i := range t.Commits {
-				reads = append(reads, func() (err error) {
-					path := consumersPath + "/" + g.Name + "/offsets/" + t.Topic + "/" + strconv.Itoa(int(t.Commits[i].Partition))
-					t.Commits[i].Offset, err = readParsed(ctx, s, path, &g.faults, parseOldOffset)
-					return err
-				})
+				reads = append(reads, func() error { return s.readOldOffset(ctx, g, t.Topic, &t.Commits[i]) })
 			}
 		}
 	}
@@ -181,6 +202,24 @@ func (s *Session) readOldOffsets(ctx context.Context, groups []*oldGroup, starte
 		return errOldOffsets
 	}
 	return together(reads...)
+}
+
+func (s *Session) readOldOffset(ctx context.Context, g *oldGroup, topic string, c *cluster.Commit) error {
+	path := consumersPath + "/" + g.Name + "/offsets/" + topic + "/" + strconv.Itoa(int(c.Partition))
+	node, err := s.get(ctx, path)
+	if err != nil {
+		return s.ignoreZnodeError(path, err, &g.faults)
+	}
+	c.Offset, err = parseOldOffset(node.data)
+	if err != nil {
+		g.faults.add(s.target(path), s.damaged(path, err))
+	}
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if node.stat.Mtime > max(g.LastCommit.UnixMilli(), 0) {
+		g.LastCommit = time.UnixMilli(node.stat.Mtime)
+	}
+	return nil
 }
 
 // parseOldOffset parses an offset in decimal digits.

@@ -58,19 +58,23 @@ func TestOldGroups(t *testing.T) {
 		if err != nil || read.Limited {
 			t.Fatal(err, read.Limited)
 		}
+		written := time.UnixMilli(fakeCtime)
+		nothing := map[string][]int32{}
 		want := []cluster.OldGroup{
 			{
 				Name:       "active",
 				Members:    2,
+				Owned:      map[string][]int32{"other": {0}, "test": {0}},
+				LastCommit: written,
 				Subscribed: []string{"other", "test"},
 				Topics:     []cluster.GroupOffsets{{Topic: "test", Commits: []cluster.Commit{{Partition: 2, Offset: at(50)}, {Partition: 10, Offset: at(70)}}}},
 			},
-			{Name: "dead", Topics: []cluster.GroupOffsets{{Topic: "test", Commits: []cluster.Commit{{Partition: 0, Offset: at(5)}}}}},
+			{Name: "dead", LastCommit: written, Topics: []cluster.GroupOffsets{{Topic: "test", Commits: []cluster.Commit{{Partition: 0, Offset: at(5)}}}}},
 			{Name: "empty", Subscribed: []string{"test"}},
-			{Name: "in-kafka", Members: 1, Subscribed: []string{"a", "b"}},
-			{Name: "odd", Members: 1, Topics: []cluster.GroupOffsets{{Topic: "test", Commits: []cluster.Commit{{Partition: 0}, {Partition: 1}, {Partition: 3}}}}},
+			{Name: "in-kafka", Members: 1, Owned: nothing, Subscribed: []string{"a", "b"}},
+			{Name: "odd", Members: 1, Owned: nothing, LastCommit: written, Topics: []cluster.GroupOffsets{{Topic: "test", Commits: []cluster.Commit{{Partition: 0}, {Partition: 1}, {Partition: 3}}}}},
 			{Name: "secret", Members: cluster.UnknownMembers, Topics: []cluster.GroupOffsets{{Topic: "test", Commits: []cluster.Commit{{Partition: 0}}}}},
-			{Name: "waiting", Members: 1},
+			{Name: "waiting", Members: 1, Owned: nothing},
 		}
 		if diff := cmp.Diff(want, got, cmp.Comparer(func(a, b cluster.Offset) bool { return a == b }), cmp.Comparer(func(a, b cluster.Age) bool { return a == b })); diff != "" {
 			t.Error(diff)

@@ -1,0 +1,71 @@
+package poll
+
+import (
+	"context"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/zookeeper"
+)
+
+// oldGroups are the groups of old consumers, which register in ZooKeeper.
+type oldGroups struct {
+	zookeeper.OldGroups
+	failed bool
+	faults []cluster.Fault
+	readAt time.Time // start of the poll that read them
+}
+
+// readOldGroups reads the groups of old consumers from ZooKeeper, at most once per interval.
+func (r *pollState) readOldGroups(ctx context.Context) (old oldGroups) {
+	defer func() {
+		if v := recover(); v != nil {
+			old = oldGroups{failed: true, faults: []cluster.Fault{{Target: "evenkeel", Reason: cluster.ReasonPanic, Err: panicked(v)}}}
+		}
+	}()
+	if r.reader.registry == nil || r.Mode == cluster.ModeKRaft {
+		return old
+	}
+	if last := r.reader.oldGroups; !last.failed && r.Started.Sub(last.readAt) < r.reader.cfg.Poll.Interval*3/4 {
+		return last
+	}
+	var err error
+	old.readAt = r.Started
+	old.OldGroups, old.faults, err = r.reader.registry.OldGroups(ctx, r.reader.wantsGroup)
+	if err != nil {
+		old.failed = true
+		old.faults = append(old.faults, zooKeeperFault("znode /consumers", err))
+	}
+	return old
+}
+
+// oldCommitPause is twice the default interval at which old consumers commit.
+const oldCommitPause = 2 * time.Minute
+
+// addOldGroups adds the groups that store their offsets only in ZooKeeper, and remembers those that may commit to Kafka.
+func (r *pollState) addOldGroups(groups *cluster.Groups, hasOffsetsTopic bool) {
+	for _, old := range groups.Old {
+		// A switch to offsets.storage=kafka leaves the last offsets behind in ZooKeeper.
+		mayHaveSwitched := hasOffsetsTopic && old.Members > 0 && r.Started.Sub(old.LastCommit) > oldCommitPause
+		hasOffsets := len(old.Topics) > 0 || old.OffsetsUnknown
+		if !hasOffsets || mayHaveSwitched {
+			r.reader.groups.add(old.Name, r.Started, old.Subscribed...)
+		}
+		if !hasOffsets || cluster.FindGroup(groups.Groups, old.Name) != nil {
+			continue
+		}
+		g := cluster.Group{
+			Name:           old.Name,
+			Coordinator:    anyBroker,
+			Members:        old.Members,
+			Idle:           cluster.UnknownMembers,
+			Assigned:       old.Owned,
+			Topics:         cluster.CloneOffsets(old.Topics),
+			OffsetsUnknown: old.OffsetsUnknown,
+			InZooKeeper:    true,
+			LastCommit:     old.LastCommit,
+		}
+		r.reader.configureGroup(&g)
+		groups.InZooKeeper = append(groups.InZooKeeper, g)
+	}
+}
