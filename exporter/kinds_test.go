@@ -29,6 +29,9 @@ var otherProblems = []func(*sceneSnapshot, int){
 	func(s *sceneSnapshot, _ int) { s.FailedElection = &cluster.FailedElection{Ended: s.Finished, Count: 1} },
 	func(s *sceneSnapshot, _ int) { s.topic.DeletionRequested = s.Finished.Add(-2 * time.Hour) },
 	func(s *sceneSnapshot, _ int) { s.Traffic.Unmatched = []string{"^typo"} },
+	func(s *sceneSnapshot, _ int) {
+		s.Groups = cluster.NewResult(&cluster.Groups{UnmatchedObjectives: []string{"^typo"}})
+	},
 	func(s *sceneSnapshot, _ int) { s.HiddenTopics = true },
 	func(s *sceneSnapshot, _ int) { s.Unconfirmed = true },
 	func(s *sceneSnapshot, _ int) { s.Groups = cluster.NewResult(&cluster.Groups{Limited: true}) },

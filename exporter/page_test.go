@@ -98,6 +98,7 @@ func TestPageShowsGroups(t *testing.T) {
 	expect(t, e, "/clusters/a/groups?q=FINE+12&sort=-name", "1 to 10 of 10", "!quiet")
 	expect(t, e, "/clusters/a/groups?show=unhealthy", "1 to 2 of 2", "&lt;bad&gt;", "workers")
 	expect(t, e, "/clusters/a/groups/%3Cbad%3E%2F..", "&lt;client&gt;", "10.0.0.1", `<span class="state warn">stalled</span>`, "Why:")
+	expect(t, e, "/clusters/a/groups/%3Cbad%3E%2F..", "quiet:", "console-consumer", `^&lt;bad&gt;/\.\.$`)
 	expect(t, e, "/clusters/a/groups/old", "offsets in ZooKeeper", ">7<")
 	expect(t, e, "/clusters/a/topics/t", "&lt;bad&gt;")
 	if res, text := fetch(t, e, "GET", "/clusters/a/groups/missing"); res.StatusCode != http.StatusNotFound || !strings.Contains(text, "There is no group") {
@@ -106,6 +107,14 @@ func TestPageShowsGroups(t *testing.T) {
 	const exemption = "Behind, but no alert: group &lt;green&gt; has taken over"
 	expect(t, e, "/clusters/a/groups", exemption)
 	expect(t, e, "/clusters/a/groups/quiet", exemption)
+}
+
+func TestPageShowsUnusedGroups(t *testing.T) {
+	e := newExporter(t, twoClusters, Options{})
+	s := snapshottest.Groups(cluster.Group{Name: "active"}, cluster.Group{Name: "retired", Abandoned: true})
+	e.watchers[0].Handle(poll.Result{Snapshot: s})
+	expect(t, e, "/clusters/a", `groups?show=unused">1 unused group`)
+	expect(t, e, "/clusters/a/groups?show=unused", "groups/retired", "!groups/active")
 }
 
 func TestPageFoldsStoppedGroups(t *testing.T) {

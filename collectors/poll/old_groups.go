@@ -11,6 +11,8 @@ import (
 // oldGroups are the groups of old consumers, which register in ZooKeeper.
 type oldGroups struct {
 	zookeeper.OldGroups
+	// names includes the groups that are not monitored.
+	names  []string
 	failed bool
 	faults []cluster.Fault
 	readAt time.Time // start of the poll that read them
@@ -31,7 +33,10 @@ func (r *pollState) readOldGroups(ctx context.Context) (old oldGroups) {
 	}
 	var err error
 	old.readAt = r.Started
-	old.OldGroups, old.faults, err = r.reader.registry.OldGroups(ctx, r.reader.wantsGroup)
+	old.OldGroups, old.faults, err = r.reader.registry.OldGroups(ctx, func(name string) bool {
+		old.names = append(old.names, name)
+		return r.reader.wantsGroup(name)
+	})
 	if err != nil {
 		old.failed = true
 		old.faults = append(old.faults, zooKeeperFault("znode /consumers", err))

@@ -72,7 +72,7 @@ func (r *pollState) joinGroups(all []coordinatedGroups, errs []error, old oldGro
 	metadata, _ := r.Metadata.Get()
 	for i := range all {
 		// Groups imply that the topic exists but is hidden.
-		if all[i].listed > 0 && metadata.Topic(cluster.OffsetsTopic) == nil {
+		if len(all[i].listed) > 0 && metadata.Topic(cluster.OffsetsTopic) == nil {
 			hidden = true
 		}
 		if errs[i] != nil {
@@ -112,11 +112,28 @@ func (r *pollState) joinGroups(all []coordinatedGroups, errs []error, old oldGro
 			groups.FailedCoordinators = append(groups.FailedCoordinators, all[i].node.ID)
 		}
 	}
+	groups.UnmatchedObjectives = r.unmatchedObjectives(all, old)
 	r.reader.oldGroups = old
 	r.addOldGroups(groups, metadata.Topic(cluster.OffsetsTopic) != nil)
 	r.reader.groups.forget(r.Started)
 	r.Groups = cluster.NewResult(groups)
 	return faults, nil
+}
+
+// unmatchedObjectives returns the patterns of the objectives that apply to no group, on any shard.
+func (r *pollState) unmatchedObjectives(all []coordinatedGroups, old oldGroups) []string {
+	cfg := r.reader.cfg.Groups
+	if len(cfg.Objectives) == 0 {
+		return nil
+	}
+	names := slices.Clone(old.names)
+	for i := range all {
+		names = slices.AppendSeq(names, maps.Keys(all[i].topics))
+		for _, g := range all[i].listed {
+			names = append(names, g.Name)
+		}
+	}
+	return config.UnmatchedObjectives(cfg, names)
 }
 
 // mergeGroups returns the groups of all coordinators, sorted by name. While a coordinator changes, and
@@ -171,10 +188,10 @@ type coordinatedGroups struct {
 	node       kafka.Node
 	identity   kafka.Identity
 
-	faults     []cluster.Fault // the first of each reason
-	incomplete bool            // a group may be missing because of an error
-	truncated  bool            // there are more unlisted groups than are read
-	listed     int             // number of listed groups of all protocol types
+	faults     []cluster.Fault     // the first of each reason
+	incomplete bool                // a group may be missing because of an error
+	truncated  bool                // there are more unlisted groups than are read
+	listed     []kafka.ListedGroup // includes the groups that are not monitored
 	hasNoList  bool
 	groups     []cluster.Group
 	topics     map[string][]string          // by group: topics that it consumes
@@ -210,7 +227,7 @@ func (g *coordinatedGroups) read(ctx context.Context) error {
 	if g.OutdatedBroker != nil {
 		g.incomplete = g.incomplete || *g.OutdatedBroker == g.node.ID || g.identity.IsMigrating
 	}
-	g.listed = len(listed)
+	g.listed = listed
 	g.monitored = map[string]kafka.ListedGroup{}
 	listed = append(listed, g.deletedGroups(listed)...)
 	byType := map[string][]string{}

@@ -49,7 +49,7 @@ func (r *pollState) readOffsets(ctx context.Context) {
 // monitoredByLeader returns the partitions of monitored topics that have a leader. With sharding, these are the shard's
 // topics and those that its groups consume.
 func (r *pollState) monitoredByLeader(metadata *cluster.TopicMetadata) map[int32]map[string][]int32 {
-	consumed := r.committedTopics()
+	consumed := r.consumedTopics()
 	led := partitionsByLeader(metadata, func(t *cluster.Topic) bool {
 		isWanted := consumed[t.Name] || r.reader.cfg.Shard.Owns(t.Name)
 		return t.IsMonitored() && isWanted
@@ -80,12 +80,15 @@ func partitionsByLeader(metadata *cluster.TopicMetadata, wanted func(*cluster.To
 	return led
 }
 
-// committedTopics returns the topics with committed offsets. It is only needed with sharding.
-func (r *pollState) committedTopics() map[string]bool {
+// consumedTopics returns the topics in which groups have offsets or partitions. It is only needed with sharding.
+func (r *pollState) consumedTopics() map[string]bool {
 	topics := map[string]bool{}
 	if groups, ok := r.Groups.Get(); ok && !r.reader.cfg.Shard.Whole() {
-		for i := range groups.Groups {
-			for _, t := range groups.Groups[i].Topics {
+		for g := range cluster.AllGroups(groups) {
+			for topic := range g.Assigned {
+				topics[topic] = true
+			}
+			for _, t := range g.Topics {
 				topics[t.Topic] = true
 			}
 		}

@@ -27,6 +27,8 @@ type GroupSummary struct {
 	AbandonedTopics []string `json:"abandoned_topics,omitempty"`
 	// Exemption says why the group does not alert, although it is behind.
 	Exemption string `json:"exemption,omitempty"`
+	// Unused is true if the group causes no alerts although groups.quiet does not match it.
+	Unused bool `json:"-"`
 	// NoOffsets: the group has no committed offsets and therefore no lag.
 	NoOffsets bool `json:"-"`
 }
@@ -57,6 +59,7 @@ func summarizeGroup(g *cluster.Group, metadata *cluster.TopicMetadata) GroupSumm
 		Group:           g.Name,
 		Protocol:        g.Protocol,
 		Quiet:           !g.Alerts(),
+		Unused:          g.Abandoned && !g.Quiet,
 		Status:          cmp.Or(g.Verdict.Status, cluster.StatusUnknown),
 		Reason:          g.Verdict.Reason,
 		MemberErrors:    errorTexts(g.MemberErrors),

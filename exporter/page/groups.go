@@ -11,6 +11,7 @@ import (
 	"github.com/evenkeel/evenkeel/exporter/api"
 	"github.com/evenkeel/evenkeel/exporter/watch"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/problems"
 )
 
@@ -60,6 +61,8 @@ func groupRows(s *cluster.Snapshot) []groupRow {
 // StatusText returns the status in words.
 func (g groupRow) StatusText() string {
 	switch {
+	case g.Unused:
+		return "unused"
 	case g.Quiet && g.Status != cluster.StatusOK:
 		return strings.ReplaceAll(string(g.Status), "_", " ") + " (quiet)"
 	default:
@@ -135,9 +138,13 @@ func groups(c *current, r *http.Request) (any, error) {
 		rows = c.tablesOf(s).groups
 		content.Missing = api.MissingGroups(s, all)
 	}
+	show := func(g *groupRow) bool { return g.Class == classBad || g.Class == classWarn }
+	if r.FormValue("show") == "unused" {
+		show = func(g *groupRow) bool { return g.Unused }
+	}
 	content.Rows, content.Table = selectRows(r, rows,
 		func(g *groupRow) string { return g.Group },
-		func(g *groupRow) bool { return g.Class == classBad || g.Class == classWarn },
+		show,
 		column[groupRow]{"name", func(a, b *groupRow) int { return strings.Compare(a.Group, b.Group) }},
 		column[groupRow]{"lag", func(a, b *groupRow) int { return largestFirst(a.Lag, b.Lag) }},
 		column[groupRow]{"behind", func(a, b *groupRow) int { return largestFirst(a.MaxLagSeconds, b.MaxLagSeconds) }},
@@ -163,8 +170,11 @@ type groupContent struct {
 	Details  *cluster.Group // empty if the group was not evaluated
 	Lost     int            // messages that were deleted before the group consumed them
 	Clients  shortList[cluster.GroupClient]
-	Rows     []commitRow
-	Table    *tableState
+	// QuietYAML and MaxLagYAML change the configuration for a group that has a problem.
+	QuietYAML  string
+	MaxLagYAML string
+	Rows       []commitRow
+	Table      *tableState
 }
 
 func group(c *current, r *http.Request) (any, error) {
@@ -194,6 +204,10 @@ func group(c *current, r *http.Request) (any, error) {
 		commits = commitRows(s, g.Topics, g.Owners())
 	}
 	content.Problems = c.problemCards(problems.SubjectGroup, name)
+	if cfg := c.watcher.Config.Groups; len(content.Problems) > 0 {
+		content.QuietYAML = config.SuggestQuiet(cfg, name)
+		content.MaxLagYAML = config.SuggestMaxLag(cfg, name, problems.SuggestedMaxLag(content.Details))
+	}
 	slices.SortStableFunc(commits, func(a, b commitRow) int {
 		return cmp.Or(compareClasses(a.Class, b.Class), largestFirst(a.Lag, b.Lag), comparePartitions(&a, &b))
 	})

@@ -22,15 +22,16 @@ const (
 )
 
 type overviewContent struct {
-	Problems    []problemCard // with all details
-	More        []problemCard // in a line each
-	Notes       []problemCard // that need nobody
-	Brokers     []brokerRow
-	AllBrokers  int
-	StaleGroups *Stale
-	Groups      []groupRow
-	AllGroups   int
-	Events      []history.Event
+	Problems     []problemCard // with all details
+	More         []problemCard // in a line each
+	Notes        []problemCard // that need nobody
+	Brokers      []brokerRow
+	AllBrokers   int
+	StaleGroups  *Stale
+	Groups       []groupRow
+	AllGroups    int
+	UnusedGroups int
+	Events       []history.Event
 }
 
 func overview(c *current, _ *http.Request) (any, error) {
@@ -48,6 +49,11 @@ func overview(c *current, _ *http.Request) (any, error) {
 		groups := c.tablesOf(s).groups
 		content.Groups = c.withCharts(groups[:min(len(groups), overviewGroups)])
 		content.AllGroups = len(groups)
+		for i := range groups {
+			if groups[i].Unused {
+				content.UnusedGroups++
+			}
+		}
 	}
 	return content, nil
 }

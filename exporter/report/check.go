@@ -130,7 +130,9 @@ func Check(ctx context.Context, cfg *config.Config, opts CheckOptions) (cluster.
 		if !opts.JSON {
 			shown.Problems = problems.Fold(s.Problems)
 		}
-		reports = append(reports, clusterReport{describe(&shown), newGroupsReport(s), elections})
+		groups := newGroupsReport(s)
+		groups.NotEvaluated = s.Finished.Sub(file.Cluster(s.Cluster).Problems.At) > cluster.MaxSavedAge
+		reports = append(reports, clusterReport{describe(&shown), groups, elections})
 	}
 	if opts.JSON {
 		return worst, writeJSON(opts.Out, map[string]any{"verdict": worst.String(), "clusters": reports})

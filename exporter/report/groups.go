@@ -20,6 +20,8 @@ type groupsReport struct {
 	LargestLag   *api.GroupSummary  `json:"largest_lag,omitempty"` // group that lags the most, which may be normal
 	Attention    []api.GroupSummary `json:"look,omitempty"`        // groups that need attention and are not among the problems, the most urgent first
 	More         int                `json:"more,omitempty"`        // groups that need attention but are not listed
+	// NotEvaluated is true without a recent state file, since a single poll cannot show that a group is lagging.
+	NotEvaluated bool `json:"lag_alerts_not_evaluated,omitempty"`
 }
 
 type groupCounts struct {
@@ -29,6 +31,10 @@ type groupCounts struct {
 	LagUnknown     int  `json:"lag_unknown"`
 	Quiet          int  `json:"quiet"`         // never listed
 	Old            *int `json:"old,omitempty"` // groups of old consumers with offsets in ZooKeeper; nil if unknown
+	// Unused counts the groups that evenkeel itself keeps from alerting, including old consumers.
+	Unused int `json:"unused,omitempty"`
+	// configuredQuiet is Quiet without the unused groups.
+	configuredQuiet int
 }
 
 // newGroupsReport summarizes the groups of a snapshot.
@@ -39,8 +45,9 @@ func newGroupsReport(s *cluster.Snapshot) groupsReport {
 	}
 	all := api.SummarizeGroups(s, groups)
 	r := groupsReport{groupCounts: countGroups(all), Missing: api.MissingGroups(s, groups)}
-	old := len(api.SummarizeOldGroups(s, groups))
-	r.Old = api.Optional(old, !groups.OldUnknown)
+	old := countGroups(api.SummarizeOldGroups(s, groups))
+	r.Old = api.Optional(old.Total, !groups.OldUnknown)
+	r.Unused += old.Unused
 	for i := range all {
 		g := &all[i]
 		switch {
@@ -78,6 +85,11 @@ func countGroups(groups []api.GroupSummary) *groupCounts {
 		if g.Quiet {
 			c.Quiet++
 		}
+		if g.Unused {
+			c.Unused++
+		} else if g.Quiet {
+			c.configuredQuiet++
+		}
 	}
 	return c
 }
@@ -97,7 +109,7 @@ func (r *groupsReport) lines() []string {
 		text string
 	}{
 		{r.MembersUnknown, "with unknown members"}, {r.LagUnknown, "with unknown lag"},
-		{r.Quiet, "quiet"}, {old, "of old consumers in ZooKeeper"},
+		{r.configuredQuiet, "quiet"}, {old, "of old consumers in ZooKeeper"},
 	} {
 		if part.n > 0 {
 			head += ", " + cluster.Count(part.n) + " " + part.text
@@ -110,6 +122,12 @@ func (r *groupsReport) lines() []string {
 		head += fmt.Sprintf(", largest lag: %s (%s)", api.Plural(int(*g.Lag), "message"), cluster.Printable(g.Group))
 	}
 	lines := []string{head}
+	if r.NotEvaluated && r.Total+old > 0 {
+		lines = append(lines, "  Lag alerts were not evaluated: that needs the state file of a running evenkeel.")
+	}
+	if r.Unused > 0 {
+		lines = append(lines, "  No alerts for "+api.Plural(r.Unused, "unused group")+": see Groups > Unused on the status page.")
+	}
 	for _, text := range r.Missing {
 		lines = append(lines, "  "+text)
 	}

@@ -102,3 +102,9 @@ func TestGroupsReportWithoutProblems(t *testing.T) {
 		t.Errorf("listed twice: %+v", r.Attention)
 	}
 }
+
+func TestUnusedGroupsAreCounted(t *testing.T) {
+	r := newGroupsReport(snapshottest.Groups(cluster.Group{Name: "a", Abandoned: true}, cluster.Group{Name: "b", Abandoned: true, Quiet: true}))
+	r.NotEvaluated = true
+	snapshottest.Contains(t, strings.Join(r.lines(), "\n"), "1 quiet", "1 unused group", "state file")
+}

@@ -279,6 +279,8 @@ type Groups struct {
 	InZooKeeper []Group
 	// UnreadInZooKeeper contains the names of such groups that this poll could not read. It is set by package tracking.
 	UnreadInZooKeeper map[string]bool
+	// UnmatchedObjectives are the patterns in groups.objectives that apply to none of the groups that were read.
+	UnmatchedObjectives []string
 	// FailedCoordinators are the brokers that answered their probe, but whose groups may be incomplete.
 	FailedCoordinators []int32
 	// Limited is true if some groups without members were skipped. This happens only on

@@ -152,9 +152,13 @@ type Groups struct {
 	AssignedOnly bool        `yaml:"assigned_only"`
 	Watch        []string    `yaml:"watch"` // groups to read on releases that do not list them
 	Objectives   []Objective `yaml:"objectives"`
-	// Quiet matches the groups that never alert; nil: none.
-	Quiet *regexp.Regexp `yaml:"quiet"`
+	// QuietPatterns match the groups that never alert. Quiet combines them, and is nil if there are none.
+	QuietPatterns Patterns       `yaml:"quiet"`
+	Quiet         *regexp.Regexp `yaml:"-"`
 }
+
+// Patterns are regular expressions. A single one need not be written as a list.
+type Patterns []*regexp.Regexp
 
 // Objective is the maximum lag of some groups.
 type Objective struct {
@@ -182,9 +186,9 @@ func defaultCluster() Cluster {
 		Poll:   Poll{Interval: DefaultPollInterval},
 		Topics: Topics{Filter: all, PerPartition: PerPartitionAuto},
 		Groups: Groups{
-			Filter:       all,
-			PerPartition: true,
-			Quiet:        regexp.MustCompile(`^(console-consumer-\d+|anonymous\..*)$`),
+			Filter:        all,
+			PerPartition:  true,
+			QuietPatterns: Patterns{regexp.MustCompile(`^(console-consumer-\d+|anonymous\..*)$`)},
 		},
 		Rebalance: Rebalance{
 			Mode:       ModeOff,
@@ -259,12 +263,27 @@ func (g Groups) Objective(group string) (o Objective, ok bool) {
 	if g.IsQuiet(group) {
 		return Objective{}, false
 	}
-	for _, o := range g.Objectives {
-		if o.Match == nil || o.Match.MatchString(group) {
-			return o, true
-		}
+	if i := g.findObjective(group); i >= 0 {
+		return g.Objectives[i], true
 	}
 	return defaultObjective, true
+}
+
+func (g Groups) findObjective(group string) int {
+	return slices.IndexFunc(g.Objectives, func(o Objective) bool { return o.Match == nil || o.Match.MatchString(group) })
+}
+
+// UnmatchedObjectives returns the patterns of the objectives that are the first match for none of some groups.
+func UnmatchedObjectives(g Groups, groups []string) (patterns []string) {
+	for i, o := range g.Objectives {
+		applies := func(group string) bool {
+			return o.Match.MatchString(group) && g.findObjective(group) == i && g.Match(group)
+		}
+		if o.Match != nil && !slices.ContainsFunc(groups, applies) {
+			patterns = append(patterns, o.Match.String())
+		}
+	}
+	return patterns
 }
 
 // IsQuiet reports whether a group never alerts.
@@ -298,6 +317,7 @@ func (c *Cluster) validate() error {
 		within("poll", c.Poll.validate()),
 		within("topics", c.Topics.validate()),
 		within("groups", c.Groups.validate()),
+		within("groups", c.Groups.combineQuiet()),
 		within("rebalance", c.Rebalance.validate()),
 		within("probe", c.Probe.validate()),
 		within("risks", c.Risks.validate()),
@@ -407,6 +427,21 @@ func (t *Topics) validate() error {
 func (g *Groups) validate() error {
 	if i := slices.Index(g.Watch, ""); i >= 0 {
 		return errorAt(fmt.Sprintf("watch[%d]", i), "must be the name of a consumer group")
+	}
+	return nil
+}
+
+func (g *Groups) combineQuiet() (err error) {
+	var texts []string
+	for _, pattern := range g.QuietPatterns {
+		g.Quiet = pattern
+		texts = append(texts, "(?:"+pattern.String()+")")
+	}
+	if len(texts) > 1 {
+		g.Quiet, err = parseExpression(strings.Join(texts, "|"))
+	}
+	if err != nil {
+		return errorAt("quiet", "%w", err)
 	}
 	return nil
 }

@@ -144,9 +144,10 @@ func TestDefaults(t *testing.T) {
 		Poll:   Poll{Interval: 15 * time.Second, Timeout: 10 * time.Second},
 		Topics: Topics{Filter: Filter{Include: every}, PerPartition: PerPartitionAuto},
 		Groups: Groups{
-			Filter:       Filter{Include: every},
-			PerPartition: true,
-			Quiet:        regexp.MustCompile(`^(console-consumer-\d+|anonymous\..*)$`),
+			Filter:        Filter{Include: every},
+			PerPartition:  true,
+			QuietPatterns: Patterns{regexp.MustCompile(`^(console-consumer-\d+|anonymous\..*)$`)},
+			Quiet:         regexp.MustCompile(`^(console-consumer-\d+|anonymous\..*)$`),
 		},
 		Rebalance: Rebalance{
 			Mode:       ModeOff,

@@ -140,6 +140,9 @@ func (s *source) read(n *yaml.Node, v reflect.Value, tag reflect.StructTag, path
 	if n.Kind == yaml.AliasNode {
 		n = n.Alias
 	}
+	if patterns, ok := reflect.TypeAssert[*Patterns](v.Addr()); ok {
+		return s.readPatterns(n, patterns, path)
+	}
 	_, isExpression := reflect.TypeAssert[*regexp.Regexp](v)
 	switch {
 	case v.Kind() == reflect.Pointer && !isExpression:
@@ -160,6 +163,18 @@ func (s *source) read(n *yaml.Node, v reflect.Value, tag reflect.StructTag, path
 		return errorAt(path, "%w", err)
 	}
 	return nil
+}
+
+// readPatterns replaces the default. An empty pattern matches nothing.
+func (s *source) readPatterns(n *yaml.Node, patterns *Patterns, path string) (err error) {
+	list := []*regexp.Regexp{nil}
+	if n.Kind == yaml.ScalarNode {
+		err = s.read(n, reflect.ValueOf(list).Index(0), "", path)
+	} else {
+		err = s.readList(n, reflect.ValueOf(&list).Elem(), "", path)
+	}
+	*patterns = slices.DeleteFunc(list, func(pattern *regexp.Regexp) bool { return pattern == nil })
+	return err
 }
 
 // readSecret reads a password, where a part that YAML drops is hard to find.

@@ -8,11 +8,12 @@ import (
 )
 
 const (
-	deleteGroup    = "If nobody needs the group, delete it and its position with kafka-consumer-groups.sh (from Kafka 1.1)."
+	deleteGroup    = "If it is retired, add it to groups.quiet, or delete the group and its committed offsets with kafka-consumer-groups.sh (Kafka 1.1 and later)."
 	checkJob       = "This group assigns partitions manually, as Flink does. Check that its application is running, and that its checkpoints succeed."
 	waitForGroup   = "Wait until it has caught up."
-	startConsumers = "Start its consumers. " + deleteGroup
-	checkCrashes   = "Find out why its consumers exit: check the logs of their previous runs for a message that they cannot process, " +
+	startConsumers = "If the application should be running, restart its consumers. If it is a batch job, raise its max_lag in groups.objectives. " +
+		deleteGroup + " The group's page in evenkeel has the YAML for both settings."
+	checkCrashes = "Find out why its consumers exit: check the logs of their previous runs for a message that they cannot process, " +
 		"and look for out-of-memory kills and failed health checks. If the processes keep running, max.poll.interval.ms may be too short."
 	checkPolling = "Check first whether its consumers need longer than max.poll.interval.ms for a batch: " +
 		"then increase that, or decrease max.poll.records. Otherwise look for consumers that crash or lose their connection."
@@ -101,7 +102,7 @@ func causeWithoutMembers(s *cluster.Snapshot, g *cluster.Group, verdict cluster.
 	case commitsWithoutMembers(g):
 		return verdict.Reason, cluster.Step{Text: groupActions[verdict.Status]}
 	case g.MembersSeen.IsZero():
-		return verdict.Reason, cluster.Step{Text: "Check whether its application runs. " + deleteGroup}
+		return verdict.Reason, cluster.Step{Text: startConsumers}
 	}
 	reason = "it has had no members since " + inUTC(g.MembersSeen)
 	if len(g.UnreadTopics) == 0 {
@@ -151,30 +152,4 @@ func describeWait(g *cluster.Group) string {
 		text += " (usually up to " + cluster.Duration(g.UsualWait) + ")"
 	}
 	return text
-}
-
-// objectiveAdvice returns which objective would fit a late group, if its wait may be normal.
-func objectiveAdvice(g *cluster.Group, now time.Time) string {
-	isSteady := now.Sub(g.LateSince) > 2*g.Waited.Duration()
-	switch {
-	case g.Critical, g.UsualWait > 0, len(g.UnreadTopics) > 0, !g.Waited.Known():
-		return ""
-	case isSteady && cluster.IsReading(g.Verdict.Status):
-		return fmt.Sprintf(" If it is always this far behind, it stays late until it has an objective that fits, such as max_lag: %s.",
-			fittingObjective(g.Waited.Duration()))
-	case g.Waited.Duration() <= g.EarlierWait+g.EarlierWait/4:
-		return fmt.Sprintf(" Its messages have waited for %s before. If that repeats at even intervals, evenkeel learns it. "+
-			"An objective with max_lag: %s ends such alerts at once.", cluster.Duration(g.EarlierWait), fittingObjective(g.EarlierWait))
-	default:
-		return ""
-	}
-}
-
-// fittingObjective returns a round time that is at least a quarter longer than a wait.
-func fittingObjective(wait time.Duration) string {
-	wait += wait / 4
-	if wait < 2*time.Hour {
-		return fmt.Sprintf("%dm", (wait/(5*time.Minute)+1)*5)
-	}
-	return fmt.Sprintf("%dh", wait/time.Hour+1)
 }

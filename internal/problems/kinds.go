@@ -75,6 +75,7 @@ var kinds = []kind{
 	{"unexpected messages", SubjectTopic, rankGroup, (*detector).checkUnexpectedMessages, (*detector).seesTraffic, []*Alert{alertUnexpectedMessages}},
 	{"idle", SubjectCluster, rankGroup, (*detector).checkIdle, (*detector).seesIdle, []*Alert{alertTopicSilent}},
 	{"topic objective", SubjectCluster, rankSource, (*detector).checkTopicObjectives, seesMetadata, []*Alert{alertDegraded}},
+	{"group objective", SubjectCluster, rankSource, (*detector).checkGroupObjectives, (*detector).seesGroupObjective, nil},
 	{"certificate", SubjectCluster, rankUnstable, (*detector).checkCertificates, (*detector).seesCertificates, []*Alert{alertCertificateExpiring}},
 	{"hidden topics", SubjectCluster, rankSource, (*detector).checkPermissions, seesGroups, []*Alert{alertCollectorFailing}},
 	{"local", SubjectCluster, rankSource, (*detector).checkLocal, needsNothing, []*Alert{alertCollectorFailing}},

@@ -2,6 +2,7 @@ package problems
 
 import (
 	"cmp"
+	"regexp"
 	"slices"
 	"time"
 
@@ -78,8 +79,10 @@ type Tracker struct {
 	// OnlyGroups is set for the shards that export no alerts on the cluster. If they cannot read their groups,
 	// that needs an alert of its own, whatever the cause.
 	OnlyGroups bool
-	current    map[cluster.ProblemKey]finding
-	savedAt    time.Time
+	// Quiet matches the groups that have no problems, whether or not they can be read. It may be nil.
+	Quiet   *regexp.Regexp
+	current map[cluster.ProblemKey]finding
+	savedAt time.Time
 	// last is the detector of the last snapshot, or nil before the first.
 	last *detector
 }
@@ -121,6 +124,9 @@ func (ps *Tracker) follow(detected *detector) (current, started, resolved []clus
 	alerts := alertStates(ps.problems())
 	seen := make(map[cluster.ProblemKey]bool)
 	for _, p := range detected.problems {
+		if ps.isQuiet(p.Key) {
+			continue
+		}
 		old, ongoing := ps.current[p.Key]
 		seen[p.Key] = true
 		p.Observed = true
@@ -173,6 +179,9 @@ func (ps *Tracker) resolve(d *detector, seen map[cluster.ProblemKey]bool, now ti
 		}
 		switch {
 		case seen[key]:
+		case ps.isQuiet(key):
+			delete(ps.current, key)
+			resolved = append(resolved, p.Problem)
 		case p.restored && now.Sub(p.Since) < p.Lasts:
 			p.Observed = true // nothing can refute a past event
 			ps.current[key] = p
@@ -190,6 +199,10 @@ func (ps *Tracker) resolve(d *detector, seen map[cluster.ProblemKey]bool, now ti
 		}
 	}
 	return resolved
+}
+
+func (ps *Tracker) isQuiet(key cluster.ProblemKey) bool {
+	return key.Kind == cluster.KindGroup && ps.Quiet != nil && ps.Quiet.MatchString(key.Subject)
 }
 
 func (ps *Tracker) problems() []cluster.Problem {

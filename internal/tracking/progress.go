@@ -220,12 +220,18 @@ func (p *Progress) advanceSlot(now time.Time) {
 	}
 }
 
-// addLogs adds the logs of topics that groups have commits for.
+// addLogs adds the logs of topics that groups have commits for, or whose partitions they own.
 func (p *Progress) addLogs(metadata *cluster.TopicMetadata, groups *cluster.Groups) {
 	for g := range cluster.AllGroups(groups) {
 		for i := range g.Topics {
 			if topic := monitoredTopic(metadata, g.Topics[i].Topic); topic != nil {
 				p.addLog(topic)
+			}
+		}
+		// The first message in an empty topic must be noticed, too.
+		for name := range g.Assigned {
+			if _, hasOffsets := findTopic(g.Topics, name); !hasOffsets && monitoredTopic(metadata, name) != nil {
+				p.addLog(metadata.Topic(name)).used = true
 			}
 		}
 	}
@@ -306,7 +312,6 @@ const minGroupRetention = 5 * time.Minute
 // kept, even if the commits or log offsets could not be read in this poll.
 func (p *Progress) prune(now time.Time) {
 	for _, t := range p.logs {
-		t.used = false
 		for i := range t.logs {
 			t.logs[i].needed = math.MaxInt64
 		}
@@ -337,6 +342,7 @@ func (p *Progress) prune(now time.Time) {
 	}
 	maps.DeleteFunc(p.logs, func(_ string, t *topicLog) bool { return !t.used })
 	for _, t := range p.logs {
+		t.used = false
 		for i := range t.logs {
 			t.logs[i].prune()
 		}

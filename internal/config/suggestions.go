@@ -1,0 +1,57 @@
+package config
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// The suggestions in this file replace one key in the groups section of a cluster, so they repeat what it contains now.
+
+// SuggestQuiet returns the YAML that keeps a group from alerting.
+func SuggestQuiet(g Groups, group string) string {
+	var b strings.Builder
+	b.WriteString("      quiet:\n")
+	for _, pattern := range append(slices.Clip(g.QuietPatterns), exactly(group)) {
+		fmt.Fprintf(&b, "        - %s\n", quotePattern(pattern))
+	}
+	return b.String()
+}
+
+// SuggestMaxLag returns the YAML that gives a group another max_lag, with its current severity.
+func SuggestMaxLag(g Groups, group string, maxLag time.Duration) string {
+	own, _ := g.Objective(group)
+	own.Match = exactly(group)
+	own.MaxLag = maxLag
+	others := slices.DeleteFunc(slices.Clone(g.Objectives), func(o Objective) bool { return quotePattern(o.Match) == quotePattern(own.Match) })
+	var b strings.Builder
+	b.WriteString("      objectives:\n")
+	for _, o := range slices.Insert(others, 0, own) {
+		fmt.Fprintf(&b, "        - {match: %s, max_lag: %s, severity: %s}\n", quotePattern(o.Match), FormatDuration(o.MaxLag), o.Severity)
+	}
+	return b.String()
+}
+
+// FormatDuration writes a duration as people do in the configuration file, such as 26h or 1h30m.
+func FormatDuration(d time.Duration) string {
+	return strings.NewReplacer("h0m0s", "h", "m0s", "m").Replace(d.String())
+}
+
+// exactly returns the pattern for one name. Each byte that is not UTF-8 becomes U+FFFD, as it does in matching.
+func exactly(name string) *regexp.Regexp {
+	return regexp.MustCompile("^" + regexp.QuoteMeta(string([]rune(name))) + "$")
+}
+
+func quotePattern(pattern *regexp.Regexp) string {
+	if pattern == nil {
+		return "''"
+	}
+	text := strings.ReplaceAll(pattern.String(), "${", "$${")
+	if strings.ContainsFunc(text, func(r rune) bool { return r < ' ' || r > '~' }) {
+		return strconv.QuoteToASCII(text)
+	}
+	return "'" + strings.ReplaceAll(text, "'", "''") + "'"
+}

@@ -1,0 +1,67 @@
+package problems
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/config"
+)
+
+// checkGroupObjectives adds the objectives that have no effect. That is information, because their groups may not exist yet.
+func (d *detector) checkGroupObjectives() {
+	groups, _ := d.snapshot.Groups.Get()
+	if d.groups == nil || groups.OldUnknown || slices.Contains(d.unreadGroups, true) {
+		return
+	}
+	for _, pattern := range groups.UnmatchedObjectives {
+		d.add(cluster.Problem{
+			Key: cluster.ProblemKey{Subject: pattern}, Severity: cluster.SeverityInfo,
+			Text:   "The pattern " + cluster.Printable(pattern) + " in groups.objectives applies to no consumer group",
+			Reason: "its groups do not exist, are excluded or hidden from evenkeel, or match an earlier objective",
+			Action: "Check the pattern for typos, or remove the objective.",
+		})
+	}
+}
+
+func (d *detector) seesGroupObjective(p *cluster.Problem) bool {
+	groups, ok := d.snapshot.Groups.Get()
+	return ok && !slices.Contains(groups.UnmatchedObjectives, p.Key.Subject)
+}
+
+// SuggestedMaxLag returns an objective that would fit a late group if its lag is normal. A group that has not been seen to
+// run is assumed to run daily.
+func SuggestedMaxLag(g *cluster.Group) time.Duration {
+	wait := max(g.Waited.Duration(), g.EarlierWait, g.MaxLag)
+	if g.Members == 0 && g.EarlierWait == 0 && wait < 24*time.Hour {
+		return 26 * time.Hour
+	}
+	return fittingObjective(wait)
+}
+
+// objectiveAdvice returns which objective would fit a late group, if its wait may be normal.
+func objectiveAdvice(g *cluster.Group, now time.Time) string {
+	isSteady := now.Sub(g.LateSince) > 2*g.Waited.Duration()
+	switch {
+	case g.Critical, g.UsualWait > 0, len(g.UnreadTopics) > 0, !g.Waited.Known():
+		return ""
+	case isSteady && cluster.IsReading(g.Verdict.Status):
+		return fmt.Sprintf(" If it is always this far behind, it stays late until it has an objective that fits, such as max_lag: %s.",
+			config.FormatDuration(fittingObjective(g.Waited.Duration())))
+	case g.Waited.Duration() <= g.EarlierWait+g.EarlierWait/4:
+		return fmt.Sprintf(" Its messages have waited for %s before. If that repeats at even intervals, evenkeel learns it. "+
+			"An objective with max_lag: %s ends such alerts at once.", cluster.Duration(g.EarlierWait), config.FormatDuration(fittingObjective(g.EarlierWait)))
+	default:
+		return ""
+	}
+}
+
+// fittingObjective returns a round time that is at least a quarter longer than a wait.
+func fittingObjective(wait time.Duration) time.Duration {
+	wait += wait / 4
+	if wait < 2*time.Hour {
+		return wait.Truncate(5*time.Minute) + 5*time.Minute
+	}
+	return wait.Truncate(time.Hour) + time.Hour
+}

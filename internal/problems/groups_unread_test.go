@@ -1,0 +1,36 @@
+package problems
+
+import (
+	"regexp"
+	"testing"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
+)
+
+// TestQuietResolvesEveryAlert has the problems that outlast what a poll shows of their group.
+func TestQuietResolvesEveryAlert(t *testing.T) {
+	for name, c := range map[string]struct {
+		groups cluster.Groups
+		lasts  time.Duration
+	}{
+		"lost messages":          {lasts: dataLossPeriod},
+		"expired offsets":        {groups: cluster.Groups{Expired: []cluster.ExpiredGroup{{Name: "g"}}}},
+		"unreadable coordinator": {groups: cluster.Groups{FailedCoordinators: []int32{0}}},
+		"unreadable ZooKeeper":   {groups: cluster.Groups{UnreadInZooKeeper: map[string]bool{"g": true}}},
+	} {
+		for quiet, wantsProblem := range map[string]bool{"^other$": true, "^g$": false} {
+			w := newWatched()
+			w.problems.Quiet = regexp.MustCompile(quiet)
+			saved := cluster.Problem{Key: cluster.GroupKey("g"), Severity: cluster.SeverityWarning, Since: clustertest.T0, Lasts: c.lasts}
+			w.problems.Restore(Saved{At: clustertest.T0, Problems: []cluster.Problem{saved}}, clustertest.T0)
+			for i := range 3 {
+				s := clustertest.NewSnapshot(time.Duration(i)*time.Minute, clustertest.Metadata(), clustertest.Brokers("up")...)
+				s.Groups = cluster.NewResult(&c.groups)
+				w.poll(s)
+			}
+			clustertest.Equal(t, name+" with quiet: "+quiet, w.last.Problem(saved.Key) != nil, wantsProblem)
+		}
+	}
+}
