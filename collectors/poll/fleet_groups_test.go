@@ -50,6 +50,29 @@ var patterns = []pattern{
 		f.scheduleDeployments(g)
 	}},
 	{blueGreen, 2, (*fleet).scheduleTurns},
+	{"checkpoints", 4, (*fleet).scheduleCheckpoints},
+	{"replays", 4, (*fleet).scheduleReplays},
+}
+
+// scheduleCheckpoints lets a group commit every 4 to 12 minutes, like a Flink job or a file sink.
+func (f *fleet) scheduleCheckpoints(g *fleetGroup) {
+	g.keepsMember = true
+	g.hasNoMembers = f.random.IntN(2) == 0
+	period := 4 + f.random.IntN(9)
+	for at := f.random.IntN(period); at < f.end; at += period {
+		g.runs[at] = true
+	}
+}
+
+// scheduleReplays stops a group for some minutes about every ten days, and resets its offsets by up to two days.
+func (f *fleet) scheduleReplays(g *fleetGroup) {
+	fill(g.runs, 0, len(g.runs), true)
+	g.capacity = int64(g.partition.Topic.Rate * 60 * float64(5+f.random.IntN(50)))
+	g.resets = map[int]time.Duration{}
+	for at := 3*minutesOfDay + f.random.IntN(minutesOfDay); at < f.end; at += minutesOfDay + f.random.IntN(18*minutesOfDay) {
+		fill(g.runs, at-2, 3+f.random.IntN(5), false)
+		g.resets[at] = time.Duration(1+f.random.IntN(48)) * time.Hour
+	}
 }
 
 // job returns the schedule of a job that runs once in a period, and starts up to jitter minutes late.
@@ -137,7 +160,10 @@ type fleetGroup struct {
 	runs     []bool
 	failures []failure
 	// keepsMember is true if the group has a member between its runs.
-	keepsMember bool
+	keepsMember  bool
+	hasNoMembers bool
+	// resets contains by the minute how far the offsets are moved back.
+	resets map[int]time.Duration
 	// capacity is how many messages it reads in a minute, and delay how long it lets each one wait.
 	capacity int64
 	delay    time.Duration
@@ -206,6 +232,10 @@ func (f *fleet) register(g *fleetGroup) {
 func (g *fleetGroup) work(minute int) {
 	offset := g.Commits[g.partition.Topic.Name][0]
 	copy(g.twin[1:], g.twin[:])
+	if back := g.resets[minute]; back > 0 && !g.isBehind {
+		offset = g.partition.OffsetSince(time.Now().Add(-back))
+		fill(g.twin[:], 0, len(g.twin), offset)
+	}
 	if g.runs[minute] {
 		g.twin[0] = g.read(g.twin[0])
 		switch g.failures[minute] {
@@ -217,7 +247,7 @@ func (g *fleetGroup) work(minute int) {
 	}
 	g.Commit(g.partition, offset)
 	g.Members = 0
-	if isStarted := g.runs[minute] || g.keepsMember; isStarted && g.failures[minute] != stops {
+	if isStarted := g.runs[minute] || g.keepsMember; isStarted && !g.hasNoMembers && g.failures[minute] != stops {
 		g.Members = 1
 	}
 	g.longestWait = max(g.longestWait, g.partition.Age(g.twin[0]))

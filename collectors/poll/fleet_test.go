@@ -195,7 +195,7 @@ func (f *fleet) check() {
 	}
 	f.scores("lag above 15 minutes", func(g *fleetGroup) []int { return g.threshold.alerts })
 	scores := f.scores("evenkeel", func(g *fleetGroup) []int { return starts[g.Name] })
-	for name, percent := range map[string]int{"steady": 99, "steady" + failsDaily: 97} {
+	for name, percent := range map[string]int{"steady": 99, "steady" + failsDaily: 97, "checkpoints": 95, "replays": 90} {
 		s := scores[name]
 		if s.outages == 0 || s.inTime*100 < s.outages*percent || s.falseAlerts > 0 {
 			f.t.Errorf("%s: %d of %d outages alert in time, want %d %%; %d false alerts", name, s.inTime, s.outages, percent, s.falseAlerts)
