@@ -8,7 +8,7 @@ import (
 )
 
 const (
-	deleteGroup    = "If it is retired, add it to groups.quiet, or delete the group and its committed offsets with kafka-consumer-groups.sh (Kafka 1.1 and later)."
+	deleteGroup    = "If it is retired, add it to groups.quiet, or delete the group and its committed offsets as the runbook describes."
 	checkJob       = "This group assigns partitions manually, as Flink does. Check that its application is running, and that its checkpoints succeed."
 	waitForGroup   = "Wait until it has caught up."
 	startConsumers = "If the application should be running, restart its consumers. If it is a batch job, raise its max_lag in groups.objectives. " +

@@ -20,7 +20,8 @@ func (d *detector) checkGroupObjectives() {
 			Key: cluster.ProblemKey{Subject: pattern}, Severity: cluster.SeverityInfo,
 			Text:   "The pattern " + cluster.Printable(pattern) + " in groups.objectives applies to no consumer group",
 			Reason: "its groups do not exist, are excluded or hidden from evenkeel, or match an earlier objective",
-			Action: "Check the pattern for typos, or remove the objective.",
+			Action: "Check the pattern for typos, and that its consumers are running. " +
+				"Kafka 0.10.1 and earlier do not list stopped groups: add those to groups.watch.",
 		})
 	}
 }

@@ -73,7 +73,7 @@ func (e *groupEvaluator) start(g *cluster.Group) {
 		observation: e.observation,
 		group:       g,
 		history:     e.historyOf(g.Name),
-		memory:      e.memoryOf(g.Name),
+		memory:      e.memoryOf(g),
 		members:     countMembers(g, e.found),
 	}
 	e.memory.InZooKeeper = g.InZooKeeper
@@ -105,15 +105,19 @@ func (o *observation) historyOf(group string) *groupHistory {
 }
 
 // memoryOf returns the memory of a group. A group is only known to be new if the previous snapshot had all groups.
-func (o *observation) memoryOf(group string) *GroupMemory {
-	m := o.memories[group]
+func (o *observation) memoryOf(g *cluster.Group) *GroupMemory {
+	m := o.memories[g.Name]
 	if m == nil {
-		m = &GroupMemory{Format: memoryFormat, Known: o.now, Established: !o.hadAllGroups}
+		isNew := o.hadAllGroups
+		if g.InZooKeeper {
+			isNew = o.hadOldGroups
+		}
+		m = &GroupMemory{Format: memoryFormat, Known: o.now, Established: !isNew}
 		if o.now.Sub(o.previous) <= handoverTime {
 			m.ActiveSince = o.now
-			m.IsBrief = o.hadAllGroups
+			m.IsBrief = isNew
 		}
-		o.memories[group] = m
+		o.memories[g.Name] = m
 	}
 	return m
 }
@@ -291,10 +295,9 @@ func countMembers(g *cluster.Group, all *cluster.Groups) int {
 	if g.InZooKeeper {
 		return g.Members
 	}
-	i, found := slices.BinarySearchFunc(all.Old, g.Name, func(o cluster.OldGroup, name string) int { return strings.Compare(o.Name, name) })
 	old := 0
-	if found {
-		old = all.Old[i].Members
+	if registered := findOldGroup(all, g.Name); registered != nil {
+		old = registered.Members
 	}
 	isOldUnknown := all.OldUnknown || old == cluster.UnknownMembers
 	switch {
@@ -305,6 +308,14 @@ func countMembers(g *cluster.Group, all *cluster.Groups) int {
 	default:
 		return g.Members + old
 	}
+}
+
+func findOldGroup(all *cluster.Groups, name string) *cluster.OldGroup {
+	i, found := slices.BinarySearchFunc(all.Old, name, func(o cluster.OldGroup, name string) int { return strings.Compare(o.Name, name) })
+	if !found {
+		return nil
+	}
+	return &all.Old[i]
 }
 
 // commonHost returns the host of all members, or "" if there are several.

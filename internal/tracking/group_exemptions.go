@@ -37,19 +37,25 @@ func (e *groupEvaluator) observeDormancy() {
 	m.Dormant = hadStopped || wasFarBehind || wasOvertaken
 }
 
-// isOvertaken reports whether retention has deleted unread messages in every topic in which the group has lag.
+// isOvertaken reports whether the committed offset is before the log start in every partition with unread messages.
 func (e *groupEvaluator) isOvertaken() (isOvertaken bool) {
 	for _, offsets := range e.group.Topics {
 		topic := monitoredTopic(e.metadata, offsets.Topic)
-		if topic == nil || hasNoLag(&offsets, topic) {
+		if topic == nil {
 			continue
 		}
-		isOvertaken = slices.ContainsFunc(offsets.Commits, func(c cluster.Commit) bool {
+		for _, c := range offsets.Commits {
+			lag, known := offsets.Lag(c, topic)
 			p := topic.Partition(c.Partition)
-			return p != nil && c.Offset.Before(p.Start)
-		})
-		if !isOvertaken {
-			return false
+			switch {
+			case !known, p == nil:
+				return false
+			case c.Offset.Before(p.Start):
+				// In an idle partition, retention may only have deleted transaction markers.
+				isOvertaken = isOvertaken || lag > maxMarkers || p.Start.Before(p.End)
+			case lag > 0:
+				return false
+			}
 		}
 	}
 	return isOvertaken

@@ -121,10 +121,11 @@ func (e *groupEvaluator) updateLate(age time.Duration) {
 		m.setOnTime()
 		m.Wait.Backlog = age
 	case !m.LateSince.IsZero():
-		// The consumers may be started a while after the reset.
+		// The consumers may be started a while after the reset. That excuses the group once.
 		isReplaying := !m.ReplaySince.IsZero() && g.Verdict.Status == cluster.StatusCatchingUp
 		if isReplaying && e.worksOffBacklog(age) {
 			m.setOnTime()
+			m.ReplaySince = time.Time{}
 		}
 	case e.isInRhythm(age):
 		g.Exemption = fmt.Sprintf("it waits in its usual rhythm, and is late after %s", cluster.Duration(longestUsual(m.Wait.Usual)))
@@ -134,6 +135,7 @@ func (e *groupEvaluator) updateLate(age time.Duration) {
 		m.LateSince = e.now
 		// The alert of a new group must not end when its members die.
 		m.IsBrief = false
+		m.Established = m.Established || g.Critical
 	}
 }
 
@@ -160,7 +162,11 @@ func (e *groupEvaluator) worksOffBacklog(age time.Duration) bool {
 		return false
 	}
 	// A replay has until its first commits to show that it is catching up.
-	if e.now.Sub(m.ReplaySince) < e.windowLength()+min(2*m.CommitInterval, e.group.MaxLag) {
+	grace := e.windowLength()
+	if e.members > 0 || m.MembersSeen.IsZero() {
+		grace += min(2*m.CommitInterval, e.group.MaxLag)
+	}
+	if e.now.Sub(m.ReplaySince) < grace {
 		return true
 	}
 	if status != cluster.StatusUnknown {

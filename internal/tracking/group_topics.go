@@ -51,8 +51,10 @@ func (e *groupEvaluator) observeManualAssignment() {
 	}
 	// In a group that once had members, a single change may be an offset reset.
 	m.KnowsTopics = m.KnowsTopics || g.Protocol == "" || m.Dormant || !m.CommitsChanged.IsZero()
+	// A group that had no lag at first sight and then became late has been consuming all of its topics.
+	hasFallenBehind := m.CommitsChanged.IsZero() && !m.LateSince.IsZero() && m.Oldest.After(m.Known)
 	for _, offsets := range g.Topics {
-		if e.history.hasAdvanced(offsets) || hasNoLag(&offsets, e.metadata.Topic(offsets.Topic)) {
+		if hasFallenBehind || e.history.hasAdvanced(offsets) || hasNoLag(&offsets, e.metadata.Topic(offsets.Topic)) {
 			m.setConsumed(offsets.Topic)
 		}
 	}
@@ -142,10 +144,11 @@ func (e *groupEvaluator) addUncommitted() {
 	}
 }
 
-// lastAssigned returns the partitions of the members. During a rebalance, it returns those that were waiting for a first
-// commit, so that their wait does not start again.
+// lastAssigned returns the partitions of the members. While they have none, it returns those that were waiting for a
+// first commit, so that neither a rebalance nor a crash resolves the alert.
 func (e *groupEvaluator) lastAssigned() map[string][]int32 {
-	if e.group.Assigned != nil || !e.group.State.IsRebalancing() {
+	remembers := e.group.State.IsRebalancing() || e.isDeclared()
+	if e.group.Assigned != nil || !remembers {
 		return e.group.Assigned
 	}
 	assigned := map[string][]int32{}

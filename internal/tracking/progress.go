@@ -32,6 +32,7 @@ type Progress struct {
 	// previous is the time of the last snapshot with groups. hadAllGroups is true if all of their coordinators answered.
 	previous     time.Time
 	hadAllGroups bool
+	hadOldGroups bool
 }
 
 // OffsetLookups contains the offsets that the next poll should query in addition to log
@@ -109,7 +110,8 @@ func (p *Progress) Observe(s *cluster.Snapshot, results []TimestampOffset) {
 	}
 	p.previous = s.Finished
 	unread := s.UnreadGroupPartitions()
-	p.hadAllGroups = !slices.Contains(unread, true) && !groups.OldUnknown
+	p.hadAllGroups = !slices.Contains(unread, true)
+	p.hadOldGroups = !groups.OldUnknown
 	p.findHandovers(s.Finished, metadata)
 	groups.Old = slices.Clone(groups.Old) // they are shared between snapshots
 	for i := range groups.Old {
@@ -189,6 +191,10 @@ func (p *Progress) forget(now time.Time, unread []bool, groups *cluster.Groups) 
 			// A new group of this name has other offsets.
 			m.forgetWaiting()
 			m.ExpectedLoss = nil
+			// From now on, its offsets in ZooKeeper count.
+			if old := findOldGroup(groups, name); old != nil && len(old.Topics) > 0 {
+				delete(p.memories, name)
+			}
 		}
 	}
 }
