@@ -134,9 +134,26 @@ func (e *groupEvaluator) lagTime(p cluster.PartitionName, l *log, offset int64) 
 	return cluster.UnknownAge
 }
 
-// lookUp requests a lookup from the next poll, at most one for each log.
+// lookupPriority decides which group gets the one lookup that a log has in each poll.
+type lookupPriority int8
+
+const (
+	priorityUnseen lookupPriority = iota
+	priorityConsumed
+	priorityDeclared
+)
+
+// lookUp requests a lookup from the next poll. An age takes several lookups, so retired groups must not go first.
 func (e *groupEvaluator) lookUp(p cluster.PartitionName, at time.Time) {
-	if _, exists := e.lookups.Since[p.Topic][p.Partition]; !exists {
+	priority := priorityUnseen
+	switch {
+	case e.isDeclared():
+		priority = priorityDeclared
+	case e.memory.hasConsumed(p.Topic):
+		priority = priorityConsumed
+	}
+	if other, exists := e.priorities[p]; !exists || priority > other {
+		e.priorities[p] = priority
 		request(e.lookups.Since, p.Topic, p.Partition, at)
 	}
 }

@@ -19,6 +19,8 @@ type observation struct {
 	hasTransactions bool
 	// mirrors contains the prefixes of the topics that MirrorMaker copies.
 	mirrors []string
+	// priorities has an entry for each timestamp lookup that the next poll will make.
+	priorities map[cluster.PartitionName]lookupPriority
 }
 
 // groupEvaluator evaluates one group of a snapshot.

@@ -104,6 +104,7 @@ func (p *Progress) Observe(s *cluster.Snapshot, results []TimestampOffset) {
 		found:           groups,
 		hasTransactions: metadata.Topic(transactionsTopic) != nil,
 		mirrors:         mirrorPrefixes(metadata),
+		priorities:      map[cluster.PartitionName]lookupPriority{},
 	}}
 	for g := range cluster.AllGroups(groups) {
 		e.evaluate(g)
