@@ -34,6 +34,7 @@ type settings struct {
 	excludedTopic string
 	excludedGroup string
 	quietGroup    string
+	watchedGroup  string
 	objective     objective
 	traffic       trafficObjective
 	mode          string
@@ -46,6 +47,13 @@ type objective struct {
 	group    string
 	severity string
 	maxLag   time.Duration
+}
+
+func (o objective) String() string {
+	if o.group == "" {
+		return ""
+	}
+	return fmt.Sprintf("{match: %s, severity: %s, max_lag: %s}", o.group, o.severity, o.maxLag)
 }
 
 // trafficObjective is the entry of topics.objectives, if it has a topic. Without maxSilence, it expects nothing.
@@ -71,7 +79,6 @@ func newSettings() *settings {
 		excludedTopic: nothing,
 		excludedGroup: nothing,
 		quietGroup:    nothing,
-		objective:     objective{group: nothing, severity: "warning", maxLag: time.Minute},
 		mode:          "auto",
 	}
 }
@@ -87,6 +94,9 @@ func (s *settings) maxLag(group string) time.Duration {
 func (s *settings) isCritical(group string) bool {
 	return group == s.objective.group && s.objective.severity == "critical"
 }
+
+// matters reports whether a group is critical or watched.
+func (s *settings) matters(group string) bool { return s.isCritical(group) || group == s.watchedGroup }
 
 // overrides returns the entries of alerts.overrides.
 func (s *settings) overrides() string {
@@ -109,7 +119,7 @@ clusters:
   - {name: prod, %s,
      poll: {interval: %s},
      topics: {exclude: %s, objectives: [%s]},
-     groups: {exclude: %s, quiet: %s, objectives: [{match: %s, severity: %s, max_lag: %s}]},
+     groups: {exclude: %s, quiet: %s, watch: [%s], objectives: [%s]},
      rebalance: {mode: %q, settle: %s, lock_path: ""}}
 `
 
@@ -157,7 +167,7 @@ func (i *instance) load() (*config.Config, error) {
 	}
 	return config.Parse("evenkeel.yml", fmt.Appendf(nil, configuration, i.stateFile(), s.overrides(), i.life.Addresses(), s.interval,
 		s.excludedTopic, s.traffic,
-		s.excludedGroup, s.quietGroup, s.objective.group, s.objective.severity, s.objective.maxLag, s.mode, settle))
+		s.excludedGroup, s.quietGroup, s.watchedGroup, s.objective, s.mode, settle))
 }
 
 func (i *instance) isRunning() bool { return i.exporter != nil }

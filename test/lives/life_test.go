@@ -97,15 +97,13 @@ func play(t *testing.T, s script) (v *violation, covered coverage) {
 
 func newLife(t *testing.T, s script) *life {
 	l := &life{
-		Cluster:    simulation.New(simulation.Releases[s.release]),
-		t:          t,
-		settings:   newSettings(),
-		started:    time.Now(),
-		nextMinute: time.Now().Add(time.Minute),
-		requested:  make(chan struct{}, 1),
-		alerts:     newAlertInvariants(),
-		coverage:   coverage{demanded: map[string]bool{}},
-		reported:   map[string]bool{},
+		Cluster:   simulation.New(simulation.Releases[s.release]),
+		t:         t,
+		settings:  newSettings(),
+		requested: make(chan struct{}, 1),
+		alerts:    newAlertInvariants(),
+		coverage:  coverage{demanded: map[string]bool{}},
+		reported:  map[string]bool{},
 	}
 	l.settings.alertsOnRisks = slices.ContainsFunc(s.steps, func(line string) bool {
 		return slices.ContainsFunc(riskSteps, func(risky step) bool { return risky.text == findStep(line).text })
@@ -127,6 +125,11 @@ func newLife(t *testing.T, s script) *life {
 	l.AddGroup("search", "clicks").Delete()
 	l.AddGroup(workerGroup).Protocol = "connect"
 	l.Groups[workerGroup].Run(workers, 0)
+	if slices.Contains(s.steps, beginWithOldGroups) {
+		l.addOldGroups()
+	}
+	l.started = time.Now()
+	l.nextMinute = l.started.Add(time.Minute)
 	l.evenkeel = newInstance(l)
 	if slices.ContainsFunc(s.steps, func(line string) bool { return strings.HasSuffix(line, "start evenkeel") }) {
 		l.twin = newInstance(l)
@@ -304,6 +307,21 @@ func (l *life) stopFor(d time.Duration) {
 	}
 }
 
+// loseState starts evenkeel and its twin again with empty directories, as in a new pod without a volume.
+func (l *life) loseState() {
+	for _, i := range l.instances() {
+		i.stop()
+		i.dir = i.newDirectory()
+	}
+	l.change(func() {
+		l.settings.isPaused = false
+		l.truth.forgetObservations()
+	})
+	for _, i := range l.instances() {
+		i.start()
+	}
+}
+
 // How long a cluster is watched after it has healed. Some alerts count what happened in the last hour.
 const (
 	minHealthy = 15 * time.Minute
@@ -314,6 +332,10 @@ const (
 func (l *life) heal() {
 	if l.settings.traffic.topic != "" {
 		removeTrafficObjective(l, nil)
+	}
+	// An objective that applies to no group is reported.
+	if l.settings.objective.group == l.settings.excludedGroup {
+		reload(func(s *settings, _ arguments) { s.objective = objective{} })(l, nil)
 	}
 	l.change(l.healInfrastructure)
 	l.change(l.healApplications)
@@ -364,6 +386,7 @@ func (l *life) healApplications() {
 		topics := slices.Concat(g.Topics, slices.Collect(maps.Keys(g.Commits)))
 		slices.Sort(topics)
 		g.Topics = slices.Compact(topics)
+		l.truth.groups[g.Name].retiredFrom = ""
 		g.Run(1, simulation.Unlimited)
 	}
 	l.Groups[workerGroup].Run(workers, 0)
@@ -371,6 +394,13 @@ func (l *life) healApplications() {
 
 // deleteEverything deletes the topics and groups, and checks that evenkeel has forgotten them a day later.
 func (l *life) deleteEverything() {
+	// evenkeel keeps asking for a watched group, and reports an objective that applies to no group.
+	if l.settings.watchedGroup != "" || l.settings.objective.group != "" {
+		reload(func(s *settings, _ arguments) {
+			s.watchedGroup = ""
+			s.objective = objective{}
+		})(l, nil)
+	}
 	l.change(func() {
 		for _, t := range l.Topics {
 			if t.Name != cluster.OffsetsTopic {

@@ -144,7 +144,7 @@ const (
 	dayEach = 40
 )
 
-// openings are the first steps of half of the lives, one of each row. They cause alerts, so that later steps meet some.
+// openings are the first steps of many lives, one of each row. They cause alerts, so that later steps meet some.
 var openings = [][]string{
 	{"", "", "subscribe group GROUP to TOPICS"},
 	{"", "", "", "stop broker BROKER", "kill broker BROKER", "stop the Connect workers"},
@@ -152,6 +152,15 @@ var openings = [][]string{
 	{"wait 6m"},
 	{"stop group GROUP", "stop group GROUP", "hang group GROUP", "keep group GROUP rebalancing"},
 	{"wait 12m", "wait 25m", "wait 40m"},
+}
+
+// stateLossOpenings let evenkeel lose its state file while a critical or watched group is lagging.
+var stateLossOpenings = [][]string{
+	{"watch group GROUP", "give group GROUP a critical objective of OBJECTIVE"},
+	{"", "stop group GROUP", "hang group GROUP", "subscribe group GROUP to TOPICS"},
+	{"wait 12m", "wait 40m"},
+	{"lose the state file"},
+	{"", "wait 25m"},
 }
 
 // repairOpenings are the first steps of other lives. They lead to repairs, often of large topics on tight disks.
@@ -206,7 +215,11 @@ func generate(seed uint64) script {
 	// Bugs need several changes to the same subject, so half of the steps share their group and topic.
 	favorites := arguments{}
 	fill(random, "GROUP TOPIC", favorites)
-	for _, choices := range choose(random, [][][]string{nil, openings, openings, openings, repairOpenings, repairOpenings}) {
+	if random.IntN(4) == 0 {
+		s.steps = append(s.steps, beginWithOldGroups)
+		favorites["GROUP"] = choose(random, []string{favorites["GROUP"], "invoices", "reports", "flink", "audit"})
+	}
+	for _, choices := range choose(random, [][][]string{nil, openings, openings, openings, repairOpenings, repairOpenings, stateLossOpenings}) {
 		if lines := choose(random, choices); lines != "" {
 			s.steps = append(s.steps, strings.Split(fill(random, lines, favorites), "; ")...)
 		}

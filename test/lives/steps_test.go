@@ -246,6 +246,7 @@ var restartSteps = []step{
 	{text: "restart evenkeel", do: func(l *life, _ arguments) { l.evenkeel.restart() }},
 	{text: "kill and start evenkeel", do: func(l *life, _ arguments) { l.evenkeel.killAndStart() }},
 	{text: "stop evenkeel for DOWNTIME", do: func(l *life, a arguments) { l.stopFor(a.duration("DOWNTIME")) }},
+	{text: "lose the state file", do: func(l *life, _ arguments) { l.loseState() }},
 }
 
 var settingSteps = []step{
@@ -254,6 +255,7 @@ var settingSteps = []step{
 	{text: "exclude group GROUP", undo: "exclude no group", do: reload(func(s *settings, a arguments) { s.excludedGroup = a["GROUP"] })},
 	{text: "exclude no group", do: reload(func(s *settings, _ arguments) { s.excludedGroup = nothing })},
 	{text: "make group GROUP quiet", do: reload(func(s *settings, a arguments) { s.quietGroup = a["GROUP"] })},
+	{text: "watch group GROUP", do: reload(func(s *settings, a arguments) { s.watchedGroup = a["GROUP"] })},
 	{text: "give group GROUP a SEVERITY objective of OBJECTIVE", do: reload(func(s *settings, a arguments) {
 		s.objective = objective{group: a["GROUP"], severity: a["SEVERITY"], maxLag: a.duration("OBJECTIVE")}
 	})},
@@ -264,6 +266,7 @@ var settingSteps = []step{
 }
 
 var timeSteps = []step{
+	{text: beginWithOldGroups, do: func(*life, arguments) {}},
 	{text: "wait DURATION", do: func(l *life, a arguments) { l.wait(a.duration("DURATION")) }},
 	{text: "wait until DELAY into the next poll", do: func(l *life, a arguments) { l.waitIntoPoll(a.duration("DELAY")) }},
 	{text: "follow the advice", do: func(l *life, _ arguments) { l.followAdvice() }},
@@ -294,7 +297,12 @@ func onTopic(do func(*life, *topic, arguments)) action {
 }
 
 func onGroup(do func(*life, *group, arguments)) action {
-	return onCluster(func(l *life, a arguments) { do(l, l.Groups[a["GROUP"]], a) })
+	return onCluster(func(l *life, a arguments) {
+		if g := l.Groups[a["GROUP"]]; g != nil {
+			l.truth.groups[g.Name].retiredFrom = ""
+			do(l, g, a)
+		}
+	})
 }
 
 func onBroker(do func(*life, *broker)) action {

@@ -12,10 +12,14 @@ const statusTime = 11 * time.Minute
 
 // groupTruth is what has happened to a group.
 type groupTruth struct {
-	// consuming contains since when members have consumed each topic in sight of evenkeel, and expected the topics
+	// consuming contains since when members have consumed each topic in sight of evenkeel, and consumed the topics
 	// for which that has lasted long enough to be noticed.
 	consuming map[string]time.Time
-	expected  map[string]bool
+	consumed  map[string]bool
+	// expected contains the topics in which its lag must alert.
+	expected map[string]bool
+	// retiredFrom is a topic in which its lag must not alert; see oldGroups. Any step that changes the group clears it.
+	retiredFrom string
 	// wait is the age of its oldest unread message.
 	wait time.Duration
 	// outage is since when the script keeps its application from reading. It is zero while that runs, even as a job.
@@ -27,6 +31,8 @@ type groupTruth struct {
 	// created is when Kafka last did not have the group, and used when it last had members in sight of evenkeel.
 	created time.Time
 	used    time.Time
+	// complete is since when evenkeel can see all of its Connect workers.
+	complete time.Time
 	// lag is the number of unread messages, and caughtUp when that last fell.
 	lag      int64
 	caughtUp time.Time
@@ -45,22 +51,28 @@ type groupTruth struct {
 	isPastMissed bool
 }
 
+func newGroupTruth() *groupTruth {
+	return &groupTruth{
+		consuming:  map[string]time.Time{},
+		consumed:   map[string]bool{},
+		expected:   map[string]bool{},
+		seenLosses: map[string]time.Time{},
+	}
+}
+
 func (t *truth) observeGroup(g *group) {
 	known := t.groups[g.Name]
 	if known == nil {
-		known = &groupTruth{consuming: map[string]time.Time{}, expected: map[string]bool{}, seenLosses: map[string]time.Time{}}
+		known = newGroupTruth()
 		t.groups[g.Name] = known
 	}
 	t.observeGroupAccess(g, known)
 	t.observeMissedPast(g, known)
 	if g.Name == workerGroup {
-		if g.Members < workers {
-			f := t.demandAfter(statusTime, "workers are missing", 5*time.Minute, about("KafkaGroupMembersMissing", g.Name))
-			// The time for the status starts again when the group can be read again.
-			f.isHidden = t.isObstructed() || t.isWarmingUp(g.Name) || time.Since(known.hidden) < statusTime
-		}
+		t.observeWorkers(g, known)
 		return
 	}
+	t.observeRetirement(g, known)
 	t.observeConsumption(g, known)
 	t.observeWaits(g, known)
 	t.observeLosses(g, known)
@@ -74,9 +86,24 @@ func (t *truth) observeGroup(g *group) {
 	}
 }
 
+// observeWorkers adds a fault if Connect workers that evenkeel has seen are gone.
+func (t *truth) observeWorkers(g *group, known *groupTruth) {
+	missing := about("KafkaGroupMembersMissing", g.Name)
+	t.allow(g.Members < workers, missing)
+	known.complete = since(known.complete, g.Members == workers && !t.isHidden(g.Name))
+	if t.hasLastedAPoll(known.complete) {
+		known.used = time.Now()
+	}
+	if g.Members < workers && !known.used.IsZero() {
+		f := t.demandAfter(statusTime, "workers are missing", 5*time.Minute, missing)
+		// The time for the status starts again when the group can be read again.
+		f.isHidden = t.isObstructed() || t.isWarmingUp(g.Name) || time.Since(known.hidden) < statusTime
+	}
+}
+
 // isUsedBriefly reports whether a group was only used in its first quarter of an hour, which the documentation exempts.
 func (t *truth) isUsedBriefly(g *group, known *groupTruth) bool {
-	if g.Members > 0 || known.created.IsZero() || t.settings.isCritical(g.Name) {
+	if g.Members > 0 || known.created.IsZero() || t.settings.matters(g.Name) {
 		return false
 	}
 	return known.used.Sub(known.created) <= 15*time.Minute+slack
@@ -175,7 +202,8 @@ func (t *truth) committed(g *group) map[*simulation.Partition]int64 {
 	return all
 }
 
-// observeConsumption updates the topics that evenkeel has seen the group consume.
+// observeConsumption updates the topics that evenkeel has seen the group consume. For a critical or watched group, all
+// topics with offsets count, so it must alert again after the loss of the state file.
 func (t *truth) observeConsumption(g *group, known *groupTruth) {
 	if !g.Exists() {
 		known.created = time.Now()
@@ -183,10 +211,13 @@ func (t *truth) observeConsumption(g *group, known *groupTruth) {
 	if g.Members > 0 && !t.isHidden(g.Name) {
 		known.used = time.Now()
 	}
+	isFound := t.Identity.EmptyGroups || g.Members > 0 || g.Name == t.settings.watchedGroup
+	countsAllTopics := isFound && t.settings.matters(g.Name)
 	for _, name := range values["TOPIC"] {
 		isMonitored := g.Name != t.settings.excludedGroup && name != t.settings.excludedTopic
 		if !isMonitored || g.Commits[name] == nil || t.Topics[name] == nil {
 			delete(known.expected, name)
+			delete(known.consumed, name)
 			delete(known.consuming, name)
 			continue
 		}
@@ -194,7 +225,8 @@ func (t *truth) observeConsumption(g *group, known *groupTruth) {
 		if !isConsumed || t.isHidden(g.Name) || known.consuming[name].IsZero() {
 			known.consuming[name] = time.Now()
 		}
-		known.expected[name] = known.expected[name] || time.Since(known.consuming[name]) >= slack
+		known.consumed[name] = known.consumed[name] || time.Since(known.consuming[name]) >= slack
+		known.expected[name] = known.consumed[name] || countsAllTopics
 	}
 }
 
@@ -202,6 +234,9 @@ func (t *truth) observeWaits(g *group, known *groupTruth) {
 	var wait time.Duration
 	var lag int64
 	for p, offset := range t.committed(g) {
+		if p.Topic.Name == known.retiredFrom {
+			continue
+		}
 		if offset < p.Start || g.Skipped.Equal(time.Now()) {
 			known.lost = time.Now()
 		}
@@ -276,6 +311,9 @@ func (t *truth) allowGroupAlerts(g *group, known *groupTruth) {
 	isLearned := known.regularRuns >= learningRuns && !t.settings.isCritical(g.Name)
 	isLate := false
 	for p, offset := range t.positions(g) {
+		if p.Topic.Name == known.retiredFrom {
+			continue
+		}
 		wait := p.Age(offset)
 		if p.IsAborted(offset) && g.Speed > 0 && slices.Contains(g.Topics, p.Topic.Name) {
 			continue

@@ -30,6 +30,8 @@ type truth struct {
 	sizesHidden time.Time
 	// restarted is when evenkeel was last started or reloaded.
 	restarted time.Time
+	// stateLost is when evenkeel last lost its state file.
+	stateLost time.Time
 	// reconfigured is when a setting of a topic was last changed.
 	reconfigured time.Time
 	// deleted contains the last time that each topic was deleted.
@@ -130,6 +132,27 @@ func (t *truth) observe() {
 	t.allow(time.Since(t.reconfigured) < settingsAge, underMinISR)
 	t.allow(time.Since(t.recreated) < time.Second, underMinISR)
 	t.allow(time.Since(t.electedUnclean) < 15*time.Minute, "KafkaUncleanElection")
+}
+
+// forgetObservations notes the loss of the state file. Alert delays start again, and what evenkeel has seen so far no
+// longer demands an alert.
+func (t *truth) forgetObservations() {
+	t.stateLost = time.Now()
+	t.events = newEvents()
+	clear(t.faults)
+	for _, known := range t.traffic {
+		known.topic = nil
+	}
+	for name, known := range t.groups {
+		clear(known.consuming)
+		clear(known.consumed)
+		clear(known.seenLosses)
+		known.hasSeenLoss = false
+		known.period = t.Groups[name].Period
+		known.regularRuns = 0
+		known.used = time.Time{}
+		known.complete = time.Time{}
+	}
 }
 
 // allow notes that alerts have a cause.
