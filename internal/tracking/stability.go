@@ -22,7 +22,7 @@ func observeRegistrations(h *cluster.History, next *cluster.Snapshot) {
 		b := &next.Brokers[i]
 		last, seen := before[b.ID]
 		since := registeredSince(b, last, next.Finished)
-		if !seen && since.IsZero() {
+		if _, known := b.Registered(); !seen && !known {
 			continue
 		}
 		h.RegisteredSince[b.ID] = since
