@@ -205,13 +205,15 @@ func (t *truth) committed(g *group) map[*simulation.Partition]int64 {
 // observeConsumption updates the topics that evenkeel has seen the group consume. For a critical or watched group, all
 // topics with offsets count, so it must alert again after the loss of the state file.
 func (t *truth) observeConsumption(g *group, known *groupTruth) {
-	if !g.Exists() {
+	// Old releases do not list a group without members, so it looks new when evenkeel first finds it.
+	isFound := t.Identity.EmptyGroups || g.Members > 0 || g.Name == t.settings.watchedGroup
+	isUnknown := !isFound && known.used.IsZero()
+	if !g.Exists() || isUnknown {
 		known.created = time.Now()
 	}
 	if g.Members > 0 && !t.isHidden(g.Name) {
 		known.used = time.Now()
 	}
-	isFound := t.Identity.EmptyGroups || g.Members > 0 || g.Name == t.settings.watchedGroup
 	countsAllTopics := isFound && t.settings.matters(g.Name)
 	for _, name := range values["TOPIC"] {
 		isMonitored := g.Name != t.settings.excludedGroup && name != t.settings.excludedTopic
