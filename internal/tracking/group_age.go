@@ -12,6 +12,8 @@ type oldestMessage struct {
 	age cluster.Age
 	// atLeast is for how long evenkeel has seen a message wait whose age is not known.
 	atLeast time.Duration
+	// lowerBound is how old a message is at least whose age is still being looked up.
+	lowerBound time.Duration
 	// isUnknown is true if the age is not known in some partition.
 	isUnknown bool
 	// isPending is true if messages may wait whose age is not known yet.
@@ -29,6 +31,7 @@ func (o *oldestMessage) add(other oldestMessage) {
 		o.age = other.age
 	}
 	o.atLeast = max(o.atLeast, other.atLeast)
+	o.lowerBound = max(o.lowerBound, other.lowerBound)
 	o.isUnknown = o.isUnknown || other.isUnknown
 	o.isPending = o.isPending || other.isPending
 	o.mayBeInvisible = o.mayBeInvisible || other.mayBeInvisible
@@ -101,7 +104,12 @@ func (e *groupEvaluator) findOldest(p cluster.PartitionName, l *log, next int64)
 	case !age.Known() && l.hasNoTimestamps(e.now):
 		return oldestMessage{isUnknown: true, isAgeless: true, atLeast: l.leastAge(next, e.now)}
 	case !age.Known():
-		return oldestMessage{isUnknown: true, isPending: true}
+		pending := oldestMessage{isUnknown: true, isPending: true}
+		// The age of an aborted transaction says nothing about the group.
+		if !w.mayStopAtMarkers || w.writtenApart {
+			pending.lowerBound = l.leastAge(next, e.now)
+		}
+		return pending
 	case w.mayStopAtMarkers && e.mayBeAborted(p, l, next):
 		return invisible
 	default:
@@ -138,7 +146,8 @@ func (e *groupEvaluator) lagTime(p cluster.PartitionName, l *log, offset int64) 
 type lookupPriority int8
 
 const (
-	priorityUnseen lookupPriority = iota
+	priorityRetired lookupPriority = iota
+	priorityUnseen
 	priorityConsumed
 	priorityDeclared
 )
@@ -151,6 +160,8 @@ func (e *groupEvaluator) lookUp(p cluster.PartitionName, at time.Time) {
 		priority = priorityDeclared
 	case e.memory.hasConsumed(p.Topic):
 		priority = priorityConsumed
+	case e.memory.Dormant, e.isLeftover(p.Topic):
+		priority = priorityRetired
 	}
 	if other, exists := e.priorities[p]; !exists || priority > other {
 		e.priorities[p] = priority

@@ -30,7 +30,7 @@ func (e *groupEvaluator) observeDormancy() {
 		inactive = time.Hour
 	}
 	sinceFirstSight := e.now.Sub(m.Known)
-	wasFarBehind := e.oldest.age.Duration()-sinceFirstSight >= inactive
+	wasFarBehind := max(e.oldest.age.Duration(), e.oldest.lowerBound)-sinceFirstSight >= inactive
 	// Retention that overtakes a group later on is a loss.
 	wasOvertaken := sinceFirstSight < e.windowLength() && m.LateSince.IsZero() && e.isOvertaken()
 	hadStopped := !e.group.LastCommit.IsZero() && m.Known.Sub(e.group.LastCommit) >= inactive
