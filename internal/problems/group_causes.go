@@ -98,7 +98,7 @@ func causeWithoutMembers(s *cluster.Snapshot, g *cluster.Group, verdict cluster.
 		action.Text = checkJob + " " + action.Text
 		return reason, action
 	case commitsWithoutMembers(g) && mayHaveStopped(verdict.Status):
-		return verdict.Reason, cluster.Step{Text: checkJob}
+		return verdict.Reason, cluster.Step{Text: checkJob + " If it is a batch job, raise its max_lag in groups.objectives. If it is retired, add it to groups.quiet."}
 	case commitsWithoutMembers(g):
 		return verdict.Reason, cluster.Step{Text: groupActions[verdict.Status]}
 	case g.MembersSeen.IsZero():
