@@ -376,14 +376,46 @@ func (g *coordinatedGroups) fetchOffsets(
 	}
 	commits := make(map[string]kafka.GroupCommits, len(names))
 	for _, name := range names {
-		topics := slices.Clone(described[name].Topics)
-		if known := g.reader.groups[name]; known != nil {
-			topics = slices.AppendSeq(topics, maps.Keys(known.topics))
-		}
-		offsets, err := g.reader.brokers.CommittedOffsets(ctx, g.node, name, g.partitionsOf(topics))
-		commits[name] = kafka.GroupCommits{Topics: offsets, Err: err}
+		commits[name] = g.fetchGroupOffsets(ctx, name, described[name].Topics)
 	}
 	return commits
+}
+
+// fetchGroupOffsets returns the offsets of one listed group.
+func (g *coordinatedGroups) fetchGroupOffsets(ctx context.Context, name string, subscribed []string) kafka.GroupCommits {
+	topics := slices.Clone(subscribed)
+	if known := g.reader.groups[name]; known != nil {
+		topics = slices.AppendSeq(topics, maps.Keys(known.topics))
+	}
+	allTopics := g.needsAllTopics(name)
+	if allTopics {
+		for i := range g.metadata.Topics {
+			topics = append(topics, g.metadata.Topics[i].Name)
+		}
+	}
+	offsets, err := g.reader.brokers.CommittedOffsets(ctx, g.node, name, g.partitionsOf(topics))
+	if err == nil && allTopics {
+		g.fullyRead = append(g.fullyRead, name)
+		for _, t := range offsets {
+			g.topics[name] = append(g.topics[name], t.Topic)
+		}
+	}
+	return kafka.GroupCommits{Topics: offsets, Err: err}
+}
+
+// needsAllTopics reports whether it is time to search all topics for the offsets of a critical or watched group. Those
+// that its members do not read count too, and old brokers return them only on request.
+func (g *coordinatedGroups) needsAllTopics(name string) bool {
+	if g.identity.AllOffsets {
+		return false
+	}
+	known := g.reader.groups[name]
+	if known != nil && g.Started.Sub(known.fullyRead) < watchIntervals*g.reader.cfg.Poll.Interval {
+		return false
+	}
+	cfg := g.reader.cfg.Groups
+	objective, _ := cfg.Objective(name)
+	return objective.Severity == config.SeverityCritical || slices.Contains(cfg.Watch, name)
 }
 
 func (g *coordinatedGroups) addDescribed(name string, d kafka.DescribedGroup, commits kafka.GroupCommits) {
@@ -391,7 +423,7 @@ func (g *coordinatedGroups) addDescribed(name string, d kafka.DescribedGroup, co
 		g.failGroup(commits.Err)
 	}
 	if !g.identity.EmptyGroups {
-		g.topics[name] = d.Topics
+		g.topics[name] = append(g.topics[name], d.Topics...)
 	}
 	g.addGroup(cluster.Group{
 		Name:           name,

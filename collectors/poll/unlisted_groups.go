@@ -48,7 +48,7 @@ type knownGroups map[string]*knownGroup
 func newKnownGroups(cfg config.Cluster) knownGroups {
 	m := knownGroups{}
 	for _, name := range cfg.Groups.Watch {
-		if cfg.Shard.Owns(name) {
+		if cfg.Groups.Match(name) && cfg.Shard.Owns(name) {
 			m.get(name).watched = true
 		}
 	}
