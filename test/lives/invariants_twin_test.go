@@ -61,6 +61,9 @@ func (l *life) mayDiffer(alert string, said report) bool {
 	case brokerLoss, rackLoss:
 		// If only the twin has polled between the deletion and the creation of a topic, only its delay starts again.
 		return fires && time.Since(t.brieflyGone) < 30*time.Minute
+	case unclean:
+		// The two read topic configs at different times, so only one may see a setting outlast the delay.
+		return time.Since(t.reconfigured) < settingsAge
 	case "ZooKeeperQuorumLost":
 		return !l.UsesZooKeeper() && slices.ContainsFunc(l.Brokers, func(b *broker) bool { return !t.brokers[b].isSeenInKRaft })
 	case "KafkaLogDirOffline":
