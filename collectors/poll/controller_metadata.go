@@ -31,6 +31,8 @@ type brokerMetadata struct {
 	moves         kafka.Moves
 	controllerErr error // nil if an active controller answered through this broker
 	faults        []cluster.Fault
+	// isLeaderUnchecked is true if the controller that answered may have lost its quorum.
+	isLeaderUnchecked bool
 }
 
 // fetchMetadata requests metadata from a broker, and then the reassignments, which only an
@@ -48,6 +50,10 @@ func (r *pollState) fetchMetadata(ctx context.Context, n kafka.Node) (*brokerMet
 	ctx, cancel := withShare(ctx, maxMetadataBrokers)
 	defer cancel()
 	v.moves, v.controllerErr = r.reader.brokers.Reassignments(ctx, n)
+	if errors.Is(v.controllerErr, kafka.ErrLeaderUnchecked) {
+		v.isLeaderUnchecked = true
+		v.controllerErr = nil
+	}
 	return v, nil
 }
 
@@ -177,6 +183,7 @@ func (r *pollState) applyMetadata(v *brokerMetadata) error {
 	if protocolOnly(v.identity) || !v.identity.HasAssignment {
 		clearReplicas(metadata)
 	}
+	r.LeaderUnchecked = v.isLeaderUnchecked && r.HasKRaftController()
 	r.Unconfirmed = protocolOnly(v.identity) || errors.Is(v.controllerErr, errNotSupported)
 	if r.Unconfirmed || v.controllerErr == nil {
 		r.setController(v)
@@ -302,6 +309,7 @@ func (r *pollState) requestQuorum(ctx context.Context, n kafka.Node) ([]cluster.
 		return []cluster.Fault{nodeFault(n, err)}, err
 	}
 	r.Quorum = cluster.NewResult(quorum)
+	r.LeaderUnchecked = false
 	r.Controller = cluster.NewResult(cluster.Controller{ID: quorum.Leader, Exists: true, Named: true})
 	return nil, nil
 }

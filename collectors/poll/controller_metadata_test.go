@@ -612,3 +612,16 @@ func TestFaultOfBootstrapAddress(t *testing.T) {
 		}
 	})
 }
+
+func TestMigrationWithoutAlterPermission(t *testing.T) {
+	withKRaftBroker := mixed()
+	withKRaftBroker.quorum = &cluster.Quorum{Leader: 3000}
+	for f, want := range map[*fakeCluster]bool{dualWrite(): true, withKRaftBroker: false} {
+		f.fail["reassignments 0"] = kafka.ErrLeaderUnchecked
+		f.fail["reassignments 1"] = kafka.ErrLeaderUnchecked
+		s := poller(t, f).poll(t)
+		if !s.Summary.StatesKnown || s.LeaderUnchecked != want {
+			t.Errorf("got states known %v, leader unchecked %v; want true, %v", s.Summary.StatesKnown, s.LeaderUnchecked, want)
+		}
+	}
+}

@@ -23,6 +23,8 @@ func ControllerDoubt(s *Snapshot, stopping ...int32) string {
 		return "no controller is active"
 	case s.MetadataDoubt() != "":
 		return s.MetadataDoubt()
+	case s.LeaderUnchecked:
+		return "the controller quorum could not be checked: during a migration, evenkeel needs ALTER permission on the cluster"
 	case s.HasKRaftController():
 		return quorumDoubt(s)
 	case s.StaleEpoch != nil, s.Problem(KeyStaleEpoch) != nil:

@@ -138,6 +138,7 @@ func TestRestartImpactUnknown(t *testing.T) {
 	for name, s := range map[string]*cluster.Snapshot{
 		"min.insync.replicas unknown": unsure(func(*cluster.Snapshot) {}),
 		"metadata unread":             unsure(func(s *cluster.Snapshot) { s.Metadata = cluster.FailedResult[*cluster.TopicMetadata](errors.New("x")) }),
+		"quorum leader unchecked":     unsure(func(s *cluster.Snapshot) { s.LeaderUnchecked = true }),
 		"metadata unconfirmed":        unsure(func(s *cluster.Snapshot) { s.Unconfirmed = true }),
 		"ISRs unknown":                unsure(func(s *cluster.Snapshot) { s.Summary.StatesKnown = false }),
 	} {

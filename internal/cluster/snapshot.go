@@ -60,6 +60,8 @@ type Snapshot struct {
 	// Unconfirmed is true if this release cannot confirm that a controller is active.
 	// Its metadata may be stale.
 	Unconfirmed bool
+	// LeaderUnchecked is true if it is unknown whether the controller of a migration still has its quorum.
+	LeaderUnchecked bool
 	// ElectionPending is true if ZooKeeper has a preferred leader election that the
 	// controller has not started yet, or if this could not be read. It is always false
 	// in KRaft mode and while ZooKeeper is unavailable.

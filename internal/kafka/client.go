@@ -26,6 +26,7 @@ type Client struct {
 	// Any broker may get these requests, so their denials apply to all brokers.
 	reassignmentsDenial denial
 	quorumDenial        denial
+	updateDenial        denial
 	operationsDenial    denial
 }
 

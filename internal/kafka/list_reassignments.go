@@ -10,6 +10,10 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
+// ErrLeaderUnchecked means that a controller listed the reassignments, but evenkeel could not check that it still leads
+// its quorum. This happens during a migration, where the check needs ALTER on the cluster.
+var ErrLeaderUnchecked = errors.New("could not check the controller quorum during a migration")
+
 var errNoMajority = errors.New("too few other controllers are following it")
 
 // Moves are the ongoing reassignments: the replicas being added, by topic and partition.
@@ -17,7 +21,7 @@ type Moves map[string]map[int32][]int32
 
 // Reassignments returns the ongoing reassignments, and fails unless a controller is active. With ZooKeeper, other
 // brokers than the controller return [ErrNotController]. In KRaft they forward the request, and without a controller
-// the call may take until the deadline of ctx.
+// the call may take until the deadline of ctx. The moves are also valid with [ErrLeaderUnchecked].
 func (c *Client) Reassignments(ctx context.Context, n Node) (Moves, error) {
 	return unlessDenied(c, &c.reassignmentsDenial, func() (Moves, error) { return c.listReassignments(ctx, n) })
 }
@@ -34,7 +38,7 @@ func (c *Client) listReassignments(ctx context.Context, n Node) (Moves, error) {
 	if err == nil {
 		err = c.checkControllerLeads(ctx, n)
 	}
-	if err != nil {
+	if err != nil && !errors.Is(err, ErrLeaderUnchecked) {
 		return nil, err
 	}
 	moves := make(Moves, len(response.Topics))
@@ -44,13 +48,14 @@ func (c *Client) listReassignments(ctx context.Context, n Node) (Moves, error) {
 			moves[topic.Topic][p.Partition] = p.AddingReplicas
 		}
 	}
-	return moves, nil
+	return moves, err
 }
 
 // checkControllerLeads sends a request that only the leader of the KRaft quorum answers. One that has lost its majority
 // still lists reassignments, and brokers keep asking it. A refusal says nothing about the controller.
 func (c *Client) checkControllerLeads(ctx context.Context, n Node) (err error) {
-	switch identity := c.Identity(n); {
+	identity := c.Identity(n)
+	switch {
 	case identity.Quorum:
 		var quorum *cluster.Quorum
 		quorum, err = c.Quorum(ctx, n)
@@ -58,10 +63,13 @@ func (c *Client) checkControllerLeads(ctx context.Context, n Node) (err error) {
 			return fmt.Errorf("%s: controller %d: %w", n, quorum.Leader, errNoMajority)
 		}
 	case identity.IsMigrating:
-		err = c.validateNoUpdate(ctx, n)
+		_, err = unlessDenied(c, &c.updateDenial, func() (any, error) { return nil, c.validateNoUpdate(ctx, n) })
 	}
 	if IsRetriable(err) || Status(err) == cluster.BrokerTimeout {
 		return err
+	}
+	if err != nil && identity.IsMigrating {
+		return ErrLeaderUnchecked
 	}
 	return nil
 }

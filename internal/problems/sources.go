@@ -64,6 +64,14 @@ func (d *detector) checkUnconfirmed() {
 			Action: "If the cluster uses ZooKeeper, set zookeeper.servers.",
 		})
 	}
+	if d.snapshot.LeaderUnchecked {
+		d.add(cluster.Problem{
+			Severity: cluster.SeverityInfo, Visibility: true,
+			Text:   "evenkeel might not notice if the controllers lost their quorum",
+			Reason: "the request that checks the quorum during a migration failed",
+			Action: "Make sure that evenkeel's user has ALTER permission on the cluster until the migration is complete.",
+		})
+	}
 }
 
 func (d *detector) checkSkippedGroups() {
@@ -174,7 +182,7 @@ func (d *detector) addSourceFailed(source cluster.Source, err error) {
 	if errors.Is(err, cluster.ErrRefused) {
 		p.Severity = cluster.SeverityInfo
 		p.Text = "evenkeel is not authorized to read " + sources[source].name
-		p.Action = "If you manage access to this cluster, see docs/security.md for the required permissions."
+		p.Action = "See docs/security.md for the required permissions."
 	}
 	d.addFinding(p).setCause("", err)
 }

@@ -12,6 +12,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/IBM/sarama"
+
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
 
@@ -53,6 +55,36 @@ func TestKRaftMigrationWithOutages(t *testing.T) {
 	m.restartEvenkeel()
 	m.finalize()
 	m.removeZooKeeper()
+}
+
+// TestKRaftMigrationWithACLs checks that no restart is approved while evenkeel may not check the controller quorum.
+func TestKRaftMigrationWithACLs(t *testing.T) {
+	t.Parallel()
+	ctx := t.Context()
+	c := testbed.StartT(t, testbed.Spec{
+		Kafka: "3.9.2", Brokers: 2, ZooKeepers: 1, Authorizer: true,
+		Listeners: []testbed.Listener{{Name: "SECURE", Protocol: "SASL_PLAINTEXT", Mechanisms: []string{"PLAIN"}}},
+		Users:     map[string]string{"monitor": "right"},
+	})
+	must(t, c.CreateTopic(ctx, "test", [][]int32{{0, 1}, {1, 0}}))
+	leastPrivileges(t, c, "monitor")
+	migration, err := c.StartMigration(ctx)
+	must(t, err)
+	must(t, migration.Join(ctx, 0))
+	must(t, migration.Join(ctx, 1))
+	must(t, migration.AwaitDualWrite(ctx))
+	var clusters config
+	clusters.add(c, "c", "SECURE", "", "{mechanism: PLAIN, username: monitor, password: right}")
+	file := tempFile(t, fmt.Sprintf("state_file: ''\nclusters:\n%s    zookeeper: {servers: [%s]}\n", &clusters, c.ZooKeeperConnect()))
+
+	p := start(t, "--config.file="+file)
+	p.waitForMetrics("the replicas are in sync", time.Minute, "kafka_brokers 2", `kafka_under_replicated_partitions{reason="lagging"} 0`)
+	p.awaitSeverity("KafkaNoController", "info")
+	if out := expectExit(t, exitUnknown, file, "check", "--restart=0"); !strings.Contains(out, "ALTER") {
+		t.Errorf("the missing permission is not named in %q", out)
+	}
+	must(t, c.Allow(ctx, "monitor", sarama.AclResourceCluster, "kafka-cluster", sarama.AclOperationAlter))
+	expectExit(t, exitYes, file, "check", "--restart=0", "--wait=1m")
 }
 
 // migrationTest has three brokers, and an evenkeel for each way to configure the cluster.

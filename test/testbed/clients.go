@@ -325,6 +325,8 @@ func (c *Cluster) knowsPreferredLeaders(s *Server, topic string, partitions []Pa
 	return nil
 }
 
+const kraftAuthorizer = "org.apache.kafka.metadata.authorizer.StandardAuthorizer"
+
 // authorizerProperties returns the settings that enable the release's authorizer, if requested by
 // the spec. Clients of the plain listener (brokers and the testbed) are anonymous and have full
 // access.
@@ -336,7 +338,7 @@ func (s Spec) authorizerProperties(rel kafkaRelease) map[string]string {
 	p["super.users"] = "User:ANONYMOUS"
 	switch {
 	case rel.kraft():
-		p["authorizer.class.name"] = "org.apache.kafka.metadata.authorizer.StandardAuthorizer"
+		p["authorizer.class.name"] = kraftAuthorizer
 	case rel.protocol.IsAtLeast(sarama.V2_4_0_0):
 		p["authorizer.class.name"] = "kafka.security.authorizer.AclAuthorizer"
 	default:

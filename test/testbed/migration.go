@@ -29,9 +29,18 @@ func (c *Cluster) StartMigrationWith(ctx context.Context, controllers int) (*Mig
 	m := &Migration{c: c, quorum: map[string]string{
 		"controller.quorum.voters":       quorumVoters(c.spec, c.nodes.ports),
 		"controller.listener.names":      "CONTROLLER",
-		"listener.security.protocol.map": "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT",
+		"listener.security.protocol.map": c.migrationProtocols(),
 	}}
 	return m, launch(ctx, c.controllers)
+}
+
+// migrationProtocols returns listener.security.protocol.map for all nodes.
+func (c *Cluster) migrationProtocols() string {
+	protocols := "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT"
+	for _, l := range c.spec.Listeners {
+		protocols += "," + l.Name + ":" + l.Protocol
+	}
+	return protocols
 }
 
 // addMigrationControllers creates the controllers without starting them.
@@ -56,13 +65,16 @@ func (c *Cluster) addMigrationControllers(ctx context.Context, count int) error 
 	if err := c.addControllers(c.java); err != nil {
 		return err
 	}
+	properties := c.spec.authorizerProperties(c.release)
+	if c.spec.Authorizer {
+		properties["authorizer.class.name"] = kraftAuthorizer
+	}
+	properties["zookeeper.metadata.migration.enable"] = "true"
+	properties["zookeeper.connect"] = c.ZooKeeperConnect()
+	properties["inter.broker.listener.name"] = "PLAINTEXT"
+	properties["listener.security.protocol.map"] = c.migrationProtocols()
 	for _, s := range c.controllers {
-		err := s.reconfigure(c.kafkaClasspath, map[string]string{
-			"zookeeper.metadata.migration.enable": "true",
-			"zookeeper.connect":                   c.ZooKeeperConnect(),
-			"inter.broker.listener.name":          "PLAINTEXT",
-		})
-		if err != nil {
+		if err := s.reconfigure(c.kafkaClasspath, properties); err != nil {
 			return err
 		}
 	}
@@ -88,7 +100,7 @@ func (m *Migration) AwaitDualWrite(ctx context.Context) error {
 	})
 }
 
-// Move restarts a broker in KRaft mode.
+// Move restarts a broker in KRaft mode. It does not support Spec.Authorizer.
 func (m *Migration) Move(ctx context.Context, brokerID int) error {
 	m.c.registry = kraftRegistry{m.c}
 	return m.restart(ctx, brokerID, map[string]string{
