@@ -7,7 +7,7 @@ import (
 
 var disksCollector = &Collector{
 	Name:            "disks",
-	Help:            "Broker log directories and topic sizes. Requires Kafka 1.0 or later. Absent if evenkeel lacks DESCRIBE on the cluster.",
+	Help:            "Broker log directories and topic sizes. Requires Kafka 1.0 or later. These metrics are missing if evenkeel lacks DESCRIBE on the cluster.",
 	Sources:         []cluster.Source{cluster.SourceLogDirs},
 	OptionalSources: []cluster.Source{cluster.SourceConfigs},
 	applies: func(s *cluster.Snapshot) bool {

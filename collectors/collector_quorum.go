@@ -10,7 +10,7 @@ var quorumRoles = []string{"leader", "follower", "observer"}
 
 var quorumCollector = &Collector{
 	Name:    "quorum",
-	Help:    "KRaft quorum, as reported by its leader. Absent if no controller answers or evenkeel lacks DESCRIBE on the cluster.",
+	Help:    "KRaft quorum, as reported by its leader. These metrics are missing if no controller responds or evenkeel lacks DESCRIBE on the cluster.",
 	Sources: []cluster.Source{cluster.SourceQuorum},
 	applies: func(s *cluster.Snapshot) bool { return s.Mode == cluster.ModeKRaft },
 	metrics: []metric{

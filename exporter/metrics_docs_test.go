@@ -39,8 +39,8 @@ var metricsNotes = map[string]string{
 		"`min.insync.replicas`" + ` are missing for any topic where that setting is unknown. In that case, the corresponding cluster totals are also missing.
 - On Kafka versions that do not report failed log directories, the reason label is never set to ` + "`log_dir_offline`" + `. The affected replicas are reported as ` +
 		"`lagging`" + `.
-- In Kafka 2.3 and earlier, evenkeel assumes that a reassignment is adding a replica if that replica has not ` +
-		`previously been seen in the assignment or the ISR.
+- Kafka 2.3 and earlier do not report which replicas a reassignment is adding. On these versions, a replica counts as new if ` +
+		`evenkeel has never seen it in the partition's replica list or ISR.
 - In Kafka 2.6 and earlier with ZooKeeper, the ISR change counters include replicas that left and rejoined the ISR between two polls.`,
 	"lag": `- See [consumer lag](lag.md) for how lag in seconds and group status are determined.
 - A group is not expected to consume if it has no members and is [unused, left behind, used briefly, replaced ` +

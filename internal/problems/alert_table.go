@@ -31,7 +31,7 @@ var (
 		Name: "KafkaStatusUnknown", Severity: "critical", After: 5 * time.Minute, Component: "evenkeel",
 		Refuted:     `min by ($by, instance) (evenkeel_collector_success{collector=~"isr|brokers"}) == 1`,
 		Summary:     "The status of cluster CLUSTER is unknown",
-		Description: "evenkeel cannot read broker or partition metadata from cluster CLUSTER. Other alerts for this cluster may not fire.",
+		Description: "evenkeel cannot read broker or partition metadata from cluster CLUSTER. Other alerts for this cluster might not fire.",
 	})
 	alertOffline = declare(Alert{
 		Name: "KafkaOfflinePartitions", Severity: "critical", After: time.Minute, Component: "kafka",
@@ -172,7 +172,7 @@ var (
 		Name: "ZooKeeperSlow", Severity: "warning", After: 5 * time.Minute, Component: "zookeeper", Label: "zk_server",
 		Threshold: 10, Unit: "queued requests", Value: "max by ($by, zk_server) (min_over_time(zk_outstanding_requests[2m]))",
 		Summary:     "ZooKeeper server SUBJECT in cluster CLUSTER is slow",
-		Description: "Requests are constantly queued on ZooKeeper server SUBJECT in cluster CLUSTER.",
+		Description: "ZooKeeper server SUBJECT in cluster CLUSTER has a persistent request backlog.",
 	})
 	alertLostMessages = declare(Alert{
 		Name: "KafkaConsumerGroupLostMessages", Severity: "warning", Component: "consumers", Label: "consumergroup",
@@ -195,7 +195,7 @@ var (
 	alertMembersMissing = declare(Alert{
 		Name: "KafkaGroupMembersMissing", Severity: "warning", After: 5 * time.Minute, Component: "consumers", Label: "consumergroup",
 		Summary:     "Group SUBJECT in cluster CLUSTER has lost members",
-		Description: "Group SUBJECT in cluster CLUSTER has fewer members than before. The missing members may be Kafka Connect workers.",
+		Description: "Group SUBJECT in cluster CLUSTER has fewer members than before. For example, a Kafka Connect worker may have stopped.",
 	})
 	alertTopicSilent = declare(Alert{
 		Name: "KafkaTopicSilent", After: 2 * time.Minute, Component: "topics", Label: "topic",

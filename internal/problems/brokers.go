@@ -315,7 +315,7 @@ func (d *detector) addBrokerDown(b *cluster.Broker) {
 			", and look for errors in its log (server.log)."
 	case b.Probe.Status == cluster.BrokerTimeout:
 		p.Reason += ", and requests to it are timing out"
-		p.Action = "Check whether the broker process is hung and whether its host is up and reachable. Then restart the broker."
+		p.Action = "Check whether the broker process is hung or its host is unreachable. Then restart the broker."
 	case b.Probe.Status != cluster.BrokerUnknown && b.Status() != cluster.BrokerFenced:
 		p.Reason += ", and " + explain(string(b.Probe.Status)).reason
 	}

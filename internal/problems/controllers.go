@@ -12,7 +12,7 @@ import (
 const (
 	quorumTool   = "kafka-metadata-quorum.sh"
 	keepMetadata = " Do not format or wipe the disk on any controller."
-	keepQuorum   = "Do not restart any other controller until this controller is back online. " +
+	keepQuorum   = "Do not restart any other controller until this one is back online. " +
 		"Read the KafkaQuorumAtRisk runbook before you format this controller's disk: if a majority of controllers have empty logs, the cluster's metadata is lost."
 	noSpareController = "if another controller fails, the cluster will have no active controller"
 )
@@ -168,7 +168,7 @@ func (d *detector) addController() cluster.Step {
 	text := "To add the controller to the quorum, run this command on the controller's host. " +
 		"Replace controller.properties with the path to the controller's configuration file."
 	if s.IsSecured {
-		text += " The command also needs admin credentials, so pass a copy of the configuration file with TLS and authentication settings added."
+		text += " The command also needs admin credentials. Copy the controller's configuration file, add your TLS and SASL client settings, and use the copy."
 	}
 	return cluster.Step{
 		Text:    text,

@@ -55,7 +55,7 @@ func groupCause(s *cluster.Snapshot, g *cluster.Group) (reason string, action cl
 		return causeWithoutMembers(s, g, verdict)
 	case g.InZooKeeper && g.Assigned != nil && len(g.Assigned) == 0:
 		return "its consumers are registered in ZooKeeper, but no partition has an owner",
-			cluster.Step{Text: "Look for a failed rebalance in the consumer logs, and restart the consumers."}
+			cluster.Step{Text: "Check the consumer logs for rebalance errors, then restart the consumers."}
 	case len(g.UnreadTopics) > 0 && mayHaveStopped(verdict.Status):
 		return unreadCause(s, g)
 	case g.Symptom == cluster.CrashLoop && verdict.Status != cluster.StatusBlocked:

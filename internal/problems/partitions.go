@@ -43,7 +43,7 @@ func (d *detector) checkMinISR() {
 	p := finding{count: &d.snapshot.Summary.UnderMinISR, Problem: cluster.Problem{
 		Text:   fmt.Sprintf("Topic %s has fewer replicas than min.insync.replicas", first.Name),
 		Reason: fmt.Sprintf("%s has %s, and min.insync.replicas=%d", first.Name, cluster.Plural(replicas, "replica", "replicas"), first.MinISR),
-		Action: "Increase the replication factor. If there are enough brokers for more replicas, run evenkeel check --risks for instructions. " +
+		Action: "Increase the replication factor. If the cluster has enough brokers, evenkeel check --risks shows how to add replicas. " +
 			"Take the next step only if you need to unblock producers before the new replicas are in sync.",
 	}}
 	p.Advise(lowerMinISR(d.snapshot, first, replicas))

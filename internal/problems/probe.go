@@ -57,12 +57,12 @@ func (d *detector) checkSlowWrites() {
 		Text:   fmt.Sprintf("Writes through %s take %g s", brokerNames(leaders).brokers(), math.Round(100*slowest.Seconds())/100),
 		SeenAt: leaders,
 		Reason: "either the leaders or their followers are slow",
-		Action: "Check the disks, load and network on these brokers and their followers.",
+		Action: "Check these brokers and their followers for slow disks, high load and network problems.",
 	}
 	if suspect, ok := d.delaysAll(leaders); ok {
 		p.Brokers = []int32{suspect}
 		p.Reason = fmt.Sprintf("broker %d is slow", suspect)
-		p.Action = "Check this broker's disks, load and network."
+		p.Action = "Check this broker for slow disks, high load and network problems."
 	}
 	d.add(p)
 }

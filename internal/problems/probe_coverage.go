@@ -107,7 +107,7 @@ func (d *detector) explainRecords(p *finding, partition *cluster.Partition, reco
 		case len(missing) == 0:
 			p.Advise(lowerMinISR(s, s.ProbeTopic, 1))
 		default:
-			p.Action = "Start or fix the brokers that host the probe topic's replicas."
+			p.Action = "Make sure that the brokers that host the probe topic's replicas are running and in sync."
 		}
 	case records.Err != nil:
 		p.Reason = "Kafka is not accepting the probe's records"

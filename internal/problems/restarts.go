@@ -33,7 +33,7 @@ func (d *detector) checkRestart(broker int32) cluster.Step {
 		Command: cluster.Command("evenkeel", "check", "--cluster="+d.snapshot.Cluster, fmt.Sprint("--restart=", broker)),
 	}
 	if verdict, reason := d.snapshot.RestartImpact(broker).Verdict(); verdict == cluster.Critical {
-		step.Text = fmt.Sprintf("If broker %d stopped now, %s. If possible, fix this first and then check again.", broker, reason)
+		step.Text = fmt.Sprintf("If broker %d stopped now, %s. If possible, fix this and repeat the check before you stop the broker.", broker, reason)
 	}
 	if doubt := cluster.ControllerDoubt(d.snapshot, broker); doubt != "" {
 		step.Text += " Partition leadership may not move to other brokers, because " + doubt + "."

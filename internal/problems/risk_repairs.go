@@ -155,7 +155,7 @@ func (r *lossRepair) steps() cluster.Steps {
 		steps = slices.Concat(cluster.Steps{keep}, steps, cluster.Steps{wait}, r.after)
 	}
 	if r.isCut {
-		steps = append(steps, cluster.Step{Text: "When you have finished, evenkeel will suggest steps for the next batch of partitions."})
+		steps = append(steps, cluster.Step{Text: "After you complete these steps, evenkeel will suggest steps for the next batch of partitions."})
 	}
 	return steps
 }

@@ -48,7 +48,7 @@ func (d *detector) checkISRs(b *cluster.Broker) {
 		d.add(cluster.Problem{
 			Key:    cluster.KindISR.OfBroker(b.ID),
 			Text:   fmt.Sprintf("%s dropped out of ISRs or lost its followers %d times within half an hour", b.Name(), n),
-			Action: "Check this broker's disks, network, garbage collection and load.",
+			Action: "Check this broker for slow disks, network problems, long GC pauses and high load.",
 		})
 	}
 }
@@ -95,7 +95,7 @@ func (d *detector) checkSlowServers() {
 			Key:    cluster.ProblemKey{Subject: server},
 			Text:   "ZooKeeper server " + server + " is slow",
 			Reason: "requests have been queuing on the server for several minutes",
-			Action: "Check the server's disk, garbage collection and load. " +
+			Action: "Check the server for a slow disk, long GC pauses and high load. " +
 				"If you change dataLogDir, move the transaction logs too, or the server will lose data.",
 		}}
 		if d.snapshot.Finished.Sub(since) < slowPeriod {

@@ -17,7 +17,7 @@ var explanations = map[string]explanation{
 	string(cluster.BrokerTimeout): {"it is not responding in time",
 		"Check for a hung disk or process, an overloaded host, or a firewall that is dropping packets."},
 	string(cluster.ServerUnresolvable): {"evenkeel cannot resolve its host name", "Check that the host name is correct and that DNS is working."},
-	string(cluster.BrokerTLSError): {"the TLS handshake fails", "Check that each side trusts the other's certificate, and that the host name matches. " +
+	string(cluster.BrokerTLSError): {"the TLS handshake fails", "Check that evenkeel and the server trust each other's certificates, and that the host name matches. " +
 		"Make sure that tls.enabled matches the listener's security protocol."},
 	string(cluster.BrokerAuthError): {"authentication fails", "Check the mechanism, username and password in kafka.sasl. " +
 		"Make sure that the listener supports the mechanism."},
@@ -55,7 +55,7 @@ func explainError(state string, err error, owner string) explanation {
 	case security.IsExpired(err):
 		return explanation{
 			fails + "the " + owner + "'s certificate has expired or is not valid yet",
-			"Renew the certificate. If the existing certificate is actually within its validity period, check the clock on the evenkeel host instead.",
+			"Renew the certificate. If the certificate should be valid today, check the clock on the evenkeel host.",
 		}
 	case security.HasOnlyCommonName(err):
 		return explanation{

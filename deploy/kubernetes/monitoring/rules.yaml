@@ -70,7 +70,7 @@ spec:
             component: evenkeel
             severity: critical
           annotations:
-            description: evenkeel cannot read broker or partition metadata from cluster {{ $labels.kafka_cluster }}. Other alerts for this cluster may not fire. Since {{ $value | humanizeTimestamp | reReplaceAll `([.][0-9]+)? [+]0000` `` }}.
+            description: evenkeel cannot read broker or partition metadata from cluster {{ $labels.kafka_cluster }}. Other alerts for this cluster might not fire. Since {{ $value | humanizeTimestamp | reReplaceAll `([.][0-9]+)? [+]0000` `` }}.
             summary: The status of cluster {{ $labels.kafka_cluster }} is unknown{{ with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
             <<: &diagnosis1
               action: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") | query }}{{ label "action" . }}{{ end }}'
@@ -223,7 +223,7 @@ spec:
             component: consumers
             severity: warning
           annotations:
-            description: Group {{ reReplaceAll `[\p{Cc}\pZ]` " " (or $labels.consumergroup "") }} in cluster {{ $labels.kafka_cluster }} has fewer members than before. The missing members may be Kafka Connect workers. Since {{ $value | humanizeTimestamp | reReplaceAll `([.][0-9]+)? [+]0000` `` }}.
+            description: Group {{ reReplaceAll `[\p{Cc}\pZ]` " " (or $labels.consumergroup "") }} in cluster {{ $labels.kafka_cluster }} has fewer members than before. For example, a Kafka Connect worker may have stopped. Since {{ $value | humanizeTimestamp | reReplaceAll `([.][0-9]+)? [+]0000` `` }}.
             summary: Group {{ reReplaceAll `[\p{Cc}\pZ]` " " (or $labels.consumergroup "") }} in cluster {{ $labels.kafka_cluster }} has lost members{{ with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
             <<: *diagnosis3
         - alert: KafkaTopicSilent
@@ -733,7 +733,7 @@ spec:
             component: zookeeper
             severity: warning
           annotations:
-            description: Requests are constantly queued on ZooKeeper server {{ $labels.zk_server }} in cluster {{ $labels.kafka_cluster }}. Since {{ $value | humanizeTimestamp | reReplaceAll `([.][0-9]+)? [+]0000` `` }}.
+            description: ZooKeeper server {{ $labels.zk_server }} in cluster {{ $labels.kafka_cluster }} has a persistent request backlog. Since {{ $value | humanizeTimestamp | reReplaceAll `([.][0-9]+)? [+]0000` `` }}.
             summary: ZooKeeper server {{ $labels.zk_server }} in cluster {{ $labels.kafka_cluster }} is slow{{ with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
             <<: &diagnosis6
               action: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,zk_server=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.zk_server "") | query }}{{ label "action" . }}{{ end }}'
