@@ -173,7 +173,7 @@ func (s *Snapshot) CancelSteps(moves []Move) Steps {
 func (s *Snapshot) UncleanElectionSteps(partitions []PartitionName) Steps {
 	const file = "evenkeel-elect.json"
 	text := fmt.Sprintf("Force an unclean leader election for %s only if the data cannot be recovered. "+
-		"This LOSES all messages that the new leader does not have, including acknowledged ones.", Partitions(len(partitions), "", ""))
+		"You will LOSE all messages that the new leader does not have, including acknowledged ones.", Partitions(len(partitions), "", ""))
 	if s.IsOlderThan("2.4") {
 		return Steps{{Text: text + " See the KafkaOfflinePartitions runbook for instructions."}}
 	}

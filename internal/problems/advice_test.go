@@ -88,11 +88,11 @@ func TestAdviceOnFailedDisk(t *testing.T) {
 		s.Broker(1).LogDirs = []cluster.LogDir{{Path: "/a", Failed: true}}
 		return s
 	}, []variant{
-		{"two candidates", nil, []string{"(?s)" + keep + ".*To preserve the data.*kafka-dump-log.*stop any brokers.*block writes.*LOSES", "!UNCLEAN"}},
+		{"two candidates", nil, []string{"(?s)" + keep + ".*To preserve the data.*kafka-dump-log.*stop any brokers.*block writes.*LOSE", "!UNCLEAN"}},
 		{"one of two candidates is down", func(s *cluster.Snapshot, _ *cluster.Partition) { withDown(s, 3) }, []string{"kafka-dump-log", "!UNCLEAN"}},
 		{"one candidate", func(_ *cluster.Snapshot, p *cluster.Partition) {
 			p.Replicas = []int32{1, 2}
-		}, []string{"(?s)" + keep + ".*To preserve the data.*LOSES.*UNCLEAN", "!" + replace, "!stopped now"}},
+		}, []string{"(?s)" + keep + ".*To preserve the data.*LOSE.*UNCLEAN", "!" + replace, "!stopped now"}},
 		{"the broker does not say so", func(s *cluster.Snapshot, _ *cluster.Partition) { s.Broker(1).LogDirs = nil }, []string{"^critical.*" + keep}},
 		{"two failed disks", func(_ *cluster.Snapshot, p *cluster.Partition) {
 			p.ISR = nil
@@ -112,11 +112,11 @@ func TestAdviceOnFailedDisk(t *testing.T) {
 			p.ISR = []int32{1, 2}
 			s.Broker(2).Registration = nil
 		}, []string{keep, "Bring broker 2 back", "!UNCLEAN"}},
-		{"one replica", func(_ *cluster.Snapshot, p *cluster.Partition) { p.Replicas = p.ISR }, []string{"LOSES all messages in partition t-0", "!kafka-"}},
+		{"one replica", func(_ *cluster.Snapshot, p *cluster.Partition) { p.Replicas = p.ISR }, []string{"LOSE all messages in partition t-0", "!kafka-"}},
 		{"an old release", func(s *cluster.Snapshot, p *cluster.Partition) {
 			s.Release = "2.3"
 			p.Replicas = []int32{1, 2}
-		}, []string{"LOSES", "!UNCLEAN"}},
+		}, []string{"LOSE", "!UNCLEAN"}},
 		{"the broker has exited", func(s *cluster.Snapshot, _ *cluster.Partition) { s.Brokers[0] = clustertest.Down(1) }, []string{"is down.*" + keep}},
 		{"others are in sync", func(_ *cluster.Snapshot, p *cluster.Partition) {
 			p.Leader = 2
@@ -136,9 +136,9 @@ func TestStartOrder(t *testing.T) {
 		first   = `Broker 1 .*(is down|lost contact).*\| `
 		second  = `Broker 2 .*(is down|lost contact).*\| `
 		both    = `brokers are down.*\| `
-		order   = "Start broker 1 first.*partition t-0.*broker 2 the leader.*LOSES"
-		disable = "There may be no safe order.*enable=false.*LOSES"
-		unknown = "If partitions are offline, first.*LOSES"
+		order   = "Start broker 1 first.*partition t-0.*broker 2 the leader.*LOSE"
+		disable = "There may be no safe order.*enable=false.*LOSE"
+		unknown = "If partitions are offline, first.*LOSE"
 	)
 	checkVariants(t, func() *cluster.Snapshot {
 		s := withDown(withDown(inRacks("---", onBrokers("t", 1, 1, 2), onBrokers("u", 1, 3, 2, 1)), 1), 2)
@@ -146,10 +146,10 @@ func TestStartOrder(t *testing.T) {
 		topicOf(s, "t").UncleanElection = new(true)
 		return s
 	}, []variant{
-		{"enabled", nil, []string{"!" + first + ".*LOSES", second + order, both + order, "!first.*first"}},
+		{"enabled", nil, []string{"!" + first + ".*LOSE", second + order, both + order, "!first.*first"}},
 		{"unknown config", func(s *cluster.Snapshot, _ *cluster.Partition) { topicOf(s, "t").UncleanElection = nil }, []string{second + order}},
-		{"disabled", func(s *cluster.Snapshot, _ *cluster.Partition) { topicOf(s, "t").UncleanElection = new(false) }, []string{"!LOSES"}},
-		{"both are complete", func(_ *cluster.Snapshot, p *cluster.Partition) { p.ELR = []int32{2} }, []string{"!LOSES"}},
+		{"disabled", func(s *cluster.Snapshot, _ *cluster.Partition) { topicOf(s, "t").UncleanElection = new(false) }, []string{"!LOSE"}},
+		{"both are complete", func(_ *cluster.Snapshot, p *cluster.Partition) { p.ELR = []int32{2} }, []string{"!LOSE"}},
 		{"none is known to be complete", func(_ *cluster.Snapshot, p *cluster.Partition) { p.ISR = nil }, []string{first + unknown, second + unknown}},
 		{"hidden topics", func(s *cluster.Snapshot, _ *cluster.Partition) { s.HiddenTopics = true }, []string{first + unknown, second + disable}},
 		{"each waits for the other", func(s *cluster.Snapshot, _ *cluster.Partition) {

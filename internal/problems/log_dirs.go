@@ -103,7 +103,7 @@ func (d *detector) repairDisk(b *cluster.Broker) cluster.Steps {
 	end := "Do not use an empty disk until all partitions are back online."
 	if last.unreplicated.count > 0 {
 		end = fmt.Sprintf("Do not use an empty disk until all replicated partitions are back online. "+
-			"If you use an empty disk, the cluster LOSES all messages in %s.",
+			"If you use an empty disk, you will LOSE all messages in %s.",
 			last.unreplicated.of("partition"))
 	}
 	return append(steps, cluster.Step{Text: end + format})
@@ -125,10 +125,10 @@ func (d *detector) chooseReplica(partitions names) cluster.Steps {
 		compare,
 		{Text: "Kafka elects the first online replica in the replica list, no matter how far behind that replica is. " +
 			"Make sure that the broker with the best replica is running. " +
-			"Then stop any brokers that come before that broker in the replica list, unless their replica is already offline. " +
+			"Then stop any brokers that have an online replica earlier in the list. " +
 			"Stopping a broker can take its other partitions offline or block writes, so run evenkeel check --restart for each broker first."},
 		{Text: "Run an unclean election as described in the KafkaOfflinePartitions runbook. " +
-			"The partition LOSES all messages that the new leader does not have. " +
+			"You will LOSE all messages that the new leader does not have. " +
 			"Once the partition has a leader, start the brokers that you stopped."},
 	}
 }

@@ -11,7 +11,7 @@ import (
 // unknownOrder is the advice if evenkeel cannot see which replicas are stale.
 const unknownOrder = "If partitions are offline, first start the brokers that were last in sync, with their data intact. " +
 	"If you start other brokers first and unclean leader election is enabled, " +
-	"Kafka may elect an out-of-sync replica. The partition then LOSES acknowledged messages."
+	"Kafka may elect an out-of-sync replica. You would then LOSE acknowledged messages."
 
 // startOrder describes the stale replicas that fixing a problem would bring back. Their partitions are offline and may
 // allow unclean elections, so Kafka elects whichever replica returns first.
@@ -101,7 +101,7 @@ func (d *detector) describeOrder(order *startOrder, all startOrders) string {
 		return unknownOrder
 	}
 	stale := brokerNames(slices.Collect(maps.Keys(order.stale))).brokers()
-	loss := fmt.Sprintf("Otherwise, an unclean election can make %s the leader, which LOSES acknowledged messages.", stale)
+	loss := fmt.Sprintf("Otherwise, an unclean election could make %s the leader, and you would LOSE acknowledged messages.", stale)
 	complete := slices.Collect(maps.Keys(order.complete))
 	hasToWait := func(id int32) bool {
 		return all[cluster.BrokerKey(id)] != nil || all[cluster.KindLogDir.OfBroker(id)] != nil

@@ -113,7 +113,7 @@ func (d *detector) checkLeaders() {
 			Reason:  "the configured servers belong to different ensembles",
 			Effects: []cluster.Effect{leaders.effect("each leader may have different data")},
 			Action: "Compare the server lists in the ZooKeeper servers' configuration files. " +
-				"Back up the data on all servers before you restart or wipe any of them. The ensembles cannot be merged, so one of them LOSES its data.",
+				"Back up the data on all servers before you restart or wipe any of them. The ensembles cannot be merged, so you will LOSE the data in one of them.",
 		})
 	}
 }
