@@ -372,7 +372,7 @@ func TestRiskPage(t *testing.T) {
 	c.create("audit", 1, 3)
 	c.create("ledger", 3, 0, 2, 3)
 	pages := openStatusPages(t, c.evenkeel.url+"/clusters/prod/risks")
-	pages.waitForText("healthy", "a broker fails now, 2 topics", "a rack fails now, 3 topics", "loss of rack a")
+	pages.waitForText("healthy", "a broker or a rack fails now, 2 topics", "loss of rack a")
 	pages.url = c.evenkeel.url
 	pages.checkViews("/clusters/prod", map[string]string{"/topics/ledger": "min.insync.replicas=2"})
 	pages.checkViews("/clusters/prod", map[string]string{"": "2 risks"})
