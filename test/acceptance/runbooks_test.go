@@ -32,14 +32,14 @@ var runbookScenes = []struct {
 // commandsWithoutScene has regular expressions for the commands that no scene runs, on one release or on all.
 var commandsWithoutScene = []struct{ pattern, release, why string }{
 	{`^(systemctl|kubectl) `, "", "the test bed has neither systemd nor Kubernetes"},
-	{`^(df|dmesg|du|ethtool|iostat|jstack|jstat|kill|nc|ps|ss) |^grep -i`, "", "it is a general tool for machines, processes or logs"},
+	{`^(df|dmesg|du|ethtool|iostat|jstack|jstat|kill|nc|ping|ps|ss|vmstat) |^grep -i`, "", "it is a general tool for machines, processes or logs"},
 	{`^echo cons \| nc `, "", "it needs nc, and ZooKeeper at its standard port"},
 	{`^curl .*:8083/connectors`, "", "it needs Kafka Connect at its standard port"},
 	{`^amtool `, "", "it needs an Alertmanager with the host name of the example"},
 	{`^zkServer\.sh status$`, "", "the script is not in ZooKeeper's jars, and is more than the call of a class"},
 	{`^max by `, "", "it is PromQL"},
 	{`^(Unclean leader election|Log truncated|BadVersion for /migration)$`, "", "it is a log message"},
-	{`^check --restart$`, "", "it only names a command in a sentence"},
+	{`^(check --restart|describe --replication)$`, "", "it only names a command in a sentence"},
 	{`--no-initial-controllers$| remove-controller | add-controller$`, "", "TestReplacedController runs it"},
 	{`^kafka-(metadata-quorum|storage)\.sh |Completed transition`, "2.8.2", "it needs KRaft"},
 	{` find-hanging | describe-producers | --start-offset `, "2.8.2", "it needs Kafka 3.0"},
