@@ -306,7 +306,7 @@ func (c *riskyCluster) startInOrder() {
 	must(t, c.Broker(1).Terminate(t.Context()))
 	must(t, c.Produce(t.Context(), "orders", 0, 1000))
 	must(t, c.Broker(0).Terminate(t.Context()))
-	if action := c.awaitAdvice("unclean election can make broker 1 the leader").Action; !strings.HasPrefix(action, "Start broker 0 first") {
+	if action := c.awaitAdvice("unclean election could make broker 1 the leader").Action; !strings.HasPrefix(action, "Start broker 0 first") {
 		t.Fatalf("got %s", action)
 	}
 	must(t, c.Broker(0).Start(t.Context()))
