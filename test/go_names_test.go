@@ -3,8 +3,10 @@ package test
 import (
 	"bytes"
 	"context"
+	"errors"
 	"log/slog"
 	"net"
+	"net/http"
 	"net/url"
 	"slices"
 	"strings"
@@ -293,5 +295,29 @@ func useTestbedOf030(*testing.T) {
 		[]func(*testbed.Proxy){(*testbed.Proxy).RefuseNew},
 		[]func(*testbed.Server) string{(*testbed.Server).MetadataDir, (*testbed.Server).PropertiesFile},
 		[]func(*testbed.Server, context.Context) error{(*testbed.Server).ExpireSession, (*testbed.Server).KillAndExpire},
+	}
+}
+
+func TestProgramFor040(t *testing.T) {
+	if lag, err := api.DescribeGroupLag(snapshottest.Groups(), "misspelled"); !errors.Is(err, api.ErrGroupNotFound) {
+		t.Errorf("got %+v, %v", lag, err)
+	}
+	_ = []any{
+		api.GroupLag{Partitions: []api.PartitionLag{}},
+		api.MatchesOwner,
+		report.Lag,
+		report.LagOptions{Clusters: []string{"prod"}, Group: "billing", Owner: "payments", JSON: true, Out: t.Output(), Logger: slog.Default()},
+		(*state.File).FollowRenames,
+		testbed.Spec{SeparateHosts: true},
+		[]error{api.UnknownOwnerError("payments"), state.ErrInUse},
+		[]func(*api.Handler, http.ResponseWriter, *http.Request){(*api.Handler).Group},
+		[]func(*poll.Poller) bool{(*poll.Poller).NeedsTimestamps},
+		[]func(*state.File) bool{(*state.File).Persistent},
+		[]func(*state.File) error{(*state.File).Ephemeral},
+		[]func(*watch.Watcher){(*watch.Watcher).MarkReplaced},
+		[]func(*testing.T, func(*testing.T)){testbed.Isolate},
+		[]func(*testbed.Cluster) error{(*testbed.Cluster).PublishNames},
+		[]func(*testbed.Cluster, context.Context, *testbed.Server, *testbed.Server) error{(*testbed.Cluster).SwapIPs},
+		[]func(*testbed.Server, context.Context) (func() error, error){(*testbed.Server).CutFollowers},
 	}
 }

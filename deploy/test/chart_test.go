@@ -275,6 +275,9 @@ func alerts(spec monitoring.PrometheusRuleSpec) map[string]monitoring.Rule {
 // `helm upgrade`, also with --reuse-values.
 func TestUpgrade(t *testing.T) {
 	manifests := append(kustomize(t, "../kubernetes"), kustomize(t, "../kubernetes/monitoring")...)
+	for _, file := range glob(t, "testdata/releases/*/kubernetes-persistent.yaml") {
+		checkUpgrade(t, decode(t, read(t, file)), kustomize(t, "../kubernetes-persistent"))
+	}
 	for _, dir := range glob(t, "testdata/releases/*") {
 		checkUpgrade(t, decode(t, read(t, dir+"/kubernetes.yaml")), manifests)
 		for _, file := range glob(t, dir+"/values/*.yaml") {

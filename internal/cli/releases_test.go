@@ -122,10 +122,13 @@ func (r release) checkMetrics() {
 	}
 }
 
+const groupRoute = "/api/v1/clusters/NAME/groups/GROUP"
+
 // responses are the types of the API's responses.
 var responses = map[string]reflect.Type{
 	"/api/v1/clusters":      reflect.TypeFor[struct{ Clusters []api.Cluster }](),
 	"/api/v1/clusters/NAME": reflect.TypeFor[api.Cluster](),
+	groupRoute:              reflect.TypeFor[api.GroupLag](),
 	"/api/v1/history/NAME":  reflect.TypeFor[api.History](),
 	"/api/v1/elections":     reflect.TypeFor[api.Elections](),
 	"/api/v1/alerts":        reflect.TypeFor[api.Alerts](),
@@ -313,7 +316,12 @@ func (r release) checkServer() {
 		path := strings.ReplaceAll(route, "NAME", cfg.Clusters[0].Name)
 		response := httptest.NewRecorder()
 		handler.ServeHTTP(response, httptest.NewRequest(http.MethodGet, path, nil))
-		if response.Code != http.StatusOK {
+		want := http.StatusOK
+		if route == groupRoute {
+			// No group is known before the first poll.
+			want = http.StatusServiceUnavailable
+		}
+		if response.Code != want {
 			r.Errorf("GET %s: %d %s", path, response.Code, response.Body)
 		}
 	}
