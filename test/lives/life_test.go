@@ -421,6 +421,10 @@ func (l *life) deleteEverything() {
 		l.twin.stop()
 	}
 	time.Sleep(25 * time.Hour)
+	// Denials have lasted all day, although nothing has observed them.
+	l.Lock()
+	l.truth.observeUnrest()
+	l.Unlock()
 	l.nextMinute = time.Now().Truncate(time.Minute).Add(time.Minute)
 	l.wait(2 * time.Minute)
 	l.checkMemory(slices.Concat(values["TOPIC"], values["GROUP"]))

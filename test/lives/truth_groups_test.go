@@ -8,7 +8,9 @@ import (
 )
 
 // statusTime is how long evenkeel needs for the status of a group at the longest interval.
-const statusTime = 11 * time.Minute
+const statusTime = statusPolls * time.Minute
+
+const statusPolls = 11
 
 // groupTruth is what has happened to a group.
 type groupTruth struct {
@@ -92,7 +94,8 @@ func (t *truth) observeWorkers(g *group, known *groupTruth) {
 	missing := about("KafkaGroupMembersMissing", g.Name)
 	t.allow(g.Members < workers, missing)
 	known.complete = since(known.complete, g.Members == workers && !t.isHidden(g.Name))
-	if t.hasLastedAPoll(known.complete) {
+	// evenkeel only expects workers that it has seen for a whole status window.
+	if t.hasLastedAPoll(known.complete) && time.Since(t.stateLost) > statusPolls*t.settings.interval {
 		known.used = time.Now()
 	}
 	if g.Members < workers && !known.used.IsZero() {
