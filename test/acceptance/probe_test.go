@@ -112,11 +112,16 @@ func testProbe(t *testing.T, kafka string) {
 	t.Log("a disk hangs")
 	must(t, c.Broker(1).HangDisk())
 	p.awaitProblem("Broker 1 ("+c.Proxy(1).Addr()+") "+acceptsNothing, true, 100*time.Second)
-	c.Proxy(1).Blackhole() // the problem goes on, see the log below
-	p.awaitProblem("is not responding", true, 30*time.Second)
+	c.Proxy(1).Blackhole()
+	p.awaitProblem(c.Proxy(1).Addr()+") is not responding", true, 30*time.Second)
+	p.waitForPolls(2)
+	if texts := p.problems(); !strings.Contains(texts, acceptsNothing) {
+		t.Errorf("the problem has resolved while the broker is unreachable: %q", texts)
+	}
 	c.Proxy(1).Restore()
-	p.awaitProblem("is not responding", false, 30*time.Second)
+	// By now, the hung disk may block all of the broker's requests.
 	must(t, c.Broker(1).RecoverDisk())
+	p.awaitProblem("is not responding", false, 30*time.Second)
 	p.awaitProblem(acceptsNothing, false, time.Minute)
 	checkNothingLost(t, p)
 
