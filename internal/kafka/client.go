@@ -49,6 +49,12 @@ type brokerState struct {
 
 	configsDenial  denial
 	notLeaderCount atomic.Int32
+
+	// logDirsTimeout is set from a timeout of DescribeLogDirs until the next response. Requests then use logDirsConn,
+	// and openLogDirs is the one that is running.
+	logDirsTimeout atomic.Pointer[error]
+	logDirsConn    *persistentConn
+	openLogDirs    atomic.Pointer[logDirsRequest]
 }
 
 // NewClient returns a client. It connects on the first call. The caller must close it.
@@ -84,6 +90,9 @@ func (c *Client) Retain(nodes []Node) {
 			delete(c.brokers, key)
 			t.probeConn.close()
 			t.requestConn.close()
+			if open := t.openLogDirs.Load(); open != nil {
+				open.cancel()
+			}
 		}
 	}
 }
@@ -107,6 +116,8 @@ func (c *Client) broker(n Node) (*brokerState, error) {
 		// A login that this connection cannot make must not stop the calls on those that are logged in.
 		b.singleConn = c.newConn(key, throttle, new(backoff), func(Identity) {})
 		b.singleConn.closed.Store(true)
+		b.logDirsConn = c.newConn(key, throttle, new(backoff), func(Identity) {})
+		b.logDirsConn.closed.Store(true)
 		if c.opts.Lost != nil {
 			b.probeConn.onClosed = func() { c.opts.Lost(n) }
 		}

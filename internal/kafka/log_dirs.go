@@ -15,8 +15,8 @@ import (
 // LogDirs returns the log directories of the node with the sizes of the replicas in them, sorted by path. If the
 // broker cannot describe some, such as volumes without a mount point, it returns an error and the others.
 func (c *Client) LogDirs(ctx context.Context, n Node) ([]cluster.LogDir, error) {
-	to := c.to(n, versionRange{newest: 5})
-	response, err := kmsg.NewPtrDescribeLogDirsRequest().RequestWith(ctx, to)
+	to := &requestor{node: n, api: kmsg.DescribeLogDirs.Name()}
+	response, err := c.requestLogDirs(ctx, n)
 	if err == nil {
 		err = to.responseError(response.ErrorCode, nil)
 	}

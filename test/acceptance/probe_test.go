@@ -119,7 +119,7 @@ func testProbe(t *testing.T, kafka string) {
 		t.Errorf("the problem has resolved while the broker is unreachable: %q", texts)
 	}
 	c.Proxy(1).Restore()
-	// By now, the hung disk may block all of the broker's requests.
+	// By now, the hung disk may block the broker's network threads.
 	must(t, c.Broker(1).RecoverDisk())
 	p.awaitProblem("is not responding", false, 30*time.Second)
 	p.awaitProblem(acceptsNothing, false, time.Minute)

@@ -1,0 +1,88 @@
+package kafka
+
+import (
+	"context"
+	"net"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/fakenet"
+)
+
+func TestLogDirsOfHungDisk(t *testing.T) {
+	fakenet.Test(t, func(t *testing.T) {
+		var blocked atomic.Int32
+		recovered := make(chan struct{})
+		f := newKRaftBrokerOn(t, listenInMemory(t), func(r fakeRequest) fakeResponse {
+			blocked.Add(1)
+			<-recovered
+			return r.answer(&kmsg.DescribeLogDirsResponse{Dirs: []kmsg.DescribeLogDirsResponseDir{{Dir: "/data"}}})
+		})
+		c := newClientInMemory(t, nil)
+		for range 90 {
+			if dirs, err := c.LogDirs(t.Context(), f.node(0)); dirs != nil || Status(err) != cluster.BrokerTimeout {
+				t.Errorf("got %v, %v; want a timeout", dirs, err)
+			}
+			time.Sleep(time.Minute)
+		}
+		if got := blocked.Load(); got != 3 {
+			t.Errorf("%d threads are blocked, want two at first and another after an hour", got)
+		}
+		close(recovered)
+		synctest.Wait()
+		if dirs, err := c.LogDirs(t.Context(), f.node(0)); len(dirs) != 1 || err != nil {
+			t.Errorf("got %v, %v after the disk has recovered", dirs, err)
+		}
+	})
+}
+
+func TestLogDirsWaitEnds(t *testing.T) {
+	for _, name := range []string{"connection hangs", "broker is replaced"} {
+		t.Run(name, func(t *testing.T) {
+			fakenet.Test(t, func(t *testing.T) { testLogDirsWaitEnds(t, name == "connection hangs") })
+		})
+	}
+}
+
+func testLogDirsWaitEnds(t *testing.T, dialHangs bool) {
+	var isBroken, hasMoved atomic.Bool
+	isBroken.Store(true)
+	f := newKRaftBrokerOn(t, listenInMemory(t), func(r fakeRequest) fakeResponse {
+		if isBroken.Load() {
+			return fakeResponse{}
+		}
+		return r.answer(&kmsg.DescribeLogDirsResponse{Dirs: []kmsg.DescribeLogDirsResponseDir{{Dir: "/data"}}})
+	})
+	var dials atomic.Int32
+	c := NewClient(Options{
+		HasMoved: func(string, net.Addr) bool { return hasMoved.Load() },
+		Dial: func(ctx context.Context, network, addr string) (net.Conn, error) {
+			if dials.Add(1) == 2 && dialHangs {
+				<-ctx.Done()
+				return nil, ctx.Err()
+			}
+			return fakenet.Dial(ctx, network, addr)
+		},
+	})
+	defer c.Close()
+	askTwice := func() (err error) {
+		for range 2 {
+			_, err = c.LogDirs(t.Context(), f.node(0))
+			time.Sleep(time.Minute)
+		}
+		return err
+	}
+	if askTwice() == nil {
+		t.Fatal("got no error")
+	}
+	isBroken.Store(false)
+	hasMoved.Store(!dialHangs)
+	if err := askTwice(); err != nil {
+		t.Error(err)
+	}
+}
