@@ -93,6 +93,18 @@ func (r *stateRecorder) add(v clusterState) {
 	r.states = append(r.states, v)
 }
 
+// lastElection returns when a new controller was last seen, or zero if it has not changed.
+func (r *stateRecorder) lastElection() (at time.Time) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for i := 1; i < len(r.states); i++ {
+		if r.states[i].election != r.states[i-1].election {
+			at = r.states[i].from
+		}
+	}
+	return at
+}
+
 // stop waits for at most a few seconds, because a read blocks without a quorum until the cluster
 // is stopped.
 func (r *stateRecorder) stop() {

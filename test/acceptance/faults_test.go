@@ -75,7 +75,7 @@ func (s *faultTest) run(t *testing.T, f *fault) {
 		s.undo()
 	}
 	healthySince := s.waitUntilHealthy()
-	recovered := s.awaitRecovery(f, sampler, healthySince)
+	recovered := s.awaitRecovery(f, sampler, recorder, healthySince)
 	if f.permanent {
 		s.recordHealthy()
 	}
@@ -127,7 +127,7 @@ func (s *faultTest) awaitExpectations(e *sampler, expectations []expectation) {
 }
 
 // awaitRecovery waits until the metrics have their healthy values again, and returns the time.
-func (s *faultTest) awaitRecovery(f *fault, e *sampler, healthySince time.Time) time.Time {
+func (s *faultTest) awaitRecovery(f *fault, e *sampler, recorder *stateRecorder, healthySince time.Time) time.Time {
 	s.t.Helper()
 	at := time.Time{}
 	why := errors.New("no sample")
@@ -145,6 +145,10 @@ func (s *faultTest) awaitRecovery(f *fault, e *sampler, healthySince time.Time) 
 	})
 	if why != nil {
 		s.t.Fatalf("metrics still differ %v after the recovery of the cluster: %v", time.Since(healthySince), why)
+	}
+	// Sessions can expire after the cluster has looked healthy. It has then only recovered with its next controller.
+	if elected := recorder.lastElection(); elected.After(healthySince) && elected.Before(at) {
+		healthySince = elected
 	}
 	if took := at.Sub(healthySince) - e.cpuWait(healthySince, at); took > limit {
 		s.t.Errorf("metrics were healthy %v after the recovery of the cluster, want %v", took, limit)
