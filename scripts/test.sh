@@ -44,7 +44,7 @@ heartbeat() {
 	done
 }
 
-echo "On 2 cores, this takes about 4 minutes, or 8 the first time."
+echo "On 2 cores, this takes about 6 minutes, or 12 the first time."
 heartbeat &
 trap "kill $!" EXIT
 # Compile while packages and jars are downloaded. Errors are left to the later builds, since gcc may still be missing.
