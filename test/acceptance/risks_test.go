@@ -329,6 +329,8 @@ func (c *riskyCluster) repairStalledMove() {
 func (c *riskyCluster) abortTransactions() {
 	t := c.t
 	c.backdate(`(?s)"topic_id".*"topic_id"`, "since")
+	// The first poll scans for transactions. A deletion between two of its requests would look like a new transaction.
+	c.evenkeel.waitForPolls(2)
 	must(t, c.Produce(t.Context(), "orders", 0, 10))
 	must(t, c.CommitOffset(t.Context(), "billing", "orders", 0, 11))
 	admin, err := sarama.NewClusterAdmin(c.Bootstrap(), nil)
@@ -336,8 +338,8 @@ func (c *riskyCluster) abortTransactions() {
 	must(t, errors.Join(admin.DeleteRecords("orders", map[int32]int64{0: 5}), admin.Close()))
 	for _, topics := range [][]string{{cluster.OffsetsTopic, "orders"}, {"orders"}} {
 		var risk api.Risk
-		waitFor(c.t, fmt.Sprint("transactions hang in ", topics), 10*time.Minute, func() error {
-			risk = c.await(cluster.RiskHangingTransaction, true, 10*time.Minute)
+		waitFor(c.t, fmt.Sprint("transactions hang in ", topics), 45*time.Second, func() error {
+			risk = c.await(cluster.RiskHangingTransaction, true, 45*time.Second)
 			if !slices.Equal(risk.Topics, topics) {
 				return fmt.Errorf("got %+v", risk)
 			}
