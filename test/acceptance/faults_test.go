@@ -144,6 +144,11 @@ func (s *faultTest) awaitRecovery(f *fault, e *sampler, recorder *stateRecorder,
 		return why == nil
 	})
 	if why != nil {
+		state, err := s.reader()(s.c)
+		if err == nil {
+			err = state.healthError(s.removed)
+		}
+		s.t.Logf("error from checking the cluster directly: %v", err)
 		s.t.Fatalf("metrics still differ %v after the recovery of the cluster: %v", time.Since(healthySince), why)
 	}
 	// Sessions can expire after the cluster has looked healthy. It has then only recovered with its next controller.

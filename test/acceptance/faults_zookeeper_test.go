@@ -4,6 +4,7 @@ package acceptance
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/evenkeel/evenkeel/test/testbed"
@@ -12,6 +13,12 @@ import (
 // zooKeeperElectionTime is the maximum time of a leader election in the ensemble, including the
 // detection of a frozen leader: ten ticks of 500 ms, and the election.
 const zooKeeperElectionTime = 10 * time.Second
+
+// longSessionCluster has brokers whose sessions outlast a frozen ensemble. Short sessions can expire
+// when the servers resume, and a Kafka 0.9 broker may then stay unregistered.
+var longSessionCluster = &testCluster{name: "long sessions", spec: func(kafka string) testbed.Spec {
+	return testbed.Spec{Kafka: kafka, Properties: map[string]string{"zookeeper.session.timeout.ms": "60000"}}
+}}
 
 func init() {
 	registerFaults(
@@ -74,22 +81,8 @@ func init() {
 				)
 			},
 		},
-		&fault{
-			name: "zookeeper_quorum_frozen", cluster: defaultCluster, releases: withZooKeeper,
-			begin: func(s *faultTest) []expectation {
-				stopped := s.c.ZooKeepers()[:2]
-				s.freeze(stopped...)
-				expectations := s.expectZooKeeperServerDown(stopped[0], "timeout", nextPollTimeout())
-				expectations = append(expectations, s.expectZooKeeperServerDown(stopped[1], "timeout", nextPollTimeout())...)
-				// The remaining server takes some time to detect that it has no quorum.
-				for _, c := range s.expectRegistryUnavailable() {
-					c.within += zooKeeperElectionTime
-					expectations = append(expectations, c)
-				}
-				return expectations
-			},
-			recovers: func() time.Duration { return 3 * nextPollTimeout() },
-		},
+		quorumFrozen("zookeeper_quorum_frozen", (*faultTest).zookeeperFollower),
+		quorumFrozen("zookeeper_all_followers_frozen", (*faultTest).zookeeperLeader),
 		&fault{
 			name: "zookeeper_all_killed", cluster: defaultCluster, releases: withZooKeeper,
 			begin: func(s *faultTest) []expectation {
@@ -112,6 +105,32 @@ func (s *faultTest) expectZooKeeperServerDown(z *testbed.Server, status string, 
 	return []expectation{
 		eventually(fmt.Sprintf("zk_up{zk_server=%q} 0", z.Addr()), within), eventually(mode(z, "unreachable"), within),
 		eventually(fmt.Sprintf(`zk_server_status{status="%s",zk_server=%q} 1`, status, z.Addr()), within),
+	}
+}
+
+// quorumFrozen freezes all ZooKeeper servers but one, which keeps its mode until syncLimit expires.
+// A leader even answers reads until then, so metrics that were absent can return in the meantime.
+func quorumFrozen(name string, remaining func(*faultTest) *testbed.Server) *fault {
+	return &fault{
+		name: name, cluster: longSessionCluster, releases: withZooKeeper, duration: zooKeeperElectionTime,
+		begin: func(s *faultTest) []expectation {
+			running := remaining(s)
+			frozen := slices.DeleteFunc(slices.Clone(s.c.ZooKeepers()), func(z *testbed.Server) bool { return z == running })
+			s.freeze(frozen...)
+			s.undo = func() {
+				s.thawVictims()
+				s.zookeeperLeader() // waits for the election, which broker metadata does not show
+			}
+			expectations := append(s.expectRegistryUnavailable(), eventually("zk_ensemble_has_quorum 0", nextPollTimeout()))
+			for i := range expectations {
+				expectations[i].within += zooKeeperElectionTime
+			}
+			for _, z := range frozen {
+				expectations = append(expectations, s.expectZooKeeperServerDown(z, "timeout", nextPollTimeout())...)
+			}
+			return expectations
+		},
+		recovers: func() time.Duration { return 3 * nextPollTimeout() },
 	}
 }
 
