@@ -102,7 +102,8 @@ run() {
 			;;
 		*)
 			echo "$name: failed after $(($(date +%s) - began)) s, see $dir/$name.log"
-			grep -E '^ *--- FAIL|^verify.sh: |^seed [0-9]+ fails|_test\.go:[0-9]+: |^panic: |DATA RACE' "$dir/$name.log" | cut -c 1-300 | head -n 20
+			grep -E '^ *--- FAIL' "$dir/$name.log" | head -n 20
+			grep -E '^verify.sh: |^seed [0-9]+ fails|_test\.go:[0-9]+: |^panic: |DATA RACE' "$dir/$name.log" | cut -c 1-300 | head -n 20
 			;;
 		esac
 	done
