@@ -178,6 +178,7 @@ func TestAdviceKeepsZooKeeperData(t *testing.T) {
 		"cannot reach ZooKeeper" + warning: {silent, silent, silent},
 		"has no quorum" + warning:          {alone, silent, silent},
 		"is not available" + warning:       {leader, follower, silent},
+		"may already have lost" + warning:  {leader, silent, silent},
 		"2 leaders.*Back up the data":      {leader, {Name: "z2", Address: "z2", Mode: cluster.ModeLeader, Status: cluster.ServerOK}},
 	} {
 		s := inRacks("-")

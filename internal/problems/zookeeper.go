@@ -170,6 +170,10 @@ func (d *detector) checkVoters(e *cluster.Ensemble, failed failedServers) {
 	if atRisk {
 		p.Action = strings.TrimSpace(p.Action + keepZooKeeperData)
 		p.Effects = []cluster.Effect{{Text: "if another server fails, ZooKeeper will lose its quorum"}}
+		// Either the remaining servers have not noticed yet, or only evenkeel cannot reach the others.
+		if serving <= voters/2 {
+			p.Effects = []cluster.Effect{{Text: "ZooKeeper may already have lost its quorum"}}
+		}
 	} else {
 		p.Severity = cluster.SeverityInfo
 	}
