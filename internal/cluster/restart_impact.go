@@ -135,7 +135,8 @@ func (s *Snapshot) impactOnNodes(nodes []int32, doubts doubts) *RestartImpact {
 		case s.Mode == ModeKRaft && quorum == nil && s.IsUnregistered(id), s.DualWrite && s.Broker(id) == nil:
 			impact.Down = false
 			impact.Unknown = quorumUnknown
-		case !s.IsUnregistered(id):
+		// While a migration lacks ZooKeeper, the metadata may not show that a broker has returned.
+		case !s.IsUnregistered(id), s.migrationDoubt() != "":
 			impact.Down = false
 			impact.Unknown = cmp.Or(impact.Unknown, ControllerDoubt(s, nodes...), doubts.byBroker[id], doubts.general, s.doubtOthers(nodes))
 		}
