@@ -53,10 +53,10 @@ func NewCounters() *Counters {
 }
 
 // Restore restores the history of an earlier process before the first Observe. After a long time
-// without polls, or if a clock was wrong, only the registrations are still valid.
+// without polls, or if a clock was wrong, only each broker's last registration and release are still valid.
 func (c *Counters) Restore(saved cluster.SavedHistory, now time.Time) {
 	if age := now.Sub(saved.At); age < 0 || age > cluster.MaxSavedAge {
-		saved = cluster.SavedHistory{RegisteredSince: saved.RegisteredSince}
+		saved = cluster.SavedHistory{RegisteredSince: saved.RegisteredSince, Software: saved.Software}
 	}
 	c.history.SavedHistory = saved
 }

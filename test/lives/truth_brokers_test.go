@@ -58,9 +58,8 @@ func (t *truth) observeRestarts(b *broker, known *brokerTruth) {
 		known.identity = b.Identity
 		known.isPlanHidden = true
 		known.planShown = time.Time{}
-		known.plannedStarts = append(known.plannedStarts, time.Now())
-		if i := slices.IndexFunc(b.ISRExits, func(exit time.Time) bool { return !exit.Before(known.served) }); i >= 0 {
-			known.plannedExits = append(known.plannedExits, b.ISRExits[i])
+		if t.isRemembered(b) {
+			known.addPlannedRestart(b)
 		}
 	}
 	if b.Serves() {
@@ -76,6 +75,19 @@ func (t *truth) observeRestarts(b *broker, known *brokerTruth) {
 	}
 	t.allow(starts >= 3, about("KafkaBrokerFlapping", b.ID))
 	t.allow(exits >= 4, about("KafkaISRFlapping", b.ID))
+}
+
+func (known *brokerTruth) addPlannedRestart(b *broker) {
+	known.plannedStarts = append(known.plannedStarts, time.Now())
+	if i := slices.IndexFunc(b.ISRExits, func(exit time.Time) bool { return !exit.Before(known.served) }); i >= 0 {
+		known.plannedExits = append(known.plannedExits, b.ISRExits[i])
+	}
+}
+
+// isRemembered reports whether a broker has been up for a poll since evenkeel last lost its state file. Otherwise
+// evenkeel may know neither its rack nor its release.
+func (t *truth) isRemembered(b *broker) bool {
+	return t.brokers[b].served.Sub(t.stateLost) > t.settings.interval
 }
 
 // observeService notes when a broker serves clients. evenkeel promises a new connection in every poll only to brokers
