@@ -1,6 +1,7 @@
 package problems
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -36,7 +37,7 @@ func rackDomains(s *cluster.Snapshot) domains {
 	return d
 }
 
-// brokerWithoutRack returns a broker with replicas whose rack is unknown, or nil.
+// brokerWithoutRack returns a broker with replicas whose rack is unknown, or nil. It ignores removed brokers.
 func brokerWithoutRack(s *cluster.Snapshot) *cluster.Broker {
 	i := slices.IndexFunc(s.Brokers, func(b cluster.Broker) bool { return b.Rack == "" && !b.Drained && !s.IsRemoved(&b) })
 	if i < 0 {
@@ -71,9 +72,8 @@ func (a *assessment) checkBrokerLoss() {
 
 func (a *assessment) checkRackLoss() {
 	racks := rackDomains(a.snapshot)
-	if b := brokerWithoutRack(a.snapshot); b != nil && len(racks.sets) > 0 {
-		a.Unknown = rackUnknown(b)
-		a.keepsFinding = b.IsDown()
+	if len(racks.sets) > 0 {
+		a.doubtRacks()
 	}
 	if len(racks.sets) < 2 {
 		a.Note = "The brokers do not span multiple racks."
@@ -94,6 +94,22 @@ func (a *assessment) checkRackLoss() {
 	}
 	if len(unavoidable) > 0 && !a.isForTopic {
 		a.reportTwoRacks(unavoidable)
+	}
+}
+
+// doubtRacks records that the check is incomplete if a broker with replicas has an unknown rack.
+func (a *assessment) doubtRacks() {
+	s := a.snapshot
+	for i := range s.Brokers {
+		b := &s.Brokers[i]
+		if b.Rack != "" || b.Drained || s.IsDecommissioned(b) {
+			continue
+		}
+		a.Unknown = cmp.Or(a.Unknown, rackUnknown(b))
+		// A removed broker will never report its rack, so it must not keep a finding from resolving.
+		if b.IsDown() && !s.IsRemoved(b) {
+			a.keepsFinding = true
+		}
 	}
 }
 

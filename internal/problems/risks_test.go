@@ -171,6 +171,31 @@ func TestUnknownKeepsRisks(t *testing.T) {
 	wantText(t, describeRisks(tracker, inRacks("---", onBrokers("ledger", 2, 1, 2, 3), unread("secret"))), "broker_loss unknown", "!seen")
 }
 
+// The rack of a broker is unknown if the broker was already down when evenkeel started without a state file.
+func TestRackOfDownBrokerIsUnknown(t *testing.T) {
+	withTopics := func(others int, first cluster.Topic) *cluster.Snapshot {
+		topics := []cluster.Topic{first}
+		for i := range others {
+			topics = append(topics, onBrokers(fmt.Sprint("t", i), 1, 1, 2, 3))
+		}
+		return withDown(inRacks("abc-", topics...), 4)
+	}
+	for name, c := range map[string]struct {
+		s    *cluster.Snapshot
+		want []string
+	}{
+		"it has its share of replicas": {withTopics(0, onBrokers("orders", 1, 1, 4)), []string{"rack_loss unknown", "rack_loss .* seen=false"}},
+		"it has a leftover replica":    {withTopics(10, onBrokers("orders", 1, 1, 4)), []string{"rack_loss unknown", "!seen"}},
+		"it has no replicas":           {withTopics(10, onBrokers("orders", 1, 1, 2)), []string{"!rack_loss"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			tracker := newRisks()
+			wantText(t, describeRisks(tracker, inRacks("abca", onBrokers("orders", 1, 1, 4))), "rack_loss .* seen=true")
+			wantText(t, describeRisks(tracker, c.s), c.want...)
+		})
+	}
+}
+
 func TestThrottles(t *testing.T) {
 	rate := cluster.ThrottleRates{cluster.FollowerSide: 1000}
 	none := cluster.ThrottleRates{}

@@ -62,11 +62,14 @@ func (t *truth) observeLayout(p *simulation.Partition) {
 	if losesBroker && brokers > 1 {
 		t.demandRisk(settingsAge, "a partition needs each of its brokers in "+p.Topic.Name, 30*time.Minute, brokerLoss)
 	}
+	hasUnknownRack := slices.ContainsFunc(p.Replicas, func(id int32) bool {
+		return !t.Brokers[id].IsRegistered && !t.isRemembered(t.Brokers[id])
+	})
 	for rack := range racks {
 		losesRack := !losesBroker && t.failsWithout(p, func(b *broker) bool { return b.Rack == rack })
 		t.allow(losesRack, rackLoss)
 		// Kafka 0.9 has no racks.
-		if losesRack && len(racks) > 1 && t.Identity.Configs {
+		if losesRack && len(racks) > 1 && t.Identity.Configs && !hasUnknownRack {
 			t.demandRisk(settingsAge, "a partition needs a rack in "+p.Topic.Name, 30*time.Minute, rackLoss)
 		}
 	}
