@@ -108,7 +108,7 @@ func (r *repair) checkResult() (cured []string) {
 		}
 	}
 	// While evenkeel cannot read everything, it may repeat a command that somebody has already run.
-	if len(cured) == 0 && !r.truth.hidesRepairs() {
+	if len(cured) == 0 && !r.truth.hidesRepairs() && !r.isRepeat {
 		r.fail("helps no partition", "the finding remains for %v", slices.Compact(remaining))
 	}
 	return slices.DeleteFunc(cured, func(topic string) bool { return slices.Contains(remaining, topic) })

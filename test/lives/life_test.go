@@ -48,6 +48,8 @@ type life struct {
 	coverage
 	// reported contains the alert of each problem that evenkeel has shown, even if it never fired.
 	reported map[string]bool
+	// lastRun contains when each suggested command was last run.
+	lastRun map[string]time.Time
 
 	mu        sync.Mutex
 	step      int
@@ -104,6 +106,7 @@ func newLife(t *testing.T, s script) *life {
 		alerts:    newAlertInvariants(),
 		coverage:  coverage{demanded: map[string]bool{}},
 		reported:  map[string]bool{},
+		lastRun:   map[string]time.Time{},
 	}
 	l.settings.alertsOnRisks = slices.ContainsFunc(s.steps, func(line string) bool {
 		return slices.ContainsFunc(riskSteps, func(risky step) bool { return risky.text == findStep(line).text })

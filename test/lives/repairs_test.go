@@ -72,6 +72,8 @@ type repair struct {
 	finding string
 	shell   *simulation.Shell
 	before  map[*partition]partitionState
+	// isRepeat is true if the commands only repeat config changes that evenkeel need not have read yet.
+	isRepeat bool
 }
 
 // untilLoop matches a command that repeats another one until that prints a text.
@@ -79,6 +81,9 @@ var untilLoop = regexp.MustCompile(`^until (.+) \| grep '([\w ]+)'; do sleep \d+
 
 func (r *repair) carryOut() {
 	r.change(r.recordPartitions)
+	r.isRepeat = !slices.ContainsFunc(r.commands(), func(command string) bool {
+		return !changesConfig(command) || time.Since(r.lastRun[command]) >= settingsAge
+	})
 	output := ""
 	for _, command := range r.commands() {
 		r.tracef("RUN %s", command)
@@ -99,11 +104,14 @@ func (r *repair) carryOut() {
 	r.repaired = append(r.repaired, r.finding)
 }
 
+func changesConfig(command string) bool { return strings.HasPrefix(command, "kafka-configs.sh") }
+
 func (r *repair) runCommand(command string) (output string) {
 	var err error
 	r.change(func() {
 		output, err = r.shell.Run(command)
-		if strings.HasPrefix(command, "kafka-configs.sh") {
+		r.lastRun[command] = time.Now()
+		if changesConfig(command) {
 			r.truth.reconfigured = time.Now()
 		}
 		if strings.HasSuffix(command, "--execute") {
