@@ -132,6 +132,7 @@ func (s *Snapshot) impactOnNodes(nodes []int32, doubts doubts) *RestartImpact {
 		switch {
 		case s.Broker(id) == nil && quorum.Voter(id) != nil:
 			impact.Down = impact.Down && !quorum.Follows(*quorum.Voter(id))
+			impact.Unknown = cmp.Or(impact.Unknown, s.migrationDoubt())
 		case s.Mode == ModeKRaft && quorum == nil && s.IsUnregistered(id), s.DualWrite && s.Broker(id) == nil:
 			impact.Down = false
 			impact.Unknown = quorumUnknown

@@ -171,6 +171,28 @@ func TestRestartImpactController(t *testing.T) {
 	}
 }
 
+func TestRestartControllerDuringMigration(t *testing.T) {
+	topic := clustertest.WithMinISR(clustertest.Topic("t", clustertest.Part(0, []int32{0, 1, 2}, 0, []int32{0, 1, 2})), 1)
+	current := cluster.AgeOf(0)
+	voters := []cluster.QuorumReplica{{ID: 7, Behind: current}, {ID: 8, Behind: current}, {ID: 9, Behind: current}}
+	for name, c := range map[string]struct {
+		ensemble *cluster.Ensemble
+		want     cluster.Verdict
+	}{
+		"ZooKeeper has a quorum":      {&cluster.Ensemble{Served: true}, cluster.Healthy},
+		"ZooKeeper is not available":  {&cluster.Ensemble{}, cluster.Unknown},
+		"ZooKeeper is not configured": {nil, cluster.Unknown},
+	} {
+		brokers := clustertest.Brokers("up up up")
+		brokers[0].Mode = cluster.ModeKRaft
+		brokers[1].Mode = cluster.ModeZooKeeper
+		s := clustertest.NewSnapshot(0, clustertest.Metadata(topic), brokers...)
+		s.Quorum = cluster.NewResult(&cluster.Quorum{Leader: 7, Voters: voters})
+		s.Ensemble = c.ensemble
+		clustertest.Equal(t, name, verdictOf(s.RestartImpact(7)), c.want)
+	}
+}
+
 func TestRestartImpactOfDamagedEntry(t *testing.T) {
 	for name, damaged := range map[string]cluster.Topic{
 		"a state": clustertest.Topic("t", cluster.Partition{ID: 0, Unreadable: true, Replicas: []int32{1, 2}, Leader: cluster.NoLeader}),

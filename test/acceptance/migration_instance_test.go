@@ -168,9 +168,9 @@ func (i *migrationInstance) awaitFiring(alert string) {
 	})
 }
 
-func (i *migrationInstance) checkRestartRefused(broker int) {
+func (i *migrationInstance) checkRestartRefused(node int) {
 	i.t.Helper()
-	restart := fmt.Sprint("--restart=", broker)
+	restart := fmt.Sprint("--restart=", node)
 	i.expect(exitNotYes, withState, "check", restart)
 	i.expect(exitNotYes, withoutState, "check", restart, "--wait=5s")
 }

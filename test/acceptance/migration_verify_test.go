@@ -296,6 +296,7 @@ func (m *migrationTest) loseZooKeeperQuorum() {
 			m.checkProgress(i, i.expect(exitNo, withState, "check"))
 		}
 		i.checkRestartRefused(2)
+		i.checkRestartRefused(m.c.Controllers()[0].ID())
 		i.checkElectionRefused()
 	})
 	m.failBroker()
