@@ -88,6 +88,7 @@ func (p *Progress) Lookups() OffsetLookups { return p.lookups }
 // to the last Lookups.
 func (p *Progress) Observe(s *cluster.Snapshot, results []TimestampOffset) {
 	p.lookups = OffsetLookups{LastStable: map[string]map[int32]bool{}, Since: map[string]map[int32]time.Time{}}
+	p.forgetLostMessages(s.History.Losses)
 	groups, groupsOK := s.Groups.Get()
 	metadata, metadataOK := s.Metadata.Get()
 	if !groupsOK || !metadataOK {
@@ -123,6 +124,20 @@ func (p *Progress) Observe(s *cluster.Snapshot, results []TimestampOffset) {
 	groups.Expired = p.expired(s.Finished, groups.OffsetsRetention)
 	p.forget(s.Finished, cluster.MissingGroups(s), groups)
 	p.prune(s.Finished)
+}
+
+// forgetLostMessages removes the write times of messages that were lost in unclean elections. New messages can reuse
+// their offsets before a timeline notices that the log was truncated.
+func (p *Progress) forgetLostMessages(losses []cluster.Loss) {
+	for _, loss := range losses {
+		t := p.logs[loss.Topic]
+		if t == nil || loss.Partition < 0 || int(loss.Partition) >= len(t.logs) {
+			continue
+		}
+		if loss.Unclean && loss.After.Known() {
+			t.logs[loss.Partition].truncate(loss.After.Int())
+		}
+	}
 }
 
 // chooseOffsetStorage keeps the offsets of a group in Kafka apart from those of the same name in ZooKeeper. Those in

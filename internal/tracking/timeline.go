@@ -70,6 +70,17 @@ func (t *timeline) observe(end int64, sent, received time.Time, interval time.Du
 	t.marks = append(t.marks, mark{end: end, first: receivedMillis, last: sentMillis})
 }
 
+// truncate forgets the write times from an offset on, and keeps the bounds of earlier messages.
+func (t *timeline) truncate(end int64) {
+	i := t.indexAbove(end)
+	if i == len(t.marks) {
+		return
+	}
+	written := t.marks[i].first
+	t.marks = t.marks[:i]
+	t.insert(mark{end: end, first: written, last: written})
+}
+
 // prune removes the marks before the lowest needed offset, except for the last of them.
 func (t *timeline) prune() {
 	if len(t.marks) == 0 {
