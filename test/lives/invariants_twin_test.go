@@ -2,6 +2,7 @@ package lives
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/simulation"
@@ -14,11 +15,22 @@ func (l *life) checkTwin(said, twin report) {
 		same := l.equivalents(alert)
 		differs := said.firesAny(same) != twin.firesAny(same) && l.seeTheSame(alert) && !l.mayDiffer(alert, said)
 		differing[alert] = count(l.alerts.differing[alert], differs)
+		if differs && !said.firesAny(same) && l.isLookingUpAge(subjectOf(alert)) {
+			differing[alert] = l.alerts.differing[alert]
+		}
 		if differing[alert] > l.truth.warmUp(subjectOf(alert))+lingering+slack {
 			l.violate("restarts change "+alertName(alert), "%s\nWithout restarts, %s", said, twin)
 		}
 	}
 	l.alerts.differing = differing
+}
+
+// isLookingUpAge reports whether evenkeel has just started, and does not know a group's lag in seconds yet.
+func (l *life) isLookingUpAge(group string) bool {
+	if l.truth.groups[group] == nil || time.Since(l.truth.restarted) >= statusTime {
+		return false
+	}
+	return !strings.Contains(l.evenkeel.get("/metrics"), string(maxLagSeries(group)))
 }
 
 // equivalents returns an alert and those that may fire instead. A single poll can decide whether an alert fires before
@@ -66,6 +78,9 @@ func (l *life) mayDiffer(alert string, said report) bool {
 	case unclean:
 		// The two read topic configs at different times, so only one may see a setting outlast the delay.
 		return time.Since(t.reconfigured) < settingsAge
+	case "KafkaLeadershipImbalanced":
+		// If only evenkeel has seen the imbalance before an outage, the twin's delay starts after it.
+		return fires && time.Since(t.obstructed) < 30*time.Minute
 	case "ZooKeeperQuorumLost":
 		return !l.UsesZooKeeper() && slices.ContainsFunc(l.Brokers, func(b *broker) bool { return !t.brokers[b].isSeenInKRaft })
 	case "KafkaLogDirOffline":

@@ -218,10 +218,14 @@ func (l *life) find(s series) (found subject, exists bool) {
 	return found, true
 }
 
+func maxLagSeries(group string) series {
+	return series(fmt.Sprintf(`%s{kafka_cluster="prod",consumergroup=%q}`, maxLagSeconds, group))
+}
+
 // checkExemptions checks that a group whose metric misses its objective has a problem, or a reason why it has none.
 func (l *life) checkExemptions(all map[series]float64, said report) {
 	for name := range l.Groups {
-		age := all[series(fmt.Sprintf(`%s{kafka_cluster="prod",consumergroup=%q}`, maxLagSeconds, name))]
+		age := all[maxLagSeries(name)]
 		hasProblem := slices.ContainsFunc(said.problems, func(p api.Problem) bool { return strings.Contains(p.Title, "group "+name) })
 		if age <= l.settings.maxLag(name).Seconds() || hasProblem || l.truth.isHidden(name) {
 			continue
