@@ -88,7 +88,7 @@ func (p *Progress) Lookups() OffsetLookups { return p.lookups }
 // to the last Lookups.
 func (p *Progress) Observe(s *cluster.Snapshot, results []TimestampOffset) {
 	p.lookups = OffsetLookups{LastStable: map[string]map[int32]bool{}, Since: map[string]map[int32]time.Time{}}
-	p.forgetLostMessages(s.History.Losses)
+	p.forgetWriteTimes(s.History.Losses)
 	groups, groupsOK := s.Groups.Get()
 	metadata, metadataOK := s.Metadata.Get()
 	if !groupsOK || !metadataOK {
@@ -126,16 +126,13 @@ func (p *Progress) Observe(s *cluster.Snapshot, results []TimestampOffset) {
 	p.prune(s.Finished)
 }
 
-// forgetLostMessages removes the write times of messages that were lost in unclean elections. New messages can reuse
-// their offsets before a timeline notices that the log was truncated.
-func (p *Progress) forgetLostMessages(losses []cluster.Loss) {
+// forgetWriteTimes resets the timelines of partitions that had an unclean election. New messages can reuse the offsets
+// of lost ones before the next poll, so the end of the log does not show where it was truncated.
+func (p *Progress) forgetWriteTimes(losses []cluster.Loss) {
 	for _, loss := range losses {
 		t := p.logs[loss.Topic]
-		if t == nil || loss.Partition < 0 || int(loss.Partition) >= len(t.logs) {
-			continue
-		}
-		if loss.Unclean && loss.After.Known() {
-			t.logs[loss.Partition].truncate(loss.After.Int())
+		if loss.Unclean && t != nil && loss.Partition >= 0 && int(loss.Partition) < len(t.logs) {
+			t.logs[loss.Partition].reset()
 		}
 	}
 }

@@ -55,7 +55,7 @@ func (t *timeline) observe(end int64, sent, received time.Time, interval time.Du
 		if receivedMillis-t.regressedSince < truncationDelay.Milliseconds() {
 			return
 		}
-		*t = timeline{needed: t.needed}
+		t.reset()
 		n = 0
 	}
 	t.regressedSince = 0
@@ -70,16 +70,8 @@ func (t *timeline) observe(end int64, sent, received time.Time, interval time.Du
 	t.marks = append(t.marks, mark{end: end, first: receivedMillis, last: sentMillis})
 }
 
-// truncate forgets the write times from an offset on, and keeps the bounds of earlier messages.
-func (t *timeline) truncate(end int64) {
-	i := t.indexAbove(end)
-	if i == len(t.marks) {
-		return
-	}
-	written := t.marks[i].first
-	t.marks = t.marks[:i]
-	t.insert(mark{end: end, first: written, last: written})
-}
+// reset forgets all write times, because the log may have other messages at the same offsets now.
+func (t *timeline) reset() { *t = timeline{needed: t.needed} }
 
 // prune removes the marks before the lowest needed offset, except for the last of them.
 func (t *timeline) prune() {

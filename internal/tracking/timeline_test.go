@@ -189,25 +189,6 @@ func TestTimelineTruncatedLog(t *testing.T) {
 	}
 }
 
-func TestTimelineAfterUncleanElection(t *testing.T) {
-	// The new leader's log ends before all marks, at a mark, or between two marks.
-	for _, end := range []int64{50, 100, 150} {
-		var line timeline
-		line.observe(100, clustertest.T0, clustertest.T0, interval)
-		line.observe(200, clustertest.T0.Add(interval), clustertest.T0.Add(interval), interval)
-		line.truncate(end)
-		now := clustertest.T0.Add(time.Hour)
-		line.observe(end, now, now, interval)
-		now = now.Add(interval)
-		line.observe(300, now, now, interval)
-		clustertest.Equal(t, "age of a surviving message", line.leastAge(10, now), time.Hour+interval)
-		written, known := line.writeTime(180, now, 2*interval)
-		if !known || now.Sub(written) > interval {
-			t.Errorf("truncated to %d: a new message is %s old, known %v", end, now.Sub(written), known)
-		}
-	}
-}
-
 func TestTimelineMaxMarks(t *testing.T) {
 	w := steady(clustertest.T0, 40_000, time.Second)
 	var line timeline
