@@ -28,6 +28,8 @@ type alertInvariants struct {
 	withoutCause map[string]time.Duration
 	// differing contains for how long an alert has fired in only one of evenkeel and its twin.
 	differing map[string]time.Duration
+	// hasFired is true for an alert that evenkeel has fired since the last minute in which neither instance fired it.
+	hasFired map[string]bool
 	// misjudged contains for how long an alert has fired with the wrong severity.
 	misjudged map[string]time.Duration
 }

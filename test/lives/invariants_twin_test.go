@@ -11,11 +11,13 @@ import (
 // checkTwin checks that restarts of evenkeel do not change its alerts. Each exception ends with its reason.
 func (l *life) checkTwin(said, twin report) {
 	differing := map[string]time.Duration{}
+	hasFired := map[string]bool{}
 	for _, alert := range slices.Concat(said.alerts(), twin.alerts()) {
 		same := l.equivalents(alert)
 		differs := said.firesAny(same) != twin.firesAny(same) && l.seeTheSame(alert) && !l.mayDiffer(alert, said)
 		differing[alert] = count(l.alerts.differing[alert], differs)
-		if differs && !said.firesAny(same) && l.isLookingUpAge(subjectOf(alert)) {
+		hasFired[alert] = l.alerts.hasFired[alert] || said.firesAny(same)
+		if differs && !hasFired[alert] && l.isLookingUpAge(alert) {
 			differing[alert] = l.alerts.differing[alert]
 		}
 		if differing[alert] > l.truth.warmUp(subjectOf(alert))+lingering+slack {
@@ -23,14 +25,16 @@ func (l *life) checkTwin(said, twin report) {
 		}
 	}
 	l.alerts.differing = differing
+	l.alerts.hasFired = hasFired
 }
 
-// isLookingUpAge reports whether evenkeel has just started, and does not know a group's lag in seconds yet.
-func (l *life) isLookingUpAge(group string) bool {
-	if l.truth.groups[group] == nil || time.Since(l.truth.restarted) >= statusTime {
+// isLookingUpAge reports whether evenkeel has just started, and does not yet know the lag in seconds that an alert needs.
+func (l *life) isLookingUpAge(alert string) bool {
+	needsAge := alertName(alert) == "KafkaConsumerGroupLagging" || alertName(alert) == willLose
+	if !needsAge || !l.Identity.Timestamps || time.Since(l.truth.restarted) >= statusTime {
 		return false
 	}
-	return !strings.Contains(l.evenkeel.get("/metrics"), string(maxLagSeries(group)))
+	return !strings.Contains(l.evenkeel.get("/metrics"), string(maxLagSeries(subjectOf(alert))))
 }
 
 // equivalents returns an alert and those that may fire instead. A single poll can decide whether an alert fires before
