@@ -84,7 +84,11 @@ func (l *life) mayDiffer(alert string, said report) bool {
 		return time.Since(t.reconfigured) < settingsAge
 	case "KafkaLeadershipImbalanced":
 		// If only evenkeel has seen the imbalance before an outage, the twin's delay starts after it.
-		return fires && time.Since(t.obstructed) < 30*time.Minute
+		if fires {
+			return time.Since(t.obstructed) < 30*time.Minute
+		}
+		// Only evenkeel polls right after its election, so the twin can miss a brief balance.
+		return time.Since(l.ElectionRequested) < 30*time.Minute
 	case "ZooKeeperQuorumLost":
 		return !l.UsesZooKeeper() && slices.ContainsFunc(l.Brokers, func(b *broker) bool { return !t.brokers[b].isSeenInKRaft })
 	case "KafkaLogDirOffline":
