@@ -208,16 +208,18 @@ func (c *Cluster) ElectPreferred(p *Partition) bool {
 	return true
 }
 
+// LostMessages is how many messages an unclean election removes from the end of a log.
+const LostMessages = 100
+
 // ElectUnclean gives a partition without a leader one from outside the ISR, which lacks the last messages. It reports
 // whether there is such a replica.
 func (c *Cluster) ElectUnclean(p *Partition) bool {
-	const missingMessages = 100
 	i := slices.IndexFunc(p.Replicas, func(replica int32) bool { return c.IsOnline(p, replica) })
 	if !c.HasController() || p.Leader != cluster.NoLeader || i < 0 {
 		return false
 	}
 	p.ISR = []int32{p.Replicas[i]}
-	p.truncate(max(p.End-missingMessages, p.Start))
+	p.truncate(max(p.End-LostMessages, p.Start))
 	c.setLeader(p, p.Replicas[i])
 	return true
 }

@@ -88,7 +88,6 @@ func (p *Progress) Lookups() OffsetLookups { return p.lookups }
 // to the last Lookups.
 func (p *Progress) Observe(s *cluster.Snapshot, results []TimestampOffset) {
 	p.lookups = OffsetLookups{LastStable: map[string]map[int32]bool{}, Since: map[string]map[int32]time.Time{}}
-	p.forgetWriteTimes(s.History.Losses)
 	groups, groupsOK := s.Groups.Get()
 	metadata, metadataOK := s.Metadata.Get()
 	if !groupsOK || !metadataOK {
@@ -124,17 +123,6 @@ func (p *Progress) Observe(s *cluster.Snapshot, results []TimestampOffset) {
 	groups.Expired = p.expired(s.Finished, groups.OffsetsRetention)
 	p.forget(s.Finished, cluster.MissingGroups(s), groups)
 	p.prune(s.Finished)
-}
-
-// forgetWriteTimes resets the timelines of partitions that had an unclean election. New messages can reuse the offsets
-// of lost ones before the next poll, so the end of the log does not show where it was truncated.
-func (p *Progress) forgetWriteTimes(losses []cluster.Loss) {
-	for _, loss := range losses {
-		t := p.logs[loss.Topic]
-		if loss.Unclean && t != nil && loss.Partition >= 0 && int(loss.Partition) < len(t.logs) {
-			t.logs[loss.Partition].reset()
-		}
-	}
 }
 
 // chooseOffsetStorage keeps the offsets of a group in Kafka apart from those of the same name in ZooKeeper. Those in

@@ -55,8 +55,8 @@ func (t *timeline) observe(end int64, sent, received time.Time, interval time.Du
 		if receivedMillis-t.regressedSince < truncationDelay.Milliseconds() {
 			return
 		}
-		t.reset()
-		n = 0
+		t.truncate(end)
+		n = len(t.marks)
 	}
 	t.regressedSince = 0
 	switch {
@@ -70,8 +70,18 @@ func (t *timeline) observe(end int64, sent, received time.Time, interval time.Du
 	t.marks = append(t.marks, mark{end: end, first: receivedMillis, last: sentMillis})
 }
 
-// reset forgets all write times, because the log may have other messages at the same offsets now.
-func (t *timeline) reset() { *t = timeline{needed: t.needed} }
+// truncate forgets the write times from an offset on. Earlier messages keep theirs, because a log without timestamps
+// cannot report them again. A log that is shorter than at every mark may belong to a recreated topic, so it keeps none.
+func (t *timeline) truncate(end int64) {
+	i := t.indexAbove(end)
+	if i == 0 {
+		*t = timeline{needed: t.needed}
+		return
+	}
+	written := t.marks[i].first
+	t.marks = t.marks[:i]
+	t.insert(mark{end: end, first: written, last: written})
+}
 
 // prune removes the marks before the lowest needed offset, except for the last of them.
 func (t *timeline) prune() {

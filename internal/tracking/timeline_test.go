@@ -189,6 +189,30 @@ func TestTimelineTruncatedLog(t *testing.T) {
 	}
 }
 
+func TestTimelineKeepsSurvivingMessages(t *testing.T) {
+	// The new leader's log ends at a mark, or between two marks.
+	for _, end := range []int64{200, 250} {
+		var line timeline
+		for i, end := range []int64{100, 200, 300} {
+			at := clustertest.T0.Add(time.Duration(i) * interval)
+			line.observe(end, at, at, interval)
+		}
+		now := clustertest.T0.Add(time.Hour)
+		for _, end := range []int64{end, end, 400} {
+			now = now.Add(interval)
+			line.observe(end, now, now, interval)
+		}
+		survivor, known := line.writeTime(end-1, now, 2*interval)
+		if !known || now.Sub(survivor) < time.Hour {
+			t.Errorf("truncated to %d: a surviving message is %s old, known %v", end, now.Sub(survivor), known)
+		}
+		replacement, known := line.writeTime(end, now, 2*interval)
+		if !known || now.Sub(replacement) > interval {
+			t.Errorf("truncated to %d: a new message is %s old, known %v", end, now.Sub(replacement), known)
+		}
+	}
+}
+
 func TestTimelineMaxMarks(t *testing.T) {
 	w := steady(clustertest.T0, 40_000, time.Second)
 	var line timeline

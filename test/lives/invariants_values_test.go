@@ -178,8 +178,11 @@ func (l *life) checkValue(s series, value float64, trueValue func(*simulation.Cl
 		return
 	}
 	want := trueValue(l.Cluster, subject)
-	if s.name() == lagSeconds && isAbout(value, want) {
-		return
+	if s.name() == lagSeconds {
+		lost := l.truth.lostAge(subject.partition, int64(subject.commit())).Seconds()
+		if isAbout(value, max(want, min(value, lost))) {
+			return
+		}
 	}
 	if value != want {
 		l.violate("wrong "+s.name(), "%s is %v, want %v", s, value, want)

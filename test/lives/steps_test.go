@@ -409,8 +409,11 @@ func (l *life) electPreferred() {
 
 func (l *life) electUnclean() {
 	for p := range l.Partitions() {
+		end := p.End
+		written := time.Now().Add(-p.Age(end - simulation.LostMessages))
 		if l.ElectUnclean(p) {
 			l.truth.electedUnclean = time.Now()
+			l.truth.truncations = append(l.truth.truncations, truncation{partition: p, start: p.End, end: end, written: written})
 		}
 	}
 }

@@ -128,3 +128,22 @@ func (t *truth) withReplacements(alert string) []string {
 	}
 	return alerts
 }
+
+// truncation contains the offsets that a partition lost in an unclean election, and when the first of them was written.
+type truncation struct {
+	partition *partition
+	start     int64
+	end       int64
+	written   time.Time
+}
+
+// lostAge returns the age of the oldest message that was lost along with the one at an offset, or 0 if none was lost
+// there. evenkeel may give that age to the message that has replaced it.
+func (t *truth) lostAge(p *partition, offset int64) time.Duration {
+	for _, lost := range t.truncations {
+		if lost.partition == p && offset >= lost.start && offset < lost.end {
+			return time.Since(lost.written)
+		}
+	}
+	return 0
+}

@@ -47,6 +47,7 @@ type truth struct {
 	// recreated is when a topic was last created. A poll may combine its settings with the partitions of the old one.
 	recreated      time.Time
 	electedUnclean time.Time
+	truncations    []truncation
 	// missedExit is when evenkeel last restarted while replicas left an ISR, which it then cannot count.
 	missedExit time.Time
 	// lostConnection is the last time that evenkeel lacked a connection that its twin has kept, because of a restart.
