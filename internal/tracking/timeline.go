@@ -33,6 +33,8 @@ type timeline struct {
 	regressedSince     int64  // when the end moved backwards; 0 if it did not
 	lookupsPausedUntil int64
 	uselessLookups     int8
+	// wasTruncated is true if new messages may have been given the write times of lost ones.
+	wasTruncated bool
 }
 
 type mark struct {
@@ -80,6 +82,7 @@ func (t *timeline) truncate(end int64) {
 	}
 	written := t.marks[i].first
 	t.marks = t.marks[:i]
+	t.wasTruncated = true
 	t.insert(mark{end: end, first: written, last: written})
 }
 
@@ -209,6 +212,10 @@ func (t *timeline) addResult(r TimestampOffset, now time.Time, resolution time.D
 		return
 	case !r.Offset.Known() || !known: // all messages up to the last known end are older
 		changed = t.setLastWriteBefore(r.Asked.UnixMilli())
+	case t.wasTruncated && written > latest+resolution.Milliseconds():
+		// The message has replaced a lost one, so the marks are wrong. The log has timestamps to rebuild them from.
+		*t = timeline{needed: t.needed}
+		return
 	case r.Timestamp.IsZero() || r.Timestamp.Before(r.Asked) || now.Sub(r.Timestamp) > maxMessageAge || written > latest+resolution.Milliseconds():
 		t.pauseLookups(now) // missing or implausible timestamp
 		return

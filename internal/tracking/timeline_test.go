@@ -213,6 +213,27 @@ func TestTimelineKeepsSurvivingMessages(t *testing.T) {
 	}
 }
 
+func TestTimelineLookupFindsReplacedMessage(t *testing.T) {
+	var line timeline
+	for i, end := range []int64{10, 240} {
+		at := clustertest.T0.Add(time.Duration(i) * 4 * time.Hour)
+		line.observe(end, at, at, interval)
+	}
+	// The log is truncated to offset 100, and a new message is written there before the next poll.
+	replaced := clustertest.T0.Add(5 * time.Hour)
+	now := replaced
+	for range 2 {
+		now = now.Add(interval)
+		line.observe(101, now, now, interval)
+	}
+	asked, _ := line.nextLookup(92, now, 2*interval)
+	line.addResult(TimestampOffset{Asked: asked, Offset: cluster.OffsetAt(100), Timestamp: replaced}, now, 2*interval)
+	line.observe(101, now, now, interval)
+	if _, needed := line.nextLookup(92, now, 2*interval); !needed {
+		t.Error("the age of a surviving message is no longer looked up")
+	}
+}
+
 func TestTimelineMaxMarks(t *testing.T) {
 	w := steady(clustertest.T0, 40_000, time.Second)
 	var line timeline
