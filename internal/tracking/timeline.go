@@ -33,8 +33,6 @@ type timeline struct {
 	regressedSince     int64  // when the end moved backwards; 0 if it did not
 	lookupsPausedUntil int64
 	uselessLookups     int8
-	// wasTruncated is true if new messages may have been given the write times of lost ones.
-	wasTruncated bool
 }
 
 type mark struct {
@@ -82,7 +80,6 @@ func (t *timeline) truncate(end int64) {
 	}
 	written := t.marks[i].first
 	t.marks = t.marks[:i]
-	t.wasTruncated = true
 	t.insert(mark{end: end, first: written, last: written})
 }
 
@@ -212,11 +209,15 @@ func (t *timeline) addResult(r TimestampOffset, now time.Time, resolution time.D
 		return
 	case !r.Offset.Known() || !known: // all messages up to the last known end are older
 		changed = t.setLastWriteBefore(r.Asked.UnixMilli())
-	case t.wasTruncated && written > latest+resolution.Milliseconds():
-		// The message has replaced a lost one, so the marks are wrong. The log has timestamps to rebuild them from.
-		*t = timeline{needed: t.needed}
-		return
-	case r.Timestamp.IsZero() || r.Timestamp.Before(r.Asked) || now.Sub(r.Timestamp) > maxMessageAge || written > latest+resolution.Milliseconds():
+	case written > latest+resolution.Milliseconds():
+		// The message has replaced a lost one, or its producer's clock is fast. Its timestamp could make a lagging
+		// group look current, so the response only counts for the messages before it.
+		changed = t.setWrittenBefore(r.Offset.Int(), r.Asked.UnixMilli(), now)
+		if !changed {
+			t.pauseLookups(now)
+			return
+		}
+	case r.Timestamp.IsZero() || r.Timestamp.Before(r.Asked) || now.Sub(r.Timestamp) > maxMessageAge:
 		t.pauseLookups(now) // missing or implausible timestamp
 		return
 	default:
@@ -266,6 +267,17 @@ func (t *timeline) setLastWriteBefore(at int64) (changed bool) {
 	}
 	t.marks[n-1].first = at
 	return true
+}
+
+// setWrittenBefore records that the messages before an offset were written before a time. It reports whether that
+// narrows the known bounds.
+func (t *timeline) setWrittenBefore(offset, at int64, now time.Time) (changed bool) {
+	earliest, latest, _ := t.writeTimeBounds(offset - 1)
+	if earliest == math.MinInt64 || at <= earliest || at >= latest {
+		return false
+	}
+	t.makeRoom(1, now.UnixMilli())
+	return t.insert(mark{end: offset, first: at, last: earliest})
 }
 
 // insert adds a mark or merges it with the mark at the same offset. It reports whether the

@@ -229,8 +229,49 @@ func TestTimelineLookupFindsReplacedMessage(t *testing.T) {
 	asked, _ := line.nextLookup(92, now, 2*interval)
 	line.addResult(TimestampOffset{Asked: asked, Offset: cluster.OffsetAt(100), Timestamp: replaced}, now, 2*interval)
 	line.observe(101, now, now, interval)
-	if _, needed := line.nextLookup(92, now, 2*interval); !needed {
-		t.Error("the age of a surviving message is no longer looked up")
+	next, needed := line.nextLookup(92, now, 2*interval)
+	if !needed || !next.Before(asked) {
+		t.Errorf("the next lookup for a surviving message is %v, %v; want a time before %v", next, needed, asked)
+	}
+}
+
+func TestTimelineKeepsAgesWhenLookupFindsFutureTimestamp(t *testing.T) {
+	const truncated = 5
+	for seed := range uint64(200) {
+		random := rand.New(rand.NewPCG(seed, 0))
+		w := steady(clustertest.T0, 1200, 5*time.Second)
+		var line timeline
+		w.poll(&line, clustertest.T0)
+		line.observe(50, clustertest.T0.Add(time.Second), clustertest.T0.Add(time.Second), interval)
+		for i := range 2 {
+			at := w.times[truncated].Add(time.Duration(i) * truncationDelay)
+			line.observe(truncated, at, at, interval)
+		}
+		// The end of the log is not observed for 20 minutes, so ages in that gap need lookups.
+		gap := time.Duration(20+random.IntN(30)) * time.Minute
+		now := clustertest.T0.Add(90 * time.Minute)
+		for at := 2 * time.Minute; at <= 90*time.Minute; at += interval {
+			if at < gap || at > gap+20*time.Minute {
+				w.poll(&line, clustertest.T0.Add(at))
+			}
+		}
+		wanted := w.end(clustertest.T0.Add(gap + 10*time.Minute))
+		asked, needed := line.nextLookup(wanted, now, 2*interval)
+		if !needed {
+			t.Fatalf("seed %d: no lookup for a message in the gap", seed)
+		}
+		// One message is dated tomorrow. A broker returns it unless an earlier message matches.
+		matching, _ := w.since(asked, now)
+		future := matching.Int() - random.Int64N(200)
+		result := TimestampOffset{Asked: asked, Offset: cluster.OffsetAt(future), Timestamp: now.Add(24 * time.Hour)}
+		line.addResult(result, now, 2*interval)
+		for offset := int64(100); offset < w.end(now); offset++ {
+			earliest, latest, ok := line.writeTimeBounds(offset)
+			written := w.times[offset].UnixMilli()
+			if !ok || written < earliest || written > latest {
+				t.Fatalf("seed %d: message %d was written at %d, but its bounds are %d to %d (%v)", seed, offset, written, earliest, latest, ok)
+			}
+		}
 	}
 }
 
