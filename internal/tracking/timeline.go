@@ -33,6 +33,8 @@ type timeline struct {
 	regressedSince     int64  // when the end moved backwards; 0 if it did not
 	lookupsPausedUntil int64
 	uselessLookups     int8
+	// truncatedAt is when a truncation was noticed, or 0. Earlier marks may give new messages the write times of lost ones.
+	truncatedAt int64
 }
 
 type mark struct {
@@ -55,7 +57,7 @@ func (t *timeline) observe(end int64, sent, received time.Time, interval time.Du
 		if receivedMillis-t.regressedSince < truncationDelay.Milliseconds() {
 			return
 		}
-		t.truncate(end)
+		t.truncate(end, receivedMillis)
 		n = len(t.marks)
 	}
 	t.regressedSince = 0
@@ -72,7 +74,7 @@ func (t *timeline) observe(end int64, sent, received time.Time, interval time.Du
 
 // truncate forgets the write times from an offset on. Earlier messages keep theirs, because a log without timestamps
 // cannot report them again. A log that is shorter than at every mark may belong to a recreated topic, so it keeps none.
-func (t *timeline) truncate(end int64) {
+func (t *timeline) truncate(end, now int64) {
 	i := t.indexAbove(end)
 	if i == 0 {
 		*t = timeline{needed: t.needed}
@@ -80,7 +82,20 @@ func (t *timeline) truncate(end int64) {
 	}
 	written := t.marks[i].first
 	t.marks = t.marks[:i]
+	t.truncatedAt = now
 	t.insert(mark{end: end, first: written, last: written})
+}
+
+// forgetBeforeTruncation keeps only what was observed since the truncation. Those marks are right, whatever the
+// producers' clocks say.
+func (t *timeline) forgetBeforeTruncation() {
+	i := 0
+	for i+1 < len(t.marks) && t.marks[i+1].first < t.truncatedAt {
+		i++
+	}
+	t.marks = slices.Delete(t.marks, 0, i)
+	t.marks[0].first = t.truncatedAt
+	t.truncatedAt = 0
 }
 
 // prune removes the marks before the lowest needed offset, except for the last of them.
@@ -209,15 +224,11 @@ func (t *timeline) addResult(r TimestampOffset, now time.Time, resolution time.D
 		return
 	case !r.Offset.Known() || !known: // all messages up to the last known end are older
 		changed = t.setLastWriteBefore(r.Asked.UnixMilli())
-	case written > latest+resolution.Milliseconds():
-		// The message has replaced a lost one, or its producer's clock is fast. Its timestamp could make a lagging
-		// group look current, so the response only counts for the messages before it.
-		changed = t.setWrittenBefore(r.Offset.Int(), r.Asked.UnixMilli(), now)
-		if !changed {
-			t.pauseLookups(now)
-			return
-		}
-	case r.Timestamp.IsZero() || r.Timestamp.Before(r.Asked) || now.Sub(r.Timestamp) > maxMessageAge:
+	case latest < t.truncatedAt && written > latest+resolution.Milliseconds():
+		// The message has replaced a lost one, so the older marks are wrong. The log has timestamps to rebuild them from.
+		t.forgetBeforeTruncation()
+		return
+	case r.Timestamp.IsZero() || r.Timestamp.Before(r.Asked) || now.Sub(r.Timestamp) > maxMessageAge || written > latest+resolution.Milliseconds():
 		t.pauseLookups(now) // missing or implausible timestamp
 		return
 	default:
@@ -267,17 +278,6 @@ func (t *timeline) setLastWriteBefore(at int64) (changed bool) {
 	}
 	t.marks[n-1].first = at
 	return true
-}
-
-// setWrittenBefore records that the messages before an offset were written before a time. It reports whether that
-// narrows the known bounds.
-func (t *timeline) setWrittenBefore(offset, at int64, now time.Time) (changed bool) {
-	earliest, latest, _ := t.writeTimeBounds(offset - 1)
-	if earliest == math.MinInt64 || at <= earliest || at >= latest {
-		return false
-	}
-	t.makeRoom(1, now.UnixMilli())
-	return t.insert(mark{end: offset, first: at, last: earliest})
 }
 
 // insert adds a mark or merges it with the mark at the same offset. It reports whether the

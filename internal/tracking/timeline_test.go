@@ -275,6 +275,29 @@ func TestTimelineKeepsAgesWhenLookupFindsFutureTimestamp(t *testing.T) {
 	}
 }
 
+func TestTimelinePausesLookupsAtFutureTimestamp(t *testing.T) {
+	w := steady(clustertest.T0, 1000, 10*time.Second)
+	now := clustertest.T0.Add(3 * time.Hour)
+	w.times[500] = now.Add(24 * time.Hour)
+	var line timeline
+	line.observe(1000, now, now, interval)
+	lookups := 0
+	for range lookupPause / interval {
+		now = now.Add(interval)
+		// Every lookup for this message finds the earlier one that is dated tomorrow.
+		asked, needed := line.nextLookup(900, now, 2*interval)
+		if !needed {
+			continue
+		}
+		lookups++
+		offset, written := w.since(asked, w.times[500])
+		line.addResult(TimestampOffset{Asked: asked, Offset: offset, Timestamp: written}, now, 2*interval)
+	}
+	if lookups > 10 || !line.hasNoTimestamps(now) {
+		t.Errorf("%d lookups in an hour, paused: %v; want a pause after a few", lookups, line.hasNoTimestamps(now))
+	}
+}
+
 func TestTimelineMaxMarks(t *testing.T) {
 	w := steady(clustertest.T0, 40_000, time.Second)
 	var line timeline
