@@ -235,6 +235,30 @@ func TestTimelineLookupFindsReplacedMessage(t *testing.T) {
 	}
 }
 
+func TestTimelineForgetsOnlyMarksBeforeTruncation(t *testing.T) {
+	var line timeline
+	observe := func(end int64, after time.Duration) time.Time {
+		at := clustertest.T0.Add(after)
+		line.observe(end, at, at, interval)
+		return at
+	}
+	observe(10, 0)
+	observe(240, 4*time.Hour)
+	replaced := observe(101, 5*time.Hour)
+	truncated := observe(101, 5*time.Hour+truncationDelay)
+	now := observe(150, 6*time.Hour)
+
+	line.addResult(TimestampOffset{Asked: clustertest.T0.Add(time.Hour), Offset: cluster.OffsetAt(100), Timestamp: replaced}, now, 2*interval)
+	clustertest.Equal(t, "least age of the replaced message", line.leastAge(100, now), now.Sub(truncated))
+	earliest, _, _ := line.writeTimeBounds(120)
+	clustertest.Equal(t, "earliest write time of a later message", earliest, truncated.UnixMilli())
+
+	// Lookups rebuild the older marks. After that, a future timestamp pauses them as usual.
+	line.addResult(TimestampOffset{Asked: time.UnixMilli(0), Offset: cluster.OffsetAt(0), Timestamp: clustertest.T0}, now, 2*interval)
+	line.addResult(TimestampOffset{Asked: clustertest.T0.Add(time.Hour), Offset: cluster.OffsetAt(0), Timestamp: now.Add(time.Hour)}, now, 2*interval)
+	clustertest.Equal(t, "lookups are paused", line.hasNoTimestamps(now), true)
+}
+
 func TestTimelineKeepsAgesWhenLookupFindsFutureTimestamp(t *testing.T) {
 	const truncated = 5
 	for seed := range uint64(200) {
