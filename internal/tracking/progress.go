@@ -88,6 +88,7 @@ func (p *Progress) Lookups() OffsetLookups { return p.lookups }
 // to the last Lookups.
 func (p *Progress) Observe(s *cluster.Snapshot, results []TimestampOffset) {
 	p.lookups = OffsetLookups{LastStable: map[string]map[int32]bool{}, Since: map[string]map[int32]time.Time{}}
+	p.observeUncleanElections(s)
 	groups, groupsOK := s.Groups.Get()
 	metadata, metadataOK := s.Metadata.Get()
 	if !groupsOK || !metadataOK {
@@ -123,6 +124,17 @@ func (p *Progress) Observe(s *cluster.Snapshot, results []TimestampOffset) {
 	groups.Expired = p.expired(s.Finished, groups.OffsetsRetention)
 	p.forget(s.Finished, cluster.MissingGroups(s), groups)
 	p.prune(s.Finished)
+}
+
+// observeUncleanElections marks the logs of such partitions as truncated. The end of a log does not always show that,
+// because new messages can reuse the offsets of the lost ones before the next poll.
+func (p *Progress) observeUncleanElections(s *cluster.Snapshot) {
+	for _, loss := range s.History.Losses {
+		t := p.logs[loss.Topic]
+		if loss.Unclean && t != nil && loss.Partition >= 0 && int(loss.Partition) < len(t.logs) {
+			t.logs[loss.Partition].truncatedAt = s.Started.UnixMilli()
+		}
+	}
 }
 
 // chooseOffsetStorage keeps the offsets of a group in Kafka apart from those of the same name in ZooKeeper. Those in

@@ -33,7 +33,8 @@ type timeline struct {
 	regressedSince     int64  // when the end moved backwards; 0 if it did not
 	lookupsPausedUntil int64
 	uselessLookups     int8
-	// truncatedAt is when a truncation was noticed, or 0. Earlier marks may give new messages the write times of lost ones.
+	// truncatedAt is when a truncation or an unclean election was noticed, or 0. Earlier marks may give new messages
+	// the write times of lost ones.
 	truncatedAt int64
 }
 
@@ -50,14 +51,15 @@ func (t *timeline) observe(end int64, sent, received time.Time, interval time.Du
 	receivedMillis := received.UnixMilli()
 	n := len(t.marks)
 	if n > 0 && end < t.marks[n-1].end {
-		// A new leader may briefly report an older end (see Counters.observeEnds).
+		// A new leader may briefly report an older end (see Counters.observeEnds). After an unclean election it is real.
 		if t.regressedSince == 0 {
 			t.regressedSince = receivedMillis
 		}
-		if receivedMillis-t.regressedSince < truncationDelay.Milliseconds() {
+		isFirstAfterElection := t.marks[n-1].last < t.truncatedAt
+		if !isFirstAfterElection && receivedMillis-t.regressedSince < truncationDelay.Milliseconds() {
 			return
 		}
-		t.truncate(end, receivedMillis)
+		t.truncate(end, sentMillis)
 		n = len(t.marks)
 	}
 	t.regressedSince = 0
@@ -89,12 +91,10 @@ func (t *timeline) truncate(end, now int64) {
 // forgetBeforeTruncation keeps only what was observed since the truncation. Those marks are right, whatever the
 // producers' clocks say.
 func (t *timeline) forgetBeforeTruncation() {
-	i := 0
-	for i+1 < len(t.marks) && t.marks[i+1].first < t.truncatedAt {
-		i++
+	t.marks = slices.DeleteFunc(t.marks, func(m mark) bool { return m.last < t.truncatedAt })
+	if len(t.marks) > 0 {
+		t.marks[0].first = max(t.marks[0].first, t.truncatedAt)
 	}
-	t.marks = slices.Delete(t.marks, 0, i)
-	t.marks[0].first = t.truncatedAt
 	t.truncatedAt = 0
 }
 

@@ -213,6 +213,44 @@ func TestTimelineKeepsSurvivingMessages(t *testing.T) {
 	}
 }
 
+// After an unclean election, the age of a new message must not depend on how long the partition was offline.
+func TestTimelineAfterUncleanElection(t *testing.T) {
+	const oldEnd, lost = 1000, 100
+	for _, outage := range []time.Duration{time.Minute, 20 * time.Minute, 6 * time.Hour} {
+		for _, shorterPolls := range []int{0, 1, 2} {
+			for _, hasTimestamps := range []bool{true, false} {
+				if shorterPolls == 0 && !hasTimestamps {
+					continue // nothing shows where the log was truncated
+				}
+				var line timeline
+				w := steady(clustertest.T0, oldEnd, time.Second)
+				now := clustertest.T0
+				for ; now.Before(w.times[oldEnd-1].Add(interval)); now = now.Add(interval) {
+					w.poll(&line, now)
+				}
+				now = now.Add(outage)
+				refilled := now.Add(time.Duration(shorterPolls)*interval - interval/2)
+				w.times = append(w.times[:oldEnd-lost], steady(refilled, 2*lost, time.Millisecond).times...)
+				line.truncatedAt = now.UnixMilli()
+				for range 15 {
+					w.poll(&line, now)
+					asked, needed := line.nextLookup(oldEnd, now, 2*interval)
+					now = now.Add(interval)
+					if needed {
+						found, written := w.since(asked, now)
+						line.addResult(TimestampOffset{Asked: asked, Offset: found, Timestamp: written, Unsupported: !hasTimestamps}, now, 2*interval)
+					}
+				}
+				at, known := line.writeTime(oldEnd, now, 2*interval)
+				if !known || at.Sub(w.times[oldEnd]).Abs() > 2*interval {
+					t.Errorf("offline for %s, shorter in %d polls, timestamps %v: written at %v, known %v; want %v",
+						outage, shorterPolls, hasTimestamps, at, known, w.times[oldEnd])
+				}
+			}
+		}
+	}
+}
+
 func TestTimelineLookupFindsReplacedMessage(t *testing.T) {
 	var line timeline
 	for i, end := range []int64{10, 240} {
