@@ -251,6 +251,32 @@ func TestTimelineAfterUncleanElection(t *testing.T) {
 	}
 }
 
+// afterUncleanElection returns a timeline of 200 messages, and the time of an unclean election an hour later.
+func afterUncleanElection() (*timeline, time.Time) {
+	now := clustertest.T0.Add(time.Hour)
+	var line timeline
+	line.observe(100, clustertest.T0, clustertest.T0, interval)
+	line.observe(200, clustertest.T0.Add(interval), clustertest.T0.Add(interval), interval)
+	line.truncatedAt = now.UnixMilli()
+	return &line, now
+}
+
+func TestTimelineTrustsOnlyFirstEndAfterUncleanElection(t *testing.T) {
+	line, now := afterUncleanElection()
+	line.observe(150, now, now.Add(time.Second), interval)
+	// Another new leader briefly reports an older end.
+	now = now.Add(interval)
+	line.observe(140, now, now.Add(time.Second), interval)
+	clustertest.Equal(t, "least age of a surviving message", line.leastAge(145, now), time.Hour)
+}
+
+func TestTimelineLookupBeforeFirstEndAfterUncleanElection(t *testing.T) {
+	line, now := afterUncleanElection()
+	line.addResult(TimestampOffset{Asked: clustertest.T0, Offset: cluster.OffsetAt(150), Timestamp: now}, now, 2*interval)
+	_, known := line.writeTime(150, now, 2*interval)
+	clustertest.Equal(t, "the write time of the replaced message is known", known, false)
+}
+
 func TestTimelineLookupFindsReplacedMessage(t *testing.T) {
 	var line timeline
 	for i, end := range []int64{10, 240} {
