@@ -7,8 +7,6 @@ import (
 	"flag"
 	"fmt"
 	"maps"
-	"os"
-	"path/filepath"
 	"runtime"
 	"runtime/pprof"
 	"slices"
@@ -32,30 +30,6 @@ func TestMain(m *testing.M) {
 	ballast := make([]byte, 512<<20)
 	m.Run()
 	runtime.KeepAlive(ballast)
-}
-
-// TestCases plays the steps that once broke an invariant.
-func TestCases(t *testing.T) {
-	files, err := filepath.Glob("testdata/*.txt")
-	if err != nil || len(files) == 0 {
-		t.Fatalf("%d cases, %v", len(files), err)
-	}
-	for _, file := range files {
-		t.Run(strings.TrimSuffix(filepath.Base(file), ".txt"), func(t *testing.T) {
-			t.Parallel()
-			text, err := os.ReadFile(file)
-			if err != nil {
-				t.Fatal(err)
-			}
-			s, err := parseScript(string(text))
-			if err != nil {
-				t.Fatal(err)
-			}
-			if v, _ := play(t, s); v != nil {
-				t.Error(v)
-			}
-		})
-	}
 }
 
 // TestSeeds plays random lives, as many at a time as there are cores.

@@ -1,6 +1,7 @@
 package lives
 
 import (
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"regexp"
@@ -24,6 +25,8 @@ func (s script) String() string {
 	return "Kafka " + s.release + "\n" + strings.Join(s.steps, "\n") + "\n"
 }
 
+var errUnknownStep = errors.New("unknown step")
+
 // parseScript parses what String returns. Lines that start with # are comments.
 func parseScript(text string) (s script, err error) {
 	for line := range strings.Lines(text) {
@@ -34,7 +37,7 @@ func parseScript(text string) (s script, err error) {
 		case isRelease:
 			s.release = release
 		case findStep(line) == nil:
-			return s, fmt.Errorf("unknown step %q", line)
+			return s, fmt.Errorf("%w %q: correct it, or add it to steps_test.go", errUnknownStep, line)
 		default:
 			s.steps = append(s.steps, line)
 		}
