@@ -1,6 +1,7 @@
 package lives
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
@@ -66,11 +67,15 @@ func (c savedCase) judge(v *violation) error {
 	}
 }
 
-// TestCases plays the steps that once broke an invariant, or still do.
+// TestCases plays the steps that once broke an invariant, or still do. $CASES names another folder to play.
 func TestCases(t *testing.T) {
-	files, err := filepath.Glob("testdata/*.txt")
-	if err != nil || len(files) == 0 {
-		t.Fatalf("%d cases, %v", len(files), err)
+	pattern := filepath.Join(cmp.Or(os.Getenv("CASES"), "testdata"), "*.txt")
+	files, err := filepath.Glob(pattern)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if len(files) == 0 {
+		t.Fatalf("no case matches %s: CASES must be an absolute path, or relative to test/lives", pattern)
 	}
 	for _, file := range files {
 		t.Run(strings.TrimSuffix(filepath.Base(file), ".txt"), func(t *testing.T) {
