@@ -13,6 +13,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"testing/synctest"
 	"time"
 
@@ -133,6 +135,8 @@ type instance struct {
 	handler  http.Handler
 	cancel   context.CancelFunc
 	stopped  chan struct{}
+	// polls tracks the current watcher, which a reload may replace.
+	polls atomic.Pointer[pollTracker]
 }
 
 func newInstance(l *life) *instance {
@@ -172,9 +176,16 @@ func (i *instance) load() (*config.Config, error) {
 
 func (i *instance) isRunning() bool { return i.exporter != nil }
 
-func (i *instance) start() {
+// start starts instances at the same instant.
+func start(instances ...*instance) {
 	// The polls must not start at the same instant as the minutes of the cluster.
 	time.Sleep(time.Millisecond)
+	for _, i := range instances {
+		i.run()
+	}
+}
+
+func (i *instance) run() {
 	cfg, err := i.load()
 	if err != nil {
 		panic(err)
@@ -184,13 +195,14 @@ func (i *instance) start() {
 		EnableLifecycle: true,
 		Authenticates:   func() (bool, error) { return true, nil },
 		Logger:          slog.New(&logChecker{instance: i}),
-		Connector:       i.life.Connector(i.onRequest),
+		Connector:       i.connect,
 		ListenControl:   func(string) (net.Listener, error) { return make(idleListener), nil },
 	})
 	if err != nil {
 		panic(err)
 	}
 	i.life.truth.restarted = time.Now()
+	i.polls.Load().setWatcher(watcherOf(i.exporter))
 	i.handler = i.exporter.Handler()
 	ctx, cancel := context.WithCancel(context.Background())
 	i.cancel = cancel
@@ -200,17 +212,6 @@ func (i *instance) start() {
 		i.exporter.Run(ctx)
 	}()
 	synctest.Wait()
-}
-
-func (i *instance) onRequest() {
-	if i != i.life.evenkeel {
-		return
-	}
-	i.life.snapshots.mark()
-	select {
-	case i.life.requested <- struct{}{}:
-	default:
-	}
 }
 
 func (i *instance) stop() {
@@ -223,7 +224,7 @@ func (i *instance) stop() {
 
 func (i *instance) restart() {
 	i.stop()
-	i.start()
+	start(i)
 }
 
 // killAndStart starts evenkeel again from what is on its disk now.
@@ -233,13 +234,20 @@ func (i *instance) killAndStart() {
 	i.must(os.CopyFS(dir, os.DirFS(i.dir)))
 	i.stop()
 	i.dir = dir
-	i.start()
+	start(i)
 }
 
-func (i *instance) reload() {
+// reloadInstances reloads evenkeel and its twin at the same instant, although a reload may wait for an election.
+func (l *life) reloadInstances() {
 	time.Sleep(time.Millisecond)
-	i.must(i.exporter.Reload())
-	i.life.truth.restarted = time.Now()
+	var reloads sync.WaitGroup
+	for _, i := range l.instances() {
+		reloads.Go(func() { i.must(i.exporter.Reload()) })
+		synctest.Wait()
+		i.polls.Load().setWatcher(watcherOf(i.exporter))
+	}
+	reloads.Wait()
+	l.truth.restarted = time.Now()
 	synctest.Wait()
 }
 

@@ -52,7 +52,7 @@ func (s *snapshotTrail) follow(e *exporter.Exporter) {
 		s.exporter = e
 		s.marks = map[weak.Pointer[cluster.Partition]]time.Time{}
 	}
-	s.watcher = (*watch.Watcher)(reflect.ValueOf(e).Elem().FieldByName("watchers").Index(0).UnsafePointer())
+	s.watcher = watcherOf(e)
 }
 
 // mark adds the current snapshot, and reports whether it has topics.

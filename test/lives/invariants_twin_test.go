@@ -5,8 +5,24 @@ import (
 	"strings"
 	"time"
 
+	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/simulation"
 )
+
+// checkPollInstants checks that evenkeel and its twin have begun their last polls at the same instant.
+func (l *life) checkPollInstants() {
+	own := l.evenkeel.polls.Load().lastPoll()
+	twin := l.twin.polls.Load().lastPoll()
+	if own == nil || twin == nil || own.Started.Equal(twin.Started) {
+		return
+	}
+	// A poll that has failed only for the twin, or has failed sooner, is repeated on the twin's own schedule.
+	if twin.Trigger == cluster.TriggerFollowUp && twin.Started.After(own.Started) {
+		return
+	}
+	l.violate("the twin polls at other instants", "evenkeel has polled at %s, and its twin at %s",
+		own.Started.Sub(l.started), twin.Started.Sub(l.started))
+}
 
 // checkTwin checks that restarts of evenkeel do not change its alerts. Each exception ends with its reason.
 func (l *life) checkTwin(said, twin report) {

@@ -41,6 +41,8 @@ type life struct {
 	evenkeel *instance
 	// twin has the same life, but is not restarted. It is nil in a life without restarts.
 	twin *instance
+	// restarts contains each time that evenkeel has got a new watcher.
+	restarts []restart
 
 	alerts    alertInvariants
 	texts     textInvariants
@@ -86,9 +88,7 @@ func play(t *testing.T, s script) (v *violation, covered coverage) {
 			if panicked := recover(); panicked != nil {
 				l.violate("panic", "%v\n%s", panicked, debug.Stack())
 			}
-			for _, i := range l.instances() {
-				i.stop()
-			}
+			l.stopInstances()
 			v = l.violation
 			covered = l.coverage
 		}()
@@ -141,9 +141,7 @@ func newLife(t *testing.T, s script) *life {
 }
 
 func (l *life) run(steps []string) {
-	for _, i := range l.instances() {
-		i.start()
-	}
+	start(l.instances()...)
 	l.wait(statusTime + time.Minute)
 	l.checkCoverage()
 	for i, line := range steps {
@@ -160,11 +158,12 @@ func (l *life) run(steps []string) {
 	}
 }
 
+// instances returns the twin first, since it must be ready to join the first poll of evenkeel.
 func (l *life) instances() []*instance {
 	if l.twin == nil {
 		return []*instance{l.evenkeel}
 	}
-	return []*instance{l.evenkeel, l.twin}
+	return []*instance{l.twin, l.evenkeel}
 }
 
 // begin starts a step, unless there is a violation.
@@ -269,6 +268,7 @@ func (l *life) check() {
 	twin := said
 	if l.twin != nil && l.twin.isRunning() {
 		twin = l.twin.report()
+		l.checkPollInstants()
 	}
 	l.Lock()
 	defer l.Unlock()
@@ -284,11 +284,17 @@ func (l *life) check() {
 	l.checkBlame(said)
 }
 
+// stopInstances stops evenkeel first, since it keeps polling until its elections have ended.
+func (l *life) stopInstances() {
+	l.evenkeel.stop()
+	if l.twin != nil {
+		l.twin.stop()
+	}
+}
+
 // stopFor stops evenkeel and its twin, and starts them again.
 func (l *life) stopFor(d time.Duration) {
-	for _, i := range l.instances() {
-		i.stop()
-	}
+	l.stopInstances()
 	l.wait(d)
 	l.change(func() {
 		// evenkeel cannot know whether the faults have lasted all the time.
@@ -307,24 +313,20 @@ func (l *life) stopFor(d time.Duration) {
 		}
 		l.truth.obstruct()
 	})
-	for _, i := range l.instances() {
-		i.start()
-	}
+	start(l.instances()...)
 }
 
 // loseState starts evenkeel and its twin again with empty directories, as in a new pod without a volume.
 func (l *life) loseState() {
+	l.stopInstances()
 	for _, i := range l.instances() {
-		i.stop()
 		i.dir = i.newDirectory()
 	}
 	l.change(func() {
 		l.settings.isPaused = false
 		l.truth.forgetObservations()
 	})
-	for _, i := range l.instances() {
-		i.start()
-	}
+	start(l.instances()...)
 }
 
 // How long a cluster is watched after it has healed. Some alerts count what happened in the last hour.

@@ -13,7 +13,7 @@ import (
 func TestPauseDuringReload(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := newLife(t, script{release: "4.4"})
-		l.evenkeel.start()
+		start(l.evenkeel)
 		defer l.evenkeel.stop()
 		l.wait(2 * time.Minute)
 		l.change(func() {

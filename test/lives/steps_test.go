@@ -338,9 +338,7 @@ func deleteOtherFiles(d *disk) {
 func reload(set func(*settings, arguments)) action {
 	return func(l *life, a arguments) {
 		l.change(func() { set(l.settings, a) })
-		for _, i := range l.instances() {
-			i.reload()
-		}
+		l.reloadInstances()
 	}
 }
 
