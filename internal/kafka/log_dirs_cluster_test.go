@@ -17,7 +17,7 @@ import (
 // TestLogDirsOfReleases compares the sizes that a broker with two disks reports with its files, while retention
 // deletes segments.
 func TestLogDirsOfReleases(t *testing.T) {
-	for _, release := range []string{"1.1.1", "3.9.2", "4.4.0"} {
+	for _, release := range testbed.Chosen("1.1.1", "3.9.2", "4.4.0") {
 		t.Run(release, func(t *testing.T) {
 			c := testbed.StartT(t, testbed.Spec{Kafka: release, Brokers: 1, LogDirs: 2, OneJVM: release < "4", Properties: map[string]string{
 				"log.retention.check.interval.ms": "500", "log.initial.task.delay.ms": "500", "log.segment.delete.delay.ms": "100",

@@ -21,11 +21,11 @@ func must(t *testing.T, err error) {
 // TestExpireSession kills and restarts the controller, and then another broker. The sessions must end through
 // ExpireSession, and not count as failures.
 func TestExpireSession(t *testing.T) {
-	for _, spec := range []Spec{{Kafka: "0.9.0.1"}, {Kafka: "2.1.1"}, {Kafka: "3.9.2"}, {Kafka: "3.3.2", KRaft: true}, {Kafka: "4.4.0"}} {
-		t.Run(spec.Kafka, func(t *testing.T) {
+	t.Parallel()
+	for _, kafka := range Chosen("0.9.0.1", "2.1.1", "3.3.2", "3.9.2", "4.4.0") {
+		t.Run(kafka, func(t *testing.T) {
 			t.Parallel()
-			spec.Brokers = 3
-			spec.ZooKeepers = 1
+			spec := Spec{Kafka: kafka, KRaft: kafka == "3.3.2", Brokers: 3, ZooKeepers: 1}
 			spec.Properties = map[string]string{"replica.lag.time.max.ms": "600000"} // Only the controller may shrink ISRs.
 			c := StartT(t, spec)
 			ctx := t.Context()
@@ -58,6 +58,7 @@ func haveISRs(size int) func([]Partition) bool {
 
 // TestFailure signals servers without the knowledge of the testbed. A wait for something else must report that.
 func TestFailure(t *testing.T) {
+	t.Parallel()
 	short := map[string]string{"zookeeper.session.timeout.ms": "10000", "broker.session.timeout.ms": "10000"}
 	broker := func(c *Cluster) *Server { return c.Broker(0) }
 	for name, test := range map[string]struct {

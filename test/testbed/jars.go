@@ -52,16 +52,23 @@ func Fetch(ctx context.Context, set string, log io.Writer) (string, error) {
 	})
 }
 
+func cacheDir() (string, error) {
+	if dir := os.Getenv(CacheVariable); dir != "" {
+		return dir, nil
+	}
+	user, err := os.UserCacheDir()
+	if err != nil {
+		return "", fmt.Errorf("testbed: %w; set %s", err, CacheVariable)
+	}
+	return filepath.Join(user, "evenkeel", "testbed"), nil
+}
+
 // cached returns the cache directory for source. If it does not exist, make fills a temporary
 // directory, which is then renamed.
 func cached(ctx context.Context, name string, source []byte, make func(dir string) error) (string, error) {
-	root := os.Getenv(CacheVariable)
-	if root == "" {
-		user, err := os.UserCacheDir()
-		if err != nil {
-			return "", fmt.Errorf("testbed: %w; set %s", err, CacheVariable)
-		}
-		root = filepath.Join(user, "evenkeel", "testbed")
+	root, err := cacheDir()
+	if err != nil {
+		return "", err
 	}
 	dir := filepath.Join(root, fmt.Sprintf("%s-%.12x", name, sha256.Sum256(source)))
 	if isDir(dir) {

@@ -2,6 +2,8 @@ package testbed
 
 import (
 	"fmt"
+	"os"
+	"slices"
 	"strings"
 
 	"github.com/IBM/sarama"
@@ -56,6 +58,41 @@ func KafkaReleases() []string {
 		out = append(out, r.version)
 	}
 	return out
+}
+
+// rotatingEnv names the Kafka release that represents all between the oldest and the newest.
+const rotatingEnv = "EVENKEEL_TESTBED_RELEASE"
+
+// Chosen returns the Kafka releases on which to run a test that supports the given ones. If EVENKEEL_TESTBED_RELEASE
+// is set, it keeps the testbed's oldest and newest releases, and of those in between only the closest to that one.
+// It panics if a release is unknown.
+func Chosen(releases ...string) []string {
+	rotating := os.Getenv(rotatingEnv)
+	if rotating == "" {
+		return releases
+	}
+	distance := func(release string) int {
+		d := releaseIndex(release) - releaseIndex(rotating)
+		return max(d, -d)
+	}
+	isAtEnd := func(release string) bool {
+		i := releaseIndex(release)
+		return i == 0 || i == len(kafkaReleases)-1
+	}
+	between := slices.DeleteFunc(slices.Clone(releases), isAtEnd)
+	if len(between) == 0 {
+		return releases
+	}
+	closest := slices.MinFunc(between, func(a, b string) int { return distance(a) - distance(b) })
+	return slices.DeleteFunc(slices.Clone(releases), func(release string) bool { return !isAtEnd(release) && release != closest })
+}
+
+func releaseIndex(version string) int {
+	release, err := findKafka(version)
+	if err != nil {
+		panic(err)
+	}
+	return slices.Index(kafkaReleases, release)
 }
 
 // PairedZooKeeper returns the default ZooKeeper release for a Kafka release, or "" for a release

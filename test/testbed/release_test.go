@@ -45,6 +45,22 @@ func TestReleaseFiles(t *testing.T) {
 	}
 }
 
+func TestChosen(t *testing.T) {
+	for _, test := range []struct{ rotating, supported, want string }{
+		{"", "0.9.0.1 1.1.1 2.8.2 4.4.0", "0.9.0.1 1.1.1 2.8.2 4.4.0"},
+		{"2.8.2", "0.9.0.1 1.1.1 2.8.2 3.9.2 4.4.0", "0.9.0.1 2.8.2 4.4.0"},
+		{"0.10.2.2", "0.9.0.1 2.8.2 3.9.2", "0.9.0.1 2.8.2"},
+		{"3.3.2", "1.1.1 3.9.2", "3.9.2"},
+		{"1.1.1", "3.9.2", "3.9.2"},
+		{"1.1.1", "0.9.0.1 4.4.0", "0.9.0.1 4.4.0"},
+	} {
+		t.Setenv(rotatingEnv, test.rotating)
+		if got := strings.Join(Chosen(strings.Fields(test.supported)...), " "); got != test.want {
+			t.Errorf("%q of %s: got %s, want %s", test.rotating, test.supported, got, test.want)
+		}
+	}
+}
+
 // hasJar searches for zookeeper-VERSION.jar, kafka-tools-VERSION.jar, or kafka_SCALA-VERSION.jar.
 func hasJar(sums, product, version string) bool {
 	for line := range strings.Lines(sums) {

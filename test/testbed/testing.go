@@ -17,8 +17,22 @@ var clusters sync.Map
 // StartT starts a cluster and stops it at the end of the test. If the cluster does not start, the
 // test fails immediately. If the test fails, the logs of all processes are kept; see [LogDir]. If a server has
 // failed by itself, the test's output says so. If the spec needs Linux or root, the test is skipped without them.
+// If EVENKEEL_TESTBED_JVMS is set, StartT first waits until the cluster fits below that limit.
 func StartT(t testing.TB, spec Spec) *Cluster {
 	t.Helper()
+	// A test that waited while it has a cluster could be waiting for itself.
+	if len(clustersOf(t)) == 0 {
+		arrived := time.Now()
+		a, err := admit(t.Context(), spec)
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(a.release)
+		defer a.endTurn()
+		if waited := time.Since(arrived); waited > time.Second {
+			t.Logf("waited %s for other clusters", waited.Round(time.Second))
+		}
+	}
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 	defer cancel()
 	c, err := Start(ctx, spec)
@@ -48,12 +62,21 @@ func StartT(t testing.TB, spec Spec) *Cluster {
 // that waits for something should give up when it is not nil.
 func Failure(t testing.TB) error {
 	var errs []error
-	for c, owner := range clusters.Range {
-		if strings.HasPrefix(t.Name()+"/", owner.(string)+"/") {
-			errs = append(errs, c.(*Cluster).Failure())
-		}
+	for _, c := range clustersOf(t) {
+		errs = append(errs, c.Failure())
 	}
 	return errors.Join(errs...)
+}
+
+// clustersOf returns the running clusters that a test or its parents have started with StartT.
+func clustersOf(t testing.TB) []*Cluster {
+	var own []*Cluster
+	for c, owner := range clusters.Range {
+		if strings.HasPrefix(t.Name()+"/", owner.(string)+"/") {
+			own = append(own, c.(*Cluster))
+		}
+	}
+	return own
 }
 
 // keepLogs copies the log of every process to the test's artifact directory.
