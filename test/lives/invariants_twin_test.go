@@ -1,6 +1,7 @@
 package lives
 
 import (
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -53,8 +54,8 @@ func (l *life) isLookingUpAge(alert string) bool {
 	return !strings.Contains(l.evenkeel.get("/metrics"), string(maxLagSeries(subjectOf(alert))))
 }
 
-// equivalents returns an alert and those that may fire instead. A single poll can decide whether an alert fires before
-// a more important one replaces it.
+// equivalents returns an alert and those that may fire instead. An instance cannot know of a more important problem
+// before it has read the topic configs, log directories or timestamps. A restart changes which polls read those.
 func (l *life) equivalents(alert string) []string {
 	name := alertName(alert)
 	known := l.truth.groups[subjectOf(alert)]
@@ -63,15 +64,15 @@ func (l *life) equivalents(alert string) []string {
 		return []string{alert, offline, underMinISR}
 	case known == nil, subjectOf(alert) == workerGroup:
 		return []string{alert}
-	// A short loss may fall between two polls, and a forecast after a restart needs timestamps.
-	case name == lostMessages && known.hasSeenLoss, name == willLose && l.Identity.Timestamps:
+	// A forecast after a restart needs timestamps.
+	case name == lostMessages, name == willLose && l.Identity.Timestamps:
 		return l.truth.withReplacements(alert)
 	default:
 		return groupAlerts(subjectOf(alert))
 	}
 }
 
-// mayDiffer reports whether an alert depends on a moment at which only one of evenkeel and its twin has looked.
+// mayDiffer reports whether an alert depends on something that only one of evenkeel and its twin can know.
 func (l *life) mayDiffer(alert string, said report) bool {
 	t := l.truth
 	b := t.brokerOf(alert)
@@ -84,31 +85,22 @@ func (l *life) mayDiffer(alert string, said report) bool {
 		// Only an instance that has not seen a message arrive asks for its timestamp.
 		return fires && (t.fails(nil, simulation.ListTimestamps) || t.deniesDeletedGroup())
 	case "KafkaISRFlapping":
-		hasSeenMore := fires && hasUnwitnessed(b.ISRExits, t.events.brokers[b].exits, 30*time.Minute)
-		return hasSeenMore || time.Since(t.missedExit) < 30*time.Minute+lingering
-	case "KafkaBrokerFlapping":
-		// If a broker stops right after its upgrade, the two may take different restarts for the upgrade.
-		wasUpgraded := countWithin(t.brokers[b].plannedStarts, time.Hour+lingering) > 0
-		return (fires || wasUpgraded) && hasUnwitnessed(b.Registrations[1:], t.events.brokers[b].registrations, time.Hour)
+		// The state file has no ISRs, so the first poll after a restart cannot know which replicas have just left one.
+		return !fires && len(l.restartsNear(b.ISRExits, 30*time.Minute+lingering)) > 0
 	case "KafkaUncleanElection":
-		return t.events.electedUnclean.Before(t.electedUnclean) && time.Since(t.electedUnclean) < lossPeriod+lingering
+		// The state file has no ISRs, so the first poll after a restart cannot know that a new leader was out of sync.
+		return !fires && len(l.restartsNear([]time.Time{t.electedUnclean}, lossPeriod+lingering)) > 0
+	case "KafkaBrokerFlapping":
+		// evenkeel cannot know of a broker's restart or upgrade if the only poll that would have shown it was canceled.
+		return hasCanceledPoll(l.restartsNear(b.Registrations[1:], time.Hour+lingering))
 	case brokerLoss, rackLoss:
-		// If only the twin has polled between the deletion and the creation of a topic, only its delay starts again.
-		return fires && time.Since(t.brieflyGone) < 30*time.Minute
+		// evenkeel cannot know that a topic was briefly gone if the only poll that would have shown it was canceled.
+		return fires && hasCanceledPoll(l.restartsNear(slices.Collect(maps.Values(t.deleted)), 30*time.Minute))
 	case unclean:
-		// The two read topic configs at different times, so only one may see a setting outlast the delay.
+		// Only every few polls read topic configs, counted from the start. Until then, an instance cannot know of a change.
 		return time.Since(t.reconfigured) < settingsAge
-	case "KafkaLeadershipImbalanced":
-		// If only evenkeel has seen the imbalance before an outage, the twin's delay starts after it.
-		if fires {
-			return time.Since(t.obstructed) < 30*time.Minute
-		}
-		// Only evenkeel polls right after its election, so the twin can miss a brief balance.
-		return time.Since(l.ElectionRequested) < 30*time.Minute
-	case "ZooKeeperQuorumLost":
-		return !l.UsesZooKeeper() && slices.ContainsFunc(l.Brokers, func(b *broker) bool { return !t.brokers[b].isSeenInKRaft })
 	case "KafkaLogDirOffline":
-		// The last reading of a broker counts while it is away.
+		// The last reading of a broker counts while it is away. After a restart, evenkeel cannot read it again.
 		return !b.IsReachable()
 	case "KafkaDiskFilling":
 		// Only the twin may have read the retention before it was denied.
@@ -122,10 +114,19 @@ func (l *life) mayDiffer(alert string, said report) bool {
 	}
 }
 
-// hasUnwitnessed reports whether polls may have missed an event of a period. A restart adds a poll and shifts the
-// others, so evenkeel may have seen a short event that its twin has not.
-func hasUnwitnessed(all, witnessed []time.Time, period time.Duration) bool {
-	return countWithin(all, period+slack) > countWithin(witnessed, period)
+// restartsNear returns the restarts of the last period that were within a minute of one of some events.
+func (l *life) restartsNear(events []time.Time, period time.Duration) (near []restart) {
+	for _, r := range l.restarts {
+		isNear := func(event time.Time) bool { return event.Sub(r.at).Abs() <= time.Minute }
+		if time.Since(r.at) < period && slices.ContainsFunc(events, isNear) {
+			near = append(near, r)
+		}
+	}
+	return near
+}
+
+func hasCanceledPoll(restarts []restart) bool {
+	return slices.ContainsFunc(restarts, func(r restart) bool { return r.hasCanceledPoll })
 }
 
 // seeTheSame reports whether evenkeel and its twin have both seen what an alert needs. Only the twin keeps its

@@ -372,9 +372,6 @@ func (l *life) createTopic(a arguments) {
 		t.MinISR = min(2, a.count("REPLICAS"))
 		t.Retention = usualRetention
 		l.truth.recreated = time.Now()
-		if time.Since(l.truth.deleted[t.Name]) < time.Minute {
-			l.truth.brieflyGone = time.Now()
-		}
 	}
 }
 

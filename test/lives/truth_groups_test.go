@@ -43,8 +43,6 @@ type groupTruth struct {
 	// seenLosses contains by topic when evenkeel must last have seen that happen.
 	seenLosses map[string]time.Time
 	firstLoss  time.Time
-	// hasSeenLoss is true from such a loss until the group is on time again.
-	hasSeenLoss bool
 	// unread contains the first offset of each partition that it has neither read nor lost.
 	unread map[*partition]int64
 	hidden time.Time

@@ -42,11 +42,6 @@ func (t *truth) observeLosses(g *group, known *groupTruth) {
 	if t.isHidden(g.Name) && !t.hasLastedAPoll(known.firstLoss) {
 		clear(known.seenLosses)
 	}
-	if len(known.seenLosses) > 0 {
-		known.hasSeenLoss = true
-	} else if known.wait <= t.settings.maxLag(g.Name) {
-		known.hasSeenLoss = false
-	}
 }
 
 // demandLossAlerts adds the faults of a group that has lost messages, or soon will.

@@ -42,14 +42,10 @@ type truth struct {
 	reconfigured time.Time
 	// deleted contains the last time that each topic was deleted.
 	deleted map[string]time.Time
-	// brieflyGone is when a topic last came back so soon that a restart of evenkeel can hide its absence.
-	brieflyGone time.Time
 	// recreated is when a topic was last created. A poll may combine its settings with the partitions of the old one.
 	recreated      time.Time
 	electedUnclean time.Time
 	truncations    []truncation
-	// missedExit is when evenkeel last restarted while replicas left an ISR, which it then cannot count.
-	missedExit time.Time
 	// lostConnection is the last time that evenkeel lacked a connection that its twin has kept, because of a restart.
 	lostConnection time.Time
 	// refusingSince is since when any broker refuses new connections.
@@ -162,7 +158,6 @@ func (t *truth) forgetObservations() {
 		clear(known.consuming)
 		clear(known.consumed)
 		clear(known.seenLosses)
-		known.hasSeenLoss = false
 		known.period = t.Groups[name].Period
 		known.regularRuns = 0
 		known.used = time.Time{}
@@ -308,9 +303,6 @@ func (t *truth) observeBrokers() {
 			t.allow(true, about("KafkaBrokerDown", b.ID))
 		}
 		t.observePast(b)
-		if slices.ContainsFunc(b.ISRExits, t.isAtRestart) {
-			t.missedExit = t.restarted
-		}
 		for _, d := range b.Disks {
 			t.observeDisk(b, d)
 		}
