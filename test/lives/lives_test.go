@@ -1,5 +1,5 @@
 // Package lives plays random lives of a simulated cluster through the whole of evenkeel, and checks invariants.
-// CONTRIBUTING.md says how to replay a seed, and how to add steps and invariants.
+// README.md says how to replay a seed, and how to add steps and invariants.
 package lives
 
 import (
