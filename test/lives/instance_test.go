@@ -224,6 +224,7 @@ func (i *instance) stop() {
 
 func (i *instance) restart() {
 	i.stop()
+	i.life.awaitTwin()
 	start(i)
 }
 
@@ -234,6 +235,7 @@ func (i *instance) killAndStart() {
 	i.must(os.CopyFS(dir, os.DirFS(i.dir)))
 	i.stop()
 	i.dir = dir
+	i.life.awaitTwin()
 	start(i)
 }
 

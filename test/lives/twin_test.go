@@ -4,6 +4,7 @@ import (
 	"context"
 	"reflect"
 	"sync"
+	"testing/synctest"
 	"time"
 
 	"github.com/evenkeel/evenkeel/collectors/poll"
@@ -62,6 +63,18 @@ func (l *life) onRequest(polls *pollTracker) {
 	select {
 	case l.requested <- struct{}{}:
 	default:
+	}
+}
+
+// awaitTwin keeps evenkeel stopped until the twin has finished its poll, so that they can begin the next one together.
+func (l *life) awaitTwin() {
+	if l.twin == nil || !l.twin.isRunning() {
+		return
+	}
+	synctest.Wait()
+	for l.holds() && l.twin.polls.Load().isPolling() {
+		time.Sleep(l.Latency)
+		synctest.Wait()
 	}
 }
 
