@@ -34,7 +34,8 @@ func archiveOptions(archive string) []string {
 	case isFile(archive):
 		return []string{"-XX:SharedArchiveFile=" + archive}
 	default:
-		return []string{"-XX:+IgnoreUnrecognizedVMOptions", "-XX:+RecordDynamicDumpInfo"} // from Java 17
+		// Java 16 and earlier ignore this flag.
+		return []string{"-XX:+RecordDynamicDumpInfo"}
 	}
 }
 

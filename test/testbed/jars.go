@@ -296,6 +296,8 @@ func findJava(program string) (string, error) {
 func javaCommand(java, log4j, classpath string, options []string, main string, args ...string) []string {
 	argv := []string{java,
 		"-Xmx64m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xshare:auto",
+		// These avoid full collections and most page faults during the start. Only Linux has huge pages.
+		"-XX:MetaspaceSize=128m", "-XX:+IgnoreUnrecognizedVMOptions", "-XX:+UseTransparentHugePages",
 		"-XX:-UsePerfData", // a killed JVM would not remove its file
 		"-Dlog4j.configuration=file:" + log4j,
 		"-Dorg.slf4j.simpleLogger.showDateTime=true",
