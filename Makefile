@@ -1,6 +1,7 @@
 # make demo     a real cluster on this machine, watched by evenkeel: start here
 # make test     the tests that every change must pass: minutes
-# make verify   everything else: over three hours; PARTS="faults alerts" runs some of it
+# make race     the concurrent packages and the binary, with the race detector
+# make verify   everything else; PARTS="faults alerts" runs some of it, FULL=1 all releases and fleets
 #
 # make build    bin/evenkeel
 # make simulate SEEDS=1-200  random lives of a simulated cluster
@@ -27,7 +28,7 @@ ifeq ($(shell uname),Darwin)
 export TMPDIR := /tmp
 endif
 
-.PHONY: bench build check deb demo fuzz lint pictures release release-check release-snapshot simulate soak test update verify
+.PHONY: bench build check deb demo fuzz lint pictures race release release-check release-snapshot simulate soak test update verify
 
 build:
 	CGO_ENABLED=0 go build -trimpath -ldflags '$(LDFLAGS)' -o bin/evenkeel .
@@ -38,7 +39,10 @@ demo:
 	@go tool -n demo >/dev/null & build=$$!; ./scripts/setup.sh demo && wait $$build && exec go tool demo --story=$(STORY)
 
 test:
-	@./scripts/test.sh
+	@./scripts/test.sh test
+
+race:
+	@./scripts/test.sh race
 
 verify:
 	@./scripts/setup.sh verify
@@ -69,7 +73,7 @@ simulate:
 
 soak:
 	@./scripts/setup.sh test
-	go test -tags 'cluster verify' -count 1 -timeout 0 -v -run '^TestSoak$$' ./test/acceptance -norace -soak.duration=$(SOAK)
+	go test -tags 'cluster verify' -count 1 -timeout 0 -v -run '^TestSoak$$' ./test/acceptance -soak.duration=$(SOAK)
 
 fuzz:
 	@for target in $$(grep -rho '^func Fuzz[A-Za-z]*' --include='*_test.go' . | cut -d' ' -f2 | sort -u); do \

@@ -1,24 +1,41 @@
 #!/bin/bash
-# verify.sh [PART...]: runs what make test leaves out, and prints how long each part took. A part
-# that has passed is not run again until a file changes, unless it is named. Logs are in bin/verify.
+# verify.sh [PART...]: runs what make test and make race leave out, and prints when each part ends. A part that
+# has passed is not run again until a file changes, unless it is named. Logs are in bin/verify.
+#
+# SEED=N  replays the choice of release, fleet and lives
+# FULL=1  runs all releases and all fleets
+# JVMS=N  limits the servers that run side by side
 set -u
 cd "$(dirname "$0")/.."
-dir=bin/verify
+dir=$PWD/bin/verify
 mkdir -p "$dir"
 
-offline="vulnerabilities rules months fleet lives demands model races fuzz deploy dashboards"
-waiting="disks denials" # small brokers that mostly wait, for 10 to 25 minutes
-clusters="kubernetes testbed stalls clients releases groups elections logins page exporter migration peers network probe risks advice runbooks timing alerts owners quiet faults"
+# These parts need no Kafka, and use the CPU time that the others leave. Each line runs from left to right, so the
+# parts that depend on real time come last, when the machine is less busy.
+fleets="fleet months"
+offline="vulnerabilities lives demands model rules dashboards deploy kubernetes fuzz races"
+# These parts are long, but their few servers are mostly idle. They start at once, outside the limit on JVMs.
+idle="disks denials clients"
+# These parts run side by side. Their clusters start in this order, so the longest tests come first.
+crowded="stalls migration advice runbooks risks probe network notifications elections groups exporter quiet owners page peers releases logins testbed"
+# These parts measure time, so they run one after the other when the crowded ones have ended.
+alone="timing alerts faults"
+# This part is a measurement that takes 20 minutes, so it runs only if it is named.
+measurements="batches"
+# Only these parts are repeated after a change to the docs.
+docs_readers="rules deploy kubernetes races stalls exporter owners"
 
-# A part that needs no cluster may wait for CPU time until the last cluster has stopped.
+# A part may wait for CPU time, or for room for its clusters, until the last cluster has stopped.
 timeout=3h
 
-# tests PACKAGE REGEXP [FLAG...]: runs tests that have the build tag verify. TestEveryTestIsRun
-# reads these lines.
+# tests PACKAGE REGEXP [FLAG...]: runs tests that have the build tag verify. The limit on JVMs decides how many
+# run at once. TestEveryTestIsRun reads these lines.
 tests() {
-	package=$1 run=$2
+	local package=$1 run=$2
 	shift 2
-	go run gotest.tools/gotestsum@v1.13.0 --format testname -- -tags 'cluster verify' -count 1 -timeout $timeout -parallel 4 -run "$run" "$@" "$package"
+	[ "$package" != ./test/acceptance ] || set -- "$@" -binary "$dir/evenkeel"
+	go run gotest.tools/gotestsum@v1.13.0 --format testname --jsonfile "$dir/$name.json" -- \
+		-tags 'cluster verify' -vet off -count 1 -timeout $timeout -parallel 64 -run "$run" "$package" "$@"
 }
 
 # linux FEATURE: skips a part on other systems.
@@ -36,18 +53,18 @@ part() {
 	case $1 in
 	vulnerabilities) ./scripts/vuln.sh ;;
 	months) tests ./collectors/poll '^(TestMonths|TestMemoryOfManyGroups|TestUpgradeKeepsRhythms)$' ;;
-	fleet) tests ./collectors/poll '^TestFleet$' ;;
-	lives) go test -count 1 -timeout $timeout -v -run '^TestSeeds$' ./test/lives -seeds 1-1000 -limit 10m ;;
+	fleet) FLEET=$fleet tests ./collectors/poll '^TestFleet$' ;;
+	lives) go test -count 1 -timeout $timeout -v -run '^TestSeeds$' ./test/lives -seeds $lives ;;
 	rules) tests ./alerts '^Test(Promtool|RulesInPrometheus|CompatValues|AlertmanagerExamples|AlertmanagerMessages)$' ;;
 	demands) tests ./test/lives '^TestDisabledAlerts$' ;;
 	model) tests ./internal/rebalance '^Test(Model|Mutants)$' ;;
-	races) go test -race -timeout $timeout ./... ;; # all packages and simulations, unlike make test
+	races) go test -race -timeout $timeout ./... ;; # all packages and simulations, unlike make race
 	fuzz) make fuzz ;;
 	deploy) linux "unshare, dpkg and GNU tar" && go test -C deploy/test -count 1 -timeout $timeout ./... ;;
 	kubernetes) ./deploy/test/apiserver.sh ;;
 	dashboards) go test -C dashboards/generate -count 1 . ;;
 	testbed) tests ./test/testbed '^Test(ExpireSession|Failure)$' ;;
-	stalls) linux /proc && ./scripts/stall.sh go test -race -tags cluster -count 1 -timeout $timeout -parallel 3 ./test/acceptance ;;
+	stalls) linux /proc && ./scripts/stall.sh go test -race -tags cluster -count 1 -timeout $timeout -parallel 3 ./test/acceptance -binary "$dir/evenkeel" ;;
 	clients)
 		tests ./internal/kafka '^Test(ElectLeadersOfReleases|GroupLockOfReleases|LogDirsOfReleases|KerberosWithRealKDC)$' -race &&
 			tests ./internal/zookeeper 'OfReleases$|^TestObserverAndReadOnlyServer$' -race
@@ -57,51 +74,94 @@ part() {
 	disks) tests ./test/acceptance '^Test(DiskFills|OtherFileFillsDisk)$' ;;
 	denials) tests ./test/acceptance '^TestAuthorizerLog$' ;;
 	elections) tests ./test/acceptance '^Test(ElectionInterruptions|SuspendedInstance|ReplacedPod|ManualElection|AutoLeaderRebalance|SeveralInstances|RepeatedRestarts|CrashLoop|InternalTopicsAreElectedLast|KilledEvenkeel|DownForADay|ForgottenReplica|LockNotWritable|ElectionZnodeNotWritable|ElectionWithFailedDisk|ReorderedReplicas|ElectionWithRefusedConnections|ElectionWithFillingDisk|FailedElectionEnds)$' ;;
-	batches) tests ./test/acceptance '^TestElectionBatchSizes$' -parallel 1 ;; # measures for 20 minutes, so only on request
+	batches) tests ./test/acceptance '^TestElectionBatchSizes$' -parallel 1 ;;
 	logins)
-		tests ./internal/keystore '^TestFilesOf(Keytool|CertManager)$' &&
-			tests ./test/acceptance '^Test(CommandConfig|KerberosAuthentication|ListenersFromZooKeeper|ZooKeeperSASL)$'
+		tests ./test/acceptance '^Test(CommandConfig|KerberosAuthentication|ListenersFromZooKeeper|ZooKeeperSASL)$' &&
+			tests ./internal/keystore '^TestFilesOf(Keytool|CertManager)$'
 		;;
-	page) tests ./test/acceptance '^Test(StatusPageUpdates|StatusPageFilters|StatusPageOfSeveralClusters|Dashboards)$' ;;
-	exporter) tests ./test/acceptance '^Test(FrozenBroker|StartBeforeCluster|UnresolvableAdvertisedListener|BootstrapServersOnly|KRaftControllerOutage|ControllerResigns|RestartCheck|RestartEvidence|RollingRestart|EligibleLeaders|PollingDoesNotAffectClients|PollingWithoutZooKeeper|Sharding|ZooKeeperLoadBalancer|ZooKeeperLoadBalancerFailures)$' ;;
-	migration) tests ./test/acceptance '^TestKRaftMigration' -parallel 1 ;;
-	risks) tests ./test/acceptance '^TestRisk(Predictions|Commands|Page)$' ;;
+	page) tests ./test/acceptance '^Test(StatusPageUpdates|StatusPageFilters|Dashboards)$' ;;
+	exporter) tests ./test/acceptance '^Test(FrozenBroker|StartBeforeCluster|UnresolvableAdvertisedListener|BootstrapServersOnly|KRaftControllerOutage|ControllerResigns|RestartCheck|RestartEvidence|RollingRestart|EligibleLeaders|PollingDoesNotAffectClients|PollingWithoutZooKeeper|SharedCluster|ZooKeeperLoadBalancerFailures)$' ;;
+	migration) tests ./test/acceptance '^TestKRaftMigration' ;;
+	risks) tests ./test/acceptance '^TestRisk(Predictions|Commands)$' ;;
 	advice) tests ./test/acceptance '^Test(Advice|IgnoredReassignment|WrongAdvertisedAddress|TransactionHoldsOffsets)$' ;;
 	runbooks) tests ./test/acceptance '^Test(RunbookCommands|ReplacedController)$' ;;
 	network) namespaces && tests ./test/acceptance '^TestNetwork$' ;;
 	probe) tests ./test/acceptance '^TestProbe' ;;
 	timing) tests ./test/acceptance '^Test(ExpectedLoss|EventLatency|EventLatencyKRaft|LagUnderLoad)$' -parallel 1 ;;
 	peers) tests ./test/acceptance '^TestFaultyPeers$' && tests ./test/fieldcases '^TestPeakMemory$' ;;
-	alerts) tests ./test/acceptance '^Test(AlertScenarios|Notifications)$' -parallel 1 ;;
+	alerts) tests ./test/acceptance '^TestAlertScenarios$' ;;
+	notifications) tests ./test/acceptance '^TestNotifications$' ;;
 	owners) tests ./test/acceptance '^Test(Owners|Recipes)$' ;;
-	quiet) tests ./test/acceptance '^TestQuiet' -parallel 2 ;;
+	quiet) tests ./test/acceptance '^TestQuiet' ;;
 	faults) tests ./test/acceptance '^TestFaults$' ;;
-	*)
-		echo "verify.sh: no part $1; there are: $offline $waiting $clusters" >&2
-		return 2
-		;;
+	*) echo "verify.sh: $1 has no command" && return 1 ;;
 	esac
 }
 
-tree=$(git rev-parse HEAD; git diff HEAD | cksum)
-passed() { [ "$(cat "$dir/$1.passed" 2>/dev/null)" = "$tree" ]; }
+# has WORD LIST...: succeeds if the list has the word.
+has() {
+	local word=$1
+	shift
+	case " $* " in *" $word "*) return 0 ;; esac
+	return 1
+}
+
+# choose sets the release, the fleet and the lives from the seed, and prints them.
+choose() {
+	seed=${SEED:-$(date +%s)}
+	case $seed in *[!0-9]* | 0?*) echo "verify.sh: SEED is $seed; use a number without leading zeros" >&2 && exit 2 ;; esac
+	lives=$seed-$((seed + 199))
+	release=""
+	fleet=""
+	replay="SEED=$seed FULL=1"
+	if [ "${FULL:-0}" = 0 ]; then
+		local between=($(ls test/testbed/poms | sed -n 's/^kafka-\([0-9.]*\)\.xml$/\1/p' | sort -t . -k 1,1n -k 2,2n | sed '1d;$d'))
+		release=${between[seed % ${#between[@]}]}
+		fleet=200,90,$((7 + seed % 3))
+		replay="SEED=$seed"
+	fi
+	export EVENKEEL_TESTBED_RELEASE=$release
+	echo "Kafka between the oldest and the newest: ${release:-all}. Fleet: ${fleet:-all}. Lives: $lives."
+	echo "To replay this choice: make verify $replay"
+}
+
+# checksum PATHSPEC...: prints a checksum of the files that Git does not ignore, whether committed or not.
+checksum() {
+	git ls-files -z --cached --others --exclude-standard -- "$@" | sort -z | xargs -0 cksum 2>/dev/null | cksum
+}
+
+# stamp PART: prints what the result of a part depends on.
+stamp() {
+	echo "SEED=${SEED:-} FULL=${FULL:-0} $code"
+	! has "$1" $docs_readers || echo "$docs"
+}
+
+passed() { [ "$(cat "$dir/$1.passed" 2>/dev/null)" = "$(stamp "$1")" ]; }
+
+# due PART...: prints the parts that this run includes.
+due() {
+	for name; do
+		! has "$name" $selected || echo "$name"
+	done
+}
+
+report() { printf '%3d:%02d %s\n' $((SECONDS / 60)) $((SECONDS % 60)) "$*"; }
 
 run() {
 	for name; do
-		began=$(date +%s)
-		rm -f "$dir/$name.passed" "$dir/$name.skipped"
+		began=$SECONDS
 		part "$name" >"$dir/$name.log" 2>&1
 		case $? in
 		0)
-			echo "$name: passed in $(($(date +%s) - began)) s"
-			echo "$tree" >"$dir/$name.passed"
+			report "$name: passed in $((SECONDS - began)) s"
+			stamp "$name" >"$dir/$name.passed"
 			;;
 		77)
-			echo "$name: skipped: $(tail -n 1 "$dir/$name.log")"
+			report "$name: skipped: $(tail -n 1 "$dir/$name.log")"
 			touch "$dir/$name.skipped"
 			;;
 		*)
-			echo "$name: failed after $(($(date +%s) - began)) s, see $dir/$name.log"
+			report "$name: failed after $((SECONDS - began)) s, see bin/verify/$name.log"
 			grep -E '^ *--- FAIL' "$dir/$name.log" | head -n 20
 			grep -E '^verify.sh: |^seed [0-9]+ fails|_test\.go:[0-9]+: |^panic: |DATA RACE' "$dir/$name.log" | cut -c 1-300 | head -n 20
 			;;
@@ -109,34 +169,64 @@ run() {
 	done
 }
 
-remaining() {
-	for name; do
-		passed "$name" || echo "$name"
-	done
+# run_niced runs parts with the lowest priority. It must run in the background. Bash 3.2 has no BASHPID.
+run_niced() {
+	sh -c 'renice -n 19 -p $PPID' >/dev/null
+	run "$@"
 }
 
-# On a busy machine, a download would use up the time in which a test's cluster has to start.
-go run ./test/testbed/cmd fetch >/dev/null || exit
-
-if [ $# = 0 ]; then
-	# What needs no cluster uses the CPU time that clusters leave. Bash 3.2 has no BASHPID.
-	(sh -c 'renice -n 19 -p $PPID' >/dev/null; run $(remaining $offline)) &
-	run $(remaining $waiting) &
-	run $(remaining $clusters)
+run_crowded() (
+	export EVENKEEL_TESTBED_JVMS=${JVMS:-24}
+	for name; do
+		run "$name" &
+		# This gives the part's tests time to join the queue before those of the next part.
+		sleep 5
+	done
 	wait
-	set -- $offline $waiting $clusters
-else
-	run "$@"
-fi
+)
+
+# prepare fetches and compiles what the parts with clusters share, so that they do not all do it at once.
+prepare() {
+	echo "Compiling, and fetching missing jars ..."
+	go run ./test/testbed/cmd fetch >/dev/null &&
+		go build -race -o "$dir/evenkeel" . &&
+		name=prepare tests ./test/acceptance '^$' >/dev/null
+}
+
+all="$fleets $offline $idle $crowded $alone"
+for name; do
+	has "$name" $all $measurements || { echo "verify.sh: no part $name; there are: $all $measurements" >&2; exit 2; }
+done
+choose
+# Runbooks are part of the binary, so they count as code.
+code="$(checksum . ':!*.md' ':!docs/images') $(checksum alerts/runbooks)"
+docs=$(checksum '*.md' docs/images)
+selected=${*:-$(for name in $all; do passed "$name" || echo "$name"; done)}
+for name in $selected; do
+	rm -f "$dir/$name.passed" "$dir/$name.skipped"
+done
+[ -z "$(due $idle $crowded $alone $measurements)" ] || prepare || exit
+
+# Background jobs ignore Ctrl-C.
+trap 'kill 0' INT
+run_niced $(due $fleets) &
+run_niced $(due $offline) &
+for name in $(due $idle); do
+	run "$name" &
+done
+run_crowded $(due $crowded)
+run $(due $alone $measurements)
+wait
+
 failed=""
 skipped=""
-for name in $(remaining "$@"); do
+for name in $selected; do
 	if [ -e "$dir/$name.skipped" ]; then
 		skipped="$skipped $name"
-	else
+	elif ! passed "$name"; then
 		failed="$failed $name"
 	fi
 done
-[ -z "$skipped" ] || echo "skipped:$skipped"
-[ -z "$failed" ] || { echo "failed:$failed"; exit 1; }
-echo "all parts that ran have passed"
+[ -z "$skipped" ] || report "skipped:$skipped"
+[ -z "$failed" ] || { report "failed; to repeat: make verify $replay PARTS=\"${failed# }\""; exit 1; }
+report "all parts that ran have passed"

@@ -10,35 +10,70 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 )
 
-// part is a line of scripts/verify.sh that runs tests.
-type part struct {
-	dir       string
-	recursive bool
-	run       *regexp.Regexp
+// selection is a command in scripts/verify.sh that runs tests.
+type selection struct {
+	part string
+	dir  string
+	run  *regexp.Regexp
 }
 
-func (p part) runs(dir, test string) bool {
-	return (dir == p.dir || p.recursive && strings.HasPrefix(dir, p.dir+"/")) && p.run.MatchString(test)
-}
+var (
+	partBranch   = regexp.MustCompile(`(?ms)^\t(\w+)\)(.*?);;`)
+	testsCommand = regexp.MustCompile(`\btests \./(\S+) '([^']+)'`)
+	partList     = regexp.MustCompile(`(?m)^(\w+)="([a-z ]+)"$`)
+)
 
-// TestEveryTestIsRun checks that each test that make test does not run belongs to exactly one part
-// of make verify.
-func TestEveryTestIsRun(t *testing.T) {
+// readParts returns the selections of scripts/verify.sh, and the parts that read the docs. It checks that each part
+// is scheduled once.
+func readParts(t *testing.T) (selections []selection, docsReaders []string) {
 	script, err := os.ReadFile("../scripts/verify.sh")
 	if err != nil {
 		t.Fatal(err)
 	}
-	var parts []part
-	for _, m := range regexp.MustCompile(`\btests \./(\S+) '([^']+)'`).FindAllStringSubmatch(string(script), -1) {
-		dir, recursive := strings.CutSuffix(m[1], "/...")
-		parts = append(parts, part{dir, recursive, regexp.MustCompile(m[2])})
+	var defined, scheduled []string
+	for _, branch := range partBranch.FindAllStringSubmatch(string(script), -1) {
+		defined = append(defined, branch[1])
+		for _, command := range testsCommand.FindAllStringSubmatch(branch[2], -1) {
+			selections = append(selections, selection{branch[1], command[1], regexp.MustCompile(command[2])})
+		}
 	}
+	for _, list := range partList.FindAllStringSubmatch(string(script), -1) {
+		if list[1] == "docs_readers" {
+			docsReaders = strings.Fields(list[2])
+		} else {
+			scheduled = append(scheduled, strings.Fields(list[2])...)
+		}
+	}
+	slices.Sort(defined)
+	slices.Sort(scheduled)
+	if !slices.Equal(defined, scheduled) {
+		t.Errorf("scripts/verify.sh defines the parts\n%v\nbut schedules\n%v", defined, scheduled)
+	}
+	return selections, docsReaders
+}
+
+// readsDocs reports whether a file has the relative path of a Markdown file.
+func readsDocs(file *ast.File) bool {
+	for node := range ast.Preorder(file) {
+		text, ok := node.(*ast.BasicLit)
+		if ok && strings.HasPrefix(text.Value, `"../`) && strings.HasSuffix(text.Value, `.md"`) {
+			return true
+		}
+	}
+	return false
+}
+
+// TestEveryTestIsRun checks that each test that make test does not run belongs to exactly one part
+// of make verify, and that the part is repeated if the docs that the test reads have changed.
+func TestEveryTestIsRun(t *testing.T) {
+	selections, docsReaders := readParts(t)
 	found := 0
-	err = fs.WalkDir(os.DirFS(".."), ".", func(path string, _ fs.DirEntry, err error) error {
+	err := fs.WalkDir(os.DirFS(".."), ".", func(path string, _ fs.DirEntry, err error) error {
 		if err != nil || !strings.HasSuffix(path, "_test.go") {
 			return err
 		}
@@ -56,9 +91,13 @@ func TestEveryTestIsRun(t *testing.T) {
 			}
 			found++
 			n := 0
-			for _, p := range parts {
-				if p.runs(filepath.Dir(path), f.Name.Name) {
-					n++
+			for _, s := range selections {
+				if s.dir != filepath.Dir(path) || !s.run.MatchString(f.Name.Name) {
+					continue
+				}
+				n++
+				if readsDocs(file) && !slices.Contains(docsReaders, s.part) {
+					t.Errorf("%s reads the docs: add %s to docs_readers in scripts/verify.sh", path, s.part)
 				}
 			}
 			if n != 1 {

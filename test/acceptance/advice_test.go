@@ -23,44 +23,43 @@ const adviceDisk = 128 << 20
 // TestAdvice follows evenkeel's advice in states in which other advice would do harm. Each scene leaves the cluster as
 // it has found it, except for the last.
 func TestAdvice(t *testing.T) {
-	for _, kafka := range []string{"2.8.2", "4.4.0"} {
-		t.Run(kafka, func(t *testing.T) {
-			c := watchCluster(t, testbed.Spec{Kafka: kafka, Brokers: 3, LogDirs: 2, LogDirBytes: adviceDisk})
-			must(t, c.CreateTopic(t.Context(), "busy", slices.Repeat([][]int32{{0, 1}}, 8)))
-			for _, scene := range []struct {
-				name string
-				// only is the release that has the state, or "" for both.
-				only string
-				play func(*riskyCluster)
-			}{
-				{"clean shutdowns", "2.8.2", (*riskyCluster).stopCleanly},
-				{"small disks", "4.4.0", (*riskyCluster).repairWithSmallDisks},
-				{"second replica", "", (*riskyCluster).addSecondReplica},
-				{"copy stops writes", "", (*riskyCluster).endOutageOfCopy},
-				{"cordoned broker", "4.4.0", (*riskyCluster).avoidCordonedBroker},
-				{"saved disk", "", (*riskyCluster).saveOnlyCopy},
-				{"lost disk", "", (*riskyCluster).loseOnlyCopy},
-				{"best replica", "", (*riskyCluster).electBestReplica},
-				{"start order", "", (*riskyCluster).startInOrder},
-				{"throttle in use", "", (*riskyCluster).raiseThrottle},
-				{"replica that stays", "2.8.2", (*riskyCluster).startReplicaThatStays},
-				{"probe", "", (*riskyCluster).createProbePartitions},
-				{"removed broker", "", (*riskyCluster).moveLeftovers},
-			} {
-				if scene.only != "" && scene.only != kafka {
-					continue
-				}
-				hasPassed := t.Run(scene.name, func(t *testing.T) {
-					inScene := *c
-					inScene.t = t
-					scene.play(&inScene)
-				})
-				if !hasPassed {
-					return
-				}
+	t.Parallel()
+	onReleases(t, func(t *testing.T, kafka string) {
+		c := watchCluster(t, testbed.Spec{Kafka: kafka, Brokers: 3, LogDirs: 2, LogDirBytes: adviceDisk})
+		must(t, c.CreateTopic(t.Context(), "busy", slices.Repeat([][]int32{{0, 1}}, 8)))
+		for _, scene := range []struct {
+			name string
+			// only is the release that has the state, or "" for both.
+			only string
+			play func(*riskyCluster)
+		}{
+			{"clean shutdowns", "2.8.2", (*riskyCluster).stopCleanly},
+			{"small disks", "4.4.0", (*riskyCluster).repairWithSmallDisks},
+			{"second replica", "", (*riskyCluster).addSecondReplica},
+			{"copy stops writes", "", (*riskyCluster).endOutageOfCopy},
+			{"cordoned broker", "4.4.0", (*riskyCluster).avoidCordonedBroker},
+			{"saved disk", "", (*riskyCluster).saveOnlyCopy},
+			{"lost disk", "", (*riskyCluster).loseOnlyCopy},
+			{"best replica", "", (*riskyCluster).electBestReplica},
+			{"start order", "", (*riskyCluster).startInOrder},
+			{"throttle in use", "", (*riskyCluster).raiseThrottle},
+			{"replica that stays", "2.8.2", (*riskyCluster).startReplicaThatStays},
+			{"probe", "", (*riskyCluster).createProbePartitions},
+			{"removed broker", "", (*riskyCluster).moveLeftovers},
+		} {
+			if scene.only != "" && scene.only != kafka {
+				continue
 			}
-		})
-	}
+			hasPassed := t.Run(scene.name, func(t *testing.T) {
+				inScene := *c
+				inScene.t = t
+				scene.play(&inScene)
+			})
+			if !hasPassed {
+				return
+			}
+		}
+	}, "2.8.2", "4.4.0")
 }
 
 // ignoreState lets check run without the state file for the rest of a scene. The scenes write so fast that the disks

@@ -154,7 +154,8 @@ func TestListenersFromZooKeeper(t *testing.T) {
 
 // TestZooKeeperSASL reads and elects leaders where only Kafka's user may change znodes.
 func TestZooKeeperSASL(t *testing.T) {
-	for _, kafka := range []string{"1.1.1", "2.8.2"} {
+	t.Parallel()
+	for _, kafka := range testbed.Chosen("1.1.1", "2.8.2") {
 		for _, mechanism := range []string{"DIGEST-MD5", "GSSAPI"} {
 			t.Run(kafka+"/"+mechanism, func(t *testing.T) {
 				t.Parallel()

@@ -14,14 +14,17 @@ import (
 // The oldest and the newest release are covered by the tests without the build tag verify.
 
 func TestConsumerGroupsAllReleases(t *testing.T) {
+	t.Parallel()
 	onReleases(t, testConsumerGroups, "2.8.2", "3.9.2")
 }
 
 func TestTransactionsAllReleases(t *testing.T) {
+	t.Parallel()
 	onReleases(t, transactions, "2.8.2", "3.9.2")
 }
 
 func TestConsumerGroupsDuringOutageAllReleases(t *testing.T) {
+	t.Parallel()
 	onReleases(t, testConsumerGroupsDuringOutage, "0.9.0.1", "2.8.2", "3.9.2")
 }
 

@@ -26,7 +26,7 @@ import (
 // binary is the path of evenkeel, which is built once for all tests.
 var binary string
 
-var noRace = flag.Bool("norace", false, "build evenkeel without the race detector, to measure its memory")
+var prebuilt = flag.String("binary", "", "absolute path of the evenkeel to test, such as one with the race detector; by default it is built")
 
 func TestMain(m *testing.M) {
 	flag.Parse()
@@ -35,15 +35,24 @@ func TestMain(m *testing.M) {
 		panic(err)
 	}
 	binary = filepath.Join(dir, "evenkeel")
-	build := exec.Command("go", "build", fmt.Sprintf("-race=%t", !*noRace), "-o", binary, "../..")
-	build.Stdout = os.Stderr
-	build.Stderr = os.Stderr
 	code := 1
-	if err := build.Run(); err == nil {
+	if err := installBinary(); err != nil {
+		fmt.Fprintln(os.Stderr, "install evenkeel:", err)
+	} else {
 		code = m.Run()
 	}
 	os.RemoveAll(dir)
 	os.Exit(code)
+}
+
+func installBinary() error {
+	if *prebuilt != "" {
+		return os.Symlink(*prebuilt, binary)
+	}
+	build := exec.Command("go", "build", "-o", binary, "../..")
+	build.Stdout = os.Stderr
+	build.Stderr = os.Stderr
+	return build.Run()
 }
 
 // pollTimeout is evenkeel's timeout unless a test needs polls that time out. The first stage of a poll gets half of it.
@@ -229,9 +238,9 @@ func (p *program) get(path string) (string, error) {
 	return string(body), err
 }
 
-// onReleases runs a test on several releases of Kafka at the same time.
+// onReleases runs a test at the same time on those of its Kafka releases that are [testbed.Chosen].
 func onReleases(t *testing.T, test func(t *testing.T, kafka string), releases ...string) {
-	for _, kafka := range releases {
+	for _, kafka := range testbed.Chosen(releases...) {
 		t.Run(kafka, func(t *testing.T) {
 			t.Parallel()
 			test(t, kafka)

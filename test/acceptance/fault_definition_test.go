@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/evenkeel/evenkeel/test/testbed"
 )
 
 // faultInterval is evenkeel's poll interval and timeout in TestFaults.
@@ -65,6 +67,7 @@ func faultsOf(b *testCluster, release string) (all []*fault) {
 			on = faultReleases
 		}
 		if !*everyRelease {
+			on = testbed.Chosen(on...)
 			on = on[i%len(on):][:1]
 		}
 		if f.cluster == b && slices.Contains(on, release) {

@@ -135,6 +135,7 @@ var faultyFor = flag.Duration("peers.duration", 30*time.Second, "how long TestFa
 // TestFaultyPeers watches a healthy cluster beside many that are faulty, while the disk of the
 // state file hangs and nobody reads the log. The values of the healthy one stay right.
 func TestFaultyPeers(t *testing.T) {
+	t.Parallel()
 	ctx := t.Context()
 	c := testbed.StartT(t, testbed.Spec{OneJVM: true})
 	must(t, c.CreateTopic(ctx, "test", [][]int32{{0, 1}, {1, 0}}))

@@ -16,6 +16,7 @@ import (
 
 // TestIgnoredReassignment adds a move to the znode while another one is waiting for a broker, and follows the advice.
 func TestIgnoredReassignment(t *testing.T) {
+	t.Parallel()
 	const (
 		znode  = "/admin/reassign_partitions"
 		first  = `{"topic":"first","partition":0,"replicas":[0,1]}`

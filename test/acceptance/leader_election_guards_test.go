@@ -22,6 +22,7 @@ const guardSettle = 8 * time.Second
 // TestElectionWithRefusedConnections lets the preferred leader refuse new connections right before its election. It
 // still answers on those that evenkeel has open.
 func TestElectionWithRefusedConnections(t *testing.T) {
+	t.Parallel()
 	for _, spec := range []testbed.Spec{{Kafka: "0.9.0.1", ZooKeepers: 1}, {Kafka: "4.4.0", Controllers: 1}} {
 		t.Run(spec.Kafka, func(t *testing.T) {
 			t.Parallel()

@@ -48,29 +48,29 @@ func expectNoMoreElections(t *testing.T, p *program) {
 }
 
 // TestSuspendedInstance suspends an instance during a run. Another one takes over, and somebody pauses
-// elections. The first one must not elect when it continues.
+// elections. The first one must not elect when it continues. Kafka 1.1 elects through ZooKeeper, and 3.9 by request.
 func TestSuspendedInstance(t *testing.T) {
-	for _, kafka := range []string{"1.1.1", "3.9.2"} { // elections through ZooKeeper, and by request
-		t.Run(kafka, func(t *testing.T) {
-			c := startElectionCluster(t, testbed.Spec{Kafka: kafka, OneJVM: true})
-			const policy = "mode: auto, settle: 100ms, batch_size: 5, batch_pause: 2s"
-			first, _ := startWithAdmin(t, c, policy, "")
-			first.waitForMetrics("it runs the elections", time.Minute, "evenkeel_rebalance_is_leader 1")
-			second, _ := startWithAdmin(t, c, policy, "")
-			loseLeadership(t, c, first)
-			first.waitForMetrics("a run", time.Minute, started)
-			must(t, first.cmd.Process.Signal(syscall.SIGSTOP))
-			second.post(t, 200, "/-/rebalance/pause")
-			second.waitForMetrics("it takes over", time.Minute, "evenkeel_rebalance_is_leader 1", `evenkeel_rebalance_blocked{reason="paused"} >0`)
-			must(t, first.cmd.Process.Signal(syscall.SIGCONT))
-			expectNoMoreElections(t, second)
-			first.waitForMetrics("the first one knows", time.Minute, "evenkeel_rebalance_is_leader 0", "evenkeel_rebalance_run_in_progress 0")
-		})
-	}
+	t.Parallel()
+	onReleases(t, func(t *testing.T, kafka string) {
+		c := startElectionCluster(t, testbed.Spec{Kafka: kafka, OneJVM: true})
+		const policy = "mode: auto, settle: 100ms, batch_size: 5, batch_pause: 2s"
+		first, _ := startWithAdmin(t, c, policy, "")
+		first.waitForMetrics("it runs the elections", time.Minute, "evenkeel_rebalance_is_leader 1")
+		second, _ := startWithAdmin(t, c, policy, "")
+		loseLeadership(t, c, first)
+		first.waitForMetrics("a run", time.Minute, started)
+		must(t, first.cmd.Process.Signal(syscall.SIGSTOP))
+		second.post(t, 200, "/-/rebalance/pause")
+		second.waitForMetrics("it takes over", time.Minute, "evenkeel_rebalance_is_leader 1", `evenkeel_rebalance_blocked{reason="paused"} >0`)
+		must(t, first.cmd.Process.Signal(syscall.SIGCONT))
+		expectNoMoreElections(t, second)
+		first.waitForMetrics("the first one knows", time.Minute, "evenkeel_rebalance_is_leader 0", "evenkeel_rebalance_run_in_progress 0")
+	}, "1.1.1", "3.9.2")
 }
 
 // TestReplacedPod plays a rolling update of a pod with an emptyDir, on a cluster without ZooKeeper.
 func TestReplacedPod(t *testing.T) {
+	t.Parallel()
 	c := startElectionCluster(t, testbed.Spec{Kafka: "4.4.0"})
 	file := "--config.file=" + rebalanceConfig(t, c, "mode: auto, settle: 100ms")
 	old := start(t, file, "--state.ephemeral-dir=/")

@@ -17,6 +17,7 @@ import (
 
 // TestKilledEvenkeel kills evenkeel, and checks what the next one knows.
 func TestKilledEvenkeel(t *testing.T) {
+	t.Parallel()
 	c := startElectionCluster(t, testbed.Spec{Kafka: "4.4.0"})
 	t.Run("during a run", func(t *testing.T) { testKilledDuringRun(t, c) })
 	t.Run("after a pause", func(t *testing.T) { testKilledAfterPause(t, c) })

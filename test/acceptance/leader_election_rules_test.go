@@ -19,6 +19,7 @@ import (
 
 // TestRepeatedRestarts restarts a broker three times. It waits longer each time, but not for ever.
 func TestRepeatedRestarts(t *testing.T) {
+	t.Parallel()
 	c := startElectionCluster(t, testbed.Spec{Kafka: "2.4.1"})
 	// It waits four times as long after the second loss, which must be longer than a restart on a busy machine.
 	p := startWithRebalancer(t, c, "mode: auto, settle: 25s, batch_pause: 200ms")
@@ -33,6 +34,7 @@ func TestRepeatedRestarts(t *testing.T) {
 
 // TestCrashLoop has one broker restart again and again, which must not delay another one.
 func TestCrashLoop(t *testing.T) {
+	t.Parallel()
 	ctx := t.Context()
 	c := startElectionCluster(t, testbed.Spec{Kafka: "2.4.1"})
 	p := startWithRebalancer(t, c, "mode: auto, settle: 15s, batch_pause: 200ms")
@@ -67,35 +69,33 @@ func TestCrashLoop(t *testing.T) {
 // is down, and the leaders of others return. Then it runs the reassignment that evenkeel proposes.
 func TestForgottenReplica(t *testing.T) {
 	t.Parallel()
-	for _, kafka := range []string{"1.1.1", "3.9.2"} {
-		t.Run(kafka, func(t *testing.T) {
-			ctx := t.Context()
-			c := testbed.StartT(t, testbed.Spec{Kafka: kafka, Brokers: 4, OneJVM: true})
-			must(t, c.CreateTopic(ctx, "test", fortyPartitions()))
-			must(t, c.CreateTopic(ctx, "forgotten", [][]int32{{1, 3}}))
-			observer := startWithRebalancer(t, c, "mode: off")
-			loseLeadership(t, c, observer)
-			observer.waitForMetrics("broker 0 is in sync", time.Minute, `kafka_not_preferred_partitions{electable="true"} 40`)
-			must(t, c.Broker(3).Terminate(ctx))
-			must(t, c.Broker(2).KillAndExpire(ctx))
-			observer.waitForMetrics("both are down", time.Minute, `kafka_broker_registered{broker="2"} 0`, `kafka_broker_registered{broker="3"} 0`)
-			p := startWithRebalancer(t, c, "mode: auto, settle: 2s")
-			s := p.waitForMetrics("the leaders of broker 0 return", 2*time.Minute, balanced, `kafka_broker_registered{broker="2"} 0`)
-			for series := range s.values {
-				if strings.HasPrefix(series, `kafka_problem_start_timestamp_seconds{alert="KafkaManyBrokersDown"`) {
-					t.Error("two brokers are down")
-				}
+	onReleases(t, func(t *testing.T, kafka string) {
+		ctx := t.Context()
+		c := testbed.StartT(t, testbed.Spec{Kafka: kafka, Brokers: 4, OneJVM: true})
+		must(t, c.CreateTopic(ctx, "test", fortyPartitions()))
+		must(t, c.CreateTopic(ctx, "forgotten", [][]int32{{1, 3}}))
+		observer := startWithRebalancer(t, c, "mode: off")
+		loseLeadership(t, c, observer)
+		observer.waitForMetrics("broker 0 is in sync", time.Minute, `kafka_not_preferred_partitions{electable="true"} 40`)
+		must(t, c.Broker(3).Terminate(ctx))
+		must(t, c.Broker(2).KillAndExpire(ctx))
+		observer.waitForMetrics("both are down", time.Minute, `kafka_broker_registered{broker="2"} 0`, `kafka_broker_registered{broker="3"} 0`)
+		p := startWithRebalancer(t, c, "mode: auto, settle: 2s")
+		s := p.waitForMetrics("the leaders of broker 0 return", 2*time.Minute, balanced, `kafka_broker_registered{broker="2"} 0`)
+		for series := range s.values {
+			if strings.HasPrefix(series, `kafka_problem_start_timestamp_seconds{alert="KafkaManyBrokersDown"`) {
+				t.Error("two brokers are down")
 			}
-			must(t, c.Broker(2).Start(ctx))
-			pasteAction(t, c, p, "move its replicas")
-			p.waitForMetrics(
-				"the replica is moved",
-				time.Minute,
-				`kafka_broker_replicas{broker="3"} 0`,
-				`kafka_under_replicated_partitions{reason="broker_down"} 0`,
-			)
-		})
-	}
+		}
+		must(t, c.Broker(2).Start(ctx))
+		pasteAction(t, c, p, "move its replicas")
+		p.waitForMetrics(
+			"the replica is moved",
+			time.Minute,
+			`kafka_broker_replicas{broker="3"} 0`,
+			`kafka_under_replicated_partitions{reason="broker_down"} 0`,
+		)
+	}, "1.1.1", "3.9.2")
 }
 
 // pasteAction waits for a problem whose action has some words, and runs its commands.
@@ -119,6 +119,7 @@ func pasteAction(t *testing.T, c *testbed.Cluster, p *program, words string) {
 
 // TestLockNotWritable denies the permission on the znode for coordination, which Kafka does not need.
 func TestLockNotWritable(t *testing.T) {
+	t.Parallel()
 	c := startElectionCluster(t, testbed.Spec{Kafka: "3.9.2"})
 	_, err := c.ZK().Create(c.Path("/evenkeel"), nil, 0, zk.WorldACL(zk.PermRead))
 	must(t, err)
@@ -140,6 +141,7 @@ func TestLockNotWritable(t *testing.T) {
 
 // TestElectionZnodeNotWritable denies the permission to write elections to ZooKeeper.
 func TestElectionZnodeNotWritable(t *testing.T) {
+	t.Parallel()
 	c := startElectionCluster(t, testbed.Spec{Kafka: "1.1.1"})
 	observer := startWithRebalancer(t, c, "mode: off")
 	loseLeadership(t, c, observer)
@@ -159,6 +161,7 @@ func TestElectionZnodeNotWritable(t *testing.T) {
 
 // TestElectionWithFailedDisk checks that a broker with a failed disk gets no leadership, not even on its other disk.
 func TestElectionWithFailedDisk(t *testing.T) {
+	t.Parallel()
 	if os.Getuid() != 0 {
 		t.Skip("disks need root")
 	}
@@ -176,6 +179,7 @@ func TestElectionWithFailedDisk(t *testing.T) {
 
 // TestReorderedReplicas changes the preferred leaders of some partitions during a run.
 func TestReorderedReplicas(t *testing.T) {
+	t.Parallel()
 	c := startElectionCluster(t, testbed.Spec{Kafka: "2.4.1"})
 	p := startWithRebalancer(t, c, "mode: auto, settle: 100ms, batch_size: 5, batch_pause: 2s")
 	loseLeadership(t, c, p)
@@ -202,6 +206,7 @@ func TestReorderedReplicas(t *testing.T) {
 
 // TestInternalTopicsAreElectedLast checks the order in which the controller writes the new leaders.
 func TestInternalTopicsAreElectedLast(t *testing.T) {
+	t.Parallel()
 	ctx := t.Context()
 	c := startElectionCluster(t, testbed.Spec{
 		Kafka:      "3.9.2",

@@ -20,10 +20,15 @@ import (
 const fastPolicy = "settle: 100ms, batch_pause: 200ms"
 
 // TestPreferredLeaderElection kills and restarts a broker and checks that evenkeel elects the
-// preferred leaders again, with the znode of Kafka up to 2.1. TestPreferredLeaderElectionOnReleases covers the API.
+// preferred leaders again, with the znode of Kafka up to 2.1 and with the API on KRaft.
 func TestPreferredLeaderElection(t *testing.T) {
 	t.Parallel()
-	testPreferredLeaderElection(t, testbed.Spec{Kafka: "0.9.0.1", ZooKeepers: 1})
+	for _, spec := range []testbed.Spec{{Kafka: "0.9.0.1", ZooKeepers: 1}, {Kafka: "4.4.0", Brokers: 2, Controllers: 1}} {
+		t.Run(spec.Kafka, func(t *testing.T) {
+			t.Parallel()
+			testPreferredLeaderElection(t, spec)
+		})
+	}
 }
 
 func testPreferredLeaderElection(t *testing.T, spec testbed.Spec) {

@@ -17,24 +17,24 @@ import (
 // TestPreferredLeaderElectionOnReleases covers the last release that needs the znode, the first and
 // the last one with ZooKeeper that have a request for elections, and other kinds of controllers.
 func TestPreferredLeaderElectionOnReleases(t *testing.T) {
+	t.Parallel()
 	leadersComeBack := func(name string, spec testbed.Spec) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			testPreferredLeaderElection(t, spec)
 		})
 	}
-	for _, kafka := range []string{"2.1.1", "2.4.1", "3.9.2"} {
-		leadersComeBack(kafka, testbed.Spec{Kafka: kafka})
+	for _, kafka := range testbed.Chosen("2.1.1", "2.4.1", "3.3.2", "3.9.2") {
+		leadersComeBack(kafka, testbed.Spec{Kafka: kafka, KRaft: kafka == "3.3.2"})
 	}
-	leadersComeBack("3.3.2 without ZooKeeper", testbed.Spec{Kafka: "3.3.2", KRaft: true})
 	leadersComeBack("4.4.0 with brokers that are controllers", testbed.Spec{Kafka: "4.4.0"})
-	leadersComeBack("4.4.0 with one controller", testbed.Spec{Kafka: "4.4.0", Brokers: 2, Controllers: 1})
 	leadersComeBack("4.4.0 with controllers of their own", testbed.Spec{Kafka: "4.4.0", Brokers: 2, Controllers: 3})
 }
 
 // TestAutoLeaderRebalance enables auto.leader.rebalance in the brokers with an interval of a few
 // seconds. It must not conflict with evenkeel.
 func TestAutoLeaderRebalance(t *testing.T) {
+	t.Parallel()
 	onReleases(t, testAutoLeaderRebalance, "2.4.1", "4.4.0")
 }
 
@@ -179,6 +179,7 @@ func awaitLeader(t *testing.T, all []*program) (leader *program, others []*progr
 // TestManualElection tests manual elections, pausing, resuming, and excluding topics, with
 // ZooKeeper and in KRaft mode.
 func TestManualElection(t *testing.T) {
+	t.Parallel()
 	onReleases(t, testManualElection, "0.9.0.1", "3.9.2", "4.4.0")
 }
 

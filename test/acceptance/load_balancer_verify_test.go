@@ -63,10 +63,8 @@ func (b *balancer) forward(client net.Conn, target string) {
 	_, _ = io.Copy(client, server)
 }
 
-// TestZooKeeperLoadBalancer configures one address for three ZooKeeper servers.
-func TestZooKeeperLoadBalancer(t *testing.T) {
-	t.Parallel()
-	c := testbed.StartT(t, testbed.Spec{Kafka: "3.9.2", OneJVM: true})
+// testZooKeeperLoadBalancer configures one address for three ZooKeeper servers.
+func testZooKeeperLoadBalancer(t *testing.T, c *testbed.Cluster) {
 	var servers []string
 	for _, z := range c.ZooKeepers() {
 		servers = append(servers, z.Addr())

@@ -71,6 +71,7 @@ func (in *inbox) find(texts []string) (string, error) {
 
 // TestNotifications checks what people get for a dead broker and a stalled group, by both ways of evaluation.
 func TestNotifications(t *testing.T) {
+	t.Parallel()
 	ctx := t.Context()
 	c := testbed.StartT(t, testbed.Spec{Kafka: "3.9.2", Brokers: 3, ZooKeepers: 1})
 	must(t, c.CreateTopic(ctx, "orders", onThreeBrokers))

@@ -17,6 +17,7 @@ import (
 
 // TestOwners has two teams: billing has a stopped consumer, and search gets a dead letter.
 func TestOwners(t *testing.T) {
+	t.Parallel()
 	ctx := t.Context()
 	c := testbed.StartT(t, testbed.Spec{Kafka: "4.4.0", Brokers: 1})
 	must(t, c.CreateTopic(ctx, "orders", [][]int32{{0}, {0}}))

@@ -92,9 +92,8 @@ var onThreeBrokers = [][]int32{{0, 1, 2}, {1, 2, 0}, {2, 0, 1}}
 
 // TestProbe lets brokers fail in the ways that the probe is for, and in those that it must not misunderstand.
 func TestProbe(t *testing.T) {
-	for _, kafka := range []string{"0.9.0.1", "3.9.2", "4.4.0"} {
-		t.Run(kafka, func(t *testing.T) { testProbe(t, kafka) })
-	}
+	t.Parallel()
+	onReleases(t, testProbe, "0.9.0.1", "3.9.2", "4.4.0")
 }
 
 func testProbe(t *testing.T, kafka string) {
@@ -166,6 +165,7 @@ func testProbe(t *testing.T, kafka string) {
 
 // TestProbeNamesSlowBroker checks that a slow broker is named if some leaders do not wait for it.
 func TestProbeNamesSlowBroker(t *testing.T) {
+	t.Parallel()
 	c := testbed.StartT(t, testbed.Spec{Kafka: "3.9.2", Brokers: 4, HangingDisks: true, Properties: map[string]string{"num.io.threads": "8"}})
 	p := startProbing(t, c)
 	ended := slowDisk(t, c.Broker(3))
@@ -218,38 +218,37 @@ var probeFor = flag.Duration("probe.duration", time.Minute, "how long TestProbeD
 // TestProbeDuringRestarts restarts one broker after another. No record may seem to be lost, and no broker to
 // accept nothing.
 func TestProbeDuringRestarts(t *testing.T) {
-	for _, kafka := range []string{"0.9.0.1", "3.9.2", "4.4.0"} {
-		t.Run(kafka, func(t *testing.T) {
-			t.Parallel()
-			ctx := t.Context()
-			c := testbed.StartT(t, testbed.Spec{Kafka: kafka, Brokers: 3, OneJVM: kafka != "4.4.0"})
-			must(t, c.CreateTopic(ctx, "test", onThreeBrokers))
-			if kafka == "0.9.0.1" {
-				must(t, c.CreateTopic(ctx, "evenkeel-probe", onThreeBrokers))
-			}
-			p := startProbing(t, c)
-			restarts := 0
-			for began := time.Now(); restarts < 3 || time.Since(began) < *probeFor; restarts++ {
-				before, err := p.scrape()
-				must(t, err)
-				must(t, c.Broker(restarts%3).Terminate(ctx))
-				must(t, c.Broker(restarts%3).Start(ctx))
-				restoreLeaders(t, c)
-				awaitRecords(t, p, before)
-				time.Sleep(*probeFor / 60)
-			}
-			t.Logf("%d restarts", restarts)
-			checkNothingLost(t, p)
-			if strings.Contains(p.log.String(), acceptsNothing) {
-				t.Errorf("a broker seemed to accept nothing:\n%s", p.log)
-			}
-		})
-	}
+	t.Parallel()
+	onReleases(t, func(t *testing.T, kafka string) {
+		ctx := t.Context()
+		c := testbed.StartT(t, testbed.Spec{Kafka: kafka, Brokers: 3, OneJVM: kafka != "4.4.0"})
+		must(t, c.CreateTopic(ctx, "test", onThreeBrokers))
+		if kafka == "0.9.0.1" {
+			must(t, c.CreateTopic(ctx, "evenkeel-probe", onThreeBrokers))
+		}
+		p := startProbing(t, c)
+		restarts := 0
+		for began := time.Now(); restarts < 3 || time.Since(began) < *probeFor; restarts++ {
+			before, err := p.scrape()
+			must(t, err)
+			must(t, c.Broker(restarts%3).Terminate(ctx))
+			must(t, c.Broker(restarts%3).Start(ctx))
+			restoreLeaders(t, c)
+			awaitRecords(t, p, before)
+			time.Sleep(*probeFor / 60)
+		}
+		t.Logf("%d restarts", restarts)
+		checkNothingLost(t, p)
+		if strings.Contains(p.log.String(), acceptsNothing) {
+			t.Errorf("a broker seemed to accept nothing:\n%s", p.log)
+		}
+	}, "0.9.0.1", "3.9.2", "4.4.0")
 }
 
 // TestProbePrivileges checks that the documented privileges suffice, that missing ones are named, and that
 // only the instance that runs the elections writes.
 func TestProbePrivileges(t *testing.T) {
+	t.Parallel()
 	ctx := t.Context()
 	c := testbed.StartT(t, testbed.Spec{
 		Kafka: "4.4.0", Brokers: 3, Authorizer: true, Users: map[string]string{"alice": "right", "bob": "right"},

@@ -29,8 +29,10 @@ func probeHasReplicaOn(t *testing.T, c *testbed.Cluster, id int32) bool {
 
 // TestProbeGrowAndShrink adds a fourth broker and removes it again, by the steps in docs/probe.md.
 func TestProbeGrowAndShrink(t *testing.T) {
+	t.Parallel()
 	for _, spec := range []testbed.Spec{{Kafka: "3.9.2", OneJVM: true}, {Kafka: "4.4.0", Controllers: 1}} {
 		t.Run(spec.Kafka, func(t *testing.T) {
+			t.Parallel()
 			ctx := t.Context()
 			spec.Brokers = 4
 			spec.Properties = map[string]string{"min.insync.replicas": "2"}
@@ -84,6 +86,7 @@ func TestProbeGrowAndShrink(t *testing.T) {
 // TestProbeRepairs starts with a compacted topic, on brokers whose clocks are two hours behind. Then a pause keeps a
 // broker from leading, and two brokers are removed.
 func TestProbeRepairs(t *testing.T) {
+	t.Parallel()
 	ctx := t.Context()
 	c := testbed.StartT(t, testbed.Spec{
 		Kafka: "4.4.0", Controllers: 1, Brokers: 4, MovableClocks: true, Properties: map[string]string{"min.insync.replicas": "2"},
@@ -113,6 +116,7 @@ func TestProbeRepairs(t *testing.T) {
 
 // TestProbeOfNewCluster starts evenkeel with the first broker of a cluster.
 func TestProbeOfNewCluster(t *testing.T) {
+	t.Parallel()
 	ctx := t.Context()
 	c := testbed.StartT(t, testbed.Spec{Kafka: "3.9.2", Brokers: 3, OneJVM: true, Properties: map[string]string{"min.insync.replicas": "2"}})
 	must(t, c.Broker(1).Terminate(ctx))

@@ -188,6 +188,7 @@ func TestQuietClustersWithSameName(t *testing.T) {
 }
 
 func TestQuietLossOfPause(t *testing.T) {
+	t.Parallel()
 	c := startElectionCluster(t, testbed.Spec{Kafka: "3.9.2", KRaft: true})
 	p := startWithUser(t, "--config.file="+rebalanceConfig(t, c, "mode: auto, settle: 100ms"))
 	p.waitForMetrics("it runs the elections", time.Minute, "evenkeel_rebalance_is_leader 1")

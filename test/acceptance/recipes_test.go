@@ -31,6 +31,7 @@ func recipeBlocks(t *testing.T, language string, replacements ...string) (blocks
 
 // TestRecipes runs the commands and queries of the recipes after a broker has failed.
 func TestRecipes(t *testing.T) {
+	t.Parallel()
 	ctx := t.Context()
 	c := testbed.StartT(t, testbed.Spec{Kafka: "4.4.0", Brokers: 3})
 	must(t, c.CreateTopic(ctx, "orders", [][]int32{{0, 1, 2}}))

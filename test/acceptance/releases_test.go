@@ -17,53 +17,42 @@ import (
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
 
-// TestBrokerRestartOnReleases covers all other releases with ZooKeeper.
+// TestBrokerRestartOnReleases covers the releases that make test leaves out.
 func TestBrokerRestartOnReleases(t *testing.T) {
-	for _, kafka := range testbed.KafkaReleases() {
-		zookeeper, err := testbed.PairedZooKeeper(kafka)
-		must(t, err)
-		// TestBrokerRestartKRaft and TestBrokerRestart cover these.
-		if zookeeper == "" || kafka == "0.9.0.1" {
-			continue
-		}
-		t.Run(kafka, func(t *testing.T) {
-			t.Parallel()
-			testBrokerRestart(t, kafka)
-		})
-	}
+	t.Parallel()
+	onReleases(t, testBrokerRestart, releasesInBetween()...)
+}
+
+// releasesInBetween returns all Kafka releases except the oldest and the newest.
+func releasesInBetween() []string {
+	all := testbed.KafkaReleases()
+	return all[1 : len(all)-1]
 }
 
 // TestRollingUpgradeToMetadata upgrades a cluster from 2.8.2 to 3.9.2.
 func TestRollingUpgradeToMetadata(t *testing.T) {
+	t.Parallel()
 	rollingUpgrade(t, testbed.Spec{Kafka: "2.8.2", ZooKeeper: "3.9.5", OneJVM: true}, "3.9.2", "2.8", "3.9")
 }
 
 // TestBrokerRestartOnOldKRaft covers releases that support both ZooKeeper and KRaft.
 func TestBrokerRestartOnOldKRaft(t *testing.T) {
-	for _, kafka := range []string{"3.3.2", "3.9.2"} {
-		t.Run(kafka, func(t *testing.T) {
-			t.Parallel()
-			testBrokerRestartKRaft(t, kafka, "unregistered")
-		})
-	}
+	t.Parallel()
+	onReleases(t, func(t *testing.T, kafka string) {
+		testBrokerRestartKRaft(t, kafka, "unregistered")
+	}, "3.3.2", "3.9.2")
 }
 
 // TestBootstrapServersOnlyOnReleases covers all other releases with ZooKeeper.
 func TestBootstrapServersOnlyOnReleases(t *testing.T) {
-	for _, kafka := range testbed.KafkaReleases() {
-		if zookeeper, err := testbed.PairedZooKeeper(kafka); err != nil || zookeeper == "" || kafka == "0.9.0.1" {
-			continue
-		}
-		t.Run(kafka, func(t *testing.T) {
-			t.Parallel()
-			testBootstrapServersOnly(t, kafka)
-		})
-	}
+	t.Parallel()
+	onReleases(t, testBootstrapServersOnly, releasesInBetween()...)
 }
 
 // TestAuthenticationOnReleases covers releases with different authentication requests, with and
 // without ZooKeeper addresses in the configuration.
 func TestAuthenticationOnReleases(t *testing.T) {
+	t.Parallel()
 	onReleases(t, testAuthentication, "1.1.1", "2.1.1", "2.4.1", "2.8.2", "3.3.2", "3.9.2")
 }
 
@@ -131,26 +120,28 @@ func testAuthentication(t *testing.T, kafka string) {
 // TestMinISRAboveReplicasOnReleases compares evenkeel with what happens to a write. From 3.7 on,
 // Kafka requires no more in-sync replicas than the partition has replicas.
 func TestMinISRAboveReplicasOnReleases(t *testing.T) {
-	for kafka, underMinISR := range map[string]int{"1.1.1": 1, "2.8.2": 1, "3.3.2": 1, "3.9.2": 0} {
-		t.Run(kafka, func(t *testing.T) {
-			t.Parallel()
-			ctx := t.Context()
-			c := testbed.StartT(t, testbed.Spec{Kafka: kafka, Brokers: 1, ZooKeepers: 1})
-			must(t, c.CreateTopicWith(ctx, "test", [][]int32{{0}}, map[string]string{"min.insync.replicas": "2"}))
-			p := start(t, "--kafka.brokers="+c.Bootstrap()[0], "--poll.interval=1s")
-			p.waitForMetrics(
-				"the minimum",
-				time.Minute,
-				`kafka_topic_min_in_sync_replicas{topic="test"} 2`,
-				fmt.Sprintf("kafka_under_min_isr_partitions %d", underMinISR),
-			)
-			write, stop := context.WithTimeout(ctx, slowdown*5*time.Second)
-			defer stop()
-			if err := c.Produce(write, "test", 0, 1); (err != nil) != (underMinISR == 1) {
-				t.Errorf("writing with acks=all: %v", err)
-			}
-		})
-	}
+	t.Parallel()
+	onReleases(t, func(t *testing.T, kafka string) {
+		underMinISR := 1
+		if kafka == "3.9.2" {
+			underMinISR = 0
+		}
+		ctx := t.Context()
+		c := testbed.StartT(t, testbed.Spec{Kafka: kafka, Brokers: 1, ZooKeepers: 1})
+		must(t, c.CreateTopicWith(ctx, "test", [][]int32{{0}}, map[string]string{"min.insync.replicas": "2"}))
+		p := start(t, "--kafka.brokers="+c.Bootstrap()[0], "--poll.interval=1s")
+		p.waitForMetrics(
+			"the minimum",
+			time.Minute,
+			`kafka_topic_min_in_sync_replicas{topic="test"} 2`,
+			fmt.Sprintf("kafka_under_min_isr_partitions %d", underMinISR),
+		)
+		write, stop := context.WithTimeout(ctx, slowdown*5*time.Second)
+		defer stop()
+		if err := c.Produce(write, "test", 0, 1); (err != nil) != (underMinISR == 1) {
+			t.Errorf("writing with acks=all: %v", err)
+		}
+	}, "1.1.1", "2.8.2", "3.3.2", "3.9.2")
 }
 
 // TestRollingUpgrade upgrades a cluster from 0.9.0.1, in which unsupported requests affect other

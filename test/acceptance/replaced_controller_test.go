@@ -16,6 +16,7 @@ import (
 // TestReplacedController gives a controller of a dynamic quorum an empty disk. The runbook and evenkeel's problem must
 // have the same commands, and these must make the controller a voter again.
 func TestReplacedController(t *testing.T) {
+	t.Parallel()
 	const alert = "KafkaQuorumAtRisk"
 	ctx := t.Context()
 	c := testbed.StartT(t, testbed.Spec{Kafka: "4.4.0", Brokers: 1, Controllers: 3, DynamicQuorum: true})

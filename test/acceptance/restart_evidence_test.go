@@ -15,7 +15,9 @@ import (
 // TestRestartEvidence has clusters that look healthy, but in which stopping broker 0 would stop writes. After the fix,
 // the answer is yes, and no acknowledged message is lost.
 func TestRestartEvidence(t *testing.T) {
+	t.Parallel()
 	t.Run("quorum leader does not resign", func(t *testing.T) {
+		t.Parallel()
 		c := startWithOrders(t, testbed.Spec{Kafka: "3.3.2", KRaft: true, Controllers: 3, Brokers: 2})
 		leader, err := c.Controller(t.Context())
 		must(t, err)
@@ -36,6 +38,7 @@ func TestRestartEvidence(t *testing.T) {
 		c.stopWhenApproved()
 	})
 	t.Run("outdated controller epoch", func(t *testing.T) {
+		t.Parallel()
 		c := startWithOrders(t, testbed.Spec{Kafka: "3.9.2", ZooKeepers: 1, Brokers: 2})
 		// A KRaft controller leaves its own epoch in the states that it writes during a migration.
 		const path = "/brokers/topics/orders/partitions/0/state"
@@ -52,6 +55,7 @@ func TestRestartEvidence(t *testing.T) {
 		c.stopWhenApproved()
 	})
 	t.Run("brokers disagree on min ISR", func(t *testing.T) {
+		t.Parallel()
 		c := startWithOrders(t, testbed.Spec{Kafka: "3.9.2", ZooKeepers: 1, Brokers: 2})
 		must(t, c.Upgrade(t.Context(), 1, "3.9.2", map[string]string{"min.insync.replicas": "2"}))
 		c.awaitApproval(1)

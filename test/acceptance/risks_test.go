@@ -34,9 +34,7 @@ type riskyCluster struct {
 }
 
 func onRiskyClusters(t *testing.T, test func(c *riskyCluster)) {
-	for _, kafka := range []string{"2.8.2", "4.4.0"} {
-		t.Run(kafka, func(t *testing.T) { test(startRiskyCluster(t, kafka)) })
-	}
+	onReleases(t, func(t *testing.T, kafka string) { test(startRiskyCluster(t, kafka)) }, "2.8.2", "4.4.0")
 }
 
 // startRiskyCluster starts brokers 0 and 1 in rack a, 2 in b and 3 in c.
@@ -190,6 +188,7 @@ func (c *riskyCluster) awaitInSync() {
 // TestRiskPredictions has a topic for every set of replicas and every minimum ISR. It kills each broker and rack, and
 // compares the topics that reject a producer with the predictions.
 func TestRiskPredictions(t *testing.T) {
+	t.Parallel()
 	onRiskyClusters(t, func(c *riskyCluster) {
 		topics := c.createAllLayouts()
 		c.awaitInSync()
@@ -278,12 +277,16 @@ func equalSets(t *testing.T, what string, predicted []string, failed map[string]
 
 // TestRiskCommands causes each kind of risk, and runs the command that evenkeel suggests.
 func TestRiskCommands(t *testing.T) {
+	t.Parallel()
 	onRiskyClusters(t, func(c *riskyCluster) {
 		t := c.t
 		ctx := t.Context()
 		c.create("orders", 2, 0, 1, 2)
 		c.create("audit", 1, 3)
 		c.create("ledger", 3, 0, 2, 3)
+		if kafka, _ := c.Releases(); kafka == "4.4.0" {
+			t.Run("page", c.testPage)
+		}
 		c.create("moved", 1, 0, 2)
 		must(t, c.ProduceBytes(ctx, "moved", 0, 4<<20))
 		must(t, c.CommitOffset(ctx, "billing", "orders", 0, 0))
@@ -367,12 +370,8 @@ func (c *riskyCluster) abortTransactions() {
 	c.await(cluster.RiskHangingTransaction, false, time.Minute)
 }
 
-// TestRiskPage checks the layout and accessibility of the views with risks.
-func TestRiskPage(t *testing.T) {
-	c := startRiskyCluster(t, "4.4.0")
-	c.create("orders", 2, 0, 1, 2)
-	c.create("audit", 1, 3)
-	c.create("ledger", 3, 0, 2, 3)
+// testPage checks the layout and accessibility of the views with risks. It only reads the cluster.
+func (c *riskyCluster) testPage(t *testing.T) {
 	pages := openStatusPages(t, c.evenkeel.url+"/clusters/prod/risks")
 	pages.waitForText("healthy", "a broker or a rack fails now, 2 topics", "loss of rack a")
 	pages.url = c.evenkeel.url

@@ -18,34 +18,33 @@ import (
 // TestRollingRestart runs the script of docs/command-line.md while a producer writes with acks=all and an
 // unrelated consumer group has stopped.
 func TestRollingRestart(t *testing.T) {
-	for _, kafka := range []string{"1.1.1", "3.9.2", "4.4.0"} {
-		t.Run(kafka, func(t *testing.T) {
-			ctx := t.Context()
-			c := testbed.StartT(t, testbed.Spec{Kafka: kafka, Brokers: 3, OneJVM: true, Properties: map[string]string{"min.insync.replicas": "2"}})
-			must(t, c.CreateTopic(ctx, "test", [][]int32{{0, 1, 2}, {1, 2, 0}, {2, 0, 1}}))
-			must(t, c.Produce(ctx, "test", 0, 10))
-			must(t, c.CommitOffset(ctx, "stopped", "test", 0, 0))
-			producer, err := c.StartProducer(ctx, "test", 50)
+	t.Parallel()
+	onReleases(t, func(t *testing.T, kafka string) {
+		ctx := t.Context()
+		c := testbed.StartT(t, testbed.Spec{Kafka: kafka, Brokers: 3, OneJVM: true, Properties: map[string]string{"min.insync.replicas": "2"}})
+		must(t, c.CreateTopic(ctx, "test", [][]int32{{0, 1, 2}, {1, 2, 0}, {2, 0, 1}}))
+		must(t, c.Produce(ctx, "test", 0, 10))
+		must(t, c.CommitOffset(ctx, "stopped", "test", 0, 0))
+		producer, err := c.StartProducer(ctx, "test", 50)
+		must(t, err)
+		restarted := runRollingRestart(t, c)
+		must(t, producer.Stop(ctx))
+		if restarted != "kafka0 kafka1 kafka2" {
+			t.Errorf("restarted %q", restarted)
+		}
+		if producer.Failed() > 0 || producer.Acked() != producer.Sent() {
+			t.Errorf("of %d messages %d were acknowledged: %v", producer.Sent(), producer.Acked(), producer.Failure())
+		}
+		for _, topic := range []string{"test", "__consumer_offsets"} {
+			partitions, err := c.Partitions(ctx, topic)
 			must(t, err)
-			restarted := runRollingRestart(t, c)
-			must(t, producer.Stop(ctx))
-			if restarted != "kafka0 kafka1 kafka2" {
-				t.Errorf("restarted %q", restarted)
-			}
-			if producer.Failed() > 0 || producer.Acked() != producer.Sent() {
-				t.Errorf("of %d messages %d were acknowledged: %v", producer.Sent(), producer.Acked(), producer.Failure())
-			}
-			for _, topic := range []string{"test", "__consumer_offsets"} {
-				partitions, err := c.Partitions(ctx, topic)
-				must(t, err)
-				for _, p := range partitions {
-					if len(p.ISR) != 3 {
-						t.Errorf("the script ended while the ISR of %s-%d was %v", topic, p.ID, p.ISR)
-					}
+			for _, p := range partitions {
+				if len(p.ISR) != 3 {
+					t.Errorf("the script ended while the ISR of %s-%d was %v", topic, p.ID, p.ISR)
 				}
 			}
-		})
-	}
+		}
+	}, "1.1.1", "3.9.2", "4.4.0")
 }
 
 // runRollingRestart runs the script and returns the hosts that it restarted. Its ssh asks this process to

@@ -50,11 +50,14 @@ var commandsWithoutScene = []struct{ pattern, release, why string }{
 // TestRunbookCommands runs the commands of the runbooks as the status page prints them. A new command needs a scene,
 // or an entry in commandsWithoutScene.
 func TestRunbookCommands(t *testing.T) {
+	t.Parallel()
 	t.Run("2.8.2", func(t *testing.T) {
+		t.Parallel()
 		c := startRunbookCluster(t, testbed.Spec{Kafka: "2.8.2", ZooKeepers: 1})
 		playRunbooks(newRunbookReader(t, c, fmt.Sprintf("%s, zookeeper: {servers: %q}", runbookTLS(t, c), c.ZooKeeperConnect())))
 	})
 	t.Run("4.4.0", func(t *testing.T) {
+		t.Parallel()
 		c := startRunbookCluster(t, testbed.Spec{Kafka: "4.4.0", Controllers: 1})
 		playRunbooks(newRunbookReader(t, c, runbookTLS(t, c)))
 	})

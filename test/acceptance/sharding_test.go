@@ -13,11 +13,9 @@ import (
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
 
-// TestSharding checks that three instances that share a cluster export every series of a single
+// testSharding checks that three instances that share a cluster export every series of a single
 // instance exactly once.
-func TestSharding(t *testing.T) {
-	t.Parallel()
-	c := testbed.StartT(t, testbed.Spec{Kafka: "3.9.2", ZooKeepers: 1})
+func testSharding(t *testing.T, c *testbed.Cluster) {
 	const n = 12
 	for i := range n {
 		topic := fmt.Sprintf("topic-%d", i)

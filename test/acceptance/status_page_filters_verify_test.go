@@ -26,6 +26,7 @@ var filterShots = flag.String("filter-shots", "", "directory for the screenshots
 
 // TestStatusPageFilters uses the page as a team would. Its cluster is simulated.
 func TestStatusPageFilters(t *testing.T) {
+	t.Parallel()
 	c, url := serveTeams(t)
 	browser := startBrowser(t)
 	b := openTab(browser, t, "desktop", url+"/", 1280, true)

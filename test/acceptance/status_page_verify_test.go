@@ -169,10 +169,8 @@ func checkKeyboard(b *tab) {
 	}
 }
 
-// TestStatusPageOfSeveralClusters checks the overview of several clusters.
-func TestStatusPageOfSeveralClusters(t *testing.T) {
-	t.Parallel()
-	c := testbed.StartT(t, testbed.Spec{Kafka: "2.4.1"})
+// testStatusPageOfSeveralClusters checks the overview of several clusters.
+func testStatusPageOfSeveralClusters(t *testing.T, c *testbed.Cluster) {
 	file := tempFile(t, fmt.Sprintf(`clusters:
   - name: here
     zookeeper: {servers: [%s]}
