@@ -13,7 +13,7 @@ import (
 func pages(t *testing.T) []string {
 	t.Helper()
 	var all []string
-	for _, pattern := range []string{"*.md", "../*.md", "../alerts/runbooks/*.md", "../test/testbed/*.md"} {
+	for _, pattern := range []string{"*.md", "../*.md", "../alerts/runbooks/*.md", "../test/testbed/*.md", "../test/lives/*.md"} {
 		found, err := filepath.Glob(pattern)
 		if err != nil || len(found) == 0 {
 			t.Fatal(pattern, err)
