@@ -3,12 +3,13 @@
 # has passed is not run again until a file changes, unless it is named. Logs are in bin/verify.
 #
 # SEED=N  replays the choice of release, fleet and lives
-# FULL=1  runs all releases and all fleets
+# FULL=1  runs all releases and all fleets, and all clusters with the race detector
 # JVMS=N  limits the servers that run side by side
 set -u
 cd "$(dirname "$0")/.."
 dir=$PWD/bin/verify
 mkdir -p "$dir"
+full=${FULL:-0}
 
 # These parts need no Kafka, and use the CPU time that the others leave. Each line runs from left to right, so the
 # parts that depend on real time come last, when the machine is less busy.
@@ -24,6 +25,8 @@ alone="timing alerts faults"
 measurements="batches"
 # Only these parts are repeated after a change to the docs.
 docs_readers="rules deploy kubernetes races stalls exporter owners"
+# In these parts, evenkeel has the most concurrency, and runs with the race detector. FULL=1 applies it to all.
+race_checked="stalls elections probe peers faults"
 
 # A part may wait for CPU time, or for room for its clusters, until the last cluster has stopped.
 timeout=3h
@@ -33,9 +36,18 @@ timeout=3h
 tests() {
 	local package=$1 run=$2
 	shift 2
-	[ "$package" != ./test/acceptance ] || set -- "$@" -binary "$dir/evenkeel"
+	[ "$package" != ./test/acceptance ] || set -- "$@" -binary "$(binary)"
 	go run gotest.tools/gotestsum@v1.13.0 --format testname --jsonfile "$dir/$name.json" -- \
 		-tags 'cluster verify' -vet off -count 1 -timeout $timeout -parallel 64 -run "$run" "$package" "$@"
+}
+
+# binary prints the evenkeel that the current part tests.
+binary() {
+	if [ "$full" != 0 ] || has "$name" $race_checked; then
+		echo "$dir/evenkeel-race"
+	else
+		echo "$dir/evenkeel"
+	fi
 }
 
 # linux FEATURE: skips a part on other systems.
@@ -64,7 +76,7 @@ part() {
 	kubernetes) ./deploy/test/apiserver.sh ;;
 	dashboards) go test -C dashboards/generate -count 1 . ;;
 	testbed) tests ./test/testbed '^Test(ExpireSession|Failure)$' ;;
-	stalls) linux /proc && ./scripts/stall.sh go test -race -tags cluster -count 1 -timeout $timeout -parallel 3 ./test/acceptance -binary "$dir/evenkeel" ;;
+	stalls) linux /proc && ./scripts/stall.sh go test -race -tags cluster -count 1 -timeout $timeout -parallel 3 ./test/acceptance -binary "$(binary)" ;;
 	clients)
 		tests ./internal/kafka '^Test(ElectLeadersOfReleases|GroupLockOfReleases|LogDirsOfReleases|KerberosWithRealKDC)$' -race &&
 			tests ./internal/zookeeper 'OfReleases$|^TestObserverAndReadOnlyServer$' -race
@@ -114,7 +126,7 @@ choose() {
 	release=""
 	fleet=""
 	replay="SEED=$seed FULL=1"
-	if [ "${FULL:-0}" = 0 ]; then
+	if [ "$full" = 0 ]; then
 		local between=($(ls test/testbed/poms | sed -n 's/^kafka-\([0-9.]*\)\.xml$/\1/p' | sort -t . -k 1,1n -k 2,2n | sed '1d;$d'))
 		release=${between[seed % ${#between[@]}]}
 		fleet=200,90,$((7 + seed % 3))
@@ -132,7 +144,7 @@ checksum() {
 
 # stamp PART: prints what the result of a part depends on.
 stamp() {
-	echo "SEED=${SEED:-} FULL=${FULL:-0} $code"
+	echo "SEED=${SEED:-} FULL=$full $code"
 	! has "$1" $docs_readers || echo "$docs"
 }
 
@@ -176,7 +188,7 @@ run_niced() {
 }
 
 run_crowded() (
-	export EVENKEEL_TESTBED_JVMS=${JVMS:-24}
+	export EVENKEEL_TESTBED_JVMS=${JVMS:-16}
 	for name; do
 		run "$name" &
 		# This gives the part's tests time to join the queue before those of the next part.
@@ -189,7 +201,8 @@ run_crowded() (
 prepare() {
 	echo "Compiling, and fetching missing jars ..."
 	go run ./test/testbed/cmd fetch >/dev/null &&
-		go build -race -o "$dir/evenkeel" . &&
+		go build -o "$dir/evenkeel" . &&
+		go build -race -o "$dir/evenkeel-race" . &&
 		name=prepare tests ./test/acceptance '^$' >/dev/null
 }
 

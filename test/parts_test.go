@@ -43,9 +43,10 @@ func readParts(t *testing.T) (selections []selection, docsReaders []string) {
 		}
 	}
 	for _, list := range partList.FindAllStringSubmatch(string(script), -1) {
-		if list[1] == "docs_readers" {
+		switch list[1] {
+		case "docs_readers":
 			docsReaders = strings.Fields(list[2])
-		} else {
+		case "fleets", "offline", "idle", "crowded", "alone", "measurements":
 			scheduled = append(scheduled, strings.Fields(list[2])...)
 		}
 	}

@@ -23,7 +23,6 @@ const (
 // startElectionCluster starts three brokers with fortyPartitions.
 func startElectionCluster(t *testing.T, spec testbed.Spec) *testbed.Cluster {
 	t.Helper()
-	t.Parallel()
 	spec.Brokers = 3
 	c := testbed.StartT(t, spec)
 	must(t, c.CreateTopic(t.Context(), "test", fortyPartitions()))
