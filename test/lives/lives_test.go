@@ -14,13 +14,11 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"time"
 )
 
 var (
 	seeds    = flag.String("seeds", "1-3", "seeds to play: one, or FROM-TO")
 	with     = flag.String("with", "", "play only the seeds whose steps contain this text")
-	limit    = flag.Duration("limit", 0, "time after which no further seed starts; 0 for none")
 	shrunken = flag.Int("shrink", 3, "number of failures whose fewest steps are searched")
 	trace    = flag.Bool("trace", false, "print the steps, evenkeel's log and its alerts")
 )
@@ -50,12 +48,8 @@ func TestSeeds(t *testing.T) {
 			}
 		})
 	}
-	started := time.Now()
 	played := 0
 	for seed := from; seed <= to; seed++ {
-		if *limit > 0 && time.Since(started) > *limit {
-			break
-		}
 		if strings.Contains(generate(seed).String(), *with) {
 			next <- seed
 			played++
