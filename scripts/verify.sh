@@ -132,7 +132,7 @@ choose() {
 		fleet=200,90,$((7 + seed % 3))
 		replay="SEED=$seed"
 	fi
-	export EVENKEEL_TESTBED_RELEASE=$release
+	export TESTBED_RELEASE=$release
 	echo "Kafka between the oldest and the newest: ${release:-all}. Fleet: ${fleet:-all}. Lives: $lives."
 	echo "To replay this choice: make verify $replay"
 }
@@ -188,7 +188,7 @@ run_niced() {
 }
 
 run_crowded() (
-	export EVENKEEL_TESTBED_JVMS=${JVMS:-16}
+	export TESTBED_JVMS=${JVMS:-24}
 	for name; do
 		run "$name" &
 		# This gives the part's tests time to join the queue before those of the next part.

@@ -11,7 +11,7 @@ import (
 )
 
 // jvmLimitEnv limits the server JVMs of all tests that share a cache directory.
-const jvmLimitEnv = "EVENKEEL_TESTBED_JVMS"
+const jvmLimitEnv = "TESTBED_JVMS"
 
 // admission is the permission to start a cluster. It consists of file locks, so it applies across processes and ends
 // with a process that is killed. The zero value holds nothing.

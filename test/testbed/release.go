@@ -61,9 +61,9 @@ func KafkaReleases() []string {
 }
 
 // rotatingEnv names the Kafka release that represents all between the oldest and the newest.
-const rotatingEnv = "EVENKEEL_TESTBED_RELEASE"
+const rotatingEnv = "TESTBED_RELEASE"
 
-// Chosen returns the Kafka releases on which to run a test that supports the given ones. If EVENKEEL_TESTBED_RELEASE
+// Chosen returns the Kafka releases on which to run a test that supports the given ones. If TESTBED_RELEASE
 // is set, it keeps the testbed's oldest and newest releases, and of those in between only the closest to that one.
 // It panics if a release is unknown.
 func Chosen(releases ...string) []string {

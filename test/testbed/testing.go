@@ -17,7 +17,7 @@ var clusters sync.Map
 // StartT starts a cluster and stops it at the end of the test. If the cluster does not start, the
 // test fails immediately. If the test fails, the logs of all processes are kept; see [LogDir]. If a server has
 // failed by itself, the test's output says so. If the spec needs Linux or root, the test is skipped without them.
-// If EVENKEEL_TESTBED_JVMS is set, StartT first waits until the cluster fits below that limit.
+// If TESTBED_JVMS is set, StartT first waits until the cluster fits below that limit.
 func StartT(t testing.TB, spec Spec) *Cluster {
 	t.Helper()
 	// A test that waited while it has a cluster could be waiting for itself.
