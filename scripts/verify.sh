@@ -1,6 +1,6 @@
 #!/bin/bash
-# verify.sh [PART...]: runs what make test and make race leave out, and prints when each part ends. A part that
-# has passed is not run again until a file changes, unless it is named. Logs are in bin/verify.
+# verify.sh [PART...]: runs what make test and make race leave out, and prints when each part ends. Without any
+# argument or variable, it skips the parts that have passed since the last change. Logs are in bin/verify.
 #
 # SEED=N  replays the choice of release, fleet and lives
 # FULL=1  runs all releases and all fleets, and all clusters with the race detector
@@ -19,7 +19,7 @@ offline="vulnerabilities lives demands model rules dashboards deploy kubernetes 
 idle="disks denials clients"
 # These parts run side by side. Their clusters start in this order, so the longest tests come first.
 crowded="stalls migration advice runbooks risks probe network notifications elections groups exporter quiet owners page peers releases logins testbed"
-# These parts measure time, so they run one after the other when the crowded ones have ended.
+# These parts measure time, so they run one after the other when all other clusters have stopped.
 alone="timing alerts faults"
 # This part is a measurement that takes 20 minutes, so it runs only if it is named.
 measurements="batches"
@@ -37,7 +37,7 @@ tests() {
 	local package=$1 run=$2
 	shift 2
 	[ "$package" != ./test/acceptance ] || set -- "$@" -binary "$(binary)"
-	go run gotest.tools/gotestsum@v1.13.0 --format testname --jsonfile "$dir/$name.json" -- \
+	go run gotest.tools/gotestsum@v1.13.0 --format testname -- \
 		-tags 'cluster verify' -vet off -count 1 -timeout $timeout -parallel 64 -run "$run" "$package" "$@"
 }
 
@@ -105,7 +105,7 @@ part() {
 	notifications) tests ./test/acceptance '^TestNotifications$' ;;
 	owners) tests ./test/acceptance '^Test(Owners|Recipes)$' ;;
 	quiet) tests ./test/acceptance '^TestQuiet' ;;
-	faults) tests ./test/acceptance '^TestFaults$' ;;
+	faults) tests ./test/acceptance '^TestFaults$' -faults.every-release=$([ "$full" = 0 ] && echo false || echo true) ;;
 	*) echo "verify.sh: $1 has no command" && return 1 ;;
 	esac
 }
@@ -120,7 +120,9 @@ has() {
 
 # choose sets the release, the fleet and the lives from the seed, and prints them.
 choose() {
-	seed=${SEED:-$(date +%s)}
+	# The seed of a failed run stays until the code changes. Otherwise a second run would hide the failure.
+	seed=${SEED:-$(sed -n "s/^$code: //p" "$dir/failed-seed" 2>/dev/null)}
+	seed=${seed:-$(date +%s)}
 	case $seed in *[!0-9]* | 0?*) echo "verify.sh: SEED is $seed; use a number without leading zeros" >&2 && exit 2 ;; esac
 	lives=$seed-$((seed + 199))
 	release=""
@@ -144,7 +146,7 @@ checksum() {
 
 # stamp PART: prints what the result of a part depends on.
 stamp() {
-	echo "SEED=${SEED:-} FULL=$full $code"
+	echo "$code"
 	! has "$1" $docs_readers || echo "$docs"
 }
 
@@ -173,6 +175,7 @@ run() {
 			touch "$dir/$name.skipped"
 			;;
 		*)
+			echo "$code: $seed" >"$dir/failed-seed"
 			report "$name: failed after $((SECONDS - began)) s, see bin/verify/$name.log"
 			grep -E '^ *--- FAIL' "$dir/$name.log" | head -n 20
 			grep -E '^verify.sh: |^seed [0-9]+ fails|_test\.go:[0-9]+: |^panic: |DATA RACE' "$dir/$name.log" | cut -c 1-300 | head -n 20
@@ -210,11 +213,18 @@ all="$fleets $offline $idle $crowded $alone"
 for name; do
 	has "$name" $all $measurements || { echo "verify.sh: no part $name; there are: $all $measurements" >&2; exit 2; }
 done
-choose
 # Runbooks are part of the binary, so they count as code.
 code="$(checksum . ':!*.md' ':!docs/images') $(checksum alerts/runbooks)"
 docs=$(checksum '*.md' docs/images)
-selected=${*:-$(for name in $all; do passed "$name" || echo "$name"; done)}
+choose
+if [ $# != 0 ]; then
+	selected=$*
+elif [ -n "${SEED:-}" ] || [ "$full" != 0 ] || ! git rev-parse --git-dir >/dev/null 2>&1; then
+	# Earlier results may be for another choice or, without Git, for other files.
+	selected=$all
+else
+	selected=$(for name in $all; do passed "$name" || echo "$name"; done)
+fi
 for name in $selected; do
 	rm -f "$dir/$name.passed" "$dir/$name.skipped"
 done
@@ -224,10 +234,13 @@ done
 trap 'kill 0' INT
 run_niced $(due $fleets) &
 run_niced $(due $offline) &
-for name in $(due $idle); do
-	run "$name" &
-done
-run_crowded $(due $crowded)
+(
+	for name in $(due $idle); do
+		run "$name" &
+	done
+	run_crowded $(due $crowded)
+	wait
+)
 run $(due $alone $measurements)
 wait
 
