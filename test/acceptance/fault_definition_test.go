@@ -8,8 +8,6 @@ import (
 	"slices"
 	"strings"
 	"time"
-
-	"github.com/evenkeel/evenkeel/test/testbed"
 )
 
 // faultInterval is evenkeel's poll interval and timeout in TestFaults.
@@ -67,7 +65,6 @@ func faultsOf(b *testCluster, release string) (all []*fault) {
 			on = faultReleases
 		}
 		if !*everyRelease {
-			on = testbed.Chosen(on...)
 			on = on[i%len(on):][:1]
 		}
 		if f.cluster == b && slices.Contains(on, release) {
