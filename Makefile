@@ -19,7 +19,8 @@ VERSIONPKG := github.com/prometheus/common/version
 LDFLAGS := -s -w -X $(VERSIONPKG).Version=$(VERSION) -X $(VERSIONPKG).Revision=$(REVISION)
 # The story that the demo plays; off leaves the cluster to you.
 STORY ?= on
-FUZZTIME ?= 5s
+# A number of inputs does the same work on a busy machine, and Go can report the end of a duration as a failure.
+FUZZTIME ?= 10000x
 SOAK ?= 2h
 SEEDS ?= 1-200
 
