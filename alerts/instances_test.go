@@ -48,6 +48,11 @@ func TestTwoInstances(t *testing.T) {
 		if !fires(t, a.Name, now, both) {
 			t.Errorf("%s does not fire, although both instances have the problem", a.Name)
 		}
+		// A recurring problem stays while the instance's other metrics are healthy.
+		between := sampleOf("b", failed.Metric, start, "alert", a.Name, "severity", a.Severity, "broker", "1", "collector", "1")
+		if !fires(t, a.Name, now, append(slices.Clone(healthy[a.Name]), between)) {
+			t.Errorf("%s does not fire between two occurrences", a.Name)
+		}
 		if len(healthy[a.Name]) == 0 || fires(t, a.Name, now, append(healthy[a.Name], failed)) {
 			t.Errorf("%s fires, although the second instance does not have the problem", a.Name)
 		}

@@ -7,7 +7,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/prometheus/common/model"
 	"github.com/prometheus/prometheus/model/rulefmt"
@@ -17,7 +16,7 @@ import (
 )
 
 // keepFiring bridges restarts of evenkeel and missed scrapes.
-const keepFiring = model.Duration(5 * time.Minute)
+const keepFiring = model.Duration(problems.KeepFiring)
 
 // fileNames are the names of the rule files by the component of their alerts. They must stay the same, so
 // that an upgrade replaces the files.
@@ -150,17 +149,19 @@ func expression(a *problems.Alert) string {
 	if a.Label != "" {
 		subject = ", " + a.Label
 	}
+	series := fmt.Sprintf("kafka_problem_start_timestamp_seconds{alert=%q}", a.Name)
 	earliest := "min"
 	refuted := ""
-	if a.Refuted != "" { // all instances must have the problem
+	// All instances must have the problem. An instance does not refute its own problem between two occurrences.
+	if a.Refuted != "" {
 		earliest = "max"
-		refuted = fmt.Sprintf("\nunless on ($on%s) (\n  %s\n  unless on ($on) %s\n)", subject, a.Refuted, sharedName)
+		const format = "\nunless on ($on%[1]s) (\n  %[2]s\n  unless on (instance, $on%[1]s) %[3]s\n  unless on ($on) %[4]s\n)"
+		refuted = fmt.Sprintf(format, subject, a.Refuted, series, sharedName)
 	}
 	by := "$by" + subject + ", kafka_cluster_id"
 	if a.Severity == "" {
 		by += ", severity"
 	}
-	series := fmt.Sprintf("kafka_problem_start_timestamp_seconds{alert=%q}", a.Name)
 	start := fmt.Sprintf("%s by (%s) (%s)", earliest, by, series)
 	lastSample := fmt.Sprintf("max by (%s) (timestamp(%s))", by, series)
 	return fmt.Sprintf("%s\n<= %s - %.0f%s", start, lastSample, a.After.Seconds(), refuted)

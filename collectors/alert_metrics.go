@@ -64,6 +64,8 @@ func writeOwners(w *metrics.Writer, owners map[string]string, isExposed func(nam
 type heldDiagnosis struct {
 	problems.Diagnosis
 	taken time.Time
+	// start is that of the alert. It moves back when the problem turns out to be recurring.
+	start time.Time
 }
 
 // minHold is how long a diagnosis stays although the problem has changed.
@@ -80,8 +82,8 @@ func writeDiagnoses(v *view, w *metrics.Writer) {
 		lastPoll := state.Fires.Add(-e.cfg.Poll.Interval - e.cfg.Poll.Timeout)
 		isDue := held.taken.Before(lastPoll) && !v.Finished.Before(lastPoll)
 		hasChanged := v.Finished.Sub(held.taken).Abs() >= minHold && differsInWords(held.Diagnosis, current[key])
-		if !exists || isDue || hasChanged {
-			held = heldDiagnosis{current[key], v.Finished}
+		if !exists || isDue || hasChanged || state.Start.Before(held.start) {
+			held = heldDiagnosis{current[key], v.Finished, state.Start}
 		}
 		all[key] = held
 		w.Int(held.taken.Unix(), append(values, forLabels(held.Diagnosis).Values()...)...)

@@ -104,9 +104,9 @@ func (c *Collector) succeeded(s *cluster.Snapshot) bool {
 func (c *Collector) hasProblem(s *cluster.Snapshot) bool {
 	return slices.ContainsFunc(s.Problems, func(p cluster.Problem) bool {
 		if p.Key.Kind == cluster.KindNotReady {
-			return p.Observed && slices.Contains(c.Sources, cluster.Source(p.Key.Item))
+			return cluster.IsPresent(&p) && slices.Contains(c.Sources, cluster.Source(p.Key.Item))
 		}
-		return p.Visibility && p.Observed && p.Subject == c.Name
+		return p.Visibility && cluster.IsPresent(&p) && p.Subject == c.Name
 	})
 }
 

@@ -189,7 +189,7 @@ type Permitted struct {
 func (a *Analysis) Save(s *cluster.Snapshot) Saved {
 	return Saved{
 		ID:       a.clusterID,
-		Problems: problems.Saved{At: s.Finished, Problems: s.Problems},
+		Problems: a.problems.Save(s),
 		History:  s.History.SavedHistory,
 		Groups:   a.progress.Memory(),
 		Traffic:  s.Traffic.Topics,

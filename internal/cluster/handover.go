@@ -21,6 +21,8 @@ func ControllerDoubt(s *Snapshot, stopping ...int32) string {
 		return "evenkeel could not confirm that a controller is active"
 	case !controller.Exists:
 		return "no controller is active"
+	case pastDoubt(s, stopping) != "":
+		return pastDoubt(s, stopping)
 	case s.MetadataDoubt() != "":
 		return s.MetadataDoubt()
 	case s.LeaderUnchecked:
@@ -72,6 +74,9 @@ func UnfitLeader(s *Snapshot, broker int32, isWaived func(*Problem) bool) string
 		if p := &s.Problems[i]; slices.Contains(p.Brokers, broker) && !isWaived(p) {
 			return fmt.Sprintf("broker %d has the problem %s", broker, p.Alert)
 		}
+	}
+	if slices.Contains(recurringAt(s, KeyBrokersDown.Kind, KeyReplicasLag.Kind), broker) {
+		return fmt.Sprintf("the replicas on broker %d keep dropping out of sync", broker)
 	}
 	return ""
 }

@@ -20,6 +20,8 @@ type History struct {
 	// Imbalanced is how many partitions an election would give back to their preferred leader, or 0 if
 	// leadership is balanced apart from what is excluded from elections.
 	Imbalanced int
+	// Electable contains the preferred leaders of these partitions.
+	Electable []int32
 }
 
 // DataLossPeriod is how long a loss of messages stays a problem.

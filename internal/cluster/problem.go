@@ -64,6 +64,9 @@ type Problem struct {
 	// UncheckedSince is zero while the problem is observed.
 	UncheckedSince time.Time `json:"unchecked_since,omitzero"`
 
+	// Recurrence is nil unless the problem keeps coming back.
+	Recurrence *Recurrence `json:"recurrence,omitempty"`
+
 	// Outage is the same for the problems of groups that stopped together, and otherwise nil.
 	Outage *SharedOutage `json:"-"`
 

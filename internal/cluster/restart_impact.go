@@ -37,7 +37,7 @@ type RestartImpact struct {
 	// OthersNotReady is why another broker is not back from its own restart. It is only set by
 	// [Snapshot.RollingRestartImpact].
 	OthersNotReady string `json:"others_not_ready,omitempty"`
-	// UnfitLeader is why a broker that would take over leadership must not do so.
+	// UnfitLeader is why a broker that would take over leadership, or that partitions would depend on, is not fit for that.
 	UnfitLeader string `json:"unfit_leader,omitempty"`
 	// MoveProbe is the command that empties a single broker, if the replicas of the probe are all that is left on it.
 	MoveProbe string `json:"move_probe,omitempty"`
@@ -109,6 +109,7 @@ func (s *Snapshot) RestartImpacts(sets [][]int32) []*RestartImpact {
 			impact.Offline = append(impact.Offline, harm.Name())
 		}
 	}
+	s.checkUnreliable(topics, sets, impacts)
 	s.checkSuccessors(topics, sets, impacts)
 	return impacts
 }
@@ -132,7 +133,7 @@ func (s *Snapshot) impactOnNodes(nodes []int32, doubts doubts) *RestartImpact {
 		switch {
 		case s.Broker(id) == nil && quorum.Voter(id) != nil:
 			impact.Down = impact.Down && !quorum.Follows(*quorum.Voter(id))
-			impact.Unknown = cmp.Or(impact.Unknown, s.migrationDoubt())
+			impact.Unknown = cmp.Or(impact.Unknown, s.migrationDoubt(), pastDoubt(s, nodes))
 		case s.Mode == ModeKRaft && quorum == nil && s.IsUnregistered(id), s.DualWrite && s.Broker(id) == nil:
 			impact.Down = false
 			impact.Unknown = quorumUnknown
@@ -237,6 +238,11 @@ func (s *Snapshot) doubtOthers(nodes []int32) string {
 // RollingRestartImpact is RestartImpact for nodes that are restarted in turns: all others must be running and in sync.
 func (s *Snapshot) RollingRestartImpact(nodes ...int32) *RestartImpact {
 	impact := s.RestartImpact(nodes...)
+	// Otherwise two unreliable brokers would wait for each other forever.
+	unreliable := UnreliableBrokers(s)
+	if isAmong(nodes, unreliable) {
+		unreliable = nil
+	}
 	for i := range s.Brokers {
 		b := &s.Brokers[i]
 		if slices.Contains(nodes, b.ID) || impact.OthersNotReady != "" || s.IsDecommissioned(b) || s.hasStayedRemoved(b) {
@@ -249,6 +255,8 @@ func (s *Snapshot) RollingRestartImpact(nodes ...int32) *RestartImpact {
 			impact.awaited = b
 		case s.Summary != nil && s.Summary.Load(b.ID).OutOfSync > 0:
 			impact.OthersNotReady = fmt.Sprintf("%s is not in sync for %s", b.Name(), Partitions(s.Summary.Load(b.ID).OutOfSync, "", ""))
+		case slices.Contains(unreliable, b.ID):
+			impact.OthersNotReady = b.Name() + " keeps failing"
 		// These releases do not record whether a replica that a reassignment names is new, or is catching up.
 		case s.IsOlderThan("2.4") && s.isAdding(b.ID):
 			impact.OthersNotReady = b.Name() + " is not in sync for a partition that is being moved"

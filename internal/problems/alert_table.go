@@ -183,12 +183,14 @@ var (
 	})
 	alertWillLoseMessages = declare(Alert{
 		Name: "KafkaConsumerGroupWillLoseMessages", Severity: "warning", After: 2 * time.Minute, Component: "consumers", Label: "consumergroup",
+		HasOwnRule:  true,
 		Summary:     "Consumer group SUBJECT in cluster CLUSTER will lose messages",
 		Description: "The retention policy will soon delete messages that group SUBJECT in cluster CLUSTER has not yet consumed.",
 	})
 	alertLagging = declare(Alert{
 		Name: "KafkaConsumerGroupLagging", After: 5 * time.Minute, Component: "consumers", Label: "consumergroup",
-		Summary: "Consumer group SUBJECT in cluster CLUSTER is lagging",
+		HasOwnRule: true,
+		Summary:    "Consumer group SUBJECT in cluster CLUSTER is lagging",
 		Description: "Group SUBJECT in cluster CLUSTER has unread messages that have been waiting longer than its lag objective allows. " +
 			"The lag does not match any recurring pattern that evenkeel has learned for the group.",
 	})

@@ -34,6 +34,9 @@ type Alert struct {
 	Summary     string
 	Description string
 
+	// HasOwnRule is true if the check decides when a condition that comes and goes is a problem.
+	HasOwnRule bool
+
 	Disabled bool
 }
 
@@ -60,6 +63,12 @@ func (alerts Alerts) exceeds(alert *Alert, value float64) bool {
 	default:
 		return value > a.Threshold
 	}
+}
+
+// mayRecur reports whether the rule for recurring problems applies to an alert.
+func (alerts Alerts) mayRecur(name string) bool {
+	a := alerts[name]
+	return a.After > 0 && !a.Disabled && !a.HasOwnRule
 }
 
 // AlertNames returns the names of all alerts, the most important first.

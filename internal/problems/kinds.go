@@ -18,6 +18,8 @@ type kind struct {
 	check func(*detector)
 	// sees reports whether the snapshot has the data in which check would find a problem. Otherwise the problem stays.
 	sees func(*detector, *cluster.Problem) bool
+	// origins returns the servers that a problem counts for if it recurs. It is nil for the default; see originsOf.
+	origins func(*detector, *cluster.Problem) []origin
 	// alerts can report the problems, besides those on their effects. The first is the default.
 	alerts      alerts
 	inhibitions []inhibition
@@ -28,7 +30,7 @@ type alerts = []*Alert
 // kinds are checked and inhibited in this order, so a check can use the problems above it. The last one is the backstop.
 var kinds = []kind{
 	{name: cluster.KeyEnsemble.Kind, subject: SubjectQuorum, rank: rankEnsemble, check: (*detector).checkEnsemble, sees: (*detector).seesEnsemble,
-		alerts: alerts{alertZooKeeperQuorumLost, alertZooKeeperQuorumAtRisk, alertStatusUnknown, alertCollectorFailing}},
+		alerts: alerts{alertZooKeeperQuorumLost, alertZooKeeperQuorumAtRisk, alertStatusUnknown, alertCollectorFailing}, origins: missingServers},
 	{name: "ensemble leaders", subject: SubjectQuorum, rank: rankEnsemble, check: (*detector).checkLeaders, sees: (*detector).seesServers,
 		alerts: alerts{alertZooKeeperMultipleLeaders}},
 	{name: "hidden ZooKeeper modes", subject: SubjectQuorum, check: (*detector).checkHiddenModes, sees: (*detector).seesServers,
@@ -47,20 +49,20 @@ var kinds = []kind{
 		alerts:      alerts{alertClusterUnreachable},
 		inhibitions: []inhibition{{by: alerts{alertOffline, alertManyBrokersDown, alertBrokerDown}, when: noBrokerIsLeft}}},
 	{name: cluster.KeyBrokersDown.Kind, rank: rankBrokersDown, check: (*detector).checkBrokersDown, sees: seesRegistry,
-		alerts: alerts{alertManyBrokersDown}},
+		alerts: alerts{alertManyBrokersDown}, origins: downBrokers},
 	{name: cluster.KindBroker, subject: SubjectBroker, rank: rankBroker, check: eachBroker((*detector).checkBroker),
 		sees: itsBroker((*detector).seesBroker), alerts: alerts{alertBrokerUnreachable, alertBrokerDown, alertUnderReplicated},
 		inhibitions: []inhibition{{by: alerts{alertManyBrokersDown, alertClusterUnreachable}, when: isPartOfOutage, asPart: true}}},
 	{name: "address", rank: rankBroker, check: (*detector).checkAddresses, sees: (*detector).seesAddress, alerts: alerts{alertCollectorFailing}},
 	{name: cluster.KeyVoters.Kind, subject: SubjectQuorum, rank: rankVoters, check: (*detector).checkQuorum, sees: (*detector).seesQuorum,
-		alerts:      alerts{alertQuorumAtRisk},
+		alerts: alerts{alertQuorumAtRisk}, origins: missingVoters,
 		inhibitions: []inhibition{{by: alerts{alertBrokerDown, alertBrokerUnreachable}, when: votersAreBrokers, asPart: true}}},
 	{name: cluster.KeyOffline.Kind, rank: rankPartitions, check: (*detector).checkOffline, sees: seesPartitions, alerts: alerts{alertOffline}},
 	{name: cluster.KeyReplicasLag.Kind, rank: rankPartitions, check: (*detector).checkLaggingReplicas, sees: seesPartitions,
-		alerts: alerts{alertUnderReplicated}},
+		alerts: alerts{alertUnderReplicated}, origins: laggingBrokers},
 	{name: cluster.KeyMinISR.Kind, rank: rankPartitions, check: (*detector).checkMinISR, sees: (*detector).seesMinISR, alerts: alerts{alertUnderMinISR}},
 	{name: cluster.KeyImbalance.Kind, rank: rankImbalance, check: (*detector).checkImbalance, sees: seesPartitions,
-		alerts: alerts{alertLeadershipImbalanced}},
+		alerts: alerts{alertLeadershipImbalanced}, origins: electableBrokers},
 	{name: cluster.KindLogDir, subject: SubjectBroker, rank: rankLogDir, check: eachBroker((*detector).checkLogDirs),
 		sees: itsBroker((*detector).seesLogDirs), alerts: alerts{alertLogDirOffline}},
 	{name: cluster.KindDisk, subject: SubjectBroker, rank: rankLogDir, check: eachBroker((*detector).checkDisks), sees: itsBroker((*detector).seesDisks),
@@ -72,8 +74,9 @@ var kinds = []kind{
 		inhibitions: []inhibition{{when: isOutOfService}}},
 	{name: cluster.KindSlowBroker, subject: SubjectBroker, rank: rankUnstable, check: eachBroker((*detector).checkSlowBroker),
 		sees: itsBroker(seesResponse), alerts: alerts{alertBrokerSlow}},
-	{name: "slow writes", rank: rankUnstable, check: (*detector).checkSlowWrites, sees: (*detector).seesSlowWrites, alerts: alerts{alertWritesSlow}},
-	{name: "probe", check: (*detector).checkProbe, sees: (*detector).seesProbe, alerts: alerts{alertCollectorFailing}},
+	{name: "slow writes", rank: rankUnstable, check: (*detector).checkSlowWrites, sees: (*detector).seesSlowWrites,
+		alerts: alerts{alertWritesSlow}, origins: slowLeaders},
+	{name: "probe", check: (*detector).checkProbe, sees: (*detector).seesProbe, alerts: alerts{alertCollectorFailing}, origins: unprobedBrokers},
 	{name: "stuck election", rank: rankImbalance, check: (*detector).checkStuckElection, sees: seesRegistry, alerts: alerts{alertElectionFailed},
 		inhibitions: []inhibition{{by: alerts{alertLeadershipImbalanced}}}},
 	{name: "election", rank: rankImbalance, check: (*detector).checkElection, sees: needsNothing, alerts: alerts{alertElectionFailed}},
@@ -182,8 +185,8 @@ func Of(s *cluster.Snapshot, subject Subject, name string) []cluster.Problem {
 		return s.BrokerProblems(brokerID(name))
 	}
 	return slices.DeleteFunc(slices.Clone(s.Problems), func(p cluster.Problem) bool {
-		if subject == SubjectQuorum && SubjectOf(p.Key) == SubjectServer {
-			return false
+		if subject == SubjectQuorum {
+			return SubjectOf(p.Key) != SubjectQuorum && SubjectOf(p.Key) != SubjectServer
 		}
 		return SubjectOf(p.Key) != subject || p.Key.Subject != name
 	})

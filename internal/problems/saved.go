@@ -15,6 +15,7 @@ type Saved struct {
 	At time.Time `json:"at"`
 	// Problems have another name than those of earlier releases, which could not read them.
 	Problems []cluster.Problem `json:"current"`
+	Episodes []episode         `json:"episodes,omitempty"`
 }
 
 // earlierProblem is a problem as earlier releases stored it.

@@ -25,7 +25,7 @@ func newWatched() watched { return watched{counters: tracking.NewCounters(), pro
 func (w *watched) restart(t *testing.T, now time.Time) {
 	t.Helper()
 	history := w.last.History.SavedHistory
-	problems := Saved{At: w.last.Finished, Problems: w.last.Problems}
+	problems := w.problems.Save(w.last)
 	data, err := json.Marshal([]any{history, problems})
 	if err != nil {
 		t.Fatal(err)

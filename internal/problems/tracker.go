@@ -80,14 +80,21 @@ type Tracker struct {
 	// that needs an alert of its own, whatever the cause.
 	OnlyGroups bool
 	// Ignores reports whether the configuration turns off the problems of a subject, readable or not. It may be nil.
-	Ignores   func(subject Subject, name string) bool
-	Accepted  config.Risks
-	current   map[cluster.ProblemKey]*finding
+	Ignores  func(subject Subject, name string) bool
+	Accepted config.Risks
+	current  map[cluster.ProblemKey]*finding
+	// published are the current problems without what episodes adds to them.
 	published []cluster.Problem
+	episodes  episodes
 	savedAt   time.Time
 	updates   int
 	// last is the detector of the last snapshot, or nil before the first.
 	last *detector
+}
+
+// Save returns what Restore needs. The snapshot is that of the last update.
+func (ps *Tracker) Save(s *cluster.Snapshot) Saved {
+	return Saved{At: s.Finished, Problems: s.Problems, Episodes: ps.episodes.save()}
 }
 
 // Restore restores saved problems before the first Update, so that their start is known, and also
@@ -98,7 +105,12 @@ func (ps *Tracker) Restore(saved Saved, now time.Time) {
 	}
 	ps.current = map[cluster.ProblemKey]*finding{}
 	ps.savedAt = saved.At
+	ps.episodes.restore(saved.Episodes)
 	for _, saved := range saved.Problems {
+		// Its episode brings such a problem back.
+		if saved.Recurrence != nil && saved.Recurrence.IsAbsent {
+			continue
+		}
 		p := &finding{Problem: saved, restored: true}
 		kindOf(p.Key).complete(&p.Problem)
 		if len(p.Alerts) == 0 && p.Severity != cluster.SeverityInfo {
@@ -112,11 +124,18 @@ func (ps *Tracker) Restore(saved Saved, now time.Time) {
 // Update detects the problems of a snapshot. It returns all current problems, the most
 // important first, those that started or became worse, and those that were resolved. A problem
 // that the snapshot has no data for is kept, with Observed set to false, and so are its alerts.
+// A recurring problem is also kept between its occurrences.
 func (ps *Tracker) Update(s *cluster.Snapshot) (current, started, resolved []cluster.Problem) {
 	if ps.Table == nil {
 		ps.Table = DefaultAlerts()
 	}
-	return ps.follow(detectProblems(s, ps))
+	isFirstPoll := ps.last == nil
+	d := detectProblems(s, ps)
+	current, started, resolved = ps.follow(d)
+	ps.episodes.forget(ps.ignores)
+	current = withRecurring(d, current, ps.episodes.update(d, current, isFirstPoll))
+	started, resolved = ps.episodes.report(current, started, resolved)
+	return current, started, resolved
 }
 
 // follow compares what was detected in a snapshot with the problems so far.

@@ -251,7 +251,7 @@ func (e *evaluation) unstable(*Candidate) (message string, until time.Time) {
 			if !e.s.Summary.HasLeftovers(id) && !e.isDownForADay(id) {
 				unhealthy = append(unhealthy, id)
 			}
-		} else if load.Lagging*100 > load.Replicas {
+		} else if load.Lagging*100 > load.Replicas || slices.Contains(cluster.UnreliableBrokers(e.s), id) {
 			unhealthy = append(unhealthy, id)
 		}
 	}

@@ -177,18 +177,19 @@ func (c *Counters) observeImbalance(next *cluster.Snapshot) {
 	if next.Summary.MaxImbalance() <= imbalanceThreshold {
 		c.history.ImbalanceSince = time.Time{}
 		c.history.Imbalanced = 0
+		c.history.Electable = nil
 		return
 	}
 	if c.history.ImbalanceSince.IsZero() {
 		c.history.ImbalanceSince = next.Finished
 	}
-	c.history.Imbalanced = c.countImbalanced(next)
+	c.history.Imbalanced, c.history.Electable = c.countImbalanced(next)
 }
 
-// countImbalanced returns History.Imbalanced. Excluded partitions count as if their preferred
+// countImbalanced returns History.Imbalanced and Electable. Excluded partitions count as if their preferred
 // leader led them, and so do those without a leader, which are a problem of their own.
-func (c *Counters) countImbalanced(s *cluster.Snapshot) int {
-	electable := 0
+func (c *Counters) countImbalanced(s *cluster.Snapshot) (partitions int, brokers []int32) {
+	electable := map[int32]int{}
 	notLeading := map[int32]int{} // by broker
 	registered := s.RegisteredBrokers()
 	metadata, _ := s.Metadata.Get()
@@ -202,17 +203,17 @@ func (c *Counters) countImbalanced(s *cluster.Snapshot) int {
 		}
 		notLeading[preferred]++
 		if registered[preferred] && p.InISR(preferred) {
-			electable++
+			electable[preferred]++
 		}
 	}
 	for broker, n := range notLeading {
 		load := s.Summary.Load(broker)
 		load.NotLeading = n
 		if ratio, _ := load.ImbalanceRatio(); ratio > imbalanceThreshold {
-			return electable
+			return sum(electable), slices.Sorted(maps.Keys(electable))
 		}
 	}
-	return 0
+	return 0, nil
 }
 
 func (c *Counters) copy() cluster.History {

@@ -56,6 +56,7 @@ groups:
             <= max by (kafka_cluster, cluster, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="KafkaStatusUnknown"})) - 300
             unless on (kafka_cluster, cluster) (
               min by (kafka_cluster, cluster, instance) (evenkeel_collector_success{collector=~"isr|brokers"}) == 1
+              unless on (instance, kafka_cluster, cluster) kafka_problem_start_timestamp_seconds{alert="KafkaStatusUnknown"}
               unless on (kafka_cluster, cluster) count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
             ),
             "__name__", "KafkaStatusUnknown", "", "")
@@ -95,6 +96,7 @@ groups:
             <= max by (kafka_cluster, cluster, collector, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="EvenkeelCollectorFailing"})) - 600
             unless on (kafka_cluster, cluster, collector) (
               evenkeel_collector_success == 1 unless on (kafka_cluster, cluster) evenkeel_shards
+              unless on (instance, kafka_cluster, cluster, collector) kafka_problem_start_timestamp_seconds{alert="EvenkeelCollectorFailing"}
               unless on (kafka_cluster, cluster) count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
             ),
             "__name__", "EvenkeelCollectorFailing", "", "")
@@ -278,6 +280,7 @@ groups:
             <= max by (kafka_cluster, cluster, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="KafkaClusterUnreachable"})) - 120
             unless on (kafka_cluster, cluster) (
               kafka_cluster_reachable == 1
+              unless on (instance, kafka_cluster, cluster) kafka_problem_start_timestamp_seconds{alert="KafkaClusterUnreachable"}
               unless on (kafka_cluster, cluster) count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
             ),
             "__name__", "KafkaClusterUnreachable", "", "")
@@ -401,6 +404,7 @@ groups:
             <= max by (kafka_cluster, cluster, broker, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="KafkaBrokerUnreachable"})) - 300
             unless on (kafka_cluster, cluster, broker) (
               kafka_broker_up == 1
+              unless on (instance, kafka_cluster, cluster, broker) kafka_problem_start_timestamp_seconds{alert="KafkaBrokerUnreachable"}
               unless on (kafka_cluster, cluster) count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
             ),
             "__name__", "KafkaBrokerUnreachable", "", "")
@@ -673,6 +677,7 @@ groups:
             <= max by (kafka_cluster, cluster, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="ZooKeeperQuorumLost"})) - 60
             unless on (kafka_cluster, cluster) (
               zk_ensemble_has_quorum == 1
+              unless on (instance, kafka_cluster, cluster) kafka_problem_start_timestamp_seconds{alert="ZooKeeperQuorumLost"}
               unless on (kafka_cluster, cluster) count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
             ),
             "__name__", "ZooKeeperQuorumLost", "", "")
@@ -705,6 +710,7 @@ groups:
             <= max by (kafka_cluster, cluster, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="ZooKeeperQuorumAtRisk"})) - 300
             unless on (kafka_cluster, cluster) (
               zk_ensemble_serving_voters > floor(zk_ensemble_voters / 2) + 1
+              unless on (instance, kafka_cluster, cluster) kafka_problem_start_timestamp_seconds{alert="ZooKeeperQuorumAtRisk"}
               unless on (kafka_cluster, cluster) count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
             ),
             "__name__", "ZooKeeperQuorumAtRisk", "", "")

@@ -1,0 +1,238 @@
+package problems
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+)
+
+// A problem is recurring if the condition of its alert has held for two delays within the last six. It stays so until
+// it has been absent for two delays. An occurrence counts for one delay at most, because a longer one alerts by itself.
+const (
+	heldDelays   = 2
+	windowDelays = 6
+	quietDelays  = 2
+)
+
+// KeepFiring is how long the rules keep an alert after its condition has cleared.
+const KeepFiring = 5 * time.Minute
+
+// maxRestart is the longest gap between two polls that a restart of evenkeel explains.
+const maxRestart = 2 * time.Minute
+
+// episodeKey identifies the occurrences that add up.
+type episodeKey struct {
+	Alert   string `json:"alert"`
+	Subject string `json:"subject,omitempty"`
+	Origin  origin `json:"origin"`
+}
+
+// occurrence is a period in which the condition of an alert has held. Its times are those at which polls began, because
+// polls take longer during an outage.
+type occurrence struct {
+	Start time.Time `json:"start"`
+	End   time.Time `json:"end"`
+}
+
+// episode contains the recent occurrences of one condition.
+type episode struct {
+	episodeKey
+	// Occurrences are sorted by time. The last one is still going on if IsPresent is true.
+	Occurrences []occurrence `json:"occurrences"`
+	IsPresent   bool         `json:"present,omitempty"`
+	// Firing is the alert as it began to fire, and Fired is the last poll in which it did. Both are zero once it has resolved.
+	Firing cluster.AlertState `json:"firing,omitzero"`
+	Fired  time.Time          `json:"fired,omitzero"`
+	// Problem is nil unless the episode is recurring, which it is at least until Until. It is the problem as last Seen.
+	Problem *cluster.Problem `json:"problem,omitempty"`
+	Seen    time.Time        `json:"seen,omitzero"`
+	Until   time.Time        `json:"until,omitzero"`
+}
+
+func (e *episode) last() *occurrence { return &e.Occurrences[len(e.Occurrences)-1] }
+
+// held returns for how long the condition has held since a time, with a limit for each occurrence.
+func (e *episode) held(since time.Time, limit time.Duration) (total time.Duration) {
+	for _, o := range e.Occurrences {
+		total += min(o.End.Sub(o.Start), max(o.End.Sub(since), 0), limit)
+	}
+	return total
+}
+
+// advance counts the time since the last poll, and drops the occurrences that are too old to matter.
+func (e *episode) advance(now time.Time, delay time.Duration) {
+	if e.IsPresent {
+		e.last().End = now
+	}
+	e.IsPresent = false
+	for len(e.Occurrences) > 1 && now.Sub(e.Occurrences[0].End) >= windowDelays*delay {
+		e.Occurrences = e.Occurrences[1:]
+	}
+	if e.Problem == nil && now.Sub(e.Fired) >= KeepFiring {
+		e.Firing = cluster.AlertState{}
+		e.Fired = time.Time{}
+	}
+}
+
+// observe notes that the condition holds. The problem and the state of its alert are those of this occurrence alone.
+func (e *episode) observe(p *cluster.Problem, state cluster.AlertState, now time.Time, delay time.Duration) {
+	e.IsPresent = true
+	if state.Active && e.held(now.Add(-windowDelays*delay), delay) >= heldDelays*delay {
+		e.Until = now.Add(quietDelays * delay)
+	}
+	switch {
+	case !now.Before(e.Until):
+		e.Problem = nil
+	case e.Problem != nil && e.Problem.Key != p.Key && e.Problem.Rank < p.Rank && now.Sub(e.Seen) < quietDelays*delay:
+		// A broker that keeps failing stays the problem while its replicas catch up.
+	case e.Problem != nil && !p.Observed:
+		// This poll has not seen the problem.
+	default:
+		e.Problem = new(*p)
+		e.Seen = now
+	}
+	switch {
+	case !e.Fired.IsZero():
+		e.Firing.Severity = state.Severity
+	case state.Active && !now.Before(state.Fires):
+		e.Firing = state
+	case e.Problem != nil:
+		e.Firing = state
+		e.Firing.Start = e.Occurrences[0].Start
+		e.Firing.Fires = now
+	default:
+		return
+	}
+	e.Fired = now
+}
+
+// episodes applies the rule for recurring problems to the results of the tracker, which only knows the present occurrence.
+type episodes struct {
+	all map[episodeKey]*episode
+	// reported contains the recurring problems of the last poll.
+	reported map[cluster.ProblemKey]cluster.Problem
+}
+
+func (es *episodes) save() (saved []episode) {
+	for _, e := range es.sorted() {
+		saved = append(saved, *e)
+		saved[len(saved)-1].Occurrences = slices.Clone(e.Occurrences)
+	}
+	return saved
+}
+
+func (es *episodes) restore(saved []episode) {
+	es.all = map[episodeKey]*episode{}
+	for _, e := range saved {
+		if len(e.Occurrences) == 0 {
+			continue
+		}
+		e.Occurrences = slices.Clone(e.Occurrences)
+		if e.Problem != nil {
+			e.Problem = new(*e.Problem)
+			kindOf(e.Problem.Key).complete(e.Problem)
+		}
+		es.all[e.episodeKey] = &e
+	}
+}
+
+func (es *episodes) sorted() []*episode {
+	return slices.SortedFunc(maps.Values(es.all), func(a, b *episode) int {
+		return cmp.Or(
+			cmp.Compare(importance(a.Alert), importance(b.Alert)),
+			strings.Compare(a.Subject, b.Subject),
+			cmp.Compare(a.Origin.Node, b.Origin.Node),
+			strings.Compare(a.Origin.Name, b.Origin.Name),
+		)
+	})
+}
+
+// forget drops the recurring problems with some keys.
+func (es *episodes) forget(matches func(cluster.ProblemKey) bool) {
+	maps.DeleteFunc(es.all, func(_ episodeKey, e *episode) bool { return e.Problem != nil && matches(e.Problem.Key) })
+}
+
+// update adds the problems of a poll. It returns the episodes whose alerts fire because of earlier occurrences, by problem.
+func (es *episodes) update(d *detector, current []cluster.Problem, isFirstPoll bool) map[cluster.ProblemKey][]*episode {
+	now := d.snapshot.Started
+	if es.all == nil {
+		es.all = map[episodeKey]*episode{}
+	}
+	wasPresent := map[episodeKey]bool{}
+	for key, e := range es.all {
+		// The clock may have been wrong.
+		if e.last().End.After(now) || !d.alerts.mayRecur(key.Alert) {
+			delete(es.all, key)
+			continue
+		}
+		wasPresent[key] = e.IsPresent
+		// A longer time in which evenkeel was not running counts only if the problem is still there.
+		if isFirstPoll && now.Sub(e.last().End) > maxRestart {
+			e.IsPresent = false
+		}
+		e.advance(now, d.alerts[key.Alert].After)
+	}
+	problemOf := map[episodeKey]cluster.ProblemKey{}
+	for i := range current {
+		p := &current[i]
+		for _, state := range p.Alerts {
+			if !d.alerts.mayRecur(state.Name) {
+				continue
+			}
+			for _, from := range d.originsOf(p) {
+				key := episodeKey{Alert: state.Name, Subject: state.Subject, Origin: from}
+				// The most important problem comes first, and stands for any others.
+				if e := es.extend(key, wasPresent[key], now); !e.IsPresent {
+					e.observe(p, state, now, d.alerts[state.Name].After)
+					problemOf[key] = p.Key
+				}
+			}
+		}
+	}
+	es.expire(d)
+	firing := map[cluster.ProblemKey][]*episode{}
+	for _, e := range es.sorted() {
+		switch {
+		case e.Problem != nil:
+			firing[e.Problem.Key] = append(firing[e.Problem.Key], e)
+		case e.IsPresent && !e.Fired.IsZero() && e.Firing.Fires.Before(e.last().Start):
+			firing[problemOf[e.episodeKey]] = append(firing[problemOf[e.episodeKey]], e)
+		}
+	}
+	return firing
+}
+
+// extend returns an episode whose last occurrence lasts until now.
+func (es *episodes) extend(key episodeKey, wasPresent bool, now time.Time) *episode {
+	e := es.all[key]
+	if e == nil {
+		e = &episode{episodeKey: key}
+		es.all[key] = e
+	}
+	if !wasPresent && !e.IsPresent {
+		e.Occurrences = append(e.Occurrences, occurrence{Start: now})
+	}
+	e.last().End = now
+	return e
+}
+
+// expire ends the recurring problems that are known to have stayed away, and forgets old episodes.
+func (es *episodes) expire(d *detector) {
+	now := d.snapshot.Started
+	for key, e := range es.all {
+		if e.IsPresent {
+			continue
+		}
+		if e.Problem != nil && !now.Before(e.Until) && kindOf(e.Problem.Key).sees(d, e.Problem) {
+			e.Problem = nil
+			e.Fired = now
+		}
+		if e.Problem == nil && now.Sub(e.last().End) >= windowDelays*d.alerts[key.Alert].After {
+			delete(es.all, key)
+		}
+	}
+}

@@ -1,0 +1,106 @@
+package problems
+
+import (
+	"slices"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+)
+
+// origin is the server that an occurrence of a problem counts for. Occurrences add up only for the same origin, so
+// servers that restart one after the other do not make a problem recurring.
+type origin struct {
+	// Node is a broker or a KRaft controller, or noNode.
+	Node int32 `json:"node"`
+	// Name is the subject of the problem if there is no node. For a broker, it is the release and mode, so that the
+	// restarts of an upgrade or a migration do not add up.
+	Name string `json:"name,omitempty"`
+}
+
+const noNode = -1
+
+// originsOf returns the origins of a problem. By default, these are its brokers, or else its subject.
+func (d *detector) originsOf(p *cluster.Problem) []origin {
+	origins := d.brokerOrigins(p.Brokers)
+	if find := kindOf(p.Key).origins; find != nil {
+		origins = find(d, p)
+	}
+	if len(origins) == 0 {
+		return []origin{subjectOrigin(p)}
+	}
+	return origins
+}
+
+func subjectOrigin(p *cluster.Problem) origin { return origin{Node: noNode, Name: p.Key.String()} }
+
+func (d *detector) brokerOrigins(ids []int32) (origins []origin) {
+	for _, id := range ids {
+		origins = append(origins, origin{Node: id, Name: d.snapshot.History.Software[id]})
+	}
+	return origins
+}
+
+func downBrokers(d *detector, _ *cluster.Problem) []origin {
+	var ids []int32
+	for id, isDown := range d.impacts.downTogether {
+		if isDown {
+			ids = append(ids, id)
+		}
+	}
+	return d.brokerOrigins(ids)
+}
+
+// laggingBrokers also returns the cluster as a whole if a restart does not explain the lag. Followers may take turns.
+func laggingBrokers(d *detector, p *cluster.Problem) []origin {
+	s := d.snapshot
+	if s.Summary == nil {
+		return nil
+	}
+	var ids []int32
+	for id, load := range s.Summary.Loads {
+		if load.Lagging > 0 {
+			ids = append(ids, id)
+		}
+	}
+	isUnexplained := func(id int32) bool { return !s.History.CatchingUp[id] && !s.Summary.Load(id).ShuttingDown }
+	if slices.ContainsFunc(ids, isUnexplained) {
+		return append(d.brokerOrigins(ids), subjectOrigin(p))
+	}
+	return d.brokerOrigins(ids)
+}
+
+func electableBrokers(d *detector, _ *cluster.Problem) []origin {
+	return d.brokerOrigins(d.snapshot.History.Electable)
+}
+
+func slowLeaders(d *detector, p *cluster.Problem) []origin { return d.brokerOrigins(p.SeenAt) }
+
+func unprobedBrokers(d *detector, _ *cluster.Problem) []origin {
+	if d.snapshot.Probing == nil {
+		return nil
+	}
+	return d.brokerOrigins(d.snapshot.Probing.Unprobed)
+}
+
+func missingVoters(d *detector, _ *cluster.Problem) (origins []origin) {
+	q, ok := d.snapshot.Quorum.Get()
+	if !ok {
+		return nil
+	}
+	for _, v := range q.Voters {
+		if !q.Follows(v) {
+			origins = append(origins, origin{Node: v.ID})
+		}
+	}
+	return origins
+}
+
+// missingServers returns no server for a loss of the quorum, which no restart should cause.
+func missingServers(d *detector, p *cluster.Problem) (origins []origin) {
+	if p.Alert != alertZooKeeperQuorumAtRisk.Name || d.snapshot.Ensemble == nil {
+		return nil
+	}
+	for _, server := range failedServersOf(d.snapshot.Ensemble) {
+		origins = append(origins, origin{Node: noNode, Name: server.name})
+	}
+	return origins
+}

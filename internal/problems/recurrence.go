@@ -1,0 +1,124 @@
+package problems
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+)
+
+// withRecurring returns the current problems with the alerts of their episodes, and with the recurring ones that are
+// absent at the moment. It does not change its arguments.
+func withRecurring(d *detector, current []cluster.Problem, firing map[cluster.ProblemKey][]*episode) []cluster.Problem {
+	if len(firing) == 0 {
+		return current
+	}
+	var all []*finding
+	isCurrent := map[cluster.ProblemKey]bool{}
+	for _, p := range current {
+		isCurrent[p.Key] = true
+		all = append(all, &finding{Problem: p})
+	}
+	for key, own := range firing {
+		if !isCurrent[key] {
+			all = append(all, &finding{Problem: d.absentProblem(own[0])})
+		}
+	}
+	for _, p := range all {
+		own := firing[p.Key]
+		for _, e := range own {
+			p.addAlert(e.Firing)
+		}
+		recurring := slices.DeleteFunc(slices.Clone(own), func(e *episode) bool { return e.Problem == nil })
+		if len(recurring) > 0 {
+			p.markRecurring(recurring, !isCurrent[p.Key], d.snapshot.Started)
+		}
+	}
+	return sorted(all)
+}
+
+// absentProblem returns a recurring problem between two occurrences. Its advice was for a state that has passed.
+func (d *detector) absentProblem(e *episode) cluster.Problem {
+	p := *e.Problem
+	p.Alerts = nil
+	p.Steps = nil
+	p.Command = ""
+	p.Copies = nil
+	p.Action = "The problem is not present at the moment, but is likely to return. " +
+		"To find the cause, check the servers' logs around the time when it last occurred."
+	p.Observed = kindOf(p.Key).sees(d, &p)
+	p.UncheckedSince = time.Time{}
+	return p
+}
+
+// addAlert adds an alert, or replaces the one with the same name.
+func (p *finding) addAlert(state cluster.AlertState) {
+	isSame := func(a cluster.AlertState) bool { return a.Name == state.Name }
+	p.Alerts = append(slices.DeleteFunc(slices.Clone(p.Alerts), isSame), state)
+	slices.SortStableFunc(p.Alerts, compareAlerts)
+	p.Alert = p.Alerts[0].Name
+	p.Severity = problemSeverity(&p.Alerts[0])
+}
+
+// markRecurring says how often the most important of some episodes has occurred.
+func (p *finding) markRecurring(recurring []*episode, isAbsent bool, now time.Time) {
+	// A problem from the state file has its texts already.
+	isDescribed := p.Recurrence != nil
+	p.Recurrence = &cluster.Recurrence{IsAbsent: isAbsent}
+	for _, e := range recurring {
+		if e.Origin.Node != noNode {
+			p.Recurrence.Nodes = append(p.Recurrence.Nodes, e.Origin.Node)
+		}
+	}
+	e := recurring[0]
+	p.Part = false
+	p.Since = e.Firing.Start
+	if isDescribed {
+		return
+	}
+	// A milder form must not hide what recurs, as one missing ZooKeeper server would between two losses of the quorum.
+	if !e.IsPresent && p.Alert == e.Alert {
+		p.Text = e.Problem.Text
+		p.Effects = e.Problem.Effects
+	}
+	p.Text += " (recurring)"
+	p.Reason = strings.TrimSuffix(e.describe(now)+"; "+p.Reason, "; ")
+}
+
+func (e *episode) describe(now time.Time) string {
+	first := e.Occurrences[0].Start
+	times := cluster.Plural(len(e.Occurrences), "time", "times")
+	total := e.held(first, now.Sub(first))
+	text := fmt.Sprintf("it occurred %s in the last %s, for %s in total", times, cluster.Duration(now.Sub(first)), cluster.Duration(total))
+	if !e.Seen.Equal(now) {
+		text += ", most recently at " + inUTC(e.Seen)
+	}
+	return text
+}
+
+// report returns the problems that have started or were resolved. A recurring problem starts and is resolved only once.
+func (es *episodes) report(current, started, resolved []cluster.Problem) (allStarted, allResolved []cluster.Problem) {
+	before := es.reported
+	es.reported = map[cluster.ProblemKey]cluster.Problem{}
+	for _, p := range current {
+		old, wasRecurring := before[p.Key]
+		delete(before, p.Key)
+		if p.Recurrence == nil {
+			continue
+		}
+		es.reported[p.Key] = p
+		if !wasRecurring || p.Severity < old.Severity {
+			allStarted = append(allStarted, p)
+		}
+	}
+	isCovered := func(p cluster.Problem) bool {
+		_, isRecurring := es.reported[p.Key]
+		_, hasEnded := before[p.Key]
+		return isRecurring || hasEnded
+	}
+	allStarted = append(allStarted, slices.DeleteFunc(started, isCovered)...)
+	return allStarted, slices.AppendSeq(slices.DeleteFunc(resolved, isCovered), maps.Values(before))
+}

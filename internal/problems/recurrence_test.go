@@ -1,0 +1,117 @@
+package problems
+
+import (
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
+)
+
+const recurrencePoll = 10 * time.Second
+
+// withoutFollowers returns a snapshot in which some of six brokers are out of sync, so that writes fail.
+func withoutFollowers(at time.Duration, lagging ...int32) *cluster.Snapshot {
+	replicas := []int32{0, 1, 2, 3, 4, 5}
+	isr := slices.DeleteFunc(slices.Clone(replicas), func(id int32) bool { return slices.Contains(lagging, id) })
+	topic := clustertest.WithMinISR(clustertest.Topic("t", clustertest.Part(0, replicas, 0, isr)), len(replicas))
+	return clustertest.NewSnapshot(at, clustertest.Metadata(topic), clustertest.Brokers("up up up up up up")...)
+}
+
+func isFiring(s *cluster.Snapshot, alert *Alert) bool {
+	return slices.ContainsFunc(ActiveAlerts(s.Problems), func(a cluster.AlertState) bool {
+		// This is what the rules compare.
+		return a.Name == alert.Name && s.Finished.Sub(a.Start) >= alert.After
+	})
+}
+
+// TestRecurrence varies the periods of a fault, the follower that has it, and the restarts of evenkeel.
+func TestRecurrence(t *testing.T) {
+	delay := alertUnderMinISR.After
+	for seed := range uint64(200) {
+		random := rand.New(rand.NewPCG(seed, 0))
+		present := time.Duration(1+random.IntN(11)) * recurrencePoll
+		period := present + time.Duration(1+random.IntN(40))*recurrencePoll
+		share := float64(present) / float64(period)
+		end := 30 * time.Minute
+		w := newWatched()
+		for at := time.Duration(0); at < end+3*delay; at += recurrencePoll {
+			s := withoutFollowers(at)
+			if at%period < present && at < end {
+				s = withoutFollowers(at, 1+int32(uint64(at/period)*seed%5))
+			}
+			if at > 0 && random.IntN(30) == 0 {
+				w.restart(t, s.Finished)
+			}
+			w.poll(s)
+			fires := isFiring(s, alertUnderMinISR)
+			mustFire := share >= 0.5 && at >= windowDelays*delay && at < end
+			mustNotFire := share <= 0.2 || at < heldDelays*delay || at >= end+quietDelays*delay
+			if mustFire && (!fires || s.Verdict() != cluster.Critical) || mustNotFire && fires {
+				t.Fatalf("seed %d, present for %s of %s: after %s, firing is %t: %v", seed, present, period, at, fires, s.Problems)
+			}
+			if mustNotFire && s.Summary.UnderMinISR == 0 && s.Problem(cluster.KeyReplicasLag) != nil {
+				t.Fatalf("seed %d: after %s, a past problem remains: %v", seed, at, s.Problems)
+			}
+		}
+	}
+}
+
+// recur lets writes fail for one minute of every two, until the problem is recurring. It ends between two occurrences.
+func recur(t *testing.T, w *watched) (at time.Duration, log []string) {
+	t.Helper()
+	for ; at < 14*time.Minute; at += recurrencePoll {
+		s := withoutFollowers(at)
+		if at%(2*time.Minute) < time.Minute {
+			s = withoutFollowers(at, 2)
+		}
+		var started, resolved []cluster.Problem
+		s.Problems, started, resolved = w.problems.Update(s)
+		w.last = s
+		for range started {
+			log = append(log, fmt.Sprint("started ", at))
+		}
+		for range resolved {
+			log = append(log, fmt.Sprint("resolved ", at))
+		}
+	}
+	return at, log
+}
+
+func TestRecurringProblemIsReportedOnce(t *testing.T) {
+	w := newWatched()
+	at, log := recur(t, &w)
+	clustertest.Equal(t, "the end of the log", fmt.Sprint(log[len(log)-2:]), "[resolved 7m0s started 8m0s]")
+	p := w.last.Problems[0]
+	clustertest.Equal(t, "present", cluster.IsPresent(&p), false)
+	clustertest.Equal(t, "since", p.Since, clustertest.T0)
+	clustertest.Equal(t, "fires", p.Alerts[0].Fires, clustertest.T0.Add(8*time.Minute))
+	clustertest.Equal(t, "unreliable brokers", fmt.Sprint(cluster.UnreliableBrokers(w.last)), "[2]")
+	_, _, resolved := w.problems.Update(withoutFollowers(at + time.Hour))
+	clustertest.Equal(t, "resolved", clustertest.Keys(resolved), cluster.KeyReplicasLag.String())
+}
+
+func TestRecurringProblemEnds(t *testing.T) {
+	for name, test := range map[string]struct {
+		next  func(w *watched, at time.Duration) *cluster.Snapshot
+		fires bool
+	}{
+		"unknown": {func(_ *watched, at time.Duration) *cluster.Snapshot {
+			return clustertest.Unreadable(at+time.Hour, errors.New("no session"))
+		}, true},
+		"clock is set back": {func(*watched, time.Duration) *cluster.Snapshot { return withoutFollowers(-time.Hour) }, false},
+		"alert is disabled": {func(w *watched, at time.Duration) *cluster.Snapshot {
+			w.problems.Table[alertUnderMinISR.Name] = Alert{Name: alertUnderMinISR.Name, After: time.Minute, Disabled: true}
+			return withoutFollowers(at)
+		}, false},
+	} {
+		w := newWatched()
+		at, _ := recur(t, &w)
+		w.poll(test.next(&w, at))
+		clustertest.Equal(t, name, isFiring(w.last, alertUnderMinISR), test.fires)
+	}
+}
