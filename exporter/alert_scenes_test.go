@@ -112,6 +112,10 @@ var scenes = []scene{
 		s.topic.Partitions[0].LeaderEpoch = 2
 	}},
 	{"KafkaNoController", minutes(1), func(s *sceneSnapshot, _ int) { s.Controller = cluster.NewResult(cluster.Controller{}) }},
+	{"KafkaControllerFlapping", 10, func(s *sceneSnapshot, poll int) {
+		s.Controller = cluster.NewResult(cluster.Controller{ID: int32(1 + poll%2), Exists: true, Named: true})
+		s.Quorum = cluster.Result[*cluster.Quorum]{}
+	}},
 	{"KafkaMetadataOutdated", minutes(5), func(s *sceneSnapshot, _ int) { s.OutdatedBroker = new(int32(2)) }},
 	{"KafkaQuorumAtRisk", minutes(5), func(s *sceneSnapshot, _ int) { s.setVoters(101, 102, 103) }},
 	{"KafkaBrokerDown", minutes(10), func(s *sceneSnapshot, _ int) { // a combined node

@@ -65,6 +65,8 @@ type Server struct {
 	Stats   map[string]float64 // by their names in mntr; no release reports all of them
 	Err     error              // nil if Status is ServerOK
 	Shared  bool               // the address leads to several servers
+	// Epoch rises with each leader election. It is 0 if unknown.
+	Epoch int64
 }
 
 // ErrDropped is the error of a server that accepts connections and closes them without an answer.

@@ -58,6 +58,26 @@ type SavedHistory struct {
 	// CatchingUp contains the brokers that have just restarted, and have not been fully in sync since.
 	CatchingUp map[int32]bool      `json:"catching_up,omitempty"`
 	Responses  map[int32]Responses `json:"responses,omitempty"`
+	// Terms contains the recent terms of ElectedController and ElectedZooKeeper, the current one last.
+	Terms map[string][]Term `json:"terms,omitempty"`
+}
+
+// The roles that servers are elected to.
+const (
+	ElectedController = "controller"
+	ElectedZooKeeper  = "zookeeper"
+)
+
+// TermsPeriod is how long a term is remembered after it has ended.
+const TermsPeriod = 30 * time.Minute
+
+// Term is a period in which one server was the active controller or the ZooKeeper leader.
+type Term struct {
+	Leader string `json:"leader"`
+	// Epoch differs between the terms of the same leader. It is 0 if unknown.
+	Epoch int64 `json:"epoch,omitempty"`
+	// Start is the end of the first poll that has seen the term.
+	Start time.Time `json:"start"`
 }
 
 // CatchUpPeriod is how long replicas may take to catch up after a restart.

@@ -43,6 +43,9 @@ const (
 	KindFault ProblemKind = "fault"
 )
 
+// KindElections is the kind of problem whose subject is a key of [SavedHistory.Terms].
+const KindElections ProblemKind = "elections"
+
 // KindRisk is the kind of the findings in [Snapshot.Risks]. Their subject is a [RiskKind].
 const KindRisk ProblemKind = "risk"
 

@@ -75,6 +75,10 @@ func pastDoubt(s *Snapshot, stopping []int32) string {
 	for i := range s.Problems {
 		p := &s.Problems[i]
 		switch {
+		case p.Key.Kind == KindElections && p.Key.Subject == ElectedController:
+			return "the active controller keeps changing"
+		case p.Key.Kind == KindElections:
+			return "the ZooKeeper leader keeps changing"
 		case p.Recurrence == nil || !slices.Contains(controlAlerts, p.Alert):
 		case !isAmong(p.Recurrence.Nodes, stopping):
 			return "the problem " + p.Alert + " keeps recurring"

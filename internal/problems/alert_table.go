@@ -144,6 +144,13 @@ var (
 		Summary:     "Broker SUBJECT in cluster CLUSTER keeps restarting",
 		Description: "Broker SUBJECT in cluster CLUSTER has re-registered repeatedly in the last hour.",
 	})
+	alertControllerFlapping = declare(Alert{
+		Name: "KafkaControllerFlapping", Severity: "warning", Component: "kafka",
+		Threshold: 6, AtLeast: true, Unit: "re-elections in 30 minutes",
+		Summary: "The active controller or the ZooKeeper leader of cluster CLUSTER keeps changing",
+		Description: "The controllers or the ZooKeeper servers of cluster CLUSTER keep electing a new leader. " +
+			"During each election, partitions cannot get new leaders.",
+	})
 	alertLeadershipImbalanced = declare(Alert{
 		Name: "KafkaLeadershipImbalanced", Severity: "warning", After: 30 * time.Minute, Component: "kafka",
 		Unit: "partitions", Value: `max by ($by) (kafka_not_preferred_partitions{electable="true"})`,

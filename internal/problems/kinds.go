@@ -87,6 +87,8 @@ var kinds = []kind{
 		alerts: alerts{alertBrokerFlapping}},
 	{name: cluster.KindISR, subject: SubjectBroker, rank: rankUnstable, check: eachBroker((*detector).checkISRs), sees: needsNothing,
 		alerts: alerts{alertISRFlapping}},
+	{name: cluster.KindElections, subject: SubjectQuorum, rank: rankVoters, check: (*detector).checkTerms, sees: needsNothing,
+		alerts: alerts{alertControllerFlapping}},
 	{name: cluster.KindGroup, subject: SubjectGroup, rank: rankGroup, check: (*detector).checkGroups, sees: (*detector).seesGroup,
 		alerts:      alerts{alertLagging, alertWillLoseMessages, alertLostMessages, alertMembersMissing},
 		inhibitions: []inhibition{{by: alerts{alertOffline}, when: waitsForLeader, onlyNew: true}}},

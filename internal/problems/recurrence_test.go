@@ -115,3 +115,49 @@ func TestRecurringProblemEnds(t *testing.T) {
 		clustertest.Equal(t, name, isFiring(w.last, alertUnderMinISR), test.fires)
 	}
 }
+
+func TestLeadersKeepChanging(t *testing.T) {
+	roles := map[string]func(s *cluster.Snapshot, leader int32, epoch int64){
+		cluster.ElectedController: func(s *cluster.Snapshot, leader int32, epoch int64) {
+			s.Controller = cluster.NewResult(cluster.Controller{ID: leader, Exists: true, Named: true, Election: epoch})
+		},
+		cluster.ElectedZooKeeper: func(s *cluster.Snapshot, leader int32, epoch int64) {
+			server := cluster.Server{Name: fmt.Sprint("z", leader), Mode: cluster.ModeLeader, Status: cluster.ServerOK, Epoch: epoch}
+			s.Ensemble = &cluster.Ensemble{Servers: []cluster.Server{server}}
+		},
+	}
+	for _, test := range []struct {
+		name           string
+		nodes, changes int
+		term           time.Duration
+		want           bool
+	}{
+		{"the same leader again and again", 1, 6, 20 * time.Second, true},
+		{"three take turns", 3, 8, 3 * time.Minute, true},
+		{"two unlucky rolling restarts", 3, 6, 20 * time.Second, false},
+		{"an unlucky rolling restart of 30 brokers", 30, 30, 20 * time.Second, false},
+		{"rare elections", 3, 30, 6 * time.Minute, false},
+	} {
+		for role, elect := range roles {
+			w := newWatched()
+			key := cluster.ProblemKey{Kind: cluster.KindElections, Subject: role}
+			end := time.Duration(test.changes) * test.term
+			found := false
+			for at := time.Duration(0); at <= end+10*time.Minute; at += recurrencePoll {
+				s := withoutFollowers(at)
+				term := int(min(at, end) / test.term)
+				elect(s, int32(term%test.nodes), int64(1+term))
+				if at%(7*recurrencePoll) == recurrencePoll {
+					w.restart(t, s.Finished)
+				}
+				w.poll(s)
+				found = found || s.Problem(key) != nil
+				if s.Problem(key) != nil && cluster.ControllerDoubt(s) == "" {
+					t.Fatalf("%s, %s: leaders may be moved", test.name, role)
+				}
+			}
+			clustertest.Equal(t, test.name+", "+role, found, test.want)
+			clustertest.Equal(t, test.name+", "+role+", at the end", w.last.Problem(key), nil)
+		}
+	}
+}

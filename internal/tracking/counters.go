@@ -85,6 +85,7 @@ func (c *Counters) Observe(next *cluster.Snapshot, changes Changes) cluster.Hist
 	observeResponses(&c.history, next, c.SlowResponse)
 	observeISRSteps(&c.history, next, changes)
 	observeUpgrades(&c.history, next)
+	observeTerms(&c.history, next)
 	observeQueues(&c.history, next, c.SlowQueue)
 	at := next.Finished.Round(0) // without the monotonic clock
 	if at.After(c.history.At) {
@@ -139,10 +140,7 @@ func (c *Counters) observeModes(next *cluster.Snapshot) {
 
 // observeController counts changes of the controller. A broker that is elected again counts as well.
 func (c *Counters) observeController(next *cluster.Snapshot) {
-	active, _ := next.Controller.Get()
-	if quorum, known := next.Quorum.Get(); known {
-		active = cluster.Controller{ID: quorum.Leader, Exists: quorum.Leader >= 0, Named: true, Election: int64(quorum.Epoch)}
-	}
+	active := activeController(next)
 	if !active.Exists || !active.Named {
 		return
 	}

@@ -91,6 +91,7 @@ type status struct {
 	version string
 	mode    cluster.ServerMode
 	stats   map[string]float64
+	epoch   int64
 }
 
 func parseStatus(command string, reply []byte) (status, error) {
@@ -142,6 +143,11 @@ func parseSrvr(reply []byte) (status, error) {
 			r.mode = serverModes[value]
 			if r.mode == "" {
 				return status{}, fmt.Errorf("%w: unknown mode %.40q", errBadReply, value)
+			}
+		case "Zxid":
+			// The upper half of a transaction ID is the epoch of the leader.
+			if zxid, err := strconv.ParseUint(value, 0, 64); err == nil {
+				r.epoch = int64(zxid >> 32)
 			}
 		case "Latency min/avg/max":
 			// Since 3.6 the average is a fraction.

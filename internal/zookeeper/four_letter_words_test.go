@@ -54,6 +54,13 @@ func TestParseSrvr(t *testing.T) {
 	}
 }
 
+func TestParseSrvrEpoch(t *testing.T) {
+	got, err := parseSrvr([]byte(recorded(t, "3.5.10", "srvr.txt")))
+	if err != nil || got.epoch != 2 {
+		t.Errorf("epoch %d and error %v, want 2", got.epoch, err)
+	}
+}
+
 func TestParseSrvrWithoutMode(t *testing.T) {
 	for name, reply := range map[string]string{
 		"empty":           "",

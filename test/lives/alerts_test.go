@@ -59,6 +59,8 @@ var unreachableAlerts = map[string]struct{ file, test string }{
 	"ZooKeeperSlow":            {"exporter/alert_scenes_test.go", "TestAlertScenes"},
 	// Simulated metadata is only outdated while ZooKeeper has no quorum, and then ZooKeeperQuorumLost fires instead.
 	"KafkaMetadataOutdated": {"exporter/alert_scenes_test.go", "TestAlertScenes"},
+	// The leaders of the simulated quorums only change when a voter stops.
+	"KafkaControllerFlapping": {"exporter/alert_scenes_test.go", "TestAlertScenes"},
 	// Lives have neither Prometheus nor Alertmanager.
 	"EvenkeelAbsent":   {"test/acceptance/quiet_faults_verify_test.go", "TestQuietClustersWithSameName"},
 	"EvenkeelWatchdog": {"test/acceptance/alerts_test.go", "TestAlerts"},

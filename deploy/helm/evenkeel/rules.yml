@@ -542,6 +542,20 @@ groups:
           description: Broker {{ $labels.broker }} in cluster {{ $labels.kafka_cluster }} has re-registered repeatedly in the last hour. Since {{ $value | humanizeTimestamp | reReplaceAll `([.][0-9]+)? [+]0000` `` }}.
           summary: Broker {{ $labels.broker }} in cluster {{ $labels.kafka_cluster }} keeps restarting{{ with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
           <<: *diagnosis5
+      - alert: KafkaControllerFlapping
+        expr: |-
+          label_replace(
+            min by (kafka_cluster, cluster, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="KafkaControllerFlapping"})
+            <= max by (kafka_cluster, cluster, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="KafkaControllerFlapping"})) - 0,
+            "__name__", "KafkaControllerFlapping", "", "")
+        keep_firing_for: 5m
+        labels:
+          component: kafka
+          severity: warning
+        annotations:
+          description: The controllers or the ZooKeeper servers of cluster {{ $labels.kafka_cluster }} keep electing a new leader. During each election, partitions cannot get new leaders. Since {{ $value | humanizeTimestamp | reReplaceAll `([.][0-9]+)? [+]0000` `` }}.
+          summary: The active controller or the ZooKeeper leader of cluster {{ $labels.kafka_cluster }} keeps changing{{ with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
+          <<: *diagnosis1
       - alert: KafkaLeadershipImbalanced
         expr: |-
           label_replace(

@@ -1,0 +1,39 @@
+package problems
+
+import (
+	"fmt"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+)
+
+// checkTerms adds that the active controller or the ZooKeeper leader keeps changing. A rolling restart can pass the
+// role through every node, so the first term of each node does not count.
+func (d *detector) checkTerms() {
+	for role, terms := range d.snapshot.History.Terms {
+		var leaders names
+		hasLed := map[string]bool{}
+		for _, term := range terms {
+			if !hasLed[term.Leader] {
+				leaders.add(term.Leader)
+			}
+			hasLed[term.Leader] = true
+		}
+		reelections := len(terms) - leaders.count
+		if reelections == 0 || !d.alerts.exceeds(alertControllerFlapping, float64(reelections)) {
+			continue
+		}
+		p := cluster.Problem{
+			Key:  cluster.ProblemKey{Subject: role},
+			Text: "The active controller keeps changing",
+			Reason: fmt.Sprintf("there were at least %s in the last %s, won by %s", cluster.Plural(len(terms)-1, "election", "elections"),
+				cluster.Duration(d.snapshot.Finished.Sub(terms[1].Start)), leaders.of("node")),
+			Effects: []cluster.Effect{{Text: "during each election, partitions cannot get new leaders and topics cannot be changed"}},
+			Action: "Check the logs of these nodes for the cause of the elections, such as long GC pauses, a slow disk or packet loss. " +
+				"Do not restart healthy brokers until this is fixed.",
+		}
+		if role == cluster.ElectedZooKeeper {
+			p.Text = "The ZooKeeper leader keeps changing"
+		}
+		d.add(p)
+	}
+}
