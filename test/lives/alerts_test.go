@@ -28,6 +28,7 @@ var demandingLives = map[string]string{
 	"KafkaUnderReplicated":      "Kafka 4.4; let the replicas of broker 1 lag; wait 21m",
 	"KafkaISRFlapping":          "Kafka 4.4; " + unstableISR,
 	"KafkaBrokerFlapping":       "Kafka 4.4; " + crashLoop,
+	controllerFlapping:          "Kafka 4.4; for about 90s and then not for 90s: " + electVoter + "; wait 25m",
 	"KafkaLeadershipImbalanced": "Kafka 4.4; pause elections; restart broker 1; wait 36m",
 	"KafkaQuorumAtRisk":         "Kafka 4.4; stop voter 1; wait 10m",
 	"ZooKeeperQuorumAtRisk":     "Kafka 2.8; stop voter 1; wait 10m",
@@ -59,8 +60,6 @@ var unreachableAlerts = map[string]struct{ file, test string }{
 	"ZooKeeperSlow":            {"exporter/alert_scenes_test.go", "TestAlertScenes"},
 	// Simulated metadata is only outdated while ZooKeeper has no quorum, and then ZooKeeperQuorumLost fires instead.
 	"KafkaMetadataOutdated": {"exporter/alert_scenes_test.go", "TestAlertScenes"},
-	// The leaders of the simulated quorums only change when a voter stops.
-	"KafkaControllerFlapping": {"exporter/alert_scenes_test.go", "TestAlertScenes"},
 	// Lives have neither Prometheus nor Alertmanager.
 	"EvenkeelAbsent":   {"test/acceptance/quiet_faults_verify_test.go", "TestQuietClustersWithSameName"},
 	"EvenkeelWatchdog": {"test/acceptance/alerts_test.go", "TestAlerts"},
@@ -68,10 +67,15 @@ var unreachableAlerts = map[string]struct{ file, test string }{
 
 func demandingLife(t *testing.T, alert string) script {
 	t.Helper()
-	text := fill(nil, demandingLives[alert], arguments{"BROKER": "1"})
+	return scriptOf(t, fill(nil, demandingLives[alert], arguments{"BROKER": "1"}))
+}
+
+// scriptOf parses steps that are separated by semicolons.
+func scriptOf(t *testing.T, text string) script {
+	t.Helper()
 	s, err := parseScript(strings.ReplaceAll(text, "; ", "\n"))
 	if err != nil {
-		t.Fatalf("life of %s: %v", alert, err)
+		t.Fatalf("life %q: %v", text, err)
 	}
 	return s
 }

@@ -3,6 +3,7 @@ package lives
 import (
 	"encoding/json"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"testing/synctest"
@@ -20,6 +21,9 @@ var expectations = []step{
 	expect("a warning", func(l *life, _ arguments) bool { return l.evenkeel.report().verdict == "warning" }),
 	expect("one alert", func(l *life, _ arguments) bool { return len(l.evenkeel.report().firing) == 1 }),
 	expect("no alert", func(l *life, _ arguments) bool { return len(l.evenkeel.report().firing) == 0 }),
+	expect("no alert so far", func(l *life, _ arguments) bool { return len(l.fired) == 0 }),
+	expect("an approval for broker BROKER", (*life).approvesRestart),
+	expect("a refusal for broker BROKER", func(l *life, a arguments) bool { return !l.approvesRestart(a) }),
 	expect("no problem with ALERT so far", func(l *life, a arguments) bool { return !l.reported[a["ALERT"]] }),
 	expect("the preferred leaders", func(l *life, _ arguments) bool { return !slices.ContainsFunc(l.Brokers, l.truth.awaitsLeadership) }),
 	expect("no election so far", func(l *life, _ arguments) bool { return l.ElectionRequested.IsZero() }),
@@ -31,6 +35,12 @@ var expectations = []step{
 		migrated := slices.DeleteFunc(slices.Clone(l.Brokers), (*broker).UsesZooKeeper)
 		return strings.Contains(l.evenkeel.get(pages[0]), fmt.Sprintf("migrating: %d of %d brokers", len(migrated), len(l.Brokers)))
 	}),
+}
+
+// approvesRestart asks the running evenkeel, which knows the past.
+func (l *life) approvesRestart(a arguments) bool {
+	published, _ := l.snapshots.watcher.Current(time.Now())
+	return isYes(published.Snapshot.RestartImpact(int32(a.count("BROKER"))))
 }
 
 // electsAsAnnounced waits for the end of what blocks elections, and reports whether the next poll has started one.
@@ -46,7 +56,7 @@ func expect(what string, holds func(*life, arguments) bool) step {
 	return step{text: "expect " + what, do: func(l *life, a arguments) {
 		synctest.Wait()
 		if !holds(l, a) {
-			l.violate("expected "+fill(nil, what, a), "%s", l.evenkeel.report())
+			l.violate("expected "+fill(nil, what, a), "%s\nSo far, it has fired %q", l.evenkeel.report(), slices.Sorted(maps.Keys(l.fired)))
 		}
 	}}
 }

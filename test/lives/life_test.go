@@ -43,6 +43,8 @@ type life struct {
 	twin *instance
 	// restarts contains each time that evenkeel has got a new watcher.
 	restarts []restart
+	// intermittent contains the faults that come and go.
+	intermittent []*intermittence
 
 	alerts    alertInvariants
 	texts     textInvariants
@@ -50,6 +52,8 @@ type life struct {
 	coverage
 	// reported contains the alert of each problem that evenkeel has shown, even if it never fired.
 	reported map[string]bool
+	// fired contains the alerts that have fired so far.
+	fired map[string]bool
 	// lastRun contains when each suggested command was last run.
 	lastRun map[string]time.Time
 
@@ -106,6 +110,7 @@ func newLife(t *testing.T, s script) *life {
 		alerts:    newAlertInvariants(),
 		coverage:  coverage{demanded: map[string]bool{}},
 		reported:  map[string]bool{},
+		fired:     map[string]bool{},
 		lastRun:   map[string]time.Time{},
 	}
 	l.settings.alertsOnRisks = slices.ContainsFunc(s.steps, func(line string) bool {
@@ -211,16 +216,22 @@ func (l *life) change(do func()) {
 
 // wait lets time pass. A wait of minutes ends when the cluster has advanced.
 func (l *life) wait(d time.Duration) {
-	end := time.Now().Add(d)
 	if d >= time.Minute {
-		end = end.Truncate(time.Minute)
+		d = time.Until(time.Now().Add(d).Truncate(time.Minute))
 	}
-	for l.holds() && !l.nextMinute.After(end) {
-		time.Sleep(time.Until(l.nextMinute))
-		l.endMinute()
-	}
-	if l.holds() {
-		time.Sleep(time.Until(end))
+	l.waitExactly(d)
+}
+
+func (l *life) waitExactly(d time.Duration) {
+	end := time.Now().Add(d)
+	for l.holds() {
+		at, happen := l.nextEvent()
+		if at.After(end) {
+			time.Sleep(time.Until(end))
+			return
+		}
+		time.Sleep(time.Until(at))
+		happen()
 	}
 }
 
@@ -232,12 +243,13 @@ func (l *life) waitIntoPoll(delay time.Duration) {
 	default:
 	}
 	for l.holds() {
+		at, happen := l.nextEvent()
 		select {
 		case <-l.requested:
 			l.wait(delay)
 			return
-		case <-time.After(time.Until(l.nextMinute)):
-			l.endMinute()
+		case <-time.After(time.Until(at)):
+			happen()
 		}
 	}
 }
@@ -260,6 +272,9 @@ func (l *life) check() {
 	for _, p := range said.problems {
 		l.reported[p.Alert] = true
 	}
+	for alert := range said.firing {
+		l.fired[alert] = true
+	}
 	// Scrapes and pages take longer than all other checks, so most are left out while only messages arrive.
 	if time.Since(l.stepped) <= 2*time.Minute || time.Now().Minute()%8 == 0 {
 		l.checkPage(said)
@@ -276,6 +291,7 @@ func (l *life) check() {
 	l.checkElections()
 	l.checkJournal()
 	l.checkIdleNote(said)
+	l.allowRecurring()
 	l.checkPublishedRestarts()
 	l.checkTwin(said, twin)
 	l.checkFaults(said)
@@ -300,6 +316,7 @@ func (l *life) stopFor(d time.Duration) {
 		// evenkeel cannot know whether the faults have lasted all the time.
 		clear(l.truth.faults)
 		l.truth.events = newEvents()
+		l.truth.recurrence.forget()
 		for _, known := range l.truth.groups {
 			clear(known.seenLosses)
 		}
@@ -337,6 +354,7 @@ const (
 
 // heal ends all faults, and checks that all problems and alerts end.
 func (l *life) heal() {
+	l.endIntermittence()
 	if l.settings.traffic.topic != "" {
 		removeTrafficObjective(l, nil)
 	}

@@ -71,6 +71,9 @@ func (l *life) mayBeNamed(b *broker, alert string) bool {
 	case "KafkaISRFlapping":
 		return time.Since(l.truth.faulty[b]) < 30*time.Minute+slack
 	case "KafkaUnderReplicated", underMinISR, offline, brokerSlow, "KafkaBrokerDown", "KafkaBrokerUnreachable", "KafkaManyBrokersDown":
+		if l.truth.mayRecur(alert) {
+			return time.Since(l.truth.faulty[b]) < settingsAge+2*recurringDelay(alert)
+		}
 		return time.Since(l.truth.faulty[b]) < settingsAge
 	default:
 		// The other alerts name the broker that has their cause, which checkCauses checks.

@@ -76,6 +76,9 @@ var values = map[string][]string{
 	"FAIL":       {"hang", "break"},
 	"PERCENT":    {"70", "78", "82", "86", "89"},
 	"ALERT":      {},
+	"NUMBER":     {},
+	"PRESENT":    {},
+	"ABSENT":     {},
 	"FINDING": {
 		"broker_loss", "rack_loss", leftovers, "unclean_election", "leftover_throttle", "stalled_reassignment", "hanging_transaction",
 	},
@@ -130,14 +133,14 @@ func (s *step) match(line string) arguments {
 
 // findStep returns the step that a line describes, or nil.
 func findStep(line string) *step {
-	for _, steps := range slices.Concat(themes, [][]step{timeSteps, migrationSteps, outageSteps, expectations}) {
+	for _, steps := range slices.Concat(themes, [][]step{timeSteps, migrationSteps, outageSteps, intermittentSteps, rollSteps, expectations}) {
 		for i := range steps {
 			if steps[i].match(line) != nil {
 				return &steps[i]
 			}
 		}
 	}
-	return nil
+	return intermittentStep(line)
 }
 
 const (
@@ -232,8 +235,16 @@ func generate(seed uint64) script {
 	var undo []string
 	// Half of the lives have an incident. It takes the place of two changes, so that they last no longer.
 	incidentTurn := random.IntN(2 * changesOfLife)
+	// A third of the lives have an intermittent fault, which goes on during the next two changes.
+	intermittentTurn := random.IntN(3 * changesOfLife)
 	for turn, planned := range planMigration(random, s.release) {
 		s.steps = append(s.steps, planned...)
+		switch turn {
+		case intermittentTurn:
+			s.steps = append(s.steps, planIntermittence(random)...)
+		case intermittentTurn + 2:
+			s.steps = append(s.steps, endIntermittence, "poll every 1m")
+		}
 		if turn == incidentTurn {
 			s.steps = append(s.steps, strings.Split(fill(random, choose(random, incidents), arguments{}), "; ")...)
 		}

@@ -222,11 +222,17 @@ func (l *life) moveToNewBroker(t *topic, lags bool) {
 	}
 }
 
+const electVoter = "let the voters elect another leader"
+
 var quorumSteps = []step{
 	{text: "stop voter VOTER", undo: "start voter VOTER", do: onCluster(func(l *life, a arguments) {
 		l.StopVoter(l.firstVoters()[a.count("VOTER")])
 	})},
 	{text: "start voter VOTER", do: onCluster(func(l *life, a arguments) { l.StartVoter(l.firstVoters()[a.count("VOTER")]) })},
+	{text: electVoter, undo: electVoter, do: onCluster(func(l *life, _ arguments) {
+		l.ZooKeeper.ElectNext()
+		l.Controllers.ElectNext()
+	})},
 	{text: "elect the preferred leaders", do: onCluster(func(l *life, _ arguments) { l.electPreferred() })},
 }
 

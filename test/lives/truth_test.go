@@ -54,6 +54,7 @@ type truth struct {
 	unrest     time.Time
 	lastServed map[*broker]time.Time
 	events     *events
+	recurrence *recurrenceTruth
 	brokers    map[*broker]*brokerTruth
 	disks      map[*disk]*diskTruth
 	groups     map[string]*groupTruth
@@ -103,6 +104,7 @@ func newTruth(c *simulation.Cluster, s *settings) *truth {
 		failed:     map[failedRequest]time.Time{},
 		deleted:    map[string]time.Time{},
 		events:     newEvents(),
+		recurrence: newRecurrenceTruth(),
 		faulty:     map[*broker]time.Time{},
 		slow:       map[*broker]time.Time{},
 		lastServed: map[*broker]time.Time{},
@@ -120,8 +122,10 @@ func about(alert string, subject any) string { return fmt.Sprint(alert, " ", sub
 func (t *truth) observe() {
 	t.before = t.faults
 	t.faults = map[string]*fault{}
+	clear(t.recurrence.hasCause)
 	t.observeAccess()
 	t.observeQuorums()
+	t.observeLeaders()
 	t.observeBrokers()
 	t.observeNetwork()
 	t.observeSizes()
@@ -142,6 +146,8 @@ func (t *truth) observe() {
 	t.allow(time.Since(t.reconfigured) < settingsAge, underMinISR)
 	t.allow(time.Since(t.recreated) < time.Second, underMinISR)
 	t.allow(time.Since(t.electedUnclean) < 15*time.Minute, "KafkaUncleanElection")
+	t.observeCauses()
+	t.demandRecurring()
 	t.observeUnrest()
 }
 
@@ -150,6 +156,7 @@ func (t *truth) observe() {
 func (t *truth) forgetObservations() {
 	t.stateLost = time.Now()
 	t.events = newEvents()
+	t.recurrence.forget()
 	clear(t.faults)
 	for _, known := range t.traffic {
 		known.topic = nil
@@ -169,6 +176,9 @@ func (t *truth) forgetObservations() {
 func (t *truth) allow(hasCause bool, alerts ...string) {
 	for _, alert := range alerts {
 		t.causes[alert] = t.causes[alert] || hasCause
+		if hasCause {
+			t.recurrence.hasCause[alert] = true
+		}
 	}
 }
 
