@@ -116,6 +116,9 @@ var scenes = []scene{
 		s.Controller = cluster.NewResult(cluster.Controller{ID: int32(1 + poll%2), Exists: true, Named: true})
 		s.Quorum = cluster.Result[*cluster.Quorum]{}
 	}},
+	{"KafkaMetadataLost", minutes(1), func(s *sceneSnapshot, _ int) {
+		s.LostMetadata = &cluster.LostMetadata{FormerID: "former", Former: cluster.Inventory{Topics: 12}}
+	}},
 	{"KafkaMetadataOutdated", minutes(5), func(s *sceneSnapshot, _ int) { s.OutdatedBroker = new(int32(2)) }},
 	{"KafkaQuorumAtRisk", minutes(5), func(s *sceneSnapshot, _ int) { s.setVoters(101, 102, 103) }},
 	{"KafkaBrokerDown", minutes(10), func(s *sceneSnapshot, _ int) { // a combined node

@@ -17,6 +17,7 @@ type Analysis struct {
 	alerts problems.Alerts
 
 	clusterID string
+	memory    tracking.ClusterMemory
 	// previous and lastWithMetadata are empty snapshots until there is one.
 	previous         *cluster.Snapshot
 	lastWithMetadata *cluster.Snapshot
@@ -97,6 +98,8 @@ func (a *Analysis) Update(r Reading) Result {
 		s.Summary = cluster.Summarize(metadata, s.Brokers)
 		a.lastWithMetadata = s
 	}
+	a.memory = tracking.FollowCluster(a.memory, s, a.cfg.Addresses())
+	s.LostMetadata = a.memory.Lost
 	a.observeDisks(s, r.LogDirsRead)
 	a.counters.Excluded = a.excluded(r.HasExcluded)
 	changes := tracking.Compare(a.previous, s)
@@ -115,13 +118,13 @@ func (a *Analysis) Update(r Reading) Result {
 	return result
 }
 
-// checkID forgets the cluster of earlier polls if another one has its address now.
+// checkID forgets the cluster of earlier polls if another one has its address now. Only what reports the loss stays.
 func (a *Analysis) checkID(s *cluster.Snapshot) {
 	if s.ClusterID == "" {
 		return
 	}
 	if a.clusterID != "" && a.clusterID != s.ClusterID {
-		a.Restore(Saved{}, s.Finished)
+		a.Restore(Saved{Metadata: a.memory}, s.Finished)
 	}
 	a.clusterID = s.ClusterID
 }
@@ -162,6 +165,7 @@ func (a *Analysis) ignores(subject problems.Subject, name string) bool {
 type Saved struct {
 	// ID is the one that Kafka has given the cluster. It is empty if unknown.
 	ID        string                          `json:"id,omitempty"`
+	Metadata  tracking.ClusterMemory          `json:"metadata,omitzero"`
 	Brokers   tracking.KnownBrokers           `json:"known_brokers"`
 	Problems  problems.Saved                  `json:"problems,omitzero"`
 	History   cluster.SavedHistory            `json:"history,omitzero"`
@@ -189,6 +193,7 @@ type Permitted struct {
 func (a *Analysis) Save(s *cluster.Snapshot) Saved {
 	return Saved{
 		ID:       a.clusterID,
+		Metadata: a.memory,
 		Problems: a.problems.Save(s),
 		History:  s.History.SavedHistory,
 		Groups:   a.progress.Memory(),
@@ -205,6 +210,7 @@ func (a *Analysis) Save(s *cluster.Snapshot) Saved {
 // Restore replaces what the analysis knows about the cluster. Only the counters of the metrics stay.
 func (a *Analysis) Restore(saved Saved, now time.Time) {
 	a.clusterID = saved.ID
+	a.memory = saved.Metadata
 	a.previous = &cluster.Snapshot{}
 	a.lastWithMetadata = &cluster.Snapshot{}
 	a.counters.Restore(saved.History, now)

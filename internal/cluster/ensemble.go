@@ -69,6 +69,9 @@ type Server struct {
 	Epoch int64
 }
 
+// ErrNoCluster is the error if ZooKeeper has none of Kafka's data.
+var ErrNoCluster = errors.New("no Kafka cluster is registered")
+
 // ErrDropped is the error of a server that accepts connections and closes them without an answer.
 var ErrDropped = errors.New("connection closed without an answer")
 

@@ -11,17 +11,18 @@ type ProblemKind string
 
 // The keys of the problems that a cluster can have only once.
 var (
-	KeyEnsemble    = ProblemKey{Kind: "ensemble"}
-	KeyUnreachable = ProblemKey{Kind: "unreachable"}
-	KeyController  = ProblemKey{Kind: "controller"}
-	KeyStaleEpoch  = ProblemKey{Kind: "controller epoch"}
-	KeyOutdated    = ProblemKey{Kind: "outdated metadata"}
-	KeyVoters      = ProblemKey{Kind: "voters"}
-	KeyBrokersDown = ProblemKey{Kind: "brokers down"}
-	KeyOffline     = ProblemKey{Kind: "offline"}
-	KeyReplicasLag = ProblemKey{Kind: "lagging replicas"}
-	KeyMinISR      = ProblemKey{Kind: "min ISR"}
-	KeyImbalance   = ProblemKey{Kind: "imbalance"}
+	KeyEnsemble     = ProblemKey{Kind: "ensemble"}
+	KeyUnreachable  = ProblemKey{Kind: "unreachable"}
+	KeyController   = ProblemKey{Kind: "controller"}
+	KeyStaleEpoch   = ProblemKey{Kind: "controller epoch"}
+	KeyOutdated     = ProblemKey{Kind: "outdated metadata"}
+	KeyVoters       = ProblemKey{Kind: "voters"}
+	KeyBrokersDown  = ProblemKey{Kind: "brokers down"}
+	KeyOffline      = ProblemKey{Kind: "offline"}
+	KeyReplicasLag  = ProblemKey{Kind: "lagging replicas"}
+	KeyMinISR       = ProblemKey{Kind: "min ISR"}
+	KeyImbalance    = ProblemKey{Kind: "imbalance"}
+	KeyLostMetadata = ProblemKey{Kind: "lost metadata"}
 )
 
 // The kinds of problems whose subject is the ID of a broker.

@@ -75,6 +75,8 @@ func pastDoubt(s *Snapshot, stopping []int32) string {
 	for i := range s.Problems {
 		p := &s.Problems[i]
 		switch {
+		case p.Key == KeyLostMetadata:
+			return "the cluster has lost its metadata"
 		case p.Key.Kind == KindElections && p.Key.Subject == ElectedController:
 			return "the active controller keeps changing"
 		case p.Key.Kind == KindElections:

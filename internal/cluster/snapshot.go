@@ -50,6 +50,8 @@ type Snapshot struct {
 	UnadvertisedAddress string
 	// DualWrite is true if ZooKeeper shows that a KRaft controller has taken over. It is not read while Mode is KRaft.
 	DualWrite bool
+	// LostMetadata is nil unless the cluster has recently lost its metadata.
+	LostMetadata *LostMetadata
 	// OutdatedBroker is a broker that serves older metadata than another one, or nil. Its ID is -1 if it is only known
 	// by a bootstrap address.
 	OutdatedBroker *int32
@@ -113,6 +115,27 @@ type Owners struct {
 	// Groups and Topics contain "" for those without an owner. They include the subjects of all problems.
 	Groups map[string]string
 	Topics map[string]string
+}
+
+// RebuildPeriod is how long a cluster that has lost its metadata must work until it counts as rebuilt on purpose.
+const RebuildPeriod = time.Hour
+
+// LostMetadata describes what a cluster had before it lost its metadata. It is immutable.
+type LostMetadata struct {
+	At       time.Time `json:"at"`
+	FormerID string    `json:"former_id,omitempty"`
+	// Former is zero if the topics were never read.
+	Former Inventory `json:"former,omitzero"`
+	// Working is for how long the cluster has worked normally since then.
+	Working time.Duration `json:"working,omitempty"`
+}
+
+// Inventory is enough of a cluster's metadata to tell whether it is still there.
+type Inventory struct {
+	Topics     int `json:"topics"`
+	Partitions int `json:"partitions"`
+	// Sample contains the IDs of some topics by name. An ID is empty if the release has none.
+	Sample map[string]string `json:"sample,omitempty"`
 }
 
 // FailedElection is an election that did not restore all preferred leaders.

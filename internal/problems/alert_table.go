@@ -15,6 +15,13 @@ func declare(a Alert) *Alert {
 }
 
 var (
+	alertMetadataLost = declare(Alert{
+		Name: "KafkaMetadataLost", Severity: "critical", After: time.Minute, Component: "kafka",
+		HasOwnRule: true,
+		Summary:    "Cluster CLUSTER has lost its metadata",
+		Description: "Cluster CLUSTER has a new cluster ID, or has lost all of its topics at once. Restore the metadata. " +
+			"Do not delete meta.properties or format any disk.",
+	})
 	alertClusterUnreachable = declare(Alert{
 		Name: "KafkaClusterUnreachable", Severity: "critical", After: 2 * time.Minute, Component: "kafka",
 		Refuted:     `kafka_cluster_reachable == 1`,

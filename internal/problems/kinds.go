@@ -29,6 +29,7 @@ type alerts = []*Alert
 
 // kinds are checked and inhibited in this order, so a check can use the problems above it. The last one is the backstop.
 var kinds = []kind{
+	{name: cluster.KeyLostMetadata.Kind, rank: rankUnreachable, check: (*detector).checkLostMetadata, sees: needsNothing, alerts: alerts{alertMetadataLost}},
 	{name: cluster.KeyEnsemble.Kind, subject: SubjectQuorum, rank: rankEnsemble, check: (*detector).checkEnsemble, sees: (*detector).seesEnsemble,
 		alerts: alerts{alertZooKeeperQuorumLost, alertZooKeeperQuorumAtRisk, alertStatusUnknown, alertCollectorFailing}, origins: missingServers},
 	{name: "ensemble leaders", subject: SubjectQuorum, rank: rankEnsemble, check: (*detector).checkLeaders, sees: (*detector).seesServers,

@@ -119,7 +119,7 @@ func (s *Session) noClusterError(ctx context.Context, err error) error {
 	if found := s.findChroots(ctx); len(found) > 0 {
 		advice = "set zookeeper.chroot to " + strings.Join(found, " or ")
 	}
-	return fmt.Errorf("no Kafka cluster is registered under %s%s, %s: %w", s.opts.Chroot, idsPath, advice, err)
+	return fmt.Errorf("%w under %s%s, %s: %w", cluster.ErrNoCluster, s.opts.Chroot, idsPath, advice, err)
 }
 
 // maxChroots limits the search for other chroots.

@@ -273,6 +273,20 @@ groups:
           <<: *diagnosis4
   - name: evenkeel-kafka
     rules:
+      - alert: KafkaMetadataLost
+        expr: |-
+          label_replace(
+            min by (kafka_cluster, cluster, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="KafkaMetadataLost"})
+            <= max by (kafka_cluster, cluster, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="KafkaMetadataLost"})) - 60,
+            "__name__", "KafkaMetadataLost", "", "")
+        keep_firing_for: 5m
+        labels:
+          component: kafka
+          severity: critical
+        annotations:
+          description: Cluster {{ $labels.kafka_cluster }} has a new cluster ID, or has lost all of its topics at once. Restore the metadata. Do not delete meta.properties or format any disk. Since {{ $value | humanizeTimestamp | reReplaceAll `([.][0-9]+)? [+]0000` `` }}.
+          summary: Cluster {{ $labels.kafka_cluster }} has lost its metadata{{ with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
+          <<: *diagnosis1
       - alert: KafkaClusterUnreachable
         expr: |-
           label_replace(

@@ -1,0 +1,107 @@
+package tracking
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
+)
+
+// clusterWith returns a cluster with topics such as "orders" or "orders=ID".
+func clusterWith(id string, topics ...string) *cluster.Snapshot {
+	metadata := clustertest.Metadata()
+	for _, text := range topics {
+		name, topicID, _ := strings.Cut(text, "=")
+		topic := clustertest.Topic(name, clustertest.Part(0, []int32{1}, 1, []int32{1}))
+		topic.ID = topicID
+		metadata.Topics = append(metadata.Topics, topic)
+	}
+	s := clustertest.NewSnapshot(0, metadata, clustertest.Brokers("up up")...)
+	s.ClusterID = id
+	return s
+}
+
+func electedAt(zxid int64, s *cluster.Snapshot) *cluster.Snapshot {
+	s.Controller = cluster.NewResult(cluster.Controller{ID: 1, Exists: true, Named: true, Election: zxid})
+	return s
+}
+
+// follow polls every minute, with a restart before each poll.
+func follow(t *testing.T, m ClusterMemory, s *cluster.Snapshot, address string) (next ClusterMemory) {
+	t.Helper()
+	polled := *s
+	polled.Finished = m.At.Add(time.Minute)
+	data, err := json.Marshal(FollowCluster(m, &polled, []string{address}))
+	if err == nil {
+		err = json.Unmarshal(data, &next)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	return next
+}
+
+func TestLostMetadata(t *testing.T) {
+	const offsets = cluster.OffsetsTopic
+	full := clusterWith("a", offsets, "orders", "payments")
+	unreadable := clustertest.Unreadable(0, errors.New("no session"))
+	empty := clustertest.Unreadable(0, cluster.ErrNoCluster)
+	starting := clusterWith("a")
+	starting.Controller = cluster.NewResult(cluster.Controller{})
+	var many []string
+	for i := range 1000 {
+		many = append(many, fmt.Sprintf("t%04d", i))
+	}
+	for _, test := range []struct {
+		name  string
+		polls []*cluster.Snapshot
+		// want has an L for each poll in which the metadata is lost.
+		want string
+	}{
+		{"new ID, then restored", []*cluster.Snapshot{full, unreadable, clusterWith("b"), unreadable, clusterWith("c"), full, full}, "--LLL--"},
+		{"empty ZooKeeper", []*cluster.Snapshot{empty, full, empty, full}, "--L-"},
+		{"only the ID is restored", []*cluster.Snapshot{full, clusterWith("b"), clusterWith("a")}, "-LL"},
+		{"same ID, and clients create a topic", []*cluster.Snapshot{full, unreadable, clusterWith("a"), clusterWith("a", offsets), full}, "--LL-"},
+		{"created again between polls", []*cluster.Snapshot{clusterWith("a", offsets+"=1", "t=2"), clusterWith("a", offsets+"=3", "t=4")}, "-L"},
+		{"an upgrade adds IDs", []*cluster.Snapshot{clusterWith("", offsets, "t"), clusterWith("a", offsets+"=1", "t=2")}, "--"},
+		{"all own topics are deleted", []*cluster.Snapshot{full, clusterWith("a", offsets)}, "--"},
+		{"the offsets topic is hidden", []*cluster.Snapshot{clusterWith("a", append([]string{offsets}, many...)...), clusterWith("a", many...)}, "--"},
+		{"no internal topics", []*cluster.Snapshot{electedAt(9, clusterWith("", "t")), electedAt(12, clusterWith(""))}, "--"},
+		{"no internal topics, and ZooKeeper starts over", []*cluster.Snapshot{electedAt(90, clusterWith("", "t")), electedAt(12, clusterWith(""))}, "-L"},
+		{"no controller yet", []*cluster.Snapshot{full, starting, full}, "---"},
+	} {
+		m := ClusterMemory{At: clustertest.T0}
+		got := ""
+		for _, s := range test.polls {
+			m = follow(t, m, s, "k:9092")
+			got += map[bool]string{false: "-", true: "L"}[m.Lost != nil]
+		}
+		clustertest.Equal(t, test.name, got, test.want)
+	}
+}
+
+func TestRebuiltCluster(t *testing.T) {
+	old := follow(t, ClusterMemory{At: clustertest.T0}, clusterWith("a", "orders", "payments"), "k:9092")
+	rebuilt := clusterWith("b")
+	clustertest.Equal(t, "at another address", follow(t, old, rebuilt, "new:9092").Lost, nil)
+
+	m := follow(t, old, rebuilt, "k:9092")
+	clustertest.Equal(t, "lost topics", m.Lost.Former.Topics, 2)
+	for range 120 {
+		m = follow(t, m, clustertest.Unreadable(0, errors.New("no session")), "k:9092")
+	}
+	minutes := 0
+	for ; m.Lost != nil && minutes < 120; minutes++ {
+		m = follow(t, m, rebuilt, "k:9092")
+	}
+	clustertest.Equal(t, "minutes of normal operation", minutes, 60)
+
+	rebuilt.IsSinglePoll = true
+	rebuilt.Finished = old.At.Add(48 * time.Hour)
+	clustertest.Equal(t, "a command with an old state file", FollowCluster(old, rebuilt, old.Addresses).Lost, nil)
+}
