@@ -18,7 +18,7 @@ offline="vulnerabilities lives demands model rules dashboards deploy kubernetes 
 # These parts are long, but their few servers are mostly idle. They start at once, outside the limit on JVMs.
 idle="disks denials clients"
 # These parts run side by side. Their clusters start in this order, so the longest tests come first.
-crowded="stalls migration advice runbooks risks probe network notifications elections groups exporter quiet owners page peers releases logins testbed"
+crowded="stalls recurring migration advice runbooks risks probe network notifications elections groups exporter quiet owners page peers releases logins testbed"
 # These parts measure time, so they run one after the other when all other clusters have stopped.
 alone="timing alerts faults"
 # This part is a measurement that takes 20 minutes, so it runs only if it is named.
@@ -84,6 +84,7 @@ part() {
 	releases) tests ./test/acceptance 'OnReleases$|^TestBrokerRestartOnOldKRaft$|^TestRollingUpgrade' ;;
 	groups) tests ./test/acceptance '^Test(FirstDay|OldConsumerStops|ListenerDies|GroupTypes|ConsumerGroupsAllReleases|TransactionsAllReleases|ConsumerGroupsDuringOutageAllReleases|ConsumerGroupsDuringOutage|Transactions)$' ;;
 	disks) tests ./test/acceptance '^Test(DiskFills|OtherFileFillsDisk)$' ;;
+	recurring) tests ./test/acceptance '^Test(RecurringStalls|RecurringElections|EmptiedZooKeeper)$' ;;
 	denials) tests ./test/acceptance '^TestAuthorizerLog$' ;;
 	elections) tests ./test/acceptance '^Test(ElectionInterruptions|SuspendedInstance|ReplacedPod|ManualElection|AutoLeaderRebalance|SeveralInstances|RepeatedRestarts|CrashLoop|InternalTopicsAreElectedLast|KilledEvenkeel|DownForADay|ForgottenReplica|LockNotWritable|ElectionZnodeNotWritable|ElectionWithFailedDisk|ReorderedReplicas|ElectionWithRefusedConnections|ElectionWithFillingDisk|FailedElectionEnds)$' ;;
 	batches) tests ./test/acceptance '^TestElectionBatchSizes$' -parallel 1 ;;

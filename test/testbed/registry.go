@@ -340,6 +340,17 @@ type quiet struct{}
 
 func (quiet) Printf(string, ...any) {}
 
+// CloseZK ends the session of ZK, which opens another one when it is called again. Call it before you replace
+// ZooKeeper's data, because a server refuses clients that have seen later transactions.
+func (c *Cluster) CloseZK() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.zk != nil {
+		c.zk.Close()
+		c.zk = nil
+	}
+}
+
 // Path returns the full path of a Kafka znode, including the chroot.
 func (c *Cluster) Path(znode string) string { return c.spec.Chroot + znode }
 
