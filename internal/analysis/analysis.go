@@ -124,7 +124,7 @@ func (a *Analysis) checkID(s *cluster.Snapshot) {
 		return
 	}
 	if a.clusterID != "" && a.clusterID != s.ClusterID {
-		a.Restore(Saved{Metadata: a.memory}, s.Finished)
+		a.Restore(Saved{Metadata: a.memory, Problems: a.problems.SaveOnly(cluster.KeyLostMetadata, s.Finished)}, s.Finished)
 	}
 	a.clusterID = s.ClusterID
 }

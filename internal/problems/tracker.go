@@ -97,6 +97,14 @@ func (ps *Tracker) Save(s *cluster.Snapshot) Saved {
 	return Saved{At: s.Finished, Problems: s.Problems, Episodes: ps.episodes.save()}
 }
 
+// SaveOnly returns what Restore needs to continue a single problem, if there is one with this key.
+func (ps *Tracker) SaveOnly(key cluster.ProblemKey, now time.Time) Saved {
+	if p := ps.current[key]; p != nil {
+		return Saved{At: now, Problems: []cluster.Problem{p.Problem}}
+	}
+	return Saved{}
+}
+
 // Restore restores saved problems before the first Update, so that their start is known, and also
 // problems that a single poll does not show.
 func (ps *Tracker) Restore(saved Saved, now time.Time) {

@@ -168,7 +168,7 @@ func TestEmptiedZooKeeper(t *testing.T) {
 	startBrokers()
 	m.restart()
 	m.waitForMetrics("the brokers run without topics", time.Minute, "kafka_brokers 2")
-	must(t, m.check(2, "lost its metadata"))
+	must(t, m.check(2, "KafkaMetadataLost has been firing"))
 	must(t, m.check(3, "lost its metadata", "--restart=0"))
 
 	stopAll()
