@@ -88,6 +88,7 @@ func describeProblem(p *cluster.Problem) Problem {
 		Detail:    p.Detail,
 		Seen:      p.Observed,
 		Part:      p.Part,
+		Recurring: p.Recurrence != nil,
 		Alert:     p.Alert,
 		Alerts:    p.ActiveAlerts(),
 	}

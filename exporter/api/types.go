@@ -71,6 +71,8 @@ type Problem struct {
 	Alert     string    `json:"alert"`             // built-in alert for this problem
 	Runbook   string    `json:"runbook,omitempty"`
 	Owner     string    `json:"owner,omitempty"`
+	// Recurring is true if the problem keeps coming back. It is then also listed between its occurrences.
+	Recurring bool `json:"recurring,omitempty"`
 	// Steps are the action as a list, each with at most one command.
 	Steps cluster.Steps `json:"steps,omitempty"`
 	// Alerts report the problem now, or will. The most severe one is the first.

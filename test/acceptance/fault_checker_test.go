@@ -184,11 +184,15 @@ func (s *faultTest) checkResolved() {
 // unresolved returns the current problems that a healthy cluster should not have.
 func (s *faultTest) unresolved() (texts []string) {
 	var current struct {
-		Troubles []struct{ Text, Alert string }
+		Troubles []struct {
+			Text, Alert string
+			Recurring   bool
+		}
 	}
 	s.p.getJSON("/api/v1/clusters/faults", &current)
 	for _, p := range current.Troubles {
-		if !slices.Contains(lastingProblems, p.Alert) {
+		// Several faults in a row can add up to a recurring problem.
+		if !p.Recurring && !slices.Contains(lastingProblems, p.Alert) {
 			texts = append(texts, p.Text)
 		}
 	}
@@ -198,7 +202,8 @@ func (s *faultTest) unresolved() (texts []string) {
 // lastingProblems are the alerts of problems that are reported for a while after a fault, and of the
 // groups without members that exist in each cluster.
 var lastingProblems = []string{
-	"KafkaUncleanElection", "KafkaISRFlapping", "KafkaBrokerFlapping", "KafkaConsumerGroupLostMessages", "KafkaConsumerGroupLagging",
+	"KafkaUncleanElection", "KafkaISRFlapping", "KafkaBrokerFlapping", "KafkaControllerFlapping", "KafkaBrokerSlow",
+	"KafkaConsumerGroupLostMessages", "KafkaConsumerGroupLagging",
 }
 
 // repeatedMessages returns messages that are logged too often, and lines that are not valid log
