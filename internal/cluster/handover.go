@@ -12,6 +12,7 @@ const quorumUnknown = "the controller quorum could not be read"
 // Restarts, predictions, repair plans and elections all depend on it. Stopping are the nodes that are about to stop.
 func ControllerDoubt(s *Snapshot, stopping ...int32) string {
 	controller, isRead := s.Controller.Get()
+	past := pastDoubt(s, stopping)
 	switch {
 	case errors.Is(s.Registrations.Err(), ErrNoController):
 		return "no active controller answers"
@@ -21,8 +22,8 @@ func ControllerDoubt(s *Snapshot, stopping ...int32) string {
 		return "evenkeel could not confirm that a controller is active"
 	case !controller.Exists:
 		return "no controller is active"
-	case pastDoubt(s, stopping) != "":
-		return pastDoubt(s, stopping)
+	case past != "":
+		return past
 	case s.MetadataDoubt() != "":
 		return s.MetadataDoubt()
 	case s.LeaderUnchecked:

@@ -178,6 +178,7 @@ func (s *Snapshot) LosesQuorum(nodes []int32, basis Basis) bool {
 		case b != nil && !isRegistered:
 			// The node may be shutting down.
 		case slices.Contains(unreliableVoters(s), v.ID):
+			// The node may fail again during the restart.
 		case q.caughtUpWithin(v, FetchTimeout):
 			left++
 		}

@@ -69,8 +69,8 @@ var controlAlerts = []string{
 	"KafkaClusterUnreachable", "ZooKeeperQuorumLost", "KafkaStatusUnknown", "KafkaNoController", "KafkaMetadataOutdated",
 }
 
-// pastDoubt returns why earlier polls speak against moving leaders or stopping nodes, or "". A problem that keeps
-// occurring at the stopping nodes themselves does not count.
+// pastDoubt returns why earlier polls speak against moving leaders or stopping nodes, or "". A recurring problem
+// does not count if it only occurs at the stopping nodes.
 func pastDoubt(s *Snapshot, stopping []int32) string {
 	for i := range s.Problems {
 		p := &s.Problems[i]

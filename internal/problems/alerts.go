@@ -34,8 +34,8 @@ type Alert struct {
 	Summary     string
 	Description string
 
-	// HasOwnRule is true if the check decides when a condition that comes and goes is a problem.
-	HasOwnRule bool
+	// NeverRecurs exempts the alert from the rule for recurring problems.
+	NeverRecurs bool
 
 	Disabled bool
 }
@@ -68,7 +68,7 @@ func (alerts Alerts) exceeds(alert *Alert, value float64) bool {
 // mayRecur reports whether the rule for recurring problems applies to an alert.
 func (alerts Alerts) mayRecur(name string) bool {
 	a := alerts[name]
-	return a.After > 0 && !a.Disabled && !a.HasOwnRule
+	return a.After > 0 && !a.Disabled && !a.NeverRecurs
 }
 
 // AlertNames returns the names of all alerts, the most important first.

@@ -38,29 +38,51 @@ type occurrence struct {
 	End   time.Time `json:"end"`
 }
 
+// tally sums up occurrences.
+type tally struct {
+	Since time.Time     `json:"since"`
+	Count int           `json:"count"`
+	Total time.Duration `json:"total"`
+}
+
+func (t *tally) add(o occurrence) {
+	t.Since = cmp.Or(t.Since, o.Start)
+	t.Count++
+	t.Total += o.End.Sub(o.Start)
+}
+
 // episode contains the recent occurrences of one condition.
 type episode struct {
 	episodeKey
 	// Occurrences are sorted by time. The last one is still going on if IsPresent is true.
 	Occurrences []occurrence `json:"occurrences"`
 	IsPresent   bool         `json:"present,omitempty"`
-	// Firing is the alert as it began to fire, and Fired is the last poll in which it did. Both are zero once it has resolved.
+	// Earlier contains the occurrences of a recurring problem that have left the window.
+	Earlier tally `json:"earlier,omitzero"`
+	// Firing is the alert as it began to fire, and Fired is the last poll in which it did. If the condition returns
+	// while the rules still keep the alert, it goes on firing without a new delay.
 	Firing cluster.AlertState `json:"firing,omitzero"`
 	Fired  time.Time          `json:"fired,omitzero"`
-	// Problem is nil unless the episode is recurring, which it is at least until Until. It is the problem as last Seen.
+	// Problem is nil unless the episode is recurring. It is the problem as it was last Seen.
 	Problem *cluster.Problem `json:"problem,omitempty"`
 	Seen    time.Time        `json:"seen,omitzero"`
-	Until   time.Time        `json:"until,omitzero"`
 }
 
 func (e *episode) last() *occurrence { return &e.Occurrences[len(e.Occurrences)-1] }
 
-// held returns for how long the condition has held since a time, with a limit for each occurrence.
-func (e *episode) held(since time.Time, limit time.Duration) (total time.Duration) {
+// hasHeldEnough applies the rule for recurring problems.
+func (e *episode) hasHeldEnough(now time.Time, delay time.Duration) bool {
+	windowStart := now.Add(-windowDelays * delay)
+	var total time.Duration
 	for _, o := range e.Occurrences {
-		total += min(o.End.Sub(o.Start), max(o.End.Sub(since), 0), limit)
+		total += min(o.End.Sub(o.Start), max(o.End.Sub(windowStart), 0), delay)
 	}
-	return total
+	return total >= heldDelays*delay
+}
+
+// isResumed reports whether the alert is still firing because of an earlier occurrence.
+func (e *episode) isResumed() bool {
+	return e.IsPresent && !e.Fired.IsZero() && e.Firing.Fires.Before(e.last().Start)
 }
 
 // advance counts the time since the last poll, and drops the occurrences that are too old to matter.
@@ -70,6 +92,9 @@ func (e *episode) advance(now time.Time, delay time.Duration) {
 	}
 	e.IsPresent = false
 	for len(e.Occurrences) > 1 && now.Sub(e.Occurrences[0].End) >= windowDelays*delay {
+		if e.Problem != nil {
+			e.Earlier.add(e.Occurrences[0])
+		}
 		e.Occurrences = e.Occurrences[1:]
 	}
 	if e.Problem == nil && now.Sub(e.Fired) >= KeepFiring {
@@ -81,12 +106,9 @@ func (e *episode) advance(now time.Time, delay time.Duration) {
 // observe notes that the condition holds. The problem and the state of its alert are those of this occurrence alone.
 func (e *episode) observe(p *cluster.Problem, state cluster.AlertState, now time.Time, delay time.Duration) {
 	e.IsPresent = true
-	if state.Active && e.held(now.Add(-windowDelays*delay), delay) >= heldDelays*delay {
-		e.Until = now.Add(quietDelays * delay)
-	}
 	switch {
-	case !now.Before(e.Until):
-		e.Problem = nil
+	case e.Problem == nil && !state.Active, e.Problem == nil && !e.hasHeldEnough(now, delay):
+		// The problem is not recurring, or another alert reports it.
 	case e.Problem != nil && e.Problem.Key != p.Key && e.Problem.Rank < p.Rank && now.Sub(e.Seen) < quietDelays*delay:
 		// A broker that keeps failing stays the problem while its replicas catch up.
 	case e.Problem != nil && !p.Observed:
@@ -97,7 +119,7 @@ func (e *episode) observe(p *cluster.Problem, state cluster.AlertState, now time
 	}
 	switch {
 	case !e.Fired.IsZero():
-		e.Firing.Severity = state.Severity
+		e.Firing.Severity = cmp.Or(state.Severity, e.Firing.Severity)
 	case state.Active && !now.Before(state.Fires):
 		e.Firing = state
 	case e.Problem != nil:
@@ -179,14 +201,15 @@ func (es *episodes) update(d *detector, current []cluster.Problem, isFirstPoll b
 	problemOf := map[episodeKey]cluster.ProblemKey{}
 	for i := range current {
 		p := &current[i]
-		for _, state := range p.Alerts {
+		for _, state := range countedAlerts(p) {
 			if !d.alerts.mayRecur(state.Name) {
 				continue
 			}
 			for _, from := range d.originsOf(p) {
 				key := episodeKey{Alert: state.Name, Subject: state.Subject, Origin: from}
 				// The most important problem comes first, and stands for any others.
-				if e := es.extend(key, wasPresent[key], now); !e.IsPresent {
+				e := es.extend(key, wasPresent[key], now)
+				if !e.IsPresent {
 					e.observe(p, state, now, d.alerts[state.Name].After)
 					problemOf[key] = p.Key
 				}
@@ -199,11 +222,20 @@ func (es *episodes) update(d *detector, current []cluster.Problem, isFirstPoll b
 		switch {
 		case e.Problem != nil:
 			firing[e.Problem.Key] = append(firing[e.Problem.Key], e)
-		case e.IsPresent && !e.Fired.IsZero() && e.Firing.Fires.Before(e.last().Start):
+		case e.isResumed():
 			firing[problemOf[e.episodeKey]] = append(firing[problemOf[e.episodeKey]], e)
 		}
 	}
 	return firing
+}
+
+// countedAlerts returns the alerts whose time a problem adds to. A loss of ZooKeeper's quorum hides that no controller
+// can work, and may be followed by a time without one.
+func countedAlerts(p *cluster.Problem) []cluster.AlertState {
+	if p.Alert == alertZooKeeperQuorumLost.Name {
+		return append(slices.Clip(p.Alerts), cluster.AlertState{Name: alertNoController.Name})
+	}
+	return p.Alerts
 }
 
 // extend returns an episode whose last occurrence lasts until now.
@@ -224,14 +256,19 @@ func (es *episodes) extend(key episodeKey, wasPresent bool, now time.Time) *epis
 func (es *episodes) expire(d *detector) {
 	now := d.snapshot.Started
 	for key, e := range es.all {
-		if e.IsPresent {
+		delay := d.alerts[key.Alert].After
+		absence := now.Sub(e.last().End)
+		if absence < quietDelays*delay {
 			continue
 		}
-		if e.Problem != nil && !now.Before(e.Until) && kindOf(e.Problem.Key).sees(d, e.Problem) {
-			e.Problem = nil
-			e.Fired = now
+		if e.Problem != nil && !kindOf(e.Problem.Key).sees(d, e.Problem) {
+			continue
 		}
-		if e.Problem == nil && now.Sub(e.last().End) >= windowDelays*d.alerts[key.Alert].After {
+		e.Problem = nil
+		e.Earlier = tally{}
+		// An outage that has alerted by itself is over now. The next one may be part of another rolling restart.
+		e.Occurrences = slices.DeleteFunc(e.Occurrences, func(o occurrence) bool { return o.End.Sub(o.Start) >= delay })
+		if len(e.Occurrences) == 0 || absence >= windowDelays*delay {
 			delete(es.all, key)
 		}
 	}

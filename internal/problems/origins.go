@@ -2,6 +2,7 @@ package problems
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
@@ -30,7 +31,9 @@ func (d *detector) originsOf(p *cluster.Problem) []origin {
 	return origins
 }
 
-func subjectOrigin(p *cluster.Problem) origin { return origin{Node: noNode, Name: p.Key.String()} }
+func subjectOrigin(p *cluster.Problem) origin {
+	return origin{Node: noNode, Name: strings.TrimSpace(p.Key.Subject + " " + p.Key.Item)}
+}
 
 func (d *detector) brokerOrigins(ids []int32) (origins []origin) {
 	for _, id := range ids {

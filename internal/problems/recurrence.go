@@ -47,10 +47,14 @@ func (d *detector) absentProblem(e *episode) cluster.Problem {
 	p.Steps = nil
 	p.Command = ""
 	p.Copies = nil
-	p.Action = "The problem is not present at the moment, but is likely to return. " +
-		"To find the cause, check the servers' logs around the time when it last occurred."
-	p.Observed = kindOf(p.Key).sees(d, &p)
+	p.Action = "The problem has passed, but is likely to return. To find the cause, check the servers' logs around the time when it last occurred. " +
+		"Do NOT wipe any server's disk, and run evenkeel check --restart before you stop a broker or a controller."
+	p.Observed = true
 	p.UncheckedSince = time.Time{}
+	if !kindOf(p.Key).sees(d, &p) {
+		p.UncheckedSince = e.last().End
+		cluster.MarkUnchecked(&p, d.snapshot.Finished, namedSubjects[SubjectOf(p.Key)].exclusion)
+	}
 	return p
 }
 
@@ -79,20 +83,27 @@ func (p *finding) markRecurring(recurring []*episode, isAbsent bool, now time.Ti
 	if isDescribed {
 		return
 	}
-	// A milder form must not hide what recurs, as one missing ZooKeeper server would between two losses of the quorum.
-	if !e.IsPresent && p.Alert == e.Alert {
-		p.Text = e.Problem.Text
+	switch {
+	case isAbsent:
+		p.Text += " (recurring, but not at the moment)"
+	case !e.IsPresent && p.Alert == e.Alert:
+		// A milder form must not hide what recurs, as one missing ZooKeeper server would between two losses of the quorum.
+		p.Reason = strings.TrimSuffix("at the moment: "+p.Text+"; "+p.Reason, "; ")
+		p.Text = e.Problem.Text + " (recurring, but not at the moment)"
 		p.Effects = e.Problem.Effects
+	default:
+		p.Text += " (recurring)"
 	}
-	p.Text += " (recurring)"
 	p.Reason = strings.TrimSuffix(e.describe(now)+"; "+p.Reason, "; ")
 }
 
 func (e *episode) describe(now time.Time) string {
-	first := e.Occurrences[0].Start
-	times := cluster.Plural(len(e.Occurrences), "time", "times")
-	total := e.held(first, now.Sub(first))
-	text := fmt.Sprintf("it occurred %s in the last %s, for %s in total", times, cluster.Duration(now.Sub(first)), cluster.Duration(total))
+	all := e.Earlier
+	for _, o := range e.Occurrences {
+		all.add(o)
+	}
+	text := fmt.Sprintf("it occurred %s in the last %s, for about %s in total",
+		cluster.Plural(all.Count, "time", "times"), cluster.Duration(now.Sub(all.Since)), cluster.Duration(all.Total))
 	if !e.Seen.Equal(now) {
 		text += ", most recently at " + inUTC(e.Seen)
 	}

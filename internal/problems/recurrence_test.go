@@ -116,6 +116,25 @@ func TestRecurringProblemEnds(t *testing.T) {
 	}
 }
 
+// Neither phase of the outage lasts for a third of the time.
+func TestLostQuorumCountsAsNoController(t *testing.T) {
+	w := newWatched()
+	for poll := range 8 * 8 {
+		s := withoutFollowers(time.Duration(poll) * recurrencePoll)
+		server := cluster.Server{Name: "z", Mode: cluster.ModeStandalone, Status: cluster.ServerOK}
+		switch poll % 8 {
+		case 0, 1:
+			server = cluster.Server{Name: "z", Mode: cluster.ModeNotServing, Status: cluster.ServerNotServing}
+		case 2, 3:
+			s.Controller = cluster.NewResult(cluster.Controller{})
+		}
+		s.Ensemble = &cluster.Ensemble{Servers: []cluster.Server{server}}
+		w.poll(s)
+	}
+	clustertest.Equal(t, "firing", isFiring(w.last, alertNoController), true)
+	clustertest.Equal(t, "problems", len(w.last.Problems), 1)
+}
+
 func TestLeadersKeepChanging(t *testing.T) {
 	roles := map[string]func(s *cluster.Snapshot, leader int32, epoch int64){
 		cluster.ElectedController: func(s *cluster.Snapshot, leader int32, epoch int64) {
