@@ -17,7 +17,7 @@ type Analysis struct {
 	alerts problems.Alerts
 
 	clusterID string
-	memory    tracking.ClusterMemory
+	loss      tracking.LossDetector
 	// previous and lastWithMetadata are empty snapshots until there is one.
 	previous         *cluster.Snapshot
 	lastWithMetadata *cluster.Snapshot
@@ -98,8 +98,7 @@ func (a *Analysis) Update(r Reading) Result {
 		s.Summary = cluster.Summarize(metadata, s.Brokers)
 		a.lastWithMetadata = s
 	}
-	a.memory = tracking.FollowCluster(a.memory, s, a.cfg.Addresses())
-	s.LostMetadata = a.memory.Lost
+	s.LostMetadata = a.loss.Observe(s, a.cfg.Addresses())
 	a.observeDisks(s, r.LogDirsRead)
 	a.counters.Excluded = a.excluded(r.HasExcluded)
 	changes := tracking.Compare(a.previous, s)
@@ -124,7 +123,7 @@ func (a *Analysis) checkID(s *cluster.Snapshot) {
 		return
 	}
 	if a.clusterID != "" && a.clusterID != s.ClusterID {
-		a.Restore(Saved{Metadata: a.memory, Problems: a.problems.SaveOnly(cluster.KeyLostMetadata, s.Finished)}, s.Finished)
+		a.Restore(Saved{Fingerprint: a.loss.Fingerprint, Problems: a.problems.SaveOnly(cluster.KeyLostMetadata, s.Finished)}, s.Finished)
 	}
 	a.clusterID = s.ClusterID
 }
@@ -165,7 +164,6 @@ func (a *Analysis) ignores(subject problems.Subject, name string) bool {
 type Saved struct {
 	// ID is the one that Kafka has given the cluster. It is empty if unknown.
 	ID        string                          `json:"id,omitempty"`
-	Metadata  tracking.ClusterMemory          `json:"metadata,omitzero"`
 	Brokers   tracking.KnownBrokers           `json:"known_brokers"`
 	Problems  problems.Saved                  `json:"problems,omitzero"`
 	History   cluster.SavedHistory            `json:"history,omitzero"`
@@ -173,6 +171,8 @@ type Saved struct {
 	Traffic   map[string]cluster.TopicTraffic `json:"traffic,omitempty"`
 	Disks     tracking.SavedDisks             `json:"disks,omitempty"`
 	Permitted map[cluster.Source]Permitted    `json:"permitted,omitempty"`
+	// Fingerprint shows whether the cluster has lost its metadata.
+	Fingerprint tracking.Fingerprint `json:"fingerprint,omitzero"`
 	// BelowMinISR contains min.insync.replicas of the topics that have a partition below it.
 	BelowMinISR map[string]int `json:"below_min_isr,omitempty"`
 	// Refusing contains the addresses of the brokers that accept no new connections.
@@ -193,13 +193,13 @@ type Permitted struct {
 func (a *Analysis) Save(s *cluster.Snapshot) Saved {
 	return Saved{
 		ID:       a.clusterID,
-		Metadata: a.memory,
 		Problems: a.problems.Save(s),
 		History:  s.History.SavedHistory,
 		Groups:   a.progress.Memory(),
 		Traffic:  s.Traffic.Topics,
 		Disks:    a.disks.Saved(),
 
+		Fingerprint:   a.loss.Fingerprint,
 		BelowMinISR:   a.belowMinISR,
 		Risks:         s.RiskFindings(),
 		Transactions:  s.Transactions.Lasting,
@@ -210,7 +210,7 @@ func (a *Analysis) Save(s *cluster.Snapshot) Saved {
 // Restore replaces what the analysis knows about the cluster. Only the counters of the metrics stay.
 func (a *Analysis) Restore(saved Saved, now time.Time) {
 	a.clusterID = saved.ID
-	a.memory = saved.Metadata
+	a.loss = tracking.LossDetector{Fingerprint: saved.Fingerprint}
 	a.previous = &cluster.Snapshot{}
 	a.lastWithMetadata = &cluster.Snapshot{}
 	a.counters.Restore(saved.History, now)

@@ -132,7 +132,8 @@ type LostMetadata struct {
 
 // Inventory is enough of a cluster's metadata to tell whether it is still there.
 type Inventory struct {
-	Topics     int `json:"topics"`
+	Topics int `json:"topics"`
+	// Partitions does not count those of internal topics.
 	Partitions int `json:"partitions"`
 	// Sample contains the IDs of some topics by name. An ID is empty if the release has none.
 	Sample map[string]string `json:"sample,omitempty"`

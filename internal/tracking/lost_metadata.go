@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
@@ -17,42 +18,81 @@ const (
 	maxCommandGap = 24 * time.Hour
 )
 
-// ClusterMemory is what shows whether the cluster at some addresses still has its metadata. It is immutable.
-type ClusterMemory struct {
+// Fingerprint is what shows whether the cluster at some addresses is still the same. It is immutable.
+type Fingerprint struct {
 	Addresses []string  `json:"addresses"`
 	At        time.Time `json:"at"`
 	ID        string    `json:"id,omitempty"`
 	// Election is that of the active controller. It only falls if the metadata was lost, or in a migration.
-	Election  int64                 `json:"election,omitempty"`
-	Inventory cluster.Inventory     `json:"inventory,omitzero"`
-	Lost      *cluster.LostMetadata `json:"lost,omitempty"`
+	Election  int64             `json:"election,omitempty"`
+	Inventory cluster.Inventory `json:"inventory,omitzero"`
+	// Lost stays after the cluster counts as rebuilt, so that a late restore is not taken for another loss.
+	Lost *cluster.LostMetadata `json:"lost,omitempty"`
 }
 
-// FollowCluster returns the memory after a poll of the cluster at the configured addresses.
-func FollowCluster(m ClusterMemory, s *cluster.Snapshot, addresses []string) ClusterMemory {
-	addresses = slices.Sorted(slices.Values(addresses))
-	elapsed := s.Finished.Sub(m.At)
-	isOutdated := s.IsSinglePoll && elapsed > maxCommandGap
-	if isOutdated || !slices.Equal(m.Addresses, addresses) {
-		m = ClusterMemory{Addresses: addresses}
+// LossDetector notices that a cluster has lost its metadata. It is not safe for concurrent use.
+type LossDetector struct {
+	Fingerprint
+	// known has all topics of the inventory. It is nil after a restart.
+	known *cluster.TopicMetadata
+}
+
+// Observe adds a poll of the cluster at the configured addresses. It returns nil unless the metadata is lost.
+func (d *LossDetector) Observe(s *cluster.Snapshot, addresses []string) *cluster.LostMetadata {
+	elapsed := s.Finished.Sub(d.At)
+	if s.IsSinglePoll && elapsed > maxCommandGap {
+		*d = LossDetector{}
 	}
-	hasNewID := m.ID != "" && s.ClusterID != "" && m.ID != s.ClusterID
+	d.useAddresses(addresses)
+	hasNewID := d.ID != "" && s.ClusterID != "" && d.ID != s.ClusterID
 	switch {
-	case m.Lost != nil:
-		m.Lost = followLoss(*m.Lost, s, elapsed)
-	case hasNewID || m.hasLostTopics(s):
-		m.Lost = &cluster.LostMetadata{At: s.Finished, FormerID: m.ID, Former: m.Inventory}
+	case d.Lost != nil && isRestored(d.Lost, s):
+		*d = LossDetector{Fingerprint: Fingerprint{Addresses: d.Addresses}}
+	case hasNewID || d.hasLostTopics(s):
+		d.addLoss(s)
+	case d.isLost() && isWorking(s) && elapsed > 0 && elapsed <= cluster.MaxSavedAge:
+		d.Lost = new(*d.Lost)
+		d.Lost.Working += elapsed
 	}
-	if hasNewID {
-		m.Inventory = cluster.Inventory{}
-	}
-	m.At = s.Finished
-	m.ID = cmp.Or(s.ClusterID, m.ID)
+	d.At = s.Finished
+	d.ID = cmp.Or(s.ClusterID, d.ID)
 	if showsAllTopics(s) {
-		m.Election = activeController(s).Election
-		m.Inventory = inventoryOf(s)
+		d.known, _ = s.Metadata.Get()
+		d.Election = activeController(s).Election
+		d.Inventory = inventoryOf(d.known)
 	}
-	return m
+	if !d.isLost() {
+		return nil
+	}
+	return d.Lost
+}
+
+func (d *LossDetector) isLost() bool { return d.Lost != nil && d.Lost.Working < cluster.RebuildPeriod }
+
+// useAddresses starts again if the addresses have changed. A loss stays as long as one of them does.
+func (d *LossDetector) useAddresses(addresses []string) {
+	addresses = slices.Sorted(slices.Values(addresses))
+	if slices.Equal(d.Addresses, addresses) {
+		return
+	}
+	next := Fingerprint{Addresses: addresses}
+	if slices.ContainsFunc(addresses, func(a string) bool { return slices.Contains(d.Addresses, a) }) {
+		next.Lost = d.Lost
+	}
+	*d = LossDetector{Fingerprint: next}
+}
+
+// addLoss keeps describing the original cluster if that is still being missed, or if its ID has returned.
+func (d *LossDetector) addLoss(s *cluster.Snapshot) {
+	lost := cluster.LostMetadata{At: s.Finished, FormerID: d.ID, Former: d.Inventory}
+	hasFormerID := d.Lost != nil && d.ID != s.ClusterID && d.Lost.FormerID == s.ClusterID
+	if d.isLost() || hasFormerID {
+		lost = *d.Lost
+		lost.Working = 0
+	}
+	d.Lost = &lost
+	d.Inventory = cluster.Inventory{}
+	d.known = nil
 }
 
 // showsAllTopics is false while a broker may not have received its metadata yet.
@@ -63,49 +103,54 @@ func showsAllTopics(s *cluster.Snapshot) bool {
 	return s.Reachable() && cluster.ShowsDeletions(s) && s.OutdatedBroker == nil
 }
 
-// hasLostTopics reports whether all topics are gone, and nobody can have deleted them.
-func (m *ClusterMemory) hasLostTopics(s *cluster.Snapshot) bool {
-	if len(m.Inventory.Sample) == 0 {
+func isWorking(s *cluster.Snapshot) bool { return showsAllTopics(s) && s.Summary.Offline == 0 }
+
+// hasLostTopics reports whether the topics are gone, and nobody can have deleted them.
+func (d *LossDetector) hasLostTopics(s *cluster.Snapshot) bool {
+	if len(d.Inventory.Sample) == 0 {
 		return false
 	}
 	if errors.Is(s.Registrations.Err(), cluster.ErrNoCluster) {
 		return true
 	}
-	if !showsAllTopics(s) || hasAnyOf(s, m.Inventory) {
+	if !showsAllTopics(s) {
 		return false
 	}
-	_, hadOffsetsTopic := m.Inventory.Sample[cluster.OffsetsTopic]
+	metadata, _ := s.Metadata.Get()
+	// Without topic IDs, a topic that a client has created again looks like the old one.
 	election := activeController(s).Election
-	hasStartedOver := election != 0 && election < m.Election
-	return hadOffsetsTopic || hasStartedOver
-}
-
-// followLoss returns nil once the metadata is restored, or the cluster has worked without it for long enough.
-func followLoss(lost cluster.LostMetadata, s *cluster.Snapshot, elapsed time.Duration) *cluster.LostMetadata {
-	isWorking := showsAllTopics(s) && s.Summary.Offline == 0
-	if isWorking && elapsed > 0 && elapsed <= cluster.MaxSavedAge {
-		lost.Working += elapsed
+	if election != 0 && election < d.Election && 2*len(metadata.Topics) <= d.Inventory.Topics {
+		return true
 	}
-	if lost.Working >= cluster.RebuildPeriod || isRestored(&lost, s) {
-		return nil
+	isKnown := func(t cluster.Topic) bool {
+		old, _ := sameTopic(d.known, &t)
+		return old != nil
 	}
-	return &lost
+	if hasAnyOf(metadata, d.Inventory) || slices.ContainsFunc(metadata.Topics, isKnown) {
+		return false
+	}
+	for name := range d.Inventory.Sample {
+		if isKafkasTopic(name) {
+			return true
+		}
+	}
+	return false
 }
 
 // isRestored also counts the partitions, because clients may have created some topics again under their old names.
 func isRestored(lost *cluster.LostMetadata, s *cluster.Snapshot) bool {
-	if !s.Metadata.OK() || s.ClusterID != lost.FormerID {
+	metadata, ok := s.Metadata.Get()
+	if !ok || s.ClusterID != lost.FormerID {
 		return false
 	}
 	if len(lost.Former.Sample) == 0 {
 		return true
 	}
-	return hasAnyOf(s, lost.Former) && 2*inventoryOf(s).Partitions > lost.Former.Partitions
+	return hasAnyOf(metadata, lost.Former) && 10*inventoryOf(metadata).Partitions >= 9*lost.Former.Partitions
 }
 
-// hasAnyOf reports whether a topic of an inventory still exists. The snapshot must have metadata.
-func hasAnyOf(s *cluster.Snapshot, inventory cluster.Inventory) bool {
-	metadata, _ := s.Metadata.Get()
+// hasAnyOf reports whether a topic in the sample of an inventory still exists.
+func hasAnyOf(metadata *cluster.TopicMetadata, inventory cluster.Inventory) bool {
 	for name, id := range inventory.Sample {
 		if old, _ := sameTopic(metadata, &cluster.Topic{Name: name, ID: id}); old != nil {
 			return true
@@ -114,14 +159,17 @@ func hasAnyOf(s *cluster.Snapshot, inventory cluster.Inventory) bool {
 	return false
 }
 
-// inventoryOf samples the offsets topic, and others from all over the alphabet. The snapshot must have metadata.
-func inventoryOf(s *cluster.Snapshot) cluster.Inventory {
-	metadata, _ := s.Metadata.Get()
+func isKafkasTopic(topic string) bool { return strings.HasPrefix(topic, "__") }
+
+// inventoryOf samples Kafka's internal topics, and others from all over the alphabet.
+func inventoryOf(metadata *cluster.TopicMetadata) cluster.Inventory {
 	inventory := cluster.Inventory{Topics: len(metadata.Topics), Sample: map[string]string{}}
 	for i := range metadata.Topics {
 		t := &metadata.Topics[i]
-		inventory.Partitions += len(t.Partitions)
-		isSampled := i%(len(metadata.Topics)/sampleSize+1) == 0 || t.Name == cluster.OffsetsTopic
+		if !isKafkasTopic(t.Name) {
+			inventory.Partitions += len(t.Partitions)
+		}
+		isSampled := i%(len(metadata.Topics)/sampleSize+1) == 0 || isKafkasTopic(t.Name)
 		if isSampled && !t.Deleting {
 			inventory.Sample[t.Name] = t.ID
 		}

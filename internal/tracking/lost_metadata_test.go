@@ -32,11 +32,13 @@ func electedAt(zxid int64, s *cluster.Snapshot) *cluster.Snapshot {
 }
 
 // follow polls every minute, with a restart before each poll.
-func follow(t *testing.T, m ClusterMemory, s *cluster.Snapshot, address string) (next ClusterMemory) {
+func follow(t *testing.T, m Fingerprint, s *cluster.Snapshot, addresses ...string) (next Fingerprint) {
 	t.Helper()
 	polled := *s
 	polled.Finished = m.At.Add(time.Minute)
-	data, err := json.Marshal(FollowCluster(m, &polled, []string{address}))
+	d := LossDetector{Fingerprint: m}
+	d.Observe(&polled, addresses)
+	data, err := json.Marshal(d.Fingerprint)
 	if err == nil {
 		err = json.Unmarshal(data, &next)
 	}
@@ -73,9 +75,13 @@ func TestLostMetadata(t *testing.T) {
 		{"the offsets topic is hidden", []*cluster.Snapshot{clusterWith("a", append([]string{offsets}, many...)...), clusterWith("a", many...)}, "--"},
 		{"no internal topics", []*cluster.Snapshot{electedAt(9, clusterWith("", "t")), electedAt(12, clusterWith(""))}, "--"},
 		{"no internal topics, and ZooKeeper starts over", []*cluster.Snapshot{electedAt(90, clusterWith("", "t")), electedAt(12, clusterWith(""))}, "-L"},
+		{"no IDs, and a client creates the offsets topic", []*cluster.Snapshot{
+			electedAt(90, clusterWith("", offsets, "t")), electedAt(12, clusterWith("", offsets)), electedAt(12, clusterWith("", offsets)),
+		}, "-LL"},
+		{"only transactions", []*cluster.Snapshot{clusterWith("a", "__transaction_state", "t"), clusterWith("a")}, "-L"},
 		{"no controller yet", []*cluster.Snapshot{full, starting, full}, "---"},
 	} {
-		m := ClusterMemory{At: clustertest.T0}
+		m := Fingerprint{At: clustertest.T0}
 		got := ""
 		for _, s := range test.polls {
 			m = follow(t, m, s, "k:9092")
@@ -86,7 +92,7 @@ func TestLostMetadata(t *testing.T) {
 }
 
 func TestRebuiltCluster(t *testing.T) {
-	old := follow(t, ClusterMemory{At: clustertest.T0}, clusterWith("a", "orders", "payments"), "k:9092")
+	old := follow(t, Fingerprint{At: clustertest.T0}, clusterWith("a", "orders", "payments"), "k:9092")
 	rebuilt := clusterWith("b")
 	clustertest.Equal(t, "at another address", follow(t, old, rebuilt, "new:9092").Lost, nil)
 
@@ -95,13 +101,29 @@ func TestRebuiltCluster(t *testing.T) {
 	for range 120 {
 		m = follow(t, m, clustertest.Unreadable(0, errors.New("no session")), "k:9092")
 	}
+	clustertest.Equal(t, "after adding an address", follow(t, m, rebuilt, "k:9092", "new:9092").Lost != nil, true)
+	for range 59 {
+		m = follow(t, m, clusterWith("c"), "k:9092")
+	}
+	m = follow(t, m, rebuilt, "k:9092")
 	minutes := 0
-	for ; m.Lost != nil && minutes < 120; minutes++ {
+	for ; (&LossDetector{Fingerprint: m}).isLost() && minutes < 120; minutes++ {
 		m = follow(t, m, rebuilt, "k:9092")
 	}
-	clustertest.Equal(t, "minutes of normal operation", minutes, 60)
+	clustertest.Equal(t, "minutes of normal operation since the last new ID", minutes, 60)
+	clustertest.Equal(t, "after a late restore", follow(t, m, clusterWith("a", "orders", "payments"), "k:9092").Lost, nil)
 
 	rebuilt.IsSinglePoll = true
 	rebuilt.Finished = old.At.Add(48 * time.Hour)
-	clustertest.Equal(t, "a command with an old state file", FollowCluster(old, rebuilt, old.Addresses).Lost, nil)
+	clustertest.Equal(t, "a command with an old state file", (&LossDetector{Fingerprint: old}).Observe(rebuilt, old.Addresses), nil)
+}
+
+func TestTopicOutsideTheSampleRefutesLoss(t *testing.T) {
+	topics := []string{cluster.OffsetsTopic}
+	for i := range 1000 {
+		topics = append(topics, fmt.Sprintf("t%04d=%d", i, i))
+	}
+	d := LossDetector{}
+	d.Observe(clusterWith("a", topics...), []string{"k:9092"})
+	clustertest.Equal(t, "lost", d.Observe(clusterWith("a", topics[2]), []string{"k:9092"}), nil)
 }

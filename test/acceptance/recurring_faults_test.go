@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -102,9 +103,9 @@ func TestRecurringStalls(t *testing.T) {
 	stallBroker()
 	m.waitForCheck(0)
 	m.restart()
-	m.repeatUntilNotified(12*time.Minute, stallBroker, "/alertmanager", "KafkaUnderMinISR", "(recurring)", "acks=all fail", "it occurred")
+	m.repeatUntilNotified(12*time.Minute, stallBroker, "/alertmanager", "KafkaUnderMinISR", "(recurring", "acks=all fail", "it occurred")
 	m.waitForMetrics("broker 2 is back in sync", time.Minute, "kafka_under_min_isr_partitions 0")
-	must(t, m.check(2, "(recurring)"))
+	must(t, m.check(2, "(recurring"))
 }
 
 func TestRecurringElections(t *testing.T) {
@@ -134,7 +135,11 @@ func TestEmptiedZooKeeper(t *testing.T) {
 	m := monitorWithPager(t, fmt.Sprintf("zookeeper: {servers: [%s]}", c.ZooKeeperConnect()), "")
 	zooKeeper := c.ZooKeeper(0)
 	data := filepath.Join(filepath.Dir(zooKeeper.PropertiesFile()), "data", "version-2")
-	backups := map[string]string{data: filepath.Join(t.TempDir(), "zookeeper")}
+	backup := filepath.Join(t.TempDir(), "version-2")
+	metaFile := func(b *testbed.Server) string { return filepath.Join(b.LogDirs()[0], "meta.properties") }
+	formerMeta, err := os.ReadFile(metaFile(c.Broker(0)))
+	must(t, err)
+	clusterID := regexp.MustCompile(`cluster\.id=.*`)
 	stopAll := func() {
 		for _, s := range append(c.Brokers(), zooKeeper) {
 			must(t, s.Kill())
@@ -148,12 +153,7 @@ func TestEmptiedZooKeeper(t *testing.T) {
 	}
 
 	stopAll()
-	for _, b := range c.Brokers() {
-		backups[b.LogDirs()[0]] = filepath.Join(t.TempDir(), "broker")
-	}
-	for dir, backup := range backups {
-		must(t, os.CopyFS(backup, os.DirFS(dir)))
-	}
+	must(t, os.CopyFS(backup, os.DirFS(data)))
 	must(t, os.RemoveAll(data))
 	must(t, zooKeeper.Start(ctx))
 	m.repeatUntilNotified(4*time.Minute, func() { time.Sleep(time.Second) }, "/alertmanager", "KafkaMetadataLost", "1 topic was lost", "meta.properties")
@@ -163,7 +163,7 @@ func TestEmptiedZooKeeper(t *testing.T) {
 	m.waitFor("both IDs are named", time.Minute, func() error { return m.check(2, "cluster ID changed from") })
 
 	for _, b := range c.Brokers() {
-		must(t, os.Remove(filepath.Join(b.LogDirs()[0], "meta.properties")))
+		must(t, os.Remove(metaFile(b)))
 	}
 	startBrokers()
 	m.restart()
@@ -172,9 +172,12 @@ func TestEmptiedZooKeeper(t *testing.T) {
 	must(t, m.check(3, "lost its metadata", "--restart=0"))
 
 	stopAll()
-	for dir, backup := range backups {
-		must(t, os.RemoveAll(dir))
-		must(t, os.CopyFS(dir, os.DirFS(backup)))
+	must(t, os.RemoveAll(data))
+	must(t, os.CopyFS(data, os.DirFS(backup)))
+	for _, b := range c.Brokers() {
+		meta, err := os.ReadFile(metaFile(b))
+		must(t, err)
+		must(t, os.WriteFile(metaFile(b), clusterID.ReplaceAllLiteral(meta, clusterID.Find(formerMeta)), 0o644))
 	}
 	must(t, zooKeeper.Start(ctx))
 	startBrokers()
