@@ -20,8 +20,9 @@ const (
 	// lookupWait is how long connections wait for a lookup if they can use the last answer instead.
 	lookupWait = time.Second
 	// slowLookup is the duration from which a completed lookup is reported.
-	slowLookup    = 2 * time.Second
-	lookupTimeout = 30 * time.Second
+	slowLookup = 2 * time.Second
+	// lookupTimeout leaves time to look up a name twice, which happens if it is not found.
+	lookupTimeout = time.Minute
 	// maxAnswerAge is how long the last answer is used while DNS fails.
 	maxAnswerAge = 24 * time.Hour
 )
@@ -44,6 +45,10 @@ var failoverResolver = &net.Resolver{
 		return conn, err
 	},
 }
+
+// strictResolver stops at the first search domain that fails. The default resolver skips such a domain, and reports
+// that the name does not exist if no other domain has it.
+var strictResolver = &net.Resolver{StrictErrors: true}
 
 // Resolver looks up the host of every new connection, and falls back to the last answer while DNS is slow or fails.
 // The zero value is ready for concurrent use.
@@ -154,9 +159,9 @@ func (h *hostRecord) finish(ips []string, err error) {
 		h.failure = fmt.Errorf("lookup %s took %v", h.name, took.Round(time.Second))
 	}
 	h.running = nil
-	dnsErr, isDNS := errors.AsType[*net.DNSError](err)
+	_, isDNS := errors.AsType[*net.DNSError](err)
 	switch {
-	case err == nil, isDNS && dnsErr.IsNotFound:
+	case err == nil, isNotFound(err):
 		h.setAnswer(ips, err)
 	case !h.hasAnswer():
 		h.ips = nil
@@ -166,10 +171,18 @@ func (h *hostRecord) finish(ips []string, err error) {
 	}
 }
 
+func isNotFound(err error) bool {
+	dnsErr, isDNS := errors.AsType[*net.DNSError](err)
+	return isDNS && dnsErr.IsNotFound
+}
+
 // systemLookup looks up a name as the host is configured to. Without a free file descriptor, lookups fail with "no
 // such host", so it returns the actual cause.
 func systemLookup(ctx context.Context, name string) ([]string, error) {
 	ips, err := LookupHost(ctx, net.DefaultResolver, name)
+	if isNotFound(err) {
+		ips, err = LookupHost(ctx, strictResolver, name)
+	}
 	if err != nil {
 		file, openErr := os.Open(os.DevNull)
 		if IsOutOfResources(openErr) {
