@@ -195,7 +195,7 @@ func (d *detector) isAcceptedOutage(t *cluster.Topic, p *cluster.Partition) bool
 	return s.Finished.Sub(b.DownSince) < brokerDown.After
 }
 
-// appendCauses adds to an empty list why the replicas are not available, or otherwise if there is no known reason.
+// appendCauses adds to an empty list why each of the replicas is not available, or otherwise if none has a fault.
 func (i *impacts) appendCauses(causes []cluster.ProblemKey, p *cluster.Partition, replicas []int32, otherwise cluster.ProblemKey) []cluster.ProblemKey {
 	for _, id := range replicas {
 		var cause cluster.ProblemKey
@@ -208,6 +208,8 @@ func (i *impacts) appendCauses(causes []cluster.ProblemKey, p *cluster.Partition
 			cause = cluster.KindWrites.OfBroker(id)
 		case slices.Contains(p.Offline, id) && !i.snapshot.Summary.Load(id).ShuttingDown:
 			cause = cluster.KindLogDir.OfBroker(id)
+		case i.lagsUnexpectedly(p, id):
+			cause = cluster.KeyReplicasLag
 		default:
 			continue
 		}
@@ -219,6 +221,14 @@ func (i *impacts) appendCauses(causes []cluster.ProblemKey, p *cluster.Partition
 		return append(causes, otherwise)
 	}
 	return causes
+}
+
+// lagsUnexpectedly reports whether a replica has a leader to fetch from, and is out of sync although it is not new and
+// its broker is not being restarted.
+func (i *impacts) lagsUnexpectedly(p *cluster.Partition, id int32) bool {
+	s := i.snapshot
+	isRestarting := s.Summary.Load(id).ShuttingDown || s.History.CatchingUp[id]
+	return i.registered[p.Leader] && !isRestarting && slices.Contains(p.MissingReplicas(), id)
 }
 
 // addGroups adds the groups that consume partitions without a leader.

@@ -32,6 +32,7 @@ func (t *truth) observeNetwork() {
 		if b.Delay > 0 && b.IsReachable() && b.IsRegistered && len(others) == 1 {
 			t.demandAfter(3*time.Minute, about("slow responses of broker", b.ID), 5*time.Minute, about(brokerSlow, b.ID))
 		}
+		t.observeSecondFault(b)
 		hasFailedDisk := slices.ContainsFunc(b.Disks, func(d *disk) bool { return d.HasFailed })
 		hasRestarted := countWithin(b.Registrations[min(1, len(b.Registrations)):], 15*time.Minute) > 0
 		if !isFast(b) || b.IsIsolated || b.Lags || b.HasThrottleRate || hasFailedDisk || hasRestarted || !t.isControlled() {
@@ -45,6 +46,21 @@ func (t *truth) observeNetwork() {
 		t.allow(time.Since(t.cut) < 30*time.Minute && time.Since(t.faulty[b]) < 30*time.Minute, about("KafkaISRFlapping", b.ID))
 		if b.IsIsolated || b.CutFrom != nil {
 			t.cut = time.Now()
+		}
+	}
+}
+
+// observeSecondFault adds a fault if a replica of a broker lags in a partition that lacks another replica too.
+func (t *truth) observeSecondFault(b *broker) {
+	// After a restart, evenkeel cannot know whether the broker has a fault or is only catching up.
+	if !b.IsRegistered || countWithin(b.Registrations, 15*time.Minute) > 0 {
+		return
+	}
+	for p := range t.Partitions() {
+		lags := slices.Contains(p.Replicas, b.ID) && !slices.Contains(p.ISR, b.ID) && !b.DiskOf(p).HasFailed
+		if lags && len(p.ISR) < len(p.Replicas)-1 && t.HasLeader(p) && !p.IsMoving() {
+			t.demandAfter(15*time.Minute, about("replicas lag beside another fault on broker", b.ID), 0,
+				"KafkaUnderReplicated", about("KafkaBrokerUnreachable", b.ID), underMinISR)
 		}
 	}
 }

@@ -1,0 +1,51 @@
+package problems
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
+)
+
+// In each case, broker 3 has a fault, and the replica on broker 2 is out of sync too.
+func TestLagBesideAnotherFault(t *testing.T) {
+	type change func(*cluster.Snapshot, *cluster.Partition)
+	faults := map[cluster.ProblemKey]change{
+		cluster.BrokerKey(3):           func(s *cluster.Snapshot, _ *cluster.Partition) { s.Broker(3).Registration = nil },
+		cluster.KindLogDir.OfBroker(3): func(_ *cluster.Snapshot, p *cluster.Partition) { p.Offline = append(p.Offline, 3) },
+		cluster.KeyBrokersDown: func(s *cluster.Snapshot, _ *cluster.Partition) {
+			s.Broker(3).Registration = nil
+			s.Broker(4).Registration = nil
+		},
+	}
+	for name, c := range map[string]struct {
+		change   change
+		isBlamed bool
+	}{
+		"cannot fetch":  {func(*cluster.Snapshot, *cluster.Partition) {}, true},
+		"catching up":   {func(s *cluster.Snapshot, _ *cluster.Partition) { s.History.CatchingUp = map[int32]bool{2: true} }, false},
+		"shutting down": {func(_ *cluster.Snapshot, p *cluster.Partition) { p.Offline = append(p.Offline, 2) }, false},
+		"being added":   {func(_ *cluster.Snapshot, p *cluster.Partition) { p.Adding = []int32{2} }, false},
+		"has no leader": {func(_ *cluster.Snapshot, p *cluster.Partition) {
+			p.Leader = cluster.NoLeader
+			p.ISR = nil
+		}, false},
+	} {
+		for key, addFault := range faults {
+			s := inRacks("----", onBrokers("t", 2, 1, 2, 3), onBrokers("other", 1, 1, 3, 4))
+			p := &topicOf(s, "t").Partitions[0]
+			p.ISR = []int32{1}
+			addFault(s, p)
+			c.change(s, p)
+			metadata, _ := s.Metadata.Get()
+			s.Summary = cluster.Summarize(metadata, s.Brokers)
+			current, _, _ := new(Tracker).Update(s)
+			has := func(key cluster.ProblemKey) bool {
+				return slices.ContainsFunc(current, func(p cluster.Problem) bool { return p.Key == key })
+			}
+			clustertest.Equal(t, name+": "+key.String(), has(key), true)
+			clustertest.Equal(t, name+": lag beside "+key.String(), has(cluster.KeyReplicasLag), c.isBlamed)
+		}
+	}
+}
