@@ -130,6 +130,12 @@ func (a *assessment) findLosses(d domains, counts func(*cluster.Topic, *cluster.
 		if !counts(harm.Topic, harm.Partition) {
 			continue
 		}
+		// A partition that is being moved lists both its old and its new replicas, so it has at least two.
+		mayBeMoving := !a.snapshot.Summary.ReassignmentsKnown && len(harm.Partition.Replicas) > 1
+		if mayBeMoving && !a.accepted.Accepts(string(a.Kind), harm.Topic.Name) {
+			a.doubtAll(reassignmentsUnknown)
+			continue
+		}
 		if all.add(harm.Topic, harm.Partition) && harm.IsOffline {
 			all.last().offline++
 		}

@@ -147,7 +147,7 @@ func TopicRisks(s *cluster.Snapshot, topic *cluster.Topic) (findings []cluster.P
 	return findings
 }
 
-// doubtAll records that nothing could be checked.
+// doubtAll records that the check is incomplete, and keeps any finding.
 func (a *assessment) doubtAll(reason string) {
 	a.Unknown = reason
 	a.keepsFinding = true

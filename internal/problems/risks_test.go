@@ -171,6 +171,30 @@ func TestUnknownKeepsRisks(t *testing.T) {
 	wantText(t, describeRisks(tracker, inRacks("---", onBrokers("ledger", 2, 1, 2, 3), unread("secret"))), "broker_loss unknown", "!seen")
 }
 
+func TestLossesWithUnknownReassignments(t *testing.T) {
+	unknown := func(s *cluster.Snapshot) *cluster.Snapshot {
+		s.Summary.ReassignmentsKnown = false
+		return s
+	}
+	for _, c := range []struct {
+		kind  string
+		racks string
+		topic cluster.Topic
+	}{
+		{"broker_loss", "---", onBrokers("t", 2, 1, 2)},
+		{"rack_loss", "aabc", onBrokers("t", 2, 1, 2, 3)},
+		{"rack_loss", "aabb", onBrokers("t", 2, 1, 2, 3)},
+	} {
+		tracker := newRisks()
+		wantText(t, describeRisks(tracker, unknown(inRacks(c.racks, c.topic))), c.kind+" unknown", "!seen", "!temporary")
+		wantText(t, describeRisks(tracker, inRacks(c.racks, c.topic)), c.kind+" .* seen=true")
+		wantText(t, describeRisks(tracker, unknown(inRacks(c.racks, c.topic))), c.kind+" .* seen=false")
+		// This layout has no risk, whether it is being moved or not.
+		wantText(t, describeRisks(tracker, unknown(inRacks("abc", onBrokers("t", 2, 1, 2, 3)))), "!_loss")
+	}
+	wantText(t, describeRisks(newRisks(), unknown(inRacks("---", onBrokers("t", 1, 1)))), "broker_loss .* seen=true")
+}
+
 // The rack of a broker is unknown if the broker was already down when evenkeel started without a state file.
 func TestRackOfDownBrokerIsUnknown(t *testing.T) {
 	withTopics := func(others int, first cluster.Topic) *cluster.Snapshot {

@@ -127,6 +127,10 @@ func acceptedTopics(risks []cluster.Risk) map[string]bool {
 }
 
 func isTemporary(s *cluster.Snapshot, d domains, risks []cluster.Risk) bool {
+	// The risks then leave out the partitions that may be moving.
+	if s.Summary != nil && !s.Summary.ReassignmentsKnown {
+		return false
+	}
 	hasTopics := slices.ContainsFunc(risks, func(r cluster.Risk) bool { return len(r.Topics) > 0 })
 	return !hasTopics && !slices.ContainsFunc(d.sets, func(set []int32) bool { return s.LosesQuorum(set, cluster.AllInSync) })
 }
