@@ -190,7 +190,9 @@ func (g *Group) Owners() map[PartitionName][]*GroupClient {
 func (g *Group) Alerts() bool { return !g.Quiet && !g.Abandoned }
 
 // Stuck reports whether messages wait for the group, and it does not consume them.
-func (g *Group) Stuck() bool { return g.Verdict.Status.IsStuck() && g.Alerts() }
+func (g *Group) Stuck() bool {
+	return g.Verdict.Status.IsStuck() && g.Alerts() && ConsumesTopics(g.Protocol)
+}
 
 // HasAbandoned reports whether the group has commits for a topic that it was never seen to consume.
 func (g *Group) HasAbandoned(topic string) bool { return slices.Contains(g.AbandonedTopics, topic) }
@@ -389,7 +391,8 @@ type GroupStatus string
 const (
 	// StatusStopped means that there is lag, no consumer, and no new commit.
 	StatusStopped GroupStatus = "stopped"
-	// StatusStalled means that there is lag, but the consumers commit nothing new.
+	// StatusStalled means that there is lag, but the consumers commit nothing new. A group that does not consume topics
+	// is stalled if it keeps rebalancing.
 	StatusStalled GroupStatus = "stalled"
 	// StatusBlocked means that an open transaction hides all remaining messages from
 	// consumers with isolation.level=read_committed.

@@ -210,8 +210,9 @@ var (
 	})
 	alertMembersMissing = declare(Alert{
 		Name: "KafkaGroupMembersMissing", Severity: "warning", After: 5 * time.Minute, Component: "consumers", Label: "consumergroup",
-		Summary:     "Group SUBJECT in cluster CLUSTER has lost members",
-		Description: "Group SUBJECT in cluster CLUSTER has fewer members than before. For example, a Kafka Connect worker may have stopped.",
+		Summary: "Group SUBJECT in cluster CLUSTER has lost members or keeps rebalancing",
+		Description: "Group SUBJECT in cluster CLUSTER has fewer members than before, or its members keep rejoining. " +
+			"For example, a Kafka Connect worker may have stopped.",
 	})
 	alertTopicSilent = declare(Alert{
 		Name: "KafkaTopicSilent", After: 2 * time.Minute, Component: "topics", Label: "topic",

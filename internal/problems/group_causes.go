@@ -18,6 +18,9 @@ const (
 		"If the consumers leave the group without exiting, max.poll.interval.ms may be too short."
 	checkPolling = "First check whether the consumers take longer than max.poll.interval.ms to process a batch. " +
 		"If so, increase that interval or decrease max.poll.records. If not, look for consumers that are crashing or disconnecting."
+	checkWorkers = "Check the members' logs to find out why they keep rejoining, and look for members that are crashing or disconnecting. " +
+		"For Kafka Connect, check that every worker can read config.storage.topic to its end, that no other Connect cluster uses the same group.id, " +
+		"and that nothing keeps reconfiguring a connector."
 )
 
 // groupActions contains what to do about a group by its status.
@@ -43,6 +46,8 @@ func groupCause(s *cluster.Snapshot, g *cluster.Group) (reason string, action cl
 	// MembersSeen includes old consumers.
 	hasNoMembers := g.Members == 0 && g.MembersSeen.Before(s.Finished)
 	switch {
+	case isWorkerLoop(g):
+		return verdict.Reason, cluster.Step{Text: checkWorkers}
 	case !cluster.ConsumesTopics(g.Protocol):
 		return verdict.Reason, cluster.Step{Text: groupActions[verdict.Status]}
 	case g.Verdict.Status == cluster.StatusOK && g.LateSince.IsZero():
@@ -70,6 +75,11 @@ func groupCause(s *cluster.Snapshot, g *cluster.Group) (reason string, action cl
 	default:
 		return verdict.Reason, cluster.Step{Text: groupActions[verdict.Status]}
 	}
+}
+
+// isWorkerLoop reports whether a group that does not consume topics keeps rebalancing.
+func isWorkerLoop(g *cluster.Group) bool {
+	return g.Verdict.Status == cluster.StatusStalled && !cluster.ConsumesTopics(g.Protocol)
 }
 
 func mayHaveStopped(status cluster.GroupStatus) bool {

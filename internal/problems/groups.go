@@ -163,6 +163,10 @@ func (d *detector) groupProblem(g *cluster.Group) (p finding, found bool) {
 		p.Alert = alertMembersMissing.Name
 		p.Since = g.MembersMissingSince
 		p.Text = fmt.Sprintf("Group %s has lost members", name)
+	case isWorkerLoop(g):
+		p.Alert = alertMembersMissing.Name
+		p.Text = fmt.Sprintf("Group %s keeps rebalancing", name)
+		p.Effects = []cluster.Effect{{Text: "its work, such as Kafka Connect tasks, may be interrupted or not start at all"}}
 	case !g.LateSince.IsZero():
 		p.State = stateLate
 		p.Text = fmt.Sprintf("Consumer group %s is lagging", name)

@@ -69,6 +69,8 @@ type GroupMemory struct {
 	// many.
 	Workers   []cluster.GroupClient `json:"workers,omitempty"`
 	WorkersAt time.Time             `json:"workers_at,omitzero"`
+	// WorkerLoop is zero unless such a group has rebalanced recently.
+	WorkerLoop WorkerLoop `json:"worker_loop,omitzero"`
 }
 
 // observeActivity records that the group has members or new commits. It must be called before lastActive changes.

@@ -40,6 +40,8 @@ type rebalances struct {
 	joined map[uint64]time.Time
 	// shortLives counts how often a short-lived member has left since a long-lived one did.
 	shortLives int
+	// longestLife is the longest that a member which left in the last poll had been in the group, or 0 if none left.
+	longestLife time.Duration
 }
 
 func (r *rebalances) observe(g *cluster.Group, now time.Time) {
@@ -50,6 +52,7 @@ func (r *rebalances) observe(g *cluster.Group, now time.Time) {
 	for i := range g.Clients {
 		members += maphash.String(memberSeed, g.Clients[i].MemberID)
 	}
+	r.longestLife = 0
 	if members != r.members {
 		r.observeMembers(g.Clients, now)
 	}
@@ -81,6 +84,9 @@ func (r *rebalances) observeMembers(clients []cluster.GroupClient, now time.Time
 		}
 		r.joined[id] = joined
 		delete(left, id)
+	}
+	for _, joined := range left {
+		r.longestLife = max(r.longestLife, now.Sub(joined))
 	}
 	for _, joined := range left {
 		if now.Sub(joined) < shortLife {

@@ -99,6 +99,7 @@ var groupSteps = []step{
 		g.Run(1, simulation.Unlimited)
 	})},
 	{text: "stop the Connect workers", undo: "start the Connect workers", do: setWorkers(0)},
+	{text: "keep the Connect workers rebalancing", undo: "start the Connect workers", do: onCluster(rebalanceWorkers)},
 	{text: "start the Connect workers", do: setWorkers(workers)},
 }
 

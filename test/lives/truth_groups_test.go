@@ -35,6 +35,8 @@ type groupTruth struct {
 	used    time.Time
 	// complete is since when evenkeel can see all of its Connect workers.
 	complete time.Time
+	// rebalanced is when its Connect workers were last rebalancing.
+	rebalanced time.Time
 	// lag is the number of unread messages, and caughtUp when that last fell.
 	lag      int64
 	caughtUp time.Time
@@ -71,6 +73,7 @@ func (t *truth) observeGroup(g *group) {
 	t.observeMissedPast(g, known)
 	if g.Name == workerGroup {
 		t.observeWorkers(g, known)
+		t.observeWorkerLoop(g, known)
 		return
 	}
 	t.observeRetirement(g, known)
@@ -100,6 +103,26 @@ func (t *truth) observeWorkers(g *group, known *groupTruth) {
 		f := t.demandAfter(statusTime, "workers are missing", 5*time.Minute, missing)
 		// The time for the status starts again when the group can be read again.
 		f.isHidden = t.isObstructed() || t.isWarmingUp(g.Name) || time.Since(known.hidden) < statusTime
+	}
+}
+
+func rebalanceWorkers(l *life, _ arguments) {
+	g := l.Groups[workerGroup]
+	g.Run(workers, 0)
+	g.IsRebalancing = true
+}
+
+// observeWorkerLoop adds a fault if the Connect workers never finish their rebalance.
+func (t *truth) observeWorkerLoop(g *group, known *groupTruth) {
+	alert := about("KafkaGroupMembersMissing", g.Name)
+	// evenkeel cannot know that a loop has ended before it has seen the workers stay stable for a while.
+	isSettling := time.Since(known.rebalanced) < statusTime
+	if g.IsRebalancing || isSettling && t.isHidden(g.Name) {
+		known.rebalanced = time.Now()
+	}
+	t.allow(isSettling, alert)
+	if g.IsRebalancing {
+		t.demandAfter(statusTime, "workers keep rebalancing", 5*time.Minute, alert)
 	}
 }
 

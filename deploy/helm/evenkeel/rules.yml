@@ -219,8 +219,8 @@ groups:
           component: consumers
           severity: warning
         annotations:
-          description: Group {{ reReplaceAll `[\p{Cc}\pZ]` " " (or $labels.consumergroup "") }} in cluster {{ $labels.kafka_cluster }} has fewer members than before. For example, a Kafka Connect worker may have stopped. Since {{ $value | humanizeTimestamp | reReplaceAll `([.][0-9]+)? [+]0000` `` }}.
-          summary: Group {{ reReplaceAll `[\p{Cc}\pZ]` " " (or $labels.consumergroup "") }} in cluster {{ $labels.kafka_cluster }} has lost members{{ with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
+          description: Group {{ reReplaceAll `[\p{Cc}\pZ]` " " (or $labels.consumergroup "") }} in cluster {{ $labels.kafka_cluster }} has fewer members than before, or its members keep rejoining. For example, a Kafka Connect worker may have stopped. Since {{ $value | humanizeTimestamp | reReplaceAll `([.][0-9]+)? [+]0000` `` }}.
+          summary: Group {{ reReplaceAll `[\p{Cc}\pZ]` " " (or $labels.consumergroup "") }} in cluster {{ $labels.kafka_cluster }} has lost members or keeps rebalancing{{ with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
           <<: *diagnosis3
       - alert: KafkaTopicSilent
         expr: |-
