@@ -18,6 +18,8 @@ type detector struct {
 	// kind is the one that is being checked.
 	kind     *kind
 	problems []*finding
+	// early contains the problems that are too new to be shown. Their time counts if they keep coming back.
+	early []cluster.Problem
 	// before contains the problems of the last poll, and previous is its detector. That is nil in the first poll.
 	before   map[cluster.ProblemKey]*finding
 	previous *detector
@@ -93,6 +95,16 @@ func (d *detector) addFinding(p finding) *finding {
 	p.conditions = slices.DeleteFunc(slices.Compact(p.conditions), func(alert string) bool { return d.alerts[alert].Disabled })
 	d.problems = append(d.problems, &p)
 	return &p
+}
+
+// addEarly adds a problem of the kind that is being checked to the early ones.
+func (d *detector) addEarly(p finding) {
+	d.kind.complete(&p.Problem)
+	p.conditions = []string{p.Alert}
+	p.Observed = true
+	p.Since = d.snapshot.Finished
+	p.setAlerts(d.alerts, nil, d.snapshot.Finished)
+	d.early = append(d.early, p.Problem)
 }
 
 // addWithImpact adds a problem with the effects that are assigned to its key. Effects on clients have

@@ -199,8 +199,8 @@ func (es *episodes) update(d *detector, current []cluster.Problem, isFirstPoll b
 		e.advance(now, d.alerts[key.Alert].After)
 	}
 	problemOf := map[episodeKey]cluster.ProblemKey{}
-	for i := range current {
-		p := &current[i]
+	for _, problem := range slices.Concat(current, d.early) {
+		p := &problem
 		for _, state := range countedAlerts(p) {
 			if !d.alerts.mayRecur(state.Name) {
 				continue

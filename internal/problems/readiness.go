@@ -19,11 +19,8 @@ func (d *detector) isKafkasFault(source cluster.Source, err error) bool {
 // checkReady adds a broker that keeps answering with errors that should pass.
 func (d *detector) checkReady(b *cluster.Broker) {
 	for _, source := range []cluster.Source{cluster.SourceGroups, cluster.SourceOffsets} {
-		faults := d.snapshot.Outcomes[source].Faults
-		// Requests for offsets fail whenever a leader moves during a poll, so one poll is no evidence.
-		if d.snapshot.IsSinglePoll && source == cluster.SourceGroups {
-			faults = slices.Concat(faults, d.snapshot.Outcomes[source].Passing)
-		}
+		outcome := d.snapshot.Outcomes[source]
+		faults := slices.Concat(outcome.Faults, outcome.Passing)
 		i := slices.IndexFunc(faults, func(f cluster.Fault) bool {
 			return f.Target == cluster.BrokerTarget(b.ID) && d.isKafkasFault(source, f.Err)
 		})
@@ -47,7 +44,15 @@ func (d *detector) checkReady(b *cluster.Broker) {
 			p.Action = "Wait for the broker to finish loading the groups. If you restart the broker, loading starts over. " +
 				"If the offsets topic is large, check that the log cleaner is running (log-cleaner.log)."
 		}
-		d.addFinding(p)
+		switch {
+		case i < len(outcome.Faults):
+			d.addFinding(p)
+		case d.snapshot.IsSinglePoll && source == cluster.SourceGroups:
+			// A command cannot wait. Offsets are different, because their requests fail whenever a leader moves during a poll.
+			d.addFinding(p)
+		default:
+			d.addEarly(p)
+		}
 	}
 }
 

@@ -22,6 +22,12 @@ func withRecurring(d *detector, current []cluster.Problem, firing map[cluster.Pr
 		isCurrent[p.Key] = true
 		all = append(all, &finding{Problem: p})
 	}
+	for _, p := range d.early {
+		if firing[p.Key] != nil && !isCurrent[p.Key] {
+			isCurrent[p.Key] = true
+			all = append(all, &finding{Problem: p})
+		}
+	}
 	for key, own := range firing {
 		if !isCurrent[key] {
 			all = append(all, &finding{Problem: d.absentProblem(own[0])})

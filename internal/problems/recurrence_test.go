@@ -135,6 +135,24 @@ func TestLostQuorumCountsAsNoController(t *testing.T) {
 	clustertest.Equal(t, "problems", len(w.last.Problems), 1)
 }
 
+// The queue is never long for the two minutes after which a server counts as slow.
+func TestEarlyProblemRecurs(t *testing.T) {
+	w := newWatched()
+	for poll := range 12 * 15 {
+		s := withoutFollowers(time.Duration(poll) * recurrencePoll)
+		server := cluster.Server{Name: "z", Mode: cluster.ModeStandalone, Status: cluster.ServerOK}
+		if poll%12 < 9 {
+			server.Stats = map[string]float64{"zk_outstanding_requests": 50}
+		}
+		s.Ensemble = &cluster.Ensemble{Servers: []cluster.Server{server}}
+		w.poll(s)
+		if poll < 12*5 && len(s.Problems) > 0 {
+			t.Fatalf("poll %d: %v", poll, s.Problems)
+		}
+	}
+	clustertest.Equal(t, "firing", isFiring(w.last, alertZooKeeperSlow), true)
+}
+
 func TestLeadersKeepChanging(t *testing.T) {
 	roles := map[string]func(s *cluster.Snapshot, leader int32, epoch int64){
 		cluster.ElectedController: func(s *cluster.Snapshot, leader int32, epoch int64) {

@@ -99,10 +99,11 @@ func (d *detector) checkSlowServers() {
 				"If you change dataLogDir, move the transaction logs too, or the server will lose data.",
 		}}
 		if d.snapshot.Finished.Sub(since) < slowPeriod {
+			p.Reason = "requests are queuing on the server"
 			if !d.snapshot.IsSinglePoll {
+				d.addEarly(p)
 				continue
 			}
-			p.Reason = "requests are queuing on the server"
 			p.tolerated = slowPeriod
 		}
 		d.addFinding(p)

@@ -82,6 +82,10 @@ func (l *life) mayDiffer(alert string, said report) bool {
 		// The twin does not elect.
 		return true
 	case "EvenkeelCollectorFailing":
+		// Only every few polls read topic configs, counted from the start, so each instance sees other occurrences of a fault.
+		if t.mayRecur(alert) && time.Since(t.failed[failedRequest{request: simulation.DescribeConfigs}]) < time.Hour {
+			return true
+		}
 		// Only an instance that has not seen a message arrive asks for its timestamp.
 		return fires && (t.fails(nil, simulation.ListTimestamps) || t.deniesDeletedGroup())
 	case "KafkaISRFlapping":

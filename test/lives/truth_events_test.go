@@ -77,7 +77,14 @@ func (t *truth) observeExits(b *broker, known *brokerEvents) {
 		}
 	}
 	if countWithin(known.exits, 30*time.Minute-slack) >= 4 {
-		t.demand(about("a broker leaves ISRs again and again:", b.ID), 0, about("KafkaISRFlapping", b.ID))
+		alerts := []string{about("KafkaISRFlapping", b.ID)}
+		// If a link is cut, the alert may name the broker at its other end.
+		for _, other := range t.Brokers {
+			if time.Since(t.cut) < 30*time.Minute && time.Since(t.faulty[other]) < 30*time.Minute {
+				alerts = append(alerts, about("KafkaISRFlapping", other.ID))
+			}
+		}
+		t.demand(about("a broker leaves ISRs again and again:", b.ID), 0, alerts...)
 	}
 }
 

@@ -115,6 +115,8 @@ func (t *truth) overlooked(f *fault) time.Duration {
 		if time.Since(t.reconfigured) > time.Hour {
 			tolerated = 0
 		}
+	case "KafkaBrokerNotReady":
+		tolerated = 0
 	case offline, "KafkaBrokerDown":
 		// The simulated controller notices a failure at the end of the minute.
 		tolerated += time.Minute
