@@ -13,8 +13,8 @@ full=${FULL:-0}
 
 # These parts need no Kafka, and use the CPU time that the others leave. Each line runs from left to right, so the
 # parts that depend on real time come last, when the machine is less busy.
-fleets="fleet months"
-offline="vulnerabilities lives demands model rules dashboards deploy kubernetes fuzz races"
+fleets="fleet months races"
+offline="vulnerabilities lives demands model rules dashboards deploy kubernetes fuzz"
 # These parts are long, but their few servers are mostly idle. They start at once, outside the limit on JVMs.
 idle="disks denials clients"
 # These parts run side by side. Their clusters start in this order, so the longest tests come first.
