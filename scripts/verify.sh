@@ -85,7 +85,7 @@ part() {
 	groups) tests ./test/acceptance '^Test(FirstDay|OldConsumerStops|ListenerDies|GroupTypes|ConsumerGroupsAllReleases|TransactionsAllReleases|ConsumerGroupsDuringOutageAllReleases|ConsumerGroupsDuringOutage|Transactions)$' ;;
 	disks) tests ./test/acceptance '^Test(DiskFills|OtherFileFillsDisk)$' ;;
 	recurring) tests ./test/acceptance '^Test(RecurringStalls|RecurringElections|EmptiedZooKeeper)$' ;;
-	denials) tests ./test/acceptance '^TestAuthorizerLog$' ;;
+	denials) tests ./test/acceptance '^Test(AuthorizerLog|RecoveryWithoutDescribe)$' ;;
 	elections) tests ./test/acceptance '^Test(ElectionInterruptions|SuspendedInstance|ReplacedPod|ManualElection|AutoLeaderRebalance|SeveralInstances|RepeatedRestarts|CrashLoop|InternalTopicsAreElectedLast|KilledEvenkeel|DownForADay|ForgottenReplica|LockNotWritable|ElectionZnodeNotWritable|ElectionWithFailedDisk|ReorderedReplicas|ElectionWithRefusedConnections|ElectionWithFillingDisk|FailedElectionEnds)$' ;;
 	batches) tests ./test/acceptance '^TestElectionBatchSizes$' -parallel 1 ;;
 	logins)

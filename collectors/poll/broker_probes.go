@@ -3,6 +3,7 @@ package poll
 import (
 	"cmp"
 	"context"
+	"errors"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -183,6 +184,9 @@ func (r *pollState) finishProbes() {
 		}
 		r.checkID()
 		r.reader.known = r.reader.known.Remember(r.reportedBrokers, r.Registrations, r.Metadata, address, time.Now())
+		if errors.Is(r.Registrations.Err(), errNotPermitted) {
+			r.followReportedBrokers()
+		}
 		for _, n := range r.reader.knownNodes() {
 			r.probes.start(n)
 		}
@@ -204,6 +208,19 @@ func (r *pollState) finishProbes() {
 	o := r.Outcomes[cluster.SourceProbes]
 	o.Started = r.Started // probes start with the poll
 	r.setOutcome(cluster.SourceProbes, o)
+}
+
+// followReportedBrokers takes from unconfirmed metadata which brokers have moved or were removed. A user who may not
+// ask the controller would otherwise find them unreachable forever.
+func (r *pollState) followReportedBrokers() {
+	for id, b := range r.reader.known {
+		if reported := r.reportedBrokers[id]; reported != nil {
+			b.Address, _ = r.reader.address(reported)
+			r.reader.known[id] = b
+		} else if b.Drained {
+			delete(r.reader.known, id)
+		}
+	}
 }
 
 // bootstrapToProbe returns the bootstrap addresses if no broker is known, or if none answered

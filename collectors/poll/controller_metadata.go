@@ -115,8 +115,8 @@ func (r *pollState) readFromBrokers(ctx context.Context) {
 	})
 }
 
-// findMetadata queries brokers until a controller confirms metadata that is not outdated. If none
-// does, it returns the first response.
+// findMetadata queries brokers until a controller confirms metadata that is not outdated, or denies the request. If
+// none does, it returns the first response.
 func (r *pollState) findMetadata(ctx context.Context) (first *brokerMetadata, faults []cluster.Fault) {
 	preferred := r.lastController()
 	for queried := 0; queried < maxMetadataBrokers; {
@@ -136,7 +136,7 @@ func (r *pollState) findMetadata(ctx context.Context) (first *brokerMetadata, fa
 		for _, b := range v.metadata.Brokers {
 			r.startProbe(b)
 		}
-		if first == nil || v.controllerErr == nil {
+		if first == nil || v.controllerErr == nil || kafka.IsUnauthorized(v.controllerErr) {
 			first = v
 		}
 		switch {

@@ -625,3 +625,43 @@ func TestMigrationWithoutAlterPermission(t *testing.T) {
 		}
 	}
 }
+
+func TestBrokerMovesWithoutPermission(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f := newKRaft()
+		f.failReassignments(sarama.ErrClusterAuthorizationFailed)
+		p := kraftPoller(t, f)
+		p.poll(t)
+		f.fail["probe 1 b:9001"] = errors.New("refused")
+		if s := p.poll(t); s.Problem(cluster.BrokerKey(1)) == nil {
+			t.Fatalf("got %v, want a problem of broker 1", s.Problems)
+		}
+		f.metadata = func() *kafka.Metadata {
+			m := metadataOf()
+			m.Brokers[1].Endpoints[0].Host = "new"
+			return m
+		}
+		if s := p.poll(t); s.Problem(cluster.BrokerKey(1)) != nil {
+			t.Errorf("got %v after the broker has moved", s.Problems)
+		}
+	})
+}
+
+// A broker that responds may still be fenced.
+func TestDownBrokerOutlastsLossOfPermission(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f := newKRaft()
+		f.metadata = func() *kafka.Metadata {
+			m := metadataOf()
+			m.TopicMetadata.Topic("test").Partitions[1].Replicas = []int32{0, 1, 2}
+			return m
+		}
+		p := kraftPoller(t, f)
+		p.poll(t)
+		delete(f.fail, "probe 2 b:9002")
+		f.failReassignments(sarama.ErrClusterAuthorizationFailed)
+		if down := p.poll(t).Problem(cluster.BrokerKey(2)); down == nil || down.Observed {
+			t.Errorf("got %v, want an unchecked problem", down)
+		}
+	})
+}

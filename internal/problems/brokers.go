@@ -272,8 +272,17 @@ func (d *detector) checkBroker(b *cluster.Broker) {
 	}
 }
 
-func (d *detector) seesBroker(b *cluster.Broker) bool {
-	return b.RegistryRead && b.Status() != cluster.BrokerUnknown
+func (d *detector) seesBroker(p *cluster.Problem) bool {
+	b := d.snapshot.Broker(brokerID(p.Key.Subject))
+	switch {
+	case b == nil:
+		return d.seesRemovals()
+	case d.isRegistryDenied():
+		// A response does not show that the broker is registered, or that its partitions have recovered.
+		return b.Contact().Answered() && p.Alert == alertBrokerUnreachable.Name && p.Size == 0
+	default:
+		return b.RegistryRead && b.Status() != cluster.BrokerUnknown
+	}
 }
 
 func (d *detector) addBrokerWithoutAddress(b *cluster.Broker) {

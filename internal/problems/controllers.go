@@ -68,7 +68,10 @@ func (d *detector) checkControllerEpoch() {
 	})
 }
 
-func (d *detector) seesController(*cluster.Problem) bool { return d.snapshot.Controller.OK() }
+// seesController accepts a denial, which is the only answer that some users ever get from a controller.
+func (d *detector) seesController(*cluster.Problem) bool {
+	return d.snapshot.Controller.OK() || d.isRegistryDenied()
+}
 
 // checkOutdatedMetadata adds that a broker does not learn what the controller decides.
 func (d *detector) checkOutdatedMetadata() {

@@ -52,7 +52,7 @@ var kinds = []kind{
 	{name: cluster.KeyBrokersDown.Kind, rank: rankBrokersDown, check: (*detector).checkBrokersDown, sees: seesRegistry,
 		alerts: alerts{alertManyBrokersDown}, origins: downBrokers},
 	{name: cluster.KindBroker, subject: SubjectBroker, rank: rankBroker, check: eachBroker((*detector).checkBroker),
-		sees: itsBroker((*detector).seesBroker), alerts: alerts{alertBrokerUnreachable, alertBrokerDown, alertUnderReplicated},
+		sees: (*detector).seesBroker, alerts: alerts{alertBrokerUnreachable, alertBrokerDown, alertUnderReplicated},
 		inhibitions: []inhibition{{by: alerts{alertManyBrokersDown, alertClusterUnreachable}, when: isPartOfOutage, asPart: true}}},
 	{name: "address", rank: rankBroker, check: (*detector).checkAddresses, sees: (*detector).seesAddress, alerts: alerts{alertCollectorFailing}},
 	{name: cluster.KeyVoters.Kind, subject: SubjectQuorum, rank: rankVoters, check: (*detector).checkQuorum, sees: (*detector).seesQuorum,
@@ -243,13 +243,13 @@ func eachBroker(check func(*detector, *cluster.Broker)) func(*detector) {
 	}
 }
 
-// itsBroker asks about the broker of a problem. Only the registry shows that a broker is gone.
+// itsBroker asks about the broker of a problem. The snapshot lacks a broker that was removed.
 func itsBroker(sees func(*detector, *cluster.Broker) bool) func(*detector, *cluster.Problem) bool {
 	return func(d *detector, p *cluster.Problem) bool {
 		if b := d.snapshot.Broker(brokerID(p.Key.Subject)); b != nil {
 			return sees(d, b)
 		}
-		return d.snapshot.Registrations.OK()
+		return d.seesRemovals()
 	}
 }
 

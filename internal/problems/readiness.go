@@ -58,13 +58,16 @@ func (d *detector) checkReady(b *cluster.Broker) {
 
 func (d *detector) seesReady(p *cluster.Problem) bool {
 	id := brokerID(p.Key.Subject)
-	if d.snapshot.IsUnregistered(id) {
+	b := d.snapshot.Broker(id)
+	if b == nil {
+		return d.seesRemovals()
+	}
+	if b.IsDown() {
 		return true
 	}
-	b := d.snapshot.Broker(id)
 	o := d.snapshot.Outcomes[cluster.Source(p.Key.Item)]
 	hasFailed := slices.ContainsFunc(slices.Concat(o.Faults, o.Passing), func(f cluster.Fault) bool {
 		return f.Target == cluster.BrokerTarget(id) && f.Reason != cluster.ReasonPermission
 	})
-	return b != nil && b.Probe.Answered() && o.Err == nil && !hasFailed
+	return b.Probe.Answered() && o.Err == nil && !hasFailed
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/kafka"
 )
 
 // domains are the brokers or the racks of a cluster: what can be lost at once.
@@ -152,8 +153,15 @@ func (a *assessment) quorumLosses(d domains, minSize int) (losses []int) {
 	if a.isForTopic {
 		return nil
 	}
-	if err := s.Outcomes[cluster.SourceQuorum].Err; err != nil && !errors.Is(err, cluster.ErrRefused) {
-		a.doubtAll("the controller quorum could not be read")
+	const reason = "the controller quorum could not be read"
+	switch err := s.Outcomes[cluster.SourceQuorum].Err; {
+	case err == nil, errors.Is(err, cluster.ErrRefused):
+	case kafka.IsUnauthorized(err), kafka.IsUnauthorized(s.Registrations.Err()):
+		// A denial may last forever, so it keeps only a finding about the controllers, which names no topic.
+		a.Unknown = reason
+		a.keepsFinding = a.keepsFinding || len(a.named) == 0
+	default:
+		a.doubtAll(reason)
 	}
 	for i, set := range d.sets {
 		if len(set) >= minSize && s.LosesQuorum(set, cluster.AllInSync) {

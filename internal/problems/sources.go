@@ -111,6 +111,15 @@ func (d *detector) seesStatus(*cluster.Problem) bool {
 	return d.snapshot.IsStatusKnown() || errors.Is(d.statusError(), cluster.ErrRefused)
 }
 
+// isRegistryDenied reports whether evenkeel's user may not confirm the brokers' metadata. A problem that can start
+// in this state must also be able to resolve in it.
+func (d *detector) isRegistryDenied() bool {
+	return kafka.IsUnauthorized(d.snapshot.Registrations.Err())
+}
+
+// seesRemovals reports whether a broker that the snapshot lacks was removed.
+func (d *detector) seesRemovals() bool { return d.snapshot.Registrations.OK() || d.isRegistryDenied() }
+
 // checkSources adds the sources that could not be read.
 func (d *detector) checkSources() {
 	for _, source := range cluster.Sources {

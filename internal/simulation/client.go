@@ -11,6 +11,8 @@ import (
 	"time"
 	"weak"
 
+	"github.com/IBM/sarama"
+
 	"github.com/evenkeel/evenkeel/collectors/poll"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/kafka"
@@ -57,9 +59,25 @@ type Failure struct {
 	Err    error
 }
 
-// Resource is something that an ACL can deny. Kind is "topic", "config" for the configs of a topic, or "group".
+// Resource is something that an ACL can deny. Kind is "topic", "config" for the configs of a topic, "group", or
+// "cluster" with an operation as its name.
 // A denied group or topic need not be simulated: it then stands for one that evenkeel has never seen.
 type Resource struct{ Kind, Name string }
+
+// Describe is the permission to describe the cluster.
+var Describe = Resource{"cluster", "DESCRIBE"}
+
+// DeniedRequests returns the requests that fail because evenkeel may not describe the cluster.
+func (c *Cluster) DeniedRequests() []Request {
+	switch {
+	case !c.Denied[Describe]:
+		return nil
+	case cluster.OlderRelease(c.Identity.Release, "2.1"):
+		return []Request{ListGroups}
+	default:
+		return []Request{Reassignments, DescribeQuorum, DescribeLogDirs}
+	}
+}
 
 // Denies reports whether an ACL denies a resource.
 func (c *Cluster) Denies(kind, name string) bool { return c.Denied[Resource{kind, name}] }
@@ -162,15 +180,31 @@ func request[T any](ctx context.Context, c *client, n kafka.Node, kind Request, 
 		if err != nil {
 			return none, err
 		}
-		if c.Fails(b, kind) {
+		if c.hasFailure(b, kind) {
 			return none, c.Failures[kind].Err
+		}
+		if slices.Contains(c.DeniedRequests(), kind) {
+			return none, c.deny(kind)
 		}
 		return answer(b)
 	})
 }
 
-// Fails reports whether the requests of a kind fail at a broker.
+// deny returns the error of a denied request. Brokers leave it to the KRaft controller to deny what they forward.
+func (c *Cluster) deny(kind Request) error {
+	isForwarded := c.Controllers.Exists() && kind != DescribeLogDirs
+	if isForwarded && !c.HasQuorum() {
+		return ErrHangs
+	}
+	return sarama.ErrClusterAuthorizationFailed
+}
+
+// Fails reports whether the requests of a kind fail or are denied at a broker.
 func (c *Cluster) Fails(b *Broker, kind Request) bool {
+	return c.hasFailure(b, kind) || slices.Contains(c.DeniedRequests(), kind)
+}
+
+func (c *Cluster) hasFailure(b *Broker, kind Request) bool {
 	failure, fails := c.Failures[kind]
 	if !fails {
 		return false

@@ -17,7 +17,13 @@ const foreign = "foreign"
 var denialSteps = []step{
 	{text: "deny group GROUP", undo: "lift the denials", do: onCluster(func(l *life, a arguments) { l.deny("group", a["GROUP"]) })},
 	{text: "deny the configs of TOPIC", undo: "lift the denials", do: onCluster(func(l *life, a arguments) { l.deny("config", a["TOPIC"]) })},
-	{text: "lift the denials", do: onCluster(func(l *life, _ arguments) { l.liftDenials() })},
+	{text: "deny describing the cluster", undo: "lift the denials", do: onCluster(func(l *life, _ arguments) {
+		l.Denied[simulation.Describe] = true
+	})},
+	{text: "lift the denials", do: onCluster(func(l *life, _ arguments) {
+		l.liftDenials()
+		delete(l.Denied, simulation.Describe)
+	})},
 	{text: "deny foreign groups", do: onCluster(func(l *life, _ arguments) {
 		// Each partition of the offsets topic gets one.
 		for i := range 3 {
@@ -35,12 +41,49 @@ func (l *life) deny(kind, name string) { l.Denied[simulation.Resource{Kind: kind
 
 func isForeign(r simulation.Resource) bool { return strings.HasPrefix(r.Name, foreign) }
 
+// liftDenials leaves DESCRIBE on the cluster to checkRecoveryWithoutDescribe.
 func (l *life) liftDenials() {
-	maps.DeleteFunc(l.Denied, func(r simulation.Resource, _ bool) bool { return !isForeign(r) })
+	maps.DeleteFunc(l.Denied, func(r simulation.Resource, _ bool) bool { return !isForeign(r) && r != simulation.Describe })
+}
+
+// checkRecoveryWithoutDescribe checks that a healed cluster needs no more permissions to resolve a problem than it took
+// to find it. Then it grants DESCRIBE on the cluster.
+func (l *life) checkRecoveryWithoutDescribe() {
+	if !l.Denied[simulation.Describe] {
+		return
+	}
+	healed := time.Now()
+	l.wait(slack)
+	for l.holds() && slices.ContainsFunc(l.evenkeel.report().unresolved(), l.truth.mustResolveWithoutDescribe) {
+		if time.Since(healed) > maxHealing {
+			l.violate("a problem needs a missing permission to resolve", "%s", l.evenkeel.report())
+		}
+		l.wait(time.Minute)
+	}
+	l.change(func() { delete(l.Denied, simulation.Describe) })
+}
+
+// unresolved returns the problems, and the risks that evenkeel can no longer check. Healing does not fix all risks.
+func (r report) unresolved() []api.Problem {
+	unchecked := slices.DeleteFunc(slices.Clone(r.risks), func(p api.Problem) bool { return p.Seen })
+	return slices.Concat(r.problems, unchecked)
+}
+
+func (t *truth) mustResolveWithoutDescribe(p api.Problem) bool {
+	isAboutDenial := strings.Contains(p.Detail, "not authorized") || p.Alert == "EvenkeelCollectorFailing"
+	if p.Seen && isAboutDenial || p.Title == idleNote {
+		return false
+	}
+	// evenkeel uses the log directories that it has read for a while, unless it has lost all that it knew.
+	return p.Since.Sub(t.describeDenied) > 2*diskAge+slack || !t.stateLost.Before(t.describeDenied)
 }
 
 // observeDenials notes what ACLs hide. A permission that was taken away may alert.
 func (t *truth) observeDenials() {
+	t.describeDenied = since(t.describeDenied, t.Denied[simulation.Describe])
+	for _, request := range t.DeniedRequests() {
+		t.failed[failedRequest{request: request}] = time.Now()
+	}
 	for r := range t.Denied {
 		t.allow(true, "EvenkeelCollectorFailing")
 		if r.Kind == "config" && !isForeign(r) {
@@ -80,6 +123,16 @@ func (l *life) reportWithoutDenials() report {
 
 // isDenied reports whether an ACL hides something that an alert needs.
 func (t *truth) isDenied(alert string) bool {
+	needed := slices.Clone(neededRequests[alertName(alert)])
+	if t.Controllers.Exists() {
+		needed = append(needed, simulation.Reassignments)
+	}
+	if t.groups[subjectOf(alert)] != nil {
+		needed = append(needed, simulation.ListGroups)
+	}
+	if slices.ContainsFunc(t.DeniedRequests(), func(r simulation.Request) bool { return slices.Contains(needed, r) }) {
+		return true
+	}
 	needsConfigs := t.groups[subjectOf(alert)] != nil || slices.Contains(neededRequests[alertName(alert)], simulation.DescribeConfigs)
 	if needsConfigs && time.Since(t.configsDenied) < settingsAge {
 		return true

@@ -364,6 +364,7 @@ func (l *life) heal() {
 	}
 	l.change(l.healInfrastructure)
 	l.change(l.healApplications)
+	l.checkRecoveryWithoutDescribe()
 	l.wait(5 * time.Minute)
 	l.change(l.electPreferred)
 	l.wait(minHealthy)

@@ -18,7 +18,11 @@ var migrationSteps = []step{
 	{text: "upgrade all brokers", do: roll((*life).Upgrade)},
 	{text: "prepare broker BROKER", do: onBroker((*life).Prepare)},
 	{text: "prepare all brokers", do: roll((*life).Prepare)},
-	{text: startMigration, do: onCluster(func(l *life, _ arguments) { l.StartMigration() })},
+	{text: startMigration, do: onCluster(func(l *life, _ arguments) {
+		l.StartMigration()
+		// Until now, ZooKeeper has shown what the ACL hides.
+		l.truth.describeDenied = time.Time{}
+	})},
 	{text: "migrate broker BROKER", do: onBroker((*life).Migrate)},
 	{text: "migrate all brokers", do: roll((*life).Migrate)},
 	{text: "finalize the migration", do: onCluster(func(l *life, _ arguments) { l.FinalizeMigration() })},

@@ -32,6 +32,8 @@ type truth struct {
 	restarted time.Time
 	// configsDenied is when an ACL last denied the configs of a topic that is not foreign.
 	configsDenied time.Time
+	// describeDenied is since when evenkeel reads the cluster without DESCRIBE on it, in the way that it does now.
+	describeDenied time.Time
 	// faulty and slow contain when each broker last was so, and cut is when a link between brokers last was.
 	faulty map[*broker]time.Time
 	slow   map[*broker]time.Time
