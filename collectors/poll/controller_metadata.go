@@ -31,8 +31,8 @@ type brokerMetadata struct {
 	moves         kafka.Moves
 	controllerErr error // nil if an active controller answered through this broker
 	faults        []cluster.Fault
-	// isLeaderUnchecked is true if the controller that answered may have lost its quorum.
-	isLeaderUnchecked bool
+	// quorumErr says why it is unknown whether the controller that answered still has its quorum.
+	quorumErr error
 }
 
 // fetchMetadata requests metadata from a broker, and then the reassignments, which only an
@@ -51,7 +51,7 @@ func (r *pollState) fetchMetadata(ctx context.Context, n kafka.Node) (*brokerMet
 	defer cancel()
 	v.moves, v.controllerErr = r.reader.brokers.Reassignments(ctx, n)
 	if errors.Is(v.controllerErr, kafka.ErrLeaderUnchecked) {
-		v.isLeaderUnchecked = true
+		v.quorumErr = v.controllerErr
 		v.controllerErr = nil
 	}
 	return v, nil
@@ -183,7 +183,10 @@ func (r *pollState) applyMetadata(v *brokerMetadata) error {
 	if protocolOnly(v.identity) || !v.identity.HasAssignment {
 		clearReplicas(metadata)
 	}
-	r.LeaderUnchecked = v.isLeaderUnchecked && r.HasKRaftController()
+	// Only ZooKeeper shows that KRaft controllers have taken over, so a missing permission counts even before that.
+	if r.HasKRaftController() || kafka.IsUnauthorized(v.quorumErr) {
+		r.quorumErr = v.quorumErr
+	}
 	r.Unconfirmed = protocolOnly(v.identity) || errors.Is(v.controllerErr, errNotSupported)
 	if r.Unconfirmed || v.controllerErr == nil {
 		r.setController(v)
@@ -286,7 +289,7 @@ func (v *brokerMetadata) registrations() map[int32]*cluster.Registration {
 }
 
 func (r *pollState) readQuorum(ctx context.Context) {
-	if r.Mode != cluster.ModeKRaft {
+	if r.Mode != cluster.ModeKRaft && !r.Migration().IsRunning {
 		return
 	}
 	if controller, confirmed := r.Controller.Get(); !confirmed || !controller.Exists {
@@ -297,6 +300,12 @@ func (r *pollState) readQuorum(ctx context.Context) {
 		// Only the broker that has confirmed the metadata is known to reach the controller.
 		i := max(slices.IndexFunc(nodes, func(n kafka.Node) bool { return n.ID == r.metadataBroker }), 0)
 		r.source(cluster.SourceQuorum, func() ([]cluster.Fault, error) { return r.requestQuorum(ctx, nodes[i]) })
+	}
+	r.LeaderUnchecked = r.quorumErr != nil && !r.Quorum.OK()
+	if r.LeaderUnchecked {
+		o := r.Outcomes[cluster.SourceQuorum]
+		o.Err = r.quorumErr
+		r.setOutcome(cluster.SourceQuorum, o)
 	}
 }
 
@@ -309,7 +318,6 @@ func (r *pollState) requestQuorum(ctx context.Context, n kafka.Node) ([]cluster.
 		return []cluster.Fault{nodeFault(n, err)}, err
 	}
 	r.Quorum = cluster.NewResult(quorum)
-	r.LeaderUnchecked = false
 	r.Controller = cluster.NewResult(cluster.Controller{ID: quorum.Leader, Exists: true, Named: true})
 	return nil, nil
 }

@@ -3,6 +3,7 @@ package poll
 import (
 	"context"
 	"errors"
+	"fmt"
 	"log/slog"
 	"maps"
 	"slices"
@@ -614,15 +615,36 @@ func TestFaultOfBootstrapAddress(t *testing.T) {
 }
 
 func TestMigrationWithoutAlterPermission(t *testing.T) {
-	withKRaftBroker := mixed()
-	withKRaftBroker.quorum = &cluster.Quorum{Leader: 3000}
-	for f, want := range map[*fakeCluster]bool{dualWrite(): true, withKRaftBroker: false} {
-		f.fail["reassignments 0"] = kafka.ErrLeaderUnchecked
-		f.fail["reassignments 1"] = kafka.ErrLeaderUnchecked
-		s := poller(t, f).poll(t)
-		if !s.Summary.StatesKnown || s.LeaderUnchecked != want {
-			t.Errorf("got states known %v, leader unchecked %v; want true, %v", s.Summary.StatesKnown, s.LeaderUnchecked, want)
-		}
+	denied := fmt.Errorf("%w: %w", kafka.ErrLeaderUnchecked, sarama.ErrClusterAuthorizationFailed)
+	invalid := fmt.Errorf("%w: %w", kafka.ErrLeaderUnchecked, sarama.ErrInvalidRequest)
+	resigned := mixed()
+	resigned.fail["quorum"] = sarama.ErrNotLeaderForPartition
+	for name, c := range map[string]struct {
+		f           *fakeCluster
+		poller      func(*testing.T, *fakeCluster) *Poller
+		err         error
+		isUnchecked bool
+	}{
+		"dual write":                          {dualWrite(), poller, denied, true},
+		"dual write with another error":       {dualWrite(), poller, invalid, true},
+		"without ZooKeeper":                   {dualWrite(), kraftPoller, denied, true},
+		"a broker is still the controller":    {dualWrite(), kraftPoller, invalid, false},
+		"a KRaft broker describes it":         {mixed(), poller, denied, false},
+		"a KRaft broker fails to describe it": {resigned, poller, denied, true},
+	} {
+		runInBubble(t, name, func(t *testing.T) {
+			c.f.identity.IsMigrating = true
+			c.f.failReassignments(c.err)
+			s := c.poller(t, c.f).poll(t)
+			if !s.Summary.StatesKnown || s.LeaderUnchecked != c.isUnchecked {
+				t.Errorf("got states known %v, leader unchecked %v", s.Summary.StatesKnown, s.LeaderUnchecked)
+			}
+			p := s.Problem(cluster.ProblemKey{Kind: "source", Subject: string(cluster.SourceQuorum)})
+			warns := p != nil && p.Severity == cluster.SeverityWarning && p.Detail == c.err.Error()
+			if warns != c.isUnchecked {
+				t.Errorf("got the problem %+v", p)
+			}
+		})
 	}
 }
 

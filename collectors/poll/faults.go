@@ -1,6 +1,7 @@
 package poll
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -112,7 +113,8 @@ func (r *pollState) markRefused() {
 		if r.Finished.Sub(last) < permissionMemory {
 			continue
 		}
-		if kafka.Reason(o.Err) == cluster.ReasonPermission {
+		// A quorum that cannot be checked is never harmless: it may be lost while the cluster looks healthy.
+		if kafka.Reason(o.Err) == cluster.ReasonPermission && !errors.Is(o.Err, kafka.ErrLeaderUnchecked) {
 			o.Err = fmt.Errorf("%w: %w", cluster.ErrRefused, o.Err)
 		}
 		for i := range o.Faults {

@@ -37,6 +37,8 @@ type pollState struct {
 	transactionScan       *tracking.TransactionScan
 	// distrusted contains the brokers for which another one may be answering.
 	distrusted []kafka.Node
+	// quorumErr says why a broker in migration mode could not check the controller quorum.
+	quorumErr error
 }
 
 // stage runs f with a deadline at the given share of the poll timeout.

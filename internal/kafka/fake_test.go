@@ -33,6 +33,7 @@ const (
 	keyElectLeaders     = 43
 	keyReassignments    = 46
 	keyDescribeQuorum   = 55
+	keyUpdateFeatures   = 57
 	keyDescribeCluster  = 60
 	keyConsumerGroups   = 69
 	keyTopicPartitions  = 75
@@ -236,6 +237,11 @@ func (f *fakeBroker) serve(conn net.Conn, id int) {
 		case r.key == keyElectLeaders && f.allowElections:
 			if err := r.checkElectLeaders(); err != nil {
 				f.t.Errorf("ElectLeaders %d: %v: % x", r.version, err, r.body)
+			}
+		case r.key == keyUpdateFeatures:
+			// The body has the tags of the header, the timeout, an empty list, the flag to validate only, and tags.
+			if !bytes.Equal(r.body[5:], []byte{1, 1, 0}) {
+				f.t.Errorf("UpdateFeatures that may change something: % x", r.body)
 			}
 		case !slices.Contains(safeKeys, r.key):
 			f.t.Errorf("request with key %d, version %d was sent: it is not safe", r.key, r.version)

@@ -11,7 +11,7 @@ import (
 )
 
 // ErrLeaderUnchecked means that a controller listed the reassignments, but evenkeel could not check that it still leads
-// its quorum. This happens during a migration, where the check needs ALTER on the cluster.
+// its quorum. This happens during a migration, where the check needs ALTER on the cluster. It comes with the cause.
 var ErrLeaderUnchecked = errors.New("could not check the controller quorum during a migration")
 
 var errNoMajority = errors.New("too few other controllers are following it")
@@ -23,7 +23,11 @@ type Moves map[string]map[int32][]int32
 // brokers than the controller return [ErrNotController]. In KRaft they forward the request, and without a controller
 // the call may take until the deadline of ctx. The moves are also valid with [ErrLeaderUnchecked].
 func (c *Client) Reassignments(ctx context.Context, n Node) (Moves, error) {
-	return unlessDenied(c, &c.reassignmentsDenial, func() (Moves, error) { return c.listReassignments(ctx, n) })
+	moves, err := unlessDenied(c, &c.reassignmentsDenial, func() (Moves, error) { return c.listReassignments(ctx, n) })
+	if err != nil {
+		return nil, err
+	}
+	return moves, c.checkControllerLeads(ctx, n)
 }
 
 func (c *Client) listReassignments(ctx context.Context, n Node) (Moves, error) {
@@ -35,10 +39,7 @@ func (c *Client) listReassignments(ctx context.Context, n Node) (Moves, error) {
 	if err == nil {
 		err = to.responseError(response.ErrorCode, response.ErrorMessage)
 	}
-	if err == nil {
-		err = c.checkControllerLeads(ctx, n)
-	}
-	if err != nil && !errors.Is(err, ErrLeaderUnchecked) {
+	if err != nil {
 		return nil, err
 	}
 	moves := make(Moves, len(response.Topics))
@@ -48,7 +49,7 @@ func (c *Client) listReassignments(ctx context.Context, n Node) (Moves, error) {
 			moves[topic.Topic][p.Partition] = p.AddingReplicas
 		}
 	}
-	return moves, err
+	return moves, nil
 }
 
 // checkControllerLeads sends a request that only the leader of the KRaft quorum answers. One that has lost its majority
@@ -69,7 +70,7 @@ func (c *Client) checkControllerLeads(ctx context.Context, n Node) (err error) {
 		return err
 	}
 	if err != nil && identity.IsMigrating {
-		return ErrLeaderUnchecked
+		return fmt.Errorf("%w: %w", ErrLeaderUnchecked, err)
 	}
 	return nil
 }

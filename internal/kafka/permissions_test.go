@@ -1,6 +1,7 @@
 package kafka
 
 import (
+	"errors"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -90,5 +91,34 @@ func TestDeniedRequests(t *testing.T) {
 		poll(false, false)
 		a.allowed.Store(all)
 		poll(true, true)
+	})
+}
+
+// A missing ALTER permission must not count as a denial of the reassignments.
+func TestMigrationWithoutAlter(t *testing.T) {
+	fakenet.Test(t, func(t *testing.T) {
+		f := newFakeBrokerOn(t, listenInMemory(t), func(r fakeRequest) fakeResponse {
+			switch r.key {
+			case keyAPIVersions:
+				response := &kmsg.ApiVersionsResponse{ZkMigrationReady: true}
+				for _, key := range []kmsg.Key{kmsg.ApiVersions, kmsg.UpdateMetadata, kmsg.ListPartitionReassignments, kmsg.UpdateFeatures} {
+					response.ApiKeys = append(response.ApiKeys, kmsg.ApiVersionsResponseApiKey{ApiKey: key.Int16(), MaxVersion: 3})
+				}
+				return r.answer(response)
+			case keyReassignments:
+				return r.answer(&kmsg.ListPartitionReassignmentsResponse{})
+			default:
+				return r.answer(&kmsg.UpdateFeaturesResponse{ErrorCode: int16(sarama.ErrClusterAuthorizationFailed)})
+			}
+		})
+		f.detectResponse = metadataV1Response
+		c := newClientInMemory(t, nil)
+		for range 10 {
+			moves, err := c.Reassignments(t.Context(), f.node(0))
+			if moves == nil || !errors.Is(err, ErrLeaderUnchecked) || !IsUnauthorized(err) {
+				t.Fatalf("Reassignments = %v, %v; want the moves, and the denial as the cause", moves, err)
+			}
+			time.Sleep(15 * time.Second)
+		}
 	})
 }

@@ -64,14 +64,6 @@ func (d *detector) checkUnconfirmed() {
 			Action: "If the cluster uses ZooKeeper, set zookeeper.servers.",
 		})
 	}
-	if d.snapshot.LeaderUnchecked {
-		d.add(cluster.Problem{
-			Severity: cluster.SeverityInfo, Visibility: true,
-			Text:   "evenkeel might not notice if the controllers lost their quorum",
-			Reason: "the request that checks the quorum during a migration failed",
-			Action: "Make sure that evenkeel's user has ALTER permission on the cluster until the migration is complete.",
-		})
-	}
 }
 
 func (d *detector) checkSkippedGroups() {
@@ -196,12 +188,18 @@ func (d *detector) addSourceFailed(source cluster.Source, err error) {
 	d.addFinding(p).setCause("", err)
 }
 
-// explainError sets the reason and the action for an error with a known cause.
+// explainError describes an error with a known cause.
 func (p *finding) explainError(err error) {
 	switch {
 	case errors.Is(err, kafka.ErrNoGroupList):
 		p.Reason = kafka.ErrNoGroupList.Error()
 		p.Action = `List the groups to monitor in groups.watch. To disable group monitoring, set groups.exclude to ".*".`
+	case errors.Is(err, kafka.ErrLeaderUnchecked):
+		p.Text = "evenkeel cannot check the controller quorum"
+		p.Reason = "during a migration to KRaft, this check needs ALTER permission on the cluster"
+		p.Effects = []cluster.Effect{{Text: "the controllers could lose their quorum unnoticed"}}
+		p.Action = "Grant ALTER on the cluster to evenkeel's user until the migration is complete. " +
+			"Until then, check that a majority of the controllers are running before you restart any server."
 	case errors.Is(err, kafka.ErrIncomplete):
 		p.Reason = "a broker is responding but has not received any metadata from the controller"
 		p.Action = "Check that a controller is active, and that it can reach the broker at the address in advertised.listeners. " +

@@ -64,8 +64,11 @@ type Failure struct {
 // A denied group or topic need not be simulated: it then stands for one that evenkeel has never seen.
 type Resource struct{ Kind, Name string }
 
-// Describe is the permission to describe the cluster.
-var Describe = Resource{"cluster", "DESCRIBE"}
+// The permissions on the cluster. Alter only applies to the check of the quorum during a migration.
+var (
+	Describe = Resource{"cluster", "DESCRIBE"}
+	Alter    = Resource{"cluster", "ALTER"}
+)
 
 // DeniedRequests returns the requests that fail because evenkeel may not describe the cluster.
 func (c *Cluster) DeniedRequests() []Request {

@@ -155,6 +155,11 @@ func (c *client) Reassignments(ctx context.Context, n kafka.Node) (kafka.Moves, 
 				put(moves, p.Topic.Name, p.ID, p.Adding)
 			}
 		}
+		// A KRaft controller that has lost its quorum still lists the reassignments.
+		isAnswered := c.Controllers.Exists() || c.reachController(b) == nil
+		if isAnswered && b.Identity.IsMigrating && c.Denied[Alter] {
+			return moves, fmt.Errorf("%w: %w", kafka.ErrLeaderUnchecked, sarama.ErrClusterAuthorizationFailed)
+		}
 		return moves, c.reachController(b)
 	})
 }

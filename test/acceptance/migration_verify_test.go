@@ -57,7 +57,7 @@ func TestKRaftMigrationWithOutages(t *testing.T) {
 	m.removeZooKeeper()
 }
 
-// TestKRaftMigrationWithACLs checks that no restart is approved while evenkeel may not check the controller quorum.
+// TestKRaftMigrationWithACLs checks that evenkeel warns and approves no restart while it may not check the quorum.
 func TestKRaftMigrationWithACLs(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
@@ -79,12 +79,20 @@ func TestKRaftMigrationWithACLs(t *testing.T) {
 
 	p := start(t, "--config.file="+file)
 	p.waitForMetrics("the replicas are in sync", time.Minute, "kafka_brokers 2", `kafka_under_replicated_partitions{reason="lagging"} 0`)
-	p.awaitSeverity("KafkaNoController", "info")
+	withoutZooKeeper := tempFile(t, fmt.Sprintf("state_file: ''\nclusters:\n%s", &clusters))
+	for _, file := range []string{file, withoutZooKeeper} {
+		if out := expectExit(t, exitFailed, file, "check"); !strings.Contains(out, "ALTER") {
+			t.Errorf("the missing permission is not named in %q", out)
+		}
+	}
 	if out := expectExit(t, exitUnknown, file, "check", "--restart=0"); !strings.Contains(out, "ALTER") {
 		t.Errorf("the missing permission is not named in %q", out)
 	}
 	must(t, c.Allow(ctx, "monitor", sarama.AclResourceCluster, "kafka-cluster", sarama.AclOperationAlter))
 	expectExit(t, exitYes, file, "check", "--restart=0", "--wait=1m")
+	if out := expectExit(t, []int{0, 1}, withoutZooKeeper, "check"); strings.Contains(out, "ALTER") {
+		t.Errorf("the granted permission is named in %q", out)
+	}
 }
 
 // migrationTest has three brokers, and an evenkeel for each way to configure the cluster.

@@ -23,6 +23,7 @@ var migrationSteps = []step{
 		// Until now, ZooKeeper has shown what the ACL hides.
 		l.truth.describeDenied = time.Time{}
 	})},
+	{text: "deny altering the cluster", do: onCluster(func(l *life, _ arguments) { l.Denied[simulation.Alter] = true })},
 	{text: "migrate broker BROKER", do: onBroker((*life).Migrate)},
 	{text: "migrate all brokers", do: roll((*life).Migrate)},
 	{text: "finalize the migration", do: onCluster(func(l *life, _ arguments) { l.FinalizeMigration() })},
