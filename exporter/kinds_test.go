@@ -14,6 +14,7 @@ import (
 	"github.com/evenkeel/evenkeel/collectors/poll"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/kafka"
 	"github.com/evenkeel/evenkeel/internal/problems"
 	"github.com/evenkeel/evenkeel/internal/tracking"
 )
@@ -35,6 +36,7 @@ var otherProblems = []func(*sceneSnapshot, int){
 	func(s *sceneSnapshot, _ int) { s.HiddenTopics = true },
 	func(s *sceneSnapshot, _ int) { s.StaleEpoch = &cluster.StaleEpoch{Current: 3, Needed: 9} },
 	func(s *sceneSnapshot, _ int) { s.Unconfirmed = true },
+	func(s *sceneSnapshot, _ int) { s.Broker(2).MetadataErr = kafka.ErrIncomplete },
 	func(s *sceneSnapshot, _ int) { s.Groups = cluster.NewResult(&cluster.Groups{Limited: true}) },
 	func(s *sceneSnapshot, _ int) { s.setServer(2, cluster.ModeUnknown, cluster.ServerUnknown) },
 	func(s *sceneSnapshot, _ int) {

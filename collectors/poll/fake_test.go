@@ -217,6 +217,10 @@ func (f *fakeCluster) Metadata(ctx context.Context, n kafka.Node) (*kafka.Metada
 	return f.metadata(), nil
 }
 
+func (f *fakeCluster) CheckMetadata(ctx context.Context, n kafka.Node) error {
+	return f.note(ctx, fmt.Sprintf("check metadata %d", n.ID))
+}
+
 func (f *fakeCluster) DescribeCluster(ctx context.Context, n kafka.Node) (*kafka.ClusterDescription, error) {
 	return f.clusterView, f.note(ctx, fmt.Sprintf("describe cluster %d", n.ID))
 }

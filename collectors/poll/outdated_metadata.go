@@ -183,3 +183,21 @@ func agree(a, b *kafka.Metadata, name cluster.PartitionName) bool {
 	isMissing := func(id int32) bool { return !q.InISR(id) }
 	return p.LeaderEpoch == q.LeaderEpoch && len(p.ISR) == len(q.ISR) && !slices.ContainsFunc(p.ISR, isMissing)
 }
+
+// findMissingMetadata asks brokers whether the controller has ever reached them. Those that have returned an offset
+// need not be asked, nor those in KRaft mode, which fetch their metadata before they serve clients.
+func (r *pollState) findMissingMetadata(ctx context.Context) {
+	metadata, ok := r.Metadata.Get()
+	nodes := r.answeringWith(func(i kafka.Identity) bool { return i.Mode == cluster.ModeZooKeeper })
+	hasReturnedOffset := map[int32]bool{}
+	if ok && len(nodes) > 0 {
+		for _, p := range metadata.Partitions() {
+			hasReturnedOffset[p.Leader] = hasReturnedOffset[p.Leader] || p.End.Known()
+		}
+	}
+	nodes = slices.DeleteFunc(nodes, func(n kafka.Node) bool { return hasReturnedOffset[n.ID] })
+	errs := concurrently(nodes, func(_ int, n kafka.Node) error { return r.reader.brokers.CheckMetadata(ctx, n) })
+	for i, n := range nodes {
+		r.Broker(n.ID).MetadataErr = errs[i]
+	}
+}

@@ -159,3 +159,37 @@ func TestMigrationEndsDespiteADeadBroker(t *testing.T) {
 		}
 	})
 }
+
+func TestMissingMetadata(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		key := cluster.ProblemKind("missing metadata").OfBroker(1)
+		f := newFake()
+		f.setOffsets(3)
+		f.fail["check metadata 1"] = kafka.ErrIncomplete
+		poller(t, f).poll(t)
+		if got := f.calls("check metadata"); len(got) > 0 {
+			t.Errorf("got %q, although the brokers return offsets", got)
+		}
+
+		f.offsets = nil
+		f.registration(1).Registered = time.Now()
+		p := poller(t, f)
+		if got := p.poll(t).Problem(key); got == nil || got.Severity != cluster.SeverityInfo {
+			t.Errorf("a broker that has just registered has %+v, want information", got)
+		}
+		time.Sleep(time.Minute)
+		if got := p.poll(t).Problem(key); got == nil || got.Severity != cluster.SeverityCritical {
+			t.Errorf("a minute later, it has %+v, want a critical problem", got)
+		}
+		f.hang["check metadata 1"] = true
+		if got := p.poll(t).Problem(key); got == nil || got.Observed {
+			t.Errorf("after a timeout, it has %+v, want an unchecked problem", got)
+		}
+
+		clear(f.hang)
+		f.registry.Controller = cluster.NewResult(cluster.Controller{})
+		if got := poller(t, f).poll(t).Problem(key); got != nil {
+			t.Errorf("without a controller, it has %+v", got)
+		}
+	})
+}

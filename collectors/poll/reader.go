@@ -307,6 +307,7 @@ func (p *Reader) Read(ctx context.Context, trigger cluster.Trigger, lookups trac
 	leaveTime(ctx, r.readConfigs)
 	leaveTime(ctx, r.readLogDirs)
 	leaveTime(ctx, r.readThrottleRates)
+	leaveTime(ctx, r.findMissingMetadata)
 	r.findHiddenTopics()
 	r.scanTransactions(ctx)
 	r.findHeldOffsets(ctx)
@@ -358,6 +359,7 @@ type brokerClient interface {
 	Probe(ctx context.Context, n kafka.Node) (time.Duration, error)
 	Connect(ctx context.Context, n kafka.Node) error
 	Metadata(ctx context.Context, n kafka.Node) (*kafka.Metadata, error)
+	CheckMetadata(ctx context.Context, n kafka.Node) error
 	DescribeCluster(ctx context.Context, n kafka.Node) (*kafka.ClusterDescription, error)
 	Reassignments(ctx context.Context, n kafka.Node) (kafka.Moves, error)
 	Quorum(ctx context.Context, n kafka.Node) (*cluster.Quorum, error)

@@ -98,6 +98,8 @@ type Broker struct {
 	// attempt failed.
 	NewConnection *Probe
 	DownSince     time.Time // see tracking.KnownBroker; zero if it is running
+	// MetadataErr says why a broker that responds has not shown that it has received metadata from the controller.
+	MetadataErr error
 	// MinISRUnknown is true if topics inherit min.insync.replicas, and the value of this broker could not be read.
 	MinISRUnknown bool
 	// Drained is true if the broker had no replicas in the last poll that could tell.

@@ -28,15 +28,9 @@ type Metadata struct {
 // Metadata returns all brokers and topics. It never requests a topic by name, because that
 // may create the topic.
 func (c *Client) Metadata(ctx context.Context, n Node) (*Metadata, error) {
-	request := kmsg.NewPtrMetadataRequest()
-	request.Topics = nil // all topics
-	request.AllowAutoTopicCreation = false
-	response, err := request.RequestWith(ctx, c.to(n, versionRange{newest: 12}))
+	response, err := c.requestMetadata(ctx, n, nil)
 	if err != nil {
 		return nil, err
-	}
-	if len(response.Brokers) == 0 {
-		return nil, fmt.Errorf("%s: %w", n, ErrIncomplete)
 	}
 	m := &Metadata{
 		Brokers:       make(map[int32]*cluster.Registration, len(response.Brokers)),
@@ -48,6 +42,27 @@ func (c *Client) Metadata(ctx context.Context, n Node) (*Metadata, error) {
 		m.Brokers[b.NodeID] = registration(b.NodeID, b.Host, b.Port, b.Rack)
 	}
 	return m, nil
+}
+
+// CheckMetadata returns [ErrIncomplete] if a broker has no metadata. It requests no topics, but Kafka 0.9 returns them.
+func (c *Client) CheckMetadata(ctx context.Context, n Node) error {
+	_, err := c.requestMetadata(ctx, n, []kmsg.MetadataRequestTopic{})
+	return err
+}
+
+// requestMetadata requests all topics if topics is nil.
+func (c *Client) requestMetadata(ctx context.Context, n Node, topics []kmsg.MetadataRequestTopic) (*kmsg.MetadataResponse, error) {
+	request := kmsg.NewPtrMetadataRequest()
+	request.Topics = topics
+	request.AllowAutoTopicCreation = false
+	response, err := request.RequestWith(ctx, c.to(n, versionRange{newest: 12}))
+	if err != nil {
+		return nil, err
+	}
+	if len(response.Brokers) == 0 {
+		return nil, fmt.Errorf("%s: %w", n, ErrIncomplete)
+	}
+	return response, nil
 }
 
 // registration returns a broker from a response in the type used for registrations in

@@ -107,3 +107,15 @@ func TestMetadataWithoutBrokers(t *testing.T) {
 		t.Errorf("Metadata = %v, %v; want %v", got, err, ErrIncomplete)
 	}
 }
+
+func TestCheckMetadataRequestsNoTopics(t *testing.T) {
+	f := newKRaftBroker(t, func(r fakeRequest) fakeResponse { return r.answer(&kmsg.MetadataResponse{}) })
+	if err := newTestClient(t).CheckMetadata(testContext(t), f.node(0)); !errors.Is(err, ErrIncomplete) {
+		t.Errorf("CheckMetadata = %v, want %v", err, ErrIncomplete)
+	}
+	sent := kmsg.NewPtrMetadataRequest()
+	f.readOnly(keyMetadata, sent)
+	if sent.Topics == nil || len(sent.Topics) > 0 {
+		t.Errorf("%+v was sent, want an empty list of topics", sent)
+	}
+}

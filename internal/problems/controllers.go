@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/kafka"
 )
 
 const (
@@ -92,6 +93,35 @@ func (d *detector) checkOutdatedMetadata() {
 		p.Action = "Check that ZooKeeper has a quorum and that the KRaft controller can reach both ZooKeeper and the brokers. Do not restart any broker."
 	}
 	d.addFinding(p)
+}
+
+const checkControllerReaches = "Check that a controller is active, and that it can reach the broker at the address in advertised.listeners. " +
+	"The controller uses this address even in a single-broker cluster."
+
+// checkMissingMetadata adds a registered broker that the controller has not reached since the broker's start.
+func (d *detector) checkMissingMetadata(b *cluster.Broker) {
+	if b.Registration == nil || !errors.Is(b.MetadataErr, kafka.ErrIncomplete) {
+		return
+	}
+	p := finding{tolerated: retryPeriod, Problem: cluster.Problem{
+		Key:     d.kind.name.OfBroker(b.ID),
+		Text:    b.Name() + " has not received any metadata from the controller",
+		Effects: []cluster.Effect{{Text: "clients cannot use this broker or the partitions that it leads"}},
+		Action:  checkControllerReaches,
+		Detail:  b.MetadataErr.Error(),
+	}}
+	// This lets a single poll tolerate a broker that has just started. ZooKeeper's clock may be ahead.
+	if d.snapshot.Finished.Sub(b.Registration.Registered).Abs() < retryPeriod {
+		p.Severity = cluster.SeverityInfo
+	}
+	d.addFinding(p)
+}
+
+func seesBrokerMetadata(_ *detector, b *cluster.Broker) bool {
+	if b.IsDown() {
+		return true
+	}
+	return b.Probe.Answered() && b.MetadataErr == nil
 }
 
 // checkQuorum adds the KRaft controllers that do not follow their leader. That is only a warning if the quorum cannot

@@ -202,8 +202,7 @@ func (p *finding) explainError(err error) {
 			"Until then, check that a majority of the controllers are running before you restart any server."
 	case errors.Is(err, kafka.ErrIncomplete):
 		p.Reason = "a broker is responding but has not received any metadata from the controller"
-		p.Action = "Check that a controller is active, and that it can reach the broker at the address in advertised.listeners. " +
-			"The controller uses this address even in a single-broker cluster."
+		p.Action = checkControllerReaches
 	}
 }
 

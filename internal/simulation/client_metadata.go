@@ -43,6 +43,11 @@ func (c *client) Metadata(ctx context.Context, n kafka.Node) (*kafka.Metadata, e
 	})
 }
 
+func (c *client) CheckMetadata(ctx context.Context, n kafka.Node) error {
+	_, err := request(ctx, c, n, Metadata, func(*Broker) (any, error) { return nil, nil })
+	return err
+}
+
 func (b *Broker) registration() *cluster.Registration {
 	return &cluster.Registration{
 		ID:        b.ID,
