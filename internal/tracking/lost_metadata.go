@@ -33,8 +33,8 @@ type Fingerprint struct {
 // LossDetector notices that a cluster has lost its metadata. It is not safe for concurrent use.
 type LossDetector struct {
 	Fingerprint
-	// known has all topics of the inventory. It is nil after a restart.
-	known *cluster.TopicMetadata
+	// known is like the sample of the inventory, but has all topics. It is nil after a restart.
+	known map[string]string
 }
 
 // Observe adds a poll of the cluster at the configured addresses. It returns nil unless the metadata is lost.
@@ -57,9 +57,13 @@ func (d *LossDetector) Observe(s *cluster.Snapshot, addresses []string) *cluster
 	d.At = s.Finished
 	d.ID = cmp.Or(s.ClusterID, d.ID)
 	if showsAllTopics(s) {
-		d.known, _ = s.Metadata.Get()
+		metadata, _ := s.Metadata.Get()
 		d.Election = activeController(s).Election
-		d.Inventory = inventoryOf(d.known)
+		d.Inventory = inventoryOf(metadata)
+		d.known = make(map[string]string, len(metadata.Topics))
+		for i := range metadata.Topics {
+			d.known[metadata.Topics[i].Name] = metadata.Topics[i].ID
+		}
 	}
 	if !d.isLost() {
 		return nil
@@ -122,11 +126,7 @@ func (d *LossDetector) hasLostTopics(s *cluster.Snapshot) bool {
 	if election != 0 && election < d.Election && 2*len(metadata.Topics) <= d.Inventory.Topics {
 		return true
 	}
-	isKnown := func(t cluster.Topic) bool {
-		old, _ := sameTopic(d.known, &t)
-		return old != nil
-	}
-	if hasAnyOf(metadata, d.Inventory) || slices.ContainsFunc(metadata.Topics, isKnown) {
+	if hasAnyOf(metadata, d.Inventory.Sample) || hasAnyOf(metadata, d.known) {
 		return false
 	}
 	for name := range d.Inventory.Sample {
@@ -146,12 +146,12 @@ func isRestored(lost *cluster.LostMetadata, s *cluster.Snapshot) bool {
 	if len(lost.Former.Sample) == 0 {
 		return true
 	}
-	return hasAnyOf(metadata, lost.Former) && 10*inventoryOf(metadata).Partitions >= 9*lost.Former.Partitions
+	return hasAnyOf(metadata, lost.Former.Sample) && 10*inventoryOf(metadata).Partitions >= 9*lost.Former.Partitions
 }
 
-// hasAnyOf reports whether a topic in the sample of an inventory still exists.
-func hasAnyOf(metadata *cluster.TopicMetadata, inventory cluster.Inventory) bool {
-	for name, id := range inventory.Sample {
+// hasAnyOf reports whether one of some topics still exists with the same ID.
+func hasAnyOf(metadata *cluster.TopicMetadata, topics map[string]string) bool {
+	for name, id := range topics {
 		if old, _ := sameTopic(metadata, &cluster.Topic{Name: name, ID: id}); old != nil {
 			return true
 		}
