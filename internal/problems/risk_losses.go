@@ -134,7 +134,9 @@ func (a *assessment) findLosses(d domains, counts func(*cluster.Topic, *cluster.
 		// A partition that is being moved lists both its old and its new replicas, so it has at least two.
 		mayBeMoving := !a.snapshot.Summary.ReassignmentsKnown && len(harm.Partition.Replicas) > 1
 		if mayBeMoving && !a.accepted.Accepts(string(a.Kind), harm.Topic.Name) {
-			a.doubtAll(reassignmentsUnknown)
+			a.doubt(harm.Topic, reassignmentsUnknown)
+			// A denial may last forever, so another topic must not keep the finding then.
+			a.keepsFinding = a.keepsFinding || len(a.named) == 0 || !kafka.IsUnauthorized(a.snapshot.Registrations.Err())
 			continue
 		}
 		if all.add(harm.Topic, harm.Partition) && harm.IsOffline {
