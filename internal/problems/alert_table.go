@@ -61,7 +61,7 @@ var (
 	})
 	alertMetadataOutdated = declare(Alert{
 		Name: "KafkaMetadataOutdated", Severity: "critical", After: 5 * time.Minute, Component: "kafka",
-		Summary: "Brokers in cluster CLUSTER disagree about leaders and ISRs",
+		Summary: "A broker in cluster CLUSTER has outdated or no metadata",
 		Description: "A broker in cluster CLUSTER is not receiving updates from the controller. " +
 			"Clients cannot access some partitions that are new or have a new leader.",
 	})

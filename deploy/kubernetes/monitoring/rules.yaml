@@ -366,7 +366,7 @@ spec:
             severity: critical
           annotations:
             description: A broker in cluster {{ $labels.kafka_cluster }} is not receiving updates from the controller. Clients cannot access some partitions that are new or have a new leader. Since {{ $value | humanizeTimestamp | reReplaceAll `([.][0-9]+)? [+]0000` `` }}.
-            summary: Brokers in cluster {{ $labels.kafka_cluster }} disagree about leaders and ISRs{{ with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
+            summary: A broker in cluster {{ $labels.kafka_cluster }} has outdated or no metadata{{ with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
             <<: *diagnosis1
         - alert: KafkaUncleanElection
           expr: |-
