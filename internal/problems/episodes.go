@@ -82,7 +82,7 @@ func (e *episode) hasHeldEnough(now time.Time, delay time.Duration) bool {
 
 // isResumed reports whether the alert is still firing because of an earlier occurrence.
 func (e *episode) isResumed() bool {
-	return e.IsPresent && !e.Fired.IsZero() && e.Firing.Fires.Before(e.last().Start)
+	return e.IsPresent && e.Fired.Equal(e.last().End) && e.Firing.Fires.Before(e.last().Start)
 }
 
 // advance counts the time since the last poll, and drops the occurrences that are too old to matter.
@@ -107,8 +107,10 @@ func (e *episode) advance(now time.Time, delay time.Duration) {
 func (e *episode) observe(p *cluster.Problem, state cluster.AlertState, now time.Time, delay time.Duration) {
 	e.IsPresent = true
 	switch {
-	case e.Problem == nil && !state.Active, e.Problem == nil && !e.hasHeldEnough(now, delay):
-		// The problem is not recurring, or another alert reports it.
+	case e.Problem == nil && !state.Active:
+		// Another alert reports the problem.
+		return
+	case e.Problem == nil && !e.hasHeldEnough(now, delay):
 	case e.Problem != nil && e.Problem.Key != p.Key && e.Problem.Rank < p.Rank && now.Sub(e.Seen) < quietDelays*delay:
 		// A broker that keeps failing stays the problem while its replicas catch up.
 	case e.Problem != nil && !p.Observed:
@@ -120,7 +122,7 @@ func (e *episode) observe(p *cluster.Problem, state cluster.AlertState, now time
 	switch {
 	case !e.Fired.IsZero():
 		e.Firing.Severity = cmp.Or(state.Severity, e.Firing.Severity)
-	case state.Active && !now.Before(state.Fires):
+	case !now.Before(state.Fires):
 		e.Firing = state
 	case e.Problem != nil:
 		e.Firing = state
@@ -201,14 +203,14 @@ func (es *episodes) update(d *detector, current []cluster.Problem, isFirstPoll b
 	problemOf := map[episodeKey]cluster.ProblemKey{}
 	for _, problem := range slices.Concat(current, d.early) {
 		p := &problem
-		for _, state := range countedAlerts(p) {
+		for _, state := range d.countedAlerts(p) {
 			if !d.alerts.mayRecur(state.Name) {
 				continue
 			}
 			for _, from := range d.originsOf(p) {
 				key := episodeKey{Alert: state.Name, Subject: state.Subject, Origin: from}
-				// The most important problem comes first, and stands for any others.
 				e := es.extend(key, wasPresent[key], now)
+				// The most important problem comes first, and stands for any others.
 				if !e.IsPresent {
 					e.observe(p, state, now, d.alerts[state.Name].After)
 					problemOf[key] = p.Key
@@ -231,8 +233,8 @@ func (es *episodes) update(d *detector, current []cluster.Problem, isFirstPoll b
 
 // countedAlerts returns the alerts whose time a problem adds to. A loss of ZooKeeper's quorum hides that no controller
 // can work, and may be followed by a time without one.
-func countedAlerts(p *cluster.Problem) []cluster.AlertState {
-	if p.Alert == alertZooKeeperQuorumLost.Name {
+func (d *detector) countedAlerts(p *cluster.Problem) []cluster.AlertState {
+	if p.Alert == alertZooKeeperQuorumLost.Name && !d.snapshot.HasKRaftController() {
 		return append(slices.Clip(p.Alerts), cluster.AlertState{Name: alertNoController.Name})
 	}
 	return p.Alerts
