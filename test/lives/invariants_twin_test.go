@@ -77,6 +77,11 @@ func (l *life) mayDiffer(alert string, said report) bool {
 	t := l.truth
 	b := t.brokerOf(alert)
 	_, fires := said.firing[alert]
+	// evenkeel cannot know that a past fault was interrupted if the only poll that would have shown it was canceled.
+	isPast := !t.recurrence.hasCause[alert] && t.mayRecur(alertName(alert))
+	if !fires && isPast && hasCanceledPoll(l.restarts) {
+		return true
+	}
 	switch alertName(alert) {
 	case "EvenkeelElectionFailed":
 		// The twin does not elect.
