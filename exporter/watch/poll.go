@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"runtime/debug"
+	"slices"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -150,11 +151,23 @@ func (w *Watcher) save(r poll.Result) {
 	saved := w.reader.Save(w.analysis.Save(r.Snapshot))
 	eventLog := w.History.Save()
 	// Write the first result soon, in case this process is killed again and again.
-	important := w.current.Load() == nil || len(r.Started)+len(r.Resolved) > 0
+	last := w.current.Load()
+	important := last == nil || len(r.Started)+len(r.Resolved) > 0 || hasRecurred(last.Snapshot, r.Snapshot)
 	w.state.Update(w.Config.Name, important, func(c *state.Cluster) {
 		c.Addresses = w.Config.Addresses()
 		c.Memory = saved
 		c.EventLog = eventLog
+	})
+}
+
+// hasRecurred reports whether a recurring problem is back. It does not start again, but check reads it from the state file.
+func hasRecurred(before, after *cluster.Snapshot) bool {
+	return slices.ContainsFunc(before.Problems, func(old cluster.Problem) bool {
+		if old.Recurrence == nil || cluster.IsPresent(&old) {
+			return false
+		}
+		p := after.Problem(old.Key)
+		return p != nil && cluster.IsPresent(p)
 	})
 }
 

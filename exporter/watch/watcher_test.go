@@ -252,16 +252,24 @@ func TestNewProblemIsWrittenAtOnce(t *testing.T) {
 		}
 		defer file.Close(nil)
 		w.state = file
-		for _, started := range [][]cluster.Problem{nil, {{Key: cluster.BrokerKey(7)}}} {
-			w.Handle(poll.Result{Snapshot: &cluster.Snapshot{Cluster: "a", Finished: time.Now(), Problems: started}, Started: started})
+		handle := func(current, started []cluster.Problem) (written []cluster.Problem) {
+			w.Handle(poll.Result{Snapshot: &cluster.Snapshot{Cluster: "a", Finished: time.Now(), Problems: current}, Started: started})
 			synctest.Wait()
+			saved, err := state.Read(path, w.log)
+			if err != nil {
+				t.Fatal(err)
+			}
+			return saved.Cluster("a").Problems.Problems
 		}
-		saved, err := state.Read(path, w.log)
-		if err != nil {
-			t.Fatal(err)
+		recurring := func(isAbsent bool) []cluster.Problem {
+			return []cluster.Problem{{Key: cluster.BrokerKey(7), Observed: true, Recurrence: &cluster.Recurrence{IsAbsent: isAbsent}}}
 		}
-		if problems := saved.Cluster("a").Problems.Problems; len(problems) != 1 {
-			t.Errorf("the file has the problems %v", problems)
+		handle(nil, nil)
+		if written := handle(recurring(true), recurring(true)); len(written) != 1 {
+			t.Fatalf("the file has the problems %v", written)
+		}
+		if written := handle(recurring(false), nil); written[0].Recurrence.IsAbsent {
+			t.Error("the file lacks the next occurrence")
 		}
 	})
 }
