@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/metrics"
@@ -95,20 +96,22 @@ func writeDiagnoses(v *view, w *metrics.Writer) {
 // numbers that are names instead, as in "broker 2", "kafka2:9092" and "/brokers/2".
 var quantity = regexp.MustCompile(`(?i)((?:broker|controller)s? \d+(?:(?:, | and )\d+)*|[a-z/:=-]\d[\d.]*)|\d[\d.]*(?:,\d{3})*(?: \w+)?`)
 
+// differsInWords ignores the quantities that change with every poll. Any change of the advice counts.
 func differsInWords(a, b problems.Diagnosis) bool {
-	return !slices.EqualFunc(a.Values(), b.Values(), func(a, b string) bool {
-		return a == b || quantity.ReplaceAllString(a, "$1") == quantity.ReplaceAllString(b, "$1")
-	})
+	words := func(d problems.Diagnosis) string {
+		return quantity.ReplaceAllString(d.Problem+"\n"+d.Reason+"\n"+d.Effects, "$1")
+	}
+	return a.Action != b.Action || a.ProblemURL != b.ProblemURL || words(a) != words(b)
 }
 
-// forLabels replaces what must not be shortened to fit into a label: people paste commands, and follow links.
+// forLabels replaces what must not be shortened to fit into a label: people paste commands, and follow links. No step
+// is shown without all warnings.
 func forLabels(d problems.Diagnosis) problems.Diagnosis {
-	const reference = "See the status page, or run evenkeel check."
-	if len(d.Action) > metrics.MaxLabelValue {
-		d.Action = strings.TrimSpace(d.Caution + " " + reference)
-	}
-	if len(d.Action) > metrics.MaxLabelValue {
-		d.Action = reference
+	reference := advice.Do("see status page", "See the status page, or run evenkeel check.")
+	for _, shorter := range []advice.Advice{d.Brief, {Warnings: d.Brief.Warnings}, {}} {
+		if len(d.Action) > metrics.MaxLabelValue {
+			d.Action = advice.Join(shorter, reference).Flat().String()
+		}
 	}
 	if len(d.ProblemURL) > metrics.MaxLabelValue || len(d.RunbookURL) > metrics.MaxLabelValue {
 		d.ProblemURL = ""

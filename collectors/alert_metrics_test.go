@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
 	"github.com/evenkeel/evenkeel/internal/metrics"
@@ -30,7 +31,11 @@ func TestDiagnosisIsSteady(t *testing.T) {
 		}
 		if at >= time.Hour {
 			p.Reason = "no members"
-			p.Advise(cluster.Step{Text: "Take care."}, cluster.Step{Text: "Do it.", Command: strings.Repeat("long ", 300)})
+			cluster.SetAdvice(&p, advice.Join(
+				advice.Do("first", "Take care."),
+				advice.Do("long", "Do it.").Run(advice.Shell(strings.Repeat("long ", 300))),
+				advice.DataLoss("loss", "It deletes data."),
+			))
 		}
 		s.Problems = []cluster.Problem{p}
 		encoded, err := e.Encode(s, func(name string) bool { return name == "kafka_problem_diagnosis_timestamp_seconds" })
@@ -40,7 +45,7 @@ func TestDiagnosisIsSteady(t *testing.T) {
 		series = append(series, strings.Join(encoded.Samples[0].Labels, "|"))
 	}
 	series = slices.Compact(series)
-	want := []string{"stalled for 0 s", "stalled for 9 min", "no members|3600 messages are waiting|Take care. See the status page"}
+	want := []string{"stalled for 0 s", "stalled for 9 min", "no members|3600 messages are waiting|Take care.\nWarning: It deletes data.\nSee the status page"}
 	const link = "|https://evenkeel.example.org/kafka/clusters/c/groups/a%2Fb|"
 	if !slices.EqualFunc(series, want, strings.Contains) || !strings.Contains(series[0], link) {
 		t.Errorf("got %q, want %q with %s", series, want, link)

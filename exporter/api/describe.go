@@ -85,6 +85,7 @@ func describeProblem(p *cluster.Problem) Problem {
 		Reason:    p.Reason,
 		Action:    p.Action,
 		Steps:     p.Steps,
+		Advice:    p.Advice,
 		Detail:    p.Detail,
 		Seen:      p.Observed,
 		Part:      p.Part,

@@ -3,6 +3,7 @@ package api
 import (
 	"time"
 
+	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/problems"
 )
@@ -74,7 +75,9 @@ type Problem struct {
 	// Recurring is true if the problem keeps coming back. It is then also listed between its occurrences.
 	Recurring bool `json:"recurring,omitempty"`
 	// Steps are the action as a list, each with at most one command.
-	Steps cluster.Steps `json:"steps,omitempty"`
+	Steps advice.Steps `json:"steps,omitempty"`
+	// Advice is what Action and Steps are derived from.
+	Advice advice.Advice `json:"-"`
 	// Alerts report the problem now, or will. The most severe one is the first.
 	Alerts []cluster.AlertState `json:"alerts,omitempty"`
 

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/evenkeel/evenkeel/exporter/api"
+	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/problems"
 )
@@ -178,7 +179,7 @@ type brokerContent struct {
 	FillingDirs map[string]string
 	// IsUnprobed is true if the probe leaves the broker out, and MoveProbe are the steps that empty it.
 	IsUnprobed bool
-	MoveProbe  cluster.Steps
+	MoveProbe  advice.Layout
 }
 
 // impactList names the partitions that a restart of a broker would affect.
@@ -199,7 +200,7 @@ func broker(c *current, r *http.Request) (any, error) {
 		Problems:    c.problemCards(problems.SubjectBroker, fmt.Sprint(b.ID)),
 		FillingDirs: c.fillingDirs(b),
 		IsUnprobed:  c.Snapshot.ProbeTopic != nil && !slices.Contains(c.Snapshot.ProbedBrokers(), b),
-		MoveProbe:   impact.ProbeSteps,
+		MoveProbe:   advice.Advice{Steps: impact.ProbeSteps}.Layout(),
 		Impact: []impactList{
 			{"Would go offline", shorten(impact.Offline, maxImpactNames)},
 			{"Would be below min ISR", shorten(impact.UnderMinISR, maxImpactNames)},

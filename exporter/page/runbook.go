@@ -164,7 +164,7 @@ func addClientConfig(text []byte, s *cluster.Snapshot) []byte {
 		if bytes.Contains(call, []byte("--command-config")) {
 			return call
 		}
-		option, file := s.ClientConfig(string(toolCall.FindSubmatch(call)[1]))
+		option, file := cluster.Tools(s).ClientConfig(string(toolCall.FindSubmatch(call)[1]))
 		return toolCall.ReplaceAll(call, []byte("${1} --bootstrap-server BOOTSTRAP_SERVER "+option+" "+file+"${2}"))
 	})
 }

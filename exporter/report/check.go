@@ -16,6 +16,7 @@ import (
 	"github.com/evenkeel/evenkeel/collectors/poll"
 	"github.com/evenkeel/evenkeel/exporter/api"
 	"github.com/evenkeel/evenkeel/exporter/state"
+	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/problems"
@@ -283,24 +284,28 @@ func writeDetails(b *strings.Builder, p *api.Problem) {
 	}
 	line("why: ", p.Reason)
 	line("error: ", p.Detail)
-	if len(p.Steps) > 0 {
-		line("", "what to do:")
-		writeSteps(b, "        ", p.Steps)
-	} else {
-		line("what to do: ", p.Action)
-	}
+	writeAdvice(b, "      ", p.Advice)
 	line("alert: ", alert)
 	if p.Severity != cluster.SeverityInfo.String() {
 		line("runbook: ", p.Runbook)
 	}
 }
 
-// writeSteps gives each command a line of its own.
-func writeSteps(b *strings.Builder, indent string, steps cluster.Steps) {
-	for i, step := range steps {
-		fmt.Fprintf(b, "%s%d. %s\n", indent, i+1, step.Text)
-		if step.Command != "" {
-			fmt.Fprintf(b, "%s     %s\n", indent, step.Command)
+// writeAdvice gives each step, warning and command a line of its own.
+func writeAdvice(b *strings.Builder, indent string, a advice.Advice) {
+	layout := a.Layout()
+	label := "do"
+	for _, step := range layout.Entries {
+		fmt.Fprintf(b, "%s%s: %s\n", indent, label, step.Text)
+		label = "then"
+		for _, warning := range step.Warnings {
+			fmt.Fprintf(b, "%s  warning: %s\n", indent, warning)
 		}
+		if step.Command != "" {
+			fmt.Fprintf(b, "%s    %s\n", indent, step.Command)
+		}
+	}
+	for _, warning := range layout.Warnings {
+		fmt.Fprintf(b, "%swarning: %s\n", indent, warning)
 	}
 }

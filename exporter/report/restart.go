@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
@@ -120,7 +121,7 @@ func (r *restartReport) print(opts CheckOptions) error {
 	}
 	if len(r.ProbeSteps) > 0 {
 		b.WriteString("  before you remove it, move the probe topic's replicas:\n")
-		writeSteps(&b, "    ", r.ProbeSteps)
+		writeAdvice(&b, "    ", advice.Advice{Steps: r.ProbeSteps})
 	}
 	_, err := io.WriteString(opts.Out, b.String())
 	return err

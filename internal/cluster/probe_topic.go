@@ -2,9 +2,9 @@ package cluster
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
-	"strings"
+
+	"github.com/evenkeel/evenkeel/internal/advice"
 )
 
 // maxProbeReplicas is the replication factor of the probe's topic, unless there are fewer brokers.
@@ -101,55 +101,23 @@ func (s *Snapshot) addReplicas(replicas []int32, n int, candidates []*Broker) []
 	return replicas
 }
 
-// CreateProbeTopicCommand returns the command that creates the topic of the probe, or "" while too few brokers run.
-func (s *Snapshot) CreateProbeTopicCommand(topic string) string {
-	missing := s.MissingProbePartitions()
-	if len(missing) == 0 {
-		return ""
+// CreateProbePartitions returns the command that creates the missing partitions, or none while too few brokers run.
+func CreateProbePartitions(s *Snapshot, topic string) advice.Command {
+	var existing [][]int32
+	for _, p := range cmp.Or(s.ProbeTopic, &Topic{}).Partitions {
+		existing = append(existing, p.Replicas)
 	}
-	args := []any{
-		"--create", "--topic", TopicName(topic), "--replica-assignment", replicaAssignment(missing),
-		"--config", "retention.ms=3600000", "--config", "segment.ms=600000",
-	}
-	// The default of the brokers is meant for three replicas.
-	if len(missing[0]) < 3 {
-		args = append(args, "--config", "min.insync.replicas=1")
-	}
-	return s.ToolCommand("kafka-topics.sh", args...)
+	return Tools(s).CreateProbePartitions(topic, existing, s.MissingProbePartitions())
 }
 
-// AddProbePartitionsCommand returns the command that adds the missing partitions, or "" while too few brokers run.
-func (s *Snapshot) AddProbePartitionsCommand() string {
-	missing := s.MissingProbePartitions()
-	if len(missing) == 0 {
-		return ""
-	}
-	var all [][]int32
-	for i := range s.ProbeTopic.Partitions {
-		all = append(all, s.ProbeTopic.Partitions[i].Replicas)
-	}
-	all = append(all, missing...)
-	return s.ToolCommand("kafka-topics.sh", "--alter", "--topic", TopicName(s.ProbeTopic.Name),
-		"--partitions", len(all), "--replica-assignment", replicaAssignment(all))
-}
-
-// replicaAssignment returns the replicas of partitions as kafka-topics.sh wants them, such as "1:2,2:1".
-func replicaAssignment(partitions [][]int32) string {
-	var texts []string
-	for _, replicas := range partitions {
-		texts = append(texts, strings.Trim(strings.ReplaceAll(fmt.Sprint(replicas), " ", ":"), "[]"))
-	}
-	return strings.Join(texts, ",")
-}
-
-// MoveProbeSteps returns the steps that move the replicas of the probe away from brokers without other replicas.
-func (s *Snapshot) MoveProbeSteps() Steps {
+// MoveProbe returns the steps that move the replicas of the probe away from brokers without other replicas.
+func MoveProbe(s *Snapshot) advice.Advice {
 	running := slices.DeleteFunc(s.runningProbedBrokers(), (*Broker).IsCordoned)
 	if s.ProbeTopic == nil || len(running) == 0 {
-		return nil
+		return advice.Advice{}
 	}
-	if wait := s.WhyNoReassignment(); wait != "" {
-		return Steps{{Text: wait}}
+	if wait, isBlocked := ReassignmentObstacle(s); isBlocked {
+		return wait
 	}
 	probed := s.ProbedBrokers()
 	var moves []Move
@@ -166,9 +134,9 @@ func (s *Snapshot) MoveProbeSteps() Steps {
 		moves = append(moves, Move{PartitionName{s.ProbeTopic.Name, p.ID}, s.addReplicas(kept, len(p.Replicas), running)})
 	}
 	if len(moves) == 0 {
-		return nil
+		return advice.Advice{}
 	}
-	return s.ReassignSteps("Move the probe topic's replicas. They hold one hour of probe records.", moves)
+	return Tools(s).Reassign(advice.Do("move probe", "Move the probe topic's replicas. They hold one hour of probe records."), moves)
 }
 
 // HasOnlyProbeReplicas reports whether the replicas of the probe are all that is left on a broker.

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/evenkeel/evenkeel/internal/advice"
 )
 
 // Severity is the severity of a problem.
@@ -46,7 +48,6 @@ type Problem struct {
 	Text       string     `json:"text"`                 // what is wrong, for example "Broker 2 (kafka2:9092) is down"
 	Reason     string     `json:"reason,omitempty"`     // why, as far as known
 	Effects    []Effect   `json:"effects,omitempty"`    // the most important first
-	Action     string     `json:"action,omitempty"`     // what to do
 	Alert      string     `json:"alert"`                // alert that reports the problem, or the name of its runbook
 	Subject    string     `json:"subject,omitempty"`    // what has the problem, such as the ID of a broker; "" for the cluster
 	Detail     string     `json:"detail,omitempty"`     // the underlying error
@@ -70,8 +71,11 @@ type Problem struct {
 	// Outage is the same for the problems of groups that stopped together, and otherwise nil.
 	Outage *SharedOutage `json:"-"`
 
-	// Steps are the action as a list, unless it is a single step without a command. [Problem.Advise] sets them.
-	Steps Steps `json:"steps,omitempty"`
+	// Advice says what to do. [SetAdvice] derives Action, Steps and Command from it, for outputs that only know these.
+	Advice advice.Advice `json:"advice,omitzero"`
+	Action string        `json:"action,omitempty"`
+	// Steps are the action as a list, unless it is a single step without a command.
+	Steps advice.Steps `json:"steps,omitempty"`
 	// Command has all commands for a risk in one line. The action of a risk has only the texts.
 	Command string `json:"command,omitempty"`
 	// Copies contains how many bytes the steps copy to each broker.

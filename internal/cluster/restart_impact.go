@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+
+	"github.com/evenkeel/evenkeel/internal/advice"
 )
 
 // PartitionName identifies a partition.
@@ -42,7 +44,7 @@ type RestartImpact struct {
 	// MoveProbe is the command that empties a single broker, if the replicas of the probe are all that is left on it.
 	MoveProbe string `json:"move_probe,omitempty"`
 	// ProbeSteps are the same as a list.
-	ProbeSteps Steps `json:"-"`
+	ProbeSteps advice.Steps `json:"-"`
 	// HiddenTopics is true if the impact only covers the topics that evenkeel may see.
 	HiddenTopics bool `json:"hidden_topics,omitempty"`
 	// Unknown is why the impact is not fully known. It is empty if the other fields are
@@ -125,7 +127,7 @@ func (s *Snapshot) impactOnNodes(nodes []int32, doubts doubts) *RestartImpact {
 		HiddenTopics: s.HiddenTopics,
 	}
 	if len(nodes) == 1 && s.HasOnlyProbeReplicas(nodes[0]) {
-		impact.ProbeSteps = s.MoveProbeSteps().withClientConfig()
+		impact.ProbeSteps = MoveProbe(s).Flat()
 		impact.MoveProbe = impact.ProbeSteps.Command()
 	}
 	quorum, _ := s.Quorum.Get()

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -11,8 +12,8 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
 )
 
-// advice returns all that problems and risks say about a snapshot, which the test may have changed.
-func advice(s *cluster.Snapshot) string {
+// allAdvice returns all that problems and risks say about a snapshot, which the test may have changed.
+func allAdvice(s *cluster.Snapshot) string {
 	metadata, _ := s.Metadata.Get()
 	s.Summary = cluster.Summarize(metadata, s.Brokers)
 	return describeProblems(new(Tracker), s) + describeRisks(newRisks(), s)
@@ -21,7 +22,18 @@ func advice(s *cluster.Snapshot) string {
 func describeProblems(tracker *Tracker, s *cluster.Snapshot) (text string) {
 	current, _, _ := tracker.Update(s)
 	for _, p := range current {
-		text += fmt.Sprintf("%s: %s | %s | %v | %s\n", p.Severity, p.Text, p.Reason, p.Effects, p.Action)
+		text += fmt.Sprintf("%s: %s | %s | %v | %s\n", p.Severity, p.Text, p.Reason, p.Effects, paragraph(p.Action))
+	}
+	return text
+}
+
+// paragraph keeps only the line breaks after commands, so that a pattern can span steps and warnings.
+func paragraph(action string) (text string) {
+	for line := range strings.Lines(action) {
+		if !strings.HasPrefix(line, "Run: ") {
+			line = strings.Replace(line, "\n", " ", 1)
+		}
+		text += line
 	}
 	return text
 }
@@ -70,7 +82,7 @@ func checkVariants(t *testing.T, base func() *cluster.Snapshot, variants []varia
 			if v.change != nil {
 				v.change(s, topicOf(s, "t").Partition(0))
 			}
-			wantText(t, advice(s), v.want...)
+			wantText(t, allAdvice(s), v.want...)
 		})
 	}
 }
@@ -190,9 +202,9 @@ func TestAdviceKeepsZooKeeperData(t *testing.T) {
 
 func TestAdviceAfterDataLoss(t *testing.T) {
 	s := withDown(inRacks("--", onBrokers("t", 1, 1, 2)), 2)
-	wantText(t, advice(s), "!back up the broker")
+	wantText(t, allAdvice(s), "!back up the broker")
 	s.History.DataLoss.At = s.Finished
-	wantText(t, advice(s), "is down.*back up the broker's data")
+	wantText(t, allAdvice(s), "is down.*back up the broker's data")
 }
 
 func TestShutdownIsNoFailedDisk(t *testing.T) {
@@ -309,7 +321,7 @@ func TestControllerWithNewDisk(t *testing.T) {
 		q.Voters[2].Directory = c.voterDirectory
 		q.Observers = []cluster.QuorumReplica{{ID: 103, Behind: cluster.AgeOf(c.observerBehind)}}
 		q.Observers[0].Directory = "new"
-		wantText(t, advice(s), c.want)
+		wantText(t, allAdvice(s), c.want)
 	}
 }
 
@@ -332,7 +344,7 @@ func TestMoveWaitsForReplicaThatStays(t *testing.T) {
 	p.Adding = []int32{4}
 	s := withDown(inRacks("----", topic), 2)
 	s.Reassignments = []cluster.Reassignment{{PartitionName: partitionName(&topic, p), IsStalled: true}}
-	wantText(t, advice(s), "stalled_reassignment.*Start broker 2", "!catch(ing)? up")
+	wantText(t, allAdvice(s), "stalled_reassignment.*Start broker 2", "!catch(ing)? up")
 }
 
 func TestThrottleInUse(t *testing.T) {
@@ -359,17 +371,17 @@ func TestAbortOffset(t *testing.T) {
 		s.Transactions.Lasting = []cluster.OpenTransaction{{
 			PartitionName: cluster.PartitionName{Topic: "t"}, TopicID: topic.Identity(), Offset: 10, Since: s.Finished.Add(-time.Hour), Seen: s.Finished,
 		}}
-		wantText(t, advice(s), "find-hanging.* abort .*--start-offset "+want+"\n")
+		wantText(t, allAdvice(s), "find-hanging.* abort .*--start-offset "+want+"\n")
 		topic.Partitions[0].Leader = cluster.NoLeader
-		wantText(t, advice(s), "hanging_transaction", "!kafka-")
+		wantText(t, allAdvice(s), "hanging_transaction", "!kafka-")
 	}
 }
 
 func TestCommandsWithLogin(t *testing.T) {
 	s := inRacks("---", onBrokers("t", 2, 1))
-	wantText(t, advice(s), "!admin.properties")
+	wantText(t, allAdvice(s), "!admin.properties")
 	s.IsSecured = true
-	wantText(t, advice(s), "admin user in admin.properties", "!admin user in admin.*admin user in admin", "h:9092 --command-config admin.properties", "!h:9092 --[^c]")
+	wantText(t, allAdvice(s), "admin user in admin.properties", "!admin user in admin.*admin user in admin", "h:9092 --command-config admin.properties", "!h:9092 --[^c]")
 }
 
 func TestNoCommandForIllegalName(t *testing.T) {
@@ -377,19 +389,19 @@ func TestNoCommandForIllegalName(t *testing.T) {
 	unclean := onBrokers(name, 3, 1, 2)
 	unclean.UncleanElection = new(true)
 	unclean.StrictMinISR = true
-	wantText(t, advice(inRacks("---", unclean)), "name is not valid", "!kafka-|json")
-	wantText(t, advice(inRacks("---", onBrokers(name, 1, 1), onBrokers("t", 1, 1))), `"topic":"t"`, `!"topic":"x`)
+	wantText(t, allAdvice(inRacks("---", unclean)), "name is not valid", "!kafka-|json")
+	wantText(t, allAdvice(inRacks("---", onBrokers(name, 1, 1), onBrokers("t", 1, 1))), `"topic":"t"`, `!"topic":"x`)
 }
 
 func TestPlansShareSpace(t *testing.T) {
 	for free, want := range map[int64]string{180: `rack_loss.*\[1,4,3\]`, 179: "!rack_loss.*kafka-"} {
 		s := withDisks(inRacks("aabc", onBrokers("t", 2, 1, 3), onBrokers("u", 2, 1, 2, 3)), 500, 500, 500, free)
-		wantText(t, advice(s), `broker_loss.*\[1,3,4\]`, want)
+		wantText(t, allAdvice(s), `broker_loss.*\[1,3,4\]`, want)
 	}
 }
 
 func TestLongPlanIsCut(t *testing.T) {
-	wantText(t, advice(inRacks("---", withPartitions(51, onBrokers("t", 1, 1)))), "Reassign 50 partitions.*the next batch")
+	wantText(t, allAdvice(inRacks("---", withPartitions(51, onBrokers("t", 1, 1)))), "Reassign 50 partitions.*the next batch")
 }
 
 func BenchmarkPlan(b *testing.B) {

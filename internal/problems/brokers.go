@@ -6,6 +6,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/security"
 )
@@ -37,15 +38,17 @@ func (d *detector) checkReachable() {
 			Text:    "No leader can be reached at the address that it advertises",
 			Reason:  fmt.Sprintf("the cluster responds at %s but advertises %s for broker %d", s.UnadvertisedAddress, b.Address, b.ID),
 			Effects: []cluster.Effect{{Text: "clients in the same network as evenkeel cannot produce or consume"}},
-			Action:  correctListeners,
+			Advice:  correctListeners,
 		}).setCause(string(b.Probe.Status), b.Probe.Err)
 	}
 }
 
-const correctListeners = "If the advertised address is correct, check the network, firewall rules and port forwarding for that address. " +
-	"Otherwise, set advertised.listeners to an address that clients can reach. With Docker, use the host's address and the published port. " +
-	"If other clients depend on the advertised address, do not change it. " +
-	"Instead, add a separate listener or run evenkeel on the same network as those clients."
+var correctListeners = advice.Join(
+	advice.Do("check advertised address", "If the advertised address is correct, check the network, firewall rules and port forwarding for that address."),
+	advice.Do("set advertised address", "Otherwise, set advertised.listeners to an address that clients can reach. With Docker, use the host's address and the published port."),
+	advice.Warn("keep advertised address", "If other clients depend on the advertised address, do not change it. "+
+		"Instead, add a separate listener or run evenkeel on the same network as those clients."),
+)
 
 // seesReachable reports whether a broker responds, or ZooKeeper shows that none can.
 func (d *detector) seesReachable(p *cluster.Problem) bool {
@@ -100,7 +103,7 @@ func (d *detector) checkAddresses() {
 				Subject: "offsets", Brokers: ids,
 				Text:   fmt.Sprintf("The %s advertise one address, %s", brokerNames(ids).brokers(), address),
 				Reason: "that address routes to only one of the brokers, so clients cannot use partitions led by the others",
-				Action: "Give each broker its own address in advertised.listeners.",
+				Advice: advice.Do("separate addresses", "Give each broker its own address in advertised.listeners."),
 			})
 		}
 	}
@@ -141,63 +144,61 @@ func (d *detector) checkBrokersDown() {
 		return
 	}
 	p := finding{Problem: cluster.Problem{
-		Key:    cluster.KeyBrokersDown,
-		Text:   d.brokersDown.effect("%d of %d brokers are down", d.brokersDown.count, d.brokers).String(),
-		Action: startBrokers,
+		Key:  cluster.KeyBrokersDown,
+		Text: d.brokersDown.effect("%d of %d brokers are down", d.brokersDown.count, d.brokers).String(),
 	}}
-	var last names // brokers with the last in-sync replicas of offline partitions
-	for i := range d.snapshot.Brokers {
-		b := &d.snapshot.Brokers[i]
-		if b.IsDown() && d.impacts.of(cluster.BrokerKey(b.ID)).hasOffline() {
-			last.add(fmt.Sprint(b.ID))
-		}
-	}
-	// If an unclean election is possible, addStartOrders gives the order.
-	if last.count > 0 && last.count < d.brokersDown.count && d.startOrders()[p.Key] == nil {
-		p.Action = "Start " + last.brokers() + " first: no other broker has all the messages in the offline partitions."
-	}
 	d.explainSilence(&p)
+	p.Advice.Add(d.emptyDiskWarning(p.Key))
 	switch racks, brokers := d.lostRacks(); {
 	case racks.count == 1 && brokers == d.brokersDown.count:
 		p.Text = fmt.Sprintf("Rack %s is down (%s)", racks.first[0], d.brokersDown.brokers())
-		p.Action += " Check the rack's power and network, or the status of the availability zone."
+		p.Advice.Add(advice.Do("check rack", "Check the rack's power and network, or the status of the availability zone."))
 	case racks.count > 0:
 		p.Reason = strings.TrimSuffix("all brokers are down in "+racks.of("rack")+"; "+p.Reason, "; ")
-		p.Action += " Look for a common cause, such as a power outage, a network failure or a deployment."
+		fallthrough
 	default:
-		p.Action += " Look for a common cause, such as a failed host, a network outage or a deployment."
+		p.Advice.Add(advice.Do("find common cause", "Look for a common cause, such as a failed host, a power or network outage, or a deployment."))
 	}
-	d.warnOfEmptyDisk(&p)
 	d.addWithImpact(p)
 }
-
-const startBrokers = "Start the brokers."
 
 // explainSilence says what is found at the addresses of the brokers that are down. Their processes may still run.
 func (d *detector) explainSilence(p *finding) {
 	byStatus := map[cluster.BrokerStatus][]int32{}
+	// The last brokers have the last in-sync replicas of offline partitions.
+	var last []int32
 	for i := range d.snapshot.Brokers {
-		if b := &d.snapshot.Brokers[i]; d.impacts.downTogether[b.ID] {
+		b := &d.snapshot.Brokers[i]
+		if d.impacts.downTogether[b.ID] {
 			byStatus[b.Probe.Status] = append(byStatus[b.Probe.Status], b.ID)
+		}
+		if b.IsDown() && d.impacts.of(cluster.BrokerKey(b.ID)).hasOffline() {
+			last = append(last, b.ID)
 		}
 	}
 	if len(byStatus[cluster.BrokerRefused]) == d.brokersDown.count {
 		p.Reason = "the brokers are refusing connections"
 	}
-	if running := byStatus[cluster.BrokerAlive]; len(running) > 0 {
-		p.Reason = "evenkeel is still receiving responses from " + brokerNames(running).brokers()
-		check := "Check network connectivity from " + brokerNames(running).brokers() + " to " + d.quorumOf(d.snapshot.Broker(running[0])) + "."
-		if len(running) == d.brokersDown.count {
-			p.Action = check
-		} else {
-			p.Action = check + " " + strings.Replace(p.Action, startBrokers, "Start the other brokers.", 1)
+	start := advice.Do("start brokers", "Start the brokers.")
+	if running := brokerNames(byStatus[cluster.BrokerAlive]); running.count > 0 {
+		p.Reason = "evenkeel is still receiving responses from " + running.brokers()
+		first := d.snapshot.Broker(byStatus[cluster.BrokerAlive][0])
+		p.Advice.Add(advice.Do("check quorum connection", "Check network connectivity from %s to %s.", running.brokers(), d.quorumOf(first)))
+		if running.count == d.brokersDown.count {
+			return
 		}
+		start = advice.Do("start other brokers", "Start the other brokers.")
 	}
 	if silent := brokerNames(byStatus[cluster.BrokerTimeout]); silent.count > 0 {
 		p.Reason = "requests to " + silent.brokers() + " are timing out, which suggests hung processes or unreachable machines"
-		p.Action = "Check whether the broker processes are responsive and their hosts are reachable. " +
-			strings.Replace(p.Action, startBrokers, "Restart any brokers that are hung or have stopped.", 1)
+		p.Advice.Add(advice.Do("check hung brokers", "Check whether the broker processes are responsive and their hosts are reachable."))
+		start = advice.Do("restart hung brokers", "Restart any brokers that are hung or have stopped.")
 	}
+	// If an unclean election is possible, addStartOrders gives the order.
+	if len(last) > 0 && len(last) < d.brokersDown.count && d.startOrders()[p.Key] == nil {
+		start = advice.Do("start last brokers", "Start %s first: no other broker has all the messages in the offline partitions.", brokerNames(last).brokers())
+	}
+	p.Advice.Add(start)
 }
 
 // addClusterUnreachable adds that no broker responds, with the cause of the first
@@ -206,7 +207,7 @@ func (d *detector) addClusterUnreachable() {
 	p := finding{Problem: cluster.Problem{
 		Visibility: true,
 		Text:       fmt.Sprintf("evenkeel cannot reach any broker (%d tried)", d.snapshot.BrokersProbed),
-		Action:     "Check whether clients can reach the brokers, and check evenkeel's configuration and network.",
+		Advice:     advice.Do("check reachability", "Check whether clients can reach the brokers, and check evenkeel's configuration and network."),
 	}}
 	faults := d.snapshot.Outcomes[cluster.SourceProbes].Faults
 	if len(faults) > 0 {
@@ -214,8 +215,8 @@ func (d *detector) addClusterUnreachable() {
 	}
 	// A broker that rejects evenkeel is running.
 	if !slices.ContainsFunc(faults, isRejection) {
-		p.Action = strings.TrimSpace(p.Action + " If the cluster is down, check that all disks are mounted before you start the servers: " +
-			"a server that starts with an empty disk can erase the data on the others.")
+		p.Advice.Add(advice.DataLoss("empty disk", "If the cluster is down, check that all disks are mounted before you start the servers: "+
+			"a server that starts with an empty disk can erase the data on the others."))
 	}
 	d.addFinding(p)
 }
@@ -236,14 +237,14 @@ func (d *detector) addClusterRefuses() {
 
 // explainRefusal says why new connections fail while old ones work. That is normal while a broker stops.
 func (p *finding) explainRefusal(failure cluster.Probe) {
-	const limits = "Check max.connections, max.connections.per.ip, the broker's open file limit, and the firewall."
+	limits := advice.Do("check connection limits", "Check max.connections, max.connections.per.ip, the broker's open file limit, and the firewall.")
 	p.explainFailure(string(failure.Status), failure.Err)
 	switch failure.Status {
 	case cluster.BrokerTimeout, cluster.BrokerRefused, cluster.BrokerProtocolError:
-		p.Action = limits
+		p.Advice = limits
 	}
 	if failure.Status == cluster.BrokerTLSError && security.IsClosed(failure.Err) {
-		p.Action += " " + limits
+		p.Advice.Add(limits)
 	}
 	p.Effects = append(p.Effects, cluster.Effect{Text: "new client connections may fail, although evenkeel can still use its existing connections"})
 	p.tolerated = failoverPeriod
@@ -292,10 +293,10 @@ func (d *detector) addBrokerWithoutAddress(b *cluster.Broker) {
 	}
 	if b.HasDamagedRegistration() {
 		p.Reason = "its registration has no valid address"
-		p.Advise(d.checkRestart(b.ID), cluster.Step{Text: "Restart the broker so that it registers again."})
+		p.Advice.Add(d.checkRestart(b.ID), advice.Do("restart broker", "Restart the broker so that it registers again."))
 	} else {
 		p.Reason = "none of its listeners matches evenkeel's configuration"
-		p.Action = "Set kafka.tls and kafka.sasl to match one of the broker's listeners, or select a listener with kafka.listener."
+		p.Advice = advice.Do("choose listener", "Set kafka.tls and kafka.sasl to match one of the broker's listeners, or select a listener with kafka.listener.")
 	}
 	d.add(p).setCause(string(cluster.BrokerUnknown), b.Probe.Err)
 }
@@ -305,7 +306,7 @@ func (d *detector) addBrokerDown(b *cluster.Broker) {
 		Key: cluster.BrokerKey(b.ID), Rank: rankBrokerDown, Alert: alertBrokerDown.Name,
 		Text:   b.Name() + " is down",
 		Reason: "it is not registered",
-		Action: "Start the broker. If it does not start, check its log (server.log).",
+		Advice: advice.Do("start broker", "Start the broker. If it does not start, check its log (server.log)."),
 	}}
 	if b.Status() == cluster.BrokerFenced {
 		p.Reason = "the controller has fenced the broker because of missed heartbeats"
@@ -313,30 +314,34 @@ func (d *detector) addBrokerDown(b *cluster.Broker) {
 	switch heir := d.heirOf(b); {
 	case heir != nil:
 		p.Reason = fmt.Sprintf("its address now belongs to broker %d", heir.ID)
-		p.Action = fmt.Sprintf("If broker %[2]d is a separate server that has taken over the address, start broker %[1]d. "+
-			"If the same host has come back with a new ID, move the replicas from broker %[1]d to broker %[2]d. "+
-			"If broker %[2]d has no replicas yet, you can restore the old ID instead. "+
-			"See the KafkaBrokerDown runbook for how to move the replicas or restore the ID.", b.ID, heir.ID)
+		p.Advice = advice.Join(
+			advice.Do("start broker", "If broker %d is a separate server that has taken over the address, start broker %d.", heir.ID, b.ID),
+			advice.Do("move to new ID", "If the same host has come back with a new ID, move the replicas from broker %[1]d to broker %[2]d. "+
+				"If broker %[2]d has no replicas yet, you can restore the old ID instead. "+
+				"See the KafkaBrokerDown runbook for how to move the replicas or restore the ID.", b.ID, heir.ID),
+		)
 	case b.Probe.Answered():
 		p.Text = b.Name() + " is running, but has lost contact with " + d.quorumOf(b)
 		p.Reason += ", although it still responds to requests"
-		p.Action = "Unless the broker is starting up or shutting down, check its network connection to " + d.quorumOf(b) +
-			", and look for errors in its log (server.log)."
+		p.Advice = advice.Do("check quorum connection", "Unless the broker is starting up or shutting down, check its network connection to %s, "+
+			"and look for errors in its log (server.log).", d.quorumOf(b))
 	case b.Probe.Status == cluster.BrokerTimeout:
 		p.Reason += ", and requests to it are timing out"
-		p.Action = "Check whether the broker process is hung or its host is unreachable. Then restart the broker."
+		p.Advice = advice.Join(
+			advice.Do("check hung broker", "Check whether the broker process is hung or its host is unreachable."),
+			advice.Do("restart broker", "Restart the broker."),
+		)
 	case b.Probe.Status != cluster.BrokerUnknown && b.Status() != cluster.BrokerFenced:
 		p.Reason += ", and " + explain(string(b.Probe.Status)).reason
 	}
 	if d.snapshot.Migration().IsRunning && b.Mode != cluster.ModeKRaft {
-		p.Action = "First check that ZooKeeper has a quorum, which the broker needs in order to start. " + p.Action
+		p.Advice = advice.Join(advice.Do("check ZooKeeper", "Check that ZooKeeper has a quorum, which the broker needs in order to start."), p.Advice)
 	}
 	if d.snapshot.Finished.Sub(d.snapshot.History.DataLoss.At) < cluster.DataLossPeriod {
-		p.Action = "If this broker led a partition that lost messages, back up the broker's data before you start the broker. " +
-			"On startup, the broker deletes any messages that the new leader does not have. " + p.Action
+		p.Advice = advice.Join(backUpOldLeader, p.Advice)
 	}
 	p.State = string(b.Status())
-	d.warnOfEmptyDisk(&p)
+	p.Advice.Add(d.emptyDiskWarning(p.Key))
 	// Nobody can copy a partition whose messages are only on this broker.
 	if d.snapshot.IsRemoved(b) && !d.impacts.of(p.Key).hasOffline() {
 		d.addLeftovers(&p.Problem, b)
@@ -379,13 +384,13 @@ func (d *detector) addBrokerUnreachable(b *cluster.Broker) {
 	}}
 	p.explainFailure(string(contact.Status), contact.Err)
 	if contact.Status == cluster.BrokerUnresolvable {
-		p.Action = "Clients may be affected too. Check the broker's advertised.listeners setting (advertised.host.name in older releases)."
+		p.Advice = advice.Do("check advertised name", "Clients may be affected too. Check the broker's advertised.listeners setting (advertised.host.name in older releases).")
 	}
 	if b.AnswersAt != "" {
 		p.Reason = fmt.Sprintf("it responds at %s but advertises %s", b.AnswersAt, b.Address)
 	}
 	if b.AnswersAt != "" || d.snapshot.MisadvertisedLeader() != nil {
-		p.Action = correctListeners
+		p.Advice = correctListeners
 	}
 	// A broker that is added or removed is registered for a moment without listening. No client needs it.
 	if b.Drained && contact.Status == cluster.BrokerRefused {

@@ -51,7 +51,7 @@ func TestAllBrokersHang(t *testing.T) {
 		w.poll(s)
 	}
 	p := w.last.Problem(cluster.KeyBrokersDown)
-	if alerts := ActiveAlerts(w.last.Problems); len(alerts) != 1 || p.Reason == "" || strings.Contains(p.Action, startBrokers) {
+	if alerts := ActiveAlerts(w.last.Problems); len(alerts) != 1 || p.Reason == "" || p.Advice.Has("start brokers") {
 		t.Errorf("got alerts %v, problem %#v", alerts, p)
 	}
 }
@@ -60,8 +60,8 @@ func TestHotPartition(t *testing.T) {
 	for _, status := range []cluster.GroupStatus{cluster.StatusSlow, cluster.StatusCatchingUp} {
 		g := &cluster.Group{Members: 1, Verdict: cluster.GroupVerdict{Status: status}}
 		for _, g.Symptom = range []cluster.GroupSymptom{"", cluster.HotPartitions} {
-			if _, action := groupCause(&cluster.Snapshot{}, g); (action.Text == groupActions[status]) != (g.Symptom == "") {
-				t.Errorf("%s with symptom %q: got %q", status, g.Symptom, action.Text)
+			if _, action := groupCause(&cluster.Snapshot{}, g); action.Has(groupAdvice[status].Steps[0].ID) != (g.Symptom == "") {
+				t.Errorf("%s with symptom %q: got %q", status, g.Symptom, action.Steps)
 			}
 		}
 	}
@@ -76,7 +76,7 @@ func TestCausesOfFailedHandshakes(t *testing.T) {
 		"skip_name_check": x509.HostnameError{Certificate: own},
 	} {
 		err := &tls.CertificateVerificationError{UnverifiedCertificates: []*x509.Certificate{own}, Err: cause}
-		if e := explainError(string(cluster.BrokerTLSError), err, "broker"); !strings.Contains(e.reason+e.action, want) {
+		if e := explainError(string(cluster.BrokerTLSError), err, "broker"); !strings.Contains(e.reason+e.advice.Steps.Text(), want) {
 			t.Errorf("got %+v, want it to name %s", e, want)
 		}
 	}

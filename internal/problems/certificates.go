@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
@@ -59,7 +60,7 @@ func (d *detector) addExpiringCertificate(key cluster.ProblemKey, c cluster.Cert
 	p := cluster.Problem{
 		Key:    key,
 		Reason: "the certificate subject is " + cluster.Printable(c.Subject),
-		Action: "Renew the certificate.",
+		Advice: advice.Do("renew certificate", "Renew the certificate."),
 	}
 	var owner, effect string
 	switch cluster.CertificateRole(key.Subject) {
@@ -72,7 +73,7 @@ func (d *detector) addExpiringCertificate(key cluster.ProblemKey, c cluster.Cert
 	case cluster.RoleEvenkeel:
 		owner = "evenkeel for " + holders.String()
 		effect = "evenkeel cannot connect once the certificate has expired"
-		p.Action = "Replace the files specified by tls.cert_file and tls.key_file. evenkeel reloads them without a restart."
+		p.Advice = advice.Do("replace own certificate", "Replace the files specified by tls.cert_file and tls.key_file. evenkeel reloads them without a restart.")
 	}
 	expires := "expires"
 	if !c.NotAfter.After(d.snapshot.Finished) {

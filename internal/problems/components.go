@@ -3,6 +3,7 @@ package problems
 import (
 	"time"
 
+	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
@@ -10,13 +11,20 @@ const (
 	savedState = "the list of known brokers, problem start times, consumer group and disk history, " +
 		"and the election journal (plus election pauses and broker exclusions if ZooKeeper is not used)"
 	withoutState = "after a restart, evenkeel will lose " + savedState
-	useVolume    = "Put the state file (state_file) on a persistent volume. With the Helm chart, set persistence.enabled=true. " +
-		"The new volume will be empty. If you have paused elections or excluded brokers, do so again after you switch to the new volume."
+)
+
+var (
+	reportBug = advice.Do("report bug", "Report the bug and include the stack trace from the log.")
+	useVolume = advice.Join(
+		advice.Do("use volume", "Put the state file (state_file) on a persistent volume. With the Helm chart, set persistence.enabled=true."),
+		advice.Warn("repeat pauses", "The new volume will be empty. If you have paused elections or excluded brokers, do so again after you switch to the new volume."),
+	)
 )
 
 // componentProblems contains what it means if a component of evenkeel fails.
 var componentProblems = map[cluster.Component]struct {
-	text, effect, action string
+	text, effect string
+	advice       advice.Advice
 	// tolerated is how long the component may take to recover by itself.
 	tolerated time.Duration
 	isInfo    bool
@@ -24,71 +32,71 @@ var componentProblems = map[cluster.Component]struct {
 	cluster.ComponentPolls: {
 		text:      "A poll failed because of a bug in evenkeel",
 		effect:    "if polls keep failing, consumer groups and disks cannot be evaluated",
-		action:    "Report the bug and include the stack trace from the log.",
+		advice:    reportBug,
 		tolerated: PanicPeriod,
 	},
 	cluster.ComponentMetrics: {
 		text:   "Some metrics are missing because of a bug in evenkeel",
 		effect: "dashboards and rules that depend on these metrics have no data",
-		action: "Report the bug and include the stack trace from the log.",
+		advice: reportBug,
 	},
 	cluster.ComponentConfiguration: {
 		text:   "evenkeel cannot reload its configuration",
 		effect: "it is still using the previous configuration, and may fail to restart",
-		action: "Fix the configuration file and reload it.",
+		advice: advice.Do("fix configuration", "Fix the configuration file and reload it."),
 	},
 	cluster.ComponentAlertmanager: {
 		text:      "evenkeel cannot send alerts",
 		effect:    "no notifications are being sent through this Alertmanager",
-		action:    "Check that Alertmanager is reachable and that alerts.alertmanagers is set correctly.",
+		advice:    advice.Do("check Alertmanager", "Check that Alertmanager is reachable and that alerts.alertmanagers is set correctly."),
 		tolerated: retryPeriod,
 	},
 	cluster.ComponentRules: {
 		text:   "evenkeel cannot evaluate an alerting rule",
 		effect: "alerts from this rule cannot fire or resolve",
-		action: "Fix the rule.",
+		advice: advice.Do("fix rule", "Fix the rule."),
 	},
 	cluster.ComponentElections: {
 		text:   "Elections are paused, because their state was lost",
 		effect: "preferred leaders are not being restored",
-		action: "Find out whether anyone had paused elections or excluded a broker before the state was lost. Then run evenkeel resume.",
+		advice: advice.Do("resume", "Find out whether anyone had paused elections or excluded a broker before the state was lost. Then run evenkeel resume."),
 	},
 	cluster.ComponentLock: {
 		text:   "evenkeel cannot elect leaders, because its lock is in a ZooKeeper that is not available",
 		effect: "preferred leaders are not being restored",
-		action: removeZooKeeper + " If you remove the zookeeper section and there is no state file, " +
-			"evenkeel cannot save its pause and exclude settings. " +
-			"You must then repeat any evenkeel pause or evenkeel exclude commands after every restart.",
+		advice: advice.Join(removeZooKeeper, advice.Warn("repeat pauses", "If you remove the zookeeper section and there is no state file, "+
+			"evenkeel cannot save its pause and exclude settings. "+
+			"You must then repeat any evenkeel pause or evenkeel exclude commands after every restart.")),
 		tolerated: retryPeriod,
 	},
 	cluster.ComponentStateFile: {
 		text:   "evenkeel cannot save its state",
 		effect: withoutState,
-		action: "Make sure that evenkeel can write to the state file and its directory, and that the disk is not full. " +
-			"If the file is damaged, move it aside. If the problem persists, restart evenkeel. " +
-			"Recent pause and exclude commands may not have been saved, so repeat them after the restart.",
+		advice: advice.Do("fix state file", "Make sure that evenkeel can write to the state file and its directory, and that the disk is not full. "+
+			"If the file is damaged, move it aside. If the problem persists, restart evenkeel. "+
+			"Recent pause and exclude commands may not have been saved, so repeat them after the restart."),
 	},
 	cluster.ComponentStateDirectory: {
 		text:   "evenkeel is running without a state file",
 		effect: withoutState,
-		action: "Set state_file in the configuration, or point the STATE_DIRECTORY environment variable to a dedicated, writable directory.",
+		advice: advice.Do("set state file", "Set state_file in the configuration, or point the STATE_DIRECTORY environment variable to a dedicated, writable directory."),
 		isInfo: true,
 	},
 	cluster.ComponentStateVolume: {
 		text:   "evenkeel's state file is not on a persistent volume",
 		effect: "if the pod or container is replaced, evenkeel will lose " + savedState,
-		action: useVolume,
+		advice: useVolume,
 		isInfo: true,
 	},
 	cluster.ComponentPauses: {
 		text:   "Automatic elections are on, but a pause would not survive a restart of evenkeel",
 		effect: "a new pod or process may run elections that should be paused, or move leadership to an excluded broker",
-		action: useVolume,
+		advice: useVolume,
 	},
 	cluster.ComponentControlSocket: {
 		text:   "evenkeel has no control socket",
 		effect: "the pause, resume and exclude commands may not be able to reach this instance",
-		action: "Set state_file to a short path on a local disk. evenkeel creates a Unix socket in the same directory, and socket paths have a length limit.",
+		advice: advice.Do("shorten state path", "Set state_file to a short path on a local disk. evenkeel creates a Unix socket in the same directory, and socket paths have a length limit."),
 		isInfo: true,
 	},
 }
@@ -109,7 +117,7 @@ func (d *detector) checkComponents() {
 			Visibility: true,
 			Text:       words.text,
 			Effects:    []cluster.Effect{{Text: words.effect}},
-			Action:     words.action,
+			Advice:     words.advice,
 			Detail:     err.Error(),
 		}}
 		if words.isInfo {

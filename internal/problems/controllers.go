@@ -6,16 +6,25 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/kafka"
 )
 
 const (
-	quorumTool   = "kafka-metadata-quorum.sh"
-	keepMetadata = " Do not format or wipe the disk on any controller."
-	keepQuorum   = "Do not restart any other controller until this one is back online. " +
-		"Read the KafkaQuorumAtRisk runbook before you format this controller's disk: if a majority of controllers have empty logs, the cluster's metadata is lost."
+	quorumTool        = "kafka-metadata-quorum.sh"
 	noSpareController = "if another controller fails, the cluster will have no active controller"
+)
+
+var (
+	keepMetadata = advice.DataLoss("empty controller", "Do not format or wipe the disk on any controller.")
+	keepQuorum   = advice.Join(
+		advice.Warn("keep controllers", "Do not restart any other controller until this one is back online."),
+		advice.DataLoss("empty controller", "Read the KafkaQuorumAtRisk runbook before you format this controller's disk: "+
+			"if a majority of controllers have empty logs, the cluster's metadata is lost."),
+	)
+	keepBrokers    = advice.Warn("keep brokers", "Do not restart healthy brokers until this is fixed.")
+	keepAllBrokers = advice.Warn("keep all brokers", "Do not restart any broker until this is fixed.")
 )
 
 func (d *detector) checkController() {
@@ -26,16 +35,16 @@ func (d *detector) checkController() {
 			Alert: alertStatusUnknown.Name, Visibility: true,
 			Text:    "evenkeel cannot confirm that a controller is active",
 			Effects: []cluster.Effect{{Text: "leaders and ISRs are unknown"}},
-			Action:  "Check that a majority of the controllers are running and that requests to the brokers are not timing out." + keepMetadata,
+			Advice:  advice.Join(advice.Do("check controllers", "Check that a majority of the controllers are running and that requests to the brokers are not timing out."), keepMetadata),
 		}).setCause("unconfirmed", err)
 	case ok && !c.Exists:
 		p := d.addFinding(finding{tolerated: failoverPeriod, Problem: cluster.Problem{
 			Text:    "The cluster has no active controller",
 			Effects: []cluster.Effect{{Text: "new leaders cannot be elected, and topics cannot be changed"}},
-			Action:  "Check that a majority of the controllers are running, and look for errors in their logs." + keepMetadata,
+			Advice:  advice.Join(advice.Do("check controllers", "Check that a majority of the controllers are running, and look for errors in their logs."), keepMetadata),
 		}})
 		if d.snapshot.Ensemble != nil && !d.snapshot.HasKRaftController() {
-			p.Action = "Check that the brokers can reach ZooKeeper, and look for errors in their controller.log. Do not restart healthy brokers."
+			p.Advice = advice.Join(advice.Do("check ZooKeeper connection", "Check that the brokers can reach ZooKeeper, and look for errors in their controller.log."), keepBrokers)
 		}
 	}
 }
@@ -51,7 +60,7 @@ func (d *detector) checkControllerEpoch() {
 		Text:    "The controller cannot move leaders",
 		Reason:  "/controller_epoch was changed after the controller was elected",
 		Effects: []cluster.Effect{{Text: "partitions go offline when their leader stops"}},
-		Action:  "Do not restart any broker until this is fixed. If you rolled back a migration, check that all KRaft controllers are stopped.",
+		Advice:  advice.Join(advice.Do("stop KRaft controllers", "If you rolled back a migration, check that all KRaft controllers are stopped."), keepAllBrokers),
 	}})
 	if stale.Needed > stale.Current {
 		p.Reason = fmt.Sprintf("/controller_epoch is %d, but the state of %s has controller epoch %d, which can happen after a KRaft migration is rolled back",
@@ -61,12 +70,10 @@ func (d *detector) checkControllerEpoch() {
 		if s.IsOlderThan("2.4") {
 			set = []any{"set", "/controller_epoch", stale.Needed, stale.Version}
 		}
-		p.Advise(cluster.Step{Text: "Increase the controller epoch.", Command: cluster.ZooKeeperCommand(s, set...)})
+		p.Advice.Add(advice.Do("raise epoch", "Increase the controller epoch.").Run(cluster.Tools(s).ZooKeeper(set...)))
 	}
-	p.Advise(cluster.Step{
-		Text:    "Trigger a controller election. Partition leaders will not change.",
-		Command: cluster.ZooKeeperCommand(s, "delete", "/controller"),
-	})
+	p.Advice.Add(advice.Do("elect controller", "Trigger a controller election. Partition leaders will not change.").
+		Run(cluster.Tools(s).ZooKeeper("delete", "/controller")))
 }
 
 // seesController accepts a denial, which is the only answer that some users ever get from a controller.
@@ -83,20 +90,21 @@ func (d *detector) checkOutdatedMetadata() {
 	p := finding{tolerated: retryPeriod, Problem: cluster.Problem{
 		Text:    "The brokers disagree about leaders and ISRs",
 		Effects: []cluster.Effect{{Text: "some new topics, or some partitions whose leader has changed, are unavailable to clients"}},
-		Action:  "Check that this broker and the controller can reach each other, and look for errors in their logs. Do not restart any other broker.",
+		Advice:  advice.Join(advice.Do("check controller connection", "Check that this broker and the controller can reach each other, and look for errors in their logs."), keepBrokers),
 	}}
 	if b := s.Broker(*s.OutdatedBroker); b != nil {
 		p.Brokers = []int32{b.ID}
 		p.Reason = cluster.BrokerTarget(b.ID) + " seems to be serving outdated metadata"
 	}
 	if s.Migration().IsRunning {
-		p.Action = "Check that ZooKeeper has a quorum and that the KRaft controller can reach both ZooKeeper and the brokers. Do not restart any broker."
+		p.Advice = advice.Do("check ZooKeeper", "Check that ZooKeeper has a quorum and that the KRaft controller can reach both ZooKeeper and the brokers.")
+		p.Advice.Add(keepAllBrokers)
 	}
 	d.addFinding(p)
 }
 
-const checkControllerReaches = "Check that a controller is active, and that it can reach the broker at the address in advertised.listeners. " +
-	"The controller uses this address even in a single-broker cluster."
+var checkControllerReaches = advice.Do("check controller reaches", "Check that a controller is active, and that it can reach the broker at the address in advertised.listeners. "+
+	"The controller uses this address even in a single-broker cluster.")
 
 // checkMissingMetadata adds a registered broker that the controller has not reached since the broker's start.
 func (d *detector) checkMissingMetadata(b *cluster.Broker) {
@@ -107,7 +115,7 @@ func (d *detector) checkMissingMetadata(b *cluster.Broker) {
 		Key:     d.kind.name.OfBroker(b.ID),
 		Text:    b.Name() + " has not received any metadata from the controller",
 		Effects: []cluster.Effect{{Text: "clients cannot use this broker or the partitions that it leads"}},
-		Action:  checkControllerReaches,
+		Advice:  checkControllerReaches,
 		Detail:  b.MetadataErr.Error(),
 	}}
 	// This lets a single poll tolerate a broker that has just started. ZooKeeper's clock may be ahead.
@@ -140,7 +148,7 @@ func (d *detector) checkQuorum() {
 		Severity: cluster.SeverityInfo,
 		Text:     fmt.Sprintf("Controller %d is not available", missing[0].ID),
 		Reason:   whyMissing(missing),
-		Action:   "Check that the controller is running and can reach the other controllers, and look for errors in its log. " + keepQuorum,
+		Advice:   advice.Join(advice.Do("check controller", "Check that the controller is running and can reach the other controllers, and look for errors in its log."), keepQuorum),
 	}}
 	available := len(q.Voters) - len(missing)
 	if len(missing) > 1 {
@@ -157,7 +165,7 @@ func (d *detector) checkQuorum() {
 			if broker := d.find(cluster.BrokerKey(v.ID)); broker != nil {
 				isSame := func(e cluster.Effect) bool { return e.Text == noSpareController }
 				broker.Effects = append(slices.DeleteFunc(slices.Clone(broker.Effects), isSame), p.Effects...)
-				broker.Advise(cluster.Step{Text: keepQuorum})
+				broker.Advice.Add(keepQuorum)
 			}
 		}
 	}
@@ -173,14 +181,14 @@ func (d *detector) seesQuorum(*cluster.Problem) bool {
 // costs the others their majority.
 func (d *detector) explainNewDisk(p *finding, voter cluster.QuorumReplica) {
 	p.Reason = fmt.Sprintf("controller %d is running with a new metadata directory, so it is only an observer", voter.ID)
-	p.Action = "Do not restart any other controller until this one is a voter again. " + keepSteps
-	p.Advise(
-		cluster.Step{
-			Text: "Remove the controller's old voter entry from the quorum.",
-			// The tool would take an ID that starts with a hyphen for an option.
-			Command: d.snapshot.ToolCommand(quorumTool, "remove-controller", "--controller-id", voter.ID, "--controller-directory-id="+voter.Directory),
-		},
+	// The tool would take an ID that starts with a hyphen for an option.
+	remove := cluster.Tools(d.snapshot).Kafka(quorumTool, "remove-controller", "--controller-id", voter.ID, "--controller-directory-id="+voter.Directory)
+	p.Advice = advice.Join(
+		advice.Do("restore voter", "Make controller %d a voter again.", voter.ID),
+		advice.KeepSteps,
+		advice.Do("remove voter", "Remove the controller's old voter entry from the quorum.").Run(remove),
 		d.addController(),
+		advice.Warn("keep controllers", "Do not restart any other controller until this one is a voter again."),
 	)
 }
 
@@ -192,21 +200,22 @@ func (d *detector) checkRemovedVoter(q *cluster.Quorum) {
 	d.add(cluster.Problem{
 		Text:    "Only two controllers are voters",
 		Effects: []cluster.Effect{{Text: noSpareController}},
-		Action:  "Do not restart either voter. Start a third controller, and wait until it has caught up as an observer.",
-	}).Advise(d.addController())
+		Advice: advice.Join(
+			advice.Do("start controller", "Start a third controller, and wait until it has caught up as an observer."),
+			d.addController(),
+			advice.Warn("keep controllers", "Do not restart either voter."),
+		),
+	})
 }
 
-func (d *detector) addController() cluster.Step {
-	s := d.snapshot
-	text := "To add the controller to the quorum, run this command on the controller's host. " +
-		"Replace controller.properties with the path to the controller's configuration file."
-	if s.IsSecured {
-		text += " The command also needs admin credentials. Copy the controller's configuration file, add your TLS and SASL client settings, and use the copy."
+func (d *detector) addController() advice.Advice {
+	credentials := ""
+	if d.snapshot.IsSecured {
+		credentials = " The command also needs admin credentials. Copy the controller's configuration file, add your TLS and SASL client settings, and use the copy."
 	}
-	return cluster.Step{
-		Text:    text,
-		Command: cluster.Command(quorumTool, "--bootstrap-server", s.BootstrapServer(), "--command-config", "controller.properties", "add-controller"),
-	}
+	return advice.Do("add voter", "To add the controller to the quorum, run this command on the controller's host. "+
+		"Replace controller.properties with the path to the controller's configuration file.%s", credentials).
+		Run(advice.Shell(quorumTool, "--bootstrap-server", d.snapshot.BootstrapServer(), "--command-config", "controller.properties", "add-controller"))
 }
 
 func whyMissing(voters []cluster.QuorumReplica) string {

@@ -102,6 +102,7 @@ func (d *detector) addEarly(p finding) {
 	d.kind.complete(&p.Problem)
 	p.conditions = []string{p.Alert}
 	p.Observed = true
+	cluster.SetAdvice(&p.Problem, p.Advice)
 	p.Since = d.snapshot.Finished
 	p.setAlerts(d.alerts, nil, d.snapshot.Finished)
 	d.early = append(d.early, p.Problem)

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
@@ -14,8 +15,8 @@ type Diagnosis struct {
 	Reason  string
 	Effects string
 	Action  string
-	// Caution stands in for an action that is too long.
-	Caution string
+	// Brief stands in for an action that is too long.
+	Brief advice.Advice
 	// ProblemURL and RunbookURL lead to the status page. They are empty if its address is unknown.
 	ProblemURL string
 	RunbookURL string
@@ -56,7 +57,7 @@ func Diagnose(s *cluster.Snapshot, externalURL string) map[AlertKey]Diagnosis {
 }
 
 func diagnose(p *cluster.Problem) Diagnosis {
-	d := Diagnosis{Problem: p.Text, Reason: p.Reason, Action: p.Action, Caution: p.Caution()}
+	d := Diagnosis{Problem: p.Text, Reason: p.Reason, Action: p.Advice.Flat().String(), Brief: cluster.BriefAdvice(p)}
 	if !p.Observed {
 		d.Problem += " (could not be verified in the last poll)"
 	}
@@ -65,9 +66,6 @@ func diagnose(p *cluster.Problem) Diagnosis {
 		effects = append(effects, e.String())
 	}
 	d.Effects = strings.Join(effects, "; ")
-	if p.Steps != nil {
-		d.Action = p.Steps.String()
-	}
 	return d
 }
 

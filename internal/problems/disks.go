@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
@@ -75,8 +76,8 @@ func (d *detector) checkSpace(b *cluster.Broker, disk *cluster.Disk) {
 		Text:    b.Name() + " has a disk that is nearly full",
 		Reason:  spaceOf(disk),
 		Effects: []cluster.Effect{{Text: "when the disk is full, the broker will shut down or take the log directory offline"}},
+		Advice:  advice.Join(keepSegments, d.howToFree(disk)),
 	}}
-	p.Advise(d.howToFree(disk)...)
 	if left > 0 && left < diskResolvedTime {
 		p.Text = fmt.Sprintf("%s has a disk that will be full at %s", b.Name(), inUTC(disk.Full))
 	}
@@ -120,13 +121,13 @@ func contentName(topic string) string {
 	}
 }
 
-const keepSegments = " Never delete the *.log files in a Kafka log directory, because they contain message data."
+var keepSegments = advice.DataLoss("keep segments", "Never delete the *.log files in a Kafka log directory, because they contain message data.")
 
 // howToFree returns what to do about the greatest cause.
-func (d *detector) howToFree(disk *cluster.Disk) cluster.Steps {
-	addSpace := cluster.Steps{{Text: "Add disk space, or move replicas to brokers that have enough free space." + keepSegments}}
-	otherFiles := cluster.Steps{{Text: "Check whether the disk is filling up with files outside the Kafka log directories, " +
-		"such as old copies of server.log. Alternatively, add disk space." + keepSegments}}
+func (d *detector) howToFree(disk *cluster.Disk) advice.Advice {
+	addSpace := advice.Do("add space", "Add disk space, or move replicas to brokers that have enough free space.")
+	otherFiles := advice.Do("check other files", "Check whether the disk is filling up with files outside the Kafka log directories, "+
+		"such as old copies of server.log. Alternatively, add disk space.")
 	if len(disk.Growing) == 0 {
 		if disk.OtherFiles() > disk.Total/10 {
 			return otherFiles
@@ -138,19 +139,19 @@ func (d *detector) howToFree(disk *cluster.Disk) cluster.Steps {
 	case g.Topic == cluster.OtherFiles:
 		return otherFiles
 	case g.IsCopied:
-		return cluster.Steps{{Text: "Add disk space, or cancel the reassignment of topic " + g.Topic + " if its old replicas are in sync." + keepSegments}}
+		return advice.Do("add space or cancel", "Add disk space, or cancel the reassignment of topic %s if its old replicas are in sync.", g.Topic)
 	}
 	t := d.metadata.Topic(g.Topic)
 	// Compacted topics hold state, and so do the topics of Kafka and its tools, whose names start with an underscore.
 	if t == nil || t.Settings.CleanupPolicy != "delete" || strings.HasPrefix(t.Name, "_") {
 		return addSpace
 	}
-	return append(addSpace, d.howToShorten(t, float64(disk.Logs[g.Topic].Bytes)/g.Rate))
+	return advice.Join(addSpace, d.howToShorten(t, float64(disk.Logs[g.Topic].Bytes)/g.Rate))
 }
 
 // howToShorten returns the command that halves what a topic keeps on the disks, and what it costs. At its pace, the
 // topic has grown to its size within some seconds.
-func (d *detector) howToShorten(t *cluster.Topic, seconds float64) cluster.Step {
+func (d *detector) howToShorten(t *cluster.Topic, seconds float64) advice.Advice {
 	retention := t.Settings.OnDisk()
 	stored := time.Duration(min(seconds, cmp.Or(retention.Time, cluster.Forever).Seconds())) * time.Second
 	half := (stored / 2).Truncate(time.Minute)
@@ -161,15 +162,16 @@ func (d *detector) howToShorten(t *cluster.Topic, seconds float64) cluster.Step 
 		half = half.Truncate(24 * time.Hour)
 	}
 	if half == 0 {
-		return cluster.Step{Text: "Until more space is available, stop producing to topic " + t.Name + "."}
+		return advice.Do("stop producers", "Until more space is available, stop producing to topic %s.", t.Name)
 	}
-	effect := "If (and only if) you cannot add space or move replicas, DELETE all messages in topic %s that are older than %s, " +
-		"whether or not they have been consumed."
+	command := cluster.Tools(d.snapshot).SetConfig(t.Name, retention.Key, half.Milliseconds())
 	if t.Settings.Local.Key != "" {
-		effect = "Alternatively, reduce local retention for topic %s to %s. Older messages remain in tiered storage."
+		return advice.Do("shorten local retention", "Alternatively, reduce local retention for topic %s to %s. Older messages remain in tiered storage.",
+			t.Name, cluster.Duration(half)).Run(command)
 	}
-	return cluster.Step{
-		Text:    fmt.Sprintf(effect, t.Name, cluster.Duration(half)),
-		Command: d.snapshot.ConfigCommand(t.Name, retention.Key, half.Milliseconds()),
-	}
+	return advice.Join(
+		advice.Do("shorten retention", "If (and only if) you cannot add space or move replicas, reduce retention for topic %s.", t.Name).Run(command),
+		advice.DataLoss("retention", "The shorter retention would DELETE all messages in topic %s that are older than %s, whether or not they have been consumed.",
+			t.Name, cluster.Duration(half)),
+	)
 }

@@ -1,9 +1,9 @@
 package problems
 
 import (
-	"fmt"
 	"time"
 
+	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
@@ -22,10 +22,10 @@ func (d *detector) checkImbalance() {
 	}}
 	if d.electionStuck() {
 		p.Reason = "an earlier election is stuck and is blocking new elections"
-		p.Advise(append(d.unblockElections(), cluster.Step{Text: "Then run evenkeel elect."})...)
+		p.Advice.Add(d.unblockElections(), advice.Do("elect", "Run evenkeel elect."))
 	} else {
-		p.Action = "Run evenkeel elect. If Kafka or evenkeel is configured to restore preferred leaders automatically, " +
-			"you can wait for the next election instead."
+		p.Advice = advice.Do("elect or wait", "Run evenkeel elect. If Kafka or evenkeel is configured to restore preferred leaders automatically, "+
+			"you can wait for the next election instead.")
 	}
 	d.addFinding(p)
 }
@@ -52,15 +52,17 @@ func (d *detector) checkStuckElection() {
 		Text:     "A preferred leader election is stuck",
 		Reason:   "the controller is not processing /admin/preferred_replica_election",
 		Effects:  []cluster.Effect{{Text: "all other preferred leader elections are blocked"}},
-	}).Advise(d.unblockElections()...)
+		Advice:   d.unblockElections(),
+	})
 }
 
-func (d *detector) unblockElections() cluster.Steps {
+func (d *detector) unblockElections() advice.Advice {
 	controller, _ := d.snapshot.Controller.Get()
-	restart := fmt.Sprintf("Restart broker %d, which is the active controller. "+
-		"The next controller will remove /admin/preferred_replica_election; do not delete this znode yourself.",
-		controller.ID)
-	return cluster.Steps{d.checkRestart(controller.ID), {Text: restart}}
+	return advice.Join(
+		d.checkRestart(controller.ID),
+		advice.Do("restart controller", "Restart broker %d, which is the active controller.", controller.ID),
+		advice.Warn("keep election znode", "Do not delete /admin/preferred_replica_election yourself. The next controller will remove it."),
+	)
 }
 
 // checkElection adds that evenkeel could not restore preferred leaders.
@@ -77,6 +79,6 @@ func (d *detector) checkElection() {
 		Effects: []cluster.Effect{
 			failed.effect("%s", cluster.Partitions(e.Count, "was not moved to its preferred leader", "were not moved to their preferred leaders")),
 		},
-		Action: "Check that the preferred leaders are in sync. Then run evenkeel elect.",
+		Advice: advice.Do("elect again", "Check that the preferred leaders are in sync. Then run evenkeel elect."),
 	})
 }

@@ -4,76 +4,83 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
-const (
-	deleteGroup    = "If the group is no longer used, add it to groups.quiet, or follow the runbook to delete the group and its committed offsets."
-	checkJob       = "This group assigns partitions manually, as Flink does. Check that the application is running and that its checkpoints are succeeding."
-	waitForGroup   = "Wait for the group to catch up."
-	startConsumers = "If the application should be running, restart its consumers. If it is a batch job, increase the group's max_lag in groups.objectives. " +
-		deleteGroup + " See the group's page in evenkeel for the YAML to add to your configuration."
-	checkCrashes = "Find out why the consumers are exiting. In the logs of the consumers that exited, check for a record that could not be processed, " +
-		"and look for out-of-memory kills and failed health checks. " +
-		"If the consumers leave the group without exiting, max.poll.interval.ms may be too short."
-	checkPolling = "First check whether the consumers take longer than max.poll.interval.ms to process a batch. " +
-		"If so, increase that interval or decrease max.poll.records. If not, look for consumers that are crashing or disconnecting."
-	checkWorkers = "Check the members' logs to find out why they keep rejoining, and look for members that are crashing or disconnecting. " +
-		"For Kafka Connect, check that every worker can read config.storage.topic to its end, that no other Connect cluster uses the same group.id, " +
-		"and that nothing keeps reconfiguring a connector."
+var (
+	retireGroup    = advice.Do("retire group", "If the group is no longer used, add it to groups.quiet, or follow the runbook to delete the group and its committed offsets.")
+	allowBatches   = advice.Do("raise objective", "If it is a batch job, increase the group's max_lag in groups.objectives.")
+	checkJob       = advice.Do("check job", "This group assigns partitions manually, as Flink does. Check that the application is running and that its checkpoints are succeeding.")
+	startConsumers = advice.Join(advice.Do("restart consumers", "If the application should be running, restart its consumers."), allowBatches, retireGroup)
+	checkCrashes   = advice.Do("check crashes", "Find out why the consumers are exiting. In the logs of the consumers that exited, check for a record that could not be processed, "+
+		"and look for out-of-memory kills and failed health checks. "+
+		"If the consumers leave the group without exiting, max.poll.interval.ms may be too short.")
+	checkPolling = advice.Do("check polling", "First check whether the consumers take longer than max.poll.interval.ms to process a batch. "+
+		"If so, increase that interval or decrease max.poll.records. If not, look for consumers that are crashing or disconnecting.")
+	checkWorkers = advice.Do("check workers", "Check the members' logs to find out why they keep rejoining, and look for members that are crashing or disconnecting. "+
+		"For Kafka Connect, check that every worker can read config.storage.topic to its end, that no other Connect cluster uses the same group.id, "+
+		"and that nothing keeps reconfiguring a connector.")
 )
 
-// groupActions contains what to do about a group by its status.
-var groupActions = map[cluster.GroupStatus]string{
+// groupAdvice contains what to do about a group by its status.
+var groupAdvice = map[cluster.GroupStatus]advice.Advice{
 	cluster.StatusStopped: startConsumers,
-	cluster.StatusStalled: "Check the consumer logs. " +
-		"The consumers are either failing repeatedly on one message or waiting on a dependency, such as a database.",
-	cluster.StatusBlocked: "Restart the producer that opened the transaction, or wait for the transaction to time out. " +
-		"Abort the transaction only if kafka-transactions.sh find-hanging lists it.",
-	cluster.StatusAhead: "Check whether an unclean election occurred or a topic was recreated. " +
-		"Then stop the group and reset its offsets for these partitions. " +
-		"Messages are reprocessed if you reset to the earliest offset, and skipped if you reset to the latest.",
-	cluster.StatusRewound:        "Find out who reset the group's offsets. The group is reprocessing messages that it has already consumed.",
-	cluster.StatusMembersMissing: "Restart the missing group members (for example, Kafka Connect workers).",
-	cluster.StatusSlow:           "Add consumers, or find out why the existing consumers are slow.",
-	cluster.StatusCatchingUp:     "Wait for the group to catch up, or add consumers.",
-	cluster.StatusUnknown:        "Check the consumer logs for errors.",
+	cluster.StatusStalled: advice.Do("check stall", "Check the consumer logs. "+
+		"The consumers are either failing repeatedly on one message or waiting on a dependency, such as a database."),
+	cluster.StatusBlocked: advice.Join(
+		advice.Do("end transaction", "Restart the producer that opened the transaction, or wait for the transaction to time out."),
+		advice.DataLoss("abort", "Abort the transaction only if kafka-transactions.sh find-hanging lists it."),
+	),
+	cluster.StatusAhead: advice.Join(
+		advice.Do("check log end", "Check whether an unclean election occurred or a topic was recreated."),
+		advice.Do("reset offsets", "Stop the group and reset its offsets for these partitions."),
+		advice.DataLoss("reset", "Messages are reprocessed if you reset to the earliest offset, and skipped if you reset to the latest."),
+	),
+	cluster.StatusRewound:        advice.Do("check reset", "Find out who reset the group's offsets. The group is reprocessing messages that it has already consumed."),
+	cluster.StatusMembersMissing: advice.Do("restart members", "Restart the missing group members (for example, Kafka Connect workers)."),
+	cluster.StatusSlow:           advice.Do("add consumers", "Add consumers, or find out why the existing consumers are slow."),
+	cluster.StatusCatchingUp:     advice.Do("wait or add consumers", "Wait for the group to catch up, or add consumers."),
+	cluster.StatusUnknown:        advice.Do("check consumer logs", "Check the consumer logs for errors."),
 }
 
 // groupCause returns why a group does not read its messages in time, and what to do.
-func groupCause(s *cluster.Snapshot, g *cluster.Group) (reason string, action cluster.Step) {
+func groupCause(s *cluster.Snapshot, g *cluster.Group) (reason string, action advice.Advice) {
 	verdict := knownVerdict(g)
 	// MembersSeen includes old consumers.
 	hasNoMembers := g.Members == 0 && g.MembersSeen.Before(s.Finished)
 	switch {
 	case isWorkerLoop(g):
-		return verdict.Reason, cluster.Step{Text: checkWorkers}
+		return verdict.Reason, checkWorkers
 	case !cluster.ConsumesTopics(g.Protocol):
-		return verdict.Reason, cluster.Step{Text: groupActions[verdict.Status]}
+		return verdict.Reason, groupAdvice[verdict.Status]
 	case g.Verdict.Status == cluster.StatusOK && g.LateSince.IsZero():
-		return "", cluster.Step{}
+		return "", advice.Advice{}
 	case g.OffsetsHeldIn != nil:
 		return fmt.Sprintf("an open transaction in %s has pending offset commits for the group, "+
 				"and consumers are blocked until the transaction ends", g.OffsetsHeldIn),
-			cluster.Step{Text: groupActions[cluster.StatusBlocked]}
+			groupAdvice[cluster.StatusBlocked]
 	case hasNoMembers && !g.KeepsRebalancing:
 		return causeWithoutMembers(s, g, verdict)
 	case g.InZooKeeper && g.Assigned != nil && len(g.Assigned) == 0:
 		return "its consumers are registered in ZooKeeper, but no partition has an owner",
-			cluster.Step{Text: "Check the consumer logs for rebalance errors, then restart the consumers."}
+			advice.Do("check rebalance", "Check the consumer logs for rebalance errors, then restart the consumers.")
 	case len(g.UnreadTopics) > 0 && mayHaveStopped(verdict.Status):
 		return unreadCause(s, g)
 	case g.Symptom == cluster.CrashLoop && verdict.Status != cluster.StatusBlocked:
-		return "its members leave soon after they join, which looks like a crash loop; " + verdict.Reason, cluster.Step{Text: checkCrashes}
+		return "its members leave soon after they join, which looks like a crash loop; " + verdict.Reason, checkCrashes
 	case g.KeepsRebalancing && verdict.Status != cluster.StatusBlocked:
-		return "it keeps rebalancing; " + verdict.Reason, cluster.Step{Text: checkPolling}
+		return "it keeps rebalancing; " + verdict.Reason, checkPolling
 	case verdict.Status == cluster.StatusCatchingUp && g.Symptom == cluster.HotPartitions:
-		return verdict.Reason, cluster.Step{Text: waitForGroup}
+		return verdict.Reason, advice.Do("wait for group", "Wait for the group to catch up.")
 	case g.Symptom == cluster.HotPartitions:
-		return verdict.Reason, cluster.Step{Text: "Adding consumers will not help: each lagging partition already has its own consumer. " +
-			"Speed up processing, or have the producers spread their keys over more partitions. Redistributing keys affects message ordering."}
+		return verdict.Reason, advice.Join(
+			advice.Do("spread keys", "Speed up processing, or have the producers spread their keys over more partitions. "+
+				"Adding consumers will not help: each lagging partition already has its own consumer."),
+			advice.Warn("key order", "Redistributing keys affects message ordering."),
+		)
 	default:
-		return verdict.Reason, cluster.Step{Text: groupActions[verdict.Status]}
+		return verdict.Reason, groupAdvice[verdict.Status]
 	}
 }
 
@@ -106,50 +113,47 @@ func knownVerdict(g *cluster.Group) cluster.GroupVerdict {
 }
 
 // causeWithoutMembers returns the cause for a group that has no members.
-func causeWithoutMembers(s *cluster.Snapshot, g *cluster.Group, verdict cluster.GroupVerdict) (reason string, action cluster.Step) {
+func causeWithoutMembers(s *cluster.Snapshot, g *cluster.Group, verdict cluster.GroupVerdict) (reason string, action advice.Advice) {
 	switch {
 	case commitsWithoutMembers(g) && len(g.UnreadTopics) > 0:
 		reason, action = unreadCause(s, g)
-		action.Text = checkJob + " " + action.Text
-		return reason, action
+		return reason, advice.Join(checkJob, action)
 	case commitsWithoutMembers(g) && mayHaveStopped(verdict.Status):
-		return verdict.Reason, cluster.Step{Text: checkJob + " If it is a batch job, increase the group's max_lag in groups.objectives. " +
-			"If the group is no longer used, add it to groups.quiet."}
+		return verdict.Reason, advice.Join(checkJob, allowBatches, advice.Do("quiet group", "If the group is no longer used, add it to groups.quiet."))
 	case commitsWithoutMembers(g):
-		return verdict.Reason, cluster.Step{Text: groupActions[verdict.Status]}
+		return verdict.Reason, groupAdvice[verdict.Status]
 	case g.MembersSeen.IsZero():
-		return verdict.Reason, cluster.Step{Text: startConsumers}
+		return verdict.Reason, startConsumers
 	}
 	reason = "it has had no members since " + inUTC(g.MembersSeen)
 	if len(g.UnreadTopics) == 0 {
-		return reason, cluster.Step{Text: startConsumers}
+		return reason, startConsumers
 	}
 	unread, action := unreadCause(s, g)
-	action.Text = "Start the group's consumers. " + action.Text
-	return reason + "; " + unread, action
+	return reason + "; " + unread, advice.Join(advice.Do("start consumers", "Start the group's consumers."), action)
 }
 
 // unreadCause returns the cause for a group whose members have gone on without some of its topics.
-func unreadCause(s *cluster.Snapshot, g *cluster.Group) (reason string, action cluster.Step) {
+func unreadCause(s *cluster.Snapshot, g *cluster.Group) (reason string, action advice.Advice) {
 	first := g.UnreadTopics[0]
 	reason = fmt.Sprintf("no member has read topic %s since %s", first.Topic, inUTC(first.Since))
 	if more := len(g.UnreadTopics) - 1; more > 0 {
 		reason += ", and " + cluster.Plural(more, "other topic is not being read either", "other topics are not being read either")
 	}
-	action.Text = "Start the consumer for topic " + first.Topic + "."
+	action = advice.Do("start topic consumer", "Start the consumer for topic %s.", first.Topic)
 	switch {
 	case g.InZooKeeper:
-		action.Text += " If (and only if) the group no longer needs this topic, " +
-			"DELETE the group's committed offsets for the topic under /consumers in ZooKeeper."
+		action.Add(advice.Do("delete offsets", "If (and only if) the group no longer needs this topic, "+
+			"DELETE the group's committed offsets for the topic under /consumers in ZooKeeper."))
 	case !s.IsOlderThan("2.4"):
-		action.Text += " If (and only if) the group no longer needs this topic, DELETE the group's committed offsets for the topic."
-		action.Command = deleteOffsets(s, g, first.Topic)
+		action.Add(advice.Do("delete offsets", "If (and only if) the group no longer needs this topic, DELETE the group's committed offsets for the topic.").
+			Run(deleteOffsets(s, g, first.Topic)))
 	}
 	return reason, action
 }
 
 // deleteOffsets returns the command that deletes the offsets of a group in one topic.
-func deleteOffsets(s *cluster.Snapshot, g *cluster.Group, topic string) string {
+func deleteOffsets(s *cluster.Snapshot, g *cluster.Group, topic string) advice.Command {
 	tool := "kafka-consumer-groups.sh"
 	option := "--topic"
 	switch g.Protocol {
@@ -159,7 +163,7 @@ func deleteOffsets(s *cluster.Snapshot, g *cluster.Group, topic string) string {
 		tool = "kafka-streams-groups.sh"
 		option = "--input-topic"
 	}
-	return s.ToolCommand(tool, "--delete-offsets", "--group", g.Name, option, cluster.TopicName(topic))
+	return cluster.Tools(s).Kafka(tool, "--delete-offsets", "--group", g.Name, option, advice.TopicName(topic))
 }
 
 // describeWait returns how long the oldest unread message has waited, and how long is usual.

@@ -1,10 +1,10 @@
 package problems
 
 import (
-	"fmt"
 	"slices"
 	"time"
 
+	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
 )
@@ -20,8 +20,8 @@ func (d *detector) checkGroupObjectives() {
 			Key: cluster.ProblemKey{Subject: pattern}, Severity: cluster.SeverityInfo,
 			Text:   "The pattern " + cluster.Printable(pattern) + " in groups.objectives does not apply to any consumer group",
 			Reason: "the intended groups do not exist, are excluded or hidden from evenkeel, or match an earlier objective",
-			Action: "Check that the pattern is spelled correctly and that the consumers are running. " +
-				"Kafka 0.10.1 and earlier do not list stopped groups, so on those versions add the groups to groups.watch.",
+			Advice: advice.Do("check pattern", "Check that the pattern is spelled correctly and that the consumers are running. "+
+				"Kafka 0.10.1 and earlier do not list stopped groups, so on those versions add the groups to groups.watch."),
 		})
 	}
 }
@@ -42,20 +42,20 @@ func SuggestedMaxLag(g *cluster.Group) time.Duration {
 }
 
 // objectiveAdvice returns which objective would fit a late group, if its wait may be normal.
-func objectiveAdvice(g *cluster.Group, now time.Time) string {
+func objectiveAdvice(g *cluster.Group, now time.Time) advice.Advice {
 	isSteady := now.Sub(g.LateSince) > 2*g.Waited.Duration()
 	switch {
 	case g.Critical, g.UsualWait > 0, len(g.UnreadTopics) > 0, !g.Waited.Known():
-		return ""
+		return advice.Advice{}
 	case isSteady && cluster.IsReading(g.Verdict.Status):
-		return fmt.Sprintf(" If the group is always this far behind, it will be reported as lagging until you set a suitable lag objective, such as max_lag: %s.",
+		return advice.Do("fit steady lag", "If the group is always this far behind, it will be reported as lagging until you set a suitable lag objective, such as max_lag: %s.",
 			config.FormatDuration(fittingObjective(g.Waited.Duration())))
 	case g.Waited.Duration() <= g.EarlierWait+g.EarlierWait/4:
-		return fmt.Sprintf(" The group has lagged by %s in the past. If this lag recurs at regular intervals, evenkeel will learn to treat it as normal. "+
+		return advice.Do("fit earlier lag", "The group has lagged by %s in the past. If this lag recurs at regular intervals, evenkeel will learn to treat it as normal. "+
 			"To resolve these alerts immediately, set max_lag: %s for the group in groups.objectives.",
 			cluster.Duration(g.EarlierWait), config.FormatDuration(fittingObjective(g.EarlierWait)))
 	default:
-		return ""
+		return advice.Advice{}
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
@@ -15,9 +16,9 @@ const (
 	minStoppedTogether = 3
 	// stoppedWithin covers a minute, and the intervals of commits and polls.
 	stoppedWithin = 2 * time.Minute
-
-	findCommonCause = "First look for a common cause, such as a deployment, a failed host, invalid credentials or a database outage."
 )
+
+var findCommonCause = advice.Do("find common cause", "First look for a common cause, such as a deployment, a failed host, invalid credentials or a database outage.")
 
 // stoppedGroup is a group that commits nothing, for a reason that evenkeel does not know.
 type stoppedGroup struct {
@@ -75,7 +76,7 @@ func (d *detector) relate(groups []stoppedGroup) {
 		// A loss of messages is more urgent, and has its own advice.
 		if p.State == stateStuck || p.State == stateLate {
 			p.Outage = outage
-			p.Action = findCommonCause + " " + p.Action
+			p.Advice = advice.Join(findCommonCause, p.Advice)
 		}
 	}
 }
@@ -137,7 +138,7 @@ func Fold(all []cluster.Problem) (folded []cluster.Problem) {
 			p.Text = cluster.Count(n) + " consumer groups stopped together"
 			p.Reason = p.Outage.Reason
 			p.Effects = []cluster.Effect{listed.effect("messages are waiting for each of these groups")}
-			p.Action = findCommonCause + " Then check that the consumers are running, and look for errors in their logs."
+			cluster.SetAdvice(p, advice.Join(findCommonCause, advice.Do("check consumers", "Check that the consumers are running, and look for errors in their logs.")))
 		}
 	}
 	return folded

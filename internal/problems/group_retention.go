@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
@@ -19,21 +20,22 @@ func lostTopics(g *cluster.Group) []string {
 }
 
 // keepMessages returns the steps that keep the unread messages of some topics. It must be called after checkDisks.
-func (d *detector) keepMessages(topics ...string) (steps cluster.Steps) {
+func (d *detector) keepMessages(topics ...string) (steps advice.Advice) {
 	for _, name := range topics {
 		t := d.metadata.Topic(name)
 		if t == nil {
 			continue
 		}
 		increase := fmt.Sprintf("%s for topic %s until the group has caught up", limitsOf(t), name)
-		text := "If there is enough disk space, increase " + increase + "."
 		if filling := d.fillingBrokers(t); filling.count > 0 {
-			text = "First add disk space to " + filling.brokers() + ", because a broker shuts down when its disk is full. Then increase " + increase + "."
+			steps.Add(advice.Do("add space for retention", "First add disk space to %s, because a broker shuts down when its disk is full. Then increase %s.",
+				filling.brokers(), increase))
+		} else {
+			steps.Add(advice.Do("extend retention", "If there is enough disk space, increase %s.", increase))
 		}
-		steps = append(steps, cluster.Step{Text: text})
 	}
-	if len(steps) == 0 {
-		return cluster.Steps{{Text: "If there is enough disk space, increase " + anyLimit + " for the affected topics until the group has caught up."}}
+	if len(steps.Steps) == 0 {
+		return advice.Do("extend retention", "If there is enough disk space, increase %s for the affected topics until the group has caught up.", anyLimit)
 	}
 	return steps
 }

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
@@ -89,7 +90,7 @@ func briefGroupProblem(g *cluster.Group) cluster.Problem {
 		Key: cluster.GroupKey(g.Name), State: stateUnused, Severity: cluster.SeverityInfo,
 		Text:   "Consumer group " + cluster.Printable(g.Name) + " stopped soon after it was created",
 		Reason: g.Exemption,
-		Action: "If the group should be running, start its consumers and add the group to groups.watch to enable alerts. " + deleteGroup,
+		Advice: advice.Join(advice.Do("watch group", "If the group should be running, start its consumers and add the group to groups.watch to enable alerts."), retireGroup),
 	}
 }
 
@@ -103,7 +104,7 @@ func uncommittedProblem(g *cluster.Group) cluster.Problem {
 		Key: cluster.GroupKey(g.Name), State: stateUncommitted, Severity: cluster.SeverityInfo,
 		Text:   "Consumer group " + cluster.Printable(g.Name) + " has never committed an offset in " + topics.of("topic"),
 		Reason: "messages have arrived in partitions assigned to the group, but without committed offsets the lag is unknown",
-		Action: "Unless the application stores its offsets outside Kafka, check the consumer logs for errors.",
+		Advice: advice.Do("check commits", "Unless the application stores its offsets outside Kafka, check the consumer logs for errors."),
 	}
 }
 
@@ -113,8 +114,11 @@ func expiredGroupProblem(g *cluster.ExpiredGroup) finding {
 		Alert:  alertLostMessages.Name,
 		Text:   "Kafka deleted the offsets of consumer group " + cluster.Printable(g.Name),
 		Reason: "the group had been inactive since " + inUTC(g.Active),
-		Action: "Before you start the consumers, reset the group's offsets to " + inUTC(g.Active) + ", when it was last active. " +
-			"If the group was lagging, choose an earlier time. Without this reset, the consumers will either skip messages or reprocess everything.",
+		Advice: advice.Join(
+			advice.Do("reset offsets", "Before you start the consumers, reset the group's offsets to %s, when it was last active. "+
+				"If the group was lagging, choose an earlier time.", inUTC(g.Active)),
+			advice.DataLoss("no offsets", "Without this reset, the consumers will either skip messages or reprocess everything."),
+		),
 	}}
 }
 
@@ -142,9 +146,8 @@ func (d *detector) groupProblem(g *cluster.Group) (p finding, found bool) {
 		p.count = new(countLost(g))
 		p.Text = fmt.Sprintf("Consumer group %s lost messages", name)
 		p.Reason = strings.TrimSuffix("the retention policy deleted the messages before the group consumed them; "+p.Reason, "; ")
-		p.Advise(d.keepMessages(lostTopics(g)...)...)
-		p.Advise(cluster.Step{Text: "Before you start or restart the consumers, set auto.offset.reset=earliest. " +
-			"Otherwise, they will skip the remaining messages as well as the deleted ones."})
+		p.Advice.Add(d.keepMessages(lostTopics(g)...), advice.DataLoss("offset reset", "Before you start or restart the consumers, set auto.offset.reset=earliest. "+
+			"Otherwise, they will skip the remaining messages as well as the deleted ones."))
 	case lossIsNear && g.NextLossTopic == "":
 		p.State = "losing messages"
 		p.Alert = alertWillLoseMessages.Name
@@ -158,7 +161,7 @@ func (d *detector) groupProblem(g *cluster.Group) (p finding, found bool) {
 		when, why := d.describeLoss(g)
 		p.Text = fmt.Sprintf("Consumer group %s will lose messages of topic %s %s", name, g.NextLossTopic, when)
 		p.Reason = why + "; " + p.Reason
-		p.Advise(d.keepMessages(g.NextLossTopic)...)
+		p.Advice = d.keepMessages(g.NextLossTopic)
 	case g.Verdict.Status == cluster.StatusMembersMissing:
 		p.Alert = alertMembersMissing.Name
 		p.Since = g.MembersMissingSince
@@ -170,7 +173,7 @@ func (d *detector) groupProblem(g *cluster.Group) (p finding, found bool) {
 	case !g.LateSince.IsZero():
 		p.State = stateLate
 		p.Text = fmt.Sprintf("Consumer group %s is lagging", name)
-		action.Text += objectiveAdvice(g, s.Finished)
+		action.Add(objectiveAdvice(g, s.Finished))
 		if g.Waited.Known() {
 			p.Effects = []cluster.Effect{{Text: describeWait(g)}}
 		}
@@ -184,9 +187,7 @@ func (d *detector) groupProblem(g *cluster.Group) (p finding, found bool) {
 	default:
 		return finding{}, false
 	}
-	if action.Text != "" {
-		p.Advise(action)
-	}
+	p.Advice.Add(action)
 	return p, true
 }
 

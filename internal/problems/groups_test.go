@@ -75,12 +75,12 @@ func TestObjectiveAdvice(t *testing.T) {
 		g := lateGroup("billing")
 		g.Waited = cluster.AgeOf(20 * time.Minute)
 		c.change(&g)
-		clustertest.Equal(t, name, regexp.MustCompile(`max_lag: \w+`).FindString(objectiveAdvice(&g, now)), c.want)
+		clustertest.Equal(t, name, regexp.MustCompile(`max_lag: \w+`).FindString(objectiveAdvice(&g, now).Steps.Text()), c.want)
 	}
 }
 
 func TestRecoveredGroupHasNoCause(t *testing.T) {
 	g := &cluster.Group{Members: 1, KeepsRebalancing: true, Verdict: cluster.GroupVerdict{Status: cluster.StatusOK, Reason: "no lag"}}
 	reason, action := groupCause(&cluster.Snapshot{}, g)
-	clustertest.Equal(t, "reason and action", reason+action.Text, "")
+	clustertest.Equal(t, "reason and action", reason+action.Steps.Text(), "")
 }

@@ -13,6 +13,8 @@ type impact struct {
 	offline, unreachable, underMinISR, underReplicated, groups names
 	// accepted counts the offline partitions that do not alert yet; see isAcceptedOutage.
 	accepted int
+	// unreplicated counts the offline partitions that have no other replica.
+	unreplicated int
 }
 
 // effects returns the effects, the most important first.
@@ -159,6 +161,9 @@ func (i *impacts) addOffline(t *cluster.Topic, p *cluster.Partition) {
 	causes := i.appendCauses(nil, p, electable, cluster.KeyOffline)
 	add := func(cause cluster.ProblemKey) {
 		i.of(cause).offline.addPartition(name)
+		if len(p.Replicas) == 1 {
+			i.of(cause).unreplicated++
+		}
 		if i.isAccepted(t, p) {
 			i.of(cause).accepted++
 		}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
@@ -21,8 +22,7 @@ func (d *detector) checkLaggingReplicas() {
 			Since: d.alertStart(alertUnderReplicated),
 
 			Reason: "the replicas are not keeping up with their leaders, or are still catching up after a restart",
-			Action: "If a broker was restarted recently, wait for its replicas to catch up. " +
-				"Otherwise, check the brokers for slow disks, network problems and high load.",
+			Advice: advice.Join(waitIfRestarted, advice.Do("check followers", "Otherwise, check the brokers for slow disks, network problems and high load.")),
 		},
 	}
 	suspects := cluster.FindLagSuspects(d.snapshot, d.snapshot.History.CatchingUp)
@@ -50,16 +50,15 @@ func (d *detector) explainLag(p *finding, suspects cluster.LagSuspects) {
 		p.Text = "Replicas on " + followers + " are out of sync"
 		if !slices.ContainsFunc(suspects.Followers, func(id int32) bool { return !d.snapshot.History.CatchingUp[id] }) {
 			p.Reason = "the replicas are catching up after a restart"
-			p.Action = "Wait for the replicas to catch up. " +
-				"If the number of out-of-sync replicas does not decrease, check the brokers for slow disks, network problems and high load."
+			p.Advice = advice.Do("wait for replicas", "Wait for the replicas to catch up. "+
+				"If the number of out-of-sync replicas does not decrease, check the brokers for slow disks, network problems and high load.")
 		}
 		d.explainThrottle(p)
 	case links != "":
 		p.Text = "Replication is lagging " + links
 		p.Reason = "evenkeel cannot tell whether the cause is the leader, the follower or the network between them"
-		p.Action = "If a broker was restarted recently, wait for its replicas to catch up. " +
-			"Otherwise, look for ReplicaFetcher errors in the follower's server.log, " +
-			"and check these brokers for connectivity problems, slow disks and high load." + keepLeader
+		p.Advice = advice.Join(waitIfRestarted, advice.Do("check link", "Otherwise, look for ReplicaFetcher errors in the follower's server.log, "+
+			"and check these brokers for connectivity problems, slow disks and high load."), keepLeader)
 		return
 	default:
 		p.Text = "Replicas are out of sync"
@@ -70,8 +69,11 @@ func (d *detector) explainLag(p *finding, suspects cluster.LagSuspects) {
 	}
 }
 
-const keepLeader = " The leader may have the only complete copy of the data. " +
-	"Do not stop the leader unless evenkeel check --restart reports that it is safe to do so."
+var (
+	waitIfRestarted = advice.Do("wait if restarted", "If a broker was restarted recently, wait for its replicas to catch up.")
+	keepLeader      = advice.DataLoss("keep leader", "The leader may have the only complete copy of the data. "+
+		"Do not stop the leader unless evenkeel check --restart reports that it is safe to do so.")
+)
 
 func (d *detector) blameLeaders(p *finding, leaders []int32) {
 	p.Text = d.snapshot.Broker(leaders[0]).Name() + " has lost its followers"
@@ -80,8 +82,11 @@ func (d *detector) blameLeaders(p *finding, leaders []int32) {
 	}
 	brokers := brokerNames(leaders).brokers()
 	p.Reason = "the followers are out of sync with " + brokers + " but are keeping up with other leaders"
-	p.Action = "Check that the other brokers can reach the inter-broker listener on " + brokers + ", and look for firewall, DNS, MTU or TLS problems. " +
-		"If the network is healthy, check the load on the leader. Restarting the followers will not help." + keepLeader
+	p.Advice = advice.Join(
+		advice.Do("check leader network", "Check that the other brokers can reach the inter-broker listener on %s, and look for firewall, DNS, MTU or TLS problems.", brokers),
+		advice.Do("check leader load", "If the network is healthy, check the load on the leader. Restarting the followers will not help."),
+		keepLeader,
+	)
 }
 
 // describeLinks returns text such as "from broker 1 to brokers 2, 3". The links must be sorted.
@@ -125,20 +130,18 @@ func (d *detector) explainReassignment(problem *finding, hasOtherCause bool) {
 		} else {
 			problem.Text = "A reassignment is keeping topic " + t.Name + " below its minimum ISR"
 			problem.Reason = reason
-			problem.Action = ""
+			problem.Advice = advice.Advice{}
 		}
 		if !t.StrictMinISR {
 			problem.Effects = append(problem.Effects, cluster.Effect{Text: "consumers are not receiving new messages from these partitions"})
 		}
-		first := "Wait until the reassignment is complete."
+		first := advice.Do("await reassignment", "Wait until the reassignment is complete.")
 		if i := slices.IndexFunc(p.Adding, d.snapshot.IsUnregistered); i >= 0 {
-			first = fmt.Sprintf("Start broker %d, which has been assigned a new replica.", p.Adding[i])
+			first = advice.Do("start target", "Start broker %d, which has been assigned a new replica.", p.Adding[i])
 		}
-		problem.Advise(
-			cluster.Step{Text: first + " Follow the remaining steps only if you need to unblock clients before the reassignment finishes. " + keepSteps},
-			lowerMinISR(d.snapshot, t, len(p.ISR)),
-			restoreMinISR(d.snapshot, t, t.MinISR),
-		)
+		tools := cluster.Tools(d.snapshot)
+		problem.Advice.Add(first, advice.Do("only if urgent", "Follow the remaining steps only if you need to unblock clients before the reassignment finishes."),
+			advice.KeepSteps, tools.LowerMinISR(t.Name, len(p.ISR)), tools.RestoreMinISR(t.Name, t.MinISR))
 		return
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
@@ -16,18 +17,18 @@ func (d *detector) addLeftovers(p *cluster.Problem, b *cluster.Broker) {
 	n := d.snapshot.Summary.Load(b.ID).Replicas
 	p.Text = fmt.Sprintf("%s is down, and %s left on it", b.Name(), cluster.Plural(n, "replica is", "replicas are"))
 	p.Reason = "it has far fewer replicas than other brokers, which suggests that it was removed"
-	p.Advise(cluster.Step{Text: "If (and only if) the broker was removed permanently, move its replicas to other brokers."})
-	if wait := d.snapshot.WhyNoReassignment(); wait != "" {
-		p.Advise(cluster.Step{Text: wait})
+	p.Advice.Add(advice.Do("move replicas", "If (and only if) the broker was removed permanently, move its replicas to other brokers."))
+	if wait, isBlocked := cluster.ReassignmentObstacle(d.snapshot); isBlocked {
+		p.Advice.Add(wait)
 		return
 	}
 	plan := newPlanner(d.snapshot, d.problems)
-	p.Advise(d.moveAway(plan, b.ID)...)
+	p.Advice.Add(d.moveAway(plan, b.ID))
 	p.Copies = plan.space.copied
 }
 
 // moveAway returns the steps that replace a broker in the replicas of its partitions.
-func (d *detector) moveAway(plan *planner, broker int32) cluster.Steps {
+func (d *detector) moveAway(plan *planner, broker int32) advice.Advice {
 	var shrunk, unplaced names
 	for t, p := range d.metadata.Partitions() {
 		if !slices.Contains(p.Replicas, broker) || t.Deleting || len(plan.moves) == maxMoves {
@@ -53,17 +54,16 @@ func (d *detector) moveAway(plan *planner, broker int32) cluster.Steps {
 	steps := plan.space.checks()
 	emptied := brokerNames(slices.DeleteFunc(slices.Collect(maps.Keys(plan.added)), func(id int32) bool { return plan.added[id] >= 0 }))
 	if emptied.count > 1 {
-		steps = append(steps, cluster.Step{Text: "Because " + emptied.brokers() + " share partitions, continue only if they have all been removed."})
+		steps.Add(advice.Do("confirm removals", "Because %s share partitions, continue only if they have all been removed.", emptied.brokers()))
 	}
 	if shrunk.count > 0 {
-		steps = append(steps, cluster.Step{Text: "Add a broker first, or accept fewer replicas for " + shrunk.of("partition") + "."})
+		steps.Add(advice.Do("accept fewer replicas", "Add a broker first, or accept fewer replicas for %s.", shrunk.of("partition")))
 	}
-	steps = append(steps, plan.reassignSteps()...)
+	steps.Add(plan.reassignSteps())
 	if unplaced.count > 0 {
-		steps = append(steps, cluster.Step{Text: "Make sure that a running broker has enough free space for " +
-			unplaced.of("partition") + "." + plan.describeRefusals()})
+		steps.Add(advice.Do("make room", "Make sure that a running broker has enough free space for %s.%s", unplaced.of("partition"), plan.describeRefusals()))
 	}
-	return append(steps, plan.skippedSteps()...)
+	return advice.Join(steps, plan.skippedSteps())
 }
 
 // refill puts other brokers in the places of the old replicas that are not kept, as far as there are any.

@@ -36,7 +36,7 @@ func TestLeftovers(t *testing.T) {
 	action := func(d *detector) string {
 		for _, p := range d.problems {
 			if p.Key == cluster.BrokerKey(4) {
-				return p.Action
+				return p.Advice.Flat().String()
 			}
 		}
 		return ""

@@ -2,11 +2,11 @@ package problems
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
@@ -52,14 +52,14 @@ func (d *detector) addFailedLogDirs(b *cluster.Broker, reasons ...string) {
 	}}
 	hasLasted := d.isOngoing(key) && d.snapshot.Finished.Sub(d.before[key].Since) >= shutdownPeriod
 	if b.HasFailedLogDir() || hasLasted {
-		p.Advise(d.repairDisk(b)...)
+		p.Advice = d.repairDisk(b)
 		d.addWithImpact(p)
 		return
 	}
 	p.Text = b.Name() + " has offline replicas"
 	p.Reason += "; either the broker is shutting down, or it has lost a log directory"
-	p.Action = "If the broker is shutting down, wait for the shutdown to complete. Otherwise, look for storage errors in its log (server.log)."
-	d.warnOfEmptyDisk(&p)
+	p.Advice = advice.Do("await shutdown", "If the broker is shutting down, wait for the shutdown to complete. Otherwise, look for storage errors in its log (server.log).")
+	p.Advice.Add(d.emptyDiskWarning(key))
 	if !d.impacts.of(key).isCritical() {
 		p.tolerated = shutdownPeriod
 	}
@@ -67,75 +67,68 @@ func (d *detector) addFailedLogDirs(b *cluster.Broker, reasons ...string) {
 }
 
 // repairDisk returns what to do about a failed log directory.
-func (d *detector) repairDisk(b *cluster.Broker) cluster.Steps {
+func (d *detector) repairDisk(b *cluster.Broker) (a advice.Advice) {
 	last := d.lastCopiesOn(b)
-	format := ""
+	var format advice.Advice
 	if cmp.Or(b.Mode, d.snapshot.Mode) == cluster.ModeKRaft {
-		format = " If you use an empty disk, you must first format it as described in the runbook."
+		format = advice.Warn("format disk", "If you use an empty disk, you must first format it as described in the runbook.")
 	}
-	if last.all.count == 0 && d.seesAllPartitions() {
-		return cluster.Steps{
-			{Text: "Check the broker's log (server.log) to see whether the disk is full or has failed." + keepSegments},
+	const emptyLeader = "Do NOT start the broker with an empty disk: the failed disk may have the only complete copy of %s. " +
+		"The empty replica would become the leader, and the other replicas would delete their messages."
+	switch {
+	case last.replicated.count > 0:
+		a = advice.DataLoss("empty disk", emptyLeader, last.replicated.of("partition"))
+	case !d.seesAllPartitions():
+		a = advice.DataLoss("empty disk", emptyLeader, "a partition that evenkeel cannot see")
+	case last.unreplicated.count == 0:
+		return advice.Join(
+			advice.Do("check disk", "Check the broker's log (server.log) to see whether the disk is full or has failed."), keepSegments,
 			d.checkRestart(b.ID),
-			{Text: "Expand or replace the disk, and restart the broker. If any partitions are offline, do NOT use an empty disk." + format},
-		}
+			advice.Do("replace disk", "Expand or replace the disk, and restart the broker."),
+			advice.DataLoss("empty disk", "If any partitions are offline, do NOT use an empty disk."), format,
+		)
 	}
-	what := "a partition that evenkeel cannot see"
-	if last.all.count > 0 {
-		what = last.all.of("partition")
-	}
-	steps := cluster.Steps{
-		{Text: "Do NOT start the broker with an empty disk: the failed disk may have the only complete copy of " + what + ". " + emptyLeader},
+	if last.unreplicated.count > 0 {
+		a.Add(onlyCopy(last.unreplicated))
 	}
 	if last.otherBrokers.count > 0 {
-		steps = append(steps, cluster.Step{Text: "Bring " + last.otherBrokers.brokers() + " back online so that a leader can be elected without data loss."})
+		a.Add(advice.Do("start complete replica", "Bring %s back online so that a leader can be elected without data loss.", last.otherBrokers.brokers()))
 	}
-	steps = append(steps,
-		d.checkRestart(b.ID),
-		cluster.Step{Text: "To preserve the data, expand or repair the disk, or copy its files to a new disk. Then restart the broker." + keepSegments},
-	)
-	if len(last.electable) > 0 {
-		steps = append(steps, d.snapshot.UncleanElectionSteps(last.electable)...)
+	a.Add(d.checkRestart(b.ID),
+		advice.Do("repair disk", "To preserve the data, expand or repair the disk, or copy its files to a new disk. Then restart the broker."), keepSegments)
+	if n := len(last.electable); n > 0 {
+		a.Add(cluster.Tools(d.snapshot).ElectUnclean(cluster.Partitions(n, "", ""), last.electable))
 	}
 	if last.contested.count > 0 {
-		steps = append(steps, d.chooseReplica(last.contested)...)
+		a.Add(d.chooseReplica(last.contested))
 	}
-	end := "Do not use an empty disk until all partitions are back online."
-	if last.unreplicated.count > 0 {
-		end = fmt.Sprintf("Do not use an empty disk until all replicated partitions are back online. "+
-			"If you use an empty disk, you will LOSE all messages in %s.",
-			last.unreplicated.of("partition"))
-	}
-	return append(steps, cluster.Step{Text: end + format})
+	return advice.Join(a, advice.Warn("empty disk last", "Do not use an empty disk until all replicated partitions are back online."), format)
 }
 
 // chooseReplica returns the steps before an unclean election with several candidates. They have no election command,
 // because evenkeel cannot tell which replica is best: sizes also depend on retention and compaction.
-func (d *detector) chooseReplica(partitions names) cluster.Steps {
-	compare := cluster.Step{
-		Text: "If (and only if) the data cannot be recovered, compare the other replicas of " + partitions.of("partition") +
-			", including those on stopped brokers. " +
-			"On each broker, read the end of the partition's newest non-empty .log file. " +
-			"The best replica is the one with the highest partitionLeaderEpoch. If there is a tie, choose the replica with the highest lastOffset.",
-	}
+func (d *detector) chooseReplica(partitions names) advice.Advice {
+	compare := advice.Do("compare replicas", "If (and only if) the data cannot be recovered, compare the other replicas of %s, including those on stopped brokers. "+
+		"On each broker, read the end of the partition's newest non-empty .log file. "+
+		"The best replica is the one with the highest partitionLeaderEpoch. If there is a tie, choose the replica with the highest lastOffset.", partitions.of("partition"))
 	if !d.snapshot.IsOlderThan("2.0") {
-		compare.Command = cluster.Command("kafka-dump-log.sh", "--files", "SEGMENT.log") + " | grep lastOffset | tail -n 1"
+		compare = compare.Run(advice.Command{Line: "kafka-dump-log.sh --files SEGMENT.log | grep lastOffset | tail -n 1"})
 	}
-	return cluster.Steps{
+	return advice.Join(
 		compare,
-		{Text: "Kafka elects the first online replica in the replica list, no matter how far behind that replica is. " +
-			"Make sure that the broker with the best replica is running. " +
-			"Then stop any brokers that have an online replica earlier in the list. " +
-			"Stopping a broker can take its other partitions offline or block writes, so run evenkeel check --restart for each broker first."},
-		{Text: "Run an unclean election as described in the KafkaOfflinePartitions runbook. " +
-			"You will LOSE all messages that the new leader does not have. " +
-			"Once the partition has a leader, start the brokers that you stopped."},
-	}
+		advice.Do("stop worse replicas", "Kafka elects the first online replica in the replica list, no matter how far behind that replica is. "+
+			"Make sure that the broker with the best replica is running. "+
+			"Then stop any brokers that have an online replica earlier in the list. "+
+			"Stopping a broker can take its other partitions offline or block writes, so run evenkeel check --restart for each broker first."),
+		advice.Do("elect best replica", "Run an unclean election as described in the KafkaOfflinePartitions runbook. "+
+			"Once the partition has a leader, start the brokers that you stopped."),
+		advice.UncleanLoss,
+	)
 }
 
 // lastCopies are partitions in a failed log directory that no other running broker has all messages of.
 type lastCopies struct {
-	all          names
+	replicated   names
 	unreplicated names
 	// electable can only get a leader by an unclean election, and their only candidate is running.
 	electable []cluster.PartitionName
@@ -160,7 +153,11 @@ func (d *detector) lastCopiesOn(b *cluster.Broker) (last lastCopies) {
 		if p.Leader != cluster.NoLeader && slices.ContainsFunc(p.ISR, works) {
 			continue
 		}
-		last.all.add(name.String())
+		if len(p.Replicas) == 1 {
+			last.unreplicated.add(name.String())
+			continue
+		}
+		last.replicated.add(name.String())
 		hasFailed := func(id int32) bool {
 			other := s.Broker(id)
 			return other != nil && !other.IsDown() && mayHaveFailed(other, name, p)
@@ -168,13 +165,11 @@ func (d *detector) lastCopiesOn(b *cluster.Broker) (last lastCopies) {
 		intact := slices.DeleteFunc(slices.Clone(p.Electable()), hasFailed)
 		candidates := slices.DeleteFunc(slices.Clone(p.Replicas), hasFailed)
 		switch {
-		case len(p.Replicas) == 1:
-			last.unreplicated.add(name.String())
 		case len(intact) > 0:
 			otherBrokers = append(otherBrokers, intact...)
 		case len(candidates) > 1:
 			last.contested.add(name.String())
-		case slices.ContainsFunc(candidates, works) && cluster.TopicName(t.Name).IsLegal() && len(last.electable) < maxRepairs:
+		case slices.ContainsFunc(candidates, works) && advice.TopicName(t.Name).IsLegal() && len(last.electable) < maxRepairs:
 			last.electable = append(last.electable, name)
 		}
 	}

@@ -3,6 +3,7 @@ package problems
 import (
 	"fmt"
 
+	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
@@ -21,9 +22,11 @@ func (d *detector) checkLostMetadata() {
 		Since:  lost.At,
 		Text:   "The cluster has lost its metadata",
 		Reason: "all of its topics disappeared at once",
-		Action: "Do NOT delete meta.properties or format any disk: the brokers may still have all messages, and could then delete them. " +
-			"Restore " + source + " from the original volume or from a backup. " +
-			"If the cluster was rebuilt on purpose, no action is needed: this problem resolves after an hour of normal operation.",
+		Advice: advice.Join(
+			advice.Do("restore metadata", "Restore %s from the original volume or from a backup.", source),
+			advice.DataLoss("keep identity", "Do NOT delete meta.properties or format any disk: the brokers may still have all messages, and could then delete them."),
+			advice.Do("await rebuild", "If the cluster was rebuilt on purpose, no action is needed: this problem resolves after an hour of normal operation."),
+		),
 	}
 	switch {
 	case lost.FormerID != "" && lost.FormerID != s.LastClusterID:

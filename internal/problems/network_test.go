@@ -91,9 +91,9 @@ func TestSlowBroker(t *testing.T) {
 
 func TestRunningServersAreNotStarted(t *testing.T) {
 	s := withDown(inRacks("----", onBrokers("t", 1, 1, 2, 3, 4)), 2)
-	wantText(t, advice(s), "Broker 2 .* is running", "network", "!Start")
-	wantText(t, advice(withDown(s, 3)), "connectivity from brokers 2, 3", "!Start")
+	wantText(t, allAdvice(s), "Broker 2 .* is running", "network", "!Start")
+	wantText(t, allAdvice(withDown(s, 3)), "connectivity from brokers 2, 3", "!Start")
 	s = inRacks("-", onBrokers("t", 1, 1))
 	s.Ensemble = &cluster.Ensemble{Servers: []cluster.Server{{Name: "zk", Mode: cluster.ModeNotServing, Status: cluster.ServerNotServing}}}
-	wantText(t, advice(s), "connectivity to the other servers", "!Start")
+	wantText(t, allAdvice(s), "connectivity to the other servers", "!Start")
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
@@ -14,7 +15,7 @@ func (d *detector) checkOffline() {
 		d.addWithImpact(finding{count: &d.snapshot.Summary.Offline, tolerated: failoverPeriod, Problem: cluster.Problem{
 			Text:   "Partitions have no leader",
 			Reason: "although their brokers are running",
-			Action: "Check the controller's log (controller.log).",
+			Advice: advice.CheckControllerLog,
 		}})
 	}
 }
@@ -43,10 +44,12 @@ func (d *detector) checkMinISR() {
 	p := finding{count: &d.snapshot.Summary.UnderMinISR, Problem: cluster.Problem{
 		Text:   fmt.Sprintf("Topic %s has fewer replicas than min.insync.replicas", first.Name),
 		Reason: fmt.Sprintf("%s has %s, and min.insync.replicas=%d", first.Name, cluster.Plural(replicas, "replica", "replicas"), first.MinISR),
-		Action: "Increase the replication factor. If the cluster has enough brokers, evenkeel check --risks shows how to add replicas. " +
-			"Take the next step only if you need to unblock producers before the new replicas are in sync.",
+		Advice: advice.Join(
+			advice.Do("add replicas", "Increase the replication factor. If the cluster has enough brokers, evenkeel check --risks shows how to add replicas."),
+			advice.Do("only if urgent", "Continue only if you need to unblock producers before the new replicas are in sync."),
+			cluster.Tools(d.snapshot).LowerMinISR(first.Name, replicas),
+		),
 	}}
-	p.Advise(lowerMinISR(d.snapshot, first, replicas))
 	if len(fewest) > 1 {
 		p.Text = cluster.Count(len(fewest)) + " topics have fewer replicas than min.insync.replicas"
 	}

@@ -7,6 +7,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
@@ -60,7 +61,7 @@ func (p *planner) canMove(t *cluster.Topic, partition *cluster.Partition, needed
 	isMissing := func(id int32) bool { return !partition.InISR(id) || p.snapshot.IsUnregistered(id) }
 	var reason string
 	switch {
-	case !cluster.TopicName(t.Name).IsLegal():
+	case !advice.TopicName(t.Name).IsLegal():
 		reason = "the topic name is not valid in Kafka"
 	case len(partition.Observers) > 0:
 		reason = "placement constraints determine the replica assignment"
@@ -175,9 +176,9 @@ func (p *planner) move(t *cluster.Topic, partition *cluster.Partition, replicas 
 }
 
 // reassignSteps returns the steps that start the moves, if there are any.
-func (p *planner) reassignSteps() cluster.Steps {
+func (p *planner) reassignSteps() advice.Advice {
 	if len(p.moves) == 0 {
-		return nil
+		return advice.Advice{}
 	}
 	cost := "This copies " + p.space.amount() + " at full speed, unless you add --throttle."
 	switch {
@@ -187,13 +188,13 @@ func (p *planner) reassignSteps() cluster.Steps {
 		cost = "This copies " + p.space.amount() +
 			". A replication throttle is already set. If the produce rate exceeds the throttle rate, the reassignment will never finish."
 	}
-	return p.snapshot.ReassignSteps(fmt.Sprintf("Reassign %s. %s", cluster.Partitions(len(p.moves), "", ""), cost), p.moves)
+	return cluster.Tools(p.snapshot).Reassign(advice.Do("reassign", "Reassign %s. %s", cluster.Partitions(len(p.moves), "", ""), cost), p.moves)
 }
 
 // skippedSteps names the partitions that canMove has refused.
-func (p *planner) skippedSteps() (steps cluster.Steps) {
+func (p *planner) skippedSteps() (steps advice.Advice) {
 	for _, reason := range slices.Sorted(maps.Keys(p.skipped)) {
-		steps = append(steps, cluster.Step{Text: fmt.Sprintf("evenkeel cannot suggest a command for %s: %s.", p.skipped[reason].of("partition"), reason)})
+		steps.Add(advice.Do("skipped", "evenkeel cannot suggest a command for %s: %s.", p.skipped[reason].of("partition"), reason))
 	}
 	return steps
 }

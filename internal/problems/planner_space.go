@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
@@ -132,7 +133,7 @@ func (sp *space) add(name cluster.PartitionName, broker int32) {
 }
 
 // checks returns a step that asks for what evenkeel could not check, or none.
-func (sp *space) checks() cluster.Steps {
+func (sp *space) checks() advice.Advice {
 	const cost = " A broker stops if its disk fills up."
 	var targets, unmeasured names
 	var most int64
@@ -145,13 +146,12 @@ func (sp *space) checks() cluster.Steps {
 	}
 	switch {
 	case sp.hasUnknownSizes:
-		return cluster.Steps{{Text: "Check that the partitions fit on " + targets.brokers() +
-			", because evenkeel does not know the partition sizes." + cost}}
+		return advice.Do("check space", "Check that the partitions fit on %s, because evenkeel does not know the partition sizes.%s", targets.brokers(), cost)
 	case unmeasured.count > 0:
-		return cluster.Steps{{Text: fmt.Sprintf("Check that there is room for %s on %s, because evenkeel does not know how much disk space is free.%s",
-			cluster.Size(most), unmeasured.brokers(), cost)}}
+		return advice.Do("check space", "Check that there is room for %s on %s, because evenkeel does not know how much disk space is free.%s",
+			cluster.Size(most), unmeasured.brokers(), cost)
 	default:
-		return nil
+		return advice.Advice{}
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
@@ -18,9 +19,9 @@ func (d *detector) checkWrites(b *cluster.Broker) {
 		Key:    cluster.KindWrites.OfBroker(b.ID),
 		Text:   b.Name() + " is not accepting messages",
 		Reason: "its disk may be hung",
-		Action: "Check the broker's disks and server log for errors.",
+		Advice: advice.Do("check disks", "Check the broker's disks and server log for errors."),
 	}})
-	p.Advise(d.checkRestart(b.ID), cluster.Step{Text: "Restart the broker so that other brokers take over its partitions." + keepData})
+	p.Advice.Add(d.checkRestart(b.ID), advice.Do("restart broker", "Restart the broker so that other brokers take over its partitions."), advice.KeepData)
 	p.Effects = slices.Insert(p.Effects, 0, cluster.Effect{Text: "clients cannot write to the partitions led by this broker"})
 	p.setCause("rejected", b.EndToEnd.Err)
 }
@@ -57,12 +58,12 @@ func (d *detector) checkSlowWrites() {
 		Text:   fmt.Sprintf("Writes through %s take %g s", brokerNames(leaders).brokers(), math.Round(100*slowest.Seconds())/100),
 		SeenAt: leaders,
 		Reason: "either the leaders or their followers are slow",
-		Action: "Check these brokers and their followers for slow disks, high load and network problems.",
+		Advice: advice.Do("check slow leaders", "Check these brokers and their followers for slow disks, high load and network problems."),
 	}
 	if suspect, ok := d.delaysAll(leaders); ok {
 		p.Brokers = []int32{suspect}
 		p.Reason = fmt.Sprintf("broker %d is slow", suspect)
-		p.Action = "Check this broker for slow disks, high load and network problems."
+		p.Advice = advice.Do("check slow broker", "Check this broker for slow disks, high load and network problems.")
 	}
 	d.add(p)
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/kafka"
 )
@@ -46,27 +47,27 @@ func (d *detector) explainProbe(p *finding, b *cluster.Broker) {
 	switch {
 	case !s.Registrations.OK():
 		p.Reason = "evenkeel cannot read the list of registered brokers"
-		p.Action = "Grant DESCRIBE on the cluster, or restore access to ZooKeeper."
+		p.Advice = advice.Do("grant", "Grant DESCRIBE on the cluster, or restore access to ZooKeeper.")
 	case partition == nil && slices.Contains(s.Probing.Leaving, b.ID):
 		p.Reason = fmt.Sprintf("replicas are being moved away from broker %d, which no longer has its own partition in topic %s", b.ID, topic)
-		p.Action = "Wait for the reassignment to finish. If the broker still has replicas ten minutes later, evenkeel creates a new probe partition for it."
+		p.Advice = advice.Do("await reassignment", "Wait for the reassignment to finish. If the broker still has replicas ten minutes later, evenkeel creates a new probe partition for it.")
 		p.Severity = cluster.SeverityInfo
 	case s.ProbeTopic == nil:
 		p.Reason = "topic " + topic + " does not exist"
-		p.Advise(creationStep(s.Probing.TopicErr, "CREATE", s.CreateProbeTopicCommand(topic)))
+		p.Advice = creationStep(s, "CREATE")
 		p.setCause("no topic", s.Probing.TopicErr)
 	case s.ProbeTopic.Deleting:
 		p.Reason = "topic " + topic + " is being deleted"
-		p.Action = "Start all brokers that host replicas of the topic so that Kafka can finish deleting it. Alternatively, set probe.topic to another name."
+		p.Advice = advice.Do("finish deletion", "Start all brokers that host replicas of the topic so that Kafka can finish deleting it. Alternatively, set probe.topic to another name.")
 	case partition == nil:
 		p.Reason = fmt.Sprintf("broker %d is not the preferred leader for any partition in topic %s", b.ID, topic)
-		p.Advise(creationStep(s.Probing.TopicErr, "ALTER", s.AddProbePartitionsCommand()))
+		p.Advice = creationStep(s, "ALTER")
 		p.setCause("no partition", s.Probing.TopicErr)
 	case partition.Leader != b.ID:
 		p.Reason = fmt.Sprintf("broker %d is not currently the leader for its partition in topic %s", b.ID, topic)
-		p.Action = "Wait for the broker to catch up. If leader elections are paused, also wait for them to resume. " +
-			"To move leadership back to this broker, evenkeel needs Kafka 2.2 or later and ALTER permission on the cluster. " +
-			"To have Kafka move leadership back instead, set auto.leader.rebalance.enable=true on the brokers."
+		p.Advice = advice.Do("await probe leader", "Wait for the broker to catch up. If leader elections are paused, also wait for them to resume. "+
+			"To move leadership back to this broker, evenkeel needs Kafka 2.2 or later and ALTER permission on the cluster. "+
+			"To have Kafka move leadership back instead, set auto.leader.rebalance.enable=true on the brokers.")
 		p.setCause("not leader", s.Probing.ElectionErr)
 		// After a restart, the broker has to catch up, and Kafka looks for preferred leaders every five minutes.
 		p.tolerated = cluster.CatchUpPeriod
@@ -76,15 +77,15 @@ func (d *detector) explainProbe(p *finding, b *cluster.Broker) {
 }
 
 // creationStep returns what to do about partitions that evenkeel has not created.
-func creationStep(err error, permission, command string) cluster.Step {
-	switch {
-	case command == "":
-		return cluster.Step{Text: "Start the brokers that are down. evenkeel cannot create a probe partition until more brokers are running. " +
-			"If the missing brokers were removed permanently, set probe.topic to another name."}
-	case kafka.IsUnauthorized(err):
-		return cluster.Step{Text: "Grant " + permission + " on the topic, or create the partitions yourself.", Command: command}
+func creationStep(s *cluster.Snapshot, permission string) advice.Advice {
+	switch command := cluster.CreateProbePartitions(s, s.Probing.Topic); {
+	case command.Line == "":
+		return advice.Do("start brokers", "Start the brokers that are down. evenkeel cannot create a probe partition until more brokers are running. "+
+			"If the missing brokers were removed permanently, set probe.topic to another name.")
+	case kafka.IsUnauthorized(s.Probing.TopicErr):
+		return advice.Do("grant", "Grant %s on the topic, or create the partitions yourself.", permission).Run(command)
 	default:
-		return cluster.Step{Text: "Create the missing partitions for the probe topic.", Command: command}
+		return advice.Do("create probe partitions", "Create the missing partitions for the probe topic.").Run(command)
 	}
 }
 
@@ -97,23 +98,23 @@ func (d *detector) explainRecords(p *finding, partition *cluster.Partition, reco
 	switch {
 	case kafka.IsUnauthorized(err):
 		p.Reason = "a permission is missing"
-		p.Action = "Grant WRITE and READ on topic " + topic + "."
+		p.Advice = advice.Do("grant", "Grant WRITE and READ on topic %s.", topic)
 	case kafka.LacksReplicas(err):
 		p.Reason = "too few replicas of " + topic + " are in sync"
 		switch missing := partition.MissingReplicas(); {
 		case slices.ContainsFunc(missing, s.HasOnlyProbeReplicas):
-			p.Action = "If brokers were removed, move the probe topic's replicas to the remaining brokers."
-			p.Advise(s.MoveProbeSteps()...)
+			p.Advice = advice.Do("confirm removals", "If brokers were removed, move the probe topic's replicas to the remaining brokers.")
+			p.Advice.Add(cluster.MoveProbe(s))
 		case len(missing) == 0:
-			p.Advise(lowerMinISR(s, s.ProbeTopic, 1))
+			p.Advice = cluster.Tools(s).LowerMinISR(topic, 1)
 		default:
-			p.Action = "Make sure that the brokers that host the probe topic's replicas are running and in sync."
+			p.Advice = advice.Do("check probe replicas", "Make sure that the brokers that host the probe topic's replicas are running and in sync.")
 		}
 	case records.Err != nil:
 		p.Reason = "Kafka is not accepting the probe's records"
-		p.Action = "Check the error message and the configuration for topic " + topic + "."
+		p.Advice = advice.Do("check probe topic", "Check the error message and the configuration for topic %s.", topic)
 	default:
 		p.Reason = "the probe's records cannot be read back"
-		p.Action = "Check the error message and the broker's log to find the cause."
+		p.Advice = advice.Do("check broker log", "Check the error message and the broker's log to find the cause.")
 	}
 }

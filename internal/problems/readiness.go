@@ -4,6 +4,7 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/kafka"
 )
@@ -31,7 +32,7 @@ func (d *detector) checkReady(b *cluster.Broker) {
 			Key:     cluster.KindNotReady.OfBroker(b.ID),
 			Text:    b.Name() + " is not serving some partitions that it leads",
 			Effects: []cluster.Effect{{Text: "consumers cannot look up offsets for these partitions, and other requests may fail too"}},
-			Action:  "Look for the cause of the error in the broker's log (server.log).",
+			Advice:  advice.Do("check broker log", "Look for the cause of the error in the broker's log (server.log)."),
 			Detail:  faults[i].Err.Error(),
 		}}
 		p.Key.Item = string(source)
@@ -41,8 +42,11 @@ func (d *detector) checkReady(b *cluster.Broker) {
 		}
 		if errors.Is(faults[i].Err, kafka.ErrLoading) {
 			p.Reason = "the broker is still loading the groups from " + cluster.OffsetsTopic
-			p.Action = "Wait for the broker to finish loading the groups. If you restart the broker, loading starts over. " +
-				"If the offsets topic is large, check that the log cleaner is running (log-cleaner.log)."
+			p.Advice = advice.Join(
+				advice.Do("await loading", "Wait for the broker to finish loading the groups."),
+				advice.Do("check log cleaner", "If the offsets topic is large, check that the log cleaner is running (log-cleaner.log)."),
+				advice.Warn("keep loading", "If you restart the broker, loading starts over."),
+			)
 		}
 		switch {
 		case i < len(outcome.Faults):

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
@@ -50,11 +51,11 @@ func withRecurring(d *detector, current []cluster.Problem, firing map[cluster.Pr
 func (d *detector) absentProblem(e *episode) cluster.Problem {
 	p := *e.Problem
 	p.Alerts = nil
-	p.Steps = nil
-	p.Command = ""
 	p.Copies = nil
-	p.Action = "The problem has passed, but is likely to return. To find the cause, check the servers' logs around the time when it last occurred. " +
-		"Do NOT wipe any server's disk, and run evenkeel check --restart before you stop a broker or a controller."
+	cluster.SetAdvice(&p, advice.Join(
+		advice.Do("check past logs", "The problem has passed, but is likely to return. To find the cause, check the servers' logs around the time when it last occurred."),
+		advice.DataLoss("empty disk", "Do NOT wipe any server's disk, and run evenkeel check --restart before you stop a broker or a controller."),
+	))
 	p.Observed = true
 	p.UncheckedSince = time.Time{}
 	if !kindOf(p.Key).sees(d, &p) {

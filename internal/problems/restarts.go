@@ -3,14 +3,8 @@ package problems
 import (
 	"fmt"
 
+	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-)
-
-const (
-	// emptyLeader is what happens if the last in-sync replica returns without its data.
-	emptyLeader = "The empty replica would become the leader, and the other replicas would delete their messages."
-	// keepData follows the advice to start brokers that offline partitions may wait for.
-	keepData = " Do NOT start a broker with an empty disk while partitions are offline. " + emptyLeader
 )
 
 // seesAllPartitions reports whether a partition without a leader would be noticed.
@@ -18,25 +12,32 @@ func (d *detector) seesAllPartitions() bool {
 	return d.partitionsKnown() && d.snapshot.Summary.Unreadable == 0 && !d.snapshot.HiddenTopics
 }
 
-// warnOfEmptyDisk adds to the advice to start brokers that they need their data, unless others are known to have it.
-func (d *detector) warnOfEmptyDisk(p *finding) {
-	if d.impacts.of(p.Key).hasOffline() || !d.seesAllPartitions() {
-		p.Action += keepData
+// emptyDiskWarning returns the warning that brokers need their data to start, unless others are known to have it.
+func (d *detector) emptyDiskWarning(key cluster.ProblemKey) advice.Advice {
+	switch i := d.impacts.of(key); {
+	case i.offline.count > i.unreplicated, !d.seesAllPartitions():
+		return advice.KeepData
+	case i.hasOffline():
+		return onlyCopy(i.offline)
+	default:
+		return advice.Advice{}
 	}
+}
+
+func onlyCopy(partitions names) advice.Advice {
+	return advice.DataLoss("only copy", "If a broker starts with an empty disk, you LOSE all messages in %s (replication factor 1).", partitions.of("partition"))
 }
 
 // checkRestart returns the step that comes before each advice to restart a running broker. It has a command because a
 // notification may be read long after the poll.
-func (d *detector) checkRestart(broker int32) cluster.Step {
-	step := cluster.Step{
-		Text:    fmt.Sprintf("Check that broker %d can be stopped safely.", broker),
-		Command: cluster.Command("evenkeel", "check", "--cluster="+d.snapshot.Cluster, fmt.Sprint("--restart=", broker)),
+func (d *detector) checkRestart(broker int32) advice.Advice {
+	doubt := ""
+	if reason := cluster.ControllerDoubt(d.snapshot, broker); reason != "" {
+		doubt = " Partition leadership may not move to other brokers, because " + reason + "."
 	}
+	step := advice.Do("check restart", "Check that broker %d can be stopped safely.%s", broker, doubt)
 	if verdict, reason := d.snapshot.RestartImpact(broker).Verdict(); verdict == cluster.Critical {
-		step.Text = fmt.Sprintf("If broker %d stopped now, %s. If possible, fix this and repeat the check before you stop the broker.", broker, reason)
+		step = advice.Do("unsafe restart", "If broker %d stopped now, %s. If possible, fix this and repeat the check before you stop the broker.%s", broker, reason, doubt)
 	}
-	if doubt := cluster.ControllerDoubt(d.snapshot, broker); doubt != "" {
-		step.Text += " Partition leadership may not move to other brokers, because " + doubt + "."
-	}
-	return step
+	return step.Run(advice.Shell("evenkeel", "check", "--cluster="+d.snapshot.Cluster, fmt.Sprint("--restart=", broker)))
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/kafka"
 )
@@ -68,7 +69,7 @@ func (a *assessment) checkBrokerLoss() {
 	if len(p.Replicas) > 1 {
 		a.Finding.Reason = fmt.Sprintf("%s has %d replicas, and min.insync.replicas=%d", partitionName(worst.topic, p), len(p.Replicas), worst.topic.MinISR)
 	}
-	a.suggest(all, (*planner).addReplicas, "Some partitions will remain at risk until more brokers with free disk space are available.")
+	a.suggest(all, (*planner).addReplicas, "more brokers with free disk space are available")
 }
 
 func (a *assessment) checkRackLoss() {
@@ -91,7 +92,7 @@ func (a *assessment) checkRackLoss() {
 	a.reportLosses(racks, all, a.quorumLosses(racks, 2))
 	if len(all) > 0 {
 		a.Finding.Reason = a.describeCrowding(all[0])
-		a.suggest(all, (*planner).spreadReplicas, "Some partitions will remain at risk until brokers with free disk space are available in another rack.")
+		a.suggest(all, (*planner).spreadReplicas, "brokers with free disk space are available in another rack")
 	}
 	if len(unavoidable) > 0 && !a.isForTopic {
 		a.reportTwoRacks(unavoidable)
@@ -192,9 +193,10 @@ func (a *assessment) reportLosses(d domains, all exposures, quorumLosses []int) 
 		effect := fmt.Sprintf("without %s, the controllers would have no quorum, and new leaders could not be elected", d.oneOf(quorumLosses))
 		a.Finding.Effects = slices.Insert(a.Finding.Effects, 0, cluster.Effect{Text: effect})
 		place := map[string]string{"broker": "node", "rack": "rack"}[d.noun]
-		a.Finding.Action = "Run at least three controllers, each on a different " + place + ". " +
-			"Adding controllers requires a dynamic quorum. Add one controller at a time. " +
-			"If a majority of controllers have empty logs, the cluster's metadata is lost."
+		a.Finding.Advice = advice.Join(
+			advice.Do("add controllers", "Run at least three controllers, each on a different %s. Adding controllers requires a dynamic quorum.", place),
+			advice.DataLoss("empty controller", "Add one controller at a time. If a majority of controllers have empty logs, the cluster's metadata is lost."),
+		)
 	}
 }
 
@@ -297,5 +299,5 @@ func (a *assessment) reportTwoRacks(all exposures) {
 	effect := fmt.Sprintf("losing one of the two racks would block acks=all writes to %s, regardless of replica placement",
 		cluster.Plural(len(all), "topic", "topics"))
 	a.Finding.Effects = append(a.Finding.Effects, cluster.Effect{Text: effect})
-	a.Finding.Advise(cluster.Step{Text: "Add a third rack, or make sure that each rack holds enough replicas to satisfy min.insync.replicas."})
+	a.Finding.Advice.Add(advice.Do("add rack", "Add a third rack, or make sure that each rack holds enough replicas to satisfy min.insync.replicas."))
 }

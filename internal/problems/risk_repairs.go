@@ -1,9 +1,9 @@
 package problems
 
 import (
-	"fmt"
 	"slices"
 
+	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
@@ -13,27 +13,25 @@ const (
 	minCopies = 2
 	// maxRepairs limits the partitions in a command. The offsets topic has 50 by default.
 	maxRepairs = 50
-
-	minISRKey = "min.insync.replicas"
 )
 
 // lossRepair lets some topics survive the loss of a broker or rack.
 type lossRepair struct {
 	*planner
 	// before and after change min.insync.replicas around the reassignment.
-	before cluster.Steps
-	after  cluster.Steps
+	before advice.Advice
+	after  advice.Advice
 	// isCut is true if there are more than maxRepairs partitions to move, and isIncomplete if the brokers allow no
 	// better replicas for some partition.
 	isCut        bool
 	isIncomplete bool
 }
 
-// suggest adds the steps for the worst topics to the finding. Otherwise is the advice for what no command repairs.
-func (a *assessment) suggest(all exposures, fix placement, otherwise string) {
+// suggest adds the steps for the worst topics to the finding. What no command repairs has to wait until a condition is met.
+func (a *assessment) suggest(all exposures, fix placement, condition string) {
 	s := a.snapshot
-	if wait := whyNoPlan(s); wait != "" {
-		a.Finding.Advise(cluster.Step{Text: wait})
+	if wait, isBlocked := planObstacle(s); isBlocked {
+		a.Finding.Advice.Add(wait)
 		return
 	}
 	r := lossRepair{planner: newPlanner(s, a.others)}
@@ -41,33 +39,32 @@ func (a *assessment) suggest(all exposures, fix placement, otherwise string) {
 		r.addTopic(e, fix)
 	}
 	a.Finding.Copies = r.space.copied
-	steps := r.steps()
-	if len(steps) > 0 {
-		steps = append(steps, all.coverage()...)
+	if steps := r.steps(); len(steps.Steps) > 0 {
+		a.Finding.Advice.Add(steps, all.coverage())
 	}
 	if r.isIncomplete {
-		steps = append(steps, cluster.Step{Text: otherwise + r.describeRefusals()})
+		a.Finding.Advice.Add(advice.Do("add brokers", "Some partitions will remain at risk until %s.%s", condition, r.describeRefusals()))
 	}
-	a.Finding.Advise(slices.Concat(steps, r.skippedSteps())...)
+	a.Finding.Advice.Add(r.skippedSteps())
 }
 
-// whyNoPlan returns a sentence on why the repair of a risk has to wait, or "".
-func whyNoPlan(s *cluster.Snapshot) string {
+// planObstacle returns a step that says why the repair of a risk has to wait, and whether it has to.
+func planObstacle(s *cluster.Snapshot) (step advice.Advice, isBlocked bool) {
 	// A plan without some brokers would be a worse one, and would copy data during an outage.
 	for i := range s.Brokers {
 		b := &s.Brokers[i]
 		isReady := b.Status() == cluster.BrokerAlive && s.Summary.Load(b.ID).OutOfSync == 0
 		if !isReady && !s.IsRemoved(b) {
-			return fmt.Sprintf("evenkeel will suggest a command once it can confirm that broker %d is running and in sync.", b.ID)
+			return advice.Do("await broker", "evenkeel will suggest a command once it can confirm that broker %d is running and in sync.", b.ID), true
 		}
 	}
 	// Topics keep their last known settings while requests fail. Forbidden and damaged settings are unknown instead.
 	for _, fault := range s.Outcomes[cluster.SourceConfigs].Faults {
 		if fault.Reason != cluster.ReasonPermission && fault.Reason != cluster.ReasonDamaged {
-			return "evenkeel will suggest a command when it can read min.insync.replicas again."
+			return advice.Do("await configs", "evenkeel will suggest a command when it can read min.insync.replicas again."), true
 		}
 	}
-	return s.WhyNoReassignment()
+	return cluster.ReassignmentObstacle(s)
 }
 
 // addTopic adds the moves of a topic, and lowers its minimum ISR if they are not enough.
@@ -99,7 +96,7 @@ func (r *lossRepair) addTopic(e exposure, fix placement) {
 	case getsSecondReplica && t.MinISR != 1:
 		r.keepWriting(t, minISR)
 	case minISR < t.MinISR:
-		r.before = append(r.before, lowerMinISR(r.snapshot, t, minISR))
+		r.before.Add(cluster.Tools(r.snapshot).LowerMinISR(t.Name, minISR))
 	}
 }
 
@@ -120,42 +117,23 @@ func (r *lossRepair) writesToOneReplica(t *cluster.Topic, p *cluster.Partition) 
 func (r *lossRepair) keepWriting(t *cluster.Topic, finalMinISR int) {
 	const outage = "Otherwise, reads and acks=all writes will be blocked during the reassignment."
 	if t.MinISR == 0 {
-		r.before = append(r.before, cluster.Step{Text: fmt.Sprintf("Check that min.insync.replicas is 1 for topic %s. %s", t.Name, outage)})
+		r.before.Add(advice.Do("check min ISR", "Check that min.insync.replicas is 1 for topic %s. %s", t.Name, outage))
 		return
 	}
-	r.before = append(r.before, cluster.Step{
-		Text: fmt.Sprintf("Set min.insync.replicas to 1 for topic %s (this is already the effective value for single-replica partitions). %s",
-			t.Name, outage),
-		Command: r.snapshot.ConfigCommand(t.Name, minISRKey, 1),
-	})
-	r.after = append(r.after, restoreMinISR(r.snapshot, t, finalMinISR))
+	tools := cluster.Tools(r.snapshot)
+	r.before.Add(advice.Do("keep min ISR", "Set min.insync.replicas to 1 for topic %s (this is already the effective value for single-replica partitions). %s",
+		t.Name, outage).Run(tools.SetConfig(t.Name, "min.insync.replicas", 1)))
+	r.after.Add(tools.RestoreMinISR(t.Name, finalMinISR))
 }
 
-func restoreMinISR(s *cluster.Snapshot, t *cluster.Topic, to int) cluster.Step {
-	return cluster.Step{
-		Text: fmt.Sprintf("When the reassignment has finished or been rejected, raise min.insync.replicas to %d for topic %s. "+
-			"Until you raise this setting, acknowledged messages may be stored on fewer replicas than intended.", to, t.Name),
-		Command: s.ConfigCommand(t.Name, minISRKey, int64(to)),
-	}
-}
-
-func lowerMinISR(s *cluster.Snapshot, t *cluster.Topic, to int) cluster.Step {
-	return cluster.Step{
-		Text: fmt.Sprintf("Lower min.insync.replicas to %d for topic %s. "+
-			"Acknowledged messages may then be stored on fewer replicas than before.", to, t.Name),
-		Command: s.ConfigCommand(t.Name, minISRKey, int64(to)),
-	}
-}
-
-func (r *lossRepair) steps() cluster.Steps {
-	steps := slices.Concat(r.space.checks(), r.before, r.reassignSteps())
-	if len(r.after) > 0 {
-		keep := cluster.Step{Text: keepSteps}
-		wait := cluster.Step{Text: "Wait for the reassignment to finish.", Command: r.snapshot.AwaitReassignmentsCommand()}
-		steps = slices.Concat(cluster.Steps{keep}, steps, cluster.Steps{wait}, r.after)
+func (r *lossRepair) steps() advice.Advice {
+	steps := advice.Join(r.space.checks(), r.before, r.reassignSteps())
+	if len(r.after.Steps) > 0 {
+		wait := advice.Do("await reassignment", "Wait for the reassignment to finish.").Run(cluster.Tools(r.snapshot).AwaitReassignments())
+		steps = advice.Join(advice.KeepSteps, steps, wait, r.after)
 	}
 	if r.isCut {
-		steps = append(steps, cluster.Step{Text: "After you complete these steps, evenkeel will suggest steps for the next batch of partitions."})
+		steps.Add(advice.Do("next batch", "After you complete these steps, evenkeel will suggest steps for the next batch of partitions."))
 	}
 	return steps
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
@@ -36,13 +37,10 @@ func (a *assessment) checkUncleanElection() {
 		Effects: []cluster.Effect{all.names().effect("if the last in-sync replica fails, an out-of-sync replica becomes the leader")},
 	}
 	for _, e := range all.worst() {
-		a.Finding.Advise(cluster.Step{
-			Text: "Disable unclean leader election for topic " + e.topic.Name +
-				". If all of a partition's in-sync replicas fail, the partition will stay offline until one of them returns.",
-			Command: a.snapshot.TopicConfigsCommand(e.topic.Name, "--add-config", key+"=false"),
-		})
+		a.Finding.Advice.Add(advice.Do("disable unclean election", "Disable unclean leader election for topic %s.", e.topic.Name).
+			Run(cluster.Tools(a.snapshot).SetConfig(e.topic.Name, key, false)))
 	}
-	a.Finding.Advise(all.coverage()...)
+	a.Finding.Advice.Add(all.coverage(), advice.Warn("stay offline", "If all of a partition's in-sync replicas fail, the partition will then stay offline until one of them returns."))
 }
 
 func (a *assessment) checkThrottles() {
@@ -77,14 +75,14 @@ func (a *assessment) checkThrottles() {
 	for _, e := range all {
 		if c, found := findThrottledCopy(s, e.topic, func(int32) bool { return true }); found {
 			a.Finding.Text = "A replication throttle is set on " + all.subject()
-			a.Finding.Action = fmt.Sprintf("Wait until broker %d is in sync, or increase the throttle rate. %s", c.follower, keepThrottle)
+			a.Finding.Advice.Add(advice.Do("await throttled copy", "Wait until broker %d is in sync, or increase the throttle rate.", c.follower), advice.KeepThrottle)
 			return
 		}
 	}
 	for _, e := range all.worst() {
-		a.Finding.Advise(unthrottle(s, e.topic))
+		a.Finding.Advice.Add(unthrottle(s, e.topic))
 	}
-	a.Finding.Advise(all.coverage()...)
+	a.Finding.Advice.Add(all.coverage())
 }
 
 // findThrottle describes a throttle on a replica of a partition. Any replica may become the leader or a follower.
@@ -113,20 +111,16 @@ func toRate(bytesPerSecond int64) string {
 	return " to " + cluster.Size(bytesPerSecond) + "/s"
 }
 
-const keepThrottle = "Do not remove the throttle yet, because unthrottled replication can slow down all clients."
-
 // unthrottle leaves the rates of the brokers alone, since the reassignments of other topics may need them.
-func unthrottle(s *cluster.Snapshot, t *cluster.Topic) cluster.Step {
+func unthrottle(s *cluster.Snapshot, t *cluster.Topic) advice.Advice {
 	var keys []string
 	for _, side := range cluster.ThrottleSides {
 		if t.ThrottleLists[side] != nil {
 			keys = append(keys, side.ListKey())
 		}
 	}
-	return cluster.Step{
-		Text:    "Remove the throttled replica lists from topic " + t.Name + ". The topic's replicas will then catch up at full speed.",
-		Command: s.TopicConfigsCommand(t.Name, "--delete-config", strings.Join(keys, ",")),
-	}
+	return advice.Do("remove throttle", "Remove the throttled replica lists from topic %s. The topic's replicas will then catch up at full speed.", t.Name).
+		Run(cluster.Tools(s).AlterConfigs(t.Name, "--delete-config", strings.Join(keys, ",")))
 }
 
 // throttledCopy is a follower that is out of sync, and catches up through a throttle.
@@ -162,25 +156,24 @@ func (d *detector) explainThrottle(problem *finding) {
 			continue
 		}
 		problem.Reason = fmt.Sprintf("replication for %s on broker %d is throttled%s", partitionName(t, c.partition), c.follower, toRate(c.rate))
-		problem.Action = "Wait until the replicas are in sync, or increase the throttle rate. " + keepThrottle
-		problem.Advise(raiseThrottle(s, t, c.partition.ID, c.partition.Leader, cluster.LeaderSide)...)
-		problem.Advise(raiseThrottle(s, t, c.partition.ID, c.follower, cluster.FollowerSide)...)
+		problem.Advice = advice.Join(
+			advice.Do("await throttled copy", "Wait until the replicas are in sync, or increase the throttle rate."), advice.KeepThrottle,
+			raiseThrottle(s, t, c.partition.ID, c.partition.Leader, cluster.LeaderSide),
+			raiseThrottle(s, t, c.partition.ID, c.follower, cluster.FollowerSide),
+		)
 		return
 	}
 }
 
 // raiseThrottle returns a step if a broker limits one side of a partition. Only a person knows which rate the network
 // and the disks can bear.
-func raiseThrottle(s *cluster.Snapshot, t *cluster.Topic, partition, broker int32, side cluster.ThrottleSide) cluster.Steps {
+func raiseThrottle(s *cluster.Snapshot, t *cluster.Topic, partition, broker int32, side cluster.ThrottleSide) advice.Advice {
 	if _, isThrottled := s.Throttle(t, partition, broker, side); !isThrottled {
-		return nil
+		return advice.Advice{}
 	}
-	return cluster.Steps{{
-		Text: fmt.Sprintf("To increase the throttle rate on broker %d, run this command. "+
-			"Replace BYTES_PER_SECOND with a value well above the produce rate.", broker),
-		Command: s.ToolCommand("kafka-configs.sh", "--alter", "--entity-type", "brokers", "--entity-name", broker,
-			"--add-config", side.RateKey()+"=BYTES_PER_SECOND"),
-	}}
+	return advice.Do("raise throttle", "To increase the throttle rate on broker %d, run this command. "+
+		"Replace BYTES_PER_SECOND with a value well above the produce rate.", broker).
+		Run(cluster.Tools(s).Kafka("kafka-configs.sh", "--alter", "--entity-type", "brokers", "--entity-name", broker, "--add-config", side.RateKey()+"=BYTES_PER_SECOND"))
 }
 
 func whyNoRates(s *cluster.Snapshot) string {

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
@@ -44,35 +45,33 @@ func (a *assessment) checkReassignments() {
 	if stalled[worst].IsIgnored {
 		a.Finding.Reason = fmt.Sprintf("%s has been in /admin/reassign_partitions for %s, "+
 			"but the controller has not started the reassignment", partitions.first[0], waited)
-		a.Finding.Advise(startIgnoredMoves(s)...)
+		a.Finding.Advice = startIgnoredMoves(s)
 		return
 	}
 	reason, action := a.whyStalled(all[0].topic, worst, stalled[worst].Awaited)
 	a.Finding.Reason = fmt.Sprintf("%s has made no progress for %s: %s", partitions.first[0], waited, reason)
-	a.Finding.Action = action
+	a.Finding.Advice = action
 	if moves := cancelable(s, all.worst()); len(moves) > 0 && !s.IsOlderThan("2.6") {
-		a.Finding.Advise(slices.Concat(s.CancelSteps(moves), all.coverage())...)
+		a.Finding.Advice.Add(cluster.Tools(s).Cancel(cluster.Partitions(len(moves), "", ""), moves), all.coverage())
 	}
 }
 
 // startIgnoredMoves returns the steps that make a controller read /admin/reassign_partitions again.
-func startIgnoredMoves(s *cluster.Snapshot) cluster.Steps {
+func startIgnoredMoves(s *cluster.Snapshot) advice.Advice {
 	if cluster.ControllerDoubt(s) != "" || s.Migration().IsRunning {
-		return cluster.Steps{{Text: "Check the controller's log (controller.log)."}}
+		return advice.CheckControllerLog
 	}
-	return cluster.Steps{
-		{Text: "List the pending reassignments.", Command: cluster.ZooKeeperCommand(s, "get", "/admin/reassign_partitions")},
-		{
-			Text: "Force a controller election only if all of the listed reassignments are still needed and there is enough disk space. " +
-				"The new controller will start the reassignments. Partitions keep their leaders during the election.",
-			Command: cluster.ZooKeeperCommand(s, "delete", "/controller"),
-		},
-	}
+	return advice.Join(
+		advice.Do("list moves", "List the pending reassignments.").Run(cluster.Tools(s).ZooKeeper("get", "/admin/reassign_partitions")),
+		advice.Do("elect controller", "Force a controller election only if all of the listed reassignments are still needed and there is enough disk space. "+
+			"The new controller will start the reassignments. Partitions keep their leaders during the election.").
+			Run(cluster.Tools(s).ZooKeeper("delete", "/controller")),
+	)
 }
 
-func (a *assessment) whyStalled(t *cluster.Topic, p *cluster.Partition, copying []int32) (reason, action string) {
+func (a *assessment) whyStalled(t *cluster.Topic, p *cluster.Partition, copying []int32) (reason string, action advice.Advice) {
 	if p.Leader == cluster.NoLeader {
-		return "it has no leader", "Start the brokers that host the partition's in-sync replicas." + keepData
+		return "it has no leader", advice.Join(advice.Do("start brokers", "Start the brokers that host the partition's in-sync replicas."), advice.KeepData)
 	}
 	// Kafka lists the replicas that stay before those that the reassignment removes.
 	if missing := p.MissingReplicas(); len(copying) == 0 && len(missing) > 0 {
@@ -80,10 +79,10 @@ func (a *assessment) whyStalled(t *cluster.Topic, p *cluster.Partition, copying 
 		if a.snapshot.IsUnregistered(missing[0]) {
 			return reason + ", which is down", a.startAwaited(missing[0])
 		}
-		return reason, fmt.Sprintf("Check the disks on broker %d, and look for ReplicaFetcher errors in its log.", missing[0])
+		return reason, advice.Do("check follower", "Check the disks on broker %d, and look for ReplicaFetcher errors in its log.", missing[0])
 	}
 	if len(copying) == 0 {
-		return "all its replicas are in sync, but the controller has not completed the reassignment", "Check the controller's log (controller.log)."
+		return "all its replicas are in sync, but the controller has not completed the reassignment", advice.CheckControllerLog
 	}
 	for _, id := range copying {
 		if a.snapshot.IsUnregistered(id) {
@@ -92,19 +91,20 @@ func (a *assessment) whyStalled(t *cluster.Topic, p *cluster.Partition, copying 
 	}
 	for _, id := range copying {
 		if rate, isThrottled := a.snapshot.ThrottleOfCopy(t, p, id); isThrottled {
-			return fmt.Sprintf("replication to broker %d is throttled%s", id, toRate(rate)), "Increase the throttle rate to well above the produce rate."
+			return fmt.Sprintf("replication to broker %d is throttled%s", id, toRate(rate)),
+				advice.Do("raise throttle", "Increase the throttle rate to well above the produce rate.")
 		}
 	}
 	brokers := brokerNames(copying)
 	return "replication to " + brokers.brokers() + " is not catching up with the leader",
-		"Check the disks on " + brokers.brokers() + ", and look for ReplicaFetcher errors in server.log."
+		advice.Do("check follower", "Check the disks on %s, and look for ReplicaFetcher errors in server.log.", brokers.brokers())
 }
 
 // startAwaited returns what to do about a broker that a reassignment waits for.
-func (a *assessment) startAwaited(broker int32) string {
-	action := fmt.Sprintf("Start broker %d.", broker)
+func (a *assessment) startAwaited(broker int32) advice.Advice {
+	action := advice.Do("start broker", "Start broker %d.", broker)
 	if !a.snapshot.IsOlderThan("2.6") {
-		action += " If the broker is permanently gone, remove it from the reassignment file and rerun the reassignment with --additional."
+		action.Add(advice.Do("replace target", "If the broker is permanently gone, remove it from the reassignment file and rerun the reassignment with --additional."))
 	}
 	return action
 }
@@ -115,7 +115,7 @@ func cancelable(s *cluster.Snapshot, all exposures) (moves []cluster.Move) {
 		for _, p := range e.partitions {
 			left := slices.DeleteFunc(slices.Clone(p.ISR), func(id int32) bool { return s.IsUnregistered(id) || slices.Contains(p.Adding, id) })
 			needed := min(e.topic.MinISR, len(p.Replicas)-len(p.Adding))
-			if p.Reassigning && len(left) >= max(needed, 1) && cluster.TopicName(e.topic.Name).IsLegal() {
+			if p.Reassigning && len(left) >= max(needed, 1) && advice.TopicName(e.topic.Name).IsLegal() {
 				moves = append(moves, cluster.Move{PartitionName: partitionName(e.topic, p), Replicas: p.Replicas})
 			}
 		}
@@ -193,36 +193,33 @@ func transactionEffects(all exposures) (effects []cluster.Effect) {
 // suggestAbort suggests to abort one transaction, since each needs a decision.
 func (a *assessment) suggestAbort(open cluster.OpenTransaction) {
 	t := a.metadata.Topic(open.Topic)
+	discards := advice.DataLoss("abort", "Aborting a transaction DISCARDS its messages.")
 	if t.Partition(open.Partition).Leader == cluster.NoLeader {
-		a.Finding.Action = "evenkeel will suggest a command when the partition has a leader again."
+		a.Finding.Advice = advice.Do("await leader", "evenkeel will suggest a command when the partition has a leader again.")
 		return
 	}
 	if a.snapshot.IsOlderThan("3.0") {
-		a.Finding.Action = "Abort the transaction. This DISCARDS its messages. " +
-			"Before Kafka 3.0, you need the transaction's producer ID; see the runbook for instructions."
+		a.Finding.Advice.Add(advice.Do("abort", "Abort the transaction. Before Kafka 3.0, you need its producer ID; see the runbook for instructions."), discards)
 		return
 	}
-	topic := cluster.TopicName(open.Topic)
+	topic := advice.TopicName(open.Topic)
 	offset := fmt.Sprint(open.Offset)
-	text := "Abort the transaction only if it appears in the list. Aborting a transaction DISCARDS its messages."
+	abort := advice.Do("abort", "Abort the transaction only if it appears in the list.")
 	if !startsAtStableOffset(t, open) {
 		offset = "START_OFFSET"
-		text += " Replace START_OFFSET with the StartOffset value from the list. evenkeel cannot determine this offset, because retention may have deleted the transaction's first message."
+		abort = advice.Do("abort", "Abort the transaction only if it appears in the list. Replace START_OFFSET with the StartOffset value from the list. "+
+			"evenkeel cannot determine this offset, because retention may have deleted the transaction's first message.")
 	}
 	find := []any{"find-hanging", "--topic", topic, "--partition", open.Partition}
 	// The tool lists only transactions that are older than this, in minutes.
 	if timeout := a.snapshot.Transactions.MaxTimeout; timeout > 0 && timeout < defaultTransactionTimeout {
 		find = append(find, "--max-transaction-timeout", int(timeout.Minutes()))
 	}
-	a.Finding.Advise(
-		cluster.Step{
-			Text:    "List the transactions that are not tracked by any transaction coordinator.",
-			Command: a.snapshot.ToolCommand("kafka-transactions.sh", find...),
-		},
-		cluster.Step{
-			Text:    text,
-			Command: a.snapshot.ToolCommand("kafka-transactions.sh", "abort", "--topic", topic, "--partition", open.Partition, "--start-offset", offset),
-		},
+	tools := cluster.Tools(a.snapshot)
+	a.Finding.Advice = advice.Join(
+		advice.Do("find hanging", "List the transactions that are not tracked by any transaction coordinator.").Run(tools.Kafka("kafka-transactions.sh", find...)),
+		abort.Run(tools.Kafka("kafka-transactions.sh", "abort", "--topic", topic, "--partition", open.Partition, "--start-offset", offset)),
+		discards,
 	)
 }
 

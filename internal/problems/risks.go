@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
 )
@@ -122,10 +123,7 @@ func (a *assessment) run(check riskCheck) {
 	if a.Finding != nil {
 		a.Finding.Key = check.key()
 		a.Finding.Alert = check.alert.Name
-	}
-	if a.Finding != nil && a.Finding.Steps != nil {
-		a.Finding.Action = a.Finding.Steps.Text()
-		a.Finding.Command = a.Finding.Steps.Command()
+		cluster.SetAdvice(a.Finding, a.Finding.Advice)
 	}
 }
 
@@ -279,11 +277,11 @@ func (all exposures) subject() string {
 }
 
 // coverage returns a last step if the commands leave out topics.
-func (all exposures) coverage() cluster.Steps {
+func (all exposures) coverage() advice.Advice {
 	if len(all) <= maxNames {
-		return nil
+		return advice.Advice{}
 	}
-	return cluster.Steps{{Text: "These steps cover only the first few topics. For the remaining topics, see each topic's status page."}}
+	return advice.Do("other topics", "These steps cover only the first few topics. For the remaining topics, see each topic's status page.")
 }
 
 func partitionName(t *cluster.Topic, p *cluster.Partition) cluster.PartitionName {

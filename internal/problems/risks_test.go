@@ -51,7 +51,7 @@ func describeRisks(tracker *RiskTracker, s *cluster.Snapshot) string {
 			text += fmt.Sprintf("%s unknown: %s\n", r.Kind, r.Unknown)
 		}
 		if p := r.Finding; p != nil {
-			text += fmt.Sprintf("%s %v seen=%v: %s | %s | %v | %s | %s\n", r.Kind, r.Topics, p.Observed, p.Text, p.Reason, p.Effects, p.Action, p.Command)
+			text += fmt.Sprintf("%s %v seen=%v: %s | %s | %v | %s | %s\n", r.Kind, r.Topics, p.Observed, p.Text, p.Reason, p.Effects, paragraph(p.Action), p.Command)
 		}
 	}
 	return text

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/kafka"
 )
@@ -39,7 +40,7 @@ func (d *detector) checkLocal() {
 	e := explain(reason)
 	d.add(cluster.Problem{
 		Subject: "local", Visibility: true,
-		Text: e.reason, Action: e.action,
+		Text: e.reason, Advice: e.advice,
 		Effects: []cluster.Effect{unchecked.effect("%s cannot be checked", cluster.Plural(unchecked.count, "server", "servers"))},
 	}).setCause(reason, cause)
 }
@@ -50,7 +51,7 @@ func (d *detector) checkPermissions() {
 		d.add(cluster.Problem{
 			Severity: cluster.SeverityInfo, Visibility: true,
 			Text:   "Some topics are hidden from evenkeel",
-			Action: "Grant DESCRIBE on all topics to evenkeel's user.",
+			Advice: advice.Do("grant", "Grant DESCRIBE on all topics to evenkeel's user."),
 		})
 	}
 }
@@ -61,7 +62,7 @@ func (d *detector) checkUnconfirmed() {
 			Severity: cluster.SeverityInfo, Visibility: true,
 			Text:   "evenkeel would not notice if this cluster lost its controller",
 			Reason: "these brokers cannot confirm that a controller is active",
-			Action: "If the cluster uses ZooKeeper, set zookeeper.servers.",
+			Advice: advice.Do("set ZooKeeper servers", "If the cluster uses ZooKeeper, set zookeeper.servers."),
 		})
 	}
 }
@@ -76,7 +77,7 @@ func (d *detector) checkSkippedGroups() {
 			Severity: cluster.SeverityInfo, Visibility: true,
 			Text:   "Some consumer groups are not monitored",
 			Reason: "this Kafka release requires a separate request for each group, and there are too many groups",
-			Action: "Use groups.exclude to skip the groups that do not need monitoring.",
+			Advice: advice.Do("exclude groups", "Use groups.exclude to skip the groups that do not need monitoring."),
 		})
 	}
 }
@@ -90,7 +91,7 @@ func (d *detector) checkStatus() {
 		Subject: "isr", Visibility: true,
 		Text:   "The status of the cluster is unknown",
 		Reason: "evenkeel is missing either the current broker list or the leader and ISR for some partitions",
-		Action: "Check whether one of the other reported problems is the cause. See docs/troubleshooting.md for help.",
+		Advice: advice.Do("check other problems", "Check whether one of the other reported problems is the cause. See docs/troubleshooting.md for help."),
 	}}
 	d.addFinding(p).setCause("", d.statusError())
 }
@@ -148,7 +149,7 @@ func (d *detector) checkBootstrap() {
 			Severity: cluster.SeverityInfo, Visibility: true,
 			Text:   "No broker responds at " + address + ", which is configured in kafka.brokers",
 			Reason: explain(f.Reason).reason,
-			Action: "Start the broker. If the broker was removed, update kafka.brokers to list only existing brokers.",
+			Advice: advice.Do("correct brokers", "Start the broker. If the broker was removed, update kafka.brokers to list only existing brokers."),
 		}).setCause(f.Reason, f.Err)
 	}
 }
@@ -170,11 +171,13 @@ var sources = map[cluster.Source]struct {
 	cluster.SourceLogDirs:    {"log directories", "disks"},
 }
 
+var checkError = advice.Do("check error", "Check the error message for the cause. See docs/troubleshooting.md for help.")
+
 func (d *detector) addSourceFailed(source cluster.Source, err error) {
 	p := finding{tolerated: retryPeriod, Problem: cluster.Problem{
 		Key: cluster.ProblemKey{Subject: string(source)}, Subject: sources[source].collector, Visibility: true,
 		Text:   "evenkeel cannot read " + sources[source].name,
-		Action: "Check the error message for the cause. See docs/troubleshooting.md for help.",
+		Advice: checkError,
 	}}
 	if p.Subject == "" {
 		p.Alert = alertStatusUnknown.Name
@@ -183,7 +186,7 @@ func (d *detector) addSourceFailed(source cluster.Source, err error) {
 	if errors.Is(err, cluster.ErrRefused) {
 		p.Severity = cluster.SeverityInfo
 		p.Text = "evenkeel is not authorized to read " + sources[source].name
-		p.Action = "See docs/security.md for the required permissions."
+		p.Advice = advice.Do("grant", "See docs/security.md for the required permissions.")
 	}
 	d.addFinding(p).setCause("", err)
 }
@@ -193,16 +196,16 @@ func (p *finding) explainError(err error) {
 	switch {
 	case errors.Is(err, kafka.ErrNoGroupList):
 		p.Reason = kafka.ErrNoGroupList.Error()
-		p.Action = `List the groups to monitor in groups.watch. To disable group monitoring, set groups.exclude to ".*".`
+		p.Advice = advice.Do("list groups", `List the groups to monitor in groups.watch. To disable group monitoring, set groups.exclude to ".*".`)
 	case errors.Is(err, kafka.ErrLeaderUnchecked):
 		p.Text = "evenkeel cannot check the controller quorum"
 		p.Reason = "during a migration to KRaft, this check needs ALTER permission on the cluster"
 		p.Effects = []cluster.Effect{{Text: "the controllers could lose their quorum unnoticed"}}
-		p.Action = "Grant ALTER on the cluster to evenkeel's user until the migration is complete. " +
-			"Until then, check that a majority of the controllers are running before you restart any server."
+		p.Advice = advice.Do("grant", "Grant ALTER on the cluster to evenkeel's user until the migration is complete. "+
+			"Until then, check that a majority of the controllers are running before you restart any server.")
 	case errors.Is(err, kafka.ErrIncomplete):
 		p.Reason = "a broker is responding but has not received any metadata from the controller"
-		p.Action = checkControllerReaches
+		p.Advice = checkControllerReaches
 	}
 }
 
@@ -240,7 +243,7 @@ func (d *detector) addFaults(source cluster.Source, faults []cluster.Fault) {
 			Key: key, Subject: sources[source].collector, Visibility: true,
 			Text:   fmt.Sprintf("evenkeel cannot read some %s", sources[source].name),
 			Reason: f.Target + ": " + explain(f.Reason).reason,
-			Action: "Check the error message for the cause. See docs/troubleshooting.md for help.",
+			Advice: checkError,
 		}}
 		if p.Subject == "" || f.Refused || f.Reason == cluster.ReasonDamaged {
 			p.Severity = cluster.SeverityInfo
@@ -248,12 +251,12 @@ func (d *detector) addFaults(source cluster.Source, faults []cluster.Fault) {
 		}
 		switch f.Reason {
 		case cluster.ReasonPermission:
-			p.Action = "Grant the missing permission (see docs/security.md), or exclude the affected groups or topics in the configuration."
+			p.Advice = advice.Do("grant", "Grant the missing permission (see docs/security.md), or exclude the affected groups or topics in the configuration.")
 		case cluster.ReasonDamaged:
 			p.Text = "Data in ZooKeeper is damaged: " + f.Target
 			p.Reason = "invalid data was written manually or by a tool"
-			p.Action = "Back up the znode, then correct it with zookeeper-shell.sh. " +
-				"Kafka does not validate your changes, so an incorrect replica list or ISR causes data loss."
+			p.Advice = advice.Join(advice.Do("correct znode", "Back up the znode, then correct it with zookeeper-shell.sh."),
+				advice.DataLoss("unchecked edit", "Kafka does not validate your changes, so an incorrect replica list or ISR causes data loss."))
 		}
 		p.explainError(f.Err)
 		d.addFinding(p).setCause(f.Reason, f.Err)

@@ -4,11 +4,17 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
 // slowPeriod is how long requests wait in a ZooKeeper server until it is slow.
 const slowPeriod = 2 * time.Minute
+
+var backUpOldLeader = advice.Join(
+	advice.Do("back up old leader", "If a broker that is down led a partition that lost messages, back up the broker's data before you start it."),
+	advice.DataLoss("truncation", "On startup, the old leader deletes any messages that the new leader does not have."),
+)
 
 func (d *detector) checkDataLoss() {
 	loss := d.snapshot.History.DataLoss
@@ -21,9 +27,8 @@ func (d *detector) checkDataLoss() {
 		Text:    "Messages were lost",
 		Reason:  "a replica that was not in sync became the leader, or a log was truncated",
 		Effects: []cluster.Effect{lost.effect("%s affected", cluster.Plural(lost.count, "topic is", "topics are"))},
-		Action: "If the old leader is still down, back up its data before starting it. " +
-			"On startup, that broker deletes any messages that the new leader does not have. " +
-			"Notify the owners of the affected topics. Check whether unclean.leader.election.enable is set to true.",
+		Advice: advice.Join(backUpOldLeader, advice.Do("notify owners", "Notify the owners of the affected topics."),
+			advice.Do("check unclean election", "Check whether unclean.leader.election.enable is set to true.")),
 	})
 }
 
@@ -37,8 +42,8 @@ func (d *detector) checkRegistrations(b *cluster.Broker) {
 		d.add(cluster.Problem{
 			Key:  key,
 			Text: fmt.Sprintf("%s registered %d times within an hour", b.Name(), n),
-			Action: "Check whether the broker keeps restarting, and search its log (server.log) for session timeouts. " +
-				"Do NOT wipe the broker's disk, which may hold the only copy of a partition.",
+			Advice: advice.Join(advice.Do("check restarts", "Check whether the broker keeps restarting, and search its log (server.log) for session timeouts."),
+				advice.DataLoss("empty disk", "Do NOT wipe the broker's disk, which may hold the only copy of a partition.")),
 		})
 	}
 }
@@ -48,7 +53,7 @@ func (d *detector) checkISRs(b *cluster.Broker) {
 		d.add(cluster.Problem{
 			Key:    cluster.KindISR.OfBroker(b.ID),
 			Text:   fmt.Sprintf("%s dropped out of ISRs or lost its followers %d times within half an hour", b.Name(), n),
-			Action: "Check this broker for slow disks, network problems, long GC pauses and high load.",
+			Advice: advice.Do("check unstable broker", "Check this broker for slow disks, network problems, long GC pauses and high load."),
 		})
 	}
 }
@@ -79,7 +84,7 @@ func (d *detector) checkSlowBroker(b *cluster.Broker) {
 		Reason: fmt.Sprintf("it was slow in %s polls; its last slow response took %s ms, compared with %s ms for the other brokers",
 			cluster.Count(r.Slow), cluster.Count(int(r.Took.Milliseconds())), cluster.Count(max(int(r.Peers.Milliseconds()), 1))),
 		Effects: []cluster.Effect{{Text: "requests to this broker are delayed, as are acks=all writes to partitions for which it is a follower"}},
-		Action:  "Check this broker's CPU, garbage collection, disks and request queue. Also check the network for packet loss.",
+		Advice:  advice.Do("check slow broker", "Check this broker's CPU, garbage collection, disks and request queue. Also check the network for packet loss."),
 	})
 }
 
@@ -95,8 +100,8 @@ func (d *detector) checkSlowServers() {
 			Key:    cluster.ProblemKey{Subject: server},
 			Text:   "ZooKeeper server " + server + " is slow",
 			Reason: "requests have been queuing on the server for several minutes",
-			Action: "Check the server for a slow disk, long GC pauses and high load. " +
-				"If you change dataLogDir, move the transaction logs too, or the server will lose data.",
+			Advice: advice.Join(advice.Do("check slow server", "Check the server for a slow disk, long GC pauses and high load."),
+				advice.DataLoss("move logs", "If you change dataLogDir, move the transaction logs too, or the server will lose data.")),
 		}}
 		if d.snapshot.Finished.Sub(since) < slowPeriod {
 			p.Reason = "requests are queuing on the server"

@@ -1,17 +1,19 @@
 package problems
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 
+	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
 // unknownOrder is the advice if evenkeel cannot see which replicas are stale.
-const unknownOrder = "If partitions are offline, first start the brokers that were last in sync, with their data intact. " +
-	"If you start other brokers first and unclean leader election is enabled, " +
-	"Kafka may elect an out-of-sync replica. You would then LOSE acknowledged messages."
+var unknownOrder = advice.Join(
+	advice.Do("start complete replicas", "If partitions are offline, first start the brokers that were last in sync, with their data intact."),
+	advice.DataLoss("start order", "If you start other brokers first and unclean leader election is enabled, "+
+		"Kafka may elect an out-of-sync replica. You would then LOSE acknowledged messages."),
+)
 
 // startOrder describes the stale replicas that fixing a problem would bring back. Their partitions are offline and may
 // allow unclean elections, so Kafka elects whichever replica returns first.
@@ -73,49 +75,40 @@ func (orders startOrders) add(key cluster.ProblemKey, name cluster.PartitionName
 	}
 }
 
-// addStartOrders puts the order at the beginning of the brokers' actions. It must run after the brokers and their log
-// directories are checked. The order joins the first step, because a notification may show no other.
+// addStartOrders puts the order before the other steps. It must run after the brokers and their log directories are checked.
 func (d *detector) addStartOrders() {
 	orders := d.startOrders()
 	for _, p := range d.problems {
-		var text string
 		switch {
 		case orders[p.Key] != nil:
-			text = d.describeOrder(orders[p.Key], orders)
+			p.Advice = advice.Join(d.describeOrder(orders[p.Key], orders), p.Advice)
 		case d.seesAllPartitions():
-			continue
 		case p.Alert == alertBrokerDown.Name, p.Key == cluster.KeyBrokersDown:
-			text = unknownOrder
-		default:
-			continue
-		}
-		p.Action = text + " " + p.Action
-		if len(p.Steps) > 0 {
-			p.Steps[0].Text = text + " " + p.Steps[0].Text
+			p.Advice = advice.Join(unknownOrder, p.Advice)
 		}
 	}
 }
 
-func (d *detector) describeOrder(order *startOrder, all startOrders) string {
+func (d *detector) describeOrder(order *startOrder, all startOrders) advice.Advice {
 	if order.isUnknown {
 		return unknownOrder
 	}
 	stale := brokerNames(slices.Collect(maps.Keys(order.stale))).brokers()
-	loss := fmt.Sprintf("Otherwise, an unclean election could make %s the leader, and you would LOSE acknowledged messages.", stale)
+	loss := advice.DataLoss("start order", "If you skip this step, an unclean election could make %s the leader, and you would LOSE acknowledged messages.", stale)
 	complete := slices.Collect(maps.Keys(order.complete))
 	hasToWait := func(id int32) bool {
 		return all[cluster.BrokerKey(id)] != nil || all[cluster.KindLogDir.OfBroker(id)] != nil
 	}
 	// A broker that should start first may have stale replicas of its own, or of partitions that evenkeel cannot see.
 	if slices.ContainsFunc(complete, hasToWait) || !d.seesAllPartitions() {
-		return "There may be no safe order in which to start the brokers. First make sure that all topics with offline partitions have " +
-			"unclean.leader.election.enable=false; see the KafkaOfflinePartitions runbook. " + loss
+		return advice.Join(advice.Do("disable unclean election", "There may be no safe order in which to start the brokers. First make sure that all topics with offline partitions have "+
+			"unclean.leader.election.enable=false; see the KafkaOfflinePartitions runbook."), loss)
 	}
 	verb := "Repair"
 	if slices.ContainsFunc(complete, d.snapshot.IsUnregistered) {
 		verb = "Start"
 	}
-	return fmt.Sprintf("%s %s first, with the existing data intact (not with an empty disk). Wait until a leader is elected for %s. %s "+
+	return advice.Join(advice.Do("start complete replicas", "%s %s first, with the existing data intact (not with an empty disk). Wait until a leader is elected for %s. "+
 		"If the up-to-date replicas have lost their data, follow the KafkaOfflinePartitions runbook instead.",
-		verb, brokerNames(complete).brokers(), order.partitions.of("partition"), loss)
+		verb, brokerNames(complete).brokers(), order.partitions.of("partition")), loss)
 }

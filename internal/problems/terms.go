@@ -3,6 +3,7 @@ package problems
 import (
 	"fmt"
 
+	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
@@ -28,8 +29,8 @@ func (d *detector) checkTerms() {
 			Reason: fmt.Sprintf("there were at least %s in the last %s, won by %s", cluster.Plural(len(terms)-1, "election", "elections"),
 				cluster.Duration(d.snapshot.Finished.Sub(terms[1].Start)), leaders.of("node")),
 			Effects: []cluster.Effect{{Text: "during each election, partitions cannot get new leaders and topics cannot be changed"}},
-			Action: "Check the logs of these nodes for the cause of the elections, such as long GC pauses, a slow disk or packet loss. " +
-				"Do not restart healthy brokers until this is fixed.",
+			Advice: advice.Join(advice.Do("check elections", "Check the logs of these nodes for the cause of the elections, such as long GC pauses, a slow disk or packet loss."),
+				keepBrokers),
 		}
 		if role == cluster.ElectedZooKeeper {
 			p.Text = "The ZooKeeper leader keeps changing"

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
@@ -52,7 +53,7 @@ func (d *detector) checkDeletions() {
 			waiting.effect("%s marked for deletion, but not deleted", cluster.Plural(waiting.count, "topic is", "topics are")),
 		},
 	}
-	p.Reason, p.Action = whyNotDeleted(down, inUse)
+	p.Reason, p.Advice = whyNotDeleted(down, inUse)
 	d.add(p)
 }
 
@@ -60,17 +61,19 @@ func (d *detector) seesDeletions(*cluster.Problem) bool {
 	return d.metadata != nil && d.metadata.DeletionsKnown
 }
 
-func whyNotDeleted(down, inUse names) (reason, action string) {
+func whyNotDeleted(down, inUse names) (reason string, action advice.Advice) {
 	switch {
 	case down.count > 0:
-		return "Kafka is waiting to delete the replicas on " + down.brokers(), "Start " + down.brokers() + "."
+		return "Kafka is waiting to delete the replicas on " + down.brokers(), advice.Do("start brokers", "Start %s.", down.brokers())
 	case inUse.count > 0:
-		return "delete.topic.enable is false or a reassignment is in progress, so clients can still use the topics",
-			"To keep a topic that is still in use, first delete its znode under /admin/delete_topics. " +
-				"Then set delete.topic.enable=true on all brokers. This DELETES all topics that are marked for deletion."
+		return "delete.topic.enable is false or a reassignment is in progress, so clients can still use the topics", advice.Join(
+			advice.Do("unmark topic", "To keep a topic that is still in use, first delete its znode under /admin/delete_topics."),
+			advice.Do("enable deletion", "Set delete.topic.enable=true on all brokers."),
+			advice.DataLoss("deletion", "Enabling deletion DELETES all topics that are marked for deletion."),
+		)
 	default:
-		return "the controller is not deleting the topics", "Check the controller's log (controller.log) for errors. " +
-			"Restart the controller once evenkeel check --restart reports that it is safe to do so."
+		return "the controller is not deleting the topics", advice.Join(advice.CheckControllerLog,
+			advice.Do("restart controller", "Restart the controller once evenkeel check --restart reports that it is safe to do so."))
 	}
 }
 
@@ -95,7 +98,7 @@ func (d *detector) checkSkew() {
 		Severity: cluster.SeverityInfo,
 		Text:     fmt.Sprintf("Broker %d is the preferred leader of %s of %s partitions", broker, cluster.Count(n), cluster.Count(s.Partitions)),
 		Reason:   "replicas are assigned unevenly, so elections do not balance the load",
-		Action: "Reassign partitions so that each broker is the preferred leader (first replica) for the same number of partitions. " +
-			"Where possible, only reorder the existing replicas, so that no data is copied.",
+		Advice: advice.Do("reorder replicas", "Reassign partitions so that each broker is the preferred leader (first replica) for the same number of partitions. "+
+			"Where possible, only reorder the existing replicas, so that no data is copied."),
 	})
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
 )
@@ -121,6 +122,9 @@ func (ps *Tracker) Restore(saved Saved, now time.Time) {
 		}
 		p := &finding{Problem: saved, restored: true}
 		kindOf(p.Key).complete(&p.Problem)
+		if len(p.Advice.Steps)+len(p.Advice.Warnings) == 0 {
+			p.Advice = advice.FromText(p.Action, p.Steps)
+		}
 		if len(p.Alerts) == 0 && p.Severity != cluster.SeverityInfo {
 			p.Alerts = earlierAlerts(&p.Problem)
 		}
@@ -167,6 +171,7 @@ func (ps *Tracker) follow(detected *detector) (current, started, resolved []clus
 		old.update = 0
 		p.update = ps.updates
 		p.Observed = true
+		cluster.SetAdvice(&p.Problem, p.Advice)
 		if p.Since.IsZero() {
 			p.Since = s.Finished
 			p.OrEarlier = ps.last == nil || !kindOf(p.Key).sees(ps.last, &p.Problem)

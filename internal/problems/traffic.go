@@ -5,13 +5,14 @@ import (
 	"slices"
 	"time"
 
+	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
 // idlePeriod is how long all topics must be silent until that is worth a note.
 const idlePeriod = 15 * time.Minute
 
-const checkProducers = "Check that the producers are running, and look in their logs for connection, authentication and ACL errors."
+var checkProducers = advice.Do("check producers", "Check that the producers are running, and look in their logs for connection, authentication and ACL errors.")
 
 func (d *detector) checkSilentTopics() {
 	var silent []string
@@ -24,8 +25,8 @@ func (d *detector) checkSilentTopics() {
 	slices.Sort(silent)
 	// Many topics share an objective, and stop in the same poll.
 	formatTime := cached(inUTC)
-	action := cached(func(maxSilence time.Duration) string {
-		return checkProducers + " If pauses of this length are normal, increase max_silence (currently " + cluster.Duration(maxSilence) + ")."
+	action := cached(func(maxSilence time.Duration) advice.Advice {
+		return advice.Join(checkProducers, advice.Do("raise silence", "If pauses of this length are normal, increase max_silence (currently %s).", cluster.Duration(maxSilence)))
 	})
 	d.problems = slices.Grow(d.problems, len(silent))
 	for _, name := range silent {
@@ -34,7 +35,7 @@ func (d *detector) checkSilentTopics() {
 			Key: cluster.ProblemKey{Subject: name}, Since: t.SilentSince, OrEarlier: t.Rate == 0,
 			Text:   "Topic " + name + " is not receiving messages",
 			Reason: "no messages have arrived since evenkeel first saw the topic at " + formatTime(t.SilentSince),
-			Action: action(t.MaxSilence),
+			Advice: action(t.MaxSilence),
 		}}
 		if t.Rate > 0 {
 			p.Reason = fmt.Sprintf("no messages have arrived since %s; before that, the rate was %s", formatTime(t.SilentSince), describeRate(t.Rate))
@@ -44,9 +45,9 @@ func (d *detector) checkSilentTopics() {
 }
 
 // cached returns a function that formats each value only once.
-func cached[T comparable](format func(T) string) func(T) string {
-	texts := map[T]string{}
-	return func(value T) string {
+func cached[T comparable, R any](format func(T) R) func(T) R {
+	texts := map[T]R{}
+	return func(value T) R {
 		text, ok := texts[value]
 		if !ok {
 			text = format(value)
@@ -76,8 +77,8 @@ func (d *detector) checkUnexpectedMessages() {
 			Key: cluster.ProblemKey{Subject: name}, Since: t.UnexpectedSince,
 			Text:   fmt.Sprintf("Topic %s received %s", name, cluster.Plural(int(t.Unexpected), "unexpected message", "unexpected messages")),
 			Reason: fmt.Sprintf("evenkeel is configured to expect no messages on this topic, but messages started arriving at %s", inUTC(t.UnexpectedSince)),
-			Action: "Inspect the latest messages in the topic. Dead-letter messages usually include the error in their headers. " +
-				"This problem resolves an hour after the last message arrives.",
+			Advice: advice.Do("inspect messages", "Inspect the latest messages in the topic. Dead-letter messages usually include the error in their headers. "+
+				"This problem resolves an hour after the last message arrives."),
 		}})
 	}
 }
@@ -112,7 +113,7 @@ func (d *detector) checkIdle() {
 		Severity: cluster.SeverityInfo, Since: last,
 		Text:   "No topic is receiving messages",
 		Reason: "the last message on a non-internal topic arrived at " + inUTC(last),
-		Action: checkProducers + " To be alerted when a topic stops receiving messages, set max_silence in topics.objectives.",
+		Advice: advice.Join(checkProducers, advice.Do("set silence", "To be alerted when a topic stops receiving messages, set max_silence in topics.objectives.")),
 	})
 	if d.snapshot.Traffic.IsShard {
 		p.Text = "No topic of this shard is receiving messages"
@@ -131,7 +132,7 @@ func (d *detector) checkTopicObjectives() {
 			Key: cluster.ProblemKey{Subject: pattern}, Visibility: true,
 			Text:   "The pattern " + cluster.Printable(pattern) + " in topics.objectives does not apply to any topic",
 			Reason: "either no topic matches, or the matching topics are excluded, hidden from evenkeel, or covered by an earlier objective",
-			Action: "Correct or remove this entry in topics.objectives, or create a matching topic.",
+			Advice: advice.Do("check pattern", "Correct or remove this entry in topics.objectives, or create a matching topic."),
 		})
 	}
 	unknown := 0
@@ -144,7 +145,7 @@ func (d *detector) checkTopicObjectives() {
 		d.add(cluster.Problem{
 			Severity: cluster.SeverityInfo, Visibility: true,
 			Text:   "A single poll cannot tell whether " + cluster.Plural(unknown, "topic meets its objective", "topics meet their objectives"),
-			Action: "Run this check on a host that has access to the state file of a running evenkeel instance.",
+			Advice: advice.Do("use state file", "Run this check on a host that has access to the state file of a running evenkeel instance."),
 		})
 	}
 }

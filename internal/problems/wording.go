@@ -1,45 +1,57 @@
 package problems
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/security"
 )
 
-type explanation struct{ reason, action string }
+type explanation struct {
+	reason string
+	advice advice.Advice
+}
 
-var explanations = map[string]explanation{
-	string(cluster.BrokerRefused): {"it is refusing connections", "Check that the process is running and listening on this address."},
-	string(cluster.BrokerTimeout): {"it is not responding in time",
-		"Check for a hung disk or process, an overloaded host, or a firewall that is dropping packets."},
-	string(cluster.ServerUnresolvable): {"evenkeel cannot resolve its host name", "Check that the host name is correct and that DNS is working."},
-	string(cluster.BrokerTLSError): {"the TLS handshake fails", "Check that evenkeel and the server trust each other's certificates, and that the host name matches. " +
-		"Make sure that tls.enabled matches the listener's security protocol."},
-	string(cluster.BrokerAuthError): {"authentication fails", "Check the mechanism, username and password in kafka.sasl. " +
-		"Make sure that the listener supports the mechanism."},
-	string(cluster.BrokerProtocolError): {"it closes the connection or sends an invalid response", "Check that the address points to a Kafka listener."},
-	string(cluster.BrokerUnknown):       {"its address is unknown", ""},
-	string(cluster.BrokerAlive):         {"it responds", ""},
-	string(cluster.ServerNotServing):    {"it is running, but not part of a quorum", ""},
-	string(cluster.ServerNotAllowed):    {"the srvr command is not in its 4lw.commands.whitelist", ""},
-	string(cluster.ModeReadOnly):        {"it is in read-only mode and not part of the quorum", ""},
-	string(cluster.ServerBadReply):      {"it sends an invalid response", ""},
-	cluster.ReasonPermission:            {"permission denied", ""},
-	cluster.ReasonLocal: {"evenkeel has run out of file descriptors, local ports or memory",
-		"See the error message for details. Check the file descriptor limit with ulimit -n."},
-	cluster.ReasonRetriable: {"it is not ready yet", ""},
-	cluster.ReasonThrottled: {"evenkeel has exceeded a quota", "Raise the quota for evenkeel's user or client ID with kafka-configs.sh."},
+// failureReasons describes the states of brokers and ZooKeeper servers, and the reasons for faults.
+var failureReasons = map[string]string{
+	string(cluster.BrokerRefused):       "it is refusing connections",
+	string(cluster.BrokerTimeout):       "it is not responding in time",
+	string(cluster.ServerUnresolvable):  "evenkeel cannot resolve its host name",
+	string(cluster.BrokerTLSError):      "the TLS handshake fails",
+	string(cluster.BrokerAuthError):     "authentication fails",
+	string(cluster.BrokerProtocolError): "it closes the connection or sends an invalid response",
+	string(cluster.BrokerUnknown):       "its address is unknown",
+	string(cluster.BrokerAlive):         "it responds",
+	string(cluster.ServerNotServing):    "it is running, but not part of a quorum",
+	string(cluster.ServerNotAllowed):    "the srvr command is not in its 4lw.commands.whitelist",
+	string(cluster.ModeReadOnly):        "it is in read-only mode and not part of the quorum",
+	string(cluster.ServerBadReply):      "it sends an invalid response",
+	cluster.ReasonPermission:            "permission denied",
+	cluster.ReasonLocal:                 "evenkeel has run out of file descriptors, local ports or memory",
+	cluster.ReasonRetriable:             "it is not ready yet",
+	cluster.ReasonThrottled:             "evenkeel has exceeded a quota",
+}
+
+var failureAdvice = map[string]advice.Advice{
+	string(cluster.BrokerRefused):      advice.Do("check process", "Check that the process is running and listening on this address."),
+	string(cluster.BrokerTimeout):      advice.Do("check hang", "Check for a hung disk or process, an overloaded host, or a firewall that is dropping packets."),
+	string(cluster.ServerUnresolvable): advice.Do("check name", "Check that the host name is correct and that DNS is working."),
+	string(cluster.BrokerTLSError): advice.Do("check TLS", "Check that evenkeel and the server trust each other's certificates, and that the host name matches. "+
+		"Make sure that tls.enabled matches the listener's security protocol."),
+	string(cluster.BrokerAuthError): advice.Do("check SASL", "Check the mechanism, username and password in kafka.sasl. "+
+		"Make sure that the listener supports the mechanism."),
+	string(cluster.BrokerProtocolError): advice.Do("check listener", "Check that the address points to a Kafka listener."),
+	cluster.ReasonLocal:                 advice.Do("check ulimit", "See the error message for details. Check the file descriptor limit with ulimit -n."),
+	cluster.ReasonThrottled:             advice.Do("raise quota", "Raise the quota for evenkeel's user or client ID with kafka-configs.sh."),
 }
 
 func explain(state string) explanation {
-	if e, ok := explanations[state]; ok {
-		return e
-	}
-	return explanation{reason: strings.ReplaceAll(state, "_", " ")}
+	return explanation{cmp.Or(failureReasons[state], strings.ReplaceAll(state, "_", " ")), failureAdvice[state]}
 }
 
 // explainError is explain with what the error of a TLS handshake adds. Owner is "broker" or "server".
@@ -50,18 +62,18 @@ func explainError(state string, err error, owner string) explanation {
 		return explanation{
 			fmt.Sprintf(fails+"the CA certificate %s is only valid from %s to %s; Java clients that trust this CA directly may still work",
 				cluster.Printable(authority.Subject.String()), inUTC(authority.NotBefore), inUTC(authority.NotAfter)),
-			"Renew the CA certificate. Add the new certificate to evenkeel's tls.ca_file or trust store, and to the clients' trust stores.",
+			advice.Do("renew CA", "Renew the CA certificate. Add the new certificate to evenkeel's tls.ca_file or trust store, and to the clients' trust stores."),
 		}
 	case security.IsExpired(err):
 		return explanation{
 			fails + "the " + owner + "'s certificate has expired or is not valid yet",
-			"Renew the certificate. If the certificate should be valid today, check the clock on the evenkeel host.",
+			advice.Do("renew certificate", "Renew the certificate. If the certificate should be valid today, check the clock on the evenkeel host."),
 		}
 	case security.HasOnlyCommonName(err):
 		return explanation{
 			fails + "the " + owner + "'s certificate has the host name only in the CN field, which Java clients accept but evenkeel does not",
-			"Reissue the certificate with a subject alternative name. " +
-				"Alternatively, set tls.skip_name_check, which makes evenkeel accept any certificate signed by the CA.",
+			advice.Do("reissue certificate", "Reissue the certificate with a subject alternative name. "+
+				"Alternatively, set tls.skip_name_check, which makes evenkeel accept any certificate signed by the CA."),
 		}
 	default:
 		return explain(state)
@@ -73,13 +85,10 @@ func (p *finding) explainFailure(state string, err error) {
 	p.setCause(state, err)
 	e := explainError(state, err, "broker")
 	p.Reason = e.reason
-	p.Action = e.action
+	p.Advice = e.advice
 }
 
 func inUTC(t time.Time) string { return t.UTC().Format("2006-01-02 15:04 MST") }
-
-// keepSteps begins a repair that ends its finding before the last step.
-const keepSteps = "Save a copy of these steps first, because evenkeel may stop showing them before you have completed them all."
 
 // maxNames limits the names in an effect.
 const maxNames = 3

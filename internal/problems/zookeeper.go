@@ -6,15 +6,18 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
-const removeZooKeeper = "If the migration is finalized, set kafka.brokers in evenkeel's configuration, and remove the zookeeper section. " +
-	"Otherwise, start ZooKeeper."
-
-// keepZooKeeperData follows the advice for an ensemble that may have no quorum.
-const keepZooKeeperData = " Do NOT start a ZooKeeper server with an empty data directory unless the other servers have a quorum. " +
-	"Servers with no data can form their own quorum. If they do, the cluster's topic metadata will be lost."
+var (
+	removeZooKeeper = advice.Do("remove ZooKeeper", "If the migration is finalized, set kafka.brokers in evenkeel's configuration, and remove the zookeeper section. "+
+		"Otherwise, start ZooKeeper.")
+	// keepZooKeeperData follows the advice for an ensemble that may have no quorum.
+	keepZooKeeperData = advice.DataLoss("empty ZooKeeper", "Do NOT start a ZooKeeper server with an empty data directory unless the other servers have a quorum. "+
+		"Servers with no data can form their own quorum. If they do, the cluster's topic metadata will be lost.")
+	checkPeers = advice.Do("check peers", "If a running server does not join the quorum, check its log and its connectivity to the other servers (ports 2888 and 3888).")
+)
 
 // checkEnsemble checks ZooKeeper. A server that is down is only a warning if the ensemble
 // cannot lose another one.
@@ -31,7 +34,7 @@ func (d *detector) checkEnsemble() {
 			Rank: rankSource, Severity: cluster.SeverityInfo, Alert: alertCollectorFailing.Name, Visibility: true,
 			Text:    "ZooKeeper is not available, but all brokers have migrated to KRaft",
 			Effects: []cluster.Effect{{Text: "the elect, pause, resume and exclude commands fail if their lock is in ZooKeeper"}},
-			Action:  removeZooKeeper + keepZooKeeperData,
+			Advice:  advice.Join(removeZooKeeper, keepZooKeeperData),
 			Detail:  failed.errorText(),
 		})
 	case known && !quorum:
@@ -48,18 +51,18 @@ func (d *detector) addQuorumLost(e *cluster.Ensemble, failed failedServers) {
 		Text:    "ZooKeeper has no quorum",
 		Reason:  "not serving: " + failed.String(),
 		Effects: []cluster.Effect{{Text: "Kafka cannot elect leaders or change topics, and brokers drop out when their sessions expire"}},
-		Action:  failed.actions(),
+		Advice:  failed.advice(),
 	}
 	if e.CommitsNothing() {
 		p.Text = "ZooKeeper is not responding to clients"
 		p.Reason = "its servers report that they are serving, but the leader is not committing any transactions"
-		p.Action = "Stop the ZooKeeper leader. Wait up to one minute for another server to become the leader, and then start the stopped server again."
+		leader := "the ZooKeeper leader"
 		if i := slices.IndexFunc(e.Servers, func(s cluster.Server) bool { return s.Mode == cluster.ModeLeader }); i >= 0 {
-			p.Action = "Stop the ZooKeeper leader (" + e.Servers[i].Name +
-				"). Wait up to one minute for another server to become the leader, and then start the stopped server again."
+			leader += " (" + e.Servers[i].Name + ")"
 		}
+		p.Advice = advice.Do("restart leader", "Stop %s. Wait up to one minute for another server to become the leader, and then start the stopped server again.", leader)
 	}
-	p.Action += keepZooKeeperData
+	p.Advice = advice.Join(keepZooKeeperData, p.Advice)
 	d.explainMigration(&p)
 	d.add(p)
 }
@@ -73,7 +76,7 @@ func (d *detector) explainMigration(p *cluster.Problem) {
 	}
 	remaining := cluster.Plural(m.Remaining, "broker has", "brokers have")
 	p.Effects = []cluster.Effect{{Text: remaining + " not migrated to KRaft and cannot receive leader or topic updates without ZooKeeper"}}
-	p.Action += " Do not restart any broker until ZooKeeper is working."
+	p.Advice.Add(keepAllBrokers)
 	p.Visibility = false
 }
 
@@ -84,7 +87,7 @@ func (d *detector) addEnsembleUnreachable(e *cluster.Ensemble, failed failedServ
 		Visibility: true,
 		Text:       "evenkeel cannot reach ZooKeeper",
 		Reason:     failed.String(),
-		Action:     "Check that the ZooKeeper servers are running and that the addresses in evenkeel's configuration are correct.",
+		Advice:     advice.Do("check ZooKeeper addresses", "Check that the ZooKeeper servers are running and that the addresses in evenkeel's configuration are correct."),
 	}
 	rejecting := d.servers(func(s *cluster.Server) bool {
 		return s.Status == cluster.ServerTLSError || errors.Is(s.Err, cluster.ErrDropped)
@@ -92,9 +95,9 @@ func (d *detector) addEnsembleUnreachable(e *cluster.Ensemble, failed failedServ
 	if rejecting.count > len(e.Servers)/2 {
 		p.Alert = alertStatusUnknown.Name
 		p.Text = "ZooKeeper rejects evenkeel"
-		p.Action = failed.actions()
+		p.Advice = failed.advice()
 	} else {
-		p.Action += keepZooKeeperData
+		p.Advice.Add(keepZooKeeperData)
 		d.explainMigration(&p)
 	}
 	p.Detail = failed.errorText()
@@ -112,8 +115,8 @@ func (d *detector) checkLeaders() {
 			Text:    fmt.Sprintf("ZooKeeper has %d leaders", n),
 			Reason:  "the configured servers belong to different ensembles",
 			Effects: []cluster.Effect{leaders.effect("each leader may have different data")},
-			Action: "Compare the server lists in the ZooKeeper servers' configuration files. " +
-				"Back up the data on all servers before you restart or wipe any of them. The ensembles cannot be merged, so you will LOSE the data in one of them.",
+			Advice: advice.Join(advice.Do("compare ensembles", "Compare the server lists in the ZooKeeper servers' configuration files."),
+				advice.DataLoss("split ensemble", "Back up the data on all servers before you restart or wipe any of them. The ensembles cannot be merged, so you will LOSE the data in one of them.")),
 		})
 	}
 }
@@ -161,14 +164,14 @@ func (d *detector) checkVoters(e *cluster.Ensemble, failed failedServers) {
 		Rank: rankVoters, Alert: alertZooKeeperQuorumAtRisk.Name,
 		Text:   fmt.Sprintf("Only %d of %d ZooKeeper servers are available", len(e.Servers)-len(failed), len(e.Servers)),
 		Reason: failed.String(),
-		Action: failed.actions(),
+		Advice: failed.advice(),
 	}
 	if len(failed) == 1 {
 		p.Text = "ZooKeeper server " + failed[0].name + " is not available"
 		p.Reason = failed[0].reason
 	}
 	if atRisk {
-		p.Action = strings.TrimSpace(p.Action + keepZooKeeperData)
+		p.Advice = advice.Join(keepZooKeeperData, p.Advice)
 		p.Effects = []cluster.Effect{{Text: "if another server fails, ZooKeeper will lose its quorum"}}
 		// Either the remaining servers have not noticed yet, or only evenkeel cannot reach the others.
 		if serving <= voters/2 {
@@ -189,7 +192,7 @@ func (d *detector) checkHiddenModes() {
 		Severity: cluster.SeverityInfo, Visibility: true,
 		Text:    "The modes of ZooKeeper servers are hidden from evenkeel",
 		Effects: []cluster.Effect{hidden.effect("%s not checked", cluster.Plural(hidden.count, "server is", "servers are"))},
-		Action:  "Add srvr to 4lw.commands.whitelist in the configuration on these servers.",
+		Advice:  advice.Do("allow srvr", "Add srvr to 4lw.commands.whitelist in the configuration on these servers."),
 	})
 }
 
@@ -202,35 +205,33 @@ type failedServer struct {
 
 type failedServers []failedServer
 
-const checkPeers = "If a running server does not join the quorum, check its log and its connectivity to the other servers (ports 2888 and 3888)."
-
 // failedServersOf returns the servers that do not respond as expected.
 func failedServersOf(e *cluster.Ensemble) (failed failedServers) {
 	for i := range e.Servers {
 		s := &e.Servers[i]
 		f := failedServer{explanation: explain(string(s.Status)), name: s.Name, err: s.Err}
-		f.action = "Start the ZooKeeper servers that are down."
+		f.advice = advice.Do("start servers", "Start the ZooKeeper servers that are down.")
 		switch {
 		case s.Mode.Serving() && e.CommitsNothing():
 			f.reason = "it is not responding to clients"
 		case errors.Is(s.Err, cluster.ErrDropped):
 			f.reason = "it closes connections immediately, which suggests that evenkeel's host has reached maxClientCnxns"
-			f.action = "Find out which processes on evenkeel's host keep connections to ZooKeeper open, or raise maxClientCnxns."
+			f.advice = advice.Do("check connection limit", "Find out which processes on evenkeel's host keep connections to ZooKeeper open, or raise maxClientCnxns.")
 		case s.Mode == cluster.ModeReadOnly:
 			f.reason = explain(string(cluster.ModeReadOnly)).reason
-			f.action = checkPeers
+			f.advice = checkPeers
 		case s.Status == cluster.ServerNotServing:
-			f.action = checkPeers
+			f.advice = checkPeers
 		case s.Status == cluster.ServerBadReply:
-			f.action = "Check that the addresses in zookeeper.servers point to ZooKeeper's client port."
+			f.advice = advice.Do("check client port", "Check that the addresses in zookeeper.servers point to ZooKeeper's client port.")
 		case s.Status == cluster.ServerOK, s.Status == cluster.ServerUnknown, s.Status == cluster.ServerNotAllowed:
 			continue
 		case s.Status == cluster.ServerTLSError:
 			f.explanation = explainError(string(s.Status), s.Err, "server")
 		case e.IsOutdated(s):
 			f.reason += ", but no members are missing from the ensemble"
-			f.action = "If the server was replaced or removed, correct zookeeper.servers in evenkeel's configuration. " +
-				"Otherwise, check that evenkeel can reach the server."
+			f.advice = advice.Do("correct servers", "If the server was replaced or removed, correct zookeeper.servers in evenkeel's configuration. "+
+				"Otherwise, check that evenkeel can reach the server.")
 		}
 		failed = append(failed, f)
 	}
@@ -246,15 +247,11 @@ func (f failedServers) String() string {
 	return strings.Join(texts, ", ")
 }
 
-// actions returns what to do, without repetitions.
-func (f failedServers) actions() string {
-	var actions []string
+func (f failedServers) advice() (all advice.Advice) {
 	for _, s := range f {
-		if !slices.Contains(actions, s.action) {
-			actions = append(actions, s.action)
-		}
+		all.Add(s.advice)
 	}
-	return strings.Join(actions, " ")
+	return all
 }
 
 func (f failedServers) errorText() string {

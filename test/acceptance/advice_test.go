@@ -14,6 +14,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/evenkeel/evenkeel/exporter/api"
+	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
@@ -160,7 +161,7 @@ func (c *riskyCluster) addSecondReplica() {
 	steps := c.await(cluster.RiskBrokerLoss, true, time.Minute).Finding.Steps
 	t.Log(steps)
 	for _, step := range steps {
-		c.follow(cluster.Steps{step}, "--execute", "--execute --throttle 500000")
+		c.follow(advice.Steps{step}, "--execute", "--execute --throttle 500000")
 		if err := c.writeOrder(); err != nil && acceptsWrites {
 			t.Errorf("after %q: %v", step.Text, err)
 		}
@@ -215,7 +216,7 @@ func (c *riskyCluster) avoidCordonedBroker() {
 }
 
 // failOnlyCopy lets the disk of broker 0 fail, which has 150 orders. Broker 2 has the first 100.
-func (c *riskyCluster) failOnlyCopy() (dir int, steps cluster.Steps) {
+func (c *riskyCluster) failOnlyCopy() (dir int, steps advice.Steps) {
 	t := c.t
 	c.create("orders", 1, 0, 2)
 	must(t, c.Produce(t.Context(), "orders", 0, 100))
@@ -280,7 +281,7 @@ func (c *riskyCluster) electBestReplica() {
 	if strings.Contains(steps.Command(), "orders") {
 		t.Fatalf("there is a ready-made election: %s", steps.Command())
 	}
-	compare := slices.IndexFunc(steps, func(step cluster.Step) bool { return strings.Contains(step.Command, "SEGMENT") })
+	compare := slices.IndexFunc(steps, func(step advice.Step) bool { return strings.Contains(step.Command, "SEGMENT") })
 	for broker, want := range map[int]string{1: "lastOffset: 99 ", 2: "lastOffset: 5099 "} {
 		segment := filepath.Join(c.Broker(broker).LogDirs()[c.diskWithOrders(broker)], "orders-0", "00000000000000000000")
 		got := c.follow(steps[compare:compare+1], "SEGMENT", segment)

@@ -18,6 +18,7 @@ import (
 	"github.com/IBM/sarama"
 
 	"github.com/evenkeel/evenkeel/exporter/api"
+	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
@@ -120,7 +121,7 @@ func (c *riskyCluster) repair(kind cluster.RiskKind, limit time.Duration, topics
 }
 
 // follow runs the commands of steps one by one, after replacing pairs of old and new words. It returns the last output.
-func (c *riskyCluster) follow(steps cluster.Steps, replacements ...string) (output string) {
+func (c *riskyCluster) follow(steps advice.Steps, replacements ...string) (output string) {
 	c.t.Helper()
 	for _, step := range steps {
 		if args, isOwn := strings.CutPrefix(step.Command, "evenkeel "); isOwn {

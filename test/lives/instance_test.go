@@ -291,7 +291,7 @@ type report struct {
 	problems []api.Problem
 	risks    []api.Problem
 	// advice contains the repairs by finding.
-	advice map[string]advice
+	advice map[string]suggestion
 	// firing contains the alerts by name and subject, such as "KafkaBrokerDown 1".
 	firing map[string]api.Alert
 }
@@ -302,16 +302,16 @@ func (i *instance) report() report {
 	var alerts api.Alerts
 	i.must(json.Unmarshal([]byte(i.get("/api/v1/alerts?cluster=prod")), &alerts))
 	r := report{verdict: list.Clusters[0].Verdict, problems: list.Clusters[0].Troubles, firing: map[string]api.Alert{}}
-	r.advice = map[string]advice{}
+	r.advice = map[string]suggestion{}
 	for _, p := range r.problems {
 		if p.Alert == "KafkaBrokerDown" && len(p.Steps) > 0 {
-			r.advice[leftovers] = advice{steps: p.Steps}
+			r.advice[leftovers] = suggestion{steps: p.Steps}
 		}
 	}
 	for _, risk := range list.Clusters[0].Risks {
 		if risk.Finding != nil {
 			r.risks = append(r.risks, *risk.Finding)
-			r.advice[risk.Kind] = advice{topics: risk.Topics, steps: risk.Finding.Steps}
+			r.advice[risk.Kind] = suggestion{topics: risk.Topics, steps: risk.Finding.Steps}
 		}
 	}
 	for _, a := range alerts.Data.Alerts {

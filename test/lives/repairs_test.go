@@ -9,7 +9,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/simulation"
 )
 
@@ -19,13 +19,13 @@ const leftovers = "leftovers"
 // maxCopyTime is how long somebody waits for a reassignment.
 const maxCopyTime = 10 * time.Minute
 
-// advice is what evenkeel says about a finding.
-type advice struct {
+// suggestion is what evenkeel says about a finding.
+type suggestion struct {
 	topics []string
-	steps  []cluster.Step
+	steps  advice.Steps
 }
 
-func (a advice) commands() (commands []string) {
+func (a suggestion) commands() (commands []string) {
 	for _, s := range a.steps {
 		if s.Command != "" {
 			commands = append(commands, s.Command)
@@ -34,11 +34,11 @@ func (a advice) commands() (commands []string) {
 	return commands
 }
 
-func (a advice) mentions(words string) bool {
-	return slices.ContainsFunc(a.steps, func(s cluster.Step) bool { return strings.Contains(s.Text, words) })
+func (a suggestion) mentions(words string) bool {
+	return slices.ContainsFunc(a.steps, func(s advice.Step) bool { return strings.Contains(s.Text, words) })
 }
 
-func (l *life) readAdvice(finding string) advice {
+func (l *life) readAdvice(finding string) suggestion {
 	synctest.Wait()
 	return l.evenkeel.report().advice[finding]
 }
@@ -52,7 +52,7 @@ func (l *life) followAdvice() {
 		a := l.readAdvice(finding)
 		// Without a controller, the tools only time out.
 		if l.holds() && l.HasController() && len(a.commands()) > 0 {
-			r := &repair{life: l, advice: a, finding: finding, shell: l.NewShell()}
+			r := &repair{life: l, suggestion: a, finding: finding, shell: l.NewShell()}
 			r.carryOut()
 		}
 	}
@@ -68,7 +68,7 @@ func (l *life) expectRepair(a arguments) {
 // repair is advice that somebody follows.
 type repair struct {
 	*life
-	advice
+	suggestion
 	finding string
 	shell   *simulation.Shell
 	before  map[*partition]partitionState

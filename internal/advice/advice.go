@@ -1,0 +1,98 @@
+// Package advice describes what to do about a problem, and builds the commands for Kafka's tools.
+//
+// A check chooses steps and warnings, and combines them with [Join]. Code refers to them by their IDs, and never reads
+// or edits their texts.
+package advice
+
+import (
+	"fmt"
+	"slices"
+)
+
+// ID identifies a step or a warning, whatever its wording. The state file contains the values.
+type ID string
+
+// Advice is what to do about a problem. It is immutable, so problems can share it.
+type Advice struct {
+	Steps    Steps     `json:"steps,omitempty"`
+	Warnings []Warning `json:"warnings,omitempty"`
+}
+
+// Step is one thing to do.
+type Step struct {
+	ID   ID     `json:"id,omitempty"`
+	Text string `json:"text"`
+	// Command does it in a shell. It may be empty.
+	Command string `json:"command,omitempty"`
+}
+
+// Warning says what not to do, or what a step can destroy.
+type Warning struct {
+	ID   ID     `json:"id"`
+	Text string `json:"text"`
+	// A warning of data loss is shown with the step that it Guards, or else with the first step.
+	IsDataLoss bool `json:"data_loss,omitempty"`
+	Guards     ID   `json:"guards,omitempty"`
+}
+
+// Do returns a step.
+func Do(id ID, format string, args ...any) Advice {
+	return Advice{Steps: Steps{{ID: id, Text: fmt.Sprintf(format, args...)}}}
+}
+
+// Warn returns a warning.
+func Warn(id ID, format string, args ...any) Advice {
+	return Advice{Warnings: []Warning{{ID: id, Text: fmt.Sprintf(format, args...)}}}
+}
+
+// DataLoss returns a warning of data loss. Its text must make sense without any step, because it is never left out.
+func DataLoss(id ID, format string, args ...any) Advice {
+	return Advice{Warnings: []Warning{{ID: id, Text: fmt.Sprintf(format, args...), IsDataLoss: true}}}
+}
+
+// Join returns the steps in order, and each step and warning only once. A warning of data loss guards the step before it.
+func Join(parts ...Advice) (all Advice) {
+	for _, part := range parts {
+		for _, w := range part.Warnings {
+			if w.IsDataLoss && w.Guards == "" && len(all.Steps) > 0 {
+				w.Guards = all.Steps[len(all.Steps)-1].ID
+			}
+			if !slices.ContainsFunc(all.Warnings, func(other Warning) bool { return other.ID == w.ID }) {
+				all.Warnings = append(all.Warnings, w)
+			}
+		}
+		for _, step := range part.Steps {
+			if !slices.Contains(all.Steps, step) {
+				all.Steps = append(all.Steps, step)
+			}
+		}
+	}
+	return all
+}
+
+// Add joins more advice to the end.
+func (a *Advice) Add(parts ...Advice) { *a = Join(*a, Join(parts...)) }
+
+// Run gives a single step its command.
+func (a Advice) Run(command Command) Advice {
+	a.Steps = Steps{{ID: a.Steps[0].ID, Text: a.Steps[0].Text, Command: command.Line}}
+	if command.needsClientConfig {
+		return Join(writeClientConfig, a)
+	}
+	return a
+}
+
+// Has reports whether there is a step or a warning with an ID.
+func (a Advice) Has(id ID) bool {
+	return a.Steps.index(id) >= 0 || slices.ContainsFunc(a.Warnings, func(w Warning) bool { return w.ID == id })
+}
+
+// Brief returns the first action without its command, and all warnings. So the first action of any advice must be
+// safe without the others.
+func (a Advice) Brief() Advice {
+	brief := Advice{Warnings: a.Warnings}
+	if i := slices.IndexFunc(a.Steps, func(step Step) bool { return step.ID != idClientConfig }); i >= 0 {
+		brief.Steps = Steps{{ID: a.Steps[i].ID, Text: a.Steps[i].Text}}
+	}
+	return brief
+}

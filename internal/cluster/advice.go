@@ -1,0 +1,119 @@
+package cluster
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/advice"
+)
+
+// Tools returns the builder for the commands that run Kafka's tools on a cluster.
+func Tools(s *Snapshot) advice.Tools {
+	tools := advice.Tools{
+		BootstrapServer:   s.BootstrapServer(),
+		ZooKeeperConnect:  "ZOOKEEPER_SERVER",
+		IsSecured:         s.IsSecured,
+		IsOlderThan:       s.IsOlderThan,
+		SeesReassignments: s.Summary != nil && s.Summary.ReassignmentsKnown,
+	}
+	if s.Ensemble != nil {
+		var servers []string
+		for _, server := range s.Ensemble.Servers {
+			servers = append(servers, server.Name)
+		}
+		tools.ZooKeeperConnect = strings.Join(servers, ",") + s.Ensemble.Chroot
+	}
+	return tools
+}
+
+// IsOlderThan reports whether a broker is known to have an older release than MAJOR.MINOR.
+func (s *Snapshot) IsOlderThan(release string) bool {
+	return s.Release != "" && OlderRelease(s.Release, release)
+}
+
+// BootstrapServer returns the address of a running broker, or a placeholder.
+func (s *Snapshot) BootstrapServer() string {
+	for i := range s.Brokers {
+		if b := &s.Brokers[i]; b.Status() == BrokerAlive {
+			return b.Address
+		}
+	}
+	return "BOOTSTRAP_SERVER"
+}
+
+// Move is a partition in the file of a reassignment.
+type Move struct {
+	PartitionName
+	Replicas []int32 `json:"replicas"`
+}
+
+// ReassignmentObstacle returns a step that says why no reassignment can start now, and whether there is one.
+func ReassignmentObstacle(s *Snapshot) (step advice.Advice, isBlocked bool) {
+	if doubt := ControllerDoubt(s); doubt != "" {
+		return advice.Do("await controller", "evenkeel cannot suggest a command right now, because %s.", doubt), true
+	}
+	isMoved := s.Summary != nil && s.Summary.Reassigning > 0
+	if !isMoved && !s.ProbeTopic.IsBeingMoved() {
+		return advice.Advice{}, false
+	}
+	return advice.Do("await other reassignment", "Wait for the current reassignment to finish, "+
+		"because the reassignment tool will not start a second one. evenkeel will then suggest a command."), true
+}
+
+// SetAdvice sets the advice of a problem, and the fields that are derived from it.
+func SetAdvice(p *Problem, a advice.Advice) {
+	p.Advice = a
+	p.Steps = a.Flat()
+	p.Action = p.Steps.String()
+	if p.Key.Kind == KindRisk {
+		p.Action = p.Steps.Text()
+		p.Command = p.Steps.Command()
+	}
+	// A single sentence is no list.
+	if len(p.Steps) == 1 && p.Steps[0].Command == "" {
+		p.Steps = nil
+	}
+}
+
+// BriefAdvice returns what is safe to follow without the rest of the advice. The steps for a risk only make sense together.
+func BriefAdvice(p *Problem) advice.Advice {
+	if p.Key.Kind == KindRisk {
+		return advice.Advice{}
+	}
+	return p.Advice.Brief()
+}
+
+// WithdrawCommands removes the commands of a problem that cannot be checked, because they may no longer fit the cluster.
+func (p *Problem) WithdrawCommands() {
+	if p.Advice.Steps.Command() != "" {
+		SetAdvice(p, advice.Join(BriefAdvice(p), advice.Do("await recheck", "evenkeel will show the steps again once it can recheck this problem.")))
+		p.Copies = nil
+	}
+}
+
+// IsLongUnchecked reports whether no poll has been able to check a problem for a day.
+func IsLongUnchecked(p *Problem, now time.Time) bool {
+	return !p.UncheckedSince.IsZero() && now.Sub(p.UncheckedSince) >= 24*time.Hour
+}
+
+// MarkUnchecked records that a poll could not check a problem. After a day, its advice says how to clear it. Exclusion
+// is the setting that excludes its subject, if there is one.
+func MarkUnchecked(p *Problem, now time.Time, exclusion string) {
+	p.Observed = false
+	p.UncheckedSince = cmp.Or(p.UncheckedSince, now)
+	p.WithdrawCommands()
+	if !IsLongUnchecked(p, now) || p.Advice.Has(advice.LongUnchecked) {
+		return
+	}
+	alternative := ""
+	switch {
+	case exclusion != "":
+		alternative = fmt.Sprintf(", or add %s to %s", Printable(p.Key.Subject), exclusion)
+	case len(p.Alerts) > 0:
+		alternative = fmt.Sprintf(", or disable %s in alerts.overrides until the problem is gone, and then enable it again", p.Alerts[len(p.Alerts)-1].Name)
+	}
+	SetAdvice(p, advice.Join(p.Advice, advice.Do(advice.LongUnchecked, "evenkeel has not been able to check this for over a day, "+
+		"so it may be out of date. To clear it, restore evenkeel's access%s.", alternative)))
+}
