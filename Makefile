@@ -63,7 +63,7 @@ lint: check
 	done
 
 bench:
-	go test -run "^$$" -bench . -benchmem ./test/bench ./internal/metrics ./internal/kafka ./internal/problems ./internal/zookeeper
+	go test -run "^$$" -bench . -benchmem ./test/bench ./internal/metrics ./internal/kafka ./internal/problems ./internal/risks ./internal/zookeeper
 	go run ./test/bench/compare
 	go run ./test/bench/scale
 

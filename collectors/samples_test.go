@@ -10,6 +10,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/problems"
+	"github.com/evenkeel/evenkeel/internal/risks"
 	"github.com/evenkeel/evenkeel/internal/tracking"
 )
 
@@ -43,7 +44,8 @@ func finish(s *cluster.Snapshot) *cluster.Snapshot {
 	s.History = counters.Observe(s, tracking.Changes{})
 	tracking.NewProgress(2*time.Second).Observe(s, nil)
 	s.Problems, _, _ = new(problems.Tracker).Update(s)
-	s.Risks, _, _ = problems.NewRiskTracker(problems.DefaultAlerts(), config.Risks{}, problems.Saved{}, s.Finished).Update(s)
+	findings := problems.Tracker{Table: problems.DefaultAlerts()}
+	s.Risks, _, _ = (&risks.Tracker{Follow: findings.FollowRisks}).Update(s)
 	return s
 }
 

@@ -8,6 +8,7 @@ import (
 	"github.com/evenkeel/evenkeel/exporter/watch"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/problems"
+	"github.com/evenkeel/evenkeel/internal/risks"
 )
 
 // describeCurrent describes the published snapshot of a watcher without topics and groups.
@@ -50,7 +51,7 @@ func DescribeSnapshot(s *cluster.Snapshot, details bool) Cluster {
 		problem.concernsAllOwners = problems.ConcernsAllOwners(p.Key)
 		c.Troubles = append(c.Troubles, problem)
 	}
-	c.Survives = problems.Survive(s)
+	c.Survives = risks.Survive(s)
 	for i := range s.Risks {
 		c.Risks = append(c.Risks, describeRisk(&s.Risks[i]))
 	}

@@ -5,7 +5,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/problems"
+	"github.com/evenkeel/evenkeel/internal/risks"
 )
 
 // Cluster describes the last snapshot of a cluster. Unknown values are omitted, never 0 or "".
@@ -35,7 +35,7 @@ type Cluster struct {
 	// Groups of old consumers with offsets in ZooKeeper.
 	OldGroups map[string]OldGroup `json:"old_groups,omitempty"`
 	// Survives says whether all topics would stay usable if a broker or a rack was lost now.
-	Survives problems.Survival `json:"survives,omitzero"`
+	Survives risks.Survival `json:"survives,omitzero"`
 	// Risks has an entry for each kind.
 	Risks []Risk `json:"risks,omitempty"`
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/evenkeel/evenkeel/exporter/watch"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/problems"
+	"github.com/evenkeel/evenkeel/internal/risks"
 )
 
 // current is the state of a cluster that the views show. All of a view is from one snapshot.
@@ -191,7 +192,7 @@ type tables struct {
 	topics   []topicRow // unhealthy ones first
 	groups   []groupRow // the worst first
 	restarts map[int32]restartAnswer
-	survival problems.Survival
+	survival risks.Survival
 	rates    map[int32]float64
 }
 
@@ -200,7 +201,7 @@ func newTables(s *cluster.Snapshot) *tables {
 		topics:   topicRows(s),
 		groups:   groupRows(s),
 		restarts: restartAnswers(s),
-		survival: problems.Survive(s),
+		survival: risks.Survive(s),
 		rates:    cluster.LeaderWriteRates(s),
 	}
 }

@@ -70,7 +70,7 @@ func (h *Handler) Routes() map[string]http.HandlerFunc {
 		"GET /clusters/{name}/topics/{topic}":    h.view("../../../", "topic", topic),
 		"GET /clusters/{name}/groups":            h.view("../../", "groups", groups),
 		"GET /clusters/{name}/groups/{group...}": h.view("../../../", "group", group),
-		"GET /clusters/{name}/risks":             h.view("../../", "risks", risks),
+		"GET /clusters/{name}/risks":             h.view("../../", "risks", riskPage),
 		"GET /clusters/{name}/quorum":            h.view("../../", "quorum", quorum),
 		"GET /clusters/{name}/elections":         h.view("../../", "elections", elections),
 		"GET /clusters/{name}/history":           h.view("../../", "history", pastEvents),

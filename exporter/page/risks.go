@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/problems"
+	"github.com/evenkeel/evenkeel/internal/risks"
 )
 
 // maxRiskTopics limits the topics that the page lists for a kind of risk.
@@ -13,7 +13,7 @@ const maxRiskTopics = 200
 
 // outlook is the line that says what the cluster would survive.
 type outlook struct {
-	problems.Survival
+	risks.Survival
 	Found, Unchecked int
 }
 
@@ -35,7 +35,7 @@ func (c *current) Outlook() *outlook {
 }
 
 // ClassOf returns the class of an answer.
-func (*outlook) ClassOf(a *problems.Answer) string {
+func (*outlook) ClassOf(a *risks.Answer) string {
 	return map[string]string{"yes": classGood, "no": classWarn, "unknown": classUnknown}[a.Verdict]
 }
 
@@ -51,7 +51,7 @@ type checkRow struct {
 	Topics, Accepted shortList[string]
 }
 
-func risks(c *current, _ *http.Request) (any, error) {
+func riskPage(c *current, _ *http.Request) (any, error) {
 	var content risksContent
 	if c.Snapshot == nil {
 		return content, nil
@@ -82,7 +82,7 @@ func risks(c *current, _ *http.Request) (any, error) {
 // topicRisks returns the findings of a topic in the current snapshot, and the titles of the risks that are accepted
 // for it.
 func (c *current) topicRisks(t *cluster.Topic) (findings []problemCard, accepted []string) {
-	for _, finding := range problems.TopicRisks(c.Snapshot, t) {
+	for _, finding := range risks.OfTopic(c.Snapshot, t) {
 		findings = append(findings, c.problemCard(&finding))
 	}
 	for _, risk := range c.Snapshot.Risks {

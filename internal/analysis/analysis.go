@@ -8,6 +8,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/problems"
+	"github.com/evenkeel/evenkeel/internal/risks"
 	"github.com/evenkeel/evenkeel/internal/tracking"
 )
 
@@ -31,7 +32,7 @@ type Analysis struct {
 	traffic       map[string]cluster.TopicTraffic
 	transactions  *tracking.Transactions
 	reassignments []cluster.Reassignment
-	risks         *problems.RiskTracker
+	risks         *risks.Tracker
 }
 
 // Reading is what one poll has read.
@@ -223,5 +224,7 @@ func (a *Analysis) Restore(saved Saved, now time.Time) {
 	a.problems.Restore(saved.Problems, now)
 	a.transactions = tracking.NewTransactions(saved.Transactions)
 	a.reassignments = saved.Reassignments
-	a.risks = problems.NewRiskTracker(a.alerts, a.cfg.Risks, problems.Saved{At: saved.Problems.At, Problems: saved.Risks}, now)
+	findings := &problems.Tracker{Table: a.alerts}
+	findings.Restore(problems.Saved{At: saved.Problems.At, Problems: saved.Risks}, now)
+	a.risks = &risks.Tracker{Follow: findings.FollowRisks, Accepted: a.cfg.Risks, Findings: saved.Risks}
 }

@@ -6,6 +6,9 @@ import (
 	"time"
 )
 
+// DiskWarningTime is how long before a disk is full somebody has to know.
+const DiskWarningTime = 36 * time.Hour
+
 // LogDir is a directory in which a broker stores the logs of its replicas, usually a disk of its own.
 type LogDir struct {
 	Path   string

@@ -3,7 +3,6 @@ package cluster
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/advice"
@@ -161,13 +160,4 @@ func (e Effect) String() string {
 		return e.Text
 	}
 	return fmt.Sprintf("%s (%s)", e.Text, JoinNames(e.Names, e.More))
-}
-
-// JoinNames lists the first names, and how many more there are.
-func JoinNames(first []string, more int) string {
-	text := strings.Join(first, ", ")
-	if more > 0 {
-		text += " and " + Count(more) + " more"
-	}
-	return text
 }

@@ -85,3 +85,34 @@ func (s *Snapshot) ThrottleOfCopy(t *Topic, p *Partition, follower int32) (rate 
 	}
 	return s.Throttle(t, p.ID, p.Leader, LeaderSide)
 }
+
+// ThrottledCopy is a follower that is out of sync, and catches up through a throttle.
+type ThrottledCopy struct {
+	Partition *Partition
+	Follower  int32
+	Rate      int64
+}
+
+// FindThrottledCopy returns the first throttled copy of a topic whose follower counts.
+func FindThrottledCopy(s *Snapshot, t *Topic, counts func(follower int32) bool) (ThrottledCopy, bool) {
+	for i := range t.Partitions {
+		p := &t.Partitions[i]
+		if len(t.ThrottleLists) == 0 || p.State != StateRecorded {
+			continue
+		}
+		for _, id := range p.MissingReplicas() {
+			if rate, isThrottled := s.ThrottleOfCopy(t, p, id); isThrottled && counts(id) {
+				return ThrottledCopy{p, id, rate}, true
+			}
+		}
+	}
+	return ThrottledCopy{}, false
+}
+
+// ToRate returns the end of a sentence on a limit, or "" if the broker hides the rate.
+func ToRate(bytesPerSecond int64) string {
+	if bytesPerSecond <= 0 {
+		return ""
+	}
+	return " to " + Size(bytesPerSecond) + "/s"
+}

@@ -227,32 +227,32 @@ var (
 			"They may be dead-letter messages. evenkeel is configured to alert on any write to this topic.",
 	})
 	// The alerts on risks are off until an override names them.
-	alertBrokerLossRisk = declare(Alert{
+	_ = declare(Alert{
 		Name: "KafkaBrokerLossRisk", Severity: "warning", After: 30 * time.Minute, Component: "kafka", Disabled: true,
 		Summary:     "Cluster CLUSTER would not survive the loss of a broker",
 		Description: "Losing a single broker in cluster CLUSTER would take partitions offline, block writes or break the controller quorum.",
 	})
-	alertRackLossRisk = declare(Alert{
+	_ = declare(Alert{
 		Name: "KafkaRackLossRisk", Severity: "warning", After: 30 * time.Minute, Component: "kafka", Disabled: true,
 		Summary:     "Cluster CLUSTER would not survive the loss of a rack",
 		Description: "Losing a single rack in cluster CLUSTER would take partitions offline, block writes or break the controller quorum.",
 	})
-	alertUncleanElectionRisk = declare(Alert{
+	_ = declare(Alert{
 		Name: "KafkaUncleanElectionRisk", Severity: "warning", After: 30 * time.Minute, Component: "kafka", Disabled: true,
 		Summary:     "Topics in cluster CLUSTER allow unclean leader elections",
 		Description: "Some topics in cluster CLUSTER can lose acknowledged messages if their last in-sync replica fails.",
 	})
-	alertLeftoverThrottleRisk = declare(Alert{
+	_ = declare(Alert{
 		Name: "KafkaLeftoverThrottleRisk", Severity: "warning", After: time.Hour, Component: "kafka", Disabled: true,
 		Summary:     "A replication throttle was left behind in cluster CLUSTER",
 		Description: "If replicas in cluster CLUSTER fall out of sync, they will catch up slowly or not at all.",
 	})
-	alertStalledReassignmentRisk = declare(Alert{
+	_ = declare(Alert{
 		Name: "KafkaStalledReassignmentRisk", Severity: "warning", After: 5 * time.Minute, Component: "kafka", Disabled: true,
 		Summary:     "A reassignment in cluster CLUSTER is not making progress",
 		Description: "The new replicas of a partition in cluster CLUSTER are not catching up with their leader.",
 	})
-	alertHangingTransactionRisk = declare(Alert{
+	_ = declare(Alert{
 		Name: "KafkaHangingTransactionRisk", Severity: "warning", After: 5 * time.Minute, Component: "kafka", Disabled: true,
 		Summary:     "A transaction is hanging in cluster CLUSTER",
 		Description: "A transaction in cluster CLUSTER has exceeded its timeout. It is blocking read_committed consumers and log compaction.",

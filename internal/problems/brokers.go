@@ -8,6 +8,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/risks"
 	"github.com/evenkeel/evenkeel/internal/security"
 )
 
@@ -21,7 +22,7 @@ func (d *detector) countBrokers() {
 		}
 		d.brokers++
 		if b.IsDown() {
-			d.brokersDown.add(fmt.Sprint(b.ID))
+			d.brokersDown.Add(fmt.Sprint(b.ID))
 		}
 	}
 }
@@ -52,7 +53,7 @@ var correctListeners = advice.Join(
 
 // seesReachable reports whether a broker responds, or ZooKeeper shows that none can.
 func (d *detector) seesReachable(p *cluster.Problem) bool {
-	areAllDown := d.brokers > 0 && d.brokersDown.count == d.brokers
+	areAllDown := d.brokers > 0 && d.brokersDown.Count == d.brokers
 	return areAllDown || d.seesAnyBroker(p)
 }
 
@@ -101,7 +102,7 @@ func (d *detector) checkAddresses() {
 			d.add(cluster.Problem{
 				Key:     cluster.ProblemKey{Subject: address},
 				Subject: "offsets", Brokers: ids,
-				Text:   fmt.Sprintf("The %s advertise one address, %s", brokerNames(ids).brokers(), address),
+				Text:   fmt.Sprintf("The %s advertise one address, %s", cluster.BrokerNames(ids).Brokers(), address),
 				Reason: "that address routes to only one of the brokers, so clients cannot use partitions led by the others",
 				Advice: advice.Do("separate addresses", "Give each broker its own address in advertised.listeners."),
 			})
@@ -112,18 +113,18 @@ func (d *detector) checkAddresses() {
 // manyBrokersDown reports whether so many brokers are down that they are one problem: several, and more than a tenth
 // or a whole rack.
 func (d *detector) manyBrokersDown() bool {
-	if d.alerts[alertManyBrokersDown.Name].Disabled || !d.alerts.exceeds(alertManyBrokersDown, float64(d.brokersDown.count)) {
+	if d.alerts[alertManyBrokersDown.Name].Disabled || !d.alerts.exceeds(alertManyBrokersDown, float64(d.brokersDown.Count)) {
 		return false
 	}
 	racks, brokers := d.lostRacks()
-	return 10*d.brokersDown.count > d.brokers || brokers > racks.count
+	return 10*d.brokersDown.Count > d.brokers || brokers > racks.Count
 }
 
 // lostRacks returns the racks in which no broker is left, and how many brokers with replicas are down in them. If all
 // brokers are down, racks explain nothing.
-func (d *detector) lostRacks() (racks names, brokers int) {
+func (d *detector) lostRacks() (racks cluster.Names, brokers int) {
 	s := d.snapshot
-	if d.brokersDown.count == d.brokers {
+	if d.brokersDown.Count == d.brokers {
 		return racks, 0
 	}
 	for _, rack := range s.Racks() {
@@ -132,7 +133,7 @@ func (d *detector) lostRacks() (racks names, brokers int) {
 		}
 		down := slices.DeleteFunc(rack.Brokers, func(id int32) bool { return s.IsRemoved(s.Broker(id)) })
 		if len(down) > 0 {
-			racks.add(cluster.Printable(rack.Name))
+			racks.Add(cluster.Printable(rack.Name))
 			brokers += len(down)
 		}
 	}
@@ -145,16 +146,16 @@ func (d *detector) checkBrokersDown() {
 	}
 	p := finding{Problem: cluster.Problem{
 		Key:  cluster.KeyBrokersDown,
-		Text: d.brokersDown.effect("%d of %d brokers are down", d.brokersDown.count, d.brokers).String(),
+		Text: d.brokersDown.Effect("%d of %d brokers are down", d.brokersDown.Count, d.brokers).String(),
 	}}
 	d.explainSilence(&p)
 	p.Advice.Add(d.emptyDiskWarning(p.Key))
 	switch racks, brokers := d.lostRacks(); {
-	case racks.count == 1 && brokers == d.brokersDown.count:
-		p.Text = fmt.Sprintf("Rack %s is down (%s)", racks.first[0], d.brokersDown.brokers())
+	case racks.Count == 1 && brokers == d.brokersDown.Count:
+		p.Text = fmt.Sprintf("Rack %s is down (%s)", racks.First[0], d.brokersDown.Brokers())
 		p.Advice.Add(advice.Do("check rack", "Check the rack's power and network, or the status of the availability zone."))
-	case racks.count > 0:
-		p.Reason = strings.TrimSuffix("all brokers are down in "+racks.of("rack")+"; "+p.Reason, "; ")
+	case racks.Count > 0:
+		p.Reason = strings.TrimSuffix("all brokers are down in "+racks.Of("rack")+"; "+p.Reason, "; ")
 		fallthrough
 	default:
 		p.Advice.Add(advice.Do("find common cause", "Look for a common cause, such as a failed host, a power or network outage, or a deployment."))
@@ -176,27 +177,27 @@ func (d *detector) explainSilence(p *finding) {
 			last = append(last, b.ID)
 		}
 	}
-	if len(byStatus[cluster.BrokerRefused]) == d.brokersDown.count {
+	if len(byStatus[cluster.BrokerRefused]) == d.brokersDown.Count {
 		p.Reason = "the brokers are refusing connections"
 	}
 	start := advice.Do("start brokers", "Start the brokers.")
-	if running := brokerNames(byStatus[cluster.BrokerAlive]); running.count > 0 {
-		p.Reason = "evenkeel is still receiving responses from " + running.brokers()
+	if running := cluster.BrokerNames(byStatus[cluster.BrokerAlive]); running.Count > 0 {
+		p.Reason = "evenkeel is still receiving responses from " + running.Brokers()
 		first := d.snapshot.Broker(byStatus[cluster.BrokerAlive][0])
-		p.Advice.Add(advice.Do("check quorum connection", "Check network connectivity from %s to %s.", running.brokers(), d.quorumOf(first)))
-		if running.count == d.brokersDown.count {
+		p.Advice.Add(advice.Do("check quorum connection", "Check network connectivity from %s to %s.", running.Brokers(), d.quorumOf(first)))
+		if running.Count == d.brokersDown.Count {
 			return
 		}
 		start = advice.Do("start other brokers", "Start the other brokers.")
 	}
-	if silent := brokerNames(byStatus[cluster.BrokerTimeout]); silent.count > 0 {
-		p.Reason = "requests to " + silent.brokers() + " are timing out, which suggests hung processes or unreachable machines"
+	if silent := cluster.BrokerNames(byStatus[cluster.BrokerTimeout]); silent.Count > 0 {
+		p.Reason = "requests to " + silent.Brokers() + " are timing out, which suggests hung processes or unreachable machines"
 		p.Advice.Add(advice.Do("check hung brokers", "Check whether the broker processes are responsive and their hosts are reachable."))
 		start = advice.Do("restart hung brokers", "Restart any brokers that are hung or have stopped.")
 	}
 	// If an unclean election is possible, addStartOrders gives the order.
-	if len(last) > 0 && len(last) < d.brokersDown.count && d.startOrders()[p.Key] == nil {
-		start = advice.Do("start last brokers", "Start %s first: no other broker has all the messages in the offline partitions.", brokerNames(last).brokers())
+	if len(last) > 0 && len(last) < d.brokersDown.Count && d.startOrders()[p.Key] == nil {
+		start = advice.Do("start last brokers", "Start %s first: no other broker has all the messages in the offline partitions.", cluster.BrokerNames(last).Brokers())
 	}
 	p.Advice.Add(start)
 }
@@ -349,6 +350,16 @@ func (d *detector) addBrokerDown(b *cluster.Broker) {
 	d.addWithImpact(p)
 }
 
+// addLeftovers changes the problem of a broker that was probably removed.
+func (d *detector) addLeftovers(p *cluster.Problem, b *cluster.Broker) {
+	n := d.snapshot.Summary.Load(b.ID).Replicas
+	p.Text = fmt.Sprintf("%s is down, and %s left on it", b.Name(), cluster.Plural(n, "replica is", "replicas are"))
+	p.Reason = "it has far fewer replicas than other brokers, which suggests that it was removed"
+	moves, copies := risks.MoveAway(d.snapshot, b.ID, sorted(slices.Clone(d.problems)))
+	p.Advice.Add(advice.Do("move replicas", "If (and only if) the broker was removed permanently, move its replicas to other brokers."), moves)
+	p.Copies = copies
+}
+
 // heirOf returns the only registered broker that advertises the address of one that is down, or nil.
 func (d *detector) heirOf(b *cluster.Broker) (heir *cluster.Broker) {
 	for i := range d.snapshot.Brokers {
@@ -401,7 +412,7 @@ func (d *detector) addBrokerUnreachable(b *cluster.Broker) {
 		p.explainRefusal(contact)
 	}
 	// The delay of this alert runs meanwhile, in case the replicas stay out of sync when the broker responds again.
-	if n := d.impacts.of(p.Key).underReplicated.count; n > 0 && d.alerts.exceeds(alertUnderReplicated, float64(n)) {
+	if n := d.impacts.of(p.Key).underReplicated.Count; n > 0 && d.alerts.exceeds(alertUnderReplicated, float64(n)) {
 		p.conditions = append(p.conditions, alertUnderReplicated.Name)
 	}
 	d.addWithImpact(p)

@@ -11,6 +11,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
 	"github.com/evenkeel/evenkeel/internal/kafka"
+	"github.com/evenkeel/evenkeel/internal/risks"
 )
 
 func TestSinglePollToleratesOnlyWhatIsKnownToBeNew(t *testing.T) {
@@ -101,7 +102,7 @@ func TestAdviceOnUnknownSettings(t *testing.T) {
 		s := clustertest.NewSnapshot(0, metadata, clustertest.Brokers("up up")...)
 		s.Release = c.release
 		s.Outcomes = map[cluster.Source]cluster.Outcome{cluster.SourceConfigs: {Faults: c.faults}}
-		line := Survive(s).String()
+		line := risks.Survive(s).String()
 		for _, advice := range []string{"DESCRIBE_CONFIGS", "kafka.min_insync_replicas"} {
 			if !strings.Contains(line, "min.insync.replicas") || strings.Contains(line, advice) != (advice == c.want) {
 				t.Errorf("%s: got %q", name, line)

@@ -13,7 +13,7 @@ func (d *detector) checkCertificates() {
 	for role, chains := range d.snapshot.Certificates {
 		key := cluster.ProblemKey{Subject: string(role)}
 		var expiring []cluster.Certificate
-		holders := map[cluster.Certificate]*names{}
+		holders := map[cluster.Certificate]*cluster.Names{}
 		for _, chain := range chains {
 			if d.isUnused(role, chain) {
 				continue
@@ -23,10 +23,10 @@ func (d *detector) checkCertificates() {
 					continue
 				}
 				if holders[c] == nil {
-					holders[c] = &names{}
+					holders[c] = &cluster.Names{}
 					expiring = append(expiring, c)
 				}
-				holders[c].add(chain.Holder)
+				holders[c].Add(chain.Holder)
 			}
 		}
 		if len(expiring) > 0 {
@@ -56,7 +56,7 @@ func (d *detector) isUnused(role cluster.CertificateRole, chain cluster.Chain) b
 }
 
 // addExpiringCertificate adds the certificate that expires first, and how many others follow soon.
-func (d *detector) addExpiringCertificate(key cluster.ProblemKey, c cluster.Certificate, holders *names, others int) {
+func (d *detector) addExpiringCertificate(key cluster.ProblemKey, c cluster.Certificate, holders *cluster.Names, others int) {
 	p := cluster.Problem{
 		Key:    key,
 		Reason: "the certificate subject is " + cluster.Printable(c.Subject),
@@ -65,7 +65,7 @@ func (d *detector) addExpiringCertificate(key cluster.ProblemKey, c cluster.Cert
 	var owner, effect string
 	switch cluster.CertificateRole(key.Subject) {
 	case cluster.RoleBroker:
-		owner = holders.brokers()
+		owner = holders.Brokers()
 		effect = "clients cannot connect once the certificate has expired"
 	case cluster.RoleZooKeeper:
 		owner = "ZooKeeper at " + holders.String()

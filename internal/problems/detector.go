@@ -27,7 +27,7 @@ type detector struct {
 	onlyGroups  bool // see Tracker.OnlyGroups
 	impacts     *impacts
 	brokers     int // with replicas
-	brokersDown names
+	brokersDown cluster.Names
 	filling     []fillingDisk
 	lacksGroup  func(name string) bool
 	unseenRisks []cluster.ProblemKey
@@ -118,10 +118,10 @@ func (d *detector) addWithImpact(p finding) *finding {
 	if old := d.before[p.Key]; old != nil && !d.partitionsKnown() {
 		p.keepEffects(old)
 	}
-	if i.offline.count > i.accepted && d.alerts.exceeds(alertOffline, float64(d.snapshot.Summary.Offline)) {
+	if i.offline.Count > i.accepted && d.alerts.exceeds(alertOffline, float64(d.snapshot.Summary.Offline)) {
 		p.conditions = append(p.conditions, alertOffline.Name)
 	}
-	if i.underMinISR.count > 0 && d.alerts.exceeds(alertUnderMinISR, float64(max(d.snapshot.Summary.UnderMinISR, i.underMinISR.count))) {
+	if i.underMinISR.Count > 0 && d.alerts.exceeds(alertUnderMinISR, float64(max(d.snapshot.Summary.UnderMinISR, i.underMinISR.Count))) {
 		p.conditions = append(p.conditions, alertUnderMinISR.Name)
 	}
 	return d.addFinding(p)

@@ -13,10 +13,8 @@ import (
 )
 
 const (
-	// diskWarningTime is how long before a disk is full somebody has to know.
-	diskWarningTime = 36 * time.Hour
 	// diskResolvedTime is how much time must be left again, because sizes go up and down.
-	diskResolvedTime = 2 * diskWarningTime
+	diskResolvedTime = 2 * cluster.DiskWarningTime
 	// Below diskCriticalTime or diskCriticalPercent of free space, nobody can wait any more.
 	diskCriticalTime    = 2 * time.Hour
 	diskCriticalPercent = 1
@@ -68,7 +66,7 @@ func (d *detector) checkSpace(b *cluster.Broker, disk *cluster.Disk) {
 	key := cluster.KindDisk.OfBroker(b.ID)
 	key.Item = disk.Path
 	d.filling = append(d.filling, fillingDisk{b.ID, disk})
-	if !isLow && left >= diskWarningTime && !d.isOngoing(key) {
+	if !isLow && left >= cluster.DiskWarningTime && !d.isOngoing(key) {
 		return
 	}
 	p := finding{objectiveSeverity: "warning", Problem: cluster.Problem{

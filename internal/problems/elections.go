@@ -71,13 +71,13 @@ func (d *detector) checkElection() {
 	if e == nil {
 		return
 	}
-	failed := names{first: e.Partitions[:min(maxNames, len(e.Partitions))], count: e.Count}
+	failed := cluster.Names{First: e.Partitions[:min(cluster.MaxNames, len(e.Partitions))], Count: e.Count}
 	d.add(cluster.Problem{
 		Since:  e.Ended,
 		Text:   "A preferred leader election failed",
 		Reason: e.Reason,
 		Effects: []cluster.Effect{
-			failed.effect("%s", cluster.Partitions(e.Count, "was not moved to its preferred leader", "were not moved to their preferred leaders")),
+			failed.Effect("%s", cluster.Partitions(e.Count, "was not moved to its preferred leader", "were not moved to their preferred leaders")),
 		},
 		Advice: advice.Do("elect again", "Check that the preferred leaders are in sync. Then run evenkeel elect."),
 	})

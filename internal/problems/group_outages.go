@@ -87,7 +87,7 @@ func (d *detector) describeShared(groups []stoppedGroup) string {
 	hasOneHost := first.Host != ""
 	hasOneCoordinator := d.brokers > 1 && !first.InZooKeeper
 	readers := map[string]int{}
-	var topics names
+	var topics cluster.Names
 	for _, g := range groups {
 		hasOneHost = hasOneHost && g.Host == first.Host
 		hasOneCoordinator = hasOneCoordinator && g.Coordinator == first.Coordinator
@@ -96,7 +96,7 @@ func (d *detector) describeShared(groups []stoppedGroup) string {
 				readers[offsets.Topic]++
 			}
 			if readers[offsets.Topic] == len(groups) {
-				topics.add(offsets.Topic)
+				topics.Add(offsets.Topic)
 			}
 		}
 	}
@@ -107,8 +107,8 @@ func (d *detector) describeShared(groups []stoppedGroup) string {
 	if hasOneCoordinator {
 		shared = append(shared, cluster.BrokerTarget(first.Coordinator)+" as coordinator")
 	}
-	if topics.count > 0 {
-		shared = append(shared, topics.of("topic"))
+	if topics.Count > 0 {
+		shared = append(shared, topics.Of("topic"))
 	}
 	if len(shared) == 0 {
 		return ""
@@ -134,10 +134,10 @@ func Fold(all []cluster.Problem) (folded []cluster.Problem) {
 	for i := range folded {
 		p := &folded[i]
 		if n := len(groups[p.Outage]); n > 1 {
-			listed := names{first: groups[p.Outage][:min(n, maxFoldedNames)], count: n}
+			listed := cluster.Names{First: groups[p.Outage][:min(n, maxFoldedNames)], Count: n}
 			p.Text = cluster.Count(n) + " consumer groups stopped together"
 			p.Reason = p.Outage.Reason
-			p.Effects = []cluster.Effect{listed.effect("messages are waiting for each of these groups")}
+			p.Effects = []cluster.Effect{listed.Effect("messages are waiting for each of these groups")}
 			cluster.SetAdvice(p, advice.Join(findCommonCause, advice.Do("check consumers", "Check that the consumers are running, and look for errors in their logs.")))
 		}
 	}

@@ -16,7 +16,7 @@ func lostTopics(g *cluster.Group) []string {
 	if len(topics) == 0 && len(g.Topics) == 1 {
 		return []string{g.Topics[0].Topic}
 	}
-	return topics[:min(len(topics), maxNames)]
+	return topics[:min(len(topics), cluster.MaxNames)]
 }
 
 // keepMessages returns the steps that keep the unread messages of some topics. It must be called after checkDisks.
@@ -27,9 +27,9 @@ func (d *detector) keepMessages(topics ...string) (steps advice.Advice) {
 			continue
 		}
 		increase := fmt.Sprintf("%s for topic %s until the group has caught up", limitsOf(t), name)
-		if filling := d.fillingBrokers(t); filling.count > 0 {
+		if filling := d.fillingBrokers(t); filling.Count > 0 {
 			steps.Add(advice.Do("add space for retention", "First add disk space to %s, because a broker shuts down when its disk is full. Then increase %s.",
-				filling.brokers(), increase))
+				filling.Brokers(), increase))
 		} else {
 			steps.Add(advice.Do("extend retention", "If there is enough disk space, increase %s.", increase))
 		}
@@ -72,12 +72,12 @@ func limitsOf(t *cluster.Topic) string {
 }
 
 // fillingBrokers returns the brokers that have a topic on a disk which is filling.
-func (d *detector) fillingBrokers(t *cluster.Topic) names {
+func (d *detector) fillingBrokers(t *cluster.Topic) cluster.Names {
 	var ids []int32
 	for _, f := range d.filling {
 		if f.disk.Logs[t.Name].Replicas > 0 {
 			ids = append(ids, f.broker)
 		}
 	}
-	return brokerNames(ids)
+	return cluster.BrokerNames(ids)
 }

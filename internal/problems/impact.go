@@ -10,7 +10,7 @@ import (
 
 // impact is what follows from one cause, such as a broker that is down.
 type impact struct {
-	offline, unreachable, underMinISR, underReplicated, groups names
+	offline, unreachable, underMinISR, underReplicated, groups cluster.Names
 	// accepted counts the offline partitions that do not alert yet; see isAcceptedOutage.
 	accepted int
 	// unreplicated counts the offline partitions that have no other replica.
@@ -19,20 +19,20 @@ type impact struct {
 
 // effects returns the effects, the most important first.
 func (i *impact) effects() (all []cluster.Effect) {
-	if n := i.offline.count; n > 0 {
-		all = append(all, i.offline.effect("%s offline", cluster.Partitions(n, "is", "are")))
+	if n := i.offline.Count; n > 0 {
+		all = append(all, i.offline.Effect("%s offline", cluster.Partitions(n, "is", "are")))
 	}
-	if n := i.underMinISR.count; n > 0 {
-		all = append(all, i.underMinISR.effect("producers with acks=all fail for %s", cluster.Partitions(n, "", "")))
+	if n := i.underMinISR.Count; n > 0 {
+		all = append(all, i.underMinISR.Effect("producers with acks=all fail for %s", cluster.Partitions(n, "", "")))
 	}
-	if n := i.unreachable.count; n > 0 {
-		all = append(all, i.unreachable.effect("%s no reachable leader", cluster.Partitions(n, "has", "have")))
+	if n := i.unreachable.Count; n > 0 {
+		all = append(all, i.unreachable.Effect("%s no reachable leader", cluster.Partitions(n, "has", "have")))
 	}
-	if n := i.groups.count; n > 0 {
-		all = append(all, i.groups.effect("%s for these partitions", cluster.Plural(n, "consumer group is waiting", "consumer groups are waiting")))
+	if n := i.groups.Count; n > 0 {
+		all = append(all, i.groups.Effect("%s for these partitions", cluster.Plural(n, "consumer group is waiting", "consumer groups are waiting")))
 	}
-	if n := i.underReplicated.count; n > 0 {
-		all = append(all, i.underReplicated.effect("%s under-replicated", cluster.Partitions(n, "is", "are")))
+	if n := i.underReplicated.Count; n > 0 {
+		all = append(all, i.underReplicated.Effect("%s under-replicated", cluster.Partitions(n, "is", "are")))
 	}
 	if i.accepted > 0 {
 		all = append(all, cluster.Effect{
@@ -42,14 +42,14 @@ func (i *impact) effects() (all []cluster.Effect) {
 	return all
 }
 
-func (i *impact) hasOffline() bool { return i.offline.count > 0 }
+func (i *impact) hasOffline() bool { return i.offline.Count > 0 }
 
 // isCritical reports whether clients are affected.
-func (i *impact) isCritical() bool { return i.offline.count+i.underMinISR.count > 0 }
+func (i *impact) isCritical() bool { return i.offline.Count+i.underMinISR.Count > 0 }
 
 // size returns the number of affected partitions, to sort problems of the same kind.
 func (i *impact) size() int {
-	return i.offline.count + i.underMinISR.count + i.unreachable.count + i.underReplicated.count
+	return i.offline.Count + i.underMinISR.Count + i.unreachable.Count + i.underReplicated.Count
 }
 
 // impacts assigns every partition that is not in order to its causes, which are the keys of
@@ -114,15 +114,15 @@ func (i *impacts) addPartition(t *cluster.Topic, p *cluster.Partition) {
 	}
 	probe := i.brokers[p.Leader].Probe.Status
 	if probe != cluster.BrokerAlive && probe != cluster.BrokerUnknown {
-		i.of(cluster.BrokerKey(p.Leader)).unreachable.addPartition(partitionName(t, p))
+		i.of(cluster.BrokerKey(p.Leader)).unreachable.AddPartition(cluster.NameOf(t, p))
 	}
 	if health == cluster.PartitionHealthy {
 		return
 	}
-	name := partitionName(t, p)
+	name := cluster.NameOf(t, p)
 	missing := p.MissingReplicas()
 	if hasTooFewReplicas(t, p) { // writes fail even if all replicas return
-		i.of(cluster.KeyMinISR).underMinISR.addPartition(name)
+		i.of(cluster.KeyMinISR).underMinISR.AddPartition(name)
 		health = cluster.PartitionUnderReplicated
 		if len(missing) == 0 {
 			return
@@ -134,9 +134,9 @@ func (i *impacts) addPartition(t *cluster.Topic, p *cluster.Partition) {
 	}
 	for _, cause := range i.appendCauses(make([]cluster.ProblemKey, 0, 2), p, missing, cluster.KeyReplicasLag) {
 		if health == cluster.PartitionUnderMinISR {
-			i.of(cause).underMinISR.addPartition(name)
+			i.of(cause).underMinISR.AddPartition(name)
 		} else {
-			i.of(cause).underReplicated.addPartition(name)
+			i.of(cause).underReplicated.AddPartition(name)
 		}
 	}
 }
@@ -156,11 +156,11 @@ func completeReplicas(p *cluster.Partition) []int32 {
 
 // addOffline adds a partition without a leader. The causes are the brokers that could lead it.
 func (i *impacts) addOffline(t *cluster.Topic, p *cluster.Partition) {
-	name := partitionName(t, p)
+	name := cluster.NameOf(t, p)
 	electable := completeReplicas(p)
 	causes := i.appendCauses(nil, p, electable, cluster.KeyOffline)
 	add := func(cause cluster.ProblemKey) {
-		i.of(cause).offline.addPartition(name)
+		i.of(cause).offline.AddPartition(name)
 		if len(p.Replicas) == 1 {
 			i.of(cause).unreplicated++
 		}
@@ -259,7 +259,7 @@ func (i *impacts) addGroups() {
 		}
 		for cause := range causes {
 			i.groups[g.Name] = true
-			i.of(cause).groups.add(cluster.Printable(g.Name))
+			i.of(cause).groups.Add(cluster.Printable(g.Name))
 		}
 	}
 }

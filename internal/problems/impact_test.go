@@ -33,8 +33,8 @@ func TestLagBesideAnotherFault(t *testing.T) {
 		}, false},
 	} {
 		for key, addFault := range faults {
-			s := inRacks("----", onBrokers("t", 2, 1, 2, 3), onBrokers("other", 1, 1, 3, 4))
-			p := &topicOf(s, "t").Partitions[0]
+			s := clustertest.InRacks("----", clustertest.OnBrokers("t", 2, 1, 2, 3), clustertest.OnBrokers("other", 1, 1, 3, 4))
+			p := &clustertest.TopicOf(s, "t").Partitions[0]
 			p.ISR = []int32{1}
 			addFault(s, p)
 			c.change(s, p)

@@ -20,7 +20,7 @@ func withoutAlert(name string) Alerts {
 }
 
 func TestOnlyEnabledAlertsInhibit(t *testing.T) {
-	combined := withVoters(withDown(inRacks("---", onBrokers("t", 1, 1, 2, 3)), 3), 1, 2, 3)
+	combined := clustertest.WithVoters(clustertest.WithDown(clustertest.InRacks("---", clustertest.OnBrokers("t", 1, 1, 2, 3)), 3), 1, 2, 3)
 	q, _ := combined.Quorum.Get()
 	q.Voters[2].Behind = cluster.AgeOf(time.Hour)
 	blind := clustertest.Unreadable(0, os.ErrDeadlineExceeded)
@@ -49,7 +49,7 @@ func TestNewKindWithThresholdAlerts(t *testing.T) {
 func TestSlowWritesNeedOnlyTheirOwnBrokers(t *testing.T) {
 	var tracker Tracker
 	for i, records := range []*cluster.EndToEnd{{AckTime: 3 * time.Second}, nil, {AckTime: time.Millisecond}} {
-		s := inRacks("--", onBrokers("t", 1, 1))
+		s := clustertest.InRacks("--", clustertest.OnBrokers("t", 1, 1))
 		s.Probing = &cluster.Probing{}
 		s.Broker(1).EndToEnd = records
 		current, _, _ := tracker.Update(s)
@@ -59,16 +59,16 @@ func TestSlowWritesNeedOnlyTheirOwnBrokers(t *testing.T) {
 
 func TestUncheckedForADay(t *testing.T) {
 	tracker := &Tracker{}
-	s := withDown(inRacks("--", onBrokers("t", 1, 1, 2)), 2)
+	s := clustertest.WithDown(clustertest.InRacks("--", clustertest.OnBrokers("t", 1, 1, 2)), 2)
 	s.Groups = cluster.NewResult(&cluster.Groups{Groups: []cluster.Group{lateGroup("billing")}})
 	tracker.Update(s)
 	poll := func(at time.Duration) string {
 		return describeProblems(tracker, clustertest.Unreadable(at, os.ErrDeadlineExceeded))
 	}
 	poll(time.Hour)
-	wantText(t, poll(24*time.Hour), "!over a day")
+	clustertest.WantText(t, poll(24*time.Hour), "!over a day")
 	poll(25 * time.Hour)
-	wantText(t, poll(26*time.Hour), "add billing to groups.exclude", "disable KafkaBrokerDown", "!over a day.*over a day")
+	clustertest.WantText(t, poll(26*time.Hour), "add billing to groups.exclude", "disable KafkaBrokerDown", "!over a day.*over a day")
 	tracker.Table = withoutAlert(alertBrokerDown.Name)
-	wantText(t, poll(27*time.Hour), "billing", "!Broker 2")
+	clustertest.WantText(t, poll(27*time.Hour), "billing", "!Broker 2")
 }

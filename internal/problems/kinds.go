@@ -122,6 +122,13 @@ var kinds = []kind{
 		inhibitions: []inhibition{{when: isCritical}}},
 }
 
+// riskKind is the kind of all findings of risk checks.
+var riskKind = kind{
+	name:    cluster.KindRisk,
+	subject: SubjectRisk,
+	sees:    func(d *detector, p *cluster.Problem) bool { return !slices.Contains(d.unseenRisks, p.Key) },
+}
+
 const (
 	rankUnreachable uint8 = iota + 1
 	rankEnsemble

@@ -38,7 +38,7 @@ func (d *detector) checkLaggingReplicas() {
 
 // explainLag names the strongest suspects in the title, and the others in the reason.
 func (d *detector) explainLag(p *finding, suspects cluster.LagSuspects) {
-	followers := brokerNames(suspects.Followers).brokers()
+	followers := cluster.BrokerNames(suspects.Followers).Brokers()
 	links := describeLinks(suspects.Links)
 	switch {
 	case len(suspects.Leaders) > 0:
@@ -78,9 +78,9 @@ var (
 func (d *detector) blameLeaders(p *finding, leaders []int32) {
 	p.Text = d.snapshot.Broker(leaders[0]).Name() + " has lost its followers"
 	if len(leaders) > 1 {
-		p.Text = "Brokers " + brokerNames(leaders).String() + " have lost their followers"
+		p.Text = "Brokers " + cluster.BrokerNames(leaders).String() + " have lost their followers"
 	}
-	brokers := brokerNames(leaders).brokers()
+	brokers := cluster.BrokerNames(leaders).Brokers()
 	p.Reason = "the followers are out of sync with " + brokers + " but are keeping up with other leaders"
 	p.Advice = advice.Join(
 		advice.Do("check leader network", "Check that the other brokers can reach the inter-broker listener on %s, and look for firewall, DNS, MTU or TLS problems.", brokers),
@@ -94,12 +94,12 @@ func describeLinks(links []cluster.Link) string {
 	if len(links) == 2 && links[0] == (cluster.Link{Leader: links[1].Follower, Follower: links[1].Leader}) {
 		return fmt.Sprintf("between broker %d and broker %d", links[0].Leader, links[1].Leader)
 	}
-	var all names
+	var all cluster.Names
 	var followers []int32
 	for i, link := range links {
 		followers = append(followers, link.Follower)
 		if i+1 == len(links) || links[i+1].Leader != link.Leader {
-			all.add(fmt.Sprintf("from broker %d to %s", link.Leader, brokerNames(followers).brokers()))
+			all.Add(fmt.Sprintf("from broker %d to %s", link.Leader, cluster.BrokerNames(followers).Brokers()))
 			followers = nil
 		}
 	}
@@ -124,7 +124,7 @@ func (d *detector) explainReassignment(problem *finding, hasOtherCause bool) {
 			continue
 		}
 		reason := fmt.Sprintf("a reassignment is adding replicas to %s, "+
-			"and min.insync.replicas=%d applies even before the new replicas are in sync", partitionName(t, p), t.MinISR)
+			"and min.insync.replicas=%d applies even before the new replicas are in sync", cluster.NameOf(t, p), t.MinISR)
 		if hasOtherCause {
 			problem.Reason += "; " + reason
 		} else {
@@ -144,4 +144,34 @@ func (d *detector) explainReassignment(problem *finding, hasOtherCause bool) {
 			advice.KeepSteps, tools.LowerMinISR(t.Name, len(p.ISR)), tools.RestoreMinISR(t.Name, t.MinISR))
 		return
 	}
+}
+
+// explainThrottle names the throttle that holds back replicas which are out of sync, if there is one.
+func (d *detector) explainThrottle(problem *finding) {
+	s := d.snapshot
+	for i := range d.metadata.Topics {
+		t := &d.metadata.Topics[i]
+		c, found := cluster.FindThrottledCopy(s, t, func(id int32) bool { return !s.IsUnregistered(id) })
+		if !found {
+			continue
+		}
+		problem.Reason = fmt.Sprintf("replication for %s on broker %d is throttled%s", cluster.NameOf(t, c.Partition), c.Follower, cluster.ToRate(c.Rate))
+		problem.Advice = advice.Join(
+			advice.Do("await throttled copy", "Wait until the replicas are in sync, or increase the throttle rate."), advice.KeepThrottle,
+			raiseThrottle(s, t, c.Partition.ID, c.Partition.Leader, cluster.LeaderSide),
+			raiseThrottle(s, t, c.Partition.ID, c.Follower, cluster.FollowerSide),
+		)
+		return
+	}
+}
+
+// raiseThrottle returns a step if a broker limits one side of a partition. Only a person knows which rate the network
+// and the disks can bear.
+func raiseThrottle(s *cluster.Snapshot, t *cluster.Topic, partition, broker int32, side cluster.ThrottleSide) advice.Advice {
+	if _, isThrottled := s.Throttle(t, partition, broker, side); !isThrottled {
+		return advice.Advice{}
+	}
+	return advice.Do("raise throttle", "To increase the throttle rate on broker %d, run this command. "+
+		"Replace BYTES_PER_SECOND with a value well above the produce rate.", broker).
+		Run(cluster.Tools(s).Kafka("kafka-configs.sh", "--alter", "--entity-type", "brokers", "--entity-name", broker, "--add-config", side.RateKey()+"=BYTES_PER_SECOND"))
 }

@@ -76,11 +76,11 @@ func (d *detector) repairDisk(b *cluster.Broker) (a advice.Advice) {
 	const emptyLeader = "Do NOT start the broker with an empty disk: the failed disk may have the only complete copy of %s. " +
 		"The empty replica would become the leader, and the other replicas would delete their messages."
 	switch {
-	case last.replicated.count > 0:
-		a = advice.DataLoss("empty disk", emptyLeader, last.replicated.of("partition"))
+	case last.replicated.Count > 0:
+		a = advice.DataLoss("empty disk", emptyLeader, last.replicated.Of("partition"))
 	case !d.seesAllPartitions():
 		a = advice.DataLoss("empty disk", emptyLeader, "a partition that evenkeel cannot see")
-	case last.unreplicated.count == 0:
+	case last.unreplicated.Count == 0:
 		return advice.Join(
 			advice.Do("check disk", "Check the broker's log (server.log) to see whether the disk is full or has failed."), keepSegments,
 			d.checkRestart(b.ID),
@@ -88,18 +88,18 @@ func (d *detector) repairDisk(b *cluster.Broker) (a advice.Advice) {
 			advice.DataLoss("empty disk", "If any partitions are offline, do NOT use an empty disk."), format,
 		)
 	}
-	if last.unreplicated.count > 0 {
+	if last.unreplicated.Count > 0 {
 		a.Add(onlyCopy(last.unreplicated))
 	}
-	if last.otherBrokers.count > 0 {
-		a.Add(advice.Do("start complete replica", "Bring %s back online so that a leader can be elected without data loss.", last.otherBrokers.brokers()))
+	if last.otherBrokers.Count > 0 {
+		a.Add(advice.Do("start complete replica", "Bring %s back online so that a leader can be elected without data loss.", last.otherBrokers.Brokers()))
 	}
 	a.Add(d.checkRestart(b.ID),
 		advice.Do("repair disk", "To preserve the data, expand or repair the disk, or copy its files to a new disk. Then restart the broker."), keepSegments)
 	if n := len(last.electable); n > 0 {
 		a.Add(cluster.Tools(d.snapshot).ElectUnclean(cluster.Partitions(n, "", ""), last.electable))
 	}
-	if last.contested.count > 0 {
+	if last.contested.Count > 0 {
 		a.Add(d.chooseReplica(last.contested))
 	}
 	return advice.Join(a, advice.Warn("empty disk last", "Do not use an empty disk until all replicated partitions are back online."), format)
@@ -107,10 +107,10 @@ func (d *detector) repairDisk(b *cluster.Broker) (a advice.Advice) {
 
 // chooseReplica returns the steps before an unclean election with several candidates. They have no election command,
 // because evenkeel cannot tell which replica is best: sizes also depend on retention and compaction.
-func (d *detector) chooseReplica(partitions names) advice.Advice {
+func (d *detector) chooseReplica(partitions cluster.Names) advice.Advice {
 	compare := advice.Do("compare replicas", "If (and only if) the data cannot be recovered, compare the other replicas of %s, including those on stopped brokers. "+
 		"On each broker, read the end of the partition's newest non-empty .log file. "+
-		"The best replica is the one with the highest partitionLeaderEpoch. If there is a tie, choose the replica with the highest lastOffset.", partitions.of("partition"))
+		"The best replica is the one with the highest partitionLeaderEpoch. If there is a tie, choose the replica with the highest lastOffset.", partitions.Of("partition"))
 	if !d.snapshot.IsOlderThan("2.0") {
 		compare = compare.Run(advice.Command{Line: "kafka-dump-log.sh --files SEGMENT.log | grep lastOffset | tail -n 1"})
 	}
@@ -126,23 +126,26 @@ func (d *detector) chooseReplica(partitions names) advice.Advice {
 	)
 }
 
+// maxElections limits the partitions in a command. The offsets topic has 50 by default.
+const maxElections = 50
+
 // lastCopies are partitions in a failed log directory that no other running broker has all messages of.
 type lastCopies struct {
-	replicated   names
-	unreplicated names
+	replicated   cluster.Names
+	unreplicated cluster.Names
 	// electable can only get a leader by an unclean election, and their only candidate is running.
 	electable []cluster.PartitionName
 	// contested have several candidates for an unclean election, running or not.
-	contested names
+	contested cluster.Names
 	// otherBrokers have complete copies, but are not available either.
-	otherBrokers names
+	otherBrokers cluster.Names
 }
 
 func (d *detector) lastCopiesOn(b *cluster.Broker) (last lastCopies) {
 	s := d.snapshot
 	var otherBrokers []int32
 	for t, p := range d.metadata.Partitions() {
-		name := partitionName(t, p)
+		name := cluster.NameOf(t, p)
 		if t.Deleting || !slices.Contains(completeReplicas(p), b.ID) || !mayHaveFailed(b, name, p) {
 			continue
 		}
@@ -154,10 +157,10 @@ func (d *detector) lastCopiesOn(b *cluster.Broker) (last lastCopies) {
 			continue
 		}
 		if len(p.Replicas) == 1 {
-			last.unreplicated.add(name.String())
+			last.unreplicated.Add(name.String())
 			continue
 		}
-		last.replicated.add(name.String())
+		last.replicated.Add(name.String())
 		hasFailed := func(id int32) bool {
 			other := s.Broker(id)
 			return other != nil && !other.IsDown() && mayHaveFailed(other, name, p)
@@ -168,12 +171,12 @@ func (d *detector) lastCopiesOn(b *cluster.Broker) (last lastCopies) {
 		case len(intact) > 0:
 			otherBrokers = append(otherBrokers, intact...)
 		case len(candidates) > 1:
-			last.contested.add(name.String())
-		case slices.ContainsFunc(candidates, works) && advice.TopicName(t.Name).IsLegal() && len(last.electable) < maxRepairs:
+			last.contested.Add(name.String())
+		case slices.ContainsFunc(candidates, works) && advice.TopicName(t.Name).IsLegal() && len(last.electable) < maxElections:
 			last.electable = append(last.electable, name)
 		}
 	}
-	last.otherBrokers = brokerNames(slices.DeleteFunc(otherBrokers, func(id int32) bool { return id == b.ID }))
+	last.otherBrokers = cluster.BrokerNames(slices.DeleteFunc(otherBrokers, func(id int32) bool { return id == b.ID }))
 	return last
 }
 

@@ -32,12 +32,12 @@ func TestWhoIsBlamedForLag(t *testing.T) {
 			// The second partition is idle, so it stays in sync.
 			topic.Partitions = append(topic.Partitions, clustertest.Part(2*leader, all, leader, isr), clustertest.Part(2*leader+1, all, leader, all))
 		}
-		s := inRacks(c.racks, topic)
+		s := clustertest.InRacks(c.racks, topic)
 		s.Elected = map[int32]time.Time{1: s.Finished.Add(-time.Minute), 2: s.Finished.Add(-time.Hour)}
 		// A follower that was restarted does not clear its leader.
 		s.History.CatchingUp = map[int32]bool{3: c.blocks != nil}
 		var tracker Tracker
-		wantText(t, describeProblems(&tracker, s), want)
+		clustertest.WantText(t, describeProblems(&tracker, s), want)
 		if got := tracker.current[cluster.KeyReplicasLag].Brokers; !slices.Equal(got, c.blocks) {
 			t.Errorf("%s: brokers %v get no leaders, want %v", want, got, c.blocks)
 		}
@@ -90,10 +90,10 @@ func TestSlowBroker(t *testing.T) {
 }
 
 func TestRunningServersAreNotStarted(t *testing.T) {
-	s := withDown(inRacks("----", onBrokers("t", 1, 1, 2, 3, 4)), 2)
-	wantText(t, allAdvice(s), "Broker 2 .* is running", "network", "!Start")
-	wantText(t, allAdvice(withDown(s, 3)), "connectivity from brokers 2, 3", "!Start")
-	s = inRacks("-", onBrokers("t", 1, 1))
+	s := clustertest.WithDown(clustertest.InRacks("----", clustertest.OnBrokers("t", 1, 1, 2, 3, 4)), 2)
+	clustertest.WantText(t, allAdvice(s), "Broker 2 .* is running", "network", "!Start")
+	clustertest.WantText(t, allAdvice(clustertest.WithDown(s, 3)), "connectivity from brokers 2, 3", "!Start")
+	s = clustertest.InRacks("-", clustertest.OnBrokers("t", 1, 1))
 	s.Ensemble = &cluster.Ensemble{Servers: []cluster.Server{{Name: "zk", Mode: cluster.ModeNotServing, Status: cluster.ServerNotServing}}}
-	wantText(t, allAdvice(s), "connectivity to the other servers", "!Start")
+	clustertest.WantText(t, allAdvice(s), "connectivity to the other servers", "!Start")
 }

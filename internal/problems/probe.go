@@ -55,7 +55,7 @@ func (d *detector) checkSlowWrites() {
 		return
 	}
 	p := cluster.Problem{
-		Text:   fmt.Sprintf("Writes through %s take %g s", brokerNames(leaders).brokers(), math.Round(100*slowest.Seconds())/100),
+		Text:   fmt.Sprintf("Writes through %s take %g s", cluster.BrokerNames(leaders).Brokers(), math.Round(100*slowest.Seconds())/100),
 		SeenAt: leaders,
 		Reason: "either the leaders or their followers are slow",
 		Advice: advice.Do("check slow leaders", "Check these brokers and their followers for slow disks, high load and network problems."),

@@ -22,7 +22,7 @@ func (d *detector) checkProbe() {
 	}
 	p := finding{Problem: cluster.Problem{
 		Subject: "probe", Visibility: true,
-		Text:    "The probe does not check " + brokerNames(unprobed).brokers(),
+		Text:    "The probe does not check " + cluster.BrokerNames(unprobed).Brokers(),
 		Effects: []cluster.Effect{{Text: "evenkeel would not notice a hung disk"}},
 	}}
 	// A broker that is leaving must not excuse the others.

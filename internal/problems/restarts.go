@@ -15,7 +15,7 @@ func (d *detector) seesAllPartitions() bool {
 // emptyDiskWarning returns the warning that brokers need their data to start, unless others are known to have it.
 func (d *detector) emptyDiskWarning(key cluster.ProblemKey) advice.Advice {
 	switch i := d.impacts.of(key); {
-	case i.offline.count > i.unreplicated, !d.seesAllPartitions():
+	case i.offline.Count > i.unreplicated, !d.seesAllPartitions():
 		return advice.KeepData
 	case i.hasOffline():
 		return onlyCopy(i.offline)
@@ -24,8 +24,8 @@ func (d *detector) emptyDiskWarning(key cluster.ProblemKey) advice.Advice {
 	}
 }
 
-func onlyCopy(partitions names) advice.Advice {
-	return advice.DataLoss("only copy", "If a broker starts with an empty disk, you LOSE all messages in %s (replication factor 1).", partitions.of("partition"))
+func onlyCopy(partitions cluster.Names) advice.Advice {
+	return advice.DataLoss("only copy", "If a broker starts with an empty disk, you LOSE all messages in %s (replication factor 1).", partitions.Of("partition"))
 }
 
 // checkRestart returns the step that comes before each advice to restart a running broker. It has a command because a

@@ -14,23 +14,23 @@ import (
 
 // checkLocal adds that evenkeel itself failed to query servers. That is no fault of theirs.
 func (d *detector) checkLocal() {
-	var unchecked names
+	var unchecked cluster.Names
 	var cause error
 	if e := d.snapshot.Ensemble; e != nil {
 		for _, s := range e.Servers {
 			if s.Status == cluster.ServerUnknown {
-				unchecked.add(s.Name)
+				unchecked.Add(s.Name)
 				cause = s.Err
 			}
 		}
 	}
 	for _, b := range d.snapshot.Brokers {
 		if b.Status() == cluster.BrokerUnknown && b.RegistryRead && b.Address != "" {
-			unchecked.add(b.Name())
+			unchecked.Add(b.Name())
 			cause = b.Contact().Err
 		}
 	}
-	if unchecked.count == 0 {
+	if unchecked.Count == 0 {
 		return
 	}
 	reason := cluster.ReasonLocal
@@ -41,7 +41,7 @@ func (d *detector) checkLocal() {
 	d.add(cluster.Problem{
 		Subject: "local", Visibility: true,
 		Text: e.reason, Advice: e.advice,
-		Effects: []cluster.Effect{unchecked.effect("%s cannot be checked", cluster.Plural(unchecked.count, "server", "servers"))},
+		Effects: []cluster.Effect{unchecked.Effect("%s cannot be checked", cluster.Plural(unchecked.Count, "server", "servers"))},
 	}).setCause(reason, cause)
 }
 

@@ -21,12 +21,12 @@ func (d *detector) checkDataLoss() {
 	if d.snapshot.Finished.Sub(loss.At) >= cluster.DataLossPeriod {
 		return
 	}
-	lost := names{first: loss.Topics[:min(maxNames, len(loss.Topics))], count: len(loss.Topics)}
+	lost := cluster.Names{First: loss.Topics[:min(cluster.MaxNames, len(loss.Topics))], Count: len(loss.Topics)}
 	d.add(cluster.Problem{
 		Since:   loss.At,
 		Text:    "Messages were lost",
 		Reason:  "a replica that was not in sync became the leader, or a log was truncated",
-		Effects: []cluster.Effect{lost.effect("%s affected", cluster.Plural(lost.count, "topic is", "topics are"))},
+		Effects: []cluster.Effect{lost.Effect("%s affected", cluster.Plural(lost.Count, "topic is", "topics are"))},
 		Advice: advice.Join(backUpOldLeader, advice.Do("notify owners", "Notify the owners of the affected topics."),
 			advice.Do("check unclean election", "Check whether unclean.leader.election.enable is set to true.")),
 	})
@@ -92,7 +92,7 @@ func seesResponse(_ *detector, b *cluster.Broker) bool { return b.Probe.Answered
 
 func (d *detector) checkSlowServers() {
 	for server, since := range d.snapshot.History.SlowSince {
-		isRead := d.servers(func(s *cluster.Server) bool { return s.Name == server && s.Status == cluster.ServerOK }).count > 0
+		isRead := d.servers(func(s *cluster.Server) bool { return s.Name == server && s.Status == cluster.ServerOK }).Count > 0
 		if !isRead {
 			continue
 		}

@@ -18,7 +18,7 @@ var unknownOrder = advice.Join(
 // startOrder describes the stale replicas that fixing a problem would bring back. Their partitions are offline and may
 // allow unclean elections, so Kafka elects whichever replica returns first.
 type startOrder struct {
-	partitions names
+	partitions cluster.Names
 	// stale and complete are sets of brokers.
 	stale    map[int32]bool
 	complete map[int32]bool
@@ -37,7 +37,7 @@ func (d *detector) startOrders() startOrders {
 		if t.UncleanElection != nil && !*t.UncleanElection {
 			continue
 		}
-		name := partitionName(t, p)
+		name := cluster.NameOf(t, p)
 		if _, isOffline := d.impacts.offline[name]; !isOffline || len(p.Replicas) == 1 {
 			continue
 		}
@@ -65,7 +65,7 @@ func (orders startOrders) add(key cluster.ProblemKey, name cluster.PartitionName
 		orders[key] = &startOrder{stale: map[int32]bool{}, complete: map[int32]bool{}}
 	}
 	order := orders[key]
-	order.partitions.add(name.String())
+	order.partitions.Add(name.String())
 	order.isUnknown = order.isUnknown || len(complete) == 0
 	for _, id := range stale {
 		order.stale[id] = true
@@ -93,7 +93,7 @@ func (d *detector) describeOrder(order *startOrder, all startOrders) advice.Advi
 	if order.isUnknown {
 		return unknownOrder
 	}
-	stale := brokerNames(slices.Collect(maps.Keys(order.stale))).brokers()
+	stale := cluster.BrokerNames(slices.Collect(maps.Keys(order.stale))).Brokers()
 	loss := advice.DataLoss("start order", "If you skip this step, an unclean election could make %s the leader, and you would LOSE acknowledged messages.", stale)
 	complete := slices.Collect(maps.Keys(order.complete))
 	hasToWait := func(id int32) bool {
@@ -110,5 +110,5 @@ func (d *detector) describeOrder(order *startOrder, all startOrders) advice.Advi
 	}
 	return advice.Join(advice.Do("start complete replicas", "%s %s first, with the existing data intact (not with an empty disk). Wait until a leader is elected for %s. "+
 		"If the up-to-date replicas have lost their data, follow the KafkaOfflinePartitions runbook instead.",
-		verb, brokerNames(complete).brokers(), order.partitions.of("partition")), loss)
+		verb, cluster.BrokerNames(complete).Brokers(), order.partitions.Of("partition")), loss)
 }

@@ -17,7 +17,7 @@ func (d *detector) checkDeletions() {
 	if !d.seesDeletions(nil) {
 		return
 	}
-	var waiting, inUse, down names
+	var waiting, inUse, down cluster.Names
 	since := d.snapshot.Finished
 	replicas := map[int32]bool{} // brokers with replicas of these topics
 	for i := range d.metadata.Topics {
@@ -25,9 +25,9 @@ func (d *detector) checkDeletions() {
 		if t.DeletionRequested.IsZero() || d.snapshot.Finished.Sub(t.DeletionRequested) < stuckDeletion {
 			continue
 		}
-		waiting.add(t.Name)
+		waiting.Add(t.Name)
 		if !t.Deleting {
-			inUse.add(t.Name)
+			inUse.Add(t.Name)
 		}
 		if t.DeletionRequested.Before(since) {
 			since = t.DeletionRequested
@@ -38,19 +38,19 @@ func (d *detector) checkDeletions() {
 			}
 		}
 	}
-	if waiting.count == 0 {
+	if waiting.Count == 0 {
 		return
 	}
 	for i := range d.snapshot.Brokers {
 		if b := &d.snapshot.Brokers[i]; replicas[b.ID] && b.IsDown() {
-			down.add(fmt.Sprint(b.ID))
+			down.Add(fmt.Sprint(b.ID))
 		}
 	}
 	p := cluster.Problem{
 		Severity: cluster.SeverityInfo, Since: since,
 		Text: "Topics are pending deletion",
 		Effects: []cluster.Effect{
-			waiting.effect("%s marked for deletion, but not deleted", cluster.Plural(waiting.count, "topic is", "topics are")),
+			waiting.Effect("%s marked for deletion, but not deleted", cluster.Plural(waiting.Count, "topic is", "topics are")),
 		},
 	}
 	p.Reason, p.Advice = whyNotDeleted(down, inUse)
@@ -61,11 +61,11 @@ func (d *detector) seesDeletions(*cluster.Problem) bool {
 	return d.metadata != nil && d.metadata.DeletionsKnown
 }
 
-func whyNotDeleted(down, inUse names) (reason string, action advice.Advice) {
+func whyNotDeleted(down, inUse cluster.Names) (reason string, action advice.Advice) {
 	switch {
-	case down.count > 0:
-		return "Kafka is waiting to delete the replicas on " + down.brokers(), advice.Do("start brokers", "Start %s.", down.brokers())
-	case inUse.count > 0:
+	case down.Count > 0:
+		return "Kafka is waiting to delete the replicas on " + down.Brokers(), advice.Do("start brokers", "Start %s.", down.Brokers())
+	case inUse.Count > 0:
 		return "delete.topic.enable is false or a reassignment is in progress, so clients can still use the topics", advice.Join(
 			advice.Do("unmark topic", "To keep a topic that is still in use, first delete its znode under /admin/delete_topics."),
 			advice.Do("enable deletion", "Set delete.topic.enable=true on all brokers."),

@@ -150,6 +150,15 @@ func (ps *Tracker) Update(s *cluster.Snapshot) (current, started, resolved []clu
 	return current, started, resolved
 }
 
+// FollowRisks is Update for the findings of risk checks, which need a tracker of their own.
+func (ps *Tracker) FollowRisks(s *cluster.Snapshot, found []cluster.Problem, unchecked []cluster.ProblemKey) (current, started, ended []cluster.Problem) {
+	d := &detector{snapshot: s, alerts: ps.Table, kind: &riskKind, unseenRisks: unchecked}
+	for _, p := range found {
+		d.add(p)
+	}
+	return ps.follow(d)
+}
+
 // follow compares what was detected in a snapshot with the problems so far.
 func (ps *Tracker) follow(detected *detector) (current, started, resolved []cluster.Problem) {
 	if ps.current == nil {

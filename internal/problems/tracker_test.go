@@ -179,8 +179,8 @@ func effectsOf(s *cluster.Snapshot, key string) string {
 		name string
 		n    int
 	}{
-		{"offline", i.offline.count}, {"under min ISR", i.underMinISR.count}, {"unreachable", i.unreachable.count},
-		{"groups", i.groups.count}, {"under-replicated", i.underReplicated.count},
+		{"offline", i.offline.Count}, {"under min ISR", i.underMinISR.Count}, {"unreachable", i.unreachable.Count},
+		{"groups", i.groups.Count}, {"under-replicated", i.underReplicated.Count},
 	} {
 		if e.n > 0 {
 			found = append(found, fmt.Sprintf("%s %d", e.name, e.n))
@@ -250,11 +250,11 @@ func TestEffectsBelongToCauses(t *testing.T) {
 }
 
 func TestEffectNames(t *testing.T) {
-	var n names
+	var n cluster.Names
 	for i := range 5 {
-		n.add(fmt.Sprint("t-", i))
+		n.Add(fmt.Sprint("t-", i))
 	}
-	e := n.effect("%d offline", n.count)
+	e := n.Effect("%d offline", n.Count)
 	clustertest.Equal(t, "effect", e.String(), "5 offline (t-0, t-1, t-2 and 2 more)")
 	clustertest.Equal(t, "effect without names", cluster.Effect{Text: "x"}.String(), "x")
 }

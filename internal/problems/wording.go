@@ -3,7 +3,6 @@ package problems
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
@@ -89,52 +88,3 @@ func (p *finding) explainFailure(state string, err error) {
 }
 
 func inUTC(t time.Time) string { return t.UTC().Format("2006-01-02 15:04 MST") }
-
-// maxNames limits the names in an effect.
-const maxNames = 3
-
-// names collects the first names and counts all.
-type names struct {
-	first []string
-	count int
-}
-
-func (n *names) add(name string) {
-	n.count++
-	if len(n.first) < maxNames {
-		n.first = append(n.first, name)
-	}
-}
-
-// addPartition formats the name only if it is shown.
-func (n *names) addPartition(name cluster.PartitionName) {
-	if len(n.first) < maxNames {
-		n.first = append(n.first, name.String())
-	}
-	n.count++
-}
-
-// brokerNames returns the IDs in their order, each once.
-func brokerNames(ids []int32) (all names) {
-	for _, id := range slices.Compact(slices.Sorted(slices.Values(ids))) {
-		all.add(fmt.Sprint(id))
-	}
-	return all
-}
-
-func (n names) effect(format string, args ...any) cluster.Effect {
-	return cluster.Effect{Text: fmt.Sprintf(format, args...), Names: n.first, More: n.count - len(n.first)}
-}
-
-// brokers returns the names as "broker 1" or "brokers 1, 2, 3 and 4 more".
-func (n names) brokers() string { return n.of("broker") }
-
-// of returns the names after what they name, such as "rack a" or "racks a, b".
-func (n names) of(noun string) string {
-	if n.count > 1 {
-		noun += "s"
-	}
-	return noun + " " + n.String()
-}
-
-func (n names) String() string { return cluster.JoinNames(n.first, n.count-len(n.first)) }

@@ -92,7 +92,7 @@ func (d *detector) addEnsembleUnreachable(e *cluster.Ensemble, failed failedServ
 	rejecting := d.servers(func(s *cluster.Server) bool {
 		return s.Status == cluster.ServerTLSError || errors.Is(s.Err, cluster.ErrDropped)
 	})
-	if rejecting.count > len(e.Servers)/2 {
+	if rejecting.Count > len(e.Servers)/2 {
 		p.Alert = alertStatusUnknown.Name
 		p.Text = "ZooKeeper rejects evenkeel"
 		p.Advice = failed.advice()
@@ -114,7 +114,7 @@ func (d *detector) checkLeaders() {
 		d.add(cluster.Problem{
 			Text:    fmt.Sprintf("ZooKeeper has %d leaders", n),
 			Reason:  "the configured servers belong to different ensembles",
-			Effects: []cluster.Effect{leaders.effect("each leader may have different data")},
+			Effects: []cluster.Effect{leaders.Effect("each leader may have different data")},
 			Advice: advice.Join(advice.Do("compare ensembles", "Compare the server lists in the ZooKeeper servers' configuration files."),
 				advice.DataLoss("split ensemble", "Back up the data on all servers before you restart or wipe any of them. The ensembles cannot be merged, so you will LOSE the data in one of them.")),
 		})
@@ -122,11 +122,11 @@ func (d *detector) checkLeaders() {
 }
 
 // servers returns the names of the matching ZooKeeper servers.
-func (d *detector) servers(matches func(*cluster.Server) bool) (all names) {
+func (d *detector) servers(matches func(*cluster.Server) bool) (all cluster.Names) {
 	if e := d.snapshot.Ensemble; e != nil {
 		for i := range e.Servers {
 			if matches(&e.Servers[i]) {
-				all.add(e.Servers[i].Name)
+				all.Add(e.Servers[i].Name)
 			}
 		}
 	}
@@ -134,7 +134,7 @@ func (d *detector) servers(matches func(*cluster.Server) bool) (all names) {
 }
 
 func (d *detector) seesEnsemble(*cluster.Problem) bool {
-	return d.servers(func(s *cluster.Server) bool { return s.Status == cluster.ServerUnknown }).count == 0
+	return d.servers(func(s *cluster.Server) bool { return s.Status == cluster.ServerUnknown }).Count == 0
 }
 
 // seesServers reports whether the servers that a problem names have answered, or are known to be stopped.
@@ -148,7 +148,7 @@ func (d *detector) seesServers(p *cluster.Problem) bool {
 		hasAnswered := s.Status == cluster.ServerOK || s.Status == cluster.ServerNotServing
 		return slices.Contains(named, s.Name) && !isStopped && !hasAnswered
 	})
-	return silent.count == 0 || d.snapshot.Ensemble.Retired()
+	return silent.Count == 0 || d.snapshot.Ensemble.Retired()
 }
 
 // checkVoters checks whether the ensemble can lose another server.
@@ -185,13 +185,13 @@ func (d *detector) checkVoters(e *cluster.Ensemble, failed failedServers) {
 
 func (d *detector) checkHiddenModes() {
 	hidden := d.servers(func(s *cluster.Server) bool { return s.Status == cluster.ServerNotAllowed })
-	if hidden.count == 0 {
+	if hidden.Count == 0 {
 		return
 	}
 	d.add(cluster.Problem{
 		Severity: cluster.SeverityInfo, Visibility: true,
 		Text:    "The modes of ZooKeeper servers are hidden from evenkeel",
-		Effects: []cluster.Effect{hidden.effect("%s not checked", cluster.Plural(hidden.count, "server is", "servers are"))},
+		Effects: []cluster.Effect{hidden.Effect("%s not checked", cluster.Plural(hidden.Count, "server is", "servers are"))},
 		Advice:  advice.Do("allow srvr", "Add srvr to 4lw.commands.whitelist in the configuration on these servers."),
 	})
 }

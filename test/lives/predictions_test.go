@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/problems"
+	"github.com/evenkeel/evenkeel/internal/risks"
 	"github.com/evenkeel/evenkeel/internal/simulation"
 )
 
@@ -109,7 +109,7 @@ func (l *layout) lose(s *cluster.Snapshot, brokers []int32, topics map[string]bo
 
 func (l *layout) compareRisks() {
 	s := pollOnce(l.t, l.Cluster)
-	survival := problems.Survive(s)
+	survival := risks.Survive(s)
 	failed := map[string]bool{}
 	for _, b := range l.Brokers {
 		l.lose(s, []int32{b.ID}, failed)
@@ -121,7 +121,7 @@ func (l *layout) compareRisks() {
 	l.compareTopics("a rack", failed, slices.Concat(s.Risks[0].Topics, s.Risks[1].Topics), survival.Rack)
 }
 
-func (l *layout) compareTopics(loss string, failed map[string]bool, atRisk []string, answer *problems.Answer) {
+func (l *layout) compareTopics(loss string, failed map[string]bool, atRisk []string, answer *risks.Answer) {
 	want := slices.Sorted(maps.Keys(failed))
 	if got := slices.Compact(slices.Sorted(slices.Values(atRisk))); !slices.Equal(got, want) {
 		l.t.Errorf("without %s, %v fail, but %v are at risk", loss, want, got)

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/problems"
+	"github.com/evenkeel/evenkeel/internal/risks"
 	"github.com/evenkeel/evenkeel/internal/simulation"
 )
 
@@ -65,7 +65,7 @@ func TestRestartNeedsEvidence(t *testing.T) {
 				if got, reason := s.RollingRestartImpact(0).Verdict(); got != test.want {
 					t.Errorf("got %s (%s), want %s", got, reason, test.want)
 				}
-				if survival := problems.Survive(s); !isYes(s.RestartImpact(0)) && survival.Broker.Verdict == "yes" {
+				if survival := risks.Survive(s); !isYes(s.RestartImpact(0)) && survival.Broker.Verdict == "yes" {
 					t.Errorf("the restart is refused, but: %s", survival)
 				}
 			})

@@ -1,10 +1,11 @@
-package problems
+// Package risks finds what would hurt a cluster in a future failure, and plans the reassignments that fix it. Risks
+// do not affect the health status.
+package risks
 
 import (
 	"cmp"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
@@ -15,24 +16,17 @@ import (
 type riskCheck struct {
 	kind  cluster.RiskKind
 	title string
-	alert *Alert
+	alert string
 	run   func(*assessment)
 }
 
 var riskChecks = []riskCheck{
-	{cluster.RiskBrokerLoss, "Loss of a broker", alertBrokerLossRisk, (*assessment).checkBrokerLoss},
-	{cluster.RiskRackLoss, "Loss of a rack", alertRackLossRisk, (*assessment).checkRackLoss},
-	{cluster.RiskUncleanElection, "Unclean elections", alertUncleanElectionRisk, (*assessment).checkUncleanElection},
-	{cluster.RiskLeftoverThrottle, "Leftover throttles", alertLeftoverThrottleRisk, (*assessment).checkThrottles},
-	{cluster.RiskStalledReassignment, "Stalled reassignments", alertStalledReassignmentRisk, (*assessment).checkReassignments},
-	{cluster.RiskHangingTransaction, "Hanging transactions", alertHangingTransactionRisk, (*assessment).checkTransactions},
-}
-
-// riskKind is the kind of all findings of these checks.
-var riskKind = kind{
-	name:    cluster.KindRisk,
-	subject: SubjectRisk,
-	sees:    func(d *detector, p *cluster.Problem) bool { return !slices.Contains(d.unseenRisks, p.Key) },
+	{cluster.RiskBrokerLoss, "Loss of a broker", "KafkaBrokerLossRisk", (*assessment).checkBrokerLoss},
+	{cluster.RiskRackLoss, "Loss of a rack", "KafkaRackLossRisk", (*assessment).checkRackLoss},
+	{cluster.RiskUncleanElection, "Unclean elections", "KafkaUncleanElectionRisk", (*assessment).checkUncleanElection},
+	{cluster.RiskLeftoverThrottle, "Leftover throttles", "KafkaLeftoverThrottleRisk", (*assessment).checkThrottles},
+	{cluster.RiskStalledReassignment, "Stalled reassignments", "KafkaStalledReassignmentRisk", (*assessment).checkReassignments},
+	{cluster.RiskHangingTransaction, "Hanging transactions", "KafkaHangingTransactionRisk", (*assessment).checkTransactions},
 }
 
 func (c riskCheck) key() cluster.ProblemKey {
@@ -48,56 +42,58 @@ type assessment struct {
 	isForTopic bool
 	accepted   config.Risks
 	// others are the findings of the checks before this one.
-	others []*finding
+	others []cluster.Problem
 
 	// named contains the names in the finding of the poll before, which stays if keepsFinding is set.
 	named        []string
 	keepsFinding bool
 }
 
-// RiskTracker follows the risks of a cluster from poll to poll.
-type RiskTracker struct {
-	findings Tracker
-	accepted config.Risks
-}
-
-// NewRiskTracker returns a tracker that continues with saved findings.
-func NewRiskTracker(alerts Alerts, accepted config.Risks, saved Saved, now time.Time) *RiskTracker {
-	r := &RiskTracker{findings: Tracker{Table: alerts}, accepted: accepted}
-	r.findings.Restore(saved, now)
-	return r
+// Tracker follows the risks of a cluster from poll to poll.
+type Tracker struct {
+	// Follow gives findings their start and their alerts. It keeps the earlier findings whose keys are unchecked.
+	Follow   func(s *cluster.Snapshot, found []cluster.Problem, unchecked []cluster.ProblemKey) (current, started, ended []cluster.Problem)
+	Accepted config.Risks
+	// Findings are those of the last poll.
+	Findings []cluster.Problem
 }
 
 // Update returns the result of each check, the findings that are new, and those that have ended.
-func (r *RiskTracker) Update(s *cluster.Snapshot) (risks []cluster.Risk, found, ended []cluster.Problem) {
-	d := &detector{snapshot: s, alerts: r.findings.Table, kind: &riskKind}
+func (r *Tracker) Update(s *cluster.Snapshot) (risks []cluster.Risk, started, ended []cluster.Problem) {
+	var found []cluster.Problem
+	var unchecked []cluster.ProblemKey
 	for _, check := range riskChecks {
-		a := r.assess(s, check, d.problems)
+		a := r.assess(s, check, found)
 		if a.Finding != nil {
-			d.add(*a.Finding)
+			found = append(found, *a.Finding)
 		}
 		if a.keepsFinding {
-			d.unseenRisks = append(d.unseenRisks, check.key())
+			unchecked = append(unchecked, check.key())
 		}
 		risks = append(risks, a.Risk)
 	}
-	_, found, ended = r.findings.follow(d)
+	r.Findings, started, ended = r.Follow(s, found, unchecked)
 	for i, check := range riskChecks {
-		if current, exists := r.findings.current[check.key()]; exists {
-			risks[i].Finding = new(current.Problem)
-		}
+		risks[i].Finding = r.finding(check)
 	}
-	return risks, found, ended
+	return risks, started, ended
 }
 
-func (r *RiskTracker) assess(s *cluster.Snapshot, check riskCheck, others []*finding) *assessment {
-	a := &assessment{snapshot: s, accepted: r.accepted, others: others}
+func (r *Tracker) finding(check riskCheck) *cluster.Problem {
+	if i := slices.IndexFunc(r.Findings, func(p cluster.Problem) bool { return p.Key == check.key() }); i >= 0 {
+		return &r.Findings[i]
+	}
+	return nil
+}
+
+func (r *Tracker) assess(s *cluster.Snapshot, check riskCheck, others []cluster.Problem) *assessment {
+	a := &assessment{snapshot: s, accepted: r.Accepted, others: others}
 	a.metadata, _ = s.Metadata.Get()
-	for _, effect := range cmp.Or(r.findings.current[check.key()], &finding{}).Effects {
+	for _, effect := range cmp.Or(r.finding(check), &cluster.Problem{}).Effects {
 		a.named = append(a.named, effect.Names...)
 	}
 	a.run(check)
-	if r.accepted.AcceptsAll(string(check.kind)) {
+	if r.Accepted.AcceptsAll(string(check.kind)) {
 		a.Risk = cluster.Risk{Kind: a.Kind, Title: a.Title, Accepted: a.Accepted, Note: "evenkeel is configured to accept this kind of risk."}
 		a.keepsFinding = false
 	}
@@ -122,24 +118,22 @@ func (a *assessment) run(check riskCheck) {
 	check.run(a)
 	if a.Finding != nil {
 		a.Finding.Key = check.key()
-		a.Finding.Alert = check.alert.Name
+		a.Finding.Alert = check.alert
 		cluster.SetAdvice(a.Finding, a.Finding.Advice)
 	}
 }
 
-// TopicRisks returns the findings of one topic, each with the command for this topic alone.
-func TopicRisks(s *cluster.Snapshot, topic *cluster.Topic) (findings []cluster.Problem) {
-	var others []*finding
+// OfTopic returns the findings of one topic, each with the command for this topic alone.
+func OfTopic(s *cluster.Snapshot, topic *cluster.Topic) (findings []cluster.Problem) {
 	for i, risk := range s.Risks {
 		if !slices.Contains(risk.Topics, topic.Name) {
 			continue
 		}
-		a := &assessment{snapshot: s, metadata: &cluster.TopicMetadata{Topics: []cluster.Topic{*topic}}, isForTopic: true, others: others}
+		a := &assessment{snapshot: s, metadata: &cluster.TopicMetadata{Topics: []cluster.Topic{*topic}}, isForTopic: true, others: findings}
 		a.run(riskChecks[i])
 		if a.Finding != nil {
 			a.Finding.Observed = true
 			findings = append(findings, *a.Finding)
-			others = append(others, &finding{Problem: *a.Finding})
 		}
 	}
 	return findings
@@ -259,11 +253,11 @@ func volumeRank(t *cluster.Topic) (digits int) {
 }
 
 // worst returns the topics that a finding names, and has commands for.
-func (all exposures) worst() exposures { return all[:min(len(all), maxNames)] }
+func (all exposures) worst() exposures { return all[:min(len(all), cluster.MaxNames)] }
 
-func (all exposures) names() (topics names) {
+func (all exposures) names() (topics cluster.Names) {
 	for _, e := range all {
-		topics.add(e.topic.Name)
+		topics.Add(e.topic.Name)
 	}
 	return topics
 }
@@ -278,12 +272,8 @@ func (all exposures) subject() string {
 
 // coverage returns a last step if the commands leave out topics.
 func (all exposures) coverage() advice.Advice {
-	if len(all) <= maxNames {
+	if len(all) <= cluster.MaxNames {
 		return advice.Advice{}
 	}
 	return advice.Do("other topics", "These steps cover only the first few topics. For the remaining topics, see each topic's status page.")
-}
-
-func partitionName(t *cluster.Topic, p *cluster.Partition) cluster.PartitionName {
-	return cluster.PartitionName{Topic: t.Name, Partition: p.ID}
 }

@@ -1,4 +1,4 @@
-package problems
+package risks
 
 import (
 	"cmp"
@@ -40,16 +40,16 @@ func (a *assessment) checkReassignments() {
 	waited := cluster.Duration(s.Finished.Sub(stalled[worst].Progressed))
 	a.Finding = &cluster.Problem{
 		Text:    "The reassignment of " + all.subject() + " is not making progress",
-		Effects: []cluster.Effect{partitions.effect("the old replicas of %s stay in use", cluster.Partitions(partitions.count, "", ""))},
+		Effects: []cluster.Effect{partitions.Effect("the old replicas of %s stay in use", cluster.Partitions(partitions.Count, "", ""))},
 	}
 	if stalled[worst].IsIgnored {
 		a.Finding.Reason = fmt.Sprintf("%s has been in /admin/reassign_partitions for %s, "+
-			"but the controller has not started the reassignment", partitions.first[0], waited)
+			"but the controller has not started the reassignment", partitions.First[0], waited)
 		a.Finding.Advice = startIgnoredMoves(s)
 		return
 	}
 	reason, action := a.whyStalled(all[0].topic, worst, stalled[worst].Awaited)
-	a.Finding.Reason = fmt.Sprintf("%s has made no progress for %s: %s", partitions.first[0], waited, reason)
+	a.Finding.Reason = fmt.Sprintf("%s has made no progress for %s: %s", partitions.First[0], waited, reason)
 	a.Finding.Advice = action
 	if moves := cancelable(s, all.worst()); len(moves) > 0 && !s.IsOlderThan("2.6") {
 		a.Finding.Advice.Add(cluster.Tools(s).Cancel(cluster.Partitions(len(moves), "", ""), moves), all.coverage())
@@ -91,13 +91,13 @@ func (a *assessment) whyStalled(t *cluster.Topic, p *cluster.Partition, copying 
 	}
 	for _, id := range copying {
 		if rate, isThrottled := a.snapshot.ThrottleOfCopy(t, p, id); isThrottled {
-			return fmt.Sprintf("replication to broker %d is throttled%s", id, toRate(rate)),
+			return fmt.Sprintf("replication to broker %d is throttled%s", id, cluster.ToRate(rate)),
 				advice.Do("raise throttle", "Increase the throttle rate to well above the produce rate.")
 		}
 	}
-	brokers := brokerNames(copying)
-	return "replication to " + brokers.brokers() + " is not catching up with the leader",
-		advice.Do("check follower", "Check the disks on %s, and look for ReplicaFetcher errors in server.log.", brokers.brokers())
+	brokers := cluster.BrokerNames(copying)
+	return "replication to " + brokers.Brokers() + " is not catching up with the leader",
+		advice.Do("check follower", "Check the disks on %s, and look for ReplicaFetcher errors in server.log.", brokers.Brokers())
 }
 
 // startAwaited returns what to do about a broker that a reassignment waits for.
@@ -116,17 +116,17 @@ func cancelable(s *cluster.Snapshot, all exposures) (moves []cluster.Move) {
 			left := slices.DeleteFunc(slices.Clone(p.ISR), func(id int32) bool { return s.IsUnregistered(id) || slices.Contains(p.Adding, id) })
 			needed := min(e.topic.MinISR, len(p.Replicas)-len(p.Adding))
 			if p.Reassigning && len(left) >= max(needed, 1) && advice.TopicName(e.topic.Name).IsLegal() {
-				moves = append(moves, cluster.Move{PartitionName: partitionName(e.topic, p), Replicas: p.Replicas})
+				moves = append(moves, cluster.Move{PartitionName: cluster.NameOf(e.topic, p), Replicas: p.Replicas})
 			}
 		}
 	}
 	return moves[:min(len(moves), maxRepairs)]
 }
 
-func (all exposures) partitionNames() (partitions names) {
+func (all exposures) partitionNames() (partitions cluster.Names) {
 	for _, e := range all {
 		for _, p := range e.partitions {
-			partitions.add(partitionName(e.topic, p).String())
+			partitions.Add(cluster.NameOf(e.topic, p).String())
 		}
 	}
 	return partitions
@@ -182,12 +182,12 @@ func transactionEffects(all exposures) (effects []cluster.Effect) {
 		return e.topic.Name == cluster.OffsetsTopic || strings.Contains(e.topic.Settings.CleanupPolicy, "compact")
 	}
 	compacted := slices.DeleteFunc(slices.Clone(all), func(e exposure) bool { return !isCompacted(e) }).partitionNames()
-	if compacted.count > 0 {
-		effects = append(effects, compacted.effect("compaction has stopped for %s, so the log grows without limit",
-			cluster.Partitions(compacted.count, "", "")))
+	if compacted.Count > 0 {
+		effects = append(effects, compacted.Effect("compaction has stopped for %s, so the log grows without limit",
+			cluster.Partitions(compacted.Count, "", "")))
 	}
 	blocked := all.partitionNames()
-	return append(effects, blocked.effect("read_committed consumers cannot read past the open transaction in %s", cluster.Partitions(blocked.count, "", "")))
+	return append(effects, blocked.Effect("read_committed consumers cannot read past the open transaction in %s", cluster.Partitions(blocked.Count, "", "")))
 }
 
 // suggestAbort suggests to abort one transaction, since each needs a decision.

@@ -1,4 +1,4 @@
-package problems
+package risks
 
 import (
 	"cmp"
@@ -65,9 +65,9 @@ func (a *assessment) checkBrokerLoss() {
 	}
 	worst := all[0]
 	p := worst.partitions[0]
-	a.Finding.Reason = fmt.Sprintf("%s has replication factor 1", partitionName(worst.topic, p))
+	a.Finding.Reason = fmt.Sprintf("%s has replication factor 1", cluster.NameOf(worst.topic, p))
 	if len(p.Replicas) > 1 {
-		a.Finding.Reason = fmt.Sprintf("%s has %d replicas, and min.insync.replicas=%d", partitionName(worst.topic, p), len(p.Replicas), worst.topic.MinISR)
+		a.Finding.Reason = fmt.Sprintf("%s has %d replicas, and min.insync.replicas=%d", cluster.NameOf(worst.topic, p), len(p.Replicas), worst.topic.MinISR)
 	}
 	a.suggest(all, (*planner).addReplicas, "more brokers with free disk space are available")
 }
@@ -220,17 +220,17 @@ func (d domains) worst(all exposures) (indexes []int, topics int) {
 // oneOf returns "rack a", "one of racks a, b" or "any rack" for some indexes.
 func (d domains) oneOf(indexes []int) string {
 	slices.Sort(indexes)
-	var list names
+	var list cluster.Names
 	for _, i := range slices.Compact(slices.Clone(indexes)) {
-		list.add(d.names[i])
+		list.Add(d.names[i])
 	}
-	switch list.count {
+	switch list.Count {
 	case 1:
-		return list.of(d.noun)
+		return list.Of(d.noun)
 	case len(d.names):
 		return "any " + d.noun
 	default:
-		return "one of " + list.of(d.noun)
+		return "one of " + list.Of(d.noun)
 	}
 }
 
@@ -242,24 +242,24 @@ var sharedEffects = map[string]string{
 
 // lossEffects returns the effects, with that on the worst topic first.
 func lossEffects(all exposures) (effects []cluster.Effect) {
-	var offline, rejecting names
+	var offline, rejecting cluster.Names
 	var shared []cluster.Effect
 	for _, e := range all {
 		if e.offline > 0 {
-			offline.add(e.topic.Name)
+			offline.Add(e.topic.Name)
 		} else {
-			rejecting.add(e.topic.Name)
+			rejecting.Add(e.topic.Name)
 		}
 		if text := sharedEffects[e.topic.Name]; text != "" {
 			shared = append(shared, cluster.Effect{Text: text})
 		}
 	}
-	if offline.count > 0 {
-		effects = append(effects, offline.effect("partitions of %s would go offline", cluster.Plural(offline.count, "topic", "topics")))
+	if offline.Count > 0 {
+		effects = append(effects, offline.Effect("partitions of %s would go offline", cluster.Plural(offline.Count, "topic", "topics")))
 	}
-	if rejecting.count > 0 {
-		effects = append(effects, rejecting.effect("producers with acks=all would be unable to write to %s",
-			cluster.Plural(rejecting.count, "topic", "topics")))
+	if rejecting.Count > 0 {
+		effects = append(effects, rejecting.Effect("producers with acks=all would be unable to write to %s",
+			cluster.Plural(rejecting.Count, "topic", "topics")))
 	}
 	if len(all) > 0 && all[0].offline == 0 {
 		slices.Reverse(effects)
@@ -271,7 +271,7 @@ func lossEffects(all exposures) (effects []cluster.Effect) {
 func (a *assessment) describeCrowding(e exposure) string {
 	p := e.partitions[0]
 	rack, n := fullestRack(a.snapshot, p.Replicas[:countVoting(p)])
-	text := fmt.Sprintf("%s has %d of its %d replicas in rack %s", partitionName(e.topic, p), n, countVoting(p), cluster.Printable(rack))
+	text := fmt.Sprintf("%s has %d of its %d replicas in rack %s", cluster.NameOf(e.topic, p), n, countVoting(p), cluster.Printable(rack))
 	if n < countVoting(p) {
 		text += fmt.Sprintf(", and min.insync.replicas=%d", e.topic.MinISR)
 	}

@@ -1,4 +1,4 @@
-package problems
+package risks
 
 import (
 	"fmt"
@@ -34,7 +34,7 @@ func (a *assessment) checkUncleanElection() {
 	a.Finding = &cluster.Problem{
 		Text:    "An unclean election can lose acknowledged messages of " + all.subject(),
 		Reason:  key + " is set to true, either on the topic or as the broker default",
-		Effects: []cluster.Effect{all.names().effect("if the last in-sync replica fails, an out-of-sync replica becomes the leader")},
+		Effects: []cluster.Effect{all.names().Effect("if the last in-sync replica fails, an out-of-sync replica becomes the leader")},
 	}
 	for _, e := range all.worst() {
 		a.Finding.Advice.Add(advice.Do("disable unclean election", "Disable unclean leader election for topic %s.", e.topic.Name).
@@ -68,14 +68,14 @@ func (a *assessment) checkThrottles() {
 	a.Finding = &cluster.Problem{
 		Text:   "A replication throttle was left on " + all.subject(),
 		Reason: reason + ", although the topic is not being reassigned",
-		Effects: []cluster.Effect{all.names().effect("if a replica falls out of sync (for example, during a restart), " +
+		Effects: []cluster.Effect{all.names().Effect("if a replica falls out of sync (for example, during a restart), " +
 			"it will catch up slowly or not at all")},
 	}
 	// A broker that is down uses the throttle when it returns, perhaps with an empty disk.
 	for _, e := range all {
-		if c, found := findThrottledCopy(s, e.topic, func(int32) bool { return true }); found {
+		if c, found := cluster.FindThrottledCopy(s, e.topic, func(int32) bool { return true }); found {
 			a.Finding.Text = "A replication throttle is set on " + all.subject()
-			a.Finding.Advice.Add(advice.Do("await throttled copy", "Wait until broker %d is in sync, or increase the throttle rate.", c.follower), advice.KeepThrottle)
+			a.Finding.Advice.Add(advice.Do("await throttled copy", "Wait until broker %d is in sync, or increase the throttle rate.", c.Follower), advice.KeepThrottle)
 			return
 		}
 	}
@@ -93,7 +93,7 @@ func (a *assessment) findThrottle(t *cluster.Topic, p *cluster.Partition) (descr
 	for _, id := range p.Replicas {
 		for _, side := range cluster.ThrottleSides {
 			if rate, isThrottled := a.snapshot.Throttle(t, p.ID, id, side); isThrottled {
-				return fmt.Sprintf("broker %d throttles replication for %s%s", id, partitionName(t, p), toRate(rate)), true
+				return fmt.Sprintf("broker %d throttles replication for %s%s", id, cluster.NameOf(t, p), cluster.ToRate(rate)), true
 			}
 			if t.ThrottleLists[side].Has(p.ID, id) && a.snapshot.ThrottleRates[id] == nil {
 				a.doubt(t, fmt.Sprintf("topic %s lists throttled replicas, but the throttle rate on broker %d %s", t.Name, id, whyNoRates(a.snapshot)))
@@ -101,14 +101,6 @@ func (a *assessment) findThrottle(t *cluster.Topic, p *cluster.Partition) (descr
 		}
 	}
 	return "", false
-}
-
-// toRate returns the end of a sentence on a limit, or "" if the broker hides the rate.
-func toRate(bytesPerSecond int64) string {
-	if bytesPerSecond <= 0 {
-		return ""
-	}
-	return " to " + cluster.Size(bytesPerSecond) + "/s"
 }
 
 // unthrottle leaves the rates of the brokers alone, since the reassignments of other topics may need them.
@@ -121,59 +113,6 @@ func unthrottle(s *cluster.Snapshot, t *cluster.Topic) advice.Advice {
 	}
 	return advice.Do("remove throttle", "Remove the throttled replica lists from topic %s. The topic's replicas will then catch up at full speed.", t.Name).
 		Run(cluster.Tools(s).AlterConfigs(t.Name, "--delete-config", strings.Join(keys, ",")))
-}
-
-// throttledCopy is a follower that is out of sync, and catches up through a throttle.
-type throttledCopy struct {
-	partition *cluster.Partition
-	follower  int32
-	rate      int64
-}
-
-// findThrottledCopy returns the first throttled copy of a topic whose follower counts.
-func findThrottledCopy(s *cluster.Snapshot, t *cluster.Topic, counts func(follower int32) bool) (throttledCopy, bool) {
-	for i := range t.Partitions {
-		p := &t.Partitions[i]
-		if len(t.ThrottleLists) == 0 || p.State != cluster.StateRecorded {
-			continue
-		}
-		for _, id := range p.MissingReplicas() {
-			if rate, isThrottled := s.ThrottleOfCopy(t, p, id); isThrottled && counts(id) {
-				return throttledCopy{p, id, rate}, true
-			}
-		}
-	}
-	return throttledCopy{}, false
-}
-
-// explainThrottle names the throttle that holds back replicas which are out of sync, if there is one.
-func (d *detector) explainThrottle(problem *finding) {
-	s := d.snapshot
-	for i := range d.metadata.Topics {
-		t := &d.metadata.Topics[i]
-		c, found := findThrottledCopy(s, t, func(id int32) bool { return !s.IsUnregistered(id) })
-		if !found {
-			continue
-		}
-		problem.Reason = fmt.Sprintf("replication for %s on broker %d is throttled%s", partitionName(t, c.partition), c.follower, toRate(c.rate))
-		problem.Advice = advice.Join(
-			advice.Do("await throttled copy", "Wait until the replicas are in sync, or increase the throttle rate."), advice.KeepThrottle,
-			raiseThrottle(s, t, c.partition.ID, c.partition.Leader, cluster.LeaderSide),
-			raiseThrottle(s, t, c.partition.ID, c.follower, cluster.FollowerSide),
-		)
-		return
-	}
-}
-
-// raiseThrottle returns a step if a broker limits one side of a partition. Only a person knows which rate the network
-// and the disks can bear.
-func raiseThrottle(s *cluster.Snapshot, t *cluster.Topic, partition, broker int32, side cluster.ThrottleSide) advice.Advice {
-	if _, isThrottled := s.Throttle(t, partition, broker, side); !isThrottled {
-		return advice.Advice{}
-	}
-	return advice.Do("raise throttle", "To increase the throttle rate on broker %d, run this command. "+
-		"Replace BYTES_PER_SECOND with a value well above the produce rate.", broker).
-		Run(cluster.Tools(s).Kafka("kafka-configs.sh", "--alter", "--entity-type", "brokers", "--entity-name", broker, "--add-config", side.RateKey()+"=BYTES_PER_SECOND"))
 }
 
 func whyNoRates(s *cluster.Snapshot) string {

@@ -1,4 +1,4 @@
-package problems
+package risks
 
 import (
 	"cmp"
@@ -23,7 +23,7 @@ type planner struct {
 	// refusals says why running brokers did not get some replica.
 	refusals map[int32]string
 	// skipped contains the partitions that must not be moved, by the reason.
-	skipped map[string]*names
+	skipped map[string]*cluster.Names
 	// added counts the replicas that the plan has given each broker.
 	added map[int32]int
 	moves []cluster.Move
@@ -31,10 +31,12 @@ type planner struct {
 	isThrottled bool
 }
 
-func newPlanner(s *cluster.Snapshot, others []*finding) *planner {
-	p := &planner{snapshot: s, space: newSpace(s, others), refusals: map[int32]string{}, skipped: map[string]*names{}, added: map[int32]int{}}
+func newPlanner(s *cluster.Snapshot, others []cluster.Problem) *planner {
+	p := &planner{snapshot: s, space: newSpace(s, others), refusals: map[int32]string{}, skipped: map[string]*cluster.Names{}, added: map[int32]int{}}
 	hasRacks := len(s.Racks()) > 0
-	isFilling := func(d cluster.LogDir) bool { return !d.Full.IsZero() && d.Full.Sub(s.Finished) < diskWarningTime }
+	isFilling := func(d cluster.LogDir) bool {
+		return !d.Full.IsZero() && d.Full.Sub(s.Finished) < cluster.DiskWarningTime
+	}
 	for i := range s.Brokers {
 		switch b := &s.Brokers[i]; {
 		case b.Status() != cluster.BrokerAlive:
@@ -70,8 +72,8 @@ func (p *planner) canMove(t *cluster.Topic, partition *cluster.Partition, needed
 	default:
 		return true
 	}
-	p.skipped[reason] = cmp.Or(p.skipped[reason], &names{})
-	p.skipped[reason].add(cluster.Printable(partitionName(t, partition).String()))
+	p.skipped[reason] = cmp.Or(p.skipped[reason], &cluster.Names{})
+	p.skipped[reason].Add(cluster.Printable(cluster.NameOf(t, partition).String()))
 	return false
 }
 
@@ -114,7 +116,7 @@ type placement func(*planner, *cluster.Topic, *cluster.Partition) (better []int3
 func (p *planner) addReplicas(t *cluster.Topic, partition *cluster.Partition) (better []int32, left int) {
 	better = slices.Clone(partition.Replicas)
 	for len(better) < usualReplicas {
-		id, ok := p.choose(partitionName(t, partition), better)
+		id, ok := p.choose(cluster.NameOf(t, partition), better)
 		if !ok {
 			break
 		}
@@ -133,7 +135,7 @@ func (p *planner) spreadReplicas(t *cluster.Topic, partition *cluster.Partition)
 	better = slices.Clone(partition.Replicas)
 	for i := len(better) - 1; i > 0; i-- {
 		others := slices.Delete(slices.Clone(better), i, i+1)
-		id, ok := p.choose(partitionName(t, partition), others)
+		id, ok := p.choose(cluster.NameOf(t, partition), others)
 		old := s.Broker(better[i])
 		if ok && old != nil && s.CountInRack(others, s.Broker(id).Rack) < s.CountInRack(others, old.Rack) {
 			better[i] = id
@@ -160,7 +162,7 @@ func fullestRack(s *cluster.Snapshot, replicas []int32) (rack string, most int) 
 
 // move adds the new replicas of a partition to the plan.
 func (p *planner) move(t *cluster.Topic, partition *cluster.Partition, replicas []int32) {
-	name := partitionName(t, partition)
+	name := cluster.NameOf(t, partition)
 	for _, id := range partition.Replicas {
 		p.added[id]--
 	}
@@ -194,7 +196,7 @@ func (p *planner) reassignSteps() advice.Advice {
 // skippedSteps names the partitions that canMove has refused.
 func (p *planner) skippedSteps() (steps advice.Advice) {
 	for _, reason := range slices.Sorted(maps.Keys(p.skipped)) {
-		steps.Add(advice.Do("skipped", "evenkeel cannot suggest a command for %s: %s.", p.skipped[reason].of("partition"), reason))
+		steps.Add(advice.Do("skipped", "evenkeel cannot suggest a command for %s: %s.", p.skipped[reason].Of("partition"), reason))
 	}
 	return steps
 }
@@ -202,7 +204,7 @@ func (p *planner) skippedSteps() (steps advice.Advice) {
 // describeRefusals returns a sentence to append for each of the first brokers that could not take a replica.
 func (p *planner) describeRefusals() (sentences string) {
 	ids := slices.Sorted(maps.Keys(p.refusals))
-	for _, id := range ids[:min(len(ids), maxNames)] {
+	for _, id := range ids[:min(len(ids), cluster.MaxNames)] {
 		sentences += fmt.Sprintf(" Broker %d %s.", id, p.refusals[id])
 	}
 	return sentences

@@ -1,4 +1,4 @@
-package problems
+package risks
 
 import (
 	"fmt"
@@ -23,19 +23,13 @@ type space struct {
 }
 
 // newSpace leaves room for the plans of other findings, because somebody may run all of them.
-func newSpace(s *cluster.Snapshot, others []*finding) *space {
+func newSpace(s *cluster.Snapshot, others []cluster.Problem) *space {
 	sp := &space{snapshot: s, room: map[int32]int64{}, copied: map[int32]int64{}}
 	taken := lackingBytes(s)
-	reserve := func(p *cluster.Problem) {
+	for _, p := range slices.Concat(s.Problems, others) {
 		for id, bytes := range p.Copies {
 			taken[id] += bytes
 		}
-	}
-	for i := range s.Problems {
-		reserve(&s.Problems[i])
-	}
-	for i := range others {
-		reserve(&others[i].Problem)
 	}
 	for i := range s.Brokers {
 		b := &s.Brokers[i]
@@ -62,7 +56,7 @@ func lackingBytes(s *cluster.Snapshot) map[int32]int64 {
 	for t, p := range metadata.Partitions() {
 		sizes = sizes[:0]
 		for _, id := range p.Replicas {
-			sizes = append(sizes, cursors[id].advance(partitionName(t, p)))
+			sizes = append(sizes, cursors[id].advance(cluster.NameOf(t, p)))
 		}
 		for i, id := range p.Replicas {
 			if bytes := slices.Max(sizes) - sizes[i]; bytes > 0 {
@@ -135,21 +129,21 @@ func (sp *space) add(name cluster.PartitionName, broker int32) {
 // checks returns a step that asks for what evenkeel could not check, or none.
 func (sp *space) checks() advice.Advice {
 	const cost = " A broker stops if its disk fills up."
-	var targets, unmeasured names
+	var targets, unmeasured cluster.Names
 	var most int64
 	for _, id := range slices.Sorted(maps.Keys(sp.copied)) {
-		targets.add(fmt.Sprint(id))
+		targets.Add(fmt.Sprint(id))
 		if _, known := sp.room[id]; !known {
-			unmeasured.add(fmt.Sprint(id))
+			unmeasured.Add(fmt.Sprint(id))
 			most = max(most, sp.copied[id])
 		}
 	}
 	switch {
 	case sp.hasUnknownSizes:
-		return advice.Do("check space", "Check that the partitions fit on %s, because evenkeel does not know the partition sizes.%s", targets.brokers(), cost)
-	case unmeasured.count > 0:
+		return advice.Do("check space", "Check that the partitions fit on %s, because evenkeel does not know the partition sizes.%s", targets.Brokers(), cost)
+	case unmeasured.Count > 0:
 		return advice.Do("check space", "Check that there is room for %s on %s, because evenkeel does not know how much disk space is free.%s",
-			cluster.Size(most), unmeasured.brokers(), cost)
+			cluster.Size(most), unmeasured.Brokers(), cost)
 	default:
 		return advice.Advice{}
 	}
