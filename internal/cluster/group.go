@@ -142,6 +142,8 @@ const (
 	CrashLoop     GroupSymptom = "crash_loop"
 	RebalanceLoop GroupSymptom = "rebalance_loop"
 	HotPartitions GroupSymptom = "hot_partitions"
+	// UnownedPartitions means that consumers are registered in ZooKeeper, but a stalled partition has no owner there.
+	UnownedPartitions GroupSymptom = "unowned_partitions"
 )
 
 // GroupClient is a member of a group.

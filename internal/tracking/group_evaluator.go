@@ -41,6 +41,8 @@ type groupEvaluator struct {
 	worst  *rule
 	where  cluster.PartitionName
 	others int
+	// stalled contains all partitions with that status.
+	stalled []cluster.PartitionName
 
 	oldest           oldestMessage
 	hasUncommitted   bool
@@ -204,6 +206,9 @@ func (e *groupEvaluator) evaluateUncommitted(offsets *cluster.GroupOffsets, arri
 
 // addRule sets the verdict of the group if the rule that matches a partition is the worst.
 func (e *groupEvaluator) addRule(r *rule, p cluster.PartitionName) {
+	if r.status == cluster.StatusStalled {
+		e.stalled = append(e.stalled, p)
+	}
 	switch {
 	case e.worst == nil || r.rank < e.worst.rank:
 		e.worst = r
@@ -220,11 +225,7 @@ func (e *groupEvaluator) summarize() {
 	g := e.group
 	g.HasNothingToRead = e.hasNothingToRead()
 	if e.worst != nil && e.worst.status != cluster.StatusOK {
-		where := fmt.Sprintf("%s, partition %d", e.where.Topic, e.where.Partition)
-		if e.others > 0 {
-			where += " and " + cluster.Count(e.others) + " more"
-		}
-		g.Verdict.Reason = where + ": " + g.Verdict.Reason + describeStalledClient(g)
+		g.Verdict.Reason = e.describeWorst()
 	}
 	// An age of 0 would mean that nothing waits.
 	mayBeMore := e.hasUncommitted && e.oldest.age.Duration() <= e.oldest.atLeast
@@ -236,6 +237,22 @@ func (e *groupEvaluator) summarize() {
 	}
 	g.Rebalances = e.history.rebalances.count
 	e.observeSymptom()
+}
+
+// describeWorst returns the reason for the status of the group, with the partitions that it applies to.
+func (e *groupEvaluator) describeWorst() string {
+	reason := e.group.Verdict.Reason
+	where := fmt.Sprintf("%s, partition %d", e.where.Topic, e.where.Partition)
+	if e.others > 0 {
+		where += " and " + cluster.Count(e.others) + " more"
+	}
+	if e.worst.status == cluster.StatusStalled {
+		reason += e.describeOwners()
+		if len(e.stalled) > 1 {
+			where = "partitions " + joinPartitions(e.stalled)
+		}
+	}
+	return where + ": " + reason
 }
 
 // hasNothingToRead reports whether the group is known to have neither a commit nor a waiting message in the monitored

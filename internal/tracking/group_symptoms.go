@@ -13,6 +13,8 @@ func (e *groupEvaluator) observeSymptom() {
 		m.Symptom = cluster.CrashLoop
 	case r.isLoop(e.now):
 		m.Symptom = cluster.RebalanceLoop
+	case len(e.findUnowned()) > 0:
+		m.Symptom = cluster.UnownedPartitions
 	case hasHotPartitions(g):
 		m.Symptom = cluster.HotPartitions
 	case g.Verdict.Status != cluster.StatusUnknown, m.LateSince.IsZero():
@@ -37,32 +39,4 @@ func hasHotPartitions(g *cluster.Group) bool {
 		}
 	}
 	return len(owners) > 0
-}
-
-// describeStalledClient names the member that owns all stalled partitions, if there is one, as the end of a sentence.
-func describeStalledClient(g *cluster.Group) string {
-	if g.Verdict.Status != cluster.StatusStalled {
-		return ""
-	}
-	owners := g.Owners()
-	var stalled *cluster.GroupClient
-	for _, offsets := range g.Topics {
-		for _, c := range offsets.Commits {
-			if c.Verdict != cluster.StatusStalled {
-				continue
-			}
-			members := owners[cluster.PartitionName{Topic: offsets.Topic, Partition: c.Partition}]
-			if len(members) != 1 {
-				return ""
-			}
-			if stalled != nil && stalled != members[0] {
-				return ""
-			}
-			stalled = members[0]
-		}
-	}
-	if stalled == nil {
-		return ""
-	}
-	return " (client " + cluster.Printable(stalled.ID) + " on host " + cluster.Printable(stalled.Host) + ")"
 }

@@ -123,7 +123,7 @@ func TestGroupVerdictIsWorstPartition(t *testing.T) {
 		t.Errorf("partition 1 is behind by %v, want %v to %v", age.Duration(), want, want+interval)
 	}
 	g = f.polls(windowSlots, func() { f.end(0, f.topic.Partitions[0].End.Int()+10) })
-	if !strings.HasPrefix(g.Verdict.Reason, "t, partition 0 and 1 more: ") {
+	if !strings.HasPrefix(g.Verdict.Reason, "partitions "+cluster.PartitionName{Topic: "t"}.String()+", ") {
 		t.Errorf("both hang: reason %q", g.Verdict.Reason)
 	}
 	f.commits = [2]int64{f.topic.Partitions[0].End.Int(), f.topic.Partitions[1].End.Int()}
