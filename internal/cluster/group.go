@@ -144,6 +144,9 @@ const (
 	HotPartitions GroupSymptom = "hot_partitions"
 	// UnownedPartitions means that consumers are registered in ZooKeeper, but a stalled partition has no owner there.
 	UnownedPartitions GroupSymptom = "unowned_partitions"
+	// SlowerConsumers and FasterProducers say which rate has changed since a slow group last kept up.
+	SlowerConsumers GroupSymptom = "slower_consumers"
+	FasterProducers GroupSymptom = "faster_producers"
 )
 
 // GroupClient is a member of a group.

@@ -42,6 +42,10 @@ func (e *groupEvaluator) evaluateCommit(t *evaluatedTopic, c *cluster.Commit) {
 			e.recordCheckpoint(t, p.ID, gap)
 		}
 	}
+	if hasChanged {
+		keepsUp := oldest.age.Known() && oldest.age.Duration() <= checkpointPolls*e.interval
+		h.usual.observe(h.lastCommit-before, gap, keepsUp)
+	}
 	c.LagTime = oldest.age
 	if t.isAbandoned {
 		return
@@ -58,6 +62,9 @@ func (e *groupEvaluator) evaluateCommit(t *evaluatedTopic, c *cluster.Commit) {
 	byPolls := r.status
 	if points := t.history.checkpoints[p.ID]; !t.isUnread && e.isBetweenCommits(points, h.sinceCommit(e.now), oldest.age) {
 		r = e.matchCheckpoints(r, points, oldest)
+	}
+	if r == &ruleSlow {
+		e.addRates(h.usual, t.history.checkpoints[p.ID])
 	}
 	c.Verdict = r.status
 	e.addRule(r, cluster.PartitionName{Topic: t.Name, Partition: p.ID})

@@ -43,6 +43,7 @@ type groupEvaluator struct {
 	others int
 	// stalled contains all partitions with that status.
 	stalled []cluster.PartitionName
+	rates   slowRates
 
 	oldest           oldestMessage
 	hasUncommitted   bool
@@ -224,6 +225,7 @@ func (e *groupEvaluator) addRule(r *rule, p cluster.PartitionName) {
 func (e *groupEvaluator) summarize() {
 	g := e.group
 	g.HasNothingToRead = e.hasNothingToRead()
+	e.history.rateChange = e.compareRates(e.history.rateChange)
 	if e.worst != nil && e.worst.status != cluster.StatusOK {
 		g.Verdict.Reason = e.describeWorst()
 	}
@@ -251,6 +253,9 @@ func (e *groupEvaluator) describeWorst() string {
 		if len(e.stalled) > 1 {
 			where = "partitions " + joinPartitions(e.stalled)
 		}
+	}
+	if e.worst == &ruleSlow && !e.rates.isUnknown {
+		reason += e.rates.describe(e.history.rateChange)
 	}
 	return where + ": " + reason
 }

@@ -19,6 +19,7 @@ type groupHistory struct {
 	// members contains the number of members by slot, for a group that does not consume topics.
 	members    [windowSlots]int
 	rebalances rebalances
+	rateChange rateChange
 	// pattern is the namePattern of the group.
 	pattern string
 
@@ -45,6 +46,7 @@ type partitionHistory struct {
 	counted cluster.Offset
 	// changed is the Unix time since which lastCommit is taken to be the same.
 	changed int64
+	usual   usualRate
 }
 
 // sharedHistory contains the progress of a share group. Its members process messages in any order,

@@ -15,8 +15,12 @@ func (e *groupEvaluator) observeSymptom() {
 		m.Symptom = cluster.RebalanceLoop
 	case len(e.findUnowned()) > 0:
 		m.Symptom = cluster.UnownedPartitions
+	case e.history.rateChange.slowerConsumers:
+		m.Symptom = cluster.SlowerConsumers
 	case hasHotPartitions(g):
 		m.Symptom = cluster.HotPartitions
+	case e.history.rateChange.fasterProducers:
+		m.Symptom = cluster.FasterProducers
 	case g.Verdict.Status != cluster.StatusUnknown, m.LateSince.IsZero():
 		m.Symptom = ""
 	}

@@ -66,6 +66,15 @@ func (w *window) committed() bool {
 	return slices.ContainsFunc(w.points, func(p point) bool { return p.committed != w.first().committed })
 }
 
+func (w *window) countCommits() (n int) {
+	for i, p := range w.points[1:] {
+		if p.committed != w.points[i].committed {
+			n++
+		}
+	}
+	return n
+}
+
 // rewound reports whether the committed offset was higher before.
 func (w *window) rewound() bool {
 	return slices.ContainsFunc(w.points, func(p point) bool { return p.committed > w.last().committed })
