@@ -44,6 +44,26 @@ var groupAdvice = map[cluster.GroupStatus]advice.Advice{
 	cluster.StatusUnknown:        advice.Do("check consumer logs", "Check the consumer logs for errors."),
 }
 
+// symptomAdvice replaces groupAdvice if a symptom narrows down the cause.
+var symptomAdvice = map[cluster.GroupSymptom]advice.Advice{
+	cluster.UnownedPartitions: advice.Do("check rebalance", "Check the consumer logs for rebalance errors, then restart the consumers."),
+	cluster.SlowerConsumers: advice.Join(
+		advice.Do("check slowdown", "Find out what has slowed the consumers down, such as a deployment, lost members or a slow database."),
+		advice.Warn("overloaded dependency", "If a dependency is overloaded, adding consumers will make it worse."),
+	),
+	cluster.FasterProducers: advice.Join(
+		advice.Do("check producers", "Find out which producer is writing more, and why."),
+		advice.Do("add consumers", "If the traffic will stay this high, add consumers, up to one per partition."),
+	),
+}
+
+func adviceFor(status cluster.GroupStatus, symptom cluster.GroupSymptom) advice.Advice {
+	if a, found := symptomAdvice[symptom]; found {
+		return a
+	}
+	return groupAdvice[status]
+}
+
 // groupCause returns why a group does not read its messages in time, and what to do.
 func groupCause(s *cluster.Snapshot, g *cluster.Group) (reason string, action advice.Advice) {
 	verdict := knownVerdict(g)
@@ -63,8 +83,7 @@ func groupCause(s *cluster.Snapshot, g *cluster.Group) (reason string, action ad
 	case hasNoMembers && !g.KeepsRebalancing:
 		return causeWithoutMembers(s, g, verdict)
 	case g.InZooKeeper && g.Assigned != nil && len(g.Assigned) == 0:
-		return "its consumers are registered in ZooKeeper, but no partition has an owner",
-			advice.Do("check rebalance", "Check the consumer logs for rebalance errors, then restart the consumers.")
+		return "its consumers are registered in ZooKeeper, but no partition has an owner", symptomAdvice[cluster.UnownedPartitions]
 	case len(g.UnreadTopics) > 0 && mayHaveStopped(verdict.Status):
 		return unreadCause(s, g)
 	case g.Symptom == cluster.CrashLoop && verdict.Status != cluster.StatusBlocked:
@@ -80,7 +99,7 @@ func groupCause(s *cluster.Snapshot, g *cluster.Group) (reason string, action ad
 			advice.Warn("key order", "Redistributing keys affects message ordering."),
 		)
 	default:
-		return verdict.Reason, groupAdvice[verdict.Status]
+		return verdict.Reason, adviceFor(verdict.Status, g.Symptom)
 	}
 }
 
@@ -121,7 +140,7 @@ func causeWithoutMembers(s *cluster.Snapshot, g *cluster.Group, verdict cluster.
 	case commitsWithoutMembers(g) && mayHaveStopped(verdict.Status):
 		return verdict.Reason, advice.Join(checkJob, allowBatches, advice.Do("quiet group", "If the group is no longer used, add it to groups.quiet."))
 	case commitsWithoutMembers(g):
-		return verdict.Reason, groupAdvice[verdict.Status]
+		return verdict.Reason, adviceFor(verdict.Status, g.Symptom)
 	case g.MembersSeen.IsZero():
 		return verdict.Reason, startConsumers
 	}

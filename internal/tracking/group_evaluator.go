@@ -251,7 +251,7 @@ func (e *groupEvaluator) describeWorst() string {
 	if e.worst.status == cluster.StatusStalled {
 		reason += e.describeOwners()
 		if len(e.stalled) > 1 {
-			where = "partitions " + joinPartitions(e.stalled)
+			where = "partitions " + partitionNames(e.stalled).String()
 		}
 	}
 	if e.worst == &ruleSlow && !e.rates.isUnknown {

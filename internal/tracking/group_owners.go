@@ -7,20 +7,11 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
-// maxNames is how many partitions or members the reason for a status lists.
-const maxNames = 3
-
-func joinNames(names []string) string {
-	n := min(len(names), maxNames)
-	return cluster.JoinNames(names[:n], len(names)-n)
-}
-
-func joinPartitions(partitions []cluster.PartitionName) string {
-	var names []string
+func partitionNames(partitions []cluster.PartitionName) (names cluster.Names) {
 	for _, p := range partitions {
-		names = append(names, p.String())
+		names.AddPartition(p)
 	}
-	return joinNames(names)
+	return names
 }
 
 // findUnowned returns the stalled partitions that no consumer owns, if the consumers register in ZooKeeper.
@@ -42,7 +33,7 @@ func (e *groupEvaluator) findUnowned() []cluster.PartitionName {
 // describeOwners says who owns the stalled partitions, as the end of a sentence.
 func (e *groupEvaluator) describeOwners() string {
 	if unowned := e.findUnowned(); len(unowned) > 0 {
-		return "; no owner is registered in ZooKeeper for " + joinPartitions(unowned)
+		return "; no owner is registered in ZooKeeper for " + partitionNames(unowned).String()
 	}
 	owners := e.group.Owners()
 	var members []cluster.GroupClient
@@ -59,19 +50,21 @@ func (e *groupEvaluator) describeOwners() string {
 }
 
 func describeMembers(members []cluster.GroupClient) string {
-	var ids, clients []string
+	var ids, clients cluster.Names
 	for _, m := range members {
-		ids = append(ids, cluster.Printable(m.ID))
-		clients = append(clients, cluster.Printable(m.ID)+" on host "+cluster.Printable(m.Host))
+		if id := cluster.Printable(m.ID); !slices.Contains(ids.First, id) {
+			ids.Add(id)
+		}
+		clients.Add(cluster.Printable(m.ID) + " on host " + cluster.Printable(m.Host))
 	}
 	switch host := commonHost(members); {
 	case len(members) == 0:
 		return ""
 	case len(members) == 1:
-		return " (client " + clients[0] + ")"
+		return " (client " + clients.String() + ")"
 	case host != "":
-		return fmt.Sprintf(" (%d clients on host %s: %s)", len(members), cluster.Printable(host), joinNames(slices.Compact(ids)))
+		return fmt.Sprintf(" (%d clients on host %s: %s)", len(members), cluster.Printable(host), ids)
 	default:
-		return " (clients " + joinNames(clients) + ")"
+		return " (clients " + clients.String() + ")"
 	}
 }
