@@ -104,6 +104,7 @@ func (a *Analysis) Update(r Reading) Result {
 	a.counters.Excluded = a.excluded(r.HasExcluded)
 	changes := tracking.Compare(a.previous, s)
 	s.History = a.counters.Observe(s, changes)
+	s.History.StuckSince = tracking.StuckFollowers(a.previous, s)
 	a.progress.Observe(s, r.TimestampOffsets)
 	s.Traffic = tracking.FollowTraffic(s, a.previous, &a.cfg, a.traffic)
 	a.traffic = s.Traffic.Topics

@@ -22,6 +22,8 @@ type History struct {
 	Imbalanced int
 	// Electable contains the preferred leaders of these partitions.
 	Electable []int32
+	// StuckSince contains since when the out-of-sync replicas of a broker have made no progress.
+	StuckSince map[int32]time.Time
 }
 
 // DataLossPeriod is how long a loss of messages stays a problem.

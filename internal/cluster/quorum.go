@@ -97,6 +97,19 @@ func (q *Quorum) caughtUpWithin(r QuorumReplica, limit time.Duration) bool {
 	}
 }
 
+// IsFetching reports whether a node has just caught up with the leader, so it is running and can reach the controllers.
+// The quorum may be nil.
+func IsFetching(q *Quorum, id int32) bool {
+	return q != nil && slices.ContainsFunc(slices.Concat(q.Voters, q.Observers), func(r QuorumReplica) bool {
+		if r.ID == id && r.Behind.Known() {
+			return r.Behind.Duration() < FetchTimeout
+		}
+		// A node that has stopped lacks at least the record that has fenced it.
+		lag, known := q.Lag(r)
+		return r.ID == id && known && lag == 0
+	})
+}
+
 // Lag returns how many records a replica is behind the leader. It is unknown if one of the
 // log end offsets is.
 func (q *Quorum) Lag(r QuorumReplica) (lag int64, known bool) {

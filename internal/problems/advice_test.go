@@ -147,7 +147,7 @@ func TestAdviceKeepsZooKeeperData(t *testing.T) {
 		"has no quorum" + warning:          {alone, silent, silent},
 		"is not available" + warning:       {leader, follower, silent},
 		"may already have lost" + warning:  {leader, silent, silent},
-		"2 leaders.*Back up the data":      {leader, {Name: "z2", Address: "z2", Mode: cluster.ModeLeader, Status: cluster.ServerOK}},
+		"2 leaders.*back up the data":      {leader, {Name: "z2", Address: "z2", Mode: cluster.ModeLeader, Status: cluster.ServerOK}},
 	} {
 		s := clustertest.InRacks("-")
 		s.Registrations = new(cluster.Snapshot).Registrations

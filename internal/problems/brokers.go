@@ -167,9 +167,13 @@ func (d *detector) checkBrokersDown() {
 func (d *detector) explainSilence(p *finding) {
 	byStatus := map[cluster.BrokerStatus][]int32{}
 	// The last brokers have the last in-sync replicas of offline partitions.
-	var last []int32
+	var last, fetching []int32
 	for i := range d.snapshot.Brokers {
 		b := &d.snapshot.Brokers[i]
+		if d.impacts.downTogether[b.ID] && d.isFetching(b) {
+			fetching = append(fetching, b.ID)
+			continue
+		}
 		if d.impacts.downTogether[b.ID] {
 			byStatus[b.Probe.Status] = append(byStatus[b.Probe.Status], b.ID)
 		}
@@ -181,13 +185,22 @@ func (d *detector) explainSilence(p *finding) {
 		p.Reason = "the brokers are refusing connections"
 	}
 	start := advice.Do("start brokers", "Start the brokers.")
-	if running := cluster.BrokerNames(byStatus[cluster.BrokerAlive]); running.Count > 0 {
-		p.Reason = "evenkeel is still receiving responses from " + running.Brokers()
-		first := d.snapshot.Broker(byStatus[cluster.BrokerAlive][0])
-		p.Advice.Add(advice.Do("check quorum connection", "Check network connectivity from %s to %s.", running.Brokers(), d.quorumOf(first)))
-		if running.Count == d.brokersDown.Count {
-			return
-		}
+	if len(fetching) > 0 {
+		p.Reason = "the controller has fenced " + cluster.BrokerNames(fetching).Brokers() + " despite a working connection to the controllers"
+		p.Advice = d.restartFenced(fetching[0])
+	}
+	if len(fetching) > 1 {
+		p.Advice.Add(advice.Do("repeat", "Do the same for %s, one at a time.", cluster.BrokerNames(fetching[1:]).Brokers()))
+	}
+	running := byStatus[cluster.BrokerAlive]
+	if len(running) > 0 {
+		brokers := cluster.BrokerNames(running).Brokers()
+		p.Reason = "evenkeel is still receiving responses from " + brokers
+		p.Advice.Add(advice.Do("check quorum connection", "Check network connectivity from %s to %s.", brokers, d.quorumOf(d.snapshot.Broker(running[0]))))
+	}
+	if n := len(running) + len(fetching); n == d.brokersDown.Count {
+		return
+	} else if n > 0 {
 		start = advice.Do("start other brokers", "Start the other brokers.")
 	}
 	if silent := cluster.BrokerNames(byStatus[cluster.BrokerTimeout]); silent.Count > 0 {
@@ -196,7 +209,7 @@ func (d *detector) explainSilence(p *finding) {
 		start = advice.Do("restart hung brokers", "Restart any brokers that are hung or have stopped.")
 	}
 	// If an unclean election is possible, addStartOrders gives the order.
-	if len(last) > 0 && len(last) < d.brokersDown.Count && d.startOrders()[p.Key] == nil {
+	if len(last) > 0 && len(last)+len(fetching) < d.brokersDown.Count && d.startOrders()[p.Key] == nil {
 		start = advice.Do("start last brokers", "Start %s first: no other broker has all the messages in the offline partitions.", cluster.BrokerNames(last).Brokers())
 	}
 	p.Advice.Add(start)
@@ -321,6 +334,10 @@ func (d *detector) addBrokerDown(b *cluster.Broker) {
 				"If broker %[2]d has no replicas yet, you can restore the old ID instead. "+
 				"See the KafkaBrokerDown runbook for how to move the replicas or restore the ID.", b.ID, heir.ID),
 		)
+	case d.isFetching(b):
+		p.Text = b.Name() + " is running, but is fenced"
+		p.Reason = "it is copying the metadata log, so its connection to the controllers is working"
+		p.Advice = d.restartFenced(b.ID)
 	case b.Probe.Answered():
 		p.Text = b.Name() + " is running, but has lost contact with " + d.quorumOf(b)
 		p.Reason += ", although it still responds to requests"
@@ -348,6 +365,20 @@ func (d *detector) addBrokerDown(b *cluster.Broker) {
 		d.addLeftovers(&p.Problem, b)
 	}
 	d.addWithImpact(p)
+}
+
+func (d *detector) isFetching(b *cluster.Broker) bool {
+	quorum, _ := d.snapshot.Quorum.Get()
+	return cluster.IsFetching(quorum, b.ID)
+}
+
+// restartFenced returns what to do about a broker that is fenced although it can reach the controllers.
+func (d *detector) restartFenced(broker int32) advice.Advice {
+	return advice.Join(
+		advice.Do("check fenced broker", "Read the log of broker %d (server.log). If the broker is recovering its logs or shutting down, wait for it to finish.", broker),
+		d.checkRestart(broker),
+		advice.Do("restart fenced broker", "If the broker is stuck, for example because its heartbeats are rejected, restart it."),
+	)
 }
 
 // addLeftovers changes the problem of a broker that was probably removed.

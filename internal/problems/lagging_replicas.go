@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
@@ -22,11 +23,14 @@ func (d *detector) checkLaggingReplicas() {
 			Since: d.alertStart(alertUnderReplicated),
 
 			Reason: "the replicas are not keeping up with their leaders, or are still catching up after a restart",
-			Advice: advice.Join(waitIfRestarted, advice.Do("check followers", "Otherwise, check the brokers for slow disks, network problems and high load.")),
 		},
 	}
 	suspects := cluster.FindLagSuspects(d.snapshot, d.snapshot.History.CatchingUp)
 	p.Brokers = slices.Concat(suspects.Leaders, suspects.Deserted)
+	// evenkeel may have missed a restart, but replicas that are catching up need no longer than this.
+	if p.Since.IsZero() || d.snapshot.Finished.Sub(p.Since) < cluster.CatchUpPeriod {
+		p.Advice = advice.Do("wait if restarted", "If a broker was restarted recently, wait for its replicas to catch up.")
+	}
 	d.explainLag(&p, suspects)
 	d.mentionElection(&p)
 	if i.isCritical() {
@@ -48,20 +52,21 @@ func (d *detector) explainLag(p *finding, suspects cluster.LagSuspects) {
 		}
 	case len(suspects.Followers) > 0:
 		p.Text = "Replicas on " + followers + " are out of sync"
-		if !slices.ContainsFunc(suspects.Followers, func(id int32) bool { return !d.snapshot.History.CatchingUp[id] }) {
-			p.Reason = "the replicas are catching up after a restart"
-			p.Advice = advice.Do("wait for replicas", "Wait for the replicas to catch up. "+
-				"If the number of out-of-sync replicas does not decrease, check the brokers for slow disks, network problems and high load.")
-		}
+		d.explainFollowers(p, suspects.Followers)
 		d.explainThrottle(p)
 	case links != "":
 		p.Text = "Replication is lagging " + links
 		p.Reason = "evenkeel cannot tell whether the cause is the leader, the follower or the network between them"
-		p.Advice = advice.Join(waitIfRestarted, advice.Do("check link", "Otherwise, look for ReplicaFetcher errors in the follower's server.log, "+
-			"and check these brokers for connectivity problems, slow disks and high load."), keepLeader)
+		p.Advice.Add(checkFetchers, advice.Do("check link", "Check these brokers for connectivity problems, slow disks and high load."))
+		// Restarting one follower does not help a leader that has lost several.
+		if len(suspects.Links) == 1 {
+			d.explainStuck(p, []int32{suspects.Links[0].Follower})
+		}
+		p.Advice.Add(keepLeader)
 		return
 	default:
 		p.Text = "Replicas are out of sync"
+		p.Advice.Add(checkFollowers)
 		d.explainThrottle(p)
 	}
 	if links != "" {
@@ -70,10 +75,49 @@ func (d *detector) explainLag(p *finding, suspects cluster.LagSuspects) {
 }
 
 var (
-	waitIfRestarted = advice.Do("wait if restarted", "If a broker was restarted recently, wait for its replicas to catch up.")
-	keepLeader      = advice.DataLoss("keep leader", "The leader may have the only complete copy of the data. "+
+	checkFollowers = advice.Do("check followers", "Check the brokers for slow disks, network problems and high load.")
+	checkFetchers  = advice.Do("check fetchers", "Look in the follower's log (server.log) for ReplicaFetcher threads that have died or cannot reach the leader.")
+	keepLeader     = advice.DataLoss("keep leader", "The leader may have the only complete copy of the data. "+
 		"Do not stop the leader unless evenkeel check --restart reports that it is safe to do so.")
 )
+
+func (d *detector) explainFollowers(p *finding, followers []int32) {
+	unexplained := slices.DeleteFunc(slices.Clone(followers), func(id int32) bool { return d.snapshot.History.CatchingUp[id] })
+	switch {
+	case d.explainStuck(p, followers):
+	case len(unexplained) == 0:
+		p.Reason = "the replicas are catching up after a restart"
+		p.Advice = advice.Do("wait for replicas", "Wait for the replicas to catch up. "+
+			"If the number of out-of-sync replicas does not decrease, check the brokers for slow disks, network problems and high load.")
+	default:
+		p.Advice.Add(checkFetchers, checkFollowers, advice.Do("restart if stuck", "If fetcher threads have died, restart the follower "+
+			"once evenkeel check --restart reports that it is safe to do so."))
+	}
+}
+
+// stuckPeriod covers two readings of a broker's log directories.
+const stuckPeriod = 5 * time.Minute
+
+// explainStuck describes the followers that are making no progress, and reports whether there are any.
+func (d *detector) explainStuck(p *finding, followers []int32) bool {
+	s := d.snapshot
+	stuck := slices.DeleteFunc(slices.Clone(followers), func(id int32) bool {
+		return s.Finished.Sub(cmp.Or(s.History.StuckSince[id], s.Finished)) < stuckPeriod
+	})
+	if len(stuck) == 0 {
+		return false
+	}
+	p.Reason = fmt.Sprintf("replication is stuck on %s: since %s, the out-of-sync replicas have copied nothing, or are complete but stay outside the ISR",
+		cluster.BrokerNames(stuck).Brokers(), inUTC(s.History.StuckSince[stuck[0]]))
+	p.Advice = advice.Join(
+		checkFetchers,
+		d.checkRestart(stuck[0]),
+		advice.Do("restart stuck follower", "Unless the log shows a network or disk problem, restart broker %d.", stuck[0]),
+		advice.Do("check ISR updates", "If the replicas stay out of sync, look for failed ISR updates in the logs of the leader and the controller."),
+		keepLeader,
+	)
+	return true
+}
 
 func (d *detector) blameLeaders(p *finding, leaders []int32) {
 	p.Text = d.snapshot.Broker(leaders[0]).Name() + " has lost its followers"

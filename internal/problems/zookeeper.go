@@ -109,16 +109,33 @@ func (d *detector) checkLeaders() {
 	if e == nil || e.Retired() {
 		return
 	}
-	if n, known := e.Leaders(); known && n > 1 {
-		leaders := d.servers(func(s *cluster.Server) bool { return s.Mode == cluster.ModeLeader || s.Mode == cluster.ModeStandalone })
-		d.add(cluster.Problem{
-			Text:    fmt.Sprintf("ZooKeeper has %d leaders", n),
-			Reason:  "the configured servers belong to different ensembles",
-			Effects: []cluster.Effect{leaders.Effect("each leader may have different data")},
-			Advice: advice.Join(advice.Do("compare ensembles", "Compare the server lists in the ZooKeeper servers' configuration files."),
-				advice.DataLoss("split ensemble", "Back up the data on all servers before you restart or wipe any of them. The ensembles cannot be merged, so you will LOSE the data in one of them.")),
-		})
+	n, known := e.Leaders()
+	if !known || n < 2 {
+		return
 	}
+	leads := func(s *cluster.Server) bool { return s.Mode == cluster.ModeLeader || s.Mode == cluster.ModeStandalone }
+	leaders := d.servers(leads)
+	p := cluster.Problem{
+		Text:    fmt.Sprintf("ZooKeeper has %d leaders", n),
+		Reason:  "the configured servers belong to different ensembles",
+		Effects: []cluster.Effect{leaders.Effect("each leader may have different data")},
+		Advice: advice.Join(
+			advice.Do("check servers", "Check that zookeeper.servers in evenkeel's configuration lists only the servers in Kafka's zookeeper.connect."),
+			advice.Do("compare ensembles", "If it does, compare the server lists in the ZooKeeper servers' configuration files."),
+			advice.DataLoss("split ensemble", "If Kafka has used more than one ensemble, back up the data on all servers before you restart or wipe any of them. "+
+				"Ensembles cannot be merged, so the data in one of them would be LOST."),
+		),
+	}
+	// The servers of an ensemble have the epoch of their leader.
+	odd := d.servers(func(s *cluster.Server) bool {
+		follows := func(f cluster.Server) bool { return f.Mode == cluster.ModeFollower && f.Epoch == s.Epoch }
+		isFollowed := s.Mode == cluster.ModeLeader && slices.ContainsFunc(e.Servers, follows)
+		return leads(s) && !isFollowed
+	})
+	if odd.Count > 0 && odd.Count < leaders.Count {
+		p.Reason = "the configured followers belong to another ensemble than " + odd.Of("server")
+	}
+	d.add(p)
 }
 
 // servers returns the names of the matching ZooKeeper servers.
@@ -157,6 +174,10 @@ func (d *detector) checkVoters(e *cluster.Ensemble, failed failedServers) {
 	serving, known := e.ServingVoters()
 	voters := e.ExpectedVoters()
 	atRisk := quorum && known && voters >= 3 && serving <= voters/2+1
+	// With several leaders, the counts may come from different ensembles.
+	if leaders, _ := e.Leaders(); leaders > 1 && len(failed) == 0 {
+		return
+	}
 	if !atRisk && len(failed) == 0 {
 		return
 	}
@@ -165,6 +186,10 @@ func (d *detector) checkVoters(e *cluster.Ensemble, failed failedServers) {
 		Text:   fmt.Sprintf("Only %d of %d ZooKeeper servers are available", len(e.Servers)-len(failed), len(e.Servers)),
 		Reason: failed.String(),
 		Advice: failed.advice(),
+	}
+	if len(failed) == 0 {
+		p.Text = fmt.Sprintf("Only %d of %d ZooKeeper servers are in sync with the leader", serving, voters)
+		p.Advice = advice.Do("find missing servers", "Find the missing servers in the ensemble's configuration, start them, and add them to zookeeper.servers.")
 	}
 	if len(failed) == 1 {
 		p.Text = "ZooKeeper server " + failed[0].name + " is not available"

@@ -253,3 +253,15 @@ func TestWorstTopicsHaveMostMessages(t *testing.T) {
 		t.Errorf("got %v, want %v", got, want)
 	}
 }
+
+func TestSurvivalSaysWhatWouldHappen(t *testing.T) {
+	single := clustertest.OnBrokers("single", 1, 1)
+	strict := clustertest.OnBrokers("strict", 2, 1, 2)
+	for want, topics := range map[string][]cluster.Topic{
+		"1 topic would go offline":                   {single},
+		"1 topic may reject writes":                  {strict},
+		"2 topics would go offline or reject writes": {single, strict},
+	} {
+		clustertest.Equal(t, "answer", risks.Survive(clustertest.InRacks("--", topics...)).Broker.String(), want)
+	}
+}

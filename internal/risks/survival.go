@@ -33,6 +33,9 @@ type Answer struct {
 	IsTemporary bool `json:"temporary,omitempty"`
 	// Reason is why the verdict is unknown.
 	Reason string `json:"reason,omitempty"`
+
+	// offline counts the Topics that would have a partition without a leader.
+	offline int
 }
 
 // Survive answers for the loss of any broker, and of any rack. It reads all partitions.
@@ -61,7 +64,7 @@ func Survive(s *cluster.Snapshot) (survival Survival) {
 func answer(s *cluster.Snapshot, d domains, risks ...cluster.Risk) *Answer {
 	a := &Answer{Verdict: "yes"}
 	accepted := acceptedTopics(risks)
-	unusableNow := unusableTopics(s)
+	unusableNow, offline := unusableTopics(s)
 	unusable := maps.Clone(unusableNow)
 	maps.DeleteFunc(unusableNow, func(topic string, _ bool) bool { return accepted[topic] })
 	for _, impact := range s.RestartImpacts(d.sets) {
@@ -71,6 +74,9 @@ func answer(s *cluster.Snapshot, d domains, risks ...cluster.Risk) *Answer {
 			if !accepted[name.Topic] && !unusableNow[name.Topic] {
 				added[name.Topic] = true
 			}
+		}
+		for _, name := range slices.Concat(impact.Offline, impact.Unreplicated) {
+			offline[name.Topic] = true
 		}
 		a.WorstCase = max(a.WorstCase, len(unusableNow)+len(added))
 		a.LosesQuorum = a.LosesQuorum || impact.LosesQuorum
@@ -82,8 +88,11 @@ func answer(s *cluster.Snapshot, d domains, risks ...cluster.Risk) *Answer {
 	for topic := range unusable {
 		if accepted[topic] {
 			a.Accepted++
-		} else {
-			a.Topics++
+			continue
+		}
+		a.Topics++
+		if offline[topic] {
+			a.offline++
 		}
 	}
 	if a.Topics > 0 || a.LosesQuorum {
@@ -94,20 +103,23 @@ func answer(s *cluster.Snapshot, d domains, risks ...cluster.Risk) *Answer {
 	return a
 }
 
-// unusableTopics returns the topics with a partition that is already offline or below its minimum ISR.
-func unusableTopics(s *cluster.Snapshot) map[string]bool {
-	unusable := map[string]bool{}
+// unusableTopics returns the topics with a partition that is already offline or below its minimum ISR, and the
+// offline ones alone.
+func unusableTopics(s *cluster.Snapshot) (unusable, offline map[string]bool) {
+	unusable = map[string]bool{}
+	offline = map[string]bool{}
 	metadata, ok := s.Metadata.Get()
 	if !ok || s.Summary == nil || s.Summary.Offline+s.Summary.UnderMinISR == 0 {
-		return unusable
+		return unusable, offline
 	}
 	registered := s.RegisteredBrokers()
 	for t, p := range metadata.Partitions() {
-		if !t.Deleting && p.Health(t.MinISROf(p), registered) <= cluster.PartitionUnderMinISR {
+		if health := p.Health(t.MinISROf(p), registered); !t.Deleting && health <= cluster.PartitionUnderMinISR {
 			unusable[t.Name] = true
+			offline[t.Name] = offline[t.Name] || health == cluster.PartitionOffline
 		}
 	}
-	return unusable
+	return unusable, offline
 }
 
 // acceptedTopics returns the topics that have one of the risks, if all that they have are accepted.
@@ -137,11 +149,16 @@ func isTemporary(s *cluster.Snapshot, d domains, risks []cluster.Risk) bool {
 
 // String returns what the loss would do, such as "3 topics may reject writes". It counts the worst single loss.
 func (a *Answer) String() string {
+	topics := cluster.Plural(cmp.Or(a.WorstCase, a.Topics), "topic", "topics")
 	switch {
 	case a.LosesQuorum:
 		return "the controllers may lose their quorum"
+	case a.offline > 0 && a.offline < a.Topics:
+		return topics + " would go offline or reject writes"
+	case a.offline > 0:
+		return topics + " would go offline"
 	case a.Topics > 0:
-		return cluster.Plural(cmp.Or(a.WorstCase, a.Topics), "topic", "topics") + " may reject writes"
+		return topics + " may reject writes"
 	case a.Verdict != "yes":
 		return "the effect is unknown, because " + a.Reason
 	case a.Accepted > 0:

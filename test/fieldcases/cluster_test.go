@@ -69,7 +69,7 @@ func (c *fakeCluster) startServers(t *testing.T) {
 		up[s] = c.ZooKeeper[name][0].State != "down"
 	}
 	for id, s := range c.brokerServer {
-		up[s] = !slices.Contains([]string{"down", "unreachable", "fenced"}, c.Brokers[id].State)
+		up[s] = c.Brokers[id].Running || !slices.Contains([]string{"down", "unreachable", "fenced"}, c.Brokers[id].State)
 	}
 	c.mu.Unlock()
 	for s, up := range up {
