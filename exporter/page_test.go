@@ -16,6 +16,7 @@ import (
 	"github.com/evenkeel/evenkeel/exporter/snapshottest"
 	"github.com/evenkeel/evenkeel/exporter/watch"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
 	"github.com/evenkeel/evenkeel/internal/problems"
 	"github.com/evenkeel/evenkeel/internal/rebalance"
 )
@@ -128,6 +129,30 @@ func TestPageFoldsStoppedGroups(t *testing.T) {
 	e := newExporter(t, oneCluster, Options{})
 	e.watchers[0].Handle(poll.Result{Snapshot: s})
 	expect(t, e, "/", "<title>1 problem", "3 consumer groups")
+}
+
+// TestCheckReportsParts expects the same problems from evenkeel check.
+func TestPageShowsParts(t *testing.T) {
+	e := newExporter(t, oneCluster, Options{})
+	publish := func(polls ...*cluster.Snapshot) {
+		var tracker problems.Tracker
+		for _, s := range polls {
+			s.Problems, _, _ = tracker.Update(s)
+		}
+		e.watchers[0].Handle(poll.Result{Snapshot: polls[len(polls)-1]})
+	}
+	now := time.Since(clustertest.T0)
+	publish(clustertest.FrozenNode(now))
+	expect(t, e, "/", "<title>1 problem", "problem bad", "!Controller 0")
+	expect(t, e, "/clusters/a/quorum", "Controller 0", "problem warn", "!problem bad", "runbooks/KafkaQuorumAtRisk")
+
+	publish(clustertest.OnePartition(now, "down down up"))
+	expect(t, e, "/", "<title>1 problem", `"tile bad" href="clusters/a/brokers"`, "!more problem")
+	expect(t, e, "/clusters/a/brokers/1", "problem warn", "!problem bad", "runbooks/KafkaBrokerDown")
+
+	// The alert of broker 0 has fired before broker 1 failed.
+	publish(clustertest.OnePartition(now-time.Hour, "down up up"), clustertest.OnePartition(now, "down down up"))
+	expect(t, e, "/", "<title>2 problems", `"state warn">Broker 0`, "KafkaBrokerDown has been firing")
 }
 
 func TestPageShowsOutage(t *testing.T) {

@@ -99,13 +99,7 @@ func (c *current) Class() string {
 
 // Heading returns the state of the cluster in two words.
 func (c *current) Heading() string {
-	n := 0
-	for _, p := range c.problems() {
-		if !p.Part {
-			n++
-		}
-	}
-	if n > 0 {
+	if n := len(c.problems()); n > 0 {
 		return api.Plural(n, "problem")
 	}
 	if c.Class() == classUnknown {

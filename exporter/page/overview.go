@@ -69,8 +69,7 @@ func (o *overviewContent) addProblems(c *current) {
 		switch {
 		case p.Severity == cluster.SeverityInfo:
 			o.Notes = append(o.Notes, p)
-		case p.Part && p.Observed: // the other problem names it
-		case p.Observed && len(o.Problems) < maxCards:
+		case p.Observed && !p.Part && len(o.Problems) < maxCards:
 			o.Problems = append(o.Problems, p)
 		default:
 			o.More = append(o.More, p)
@@ -176,9 +175,9 @@ func (c *current) read(f history.Figure) (value float64, known bool) {
 
 // tileClass returns the class of the problems that a figure counts.
 func (c *current) tileClass(f history.Figure, value float64) string {
-	worst := func(kind cluster.ProblemKind) string {
+	worst := func(kinds ...cluster.ProblemKind) string {
 		for _, p := range c.problems() { // the worst first
-			if p.Key.Kind == kind {
+			if slices.Contains(kinds, p.Key.Kind) {
 				return severityClasses[p.Severity]
 			}
 		}
@@ -186,7 +185,7 @@ func (c *current) tileClass(f history.Figure, value float64) string {
 	}
 	switch {
 	case f == history.BrokersUp:
-		return worst(cluster.KindBroker)
+		return worst(cluster.KindBroker, cluster.KeyBrokersDown.Kind, cluster.KeyUnreachable.Kind)
 	case value == 0:
 		return classPlain
 	case f == history.OfflinePartitions || f == history.UnderMinISRPartitions:

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"log/slog"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -13,6 +14,7 @@ import (
 	"github.com/evenkeel/evenkeel/exporter/snapshottest"
 	"github.com/evenkeel/evenkeel/exporter/state"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/problems"
 	"github.com/evenkeel/evenkeel/internal/rebalance"
@@ -143,24 +145,38 @@ func TestCheckReportsFailedElection(t *testing.T) {
 	snapshottest.Contains(t, check(t, file, false), "orders-3", "why: broker 1 hangs", "EvenkeelElectionFailed")
 }
 
-func TestCheckReportsAlerts(t *testing.T) {
+// TestPageShowsParts expects the same problems on the status page.
+func TestCheckReportsParts(t *testing.T) {
 	t.Parallel()
-	alert := func(name string) []cluster.AlertState {
-		return []cluster.AlertState{{Name: name, Fires: time.Now().Add(8*time.Minute + 30*time.Second)}}
+	severity := regexp.MustCompile(`\b(critical|warning)(?: -|:) (?:Broker|Controller|\d)`)
+	report := func(severities string, polls ...*cluster.Snapshot) string {
+		t.Helper()
+		var tracker problems.Tracker
+		last := polls[len(polls)-1]
+		for _, s := range polls {
+			s.Problems, _, _ = tracker.Update(s)
+		}
+		last.Problems = problems.Fold(last.Problems)
+		r := clusterReport{Cluster: describe(last)}
+		var out strings.Builder
+		if err := r.write(&out, false); err != nil {
+			t.Fatal(err)
+		}
+		var found []string
+		for _, match := range severity.FindAllStringSubmatch(out.String(), -1) {
+			found = append(found, match[1])
+		}
+		clustertest.Equal(t, "severities in "+out.String(), strings.Join(found, " "), severities)
+		return out.String()
 	}
-	r := clusterReport{Cluster: api.Cluster{Troubles: []api.Problem{
-		{Severity: "critical", Alerts: alert("KafkaManyBrokersDown")},
-		{Severity: "critical", Part: true, Alerts: alert("KafkaBrokerDown")},
-		{Severity: "critical", Part: true},
-	}}}
-	var out strings.Builder
-	if err := r.write(&out, colors(false)); err != nil {
-		t.Fatal(err)
-	}
-	snapshottest.Contains(t, out.String(), "alert: KafkaManyBrokersDown fires in 8 min\n", "alert: KafkaBrokerDown fires in 8 min\n")
-	if n := strings.Count(out.String(), "alert:"); n != 2 {
-		t.Errorf("%d alerts, want 2:\n%s", n, &out)
-	}
+	report("critical", clustertest.FrozenNode(0))
+	report("critical", clustertest.OnePartition(0, "down down up"))
+	text := report("critical warning",
+		clustertest.OnePartition(0, "down up up"),
+		clustertest.OnePartition(time.Hour, "down down up"),
+		clustertest.OnePartition(2*time.Hour, "down down up"),
+	)
+	snapshottest.Contains(t, text, "alert: KafkaManyBrokersDown ", "alert: KafkaBrokerDown ")
 }
 
 func TestElectionsReport(t *testing.T) {

@@ -1,5 +1,7 @@
 package cluster
 
+import "slices"
+
 // Verdict is the overall health of a cluster.
 type Verdict uint8
 
@@ -30,7 +32,7 @@ func (v Verdict) Worse(o Verdict) Verdict {
 func (s *Snapshot) Verdict() Verdict {
 	worst := Healthy
 	for _, p := range s.Problems {
-		if p.Severity == SeverityCritical && !p.Visibility && p.Observed {
+		if p.Severity == SeverityCritical && s.isFault(&p) {
 			return Critical
 		}
 		if p.Severity != SeverityInfo {
@@ -41,6 +43,14 @@ func (s *Snapshot) Verdict() Verdict {
 		return Unknown
 	}
 	return worst
+}
+
+// isFault reports whether the poll has shown a problem to be the cluster's own, and not only a limit of evenkeel's view.
+func (s *Snapshot) isFault(p *Problem) bool {
+	if p.Key == KeyUnreachable && p.Visibility {
+		return slices.ContainsFunc(s.Problems, func(part Problem) bool { return part.Part && s.isFault(&part) })
+	}
+	return p.Observed && !p.Visibility
 }
 
 // IsStatusKnown reports whether the poll has read the brokers and the state of all partitions, as far as the release

@@ -119,11 +119,24 @@ func (d *detector) describeShared(groups []stoppedGroup) string {
 // maxFoldedNames limits the groups that one problem names.
 const maxFoldedNames = 10
 
-// Fold returns sorted problems as people read them: groups that stopped together are one problem, with the place and
-// the severity of the worst.
+// isCovered reports whether a problem is a part that adds nothing to the problems that are listed above it.
+func isCovered(p *cluster.Problem, above []cluster.Problem) bool {
+	// A part comes first if its greater problem is still tolerated.
+	if !p.Part || !p.Observed || len(above) == 0 {
+		return false
+	}
+	listed := alertStates(above)
+	return !slices.ContainsFunc(p.ActiveAlerts(), func(a cluster.AlertState) bool { return !listed[AlertKey{a.Name, a.Subject}].Active })
+}
+
+// Fold returns sorted problems as the status page and evenkeel check list them. Covered parts are left out. Groups that
+// stopped together are one problem, with the place and the severity of the worst.
 func Fold(all []cluster.Problem) (folded []cluster.Problem) {
 	groups := map[*cluster.SharedOutage][]string{}
 	for _, p := range all {
+		if isCovered(&p, folded) {
+			continue
+		}
 		if p.Outage != nil {
 			groups[p.Outage] = append(groups[p.Outage], cluster.Printable(p.Subject))
 		}

@@ -220,10 +220,9 @@ func (ps *Tracker) follow(detected *detector) (current, started, resolved []clus
 // resolve returns the problems that were not detected again. It removes those that the snapshot has refuted.
 func (ps *Tracker) resolve(d *detector, now time.Time) (kept, resolved []*finding) {
 	for key, p := range ps.current {
-		if p.Part {
-			if greater := ps.current[p.partOf]; greater != nil && !greater.isTolerated(now) {
-				p.Severity = greater.Severity
-			}
+		// A part keeps the severity of its own alert, but must not make the verdict worse than its greater problem does.
+		if greater := ps.current[p.partOf]; p.Part && greater != nil && !greater.isTolerated(now) {
+			p.Severity = max(p.Severity, greater.Severity)
 		}
 		if p.update == ps.updates {
 			continue

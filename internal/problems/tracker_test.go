@@ -673,10 +673,16 @@ func TestSeveralBrokersDown(t *testing.T) {
 	all := detect(s)[0]
 	clustertest.Equal(t, "text", all.Text, "2 of 2 brokers are down (0, 1)")
 	clustertest.Equal(t, "start broker 1 first", strings.HasPrefix(all.Action, "Start broker 1 first"), true)
-	for _, id := range []int32{0, 1} {
-		p := s.Problem(cluster.BrokerKey(id))
+	// Broker 1 has the last in-sync replica, so its own alert is KafkaOfflinePartitions.
+	for id, severity := range []cluster.Severity{cluster.SeverityWarning, cluster.SeverityCritical} {
+		p := s.Problem(cluster.BrokerKey(int32(id)))
 		clustertest.Equal(t, "part", p.Part, true)
-		clustertest.Equal(t, "severity of a part", p.Severity, all.Severity)
+		clustertest.Equal(t, "severity of a part", p.Severity, severity)
+	}
+	var tracker Tracker
+	for _, at := range []time.Duration{0, time.Hour, 2 * time.Hour} {
+		current, _, _ := tracker.Update(clustertest.NewSnapshot(at, lastIn1, clustertest.Brokers("down down up")...))
+		clustertest.Equal(t, "listed problems", clustertest.Keys(Fold(current)), all.Key.String())
 	}
 	clustertest.Equal(t, "one of them", detect(clustertest.NewSnapshot(0, lastIn1, clustertest.Brokers("up down")...))[0].Part, false)
 }

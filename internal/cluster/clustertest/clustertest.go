@@ -133,3 +133,21 @@ func Brokers(states string) (brokers []cluster.Broker) {
 	}
 	return brokers
 }
+
+// FrozenNode returns three combined KRaft nodes. Node 0 is frozen, and has the only replica of a partition.
+func FrozenNode(at time.Duration) *cluster.Snapshot {
+	brokers := Brokers("fenced up up")
+	brokers[0].Probe = cluster.Probe{Status: cluster.BrokerTimeout}
+	s := NewSnapshot(at, Partitions(Part(0, []int32{0}, cluster.NoLeader, []int32{0})), brokers...)
+	s.Quorum = cluster.NewResult(&cluster.Quorum{Leader: 1, Voters: []cluster.QuorumReplica{
+		{ID: 0, Behind: cluster.AgeOf(time.Minute)},
+		{ID: 1, Behind: cluster.AgeOf(0)},
+		{ID: 2, Behind: cluster.AgeOf(0)},
+	}})
+	return s
+}
+
+// OnePartition returns brokers in the states of [Brokers], with a partition that is only in sync on broker 2.
+func OnePartition(at time.Duration, states string) *cluster.Snapshot {
+	return NewSnapshot(at, Partitions(Part(0, []int32{2, 0, 1}, 2, []int32{2})), Brokers(states)...)
+}
