@@ -59,6 +59,7 @@ func TestPageShowsGroups(t *testing.T) {
 	bad.Members = 3
 	bad.Idle = 1
 	bad.LagTime = cluster.AgeOf(200 * time.Second)
+	bad.Waited = bad.LagTime
 	bad.Verdict.Reason = "<t>, partition 0: it hangs"
 	bad.Clients = []cluster.GroupClient{{ID: "<client>", Host: "10.0.0.1", Assigned: map[string][]int32{"t": {0}}}}
 	quiet := snapshottest.Group("quiet", cluster.StatusStopped, snapshottest.Committed(1, 1, 1))
@@ -102,6 +103,12 @@ func TestPageShowsGroups(t *testing.T) {
 	expect(t, e, "/clusters/a/groups?show=unhealthy", "1 to 2 of 2", "&lt;bad&gt;", "workers")
 	expect(t, e, "/clusters/a/groups/%3Cbad%3E%2F..", "&lt;client&gt;", "10.0.0.1", `<span class="state warn">stalled</span>`, "Why:")
 	expect(t, e, "/clusters/a/groups/%3Cbad%3E%2F..", "quiet:", "console-consumer", `^&lt;bad&gt;/\.\.$`)
+	const link = `<h2><a href="../clusters/a/groups/%3Cbad%3E%2F..">Consumer group`
+	_, overview := fetch(t, e, "GET", "/clusters/a")
+	_, card, _ := strings.Cut(overview, link)
+	card, _, _ = strings.Cut(card, "</article>")
+	clustertest.Equal(t, "times that the linked card states the lag", strings.Count(card, "3 min"), 1)
+	expect(t, e, "/clusters/a/groups/%3Cbad%3E%2F..", "<h2>Consumer group")
 	expect(t, e, "/clusters/a/groups/old", "offsets in ZooKeeper", ">7<")
 	expect(t, e, "/clusters/a/topics/t", "&lt;bad&gt;")
 	if res, text := fetch(t, e, "GET", "/clusters/a/groups/missing"); res.StatusCode != http.StatusNotFound || !strings.Contains(text, "There is no group") {
@@ -121,14 +128,16 @@ func TestPageShowsUnusedGroups(t *testing.T) {
 }
 
 func TestPageFoldsStoppedGroups(t *testing.T) {
-	s := snapshottest.Groups()
+	s := snapshottest.Groups(cluster.Group{Name: "a"})
 	outage := &cluster.SharedOutage{}
 	for _, name := range []string{"a", "b", "c"} {
-		s.Problems = append(s.Problems, cluster.Problem{Key: cluster.GroupKey(name), Severity: cluster.SeverityWarning, Observed: true, Outage: outage})
+		s.Problems = append(s.Problems, cluster.Problem{
+			Key: cluster.GroupKey(name), Subject: name, Severity: cluster.SeverityWarning, Observed: true, Outage: outage,
+		})
 	}
 	e := newExporter(t, oneCluster, Options{})
 	e.watchers[0].Handle(poll.Result{Snapshot: s})
-	expect(t, e, "/", "<title>1 problem", "3 consumer groups")
+	expect(t, e, "/", "<title>1 problem", "<h2>3 consumer groups")
 }
 
 // TestCheckReportsParts expects the same problems from evenkeel check.
@@ -359,17 +368,18 @@ func lateGroup(name string) cluster.Group {
 	g := snapshottest.Group(name, cluster.StatusStalled, snapshottest.Committed(1))
 	g.LateSince = time.Now().Add(-46 * time.Second)
 	g.LagTime = cluster.AgeOf(18 * time.Hour)
+	g.Waited = g.LagTime
 	return g
 }
 
-func TestPageHeadsLateGroupWithItsLag(t *testing.T) {
+func TestPageShowsTimeLagOfLateGroup(t *testing.T) {
 	s := snapshottest.Groups(lateGroup("g"))
 	s.Problems, _, _ = new(problems.Tracker).Update(s)
 	s.Problems = slices.DeleteFunc(s.Problems, func(p cluster.Problem) bool { return p.Key.Kind != cluster.KindGroup })
 	e := newExporter(t, twoClusters, Options{})
 	e.watchers[0].Handle(poll.Result{Snapshot: s})
 	for _, page := range []string{"/", "/clusters/a", "/clusters/a/groups/g"} {
-		expect(t, e, page, "(18 h behind, noticed at ", "!for 46 s")
+		expect(t, e, page, "has been waiting 18 h", "!18 h behind", "!for 46 s")
 	}
 }
 

@@ -16,20 +16,11 @@ import (
 type problemCard struct {
 	cluster.Problem
 	Class   string
-	Effects []effect
+	Group   string // path of the group's page; empty for other problems
 	Outlook string // whether and when an election ends the problem
 	Runbook string // relative to /; empty if there is none
 	Firing  string // when its alert fires; empty if it causes none
 }
-
-type effect struct {
-	Text  string
-	Names []link
-	More  int
-}
-
-// link is a name with a path; the path may be empty.
-type link struct{ Text, Path string }
 
 func (c *current) problemCard(p *cluster.Problem) problemCard {
 	card := problemCard{
@@ -43,35 +34,33 @@ func (c *current) problemCard(p *cluster.Problem) problemCard {
 	if !p.Observed {
 		card.Class = classUnknown
 	}
-	for _, e := range p.Effects {
-		out := effect{Text: e.Text, More: e.More}
-		for _, name := range e.Names {
-			out.Names = append(out.Names, link{name, c.pathOf(name)})
-		}
-		card.Effects = append(card.Effects, out)
+	if p.Key.Kind == cluster.KindGroup && cluster.JudgedGroup(c.Snapshot, p.Subject) != nil {
+		card.Group = "/groups/" + url.PathEscape(p.Subject)
 	}
 	return card
 }
 
-// Lateness replaces the duration in the heading of a late group, which would be mistaken for its lag. It is empty for
-// other problems.
-func (c *current) Lateness(p cluster.Problem) string {
-	if !problems.IsLateGroup(&p) || !p.Observed {
-		return ""
+// Since says since when there is a problem. It is empty if that is unknown.
+func (c *current) Since(p cluster.Problem) string {
+	since := "since " + dated(p.Since, c.Now) + " UTC"
+	if p.OrEarlier {
+		since += " or earlier"
 	}
-	noticed := "noticed at " + dated(p.Since, c.Now) + " UTC"
-	switch g := cluster.JudgedGroup(c.Snapshot, p.Key.Subject); {
-	case g != nil && g.LagTime.Known():
-		return cluster.Duration(g.LagTime.Duration()) + " behind, " + noticed
-	case g != nil && g.Waited.Known():
-		return "at least " + cluster.Duration(g.Waited.Duration()) + " behind, " + noticed
+	switch {
+	case p.Since.IsZero():
+		return ""
+	case !p.Observed:
+		return since + "; not checked in the last poll"
+	case problems.IsLateGroup(&p):
+		// A duration would be mistaken for the group's lag.
+		return since
 	default:
-		return noticed
+		return "for " + api.FormatAge(p.Since, c.Now) + ", " + since
 	}
 }
 
-// pathOf returns the path of a topic, partition or group.
-func (c *current) pathOf(name string) string {
+// PathOf returns the path of a topic, partition or group, or "" if it has no page.
+func (c *current) PathOf(name string) string {
 	metadata, _ := c.Snapshot.Metadata.Get()
 	if metadata == nil {
 		return ""
@@ -84,11 +73,8 @@ func (c *current) pathOf(name string) string {
 			return "/topics/" + url.PathEscape(name[:i])
 		}
 	}
-	groups, _ := c.Snapshot.Groups.Get()
-	for i := range groupsOf(groups) {
-		if groups.Groups[i].Name == name {
-			return "/groups/" + url.PathEscape(name)
-		}
+	if cluster.JudgedGroup(c.Snapshot, name) != nil {
+		return "/groups/" + url.PathEscape(name)
 	}
 	return ""
 }

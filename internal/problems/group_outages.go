@@ -148,6 +148,7 @@ func Fold(all []cluster.Problem) (folded []cluster.Problem) {
 		p := &folded[i]
 		if n := len(groups[p.Outage]); n > 1 {
 			listed := cluster.Names{First: groups[p.Outage][:min(n, maxFoldedNames)], Count: n}
+			p.Subject = ""
 			p.Text = cluster.Count(n) + " consumer groups stopped together"
 			p.Reason = p.Outage.Reason
 			p.Effects = []cluster.Effect{listed.Effect("messages are waiting for each of these groups")}

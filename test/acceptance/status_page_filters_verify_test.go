@@ -75,7 +75,7 @@ func TestStatusPageFilters(t *testing.T) {
 
 func viewTeamPages(b *tab, url string) {
 	for _, page := range []struct{ name, path, want string }{
-		{"overview", "?owner=payments", "behind, noticed at"},
+		{"overview", "?owner=payments", "is lagging"},
 		{"groups", "/groups?owner=payments", "payments-api"},
 		{"unknown-owner", "/groups?owner=paymnets", "no owner named"},
 		{"unused", "/topics?owner=payments&show=unused", "payments.legacy"},
