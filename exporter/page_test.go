@@ -42,11 +42,13 @@ func TestPageShowsLastKnownValues(t *testing.T) {
 		Groups:        cluster.FailedResult[*cluster.Groups](cluster.ErrDepends),
 		Outcomes:      map[cluster.Source]cluster.Outcome{cluster.SourcePartitions: {Err: err}, cluster.SourceGroups: {Err: cluster.ErrDepends}},
 	}
+	blind.Outcomes[cluster.SourceProbes] = cluster.Outcome{Faults: []cluster.Fault{{Target: "broker 0", Reason: "refused"}}}
 	w.Handle(poll.Result{Snapshot: blind})
 	expect(t, e, "/", `<strong>unknown</strong> <small>was 0 at `+known.Format("15:04"), `class="health unknown"`, "!No problems")
 	expect(t, e, "/clusters/a/topics", "Last known values, from "+known.Format("15:04:05")+" UTC: no broker answers.", `class="old"`, `/topics/t">t</a>`)
 	expect(t, e, "/clusters/a/topics/t", "Last known values", "Partitions")
 	expect(t, e, "/clusters/a/groups", "Last known values")
+	expect(t, e, "/clusters/a/history", "broker states: broker 0: refused", "!probe")
 	old := *blind
 	old.Finished = now.Add(-time.Hour)
 	w.Publish(&watch.Published{Snapshot: &old})

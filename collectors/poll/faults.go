@@ -9,6 +9,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/kafka"
 	"github.com/evenkeel/evenkeel/internal/panics"
+	"github.com/evenkeel/evenkeel/internal/problems"
 )
 
 // brokerFault returns the fault of a broker. The target must not vary between polls, since it
@@ -29,7 +30,7 @@ func nodeFault(n kafka.Node, err error) cluster.Fault {
 func panicked(v any) error { return fmt.Errorf("%w: %v", panics.Err, v) }
 
 func dependsOn(source cluster.Source) error {
-	return fmt.Errorf("%w (%s)", cluster.ErrDepends, source)
+	return fmt.Errorf("%w (%s)", cluster.ErrDepends, problems.SourceName(source))
 }
 
 // Retriable errors are part of normal transitions: a leader was just elected, a coordinator is

@@ -69,9 +69,9 @@ func (c *current) problems() []cluster.Problem {
 // Path returns the path of the overview, relative to /. It is also the prefix of the other views.
 func (c *current) Path() string { return "clusters/" + url.PathEscape(c.Name) }
 
-// Size returns the size of the cluster in a line, "" if there is no current snapshot.
+// Size returns the size of the cluster in a line, "" if no broker is known.
 func (c *current) Size() string {
-	if c.Snapshot == nil {
+	if c.Snapshot == nil || len(c.Snapshot.Brokers) == 0 {
 		return ""
 	}
 	return problems.Overview(c.Snapshot)

@@ -49,7 +49,7 @@ var templateFuncs = template.FuncMap{
 		if seconds == nil {
 			return dash
 		}
-		return formatShort(1000**seconds) + " ms"
+		return formatMillis(1000 * *seconds)
 	},
 	"iso":      func(t time.Time) string { return t.UTC().Format(time.RFC3339) },
 	"age":      api.FormatSeconds,
@@ -107,6 +107,14 @@ func formatRate(perSecond float64) string {
 	default:
 		return formatShort(perSecond) + "/s"
 	}
+}
+
+// formatMillis formats milliseconds, such as "12 ms" or "1.3 s".
+func formatMillis(ms float64) string {
+	if ms >= 999.5 {
+		return formatShort(ms/1000) + " s"
+	}
+	return formatShort(ms) + " ms"
 }
 
 // formatShort formats a number with at most three significant digits, such as "4.1 k".

@@ -20,6 +20,8 @@ func TestFormat(t *testing.T) {
 		{formatShort(999.7), "1.0 k"},
 		{formatShort(4113), "4.1 k"},
 		{formatShort(2.5e6), "2.5 M"},
+		{formatMillis(999), "999 ms"},
+		{formatMillis(1300), "1.3 s"},
 		{formatRate(0), "0/s"},
 		{formatRate(0.01), "< 0.1/s"},
 		{formatRate(5e12), "5 T/s"},

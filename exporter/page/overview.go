@@ -108,13 +108,7 @@ var (
 	}
 	otherTiles = []figure{
 		{history.LagSeconds, "Oldest unread message", "/groups?sort=behind", false, func(v float64) string { return api.FormatSeconds(&v) }},
-		{
-			history.ResponseMillis,
-			"Slowest broker response",
-			"/brokers?sort=response",
-			false,
-			func(v float64) string { return formatShort(v) + " ms" },
-		},
+		{history.ResponseMillis, "Slowest broker response", "/brokers?sort=response", false, formatMillis},
 		notPreferred,
 	}
 	notPreferred = figure{history.NotPreferredPartitions, "Not on preferred leader", "/elections", false, formatWhole}

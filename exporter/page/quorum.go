@@ -26,13 +26,16 @@ type serverRow struct {
 	State, Class string
 }
 
-// Stat returns a statistic with its unit, dash if the server does not report it.
-func (s serverRow) Stat(name, unit string) string {
+// Stat returns a statistic, or dash if the server does not report it.
+func (s serverRow) Stat(name string) string {
 	value, ok := s.Stats[name]
 	if !ok {
 		return dash
 	}
-	return formatShort(value) + unit
+	if name == "zk_avg_latency" {
+		return formatMillis(value)
+	}
+	return formatShort(value)
 }
 
 // nodeRow is a node of the KRaft quorum.

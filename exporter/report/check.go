@@ -236,7 +236,8 @@ func (r *clusterReport) write(out io.Writer, color colors) error {
 		fmt.Fprintf(&b, "  %s: %s\n", color.verdict(p.Severity), headline(p))
 		writeDetails(&b, p)
 	}
-	if overview != "" {
+	// Without any broker, the overview would only say "Kafka".
+	if overview != "" && len(r.Brokers) > 0 {
 		fmt.Fprintf(&b, "  %s\n", overview)
 	}
 	// If neither partitions nor groups are known, the problems already say why.

@@ -39,6 +39,7 @@ func TestCheckUnreachableCluster(t *testing.T) {
 		t.Errorf("%v, %v, want unknown", verdict, err)
 	}
 	snapshottest.Contains(t, out.String(), "cluster a: unknown - evenkeel cannot reach ZooKeeper\n", "127.0.0.1:1", "!cluster b")
+	snapshottest.Contains(t, out.String(), "!\n  Kafka")
 	opts.Clusters = []string{"zzz"}
 	if _, err := Check(t.Context(), cfg, opts); err == nil || !strings.Contains(err.Error(), `"zzz"`) {
 		t.Errorf("unknown cluster: got error %v", err)

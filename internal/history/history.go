@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/problems"
 )
 
 // Limits of the history.
@@ -79,9 +80,9 @@ func failures(s *cluster.Snapshot) (failed []string) {
 	for _, source := range cluster.Sources {
 		switch o := s.Outcomes[source]; {
 		case o.Err != nil:
-			failed = append(failed, shorten(string(source)+": "+o.Err.Error()))
+			failed = append(failed, shorten(problems.SourceName(source)+": "+o.Err.Error()))
 		case len(o.Faults) > 0:
-			text := string(source) + ": " + o.Faults[0].Target + ": " + o.Faults[0].Reason
+			text := problems.SourceName(source) + ": " + o.Faults[0].Target + ": " + o.Faults[0].Reason
 			if len(o.Faults) > 1 {
 				text += " and more"
 			}

@@ -173,6 +173,9 @@ var sources = map[cluster.Source]struct {
 
 var checkError = advice.Do("check error", "Check the error message for the cause. See docs/troubleshooting.md for help.")
 
+// SourceName returns what people call a source.
+func SourceName(source cluster.Source) string { return sources[source].name }
+
 func (d *detector) addSourceFailed(source cluster.Source, err error) {
 	p := finding{tolerated: retryPeriod, Problem: cluster.Problem{
 		Key: cluster.ProblemKey{Subject: string(source)}, Subject: sources[source].collector, Visibility: true,

@@ -149,13 +149,17 @@ func (b *tab) setDarkMode(on bool) {
 	b.run(command(emulation.SetEmulatedMedia, emulation.SetEmulatedMediaParams{Features: features}))
 }
 
-// checkWidth checks that the page needs no horizontal scrolling.
+// checkWidth checks that the page needs no horizontal scrolling, and that the titles of the tiles fit.
 func (b *tab) checkWidth() {
 	b.t.Helper()
 	wide := evaluate[int](b, "document.documentElement.scrollWidth")
 	seen := evaluate[int](b, "document.documentElement.clientWidth")
 	if wide > seen {
 		b.t.Errorf("%s: the page is %d pixels wide, the window %d", b.name, wide, seen)
+	}
+	const cutOff = `[...document.querySelectorAll('.tile span')].filter((e) => e.scrollWidth > e.clientWidth).map((e) => e.textContent).join()`
+	if titles := evaluate[string](b, cutOff); titles != "" {
+		b.t.Errorf("%s: too wide for their tiles: %s", b.name, titles)
 	}
 }
 
