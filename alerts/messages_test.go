@@ -73,7 +73,7 @@ func TestAlertmanagerMessages(t *testing.T) {
 			got := deliver("[FIRING]", alert)
 			t.Log(got)
 			snapshottest.Contains(t, got, test.want...)
-			snapshottest.Contains(t, got, "\nWhy: no members\n", "\nEffects: 7 messages", "http://localhost/runbook")
+			snapshottest.Contains(t, got, "\nWhy: no members\n", "\nEffect: 7 messages", "http://localhost/runbook")
 
 			alert.EndsAt = time.Now()
 			snapshottest.Contains(t, deliver("[RESOLVED]", alert), "Resolved: ", "!Why:")
@@ -91,6 +91,51 @@ func TestAlertmanagerMessages(t *testing.T) {
 				t.Errorf("want ten of the alerts in %s", got)
 			}
 		})
+	}
+}
+
+// TestSlackMessageSize checks that Slack, which cuts a text at about 8,000 bytes, cuts neither an action nor the pointer
+// to Alertmanager.
+func TestSlackMessageSize(t *testing.T) {
+	deliver := startReceiver(t, "../deploy/alertmanager.yml", "chat")
+	for _, test := range []struct {
+		name, filler        string
+		alerts, size, named int
+	}{
+		{name: "usual", filler: "x", alerts: 10, size: 140, named: 10},
+		{name: "one", filler: "x", alerts: 1, size: 1000, named: 1},
+		{name: "longest", filler: "x", alerts: 10, size: 1000, named: 1},
+		{name: "escaped", filler: "&", alerts: 10, size: 1000, named: 1},
+	} {
+		pad := func(text string) string { return text + strings.Repeat(test.filler, test.size-len(text)) }
+		action := pad("Stop it.\nWarning: data loss.\nRun: a ")[:test.size-3] + "end"
+		var alerts []postedAlert
+		for i := range test.alerts {
+			alert := laggingAlert(fmt.Sprint(test.name, i))
+			alert.Labels["alertname"] = test.name
+			for name := range alert.Annotations {
+				alert.Annotations[name] = pad(name + "=")
+			}
+			alert.Annotations["summary"] = test.name
+			alert.Annotations["action"] = action
+			alerts = append(alerts, alert)
+		}
+		title := fmt.Sprintf("[FIRING:%d] %s", test.alerts, test.name)
+		_, text, _ := strings.Cut(deliver(strings.Replace(title, ":1]", "]", 1), alerts...), " text:")
+		text, _, _ = strings.Cut(text, " title:")
+		if len(text) > 7500 {
+			t.Errorf("%s: the text has %d bytes", test.name, len(text))
+		}
+		if n := strings.Count(text, "problem="); n < test.named {
+			t.Errorf("%s: %d alerts are named, want %d", test.name, n, test.named)
+		}
+		actions := strings.Count(text, strings.ReplaceAll(action, "&", "&amp;"))
+		if actions != strings.Count(text, "Do: ") || actions == 0 && test.filler == "x" {
+			t.Errorf("%s: an action is missing or incomplete in %s", test.name, text)
+		}
+		if hasPointer := strings.Contains(text, "See Alertmanager"); hasPointer != (actions < test.alerts) {
+			t.Errorf("%s: %d of %d actions, pointer: %v", test.name, actions, test.alerts, hasPointer)
+		}
 	}
 }
 

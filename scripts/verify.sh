@@ -67,7 +67,7 @@ part() {
 	months) tests ./collectors/poll '^(TestMonths|TestMemoryOfManyGroups|TestUpgradeKeepsRhythms)$' ;;
 	fleet) FLEET=$fleet tests ./collectors/poll '^TestFleet$' ;;
 	lives) go test -count 1 -timeout $timeout -v -run '^TestSeeds$' ./test/lives -seeds $lives ;;
-	rules) tests ./alerts '^Test(Promtool|RulesInPrometheus|CompatValues|AlertmanagerExamples|AlertmanagerMessages)$' ;;
+	rules) tests ./alerts '^Test(Promtool|RulesInPrometheus|CompatValues|AlertmanagerExamples|AlertmanagerMessages|SlackMessageSize)$' ;;
 	demands) tests ./test/lives '^TestDisabledAlerts$' ;;
 	model) tests ./internal/rebalance '^Test(Model|Mutants)$' ;;
 	races) go test -race -timeout $timeout ./... ;; # all packages and simulations, unlike make race
