@@ -35,8 +35,14 @@ type panel struct {
 		}
 	}
 	FieldConfig struct {
-		Defaults  struct{ Unit, NoValue string }
-		Overrides []struct{ Matcher struct{ Options string } }
+		Defaults struct {
+			Unit, NoValue        string
+			Thresholds, Mappings any
+		}
+		Overrides []struct {
+			Matcher    struct{ Options string }
+			Properties any
+		}
 	}
 }
 
@@ -83,6 +89,32 @@ func TestPanels(t *testing.T) {
 			if p.Type == "table" {
 				for _, problem := range checkColumns(p) {
 					t.Errorf("%s: %s: %s", file, p.Title, problem)
+				}
+			}
+		}
+	}
+}
+
+// Red is for what triggers a critical alert by default.
+func TestOnlyCriticalStatesAreRed(t *testing.T) {
+	critical := []string{"Problems", "State", "Clusters", "State of the clusters", "Offline partitions", "Below min ISR", "Quorum", "Topics"}
+	for file, d := range load(t) {
+		for _, p := range d.Panels {
+			if strings.Contains(fmt.Sprint(p.FieldConfig), "color:red") && !slices.Contains(critical, p.Title) {
+				t.Errorf("%s: %s shows a warning in red", file, p.Title)
+			}
+		}
+	}
+}
+
+// The columns have the same labels as on the status page.
+func TestLabels(t *testing.T) {
+	want := map[string][]string{"Problems": {":Why", ":Do"}, "Groups": {":Time lag"}}
+	for file, d := range load(t) {
+		for _, p := range d.Panels {
+			for _, label := range want[p.Title] {
+				if p.Type == "table" && !strings.Contains(fmt.Sprint(p.Transformations), label) {
+					t.Errorf("%s: %s has no column %s", file, p.Title, label)
 				}
 			}
 		}

@@ -90,6 +90,8 @@ func TestPageShowsGroups(t *testing.T) {
 		"&lt;bad&gt;/..</a>",
 		`<span class="state warn">stalled</span>`,
 		"3 (1 idle)",
+		">Time lag<",
+		">Why<",
 		"3 min",
 		"&lt;t&gt;, partition 0: it hangs",
 		`<span class="state unknown">stopped (quiet)</span>`,

@@ -7,12 +7,12 @@ import (
 )
 
 var brokerColors = colors(map[string]string{
-	"alive": green, "unregistered": red, "fenced": orange, "unresolvable": red, "refused": red, "timeout": red,
-	"tls_error": red, "auth_error": red, "protocol_error": red, "unknown": grey,
+	"alive": green, "unregistered": orange, "fenced": orange, "unresolvable": orange, "refused": orange, "timeout": orange,
+	"tls_error": orange, "auth_error": orange, "protocol_error": orange, "unknown": grey,
 })
 
 func cluster() *dashboard.DashboardBuilder {
-	problem := colors(map[string]string{"1": red})
+	problem := colors(map[string]string{"1": orange})
 	return withHealth(newBoard("cluster", "Kafka: cluster", "What is wrong with a cluster, and which broker is causing it.", false).
 		WithPanel(tile(
 			"State",
@@ -85,7 +85,7 @@ func cluster() *dashboard.DashboardBuilder {
 				"Collectors",
 				"Whether evenkeel could read the data. Good: all the time."+runbook("EvenkeelCollectorFailing"),
 				"unknown",
-				mappings([]state{{"ok", green, ""}, {"failed", red, ""}}),
+				mappings([]state{{"ok", green, ""}, {"failed", orange, ""}}),
 				"{{collector}}",
 				`max by (collector) (evenkeel_collector_success{})`,
 			)).

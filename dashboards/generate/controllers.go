@@ -17,7 +17,7 @@ func kraft(metric string) string {
 // serverStates are the modes of ZooKeeper servers and the roles of KRaft controllers.
 var serverStates = func() (all []state) {
 	for _, s := range []struct{ mode, color string }{
-		{"unreachable", red}, {"not_serving", red}, {"read_only", orange}, {"unknown", grey}, {"shared", "blue"},
+		{"unreachable", orange}, {"not_serving", orange}, {"read_only", orange}, {"unknown", grey}, {"shared", "blue"},
 		{"standalone", green}, {"observer", "purple"}, {"follower", "blue"}, {"leader", green},
 	} {
 		all = append(all, state{s.mode, s.color, `max by (server) (` + zooKeeper(`zk_server_mode{mode="`+s.mode+`"}`) + `) == 1`})
@@ -40,7 +40,7 @@ func controllers() *dashboard.DashboardBuilder {
 		WithPanel(tile(
 			"Servers down",
 			"ZooKeeper servers that are not responding, or KRaft controllers that are not following the leader. Good: 0."+runbook("ZooKeeperQuorumAtRisk"),
-			red,
+			orange,
 			`count(max by (zk_server) (zk_up{}) == 0) or 0 * count(zk_up{}) or count(`+behind+`) or 0 * max(kafka_quorum_voters{})`,
 		).Span(8)).
 		WithPanel(tile(

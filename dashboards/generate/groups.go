@@ -2,11 +2,12 @@ package main
 
 import (
 	"github.com/grafana/grafana-foundation-sdk/go/dashboard"
+	"github.com/grafana/grafana-foundation-sdk/go/stat"
 	"github.com/grafana/grafana-foundation-sdk/go/table"
 )
 
 var groupColors = colors(map[string]string{
-	"stopped": red, "stalled": red, "blocked_by_transaction": red, "ahead_of_log": orange, "rewound": orange, "members_missing": orange,
+	"stopped": orange, "stalled": orange, "blocked_by_transaction": orange, "ahead_of_log": orange, "rewound": orange, "members_missing": orange,
 	"slow": yellow, "catching_up": yellow, "unknown": grey, "ok": green,
 })
 
@@ -26,8 +27,9 @@ func consumed(label string) string {
 
 func groups() *dashboard.DashboardBuilder {
 	count := func(groups string) string { return "count(" + groups + ")\nor sum(" + noGroups + ")" }
-	inStatus := func(status string) string {
-		return count(`max by (consumergroup) (kafka_consumergroup_status{consumergroup=~"$consumergroup",status="` + status + `"}) == 1`)
+	statusTile := func(title, status, description string) *stat.PanelBuilder {
+		inStatus := `max by (consumergroup) (kafka_consumergroup_status{consumergroup=~"$consumergroup",status="` + status + `"}) == 1`
+		return tile(title, description+runbook("KafkaConsumerGroupLagging"), orange, count(inStatus))
 	}
 	return newBoard("groups", "Kafka: consumer groups", "Which groups are lagging, and why.", false).
 		WithVariable(ownerVariable("consumergroup")).
@@ -49,28 +51,13 @@ func groups() *dashboard.DashboardBuilder {
 			orange,
 			count(ofObjective+" > 1"),
 		)).
-		WithPanel(tile(
-			"Stalled",
-			"Members are connected, but are not committing although messages are waiting. Good: 0."+runbook("KafkaConsumerGroupLagging"),
-			red,
-			inStatus("stalled"),
-		)).
-		WithPanel(tile(
-			"Stopped",
-			"No members, and messages are waiting. Good: 0, except for groups that run intermittently."+runbook("KafkaConsumerGroupLagging"),
-			orange,
-			inStatus("stopped"),
-		)).
-		WithPanel(tile(
-			"Blocked by a transaction",
-			"An open transaction is blocking all new messages. Good: 0."+runbook("KafkaConsumerGroupLagging"),
-			red,
-			inStatus("blocked_by_transaction"),
-		)).
+		WithPanel(statusTile("Stalled", "stalled", "Members are connected, but are not committing although messages are waiting. Good: 0.")).
+		WithPanel(statusTile("Stopped", "stopped", "No members, and messages are waiting. Good: 0, except for groups that run intermittently.")).
+		WithPanel(statusTile("Blocked by a transaction", "blocked_by_transaction", "An open transaction is blocking all new messages. Good: 0.")).
 		WithPanel(tile(
 			"Messages lost",
 			"Messages deleted before a group consumed them, in the selected time range. Good: 0."+runbook("KafkaConsumerGroupLostMessages"),
-			red,
+			orange,
 			`sum(max by (consumergroup, topic) (increase(kafka_consumergroup_lost_messages_total{consumergroup=~"$consumergroup"}[$__range])))`,
 		)).
 		WithPanel(groupTable().Height(12)).
@@ -107,7 +94,7 @@ func groupTable() *table.PanelBuilder {
 			config: append(unit("percentunit"), dashboard.DynamicConfigValue{Id: "decimals", Value: 0}),
 		},
 		column{
-			header: "Lag in time",
+			header: "Time lag",
 			expr:   `max by (consumergroup) (kafka_consumergroup_max_lag_seconds{consumergroup=~"$consumergroup"})`,
 			config: unit("s"),
 		},

@@ -57,7 +57,7 @@ func withHealth(board *dashboard.DashboardBuilder) *dashboard.DashboardBuilder {
 		WithPanel(tile(
 			"Brokers down",
 			"Brokers that are not registered or not responding. Good: 0."+runbook("KafkaBrokerDown"),
-			red,
+			orange,
 			total(brokersDown),
 		)).
 		WithPanel(tile(

@@ -95,8 +95,8 @@ func problemTable(severalClusters bool) *table.PanelBuilder {
 			{Id: "custom.align", Value: "left"},
 			width(85),
 		}},
-		{header: "Cause", label: "reason", config: wrapped()},
-		{header: "Action", label: "action", config: wrapped()},
+		{header: "Why", label: "reason", config: wrapped()},
+		{header: "Do", label: "action", config: wrapped()},
 		{header: "Runbook", label: "alert", config: []dashboard.DynamicConfigValue{
 			{Id: "links", Value: []map[string]any{{"title": "Runbook", "url": runbookURL("${__value.raw}"), "targetBlank": true}}},
 			width(240),

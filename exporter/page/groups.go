@@ -116,8 +116,8 @@ func (g groupRow) LagText() string {
 	return formatOptional(g.Lag)
 }
 
-// BehindText returns the age of the oldest message that waits for the group.
-func (g groupRow) BehindText() string {
+// TimeLagText returns the age of the oldest message that waits for the group.
+func (g groupRow) TimeLagText() string {
 	if g.NoOffsets {
 		return dash
 	}

@@ -107,7 +107,7 @@ var (
 		{history.MessagesPerSecond, "Messages in", "/topics?sort=rate", false, formatRate},
 	}
 	otherTiles = []figure{
-		{history.LagSeconds, "Oldest unread message", "/groups?sort=behind", false, func(v float64) string { return api.FormatSeconds(&v) }},
+		{history.LagSeconds, "Highest time lag", "/groups?sort=behind", false, func(v float64) string { return api.FormatSeconds(&v) }},
 		{history.ResponseMillis, "Slowest broker response", "/brokers?sort=response", false, formatMillis},
 		notPreferred,
 	}

@@ -278,7 +278,7 @@ func writeDetails(b *strings.Builder, p *api.Problem) {
 		return
 	}
 	for _, effect := range p.Effects[min(1, len(p.Effects)):] {
-		line("also: ", effect)
+		line("effect: ", effect)
 	}
 	if !p.Seen {
 		line("", "as recorded in the state file; this poll could not check it")

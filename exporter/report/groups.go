@@ -159,7 +159,7 @@ func describeGroup(g *api.GroupSummary) string {
 		parts = append(parts, api.Plural(int(*g.Lag), "uncommitted message"))
 	}
 	if g.MaxLagSeconds != nil {
-		parts = append(parts, api.FormatSeconds(g.MaxLagSeconds)+" behind")
+		parts = append(parts, "time lag "+api.FormatSeconds(g.MaxLagSeconds))
 	}
 	switch {
 	case g.Members == nil:
