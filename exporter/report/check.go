@@ -219,14 +219,13 @@ func (r *clusterReport) write(out io.Writer, color colors) error {
 	var b strings.Builder
 	fmt.Fprintf(&b, "cluster %s: %s", r.Name, color.verdict(r.Verdict))
 	problems := r.Troubles
-	overview := r.Overview
-	if len(problems) > 0 && problems[0].Severity != cluster.SeverityInfo.String() {
+	hasHeadline := len(problems) > 0 && problems[0].Severity != cluster.SeverityInfo.String()
+	if hasHeadline {
 		fmt.Fprintf(&b, " - %s\n", headline(&problems[0]))
 		writeDetails(&b, &problems[0])
 		problems = problems[1:]
 	} else {
-		fmt.Fprintf(&b, " - %s\n", overview)
-		overview = ""
+		fmt.Fprintf(&b, " - %s\n", r.Overview)
 	}
 	for i := range problems {
 		p := &problems[i]
@@ -237,8 +236,8 @@ func (r *clusterReport) write(out io.Writer, color colors) error {
 		writeDetails(&b, p)
 	}
 	// Without any broker, the overview would only say "Kafka".
-	if overview != "" && len(r.Brokers) > 0 {
-		fmt.Fprintf(&b, "  %s\n", overview)
+	if hasHeadline && len(r.Brokers) > 0 {
+		fmt.Fprintf(&b, "  %s\n", r.Overview)
 	}
 	// If neither partitions nor groups are known, the problems already say why.
 	if r.Summary != nil || r.Groups.groupCounts != nil {

@@ -3,7 +3,6 @@ package report
 import (
 	"fmt"
 	"strings"
-	"text/tabwriter"
 
 	"github.com/evenkeel/evenkeel/exporter/api"
 	"github.com/evenkeel/evenkeel/internal/cluster"
@@ -131,22 +130,17 @@ func (r *groupsReport) lines() []string {
 	for _, text := range r.Missing {
 		lines = append(lines, "  "+text)
 	}
-	lines = append(lines, groupTable(r.Attention)...)
+	var rows [][]string
+	for _, g := range r.Attention {
+		rows = append(rows, []string{g.Group, describeGroup(&g)})
+	}
+	for row := range strings.Lines(formatTable(rows)) {
+		lines = append(lines, "  "+strings.TrimSuffix(row, "\n"))
+	}
 	if r.More > 0 {
 		lines = append(lines, fmt.Sprintf("  and %s more", cluster.Count(r.More)))
 	}
 	return lines
-}
-
-func groupTable(groups []api.GroupSummary) []string {
-	var b strings.Builder
-	w := tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0)
-	for i := range groups {
-		fmt.Fprintf(w, "  %s\t%s\n", cluster.Printable(groups[i].Group), describeGroup(&groups[i]))
-	}
-	_ = w.Flush() // a strings.Builder does not fail
-	lines := strings.Split(b.String(), "\n")
-	return lines[:len(lines)-1]
 }
 
 // describeGroup describes a group by what is known after one poll.

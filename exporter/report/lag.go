@@ -12,7 +12,6 @@ import (
 	"strconv"
 	"strings"
 	"sync"
-	"text/tabwriter"
 	"time"
 
 	"github.com/evenkeel/evenkeel/collectors/poll"
@@ -198,20 +197,12 @@ func (o LagOptions) write(groups []api.GroupLag, showCluster bool) error {
 	if o.Group != "" {
 		rows = partitionRows(groups)
 	}
-	var text strings.Builder
-	table := tabwriter.NewWriter(&text, 0, 0, 2, ' ', 0)
-	for _, row := range rows {
-		if !showCluster {
-			row = row[1:]
+	if !showCluster {
+		for i, row := range rows {
+			rows[i] = row[1:]
 		}
-		for i, cell := range row {
-			row[i] = cluster.Printable(cmp.Or(cell, "-"))
-		}
-		fmt.Fprintln(table, strings.Join(row, "\t"))
 	}
-	// Writing to a strings.Builder does not fail.
-	_ = table.Flush()
-	_, err := io.WriteString(out, text.String())
+	_, err := io.WriteString(out, formatTable(rows))
 	return err
 }
 

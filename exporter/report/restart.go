@@ -106,9 +106,8 @@ func (r *restartReport) print(opts CheckOptions) error {
 	if opts.JSON {
 		return writeJSON(opts.Out, r)
 	}
-	color := colors(opts.Color)
 	var b strings.Builder
-	answer := map[string]func(string) string{"yes": color.green, "no": color.red, "unknown": color.yellow}[r.Verdict](r.Verdict)
+	answer := colors(opts.Color).verdict(r.Verdict)
 	if r.Reason != "" {
 		answer += ", " + r.Reason
 	}

@@ -1,10 +1,12 @@
 package report
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"regexp"
 	"strings"
+	"text/tabwriter"
 	"unicode"
 	"unicode/utf16"
 	"unicode/utf8"
@@ -50,27 +52,27 @@ func (t Terminal) Write(text []byte) (int, error) {
 // colors colors text for a terminal if it is true.
 type colors bool
 
-func (c colors) green(text string) string  { return c.wrap("32", text) }
-func (c colors) yellow(text string) string { return c.wrap("33", text) }
-func (c colors) red(text string) string    { return c.wrap("1;31", text) }
-func (c colors) grey(text string) string   { return c.wrap("90", text) }
-
-// wrap adds an SGR sequence (ECMA-48).
-func (c colors) wrap(code, text string) string {
-	if !c || text == "" {
-		return text
-	}
-	return "\x1b[" + code + "m" + text + "\x1b[0m"
-}
+// verdictColors contains the SGR codes (ECMA-48) of verdicts, severities and answers. Other words are grey.
+var verdictColors = map[string]string{"healthy": "32", "yes": "32", "warning": "33", "critical": "1;31", "no": "1;31"}
 
 func (c colors) verdict(verdict string) string {
-	switch verdict {
-	case cluster.Healthy.String():
-		return c.green(verdict)
-	case cluster.Warning.String():
-		return c.yellow(verdict)
-	case cluster.Critical.String():
-		return c.red(verdict)
+	if !c {
+		return verdict
 	}
-	return c.grey(verdict)
+	return "\x1b[" + cmp.Or(verdictColors[verdict], "90") + "m" + verdict + "\x1b[0m"
+}
+
+// formatTable aligns the cells of rows, and shows empty ones as "-".
+func formatTable(rows [][]string) string {
+	var text strings.Builder
+	table := tabwriter.NewWriter(&text, 0, 0, 2, ' ', 0)
+	for _, row := range rows {
+		for i, cell := range row {
+			row[i] = cluster.Printable(cmp.Or(cell, "-"))
+		}
+		fmt.Fprintln(table, strings.Join(row, "\t"))
+	}
+	// Writing to a strings.Builder does not fail.
+	_ = table.Flush()
+	return text.String()
 }
