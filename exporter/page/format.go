@@ -31,20 +31,10 @@ var templateFuncs = template.FuncMap{
 		}
 		return cluster.Count(n)
 	},
-	"count": cluster.Count[int],
-	"size": func(bytes *int64) string {
-		if bytes == nil {
-			return "unknown"
-		}
-		return cluster.Size(*bytes)
-	},
+	"count":    cluster.Count[int],
+	"size":     func(bytes *int64) string { return orUnknown(bytes, cluster.Size) },
 	"optional": formatOptional,
-	"rate": func(perSecond *float64) string {
-		if perSecond == nil {
-			return "unknown"
-		}
-		return formatRate(*perSecond)
-	},
+	"rate":     func(perSecond *float64) string { return orUnknown(perSecond, formatRate) },
 	"millis": func(seconds *float64) string {
 		if seconds == nil {
 			return dash
@@ -79,22 +69,20 @@ func formatMembers(members, idle *int) string {
 func formatOptional(v any) string {
 	switch v := v.(type) {
 	case *int:
-		if v != nil {
-			return cluster.Count(*v)
-		}
+		return orUnknown(v, cluster.Count)
 	case *int64:
-		if v != nil {
-			return cluster.Count(*v)
-		}
+		return orUnknown(v, cluster.Count)
 	case *bool:
-		if v != nil && *v {
-			return "yes"
-		}
-		if v != nil {
-			return "no"
-		}
+		return orUnknown(v, func(b bool) string { return map[bool]string{true: "yes", false: "no"}[b] })
 	}
 	return "unknown"
+}
+
+func orUnknown[T any](v *T, format func(T) string) string {
+	if v == nil {
+		return "unknown"
+	}
+	return format(*v)
 }
 
 // formatRate formats a number of messages per second.

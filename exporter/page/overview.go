@@ -131,7 +131,11 @@ func (c *current) tiles(figures []figure) []tile {
 func (c *current) tile(f figure) tile {
 	samples := c.watcher.History.Samples(f.Figure, c.Now)
 	t := tile{Title: f.title, Path: f.path, Chart: newChart(samples, c.Now, f.low, c.maxGap(), f.format)}
-	value, known := c.read(f.Figure)
+	var value float64
+	var known bool
+	if c.Snapshot != nil {
+		value, known = f.Read(c.Snapshot)
+	}
 	if !known {
 		t.Value = "unknown"
 		t.Class = classUnknown
@@ -157,14 +161,6 @@ func (c *current) tile(f figure) tile {
 		}
 	}
 	return t
-}
-
-// read returns the current value of a figure.
-func (c *current) read(f history.Figure) (value float64, known bool) {
-	if c.Snapshot == nil {
-		return 0, false
-	}
-	return f.Read(c.Snapshot)
 }
 
 // tileClass returns the class of the problems that a figure counts.

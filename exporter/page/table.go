@@ -22,12 +22,12 @@ type column[T any] struct {
 type tableState struct {
 	Query    string
 	Show     string
+	Sort     string
 	Found    int
 	From, To int // shown rows, starting at 1
 	Next     string
 	Previous string
 
-	sort    string
 	address url.Values
 }
 
@@ -36,7 +36,7 @@ type tableState struct {
 // is the order without ?sort=.
 func selectRows[T any](r *http.Request, rows []T, text func(*T) string, show func(*T) bool, columns ...column[T]) ([]T, *tableState) {
 	address := r.URL.Query()
-	t := &tableState{Query: address.Get("q"), Show: address.Get("show"), sort: address.Get("sort"), address: address}
+	t := &tableState{Query: address.Get("q"), Show: address.Get("show"), Sort: address.Get("sort"), address: address}
 	var found []T
 	query := strings.ToLower(strings.TrimSpace(t.Query))
 	for i := range rows {
@@ -44,7 +44,7 @@ func selectRows[T any](r *http.Request, rows []T, text func(*T) string, show fun
 			found = append(found, rows[i])
 		}
 	}
-	key, reverse := strings.CutPrefix(t.sort, "-")
+	key, reverse := strings.CutPrefix(t.Sort, "-")
 	if i := slices.IndexFunc(columns, func(c column[T]) bool { return c.key == key }); i >= 0 {
 		slices.SortStableFunc(found, func(a, b T) int {
 			if reverse {
@@ -84,9 +84,6 @@ func (t *tableState) with(key, value string) string {
 	return "?" + address.Encode()
 }
 
-// Sort returns the current order, for the search form.
-func (t *tableState) Sort() string { return t.sort }
-
 // Owner returns the selected owner, for the search form.
 func (t *tableState) Owner() string { return t.address.Get("owner") }
 
@@ -110,7 +107,7 @@ type Column struct {
 // Column returns the head of a column that sorts the table. Class is that of its cells.
 func (t *tableState) Column(key, title, class string) Column {
 	c := Column{Title: title, Address: t.with("sort", key), Class: class, Order: "none"}
-	switch t.sort {
+	switch t.Sort {
 	case key:
 		c.Address = t.with("sort", "-"+key)
 		c.Order = "descending"

@@ -40,12 +40,12 @@ func topicRows(s *cluster.Snapshot) []topicRow {
 	}
 	readers := map[string]int{}
 	knowsReaders := hasAllCommits(s)
-	groups, _ := s.Groups.Get()
-	for i := range groupsOf(groups) {
-		g := &groups.Groups[i]
-		for _, t := range g.Topics {
-			if !g.HasAbandoned(t.Topic) {
-				readers[t.Topic]++
+	if groups, _ := s.Groups.Get(); knowsReaders {
+		for i := range groups.Groups {
+			for _, t := range groups.Groups[i].Topics {
+				if !groups.Groups[i].HasAbandoned(t.Topic) {
+					readers[t.Topic]++
+				}
 			}
 		}
 	}
@@ -95,14 +95,6 @@ func describeSilence(t cluster.TopicTraffic, now time.Time) string {
 	default:
 		return "none for " + cluster.Duration(silence)
 	}
-}
-
-// groupsOf returns the groups of a result that may be nil.
-func groupsOf(groups *cluster.Groups) []cluster.Group {
-	if groups == nil {
-		return nil
-	}
-	return groups.Groups
 }
 
 func newTopicRow(t *cluster.Topic, registered map[int32]bool) topicRow {
@@ -311,19 +303,13 @@ func newPartitionRow(t *cluster.Topic, p *cluster.Partition, registered map[int3
 
 // readersOf returns the groups with commits for a topic, the worst first.
 func readersOf(s *cluster.Snapshot, t *cluster.Topic, rows []groupRow) (readers []readerRow) {
-	groups, _ := s.Groups.Get()
-	lags := map[string]*int64{}
-	for i := range groupsOf(groups) {
-		g := &groups.Groups[i]
-		for j := range g.Topics {
-			if g.Topics[j].Topic == t.Name && !g.HasAbandoned(t.Name) {
-				lags[g.Name] = api.Optional(g.Topics[j].LagSum(t))
-			}
+	for _, row := range rows {
+		g := cluster.JudgedGroup(s, row.Group)
+		if g == nil || row.InZooKeeper || g.HasAbandoned(t.Name) {
+			continue
 		}
-	}
-	for i := range rows {
-		if lag, reads := lags[rows[i].Group]; reads && !rows[i].InZooKeeper {
-			readers = append(readers, readerRow{rows[i], lag})
+		if i := slices.IndexFunc(g.Topics, func(o cluster.GroupOffsets) bool { return o.Topic == t.Name }); i >= 0 {
+			readers = append(readers, readerRow{row, api.Optional(g.Topics[i].LagSum(t))})
 		}
 	}
 	return readers
