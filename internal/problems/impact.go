@@ -60,7 +60,6 @@ type impacts struct {
 	downTogether map[int32]bool
 	isAccepted   func(*cluster.Topic, *cluster.Partition) bool
 	registered   map[int32]bool
-	brokers      map[int32]*cluster.Broker
 	byCause      map[cluster.ProblemKey]*impact
 	offline      map[cluster.PartitionName][]cluster.ProblemKey // causes of offline partitions
 	groups       map[string]bool                                // that wait for one of these partitions
@@ -69,13 +68,12 @@ type impacts struct {
 func newImpacts(d *detector) *impacts {
 	s := d.snapshot
 	i := &impacts{
-		snapshot: s, brokers: map[int32]*cluster.Broker{},
+		snapshot:     s,
 		downTogether: map[int32]bool{}, isAccepted: d.isAcceptedOutage, registered: s.RegisteredBrokers(),
 		byCause: map[cluster.ProblemKey]*impact{}, offline: map[cluster.PartitionName][]cluster.ProblemKey{}, groups: map[string]bool{},
 	}
 	areManyDown := d.manyBrokersDown()
 	for _, b := range s.Brokers {
-		i.brokers[b.ID] = &b
 		i.downTogether[b.ID] = areManyDown && b.IsDown() && !s.IsRemoved(&b)
 	}
 	metadata, ok := s.Metadata.Get()
@@ -112,7 +110,7 @@ func (i *impacts) addPartition(t *cluster.Topic, p *cluster.Partition) {
 	case cluster.PartitionUnknown:
 		return
 	}
-	probe := i.brokers[p.Leader].Probe.Status
+	probe := i.snapshot.Broker(p.Leader).Probe.Status
 	if probe != cluster.BrokerAlive && probe != cluster.BrokerUnknown {
 		i.of(cluster.BrokerKey(p.Leader)).unreachable.AddPartition(cluster.NameOf(t, p))
 	}
@@ -204,7 +202,7 @@ func (d *detector) isAcceptedOutage(t *cluster.Topic, p *cluster.Partition) bool
 func (i *impacts) appendCauses(causes []cluster.ProblemKey, p *cluster.Partition, replicas []int32, otherwise cluster.ProblemKey) []cluster.ProblemKey {
 	for _, id := range replicas {
 		var cause cluster.ProblemKey
-		switch b := i.brokers[id]; {
+		switch b := i.snapshot.Broker(id); {
 		case i.downTogether[id]:
 			cause = cluster.KeyBrokersDown
 		case b == nil || b.Status() != cluster.BrokerAlive && b.Status() != cluster.BrokerUnknown:

@@ -1,7 +1,6 @@
 package problems
 
 import (
-	"maps"
 	"slices"
 
 	"github.com/evenkeel/evenkeel/internal/advice"
@@ -19,9 +18,9 @@ var unknownOrder = advice.Join(
 // allow unclean elections, so Kafka elects whichever replica returns first.
 type startOrder struct {
 	partitions cluster.Names
-	// stale and complete are sets of brokers.
-	stale    map[int32]bool
-	complete map[int32]bool
+	// stale and complete contain a broker once for each of its partitions.
+	stale    []int32
+	complete []int32
 	// isUnknown is set if Kafka names no complete replica for one of the partitions.
 	isUnknown bool
 }
@@ -62,17 +61,13 @@ func (d *detector) startOrders() startOrders {
 
 func (orders startOrders) add(key cluster.ProblemKey, name cluster.PartitionName, complete []int32, stale ...int32) {
 	if orders[key] == nil {
-		orders[key] = &startOrder{stale: map[int32]bool{}, complete: map[int32]bool{}}
+		orders[key] = &startOrder{}
 	}
 	order := orders[key]
 	order.partitions.Add(name.String())
 	order.isUnknown = order.isUnknown || len(complete) == 0
-	for _, id := range stale {
-		order.stale[id] = true
-	}
-	for _, id := range complete {
-		order.complete[id] = true
-	}
+	order.stale = append(order.stale, stale...)
+	order.complete = append(order.complete, complete...)
 }
 
 // addStartOrders puts the order before the other steps. It must run after the brokers and their log directories are checked.
@@ -93,22 +88,21 @@ func (d *detector) describeOrder(order *startOrder, all startOrders) advice.Advi
 	if order.isUnknown {
 		return unknownOrder
 	}
-	stale := cluster.BrokerNames(slices.Collect(maps.Keys(order.stale))).Brokers()
+	stale := cluster.BrokerNames(order.stale).Brokers()
 	loss := advice.DataLoss("start order", "If you skip this step, an unclean election could make %s the leader, and you would LOSE acknowledged messages.", stale)
-	complete := slices.Collect(maps.Keys(order.complete))
 	hasToWait := func(id int32) bool {
 		return all[cluster.BrokerKey(id)] != nil || all[cluster.KindLogDir.OfBroker(id)] != nil
 	}
 	// A broker that should start first may have stale replicas of its own, or of partitions that evenkeel cannot see.
-	if slices.ContainsFunc(complete, hasToWait) || !d.seesAllPartitions() {
+	if slices.ContainsFunc(order.complete, hasToWait) || !d.seesAllPartitions() {
 		return advice.Join(advice.Do("disable unclean election", "There may be no safe order in which to start the brokers. First make sure that all topics with offline partitions have "+
 			"unclean.leader.election.enable=false; see the KafkaOfflinePartitions runbook."), loss)
 	}
 	verb := "Repair"
-	if slices.ContainsFunc(complete, d.snapshot.IsUnregistered) {
+	if slices.ContainsFunc(order.complete, d.snapshot.IsUnregistered) {
 		verb = "Start"
 	}
 	return advice.Join(advice.Do("start complete replicas", "%s %s first, with the existing data intact (not with an empty disk). Wait until a leader is elected for %s. "+
 		"If the up-to-date replicas have lost their data, follow the KafkaOfflinePartitions runbook instead.",
-		verb, cluster.BrokerNames(complete).Brokers(), order.partitions.Of("partition")), loss)
+		verb, cluster.BrokerNames(order.complete).Brokers(), order.partitions.Of("partition")), loss)
 }
