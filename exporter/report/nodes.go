@@ -93,11 +93,8 @@ func nameNodes(s *cluster.Snapshot, ids []int32) string {
 	}
 	var parts []string
 	for _, role := range []string{"broker", "controller"} {
-		switch names := byRole[role]; {
-		case len(names) == 1:
-			parts = append(parts, role+" "+names[0])
-		case len(names) > 1:
-			parts = append(parts, role+"s "+strings.Join(names, ", "))
+		if names := byRole[role]; len(names) > 0 {
+			parts = append(parts, cluster.Names{First: names, Count: len(names)}.Of(role))
 		}
 	}
 	return strings.Join(parts, " and ")

@@ -31,6 +31,11 @@ func (n *Names) AddPartition(name PartitionName) {
 	n.Count++
 }
 
+// FirstNames returns the first names of a list, and counts all.
+func FirstNames(all []string) Names {
+	return Names{First: slices.Clone(all[:min(len(all), MaxNames)]), Count: len(all)}
+}
+
 // BrokerNames returns the IDs in their order, each once.
 func BrokerNames(ids []int32) (all Names) {
 	for _, id := range slices.Compact(slices.Sorted(slices.Values(ids))) {

@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -60,13 +61,8 @@ type ProblemKey struct {
 
 // String returns the key for links and tests, such as "broker 2".
 func (k ProblemKey) String() string {
-	words := []string{string(k.Kind)}
-	for _, word := range []string{k.Subject, k.Item} {
-		if word != "" {
-			words = append(words, word)
-		}
-	}
-	return strings.Join(words, " ")
+	words := []string{string(k.Kind), k.Subject, k.Item}
+	return strings.Join(slices.DeleteFunc(words, func(word string) bool { return word == "" }), " ")
 }
 
 // OfBroker returns the key of a broker's problem of this kind.

@@ -18,8 +18,6 @@ const (
 	// Below diskCriticalTime or diskCriticalPercent of free space, nobody can wait any more.
 	diskCriticalTime    = 2 * time.Hour
 	diskCriticalPercent = 1
-	// maxNamedTopics limits the topics in the reason of a problem.
-	maxNamedTopics = 3
 )
 
 // checkDisks adds the disks that will soon be full. It also adds failed log directories without offline replicas,
@@ -89,7 +87,7 @@ func (d *detector) checkSpace(b *cluster.Broker, disk *cluster.Disk) {
 func spaceOf(disk *cluster.Disk) string {
 	text := fmt.Sprintf("%s of %s is free for %s", cluster.Size(disk.Usable), cluster.Size(disk.Total), strings.Join(disk.Paths, ", "))
 	var parts []string
-	for _, g := range disk.Growing[:min(len(disk.Growing), maxNamedTopics)] {
+	for _, g := range disk.Growing[:min(len(disk.Growing), cluster.MaxNames)] {
 		parts = append(parts, fmt.Sprintf("%s: %s per hour", contentName(g.Topic), cluster.Size(int64(g.Rate*3600))))
 	}
 	if len(parts) > 0 {
@@ -102,7 +100,7 @@ func spaceOf(disk *cluster.Disk) string {
 	names := slices.SortedFunc(maps.Keys(sizes), func(a, b string) int {
 		return cmp.Or(cmp.Compare(sizes[b], sizes[a]), cmp.Compare(a, b))
 	})
-	for _, name := range names[:min(len(names), maxNamedTopics)] {
+	for _, name := range names[:min(len(names), cluster.MaxNames)] {
 		parts = append(parts, contentName(name)+": "+cluster.Size(sizes[name]))
 	}
 	return text + "; the disk holds " + strings.Join(parts, ", ")

@@ -21,7 +21,7 @@ func (d *detector) checkDataLoss() {
 	if d.snapshot.Finished.Sub(loss.At) >= cluster.DataLossPeriod {
 		return
 	}
-	lost := cluster.Names{First: loss.Topics[:min(cluster.MaxNames, len(loss.Topics))], Count: len(loss.Topics)}
+	lost := cluster.FirstNames(loss.Topics)
 	d.add(cluster.Problem{
 		Since:   loss.At,
 		Text:    "Messages were lost",

@@ -217,11 +217,10 @@ func (d domains) worst(all exposures) (indexes []int, topics int) {
 	return indexes, topics
 }
 
-// oneOf returns "rack a", "one of racks a, b" or "any rack" for some indexes.
+// oneOf returns "rack a", "one of racks a, b" or "any rack" for sorted indexes.
 func (d domains) oneOf(indexes []int) string {
-	slices.Sort(indexes)
 	var list cluster.Names
-	for _, i := range slices.Compact(slices.Clone(indexes)) {
+	for _, i := range indexes {
 		list.Add(d.names[i])
 	}
 	switch list.Count {

@@ -255,13 +255,6 @@ func volumeRank(t *cluster.Topic) (digits int) {
 // worst returns the topics that a finding names, and has commands for.
 func (all exposures) worst() exposures { return all[:min(len(all), cluster.MaxNames)] }
 
-func (all exposures) names() (topics cluster.Names) {
-	for _, e := range all {
-		topics.Add(e.topic.Name)
-	}
-	return topics
-}
-
 // subject returns "topic orders", or how many topics there are.
 func (all exposures) subject() string {
 	if len(all) == 1 {

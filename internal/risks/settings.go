@@ -34,7 +34,7 @@ func (a *assessment) checkUncleanElection() {
 	a.Finding = &cluster.Problem{
 		Text:    "An unclean election can lose acknowledged messages of " + all.subject(),
 		Reason:  key + " is set to true, either on the topic or as the broker default",
-		Effects: []cluster.Effect{all.names().Effect("if the last in-sync replica fails, an out-of-sync replica becomes the leader")},
+		Effects: []cluster.Effect{cluster.FirstNames(a.Topics).Effect("if the last in-sync replica fails, an out-of-sync replica becomes the leader")},
 	}
 	for _, e := range all.worst() {
 		a.Finding.Advice.Add(advice.Do("disable unclean election", "Disable unclean leader election for topic %s.", e.topic.Name).
@@ -68,7 +68,7 @@ func (a *assessment) checkThrottles() {
 	a.Finding = &cluster.Problem{
 		Text:   "A replication throttle was left on " + all.subject(),
 		Reason: reason + ", although the topic is not being reassigned",
-		Effects: []cluster.Effect{all.names().Effect("if a replica falls out of sync (for example, during a restart), " +
+		Effects: []cluster.Effect{cluster.FirstNames(a.Topics).Effect("if a replica falls out of sync (for example, during a restart), " +
 			"it will catch up slowly or not at all")},
 	}
 	// A broker that is down uses the throttle when it returns, perhaps with an empty disk.
