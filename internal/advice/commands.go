@@ -13,6 +13,9 @@ import (
 // clientConfigFile is not the file that evenkeel may have been given, because evenkeel's user should only read.
 const clientConfigFile = "admin.properties"
 
+// MaxPartitions limits the partitions in a command. The offsets topic has 50 by default.
+const MaxPartitions = 50
+
 var (
 	legalTopic = regexp.MustCompile(`^[\w.-]+$`)
 	plainWord  = regexp.MustCompile(`^[\w./-][\w./:,=-]*$`)

@@ -126,9 +126,6 @@ func (d *detector) chooseReplica(partitions cluster.Names) advice.Advice {
 	)
 }
 
-// maxElections limits the partitions in a command. The offsets topic has 50 by default.
-const maxElections = 50
-
 // lastCopies are partitions in a failed log directory that no other running broker has all messages of.
 type lastCopies struct {
 	replicated   cluster.Names
@@ -172,7 +169,7 @@ func (d *detector) lastCopiesOn(b *cluster.Broker) (last lastCopies) {
 			otherBrokers = append(otherBrokers, intact...)
 		case len(candidates) > 1:
 			last.contested.Add(name.String())
-		case slices.ContainsFunc(candidates, works) && advice.TopicName(t.Name).IsLegal() && len(last.electable) < maxElections:
+		case slices.ContainsFunc(candidates, works) && advice.TopicName(t.Name).IsLegal() && len(last.electable) < advice.MaxPartitions:
 			last.electable = append(last.electable, name)
 		}
 	}

@@ -17,13 +17,8 @@ func MoveAway(s *cluster.Snapshot, broker int32, others []cluster.Problem) (step
 	if wait, isBlocked := cluster.ReassignmentObstacle(s); isBlocked {
 		return wait, nil
 	}
-	plan := newPlanner(s, others)
-	return plan.moveAway(broker), plan.space.copied
-}
-
-// moveAway returns the steps that replace a broker in the replicas of its partitions.
-func (p *planner) moveAway(broker int32) advice.Advice {
-	metadata, _ := p.snapshot.Metadata.Get()
+	p := newPlanner(s, others)
+	metadata, _ := s.Metadata.Get()
 	var shrunk, unplaced cluster.Names
 	for t, partition := range metadata.Partitions() {
 		if !slices.Contains(partition.Replicas, broker) || t.Deleting || len(p.moves) == maxMoves {
@@ -46,7 +41,7 @@ func (p *planner) moveAway(broker int32) advice.Advice {
 			p.move(t, partition, replicas)
 		}
 	}
-	steps := p.space.checks()
+	steps = p.space.checks()
 	emptied := cluster.BrokerNames(slices.DeleteFunc(slices.Collect(maps.Keys(p.added)), func(id int32) bool { return p.added[id] >= 0 }))
 	if emptied.Count > 1 {
 		steps.Add(advice.Do("confirm removals", "Because %s share partitions, continue only if they have all been removed.", emptied.Brokers()))
@@ -58,7 +53,7 @@ func (p *planner) moveAway(broker int32) advice.Advice {
 	if unplaced.Count > 0 {
 		steps.Add(advice.Do("make room", "Make sure that a running broker has enough free space for %s.%s", unplaced.Of("partition"), p.describeRefusals()))
 	}
-	return advice.Join(steps, p.skippedSteps())
+	return advice.Join(steps, p.skippedSteps()), p.space.copied
 }
 
 // refill puts other brokers in the places of the old replicas that are not kept, as far as there are any.

@@ -7,13 +7,9 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
-const (
-	// minCopies is the lowest min.insync.replicas that a repair leaves behind. With one copy, a lost disk loses
-	// acknowledged messages.
-	minCopies = 2
-	// maxRepairs limits the partitions in a command. The offsets topic has 50 by default.
-	maxRepairs = 50
-)
+// minCopies is the lowest min.insync.replicas that a repair leaves behind. With one copy, a lost disk loses
+// acknowledged messages.
+const minCopies = 2
 
 // lossRepair lets some topics survive the loss of a broker or rack.
 type lossRepair struct {
@@ -21,7 +17,7 @@ type lossRepair struct {
 	// before and after change min.insync.replicas around the reassignment.
 	before advice.Advice
 	after  advice.Advice
-	// isCut is true if there are more than maxRepairs partitions to move, and isIncomplete if the brokers allow no
+	// isCut is true if there are too many partitions to move, and isIncomplete if the brokers allow no
 	// better replicas for some partition.
 	isCut        bool
 	isIncomplete bool
@@ -78,7 +74,7 @@ func (r *lossRepair) addTopic(e exposure, fix placement) {
 		}
 		better, left := fix(r.planner, t, p)
 		if !slices.Equal(better, p.Replicas) {
-			if len(r.moves) == maxRepairs {
+			if len(r.moves) == advice.MaxPartitions {
 				r.isCut = true
 				break
 			}

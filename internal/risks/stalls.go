@@ -109,7 +109,7 @@ func (a *assessment) startAwaited(broker int32) advice.Advice {
 	return action
 }
 
-// cancelable returns the partitions that would still accept writes without their new replicas, at most maxRepairs.
+// cancelable returns the partitions that would still accept writes without their new replicas, as many as fit in a command.
 func cancelable(s *cluster.Snapshot, all exposures) (moves []cluster.Move) {
 	for _, e := range all {
 		for _, p := range e.partitions {
@@ -120,7 +120,7 @@ func cancelable(s *cluster.Snapshot, all exposures) (moves []cluster.Move) {
 			}
 		}
 	}
-	return moves[:min(len(moves), maxRepairs)]
+	return moves[:min(len(moves), advice.MaxPartitions)]
 }
 
 func (all exposures) partitionNames() (partitions cluster.Names) {
