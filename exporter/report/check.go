@@ -139,8 +139,8 @@ func Check(ctx context.Context, cfg *config.Config, opts CheckOptions) (cluster.
 		return worst, writeJSON(opts.Out, map[string]any{"verdict": worst.String(), "clusters": reports})
 	}
 	for _, r := range reports {
-		err := errors.Join(r.write(opts.Out, colors(opts.Color)), r.writeRisks(opts.Out, opts.Risks))
-		if err != nil {
+		text := r.text(colors(opts.Color)) + r.riskText(opts.Risks)
+		if _, err := io.WriteString(opts.Out, text); err != nil {
 			return worst, fmt.Errorf("write report: %w", err)
 		}
 	}
@@ -213,9 +213,9 @@ func writeJSON(out io.Writer, v any) error {
 	return enc.Encode(v)
 }
 
-// write writes the report as text. The first line has the verdict and the most important problem,
+// text returns the report without its risks. The first line has the verdict and the most important problem,
 // or the size of a healthy cluster.
-func (r *clusterReport) write(out io.Writer, color colors) error {
+func (r *clusterReport) text(color colors) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "cluster %s: %s", r.Name, color.verdict(r.Verdict))
 	problems := r.Troubles
@@ -241,12 +241,9 @@ func (r *clusterReport) write(out io.Writer, color colors) error {
 	}
 	// If neither partitions nor groups are known, the problems already say why.
 	if r.Summary != nil || r.Groups.groupCounts != nil {
-		for _, line := range r.Groups.lines() {
-			fmt.Fprintf(&b, "  %s\n", line)
-		}
+		fmt.Fprintf(&b, "  %s\n", strings.Join(r.Groups.lines(), "\n    "))
 	}
-	_, err := io.WriteString(out, b.String())
-	return err
+	return b.String()
 }
 
 // headline returns what is wrong, since when, and the most important effect. Part of a greater

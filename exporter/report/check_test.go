@@ -159,16 +159,13 @@ func TestCheckReportsParts(t *testing.T) {
 		}
 		last.Problems = problems.Fold(last.Problems)
 		r := clusterReport{Cluster: describe(last)}
-		var out strings.Builder
-		if err := r.write(&out, false); err != nil {
-			t.Fatal(err)
-		}
+		text := r.text(false)
 		var found []string
-		for _, match := range severity.FindAllStringSubmatch(out.String(), -1) {
+		for _, match := range severity.FindAllStringSubmatch(text, -1) {
 			found = append(found, match[1])
 		}
-		clustertest.Equal(t, "severities in "+out.String(), strings.Join(found, " "), severities)
-		return out.String()
+		clustertest.Equal(t, "severities in "+text, strings.Join(found, " "), severities)
+		return text
 	}
 	report("critical", clustertest.FrozenNode(0))
 	report("critical", clustertest.OnePartition(0, "down down up"))

@@ -93,7 +93,7 @@ func countGroups(groups []api.GroupSummary) *groupCounts {
 	return c
 }
 
-// lines returns the text of the report.
+// lines returns a heading, and then the details.
 func (r *groupsReport) lines() []string {
 	if r.groupCounts == nil {
 		return []string{"groups unknown: " + r.Error}
@@ -122,23 +122,21 @@ func (r *groupsReport) lines() []string {
 	}
 	lines := []string{head}
 	if r.NotEvaluated && r.Total+old > 0 {
-		lines = append(lines, "  Lag alerts were not evaluated: that needs the state file of a running evenkeel.")
+		lines = append(lines, "Lag alerts were not evaluated: that needs the state file of a running evenkeel.")
 	}
 	if r.Unused > 0 {
-		lines = append(lines, "  No alerts for "+api.Plural(r.Unused, "unused group")+": see Groups > Unused on the status page.")
+		lines = append(lines, "No alerts for "+api.Plural(r.Unused, "unused group")+": see Groups > Unused on the status page.")
 	}
-	for _, text := range r.Missing {
-		lines = append(lines, "  "+text)
-	}
+	lines = append(lines, r.Missing...)
 	var rows [][]string
 	for _, g := range r.Attention {
 		rows = append(rows, []string{g.Group, describeGroup(&g)})
 	}
 	for row := range strings.Lines(formatTable(rows)) {
-		lines = append(lines, "  "+strings.TrimSuffix(row, "\n"))
+		lines = append(lines, strings.TrimSuffix(row, "\n"))
 	}
 	if r.More > 0 {
-		lines = append(lines, fmt.Sprintf("  and %s more", cluster.Count(r.More)))
+		lines = append(lines, fmt.Sprintf("and %s more", cluster.Count(r.More)))
 	}
 	return lines
 }

@@ -16,7 +16,7 @@ import (
 
 func groupsText(s *cluster.Snapshot) string {
 	r := newGroupsReport(s)
-	return strings.Join(r.lines(), "\n")
+	return strings.Join(r.lines(), "\n  ")
 }
 
 // onePoll returns groups after a single poll, when the status of most is unknown.
@@ -60,12 +60,8 @@ func TestGroupsReport(t *testing.T) {
 
 // Kafka-compatible services report no replicas, so they have no summary of the partitions.
 func TestGroupsOfService(t *testing.T) {
-	var out strings.Builder
 	r := clusterReport{Groups: newGroupsReport(onePoll())}
-	if err := r.write(&out, false); err != nil {
-		t.Fatal(err)
-	}
-	snapshottest.Contains(t, out.String(), r.Groups.lines()...)
+	snapshottest.Contains(t, r.text(false), r.Groups.lines()...)
 }
 
 func TestGroupsReportWithoutGroups(t *testing.T) {

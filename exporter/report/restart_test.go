@@ -137,26 +137,24 @@ func TestReportRestartInJSON(t *testing.T) {
 }
 
 func TestColors(t *testing.T) {
-	var plain, colored strings.Builder
 	c := clusterReport{Cluster: api.Cluster{Name: "prod", Verdict: "critical"}}
 	c.Troubles = []api.Problem{{Severity: "critical", Title: "down"}, {Severity: "warning", Title: "slow"}}
-	if err := errors.Join(c.write(&plain, false), c.write(&colored, true)); err != nil {
-		t.Fatal(err)
-	}
-	if strings.Contains(plain.String(), "\x1b") {
-		t.Errorf("unwanted colors: %q", plain.String())
+	plain := c.text(false)
+	colored := c.text(true)
+	if strings.Contains(plain, "\x1b") {
+		t.Errorf("unwanted colors: %q", plain)
 	}
 	for _, want := range []string{"\x1b[1;31mcritical\x1b[0m", "\x1b[33mwarning\x1b[0m"} {
-		if !strings.Contains(colored.String(), want) {
-			t.Errorf("missing %q in %q", want, colored.String())
+		if !strings.Contains(colored, want) {
+			t.Errorf("missing %q in %q", want, colored)
 		}
 	}
-	bare := colored.String()
+	bare := colored
 	for _, code := range []string{"\x1b[32m", "\x1b[33m", "\x1b[1;31m", "\x1b[90m", "\x1b[0m"} {
 		bare = strings.ReplaceAll(bare, code, "")
 	}
-	if bare != plain.String() {
-		t.Errorf("without the colors\n%s\nwant\n%s", bare, plain.String())
+	if bare != plain {
+		t.Errorf("without the colors\n%s\nwant\n%s", bare, plain)
 	}
 }
 

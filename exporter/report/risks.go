@@ -2,7 +2,6 @@ package report
 
 import (
 	"fmt"
-	"io"
 	"strings"
 
 	"github.com/evenkeel/evenkeel/exporter/api"
@@ -24,8 +23,8 @@ func riskVerdict(s *cluster.Snapshot) cluster.Verdict {
 	return verdict
 }
 
-// writeRisks writes a line for each risk. The details say what to do, and what was not checked.
-func (r *clusterReport) writeRisks(out io.Writer, withDetails bool) error {
+// riskText returns a line for each risk. The details say what to do, and what was not checked.
+func (r *clusterReport) riskText(withDetails bool) string {
 	var b strings.Builder
 	if line := r.Survives.String(); line != "" && r.Summary != nil {
 		fmt.Fprintf(&b, "  %s\n", line)
@@ -43,8 +42,7 @@ func (r *clusterReport) writeRisks(out io.Writer, withDetails bool) error {
 	if hasRisks && !withDetails {
 		b.WriteString("      --risks shows what to do\n")
 	}
-	_, err := io.WriteString(out, b.String())
-	return err
+	return b.String()
 }
 
 func writeRiskDetails(b *strings.Builder, risk api.Risk) {

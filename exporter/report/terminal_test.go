@@ -19,7 +19,7 @@ func TestForeignEscapeSequences(t *testing.T) {
 	}
 	for _, color := range []bool{false, true} {
 		var out strings.Builder
-		if err := r.write(Terminal{&out, color}, colors(color)); err != nil {
+		if _, err := (Terminal{&out, color}).Write([]byte(r.text(colors(color)))); err != nil {
 			t.Fatal(err)
 		}
 		text := out.String()
