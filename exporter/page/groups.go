@@ -148,10 +148,9 @@ type groupsContent struct {
 }
 
 func groups(c *current, r *http.Request) (any, error) {
-	var content groupsContent
 	var rows []groupRow
 	s, stale := c.lastGroups()
-	content.Stale = stale
+	content := groupsContent{Stale: stale}
 	if s != nil {
 		all, _ := s.Groups.Get()
 		rows = c.ownGroups(s)

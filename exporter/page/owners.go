@@ -25,7 +25,7 @@ func ownersOf(w *watch.Watcher) (names []string) {
 
 // ownProblems returns the problems of the selected owner and those of the whole cluster. There must be a snapshot.
 func (c *current) ownProblems() []cluster.Problem {
-	return ownedBy(c.Owner, c.Snapshot.Problems, func(p *cluster.Problem) string {
+	return ownedBy(c.Owner, c.Snapshot.Problems, func(p cluster.Problem) string {
 		if problems.ConcernsAllOwners(p.Key) {
 			return c.Owner
 		}
@@ -34,24 +34,19 @@ func (c *current) ownProblems() []cluster.Problem {
 }
 
 func (c *current) ownGroups(s *cluster.Snapshot) []groupRow {
-	return ownedBy(c.Owner, c.tablesOf(s).groups, func(g *groupRow) string { return s.Owners.Groups[g.Group] })
+	return ownedBy(c.Owner, c.tablesOf(s).groups, func(g groupRow) string { return s.Owners.Groups[g.Group] })
 }
 
 func (c *current) ownTopics(s *cluster.Snapshot) []topicRow {
-	return ownedBy(c.Owner, c.tablesOf(s).topics, func(t *topicRow) string { return s.Owners.Topics[t.Name] })
+	return ownedBy(c.Owner, c.tablesOf(s).topics, func(t topicRow) string { return s.Owners.Topics[t.Name] })
 }
 
 // ownedBy returns the items of an owner, or all of them if the owner is "".
-func ownedBy[T any](owner string, all []T, ownerOf func(*T) string) (owned []T) {
+func ownedBy[T any](owner string, all []T, ownerOf func(T) string) []T {
 	if owner == "" {
 		return all
 	}
-	for i := range all {
-		if ownerOf(&all[i]) == owner {
-			owned = append(owned, all[i])
-		}
-	}
-	return owned
+	return slices.DeleteFunc(slices.Clone(all), func(item T) bool { return ownerOf(item) != owner })
 }
 
 // linkTarget cannot match names from the cluster, because their quotes and angle brackets are escaped.

@@ -62,9 +62,6 @@ func (c *current) Since(p cluster.Problem) string {
 // PathOf returns the path of a topic, partition or group, or "" if it has no page.
 func (c *current) PathOf(name string) string {
 	metadata, _ := c.Snapshot.Metadata.Get()
-	if metadata == nil {
-		return ""
-	}
 	if metadata.Topic(name) != nil {
 		return "/topics/" + url.PathEscape(name)
 	}

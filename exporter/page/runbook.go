@@ -76,17 +76,14 @@ func (h *Handler) runbook(w http.ResponseWriter, r *http.Request) {
 }
 
 // problemsOf returns the current problems with an alert.
-func (c *current) problemsOf(alert string) (found []cluster.Problem) {
+func (c *current) problemsOf(alert string) []cluster.Problem {
 	if c.Snapshot == nil {
 		return nil
 	}
-	for _, p := range slices.Concat(c.Snapshot.Problems, c.Snapshot.RiskFindings()) {
+	return slices.DeleteFunc(slices.Concat(c.Snapshot.Problems, c.Snapshot.RiskFindings()), func(p cluster.Problem) bool {
 		causes := slices.ContainsFunc(p.Alerts, func(a cluster.AlertState) bool { return a.Name == alert })
-		if p.Alert == alert || causes {
-			found = append(found, p)
-		}
-	}
-	return found
+		return p.Alert != alert && !causes
+	})
 }
 
 // placeholders returns the values of the placeholders in runbooks that depend on the cluster.

@@ -69,11 +69,11 @@ func selectRows[T any](r *http.Request, rows []T, text func(*T) string, show fun
 	return found[from:to], t
 }
 
-// with returns the address with another value for a key.
+// with returns the address with another value for a key. Any other key than "page" leads to the first page.
 func (t *tableState) with(key, value string) string {
 	address := url.Values{}
-	for _, k := range []string{"q", "show", "sort", "page"} {
-		if v := t.address.Get(k); v != "" && (k != "page" || key == "page") {
+	for _, k := range []string{"q", "show", "sort"} {
+		if v := t.address.Get(k); v != "" {
 			address.Set(k, v)
 		}
 	}

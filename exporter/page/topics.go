@@ -161,10 +161,9 @@ type topicsContent struct {
 }
 
 func topics(c *current, r *http.Request) (any, error) {
-	var content topicsContent
 	var rows []topicRow
 	s, stale := c.lastTopics()
-	content.Stale = stale
+	content := topicsContent{Stale: stale}
 	if s != nil {
 		rows = c.ownTopics(s)
 	}
