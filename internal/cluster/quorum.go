@@ -98,8 +98,8 @@ func (q *Quorum) caughtUpWithin(r QuorumReplica, limit time.Duration) bool {
 }
 
 // IsFetching reports whether a node has just caught up with the leader, so it is running and can reach the controllers.
-// The quorum may be nil.
-func IsFetching(q *Quorum, id int32) bool {
+func IsFetching(s *Snapshot, id int32) bool {
+	q, _ := s.Quorum.Get()
 	return q != nil && slices.ContainsFunc(slices.Concat(q.Voters, q.Observers), func(r QuorumReplica) bool {
 		if r.ID == id && r.Behind.Known() {
 			return r.Behind.Duration() < FetchTimeout
