@@ -105,13 +105,14 @@ func differsInWords(a, b problems.Diagnosis) bool {
 }
 
 // forLabels replaces what must not be shortened to fit into a label: people paste commands, and follow links. No step
-// is shown without all warnings.
+// is shown without all warnings. If the warnings alone are too long, the first ones stay.
 func forLabels(d problems.Diagnosis) problems.Diagnosis {
 	reference := advice.Do("see status page", "See the status page, or run evenkeel check.")
-	for _, shorter := range []advice.Advice{d.Brief, {Warnings: d.Brief.Warnings}, {}} {
-		if len(d.Action) > metrics.MaxLabelValue {
-			d.Action = advice.Join(shorter, reference).Flat().String()
-		}
+	if len(d.Action) > metrics.MaxLabelValue {
+		d.Action = advice.Join(d.Brief, reference).Flat().String()
+	}
+	for n := len(d.Brief.Warnings); len(d.Action) > metrics.MaxLabelValue; n-- {
+		d.Action = advice.Join(advice.Advice{Warnings: d.Brief.Warnings[:n]}, reference).Flat().String()
 	}
 	if len(d.ProblemURL) > metrics.MaxLabelValue || len(d.RunbookURL) > metrics.MaxLabelValue {
 		d.ProblemURL = ""

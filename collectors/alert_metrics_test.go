@@ -73,3 +73,22 @@ func TestSeparatorsAreNoWords(t *testing.T) {
 		t.Error("the diagnosis has changed")
 	}
 }
+
+// TestLongWarnings has a failed disk whose warnings alone are too long for a label.
+func TestLongWarnings(t *testing.T) {
+	metadata := clustertest.Metadata(clustertest.OnBrokers("healthy", 1, 1, 2))
+	for i, replicas := range [][]int32{{1}, {1}, {1}, {1}, {1, 2}, {1, 2}, {1, 2}, {1, 2}} {
+		p := clustertest.Part(0, replicas, cluster.NoLeader, []int32{1})
+		p.Offline = []int32{1}
+		metadata.Topics = append(metadata.Topics, clustertest.Topic(fmt.Sprint("payments-production-settlement-events-v", i), p))
+	}
+	s := clustertest.NewSnapshot(0, metadata, clustertest.Alive(1), clustertest.Alive(2))
+	s.Mode = cluster.ModeKRaft
+	s.Broker(1).LogDirs = []cluster.LogDir{{Path: "/a", Failed: true}}
+	found, _, _ := new(problems.Tracker).Update(s)
+	action := forLabels(problems.Diagnosis{Action: found[0].Action, Brief: cluster.BriefAdvice(&found[0])}).Action
+	if len(action) > metrics.MaxLabelValue {
+		t.Errorf("got %d bytes", len(action))
+	}
+	clustertest.WantText(t, action, "See the status page", "Do NOT start the broker with an empty disk", "LOSE all messages in", "!stopped safely")
+}
