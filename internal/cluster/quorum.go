@@ -97,16 +97,20 @@ func (q *Quorum) caughtUpWithin(r QuorumReplica, limit time.Duration) bool {
 	}
 }
 
-// IsFetching reports whether a node has just caught up with the leader, so it is running and can reach the controllers.
-func IsFetching(s *Snapshot, id int32) bool {
+// IsFetching reports whether a broker has just caught up with the leader, so it is running and can reach the controllers.
+func IsFetching(s *Snapshot, b *Broker) bool {
+	// A broker that has not migrated also copies the metadata log, but it may be down because it has lost ZooKeeper.
+	if b.Mode == ModeMigration {
+		return false
+	}
 	q, _ := s.Quorum.Get()
 	return q != nil && slices.ContainsFunc(slices.Concat(q.Voters, q.Observers), func(r QuorumReplica) bool {
-		if r.ID == id && r.Behind.Known() {
+		if r.ID == b.ID && r.Behind.Known() {
 			return r.Behind.Duration() < FetchTimeout
 		}
-		// A node that has stopped lacks at least the record that has fenced it.
+		// After a clean shutdown, a broker may have all records for as long as the cluster is idle.
 		lag, known := q.Lag(r)
-		return r.ID == id && known && lag == 0
+		return r.ID == b.ID && known && lag == 0 && b.Probe.Answered()
 	})
 }
 

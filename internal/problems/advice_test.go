@@ -269,3 +269,30 @@ func TestAcceptedOfflinePartitions(t *testing.T) {
 		}
 	}
 }
+
+func TestBrokerThatFollowsQuorum(t *testing.T) {
+	const fenced = "is running, but is fenced"
+	// Before Kafka 3.3, the leader reports no times, and the log does not grow while the cluster is idle.
+	withoutTimes := func(s *cluster.Snapshot) {
+		quorum, _ := s.Quorum.Get()
+		for i, voter := range quorum.Voters {
+			quorum.Voters[i] = cluster.QuorumReplica{ID: voter.ID, LogEnd: cluster.OffsetAt(100)}
+		}
+	}
+	checkVariants(t, func() *cluster.Snapshot {
+		s := clustertest.WithDown(clustertest.InRacks("---", clustertest.OnBrokers("t", 1, 1, 2, 3)), 3)
+		s.Mode = cluster.ModeKRaft
+		return clustertest.WithVoters(s, 1, 2, 3)
+	}, []variant{
+		{"it responds", nil, []string{fenced}},
+		{"it is starting", func(s *cluster.Snapshot, _ *cluster.Partition) { *s.Broker(3) = clustertest.Fenced(3) }, []string{fenced}},
+		{"it responds, without times", func(s *cluster.Snapshot, _ *cluster.Partition) { withoutTimes(s) }, []string{fenced}},
+		{"it has stopped, without times", func(s *cluster.Snapshot, _ *cluster.Partition) {
+			withoutTimes(s)
+			*s.Broker(3) = clustertest.Fenced(3)
+		}, []string{"is down.*Start the broker", "!" + fenced}},
+		{"it has not migrated", func(s *cluster.Snapshot, _ *cluster.Partition) {
+			s.Broker(3).Mode = cluster.ModeMigration
+		}, []string{"lost contact with ZooKeeper", "!" + fenced}},
+	})
+}

@@ -170,7 +170,7 @@ func (d *detector) explainSilence(p *finding) {
 	var last, fetching []int32
 	for i := range d.snapshot.Brokers {
 		b := &d.snapshot.Brokers[i]
-		if d.impacts.downTogether[b.ID] && cluster.IsFetching(d.snapshot, b.ID) {
+		if d.impacts.downTogether[b.ID] && cluster.IsFetching(d.snapshot, b) {
 			fetching = append(fetching, b.ID)
 			continue
 		}
@@ -334,7 +334,7 @@ func (d *detector) addBrokerDown(b *cluster.Broker) {
 				"If broker %[2]d has no replicas yet, you can restore the old ID instead. "+
 				"See the KafkaBrokerDown runbook for how to move the replicas or restore the ID.", b.ID, heir.ID),
 		)
-	case cluster.IsFetching(d.snapshot, b.ID):
+	case cluster.IsFetching(d.snapshot, b):
 		p.Text = b.Name() + " is running, but is fenced"
 		p.Reason = "it is copying the metadata log, so its connection to the controllers is working"
 		p.Advice = d.restartFenced(b.ID)
