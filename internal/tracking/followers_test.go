@@ -1,0 +1,47 @@
+package tracking
+
+import (
+	"errors"
+	"testing"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
+)
+
+// TestStuckFollowers has brokers 2 and 3 with one out-of-sync replica each. Their sizes never change.
+func TestStuckFollowers(t *testing.T) {
+	snapshot := func(at time.Duration, leader int32) *cluster.Snapshot {
+		topic := clustertest.Topic("t",
+			clustertest.Part(0, []int32{1, 2}, 1, []int32{1}),
+			clustertest.Part(1, []int32{4, 3}, leader, []int32{4}),
+		)
+		s := clustertest.NewSnapshot(at, clustertest.Metadata(topic), clustertest.Alive(1), clustertest.Alive(2), clustertest.Alive(3), clustertest.Alive(4))
+		for partition, id := range []int32{2, 3} {
+			size := cluster.ReplicaSize{PartitionName: cluster.NameOf(&topic, &topic.Partitions[partition]), Bytes: 100}
+			s.Broker(id).LogDirs = []cluster.LogDir{{Replicas: []cluster.ReplicaSize{size}}}
+		}
+		return s
+	}
+	failed := cluster.Fault{Target: cluster.BrokerTarget(3), Err: errors.New("timeout")}
+	for _, test := range []struct {
+		name    string
+		leader  int32
+		faults  []cluster.Fault
+		isStuck bool
+	}{
+		{"it copies nothing", 4, nil, true},
+		{"it has no leader to copy from", cluster.NoLeader, nil, false},
+		{"its sizes are out of date", 4, []cluster.Fault{failed}, false},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			previous := snapshot(0, test.leader)
+			previous.History.StuckSince = map[int32]time.Time{2: previous.Finished, 3: previous.Finished}
+			next := snapshot(time.Minute, test.leader)
+			next.Outcomes = map[cluster.Source]cluster.Outcome{cluster.SourceLogDirs: {Faults: test.faults}}
+			since := StuckFollowers(previous, next)
+			clustertest.Equal(t, "broker 2 is stuck", since[2].Equal(previous.Finished), true)
+			clustertest.Equal(t, "broker 3 is stuck", since[3].Equal(previous.Finished), test.isStuck)
+		})
+	}
+}
