@@ -87,7 +87,8 @@ func BriefAdvice(p *Problem) advice.Advice {
 
 // WithdrawCommands removes the commands of a problem that cannot be checked, because they may no longer fit the cluster.
 func (p *Problem) WithdrawCommands() {
-	if p.Advice.Steps.Command() != "" {
+	// A risk in the state file of version 0.2.0 has a command, but no steps.
+	if p.Advice.Steps.Command() != "" || p.Command != "" {
 		SetAdvice(p, advice.Join(BriefAdvice(p), advice.Do("await recheck", "evenkeel will show the steps again once it can recheck this problem.")))
 		p.Copies = nil
 	}
