@@ -310,3 +310,14 @@ func TestUncheckedRiskOfOldRelease(t *testing.T) {
 	}
 	clustertest.Equal(t, "command", current[0].Command, "")
 }
+
+func TestCombinedNodesDownTogether(t *testing.T) {
+	s := clustertest.InRacks("-----", clustertest.OnBrokers("t", 1, 1, 2, 3, 4, 5))
+	s = clustertest.WithVoters(clustertest.WithDown(clustertest.WithDown(s, 4), 5), 1, 2, 3, 4, 5)
+	quorum, _ := s.Quorum.Get()
+	quorum.Voter(4).Behind = cluster.AgeOf(time.Hour)
+	quorum.Voter(5).Behind = cluster.AgeOf(time.Hour)
+	current, _, _ := new(Tracker).Update(s)
+	clustertest.WantText(t, clustertest.Describe(Fold(current)),
+		"2 of 5 brokers are down.*if another controller fails.*before you format.*Do not restart any other controller")
+}

@@ -162,7 +162,12 @@ func (d *detector) checkQuorum() {
 		p.Effects = []cluster.Effect{{Text: noSpareController}}
 		p.Severity = cluster.SeverityWarning
 		for _, v := range missing {
-			if broker := d.find(cluster.BrokerKey(v.ID)); broker != nil {
+			key := cluster.BrokerKey(v.ID)
+			// Brokers that are down together are listed as one problem.
+			if d.impacts.downTogether[v.ID] {
+				key = cluster.KeyBrokersDown
+			}
+			if broker := d.find(key); broker != nil {
 				isSame := func(e cluster.Effect) bool { return e.Text == noSpareController }
 				broker.Effects = append(slices.DeleteFunc(slices.Clone(broker.Effects), isSame), p.Effects...)
 				broker.Advice.Add(keepQuorum)
