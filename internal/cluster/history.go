@@ -22,8 +22,6 @@ type History struct {
 	Imbalanced int
 	// Electable contains the preferred leaders of these partitions.
 	Electable []int32
-	// StuckSince contains since when the out-of-sync replicas of a broker have made no progress.
-	StuckSince map[int32]time.Time
 }
 
 // DataLossPeriod is how long a loss of messages stays a problem.
@@ -55,6 +53,8 @@ type SavedHistory struct {
 	SlowSince       map[string]time.Time  `json:"slow_since,omitempty"`     // by ZooKeeper server: when its queue became long
 	ImbalanceSince  time.Time             `json:"imbalance_since,omitzero"` // zero if leadership is balanced or this is unknown
 	DataLoss        DataLoss              `json:"data_loss,omitzero"`
+	// StuckSince contains since when the out-of-sync replicas of a broker have made no progress.
+	StuckSince map[int32]time.Time `json:"stuck_since,omitempty"`
 	// Software contains the release and mode with which each broker was last up, such as "3.9 kraft".
 	Software map[int32]string `json:"software,omitempty"`
 	// CatchingUp contains the brokers that have just restarted, and have not been fully in sync since.

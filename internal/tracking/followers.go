@@ -14,6 +14,12 @@ func StuckFollowers(previous, next *cluster.Snapshot) map[int32]time.Time {
 	if next.Summary == nil || len(next.Summary.LaggingLinks) == 0 {
 		return nil
 	}
+	// The first poll of a process has no sizes to compare, so it trusts the state file.
+	isFirst := previous.Finished.IsZero()
+	earlier := previous.History.StuckSince
+	if isFirst {
+		earlier = next.History.StuckSince
+	}
 	since := map[int32]time.Time{}
 	metadata, _ := next.Metadata.Get()
 	for t, p := range metadata.Partitions() {
@@ -25,9 +31,13 @@ func StuckFollowers(previous, next *cluster.Snapshot) map[int32]time.Time {
 			name := cluster.NameOf(t, p)
 			size, isKnown := next.Broker(id).ReplicaSize(name)
 			before, wasKnown := previous.Broker(id).ReplicaSize(name)
+			if isFirst {
+				before = size
+				wasKnown = true
+			}
 			complete, _ := next.Broker(p.Leader).ReplicaSize(name)
 			isCopying := size > before && size != complete
-			since[id] = cmp.Or(since[id], previous.History.StuckSince[id], next.Finished)
+			since[id] = cmp.Or(since[id], earlier[id], next.Finished)
 			if isCopying || !isKnown || !wasKnown {
 				since[id] = next.Finished
 			}

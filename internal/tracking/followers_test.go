@@ -39,9 +39,13 @@ func TestStuckFollowers(t *testing.T) {
 			previous.History.StuckSince = map[int32]time.Time{2: previous.Finished, 3: previous.Finished}
 			next := snapshot(time.Minute, test.leader)
 			next.Outcomes = map[cluster.Source]cluster.Outcome{cluster.SourceLogDirs: {Faults: test.faults}}
-			since := StuckFollowers(previous, next)
-			clustertest.Equal(t, "broker 2 is stuck", since[2].Equal(previous.Finished), true)
-			clustertest.Equal(t, "broker 3 is stuck", since[3].Equal(previous.Finished), test.isStuck)
+			check := func(when string, since map[int32]time.Time) {
+				clustertest.Equal(t, "broker 2 is stuck "+when, since[2].Equal(previous.Finished), true)
+				clustertest.Equal(t, "broker 3 is stuck "+when, since[3].Equal(previous.Finished), test.isStuck)
+			}
+			check("in the next poll", StuckFollowers(previous, next))
+			next.History = previous.History
+			check("after a restart", StuckFollowers(&cluster.Snapshot{}, next))
 		})
 	}
 }
