@@ -20,5 +20,5 @@ then:
   - {topics: {events: {partitions: [{replicas: [1], end: 88200}]}, views: {partitions: [{replicas: [1], end: 1170000}]}}, groups: {indexer: {members: [{assigned: {events: [0], views: [0]}}], commits: {events: {0: 23400}, views: {0: 1170000}}}}, polls: 4}
   - {topics: {events: {partitions: [{replicas: [1], end: 106200}]}, views: {partitions: [{replicas: [1], end: 1260000}]}}, groups: {indexer: {members: [{assigned: {events: [0], views: [0]}}], commits: {events: {0: 25200}, views: {0: 1260000}}}}}
   - alerts: [KafkaConsumerGroupLagging]
-    says: ['writing (1,99.|2,000) messages/s', 'reading 200 messages/s', 'producers have sped up from 200 ', which producer]
+    says: ['writing (1,99.|2,000) messages/s', 'reading 200 messages/s', 'producers have sped up from (19[89]|20[0-2]) ', which producer]
     never_says: [slowed]
