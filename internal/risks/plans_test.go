@@ -89,7 +89,7 @@ func TestPlanForLeftovers(t *testing.T) {
 func TestSecondReplicaStopsNoClient(t *testing.T) {
 	const withoutOutage = "replicas=1 && echo .* --execute && until .* && .*replicas=2\n"
 	checkVariants(t, func() *cluster.Snapshot { return clustertest.InRacks("---", clustertest.OnBrokers("t", 2, 1)) }, []variant{
-		{"from 3.7 on", nil, []string{withoutOutage}},
+		{"in 3.7 and later", nil, []string{withoutOutage}},
 		{"during the upgrade to 3.7", func(s *cluster.Snapshot, _ *cluster.Partition) {
 			clustertest.TopicOf(s, "t").StrictMinISR = true
 			s.Broker(1).Release = "3.7"

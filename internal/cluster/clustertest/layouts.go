@@ -10,7 +10,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
-// InRacks returns a cluster whose brokers, from 1 on, are in the racks that the letters name. A dash is no rack.
+// InRacks returns a cluster with one broker per letter, starting at ID 1. The letter names its rack, and a dash means none.
 func InRacks(racks string, topics ...cluster.Topic) *cluster.Snapshot {
 	var brokers []cluster.Broker
 	for i, rack := range racks {
