@@ -158,7 +158,7 @@ func (c *riskyCluster) addSecondReplica() {
 	c.ignoreState()
 	c.createOrdersWithOneReplica()
 	acceptsWrites := c.writeOrder() == nil
-	steps := c.await(cluster.RiskBrokerLoss, true, time.Minute).Finding.Steps
+	steps := c.awaitRepair(cluster.RiskBrokerLoss, time.Minute).Finding.Steps
 	t.Log(steps)
 	for _, step := range steps {
 		c.follow(advice.Steps{step}, "--execute", "--execute --throttle 500000")
@@ -205,7 +205,7 @@ func (c *riskyCluster) avoidCordonedBroker() {
 	c.create("orders", 1, 0)
 	must(t, c.Paste(t.Context(), c.configsTool("--alter --broker 2 --add-config 'cordoned.log.dirs=*'")))
 	waitFor(t, "the plan leaves out broker 2", time.Minute, func() error {
-		if command := c.await(cluster.RiskBrokerLoss, true, time.Minute).Command; !strings.Contains(command, "[0,1]") {
+		if command := c.awaitRepair(cluster.RiskBrokerLoss, time.Minute).Command; !strings.Contains(command, "[0,1]") {
 			return fmt.Errorf("got %s", command)
 		}
 		return nil

@@ -93,14 +93,25 @@ func (c *riskyCluster) check(into any, flags ...string) (status int) {
 }
 
 // await waits until a risk is known to be present or absent.
-func (c *riskyCluster) await(kind cluster.RiskKind, present bool, limit time.Duration) (risk api.Risk) {
+func (c *riskyCluster) await(kind cluster.RiskKind, present bool, limit time.Duration) api.Risk {
 	c.t.Helper()
-	waitFor(c.t, fmt.Sprintf("%s is %v", kind, present), limit, func() error {
+	return c.awaitRisk(kind, fmt.Sprintf("is %v", present), limit, func(r api.Risk) bool { return r.Present != nil && *r.Present == present })
+}
+
+// awaitRepair returns a risk once it has commands. evenkeel withholds them while a broker or controller is not responding.
+func (c *riskyCluster) awaitRepair(kind cluster.RiskKind, limit time.Duration) api.Risk {
+	c.t.Helper()
+	return c.awaitRisk(kind, "has commands", limit, func(r api.Risk) bool { return r.Finding != nil && len(r.Finding.Steps) > 0 })
+}
+
+func (c *riskyCluster) awaitRisk(kind cluster.RiskKind, condition string, limit time.Duration, holds func(api.Risk) bool) (risk api.Risk) {
+	c.t.Helper()
+	waitFor(c.t, fmt.Sprintf("%s %s", kind, condition), limit, func() error {
 		var report struct{ Clusters []struct{ Risks []api.Risk } }
 		c.check(&report)
 		risks := report.Clusters[0].Risks
 		risk = risks[slices.IndexFunc(risks, func(r api.Risk) bool { return r.Kind == string(kind) })]
-		if risk.Present == nil || *risk.Present != present {
+		if !holds(risk) {
 			time.Sleep(3 * time.Second)
 			return fmt.Errorf("got %+v", risk)
 		}
@@ -112,7 +123,7 @@ func (c *riskyCluster) await(kind cluster.RiskKind, present bool, limit time.Dur
 // repair runs the command for a risk of some topics.
 func (c *riskyCluster) repair(kind cluster.RiskKind, limit time.Duration, topics ...string) {
 	c.t.Helper()
-	risk := c.await(kind, true, limit)
+	risk := c.awaitRepair(kind, limit)
 	c.t.Logf("%s\nwhy: %s\n%s", risk.Finding.Text, risk.Finding.Reason, risk.Finding.Steps)
 	if !slices.Equal(risk.Topics, topics) {
 		c.t.Errorf("%s: topics %v, want %v", kind, risk.Topics, topics)
