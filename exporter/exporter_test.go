@@ -26,11 +26,13 @@ import (
 	"github.com/evenkeel/evenkeel/exporter/watch"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/mounts"
 	"github.com/evenkeel/evenkeel/internal/timeouts"
 	"github.com/evenkeel/evenkeel/internal/tracking"
 )
 
 func TestMain(m *testing.M) {
+	mounts.IgnoreInTests()
 	timeouts.StateWrite = time.Minute
 	controlHeaderTimeout = time.Minute
 	m.Run()

@@ -10,10 +10,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/prometheus/procfs"
 	"golang.org/x/sys/unix"
 
 	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/mounts"
 	"github.com/evenkeel/evenkeel/internal/rebalance"
 )
 
@@ -141,9 +141,7 @@ func OpenFor(cfg *config.Config, log *slog.Logger) (*File, error) {
 		f.pauseElections(f.forgetOthers(cfg.Clusters), "all addresses of the cluster have changed")
 	}
 	if f.path != "" {
-		// Only Linux lists its mounts.
-		mounts, _ := procfs.GetMounts()
-		f.ephemeral = checkEphemeral(f.path, cfg.EphemeralDir, mounts)
+		f.ephemeral = mounts.Ephemeral(f.path, cfg.EphemeralDir)
 	}
 	// People may create the file that they configure.
 	if f.wasEmpty && (cfg.DefaultStateFile || wasUsed) {
@@ -225,6 +223,9 @@ func (f *File) forgetOthers(clusters []config.Cluster) (hadOrders []config.Clust
 	}
 	return hadOrders
 }
+
+// Ephemeral returns why the file will be deleted with the pod or container, or nil.
+func (f *File) Ephemeral() error { return f.ephemeral }
 
 // Path returns the path of the file, "" if the state is kept in memory.
 func (f *File) Path() string { return f.path }

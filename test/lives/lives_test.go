@@ -14,6 +14,8 @@ import (
 	"strings"
 	"sync"
 	"testing"
+
+	"github.com/evenkeel/evenkeel/internal/mounts"
 )
 
 var (
@@ -24,6 +26,7 @@ var (
 )
 
 func TestMain(m *testing.M) {
+	mounts.IgnoreInTests()
 	// evenkeel collects garbage after a poll that has allocated a quarter of the heap. A large heap makes that rare.
 	ballast := make([]byte, 512<<20)
 	m.Run()
