@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"io/fs"
 	"net"
 	"net/http"
@@ -11,6 +12,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/exporter/api"
+	"github.com/evenkeel/evenkeel/exporter/watch"
 	"github.com/evenkeel/evenkeel/internal/rebalance"
 )
 
@@ -105,7 +107,7 @@ func (e *Exporter) serveElect(w http.ResponseWriter, r *http.Request) {
 	}
 	var response api.ElectResponse
 	if request.Plan == nil {
-		response.Plan = watcher.Rebalancer.Plan(r.Context(), request.Manual)
+		response.Plan, err = planElection(r.Context(), watcher, request.Manual)
 	} else {
 		response.Run, err = watcher.Rebalancer.Elect(r.Context(), request.Manual, *request.Plan)
 	}
@@ -117,4 +119,12 @@ func (e *Exporter) serveElect(w http.ResponseWriter, r *http.Request) {
 	default:
 		api.WriteJSON(w, response)
 	}
+}
+
+// planElection polls first, because people often elect right after they have changed the cluster.
+func planElection(ctx context.Context, watcher *watch.Watcher, m rebalance.Manual) (rebalance.Decision, error) {
+	if _, err := watcher.PollNow(ctx); err != nil {
+		return rebalance.Decision{}, fmt.Errorf("poll the cluster: %w", err)
+	}
+	return watcher.Rebalancer.Plan(ctx, m), nil
 }

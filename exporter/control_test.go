@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/exporter/report"
+	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/rebalance"
 )
@@ -53,6 +54,9 @@ func TestControlSocket(t *testing.T) {
 	status, err := report.Elect(t.Context(), cfg, report.ElectOptions{DryRun: true, Out: new(strings.Builder), Logger: log})
 	if status != report.ElectUnknown || err != nil { // no broker responds
 		t.Errorf("elect: status %d, %v", status, err)
+	}
+	if p, _ := e.currentWatchers()[0].Current(time.Now()); p == nil || p.Snapshot.History.Polls[cluster.TriggerRun] != 1 {
+		t.Error("elect has not polled the cluster")
 	}
 }
 

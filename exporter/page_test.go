@@ -202,7 +202,7 @@ func TestPageShowsOutage(t *testing.T) {
 	publishPoll(w, problems, back, false, 2, 2)
 	expect(t, e, "/", "Replication is lagging from broker 2 to broker 1", "resolved after 10 s: Broker 1 (b1:9092) is down")
 	publishPoll(w, problems, inSync, false, 2, 1, 2)
-	expect(t, e, "/", "Leadership is imbalanced", "It is unknown whether an election will run.")
+	expect(t, e, "/", "Leadership is imbalanced")
 	publishPoll(w, problems, leads, false, 1, 1, 2)
 	expect(t, e, "/", "No problems", "!Leadership is imbalanced")
 }

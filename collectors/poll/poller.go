@@ -25,6 +25,8 @@ type Poller struct {
 	// HasExcluded reports whether somebody has excluded a broker from elections, in addition to the
 	// configuration. It may be nil.
 	HasExcluded func(broker int32) bool
+	// Outlook explains an imbalance. It may be nil.
+	Outlook func(*cluster.Snapshot) cluster.ElectionOutlook
 	// FailedElection returns the last election that failed, nil if that is no problem any more. It may be nil.
 	FailedElection func(now time.Time) *cluster.FailedElection
 
@@ -59,6 +61,7 @@ func (p *Poller) UseProber(isActive func() bool) *probe.Prober {
 func (p *Poller) Poll(ctx context.Context, trigger cluster.Trigger) Result {
 	reading := p.Read(ctx, trigger, p.analysis.Lookups())
 	reading.HasExcluded = p.HasExcluded
+	reading.Outlook = p.Outlook
 	s := reading.Snapshot
 	if p.FailedElection != nil {
 		s.FailedElection = p.FailedElection(s.Finished)

@@ -100,12 +100,10 @@ func (e *electionStatus) outlook(now time.Time) string {
 	switch {
 	case e.Running:
 		return "An election is in progress."
-	case e.Candidates == nil:
-		return "It is unknown whether an election will run."
 	case e.Mode == string(config.ModeOff) && e.KafkaElects != nil && *e.KafkaElects:
 		return "The brokers elect preferred leaders themselves if the imbalance is above their threshold."
 	case e.Mode == string(config.ModeOff):
-		return "Run evenkeel elect to restore the preferred leaders."
+		return "Automatic elections are off. evenkeel elect --dry-run shows whether you can elect them now."
 	}
 	when := "with the next poll"
 	if blocks := e.decision.Blocks(); len(blocks) > 0 && len(e.decision.Plan()) == 0 {

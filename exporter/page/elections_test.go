@@ -28,7 +28,7 @@ func TestElectionStatus(t *testing.T) {
 		{api.Rebalance{Mode: "auto", Candidates: new(0)}, settling, "An election will run in 4 min."},
 		{api.Rebalance{Mode: "auto", Candidates: new(3)}, paused, due + "No election: paused by ann."},
 		{api.Rebalance{Mode: "dry_run", Candidates: new(3)}, rebalance.Decision{}, due + "An election would run with the next poll (mode dry_run)."},
-		{api.Rebalance{Mode: "off", Candidates: new(3)}, rebalance.Decision{}, due + "Run evenkeel elect to restore the preferred leaders."},
+		{api.Rebalance{Mode: "off", Candidates: new(3)}, rebalance.Decision{}, due + "Automatic elections are off. evenkeel elect --dry-run shows whether you can elect them now."},
 		{
 			api.Rebalance{Mode: "off", Candidates: new(3), KafkaElects: new(true)},
 			rebalance.Decision{},

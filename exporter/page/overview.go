@@ -61,11 +61,6 @@ func overview(c *current, _ *http.Request) (any, error) {
 func (o *overviewContent) addProblems(c *current) {
 	for _, problem := range problems.Fold(c.ownProblems()) {
 		p := c.problemCard(&problem)
-		if p.Key == cluster.KeyImbalance {
-			if e := c.elections(); e != nil {
-				p.Outlook = e.outlook(c.Now)
-			}
-		}
 		switch {
 		case p.Severity == cluster.SeverityInfo:
 			o.Notes = append(o.Notes, p)

@@ -17,7 +17,6 @@ type problemCard struct {
 	cluster.Problem
 	Class   string
 	Group   string // path of the group's page; empty for other problems
-	Outlook string // whether and when an election ends the problem
 	Runbook string // relative to /; empty if there is none
 	Firing  string // when its alert fires; empty if it causes none
 }

@@ -179,6 +179,8 @@ func newPoller(c config.Cluster, file *state.File, log *slog.Logger) (*poll.Poll
 		return nil, fmt.Errorf("cluster %s: %w", c.Name, err)
 	}
 	poller.FailedElection = rebalance.NewJournal(saved.Rebalance.Runs, nil).LastFailure
+	poller.HasExcluded = func(broker int32) bool { return rebalance.HasExcluded(saved.Rebalance.State, broker, time.Now()) }
+	poller.Outlook = func(s *cluster.Snapshot) cluster.ElectionOutlook { return electionOutlook(s, c.Rebalance, saved) }
 	return poller, nil
 }
 

@@ -136,6 +136,9 @@ func (o ElectOptions) printPlan(d rebalance.Decision) {
 		}
 		forceable = forceable || b.Reason.Forceable()
 	}
+	if d.Blocked != nil {
+		o.printf("do: %s", rebalance.Remedy(d.Blocked.Reason).Steps.Text())
+	}
 	switch {
 	case len(d.Plan()) > 0:
 		o.printf("plan: elect the preferred leaders of %s", api.Plural(len(d.Plan()), "partition"))

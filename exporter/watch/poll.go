@@ -13,6 +13,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/metrics"
 	"github.com/evenkeel/evenkeel/internal/problems"
+	"github.com/evenkeel/evenkeel/internal/rebalance"
 
 	"github.com/evenkeel/evenkeel/collectors/poll"
 	"github.com/evenkeel/evenkeel/exporter/state"
@@ -68,6 +69,7 @@ func (w *Watcher) analyze(reading analysis.Reading) analysis.Result {
 	s := reading.Snapshot
 	if w.Rebalancer != nil {
 		reading.HasExcluded = w.Rebalancer.HasExcluded
+		reading.Outlook = func(s *cluster.Snapshot) cluster.ElectionOutlook { return rebalance.OutlookOf(w.Rebalancer, s) }
 		s.Elected = w.Rebalancer.Journal.Elected(s.Finished)
 		s.FailedElection = w.Rebalancer.Journal.LastFailure(s.Finished)
 	}
@@ -152,7 +154,8 @@ func (w *Watcher) save(r poll.Result) {
 	eventLog := w.History.Save()
 	// Write the first result soon, in case this process is killed again and again.
 	last := w.current.Load()
-	important := last == nil || len(r.Started)+len(r.Resolved) > 0 || hasRecurred(last.Snapshot, r.Snapshot)
+	important := last == nil || len(r.Started)+len(r.Resolved) > 0 || hasRecurred(last.Snapshot, r.Snapshot) ||
+		hasNewRemedy(last.Snapshot, r.Snapshot)
 	w.state.Update(w.Config.Name, important, func(c *state.Cluster) {
 		c.Addresses = w.Config.Addresses()
 		c.Memory = saved
@@ -169,6 +172,13 @@ func hasRecurred(before, after *cluster.Snapshot) bool {
 		p := after.Problem(old.Key)
 		return p != nil && cluster.IsPresent(p)
 	})
+}
+
+// hasNewRemedy reports whether the advice for an imbalance has changed, which check reads from the state file.
+func hasNewRemedy(before, after *cluster.Snapshot) bool {
+	old := before.Problem(cluster.KeyImbalance)
+	current := after.Problem(cluster.KeyImbalance)
+	return old != nil && current != nil && !slices.Equal(old.Advice.Steps, current.Advice.Steps)
 }
 
 // FailuresMetric exists from the start, so that Prometheus knows a cluster whose first poll never succeeds.

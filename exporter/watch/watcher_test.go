@@ -137,6 +137,22 @@ func TestExcludedBrokerIsNoProblem(t *testing.T) {
 	}
 }
 
+func TestImbalanceSaysWhatBlocksElections(t *testing.T) {
+	w := newTestWatcher(t, unreachable, everyMinute+`}, rebalance: {lock_path: ""`, slog.New(slog.DiscardHandler))
+	defer w.reader.Close()
+	if _, err := w.Rebalancer.Execute(t.Context(), rebalance.Command{Action: rebalance.Pause, Reason: "migration"}); err != nil {
+		t.Fatal(err)
+	}
+	moved := clustertest.Partitions(clustertest.Part(0, []int32{1, 0}, 0, []int32{1, 0}))
+	w.startAnalysis()
+	r := w.analyze(analysis.Reading{Snapshot: clustertest.NewSnapshot(0, moved, clustertest.Brokers("up up")...)})
+	for _, s := range []*cluster.Snapshot{r.Snapshot, {Problems: r.Started}} {
+		if p := s.Problem(cluster.KeyImbalance); !strings.Contains(p.Reason, "migration") || !p.Advice.Has("resume") || p.Advice.Has("elect") {
+			t.Errorf("got %+v", p)
+		}
+	}
+}
+
 // TestFailedElectionIsProblem has a run that failed before a restart.
 func TestFailedElectionIsProblem(t *testing.T) {
 	t.Parallel()

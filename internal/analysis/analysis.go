@@ -50,6 +50,8 @@ type Reading struct {
 	Transactions *tracking.TransactionScan
 	// HasExcluded reports whether a command has excluded a broker from elections. It may be nil.
 	HasExcluded func(broker int32) bool
+	// Outlook explains an imbalance, from a snapshot that has its problems. It may be nil.
+	Outlook func(*cluster.Snapshot) cluster.ElectionOutlook
 }
 
 // Result is the snapshot of a poll and what changed since the previous one.
@@ -110,6 +112,9 @@ func (a *Analysis) Update(r Reading) Result {
 	a.traffic = s.Traffic.Topics
 	result := Result{Snapshot: s, Events: tracking.Events(a.previous, s, changes)}
 	s.Problems, result.Started, result.Resolved = a.problems.Update(s)
+	if r.Outlook != nil {
+		problems.ExplainImbalance(s, result.Started, r.Outlook)
+	}
 	a.reassignments = tracking.FollowReassignments(s, r.Reassignments, r.ReassignZnode, a.reassignments)
 	s.Reassignments = a.reassignments
 	s.Transactions = a.transactions.Observe(s, r.Transactions)

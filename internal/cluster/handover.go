@@ -4,6 +4,8 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+
+	"github.com/evenkeel/evenkeel/internal/advice"
 )
 
 const quorumUnknown = "the controller quorum could not be read"
@@ -66,6 +68,13 @@ type StaleEpoch struct {
 	// changed since the controller was elected.
 	Needed    int32
 	Partition PartitionName
+}
+
+// ElectionOutlook says why preferred leaders have not been elected, and what to do about it.
+type ElectionOutlook struct {
+	Reason    string
+	Advice    advice.Advice
+	IsBlocked bool
 }
 
 // UnfitLeader returns why a broker must not get more leaders, or "". Every problem that names the broker counts,

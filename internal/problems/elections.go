@@ -1,6 +1,8 @@
 package problems
 
 import (
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/advice"
@@ -24,11 +26,37 @@ func (d *detector) checkImbalance() {
 		p.Reason = "an earlier election is stuck and is blocking new elections"
 		p.Advice.Add(d.unblockElections(), advice.Do("elect", "Run evenkeel elect."))
 	} else {
-		p.Advice = advice.Do("elect or wait", "Run evenkeel elect. If Kafka or evenkeel is configured to restore preferred leaders automatically, "+
-			"you can wait for the next election instead.")
+		p.Advice = advice.Do("plan election", "Run evenkeel elect --dry-run to see which leaders can be elected, and what is blocking the others.")
 	}
 	d.addFinding(p)
 }
+
+// ExplainImbalance gives the imbalance its reason and its advice. That is a step of its own after [Tracker.Update],
+// because other problems block elections. Started are the problems that have started with the snapshot.
+func ExplainImbalance(s *cluster.Snapshot, started []cluster.Problem, outlook func(*cluster.Snapshot) cluster.ElectionOutlook) {
+	isImbalance := func(p cluster.Problem) bool { return p.Key == cluster.KeyImbalance }
+	i := slices.IndexFunc(s.Problems, isImbalance)
+	if i < 0 {
+		return
+	}
+	p := &s.Problems[i]
+	isAbsent := p.Recurrence != nil && p.Recurrence.IsAbsent
+	// These cases have more specific advice already.
+	if isAbsent || p.Advice.Has(idRestartController) || p.Advice.Has(advice.LongUnchecked) {
+		return
+	}
+	o := outlook(s)
+	if p.Recurrence != nil && p.Observed {
+		o.Reason = strings.TrimSuffix(p.Reason+"; "+o.Reason, "; ")
+	}
+	p.Reason = o.Reason
+	cluster.SetAdvice(p, o.Advice)
+	if i := slices.IndexFunc(started, isImbalance); i >= 0 {
+		started[i] = *p
+	}
+}
+
+const idRestartController advice.ID = "restart controller"
 
 // stuckElection is how long a controller may take for an election. Kafka 0.9 needs about a second for a
 // hundred partitions.
@@ -60,7 +88,7 @@ func (d *detector) unblockElections() advice.Advice {
 	controller, _ := d.snapshot.Controller.Get()
 	return advice.Join(
 		d.checkRestart(controller.ID),
-		advice.Do("restart controller", "Restart broker %d, which is the active controller.", controller.ID),
+		advice.Do(idRestartController, "Restart broker %d, which is the active controller.", controller.ID),
 		advice.Warn("keep election znode", "Do not delete /admin/preferred_replica_election yourself. The next controller will remove it."),
 	)
 }

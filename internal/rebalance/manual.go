@@ -81,8 +81,7 @@ func (r *Runner) Execute(ctx context.Context, c Command) (result string, err err
 func (r *Runner) HasExcluded(broker int32) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	order, ok := r.status.Excluded[broker]
-	return ok && order.active(time.Now())
+	return HasExcluded(State{Excluded: r.status.Excluded}, broker, time.Now())
 }
 
 // CheckPause returns an error if elections are paused, or if that is unknown. It reads the stored state, which

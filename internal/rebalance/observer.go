@@ -128,6 +128,9 @@ func (o *Observer) readyFor(c *Candidate) time.Duration {
 	return o.clock - max(r.since, b.since)
 }
 
+// isAllItSaw reports whether a period reaches back to the start of the observation, so that it may really be longer.
+func (o *Observer) isAllItSaw(period time.Duration) bool { return o == nil || period == o.clock }
+
 // restart makes a replica wait again, after an election that failed.
 func (o *Observer) restart(p Partition) {
 	if r, ok := o.replicas[p]; ok {

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
@@ -51,23 +52,25 @@ type rule struct {
 	// the latest; zero if that is not only a matter of time. The candidate is nil for rules that
 	// apply to the whole cluster.
 	check func(e *evaluation, c *Candidate) (message string, until time.Time)
+	// remedy is what to do while the rule blocks elections.
+	remedy advice.Advice
 }
 
 var clusterRules = []rule{
-	{reason: NotLeader, automatic: true, check: (*evaluation).notLeader},
-	{reason: Paused, forceable: true, check: (*evaluation).paused},
-	{reason: Unauthorized, check: (*evaluation).unauthorized},
-	{reason: NoController, check: (*evaluation).noController},
-	{reason: ClusterUnstable, forceable: true, check: (*evaluation).unstable},
-	{reason: OutsideWindow, automatic: true, check: (*evaluation).outsideWindow},
+	{reason: NotLeader, automatic: true, check: (*evaluation).notLeader, remedy: repairLock},
+	{reason: Paused, forceable: true, check: (*evaluation).paused, remedy: askAndResume},
+	{reason: Unauthorized, check: (*evaluation).unauthorized, remedy: grantPermission},
+	{reason: NoController, check: (*evaluation).noController, remedy: repairController},
+	{reason: ClusterUnstable, forceable: true, check: (*evaluation).unstable, remedy: repairBrokers},
+	{reason: OutsideWindow, automatic: true, check: (*evaluation).outsideWindow, remedy: awaitWindow},
 }
 
 var partitionRules = []rule{
-	{reason: ReplicaUnavailable, check: (*evaluation).replicaUnavailable},
-	{reason: Excluded, forceable: true, check: (*evaluation).excluded},
-	{reason: BrokerProblem, forceable: true, check: (*evaluation).brokerProblem},
-	{reason: Settling, forceable: true, check: (*evaluation).unsettled},
-	{reason: Backoff, automatic: true, check: (*evaluation).backoff},
+	{reason: ReplicaUnavailable, check: (*evaluation).replicaUnavailable, remedy: awaitReplica},
+	{reason: Excluded, forceable: true, check: (*evaluation).excluded, remedy: liftExclusion},
+	{reason: BrokerProblem, forceable: true, check: (*evaluation).brokerProblem, remedy: repairLeader},
+	{reason: Settling, forceable: true, check: (*evaluation).unsettled, remedy: awaitSettling},
+	{reason: Backoff, automatic: true, check: (*evaluation).backoff, remedy: awaitBackoff},
 }
 
 // Decide returns which preferred leaders may be elected now, and what blocks the others. It
@@ -216,7 +219,7 @@ func (e *evaluation) paused(*Candidate) (string, time.Time) {
 	if !p.active(e.now) {
 		return "", time.Time{}
 	}
-	return "paused " + p.String() + "; `evenkeel resume` lifts the pause", p.Until
+	return "paused " + p.String(), p.Until
 }
 
 func (e *evaluation) unauthorized(*Candidate) (string, time.Time) {
@@ -347,6 +350,9 @@ func (e *evaluation) unsettled(c *Candidate) (string, time.Time) {
 	until := e.now.Add(left)
 	if ready >= e.p.Settle {
 		return fmt.Sprintf("internal topics are waiting for other partitions of broker %d", c.Preferred), until
+	}
+	if e.m.Observer.isAllItSaw(ready) {
+		return fmt.Sprintf("evenkeel has not yet watched the replica on broker %d for %s", c.Preferred, cluster.Duration(e.p.Settle)), until
 	}
 	return fmt.Sprintf("the replica on broker %d has been available for less than %s", c.Preferred, cluster.Duration(e.p.Settle)), until
 }

@@ -220,7 +220,10 @@ func TestBrokersBlockOnlyThemselves(t *testing.T) {
 // TestUntil checks that no time is promised at which some partitions are still blocked.
 func TestUntil(t *testing.T) {
 	c := newScene(3, 4)
-	c.memory.Observer = c.observed(9 * time.Minute)
+	c.memory.Observer = c.observed(c.now)
+	for id := range int32(4) {
+		c.memory.Observer.replicas[Partition{"t00", id}] = replicaStatus{since: c.now - 9*time.Minute}
+	}
 	c.memory.Observer.restart(Partition{"t00", 1})
 	d := c.decide()
 	if len(d.Waiting) != 1 || d.Waiting[0].Partitions != 4 || !d.Waiting[0].Until.Equal(t0.Add(c.now+10*time.Minute)) {

@@ -92,6 +92,8 @@ type Runner struct {
 	noted       string    // the last decision in the journal
 	unreleased  bool      // the right to elect could not be released
 	status      Status
+	// lastMemory is what the last automatic decision has read.
+	lastMemory Memory
 }
 
 // NewRunner returns a runner. It does nothing until Serve is called.
@@ -212,6 +214,9 @@ func (r *Runner) decide(ctx context.Context, p Policy) Decision {
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	if p.Manual == nil {
+		r.lastMemory = m
+	}
 	m.Observer = r.observer
 	m.Unauthorized = cmp.Or(m.Unauthorized, r.denied)
 	d := Decide(r.last, p, m, time.Now())

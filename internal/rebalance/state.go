@@ -51,10 +51,9 @@ func (o *Order) active(now time.Time) bool {
 
 // String returns "since 2026-03-04 12:00 UTC by ann: new disk".
 func (o Order) String() string {
-	const layout = "2006-01-02 15:04 MST"
-	text := "since " + o.Since.UTC().Format(layout)
+	text := "since " + formatTime(o.Since)
 	if o.Since.IsZero() {
-		text = "until " + o.Until.UTC().Format(layout)
+		text = "until " + formatTime(o.Until)
 	}
 	if o.By != "" {
 		text += " by " + cluster.Printable(o.By)
@@ -77,6 +76,12 @@ func (s State) Orders(now time.Time) []string {
 		}
 	}
 	return texts
+}
+
+// HasExcluded reports whether a command has excluded a broker from elections.
+func HasExcluded(s State, broker int32, now time.Time) bool {
+	order, ok := s.Excluded[broker]
+	return ok && order.active(now)
 }
 
 // Marshal returns the data that instances share.

@@ -1,0 +1,117 @@
+package rebalance
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/advice"
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/config"
+)
+
+// OutlookOf returns why a runner has not restored the preferred leaders of a new snapshot, and what to do. It sends
+// no request, so the lock and the permissions are as the last decision found them.
+func OutlookOf(r *Runner, s *cluster.Snapshot) cluster.ElectionOutlook {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	m := r.lastMemory
+	m.Observer = r.observer
+	m.Unauthorized = cmp.Or(m.Unauthorized, r.denied)
+	m.State.Paused = r.status.Paused
+	m.State.Excluded = r.status.Excluded
+	// The instance that leads follows the same rules, and all instances should send the same alert.
+	if r.status.Holder != "" && !r.status.Leader {
+		m.NotLeader = ""
+	}
+	return outlook(s, r.opts.Policy, m)
+}
+
+// UnwatchedOutlook returns the outlook for the elect command on a host without a running evenkeel.
+func UnwatchedOutlook(s *cluster.Snapshot, cfg config.Rebalance, state State) cluster.ElectionOutlook {
+	cfg.Mode = config.ModeOff
+	observer := NewObserver(0)
+	observer.Observe(s)
+	observer.SeedFromRegistrations(s)
+	o := outlook(s, Policy{Rebalance: cfg}, Memory{Observer: observer, State: state})
+	if !o.IsBlocked {
+		o.Reason = ""
+	}
+	if o.Advice.Has(idAwaitSettling) {
+		o.Advice.Add(advice.Do("force unwatched", "Without a running evenkeel on this host, elect may be unable to measure that period. "+
+			"If evenkeel elect --dry-run reports nothing else, and you know that the brokers have been healthy, run evenkeel elect --force."))
+	}
+	return o
+}
+
+// SettledOutlook returns the outlook if all replicas have settled, which a single poll cannot show.
+func SettledOutlook(s *cluster.Snapshot, cfg config.Rebalance, state State) cluster.ElectionOutlook {
+	cfg.Settle = 0
+	return outlook(s, Policy{Rebalance: cfg}, Memory{State: state})
+}
+
+// outlook applies the rules of whoever has to elect: evenkeel in mode auto, and otherwise the elect command.
+func outlook(s *cluster.Snapshot, p Policy, m Memory) cluster.ElectionOutlook {
+	isAutomatic := p.Mode == config.ModeAuto
+	if !isAutomatic {
+		p.Manual = &Manual{}
+	}
+	d := Decide(s, p, m, s.Finished)
+	blocks := relevantBlocks(&d)
+	o := cluster.ElectionOutlook{IsBlocked: len(blocks) > 0}
+	switch {
+	case len(d.Plan()) == 0 && o.IsBlocked:
+		o.Reason = "elections are blocked: " + describeBlocks(blocks, d.Blocked)
+	case o.IsBlocked:
+		o.Reason = "some elections are blocked: " + describeBlocks(blocks, nil)
+	case isAutomatic:
+		o.Reason = "nothing is blocking the next election"
+		o.Advice = advice.Do("await election", "Wait for the election. If it has not run within a few minutes, "+
+			"check the Elections page of the instance that runs the elections.")
+	case s.LeaderRebalance != nil && *s.LeaderRebalance:
+		o.Reason = "Kafka has not elected the preferred leaders yet, although auto.leader.rebalance.enable is on"
+	default:
+		o.Reason = "evenkeel does not elect leaders by itself, because rebalance.mode is " + string(p.Mode)
+	}
+	if !isAutomatic && len(d.Plan()) > 0 {
+		o.Advice = advice.Do("elect", "Run evenkeel elect.")
+	}
+	for _, b := range blocks {
+		o.Advice.Add(Remedy(b.Reason))
+	}
+	if !isAutomatic && len(d.Plan()) == 0 {
+		o.Advice.Add(advice.Do("elect later", "When nothing is blocking the election, run evenkeel elect."))
+	}
+	return o
+}
+
+// relevantBlocks returns the blocks in the order of the rules. Partitions that are excluded or out of sync do not count
+// as imbalanced, so their reasons are listed only if there is no other explanation.
+func relevantBlocks(d *Decision) []Block {
+	blocks := slices.DeleteFunc(slices.Clone(d.Blocks()), func(b Block) bool {
+		return b.Reason == Excluded || b.Reason == ReplicaUnavailable
+	})
+	if len(blocks) == 0 && len(d.Candidates) == 0 {
+		blocks = slices.Clone(d.Waiting)
+	}
+	slices.SortStableFunc(blocks, func(a, b Block) int { return slices.Index(Reasons, a.Reason) - slices.Index(Reasons, b.Reason) })
+	return blocks
+}
+
+// describeBlocks lists the first messages. Only a block of all elections, which comes first, has a fixed end.
+func describeBlocks(blocks []Block, ofAll *Block) string {
+	var messages []string
+	for _, b := range blocks[:min(len(blocks), cluster.MaxNames)] {
+		messages = append(messages, b.Message)
+	}
+	if ofAll != nil && !ofAll.Until.IsZero() {
+		messages[0] += " (until " + formatTime(ofAll.Until) + ")"
+	}
+	if more := len(blocks) - len(messages); more > 0 {
+		messages = append(messages, "and "+cluster.Count(more)+" more")
+	}
+	return strings.Join(messages, "; ")
+}
+
+func formatTime(t time.Time) string { return t.UTC().Format("2006-01-02 15:04 MST") }

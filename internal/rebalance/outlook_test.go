@@ -1,0 +1,111 @@
+package rebalance
+
+import (
+	"log/slog"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/advice"
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/config"
+)
+
+func TestEveryReasonHasRemedy(t *testing.T) {
+	reasons := slices.Clone(Reasons)
+	for _, r := range slices.Concat(clusterRules, partitionRules) {
+		reasons = append(reasons, r.reason)
+	}
+	for _, reason := range reasons {
+		if len(Remedy(reason).Steps) == 0 {
+			t.Errorf("%s has no remedy", reason)
+		}
+	}
+}
+
+func stepIDs(parts ...advice.Advice) (ids []advice.ID) {
+	for _, step := range advice.Join(parts...).Steps {
+		ids = append(ids, step.ID)
+	}
+	return ids
+}
+
+func TestOutlook(t *testing.T) {
+	elect := advice.Do("elect", "")
+	later := advice.Do("elect later", "")
+	paused := func(c *scene) { c.memory.State.Paused = &Order{Since: t0} }
+	readOnly := amend(func(s *cluster.Snapshot) { s.Permissions = &cluster.Permissions{Describe: true} })
+	oneOfTwo := both(troubled(cluster.KindDisk, 0), func(c *scene) { c.topics[2].Partitions[0].Leader = 3 })
+	excluded := func(c *scene) { c.policy.ExcludeBrokers = []int{0} }
+	for name, tt := range map[string]struct {
+		change change
+		auto   []advice.ID
+		off    []advice.ID
+	}{
+		"nothing":           {nothing, []advice.ID{"await election"}, stepIDs(elect)},
+		"read-only ACLs":    {readOnly, stepIDs(grantPermission), stepIDs(grantPermission, later)},
+		"no lock":           {func(c *scene) { c.memory.NotLeader = "hidden" }, stepIDs(repairLock), stepIDs(elect)},
+		"full disk":         {troubled(cluster.KindDisk, 0), stepIDs(repairLeader), stepIDs(repairLeader, later)},
+		"stuck replicas":    {lagging(2, 3), stepIDs(repairBrokers), stepIDs(repairBrokers, later)},
+		"paused, settling":  {both(paused, observedFor(0)), stepIDs(askAndResume, awaitSettling), stepIDs(askAndResume, awaitSettling, later)},
+		"closed window":     {opened(2 * time.Hour), stepIDs(awaitWindow), stepIDs(elect)},
+		"backoff":           {lost(time.Minute), stepIDs(awaitBackoff), stepIDs(elect)},
+		"one of two":        {oneOfTwo, stepIDs(repairLeader), stepIDs(elect, repairLeader)},
+		"unavailable":       {newConnection(cluster.BrokerRefused), stepIDs(awaitReplica), stepIDs(awaitReplica, later)},
+		"unrelated exclude": {both(oneOfTwo, excluded), []advice.ID{"await election"}, stepIDs(elect)},
+	} {
+		for mode, want := range map[config.Mode][]advice.ID{config.ModeAuto: tt.auto, config.ModeOff: tt.off} {
+			c := newScene(4, 4)
+			tt.change(c)
+			c.decide()
+			c.policy.Mode = mode
+			s := c.snapshot(c.now)
+			if c.amend != nil {
+				c.amend(s)
+			}
+			o := outlook(s, c.policy, c.memory)
+			if !slices.Equal(stepIDs(o.Advice), want) || o.Reason == "" {
+				t.Errorf("%s, mode %s: %+v, want %v", name, mode, o, want)
+			}
+			s.Finished = s.Finished.Add(77 * time.Second)
+			if next := outlook(s, c.policy, c.memory); next.Reason != o.Reason || !slices.Equal(next.Advice.Steps, o.Advice.Steps) {
+				t.Errorf("%s, mode %s: the next poll has %+v", name, mode, next)
+			}
+		}
+	}
+}
+
+// An instance that does not lead says what blocks the one that does.
+func TestOutlookOfStandby(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		g := newStage(t, 4)
+		shared := newAgreed()
+		shared.leader = "a"
+		r := NewRunner(Options{
+			Policy: quick(config.ModeAuto), Lock: &member{agreed: shared, self: "b"}, Store: shared.store(),
+			Journal: NewJournal(nil, nil), Log: slog.New(slog.DiscardHandler),
+		})
+		r.Observe(g.snapshot())
+		r.turn(t.Context())
+		if _, err := r.Execute(t.Context(), Command{Action: Pause}); err != nil {
+			t.Fatal(err)
+		}
+		if o := OutlookOf(r, g.snapshot()); !slices.Equal(stepIDs(o.Advice), stepIDs(askAndResume, awaitSettling)) {
+			t.Errorf("got %+v", o)
+		}
+	})
+}
+
+func TestSettlingSaysWhatWasNotWatched(t *testing.T) {
+	c := newScene(3, 1)
+	c.memory.Observer = c.observed(time.Minute)
+	if got := c.decide().Waiting[0].Message; !strings.Contains(got, "not yet watched") {
+		t.Errorf("after a start: %s", got)
+	}
+	c.memory.Observer.restart(Partition{"t00", 0})
+	if got := c.decide().Waiting[0].Message; strings.Contains(got, "not yet watched") {
+		t.Errorf("after a failure: %s", got)
+	}
+}

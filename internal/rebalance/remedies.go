@@ -1,0 +1,48 @@
+package rebalance
+
+import (
+	"slices"
+
+	"github.com/evenkeel/evenkeel/internal/advice"
+)
+
+const idAwaitSettling advice.ID = "await settling"
+
+// These are the remedies of the rules. They contain nothing that changes from poll to poll, because they become labels.
+// None of them suggests an election, which another rule may block.
+var (
+	repairMetadata = advice.Do("repair metadata", "Fix what is keeping evenkeel from reading the cluster metadata. "+
+		"For Kafka versions before 2.4, set zookeeper.servers.")
+	repairLock = advice.Do("repair lock", "Restore evenkeel's access to the election lock. "+
+		"Without ZooKeeper, its user needs DESCRIBE on the __consumer_offsets topic and READ on the group that rebalance.lock_path names. "+
+		`If this is the only instance, you can set rebalance.lock_path to "" instead.`)
+	askAndResume    = advice.Do("resume", "Find out whether the pause is still needed. If it is not, run evenkeel resume.")
+	grantPermission = advice.Do("grant election permission", "Grant the missing permission to evenkeel's user. "+
+		"evenkeel can take up to an hour to notice it, unless you restart evenkeel.")
+	repairController = advice.Do("repair controller", "Fix the problem with the controller first. "+
+		"If evenkeel check does not report one, check the controller's log (controller.log) for errors.")
+	repairBrokers = advice.Do("repair brokers", "Fix the brokers that are down or have lagging replicas first. evenkeel check shows how.")
+	awaitWindow   = advice.Do("await window", "Wait for the next maintenance window, or change rebalance.windows.")
+	awaitReplica  = advice.Do("await replica", "Wait for any reassignment to finish, "+
+		"and make sure that the preferred leaders are in sync and accept connections and writes.")
+	liftExclusion = advice.Do("lift exclusion", "If the exclusion is no longer needed, lift it with evenkeel exclude BROKER --for=0s, "+
+		"or change rebalance.exclude_brokers or rebalance.topics.")
+	repairLeader  = advice.Do("repair preferred leader", "Fix the broker's own problem before it gets more leaders. evenkeel check shows how.")
+	awaitSettling = advice.Do(idAwaitSettling, "Wait until evenkeel has seen the preferred leaders stay healthy for the rebalance.settle period.")
+	awaitBackoff  = advice.Do("await backoff", "Check the broker's log to find out why it keeps losing leadership. "+
+		"evenkeel will try again by itself, at the time shown on the Elections page.")
+)
+
+// Remedy returns what to do about a reason.
+func Remedy(reason Reason) advice.Advice {
+	// Without metadata, no rule can be applied.
+	if reason == MetadataUnavailable {
+		return repairMetadata
+	}
+	for _, r := range slices.Concat(clusterRules, partitionRules) {
+		if r.reason == reason {
+			return r.remedy
+		}
+	}
+	return advice.Advice{}
+}
