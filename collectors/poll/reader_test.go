@@ -406,7 +406,7 @@ func TestPollCounters(t *testing.T) {
 		if h := result.Snapshot.History; h.Elections != 1 || h.Polls[cluster.TriggerInterval] != 2 {
 			t.Errorf("got %d elections in %d polls", h.Elections, h.Polls[cluster.TriggerInterval])
 		}
-		if !slices.Contains(result.Events, "1 partition has a new leader") {
+		if !slices.Contains(result.Events, "Broker 1 took over 1 partition") {
 			t.Errorf("got events %q", result.Events)
 		}
 	})

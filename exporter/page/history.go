@@ -43,7 +43,32 @@ func (c *current) events() []history.Event {
 		events = append(events, history.Event{At: d.To, Text: text})
 	}
 	slices.SortStableFunc(events, func(a, b history.Event) int { return b.At.Compare(a.At) })
-	return events
+	return foldEvents(events, c.Now)
+}
+
+// maxFoldedGap is the longest time between two events in the same row.
+const maxFoldedGap = 30 * time.Minute
+
+// foldEvents shows an event that repeats only at its latest time, even if others lie in between. Events are newest first.
+func foldEvents(events []history.Event, now time.Time) (rows []history.Event) {
+	type repetition struct {
+		row   int
+		times int
+		first time.Time
+	}
+	byText := map[string]*repetition{}
+	for _, e := range events {
+		r := byText[e.Text]
+		if r == nil || r.first.Sub(e.At) > maxFoldedGap {
+			byText[e.Text] = &repetition{row: len(rows), times: 1, first: e.At}
+			rows = append(rows, e)
+			continue
+		}
+		r.times++
+		r.first = e.At
+		rows[r.row].Text = fmt.Sprintf("%s (%d times since %s)", e.Text, r.times, dated(e.At, now))
+	}
+	return rows
 }
 
 // EventsPeriod says which period the events cover.

@@ -6,12 +6,14 @@ import (
 	"fmt"
 	"strings"
 	"sync"
+	"time"
 
 	"github.com/evenkeel/evenkeel/collectors/poll"
 	"github.com/evenkeel/evenkeel/exporter/elections"
 	"github.com/evenkeel/evenkeel/exporter/state"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/history"
 	"github.com/evenkeel/evenkeel/internal/kafka"
 	"github.com/evenkeel/evenkeel/internal/rebalance"
 	"github.com/evenkeel/evenkeel/internal/zookeeper"
@@ -36,6 +38,7 @@ func (w *Watcher) useRebalancer() {
 		Policy:  rebalance.Policy{Rebalance: w.Config.Rebalance, MaxAge: MaxAge(w.Config.Poll)},
 		Poll:    w.PollNow,
 		Log:     w.log,
+		Record:  func(at time.Time, text string) { history.AddOnce(w.History, at, text) },
 		Journal: rebalance.NewJournal(saved.Runs, func(runs []rebalance.Run) {
 			_ = save(func(r *state.Rebalance) { r.Runs = runs }) // logged; elections do not depend on the disk
 		}),

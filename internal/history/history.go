@@ -60,6 +60,21 @@ func (h *History) Add(at time.Time, text string, problem bool) {
 	h.events = trim(append(h.events, Event{at, shorten(text), problem}), maxEvents)
 }
 
+// AddOnce adds an event that may be reported late and repeatedly, such as a command to another instance.
+func AddOnce(h *History, at time.Time, text string) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	text = shorten(text)
+	if slices.ContainsFunc(h.events, func(e Event) bool { return e.At.Equal(at) && e.Text == text }) {
+		return
+	}
+	i := len(h.events)
+	for i > 0 && h.events[i-1].At.After(at) {
+		i--
+	}
+	h.events = trim(slices.Insert(h.events, i, Event{At: at, Text: text}), maxEvents)
+}
+
 // Observe adds the snapshot of a new poll.
 func (h *History) Observe(s *cluster.Snapshot) {
 	h.mu.Lock()

@@ -106,3 +106,14 @@ func TestFailedPolls(t *testing.T) {
 		t.Errorf("after a day: %+v", failed)
 	}
 }
+
+func TestAddOnce(t *testing.T) {
+	h := New()
+	h.Add(t0.Add(time.Minute), "later", false)
+	AddOnce(h, t0, "earlier")
+	h = Restore(h.Save(), t0)
+	AddOnce(h, t0.Local(), "earlier")
+	if events := h.Events(t0); len(events) != 2 || events[1].Text != "earlier" {
+		t.Errorf("got %v", events)
+	}
+}

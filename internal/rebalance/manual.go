@@ -38,6 +38,7 @@ func (r *Runner) Execute(ctx context.Context, c Command) (result string, err err
 		until = " until " + order.Until.UTC().Format(time.RFC3339)
 	}
 	s, err := r.opts.Store.update(ctx, func(s *State) {
+		s.addEvent(commandEvent(c, order))
 		switch {
 		case c.Action == Pause:
 			s.Paused = &order
@@ -57,9 +58,8 @@ func (r *Runner) Execute(ctx context.Context, c Command) (result string, err err
 	if err != nil && !errors.Is(err, errNotSaved) {
 		return "", err
 	}
+	r.publish(s)
 	r.mu.Lock()
-	r.status.Paused = s.Paused
-	r.status.Excluded = s.Excluded
 	last := r.last
 	r.mu.Unlock()
 	signal(r.ordered)

@@ -12,7 +12,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"maps"
 	"runtime/debug"
 	"sync"
 	"time"
@@ -69,6 +68,8 @@ type Options struct {
 	Store       *Store
 	Journal     *Journal
 	Log         *slog.Logger
+	// Record adds an event to the history. It is called repeatedly with the same event, and may be nil.
+	Record func(at time.Time, text string)
 }
 
 // Runner decides after every poll, and elects leaders in mode auto. It is safe for concurrent
@@ -340,11 +341,10 @@ func (r *Runner) state(ctx context.Context) (State, error) {
 		return state, err
 	}
 	state.expire(time.Now())
+	r.publish(state)
 	r.mu.Lock()
 	s := r.last
 	leader := r.status.Leader
-	r.status.Paused = state.Paused
-	r.status.Excluded = maps.Clone(state.Excluded)
 	r.mu.Unlock()
 	if !leader || s == nil || unreadable(s) != "" || !s.Started.After(state.LastElection) {
 		return state, nil

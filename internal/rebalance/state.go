@@ -30,6 +30,8 @@ type State struct {
 	Elected      map[int32][]Partition `json:"elected,omitempty"`    // sample of the last elections, by broker
 	ElectedAt    map[int32]time.Time   `json:"elected_at,omitempty"` // when each sample was taken, if known
 	Losses       map[int32][]time.Time `json:"losses,omitempty"`     // when a broker lost what was elected
+	// Events are the latest elections and commands, oldest first.
+	Events []Event `json:"events,omitempty"`
 
 	// Revision increases whenever the state is stored.
 	Revision int32 `json:"revision,omitempty"`
@@ -55,6 +57,10 @@ func (o Order) String() string {
 	if o.Since.IsZero() {
 		text = "until " + formatTime(o.Until)
 	}
+	return text + o.byAndReason()
+}
+
+func (o Order) byAndReason() (text string) {
 	if o.By != "" {
 		text += " by " + cluster.Printable(o.By)
 	}
@@ -194,6 +200,7 @@ func (s *State) expire(now time.Time) {
 		s.Paused = nil
 	}
 	maps.DeleteFunc(s.Excluded, func(_ int32, o Order) bool { return !o.active(now) })
+	s.Events = slices.DeleteFunc(s.Events, func(e Event) bool { return now.Sub(e.At).Abs() >= eventPeriod })
 	maps.DeleteFunc(s.Elected, func(broker int32, _ []Partition) bool {
 		return now.Sub(cmp.Or(s.ElectedAt[broker], s.LastElection)) >= lossPeriod
 	})

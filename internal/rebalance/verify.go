@@ -44,15 +44,21 @@ func (w *run) verify(ctx context.Context, batch []Candidate, responses map[strin
 	w.log.Info("Batch finished", "partitions", len(batch), "elected", elected, "batch", w.result.Batches)
 	ctx, cancel := context.WithTimeout(ctx, coordinatorTimeout)
 	defer cancel()
-	_, err := w.opts.Store.update(ctx, func(s *State) {
+	event := electionEvent(restored, w.policy)
+	state, err := w.opts.Store.update(ctx, func(s *State) {
 		s.LastElection = time.Now()
+		if len(restored) > 0 {
+			s.addEvent(event)
+		}
 		for _, c := range restored {
 			s.addElected(c)
 		}
 	})
 	if err != nil {
 		w.log.Warn("Failed to save the elected partitions", "err", err)
+		return elected
 	}
+	w.publish(state)
 	return elected
 }
 

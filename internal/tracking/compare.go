@@ -2,6 +2,7 @@ package tracking
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
@@ -12,13 +13,14 @@ type Changes struct {
 	ISRShrinks map[int32]int  // by broker: replicas that left an ISR
 	ISRExpands map[int32]int  // by broker: replicas that joined an ISR
 	Elections  int            // partitions with a new leader
+	NewLeaders map[int32]int  // by broker: partitions that it took over
 	Losses     []cluster.Loss // by elections that are known to be unclean
 }
 
 // Compare returns what changed between two snapshots. It ignores partitions whose
 // state is unknown in one of them, and topics that were recreated.
 func Compare(prev, next *cluster.Snapshot) Changes {
-	c := Changes{ISRShrinks: map[int32]int{}, ISRExpands: map[int32]int{}}
+	c := Changes{ISRShrinks: map[int32]int{}, ISRExpands: map[int32]int{}, NewLeaders: map[int32]int{}}
 	if prev == nil || next == nil {
 		return c
 	}
@@ -31,6 +33,7 @@ func Compare(prev, next *cluster.Snapshot) Changes {
 		c.compareISR(old, cur)
 		if cur.Leader != old.Leader && cur.Leader != cluster.NoLeader {
 			c.Elections++
+			c.NewLeaders[cur.Leader]++
 			if provenUnclean(prev, next, old, cur) {
 				c.Losses = append(c.Losses, cluster.Loss{
 					Topic: t.Name, Partition: cur.ID, Unclean: true,
@@ -123,18 +126,23 @@ func Events(prev, next *cluster.Snapshot, c Changes) []string {
 		}
 	}
 	if c.Elections > 0 {
-		add("%s a new leader", cluster.Partitions(c.Elections, "has", "have"))
+		add("%s took over %s", nameBrokers(c.NewLeaders), cluster.Plural(c.Elections, "partition", "partitions"))
 	}
 	if n := len(c.Losses); n > 0 {
 		add("%s an unclean leader election: messages were lost", cluster.Partitions(n, "had", "had"))
 	}
 	if n := sum(c.ISRShrinks); n > 0 {
-		add("%s left the ISR", cluster.Plural(n, "replica", "replicas"))
+		add("%s left %s", nameBrokers(c.ISRShrinks), cluster.Plural(n, "ISR", "ISRs"))
 	}
 	if n := sum(c.ISRExpands); n > 0 {
-		add("%s joined the ISR", cluster.Plural(n, "replica", "replicas"))
+		add("%s joined %s", nameBrokers(c.ISRExpands), cluster.Plural(n, "ISR", "ISRs"))
 	}
 	return events
+}
+
+// nameBrokers returns "Broker 2" or "Brokers 1, 2" for the brokers that have a count.
+func nameBrokers(counts map[int32]int) string {
+	return cluster.BrokerNames(slices.Collect(maps.Keys(counts))).Of("Broker")
 }
 
 // hasSession reports whether the registration of a broker was read from ZooKeeper. The broker may be nil.

@@ -197,7 +197,7 @@ func TestEvents(t *testing.T) {
 	got := strings.Join(Events(a, b, Compare(a, b)), "\n")
 	for _, want := range []string{
 		"ZooKeeper server z1 changed its mode from follower to leader", "Node 0 became the active controller", "Broker 0 registered again",
-		"1 partition has a new leader", "1 partition had an unclean leader election", "1 replica left the ISR", "1 replica joined the ISR",
+		"Broker 1 took over 1 partition", "1 partition had an unclean leader election", "Broker 0 left 1 ISR", "Broker 1 joined 1 ISR",
 	} {
 		if !strings.Contains(got, want) {
 			t.Errorf("missing event %q:\n%s", want, got)
