@@ -4,6 +4,8 @@ package state
 
 import (
 	"bytes"
+	"cmp"
+	"crypto/rand"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -39,6 +41,7 @@ const writeInterval = time.Minute
 // content is the state file.
 type content struct {
 	Version  int                `json:"version"`
+	ID       string             `json:"id,omitempty"`
 	Clusters map[string]Cluster `json:"clusters"`
 	Alerts   evaluate.Saved     `json:"alerts,omitempty"` // of Process
 }
@@ -64,6 +67,7 @@ type Rebalance struct {
 // One goroutine writes the file, so that a hanging disk does not block polls and requests.
 type File struct {
 	path string
+	id   string
 	log  *slog.Logger
 	lock *os.File // excludes other processes
 	// wasEmpty is true if the file existed without content, and wasMissing if it did not exist.
@@ -102,6 +106,7 @@ func Open(path string, log *slog.Logger) (*File, error) {
 	if err != nil {
 		return nil, fmt.Errorf("state_file %s: %w", path, withOwnerHint(err, path))
 	}
+	f.id = cmp.Or(f.id, rand.Text())
 	f.readSamples()
 	f.changed = make(chan struct{}, 1)
 	f.flushes = make(chan chan error)
@@ -134,6 +139,7 @@ func Read(path string, log *slog.Logger) (*File, error) {
 	if err := decode(data, &c); err != nil {
 		return nil, fmt.Errorf("state_file %s: %w; move it away to start with an empty one", path, err)
 	}
+	f.id = c.ID
 	if c.Clusters != nil {
 		f.clusters = c.Clusters
 	}
@@ -163,6 +169,9 @@ func decode(data []byte, c *content) error {
 
 // Persistent reports whether the state survives a restart, and the replacement of a pod or container.
 func (f *File) Persistent() bool { return f.path != "" && f.ephemeral == nil && f.Err() == nil }
+
+// ID identifies the instance that uses the file, even if its hostname changes. It is empty without a file.
+func (f *File) ID() string { return f.id }
 
 // Locked reports whether this process has locked the file, even if it cannot use its content.
 func (f *File) Locked() bool { return f.lock != nil }
@@ -295,7 +304,7 @@ func (f *File) run() {
 // write replaces the file. It logs the first of several failures, and the recovery.
 func (f *File) write() error {
 	f.mu.Lock()
-	c := content{Version: formatVersion, Clusters: maps.Clone(f.clusters), Alerts: f.clusters[Process].Alerts}
+	c := content{Version: formatVersion, ID: f.id, Clusters: maps.Clone(f.clusters), Alerts: f.clusters[Process].Alerts}
 	delete(c.Clusters, Process)
 	samples := f.unsaved
 	before := f.err

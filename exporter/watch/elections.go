@@ -125,14 +125,22 @@ func useLock(opts *rebalance.Options, reader *poll.Reader, path string, file Sta
 		}
 		return lock
 	}
+	// In other modes, the file has commands that were meant for this instance only.
+	if opts.Policy.Mode != config.ModeAuto {
+		file = StateFile{}
+	}
 	store := &rebalance.Store{Save: file.Save}
 	group := kafka.GroupLockOptions{
 		Group:      strings.Trim(path, "/"),
 		Holder:     elections.ProcessName(),
 		Leads:      opts.Policy.Mode == config.ModeAuto,
 		Version:    -1,
+		Merge:      rebalance.Merge,
 		Persistent: file.isPersistent,
 		Save:       func(data []byte, version int32) { _ = store.Keep(data, version) }, // the state file logs errors
+	}
+	if file.file != nil {
+		group.Instance = file.file.ID()
 	}
 	if file.State.Revision > 0 {
 		group.State = file.State.Marshal()
@@ -141,6 +149,7 @@ func useLock(opts *rebalance.Options, reader *poll.Reader, path string, file Sta
 	lock := reader.GroupLock(group)
 	store.Data = lock
 	store.Persistent = lock.Persistent
+	store.Peers = lock.Peers
 	opts.Lock = lock
 	opts.Store = store
 	opts.CheckAccess = func(ctx context.Context, _ *cluster.Snapshot) error { return lock.CheckAccess(ctx) }

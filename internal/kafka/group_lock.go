@@ -72,6 +72,10 @@ type GroupLockOptions struct {
 	Version int32
 	// Save saves a state that another process has stored. It may be nil.
 	Save func(data []byte, version int32)
+	// Merge returns the newer of two states, with what only the older one has. It may be nil.
+	Merge func(newer, older []byte) []byte
+	// Instance identifies this process across restarts. It may be empty.
+	Instance string
 	// Persistent reports whether this process would still know the state after a restart. It may be nil.
 	Persistent func() bool
 }
@@ -84,9 +88,10 @@ type lockState struct {
 
 // lockMember is what a process sends to the leader when it joins.
 type lockMember struct {
-	Holder string `json:"holder"`
-	Leads  bool   `json:"leads,omitempty"`
-	Acts   bool   `json:"acts,omitempty"` // it has, or wants, the right to act
+	Holder   string `json:"holder"`
+	Instance string `json:"instance,omitempty"`
+	Leads    bool   `json:"leads,omitempty"`
+	Acts     bool   `json:"acts,omitempty"` // it has, or wants, the right to act
 	// Persistent is true if the process still knows the state after a restart.
 	Persistent bool `json:"persistent,omitempty"`
 	lockState
@@ -100,7 +105,17 @@ type lockAssignment struct {
 	ActorID  string `json:"actor_id,omitempty"`
 	// Persistent is true if a member still knows the state after a restart.
 	Persistent bool `json:"persistent,omitempty"`
+	// Peers is empty if the group's leader runs an earlier release.
+	Peers []LockPeer `json:"peers,omitempty"`
 	lockState
+}
+
+// LockPeer is a member of the group.
+type LockPeer struct {
+	MemberID   string `json:"member_id"`
+	Holder     string `json:"holder"`
+	Instance   string `json:"instance,omitempty"`
+	Persistent bool   `json:"persistent,omitempty"`
 }
 
 // NewGroupLock returns a lock. It joins the group with the first call. The caller must close the
@@ -117,6 +132,13 @@ func (l *GroupLock) Persistent() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.assigned.Persistent
+}
+
+// Peers returns the members of the last generation. The caller must not change them.
+func (l *GroupLock) Peers() []LockPeer {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.assigned.Peers
 }
 
 // Lead joins the group. It returns the leader, "" if no member may lead, and whether it is this

@@ -1,8 +1,12 @@
 package kafka
 
 import (
+	"bytes"
 	"context"
 	"errors"
+	"fmt"
+	"reflect"
+	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -41,6 +45,34 @@ func TestGroupLockAssign(t *testing.T) {
 	for member, want := range map[string]bool{`{}`: false, `{"persistent": true}`: true} {
 		if got := l.assign(members(member, `{}`)); got.Persistent != want {
 			t.Errorf("with the member %s: persistent %t", member, got.Persistent)
+		}
+	}
+}
+
+// Only the state of a newcomer is merged. Otherwise, the others would undo a resume by an earlier release.
+func TestGroupLockMergesNewcomers(t *testing.T) {
+	concatenate := func(newer, older []byte) []byte {
+		if bytes.Contains(newer, older) {
+			return newer
+		}
+		return slices.Concat(newer, older)
+	}
+	for name, c := range map[string]struct {
+		id      string
+		version int
+		want    lockState
+	}{
+		"older member":   {"b", 3, lockState{4, []byte("mine")}},
+		"newer member":   {"b", 5, lockState{5, []byte("yours")}},
+		"older newcomer": {"c", 3, lockState{5, []byte("mineyours")}},
+		"newer newcomer": {"c", 7, lockState{8, []byte("yoursmine")}},
+	} {
+		l := &GroupLock{opts: GroupLockOptions{Merge: concatenate}}
+		l.assigned = lockAssignment{Peers: []LockPeer{{MemberID: "b"}}, lockState: lockState{4, []byte("mine")}}
+		metadata := fmt.Appendf(nil, `{"instance": "i", "version": %d, "data": "eW91cnM="}`, c.version)
+		got := l.assign([]kmsg.JoinGroupResponseMember{{MemberID: c.id, ProtocolMetadata: metadata}})
+		if !reflect.DeepEqual(got.lockState, c.want) || !slices.Equal(got.Peers, []LockPeer{{MemberID: c.id, Instance: "i"}}) {
+			t.Errorf("%s: assigned %+v", name, got)
 		}
 	}
 }

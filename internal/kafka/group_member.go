@@ -1,11 +1,13 @@
 package kafka
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/IBM/sarama"
@@ -126,7 +128,7 @@ func (l *GroupLock) createOffsetsTopic(ctx context.Context, n Node) error {
 // sendJoin joins the group, or updates what the other members know of this one.
 func (l *GroupLock) sendJoin(ctx context.Context, n Node) (*kmsg.JoinGroupResponse, error) {
 	l.mu.Lock()
-	self := lockMember{Holder: l.opts.Holder, Leads: l.opts.Leads, Acts: l.wants, lockState: l.assigned.lockState}
+	self := lockMember{Holder: l.opts.Holder, Instance: l.opts.Instance, Leads: l.opts.Leads, Acts: l.wants, lockState: l.assigned.lockState}
 	request := kmsg.NewPtrJoinGroupRequest()
 	request.MemberID = l.id
 	l.mu.Unlock()
@@ -185,11 +187,13 @@ func (l *GroupLock) sync(ctx context.Context, n Node, g *kmsg.JoinGroupResponse)
 }
 
 // assign decides who leads, who may act and which state is valid. Leader and actor stay. Of two
-// states with the same version, the one that this process knows is valid.
+// states with the same version, the one that this process knows is valid. Members of the last generation
+// started from the same state, but that of a newcomer may have diverged, so it is merged.
 func (l *GroupLock) assign(members []kmsg.JoinGroupResponseMember) lockAssignment {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	next := lockAssignment{lockState: l.assigned.lockState}
+	var newcomers []lockState
 	for _, m := range members {
 		var member lockMember
 		if json.Unmarshal(m.ProtocolMetadata, &member) != nil {
@@ -204,11 +208,31 @@ func (l *GroupLock) assign(members []kmsg.JoinGroupResponseMember) lockAssignmen
 			next.Leader = member.Holder
 		}
 		next.Persistent = next.Persistent || member.Persistent
-		if member.Version > next.Version {
+		next.Peers = append(next.Peers, LockPeer{m.MemberID, member.Holder, member.Instance, member.Persistent})
+		if !slices.ContainsFunc(l.assigned.Peers, func(p LockPeer) bool { return p.MemberID == m.MemberID }) {
+			newcomers = append(newcomers, member.lockState)
+		} else if member.Version > next.Version {
 			next.lockState = member.lockState
 		}
 	}
+	for _, state := range newcomers {
+		next.lockState = l.merge(next.lockState, state)
+	}
 	return next
+}
+
+// merge returns the newer of two states. If the older one adds something, the result has a new version.
+func (l *GroupLock) merge(newer, older lockState) lockState {
+	if older.Version > newer.Version {
+		newer, older = older, newer
+	}
+	if l.opts.Merge == nil {
+		return newer
+	}
+	if data := l.opts.Merge(newer.Data, older.Data); !bytes.Equal(data, newer.Data) {
+		return lockState{Version: newer.Version + 1, Data: data}
+	}
+	return newer
 }
 
 // heartbeat returns an error with Kafka's code if this process is not a member of the current

@@ -41,16 +41,16 @@ func (r *Runner) Execute(ctx context.Context, c Command) (result string, err err
 		s.addEvent(commandEvent(c, order))
 		switch {
 		case c.Action == Pause:
-			s.Paused = &order
+			s.setPause(s.pause().next(&order, order.Since))
 			result = "elections paused" + cmp.Or(until, " until somebody resumes them")
 		case c.Action == Resume:
-			s.Paused = nil
+			s.setPause(s.pause().next(nil, order.Since))
 			result = "elections resumed"
 		case c.For == 0:
-			delete(s.Excluded, c.Broker)
+			s.setExclusion(c.Broker, s.exclusion(c.Broker).next(nil, order.Since))
 			result = fmt.Sprintf("broker %d no longer excluded from elections", c.Broker)
 		default:
-			put(&s.Excluded, c.Broker, order)
+			s.setExclusion(c.Broker, s.exclusion(c.Broker).next(&order, order.Since))
 			result = fmt.Sprintf("broker %d excluded from elections%s", c.Broker, until)
 		}
 	})
@@ -67,6 +67,9 @@ func (r *Runner) Execute(ctx context.Context, c Command) (result string, err err
 		result += fmt.Sprintf("; warning: no broker %d is known in this cluster", c.Broker)
 	}
 	blocks := c.Action == Pause || c.Action == Exclude && c.For > 0
+	if blocks {
+		result += s.unreachedWarning(r.opts.Store.peers())
+	}
 	switch {
 	case err != nil:
 		result += "; warning: a restart of evenkeel may undo this, because " + err.Error()

@@ -334,7 +334,7 @@ func (r *Runner) release(ctx context.Context) {
 	}
 }
 
-// state loads the state. The leader adds the brokers that have lost leadership again.
+// state loads the state. The leader adds the running instances, and the brokers that have lost leadership again.
 func (r *Runner) state(ctx context.Context) (State, error) {
 	state, err := r.opts.Store.load(ctx)
 	if err != nil {
@@ -346,11 +346,15 @@ func (r *Runner) state(ctx context.Context) (State, error) {
 	s := r.last
 	leader := r.status.Leader
 	r.mu.Unlock()
-	if !leader || s == nil || unreadable(s) != "" || !s.Started.After(state.LastElection) {
+	if !leader {
 		return state, nil
 	}
-	metadata, _ := s.Metadata.Get()
-	if !state.observe(metadata, s.Finished) {
+	changed := state.addInstances(r.opts.Store.peers(), time.Now())
+	if s != nil && unreadable(s) == "" && s.Started.After(state.LastElection) {
+		metadata, _ := s.Metadata.Get()
+		changed = state.observe(metadata, s.Finished) || changed
+	}
+	if !changed {
 		return state, nil
 	}
 	state.Revision, err = r.opts.Store.replace(ctx, state)

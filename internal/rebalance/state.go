@@ -30,6 +30,11 @@ type State struct {
 	Elected      map[int32][]Partition `json:"elected,omitempty"`    // sample of the last elections, by broker
 	ElectedAt    map[int32]time.Time   `json:"elected_at,omitempty"` // when each sample was taken, if known
 	Losses       map[int32][]time.Time `json:"losses,omitempty"`     // when a broker lost what was elected
+	// PauseChanged and ExclusionChanged order the commands of instances that were out of touch. They outlast the orders.
+	PauseChanged     time.Time           `json:"pause_changed,omitzero"`
+	ExclusionChanged map[int32]time.Time `json:"exclusion_changed,omitempty"`
+	// Instances are those that recently shared the state through a group, by the ID of their state file.
+	Instances map[string]Instance `json:"instances,omitempty"`
 	// Events are the latest elections and commands, oldest first.
 	Events []Event `json:"events,omitempty"`
 
@@ -133,12 +138,12 @@ func (s *State) addElected(c Candidate) {
 	put(&s.ElectedAt, c.Preferred, s.LastElection)
 }
 
-// put sets the entry of a broker. The maps of a state are nil until they have one.
-func put[V any](m *map[int32]V, broker int32, value V) {
+// put sets an entry. The maps of a state are nil until they have one.
+func put[K comparable, V any](m *map[K]V, key K, value V) {
 	if *m == nil {
-		*m = map[int32]V{}
+		*m = map[K]V{}
 	}
-	(*m)[broker] = value
+	(*m)[key] = value
 }
 
 // observe notes the brokers that have lost leadership again after an election, and returns
@@ -200,6 +205,8 @@ func (s *State) expire(now time.Time) {
 		s.Paused = nil
 	}
 	maps.DeleteFunc(s.Excluded, func(_ int32, o Order) bool { return !o.active(now) })
+	s.expireChanges(now)
+	maps.DeleteFunc(s.Instances, func(_ string, i Instance) bool { return now.Sub(i.Seen).Abs() >= instancePeriod })
 	s.Events = slices.DeleteFunc(s.Events, func(e Event) bool { return now.Sub(e.At).Abs() >= eventPeriod })
 	maps.DeleteFunc(s.Elected, func(broker int32, _ []Partition) bool {
 		return now.Sub(cmp.Or(s.ElectedAt[broker], s.LastElection)) >= lossPeriod

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/kafka"
 )
 
 // VersionedData is data with a version, such as a znode. It is safe for concurrent use.
@@ -26,6 +27,8 @@ type Store struct {
 	Save func(State) error
 	// Persistent reports whether the state outlives a restart of all instances. Nil: it always does.
 	Persistent func() bool
+	// Peers returns the processes that have the state now. It is nil unless each instance has its own copy.
+	Peers func() []kafka.LockPeer
 
 	// initial is the state until Data has one. It may be nil.
 	initial []byte
