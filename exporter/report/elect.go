@@ -142,6 +142,8 @@ func (o ElectOptions) printPlan(d rebalance.Decision) {
 	switch {
 	case len(d.Plan()) > 0:
 		o.printf("plan: elect the preferred leaders of %s", api.Plural(len(d.Plan()), "partition"))
+	case d.Blocked != nil && !d.Blocked.Reason.Forceable() && emptyPlanStatus(d) != ElectDone:
+		// With --force, elect would refuse as well.
 	case d.Skipped()[rebalance.BrokerProblem] > 0:
 		o.printf("fix what evenkeel check reports for these brokers: with --force, the clients of their partitions may fail")
 	case forceable:

@@ -354,7 +354,7 @@ func (e *evaluation) unsettled(c *Candidate) (string, time.Time) {
 	if e.m.Observer.isAllItSaw(ready) {
 		return fmt.Sprintf("evenkeel has not yet watched the replica on broker %d for %s", c.Preferred, cluster.Duration(e.p.Settle)), until
 	}
-	return fmt.Sprintf("the replica on broker %d has been available for less than %s", c.Preferred, cluster.Duration(e.p.Settle)), until
+	return fmt.Sprintf("the replica on broker %d has been available as the preferred leader for less than %s", c.Preferred, cluster.Duration(e.p.Settle)), until
 }
 
 func (e *evaluation) backoff(c *Candidate) (string, time.Time) {

@@ -44,7 +44,7 @@ func TestPauseOfAbsentReplica(t *testing.T) {
 	b.stop()
 
 	a.restart()
-	expectLifted := func(p *program, isPaused bool) {
+	awaitOrders := func(p *program, isPaused bool) {
 		t.Helper()
 		p.waitFor(fmt.Sprint("paused is ", isPaused), time.Minute, func() error {
 			if status := p.elections().Clusters[0]; (status.Paused != nil) != isPaused || len(status.Excluded) > 0 || status.Holder == "" {
@@ -58,8 +58,8 @@ func TestPauseOfAbsentReplica(t *testing.T) {
 	reorderReplicas(t, c, "1,0")
 	a.awaitEvent("evenkeel elected 1 leader on broker 1")
 	b.restart()
-	expectLifted(a, true)
-	expectLifted(b, true)
+	awaitOrders(a, true)
+	awaitOrders(b, true)
 	a.awaitEvent(": migration")
 	b.awaitEvent("evenkeel elected 1 leader on broker 1")
 
@@ -68,7 +68,7 @@ func TestPauseOfAbsentReplica(t *testing.T) {
 	b.stop()
 	expectExit(t, exitYes, fileA, "resume")
 	b.restart()
-	expectLifted(b, false)
+	awaitOrders(b, false)
 	b.awaitEvent("evenkeel elected 1 leader on broker 0")
 }
 
@@ -98,7 +98,7 @@ clusters:
 	off, file := startIn("off", "1h")
 	off.waitForMetrics("the first poll", time.Minute, balanced)
 	reorderReplicas(t, c, "1,0")
-	if out := expectExit(t, exitNo, file, "elect", "--yes"); !strings.Contains(out, "ALTER") {
+	if out := expectExit(t, exitNo, file, "elect", "--yes"); !strings.Contains(out, "1 partition blocked") || strings.Contains(out, "--force") {
 		t.Errorf("elect after a reassignment: %s", out)
 	}
 	off.awaitImbalanceAdvice("Grant the missing permission")
@@ -108,7 +108,7 @@ clusters:
 
 	must(t, c.Allow(ctx, "monitor", sarama.AclResourceCluster, "kafka-cluster", sarama.AclOperationAlter))
 	must(t, c.Allow(ctx, "monitor", sarama.AclResourceGroup, "*", sarama.AclOperationRead))
-	auto, file := startIn("auto", "1s")
+	auto, file := startIn("auto", pollInterval)
 	auto.awaitImbalanceAdvice("__consumer_offsets")
 	waitFor(t, "check knows of the lock", time.Minute, func() error {
 		if _, out, _ := run(t, "check", "--config.file="+file); !strings.Contains(out, "election lock") {
@@ -138,7 +138,6 @@ func (p *program) awaitEvent(text string) {
 		if !slices.ContainsFunc(h.Events, func(e history.Event) bool { return strings.Contains(e.Text, text) }) {
 			return fmt.Errorf("got %v", h.Events)
 		}
-		p.t.Logf("events: %v", h.Events)
 		return nil
 	})
 }
