@@ -3,6 +3,7 @@ package mounts
 
 import (
 	"fmt"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -10,18 +11,21 @@ import (
 	"github.com/prometheus/procfs"
 )
 
-// list returns the mounts of this process. Only Linux has them.
-var list = procfs.GetMounts
+// ignoreVariable is how tests pass IgnoreInTests on to the binary.
+const ignoreVariable = "TEST_EVENKEEL_IGNORES_MOUNTS"
 
-// IgnoreInTests makes all mounts count as persistent, for tests whose temporary files may be in memory.
-func IgnoreInTests() {
-	list = func() ([]*procfs.MountInfo, error) { return nil, nil }
-}
+// IgnoreInTests makes all mounts count as persistent in this process and its children. The temporary files of tests may
+// be in memory or in a container.
+func IgnoreInTests() { _ = os.Setenv(ignoreVariable, "1") }
 
 // Ephemeral returns an error if the mount that holds a file does not outlive the pod or container. EphemeralDir marks
 // storage that looks like any volume. It is all that counts if the mounts are unknown.
 func Ephemeral(path, ephemeralDir string) error {
-	mounts, _ := list()
+	var mounts []*procfs.MountInfo
+	if os.Getenv(ignoreVariable) == "" {
+		// Only Linux lists its mounts.
+		mounts, _ = procfs.GetMounts()
+	}
 	return checkEphemeral(path, ephemeralDir, mounts)
 }
 

@@ -19,6 +19,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/evenkeel/evenkeel/internal/mounts"
 	"github.com/evenkeel/evenkeel/internal/testhost"
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
@@ -30,6 +31,7 @@ var prebuilt = flag.String("binary", "", "absolute path of the evenkeel to test,
 
 func TestMain(m *testing.M) {
 	flag.Parse()
+	mounts.IgnoreInTests()
 	dir, err := os.MkdirTemp("", "evenkeel-acceptance-")
 	if err != nil {
 		panic(err)
