@@ -8,13 +8,14 @@ import (
 
 // LagSuspects explains why replicas on running brokers are out of sync.
 type LagSuspects struct {
-	// Leaders have lost several followers that keep up with other leaders.
+	// Leaders have lost several followers that keep up with other leaders. If they have kept none, one such follower is enough.
 	Leaders []int32
 	// Followers are behind several leaders, are catching up after a restart, or are throttled.
 	Followers []int32
 	// Links have a follower that is behind only this leader. Either broker, or the network between them, may be the cause.
 	Links []Link
-	// Deserted are the leaders in Links that have lost several followers and kept none.
+	// Deserted are the leaders in Links that have lost several followers and kept none. No other leader shows whether
+	// these followers can keep up.
 	Deserted []int32
 }
 
@@ -50,28 +51,39 @@ func FindLagSuspects(s *Snapshot, catchingUp map[int32]bool) (suspects LagSuspec
 			witnesses[link.Leader]++
 		}
 	}
-	for _, id := range slices.Sorted(maps.Keys(asLeader)) {
-		if witnesses[id] > 1 {
-			suspects.Leaders = append(suspects.Leaders, id)
+	leaders := map[int32]bool{}
+	for id, n := range witnesses {
+		if n > 1 {
+			leaders[id] = true
 		}
 	}
-	links = slices.DeleteFunc(links, func(l Link) bool { return witnesses[l.Leader] > 1 || witnesses[l.Follower] > 1 })
+	links = slices.DeleteFunc(links, func(l Link) bool { return leaders[l.Leader] || leaders[l.Follower] })
 
-	followers := map[int32]bool{}
 	behind := map[int32]int{}
 	for _, link := range links {
 		behind[link.Follower]++
 	}
 	for _, link := range links {
+		id := link.Leader
+		isDeserted := behind[link.Follower] == 1 && asLeader[id].lagging > 1 && asLeader[id].inSync == 0
+		switch {
+		case !isDeserted, !isAccused[id]:
+		case witnesses[id] > 0:
+			leaders[id] = true
+		case !slices.Contains(suspects.Deserted, id):
+			suspects.Deserted = append(suspects.Deserted, id)
+		}
+	}
+	suspects.Leaders = slices.Sorted(maps.Keys(leaders))
+	links = slices.DeleteFunc(links, func(l Link) bool { return leaders[l.Leader] })
+
+	followers := map[int32]bool{}
+	for _, link := range links {
 		if behind[link.Follower] > 1 || !isUnexplained[link] {
 			followers[link.Follower] = true
 		}
-		if behind[link.Follower] > 1 {
-			continue
-		}
-		suspects.Links = append(suspects.Links, link)
-		if l := asLeader[link.Leader]; isAccused[link.Leader] && l.lagging > 1 && l.inSync == 0 && !slices.Contains(suspects.Deserted, link.Leader) {
-			suspects.Deserted = append(suspects.Deserted, link.Leader)
+		if behind[link.Follower] == 1 {
+			suspects.Links = append(suspects.Links, link)
 		}
 	}
 	suspects.Followers = slices.Sorted(maps.Keys(followers))

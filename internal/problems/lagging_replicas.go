@@ -50,6 +50,10 @@ func (d *detector) explainLag(p *finding, suspects cluster.LagSuspects) {
 		if len(suspects.Followers) > 0 {
 			p.Reason += "; replicas on " + followers + " are out of sync too"
 		}
+	case len(suspects.Deserted) > 0:
+		p.Text = d.lostFollowers(suspects.Deserted)
+		p.Reason = "evenkeel cannot tell whether the cause is the leader, the followers or the network between them"
+		p.Advice.Add(checkListener(suspects.Deserted), checkFetchers, checkFollowers, keepLeader)
 	case len(suspects.Followers) > 0:
 		p.Text = "Replicas on " + followers + " are out of sync"
 		d.explainFollowers(p, suspects.Followers)
@@ -119,15 +123,24 @@ func (d *detector) explainStuck(p *finding, followers []int32) bool {
 	return true
 }
 
-func (d *detector) blameLeaders(p *finding, leaders []int32) {
-	p.Text = d.snapshot.Broker(leaders[0]).Name() + " has lost its followers"
+func (d *detector) lostFollowers(leaders []int32) string {
 	if len(leaders) > 1 {
-		p.Text = "Brokers " + cluster.BrokerNames(leaders).String() + " have lost their followers"
+		return "Brokers " + cluster.BrokerNames(leaders).String() + " have lost their followers"
 	}
+	return d.snapshot.Broker(leaders[0]).Name() + " has lost its followers"
+}
+
+func checkListener(leaders []int32) advice.Advice {
+	return advice.Do("check leader network", "Check that the other brokers can reach the inter-broker listener on %s, "+
+		"and look for firewall, DNS, MTU or TLS problems.", cluster.BrokerNames(leaders).Brokers())
+}
+
+func (d *detector) blameLeaders(p *finding, leaders []int32) {
+	p.Text = d.lostFollowers(leaders)
 	brokers := cluster.BrokerNames(leaders).Brokers()
-	p.Reason = "the followers are out of sync with " + brokers + " but are keeping up with other leaders"
+	p.Reason = "the followers are out of sync with " + brokers + ", but not with other leaders"
 	p.Advice = advice.Join(
-		advice.Do("check leader network", "Check that the other brokers can reach the inter-broker listener on %s, and look for firewall, DNS, MTU or TLS problems.", brokers),
+		checkListener(leaders),
 		advice.Do("check leader load", "If the network is healthy, check the load on the leader. Restarting the followers will not help."),
 		keepLeader,
 	)
