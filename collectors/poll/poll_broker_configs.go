@@ -19,6 +19,7 @@ const (
 	leaderRebalanceKey         = "auto.leader.rebalance.enable"
 	offsetsRetentionKey        = "offsets.retention.minutes"
 	transactionTimeoutKey      = "transaction.max.timeout.ms"
+	replicaLagTimeKey          = "replica.lag.time.max.ms"
 )
 
 // readBrokerConfigs reads the settings that all brokers usually share from one. What cannot be read stays as it is.
@@ -27,12 +28,14 @@ func (r *pollState) readBrokerConfigs(ctx context.Context, n kafka.Node) {
 	if r.Mode == cluster.ModeKRaft {
 		sessionKey = sessionTimeoutKeyKRaft
 	}
-	values, err := r.reader.brokers.BrokerConfigs(ctx, n, offsetsRetentionKey, transactionTimeoutKey, processRolesKey, leaderRebalanceKey, sessionKey)
+	values, err := r.reader.brokers.BrokerConfigs(ctx, n,
+		offsetsRetentionKey, transactionTimeoutKey, replicaLagTimeKey, processRolesKey, leaderRebalanceKey, sessionKey)
 	if err != nil {
 		return
 	}
 	setDuration(&r.reader.offsetsRetention, values[offsetsRetentionKey], time.Minute)
 	setDuration(&r.reader.transactionTimeout, values[transactionTimeoutKey], time.Millisecond)
+	setDuration(&r.ReplicaLagTime, values[replicaLagTimeKey], time.Millisecond)
 	// In KRaft, controllers are often processes of their own, whose settings cannot be read.
 	if r.HasKRaftController() && !strings.Contains(values[processRolesKey], "controller") {
 		return

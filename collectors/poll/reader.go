@@ -287,6 +287,7 @@ func (p *Reader) Read(ctx context.Context, trigger cluster.Trigger, lookups trac
 			Outcomes:        map[cluster.Source]cluster.Outcome{},
 			Mode:            prev.Mode, // until brokers report another one
 			LeaderRebalance: prev.LeaderRebalance,
+			ReplicaLagTime:  prev.ReplicaLagTime,
 		},
 		reader:      p,
 		prev:        prev,

@@ -16,6 +16,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/rebalance"
+	"github.com/evenkeel/evenkeel/internal/timeouts"
 )
 
 // Exit statuses of `evenkeel elect`.
@@ -35,6 +36,8 @@ type ElectOptions struct {
 	rebalance.Manual
 	DryRun bool // only print the plan
 	Yes    bool // do not ask for confirmation
+	// Wait is how long to wait for blocked partitions, such as those of a broker that is starting.
+	Wait   time.Duration
 	In     io.Reader
 	Out    io.Writer
 	Logger *slog.Logger
@@ -75,7 +78,8 @@ func (o ElectOptions) printf(format string, args ...any) {
 
 // run prints the plan, asks for confirmation and elects.
 func (o ElectOptions) run(ctx context.Context, e elector) (int, error) {
-	d, err := e.plan(ctx, o.Manual)
+	deadline := time.Now().Add(o.Wait)
+	d, err := o.awaitPlan(ctx, e, deadline)
 	if err != nil {
 		return ElectUnknown, err
 	}
@@ -90,8 +94,17 @@ func (o ElectOptions) run(ctx context.Context, e elector) (int, error) {
 		return ElectForbidden, nil
 	}
 	run, err := e.elect(ctx, o.Manual, d)
+	isRefused := errors.Is(err, rebalance.ErrRunning) || errors.Is(err, rebalance.ErrBlocked) || errors.Is(err, errRejected)
 	switch {
-	case errors.Is(err, rebalance.ErrRunning), errors.Is(err, rebalance.ErrBlocked), errors.Is(err, errRejected):
+	case isRefused && time.Now().Before(deadline):
+		// Mode auto may be electing the same partitions.
+		o.printf("waiting: %s", err)
+		if !timeouts.Sleep(ctx, restartPause) {
+			return ElectUnknown, ctx.Err()
+		}
+		o.Wait = time.Until(deadline)
+		return o.run(ctx, e)
+	case isRefused:
 		return ElectForbidden, err
 	case err != nil:
 		return ElectUnknown, fmt.Errorf("election not started: %w", err)
@@ -142,6 +155,7 @@ func (o ElectOptions) printPlan(d rebalance.Decision) {
 	switch {
 	case len(d.Plan()) > 0:
 		o.printf("plan: elect the preferred leaders of %s", api.Plural(len(d.Plan()), "partition"))
+		o.printTrials(d.Trials)
 	case d.Blocked != nil && !d.Blocked.Reason.Forceable() && emptyPlanStatus(d) != ElectDone:
 		// With --force, elect would refuse as well.
 	case d.Skipped()[rebalance.BrokerProblem] > 0:

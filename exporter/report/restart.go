@@ -115,6 +115,10 @@ func (r *restartReport) print(opts CheckOptions) error {
 	writePartitions(&b, "would go offline", r.Offline)
 	writePartitions(&b, "acks=all would fail", r.UnderMinISR)
 	writePartitions(&b, "no other replica", r.Unreplicated)
+	for _, id := range r.Unproven {
+		fmt.Fprintf(&b, "  warning: broker %d would take over partitions, but has not proved since it started that it can lead; "+
+			"evenkeel elect --broker=%[1]d tests that\n", id)
+	}
 	if r.Repair != "" {
 		fmt.Fprintf(&b, "  %s\n", r.Repair)
 	}

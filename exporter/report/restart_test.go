@@ -272,3 +272,13 @@ func TestEligibleLeaderOnFailedDisk(t *testing.T) {
 		t.Errorf("got %v, %v", verdict, err)
 	}
 }
+
+func TestRestartWithUnprovenSuccessor(t *testing.T) {
+	s := restartSnapshot(1, 2)
+	s.History.Unproven = map[int32]bool{2: true}
+	var out strings.Builder
+	verdict, err := checkOnce(t, s, CheckOptions{Out: &out, Restart: new(int32(1))})
+	if err != nil || verdict != cluster.Healthy || strings.Count(out.String(), "evenkeel elect --broker=2") != 1 {
+		t.Errorf("%v, %v:\n%s", verdict, err, &out)
+	}
+}

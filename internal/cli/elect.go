@@ -18,8 +18,9 @@ import (
 
 type electFlags struct {
 	report.ElectOptions
-	topic     string
-	overrides []string
+	topic      string
+	overrides  []string
+	skipSettle bool
 }
 
 func (f *electFlags) add(cmd *kingpin.CmdClause) {
@@ -29,7 +30,9 @@ func (f *electFlags) add(cmd *kingpin.CmdClause) {
 	countVar(cmd.Flag("max", "Maximum number of partitions, 0 for no limit."), &f.Max)
 	boolVar(cmd.Flag("dry-run", "Only print the plan."), &f.DryRun)
 	boolVar(cmd.Flag("yes", "Do not ask for confirmation."), &f.Yes)
-	boolVar(cmd.Flag("force", "Elect all preferred leaders that are in sync, even if elections are paused, the cluster is unstable, or they are excluded, have a problem or have not settled."), &f.Force)
+	boolVar(cmd.Flag("force", "Elect all preferred leaders that are in sync, even if elections are paused, the cluster is unstable, or they are excluded, have a problem, have not settled or have not proved that they can lead."), &f.Force)
+	boolVar(cmd.Flag("skip-settle", "After a planned restart: do not wait for the settle period, and ignore earlier restarts."), &f.skipSettle)
+	durationVar(cmd.Flag("wait", "Wait up to this long, such as 30m, until the preferred leaders can be elected."), &f.Wait)
 	cmd.Flag("override", "Replaced by --force.").Hidden().StringsVar(&f.overrides)
 }
 
@@ -61,6 +64,7 @@ func (f *electFlags) options() (o report.ElectOptions, err error) {
 		}
 	}
 	o.Waived, err = f.waived()
+	o.Waived.Settling = o.Waived.Settling || f.skipSettle
 	return o, err
 }
 

@@ -117,6 +117,9 @@ func (s *Snapshot) checkSuccessors(topics []Topic, sets [][]int32, impacts []*Re
 		if next == NoLeader || impact.UnfitLeader != "" {
 			continue
 		}
+		if s.History.Unproven[next] && !slices.Contains(impact.Unproven, next) {
+			impact.Unproven = append(impact.Unproven, next)
+		}
 		if s.Broker(next).MinISRUnknown && impact.Unknown == "" {
 			impact.Unknown = fmt.Sprintf("min.insync.replicas of broker %d could not be read", next)
 		}

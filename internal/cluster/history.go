@@ -22,6 +22,8 @@ type History struct {
 	Imbalanced int
 	// Electable contains the preferred leaders of these partitions.
 	Electable []int32
+	// Leadership contains how far each broker has proved that it can lead.
+	Leadership map[int32]Leadership
 }
 
 // DataLossPeriod is how long a loss of messages stays a problem.
@@ -60,6 +62,9 @@ type SavedHistory struct {
 	// CatchingUp contains the brokers that have just restarted, and have not been fully in sync since.
 	CatchingUp map[int32]bool      `json:"catching_up,omitempty"`
 	Responses  map[int32]Responses `json:"responses,omitempty"`
+	// Unproven contains the brokers that a poll found untried, and that have not proved since that they can lead. It
+	// lacks those that evenkeel has merely not watched for long enough.
+	Unproven map[int32]bool `json:"unproven,omitempty"`
 	// Terms contains the recent terms of ElectedController and ElectedZooKeeper, the current one last.
 	Terms map[string][]Term `json:"terms,omitempty"`
 }

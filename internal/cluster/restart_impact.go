@@ -41,6 +41,9 @@ type RestartImpact struct {
 	OthersNotReady string `json:"others_not_ready,omitempty"`
 	// UnfitLeader is why a broker that would take over leadership, or that partitions would depend on, is not fit for that.
 	UnfitLeader string `json:"unfit_leader,omitempty"`
+	// Unproven contains the brokers that would take over leadership, and have not proved that they can lead. They do
+	// not speak against the restart, because a broker may be the preferred leader of no partition.
+	Unproven []int32 `json:"unproven,omitempty"`
 	// MoveProbe is the command that empties a single broker, if the replicas of the probe are all that is left on it.
 	MoveProbe string `json:"move_probe,omitempty"`
 	// ProbeSteps are the same as a list.

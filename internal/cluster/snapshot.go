@@ -83,6 +83,8 @@ type Snapshot struct {
 	// LeaderRebalance is the last known value of auto.leader.rebalance.enable, or nil.
 	LeaderRebalance *bool
 	Features        map[string]Feature // by name; nil if unknown
+	// ReplicaLagTime is the last known value of replica.lag.time.max.ms, or 0.
+	ReplicaLagTime time.Duration
 	// IsSecured is true if evenkeel connects to the brokers with TLS or a login.
 	IsSecured bool
 	// HiddenTopics is true if brokers are known to hide topics from evenkeel's user.

@@ -70,6 +70,11 @@ func (c *scene) snapshot(at time.Duration) *cluster.Snapshot {
 	picture := &cluster.TopicMetadata{Topics: c.topics, OfflineReplicasKnown: true}
 	s.Metadata = cluster.NewResult(picture)
 	s.Summary = cluster.Summarize(picture, s.Brokers)
+	// The tests of trials replace this with what the polls show.
+	s.History.Leadership = map[int32]cluster.Leadership{}
+	for i := range c.brokers {
+		s.History.Leadership[c.brokers[i].ID] = cluster.Leadership{Proof: cluster.Proven}
+	}
 	return s
 }
 

@@ -47,6 +47,8 @@ type Decision struct {
 	Candidates []Candidate `json:"candidates"`
 	Blocked    *Block      `json:"blocked,omitempty"` // blocks all elections
 	Waiting    []Block     `json:"waiting,omitempty"` // what blocks the other partitions
+	// Trials is nil unless some candidates have to wait for a trial during the run.
+	Trials *Trials `json:"trials,omitempty"`
 
 	revision int32 // of the state
 }

@@ -1,6 +1,7 @@
 package rebalance
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -89,6 +90,7 @@ func decide(s *cluster.Snapshot, p Policy, m Memory, now time.Time, clusterRules
 	e := &evaluation{s: s, p: &p, m: &m, now: now, settling: map[int32]time.Duration{}, problems: map[int32]string{}}
 	e.findBrokerProblems()
 	e.findCandidates(&d, partitionRules)
+	d.Trials = findTrials(s, &p, d.Candidates)
 	for _, r := range clusterRules {
 		if message, until := e.apply(r, nil); message != "" {
 			d.Blocked = &Block{Reason: r.reason, Partitions: len(d.Candidates), Message: message, Until: until}
@@ -119,7 +121,7 @@ func (e *evaluation) findBrokerProblems() {
 	}
 	for i := range e.s.Brokers {
 		id := e.s.Brokers[i].ID
-		e.problems[id] = cluster.UnfitLeader(e.s, id, isWaived)
+		e.problems[id] = cmp.Or(failedTrial(e.s, id), cluster.UnfitLeader(e.s, id, isWaived))
 	}
 }
 

@@ -51,9 +51,11 @@ type run struct {
 	*Runner
 	policy  Policy
 	plan    []Candidate
+	planned map[Partition]bool
 	tried   map[Partition]bool
 	retries int // of the current batch
 	result  Run
+	trials  runTrials
 }
 
 // run elects the preferred leaders of a plan, and of others that become ready meanwhile. It
@@ -65,7 +67,11 @@ func (r *Runner) run(ctx context.Context, p Policy, d Decision) (*Run, error) {
 	default:
 		return nil, fmt.Errorf("%w in this process", ErrRunning)
 	}
-	w := &run{Runner: r, policy: p, plan: d.Plan(), tried: map[Partition]bool{}}
+	w := &run{Runner: r, policy: p, plan: d.Plan(), tried: map[Partition]bool{}, planned: map[Partition]bool{}}
+	for _, c := range w.plan {
+		w.planned[c.Partition] = true
+	}
+	w.trials = runTrials{awaited: map[int32]bool{}, given: map[int32]bool{}}
 	w.result = Run{Cluster: r.opts.Cluster, Mode: string(config.ModeAuto), Started: time.Now(), Counts: map[PartitionResult]int{}}
 	if p.Manual != nil {
 		w.result.Mode = ModeManual
@@ -117,9 +123,9 @@ func (w *run) next(ctx, finish context.Context) (more bool, err error) {
 		return false, fmt.Errorf("poll the cluster: %w", err)
 	}
 	d := w.decide(ctx, w.policy)
-	batch := w.batch(d)
+	batch := w.batch(w.limitToTrials(d, s))
 	if len(batch) == 0 {
-		return false, w.remaining(d, s)
+		return w.awaitTrials(ctx, d, s)
 	}
 	// The order matters: the decision must be based on the state that is replaced here.
 	state, err := w.begin(finish, d)
@@ -182,11 +188,10 @@ func (w *run) load(ctx context.Context) (State, error) {
 }
 
 // batch returns the next partitions to elect. Internal topics have batches of their own, because Kafka
-// elects the partitions of a request in any order. A manual run only elects what was confirmed.
+// elects the partitions of a request in any order.
 func (w *run) batch(d Decision) (batch []Candidate) {
 	for _, c := range d.Plan() {
-		if w.tried[c.Partition] ||
-			w.policy.Manual != nil && !slices.ContainsFunc(w.plan, func(p Candidate) bool { return p.Partition == c.Partition }) {
+		if !w.isOpen(c) {
 			continue
 		}
 		if len(batch) == w.policy.BatchSize || len(batch) > 0 && isInternal(c.Topic) != isInternal(batch[0].Topic) {
@@ -195,6 +200,14 @@ func (w *run) batch(d Decision) (batch []Candidate) {
 		batch = append(batch, c)
 	}
 	return batch
+}
+
+// isOpen reports whether this run may still elect a partition. A manual run only elects what was confirmed.
+func (w *run) isOpen(c Candidate) bool {
+	if w.tried[c.Partition] {
+		return false
+	}
+	return w.policy.Manual == nil || w.planned[c.Partition]
 }
 
 // remaining returns why partitions of the plan are not elected any more, nil if none are left.
@@ -277,6 +290,7 @@ func (w *run) elect(ctx context.Context, s *cluster.Snapshot, batch []Candidate,
 	w.retries = 0
 	w.result.Batches++
 	elected := w.verify(ctx, batch, results, err)
+	w.noteBatch(batch)
 	switch {
 	case err != nil:
 		return false, err

@@ -59,6 +59,7 @@ func (c *Counters) Restore(saved cluster.SavedHistory, now time.Time) {
 		saved = cluster.SavedHistory{RegisteredSince: saved.RegisteredSince, Software: saved.Software}
 	}
 	c.history.SavedHistory = saved
+	c.history.Leadership = nil
 }
 
 // Observe adds a new snapshot and its changes since the previous one. It must be
@@ -82,6 +83,7 @@ func (c *Counters) Observe(next *cluster.Snapshot, changes Changes) cluster.Hist
 		c.history.DataLoss.Topics = nil
 	}
 	observeRegistrations(&c.history, next)
+	observeLeadership(&c.history, next)
 	observeResponses(&c.history, next, c.SlowResponse)
 	observeISRSteps(&c.history, next, changes)
 	observeUpgrades(&c.history, next)

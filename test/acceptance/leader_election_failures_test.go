@@ -24,7 +24,7 @@ func TestElectionInterruptions(t *testing.T) {
 
 func testElectionInterruptions(t *testing.T, kafka string) {
 	ctx := t.Context()
-	c := testbed.StartT(t, testbed.Spec{Kafka: kafka, Brokers: 3, ZooKeeperProxies: kafka[0] < '4'})
+	c := testbed.StartT(t, withShortTrials(testbed.Spec{Kafka: kafka, Brokers: 3, ZooKeeperProxies: kafka[0] < '4'}))
 	m := &interruptionTest{t: t, c: c, file: rebalanceConfigWithProxies(t, c, slowPolicy)}
 	must(t, c.CreateTopic(ctx, "test", fortyPartitions()))
 	m.p = start(t, "--config.file="+m.file)

@@ -24,7 +24,7 @@ const (
 func startElectionCluster(t *testing.T, spec testbed.Spec) *testbed.Cluster {
 	t.Helper()
 	spec.Brokers = 3
-	c := testbed.StartT(t, spec)
+	c := testbed.StartT(t, withShortTrials(spec))
 	must(t, c.CreateTopic(t.Context(), "test", fortyPartitions()))
 	return c
 }

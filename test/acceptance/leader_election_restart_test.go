@@ -91,7 +91,7 @@ func testKilledDuringRun(t *testing.T, c *testbed.Cluster) {
 func TestDownForADay(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
-	c := testbed.StartT(t, testbed.Spec{Kafka: "3.9.2", Brokers: 4, OneJVM: true})
+	c := testbed.StartT(t, withShortTrials(testbed.Spec{Kafka: "3.9.2", Brokers: 4, OneJVM: true}))
 	must(t, c.CreateTopic(ctx, "test", [][]int32{{0, 3}, {0, 3}, {0, 3}, {3, 0}}))
 	must(t, c.CreateTopic(ctx, "others", [][]int32{{1, 2}, {2, 1}, {1, 2}, {2, 1}}))
 	state := filepath.Join(t.TempDir(), "state.json")
@@ -109,7 +109,7 @@ func TestDownForADay(t *testing.T) {
 	p.stop()
 	backdate(t, state, 2*time.Hour)
 	p, _ = startWithAdmin(t, c, policy, state)
-	p.waitForMetrics("the leaders of broker 0 return", 20*time.Second, balanced)
+	p.waitForMetrics("the leaders of broker 0 return", time.Minute, balanced)
 }
 
 // backdate makes all times in a state file earlier, as if evenkeel had been off since.

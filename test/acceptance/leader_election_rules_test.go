@@ -71,7 +71,7 @@ func TestForgottenReplica(t *testing.T) {
 	t.Parallel()
 	onReleases(t, func(t *testing.T, kafka string) {
 		ctx := t.Context()
-		c := testbed.StartT(t, testbed.Spec{Kafka: kafka, Brokers: 4, OneJVM: true})
+		c := testbed.StartT(t, withShortTrials(testbed.Spec{Kafka: kafka, Brokers: 4, OneJVM: true}))
 		must(t, c.CreateTopic(ctx, "test", fortyPartitions()))
 		must(t, c.CreateTopic(ctx, "forgotten", [][]int32{{1, 3}}))
 		observer := startWithRebalancer(t, c, "mode: off")

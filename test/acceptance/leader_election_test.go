@@ -5,6 +5,7 @@ package acceptance
 import (
 	"context"
 	"fmt"
+	"maps"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -33,7 +34,7 @@ func TestPreferredLeaderElection(t *testing.T) {
 
 func testPreferredLeaderElection(t *testing.T, spec testbed.Spec) {
 	ctx := t.Context()
-	c := testbed.StartT(t, spec)
+	c := testbed.StartT(t, withShortTrials(spec))
 	must(t, c.CreateTopic(ctx, "test", assignment))
 	p := startWithRebalancer(t, c, "mode: auto, "+fastPolicy)
 	w := startConsumers(t, c)
@@ -69,6 +70,14 @@ func testPreferredLeaderElection(t *testing.T, spec testbed.Spec) {
 	w.check(ctx)
 	checkJournal(t, p)
 	checkNoPendingElection(t, c)
+}
+
+// withShortTrials lets brokers prove sooner that they can lead. A follower still survives a stall of five seconds.
+func withShortTrials(spec testbed.Spec) testbed.Spec {
+	properties := map[string]string{"replica.lag.time.max.ms": "6000"}
+	maps.Copy(properties, spec.Properties)
+	spec.Properties = properties
+	return spec
 }
 
 // startWithRebalancer starts evenkeel with the given rebalancer policy.

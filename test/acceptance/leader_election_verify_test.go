@@ -93,7 +93,7 @@ func TestSeveralInstances(t *testing.T) {
 
 func testSeveralInstances(t *testing.T, spec testbed.Spec) {
 	ctx := t.Context()
-	c := testbed.StartT(t, spec)
+	c := testbed.StartT(t, withShortTrials(spec))
 	must(t, c.CreateTopic(ctx, "test", fortyPartitions()))
 	file := rebalanceConfig(t, c, slowPolicy)
 	all := make([]*program, 3)
@@ -185,7 +185,7 @@ func TestManualElection(t *testing.T) {
 
 func testManualElection(t *testing.T, kafka string) {
 	ctx := t.Context()
-	c := testbed.StartT(t, testbed.Spec{Kafka: kafka, Brokers: 3})
+	c := testbed.StartT(t, withShortTrials(testbed.Spec{Kafka: kafka, Brokers: 3}))
 	must(t, c.CreateTopic(ctx, "test", fortyPartitions()))
 	p, file := startWithAdmin(t, c, "mode: dry_run, "+fastPolicy, filepath.Join(t.TempDir(), "state.json"))
 	elect := func(code int, says string, args ...string) {

@@ -21,13 +21,16 @@ func TestRollingRestart(t *testing.T) {
 	t.Parallel()
 	onReleases(t, func(t *testing.T, kafka string) {
 		ctx := t.Context()
-		c := testbed.StartT(t, testbed.Spec{Kafka: kafka, Brokers: 3, OneJVM: true, Properties: map[string]string{"min.insync.replicas": "2"}})
+		c := testbed.StartT(t, withShortTrials(testbed.Spec{Kafka: kafka, Brokers: 3, OneJVM: true, Properties: map[string]string{"min.insync.replicas": "2"}}))
 		must(t, c.CreateTopic(ctx, "test", [][]int32{{0, 1, 2}, {1, 2, 0}, {2, 0, 1}}))
 		must(t, c.Produce(ctx, "test", 0, 10))
 		must(t, c.CommitOffset(ctx, "stopped", "test", 0, 0))
 		producer, err := c.StartProducer(ctx, "test", 50)
 		must(t, err)
-		restarted := runRollingRestart(t, c)
+		restarted, out, err := runRollingRestart(t, c, func() {})
+		if err != nil {
+			t.Errorf("the script failed: %v\n%s", err, out)
+		}
 		must(t, producer.Stop(ctx))
 		if restarted != "kafka0 kafka1 kafka2" {
 			t.Errorf("restarted %q", restarted)
@@ -39,8 +42,8 @@ func TestRollingRestart(t *testing.T) {
 			partitions, err := c.Partitions(ctx, topic)
 			must(t, err)
 			for _, p := range partitions {
-				if len(p.ISR) != 3 {
-					t.Errorf("the script ended while the ISR of %s-%d was %v", topic, p.ID, p.ISR)
+				if len(p.ISR) != 3 || p.Leader != p.Replicas[0] {
+					t.Errorf("the script ended while %s-%d was %+v", topic, p.ID, p)
 				}
 			}
 		}
@@ -48,8 +51,8 @@ func TestRollingRestart(t *testing.T) {
 }
 
 // runRollingRestart runs the script and returns the hosts that it restarted. Its ssh asks this process to
-// restart a broker.
-func runRollingRestart(t *testing.T, c *testbed.Cluster) string {
+// restart a broker, and whileStopped is called before the broker starts again.
+func runRollingRestart(t *testing.T, c *testbed.Cluster, whileStopped func()) (restarted, output string, err error) {
 	t.Helper()
 	ctx := t.Context()
 	dir := t.TempDir()
@@ -80,6 +83,7 @@ func runRollingRestart(t *testing.T, c *testbed.Cluster) string {
 			if err := broker.Terminate(ctx); err != nil {
 				answer = err.Error()
 			}
+			whileStopped()
 			starting.Go(func() { // systemctl does not wait until Kafka is ready, either
 				if err := broker.Start(ctx); err != nil {
 					t.Errorf("start %s: %v", broker.Name(), err)
@@ -98,13 +102,10 @@ func runRollingRestart(t *testing.T, c *testbed.Cluster) string {
 	started := time.Now()
 	out, err := shell.CombinedOutput()
 	t.Logf("after %s: %v\n%s", time.Since(started).Round(time.Second), err, out)
-	if err != nil {
-		t.Error("the script failed")
-	}
 	must(t, os.WriteFile(requests, nil, 0o600)) // ends the goroutine
 	hosts := <-restarts
 	starting.Wait()
-	return hosts
+	return hosts, string(out), err
 }
 
 // documentedScript returns the script for the testbed's brokers.

@@ -1,0 +1,52 @@
+package report
+
+import (
+	"context"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/rebalance"
+	"github.com/evenkeel/evenkeel/internal/timeouts"
+)
+
+// awaitPlan plans again until nothing is left that waiting may unblock, or until the deadline.
+func (o ElectOptions) awaitPlan(ctx context.Context, e elector, deadline time.Time) (rebalance.Decision, error) {
+	lastMessage := ""
+	for {
+		d, err := e.plan(ctx, o.Manual)
+		block := passingBlock(d)
+		if err != nil || block == nil || !time.Now().Before(deadline) {
+			return d, err
+		}
+		if block.Message != lastMessage {
+			o.printf("waiting: %s", block.Message)
+		}
+		lastMessage = block.Message
+		if !timeouts.Sleep(ctx, restartPause) {
+			return d, ctx.Err()
+		}
+	}
+}
+
+// passingBlock returns the first block that may end by itself, or nil if there is none or a person has to act anyway.
+func passingBlock(d rebalance.Decision) *rebalance.Block {
+	for _, b := range d.Blocks() {
+		if b.Reason == rebalance.Paused || b.Reason == rebalance.Unauthorized {
+			return nil
+		}
+		if b.Reason != rebalance.Excluded {
+			return &b
+		}
+	}
+	return nil
+}
+
+func (o ElectOptions) printTrials(trials *rebalance.Trials) {
+	if trials == nil {
+		return
+	}
+	period := cluster.Duration(time.Duration(trials.Seconds * float64(time.Second)))
+	for _, id := range trials.Brokers {
+		o.printf("broker %d must first prove that it can lead: evenkeel waits until it has kept the followers of one partition for %s", id, period)
+	}
+}

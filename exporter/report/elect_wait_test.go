@@ -1,0 +1,55 @@
+package report
+
+import (
+	"context"
+	"io"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/rebalance"
+)
+
+// startingBroker is blocked for a minute. Another election is then running for a minute.
+type startingBroker struct {
+	elector
+	start  time.Time
+	reason rebalance.Reason
+}
+
+func (b startingBroker) plan(context.Context, rebalance.Manual) (rebalance.Decision, error) {
+	if time.Since(b.start) < time.Minute {
+		return rebalance.Decision{At: time.Now(), Waiting: []rebalance.Block{{Reason: b.reason, Partitions: 1}}}, nil
+	}
+	return rebalance.Decision{At: time.Now(), Candidates: make([]rebalance.Candidate, 1)}, nil
+}
+
+func (b startingBroker) elect(context.Context, rebalance.Manual, rebalance.Decision) (*rebalance.Run, error) {
+	if time.Since(b.start) < 2*time.Minute {
+		return nil, rebalance.ErrRunning
+	}
+	return &rebalance.Run{Result: rebalance.Success}, nil
+}
+
+func TestElectWaits(t *testing.T) {
+	for _, c := range []struct {
+		reason     rebalance.Reason
+		wait, took time.Duration
+		want       int
+	}{
+		{rebalance.ReplicaUnavailable, time.Hour, 2 * time.Minute, ElectDone},
+		{rebalance.ReplicaUnavailable, 30 * time.Second, 30 * time.Second, ElectForbidden},
+		{rebalance.ReplicaUnavailable, 90 * time.Second, 90 * time.Second, ElectForbidden},
+		{rebalance.ReplicaUnavailable, 0, 0, ElectForbidden},
+		{rebalance.Excluded, time.Hour, 0, ElectForbidden},
+		{rebalance.Paused, time.Hour, 0, ElectForbidden},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			start := time.Now()
+			got, _ := ElectOptions{Wait: c.wait, Yes: true, Out: io.Discard}.run(t.Context(), startingBroker{start: start, reason: c.reason})
+			if got != c.want || time.Since(start) != c.took {
+				t.Errorf("%+v: status %d after %v", c, got, time.Since(start))
+			}
+		})
+	}
+}
