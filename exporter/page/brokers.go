@@ -205,6 +205,7 @@ func broker(c *current, r *http.Request) (any, error) {
 			{"Would go offline", shorten(impact.Offline, maxImpactNames)},
 			{"Would be below min ISR", shorten(impact.UnderMinISR, maxImpactNames)},
 			{"Have no other replica", shorten(impact.Unreplicated, maxImpactNames)},
+			{"Have an accepted risk", shorten(impact.Accepted, maxImpactNames)},
 		},
 	}, nil
 }

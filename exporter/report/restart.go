@@ -80,6 +80,8 @@ func checkRestart(ctx context.Context, opts CheckOptions, poll func() *cluster.S
 		case s.IsSinglePoll && s.HiddenTopics:
 			// A topic that was created during the poll looks hidden, too.
 			pause = time.Second
+		case s.IsSinglePoll && r.UnfitLeader != "" && len(s.Summary.LaggingLinks) > 0:
+			// Only a second poll shows whether a link with a lagging partition replicates the others.
 		case isAllowed, isOver, r.IsPermanent:
 			return r.verdict, r.print(opts)
 		default:
@@ -115,6 +117,7 @@ func (r *restartReport) print(opts CheckOptions) error {
 	writePartitions(&b, "would go offline", r.Offline)
 	writePartitions(&b, "acks=all would fail", r.UnderMinISR)
 	writePartitions(&b, "no other replica", r.Unreplicated)
+	writePartitions(&b, "accepted risk", r.Accepted)
 	for _, id := range r.Unproven {
 		fmt.Fprintf(&b, "  warning: broker %d would take over partitions, but has not proved since it started that it can lead; "+
 			"evenkeel elect --broker=%[1]d tests that\n", id)

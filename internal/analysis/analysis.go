@@ -107,6 +107,8 @@ func (a *Analysis) Update(r Reading) Result {
 	changes := tracking.Compare(a.previous, s)
 	s.History = a.counters.Observe(s, changes)
 	s.History.StuckSince = tracking.StuckFollowers(a.previous, s)
+	s.History.WorkingLinks = tracking.WorkingLinks(a.previous, s)
+	s.RestartPolicy = cluster.RestartPolicy{Settle: a.cfg.Rebalance.Settle, Risks: a.cfg.Risks}
 	a.progress.Observe(s, r.TimestampOffsets)
 	s.Traffic = tracking.FollowTraffic(s, a.previous, &a.cfg, a.traffic)
 	a.traffic = s.Traffic.Topics
@@ -214,11 +216,18 @@ func (a *Analysis) Save(s *cluster.Snapshot) Saved {
 	}
 }
 
+// maxStuckAge limits the age of saved stuck followers, which may have made progress since.
+const maxStuckAge = 2 * time.Minute
+
 // Restore replaces what the analysis knows about the cluster. Only the counters of the metrics stay.
 func (a *Analysis) Restore(saved Saved, now time.Time) {
 	a.clusterID = saved.ID
 	a.loss = tracking.LossDetector{Fingerprint: saved.Fingerprint}
 	a.previous = &cluster.Snapshot{}
+	// So a command knows at once what a running instance has taken minutes to find out.
+	if now.Sub(saved.History.At).Abs() < maxStuckAge {
+		a.previous.History.StuckSince = saved.History.StuckSince
+	}
 	a.lastWithMetadata = &cluster.Snapshot{}
 	a.counters.Restore(saved.History, now)
 	a.progress = tracking.NewProgress(a.cfg.Poll.Interval)

@@ -98,6 +98,9 @@ var servingKinds = []ProblemKind{KindDisk, KindLogDir, KindRegistrations, KindIS
 // take over from a broker that is no better off. Otherwise nobody could restart brokers whose disks are all filling.
 func unfitSuccessor(s *Snapshot, from, to int32) string {
 	return UnfitLeader(s, to, func(p *Problem) bool {
+		if hasStoppedFlapping(s, p, to) {
+			return true
+		}
 		isNoBetter := func(own Problem) bool { return own.Severity <= p.Severity }
 		return slices.Contains(servingKinds, p.Key.Kind) && slices.ContainsFunc(s.BrokerProblems(from), isNoBetter)
 	})
@@ -138,14 +141,14 @@ func (s *Snapshot) checkSuccessors(topics []Topic, sets [][]int32, impacts []*Re
 }
 
 // wouldLoseFollowers reports whether a partition would depend on followers that are out of sync with its next leader
-// in other partitions. They may be unable to reach it.
+// in other partitions. They may be unable to reach it, unless the link is known to work.
 func (s *Snapshot) wouldLoseFollowers(t *Topic, p *Partition, next int32, stopping []int32) bool {
 	kept := 0
 	lost := 0
 	for _, id := range p.ISR {
 		switch {
 		case slices.Contains(stopping, id):
-		case s.Summary.LaggingLinks[Link{next, id}] > 0:
+		case s.Summary.LaggingLinks[Link{next, id}] > 0 && !isLinkWorking(s, Link{next, id}):
 			lost++
 		default:
 			kept++

@@ -22,6 +22,8 @@ type History struct {
 	Imbalanced int
 	// Electable contains the preferred leaders of these partitions.
 	Electable []int32
+	// WorkingLinks contains the lagging links that are replicating other partitions, and when they were seen to.
+	WorkingLinks map[Link]time.Time
 	// Leadership contains how far each broker has proved that it can lead.
 	Leadership map[int32]Leadership
 }

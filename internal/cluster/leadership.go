@@ -36,13 +36,17 @@ type Leadership struct {
 	Registered time.Time
 }
 
+// ReplicaLagTime returns replica.lag.time.max.ms, or its default if the brokers do not report it.
+func ReplicaLagTime(s *Snapshot) time.Duration {
+	if s.IsOlderThan("2.5") {
+		return cmp.Or(s.ReplicaLagTime, 10*time.Second)
+	}
+	return cmp.Or(s.ReplicaLagTime, 30*time.Second)
+}
+
 // TrialPeriod returns how long it takes at most until the metadata shows that followers cannot reach a new leader.
 func TrialPeriod(s *Snapshot) time.Duration {
-	lagTime := 30 * time.Second
-	if s.IsOlderThan("2.5") {
-		lagTime = 10 * time.Second
-	}
-	lagTime = cmp.Or(s.ReplicaLagTime, lagTime)
+	lagTime := ReplicaLagTime(s)
 	propagation := 3 * time.Second
 	// The controllers of these releases learn of ISR changes late.
 	if s.Ensemble == nil && s.IsOlderThan("2.7") {

@@ -34,6 +34,9 @@ type RestartImpact struct {
 	// Unreplicated contains the partitions without another replica. Every restart takes them
 	// offline, so they do not speak against this one.
 	Unreplicated []PartitionName `json:"unreplicated"`
+	// Accepted contains the partitions that would go offline or reject writes, but whose topics may do so according
+	// to risks.accept. They are not in the other lists.
+	Accepted []PartitionName `json:"accepted,omitempty"`
 	// LosesQuorum is true if the remaining KRaft controllers would have no majority.
 	LosesQuorum bool `json:"loses_quorum,omitempty"`
 	// OthersNotReady is why another broker is not back from its own restart. It is only set by
@@ -77,6 +80,8 @@ func (r *RestartImpact) Verdict() (verdict Verdict, reason string) {
 		return Unknown, r.Unknown
 	case r.UnfitLeader != "":
 		return Critical, r.UnfitLeader
+	case len(r.Accepted) > 0:
+		return Healthy, Partitions(len(r.Accepted), "", "") + " with an accepted risk would go offline or reject writes"
 	case len(r.Unreplicated) > 0:
 		return Healthy, Partitions(len(r.Unreplicated), "", "") + " without another replica would go offline"
 	case len(r.ProbeSteps) > 0:
@@ -106,10 +111,12 @@ func (s *Snapshot) RestartImpacts(sets [][]int32) []*RestartImpact {
 	}
 	for harm := range s.Harms(topics, sets, AsItIs) {
 		switch impact := impacts[harm.Set]; {
+		case harm.IsOffline && len(harm.Partition.Replicas) == 1:
+			impact.Unreplicated = append(impact.Unreplicated, harm.Name())
+		case isAccepted(s, harm, sets[harm.Set]):
+			impact.Accepted = append(impact.Accepted, harm.Name())
 		case !harm.IsOffline:
 			impact.UnderMinISR = append(impact.UnderMinISR, harm.Name())
-		case len(harm.Partition.Replicas) == 1:
-			impact.Unreplicated = append(impact.Unreplicated, harm.Name())
 		default:
 			impact.Offline = append(impact.Offline, harm.Name())
 		}
@@ -254,12 +261,13 @@ func (s *Snapshot) RollingRestartImpact(nodes ...int32) *RestartImpact {
 			continue
 		}
 		up, known := b.Up()
+		awaited := awaitedReplicas(s, b.ID)
 		switch {
 		case known && !up:
 			impact.OthersNotReady = b.Name() + " is not running"
 			impact.awaited = b
-		case s.Summary != nil && s.Summary.Load(b.ID).OutOfSync > 0:
-			impact.OthersNotReady = fmt.Sprintf("%s is not in sync for %s", b.Name(), Partitions(s.Summary.Load(b.ID).OutOfSync, "", ""))
+		case awaited.Count > 0:
+			impact.OthersNotReady = fmt.Sprintf("%s is not in sync for %s (%s)", b.Name(), Partitions(awaited.Count, "", ""), awaited)
 		case slices.Contains(unreliable, b.ID):
 			impact.OthersNotReady = b.Name() + " keeps failing"
 		// These releases do not record whether a replica that a reassignment names is new, or is catching up.

@@ -100,6 +100,7 @@ type Snapshot struct {
 	Reassignments       []Reassignment
 	Traffic             Traffic
 	Owners              Owners
+	RestartPolicy       RestartPolicy
 	// Risks has an entry for each kind.
 	Risks []Risk
 

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
@@ -99,14 +98,11 @@ func (d *detector) explainFollowers(p *finding, followers []int32) {
 	}
 }
 
-// stuckPeriod covers two readings of a broker's log directories.
-const stuckPeriod = 5 * time.Minute
-
 // explainStuck describes the followers that are making no progress, and reports whether there are any.
 func (d *detector) explainStuck(p *finding, followers []int32) bool {
 	s := d.snapshot
 	stuck := slices.DeleteFunc(slices.Clone(followers), func(id int32) bool {
-		return s.Finished.Sub(cmp.Or(s.History.StuckSince[id], s.Finished)) < stuckPeriod
+		return s.Finished.Sub(cmp.Or(s.History.StuckSince[id], s.Finished)) < cluster.StuckPeriod
 	})
 	if len(stuck) == 0 {
 		return false

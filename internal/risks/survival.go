@@ -69,7 +69,7 @@ func answer(s *cluster.Snapshot, d domains, risks ...cluster.Risk) *Answer {
 	maps.DeleteFunc(unusableNow, func(topic string, _ bool) bool { return accepted[topic] })
 	for _, impact := range s.RestartImpacts(d.sets) {
 		added := map[string]bool{}
-		for _, name := range slices.Concat(impact.Offline, impact.UnderMinISR, impact.Unreplicated) {
+		for _, name := range slices.Concat(impact.Offline, impact.UnderMinISR, impact.Unreplicated, impact.Accepted) {
 			unusable[name.Topic] = true
 			if !accepted[name.Topic] && !unusableNow[name.Topic] {
 				added[name.Topic] = true

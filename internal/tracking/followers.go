@@ -14,12 +14,6 @@ func StuckFollowers(previous, next *cluster.Snapshot) map[int32]time.Time {
 	if next.Summary == nil || len(next.Summary.LaggingLinks) == 0 {
 		return nil
 	}
-	// The first poll of a process has no sizes to compare, so it trusts the state file.
-	isFirst := previous.Finished.IsZero()
-	earlier := previous.History.StuckSince
-	if isFirst {
-		earlier = next.History.StuckSince
-	}
 	since := map[int32]time.Time{}
 	metadata, _ := next.Metadata.Get()
 	for t, p := range metadata.Partitions() {
@@ -31,14 +25,12 @@ func StuckFollowers(previous, next *cluster.Snapshot) map[int32]time.Time {
 			name := cluster.NameOf(t, p)
 			size, isKnown := next.Broker(id).ReplicaSize(name)
 			before, wasKnown := previous.Broker(id).ReplicaSize(name)
-			if isFirst {
-				before = size
-				wasKnown = true
-			}
 			complete, _ := next.Broker(p.Leader).ReplicaSize(name)
-			isCopying := size > before && size != complete
-			since[id] = cmp.Or(since[id], earlier[id], next.Finished)
-			if isCopying || !isKnown || !wasKnown {
+			isCopying := wasKnown && size > before && size != complete
+			since[id] = cmp.Or(since[id], previous.History.StuckSince[id], next.Finished)
+			// The first poll of a process continues from the state file.
+			isNew := !wasKnown && !previous.Finished.IsZero()
+			if isCopying || !isKnown || isNew {
 				since[id] = next.Finished
 			}
 		}
@@ -51,4 +43,37 @@ func StuckFollowers(previous, next *cluster.Snapshot) map[int32]time.Time {
 		}
 	}
 	return since
+}
+
+// WorkingLinks returns the lagging links that have recently replicated at least as many partitions as are lagging, and
+// when. An idle partition stays in sync across a broken link, but a high watermark only advances if the whole ISR has
+// fetched. Evidence expires before a link that broke afterwards can lose a follower.
+func WorkingLinks(previous, next *cluster.Snapshot) map[cluster.Link]time.Time {
+	if next.Summary == nil || len(next.Summary.LaggingLinks) == 0 {
+		return nil
+	}
+	advanced := map[cluster.Link]int{}
+	before, _ := previous.Metadata.Get()
+	after, _ := next.Metadata.Get()
+	forEachCommonPartition(before, after, func(_ *cluster.Topic, old, cur *cluster.Partition) {
+		if old.Leader != cur.Leader || !old.End.Before(cur.End) {
+			return
+		}
+		for _, id := range cur.ISR {
+			if old.InISR(id) {
+				advanced[cluster.Link{Leader: cur.Leader, Follower: id}]++
+			}
+		}
+	})
+	working := map[cluster.Link]time.Time{}
+	for link, lagging := range next.Summary.LaggingLinks {
+		at := previous.History.WorkingLinks[link]
+		switch {
+		case advanced[link] >= lagging:
+			working[link] = previous.Started
+		case next.Finished.Sub(at) < cluster.ReplicaLagTime(next):
+			working[link] = at
+		}
+	}
+	return working
 }

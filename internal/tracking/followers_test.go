@@ -44,8 +44,33 @@ func TestStuckFollowers(t *testing.T) {
 				clustertest.Equal(t, "broker 3 is stuck "+when, since[3].Equal(previous.Finished), test.isStuck)
 			}
 			check("in the next poll", StuckFollowers(previous, next))
-			next.History = previous.History
-			check("after a restart", StuckFollowers(&cluster.Snapshot{}, next))
+			check("after a restart", StuckFollowers(&cluster.Snapshot{History: previous.History}, next))
 		})
+	}
+}
+
+// laggingLink has a follower 2 that is behind in a-0, and in sync in a-1, which ends at some offset.
+func laggingLink(at time.Duration, end int64) *cluster.Snapshot {
+	lagging := clustertest.Part(0, []int32{1, 2}, 1, []int32{1})
+	lagging.End = cluster.OffsetAt(int64(at.Seconds()))
+	inSync := clustertest.Part(1, []int32{1, 2}, 1, []int32{1, 2})
+	inSync.End = cluster.OffsetAt(end)
+	follower := clustertest.Alive(2)
+	follower.LogDirs = []cluster.LogDir{{Replicas: []cluster.ReplicaSize{{PartitionName: cluster.PartitionName{Topic: "a"}, Bytes: 7}}}}
+	return clustertest.NewSnapshot(at, clustertest.Metadata(clustertest.Topic("a", lagging, inSync)), clustertest.Alive(1), follower)
+}
+
+func TestWorkingLinks(t *testing.T) {
+	previous := &cluster.Snapshot{}
+	for i, step := range []struct {
+		end  int64
+		want int
+	}{{5, 0}, {5, 0}, {6, 1}, {6, 1}, {6, 0}} {
+		s := laggingLink(time.Duration(i)*10*time.Second, step.end)
+		s.History.WorkingLinks = WorkingLinks(previous, s)
+		if len(s.History.WorkingLinks) != step.want {
+			t.Errorf("poll %d: %v", i, s.History.WorkingLinks)
+		}
+		previous = s
 	}
 }

@@ -1,0 +1,111 @@
+package cluster_test
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
+)
+
+// acceptedKind accepts one kind of risk for all topics.
+type acceptedKind cluster.RiskKind
+
+func (k acceptedKind) Accepts(kind, _ string) bool { return kind == string(k) }
+
+// toleranceSnapshot has four brokers, of which 1 and 2 share a rack, and a topic with min.insync.replicas=2.
+func toleranceSnapshot(accepted cluster.RiskKind, partitions ...cluster.Partition) *cluster.Snapshot {
+	topic := clustertest.Topic("test", partitions...)
+	topic.MinISR = 2
+	s := clustertest.NewSnapshot(time.Hour, clustertest.Metadata(topic),
+		clustertest.Alive(1), clustertest.Alive(2), clustertest.Alive(3), clustertest.Alive(4))
+	for i, rack := range []string{"a", "a", "b", "c"} {
+		s.Brokers[i].Rack = rack
+	}
+	s.RestartPolicy = cluster.RestartPolicy{Settle: 10 * time.Minute, Risks: acceptedKind(accepted)}
+	return s
+}
+
+func TestRestartWithAcceptedRisk(t *testing.T) {
+	two := clustertest.Part(0, []int32{1, 2}, 1, []int32{1, 2})
+	three := clustertest.Part(0, []int32{1, 2, 3}, 1, []int32{1, 2, 3})
+	catchingUp := clustertest.Part(0, []int32{1, 2}, 1, []int32{1})
+	for name, c := range map[string]struct {
+		accepted  cluster.RiskKind
+		partition cluster.Partition
+		nodes     []int32
+		isAllowed bool
+	}{
+		"accepted":             {cluster.RiskBrokerLoss, two, []int32{1}, true},
+		"another risk":         {cluster.RiskRackLoss, two, []int32{1}, false},
+		"catching up":          {cluster.RiskBrokerLoss, catchingUp, []int32{1}, false},
+		"two brokers":          {cluster.RiskBrokerLoss, three, []int32{1, 2}, false},
+		"an accepted rack":     {cluster.RiskRackLoss, three, []int32{1, 2}, true},
+		"brokers of two racks": {cluster.RiskRackLoss, three, []int32{1, 3}, false},
+	} {
+		impact := toleranceSnapshot(c.accepted, c.partition).RestartImpact(c.nodes...)
+		if (verdictOf(impact) == cluster.Healthy) != c.isAllowed || (len(impact.Accepted) == 1) != c.isAllowed {
+			t.Errorf("%s: %+v", name, impact)
+		}
+	}
+}
+
+// TestRestartWithStuckFollower has a follower 3 that is behind broker 1 in test-0. Broker 1 would take over test-1 from
+// broker 4, and depend on that follower.
+func TestRestartWithStuckFollower(t *testing.T) {
+	for name, c := range map[string]struct {
+		accepted    cluster.RiskKind
+		stuck       time.Duration
+		isWorking   bool
+		node        int32
+		now, inTurn bool
+	}{
+		"unharmed":            {"", time.Hour, true, 4, true, true},
+		"harmed":              {"", time.Hour, true, 2, false, false},
+		"harmed but accepted": {cluster.RiskBrokerLoss, time.Hour, false, 2, true, true},
+		"accepted, copying":   {cluster.RiskBrokerLoss, time.Minute, true, 2, false, false},
+		"copying":             {"", time.Minute, true, 4, true, false},
+		"broken link":         {"", time.Hour, false, 4, false, false},
+	} {
+		s := toleranceSnapshot(c.accepted,
+			clustertest.Part(0, []int32{1, 2, 3}, 1, []int32{1, 2}),
+			clustertest.Part(1, []int32{4, 1, 3}, 4, []int32{4, 1, 3}),
+		)
+		s.History.StuckSince = map[int32]time.Time{3: s.Finished.Add(-c.stuck)}
+		if c.isWorking {
+			s.History.WorkingLinks = map[cluster.Link]time.Time{{Leader: 1, Follower: 3}: s.Started}
+		}
+		if impact := s.RestartImpact(c.node); (verdictOf(impact) == cluster.Healthy) != c.now {
+			t.Errorf("%s: %+v", name, impact)
+		}
+		impact := s.RollingRestartImpact(c.node)
+		isNamed := impact.OthersNotReady == "" || strings.Contains(impact.OthersNotReady, "test-0")
+		if (verdictOf(impact) == cluster.Healthy) != c.inTurn || !isNamed {
+			t.Errorf("%s, in a rolling restart: %+v", name, impact)
+		}
+	}
+}
+
+func TestRestartWithFlappingSuccessor(t *testing.T) {
+	for name, c := range map[string]struct {
+		settle, registered, leftISR time.Duration
+		recurrence                  *cluster.Recurrence
+		isAllowed                   bool
+	}{
+		"stable":         {10 * time.Minute, 10 * time.Minute, time.Hour, nil, true},
+		"crash loop":     {10 * time.Minute, 9 * time.Minute, time.Hour, nil, false},
+		"left an ISR":    {10 * time.Minute, 20 * time.Minute, time.Minute, nil, false},
+		"no settle time": {0, 20 * time.Second, time.Hour, nil, false},
+		"recurring":      {time.Minute, 10 * time.Minute, time.Hour, &cluster.Recurrence{Nodes: []int32{2}}, false},
+	} {
+		s := toleranceSnapshot("", clustertest.Part(0, []int32{1, 2, 3}, 1, []int32{1, 2, 3}))
+		s.RestartPolicy.Settle = c.settle
+		s.History.RegisteredSince = map[int32]time.Time{2: s.Finished.Add(-c.registered)}
+		s.History.ISRSteps = map[int32][]time.Time{2: {s.Finished.Add(-c.leftISR)}}
+		s.Problems = []cluster.Problem{{Key: cluster.KindRegistrations.OfBroker(2), Brokers: []int32{2}, Recurrence: c.recurrence}}
+		if impact := s.RollingRestartImpact(1); (verdictOf(impact) == cluster.Healthy) != c.isAllowed {
+			t.Errorf("%s: %+v", name, impact)
+		}
+	}
+}
