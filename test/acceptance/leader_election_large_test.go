@@ -22,8 +22,8 @@ import (
 const largeTopic = 400
 
 // measuredPeriod starts with the first election. It is the same for all batch sizes, and longer than
-// the slowest run.
-const measuredPeriod = time.Minute
+// the slowest run with its trial.
+const measuredPeriod = 2 * time.Minute
 
 // TestElectionBatchSizes elects 400 preferred leaders in batches of different sizes, and logs
 // how long producers wait for an acknowledgement, and how long messages take to reach a consumer.
