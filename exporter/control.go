@@ -78,6 +78,7 @@ func (e *Exporter) controlHandler() http.Handler {
 	mux.HandleFunc("POST /resume", e.serveCommand)
 	mux.HandleFunc("POST /exclude", e.serveCommand)
 	mux.HandleFunc("POST /elect", e.serveElect)
+	mux.HandleFunc("POST /reorder", e.serveElect)
 	mux.HandleFunc("POST /addresses", e.serveAddresses)
 	return mux
 }

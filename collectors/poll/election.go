@@ -67,6 +67,19 @@ func (p *Reader) Elect(
 	return p.electionClient.ElectPreferred(ctx, n, requested, func() error { return f.Confirm(ctx) })
 }
 
+// ReorderReplicas changes the order of replicas; see [kafka.Client.ReorderReplicas]. It returns within the poll
+// timeout, and may be called during a poll.
+func (p *Reader) ReorderReplicas(ctx context.Context, s *cluster.Snapshot, orders []cluster.Move, f rebalance.Fence) error {
+	n, _, err := p.elector(s)
+	if err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(ctx, p.cfg.Poll.Timeout)
+	defer cancel()
+	defer p.electionClient.Retain(nil)
+	return p.electionClient.ReorderReplicas(ctx, n, orders, func() error { return f.Confirm(ctx) })
+}
+
 // WritesElections reports whether elections are written to ZooKeeper.
 func (p *Reader) WritesElections(s *cluster.Snapshot) bool {
 	_, byZnode, err := p.elector(s)

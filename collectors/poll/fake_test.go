@@ -390,6 +390,10 @@ func (f electorOf) ElectPreferred(
 	return f.elected, nil
 }
 
+func (f electorOf) ReorderReplicas(ctx context.Context, n kafka.Node, orders []cluster.Move, _ func() error) error {
+	return f.note(ctx, fmt.Sprintf("reorder by %d %v", n.ID, orders))
+}
+
 func (f electorOf) Retain(nodes []kafka.Node) {
 	f.mu.Lock()
 	defer f.mu.Unlock()

@@ -88,6 +88,7 @@ func (r *pollState) readConfigs(ctx context.Context) {
 			t.HasSettings = known.isRead
 			t.UncleanElection = known.unclean
 			t.ThrottleLists = known.throttleLists
+			t.HasPlacement = known.placement != placement{}
 			known.placement.addObservers(t)
 			// The topic is not requested in every poll.
 			if known.denial != nil && !slices.ContainsFunc(faults, isDenial) {

@@ -384,6 +384,7 @@ type brokerClient interface {
 // would delay the requests of a poll.
 type elector interface {
 	ElectPreferred(ctx context.Context, n kafka.Node, requested map[string][]int32, confirm func() error) (map[string]map[int32]error, error)
+	ReorderReplicas(ctx context.Context, n kafka.Node, orders []cluster.Move, confirm func() error) error
 	Retain(nodes []kafka.Node)
 }
 

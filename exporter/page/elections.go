@@ -129,6 +129,9 @@ func newRunRow(run rebalance.Run) runRow {
 			counts = append(counts, fmt.Sprintf("%s %s", cluster.Count(n), strings.ReplaceAll(string(result), "_", " ")))
 		}
 	}
+	if run.Reordered > 0 {
+		counts = append(counts, cluster.Count(run.Reordered)+" reordered")
+	}
 	row.Counts = strings.Join(counts, ", ")
 	for _, o := range run.Partitions {
 		if o.Error != "" && len(row.Failed) < maxFailedPartitions {

@@ -83,7 +83,11 @@ func (o ElectOptions) run(ctx context.Context, e elector) (int, error) {
 	if err != nil {
 		return ElectUnknown, err
 	}
-	o.printPlan(d)
+	if o.Reorder {
+		o.printReordering(d)
+	} else {
+		o.printPlan(d)
+	}
 	switch {
 	case len(d.Plan()) == 0:
 		return emptyPlanStatus(d), nil
@@ -113,6 +117,9 @@ func (o ElectOptions) run(ctx context.Context, e elector) (int, error) {
 	if run.Result == rebalance.Success {
 		return ElectDone, nil
 	}
+	if o.Reorder {
+		o.printf("the leaders are not even yet: fix the cause, and run this command again")
+	}
 	return ElectPartly, nil
 }
 
@@ -121,6 +128,8 @@ func emptyPlanStatus(d rebalance.Decision) int {
 	switch {
 	case !d.Known():
 		return ElectUnknown
+	case d.Blocked != nil && d.Blocked.Reason == rebalance.CannotReorder:
+		return ElectForbidden
 	case len(d.Candidates)+len(d.Waiting) > 0:
 		return ElectForbidden
 	default:
@@ -136,22 +145,7 @@ func (o ElectOptions) printPlan(d rebalance.Decision) {
 		}
 		o.printf("  %s-%d: leader %s, preferred leader %d", c.Topic, c.ID, formatLeader(c.Leader), c.Preferred)
 	}
-	forceable := false
-	for _, b := range d.Blocks() {
-		until := ""
-		if !b.Until.IsZero() {
-			until = ", until " + b.Until.UTC().Format(time.DateTime+" MST")
-		}
-		if b.Partitions > 0 {
-			o.printf("%s blocked: %s%s", api.Plural(b.Partitions, "partition"), b.Message, until)
-		} else {
-			o.printf("elections blocked: %s%s", b.Message, until)
-		}
-		forceable = forceable || b.Reason.Forceable()
-	}
-	if d.Blocked != nil {
-		o.printf("do: %s", rebalance.Remedy(d.Blocked.Reason).Steps.Text())
-	}
+	forceable := o.printBlocks(d)
 	switch {
 	case len(d.Plan()) > 0:
 		o.printf("plan: elect the preferred leaders of %s", api.Plural(len(d.Plan()), "partition"))
@@ -167,6 +161,26 @@ func (o ElectOptions) printPlan(d rebalance.Decision) {
 	}
 }
 
+// printBlocks reports whether --force would lift one of the blocks.
+func (o ElectOptions) printBlocks(d rebalance.Decision) (forceable bool) {
+	for _, b := range d.Blocks() {
+		until := ""
+		if !b.Until.IsZero() {
+			until = ", until " + b.Until.UTC().Format(time.DateTime+" MST")
+		}
+		if b.Partitions > 0 {
+			o.printf("%s blocked: %s%s", api.Plural(b.Partitions, "partition"), b.Message, until)
+		} else {
+			o.printf("elections blocked: %s%s", b.Message, until)
+		}
+		forceable = forceable || b.Reason.Forceable()
+	}
+	if d.Blocked != nil {
+		o.printf("do: %s", rebalance.Remedy(d.Blocked.Reason).Steps.Text())
+	}
+	return forceable
+}
+
 func formatLeader(id int32) string {
 	if id == cluster.NoLeader {
 		return "none"
@@ -176,7 +190,11 @@ func formatLeader(id int32) string {
 
 // confirm asks for confirmation. The end of the input is a no.
 func (o ElectOptions) confirm(partitions int) bool {
-	fmt.Fprintf(o.Out, "Elect the preferred leaders of %s now? [y/N] ", api.Plural(partitions, "partition"))
+	action := "Elect"
+	if o.Reorder {
+		action = "This overrides any deliberate choice of preferred leaders. Reorder replicas and elect"
+	}
+	fmt.Fprintf(o.Out, "%s the preferred leaders of %s now? [y/N] ", action, api.Plural(partitions, "partition"))
 	answer, _ := bufio.NewReader(o.In).ReadString('\n')
 	answer = strings.ToLower(strings.TrimSpace(answer))
 	return answer == "y" || answer == "yes"

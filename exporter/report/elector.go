@@ -86,7 +86,12 @@ func (s *server) sendElect(ctx context.Context, request api.ElectRequest) (respo
 	if err != nil {
 		return response, err
 	}
-	text, err := s.post(ctx, "elect", url.Values{}, body)
+	path := "elect"
+	// On the usual path, an older instance would ignore Reorder and run a plain election.
+	if request.Manual.Reorder {
+		path = "reorder"
+	}
+	text, err := s.post(ctx, path, url.Values{}, body)
 	if err == nil {
 		err = json.Unmarshal(text, &response)
 	}
@@ -114,6 +119,8 @@ func (s *server) post(ctx context.Context, path string, values url.Values, body 
 	switch message := strings.TrimSpace(string(text)); {
 	case err != nil:
 		return nil, fmt.Errorf("running evenkeel: %w", err)
+	case response.StatusCode == http.StatusNotFound:
+		return nil, errOldInstance
 	case response.StatusCode == http.StatusConflict:
 		return nil, fmt.Errorf("%w: %s", errRejected, message)
 	case response.StatusCode != http.StatusOK:

@@ -113,6 +113,7 @@ func UseLock(opts *rebalance.Options, poller *poll.Poller, path string, file Sta
 
 func useLock(opts *rebalance.Options, reader *poll.Reader, path string, file StateFile) Lock {
 	opts.Elect = reader.Elect
+	opts.Reorder = reader.ReorderReplicas
 	if path == "" {
 		opts.Store = file.newStore()
 		return nil

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
 	"strings"
@@ -66,6 +67,17 @@ func TestOverrideWaivesOnlyWhatItNames(t *testing.T) {
 		o, err := parsed(t, strings.Fields("elect "+args)...).elect.options()
 		if err != nil || o.Force || o.Waived != want {
 			t.Errorf("%s: got %+v, %v", args, o, err)
+		}
+	}
+}
+
+func TestReorderFlags(t *testing.T) {
+	if o, err := parsed(t, "elect", "--reorder", "--topic=^a", "--force").elect.options(); err != nil || !o.Reorder {
+		t.Errorf("%+v, %v", o, err)
+	}
+	for _, flag := range []string{"--broker=0", "--max=7", "--override=flapping"} {
+		if _, err := parsed(t, "elect", "--reorder", flag).elect.options(); !errors.Is(err, errPartialReorder) {
+			t.Errorf("%s: %v", flag, err)
 		}
 	}
 }

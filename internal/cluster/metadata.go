@@ -110,6 +110,8 @@ type Topic struct {
 	SettingsUnreadable bool
 	// HasSettings is true if the settings of the topic were read.
 	HasSettings bool
+	// HasPlacement is true if the topic has placement constraints (Confluent Server).
+	HasPlacement bool
 	// UncleanElection is unclean.leader.election.enable, or nil if that is unknown.
 	UncleanElection *bool
 	// ThrottleLists has the sides with throttled replicas.

@@ -20,9 +20,10 @@
 //   - OffsetFetch and DescribeShareGroupOffsets, to the coordinator of the group.
 //   - ApiVersions, SaslHandshake and SaslAuthenticate, when a connection is opened.
 //
-// [Client.ElectPreferred] sends ElectLeaders. A [GroupLock] joins a group, with the same requests as
-// consumers. For the probe, [Client.CreateTopic] and [Client.AddPartitions] change its topic, and
-// [Client.Produce] writes to it. Nothing else in the package changes the cluster.
+// [Client.ElectPreferred] sends ElectLeaders, and [Client.ReorderReplicas] AlterPartitionReassignments.
+// A [GroupLock] joins a group, with the same requests as consumers. For the probe, [Client.CreateTopic] and
+// [Client.AddPartitions] change its topic, and [Client.Produce] writes to it. Nothing else in the package
+// changes the cluster.
 //
 // Some read requests have side effects and are avoided; see "Doing no harm" in docs/design.md.
 //

@@ -92,6 +92,8 @@ type fakeBroker struct {
 	detectResponse func() fakeResponse // response to Metadata v1 for no topics; nil to use handle
 	allowElections bool                // allow ElectLeaders with explicit partitions
 
+	allowReordering bool
+
 	mu       sync.Mutex
 	requests []fakeRequest
 	conns    []net.Conn
@@ -238,6 +240,7 @@ func (f *fakeBroker) serve(conn net.Conn, id int) {
 			if err := r.checkElectLeaders(); err != nil {
 				f.t.Errorf("ElectLeaders %d: %v: % x", r.version, err, r.body)
 			}
+		case r.key == keyAlterReassignments && f.allowReordering:
 		case r.key == keyUpdateFeatures:
 			// The body has the tags of the header, the timeout, an empty list, the flag to validate only, and tags.
 			if !bytes.Equal(r.body[5:], []byte{1, 1, 0}) {

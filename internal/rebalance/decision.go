@@ -49,6 +49,8 @@ type Decision struct {
 	Waiting    []Block     `json:"waiting,omitempty"` // what blocks the other partitions
 	// Trials is nil unless some candidates have to wait for a trial during the run.
 	Trials *Trials `json:"trials,omitempty"`
+	// Reordering is only set in the plan of a manual election with Reorder.
+	Reordering *Reordering `json:"reordering,omitempty"`
 
 	revision int32 // of the state
 }
@@ -103,6 +105,9 @@ type Policy struct {
 	config.Rebalance
 	MaxAge time.Duration // of a snapshot
 	Manual *Manual       // nil for automatic elections
+
+	// changes is the plan of a manual election with Reorder.
+	changes map[Partition]Change
 }
 
 // Manual is a manual election. It ignores windows and backoff.
@@ -112,6 +117,8 @@ type Manual struct {
 	Max    int            `json:"max"`              // maximum number of partitions; 0 for no limit
 	// Force elects every preferred leader that is in sync, even if elections are paused.
 	Force bool `json:"force"`
+	// Reorder first evens out the preferred leaders. Force then only ignores Settling.
+	Reorder bool `json:"reorder,omitempty"`
 	// Waived is a part of what Force ignores.
 	Waived Waivers `json:"waived,omitzero"`
 }

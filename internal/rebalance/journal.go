@@ -60,6 +60,8 @@ type Run struct {
 	Batches    int                     `json:"batches"`
 	Counts     map[PartitionResult]int `json:"counts"`
 	Partitions []Outcome               `json:"partitions,omitempty"` // in the order of the batches
+	// Reordered is the number of partitions that got another preferred leader.
+	Reordered int `json:"reordered,omitempty"`
 	// LeftOut is the number of partitions that were removed to save space.
 	LeftOut int `json:"partitions_left_out,omitempty"`
 	// Repaired is when all partitions of a run that failed had their preferred leaders, whoever elected them.

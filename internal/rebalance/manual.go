@@ -102,6 +102,9 @@ func (r *Runner) CheckPause(ctx context.Context) error {
 
 // Plan returns what a manual election would elect now.
 func (r *Runner) Plan(ctx context.Context, m Manual) Decision {
+	if m.Reorder {
+		return r.planReordering(ctx, r.manual(m))
+	}
 	return r.decide(ctx, r.manual(m))
 }
 

@@ -19,6 +19,7 @@ type Observer struct {
 	brokers  map[int32]brokerStatus
 	replicas map[Partition]replicaStatus // preferred leaders that are in sync but do not lead
 	recorded map[Partition]bool          // of these, the ones that are in the journal of dry runs
+	absences map[replica]absence
 }
 
 type brokerStatus struct {
@@ -45,12 +46,14 @@ func (o *Observer) Observe(s *cluster.Snapshot) {
 		o.clock = 0
 		o.brokers = nil
 		o.replicas = nil
+		o.absences = nil
 	} else {
 		o.clock += step
 	}
 	o.last = s.Finished
 	o.observeBrokers(s)
 	o.observeReplicas(s)
+	o.observeAbsences(s)
 }
 
 func (o *Observer) observeBrokers(s *cluster.Snapshot) {

@@ -97,6 +97,9 @@ func decide(s *cluster.Snapshot, p Policy, m Memory, now time.Time, clusterRules
 			break
 		}
 	}
+	if p.Manual.reorders() {
+		e.blockReordering(&d)
+	}
 	return d
 }
 
@@ -126,7 +129,7 @@ func (e *evaluation) findBrokerProblems() {
 }
 
 func (e *evaluation) apply(r rule, c *Candidate) (message string, until time.Time) {
-	if manual := e.p.Manual; manual != nil && (r.automatic || r.forceable && manual.Force) {
+	if manual := e.p.Manual; manual != nil && (r.automatic || manual.forces(r)) {
 		return "", time.Time{}
 	}
 	return r.check(e, c)
@@ -150,6 +153,10 @@ func (e *evaluation) findCandidates(d *Decision, rules []rule) {
 }
 
 func (e *evaluation) findCandidatesIn(t *cluster.Topic, d *Decision, rules []rule) {
+	if e.p.Manual.reorders() {
+		e.findReorderedIn(t, d, rules)
+		return
+	}
 	for i := range t.Partitions {
 		p := &t.Partitions[i]
 		preferred, ok := p.Preferred()
@@ -339,6 +346,9 @@ func (e *evaluation) unsettled(c *Candidate) (string, time.Time) {
 		return "", time.Time{}
 	}
 	ready := e.m.Observer.readyFor(c)
+	if e.p.Manual.reorders() {
+		ready = e.m.Observer.inSyncFor(c)
+	}
 	left := e.p.Settle - ready
 	withOthers := max(left, e.settling[c.Preferred])
 	if isInternal(c.Topic) {

@@ -67,6 +67,7 @@ func (r *Runner) run(ctx context.Context, p Policy, d Decision) (*Run, error) {
 	default:
 		return nil, fmt.Errorf("%w in this process", ErrRunning)
 	}
+	p.changes = d.Reordering.changes()
 	w := &run{Runner: r, policy: p, plan: d.Plan(), tried: map[Partition]bool{}, planned: map[Partition]bool{}}
 	for _, c := range w.plan {
 		w.planned[c.Partition] = true
@@ -85,7 +86,7 @@ func (r *Runner) run(ctx context.Context, p Policy, d Decision) (*Run, error) {
 	defer w.finish(finish)
 	for {
 		more, err := w.next(ctx, finish)
-		if err != nil && len(w.result.Partitions) == 0 {
+		if err != nil && !w.hasWritten() {
 			return nil, err
 		}
 		if err != nil {
@@ -95,7 +96,7 @@ func (r *Runner) run(ctx context.Context, p Policy, d Decision) (*Run, error) {
 			break
 		}
 	}
-	if len(w.result.Partitions) == 0 {
+	if !w.hasWritten() {
 		return nil, fmt.Errorf("%w: nothing is left to elect", ErrBlocked)
 	}
 	w.end(finish)
@@ -270,10 +271,8 @@ func (w *run) elect(ctx context.Context, s *cluster.Snapshot, batch []Candidate,
 	}
 	w.saveProgress(batch)
 	defer func() { w.saveProgress(nil) }()
-	electCtx, cancel := context.WithTimeout(ctx, electTimeout)
-	defer cancel()
 	fence := Fence{Revision: revision, Confirm: func(ctx context.Context) error { return w.confirm(ctx, revision) }}
-	results, err := w.opts.Elect(electCtx, s, partitions, fence)
+	results, err := w.request(ctx, s, batch, partitions, fence)
 	if denied := deniedError(results, err); denied != nil {
 		w.deny(denied, deniedInterval)
 		return false, fmt.Errorf("%w: %s", ErrBlocked, deniedMessage(denied))
@@ -284,6 +283,7 @@ func (w *run) elect(ctx context.Context, s *cluster.Snapshot, batch []Candidate,
 	case errors.Is(err, errUnconfirmed),
 		errors.Is(err, cluster.ErrStale),
 		errors.Is(err, cluster.ErrNotHeld),
+		errors.Is(err, kafka.ErrReassigning),
 		isNotController(results, err) && w.retries < maxRetries:
 		return w.retry(errors.Join(err, anyError(results)))
 	}

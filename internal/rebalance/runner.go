@@ -62,6 +62,8 @@ type Options struct {
 	// Elect requests preferred leader elections by topic, and returns the result of each
 	// partition. Only the leaders show whether they took place.
 	Elect func(ctx context.Context, s *cluster.Snapshot, partitions map[string][]int32, f Fence) (map[string]map[int32]error, error)
+	// Reorder changes the order of replicas. The orders of a topic are adjacent.
+	Reorder func(ctx context.Context, s *cluster.Snapshot, orders []cluster.Move, f Fence) error
 	// CheckAccess returns an error if a permission for elections is missing. May be nil.
 	CheckAccess func(ctx context.Context, s *cluster.Snapshot) error
 	Lock        Locker // nil if this is the only instance

@@ -140,7 +140,7 @@ func (w *run) awaitTrials(ctx context.Context, d Decision, s *cluster.Snapshot) 
 		}
 	}
 	if err != nil || wait == 0 {
-		return false, cmp.Or(err, w.remaining(d, s))
+		return false, cmp.Or(err, w.remaining(d, s), w.unfinished(d))
 	}
 	// The observer of a command only counts time in which this run polls.
 	select {

@@ -212,6 +212,39 @@ func (c *client) ElectPreferred(
 	})
 }
 
+// ReorderReplicas assigns whatever replicas it gets, as Kafka does.
+func (c *client) ReorderReplicas(ctx context.Context, n kafka.Node, orders []cluster.Move, confirm func() error) error {
+	if err := confirm(); err != nil {
+		return err
+	}
+	_, err := request(ctx, c, n, Reassignments, func(b *Broker) (any, error) {
+		if err := c.reachController(b); err != nil {
+			return nil, err
+		}
+		if !b.Identity.Reassignments {
+			return nil, kafka.ErrUnsupported
+		}
+		if c.IsReassigning() {
+			return nil, kafka.ErrReassigning
+		}
+		for _, o := range orders {
+			if p := c.Partition(o.Topic, o.Partition); p != nil {
+				c.Reordered = append(c.Reordered, Reordering{Partition: p, Before: p.Replicas, After: o.Replicas})
+				c.Reassign(p, o.Replicas)
+			}
+		}
+		return nil, nil
+	})
+	return err
+}
+
+// Reordering is a client's request to change the order of replicas.
+type Reordering struct {
+	Partition *Partition
+	Before    []int32
+	After     []int32
+}
+
 // noteElection notes a request for elections. Each counts as failed until the preferred replica leads.
 func (c *Cluster) noteElection(requested map[string][]int32) {
 	c.Lock()

@@ -62,6 +62,8 @@ type Cluster struct {
 	Denied map[Resource]bool
 	// ElectionRequested is when a client last tried to elect leaders.
 	ElectionRequested time.Time
+	// Reordered contains all orders of replicas that clients have set.
+	Reordered []Reordering
 
 	advanced time.Time
 	// controller is the broker that is the controller with ZooKeeper.

@@ -17,7 +17,7 @@ func (l *life) checkElections() {
 	if isNew && l.settings.isPaused {
 		l.violate("an election during a pause", "evenkeel has elected although it is paused")
 	}
-	if isNew && l.settings.mode != "auto" {
+	if isNew && l.settings.mode != "auto" && !l.isElectingByHand {
 		l.violate("an election in another mode than auto", "evenkeel has elected in mode %s", l.settings.mode)
 	}
 	for _, b := range l.Brokers {

@@ -45,6 +45,8 @@ type life struct {
 	restarts []restart
 	// intermittent contains the faults that come and go.
 	intermittent []*intermittence
+	// isElectingByHand is true while somebody runs evenkeel elect.
+	isElectingByHand bool
 
 	alerts    alertInvariants
 	texts     textInvariants

@@ -133,7 +133,7 @@ func (s *step) match(line string) arguments {
 
 // findStep returns the step that a line describes, or nil.
 func findStep(line string) *step {
-	for _, steps := range slices.Concat(themes, [][]step{timeSteps, migrationSteps, outageSteps, intermittentSteps, rollSteps, expectations}) {
+	for _, steps := range slices.Concat(themes, [][]step{timeSteps, migrationSteps, outageSteps, intermittentSteps, rollSteps, reorderSteps, expectations}) {
 		for i := range steps {
 			if steps[i].match(line) != nil {
 				return &steps[i]
@@ -284,7 +284,7 @@ func generate(seed uint64) script {
 			s.steps = append(s.steps, "follow the advice")
 		}
 	}
-	s.steps = append(s.steps, "heal everything")
+	s.steps = append(addReordering(seed, s.steps), "heal everything")
 	if seed%dayEach == 0 {
 		s.steps = append(s.steps, "delete everything and wait a day")
 	}

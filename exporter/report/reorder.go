@@ -1,0 +1,43 @@
+package report
+
+import (
+	"errors"
+	"maps"
+	"slices"
+
+	"github.com/evenkeel/evenkeel/exporter/api"
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/rebalance"
+)
+
+// errOldInstance means that the running evenkeel does not know a command.
+var errOldInstance = errors.New("the running evenkeel is too old for this command: upgrade and restart it")
+
+// printReordering replaces printPlan.
+func (o ElectOptions) printReordering(d rebalance.Decision) {
+	if r := d.Reordering; r != nil {
+		for _, c := range r.Changes[:min(len(r.Changes), maxPlanLines)] {
+			o.printf("  %s-%d: replicas %v -> %v", c.Topic, c.ID, c.Replicas, c.Reordered())
+		}
+		if len(r.Changes) > maxPlanLines {
+			o.printf("  ... and %s more", cluster.Count(len(r.Changes)-maxPlanLines))
+		}
+		brokers := maps.Clone(r.Before)
+		maps.Copy(brokers, r.After)
+		for _, id := range slices.Sorted(maps.Keys(brokers)) {
+			o.printf("preferred leaders on broker %d: %s -> %s", id, cluster.Count(r.Before[id]), cluster.Count(r.After[id]))
+		}
+	}
+	o.printBlocks(d)
+	switch {
+	case len(d.Plan()) > 0:
+		o.printf("plan: reorder the replicas of %s, and elect the preferred leaders of %s; no data is copied",
+			api.Plural(len(d.Reordering.Changes), "partition"), api.Plural(len(d.Plan()), "partition"))
+	case emptyPlanStatus(d) == ElectDone:
+		o.printf("nothing to reorder: the leaders are as even as replica placement and exclusions allow")
+	case d.Skipped()[rebalance.Settling] > 0:
+		o.printf("run this command again later, next to a running evenkeel; or check the brokers yourself, and add --force to skip the wait")
+	case len(d.Waiting) > 0:
+		o.printf("run this command again when these brokers have recovered, or leave one out with evenkeel exclude BROKER --for=1h")
+	}
+}

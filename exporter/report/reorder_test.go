@@ -1,0 +1,40 @@
+package report
+
+import (
+	"context"
+	"errors"
+	"io"
+	"net"
+	"net/http"
+	"net/http/httptest"
+	"testing"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/rebalance"
+)
+
+func TestReorderWithOldInstance(t *testing.T) {
+	mux := http.NewServeMux()
+	mux.HandleFunc("POST /elect", func(http.ResponseWriter, *http.Request) { t.Error("a plain election was requested") })
+	old := httptest.NewServer(mux)
+	defer old.Close()
+	dial := func(ctx context.Context, _, _ string) (net.Conn, error) {
+		return new(net.Dialer).DialContext(ctx, "tcp", old.Listener.Addr().String())
+	}
+	s := &server{cluster: "a", client: &http.Client{Transport: &http.Transport{DialContext: dial}}}
+	defer s.close()
+	o := ElectOptions{Manual: rebalance.Manual{Reorder: true}, Yes: true, Out: io.Discard}
+	if status, err := o.run(t.Context(), s); status != ElectUnknown || !errors.Is(err, errOldInstance) {
+		t.Errorf("plan: status %d, %v", status, err)
+	}
+	if _, err := s.elect(t.Context(), o.Manual, rebalance.Decision{}); !errors.Is(err, errOldInstance) {
+		t.Errorf("run: %v", err)
+	}
+}
+
+func TestRefusedReorderIsNoSuccess(t *testing.T) {
+	d := rebalance.Decision{At: time.Now(), Blocked: &rebalance.Block{Reason: rebalance.CannotReorder}}
+	if status := emptyPlanStatus(d); status != ElectForbidden {
+		t.Errorf("status %d", status)
+	}
+}

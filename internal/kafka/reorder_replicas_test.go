@@ -1,0 +1,66 @@
+package kafka
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"testing"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+)
+
+const keyAlterReassignments = 45
+
+var testOrders = []cluster.Move{{PartitionName: cluster.PartitionName{Topic: "orders", Partition: 7}, Replicas: []int32{2, 1}}}
+
+func newReorderBroker(t *testing.T, version int16, moving []kmsg.ListPartitionReassignmentsResponseTopic, code int16) *fakeBroker {
+	f := newFakeBroker(t, func(r fakeRequest) fakeResponse {
+		switch r.key {
+		case keyAPIVersions:
+			return apiVersionsResponse(map[int16]int16{keyReassignments: 0, keyAlterReassignments: version})
+		case keyReassignments:
+			return r.answer(&kmsg.ListPartitionReassignmentsResponse{Topics: moving})
+		default:
+			return r.answer(&kmsg.AlterPartitionAssignmentsResponse{Topics: []kmsg.AlterPartitionAssignmentsResponseTopic{
+				{Topic: "orders", Partitions: []kmsg.AlterPartitionAssignmentsResponseTopicPartition{{Partition: 7, ErrorCode: code}}},
+			}})
+		}
+	})
+	f.allowReordering = moving == nil
+	return f
+}
+
+func TestReorderReplicas(t *testing.T) {
+	for version := range int16(2) {
+		t.Run(fmt.Sprint(version), func(t *testing.T) {
+			f := newReorderBroker(t, version, nil, 0)
+			if err := newTestClient(t).ReorderReplicas(testContext(t), f.node(5), testOrders, nil); err != nil {
+				t.Fatal(err)
+			}
+			sent := kmsg.NewPtrAlterPartitionAssignmentsRequest()
+			f.readOnly(keyAlterReassignments, sent)
+			if sent.AllowReplicationFactorChange != (version == 0) || !slices.Equal(sent.Topics[0].Partitions[0].Replicas, []int32{2, 1}) {
+				t.Errorf("sent %+v", sent)
+			}
+		})
+	}
+}
+
+func TestReorderReplicasFails(t *testing.T) {
+	lost := errors.New("lock lost")
+	for want, f := range map[error]*fakeBroker{
+		ErrReassigning:  newReorderBroker(t, 1, []kmsg.ListPartitionReassignmentsResponseTopic{{Topic: "other"}}, 0),
+		ErrUnknownTopic: newReorderBroker(t, 1, nil, 3),
+		lost:            newReorderBroker(t, 1, nil, 0),
+	} {
+		var confirm func() error
+		if errors.Is(want, lost) {
+			confirm = func() error { return lost }
+		}
+		if err := newTestClient(t).ReorderReplicas(testContext(t), f.node(5), testOrders, confirm); !errors.Is(err, want) {
+			t.Errorf("got %v, want %v", err, want)
+		}
+	}
+}

@@ -1,0 +1,184 @@
+package rebalance
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/reorder"
+)
+
+// CannotReorder blocks a manual election with Reorder. It is not in Reasons, because it never blocks mode auto.
+const CannotReorder Reason = "cannot_reorder"
+
+// Reordering is a plan to even out the preferred leaders.
+type Reordering struct {
+	Changes []Change `json:"changes"`
+	// Before and After count the preferred leaders of each broker that has any.
+	Before map[int32]int `json:"before"`
+	After  map[int32]int `json:"after"`
+}
+
+// Change gives a partition another preferred leader. It cannot express another set of replicas.
+type Change struct {
+	Partition
+	// Replicas is the order when the plan was made.
+	Replicas []int32 `json:"replicas"`
+	First    int32   `json:"first"`
+}
+
+// Reordered returns the replicas in their new order.
+func (c Change) Reordered() []int32 { return reorder.WithFirst(c.Replicas, c.First) }
+
+// isPending reports whether a partition, which may be nil, still has the order that the plan has seen.
+func (c Change) isPending(p *cluster.Partition) bool {
+	return p != nil && !p.Reassigning && slices.Equal(p.Replicas, c.Replicas)
+}
+
+func (c Change) isDone(p *cluster.Partition) bool {
+	return p != nil && !p.Reassigning && slices.Equal(p.Replicas, c.Reordered())
+}
+
+// changes returns the changes by partition. The plan may be nil.
+func (r *Reordering) changes() map[Partition]Change {
+	if r == nil {
+		return nil
+	}
+	changes := make(map[Partition]Change, len(r.Changes))
+	for _, c := range r.Changes {
+		changes[c.Partition] = c
+	}
+	return changes
+}
+
+func (m *Manual) reorders() bool { return m != nil && m.Reorder }
+
+// forces reports whether Force ignores a rule. A reordering is never urgent, so it only skips the wait.
+func (m *Manual) forces(r rule) bool {
+	if m.Reorder {
+		return m.Force && r.reason == Settling
+	}
+	return m.Force && r.forceable
+}
+
+// planReordering decides as if the replicas had their new order. It plans without the mutex, which polls need.
+func (r *Runner) planReordering(ctx context.Context, p Policy) Decision {
+	ctx, cancel := context.WithTimeout(ctx, 3*storeTimeout)
+	defer cancel()
+	state, err := r.opts.Store.load(ctx)
+	if err != nil {
+		return Decision{Blocked: &Block{Reason: NotLeader, Message: "the exclusions could not be read: " + err.Error()}}
+	}
+	r.mu.Lock()
+	s := r.last
+	r.mu.Unlock()
+	e := &evaluation{s: s, p: &p, m: &Memory{State: state}, now: time.Now()}
+	if message := unusable(s, p.MaxAge, e.now); message != "" {
+		return Decision{Blocked: &Block{Reason: MetadataUnavailable, Message: message}}
+	}
+	if message := e.reorderObstacle(); message != "" {
+		return Decision{At: e.now, Blocked: &Block{Reason: CannotReorder, Message: message}}
+	}
+	plan := e.planReordering()
+	p.changes = plan.changes()
+	d := r.decide(ctx, p)
+	d.Reordering = plan
+	return d
+}
+
+// planReordering ignores the health of brokers, because a passing fault must not shape a lasting assignment.
+func (e *evaluation) planReordering() *Reordering {
+	metadata, _ := e.s.Metadata.Get()
+	topics := metadata.Topics
+	if e.s.ProbeTopic != nil {
+		topics = append(slices.Clip(topics), *e.s.ProbeTopic)
+	}
+	plan := &Reordering{Before: map[int32]int{}, After: map[int32]int{}}
+	var all []Change
+	choices := make([]reorder.Topic, len(topics))
+	for i := range topics {
+		t := &topics[i]
+		mayChange := i < len(metadata.Topics) && !t.Deleting && !t.HasPlacement && e.p.Manual.matchesTopic(t.Name)
+		isExcluded := e.exclusionsIn(t.Name)
+		for j := range t.Partitions {
+			p := &t.Partitions[j]
+			if len(p.Replicas) == 0 {
+				continue
+			}
+			candidates := p.Replicas[:1]
+			if mayChange && !p.Unreadable && len(p.Observers) == 0 && !isExcluded(p.Replicas[0]) {
+				candidates = slices.DeleteFunc(slices.Clone(p.Replicas), isExcluded)
+			}
+			choices[i] = append(choices[i], candidates)
+			all = append(all, Change{Partition: Partition{t.Name, p.ID}, Replicas: p.Replicas})
+		}
+	}
+	for i, first := range reorder.Plan(choices) {
+		c := all[i]
+		c.First = first
+		plan.Before[c.Replicas[0]]++
+		plan.After[first]++
+		if first != c.Replicas[0] {
+			plan.Changes = append(plan.Changes, c)
+		}
+	}
+	return plan
+}
+
+// exclusionsIn returns a function that reports whether a broker must not be elected in a topic.
+func (e *evaluation) exclusionsIn(topic string) func(broker int32) bool {
+	isTopicExcluded := !e.p.Topics.Match(topic)
+	return func(broker int32) bool {
+		order, ok := e.m.State.Excluded[broker]
+		return isTopicExcluded || slices.Contains(e.p.ExcludeBrokers, int(broker)) || ok && order.active(e.now)
+	}
+}
+
+// findReorderedIn replaces findCandidatesIn. It leaves out excluded partitions, which would block all others.
+func (e *evaluation) findReorderedIn(t *cluster.Topic, d *Decision, rules []rule) {
+	isExcluded := e.exclusionsIn(t.Name)
+	for i := range t.Partitions {
+		p := &t.Partitions[i]
+		c := Candidate{Partition: Partition{t.Name, p.ID}, Leader: p.Leader}
+		first, ok := p.Preferred()
+		c.Preferred = first
+		if change, isPlanned := e.p.changes[c.Partition]; isPlanned {
+			c.Preferred = change.First
+		} else if !ok || p.Unreadable || isExcluded(first) {
+			continue
+		}
+		if c.Preferred != first || c.Preferred != p.Leader {
+			e.partition = p
+			e.addCandidate(d, rules, c)
+		}
+	}
+}
+
+// blockReordering blocks all changes unless each one is possible, since some of them alone could make the skew worse.
+func (e *evaluation) blockReordering(d *Decision) {
+	message := e.reorderObstacle()
+	if message == "" && len(d.Waiting) > 0 {
+		message = "reordering needs all of its new leaders, but " + d.Waiting[0].Message
+	}
+	if message != "" && d.Blocked == nil {
+		d.Blocked = &Block{Reason: CannotReorder, Partitions: len(d.Candidates), Message: message}
+	}
+}
+
+func (e *evaluation) reorderObstacle() string {
+	switch {
+	case e.s.IsOlderThan("2.4"):
+		return "reordering replicas requires Kafka 2.4 or later"
+	case e.s.Summary.Reassigning > 0, e.s.ProbeTopic.IsBeingMoved():
+		return "a reassignment is running"
+	}
+	metadata, _ := e.s.Metadata.Get()
+	for _, c := range e.p.changes {
+		if p := metadata.Topic(c.Topic).Partition(c.ID); !c.isPending(p) && !c.isDone(p) {
+			return fmt.Sprintf("the replicas of %s-%d have changed since the plan was made", c.Topic, c.ID)
+		}
+	}
+	return ""
+}
