@@ -33,6 +33,13 @@ var otherProblems = []func(*sceneSnapshot, int){
 	func(s *sceneSnapshot, _ int) {
 		s.Groups = cluster.NewResult(&cluster.Groups{UnmatchedObjectives: []string{"^typo"}})
 	},
+	func(s *sceneSnapshot, _ int) {
+		s.Broker(2).DrainedSince = s.Finished.Add(-48 * time.Hour)
+		for p := s.topic.Partitions[0]; len(s.topic.Partitions) < 90; {
+			p.ID = int32(len(s.topic.Partitions))
+			s.topic.Partitions = append(s.topic.Partitions, p)
+		}
+	},
 	func(s *sceneSnapshot, _ int) { s.HiddenTopics = true },
 	func(s *sceneSnapshot, _ int) { s.StaleEpoch = &cluster.StaleEpoch{Current: 3, Needed: 9} },
 	func(s *sceneSnapshot, _ int) { s.Unconfirmed = true },

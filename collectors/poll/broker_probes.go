@@ -249,7 +249,8 @@ func (r *pollState) listBrokers() (faults []cluster.Fault) {
 	var nodes []kafka.Node
 	for _, k := range r.reader.known.Sorted() {
 		b := cluster.Broker{ID: k.ID, Address: k.Address, Rack: k.Rack, Registration: registered[k.ID], RegistryRead: read,
-			Probe: cluster.Probe{Status: cluster.BrokerUnknown}, DownSince: k.DownSince, Drained: k.Drained, Mode: k.Mode}
+			Probe: cluster.Probe{Status: cluster.BrokerUnknown}, DownSince: k.DownSince, Drained: k.Drained, Mode: k.Mode,
+			DrainedSince: k.DrainedSince}
 		if probe := r.probes.of(k.ID, k.Address); probe != nil {
 			b.Probe = probe.result
 			b.RegistrationVersion = probe.node.Registration

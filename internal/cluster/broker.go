@@ -103,9 +103,11 @@ type Broker struct {
 	// MinISRUnknown is true if topics inherit min.insync.replicas, and the value of this broker could not be read.
 	MinISRUnknown bool
 	// Drained is true if the broker had no replicas in the last poll that could tell.
-	Drained  bool
-	LogDirs  []LogDir  // as read in the last minutes; nil if unknown
-	EndToEnd *EndToEnd // nil if no record of the probe was sent through the broker
+	Drained bool
+	// DrainedSince is when evenkeel first found it so. It is zero unless Drained is true.
+	DrainedSince time.Time
+	LogDirs      []LogDir  // as read in the last minutes; nil if unknown
+	EndToEnd     *EndToEnd // nil if no record of the probe was sent through the broker
 }
 
 // Registered returns whether the broker is registered and not fenced, and whether that is

@@ -86,6 +86,8 @@ var kinds = []kind{
 	{name: "election", rank: rankImbalance, check: (*detector).checkElection, sees: needsNothing, alerts: alerts{alertElectionFailed}},
 	{name: "deletions", rank: rankImbalance, check: (*detector).checkDeletions, sees: (*detector).seesDeletions},
 	{name: "skew", rank: rankImbalance, check: (*detector).checkSkew, sees: seesAssignment, alerts: alerts{alertLeadershipImbalanced}},
+	{name: "few leaders", rank: rankImbalance, check: (*detector).checkFewLeaders, sees: seesPartitions, alerts: alerts{alertLeadershipImbalanced}},
+	{name: "empty brokers", rank: rankImbalance, check: (*detector).checkEmptyBrokers, sees: seesPartitions},
 	{name: "data loss", rank: rankDataLoss, check: (*detector).checkDataLoss, sees: needsNothing, alerts: alerts{alertUncleanElection}},
 	{name: cluster.KindRegistrations, subject: SubjectBroker, rank: rankUnstable, check: eachBroker((*detector).checkRegistrations), sees: needsNothing,
 		alerts: alerts{alertBrokerFlapping}},

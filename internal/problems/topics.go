@@ -76,29 +76,3 @@ func whyNotDeleted(down, inUse cluster.Names) (reason string, action advice.Advi
 			advice.Do("restart controller", "Restart the controller once evenkeel check --restart reports that it is safe to do so."))
 	}
 }
-
-// A broker has too many preferred leaders if it has half more than the average, and so many that it matters.
-const (
-	maxSkew       = 1.5
-	minSkewExcess = 10
-)
-
-// checkSkew adds that replicas are assigned so unevenly that preferred leaders do not spread the load.
-func (d *detector) checkSkew() {
-	s := d.snapshot.Summary
-	if !seesAssignment(d, nil) {
-		return
-	}
-	broker, skew, known := s.PreferredLeaderSkew()
-	n := s.Load(broker).PreferredLeaders
-	if !known || skew < maxSkew || float64(n)-float64(n)/skew < minSkewExcess {
-		return
-	}
-	d.add(cluster.Problem{
-		Severity: cluster.SeverityInfo,
-		Text:     fmt.Sprintf("Broker %d is the preferred leader of %s of %s partitions", broker, cluster.Count(n), cluster.Count(s.Partitions)),
-		Reason:   "replicas are assigned unevenly, so elections do not balance the load",
-		Advice: advice.Do("reorder replicas", "Reassign partitions so that each broker is the preferred leader (first replica) for the same number of partitions. "+
-			"Where possible, only reorder the existing replicas, so that no data is copied."),
-	})
-}

@@ -29,6 +29,8 @@ type KnownBroker struct {
 	DownSince time.Time `json:"down_since,omitzero"`
 	// Drained is true if the broker had no replicas in the last poll that could tell.
 	Drained bool `json:"drained,omitempty"`
+	// DrainedSince is the end of the first poll that found the broker without replicas. It is zero if it has some.
+	DrainedSince time.Time `json:"drained_since,omitzero"`
 }
 
 // KnownBrokers contains the known brokers by ID.
@@ -104,6 +106,7 @@ func (k KnownBrokers) observeReplicas(metadata *cluster.TopicMetadata, now time.
 		b.ID = id
 		b.LastSeen = now
 		b.Drained = false
+		b.DrainedSince = time.Time{}
 		k[id] = b
 	}
 	if metadata.LeadersOnly {
@@ -115,6 +118,11 @@ func (k KnownBrokers) observeReplicas(metadata *cluster.TopicMetadata, now time.
 	}
 	for id, b := range k {
 		b.Drained = !withReplicas[id]
+		if !b.Drained {
+			b.DrainedSince = time.Time{}
+		} else if b.DrainedSince.IsZero() {
+			b.DrainedSince = now
+		}
 		k[id] = b
 	}
 }

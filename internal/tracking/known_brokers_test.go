@@ -120,3 +120,15 @@ func TestRememberDamagedRegistration(t *testing.T) {
 		t.Errorf("known broker %+v", b)
 	}
 }
+
+func TestDrainedSince(t *testing.T) {
+	on := func(id int32) *cluster.TopicMetadata {
+		return clustertest.Partitions(clustertest.Part(0, []int32{id}, id, []int32{id}))
+	}
+	k := KnownBrokers{1: {ID: 1}}
+	k.observeReplicas(on(0), clustertest.T0)
+	k.observeReplicas(on(0), clustertest.T0.Add(time.Hour))
+	clustertest.Equal(t, "without replicas", k[1].DrainedSince, clustertest.T0)
+	k.observeReplicas(on(1), clustertest.T0.Add(2*time.Hour))
+	clustertest.Equal(t, "with replicas", k[1].DrainedSince, time.Time{})
+}

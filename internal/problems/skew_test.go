@@ -1,0 +1,66 @@
+package problems
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
+)
+
+// assignedTo returns a snapshot of three brokers with twenty partitions for each list of replicas.
+func assignedTo(assignments ...[]int32) *cluster.Snapshot {
+	var partitions []cluster.Partition
+	for i, replicas := range slices.Repeat(assignments, 20) {
+		partitions = append(partitions, clustertest.Part(int32(i), replicas, replicas[0], replicas))
+	}
+	return clustertest.NewSnapshot(0, clustertest.Partitions(partitions...), clustertest.Brokers("up up up")...)
+}
+
+func findNote(t *testing.T, s *cluster.Snapshot, kind cluster.ProblemKind) *finding {
+	t.Helper()
+	note := detectProblems(s, &Tracker{Table: DefaultAlerts()}).find(cluster.ProblemKey{Kind: kind})
+	if note != nil && (note.Severity != cluster.SeverityInfo || len(note.Brokers) > 0) {
+		t.Errorf("%+v would alert or block elections", note)
+	}
+	return note
+}
+
+func TestNotesSuggestReordering(t *testing.T) {
+	for name, c := range map[string]struct {
+		kind     cluster.ProblemKind
+		release  string
+		replicas [][]int32
+		suggests bool
+	}{
+		"skew":                 {"skew", "2.4", [][]int32{{0, 1, 2}}, true},
+		"skew on Kafka 2.3":    {"skew", "2.3", [][]int32{{0, 1, 2}}, false},
+		"skew with no choices": {"skew", "4.4", [][]int32{{0}, {0}, {0}, {1, 2}}, false},
+		"few leaders":          {"few leaders", "4.4", [][]int32{{0, 2}, {1, 2}}, true},
+	} {
+		s := assignedTo(c.replicas...)
+		s.Release = c.release
+		if note := findNote(t, s, c.kind); note == nil || note.Advice.Has("elect with reorder") != c.suggests {
+			t.Errorf("%s: %+v", name, note)
+		}
+	}
+	if note := findNote(t, assignedTo([]int32{0, 1}, []int32{1, 0}), "few leaders"); note != nil {
+		t.Errorf("a broker without replicas: %+v", note)
+	}
+}
+
+func TestEmptyBrokerNote(t *testing.T) {
+	for _, c := range []struct {
+		empty    time.Duration
+		isHidden bool
+		want     bool
+	}{{23 * time.Hour, false, false}, {25 * time.Hour, false, true}, {25 * time.Hour, true, false}} {
+		s := assignedTo([]int32{0, 1}, []int32{1, 0})
+		s.Broker(2).DrainedSince = s.Finished.Add(-c.empty)
+		s.HiddenTopics = c.isHidden
+		if note := findNote(t, s, "empty brokers"); (note != nil) != c.want {
+			t.Errorf("%+v: %+v", c, note)
+		}
+	}
+}
