@@ -163,7 +163,7 @@ func (e *evaluation) blockReordering(d *Decision) {
 		message = "reordering needs all of its new leaders, but " + d.Waiting[0].Message
 	}
 	if message != "" && d.Blocked == nil {
-		d.Blocked = &Block{Reason: CannotReorder, Partitions: len(d.Candidates), Message: message}
+		d.Blocked = &Block{Reason: CannotReorder, Message: message}
 	}
 }
 

@@ -16,7 +16,7 @@ const (
 	// maxShares limits the number of large topics times the number of brokers.
 	maxShares = 10_000
 	// maxSteps limits the arcs that are examined to reconcile large topics with the cluster.
-	maxSteps = 4_000_000
+	maxSteps = 3_000_000
 )
 
 // Topic lists the brokers that may be the preferred leader of each partition, the current one first. A partition that

@@ -36,8 +36,9 @@ func testEvenLeaders(t *testing.T, kafka string) {
 		}
 		return nil
 	}
-	w := startConsumers(t, c)
-	var err error
+	consumer, err := c.StartJavaConsumer(ctx, testbed.JavaConsumerSpec{Group: "members", Topics: []string{"test"}, Record: true})
+	must(t, err)
+	w := &clientWorkload{t: t}
 	w.producer, err = c.StartProducer(ctx, "test", 100)
 	must(t, err)
 
@@ -73,7 +74,11 @@ func testEvenLeaders(t *testing.T, kafka string) {
 		}
 		return nil
 	})
-	w.check(ctx)
+	must(t, w.producer.Stop(ctx))
+	if w.producer.Acked() != w.producer.Sent() {
+		t.Errorf("of %d messages, %d were acknowledged: %v", w.producer.Sent(), w.producer.Acked(), w.producer.Failure())
+	}
+	w.checkOrder("the consumer", w.awaitRead("the consumer", consumer, w.producer.Sent()))
 	t.Logf("%d messages were acknowledged and read", w.producer.Acked())
 	after := segmentFiles(t, c)
 	if len(after) != len(segments) || len(after) != 3*24 {
@@ -91,7 +96,8 @@ func testEvenLeaders(t *testing.T, kafka string) {
 	p.waitForMetrics("broker 2 is dead", time.Minute, `kafka_not_preferred_partitions{electable="false"} >0`)
 	must(t, reorder(2, "--yes", "--force", "--topic=later"))
 	p.post(t, http.StatusOK, "/-/rebalance/exclude?broker=2&for=1h")
-	must(t, reorder(0, "--yes", "--force", "--topic=later"))
+	// In KRaft mode, the dead broker was also a controller, and the quorum needs a moment.
+	waitFor(t, "a run without broker 2", time.Minute, func() error { return reorder(0, "--yes", "--force", "--topic=later") })
 	if leaders := countLeaders(t, c, "later"); leaders[0] < 2 || leaders[1] < 2 {
 		t.Errorf("leaders without broker 2: %v", leaders)
 	}
