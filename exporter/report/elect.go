@@ -175,7 +175,7 @@ func (o ElectOptions) printBlocks(d rebalance.Decision) (forceable bool) {
 		}
 		forceable = forceable || b.Reason.Forceable()
 	}
-	if d.Blocked != nil {
+	if d.Blocked != nil && d.Blocked.Reason != rebalance.CannotReorder {
 		o.printf("do: %s", rebalance.Remedy(d.Blocked.Reason).Steps.Text())
 	}
 	return forceable

@@ -33,6 +33,7 @@ func (o ElectOptions) printReordering(d rebalance.Decision) {
 	case len(d.Plan()) > 0:
 		o.printf("plan: reorder the replicas of %s, and elect the preferred leaders of %s; no data is copied",
 			api.Plural(len(d.Reordering.Changes), "partition"), api.Plural(len(d.Plan()), "partition"))
+		o.printTrials(d.Trials)
 	case emptyPlanStatus(d) == ElectDone:
 		o.printf("nothing to reorder: the leaders are as even as replica placement and exclusions allow")
 	case d.Skipped()[rebalance.Settling] > 0:
