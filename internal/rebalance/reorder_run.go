@@ -10,6 +10,9 @@ import (
 	"github.com/evenkeel/evenkeel/internal/timeouts"
 )
 
+// errNotReordered means that a batch was not elected, because its replicas are not known to have their new order.
+var errNotReordered = errors.New("reorder replicas")
+
 // reorder gives the partitions of a batch their planned order, and verifies it. The batch was decided on s.
 func (w *run) reorder(ctx context.Context, s *cluster.Snapshot, batch []Candidate, fence Fence) error {
 	metadata, _ := s.Metadata.Get()
@@ -26,7 +29,7 @@ func (w *run) reorder(ctx context.Context, s *cluster.Snapshot, batch []Candidat
 		return nil
 	}
 	if err := w.opts.Reorder(ctx, s, orders, fence); err != nil {
-		return fmt.Errorf("reorder replicas: %w", err)
+		return err
 	}
 	w.result.Reordered += len(changes)
 	w.log.Info("Replicas reordered", "partitions", len(changes))
@@ -72,7 +75,7 @@ func (w *run) request(
 	fence Fence,
 ) (map[string]map[int32]error, error) {
 	if err := w.reorder(ctx, s, batch, fence); err != nil {
-		return nil, err
+		return nil, fmt.Errorf("%w: %w", errNotReordered, err)
 	}
 	ctx, cancel := context.WithTimeout(ctx, electTimeout)
 	defer cancel()
@@ -94,4 +97,4 @@ func (w *run) unfinished(d Decision) error {
 }
 
 // hasWritten reports whether the run may have changed the cluster, so that it belongs in the journal.
-func (w *run) hasWritten() bool { return len(w.result.Partitions) > 0 || w.result.Reordered > 0 }
+func (w *run) hasWritten() bool { return w.result.Batches > 0 || w.result.Reordered > 0 }

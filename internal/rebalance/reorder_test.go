@@ -3,6 +3,7 @@ package rebalance
 import (
 	"context"
 	"errors"
+	"io"
 	"maps"
 	"regexp"
 	"slices"
@@ -244,6 +245,20 @@ func TestReorderNextToOtherTools(t *testing.T) {
 		s.stage.beforeDo = func(int) { s.change(c.Topic, c.ID, func(p *cluster.Partition) { p.Leader = 0 }) }
 		if run, err := s.carryOut(d); err != nil || run.Result != Partial {
 			t.Errorf("%+v, %v", run, err)
+		}
+	})
+}
+
+// The request may have reached Kafka, so the run belongs in the journal. But no election has failed.
+func TestReorderRequestFails(t *testing.T) {
+	onSkewed(t, "connection closed", func(t *testing.T, s *skewed) {
+		s.opts.Reorder = func(context.Context, *cluster.Snapshot, []cluster.Move, Fence) error { return io.EOF }
+		run, err := s.carryOut(s.plan(Manual{}))
+		if err != nil || run.Result != Failed || len(s.journal.Runs()) != 1 || len(s.stage.asks()) > 0 {
+			t.Fatalf("%+v, %v", run, err)
+		}
+		if failure := s.journal.LastFailure(time.Now()); failure != nil {
+			t.Errorf("%+v", failure)
 		}
 	})
 }

@@ -289,6 +289,9 @@ func (w *run) elect(ctx context.Context, s *cluster.Snapshot, batch []Candidate,
 	}
 	w.retries = 0
 	w.result.Batches++
+	if errors.Is(err, errNotReordered) {
+		return false, err
+	}
 	elected := w.verify(ctx, batch, results, err)
 	w.noteBatch(batch)
 	switch {
