@@ -47,15 +47,13 @@ func (r *pollState) openConnections(ctx context.Context) (finish func()) {
 // mayBeElected reports whether an election may give leadership to a broker after this poll. Its clients would have
 // to connect to it then.
 func (r *pollState) mayBeElected(broker int32) bool {
+	// The previous poll does not show the preferred leaders after a reordering or a recent reassignment.
+	if r.Trigger == cluster.TriggerRun {
+		return true
+	}
 	z := r.prev.Summary
-	if z == nil || !z.StatesKnown {
-		return r.Trigger == cluster.TriggerRun
-	}
-	if z.Load(broker).NotLeading == 0 {
-		return false
-	}
 	isAutomatic := r.reader.cfg.Rebalance.Mode == config.ModeAuto && r.reader.cfg.Shard.First()
-	return isAutomatic || r.Trigger == cluster.TriggerRun
+	return isAutomatic && z != nil && z.StatesKnown && z.Load(broker).NotLeading > 0
 }
 
 // recordConnections stores the results of new connections. One that failed is tried in every poll. When one starts

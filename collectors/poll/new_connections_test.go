@@ -179,7 +179,8 @@ func TestNewConnectionBeforeAnElection(t *testing.T) {
 	for name, c := range map[string]struct {
 		mode    config.Mode
 		trigger cluster.Trigger
-	}{"while it settles": {config.ModeAuto, cluster.TriggerInterval}, "before a batch": {config.ModeOff, cluster.TriggerRun}} {
+		brokers int
+	}{"while it settles": {config.ModeAuto, cluster.TriggerInterval, 1}, "before a batch": {config.ModeOff, cluster.TriggerRun, 2}} {
 		runInBubble(t, name, func(t *testing.T) {
 			f := newFake()
 			p := poller(t, f)
@@ -187,7 +188,7 @@ func TestNewConnectionBeforeAnElection(t *testing.T) {
 			p.poll(t)
 			f.fail["connect 0"] = io.EOF
 			s := p.Poll(t.Context(), c.trigger).Snapshot
-			if len(f.calls("connect")) != 1 || len(s.BrokerProblems(0)) != 1 {
+			if len(f.calls("connect")) != c.brokers || len(s.BrokerProblems(0)) != 1 {
 				t.Errorf("got %q, problems %v", f.calls("connect"), s.Problems)
 			}
 		})
