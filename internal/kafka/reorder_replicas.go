@@ -4,26 +4,22 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
-// ErrReassigning means that no replicas were reordered, because a reassignment is running.
-var ErrReassigning = errors.New("a reassignment is running")
+// ErrReassigning means that no replicas were reordered, because a reassignment is running or has just finished.
+var ErrReassigning = errors.New("replicas are being reassigned")
 
 // ReorderReplicas assigns replicas to partitions, which must be their current ones in another order. It requires
 // Kafka 2.4, and takes the same node and confirm function as [Client.ElectPreferred]. After an error, some partitions
 // may have the new order.
 func (c *Client) ReorderReplicas(ctx context.Context, n Node, orders []cluster.Move, confirm func() error) error {
-	// Kafka cannot make the request conditional, and it would replace a reassignment that has started since the poll.
-	moves, err := c.listReassignments(ctx, n)
-	if err != nil {
+	if err := c.checkReplicas(ctx, n, orders); err != nil {
 		return err
-	}
-	if len(moves) > 0 {
-		return fmt.Errorf("%s: %w", n, ErrReassigning)
 	}
 	request := kmsg.NewPtrAlterPartitionAssignmentsRequest()
 	request.TimeoutMillis = timeoutMillis(ctx)
@@ -49,4 +45,27 @@ func (c *Client) ReorderReplicas(ctx context.Context, n Node, orders []cluster.M
 		}
 	}
 	return to.responseError(response.ErrorCode, response.ErrorMessage)
+}
+
+// checkReplicas returns ErrReassigning unless the orders contain exactly the current replicas. Kafka cannot make the
+// request conditional, so it would undo any reassignment since the poll, even one that has already finished.
+func (c *Client) checkReplicas(ctx context.Context, n Node, orders []cluster.Move) error {
+	moves, err := c.listReassignments(ctx, n)
+	if err != nil {
+		return err
+	}
+	if len(moves) > 0 {
+		return fmt.Errorf("%s: %w", n, ErrReassigning)
+	}
+	metadata, err := c.Metadata(ctx, n)
+	if err != nil {
+		return err
+	}
+	for _, o := range orders {
+		p := metadata.TopicMetadata.Topic(o.Topic).Partition(o.Partition)
+		if p == nil || !slices.Equal(slices.Sorted(slices.Values(p.Replicas)), slices.Sorted(slices.Values(o.Replicas))) {
+			return partitionError(n, o.Topic, o.Partition, ErrReassigning)
+		}
+	}
+	return nil
 }

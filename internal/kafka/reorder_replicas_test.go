@@ -19,9 +19,16 @@ func newReorderBroker(t *testing.T, version int16, moving []kmsg.ListPartitionRe
 	f := newFakeBroker(t, func(r fakeRequest) fakeResponse {
 		switch r.key {
 		case keyAPIVersions:
-			return apiVersionsResponse(map[int16]int16{keyReassignments: 0, keyAlterReassignments: version})
+			return apiVersionsResponse(map[int16]int16{keyMetadata: 12, keyReassignments: 0, keyAlterReassignments: version})
 		case keyReassignments:
 			return r.answer(&kmsg.ListPartitionReassignmentsResponse{Topics: moving})
+		case keyMetadata:
+			return r.answer(&kmsg.MetadataResponse{
+				Brokers: []kmsg.MetadataResponseBroker{{NodeID: 5}},
+				Topics: []kmsg.MetadataResponseTopic{
+					{Topic: new("orders"), Partitions: []kmsg.MetadataResponseTopicPartition{{Partition: 7, Leader: 1, Replicas: []int32{1, 2}}}},
+				},
+			})
 		default:
 			return r.answer(&kmsg.AlterPartitionAssignmentsResponse{Topics: []kmsg.AlterPartitionAssignmentsResponseTopic{
 				{Topic: "orders", Partitions: []kmsg.AlterPartitionAssignmentsResponseTopicPartition{{Partition: 7, ErrorCode: code}}},
@@ -61,6 +68,20 @@ func TestReorderReplicasFails(t *testing.T) {
 		}
 		if err := newTestClient(t).ReorderReplicas(testContext(t), f.node(5), testOrders, confirm); !errors.Is(err, want) {
 			t.Errorf("got %v, want %v", err, want)
+		}
+	}
+}
+
+// A small partition can move between the poll and the request. Reordering must not move it back.
+func TestReorderAfterFinishedReassignment(t *testing.T) {
+	for _, order := range []cluster.Move{
+		{PartitionName: testOrders[0].PartitionName, Replicas: []int32{3, 1}},
+		{PartitionName: cluster.PartitionName{Topic: "deleted"}, Replicas: []int32{2, 1}},
+	} {
+		f := newReorderBroker(t, 1, nil, 0)
+		f.allowReordering = false
+		if err := newTestClient(t).ReorderReplicas(testContext(t), f.node(5), []cluster.Move{order}, nil); !errors.Is(err, ErrReassigning) {
+			t.Errorf("%+v: %v", order, err)
 		}
 	}
 }
