@@ -41,16 +41,16 @@ func (r *Runner) Execute(ctx context.Context, c Command) (result string, err err
 		s.addEvent(commandEvent(c, order))
 		switch {
 		case c.Action == Pause:
-			s.setPause(s.pause().next(&order, order.Since))
+			s.setPause(&order)
 			result = "elections paused" + cmp.Or(until, " until somebody resumes them")
 		case c.Action == Resume:
-			s.setPause(s.pause().next(nil, order.Since))
+			s.setPause(nil)
 			result = "elections resumed"
 		case c.For == 0:
-			s.setExclusion(c.Broker, s.exclusion(c.Broker).next(nil, order.Since))
+			s.setExclusion(c.Broker, nil)
 			result = fmt.Sprintf("broker %d no longer excluded from elections", c.Broker)
 		default:
-			s.setExclusion(c.Broker, s.exclusion(c.Broker).next(&order, order.Since))
+			s.setExclusion(c.Broker, &order)
 			result = fmt.Sprintf("broker %d excluded from elections%s", c.Broker, until)
 		}
 	})

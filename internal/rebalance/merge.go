@@ -2,83 +2,60 @@ package rebalance
 
 import (
 	"bytes"
+	"cmp"
 	"maps"
 	"slices"
 	"time"
 )
 
-const (
-	// maxClockSkew is by how much a resume must be later than a pause that it did not know, to end it.
-	maxClockSkew = 5 * time.Minute
-	// changePeriod is how long the end of an order is remembered. An instance that was down for longer may bring the
-	// order back, which is safer than losing one.
-	changePeriod = 90 * 24 * time.Hour
-)
+// maxRevoked limits State.Revoked. An instance that has missed more commands may bring an order back, which is safer
+// than losing one.
+const maxRevoked = 100
 
-// setting is the pause, or the exclusion of one broker, with the time of its last change. Its order is nil if it has ended.
-type setting struct {
-	order   *Order
-	changed time.Time
+// setPause replaces the pause. The order is nil for a resume.
+func (s *State) setPause(order *Order) { s.Paused = s.replaceOrder(s.Paused, order) }
+
+// setExclusion replaces the exclusion of a broker. The order is nil if the exclusion is lifted.
+func (s *State) setExclusion(broker int32, order *Order) {
+	s.putExclusion(broker, s.replaceOrder(s.exclusion(broker), order))
 }
 
-func newSetting(order *Order, changed time.Time) setting {
-	// Earlier releases do not record changes.
-	if order != nil && order.Since.After(changed) {
-		changed = order.Since
+// replaceOrder revokes an order, and returns its successor with a start that identifies it. Both may be nil.
+func (s *State) replaceOrder(old, next *Order) *Order {
+	if old != nil && !old.Since.IsZero() {
+		s.revoke(old.Since)
 	}
-	return setting{order, changed}
+	if next == nil {
+		return nil
+	}
+	order := *next
+	for s.hasRevoked(&order) {
+		order.Since = order.Since.Add(time.Nanosecond)
+	}
+	return &order
 }
 
-// next returns the setting after a command. It is always later than the one it replaces, whatever the clocks say.
-func (s setting) next(order *Order, now time.Time) setting {
-	if order == nil {
-		now = now.Add(-maxClockSkew)
-	}
-	if !now.After(s.changed) {
-		now = s.changed.Add(time.Nanosecond)
-	}
-	return setting{order, now.Round(0)}
+func (s *State) revoke(starts ...time.Time) {
+	all := slices.Concat(s.Revoked, starts)
+	slices.SortStableFunc(all, time.Time.Compare)
+	all = slices.CompactFunc(all, time.Time.Equal)
+	s.Revoked = all[max(len(all)-maxRevoked, 0):]
 }
 
-// beats reports whether a setting replaces that of an instance that was out of touch. In doubt, an order wins.
-func (s setting) beats(other setting, now time.Time) bool {
-	if s.order != nil && other.order == nil {
-		return !s.changed.Before(other.changed) || other.changed.After(now)
-	}
-	if s.order == nil && other.order != nil {
-		return !other.beats(s, now)
-	}
-	return s.changed.After(other.changed)
-}
+func (s *State) hasRevoked(o *Order) bool { return slices.ContainsFunc(s.Revoked, o.Since.Equal) }
 
-func (s *State) pause() setting { return newSetting(s.Paused, s.PauseChanged) }
-
-func (s *State) setPause(to setting) {
-	s.Paused = to.order
-	s.PauseChanged = to.changed
-}
-
-func (s *State) exclusion(broker int32) setting {
+func (s *State) exclusion(broker int32) *Order {
 	if order, ok := s.Excluded[broker]; ok {
-		return newSetting(&order, s.ExclusionChanged[broker])
+		return &order
 	}
-	return newSetting(nil, s.ExclusionChanged[broker])
+	return nil
 }
 
-func (s *State) setExclusion(broker int32, to setting) {
-	put(&s.ExclusionChanged, broker, to.changed)
+func (s *State) putExclusion(broker int32, order *Order) {
 	delete(s.Excluded, broker)
-	if to.order != nil {
-		put(&s.Excluded, broker, *to.order)
+	if order != nil {
+		put(&s.Excluded, broker, *order)
 	}
-}
-
-// expireChanges forgets when orders have ended long ago.
-func (s *State) expireChanges(now time.Time) {
-	if now.Sub(s.PauseChanged) >= changePeriod {
-		s.PauseChanged = time.Time{}
-	}
-	maps.DeleteFunc(s.ExclusionChanged, func(_ int32, at time.Time) bool { return now.Sub(at) >= changePeriod })
 }
 
 // Merge adds to a stored state what an instance with an older one knows better. It returns the newer state unchanged
@@ -96,24 +73,24 @@ func Merge(newer, older []byte) []byte {
 	s.expire(now)
 	other.expire(now)
 	before := s.Marshal()
-	s.merge(&other, now)
+	s.merge(&other)
 	if merged := s.Marshal(); !bytes.Equal(merged, before) {
 		return merged
 	}
 	return newer
 }
 
-func (s *State) merge(other *State, now time.Time) {
+// merge compares no clocks: an order only ends by a command to an instance that knew of it.
+func (s *State) merge(other *State) {
 	// The pause after the loss of a state only stands in for what another instance may know.
-	isStandIn := other.Paused != nil && other.Paused.StateLost
-	if !isStandIn && other.pause().beats(s.pause(), now) {
-		s.setPause(other.pause())
+	if other.Paused != nil && other.Paused.StateLost {
+		other.Paused = nil
 	}
-	for _, broker := range slices.AppendSeq(slices.Collect(maps.Keys(other.Excluded)), maps.Keys(other.ExclusionChanged)) {
-		if other.exclusion(broker).beats(s.exclusion(broker), now) {
-			s.setExclusion(broker, other.exclusion(broker))
-		}
+	s.Paused = longest(unlessRevoked(s.Paused, other), unlessRevoked(other.Paused, s))
+	for _, id := range slices.AppendSeq(slices.Collect(maps.Keys(s.Excluded)), maps.Keys(other.Excluded)) {
+		s.putExclusion(id, longest(unlessRevoked(s.exclusion(id), other), unlessRevoked(other.exclusion(id), s)))
 	}
+	s.revoke(other.Revoked...)
 	for _, e := range other.Events {
 		s.addEvent(e)
 	}
@@ -122,4 +99,22 @@ func (s *State) merge(other *State, now time.Time) {
 			put(&s.Instances, id, instance)
 		}
 	}
+}
+
+func unlessRevoked(o *Order, by *State) *Order {
+	if o == nil || by.hasRevoked(o) {
+		return nil
+	}
+	return o
+}
+
+// longest returns the order that ends last, or the first one if they end together. Both may be nil.
+func longest(a, b *Order) *Order {
+	if a == nil || b == nil {
+		return cmp.Or(a, b)
+	}
+	if !a.Until.IsZero() && b.active(a.Until) {
+		return b
+	}
+	return a
 }

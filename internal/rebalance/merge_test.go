@@ -11,52 +11,71 @@ import (
 
 func TestMerge(t *testing.T) {
 	now := time.Now()
-	// A command is at a time of its instance's clock, in minutes from now.
+	// A command is at a time of its instance's clock, in minutes from now. An order lasts some minutes, or 0 for ever.
 	type command struct {
-		at      time.Duration
-		isOrder bool
+		at, lasts time.Duration
+		isOrder   bool
 	}
-	pause := func(at time.Duration) command { return command{at, true} }
-	resume := func(at time.Duration) command { return command{at, false} }
+	pauseFor := func(at, lasts time.Duration) command { return command{at, lasts, true} }
+	pause := func(at time.Duration) command { return pauseFor(at, 0) }
+	resume := func(at time.Duration) command { return command{at: at} }
 	play := func(commands []command) []byte {
 		var s State
 		for _, c := range commands {
-			at := now.Add(c.at * time.Minute)
 			var order *Order
 			if c.isOrder {
-				order = &Order{Since: at}
+				order = &Order{Since: now.Add(c.at * time.Minute)}
 			}
-			s.setPause(s.pause().next(order, at))
-			s.setExclusion(2, s.exclusion(2).next(order, at))
+			if c.lasts > 0 {
+				order.Until = order.Since.Add(c.lasts * time.Minute)
+			}
+			s.setPause(order)
+			s.setExclusion(2, order)
 		}
 		return s.Marshal()
 	}
 	const day = 24 * 60
 	for name, c := range map[string]struct {
 		a, b []command
+		// want is whether elections are paused in an hour.
 		want bool
 	}{
-		"missed pause":                  {nil, []command{pause(-60)}, true},
-		"missed resume":                 {[]command{pause(-60)}, []command{pause(-60), resume(-59)}, false},
-		"resume by a slow clock":        {[]command{pause(-60)}, []command{pause(-60), resume(-600)}, false},
-		"pause by a slow clock":         {[]command{resume(-60)}, []command{resume(-60), pause(-600)}, true},
-		"pause after a resume":          {[]command{pause(-60), resume(-50)}, []command{pause(-60), pause(-40)}, true},
-		"unaware resume, within skew":   {[]command{pause(-60)}, []command{resume(-56)}, true},
-		"unaware resume, clearly later": {[]command{pause(-60)}, []command{resume(-54)}, false},
-		"resume in the future":          {[]command{pause(-60)}, []command{resume(day)}, true},
-		"forgotten resume":              {[]command{pause(-99 * day)}, []command{pause(-99 * day), resume(-91 * day)}, true},
+		"missed pause":                 {nil, []command{pause(-60)}, true},
+		"missed resume":                {[]command{pause(-60)}, []command{pause(-60), resume(-59)}, false},
+		"missed resume, long ago":      {[]command{pause(-99 * day)}, []command{pause(-99 * day), resume(-91 * day)}, false},
+		"missed resume and more":       {[]command{pause(-60)}, []command{pause(-60), resume(-59), pause(-9), resume(-8)}, false},
+		"missed shortening":            {[]command{pause(-60)}, []command{pause(-60), pauseFor(-5, 10)}, false},
+		"resume by a slow clock":       {[]command{pause(-60)}, []command{pause(-60), resume(-600)}, false},
+		"pause by a slow clock":        {[]command{resume(-60)}, []command{resume(-60), pause(-600)}, true},
+		"unaware pause, by slow clock": {[]command{pause(-60), resume(-50)}, []command{pause(-600)}, true},
+		"pause after a resume":         {[]command{pause(-60), resume(-50)}, []command{pause(-60), pause(-40)}, true},
+		"pause at the same instant":    {[]command{pause(-60), resume(-60)}, []command{pause(-60), resume(-60), pause(-60)}, true},
+		"unaware resume":               {[]command{pause(-60)}, []command{resume(-1)}, true},
+		"unaware short pause":          {[]command{pause(-60)}, []command{pauseFor(-5, 10)}, true},
+		"unaware pause that has ended": {[]command{pause(-60)}, []command{pauseFor(-59, 10)}, true},
 	} {
 		a := play(c.a)
 		b := play(c.b)
+		later := now.Add(time.Hour)
 		for _, merged := range [][]byte{Merge(a, b), Merge(b, a)} {
 			s, err := parseState(merged, 0)
-			if err != nil || (s.Paused != nil) != c.want || HasExcluded(s, 2, now) != c.want {
+			if err != nil || s.Paused.active(later) != c.want || HasExcluded(s, 2, later) != c.want {
 				t.Errorf("%s: got %s, %v", name, merged, err)
 			}
 			if again := Merge(Merge(merged, a), b); !bytes.Equal(again, merged) {
 				t.Errorf("%s: merging again changes %s to %s", name, merged, again)
 			}
 		}
+	}
+}
+
+func TestRevokedOrdersAreLimited(t *testing.T) {
+	var s State
+	for i := range 2 * maxRevoked {
+		s.setPause(&Order{Since: t0.Add(time.Duration(i) * time.Hour)})
+	}
+	if len(s.Revoked) != maxRevoked || !s.Revoked[maxRevoked-1].Equal(s.Paused.Since.Add(-time.Hour)) {
+		t.Errorf("%v", s.Revoked)
 	}
 }
 
@@ -99,5 +118,15 @@ func TestUnreachedInstances(t *testing.T) {
 	s.expire(t0.Add(instancePeriod))
 	if got := s.unreachedWarning([]kafka.LockPeer{a}); got != "" {
 		t.Errorf("after a week: %s", got)
+	}
+}
+
+// An instance that had paused itself because it lost its state knows nothing of a real pause.
+func TestMergeAfterLostState(t *testing.T) {
+	resumed := State{Paused: &Order{Since: time.Now().Add(-time.Minute), StateLost: true}}
+	resumed.setPause(nil)
+	paused := State{Paused: &Order{Since: time.Now().Add(-time.Hour)}}
+	if s, err := parseState(Merge(resumed.Marshal(), paused.Marshal()), 0); err != nil || s.Paused == nil {
+		t.Errorf("got %+v, %v", s, err)
 	}
 }

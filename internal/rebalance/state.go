@@ -30,9 +30,9 @@ type State struct {
 	Elected      map[int32][]Partition `json:"elected,omitempty"`    // sample of the last elections, by broker
 	ElectedAt    map[int32]time.Time   `json:"elected_at,omitempty"` // when each sample was taken, if known
 	Losses       map[int32][]time.Time `json:"losses,omitempty"`     // when a broker lost what was elected
-	// PauseChanged and ExclusionChanged order the commands of instances that were out of touch. They outlast the orders.
-	PauseChanged     time.Time           `json:"pause_changed,omitzero"`
-	ExclusionChanged map[int32]time.Time `json:"exclusion_changed,omitempty"`
+	// Revoked identifies, by their Since, the latest orders that a command has ended or replaced. It keeps an instance
+	// that was out of touch from bringing them back.
+	Revoked []time.Time `json:"revoked,omitempty"`
 	// Instances are those that recently shared the state through a group, by the ID of their state file.
 	Instances map[string]Instance `json:"instances,omitempty"`
 	// Events are the latest elections and commands, oldest first.
@@ -205,7 +205,6 @@ func (s *State) expire(now time.Time) {
 		s.Paused = nil
 	}
 	maps.DeleteFunc(s.Excluded, func(_ int32, o Order) bool { return !o.active(now) })
-	s.expireChanges(now)
 	maps.DeleteFunc(s.Instances, func(_ string, i Instance) bool { return now.Sub(i.Seen).Abs() >= instancePeriod })
 	s.Events = slices.DeleteFunc(s.Events, func(e Event) bool { return now.Sub(e.At).Abs() >= eventPeriod })
 	maps.DeleteFunc(s.Elected, func(broker int32, _ []Partition) bool {
