@@ -37,7 +37,7 @@ func (o ElectOptions) printReordering(d rebalance.Decision) {
 	case emptyPlanStatus(d) == ElectDone:
 		o.printf("nothing to reorder: the leaders are as even as replica placement and exclusions allow")
 	case d.Skipped()[rebalance.Settling] > 0:
-		o.printf("run this command again later, next to a running evenkeel; or check the brokers yourself, and add --force to skip the wait")
+		o.printf("run this command again later, next to a running evenkeel; or check the brokers yourself, and add --skip-settle to skip the wait")
 	case len(d.Waiting) > 0:
 		o.printf("run this command again when these brokers have recovered, or leave one out with evenkeel exclude BROKER --for=1h")
 	}

@@ -17,8 +17,9 @@ import (
 	"github.com/evenkeel/evenkeel/internal/rebalance"
 )
 
-// errPartialReorder refuses flags that would carry out only a part of a plan, which could make the skew worse.
-var errPartialReorder = errors.New("--reorder does not take --broker, --max or --override: limit it with --topic or evenkeel exclude")
+// errReorderFlags refuses flags that would skip safety checks, or carry out only a part of a plan.
+var errReorderFlags = errors.New("--reorder does not take --force, --override, --broker or --max: " +
+	"use --skip-settle to skip the wait, and --topic or evenkeel exclude to limit the plan")
 
 type electFlags struct {
 	report.ElectOptions
@@ -37,7 +38,7 @@ func (f *electFlags) add(cmd *kingpin.CmdClause) {
 	boolVar(cmd.Flag("force", "Elect all preferred leaders that are in sync, even if elections are paused, the cluster is unstable, or they are excluded, have a problem, have not settled or have not proved that they can lead."), &f.Force)
 	boolVar(cmd.Flag("skip-settle", "After a planned restart: do not wait for the settle period, and ignore earlier restarts."), &f.skipSettle)
 	durationVar(cmd.Flag("wait", "Wait up to this long, such as 30m, until the preferred leaders can be elected."), &f.Wait)
-	boolVar(cmd.Flag("reorder", "First even out the preferred leaders by changing the order of replicas, which copies no data. With this flag, --force only skips the settle period."), &f.Reorder)
+	boolVar(cmd.Flag("reorder", "First even out the preferred leaders by changing the order of replicas, which copies no data."), &f.Reorder)
 	cmd.Flag("override", "Replaced by --force.").Hidden().StringsVar(&f.overrides)
 }
 
@@ -62,8 +63,8 @@ func (f *electFlags) waived() (w rebalance.Waivers, err error) {
 
 func (f *electFlags) options() (o report.ElectOptions, err error) {
 	o = f.ElectOptions
-	if f.Reorder && (f.Broker != nil || f.Max > 0 || len(f.overrides) > 0) {
-		return o, errPartialReorder
+	if f.Reorder && (f.Force || f.Broker != nil || f.Max > 0 || len(f.overrides) > 0) {
+		return o, errReorderFlags
 	}
 	if f.topic != "" {
 		o.Topic, err = regexp.Compile(f.topic)

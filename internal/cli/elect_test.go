@@ -72,11 +72,11 @@ func TestOverrideWaivesOnlyWhatItNames(t *testing.T) {
 }
 
 func TestReorderFlags(t *testing.T) {
-	if o, err := parsed(t, "elect", "--reorder", "--topic=^a", "--force").elect.options(); err != nil || !o.Reorder {
+	if o, err := parsed(t, "elect", "--reorder", "--topic=^a", "--skip-settle").elect.options(); err != nil || !o.Reorder || !o.Waived.Settling {
 		t.Errorf("%+v, %v", o, err)
 	}
-	for _, flag := range []string{"--broker=0", "--max=7", "--override=flapping"} {
-		if _, err := parsed(t, "elect", "--reorder", flag).elect.options(); !errors.Is(err, errPartialReorder) {
+	for _, flag := range []string{"--broker=0", "--max=7", "--override=flapping", "--force"} {
+		if _, err := parsed(t, "elect", "--reorder", flag).elect.options(); !errors.Is(err, errReorderFlags) {
 			t.Errorf("%s: %v", flag, err)
 		}
 	}

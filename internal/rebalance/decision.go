@@ -117,7 +117,7 @@ type Manual struct {
 	Max    int            `json:"max"`              // maximum number of partitions; 0 for no limit
 	// Force elects every preferred leader that is in sync, even if elections are paused.
 	Force bool `json:"force"`
-	// Reorder first evens out the preferred leaders. Force then only ignores Settling.
+	// Reorder first evens out the preferred leaders. Force then has no effect.
 	Reorder bool `json:"reorder,omitempty"`
 	// Waived is a part of what Force ignores.
 	Waived Waivers `json:"waived,omitzero"`

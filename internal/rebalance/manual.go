@@ -114,6 +114,8 @@ func (r *Runner) Elect(ctx context.Context, m Manual, d Decision) (*Run, error) 
 }
 
 func (r *Runner) manual(m Manual) Policy {
+	// A reordering is never urgent.
+	m.Force = m.Force && !m.Reorder
 	p := r.opts.Policy
 	p.Manual = &m
 	return p

@@ -55,14 +55,6 @@ func (r *Reordering) changes() map[Partition]Change {
 
 func (m *Manual) reorders() bool { return m != nil && m.Reorder }
 
-// forces reports whether Force ignores a rule. A reordering is never urgent, so it only skips the wait.
-func (m *Manual) forces(r rule) bool {
-	if m.Reorder {
-		return m.Force && r.reason == Settling
-	}
-	return m.Force && r.forceable
-}
-
 // planReordering decides as if the replicas had their new order. It plans without the mutex, which polls need.
 func (r *Runner) planReordering(ctx context.Context, p Policy) Decision {
 	ctx, cancel := context.WithTimeout(ctx, 3*storeTimeout)

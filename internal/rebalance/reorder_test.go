@@ -179,15 +179,16 @@ func TestReorderIsBlocked(t *testing.T) {
 	}
 	for name, c := range map[string]struct {
 		obstruct    func(*skewed)
-		isForceable bool
+		isSkippable bool
 	}{
 		"a pause":               {obstruct: func(s *skewed) { s.execute(Command{Action: Pause}) }},
 		"a reassignment":        {obstruct: amend(func(s *cluster.Snapshot) { s.Summary.Reassigning = 1 })},
 		"unknown reassignments": {obstruct: amend(func(s *cluster.Snapshot) { s.Summary.ReassignmentsKnown = false })},
 		"Kafka 2.3":             {obstruct: amend(func(s *cluster.Snapshot) { s.Release = "2.3" })},
 		"an unfit broker":       {obstruct: func(s *skewed) { troubled(cluster.KindDisk, 2)(s.stage.scene) }},
+		"a flapping broker":     {obstruct: func(s *skewed) { troubled(cluster.KindRegistrations, 2)(s.stage.scene) }},
 		"a replica out of sync": {obstruct: func(s *skewed) { setISR(s, 0, 1) }},
-		"a replica that has just caught up": {isForceable: true, obstruct: func(s *skewed) {
+		"a replica that has just caught up": {isSkippable: true, obstruct: func(s *skewed) {
 			setISR(s, 0, 1)
 			s.Observe(s.stage.snapshot())
 			setISR(s, 0, 1, 2)
@@ -199,8 +200,11 @@ func TestReorderIsBlocked(t *testing.T) {
 			if d := s.plan(Manual{}); d.Blocked == nil {
 				t.Errorf("not blocked: %+v", d)
 			}
-			if d := s.plan(Manual{Force: true}); (d.Blocked == nil) != c.isForceable {
+			if d := s.plan(Manual{Force: true}); d.Blocked == nil {
 				t.Errorf("with force: %+v", d)
+			}
+			if d := s.plan(Manual{Waived: Waivers{Settling: true}}); (d.Blocked == nil) != c.isSkippable {
+				t.Errorf("without settling: %+v", d)
 			}
 			if run, err := s.carryOut(confirmed); !errors.Is(err, ErrBlocked) || s.requests > 0 {
 				t.Errorf("%+v, %v, %d requests", run, err, s.requests)

@@ -120,7 +120,7 @@ type evaluation struct {
 func (e *evaluation) findBrokerProblems() {
 	isWaived := func(p *cluster.Problem) bool {
 		isFlapping := p.Key.Kind == cluster.KindRegistrations || p.Key.Kind == cluster.KindISR
-		return isFlapping && e.p.Manual.waived().Settling
+		return isFlapping && e.p.Manual.waived().Settling && !e.p.Manual.reorders()
 	}
 	for i := range e.s.Brokers {
 		id := e.s.Brokers[i].ID
@@ -129,7 +129,7 @@ func (e *evaluation) findBrokerProblems() {
 }
 
 func (e *evaluation) apply(r rule, c *Candidate) (message string, until time.Time) {
-	if manual := e.p.Manual; manual != nil && (r.automatic || manual.forces(r)) {
+	if manual := e.p.Manual; manual != nil && (r.automatic || manual.Force && r.forceable) {
 		return "", time.Time{}
 	}
 	return r.check(e, c)

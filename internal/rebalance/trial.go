@@ -33,7 +33,7 @@ type runTrials struct {
 
 // needsProof reports whether an election depends on a trial. A partition without a leader cannot get worse.
 func needsProof(s *cluster.Snapshot, p *Policy, c Candidate) bool {
-	isForced := p.Manual != nil && p.Manual.Force && !p.Manual.Reorder
+	isForced := p.Manual != nil && p.Manual.Force
 	return !isForced && c.Leader != cluster.NoLeader && s.History.Leadership[c.Preferred].Proof != cluster.Proven
 }
 

@@ -44,7 +44,7 @@ func testEvenLeaders(t *testing.T, kafka string) {
 
 	must(t, c.StartReassignment(ctx, "moving", 0, []int32{1, 2}, 1000))
 	p.waitForMetrics("a reassignment", time.Minute, "kafka_reassigning_partitions 1")
-	must(t, reorder(2, "--yes", "--force"))
+	must(t, reorder(2, "--yes", "--skip-settle"))
 	must(t, c.FinishReassignment(ctx, "moving"))
 	waitFor(t, "a plan", 2*time.Minute, func() error {
 		time.Sleep(settle / 4)
@@ -94,10 +94,10 @@ func testEvenLeaders(t *testing.T, kafka string) {
 	must(t, c.CreateTopic(ctx, "later", slices.Repeat([][]int32{{0, 1, 2}}, 6)))
 	must(t, c.Broker(2).KillAndExpire(ctx))
 	p.waitForMetrics("broker 2 is dead", time.Minute, `kafka_not_preferred_partitions{electable="false"} >0`)
-	must(t, reorder(2, "--yes", "--force", "--topic=later"))
+	must(t, reorder(2, "--yes", "--skip-settle", "--topic=later"))
 	p.post(t, http.StatusOK, "/-/rebalance/exclude?broker=2&for=1h")
 	// In KRaft mode, the dead broker was also a controller, and the quorum needs a moment.
-	waitFor(t, "a run without broker 2", time.Minute, func() error { return reorder(0, "--yes", "--force", "--topic=later") })
+	waitFor(t, "a run without broker 2", time.Minute, func() error { return reorder(0, "--yes", "--skip-settle", "--topic=later") })
 	if leaders := countLeaders(t, c, "later"); leaders[0] < 2 || leaders[1] < 2 {
 		t.Errorf("leaders without broker 2: %v", leaders)
 	}
