@@ -128,7 +128,7 @@ func emptyPlanStatus(d rebalance.Decision) int {
 	switch {
 	case !d.Known():
 		return ElectUnknown
-	case d.Blocked != nil && d.Blocked.Reason == rebalance.CannotReorder:
+	case isReorderRefused(d):
 		return ElectForbidden
 	case len(d.Candidates)+len(d.Waiting) > 0:
 		return ElectForbidden
@@ -175,7 +175,7 @@ func (o ElectOptions) printBlocks(d rebalance.Decision) (forceable bool) {
 		}
 		forceable = forceable || b.Reason.Forceable()
 	}
-	if d.Blocked != nil && d.Blocked.Reason != rebalance.CannotReorder {
+	if d.Blocked != nil && !isReorderRefused(d) {
 		o.printf("do: %s", rebalance.Remedy(d.Blocked.Reason).Steps.Text())
 	}
 	return forceable

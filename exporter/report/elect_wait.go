@@ -31,7 +31,7 @@ func (o ElectOptions) awaitPlan(ctx context.Context, e elector, deadline time.Ti
 // passingBlock returns the first block that may end by itself, or nil if there is none or a person has to act anyway.
 func passingBlock(d rebalance.Decision) *rebalance.Block {
 	for _, b := range d.Blocks() {
-		if b.Reason == rebalance.Paused || b.Reason == rebalance.Unauthorized {
+		if b.Reason == rebalance.Paused || b.Reason == rebalance.Unauthorized || b.Reason == rebalance.KafkaTooOld {
 			return nil
 		}
 		if b.Reason != rebalance.Excluded {

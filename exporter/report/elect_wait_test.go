@@ -53,3 +53,10 @@ func TestElectWaits(t *testing.T) {
 		})
 	}
 }
+
+func TestWaitingDoesNotUpgradeKafka(t *testing.T) {
+	d := rebalance.Decision{At: time.Now(), Blocked: &rebalance.Block{Reason: rebalance.KafkaTooOld}}
+	if block, status := passingBlock(d), emptyPlanStatus(d); block != nil || status != ElectForbidden {
+		t.Errorf("waits for %+v, status %d", block, status)
+	}
+}

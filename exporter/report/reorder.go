@@ -42,3 +42,7 @@ func (o ElectOptions) printReordering(d rebalance.Decision) {
 		o.printf("run this command again when these brokers have recovered, or leave one out with evenkeel exclude BROKER --for=1h")
 	}
 }
+
+func isReorderRefused(d rebalance.Decision) bool {
+	return d.Blocked != nil && (d.Blocked.Reason == rebalance.CannotReorder || d.Blocked.Reason == rebalance.KafkaTooOld)
+}

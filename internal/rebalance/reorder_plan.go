@@ -1,6 +1,7 @@
 package rebalance
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -10,8 +11,11 @@ import (
 	"github.com/evenkeel/evenkeel/internal/reorder"
 )
 
-// CannotReorder blocks a manual election with Reorder. It is not in Reasons, because it never blocks mode auto.
-const CannotReorder Reason = "cannot_reorder"
+// These reasons block a manual election with Reorder. They are not in Reasons, because they never block mode auto.
+const (
+	CannotReorder Reason = "cannot_reorder"
+	KafkaTooOld   Reason = "kafka_too_old"
+)
 
 // Reordering is a plan to even out the preferred leaders.
 type Reordering struct {
@@ -70,8 +74,8 @@ func (r *Runner) planReordering(ctx context.Context, p Policy) Decision {
 	if message := unusable(s, p.MaxAge, e.now); message != "" {
 		return Decision{Blocked: &Block{Reason: MetadataUnavailable, Message: message}}
 	}
-	if message := e.reorderObstacle(); message != "" {
-		return Decision{At: e.now, Blocked: &Block{Reason: CannotReorder, Message: message}}
+	if block := e.reorderObstacle(); block != nil {
+		return Decision{At: e.now, Blocked: block}
 	}
 	plan := e.planReordering()
 	p.changes = plan.changes()
@@ -150,27 +154,24 @@ func (e *evaluation) findReorderedIn(t *cluster.Topic, d *Decision, rules []rule
 
 // blockReordering blocks all changes unless each one is possible, since some of them alone could make the skew worse.
 func (e *evaluation) blockReordering(d *Decision) {
-	message := e.reorderObstacle()
-	if message == "" && len(d.Waiting) > 0 {
-		message = "reordering needs all of its new leaders, but " + d.Waiting[0].Message
-	}
-	if message != "" && d.Blocked == nil {
-		d.Blocked = &Block{Reason: CannotReorder, Message: message}
+	d.Blocked = cmp.Or(d.Blocked, e.reorderObstacle())
+	if d.Blocked == nil && len(d.Waiting) > 0 {
+		d.Blocked = &Block{Reason: CannotReorder, Message: "reordering needs all of its new leaders, but " + d.Waiting[0].Message}
 	}
 }
 
-func (e *evaluation) reorderObstacle() string {
+func (e *evaluation) reorderObstacle() *Block {
 	switch {
 	case e.s.IsOlderThan("2.4"):
-		return "reordering replicas requires Kafka 2.4 or later"
+		return &Block{Reason: KafkaTooOld, Message: "reordering replicas requires Kafka 2.4 or later"}
 	case e.s.Summary.Reassigning > 0, e.s.ProbeTopic.IsBeingMoved():
-		return "a reassignment is running"
+		return &Block{Reason: CannotReorder, Message: "a reassignment is running"}
 	}
 	metadata, _ := e.s.Metadata.Get()
 	for _, c := range e.p.changes {
 		if p := metadata.Topic(c.Topic).Partition(c.ID); !c.isPending(p) && !c.isDone(p) {
-			return fmt.Sprintf("the replicas of %s-%d have changed since the plan was made", c.Topic, c.ID)
+			return &Block{Reason: CannotReorder, Message: fmt.Sprintf("the replicas of %s-%d have changed since the plan was made", c.Topic, c.ID)}
 		}
 	}
-	return ""
+	return nil
 }

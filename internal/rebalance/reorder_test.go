@@ -220,6 +220,15 @@ func TestReorderIsBlocked(t *testing.T) {
 	}
 }
 
+func TestReorderOnOldKafka(t *testing.T) {
+	onSkewed(t, "2.3", func(t *testing.T, s *skewed) {
+		s.stage.amend = func(s *cluster.Snapshot) { s.Release = "2.3" }
+		if d := s.plan(Manual{}); d.Blocked == nil || d.Blocked.Reason != KafkaTooOld {
+			t.Errorf("%+v", d)
+		}
+	})
+}
+
 func TestReorderNextToOtherTools(t *testing.T) {
 	shrink := func(p *cluster.Partition) { p.Replicas = p.Replicas[:2] }
 	onSkewed(t, "other replicas since the plan", func(t *testing.T, s *skewed) {
