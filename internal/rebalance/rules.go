@@ -271,7 +271,13 @@ func (e *evaluation) unstable(*Candidate) (message string, until time.Time) {
 		return "", until
 	}
 	slices.Sort(unhealthy)
-	return "several brokers are down or have lagging replicas: " + formatIDs(unhealthy), until
+	message = "several brokers are down or have lagging replicas: " + formatIDs(unhealthy)
+	for i := range e.s.Brokers {
+		if cause := failedTrial(e.s, e.s.Brokers[i].ID); cause != "" {
+			return cause + "; " + message, until
+		}
+	}
+	return message, until
 }
 
 func (e *evaluation) isDownForADay(broker int32) bool {

@@ -3,6 +3,7 @@ package rebalance
 import (
 	"errors"
 	"slices"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -122,6 +123,23 @@ func TestTrialOfOnlyPartition(t *testing.T) {
 		m := Manual{Max: 1}
 		if run, err := r.Elect(t.Context(), m, r.Plan(t.Context(), m)); err != nil || run.Result != Partial {
 			t.Errorf("%+v, %v", run, err)
+		}
+	})
+}
+
+// After a failed trial, the followers look as if they were lagging.
+func TestFailedTrialIsNamedWhenUnstable(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		g := newTrialStage(t, true)
+		p := &g.scene.topics[1].Partitions[17]
+		p.Replicas = []int32{0, 1, 2}
+		p.ISR = p.Replicas
+		r := g.start(quick(config.ModeAuto), nil, newStore(), NewJournal(nil, nil))
+		time.Sleep(10 * time.Minute)
+		r.stop()
+		d := r.Status().Decision
+		if d.Blocked == nil || d.Blocked.Reason != ClusterUnstable || !strings.Contains(d.Blocked.Message, "t00-17") {
+			t.Errorf("%+v", d.Blocked)
 		}
 	})
 }
