@@ -14,6 +14,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/kafka"
+	"github.com/evenkeel/evenkeel/internal/tracking"
 )
 
 // skewed is a runner in mode off that has watched broker 0 lead three topics of six partitions for five minutes.
@@ -272,6 +273,38 @@ func TestReorderRequestFails(t *testing.T) {
 		}
 		if failure := s.journal.LastFailure(time.Now()); failure != nil {
 			t.Errorf("%+v", failure)
+		}
+	})
+}
+
+func TestReorderWithTrial(t *testing.T) {
+	// Brokers 1 and 2 have led nothing, and the followers of a cut-off broker drop out.
+	untried := func(s *skewed, cutOff int32) {
+		counters := tracking.NewCounters()
+		s.stage.amend = func(snapshot *cluster.Snapshot) {
+			metadata, _ := snapshot.Metadata.Get()
+			for _, p := range metadata.Partitions() {
+				if p.Leader == cutOff && time.Since(s.stage.asked[0].at) >= latestShrink {
+					p.ISR = []int32{cutOff}
+				}
+			}
+			snapshot.Summary = cluster.Summarize(metadata, snapshot.Brokers)
+			snapshot.History = counters.Observe(snapshot, tracking.Changes{})
+		}
+	}
+	onSkewed(t, "passed", func(t *testing.T, s *skewed) {
+		untried(s, cluster.NoLeader)
+		s.expectEven(t)
+		if asks := s.stage.asks(); asks[0].partitions != 2 || asks[1].at.Sub(asks[0].at) <= latestShrink {
+			t.Errorf("%+v", asks)
+		}
+	})
+	onSkewed(t, "failed", func(t *testing.T, s *skewed) {
+		untried(s, 2)
+		run, err := s.carryOut(s.plan(Manual{}))
+		// Kafka's own balancer would elect broker 2 wherever it comes first.
+		if load := s.stage.snapshot().Summary.Load(2); err != nil || run.Result != Partial || load.PreferredLeaders != 1 {
+			t.Errorf("%+v, %v; broker 2: %+v", run, err, load)
 		}
 	})
 }
