@@ -72,6 +72,7 @@ func (f *electFlags) options() (o report.ElectOptions, err error) {
 			return o, fmt.Errorf("--topic: %w", err)
 		}
 	}
+	o.AwaitsProof = f.Wait > 0
 	o.Waived, err = f.waived()
 	o.Waived.Settling = o.Waived.Settling || f.skipSettle
 	return o, err

@@ -81,3 +81,11 @@ func TestReorderFlags(t *testing.T) {
 		}
 	}
 }
+
+func TestWaitAwaitsProof(t *testing.T) {
+	for args, want := range map[string]bool{"--broker=1 --wait=1m": true, "--broker=1": false} {
+		if o, err := parsed(t, strings.Fields("elect "+args)...).elect.options(); err != nil || o.AwaitsProof != want {
+			t.Errorf("%s: got %+v, %v", args, o, err)
+		}
+	}
+}

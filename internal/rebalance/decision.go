@@ -119,6 +119,8 @@ type Manual struct {
 	Force bool `json:"force"`
 	// Reorder first evens out the preferred leaders. Force then has no effect.
 	Reorder bool `json:"reorder,omitempty"`
+	// AwaitsProof waits for the trial of Broker even if there is nothing to elect.
+	AwaitsProof bool `json:"awaits_proof,omitempty"`
 	// Waived is a part of what Force ignores.
 	Waived Waivers `json:"waived,omitzero"`
 }

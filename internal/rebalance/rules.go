@@ -91,6 +91,7 @@ func decide(s *cluster.Snapshot, p Policy, m Memory, now time.Time, clusterRules
 	e.findBrokerProblems()
 	e.findCandidates(&d, partitionRules)
 	d.Trials = findTrials(s, &p, d.Candidates)
+	e.awaitProof(&d)
 	for _, r := range clusterRules {
 		if message, until := e.apply(r, nil); message != "" {
 			d.Blocked = &Block{Reason: r.reason, Partitions: len(d.Candidates), Message: message, Until: until}

@@ -60,6 +60,21 @@ func failedTrial(s *cluster.Snapshot, broker int32) string {
 	return fmt.Sprintf("broker %d has lost the followers of %s, which may be unable to reach it", broker, l.Partition)
 }
 
+// awaitProof blocks a plan with nothing to elect while its broker is on trial, or has failed. Kafka's own balancer may
+// have handed the leadership back, and a rolling restart must not go on before the result is known.
+func (e *evaluation) awaitProof(d *Decision) {
+	m := e.p.Manual
+	if m == nil || !m.AwaitsProof || m.Broker == nil || m.Force || len(d.Candidates)+len(d.Waiting) > 0 {
+		return
+	}
+	switch id := *m.Broker; e.s.History.Leadership[id].Proof {
+	case cluster.OnTrial:
+		d.wait(Block{Reason: Settling, Message: fmt.Sprintf("broker %d has not yet proved that it can lead", id)})
+	case cluster.FailedTrial:
+		d.wait(Block{Reason: BrokerProblem, Message: failedTrial(e.s, id)})
+	}
+}
+
 // limitToTrials removes the candidates that have to wait for a trial. An untried broker keeps one, once per run.
 func (w *run) limitToTrials(d Decision, s *cluster.Snapshot) Decision {
 	metadata, _ := s.Metadata.Get()

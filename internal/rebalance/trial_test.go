@@ -143,3 +143,28 @@ func TestFailedTrialIsNamedWhenUnstable(t *testing.T) {
 		}
 	})
 }
+
+// TestTrialAfterKafkaHasElected checks that a rolling restart also stops if Kafka's balancer has handed leadership back.
+func TestTrialAfterKafkaHasElected(t *testing.T) {
+	for _, isCutOff := range []bool{false, true} {
+		synctest.Test(t, func(t *testing.T) {
+			g := newTrialStage(t, isCutOff)
+			g.balance(true)
+			g.asked = []askedFor{{at: time.Now()}}
+			r := g.start(quick(config.ModeOff), nil, newStore(), NewJournal(nil, nil))
+			isBlocked := func(m Manual) bool {
+				m.Broker = new(int32(0))
+				d := r.Plan(t.Context(), m)
+				return len(d.Blocks()) > 0
+			}
+			time.Sleep(latestShrink - time.Second)
+			if !isBlocked(Manual{AwaitsProof: true}) || isBlocked(Manual{}) || isBlocked(Manual{AwaitsProof: true, Force: true}) {
+				t.Errorf("cut off %t: wrong answer during the trial", isCutOff)
+			}
+			time.Sleep(time.Minute)
+			if isBlocked(Manual{AwaitsProof: true}) != isCutOff {
+				t.Errorf("cut off %t: wrong answer after the trial", isCutOff)
+			}
+		})
+	}
+}
