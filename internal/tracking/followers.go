@@ -67,11 +67,14 @@ func WorkingLinks(previous, next *cluster.Snapshot) map[cluster.Link]time.Time {
 	})
 	working := map[cluster.Link]time.Time{}
 	for link, lagging := range next.Summary.LaggingLinks {
-		at := previous.History.WorkingLinks[link]
+		at, wasWorking := previous.History.WorkingLinks[link]
 		switch {
 		case advanced[link] >= lagging:
-			working[link] = previous.Started
-		case next.Finished.Sub(at) < cluster.ReplicaLagTime(next):
+			at = previous.Started
+		case !wasWorking, lagging > previous.Summary.LaggingLinks[link]:
+			continue
+		}
+		if next.Finished.Sub(at) < cluster.ReplicaLagTime(next) {
 			working[link] = at
 		}
 	}

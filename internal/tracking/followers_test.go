@@ -74,3 +74,17 @@ func TestWorkingLinks(t *testing.T) {
 		previous = s
 	}
 }
+
+// The link may have broken after it replicated a message to a partition that has been idle since.
+func TestWorkingLinkNeedsRecentEvidence(t *testing.T) {
+	if working := WorkingLinks(laggingLink(0, 5), laggingLink(time.Minute, 6)); len(working) > 0 {
+		t.Errorf("with polls a minute apart: %v", working)
+	}
+	previous := laggingLink(10*time.Second, 6)
+	previous.History.WorkingLinks = WorkingLinks(laggingLink(0, 5), previous)
+	next := laggingLink(20*time.Second, 6)
+	next.Summary.LaggingLinks[cluster.Link{Leader: 1, Follower: 2}]++
+	if working := WorkingLinks(previous, next); len(working) > 0 {
+		t.Errorf("after another partition has lost the follower: %v", working)
+	}
+}
