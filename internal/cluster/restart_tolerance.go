@@ -51,8 +51,12 @@ func isLinkWorking(s *Snapshot, link Link) bool {
 }
 
 // isAccepted reports whether the configuration accepts a harm. It never accepts one that waiting may avoid, so each
-// replica must be in sync or stuck.
+// replica must be in sync or stuck. Nor does it accept the loss of messages by an unclean election.
 func isAccepted(s *Snapshot, h Harm, stopping []int32) bool {
+	mayElectUnclean := h.Topic.UncleanElection == nil || *h.Topic.UncleanElection
+	if h.IsOffline && mayElectUnclean {
+		return false
+	}
 	var racks []string
 	for _, id := range h.Partition.Replicas {
 		isInSync := h.Partition.InISR(id) && !s.IsUnregistered(id)

@@ -51,6 +51,19 @@ func TestRestartWithAcceptedRisk(t *testing.T) {
 	}
 }
 
+// Accepting an outage does not accept that Kafka elects a stuck follower, which lacks acknowledged messages.
+func TestRestartWithUncleanElection(t *testing.T) {
+	for name, isUnclean := range map[string]*bool{"disabled": new(false), "enabled": new(true), "unknown": nil} {
+		s := toleranceSnapshot(cluster.RiskBrokerLoss, clustertest.Part(0, []int32{1, 2}, 1, []int32{1}))
+		s.History.StuckSince = map[int32]time.Time{2: s.Finished.Add(-time.Hour)}
+		metadata, _ := s.Metadata.Get()
+		metadata.Topics[0].UncleanElection = isUnclean
+		if impact := s.RestartImpact(1); (verdictOf(impact) == cluster.Healthy) != (name == "disabled") {
+			t.Errorf("%s: %+v", name, impact)
+		}
+	}
+}
+
 // TestRestartWithStuckFollower has a follower 3 that is behind broker 1 in test-0. Broker 1 would take over test-1 from
 // broker 4, and depend on that follower.
 func TestRestartWithStuckFollower(t *testing.T) {
