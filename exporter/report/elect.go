@@ -154,6 +154,8 @@ func (o ElectOptions) printPlan(d rebalance.Decision) {
 		// With --force, elect would refuse as well.
 	case d.Skipped()[rebalance.BrokerProblem] > 0:
 		o.printf("fix what evenkeel check reports for these brokers: with --force, the clients of their partitions may fail")
+	case d.Blocked == nil && d.Skipped()[rebalance.Settling] > 0:
+		o.printf("run this command again later; or check the brokers yourself, and add --skip-settle")
 	case forceable:
 		o.printf("use --force to elect the replicas that are in sync anyway")
 	case emptyPlanStatus(d) == ElectDone:

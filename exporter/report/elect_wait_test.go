@@ -3,6 +3,7 @@ package report
 import (
 	"context"
 	"io"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -58,5 +59,15 @@ func TestWaitingDoesNotUpgradeKafka(t *testing.T) {
 	d := rebalance.Decision{At: time.Now(), Blocked: &rebalance.Block{Reason: rebalance.KafkaTooOld}}
 	if block, status := passingBlock(d), emptyPlanStatus(d); block != nil || status != ElectForbidden {
 		t.Errorf("waits for %+v, status %d", block, status)
+	}
+}
+
+// The advice must not skip more checks than those that are blocking.
+func TestAdviceWhileSettling(t *testing.T) {
+	var out strings.Builder
+	d := rebalance.Decision{At: time.Now(), Waiting: []rebalance.Block{{Reason: rebalance.Settling, Partitions: 1}}}
+	ElectOptions{Out: &out}.printPlan(d)
+	if !strings.Contains(out.String(), "--skip-settle") || strings.Contains(out.String(), "--force") {
+		t.Error(out.String())
 	}
 }
