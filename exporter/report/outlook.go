@@ -22,6 +22,8 @@ func electionOutlook(s *cluster.Snapshot, cfg config.Rebalance, saved state.Clus
 		return o
 	}
 	for _, p := range saved.Problems.Problems {
+		// The state file does not store Observed.
+		p.Observed = p.UncheckedSince.IsZero()
 		if p.Key != cluster.KeyImbalance || !cluster.IsPresent(&p) || len(p.Advice.Steps) == 0 {
 			continue
 		}

@@ -1,6 +1,8 @@
 package report
 
 import (
+	"encoding/json"
+	"errors"
 	"testing"
 	"time"
 
@@ -13,7 +15,7 @@ import (
 )
 
 func TestElectionOutlook(t *testing.T) {
-	recorded := []cluster.Problem{{Key: cluster.KeyImbalance, Observed: true, Advice: advice.Do("recorded", "Do it.")}}
+	recorded := []cluster.Problem{{Key: cluster.KeyImbalance, Severity: cluster.SeverityInfo, Advice: advice.Do("recorded", "Do it.")}}
 	for name, c := range map[string]struct {
 		age      time.Duration
 		problems []cluster.Problem
@@ -31,7 +33,12 @@ func TestElectionOutlook(t *testing.T) {
 		saved.Problems.At = s.Finished.Add(-c.age)
 		saved.Problems.Problems = c.problems
 		saved.Rebalance.State.Paused = c.pause
-		o := electionOutlook(s, config.Rebalance{Mode: config.ModeOff, Settle: 10 * time.Minute}, saved)
+		data, err := json.Marshal(saved)
+		var loaded state.Cluster
+		if err := errors.Join(err, json.Unmarshal(data, &loaded)); err != nil {
+			t.Fatal(err)
+		}
+		o := electionOutlook(s, config.Rebalance{Mode: config.ModeOff, Settle: 10 * time.Minute}, loaded)
 		if !o.Advice.Has(c.want) || o.Advice.Has("elect") {
 			t.Errorf("%s: got %+v", name, o)
 		}
