@@ -67,7 +67,13 @@ func (e *evaluation) awaitProof(d *Decision) {
 	if m == nil || !m.AwaitsProof || m.Broker == nil || m.Force || len(d.Candidates)+len(d.Waiting) > 0 {
 		return
 	}
-	switch id := *m.Broker; e.s.History.Leadership[id].Proof {
+	id := *m.Broker
+	// A killed broker keeps its partitions and its proof until its session expires.
+	if b := e.s.Broker(id); b != nil && !b.Contact().Answered() {
+		d.wait(Block{Reason: ReplicaUnavailable, Message: fmt.Sprintf("broker %d is not responding", id)})
+		return
+	}
+	switch e.s.History.Leadership[id].Proof {
 	case cluster.OnTrial:
 		d.wait(Block{Reason: Settling, Message: fmt.Sprintf("broker %d has not yet proved that it can lead", id)})
 	case cluster.FailedTrial:

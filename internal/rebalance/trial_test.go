@@ -168,3 +168,15 @@ func TestTrialAfterKafkaHasElected(t *testing.T) {
 		})
 	}
 }
+
+// TestKilledBrokerHasNoProof has a broker that does not respond, but still leads its partitions.
+func TestKilledBrokerHasNoProof(t *testing.T) {
+	for _, status := range []cluster.BrokerStatus{cluster.BrokerAlive, cluster.BrokerRefused} {
+		c := newScene(3, 0)
+		c.brokers[0].NewConnection = &cluster.Probe{Status: status}
+		c.policy.Manual = &Manual{Broker: new(int32(0)), AwaitsProof: true}
+		if d := c.decide(); (len(d.Blocks()) == 0) != (status == cluster.BrokerAlive) {
+			t.Errorf("%s: %+v", status, d)
+		}
+	}
+}
