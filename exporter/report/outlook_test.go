@@ -25,7 +25,7 @@ func TestElectionOutlook(t *testing.T) {
 		"running":             {problems: recorded, want: "recorded"},
 		"running, now paused": {problems: recorded, pause: &rebalance.Order{}, want: "resume"},
 		"running, new":        {want: "await settling"},
-		"stopped":             {age: 5 * time.Minute, problems: recorded, want: "force unwatched"},
+		"stopped":             {age: 5 * time.Minute, problems: recorded, want: "skip settling"},
 	} {
 		moved := clustertest.Partitions(clustertest.Part(0, []int32{1, 0}, 0, []int32{1, 0}))
 		s := clustertest.NewSnapshot(0, moved, clustertest.Brokers("up up")...)

@@ -39,8 +39,8 @@ func UnwatchedOutlook(s *cluster.Snapshot, cfg config.Rebalance, state State) cl
 		o.Reason = ""
 	}
 	if o.Advice.Has(idAwaitSettling) {
-		o.Advice.Add(advice.Do("force unwatched", "Without a running evenkeel on this host, elect may be unable to measure that period. "+
-			"If evenkeel elect --dry-run reports nothing else, and you know that the brokers have been healthy, run evenkeel elect --force."))
+		o.Advice.Add(advice.Do("skip settling", "Without a running evenkeel on this host, elect may be unable to measure that period. "+
+			"If evenkeel elect --dry-run reports nothing else, and you know that the brokers have been healthy, run evenkeel elect --skip-settle."))
 	}
 	return o
 }
@@ -67,6 +67,9 @@ func outlook(s *cluster.Snapshot, p Policy, m Memory) cluster.ElectionOutlook {
 		o.Reason = "some elections are blocked: " + describeBlocks(blocks, nil)
 	case isAutomatic:
 		o.Reason = "nothing is blocking the next election"
+		if d.Trials != nil {
+			o.Reason = "these brokers must first prove with one partition that they can lead: " + formatIDs(d.Trials.Brokers)
+		}
 		o.Advice = advice.Do("await election", "Wait for the election. If it has not run within a few minutes, "+
 			"check the Elections page of the instance that runs the elections.")
 	case s.LeaderRebalance != nil && *s.LeaderRebalance:

@@ -21,7 +21,7 @@ var (
 		"evenkeel can take up to an hour to notice it, unless you restart evenkeel.")
 	repairController = advice.Do("repair controller", "Fix the problem with the controller first. "+
 		"If evenkeel check does not report one, check the controller's log (controller.log) for errors.")
-	repairBrokers = advice.Do("repair brokers", "Fix the brokers that are down or have lagging replicas first. evenkeel check shows how.")
+	repairBrokers = advice.Do("repair brokers", "Get the replicas back in sync first. evenkeel check shows which broker needs attention, and what to do.")
 	awaitWindow   = advice.Do("await window", "Wait for the next maintenance window, or change rebalance.windows.")
 	awaitReplica  = advice.Do("await replica", "Wait for any reassignment to finish, "+
 		"and make sure that the preferred leaders are in sync and accept connections and writes.")
