@@ -9,6 +9,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/lag"
 	"github.com/evenkeel/evenkeel/internal/problems"
 	"github.com/evenkeel/evenkeel/internal/risks"
 	"github.com/evenkeel/evenkeel/internal/tracking"
@@ -42,7 +43,7 @@ func finish(s *cluster.Snapshot) *cluster.Snapshot {
 		s.Summary = cluster.Summarize(p, s.Brokers)
 	}
 	s.History = counters.Observe(s, tracking.Changes{})
-	tracking.NewProgress(2*time.Second).Observe(s, nil)
+	lag.NewTracker(2*time.Second).Observe(s, nil)
 	s.Problems, _, _ = new(problems.Tracker).Update(s)
 	findings := problems.Tracker{Table: problems.DefaultAlerts()}
 	s.Risks, _, _ = (&risks.Tracker{Follow: findings.FollowRisks}).Update(s)

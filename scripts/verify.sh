@@ -64,7 +64,7 @@ namespaces() {
 part() {
 	case $1 in
 	vulnerabilities) ./scripts/vuln.sh ;;
-	months) tests ./collectors/poll '^(TestMonths|TestMemoryOfManyGroups|TestUpgradeKeepsRhythms)$' ;;
+	months) tests ./collectors/poll '^(TestMonths|TestMemoryOfManyGroups|TestUpgradeKeepsSchedules|TestUpgradeDuringOutage)$' ;;
 	fleet) FLEET=$fleet tests ./collectors/poll '^TestFleet$' ;;
 	lives) go test -count 1 -timeout $timeout -v -run '^TestSeeds$' ./test/lives -seeds $lives ;;
 	rules) tests ./alerts '^Test(Promtool|RulesInPrometheus|CompatValues|AlertmanagerExamples|AlertmanagerMessages|SlackMessageSize)$' ;;

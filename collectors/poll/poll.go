@@ -13,6 +13,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/kafka"
+	"github.com/evenkeel/evenkeel/internal/lag"
 	"github.com/evenkeel/evenkeel/internal/panics"
 	"github.com/evenkeel/evenkeel/internal/tracking"
 )
@@ -28,8 +29,8 @@ type pollState struct {
 	controllerUnreachable bool                                  // a broker answered, but could not reach a controller
 	reassignments         cluster.Result[cluster.Reassignments] // requested in ZooKeeper
 	bootstrapNodes        []kafka.Node                          // bootstrap addresses being probed
-	lookups               tracking.OffsetLookups                // offsets to request in addition
-	timestampOffsets      []tracking.TimestampOffset            // their results
+	lookups               lag.OffsetLookups                     // offsets to request in addition
+	timestampOffsets      []lag.TimestampOffset                 // their results
 	olderBroker           *int32                                // has returned older metadata than another broker before
 	metadataBroker        int32
 	hasListedGroups       bool

@@ -440,7 +440,7 @@ func (g *coordinatedGroups) needsAllTopics(name string) bool {
 	}
 	cfg := g.reader.cfg.Groups
 	objective, _ := cfg.Objective(name)
-	return objective.Severity == config.SeverityCritical || slices.Contains(cfg.Watch, name)
+	return objective.Strict || objective.Severity == config.SeverityCritical || slices.Contains(cfg.Watch, name)
 }
 
 func (g *coordinatedGroups) addDescribed(name string, d kafka.DescribedGroup, commits kafka.GroupCommits) {
@@ -488,6 +488,7 @@ func (p *Reader) configureGroup(group *cluster.Group) {
 	group.Quiet = !alerts
 	group.MaxLag = objective.MaxLag
 	group.Critical = objective.Severity == config.SeverityCritical
+	group.Strict = objective.Strict
 	group.IsWatched = slices.Contains(p.cfg.Groups.Watch, group.Name)
 }
 

@@ -181,7 +181,9 @@ func (r *pollState) addLogDirs() {
 	}
 	if metadata, ok := r.Metadata.Get(); ok {
 		for i := range metadata.Topics {
-			metadata.Topics[i].Logs = sizes[metadata.Topics[i].Name]
+			t := &metadata.Topics[i]
+			t.Logs = sizes[t.Name]
+			t.LeaderBytes = cluster.LeaderBytes(r.Snapshot, t)
 		}
 	}
 }

@@ -9,7 +9,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/kafka"
-	"github.com/evenkeel/evenkeel/internal/tracking"
+	"github.com/evenkeel/evenkeel/internal/lag"
 )
 
 // readOffsets requests the end and start offsets from every leader.
@@ -123,7 +123,7 @@ type leaderReader struct {
 	answered  bool // at least one request succeeded
 	leadsNone bool
 	faults    []cluster.Fault
-	found     []tracking.TimestampOffset
+	found     []lag.TimestampOffset
 }
 
 // read requests the offsets of the partitions that the broker leads.
@@ -225,7 +225,7 @@ func (r *leaderReader) lookUpTimestamps(ctx context.Context) error {
 			switch {
 			case !ok:
 			case !isSupported:
-				r.found = append(r.found, tracking.TimestampOffset{Topic: topic, Partition: id, Unsupported: true})
+				r.found = append(r.found, lag.TimestampOffset{Topic: topic, Partition: id, Unsupported: true})
 			case left > 0:
 				if requested[topic] == nil {
 					requested[topic] = map[int32]time.Time{}
@@ -255,7 +255,7 @@ func (r *leaderReader) addTimestamps(response kafka.Offsets, requested map[strin
 				failed = moreSevere(failed, f.Err)
 				continue
 			}
-			r.found = append(r.found, tracking.TimestampOffset{
+			r.found = append(r.found, lag.TimestampOffset{
 				Topic:       topic,
 				Partition:   id,
 				Asked:       since,

@@ -15,6 +15,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/kafka"
+	"github.com/evenkeel/evenkeel/internal/lag"
 	"github.com/evenkeel/evenkeel/internal/probe"
 	"github.com/evenkeel/evenkeel/internal/security"
 	"github.com/evenkeel/evenkeel/internal/tracking"
@@ -273,7 +274,7 @@ const (
 
 // Read reads the state of the cluster, and the offsets that the analysis asks for. It returns by the poll timeout,
 // or shortly after ctx ends, with what was read until then.
-func (p *Reader) Read(ctx context.Context, trigger cluster.Trigger, lookups tracking.OffsetLookups) analysis.Reading {
+func (p *Reader) Read(ctx context.Context, trigger cluster.Trigger, lookups lag.OffsetLookups) analysis.Reading {
 	started := time.Now()
 	ctx, cancel := context.WithDeadline(ctx, started.Add(p.cfg.Poll.Timeout))
 	defer cancel()

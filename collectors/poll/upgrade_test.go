@@ -3,9 +3,15 @@
 package poll_test
 
 import (
+	"errors"
+	"maps"
 	"os"
+	"slices"
+	"strings"
 	"testing"
 	"time"
+
+	"github.com/evenkeel/evenkeel/internal/simulation"
 )
 
 // learnedJobs are the groups in testdata/groups-05245d8.json. The rule of that release watched them for learnedDays.
@@ -23,27 +29,57 @@ var learnedJobs = map[string]string{
 
 const learnedDays = 16*day + 12*time.Hour
 
-// TestUpgradeKeepsRhythms checks that no job alerts after an upgrade, and that a steady group still does.
-func TestUpgradeKeepsRhythms(t *testing.T) {
+// upgrade lets the jobs run for some time without evenkeel, and starts it with the state that a release has saved.
+func (w *week) upgrade(release string, jobs map[string]string, run func()) {
+	w.OffsetsRetention = 365 * day
+	w.addTopic("orders", 10, 60*day)
+	for name, does := range jobs {
+		w.setGroup(w.AddGroup(name, "orders"), does)
+		w.commitAll(w.Groups[name], 0)
+	}
+	w.poller = nil
+	run()
+	saved, err := os.ReadFile("testdata/groups-" + release + ".json")
+	if err != nil {
+		w.t.Fatal(err)
+	}
+	w.restart(saved)
+}
+
+// TestUpgradeKeepsSchedules checks that no job alerts after an upgrade, and that a steady group still does.
+func TestUpgradeKeepsSchedules(t *testing.T) {
 	playWeek(t, "4.4", time.Minute, func(w *week) {
-		w.OffsetsRetention = 365 * day
-		w.addTopic("orders", 10, 60*day)
-		for name, does := range learnedJobs {
-			w.setGroup(w.AddGroup(name, "orders"), does)
-			w.commitAll(w.Groups[name], 0)
-		}
-		w.poller = nil
-		w.run(learnedDays)
-		saved, err := os.ReadFile("testdata/groups-05245d8.json")
-		if err != nil {
-			t.Fatal(err)
-		}
-		w.restart(saved)
+		w.upgrade("05245d8", learnedJobs, func() { w.run(learnedDays) })
 		w.run(16 * day)
 		w.setGroup(w.Groups["steady"], "hangs")
 		w.run(25 * time.Minute)
 		if alerts := w.alerts(); len(alerts) != 1 || alerts[0].alert != "KafkaConsumerGroupLagging steady" {
 			t.Errorf("got %v, want only the alert of the steady group", alerts)
+		}
+	})
+}
+
+// TestUpgradeDuringOutage starts from the state of 0.4.0, which has watched the daily jobs for a week longer, and has seen
+// the steady group hang for an hour. Timestamp lookups fail for the first hours after the upgrade.
+func TestUpgradeDuringOutage(t *testing.T) {
+	jobs := maps.Clone(learnedJobs)
+	delete(jobs, "weekly")
+	delete(jobs, "fortnightly")
+	playWeek(t, "4.4", time.Minute, func(w *week) {
+		w.upgrade("52576dc", jobs, func() {
+			w.run(learnedDays + 7*day - time.Hour)
+			w.setGroup(w.Groups["steady"], "hangs")
+			w.run(time.Hour)
+		})
+		upgraded := w.now()
+		w.Failures[simulation.ListTimestamps] = simulation.Failure{Err: errors.New("timeout")}
+		w.run(3 * time.Hour)
+		delete(w.Failures, simulation.ListTimestamps)
+		w.run(7 * day)
+		want := []firing{{alert: "KafkaConsumerGroupLagging steady", from: upgraded + time.Minute, seen: w.now()}}
+		got := slices.DeleteFunc(w.alerts(), func(f firing) bool { return strings.HasPrefix(f.alert, "EvenkeelCollectorFailing") })
+		if len(got) != 1 || got[0].String() != want[0].String() {
+			t.Errorf("got %v, want %v", got, want)
 		}
 	})
 }

@@ -7,6 +7,8 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/disks"
+	"github.com/evenkeel/evenkeel/internal/lag"
 	"github.com/evenkeel/evenkeel/internal/problems"
 	"github.com/evenkeel/evenkeel/internal/risks"
 	"github.com/evenkeel/evenkeel/internal/tracking"
@@ -24,8 +26,8 @@ type Analysis struct {
 	lastWithMetadata *cluster.Snapshot
 
 	counters *tracking.Counters
-	progress *tracking.Progress
-	disks    *tracking.Disks
+	lag      *lag.Tracker
+	disks    *disks.Forecaster
 	problems *problems.Tracker
 
 	belowMinISR   map[string]int
@@ -39,7 +41,7 @@ type Analysis struct {
 type Reading struct {
 	Snapshot *cluster.Snapshot
 	// TimestampOffsets are the responses to [Analysis.Lookups].
-	TimestampOffsets []tracking.TimestampOffset
+	TimestampOffsets []lag.TimestampOffset
 	// LogDirsRead contains the brokers whose log directories this poll has read, and when.
 	LogDirsRead map[int32]time.Time
 	// Reassignments are requested in ZooKeeper. They are nil if the topics show what is being moved.
@@ -85,7 +87,7 @@ func New(cfg config.Cluster, alerts problems.Alerts) *Analysis {
 }
 
 // Lookups returns the offsets that the next poll should request in addition.
-func (a *Analysis) Lookups() tracking.OffsetLookups { return a.progress.Lookups() }
+func (a *Analysis) Lookups() lag.OffsetLookups { return a.lag.Lookups() }
 
 // Update completes the snapshot of a reading, which must not be published before. After a panic, the analysis
 // must not be used again.
@@ -109,7 +111,7 @@ func (a *Analysis) Update(r Reading) Result {
 	s.History.StuckSince = tracking.StuckFollowers(a.previous, s)
 	s.History.WorkingLinks = tracking.WorkingLinks(a.previous, s)
 	s.RestartPolicy = cluster.RestartPolicy{Settle: a.cfg.Rebalance.Settle, Risks: a.cfg.Risks}
-	a.progress.Observe(s, r.TimestampOffsets)
+	a.lag.Observe(s, r.TimestampOffsets)
 	s.Traffic = tracking.FollowTraffic(s, a.previous, &a.cfg, a.traffic)
 	a.traffic = s.Traffic.Topics
 	result := Result{Snapshot: s, Events: tracking.Events(a.previous, s, changes)}
@@ -140,7 +142,7 @@ func (a *Analysis) checkID(s *cluster.Snapshot) {
 // observeDisks adds the forecasts to the log directories that were just read.
 func (a *Analysis) observeDisks(s *cluster.Snapshot, read map[int32]time.Time) {
 	for broker, at := range read {
-		a.disks.Observe(broker, s.Broker(broker).LogDirs, at, tracking.TopicLogs(s, broker))
+		a.disks.Observe(broker, s.Broker(broker).LogDirs, at, disks.TopicLogs(s, broker))
 	}
 	a.disks.Forget(s)
 }
@@ -176,9 +178,10 @@ type Saved struct {
 	Brokers   tracking.KnownBrokers           `json:"known_brokers"`
 	Problems  problems.Saved                  `json:"problems,omitzero"`
 	History   cluster.SavedHistory            `json:"history,omitzero"`
-	Groups    map[string]tracking.GroupMemory `json:"groups,omitempty"`
+	Groups    map[string]lag.GroupMemory      `json:"groups,omitempty"`
+	Logs      map[string]lag.SavedLog         `json:"logs,omitempty"`
 	Traffic   map[string]cluster.TopicTraffic `json:"traffic,omitempty"`
-	Disks     tracking.SavedDisks             `json:"disks,omitempty"`
+	Disks     disks.Saved                     `json:"disks,omitempty"`
 	Permitted map[cluster.Source]Permitted    `json:"permitted,omitempty"`
 	// Fingerprint shows whether the cluster has lost its metadata.
 	Fingerprint tracking.Fingerprint `json:"fingerprint,omitzero"`
@@ -204,7 +207,8 @@ func (a *Analysis) Save(s *cluster.Snapshot) Saved {
 		ID:       a.clusterID,
 		Problems: a.problems.Save(s),
 		History:  s.History.SavedHistory,
-		Groups:   a.progress.Memory(),
+		Groups:   a.lag.Memory(),
+		Logs:     a.lag.Logs(),
 		Traffic:  s.Traffic.Topics,
 		Disks:    a.disks.Saved(),
 
@@ -230,11 +234,11 @@ func (a *Analysis) Restore(saved Saved, now time.Time) {
 	}
 	a.lastWithMetadata = &cluster.Snapshot{}
 	a.counters.Restore(saved.History, now)
-	a.progress = tracking.NewProgress(a.cfg.Poll.Interval)
-	a.progress.Restore(saved.Groups)
+	a.lag = lag.NewTracker(a.cfg.Poll.Interval)
+	a.lag.Restore(saved.Groups, saved.Logs)
 	a.belowMinISR = saved.BelowMinISR
 	a.traffic = saved.Traffic
-	a.disks = tracking.NewDisks(saved.Disks)
+	a.disks = disks.NewForecaster(saved.Disks)
 	a.problems = &problems.Tracker{Table: a.alerts, OnlyGroups: !a.cfg.Shard.First(), Ignores: a.ignores, Accepted: a.cfg.Risks}
 	a.problems.Restore(saved.Problems, now)
 	a.transactions = tracking.NewTransactions(saved.Transactions)

@@ -57,6 +57,8 @@ type Group struct {
 	Critical       bool           // missing the objective is critical
 	Topics         []GroupOffsets // sorted by topic
 	OffsetsUnknown bool           // the committed offsets could not be read
+	// Strict is true if the group alerts whenever it is behind, with no exemption.
+	Strict bool
 	// IsWatched is true if groups.watch names the group.
 	IsWatched bool
 	// OffsetsHeldIn is the partition of the offsets topic in which an open transaction has commits of the group, or nil.
@@ -70,7 +72,7 @@ type Group struct {
 	InZooKeeper bool
 	LastCommit  time.Time
 
-	// The following fields are set by package tracking.
+	// The following fields are set by package lag.
 	SavedGroup
 	Verdict         GroupVerdict
 	LagTime         Age            // highest LagTime of the group's commits; unknown if one is unknown
@@ -92,10 +94,14 @@ type Group struct {
 	WasUsedBriefly bool
 	// Exemption says why the group does not alert, although it is behind.
 	Exemption string
-	// Waited is the age of the oldest message that is known to wait.
-	Waited Age
-	// UsualWait is how long that message waits in the rhythm of the group, or 0 if there is none. EarlierWait is the
-	// longest past wait that may become part of a rhythm.
+	// Waited is a lower bound for the age of the oldest unread message if the group is behind, and an upper bound if it
+	// is on time. Otherwise it is unknown. MayHaveWaitedLonger is true if the lower bound is imprecise.
+	Waited              Age
+	MayHaveWaitedLonger bool
+	// DueSince is when a stuck group missed its objective, if that was before evenkeel first saw it.
+	DueSince time.Time
+	// UsualWait is how long that message waits in the schedule of the group, or 0 if there is none. EarlierWait is the
+	// longest past wait that may become part of a schedule.
 	UsualWait   time.Duration
 	EarlierWait time.Duration
 	// Rebalances is how many rebalances this process has seen.
@@ -223,7 +229,7 @@ type GroupOffsets struct {
 	Topic   string
 	Commits []Commit // sorted by partition; partitions without a commit are missing
 	// Uncommitted contains partitions with messages that are assigned to a member but have no
-	// commit. Their lag is unknown. It is set by package tracking.
+	// commit. Their lag is unknown. It is set by package lag.
 	Uncommitted []int32
 	// ShareLags contains the lags of a share group by partition, without unknown ones. It is nil
 	// for other groups.
@@ -296,7 +302,7 @@ type Groups struct {
 	Limited bool
 	// OffsetsRetention is how long Kafka keeps the offsets of a group that nobody uses; 0 if unknown.
 	OffsetsRetention time.Duration
-	// Expired contains late groups whose offsets Kafka has deleted. It is set by package tracking.
+	// Expired contains late groups whose offsets Kafka has deleted. It is set by package lag.
 	Expired []ExpiredGroup
 	// OldUnknown is true if the groups in ZooKeeper could not be read. OldLimited is true
 	// if some of them were skipped because there are too many.

@@ -185,22 +185,36 @@ func (t *Topic) Size() (bytes int64, known bool) {
 	return t.Logs.Bytes, replicas > 0 && t.Logs.Replicas >= replicas
 }
 
-// MessageSize returns the average size of a message on the disk. In compacted and tiered topics, many messages are
-// missing there, and in small ones, the size is not that of the messages alone.
-func (t *Topic) MessageSize() (bytes float64, known bool) {
-	const minMessages = 100
-	size, known := t.Size()
-	if !known || t.Settings.CleanupPolicy != "delete" || t.Settings.IsTiered() {
-		return 0, false
-	}
-	stored := int64(0) // on all brokers
+// LeaderBytes returns the size of the logs of a topic's leaders, or 0 if one of them is unknown.
+func LeaderBytes(s *Snapshot, t *Topic) (sum int64) {
 	for i := range t.Partitions {
 		p := &t.Partitions[i]
-		messages, known := Lag(p.End, p.Start)
+		bytes, known := s.Broker(p.Leader).ReplicaSize(PartitionName{Topic: t.Name, Partition: p.ID})
+		if !known {
+			return 0
+		}
+		sum += bytes
+	}
+	return sum
+}
+
+// MessageSize returns the average size of a message in the leaders' logs, because followers may be incomplete. In
+// compacted and tiered topics, many messages are missing there, and in small ones, the size is not that of the
+// messages alone.
+func (t *Topic) MessageSize() (bytes float64, known bool) {
+	const minMessages = 100
+	if t.LeaderBytes == 0 || t.Settings.CleanupPolicy != "delete" || t.Settings.IsTiered() {
+		return 0, false
+	}
+	var messages, copies int64
+	for i := range t.Partitions {
+		p := &t.Partitions[i]
+		n, known := Lag(p.End, p.Start)
 		if !known {
 			return 0, false
 		}
-		stored += messages * int64(len(p.Replicas))
+		messages += n
+		copies += n * int64(len(p.Replicas))
 	}
-	return float64(size) / float64(max(stored, 1)), stored >= minMessages
+	return float64(t.LeaderBytes) / float64(max(messages, 1)), copies >= minMessages
 }

@@ -18,6 +18,7 @@ func TestTopicSize(t *testing.T) {
 		t.Error("the size is known although one of two replicas is missing")
 	}
 	topic.Logs.Add(topic.Logs)
+	topic.LeaderBytes = 2000
 	if size, known := topic.Size(); !known || size != 4000 {
 		t.Errorf("got size %d, %v", size, known)
 	}
@@ -50,9 +51,9 @@ func TestSizeIsRounded(t *testing.T) {
 
 func TestTieredTopicHasNoMessageSize(t *testing.T) {
 	topic := cluster.Topic{
-		Settings:   cluster.TopicSettings{CleanupPolicy: "delete"},
-		Logs:       cluster.TopicLogs{Replicas: 1, Bytes: 5000},
-		Partitions: []cluster.Partition{{Replicas: []int32{0}, Start: cluster.OffsetAt(0), End: cluster.OffsetAt(1000)}},
+		Settings:    cluster.TopicSettings{CleanupPolicy: "delete"},
+		LeaderBytes: 5000,
+		Partitions:  []cluster.Partition{{Replicas: []int32{0}, Start: cluster.OffsetAt(0), End: cluster.OffsetAt(1000)}},
 	}
 	_, wasKnown := topic.MessageSize()
 	topic.Settings.Local.Key = "local.retention.ms"

@@ -100,8 +100,10 @@ type Topic struct {
 	StrictMinISR bool
 	Settings     TopicSettings
 	Logs         TopicLogs // on the brokers whose log directories are known
-	Deleting     bool
-	Excluded     bool // by the configuration
+	// LeaderBytes is the size of the leaders' logs, or 0 if one of them is unknown.
+	LeaderBytes int64
+	Deleting    bool
+	Excluded    bool // by the configuration
 	// DeletionRequested is when the topic was marked for deletion, by ZooKeeper's clock. It is zero if it
 	// was not, or without ZooKeeper. Old releases keep the mark of a topic that they do not delete.
 	DeletionRequested time.Time
@@ -138,6 +140,10 @@ type Retention struct {
 	Time  time.Duration
 	Bytes int64
 }
+
+// TruncationDelay is how long a log's end must stay below its previous value to count
+// as a truncation. Followers fetch the high watermark from a new leader twice a second.
+const TruncationDelay = 3 * time.Second
 
 // Forever is the time of a retention without a limit.
 const Forever = 100 * 365 * 24 * time.Hour

@@ -166,6 +166,8 @@ type Objective struct {
 	Match    *regexp.Regexp `yaml:"match"` // not anchored; nil: all groups
 	MaxLag   time.Duration  `yaml:"max_lag" min:"1"`
 	Severity Severity       `yaml:"severity" choices:"warning, critical"` // of the alert
+	// Strict turns off all exemptions, so that the groups alert whenever they are behind.
+	Strict bool `yaml:"strict"`
 }
 
 // Severity is the severity of an alert.

@@ -30,7 +30,11 @@ func SuggestMaxLag(g Groups, group string, maxLag time.Duration) string {
 	var b strings.Builder
 	b.WriteString("      objectives:\n")
 	for _, o := range slices.Insert(others, 0, own) {
-		fmt.Fprintf(&b, "        - {match: %s, max_lag: %s, severity: %s}\n", quotePattern(o.Match), FormatDuration(o.MaxLag), o.Severity)
+		fmt.Fprintf(&b, "        - {match: %s, max_lag: %s, severity: %s", quotePattern(o.Match), FormatDuration(o.MaxLag), o.Severity)
+		if o.Strict {
+			b.WriteString(", strict: true")
+		}
+		b.WriteString("}\n")
 	}
 	return b.String()
 }

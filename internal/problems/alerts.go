@@ -122,6 +122,10 @@ func (p *finding) setAlerts(table Alerts, before map[AlertKey]cluster.AlertState
 		if !known || state.Start.After(now) { // the clock may have been wrong
 			state = cluster.AlertState{Name: name, Subject: key.Subject, Start: now}
 		}
+		isPending := now.Before(state.Start.Add(a.After))
+		if name == alertLagging.Name && isPending && !p.laggingSince.IsZero() && p.laggingSince.Before(state.Start) {
+			state.Start = p.laggingSince
+		}
 		state.Severity = cmp.Or(a.Severity, p.objectiveSeverity)
 		state.Fires = state.Start.Add(a.After)
 		state.Active = state.Active && !now.Before(state.Fires)

@@ -187,7 +187,11 @@ func deleteOffsets(s *cluster.Snapshot, g *cluster.Group, topic string) advice.C
 
 // describeWait returns how long the oldest unread message has waited, and how long is usual.
 func describeWait(g *cluster.Group) string {
-	text := "the oldest unread message has been waiting " + cluster.Duration(g.Waited.Duration())
+	text := "the oldest unread message has been waiting "
+	if g.MayHaveWaitedLonger {
+		text += "at least "
+	}
+	text += cluster.Duration(g.Waited.Duration())
 	if g.UsualWait > 0 {
 		text += " (usually up to " + cluster.Duration(g.UsualWait) + ")"
 	}

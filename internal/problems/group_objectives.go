@@ -45,7 +45,7 @@ func SuggestedMaxLag(g *cluster.Group) time.Duration {
 func objectiveAdvice(g *cluster.Group, now time.Time) advice.Advice {
 	isSteady := now.Sub(g.LateSince) > 2*g.Waited.Duration()
 	switch {
-	case g.Critical, g.UsualWait > 0, len(g.UnreadTopics) > 0, !g.Waited.Known():
+	case g.Strict, g.Critical, g.UsualWait > 0, len(g.UnreadTopics) > 0, !g.Waited.Known():
 		return advice.Advice{}
 	case isSteady && cluster.IsReading(g.Verdict.Status):
 		return advice.Do("fit steady lag", "If the group is always this far behind, it will be reported as lagging until you set a suitable lag objective, such as max_lag: %s.",

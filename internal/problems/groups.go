@@ -135,6 +135,7 @@ func (d *detector) groupProblem(g *cluster.Group) (p finding, found bool) {
 	}
 	if !g.LateSince.IsZero() {
 		p.conditions = append(p.conditions, alertLagging.Name)
+		p.laggingSince = g.DueSince
 	}
 	lossIsNear := !g.NextLoss.IsZero()
 	switch {

@@ -256,7 +256,7 @@ func (i *impacts) addGroups() {
 			}
 		}
 		for cause := range causes {
-			i.groups[g.Name] = true
+			i.groups[g.Name] = !g.Strict
 			i.of(cause).groups.Add(cluster.Printable(g.Name))
 		}
 	}

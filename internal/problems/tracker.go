@@ -17,6 +17,8 @@ type finding struct {
 
 	conditions        []string // names of the alerts whose conditions are true
 	objectiveSeverity string   // of alerts without a severity of their own
+	// laggingSince is an earlier start for the delay of KafkaConsumerGroupLagging, or zero.
+	laggingSince time.Time
 	// count is compared with the alert's threshold. It is nil if the check has done that itself.
 	count     *int
 	partOf    cluster.ProblemKey // key of the greater problem, if Part is set

@@ -75,9 +75,15 @@ func (c *client) OffsetsSince(ctx context.Context, n kafka.Node, requested map[s
 
 // firstSince returns the first message whose timestamp is at least since.
 func (l *Log) firstSince(since time.Time) kafka.PartitionOffset {
-	for offset := l.OffsetSince(since); offset < l.End; offset++ {
-		if at := time.Now().Add(-l.Age(offset)); !at.Before(since) {
-			return kafka.PartitionOffset{Offset: cluster.OffsetAt(offset), At: at}
+	for _, b := range l.batches {
+		written := since.Add(-b.skew)
+		if b.from.Add(b.took).Before(written) {
+			continue
+		}
+		for offset := max(l.OffsetSince(written), b.start); offset < b.end; offset++ {
+			if at := time.Now().Add(b.skew - l.Age(offset)); !at.Before(since) {
+				return kafka.PartitionOffset{Offset: cluster.OffsetAt(offset), At: at}
+			}
 		}
 	}
 	return kafka.PartitionOffset{}

@@ -219,7 +219,18 @@ func (c *Cluster) ElectUnclean(p *Partition) bool {
 		return false
 	}
 	p.ISR = []int32{p.Replicas[i]}
+	if p.replaced == nil {
+		p.replaced = &Log{Start: p.Start, End: p.End, Ahead: p.Ahead, Behind: p.Behind, batches: slices.Clone(p.batches)}
+	}
 	p.truncate(max(p.End-LostMessages, p.Start))
 	c.setLeader(p, p.Replicas[i])
 	return true
+}
+
+// RestoreLog brings back the log from before the first unclean election, as a second one does that elects the old leader.
+func (p *Partition) RestoreLog() {
+	if p.replaced != nil {
+		p.Log = *p.replaced
+		p.replaced = nil
+	}
 }

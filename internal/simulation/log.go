@@ -13,6 +13,9 @@ const MessageSize = 1000
 type Log struct {
 	Start int64
 	End   int64
+	// Ahead and Behind are how far the timestamp of any message has been from the time at which it was written.
+	Ahead  time.Duration
+	Behind time.Duration
 
 	batches []batch
 	// transaction is the last one that began.
@@ -25,6 +28,8 @@ type batch struct {
 	end   int64
 	from  time.Time
 	took  time.Duration
+	// skew is how far their timestamps are ahead.
+	skew time.Duration
 }
 
 type transaction struct {
@@ -36,15 +41,17 @@ type transaction struct {
 }
 
 // append adds the messages that were written since a time.
-func (l *Log) append(messages int64, from time.Time) {
+func (l *Log) append(messages int64, from time.Time, skew time.Duration) {
 	if messages == 0 {
 		return
 	}
 	if n := len(l.batches); n > 0 && l.batches[n-1].from.After(from) {
 		from = l.batches[n-1].from
 	}
-	l.batches = append(l.batches, batch{start: l.End, end: l.End + messages, from: from, took: time.Since(from)})
+	l.batches = append(l.batches, batch{start: l.End, end: l.End + messages, from: from, took: time.Since(from), skew: skew})
 	l.End += messages
+	l.Ahead = max(l.Ahead, skew)
+	l.Behind = max(l.Behind, -skew)
 }
 
 // truncate removes the messages from an offset on.

@@ -33,6 +33,8 @@ type Topic struct {
 	Compacted int64
 	// CopyTime is how long a new replica needs to copy a partition, if that is not the usual short time.
 	CopyTime time.Duration
+	// Skew is how far the clock of the producers is ahead. Messages keep the timestamps that they were written with.
+	Skew time.Duration
 	// AllowsUnclean is only reported. Tests elect unclean leaders themselves.
 	AllowsUnclean bool
 	// IsThrottled is true if all replicas are listed as throttled followers. On a broker with a rate, they never catch up.
@@ -61,6 +63,8 @@ type Partition struct {
 	elected time.Time
 	epoch   int32
 	version int32
+	// replaced is the log before the first unclean election.
+	replaced *Log
 	// due is the part of the next message that the rate has added up to.
 	due float64
 }
@@ -233,7 +237,7 @@ func (c *Cluster) produce(p *Partition) {
 		p.due += p.Topic.Rate * time.Since(from).Seconds()
 		messages := int64(p.due)
 		p.due -= float64(messages)
-		p.append(messages, from)
+		p.append(messages, from, p.Topic.Skew)
 	}
 	if retention := p.Topic.Retention; retention > 0 {
 		segment := max(retention/24, time.Minute)
@@ -254,6 +258,6 @@ func (c *Cluster) BeginTransaction(p *Partition, records int64) {
 	c.CreateTopic(TransactionsTopic, 1, 3)
 	if c.Topics[TransactionsTopic] != nil {
 		p.transaction = transaction{start: p.End, end: p.End + records, began: time.Now(), isOpen: true}
-		p.append(records, time.Now())
+		p.append(records, time.Now(), p.Topic.Skew)
 	}
 }

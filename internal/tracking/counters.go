@@ -233,10 +233,6 @@ func add[K comparable](to, from map[K]int) {
 	}
 }
 
-// truncationDelay is how long a log's end must stay below its previous value to count
-// as a truncation. Followers fetch the high watermark from a new leader twice a second.
-const truncationDelay = 3 * time.Second
-
 // endRegression is a log end that moved backwards.
 type endRegression struct {
 	cluster.Loss // if it is a truncation
@@ -248,7 +244,7 @@ type endRegression struct {
 // Consumers see the high watermark as the end of a log. After a clean election, the
 // new leader may briefly report an older high watermark than its predecessor although
 // no messages were lost (KIP-207). So a truncation is counted only if the end is still
-// below its previous value after truncationDelay. A truncated log that grows beyond
+// below its previous value after cluster.TruncationDelay. A truncated log that grows beyond
 // its old end within that time is missed.
 func (c *Counters) observeEnds(next *cluster.Snapshot) (truncated []cluster.Loss) {
 	metadata, ok := next.Metadata.Get()
@@ -285,7 +281,7 @@ func (c *Counters) observeEnds(next *cluster.Snapshot) (truncated []cluster.Loss
 				c.regressions[key] = regression
 			}
 		case isPending && !cur.End.Before(regression.Before): // no truncation
-		case isPending && next.Finished.Sub(regression.since) < truncationDelay:
+		case isPending && next.Finished.Sub(regression.since) < cluster.TruncationDelay:
 			c.regressions[key] = regression
 		case isPending:
 			truncations[topic.Name]++

@@ -1,4 +1,3 @@
-// Package tracking remembers from poll to poll what a single snapshot does not show: events and their
-// [Counters], the brokers that a cluster should have ([KnownBrokers]), and whether consumer groups make
-// [Progress].
+// Package tracking remembers from poll to poll what a single snapshot does not show about brokers and partitions: events
+// and their [Counters], and the brokers that a cluster should have ([KnownBrokers]).
 package tracking

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/tracking"
+	"github.com/evenkeel/evenkeel/internal/lag"
 )
 
 // laggingCluster is a cluster with 19,950 partitions and 1,000 groups that consume 70 partitions
@@ -81,7 +81,7 @@ func BenchmarkProgress(b *testing.B) {
 		b.Run(name, func(b *testing.B) {
 			f := newLaggingCluster()
 			before := heapInUse()
-			progress := tracking.NewProgress(15 * time.Second)
+			progress := lag.NewTracker(15 * time.Second)
 			for range 200 {
 				progress.Observe(f.poll(consume), nil)
 			}

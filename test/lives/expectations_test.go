@@ -18,6 +18,7 @@ var expectations = []step{
 	expect("the alert ALERT", func(l *life, a arguments) bool {
 		return slices.ContainsFunc(l.evenkeel.report().alerts(), func(alert string) bool { return alertName(alert) == a["ALERT"] })
 	}),
+	{text: "expect ALERT throughout DURATION", do: (*life).expectThroughout},
 	expect("a warning", func(l *life, _ arguments) bool { return l.evenkeel.report().verdict == "warning" }),
 	expect("one alert", func(l *life, _ arguments) bool { return len(l.evenkeel.report().firing) == 1 }),
 	expect("no alert", func(l *life, _ arguments) bool { return len(l.evenkeel.report().firing) == 0 }),
@@ -59,4 +60,15 @@ func expect(what string, holds func(*life, arguments) bool) step {
 			l.violate("expected "+fill(nil, what, a), "%s\nSo far, it has fired %q", l.evenkeel.report(), slices.Sorted(maps.Keys(l.fired)))
 		}
 	}}
+}
+
+func (l *life) expectThroughout(a arguments) {
+	for waited := time.Duration(0); waited < a.duration("DURATION") && l.holds(); waited += time.Minute {
+		l.wait(time.Minute)
+		synctest.Wait()
+		said := l.evenkeel.report()
+		if !slices.ContainsFunc(said.alerts(), func(alert string) bool { return alertName(alert) == a["ALERT"] }) {
+			l.violate("resolved "+a["ALERT"], "%s", said)
+		}
+	}
 }

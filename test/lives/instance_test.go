@@ -49,13 +49,14 @@ type objective struct {
 	group    string
 	severity string
 	maxLag   time.Duration
+	isStrict bool
 }
 
 func (o objective) String() string {
 	if o.group == "" {
 		return ""
 	}
-	return fmt.Sprintf("{match: %s, severity: %s, max_lag: %s}", o.group, o.severity, o.maxLag)
+	return fmt.Sprintf("{match: %s, severity: %s, max_lag: %s, strict: %t}", o.group, o.severity, o.maxLag, o.isStrict)
 }
 
 // trafficObjective is the entry of topics.objectives, if it has a topic. Without maxSilence, it expects nothing.
@@ -97,8 +98,18 @@ func (s *settings) isCritical(group string) bool {
 	return group == s.objective.group && s.objective.severity == "critical"
 }
 
-// matters reports whether a group is critical or watched.
-func (s *settings) matters(group string) bool { return s.isCritical(group) || group == s.watchedGroup }
+func (s *settings) isStrict(group string) bool {
+	return group == s.objective.group && s.objective.isStrict
+}
+
+func (s *settings) ignoresSchedule(group string) bool {
+	return s.isCritical(group) || s.isStrict(group)
+}
+
+// matters reports whether a group is critical, strict or watched.
+func (s *settings) matters(group string) bool {
+	return s.ignoresSchedule(group) || group == s.watchedGroup
+}
 
 // overrides returns the entries of alerts.overrides.
 func (s *settings) overrides() string {

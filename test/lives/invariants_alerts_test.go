@@ -57,9 +57,6 @@ func (l *life) checkFaults(said report) {
 		if f.isHidden && l.truth.isDenied(f.alerts[0]) {
 			continue
 		}
-		if f.needsAges && time.Since(l.truth.restarted) <= slack {
-			continue
-		}
 		fires := said.firesAny(f.alerts)
 		admits := f.isHidden && l.admitsBlindness(said)
 		if !f.isHidden {
@@ -109,7 +106,7 @@ func (l *life) checkCauses(said report) {
 	// The time for which a rule keeps its alert stands still between the last saved state and a start.
 	isStarting := time.Since(l.truth.restarted) <= slack
 	for alert := range withoutCause {
-		isUnknown := l.truth.hides(alert) || l.truth.isWarmingUp(subjectOf(alert)) || l.truth.isRecoveryUnknown(alert)
+		isUnknown := l.truth.hides(alert) || l.truth.isRecoveryUnknown(alert)
 		if !isStarting && !isUnknown {
 			withoutCause[alert] += time.Minute
 		}
@@ -137,7 +134,7 @@ func (l *life) checkSeverities(said report) {
 	for _, alert := range said.alerts() {
 		want := l.truth.severityOf(alert)
 		isWrong := want != "" && want != said.firing[alert].Labels.Get("severity")
-		isKnown := !l.truth.hides(alert) && !l.truth.isWarmingUp(subjectOf(alert)) && !l.truth.isRecoveryUnknown(alert)
+		isKnown := !l.truth.hides(alert) && !l.truth.isRecoveryUnknown(alert)
 		misjudged[alert] = count(l.alerts.misjudged[alert], isWrong && isKnown)
 		if misjudged[alert] > lingering+diskAge {
 			l.violate("wrong severity of "+alertName(alert), "%s should be %s, but %s", alert, want, said)

@@ -3,7 +3,6 @@ package lives
 import (
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
@@ -34,24 +33,16 @@ func (l *life) checkTwin(said, twin report) {
 		differs := said.firesAny(same) != twin.firesAny(same) && l.seeTheSame(alert) && !l.mayDiffer(alert, said)
 		differing[alert] = count(l.alerts.differing[alert], differs)
 		hasFired[alert] = l.alerts.hasFired[alert] || said.firesAny(same)
-		if differs && !hasFired[alert] && l.isLookingUpAge(alert) {
+		// Only the twin may have received the responses to its lookups, which take several polls in one process.
+		if differs && !hasFired[alert] && l.truth.lacksAge(subjectOf(alert)) {
 			differing[alert] = l.alerts.differing[alert]
 		}
-		if differing[alert] > l.truth.warmUp(subjectOf(alert))+lingering+slack {
+		if differing[alert] > lingering+slack {
 			l.violate("restarts change "+alertName(alert), "%s\nWithout restarts, %s", said, twin)
 		}
 	}
 	l.alerts.differing = differing
 	l.alerts.hasFired = hasFired
-}
-
-// isLookingUpAge reports whether evenkeel has just started, and does not yet know the lag in seconds that an alert needs.
-func (l *life) isLookingUpAge(alert string) bool {
-	needsAge := alertName(alert) == "KafkaConsumerGroupLagging" || alertName(alert) == willLose
-	if !needsAge || !l.Identity.Timestamps || time.Since(l.truth.restarted) >= statusTime {
-		return false
-	}
-	return !strings.Contains(l.evenkeel.get("/metrics"), string(maxLagSeries(subjectOf(alert))))
 }
 
 // equivalents returns an alert and those that may fire instead. An instance cannot know of a more important problem
@@ -64,8 +55,7 @@ func (l *life) equivalents(alert string) []string {
 		return []string{alert, offline, underMinISR}
 	case known == nil, subjectOf(alert) == workerGroup:
 		return []string{alert}
-	// A forecast after a restart needs timestamps.
-	case name == lostMessages, name == willLose && l.Identity.Timestamps:
+	case name == lostMessages, name == willLose:
 		return l.truth.withReplacements(alert)
 	default:
 		return groupAlerts(subjectOf(alert))
@@ -83,6 +73,9 @@ func (l *life) mayDiffer(alert string, said report) bool {
 		return true
 	}
 	switch alertName(alert) {
+	case "KafkaConsumerGroupLagging", willLose:
+		// Only the twin may have been told that the group is on time.
+		return fires && t.isRecoveryUnknown(alert)
 	case "EvenkeelElectionFailed":
 		// The twin does not elect.
 		return true

@@ -165,10 +165,19 @@ func (l *life) checkValues(said report) {
 			l.checkLastMessage(s, value)
 		}
 		other, twinHasIt := twin[s]
-		if twinHasIt && s.name() == maxLagSeconds && l.seeTheSame(about(maxLagSeconds, s.label("consumergroup"))) && !isAbout(value, other) {
+		if twinHasIt && s.name() == maxLagSeconds && l.haveSameAges(s.label("consumergroup")) && !isAbout(value, other) {
 			l.violate("restarts change "+s.name(), "%s is %v, but %v without restarts", s, value, other)
 		}
 	}
+}
+
+// haveSameAges reports whether evenkeel and its twin must agree on the age of the messages that wait for a group.
+func (l *life) haveSameAges(group string) bool {
+	isSkewed := l.truth.anyPosition(group, func(pos *position) bool {
+		ahead, behind := pos.skew()
+		return ahead+behind > 0
+	})
+	return !isSkewed && l.seeTheSame(about(maxLagSeconds, group))
 }
 
 func (l *life) checkValue(s series, value float64, trueValue func(*simulation.Cluster, subject) float64) {
@@ -178,15 +187,24 @@ func (l *life) checkValue(s series, value float64, trueValue func(*simulation.Cl
 		return
 	}
 	want := trueValue(l.Cluster, subject)
-	if s.name() == lagSeconds {
-		lost := l.truth.lostAge(subject.partition, int64(subject.commit())).Seconds()
-		if isAbout(value, max(want, min(value, lost))) {
-			return
-		}
+	if s.name() == lagSeconds && l.isPlausibleAge(subject, value, want) {
+		return
 	}
 	if value != want {
 		l.violate("wrong "+s.name(), "%s is %v, want %v", s, value, want)
 	}
+}
+
+// isPlausibleAge reports whether a lag in seconds is the true one, or one that the responses suggest instead.
+func (l *life) isPlausibleAge(s subject, value, want float64) bool {
+	pos := l.truth.groups[s.group.Name].positions[s.partition]
+	if pos == nil {
+		return false
+	}
+	ahead, behind := pos.skew()
+	lost := l.truth.lostAge(s.partition, pos.offset)
+	most := max(want+behind.Seconds(), lost.Seconds())
+	return isAbout(value, max(want-ahead.Seconds(), min(value, most)))
 }
 
 // isAbout reports whether two estimates of an age in seconds agree.

@@ -289,6 +289,9 @@ func (l *life) check() {
 	}
 	l.Lock()
 	defer l.Unlock()
+	if time.Since(l.changed) >= l.settings.interval {
+		l.truth.recordLogEnds()
+	}
 	l.truth.observeElections()
 	l.checkElections()
 	l.checkJournal()

@@ -56,7 +56,9 @@ func (t *truth) observeRetirement(g *group, known *groupTruth) {
 	// The exemptions depend on what evenkeel sees in its first polls.
 	isFirstSight := time.Since(t.stateLost) <= statusTime
 	isUnseen := t.isHidden(g.Name) || t.settings.excludedTopic != nothing
-	lacksEvidence := isUnseen || t.isIdleJob(g)
+	// Only timestamps show that a group was far behind before evenkeel first saw it.
+	lacksTimestamps := t.Identity.Timestamps && t.anyPosition(g.Name, func(pos *position) bool { return !t.hasTimestamps(pos.partition) })
+	lacksEvidence := isUnseen || lacksTimestamps || t.isIdleJob(g)
 	if isFirstSight && lacksEvidence {
 		known.retiredFrom = ""
 	}

@@ -75,6 +75,7 @@ var values = map[string][]string{
 	"DELAY":      {"5ms", "15ms", "25ms", "35ms", "45ms", "55ms", "65ms", "75ms", "85ms", "95ms"},
 	"FAIL":       {"hang", "break"},
 	"PERCENT":    {"70", "78", "82", "86", "89"},
+	"SKEW":       {"10m", "35m", "2h", "-10m", "-35m"},
 	"ALERT":      {},
 	"NUMBER":     {},
 	"PRESENT":    {},
@@ -133,7 +134,7 @@ func (s *step) match(line string) arguments {
 
 // findStep returns the step that a line describes, or nil.
 func findStep(line string) *step {
-	for _, steps := range slices.Concat(themes, [][]step{timeSteps, migrationSteps, outageSteps, intermittentSteps, rollSteps, reorderSteps, expectations}) {
+	for _, steps := range slices.Concat(themes, [][]step{timeSteps, migrationSteps, outageSteps, intermittentSteps, rollSteps, reorderSteps, logSteps, expectations}) {
 		for i := range steps {
 			if steps[i].match(line) != nil {
 				return &steps[i]
@@ -152,6 +153,8 @@ const (
 
 // openings are the first steps of many lives, one of each row. They cause alerts, so that later steps meet some.
 var openings = [][]string{
+	{"", "", skewClock},
+	{"", "", "", "", "give group GROUP a strict objective of OBJECTIVE"},
 	{"", "", "subscribe group GROUP to TOPICS"},
 	{"", "", "", "stop broker BROKER", "kill broker BROKER", "stop the Connect workers"},
 	{"", "", "", "", "let topic TOPIC be silent for at most SILENCE; stop the producers of TOPIC"},
@@ -160,9 +163,10 @@ var openings = [][]string{
 	{"wait 12m", "wait 25m", "wait 40m"},
 }
 
-// stateLossOpenings let evenkeel lose its state file while a critical or watched group is lagging.
+// stateLossOpenings let evenkeel lose its state file while a critical, strict or watched group is lagging.
 var stateLossOpenings = [][]string{
-	{"watch group GROUP", "give group GROUP a critical objective of OBJECTIVE"},
+	{"", skewClock},
+	{"watch group GROUP", "give group GROUP a critical objective of OBJECTIVE", "give group GROUP a strict objective of OBJECTIVE"},
 	{"", "stop group GROUP", "hang group GROUP", "subscribe group GROUP to TOPICS"},
 	{"wait 12m", "wait 40m"},
 	{"lose the state file"},

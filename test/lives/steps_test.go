@@ -26,6 +26,9 @@ var themes = [][]step{
 	denialSteps, networkSteps,
 }
 
+// skewClock applies to the messages that are written afterwards. A negative value lets the clock be behind.
+const skewClock = "let the clock of the producers of TOPIC be SKEW ahead"
+
 var topicSteps = []step{
 	{text: "create topic TOPIC with PARTITIONS partitions and REPLICAS replicas", do: onCluster((*life).createTopic)},
 	{text: "recreate topic TOPIC with PARTITIONS partitions and REPLICAS replicas", do: onTopic(func(l *life, t *topic, a arguments) {
@@ -47,6 +50,9 @@ var topicSteps = []step{
 	})},
 	{text: "set min.insync.replicas of TOPIC to REPLICAS", do: configure(func(t *topic, a arguments) { t.MinISR = a.count("REPLICAS") })},
 	{text: "write RATE messages a second to TOPIC", do: onTopic(func(_ *life, t *topic, a arguments) { t.Rate = a.number("RATE") })},
+	{text: skewClock, undo: "let the clock of the producers of TOPIC be 0s ahead", do: onTopic(func(_ *life, t *topic, a arguments) {
+		t.Skew = a.duration("SKEW")
+	})},
 	{
 		text: "begin a transaction on TOPIC",
 		undo: "abort the transaction on TOPIC",
@@ -130,6 +136,11 @@ var brokerSteps = []step{
 	{text: "let broker BROKER finish loading groups", do: onBroker(func(_ *life, b *broker) { b.KeepsLoading = false })},
 	{text: "elect the preferred leaders", do: onCluster(func(l *life, _ arguments) { l.electPreferred() })},
 	{text: "elect unclean leaders", do: onCluster(func(l *life, _ arguments) { l.electUnclean() })},
+}
+
+// logSteps are only for cases. They change a log without the election that would do so in Kafka.
+var logSteps = []step{
+	{text: "restore the old log of TOPIC", do: onTopic(func(_ *life, t *topic, _ arguments) { t.Partitions[0].RestoreLog() })},
 }
 
 var diskSteps = []step{
@@ -272,6 +283,9 @@ var settingSteps = []step{
 	{text: "exclude no group", do: reload(func(s *settings, _ arguments) { s.excludedGroup = nothing })},
 	{text: "make group GROUP quiet", do: reload(func(s *settings, a arguments) { s.quietGroup = a["GROUP"] })},
 	{text: "watch group GROUP", do: reload(func(s *settings, a arguments) { s.watchedGroup = a["GROUP"] })},
+	{text: "give group GROUP a strict objective of OBJECTIVE", do: reload(func(s *settings, a arguments) {
+		s.objective = objective{group: a["GROUP"], severity: "warning", maxLag: a.duration("OBJECTIVE"), isStrict: true}
+	})},
 	{text: "give group GROUP a SEVERITY objective of OBJECTIVE", do: reload(func(s *settings, a arguments) {
 		s.objective = objective{group: a["GROUP"], severity: a["SEVERITY"], maxLag: a.duration("OBJECTIVE")}
 	})},
@@ -415,6 +429,7 @@ func (l *life) electUnclean() {
 		written := time.Now().Add(-p.Age(end - simulation.LostMessages))
 		if l.ElectUnclean(p) {
 			l.truth.electedUnclean = time.Now()
+			l.truth.truncateLogEnds(p)
 			l.truth.truncations = append(l.truth.truncations, truncation{partition: p, start: p.End, end: end, written: written})
 		}
 	}

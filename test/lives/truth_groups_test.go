@@ -22,8 +22,11 @@ type groupTruth struct {
 	expected map[string]bool
 	// retiredFrom is a topic in which its lag must not alert; see oldGroups. Any step that changes the group clears it.
 	retiredFrom string
-	// wait is the age of its oldest unread message.
-	wait time.Duration
+	// positions contains one for each partition that it reads or has read.
+	positions map[*partition]*position
+	// wait is the age of its oldest unread message, and provenWait how much of that the responses prove.
+	wait       time.Duration
+	provenWait time.Duration
 	// outage is since when the script keeps its application from reading. It is zero while that runs, even as a job.
 	outage time.Time
 	// period is the longest one with which the script has run it as a job, and regularRuns counts its last runs that
@@ -33,8 +36,8 @@ type groupTruth struct {
 	// created is when Kafka last did not have the group, and used when it last had members in sight of evenkeel.
 	created time.Time
 	used    time.Time
-	// complete is since when evenkeel can see all of its Connect workers.
-	complete time.Time
+	// working is since when evenkeel can see a Connect worker.
+	working time.Time
 	// rebalanced is when its Connect workers were last rebalancing.
 	rebalanced time.Time
 	// lag is the number of unread messages, and caughtUp when that last fell.
@@ -47,7 +50,9 @@ type groupTruth struct {
 	firstLoss  time.Time
 	// unread contains the first offset of each partition that it has neither read nor lost.
 	unread map[*partition]int64
-	hidden time.Time
+	// hidden is when evenkeel last could not read all about it, and unlisted when it could not even read its offsets.
+	hidden   time.Time
+	unlisted time.Time
 	// reset is when somebody last reset its offsets.
 	reset time.Time
 	// isPastMissed is true if evenkeel has missed something that its twin saw. That matters until the group has recovered.
@@ -76,6 +81,7 @@ func (t *truth) observeGroup(g *group) {
 		t.observeWorkerLoop(g, known)
 		return
 	}
+	t.observePositions(g, known)
 	t.observeRetirement(g, known)
 	t.observeConsumption(g, known)
 	t.observeWaits(g, known)
@@ -94,15 +100,12 @@ func (t *truth) observeGroup(g *group) {
 func (t *truth) observeWorkers(g *group, known *groupTruth) {
 	missing := about("KafkaGroupMembersMissing", g.Name)
 	t.allow(g.Members < workers, missing)
-	known.complete = since(known.complete, g.Members == workers && !t.isHidden(g.Name))
-	// evenkeel only expects workers that it has seen for a whole status window.
-	if t.hasLastedAPoll(known.complete) && time.Since(t.stateLost) > statusPolls*t.settings.interval {
+	known.working = since(known.working, g.Members > 0 && !t.isHidden(g.Name))
+	if t.hasLastedAPoll(known.working) {
 		known.used = time.Now()
 	}
-	if g.Members < workers && !known.used.IsZero() {
-		f := t.demandAfter(statusTime, "workers are missing", 5*time.Minute, missing)
-		// The time for the status starts again when the group can be read again.
-		f.isHidden = t.isObstructed() || t.isWarmingUp(g.Name) || time.Since(known.hidden) < statusTime
+	if g.Members == 0 && !known.used.IsZero() {
+		t.demandAfter(statusTime, "workers are missing", 5*time.Minute, missing)
 	}
 }
 
@@ -139,22 +142,13 @@ func (t *truth) observeGroupAccess(g *group, known *groupTruth) {
 	stored := t.OffsetsPartition(g.Name)
 	if t.Denies("group", g.Name) || !t.HasCoordinator(g) || !t.isReadable(stored, simulation.ListGroups, simulation.DescribeGroups, simulation.OffsetFetch) {
 		known.hidden = time.Now()
+		known.unlisted = time.Now()
 	}
-	for p, offset := range t.positions(g) {
+	for p := range t.nextOffsets(g) {
 		if !t.isReadable(p, simulation.ListOffsets) {
 			known.hidden = time.Now()
 		}
-		// Timestamps are only requested for topics whose settings rule out tiered storage.
-		lacksTimestamps := !t.isReadable(p, simulation.ListTimestamps) || t.fails(nil, simulation.DescribeConfigs)
-		if lacksTimestamps && t.Identity.Timestamps && !t.hasSeenWrite(p, offset) {
-			known.hidden = time.Now()
-		}
 	}
-}
-
-// hasSeenWrite reports whether evenkeel has been running since a message was written.
-func (t *truth) hasSeenWrite(p *partition, offset int64) bool {
-	return p.Age(offset) <= time.Since(t.restarted)
 }
 
 func (t *truth) observeMissedPast(g *group, known *groupTruth) {
@@ -167,7 +161,7 @@ func (t *truth) observeMissedPast(g *group, known *groupTruth) {
 
 // hasRecovered reports whether a group has its members, and has been seen to read all its topics to their end.
 func (t *truth) hasRecovered(g *group, known *groupTruth) bool {
-	for p, offset := range t.positions(g) {
+	for p, offset := range t.nextOffsets(g) {
 		if offset != p.End || time.Since(known.consuming[p.Topic.Name]) < slack {
 			return false
 		}
@@ -199,21 +193,6 @@ func (t *truth) isHidden(subject string) bool {
 	return t.isObstructed() || time.Since(hidden) <= slack
 }
 
-// warmUp returns how long evenkeel needs after its start to judge a subject. Without timestamps in the logs, it can
-// only count how long it has seen a message wait.
-func (t *truth) warmUp(subject string) time.Duration {
-	switch {
-	case t.groups[subject] == nil:
-		return 0
-	case t.Identity.Timestamps || subject == workerGroup:
-		return statusTime
-	default:
-		return statusTime + t.settings.maxLag(subject)
-	}
-}
-
-func (t *truth) isWarmingUp(subject string) bool { return time.Since(t.restarted) < t.warmUp(subject) }
-
 // committed returns the partitions in which a group has offsets, unless their topic is excluded.
 func (t *truth) committed(g *group) map[*simulation.Partition]int64 {
 	all := map[*simulation.Partition]int64{}
@@ -227,8 +206,8 @@ func (t *truth) committed(g *group) map[*simulation.Partition]int64 {
 	return all
 }
 
-// observeConsumption updates the topics that evenkeel has seen the group consume. For a critical or watched group, all
-// topics with offsets count, so it must alert again after the loss of the state file.
+// observeConsumption updates the topics that evenkeel has seen the group consume. For a critical, strict or watched
+// group, all topics with offsets count, so it must alert again after the loss of the state file.
 func (t *truth) observeConsumption(g *group, known *groupTruth) {
 	// Old releases do not list a group without members, so it looks new when evenkeel first finds it.
 	isFound := t.Identity.EmptyGroups || g.Members > 0 || g.Name == t.settings.watchedGroup
@@ -260,6 +239,7 @@ func (t *truth) observeConsumption(g *group, known *groupTruth) {
 func (t *truth) observeWaits(g *group, known *groupTruth) {
 	var wait time.Duration
 	var lag int64
+	known.provenWait = 0
 	for p, offset := range t.committed(g) {
 		if p.Topic.Name == known.retiredFrom {
 			continue
@@ -270,6 +250,7 @@ func (t *truth) observeWaits(g *group, known *groupTruth) {
 		if known.expected[p.Topic.Name] && !p.IsAborted(offset) {
 			wait = max(wait, p.Age(offset))
 			lag += p.End - offset
+			known.provenWait = max(known.provenWait, known.positions[p].provenAge(0))
 		}
 	}
 	t.observeSchedule(g, known, wait)
@@ -287,7 +268,7 @@ const learningRuns = 4
 func (t *truth) observeSchedule(g *group, known *groupTruth, wait time.Duration) {
 	known.outage = since(known.outage, g.Speed == 0)
 	known.period = max(known.period, g.Period)
-	isDisturbed := t.isHidden(g.Name) || t.isWarmingUp(g.Name) || time.Since(known.lost) < g.Period
+	isDisturbed := t.isHidden(g.Name) || t.lacksAge(g.Name) || time.Since(known.lost) < g.Period
 	hasRun := wait == 0 && known.wait >= g.Period-time.Minute
 	switch {
 	case g.Period <= t.settings.maxLag(g.Name), isDisturbed, wait > g.Period:
@@ -300,26 +281,29 @@ func (t *truth) observeSchedule(g *group, known *groupTruth, wait time.Duration)
 }
 
 // excusedWait returns how long messages may wait for a group because the script has scheduled it. Earlier outages
-// excuse nothing, and neither does a schedule if the objective is critical.
+// excuse nothing, and neither does a schedule if the objective is critical or strict.
 func (t *truth) excusedWait(g *group, known *groupTruth) time.Duration {
-	if t.settings.isCritical(g.Name) {
+	if t.settings.ignoresSchedule(g.Name) {
 		return 0
 	}
 	return known.period * 3 / 2
 }
 
-// isRecoveryUnknown reports whether an alert is on an application that is still out, and has no lag to judge it by. The
-// lag of a partition without a commit is unknown, and a problem that cannot be checked stays.
+// isRecoveryUnknown reports whether the responses cannot prove that the group of an alert is on time. A problem that
+// cannot be checked stays.
 func (t *truth) isRecoveryUnknown(alert string) bool {
-	g := t.Groups[subjectOf(alert)]
-	if alertName(alert) != "KafkaConsumerGroupLagging" || t.groups[g.Name].outage.IsZero() {
-		return false
-	}
-	return len(t.positions(g)) > len(t.committed(g))
+	name := subjectOf(alert)
+	return t.anyPosition(name, func(pos *position) bool {
+		// The lag of a partition without a commit is unknown while the application is still out.
+		if !pos.hasCommit {
+			return alertName(alert) == "KafkaConsumerGroupLagging" && !t.groups[name].outage.IsZero()
+		}
+		return pos.mayBeOlderThan(t.settings.maxLag(name))
+	})
 }
 
-// positions returns the committed offsets of a group, and the start of the other logs of its topics.
-func (t *truth) positions(g *group) map[*simulation.Partition]int64 {
+// nextOffsets returns the committed offsets of a group, and the start of the other logs of its topics.
+func (t *truth) nextOffsets(g *group) map[*simulation.Partition]int64 {
 	all := t.committed(g)
 	for p := range t.Partitions() {
 		_, hasCommit := all[p]
@@ -335,13 +319,13 @@ func (t *truth) positions(g *group) map[*simulation.Partition]int64 {
 // allowGroupAlerts notes the causes in all partitions that a group reads or has read.
 func (t *truth) allowGroupAlerts(g *group, known *groupTruth) {
 	lagging := about("KafkaConsumerGroupLagging", g.Name)
-	isLearned := known.regularRuns >= learningRuns && !t.settings.isCritical(g.Name)
+	isLearned := known.regularRuns >= learningRuns && !t.settings.ignoresSchedule(g.Name)
 	isLate := false
-	for p, offset := range t.positions(g) {
+	for p, offset := range t.nextOffsets(g) {
 		if p.Topic.Name == known.retiredFrom {
 			continue
 		}
-		wait := p.Age(offset)
+		wait := max(p.Age(offset), known.positions[p].apparentWait())
 		if p.IsAborted(offset) && g.Speed > 0 && slices.Contains(g.Topics, p.Topic.Name) {
 			continue
 		}
@@ -364,14 +348,29 @@ func (t *truth) allowGroupAlerts(g *group, known *groupTruth) {
 	t.allow(isStillLate || time.Since(known.lost) < lossPeriod, about(lostMessages, g.Name))
 }
 
-// demandGroupAlerts adds a fault if messages wait that the group is expected to read, and it does not catch up.
+// demandGroupAlerts adds a fault if the responses prove that messages wait which the group is expected to read, and it
+// does not catch up.
 func (t *truth) demandGroupAlerts(g *group, known *groupTruth) {
 	limit := max(t.settings.maxLag(g.Name), t.excusedWait(g, known))
-	if known.wait <= limit || time.Since(known.caughtUp) <= slack {
-		return
+	if known.provenWait > limit && time.Since(known.caughtUp) > slack {
+		t.demandAfter(statusTime, waitingFault(g), 5*time.Minute, groupAlerts(g.Name)...)
 	}
-	f := t.demandAfter(t.warmUp(g.Name), waitingFault(g), 5*time.Minute, groupAlerts(g.Name)...)
-	f.needsAges = true
+	if t.settings.isStrict(g.Name) && t.anyPosition(g.Name, func(pos *position) bool { return t.isBehind(g, pos) }) {
+		f := t.demandAfter(statusTime, "a strict objective is missed by group "+g.Name, 5*time.Minute, groupAlerts(g.Name)...)
+		f.isHidden = t.isObstructed() || time.Since(known.unlisted) <= slack
+	}
+}
+
+// isBehind reports whether the responses prove that a group misses its objective in a partition, whatever the others show.
+func (t *truth) isBehind(g *group, pos *position) bool {
+	p := pos.partition
+	isAssigned := g.Members > 0 && !g.IsRebalancing && slices.Contains(g.Topics, p.Topic.Name)
+	counts := isAssigned
+	if pos.hasCommit {
+		counts = t.groups[g.Name].expected[p.Topic.Name]
+	}
+	isVisible := t.isReadable(p, simulation.ListOffsets) && !p.IsAborted(pos.offset)
+	return counts && isVisible && pos.provenAge(0) > t.settings.maxLag(g.Name)
 }
 
 func waitingFault(g *group) string { return "messages wait for group " + g.Name }

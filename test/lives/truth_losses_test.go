@@ -16,9 +16,9 @@ const (
 
 // observeLosses notes that retention deletes unread messages while evenkeel watches.
 func (t *truth) observeLosses(g *group, known *groupTruth) {
-	isWatched := !t.isHidden(g.Name) && time.Since(t.restarted) > slack && time.Since(known.reset) > slack
+	isWatched := !t.isHidden(g.Name) && time.Since(known.reset) > slack
 	waiting := t.before[waitingFault(g)]
-	isKnownLate := waiting != nil && waiting.visible > t.warmUp(g.Name) && !t.fails(nil, simulation.DescribeConfigs)
+	isKnownLate := waiting != nil && waiting.visible > statusTime
 	before := known.unread
 	known.unread = map[*partition]int64{}
 	for p, offset := range t.committed(g) {
@@ -57,12 +57,12 @@ func (t *truth) demandLossAlerts(g *group, known *groupTruth) {
 // mustForeseeLoss reports whether a group reads nothing, and its unread messages have used up half of the topic's
 // retention, by time or by size.
 func (t *truth) mustForeseeLoss(g *group, known *groupTruth) bool {
-	if known.outage.IsZero() || known.wait <= t.excusedWait(g, known) || t.fails(nil, simulation.DescribeConfigs) {
+	if known.outage.IsZero() || known.provenWait <= t.excusedWait(g, known) || t.fails(nil, simulation.DescribeConfigs) {
 		return false
 	}
 	// A forecast needs the speed of the group in the last polls. A poll may miss it while a coordinator or leader moves.
 	moved := t.OffsetsPartition(g.Name).LeaderSince()
-	for _, disturbed := range []time.Time{known.outage, known.reset, known.hidden, t.obstructed, t.restarted, t.reconfigured, moved} {
+	for _, disturbed := range []time.Time{known.outage, known.reset, known.hidden, t.obstructed, t.reconfigured, moved} {
 		if time.Since(disturbed) <= statusTime {
 			return false
 		}
@@ -71,10 +71,10 @@ func (t *truth) mustForeseeLoss(g *group, known *groupTruth) bool {
 		if time.Since(p.LeaderSince()) <= statusTime {
 			continue
 		}
-		isAgeKnown := t.Identity.Timestamps || t.hasSeenWrite(p, offset)
+		proven := known.positions[p].provenAge(statusTime)
 		// Ages are accurate to a tenth, or to two polls.
-		age := min(p.Age(offset)*9/10, p.Age(offset)-2*time.Minute)
-		if !known.expected[p.Topic.Name] || !isAgeKnown || p.IsAborted(offset) {
+		age := min(proven*9/10, proven-2*time.Minute)
+		if !known.expected[p.Topic.Name] || p.IsAborted(offset) {
 			continue
 		}
 		if age > maxAge(p)/2 {
@@ -98,13 +98,10 @@ func usedSize(p *partition, offset int64) float64 {
 	return float64((p.End-max(offset, p.Start))*simulation.MessageSize) / float64(p.Topic.RetentionBytes)
 }
 
-// observeSizes notes when the size of a log cannot be read. The size of a message needs those of all replicas.
+// observeSizes notes when a leader does not report the size of its log.
 func (t *truth) observeSizes() {
-	lacksBroker := slices.ContainsFunc(t.Brokers, func(b *broker) bool {
-		hasFailedDisk := slices.ContainsFunc(b.Disks, func(d *disk) bool { return d.HasFailed })
-		return t.hasReplicas(b) && (hasFailedDisk || !b.IsReachable())
-	})
-	if lacksBroker || !t.Identity.LogDirs || t.fails(nil, simulation.DescribeLogDirs) {
+	lacksSize := func(p *partition) bool { return !t.isReadable(p, simulation.DescribeLogDirs) }
+	if !t.Identity.LogDirs || slices.ContainsFunc(slices.Collect(t.Partitions()), lacksSize) {
 		t.sizesHidden = time.Now()
 	}
 }

@@ -72,8 +72,6 @@ type fault struct {
 	firesWithin time.Duration
 	// isHidden is true if another fault keeps evenkeel from seeing this one.
 	isHidden bool
-	// needsAges is true if evenkeel must know the age of messages, which takes some polls after its start.
-	needsAges bool
 
 	// visible is for how long evenkeel could see the fault.
 	visible time.Duration
@@ -167,10 +165,11 @@ func (t *truth) forgetObservations() {
 		clear(known.consuming)
 		clear(known.consumed)
 		clear(known.seenLosses)
+		clear(known.positions)
 		known.period = t.Groups[name].Period
 		known.regularRuns = 0
 		known.used = time.Time{}
-		known.complete = time.Time{}
+		known.working = time.Time{}
 	}
 }
 

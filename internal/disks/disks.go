@@ -1,0 +1,303 @@
+// Package disks predicts when the disks of brokers will be full.
+package disks
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+)
+
+// Forecaster predicts when the disks of brokers will be full.
+//
+// Retention makes logs grow and shrink for ever, and many disks are always nearly full. So the forecast looks at each
+// large topic; see forecast. Its backstop looks at nothing but the free space; see fullSoon.
+type Forecaster struct {
+	saved Saved
+	// known contains what the last reading of each broker knew besides the sizes. It is not saved.
+	known map[int32]map[contentKey]knownContent
+}
+
+// contentKey identifies a topic or the like on one of the disks of a broker.
+type contentKey struct{ path, name string }
+
+type knownContent struct {
+	log     TopicLog
+	batches batches
+}
+
+// Saved are the sizes of the large topics on each disk, by broker, path of its first log directory, and topic.
+// It also has the sizes of cluster.SmallTopics, cluster.OtherFiles and usedSpace.
+type Saved map[int32]map[string]map[string]logSizes
+
+const (
+	day = 24 * time.Hour
+	// minShare is the share of the logs on a disk from which on a topic is large.
+	minShare = 0.01
+	// usedSpace stands for everything on a disk. No topic can have this name.
+	usedSpace = "(used)"
+	// onlyLogs marks a disk whose usedSpace lacks other files, because the broker does not report its free space.
+	onlyLogs = "(only logs)"
+	// sharedWith, followed by a path, is another log directory that seems to be on the disk.
+	sharedWith = "(shared)"
+	// copyOf, followed by a topic, marks that a new replica of the topic was being copied at the last reading.
+	copyOf = "(copy)"
+)
+
+// NewForecaster returns a Forecaster with the sizes of an earlier process, which may be nil.
+func NewForecaster(saved Saved) *Forecaster {
+	d := &Forecaster{saved: Saved{}, known: map[int32]map[contentKey]knownContent{}}
+	maps.Copy(d.saved, saved)
+	return d
+}
+
+// Saved returns the sizes. They are immutable.
+func (d *Forecaster) Saved() Saved { return maps.Clone(d.saved) }
+
+// Observe adds the sizes that were read from a broker, and predicts when its log directories will be full.
+func (d *Forecaster) Observe(broker int32, dirs []cluster.LogDir, now time.Time, log func(topic string) TopicLog) {
+	saved := map[string]map[string]logSizes{}
+	known := map[contentKey]knownContent{}
+	for _, disk := range cluster.Disks(dirs) {
+		r := diskReading{
+			disk:        &disk.LogDir,
+			now:         now,
+			before:      d.saved[broker][disk.Path],
+			sizes:       map[string]logSizes{},
+			knownBefore: d.known[broker],
+			known:       known,
+		}
+		// An upgrade has shown that several directories share the disk. The sizes before are those of only one.
+		if len(disk.Paths) > 1 && !disk.IsEstimated && len(r.before[onlyLogs]) > 0 {
+			r.before = nil
+		}
+		r.addDirectories(dirs, disk.Paths[1:])
+		r.addTopics(log)
+		r.addSpace()
+		saved[disk.Path] = r.sizes
+		slices.SortFunc(disk.Growing, func(a, b cluster.GrowingTopic) int {
+			return cmp.Or(cmp.Compare(b.Rate, a.Rate), cmp.Compare(a.Topic, b.Topic))
+		})
+		for i := range dirs {
+			if slices.Contains(disk.Paths, dirs[i].Path) {
+				dirs[i].Growing = disk.Growing
+				dirs[i].Full = disk.Full
+				dirs[i].LeastUsable = disk.LeastUsable
+			}
+		}
+	}
+	d.saved[broker] = saved
+	d.known[broker] = known
+}
+
+// Forget removes the sizes of the brokers that a snapshot lacks, or that were removed from the cluster.
+func (d *Forecaster) Forget(s *cluster.Snapshot) {
+	// A poll that could not list the brokers is no evidence that they were removed.
+	if len(s.Brokers) == 0 {
+		return
+	}
+	for id := range d.saved {
+		if b := s.Broker(id); b == nil || s.IsDecommissioned(b) {
+			delete(d.saved, id)
+			delete(d.known, id)
+		}
+	}
+}
+
+// diskReading adds one reading of a disk to the sizes before, and predicts when the disk will be full.
+type diskReading struct {
+	disk *cluster.LogDir
+	now  time.Time
+
+	before      map[string]logSizes
+	sizes       map[string]logSizes
+	knownBefore map[contentKey]knownContent
+	known       map[contentKey]knownContent
+	// missing is how much the broker has yet to copy from others.
+	missing int64
+	// joined contains when each further directory began to share the disk. Its logs then made the sizes jump.
+	joined []time.Time
+}
+
+// addDirectories marks the directories that share the disk. If one turns out to be on another disk, it forgets the
+// sizes of other files, because its logs were subtracted from them.
+func (r *diskReading) addDirectories(all []cluster.LogDir, sharing []string) {
+	for _, dir := range all {
+		if slices.Contains(sharing, dir.Path) {
+			first := r.before[sharedWith+dir.Path].with(r.now, dir.Size())[0]
+			r.sizes[sharedWith+dir.Path] = logSizes{first}
+			r.joined = append(r.joined, first.at)
+		} else if len(r.before[sharedWith+dir.Path]) > 0 {
+			r.before = maps.Clone(r.before)
+			delete(r.before, cluster.OtherFiles)
+		}
+	}
+}
+
+// addTopics adds each large topic, and the small ones together.
+func (r *diskReading) addTopics(log func(topic string) TopicLog) {
+	small := TopicLog{Whole: true}
+	smallBytes := int64(0)
+	minSize := max(int64(minShare*float64(r.disk.Size())), 1)
+	for topic, logs := range r.disk.Logs {
+		l := log(topic).or(r.knownBefore[r.key(topic)].log)
+		r.missing += l.missing(logs)
+		if logs.Bytes >= minSize || r.wasLarge(topic, minSize) {
+			r.addLargeTopic(topic, l, minSize)
+			continue
+		}
+		smallBytes += logs.Bytes
+		if logs.Bytes == 0 {
+			continue
+		}
+		small.Whole = small.Whole && l.keepsAll()
+		if kept := l.Settings.OnDisk().Time; kept > small.Settings.RetentionTime {
+			small.Settings = cluster.TopicSettings{CleanupPolicy: "delete", RetentionTime: kept}
+		}
+	}
+	if smallBytes > 0 {
+		r.add(cluster.SmallTopics, r.before[cluster.SmallTopics], cluster.TopicLogs{Bytes: smallBytes}, small)
+	}
+}
+
+// wasLarge reports whether a topic was large in the last week, such as one that is loaded each Sunday.
+func (r *diskReading) wasLarge(topic string, minSize int64) bool {
+	if len(r.before[topic]) == 0 {
+		return false
+	}
+	week, _ := r.before[topic].largest(0, 9*day)
+	return week.bytes >= minSize
+}
+
+func (r *diskReading) addLargeTopic(topic string, l TopicLog, minSize int64) {
+	logs := r.disk.Logs[topic]
+	before := r.before[topic]
+	if used := r.before[usedSpace]; len(before) == 0 && len(used) > 0 {
+		// The topic was small or absent at the last reading.
+		before = flatSizes(used.last().at, minSize)
+	}
+	keptBefore := r.knownBefore[r.key(topic)].log.Settings.OnDisk().Time
+	isRaised := keptBefore > 0 && l.Settings.OnDisk().Time > keptBefore
+	if isRaised && !l.keepsAll() && before.hasRisen(day) {
+		// Nothing is deleted until the oldest message reaches the new retention, as in a new topic of that age.
+		before = grownSizes(r.now, logs.Bytes, keptBefore)
+	}
+	if len(r.before[copyOf+topic]) > 0 && !l.IsAdded {
+		// The copy may have become larger than expected.
+		before = flatSizes(before.last().at, logs.Bytes)
+	}
+	if !l.IsAdded || r.fillsDisk(before, logs, l) {
+		r.add(topic, before, logs, l)
+		return
+	}
+	r.known[r.key(topic)] = knownContent{log: l}
+	r.sizes[copyOf+topic] = logSizes{{r.now, logs.Bytes}}
+	// A copy ends at a known size. Afterwards, it must not look like a growth of the topic.
+	sizes := before.with(r.now, logs.Bytes).recent(time.Hour, 1)
+	r.sizes[topic] = append(flatSizes(sizes[0].at.Add(-time.Hour), logs.Bytes+l.missing(logs)), sizes...)
+	if rate := sizes.writePace(); rate > 0 {
+		lasts := timeToGrow(l.missing(logs), rate)
+		r.disk.Growing = append(r.disk.Growing, cluster.GrowingTopic{Topic: topic, Rate: rate, Until: r.now.Add(lasts), IsCopied: true})
+	}
+}
+
+// fillsDisk reports whether a topic was expected to fill the disk at the last reading.
+func (r *diskReading) fillsDisk(before logSizes, logs cluster.TopicLogs, l TopicLog) bool {
+	if len(before) == 0 || r.disk.Total == 0 {
+		return false
+	}
+	rate, lasts := before.forecast(l, logs.Replicas, false)
+	return rate*lasts.Seconds() > float64(r.disk.Usable)
+}
+
+func (r *diskReading) key(name string) contentKey { return contentKey{r.disk.Path, name} }
+
+func (r *diskReading) add(name string, before logSizes, logs cluster.TopicLogs, l TopicLog) {
+	sizes := before.with(r.now, logs.Bytes)
+	batches := r.knownBefore[r.key(name)].batches
+	if next := batches.with(sizes); !slices.ContainsFunc(r.joined, next.last.Equal) {
+		batches = next
+	}
+	r.sizes[name] = sizes
+	r.known[r.key(name)] = knownContent{l, batches}
+	rate, lasts := sizes.forecast(l, logs.Replicas, batches.goOn(r.now))
+	if lasts > 0 {
+		r.disk.Growing = append(r.disk.Growing, cluster.GrowingTopic{Topic: name, Rate: rate, Until: r.now.Add(lasts)})
+	}
+}
+
+// addSpace adds what is on the disk besides the topics, and predicts when it will be full.
+func (r *diskReading) addSpace() {
+	disk := r.disk
+	used := r.before[usedSpace]
+	switch {
+	case disk.Total == 0, disk.IsEstimated:
+		r.sizes[onlyLogs] = logSizes{{r.now, disk.Size()}}
+	case len(r.before[onlyLogs]) > 0:
+		// The broker was upgraded. The other files have always been there.
+		used = nil
+	}
+	if disk.Total == 0 {
+		r.sizes[usedSpace] = logSizes{{r.now, disk.Size()}}
+		return
+	}
+	if other := disk.OtherFiles(); other > 0 {
+		r.add(cluster.OtherFiles, r.before[cluster.OtherFiles], cluster.TopicLogs{Bytes: other}, TopicLog{})
+	}
+	used = used.with(r.now, disk.Total-disk.Usable).recent(day, 2)
+	r.sizes[usedSpace] = used
+	peak, _ := used.largest(0, day)
+	disk.LeastUsable = disk.Total - peak.bytes
+	disk.Full = fullByGrowth(disk, r.now)
+	soon := fullSoon(used, disk.Usable, r.missing)
+	if soon.IsZero() {
+		return
+	}
+	if disk.Full.IsZero() || soon.Before(disk.Full) {
+		disk.Full = soon
+	}
+}
+
+// fullSoon returns when a disk will be full, if it has lost a fifth of its free space within a quarter of an hour, and
+// the last reading leaves less than an hour, too. Otherwise it returns zero. Missing is what the broker has yet to copy.
+func fullSoon(used logSizes, free, missing int64) time.Time {
+	used = used.recent(16*time.Minute, 2)
+	if len(used) < 2 {
+		return time.Time{}
+	}
+	last := used.last()
+	lowest := slices.MinFunc(used, func(a, b logSize) int { return cmp.Compare(a.bytes, b.bytes) })
+	previous := used[len(used)-2]
+	// A new broker fills much of its disk in minutes, and then stops.
+	if missing > (last.bytes-previous.bytes)/20 && missing < free {
+		return time.Time{}
+	}
+	rate := pace(previous, last)
+	if rate <= 0 || last.bytes-lowest.bytes < free/4 || timeToGrow(free, rate) > time.Hour {
+		return time.Time{}
+	}
+	return last.at.Add(timeToGrow(free, rate))
+}
+
+// fullByGrowth returns when what grows on a disk will have filled it, or zero.
+func fullByGrowth(disk *cluster.LogDir, now time.Time) time.Time {
+	growing := slices.SortedFunc(slices.Values(disk.Growing), func(a, b cluster.GrowingTopic) int { return a.Until.Compare(b.Until) })
+	rate := 0.0
+	for _, g := range growing {
+		rate += g.Rate
+	}
+	free := float64(disk.Usable)
+	at := now
+	for _, g := range growing {
+		grows := rate * g.Until.Sub(at).Seconds()
+		if grows > free {
+			return at.Add(timeToGrow(int64(free), rate))
+		}
+		free -= grows
+		rate -= g.Rate
+		at = g.Until
+	}
+	return time.Time{}
+}

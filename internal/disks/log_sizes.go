@@ -1,0 +1,163 @@
+package disks
+
+import (
+	"cmp"
+	"encoding/json"
+	"slices"
+	"time"
+)
+
+// logSizes are sizes of something on a disk, the oldest first: all of the last hour, the largest ones of every
+// three hours of the last day, and the largest ones of the days before.
+type logSizes []logSize
+
+type logSize struct {
+	at    time.Time
+	bytes int64
+}
+
+// maxSizeAge is how long sizes are remembered: longer than most topics are retained.
+const maxSizeAge = 35 * day
+
+// flatSizes returns the sizes of something that has not changed for days.
+func flatSizes(until time.Time, bytes int64) logSizes {
+	return logSizes{{until.Add(-2 * day), bytes}, {until.Add(-day), bytes}, {until, bytes}}
+}
+
+// with returns the sizes with a new one. The old ones do not change.
+func (s logSizes) with(now time.Time, bytes int64) (kept logSizes) {
+	for _, next := range append(slices.Clip(s), logSize{now, bytes}) {
+		step := time.Duration(1)
+		switch age := now.Sub(next.at); {
+		case age > maxSizeAge, age < 0:
+			continue
+		case age > day:
+			step = day
+		case age > time.Hour:
+			step = 3 * time.Hour
+		}
+		// The first size stays, because it shows from where a new topic has grown.
+		n := len(kept)
+		if n <= 1 || !kept[n-1].at.Truncate(step).Equal(next.at.Truncate(step)) {
+			kept = append(kept, next)
+		} else if next.bytes > kept[n-1].bytes {
+			kept[n-1] = next
+		}
+	}
+	return kept
+}
+
+// MarshalJSON writes pairs of a Unix time and a size.
+func (s logSizes) MarshalJSON() ([]byte, error) {
+	pairs := make([][2]int64, 0, len(s))
+	for _, size := range s {
+		pairs = append(pairs, [2]int64{size.at.Unix(), size.bytes})
+	}
+	return json.Marshal(pairs)
+}
+
+// UnmarshalJSON reads them.
+func (s *logSizes) UnmarshalJSON(data []byte) error {
+	var pairs [][2]int64
+	if err := json.Unmarshal(data, &pairs); err != nil {
+		return err
+	}
+	for _, pair := range pairs {
+		*s = append(*s, logSize{time.Unix(pair[0], 0), pair[1]})
+	}
+	return nil
+}
+
+func (s logSizes) last() logSize { return s[len(s)-1] }
+
+// since returns the sizes from a time on.
+func (s logSizes) since(at time.Time) logSizes {
+	i, _ := slices.BinarySearchFunc(s, at, func(size logSize, at time.Time) int { return size.at.Compare(at) })
+	return s[i:]
+}
+
+// recent returns the sizes of the last period, and at least the last n.
+func (s logSizes) recent(period time.Duration, n int) logSizes {
+	n = max(n, len(s.since(s.last().at.Add(-period))))
+	return s[max(len(s)-n, 0):]
+}
+
+// largest returns the largest size of a period, whose limits are ages. If the period has none, it returns the last
+// one before.
+func (s logSizes) largest(from, to time.Duration) (largest logSize, known bool) {
+	now := s.last().at
+	for _, size := range slices.Backward(s) {
+		age := now.Sub(size.at)
+		if age >= to && known {
+			break
+		}
+		if age < from {
+			continue
+		}
+		if !known || size.bytes > largest.bytes {
+			largest = size
+			known = true
+		}
+	}
+	return largest, known
+}
+
+// pace returns the growth between two sizes in bytes per second.
+func pace(from, to logSize) float64 {
+	if !to.at.After(from.at) {
+		return 0
+	}
+	return float64(to.bytes-from.bytes) / to.at.Sub(from.at).Seconds()
+}
+
+// dailyPace returns the growth between the largest sizes of two days, at whatever hours they were.
+func dailyPace(from, to logSize) float64 {
+	return float64(to.bytes-from.bytes) / max(to.at.Sub(from.at), day).Seconds()
+}
+
+// writePace returns how fast the size has risen in the last half hour. It leaves out deletions and the largest step,
+// so that a single jump is no growth.
+func (s logSizes) writePace() float64 {
+	s = s.recent(30*time.Minute, 3)
+	if len(s) < 3 {
+		return 0
+	}
+	var rise, largest int64
+	var largestTook time.Duration
+	for i := 1; i < len(s); i++ {
+		step := max(s[i].bytes-s[i-1].bytes, 0)
+		rise += step
+		if step > largest {
+			largest = step
+			largestTook = s[i].at.Sub(s[i-1].at)
+		}
+	}
+	return pace(logSize{at: s[0].at.Add(largestTook)}, logSize{s.last().at, rise - largest})
+}
+
+// hasRisen reports whether the size has risen at some time of the last period.
+func (s logSizes) hasRisen(period time.Duration) bool {
+	return len(s) > 0 && !slices.IsSortedFunc(s.recent(period, 2), func(a, b logSize) int { return cmp.Compare(b.bytes, a.bytes) })
+}
+
+// batches are the last two times that a size jumped between two readings, and stood still before and after.
+type batches struct{ before, last time.Time }
+
+// with returns the batches after a new size.
+func (b batches) with(s logSizes) batches {
+	if len(s) < 4 {
+		return b
+	}
+	s = s[len(s)-4:]
+	around := max(s[1].bytes-s[0].bytes, s[3].bytes-s[2].bytes, s[3].bytes/2000)
+	if s[2].bytes-s[1].bytes <= 10*around {
+		return b
+	}
+	return batches{b.last, s[2].at}
+}
+
+// goOn reports whether another batch is expected: two came within a day, and the next one is not overdue.
+func (b batches) goOn(now time.Time) bool {
+	pause := b.last.Sub(b.before)
+	return !b.before.IsZero() && pause < day && now.Sub(b.last) < pause*3/2
+}

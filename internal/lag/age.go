@@ -1,0 +1,247 @@
+package lag
+
+import (
+	"math"
+	"slices"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+)
+
+// unbounded is the upper bound for an age about which nothing is known.
+const unbounded = time.Duration(math.MaxInt64)
+
+// age is what is known about the age of the oldest unread message of a partition, or of a whole group.
+type age struct {
+	least, most time.Duration
+	// estimate is for the metrics. It is only known if the timeline is precise.
+	estimate cluster.Age
+	// hint is a lower bound that relies on the producers' timestamps. It only helps to find retired groups.
+	hint time.Duration
+	// mayBeInvisible is true if records wait that consumers may skip, such as transaction markers.
+	mayBeInvisible bool
+}
+
+func (a age) isPrecise() bool { return a.most-a.least <= a.most/10 }
+
+func (a *age) add(other age) {
+	a.least = max(a.least, other.least)
+	a.most = max(a.most, other.most)
+	a.hint = max(a.hint, other.hint)
+	a.mayBeInvisible = a.mayBeInvisible || other.mayBeInvisible
+}
+
+// waiting says that a group has had work at a committed offset since a time in milliseconds, unless that is 0.
+type waiting struct{ offset, since int64 }
+
+// Witness is the waiting of the partition that has waited longest in a topic, so that it survives a restart.
+type Witness struct {
+	// Topic is the identity of the topic.
+	Topic     string    `json:"topic"`
+	Partition int32     `json:"partition"`
+	Offset    int64     `json:"offset"`
+	Since     time.Time `json:"since"`
+	// At is when evenkeel first saw the group at the offset.
+	At time.Time `json:"at"`
+}
+
+// measureAge sets the age of each partition and of the group, and the lag in seconds.
+func (g *group) measureAge() {
+	counted := 0
+	hasUncommitted := false
+	isEstimated := true
+	var estimate, uncommitted time.Duration
+	for i := range g.topics {
+		t := &g.topics[i]
+		g.measureTopic(t)
+		if t.isLeftover {
+			continue
+		}
+		for j := range t.partitions {
+			a := t.partitions[j].age
+			g.age.add(a)
+			estimate = max(estimate, a.estimate.Duration())
+			isEstimated = isEstimated && a.estimate.Known()
+		}
+		if t.Unreadable {
+			g.age.most = unbounded
+		}
+		counted += len(t.partitions)
+		hasUncommitted = hasUncommitted || len(t.offsets.Uncommitted)+len(g.memory.Arrived[t.Name]) > 0
+		if t.expectsCommits {
+			uncommitted = max(uncommitted, g.longestUncommitted(t))
+		}
+	}
+	g.age.add(age{least: uncommitted, most: uncommitted})
+	// Older messages than the estimate may wait in a partition without a commit.
+	mayBeOlder := hasUncommitted && estimate <= uncommitted
+	if counted > 0 && isEstimated && !mayBeOlder {
+		g.LagTime = cluster.AgeOf(estimate)
+	}
+	hasNoPartitions := counted == 0 && !hasUncommitted
+	if g.OffsetsUnknown || hasNoPartitions || g.mayHideMessages() {
+		g.age.most = unbounded
+	}
+}
+
+// mayHideMessages reports whether what looks like transaction markers may be the messages that made the group lag.
+func (g *group) mayHideMessages() bool {
+	m := g.memory
+	// The transaction for which the members waited has ended, and they skip it if it was aborted.
+	wasBlocked := m.LastCause.Status == cluster.StatusBlocked && g.members > 0
+	return g.age.mayBeInvisible && !wasBlocked && m.LateSince.After(m.CommitsChanged)
+}
+
+// measureTopic sets the age of each partition, and chooses the witness. That stays while its partition cannot be read.
+func (g *group) measureTopic(t *topic) {
+	saved := t.logs.Witness
+	if !t.HasIdentity(saved.Topic) {
+		saved = Witness{}
+	}
+	var longest Witness
+	if t.Unreadable || g.OffsetsUnknown {
+		longest = saved
+	}
+	for i := range t.partitions {
+		p := &t.partitions[i]
+		wasWitness := p.ID == saved.Partition && !saved.Since.IsZero()
+		if wasWitness && p.history.waiting.since == 0 {
+			p.history.waiting = waiting{offset: saved.Offset, since: saved.Since.UnixMilli()}
+		}
+		p.age = g.measurePartition(t, p)
+		p.commit.LagTime = p.age.estimate
+		// A group that has just committed needs no witness, which keeps the state file small.
+		w := p.history.waiting
+		if w.since == 0 || p.hasChanged {
+			continue
+		}
+		if since := time.UnixMilli(w.since); longest.Since.IsZero() || since.Before(longest.Since) {
+			longest = Witness{Topic: t.Identity(), Partition: p.ID, Offset: w.offset, Since: since, At: g.now}
+			if wasWitness && w.offset == saved.Offset {
+				longest.At = saved.At
+			}
+		}
+	}
+	t.logs.Witness = Witness{}
+	if !longest.Since.IsZero() && !t.isLeftover && g.whyUnused() == "" {
+		t.logs.Witness = longest
+	}
+}
+
+func (g *group) measurePartition(t *topic, p *partition) age {
+	if !p.isReadable {
+		return age{most: unbounded}
+	}
+	w := g.fillWindow(t, p)
+	last := w.last()
+	if g.hasTransactions {
+		g.observeMarkers(t, p)
+	}
+	switch {
+	case last.committed > last.end:
+		return age{least: p.history.waiting.raise(last.committed, 0, g.now), most: unbounded}
+	case last.lag() == 0:
+		p.history.waiting = waiting{}
+		return age{estimate: cluster.AgeOf(0)}
+	}
+	next := max(last.committed, last.start)
+	if t.offsets.ShareLags != nil {
+		// The oldest of N messages that are not processed is at most N before the end.
+		next = p.End.Int() - last.lag()
+	}
+	w.writtenApart = w.mayStopAtMarkers && p.log.isWrittenApart(next)
+	if w.mayBeInvisible() {
+		return invisibleAge(w)
+	}
+	a := age{estimate: g.estimateAge(t, p, next)}
+	a.least, a.most = p.log.observedAge(next, g.now)
+	switch {
+	case !w.mayStopAtMarkers, w.writtenApart:
+		a.hint = a.estimate.Duration()
+		if _, latest, ok := p.log.writeTimeBounds(next); ok {
+			a.hint = max(a.hint, g.now.Sub(time.UnixMilli(latest)))
+		}
+	case a.estimate.Known() && g.mayBeAborted(t, p, next):
+		return invisibleAge(w)
+	case a.estimate.Known():
+		a.hint = a.estimate.Duration()
+	case w.members > 0 && w.isIdle() && a.least < 2*g.windowLength():
+		// The lookups may yet show that this is an aborted transaction.
+		return age{most: unbounded}
+	}
+	a.least = p.history.waiting.raise(last.committed, max(a.least, a.estimate.Duration()), g.now)
+	if a.estimate.Known() || a.most < a.least {
+		a.most = a.least
+	}
+	// After an unclean election, the message at the offset may be older or younger than the timeline says.
+	if estimate := a.estimate.Duration(); next == last.committed && a.least-estimate > max(g.resolution(), estimate/10) {
+		a.estimate = cluster.UnknownAge
+	}
+	return a
+}
+
+// raise returns the highest lower bound for the age of the message at an offset, given another one.
+func (w *waiting) raise(offset int64, least time.Duration, now time.Time) time.Duration {
+	since := now.Add(-least).UnixMilli()
+	if w.since == 0 || w.offset != offset || since < w.since {
+		*w = waiting{offset: offset, since: since}
+	}
+	return max(now.Sub(time.UnixMilli(w.since)), least)
+}
+
+// estimateAge returns the age of the message at an offset. If that is unknown, it requests a lookup from the next poll.
+func (g *group) estimateAge(t *topic, p *partition, offset int64) cluster.Age {
+	if at, known := p.log.writeTime(offset, g.now, g.resolution()); known {
+		// If the clock was set back, the age is negative and so unknown.
+		return cluster.AgeOf(g.now.Sub(at))
+	}
+	if at, needed := p.log.nextLookup(offset, g.now, g.resolution()); needed {
+		g.lookUp(t, p, at)
+	}
+	return cluster.UnknownAge
+}
+
+func invisibleAge(w *window) age {
+	// After a restart, the last stable offset may yet show that a transaction blocks the group.
+	if !w.lastStable.Known() && !w.committed() {
+		return age{mayBeInvisible: true, most: unbounded}
+	}
+	return age{mayBeInvisible: true}
+}
+
+// mayBeAborted reports whether one aborted transaction may have written all messages from an offset on.
+func (g *group) mayBeAborted(t *topic, p *partition, offset int64) bool {
+	atOnce, lookup := p.log.mayBeWrittenAtOnce(offset, g.now)
+	p.window.writtenAtOnce = atOnce
+	if !p.window.mayBeInvisible() {
+		return false
+	}
+	if !lookup.IsZero() {
+		g.lookUp(t, p, lookup)
+	}
+	return true
+}
+
+// observeMarkers records whether the group commits the very end of a log, so that it meets no transaction markers there
+// or commits past them. That changes if the producers begin to use transactions.
+func (g *group) observeMarkers(t *topic, p *partition) {
+	w := &p.window
+	l := &t.logs
+	hasChanged := w.last().committed == w.last().end
+	if l.hasReachedEnd(p.ID) {
+		hasChanged = w.restsBeforeMarker()
+	}
+	if i := int(p.ID / 8); hasChanged {
+		// Saved copies share the bytes, so a change replaces them.
+		l.ReachedEnd = slices.Concat(l.ReachedEnd, make([]byte, max(i+1-len(l.ReachedEnd), 0)))
+		l.ReachedEnd[i] ^= 1 << (p.ID % 8)
+	}
+	w.mayStopAtMarkers = !l.hasReachedEnd(p.ID)
+	if w.last().lag() > 0 && w.isPausing() {
+		g.lookups.LastStable[t.Name] = put(g.lookups.LastStable[t.Name], p.ID, true)
+	}
+}
+
+func (l *GroupLogs) hasReachedEnd(id int32) bool {
+	return int(id/8) < len(l.ReachedEnd) && l.ReachedEnd[id/8]&(1<<(id%8)) != 0
+}

@@ -1,0 +1,88 @@
+package lag
+
+import (
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+)
+
+// decision is whether a group is lagging.
+type decision struct {
+	// LateSince is zero unless the group is lagging.
+	LateSince time.Time `json:"late,omitzero"`
+	// LastCause is the last known verdict on a lagging group.
+	LastCause   cluster.GroupVerdict `json:"cause,omitzero"`
+	LastCauseAt time.Time            `json:"cause_at,omitzero"`
+}
+
+// excuse keeps a group that is behind from becoming lagging, unless it is the zero value.
+type excuse struct {
+	reason string
+	// endsLag is true if there is new evidence, which also applies to a group that is already lagging.
+	endsLag bool
+}
+
+func (d *decision) isLagging() bool { return !d.LateSince.IsZero() }
+
+// hasObjective reports whether messages may wait for the group, and it has a limit for how long.
+func (g *group) hasObjective() bool { return g.MaxLag > 0 && !g.HasNothingToRead }
+
+// A group may be neither behind nor on time.
+func (g *group) isBehind() bool { return g.hasObjective() && g.age.least > g.MaxLag }
+func (g *group) isOnTime() bool { return !g.hasObjective() || g.age.most <= g.MaxLag }
+
+func (d *decision) decide(g *group, e excuse) {
+	if g.isOnTime() || e.endsLag {
+		d.LateSince = time.Time{}
+	}
+	if g.isBehind() && e.reason == "" && !d.isLagging() {
+		d.LateSince = g.now
+	}
+	switch {
+	case !d.isLagging():
+		d.LastCause = cluster.GroupVerdict{}
+	case g.Verdict.Status != cluster.StatusUnknown && g.Verdict.Status != cluster.StatusOK:
+		d.LastCause = g.Verdict
+		d.LastCauseAt = g.now
+	}
+	g.Exemption = d.explain(g, e)
+	// Waited is the bound that shows the group to be behind or on time.
+	if g.isBehind() {
+		g.Waited = cluster.AgeOf(g.age.least)
+	} else if g.hasObjective() && g.isOnTime() {
+		g.Waited = cluster.AgeOf(g.age.most)
+	}
+	g.MayHaveWaitedLonger = g.isBehind() && !g.age.isPrecise()
+	// The delay of the alert has begun already if the group was stuck before evenkeel first saw it.
+	m := g.memory
+	due := m.Oldest.Add(g.MaxLag)
+	wasStuck := m.Established && m.CommitsChanged.IsZero() && g.Verdict.Status.IsStuck()
+	if wasStuck && g.isBehind() && g.age.isPrecise() && due.Before(m.Known) {
+		g.DueSince = due
+	}
+}
+
+// explain returns why a group for which messages wait does not alert.
+func (d *decision) explain(g *group, e excuse) string {
+	hasLag := false
+	leftover := ""
+	for i := range g.topics {
+		if t := &g.topics[i]; t.hasLag && t.isLeftover {
+			leftover = t.Name
+		} else if t.hasLag {
+			hasLag = true
+		}
+	}
+	switch {
+	case g.Quiet && hasLag:
+		return "it is listed in groups.quiet"
+	case g.Abandoned && hasLag:
+		return g.whyUnused()
+	case d.isLagging():
+		return ""
+	case e.reason == "" && leftover != "":
+		return "messages are waiting in topic " + leftover + ", but evenkeel has only seen the group consume other topics"
+	default:
+		return e.reason
+	}
+}

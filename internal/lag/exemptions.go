@@ -1,0 +1,154 @@
+package lag
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+)
+
+// generatedName matches a UUID, a number of at least five digits, a hexadecimal hash, or the hash of a Kubernetes pod.
+var generatedName = regexp.MustCompile(`-[bcdfghjklmnpqrstvwxz2456789]{8,10}-[bcdfghjklmnpqrstvwxz2456789]{5}$|` +
+	`(?i:[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}|[0-9a-f]{8,})|[0-9]{5,}`)
+
+// usage is the evidence on whether anybody still uses a group.
+type usage struct {
+	// Dormant is true if the group had long been inactive when it was first found, and has not been active since.
+	Dormant bool `json:"dormant,omitempty"`
+	// Established is true if it was used for a day, or may have been before evenkeel looked.
+	Established bool `json:"established,omitempty"`
+	// IsBrief is true if evenkeel saw it being created, and it was not used after its first minutes.
+	IsBrief bool `json:"brief,omitempty"`
+	// Successors started with its topics when it last stopped. ReplacedBy is the one that does its work.
+	Successors []string `json:"successors,omitempty"`
+	ReplacedBy string   `json:"replaced_by,omitempty"`
+}
+
+// observe sets whether the group is unused.
+func (u *usage) observe(g *group) {
+	m := g.memory
+	sinceFirstSight := g.now.Sub(m.Known)
+	if g.isActive() {
+		u.ReplacedBy = ""
+		u.Established = u.Established || sinceFirstSight >= day
+	}
+	// Members of the previous poll may have gone on while evenkeel could not see them.
+	if g.isActive() || m.MembersSeen.Equal(m.Seen) {
+		u.IsBrief = u.IsBrief && sinceFirstSight < briefUse
+	}
+	// The alert of a new group must not resolve when its members die.
+	if m.isLagging() {
+		u.IsBrief = false
+		u.Established = u.Established || g.Critical
+	}
+	// Offsets that have moved from ZooKeeper to Kafka are new evidence.
+	if m.Expected || m.InZooKeeper != g.InZooKeeper {
+		u.Dormant = false
+	}
+	u.Dormant = u.Dormant || g.wasRetired()
+	reason := g.whyUnused()
+	g.Abandoned = reason != ""
+	g.WasUsedBriefly = reason == usedBriefly
+}
+
+// wasRetired reports whether a group that was never seen to consume had been retired before evenkeel first saw it.
+func (g *group) wasRetired() bool {
+	m := g.memory
+	if m.Expected {
+		return false
+	}
+	inactive := day
+	if g.history.hasGeneratedName {
+		inactive = time.Hour
+	}
+	sinceFirstSight := g.now.Sub(m.Known)
+	wasFarBehind := g.age.hint-sinceFirstSight >= inactive
+	// Retention that overtakes a group later on is a loss.
+	wasOvertaken := sinceFirstSight < g.windowLength() && !m.isLagging() && g.isOvertaken()
+	hadStopped := !g.LastCommit.IsZero() && m.Known.Sub(g.LastCommit) >= inactive
+	return hadStopped || wasFarBehind || wasOvertaken
+}
+
+// isOvertaken reports whether the committed offset is before the log start in every partition with unread messages.
+func (g *group) isOvertaken() (isOvertaken bool) {
+	for _, t := range g.topics {
+		for _, c := range t.offsets.Commits {
+			lag, known := t.offsets.Lag(c, t.Topic)
+			p := t.Partition(c.Partition)
+			switch {
+			case !known, p == nil:
+				return false
+			case c.Offset.Before(p.Start):
+				// In an idle partition, retention may only have deleted transaction markers.
+				isOvertaken = isOvertaken || lag > maxMarkers || p.Start.Before(p.End)
+			case lag > 0:
+				return false
+			}
+		}
+	}
+	return isOvertaken
+}
+
+// whyUnused returns the evidence that nobody expects the group to consume, or "" if there is none.
+func (g *group) whyUnused() string {
+	m := g.memory
+	switch {
+	case g.members > 0, g.Strict:
+		return ""
+	case g.isDeclared() && !m.Expected:
+		return ""
+	case m.Dormant:
+		return "it had long been inactive when evenkeel first saw it, and has not consumed since"
+	case g.hasCopiedOffsets():
+		return "it has never had members here, and MirrorMaker copies all of its topics from another cluster"
+	case g.isReplaced():
+		return "group " + cluster.Printable(m.ReplacedBy) + " has taken over its topics"
+	case g.history.hasGeneratedName && !m.Established && !g.IsWatched:
+		return "its name looks generated, and it was used for less than a day after it was created"
+	case g.wasUsedBriefly():
+		return usedBriefly
+	default:
+		return ""
+	}
+}
+
+const (
+	briefUse    = 15 * time.Minute
+	usedBriefly = "it had members only in the first minutes after it was created"
+)
+
+// wasUsedBriefly reports whether a group without members looks like a single run of a console consumer. Its protocol
+// shows that it had members, even if no poll saw them.
+func (g *group) wasUsedBriefly() bool {
+	if g.isDeclared() || g.memory.Established || !g.memory.IsBrief {
+		return false
+	}
+	hadMembers := g.Protocol != "" || !g.memory.MembersSeen.IsZero()
+	return hadMembers && cluster.ConsumesTopics(g.Protocol)
+}
+
+// mirrorPrefixes returns the prefixes of the topics that MirrorMaker copies from other clusters along with the
+// offsets of their groups. It stores these offsets in a topic for each cluster.
+func mirrorPrefixes(metadata *cluster.TopicMetadata) (prefixes []string) {
+	for i := range metadata.Topics {
+		if source, found := strings.CutSuffix(metadata.Topics[i].Name, ".checkpoints.internal"); found {
+			prefixes = append(prefixes, source+".")
+		}
+	}
+	return prefixes
+}
+
+// hasCopiedOffsets reports whether the group consumes in another cluster, from which MirrorMaker copies its offsets.
+func (g *group) hasCopiedOffsets() bool {
+	if len(g.mirrors) == 0 || !g.memory.MembersSeen.IsZero() || g.isDeclared() {
+		return false
+	}
+	for _, offsets := range g.Topics {
+		if !slices.ContainsFunc(g.mirrors, func(prefix string) bool { return strings.HasPrefix(offsets.Topic, prefix) }) {
+			return false
+		}
+	}
+	return len(g.Topics) > 0
+}

@@ -1,0 +1,216 @@
+package lag
+
+import (
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+)
+
+// poll is what all groups of a snapshot have in common.
+type poll struct {
+	*Tracker
+	now             time.Time
+	metadata        *cluster.TopicMetadata
+	found           *cluster.Groups
+	hasTransactions bool
+	// mirrors contains the prefixes of the topics that MirrorMaker copies.
+	mirrors []string
+	// priorities has an entry for each timestamp lookup that the next poll will make.
+	priorities map[cluster.PartitionName]lookupPriority
+
+	// The groups take turns in using these buffers.
+	partitions []partition
+	points     [windowSlots]point
+}
+
+// group is one group of a snapshot on its way through the stages, which add their results to it.
+type group struct {
+	*poll
+	*cluster.Group
+	history *history
+	memory  *GroupMemory
+	// members includes old consumers.
+	members int
+
+	topics     []topic
+	hasChanged bool
+	hasRewound bool
+	age        age
+	// hasCheckpoints is true if the status of a partition follows from its checkpoints.
+	hasCheckpoints bool
+}
+
+// topic is a monitored topic in which a group has offsets.
+type topic struct {
+	*cluster.Topic
+	offsets    *cluster.GroupOffsets
+	history    *topicHistory
+	logs       GroupLogs
+	partitions []partition
+
+	hasChanged  bool
+	hasAdvanced bool
+	hasRewound  bool
+	hasLag      bool
+	// isLeftover is true if the group was never seen to consume the topic, so that it does not count.
+	isLeftover bool
+	// isUnread is true if the members of the group have gone on without the topic.
+	isUnread bool
+	// expectsCommits is true if a partition without a commit counts as lagging.
+	expectsCommits bool
+}
+
+// partition is a partition in which a group has a commit.
+type partition struct {
+	*cluster.Partition
+	commit  *cluster.Commit
+	history *partitionHistory
+	log     *log
+
+	// isReadable is true if the commit and the log offsets are known.
+	isReadable bool
+	hasChanged bool
+	// before is the previous commit, and gap is for how long it had been the same.
+	before int64
+	gap    time.Duration
+	// window has valid points only after fillWindow, and until that is called for another partition.
+	window window
+	age    age
+	// byPolls is the rule that matches the window, regardless of checkpoints.
+	byPolls *rule
+}
+
+func (p *poll) newGroup(g *cluster.Group) *group {
+	if p.histories[g.Name] == nil {
+		p.histories[g.Name] = &history{lost: map[string]int{}, hasGeneratedName: generatedName.MatchString(g.Name)}
+	}
+	if p.memories[g.Name] == nil {
+		p.memories[g.Name] = p.newMemory(g)
+	}
+	return &group{poll: p, Group: g, history: p.histories[g.Name], memory: p.memories[g.Name], members: countMembers(g, p.found)}
+}
+
+// evaluate passes the group through the stages that follow the log history.
+func (g *group) evaluate() {
+	m := g.memory
+	m.migrate(g.Group)
+
+	g.history.discardStaleOffsets(g.Group, g.now)
+	dropMissingPartitions(g.Topics, g.metadata)
+	g.addUncommitted()
+	// The steps above may have added topics that Kafka did not return.
+	g.logs.addTopics(g.metadata, g.Group)
+	g.history.recordCommits(g)
+	m.consumption.observe(g)
+	m.activity.observe(g)
+
+	g.measureAge()
+
+	m.status.observe(g)
+	m.losses.observe(g)
+
+	m.usage.observe(g)
+	excuse := m.schedule.observe(g)
+
+	m.decision.decide(g, excuse)
+
+	m.forecast.update(g)
+
+	g.finish()
+}
+
+// finish stores what the stages have learned about the topics, and copies the memory to the snapshot.
+func (g *group) finish() {
+	m := g.memory
+	m.Seen = g.now
+	m.InZooKeeper = g.InZooKeeper
+	for i := range g.topics {
+		m.setLogs(g.topics[i].Name, g.topics[i].logs)
+	}
+	if !g.OffsetsUnknown {
+		maps.DeleteFunc(m.Logs, func(topic string, _ GroupLogs) bool { return g.isGone(topic) })
+	}
+	g.SavedGroup = m.savedGroup()
+	g.NextLossIsBySize = m.Logs[g.NextLossTopic].LosesBySize
+}
+
+// isDeclared reports whether the configuration says that the group matters. What evenkeel has not seen is then no excuse.
+func (g *group) isDeclared() bool { return g.Strict || g.Critical || g.IsWatched }
+
+func (g *group) hasOffsets(topic string) bool {
+	_, found := findTopic(g.Topics, topic)
+	return found
+}
+
+// isGone reports whether a group whose offsets are known has none in a topic.
+func (g *group) isGone(topic string) bool {
+	// Hidden offsets return when the topic is created again.
+	mayBeHidden := g.OmitsDeletedTopics && g.metadata.Topic(topic) == nil
+	return !g.hasOffsets(topic) && !mayBeHidden
+}
+
+// fillWindow returns the window of a partition, with the latest observations without a gap.
+func (g *group) fillWindow(t *topic, p *partition) *window {
+	if !p.isReadable {
+		return &p.window
+	}
+	commits := &p.history.commits
+	shared := t.history.shared[p.ID]
+	at := func(slot int) point {
+		if shared != nil {
+			return point{at: g.times[slot], committed: commits[slot], start: commits[slot], end: commits[slot] + shared.lags[slot]}
+		}
+		return point{at: g.times[slot], committed: commits[slot], start: p.log.starts[slot], end: p.log.ends[slot]}
+	}
+	oldest := g.observations - 1
+	// Without lag, earlier observations do not matter.
+	if last := at(g.slot); last.end == last.committed {
+		oldest = 0
+	}
+	points := g.points[:0]
+	for back := oldest; back >= 0; back-- {
+		slot := (g.slot - back + windowSlots) % windowSlots
+		if commits[slot] < 0 || p.log.ends[slot] < 0 {
+			points = points[:0]
+			continue
+		}
+		points = append(points, at(slot))
+	}
+	p.window.points = points
+	p.window.lastStable = p.Stable
+	if !t.isUnread {
+		p.window.members = g.members
+	}
+	return &p.window
+}
+
+// countMembers returns the number of members of a group, including old consumers, which register in ZooKeeper.
+func countMembers(g *cluster.Group, all *cluster.Groups) int {
+	if g.InZooKeeper {
+		return g.Members
+	}
+	old := 0
+	if registered := findOldGroup(all, g.Name); registered != nil {
+		old = registered.Members
+	}
+	isOldUnknown := all.OldUnknown || old == cluster.UnknownMembers
+	switch {
+	case g.Members == cluster.UnknownMembers, g.Members == 0 && isOldUnknown:
+		return cluster.UnknownMembers
+	case isOldUnknown:
+		return g.Members
+	default:
+		return g.Members + old
+	}
+}
+
+func findOldGroup(all *cluster.Groups, name string) *cluster.OldGroup {
+	i, found := slices.BinarySearchFunc(all.Old, name, func(o cluster.OldGroup, name string) int { return strings.Compare(o.Name, name) })
+	if !found {
+		return nil
+	}
+	return &all.Old[i]
+}

@@ -1,0 +1,186 @@
+package lag
+
+import (
+	"maps"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+)
+
+// logs is the history of the logs that groups consume.
+type logs struct {
+	topics map[string]*topicLog
+	// saved contains the logs of an earlier process until the metadata of their topics is known.
+	saved map[string]SavedLog
+}
+
+type topicLog struct {
+	// identity has only ID and Created.
+	identity   cluster.Topic
+	partitions []log
+	isUsed     bool
+}
+
+type log struct {
+	// starts and ends contain an offset for each slot, or -1 if it is unknown.
+	starts, ends [windowSlots]int64
+	timeline
+	// wanted is the lowest offset at which a group waits that may alert.
+	wanted int64
+}
+
+// noOffsets contains an unknown offset for every slot.
+var noOffsets = [windowSlots]int64(slices.Repeat([]int64{-1}, windowSlots))
+
+// maxExtraPartitions limits how far partition IDs may exceed the number of partitions, so that an invalid ID cannot
+// exhaust the memory.
+const maxExtraPartitions = 1000
+
+func isTracked(t *cluster.Topic, partition int32) bool {
+	return partition >= 0 && int(partition) < len(t.Partitions)+maxExtraPartitions
+}
+
+// addConsumed adds the logs of topics that groups have commits for, or whose partitions they own.
+func (l *logs) addConsumed(metadata *cluster.TopicMetadata, groups *cluster.Groups) {
+	for g := range cluster.AllGroups(groups) {
+		l.addTopics(metadata, g)
+		// The first message in an empty topic must be noticed, too.
+		for name := range g.Assigned {
+			if _, hasOffsets := findTopic(g.Topics, name); !hasOffsets && metadata.Topic(name).IsMonitored() {
+				l.add(metadata.Topic(name)).isUsed = true
+			}
+		}
+	}
+}
+
+func (l *logs) addTopics(metadata *cluster.TopicMetadata, g *cluster.Group) {
+	for i := range g.Topics {
+		if topic := metadata.Topic(g.Topics[i].Topic); topic.IsMonitored() {
+			l.add(topic)
+		}
+	}
+}
+
+// add returns the logs of a topic, with one for each of its current partitions.
+func (l *logs) add(topic *cluster.Topic) *topicLog {
+	t := l.topics[topic.Name]
+	if t == nil || !isSame(&t.identity, topic) {
+		t = &topicLog{partitions: make([]log, 0, len(topic.Partitions))}
+		l.topics[topic.Name] = t
+	}
+	t.identity = cluster.Topic{ID: topic.ID, Created: topic.Created}
+	for i := range topic.Partitions {
+		for id := topic.Partitions[i].ID; isTracked(topic, id) && len(t.partitions) <= int(id); {
+			t.partitions = append(t.partitions, log{starts: noOffsets, ends: noOffsets})
+		}
+	}
+	return t
+}
+
+func isSame(a, b *cluster.Topic) bool {
+	same, _ := a.Same(b)
+	return same
+}
+
+// observe adds the responses to lookups and the ends of the logs to their timelines.
+func (l *logs) observe(metadata *cluster.TopicMetadata, outcome cluster.Outcome, results []TimestampOffset, interval time.Duration) {
+	for _, r := range results {
+		if t := l.topics[r.Topic]; t != nil && int(r.Partition) < len(t.partitions) {
+			t.partitions[r.Partition].addResult(r, outcome.Finished, 2*interval)
+		}
+	}
+	maps.DeleteFunc(l.topics, func(name string, _ *topicLog) bool { return metadata.Topic(name) == nil })
+	l.eachReadable(metadata, func(log *log, p *cluster.Partition) {
+		log.observe(p.End.Int(), outcome.Started, outcome.Finished, interval)
+	})
+}
+
+func (l *logs) fillSlot(metadata *cluster.TopicMetadata, slot int) {
+	l.eachReadable(metadata, func(log *log, p *cluster.Partition) {
+		log.starts[slot] = p.Start.Int()
+		log.ends[slot] = p.End.Int()
+	})
+}
+
+func (l *logs) clearSlot(slot int) {
+	for _, t := range l.topics {
+		for i := range t.partitions {
+			t.partitions[i].starts[slot] = -1
+			t.partitions[i].ends[slot] = -1
+		}
+	}
+}
+
+func (l *logs) eachReadable(metadata *cluster.TopicMetadata, do func(*log, *cluster.Partition)) {
+	for name := range l.topics {
+		topic := metadata.Topic(name)
+		// The topic may have changed while its groups were missing.
+		t := l.add(topic)
+		for i := range topic.Partitions {
+			if p := &topic.Partitions[i]; isTracked(topic, p.ID) && p.Start.Known() && p.End.Known() {
+				do(&t.partitions[p.ID], p)
+			}
+		}
+	}
+}
+
+// keepUnread keeps the history of the messages that a group consumes next.
+func (l *logs) keepUnread(h *history, slot int) {
+	for name, t := range h.topics {
+		log := l.topics[name]
+		if log == nil {
+			continue
+		}
+		log.isUsed = true
+		for id := range min(len(t.partitions), len(log.partitions)) {
+			if commit := t.partitions[id].lastCommit; commit != noCommit && isSame(&log.identity, &t.identity) {
+				log.partitions[id].keep(max(commit, log.partitions[id].starts[slot], 0), t.isExpected)
+			}
+		}
+	}
+}
+
+// keepAll is for a group whose offsets this process has not seen yet, so that it may be waiting for any message.
+func (l *logs) keepAll(m *GroupMemory) {
+	for _, name := range slices.AppendSeq(slices.Clip(m.Consumed), maps.Keys(m.Logs)) {
+		if log := l.topics[name]; log != nil {
+			log.isUsed = true
+			for id := range log.partitions {
+				log.partitions[id].keep(0, true)
+			}
+		}
+	}
+}
+
+func (l *log) keep(offset int64, mayAlert bool) {
+	l.needed = min(l.needed, offset)
+	if mayAlert {
+		l.wanted = min(l.wanted, offset)
+	}
+}
+
+// prune drops the topics and marks that no group needs. It also keeps those of groups that could not be read in this poll.
+func (l *logs) prune(memories map[string]*GroupMemory, histories map[string]*history, slot int) {
+	for _, t := range l.topics {
+		for i := range t.partitions {
+			t.partitions[i].needed = math.MaxInt64
+			t.partitions[i].wanted = math.MaxInt64
+		}
+	}
+	for name, m := range memories {
+		if h := histories[name]; h != nil && h.known {
+			l.keepUnread(h, slot)
+		} else if !m.Oldest.IsZero() {
+			l.keepAll(m)
+		}
+	}
+	maps.DeleteFunc(l.topics, func(_ string, t *topicLog) bool { return !t.isUsed })
+	for _, t := range l.topics {
+		t.isUsed = false
+		for i := range t.partitions {
+			t.partitions[i].prune()
+		}
+	}
+}

@@ -1,0 +1,163 @@
+package lag
+
+import (
+	"math"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+)
+
+// OffsetLookups contains the offsets that the next poll should query in addition to log start and end offsets, to
+// learn more about lagging groups. Both maps are by topic and partition.
+type OffsetLookups struct {
+	LastStable map[string]map[int32]bool
+	// Since asks for the first offset with at least this timestamp.
+	Since map[string]map[int32]time.Time
+}
+
+// put sets a value in a map that may still be nil, and returns the map.
+func put[K comparable, V any](m map[K]V, key K, value V) map[K]V {
+	if m == nil {
+		m = map[K]V{}
+	}
+	m[key] = value
+	return m
+}
+
+// TimestampOffset is the response to an offset lookup by timestamp.
+type TimestampOffset struct {
+	Topic       string
+	Partition   int32
+	Asked       time.Time      // the requested timestamp
+	Offset      cluster.Offset // first offset with at least that timestamp; unknown if there is none
+	Timestamp   time.Time      // timestamp of the message at Offset; may be zero
+	Unsupported bool           // the log has no timestamps; the other results are not set
+}
+
+// lookupPause is how long a log is not queried by timestamp after an implausible response.
+// Each lookup in an old segment costs the broker a disk access.
+const lookupPause = time.Hour
+
+// maxUselessLookups is how many consecutive lookups may yield no new information before
+// lookups are paused.
+const maxUselessLookups = 3
+
+// maxMessageAge is the highest plausible age of a message. Timestamps of a producer that writes
+// seconds instead of milliseconds look more than 50 years old.
+const maxMessageAge = 20 * 365 * 24 * time.Hour
+
+// lookupPriority decides which group gets the one lookup that a log has in each poll.
+type lookupPriority int8
+
+const (
+	priorityRetired lookupPriority = iota
+	priorityUnseen
+	priorityConsumed
+	priorityDeclared
+)
+
+// lookUp requests a lookup from the next poll. An age takes several lookups, so retired groups must not go first.
+func (g *group) lookUp(t *topic, p *partition, at time.Time) {
+	priority := priorityUnseen
+	switch {
+	case g.isDeclared():
+		priority = priorityDeclared
+	case g.memory.hasConsumed(t.Name):
+		priority = priorityConsumed
+	case g.memory.Dormant, t.isLeftover:
+		priority = priorityRetired
+	}
+	name := cluster.PartitionName{Topic: t.Name, Partition: p.ID}
+	if other, exists := g.priorities[name]; !exists || priority > other {
+		g.priorities[name] = priority
+		g.lookups.Since[t.Name] = put(g.lookups.Since[t.Name], p.ID, at)
+	}
+}
+
+// nextLookup returns the timestamp to query the log for, to learn more about the write time
+// of a message. It returns false if no lookup is needed. The timestamp is the geometric mean
+// of the possible ages, because old messages need less precision.
+func (t *timeline) nextLookup(offset int64, now time.Time, resolution time.Duration) (at time.Time, needed bool) {
+	earliest, latest, ok := t.writeTimeBounds(offset)
+	switch {
+	case !ok || t.hasNoTimestamps(now):
+		return time.Time{}, false
+	case earliest == math.MinInt64:
+		return time.UnixMilli(0), true // finds the oldest message
+	case earliest >= latest || areBoundsPrecise(earliest, latest, now, resolution):
+		return time.Time{}, false
+	}
+	minAge := float64(max(resolution.Milliseconds(), 1))
+	oldest := float64(now.UnixMilli() - earliest)
+	youngest := float64(now.UnixMilli() - latest)
+	age := math.Sqrt(max(oldest, minAge) * max(youngest, minAge/4))
+	return time.UnixMilli(min(max(now.UnixMilli()-int64(age), earliest+1), latest)), true
+}
+
+func (t *timeline) pauseLookups(now time.Time) {
+	t.lookupsPausedUntil = now.Add(lookupPause).UnixMilli()
+}
+
+// hasNoTimestamps reports whether the last lookup found none, or implausible ones.
+func (t *timeline) hasNoTimestamps(now time.Time) bool { return now.UnixMilli() < t.lookupsPausedUntil }
+
+func (t *timeline) addResult(r TimestampOffset, now time.Time, resolution time.Duration) {
+	var changed bool
+	written := r.Timestamp.UnixMilli()
+	switch earliest, latest, known := t.writeTimeBounds(r.Offset.Int()); {
+	case r.Unsupported, t.contradicts(r, earliest, known, resolution):
+		t.pauseLookups(now)
+		return
+	case !r.Offset.Known() || !known: // all messages up to the last known end are older
+		changed = t.setLastWriteBefore(r.Asked.UnixMilli())
+	case r.Timestamp.IsZero() || r.Timestamp.Before(r.Asked) || now.Sub(r.Timestamp) > maxMessageAge || written > latest+resolution.Milliseconds():
+		t.pauseLookups(now) // missing or implausible timestamp
+		return
+	default:
+		written = min(written, latest)
+		t.makeRoom(2, now.UnixMilli())
+		start := r.Offset.Int()
+		if r.Asked.UnixMilli() <= 0 {
+			// This is the oldest message. In a compacted log, groups with a lower
+			// committed offset wait for it too.
+			start = min(start, t.needed)
+		}
+		changed = t.insert(mark{end: start, first: r.Asked.UnixMilli(), last: written})
+		changed = t.insert(mark{end: r.Offset.Int() + 1, first: written, last: written}) || changed
+	}
+	t.uselessLookups++
+	if changed {
+		t.uselessLookups = 0
+	}
+	if t.uselessLookups >= maxUselessLookups {
+		t.uselessLookups = 0
+		t.pauseLookups(now)
+	}
+}
+
+// contradicts reports whether, according to a lookup, messages are older than observed by
+// the marks. This happens with mirrored messages and with producers whose clock is slow.
+// Using such timestamps would make known ages unknown. The argument earliest is the lower
+// bound for the offset that was found; it is valid if known is true.
+func (t *timeline) contradicts(r TimestampOffset, earliest int64, known bool, resolution time.Duration) bool {
+	written := r.Timestamp.UnixMilli()
+	if !r.Offset.Known() || !known { // the newest message is older than the requested timestamp
+		if len(t.marks) < 2 {
+			return false
+		}
+		earliest = t.marks[len(t.marks)-2].last
+		written = r.Asked.UnixMilli()
+	}
+	return earliest != math.MinInt64 && written < earliest-resolution.Milliseconds()
+}
+
+// setLastWriteBefore records that all messages up to the last known end were written before
+// a time. It reports whether that is new information.
+func (t *timeline) setLastWriteBefore(at int64) (changed bool) {
+	n := len(t.marks)
+	if n == 0 || at <= 0 || at >= t.marks[n-1].first {
+		return false
+	}
+	t.marks[n-1].first = at
+	return true
+}

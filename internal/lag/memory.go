@@ -1,0 +1,141 @@
+package lag
+
+import (
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+)
+
+const memoryFormat = 1
+
+// GroupMemory is what evenkeel remembers of a consumer group beyond the life of one process. Each embedded struct is the
+// state of a stage.
+type GroupMemory struct {
+	// Format is memoryFormat, or 0 if a release up to 05245d8 has stored the group.
+	Format int `json:"format,omitempty"`
+	// Known is the first poll that found the group, and Seen the last one.
+	Known time.Time `json:"known"`
+	Seen  time.Time `json:"seen"`
+	// InZooKeeper is true if the group stores its offsets there.
+	InZooKeeper bool `json:"in_zookeeper,omitempty"`
+	// Topics are those with offsets, if Kafka does not list them. The poller sets them.
+	Topics []string `json:"topics,omitempty"`
+	// Protocol is set if the group does not consume topics. Kafka deletes such a group soon after its last member.
+	Protocol string               `json:"protocol,omitempty"`
+	Logs     map[string]GroupLogs `json:"logs,omitempty"`
+
+	activity
+	consumption
+	status
+	losses
+	usage
+	schedule
+	decision
+	forecast
+
+	// SavedGroup is a copy of some of the fields above, for Go code that was written against earlier releases.
+	SavedGroup cluster.SavedGroup `json:"-"`
+}
+
+// GroupLogs is what evenkeel has learned about the logs of one topic of a group.
+type GroupLogs struct {
+	// ReachedEnd and Witness belong to the age stage. ReachedEnd has a bit for each partition in which the group has
+	// committed the very end of the log. It is only kept in clusters with transactions.
+	ReachedEnd []byte  `json:"reached_end,omitempty"`
+	Witness    Witness `json:"witness,omitzero"`
+	// MessageSize and LosesBySize belong to the forecast. MessageSize is the last known average, if the topic has
+	// retention.bytes. LosesBySize is true if the expected loss is due to that setting.
+	MessageSize float64 `json:"message_size,omitempty"`
+	LosesBySize bool    `json:"loses_by_size,omitempty"`
+}
+
+// newMemory returns the memory of a group at first sight. It is only known to be new if the previous snapshot had all groups.
+func (p *poll) newMemory(g *cluster.Group) *GroupMemory {
+	isNew := p.hadAllGroups && p.wereUnread[g.Name] == nil
+	if g.InZooKeeper {
+		isNew = p.hadOldGroups
+	}
+	m := &GroupMemory{Format: memoryFormat, Known: p.now, usage: usage{Established: !isNew}}
+	if p.now.Sub(p.previous) <= handoverTime {
+		m.ActiveSince = p.now
+		m.IsBrief = isNew
+	}
+	return m
+}
+
+// Memory returns what has to survive a restart, by group. The caller owns it.
+func (t *Tracker) Memory() map[string]GroupMemory {
+	all := make(map[string]GroupMemory, len(t.memories))
+	for name, m := range t.memories {
+		all[name] = m.clone()
+	}
+	return all
+}
+
+// Restore restores what Memory and Logs have returned in an earlier process. It must be called before the first Observe.
+func (t *Tracker) Restore(groups map[string]GroupMemory, logs map[string]SavedLog) {
+	t.logs.saved = maps.Clone(logs)
+	for name, m := range groups {
+		t.memories[name] = new(m.clone())
+		if m.Seen.After(t.previous) {
+			t.previous = m.Seen
+		}
+	}
+}
+
+func (m *GroupMemory) clone() GroupMemory {
+	copied := *m
+	copied.SavedGroup = m.savedGroup()
+	copied.Consumed = slices.Clone(m.Consumed)
+	copied.UnreadSince = maps.Clone(m.UnreadSince)
+	copied.Logs = maps.Clone(m.Logs)
+	copied.Arrived = maps.Clone(m.Arrived)
+	for topic, partitions := range copied.Arrived {
+		copied.Arrived[topic] = maps.Clone(partitions)
+	}
+	return copied
+}
+
+func (m *GroupMemory) savedGroup() cluster.SavedGroup {
+	return cluster.SavedGroup{
+		MembersSeen: m.MembersSeen, CommitsChanged: m.CommitsChanged, Host: m.Host,
+		Symptom: m.Symptom, LostAt: m.LostAt,
+		LateSince: m.LateSince, LastCause: m.LastCause, LastCauseAt: m.LastCauseAt,
+		ExpectedLoss: m.ExpectedLoss,
+	}
+}
+
+func (m *GroupMemory) setLogs(topic string, l GroupLogs) {
+	if l.ReachedEnd == nil && l.MessageSize == 0 && l.Witness.Since.IsZero() {
+		delete(m.Logs, topic)
+		return
+	}
+	m.Logs = put(m.Logs, topic, l)
+}
+
+// forgetOffsets resets the stages that depend on the offsets of a deleted group. A new group of its name has others.
+func (m *GroupMemory) forgetOffsets() {
+	m.schedule.forgetWaiting()
+	m.decision = decision{}
+	m.forecast = forecast{}
+}
+
+// expires returns when Kafka deletes the offsets of a group that stays inactive, or zero if that is unknown.
+func (m *GroupMemory) expires(retention time.Duration) time.Time {
+	if m.lastActive().IsZero() || retention == 0 || m.InZooKeeper {
+		return time.Time{}
+	}
+	return m.lastActive().Add(retention)
+}
+
+// expiryPrecision is how exactly evenkeel knows when offsets expire.
+const expiryPrecision = 10 * time.Minute
+
+// hasExpired reports whether Kafka has deleted the offsets of a lagging group that is not found any more. If it
+// vanished earlier, a person has deleted it.
+func (m *GroupMemory) hasExpired(retention time.Duration) bool {
+	expires := m.expires(retention)
+	return m.isLagging() && !expires.IsZero() && m.Seen.After(expires.Add(-expiryPrecision))
+}

@@ -1,0 +1,115 @@
+package lag
+
+import (
+	"math/rand/v2"
+	"testing"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
+)
+
+// periodsAt returns periods of a length that start at some times after T0.
+func periodsAt(length time.Duration, starts ...time.Duration) (all Periods) {
+	for _, start := range starts {
+		all = all.with(Period{Start: clustertest.T0.Add(start), Length: length})
+	}
+	return all
+}
+
+func TestSchedule(t *testing.T) {
+	const hour = time.Hour
+	for name, c := range map[string]struct {
+		periods Periods
+		start   time.Duration
+		want    time.Duration
+	}{
+		"one outage":                 {periodsAt(3*hour, 0), day, 0},
+		"nightly":                    {periodsAt(23*hour, 0, day), 2 * day, 23 * hour},
+		"daylight saving time":       {periodsAt(3*hour, 0, day), 2*day + hour, 3 * hour},
+		"off the beat":               {periodsAt(3*hour, 0, day), 2*day + 2*hour, 0},
+		"hourly, off the beat":       {periodsAt(hour/2, 0, hour), 2*hour + hour/2, 0},
+		"others in between":          {periodsAt(3*hour, 0, 2*day, week, week+day), 2 * week, 3 * hour},
+		"the shorter one counts":     {periodsAt(4*hour, 0).with(periodsAt(3*hour, day)[0]), 2 * day, 3 * hour},
+		"different lengths":          {periodsAt(3*hour, 0).with(periodsAt(hour, day)[0]), 2 * day, 0},
+		"every third day":            {periodsAt(hour, 0, 3*day), 6 * day, hour},
+		"two loads a day":            {periodsAt(hour, 0, 7*hour, day, day+7*hour), 2 * day, hour},
+		"outnumbered":                {periodsAt(hour, 0, 5*hour, 14*hour, day, day+9*hour, day+20*hour), 2 * day, 0},
+		"long series, outnumbered":   {periodsAt(hour, 0, 4*hour, 15*hour, day, 31*hour, 44*hour, 2*day, 58*hour, 3*day, 89*hour), 4 * day, hour},
+		"on the beat by chance":      {periodsAt(hour, 0, 3*day, 4*day), 6 * day, 0},
+		"a job with two outages":     {append(periodsAt(28*hour, -4*week, -3*week), periodsAt(day, 0, week, 12*day, 13*day)...), 2 * week, day},
+		"after a missed run":         {periodsAt(5*hour, 0, 5*hour, 10*hour, 15*hour).with(periodsAt(10*hour, 20*hour)[0]), 30 * hour, 5 * hour},
+		"outages two weeks apart":    {periodsAt(3*hour, 0, 2*week), 4 * week, 0},
+		"monthly":                    {periodsAt(30*day, 0, 31*day), 61 * day, 30 * day},
+		"before the earlier periods": {periodsAt(3*hour, 2*day, 3*day), day, 0},
+	} {
+		clustertest.Equal(t, name, c.periods.usual(clustertest.T0.Add(c.start)), c.want)
+	}
+}
+
+func TestPeriodsAreLimited(t *testing.T) {
+	random := rand.New(rand.NewPCG(1, 2))
+	var all Periods
+	start := clustertest.T0
+	for range 3 * maxPeriods {
+		start = start.Add(time.Duration(random.Int64N(int64(time.Hour))))
+		all = all.with(Period{Start: start, Length: time.Hour})
+	}
+	clustertest.Equal(t, "periods", len(all), maxPeriods)
+	clustertest.Equal(t, "periods a month later", len(all.with(Period{Start: start.Add(30 * day), Length: time.Hour})), 1)
+}
+
+// playPeriods plays 90 days of 300 groups. From the third week on, it returns which percentage of the periods keeps a
+// schedule, and which never alerts. Next returns the start and the length of the period after a time.
+func playPeriods(next func(random *rand.Rand, after time.Duration) (start, length time.Duration)) (onSchedule, silent float64) {
+	all := 0.0
+	for seed := range uint64(300) {
+		random := rand.New(rand.NewPCG(seed, 1))
+		var m GroupMemory
+		for at, length := next(random, 0); at < 90*day; at, length = next(random, at+length) {
+			start := clustertest.T0.Add(at)
+			usual := m.Waits.usual(start)
+			m.Wait = CurrentPeriod{Period: Period{Start: start, Length: length}, Usual: usual}
+			m.endPeriod()
+			if at < 2*week {
+				continue
+			}
+			all++
+			if usual > 0 {
+				onSchedule++
+			}
+			if length <= longestUsual(usual)+5*time.Minute {
+				silent++
+			}
+		}
+	}
+	return 100 * onSchedule / all, 100 * silent / all
+}
+
+func TestRandomOutagesAreNoSchedule(t *testing.T) {
+	for _, c := range []struct {
+		perDay float64
+		// The lengths of the outages are in minutes.
+		shortest  int
+		longest   int
+		maxSilent float64
+	}{{1, 30, 120, 3}, {2, 30, 120, 3}, {3, 30, 120, 5}, {3, 40, 85, 5}, {1, 30, 40, 3}, {2, 30, 40, 3}, {1, 30, 480, 3}} {
+		onSchedule, silent := playPeriods(func(random *rand.Rand, after time.Duration) (start, length time.Duration) {
+			pause := time.Duration(random.ExpFloat64() / c.perDay * float64(day))
+			return after + pause, time.Duration(c.shortest+random.IntN(c.longest-c.shortest)) * time.Minute
+		})
+		t.Logf("%+v: %.1f %% count as a schedule, %.1f %% never alert", c, onSchedule, silent)
+		if silent > c.maxSilent {
+			t.Fail()
+		}
+	}
+}
+
+func TestNightlyLoadsOfVaryingSize(t *testing.T) {
+	_, silent := playPeriods(func(random *rand.Rand, after time.Duration) (start, length time.Duration) {
+		return after.Truncate(day) + day + time.Duration(random.IntN(30))*time.Minute, time.Duration(75+random.IntN(50)) * time.Minute
+	})
+	t.Logf("%.1f %% of the nights alert", 100-silent)
+	if silent < 99.5 {
+		t.Fail()
+	}
+}

@@ -1,0 +1,105 @@
+package lag
+
+import (
+	"fmt"
+	"math"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+)
+
+const (
+	// usualRatePeriod is roughly how far back the usual rate of a partition looks.
+	usualRatePeriod = time.Hour
+	// A rate has changed once it differs from the usual one by changeFactor, and until it is within settledFactor. The
+	// gap between the two keeps the diagnosis from flapping.
+	changeFactor  = 2
+	settledFactor = 1.5
+)
+
+// usualRate is the messages per second in a partition while the group kept up, so it applies to both producers and
+// consumers. It does not change while the group is behind.
+type usualRate struct {
+	perSecond float32
+	// seconds is how much time the average covers.
+	seconds uint16
+	// keptUp is true if the previous commit left only recent messages unread.
+	keptUp bool
+}
+
+// observe adds a commit that has advanced by some messages, after a gap since the previous commit.
+func (u *usualRate) observe(messages int64, gap time.Duration, keepsUp bool) {
+	if u.keptUp && keepsUp && messages >= 0 && gap > 0 {
+		seconds := min(float64(u.seconds)+gap.Seconds(), usualRatePeriod.Seconds())
+		weight := min(gap.Seconds()/seconds, 1)
+		u.perSecond += float32(weight * (float64(messages)/gap.Seconds() - float64(u.perSecond)))
+		u.seconds = uint16(seconds)
+	}
+	u.keptUp = keepsUp
+}
+
+// slowRates contains the total messages per second in the slow partitions of a group.
+type slowRates struct {
+	written, read, usual float64
+	// isUnknown applies to written and read, and usualUnknown to usual.
+	isUnknown, usualUnknown bool
+}
+
+// rateChange says which side has made a group slow.
+type rateChange struct{ slowerConsumers, fasterProducers bool }
+
+// add adds the rates of a slow partition, whose window is filled.
+func (r *slowRates) add(g *group, p *partition, checkpoints []point) {
+	w := p.window
+	usual := p.history.usual
+	if len(checkpoints) > 1 {
+		w.checkpoints = checkpoints
+	}
+	r.written += max(w.rate(func(p point) int64 { return p.end }), 0)
+	r.read += max(w.rate(func(p point) int64 { return p.committed }), 0)
+	r.usual += float64(usual.perSecond)
+	// A single commit may cover much more time than the window.
+	r.isUnknown = r.isUnknown || w.checkpoints == nil && w.countCommits() < 2
+	r.usualUnknown = r.usualUnknown || float64(usual.seconds) < min(2*g.windowLength(), usualRatePeriod).Seconds()
+}
+
+// compareRates returns which side has changed. The result of the previous poll is last.
+func (f *findings) compareRates(last rateChange) rateChange {
+	r := f.rates
+	if f.worst != &ruleSlow || r.isUnknown || r.usualUnknown {
+		return rateChange{}
+	}
+	return rateChange{
+		slowerConsumers: exceeds(r.usual, r.read, last.slowerConsumers),
+		fasterProducers: exceeds(r.written, r.usual, last.fasterProducers),
+	}
+}
+
+func exceeds(high, low float64, didBefore bool) bool {
+	if didBefore {
+		return high > settledFactor*low
+	}
+	return high > changeFactor*low
+}
+
+// describe returns the rates and the side that has changed, as the end of a sentence.
+func (r *slowRates) describe(change rateChange) string {
+	text := fmt.Sprintf("; producers are writing %s to the slow partitions, and consumers are reading %s", perSecond(r.written), perSecond(r.read))
+	switch {
+	case change.slowerConsumers && change.fasterProducers:
+		return text + "; the producers have sped up and the consumers have slowed down, both from " + perSecond(r.usual)
+	case change.slowerConsumers:
+		return text + "; the consumers have slowed down from " + perSecond(r.usual)
+	case change.fasterProducers:
+		return text + "; the producers have sped up from " + perSecond(r.usual)
+	default:
+		return text
+	}
+}
+
+func perSecond(rate float64) string {
+	if rate < 10 {
+		return fmt.Sprintf("%.2g messages/s", math.Round(rate*1000)/1000)
+	}
+	return cluster.Count(int64(math.Round(rate))) + " messages/s"
+}

@@ -1,0 +1,113 @@
+package lag
+
+import (
+	"cmp"
+	"hash/maphash"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+)
+
+// A group keeps rebalancing if it has rebalanced loopRebalances times in the last loopPeriod, or for as many polls in
+// a row. With the default of max.poll.interval.ms, a member that takes too long leaves and returns every five minutes.
+const (
+	loopRebalances = 3
+	loopPeriod     = 15 * time.Minute
+)
+
+// Such a group is in a crash loop if the last crashLoopLives members left within shortLife of joining. That includes
+// the default session timeout, for which Kafka keeps a member that has crashed.
+const (
+	crashLoopLives = 2
+	shortLife      = 90 * time.Second
+)
+
+var memberSeed = maphash.MakeSeed()
+
+// rebalances counts the rebalances of a group. The classic protocol has no counter, so it misses those that start and
+// end between two polls with the same members.
+type rebalances struct {
+	count int
+	// latest contains when the last ones were seen, the newest first.
+	latest [loopRebalances]time.Time
+
+	epoch int32
+	// members is the sum of the hashes of the member IDs.
+	members uint64
+	// polls is for how many polls the current rebalance has lasted.
+	polls int
+	// joined contains when each member was first seen, by the hash of its ID. That is zero for those of the first poll.
+	joined map[uint64]time.Time
+	// since is the time of the first poll.
+	since time.Time
+	// shortLives counts how often a short-lived member has left since a long-lived one did.
+	shortLives int
+	// longestLife is the longest that a member which left in the last poll had been seen in the group, or 0 if none left.
+	longestLife time.Duration
+}
+
+func (r *rebalances) observe(g *cluster.Group, now time.Time) {
+	if g.Members == cluster.UnknownMembers {
+		return
+	}
+	var members uint64
+	for i := range g.Clients {
+		members += maphash.String(memberSeed, g.Clients[i].MemberID)
+	}
+	r.longestLife = 0
+	if members != r.members {
+		r.observeMembers(g.Clients, now)
+	}
+	isChanging := g.State.IsRebalancing() || members != r.members
+	switch {
+	case r.since.IsZero():
+	case g.Epoch > 0 && r.epoch > 0:
+		r.add(int(g.Epoch-r.epoch), now)
+	case isChanging && r.polls == 0:
+		r.add(1, now)
+	}
+	r.since = cmp.Or(r.since, now)
+	r.epoch = g.Epoch
+	r.members = members
+	r.polls++
+	if !g.State.IsRebalancing() {
+		r.polls = 0
+	}
+}
+
+func (r *rebalances) observeMembers(clients []cluster.GroupClient, now time.Time) {
+	left := r.joined
+	r.joined = make(map[uint64]time.Time, len(clients))
+	for i := range clients {
+		id := maphash.String(memberSeed, clients[i].MemberID)
+		joined, isOld := left[id]
+		if !isOld && !r.since.IsZero() {
+			joined = now
+		}
+		r.joined[id] = joined
+		delete(left, id)
+	}
+	hasShortLife := false
+	for _, joined := range left {
+		r.longestLife = max(r.longestLife, now.Sub(cmp.Or(joined, r.since)))
+		hasShortLife = hasShortLife || now.Sub(joined) < shortLife
+	}
+	if hasShortLife {
+		r.shortLives++
+	} else if len(left) > 0 {
+		r.shortLives = 0
+	}
+}
+
+// add counts rebalances. Those of one poll may have a single cause, so they are one step towards a loop.
+func (r *rebalances) add(n int, now time.Time) {
+	if n > 0 {
+		r.count += n
+		copy(r.latest[1:], r.latest[:])
+		r.latest[0] = now
+	}
+}
+
+func (r *rebalances) isLoop(now time.Time) bool {
+	return r.polls >= loopRebalances || now.Sub(r.latest[loopRebalances-1]) < loopPeriod
+}

@@ -1,0 +1,196 @@
+package lag
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+)
+
+// status is what takes longer than a window to learn about the status of a group.
+type status struct {
+	// CommitInterval is the time between its last checkpoints, or 0 if it commits frequently.
+	CommitInterval time.Duration        `json:"commit_interval,omitempty"`
+	Symptom        cluster.GroupSymptom `json:"symptom,omitempty"`
+	workers
+}
+
+// findings add up the rules that match the partitions of a group.
+type findings struct {
+	// worst is the worst rule that has matched. Where is the first partition that it matches, and others is how many
+	// more there are.
+	worst  *rule
+	reason string
+	where  cluster.PartitionName
+	others int
+	// stalled contains all partitions with that status.
+	stalled          []cluster.PartitionName
+	rates            slowRates
+	hasNewCheckpoint bool
+}
+
+// observe sets the verdicts of the group and its commits.
+func (s *status) observe(g *group) {
+	g.history.rebalances.observe(g.Group, g.now)
+	g.Rebalances = g.history.rebalances.count
+	g.Verdict = s.verdictWithoutPartitions(g)
+	var f findings
+	for i := range g.topics {
+		t := &g.topics[i]
+		for j := range t.partitions {
+			s.observePartition(g, t, &t.partitions[j], &f)
+		}
+		if !t.isLeftover {
+			f.addUncommitted(g, t)
+		}
+	}
+	g.history.rateChange = f.compareRates(g.history.rateChange)
+	if f.worst != nil {
+		g.Verdict = cluster.GroupVerdict{Status: f.worst.status, Reason: f.describe(g)}
+	}
+	g.HasNothingToRead = f.worst == nil && g.isReadable()
+	s.observeSymptom(g, &f)
+}
+
+// verdictWithoutPartitions returns the verdict for the case that no partition of the group is evaluated.
+func (s *status) verdictWithoutPartitions(g *group) cluster.GroupVerdict {
+	reason := "the group has no committed offsets for the monitored topics"
+	switch {
+	case !cluster.ConsumesTopics(g.Protocol):
+		return s.workers.observe(g)
+	case g.OffsetsUnknown:
+		reason = "the committed offsets could not be read"
+	case g.State == cluster.GroupNotReady:
+		reason = "the Kafka Streams application cannot start, for example because a source topic is missing"
+	}
+	return cluster.GroupVerdict{Status: cluster.StatusUnknown, Reason: reason}
+}
+
+// isReadable reports whether the group consumes topics, and all of its commits and their partitions are known.
+func (g *group) isReadable() bool {
+	if g.OffsetsUnknown || g.State == cluster.GroupNotReady || !cluster.ConsumesTopics(g.Protocol) {
+		return false
+	}
+	return !slices.ContainsFunc(g.topics, func(t topic) bool { return t.Unreadable })
+}
+
+func (s *status) observePartition(g *group, t *topic, p *partition, f *findings) {
+	w := g.fillWindow(t, p)
+	if p.hasChanged && p.isReadable {
+		s.recordCheckpoint(g, t, p, f)
+	}
+	if p.hasChanged {
+		keepsUp := p.age.estimate.Known() && p.age.estimate.Duration() <= checkpointPolls*g.interval
+		p.history.usual.observe(p.history.lastCommit-p.before, p.gap, keepsUp)
+	}
+	if t.isLeftover {
+		return
+	}
+	w.missesObjective = g.MaxLag > 0 && p.age.least > g.MaxLag
+	// The age limits the time, in case the group has committed while evenkeel did not run.
+	w.withoutCommit = min(p.history.sinceCommit(g.now), p.age.least)
+	p.byPolls = w.matchRule()
+	r := p.byPolls
+	checkpoints := t.history.checkpoints[p.ID]
+	if !t.isUnread && s.isBetweenCommits(g, p, checkpoints) {
+		r = g.matchCheckpoints(p, checkpoints)
+	}
+	if r == &ruleSlow {
+		f.rates.add(g, p, checkpoints)
+	}
+	p.commit.Verdict = r.status
+	f.add(r, cluster.PartitionName{Topic: t.Name, Partition: p.ID}, w, g.now)
+}
+
+// addUncommitted adds the partitions of a topic that have no commit.
+func (f *findings) addUncommitted(g *group, t *topic) {
+	arrived := g.memory.Arrived[t.Name]
+	for _, id := range slices.Sorted(maps.Keys(arrived)) {
+		if t.expectsCommits && g.now.Sub(arrived[id]) >= min(g.windowLength(), g.MaxLag) {
+			f.add(&ruleNeverCommitted, cluster.PartitionName{Topic: t.Name, Partition: id}, nil, g.now)
+		}
+	}
+	for _, id := range t.offsets.Uncommitted {
+		f.add(&ruleUncommitted, cluster.PartitionName{Topic: t.Name, Partition: id}, nil, g.now)
+	}
+}
+
+func (f *findings) add(r *rule, p cluster.PartitionName, w *window, now time.Time) {
+	if r.status == cluster.StatusStalled {
+		f.stalled = append(f.stalled, p)
+	}
+	switch {
+	case f.worst == nil || r.rank < f.worst.rank:
+		f.worst = r
+		f.reason = r.reason(w, now)
+		f.where = p
+		f.others = 0
+	case r == f.worst:
+		f.others++
+	}
+}
+
+// describe returns the reason for the worst status, with the partitions that it applies to.
+func (f *findings) describe(g *group) string {
+	reason := f.reason
+	if f.worst.status == cluster.StatusOK {
+		return reason
+	}
+	where := fmt.Sprintf("%s, partition %d", f.where.Topic, f.where.Partition)
+	if f.others > 0 {
+		where += " and " + cluster.Count(f.others) + " more"
+	}
+	if f.worst.status == cluster.StatusStalled {
+		reason += f.describeOwners(g)
+		if len(f.stalled) > 1 {
+			where = "partitions " + partitionNames(f.stalled).String()
+		}
+	}
+	if f.worst == &ruleSlow && !f.rates.isUnknown {
+		reason += f.rates.describe(g.history.rateChange)
+	}
+	return where + ": " + reason
+}
+
+// observeSymptom updates the Symptom of the group. It takes many polls to recognize one, so the last one stays while
+// the status of a lagging group is unknown, as it is for a command and after a restart.
+func (s *status) observeSymptom(g *group, f *findings) {
+	r := &g.history.rebalances
+	switch {
+	case r.isLoop(g.now) && r.shortLives >= crashLoopLives:
+		s.Symptom = cluster.CrashLoop
+	case r.isLoop(g.now):
+		s.Symptom = cluster.RebalanceLoop
+	case len(f.findUnowned(g)) > 0:
+		s.Symptom = cluster.UnownedPartitions
+	case g.history.rateChange.slowerConsumers:
+		s.Symptom = cluster.SlowerConsumers
+	case hasHotPartitions(g.Group):
+		s.Symptom = cluster.HotPartitions
+	case g.history.rateChange.fasterProducers:
+		s.Symptom = cluster.FasterProducers
+	case g.Verdict.Status != cluster.StatusUnknown, !g.memory.isLagging():
+		s.Symptom = ""
+	}
+	g.KeepsRebalancing = s.Symptom == cluster.CrashLoop || s.Symptom == cluster.RebalanceLoop
+}
+
+// hasHotPartitions reports whether a group reads too slowly only in partitions whose members have no other.
+func hasHotPartitions(g *cluster.Group) bool {
+	if !cluster.IsReading(g.Verdict.Status) || g.Protocol == cluster.GroupTypeShare {
+		return false
+	}
+	owners := g.Owners()
+	for _, offsets := range g.Topics {
+		for _, c := range offsets.Commits {
+			members := owners[cluster.PartitionName{Topic: offsets.Topic, Partition: c.Partition}]
+			isAlone := len(members) == 1 && len(members[0].Assigned) == 1 && len(members[0].Assigned[offsets.Topic]) == 1
+			if cluster.IsReading(c.Verdict) && !isAlone {
+				return false
+			}
+		}
+	}
+	return len(owners) > 0
+}

@@ -1,0 +1,202 @@
+package lag
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"sort"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+)
+
+// maxMarks limits the memory for one log. With an interval of 15 seconds, it is enough for
+// half an hour, and for the days before with decreasing precision.
+const maxMarks = 128
+
+// timeline records when the end of a log reached which offset. The write time of a message
+// is estimated from the marks before and after its offset, so no messages are read. All
+// times are in milliseconds since the epoch.
+type timeline struct {
+	marks              []mark // sorted by offset and time
+	needed             int64  // lowest offset whose write time may be needed
+	regressedSince     int64  // when the end moved backwards; 0 if it did not
+	lookupsPausedUntil int64
+	uselessLookups     int8
+}
+
+type mark struct {
+	end int64
+	// All messages before end were written no later than first. All other messages were
+	// written no earlier than last.
+	first, last int64
+	// seen is when evenkeel itself first saw this end, or 0 if the mark comes from a timestamp.
+	seen int64
+}
+
+// observe records the end of the log. The query was sent at sent and answered at received.
+func (t *timeline) observe(end int64, sent, received time.Time, interval time.Duration) {
+	sentMillis := sent.UnixMilli()
+	receivedMillis := received.UnixMilli()
+	n := len(t.marks)
+	if n > 0 && end < t.marks[n-1].end {
+		// A new leader may briefly report an older end. After an unclean election it is real.
+		if t.regressedSince == 0 {
+			t.regressedSince = receivedMillis
+		}
+		if receivedMillis-t.regressedSince < cluster.TruncationDelay.Milliseconds() {
+			return
+		}
+		t.truncate(end)
+		n = len(t.marks)
+	}
+	t.regressedSince = 0
+	switch {
+	case n > 0 && t.marks[n-1].end == end:
+		t.marks[n-1].last = max(t.marks[n-1].last, sentMillis)
+		t.marks[n-1].seen = cmp.Or(t.marks[n-1].seen, receivedMillis)
+		return
+	case n > 1 && receivedMillis-t.marks[n-2].last < interval.Milliseconds()/2:
+		t.marks = t.marks[:n-1] // polls were less than an interval apart
+	}
+	t.makeRoom(1, receivedMillis)
+	t.marks = append(t.marks, mark{end: end, first: receivedMillis, last: sentMillis, seen: receivedMillis})
+}
+
+// truncate forgets the write times from an offset on. Earlier messages keep theirs, because a log without timestamps
+// cannot report them again. A log that is shorter than at every mark may belong to a recreated topic, so it keeps none.
+func (t *timeline) truncate(end int64) {
+	i := t.indexAbove(end)
+	if i == 0 {
+		*t = timeline{needed: t.needed}
+		return
+	}
+	cut := t.marks[i]
+	t.marks = t.marks[:i]
+	t.insert(mark{end: end, first: cut.first, last: cut.first, seen: cut.seen})
+}
+
+// prune removes the marks before the lowest needed offset, except for the last of them.
+func (t *timeline) prune() {
+	if i := t.indexAbove(t.needed); i > 1 {
+		t.marks = slices.Delete(t.marks, 0, i-1)
+	}
+}
+
+func (t *timeline) indexAbove(offset int64) int {
+	return sort.Search(len(t.marks), func(i int) bool { return t.marks[i].end > offset })
+}
+
+// writeTimeBounds returns the earliest and latest possible write time of the message at an
+// offset. The earliest is math.MinInt64 if it is unknown. Ok is false if the log is not
+// known to contain the message.
+func (t *timeline) writeTimeBounds(offset int64) (earliest, latest int64, ok bool) {
+	i := t.indexAbove(offset)
+	if i == len(t.marks) {
+		return 0, 0, false
+	}
+	earliest = math.MinInt64
+	latest = t.marks[i].first
+	if i > 0 {
+		earliest = t.marks[i-1].last
+	}
+	return earliest, latest, true
+}
+
+// observedAge returns the bounds for the age of the message at an offset that follow from evenkeel's own polls.
+func (t *timeline) observedAge(offset int64, now time.Time) (least, most time.Duration) {
+	i := t.indexAbove(offset)
+	isOwn := func(m mark) bool { return m.seen != 0 }
+	if j := slices.IndexFunc(t.marks[i:], isOwn); j >= 0 {
+		least = max(now.Sub(time.UnixMilli(t.marks[i+j].seen)), 0)
+	}
+	for _, m := range slices.Backward(t.marks[:i]) {
+		// A time in the future means that the clock was set back.
+		if isOwn(m) && m.last <= now.UnixMilli() {
+			return least, now.Sub(time.UnixMilli(m.last))
+		}
+	}
+	return least, unbounded
+}
+
+// writeTime estimates the write time of the message at an offset by interpolation. It is
+// unknown unless the bounds are precise.
+func (t *timeline) writeTime(offset int64, now time.Time, resolution time.Duration) (at time.Time, known bool) {
+	earliest, latest, ok := t.writeTimeBounds(offset)
+	if !ok || earliest == math.MinInt64 || earliest > latest+resolution.Milliseconds() || !areBoundsPrecise(earliest, latest, now, resolution) {
+		return time.Time{}, false
+	}
+	i := t.indexAbove(offset)
+	before := t.marks[i-1].end
+	after := t.marks[i].end
+	fraction := (float64(offset-before) + 0.5) / float64(after-before)
+	return time.UnixMilli(earliest + int64(fraction*float64(max(latest-earliest, 0)))), true
+}
+
+// areBoundsPrecise reports whether the bounds differ by at most the resolution or 10% of the age.
+func areBoundsPrecise(earliest, latest int64, now time.Time, resolution time.Duration) bool {
+	age := now.UnixMilli() - earliest
+	return latest-earliest <= max(resolution.Milliseconds(), age/10)
+}
+
+// maxTransaction is how long a transaction lasts at most, unless the producer has another transaction.timeout.ms.
+const maxTransaction = time.Minute
+
+// mayBeWrittenAtOnce reports whether one transaction may have written all messages from an offset on. If that is
+// not certain, it also returns the timestamp to query the log for.
+func (t *timeline) mayBeWrittenAtOnce(offset int64, now time.Time) (atOnce bool, lookup time.Time) {
+	first, _, _ := t.writeTimeBounds(offset)
+	last, latest, _ := t.writeTimeBounds(t.marks[len(t.marks)-1].end - 1)
+	precision := max(maxTransaction.Milliseconds(), (now.UnixMilli()-first)/10)
+	atOnce = last-first <= precision
+	if atOnce && latest-first > 2*precision && !t.hasNoTimestamps(now) {
+		lookup = time.UnixMilli(first + 2*precision)
+	}
+	return atOnce, lookup
+}
+
+// maxOpenTransaction is how long brokers let a transaction last by default (transaction.max.timeout.ms).
+const maxOpenTransaction = 15 * time.Minute
+
+// isWrittenApart reports whether the message at an offset is known to be so much older than the last one that they
+// cannot belong to the same transaction.
+func (t *timeline) isWrittenApart(offset int64) bool {
+	_, first, ok := t.writeTimeBounds(offset)
+	if !ok {
+		return false
+	}
+	last, _, _ := t.writeTimeBounds(t.marks[len(t.marks)-1].end - 1)
+	return last > first+maxOpenTransaction.Milliseconds()
+}
+
+// insert adds a mark or merges it with the mark at the same offset. It reports whether the
+// timeline changed.
+func (t *timeline) insert(m mark) (changed bool) {
+	i, found := slices.BinarySearchFunc(t.marks, m.end, func(o mark, end int64) int { return cmp.Compare(o.end, end) })
+	if found {
+		old := t.marks[i]
+		t.marks[i].first = min(old.first, m.first)
+		t.marks[i].last = max(old.last, m.last)
+		return t.marks[i] != old
+	}
+	t.marks = slices.Insert(t.marks, i, m)
+	return true
+}
+
+// makeRoom removes marks until n more fit, first those whose loss costs the least precision relative
+// to their age. It must be called before marks are added, because appending to a full slice doubles
+// its capacity.
+func (t *timeline) makeRoom(n int, now int64) {
+	for len(t.marks) > maxMarks-n {
+		remove := 1
+		minLoss := math.Inf(1)
+		for i := 1; i < len(t.marks)-1; i++ {
+			gap := float64(t.marks[i+1].first - t.marks[i-1].last)
+			if loss := gap / float64(max(now-t.marks[i-1].last, 1)); loss < minLoss {
+				remove = i
+				minLoss = loss
+			}
+		}
+		t.marks = slices.Delete(t.marks, remove, remove+1)
+	}
+}

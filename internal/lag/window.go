@@ -1,0 +1,317 @@
+package lag
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+)
+
+// windowSlots is the number of observations, one per interval, that determine the status
+// of a group. The window must be longer than a rebalance or a short pause of a consumer.
+const windowSlots = 11
+
+// minPointsToKeepUp is the minimum number of observations to decide that a group keeps up.
+const minPointsToKeepUp = 3
+
+// maxMarkers is the number of records at the end of a log that may all be transaction
+// markers. Each transaction writes one marker to each of its partitions, and concurrent
+// transactions can write several in a row.
+const maxMarkers = 10
+
+// point contains the committed offset of a group and the log offsets of the partition at
+// one time.
+type point struct {
+	at                    time.Time
+	committed, start, end int64
+}
+
+// lag returns the number of messages that the group has not committed. Deleted messages do
+// not count.
+func (p point) lag() int64 { return max(p.end-max(p.committed, p.start), 0) }
+
+// window contains the data that determines the status of a group for one partition.
+type window struct {
+	// points contains one observation per interval. The last one is the current one.
+	points []point
+	// checkpoints are set if the trend of the lag follows from them instead of the points.
+	checkpoints []point
+	members     int            // members that may consume the topic, or UnknownMembers
+	lastStable  cluster.Offset // last stable offset, if it was queried
+	// mayStopAtMarkers is true if the log may contain aborted transactions and transaction markers that the group
+	// does not commit.
+	mayStopAtMarkers bool
+	// writtenAtOnce is true if all unread messages may have been written within a minute, and writtenApart if they are
+	// known to have been written over a longer time than a transaction lasts.
+	writtenAtOnce bool
+	writtenApart  bool
+	// missesObjective is true if the oldest unread message is older than the objective of the group.
+	missesObjective bool
+	// withoutCommit is for how long messages have waited without a commit. It may be longer than the window.
+	withoutCommit time.Duration
+}
+
+func (w *window) first() point { return w.points[0] }
+func (w *window) last() point  { return w.points[len(w.points)-1] }
+
+// isFull reports whether the window is long enough to report a failure.
+func (w *window) isFull() bool { return len(w.points) >= windowSlots }
+
+func (w *window) duration(now time.Time) time.Duration {
+	return now.Sub(w.first().at).Round(time.Second)
+}
+
+func (w *window) committed() bool { return w.countCommits() > 0 }
+
+func (w *window) countCommits() (n int) {
+	for i, p := range w.points[1:] {
+		if p.committed != w.points[i].committed {
+			n++
+		}
+	}
+	return n
+}
+
+// rewound reports whether the committed offset was higher before.
+func (w *window) rewound() bool {
+	return slices.ContainsFunc(w.points, func(p point) bool { return p.committed > w.last().committed })
+}
+
+func (w *window) caughtUp() bool {
+	return slices.ContainsFunc(w.points, func(p point) bool { return p.lag() == 0 })
+}
+
+func (w *window) lagOnlyGrew() bool {
+	for i, p := range w.points[1:] {
+		if p.lag() < w.points[i].lag() {
+			return false
+		}
+	}
+	return w.last().lag() > w.first().lag()
+}
+
+// trend returns the observations that show how fast the group is.
+func (w *window) trend() []point {
+	if w.checkpoints != nil {
+		return w.checkpoints
+	}
+	return w.points
+}
+
+func (w *window) describeTrend() string {
+	when := "now"
+	if w.checkpoints != nil {
+		when = "after the last commit"
+	}
+	points := w.trend()
+	return fmt.Sprintf("%s %s, %s before", messages(points[len(points)-1].lag()), when, cluster.Count(points[0].lag()))
+}
+
+// rate returns how much a value changes in a second, from the first to the last third of the
+// window. Single points vary too much with the time of the commits.
+func (w *window) rate(value func(point) int64) float64 {
+	var change int64
+	var took time.Duration
+	points := w.trend()
+	for i := range max(len(points)/3, 1) {
+		from := points[i]
+		to := points[len(points)-1-i]
+		change += value(to) - value(from)
+		took += to.at.Sub(from.at)
+	}
+	return float64(change) / max(took.Seconds(), 1e-3)
+}
+
+func (w *window) hasOpenTransaction() bool {
+	return w.lastStable.Known() && w.lastStable.Int() < w.last().end
+}
+
+// blockedByTransaction reports whether the group has committed everything before the last
+// stable offset, except for transaction markers.
+func (w *window) blockedByTransaction() bool {
+	return w.hasOpenTransaction() && w.lastStable.Int()-w.last().committed <= maxMarkers
+}
+
+// mayBeInvisible reports whether the lag may consist of transaction markers or an aborted transaction, which
+// consumers skip and some never commit. Once something is written after it, it cannot.
+func (w *window) mayBeInvisible() bool {
+	if !w.mayStopAtMarkers || w.writtenApart || w.hasOpenTransaction() || !w.isIdle() {
+		return false
+	}
+	if w.last().lag() <= maxMarkers {
+		return true
+	}
+	return w.members > 0 && w.writtenAtOnce
+}
+
+// restsBeforeMarker reports whether the group has just read all but the last of some records that arrived together.
+func (w *window) restsBeforeMarker() bool {
+	if w.last().lag() != 1 || !w.committed() || !w.isIdle() {
+		return false
+	}
+	return !slices.ContainsFunc(w.points, func(p point) bool { return p.end == w.last().committed })
+}
+
+// isPausing reports whether the committed offset is known not to have changed since the previous observation.
+func (w *window) isPausing() bool {
+	n := len(w.points)
+	return n > 1 && w.points[n-2].committed == w.last().committed
+}
+
+// sinceCommit returns for how long the committed offset is known to have been the same.
+func (w *window) sinceCommit(now time.Time) string {
+	i := len(w.points) - 1
+	for i > 0 && w.points[i-1].committed == w.last().committed {
+		i--
+	}
+	return cluster.Duration(max(now.Sub(w.points[i].at), w.withoutCommit))
+}
+
+// isIdle reports whether neither the log nor the committed offset changed since the previous observation.
+func (w *window) isIdle() bool {
+	n := len(w.points)
+	return n == 1 || w.points[n-2].end == w.last().end && w.points[n-2].committed == w.last().committed
+}
+
+// matchRule returns the first rule that matches. It has the status of the group for the partition.
+func (w *window) matchRule() *rule {
+	switch {
+	case len(w.points) == 0:
+		return &ruleUnreadable
+	case w.last().committed > w.last().end:
+		return &ruleAhead
+	case w.last().lag() == 0:
+		return &ruleNoLag
+	case !w.committed():
+		return w.matchRuleWithoutCommits()
+	}
+	r := w.matchRuleWithCommits()
+	// With an objective that is shorter than the window, a group may be lagging although it has lately kept up.
+	switch {
+	case r != &ruleKeepsUp || !w.missesObjective:
+		return r
+	case w.isPausing():
+		return w.matchStuckRule()
+	default:
+		return &ruleBehind
+	}
+}
+
+// matchRuleWithoutCommits handles a group that has lag and commits nothing new.
+func (w *window) matchRuleWithoutCommits() *rule {
+	switch {
+	case w.mayBeInvisible():
+		return &ruleInvisible
+	case w.caughtUp() && !w.missesObjective:
+		return &ruleCaughtUp
+	case !w.caughtUp() && !w.isFull():
+		return &ruleTooFewPoints
+	default:
+		return w.matchStuckRule()
+	}
+}
+
+// matchStuckRule returns why a group does not commit.
+func (w *window) matchStuckRule() *rule {
+	switch {
+	case w.blockedByTransaction():
+		return &ruleBlocked
+	case w.members == cluster.UnknownMembers:
+		return &ruleUnknownMembers
+	case w.members == 0:
+		return &ruleStopped
+	default:
+		return &ruleStalled
+	}
+}
+
+// matchRuleWithCommits handles a group that has lag and commits.
+func (w *window) matchRuleWithCommits() *rule {
+	keepsUp := w.last().committed >= w.first().end
+	switch {
+	case w.rewound():
+		return &ruleRewound
+	case w.caughtUp(), !w.isFull() && keepsUp && len(w.points) >= minPointsToKeepUp:
+		return &ruleKeepsUp
+	case !w.isFull():
+		return &ruleTooFewPoints
+	case w.lagOnlyGrew(), !keepsUp && w.rate(point.lag) >= 0:
+		return &ruleSlow
+	case !keepsUp:
+		return &ruleCatchingUp
+	default:
+		return &ruleKeepsUp
+	}
+}
+
+// rule assigns a status. The reason is a function because it is needed only for the worst
+// of possibly many thousand partitions.
+type rule struct {
+	status cluster.GroupStatus
+	rank   int // index of the status in GroupStatuses; 0 is the worst
+	reason func(w *window, now time.Time) string
+}
+
+func newRule(status cluster.GroupStatus, reason func(w *window, now time.Time) string) rule {
+	return rule{status: status, rank: slices.Index(cluster.GroupStatuses, status), reason: reason}
+}
+
+func messages(n int64) string { return cluster.Plural(int(n), "message", "messages") }
+
+func fixedReason(text string) func(*window, time.Time) string {
+	return func(*window, time.Time) string { return text }
+}
+
+var (
+	ruleUnreadable  = newRule(cluster.StatusUnknown, fixedReason("the committed offset or the log offsets could not be read"))
+	ruleUncommitted = newRule(
+		cluster.StatusUnknown,
+		fixedReason("the partition contains messages and is assigned to a member, but the group has not committed an offset, so its lag is unknown"),
+	)
+	ruleNeverCommitted = newRule(cluster.StatusStalled, fixedReason("messages have arrived, but the group has never committed an offset for it"))
+	ruleAhead          = newRule(cluster.StatusAhead, func(w *window, _ time.Time) string {
+		p := w.last()
+		return fmt.Sprintf("the committed offset %d is %s beyond the end of the log: messages were lost, the topic was recreated, or the offset was copied from another cluster",
+			p.committed, cluster.Count(p.committed-p.end))
+	})
+	ruleNoLag = newRule(cluster.StatusOK, fixedReason("no lag"))
+
+	ruleInvisible = newRule(cluster.StatusUnknown, func(w *window, _ time.Time) string {
+		return cluster.Plural(int(w.last().lag()), "unread record may be a transaction marker", "unread records may be transaction markers") +
+			" or part of an aborted transaction, which consumers skip"
+	})
+	ruleCaughtUp = newRule(cluster.StatusOK, func(w *window, now time.Time) string {
+		return "the lag was 0 within the last " + cluster.Duration(w.duration(now))
+	})
+	ruleTooFewPoints = newRule(cluster.StatusUnknown, func(w *window, now time.Time) string {
+		return fmt.Sprintf("lag of %s, observed for only %s", messages(w.last().lag()), cluster.Duration(w.duration(now)))
+	})
+	ruleBlocked = newRule(cluster.StatusBlocked, func(w *window, _ time.Time) string {
+		return fmt.Sprintf("an open transaction is blocking %s starting at offset %d", messages(w.last().end-w.lastStable.Int()), w.lastStable.Int())
+	})
+	ruleUnknownMembers = newRule(cluster.StatusUnknown, func(w *window, now time.Time) string {
+		return fmt.Sprintf("no new commits for %s, and the group members are unknown", w.sinceCommit(now))
+	})
+	ruleStopped = newRule(cluster.StatusStopped, func(w *window, now time.Time) string {
+		return "no member is consuming it, and there have been no new commits for " + w.sinceCommit(now)
+	})
+	ruleStalled = newRule(cluster.StatusStalled, func(w *window, now time.Time) string {
+		return "no new commits for " + w.sinceCommit(now)
+	})
+
+	ruleBetweenCommits = newRule(cluster.StatusOK, fixedReason("the group commits infrequently, and its next commit is not overdue"))
+	ruleAwaitsCommit   = newRule(cluster.StatusUnknown, fixedReason("the group commits infrequently, so its speed is not known yet"))
+
+	ruleRewound = newRule(cluster.StatusRewound, func(w *window, _ time.Time) string {
+		return fmt.Sprintf("the committed offset moved back to %d, and the lag is %s", w.last().committed, messages(w.last().lag()))
+	})
+	ruleKeepsUp = newRule(cluster.StatusOK, fixedReason("the group is keeping up with the producers"))
+	ruleSlow    = newRule(cluster.StatusSlow, func(w *window, _ time.Time) string {
+		return "the group is committing, but its lag is not decreasing: " + w.describeTrend()
+	})
+	ruleBehind     = newRule(cluster.StatusSlow, fixedReason("the group is committing, but later than its objective allows"))
+	ruleCatchingUp = newRule(cluster.StatusCatchingUp, func(w *window, _ time.Time) string {
+		return "the lag is decreasing: " + w.describeTrend()
+	})
+)

@@ -1,0 +1,113 @@
+package lag
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+)
+
+// workers are the members of a group that does not consume topics.
+type workers struct {
+	// Workers are the expected members, and WorkersAt is when the group last had as many.
+	Workers   []cluster.GroupClient `json:"workers,omitempty"`
+	WorkersAt time.Time             `json:"workers_at,omitzero"`
+	// WorkerLoop is zero unless the group has rebalanced recently.
+	WorkerLoop WorkerLoop `json:"worker_loop,omitzero"`
+}
+
+// observe returns the verdict of a group that does not consume topics. Its status is
+// StatusMembersMissing if it has had fewer members than before for a whole window, which is longer
+// than a restart, and StatusStalled if it keeps rebalancing.
+func (w *workers) observe(g *group) cluster.GroupVerdict {
+	if g.Members == cluster.UnknownMembers {
+		return cluster.GroupVerdict{Status: cluster.StatusUnknown, Reason: "the members are unknown"}
+	}
+	counts := g.history.members[:]
+	counts[g.slot] = g.Members
+	// A group that has had a worker is expected to have one, however briefly evenkeel has seen it.
+	if len(w.Workers) == 0 {
+		w.update(min(g.Members, 1), g.Clients, g.now)
+	}
+	if g.observations == windowSlots {
+		w.update(slices.Min(counts), g.Clients, g.now)
+	}
+	isLoop := w.observeLoop(g)
+	isComplete := slices.Max(counts) >= len(w.Workers)
+	if isComplete && isLoop {
+		reason := "it has spent " + cluster.Duration(w.WorkerLoop.Rebalancing) + " in rebalances"
+		return cluster.GroupVerdict{Status: cluster.StatusStalled, Reason: reason}
+	}
+	if isComplete {
+		return cluster.GroupVerdict{Status: cluster.StatusOK, Reason: "no member is missing"}
+	}
+	reason := fmt.Sprintf("%d of %s", g.Members, cluster.Plural(len(w.Workers), "member is left", "members are left"))
+	if missing := w.missing(g.Clients); len(missing) > 0 {
+		reason += ", missing: " + strings.Join(missing, ", ")
+	}
+	g.MembersMissingSince = w.WorkersAt
+	return cluster.GroupVerdict{Status: cluster.StatusMembersMissing, Reason: reason}
+}
+
+// WorkerLoop adds up the rebalances of a group that does not consume topics. Consumers only alert if they also lag.
+// Workers have no lag, and each deployed connector causes a rebalance, so their time counts instead of their number.
+type WorkerLoop struct {
+	Rebalancing time.Duration `json:"rebalancing"`
+	// Stable is for how long polls have found no rebalance since the last one.
+	Stable time.Duration `json:"stable,omitempty"`
+}
+
+// workerLoopTime is how long workers must have spent rebalancing to be in a loop, and be stable to leave it.
+const workerLoopTime = 5 * time.Minute
+
+// observeLoop updates the WorkerLoop of the group, and reports whether the group keeps rebalancing.
+func (w *workers) observeLoop(g *group) bool {
+	loop := &w.WorkerLoop
+	limit := max(workerLoopTime, g.windowLength())
+	// Time in which evenkeel could not see the group does not count.
+	elapsed := min(g.now.Sub(g.memory.Seen).Abs(), g.interval)
+	life := g.history.rebalances.longestLife
+	hasCrashed := life > 0 && life < shortLife
+	switch {
+	case life >= loopPeriod && loop.Rebalancing < limit:
+		// A rolling restart takes any time, but it keeps replacing members that have run for long.
+		*loop = WorkerLoop{}
+	case g.State.IsRebalancing(), hasCrashed:
+		loop.Rebalancing += elapsed
+		loop.Stable = 0
+	case loop.Rebalancing > 0:
+		loop.Stable += elapsed
+	}
+	if loop.Stable >= limit {
+		*loop = WorkerLoop{}
+	}
+	return loop.Rebalancing >= limit
+}
+
+// missingWorkersPeriod is how long missing workers are expected to return. Later, they were probably
+// removed on purpose.
+const missingWorkersPeriod = time.Hour
+
+// update updates the expected workers after a full window, in which there were always as many as lasting.
+// If none is left, they are expected for a day.
+func (w *workers) update(lasting int, current []cluster.GroupClient, now time.Time) {
+	period := missingWorkersPeriod
+	if lasting == 0 {
+		period = day
+	}
+	if lasting >= len(w.Workers) || now.Sub(w.WorkersAt) >= period {
+		w.Workers = current[:min(lasting, len(current))]
+		w.WorkersAt = now
+	}
+}
+
+func (w *workers) missing(current []cluster.GroupClient) (missing []string) {
+	for _, worker := range w.Workers {
+		if !slices.ContainsFunc(current, func(c cluster.GroupClient) bool { return c.ID == worker.ID && c.Host == worker.Host }) {
+			missing = append(missing, fmt.Sprintf("%s at %s", cluster.Printable(worker.ID), worker.Host))
+		}
+	}
+	return missing
+}
