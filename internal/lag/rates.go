@@ -98,8 +98,12 @@ func (r *slowRates) describe(change rateChange) string {
 }
 
 func perSecond(rate float64) string {
-	if rate < 10 {
-		return fmt.Sprintf("%.2g messages/s", math.Round(rate*1000)/1000)
+	if rate >= 10 {
+		return cluster.Count(int64(math.Round(rate))) + " messages/s"
 	}
-	return cluster.Count(int64(math.Round(rate))) + " messages/s"
+	number := fmt.Sprintf("%.2g", math.Round(rate*1000)/1000)
+	if number == "1" {
+		return "1 message/s"
+	}
+	return number + " messages/s"
 }
