@@ -165,7 +165,7 @@ func (g *group) measurePartition(t *topic, p *partition) age {
 		return invisibleAge(w)
 	case a.estimate.Known():
 		a.hint = a.estimate.Duration()
-	case w.members > 0 && w.isIdle() && a.least < 2*g.windowLength():
+	case w.members > 0 && w.isIdle() && g.awaitsLookups(p, a.least):
 		// The lookups may yet show that this is an aborted transaction.
 		return age{most: unbounded}
 	}
@@ -178,6 +178,15 @@ func (g *group) measurePartition(t *topic, p *partition) age {
 		a.estimate = cluster.UnknownAge
 	}
 	return a
+}
+
+// awaitsLookups reports whether lookups have had too little time for a message that has waited at least for some time.
+func (g *group) awaitsLookups(p *partition, least time.Duration) bool {
+	// A restart forgets their responses, so their time begins again unless the message counts already.
+	if w := p.history.waiting; w.since == 0 || w.offset != p.window.last().committed {
+		least = min(least, g.now.Sub(g.started))
+	}
+	return least < 2*g.windowLength()
 }
 
 // raise returns the highest lower bound for the age of the message at an offset, given another one.

@@ -1,6 +1,7 @@
 package lag
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -102,6 +103,7 @@ func (t *Tracker) advanceSlot(now time.Time) {
 	if elapsed > 3*t.resolution() {
 		t.observations = 0
 	}
+	t.started = cmp.Or(t.started, now)
 	t.slot = (t.slot + 1) % windowSlots
 	t.observations = min(t.observations+1, windowSlots)
 	t.times[t.slot] = now
@@ -177,6 +179,8 @@ type slots struct {
 	// slot is the index of the current observation, and observations is how many there are without a gap.
 	slot         int
 	observations int
+	// started is the time of the first observation of this process.
+	started time.Time
 }
 
 func (s *slots) previousSlot() int { return (s.slot + windowSlots - 1) % windowSlots }
