@@ -6,6 +6,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
+	"github.com/evenkeel/evenkeel/internal/problems"
 )
 
 // answerLookups answers the lookups in partition 0, whose messages all have the same timestamp.
@@ -41,4 +42,18 @@ func TestRestartsDoNotHideMessagesAsAborted(t *testing.T) {
 	f.commits[0] = 0
 	f.polls(int(10*time.Minute/interval), nil)
 	clustertest.Equal(t, "lagging", !f.polls(int(10*time.Minute/interval), f.restart).LateSince.IsZero(), true)
+}
+
+// A monthly job looks unused at first sight. It needs some time for its first commit.
+func TestUnusedGroupThatStartsHasTheDelay(t *testing.T) {
+	f := newTrackerTest(t)
+	f.group.Members = 0
+	f.commits[0] = 0
+	f.answerLookups(f.now.Add(-20 * day))
+	clustertest.Equal(t, "unused", f.polls(int(time.Hour/interval), nil).Abandoned, true)
+	f.group.Members = 1
+	f.poll()
+	f.last.Summary = nil
+	alert := f.problems(&problems.Tracker{})[0].Alerts[0]
+	clustertest.Equal(t, "start of the delay", alert.Start, f.last.Finished)
 }

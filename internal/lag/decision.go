@@ -57,7 +57,8 @@ func (d *decision) decide(g *group, e excuse) {
 	m := g.memory
 	due := m.Oldest.Add(g.MaxLag)
 	wasStuck := m.Established && m.CommitsChanged.IsZero() && g.Verdict.Status.IsStuck()
-	if wasStuck && g.isBehind() && g.age.isPrecise() && due.Before(m.Known) {
+	hasStartedSince := m.ActiveSince.After(m.Known)
+	if wasStuck && !hasStartedSince && g.isBehind() && g.age.isPrecise() && due.Before(m.Known) {
 		g.DueSince = due
 	}
 }
