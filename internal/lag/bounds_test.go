@@ -57,3 +57,30 @@ func TestUnusedGroupThatStartsHasTheDelay(t *testing.T) {
 	alert := f.problems(&problems.Tracker{})[0].Alerts[0]
 	clustertest.Equal(t, "start of the delay", alert.Start, f.last.Finished)
 }
+
+// limitSize makes partition 0 keep a number of messages.
+func (f *trackerTest) limitSize(messages int64) {
+	const size = 100
+	f.topic.Settings.CleanupPolicy = "delete"
+	f.topic.Settings.RetentionBytes = messages * size
+	f.topic.LeaderBytes = size * (f.topic.Partitions[0].End.Int() + f.topic.Partitions[1].End.Int())
+}
+
+// No lookup is answered. The group starts at the beginning of an almost full log.
+func TestReadingGroupWithoutAgeLosesBySize(t *testing.T) {
+	for consumed, want := range map[int64]bool{200: false, 100: false, 1: true} {
+		f := newTrackerTest(t)
+		f.end(0, 90_000)
+		f.commits[0] = 0
+		warned := false
+		for range int(20 * time.Minute / interval) {
+			f.end(0, f.topic.Partitions[0].End.Int()+100)
+			f.commits[0] += consumed
+			f.limitSize(100_000)
+			warned = !f.poll().NextLoss.IsZero() || warned
+		}
+		if warned != want {
+			t.Errorf("%d of 100 messages are consumed: warned %t", consumed, warned)
+		}
+	}
+}

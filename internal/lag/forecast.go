@@ -67,6 +67,10 @@ func (f *forecast) updatePartition(g *group, t *topic, p *partition) {
 	}
 	retention, isBySize := g.retention(t, p)
 	at := w.expectedLoss(g.now, p.age.least, retention)
+	// The lower bound overstates the pace of the producers, so no group would seem to be fast enough.
+	if isBySize && !p.age.isPrecise() && cluster.IsReading(status) {
+		at = arrival(g.now, max(t.maxMessages()-float64(w.last().lag()), 0), w.rate(point.lag))
+	}
 	if status == cluster.StatusCatchingUp {
 		catchUp := arrival(g.now, float64(w.last().lag()), -w.rate(point.lag))
 		if catchUp.After(g.ExpectedCatchUp) {
