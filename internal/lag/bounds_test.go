@@ -84,3 +84,24 @@ func TestReadingGroupWithoutAgeLosesBySize(t *testing.T) {
 		}
 	}
 }
+
+// No lookup is answered. The advice for the alert is to raise the retention.
+func TestRaisedRetentionEndsWarningWithoutAge(t *testing.T) {
+	byTime := func(f *trackerTest) { f.topic.Settings.RetentionTime = time.Hour }
+	bySize := func(f *trackerTest) { f.limitSize(150) }
+	for name, c := range map[string]struct{ limit, raise func(f *trackerTest) }{
+		"more time":     {byTime, func(f *trackerTest) { f.topic.Settings.RetentionTime = 3 * time.Hour }},
+		"no time limit": {byTime, func(f *trackerTest) { f.topic.Settings.RetentionTime = -1 }},
+		"more bytes":    {bySize, func(f *trackerTest) { f.limitSize(300) }},
+		"no size limit": {bySize, func(f *trackerTest) { f.limitSize(-1) }},
+	} {
+		f := newTrackerTest(t)
+		f.commits[0] = 0
+		c.limit(f)
+		f.polls(int(40*time.Minute/interval), nil)
+		f.restart()
+		clustertest.Equal(t, name+": warned before", !f.poll().NextLoss.IsZero(), true)
+		c.raise(f)
+		clustertest.Equal(t, name+": warned after", !f.polls(windowSlots, nil).NextLoss.IsZero(), false)
+	}
+}

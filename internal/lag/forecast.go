@@ -59,9 +59,13 @@ func (f *forecast) updatePartition(g *group, t *topic, p *partition) {
 		// Neither waiting for the next checkpoint nor restarts of evenkeel may delay the warning.
 	case status == cluster.StatusOK, status == cluster.StatusAhead, status == cluster.StatusRewound, p.age.most == 0:
 		return
-	case status == cluster.StatusUnknown, !w.isFull(), !isNear && !p.age.isPrecise():
-		if at, exists := f.ExpectedLoss[t.Name]; exists && g.mayLose(t, p, at) {
-			g.expectLoss(t, at, t.logs.LosesBySize)
+	case status == cluster.StatusUnknown, !w.isFull():
+		f.keep(g, t, p)
+		return
+	case !isNear && !p.age.isPrecise():
+		// It takes no age to see that the backlog is far from retention.bytes.
+		if !t.logs.LosesBySize {
+			f.keep(g, t, p)
 		}
 		return
 	}
@@ -82,6 +86,21 @@ func (f *forecast) updatePartition(g *group, t *topic, p *partition) {
 	}
 	if !at.IsZero() {
 		g.expectLoss(t, at, isBySize)
+	}
+}
+
+// keep keeps the earlier forecast for a topic if it may still hold for a partition. A longer retention.ms postpones it.
+func (f *forecast) keep(g *group, t *topic, p *partition) {
+	at, exists := f.ExpectedLoss[t.Name]
+	switch deleted := g.memory.Oldest.Add(t.Settings.MaxAge()); {
+	case !exists, !g.mayLose(t, p, at):
+	case t.logs.LosesBySize:
+		g.expectLoss(t, at, true)
+	case t.Settings.RetentionTime < 0:
+	case deleted.After(at):
+		g.expectLoss(t, deleted, false)
+	default:
+		g.expectLoss(t, at, false)
 	}
 }
 
