@@ -1,6 +1,7 @@
 package lag
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -103,5 +104,16 @@ func TestRaisedRetentionEndsWarningWithoutAge(t *testing.T) {
 		clustertest.Equal(t, name+": warned before", !f.poll().NextLoss.IsZero(), true)
 		c.raise(f)
 		clustertest.Equal(t, name+": warned after", !f.polls(windowSlots, nil).NextLoss.IsZero(), false)
+	}
+}
+
+func TestLossWithoutAgeMayComeEarlier(t *testing.T) {
+	f := newTrackerTest(t)
+	f.commits[0] = 0
+	f.topic.Settings.RetentionTime = time.Hour
+	f.polls(int(40*time.Minute/interval), nil)
+	f.last.Summary = nil
+	if text := f.problems(&problems.Tracker{})[0].Text; !strings.HasSuffix(text, " at the latest") {
+		t.Errorf("got %q", text)
 	}
 }

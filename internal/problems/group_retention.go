@@ -47,7 +47,10 @@ func (d *detector) describeLoss(g *cluster.Group) (when, why string) {
 	if g.NextLossIsBySize {
 		return when, "its unread messages will exceed retention.bytes at the current produce rate"
 	}
-	if t := d.metadata.Topic(g.NextLossTopic); t != nil && t.Settings.RetentionBytes > 0 && left >= time.Second {
+	t := d.metadata.Topic(g.NextLossTopic)
+	hasSizeLimit := t != nil && t.Settings.RetentionBytes > 0
+	mayBeEarlier := hasSizeLimit || !g.LagTime.Known()
+	if mayBeEarlier && left >= time.Second {
 		when += " at the latest"
 	}
 	return when, "the retention policy will delete the messages before the group consumes them"

@@ -28,6 +28,7 @@ func TestLossTimeWithSizeLimit(t *testing.T) {
 		var g cluster.Group
 		g.NextLoss = d.snapshot.Finished.Add(c.left)
 		g.NextLossTopic = c.topic
+		g.LagTime = cluster.AgeOf(time.Hour)
 		if when, _ := d.describeLoss(&g); (when != cluster.In(c.left)) != c.isUpperBound {
 			t.Errorf("%s: got %q", name, when)
 		}
