@@ -170,12 +170,12 @@ func (g *group) measurePartition(t *topic, p *partition) age {
 		return age{most: unbounded}
 	}
 	a.least = p.history.waiting.raise(last.committed, max(a.least, a.estimate.Duration()), g.now)
-	if a.estimate.Known() || a.most < a.least {
-		a.most = a.least
-	}
 	// After an unclean election, the message at the offset may be older or younger than the timeline says.
 	if estimate := a.estimate.Duration(); next == last.committed && a.least-estimate > max(g.resolution(), estimate/10) {
 		a.estimate = cluster.UnknownAge
+	}
+	if a.estimate.Known() || a.most < a.least {
+		a.most = a.least
 	}
 	return a
 }

@@ -117,3 +117,17 @@ func TestLossWithoutAgeMayComeEarlier(t *testing.T) {
 		t.Errorf("got %q", text)
 	}
 }
+
+// The state file had no room for the log, and the producer's clock is fast.
+func TestRefutedEstimateIsNoUpperBound(t *testing.T) {
+	f := newTrackerTest(t)
+	f.commits[0] = 0
+	f.polls(int(time.Hour/interval), nil)
+	saved := f.tracker.Memory()
+	f.tracker = NewTracker(interval)
+	f.tracker.Restore(saved, nil)
+	f.answerLookups(f.now.Add(-5 * time.Minute))
+	clustertest.Equal(t, "may have waited longer", f.polls(windowSlots, nil).MayHaveWaitedLonger, true)
+	f.catchUp()
+	clustertest.Equal(t, "periods that teach a schedule", len(f.tracker.Memory()["g"].Waits), 0)
+}
