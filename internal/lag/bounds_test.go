@@ -131,3 +131,18 @@ func TestRefutedEstimateIsNoUpperBound(t *testing.T) {
 	f.catchUp()
 	clustertest.Equal(t, "periods that teach a schedule", len(f.tracker.Memory()["g"].Waits), 0)
 }
+
+// The age becomes precise only long after the reset.
+func TestVagueReplayTeachesNoSchedule(t *testing.T) {
+	f := newTrackerTest(t)
+	written := f.now.Add(-3 * time.Hour)
+	f.poll()
+	f.commits[0] = 50
+	f.polls(int(20*time.Minute/interval), nil)
+	f.commits[0] = 0
+	f.polls(int(20*time.Minute/interval), nil)
+	f.answerLookups(written)
+	clustertest.Equal(t, "precise", f.polls(windowSlots, nil).LagTime.Known(), true)
+	f.catchUp()
+	clustertest.Equal(t, "periods that teach a schedule", len(f.tracker.Memory()["g"].Waits), 0)
+}

@@ -99,8 +99,11 @@ func (s *schedule) observeOldest(g *group) {
 func (s *schedule) updatePeriod(g *group) (isNew bool) {
 	isNew = s.isAnotherPeriod(g)
 	if isNew {
+		// A vague period is replaced once the age is precise, but a reset or a loss in it still counts.
+		isIrregular := s.Wait.IsIrregular
 		s.endPeriod()
 		s.Wait = CurrentPeriod{Period: Period{Start: s.Oldest}, Usual: s.Waits.usual(s.Oldest), Backlog: g.age.least, IsVague: !g.age.isPrecise()}
+		s.Wait.IsIrregular = isIrregular
 	}
 	if g.age.isPrecise() {
 		s.Wait.Length = max(s.Wait.Length, g.age.least)
