@@ -1,6 +1,9 @@
 package lag
 
 import (
+	"encoding/json"
+	"math"
+	"math/rand/v2"
 	"strings"
 	"testing"
 	"time"
@@ -145,4 +148,39 @@ func TestVagueReplayTeachesNoSchedule(t *testing.T) {
 	clustertest.Equal(t, "precise", f.polls(windowSlots, nil).LagTime.Known(), true)
 	f.catchUp()
 	clustertest.Equal(t, "periods that teach a schedule", len(f.tracker.Memory()["g"].Waits), 0)
+}
+
+// Whatever the state file says about logs, the state can be saved again, and a group that catches up is on time.
+func TestDamagedLogsAndWitnesses(t *testing.T) {
+	random := rand.New(rand.NewPCG(1, 1))
+	now := clustertest.T0.UnixMilli()
+	numbers := []int64{math.MinInt64, -1, 0, 1, 50, 100, 150, now - 1e7, now, now + 1e7, math.MaxInt64}
+	number := func() int64 { return numbers[random.IntN(len(numbers))] }
+	times := []time.Time{{}, time.Time{}.Add(1), time.UnixMilli(0), clustertest.T0, clustertest.T0.AddDate(7000, 0, 0)}
+	for i := range 200 {
+		f := newTrackerTest(t)
+		f.more = []cluster.Topic{clustertest.Topic(transactionsTopic)}[:i%2]
+		f.commits[0] = 50
+		f.limitSize(80)
+		f.poll()
+		ends := make([][3]int64, random.IntN(6))
+		for j := range ends {
+			ends[j] = [3]int64{number(), number(), number()}
+		}
+		witness := Witness{Partition: int32(number()), Offset: number(), Since: times[random.IntN(len(times))], At: times[random.IntN(len(times))]}
+		saved := f.tracker.Memory()
+		m := saved["g"]
+		m.Logs = map[string]GroupLogs{"t": {Witness: witness}, "gone": {Witness: witness}}
+		saved["g"] = m
+		f.tracker = NewTracker(interval)
+		f.tracker.Restore(saved, map[string]SavedLog{"t": {Ends: map[int32][][3]int64{0: ends, -1: ends, math.MaxInt32: ends}}, "gone": {}})
+		f.answerLookups(f.now.Add(-time.Hour))
+		f.polls(windowSlots+1, nil)
+		f.hang(time.Minute)
+		f.catchUp()
+		_, err := json.Marshal([]any{f.tracker.Memory(), f.tracker.Logs()})
+		if g := f.poll(); err != nil || !g.LateSince.IsZero() {
+			t.Fatalf("ends %v, witness %v: lagging since %s, error %v", ends, witness, g.LateSince, err)
+		}
+	}
 }
