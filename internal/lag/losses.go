@@ -22,10 +22,8 @@ func (l *losses) observe(g *group) {
 	for i := range g.topics {
 		t := &g.topics[i]
 		isExpected := isUsed && !t.isLeftover
-		for j := range t.partitions {
-			if p := &t.partitions[j]; isExpected && p.isReadable && t.offsets.ShareLags == nil {
-				l.observePartition(g, t, p)
-			}
+		if isExpected && t.offsets.ShareLags == nil {
+			l.observeTopic(g, t)
 		}
 		t.history.isExpected = isExpected
 	}
@@ -35,13 +33,34 @@ func (l *losses) observe(g *group) {
 	g.Lost = maps.Clone(g.history.lost)
 }
 
+func (l *losses) observeTopic(g *group, t *topic) {
+	var overtaken int64
+	isComplete := !t.Unreadable && !g.OffsetsUnknown
+	isRestarted := false
+	for i := range t.partitions {
+		p := &t.partitions[i]
+		if !p.isReadable {
+			isComplete = false
+			continue
+		}
+		if n := p.Start.Int() - p.history.lastCommit; n > 0 && t.isLimited(p) {
+			overtaken += n
+			isRestarted = isRestarted || !p.history.deleted.counted.Known()
+		}
+		l.observePartition(g, t, p)
+	}
+	// A restart forgets the start of each log, but not how far retention had overtaken the group.
+	if isRestarted && g.memory.isLagging() && overtaken > t.logs.Overtaken {
+		l.LostAt = g.now
+	}
+	if isComplete {
+		t.logs.Overtaken = overtaken
+	}
+}
+
 func (l *losses) observePartition(g *group, t *topic, p *partition) {
 	d := &p.history.deleted
 	committed := p.history.lastCommit
-	// A restart forgets the start of the log, but not that a loss was due.
-	if !d.start.Known() && committed < p.Start.Int() && l.isFirstLossDue(g, t) {
-		l.LostAt = g.now
-	}
 	// Since the previous poll, a lagging or slow group may have continued at the start of the log. After a gap in the
 	// observations, it may as well have read everything.
 	isRecent := g.observations > 1 && p.history.commits[g.previousSlot()] >= 0
@@ -54,12 +73,6 @@ func (l *losses) observePartition(g *group, t *topic, p *partition) {
 	if n > 0 {
 		l.LostAt = g.now
 	}
-}
-
-// isFirstLossDue reports whether the forecast for a topic has passed, and the group has lost nothing while lagging.
-func (l *losses) isFirstLossDue(g *group, t *topic) bool {
-	due, exists := g.memory.ExpectedLoss[t.Name]
-	return exists && !due.After(g.now) && l.LostAt.Before(g.memory.LateSince)
 }
 
 // maySkip reports whether the group is so far behind that retention may overtake it between two polls.

@@ -45,6 +45,8 @@ type GroupLogs struct {
 	// committed the very end of the log. It is only kept in clusters with transactions.
 	ReachedEnd []byte  `json:"reached_end,omitempty"`
 	Witness    Witness `json:"witness,omitzero"`
+	// Overtaken belongs to the status stage. It is how far the committed offsets are before the starts of the logs.
+	Overtaken int64 `json:"overtaken,omitempty"`
 	// MessageSize and LosesBySize belong to the forecast. MessageSize is the last known average, if the topic has
 	// retention.bytes. LosesBySize is true if the expected loss is due to that setting.
 	MessageSize float64 `json:"message_size,omitempty"`
@@ -108,7 +110,7 @@ func (m *GroupMemory) savedGroup() cluster.SavedGroup {
 }
 
 func (m *GroupMemory) setLogs(topic string, l GroupLogs) {
-	if l.ReachedEnd == nil && l.MessageSize == 0 && l.Witness.Since.IsZero() {
+	if l.ReachedEnd == nil && l.MessageSize == 0 && l.Overtaken == 0 && l.Witness.Since.IsZero() {
 		delete(m.Logs, topic)
 		return
 	}
