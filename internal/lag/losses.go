@@ -21,11 +21,15 @@ func (l *losses) observe(g *group) {
 	isUsed := g.whyUnused() == ""
 	for i := range g.topics {
 		t := &g.topics[i]
-		isExpected := isUsed && !t.isLeftover
-		if isExpected && t.offsets.ShareLags == nil {
+		t.history.isExpected = isUsed && !t.isLeftover
+		if t.history.isExpected && t.offsets.ShareLags == nil {
 			l.observeTopic(g, t)
+			continue
 		}
-		t.history.isExpected = isExpected
+		// What retention deletes in the meantime is no loss, even if the group starts again.
+		for j := range t.partitions {
+			t.partitions[j].history.deleted = deleted{}
+		}
 	}
 	if !g.OffsetsUnknown {
 		maps.DeleteFunc(g.history.lost, func(topic string, _ int) bool { return !g.hasOffsets(topic) })
@@ -58,18 +62,27 @@ func (l *losses) observeTopic(g *group, t *topic) {
 	}
 }
 
+// observePartition counts the unread messages that were deleted since the previous poll.
+//
+// Kafka Streams deletes what it has consumed, perhaps between the requests for its commits and for the start
+// of the log. So commits are compared with the start that was read before them.
 func (l *losses) observePartition(g *group, t *topic, p *partition) {
 	d := &p.history.deleted
+	if !d.start.Known() {
+		*d = deleted{start: p.Start, counted: p.Start}
+	}
 	committed := p.history.lastCommit
+	start := d.start
 	// Since the previous poll, a lagging or slow group may have continued at the start of the log. After a gap in the
 	// observations, it may as well have read everything.
 	isRecent := g.observations > 1 && p.history.commits[g.previousSlot()] >= 0
 	if isRecent && p.before < p.Start.Int() && g.maySkip(t, p) && t.isLimited(p) {
 		committed = p.before
-		d.start = p.Start
+		start = p.Start
 	}
-	n := d.count(committed, p.Start, t.history.isExpected)
-	g.history.lost[t.Name] += n
+	n := max(start.Int()-max(committed, d.counted.Int()), 0)
+	*d = deleted{start: p.Start, counted: start}
+	g.history.lost[t.Name] += int(n)
 	if n > 0 {
 		l.LostAt = g.now
 	}
@@ -77,7 +90,8 @@ func (l *losses) observePartition(g *group, t *topic, p *partition) {
 
 // maySkip reports whether the group is so far behind that retention may overtake it between two polls.
 func (g *group) maySkip(t *topic, p *partition) bool {
-	if g.memory.isLagging() || p.byPolls == &ruleSlow {
+	wasOvertaken := p.before < p.history.deleted.start.Int() && p.gap > g.resolution()
+	if wasOvertaken || g.memory.isLagging() || p.byPolls == &ruleSlow {
 		return true
 	}
 	// The status does not show a group that stays near the retention, because skipping messages looks like progress.
@@ -95,22 +109,4 @@ func (t *topic) isLimited(p *partition) bool {
 	// The size of a message is only an average.
 	isFull := limit > 0 && float64(p.End.Int()-p.Start.Int()) >= 0.9*limit
 	return isFull || t.Settings.MaxAge() > 0
-}
-
-// count returns how many unconsumed messages were deleted since the previous call. It returns 0 if the group was not
-// expected to consume them at that time.
-//
-// Kafka Streams deletes what it has consumed, perhaps between the requests for its commits and for the start
-// of the log. So commits are compared with the start that was read before them.
-func (d *deleted) count(committed int64, start cluster.Offset, wasExpected bool) (n int) {
-	before := d.start
-	d.start = start
-	if !before.Known() {
-		return 0
-	}
-	if wasExpected && d.counted.Known() {
-		n = int(max(before.Int()-max(committed, d.counted.Int()), 0))
-	}
-	d.counted = before
-	return n
 }
