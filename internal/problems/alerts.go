@@ -137,6 +137,11 @@ func (p *finding) setAlerts(table Alerts, before map[AlertKey]cluster.AlertState
 		return
 	}
 	p.Alerts[0].Active = p.Alerts[0].Active || !p.Part
+	// A loss of messages does not wait for the delay of a critical lag alert.
+	awaitsLagAlert := !p.Part && p.Alerts[0].Name == alertLagging.Name && now.Before(p.Alerts[0].Fires)
+	if awaitsLagAlert && len(p.Alerts) > 1 && !now.Before(p.Alerts[1].Fires) {
+		p.Alerts[1].Active = true
+	}
 	p.Alert = p.Alerts[0].Name
 	p.Severity = problemSeverity(&p.Alerts[0])
 }
