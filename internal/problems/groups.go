@@ -15,6 +15,8 @@ const (
 	stateStuck       = "stuck"
 	stateLate        = "late"
 	stateUncommitted = "uncommitted"
+	stateLosing      = "losing messages"
+	stateLost        = "lost messages"
 )
 
 // IsLateGroup reports whether a problem is that a group misses its lag objective.
@@ -52,6 +54,7 @@ func (d *detector) checkGroups() {
 
 func (d *detector) seesGroup(p *cluster.Problem) bool {
 	name := p.Key.Subject
+	isLoss := p.State == stateLosing || p.State == stateLost
 	switch g := cluster.JudgedGroup(d.snapshot, name); {
 	case g == nil:
 		// While a coordinator moves, one poll may find its groups neither at the old broker nor at the new one. Only a
@@ -67,6 +70,9 @@ func (d *detector) seesGroup(p *cluster.Problem) bool {
 	case p.State == stateUncommitted:
 		return !g.OffsetsUnknown
 	case g.Abandoned:
+		return true
+	case isLoss && g.CommitsChanged.After(p.Since):
+		// Losses and their forecasts outlast an unknown status, so only the group's progress can have ended them.
 		return true
 	case p.State == stateStuck:
 		return hasMovedOn(g, p.Since, d.snapshot.Finished)
@@ -140,7 +146,7 @@ func (d *detector) groupProblem(g *cluster.Group) (p finding, found bool) {
 	lossIsNear := !g.NextLoss.IsZero()
 	switch {
 	case isLosing(g, s.Finished):
-		p.State = "lost messages"
+		p.State = stateLost
 		p.Alert = alertLostMessages.Name
 		p.Since = g.LostAt
 		p.Lasts = cluster.DataLossPeriod
@@ -150,13 +156,13 @@ func (d *detector) groupProblem(g *cluster.Group) (p finding, found bool) {
 		p.Advice.Add(d.keepMessages(lostTopics(g)...), advice.DataLoss("offset reset", "Before you start or restart the consumers, set auto.offset.reset=earliest. "+
 			"Otherwise, they will skip the remaining messages as well as the deleted ones."))
 	case lossIsNear && g.NextLossTopic == "":
-		p.State = "losing messages"
+		p.State = stateLosing
 		p.Alert = alertWillLoseMessages.Name
 		p.Since = time.Time{}
 		p.Text = fmt.Sprintf("Consumer group %s will lose its offsets %s", name, cluster.In(g.NextLoss.Sub(s.Finished)))
 		p.Reason = "Kafka deletes the offsets of inactive groups; " + p.Reason
 	case lossIsNear:
-		p.State = "losing messages"
+		p.State = stateLosing
 		p.Alert = alertWillLoseMessages.Name
 		p.Since = time.Time{}
 		when, why := d.describeLoss(g)
