@@ -25,17 +25,19 @@ func (w *workers) observe(g *group) cluster.GroupVerdict {
 	if g.Members == cluster.UnknownMembers {
 		return cluster.GroupVerdict{Status: cluster.StatusUnknown, Reason: "the members are unknown"}
 	}
-	counts := g.history.members[:]
-	counts[g.slot] = g.Members
+	g.history.members[g.slot] = g.Members
+	if g.Members >= len(w.Workers) {
+		w.WorkersAt = g.now
+	}
 	// A group that has had a worker is expected to have one, however briefly evenkeel has seen it.
 	if len(w.Workers) == 0 {
 		w.update(min(g.Members, 1), g.Clients, g.now)
 	}
 	if g.observations == windowSlots {
-		w.update(slices.Min(counts), g.Clients, g.now)
+		w.update(slices.Min(g.history.members[:]), g.Clients, g.now)
 	}
 	isLoop := w.observeLoop(g)
-	isComplete := slices.Max(counts) >= len(w.Workers)
+	isComplete := g.now.Sub(w.WorkersAt).Abs() < g.windowLength()
 	if isComplete && isLoop {
 		reason := "it has spent " + cluster.Duration(w.WorkerLoop.Rebalancing) + " in rebalances"
 		return cluster.GroupVerdict{Status: cluster.StatusStalled, Reason: reason}
