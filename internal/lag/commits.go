@@ -95,7 +95,9 @@ func (h *history) recordCommit(g *group, t *topic, p *partition) {
 	if t.offsets.ShareLags != nil {
 		hasChanged = t.history.recordShared(p.ID, g.slot, p.commit.Offset, shareLag(t.offsets, p.Partition)) || hasChanged
 	}
-	p.hasChanged = hasChanged && h.known
+	// A commit that appears along with its partition may be an old one, from before the topic was recreated or hidden.
+	wasVisible := p.before != noCommit || int(p.ID) < g.hadPartitions[t.Name]
+	p.hasChanged = hasChanged && h.known && wasVisible
 	p.isReadable = p.commit.Offset.Known() && p.Start.Known() && p.End.Known() && p.history.commits[g.slot] >= 0
 	t.hasAdvanced = t.hasAdvanced || cluster.OffsetAt(p.before).Before(p.commit.Offset)
 	if p.hasChanged {

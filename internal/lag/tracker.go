@@ -31,15 +31,18 @@ type Tracker struct {
 	hadAllGroups bool
 	hadOldGroups bool
 	wereUnread   map[string]error
+	// hadPartitions contains the number of partitions of each topic in that snapshot.
+	hadPartitions map[string]int
 }
 
 // NewTracker returns a Tracker for snapshots with the given poll interval. Snapshots may also arrive more often.
 func NewTracker(interval time.Duration) *Tracker {
 	return &Tracker{
-		slots:     slots{interval: interval},
-		logs:      logs{topics: map[string]*topicLog{}},
-		histories: map[string]*history{},
-		memories:  map[string]*GroupMemory{},
+		slots:         slots{interval: interval},
+		logs:          logs{topics: map[string]*topicLog{}},
+		histories:     map[string]*history{},
+		memories:      map[string]*GroupMemory{},
+		hadPartitions: map[string]int{},
 	}
 }
 
@@ -81,6 +84,10 @@ func (t *Tracker) Observe(s *cluster.Snapshot, results []TimestampOffset) {
 	t.wereUnread = found.Unread
 	t.hadAllGroups = !slices.Contains(s.UnreadGroupPartitions(), true)
 	t.hadOldGroups = !found.OldUnknown
+	clear(t.hadPartitions)
+	for i := range metadata.Topics {
+		t.hadPartitions[metadata.Topics[i].Name] = len(metadata.Topics[i].Partitions)
+	}
 	findHandovers(t.memories, s.Finished, metadata)
 	// Snapshots share the old groups.
 	found.Old = slices.Clone(found.Old)
