@@ -110,6 +110,12 @@ func TestSavedLogsAreLimited(t *testing.T) {
 			tracker.previous = clustertest.T0.Add(time.Duration(i) * interval)
 			line.observe(1e9+i*1000, tracker.previous, tracker.previous, interval)
 		}
+		// An unused group waits at the very first end, which is only saved if there is room.
+		line.needed = 1e9
+		first := int64(1e9 + 5000)
+		if partitions == 1 {
+			first = line.needed
+		}
 		for i := range topic.partitions {
 			topic.partitions[i] = log{timeline: line, wanted: 1e9 + 5500}
 		}
@@ -118,7 +124,7 @@ func TestSavedLogsAreLimited(t *testing.T) {
 			t.Errorf("%d partitions take %d bytes", partitions, len(data))
 		}
 		ends := saved["t"].Ends[0]
-		if ends[0][0] != 1e9+5000 || ends[1][0] != 1e9+6000 || ends[len(ends)-1][0] != line.marks[maxMarks-1].end {
+		if ends[0][0] != first || ends[1][0] != first+1000 || ends[len(ends)-1][0] != line.marks[maxMarks-1].end {
 			t.Errorf("%d partitions: %v lacks the ends around the committed offset, or the last one", partitions, ends)
 		}
 	}

@@ -25,29 +25,21 @@ type SavedLog struct {
 
 // Logs returns the log history that has to survive a restart, by topic. It contains only evenkeel's own observations.
 func (t *Tracker) Logs() map[string]SavedLog {
-	names := slices.Sorted(maps.Keys(t.logs.topics))
-	waitedFor := func(l *log) bool {
-		least, _ := l.observedAge(l.wanted, t.previous)
-		return least >= t.interval/2
-	}
-	count := 0
-	for _, topic := range t.logs.topics {
-		for i := range topic.partitions {
-			if waitedFor(&topic.partitions[i]) {
-				count++
-			}
-		}
+	// The messages of unused groups and old topics are left out unless there is room for all marks.
+	first := func(l *log) int64 { return l.needed }
+	if t.countWaitedFor(first) > maxSavedMarks/maxMarks {
+		first = func(l *log) int64 { return l.wanted }
 	}
 	all := map[string]SavedLog{}
 	maps.Copy(all, t.logs.saved)
-	perLog := max(maxSavedMarks/max(count, 1), minSavedMarks)
+	perLog := max(maxSavedMarks/max(t.countWaitedFor(first), 1), minSavedMarks)
 	left := maxSavedMarks
-	for _, name := range names {
+	for _, name := range slices.Sorted(maps.Keys(t.logs.topics)) {
 		topic := t.logs.topics[name]
 		saved := SavedLog{Topic: topic.identity.Identity(), Ends: map[int32][][3]int64{}}
 		for i := range topic.partitions {
-			if l := &topic.partitions[i]; left >= perLog && waitedFor(l) {
-				saved.Ends[int32(i)] = l.savedEnds(perLog)
+			if l := &topic.partitions[i]; left >= perLog && t.isWaitedFor(l, first(l)) {
+				saved.Ends[int32(i)] = l.savedEnds(first(l), perLog)
 				left -= perLog
 				all[name] = saved
 			}
@@ -56,13 +48,30 @@ func (t *Tracker) Logs() map[string]SavedLog {
 	return all
 }
 
-// savedEnds returns at most n observed ends. They include those around the wanted offset, and the last one.
-func (l *log) savedEnds(n int) (ends [][3]int64) {
+// isWaitedFor reports whether the message at an offset was there before the last poll.
+func (t *Tracker) isWaitedFor(l *log, offset int64) bool {
+	least, _ := l.observedAge(offset, t.previous)
+	return least >= t.interval/2
+}
+
+func (t *Tracker) countWaitedFor(first func(*log) int64) (count int) {
+	for _, topic := range t.logs.topics {
+		for i := range topic.partitions {
+			if l := &topic.partitions[i]; t.isWaitedFor(l, first(l)) {
+				count++
+			}
+		}
+	}
+	return count
+}
+
+// savedEnds returns at most n observed ends. They include those around an offset, and the last one.
+func (l *log) savedEnds(offset int64, n int) (ends [][3]int64) {
 	for _, m := range l.marks {
 		if m.seen == 0 {
 			continue
 		}
-		if m.end <= l.wanted {
+		if m.end <= offset {
 			ends = ends[:0]
 		}
 		ends = append(ends, [3]int64{m.end, m.seen, m.last})
