@@ -18,6 +18,8 @@ type position struct {
 	ends []logEnd
 	// lookups is since when the running evenkeel can look up honest timestamps, or zero if it cannot.
 	lookups time.Time
+	// followed is since when evenkeel has known that the group consumes the partition, and could read its commit.
+	followed time.Time
 	// waiting is the earliest time since which evenkeel may believe that the group has had work at this offset.
 	waiting time.Time
 }
@@ -44,6 +46,8 @@ func (t *truth) observePositions(g *group, known *groupTruth) {
 		// Lookups take several polls in one process, and are only sent for topics whose configs rule out tiered storage.
 		isRunning := time.Since(t.restarted) > time.Minute
 		pos.lookups = since(pos.lookups, isRunning && t.hasTimestamps(p))
+		isListed := time.Since(known.unlisted) > slack && !t.isObstructed()
+		pos.followed = since(pos.followed, hasCommit && isListed && known.consumed[p.Topic.Name])
 		if wait := pos.apparentAge(); wait > pos.apparentWait() {
 			pos.waiting = time.Now().Add(-wait)
 		}
@@ -61,6 +65,10 @@ func (t *truth) hasTimestamps(p *partition) bool {
 // recordLogEnds notes the responses to a poll that has found the cluster as it is now.
 func (t *truth) recordLogEnds() {
 	for _, known := range t.groups {
+		// No monitor can keep all log ends in case a group turns up that Kafka has never listed.
+		if known.isUnknown {
+			continue
+		}
 		for p, pos := range known.positions {
 			if !t.isObstructed() && t.isReadable(p, simulation.ListOffsets) {
 				pos.record()
@@ -138,6 +146,16 @@ func (pos *position) provenAge(lookupTime time.Duration) time.Duration {
 		return time.Since(pos.ends[i].at)
 	}
 	return 0
+}
+
+// watchedAge returns the age of the oldest unread message if evenkeel saw it arrive for the group, and 0 otherwise. It
+// takes no lookups to know that age.
+func (pos *position) watchedAge() time.Duration {
+	i := pos.arrival()
+	if i == len(pos.ends) || !pos.wasArrivalSeen() || pos.followed.IsZero() || pos.followed.After(pos.ends[i].at) {
+		return 0
+	}
+	return time.Since(pos.ends[i].at)
 }
 
 // mayBeOlderThan reports whether the responses leave open that the oldest unread message is older than a limit.

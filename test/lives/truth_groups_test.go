@@ -12,6 +12,8 @@ const statusTime = statusPolls * time.Minute
 
 const statusPolls = 11
 
+const shortestObjective = 5 * time.Minute
+
 // groupTruth is what has happened to a group.
 type groupTruth struct {
 	// consuming contains since when members have consumed each topic in sight of evenkeel, and consumed the topics
@@ -33,9 +35,13 @@ type groupTruth struct {
 	// evenkeel has seen go as scheduled.
 	period      time.Duration
 	regularRuns int
+	// hasWaitedBefore is true if it has read messages that were older than the shortest objective.
+	hasWaitedBefore bool
 	// created is when Kafka last did not have the group, and used when it last had members in sight of evenkeel.
 	created time.Time
 	used    time.Time
+	// isUnknown is true if Kafka has never listed it for evenkeel.
+	isUnknown bool
 	// working is since when evenkeel can see a Connect worker.
 	working time.Time
 	// rebalanced is when its Connect workers were last rebalancing.
@@ -211,8 +217,8 @@ func (t *truth) committed(g *group) map[*simulation.Partition]int64 {
 func (t *truth) observeConsumption(g *group, known *groupTruth) {
 	// Old releases do not list a group without members, so it looks new when evenkeel first finds it.
 	isFound := t.Identity.EmptyGroups || g.Members > 0 || g.Name == t.settings.watchedGroup
-	isUnknown := !isFound && known.used.IsZero()
-	if !g.Exists() || isUnknown {
+	known.isUnknown = !isFound && known.used.IsZero()
+	if !g.Exists() || known.isUnknown {
 		known.created = time.Now()
 	}
 	if g.Members > 0 && !t.isHidden(g.Name) {
@@ -268,6 +274,7 @@ const learningRuns = 4
 func (t *truth) observeSchedule(g *group, known *groupTruth, wait time.Duration) {
 	known.outage = since(known.outage, g.Speed == 0)
 	known.period = max(known.period, g.Period)
+	known.hasWaitedBefore = known.hasWaitedBefore || wait < known.wait && known.wait > shortestObjective
 	isDisturbed := t.isHidden(g.Name) || t.lacksAge(g.Name) || time.Since(known.lost) < g.Period
 	hasRun := wait == 0 && known.wait >= g.Period-time.Minute
 	switch {
@@ -350,6 +357,9 @@ func (t *truth) allowGroupAlerts(g *group, known *groupTruth) {
 
 // demandGroupAlerts adds a fault if the responses prove that messages wait which the group is expected to read, and it
 // does not catch up.
+//
+// evenkeel gets statusTime before the delay of the alert begins, to look up the age of messages that it did not see
+// arrive, and to find out whether the group is catching up. It gets no time if it needs neither.
 func (t *truth) demandGroupAlerts(g *group, known *groupTruth) {
 	limit := max(t.settings.maxLag(g.Name), t.excusedWait(g, known))
 	if known.provenWait > limit && time.Since(known.caughtUp) > slack {
@@ -359,6 +369,32 @@ func (t *truth) demandGroupAlerts(g *group, known *groupTruth) {
 		f := t.demandAfter(statusTime, "a strict objective is missed by group "+g.Name, 5*time.Minute, groupAlerts(g.Name)...)
 		f.isHidden = t.isObstructed() || time.Since(known.unlisted) <= slack
 	}
+	wasWatched := func(pos *position) bool { return pos.watchedAge() > limit && t.isBehind(g, pos) }
+	if t.hasNoExcuse(g, known) && t.anyPosition(g.Name, wasWatched) {
+		f := t.demandAfter(0, "evenkeel has watched messages wait for group "+g.Name, 5*time.Minute, groupAlerts(g.Name)...)
+		f.isHidden = f.isHidden && !t.settings.isStrict(g.Name)
+	}
+}
+
+// hasNoExcuse reports whether evenkeel already knows that a group neither catches up nor follows a schedule, or whether
+// the objective makes that irrelevant.
+func (t *truth) hasNoExcuse(g *group, known *groupTruth) bool {
+	if t.settings.ignoresSchedule(g.Name) {
+		return true
+	}
+	return !known.hasWaitedBefore && time.Since(t.restarted) > statusTime && t.hasSeenOutage(g, known)
+}
+
+// hasSeenOutage reports whether the polls of a whole status window have shown that a group reads nothing.
+func (t *truth) hasSeenOutage(g *group, known *groupTruth) bool {
+	// A poll may miss the group while its coordinator moves.
+	moved := t.OffsetsPartition(g.Name).LeaderSince()
+	for _, disturbed := range []time.Time{known.outage, known.reset, known.hidden, t.obstructed, moved} {
+		if time.Since(disturbed) <= statusTime {
+			return false
+		}
+	}
+	return !known.outage.IsZero()
 }
 
 // isBehind reports whether the responses prove that a group misses its objective in a partition, whatever the others show.

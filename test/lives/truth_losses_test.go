@@ -57,15 +57,12 @@ func (t *truth) demandLossAlerts(g *group, known *groupTruth) {
 // mustForeseeLoss reports whether a group reads nothing, and its unread messages have used up half of the topic's
 // retention, by time or by size.
 func (t *truth) mustForeseeLoss(g *group, known *groupTruth) bool {
-	if known.outage.IsZero() || known.provenWait <= t.excusedWait(g, known) || t.fails(nil, simulation.DescribeConfigs) {
+	if known.provenWait <= t.excusedWait(g, known) || t.fails(nil, simulation.DescribeConfigs) {
 		return false
 	}
-	// A forecast needs the speed of the group in the last polls. A poll may miss it while a coordinator or leader moves.
-	moved := t.OffsetsPartition(g.Name).LeaderSince()
-	for _, disturbed := range []time.Time{known.outage, known.reset, known.hidden, t.obstructed, t.reconfigured, moved} {
-		if time.Since(disturbed) <= statusTime {
-			return false
-		}
+	// A forecast needs the speed of the group in the last polls.
+	if !t.hasSeenOutage(g, known) || time.Since(t.reconfigured) <= statusTime {
+		return false
 	}
 	for p, offset := range t.committed(g) {
 		if time.Since(p.LeaderSince()) <= statusTime {
