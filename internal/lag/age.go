@@ -155,17 +155,15 @@ func (g *group) measurePartition(t *topic, p *partition) age {
 	}
 	a := age{estimate: g.estimateAge(t, p, next)}
 	a.least, a.most = p.log.observedAge(next, g.now)
+	a.hint = a.estimate.Duration()
 	switch {
 	case !w.mayStopAtMarkers, w.writtenApart:
-		a.hint = a.estimate.Duration()
 		if _, latest, ok := p.log.writeTimeBounds(next); ok {
 			a.hint = max(a.hint, g.now.Sub(time.UnixMilli(latest)))
 		}
 	case a.estimate.Known() && g.mayBeAborted(t, p, next):
 		return invisibleAge(w)
-	case a.estimate.Known():
-		a.hint = a.estimate.Duration()
-	case w.members > 0 && w.isIdle() && g.awaitsLookups(p, a.least):
+	case !a.estimate.Known() && w.members > 0 && w.isIdle() && g.awaitsLookups(p, a.least):
 		// The lookups may yet show that this is an aborted transaction.
 		return age{most: unbounded}
 	}

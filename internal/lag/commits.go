@@ -64,7 +64,7 @@ func (h *history) recordCommits(g *group) {
 			continue
 		}
 		t := topic{Topic: metadata, offsets: offsets, history: h.topic(metadata), logs: g.memory.Logs[metadata.Name]}
-		logs := g.logs.topics[metadata.Name].partitions
+		logs := g.logs.add(metadata).partitions
 		first := len(g.partitions)
 		for j := range offsets.Commits {
 			c := &offsets.Commits[j]
@@ -81,10 +81,8 @@ func (h *history) recordCommits(g *group) {
 		}
 		g.topics = append(g.topics, t)
 	}
-	if !g.OffsetsUnknown {
-		h.known = true
-		maps.DeleteFunc(h.topics, func(topic string, _ *topicHistory) bool { return g.isGone(topic) })
-	}
+	h.known = h.known || !g.OffsetsUnknown
+	maps.DeleteFunc(h.topics, func(topic string, _ *topicHistory) bool { return g.isGone(topic) })
 }
 
 func (h *history) recordCommit(g *group, t *topic, p *partition) {

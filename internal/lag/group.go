@@ -101,8 +101,6 @@ func (g *group) evaluate() {
 	g.history.discardStaleOffsets(g.Group, g.now)
 	dropMissingPartitions(g.Topics, g.metadata)
 	g.addUncommitted()
-	// The steps above may have added topics that Kafka did not return.
-	g.logs.addTopics(g.metadata, g.Group)
 	g.history.recordCommits(g)
 	m.consumption.observe(g)
 	m.activity.observe(g)
@@ -130,9 +128,7 @@ func (g *group) finish() {
 	for i := range g.topics {
 		m.setLogs(g.topics[i].Name, g.topics[i].logs)
 	}
-	if !g.OffsetsUnknown {
-		maps.DeleteFunc(m.Logs, func(topic string, _ GroupLogs) bool { return g.isGone(topic) })
-	}
+	maps.DeleteFunc(m.Logs, func(topic string, _ GroupLogs) bool { return g.isGone(topic) })
 	g.SavedGroup = m.savedGroup()
 	g.NextLossIsBySize = m.Logs[g.NextLossTopic].LosesBySize
 }
@@ -145,11 +141,11 @@ func (g *group) hasOffsets(topic string) bool {
 	return found
 }
 
-// isGone reports whether a group whose offsets are known has none in a topic.
+// isGone reports whether a group is known to have no offsets in a topic.
 func (g *group) isGone(topic string) bool {
 	// Hidden offsets return when the topic is created again.
 	mayBeHidden := g.OmitsDeletedTopics && g.metadata.Topic(topic) == nil
-	return !g.hasOffsets(topic) && !mayBeHidden
+	return !g.OffsetsUnknown && !g.hasOffsets(topic) && !mayBeHidden
 }
 
 // fillWindow returns the window of a partition, with the latest observations without a gap.

@@ -45,20 +45,16 @@ func isTracked(t *cluster.Topic, partition int32) bool {
 // addConsumed adds the logs of topics that groups have commits for, or whose partitions they own.
 func (l *logs) addConsumed(metadata *cluster.TopicMetadata, groups *cluster.Groups) {
 	for g := range cluster.AllGroups(groups) {
-		l.addTopics(metadata, g)
-		// The first message in an empty topic must be noticed, too.
-		for name := range g.Assigned {
-			if _, hasOffsets := findTopic(g.Topics, name); !hasOffsets && metadata.Topic(name).IsMonitored() {
-				l.add(metadata.Topic(name)).isUsed = true
+		for i := range g.Topics {
+			if topic := metadata.Topic(g.Topics[i].Topic); topic.IsMonitored() {
+				l.add(topic)
 			}
 		}
-	}
-}
-
-func (l *logs) addTopics(metadata *cluster.TopicMetadata, g *cluster.Group) {
-	for i := range g.Topics {
-		if topic := metadata.Topic(g.Topics[i].Topic); topic.IsMonitored() {
-			l.add(topic)
+		// The first message in an empty topic must be noticed, too.
+		for name := range g.Assigned {
+			if topic := metadata.Topic(name); topic.IsMonitored() {
+				l.add(topic).isUsed = true
+			}
 		}
 	}
 }

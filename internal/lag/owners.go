@@ -36,25 +36,20 @@ func (f *findings) describeOwners(g *group) string {
 	}
 	owners := g.Owners()
 	var members []cluster.GroupClient
+	var ids, clients cluster.Names
 	seen := map[*cluster.GroupClient]bool{}
 	for _, p := range f.stalled {
 		for _, m := range owners[p] {
-			if !seen[m] {
-				seen[m] = true
-				members = append(members, *m)
+			if seen[m] {
+				continue
 			}
+			seen[m] = true
+			members = append(members, *m)
+			if id := cluster.Printable(m.ID); !slices.Contains(ids.First, id) {
+				ids.Add(id)
+			}
+			clients.Add(cluster.Printable(m.ID) + " on host " + cluster.Printable(m.Host))
 		}
-	}
-	return describeMembers(members)
-}
-
-func describeMembers(members []cluster.GroupClient) string {
-	var ids, clients cluster.Names
-	for _, m := range members {
-		if id := cluster.Printable(m.ID); !slices.Contains(ids.First, id) {
-			ids.Add(id)
-		}
-		clients.Add(cluster.Printable(m.ID) + " on host " + cluster.Printable(m.Host))
 	}
 	switch host := commonHost(members); {
 	case len(members) == 0:

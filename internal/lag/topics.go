@@ -33,9 +33,7 @@ func (c *consumption) observe(g *group) {
 		c.observeArrivals(g, t)
 		c.classify(g, t)
 	}
-	if !g.OffsetsUnknown {
-		c.forgetTopics(g)
-	}
+	c.forgetTopics(g)
 }
 
 func (c *consumption) classify(g *group, t *topic) {
