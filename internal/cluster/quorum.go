@@ -57,6 +57,11 @@ func (q *Quorum) Voter(id int32) *QuorumReplica {
 // Follows reports whether a replica keeps up with the leader.
 func (q *Quorum) Follows(r QuorumReplica) bool { return q.caughtUpWithin(r, maxVoterDelay) }
 
+// LateVoters returns the voters that have missed a fetch, including those that do not count as down yet.
+func LateVoters(q *Quorum) []QuorumReplica {
+	return slices.DeleteFunc(slices.Clone(q.Voters), func(v QuorumReplica) bool { return q.caughtUpWithin(v, FetchTimeout) })
+}
+
 // HasMajority reports whether most voters keep up with the leader. Before Kafka 3.7, a leader that has lost them keeps
 // answering, although it can no longer change anything.
 func HasMajority(q *Quorum) bool { return q.hasMajorityWithin(maxVoterDelay) }

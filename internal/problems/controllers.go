@@ -142,25 +142,15 @@ func (d *detector) checkQuorum() {
 	missing := slices.DeleteFunc(slices.Clone(q.Voters), q.Follows)
 	if len(missing) == 0 {
 		d.checkRemovedVoter(q)
+		d.checkLateVoters(q)
 		return
 	}
-	p := finding{tolerated: failoverPeriod, Problem: cluster.Problem{
-		Severity: cluster.SeverityInfo,
-		Text:     fmt.Sprintf("Controller %d is not available", missing[0].ID),
-		Reason:   whyMissing(missing),
-		Advice:   advice.Join(advice.Do("check controller", "Check that the controller is running and can reach the other controllers, and look for errors in its log."), keepQuorum),
-	}}
-	available := len(q.Voters) - len(missing)
-	if len(missing) > 1 {
-		p.Text = fmt.Sprintf("Only %d of %d controllers are available", available, len(q.Voters))
-	}
+	p := describeMissingVoters(q, missing)
 	replaced := slices.IndexFunc(missing, q.HasNewDisk)
 	if replaced >= 0 {
 		d.explainNewDisk(&p, missing[replaced])
 	}
-	if available <= len(q.Voters)/2+1 {
-		p.Effects = []cluster.Effect{{Text: noSpareController}}
-		p.Severity = cluster.SeverityWarning
+	if p.Severity == cluster.SeverityWarning {
 		for _, v := range missing {
 			key := cluster.BrokerKey(v.ID)
 			// Brokers that are down together are listed as one problem.
@@ -175,6 +165,41 @@ func (d *detector) checkQuorum() {
 		}
 	}
 	d.addFinding(p)
+}
+
+// checkLateVoters counts the time before a controller is considered down, which may be most of each of many short
+// outages. A broker with an alert counts for itself.
+func (d *detector) checkLateVoters(q *cluster.Quorum) {
+	late := slices.DeleteFunc(cluster.LateVoters(q), d.hasBrokerAlert)
+	if len(late) == 0 {
+		return
+	}
+	if p := describeMissingVoters(q, late); p.Severity == cluster.SeverityWarning {
+		d.addEarly(p)
+	}
+}
+
+func (d *detector) hasBrokerAlert(voter cluster.QuorumReplica) bool {
+	p := d.find(cluster.BrokerKey(voter.ID))
+	return p != nil && len(p.conditions) > 0
+}
+
+func describeMissingVoters(q *cluster.Quorum, missing []cluster.QuorumReplica) finding {
+	p := finding{tolerated: failoverPeriod, Problem: cluster.Problem{
+		Severity: cluster.SeverityInfo,
+		Text:     fmt.Sprintf("Controller %d is not available", missing[0].ID),
+		Reason:   whyMissing(missing),
+		Advice:   advice.Join(advice.Do("check controller", "Check that the controller is running and can reach the other controllers, and look for errors in its log."), keepQuorum),
+	}}
+	available := len(q.Voters) - len(missing)
+	if len(missing) > 1 {
+		p.Text = fmt.Sprintf("Only %d of %d controllers are available", available, len(q.Voters))
+	}
+	if available <= len(q.Voters)/2+1 {
+		p.Effects = []cluster.Effect{{Text: noSpareController}}
+		p.Severity = cluster.SeverityWarning
+	}
+	return p
 }
 
 func (d *detector) seesQuorum(*cluster.Problem) bool {

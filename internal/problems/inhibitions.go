@@ -69,10 +69,7 @@ func isPartOfOutage(d *detector, p, cause *finding) bool {
 func votersAreBrokers(d *detector, _, cause *finding) bool {
 	q, _ := d.snapshot.Quorum.Get()
 	missing := slices.DeleteFunc(slices.Clone(q.Voters), q.Follows)
-	return len(missing) > 0 && cause.Key == cluster.BrokerKey(missing[0].ID) && !slices.ContainsFunc(missing, func(v cluster.QuorumReplica) bool {
-		p := d.find(cluster.BrokerKey(v.ID))
-		return p == nil || len(p.conditions) == 0
-	})
+	return len(missing) > 0 && cause.Key == cluster.BrokerKey(missing[0].ID) && len(slices.DeleteFunc(missing, d.hasBrokerAlert)) == 0
 }
 
 // isOutOfService only applies to partitions, because no other problem says that groups cannot commit.

@@ -89,10 +89,8 @@ func missingVoters(d *detector, _ *cluster.Problem) (origins []origin) {
 	if !ok {
 		return nil
 	}
-	for _, v := range q.Voters {
-		if !q.Follows(v) {
-			origins = append(origins, origin{Node: v.ID})
-		}
+	for _, v := range cluster.LateVoters(q) {
+		origins = append(origins, origin{Node: v.ID})
 	}
 	return origins
 }
