@@ -106,11 +106,15 @@ func (e *episode) advance(now time.Time, delay time.Duration) {
 // observe notes that the condition holds. The problem and the state of its alert are those of this occurrence alone.
 func (e *episode) observe(p *cluster.Problem, state cluster.AlertState, now time.Time, delay time.Duration) {
 	e.IsPresent = true
+	isOwnAlert := !p.Part && slices.Contains(p.Alerts, state)
 	switch {
-	case e.Problem == nil && !state.Active:
-		// Another alert reports the problem.
+	case e.Problem == nil && !state.Active && !isOwnAlert:
+		// Another problem reports the condition.
 		return
 	case e.Problem == nil && !e.hasHeldEnough(now, delay):
+		if !state.Active {
+			return
+		}
 	case e.Problem != nil && e.Problem.Key != p.Key && e.Problem.Rank < p.Rank && now.Sub(e.Seen) < quietDelays*delay:
 		// A broker that keeps failing stays the problem while its replicas catch up.
 	case e.Problem != nil && !p.Observed:
@@ -122,6 +126,7 @@ func (e *episode) observe(p *cluster.Problem, state cluster.AlertState, now time
 	switch {
 	case !e.Fired.IsZero():
 		e.Firing.Severity = cmp.Or(state.Severity, e.Firing.Severity)
+		e.Firing.Active = e.Firing.Active || state.Active
 	case !now.Before(state.Fires):
 		e.Firing = state
 	case e.Problem != nil:
@@ -228,7 +233,20 @@ func (es *episodes) update(d *detector, current []cluster.Problem, isFirstPoll b
 			firing[problemOf[e.episodeKey]] = append(firing[problemOf[e.episodeKey]], e)
 		}
 	}
+	for _, own := range firing {
+		activateFirst(own)
+	}
 	return firing
+}
+
+// activateFirst lets the most important alert of a recurring problem fire between its occurrences. A more severe alert
+// with a shorter delay may have reported the problem so far, and has ended sooner.
+func activateFirst(sorted []*episode) {
+	for _, e := range sorted {
+		if e.Alert == sorted[0].Alert && !e.IsPresent {
+			e.Firing.Active = true
+		}
+	}
 }
 
 // countedAlerts returns the alerts whose time a problem adds to. A loss of ZooKeeper's quorum hides that no controller
