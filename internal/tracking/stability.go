@@ -86,7 +86,12 @@ func observeISRSteps(h *cluster.History, next *cluster.Snapshot, changes Changes
 	h.ISRSteps = after(h.ISRSteps, next.Finished.Add(-isrPeriod))
 	step := next.Finished.Truncate(isrStep).Add(isrStep)
 	for _, id := range unstableBrokers(next, h.CatchingUp, changes.ISRShrinks) {
-		if !slices.ContainsFunc(h.ISRSteps[id], step.Equal) {
+		// One outage counts once, although an offline partition keeps the broker in its ISR until it gets another leader.
+		isCounted := step.Equal
+		if b := next.Broker(id); b != nil && !b.DownSince.IsZero() {
+			isCounted = b.DownSince.Before
+		}
+		if !slices.ContainsFunc(h.ISRSteps[id], isCounted) {
 			h.ISRSteps[id] = append(h.ISRSteps[id], step)
 		}
 	}
