@@ -26,6 +26,8 @@ type contentKey struct{ path, name string }
 type knownContent struct {
 	log     TopicLog
 	batches batches
+	// missing is how much the broker had yet to copy. It is only set for usedSpace.
+	missing int64
 }
 
 // Saved are the sizes of the large topics on each disk, by broker, path of its first log directory, and topic.
@@ -221,7 +223,7 @@ func (r *diskReading) add(name string, before logSizes, logs cluster.TopicLogs, 
 		batches = next
 	}
 	r.sizes[name] = sizes
-	r.known[r.key(name)] = knownContent{l, batches}
+	r.known[r.key(name)] = knownContent{log: l, batches: batches}
 	rate, lasts := sizes.forecast(l, logs.Replicas, batches.goOn(r.now))
 	if lasts > 0 {
 		r.disk.Growing = append(r.disk.Growing, cluster.GrowingTopic{Topic: name, Rate: rate, Until: r.now.Add(lasts)})
@@ -251,7 +253,8 @@ func (r *diskReading) addSpace() {
 	peak, _ := used.largest(0, day)
 	disk.LeastUsable = disk.Total - peak.bytes
 	disk.Full = fullByGrowth(disk, r.now)
-	soon := fullSoon(used, disk.Usable, r.missing)
+	r.known[r.key(usedSpace)] = knownContent{missing: r.missing}
+	soon := fullSoon(used, disk.Usable, r.missing, r.knownBefore[r.key(usedSpace)].missing)
 	if soon.IsZero() {
 		return
 	}
@@ -261,8 +264,9 @@ func (r *diskReading) addSpace() {
 }
 
 // fullSoon returns when a disk will be full, if it has lost a fifth of its free space within a quarter of an hour, and
-// the last reading leaves less than an hour, too. Otherwise it returns zero. Missing is what the broker has yet to copy.
-func fullSoon(used logSizes, free, missing int64) time.Time {
+// the last reading leaves less than an hour, too. Otherwise it returns zero. Missing is what the broker has yet to copy,
+// and missingBefore is the same at the reading before.
+func fullSoon(used logSizes, free, missing, missingBefore int64) time.Time {
 	used = used.recent(16*time.Minute, 2)
 	if len(used) < 2 {
 		return time.Time{}
@@ -273,6 +277,10 @@ func fullSoon(used logSizes, free, missing int64) time.Time {
 	// A new broker fills much of its disk in minutes, and then stops.
 	if missing > (last.bytes-previous.bytes)/20 && missing < free {
 		return time.Time{}
+	}
+	// The rest of a copy that has just ended says nothing about further growth.
+	if missing < free {
+		previous.bytes += max(missingBefore-missing, 0)
 	}
 	rate := pace(previous, last)
 	if rate <= 0 || last.bytes-lowest.bytes < free/4 || timeToGrow(free, rate) > time.Hour {

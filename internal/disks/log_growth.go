@@ -15,7 +15,7 @@ type TopicLog struct {
 	// Whole is true if the start offsets are 0, and StartUnknown if none of them is known.
 	Whole        bool
 	StartUnknown bool
-	// CopiedSize is the average size of a replica on the other brokers, while one on this broker is out of sync.
+	// CopiedSize is the average size of the leaders' logs, while a replica on this broker is out of sync.
 	CopiedSize int64
 	// IsAdded is true if a reassignment has added such a replica.
 	IsAdded bool
@@ -223,18 +223,9 @@ func TopicLogs(s *cluster.Snapshot, broker int32) func(topic string) TopicLog {
 			}
 		}
 		if isCopied {
-			l.CopiedSize = replicaSize(s, t, broker)
+			// Other followers may be incomplete too.
+			l.CopiedSize = t.LeaderBytes / int64(len(t.Partitions))
 		}
 		return l
 	}
-}
-
-// replicaSize returns the average size of the replicas of a topic that are not on a broker, or 0 if that is unknown.
-func replicaSize(s *cluster.Snapshot, t *cluster.Topic, broker int32) int64 {
-	others := t.Logs
-	for _, dir := range s.Broker(broker).LogDirs {
-		others.Bytes -= dir.Logs[t.Name].Bytes
-		others.Replicas -= dir.Logs[t.Name].Replicas
-	}
-	return others.Bytes / int64(max(others.Replicas, 1))
 }
