@@ -194,7 +194,7 @@ func (r *pollState) applyMetadata(v *brokerMetadata) error {
 	if !r.Unconfirmed {
 		r.controllerUnreachable = v.controllerUnreachable()
 		metadata.ReassignmentsUnknown = v.controllerErr != nil
-		addMoves(metadata, v.moves)
+		r.addMoves(metadata, v.moves)
 		if err := r.validate(v); err != nil {
 			clearStates(metadata)
 			r.Registrations = cluster.FailedResult[map[int32]*cluster.Registration](err)
@@ -218,6 +218,8 @@ func (r *pollState) validate(v *brokerMetadata) error {
 	case v.controllerErr == nil:
 		return errControllerReturned
 	case kafka.Reason(v.controllerErr) == cluster.ReasonPermission:
+		// A denial may last for ever, and no newer metadata would replace this.
+		r.reader.newest = newestMetadata{}
 		return fmt.Errorf("%w: %w", errNotPermitted, v.controllerErr)
 	default:
 		return fmt.Errorf("%w: %w", cluster.ErrNoController, v.controllerErr)

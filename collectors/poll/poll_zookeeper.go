@@ -93,8 +93,7 @@ func (r *pollState) readBrokersAndTopics(ctx context.Context) (*zookeeper.Broker
 			return brokers, nil
 		}
 		partitions := cluster.Outcome{Started: time.Now()}
-		metadata, metadataErr := r.controllerMetadata(ctx, brokers)
-		topics, err := r.reader.registry.Topics(ctx, brokers, metadata)
+		topics, err := r.readTopics(ctx, brokers)
 		if topics.BrokersChanged && attempt < maxRegistryReads && hasTime(ctx, 2*time.Since(started)) {
 			continue
 		}
@@ -114,10 +113,33 @@ func (r *pollState) readBrokersAndTopics(ctx context.Context) (*zookeeper.Broker
 		r.EpochUnchecked = topics.EpochUnchecked
 		r.HiddenTopics = topics.Hidden
 		r.reassignments = topics.Reassignments
-		if metadataErr != nil { // it takes much longer
-			r.reader.log.Debug("Read partitions from ZooKeeper, controller metadata not usable", "err", metadataErr)
-		}
 		return brokers, nil
+	}
+}
+
+// readTopics reads the partitions from the controller if possible, and otherwise from ZooKeeper, which takes much longer.
+func (r *pollState) readTopics(ctx context.Context, brokers *zookeeper.Brokers) (zookeeper.Topics, error) {
+	metadata, err := r.controllerMetadata(ctx, brokers)
+	if err == nil {
+		return r.reader.registry.Topics(ctx, brokers, metadata)
+	}
+	r.reader.log.Debug("Read partitions from ZooKeeper, controller metadata not usable", "err", err)
+	topics, err := r.reader.registry.Topics(ctx, brokers, nil)
+	if err == nil && metadata != nil {
+		addOfflineReplicas(topics.Metadata, metadata)
+	}
+	return topics, err
+}
+
+// addOfflineReplicas adds what only brokers know to the partitions from ZooKeeper.
+func addOfflineReplicas(znodes, reported *cluster.TopicMetadata) {
+	znodes.OfflineReplicasKnown = reported.OfflineReplicasKnown
+	for t, p := range znodes.Partitions() {
+		if same := reported.Topic(t.Name).Partition(p.ID); same != nil {
+			p.Offline = same.Offline
+		} else {
+			znodes.OfflineReplicasKnown = false
+		}
 	}
 }
 
@@ -181,7 +203,8 @@ const minMetadataVersion = 5
 // controllerMetadata requests the partitions from the controller, which takes one request
 // instead of one for each znode. It returns nil if they have to be read from ZooKeeper:
 // because a broker is too old, or because a controller was lost recently and metadata may be
-// stale. The error says why a request failed; it has half of the remaining time.
+// stale. The error says why a request failed; it has half of the remaining time. If only the
+// permission to confirm the controller is missing, it returns both the metadata and that error.
 func (r *pollState) controllerMetadata(ctx context.Context, brokers *zookeeper.Brokers) (*cluster.TopicMetadata, error) {
 	if r.reader.metadataValidity.stale(time.Now(), r.reader.minInvalidTime) || len(brokers.Registrations) == 0 {
 		return nil, nil
@@ -208,7 +231,7 @@ func (r *pollState) controllerMetadata(ctx context.Context, brokers *zookeeper.B
 	if err != nil {
 		return nil, err
 	}
-	if response.controllerErr != nil {
+	if response.controllerErr != nil && !kafka.IsUnauthorized(response.controllerErr) {
 		return nil, response.controllerErr
 	}
 	if !maps.EqualFunc(response.metadata.Brokers, brokers.Registrations, func(_, _ *cluster.Registration) bool { return true }) {
@@ -217,8 +240,8 @@ func (r *pollState) controllerMetadata(ctx context.Context, brokers *zookeeper.B
 	if known, _ := r.prev.Metadata.Get(); tracking.IsOlder(response.metadata.TopicMetadata, known) {
 		return nil, errMetadataBehind
 	}
-	addMoves(response.metadata.TopicMetadata, response.moves)
-	return response.metadata.TopicMetadata, nil
+	r.addMoves(response.metadata.TopicMetadata, response.moves)
+	return response.metadata.TopicMetadata, response.controllerErr
 }
 
 // isElecting reports whether servers have no leader, and fewer follow one than a quorum takes.
