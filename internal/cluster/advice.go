@@ -33,10 +33,10 @@ func (s *Snapshot) IsOlderThan(release string) bool {
 	return s.Release != "" && OlderRelease(s.Release, release)
 }
 
-// BootstrapServer returns the address of a running broker, or a placeholder.
+// BootstrapServer returns the address of a broker that responds, or a placeholder.
 func (s *Snapshot) BootstrapServer() string {
 	for i := range s.Brokers {
-		if b := &s.Brokers[i]; b.Status() == BrokerAlive {
+		if b := &s.Brokers[i]; !b.IsDown() && b.Contact().Answered() {
 			return b.Address
 		}
 	}
