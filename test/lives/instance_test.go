@@ -353,7 +353,10 @@ func (r report) firesAny(alerts []string) bool {
 func (r report) String() string {
 	text := fmt.Sprintf("evenkeel says %q, and fires %q", r.verdict, r.alerts())
 	for _, p := range slices.Concat(r.problems, r.risks) {
-		text += fmt.Sprintf("\n  %s: %s (%s)", p.Severity, p.Text, p.Reason)
+		text += fmt.Sprintf("\n  %s: %s", p.Severity, p.Text)
+		if p.Reason != "" {
+			text += " (" + p.Reason + ")"
+		}
 		if !p.Seen {
 			text += ", not observed"
 		}

@@ -57,6 +57,13 @@ func (r *repair) checkTargets() {
 			if !r.truth.hasLaggingReplica(b) {
 				b.Lags = false
 			}
+			// The same goes for a cut link that no replica has used so far.
+			if r.IsCut(p, b) && !r.truth.showsCut(b.ID) && !r.truth.showsCut(p.Leader) {
+				leader := r.Brokers[p.Leader]
+				leader.IsIsolated = false
+				leader.CutFrom = nil
+				b.CutFrom = nil
+			}
 			// Somebody who is warned of a throttle lifts it.
 			if r.mentions("throttle is already set") {
 				b.HasThrottleRate = false

@@ -30,7 +30,7 @@ func (l *life) checkTwin(said, twin report) {
 	hasFired := map[string]bool{}
 	for _, alert := range slices.Concat(said.alerts(), twin.alerts()) {
 		same := l.equivalents(alert)
-		differs := said.firesAny(same) != twin.firesAny(same) && l.seeTheSame(alert) && !l.mayDiffer(alert, said)
+		differs := said.firesAny(same) != twin.firesAny(same) && l.seeTheSame(alert) && !l.mayDiffer(alert, said, twin)
 		differing[alert] = count(l.alerts.differing[alert], differs)
 		hasFired[alert] = l.alerts.hasFired[alert] || said.firesAny(same)
 		// Only the twin may have received the responses to its lookups, which take several polls in one process.
@@ -63,10 +63,10 @@ func (l *life) equivalents(alert string) []string {
 }
 
 // mayDiffer reports whether an alert depends on something that only one of evenkeel and its twin can know.
-func (l *life) mayDiffer(alert string, said report) bool {
+func (l *life) mayDiffer(alert string, said, twin report) bool {
 	t := l.truth
 	b := t.brokerOf(alert)
-	_, fires := said.firing[alert]
+	own, fires := said.firing[alert]
 	// evenkeel cannot know that a past fault was interrupted if the only poll that would have shown it was canceled.
 	isPast := !t.recurrence.hasCause[alert] && t.mayRecur(alertName(alert))
 	if !fires && isPast && hasCanceledPoll(l.restarts) {
@@ -80,12 +80,24 @@ func (l *life) mayDiffer(alert string, said report) bool {
 		// The twin does not elect.
 		return true
 	case "EvenkeelCollectorFailing":
-		// Only every few polls read topic configs, counted from the start, so each instance sees other occurrences of a fault.
-		if t.mayRecur(alert) && time.Since(t.failed[failedRequest{request: simulation.DescribeConfigs}]) < time.Hour {
-			return true
+		// Only every few polls read topic configs and log directories, counted from the start, so each instance sees other
+		// occurrences of a fault.
+		for _, request := range []simulation.Request{simulation.DescribeConfigs, simulation.DescribeLogDirs} {
+			if t.mayRecur(alert) && time.Since(t.failed[failedRequest{request: request}]) < time.Hour {
+				return true
+			}
 		}
 		// Only an instance that has not seen a message arrive asks for its timestamp.
 		return fires && (t.fails(nil, simulation.ListTimestamps) || t.deniesDeletedGroup())
+	case "KafkaUnderReplicated", "KafkaBrokerDown":
+		// The first poll after a restart takes longer. If this alert has become due meanwhile, evenkeel cannot know that a
+		// more severe one began earlier.
+		isOutranked := fires && twin.firesAny([]string{offline, underMinISR})
+		return isOutranked && len(l.restartsNear([]time.Time{*own.FiredAt}, time.Since(l.started))) > 0
+	case "ZooKeeperQuorumLost":
+		// evenkeel cannot know that a broker has migrated if the only poll that reached it in KRaft mode was canceled.
+		isUnseen := func(b *broker) bool { return !b.UsesZooKeeper() && !t.brokers[b].isSeenInKRaft }
+		return fires && !t.UsesZooKeeper() && slices.ContainsFunc(t.Brokers, isUnseen) && hasCanceledPoll(l.restarts)
 	case "KafkaISRFlapping":
 		// The state file has no ISRs, so the first poll after a restart cannot know which replicas have just left one.
 		return !fires && len(l.restartsNear(b.ISRExits, 30*time.Minute+lingering)) > 0

@@ -19,7 +19,7 @@ import (
 )
 
 var (
-	seeds    = flag.String("seeds", "2-4", "seeds to play: one, or FROM-TO")
+	seeds    = flag.String("seeds", "1-3", "seeds to play: one, or FROM-TO")
 	with     = flag.String("with", "", "play only the seeds whose steps contain this text")
 	shrunken = flag.Int("shrink", 3, "number of failures whose fewest steps are searched")
 	trace    = flag.Bool("trace", false, "print the steps, evenkeel's log and its alerts")

@@ -65,6 +65,19 @@ func (t *truth) observeSecondFault(b *broker) {
 	}
 }
 
+// showsCut reports whether the network keeps a replica that is not new from its leader, and a broker is one of the two.
+func (t *truth) showsCut(id int32) bool {
+	for p := range t.Partitions() {
+		for _, follower := range p.OldReplicas() {
+			isInvolved := id == follower || id == p.Leader
+			if isInvolved && t.IsCut(p, t.Brokers[follower]) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
 var namedBrokers = regexp.MustCompile(`[Bb]rokers? (\d+(?:, \d+)*)`)
 
 // checkBlame checks that no problem names only healthy brokers.
