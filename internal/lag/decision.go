@@ -31,7 +31,7 @@ func (g *group) hasObjective() bool { return g.MaxLag > 0 && !g.HasNothingToRead
 func (g *group) isBehind() bool { return g.hasObjective() && g.age.least > g.MaxLag }
 func (g *group) isOnTime() bool { return !g.hasObjective() || g.age.most <= g.MaxLag }
 
-func (d *decision) decide(g *group, e excuse) {
+func (d *decision) observe(g *group, e excuse) {
 	if g.isOnTime() || e.endsLag {
 		d.LateSince = time.Time{}
 	}

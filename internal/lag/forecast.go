@@ -17,8 +17,8 @@ type forecast struct {
 	ExpectedLoss map[string]time.Time `json:"expected_loss,omitempty"`
 }
 
-// update sets the forecasts of the group. An earlier one stays until the upper bound of the age, or progress, refutes it.
-func (f *forecast) update(g *group) {
+// observe sets the forecasts of the group. An earlier one stays until the upper bound of the age, or progress, refutes it.
+func (f *forecast) observe(g *group) {
 	for i := range g.topics {
 		t := &g.topics[i]
 		// The size is unknown while a leader is down, which must end no forecast.

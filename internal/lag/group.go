@@ -113,9 +113,9 @@ func (g *group) evaluate() {
 	m.usage.observe(g)
 	excuse := m.schedule.observe(g)
 
-	m.decision.decide(g, excuse)
+	m.decision.observe(g, excuse)
 
-	m.forecast.update(g)
+	m.forecast.observe(g)
 
 	g.finish()
 }

@@ -119,7 +119,7 @@ func (m *GroupMemory) setLogs(topic string, l GroupLogs) {
 
 // forgetOffsets resets the stages that depend on the offsets of a deleted group. A new group of its name has others.
 func (m *GroupMemory) forgetOffsets() {
-	m.schedule.forgetWaiting()
+	m.forgetWaiting()
 	m.decision = decision{}
 	m.forecast = forecast{}
 }
