@@ -66,6 +66,8 @@ type episode struct {
 	// Problem is nil unless the episode is recurring. It is the problem as it was last Seen.
 	Problem *cluster.Problem `json:"problem,omitempty"`
 	Seen    time.Time        `json:"seen,omitzero"`
+	// UncheckedSince is set while a recurring problem is only present because evenkeel cannot check it.
+	UncheckedSince time.Time `json:"unchecked_since,omitzero"`
 }
 
 func (e *episode) last() *occurrence { return &e.Occurrences[len(e.Occurrences)-1] }
@@ -106,6 +108,11 @@ func (e *episode) advance(now time.Time, delay time.Duration) {
 // observe notes that the condition holds. The problem and the state of its alert are those of this occurrence alone.
 func (e *episode) observe(p *cluster.Problem, state cluster.AlertState, now time.Time, delay time.Duration) {
 	e.IsPresent = true
+	if p.Observed {
+		e.UncheckedSince = time.Time{}
+	} else if e.Problem != nil {
+		e.UncheckedSince = cmp.Or(e.UncheckedSince, now)
+	}
 	isOwnAlert := !p.Part && slices.Contains(p.Alerts, state)
 	switch {
 	case e.Problem == nil && !state.Active && !isOwnAlert:
@@ -276,6 +283,11 @@ func (es *episodes) extend(key episodeKey, wasPresent bool, now time.Time) *epis
 func (es *episodes) expire(d *detector) {
 	now := d.snapshot.Started
 	for key, e := range es.all {
+		// A time in which evenkeel could not check a recurring problem counts only if the problem is still there.
+		if !e.IsPresent && !e.UncheckedSince.IsZero() {
+			e.last().End = e.UncheckedSince
+			e.UncheckedSince = time.Time{}
+		}
 		delay := d.alerts[key.Alert].After
 		absence := now.Sub(e.last().End)
 		if absence < quietDelays*delay {

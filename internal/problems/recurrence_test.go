@@ -116,6 +116,28 @@ func TestRecurringProblemEnds(t *testing.T) {
 	}
 }
 
+func TestUncheckedTimeCountsIfTheProblemRemains(t *testing.T) {
+	for name, test := range map[string]struct {
+		missing []int32
+		fires   bool
+	}{
+		"gone":        {nil, false},
+		"still there": {[]int32{2}, true},
+	} {
+		w := newWatched()
+		at, _ := recur(t, &w)
+		w.poll(withoutFollowers(at, 2))
+		for end := at + 10*time.Minute; at < end; {
+			at += recurrencePoll
+			w.poll(clustertest.Unreadable(at, errors.New("no session")))
+		}
+		w.restart(t, w.last.Finished)
+		w.poll(withoutFollowers(at+recurrencePoll, test.missing...))
+		w.poll(withoutFollowers(at + 2*recurrencePoll))
+		clustertest.Equal(t, name, isFiring(w.last, alertUnderMinISR), test.fires)
+	}
+}
+
 // Neither phase of the outage lasts for a third of the time.
 func TestLostQuorumCountsAsNoController(t *testing.T) {
 	w := newWatched()
