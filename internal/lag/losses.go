@@ -90,7 +90,9 @@ func (l *losses) observePartition(g *group, t *topic, p *partition) {
 
 // maySkip reports whether the group is so far behind that retention may overtake it between two polls.
 func (g *group) maySkip(t *topic, p *partition) bool {
-	wasOvertaken := p.before < p.history.deleted.start.Int() && p.gap > g.resolution()
+	// A commit that is still the same was not just about to change when the previous start of the log was read.
+	isSettled := p.history.lastCommit == p.before || p.gap > g.resolution()
+	wasOvertaken := isSettled && p.before < p.history.deleted.start.Int()
 	if wasOvertaken || g.memory.isLagging() || p.byPolls == &ruleSlow {
 		return true
 	}
