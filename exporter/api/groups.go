@@ -40,6 +40,8 @@ type Client struct {
 	ID    string                `json:"client_id,omitempty"`
 	Host  string                `json:"host,omitempty"`
 	Tasks *cluster.StreamsTasks `json:"tasks,omitempty"`
+	// InstanceID is the group.instance.id of a static member.
+	InstanceID string `json:"instance_id,omitempty"`
 }
 
 // OldGroup is a group of old consumers with its offsets in ZooKeeper. A group without
@@ -94,7 +96,7 @@ func describeGroups(s *cluster.Snapshot) map[string]Group {
 			out.Topics = DescribeCommits(g.Topics, metadata, g.Owners())
 		}
 		for _, c := range g.Clients {
-			client := Client{ID: c.ID, Host: c.Host}
+			client := Client{ID: c.ID, Host: c.Host, InstanceID: c.InstanceID}
 			if g.Type == cluster.GroupTypeStreams {
 				client.Tasks = new(c.Tasks)
 			}

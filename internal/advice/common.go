@@ -93,3 +93,10 @@ func (t Tools) ElectUnclean(subject string, partitions any) Advice {
 		UncleanLoss,
 	)
 }
+
+// RestoreProducer comes before anything that ends an open transaction in another way.
+var RestoreProducer = Join(
+	Do("restore producer", "If the producer that opened the transaction is down or hung, restart it now, before the transaction times out or is aborted. "+
+		"Restore a Flink job from its latest checkpoint."),
+	DataLoss("transaction timeout", "If the transaction times out or is aborted, you can LOSE its messages: Flink does not write them again once a checkpoint includes them."),
+)

@@ -98,6 +98,10 @@ type Group struct {
 	// is on time. Otherwise it is unknown. MayHaveWaitedLonger is true if the lower bound is imprecise.
 	Waited              Age
 	MayHaveWaitedLonger bool
+	// RetryDelay is how long that message is meant to wait in its topic. Waited does not include it.
+	RetryDelay time.Duration
+	// HasConstantAge is true if the group is committing, and its lag in seconds has stayed the same for a while.
+	HasConstantAge bool
 	// DueSince is when a stuck group missed its objective, if that was before evenkeel first saw it.
 	DueSince time.Time
 	// UsualWait is how long that message waits in the schedule of the group, or 0 if there is none. EarlierWait is the
@@ -150,6 +154,8 @@ const (
 	HotPartitions GroupSymptom = "hot_partitions"
 	// UnownedPartitions means that consumers are registered in ZooKeeper, but a stalled partition has no owner there.
 	UnownedPartitions GroupSymptom = "unowned_partitions"
+	// CommitsOneShort means that one message waits in each stalled partition, and that the lag was never seen at zero.
+	CommitsOneShort GroupSymptom = "commits_one_short"
 	// SlowerConsumers and FasterProducers say which rate has changed since a slow group last kept up.
 	SlowerConsumers GroupSymptom = "slower_consumers"
 	FasterProducers GroupSymptom = "faster_producers"
@@ -163,6 +169,8 @@ type GroupClient struct {
 	Tasks    StreamsTasks       // only of groups of the type "streams"
 	// MemberID changes each time that the client joins the group.
 	MemberID string `json:"-"`
+	// InstanceID is the group.instance.id of a static member.
+	InstanceID string `json:"-"`
 }
 
 // StreamsTasks are the numbers of tasks of a Kafka Streams client.

@@ -37,6 +37,10 @@ type TopicTraffic struct {
 	// Severity is that of the objective, or empty without one. If that has no MaxSilence, it expects nothing.
 	Severity   string        `json:"-"`
 	MaxSilence time.Duration `json:"-"`
+	// MirrorSource is the cluster from which MirrorMaker copies heartbeats to the topic, if it does. IsImplied is true if
+	// the objective follows from that, and not from the configuration.
+	MirrorSource string `json:"-"`
+	IsImplied    bool   `json:"-"`
 }
 
 // HasObjective reports whether the configuration says which traffic the topic should have.

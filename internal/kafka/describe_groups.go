@@ -143,7 +143,7 @@ func classicGroup(from kmsg.DescribeGroupsResponseGroup) DescribedGroup {
 	var topics []string
 	complete := true // all assignments could be decoded
 	for _, m := range from.Members {
-		client := newGroupClient(m.MemberID, m.ClientID, m.ClientHost)
+		client := newGroupClient(m.MemberID, m.ClientID, m.ClientHost, m.InstanceID)
 		if g.ProtocolType == consumerProtocol {
 			var subscription kmsg.ConsumerMemberMetadata
 			var assignment kmsg.ConsumerMemberAssignment
@@ -167,8 +167,12 @@ func classicGroup(from kmsg.DescribeGroupsResponseGroup) DescribedGroup {
 }
 
 // newGroupClient returns a member without partitions. Brokers report hosts as "/10.0.0.1".
-func newGroupClient(memberID, id, host string) cluster.GroupClient {
-	return cluster.GroupClient{MemberID: memberID, ID: id, Host: strings.TrimPrefix(host, "/"), Assigned: map[string][]int32{}}
+func newGroupClient(memberID, id, host string, instanceID *string) cluster.GroupClient {
+	client := cluster.GroupClient{MemberID: memberID, ID: id, Host: strings.TrimPrefix(host, "/"), Assigned: map[string][]int32{}}
+	if instanceID != nil {
+		client.InstanceID = *instanceID
+	}
+	return client
 }
 
 // readMember decodes a consumer's subscription or assignment. Both are empty while a group rebalances.
@@ -186,7 +190,7 @@ func consumerGroup(from kmsg.ConsumerGroupDescribeResponseGroup) DescribedGroup 
 	var clients []cluster.GroupClient
 	var topics []string
 	for _, m := range from.Members {
-		client := newGroupClient(m.MemberID, m.ClientID, m.ClientHost)
+		client := newGroupClient(m.MemberID, m.ClientID, m.ClientHost, m.InstanceID)
 		topics = append(topics, m.SubscribedTopics...)
 		for _, t := range m.Assignment.TopicPartitions {
 			topics = append(topics, t.Topic)
@@ -206,7 +210,7 @@ func shareGroup(from kmsg.ShareGroupDescribeResponseGroup) DescribedGroup {
 	var clients []cluster.GroupClient
 	var topics []string
 	for _, m := range from.Members {
-		client := newGroupClient(m.MemberID, m.ClientID, m.ClientHost)
+		client := newGroupClient(m.MemberID, m.ClientID, m.ClientHost, nil)
 		topics = append(topics, m.SubscribedTopicNames...)
 		for _, t := range m.Assignment.TopicPartitions {
 			topics = append(topics, t.Topic)
@@ -235,7 +239,7 @@ func streamsGroup(from kmsg.StreamsGroupDescribeResponseGroup) DescribedGroup {
 	}
 	var clients []cluster.GroupClient
 	for _, m := range from.Members {
-		client := newGroupClient(m.MemberID, m.ClientID, m.ClientHost)
+		client := newGroupClient(m.MemberID, m.ClientID, m.ClientHost, m.InstanceID)
 		client.Tasks = cluster.StreamsTasks{
 			Active:  countTasks(m.Assignment.ActiveTasks),
 			Standby: countTasks(m.Assignment.StandbyTasks),

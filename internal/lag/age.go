@@ -24,11 +24,18 @@ type age struct {
 
 func (a age) isPrecise() bool { return a.most-a.least <= a.most/10 }
 
-func (a *age) add(other age) {
-	a.least = max(a.least, other.least)
-	a.most = max(a.most, other.most)
-	a.hint = max(a.hint, other.hint)
-	a.mayBeInvisible = a.mayBeInvisible || other.mayBeInvisible
+// addAge adds the age of a message in a topic to that of the group.
+func (g *group) addAge(t *topic, a age) {
+	if least := a.least - t.retryDelay; least > g.age.least {
+		g.age.least = least
+		g.RetryDelay = t.retryDelay
+	}
+	if a.most != unbounded {
+		a.most -= t.retryDelay
+	}
+	g.age.most = max(g.age.most, a.most)
+	g.age.hint = max(g.age.hint, a.hint-t.retryDelay)
+	g.age.mayBeInvisible = g.age.mayBeInvisible || a.mayBeInvisible
 }
 
 // waiting says that a group has had work at a committed offset since a time in milliseconds, unless that is 0.
@@ -59,7 +66,7 @@ func (g *group) measureAge() {
 		}
 		for j := range t.partitions {
 			a := t.partitions[j].age
-			g.age.add(a)
+			g.addAge(t, a)
 			estimate = max(estimate, a.estimate.Duration())
 			isEstimated = isEstimated && a.estimate.Known()
 		}
@@ -69,10 +76,11 @@ func (g *group) measureAge() {
 		counted += len(t.partitions)
 		hasUncommitted = hasUncommitted || len(t.offsets.Uncommitted)+len(g.memory.Arrived[t.Name]) > 0
 		if t.expectsCommits {
-			uncommitted = max(uncommitted, g.longestUncommitted(t))
+			wait := g.longestUncommitted(t)
+			g.addAge(t, age{least: wait, most: wait})
+			uncommitted = max(uncommitted, wait)
 		}
 	}
-	g.age.add(age{least: uncommitted, most: uncommitted})
 	// Older messages than the estimate may wait in a partition without a commit.
 	mayBeOlder := hasUncommitted && estimate <= uncommitted
 	if counted > 0 && isEstimated && !mayBeOlder {

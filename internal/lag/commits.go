@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/frameworks"
 )
 
 // history is what this process has observed of a group. The commits stage owns it, except where a comment names another.
@@ -25,6 +26,7 @@ type history struct {
 	members    [windowSlots]int
 	rebalances rebalances
 	rateChange rateChange
+	steadyAge  steadyAge
 	lost       map[string]int
 }
 
@@ -64,6 +66,9 @@ func (h *history) recordCommits(g *group) {
 			continue
 		}
 		t := topic{Topic: metadata, offsets: offsets, history: h.topic(metadata), logs: g.memory.Logs[metadata.Name]}
+		if !g.Strict {
+			t.retryDelay = frameworks.RetryDelay(t.Name)
+		}
 		logs := g.logs.add(metadata).partitions
 		first := len(g.partitions)
 		for j := range offsets.Commits {

@@ -67,11 +67,16 @@ func (d *decision) observe(g *group, e excuse) {
 func (d *decision) explain(g *group, e excuse) string {
 	hasLag := false
 	leftover := ""
+	var delayed *topic
 	for i := range g.topics {
-		if t := &g.topics[i]; t.hasLag && t.isLeftover {
+		t := &g.topics[i]
+		if t.hasLag && t.isLeftover {
 			leftover = t.Name
 		} else if t.hasLag {
 			hasLag = true
+		}
+		if t.retryDelay > 0 && g.longestWait(t) > g.MaxLag {
+			delayed = t
 		}
 	}
 	switch {
@@ -83,7 +88,18 @@ func (d *decision) explain(g *group, e excuse) string {
 		return ""
 	case e.reason == "" && leftover != "":
 		return "messages are waiting in topic " + leftover + ", but evenkeel has only seen the group consume other topics"
+	case e.reason == "" && delayed != nil:
+		return "the name of topic " + delayed.Name + " shows a retry delay of " + cluster.Duration(delayed.retryDelay) + ", which is added to the objective"
 	default:
 		return e.reason
 	}
+}
+
+// longestWait returns a lower bound for the age of the oldest unread message in a topic.
+func (g *group) longestWait(t *topic) time.Duration {
+	longest := g.longestUncommitted(t)
+	for i := range t.partitions {
+		longest = max(longest, t.partitions[i].age.least)
+	}
+	return longest
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/frameworks"
 )
 
 // generatedName matches a UUID, a number of at least five digits, a hexadecimal hash, or the hash of a Kubernetes pod.
@@ -105,6 +106,9 @@ func (g *group) whyUnused() string {
 		return "it has never had members here, and MirrorMaker copies all of its topics from another cluster"
 	case g.isReplaced():
 		return "group " + cluster.Printable(m.ReplacedBy) + " has taken over its topics"
+	case frameworks.SinkGroup.Match(g.Name) != "":
+		// A task that fails leaves its group, however new the connector is.
+		return ""
 	case g.history.hasGeneratedName && !m.Established && !g.IsWatched:
 		return "its name looks generated, and it was used for less than a day after it was created"
 	case g.wasUsedBriefly():
@@ -133,7 +137,7 @@ func (g *group) wasUsedBriefly() bool {
 // offsets of their groups. It stores these offsets in a topic for each cluster.
 func mirrorPrefixes(metadata *cluster.TopicMetadata) (prefixes []string) {
 	for i := range metadata.Topics {
-		if source, found := strings.CutSuffix(metadata.Topics[i].Name, ".checkpoints.internal"); found {
+		if source := frameworks.MirrorCheckpoints.Match(metadata.Topics[i].Name); source != "" {
 			prefixes = append(prefixes, source+".")
 		}
 	}

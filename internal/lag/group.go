@@ -38,7 +38,8 @@ type group struct {
 	topics     []topic
 	hasChanged bool
 	hasRewound bool
-	age        age
+	// age does not include retry delays.
+	age age
 	// hasCheckpoints is true if the status of a partition follows from its checkpoints.
 	hasCheckpoints bool
 }
@@ -50,6 +51,8 @@ type topic struct {
 	history    *topicHistory
 	logs       GroupLogs
 	partitions []partition
+	// retryDelay is how long messages are meant to wait. It is added to the objective.
+	retryDelay time.Duration
 
 	hasChanged  bool
 	hasAdvanced bool

@@ -45,10 +45,14 @@ func (f *findings) describeOwners(g *group) string {
 			}
 			seen[m] = true
 			members = append(members, *m)
-			if id := cluster.Printable(m.ID); !slices.Contains(ids.First, id) {
+			id := cluster.Printable(m.ID)
+			if m.InstanceID != "" {
+				id = "instance " + cluster.Printable(m.InstanceID)
+			}
+			if !slices.Contains(ids.First, id) {
 				ids.Add(id)
 			}
-			clients.Add(cluster.Printable(m.ID) + " on host " + cluster.Printable(m.Host))
+			clients.Add(id + " on host " + cluster.Printable(m.Host))
 		}
 	}
 	switch host := commonHost(members); {

@@ -14,6 +14,8 @@ type status struct {
 	// CommitInterval is the time between its last checkpoints, or 0 if it commits frequently.
 	CommitInterval time.Duration        `json:"commit_interval,omitempty"`
 	Symptom        cluster.GroupSymptom `json:"symptom,omitempty"`
+	// HasReachedEnd is true if the group was ever seen to have committed the end of a log with messages.
+	HasReachedEnd bool `json:"reached_end,omitempty"`
 	workers
 }
 
@@ -26,7 +28,9 @@ type findings struct {
 	where  cluster.PartitionName
 	others int
 	// stalled contains all partitions with that status.
-	stalled          []cluster.PartitionName
+	stalled []cluster.PartitionName
+	// oneShort is how many of them have exactly one unread message.
+	oneShort         int
 	rates            slowRates
 	hasNewCheckpoint bool
 }
@@ -51,6 +55,7 @@ func (s *status) observe(g *group) {
 		g.Verdict = cluster.GroupVerdict{Status: f.worst.status, Reason: f.describe(g)}
 	}
 	g.HasNothingToRead = f.worst == nil && g.isReadable()
+	g.HasConstantAge = g.history.steadyAge.observe(g)
 	s.observeSymptom(g, &f)
 }
 
@@ -88,7 +93,7 @@ func (s *status) observePartition(g *group, t *topic, p *partition, f *findings)
 	if t.isLeftover {
 		return
 	}
-	w.missesObjective = g.MaxLag > 0 && p.age.least > g.MaxLag
+	w.missesObjective = g.MaxLag > 0 && p.age.least > g.MaxLag+t.retryDelay
 	// The age limits the time, in case the group has committed while evenkeel did not run.
 	w.withoutCommit = min(p.history.sinceCommit(g.now), p.age.least)
 	p.byPolls = w.matchRule()
@@ -97,6 +102,15 @@ func (s *status) observePartition(g *group, t *topic, p *partition, f *findings)
 	if !t.isUnread && s.isBetweenCommits(g, p, checkpoints) {
 		r = g.matchCheckpoints(p, checkpoints)
 	}
+	if g.awaitsRetry(t, p, r.status) {
+		r = &ruleAwaitsRetry
+	}
+	if w.hasReachedEnd() {
+		s.HasReachedEnd = true
+	}
+	if r.status == cluster.StatusStalled && w.last().lag() == 1 {
+		f.oneShort++
+	}
 	if r == &ruleSlow {
 		f.rates.add(g, p, checkpoints)
 	}
@@ -104,11 +118,19 @@ func (s *status) observePartition(g *group, t *topic, p *partition, f *findings)
 	f.add(r, cluster.PartitionName{Topic: t.Name, Partition: p.ID}, w, g.now)
 }
 
+// awaitsRetry reports whether a partition only looks stalled or slow, because its messages are not due yet.
+func (g *group) awaitsRetry(t *topic, p *partition, status cluster.GroupStatus) bool {
+	if status != cluster.StatusStalled && !cluster.IsReading(status) {
+		return false
+	}
+	return t.retryDelay > 0 && p.age.most <= t.retryDelay+min(g.windowLength(), g.MaxLag)
+}
+
 // addUncommitted adds the partitions of a topic that have no commit.
 func (f *findings) addUncommitted(g *group, t *topic) {
 	arrived := g.memory.Arrived[t.Name]
 	for _, id := range slices.Sorted(maps.Keys(arrived)) {
-		if t.expectsCommits && g.now.Sub(arrived[id]) >= min(g.windowLength(), g.MaxLag) {
+		if t.expectsCommits && g.now.Sub(arrived[id]) >= min(g.windowLength(), g.MaxLag)+t.retryDelay {
 			f.add(&ruleNeverCommitted, cluster.PartitionName{Topic: t.Name, Partition: id}, nil, g.now)
 		}
 	}
@@ -165,6 +187,8 @@ func (s *status) observeSymptom(g *group, f *findings) {
 		s.Symptom = cluster.RebalanceLoop
 	case len(f.findUnowned(g)) > 0:
 		s.Symptom = cluster.UnownedPartitions
+	case f.oneShort > 0 && f.oneShort == len(f.stalled) && !s.HasReachedEnd && g.Verdict.Status == cluster.StatusStalled:
+		s.Symptom = cluster.CommitsOneShort
 	case g.history.rateChange.slowerConsumers:
 		s.Symptom = cluster.SlowerConsumers
 	case hasHotPartitions(g.Group):

@@ -53,7 +53,7 @@ func (c *consumption) classify(g *group, t *topic) {
 	if t.hasLag && t.isUnread && unreadSince.Before(g.now) {
 		g.UnreadTopics = append(g.UnreadTopics, cluster.UnreadTopic{Topic: t.Name, Since: unreadSince})
 	}
-	if !t.expectsCommits && g.longestUncommitted(t) > g.MaxLag {
+	if !t.expectsCommits && g.longestUncommitted(t) > g.MaxLag+t.retryDelay {
 		g.UncommittedTopics = append(g.UncommittedTopics, t.Name)
 	}
 }

@@ -78,6 +78,10 @@ func (w *window) rewound() bool {
 	return slices.ContainsFunc(w.points, func(p point) bool { return p.committed > w.last().committed })
 }
 
+func (w *window) hasReachedEnd() bool {
+	return len(w.points) > 0 && w.last().committed == w.last().end && w.last().start < w.last().end
+}
+
 func (w *window) caughtUp() bool {
 	return slices.ContainsFunc(w.points, func(p point) bool { return p.lag() == 0 })
 }
@@ -300,6 +304,7 @@ var (
 		return "no new commits for " + w.sinceCommit(now)
 	})
 
+	ruleAwaitsRetry    = newRule(cluster.StatusOK, fixedReason("the unread messages are waiting for their retry delay"))
 	ruleBetweenCommits = newRule(cluster.StatusOK, fixedReason("the group commits infrequently, and its next commit is not overdue"))
 	ruleAwaitsCommit   = newRule(cluster.StatusUnknown, fixedReason("the group commits infrequently, so its speed is not known yet"))
 

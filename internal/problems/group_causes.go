@@ -8,14 +8,18 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
+const idAllowBatches advice.ID = "raise objective"
+
 var (
 	retireGroup    = advice.Do("retire group", "If the group is no longer used, add it to groups.quiet, or follow the runbook to delete the group and its committed offsets.")
-	allowBatches   = advice.Do("raise objective", "If it is a batch job, increase the group's max_lag in groups.objectives.")
+	allowBatches   = advice.Do(idAllowBatches, "If it is a batch job, increase the group's max_lag in groups.objectives.")
 	checkJob       = advice.Do("check job", "This group assigns partitions manually, as Flink does. Check that the application is running and that its checkpoints are succeeding.")
 	startConsumers = advice.Join(advice.Do("restart consumers", "If the application should be running, restart its consumers."), allowBatches, retireGroup)
 	checkCrashes   = advice.Do("check crashes", "Find out why the consumers are exiting. In the logs of the consumers that exited, check for a record that could not be processed, "+
 		"and look for out-of-memory kills and failed health checks. "+
 		"If the consumers leave the group without exiting, max.poll.interval.ms may be too short.")
+	checkStall = advice.Do("check stall", "Check that the consumers are running, and read their logs. "+
+		"Usual causes are a message that keeps failing, a blocked dependency such as a database, a paused consumer, and a static member that has died.")
 	checkPolling = advice.Do("check polling", "First check whether the consumers take longer than max.poll.interval.ms to process a batch. "+
 		"If so, increase that interval or decrease max.poll.records. If not, look for consumers that are crashing or disconnecting.")
 	checkWorkers = advice.Do("check workers", "Check the members' logs to find out why they keep rejoining, and look for members that are crashing or disconnecting. "+
@@ -26,10 +30,9 @@ var (
 // groupAdvice contains what to do about a group by its status.
 var groupAdvice = map[cluster.GroupStatus]advice.Advice{
 	cluster.StatusStopped: startConsumers,
-	cluster.StatusStalled: advice.Do("check stall", "Check the consumer logs. "+
-		"The consumers are either failing repeatedly on one message or waiting on a dependency, such as a database."),
+	cluster.StatusStalled: checkStall,
 	cluster.StatusBlocked: advice.Join(
-		advice.Do("end transaction", "Restart the producer that opened the transaction, or wait for the transaction to time out."),
+		advice.RestoreProducer,
 		advice.DataLoss("abort", "Abort the transaction only if kafka-transactions.sh find-hanging lists it."),
 	),
 	cluster.StatusAhead: advice.Join(
@@ -47,6 +50,11 @@ var groupAdvice = map[cluster.GroupStatus]advice.Advice{
 // symptomAdvice replaces groupAdvice if a symptom narrows down the cause.
 var symptomAdvice = map[cluster.GroupSymptom]advice.Advice{
 	cluster.UnownedPartitions: advice.Do("check rebalance", "Check the consumer logs for rebalance errors, then restart the consumers."),
+	cluster.CommitsOneShort: advice.Join(
+		advice.Do("check committed offset", "The application probably commits one offset short: exactly one message is waiting in each stalled partition, "+
+			"and evenkeel has never seen the lag reach zero. Check that it commits the offset of the last processed message plus one."),
+		checkStall,
+	),
 	cluster.SlowerConsumers: advice.Join(
 		advice.Do("check slowdown", "Find out what has slowed the consumers down, such as a deployment, lost members or a slow database."),
 		advice.Warn("overloaded dependency", "If a dependency is overloaded, adding consumers will make it worse."),
@@ -66,6 +74,12 @@ func adviceFor(status cluster.GroupStatus, symptom cluster.GroupSymptom) advice.
 
 // groupCause returns why a group does not read its messages in time, and what to do.
 func groupCause(s *cluster.Snapshot, g *cluster.Group) (reason string, action advice.Advice) {
+	reason, action = generalCause(s, g)
+	return reason, frameworkAdvice(g, action)
+}
+
+// generalCause is groupCause for an application of any kind.
+func generalCause(s *cluster.Snapshot, g *cluster.Group) (reason string, action advice.Advice) {
 	verdict := knownVerdict(g)
 	// MembersSeen includes old consumers.
 	hasNoMembers := g.Members == 0 && g.MembersSeen.Before(s.Finished)
@@ -192,6 +206,9 @@ func describeWait(g *cluster.Group) string {
 		text += "at least "
 	}
 	text += cluster.Duration(g.Waited.Duration())
+	if g.RetryDelay > 0 {
+		text += " beyond its retry delay of " + cluster.Duration(g.RetryDelay)
+	}
 	if g.UsualWait > 0 {
 		text += " (usually up to " + cluster.Duration(g.UsualWait) + ")"
 	}

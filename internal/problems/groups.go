@@ -173,6 +173,9 @@ func (d *detector) groupProblem(g *cluster.Group) (p finding, found bool) {
 		p.Alert = alertMembersMissing.Name
 		p.Since = g.MembersMissingSince
 		p.Text = fmt.Sprintf("Group %s has lost members", name)
+		if source := d.stoppedMirror(g); source != "" {
+			p.Text = mirrorStopped(source)
+		}
 	case isWorkerLoop(g):
 		p.Alert = alertMembersMissing.Name
 		p.Text = fmt.Sprintf("Group %s keeps rebalancing", name)

@@ -40,6 +40,9 @@ func (d *detector) checkSilentTopics() {
 		if t.Rate > 0 {
 			p.Reason = fmt.Sprintf("no messages have arrived since %s; before that, the rate was %s", formatTime(t.SilentSince), describeRate(t.Rate))
 		}
+		if t.MirrorSource != "" {
+			explainHeartbeats(&p.Problem, name, t.MirrorSource)
+		}
 		d.addFinding(p)
 	}
 }
@@ -137,7 +140,7 @@ func (d *detector) checkTopicObjectives() {
 	}
 	unknown := 0
 	for _, t := range d.snapshot.Traffic.Topics {
-		if d.snapshot.IsSinglePoll && t.HasObjective() && !t.WasWatched {
+		if d.snapshot.IsSinglePoll && t.HasObjective() && !t.IsImplied && !t.WasWatched {
 			unknown++
 		}
 	}

@@ -199,7 +199,11 @@ func (a *assessment) suggestAbort(open cluster.OpenTransaction) {
 		return
 	}
 	if a.snapshot.IsOlderThan("3.0") {
-		a.Finding.Advice.Add(advice.Do("abort", "Abort the transaction. Before Kafka 3.0, you need its producer ID; see the runbook for instructions."), discards)
+		a.Finding.Advice.Add(
+			advice.RestoreProducer,
+			advice.Do("abort", "If the transaction stays open, abort it. Before Kafka 3.0, you need its producer ID; see the runbook for instructions."),
+			discards,
+		)
 		return
 	}
 	topic := advice.TopicName(open.Topic)
@@ -217,6 +221,7 @@ func (a *assessment) suggestAbort(open cluster.OpenTransaction) {
 	}
 	tools := cluster.Tools(a.snapshot)
 	a.Finding.Advice = advice.Join(
+		advice.RestoreProducer,
 		advice.Do("find hanging", "List the transactions that are not tracked by any transaction coordinator.").Run(tools.Kafka("kafka-transactions.sh", find...)),
 		abort.Run(tools.Kafka("kafka-transactions.sh", "abort", "--topic", topic, "--partition", open.Partition, "--start-offset", offset)),
 		discards,

@@ -8,6 +8,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/frameworks"
 )
 
 const (
@@ -15,6 +16,9 @@ const (
 	unexpectedPeriod = time.Hour
 	// ratePeriod is over about how long the rate of a topic is averaged.
 	ratePeriod = 5 * time.Minute
+	// MirrorMaker's heartbeats may pause for heartbeatPolls polls, and at most for as long as it waits for a lost worker.
+	heartbeatPolls      = 20
+	maxHeartbeatSilence = 5 * time.Minute
 )
 
 // FollowTraffic compares the end offsets of a snapshot with what was known before.
@@ -48,10 +52,16 @@ func FollowTraffic(s, previous *cluster.Snapshot, cfg *config.Cluster, before ma
 		traffic.IsInternal = isInternalTopic(t.Name) || t.Name == cfg.Probe.Topic
 		traffic.Severity = ""
 		traffic.MaxSilence = 0
+		traffic.MirrorSource = mirrorSource(metadata, t.Name, traffic.Rate > 0)
+		traffic.IsImplied = false
 		if j := findObjective(objectives, t.Name, traffic.IsInternal); j >= 0 {
 			isUsed[j] = true
 			traffic.Severity = string(objectives[j].Severity)
 			traffic.MaxSilence = objectives[j].MaxSilence
+		} else if traffic.MirrorSource != "" {
+			traffic.IsImplied = true
+			traffic.Severity = string(config.SeverityWarning)
+			traffic.MaxSilence = min(heartbeatPolls*cfg.Poll.Interval, maxHeartbeatSilence)
 		}
 		if cfg.Shard.Owns(t.Name) {
 			observeTraffic(&traffic, t, s.Finished)
@@ -71,13 +81,19 @@ func lacksTopic(s *cluster.Snapshot, name string) bool {
 	return cluster.ShowsDeletions(s) && metadata.Topic(name) == nil
 }
 
-// isInternalTopic recognizes the topics of Kafka, of MirrorMaker, and the default ones of Kafka Connect.
+// isInternalTopic recognizes the topics of Kafka and its tools.
 func isInternalTopic(name string) bool {
-	switch name {
-	case "heartbeats", "connect-offsets", "connect-status", "connect-configs":
-		return true
+	return strings.HasPrefix(name, "_") || frameworks.IsOwnTopic(name)
+}
+
+// mirrorSource returns the cluster whose heartbeats a topic should receive, or "". The checkpoints show that even if
+// mirroring has stopped before evenkeel started.
+func mirrorSource(metadata *cluster.TopicMetadata, topic string, hasGrown bool) string {
+	source := frameworks.MirrorHeartbeats.Match(topic)
+	if source == "" || hasGrown || metadata.Topic(frameworks.MirrorCheckpoints.Name(source)) != nil {
+		return source
 	}
-	return strings.HasPrefix(name, "_") || strings.HasSuffix(name, ".heartbeats") || strings.HasSuffix(name, ".internal")
+	return ""
 }
 
 // findObjective returns the index of the first objective that matches, or -1. A pattern for all names, such as .*,

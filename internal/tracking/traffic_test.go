@@ -32,3 +32,29 @@ func TestUnexpectedMessagesDuringOutages(t *testing.T) {
 		clustertest.Equal(t, name, traffic.Topics["t"].Unexpected, c.want)
 	}
 }
+
+func TestHeartbeatsHaveAnObjective(t *testing.T) {
+	own := []config.TopicObjective{{Match: regexp.MustCompile("^east"), MaxSilence: time.Hour, Severity: config.SeverityCritical}}
+	for name, c := range map[string]struct {
+		other      string
+		growth     int64
+		objectives []config.TopicObjective
+		want       time.Duration
+	}{
+		"seen to grow":             {other: "audit", growth: 1, want: maxHeartbeatSilence},
+		"stopped before the start": {other: "east.checkpoints.internal", want: maxHeartbeatSilence},
+		"no sign of MirrorMaker":   {other: "central.checkpoints.internal"},
+		"configured":               {other: "audit", growth: 1, objectives: own, want: time.Hour},
+	} {
+		cfg := &config.Cluster{}
+		cfg.Poll.Interval = time.Minute
+		cfg.Topics.Objectives = c.objectives
+		var traffic cluster.Traffic
+		for i, end := range []int64{50, 50 + c.growth, 50 + c.growth} {
+			metadata := clustertest.Metadata(clustertest.Topic(c.other), clustertest.Topic("east.heartbeats", cluster.Partition{End: cluster.OffsetAt(end)}))
+			s := &cluster.Snapshot{Finished: clustertest.T0.Add(time.Duration(i) * time.Minute), Metadata: cluster.NewResult(metadata)}
+			traffic = FollowTraffic(s, &cluster.Snapshot{}, cfg, traffic.Topics)
+		}
+		clustertest.Equal(t, name, traffic.Topics["east.heartbeats"].MaxSilence, c.want)
+	}
+}

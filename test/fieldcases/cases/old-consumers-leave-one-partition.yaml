@@ -17,9 +17,9 @@ then:
     polls: 100
     alerts: [KafkaConsumerGroupLagging]
     says: ['no owner is registered in ZooKeeper for events-1 ', rebalance errors]
-    never_says: [one message, dependency]
+    never_says: [a message that keeps failing, dependency]
   # A consumer takes the partition, and does not commit either.
   - znodes: {/consumers/logs/owners/events/1: logs_b-0}
     polls: 30
-    says: [one message]
+    says: [a message that keeps failing]
     never_says: [no owner]

@@ -1,0 +1,109 @@
+package lag
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
+)
+
+func pollsIn(d time.Duration) int { return int(d / interval) }
+
+func TestRetryDelayIsAddedToObjective(t *testing.T) {
+	for name, commit := range map[string]int64{"with a commit": 100, "without a commit": -1} {
+		f := newTrackerTest(t)
+		f.topic.Name = "orders-retry-1800000"
+		f.group.Assigned = map[string][]int32{f.topic.Name: {0, 1}}
+		f.commits[0] = commit
+		f.polls(2, nil)
+		f.end(0, 101)
+		g := f.polls(pollsIn(29*time.Minute), nil)
+		if !g.LateSince.IsZero() || g.Stuck() || g.Exemption == "" {
+			t.Errorf("%s, during the delay: lagging since %s, %+v, exemption %q", name, g.LateSince, g.Verdict, g.Exemption)
+		}
+		g = f.polls(pollsIn(15*time.Minute), nil)
+		if !g.LateSince.IsZero() || !g.Stuck() {
+			t.Errorf("%s, within the objective: lagging since %s, %+v", name, g.LateSince, g.Verdict)
+		}
+		g = f.polls(pollsIn(2*time.Minute), nil)
+		if g.LateSince.IsZero() || g.RetryDelay != 30*time.Minute {
+			t.Errorf("%s, overdue: lagging since %s, delay %s", name, g.LateSince, g.RetryDelay)
+		}
+	}
+}
+
+func TestStrictObjectiveHasNoRetryDelay(t *testing.T) {
+	f := newTrackerTest(t)
+	f.topic.Name = "orders-retry-1800000"
+	f.group.Strict = true
+	f.poll()
+	f.end(0, 101)
+	clustertest.Equal(t, "lagging", f.polls(pollsIn(16*time.Minute), nil).LateSince.IsZero(), false)
+}
+
+// A listener without its own group ID reads a topic and its retry topics in one group.
+func TestRetryDelayAppliesToItsTopicOnly(t *testing.T) {
+	g := group{Group: &cluster.Group{}}
+	g.addAge(&topic{retryDelay: time.Hour}, age{least: time.Hour, most: time.Hour})
+	g.addAge(&topic{}, age{least: 20 * time.Minute, most: 20 * time.Minute})
+	clustertest.Equal(t, "age", g.age, age{least: 20 * time.Minute, most: 20 * time.Minute})
+	clustertest.Equal(t, "delay", g.RetryDelay, 0)
+}
+
+func TestConstantAge(t *testing.T) {
+	for read, want := range map[int64]bool{10: true, 5: false, 12: false, 0: false} {
+		f := newTrackerTest(t)
+		produce := func() { f.end(0, f.topic.Partitions[0].End.Int()+10) }
+		f.polls(pollsIn(30*time.Minute), produce)
+		g := f.polls(pollsIn(20*time.Minute), func() {
+			produce()
+			f.commits[0] += read
+		})
+		if g.HasConstantAge != want {
+			t.Errorf("reading %d of 10 messages: got %t", read, g.HasConstantAge)
+		}
+	}
+}
+
+func TestCommitsOneShort(t *testing.T) {
+	for name, c := range map[string]struct {
+		first, later [2]int64
+		want         cluster.GroupSymptom
+	}{
+		"one in each":         {[2]int64{90, 90}, [2]int64{99, 99}, cluster.CommitsOneShort},
+		"two in a partition":  {[2]int64{90, 90}, [2]int64{99, 98}, ""},
+		"it was at zero once": {[2]int64{90, 100}, [2]int64{99, 99}, ""},
+	} {
+		f := newTrackerTest(t)
+		f.commits = c.first
+		f.poll()
+		f.restart()
+		f.commits = c.later
+		f.polls(pollsIn(time.Hour), nil)
+		f.checkSymptom(name, c.want)
+	}
+}
+
+func TestStaticMemberIsNamed(t *testing.T) {
+	f := newTrackerTest(t)
+	f.group.Clients = []cluster.GroupClient{{ID: "rdkafka", InstanceID: "pod-1", Host: "a", Assigned: map[string][]int32{"t": {0}}}}
+	f.poll()
+	f.end(0, 200)
+	if reason := f.polls(2*windowSlots, nil).Verdict.Reason; !strings.Contains(reason, "pod-1") {
+		t.Error(reason)
+	}
+}
+
+func TestNewSinkIsNotUnused(t *testing.T) {
+	for name, want := range map[string]bool{"audit": true, "connect-audit": false, "connect-audit-20260101": false} {
+		f := newTrackerTest(t)
+		f.poll()
+		f.group.Name = name
+		f.polls(4, nil)
+		f.group.Members = 0
+		f.end(0, 200)
+		clustertest.Equal(t, name, f.polls(pollsIn(20*time.Minute), nil).Abandoned, want)
+	}
+}

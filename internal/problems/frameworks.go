@@ -1,0 +1,56 @@
+package problems
+
+import (
+	"github.com/evenkeel/evenkeel/internal/advice"
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/frameworks"
+)
+
+var checkMirror = advice.Do("check mirror", "Check that MirrorMaker is running and can reach both clusters, and search its log for a failed task. "+
+	"A task can fail while the process keeps running, for example on a message that is too large. Fix the cause, then restart MirrorMaker.")
+
+// frameworkAdvice adapts the general advice for a group whose name shows its framework.
+func frameworkAdvice(g *cluster.Group, general advice.Advice) advice.Advice {
+	if g.Verdict.Status == cluster.StatusMembersMissing && frameworks.MirrorWorkers.Match(g.Name) != "" {
+		return checkMirror
+	}
+	connector := frameworks.SinkGroup.Match(g.Name)
+	if connector == "" || !cluster.ConsumesTopics(g.Protocol) {
+		return general
+	}
+	checkConnector := advice.Do("check connector", "Check the status of the sink connector %s in Kafka Connect. "+
+		"If a task has FAILED, fix the error in its trace and restart the task. If the connector is paused or stopped, resume it.", cluster.Printable(connector))
+	switch {
+	case general.Has(idAllowBatches):
+		return advice.Join(checkConnector, retireGroup)
+	case knownVerdict(g).Status == cluster.StatusStalled && g.OffsetsHeldIn == nil:
+		return advice.Join(checkConnector, general)
+	default:
+		return general
+	}
+}
+
+func mirrorStopped(source string) string {
+	return "Mirroring from " + cluster.Printable(source) + " has stopped"
+}
+
+// stoppedMirror returns the source cluster if no MirrorMaker process is left in a group, or else "". MirrorMaker also
+// has a group for the opposite direction, in which it may copy nothing.
+func (d *detector) stoppedMirror(g *cluster.Group) string {
+	source := frameworks.MirrorWorkers.Match(g.Name)
+	if g.Members != 0 || d.metadata.Topic(frameworks.MirrorHeartbeats.Name(source)) == nil {
+		return ""
+	}
+	return source
+}
+
+// explainHeartbeats changes the problem of a silent topic that has the heartbeats of a source cluster.
+func explainHeartbeats(p *cluster.Problem, topic, source string) {
+	p.Text = mirrorStopped(source)
+	p.Reason = "topic " + topic + " has MirrorMaker's heartbeats, and " + p.Reason
+	p.Advice = advice.Join(
+		checkMirror,
+		advice.Do("exclude heartbeats", "If mirroring was stopped on purpose, add %s to topics.exclude.", topic),
+		advice.Warn("other mirror tasks", "The heartbeats only cover the task that copies them. If MirrorMaker has several tasks, check the others too."),
+	)
+}
