@@ -1,6 +1,8 @@
 package frameworks
 
 import (
+	"os"
+	"regexp"
 	"testing"
 	"time"
 )
@@ -38,6 +40,22 @@ func TestConvention(t *testing.T) {
 	} {
 		if got := c.convention.Match(c.name); got != c.want {
 			t.Errorf("%s: got %q, want %q", c.name, got, c.want)
+		}
+	}
+}
+
+func TestDocumentedDeadLetterPattern(t *testing.T) {
+	page, err := os.ReadFile("../../docs/traffic.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	pattern := regexp.MustCompile(string(regexp.MustCompile(`match: '(.*)', expect: nothing`).FindSubmatch(page)[1]))
+	for topic, want := range map[string]bool{
+		"orders-dlt": true, "orders.DLT": true, "dlq-orders": true, "error.orders.dlq": true, "orders_dead_letter": true, "orders-deadletters": true,
+		"orders": false, "dltrace": false, "sandlq": false,
+	} {
+		if pattern.MatchString(topic) != want {
+			t.Errorf("%s: want a match: %t", topic, want)
 		}
 	}
 }

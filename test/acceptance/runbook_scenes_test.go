@@ -85,9 +85,10 @@ func (r *runbookReader) changeOffsets() {
 		})
 	}
 	r.values["GROUP"] = "billing"
-	r.follow(alert, "--shift-by", `orders\s+0\s+4\b`)
+	r.values["NEXT"] = 4
+	r.follow(alert, "--to-offset", `orders\s+0\s+4\b`)
 	awaitOffsets(3, 3)
-	r.shell(r.command(alert, "--shift-by") + " --execute")
+	r.shell(r.command(alert, "--to-offset") + " --execute")
 	awaitOffsets(4, 3)
 	r.values["TIME"] = time.Now().UTC().Format("2006-01-02T15:04:05.000Z")
 	r.shell(r.command(alert, "--to-earliest") + " --execute")
