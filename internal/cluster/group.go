@@ -92,6 +92,8 @@ type Group struct {
 	Abandoned bool
 	// WasUsedBriefly is true if the only reason is that it had members for a few minutes after it was created.
 	WasUsedBriefly bool
+	// MayBeCopied is true if the group has never had members, and MirrorMaker copies offsets to the cluster.
+	MayBeCopied bool
 	// Exemption says why the group does not alert, although it is behind.
 	Exemption string
 	// Waited is a lower bound for the age of the oldest unread message if the group is behind, and an upper bound if it

@@ -29,8 +29,9 @@ var (
 const (
 	// retryInfix comes before the delay in the name of a Spring retry topic, which is in milliseconds.
 	retryInfix = "-retry-"
-	// maxRetryDelay keeps a timestamp in a name from being taken for a delay.
-	maxRetryDelay = 24 * time.Hour
+	// Only a round number up to a limit is a delay, so that an index, a date or a timestamp is not.
+	retryDelayStep = 100 * time.Millisecond
+	maxRetryDelay  = 24 * time.Hour
 )
 
 // Match returns the part of a name that the user has chosen, or "" if the name does not follow the convention.
@@ -64,7 +65,7 @@ func RetryDelay(topic string) time.Duration {
 	}
 	millis, err := strconv.ParseUint(number, 10, 32)
 	delay := time.Duration(millis) * time.Millisecond
-	if err != nil || delay > maxRetryDelay {
+	if err != nil || delay > maxRetryDelay || delay%retryDelayStep != 0 {
 		return 0
 	}
 	return delay

@@ -13,6 +13,8 @@ func TestRetryDelay(t *testing.T) {
 		"orders-retry-1800000-2":     30 * time.Minute,
 		"no-retry-orders-retry-1000": time.Second,
 		"orders-retry-0":             0,
+		"orders-retry-2":             0,
+		"orders-retry-20260110":      0,
 		"orders-retry":               0,
 		"orders-retry-":              0,
 		"orders-retry-30m":           0,

@@ -66,8 +66,10 @@ func (h *history) recordCommits(g *group) {
 			continue
 		}
 		t := topic{Topic: metadata, offsets: offsets, history: h.topic(metadata), logs: g.memory.Logs[metadata.Name]}
-		if !g.Strict {
-			t.retryDelay = frameworks.RetryDelay(t.Name)
+		// A delay that outlasts the retention loses messages, so it is no excuse.
+		delay := frameworks.RetryDelay(t.Name)
+		if !g.Strict && delay < cmp.Or(t.Settings.MaxAge(), cluster.Forever) {
+			t.retryDelay = delay
 		}
 		logs := g.logs.add(metadata).partitions
 		first := len(g.partitions)

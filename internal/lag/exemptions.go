@@ -52,6 +52,7 @@ func (u *usage) observe(g *group) {
 	reason := g.whyUnused()
 	g.Abandoned = reason != ""
 	g.WasUsedBriefly = reason == usedBriefly
+	g.MayBeCopied = len(g.mirrors) > 0 && g.Protocol == "" && m.MembersSeen.IsZero() && !g.InZooKeeper
 }
 
 // wasRetired reports whether a group that was never seen to consume had been retired before evenkeel first saw it.

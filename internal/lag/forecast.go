@@ -92,7 +92,7 @@ func (f *forecast) updatePartition(g *group, t *topic, p *partition) {
 // keep keeps the earlier forecast for a topic if it may still hold for a partition. A longer retention.ms postpones it.
 func (f *forecast) keep(g *group, t *topic, p *partition) {
 	at, exists := f.ExpectedLoss[t.Name]
-	switch deleted := g.memory.Oldest.Add(t.Settings.MaxAge()); {
+	switch deleted := g.memory.Oldest.Add(t.Settings.MaxAge() - t.retryDelay); {
 	case !exists, !g.mayLose(t, p, at):
 	case t.logs.LosesBySize:
 		g.expectLoss(t, at, true)

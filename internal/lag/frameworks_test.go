@@ -52,6 +52,64 @@ func TestRetryDelayAppliesToItsTopicOnly(t *testing.T) {
 	clustertest.Equal(t, "delay", g.RetryDelay, 0)
 }
 
+func TestLossInRetryTopicOutlastsRestart(t *testing.T) {
+	f := newTrackerTest(t)
+	f.topic.Name = "orders-retry-1800000"
+	f.topic.Settings.RetentionTime = 2 * time.Hour
+	f.polls(2, nil)
+	f.end(0, 200)
+	want := f.polls(pollsIn(80*time.Minute), nil).NextLoss
+	clustertest.Equal(t, "a loss is near", !want.IsZero(), true)
+	f.restart()
+	f.commits[0] = -2
+	if got := f.poll().NextLoss; got.Sub(want).Abs() > interval {
+		t.Errorf("next loss at %s, want %s", got, want)
+	}
+}
+
+func TestRetryDelayBeyondRetention(t *testing.T) {
+	f := newTrackerTest(t)
+	f.topic.Name = "orders-retry-7200000"
+	f.topic.Settings.RetentionTime = time.Hour
+	f.polls(2, nil)
+	f.end(0, 200)
+	clustertest.Equal(t, "a loss is near", !f.polls(pollsIn(40*time.Minute), nil).NextLoss.IsZero(), true)
+}
+
+func TestShareGroupIsNotOneShort(t *testing.T) {
+	f := newTrackerTest(t)
+	f.group.Protocol = cluster.GroupTypeShare
+	f.shareLags = map[int32]int64{0: 0, 1: 0}
+	f.polls(2, nil)
+	f.end(0, 101)
+	f.shareLags = map[int32]int64{0: 1, 1: 0}
+	g := f.polls(pollsIn(time.Hour), nil)
+	clustertest.Equal(t, "status", g.Verdict.Status, cluster.StatusStalled)
+	clustertest.Equal(t, "symptom", g.Symptom, "")
+}
+
+// With IdentityReplicationPolicy, the topics of a copied group have no prefix.
+func TestGroupMayBeCopied(t *testing.T) {
+	for name, c := range map[string]struct {
+		other, protocol string
+		want            bool
+	}{
+		"on a target":           {"east.checkpoints.internal", "", true},
+		"it has had members":    {"east.checkpoints.internal", "consumer", false},
+		"there is no mirroring": {"audit", "", false},
+	} {
+		f := newTrackerTest(t)
+		f.more = []cluster.Topic{clustertest.Topic(c.other)}
+		f.group.Members = 0
+		f.group.Protocol = c.protocol
+		f.polls(2, nil)
+		f.end(0, 200)
+		g := f.polls(pollsIn(20*time.Minute), nil)
+		clustertest.Equal(t, name, g.MayBeCopied, c.want)
+		clustertest.Equal(t, name+": lagging", !g.LateSince.IsZero(), true)
+	}
+}
+
 func TestConstantAge(t *testing.T) {
 	for read, want := range map[int64]bool{10: true, 5: false, 12: false, 0: false} {
 		f := newTrackerTest(t)

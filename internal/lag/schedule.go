@@ -10,7 +10,7 @@ import (
 // schedule contains the periods in which a group was behind. They excuse a group that is behind again at its usual time,
 // or that is catching up on a backlog.
 type schedule struct {
-	// Oldest is the best guess for when the oldest unread message was written. It is zero if there is none.
+	// Oldest is the best guess for when the oldest unread message was written, plus its retry delay. It is zero if there is none.
 	Oldest time.Time     `json:"oldest,omitzero"`
 	Wait   CurrentPeriod `json:"wait,omitzero"`
 	Waits  Periods       `json:"waits,omitempty"`

@@ -108,7 +108,8 @@ func (s *status) observePartition(g *group, t *topic, p *partition, f *findings)
 	if w.hasReachedEnd() {
 		s.HasReachedEnd = true
 	}
-	if r.status == cluster.StatusStalled && w.last().lag() == 1 {
+	// The members of a share group acknowledge messages instead of committing offsets.
+	if r.status == cluster.StatusStalled && w.last().lag() == 1 && g.Protocol != cluster.GroupTypeShare {
 		f.oneShort++
 	}
 	if r == &ruleSlow {

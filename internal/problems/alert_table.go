@@ -217,7 +217,7 @@ var (
 	alertTopicSilent = declare(Alert{
 		Name: "KafkaTopicSilent", After: 2 * time.Minute, Component: "topics", Label: "topic",
 		Summary: "Topic SUBJECT in cluster CLUSTER is not receiving messages",
-		Description: "Topic SUBJECT in cluster CLUSTER has been idle for longer than the configured limit. " +
+		Description: "Topic SUBJECT in cluster CLUSTER has been idle for longer than expected. " +
 			"None of its partitions received a message in that time.",
 	})
 	alertUnexpectedMessages = declare(Alert{

@@ -9,17 +9,29 @@ import (
 var checkMirror = advice.Do("check mirror", "Check that MirrorMaker is running and can reach both clusters, and search its log for a failed task. "+
 	"A task can fail while the process keeps running, for example on a message that is too large. Fix the cause, then restart MirrorMaker.")
 
-// frameworkAdvice adapts the general advice for a group whose name shows its framework.
+// A copied group cannot be told from a Flink job, because neither has members.
+var checkCopiedGroup = advice.Join(
+	advice.Do("check copied offsets", "If MirrorMaker copies this group's offsets from another cluster, check MirrorMaker and the group's consumers there. "+
+		"Do not start consumers here unless you are failing over."),
+	advice.Do("check application", "If the application consumes from this cluster, check that it is running. For a Flink job, also check its checkpoints."),
+	allowBatches,
+	advice.Do("quiet group", "If the group is only a copy, or is no longer used, add it to groups.quiet."),
+)
+
+// frameworkAdvice adapts the general advice to the framework that a group seems to belong to.
 func frameworkAdvice(g *cluster.Group, general advice.Advice) advice.Advice {
 	if g.Verdict.Status == cluster.StatusMembersMissing && frameworks.MirrorWorkers.Match(g.Name) != "" {
 		return checkMirror
+	}
+	if g.MayBeCopied && general.Has(idAllowBatches) {
+		return checkCopiedGroup
 	}
 	connector := frameworks.SinkGroup.Match(g.Name)
 	if connector == "" || !cluster.ConsumesTopics(g.Protocol) {
 		return general
 	}
 	checkConnector := advice.Do("check connector", "Check the status of the sink connector %s in Kafka Connect. "+
-		"If a task has FAILED, fix the error in its trace and restart the task. If the connector is paused or stopped, resume it.", cluster.Printable(connector))
+		"If a task has FAILED, fix the error in its trace and restart the task. If the connector is paused or stopped, find out why before you resume it.", cluster.Printable(connector))
 	switch {
 	case general.Has(idAllowBatches):
 		return advice.Join(checkConnector, retireGroup)

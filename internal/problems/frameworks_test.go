@@ -20,6 +20,7 @@ func TestAdviceForFrameworks(t *testing.T) {
 		g.Protocol = "connect"
 		g.Verdict.Status = cluster.StatusMembersMissing
 	}
+	isCopied := func(g *cluster.Group) { g.MayBeCopied = true }
 	for name, c := range map[string]struct {
 		group  string
 		change func(*cluster.Group)
@@ -31,6 +32,8 @@ func TestAdviceForFrameworks(t *testing.T) {
 		"blocked sink":    {"connect-s3", withStatus(cluster.StatusBlocked), "restore producer", "transaction timeout"},
 		"Connect workers": {"connect-cluster", noWorkers, "restart members", "restart members"},
 		"MirrorMaker":     {"east-mm2", noWorkers, "check mirror", "check mirror"},
+		"copied group":    {"billing", isCopied, "check copied offsets", "check application"},
+		"copied sink":     {"connect-s3", isCopied, "check copied offsets", "check application"},
 		"one short": {"billing", func(g *cluster.Group) {
 			withStatus(cluster.StatusStalled)(g)
 			g.Symptom = cluster.CommitsOneShort
@@ -46,8 +49,15 @@ func TestAdviceForFrameworks(t *testing.T) {
 		s.Groups = cluster.NewResult(&cluster.Groups{Groups: []cluster.Group{g}})
 		s.Problems, _, _ = new(Tracker).Update(s)
 		a := s.Problem(cluster.GroupKey(c.group)).Advice
-		if a.Steps[0].ID != c.first || !a.Has(c.also) || a.Has(idAllowBatches) {
+		if a.Steps[0].ID != c.first || !a.Has(c.also) || a.Has(idAllowBatches) != g.MayBeCopied {
 			t.Errorf("%s: %+v", name, a)
 		}
 	}
+}
+
+func TestKnownRetryDelayExplainsNoConstantAge(t *testing.T) {
+	g := lateGroup("billing")
+	g.HasConstantAge = true
+	g.RetryDelay = time.Hour
+	clustertest.Equal(t, "suggests a delay", objectiveAdvice(&g, clustertest.T0).Has("fit delay"), false)
 }

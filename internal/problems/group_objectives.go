@@ -45,7 +45,7 @@ func SuggestedMaxLag(g *cluster.Group) time.Duration {
 func objectiveAdvice(g *cluster.Group, now time.Time) advice.Advice {
 	isSteady := now.Sub(g.LateSince) > 2*g.Waited.Duration()
 	switch {
-	case g.HasConstantAge:
+	case g.HasConstantAge && g.RetryDelay == 0:
 		return advice.Do("fit delay", "The time lag is constant, so the application may be delaying messages on purpose, as consumers of retry topics do. "+
 			"If so, set the group's max_lag to more than that delay.")
 	case g.Strict, g.Critical, g.UsualWait > 0, len(g.UnreadTopics) > 0, !g.Waited.Known():

@@ -52,7 +52,7 @@ func FollowTraffic(s, previous *cluster.Snapshot, cfg *config.Cluster, before ma
 		traffic.IsInternal = isInternalTopic(t.Name) || t.Name == cfg.Probe.Topic
 		traffic.Severity = ""
 		traffic.MaxSilence = 0
-		traffic.MirrorSource = mirrorSource(metadata, t.Name, traffic.Rate > 0)
+		traffic.MirrorSource = mirrorSource(metadata, t, traffic.Rate > 0)
 		traffic.IsImplied = false
 		if j := findObjective(objectives, t.Name, traffic.IsInternal); j >= 0 {
 			isUsed[j] = true
@@ -87,10 +87,12 @@ func isInternalTopic(name string) bool {
 }
 
 // mirrorSource returns the cluster whose heartbeats a topic should receive, or "". The checkpoints show that even if
-// mirroring has stopped before evenkeel started.
-func mirrorSource(metadata *cluster.TopicMetadata, topic string, hasGrown bool) string {
-	source := frameworks.MirrorHeartbeats.Match(topic)
-	if source == "" || hasGrown || metadata.Topic(frameworks.MirrorCheckpoints.Name(source)) != nil {
+// mirroring has stopped before evenkeel started. An application's topic may have such a name too, but MirrorMaker's has
+// only one partition.
+func mirrorSource(metadata *cluster.TopicMetadata, t *cluster.Topic, hasGrown bool) string {
+	source := frameworks.MirrorHeartbeats.Match(t.Name)
+	looksLikeHeartbeats := hasGrown && len(t.Partitions) == 1
+	if source == "" || looksLikeHeartbeats || metadata.Topic(frameworks.MirrorCheckpoints.Name(source)) != nil {
 		return source
 	}
 	return ""

@@ -38,12 +38,14 @@ func TestHeartbeatsHaveAnObjective(t *testing.T) {
 	for name, c := range map[string]struct {
 		other      string
 		growth     int64
+		more       []cluster.Partition
 		objectives []config.TopicObjective
 		want       time.Duration
 	}{
 		"seen to grow":             {other: "audit", growth: 1, want: maxHeartbeatSilence},
 		"stopped before the start": {other: "east.checkpoints.internal", want: maxHeartbeatSilence},
 		"no sign of MirrorMaker":   {other: "central.checkpoints.internal"},
+		"an application's topic":   {other: "audit", growth: 1, more: []cluster.Partition{{ID: 1, End: cluster.OffsetAt(0)}}},
 		"configured":               {other: "audit", growth: 1, objectives: own, want: time.Hour},
 	} {
 		cfg := &config.Cluster{}
@@ -51,7 +53,8 @@ func TestHeartbeatsHaveAnObjective(t *testing.T) {
 		cfg.Topics.Objectives = c.objectives
 		var traffic cluster.Traffic
 		for i, end := range []int64{50, 50 + c.growth, 50 + c.growth} {
-			metadata := clustertest.Metadata(clustertest.Topic(c.other), clustertest.Topic("east.heartbeats", cluster.Partition{End: cluster.OffsetAt(end)}))
+			partitions := append([]cluster.Partition{{End: cluster.OffsetAt(end)}}, c.more...)
+			metadata := clustertest.Metadata(clustertest.Topic(c.other), clustertest.Topic("east.heartbeats", partitions...))
 			s := &cluster.Snapshot{Finished: clustertest.T0.Add(time.Duration(i) * time.Minute), Metadata: cluster.NewResult(metadata)}
 			traffic = FollowTraffic(s, &cluster.Snapshot{}, cfg, traffic.Topics)
 		}

@@ -246,7 +246,7 @@ spec:
             component: topics
             severity: '{{ $labels.severity }}'
           annotations:
-            description: Topic {{ $labels.topic }} in cluster {{ $labels.kafka_cluster }} has been idle for longer than the configured limit. None of its partitions received a message in that time. Since {{ $value | humanizeTimestamp | reReplaceAll `([.][0-9]+)? [+]0000` `` }}.
+            description: Topic {{ $labels.topic }} in cluster {{ $labels.kafka_cluster }} has been idle for longer than expected. None of its partitions received a message in that time. Since {{ $value | humanizeTimestamp | reReplaceAll `([.][0-9]+)? [+]0000` `` }}.
             summary: Topic {{ $labels.topic }} in cluster {{ $labels.kafka_cluster }} is not receiving messages{{ with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
             <<: &diagnosis4
               action: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,topic=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.topic "") | query }}{{ label "action" . }}{{ end }}'
