@@ -1,6 +1,7 @@
 package testbed
 
 import (
+	"cmp"
 	"context"
 	_ "embed"
 	"fmt"
@@ -71,7 +72,11 @@ func (c *Cluster) StartStreams(ctx context.Context, group string, records int, t
 // StartConnectWorker starts a Kafka Connect worker in distributed mode. It returns when the worker
 // has joined its group.
 func (c *Cluster) StartConnectWorker(ctx context.Context, group string) (*Consumer, error) {
-	return c.startApp(ctx, app{
+	return c.startApp(ctx, c.connectWorker(group))
+}
+
+func (c *Cluster) connectWorker(group string) app {
+	return app{
 		group: group, main: "org.apache.kafka.connect.cli.ConnectDistributed", ready: connectStartedLine,
 		properties: map[string]string{
 			"group.id":                          group,
@@ -89,16 +94,20 @@ func (c *Cluster) StartConnectWorker(ctx context.Context, group string) (*Consum
 			"session.timeout.ms":                millis(c.spec.MemberSessionTimeout),
 			"heartbeat.interval.ms":             "500",
 		},
-	})
+	}
 }
 
-// app is a client application of Kafka 4.4.
+// app is a client application in its own JVM.
 type app struct {
 	group, main string
 	source      []byte // compiled first unless nil
 	topics      []string
 	properties  map[string]string
 	ready       *regexp.Regexp // line in its log
+	// jars is the set of jars. The default is appJars.
+	jars string
+	// options are additional JVM flags.
+	options []string
 }
 
 func (c *Cluster) startApp(ctx context.Context, a app) (*Consumer, error) {
@@ -112,7 +121,7 @@ func (c *Cluster) startApp(ctx context.Context, a app) (*Consumer, error) {
 }
 
 func (c *Cluster) launchApp(ctx context.Context, a app) (*Consumer, error) {
-	jars, err := Fetch(ctx, appJars, c.spec.Log)
+	jars, err := Fetch(ctx, cmp.Or(a.jars, appJars), c.spec.Log)
 	if err != nil {
 		return nil, err
 	}
@@ -129,7 +138,7 @@ func (c *Cluster) launchApp(ctx context.Context, a app) (*Consumer, error) {
 	properties["bootstrap.servers"] = strings.Join(bootstrap, ",")
 	return c.startProgram(consumerProgram{
 		name: c.nextConsumer(), group: a.group, properties: properties, classpath: classpath, main: a.main,
-		options: []string{"-Xmx256m"}, // Kafka Connect loads all its classes
+		options: append([]string{"-Xmx256m"}, a.options...), // Kafka Connect loads all its classes
 		args:    func(file string) []string { return append([]string{file}, a.topics...) },
 	})
 }

@@ -82,6 +82,11 @@ func (c *Cluster) Produce(ctx context.Context, topic string, partition int32, n 
 	return c.produce(ctx, topic, partition, values)
 }
 
+// ProduceValue writes one message.
+func (c *Cluster) ProduceValue(ctx context.Context, topic string, partition int32, value string) error {
+	return c.produce(ctx, topic, partition, []string{value})
+}
+
 // ProduceBytes writes messages of 64 KiB until at least the given number of bytes is written.
 func (c *Cluster) ProduceBytes(ctx context.Context, topic string, partition int32, bytes int) error {
 	const size = 64 << 10

@@ -80,16 +80,25 @@ type ConsumedMessage struct {
 	Assignment int
 }
 
+// Log returns what the consumer has printed so far.
+func (m *Consumer) Log() (string, error) {
+	data, err := os.ReadFile(m.log)
+	if err != nil {
+		return "", fmt.Errorf("testbed: read the log of a consumer: %w", err)
+	}
+	return string(data), nil
+}
+
 // Messages returns the messages that the consumer has read so far, in order. It requires
 // JavaConsumerSpec.Record. The caller owns the slice.
 func (m *Consumer) Messages() ([]ConsumedMessage, error) {
-	data, err := os.ReadFile(m.log)
+	log, err := m.Log()
 	if err != nil {
-		return nil, fmt.Errorf("testbed: read the messages of a consumer: %w", err)
+		return nil, err
 	}
 	var all []ConsumedMessage
 	assignment := 0
-	for line := range strings.SplitSeq(string(data), "\n") {
+	for line := range strings.SplitSeq(log, "\n") {
 		if assignedLine.MatchString(line) {
 			assignment++
 			continue

@@ -34,7 +34,7 @@ var poms embed.FS
 func Fetch(ctx context.Context, set string, log io.Writer) (string, error) {
 	pom, err := poms.ReadFile("poms/" + set + ".xml")
 	if err != nil {
-		return "", fmt.Errorf("testbed: no set of jars %q; there are %s", set, strings.Join(JarSets(), ", "))
+		return "", fmt.Errorf("testbed: no set of jars %q; there are %s", set, strings.Join(append(JarSets(), frameworkJars...), ", "))
 	}
 	sums, err := poms.ReadFile("poms/" + set + ".sha256")
 	if err != nil {

@@ -102,8 +102,8 @@ func PairedZooKeeper(kafka string) (string, error) {
 	return r.zookeeper, err
 }
 
-// JarSets returns the names of all sets for Fetch, such as "kafka-0.9.0.1" and "zookeeper-3.4.6".
-// The caller owns the slice.
+// JarSets returns the names of the sets for Fetch, such as "kafka-0.9.0.1" and "zookeeper-3.4.6",
+// except those of Spring, Flink and MirrorMaker. The caller owns the slice.
 func JarSets() []string {
 	var out []string
 	for _, r := range kafkaReleases {

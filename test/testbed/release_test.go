@@ -9,7 +9,7 @@ import (
 
 func TestReleaseFiles(t *testing.T) {
 	var want []string
-	for _, set := range JarSets() {
+	for _, set := range append(JarSets(), frameworkJars...) {
 		want = append(want, set+".sha256", set+".xml")
 		pom, err := poms.ReadFile("poms/" + set + ".xml")
 		if err != nil {

@@ -39,10 +39,10 @@ func run(ctx context.Context) error {
 	up.Flag("zookeeper-property", "A ZooKeeper setting, key=value; repeatable.").StringMapVar(&spec.ZooKeeperProperties)
 
 	fetch := app.Command("fetch", "Fill the cache with jars.")
-	fetchSets := fetch.Arg("set", "Such as kafka-0.9.0.1 (default: all).").Strings()
+	fetchSets := fetch.Arg("set", "Such as kafka-0.9.0.1 (default: all but those of Spring, Flink and MirrorMaker).").Strings()
 
 	sums := app.Command("sums", "For maintainers: download jars without verification and write their SHA-256 checksums.")
-	sumSets := sums.Arg("set", "Such as kafka-0.9.0.1 (default: all).").Strings()
+	sumSets := sums.Arg("set", "Such as kafka-0.9.0.1 (default: all but those of Spring, Flink and MirrorMaker).").Strings()
 
 	command, err := app.Parse(os.Args[1:])
 	switch {
@@ -60,7 +60,7 @@ func run(ctx context.Context) error {
 	}
 }
 
-// each calls f for the given sets of jars, or for all sets.
+// each calls f for the given sets of jars, or for the default sets.
 func each(sets []string, f func(set string) error) error {
 	if len(sets) == 0 {
 		sets = testbed.JarSets()
