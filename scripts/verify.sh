@@ -20,7 +20,7 @@ idle="disks denials clients"
 # These parts run side by side. Their clusters start in this order, so the longest tests come first.
 crowded="stalls recurring migration advice runbooks risks probe network notifications elections groups exporter quiet owners page peers releases logins testbed"
 # These parts measure time, so they run one after the other when all other clusters have stopped.
-alone="timing alerts faults"
+alone="timing alerts applications faults"
 # This part is a measurement that takes 20 minutes, so it runs only if it is named.
 measurements="batches"
 # Only these parts are repeated after a change to the docs.
@@ -103,6 +103,7 @@ part() {
 	timing) tests ./test/acceptance '^Test(ExpectedLoss|EventLatency|EventLatencyKRaft|LagUnderLoad)$' -parallel 1 ;;
 	peers) tests ./test/acceptance '^TestFaultyPeers$' && tests ./test/fieldcases '^TestPeakMemory$' ;;
 	alerts) tests ./test/acceptance '^TestAlertScenarios$' ;;
+	applications) tests ./test/acceptance '^TestApplications$' ;;
 	notifications) tests ./test/acceptance '^TestNotifications$' ;;
 	owners) tests ./test/acceptance '^Test(Owners|Recipes)$' ;;
 	quiet) tests ./test/acceptance '^TestQuiet' ;;
