@@ -39,7 +39,7 @@ var commandsWithoutScene = []struct{ pattern, release, why string }{
 	{`^zkServer\.sh status$`, "", "the script is not in ZooKeeper's jars, and is more than the call of a class"},
 	{`^max by `, "", "it is PromQL"},
 	{`^(Unclean leader election|Log truncated|BadVersion for /migration)$`, "", "it is a log message"},
-	{`^(check --restart|describe --replication)$`, "", "it only names a command in a sentence"},
+	{`^((evenkeel )?check --restart|describe --replication)$`, "", "it only names a command in a sentence"},
 	{`--no-initial-controllers$| remove-controller | add-controller$`, "", "TestReplacedController runs it"},
 	{`^kafka-(metadata-quorum|storage)\.sh |Completed transition`, "2.8.2", "it needs KRaft"},
 	{` find-hanging | describe-producers | --start-offset `, "2.8.2", "it needs Kafka 3.0"},
