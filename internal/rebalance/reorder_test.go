@@ -38,6 +38,8 @@ func onSkewed(t *testing.T, name string, test func(t *testing.T, s *skewed)) {
 			policy.BatchSize = 4
 			s := &skewed{play: g.start(policy, nil, newStore(), NewJournal(nil, nil)), afterRequest: func([]cluster.Move) {}}
 			time.Sleep(5*time.Minute + time.Second)
+			// This orders what the runner has read before what the test changes.
+			synctest.Wait()
 			s.opts.Reorder = s.reorder
 			test(t, s)
 		})
