@@ -118,7 +118,7 @@ web: {external_url: "http://%s/"}
 	for way, in := range map[string]*inbox{"evenkeel": own, "Prometheus": ofPrometheus} {
 		for _, texts := range [][]string{
 			{"/alertmanager", "KafkaBrokerDown", "env:production", "reason:it is not registered", "action:Start the broker", "under-replicated (clicks-"},
-			{"/alertmanager", "KafkaConsumerGroupLagging", "env:production", "reason:orders, partition", "action:Check that the consumers are running", "messages are waiting"},
+			{"/alertmanager", "KafkaConsumerGroupLagging", "env:production", "reason:partitions orders-0", "action:Check that the consumers are running", "messages are waiting"},
 			{"/kafka", "Broker 2 (", "Why: it is not registered", "Do: Start the broker", "/clusters/prod/brokers/2|"},
 			{"/kafka", "Topic clicks is not receiving messages", "/clusters/prod/topics/clicks|"},
 			{"/kafka", "Topic orders.DLT received 1 unexpected message"},
