@@ -55,7 +55,8 @@ type Reader struct {
 	oldGroups        oldGroups
 	metadataValidity metadataValidity
 	newest           newestMetadata
-	moves            kafka.Moves   // the reassignments that the controller listed last
+	// moves contains the reassignments that the controller listed last.
+	moves            kafka.Moves
 	minInvalidTime   time.Duration // minimum time for which metadata is invalid after a controller loss, if ZooKeeper is available
 	listeners        []string      // detected listeners, the preferred ones first
 	sessionTimeout   time.Duration // how long controllers wait for a broker; 0 if unknown

@@ -119,8 +119,10 @@ func (h *history) recordCommit(g *group, t *topic, p *partition) {
 // so the start offset may stay the same while they work. Therefore the position also advances by
 // each decrease of the lag.
 type sharedHistory struct {
-	start, position, lag int64              // in the previous snapshot
-	lags                 [windowSlots]int64 // by slot, together with partitionHistory.commits
+	// These values are from the previous snapshot.
+	start, position, lag int64
+	// lags contains the lag for each slot of partitionHistory.commits.
+	lags [windowSlots]int64
 }
 
 // recordShared adds the start offset and lag of a share group and reports whether its position
@@ -137,8 +139,9 @@ func (t *topicHistory) recordShared(id int32, slot int, startOffset cluster.Offs
 	}
 	s := t.shared[id]
 	position := max(start, s.position+max(s.lag-lag, 0))
+	// The start offset only moves back if the offsets were reset.
 	if start < s.start {
-		position = start // the offsets were reset
+		position = start
 	}
 	changed = position != s.position
 	s.start = start

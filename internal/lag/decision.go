@@ -63,7 +63,7 @@ func (d *decision) observe(g *group, e excuse) {
 	}
 }
 
-// explain returns why a group for which messages wait does not alert.
+// explain returns why a group with unread messages does not alert.
 func (d *decision) explain(g *group, e excuse) string {
 	hasLag := false
 	leftover := ""

@@ -26,12 +26,16 @@ func put[K comparable, V any](m map[K]V, key K, value V) map[K]V {
 
 // TimestampOffset is the response to an offset lookup by timestamp.
 type TimestampOffset struct {
-	Topic       string
-	Partition   int32
-	Asked       time.Time      // the requested timestamp
-	Offset      cluster.Offset // first offset with at least that timestamp; unknown if there is none
-	Timestamp   time.Time      // timestamp of the message at Offset; may be zero
-	Unsupported bool           // the log has no timestamps; the other results are not set
+	Topic     string
+	Partition int32
+	// Asked is the requested timestamp.
+	Asked time.Time
+	// Offset is the first offset with at least that timestamp. It is unknown if there is none.
+	Offset cluster.Offset
+	// Timestamp is that of the message at Offset. It may be zero.
+	Timestamp time.Time
+	// Unsupported is true if the log has no timestamps. The other results are then not set.
+	Unsupported bool
 }
 
 // lookupPause is how long a log is not queried by timestamp after an implausible response.

@@ -25,7 +25,7 @@ type Periods []Period
 // usual returns the usual length of a period that starts at a time: that of two earlier periods that lead up to it at even
 // intervals. It returns 0 if there is no such schedule.
 //
-// Among many outages, some pair is always on the beat. So the pair must look like a schedule: messages wait for most
+// Among many outages, some pair always matches by chance. So the pair must look like a schedule: messages wait for most
 // of the time, as for a job, or the two periods are alike, and are daily, weekly or the last ones, and are not
 // outnumbered by periods that fit no schedule.
 func (all Periods) usual(start time.Time) (usual time.Duration) {

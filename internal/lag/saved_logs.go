@@ -15,7 +15,7 @@ const (
 	minSavedMarks = 3
 )
 
-// SavedLog contains the log ends that evenkeel has seen in the partitions of a topic in which messages wait.
+// SavedLog contains the log ends that evenkeel has seen in the partitions of a topic that have unread messages.
 type SavedLog struct {
 	// Topic is the identity of the topic.
 	Topic string `json:"topic"`

@@ -152,7 +152,7 @@ func (s *schedule) findExcuse(g *group, isNewPeriod bool) excuse {
 		s.Overdue = time.Time{}
 		reason := "it is following its usual schedule, and counts as lagging after " + cluster.Duration(longestUsual(s.Wait.Usual))
 		return excuse{reason: reason, endsLag: isNewPeriod}
-	case !s.worksOffBacklog(g):
+	case !s.isCatchingUpOnBacklog(g):
 		return excuse{}
 	case isLagging && !s.ReplaySince.IsZero() && g.Verdict.Status == cluster.StatusCatchingUp:
 		// The consumers may be started a while after the reset. That excuses the group once.
@@ -171,8 +171,8 @@ func (s *schedule) isOnSchedule(g *group) bool {
 	return g.age.least <= limit && !isEndless
 }
 
-// worksOffBacklog reports whether the group catches up, and its messages wait not much longer than at first.
-func (s *schedule) worksOffBacklog(g *group) bool {
+// isCatchingUpOnBacklog reports whether the group is catching up, and its time lag has not grown much.
+func (s *schedule) isCatchingUpOnBacklog(g *group) bool {
 	// An imprecise lower bound counts up from when evenkeel first saw the messages, however fast the group is.
 	isAging := g.age.isPrecise() && g.age.least > longestUsual(s.Wait.Backlog)
 	// Between checkpoints the status is minutes old, so it is no excuse for a group that has just fallen behind.

@@ -9,7 +9,7 @@ import (
 var checkMirror = advice.Do("check mirror", "Check that MirrorMaker is running and can reach both clusters, and search its log for a failed task. "+
 	"A task can fail while the process keeps running, for example on a message that is too large. Fix the cause, then restart MirrorMaker.")
 
-// A copied group cannot be told from a Flink job, because neither has members.
+// checkCopiedGroup also covers Flink jobs, which look like copied groups because neither has members.
 var checkCopiedGroup = advice.Join(
 	advice.Do("check copied offsets", "If MirrorMaker copies this group's offsets from another cluster, check MirrorMaker and the group's consumers there. "+
 		"Do not start consumers here unless you are failing over."),
