@@ -227,11 +227,14 @@ func (o *options) newApp() *kingpin.Application {
 }
 
 func (o *options) addCommonFlags(app *kingpin.Application) {
-	clusterFlag := func(name, key, placeholder, help string) {
+	add := func(name, key, help string, kind flagKind) *kingpin.FlagClause {
 		f := &clusterFlag{Flag: config.Flag{Name: name, Key: key}}
 		o.cluster = append(o.cluster, f)
-		app.Flag(name, help).PlaceHolder(placeholder).IsSetByUser(&f.set).StringVar(&f.Text)
+		clause := app.Flag(name, help).IsSetByUser(&f.set)
+		clause.SetValue(&flagText{clause, &f.Text, kind})
+		return clause
 	}
+	clusterFlag := func(name, key, placeholder, help string) { add(name, key, help, textFlag).PlaceHolder(placeholder) }
 	clusterFlag("kafka.brokers", "kafka.brokers", "HOST:PORT,...", "Bootstrap brokers. Optional if the cluster uses ZooKeeper.")
 	clusterFlag("command-config", "kafka.command_config", "FILE", "The client.properties file used by Kafka's tools, with TLS and authentication settings.")
 	clusterFlag("zookeeper.servers", "zookeeper.servers", "HOST:PORT,...[/chroot]", "ZooKeeper servers.")
@@ -239,6 +242,8 @@ func (o *options) addCommonFlags(app *kingpin.Application) {
 	clusterFlag("poll.interval", "poll.interval", config.DefaultPollInterval.String(), "Interval between the starts of consecutive polls.")
 	clusterFlag("poll.timeout", "poll.timeout", config.DefaultPollTimeout.String(), "Poll timeout. Must not exceed the poll interval.")
 	clusterFlag("rebalance.mode", "rebalance.mode", string(config.ModeOff), "Automatic preferred-leader election: off, dry_run or auto.")
+	add("metrics.per-partition", "metrics.per_partition",
+		"Export per-partition series (default). evenkeel's alerts and dashboards do not need them, but those for other exporters do.", boolFlag)
 	o.kafkaExporter.addCluster(app)
 	app.Flag(
 		"config.file",

@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"github.com/prometheus/common/promslog"
+
+	"github.com/evenkeel/evenkeel/internal/config"
 )
 
 // TestStopIsLimited stops evenkeel while an election or a reload does not end. The systemd unit
@@ -74,6 +76,35 @@ func TestEnvironment(t *testing.T) {
 	}
 	if addresses := *parsed(t).web.WebListenAddresses; len(addresses) != 1 || addresses[0] != ":1234" {
 		t.Errorf("listens on %q", addresses)
+	}
+}
+
+// TestNoPerPartition checks that the setting wins over those of topics and groups, and only if it is false.
+func TestNoPerPartition(t *testing.T) {
+	withFile := func(settings string) []string {
+		file := filepath.Join(t.TempDir(), "evenkeel.yml")
+		if err := os.WriteFile(file, []byte("clusters: [{name: a, kafka: {brokers: ['k1:9092']}, "+settings+"}]"), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		return []string{"--config.file=" + file}
+	}
+	const broker = "--kafka.brokers=k1:9092"
+	for _, c := range []struct {
+		args   []string
+		topics config.PerPartition
+		groups bool
+	}{
+		{[]string{broker}, config.PerPartitionAuto, true},
+		{[]string{broker, "--metrics.per-partition"}, config.PerPartitionAuto, true},
+		{[]string{broker, "--no-metrics.per-partition"}, config.PerPartitionOff, false},
+		{[]string{broker, "--metrics.per-partition=false"}, config.PerPartitionOff, false},
+		{withFile("metrics: {per_partition: false}, topics: {per_partition: true}, groups: {per_partition: true}"), config.PerPartitionOff, false},
+		{withFile("metrics: {per_partition: true}, groups: {per_partition: false}"), config.PerPartitionAuto, false},
+	} {
+		got, err := configured(t, c.args...)
+		if err != nil || got.Topics.PerPartition != c.topics || got.Groups.PerPartition != c.groups {
+			t.Errorf("%v: got %s for topics and %v for groups, %v", c.args, got.Topics.PerPartition, got.Groups.PerPartition, err)
+		}
 	}
 }
 

@@ -40,6 +40,7 @@ type Cluster struct {
 	// nevertheless.
 	ZooKeeper *ZooKeeper `yaml:"zookeeper"`
 	Poll      Poll       `yaml:"poll"`
+	Metrics   Metrics    `yaml:"metrics"`
 	Topics    Topics     `yaml:"topics"`
 	Groups    Groups     `yaml:"groups"`
 	Rebalance Rebalance  `yaml:"rebalance"`
@@ -103,6 +104,12 @@ type Poll struct {
 	Interval time.Duration `yaml:"interval" min:"1"` // at most MaxPollInterval
 	// Timeout is at most Interval, unless Interval is less than a second.
 	Timeout time.Duration `yaml:"timeout" min:"1"`
+}
+
+// Metrics selects the series of a cluster.
+type Metrics struct {
+	// PerPartition overrides the settings of Topics and Groups if it is false.
+	PerPartition bool `yaml:"per_partition"`
 }
 
 // Probe describes whether evenkeel writes and reads messages itself.
@@ -185,9 +192,10 @@ var all = Filter{Include: regexp.MustCompile(".*")}
 
 func defaultCluster() Cluster {
 	return Cluster{
-		Kafka:  Kafka{SASL: SASL{Kerberos: defaultKerberos}},
-		Poll:   Poll{Interval: DefaultPollInterval},
-		Topics: Topics{Filter: all, PerPartition: PerPartitionAuto},
+		Kafka:   Kafka{SASL: SASL{Kerberos: defaultKerberos}},
+		Poll:    Poll{Interval: DefaultPollInterval},
+		Metrics: Metrics{PerPartition: true},
+		Topics:  Topics{Filter: all, PerPartition: PerPartitionAuto},
 		Groups: Groups{
 			Filter:        all,
 			PerPartition:  true,
@@ -214,6 +222,10 @@ func (c *Cluster) complete() {
 		if c.Poll.Interval >= time.Second {
 			c.Poll.Timeout = min(DefaultPollTimeout, c.Poll.Interval)
 		}
+	}
+	if !c.Metrics.PerPartition {
+		c.Topics.PerPartition = PerPartitionOff
+		c.Groups.PerPartition = false
 	}
 	c.Kafka.trimBrokers()
 	if c.ZooKeeper != nil {

@@ -141,8 +141,9 @@ func TestDefaults(t *testing.T) {
 			AdminServerPort: 8080,
 			SASL:            ZooKeeperSASL{Kerberos: Kerberos{ServiceName: "zookeeper", ConfigFile: "/etc/krb5.conf"}},
 		},
-		Poll:   Poll{Interval: 15 * time.Second, Timeout: 10 * time.Second},
-		Topics: Topics{Filter: Filter{Include: every}, PerPartition: PerPartitionAuto},
+		Poll:    Poll{Interval: 15 * time.Second, Timeout: 10 * time.Second},
+		Metrics: Metrics{PerPartition: true},
+		Topics:  Topics{Filter: Filter{Include: every}, PerPartition: PerPartitionAuto},
 		Groups: Groups{
 			Filter:        Filter{Include: every},
 			PerPartition:  true,
