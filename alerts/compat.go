@@ -45,11 +45,6 @@ const (
 	kminionGroup = `kafka_consumergroup_state{state="Stable"} or 0 * kafka_consumergroup_state{state!="Stable"}`
 )
 
-// sumOfTopic returns the sum over all partitions of a topic. It is absent while one is unknown.
-func sumOfTopic(metric string) string {
-	return fmt.Sprintf("sum without (partition) (%[1]s) and count without (partition) (%[1]s) == kafka_topic_partitions", metric)
-}
-
 // exporters contains the series of other exporters that have an equivalent.
 var exporters = map[string]exporter{
 	"burrow": {
@@ -97,10 +92,10 @@ var exporters = map[string]exporter{
 			{"kminion_kafka_consumer_group_topic_lag", "kafka_consumergroup_lag_sum", "consumergroup topic"},
 			{"kminion_kafka_consumer_group_topic_offset_sum", "kafka_consumergroup_current_offset_sum", "consumergroup topic"},
 			{"kminion_kafka_consumer_group_topic_partition_lag", "kafka_consumergroup_lag", "consumergroup topic partition"},
-			{"kminion_kafka_topic_high_water_mark_sum", sumOfTopic("kafka_topic_partition_current_offset"), "topic"},
+			{"kminion_kafka_topic_high_water_mark_sum", "kafka_topic_current_offset", "topic"},
 			{"kminion_kafka_topic_info", `count_values without () ("partition_count", kafka_topic_partitions)`, "topic"},
 			{"kminion_kafka_topic_log_dir_size_total_bytes", "kafka_topic_size_bytes", "topic"},
-			{"kminion_kafka_topic_low_water_mark_sum", sumOfTopic("kafka_topic_partition_oldest_offset"), "topic"},
+			{"kminion_kafka_topic_low_water_mark_sum", "kafka_topic_oldest_offset", "topic"},
 			{"kminion_kafka_topic_partition_high_water_mark", "kafka_topic_partition_current_offset", "topic partition"},
 			{"kminion_kafka_topic_partition_low_water_mark", "kafka_topic_partition_oldest_offset", "topic partition"},
 		},

@@ -16,6 +16,24 @@ var isrCollector = &Collector{
 			func(_ *view, t *cluster.Topic) (float64, bool) {
 				return number(len(t.Partitions), !t.Unreadable)
 			}),
+		eachTopic.value("kafka_topic_replication_factor",
+			"Highest number of replicas assigned to a partition of the topic.",
+			func(_ *view, t *cluster.Topic) (float64, bool) {
+				replicas := 0
+				for i := range t.Partitions {
+					replicas = max(replicas, len(t.Partitions[i].Replicas))
+				}
+				return number(replicas, replicas > 0)
+			}),
+		countPartitions("kafka_topic_offline_partitions",
+			"Number of partitions of the topic without a registered leader.",
+			isOffline),
+		countPartitions("kafka_topic_under_min_isr_partitions",
+			"Number of partitions of the topic with fewer in-sync replicas than min.insync.replicas.",
+			isUnderMinISR),
+		countPartitions("kafka_topic_under_replicated_partitions",
+			"Number of under-replicated partitions of the topic.",
+			isUnderReplicated),
 		ofPartition("kafka_topic_partition_replicas",
 			"Number of replicas assigned to the partition.",
 			func(p *cluster.Partition) (float64, bool) {

@@ -29,6 +29,24 @@ var lagCollector = &Collector{
 			func(p *cluster.Partition) (float64, bool) {
 				return number(p.Stable.Int(), p.Stable.Before(p.End))
 			}),
+		eachTopic.value("kafka_topic_current_offset",
+			"Sum of the end offsets of the topic's partitions. Absent if one is unknown, and for a minute after the sum has decreased.",
+			func(v *view, t *cluster.Topic) (float64, bool) {
+				sum, known := sumOffsets(t, func(p *cluster.Partition) cluster.Offset { return p.End })
+				// A new leader may briefly report an older end offset, which rate() would take for a counter reset.
+				return sum, known && v.Traffic.Topics[t.Name].LowerSince.IsZero()
+			}),
+		eachTopic.value("kafka_topic_oldest_offset",
+			"Sum of the start offsets of the topic's partitions. Absent if one is unknown.",
+			func(_ *view, t *cluster.Topic) (float64, bool) {
+				return sumOffsets(t, func(p *cluster.Partition) cluster.Offset { return p.Start })
+			}),
+		eachTopic.value("kafka_topic_messages_in_per_second",
+			"Messages per second written to the topic, between the last two polls. Offline partitions count as 0. Absent if the rate of another partition is unknown.",
+			func(_ *view, t *cluster.Topic) (float64, bool) {
+				rate, known := t.WriteRate()
+				return rate, known && hasPartitions(t)
+			}),
 		eachTopic.value("kafka_topic_last_message_timestamp_seconds",
 			"Time at which evenkeel last found new messages in the topic. Only for topics with an objective, once a new message has arrived.",
 			func(v *view, t *cluster.Topic) (float64, bool) {

@@ -23,6 +23,9 @@ var leadershipCollector = &Collector{
 			func(p *cluster.Partition) (float64, bool) {
 				return boolean(p.LeaderIsPreferred())
 			}),
+		countPartitions("kafka_topic_not_preferred_partitions",
+			"Number of partitions of the topic that are not led by their preferred replica.",
+			isNotPreferred),
 
 		ofLoad("kafka_broker_leaders",
 			"Number of partitions that the broker leads.",

@@ -139,6 +139,23 @@ func TestUnknownValuesAreAbsent(t *testing.T) {
 	}
 }
 
+// TestUnknownPartitionOfTopic checks that an unknown partition neither hides an offline one, nor counts as healthy.
+func TestUnknownPartitionOfTopic(t *testing.T) {
+	s := change(func(_ *cluster.Snapshot, p *cluster.TopicMetadata) {
+		p.Topics[1] = cluster.Topic{Name: "notes", Unreadable: true}
+		p.Topics[2].Partitions[0] = cluster.Partition{Replicas: []int32{0, 1}, Leader: cluster.NoLeader}
+		p.Topics[2].Partitions[1].ISR = []int32{1, 0}
+	})
+	metricstest.WantSeries(t, encodeAll(t, testConfig(t), s),
+		`kafka_topic_offline_partitions{topic="test"} 1`,
+		`!kafka_topic_offline_partitions{topic="notes"}`,
+		"!kafka_topic_under_replicated_partitions",
+		"!kafka_topic_current_offset",
+		"!kafka_topic_oldest_offset",
+		"!kafka_topic_messages_in_per_second",
+	)
+}
+
 func TestNoneIsNotBroker0(t *testing.T) {
 	s := change(func(s *cluster.Snapshot, _ *cluster.TopicMetadata) {
 		s.Controller = cluster.NewResult(cluster.Controller{}) // its id, 0, must not match broker 0

@@ -223,6 +223,11 @@ func kraftSnapshot() *cluster.Snapshot {
 			Offline:     offline,
 			Reassigning: adding != nil,
 			Version:     cluster.NoVersion,
+			Start:       cluster.OffsetAt(10),
+			End:         cluster.OffsetAt(50),
+
+			WriteRate:      1.5,
+			WriteRateKnown: true,
 		}
 	}
 	brokers := []cluster.Broker{broker(0, cluster.BrokerAlive), broker(1, cluster.BrokerAlive), broker(2, cluster.BrokerRefused)}

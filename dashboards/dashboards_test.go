@@ -40,7 +40,7 @@ type panel struct {
 			Thresholds, Mappings any
 		}
 		Overrides []struct {
-			Matcher    struct{ Options string }
+			Matcher    struct{ ID, Options string }
 			Properties any
 		}
 	}
@@ -95,6 +95,27 @@ func TestPanels(t *testing.T) {
 	}
 }
 
+// TestPartitionPanels checks that only the panels about single partitions need their series, and say where else to look.
+func TestPartitionPanels(t *testing.T) {
+	declared := metrics(t)
+	var got []string
+	for _, d := range load(t) {
+		for _, p := range d.Panels {
+			words := regexp.MustCompile(`\w+`).FindAllString(fmt.Sprint(p.Targets), -1)
+			if slices.ContainsFunc(words, func(name string) bool { return slices.Contains(declared[name].labels, "partition") }) {
+				got = append(got, p.Title)
+				if !strings.Contains(p.FieldConfig.Defaults.NoValue, "status page") {
+					t.Errorf("%s does not point to the status page", p.Title)
+				}
+			}
+		}
+	}
+	slices.Sort(got)
+	if want := []string{"Lag by partition", "Partitions"}; !slices.Equal(got, want) {
+		t.Errorf("%q need per-partition series, want %q", got, want)
+	}
+}
+
 // Red is for what triggers a critical alert by default.
 func TestOnlyCriticalStatesAreRed(t *testing.T) {
 	critical := []string{"Problems", "State", "Clusters", "State of the clusters", "Offline partitions", "Below min ISR", "Quorum", "Topics"}
@@ -132,7 +153,7 @@ func checkColumns(p panel) (problems []string) {
 		problems = append(problems, fmt.Sprintf("%d columns do not fit on a screen", len(headers)))
 	}
 	for _, o := range p.FieldConfig.Overrides {
-		if !slices.Contains(headers, o.Matcher.Options) {
+		if o.Matcher.ID != "byRegexp" && !slices.Contains(headers, o.Matcher.Options) {
 			problems = append(problems, "override for the missing column "+o.Matcher.Options)
 		}
 	}

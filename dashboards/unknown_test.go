@@ -66,12 +66,12 @@ func TestHealthyTopic(t *testing.T) {
 	expr := panelOf(t, "topics", "Topics").Targets[0].Expr
 	scrape := []string{
 		series("a1", "kafka_topic_partitions", `topic="t"`, 2),
-		series("a1", "kafka_topic_partition_under_replicated_partition", `topic="t",partition="0"`, 0),
-		series("a1", "kafka_topic_partition_under_replicated_partition", `topic="t",partition="1"`, 0),
+		series("a1", "kafka_topic_offline_partitions", `topic="t"`, 0),
+		series("a1", "kafka_topic_under_replicated_partitions", `topic="t"`, 0),
 	}
 	for known, want := range []string{stateUnknown, stateUnknown, stateHealthy} {
 		if got := results(t, expr, nil, scrape[:1+known]); !slices.Equal(got, []string{want}) {
-			t.Errorf("%d of 2 partitions are known: got state %q, want %s", known, got, want)
+			t.Errorf("%d of 2 counts are known: got state %q, want %s", known, got, want)
 		}
 	}
 }

@@ -19,11 +19,9 @@ tests:
       - {series: 'kafka_consumergroup_current_offset_sum{kafka_cluster="c",consumergroup="g",topic="t"}', values: '27 27'}
       - {series: 'kafka_consumergroup_lag{kafka_cluster="c",consumergroup="g",topic="t",partition="0"}', values: '3 3'}
       - {series: 'kafka_topic_partitions{kafka_cluster="c",topic="t"}', values: '2 2'}
-      - {series: 'kafka_topic_partitions{kafka_cluster="c",topic="partial"}', values: '2 2'}
-      - {series: 'kafka_topic_partition_current_offset{kafka_cluster="c",topic="t",partition="0"}', values: '10 10'}
+      - {series: 'kafka_topic_current_offset{kafka_cluster="c",topic="t"}', values: '30 30'}
+      - {series: 'kafka_topic_oldest_offset{kafka_cluster="c",topic="t"}', values: '3 3'}
       - {series: 'kafka_topic_partition_current_offset{kafka_cluster="c",topic="t",partition="1"}', values: '20 20'}
-      - {series: 'kafka_topic_partition_current_offset{kafka_cluster="c",topic="partial",partition="0"}', values: '10 10'}
-      - {series: 'kafka_topic_partition_oldest_offset{kafka_cluster="c",topic="t",partition="0"}', values: '1 1'}
       - {series: 'kafka_topic_partition_oldest_offset{kafka_cluster="c",topic="t",partition="1"}', values: '2 2'}
       - {series: 'kafka_broker_log_dir_size_bytes{kafka_cluster="c",broker="1",log_dir="/a"}', values: '10 10'}
       - {series: 'kafka_broker_log_dir_size_bytes{kafka_cluster="c",broker="1",log_dir="/b"}', values: '5 5'}

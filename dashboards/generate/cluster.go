@@ -22,7 +22,7 @@ func cluster() *dashboard.DashboardBuilder {
 		).Mappings(mappings(clusterStates)).Text(common.NewVizTextDisplayOptionsBuilder().ValueSize(32)))).
 		WithPanel(problemTable(false).Height(7)).
 		WithPanel(graph("Messages per second", "Messages produced to the ten busiest topics. Good: no sudden change.", "short",
-			"{{topic}}", "topk(10, sum by (topic) ("+produced+"))")).
+			"{{topic}}", "topk(10, "+produced("topic", ofApplications)+")")).
 		WithPanel(timeline(
 			"Brokers with problems",
 			"When a broker was down or did not answer, and why. Good: none."+runbook("KafkaBrokerUnreachable"),

@@ -67,9 +67,12 @@ func groups() *dashboard.DashboardBuilder {
 			"{{consumergroup}}",
 			consumed("consumergroup"))).
 		WithRow(dashboard.NewRowBuilder("Partitions").Collapsed(true).
-			WithPanel(graph("Lag by partition", "The ten partitions with the highest lag. One line far above the others indicates a slow consumer or a hot key.", "short",
+			WithPanel(graph("Lag by partition",
+				"The ten partitions with the highest lag. One line far above the others indicates a slow consumer or a hot key. "+
+					"Without per-partition series, open the group on evenkeel's status page.",
+				"short",
 				"{{consumergroup}} {{topic}}/{{partition}}",
-				`topk(10, max by (consumergroup, topic, partition) (kafka_consumergroup_lag{consumergroup=~"$consumergroup"}))`).Span(24)))
+				`topk(10, max by (consumergroup, topic, partition) (kafka_consumergroup_lag{consumergroup=~"$consumergroup"}))`).Span(24).NoValue(withoutPartitions)))
 }
 
 func groupTable() *table.PanelBuilder {

@@ -40,10 +40,11 @@ const (
 	noGroups = `0 * max by (kafka_cluster) (kafka_partitions{}) and on (kafka_cluster) max by (kafka_cluster) (evenkeel_collector_success{collector="lag"}) == 1
 unless group by (kafka_cluster) (evenkeel_collector_success{collector="lag"} == 0 and on (job, instance, kafka_cluster) evenkeel_shards{})
 unless ` + shardMissing
-	// produced is the number of messages per second of each partition. A truncated log is no
-	// negative production.
-	produced = `max by (kafka_cluster, topic, partition) (clamp_min(deriv(kafka_topic_partition_current_offset{topic!="__consumer_offsets"}[$__rate_interval]), 0))`
+	// ofApplications leaves out the messages that only store commits.
+	ofApplications = `topic!="__consumer_offsets"`
 )
+
+var clusterProduced = "sum by (kafka_cluster) (" + produced("kafka_cluster, topic", ofApplications) + ")"
 
 // total adds up a count of problems that has a series for each cluster. It is 0 only if the count of every cluster is known.
 func total(count string) string {
@@ -100,10 +101,10 @@ func overview() *dashboard.DashboardBuilder {
 			column{header: "Under-replicated", expr: underReplicated},
 			column{header: "Not on preferred leader", expr: notPreferred},
 			column{header: "Groups not consuming", expr: stuckGroups},
-			column{header: "Messages/s", expr: "sum by (kafka_cluster) (" + produced + ")"},
+			column{header: "Messages/s", expr: clusterProduced},
 		)).
 		WithPanel(timeline("State of the clusters", "The worst problem of each cluster. Good: green.", "unknown", mappings(clusterStates),
 			"{{kafka_cluster}}", worst(clusterStates))).
 		WithPanel(graph("Messages per second", "Messages produced to each cluster. Good: no sudden change.", "short",
-			"{{kafka_cluster}}", "sum by (kafka_cluster) ("+produced+")"))
+			"{{kafka_cluster}}", clusterProduced))
 }

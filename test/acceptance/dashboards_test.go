@@ -9,6 +9,7 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -23,19 +24,27 @@ import (
 )
 
 // TestDashboards runs every query of the dashboards in a Prometheus server, with one value and
-// with all values of each variable.
+// with all values of each variable, and with and without per-partition series.
 func TestDashboards(t *testing.T) {
 	t.Parallel()
 	c := startBusyCluster(t, map[string]string{"broker.rack": "r1"}, [][]int32{{0, 1, 2}, {1, 2, 0}, {2, 0, 1}})
+	for _, perPartition := range []bool{true, false} {
+		t.Run(fmt.Sprint("per_partition=", perPartition), func(t *testing.T) { checkDashboards(t, c.ZooKeeperConnect(), perPartition) })
+	}
+}
+
+func checkDashboards(t *testing.T, zooKeeper string, perPartition bool) {
+	t.Helper()
 	file := tempFile(t, fmt.Sprintf(`clusters:
   - name: c
     zookeeper: {servers: [%s]}
     poll: `+pollConfig+`
+    metrics: {per_partition: %t}
     rebalance: {mode: dry_run, settle: 1s}
     probe: {enabled: true}
     owners: [{name: team, groups: readers, topics: test}]
     topics: {objectives: [{match: test, max_silence: 1h}]}
-`, c.ZooKeeperConnect()))
+`, zooKeeper, perPartition))
 	p := start(t, "--config.file="+file)
 	p.waitForMetrics("the group is followed", time.Minute, statusOf("readers", "ok"), `kafka_consumergroup_members{consumergroup="readers"} 1`)
 	rules, recorded := compatRules(t)
@@ -47,12 +56,24 @@ func TestDashboards(t *testing.T) {
 			queries[name] = "(" + expr + ") or vector(0)"
 		}
 	}
+	// The state of a topic is never empty. Its lowest value means unknown.
+	queries["topics have a known state"] = "min(" + queries["evenkeel-topics.json/Topics/A/all"] + ") > 0"
 	maps.Copy(queries, recorded)
 	maps.DeleteFunc(queries, func(_, expr string) bool { return usesKRaft(expr) && !strings.Contains(expr, "or ") }) // see TestRestartCheck
-	maps.Copy(queries, compatQueries(t, strings.TrimPrefix(p.url, "http://")))
+	if perPartition {
+		maps.Copy(queries, compatQueries(t, strings.TrimPrefix(p.url, "http://")))
+	} else {
+		maps.DeleteFunc(queries, func(name, _ string) bool { return needsPartitions.MatchString(name) })
+		queries["no series has a partition"] = `absent({partition!=""}) and on () kafka_consumergroup_lag_sum`
+	}
 	// A broker that twice fails to describe its log directories in time is asked again after two minutes.
 	prometheus.waitForResults(t, queries, 5*time.Minute)
 }
+
+// needsPartitions matches the names of the panels and recorded series that are about single partitions.
+var needsPartitions = regexp.MustCompile(`^evenkeel-topics.json/Partitions/|^evenkeel-groups.json/Lag by partition/|` +
+	`^(burrow|kafka-lag-exporter|kminion)/.*_partition_|/burrow_kafka_consumer_current_offset$|` +
+	`/kafka_consumergroup_group_(lag|lag_seconds|max_lag|offset)$`)
 
 // compatRules returns files with the recording rules for dashboards of other exporters, and a query for each
 // series that they record.
