@@ -49,6 +49,8 @@ type Encoded struct {
 	Self    metrics.Part   // metrics of evenkeel itself, exposed even if the snapshot is stale
 	// Samples are the requested samples, without the label kafka_cluster.
 	Samples []metrics.Sample
+	// HasPartitionSeries is true unless the per-partition series of both topics and groups are turned off.
+	HasPartitionSeries bool
 	// Failed are the names of the collectors that failed.
 	Failed map[string]bool
 	// Err names a collector that panicked. It is nil if none did.
@@ -60,6 +62,7 @@ type Encoded struct {
 func (e *Exposition) Encode(s *cluster.Snapshot, wanted func(metric string) bool) (Encoded, error) {
 	out := Encoded{Failed: map[string]bool{}}
 	v := &view{Snapshot: s, exposition: e, perPartition: exposesPartitions(e.cfg, s), failed: out.Failed}
+	out.HasPartitionSeries = v.perPartition || e.cfg.Groups.PerPartition
 	e.logLimit(s, !v.perPartition && e.cfg.Topics.PerPartition == config.PerPartitionAuto)
 	for _, c := range applying(s) {
 		part, samples, err := e.enc.Encode(s.Cluster, e.cfg.Labels, wanted, func(w *metrics.Writer) {

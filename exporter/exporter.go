@@ -319,6 +319,7 @@ func (e *Exporter) components() cluster.ComponentErrors {
 		cluster.ComponentControlSocket:  e.controlErr,
 		cluster.ComponentAlertmanager:   e.alerting.SendErr(),
 		cluster.ComponentRules:          e.alerting.RuleErr(),
+		cluster.ComponentSeries:         checkSeries(e.watchers),
 		cluster.ComponentStateFile:      e.state.Err(),
 		cluster.ComponentStateDirectory: e.state.Missing(),
 		cluster.ComponentStateVolume:    e.state.Ephemeral(),

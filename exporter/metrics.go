@@ -16,27 +16,16 @@ import (
 	"github.com/prometheus/common/expfmt"
 
 	"github.com/evenkeel/evenkeel/collectors"
+	"github.com/evenkeel/evenkeel/exporter/watch"
 	"github.com/evenkeel/evenkeel/internal/metrics"
 )
 
 // families is the order of the clusters' metrics.
 var families = collectors.Families()
 
-// serveMetrics writes the encoded metrics of all clusters and evenkeel's own registry. If
-// the snapshot of a cluster is too old, it writes only evenkeel's metrics about the cluster.
+// serveMetrics writes the encoded metrics of all clusters and evenkeel's own registry.
 func (e *Exporter) serveMetrics(w http.ResponseWriter, r *http.Request) {
-	now := time.Now()
-	var parts []metrics.Part
-	for _, watcher := range e.currentWatchers() {
-		p, fresh := watcher.Current(now)
-		if p == nil {
-			continue
-		}
-		if fresh {
-			parts = append(parts, p.Encoded.Cluster...)
-		}
-		parts = append(parts, p.Encoded.Self)
-	}
+	parts := scrapedParts(e.currentWatchers(), time.Now())
 	format := expfmt.NewFormat(expfmt.TypeTextPlain)
 	openMetrics := requiresOpenMetrics(r)
 	if openMetrics {
@@ -60,6 +49,23 @@ func (e *Exporter) serveMetrics(w http.ResponseWriter, r *http.Request) {
 	if err := write(w); err != nil {
 		e.log.Debug("Failed to write metrics", "remote", r.RemoteAddr, "err", err)
 	}
+}
+
+// scrapedParts returns the encoded metrics of all clusters. If the snapshot of a cluster is too old, it returns only
+// evenkeel's metrics about the cluster.
+func scrapedParts(watchers []*watch.Watcher, now time.Time) []metrics.Part {
+	var parts []metrics.Part
+	for _, watcher := range watchers {
+		p, fresh := watcher.Current(now)
+		if p == nil {
+			continue
+		}
+		if fresh {
+			parts = append(parts, p.Encoded.Cluster...)
+		}
+		parts = append(parts, p.Encoded.Self)
+	}
+	return parts
 }
 
 // requiresOpenMetrics reports whether the client accepts OpenMetrics, but not the text format.

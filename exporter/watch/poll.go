@@ -90,8 +90,13 @@ func (w *Watcher) components(now time.Time) cluster.ComponentErrors {
 	if failures := w.Failures(); now.Sub(failures.Last) < problems.PanicPeriod {
 		errs[cluster.ComponentPolls] = failures.Err
 	}
-	if p := w.current.Load(); p != nil {
+	p := w.current.Load()
+	if p != nil {
 		errs[cluster.ComponentMetrics] = p.Encoded.Err
+	}
+	// The note about a large scrape is only for the clusters where its advice helps.
+	if p == nil || !p.Encoded.HasPartitionSeries {
+		delete(errs, cluster.ComponentSeries)
 	}
 	if w.Rebalancer != nil && w.Config.Rebalance.Mode == config.ModeAuto {
 		if pause := w.Rebalancer.Status().Paused; pause != nil && pause.StateLost {

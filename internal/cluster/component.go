@@ -23,6 +23,8 @@ const (
 	ComponentStateVolume Component = "state volume"
 	// ComponentPauses fails if the mode is auto, and nothing durable would store a pause.
 	ComponentPauses Component = "pauses"
+	// ComponentSeries fails if a scrape is very large, and the cluster has per-partition series.
+	ComponentSeries Component = "series"
 )
 
 // ComponentErrors contains why components do not work. The error of one that works is nil.

@@ -52,15 +52,24 @@ func (e *Encoder) Encode(cluster string, labels map[string]string, wanted func(n
 
 // segment contains consecutive samples of one family of one cluster.
 type segment struct {
-	family *Family
-	hash   uint64 // of the batch; 0 for a histogram
-	chunk  chunk
+	family  *Family
+	hash    uint64 // of the batch; 0 for a histogram
+	chunk   chunk
+	samples int
 }
 
 // Part contains the encoded samples of one cluster. It is immutable. The zero value is
 // empty.
 type Part struct {
 	segments []segment
+}
+
+// Samples returns the number of samples, which is the number of series that Prometheus stores for the part.
+func (p Part) Samples() (n int) {
+	for _, s := range p.segments {
+		n += s.samples
+	}
+	return n
 }
 
 // textBuffer is the amount of text that is collected before it is compressed.
@@ -159,7 +168,7 @@ func (w *Writer) Histogram(limits []float64, counts []int, sum float64, labelVal
 	}
 	write("_sum", "", sum)
 	write("_count", "", float64(total))
-	w.segments = append(w.segments, segment{family: w.family, chunk: chunkOf(text)})
+	w.segments = append(w.segments, segment{family: w.family, chunk: chunkOf(text), samples: len(counts) + 2})
 }
 
 func (w *Writer) check(values []string) {
@@ -186,7 +195,7 @@ func (w *Writer) flush() {
 	if !found {
 		c = w.compress()
 	}
-	w.segments = append(w.segments, segment{family: w.family, hash: hash, chunk: c})
+	w.segments = append(w.segments, segment{family: w.family, hash: hash, chunk: c, samples: w.batch.samples})
 	w.batch.reset(len(w.family.Labels))
 }
 

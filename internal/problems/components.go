@@ -93,6 +93,13 @@ var componentProblems = map[cluster.Component]struct {
 		effect: "a new pod or process may run elections that should be paused, or move leadership to an excluded broker",
 		advice: useVolume,
 	},
+	cluster.ComponentSeries: {
+		text:   "evenkeel exports many per-partition series, which metrics.per_partition: false turns off",
+		effect: "Prometheus needs much more memory and CPU time than evenkeel's alerts and dashboards require",
+		advice: advice.Do("drop partition series", "Check that none of your own rules or dashboards, or those written for another exporter, use series with a partition label. "+
+			"Then set metrics.per_partition: false for the cluster, or pass --no-metrics.per-partition if you have no configuration file."),
+		isInfo: true,
+	},
 	cluster.ComponentControlSocket: {
 		text:   "evenkeel has no control socket",
 		effect: "the pause, resume and exclude commands may not be able to reach this instance",
