@@ -77,9 +77,11 @@ const kafkaExporterHelp = "For compatibility with kafka_exporter command lines."
 
 // kafkaExporterVariables are the environment variables that kafka_exporter reads.
 var kafkaExporterVariables = map[string]string{
-	"sasl.aws-region":            "AWS_REGION",
-	"sasl.oauthbearer-token-url": "SASL_OAUTHBEARER_TOKEN_URL",
-	"sasl.password":              "SASL_USER_PASSWORD",
+	"sasl.aws-region":             "AWS_REGION",
+	"sasl.oauthbearer-token-file": "SASL_OAUTHBEARER_TOKEN_FILE",
+	"sasl.oauthbearer-token-url":  "SASL_OAUTHBEARER_TOKEN_URL",
+	"sasl.password":               "SASL_USER_PASSWORD",
+	"sasl.username":               "SASL_USER_NAME",
 }
 
 // kafkaExporter has the values of kafka_exporter's flags.
@@ -120,10 +122,7 @@ func (k *kafkaExporter) addServer(serve *kingpin.CmdClause) {
 
 // translate returns the flags that describe the cluster, with the values of their keys.
 func (k *kafkaExporter) translate() []config.Flag {
-	for name, variable := range kafkaExporterVariables {
-		f := k.flag(name)
-		f.Text = cmp.Or(f.Text, os.Getenv(variable))
-	}
+	k.readVariables()
 	k.warnUnless("sasl.enabled", "sasl.username", "sasl.mechanism")
 	k.warnUnless("tls.enabled", "tls.ca-file", "tls.cert-file", "tls.server-name")
 	k.warnUnless("use.consumelag.zookeeper", "zookeeper.server")
@@ -171,6 +170,19 @@ func (k *kafkaExporter) translate() []config.Flag {
 		}
 	}
 	return append(flags, k.labels()...)
+}
+
+// readVariables sets the flags without a value from kafka_exporter's environment variables.
+func (k *kafkaExporter) readVariables() {
+	hasTokenURL := k.flag("sasl.oauthbearer-token-url").Text != ""
+	for name, variable := range kafkaExporterVariables {
+		// A token file replaces the URL, but a variable must not override a flag.
+		if name == "sasl.oauthbearer-token-file" && hasTokenURL {
+			continue
+		}
+		f := k.flag(name)
+		f.Text = cmp.Or(f.Text, os.Getenv(variable))
+	}
 }
 
 // labels returns a flag for each label. The label kafka_cluster is the name of the cluster.
@@ -232,6 +244,12 @@ func (k *kafkaExporter) translateLogin() {
 	case "oauthbearer":
 		k.flag("sasl.username").Key = "kafka.sasl.oauth.client_id"
 		k.flag("sasl.password").Key = "kafka.sasl.oauth.client_secret"
+		if k.flag("sasl.oauthbearer-token-file").Text != "" {
+			k.clear("sasl.oauthbearer-token-url")
+			k.clear("sasl.oauthbearer-scopes")
+			k.clear("sasl.username")
+			k.clear("sasl.password")
+		}
 	case "gssapi":
 		unused := "sasl.keytab-path"
 		if k.flag("sasl.kerberos-auth-type").Text == "keytabAuth" {

@@ -131,6 +131,37 @@ func TestKafkaExporterFlags(t *testing.T) {
 	}
 }
 
+func TestKafkaExporterVariables(t *testing.T) {
+	const file = "../config/testdata/files/secret"
+	const otherFile = "../config/testdata/files/keytab"
+	t.Setenv("SASL_USER_NAME", "ann")
+	t.Setenv("SASL_USER_PASSWORD", "x")
+	t.Setenv("SASL_OAUTHBEARER_TOKEN_FILE", file)
+	t.Setenv("SASL_OAUTHBEARER_TOKEN_URL", "http://login/")
+	const oauth = "--sasl.enabled --sasl.mechanism=oauthbearer "
+	for args, want := range map[string]config.SASL{
+		"":                                    {},
+		"--sasl.enabled":                      {Username: "ann"},
+		"--sasl.enabled --sasl.username=bob":  {Username: "bob"},
+		oauth + "--sasl.oauthbearer-scopes=a": {OAuth: config.OAuth{TokenFile: file}},
+		oauth + "--sasl.oauthbearer-token-file=" + otherFile + " --sasl.oauthbearer-token-url=https://flag/": {OAuth: config.OAuth{TokenFile: otherFile}},
+		oauth + "--sasl.oauthbearer-token-url=https://flag/":                                                 {OAuth: config.OAuth{TokenURL: "https://flag/", ClientID: "ann", ClientSecret: "x"}},
+	} {
+		c, err := configured(t, strings.Fields("--kafka.server=k1:9092 "+args)...)
+		if err != nil {
+			t.Errorf("%q: %v", args, err)
+			continue
+		}
+		got := c.Kafka.SASL
+		if got.Username != want.Username {
+			t.Errorf("%q: got user %q, want %q", args, got.Username, want.Username)
+		}
+		if got.Mechanism == config.OAuthBearer && !reflect.DeepEqual(got.OAuth, want.OAuth) {
+			t.Errorf("%q: got %+v, want %+v", args, got.OAuth, want.OAuth)
+		}
+	}
+}
+
 func TestKafkaExporterFilters(t *testing.T) {
 	c, err := configured(t, "--kafka.server=k1:9092", "--topic.filter=^a", "--topic.exclude=^$", "--group.filter=^b", "--group.exclude=x")
 	if err != nil {

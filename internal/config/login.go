@@ -81,7 +81,7 @@ var (
 // OAuth has the settings of OAUTHBEARER. Tokens are read from TokenFile, or requested from TokenURL with
 // the client credentials grant (RFC 6749, section 4.4).
 type OAuth struct {
-	TokenFile        string            `yaml:"token_file"` // instead of TokenURL; read again every minute
+	TokenFile        string            `yaml:"token_file"` // instead of TokenURL; read again for each login
 	TokenURL         string            `yaml:"token_url"`  // https, or http to a loopback address or with AllowHTTP
 	ClientID         string            `yaml:"client_id"`
 	ClientSecret     promconfig.Secret `yaml:"client_secret"`

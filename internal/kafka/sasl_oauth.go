@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"net/url"
 	"strings"
+	"time"
 
 	"golang.org/x/oauth2"
 	"golang.org/x/oauth2/clientcredentials"
@@ -24,7 +25,8 @@ func oauthTokens(c config.OAuth) func(context.Context) (*oauth2.Token, error) {
 	if c.TokenFile != "" {
 		return func(context.Context) (*oauth2.Token, error) {
 			text, err := config.ReadSecret("", c.TokenFile)
-			return &oauth2.Token{AccessToken: strings.TrimSpace(text)}, err
+			// The file can be replaced at any time, so its token must not be cached.
+			return &oauth2.Token{AccessToken: strings.TrimSpace(text), Expiry: time.Now()}, err
 		}
 	}
 	// Reused for all tokens because it remembers how the endpoint expects the secret.

@@ -190,11 +190,12 @@ func TestTokenFile(t *testing.T) {
 	if _, err := fetch(t.Context()); !errors.Is(err, fs.ErrNotExist) {
 		t.Errorf("no file: got error %v", err)
 	}
+	tokens := newTokenCache(fetch)
 	for _, token := range []string{"before", "after"} {
 		if err := os.WriteFile(file, []byte(token+"\n"), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		if got, err := fetch(t.Context()); err != nil || got.AccessToken != token {
+		if got, err := tokens.get(t.Context()); err != nil || got != token {
 			t.Errorf("got %+v, error %v, want %s", got, err, token)
 		}
 	}
