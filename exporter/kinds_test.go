@@ -31,7 +31,9 @@ var otherProblems = []func(*sceneSnapshot, int){
 	func(s *sceneSnapshot, _ int) { s.topic.DeletionRequested = s.Finished.Add(-2 * time.Hour) },
 	func(s *sceneSnapshot, _ int) { s.Traffic.Unmatched = []string{"^typo"} },
 	func(s *sceneSnapshot, _ int) {
-		s.Groups = cluster.NewResult(&cluster.Groups{UnmatchedObjectives: []string{"^typo"}})
+		s.Groups = cluster.NewResult(&cluster.Groups{UnmatchedObjectives: []string{"^typo"}, UnmatchedOwners: []string{"^typo"}})
+		metadata, _ := s.Metadata.Get()
+		metadata.UnmatchedOwners = []string{"^typo"}
 	},
 	func(s *sceneSnapshot, _ int) {
 		s.Broker(2).DrainedSince = s.Finished.Add(-48 * time.Hour)

@@ -107,7 +107,7 @@ func (r *pollState) joinGroups(all []coordinatedGroups, errs []error, old oldGro
 		}
 	}
 	groups.Unread = r.unreadGroups(all, groups.Groups)
-	groups.UnmatchedObjectives = r.unmatchedObjectives(all, old)
+	r.findUnmatchedPatterns(groups, all, old)
 	r.reader.oldGroups = old
 	r.addOldGroups(groups, metadata.Topic(cluster.OffsetsTopic) != nil)
 	r.reader.groups.forget(r.Started)
@@ -136,11 +136,11 @@ func (r *pollState) unreadGroups(all []coordinatedGroups, found []cluster.Group)
 	return unread
 }
 
-// unmatchedObjectives returns the patterns of the objectives that apply to no group, on any shard.
-func (r *pollState) unmatchedObjectives(all []coordinatedGroups, old oldGroups) []string {
-	cfg := r.reader.cfg.Groups
-	if len(cfg.Objectives) == 0 {
-		return nil
+// findUnmatchedPatterns sets the patterns of objectives and owners that apply to no group, on any shard.
+func (r *pollState) findUnmatchedPatterns(groups *cluster.Groups, all []coordinatedGroups, old oldGroups) {
+	cfg := &r.reader.cfg
+	if len(cfg.Groups.Objectives)+len(cfg.Owners) == 0 {
+		return
 	}
 	names := slices.Clone(old.names)
 	for i := range all {
@@ -149,7 +149,8 @@ func (r *pollState) unmatchedObjectives(all []coordinatedGroups, old oldGroups) 
 			names = append(names, g.Name)
 		}
 	}
-	return config.UnmatchedObjectives(cfg, names)
+	groups.UnmatchedObjectives = config.UnmatchedObjectives(cfg.Groups, names)
+	groups.UnmatchedOwners = config.UnmatchedGroupOwners(cfg, names)
 }
 
 // mergeGroups returns the groups of all coordinators, sorted by name. While a coordinator changes, and

@@ -100,6 +100,7 @@ func (a *Analysis) Update(r Reading) Result {
 		tracking.AddReassignments(metadata, before, r.Reassignments)
 		tracking.KeepUnhealthy(s, a.lastWithMetadata)
 		a.belowMinISR = tracking.FollowMinISR(metadata, a.belowMinISR)
+		metadata.UnmatchedOwners = unmatchedTopicOwners(metadata, &a.cfg)
 		s.Summary = cluster.Summarize(metadata, s.Brokers)
 		a.lastWithMetadata = s
 	}

@@ -28,9 +28,7 @@ func findOwners(s *cluster.Snapshot, cfg config.Owners, before cluster.Owners) c
 		groups = slices.AppendSeq(groups, maps.Keys(all.Unread))
 	}
 	if metadata, ok := s.Metadata.Get(); ok {
-		for i := range metadata.Topics {
-			topics = append(topics, metadata.Topics[i].Name)
-		}
+		topics = topicNames(metadata)
 	}
 	// An alert must keep its owner while its subject cannot be read.
 	for i := range s.Problems {
@@ -59,4 +57,18 @@ func matchOwners(names []string, known map[string]string, match func(name string
 		owners[name] = owner
 	}
 	return owners
+}
+
+func unmatchedTopicOwners(metadata *cluster.TopicMetadata, cfg *config.Cluster) []string {
+	if len(cfg.Owners) == 0 {
+		return nil
+	}
+	return config.UnmatchedTopicOwners(cfg, topicNames(metadata))
+}
+
+func topicNames(metadata *cluster.TopicMetadata) (names []string) {
+	for i := range metadata.Topics {
+		names = append(names, metadata.Topics[i].Name)
+	}
+	return names
 }

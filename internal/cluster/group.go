@@ -305,6 +305,8 @@ type Groups struct {
 	Unread map[string]error
 	// UnmatchedObjectives are the patterns in groups.objectives that apply to none of the groups that were read.
 	UnmatchedObjectives []string
+	// UnmatchedOwners is the same for the group patterns in owners.
+	UnmatchedOwners []string
 	// FailedCoordinators are the brokers that answered their probe, but whose groups may be incomplete.
 	FailedCoordinators []int32
 	// Limited is true if some groups without members were skipped. This happens only on

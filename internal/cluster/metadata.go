@@ -263,6 +263,8 @@ type TopicMetadata struct {
 	Faults []Fault
 	// OfflineReplicasKnown is true if the Offline field of the partitions is valid.
 	OfflineReplicasKnown bool
+	// UnmatchedOwners are the topic patterns in owners that apply to no topic.
+	UnmatchedOwners []string
 }
 
 // Topic returns the topic with the given name, or nil, also if the metadata is nil.

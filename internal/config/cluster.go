@@ -165,9 +165,6 @@ type Groups struct {
 	Quiet         *regexp.Regexp `yaml:"-"`
 }
 
-// Patterns are regular expressions. A single one need not be written as a list.
-type Patterns []*regexp.Regexp
-
 // Objective is the maximum lag of some groups.
 type Objective struct {
 	Match    *regexp.Regexp `yaml:"match"` // not anchored; nil: all groups
@@ -303,12 +300,11 @@ func (g Groups) findObjective(group string) int {
 // UnmatchedObjectives returns the patterns of the objectives that are the first match for none of some groups.
 func UnmatchedObjectives(g Groups, groups []string) (patterns []string) {
 	for i, o := range g.Objectives {
-		applies := func(group string) bool {
-			return o.Match.MatchString(group) && g.findObjective(group) == i && g.Match(group)
+		if o.Match == nil {
+			continue
 		}
-		if o.Match != nil && !slices.ContainsFunc(groups, applies) {
-			patterns = append(patterns, o.Match.String())
-		}
+		applies := func(group string) bool { return g.findObjective(group) == i && g.Match(group) }
+		patterns = append(patterns, Patterns{o.Match}.unmatched(groups, applies)...)
 	}
 	return patterns
 }
@@ -344,7 +340,7 @@ func (c *Cluster) validate() error {
 		within("poll", c.Poll.validate()),
 		within("topics", c.Topics.validate()),
 		within("groups", c.Groups.validate()),
-		within("groups", c.Groups.combineQuiet()),
+		within("groups", c.Groups.QuietPatterns.combine("quiet", &c.Groups.Quiet)),
 		within("rebalance", c.Rebalance.validate()),
 		within("probe", c.Probe.validate()),
 		within("risks", c.Risks.validate()),
@@ -455,21 +451,6 @@ func (t *Topics) validate() error {
 func (g *Groups) validate() error {
 	if i := slices.Index(g.Watch, ""); i >= 0 {
 		return errorAt(fmt.Sprintf("watch[%d]", i), "must be the name of a consumer group")
-	}
-	return nil
-}
-
-func (g *Groups) combineQuiet() (err error) {
-	var texts []string
-	for _, pattern := range g.QuietPatterns {
-		g.Quiet = pattern
-		texts = append(texts, "(?:"+pattern.String()+")")
-	}
-	if len(texts) > 1 {
-		g.Quiet, err = parseExpression(strings.Join(texts, "|"))
-	}
-	if err != nil {
-		return errorAt("quiet", "%w", err)
 	}
 	return nil
 }

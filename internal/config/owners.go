@@ -1,17 +1,21 @@
 package config
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"strings"
 	"unicode"
 )
 
-// Owner assigns groups and topics to a team. The patterns are not anchored, and one of them may be nil.
+// Owner assigns groups and topics to a team. The patterns are not anchored.
 type Owner struct {
-	Name   string         `yaml:"name"`
-	Groups *regexp.Regexp `yaml:"groups"`
-	Topics *regexp.Regexp `yaml:"topics"`
+	Name          string   `yaml:"name"`
+	GroupPatterns Patterns `yaml:"groups"`
+	TopicPatterns Patterns `yaml:"topics"`
+	// Groups and Topics combine the patterns, and are nil if there are none.
+	Groups *regexp.Regexp `yaml:"-"`
+	Topics *regexp.Regexp `yaml:"-"`
 }
 
 // Owners are tried in order. Several entries may have the same name.
@@ -37,19 +41,45 @@ func (all Owners) OfTopic(name string) string {
 	return ""
 }
 
+// UnmatchedGroupOwners returns the patterns that assign none of the monitored groups to their owner.
+func UnmatchedGroupOwners(c *Cluster, groups []string) (patterns []string) {
+	for _, o := range c.Owners {
+		owns := func(group string) bool { return c.Owners.OfGroup(group) == o.Name && c.Groups.Match(group) }
+		patterns = append(patterns, o.GroupPatterns.unmatched(groups, owns)...)
+	}
+	return patterns
+}
+
+// UnmatchedTopicOwners returns the patterns that assign none of the monitored topics to their owner.
+func UnmatchedTopicOwners(c *Cluster, topics []string) (patterns []string) {
+	for _, o := range c.Owners {
+		owns := func(topic string) bool { return c.Owners.OfTopic(topic) == o.Name && c.Topics.Match(topic) }
+		patterns = append(patterns, o.TopicPatterns.unmatched(topics, owns)...)
+	}
+	return patterns
+}
+
 const maxOwnerName = 100
 
 // completeOwners validates the owners. The cluster's owner label is on all other alerts, so its value owns the rest.
 func (c *Cluster) completeOwners() error {
-	for i, o := range c.Owners {
+	for i := range c.Owners {
+		o := &c.Owners[i]
 		entry := fmt.Sprintf("owners[%d]", i)
 		switch {
 		case strings.TrimSpace(o.Name) == "":
 			return errorAt(entry+".name", "required: the value of the owner label, such as payments")
 		case len(o.Name) > maxOwnerName, strings.ContainsFunc(o.Name, unicode.IsControl):
 			return errorAt(entry+".name", "must be a single line of at most %d bytes", maxOwnerName)
-		case o.Groups == nil && o.Topics == nil:
+		case len(o.GroupPatterns)+len(o.TopicPatterns) == 0:
 			return errorAt(entry, "owner %q owns nothing: set groups, topics or both to a regular expression", o.Name)
+		}
+		err := cmp.Or(
+			o.GroupPatterns.combine(entry+".groups", &o.Groups),
+			o.TopicPatterns.combine(entry+".topics", &o.Topics),
+		)
+		if err != nil {
+			return err
 		}
 	}
 	if name := c.Labels["owner"]; name != "" && len(c.Owners) > 0 {

@@ -1,35 +1,12 @@
 package problems
 
 import (
-	"slices"
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
 )
-
-// checkGroupObjectives adds the objectives that have no effect. That is information, because their groups may not exist yet.
-func (d *detector) checkGroupObjectives() {
-	groups, ok := d.snapshot.Groups.Get()
-	if !ok || groups.OldUnknown || slices.Contains(d.snapshot.UnreadGroupPartitions(), true) {
-		return
-	}
-	for _, pattern := range groups.UnmatchedObjectives {
-		d.add(cluster.Problem{
-			Key: cluster.ProblemKey{Subject: pattern}, Severity: cluster.SeverityInfo,
-			Text:   "The pattern " + cluster.Printable(pattern) + " in groups.objectives does not apply to any consumer group",
-			Reason: "the intended groups do not exist, are excluded or hidden from evenkeel, or match an earlier objective",
-			Advice: advice.Do("check pattern", "Check that the pattern is spelled correctly and that the consumers are running. "+
-				"Kafka 0.10.1 and earlier do not list stopped groups, so on those versions add the groups to groups.watch."),
-		})
-	}
-}
-
-func (d *detector) seesGroupObjective(p *cluster.Problem) bool {
-	groups, ok := d.snapshot.Groups.Get()
-	return ok && !slices.Contains(groups.UnmatchedObjectives, p.Key.Subject)
-}
 
 // SuggestedMaxLag returns an objective that would fit a late group if its lag is normal. A group that has not been seen to
 // run is assumed to run daily.
