@@ -154,6 +154,8 @@ var isrCollector = &Collector{
 				}
 			},
 		),
+		topicConfigMetric,
+		topicConfigInfoMetric,
 		ofLoad("kafka_broker_out_of_sync_replicas",
 			"Number of replicas on the broker that are out of sync.",
 			func(z *cluster.Summary, _ *cluster.Broker, load cluster.Load) (int, bool) {

@@ -24,7 +24,7 @@ clusters:
   - name: c
     zookeeper: {servers: ["z1:2181", "z2:2181", "z3:2181"]}
     poll: {interval: 2s, timeout: 2s}
-    topics: {exclude: "^hidden"}
+    topics: {exclude: "^hidden", configs: [retention.ms, cleanup.policy]}
 `))
 	if err != nil {
 		t.Fatal(err)
@@ -248,6 +248,7 @@ func kraftSnapshot() *cluster.Snapshot {
 			{
 				Name: "wide", ID: "w", MinISR: 3, Partitions: []cluster.Partition{part(0, []int32{0, 1}, []int32{0, 1}, nil, nil)},
 				Settings: cluster.TopicSettings{CleanupPolicy: "delete", RetentionTime: time.Hour, RetentionBytes: 1000}, Logs: cluster.TopicLogs{Replicas: 2, Bytes: 200},
+				Configs: map[string]string{"cleanup.policy": "delete", "retention.ms": "3600000"},
 			},
 		}}),
 		Groups:      cluster.NewResult(&cluster.Groups{}),

@@ -34,6 +34,7 @@ var otherProblems = []func(*sceneSnapshot, int){
 		s.Groups = cluster.NewResult(&cluster.Groups{UnmatchedObjectives: []string{"^typo"}, UnmatchedOwners: []string{"^typo"}})
 		metadata, _ := s.Metadata.Get()
 		metadata.UnmatchedOwners = []string{"^typo"}
+		metadata.UnmatchedConfigs = []string{"typo"}
 	},
 	func(s *sceneSnapshot, _ int) {
 		s.Broker(2).DrainedSince = s.Finished.Add(-48 * time.Hour)

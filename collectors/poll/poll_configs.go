@@ -65,6 +65,8 @@ type topicConfig struct {
 	inheritsMinISR bool
 	unclean        *bool
 	throttleLists  map[cluster.ThrottleSide]*cluster.ThrottleList
+	// exported has the values of topics.configs. It is nil if they were not read.
+	exported map[string]string
 }
 
 // readConfigs reads the settings of new topics, refreshes the oldest ones, and adds all of them to
@@ -76,6 +78,7 @@ func (r *pollState) readConfigs(ctx context.Context) {
 			return nil, dependsOn(cluster.SourcePartitions)
 		}
 		faults := r.refreshConfigs(ctx, metadata)
+		r.addExportedConfigs(metadata)
 		// KAFKA-15583 has limited the minimum ISR to the number of replicas.
 		isStrict := r.IsOlderThan("3.7")
 		for i := range metadata.Topics {
@@ -210,7 +213,8 @@ func isPartlyReplicated(t *cluster.Topic) bool {
 
 // configsFromBroker requests the effective settings, which include broker defaults.
 func (r *pollState) configsFromBroker(ctx context.Context, n kafka.Node, topics []string) (topicConfigs, []cluster.Fault) {
-	reported, refused, err := r.reader.brokers.TopicConfigs(ctx, n, topics, topicKeys...)
+	exported := r.reader.cfg.Topics.Configs
+	reported, refused, err := r.reader.brokers.TopicConfigs(ctx, n, topics, withKeys(topicKeys, exported)...)
 	if err == nil {
 		r.reader.configTimeouts = configTimeouts{}
 	} else if kafka.Status(err) == cluster.BrokerTimeout {
@@ -219,7 +223,7 @@ func (r *pollState) configsFromBroker(ctx context.Context, n kafka.Node, topics 
 	if err != nil {
 		return nil, []cluster.Fault{brokerFault(n.ID, err)}
 	}
-	configs := parseTopicConfigs(reported)
+	configs := parseTopicConfigs(reported, exported)
 	isService := protocolOnly(r.reader.brokers.Identity(n))
 	count := 0
 	var first error
@@ -227,7 +231,7 @@ func (r *pollState) configsFromBroker(ctx context.Context, n kafka.Node, topics 
 		err := refused[topic]
 		// Kafka's replication configs mean nothing on a service, and it need not have topic configs at all.
 		if isService && !kafka.IsUnauthorized(err) && !kafka.IsRetriable(err) {
-			configs[topic] = topicConfig{settings: configs[topic].settings}
+			configs[topic] = topicConfig{settings: configs[topic].settings, exported: selectConfigs(reported[topic], exported)}
 			continue
 		}
 		if err == nil || errors.Is(err, kafka.ErrUnknownTopic) {
@@ -255,7 +259,7 @@ func (r *pollState) configsFromZooKeeper(ctx context.Context, topics []string) (
 	if err != nil {
 		return nil, append(faults, zooKeeperFault("ZooKeeper", err))
 	}
-	configs := parseTopicConfigs(reported)
+	configs := parseTopicConfigs(reported, r.reader.cfg.Topics.Configs)
 	for _, topic := range topics {
 		c := configs[topic]
 		own, read := reported[topic]
@@ -277,7 +281,7 @@ func (r *pollState) configsFromZooKeeper(ctx context.Context, topics []string) (
 }
 
 // parseTopicConfigs parses the settings of topics. Invalid ones become 0, which means unknown.
-func parseTopicConfigs(reported map[string]map[string]string) topicConfigs {
+func parseTopicConfigs(reported map[string]map[string]string, exported []string) topicConfigs {
 	configs := make(topicConfigs, len(reported))
 	for topic, values := range reported {
 		minISR, _ := strconv.Atoi(values[minISRKey])
@@ -289,6 +293,7 @@ func parseTopicConfigs(reported map[string]map[string]string) topicConfigs {
 			saysIfTiered:   values[tieredKey] != "" || values[tieredConfluentKey] != "",
 			placement:      parsePlacement(values[placementKey]),
 			throttleLists:  parseThrottleLists(values),
+			exported:       selectConfigs(values, exported),
 		}
 		if text := strings.TrimSpace(values[uncleanKey]); text != "" {
 			c.unclean = new(strings.EqualFold(text, "true"))

@@ -275,7 +275,8 @@ func (o *options) setConfigFile() {
 // setClusterFlag returns a flag for a single cluster that the user has set, "" if there is none.
 func (o *options) setClusterFlag() string {
 	for _, f := range slices.Concat(o.kafkaExporter.cluster, o.cluster) {
-		if f.set && f.Key != idle {
+		// Releases up to 0.4.0 accept --topic.config together with a configuration file.
+		if f.set && f.Key != idle && f.Name != "topic.config" {
 			return "--" + f.Name
 		}
 	}
@@ -339,7 +340,11 @@ func (o *options) configuration() (*config.Config, func() (*config.Config, error
 		return nil, nil, fmt.Errorf("%s cannot be combined with --config.file or the configuration file that is used, %s: set it there", flag, o.configFile)
 	}
 	for _, f := range slices.Concat(o.kafkaExporter.cluster, o.cluster) {
-		if f.Text != "" && f.Key != idle {
+		switch {
+		case f.Text == "", f.Key == idle:
+		case f.set:
+			slog.Warn("Flag has no effect with a configuration file", "flag", "--"+f.Name, "file", o.configFile, "key", f.Key)
+		default:
 			slog.Warn("The environment variable of a flag has no effect with a configuration file", "flag", "--"+f.Name, "file", o.configFile)
 		}
 	}

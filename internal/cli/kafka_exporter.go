@@ -34,6 +34,7 @@ var kafkaExporterFlags = []struct {
 	{"refresh.metadata", "poll.interval", textFlag},
 	{"topic.filter", "topics.include", textFlag},
 	{"topic.exclude", "topics.exclude", textFlag},
+	{"topic.config", "topics.configs", listFlag},
 	{"group.filter", "groups.include", textFlag},
 	{"group.exclude", "groups.exclude", textFlag},
 	{"offset.show-all", "", boolFlag},
@@ -65,7 +66,6 @@ var kafkaExporterFlags = []struct {
 	{"kafka.version", idle, textFlag},
 	{"log.enable-sarama", idle, boolFlag},
 	{"sasl.handshake", idle, boolFlag},
-	{"topic.config", idle, listFlag},
 	{"topic.workers", idle, textFlag},
 	{"verbosity", idle, textFlag},
 }

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"os"
+	"path/filepath"
 	"reflect"
 	"slices"
 	"strings"
@@ -53,6 +54,9 @@ func TestKafkaExporterFlags(t *testing.T) {
 		}},
 		"labels": {"--kafka.labels=cluster=prod,odd,env=eu", func(c *config.Cluster) {
 			c.Labels = map[string]string{"cluster": "prod", "env": "eu"}
+		}},
+		"topic configs": {"--topic.config=retention.ms,cleanup.policy --topic.config=retention.ms,", func(c *config.Cluster) {
+			c.Topics.Configs = []string{"cleanup.policy", "retention.ms"}
 		}},
 		"name":            {"--cluster.name=prod", func(c *config.Cluster) { c.Name = "prod" }},
 		"connected":       {"--no-offset.show-all", func(c *config.Cluster) { c.Groups.AssignedOnly = true }},
@@ -159,6 +163,16 @@ func TestKafkaExporterVariables(t *testing.T) {
 		if got.Mechanism == config.OAuthBearer && !reflect.DeepEqual(got.OAuth, want.OAuth) {
 			t.Errorf("%q: got %+v, want %+v", args, got.OAuth, want.OAuth)
 		}
+	}
+}
+
+func TestTopicConfigFlagWithFile(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "evenkeel.yml")
+	if err := os.WriteFile(file, []byte(`clusters: [{name: a, kafka: {brokers: ["k1:9092"]}}]`), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := configured(t, "--config.file="+file, "--topic.config=retention.ms"); err != nil {
+		t.Error(err)
 	}
 }
 

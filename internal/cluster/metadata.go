@@ -112,6 +112,8 @@ type Topic struct {
 	SettingsUnreadable bool
 	// HasSettings is true if the settings of the topic were read.
 	HasSettings bool
+	// Configs has the values of those topics.configs that are known. It is empty if they were not read recently.
+	Configs map[string]string
 	// HasPlacement is true if the topic has placement constraints (Confluent Server).
 	HasPlacement bool
 	// UncleanElection is unclean.leader.election.enable, or nil if that is unknown.
@@ -265,6 +267,8 @@ type TopicMetadata struct {
 	OfflineReplicasKnown bool
 	// UnmatchedOwners are the topic patterns in owners that apply to no topic.
 	UnmatchedOwners []string
+	// UnmatchedConfigs are the names in topics.configs that none of the topics that were read has.
+	UnmatchedConfigs []string
 }
 
 // Topic returns the topic with the given name, or nil, also if the metadata is nil.

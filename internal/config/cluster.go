@@ -130,6 +130,8 @@ type Topics struct {
 	Filter       `yaml:",inline"`
 	PerPartition PerPartition     `yaml:"per_partition" choices:"auto, true, false"`
 	Objectives   []TopicObjective `yaml:"objectives"`
+	// Configs are the names of the topic configs to export, sorted and without duplicates.
+	Configs []string `yaml:"configs" list:"words"`
 }
 
 // TopicObjective is the traffic that some topics should have. It has either MaxSilence or Expect.
@@ -225,6 +227,8 @@ func (c *Cluster) complete() {
 		c.Groups.PerPartition = false
 	}
 	c.Kafka.trimBrokers()
+	slices.Sort(c.Topics.Configs)
+	c.Topics.Configs = slices.Compact(c.Topics.Configs)
 	if c.ZooKeeper != nil {
 		c.ZooKeeper.splitChroot()
 	}

@@ -23,7 +23,7 @@ const (
 )
 
 // TopicConfigs returns the effective values of some settings for each topic, in one request.
-// Settings that the release does not have are missing. Topics without any value are in the second
+// Settings that the release does not have are missing, and sensitive ones are empty. Topics without any value are in the second
 // result. The error is only for a failure of the request. The topics must exist.
 func (c *Client) TopicConfigs(ctx context.Context, n Node, topics []string, settings ...string) (map[string]map[string]string, map[string]error, error) {
 	if len(topics) == 0 {
@@ -95,13 +95,13 @@ func (c *Client) describeConfigs(
 		for _, config := range resource.Configs {
 			switch {
 			case !slices.Contains(settings, config.Name):
+			case config.IsSensitive:
+				found[config.Name] = ""
 			case config.Value != nil:
 				found[config.Name] = *config.Value
 				if config.Name == MinISRKey && isInherited(config) {
 					found[InheritedMinISRKey] = *config.Value
 				}
-			case config.IsSensitive:
-				found[config.Name] = ""
 			}
 		}
 		// Every topic has the settings, but a broker only has a throttle if somebody has set one.

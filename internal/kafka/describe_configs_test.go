@@ -48,3 +48,17 @@ func TestConfigs(t *testing.T) {
 		t.Errorf("TopicConfigs of no topics = %v, %v, %v", values, errs, err)
 	}
 }
+
+// Kafka sends null for a sensitive value, but other implementations may only set the flag.
+func TestSensitiveConfig(t *testing.T) {
+	f := newKRaftBroker(t, func(fakeRequest) fakeResponse {
+		const isSensitive = 1
+		m := new(message).int8(0).int32(0).int8(2).int16(0).int8(0).int8(2).compact("orders")
+		m.int8(2).compact("key").compact("hunter2").int8(0).int8(1).int8(isSensitive).int8(1).int8(3).int8(0).int8(0).int8(0)
+		return m.int8(0).response()
+	})
+	values, _, err := newTestClient(t).TopicConfigs(testContext(t), f.node(0), []string{"orders"}, "key")
+	if err != nil || !reflect.DeepEqual(values, map[string]map[string]string{"orders": {"key": ""}}) {
+		t.Errorf("TopicConfigs = %v, %v", values, err)
+	}
+}

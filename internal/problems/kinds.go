@@ -108,6 +108,7 @@ var kinds = []kind{
 	{name: "group objective", check: groupObjectives.check, sees: groupObjectives.sees},
 	{name: "group owner", check: groupOwners.check, sees: groupOwners.sees},
 	{name: "topic owner", check: topicOwners.check, sees: topicOwners.sees},
+	{name: "topic config", check: topicConfigs.check, sees: topicConfigs.sees},
 	{name: "certificate", rank: rankUnstable, check: (*detector).checkCertificates, sees: (*detector).seesCertificates,
 		alerts: alerts{alertCertificateExpiring}},
 	{name: "hidden topics", check: (*detector).checkPermissions, sees: seesGroups, alerts: alerts{alertCollectorFailing}},

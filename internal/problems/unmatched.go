@@ -47,6 +47,14 @@ var topicOwners = listSetting{
 	unmatched: inMetadata(func(m *cluster.TopicMetadata) []string { return m.UnmatchedOwners }),
 }
 
+var topicConfigs = listSetting{
+	text:   "No topic has a value for %s in topics.configs (--topic.config)",
+	reason: "the brokers do not know this topic config, or they run Kafka 0.10 or earlier and no topic overrides its default",
+	advice: advice.Do("check config name", "Check that the name is spelled correctly, and that it is a topic config: "+
+		"for example, retention.ms instead of log.retention.ms."),
+	unmatched: inMetadata(func(m *cluster.TopicMetadata) []string { return m.UnmatchedConfigs }),
+}
+
 func (l listSetting) check(d *detector) {
 	entries, ok := l.unmatched(d.snapshot)
 	if !ok {
