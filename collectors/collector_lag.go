@@ -76,6 +76,7 @@ var lagCollector = &Collector{
 			func(_ *view, g *cluster.Group) (float64, bool) {
 				return number(g.Idle, g.Idle != cluster.UnknownMembers)
 			}),
+		partitionMemberMetric,
 		eachGroup.samples("kafka_consumergroup_tasks",
 			"Number of Kafka Streams tasks that are assigned to members. Only for streams groups.",
 			[]string{"role"},

@@ -25,6 +25,7 @@ clusters:
     zookeeper: {servers: ["z1:2181", "z2:2181", "z3:2181"]}
     poll: {interval: 2s, timeout: 2s}
     topics: {exclude: "^hidden", configs: [retention.ms, cleanup.policy]}
+    groups: {member_info: true}
 `))
 	if err != nil {
 		t.Fatal(err)
@@ -115,6 +116,7 @@ func storySnapshot() *cluster.Snapshot {
 				State:       cluster.GroupStable,
 				Members:     3,
 				Idle:        2,
+				Clients:     []cluster.GroupClient{{ID: "reader", Host: "10.0.0.7", Assigned: map[string][]int32{"test": {0}}}},
 				Topics:      []cluster.GroupOffsets{{Topic: "test", Commits: []cluster.Commit{{Partition: 0, Offset: cluster.OffsetAt(105)}}}},
 			},
 			{

@@ -59,6 +59,7 @@ func TestKafkaExporterFlags(t *testing.T) {
 			c.Topics.Configs = []string{"cleanup.policy", "retention.ms"}
 		}},
 		"name":            {"--cluster.name=prod", func(c *config.Cluster) { c.Name = "prod" }},
+		"members":         {"--groups.member-info", func(c *config.Cluster) { c.Groups.MemberInfo = true }},
 		"connected":       {"--no-offset.show-all", func(c *config.Cluster) { c.Groups.AssignedOnly = true }},
 		"the same server": {server, func(*config.Cluster) {}},
 		"name as a label": {"--kafka.labels=kafka_cluster=prod", func(c *config.Cluster) { c.Name = "prod" }},

@@ -162,6 +162,8 @@ type Groups struct {
 	AssignedOnly bool        `yaml:"assigned_only"`
 	Watch        []string    `yaml:"watch"` // groups to read on releases that do not list them
 	Objectives   []Objective `yaml:"objectives"`
+	// MemberInfo exports which client consumes each partition.
+	MemberInfo bool `yaml:"member_info"`
 	// QuietPatterns match the groups that never alert. Quiet combines them, and is nil if there are none.
 	QuietPatterns Patterns       `yaml:"quiet"`
 	Quiet         *regexp.Regexp `yaml:"-"`

@@ -40,10 +40,14 @@ func TestRecipes(t *testing.T) {
 	for _, group := range []string{"billing", "payments-api"} {
 		must(t, c.CommitOffset(ctx, group, "orders", 0, 0))
 	}
+	must(t, c.CreateTopic(ctx, "clicks", [][]int32{{0}}))
+	must(t, c.Produce(ctx, "clicks", 0, 10))
+	_, err := c.StartJavaConsumer(ctx, testbed.JavaConsumerSpec{Group: "web", Topics: []string{"clicks"}})
+	must(t, err)
 	dir := t.TempDir()
 	files := recipeBlocks(t, "yaml", "kafka1:9092", c.Bootstrap()[0])
 	config := filepath.Join(dir, "evenkeel.yml")
-	must(t, os.WriteFile(config, []byte(files[1]+"    poll: "+pollConfig), 0o600))
+	must(t, os.WriteFile(config, []byte(files[1]+"    groups: {member_info: true}\n    poll: "+pollConfig), 0o600))
 	must(t, os.WriteFile(filepath.Join(dir, "alertmanager.yml"), []byte(files[2]), 0o600))
 	p := start(t, "--config.file="+config)
 	prometheus := startPrometheus(t, p.url, "http://"+testbed.FreeAddress(t), "1s", nil)
@@ -53,6 +57,11 @@ func TestRecipes(t *testing.T) {
 	queries := map[string]string{}
 	for _, query := range recipeBlocks(t, "promql") {
 		queries[query] = query
+		if strings.Contains(query, "member_info") {
+			queries["lag with a client"] = "(" + query + `) and on (consumergroup, client_id, client_host) ` +
+				`kafka_consumergroup_partition_member_info{consumergroup="web", client_id!="", client_host!=""}`
+			queries["lag without a client"] = "(" + query + `) == 10 and on (consumergroup, client_id) kafka_consumergroup_lag{consumergroup="billing"}`
+		}
 	}
 	prometheus.waitForResults(t, queries, 2*time.Minute)
 	p.waitForMetrics("the groups are read again", time.Minute, "kafka_brokers 2", `evenkeel_collector_success{collector="lag"} 1`)
