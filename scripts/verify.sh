@@ -105,7 +105,7 @@ part() {
 	alerts) tests ./test/acceptance '^TestAlertScenarios$' ;;
 	applications) tests ./test/acceptance '^TestApplications$' ;;
 	notifications) tests ./test/acceptance '^TestNotifications$' ;;
-	owners) tests ./test/acceptance '^Test(Owners|Recipes)$' ;;
+	owners) tests ./test/acceptance '^Test(Owners|Recipes|OptInSeries|KafkaExporterVariables)$' ;;
 	quiet) tests ./test/acceptance '^TestQuiet' ;;
 	faults) tests ./test/acceptance '^TestFaults$' -faults.every-release=$([ "$full" = 0 ] && echo false || echo true) ;;
 	*) echo "verify.sh: $1 has no command" && return 1 ;;
