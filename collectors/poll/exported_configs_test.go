@@ -33,7 +33,7 @@ func TestExportedConfigs(t *testing.T) {
 			`kafka_topic_config_info{topic="test",config="word",value="nan"} 1`,
 			`!kafka_topic_config_info{topic="test",config="secret",value=""}`,
 			`!kafka_topic_config{topic="test",config="other"}`)
-		wantNotices(t, p.poll(t), "topic config", "typo")
+		wantNotices(t, p.poll(t), "unmatched topic config", "typo")
 		if requests := f.takeSettings(); len(requests) != 1 {
 			t.Errorf("got requests for %v, want one", requests)
 		}
@@ -48,7 +48,7 @@ func TestExportedConfigs(t *testing.T) {
 		want(t, p, retention+"-1")
 		time.Sleep(maxConfigAge + time.Second)
 		want(t, p, "!kafka_topic_config", "!kafka_topic_config_info")
-		wantNotices(t, p.poll(t), "topic config")
+		wantNotices(t, p.poll(t), "unmatched topic config")
 		clear(f.fail)
 		want(t, p, retention+"-1")
 	})
@@ -57,7 +57,7 @@ func TestExportedConfigs(t *testing.T) {
 		f.refused = map[string]error{"test": sarama.ErrTopicAuthorizationFailed, "__consumer_offsets": sarama.ErrTopicAuthorizationFailed}
 		time.Sleep(maxConfigAge)
 		want(t, p, "!kafka_topic_config", "!kafka_topic_config_info")
-		wantNotices(t, p.poll(t), "topic config")
+		wantNotices(t, p.poll(t), "unmatched topic config")
 	})
 }
 
@@ -71,6 +71,6 @@ func TestExportedConfigsFromZooKeeper(t *testing.T) {
 		metricstest.WantSeries(t, metricsOf(t, p.cfg, s),
 			`kafka_topic_config{topic="test",config="min.insync.replicas"} 2`,
 			`!kafka_topic_config{topic="test",config="retention.ms"}`)
-		wantNotices(t, s, "topic config", "retention.ms")
+		wantNotices(t, s, "unmatched topic config", "retention.ms")
 	})
 }

@@ -42,10 +42,10 @@ func TestUnmatchedOwners(t *testing.T) {
   {name: web, groups: [^g$, ^new$], topics: [^test$, ^te, ^typo, ^__]},
   {name: pay, groups: [^g, ^new$]}]`)
 		s := p.poll(t)
-		wantNotices(t, s, "group owner", "^g", "^new$")
-		wantNotices(t, s, "topic owner", "^__", "^typo")
+		wantNotices(t, s, "unmatched group owner", "^g", "^new$")
+		wantNotices(t, s, "unmatched topic owner", "^__", "^typo")
 
 		f.groups[1] = []string{"g", "g2"}
-		wantNotices(t, p.poll(t), "group owner", "^new$")
+		wantNotices(t, p.poll(t), "unmatched group owner", "^new$")
 	})
 }
