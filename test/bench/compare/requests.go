@@ -4,12 +4,12 @@ package main
 
 import (
 	"bytes"
-	"context"
+	"cmp"
 	"encoding/binary"
 	"fmt"
 	"io"
+	"maps"
 	"net"
-	"os"
 	"slices"
 	"strconv"
 	"time"
@@ -19,7 +19,7 @@ import (
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
 
-// bareClient sends requests that were encoded before, and throws the answers away. No exporter can cost less.
+// bareClient sends requests that were encoded before, and throws the answers away.
 type bareClient struct {
 	conns []net.Conn
 	// calls are those of one kind of request, by its name.
@@ -30,12 +30,6 @@ type call struct {
 	conn  net.Conn
 	frame []byte
 }
-
-// The first kinds of requests are sent in each poll, and the others less often.
-var (
-	inEachPoll = []string{"Metadata", "ListGroups", "DescribeGroups", "OffsetFetch", "ListOffsets, start", "ListOffsets, end"}
-	lessOften  = []string{"ListOffsets, last stable", "DescribeLogDirs"}
-)
 
 // newBareClient prepares the requests for a cluster in which nothing changes.
 func newBareClient(bootstrap string) (*bareClient, error) {
@@ -107,9 +101,9 @@ func (c *bareClient) add(kind string, conn net.Conn, request kmsg.Request) call 
 	return added
 }
 
-// send sends all requests of some kinds.
-func (c *bareClient) send(kinds ...string) error {
-	for _, kind := range kinds {
+// send sends all requests of one kind, several times.
+func (c *bareClient) send(kind string, times int) error {
+	for range times {
 		for _, call := range c.calls[kind] {
 			if err := call.send(io.Discard); err != nil {
 				return fmt.Errorf("%s: %w", kind, err)
@@ -145,39 +139,38 @@ func (c call) decode(response kmsg.Response) error {
 }
 
 // printRequestCosts prints what each kind of request costs the brokers, when they have had time to optimize their code.
-func printRequestCosts(c *testbed.Cluster, bare *bareClient) error {
-	const repetitions = 100
-	fmt.Println("| request | brokers' CPU |\n|---|---|")
-	for _, kind := range slices.Concat(inEachPoll, lessOften) {
-		var used cpuTimes
-		var err error
-		for range 2 {
-			used, err = cpuDuring(c, os.Getpid(), func() error { return bare.send(slices.Repeat([]string{kind}, repetitions)...) })
-			if err != nil {
-				return err
-			}
+func printRequestCosts(c *testbed.Cluster) error {
+	const repetitions = 50
+	bare, err := newBareClient(c.Bootstrap()[0])
+	defer bare.close()
+	if err != nil {
+		return err
+	}
+	fmt.Println("\n| request | brokers' CPU time |\n|---|---|")
+	for _, kind := range slices.Sorted(maps.Keys(bare.calls)) {
+		if err := bare.send(kind, repetitions); err != nil {
+			return err
 		}
-		fmt.Printf("| %s | %v |\n", kind, used.brokers/repetitions)
+		before, beforeErr := brokersCPU(c)
+		err := bare.send(kind, repetitions)
+		after, afterErr := brokersCPU(c)
+		if err := cmp.Or(err, beforeErr, afterErr); err != nil {
+			return err
+		}
+		fmt.Printf("| %s | %v |\n", kind, (after-before)/repetitions)
 	}
 	return nil
 }
 
-// printFloor prints the rows without an exporter, and with a bare client.
-func printFloor(ctx context.Context, c *testbed.Cluster, bare *bareClient) error {
-	for _, row := range []struct {
-		name  string
-		kinds []string
-	}{{"none", nil}, {"a bare client", inEachPoll}} {
-		var took []time.Duration
-		used, err := cpuDuring(c, os.Getpid(), func() (err error) {
-			took, err = repeat(ctx, func() error { return bare.send(row.kinds...) })
-			return err
-		})
+// brokersCPU returns the CPU time that the brokers have used since they started.
+func brokersCPU(c *testbed.Cluster) (time.Duration, error) {
+	var sum time.Duration
+	for _, b := range c.Brokers() {
+		used, err := b.CPU()
 		if err != nil {
-			return err
+			return 0, err
 		}
-		n := time.Duration(len(took))
-		fmt.Printf("| %s | | %v | %v | | |\n", row.name, used.exporter/n, used.brokers/n)
+		sum += used
 	}
-	return nil
+	return sum, nil
 }
