@@ -9,6 +9,8 @@ import (
 	"io"
 	"net"
 	"slices"
+	"strconv"
+	"strings"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -19,19 +21,28 @@ const (
 	partitionsPerTopic = 70
 	members            = 3 // of each group, which consumes one topic
 	offsetsTopic       = "__consumer_offsets"
+	// logStart is the start offset of all logs. Dead groups have committed an offset before it.
+	logStart = 1000
+	week     = 7 * 24 * time.Hour
 )
 
 // simulation answers like the brokers of Kafka 3.6 with ZooKeeper. Each group consumes one topic and
-// keeps up with it.
+// keeps up with it, except for the dead groups, which have no members and never commit.
 type simulation struct {
 	topics, groups int
-	started        time.Time
-	listeners      []net.Listener // by broker
+	// dead is the number of dead groups. They have the lowest numbers.
+	dead      int
+	interval  time.Duration
+	started   time.Time
+	listeners []net.Listener // by broker
 }
 
 // simulate starts the brokers.
 func simulate(partitions, groups int) (*simulation, error) {
-	s := &simulation{topics: partitions / partitionsPerTopic, groups: groups, started: time.Now()}
+	s := &simulation{topics: partitions / partitionsPerTopic, groups: groups, interval: pollInterval(partitions), started: time.Now()}
+	if *hasDeadGroups {
+		s.dead = min(s.topics, groups/2)
+	}
 	for id := range int32(brokers) {
 		listener, err := net.Listen("tcp", "127.0.0.1:0")
 		if err != nil {
@@ -120,7 +131,7 @@ func (s *simulation) respond(request kmsg.Request, broker int32) kmsg.Response {
 			response.Groups = append(response.Groups, kmsg.ListGroupsResponseGroup{
 				Group:        groupName(i),
 				ProtocolType: "consumer",
-				GroupState:   "Stable",
+				GroupState:   s.state(i),
 			})
 		}
 	case *kmsg.DescribeGroupsResponse:
@@ -205,9 +216,20 @@ func (s *simulation) logDir() kmsg.DescribeLogDirsResponseDir {
 	return dir
 }
 
+func (s *simulation) state(group int) string {
+	if group < s.dead {
+		return "Empty"
+	}
+	return "Stable"
+}
+
 func (s *simulation) describe(name string) kmsg.DescribeGroupsResponseGroup {
 	topic := s.topicOf(name)
-	group := kmsg.DescribeGroupsResponseGroup{Group: name, State: "Stable", ProtocolType: "consumer", Protocol: "range"}
+	group := kmsg.DescribeGroupsResponseGroup{Group: name, State: s.state(groupNumber(name)), ProtocolType: "consumer"}
+	if groupNumber(name) < s.dead {
+		return group
+	}
+	group.Protocol = "range"
 	for m := range int32(members) {
 		assigned := kmsg.ConsumerMemberAssignment{Topics: []kmsg.ConsumerMemberAssignmentTopic{{Topic: topic}}}
 		for p := m; p < partitionsPerTopic; p += members {
@@ -225,15 +247,20 @@ func (s *simulation) describe(name string) kmsg.DescribeGroupsResponseGroup {
 	return group
 }
 
-// commits returns the offsets of a group, which are up to five seconds old.
+// commits returns the offsets of a group, which commits three times per poll.
 func (s *simulation) commits(name string) kmsg.OffsetFetchResponseGroup {
 	topic := kmsg.OffsetFetchResponseGroupTopic{Topic: s.topicOf(name)}
 	metadata := ""
+	committed := time.Now().Truncate(s.interval / 3)
+	isDead := groupNumber(name) < s.dead
 	for p := range int32(partitionsPerTopic) {
-		committed := time.Now().Truncate(5 * time.Second)
+		offset := s.end(p, committed)
+		if isDead {
+			offset = 0
+		}
 		topic.Partitions = append(topic.Partitions, kmsg.OffsetFetchResponseGroupTopicPartition{
 			Partition: p,
-			Offset:    s.end(p, committed),
+			Offset:    offset,
 			Metadata:  &metadata,
 		})
 	}
@@ -247,11 +274,12 @@ func (s *simulation) listOffsets(response *kmsg.ListOffsetsResponse, request *km
 			offset := kmsg.ListOffsetsResponseTopicPartition{Partition: p.Partition, Timestamp: -1, Offset: s.end(p.Partition, time.Now())}
 			switch {
 			case p.Timestamp == -2: // the start of the log
-				offset.Offset = 0
+				offset.Offset = logStart
+			case p.Timestamp >= 0 && p.Timestamp < s.started.UnixMilli():
+				offset.Offset, offset.Timestamp = s.oldMessage(p.Timestamp)
 			case p.Timestamp >= 0:
-				at := max(time.UnixMilli(p.Timestamp).Sub(s.started), 0)
-				offset.Timestamp = s.started.Add(at).UnixMilli()
-				offset.Offset = s.end(p.Partition, s.started.Add(at))
+				offset.Timestamp = p.Timestamp
+				offset.Offset = s.end(p.Partition, time.UnixMilli(p.Timestamp))
 			}
 			offsets.Partitions = append(offsets.Partitions, offset)
 		}
@@ -259,10 +287,17 @@ func (s *simulation) listOffsets(response *kmsg.ListOffsetsResponse, request *km
 	}
 }
 
+// oldMessage returns the first message since a time in the week before the simulation began, which has one per second.
+func (s *simulation) oldMessage(since int64) (offset, timestamp int64) {
+	oldest := s.started.Add(-week).UnixMilli()
+	seconds := (max(since-oldest, 0) + 999) / 1000
+	return logStart + seconds, oldest + seconds*1000
+}
+
 // end returns the end of a log. Each second adds up to a hundred messages, and one log in ten is idle.
 func (s *simulation) end(partition int32, at time.Time) int64 {
 	perSecond := int64(partition%10) * 11
-	return 1<<20 + max(at.Sub(s.started), 0).Milliseconds()*perSecond/1000
+	return logStart + int64(week.Seconds()) + max(at.Sub(s.started), 0).Milliseconds()*perSecond/1000
 }
 
 func describeConfigs(resource kmsg.DescribeConfigsRequestResource) kmsg.DescribeConfigsResponseResource {
@@ -288,11 +323,11 @@ func describeConfigs(resource kmsg.DescribeConfigsRequestResource) kmsg.Describe
 func topicName(i int) string { return fmt.Sprintf("shop.eu-west.order-events-%05d", i) }
 func groupName(i int) string { return fmt.Sprintf("shop.eu-west.consumer-%05d", i) }
 
-// topicOf returns the topic that a group consumes.
-func (s *simulation) topicOf(group string) string {
-	var i int
-	if _, err := fmt.Sscanf(group, "shop.eu-west.consumer-%d", &i); err != nil {
-		return ""
-	}
-	return topicName(i % s.topics)
+// groupNumber is the inverse of groupName.
+func groupNumber(name string) int {
+	i, _ := strconv.Atoi(name[strings.LastIndexByte(name, '-')+1:])
+	return i
 }
+
+// topicOf returns the topic that a group consumes.
+func (s *simulation) topicOf(group string) string { return topicName(groupNumber(group) % s.topics) }

@@ -3,12 +3,14 @@
 // Command scale measures what evenkeel needs for simulated clusters of three sizes, each ten times as large as
 // the one before, or of the sizes in the arguments:
 //
-//	go run ./test/bench/scale PARTITIONS/GROUPS ...
+//	go run ./test/bench/scale [FLAGS] PARTITIONS/GROUPS ...
 package main
 
 import (
+	"bufio"
 	"context"
 	"errors"
+	"flag"
 	"fmt"
 	"io"
 	"net"
@@ -19,6 +21,7 @@ import (
 	"path/filepath"
 	"strconv"
 	"strings"
+	"sync"
 	"syscall"
 	"time"
 
@@ -26,16 +29,32 @@ import (
 )
 
 const (
-	// period is how long polls are measured, after the same time in which evenkeel fills its windows.
-	period   = time.Minute
-	requests = 5 // for each page
+	measuredPolls = 4
+	// requests is how often each path is requested in a row, and clients is how many do that at the same time.
+	requests = 5
+	clients  = 4
+
+	detailsPath = "/api/v1/clusters/default"
 )
+
+var (
+	hasDeadGroups = flag.Bool("dead", true, "whether one group per topic is dead, up to half of all groups")
+	// The log history is at its largest after 65 polls.
+	warmUpPolls = flag.Int("polls", 70, "the number of polls before the measurement")
+	binaryPath  = flag.String("binary", "", "the evenkeel to measure, instead of the one in the working directory")
+)
+
+// pollInterval is as short as the size of the cluster allows, so that the history fills quickly.
+func pollInterval(partitions int) time.Duration {
+	return time.Duration(min(max(partitions/25_000, 2), 15)) * time.Second
+}
 
 var defaultSizes = []string{"2000/100", "20000/1000", "200000/10000"}
 
 func main() {
+	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	err := run(ctx, os.Args[1:])
+	err := run(ctx, flag.Args())
 	stop()
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "scale:", err)
@@ -52,17 +71,22 @@ func run(ctx context.Context, sizes []string) error {
 		return err
 	}
 	defer os.RemoveAll(dir)
-	binary := filepath.Join(dir, "evenkeel")
-	if out, err := exec.CommandContext(ctx, "go", "build", "-o", binary, ".").CombinedOutput(); err != nil {
-		return fmt.Errorf("build evenkeel: %w\n%s", err, out)
+	binary := *binaryPath
+	if binary == "" {
+		binary = filepath.Join(dir, "evenkeel")
+		if out, err := exec.CommandContext(ctx, "go", "build", "-o", binary, ".").CombinedOutput(); err != nil {
+			return fmt.Errorf("build evenkeel: %w\n%s", err, out)
+		}
 	}
-	fmt.Println("Times are CPU times.\n\n| partitions | groups | CPU per poll | memory | scrape | page | API | state file |\n|---|---|---|---|---|---|---|---|")
+	fmt.Printf("Times are CPU times. The last column is the peak memory after %d clients have read the API and the pages.\n\n", clients)
+	fmt.Println("| partitions | groups | series | CPU per poll | heap | peak memory | scrape | page | API | state file | peak with clients |")
+	fmt.Println("|---|---|---|---|---|---|---|---|---|---|---|")
 	for _, size := range sizes {
 		var partitions, groups int
 		if _, err := fmt.Sscanf(size, "%d/%d", &partitions, &groups); err != nil {
 			return fmt.Errorf("%q is not PARTITIONS/GROUPS: %w", size, err)
 		}
-		row, err := measure(ctx, binary, partitions, groups)
+		row, err := measure(ctx, binary, dir, partitions, groups)
 		if err != nil {
 			return fmt.Errorf("%s: %w", size, err)
 		}
@@ -72,27 +96,27 @@ func run(ctx context.Context, sizes []string) error {
 }
 
 // measure runs evenkeel with a simulated cluster and returns its row of the table.
-func measure(ctx context.Context, binary string, partitions, groups int) (string, error) {
+func measure(ctx context.Context, binary, parent string, partitions, groups int) (string, error) {
 	s, err := simulate(partitions, groups)
 	if err != nil {
 		return "", err
 	}
 	defer func() { _ = s.close() }()
-	dir, err := os.MkdirTemp(filepath.Dir(binary), "state")
+	dir, err := os.MkdirTemp(parent, "state")
 	if err != nil {
 		return "", err
 	}
-	e, err := start(ctx, binary, dir, s.bootstrap())
+	e, err := start(ctx, binary, dir, s)
 	if err != nil {
 		return "", err
 	}
 	defer e.stop()
-	time.Sleep(period)
+	time.Sleep(time.Duration(*warmUpPolls) * s.interval)
 	before, err := e.usage(ctx)
 	if err != nil {
 		return "", err
 	}
-	time.Sleep(period)
+	time.Sleep(measuredPolls * s.interval)
 	after, err := e.usage(ctx)
 	if err != nil {
 		return "", err
@@ -101,20 +125,25 @@ func measure(ctx context.Context, binary string, partitions, groups int) (string
 	if err != nil {
 		return "", err
 	}
-	poll := (after.cpu - before.cpu) / time.Duration(after.polls-before.polls)
-	row := fmt.Sprintf("| %d | %d | %v | %s |", partitions, groups, poll.Round(time.Millisecond), megabytes(resident))
-	for _, path := range []string{"/metrics", "/", "/api/v1/clusters/default"} {
+	poll := (after.cpu - before.cpu) / time.Duration(max(after.polls-before.polls, 1))
+	row := fmt.Sprintf("| %d | %d | %d | %v |", partitions, groups, after.series, poll.Round(time.Millisecond))
+	row += fmt.Sprintf(" %s | %s |", megabytes(min(before.heap, after.heap)), megabytes(resident))
+	for _, path := range []string{"/metrics", "/", detailsPath} {
 		cost, size, err := e.cost(ctx, path)
 		if err != nil {
 			return "", err
 		}
-		row += fmt.Sprintf(" %v, %s |", cost, megabytes(int64(size)))
+		row += fmt.Sprintf(" %v, %s |", cost, megabytes(size))
 	}
 	info, err := os.Stat(filepath.Join(dir, "state.json"))
 	if err != nil {
 		return "", err
 	}
-	return row + fmt.Sprintf(" %s |", megabytes(info.Size())), nil
+	if err := e.browse(ctx, s.interval); err != nil {
+		return "", err
+	}
+	resident, err = e.peakMemory()
+	return row + fmt.Sprintf(" %s | %s |", megabytes(info.Size()), megabytes(resident)), err
 }
 
 func megabytes(n int64) string { return fmt.Sprintf("%.1f MB", float64(n)/1e6) }
@@ -125,14 +154,20 @@ type evenkeel struct {
 	address string
 }
 
-func start(ctx context.Context, binary, dir, bootstrap string) (*evenkeel, error) {
+func start(ctx context.Context, binary, dir string, s *simulation) (*evenkeel, error) {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		return nil, err
 	}
 	e := &evenkeel{address: listener.Addr().String()}
 	_ = listener.Close()
-	e.cmd = exec.CommandContext(ctx, binary, "--kafka.brokers="+bootstrap, "--web.listen-address="+e.address, "--log.level=warn")
+	e.cmd = exec.CommandContext(ctx, binary,
+		"--kafka.brokers="+s.bootstrap(),
+		"--web.listen-address="+e.address,
+		"--poll.interval="+s.interval.String(),
+		"--poll.timeout="+s.interval.String(),
+		"--log.level=warn",
+	)
 	e.cmd.Env = append(os.Environ(), "STATE_DIRECTORY="+dir)
 	e.cmd.Stderr = os.Stderr
 	e.cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
@@ -144,28 +179,43 @@ func (e *evenkeel) stop() {
 	_ = e.cmd.Wait()
 }
 
-// usage is what evenkeel has done and used since its start.
+// usage is what evenkeel has done and used since its start, and what it has now.
 type usage struct {
-	polls int
-	cpu   time.Duration
+	polls  int
+	cpu    time.Duration
+	series int
+	heap   int64
 }
 
+// usage waits for the end of a poll, so that the heap contains no garbage.
 func (e *evenkeel) usage(ctx context.Context) (u usage, err error) {
-	u.cpu, err = testbed.CPU(e.cmd.Process.Pid)
+	u.cpu, err = e.idle()
 	if err != nil {
 		return u, err
 	}
 	body, err := e.get(ctx, "/metrics")
-	for line := range strings.Lines(string(body)) {
-		if strings.HasPrefix(line, "evenkeel_polls_total{") {
-			n, _ := strconv.Atoi(strings.TrimSpace(line[strings.LastIndexByte(line, ' ')+1:]))
-			u.polls += n
-		}
+	if err != nil {
+		return u, err
 	}
-	return u, err
+	defer body.Close()
+	lines := bufio.NewScanner(body)
+	for lines.Scan() {
+		line := lines.Text()
+		value, _ := strconv.ParseFloat(line[strings.LastIndexByte(line, ' ')+1:], 64)
+		switch {
+		case strings.HasPrefix(line, "#"):
+			continue
+		case strings.HasPrefix(line, "evenkeel_polls_total{"):
+			u.polls += int(value)
+		case strings.HasPrefix(line, "go_memstats_heap_alloc_bytes "):
+			u.heap = int64(value)
+		}
+		u.series++
+	}
+	return u, lines.Err()
 }
 
-func (e *evenkeel) get(ctx context.Context, path string) ([]byte, error) {
+func (e *evenkeel) get(ctx context.Context, path string) (io.ReadCloser, error) {
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+e.address+path, nil)
 	if err != nil {
 		return nil, err
@@ -174,40 +224,66 @@ func (e *evenkeel) get(ctx context.Context, path string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	defer response.Body.Close()
-	body, err := io.ReadAll(response.Body)
-	if err == nil && response.StatusCode != http.StatusOK {
-		err = errors.New(response.Status)
+	if response.StatusCode != http.StatusOK {
+		return nil, errors.Join(fmt.Errorf("%s: %s", path, response.Status), response.Body.Close())
 	}
-	return body, err
+	return response.Body, nil
+}
+
+// read returns the uncompressed size of a response. It pauses between the headers and the body.
+func (e *evenkeel) read(ctx context.Context, path string, pause time.Duration) (size int64, err error) {
+	body, err := e.get(ctx, path)
+	if err != nil {
+		return 0, err
+	}
+	defer body.Close()
+	time.Sleep(pause)
+	return io.Copy(io.Discard, body)
+}
+
+// browse lets slow clients read the details of different polls at the same time, and then the largest pages.
+func (e *evenkeel) browse(ctx context.Context, interval time.Duration) error {
+	errs := make([]error, clients)
+	var running sync.WaitGroup
+	for i := range clients {
+		running.Go(func() {
+			time.Sleep(time.Duration(i) * interval * 5 / 4)
+			_, errs[i] = e.read(ctx, detailsPath, min(clients*interval, 25*time.Second))
+			for _, path := range []string{"/api/v1/clusters", "/clusters/default/groups", "/clusters/default/topics"} {
+				_, err := e.read(ctx, path, 0)
+				errs[i] = errors.Join(errs[i], err)
+			}
+		})
+	}
+	running.Wait()
+	return errors.Join(errs...)
 }
 
 // cost returns the CPU time for a response, and its size.
-func (e *evenkeel) cost(ctx context.Context, path string) (cpu time.Duration, size int, err error) {
+func (e *evenkeel) cost(ctx context.Context, path string) (cpu time.Duration, size int64, err error) {
 	before, err := e.idle()
 	if err != nil {
 		return 0, 0, err
 	}
 	for range requests {
-		body, err := e.get(ctx, path)
+		size, err = e.read(ctx, path, 0)
 		if err != nil {
-			return 0, 0, fmt.Errorf("%s: %w", path, err)
+			return 0, 0, err
 		}
-		size = len(body)
 	}
 	after, err := testbed.CPU(e.cmd.Process.Pid)
 	return (after - before) / requests, size, err
 }
 
-// idle waits for a second in which evenkeel does next to nothing, and returns the CPU time so far.
+// idle waits for a moment in which evenkeel does next to nothing, and returns the CPU time so far.
 func (e *evenkeel) idle() (cpu time.Duration, err error) {
 	for {
 		before := cpu
 		cpu, err = testbed.CPU(e.cmd.Process.Pid)
-		if err != nil || cpu-before < 30*time.Millisecond {
+		if err != nil || cpu-before < 20*time.Millisecond {
 			return cpu, err
 		}
-		time.Sleep(time.Second)
+		time.Sleep(400 * time.Millisecond)
 	}
 }
 
