@@ -211,6 +211,10 @@ func (g *group) estimateAge(t *topic, p *partition, offset int64) cluster.Age {
 		return cluster.AgeOf(g.now.Sub(at))
 	}
 	if at, needed := p.log.nextLookup(offset, g.now, g.resolution()); needed {
+		// Retention keeps moving the start of the log, and one lookup is enough to find the oldest message.
+		if t.history.isParked && offset == p.Start.Int() {
+			at = time.UnixMilli(0)
+		}
 		g.lookUp(t, p, at)
 	}
 	return cluster.UnknownAge

@@ -28,6 +28,10 @@ type history struct {
 	rateChange rateChange
 	steadyAge  steadyAge
 	lost       map[string]int
+
+	// wasParked is true if any topic has ever been parked. The decision owns undecidedSince.
+	wasParked      bool
+	undecidedSince time.Time
 }
 
 type topicHistory struct {
@@ -40,6 +44,9 @@ type topicHistory struct {
 	// These belong to the status stage. Only partitions with infrequent commits have checkpoints.
 	checkpoints map[int32][]point
 	isExpected  bool
+
+	// isParked is set by park.
+	isParked bool
 }
 
 // partitionHistory takes more memory than anything else. Without pointers, the garbage collector need not read it.

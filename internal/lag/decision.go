@@ -36,8 +36,9 @@ func (d *decision) observe(g *group, e excuse) {
 		d.LateSince = time.Time{}
 	}
 	if g.isBehind() && e.reason == "" && !d.isLagging() {
-		d.LateSince = g.now
+		d.LateSince = g.behindSince()
 	}
+	g.observeUndecided()
 	switch {
 	case !d.isLagging():
 		d.LastCause = cluster.GroupVerdict{}

@@ -9,7 +9,7 @@
 //  4. Status: whether the group keeps up and why not (status.go and the rules in window.go), and whether retention
 //     has deleted unread messages (losses.go).
 //  5. Expectation: whether anybody expects the group to consume (exemptions.go), and whether it is usually behind at
-//     this time or is catching up on a backlog (schedule.go).
+//     this time or is catching up on a backlog (schedule.go). Logs keep less history for unused groups (parking.go).
 //  6. Decision: whether the group is lagging (decision.go).
 //  7. Forecast: when it will catch up or lose messages (forecast.go).
 //

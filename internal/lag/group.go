@@ -114,6 +114,7 @@ func (g *group) evaluate() {
 	m.losses.observe(g)
 
 	m.usage.observe(g)
+	g.park()
 	excuse := m.schedule.observe(g)
 
 	m.decision.observe(g, excuse)

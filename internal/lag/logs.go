@@ -29,6 +29,8 @@ type log struct {
 	timeline
 	// wanted is the lowest offset at which a group waits that may alert.
 	wanted int64
+	// parked is the highest offset of a parked group, or -1. followed is the lowest offset of any other group.
+	parked, followed int64
 }
 
 // noOffsets contains an unknown offset for every slot.
@@ -132,7 +134,7 @@ func (l *logs) keepUnread(h *history, slot int) {
 		log.isUsed = true
 		for id := range min(len(t.partitions), len(log.partitions)) {
 			if commit := t.partitions[id].lastCommit; commit != noCommit && isSame(&log.identity, &t.identity) {
-				log.partitions[id].keep(max(commit, log.partitions[id].starts[slot], 0), t.isExpected)
+				log.partitions[id].keep(max(commit, log.partitions[id].starts[slot], 0), t)
 			}
 		}
 	}
@@ -144,16 +146,21 @@ func (l *logs) keepAll(m *GroupMemory) {
 		if log := l.topics[name]; log != nil {
 			log.isUsed = true
 			for id := range log.partitions {
-				log.partitions[id].keep(0, true)
+				log.partitions[id].keep(0, &topicHistory{isExpected: true})
 			}
 		}
 	}
 }
 
-func (l *log) keep(offset int64, mayAlert bool) {
+func (l *log) keep(offset int64, t *topicHistory) {
 	l.needed = min(l.needed, offset)
-	if mayAlert {
+	if t.isExpected {
 		l.wanted = min(l.wanted, offset)
+	}
+	if t.isParked {
+		l.parked = max(l.parked, offset)
+	} else {
+		l.followed = min(l.followed, offset)
 	}
 }
 
@@ -163,6 +170,8 @@ func (l *logs) prune(memories map[string]*GroupMemory, histories map[string]*his
 		for i := range t.partitions {
 			t.partitions[i].needed = math.MaxInt64
 			t.partitions[i].wanted = math.MaxInt64
+			t.partitions[i].followed = math.MaxInt64
+			t.partitions[i].parked = -1
 		}
 	}
 	for name, m := range memories {
@@ -177,6 +186,7 @@ func (l *logs) prune(memories map[string]*GroupMemory, histories map[string]*his
 		t.isUsed = false
 		for i := range t.partitions {
 			t.partitions[i].prune()
+			t.partitions[i].dropParked()
 		}
 	}
 }

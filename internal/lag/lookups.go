@@ -50,6 +50,9 @@ const maxUselessLookups = 3
 // seconds instead of milliseconds look more than 50 years old.
 const maxMessageAge = 20 * 365 * 24 * time.Hour
 
+// testedWithin is how recent the timestamp of a lookup must be to test a log.
+const testedWithin = 10 * time.Minute
+
 // lookupPriority decides which group gets the one lookup that a log has in each poll.
 type lookupPriority int8
 
@@ -100,12 +103,14 @@ func (t *timeline) nextLookup(offset int64, now time.Time, resolution time.Durat
 
 func (t *timeline) pauseLookups(now time.Time) {
 	t.lookupsPausedUntil = now.Add(lookupPause).UnixMilli()
+	t.isTested = true
 }
 
 // hasNoTimestamps reports whether the last lookup found none, or implausible ones.
 func (t *timeline) hasNoTimestamps(now time.Time) bool { return now.UnixMilli() < t.lookupsPausedUntil }
 
 func (t *timeline) addResult(r TimestampOffset, now time.Time, resolution time.Duration) {
+	t.isTested = t.isTested || now.Sub(r.Asked) < testedWithin
 	var changed bool
 	written := r.Timestamp.UnixMilli()
 	switch earliest, latest, known := t.writeTimeBounds(r.Offset.Int()); {

@@ -23,6 +23,8 @@ type timeline struct {
 	regressedSince     int64  // when the end moved backwards; 0 if it did not
 	lookupsPausedUntil int64
 	uselessLookups     int8
+	// isTested is true if a lookup could be compared with evenkeel's own marks, or has failed.
+	isTested bool
 }
 
 type mark struct {
@@ -33,6 +35,8 @@ type mark struct {
 	// seen is when evenkeel itself first saw this end, or 0 if the mark comes from a timestamp.
 	seen int64
 }
+
+func (m mark) isOwn() bool { return m.seen != 0 }
 
 // observe records the end of the log. The query was sent at sent and answered at received.
 func (t *timeline) observe(end int64, sent, received time.Time, interval time.Duration) {
@@ -106,13 +110,12 @@ func (t *timeline) writeTimeBounds(offset int64) (earliest, latest int64, ok boo
 // observedAge returns the bounds for the age of the message at an offset that follow from evenkeel's own polls.
 func (t *timeline) observedAge(offset int64, now time.Time) (least, most time.Duration) {
 	i := t.indexAbove(offset)
-	isOwn := func(m mark) bool { return m.seen != 0 }
-	if j := slices.IndexFunc(t.marks[i:], isOwn); j >= 0 {
+	if j := slices.IndexFunc(t.marks[i:], mark.isOwn); j >= 0 {
 		least = max(now.Sub(time.UnixMilli(t.marks[i+j].seen)), 0)
 	}
 	for _, m := range slices.Backward(t.marks[:i]) {
 		// A time in the future means that the clock was set back.
-		if isOwn(m) && m.last <= now.UnixMilli() {
+		if m.isOwn() && m.last <= now.UnixMilli() {
 			return least, now.Sub(time.UnixMilli(m.last))
 		}
 	}

@@ -1,0 +1,91 @@
+package lag
+
+import (
+	"slices"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+)
+
+// parkAfter is how long an unused group must have been inactive before it is parked.
+const parkAfter = time.Hour
+
+// maxTestLookups keeps the tests of logs from crowding out the lookups for ages, since a poll makes only so many.
+const maxTestLookups = 500
+
+// isParked reports whether the offsets of a group in a topic are expected to stay where they are. The log history after
+// them is then dropped, because it would take as much memory as everything else. Lookups bring it back if it is needed.
+func (g *group) isParked(t *topic) bool {
+	if g.isDeclared() {
+		return false
+	}
+	if t.isLeftover {
+		return true
+	}
+	return g.Abandoned && g.now.Sub(g.memory.lastActive()) > parkAfter
+}
+
+// park sets which topics of the group are parked. It asks once for a recent timestamp in each of their logs, to find
+// those whose history lookups could not bring back.
+func (g *group) park() {
+	for i := range g.topics {
+		t := &g.topics[i]
+		t.history.isParked = g.isParked(t)
+		if !t.history.isParked {
+			continue
+		}
+		g.history.wasParked = true
+		for j := range t.partitions {
+			p := &t.partitions[j]
+			hasAge := p.age.estimate.Duration() > 2*g.resolution()
+			if hasAge && !p.log.isTested && len(g.priorities) < maxTestLookups {
+				g.lookUp(t, p, g.now.Add(-2*g.resolution()))
+			}
+		}
+	}
+}
+
+// behindSince returns since when a group that is behind now has been so. If the group was parked, it may have taken
+// several lookups to find that out, and they must not delay its alert.
+func (g *group) behindSince() time.Time {
+	undecided := g.history.undecidedSince
+	if undecided.IsZero() {
+		return g.now
+	}
+	return g.now.Add(-min(g.now.Sub(undecided), g.age.least-g.MaxLag))
+}
+
+// observeUndecided records since when a group that was parked has been neither behind nor on time.
+func (g *group) observeUndecided() {
+	h := g.history
+	isExcused := g.Verdict.Status == cluster.StatusCatchingUp && !g.Strict && !g.Critical
+	switch {
+	case !h.wasParked:
+	case g.isBehind(), g.isOnTime(), g.Abandoned, isExcused:
+		h.undecidedSince = time.Time{}
+	case h.undecidedSince.IsZero():
+		h.undecidedSince = g.now
+	}
+}
+
+// dropParked removes the marks between the offsets of the parked groups and those of all others. It keeps the marks up
+// to the first that evenkeel has seen itself, and the last two. A log in which a lookup has ever failed keeps all.
+func (l *log) dropParked() {
+	if l.parked < 0 || l.lookupsPausedUntil != 0 {
+		return
+	}
+	from := l.indexAbove(l.parked)
+	to := min(l.indexAbove(l.followed)-1, len(l.marks)-2)
+	if from >= to {
+		return
+	}
+	kept := l.marks[:from+1]
+	if own := slices.IndexFunc(l.marks[from:to], mark.isOwn); own > 0 {
+		kept = append(kept, l.marks[from+own])
+	}
+	l.marks = append(kept, l.marks[to:]...)
+	// The next poll needs room for one more mark.
+	if room := len(l.marks) + 1; cap(l.marks) > room {
+		l.marks = append(make([]mark, 0, room), l.marks...)
+	}
+}

@@ -1,0 +1,122 @@
+package lag
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
+)
+
+// deadGroupTest has a group that stopped a week before the first poll. Partition 0 gets a message every second, whose
+// offset is the number of seconds since then.
+type deadGroupTest struct {
+	*trackerTest
+	hasTimestamps bool
+	// clockOffset is added to the timestamps.
+	clockOffset time.Duration
+	asked       int
+}
+
+var deadSince = clustertest.T0.Add(-week)
+
+func offsetAt(at time.Time) int64 { return int64(at.Sub(deadSince) / time.Second) }
+
+func newDeadGroupTest(t *testing.T) *deadGroupTest {
+	f := &deadGroupTest{trackerTest: newTrackerTest(t), hasTimestamps: true}
+	f.group.Members = 0
+	f.group.Protocol = "consumer"
+	f.commits[0] = 0
+	f.topic.Partitions[0].Start = cluster.OffsetAt(10)
+	f.beforePoll = func() {
+		f.end(0, offsetAt(f.now))
+		if at, exists := f.tracker.Lookups().Since["t"][0]; exists {
+			f.asked++
+			f.found = []TimestampOffset{f.lookUp(at)}
+		}
+	}
+	return f
+}
+
+func (f *deadGroupTest) lookUp(at time.Time) TimestampOffset {
+	r := TimestampOffset{Topic: "t", Asked: at, Unsupported: !f.hasTimestamps}
+	offset := max(offsetAt(at.Add(time.Second-time.Millisecond-f.clockOffset)), f.topic.Partitions[0].Start.Int())
+	if f.hasTimestamps && offset < offsetAt(f.now) {
+		r.Offset = cluster.OffsetAt(offset)
+		r.Timestamp = deadSince.Add(time.Duration(offset)*time.Second + f.clockOffset)
+	}
+	return r
+}
+
+func TestDeadGroupKeepsFewMarks(t *testing.T) {
+	f := newDeadGroupTest(t)
+	g := f.polls(2*maxMarks, nil)
+	clustertest.Equal(t, "unused", g.Abandoned, true)
+	if n := cap(f.tracker.logs.topics["t"].partitions[0].marks); n > 6 {
+		t.Errorf("room for %d marks", n)
+	}
+	clustertest.Equal(t, "lookups", f.asked, 2)
+	clustertest.Equal(t, "age", g.LagTime.Duration().Round(time.Hour), week+time.Hour)
+
+	f.topic.Partitions[0].Start = cluster.OffsetAt(offsetAt(f.now.Add(-day)))
+	g = f.polls(2, nil)
+	clustertest.Equal(t, "lookups after a deletion", f.asked, 3)
+	clustertest.Equal(t, "age after a deletion", g.LagTime.Duration().Round(time.Hour), day)
+}
+
+// TestDeadGroupReturns compares a group with one whose log keeps all marks. Both hang at an offset that they jump to.
+func TestDeadGroupReturns(t *testing.T) {
+	producers := map[string]func(*deadGroupTest){
+		"timestamps":    func(*deadGroupTest) {},
+		"no timestamps": func(f *deadGroupTest) { f.hasTimestamps = false },
+		"slow clock":    func(f *deadGroupTest) { f.clockOffset = -time.Hour },
+	}
+	ages := []time.Duration{0, time.Minute, 14 * time.Minute, 16 * time.Minute, 40 * time.Minute, 3 * day}
+	for name, setUp := range producers {
+		for _, age := range ages {
+			// Unless the group is critical, the jump excuses it for a while as catching up.
+			for _, isCritical := range []bool{false, true} {
+				t.Run(fmt.Sprintf("%s/%s/%t", name, age, isCritical), func(t *testing.T) {
+					lateSince := func(keepsMarks bool) time.Time {
+						f := newDeadGroupTest(t)
+						setUp(f)
+						f.polls(int(time.Hour/interval), func() { f.keepMarks(keepsMarks) })
+						return f.hangAt(age, isCritical)
+					}
+					if got, want := lateSince(false), lateSince(true); got.Sub(want).Abs() > interval {
+						t.Errorf("lagging since %v, want %v", got, want)
+					}
+				})
+			}
+		}
+	}
+}
+
+func (f *deadGroupTest) keepMarks(keeps bool) {
+	if topic := f.tracker.logs.topics["t"]; keeps && topic != nil {
+		topic.partitions[0].lookupsPausedUntil = max(topic.partitions[0].lookupsPausedUntil, 1)
+	}
+}
+
+// hangAt lets the group return at a message of some age, and returns since when it is lagging.
+func (f *deadGroupTest) hangAt(age time.Duration, isCritical bool) time.Time {
+	written := f.now.Add(-age)
+	f.commits[0] = offsetAt(written)
+	f.group.Members = 1
+	f.group.Critical = isCritical
+	var g cluster.Group
+	for range 20 * time.Minute / interval {
+		want := f.now.Sub(written)
+		g = f.poll()
+		// Messages from before the first poll can only be dated by their timestamps.
+		isDatable := f.clockOffset == 0 || written.After(clustertest.T0)
+		if isDatable && g.LagTime.Known() && (g.LagTime.Duration()-want).Abs() > interval {
+			f.t.Errorf("age %v, want %v", g.LagTime.Duration(), want)
+		}
+	}
+	if g.LateSince.IsZero() {
+		f.t.Error("not lagging")
+	}
+	return g.LateSince
+}
