@@ -26,6 +26,7 @@ import (
 	"github.com/evenkeel/evenkeel/exporter/watch"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/encodings"
 	"github.com/evenkeel/evenkeel/internal/mounts"
 	"github.com/evenkeel/evenkeel/internal/timeouts"
 	"github.com/evenkeel/evenkeel/internal/tracking"
@@ -423,7 +424,7 @@ func TestKnownBrokersSurviveRestart(t *testing.T) {
 
 func TestAcceptsGzip(t *testing.T) {
 	for header, want := range map[string]bool{"gzip": true, "br, GZIP; q=0.5": true, "gzip;q=0": false, "gzip; q=0.0, br": false, "": false} {
-		if got := acceptsGzip(&http.Request{Header: http.Header{"Accept-Encoding": {header}}}); got != want {
+		if got := encodings.AcceptsGzip(&http.Request{Header: http.Header{"Accept-Encoding": {header}}}); got != want {
 			t.Errorf("%q: got %t", header, got)
 		}
 	}

@@ -2,13 +2,10 @@ package exporter
 
 import (
 	"bytes"
-	"cmp"
 	"fmt"
 	"maps"
-	"mime"
 	"net/http"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -17,6 +14,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/collectors"
 	"github.com/evenkeel/evenkeel/exporter/watch"
+	"github.com/evenkeel/evenkeel/internal/encodings"
 	"github.com/evenkeel/evenkeel/internal/metrics"
 )
 
@@ -42,7 +40,7 @@ func (e *Exporter) serveMetrics(w http.ResponseWriter, r *http.Request) {
 	page := metrics.NewPage(openMetrics, families, parts...)
 	page.Append(own)
 	write := page.WriteText
-	if acceptsGzip(r) {
+	if encodings.AcceptsGzip(r) {
 		h.Set("Content-Encoding", "gzip")
 		write = page.WriteGzip
 	}
@@ -135,16 +133,4 @@ func untype(counter *dto.MetricFamily) {
 	for _, m := range counter.Metric {
 		m.Untyped = &dto.Untyped{Value: m.Counter.Value}
 	}
-}
-
-// acceptsGzip reports whether a request names gzip with a quality above 0.
-func acceptsGzip(r *http.Request) bool {
-	for encoding := range strings.SplitSeq(strings.Join(r.Header.Values("Accept-Encoding"), ","), ",") {
-		name, parameters, err := mime.ParseMediaType(encoding)
-		if err == nil && strings.TrimPrefix(name, "x-") == "gzip" {
-			quality, err := strconv.ParseFloat(cmp.Or(parameters["q"], "1"), 64)
-			return err == nil && quality > 0
-		}
-	}
-	return false
 }

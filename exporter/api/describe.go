@@ -65,15 +65,20 @@ func DescribeSnapshot(s *cluster.Snapshot, details bool) Cluster {
 	}
 	c.Summary = describePartitions(s.Summary)
 	if details {
-		c.Upgrade = s.Upgrade()
-		c.Topics = describeTopics(s)
-		c.TopicOwners = maps.Clone(s.Owners.Topics)
-		maps.DeleteFunc(c.TopicOwners, func(_, owner string) bool { return owner == "" })
-		c.SilentSince = describeSilence(s)
-		c.Groups = describeGroups(s)
-		c.OldGroups = describeOldGroups(s)
+		addSmallDetails(&c, s)
+		c.Topics = collect(describeTopics(s))
+		c.Groups = collect(describeGroups(s))
+		c.OldGroups = collect(describeOldGroups(s))
 	}
 	return c
+}
+
+// addSmallDetails adds the details that do not grow with the number of partitions.
+func addSmallDetails(c *Cluster, s *cluster.Snapshot) {
+	c.Upgrade = s.Upgrade()
+	c.TopicOwners = maps.Clone(s.Owners.Topics)
+	maps.DeleteFunc(c.TopicOwners, func(_, owner string) bool { return owner == "" })
+	c.SilentSince = describeSilence(s)
 }
 
 func describeProblem(p *cluster.Problem) Problem {
@@ -235,39 +240,43 @@ func describePartitions(s *cluster.Summary) *PartitionSummary {
 	return out
 }
 
-func describeTopics(s *cluster.Snapshot) map[string][]Partition {
+func describeTopics(s *cluster.Snapshot) lazyMap[[]Partition] {
 	metadata, ok := s.Metadata.Get()
 	if !ok {
 		return nil
 	}
-	topics := map[string][]Partition{}
+	topics := lazyMap[[]Partition]{}
 	registered := s.RegisteredBrokers()
 	for i := range metadata.Topics {
 		t := &metadata.Topics[i]
-		partitions := make([]Partition, 0, len(t.Partitions))
-		for j := range t.Partitions {
-			p := &t.Partitions[j]
-			out := Partition{Partition: p.ID, Replicas: p.Replicas, Start: optionalOffset(p.Start), End: optionalOffset(p.End)}
-			switch p.State {
-			case cluster.StateRecorded:
-				out.Leader = &p.Leader
-				out.ISR = &p.ISR
-				if p.ISR == nil {
-					out.ISR = &[]int32{} // not null
-				}
-			case cluster.StateLeader:
-				out.Leader = &p.Leader
-			case cluster.StateAbsent:
-				out.Leader = new(cluster.NoLeader)
-			}
-			if p.Health(t.MinISROf(p), registered) == cluster.PartitionOffline {
-				out.Electable = p.Electable()
-			}
-			partitions = append(partitions, out)
-		}
-		topics[t.Name] = partitions
+		topics[t.Name] = func() []Partition { return describeTopic(t, registered) }
 	}
 	return topics
+}
+
+func describeTopic(t *cluster.Topic, registered map[int32]bool) []Partition {
+	partitions := make([]Partition, 0, len(t.Partitions))
+	for j := range t.Partitions {
+		p := &t.Partitions[j]
+		out := Partition{Partition: p.ID, Replicas: p.Replicas, Start: optionalOffset(p.Start), End: optionalOffset(p.End)}
+		switch p.State {
+		case cluster.StateRecorded:
+			out.Leader = &p.Leader
+			out.ISR = &p.ISR
+			if p.ISR == nil {
+				out.ISR = &[]int32{} // not null
+			}
+		case cluster.StateLeader:
+			out.Leader = &p.Leader
+		case cluster.StateAbsent:
+			out.Leader = new(cluster.NoLeader)
+		}
+		if p.Health(t.MinISROf(p), registered) == cluster.PartitionOffline {
+			out.Electable = p.Electable()
+		}
+		partitions = append(partitions, out)
+	}
+	return partitions
 }
 
 // Optional returns a pointer to value, or nil if it is not known.

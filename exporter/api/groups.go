@@ -64,63 +64,69 @@ type Commit struct {
 	Host       string   `json:"host,omitempty"`      // of the same member
 }
 
-func describeGroups(s *cluster.Snapshot) map[string]Group {
+func describeGroups(s *cluster.Snapshot) lazyMap[Group] {
 	groups, ok := s.Groups.Get()
 	if !ok {
 		return nil
 	}
 	metadata, _ := s.Metadata.Get() // groups are only read if metadata was
-	all := map[string]Group{}
+	all := lazyMap[Group]{}
 	for i := range groups.Groups {
 		g := &groups.Groups[i]
-		out := Group{
-			Owner:           s.Owners.Groups[g.Name],
-			State:           string(g.State),
-			Type:            g.Type,
-			Protocol:        g.Protocol,
-			Coordinator:     g.Coordinator,
-			Quiet:           g.Quiet,
-			Members:         optionalMembers(g.Members),
-			Idle:            optionalMembers(g.Idle),
-			Verdict:         g.Verdict,
-			CommitsChanged:  Optional(g.CommitsChanged, !g.CommitsChanged.IsZero()),
-			ExpectedLoss:    g.ExpectedLoss,
-			ExpectedCatchUp: g.ExpectedCatchUp,
-			Abandoned:       g.Abandoned,
-			BetweenRuns:     g.Members == 0 && g.UsualWait > 0 && g.LateSince.IsZero(),
-			AbandonedTopics: g.AbandonedTopics,
-			Exemption:       g.Exemption,
-			MemberErrors:    errorTexts(g.MemberErrors),
-		}
-		if !g.OffsetsUnknown {
-			out.Topics = DescribeCommits(g.Topics, metadata, g.Owners())
-		}
-		for _, c := range g.Clients {
-			client := Client{ID: c.ID, Host: c.Host, InstanceID: c.InstanceID}
-			if g.Type == cluster.GroupTypeStreams {
-				client.Tasks = new(c.Tasks)
-			}
-			out.Clients = append(out.Clients, client)
-		}
-		all[g.Name] = out
+		all[g.Name] = func() Group { return describeGroup(s, g, metadata) }
 	}
 	return all
 }
 
-func describeOldGroups(s *cluster.Snapshot) map[string]OldGroup {
+func describeGroup(s *cluster.Snapshot, g *cluster.Group, metadata *cluster.TopicMetadata) Group {
+	out := Group{
+		Owner:           s.Owners.Groups[g.Name],
+		State:           string(g.State),
+		Type:            g.Type,
+		Protocol:        g.Protocol,
+		Coordinator:     g.Coordinator,
+		Quiet:           g.Quiet,
+		Members:         optionalMembers(g.Members),
+		Idle:            optionalMembers(g.Idle),
+		Verdict:         g.Verdict,
+		CommitsChanged:  Optional(g.CommitsChanged, !g.CommitsChanged.IsZero()),
+		ExpectedLoss:    g.ExpectedLoss,
+		ExpectedCatchUp: g.ExpectedCatchUp,
+		Abandoned:       g.Abandoned,
+		BetweenRuns:     g.Members == 0 && g.UsualWait > 0 && g.LateSince.IsZero(),
+		AbandonedTopics: g.AbandonedTopics,
+		Exemption:       g.Exemption,
+		MemberErrors:    errorTexts(g.MemberErrors),
+	}
+	if !g.OffsetsUnknown {
+		out.Topics = DescribeCommits(g.Topics, metadata, g.Owners())
+	}
+	for _, c := range g.Clients {
+		client := Client{ID: c.ID, Host: c.Host, InstanceID: c.InstanceID}
+		if g.Type == cluster.GroupTypeStreams {
+			client.Tasks = new(c.Tasks)
+		}
+		out.Clients = append(out.Clients, client)
+	}
+	return out
+}
+
+func describeOldGroups(s *cluster.Snapshot) lazyMap[OldGroup] {
 	groups, ok := s.Groups.Get()
 	if !ok || groups.OldUnknown {
 		return nil
 	}
 	metadata, _ := s.Metadata.Get()
-	all := map[string]OldGroup{}
+	all := lazyMap[OldGroup]{}
 	for i := range groups.Old {
 		g := &groups.Old[i]
-		all[g.Name] = OldGroup{
-			Owner:      s.Owners.Groups[g.Name],
-			Members:    optionalMembers(g.Members),
-			Subscribed: g.Subscribed,
-			Topics:     DescribeCommits(g.Topics, metadata, nil),
+		all[g.Name] = func() OldGroup {
+			return OldGroup{
+				Owner:      s.Owners.Groups[g.Name],
+				Members:    optionalMembers(g.Members),
+				Subscribed: g.Subscribed,
+				Topics:     DescribeCommits(g.Topics, metadata, nil),
+			}
 		}
 	}
 	return all

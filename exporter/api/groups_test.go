@@ -61,7 +61,7 @@ func TestDescribeClients(t *testing.T) {
 	streams.Type = cluster.GroupTypeStreams
 	streams.Protocol = cluster.GroupTypeStreams
 	streams.Clients = []cluster.GroupClient{{Host: "h3", Tasks: cluster.StreamsTasks{Active: 2}}}
-	groups := describeGroups(snapshottest.Groups(shared, streams))
+	groups := collect(describeGroups(snapshottest.Groups(shared, streams)))
 	three := int64(3)
 	start := int64(90)
 	next := int64(1000)

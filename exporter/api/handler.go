@@ -5,15 +5,19 @@ package api
 import (
 	"encoding/json"
 	"fmt"
+	"io"
 	"net/http"
+	"sync"
 	"time"
 
 	"github.com/evenkeel/evenkeel/exporter/alerting"
 	"github.com/evenkeel/evenkeel/exporter/watch"
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/encodings"
 )
 
 // maxDetailResponses limits concurrent responses with all details of a cluster. Each can be
-// tens of megabytes and stays in memory until a slow client has read it.
+// several megabytes when compressed, and stays in memory until a slow client has read it.
 const maxDetailResponses = 4
 
 // Handler serves the JSON API.
@@ -22,9 +26,12 @@ type Handler struct {
 	alerts    *alerting.Manager
 	details   watch.Cache[details]
 	responses chan struct{} // semaphore
+	// encoding is held while details are encoded, so that requests do not take all CPUs from the polls.
+	encoding sync.Mutex
 }
 
-// details is the encoded description of a snapshot, shared by all requests.
+// details is the compressed description of a snapshot. It does not refer to the snapshot, so a slow client does
+// not keep that in memory.
 type details struct {
 	data []byte
 	err  error
@@ -76,19 +83,28 @@ func (h *Handler) Cluster(w http.ResponseWriter, r *http.Request) {
 		)
 		return
 	}
-	if owner != "" {
-		WriteJSON(w, filterByOwner(DescribeSnapshot(p.Snapshot, true), owner))
+	d := h.encodeDetails(p.Snapshot, owner)
+	if d.err != nil {
+		http.Error(w, d.err.Error(), http.StatusInternalServerError)
 		return
 	}
-	d := h.encodeDetails(p)
-	writeEncoded(w, d.data, d.err)
+	w.Header().Set("Content-Type", "application/json")
+	// An error means that the client has disconnected.
+	_ = encodings.ServeGzip(w, r, d.data)
 }
 
-func (h *Handler) encodeDetails(p *watch.Published) details {
-	return h.details.Get(p.Snapshot, func() details {
-		data, err := json.Marshal(DescribeSnapshot(p.Snapshot, true))
+// encodeDetails returns the details for an owner. Those for all owners are shared by all requests.
+func (h *Handler) encodeDetails(s *cluster.Snapshot, owner string) details {
+	encode := func() details {
+		h.encoding.Lock()
+		defer h.encoding.Unlock()
+		data, err := encodings.Gzip(func(w io.Writer) error { return writeDetails(w, s, owner) })
 		return details{data, err}
-	})
+	}
+	if owner != "" {
+		return encode()
+	}
+	return h.details.Get(s, encode)
 }
 
 // FindWatcher returns the watcher of the cluster in the request's path. If there is none it
@@ -112,11 +128,6 @@ func (e UnknownClusterError) Error() string {
 // WriteJSON writes a response.
 func WriteJSON(w http.ResponseWriter, v any) {
 	data, err := json.Marshal(v)
-	writeEncoded(w, data, err)
-}
-
-// writeEncoded writes the results of json.Marshal.
-func writeEncoded(w http.ResponseWriter, data []byte, err error) {
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusInternalServerError)
 		return

@@ -33,20 +33,17 @@ func findOwner(w http.ResponseWriter, r *http.Request, watchers ...*watch.Watche
 	return owner, true
 }
 
-// filterByOwner drops the groups and topics of other owners and their problems, unless the name is empty.
+// filterByOwner drops the problems and small details of other owners, unless the name is empty.
 func filterByOwner(c Cluster, owner string) Cluster {
 	if owner == "" {
 		return c
 	}
 	c.Troubles = slices.DeleteFunc(c.Troubles, func(p Problem) bool { return p.Owner != owner && !p.concernsAllOwners })
-	maps.DeleteFunc(c.Groups, func(_ string, g Group) bool { return g.Owner != owner })
-	maps.DeleteFunc(c.OldGroups, func(_ string, g OldGroup) bool { return g.Owner != owner })
-	keepOwnedTopics(c.Topics, c.TopicOwners, owner)
-	keepOwnedTopics(c.SilentSince, c.TopicOwners, owner)
-	keepOwnedTopics(c.TopicOwners, c.TopicOwners, owner)
+	keepOwned(c.SilentSince, c.TopicOwners, owner)
+	keepOwned(c.TopicOwners, c.TopicOwners, owner)
 	return c
 }
 
-func keepOwnedTopics[T any](byTopic map[string]T, owners map[string]string, owner string) {
-	maps.DeleteFunc(byTopic, func(topic string, _ T) bool { return owners[topic] != owner })
+func keepOwned[T any](byName map[string]T, owners map[string]string, owner string) {
+	maps.DeleteFunc(byName, func(name string, _ T) bool { return owners[name] != owner })
 }
