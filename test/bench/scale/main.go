@@ -187,7 +187,7 @@ type usage struct {
 	heap   int64
 }
 
-// usage waits for the end of a poll, so that the heap contains no garbage.
+// usage waits for the end of a poll, and derives the live heap from the goal that the last garbage collection has set.
 func (e *evenkeel) usage(ctx context.Context) (u usage, err error) {
 	u.cpu, err = e.idle()
 	if err != nil {
@@ -198,6 +198,7 @@ func (e *evenkeel) usage(ctx context.Context) (u usage, err error) {
 		return u, err
 	}
 	defer body.Close()
+	var heapGoal, growth float64
 	lines := bufio.NewScanner(body)
 	for lines.Scan() {
 		line := lines.Text()
@@ -207,11 +208,14 @@ func (e *evenkeel) usage(ctx context.Context) (u usage, err error) {
 			continue
 		case strings.HasPrefix(line, "evenkeel_polls_total{"):
 			u.polls += int(value)
-		case strings.HasPrefix(line, "go_memstats_heap_alloc_bytes "):
-			u.heap = int64(value)
+		case strings.HasPrefix(line, "go_gc_gogc_percent "):
+			growth = 1 + value/100
+		case strings.HasPrefix(line, "go_memstats_next_gc_bytes "):
+			heapGoal = value
 		}
 		u.series++
 	}
+	u.heap = int64(heapGoal / growth)
 	return u, lines.Err()
 }
 
