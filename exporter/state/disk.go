@@ -1,6 +1,7 @@
 package state
 
 import (
+	"bufio"
 	"errors"
 	"fmt"
 	"io"
@@ -20,6 +21,29 @@ func checkSize(path string, size int64) error {
 		return nil
 	}
 	return fmt.Errorf("%s %w of %d MiB; if it is damaged, move it away, otherwise raise the memory limit or GOMEMLIMIT", path, errTooLarge, limit>>20)
+}
+
+func checkGroups(path string, groups int) error {
+	limit := memory.MaxSavedGroups()
+	if groups <= limit {
+		return nil
+	}
+	return fmt.Errorf("%s %w of %d consumer groups; raise the memory limit or GOMEMLIMIT, or add short-lived groups to groups.exclude", path, errTooLarge, limit)
+}
+
+// limitedWriter fails once more is written than the next start would read.
+type limitedWriter struct {
+	io.Writer
+	path string
+	size int64
+}
+
+func (w *limitedWriter) Write(data []byte) (int, error) {
+	w.size += int64(len(data))
+	if err := checkSize(w.path, w.size); err != nil {
+		return 0, err
+	}
+	return w.Writer.Write(data)
 }
 
 // readFile reads a file, unless it is too large.
@@ -43,19 +67,19 @@ func readFile(path string) ([]byte, error) {
 
 // writeFile replaces the state file, or the file next to it with a suffix. That is atomic, even if the machine crashes.
 // The name of the temporary file is fixed, so that a killed process leaves one at most.
-func writeFile(stateFile, suffix string, data []byte) error {
+func writeFile(stateFile, suffix string, write func(io.Writer) error) error {
 	path := stateFile + suffix
-	// The next start would refuse a file that is too large.
-	if err := checkSize(path, int64(len(data))); err != nil {
-		return err
-	}
 	tmp := path + ".tmp"
 	file, err := os.OpenFile(tmp, os.O_CREATE|os.O_WRONLY|os.O_TRUNC|syscall.O_NOFOLLOW, 0o640) // the group may run evenkeel check
 	if err != nil {
 		return err
 	}
 	keepOwner(tmp, stateFile)
-	_, err = file.Write(data)
+	buffered := bufio.NewWriterSize(&limitedWriter{Writer: file, path: path}, 64<<10)
+	err = write(buffered)
+	if err == nil {
+		err = buffered.Flush()
+	}
 	if err == nil {
 		err = file.Sync()
 	}

@@ -131,8 +131,8 @@ func TestHugeFileIsLeftUntouched(t *testing.T) {
 
 func TestHugeStateIsNotWritten(t *testing.T) {
 	defer debug.SetMemoryLimit(debug.SetMemoryLimit(64 << 20))
-	data := strings.Repeat(" ", int(memory.MaxStateFile())+1)
-	if err := writeFile(filepath.Join(t.TempDir(), defaultName), "", []byte(data)); !errors.Is(err, errTooLarge) {
+	huge := content{ID: strings.Repeat(" ", int(memory.MaxStateFile()))}
+	if err := writeFile(filepath.Join(t.TempDir(), defaultName), "", huge.encode); !errors.Is(err, errTooLarge) {
 		t.Errorf("got error %v", err)
 	}
 }

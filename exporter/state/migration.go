@@ -31,12 +31,18 @@ type firstCluster struct {
 // UnmarshalJSON reads a cluster in both formats. What fits the first one exactly is in that format,
 // or has the same meaning in both.
 func (c *Cluster) UnmarshalJSON(data []byte) error {
-	var first firstCluster
-	decoder := json.NewDecoder(bytes.NewReader(data))
-	decoder.DisallowUnknownFields()
-	if decoder.Decode(&first) == nil {
-		*c = first.migrate()
-		return nil
+	var outline struct {
+		Groups *struct{} `json:"groups"`
+	}
+	// A decoder copies its input several times, so it only gets clusters without groups, as all in the first format are.
+	if json.Unmarshal(data, &outline) == nil && outline.Groups == nil {
+		var first firstCluster
+		decoder := json.NewDecoder(bytes.NewReader(data))
+		decoder.DisallowUnknownFields()
+		if decoder.Decode(&first) == nil {
+			*c = first.migrate()
+			return nil
+		}
 	}
 	type current Cluster
 	return json.Unmarshal(data, (*current)(c))

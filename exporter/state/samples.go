@@ -2,6 +2,7 @@ package state
 
 import (
 	"bytes"
+	"cmp"
 	"compress/gzip"
 	"encoding/gob"
 	"errors"
@@ -35,12 +36,12 @@ func (f *File) SetSamples(all map[string][]byte) {
 }
 
 func (f *File) writeSamples(all map[string][]byte) {
-	var buf bytes.Buffer
-	packed := gzip.NewWriter(&buf)
-	err := errors.Join(gob.NewEncoder(packed).Encode(all), packed.Close())
-	if err == nil {
-		err = writeFile(f.path, SamplesSuffix, buf.Bytes())
-	}
+	err := writeFile(f.path, SamplesSuffix, func(w io.Writer) error {
+		packed := gzip.NewWriter(w)
+		// The limit also applies to the unpacked samples.
+		unpacked := &limitedWriter{Writer: packed, path: f.path + SamplesSuffix}
+		return cmp.Or(gob.NewEncoder(unpacked).Encode(all), packed.Close())
+	})
 	if err != nil {
 		f.log.Error("Failed to write samples for alerting rules", "path", f.path+SamplesSuffix, "err", err)
 	}

@@ -6,7 +6,6 @@ import (
 	"bytes"
 	"cmp"
 	"crypto/rand"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -37,14 +36,6 @@ const lockSuffix = ".lock"
 
 // writeInterval is how often the file is written, besides after changes that cannot wait.
 const writeInterval = time.Minute
-
-// content is the state file.
-type content struct {
-	Version  int                `json:"version"`
-	ID       string             `json:"id,omitempty"`
-	Clusters map[string]Cluster `json:"clusters"`
-	Alerts   evaluate.Saved     `json:"alerts,omitempty"` // of Process
-}
 
 // Cluster is the state of a cluster, or the alerts of Process. What it refers to is immutable.
 type Cluster struct {
@@ -135,6 +126,9 @@ func Read(path string, log *slog.Logger) (*File, error) {
 		f.wasEmpty = true
 		return f, nil
 	}
+	if err := checkGroups(path, countGroups(data)); err != nil {
+		return nil, fmt.Errorf("state_file: %w", err)
+	}
 	var c content
 	if err := decode(data, &c); err != nil {
 		return nil, fmt.Errorf("state_file %s: %w; move it away to start with an empty one", path, err)
@@ -145,26 +139,6 @@ func Read(path string, log *slog.Logger) (*File, error) {
 	}
 	f.clusters[Process] = Cluster{Alerts: c.Alerts}
 	return f, nil
-}
-
-func decode(data []byte, c *content) error {
-	var header struct {
-		Version int `json:"version"`
-	}
-	err := json.Unmarshal(data, &header)
-	if err == nil && header.Version > formatVersion {
-		return fmt.Errorf("written by a newer release: its format has version %d, this release reads version %d", header.Version, formatVersion)
-	}
-	if err == nil {
-		err = json.Unmarshal(data, c)
-	}
-	if err != nil {
-		return fmt.Errorf("not an evenkeel state file: %w", err)
-	}
-	if c.Version != formatVersion {
-		return fmt.Errorf("not an evenkeel state file: it has version %d", c.Version)
-	}
-	return nil
 }
 
 // Persistent reports whether the state survives a restart, and the replacement of a pod or container.
@@ -311,9 +285,9 @@ func (f *File) write() error {
 	f.unsaved = nil
 	f.writing = time.Now()
 	f.mu.Unlock()
-	data, err := json.MarshalIndent(c, "", "  ")
+	err := checkGroups(f.path, c.countGroups())
 	if err == nil {
-		err = writeFile(f.path, "", append(data, '\n'))
+		err = writeFile(f.path, "", c.encode)
 	}
 	if samples != nil {
 		f.writeSamples(samples)

@@ -147,7 +147,7 @@ func TestImportantChangesAreWritten(t *testing.T) {
 		g, err := Read(path, log)
 		return err == nil && len(g.Cluster("a").Brokers) == 1
 	})
-	if err := writeFile(dir, "", []byte("x")); err == nil {
+	if err := writeFile(dir, "", content{}.encode); err == nil {
 		t.Error("replaced a directory")
 	}
 	if _, err := os.Stat(dir + ".tmp"); err == nil {

@@ -99,6 +99,7 @@ func (p *poll) newGroup(g *cluster.Group) *group {
 // evaluate passes the group through the stages that follow the log history.
 func (g *group) evaluate() {
 	m := g.memory
+	m.unshare()
 	m.migrate(g.Group)
 
 	g.history.discardStaleOffsets(g.Group, g.now)

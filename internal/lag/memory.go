@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/memory"
 )
 
 const memoryFormat = 1
@@ -67,37 +68,53 @@ func (p *poll) newMemory(g *cluster.Group) *GroupMemory {
 	return m
 }
 
-// Memory returns what has to survive a restart, by group. The caller owns it.
+// Memory returns what has to survive a restart, by group. The caller owns the map, but must not change the maps and
+// slices of a group.
 func (t *Tracker) Memory() map[string]GroupMemory {
-	all := make(map[string]GroupMemory, len(t.memories))
-	for name, m := range t.memories {
-		all[name] = m.clone()
+	names := t.groupsToSave()
+	all := make(map[string]GroupMemory, len(names))
+	for _, name := range names {
+		m := t.memories[name]
+		copied := *m
+		copied.SavedGroup = m.savedGroup()
+		all[name] = copied
 	}
 	return all
+}
+
+// groupsToSave leaves out the groups that vanished first if there are too many. Each poll copies the saved groups while
+// the previous copy is still in use, so they may only take a part of the memory.
+func (t *Tracker) groupsToSave() []string {
+	names := slices.Collect(maps.Keys(t.memories))
+	limit := max(memory.MaxSavedGroups()/5, len(t.histories))
+	if len(names) <= limit {
+		return names
+	}
+	slices.SortFunc(names, func(a, b string) int { return t.memories[b].Seen.Compare(t.memories[a].Seen) })
+	return names[:limit]
 }
 
 // Restore restores what Memory and Logs have returned in an earlier process. It must be called before the first Observe.
 func (t *Tracker) Restore(groups map[string]GroupMemory, logs map[string]SavedLog) {
 	t.logs.saved = maps.Clone(logs)
 	for name, m := range groups {
-		t.memories[name] = new(m.clone())
+		t.memories[name] = &m
 		if m.Seen.After(t.previous) {
 			t.previous = m.Seen
 		}
 	}
 }
 
-func (m *GroupMemory) clone() GroupMemory {
-	copied := *m
-	copied.SavedGroup = m.savedGroup()
-	copied.Consumed = slices.Clone(m.Consumed)
-	copied.UnreadSince = maps.Clone(m.UnreadSince)
-	copied.Logs = maps.Clone(m.Logs)
-	copied.Arrived = maps.Clone(m.Arrived)
-	for topic, partitions := range copied.Arrived {
-		copied.Arrived[topic] = maps.Clone(partitions)
+// unshare copies the maps and slices that the stages change in place, because saved copies of the group share them.
+// Groups that no longer exist are never changed, so theirs are in memory only once.
+func (m *GroupMemory) unshare() {
+	m.Consumed = slices.Clone(m.Consumed)
+	m.UnreadSince = maps.Clone(m.UnreadSince)
+	m.Logs = maps.Clone(m.Logs)
+	m.Arrived = maps.Clone(m.Arrived)
+	for topic, partitions := range m.Arrived {
+		m.Arrived[topic] = maps.Clone(partitions)
 	}
-	return copied
 }
 
 func (m *GroupMemory) savedGroup() cluster.SavedGroup {

@@ -1,9 +1,12 @@
 package lag
 
 import (
+	"encoding/json"
 	"errors"
 	"fmt"
+	"runtime/debug"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -767,5 +770,35 @@ func TestTopicGrowsWithoutItsGroup(t *testing.T) {
 			f.now = f.now.Add(interval)
 			clustertest.Equal(t, "status when the group is back", f.poll().Verdict.Status, cluster.StatusOK)
 		})
+	}
+}
+
+func TestSavedMemoryDoesNotChange(t *testing.T) {
+	f := newTrackerTest(t)
+	f.hang(time.Minute)
+	saved := f.tracker.Memory()
+	before, _ := json.Marshal(saved)
+	f.tracker = NewTracker(interval)
+	f.tracker.Restore(saved, nil)
+	f.commits = [2]int64{f.topic.Partitions[0].End.Int(), f.topic.Partitions[1].End.Int()}
+	f.polls(2, nil)
+	after, _ := json.Marshal(saved)
+	clustertest.Equal(t, "saved groups", string(after), string(before))
+}
+
+func TestVanishedGroupsAreSavedLast(t *testing.T) {
+	defer debug.SetMemoryLimit(debug.SetMemoryLimit(128 << 20))
+	f := newTrackerTest(t)
+	vanished := map[string]GroupMemory{}
+	for i := range 10_001 {
+		vanished[strconv.Itoa(i)] = GroupMemory{Seen: f.now.Add(-time.Duration(i+1) * time.Second)}
+	}
+	f.tracker.Restore(vanished, nil)
+	f.poll()
+	saved := f.tracker.Memory()
+	clustertest.Equal(t, "remembered groups", len(f.tracker.memories), 10_002)
+	for name, want := range map[string]bool{"g": true, "9998": true, "9999": false} {
+		_, isSaved := saved[name]
+		clustertest.Equal(t, "group "+name+" is saved", isSaved, want)
 	}
 }

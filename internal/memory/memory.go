@@ -31,8 +31,14 @@ func MaxResponse() int { return int(min(max(limit()/24, 4<<20), 100<<20)) }
 // headers takes up to 100 KB.
 func MaxConnections() int { return int(min(max(limit()/(700<<10), 100), 10_000)) }
 
-// MaxStateFile returns the maximum size of the state file. Reading or writing it takes several times as much memory.
+// MaxStateFile returns the maximum size of the state file.
 func MaxStateFile() int64 { return max(limit()/4, 16<<20) }
+
+// MaxSavedGroups returns the maximum number of groups in the state file: about 120,000 if the container has 384 MiB.
+// A group takes several kilobytes of memory, however short it is in the file. Without a memory limit, there is no maximum.
+func MaxSavedGroups() int {
+	return int(max(debug.SetMemoryLimit(-1)/3000, 50_000))
+}
 
 // allocated is how much had been allocated at the last collection.
 var allocated atomic.Uint64

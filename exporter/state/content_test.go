@@ -1,0 +1,90 @@
+package state
+
+import (
+	"errors"
+	"io/fs"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"reflect"
+	"runtime"
+	"runtime/debug"
+	"strconv"
+	"testing"
+
+	"github.com/evenkeel/evenkeel/collectors/poll"
+	"github.com/evenkeel/evenkeel/internal/lag"
+	"github.com/evenkeel/evenkeel/internal/memory"
+)
+
+var discard = slog.New(slog.DiscardHandler)
+
+func withGroups(n int, g lag.GroupMemory) Cluster {
+	groups := map[string]lag.GroupMemory{}
+	for i := range n {
+		groups[`"`+strconv.Itoa(i)] = g
+	}
+	return Cluster{Memory: poll.Memory{Groups: groups}}
+}
+
+// save writes a state file with one cluster, which is named c.
+func save(path string, c Cluster) error {
+	f := &File{path: path, log: discard, clusters: map[string]Cluster{"c": c}}
+	return f.write()
+}
+
+// largestWrite records the size of the largest write.
+type largestWrite int
+
+func (l *largestWrite) Write(data []byte) (int, error) {
+	*l = max(*l, largestWrite(len(data)))
+	return len(data), nil
+}
+
+func TestLargeFileIsNotCopied(t *testing.T) {
+	path := filepath.Join(t.TempDir(), defaultName)
+	c := withGroups(200, lag.GroupMemory{Protocol: string(make([]byte, 2000))})
+	var largest largestWrite
+	must(t, content{Clusters: map[string]Cluster{"c": c}}.encode(&largest))
+	must(t, save(path, c))
+	info, err := os.Stat(path)
+	must(t, err)
+	if int64(largest) > info.Size()/100 {
+		t.Errorf("%d of %d bytes are written at once", largest, info.Size())
+	}
+
+	var before, after runtime.MemStats
+	runtime.ReadMemStats(&before)
+	f, err := Read(path, discard)
+	runtime.ReadMemStats(&after)
+	must(t, err)
+	if allocated := int64(after.TotalAlloc - before.TotalAlloc); allocated > 3*info.Size() {
+		t.Errorf("reading %d bytes allocates %d", info.Size(), allocated)
+	}
+	if !reflect.DeepEqual(f.Cluster("c"), c) {
+		t.Error("the groups have changed")
+	}
+}
+
+func TestTooManyGroups(t *testing.T) {
+	path := filepath.Join(t.TempDir(), defaultName)
+	c := withGroups(25_001, lag.GroupMemory{Logs: map[string]lag.GroupLogs{"t": {Overtaken: 1}}})
+	must(t, save(path, c))
+
+	defer debug.SetMemoryLimit(debug.SetMemoryLimit(128 << 20))
+	if _, err := Read(path, discard); !errors.Is(err, errTooLarge) {
+		t.Errorf("reading: got error %v", err)
+	}
+	if err := save(path, c); !errors.Is(err, errTooLarge) {
+		t.Errorf("writing: got error %v", err)
+	}
+}
+
+func TestHugeSamplesAreNotWritten(t *testing.T) {
+	defer debug.SetMemoryLimit(debug.SetMemoryLimit(64 << 20))
+	f := &File{path: filepath.Join(t.TempDir(), defaultName), log: discard}
+	f.writeSamples(map[string][]byte{"c": make([]byte, memory.MaxStateFile())})
+	if _, err := os.Stat(f.path + SamplesSuffix); !errors.Is(err, fs.ErrNotExist) {
+		t.Errorf("samples that are too large to unpack: got error %v", err)
+	}
+}
