@@ -14,6 +14,9 @@ type logs struct {
 	topics map[string]*topicLog
 	// saved contains the logs of an earlier process until the metadata of their topics is known.
 	saved map[string]SavedLog
+	// maxParked is how many logs with parked groups keep all of their marks. isThinned is true if there are more.
+	maxParked int
+	isThinned bool
 }
 
 type topicLog struct {
@@ -186,7 +189,7 @@ func (l *logs) prune(memories map[string]*GroupMemory, histories map[string]*his
 		t.isUsed = false
 		for i := range t.partitions {
 			t.partitions[i].prune()
-			t.partitions[i].dropParked()
 		}
 	}
+	l.thin()
 }

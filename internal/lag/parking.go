@@ -14,7 +14,7 @@ const parkAfter = time.Hour
 const maxTestLookups = 500
 
 // isParked reports whether the offsets of a group in a topic are expected to stay where they are. The log history after
-// them is then dropped, because it would take as much memory as everything else. Lookups bring it back if it is needed.
+// them may be dropped, because it can take more memory than everything else. Lookups bring it back if it is needed.
 func (g *group) isParked(t *topic) bool {
 	if g.isDeclared() {
 		return false
@@ -31,7 +31,7 @@ func (g *group) park() {
 	for i := range g.topics {
 		t := &g.topics[i]
 		t.history.isParked = g.isParked(t)
-		if !t.history.isParked {
+		if !t.history.isParked || !g.logs.isThinned {
 			continue
 		}
 		g.history.wasParked = true
@@ -68,10 +68,30 @@ func (g *group) observeUndecided() {
 	}
 }
 
+// thin drops the history after parked offsets, unless there is so little of it that the state file has room for it.
+// evenkeel's own observations are more reliable than the timestamps that replace them.
+func (l *logs) thin() {
+	var parked []*log
+	for _, t := range l.topics {
+		for i := range t.partitions {
+			if p := &t.partitions[i]; p.parked >= 0 && p.indexAbove(p.parked) < len(p.marks) {
+				parked = append(parked, p)
+			}
+		}
+	}
+	l.isThinned = len(parked) > l.maxParked
+	if !l.isThinned {
+		return
+	}
+	for _, p := range parked {
+		p.dropParked()
+	}
+}
+
 // dropParked removes the marks between the offsets of the parked groups and those of all others. It keeps the marks up
 // to the first that evenkeel has seen itself, and the last two. A log in which a lookup has ever failed keeps all.
 func (l *log) dropParked() {
-	if l.parked < 0 || l.lookupsPausedUntil != 0 {
+	if l.lookupsPausedUntil != 0 {
 		return
 	}
 	from := l.indexAbove(l.parked)

@@ -25,6 +25,7 @@ func offsetAt(at time.Time) int64 { return int64(at.Sub(deadSince) / time.Second
 
 func newDeadGroupTest(t *testing.T) *deadGroupTest {
 	f := &deadGroupTest{trackerTest: newTrackerTest(t), hasTimestamps: true}
+	f.tracker.logs.maxParked = 0
 	f.group.Members = 0
 	f.group.Protocol = "consumer"
 	f.commits[0] = 0
@@ -78,24 +79,19 @@ func TestDeadGroupReturns(t *testing.T) {
 			// Unless the group is critical, the jump excuses it for a while as catching up.
 			for _, isCritical := range []bool{false, true} {
 				t.Run(fmt.Sprintf("%s/%s/%t", name, age, isCritical), func(t *testing.T) {
-					lateSince := func(keepsMarks bool) time.Time {
+					lateSince := func(maxParked int) time.Time {
 						f := newDeadGroupTest(t)
 						setUp(f)
-						f.polls(int(time.Hour/interval), func() { f.keepMarks(keepsMarks) })
+						f.tracker.logs.maxParked = maxParked
+						f.polls(int(time.Hour/interval), nil)
 						return f.hangAt(age, isCritical)
 					}
-					if got, want := lateSince(false), lateSince(true); got.Sub(want).Abs() > interval {
+					if got, want := lateSince(0), lateSince(1); got.Sub(want).Abs() > interval {
 						t.Errorf("lagging since %v, want %v", got, want)
 					}
 				})
 			}
 		}
-	}
-}
-
-func (f *deadGroupTest) keepMarks(keeps bool) {
-	if topic := f.tracker.logs.topics["t"]; keeps && topic != nil {
-		topic.partitions[0].lookupsPausedUntil = max(topic.partitions[0].lookupsPausedUntil, 1)
 	}
 }
 

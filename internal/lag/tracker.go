@@ -39,7 +39,7 @@ type Tracker struct {
 func NewTracker(interval time.Duration) *Tracker {
 	return &Tracker{
 		slots:         slots{interval: interval},
-		logs:          logs{topics: map[string]*topicLog{}},
+		logs:          logs{topics: map[string]*topicLog{}, maxParked: maxSavedMarks / maxMarks},
 		histories:     map[string]*history{},
 		memories:      map[string]*GroupMemory{},
 		hadPartitions: map[string]int{},
