@@ -56,7 +56,7 @@ func writeField[T any](out *encodings.JSONWriter, field string, lazy lazyMap[T])
 		out.Key(name)
 		out.Value(lazy[name]())
 		// The heap only has room for the garbage of a poll, which may be running.
-		memory.CollectGarbage()
+		memory.LimitGarbage()
 	}
 	out.End()
 }

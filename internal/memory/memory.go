@@ -56,3 +56,16 @@ func CollectGarbage() (live, limit uint64) {
 	}
 	return heap[1].Value.Uint64(), uint64(debug.SetMemoryLimit(-1))
 }
+
+// LimitGarbage keeps the garbage below a quarter of the live heap if it is called regularly. It is for work that may
+// overlap with a poll. Unlike CollectGarbage, it never makes the collection after that poll seem unnecessary.
+func LimitGarbage() {
+	heap := []metrics.Sample{{Name: "/memory/classes/heap/objects:bytes"}, {Name: "/gc/heap/live:bytes"}}
+	metrics.Read(heap)
+	if heap[0].Value.Uint64() >= heap[1].Value.Uint64()/4*5+minGarbage {
+		runtime.GC()
+	}
+}
+
+// minGarbage is not worth a collection.
+const minGarbage = 4 << 20
