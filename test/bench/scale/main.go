@@ -29,7 +29,8 @@ import (
 )
 
 const (
-	measuredPolls = 4
+	// measuredPolls is odd, because the heap may be larger after every second poll.
+	measuredPolls = 5
 	// requests is how often each path is requested in a row, and clients is how many do that at the same time.
 	requests = 5
 	clients  = 4
