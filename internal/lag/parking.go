@@ -39,7 +39,7 @@ func (g *group) park() {
 			p := &t.partitions[j]
 			hasAge := p.age.estimate.Duration() > 2*g.resolution()
 			if hasAge && !p.log.isTested && len(g.priorities) < maxTestLookups {
-				g.lookUp(t, p, g.now.Add(-2*g.resolution()))
+				g.lookUp(t, p, g.now.Add(-2*g.resolution()).Truncate(time.Millisecond))
 			}
 		}
 	}

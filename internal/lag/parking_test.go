@@ -26,6 +26,8 @@ func offsetAt(at time.Time) int64 { return int64(at.Sub(deadSince) / time.Second
 func newDeadGroupTest(t *testing.T) *deadGroupTest {
 	f := &deadGroupTest{trackerTest: newTrackerTest(t), hasTimestamps: true}
 	f.tracker.logs.maxParked = 0
+	// Kafka only knows milliseconds.
+	f.now = f.now.Add(time.Microsecond)
 	f.group.Members = 0
 	f.group.Protocol = "consumer"
 	f.commits[0] = 0
@@ -42,7 +44,7 @@ func newDeadGroupTest(t *testing.T) *deadGroupTest {
 
 func (f *deadGroupTest) lookUp(at time.Time) TimestampOffset {
 	r := TimestampOffset{Topic: "t", Asked: at, Unsupported: !f.hasTimestamps}
-	offset := max(offsetAt(at.Add(time.Second-time.Millisecond-f.clockOffset)), f.topic.Partitions[0].Start.Int())
+	offset := max(offsetAt(at.Truncate(time.Millisecond).Add(time.Second-time.Millisecond-f.clockOffset)), f.topic.Partitions[0].Start.Int())
 	if f.hasTimestamps && offset < offsetAt(f.now) {
 		r.Offset = cluster.OffsetAt(offset)
 		r.Timestamp = deadSince.Add(time.Duration(offset)*time.Second + f.clockOffset)
