@@ -106,6 +106,9 @@ func TestNoPerPartition(t *testing.T) {
 			t.Errorf("%v: got %s for topics and %v for groups, %v", c.args, got.Topics.PerPartition, got.Groups.PerPartition, err)
 		}
 	}
+	if got, err := configured(t, broker, "--no-metrics.per-partition", "--groups.member-info"); err != nil || got.Groups.MemberInfo {
+		t.Errorf("the member of each partition is still exported, or error %v", err)
+	}
 }
 
 // TestWarnings checks that deprecated settings are logged for each load of the configuration,

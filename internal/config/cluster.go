@@ -227,6 +227,7 @@ func (c *Cluster) complete() {
 	if !c.Metrics.PerPartition {
 		c.Topics.PerPartition = PerPartitionOff
 		c.Groups.PerPartition = false
+		c.Groups.MemberInfo = false
 	}
 	c.Kafka.trimBrokers()
 	slices.Sort(c.Topics.Configs)
