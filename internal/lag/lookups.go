@@ -50,9 +50,6 @@ const maxUselessLookups = 3
 // seconds instead of milliseconds look more than 50 years old.
 const maxMessageAge = 20 * 365 * 24 * time.Hour
 
-// testedWithin is how recent the timestamp of a lookup must be to test a log.
-const testedWithin = 10 * time.Minute
-
 // lookupPriority decides which group gets the one lookup that a log has in each poll.
 type lookupPriority int8
 
@@ -110,7 +107,7 @@ func (t *timeline) pauseLookups(now time.Time) {
 func (t *timeline) hasNoTimestamps(now time.Time) bool { return now.UnixMilli() < t.lookupsPausedUntil }
 
 func (t *timeline) addResult(r TimestampOffset, now time.Time, resolution time.Duration) {
-	t.isTested = t.isTested || now.Sub(r.Asked) < testedWithin
+	t.isTested = t.isTested || t.canCheck(r.Asked, resolution)
 	var changed bool
 	written := r.Timestamp.UnixMilli()
 	switch earliest, latest, known := t.writeTimeBounds(r.Offset.Int()); {

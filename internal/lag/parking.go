@@ -13,6 +13,9 @@ const parkAfter = time.Hour
 // maxTestLookups keeps the tests of logs from crowding out the lookups for ages, since a poll makes only so many.
 const maxTestLookups = 500
 
+// testMarks is how many recent marks a log needs to show that the timestamp found by its test is wrong.
+const testMarks = 8
+
 // isParked reports whether the offsets of a group in a topic are expected to stay where they are. The log history after
 // them may be dropped, because it can take more memory than everything else. Lookups bring it back if it is needed.
 func (g *group) isParked(t *topic) bool {
@@ -38,11 +41,21 @@ func (g *group) park() {
 		for j := range t.partitions {
 			p := &t.partitions[j]
 			hasAge := p.age.estimate.Duration() > 2*g.resolution()
-			if hasAge && !p.log.isTested && len(g.priorities) < maxTestLookups {
-				g.lookUp(t, p, g.now.Add(-2*g.resolution()).Truncate(time.Millisecond))
+			at := g.now.Add(-2 * g.resolution()).Truncate(time.Millisecond)
+			if hasAge && !p.log.isTested && p.log.canCheck(at, g.resolution()) && len(g.priorities) < maxTestLookups {
+				g.lookUp(t, p, at)
 			}
 		}
 	}
+}
+
+// canCheck reports whether the recent marks would contradict a wrong response to a lookup of a timestamp.
+func (t *timeline) canCheck(at time.Time, resolution time.Duration) bool {
+	if len(t.marks) < testMarks {
+		return false
+	}
+	oldest := t.marks[len(t.marks)-testMarks]
+	return oldest.isOwn() && at.Add(-resolution).UnixMilli() > oldest.seen
 }
 
 // behindSince returns since when a group that is behind now has been so. If the group was parked, it may have taken
@@ -96,6 +109,10 @@ func (l *log) dropParked() {
 	}
 	from := l.indexAbove(l.parked)
 	to := min(l.indexAbove(l.followed)-1, len(l.marks)-2)
+	// Until lookups have proved to work, the log only stops growing.
+	if !l.isTested {
+		to = min(to, len(l.marks)-testMarks, from+3)
+	}
 	if from >= to {
 		return
 	}

@@ -74,6 +74,7 @@ func TestDeadGroupReturns(t *testing.T) {
 		"timestamps":    func(*deadGroupTest) {},
 		"no timestamps": func(f *deadGroupTest) { f.hasTimestamps = false },
 		"slow clock":    func(f *deadGroupTest) { f.clockOffset = -time.Hour },
+		"fast clock":    func(f *deadGroupTest) { f.clockOffset = 30 * time.Minute },
 	}
 	ages := []time.Duration{0, time.Minute, 14 * time.Minute, 16 * time.Minute, 40 * time.Minute, 3 * day}
 	for name, setUp := range producers {
@@ -95,6 +96,18 @@ func TestDeadGroupReturns(t *testing.T) {
 			}
 		}
 	}
+}
+
+// A group may be parked when its log has a long history, which must stay until lookups have proved to work.
+func TestUntestedLogKeepsItsMarks(t *testing.T) {
+	f := newDeadGroupTest(t)
+	f.clockOffset = -time.Hour
+	f.tracker.logs.maxParked = 1
+	f.polls(int(time.Hour/interval), nil)
+	f.tracker.logs.maxParked = 0
+	f.polls(4, nil)
+	returned := f.now
+	clustertest.Equal(t, "delay", f.hangAt(20*time.Minute, true).Sub(returned), 0)
 }
 
 // hangAt lets the group return at a message of some age, and returns since when it is lagging.
