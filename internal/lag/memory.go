@@ -71,10 +71,11 @@ func (p *poll) newMemory(g *cluster.Group) *GroupMemory {
 // Memory returns what has to survive a restart, by group. The caller owns the map, but must not change the maps and
 // slices of a group.
 func (t *Tracker) Memory() map[string]GroupMemory {
-	names := t.groupsToSave()
-	all := make(map[string]GroupMemory, len(names))
-	for _, name := range names {
-		m := t.memories[name]
+	all := make(map[string]GroupMemory, len(t.memories)-len(t.unsaved))
+	for name, m := range t.memories {
+		if t.unsaved[name] {
+			continue
+		}
 		copied := *m
 		copied.SavedGroup = m.savedGroup()
 		all[name] = copied
@@ -82,16 +83,18 @@ func (t *Tracker) Memory() map[string]GroupMemory {
 	return all
 }
 
-// groupsToSave leaves out the groups that vanished first if there are too many. Each poll copies the saved groups while
-// the previous copy is still in use, so they may only take a part of the memory.
-func (t *Tracker) groupsToSave() []string {
-	names := slices.Collect(maps.Keys(t.memories))
-	limit := max(memory.MaxSavedGroups()/5, len(t.histories))
-	if len(names) <= limit {
-		return names
+// limitSaved leaves out the groups that were deleted first if there are too many. Each poll copies the saved groups
+// while the previous copy is still in use, so they may only take a part of the memory.
+func (t *Tracker) limitSaved(deleted []string) {
+	t.unsaved = nil
+	excess := min(len(t.memories)-memory.MaxSavedGroups()/5, len(deleted))
+	if excess <= 0 {
+		return
 	}
-	slices.SortFunc(names, func(a, b string) int { return t.memories[b].Seen.Compare(t.memories[a].Seen) })
-	return names[:limit]
+	slices.SortFunc(deleted, func(a, b string) int { return t.memories[a].Seen.Compare(t.memories[b].Seen) })
+	for _, name := range deleted[:excess] {
+		t.unsaved = put(t.unsaved, name, true)
+	}
 }
 
 // Restore restores what Memory and Logs have returned in an earlier process. It must be called before the first Observe.
@@ -103,6 +106,14 @@ func (t *Tracker) Restore(groups map[string]GroupMemory, logs map[string]SavedLo
 			t.previous = m.Seen
 		}
 	}
+	// Until groups can be read, those that the last poll did not find count as deleted, unless they are lagging.
+	var absent []string
+	for name, m := range t.memories {
+		if m.Seen.Before(t.previous) && !m.isLagging() {
+			absent = append(absent, name)
+		}
+	}
+	t.limitSaved(absent)
 }
 
 // unshare copies the maps and slices that the stages change in place, because saved copies of the group share them.

@@ -25,6 +25,8 @@ type Tracker struct {
 	lookups   OffsetLookups
 	histories map[string]*history
 	memories  map[string]*GroupMemory
+	// unsaved contains the deleted groups that Memory leaves out.
+	unsaved map[string]bool
 
 	// previous is the time of the last snapshot with groups. hadAllGroups is true if all of their coordinators answered.
 	previous     time.Time
@@ -154,6 +156,7 @@ func (t *Tracker) expired(now time.Time, retention time.Duration) (expired []clu
 
 // forget removes the groups that were not found for a day, or for a week if they cannot be read.
 func (t *Tracker) forget(now time.Time, isMissing func(name string) bool, groups *cluster.Groups) {
+	var deleted []string
 	for name, m := range t.memories {
 		missing := now.Sub(m.Seen).Abs()
 		// A coordinator that has just moved may lack a group for a moment.
@@ -171,12 +174,15 @@ func (t *Tracker) forget(now time.Time, isMissing func(name string) bool, groups
 			if old := findOldGroup(groups, name); old != nil && len(old.Topics) > 0 {
 				delete(t.memories, name)
 				delete(t.histories, name)
+			} else {
+				deleted = append(deleted, name)
 			}
 		}
 		if isDeleted && missing > max(t.windowLength(), minGroupRetention) {
 			delete(t.histories, name)
 		}
 	}
+	t.limitSaved(deleted)
 }
 
 // slots contains the times of the last observations, one per poll interval, in a ring.

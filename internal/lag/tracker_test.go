@@ -794,6 +794,7 @@ func TestVanishedGroupsAreSavedLast(t *testing.T) {
 		vanished[strconv.Itoa(i)] = GroupMemory{Seen: f.now.Add(-time.Duration(i+1) * time.Second)}
 	}
 	f.tracker.Restore(vanished, nil)
+	clustertest.Equal(t, "saved groups before the first poll", len(f.tracker.Memory()), 10_000)
 	f.poll()
 	saved := f.tracker.Memory()
 	clustertest.Equal(t, "remembered groups", len(f.tracker.memories), 10_002)
@@ -801,4 +802,17 @@ func TestVanishedGroupsAreSavedLast(t *testing.T) {
 		_, isSaved := saved[name]
 		clustertest.Equal(t, "group "+name+" is saved", isSaved, want)
 	}
+}
+
+func TestUnreadGroupsAreSaved(t *testing.T) {
+	defer debug.SetMemoryLimit(debug.SetMemoryLimit(128 << 20))
+	f := newTrackerTest(t)
+	restored := map[string]GroupMemory{}
+	for i := range 10_001 {
+		restored[strconv.Itoa(i)] = GroupMemory{Seen: f.now.Add(-time.Minute)}
+	}
+	f.tracker.Restore(restored, nil)
+	f.failed = errors.New("no coordinator")
+	f.poll()
+	clustertest.Equal(t, "saved groups", len(f.tracker.Memory()), len(restored))
 }
