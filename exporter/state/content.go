@@ -1,10 +1,13 @@
 package state
 
 import (
+	"cmp"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"maps"
+	"math"
 	"slices"
 
 	"github.com/evenkeel/evenkeel/alerts/evaluate"
@@ -17,7 +20,12 @@ type content struct {
 	ID       string             `json:"id,omitempty"`
 	Clusters map[string]Cluster `json:"clusters,omitempty"`
 	Alerts   evaluate.Saved     `json:"alerts,omitempty"` // of Process
+
+	// omitted contains the groups that encode leaves out.
+	omitted map[groupKey]bool
 }
+
+type groupKey struct{ cluster, group string }
 
 func decode(data []byte, c *content) error {
 	var header struct {
@@ -39,6 +47,48 @@ func decode(data []byte, c *content) error {
 	return nil
 }
 
+// save writes the file, and returns how many groups did not fit. Groups must not keep a pause from being saved.
+func (c content) save(path string) (omitted int, err error) {
+	for {
+		err = checkGroups(path, c.countGroups())
+		if err == nil {
+			err = writeFile(path, "", c.encode)
+		}
+		if !errors.Is(err, errTooLarge) || !c.omitGroups() {
+			return len(c.omitted), err
+		}
+	}
+}
+
+// omitGroups leaves out a third of the remaining groups, and reports whether there were any. Those that were not seen
+// for the longest time go first, and lagging groups last.
+func (c *content) omitGroups() bool {
+	type candidate struct {
+		groupKey
+		rank int64
+	}
+	var all []candidate
+	for name, cluster := range c.Clusters {
+		for group, g := range cluster.Groups {
+			next := candidate{groupKey: groupKey{name, group}, rank: g.Seen.Unix()}
+			if !g.LateSince.IsZero() {
+				next.rank = math.MaxInt64
+			}
+			if !c.omitted[next.groupKey] {
+				all = append(all, next)
+			}
+		}
+	}
+	slices.SortFunc(all, func(a, b candidate) int { return cmp.Compare(a.rank, b.rank) })
+	if c.omitted == nil {
+		c.omitted = map[groupKey]bool{}
+	}
+	for _, g := range all[:(len(all)+2)/3] {
+		c.omitted[g.groupKey] = true
+	}
+	return len(all) > 0
+}
+
 // encode writes the groups one by one, because they are most of a large file.
 func (c content) encode(w io.Writer) error {
 	clusters := c.Clusters
@@ -49,14 +99,14 @@ func (c content) encode(w io.Writer) error {
 	out.Begin(struct{}{})
 	for _, name := range slices.Sorted(maps.Keys(clusters)) {
 		out.Key(name)
-		encodeCluster(out, clusters[name])
+		encodeCluster(out, name, clusters[name], c.omitted)
 	}
 	out.End()
 	out.End()
 	return out.Finish()
 }
 
-func encodeCluster(out *encodings.JSONWriter, c Cluster) {
+func encodeCluster(out *encodings.JSONWriter, cluster string, c Cluster, omitted map[groupKey]bool) {
 	groups := c.Groups
 	c.Groups = nil
 	out.Begin(c)
@@ -64,29 +114,38 @@ func encodeCluster(out *encodings.JSONWriter, c Cluster) {
 		out.Key("groups")
 		out.Begin(struct{}{})
 		for _, name := range slices.Sorted(maps.Keys(groups)) {
-			out.Key(name)
-			out.Value(groups[name])
+			if !omitted[groupKey{cluster, name}] {
+				out.Key(name)
+				out.Value(groups[name])
+			}
 		}
 		out.End()
 	}
 	out.End()
 }
 
-// countGroups counts a group twice if it has Logs, which takes as much memory as the rest of it.
-func (c content) countGroups() (count int) {
-	for _, cluster := range c.Clusters {
-		for _, g := range cluster.Groups {
-			count++
+// weighGroups returns how many plain groups take as much memory as some groups, of which some have Logs.
+func weighGroups(all, withLogs int) int { return all + withLogs*2/3 }
+
+// countGroups returns the number of groups that the limit applies to.
+func (c content) countGroups() int {
+	var all, withLogs int
+	for name, cluster := range c.Clusters {
+		for group, g := range cluster.Groups {
+			if c.omitted[groupKey{name, group}] {
+				continue
+			}
+			all++
 			if len(g.Logs) > 0 {
-				count++
+				withLogs++
 			}
 		}
 	}
-	return count
+	return weighGroups(all, withLogs)
 }
 
 // countGroups counts the groups of a file in the same way, without decoding them.
-func countGroups(data []byte) (count int) {
+func countGroups(data []byte) int {
 	var outline struct {
 		Clusters map[string]struct {
 			Groups map[string]struct {
@@ -96,13 +155,14 @@ func countGroups(data []byte) (count int) {
 	}
 	// Errors are reported by decode.
 	_ = json.Unmarshal(data, &outline)
+	var all, withLogs int
 	for _, cluster := range outline.Clusters {
 		for _, g := range cluster.Groups {
-			count++
+			all++
 			if g.Logs != nil {
-				count++
+				withLogs++
 			}
 		}
 	}
-	return count
+	return weighGroups(all, withLogs)
 }

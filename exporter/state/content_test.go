@@ -10,7 +10,9 @@ import (
 	"runtime"
 	"runtime/debug"
 	"strconv"
+	"strings"
 	"testing"
+	"time"
 
 	"github.com/evenkeel/evenkeel/collectors/poll"
 	"github.com/evenkeel/evenkeel/internal/lag"
@@ -68,15 +70,51 @@ func TestLargeFileIsNotCopied(t *testing.T) {
 
 func TestTooManyGroups(t *testing.T) {
 	path := filepath.Join(t.TempDir(), defaultName)
-	c := withGroups(25_001, lag.GroupMemory{Logs: map[string]lag.GroupLogs{"t": {Overtaken: 1}}})
+	c := withGroups(30_001, lag.GroupMemory{Logs: map[string]lag.GroupLogs{"t": {Overtaken: 1}}})
 	must(t, save(path, c))
 
 	defer debug.SetMemoryLimit(debug.SetMemoryLimit(128 << 20))
 	if _, err := Read(path, discard); !errors.Is(err, errTooLarge) {
 		t.Errorf("reading: got error %v", err)
 	}
-	if err := save(path, c); !errors.Is(err, errTooLarge) {
-		t.Errorf("writing: got error %v", err)
+}
+
+// With a limit of 384 MiB, 0.4.0 can load about 62,000 such groups.
+func TestGroupsOfEarlierReleaseFit(t *testing.T) {
+	defer debug.SetMemoryLimit(debug.SetMemoryLimit(345 << 20))
+	c := withGroups(70_000, lag.GroupMemory{Logs: map[string]lag.GroupLogs{"t": {Overtaken: 1}}})
+	must(t, checkGroups(defaultName, content{Clusters: map[string]Cluster{"c": c}}.countGroups()))
+}
+
+func TestGroupsNeverPreventSaving(t *testing.T) {
+	defer debug.SetMemoryLimit(debug.SetMemoryLimit(64 << 20))
+	seen := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
+	clusters := map[string]Cluster{
+		"too many":  withGroups(30_001, lag.GroupMemory{Seen: seen, Logs: map[string]lag.GroupLogs{"t": {Overtaken: 1}}}),
+		"too large": withGroups(170, lag.GroupMemory{Seen: seen, Protocol: strings.Repeat("p", 100_000)}),
+	}
+	for name, c := range clusters {
+		t.Run(name, func(t *testing.T) {
+			c.Rebalance.State.Revision = 7
+			var lagging lag.GroupMemory
+			lagging.LateSince = seen
+			c.Groups["lagging"] = lagging
+			c.Groups["recent"] = lag.GroupMemory{Seen: seen.Add(time.Minute)}
+			c.Groups["deleted"] = lag.GroupMemory{Seen: seen.Add(-time.Minute)}
+			path := filepath.Join(t.TempDir(), defaultName)
+			must(t, save(path, c))
+			f, err := Read(path, discard)
+			must(t, err)
+			saved := f.Cluster("c")
+			if saved.Rebalance.State.Revision != 7 {
+				t.Error("the state of elections is lost")
+			}
+			for group, want := range map[string]bool{"lagging": true, "recent": true, "deleted": false} {
+				if _, isSaved := saved.Groups[group]; isSaved != want {
+					t.Errorf("group %s is saved: %t", group, isSaved)
+				}
+			}
+		})
 	}
 }
 

@@ -67,6 +67,8 @@ type File struct {
 	// missing is why there is no file although the configuration allows one.
 	missing   error
 	ephemeral error
+	// omitsGroups is true if the last write left out groups. It belongs to the goroutine that writes.
+	omitsGroups bool
 
 	mu       sync.Mutex // never held during I/O
 	clusters map[string]Cluster
@@ -285,10 +287,15 @@ func (f *File) write() error {
 	f.unsaved = nil
 	f.writing = time.Now()
 	f.mu.Unlock()
-	err := checkGroups(f.path, c.countGroups())
-	if err == nil {
-		err = writeFile(f.path, "", c.encode)
+	omitted, err := c.save(f.path)
+	if err == nil && omitted > 0 && !f.omitsGroups {
+		f.log.Warn(
+			"State file has no room for all consumer groups: raise the memory limit or GOMEMLIMIT, or add short-lived groups to groups.exclude",
+			"path", f.path,
+			"omitted", omitted,
+		)
 	}
+	f.omitsGroups = err == nil && omitted > 0
 	if samples != nil {
 		f.writeSamples(samples)
 	}
