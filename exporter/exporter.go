@@ -320,6 +320,7 @@ func (e *Exporter) components() cluster.ComponentErrors {
 		cluster.ComponentAlertmanager:   e.alerting.SendErr(),
 		cluster.ComponentRules:          e.alerting.RuleErr(),
 		cluster.ComponentSeries:         checkSeries(e.watchers),
+		cluster.ComponentSavedGroups:    e.state.Incomplete(),
 		cluster.ComponentStateFile:      e.state.Err(),
 		cluster.ComponentStateDirectory: e.state.Missing(),
 		cluster.ComponentStateVolume:    e.state.Ephemeral(),

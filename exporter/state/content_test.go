@@ -102,7 +102,11 @@ func TestGroupsNeverPreventSaving(t *testing.T) {
 			c.Groups["recent"] = lag.GroupMemory{Seen: seen.Add(time.Minute)}
 			c.Groups["deleted"] = lag.GroupMemory{Seen: seen.Add(-time.Minute)}
 			path := filepath.Join(t.TempDir(), defaultName)
-			must(t, save(path, c))
+			written := &File{path: path, log: discard, clusters: map[string]Cluster{"c": c}}
+			must(t, written.write())
+			if written.Incomplete() == nil {
+				t.Error("the missing groups are not reported")
+			}
 			f, err := Read(path, discard)
 			must(t, err)
 			saved := f.Cluster("c")

@@ -14,6 +14,7 @@ import (
 	"os"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/evenkeel/evenkeel/alerts/evaluate"
@@ -67,8 +68,8 @@ type File struct {
 	// missing is why there is no file although the configuration allows one.
 	missing   error
 	ephemeral error
-	// omitsGroups is true if the last write left out groups. It belongs to the goroutine that writes.
-	omitsGroups bool
+	// omittedGroups is the number of groups that the last write left out.
+	omittedGroups atomic.Int64
 
 	mu       sync.Mutex // never held during I/O
 	clusters map[string]Cluster
@@ -154,6 +155,14 @@ func (f *File) Locked() bool { return f.lock != nil }
 
 // Missing returns why there is no state file although the configuration allows one, or nil.
 func (f *File) Missing() error { return f.missing }
+
+// Incomplete returns an error if the file has no room for all consumer groups.
+func (f *File) Incomplete() error {
+	if n := f.omittedGroups.Load(); n > 0 {
+		return fmt.Errorf("%d groups do not fit into %s", n, f.path)
+	}
+	return nil
+}
 
 // Err returns why the state is not written to its file, or nil.
 func (f *File) Err() error {
@@ -288,14 +297,7 @@ func (f *File) write() error {
 	f.writing = time.Now()
 	f.mu.Unlock()
 	omitted, err := c.save(f.path)
-	if err == nil && omitted > 0 && !f.omitsGroups {
-		f.log.Warn(
-			"State file has no room for all consumer groups: raise the memory limit or GOMEMLIMIT, or add short-lived groups to groups.exclude",
-			"path", f.path,
-			"omitted", omitted,
-		)
-	}
-	f.omitsGroups = err == nil && omitted > 0
+	f.omittedGroups.Store(int64(omitted))
 	if samples != nil {
 		f.writeSamples(samples)
 	}

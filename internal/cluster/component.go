@@ -21,6 +21,8 @@ const (
 	ComponentStateDirectory Component = "state directory"
 	// ComponentStateVolume fails if the state file is deleted with the pod or container.
 	ComponentStateVolume Component = "state volume"
+	// ComponentSavedGroups fails if the state file has no room for all consumer groups.
+	ComponentSavedGroups Component = "saved groups"
 	// ComponentPauses fails if the mode is auto, and nothing durable would store a pause.
 	ComponentPauses Component = "pauses"
 	// ComponentSeries fails if a scrape is very large, and the cluster has per-partition series.

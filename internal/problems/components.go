@@ -76,6 +76,11 @@ var componentProblems = map[cluster.Component]struct {
 			"If the file is damaged, move it aside. If the problem persists, restart evenkeel. "+
 			"Recent pause and exclude commands may not have been saved, so repeat them after the restart."),
 	},
+	cluster.ComponentSavedGroups: {
+		text:   "evenkeel's state file has no room for all consumer groups",
+		effect: "after a restart, evenkeel may take a stopped group for a retired one, and has to relearn schedules",
+		advice: advice.Do("make room for groups", "Raise the memory limit or GOMEMLIMIT, or add short-lived groups to groups.exclude."),
+	},
 	cluster.ComponentStateDirectory: {
 		text:   "evenkeel is running without a state file",
 		effect: withoutState,
