@@ -49,12 +49,12 @@ func testOptInSeries(t *testing.T, release string) {
 	}
 
 	owners := start(t, "--config.file="+tempFile(t, fmt.Sprintf(`clusters: [{name: c, kafka: {brokers: [%q]}, poll: %s,
-  owners: [{name: web, groups: [^clasic, ^classic], topics: [^tset, ^test]}]}]`, c.Bootstrap()[0], pollConfig)))
+  owners: [{name: web, groups: [^retired, ^classic], topics: [^tset, ^test]}]}]`, c.Bootstrap()[0], pollConfig)))
 	owners.waitForMetrics("owners", time.Minute,
 		`kafka_consumergroup_owner_info{consumergroup="classic",kafka_owner="web"} 1`,
 		`kafka_topic_owner_info{kafka_owner="web",topic="test"} 1`,
 		"!kafka_consumergroup_partition_member_info", "!kafka_topic_config")
-	owners.waitForMatch("/", regexp.MustCompile(`\^clasic in owners`))
+	owners.waitForMatch("/", regexp.MustCompile(`\^retired in owners`))
 	owners.waitForMatch("/", regexp.MustCompile(`\^tset in owners`))
 }
 
