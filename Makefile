@@ -6,7 +6,7 @@
 # make build    bin/evenkeel
 # make simulate SEEDS=1-200  random lives of a simulated cluster
 # make lint     gofmt, go vet (also for macOS) and golangci-lint on all code
-# make update   golden files, and what is generated from rules, dashboards and chart
+# make update   golden files, and what is generated from code, rules, dashboards and chart
 # make pictures  the pictures of the dashboards and the status page; needs Node.js 20
 # make bench    benchmarks, and what evenkeel needs for clusters of all sizes; needs Linux
 # make soak     faults for two hours, or SOAK=10m
@@ -83,7 +83,7 @@ fuzz:
 	done
 
 update:
-	go test ./alerts ./collectors ./exporter -run '^Test(DocumentedAlerts|ReplacedAlerts|Golden|MetricsPageIsUpToDate)$$' -update
+	go test ./alerts ./collectors ./exporter -run '^Test(DocumentedAlerts|ReplacedAlerts|Golden|MetricsPageIsUpToDate|APIPageIsUpToDate)$$' -update
 	go run -C dashboards/generate . ..
 	go test -C deploy/test -count 1 -run '^Test(Copies|Readme)$$' . -update
 

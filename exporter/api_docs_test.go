@@ -2,25 +2,26 @@ package exporter
 
 import (
 	"encoding/json"
-	"fmt"
-	"maps"
 	"os"
 	"reflect"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/google/go-cmp/cmp"
-	"github.com/prometheus/prometheus/model/labels"
 
 	"github.com/evenkeel/evenkeel/exporter/api"
 )
 
+const (
+	apiPage         = "../docs/api.md"
+	apiPageTemplate = "testdata/api_page.md.tmpl"
+)
+
 func readAPIPage(t *testing.T) string {
 	t.Helper()
-	page, err := os.ReadFile("../docs/api.md")
+	page, err := os.ReadFile(apiPage)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -41,26 +42,29 @@ func TestAPIPageListsRoutes(t *testing.T) {
 	slices.Sort(served)
 	slices.Sort(listed)
 	if diff := cmp.Diff(listed, served); diff != "" {
-		t.Errorf("docs/api.md (-page +code):\n%s", diff)
+		t.Errorf("%s (-page +code):\n%s", apiPageTemplate, diff)
 	}
 }
 
-func TestAPIPageListsFields(t *testing.T) {
-	declared := objects{}
-	for _, response := range []any{api.Cluster{}, api.GroupLag{}, api.History{}, api.Elections{}, api.Alerts{}} {
-		declared.describe(reflect.TypeOf(response))
+// TestAPIPageIsUpToDate compares the page with its template and the types of the responses.
+func TestAPIPageIsUpToDate(t *testing.T) {
+	source, err := os.ReadFile(apiPageTemplate)
+	if err != nil {
+		t.Fatal(err)
 	}
-	listed := objects{}
-	row := regexp.MustCompile("(?m)^\\| `(\\w+)` \\| ([^|]+) \\| .+ \\|$")
-	for _, section := range strings.Split(readAPIPage(t), "\n### ")[1:] {
-		name, _, _ := strings.Cut(section, "\n")
-		listed[name] = map[string]string{}
-		for _, cells := range row.FindAllStringSubmatch(section, -1) {
-			listed[name][cells[1]] = cells[2]
+	tables := newFieldTables(t, string(source))
+	for _, response := range []any{api.Cluster{}, api.GroupLag{}, api.History{}, api.Elections{}, api.Alerts{}} {
+		tables.notation(reflect.TypeOf(response))
+	}
+	want := tables.page()
+	if *update && !t.Failed() {
+		if err := os.WriteFile(apiPage, []byte(want), 0o644); err != nil {
+			t.Fatal(err)
 		}
 	}
-	if diff := cmp.Diff(listed, declared); diff != "" {
-		t.Errorf("docs/api.md (-page +code):\n%s", diff)
+	if diff := cmp.Diff(readAPIPage(t), want); diff != "" {
+		t.Errorf("%s is out of date (edit %s or the comments of the fields, and run make update; -page +code):\n%s",
+			apiPage, apiPageTemplate, diff)
 	}
 }
 
@@ -69,55 +73,6 @@ func TestAPIPageExample(t *testing.T) {
 	decoder := json.NewDecoder(strings.NewReader(example))
 	decoder.DisallowUnknownFields()
 	if err := decoder.Decode(&api.Cluster{}); err != nil {
-		t.Errorf("the example in docs/api.md: %v", err)
+		t.Errorf("the example in %s: %v", apiPageTemplate, err)
 	}
-}
-
-// objects has the types of the fields of each JSON object, in the notation of docs/api.md.
-type objects map[string]map[string]string
-
-// describe returns the notation of a type, and adds the objects that it contains.
-func (o objects) describe(t reflect.Type) string {
-	switch t {
-	case reflect.TypeFor[time.Time]():
-		return "time"
-	case reflect.TypeFor[labels.Labels]():
-		return "map of string"
-	}
-	switch t.Kind() {
-	case reflect.Pointer:
-		return o.describe(t.Elem())
-	case reflect.Slice:
-		return "list of " + o.describe(t.Elem())
-	case reflect.Map:
-		return "map of " + o.describe(t.Elem())
-	case reflect.Struct:
-		o[t.Name()] = o.fields(t)
-		return fmt.Sprintf("[%s](#%s)", t.Name(), strings.ToLower(t.Name()))
-	case reflect.Bool:
-		return "boolean"
-	case reflect.Int, reflect.Int16, reflect.Int32, reflect.Int64:
-		return "integer"
-	case reflect.Float64:
-		return "number"
-	default:
-		return t.Kind().String()
-	}
-}
-
-func (o objects) fields(t reflect.Type) map[string]string {
-	all := map[string]string{}
-	for field := range t.Fields() {
-		name, options, _ := strings.Cut(field.Tag.Get("json"), ",")
-		switch {
-		case field.Anonymous:
-			maps.Copy(all, o.fields(field.Type))
-		case name == "-", !field.IsExported():
-		case strings.Contains(options, "omit"):
-			all[name] = o.describe(field.Type) + "?"
-		default:
-			all[name] = o.describe(field.Type)
-		}
-	}
-	return all
 }

@@ -17,7 +17,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/rebalance"
 )
 
-var update = flag.Bool("update", false, "update docs/metrics.md")
+var update = flag.Bool("update", false, "update the generated pages")
 
 // metricsPreface is the text before the tables of docs/metrics.md.
 //

@@ -12,28 +12,41 @@ import (
 
 // Alerts has the format of Prometheus' /api/v1/alerts.
 type Alerts struct {
-	Status string     `json:"status"`
-	Data   AlertsData `json:"data"`
+	// Status is always `success`.
+	Status string `json:"status"`
+	// Data holds the alerts.
+	Data AlertsData `json:"data"`
 }
 
 // AlertsData lists pending and firing alerts.
 type AlertsData struct {
+	// Alerts holds the alerts, sorted by their labels.
 	Alerts []Alert `json:"alerts"`
 }
 
 // Alert is a pending or firing alert.
 type Alert struct {
-	Labels      labels.Labels  `json:"labels"`
-	Annotations labels.Labels  `json:"annotations"`
-	State       evaluate.State `json:"state"`
-	ActiveAt    time.Time      `json:"activeAt"`
-	Value       string         `json:"value"`
+	// Labels holds the alert's labels, including `alertname` and `severity`.
+	Labels labels.Labels `json:"labels"`
+	// Annotations holds [the content of the notification].
+	Annotations labels.Labels `json:"annotations"`
+	// State is `pending` or `firing`.
+	State evaluate.State `json:"state"`
+	// ActiveAt is when the alert became active.
+	ActiveAt time.Time `json:"activeAt"`
+	// Value is the value of the alert expression.
+	Value string `json:"value"`
 
 	// The following fields are not in Prometheus' API.
-	FiredAt         *time.Time `json:"firedAt,omitempty"`
+
+	// FiredAt is when the alert started firing.
+	FiredAt *time.Time `json:"firedAt,omitempty"`
+	// KeepFiringSince is when the expression stopped matching, if the alert is still firing.
 	KeepFiringSince *time.Time `json:"keepFiringSince,omitempty"`
-	Frozen          bool       `json:"frozen,omitempty"` // its metrics could not be collected in the last poll
-	Error           string     `json:"error,omitempty"`  // of the last evaluation
+	// Frozen is true if the data that the rule needs [cannot be read].
+	Frozen bool `json:"frozen,omitempty"`
+	// Error is why the last evaluation failed.
+	Error string `json:"error,omitempty"`
 }
 
 // Alerts returns the pending and firing alerts that match the cluster and owner parameters.

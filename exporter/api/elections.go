@@ -11,30 +11,45 @@ import (
 
 // Elections contains the state of automatic elections and the journal of all clusters.
 type Elections struct {
-	Clusters  []Rebalance      `json:"clusters"`
-	Runs      []rebalance.Run  `json:"runs"`      // newest first
-	Decisions []rebalance.Note `json:"decisions"` // changed decisions, newest first
+	// Clusters holds the state of [automatic elections] in each cluster.
+	Clusters []Rebalance `json:"clusters"`
+	// Runs holds the [journal], newest first.
+	Runs []rebalance.Run `json:"runs"`
+	// Decisions holds the election decisions, newest first; consecutive duplicates are omitted.
+	Decisions []rebalance.Note `json:"decisions"`
 }
 
 // Rebalance is the state of automatic elections in a cluster. Unknown values are omitted.
 type Rebalance struct {
-	Cluster    string                    `json:"cluster"`
-	Mode       string                    `json:"mode"`
-	Leader     *bool                     `json:"is_leader,omitempty"` // only in mode auto
-	Holder     string                    `json:"leader,omitempty"`    // instance that runs the elections; only in mode auto
-	Running    bool                      `json:"run_in_progress"`
-	DecidedAt  *time.Time                `json:"decided_at,omitempty"`
-	Candidates *int                      `json:"candidates,omitempty"`
-	Blocked    []rebalance.Block         `json:"blocked,omitempty"`
-	Paused     *rebalance.Order          `json:"paused,omitempty"`
-	Excluded   map[int32]rebalance.Order `json:"excluded,omitempty"` // by broker
-	// KafkaElects is auto.leader.rebalance.enable of the brokers.
+	// Cluster is the name of the cluster.
+	Cluster string `json:"cluster"`
+	// Mode is `off`, `dry_run` or `auto`.
+	Mode string `json:"mode"`
+	// Leader reports whether this instance holds the election lock, in `auto` mode.
+	Leader *bool `json:"is_leader,omitempty"`
+	// Holder is the instance that holds the election lock, in `auto` mode.
+	Holder string `json:"leader,omitempty"`
+	// Running reports whether this instance is currently running an election.
+	Running bool `json:"run_in_progress"`
+	// DecidedAt is the time of the last decision.
+	DecidedAt *time.Time `json:"decided_at,omitempty"`
+	// Candidates is the number of partitions not led by their preferred replica.
+	Candidates *int `json:"candidates,omitempty"`
+	// Blocked reports what is blocking elections for these partitions.
+	Blocked []rebalance.Block `json:"blocked,omitempty"`
+	// Paused is the current pause.
+	Paused *rebalance.Order `json:"paused,omitempty"`
+	// Excluded holds the exclusions by broker ID.
+	Excluded map[int32]rebalance.Order `json:"excluded,omitempty"`
+	// KafkaElects is the brokers' `auto.leader.rebalance.enable` setting.
 	KafkaElects *bool `json:"auto_leader_rebalance_enable,omitempty"`
 
-	// The following fields are deprecated. Blocked, Paused and Excluded contain the same.
-	Skipped       map[rebalance.Reason]int `json:"skipped,omitempty"`
-	PausedSince   *time.Time               `json:"paused_since,omitempty"`
-	ExcludedUntil map[int32]time.Time      `json:"excluded_until,omitempty"` // by broker
+	// Skipped is deprecated: use `blocked`.
+	Skipped map[rebalance.Reason]int `json:"skipped,omitempty"`
+	// PausedSince is deprecated: use `paused`.
+	PausedSince *time.Time `json:"paused_since,omitempty"`
+	// ExcludedUntil is deprecated: use `excluded`.
+	ExcludedUntil map[int32]time.Time `json:"excluded_until,omitempty"`
 }
 
 // Elections returns the elections of all clusters, or of the one in the parameter cluster.

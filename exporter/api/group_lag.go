@@ -17,16 +17,21 @@ var ErrGroupNotFound = errors.New("group not found")
 
 // GroupLag is the lag of one group.
 type GroupLag struct {
-	Cluster  string    `json:"cluster"`
+	// Cluster is the name of the cluster.
+	Cluster string `json:"cluster"`
+	// PolledAt is when the last poll finished.
 	PolledAt time.Time `json:"polled_at"`
 	GroupSummary
+	// Partitions holds the partitions with a committed offset or an assigned member, sorted by topic and partition ID.
 	Partitions []PartitionLag `json:"partitions,omitempty"`
 }
 
 // PartitionLag is the lag of a group in one partition.
 type PartitionLag struct {
+	// Topic is the name of the topic.
 	Topic string `json:"topic"`
 	Commit
+	// End is the log end offset.
 	End *int64 `json:"end,omitempty"`
 }
 

@@ -11,22 +11,35 @@ import (
 
 // GroupSummary is a group in one line, for the status page and reports.
 type GroupSummary struct {
-	Group         string              `json:"group"`
-	Owner         string              `json:"owner,omitempty"`
-	Protocol      string              `json:"protocol,omitempty"` // protocol type, such as "consumer" or "connect"
-	Quiet         bool                `json:"quiet"`              // causes no alerts: by the configuration, or abandoned
-	Status        cluster.GroupStatus `json:"status"`
-	Reason        string              `json:"reason,omitempty"`
-	Members       *int                `json:"members,omitempty"` // including old consumers of the group
-	Idle          *int                `json:"idle_members,omitempty"`
-	State         cluster.GroupState  `json:"state,omitempty"`
-	Lag           *int64              `json:"lag,omitempty"`             // sum over all topics
-	MaxLagSeconds *float64            `json:"max_lag_seconds,omitempty"` // age of the oldest uncommitted message
-	Coordinator   int32               `json:"coordinator"`
-	MemberErrors  []string            `json:"member_errors,omitempty"` // of single clients, such as an invalid topic name
-	// AbandonedTopics have commits, but the group was only seen to consume other topics. Lag does not include them.
+	// Group is the name of the group.
+	Group string `json:"group"`
+	// Owner is the group's [owner].
+	Owner string `json:"owner,omitempty"`
+	// Protocol is the same as in [Group].
+	Protocol string `json:"protocol,omitempty"`
+	// Quiet is true if alerts are suppressed because the group is unused or matches `groups.quiet`.
+	Quiet bool `json:"quiet"`
+	// Status is a [status], such as `ok` or `stalled`.
+	Status cluster.GroupStatus `json:"status"`
+	// Reason is a human-readable reason for the status.
+	Reason string `json:"reason,omitempty"`
+	// Members is the number of members, including legacy ZooKeeper-based consumers.
+	Members *int `json:"members,omitempty"`
+	// Idle is the same as in [Group].
+	Idle *int `json:"idle_members,omitempty"`
+	// State is the same as in [Group].
+	State cluster.GroupState `json:"state,omitempty"`
+	// Lag is the number of uncommitted messages in all topics except `abandoned_topics`.
+	Lag *int64 `json:"lag,omitempty"`
+	// MaxLagSeconds is the [age] of the oldest uncommitted message.
+	MaxLagSeconds *float64 `json:"max_lag_seconds,omitempty"`
+	// Coordinator is the same as in [Group].
+	Coordinator int32 `json:"coordinator"`
+	// MemberErrors is the same as in [Group].
+	MemberErrors []string `json:"member_errors,omitempty"`
+	// AbandonedTopics is the same as in [Group].
 	AbandonedTopics []string `json:"abandoned_topics,omitempty"`
-	// Exemption says why the group does not alert, although it is behind.
+	// Exemption is the same as in [Group].
 	Exemption string `json:"exemption,omitempty"`
 	// Unused is true if the group causes no alerts although groups.quiet does not match it.
 	Unused bool `json:"-"`

@@ -8,60 +8,88 @@ import (
 
 // Group describes a group.
 type Group struct {
-	Owner       string               `json:"owner,omitempty"`
-	State       string               `json:"state,omitempty"`
-	Type        string               `json:"type,omitempty"`     // as reported by Kafka
-	Protocol    string               `json:"protocol,omitempty"` // protocol type, such as "consumer" or "connect"
-	Coordinator int32                `json:"coordinator"`
-	Members     *int                 `json:"members,omitempty"`
-	Idle        *int                 `json:"idle_members,omitempty"`
-	Quiet       bool                 `json:"quiet"`
-	Verdict     cluster.GroupVerdict `json:"verdict,omitzero"`
-	// CommitsChanged is when its committed offsets were last seen to change.
+	// Owner is the group's [owner].
+	Owner string `json:"owner,omitempty"`
+	// State is the group state reported by Kafka, such as `Stable` or `Empty`.
+	State string `json:"state,omitempty"`
+	// Type is the group type reported by Kafka, such as `classic`, `consumer`, `share` or `streams`.
+	Type string `json:"type,omitempty"`
+	// Protocol is the group's protocol type, such as `consumer` or `connect`.
+	Protocol string `json:"protocol,omitempty"`
+	// Coordinator is the broker ID of the group coordinator.
+	Coordinator int32 `json:"coordinator"`
+	// Members is the number of members.
+	Members *int `json:"members,omitempty"`
+	// Idle is the number of members with no assigned partitions.
+	Idle *int `json:"idle_members,omitempty"`
+	// Quiet reports whether the group matches `groups.quiet`.
+	Quiet bool `json:"quiet"`
+	// Verdict is the current status of the group.
+	Verdict cluster.GroupVerdict `json:"verdict,omitzero"`
+	// CommitsChanged is when evenkeel last saw the group's committed offsets change.
 	CommitsChanged *time.Time `json:"commits_changed_at,omitempty"`
-	// ExpectedLoss is when retention will delete messages that the group has not consumed, by topic.
-	ExpectedLoss    map[string]time.Time `json:"expected_loss,omitempty"`
-	ExpectedCatchUp time.Time            `json:"expected_catch_up,omitzero"` // when the lag will be 0
-	// Abandoned: nobody expects it to consume.
+	// ExpectedLoss reports when retention is [expected to delete] unread messages, by topic.
+	ExpectedLoss map[string]time.Time `json:"expected_loss,omitempty"`
+	// ExpectedCatchUp is when the group is expected to catch up.
+	ExpectedCatchUp time.Time `json:"expected_catch_up,omitzero"`
+	// Abandoned is true if the group has no members and is [exempt] from alerts for one of these reasons: "unused",
+	// "left behind", "used briefly", "replaced" or "copied".
 	Abandoned bool `json:"abandoned,omitempty"`
-	// BetweenRuns is true for a group without members whose messages wait no longer than in its rhythm.
+	// BetweenRuns is true if the group has no members and its lag is normal for its [schedule].
 	BetweenRuns bool `json:"between_runs,omitempty"`
-	// AbandonedTopics have commits, but the group was only seen to consume other topics.
+	// AbandonedTopics holds the topics that the group has committed offsets for, but has never been seen consuming.
 	AbandonedTopics []string `json:"abandoned_topics,omitempty"`
-	// Exemption says why the group does not alert, although it is behind.
-	Exemption    string              `json:"exemption,omitempty"`
-	MemberErrors []string            `json:"member_errors,omitempty"`
-	Clients      []Client            `json:"clients,omitempty"` // its members
-	Topics       map[string][]Commit `json:"topics"`            // null if its committed offsets could not be read
+	// Exemption is [why no alert fires for the group], even though it is lagging.
+	Exemption string `json:"exemption,omitempty"`
+	// MemberErrors holds the errors from decoding the metadata of individual members.
+	MemberErrors []string `json:"member_errors,omitempty"`
+	// Clients holds the group's members.
+	Clients []Client `json:"clients,omitempty"`
+	// Topics holds the committed offsets by topic; null if they could not be read.
+	Topics map[string][]Commit `json:"topics"`
 }
 
 // Client is a member of a group.
 type Client struct {
-	ID    string                `json:"client_id,omitempty"`
-	Host  string                `json:"host,omitempty"`
+	// ID is the member's `client.id`.
+	ID string `json:"client_id,omitempty"`
+	// Host is the client address as seen by the coordinator.
+	Host string `json:"host,omitempty"`
+	// Tasks holds the task counts, for `streams` groups only.
 	Tasks *cluster.StreamsTasks `json:"tasks,omitempty"`
-	// InstanceID is the group.instance.id of a static member.
+	// InstanceID is the `group.instance.id` of a static member.
 	InstanceID string `json:"instance_id,omitempty"`
 }
 
 // OldGroup is a group of old consumers with its offsets in ZooKeeper. A group without
 // topics commits its offsets to Kafka and is also in the list of groups.
 type OldGroup struct {
-	Owner      string              `json:"owner,omitempty"`
-	Members    *int                `json:"members,omitempty"`
-	Subscribed []string            `json:"subscribed,omitempty"`
-	Topics     map[string][]Commit `json:"topics"`
+	// Owner is the group's [owner].
+	Owner string `json:"owner,omitempty"`
+	// Members is the number of members.
+	Members *int `json:"members,omitempty"`
+	// Subscribed holds the topics that the members subscribe to.
+	Subscribed []string `json:"subscribed,omitempty"`
+	// Topics holds the offsets committed to ZooKeeper. Offsets committed to Kafka are listed in `groups`.
+	Topics map[string][]Commit `json:"topics"`
 }
 
 // Commit is the committed offset of a partition.
 type Commit struct {
-	Partition  int32    `json:"partition"`
-	Committed  *int64   `json:"committed,omitempty"` // start offset of a share group
-	Lag        *int64   `json:"lag,omitempty"`
-	LagSeconds *float64 `json:"lag_seconds,omitempty"` // age of the oldest uncommitted message
-	Status     string   `json:"status,omitempty"`
-	ClientID   string   `json:"client_id,omitempty"` // of the member that consumes the partition, unless several do
-	Host       string   `json:"host,omitempty"`      // of the same member
+	// Partition is the partition ID.
+	Partition int32 `json:"partition"`
+	// Committed is the committed offset; for a share group, its start offset.
+	Committed *int64 `json:"committed,omitempty"`
+	// Lag is the number of messages waiting to be consumed.
+	Lag *int64 `json:"lag,omitempty"`
+	// LagSeconds is the [age] of the oldest uncommitted message.
+	LagSeconds *float64 `json:"lag_seconds,omitempty"`
+	// Status is the group's [status] for this partition.
+	Status string `json:"status,omitempty"`
+	// ClientID is the client ID of the member consuming the partition; omitted if there are several.
+	ClientID string `json:"client_id,omitempty"`
+	// Host is the address of that member.
+	Host string `json:"host,omitempty"`
 }
 
 func describeGroups(s *cluster.Snapshot) lazyMap[Group] {

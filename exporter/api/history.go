@@ -9,20 +9,32 @@ import (
 
 // History contains figures of the last hour, and events of the last 24 hours.
 type History struct {
-	At      []float64 `json:"at"` // Unix times in seconds
-	Figures []Figure  `json:"figures"`
+	// At holds the Unix times in seconds, at least ten seconds apart.
+	At []float64 `json:"at"`
+	// Figures holds the chart data for the last hour, or since startup if that is more recent.
+	Figures []Figure `json:"figures"`
 
-	RecordedSince time.Time          `json:"recorded_since,omitzero"`
-	Events        []history.Event    `json:"events"`
-	Downtimes     []history.Downtime `json:"downtimes"`
+	// RecordedSince is the time of the first recorded poll, which may predate a restart.
+	RecordedSince time.Time `json:"recorded_since,omitzero"`
+	// Events holds the events from the last 24 hours, newest first. Only the newest 200 events are kept, so the list
+	// may not go back as far as `recorded_since`.
+	Events []history.Event `json:"events"`
+	// Downtimes holds up to 50 periods in the last 24 hours when evenkeel was not running, newest first.
+	Downtimes []history.Downtime `json:"downtimes"`
 }
 
 // Figure is a figure with a value for each time in History.At.
 type Figure struct {
-	Name   string     `json:"name"`
-	Title  string     `json:"title"`
-	Unit   string     `json:"unit,omitempty"` // empty for counts
-	Values []*float64 `json:"values"`         // null if unknown
+	// Name is `brokers_up`, `offline_partitions`, `under_replicated_partitions`, `imbalance_ratio`, `lag_seconds` or
+	// `response_seconds`.
+	Name string `json:"name"`
+	// Title is the display name.
+	Title string `json:"title"`
+	// Unit is the unit of the values, omitted for counts. Despite their names, `imbalance_ratio` is in `%`, and
+	// `response_seconds` in `ms`.
+	Unit string `json:"unit,omitempty"`
+	// Values holds a value for each time in `at`; null if it was unknown.
+	Values []*float64 `json:"values"`
 }
 
 // figures are those in the response, in its order.

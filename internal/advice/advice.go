@@ -20,9 +20,12 @@ type Advice struct {
 
 // Step is one thing to do.
 type Step struct {
-	ID   ID     `json:"id,omitempty"`
+	// ID identifies the step, whatever its wording. It is omitted for a warning that belongs to no step.
+	ID ID `json:"id,omitempty"`
+	// Text is what to do, followed by the data loss warnings for this step. Some steps are a last resort, so do not run
+	// all steps automatically.
 	Text string `json:"text"`
-	// Command does it in a shell. It may be empty.
+	// Command is a shell command. Any placeholders are explained in `text`.
 	Command string `json:"command,omitempty"`
 }
 

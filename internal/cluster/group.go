@@ -177,9 +177,12 @@ type GroupClient struct {
 
 // StreamsTasks are the numbers of tasks of a Kafka Streams client.
 type StreamsTasks struct {
-	Active  int `json:"active"`
-	Standby int `json:"standby"` // keep a copy of the state of an active task
-	Warmup  int `json:"warmup"`  // restore state before they become active
+	// Active is the number of tasks that process messages.
+	Active int `json:"active"`
+	// Standby is the number of tasks that keep a copy of an active task's state.
+	Standby int `json:"standby"`
+	// Warmup is the number of tasks that restore state before they become active.
+	Warmup int `json:"warmup"`
 }
 
 // Tasks returns the tasks of all members.
@@ -454,9 +457,10 @@ func IsReading(status GroupStatus) bool {
 
 // GroupVerdict is the status of a group with an explanation.
 type GroupVerdict struct {
+	// Status is a [status], such as `ok` or `stalled`.
 	Status GroupStatus `json:"status"`
-	// Reason explains the status to people. It names the partition that determines the
-	// status, but not the group.
+	// Reason is a human-readable reason for the status. It names the partition that determines the status, but not the
+	// group.
 	Reason string `json:"reason,omitempty"`
 }
 

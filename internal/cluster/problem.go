@@ -113,12 +113,21 @@ func (p Problem) String() string {
 
 // AlertState is an alert that a problem causes.
 type AlertState struct {
-	Name     string    `json:"name"`
-	Subject  string    `json:"subject,omitempty"` // value of the alert's label
-	Severity string    `json:"severity"`
-	Start    time.Time `json:"start"`  // when its condition began
-	Active   bool      `json:"active"` // false while another alert reports the problem
-	// Fires is when the alert fires.
+	// Name is the name of the alert.
+	Name string `json:"name"`
+	// Subject is the subject of the alert, such as a broker ID or group name.
+	//
+	// It is the value of the alert's label.
+	Subject string `json:"subject,omitempty"`
+	// Severity is the severity of the alert.
+	Severity string `json:"severity"`
+	// Start is when the alert condition was first met.
+	Start time.Time `json:"start"`
+	// Active is always true in the API.
+	//
+	// Internally, it is false while another alert reports the problem.
+	Active bool `json:"active"`
+	// Fires is when the alert fired or is due to fire.
 	Fires time.Time `json:"fires"`
 }
 

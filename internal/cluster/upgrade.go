@@ -8,20 +8,23 @@ import (
 // Feature is a feature of a KRaft cluster, such as metadata.version. A cluster uses a new level only
 // after somebody has finalized it.
 type Feature struct {
-	Supported int16 `json:"supported"` // maximum level that the brokers support
-	Finalized int16 `json:"finalized"` // level that the cluster uses; 0 if the feature is off
+	// Supported is the highest level that the brokers support.
+	Supported int16 `json:"supported"`
+	// Finalized is the level in use; 0 if the feature is off.
+	Finalized int16 `json:"finalized"`
 }
 
 // Upgrade contains what a cluster still uses of older releases.
 type Upgrade struct {
-	ZooKeeper bool `json:"zookeeper,omitempty"` // which Kafka 4 does not support
-	// Releases contains the brokers by release. It is nil if all known releases are equal.
+	// ZooKeeper reports whether the cluster uses ZooKeeper, which Kafka 4 does not support.
+	ZooKeeper bool `json:"zookeeper,omitempty"`
+	// Releases holds the broker IDs by Kafka version, if the brokers are running different versions.
 	Releases map[string][]int32 `json:"releases,omitempty"`
-	// Features contains the features that are not finalized at the supported level, by name. It is nil
-	// while brokers run different releases.
+	// Features holds the features whose finalized level is below the supported level, by name; omitted while the
+	// brokers are running different versions.
 	Features map[string]Feature `json:"features,omitempty"`
-	// ClassicGroups contains the groups that use the classic protocol, although the cluster supports the
-	// new one (KIP-848).
+	// ClassicGroups holds the groups that use the classic protocol, although the cluster supports the new one
+	// (KIP-848).
 	ClassicGroups []string `json:"classic_groups,omitempty"`
 }
 

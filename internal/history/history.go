@@ -41,9 +41,12 @@ func New() *History {
 
 // Event is a change in a cluster.
 type Event struct {
-	At   time.Time `json:"at"`
-	Text string    `json:"text"`
-	Bad  bool      `json:"problem,omitempty"` // a problem started
+	// At is the time of the election or command, or of the poll that detected the change.
+	At time.Time `json:"at"`
+	// Text is what happened.
+	Text string `json:"text"`
+	// Bad is true if a problem started.
+	Bad bool `json:"problem,omitempty"`
 }
 
 // FailedPoll is a poll that could not read everything.

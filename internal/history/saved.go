@@ -7,8 +7,10 @@ import (
 
 // Downtime is a period in which evenkeel was not running: from the last saved poll to the next start.
 type Downtime struct {
+	// From is the time of the last poll that was saved in the state file.
 	From time.Time `json:"from"`
-	To   time.Time `json:"to"`
+	// To is when evenkeel started again.
+	To time.Time `json:"to"`
 }
 
 // Saved is the part of a history that the state file contains. Its lists are sorted oldest first.

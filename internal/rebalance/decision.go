@@ -10,8 +10,10 @@ import (
 
 // Partition identifies a partition.
 type Partition struct {
+	// Topic is the name of the topic.
 	Topic string `json:"topic"`
-	ID    int32  `json:"partition"`
+	// ID is the partition ID.
+	ID int32 `json:"partition"`
 }
 
 // Candidate is a partition that is not led by its preferred leader.
@@ -23,10 +25,14 @@ type Candidate struct {
 
 // Block is what blocks the elections of some partitions, or of all.
 type Block struct {
-	Reason     Reason    `json:"reason"`
-	Partitions int       `json:"partitions"`
-	Message    string    `json:"message"`
-	Until      time.Time `json:"until,omitzero"` // zero if it does not end by itself
+	// Reason is one of the reasons in [rebalancing], such as `settling`.
+	Reason Reason `json:"reason"`
+	// Partitions is the number of blocked partitions.
+	Partitions int `json:"partitions"`
+	// Message is a human-readable explanation.
+	Message string `json:"message"`
+	// Until is when the block expires; omitted if it does not end by itself.
+	Until time.Time `json:"until,omitzero"`
 }
 
 // MarshalJSON adds the deprecated fields guard and why.

@@ -49,42 +49,64 @@ const ModeManual = "elect"
 
 // Run is a run in the journal. It is immutable.
 type Run struct {
-	Cluster    string                  `json:"cluster"`
-	Mode       string                  `json:"mode"` // auto, dry_run, or elect
-	Started    time.Time               `json:"started"`
-	Ended      time.Time               `json:"ended"`
-	Seconds    float64                 `json:"duration_seconds"`
-	Result     Result                  `json:"result"`
-	Reason     string                  `json:"reason,omitempty"` // why it ended early
-	Forced     bool                    `json:"forced,omitempty"`
-	Batches    int                     `json:"batches"`
-	Counts     map[PartitionResult]int `json:"counts"`
-	Partitions []Outcome               `json:"partitions,omitempty"` // in the order of the batches
-	// Reordered is the number of partitions that got another preferred leader.
+	// Cluster is the name of the cluster.
+	Cluster string `json:"cluster"`
+	// Mode is `auto`, `dry_run`, or `elect` for a manual run.
+	Mode string `json:"mode"`
+	// Started is the start of the run.
+	Started time.Time `json:"started"`
+	// Ended is the end of the run.
+	Ended time.Time `json:"ended"`
+	// Seconds is the duration of the run.
+	Seconds float64 `json:"duration_seconds"`
+	// Result is the [result of the run].
+	Result Result `json:"result"`
+	// Reason is why the run ended early.
+	Reason string `json:"reason,omitempty"`
+	// Forced reports whether the run was started with `--force`.
+	Forced bool `json:"forced,omitempty"`
+	// Batches is the number of batches.
+	Batches int `json:"batches"`
+	// Counts holds the partition counts by result.
+	Counts map[PartitionResult]int `json:"counts"`
+	// Partitions holds the per-partition results, in batch order.
+	Partitions []Outcome `json:"partitions,omitempty"`
+	// Reordered is the number of partitions whose replicas [`--reorder`] has put in another order.
 	Reordered int `json:"reordered,omitempty"`
-	// LeftOut is the number of partitions that were removed to save space.
+	// LeftOut is the number of partitions omitted from `partitions` to save space.
 	LeftOut int `json:"partitions_left_out,omitempty"`
-	// Repaired is when all partitions of a run that failed had their preferred leaders, whoever elected them.
+	// Repaired is when the preferred leaders were restored after a failed run, whoever elected them; only set if they
+	// were restored within an hour.
 	Repaired time.Time `json:"repaired,omitzero"`
 }
 
 // Outcome is the result of one partition in a run.
 type Outcome struct {
 	Partition
-	Before *int32          `json:"before"` // leader; nil if there was none
-	After  *int32          `json:"after"`  // leader; nil if there is none or it is unknown
+	// Before is the leader before the election; null if there was none.
+	Before *int32 `json:"before"`
+	// After is the leader after the election; null if there is none or it is unknown.
+	After *int32 `json:"after"`
+	// Result is the [result for the partition].
 	Result PartitionResult `json:"result"`
-	Error  string          `json:"error,omitempty"`
+	// Error is why the election failed for this partition.
+	Error string `json:"error,omitempty"`
 }
 
 // Note is a decision that differs from the previous one.
 type Note struct {
-	Cluster    string         `json:"cluster"`
-	At         time.Time      `json:"at"`
-	Candidates int            `json:"candidates"`
-	Plan       int            `json:"plan"` // partitions that can be elected now
-	Blocked    []Block        `json:"blocked,omitempty"`
-	Skipped    map[Reason]int `json:"skipped,omitempty"` // deprecated, also in Blocked
+	// Cluster is the name of the cluster.
+	Cluster string `json:"cluster"`
+	// At is the time of the decision.
+	At time.Time `json:"at"`
+	// Candidates is the number of partitions not led by their preferred replica.
+	Candidates int `json:"candidates"`
+	// Plan is the number of candidates that were eligible for election.
+	Plan int `json:"plan"`
+	// Blocked reports what blocked the other candidates.
+	Blocked []Block `json:"blocked,omitempty"`
+	// Skipped is deprecated: use `blocked`.
+	Skipped map[Reason]int `json:"skipped,omitempty"`
 }
 
 // Limits of the journal.

@@ -44,11 +44,16 @@ type State struct {
 
 // Order is what somebody has ordered: a pause, or the exclusion of a broker.
 type Order struct {
-	Since  time.Time `json:"since,omitzero"` // zero if unknown
-	Until  time.Time `json:"until,omitzero"` // zero: until it is revoked
-	By     string    `json:"by,omitempty"`
-	Reason string    `json:"reason,omitempty"`
-	// StateLost is true for the pause that evenkeel orders itself if it cannot know whether somebody else had.
+	// Since is when the pause or exclusion was requested.
+	Since time.Time `json:"since,omitzero"`
+	// Until is when it expires; omitted if it lasts until it is lifted manually.
+	Until time.Time `json:"until,omitzero"`
+	// By is who requested it.
+	By string `json:"by,omitempty"`
+	// Reason is the reason given in the request.
+	Reason string `json:"reason,omitempty"`
+	// StateLost is true if evenkeel paused elections automatically because it [lost its state file], which may have
+	// recorded a pause.
 	StateLost bool `json:"state_lost,omitempty"`
 }
 

@@ -13,25 +13,30 @@ import (
 // Survival says whether all topics would stay usable after a loss. Unlike risks, it starts from the current ISRs. An
 // answer is nil if the cluster has fewer than two brokers or racks.
 type Survival struct {
+	// Broker reports whether the cluster would survive losing any one broker; omitted for single-broker clusters.
 	Broker *Answer `json:"broker,omitempty"`
-	Rack   *Answer `json:"rack,omitempty"`
+	// Rack reports whether the cluster would survive losing any one rack; omitted if there are fewer than two racks.
+	Rack *Answer `json:"rack,omitempty"`
 
 	isBrokerDown bool
 }
 
 // Answer is the answer for one kind of loss.
 type Answer struct {
-	// Verdict is yes, no or unknown.
+	// Verdict is `yes`, `no` or `unknown`.
 	Verdict string `json:"verdict"`
-	// Topics counts the topics that would not be usable, apart from the Accepted ones.
-	Topics      int  `json:"topics"`
-	Accepted    int  `json:"accepted,omitempty"`
+	// Topics is the number of topics that would become unusable in at least one of these failure scenarios, excluding
+	// accepted risks.
+	Topics int `json:"topics"`
+	// Accepted is the number of topics for which the risk is accepted in the configuration.
+	Accepted int `json:"accepted,omitempty"`
+	// LosesQuorum reports whether the KRaft controllers would lose their quorum.
 	LosesQuorum bool `json:"loses_quorum,omitempty"`
-	// WorstCase is how many of the Topics a single loss can affect.
+	// WorstCase is the number of `topics` that the worst single failure would affect.
 	WorstCase int `json:"worst_case,omitempty"`
-	// IsTemporary is true if the verdict is no only until all replicas and controllers are in sync.
+	// IsTemporary is true if the answer is `no` only because some replicas or controllers are currently out of sync.
 	IsTemporary bool `json:"temporary,omitempty"`
-	// Reason is why the verdict is unknown.
+	// Reason is why the answer is `unknown`.
 	Reason string `json:"reason,omitempty"`
 
 	// offline counts the Topics that would have a partition without a leader.
