@@ -98,7 +98,34 @@ func (w Window) Schedule() (schedule cron.Schedule, err error) {
 	if err != nil || schedule.Next(time.Now()).IsZero() { // never, such as on February 30
 		return nil, errSchedule
 	}
-	return schedule, nil
+	return wallClockSchedule{schedule.(*cron.SpecSchedule)}, nil
+}
+
+// wallClockSchedule moves a start that the clocks skip to the moment when they jump. The library would leave it out.
+type wallClockSchedule struct{ spec *cron.SpecSchedule }
+
+// Next searches the periods between clock changes one by one, each with its fixed offset.
+func (s wallClockSchedule) Next(after time.Time) time.Time {
+	fixed := *s.spec
+	for at := after.In(s.spec.Location); ; {
+		_, offset := at.Zone()
+		fixed.Location = time.FixedZone("", offset)
+		next := fixed.Next(after)
+		_, end := at.ZoneBounds()
+		// On the last day of a leap year, ZoneBounds can return an end that has passed.
+		if !end.IsZero() && !end.After(at) {
+			end = at.Add(time.Hour)
+		}
+		if end.IsZero() || next.Before(end) {
+			return next
+		}
+		_, newOffset := end.Zone()
+		if next.Sub(end) < time.Duration(newOffset-offset)*time.Second {
+			return end
+		}
+		at = end
+		after = end.Add(-time.Second)
+	}
 }
 
 // sundayAsZero replaces Sunday as 7, which a crontab allows and the parser does not.

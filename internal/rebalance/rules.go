@@ -286,8 +286,7 @@ func (e *evaluation) isDownForADay(broker int32) bool {
 	return b != nil && !b.DownSince.IsZero() && e.s.Finished.Sub(b.DownSince) >= 24*time.Hour
 }
 
-// outsideWindow returns when the next maintenance window opens, unless one is open now. When the
-// clock is set forward over the start of a window, it does not open that day.
+// outsideWindow returns when the next maintenance window opens, unless one is open now.
 func (e *evaluation) outsideWindow(*Candidate) (message string, opens time.Time) {
 	for _, w := range e.p.Windows {
 		schedule, err := w.Schedule()

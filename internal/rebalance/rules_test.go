@@ -359,7 +359,15 @@ func TestWindows(t *testing.T) {
 		{"summer", night, "2026-06-10T23:00:00Z", ""},
 		// On 2026-03-29 the clock goes from 02:00 to 03:00 at 01:00 UTC.
 		{"the night before has one hour less on the wall", night, "2026-03-29T03:59:59Z", ""},
-		{"a time that does not exist does not come", odd, "2026-03-29T01:30:00Z", "2026-03-30T00:30:00Z"},
+		{"a skipped start is announced", odd, "2026-03-28T12:00:00Z", "2026-03-29T01:00:00Z"},
+		{"a skipped start opens with the jump", odd, "2026-03-29T01:00:00Z", ""},
+		{"a skipped start keeps its duration", odd, "2026-03-29T01:59:59Z", ""},
+		{"a skipped start opens once", odd, "2026-03-29T02:00:00Z", "2026-03-30T00:30:00Z"},
+		{"a skipped start months ahead", []config.Window{berlin("0 2 29 3 *", time.Hour)}, "2025-06-01T00:00:00Z", "2026-03-29T01:00:00Z"},
+		{"the jump opens no other day's window", []config.Window{berlin("30 2 * * MON", time.Hour)}, "2026-03-29T01:00:00Z", "2026-03-30T00:30:00Z"},
+		{"the jump opens no later window", []config.Window{berlin("30 3 * * *", time.Hour)}, "2026-03-29T01:00:00Z", "2026-03-29T01:30:00Z"},
+		{"midnight is skipped", []config.Window{{Cron: "0 0 * * SUN", Duration: time.Hour, TimeZone: "America/Santiago"}}, "2026-09-05T12:00:00Z", "2026-09-06T04:00:00Z"},
+		{"the last day of a leap year", night, "2040-12-31T12:00:00Z", "2041-01-01T00:00:00Z"},
 		{"every hour, and none is left out", hourly, "2026-03-29T01:00:00Z", ""},
 		// On 2026-10-25 the clock goes from 03:00 back to 02:00 at 01:00 UTC.
 		{"a time that comes twice opens twice", odd, "2026-10-25T00:30:00Z", ""},
