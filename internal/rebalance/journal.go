@@ -240,6 +240,10 @@ func (r *Run) hasItsLeaders(s *cluster.Snapshot) bool {
 	if r.LeftOut > 0 {
 		return s.Summary.MaxImbalance() == 0
 	}
+	// A reordering that failed before its first election lists no partitions, so nothing can show a repair.
+	if len(r.Partitions) == 0 {
+		return false
+	}
 	metadata, _ := s.Metadata.Get()
 	return !slices.ContainsFunc(r.Partitions, func(o Outcome) bool {
 		p := metadata.Topic(o.Topic).Partition(o.ID)

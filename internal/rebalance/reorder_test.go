@@ -276,6 +276,10 @@ func TestReorderRequestFails(t *testing.T) {
 		if failure := s.journal.LastFailure(time.Now()); failure != nil {
 			t.Errorf("%+v", failure)
 		}
+		s.journal.markRepaired(s.stage.snapshot())
+		if repaired := s.journal.Runs()[0].Repaired; !repaired.IsZero() {
+			t.Errorf("repaired at %s, although the leaders are still uneven", repaired)
+		}
 	})
 }
 
