@@ -62,9 +62,9 @@ func outlook(s *cluster.Snapshot, p Policy, m Memory) cluster.ElectionOutlook {
 	o := cluster.ElectionOutlook{IsBlocked: len(blocks) > 0}
 	switch {
 	case len(d.Plan()) == 0 && o.IsBlocked:
-		o.Reason = "elections are blocked: " + describeBlocks(blocks, d.Blocked)
+		o.Reason = "elections are blocked: " + describeBlocks(s, blocks, d.Blocked)
 	case o.IsBlocked:
-		o.Reason = "some elections are blocked: " + describeBlocks(blocks, nil)
+		o.Reason = "some elections are blocked: " + describeBlocks(s, blocks, nil)
 	case isAutomatic:
 		o.Reason = "nothing is blocking the next election"
 		if d.Trials != nil {
@@ -103,7 +103,12 @@ func relevantBlocks(d *Decision) []Block {
 }
 
 // describeBlocks lists the first messages. Only a block of all elections, which comes first, has a fixed end.
-func describeBlocks(blocks []Block, ofAll *Block) string {
+func describeBlocks(s *cluster.Snapshot, blocks []Block, ofAll *Block) string {
+	// The message for an unstable cluster already names a failed trial as the cause.
+	if ofAll != nil && ofAll.Reason == ClusterUnstable {
+		cause := firstFailedTrial(s)
+		blocks = slices.DeleteFunc(slices.Clone(blocks), func(b Block) bool { return b.Message == cause })
+	}
 	var messages []string
 	for _, b := range blocks[:min(len(blocks), cluster.MaxNames)] {
 		messages = append(messages, b.Message)

@@ -273,10 +273,8 @@ func (e *evaluation) unstable(*Candidate) (message string, until time.Time) {
 	}
 	slices.Sort(unhealthy)
 	message = "several brokers are down or have lagging replicas: " + formatIDs(unhealthy)
-	for i := range e.s.Brokers {
-		if cause := failedTrial(e.s, e.s.Brokers[i].ID); cause != "" {
-			return cause + "; " + message, until
-		}
+	if cause := firstFailedTrial(e.s); cause != "" {
+		return cause + "; " + message, until
 	}
 	return message, until
 }

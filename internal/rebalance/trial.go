@@ -60,6 +60,16 @@ func failedTrial(s *cluster.Snapshot, broker int32) string {
 	return fmt.Sprintf("broker %d has lost the followers of %s, which may be unable to reach it", broker, l.Partition)
 }
 
+// firstFailedTrial returns why the first such broker has failed its trial, or "".
+func firstFailedTrial(s *cluster.Snapshot) string {
+	for i := range s.Brokers {
+		if cause := failedTrial(s, s.Brokers[i].ID); cause != "" {
+			return cause
+		}
+	}
+	return ""
+}
+
 // awaitProof blocks a plan with nothing to elect while its broker is on trial, or has failed. Kafka's own balancer may
 // have handed the leadership back, and a rolling restart must not go on before the result is known.
 func (e *evaluation) awaitProof(d *Decision) {

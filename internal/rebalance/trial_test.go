@@ -141,6 +141,10 @@ func TestFailedTrialIsNamedWhenUnstable(t *testing.T) {
 		if d.Blocked == nil || d.Blocked.Reason != ClusterUnstable || !strings.Contains(d.Blocked.Message, "t00-17") {
 			t.Errorf("%+v", d.Blocked)
 		}
+		o := OutlookOf(r.Runner, g.snapshot())
+		if strings.Count(o.Reason, "t00-17") != 1 || !o.Advice.Has(repairLeader.Steps[0].ID) {
+			t.Errorf("want the partition once, and the advice for its leader: %+v", o)
+		}
 	})
 }
 
