@@ -109,7 +109,7 @@ func (a *Analysis) Update(r Reading) Result {
 	a.counters.Excluded = a.excluded(r.HasExcluded)
 	changes := tracking.Compare(a.previous, s)
 	s.History = a.counters.Observe(s, changes)
-	s.History.StuckSince = tracking.StuckFollowers(a.previous, s)
+	s.History.StuckSince, s.History.StuckChecksums = tracking.StuckFollowers(a.previous, s)
 	s.History.WorkingLinks = tracking.WorkingLinks(a.previous, s)
 	s.RestartPolicy = cluster.RestartPolicy{Settle: a.cfg.Rebalance.Settle, Risks: a.cfg.Risks}
 	a.lag.Observe(s, r.TimestampOffsets)
@@ -232,6 +232,7 @@ func (a *Analysis) Restore(saved Saved, now time.Time) {
 	// So a command knows at once what a running instance has taken minutes to find out.
 	if now.Sub(saved.History.At).Abs() < maxStuckAge {
 		a.previous.History.StuckSince = saved.History.StuckSince
+		a.previous.History.StuckChecksums = saved.History.StuckChecksums
 	}
 	a.lastWithMetadata = &cluster.Snapshot{}
 	a.counters.Restore(saved.History, now)

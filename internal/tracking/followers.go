@@ -2,6 +2,7 @@ package tracking
 
 import (
 	"cmp"
+	"hash/crc32"
 	"slices"
 	"time"
 
@@ -9,12 +10,14 @@ import (
 )
 
 // StuckFollowers returns since when each broker has copied nothing that its out-of-sync replicas lack. A replica that is
-// exactly as large as its leader lacks nothing. Brokers with a replica of unknown or outdated size start over.
-func StuckFollowers(previous, next *cluster.Snapshot) map[int32]time.Time {
+// exactly as large as its leader lacks nothing. Brokers with a replica of unknown or outdated size start over, and so
+// do those whose set of out-of-sync replicas has changed. It also returns the checksums of these sets.
+func StuckFollowers(previous, next *cluster.Snapshot) (since map[int32]time.Time, checksums map[int32]uint32) {
 	if next.Summary == nil || len(next.Summary.LaggingLinks) == 0 {
-		return nil
+		return nil, nil
 	}
-	since := map[int32]time.Time{}
+	since = map[int32]time.Time{}
+	checksums = map[int32]uint32{}
 	metadata, _ := next.Metadata.Get()
 	for t, p := range metadata.Partitions() {
 		// Without a leader, there is nothing to copy.
@@ -23,6 +26,7 @@ func StuckFollowers(previous, next *cluster.Snapshot) map[int32]time.Time {
 		}
 		for _, id := range p.MissingReplicas() {
 			name := cluster.NameOf(t, p)
+			checksums[id] = crc32.Update(checksums[id], crc32.IEEETable, []byte(name.String()+" "))
 			size, isKnown := next.Broker(id).ReplicaSize(name)
 			before, wasKnown := previous.Broker(id).ReplicaSize(name)
 			complete, _ := next.Broker(p.Leader).ReplicaSize(name)
@@ -35,14 +39,17 @@ func StuckFollowers(previous, next *cluster.Snapshot) map[int32]time.Time {
 			}
 		}
 	}
-	// A broker keeps its last sizes for some minutes while its log directories cannot be read.
 	for id := range since {
+		if checksums[id] != previous.History.StuckChecksums[id] {
+			since[id] = next.Finished
+		}
+		// A broker keeps its last sizes for some minutes while its log directories cannot be read.
 		isAtBroker := func(f cluster.Fault) bool { return f.Target == cluster.BrokerTarget(id) }
 		if slices.ContainsFunc(next.Outcomes[cluster.SourceLogDirs].Faults, isAtBroker) {
 			since[id] = next.Finished
 		}
 	}
-	return since
+	return since, checksums
 }
 
 // WorkingLinks returns the lagging links that have recently replicated at least as many partitions as are lagging, and

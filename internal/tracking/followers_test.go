@@ -36,15 +36,16 @@ func TestStuckFollowers(t *testing.T) {
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			previous := snapshot(0, test.leader)
-			previous.History.StuckSince = map[int32]time.Time{2: previous.Finished, 3: previous.Finished}
+			previous.History.StuckSince, previous.History.StuckChecksums = StuckFollowers(&cluster.Snapshot{}, previous)
 			next := snapshot(time.Minute, test.leader)
 			next.Outcomes = map[cluster.Source]cluster.Outcome{cluster.SourceLogDirs: {Faults: test.faults}}
-			check := func(when string, since map[int32]time.Time) {
+			check := func(when string, previousPoll *cluster.Snapshot) {
+				since, _ := StuckFollowers(previousPoll, next)
 				clustertest.Equal(t, "broker 2 is stuck "+when, since[2].Equal(previous.Finished), true)
 				clustertest.Equal(t, "broker 3 is stuck "+when, since[3].Equal(previous.Finished), test.isStuck)
 			}
-			check("in the next poll", StuckFollowers(previous, next))
-			check("after a restart", StuckFollowers(&cluster.Snapshot{History: previous.History}, next))
+			check("in the next poll", previous)
+			check("after a restart", &cluster.Snapshot{History: previous.History})
 		})
 	}
 }
