@@ -65,11 +65,11 @@ type Watcher struct {
 	failures   atomic.Pointer[Failures]
 	reached    atomic.Bool // a broker has responded since the start
 
-	warnedOfMemory atomic.Bool
-	isReplaced     atomic.Bool
-	stopElections  func()
-	cancel         context.CancelFunc
-	done           chan struct{}
+	lastShortage  atomic.Pointer[memoryShortage]
+	isReplaced    atomic.Bool
+	stopElections func()
+	cancel        context.CancelFunc
+	done          chan struct{}
 }
 
 // New returns the watcher of a cluster. It does nothing until Start.
@@ -187,11 +187,24 @@ func (w *Watcher) run(ctx context.Context) {
 	}
 }
 
-// freeMemory frees what the poll has left behind. It logs once if a poll may need more memory than there is, since
+// memoryShortage records that more than half of the memory limit was in use after a poll.
+type memoryShortage struct {
+	at  time.Time
+	err error
+}
+
+// shortagePeriod is how long a memory shortage is reported. The usage varies from poll to poll.
+const shortagePeriod = time.Hour
+
+// freeMemory frees what the poll has left behind. It records if a poll may need more memory than there is, since
 // it needs as much again as the live heap.
 func (w *Watcher) freeMemory() {
 	live, limit := memory.CollectGarbage()
-	if live > limit/2 && !w.warnedOfMemory.Swap(true) {
+	if live <= limit/2 {
+		return
+	}
+	err := fmt.Errorf("%s of %s were in use after a poll in the last hour", cluster.Size(int64(live)), cluster.Size(int64(limit)))
+	if previous := w.lastShortage.Swap(&memoryShortage{at: time.Now(), err: err}); previous == nil {
 		w.log.Warn("Memory may not suffice for this cluster", "used_bytes", live, "limit_bytes", limit,
 			"action", "raise the memory limit, or split the cluster across instances with --shard")
 	}

@@ -103,6 +103,42 @@ func TestMemoryWarning(t *testing.T) {
 	}
 }
 
+func TestMemoryNote(t *testing.T) {
+	defer debug.SetMemoryLimit(debug.SetMemoryLimit(-1))
+	synctest.Test(t, func(t *testing.T) {
+		w := newTestWatcher(t, unreachable, everyMinute, slog.New(slog.DiscardHandler))
+		defer w.reader.Close()
+		w.startAnalysis()
+		for i, step := range []struct {
+			after   time.Duration
+			limit   int64
+			hasNote bool
+		}{
+			{0, 1 << 40, false},
+			{time.Minute, 1, true},
+			{time.Minute, 1 << 40, true},
+			{50 * time.Minute, 1, true},
+			{50 * time.Minute, 1 << 40, true},
+			{10 * time.Minute, 1 << 40, false},
+		} {
+			time.Sleep(step.after)
+			debug.SetMemoryLimit(step.limit)
+			w.freeMemory()
+			debug.SetMemoryLimit(1 << 40)
+			s := clustertest.NewSnapshot(0, clustertest.Metadata(), clustertest.Alive(1))
+			s.Started = time.Now()
+			s.Finished = s.Started
+			w.analyze(analysis.Reading{Snapshot: s})
+			isNote := func(p cluster.Problem) bool {
+				return p.Key.Subject == string(cluster.ComponentMemory) && p.Severity == cluster.SeverityInfo && len(p.Alerts) == 0
+			}
+			if slices.ContainsFunc(s.Problems, isNote) != step.hasNote {
+				t.Errorf("poll %d: want the note: %t, got %+v", i, step.hasNote, s.Problems)
+			}
+		}
+	})
+}
+
 func TestLossesAreLogged(t *testing.T) {
 	var log strings.Builder
 	w := newTestWatcher(t, unreachable, everyMinute, slog.New(slog.NewTextHandler(&log, nil)))

@@ -27,6 +27,8 @@ const (
 	ComponentPauses Component = "pauses"
 	// ComponentSeries fails if a scrape is very large, and the cluster has per-partition series.
 	ComponentSeries Component = "series"
+	// ComponentMemory fails if a poll may need more memory than the limit allows.
+	ComponentMemory Component = "memory"
 )
 
 // ComponentErrors contains why components do not work. The error of one that works is nil.
