@@ -79,15 +79,15 @@ func (o operations) err() error {
 	return nil
 }
 
-// lacksDescribeConfigs reports whether a broker says that it would deny a request for its configs. Brokers do not
-// log the operations that they check for this answer. They give it in Kafka 2.3 and later.
+// lacksDescribeConfigs reports whether a broker says that it would deny a request for its configs. It asks Kafka 2.4
+// and later, which do not log the operations that they check for this answer. Kafka 2.3 would log each denied one.
 func (c *Client) lacksDescribeConfigs(ctx context.Context, n Node) bool {
 	request := kmsg.NewPtrMetadataRequest()
 	request.Topics = []kmsg.MetadataRequestTopic{}
 	request.AllowAutoTopicCreation = false
 	request.IncludeClusterAuthorizedOperations = true
 	allowed, _ := unlessDenied(c, &c.operationsDenial, func() (operations, error) {
-		response, err := request.RequestWith(ctx, c.to(n, versionRange{oldest: 8, newest: 10}))
+		response, err := request.RequestWith(ctx, c.to(n, versionRange{oldest: 9, newest: 10}))
 		if err != nil {
 			return unknownOperations, err
 		}

@@ -94,6 +94,40 @@ func TestDeniedRequests(t *testing.T) {
 	})
 }
 
+// Kafka 2.3 logs six denials when it is asked for the operations that the documented ACLs allow.
+func TestOperationsAreAskedSinceKafka24(t *testing.T) {
+	for release, c := range map[string]struct {
+		newestMetadata int16
+		denials        int32
+	}{"2.3": {8, 1}, "2.4": {9, 0}} {
+		fakenet.Test(t, func(t *testing.T) {
+			var a authorizer
+			a.allowed.Store(1 << opDescribe)
+			f := newFakeBrokerOn(t, listenInMemory(t), func(r fakeRequest) fakeResponse {
+				if r.key == keyAPIVersions {
+					return r.answer(&kmsg.ApiVersionsResponse{ApiKeys: []kmsg.ApiVersionsResponseApiKey{
+						{ApiKey: kmsg.Metadata.Int16(), MaxVersion: c.newestMetadata},
+						{ApiKey: kmsg.DescribeConfigs.Int16(), MaxVersion: 2},
+					}})
+				}
+				if r.key == keyMetadata && release == "2.3" {
+					a.denials.Add(6)
+				}
+				return a.handle(r)
+			})
+			f.detectResponse = metadataV1Response
+			n := f.node(0)
+			n.ID = 1
+			if _, err := newClientInMemory(t, nil).BrokerConfigs(t.Context(), n); !IsUnauthorized(err) {
+				t.Errorf("Kafka %s: BrokerConfigs: %v", release, err)
+			}
+			if got := a.denials.Load(); got != c.denials {
+				t.Errorf("Kafka %s: got %d denials, want %d", release, got, c.denials)
+			}
+		})
+	}
+}
+
 // A missing ALTER permission must not count as a denial of the reassignments.
 func TestMigrationWithoutAlter(t *testing.T) {
 	fakenet.Test(t, func(t *testing.T) {
