@@ -68,7 +68,7 @@ func playPeriods(next func(random *rand.Rand, after time.Duration) (start, lengt
 		for at, length := next(random, 0); at < 90*day; at, length = next(random, at+length) {
 			start := clustertest.T0.Add(at)
 			usual := m.Waits.usual(start)
-			m.Wait = CurrentPeriod{Period: Period{Start: start, Length: length}, Usual: usual}
+			m.Wait = CurrentPeriod{Wait: Period{Start: start, Length: length}, Usual: usual}
 			m.endPeriod()
 			if at < 2*week {
 				continue

@@ -24,9 +24,12 @@ type schedule struct {
 	Hours []int32 `json:"usual,omitempty"`
 }
 
+// Wait gives the period that is embedded in CurrentPeriod the field name that was released.
+type Wait = Period
+
 // CurrentPeriod is the period of a group that is behind.
 type CurrentPeriod struct {
-	Period
+	Wait
 	// Usual is the length that its schedule predicts, or 0 if there is none.
 	Usual time.Duration `json:"usual,omitempty"`
 	// Backlog is the age of the oldest message when the period was noticed. It is far above the objective if the group
@@ -102,7 +105,7 @@ func (s *schedule) updatePeriod(g *group) (isNew bool) {
 		// A vague period is replaced once the age is precise, but a reset or a loss in it still counts.
 		isIrregular := s.Wait.IsIrregular
 		s.endPeriod()
-		s.Wait = CurrentPeriod{Period: Period{Start: s.Oldest}, Usual: s.Waits.usual(s.Oldest), Backlog: g.age.least, IsVague: !g.age.isPrecise()}
+		s.Wait = CurrentPeriod{Wait: Period{Start: s.Oldest}, Usual: s.Waits.usual(s.Oldest), Backlog: g.age.least, IsVague: !g.age.isPrecise()}
 		s.Wait.IsIrregular = isIrregular
 	}
 	if g.age.isPrecise() {
@@ -206,7 +209,7 @@ func (s *schedule) endPeriod() {
 	if p.Length <= longestUsual(p.Usual) {
 		p.Length = min(p.Usual, longestUsual(p.Length))
 	}
-	s.Waits = s.Waits.with(p.Period)
+	s.Waits = s.Waits.with(p.Wait)
 }
 
 // forgetWaiting forgets the messages that waited. The group has not read them, so their period teaches no schedule.
