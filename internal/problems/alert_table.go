@@ -17,7 +17,7 @@ func declare(a Alert) *Alert {
 var (
 	alertMetadataLost = declare(Alert{
 		Name: "KafkaMetadataLost", Severity: "critical", After: time.Minute, Component: "kafka",
-		NeverRecurs: true,
+		neverRecurs: true,
 		Summary:     "Cluster CLUSTER has lost its metadata",
 		Description: "Cluster CLUSTER has a new cluster ID, or has lost all of its topics at once. Restore the metadata. " +
 			"Do not delete meta.properties or format any disk.",
@@ -197,13 +197,13 @@ var (
 	})
 	alertWillLoseMessages = declare(Alert{
 		Name: "KafkaConsumerGroupWillLoseMessages", Severity: "warning", After: 2 * time.Minute, Component: "consumers", Label: "consumergroup",
-		NeverRecurs: true,
+		neverRecurs: true,
 		Summary:     "Consumer group SUBJECT in cluster CLUSTER will lose messages",
 		Description: "The retention policy will soon delete messages that group SUBJECT in cluster CLUSTER has not yet consumed.",
 	})
 	alertLagging = declare(Alert{
 		Name: "KafkaConsumerGroupLagging", After: 5 * time.Minute, Component: "consumers", Label: "consumergroup",
-		NeverRecurs: true,
+		neverRecurs: true,
 		Summary:     "Consumer group SUBJECT in cluster CLUSTER is lagging",
 		Description: "Group SUBJECT in cluster CLUSTER has unread messages that have been waiting longer than its lag objective allows. " +
 			"The lag does not match any recurring pattern that evenkeel has learned for the group.",

@@ -34,8 +34,8 @@ type Alert struct {
 	Summary     string
 	Description string
 
-	// NeverRecurs exempts the alert from the rule for recurring problems.
-	NeverRecurs bool
+	// neverRecurs exempts the alert from the rule for recurring problems.
+	neverRecurs bool
 
 	Disabled bool
 }
@@ -68,7 +68,7 @@ func (alerts Alerts) exceeds(alert *Alert, value float64) bool {
 // mayRecur reports whether the rule for recurring problems applies to an alert.
 func (alerts Alerts) mayRecur(name string) bool {
 	a := alerts[name]
-	return a.After > 0 && !a.Disabled && !a.NeverRecurs
+	return a.After > 0 && !a.Disabled && !a.neverRecurs
 }
 
 // AlertNames returns the names of all alerts, the most important first.
