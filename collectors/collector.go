@@ -5,6 +5,8 @@
 //
 // To add a collector, create a file collector_NAME.go, add the collector to [All], and run the
 // tests with -update to write its golden file.
+//
+// This package is not meant for reuse by other modules.
 package collectors
 
 import (

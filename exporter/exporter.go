@@ -1,6 +1,8 @@
 // Package exporter runs evenkeel as a server: it polls the configured clusters and serves
 // metrics, status page and API from the published snapshots. HTTP requests never reach
 // Kafka or ZooKeeper.
+//
+// This package is not meant for reuse by other modules.
 package exporter
 
 import (

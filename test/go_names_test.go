@@ -33,7 +33,7 @@ import (
 )
 
 // Each test in this file is a program that another module could have written against a release. So the file must not
-// import an internal package.
+// import an internal package. For releases after 0.4.0, TestExportedNames checks the names.
 
 func TestProgramFor486c67c(t *testing.T) {
 	joined, err := alerts.Joined()

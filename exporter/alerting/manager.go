@@ -1,5 +1,7 @@
 // Package alerting evaluates alerting rules on published snapshots and sends the alerts to
 // Alertmanagers.
+//
+// This package is not meant for reuse by other modules.
 package alerting
 
 import (

@@ -1,4 +1,6 @@
 // Package elections names the instances that run elections.
+//
+// This package is not meant for reuse by other modules.
 package elections
 
 import (

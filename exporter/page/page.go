@@ -1,4 +1,6 @@
 // Package page serves the status page.
+//
+// This package is not meant for reuse by other modules.
 package page
 
 import (

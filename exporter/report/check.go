@@ -1,4 +1,6 @@
 // Package report implements the check, lag and elect commands, which poll a cluster and print a report.
+//
+// This package is not meant for reuse by other modules.
 package report
 
 import (

@@ -1,4 +1,6 @@
 // Package snapshottest builds snapshots for tests.
+//
+// This package is not meant for reuse by other modules.
 package snapshottest
 
 import (

@@ -1,4 +1,6 @@
 // Package watch polls a Kafka cluster, publishes the snapshots and runs the elections.
+//
+// This package is not meant for reuse by other modules.
 package watch
 
 import (
