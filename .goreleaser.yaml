@@ -40,6 +40,8 @@ archives:
       - CONTRIBUTING.md
       - SECURITY.md
       - docs/*.md
+      - docs/reference
+      - docs/internals
       - docs/images
       - {src: bin/package/alerts/*.yml, dst: alerts}
       - alerts/runbooks/*.md

@@ -7,7 +7,7 @@ import (
 
 var probeCollector = &Collector{
 	Name: "probe",
-	Help: "Write and read results for each broker. These metrics are exported only if the [probe](probe.md) is enabled.",
+	Help: "Write and read results for each broker. These metrics are exported only if the [probe](../probe.md) is enabled.",
 	applies: func(s *cluster.Snapshot) bool {
 		for i := range s.Brokers {
 			if s.Brokers[i].EndToEnd != nil {

@@ -279,10 +279,10 @@ type metric struct {
 	labels []string
 }
 
-// metrics returns the metrics of docs/metrics.md, which is generated from their declarations.
+// metrics returns the metrics of docs/reference/metrics.md, which is generated from their declarations.
 func metrics(t *testing.T) map[string]metric {
 	t.Helper()
-	page, err := os.ReadFile("../docs/metrics.md")
+	page, err := os.ReadFile("../docs/reference/metrics.md")
 	if err != nil {
 		t.Fatal(err)
 	}

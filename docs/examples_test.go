@@ -32,7 +32,7 @@ func TestYAMLExamples(t *testing.T) {
 	// The shell expands these variables in getting-started.md.
 	shell := strings.NewReplacer("$ZOOKEEPER", "zk1:2181,zk2:2181,zk3:2181", "$PWD", t.TempDir())
 	seen := 0
-	for _, page := range append(pages(t), "../deploy/helm/evenkeel/README.md") {
+	for _, page := range pages(t) {
 		text := read(t, page)
 		examples := findExamples(yamlBlock, text)
 		examples = append(examples, findExamples(yamlHeredoc, shell.Replace(text))...)

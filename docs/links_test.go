@@ -13,7 +13,7 @@ import (
 func pages(t *testing.T) []string {
 	t.Helper()
 	var all []string
-	for _, pattern := range []string{"*.md", "../*.md", "../alerts/runbooks/*.md", "../test/testbed/*.md", "../test/lives/*.md"} {
+	for _, pattern := range []string{"*.md", "*/*.md", "../*.md", "../deploy/helm/*/*.md", "../alerts/runbooks/*.md", "../test/testbed/*.md", "../test/lives/*.md"} {
 		found, err := filepath.Glob(pattern)
 		if err != nil || len(found) == 0 {
 			t.Fatal(pattern, err)
@@ -66,6 +66,45 @@ func TestLinks(t *testing.T) {
 	}
 }
 
+// releasedLinks are in the messages, runbooks, rules and charts of releases, which people keep running for years.
+var releasedLinks = []string{
+	"alerts.md#change-alerts",
+	"alerts.md#clusters-that-are-switched-off",
+	"command-line.md#restart-brokers-one-by-one",
+	"configuration.md#containers",
+	"configuration.md#reload",
+	"configuration.md#state-file",
+	"design.md",
+	"formulas.md#loss-of-messages",
+	"formulas.md#probe",
+	"install.md#add-a-volume-to-a-running-installation",
+	"install.md#state-in-containers",
+	"lag.md#objectives",
+	"lag.md#rhythms",
+	"metrics.md",
+	"probe.md#when-it-does-not-probe",
+	"rebalance.md",
+	"releases.md#migration-to-kraft",
+	"risks.md#accept-a-risk",
+	"scaling.md#split-a-cluster-across-instances",
+	"security.md#privileges",
+	"security.md#threat-model",
+	"traffic.md",
+	"troubleshooting.md#dns",
+	"troubleshooting.md#failed-collectors",
+	"upgrading.md",
+}
+
+func TestReleasedLinks(t *testing.T) {
+	for _, target := range releasedLinks {
+		page, anchor, _ := strings.Cut(target, "#")
+		anchors := headings(read(t, page))
+		if anchor != "" && !anchors[anchor] {
+			t.Errorf("a release links to %s; keep the anchor, and link from there to the new place", target)
+		}
+	}
+}
+
 // headings returns the anchors of a page's headings, as on GitHub.
 func headings(page string) map[string]bool {
 	all := map[string]bool{}
@@ -86,11 +125,11 @@ var foreign = regexp.MustCompile(`^(kafka_(exporter|cluster_partition|partition|
 
 // TestMetricsExist checks that all metrics in the documentation exist.
 func TestMetricsExist(t *testing.T) {
-	known := read(t, "metrics.md")
+	known := read(t, "reference/metrics.md")
 	name := regexp.MustCompile("`((?:kafka|zk|evenkeel)_[a-z0-9_]+[a-z0-9])(_?\\*)?")
 	seen := 0
 	for _, page := range pages(t) {
-		if page == "metrics.md" {
+		if page == "reference/metrics.md" {
 			continue
 		}
 		for _, found := range name.FindAllStringSubmatch(read(t, page), -1) {

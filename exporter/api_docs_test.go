@@ -15,7 +15,7 @@ import (
 )
 
 const (
-	apiPage         = "../docs/api.md"
+	apiPage         = "../docs/reference/api.md"
 	apiPageTemplate = "testdata/api_page.md.tmpl"
 )
 

@@ -19,12 +19,12 @@ import (
 
 var update = flag.Bool("update", false, "update the generated pages")
 
-// metricsPreface is the text before the tables of docs/metrics.md.
+// metricsPreface is the text before the tables of docs/reference/metrics.md.
 //
 //go:embed testdata/metrics_preface.md
 var metricsPreface string
 
-// metricsNotes follow the table of a collector in docs/metrics.md.
+// metricsNotes follow the table of a collector in docs/reference/metrics.md.
 var metricsNotes = map[string]string{
 	"zookeeper": "`zk_server_mode` and `zk_server_status` are always exported for every configured server. " +
 		"`zk_up` is missing only if evenkeel could not query the server.",
@@ -33,7 +33,7 @@ var metricsNotes = map[string]string{
 - After a broker is removed, evenkeel continues to export its ` + "`kafka_broker_status`" + ` for 24 hours.
 - A fenced broker counts as not registered. Its status is ` + "`fenced`" + ` in Kafka 4.0 and later, and ` + "`unregistered`" + ` in earlier versions.
 - In KRaft mode with dedicated controllers, ` + "`kafka_broker_is_controller`" + ` is 0 for every broker.`,
-	"isr": `- Without ZooKeeper, leaders and ISRs are missing [while no controller is active](troubleshooting.md#no-active-controller).
+	"isr": `- Without ZooKeeper, leaders and ISRs are missing [while no controller is active](../troubleshooting.md#no-active-controller).
 - Topics that are being deleted are omitted, except from the topic deletion metrics.
 - Metrics that depend on ` +
 		"`min.insync.replicas`" + ` are missing for any topic where that setting is unknown. In that case, the corresponding cluster totals are also missing.
@@ -42,14 +42,14 @@ var metricsNotes = map[string]string{
 - Kafka 2.3 and earlier do not report which replicas a reassignment is adding. On these versions, a replica counts as new if ` +
 		`evenkeel has never seen it in the partition's replica list or ISR.
 - In Kafka 2.6 and earlier with ZooKeeper, the ISR change counters include replicas that left and rejoined the ISR between two polls.`,
-	"lag": `- See [consumer lag](lag.md) for how lag in seconds and group status are determined.
+	"lag": `- See [consumer lag](../lag.md) for how lag in seconds and group status are determined.
 - A group is not expected to consume if it has no members and is [unused, left behind, used briefly, replaced ` +
-		`or copied](lag.md#groups-that-are-behind-and-do-not-alert).
+		`or copied](../lag.md#groups-that-are-behind-and-do-not-alert).
 - A group may have old offsets for a topic that evenkeel has never seen it consume. If it consumes other topics, these offsets do ` +
 		`not count towards the group's status, maximum lag or lost messages.`,
 }
 
-// TestMetricsPageIsUpToDate compares docs/metrics.md with the declared metrics.
+// TestMetricsPageIsUpToDate compares docs/reference/metrics.md with the declared metrics.
 func TestMetricsPageIsUpToDate(t *testing.T) {
 	var b strings.Builder
 	b.WriteString(metricsPreface)
@@ -64,9 +64,9 @@ func TestMetricsPageIsUpToDate(t *testing.T) {
 	}
 	b.WriteString("## evenkeel\n\nPer-cluster metrics:\n\n")
 	writeTable(&b, collectors.Families()[declared:])
-	b.WriteString("Per-cluster metrics for [automatic leader elections](rebalance.md):\n\n")
+	b.WriteString("Per-cluster metrics for [automatic leader elections](../rebalance.md):\n\n")
 	writeTable(&b, rebalance.Metrics)
-	b.WriteString("Alerting metrics, exported if evenkeel evaluates [alerts](alerts.md) itself:\n\n")
+	b.WriteString("Alerting metrics, exported if evenkeel evaluates [alerts](../alerts.md) itself:\n\n")
 	writeTable(&b, alerting.Metrics)
 	b.WriteString("Metrics for the evenkeel process, in addition to `go_*` and `process_*`:\n\n| name | meaning |\n|---|---|\n")
 	gathered, err := newExporter(t, twoClusters, Options{DroppedLogLines: func() uint64 { return 0 }}).registry.Gather()
@@ -78,7 +78,7 @@ func TestMetricsPageIsUpToDate(t *testing.T) {
 			fmt.Fprintf(&b, "| %s | %s |\n", f.GetName(), f.GetHelp())
 		}
 	}
-	path := filepath.Join("..", "docs", "metrics.md")
+	path := filepath.Join("..", "docs", "reference", "metrics.md")
 	if *update {
 		if err := os.WriteFile(path, []byte(b.String()), 0o644); err != nil {
 			t.Fatal(err)
@@ -89,7 +89,7 @@ func TestMetricsPageIsUpToDate(t *testing.T) {
 		t.Fatal(err)
 	}
 	if diff := cmp.Diff(string(page), b.String()); diff != "" {
-		t.Errorf("docs/metrics.md is out of date (make update; -page +code):\n%s", diff)
+		t.Errorf("docs/reference/metrics.md is out of date (make update; -page +code):\n%s", diff)
 	}
 }
 

@@ -44,7 +44,7 @@ func TestArchive(t *testing.T) {
 	relativeLink := regexp.MustCompile(`\]\(([^)#:\s]+)[)#]`)
 	for page := range files {
 		// The pages for developers link to the source.
-		if !strings.HasSuffix(page, ".md") || page == "CONTRIBUTING.md" || page == "docs/design.md" {
+		if !strings.HasSuffix(page, ".md") || page == "CONTRIBUTING.md" || page == "docs/internals/design.md" {
 			continue
 		}
 		for _, link := range relativeLink.FindAllStringSubmatch(read(t, page), -1) {

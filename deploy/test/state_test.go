@@ -71,7 +71,7 @@ var yamlBlocks = regexp.MustCompile("(?s)```yaml\n(.*?)```")
 // pages returns the files of the manual.
 func pages(t *testing.T) []string {
 	t.Helper()
-	return append(glob(t, root+"/docs/*.md"), root+"/README.md", chartDir+"/README.md")
+	return slices.Concat(glob(t, root+"/docs/*.md"), glob(t, root+"/docs/*/*.md"), []string{root + "/README.md", chartDir + "/README.md"})
 }
 
 // TestDocumentedInstallations checks that the commands in the manual keep the state in a volume, and that

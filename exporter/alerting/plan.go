@@ -193,7 +193,7 @@ func usesClusterMetric(r *evaluate.Rule) (uses bool, err error) {
 		if _, ok := collectorOf(metric); ok {
 			uses = true
 		} else if !isProcessMetric(metric) {
-			return false, fmt.Errorf("alert %s: unknown metric %s; see docs/metrics.md for the metrics of evenkeel", r.Name, metric)
+			return false, fmt.Errorf("alert %s: unknown metric %s; see docs/reference/metrics.md for the metrics of evenkeel", r.Name, metric)
 		}
 	}
 	return uses, nil

@@ -222,14 +222,14 @@ func TestKafkaExporterErrors(t *testing.T) {
 }
 
 func TestKafkaExporterFlagsAreDocumented(t *testing.T) {
-	page, err := os.ReadFile("../../docs/from-kafka-exporter.md")
+	page, err := os.ReadFile("../../docs/reference/from-kafka-exporter.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	app := new(options).newApp()
 	for _, flag := range slices.Concat(app.Model().Flags, app.GetCommand("serve").Model().Flags) {
 		if flag.Help == kafkaExporterHelp && !strings.Contains(string(page), "`--"+flag.Name+"`") {
-			t.Errorf("docs/from-kafka-exporter.md does not mention --%s", flag.Name)
+			t.Errorf("docs/reference/from-kafka-exporter.md does not mention --%s", flag.Name)
 		}
 	}
 }

@@ -88,10 +88,10 @@ var (
 	metricRow  = regexp.MustCompile(`(?m)^\| (\w+) \| (?:(?:gauge|counter) \| ([^|]*) \|)?`)
 )
 
-// documentedMetrics returns the labels of each metric in docs/metrics.md, which is generated from the code. It does
+// documentedMetrics returns the labels of each metric in docs/reference/metrics.md, which is generated from the code. It does
 // not have the labels of evenkeel's own metrics, and few of the zk_* metrics that are passed on from the servers.
 func (r release) documentedMetrics() map[string][]string {
-	page, err := os.ReadFile("../../docs/metrics.md")
+	page, err := os.ReadFile("../../docs/reference/metrics.md")
 	if err != nil {
 		r.Fatal(err)
 	}

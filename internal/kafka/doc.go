@@ -25,7 +25,7 @@
 // [Client.AddPartitions] change its topic, and [Client.Produce] writes to it. Nothing else in the package
 // changes the cluster.
 //
-// Some read requests have side effects and are avoided; see "Doing no harm" in docs/design.md.
+// Some read requests have side effects and are avoided; see "Doing no harm" in docs/internals/design.md.
 //
 // # Release detection
 //

@@ -1,4 +1,4 @@
-source: [evenkeel docs/releases.md]
+source: [evenkeel docs/reference/releases.md]
 about: A service lacks ListGroups, and the configuration wants no groups.
 config: {groups: {exclude: ".*"}}
 brokers: {1: {errors: {ListGroups: 35}}}

@@ -1,4 +1,4 @@
-source: [evenkeel docs/releases.md]
+source: [evenkeel docs/reference/releases.md]
 about: A service lacks ListGroups, and the configuration names the groups.
 config: {groups: {watch: [billing]}}
 brokers: {1: {errors: {ListGroups: 35}}}

@@ -1,4 +1,4 @@
-source: [evenkeel docs/releases.md]
+source: [evenkeel docs/reference/releases.md]
 about: A service lacks ListGroups. The problem names both ways out.
 brokers: {1: {errors: {ListGroups: 35}}}
 topics: {orders: {partitions: [{replicas: [1], end: 100}]}}
