@@ -48,6 +48,7 @@ archives:
       - dashboards/*.json
       - deploy/alertmanager.yml
       - deploy/evenkeel.tmpl
+      - deploy/kube-prometheus-stack.yaml
       - deploy/prometheus.yml
       - deploy/grafana
       - deploy/helm

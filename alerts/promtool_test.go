@@ -6,7 +6,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"testing"
 
@@ -125,32 +124,25 @@ func TestAlertmanagerExamples(t *testing.T) {
 // operatorExample writes the documented configuration for kube-prometheus-stack to a file, and returns its path.
 func operatorExample(t *testing.T) string {
 	t.Helper()
-	page, err := os.ReadFile("../docs/alerts.md")
+	data, err := os.ReadFile("../deploy/kube-prometheus-stack.yaml")
 	if err != nil {
 		t.Fatal(err)
 	}
-	// The values of kube-prometheus-stack have the configuration below alertmanager.config.
-	var operator string
-	for _, block := range regexp.MustCompile("(?s)```yaml\n(.*?)```").FindAllSubmatch(page, -1) {
-		var values struct {
-			Alertmanager struct{ Config yaml.Node }
-		}
-		if err := yaml.Unmarshal(block[1], &values); err != nil {
-			t.Fatal(err)
-		}
-		if values.Alertmanager.Config.Kind == 0 {
-			continue
-		}
-		config, err := yaml.Marshal(&values.Alertmanager.Config)
-		if err != nil {
-			t.Fatal(err)
-		}
-		operator = filepath.Join(t.TempDir(), "alertmanager.yml")
-		if err := os.WriteFile(operator, config, 0o600); err != nil {
-			t.Fatal(err)
-		}
+	var values struct {
+		Alertmanager struct{ Config yaml.Node }
 	}
-	return operator
+	if err := yaml.Unmarshal(data, &values); err != nil {
+		t.Fatal(err)
+	}
+	config, err := yaml.Marshal(&values.Alertmanager.Config)
+	if err != nil {
+		t.Fatal(err)
+	}
+	path := filepath.Join(t.TempDir(), "alertmanager.yml")
+	if err := os.WriteFile(path, config, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return path
 }
 
 // lastLine returns the last line of the output. Warnings come before it.

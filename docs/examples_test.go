@@ -89,9 +89,6 @@ func checkExample(t *testing.T, example string) error {
 		return checkWithTool(t, example, "promtool", "check", "config")
 	case keys["route"] != nil:
 		return checkWithTool(t, example, "amtool", "check-config")
-	case keys["alertmanager"] != nil:
-		// TestAlertmanagerExamples in the alerts package checks these kube-prometheus-stack values.
-		return nil
 	case keys["config"] != nil, keys["persistence"] != nil:
 		return checkChartValues(t, keys)
 	}

@@ -42,7 +42,7 @@ var metricsNotes = map[string]string{
 - Kafka 2.3 and earlier do not report which replicas a reassignment is adding. On these versions, a replica counts as new if ` +
 		`evenkeel has never seen it in the partition's replica list or ISR.
 - In Kafka 2.6 and earlier with ZooKeeper, the ISR change counters include replicas that left and rejoined the ISR between two polls.`,
-	"lag": `- See [consumer lag](../lag.md) for how lag in seconds and group status are determined.
+	"lag": `- See [consumer groups](consumer-groups.md) for how lag in seconds and group status are determined.
 - A group is not expected to consume if it has no members and is [unused, left behind, used briefly, replaced ` +
 		`or copied](../lag.md#groups-that-are-behind-and-do-not-alert).
 - A group may have old offsets for a topic that evenkeel has never seen it consume. If it consumes other topics, these offsets do ` +

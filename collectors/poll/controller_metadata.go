@@ -11,6 +11,14 @@ import (
 	"github.com/evenkeel/evenkeel/internal/kafka"
 )
 
+// Only an active controller can answer ListPartitionReassignments, so that request confirms the metadata. A KRaft
+// controller that has resigned still answers it, and before Kafka 3.7, a leader does not resign when it loses its
+// majority. DescribeQuorum must therefore also show that a majority of the voters are following the leader.
+//
+// Brokers in migration mode do not support DescribeQuorum, so they get an empty, validate-only UpdateFeatures request
+// instead, which needs ALTER on the cluster. If that is denied, the metadata is still used, but evenkeel warns, and
+// neither approves restarts nor runs elections.
+
 // maxMetadataBrokers is the number of brokers to query in turn until a controller confirms the
 // metadata.
 const maxMetadataBrokers = 3

@@ -15,6 +15,11 @@ import (
 
 // A broker can reach the controller and still serve outdated metadata. During a migration to KRaft, all brokers in
 // ZooKeeper mode do so while ZooKeeper is not available.
+//
+// A broker's metadata is ignored if another broker has reported a higher leader epoch. A second broker is asked if the
+// brokers are running in different modes, if one was outdated in the last poll, if a newly chosen broker reports a
+// larger ISR, and in the first poll of a command. Otherwise each poll asks a single broker, so outdated metadata can go
+// unnoticed while that is always the same one.
 
 var errOutdated = errors.New("the brokers that respond serve older metadata than another broker did before; " +
 	"if the cluster was restored from a backup, restart evenkeel")

@@ -44,30 +44,6 @@ type pollState struct {
 	quorumErr error
 }
 
-// stage runs f with a deadline at the given share of the poll timeout.
-func (r *pollState) stage(ctx context.Context, share float64, f func(context.Context)) {
-	ends := r.Started.Add(time.Duration(float64(r.reader.cfg.Poll.Timeout) * share))
-	ctx, cancel := context.WithDeadline(ctx, ends)
-	defer cancel()
-	f(ctx)
-}
-
-// withShare limits a call to one of several equal parts of the stage's remaining time, so that there is time
-// for others.
-func withShare(ctx context.Context, parts int) (context.Context, context.CancelFunc) {
-	deadline, _ := ctx.Deadline()
-	return context.WithTimeout(ctx, time.Until(deadline)/time.Duration(parts))
-}
-
-// leaveTime runs a read that leaves a fifth of the remaining time to later reads. Otherwise a request that hangs in
-// every poll would keep them from ever running.
-func leaveTime(ctx context.Context, read func(context.Context)) {
-	deadline, _ := ctx.Deadline()
-	ctx, cancel := context.WithTimeout(ctx, time.Until(deadline)*4/5)
-	defer cancel()
-	read(ctx)
-}
-
 // source reads a source and records its outcome. A panic only fails this source.
 func (r *pollState) source(source cluster.Source, read func() ([]cluster.Fault, error)) {
 	o := cluster.Outcome{Started: time.Now()}

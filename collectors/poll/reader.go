@@ -267,13 +267,6 @@ func (p *Reader) Close() {
 	p.resolver.Retain(nil)
 }
 
-// Share of the poll timeout by which each stage has to end. Time that a stage does not use is
-// available to the next ones.
-const (
-	stage1Share = 0.5
-	stage2Share = 0.75
-)
-
 // Read reads the state of the cluster, and the offsets that the analysis asks for. It returns by the poll timeout,
 // or shortly after ctx ends, with what was read until then.
 func (p *Reader) Read(ctx context.Context, trigger cluster.Trigger, lookups lag.OffsetLookups) analysis.Reading {

@@ -15,7 +15,7 @@ import (
 var yamlBlocks = regexp.MustCompile("(?s)```yaml\n(.*?)```")
 
 func TestDocumentedLogins(t *testing.T) {
-	data, err := os.ReadFile("../../docs/security.md")
+	data, err := os.ReadFile("../../docs/connecting.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -38,9 +38,9 @@ func TestDocumentedLogins(t *testing.T) {
 	}
 }
 
-// TestDocumentedDefaults checks that the example in docs/configuration.md has every key with its default.
+// TestDocumentedDefaults checks that the example in docs/reference/configuration.md has every key with its default.
 func TestDocumentedDefaults(t *testing.T) {
-	data, err := os.ReadFile("../../docs/configuration.md")
+	data, err := os.ReadFile("../../docs/reference/configuration.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -53,7 +53,7 @@ func TestDocumentedDefaults(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, key := range missingKeys(example.Content[0], reflect.TypeFor[Config](), "") {
-		t.Errorf("docs/configuration.md lacks the key %s", key)
+		t.Errorf("docs/reference/configuration.md lacks the key %s", key)
 	}
 	got := parse(t, string(block[1]))
 	want := parse(t, minimal(""))

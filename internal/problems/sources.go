@@ -189,7 +189,7 @@ func (d *detector) addSourceFailed(source cluster.Source, err error) {
 	if errors.Is(err, cluster.ErrRefused) {
 		p.Severity = cluster.SeverityInfo
 		p.Text = "evenkeel is not authorized to read " + sources[source].name
-		p.Advice = advice.Do("grant", "See docs/security.md for the required permissions.")
+		p.Advice = advice.Do("grant", "See docs/connecting.md for the required permissions.")
 	}
 	d.addFinding(p).setCause("", err)
 }
@@ -254,7 +254,7 @@ func (d *detector) addFaults(source cluster.Source, faults []cluster.Fault) {
 		}
 		switch f.Reason {
 		case cluster.ReasonPermission:
-			p.Advice = advice.Do("grant", "Grant the missing permission (see docs/security.md), or exclude the affected groups or topics in the configuration.")
+			p.Advice = advice.Do("grant", "Grant the missing permission (see docs/connecting.md), or exclude the affected groups or topics in the configuration.")
 		case cluster.ReasonDamaged:
 			p.Text = "Data in ZooKeeper is damaged: " + f.Target
 			p.Reason = "invalid data was written manually or by a tool"

@@ -13,6 +13,10 @@
 // A follower may lag behind the leader. Reads therefore start with a sync, which only a server
 // with a quorum answers. Sessions with read-only servers are refused.
 //
+// The broker list is read both before and after the partitions, and the read is repeated if the two lists differ.
+// /admin/delete_topics is read last. A topic appears there before Kafka starts to delete it, so partly deleted topics
+// can be recognized.
+//
 // The session sets watches. It reads only the partition states that have changed, and reports
 // changes to Changed in [SessionOptions].
 //

@@ -273,7 +273,7 @@ func TestManPage(t *testing.T) {
 		}
 	}
 	var docs string
-	for _, name := range []string{"configuration", "command-line", "rebalance", "alerts"} {
+	for _, name := range []string{"reference/configuration", "reference/commands", "command-line", "rebalance", "alerts"} {
 		text, err := os.ReadFile("../../docs/" + name + ".md")
 		must(t, err)
 		docs += string(text)
