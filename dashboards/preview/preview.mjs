@@ -70,6 +70,8 @@ async function shoot(name, url, { width, height }) {
     '--headless=new', '--disable-gpu', '--hide-scrollbars', '--no-first-run', '--disable-background-networking', '--disable-component-update', '--disable-sync',
     ...(process.getuid?.() === 0 ? ['--no-sandbox'] : []),
     `--user-data-dir=${join(temporary, 'browser')}`, `--window-size=${width},${height}`, '--virtual-time-budget=8000',
+    // On a busy machine, the picture could otherwise lack tiles that are not painted yet.
+    '--run-all-compositor-stages-before-draw',
     `--screenshot=${resolve(directory, `${name}.png`)}`, '--dump-dom', url,
   ], { maxBuffer: Infinity });
   return stdout;
