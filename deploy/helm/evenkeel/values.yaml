@@ -40,7 +40,7 @@ web:
     users: ""                   # set it with secret: true if the file has basic_auth_users or requires client certificates, else false
 logLevel: info                  # debug, info, warn, error
 logFormat: logfmt               # logfmt, json
-extraArgs: []                   # more [flags](../../../docs/configuration.md)
+extraArgs: []                   # more [flags](../../../docs/reference/configuration.md#flags)
 
 persistence:
   enabled: false                # recommended: give each replica a volume for its [state](#state)
