@@ -1,4 +1,4 @@
-# What evenkeel watches; docs/reference/configuration.md tells every key.
+# What evenkeel watches; docs/configuration.md tells every key.
 clusters:
   - name: default
     kafka:
