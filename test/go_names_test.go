@@ -33,7 +33,8 @@ import (
 )
 
 // Each test in this file is a program that another module could have written against a release. So the file must not
-// import an internal package. For releases after 0.4.0, TestExportedNames checks the names.
+// import an internal package. After 0.4.0, TestExportedNames checks the names, and the programs only the signatures
+// of new functions.
 
 func TestProgramFor486c67c(t *testing.T) {
 	joined, err := alerts.Joined()
@@ -319,5 +320,13 @@ func TestProgramFor040(t *testing.T) {
 		[]func(*testbed.Cluster) error{(*testbed.Cluster).PublishNames},
 		[]func(*testbed.Cluster, context.Context, *testbed.Server, *testbed.Server) error{(*testbed.Cluster).SwapIPs},
 		[]func(*testbed.Server, context.Context) (func() error, error){(*testbed.Server).CutFollowers},
+	}
+}
+
+func TestProgramFor050(*testing.T) {
+	_ = []any{
+		[]func(*state.File) string{(*state.File).ID},
+		[]func(*state.File) error{(*state.File).Incomplete},
+		(*poll.Reader).ReorderReplicas,
 	}
 }

@@ -361,6 +361,7 @@ func (r release) checkStateFile(path string) {
 	}
 	r.checkNothingLost("state.json", map[string]any{
 		"version":  stored.Version,
+		"id":       file.ID(),
 		"clusters": clusters,
 		"alerts":   file.Cluster(state.Process).Alerts,
 	})
