@@ -1,4 +1,4 @@
-# make demo     a real cluster on this machine, watched by evenkeel: start here
+# make demo     a real cluster on this machine, watched by evenkeel: start here; KAFKA=4.4.0 shows KRaft
 # make test     the tests that every change must pass: minutes
 # make race     the concurrent packages and the binary, with the race detector
 # make verify   everything else; PARTS="faults alerts" runs some of it, FULL=1 all releases and fleets
@@ -19,6 +19,9 @@ VERSIONPKG := github.com/prometheus/common/version
 LDFLAGS := -s -w -X $(VERSIONPKG).Version=$(VERSION) -X $(VERSIONPKG).Revision=$(REVISION)
 # The story that the demo plays; off leaves the cluster to you.
 STORY ?= on
+# The release that the demo runs.
+KAFKA ?= 3.9.2
+KAFKA_RELEASES := $(sort $(patsubst test/testbed/poms/kafka-%.xml,%,$(wildcard test/testbed/poms/kafka-[0-9]*.xml)))
 # A number of inputs does the same work on a busy machine, and Go can report the end of a duration as a failure.
 FUZZTIME ?= 10000x
 SOAK ?= 2h
@@ -36,8 +39,9 @@ build:
 
 # go tool keeps the binary in the user's cache and, unlike go run, passes signals on. With -n it only compiles.
 demo:
+	$(if $(filter $(KAFKA_RELEASES),$(KAFKA)),,$(error KAFKA=$(KAFKA) is unknown; use one of $(KAFKA_RELEASES)))
 	@echo "Compiling the demo ..."
-	@go tool -n demo >/dev/null & build=$$!; ./scripts/setup.sh demo && wait $$build && exec go tool demo --story=$(STORY)
+	@go tool -n demo >/dev/null & build=$$!; ./scripts/setup.sh demo && wait $$build && exec go tool demo --kafka=$(KAFKA) --story=$(STORY)
 
 test:
 	@./scripts/test.sh test

@@ -5,8 +5,11 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 	"time"
+
+	"github.com/evenkeel/evenkeel/test/testbed"
 )
 
 // status is the part of the API's response that the demo uses.
@@ -16,6 +19,7 @@ type status struct {
 	Ensemble struct {
 		Servers []struct{ Name, Mode string }
 	} `json:"zookeeper"`
+	Quorum  *struct{ Leader int }
 	Brokers []struct {
 		ID     int
 		Status string
@@ -25,15 +29,20 @@ type status struct {
 		Leader *int
 		ISR    []int
 	}
-	Groups map[string]struct {
-		Members int
-		Topics  map[string][]struct{ Lag *int64 }
-	}
+	Groups map[string]group
+	// OldGroups store their offsets in ZooKeeper.
+	OldGroups map[string]group `json:"old_groups"`
+}
+
+type group struct {
+	Abandoned bool
+	Exemption string
+	Topics    map[string][]struct{ Lag *int64 }
 }
 
 // await waits until done returns true for evenkeel's status.
 func (w *evenkeel) await(ctx context.Context, done func(status) bool) (status, error) {
-	ctx, cancel := context.WithTimeout(ctx, 5*time.Minute)
+	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
 	var last error
 	for {
@@ -67,10 +76,14 @@ func (w *evenkeel) status(ctx context.Context) (status, error) {
 	return v, json.NewDecoder(res.Body).Decode(&v)
 }
 
-// leaders returns the leaders of topic "test", ordered by partition.
+func (v status) isHealthy() bool {
+	return v.Verdict == "healthy" && v.isr() == "2 2" && v.lag(activeGroup) != "unknown"
+}
+
+// leaders returns the leaders of the topic, ordered by partition.
 func (v status) leaders() string {
 	var all []string
-	for _, p := range v.Topics["test"] {
+	for _, p := range v.Topics[topic] {
 		if p.Leader == nil {
 			all = append(all, "unknown")
 		} else {
@@ -83,15 +96,15 @@ func (v status) leaders() string {
 // isr returns the sizes of the ISRs, ordered by partition.
 func (v status) isr() string {
 	var all []string
-	for _, p := range v.Topics["test"] {
+	for _, p := range v.Topics[topic] {
 		all = append(all, fmt.Sprint(len(p.ISR)))
 	}
 	return strings.Join(all, " ")
 }
 
-func (v status) lag() string {
+func (v status) lag(name string) string {
 	sum := int64(0)
-	partitions := v.Groups["demo"].Topics["test"]
+	partitions := slices.Concat(v.Groups[name].Topics[topic], v.OldGroups[name].Topics[topic])
 	for _, p := range partitions {
 		if p.Lag == nil {
 			return "unknown"
@@ -123,28 +136,23 @@ func (v status) ratio(broker int) float64 {
 	return -1
 }
 
-func (v status) mode(server string) string {
-	for _, s := range v.Ensemble.Servers {
-		if s.Name == server {
-			return s.Mode
-		}
+// hasLeaderOtherThan reports whether another server leads the ZooKeeper ensemble or the KRaft quorum.
+func (v status) hasLeaderOtherThan(old *testbed.Server) bool {
+	if v.Quorum != nil {
+		return v.Quorum.Leader >= 0 && v.Quorum.Leader != old.ID()
 	}
-	return ""
-}
-
-func (v status) zkLeader() string {
 	for _, s := range v.Ensemble.Servers {
 		if s.Mode == "leader" {
-			return s.Name
+			return s.Name != old.Addr()
 		}
 	}
-	return ""
+	return false
 }
 
 func (v status) String() string {
 	var b strings.Builder
 	line := func(what, format string, args ...any) {
-		fmt.Fprintf(&b, "             %-10s %s\n", what, fmt.Sprintf(format, args...))
+		fmt.Fprintf(&b, "     %-12s %s\n", what, fmt.Sprintf(format, args...))
 	}
 	var modes, brokers []string
 	for _, s := range v.Ensemble.Servers {
@@ -157,10 +165,17 @@ func (v status) String() string {
 		}
 		brokers = append(brokers, fmt.Sprintf("%d %s, imbalance %s", x.ID, x.Status, ratio))
 	}
-	line("zookeeper", "%s", strings.Join(modes, ", "))
+	if v.Quorum != nil {
+		line("controllers", "%d is active", v.Quorum.Leader)
+	} else {
+		line("zookeeper", "%s", strings.Join(modes, ", "))
+	}
 	line("brokers", "%s", strings.Join(brokers, "; "))
-	line("test", "leaders [%s], ISR sizes [%s]", v.leaders(), v.isr())
-	line("lag", "group demo: %s", v.lag())
+	line(topic, "leaders [%s], ISR sizes [%s]", v.leaders(), v.isr())
+	line(activeGroup, "lag %s", v.lag(activeGroup))
+	if g := v.Groups[retiredGroup]; g.Abandoned {
+		line(retiredGroup, "lag %s, no alert: %s", v.lag(retiredGroup), g.Exemption)
+	}
 	for _, t := range v.Troubles {
 		line(t.Severity, "%s", t.Text)
 	}

@@ -1,83 +1,163 @@
 package main
 
 import (
+	"bufio"
 	"context"
 	"fmt"
+	"os"
 	"time"
+
+	"golang.org/x/sys/unix"
 
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
 
-// step is a step of the demo. done reports whether evenkeel shows its result.
+// step is a step of the story.
 type step struct {
 	name string
-	do   func(ctx context.Context) error
+	// page is a path below the cluster's page, and look says what will happen there.
+	page, look string
+	do         func(ctx context.Context) error
+	// done reports whether evenkeel shows the result.
 	done func(v status) bool
 }
 
-// steps returns the steps of the demo. last is the status after the previous step.
-func steps(c *testbed.Cluster, last *status) []step {
-	var leader string // address of the killed ZooKeeper server
-	nothing := func(context.Context) error { return nil }
+func brokerSteps(c *testbed.Cluster, w *evenkeel) []step {
 	return []step{
-		{"A healthy cluster.", nothing, func(v status) bool {
-			return v.leaders() == "0 1" && v.isr() == "2 2" && v.Groups["demo"].Members == 1 && v.lag() != "unknown" && v.Verdict == "healthy"
-		}},
-		{"kill -9 of broker 0.", func(context.Context) error { return c.Broker(0).Kill() }, func(v status) bool {
-			return v.leaders() == "1 1" && v.isr() == "1 1" && v.status(0) == "unregistered"
-		}},
-		{"Broker 0 starts again. Its replicas catch up, but Kafka does not move its partitions back.", c.Broker(0).Start, func(v status) bool {
-			return v.leaders() == "1 1" && v.isr() == "2 2" && v.status(0) == "alive" && v.ratio(0) == 1
-		}},
-		{"evenkeel waits until the cluster is stable (here 5 s, by default 10 minutes), then elects the preferred leaders.", nothing, func(v status) bool {
-			return v.leaders() == "0 1" && v.ratio(0) == 0 && v.Verdict == "healthy"
-		}},
 		{
-			"kill -9 of the leader of the ZooKeeper ensemble.",
-			func(context.Context) error {
-				leader = last.zkLeader()
-				for _, z := range c.ZooKeepers() {
-					if z.Addr() == leader {
-						return z.Kill()
-					}
-				}
-				return fmt.Errorf("the ZooKeeper ensemble has no leader")
-			},
-			func(v status) bool {
-				return v.zkLeader() != "" && v.zkLeader() != leader && v.mode(leader) == "unreachable"
+			name: "Start with a healthy cluster.",
+			look: "The overview shows no problems.",
+			do:   func(context.Context) error { return nil },
+			done: func(v status) bool { return v.leaders() == "0 1" && v.isHealthy() },
+		},
+		{
+			name: "Kill broker 0 with kill -9.",
+			look: "One problem names the broker, and lists the under-replicated partitions as its effects.",
+			do:   func(context.Context) error { return c.Broker(0).Kill() },
+			done: func(v status) bool {
+				return v.leaders() == "1 1" && v.isr() == "1 1" && v.status(0) != "alive"
 			},
 		},
 		{
-			"It starts again.",
-			func(ctx context.Context) error {
-				for _, z := range c.ZooKeepers() {
-					if !z.Running() {
-						return z.Start(ctx)
-					}
-				}
-				return nil
+			name: "Start broker 0 again.",
+			page: "/brokers",
+			look: "Its replicas catch up, but it leads no partitions.",
+			do:   c.Broker(0).Start,
+			done: func(v status) bool {
+				return v.leaders() == "1 1" && v.isr() == "2 2" && v.status(0) == "alive" && v.ratio(0) == 1
 			},
-			func(v status) bool { return v.mode(leader) == "follower" && v.isr() == "2 2" },
+		},
+		{
+			name: "Let evenkeel elect the preferred leaders (rebalance.mode: auto).",
+			page: "/elections",
+			look: "Once broker 0 has been stable (here 5 s, by default 10 minutes), it gets its partitions back.",
+			do:   func(context.Context) error { return w.enableElections() },
+			done: func(v status) bool { return v.leaders() == "0 1" && v.ratio(0) == 0 && v.isHealthy() },
 		},
 	}
 }
 
-// play runs all steps.
-func play(ctx context.Context, c *testbed.Cluster, w *evenkeel) error {
-	started := time.Now()
-	var last status
-	for i, s := range steps(c, &last) {
-		at := time.Now()
-		fmt.Printf("[%5.1f s] %d. %s\n", at.Sub(started).Seconds(), i+1, s.name)
+func quorumSteps(c *testbed.Cluster) []step {
+	role := "the ZooKeeper leader"
+	find := c.ZooKeeperLeader
+	if len(c.Controllers()) > 0 {
+		role = "the active controller"
+		find = c.Controller
+	}
+	var killed *testbed.Server
+	return []step{
+		{
+			name: "Kill " + role + " with kill -9.",
+			page: "/quorum",
+			look: "Another server takes over, and evenkeel warns about the missing one.",
+			do: func(ctx context.Context) (err error) {
+				killed, err = find(ctx)
+				if err != nil {
+					return err
+				}
+				return killed.Kill()
+			},
+			done: func(v status) bool { return v.hasLeaderOtherThan(killed) && v.Verdict == "warning" },
+		},
+		{
+			name: "Start that server again.",
+			page: "/quorum",
+			look: "It rejoins as a follower, and the warning disappears.",
+			do:   func(ctx context.Context) error { return killed.Start(ctx) },
+			done: status.isHealthy,
+		},
+	}
+}
+
+func consumerStep(c *testbed.Cluster, stop func() error, r *receiver) step {
+	retired := "Group " + retiredGroup + " is three days behind, but evenkeel recognizes it as retired and sends no alert."
+	if isKafka09(c) {
+		retired = "The demo cannot show a retired group here, because Kafka 0.9 has no message timestamps."
+	}
+	return step{
+		name: "Stop the consumer of group " + activeGroup + ".",
+		page: "/groups",
+		look: "The group falls behind and alerts, here within a minute (by default, after 20 minutes).\n   " + retired,
+		do:   func(context.Context) error { return stop() },
+		done: func(v status) bool {
+			if !r.isFiring() {
+				return false
+			}
+			return isKafka09(c) || v.Groups[retiredGroup].Abandoned
+		},
+	}
+}
+
+// play runs the steps, and prints evenkeel's status after each.
+func play(ctx context.Context, w *evenkeel, steps []step, enter <-chan struct{}) error {
+	for i, s := range steps {
+		fmt.Printf("\n%d. %s\n   Look at %s/clusters/demo%s\n   %s\n", i+1, s.name, w.url, s.page, s.look)
+		if err := pause(ctx, enter); err != nil {
+			return err
+		}
+		fmt.Println("   Running ...")
+		started := time.Now()
 		if err := s.do(ctx); err != nil {
-			return fmt.Errorf("%s: %w", s.name, err)
+			return fmt.Errorf("step %d: %w", i+1, err)
 		}
 		v, err := w.await(ctx, s.done)
 		if err != nil {
-			return fmt.Errorf("%s: waiting for evenkeel: %w", s.name, err)
+			return fmt.Errorf("step %d: wait for evenkeel: %w", i+1, err)
 		}
-		last = v
-		fmt.Printf("[%5.1f s]    evenkeel shows, %.1f s later:\n%s\n", time.Since(started).Seconds(), time.Since(at).Seconds(), v.String())
+		fmt.Printf("   After %.0f s, evenkeel shows:\n%s\n", time.Since(started).Seconds(), v)
 	}
 	return nil
+}
+
+// readEnter returns a channel that receives when Enter is pressed, and drops key presses that nobody is waiting for.
+// It is nil unless the demo runs in the foreground of a terminal. In the background, reading would suspend the demo.
+func readEnter() <-chan struct{} {
+	foreground, err := unix.IoctlGetInt(unix.Stdin, unix.TIOCGPGRP)
+	if err != nil || foreground != unix.Getpgrp() {
+		return nil
+	}
+	enter := make(chan struct{})
+	go func() {
+		input := bufio.NewScanner(os.Stdin)
+		for input.Scan() {
+			select {
+			case enter <- struct{}{}:
+			default:
+			}
+		}
+	}()
+	return enter
+}
+
+func pause(ctx context.Context, enter <-chan struct{}) error {
+	if enter == nil {
+		return nil
+	}
+	fmt.Println("   Press Enter, or wait 20 seconds.")
+	select {
+	case <-enter:
+	case <-time.After(20 * time.Second):
+	case <-ctx.Done():
+	}
+	return ctx.Err()
 }

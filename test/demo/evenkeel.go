@@ -1,0 +1,106 @@
+package main
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"net"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"syscall"
+
+	"github.com/evenkeel/evenkeel/internal/testhost"
+	"github.com/evenkeel/evenkeel/test/testbed"
+)
+
+// evenkeel is the running evenkeel process.
+type evenkeel struct {
+	cmd        *exec.Cmd
+	url        string
+	logFile    string
+	configFile string
+}
+
+// config reduces delays from minutes to seconds.
+const config = `clusters:
+  - name: demo
+    %s
+    kafka: {brokers: [%s], min_insync_replicas: 1}
+    poll: {interval: 900ms, timeout: 10s}
+    rebalance: {mode: dry_run, settle: 5s, batch_pause: 1s}
+    groups: {objectives: [{match: ".*", max_lag: 30s}]}
+alerts:
+  evaluate: true
+  alertmanagers: [{url: "%s"}]
+  overrides: {KafkaConsumerGroupLagging: {for: 0s}}
+web: {external_url: "http://%s"}
+`
+
+func startEvenkeel(ctx context.Context, binary, address, alertmanager string, c *testbed.Cluster) (*evenkeel, error) {
+	address = freeAddress(address)
+	logFile := filepath.Join(c.Dir(), "evenkeel.log")
+	log, err := os.Create(logFile)
+	if err != nil {
+		return nil, err
+	}
+	defer log.Close() // the child has its own descriptor
+	file := filepath.Join(c.Dir(), "evenkeel.yml")
+	zookeeper := ""
+	if servers := c.ZooKeeperConnect(); servers != "" {
+		zookeeper = "zookeeper: {servers: [" + servers + "]}"
+	}
+	text := fmt.Appendf(nil, config, zookeeper, strings.Join(c.Bootstrap(), ","), alertmanager, address)
+	if err := os.WriteFile(file, text, 0o600); err != nil {
+		return nil, err
+	}
+	cmd := exec.Command(binary, "--config.file="+file, "--web.listen-address="+address)
+	cmd.Env = append(os.Environ(), "STATE_DIRECTORY="+c.Dir())
+	cmd.Stdout = log
+	cmd.Stderr = log
+	// Run evenkeel in its own process group, so that Ctrl-C does not stop it before the cluster.
+	cmd.SysProcAttr = testhost.ChildAttributes()
+	cmd.SysProcAttr.Setpgid = true
+	if err := cmd.Start(); err != nil {
+		return nil, err
+	}
+	w := &evenkeel{cmd: cmd, url: "http://" + address, logFile: logFile, configFile: file}
+	if _, err := w.await(ctx, func(status) bool { return true }); err != nil {
+		w.stop()
+		return nil, fmt.Errorf("start evenkeel: %w; see %s", err, logFile)
+	}
+	return w, nil
+}
+
+// enableElections switches to mode auto. With that mode from the start, the election would not wait for its step.
+func (w *evenkeel) enableElections() error {
+	text, err := os.ReadFile(w.configFile)
+	if err != nil {
+		return err
+	}
+	text = bytes.Replace(text, []byte("mode: dry_run"), []byte("mode: auto"), 1)
+	if err := os.WriteFile(w.configFile, text, 0o600); err != nil {
+		return err
+	}
+	return w.cmd.Process.Signal(syscall.SIGHUP)
+}
+
+func (w *evenkeel) stop() {
+	_ = w.cmd.Process.Signal(syscall.SIGTERM)
+	_ = w.cmd.Wait()
+}
+
+// freeAddress returns the address, or one with a free port if it is in use.
+func freeAddress(address string) string {
+	l, err := net.Listen("tcp", address)
+	if err != nil {
+		fmt.Printf("%s is in use, using another port.\n", address)
+		l, err = net.Listen("tcp", "127.0.0.1:0")
+		if err != nil {
+			return address
+		}
+	}
+	defer l.Close()
+	return l.Addr().String()
+}
