@@ -8,6 +8,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"testing"
 
@@ -94,7 +95,7 @@ func TestTLSAndDigestOfReleases(t *testing.T) {
 			if _, err := c.ZK().Create("/secret", []byte("reported"), 0, zk.DigestACL(zk.PermAll, "watcher", secret)); err != nil {
 				t.Fatal(err)
 			}
-			got, faults := readOne(t, NewEnsemble([]string{secure}, EnsembleOptions{Dial: tlsDial(pool)}))
+			got, faults := readAnswer(t, NewEnsemble([]string{secure}, EnsembleOptions{Dial: tlsDial(pool)}))
 			if got.Mode != cluster.ModeStandalone || got.Version != release || len(faults) > 0 {
 				t.Errorf("words over TLS: %+v, faults %v", got, faults)
 			}
@@ -104,7 +105,7 @@ func TestTLSAndDigestOfReleases(t *testing.T) {
 			if _, err := wrong.get(within(t), "/secret"); Reason(err) != cluster.ReasonPermission {
 				t.Errorf("with the wrong password: %v", err)
 			}
-			plain, _ := readOne(t, NewEnsemble([]string{c.ZooKeeper(0).Addr()}, EnsembleOptions{Dial: tlsDial(pool)}))
+			plain, _ := readAnswer(t, NewEnsemble([]string{c.ZooKeeper(0).Addr()}, EnsembleOptions{Dial: tlsDial(pool)}))
 			if plain.Status != cluster.ServerTLSError {
 				t.Errorf("TLS to the plain port: %s, %v", plain.Status, plain.Err)
 			}
@@ -121,6 +122,17 @@ func TestTLSAndDigestOfReleases(t *testing.T) {
 			t.Logf("plain to the secure port: words %v; session %v", silent.Err, err)
 		})
 	}
+}
+
+// readAnswer reads a server until it answers in time, which a new JVM on a busy machine may not do at first.
+func readAnswer(t *testing.T, e *Ensemble) (server cluster.Server, faults []cluster.Fault) {
+	t.Helper()
+	isTimeout := func(f cluster.Fault) bool { return f.Reason == string(cluster.ServerTimeout) }
+	eventually(t, "the server answers in time", func() bool {
+		server, faults = readOne(t, e)
+		return server.Status != cluster.ServerTimeout && !slices.ContainsFunc(faults, isTimeout)
+	})
+	return server, faults
 }
 
 // startSecure starts a server with a TLS port and a plaintext port.
