@@ -39,7 +39,8 @@ func TestFirstDay(t *testing.T) {
 	snapshottest.Contains(t, overview, "3 unused groups")
 	_, out, _ = run(t, "check", "--config.file="+file)
 	t.Log(out)
-	snapshottest.Contains(t, out, "3 unused groups", problems["nightly"].Action, "max_lag", "groups.quiet")
+	snapshottest.Contains(t, out, "3 unused groups", "max_lag", "groups.quiet")
+	snapshottest.Contains(t, out, strings.Split(problems["nightly"].Action, "\n")...)
 
 	must(t, c.Paste(t.Context(), problems["watched"].Steps.Command()))
 	writeConfig(t, file, config+p.suggestedYAML("nightly", "objectives")+p.suggestedYAML("retired", "quiet"))
