@@ -49,8 +49,10 @@ func TestRestartEvidence(t *testing.T) {
 		must(t, c.ZK().Delete("/controller", -1))
 		steps := c.awaitAdvice("Increase the controller epoch").Steps
 		for i := range steps {
-			c.expectRefusal(3)
-			c.follow(steps[i : i+1])
+			if steps[i].Command != "" {
+				c.expectRefusal(3)
+				c.follow(steps[i : i+1])
+			}
 		}
 		c.stopWhenApproved()
 	})
