@@ -18,9 +18,9 @@ offline="vulnerabilities lives demands model rules dashboards deploy kubernetes 
 # These parts are long, but their few servers are mostly idle. They start at once, outside the limit on JVMs.
 idle="disks denials clients"
 # These parts run side by side. Their clusters start in this order, so the longest tests come first.
-crowded="stalls recurring migration advice runbooks risks probe network notifications elections groups exporter quiet owners page peers releases logins testbed"
+crowded="stalls recurring migration advice runbooks risks probe network notifications elections groups exporter quiet owners page releases logins testbed"
 # These parts measure time, so they run one after the other when all other clusters have stopped.
-alone="timing alerts applications faults"
+alone="timing peers alerts applications faults"
 # This part is a measurement that takes 20 minutes, so it runs only if it is named.
 measurements="batches"
 # Only these parts are repeated after a change to the docs.
