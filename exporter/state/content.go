@@ -19,7 +19,8 @@ type content struct {
 	Version  int                `json:"version"`
 	ID       string             `json:"id,omitempty"`
 	Clusters map[string]Cluster `json:"clusters,omitempty"`
-	Alerts   evaluate.Saved     `json:"alerts,omitempty"` // of Process
+	// Alerts contains the alerts about evenkeel itself, which are kept under the name Process.
+	Alerts evaluate.Saved `json:"alerts,omitempty"`
 
 	// omitted contains the groups that encode leaves out.
 	omitted map[groupKey]bool

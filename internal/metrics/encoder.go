@@ -52,8 +52,9 @@ func (e *Encoder) Encode(cluster string, labels map[string]string, wanted func(n
 
 // segment contains consecutive samples of one family of one cluster.
 type segment struct {
-	family  *Family
-	hash    uint64 // of the batch; 0 for a histogram
+	family *Family
+	// hash identifies the batch that was encoded. It is 0 for a histogram.
+	hash    uint64
 	chunk   chunk
 	samples int
 }

@@ -45,7 +45,8 @@ func startEvenkeel(ctx context.Context, binary, address, alertmanager string, c 
 	if err != nil {
 		return nil, err
 	}
-	defer log.Close() // the child has its own descriptor
+	// The child process keeps its own descriptor of the file.
+	defer log.Close()
 	file := filepath.Join(c.Dir(), "evenkeel.yml")
 	zookeeper := ""
 	if servers := c.ZooKeeperConnect(); servers != "" {

@@ -97,7 +97,8 @@ func commit(client sarama.Client, request *sarama.OffsetCommitRequest) (err erro
 			return nil
 		}
 		time.Sleep(time.Second)
-		_ = client.RefreshCoordinator(request.ConsumerGroup) // the next attempt returns the error
+		// If the refresh fails, the next attempt returns the error.
+		_ = client.RefreshCoordinator(request.ConsumerGroup)
 	}
 	return err
 }

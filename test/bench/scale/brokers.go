@@ -31,10 +31,11 @@ const (
 type simulation struct {
 	topics, groups int
 	// dead is the number of dead groups. They have the lowest numbers.
-	dead      int
-	interval  time.Duration
-	started   time.Time
-	listeners []net.Listener // by broker
+	dead     int
+	interval time.Duration
+	started  time.Time
+	// listeners has one listener per broker.
+	listeners []net.Listener
 }
 
 // simulate starts the brokers.
