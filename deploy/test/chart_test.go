@@ -313,9 +313,12 @@ func checkUpgrade(t *testing.T, before, after []runtime.Object) {
 	}
 }
 
+// contentHash ends the name of a ConfigMap that Kustomize has generated. It changes with every edit.
+var contentHash = regexp.MustCompile(`-[245-9bcdfghkmt]{10}$`)
+
 func nameOf(o runtime.Object) string {
 	object := o.(meta.Object)
-	return reflect.TypeOf(o).String() + " " + object.GetNamespace() + "/" + object.GetName()
+	return reflect.TypeOf(o).String() + " " + object.GetNamespace() + "/" + contentHash.ReplaceAllString(object.GetName(), "")
 }
 
 // lasting returns what an upgrade must not change.
