@@ -125,6 +125,10 @@ func (p *finding) setAlerts(table Alerts, before map[AlertKey]cluster.AlertState
 		isPending := now.Before(state.Start.Add(a.After))
 		if name == alertLagging.Name && isPending && !p.laggingSince.IsZero() && p.laggingSince.Before(state.Start) {
 			state.Start = p.laggingSince
+			// The alert fires at once, but not in the past.
+			if state.Start.Before(now.Add(-a.After)) {
+				state.Start = now.Add(-a.After)
+			}
 		}
 		state.Severity = cmp.Or(a.Severity, p.objectiveSeverity)
 		state.Fires = state.Start.Add(a.After)

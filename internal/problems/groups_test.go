@@ -84,3 +84,13 @@ func TestRecoveredGroupHasNoCause(t *testing.T) {
 	reason, action := groupCause(&cluster.Snapshot{}, g)
 	clustertest.Equal(t, "reason and action", reason+action.Steps.Text(), "")
 }
+
+func TestGroupStuckBeforeFirstPoll(t *testing.T) {
+	g := lateGroup("billing")
+	g.DueSince = clustertest.T0.Add(-time.Hour)
+	s := clustertest.NewSnapshot(0, clustertest.Metadata(), clustertest.Alive(0))
+	s.Groups = cluster.NewResult(&cluster.Groups{Groups: []cluster.Group{g}})
+	var tracker Tracker
+	current, _, _ := tracker.Update(s)
+	clustertest.Equal(t, "fires", ActiveAlerts(current)[0].Fires, s.Finished)
+}
