@@ -64,17 +64,27 @@ func (t *truth) hasTimestamps(p *partition) bool {
 
 // recordLogEnds notes the responses to a poll that has found the cluster as it is now.
 func (t *truth) recordLogEnds() {
-	for _, known := range t.groups {
-		// No monitor can keep all log ends in case a group turns up that Kafka has never listed.
-		if known.isUnknown {
-			continue
-		}
+	for name, known := range t.groups {
 		for p, pos := range known.positions {
+			// No monitor can keep all log ends in case a group or an offset turns up that Kafka has never listed.
+			if known.isUnknown || !t.returnsOffsets(name, p.Topic.Name) {
+				continue
+			}
 			if !t.isObstructed() && t.isReadable(p, simulation.ListOffsets) {
 				pos.record()
 			}
 		}
 	}
+}
+
+// returnsOffsets reports whether evenkeel gets the offsets of a group in a topic. Old releases return them only for the
+// topics in the request.
+func (t *truth) returnsOffsets(group, topic string) bool {
+	if t.Identity.AllOffsets || t.groups[group].expected[topic] {
+		return true
+	}
+	g := t.Groups[group]
+	return g != nil && g.Members > 0 && slices.Contains(g.Topics, topic)
 }
 
 // truncateLogEnds notes that earlier polls prove nothing about the messages that will replace the lost ones of a log.
