@@ -31,6 +31,7 @@ type Analysis struct {
 	problems *problems.Tracker
 
 	belowMinISR   map[string]int
+	leaderless    []tracking.Leaderless
 	traffic       map[string]cluster.TopicTraffic
 	transactions  *tracking.Transactions
 	reassignments []cluster.Reassignment
@@ -108,6 +109,7 @@ func (a *Analysis) Update(r Reading) Result {
 	a.observeDisks(s, r.LogDirsRead)
 	a.counters.Excluded = a.excluded(r.HasExcluded)
 	changes := tracking.Compare(a.previous, s)
+	a.leaderless = tracking.FollowLeaderless(s, a.leaderless, &changes)
 	s.History = a.counters.Observe(s, changes)
 	s.History.StuckSince, s.History.StuckChecksums = tracking.StuckFollowers(a.previous, s)
 	s.History.WorkingLinks = tracking.WorkingLinks(a.previous, s)
@@ -188,6 +190,8 @@ type Saved struct {
 	Fingerprint tracking.Fingerprint `json:"fingerprint,omitzero"`
 	// BelowMinISR contains min.insync.replicas of the topics that have a partition below it.
 	BelowMinISR map[string]int `json:"below_min_isr,omitempty"`
+	// Leaderless shows whether the next election of an offline partition is unclean.
+	Leaderless []tracking.Leaderless `json:"leaderless,omitempty"`
 	// Refusing contains the addresses of the brokers that accept no new connections.
 	Refusing map[int32]string `json:"refusing,omitempty"`
 
@@ -215,6 +219,7 @@ func (a *Analysis) Save(s *cluster.Snapshot) Saved {
 
 		Fingerprint:   a.loss.Fingerprint,
 		BelowMinISR:   a.belowMinISR,
+		Leaderless:    a.leaderless,
 		Risks:         s.RiskFindings(),
 		Transactions:  s.Transactions.Lasting,
 		Reassignments: s.Reassignments,
@@ -239,6 +244,7 @@ func (a *Analysis) Restore(saved Saved, now time.Time) {
 	a.lag = lag.NewTracker(a.cfg.Poll.Interval)
 	a.lag.Restore(saved.Groups, saved.Logs)
 	a.belowMinISR = saved.BelowMinISR
+	a.leaderless = saved.Leaderless
 	a.traffic = saved.Traffic
 	a.disks = disks.NewForecaster(saved.Disks)
 	a.problems = &problems.Tracker{Table: a.alerts, OnlyGroups: !a.cfg.Shard.First(), Ignores: a.ignores, Accepted: a.cfg.Risks}

@@ -291,6 +291,7 @@ func (l *life) check() {
 	defer l.Unlock()
 	if time.Since(l.changed) >= l.settings.interval {
 		l.truth.recordLogEnds()
+		l.truth.isUncleanUnseen = l.truth.isUncleanUnseen && l.truth.isObstructed()
 	}
 	l.truth.observeElections()
 	l.checkElections()

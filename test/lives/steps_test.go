@@ -429,6 +429,7 @@ func (l *life) electUnclean() {
 		written := time.Now().Add(-p.Age(end - simulation.LostMessages))
 		if l.ElectUnclean(p) {
 			l.truth.electedUnclean = time.Now()
+			l.truth.isUncleanUnseen = true
 			l.truth.truncateLogEnds(p)
 			l.truth.truncations = append(l.truth.truncations, truncation{partition: p, start: p.End, end: end, written: written})
 		}

@@ -47,7 +47,9 @@ type truth struct {
 	// recreated is when a topic was last created. A poll may combine its settings with the partitions of the old one.
 	recreated      time.Time
 	electedUnclean time.Time
-	truncations    []truncation
+	// isUncleanUnseen is true until a poll can have seen the result of that election.
+	isUncleanUnseen bool
+	truncations     []truncation
 	// lostConnection is the last time that evenkeel lacked a connection that its twin has kept, because of a restart.
 	lostConnection time.Time
 	// refusingSince is since when any broker refuses new connections.
@@ -145,7 +147,10 @@ func (t *truth) observe() {
 	}
 	t.allow(time.Since(t.reconfigured) < settingsAge, underMinISR)
 	t.allow(time.Since(t.recreated) < time.Second, underMinISR)
-	t.allow(time.Since(t.electedUnclean) < 15*time.Minute, "KafkaUncleanElection")
+	if t.isUncleanUnseen && t.isObstructed() {
+		t.electedUnclean = time.Now()
+	}
+	t.allow(time.Since(t.electedUnclean) < lossPeriod, "KafkaUncleanElection")
 	t.observeCauses()
 	t.demandRecurring()
 	t.observeUnrest()

@@ -1,0 +1,67 @@
+package tracking
+
+import (
+	"slices"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+)
+
+// maxLeaderless limits the size of the state file during an outage. One unclean election is enough for the alert.
+const maxLeaderless = 2000
+
+// Leaderless is a partition without a leader. Its ISR cannot change until the next election, so that election can be
+// judged even if evenkeel restarts or polls fail in between.
+type Leaderless struct {
+	cluster.PartitionName
+	// Identity is that of the topic.
+	Identity    string  `json:"identity"`
+	LeaderEpoch int32   `json:"leader_epoch"`
+	Electable   []int32 `json:"electable"`
+}
+
+// FollowLeaderless returns the partitions that have no leader now. It adds the unclean elections of those that had none
+// before to the changes, unless the last two snapshots have shown them already.
+func FollowLeaderless(s *cluster.Snapshot, before []Leaderless, changes *Changes) []Leaderless {
+	metadata, ok := s.Metadata.Get()
+	if !ok {
+		return before
+	}
+	reported := map[cluster.PartitionName]bool{}
+	for _, loss := range changes.Losses {
+		reported[cluster.PartitionName{Topic: loss.Topic, Partition: loss.Partition}] = true
+	}
+	var all []Leaderless
+	for _, old := range before {
+		t := metadata.Topic(old.Topic)
+		p := t.Partition(old.Partition)
+		switch {
+		case p == nil, t.Deleting, !t.HasIdentity(old.Identity), reported[old.PartitionName]:
+		case p.State == cluster.StateUnknown:
+			all = append(all, old)
+		case old.wasElectedUnclean(p):
+			changes.Losses = append(changes.Losses, cluster.Loss{
+				Topic: t.Name, Partition: p.ID, Unclean: true,
+				OldLeader: cluster.NoLeader, NewLeader: p.Leader, After: p.End,
+			})
+		}
+	}
+	for t, p := range metadata.Partitions() {
+		if isLeaderless(p) && len(all) < maxLeaderless {
+			name := cluster.PartitionName{Topic: t.Name, Partition: p.ID}
+			all = append(all, Leaderless{PartitionName: name, Identity: t.Identity(), LeaderEpoch: p.LeaderEpoch, Electable: p.Electable()})
+		}
+	}
+	return all
+}
+
+// isLeaderless reports whether a partition has no leader, and enough is known to judge its next election.
+func isLeaderless(p *cluster.Partition) bool {
+	return p.State == cluster.StateRecorded && p.Leader == cluster.NoLeader && p.LeaderEpoch >= 0 && len(p.Electable()) > 0
+}
+
+// wasElectedUnclean reports whether the very next leader was a replica that lacked messages. A later one may have
+// caught up first.
+func (l Leaderless) wasElectedUnclean(p *cluster.Partition) bool {
+	hasLeader := p.State == cluster.StateRecorded && p.Leader != cluster.NoLeader
+	return hasLeader && p.LeaderEpoch == l.LeaderEpoch+1 && !slices.Contains(l.Electable, p.Leader)
+}

@@ -1,0 +1,51 @@
+package tracking
+
+import (
+	"errors"
+	"testing"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
+)
+
+func TestUncleanElectionAcrossPolls(t *testing.T) {
+	state := func(epoch, leader int32, isr ...int32) cluster.Partition {
+		p := versioned(clustertest.Part(0, []int32{0, 1, 2}, leader, isr), epoch)
+		p.LeaderEpoch = epoch
+		return p
+	}
+	poll := func(p cluster.Partition) *cluster.Snapshot {
+		return clustertest.NewSnapshot(0, clustertest.Partitions(p))
+	}
+	offline := poll(state(5, cluster.NoLeader, 0))
+	unclean := poll(state(6, 1, 1))
+	failed := clustertest.Unreadable(0, errors.New("timeout"))
+	recreated := clustertest.Topic("t", state(6, 1, 1))
+	recreated.Created = 8
+	type polls = []*cluster.Snapshot
+	for name, c := range map[string]struct {
+		polls  polls
+		losses int
+	}{
+		"consecutive polls":      {polls{offline, unclean, unclean}, 1},
+		"a poll fails":           {polls{offline, failed, unclean, unclean}, 1},
+		"the state is unknown":   {polls{offline, poll(cluster.Partition{Replicas: []int32{0, 1, 2}}), unclean}, 1},
+		"the old leader returns": {polls{offline, failed, poll(state(6, 0, 0))}, 0},
+		"it returns and leaves":  {polls{offline, failed, poll(state(7, 1, 1))}, 0},
+		"an eligible replica":    {polls{poll(clustertest.WithELR(state(5, cluster.NoLeader), 0, 1)), failed, unclean}, 0},
+		"unknown eligibility":    {polls{poll(state(5, cluster.NoLeader)), failed, unclean}, 0},
+		"a recreated topic":      {polls{offline, failed, clustertest.NewSnapshot(0, clustertest.Metadata(recreated))}, 0},
+		"the partition had one":  {polls{poll(state(5, 0, 0)), failed, unclean}, 0},
+	} {
+		var previous *cluster.Snapshot
+		var leaderless []Leaderless
+		losses := 0
+		for _, s := range c.polls {
+			changes := Compare(previous, s)
+			leaderless = FollowLeaderless(s, leaderless, &changes)
+			losses += len(changes.Losses)
+			previous = s
+		}
+		clustertest.Equal(t, name, losses, c.losses)
+	}
+}
