@@ -2,13 +2,16 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"syscall"
 
 	"github.com/evenkeel/evenkeel/internal/testhost"
@@ -21,6 +24,8 @@ type evenkeel struct {
 	url        string
 	logFile    string
 	configFile string
+	isStopping atomic.Bool
+	exited     chan struct{}
 }
 
 // config reduces delays from minutes to seconds.
@@ -38,26 +43,31 @@ alerts:
 web: {external_url: "http://%s"}
 `
 
-func startEvenkeel(ctx context.Context, binary, address, alertmanager string, c *testbed.Cluster) (*evenkeel, error) {
+func startEvenkeel(ctx context.Context, binary, address, alertmanager string, c *testbed.Cluster, fail context.CancelCauseFunc) (*evenkeel, error) {
 	address = freeAddress(address)
-	logFile := filepath.Join(c.Dir(), "evenkeel.log")
+	zookeeper := ""
+	if servers := c.ZooKeeperConnect(); servers != "" {
+		zookeeper = "zookeeper: {servers: [" + servers + "]}"
+	}
+	text := fmt.Appendf(nil, config, zookeeper, strings.Join(c.Bootstrap(), ","), alertmanager, address)
+	return runEvenkeel(ctx, binary, address, c.Dir(), text, fail)
+}
+
+// runEvenkeel returns when evenkeel responds. It calls fail if evenkeel exits before it is stopped.
+func runEvenkeel(ctx context.Context, binary, address, dir string, text []byte, fail context.CancelCauseFunc) (*evenkeel, error) {
+	file := filepath.Join(dir, "evenkeel.yml")
+	if err := os.WriteFile(file, text, 0o600); err != nil {
+		return nil, err
+	}
+	logFile := filepath.Join(dir, "evenkeel.log")
 	log, err := os.Create(logFile)
 	if err != nil {
 		return nil, err
 	}
 	// The child process keeps its own descriptor of the file.
 	defer log.Close()
-	file := filepath.Join(c.Dir(), "evenkeel.yml")
-	zookeeper := ""
-	if servers := c.ZooKeeperConnect(); servers != "" {
-		zookeeper = "zookeeper: {servers: [" + servers + "]}"
-	}
-	text := fmt.Appendf(nil, config, zookeeper, strings.Join(c.Bootstrap(), ","), alertmanager, address)
-	if err := os.WriteFile(file, text, 0o600); err != nil {
-		return nil, err
-	}
 	cmd := exec.Command(binary, "--config.file="+file, "--web.listen-address="+address)
-	cmd.Env = append(os.Environ(), "STATE_DIRECTORY="+c.Dir())
+	cmd.Env = append(os.Environ(), "STATE_DIRECTORY="+dir)
 	cmd.Stdout = log
 	cmd.Stderr = log
 	// Run evenkeel in its own process group, so that Ctrl-C does not stop it before the cluster.
@@ -66,12 +76,28 @@ func startEvenkeel(ctx context.Context, binary, address, alertmanager string, c 
 	if err := cmd.Start(); err != nil {
 		return nil, err
 	}
-	w := &evenkeel{cmd: cmd, url: "http://" + address, logFile: logFile, configFile: file}
+	w := &evenkeel{cmd: cmd, url: "http://" + address, logFile: logFile, configFile: file, exited: make(chan struct{})}
+	go func() {
+		defer close(w.exited)
+		err := cmp.Or(cmd.Wait(), errors.New("exit status 0"))
+		if !w.isStopping.Load() {
+			fail(w.withLog(fmt.Errorf("evenkeel exited: %w", err)))
+		}
+	}()
 	if _, err := w.await(ctx, func(status) bool { return true }); err != nil {
 		w.stop()
-		return nil, fmt.Errorf("start evenkeel: %w; see %s", err, logFile)
+		return nil, w.withLog(fmt.Errorf("start evenkeel: %w", err))
 	}
 	return w, nil
+}
+
+// withLog adds evenkeel's log to an error, because the file is removed with the cluster.
+func (w *evenkeel) withLog(err error) error {
+	log, readErr := os.ReadFile(w.logFile)
+	if readErr != nil {
+		return errors.Join(err, readErr)
+	}
+	return fmt.Errorf("%w; its log:\n%s", err, bytes.TrimSpace(log))
 }
 
 // enableElections switches to mode auto. With that mode from the start, the election would not wait for its step.
@@ -88,8 +114,9 @@ func (w *evenkeel) enableElections() error {
 }
 
 func (w *evenkeel) stop() {
+	w.isStopping.Store(true)
 	_ = w.cmd.Process.Signal(syscall.SIGTERM)
-	_ = w.cmd.Wait()
+	<-w.exited
 }
 
 // freeAddress returns the address, or one with a free port if it is in use.

@@ -83,7 +83,7 @@ func demo(ctx context.Context, kafka, address string, story bool, r *receiver) (
 	if err := <-built; err != nil {
 		return err
 	}
-	program, err := startEvenkeel(ctx, binary, address, alertmanager.URL, c)
+	program, err := startEvenkeel(ctx, binary, address, alertmanager.URL, c, r.fail)
 	if err != nil {
 		return err
 	}
