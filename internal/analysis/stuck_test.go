@@ -11,32 +11,34 @@ import (
 )
 
 // withStuckReplicas has a broker 2 that copies nothing, and is out of sync in some of its two partitions.
-func withStuckReplicas(at time.Duration, outOfSync ...int32) Reading {
-	both := []int32{1, 2}
-	topic := clustertest.Topic("t", clustertest.Part(0, both, 1, both), clustertest.Part(1, both, 1, both))
+func withStuckReplicas(at time.Duration, leader int32, outOfSync ...int32) Reading {
+	all := []int32{1, 2, 3}
+	topic := clustertest.Topic("t", clustertest.Part(0, all, leader, all), clustertest.Part(1, all, leader, all))
 	for _, id := range outOfSync {
-		topic.Partitions[id].ISR = []int32{1}
+		topic.Partitions[id].ISR = []int32{1, 3}
 	}
 	follower := clustertest.Alive(2)
 	follower.LogDirs = []cluster.LogDir{{Replicas: []cluster.ReplicaSize{
 		{PartitionName: cluster.PartitionName{Topic: "t", Partition: 0}, Bytes: 7},
 		{PartitionName: cluster.PartitionName{Topic: "t", Partition: 1}, Bytes: 7},
 	}}}
-	return Reading{Snapshot: clustertest.NewSnapshot(at, clustertest.Metadata(topic), clustertest.Alive(1), follower)}
+	return Reading{Snapshot: clustertest.NewSnapshot(at, clustertest.Metadata(topic), clustertest.Alive(1), follower, clustertest.Alive(3))}
 }
 
 func TestAnotherReplicaIsNotStuckAtOnce(t *testing.T) {
 	for name, c := range map[string]struct {
+		leader     int32
 		outOfSync  []int32
 		startsOver bool
 	}{
-		"the same replica":  {[]int32{0}, false},
-		"a second replica":  {[]int32{0, 1}, true},
-		"the other replica": {[]int32{1}, true},
+		"the same replica":  {1, []int32{0}, false},
+		"a second replica":  {1, []int32{0, 1}, true},
+		"the other replica": {1, []int32{1}, true},
+		"another leader":    {3, []int32{0}, true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			running := New(config.Cluster{}, nil)
-			first := running.Update(withStuckReplicas(0, 0)).Snapshot
+			first := running.Update(withStuckReplicas(0, 1, 0)).Snapshot
 			data, err := json.Marshal(running.Save(first))
 			if err != nil {
 				t.Fatal(err)
@@ -48,7 +50,7 @@ func TestAnotherReplicaIsNotStuckAtOnce(t *testing.T) {
 			command := New(config.Cluster{}, nil)
 			command.Restore(saved, first.Finished)
 			for who, a := range map[string]*Analysis{"a running instance": running, "a command": command} {
-				next := a.Update(withStuckReplicas(time.Minute, c.outOfSync...)).Snapshot
+				next := a.Update(withStuckReplicas(time.Minute, c.leader, c.outOfSync...)).Snapshot
 				want := first.Finished
 				if c.startsOver {
 					want = next.Finished

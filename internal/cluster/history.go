@@ -59,7 +59,7 @@ type SavedHistory struct {
 	DataLoss        DataLoss              `json:"data_loss,omitzero"`
 	// StuckSince contains since when the out-of-sync replicas of a broker have made no progress.
 	StuckSince map[int32]time.Time `json:"stuck_since,omitempty"`
-	// StuckChecksums identifies the replicas that StuckSince refers to. A broker can have thousands of them.
+	// StuckChecksums identifies the replicas that StuckSince refers to, and their leaders. A broker can have thousands of them.
 	StuckChecksums map[int32]uint32 `json:"stuck_checksums,omitempty"`
 	// Software contains the release and mode with which each broker was last up, such as "3.9 kraft".
 	Software map[int32]string `json:"software,omitempty"`

@@ -2,6 +2,7 @@ package tracking
 
 import (
 	"cmp"
+	"fmt"
 	"hash/crc32"
 	"slices"
 	"time"
@@ -11,7 +12,7 @@ import (
 
 // StuckFollowers returns since when each broker has copied nothing that its out-of-sync replicas lack. A replica that is
 // exactly as large as its leader lacks nothing. Brokers with a replica of unknown or outdated size start over, and so
-// do those whose set of out-of-sync replicas has changed. It also returns the checksums of these sets.
+// do those whose out-of-sync replicas or their leaders have changed. It also returns the checksums that show this.
 func StuckFollowers(previous, next *cluster.Snapshot) (since map[int32]time.Time, checksums map[int32]uint32) {
 	if next.Summary == nil || len(next.Summary.LaggingLinks) == 0 {
 		return nil, nil
@@ -26,7 +27,7 @@ func StuckFollowers(previous, next *cluster.Snapshot) (since map[int32]time.Time
 		}
 		for _, id := range p.MissingReplicas() {
 			name := cluster.NameOf(t, p)
-			checksums[id] = crc32.Update(checksums[id], crc32.IEEETable, []byte(name.String()+" "))
+			checksums[id] = crc32.Update(checksums[id], crc32.IEEETable, fmt.Appendf(nil, "%s %d ", name, p.Leader))
 			size, isKnown := next.Broker(id).ReplicaSize(name)
 			before, wasKnown := previous.Broker(id).ReplicaSize(name)
 			complete, _ := next.Broker(p.Leader).ReplicaSize(name)
