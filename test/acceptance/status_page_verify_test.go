@@ -129,7 +129,7 @@ alerts: {evaluate: true}
 	})
 	l.other.run(chromedp.Navigate(p.url + "/clusters/prod/history"))
 	must(t, c.Broker(0).Start(ctx))
-	l.waitForText("Leadership is imbalanced", "An election will run")
+	l.waitForText("Leadership is imbalanced", "not led by the preferred leader")
 	l.other.waitForText(time.Minute, "resolved after ")
 	l.waitForText("healthy", "No problems", "!Leadership is imbalanced")
 
