@@ -84,8 +84,7 @@ func (p *Producer) Stop(ctx context.Context) error {
 	case <-p.finished:
 		return nil
 	case <-ctx.Done():
-		missing := p.Sent() - p.Acked() - p.Failed()
-		return fmt.Errorf("testbed: stop the producer: %w; %d messages are pending", context.Cause(ctx), missing)
+		return fmt.Errorf("testbed: stop the producer: %w; %d messages are pending", context.Cause(ctx), p.pending())
 	}
 }
 
@@ -99,7 +98,7 @@ func (p *Producer) abandon() error {
 
 // send produces one message per interval.
 func (p *Producer) send(topic string, every time.Duration) {
-	defer p.client.AsyncClose()
+	defer p.close()
 	const arrears = 100 * time.Millisecond // after a stall, catch up on at most this much time
 	for due := time.Now(); ; due = due.Add(every) {
 		if wait := time.Until(due); wait > 0 {
@@ -122,6 +121,17 @@ func (p *Producer) send(topic string, every time.Duration) {
 		}
 	}
 }
+
+// close gives pending messages some time, because sarama gives up the batches that it is retrying when it is closed.
+func (p *Producer) close() {
+	deadline := time.Now().Add(10 * time.Second)
+	for p.pending() > 0 && !p.retryPause.ended.Load() && time.Now().Before(deadline) {
+		time.Sleep(10 * time.Millisecond)
+	}
+	p.client.AsyncClose()
+}
+
+func (p *Producer) pending() int64 { return p.Sent() - p.Acked() - p.Failed() }
 
 // count reads the client's results until it is closed.
 func (p *Producer) count() {
