@@ -76,6 +76,8 @@ func TestAlertScenarios(t *testing.T) {
 			must(t, a.c.Broker(1).Thaw())
 		}
 	})
+	// The thawed broker may not be in sync yet, and cannot join an ISR while ZooKeeper has no quorum.
+	a.slow = append(a.slow, "KafkaUnderReplicated/warning")
 	a.testQuorumLost()
 	a.scenario("password changed, evenkeel restarted", "KafkaClusterUnreachable/critical", func(t *testing.T) func() {
 		must(t, a.c.SetPassword(ctx, username, "second"))
