@@ -42,12 +42,32 @@ func (t *truth) observeNetwork() {
 			t.faulty[b] = time.Now()
 			t.faulty[b.CutFrom] = time.Now()
 		}
+		// If a leader loses its only running follower, the responses are the same as for a cut link.
+		if b.IsIsolated {
+			if followers := t.runningFollowers(b); len(followers) == 1 {
+				t.faulty[followers[0]] = time.Now()
+			}
+		}
 		// A leader that loses its followers is as unstable as they look.
 		t.allow(time.Since(t.cut) < 30*time.Minute && time.Since(t.faulty[b]) < 30*time.Minute, about("KafkaISRFlapping", b.ID))
 		if b.IsIsolated || b.CutFrom != nil {
 			t.cut = time.Now()
 		}
 	}
+}
+
+func (t *truth) runningFollowers(leader *broker) (followers []*broker) {
+	for p := range t.Partitions() {
+		if p.Leader != leader.ID {
+			continue
+		}
+		for _, id := range p.Replicas {
+			if b := t.Brokers[id]; b != leader && b.IsRegistered && !slices.Contains(followers, b) {
+				followers = append(followers, b)
+			}
+		}
+	}
+	return followers
 }
 
 // observeSecondFault adds a fault if a replica of a broker lags in a partition that lacks another replica too.
