@@ -285,7 +285,7 @@ func (v clusterState) healthError(gone int) error {
 // server takes over.
 var volatileMetrics = []string{
 	"kafka_broker_response_seconds",
-	"kafka_broker_messages_in_per_second",
+	"_messages_in_per_second",
 	"kafka_broker_is_controller",
 	"kafka_quorum_node_role",
 	"kafka_quorum_lag_records",
