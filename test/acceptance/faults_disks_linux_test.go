@@ -8,7 +8,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// newDisk creates an in-memory file system of a few pages that exists until it is closed. It
+// newDisk creates a small in-memory file system that exists until it is closed. It
 // requires root.
 func newDisk(s *faultTest) *os.File {
 	fd, err := unix.Fsopen("tmpfs", unix.FSOPEN_CLOEXEC)
@@ -16,7 +16,7 @@ func newDisk(s *faultTest) *os.File {
 		s.t.Skipf("a file system of its own: %v", err)
 	}
 	defer unix.Close(fd)
-	must(s.t, unix.FsconfigSetString(fd, "size", "16384"))
+	must(s.t, unix.FsconfigSetString(fd, "size", "256k"))
 	must(s.t, unix.FsconfigCreate(fd))
 	root, err := unix.Fsmount(fd, unix.FSMOUNT_CLOEXEC, 0)
 	must(s.t, err)

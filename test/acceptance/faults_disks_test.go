@@ -108,7 +108,7 @@ var stateFileCluster = &testCluster{
 	globalConfig: func(s *faultTest) string {
 		if s.disk == nil {
 			s.disk = newDisk(s)
-			if err := os.WriteFile(fillFile(s.disk), make([]byte, 1<<16), 0o600); !errors.Is(err, unix.ENOSPC) {
+			if err := os.WriteFile(fillFile(s.disk), make([]byte, 1<<20), 0o600); !errors.Is(err, unix.ENOSPC) {
 				s.t.Fatalf("writing to a full disk: %v", err)
 			}
 		}
