@@ -99,6 +99,12 @@ func (c *Cluster) setLeader(p *Partition, leader int32) {
 	if leader == p.Replicas[0] {
 		p.ElectionFailed = time.Time{}
 	}
+	// With eligible leader replicas, Kafka reports an empty ISR for an offline partition.
+	if leader == cluster.NoLeader && c.Identity.EligibleLeaders {
+		for _, replica := range p.ISR {
+			c.Brokers[replica].recordISRExit()
+		}
+	}
 	p.Leader = leader
 	p.elected = time.Now()
 	p.epoch++
@@ -116,9 +122,8 @@ func (c *Cluster) updateISR(p *Partition) {
 		return
 	}
 	for _, replica := range p.ISR {
-		b := c.Brokers[replica]
-		if !slices.Contains(isr, replica) && !slices.ContainsFunc(b.ISRExits, time.Now().Equal) {
-			b.ISRExits = append(b.ISRExits, time.Now())
+		if !slices.Contains(isr, replica) {
+			c.Brokers[replica].recordISRExit()
 		}
 	}
 	// During a migration, each ISR that shrinks begins an epoch. One that grows does not.
@@ -137,6 +142,12 @@ func (c *Cluster) IsCut(p *Partition, follower *Broker) bool {
 	}
 	leader := c.Brokers[p.Leader]
 	return leader.IsIsolated || leader.CutFrom == follower || follower.CutFrom == leader
+}
+
+func (b *Broker) recordISRExit() {
+	if !slices.ContainsFunc(b.ISRExits, time.Now().Equal) {
+		b.ISRExits = append(b.ISRExits, time.Now())
+	}
 }
 
 func (c *Cluster) isInSync(p *Partition, replica int32) bool {
