@@ -39,7 +39,7 @@ func (w *workers) observe(g *group) cluster.GroupVerdict {
 	isLoop := w.observeLoop(g)
 	isComplete := g.now.Sub(w.WorkersAt).Abs() < g.windowLength()
 	if isComplete && isLoop {
-		reason := "it has spent " + cluster.Duration(w.WorkerLoop.Rebalancing) + " in rebalances"
+		reason := "it has spent " + cluster.Duration(w.WorkerLoop.Rebalancing) + " rebalancing or waiting for crashed workers"
 		return cluster.GroupVerdict{Status: cluster.StatusStalled, Reason: reason}
 	}
 	if isComplete {
@@ -59,6 +59,8 @@ type WorkerLoop struct {
 	Rebalancing time.Duration `json:"rebalancing"`
 	// Stable is for how long polls have found no rebalance since the last one.
 	Stable time.Duration `json:"stable,omitempty"`
+	// HasCrashed is true if a worker has left soon after it joined. The time until it returns then counts too.
+	HasCrashed bool `json:"crashed,omitempty"`
 }
 
 // workerLoopTime is how long workers must have spent rebalancing to be in a loop, and be stable to leave it.
@@ -72,11 +74,15 @@ func (w *workers) observeLoop(g *group) bool {
 	elapsed := min(g.now.Sub(g.memory.Seen).Abs(), g.interval)
 	life := g.history.rebalances.longestLife
 	hasCrashed := life > 0 && life < shortLife
+	if hasCrashed && g.history.rebalances.shortLives > 0 {
+		loop.HasCrashed = true
+	}
+	awaitsRestart := loop.HasCrashed && g.Members < len(w.Workers)
 	switch {
 	case life >= loopPeriod && loop.Rebalancing < limit:
 		// A rolling restart takes any time, but it keeps replacing members that have run for long.
 		*loop = WorkerLoop{}
-	case g.State.IsRebalancing(), hasCrashed:
+	case g.State.IsRebalancing(), hasCrashed, awaitsRestart:
 		loop.Rebalancing += elapsed
 		loop.Stable = 0
 	case loop.Rebalancing > 0:

@@ -14,6 +14,9 @@ const statusPolls = 11
 
 const shortestObjective = 5 * time.Minute
 
+// shortLife is how soon after joining a Connect worker must leave to count as crashed.
+const shortLife = 90 * time.Second
+
 // groupTruth is what has happened to a group.
 type groupTruth struct {
 	// consuming contains since when members have consumed each topic in sight of evenkeel, and consumed the topics
@@ -44,8 +47,11 @@ type groupTruth struct {
 	isUnknown bool
 	// working is since when evenkeel can see a Connect worker.
 	working time.Time
-	// rebalanced is when its Connect workers were last rebalancing.
+	// rebalanced is when its Connect workers were last rebalancing, or were missing after a crash.
 	rebalanced time.Time
+	// joined is since when the workers are running. hasCrashed is true if they have recently left soon after joining.
+	joined     time.Time
+	hasCrashed bool
 	// lag is the number of unread messages, and caughtUp when that last fell.
 	lag      int64
 	caughtUp time.Time
@@ -126,7 +132,15 @@ func (t *truth) observeWorkerLoop(g *group, known *groupTruth) {
 	alert := about("KafkaGroupMembersMissing", g.Name)
 	// evenkeel cannot know that a loop has ended before it has seen the workers stay stable for a while.
 	isSettling := time.Since(known.rebalanced) < statusTime
-	if g.IsRebalancing || isSettling && t.isHidden(g.Name) {
+	if g.Members == 0 && !known.joined.IsZero() {
+		isShort := time.Since(known.joined) < shortLife+t.settings.interval
+		wasLooping := known.hasCrashed && isSettling
+		known.hasCrashed = isShort || wasLooping
+	}
+	known.joined = since(known.joined, g.Members > 0)
+	awaitsRestart := known.hasCrashed && g.Members == 0
+	mayGoOn := isSettling && t.isHidden(g.Name)
+	if g.IsRebalancing || awaitsRestart || mayGoOn {
 		known.rebalanced = time.Now()
 	}
 	t.allow(isSettling, alert)
