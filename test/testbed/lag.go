@@ -58,7 +58,8 @@ func (c *Cluster) describeGroup(ctx context.Context, group, main string) ([]Tool
 		args = append(args, "--new-consumer")
 	}
 	if c.oldest().protocol.IsAtLeast(sarama.V2_0_0_0) {
-		args = append(args, "--timeout", millis(c.spec.requestTimeout()))
+		// This also covers the time in which a new JVM loads the classes of its client.
+		args = append(args, "--timeout", millis(3*c.spec.requestTimeout()))
 	}
 	if len(properties) > 0 {
 		file, err := c.toolProperties(properties)
