@@ -9,8 +9,8 @@ import (
 // maxLeaderless limits the size of the state file during an outage. One unclean election is enough for the alert.
 const maxLeaderless = 2000
 
-// Leaderless is a partition without a leader. Its ISR cannot change until the next election, so that election can be
-// judged even if evenkeel restarts or polls fail in between.
+// Leaderless is a partition without a leader. No replica can catch up until the next election, so that election can
+// be judged even if evenkeel restarts or polls fail in between.
 type Leaderless struct {
 	cluster.PartitionName
 	// Identity is that of the topic.
@@ -26,18 +26,20 @@ func FollowLeaderless(s *cluster.Snapshot, before []Leaderless, changes *Changes
 	if !ok {
 		return before
 	}
-	reported := map[cluster.PartitionName]bool{}
+	done := map[cluster.PartitionName]bool{}
 	for _, loss := range changes.Losses {
-		reported[cluster.PartitionName{Topic: loss.Topic, Partition: loss.Partition}] = true
+		done[cluster.PartitionName{Topic: loss.Topic, Partition: loss.Partition}] = true
 	}
 	var all []Leaderless
 	for _, old := range before {
 		t := metadata.Topic(old.Topic)
 		p := t.Partition(old.Partition)
 		switch {
-		case p == nil, t.Deleting, !t.HasIdentity(old.Identity), reported[old.PartitionName]:
-		case p.State == cluster.StateUnknown:
+		case p == nil, t.Deleting, !t.HasIdentity(old.Identity), done[old.PartitionName]:
+		case p.State == cluster.StateUnknown, p.Leader == cluster.NoLeader && p.LeaderEpoch == old.LeaderEpoch:
+			// The first answer stays. A later ELR may be unreadable, or lack the last leader because that has crashed.
 			all = append(all, old)
+			done[old.PartitionName] = true
 		case old.wasElectedUnclean(p):
 			changes.Losses = append(changes.Losses, cluster.Loss{
 				Topic: t.Name, Partition: p.ID, Unclean: true,
@@ -46,8 +48,8 @@ func FollowLeaderless(s *cluster.Snapshot, before []Leaderless, changes *Changes
 		}
 	}
 	for t, p := range metadata.Partitions() {
-		if isLeaderless(p) && len(all) < maxLeaderless {
-			name := cluster.PartitionName{Topic: t.Name, Partition: p.ID}
+		name := cluster.PartitionName{Topic: t.Name, Partition: p.ID}
+		if isLeaderless(p) && !done[name] && len(all) < maxLeaderless {
 			all = append(all, Leaderless{PartitionName: name, Identity: t.Identity(), LeaderEpoch: p.LeaderEpoch, Electable: p.Electable()})
 		}
 	}

@@ -18,6 +18,9 @@ func TestUncleanElectionAcrossPolls(t *testing.T) {
 		return clustertest.NewSnapshot(0, clustertest.Partitions(p))
 	}
 	offline := poll(state(5, cluster.NoLeader, 0))
+	eligible := func(elr ...int32) *cluster.Snapshot {
+		return poll(clustertest.WithELR(state(5, cluster.NoLeader), elr...))
+	}
 	unclean := poll(state(6, 1, 1))
 	failed := clustertest.Unreadable(0, errors.New("timeout"))
 	recreated := clustertest.Topic("t", state(6, 1, 1))
@@ -27,15 +30,17 @@ func TestUncleanElectionAcrossPolls(t *testing.T) {
 		polls  polls
 		losses int
 	}{
-		"consecutive polls":      {polls{offline, unclean, unclean}, 1},
-		"a poll fails":           {polls{offline, failed, unclean, unclean}, 1},
-		"the state is unknown":   {polls{offline, poll(cluster.Partition{Replicas: []int32{0, 1, 2}}), unclean}, 1},
-		"the old leader returns": {polls{offline, failed, poll(state(6, 0, 0))}, 0},
-		"it returns and leaves":  {polls{offline, failed, poll(state(7, 1, 1))}, 0},
-		"an eligible replica":    {polls{poll(clustertest.WithELR(state(5, cluster.NoLeader), 0, 1)), failed, unclean}, 0},
-		"unknown eligibility":    {polls{poll(state(5, cluster.NoLeader)), failed, unclean}, 0},
-		"a recreated topic":      {polls{offline, failed, clustertest.NewSnapshot(0, clustertest.Metadata(recreated))}, 0},
-		"the partition had one":  {polls{poll(state(5, 0, 0)), failed, unclean}, 0},
+		"consecutive polls":       {polls{offline, unclean, unclean}, 1},
+		"a poll fails":            {polls{offline, failed, unclean, unclean}, 1},
+		"the state is unknown":    {polls{offline, poll(cluster.Partition{Replicas: []int32{0, 1, 2}}), unclean}, 1},
+		"the old leader returns":  {polls{offline, failed, poll(state(6, 0, 0))}, 0},
+		"it returns and leaves":   {polls{offline, failed, poll(state(7, 1, 1))}, 0},
+		"an eligible replica":     {polls{eligible(0, 1), failed, unclean}, 0},
+		"unknown eligibility":     {polls{eligible(), failed, unclean}, 0},
+		"the ELR request fails":   {polls{eligible(0), eligible(), failed, unclean}, 1},
+		"the last leader crashed": {polls{eligible(0, 1), eligible(0), eligible(0), failed, unclean}, 0},
+		"a recreated topic":       {polls{offline, failed, clustertest.NewSnapshot(0, clustertest.Metadata(recreated))}, 0},
+		"the partition had one":   {polls{poll(state(5, 0, 0)), failed, unclean}, 0},
 	} {
 		var previous *cluster.Snapshot
 		var leaderless []Leaderless
