@@ -229,6 +229,10 @@ func (a *Analysis) Save(s *cluster.Snapshot) Saved {
 // maxStuckAge limits the age of saved stuck followers, which may have made progress since.
 const maxStuckAge = 2 * time.Minute
 
+// maxLeaderlessAge limits the age of saved offline partitions. Commands do not write the state file, so with an
+// abandoned one they would report the same unclean election forever.
+const maxLeaderlessAge = 24 * time.Hour
+
 // Restore replaces what the analysis knows about the cluster. Only the counters of the metrics stay.
 func (a *Analysis) Restore(saved Saved, now time.Time) {
 	a.clusterID = saved.ID
@@ -244,7 +248,10 @@ func (a *Analysis) Restore(saved Saved, now time.Time) {
 	a.lag = lag.NewTracker(a.cfg.Poll.Interval)
 	a.lag.Restore(saved.Groups, saved.Logs)
 	a.belowMinISR = saved.BelowMinISR
-	a.leaderless = saved.Leaderless
+	a.leaderless = nil
+	if now.Sub(saved.History.At).Abs() < maxLeaderlessAge {
+		a.leaderless = saved.Leaderless
+	}
 	a.traffic = saved.Traffic
 	a.disks = disks.NewForecaster(saved.Disks)
 	a.problems = &problems.Tracker{Table: a.alerts, OnlyGroups: !a.cfg.Shard.First(), Ignores: a.ignores, Accepted: a.cfg.Risks}
