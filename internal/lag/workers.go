@@ -59,7 +59,7 @@ type WorkerLoop struct {
 	Rebalancing time.Duration `json:"rebalancing"`
 	// Stable is for how long polls have found no rebalance since the last one.
 	Stable time.Duration `json:"stable,omitempty"`
-	// HasCrashed is true if a worker has left soon after it joined. The time until it returns then counts too.
+	// HasCrashed is true if the last worker to leave had only just joined. The time until it returns then counts too.
 	HasCrashed bool `json:"crashed,omitempty"`
 }
 
@@ -76,6 +76,9 @@ func (w *workers) observeLoop(g *group) bool {
 	hasCrashed := life > 0 && life < shortLife
 	if hasCrashed && g.history.rebalances.shortLives > 0 {
 		loop.HasCrashed = true
+	}
+	if life >= shortLife {
+		loop.HasCrashed = false
 	}
 	awaitsRestart := loop.HasCrashed && g.Members < len(w.Workers)
 	switch {

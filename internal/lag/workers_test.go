@@ -2,6 +2,7 @@ package lag
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
@@ -77,4 +78,23 @@ func TestWorkerLoopEndsOnlyWhenStable(t *testing.T) {
 	f.now = f.now.Add(time.Hour)
 	clustertest.Equal(t, "evenkeel was down", f.spend(4*time.Minute, cluster.GroupStable), true)
 	clustertest.Equal(t, "stable", f.spend(time.Minute, cluster.GroupStable), false)
+}
+
+func TestRollingRestartAfterOneShortLife(t *testing.T) {
+	f := newWorkersTest(t)
+	f.group.Clients = f.group.Clients[:8]
+	f.group.Members = 8
+	f.spend(2*time.Hour, cluster.GroupStable)
+	// A second rollout follows the first, and begins with the worker that has just started.
+	for step, i := range []int{0, 1, 2, 3, 4, 5, 6, 7, 7, 0, 1, 2, 3, 4, 5, 6} {
+		all := f.group.Clients
+		f.group.Clients = slices.Delete(slices.Clone(all), i, i+1)
+		f.group.Members--
+		isLoop := f.spend(time.Minute, cluster.GroupStable)
+		f.group.Clients = slices.Clone(all)
+		f.group.Members++
+		f.restartWorker(i)
+		isLoop = f.spend(30*time.Second, cluster.GroupStable) || isLoop
+		clustertest.Equal(t, fmt.Sprint("stalled at step ", step), isLoop, false)
+	}
 }
