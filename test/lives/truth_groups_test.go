@@ -49,7 +49,7 @@ type groupTruth struct {
 	working time.Time
 	// rebalanced is when its Connect workers were last rebalancing, or were missing after a crash.
 	rebalanced time.Time
-	// joined is since when the workers are running. hasCrashed is true if they have recently left soon after joining.
+	// joined is since when the workers are running. hasCrashed is true if they last left soon after joining.
 	joined     time.Time
 	hasCrashed bool
 	// lag is the number of unread messages, and caughtUp when that last fell.
@@ -133,9 +133,7 @@ func (t *truth) observeWorkerLoop(g *group, known *groupTruth) {
 	// evenkeel cannot know that a loop has ended before it has seen the workers stay stable for a while.
 	isSettling := time.Since(known.rebalanced) < statusTime
 	if g.Members == 0 && !known.joined.IsZero() {
-		isShort := time.Since(known.joined) < shortLife+t.settings.interval
-		wasLooping := known.hasCrashed && isSettling
-		known.hasCrashed = isShort || wasLooping
+		known.hasCrashed = time.Since(known.joined) < shortLife+t.settings.interval
 	}
 	known.joined = since(known.joined, g.Members > 0)
 	awaitsRestart := known.hasCrashed && g.Members == 0
