@@ -37,7 +37,8 @@ func FollowLeaderless(s *cluster.Snapshot, before []Leaderless, changes *Changes
 		switch {
 		case p == nil, t.Deleting, !t.HasIdentity(old.Identity), done[old.PartitionName]:
 		case p.State == cluster.StateUnknown, p.Leader == cluster.NoLeader && p.LeaderEpoch == old.LeaderEpoch:
-			// The first answer stays. A later ELR may be unreadable, or lack the last leader because that has crashed.
+			// Replicas stay electable. A later ELR may be unreadable, or lack the last leader because that has crashed.
+			old.Electable = slices.Compact(slices.Sorted(slices.Values(slices.Concat(old.Electable, p.Electable()))))
 			all = append(all, old)
 			done[old.PartitionName] = true
 		case old.wasElectedUnclean(p):
@@ -48,17 +49,19 @@ func FollowLeaderless(s *cluster.Snapshot, before []Leaderless, changes *Changes
 		}
 	}
 	for t, p := range metadata.Partitions() {
-		name := cluster.PartitionName{Topic: t.Name, Partition: p.ID}
-		if isLeaderless(p) && !done[name] && len(all) < maxLeaderless {
+		name := cluster.NameOf(t, p)
+		if mayBeElectedUnclean(p) && !done[name] && len(all) < maxLeaderless {
 			all = append(all, Leaderless{PartitionName: name, Identity: t.Identity(), LeaderEpoch: p.LeaderEpoch, Electable: p.Electable()})
 		}
 	}
 	return all
 }
 
-// isLeaderless reports whether a partition has no leader, and enough is known to judge its next election.
-func isLeaderless(p *cluster.Partition) bool {
-	return p.State == cluster.StateRecorded && p.Leader == cluster.NoLeader && p.LeaderEpoch >= 0 && len(p.Electable()) > 0
+// mayBeElectedUnclean reports whether a partition with several replicas has no leader, and enough is known to judge
+// its next election.
+func mayBeElectedUnclean(p *cluster.Partition) bool {
+	isLeaderless := p.State == cluster.StateRecorded && p.Leader == cluster.NoLeader
+	return isLeaderless && len(p.Replicas) > 1 && p.LeaderEpoch >= 0 && len(p.Electable()) > 0
 }
 
 // wasElectedUnclean reports whether the very next leader was a replica that lacked messages. A later one may have

@@ -39,6 +39,7 @@ func TestUncleanElectionAcrossPolls(t *testing.T) {
 		"unknown eligibility":     {polls{eligible(), failed, unclean}, 0},
 		"the ELR request fails":   {polls{eligible(0), eligible(), failed, unclean}, 1},
 		"the last leader crashed": {polls{eligible(0, 1), eligible(0), eligible(0), failed, unclean}, 0},
+		"a stale ISR":             {polls{offline, poll(state(5, cluster.NoLeader, 0, 1)), failed, unclean}, 0},
 		"a recreated topic":       {polls{offline, failed, clustertest.NewSnapshot(0, clustertest.Metadata(recreated))}, 0},
 		"the partition had one":   {polls{poll(state(5, 0, 0)), failed, unclean}, 0},
 	} {
