@@ -61,7 +61,7 @@ func TestFrozenBroker(t *testing.T) {
 	hasty.waitForPolls(10)
 	early := hasty.goroutines()
 	hasty.waitForPolls(100)
-	if late := hasty.goroutines(); late > early+4 {
+	if late := hasty.goroutines(); late > early+maxConnectionGoroutines {
 		t.Errorf("%v goroutines at first, %v after 100 polls of a frozen broker", early, late)
 	}
 
@@ -72,10 +72,14 @@ func TestFrozenBroker(t *testing.T) {
 	p.waitForPolls(10)
 	was := p.goroutines()
 	p.waitForPolls(100)
-	if is := p.goroutines(); is > was+4 {
+	if is := p.goroutines(); is > was+maxConnectionGoroutines {
 		t.Errorf("%v goroutines before, %v after 100 polls", was, is)
 	}
 }
+
+// maxConnectionGoroutines allows for connections that come and go when short polls time out. A leak adds a goroutine
+// with each of the 100 polls.
+const maxConnectionGoroutines = 20
 
 // goroutines returns the minimum of several scrapes, to exclude goroutines of polls and of the
 // HTTP server.
