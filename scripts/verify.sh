@@ -70,7 +70,9 @@ part() {
 	rules) tests ./alerts '^Test(Promtool|RulesInPrometheus|CompatValues|AlertmanagerExamples|AlertmanagerMessages|SlackMessageSize)$' ;;
 	demands) tests ./test/lives '^TestDisabledAlerts$' ;;
 	model) tests ./internal/rebalance '^Test(Model|Mutants)$' ;;
-	races) go test -race -timeout $timeout ./... ;; # all packages and simulations, unlike make race
+	# This includes the simulations, unlike make race. The race detector can crash if two threads run the timers of one
+	# fake clock (golang/go#78156).
+	races) go test -race -cpu 1 -timeout $timeout ./... ;;
 	fuzz) make fuzz ;;
 	deploy) linux "unshare, dpkg and GNU tar" && go test -C deploy/test -count 1 -timeout $timeout ./... ;;
 	kubernetes) ./deploy/test/apiserver.sh ;;
