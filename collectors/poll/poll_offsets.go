@@ -218,8 +218,14 @@ func (r *leaderReader) readLastStable(ctx context.Context) error {
 func (r *leaderReader) lookUpTimestamps(ctx context.Context) error {
 	requested := map[string]map[int32]time.Time{}
 	left := maxTimestampLookups
+	identity := r.reader.brokers.Identity(r.node)
 	for topic, wanted := range r.lookups.Since {
-		isSupported := r.reader.brokers.Identity(r.node).Timestamps && r.isLocal(r.node, topic)
+		isSupported := identity.Timestamps && r.isLocal(r.node, topic)
+		// The configs may yet show that the topic is local, and an unsupported lookup is not repeated for an hour.
+		_, hasConfigs := r.reader.configs[topic]
+		if !isSupported && identity.Configs && !hasConfigs {
+			continue
+		}
 		for _, id := range r.led[topic] {
 			since, ok := wanted[id]
 			switch {

@@ -173,6 +173,32 @@ func TestTimestampLookupUnsupported(t *testing.T) {
 	}
 }
 
+func TestTimestampLookupAwaitsConfigs(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f := laggard()
+		f.identity.Release = "4.4"
+		f.identity.Configs = true
+		f.topicSettings = map[string]string{tieredKey: "false"}
+		f.timestampOffsets = map[string]map[int32]kafka.PartitionOffset{"test": {0: {}}}
+		f.fail["configs 0 3 topics"] = errors.New("broken")
+		p := poller(t, f)
+		pollTwice := func() (requests int) {
+			for range 2 {
+				p.poll(t)
+				time.Sleep(2 * time.Second)
+			}
+			return len(f.calls("since"))
+		}
+		if n := pollTwice(); n != 0 {
+			t.Errorf("got %d requests for a topic that may be in tiered storage", n)
+		}
+		clear(f.fail)
+		if pollTwice() == 0 {
+			t.Error("got no request after the configs were read")
+		}
+	})
+}
+
 func TestLastStableOffsets(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := laggard()
