@@ -29,6 +29,8 @@ func clientConfig(c *testbed.Cluster) *sarama.Config {
 	// All releases of the testbed are valid versions.
 	conf.Version, _ = sarama.ParseKafkaVersion(release)
 	conf.Producer.Return.Successes = true
+	// If evenkeel saw an old message appear in the log, it would count the message's age from then.
+	conf.Producer.RequiredAcks = sarama.WaitForAll
 	conf.Producer.Partitioner = sarama.NewManualPartitioner
 	return conf
 }
