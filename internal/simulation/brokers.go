@@ -89,6 +89,9 @@ func (c *Cluster) AddBroker() *Broker {
 	return b
 }
 
+// IsFrozen reports whether the broker holds back its responses until it continues.
+func (b *Broker) IsFrozen() bool { return b.isFrozen }
+
 // Start starts a broker that is stopped, after its failed disks were replaced. A frozen one continues.
 func (c *Cluster) Start(b *Broker) {
 	if b.isStopped {

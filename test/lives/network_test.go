@@ -25,7 +25,7 @@ func (t *truth) observeNetwork() {
 	isFast := func(b *broker) bool { return b.IsReachable() && b.IsRegistered && b.Delay == 0 }
 	others := slices.DeleteFunc(slices.Clone(t.Brokers), isFast)
 	for _, b := range t.Brokers {
-		if b.Delay > 0 || b.IsCutOff {
+		if b.Delay > 0 || b.IsCutOff || b.IsFrozen() {
 			t.slow[b] = time.Now()
 		}
 		t.allow(time.Since(t.slow[b]) < slack, about(brokerSlow, b.ID))
