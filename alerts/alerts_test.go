@@ -14,7 +14,7 @@ import (
 	"github.com/prometheus/common/model"
 
 	"github.com/evenkeel/evenkeel/alerts"
-	"github.com/evenkeel/evenkeel/internal/problems"
+	"github.com/evenkeel/evenkeel/internal/alert"
 )
 
 var update = flag.Bool("update", false, "update the table in docs/alerts.md")
@@ -22,7 +22,7 @@ var update = flag.Bool("update", false, "update the table in docs/alerts.md")
 // TestRunbooks checks that each alert has a runbook that starts with what to do, and each runbook
 // an alert.
 func TestRunbooks(t *testing.T) {
-	all := problems.AlertNames()
+	all := alert.Names()
 	for _, name := range all {
 		page, ok := alerts.Runbook(name)
 		if !ok {
@@ -67,8 +67,8 @@ func TestDocumentedAlerts(t *testing.T) {
 	}
 	var want strings.Builder
 	want.WriteString("| alert | severity | after | threshold |\n|---|---|---|---|\n")
-	table := problems.DefaultAlerts()
-	for _, name := range problems.AlertNames() {
+	table := alert.Defaults()
+	for _, name := range alert.Names() {
 		want.WriteString(row(table[name]))
 	}
 	if *update {
@@ -82,7 +82,7 @@ func TestDocumentedAlerts(t *testing.T) {
 	}
 }
 
-func row(a problems.Alert) string {
+func row(a alert.Alert) string {
 	severity := a.Severity
 	if severity == "" {
 		severity = map[string]string{

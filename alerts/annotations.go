@@ -7,6 +7,7 @@ import (
 
 	"github.com/prometheus/prometheus/model/rulefmt"
 
+	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/problems"
 )
 
@@ -23,7 +24,7 @@ const formatTime = "humanizeTimestamp | reReplaceAll `([.][0-9]+)? [+]0000` ``"
 // addDiagnosis adds the annotations that evenkeel's own evaluator gets from the problem itself. Prometheus looks them
 // up in a metric: as labels of the alert, they would make it another one whenever they change. Annotations share no
 // variables, so each needs a query.
-func addDiagnosis(r *rulefmt.Rule, a *problems.Alert, kept []string) {
+func addDiagnosis(r *rulefmt.Rule, a *alert.Alert, kept []string) {
 	// Rules can share templates that do not name the alert. The metric name reaches them without becoming a label.
 	r.Expr = fmt.Sprintf("label_replace(\n%s,\n  \"__name__\", %q, \"\", \"\")", indent(r.Expr), a.Name)
 
@@ -66,7 +67,7 @@ func labelValue(name string) string {
 }
 
 // annotation replaces the placeholders of a text by the template language of Prometheus.
-func annotation(a *problems.Alert, text string) string {
+func annotation(a *alert.Alert, text string) string {
 	subject := "$labels." + a.Label
 	// Anybody can name a group, and a line break in the name would add a line to the notification.
 	if a.Label == "consumergroup" {
@@ -81,14 +82,14 @@ func annotation(a *problems.Alert, text string) string {
 }
 
 // count returns a template for the value of an alert in a text. An alert goes on while its value is unknown or 0.
-func count(a *problems.Alert) string {
+func count(a *alert.Alert) string {
 	return `{{ $count := "some" }}{{ range query ` + "`" + promQL(a.Value, nil) + "` }}" +
 		"{{ if and .Value (eq .Labels.kafka_cluster $labels.kafka_cluster) (eq .Labels.cluster $labels.cluster) }}{{ $count = .Value }}{{ end }}" +
 		"{{ end }}{{ print $count | reReplaceAll `^(\\d+)(\\d{3})$` `$1,$2` }}"
 }
 
 // brokerStatus returns a template for why the brokers of an alert cannot be reached.
-func brokerStatus(a *problems.Alert) string {
+func brokerStatus(a *alert.Alert) string {
 	by := "kafka_cluster, cluster, status"
 	if a.Label != "" {
 		by += ", " + a.Label
@@ -100,7 +101,7 @@ func brokerStatus(a *problems.Alert) string {
 
 // whichCluster returns a template for what distinguishes clusters with the same name: the label cluster, and for the
 // default name an address.
-func whichCluster(a *problems.Alert) string {
+func whichCluster(a *alert.Alert) string {
 	known := "evenkeel_cluster_known{kafka_cluster_id=%q}"
 	switch a.Name {
 	case watchdog:

@@ -8,8 +8,8 @@ import (
 
 	"github.com/evenkeel/evenkeel/alerts"
 	"github.com/evenkeel/evenkeel/alerts/evaluate"
+	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/config"
-	"github.com/evenkeel/evenkeel/internal/problems"
 )
 
 // sampleOf returns a sample of an instance that monitors cluster c.
@@ -38,7 +38,7 @@ func TestTwoInstances(t *testing.T) {
 		},
 	}
 	now := time.Now()
-	for _, a := range problems.DefaultAlerts() {
+	for _, a := range alert.Defaults() {
 		if a.Refuted == "" {
 			continue
 		}

@@ -14,16 +14,16 @@ import (
 	"github.com/prometheus/prometheus/model/rulefmt"
 	"go.yaml.in/yaml/v3"
 
+	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/config"
-	"github.com/evenkeel/evenkeel/internal/problems"
 )
 
 var errNoThreshold = errors.New("this alert has no threshold")
 
 // Table returns the built-in alerts with overrides. It ignores those for other alerts, which may be in
 // rule files.
-func Table(overrides map[string]config.AlertOverride) (problems.Alerts, error) {
-	table := problems.DefaultAlerts()
+func Table(overrides map[string]config.AlertOverride) (alert.Table, error) {
+	table := alert.Defaults()
 	overrides = currentOverrides(overrides)
 	for _, name := range slices.Sorted(maps.Keys(overrides)) {
 		o := overrides[name]
@@ -57,7 +57,7 @@ var threshold = regexp.MustCompile(`[0-9.]+(?:[eE][-+]?[0-9]+)?( # threshold)`)
 // Override applies the labels and overrides of the configuration to the user's own rule files. An override
 // for an alert that is neither built in nor in the files is an error.
 func Override(files []File, cfg config.Alerts) ([]File, error) {
-	known := slices.Concat(problems.AlertNames(), slices.Collect(maps.Keys(Replaced)))
+	known := slices.Concat(alert.Names(), slices.Collect(maps.Keys(Replaced)))
 	changed := make([]File, 0, len(files))
 	for _, f := range files {
 		var rules rulefmt.RuleGroups
@@ -115,7 +115,7 @@ func overrideRule(r *rulefmt.Rule, cfg config.Alerts) error {
 	}
 	if o.Threshold != nil {
 		// evenkeel itself compares with the thresholds of built-in alerts.
-		if !threshold.MatchString(r.Expr) && !slices.Contains(problems.AlertNames(), r.Alert) {
+		if !threshold.MatchString(r.Expr) && !slices.Contains(alert.Names(), r.Alert) {
 			return errNoThreshold
 		}
 		r.Expr = threshold.ReplaceAllString(r.Expr, strconv.FormatFloat(*o.Threshold, 'f', -1, 64)+"$1")

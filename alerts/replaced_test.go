@@ -11,8 +11,8 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/evenkeel/evenkeel/alerts"
+	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/config"
-	"github.com/evenkeel/evenkeel/internal/problems"
 )
 
 // TestReplacedAlerts checks what refers to alerts of earlier releases: links to their runbooks, and the
@@ -33,7 +33,7 @@ func TestReplacedAlerts(t *testing.T) {
 		t.Errorf("%s is out of date (%v): run make update", path, err)
 	}
 	for old, successor := range alerts.Replaced {
-		if !slices.Contains(problems.AlertNames(), successor) || slices.Contains(problems.AlertNames(), old) {
+		if !slices.Contains(alert.Names(), successor) || slices.Contains(alert.Names(), old) {
 			t.Errorf("%s cannot be replaced by %s", old, successor)
 		}
 		if page, _ := alerts.Runbook(old); !strings.Contains(string(page), "]("+successor+".md)") {

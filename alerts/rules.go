@@ -11,6 +11,7 @@ import (
 	"github.com/prometheus/common/model"
 	"github.com/prometheus/prometheus/model/rulefmt"
 
+	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/problems"
 )
@@ -54,7 +55,7 @@ func build(cfg config.Alerts, forPrometheus bool) ([]File, error) {
 		kept = keptLabels(cfg.ClusterLabels)
 	}
 	cfg.Overrides = currentOverrides(cfg.Overrides)
-	if err := checkOverrides(cfg, problems.AlertNames()); err != nil {
+	if err := checkOverrides(cfg, alert.Names()); err != nil {
 		return nil, err
 	}
 	table, err := Table(cfg.Overrides)
@@ -62,7 +63,7 @@ func build(cfg config.Alerts, forPrometheus bool) ([]File, error) {
 		return nil, err
 	}
 	groups := map[string]*rulefmt.RuleGroup{}
-	for _, name := range problems.AlertNames() {
+	for _, name := range alert.Names() {
 		a := table[name]
 		// Prometheus gets the rules of alerts that are off by default, so that only evenkeel needs the override.
 		if _, hasOverride := cfg.Overrides[name]; forPrometheus && !hasOverride {
@@ -72,7 +73,7 @@ func build(cfg config.Alerts, forPrometheus bool) ([]File, error) {
 			continue
 		}
 		// The running evenkeel may have another threshold.
-		if forPrometheus && a.Value != "" && a.Threshold != problems.DefaultAlerts()[name].Threshold {
+		if forPrometheus && a.Value != "" && a.Threshold != alert.Defaults()[name].Threshold {
 			a.Expr = comparison(&a)
 		}
 		file := fileNames[a.Component]
@@ -99,7 +100,7 @@ func build(cfg config.Alerts, forPrometheus bool) ([]File, error) {
 	return files, nil
 }
 
-func rule(a *problems.Alert, cfg config.Alerts, kept []string) rulefmt.Rule {
+func rule(a *alert.Alert, cfg config.Alerts, kept []string) rulefmt.Rule {
 	own := map[string]string{
 		"component": a.Component,
 		"severity":  cmp.Or(a.Severity, "{{ $labels.severity }}"),
@@ -141,7 +142,7 @@ const sharedName = "count by (cluster, kafka_cluster) (group by (cluster, kafka_
 // expression compares the start of the problem, which a restart does not change, so that it needs no "for". Its
 // value is the start. The problem has lasted until its last sample: without a staleness marker, as after
 // federation, a series outlives its problem by five minutes.
-func expression(a *problems.Alert) string {
+func expression(a *alert.Alert) string {
 	if a.Expr != "" {
 		return a.Expr
 	}
@@ -167,11 +168,11 @@ func expression(a *problems.Alert) string {
 	return fmt.Sprintf("%s\n<= %s - %.0f%s", start, lastSample, a.After.Seconds(), refuted)
 }
 
-func hasOwner(a *problems.Alert) bool { return a.Label == "consumergroup" || a.Label == "topic" }
+func hasOwner(a *alert.Alert) bool { return a.Label == "consumergroup" || a.Label == "topic" }
 
 // withOwner adds the owner label where an info metric has one, and leaves other alerts as they are. Instances may
 // disagree during a reload, so topk chooses one. The order of its labels keeps the Helm chart from adding more.
-func withOwner(a *problems.Alert, expr string) string {
+func withOwner(a *alert.Alert, expr string) string {
 	if !hasOwner(a) {
 		return expr
 	}
@@ -216,7 +217,7 @@ func keptLabels(names []string) []string {
 }
 
 // comparison compares the value of an alert with its threshold.
-func comparison(a *problems.Alert) string {
+func comparison(a *alert.Alert) string {
 	operator := ">"
 	if a.AtLeast {
 		operator = ">="

@@ -11,8 +11,8 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/evenkeel/evenkeel/alerts"
+	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/config"
-	"github.com/evenkeel/evenkeel/internal/problems"
 )
 
 // rules returns the rules for a Prometheus server by name.
@@ -54,7 +54,7 @@ func TestOverride(t *testing.T) {
 			"EvenkeelWatchdog":       {Enabled: &disabled}, // not for Prometheus
 		},
 	})
-	if _, ok := got["KafkaBrokerDown"]; ok || len(got) != len(problems.AlertNames())-2 {
+	if _, ok := got["KafkaBrokerDown"]; ok || len(got) != len(alert.Names())-2 {
 		t.Errorf("%d alerts, KafkaBrokerDown %t", len(got), ok)
 	}
 	if r := got["KafkaUnderMinISR"]; r.Labels["severity"] != "warning" || r.Labels["namespace"] != "kafka" {
@@ -115,7 +115,7 @@ func TestOverrideOfRuleFiles(t *testing.T) {
 func TestThresholds(t *testing.T) {
 	threshold := 1000.0
 	overrides := map[string]config.AlertOverride{}
-	for _, a := range problems.DefaultAlerts() {
+	for _, a := range alert.Defaults() {
 		if a.Unit != "" {
 			overrides[a.Name] = config.AlertOverride{Threshold: &threshold}
 		}
@@ -132,7 +132,7 @@ func TestThresholds(t *testing.T) {
 // EvenkeelAbsent, and what a single poll sees must not last long enough to fire.
 func TestMaxPollInterval(t *testing.T) {
 	const scrapeInterval = 15 * time.Second
-	for _, a := range problems.DefaultAlerts() {
+	for _, a := range alert.Defaults() {
 		if a.After > 0 && a.After < config.MaxPollInterval {
 			t.Errorf("%s fires after %s, which is less than the poll interval of %s", a.Name, a.After, config.MaxPollInterval)
 		}

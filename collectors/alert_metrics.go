@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/advice"
+	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/metrics"
@@ -22,7 +23,7 @@ var diagnosisLabels = slices.Concat(problemLabels, problems.DiagnosisNames)
 // activeAlerts yields the alerts with the values of their problemLabels. Except for the first one, shards have only
 // the alerts on their groups and topics, and on themselves.
 func (v *view) activeAlerts(yield func(cluster.AlertState, []string) bool) {
-	alerts := problems.DefaultAlerts()
+	alerts := alert.Defaults()
 	// A name that somebody has chosen identifies the cluster.
 	id := ""
 	if v.Cluster == config.DefaultClusterName {

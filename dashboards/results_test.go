@@ -14,7 +14,7 @@ import (
 	"github.com/prometheus/prometheus/promql/parser"
 
 	"github.com/evenkeel/evenkeel/alerts/evaluate"
-	"github.com/evenkeel/evenkeel/internal/problems"
+	"github.com/evenkeel/evenkeel/internal/alert"
 )
 
 // The times of the two scrapes of a test, in Unix seconds.
@@ -194,7 +194,7 @@ func TestProblemTable(t *testing.T) {
 // between two steps. Risks, whose alerts are off by default, are not marked.
 func TestProblemAnnotations(t *testing.T) {
 	var scrape, want []string
-	for name, alert := range problems.DefaultAlerts() {
+	for name, alert := range alert.Defaults() {
 		labels := fmt.Sprintf("alert=%q,severity=%q", name, alert.Severity)
 		if alert.Label != "" {
 			labels += "," + alert.Label + `="1"`

@@ -15,6 +15,7 @@ import (
 	"github.com/evenkeel/evenkeel/alerts"
 	"github.com/evenkeel/evenkeel/alerts/evaluate"
 	"github.com/evenkeel/evenkeel/collectors/poll"
+	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/kafka"
 	"github.com/evenkeel/evenkeel/internal/problems"
@@ -336,10 +337,10 @@ func newSceneSnapshot(at time.Time) *sceneSnapshot {
 // TestAlertScenes plays every scene. A fault must fire exactly one alert, which the problems name as well.
 // The rules of earlier releases must fire the alert, too.
 func TestAlertScenes(t *testing.T) {
-	for _, name := range problems.AlertNames() {
+	for _, name := range alert.Names() {
 		played := slices.ContainsFunc(scenes, func(sc scene) bool { return sc.alert == name })
 		// The alerts on risks fire in the cases of test/lives.
-		isOnRisk := problems.DefaultAlerts()[name].Disabled
+		isOnRisk := alert.Defaults()[name].Disabled
 		if !played && !isOnRisk && !slices.Contains(elsewhere, name) {
 			t.Errorf("alert %s has no scene", name)
 		}

@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/analysis"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
@@ -31,7 +32,7 @@ owners: [{name: payments, groups: ^pay}, {name: search, groups: "1", topics: ^pa
 		s := clustertest.Unreadable(time.Since(clustertest.T0), cluster.ErrDepends)
 		s.Cluster = "a"
 		saved := cluster.Problem{Key: c.key, Alert: c.alert, Severity: cluster.SeverityWarning, Since: s.Finished.Add(-time.Hour)}
-		a := analysis.New(cfg.Clusters[0], problems.DefaultAlerts())
+		a := analysis.New(cfg.Clusters[0], alert.Defaults())
 		a.Restore(analysis.Saved{Problems: problems.Saved{At: s.Finished, Problems: []cluster.Problem{saved}}}, s.Finished)
 		e := newExporter(t, text, Options{})
 		e.currentWatchers()[0].Handle(a.Update(analysis.Reading{Snapshot: s}))

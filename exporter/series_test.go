@@ -15,9 +15,9 @@ import (
 	"github.com/evenkeel/evenkeel/alerts"
 	"github.com/evenkeel/evenkeel/collectors"
 	"github.com/evenkeel/evenkeel/exporter/snapshottest"
+	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
-	"github.com/evenkeel/evenkeel/internal/problems"
 	"github.com/evenkeel/evenkeel/internal/simulation"
 )
 
@@ -118,7 +118,7 @@ func TestManySeriesNote(t *testing.T) {
 // TestAlertsNeedNoPartitions includes the rules for custom thresholds, which read other metrics.
 func TestAlertsNeedNoPartitions(t *testing.T) {
 	overrides := map[string]config.AlertOverride{}
-	for name, alert := range problems.DefaultAlerts() {
+	for name, alert := range alert.Defaults() {
 		override := config.AlertOverride{Enabled: new(true)}
 		if alert.Value != "" && alert.Unit != "" {
 			override.Threshold = new(alert.Threshold + 1)

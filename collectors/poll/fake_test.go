@@ -14,12 +14,12 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/collectors"
+	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/analysis"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/kafka"
 	"github.com/evenkeel/evenkeel/internal/metrics"
-	"github.com/evenkeel/evenkeel/internal/problems"
 	"github.com/evenkeel/evenkeel/internal/zookeeper"
 )
 
@@ -490,7 +490,7 @@ func metricsOf(t *testing.T, cfg config.Cluster, s *cluster.Snapshot) string {
 
 // newPoller returns a poller with fake clients.
 func newPoller(cfg config.Cluster, saved Memory, e ensembleReader, r registryReader, b brokerClient, log *slog.Logger) *Poller {
-	p := &Poller{Reader: newReader(cfg, saved, log), analysis: analysis.New(cfg, problems.DefaultAlerts())}
+	p := &Poller{Reader: newReader(cfg, saved, log), analysis: analysis.New(cfg, alert.Defaults())}
 	p.ensemble = e
 	p.registry = r
 	p.brokers = b

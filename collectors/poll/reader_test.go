@@ -16,9 +16,9 @@ import (
 
 	"github.com/IBM/sarama"
 
+	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/analysis"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/problems"
 	"github.com/evenkeel/evenkeel/internal/tracking"
 )
 
@@ -318,7 +318,7 @@ func TestExcludedFromElections(t *testing.T) {
 		} {
 			p := poller(t, newFake())
 			c.exclude(p)
-			p.analysis = analysis.New(p.cfg, problems.DefaultAlerts())
+			p.analysis = analysis.New(p.cfg, alert.Defaults())
 			if got := p.poll(t).History.Imbalanced; got != c.want {
 				t.Errorf("excluded %s: %d partitions imbalanced, want %d", name, got, c.want)
 			}

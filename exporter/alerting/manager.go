@@ -24,6 +24,7 @@ import (
 	"github.com/evenkeel/evenkeel/alerts/notify"
 	"github.com/evenkeel/evenkeel/collectors"
 	"github.com/evenkeel/evenkeel/exporter/state"
+	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/problems"
 )
@@ -295,7 +296,7 @@ func (m *Manager) notifications() []evaluate.Alert {
 	return all
 }
 
-var builtIn = problems.DefaultAlerts()
+var builtIn = alert.Defaults()
 
 // annotator returns a function that adds the diagnosis of its problem to an alert. A rule of the user with the name of
 // a built-in alert gets it too, except for the annotations that it sets itself.

@@ -15,6 +15,7 @@ import (
 	"github.com/evenkeel/evenkeel/collectors"
 	"github.com/evenkeel/evenkeel/collectors/poll"
 	"github.com/evenkeel/evenkeel/exporter/state"
+	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/analysis"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
@@ -22,7 +23,6 @@ import (
 	"github.com/evenkeel/evenkeel/internal/memory"
 	"github.com/evenkeel/evenkeel/internal/metrics"
 	"github.com/evenkeel/evenkeel/internal/probe"
-	"github.com/evenkeel/evenkeel/internal/problems"
 	"github.com/evenkeel/evenkeel/internal/rebalance"
 )
 
@@ -51,7 +51,7 @@ type Watcher struct {
 
 	reader     *poll.Reader
 	analysis   *analysis.Analysis // nil before the first poll and after a failed one
-	table      problems.Alerts
+	table      alert.Table
 	prober     *probe.Prober // nil if this instance does not probe
 	lock       Lock          // of the rebalancer; nil if this is the only instance
 	exposition *collectors.Exposition

@@ -5,6 +5,7 @@ package analysis
 import (
 	"time"
 
+	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/disks"
@@ -17,7 +18,7 @@ import (
 // Analysis follows one cluster from poll to poll. It is not safe for concurrent use.
 type Analysis struct {
 	cfg    config.Cluster
-	alerts problems.Alerts
+	alerts alert.Table
 
 	clusterID string
 	loss      tracking.LossDetector
@@ -79,10 +80,10 @@ func (r *Result) Settled() bool {
 }
 
 // New returns an analysis that knows nothing about the cluster yet.
-func New(cfg config.Cluster, alerts problems.Alerts) *Analysis {
+func New(cfg config.Cluster, alerts alert.Table) *Analysis {
 	a := &Analysis{cfg: cfg, alerts: alerts, counters: tracking.NewCounters()}
-	a.counters.SlowQueue = alerts["ZooKeeperSlow"].Threshold
-	a.counters.SlowResponse = time.Duration(alerts["KafkaBrokerSlow"].Threshold * float64(time.Second))
+	a.counters.SlowQueue = alerts[alert.ZooKeeperSlow.Name].Threshold
+	a.counters.SlowResponse = time.Duration(alerts[alert.BrokerSlow.Name].Threshold * float64(time.Second))
 	a.Restore(Saved{}, time.Now())
 	return a
 }

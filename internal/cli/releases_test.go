@@ -22,9 +22,9 @@ import (
 	"github.com/evenkeel/evenkeel/exporter"
 	"github.com/evenkeel/evenkeel/exporter/api"
 	"github.com/evenkeel/evenkeel/exporter/state"
+	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
-	"github.com/evenkeel/evenkeel/internal/problems"
 	"github.com/evenkeel/evenkeel/internal/rebalance"
 )
 
@@ -274,7 +274,7 @@ func (r release) checkRules() {
 		r.Fatalf("rule files %v, %v", files, err)
 	}
 	documented := r.documentedMetrics()
-	known := slices.Concat(problems.AlertNames(), removedAlerts)
+	known := slices.Concat(alert.Names(), removedAlerts)
 	for _, file := range files {
 		rules, err := evaluate.Parse(file, r.read("alerts/"+filepath.Base(file)))
 		if err != nil || len(rules) == 0 {

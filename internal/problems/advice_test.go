@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
 	"github.com/evenkeel/evenkeel/internal/config"
@@ -252,13 +253,13 @@ func TestAcceptedOfflinePartitions(t *testing.T) {
 		accepted     string
 		downFor      time.Duration
 		isSinglePoll bool
-		want         *Alert
+		want         *alert.Alert
 	}{
-		"restart":               {".", 9 * time.Minute, false, alertBrokerDown},
-		"outage":                {".", 10 * time.Minute, false, alertOffline},
-		"partly accepted":       {"a", time.Minute, false, alertOffline},
-		"command with state":    {".", time.Minute, true, alertBrokerDown},
-		"command without state": {".", 0, true, alertOffline},
+		"restart":               {".", 9 * time.Minute, false, alert.BrokerDown},
+		"outage":                {".", 10 * time.Minute, false, alert.Offline},
+		"partly accepted":       {"a", time.Minute, false, alert.Offline},
+		"command with state":    {".", time.Minute, true, alert.BrokerDown},
+		"command without state": {".", 0, true, alert.Offline},
 	} {
 		s := clustertest.WithDown(clustertest.InRacks("--", clustertest.OnBrokers("a", 1, 1), clustertest.OnBrokers("b", 1, 1)), 1)
 		s.Broker(1).DownSince = s.Finished.Add(-c.downFor)

@@ -7,89 +7,16 @@ import (
 	"strings"
 	"time"
 
+	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
-
-// Alert is an alert on a kind of problem.
-type Alert struct {
-	Name      string
-	Severity  string        // the label severity; "" if each problem has its own
-	After     time.Duration // how long a problem lasts before the alert fires
-	Component string        // the label component
-	Label     string        // identifies what has the problem, besides kafka_cluster; "" if the cluster has it
-
-	Threshold float64 // must be exceeded, or reached if AtLeast is set
-	AtLeast   bool
-	Unit      string // of Threshold; "" if there is none
-	Value     string // what is compared with Threshold, in PromQL; "" if only evenkeel compares
-
-	// Refuted is true, in PromQL, for an instance that does not have the problem. It is for problems
-	// that only one of several instances may have.
-	Refuted string
-	// Expr is the whole expression of an alert that no problem causes.
-	Expr string
-
-	// The annotations. CLUSTER, SUBJECT and COUNT stand for the values of the labels and of Value, and STATUS for that of
-	// the brokers.
-	Summary     string
-	Description string
-
-	// neverRecurs exempts the alert from the rule for recurring problems.
-	neverRecurs bool
-
-	Disabled bool
-}
-
-// Alerts contains all alerts by name.
-type Alerts map[string]Alert
-
-// DefaultAlerts returns the alerts without overrides. The caller owns the map.
-func DefaultAlerts() Alerts {
-	alerts := Alerts{}
-	for _, a := range alertTable {
-		alerts[a.Name] = a
-	}
-	return alerts
-}
-
-// exceeds reports whether a value exceeds the threshold of an alert, if it has one.
-func (alerts Alerts) exceeds(alert *Alert, value float64) bool {
-	a := alerts[alert.Name]
-	switch {
-	case a.Unit == "":
-		return true
-	case a.AtLeast:
-		return value >= a.Threshold
-	default:
-		return value > a.Threshold
-	}
-}
-
-// mayRecur reports whether the rule for recurring problems applies to an alert.
-func (alerts Alerts) mayRecur(name string) bool {
-	a := alerts[name]
-	return a.After > 0 && !a.Disabled && !a.neverRecurs
-}
-
-// AlertNames returns the names of all alerts, the most important first.
-func AlertNames() []string {
-	names := make([]string, 0, len(alertTable))
-	for _, a := range alertTable {
-		names = append(names, a.Name)
-	}
-	return names
-}
 
 // compareAlerts sorts the most severe alerts first, then the most important.
 func compareAlerts(a, b cluster.AlertState) int {
 	return cmp.Or(
 		cmp.Compare(problemSeverity(&a), problemSeverity(&b)),
-		cmp.Compare(importance(a.Name), importance(b.Name)),
+		cmp.Compare(alert.Importance(a.Name), alert.Importance(b.Name)),
 	)
-}
-
-func importance(alert string) int {
-	return slices.IndexFunc(alertTable, func(a Alert) bool { return a.Name == alert })
 }
 
 var severities = map[string]cluster.Severity{
@@ -105,12 +32,12 @@ func problemSeverity(s *cluster.AlertState) cluster.Severity {
 	if severity, ok := severities[strings.ToLower(s.Severity)]; ok {
 		return severity
 	}
-	return cmp.Or(severities[alertTable[importance(s.Name)].Severity], cluster.SeverityWarning)
+	return cmp.Or(severities[alert.DefaultSeverity(s.Name)], cluster.SeverityWarning)
 }
 
 // setAlerts sets the alerts of a problem whose conditions are true. The first one is active, and so
 // are those that have fired: an alert only ends with its own condition.
-func (p *finding) setAlerts(table Alerts, before map[AlertKey]cluster.AlertState, now time.Time) {
+func (p *finding) setAlerts(table alert.Table, before map[AlertKey]cluster.AlertState, now time.Time) {
 	p.Alerts = nil
 	for _, name := range p.conditions {
 		a := table[name]
@@ -123,7 +50,7 @@ func (p *finding) setAlerts(table Alerts, before map[AlertKey]cluster.AlertState
 			state = cluster.AlertState{Name: name, Subject: key.Subject, Start: now}
 		}
 		isPending := now.Before(state.Start.Add(a.After))
-		if name == alertLagging.Name && isPending && !p.laggingSince.IsZero() && p.laggingSince.Before(state.Start) {
+		if name == alert.Lagging.Name && isPending && !p.laggingSince.IsZero() && p.laggingSince.Before(state.Start) {
 			state.Start = p.laggingSince
 			// The alert fires at once, but not in the past.
 			if state.Start.Before(now.Add(-a.After)) {
@@ -142,7 +69,7 @@ func (p *finding) setAlerts(table Alerts, before map[AlertKey]cluster.AlertState
 	}
 	p.Alerts[0].Active = p.Alerts[0].Active || !p.Part
 	// A loss of messages does not wait for the delay of a critical lag alert.
-	awaitsLagAlert := !p.Part && p.Alerts[0].Name == alertLagging.Name && now.Before(p.Alerts[0].Fires)
+	awaitsLagAlert := !p.Part && p.Alerts[0].Name == alert.Lagging.Name && now.Before(p.Alerts[0].Fires)
 	if awaitsLagAlert && len(p.Alerts) > 1 && !now.Before(p.Alerts[1].Fires) {
 		p.Alerts[1].Active = true
 	}

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
 )
@@ -54,7 +55,7 @@ func TestOneFaultOneAlert(t *testing.T) {
 		s.Summary = nil
 		return s
 	}
-	disabled := DefaultAlerts()
+	disabled := alert.Defaults()
 	many := disabled["KafkaManyBrokersDown"]
 	many.Disabled = true
 	disabled[many.Name] = many
@@ -62,7 +63,7 @@ func TestOneFaultOneAlert(t *testing.T) {
 		return func(at time.Duration) *cluster.Snapshot { return nineBrokers(at, minISR, ids...) }
 	}
 	for name, c := range map[string]struct {
-		table Alerts
+		table alert.Table
 		steps []func(time.Duration) *cluster.Snapshot // a quarter of an hour each
 		want  []string                                // at the end of each step
 	}{
@@ -155,7 +156,7 @@ func TestSeverities(t *testing.T) {
 		"info":     cluster.Healthy,
 		"page":     cluster.Warning,
 	} {
-		table := DefaultAlerts()
+		table := alert.Defaults()
 		a := table["KafkaBrokerDown"]
 		a.Severity = severity
 		table[a.Name] = a
@@ -174,7 +175,7 @@ func TestManyBrokersAreMoreThanTenth(t *testing.T) {
 		}
 		states := "down down" + strings.Repeat(" up", brokers-2)
 		s := clustertest.NewSnapshot(0, clustertest.Partitions(partitions...), clustertest.Brokers(states)...)
-		if got := detectProblems(s, &Tracker{Table: DefaultAlerts()}).find(cluster.KeyBrokersDown) != nil; got != want {
+		if got := detectProblems(s, &Tracker{Table: alert.Defaults()}).find(cluster.KeyBrokersDown) != nil; got != want {
 			t.Errorf("2 of %d brokers are down: many %t", brokers, got)
 		}
 	}

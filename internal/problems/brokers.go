@@ -7,6 +7,7 @@ import (
 	"sync"
 
 	"github.com/evenkeel/evenkeel/internal/advice"
+	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/risks"
 	"github.com/evenkeel/evenkeel/internal/security"
@@ -113,7 +114,7 @@ func (d *detector) checkAddresses() {
 // manyBrokersDown reports whether so many brokers are down that they are one problem: several, and more than a tenth
 // or a whole rack.
 func (d *detector) manyBrokersDown() bool {
-	if d.alerts[alertManyBrokersDown.Name].Disabled || !d.alerts.exceeds(alertManyBrokersDown, float64(d.brokersDown.Count)) {
+	if d.alerts[alert.ManyBrokersDown.Name].Disabled || !d.exceeds(alert.ManyBrokersDown, float64(d.brokersDown.Count)) {
 		return false
 	}
 	racks, brokers := d.lostRacks()
@@ -294,7 +295,7 @@ func (d *detector) seesBroker(p *cluster.Problem) bool {
 		return d.seesRemovals()
 	case d.isRegistryDenied():
 		// A response does not show that the broker is registered, or that its partitions have recovered.
-		return b.Contact().Answered() && p.Alert == alertBrokerUnreachable.Name && p.Size == 0
+		return b.Contact().Answered() && p.Alert == alert.BrokerUnreachable.Name && p.Size == 0
 	default:
 		return b.RegistryRead && b.Status() != cluster.BrokerUnknown
 	}
@@ -317,7 +318,7 @@ func (d *detector) addBrokerWithoutAddress(b *cluster.Broker) {
 
 func (d *detector) addBrokerDown(b *cluster.Broker) {
 	p := finding{Problem: cluster.Problem{
-		Key: cluster.BrokerKey(b.ID), Rank: rankBrokerDown, Alert: alertBrokerDown.Name,
+		Key: cluster.BrokerKey(b.ID), Rank: rankBrokerDown, Alert: alert.BrokerDown.Name,
 		Text:   b.Name() + " is down",
 		Reason: "it is not registered",
 		Advice: advice.Do("start broker", "Start the broker. If it does not start, check its log (server.log)."),
@@ -438,8 +439,8 @@ func (d *detector) addBrokerUnreachable(b *cluster.Broker) {
 		p.explainRefusal(contact)
 	}
 	// The delay of this alert runs meanwhile, in case the replicas stay out of sync when the broker responds again.
-	if n := d.impacts.of(p.Key).underReplicated.Count; n > 0 && d.alerts.exceeds(alertUnderReplicated, float64(n)) {
-		p.conditions = append(p.conditions, alertUnderReplicated.Name)
+	if n := d.impacts.of(p.Key).underReplicated.Count; n > 0 && d.exceeds(alert.UnderReplicated, float64(n)) {
+		p.conditions = append(p.conditions, alert.UnderReplicated.Name)
 	}
 	d.addWithImpact(p)
 }

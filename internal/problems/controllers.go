@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/evenkeel/evenkeel/internal/advice"
+	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/kafka"
 )
@@ -32,7 +33,7 @@ func (d *detector) checkController() {
 	switch c, ok := d.snapshot.Controller.Get(); {
 	case !ok && errors.Is(err, cluster.ErrNoController): // perhaps evenkeel's request failed, not the controller
 		d.add(cluster.Problem{
-			Alert: alertStatusUnknown.Name, Visibility: true,
+			Alert: alert.StatusUnknown.Name, Visibility: true,
 			Text:    "evenkeel cannot confirm that a controller is active",
 			Effects: []cluster.Effect{{Text: "leaders and ISRs are unknown"}},
 			Advice:  advice.Join(advice.Do("check controllers", "Check that a majority of the controllers are running and that requests to the brokers are not timing out."), keepMetadata),

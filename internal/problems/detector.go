@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
 )
@@ -13,7 +14,7 @@ type detector struct {
 	snapshot *cluster.Snapshot
 	// metadata is nil if it could not be read.
 	metadata *cluster.TopicMetadata
-	alerts   Alerts
+	alerts   alert.Table
 	accepted config.Risks
 	// kind is the one that is being checked.
 	kind     *kind
@@ -58,6 +59,11 @@ func detectProblems(s *cluster.Snapshot, ps *Tracker) *detector {
 	return d
 }
 
+// exceeds reports whether a value exceeds the threshold of an alert, if it has one.
+func (d *detector) exceeds(a *alert.Alert, value float64) bool {
+	return alert.Exceeds(d.alerts[a.Name], value)
+}
+
 // isOngoing reports whether the last poll had a problem.
 func (d *detector) isOngoing(key cluster.ProblemKey) bool { return d.before[key] != nil }
 
@@ -70,10 +76,10 @@ func (d *detector) find(key cluster.ProblemKey) *finding {
 }
 
 // alertStart returns when the condition of an alert without a subject began, or zero if it was false in the last poll.
-func (d *detector) alertStart(alert *Alert) time.Time {
+func (d *detector) alertStart(a *alert.Alert) time.Time {
 	for _, p := range d.before {
 		for _, state := range p.Alerts {
-			if state.Name == alert.Name && state.Start.Before(d.snapshot.Finished) {
+			if state.Name == a.Name && state.Start.Before(d.snapshot.Finished) {
 				return state.Start
 			}
 		}
@@ -87,12 +93,12 @@ func (d *detector) add(p cluster.Problem) *finding { return d.addFinding(finding
 // severity is SeverityInfo.
 func (d *detector) addFinding(p finding) *finding {
 	d.kind.complete(&p.Problem)
-	isBelowThreshold := p.count != nil && !d.alerts.exceeds(&Alert{Name: p.Alert}, float64(*p.count))
+	isBelowThreshold := p.count != nil && !alert.Exceeds(d.alerts[p.Alert], float64(*p.count))
 	if p.Severity != cluster.SeverityInfo && !isBelowThreshold {
 		p.conditions = append(p.conditions, p.Alert)
 	}
 	slices.Sort(p.conditions)
-	p.conditions = slices.DeleteFunc(slices.Compact(p.conditions), func(alert string) bool { return d.alerts[alert].Disabled })
+	p.conditions = slices.DeleteFunc(slices.Compact(p.conditions), func(name string) bool { return d.alerts[name].Disabled })
 	d.problems = append(d.problems, &p)
 	return &p
 }
@@ -118,11 +124,11 @@ func (d *detector) addWithImpact(p finding) *finding {
 	if old := d.before[p.Key]; old != nil && !d.partitionsKnown() {
 		p.keepEffects(old)
 	}
-	if i.offline.Count > i.accepted && d.alerts.exceeds(alertOffline, float64(d.snapshot.Summary.Offline)) {
-		p.conditions = append(p.conditions, alertOffline.Name)
+	if i.offline.Count > i.accepted && d.exceeds(alert.Offline, float64(d.snapshot.Summary.Offline)) {
+		p.conditions = append(p.conditions, alert.Offline.Name)
 	}
-	if i.underMinISR.Count > 0 && d.alerts.exceeds(alertUnderMinISR, float64(max(d.snapshot.Summary.UnderMinISR, i.underMinISR.Count))) {
-		p.conditions = append(p.conditions, alertUnderMinISR.Name)
+	if i.underMinISR.Count > 0 && d.exceeds(alert.UnderMinISR, float64(max(d.snapshot.Summary.UnderMinISR, i.underMinISR.Count))) {
+		p.conditions = append(p.conditions, alert.UnderMinISR.Name)
 	}
 	return d.addFinding(p)
 }

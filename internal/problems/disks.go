@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/advice"
+	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
@@ -49,7 +50,7 @@ func (d *detector) checkSpace(b *cluster.Broker, disk *cluster.Disk) {
 	if !disk.Full.IsZero() {
 		left = disk.Full.Sub(d.snapshot.Finished)
 	}
-	threshold := d.alerts[alertDiskFilling.Name].Threshold
+	threshold := d.alerts[alert.DiskFilling.Name].Threshold
 	percent := func(bytes int64) float64 { return 100 * float64(bytes) / float64(disk.Total) }
 	isLow := percent(disk.Usable) < threshold
 	// Each deleted segment frees some space for a while.

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
 )
@@ -70,10 +71,10 @@ func TestFreeSpace(t *testing.T) {
 		20: {{21, 21, 0}, {19, 19, cluster.SeverityWarning}},
 		0:  {{0, 0, 0}},
 	} {
-		tracker := Tracker{Table: DefaultAlerts()}
-		alert := tracker.Table[alertDiskFilling.Name]
-		alert.Threshold = threshold
-		tracker.Table[alertDiskFilling.Name] = alert
+		tracker := Tracker{Table: alert.Defaults()}
+		overridden := tracker.Table[alert.DiskFilling.Name]
+		overridden.Threshold = threshold
+		tracker.Table[alert.DiskFilling.Name] = overridden
 		for _, step := range steps {
 			// Two directories on a volume are one problem.
 			first := cluster.LogDir{Path: "/a", Total: 100e9, Usable: step.usable * 1e9, LeastUsable: step.least * 1e9}

@@ -2,5 +2,5 @@
 // check and the alerts all get their problems from a [Tracker].
 //
 // Each file has the rules for one subject, such as brokers or groups, with the text of their problems.
-// The kinds of problems are in kinds.go, and the alerts in alert_table.go.
+// The kinds of problems are in kinds.go.
 package problems

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/advice"
+	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
@@ -16,7 +17,7 @@ func (d *detector) checkImbalance() {
 	if imbalanced == 0 || !d.partitionsKnown() {
 		return
 	}
-	p := finding{count: &imbalanced, tolerated: d.alerts[alertLeadershipImbalanced.Name].After, Problem: cluster.Problem{
+	p := finding{count: &imbalanced, tolerated: d.alerts[alert.LeadershipImbalanced.Name].After, Problem: cluster.Problem{
 		Text: "Leadership is imbalanced",
 		Effects: []cluster.Effect{{
 			Text: cluster.Partitions(imbalanced, "is", "are") + " not led by the preferred leader, so some brokers are doing more work than others",

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
@@ -179,7 +180,7 @@ func (es *episodes) restore(saved []episode) {
 func (es *episodes) sorted() []*episode {
 	return slices.SortedFunc(maps.Values(es.all), func(a, b *episode) int {
 		return cmp.Or(
-			cmp.Compare(importance(a.Alert), importance(b.Alert)),
+			cmp.Compare(alert.Importance(a.Alert), alert.Importance(b.Alert)),
 			strings.Compare(a.Subject, b.Subject),
 			cmp.Compare(a.Origin.Node, b.Origin.Node),
 			strings.Compare(a.Origin.Name, b.Origin.Name),
@@ -201,7 +202,7 @@ func (es *episodes) update(d *detector, current []cluster.Problem, isFirstPoll b
 	wasPresent := map[episodeKey]bool{}
 	for key, e := range es.all {
 		// The clock may have been wrong.
-		if e.last().End.After(now) || !d.alerts.mayRecur(key.Alert) {
+		if e.last().End.After(now) || !alert.MayRecur(d.alerts[key.Alert]) {
 			delete(es.all, key)
 			continue
 		}
@@ -216,7 +217,7 @@ func (es *episodes) update(d *detector, current []cluster.Problem, isFirstPoll b
 	for _, problem := range slices.Concat(current, d.early) {
 		p := &problem
 		for _, state := range d.countedAlerts(p) {
-			if !d.alerts.mayRecur(state.Name) {
+			if !alert.MayRecur(d.alerts[state.Name]) {
 				continue
 			}
 			for _, from := range d.originsOf(p) {
@@ -259,8 +260,8 @@ func activateFirst(sorted []*episode) {
 // countedAlerts returns the alerts whose time a problem adds to. A loss of ZooKeeper's quorum hides that no controller
 // can work, and may be followed by a time without one.
 func (d *detector) countedAlerts(p *cluster.Problem) []cluster.AlertState {
-	if p.Alert == alertZooKeeperQuorumLost.Name && !d.snapshot.HasKRaftController() {
-		return append(slices.Clip(p.Alerts), cluster.AlertState{Name: alertNoController.Name})
+	if p.Alert == alert.ZooKeeperQuorumLost.Name && !d.snapshot.HasKRaftController() {
+		return append(slices.Clip(p.Alerts), cluster.AlertState{Name: alert.NoController.Name})
 	}
 	return p.Alerts
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/advice"
+	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
@@ -117,7 +118,7 @@ func uncommittedProblem(g *cluster.Group) cluster.Problem {
 func expiredGroupProblem(g *cluster.ExpiredGroup) finding {
 	return finding{count: new(1), Problem: cluster.Problem{
 		Key: cluster.GroupKey(g.Name), State: "lost offsets", Since: g.Seen,
-		Alert:  alertLostMessages.Name,
+		Alert:  alert.LostMessages.Name,
 		Text:   "Kafka deleted the offsets of consumer group " + cluster.Printable(g.Name),
 		Reason: "the group had been inactive since " + inUTC(g.Active),
 		Advice: advice.Join(
@@ -140,14 +141,14 @@ func (d *detector) groupProblem(g *cluster.Group) (p finding, found bool) {
 		p.objectiveSeverity = "critical"
 	}
 	if !g.LateSince.IsZero() {
-		p.conditions = append(p.conditions, alertLagging.Name)
+		p.conditions = append(p.conditions, alert.Lagging.Name)
 		p.laggingSince = g.DueSince
 	}
 	lossIsNear := !g.NextLoss.IsZero()
 	switch {
 	case isLosing(g, s.Finished):
 		p.State = stateLost
-		p.Alert = alertLostMessages.Name
+		p.Alert = alert.LostMessages.Name
 		p.Since = g.LostAt
 		p.Lasts = cluster.DataLossPeriod
 		p.count = new(countLost(g))
@@ -157,27 +158,27 @@ func (d *detector) groupProblem(g *cluster.Group) (p finding, found bool) {
 			"Otherwise, they will skip the remaining messages as well as the deleted ones."))
 	case lossIsNear && g.NextLossTopic == "":
 		p.State = stateLosing
-		p.Alert = alertWillLoseMessages.Name
+		p.Alert = alert.WillLoseMessages.Name
 		p.Since = time.Time{}
 		p.Text = fmt.Sprintf("Consumer group %s will lose its offsets %s", name, cluster.In(g.NextLoss.Sub(s.Finished)))
 		p.Reason = "Kafka deletes the offsets of inactive groups; " + p.Reason
 	case lossIsNear:
 		p.State = stateLosing
-		p.Alert = alertWillLoseMessages.Name
+		p.Alert = alert.WillLoseMessages.Name
 		p.Since = time.Time{}
 		when, why := d.describeLoss(g)
 		p.Text = fmt.Sprintf("Consumer group %s will lose messages of topic %s %s", name, g.NextLossTopic, when)
 		p.Reason = why + "; " + p.Reason
 		p.Advice = d.keepMessages(g.NextLossTopic)
 	case g.Verdict.Status == cluster.StatusMembersMissing:
-		p.Alert = alertMembersMissing.Name
+		p.Alert = alert.MembersMissing.Name
 		p.Since = g.MembersMissingSince
 		p.Text = fmt.Sprintf("Group %s has lost members", name)
 		if source := d.stoppedMirror(g); source != "" {
 			p.Text = mirrorStopped(source)
 		}
 	case isWorkerLoop(g):
-		p.Alert = alertMembersMissing.Name
+		p.Alert = alert.MembersMissing.Name
 		p.Text = fmt.Sprintf("Group %s keeps rebalancing", name)
 		p.Effects = []cluster.Effect{{Text: "its work, such as Kafka Connect tasks, may be interrupted or not start at all"}}
 	case !g.LateSince.IsZero():

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
@@ -183,7 +184,7 @@ func (i *impacts) addOffline(t *cluster.Topic, p *cluster.Partition) {
 // configuration accepts that.
 func (d *detector) isAcceptedOutage(t *cluster.Topic, p *cluster.Partition) bool {
 	s := d.snapshot
-	brokerDown := d.alerts[alertBrokerDown.Name]
+	brokerDown := d.alerts[alert.BrokerDown.Name]
 	if len(p.Replicas) != 1 || brokerDown.Disabled || !d.accepted.Accepts(string(cluster.RiskBrokerLoss), t.Name) {
 		return false
 	}

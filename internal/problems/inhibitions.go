@@ -3,6 +3,7 @@ package problems
 import (
 	"slices"
 
+	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
@@ -21,7 +22,7 @@ type inhibition struct {
 func (d *detector) inhibit(kind cluster.ProblemKind, rule inhibition) {
 	var causes []*finding
 	for _, cause := range d.problems {
-		matches := func(a *Alert) bool { return slices.Contains(cause.conditions, a.Name) }
+		matches := func(a *alert.Alert) bool { return slices.Contains(cause.conditions, a.Name) }
 		isSource := rule.by == nil || slices.ContainsFunc(rule.by, matches)
 		if isSource && len(cause.conditions) > 0 && cause.Key.Kind != kind {
 			causes = append(causes, cause)
@@ -62,7 +63,7 @@ func isPartOfOutage(d *detector, p, cause *finding) bool {
 	if cause.Key == cluster.KeyBrokersDown {
 		return d.impacts.downTogether[p.Brokers[0]]
 	}
-	return p.Alert == alertBrokerUnreachable.Name && !p.Visibility
+	return p.Alert == alert.BrokerUnreachable.Name && !p.Visibility
 }
 
 // votersAreBrokers reports whether each missing controller is a broker with an alert of its own.
@@ -96,8 +97,8 @@ func needsQuorum(_ *detector, p, cause *finding) bool {
 
 // isCritical reports whether the cause is critical by default. Effects that were kept from an earlier poll do not count.
 func isCritical(d *detector, _, cause *finding) bool {
-	return slices.ContainsFunc(cause.conditions, func(alert string) bool {
-		isCurrent := alert == cause.Alert || d.impacts.of(cause.Key).isCritical()
-		return isCurrent && alertTable[importance(alert)].Severity == "critical"
+	return slices.ContainsFunc(cause.conditions, func(name string) bool {
+		isCurrent := name == cause.Alert || d.impacts.of(cause.Key).isCritical()
+		return isCurrent && alert.DefaultSeverity(name) == "critical"
 	})
 }

@@ -7,12 +7,13 @@ import (
 	"testing"
 	"time"
 
+	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
 )
 
-func withoutAlert(name string) Alerts {
-	table := DefaultAlerts()
+func withoutAlert(name string) alert.Table {
+	table := alert.Defaults()
 	off := table[name]
 	off.Disabled = true
 	table[name] = off
@@ -27,10 +28,10 @@ func TestOnlyEnabledAlertsInhibit(t *testing.T) {
 	blind.Outcomes[cluster.SourcePartitions] = cluster.Outcome{Err: cluster.ErrDepends}
 	blind.Ensemble = &cluster.Ensemble{Servers: []cluster.Server{{Name: "zk", Mode: cluster.ModeUnreachable, Status: cluster.ServerTimeout}}}
 	for s, pair := range map[*cluster.Snapshot]alerts{
-		combined: {alertBrokerDown, alertQuorumAtRisk},
-		blind:    {alertZooKeeperQuorumLost, alertStatusUnknown},
+		combined: {alert.BrokerDown, alert.QuorumAtRisk},
+		blind:    {alert.ZooKeeperQuorumLost, alert.StatusUnknown},
 	} {
-		for i, table := range []Alerts{DefaultAlerts(), withoutAlert(pair[0].Name)} {
+		for i, table := range []alert.Table{alert.Defaults(), withoutAlert(pair[0].Name)} {
 			current, _, _ := (&Tracker{Table: table}).Update(s)
 			if active := ActiveAlerts(current); len(active) != 1 || active[0].Name != pair[i].Name {
 				t.Errorf("got %+v, want only %s", active, pair[i].Name)
@@ -40,8 +41,8 @@ func TestOnlyEnabledAlertsInhibit(t *testing.T) {
 }
 
 func TestNewKindWithThresholdAlerts(t *testing.T) {
-	d := &detector{alerts: DefaultAlerts(), kind: &kind{name: "new", alerts: alerts{alertWritesSlow}}}
-	if p := d.add(cluster.Problem{}); !slices.Equal(p.conditions, []string{alertWritesSlow.Name}) {
+	d := &detector{alerts: alert.Defaults(), kind: &kind{name: "new", alerts: alerts{alert.WritesSlow}}}
+	if p := d.add(cluster.Problem{}); !slices.Equal(p.conditions, []string{alert.WritesSlow.Name}) {
 		t.Errorf("got %v", p.conditions)
 	}
 }
@@ -69,6 +70,6 @@ func TestUncheckedForADay(t *testing.T) {
 	clustertest.WantText(t, poll(24*time.Hour), "!over a day")
 	poll(25 * time.Hour)
 	clustertest.WantText(t, poll(26*time.Hour), "add billing to groups.exclude", "disable KafkaBrokerDown", "!over a day.*over a day")
-	tracker.Table = withoutAlert(alertBrokerDown.Name)
+	tracker.Table = withoutAlert(alert.BrokerDown.Name)
 	clustertest.WantText(t, poll(27*time.Hour), "billing", "!Broker 2")
 }

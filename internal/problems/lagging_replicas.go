@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/evenkeel/evenkeel/internal/advice"
+	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
@@ -17,9 +18,9 @@ func (d *detector) checkLaggingReplicas() {
 	}
 	p := finding{
 		count:     new(d.snapshot.Summary.UnderReplicated[cluster.MissingLagging]),
-		tolerated: d.alerts[alertUnderReplicated.Name].After,
+		tolerated: d.alerts[alert.UnderReplicated.Name].After,
 		Problem: cluster.Problem{
-			Since: d.alertStart(alertUnderReplicated),
+			Since: d.alertStart(alert.UnderReplicated),
 
 			Reason: "the replicas are not keeping up with their leaders, or are still catching up after a restart",
 		},

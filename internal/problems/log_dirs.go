@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/advice"
+	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
@@ -46,7 +47,7 @@ func (d *detector) addFailedLogDirs(b *cluster.Broker, reasons ...string) {
 		}
 	}
 	p := finding{Problem: cluster.Problem{
-		Key: key, Alert: alertLogDirOffline.Name,
+		Key: key, Alert: alert.LogDirOffline.Name,
 		Text:   b.Name() + " has a failed log directory",
 		Reason: strings.Join(reasons, ", "),
 	}}

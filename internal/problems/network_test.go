@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
 	"github.com/evenkeel/evenkeel/internal/tracking"
@@ -66,7 +67,7 @@ func TestSlowBroker(t *testing.T) {
 		"overloaded evenkeel": {isDelayed: func(_, b int) bool { return b == 0 }, delay: time.Second, wasStalled: true},
 	} {
 		counters := tracking.NewCounters()
-		counters.SlowResponse = time.Duration(alertBrokerSlow.Threshold * float64(time.Second))
+		counters.SlowResponse = time.Duration(alert.BrokerSlow.Threshold * float64(time.Second))
 		var tracker Tracker
 		fires := false
 		for poll := range 60 {

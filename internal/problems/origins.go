@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
@@ -97,7 +98,7 @@ func missingVoters(d *detector, _ *cluster.Problem) (origins []origin) {
 
 // missingServers returns no server for a loss of the quorum, which no restart should cause.
 func missingServers(d *detector, p *cluster.Problem) (origins []origin) {
-	if p.Alert != alertZooKeeperQuorumAtRisk.Name || d.snapshot.Ensemble == nil {
+	if p.Alert != alert.ZooKeeperQuorumAtRisk.Name || d.snapshot.Ensemble == nil {
 		return nil
 	}
 	for _, server := range failedServersOf(d.snapshot.Ensemble) {

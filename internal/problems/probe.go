@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/advice"
+	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
@@ -46,7 +47,7 @@ func (d *detector) checkSlowWrites() {
 	slowest := time.Duration(0)
 	for i := range d.snapshot.Brokers {
 		b := &d.snapshot.Brokers[i]
-		if isProbed(b) && !b.AcceptsNothing() && b.EndToEnd.AckTime > 0 && d.alerts.exceeds(alertWritesSlow, b.EndToEnd.AckTime.Seconds()) {
+		if isProbed(b) && !b.AcceptsNothing() && b.EndToEnd.AckTime > 0 && d.exceeds(alert.WritesSlow, b.EndToEnd.AckTime.Seconds()) {
 			leaders = append(leaders, b.ID)
 			slowest = max(slowest, b.EndToEnd.AckTime)
 		}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/IBM/sarama"
 
+	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
 )
@@ -27,7 +28,7 @@ func TestWrites(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			c.broker.ID = 3
 			c.broker.Probe.Status = cluster.BrokerAlive
-			d := &detector{kind: &kind{}, snapshot: &cluster.Snapshot{Brokers: []cluster.Broker{c.broker}}, alerts: DefaultAlerts(), impacts: &impacts{byCause: map[cluster.ProblemKey]*impact{}}}
+			d := &detector{kind: &kind{}, snapshot: &cluster.Snapshot{Brokers: []cluster.Broker{c.broker}}, alerts: alert.Defaults(), impacts: &impacts{byCause: map[cluster.ProblemKey]*impact{}}}
 			d.checkWrites(&c.broker)
 			d.checkSlowWrites()
 			got := ""
@@ -73,7 +74,7 @@ func TestSlowWrites(t *testing.T) {
 				}
 				s.Brokers = append(s.Brokers, b)
 			}
-			d := &detector{kind: &kind{}, snapshot: s, alerts: DefaultAlerts(), impacts: &impacts{byCause: map[cluster.ProblemKey]*impact{}}}
+			d := &detector{kind: &kind{}, snapshot: s, alerts: alert.Defaults(), impacts: &impacts{byCause: map[cluster.ProblemKey]*impact{}}}
 			d.checkSlowWrites()
 			if len(d.problems) != 1 || d.problems[0].Text != c.text || d.problems[0].Reason != c.reason {
 				t.Errorf("got problems %+v, want %q, because %s", d.problems, c.text, c.reason)
@@ -92,10 +93,10 @@ func TestSlowWritesThreshold(t *testing.T) {
 		{2, 2 * time.Second, true},
 		{0.1, 450 * time.Millisecond, true},
 	} {
-		table := DefaultAlerts()
-		alert := table["KafkaWritesSlow"]
-		alert.Threshold = c.threshold
-		table[alert.Name] = alert
+		table := alert.Defaults()
+		overridden := table["KafkaWritesSlow"]
+		overridden.Threshold = c.threshold
+		table[overridden.Name] = overridden
 		b := clustertest.Alive(0)
 		b.EndToEnd = &cluster.EndToEnd{AckTime: c.ack}
 		s := clustertest.NewSnapshot(0, clustertest.Partitions(clustertest.Part(0, []int32{0}, 0, []int32{0})), b)

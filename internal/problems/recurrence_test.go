@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
 )
@@ -22,16 +23,16 @@ func withoutFollowers(at time.Duration, lagging ...int32) *cluster.Snapshot {
 	return clustertest.NewSnapshot(at, clustertest.Metadata(topic), clustertest.Brokers("up up up up up up")...)
 }
 
-func isFiring(s *cluster.Snapshot, alert *Alert) bool {
+func isFiring(s *cluster.Snapshot, want *alert.Alert) bool {
 	return slices.ContainsFunc(ActiveAlerts(s.Problems), func(a cluster.AlertState) bool {
 		// This is what the rules compare.
-		return a.Name == alert.Name && s.Finished.Sub(a.Start) >= alert.After
+		return a.Name == want.Name && s.Finished.Sub(a.Start) >= want.After
 	})
 }
 
 // TestRecurrence varies the periods of a fault, the follower that has it, and the restarts of evenkeel.
 func TestRecurrence(t *testing.T) {
-	delay := alertUnderMinISR.After
+	delay := alert.UnderMinISR.After
 	for seed := range uint64(200) {
 		random := rand.New(rand.NewPCG(seed, 0))
 		present := time.Duration(1+random.IntN(11)) * recurrencePoll
@@ -48,7 +49,7 @@ func TestRecurrence(t *testing.T) {
 				w.restart(t, s.Finished)
 			}
 			w.poll(s)
-			fires := isFiring(s, alertUnderMinISR)
+			fires := isFiring(s, alert.UnderMinISR)
 			mustFire := share >= 0.5 && at >= windowDelays*delay && at < end
 			mustNotFire := share <= 0.2 || at < heldDelays*delay || at >= end+quietDelays*delay
 			if mustFire && (!fires || s.Verdict() != cluster.Critical) || mustNotFire && fires {
@@ -105,14 +106,14 @@ func TestRecurringProblemEnds(t *testing.T) {
 		}, true},
 		"clock is set back": {func(*watched, time.Duration) *cluster.Snapshot { return withoutFollowers(-time.Hour) }, false},
 		"alert is disabled": {func(w *watched, at time.Duration) *cluster.Snapshot {
-			w.problems.Table[alertUnderMinISR.Name] = Alert{Name: alertUnderMinISR.Name, After: time.Minute, Disabled: true}
+			w.problems.Table[alert.UnderMinISR.Name] = alert.Alert{Name: alert.UnderMinISR.Name, After: time.Minute, Disabled: true}
 			return withoutFollowers(at)
 		}, false},
 	} {
 		w := newWatched()
 		at, _ := recur(t, &w)
 		w.poll(test.next(&w, at))
-		clustertest.Equal(t, name, isFiring(w.last, alertUnderMinISR), test.fires)
+		clustertest.Equal(t, name, isFiring(w.last, alert.UnderMinISR), test.fires)
 	}
 }
 
@@ -134,7 +135,7 @@ func TestUncheckedTimeCountsIfTheProblemRemains(t *testing.T) {
 		w.restart(t, w.last.Finished)
 		w.poll(withoutFollowers(at+recurrencePoll, test.missing...))
 		w.poll(withoutFollowers(at + 2*recurrencePoll))
-		clustertest.Equal(t, name, isFiring(w.last, alertUnderMinISR), test.fires)
+		clustertest.Equal(t, name, isFiring(w.last, alert.UnderMinISR), test.fires)
 	}
 }
 
@@ -153,7 +154,7 @@ func TestLostQuorumCountsAsNoController(t *testing.T) {
 		s.Ensemble = &cluster.Ensemble{Servers: []cluster.Server{server}}
 		w.poll(s)
 	}
-	clustertest.Equal(t, "firing", isFiring(w.last, alertNoController), true)
+	clustertest.Equal(t, "firing", isFiring(w.last, alert.NoController), true)
 	clustertest.Equal(t, "problems", len(w.last.Problems), 1)
 }
 
@@ -172,7 +173,7 @@ func TestEarlyProblemRecurs(t *testing.T) {
 			t.Fatalf("poll %d: %v", poll, s.Problems)
 		}
 	}
-	clustertest.Equal(t, "firing", isFiring(w.last, alertZooKeeperSlow), true)
+	clustertest.Equal(t, "firing", isFiring(w.last, alert.ZooKeeperSlow), true)
 }
 
 func TestLeadersKeepChanging(t *testing.T) {

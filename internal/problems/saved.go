@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
@@ -67,7 +68,7 @@ func earlierKey(text string) cluster.ProblemKey {
 
 // earlierAlerts returns the alert of a problem that an earlier release stored without its alerts.
 func earlierAlerts(p *cluster.Problem) []cluster.AlertState {
-	a, known := DefaultAlerts()[p.Alert]
+	a, known := alert.Defaults()[p.Alert]
 	if !known {
 		return nil
 	}

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
 )
@@ -20,7 +21,7 @@ func assignedTo(assignments ...[]int32) *cluster.Snapshot {
 
 func findNote(t *testing.T, s *cluster.Snapshot, kind cluster.ProblemKind) *finding {
 	t.Helper()
-	note := detectProblems(s, &Tracker{Table: DefaultAlerts()}).find(cluster.ProblemKey{Kind: kind})
+	note := detectProblems(s, &Tracker{Table: alert.Defaults()}).find(cluster.ProblemKey{Kind: kind})
 	if note != nil && (note.Severity != cluster.SeverityInfo || len(note.Brokers) > 0) {
 		t.Errorf("%+v would alert or block elections", note)
 	}

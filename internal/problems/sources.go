@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/evenkeel/evenkeel/internal/advice"
+	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/kafka"
 )
@@ -183,7 +184,7 @@ func (d *detector) addSourceFailed(source cluster.Source, err error) {
 		Advice: checkError,
 	}}
 	if p.Subject == "" {
-		p.Alert = alertStatusUnknown.Name
+		p.Alert = alert.StatusUnknown.Name
 	}
 	p.explainError(err)
 	if errors.Is(err, cluster.ErrRefused) {

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/advice"
+	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
@@ -38,7 +39,7 @@ func (d *detector) checkRegistrations(b *cluster.Broker) {
 	if !b.IsDown() && !b.Probe.Answered() && !d.isOngoing(key) {
 		return
 	}
-	if n := len(d.snapshot.History.Registrations[b.ID]); d.alerts.exceeds(alertBrokerFlapping, float64(n)) {
+	if n := len(d.snapshot.History.Registrations[b.ID]); d.exceeds(alert.BrokerFlapping, float64(n)) {
 		d.add(cluster.Problem{
 			Key:  key,
 			Text: fmt.Sprintf("%s registered %d times within an hour", b.Name(), n),
@@ -49,7 +50,7 @@ func (d *detector) checkRegistrations(b *cluster.Broker) {
 }
 
 func (d *detector) checkISRs(b *cluster.Broker) {
-	if n := len(d.snapshot.History.ISRSteps[b.ID]); d.alerts.exceeds(alertISRFlapping, float64(n)) {
+	if n := len(d.snapshot.History.ISRSteps[b.ID]); d.exceeds(alert.ISRFlapping, float64(n)) {
 		d.add(cluster.Problem{
 			Key:    cluster.KindISR.OfBroker(b.ID),
 			Text:   fmt.Sprintf("%s dropped out of ISRs or lost its followers %d times within half an hour", b.Name(), n),
@@ -128,7 +129,7 @@ func (d *detector) checkTerms() {
 			hasLed[term.Leader] = true
 		}
 		reelections := len(terms) - leaders.Count
-		if reelections == 0 || !d.alerts.exceeds(alertControllerFlapping, float64(reelections)) {
+		if reelections == 0 || !d.exceeds(alert.ControllerFlapping, float64(reelections)) {
 			continue
 		}
 		p := cluster.Problem{

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/evenkeel/evenkeel/internal/advice"
+	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
@@ -78,7 +79,7 @@ func (d *detector) addStartOrders() {
 		case orders[p.Key] != nil:
 			p.Advice = advice.Join(d.describeOrder(orders[p.Key], orders), p.Advice)
 		case d.seesAllPartitions():
-		case p.Alert == alertBrokerDown.Name, p.Key == cluster.KeyBrokersDown:
+		case p.Alert == alert.BrokerDown.Name, p.Key == cluster.KeyBrokersDown:
 			p.Advice = advice.Join(unknownOrder, p.Advice)
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/advice"
+	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
 )
@@ -61,7 +62,7 @@ func (p *finding) keepEffects(old *finding) {
 		p.Size = old.Size
 	}
 	for _, a := range old.Alerts {
-		if a.Name == alertOffline.Name || a.Name == alertUnderMinISR.Name {
+		if a.Name == alert.Offline.Name || a.Name == alert.UnderMinISR.Name {
 			p.conditions = append(p.conditions, a.Name)
 		}
 	}
@@ -73,12 +74,12 @@ func (p *finding) replaces(old *finding) bool {
 	if p.Key.Kind == cluster.KindGroup {
 		return p.State != old.State
 	}
-	return p.Rank == rankEnsemble && old.Alert == alertZooKeeperQuorumAtRisk.Name
+	return p.Rank == rankEnsemble && old.Alert == alert.ZooKeeperQuorumAtRisk.Name
 }
 
 // Tracker tracks the problems of a cluster from poll to poll.
 type Tracker struct {
-	Table Alerts // nil for the defaults; must not be changed
+	Table alert.Table // nil for the defaults; must not be changed
 	// OnlyGroups is set for the shards that export no alerts on the cluster. If they cannot read their groups,
 	// that needs an alert of its own, whatever the cause.
 	OnlyGroups bool
@@ -141,7 +142,7 @@ func (ps *Tracker) Restore(saved Saved, now time.Time) {
 // A recurring problem is also kept between its occurrences.
 func (ps *Tracker) Update(s *cluster.Snapshot) (current, started, resolved []cluster.Problem) {
 	if ps.Table == nil {
-		ps.Table = DefaultAlerts()
+		ps.Table = alert.Defaults()
 	}
 	isFirstPoll := ps.last == nil
 	d := detectProblems(s, ps)

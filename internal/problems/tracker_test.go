@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
 	"github.com/evenkeel/evenkeel/internal/tracking"
@@ -173,7 +174,7 @@ func TestFailedDiskUnobserved(t *testing.T) {
 
 // effects returns the effects of a problem as "offline, under-replicated".
 func effectsOf(s *cluster.Snapshot, key string) string {
-	i := detectProblems(s, &Tracker{Table: DefaultAlerts()}).impacts.of(earlierKey(key))
+	i := detectProblems(s, &Tracker{Table: alert.Defaults()}).impacts.of(earlierKey(key))
 	var found []string
 	for _, e := range []struct {
 		name string
@@ -771,7 +772,7 @@ func TestProblemsBesideUnknownPartition(t *testing.T) {
 		s.Problems, _, _ = problems.Update(s)
 		offlineAlerts := 0
 		for _, a := range s.Problems[0].Alerts {
-			if a.Name == alertOffline.Name {
+			if a.Name == alert.Offline.Name {
 				offlineAlerts++
 			}
 		}
@@ -782,7 +783,7 @@ func TestProblemsBesideUnknownPartition(t *testing.T) {
 	s := clustertest.NewSnapshot(3*time.Minute, clustertest.Metadata(healthy), clustertest.Alive(1), clustertest.Down(2))
 	s.Problems, _, _ = problems.Update(s)
 	for _, a := range s.Problems[0].Alerts {
-		if a.Name == alertOffline.Name || a.Name == alertUnderMinISR.Name {
+		if a.Name == alert.Offline.Name || a.Name == alert.UnderMinISR.Name {
 			t.Errorf("alert %s although no partition is offline", a.Name)
 		}
 	}

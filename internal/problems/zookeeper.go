@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/evenkeel/evenkeel/internal/advice"
+	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
@@ -31,7 +32,7 @@ func (d *detector) checkEnsemble() {
 	switch {
 	case e.Retired():
 		d.add(cluster.Problem{
-			Rank: rankSource, Severity: cluster.SeverityInfo, Alert: alertCollectorFailing.Name, Visibility: true,
+			Rank: rankSource, Severity: cluster.SeverityInfo, Alert: alert.CollectorFailing.Name, Visibility: true,
 			Text:    "ZooKeeper is not available, but all brokers have migrated to KRaft",
 			Effects: []cluster.Effect{{Text: "the elect, pause, resume and exclude commands fail if their lock is in ZooKeeper"}},
 			Advice:  advice.Join(removeZooKeeper, keepZooKeeperData),
@@ -93,7 +94,7 @@ func (d *detector) addEnsembleUnreachable(e *cluster.Ensemble, failed failedServ
 		return s.Status == cluster.ServerTLSError || errors.Is(s.Err, cluster.ErrDropped)
 	})
 	if rejecting.Count > len(e.Servers)/2 {
-		p.Alert = alertStatusUnknown.Name
+		p.Alert = alert.StatusUnknown.Name
 		p.Text = "ZooKeeper rejects evenkeel"
 		p.Advice = failed.advice()
 	} else {
@@ -182,7 +183,7 @@ func (d *detector) checkVoters(e *cluster.Ensemble, failed failedServers) {
 		return
 	}
 	p := cluster.Problem{
-		Rank: rankVoters, Alert: alertZooKeeperQuorumAtRisk.Name,
+		Rank: rankVoters, Alert: alert.ZooKeeperQuorumAtRisk.Name,
 		Text:   fmt.Sprintf("Only %d of %d ZooKeeper servers are available", len(e.Servers)-len(failed), len(e.Servers)),
 		Reason: failed.String(),
 		Advice: failed.advice(),

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
 	"github.com/evenkeel/evenkeel/internal/config"
@@ -15,7 +16,7 @@ import (
 )
 
 func newRisks(accepted ...config.AcceptedRisk) *risks.Tracker {
-	findings := problems.Tracker{Table: problems.DefaultAlerts()}
+	findings := problems.Tracker{Table: alert.Defaults()}
 	return &risks.Tracker{Follow: findings.FollowRisks, Accepted: config.Risks{Accept: accepted}}
 }
 

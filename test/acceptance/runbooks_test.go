@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/evenkeel/evenkeel/internal/problems"
+	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
 
@@ -98,7 +98,7 @@ func playRunbooks(r *runbookReader) {
 
 func (r *runbookReader) checkAllCommandsRan() {
 	var left []string
-	for _, alert := range problems.AlertNames() {
+	for _, alert := range alert.Names() {
 		left = append(left, commandsOfRunbook(r.t, alert)...)
 	}
 	left = slices.DeleteFunc(left, func(command string) bool { return r.copied[command] })

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/evenkeel/evenkeel/internal/problems"
+	"github.com/evenkeel/evenkeel/internal/alert"
 )
 
 // demandingLives contains for each alert a short life that fails without it. See TestDisabledAlerts.
@@ -84,7 +84,7 @@ func scriptOf(t *testing.T, text string) script {
 
 // TestEveryAlertIsDemanded checks that each alert has either a life or another test.
 func TestEveryAlertIsDemanded(t *testing.T) {
-	alerts := problems.AlertNames()
+	alerts := alert.Names()
 	if n := len(demandingLives) + len(unreachableAlerts); n != len(alerts) {
 		t.Errorf("demandingLives and unreachableAlerts have %d entries for %d alerts", n, len(alerts))
 	}

@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/collectors/poll"
+	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
-	"github.com/evenkeel/evenkeel/internal/problems"
 	"github.com/evenkeel/evenkeel/internal/simulation"
 )
 
@@ -135,7 +135,7 @@ func (t *truth) observeUnrest() {
 	}
 }
 
-var defaultAlerts = problems.DefaultAlerts()
+var defaultAlerts = alert.Defaults()
 
 // isSettled reports whether the cluster has been healthy for so long that evenkeel must know it.
 func (t *truth) isSettled() bool {

@@ -1,77 +1,78 @@
-package problems
+package alert
 
 import "time"
 
-// alertTable has all alerts, the most important first. Of several alerts on one problem, the first of
+// declared has all alerts, the most important first. Of several alerts on one problem, the first of
 // the most severe ones fires.
 //
 // In PromQL, $on stands for the labels that identify a cluster, and $by for these and the configured labels
 // that its alerts keep.
-var alertTable []Alert
+var declared []Alert
 
 func declare(a Alert) *Alert {
-	alertTable = append(alertTable, a)
+	declared = append(declared, a)
 	return &a
 }
 
+// The alerts with their built-in settings. They must not be changed.
 var (
-	alertMetadataLost = declare(Alert{
+	MetadataLost = declare(Alert{
 		Name: "KafkaMetadataLost", Severity: "critical", After: time.Minute, Component: "kafka",
 		neverRecurs: true,
 		Summary:     "Cluster CLUSTER has lost its metadata",
 		Description: "Cluster CLUSTER has a new cluster ID, or has lost all of its topics at once. Restore the metadata. " +
 			"Do not delete meta.properties or format any disk.",
 	})
-	alertClusterUnreachable = declare(Alert{
+	ClusterUnreachable = declare(Alert{
 		Name: "KafkaClusterUnreachable", Severity: "critical", After: 2 * time.Minute, Component: "kafka",
 		Refuted:     `kafka_cluster_reachable == 1`,
 		Summary:     "All brokers in cluster CLUSTER are unreachable",
 		Description: "evenkeel cannot reach any of the brokers in cluster CLUSTER, or cannot open new connections to them.STATUS",
 	})
-	alertZooKeeperQuorumLost = declare(Alert{
+	ZooKeeperQuorumLost = declare(Alert{
 		Name: "ZooKeeperQuorumLost", Severity: "critical", After: time.Minute, Component: "zookeeper",
 		Refuted:     `zk_ensemble_has_quorum == 1`,
 		Summary:     "The ZooKeeper ensemble for cluster CLUSTER has no quorum",
 		Description: "Kafka cannot elect leaders or change topics, and brokers drop out of the cluster when their ZooKeeper sessions expire.",
 	})
-	alertStatusUnknown = declare(Alert{
+	StatusUnknown = declare(Alert{
 		Name: "KafkaStatusUnknown", Severity: "critical", After: 5 * time.Minute, Component: "evenkeel",
 		Refuted:     `min by ($by, instance) (evenkeel_collector_success{collector=~"isr|brokers"}) == 1`,
 		Summary:     "The status of cluster CLUSTER is unknown",
 		Description: "evenkeel cannot read broker or partition metadata from cluster CLUSTER. Other alerts for this cluster might not fire.",
 	})
-	alertOffline = declare(Alert{
+	Offline = declare(Alert{
 		Name: "KafkaOfflinePartitions", Severity: "critical", After: time.Minute, Component: "kafka",
 		Unit: "partitions", Value: "max by ($by) (kafka_offline_partitions)",
 		Summary:     "Partitions in cluster CLUSTER are offline",
 		Description: "Cluster CLUSTER has no leader for COUNT of its partitions. Clients cannot produce to or consume from the affected partitions.",
 	})
-	alertUnderMinISR = declare(Alert{
+	UnderMinISR = declare(Alert{
 		Name: "KafkaUnderMinISR", Severity: "critical", After: 2 * time.Minute, Component: "kafka",
 		Unit: "partitions", Value: "max by ($by) (kafka_under_min_isr_partitions)",
 		Summary: "Partitions in cluster CLUSTER are rejecting writes with acks=all",
 		Description: "The number of in-sync replicas is below min.insync.replicas for COUNT of the partitions in cluster CLUSTER. " +
 			"In Kafka 3.7 and later, consumers do not receive new messages from these partitions.",
 	})
-	alertNoController = declare(Alert{
+	NoController = declare(Alert{
 		Name: "KafkaNoController", Severity: "critical", After: time.Minute, Component: "kafka",
 		Summary: "Cluster CLUSTER has no active controller",
 		Description: "Leaders cannot be elected in cluster CLUSTER. If a broker fails now, the partitions it leads will go offline. " +
 			"Topics cannot be created or changed.",
 	})
-	alertMetadataOutdated = declare(Alert{
+	MetadataOutdated = declare(Alert{
 		Name: "KafkaMetadataOutdated", Severity: "critical", After: 5 * time.Minute, Component: "kafka",
 		Summary: "A broker in cluster CLUSTER has outdated or no metadata",
 		Description: "A broker in cluster CLUSTER is not receiving updates from the controller. " +
 			"Clients cannot access some partitions that are new or have a new leader.",
 	})
-	alertUncleanElection = declare(Alert{
+	UncleanElection = declare(Alert{
 		Name: "KafkaUncleanElection", Severity: "critical", Component: "kafka",
 		Summary: "Messages were lost in cluster CLUSTER",
 		Description: "Cluster CLUSTER elected a leader from outside the ISR, or the end offset of a partition decreased. " +
 			"See the evenkeel log for the affected partitions.",
 	})
-	alertManyBrokersDown = declare(Alert{
+	ManyBrokersDown = declare(Alert{
 		Name: "KafkaManyBrokersDown", Severity: "critical", After: 2 * time.Minute, Component: "kafka",
 		Threshold: 2, AtLeast: true, Unit: "brokers, and a whole rack or more than a tenth of the cluster",
 		Value: "count by ($by) (max by ($by, broker) (kafka_broker_registered) == 0" +
@@ -81,146 +82,146 @@ var (
 		Description: "In cluster CLUSTER, COUNT brokers that host replicas are down. " +
 			"The outage affects an entire rack or more than a tenth of the cluster.",
 	})
-	alertZooKeeperMultipleLeaders = declare(Alert{
+	ZooKeeperMultipleLeaders = declare(Alert{
 		Name: "ZooKeeperMultipleLeaders", Severity: "critical", After: time.Minute, Component: "zookeeper",
 		Summary:     "The ZooKeeper ensemble for cluster CLUSTER has multiple leaders",
 		Description: "The ZooKeeper servers configured for cluster CLUSTER belong to different ensembles with different data.",
 	})
-	alertBrokerDown = declare(Alert{
+	BrokerDown = declare(Alert{
 		Name: "KafkaBrokerDown", Severity: "warning", After: 10 * time.Minute, Component: "kafka", Label: "broker",
 		Summary:     "Broker SUBJECT in cluster CLUSTER is down",
 		Description: "Broker SUBJECT in cluster CLUSTER has replicas assigned to it but is not registered.",
 	})
-	alertBrokerUnreachable = declare(Alert{
+	BrokerUnreachable = declare(Alert{
 		Name: "KafkaBrokerUnreachable", Severity: "warning", After: 5 * time.Minute, Component: "kafka", Label: "broker",
 		Refuted:     `kafka_broker_up == 1`,
 		Summary:     "Broker SUBJECT in cluster CLUSTER is unreachable",
 		Description: "Broker SUBJECT in cluster CLUSTER is registered, but evenkeel cannot reach it or cannot open new connections to it.STATUS",
 	})
-	alertBrokerAcceptsNothing = declare(Alert{
+	BrokerAcceptsNothing = declare(Alert{
 		Name: "KafkaBrokerAcceptsNothing", Severity: "critical", After: time.Minute, Component: "kafka", Label: "broker",
 		Summary:     "Broker SUBJECT in cluster CLUSTER is not accepting messages",
 		Description: "Broker SUBJECT in cluster CLUSTER is responding to requests but is not acknowledging messages. Its disk may be hung.",
 	})
-	alertBrokerNotReady = declare(Alert{
+	BrokerNotReady = declare(Alert{
 		Name: "KafkaBrokerNotReady", Severity: "warning", After: 5 * time.Minute, Component: "kafka", Label: "broker",
 		Summary:     "Broker SUBJECT in cluster CLUSTER is not serving some of its groups or partitions",
 		Description: "Broker SUBJECT in cluster CLUSTER keeps reporting that it is not ready, for example because it is still loading consumer groups.",
 	})
-	alertLogDirOffline = declare(Alert{
+	LogDirOffline = declare(Alert{
 		Name: "KafkaLogDirOffline", Severity: "warning", After: time.Minute, Component: "kafka", Label: "broker",
 		Summary:     "Broker SUBJECT in cluster CLUSTER has a failed log directory",
 		Description: "Broker SUBJECT in cluster CLUSTER has taken a log directory offline. Any replicas in that directory are also offline.",
 	})
-	alertDiskFilling = declare(Alert{
+	DiskFilling = declare(Alert{
 		Name: "KafkaDiskFilling", After: 3 * time.Minute, Component: "kafka", Label: "broker",
 		Threshold: 5, Unit: "percent of free space",
 		Summary: "Broker SUBJECT in cluster CLUSTER is running out of disk space",
 		Description: "A disk on broker SUBJECT in cluster CLUSTER is nearly full or will be full within 36 hours. " +
 			"When the disk fills up, the broker will shut down or take the log directory offline.",
 	})
-	alertUnderReplicated = declare(Alert{
+	UnderReplicated = declare(Alert{
 		Name: "KafkaUnderReplicated", Severity: "warning", After: 15 * time.Minute, Component: "kafka",
 		Unit: "partitions", Value: `max by ($by) (kafka_under_replicated_partitions{reason="lagging"})`,
 		Summary:     "Partitions in cluster CLUSTER have lagging replicas",
 		Description: "Replicas are out of sync for COUNT of the partitions in cluster CLUSTER, although the brokers that host them are running.",
 	})
-	alertBrokerSlow = declare(Alert{
+	BrokerSlow = declare(Alert{
 		Name: "KafkaBrokerSlow", Severity: "warning", After: 5 * time.Minute, Component: "kafka", Label: "broker",
 		Threshold: 0.2, Unit: "seconds above its fastest response",
 		Summary:     "Broker SUBJECT in cluster CLUSTER is slow",
 		Description: "Broker SUBJECT in cluster CLUSTER has repeatedly responded much more slowly than the other brokers.",
 	})
-	alertWritesSlow = declare(Alert{
+	WritesSlow = declare(Alert{
 		Name: "KafkaWritesSlow", Severity: "warning", After: 5 * time.Minute, Component: "kafka",
 		Threshold: 2, AtLeast: true, Unit: "seconds", Value: "max by ($by) (kafka_probe_recent_acknowledgment_seconds)",
 		Summary:     "Writes to cluster CLUSTER are slow",
 		Description: "A broker in cluster CLUSTER is taking COUNT seconds to acknowledge a message with acks=all.",
 	})
-	alertISRFlapping = declare(Alert{
+	ISRFlapping = declare(Alert{
 		Name: "KafkaISRFlapping", Severity: "warning", Component: "kafka", Label: "broker",
 		Threshold: 4, AtLeast: true, Unit: "times in 30 minutes",
 		Value:       "count_over_time((max by ($by, broker) (increase(kafka_isr_shrinks_total[2m15s])) > 0)[30m:2m])",
 		Summary:     "Replicas on broker SUBJECT in cluster CLUSTER keep dropping out of the ISR",
 		Description: "Replicas on broker SUBJECT in cluster CLUSTER have dropped out of the ISR repeatedly in the last 30 minutes.",
 	})
-	alertBrokerFlapping = declare(Alert{
+	BrokerFlapping = declare(Alert{
 		Name: "KafkaBrokerFlapping", Severity: "warning", Component: "kafka", Label: "broker",
 		Threshold: 3, AtLeast: true, Unit: "registrations in an hour",
 		Value:       "max by ($by, broker) (changes(kafka_broker_registered_timestamp_seconds[1h]))",
 		Summary:     "Broker SUBJECT in cluster CLUSTER keeps restarting",
 		Description: "Broker SUBJECT in cluster CLUSTER has re-registered repeatedly in the last hour.",
 	})
-	alertControllerFlapping = declare(Alert{
+	ControllerFlapping = declare(Alert{
 		Name: "KafkaControllerFlapping", Severity: "warning", Component: "kafka",
 		Threshold: 6, AtLeast: true, Unit: "re-elections in 30 minutes",
 		Summary: "The active controller or the ZooKeeper leader of cluster CLUSTER keeps changing",
 		Description: "The controllers or the ZooKeeper servers of cluster CLUSTER keep electing a new leader. " +
 			"During each election, partitions cannot get new leaders.",
 	})
-	alertLeadershipImbalanced = declare(Alert{
+	LeadershipImbalanced = declare(Alert{
 		Name: "KafkaLeadershipImbalanced", Severity: "warning", After: 30 * time.Minute, Component: "kafka",
 		Unit: "partitions", Value: `max by ($by) (kafka_not_preferred_partitions{electable="true"})`,
 		Summary:     "Partition leadership in cluster CLUSTER is imbalanced",
 		Description: "For COUNT of the partitions in cluster CLUSTER, the preferred leader is in sync but is not the current leader.",
 	})
-	alertQuorumAtRisk = declare(Alert{
+	QuorumAtRisk = declare(Alert{
 		Name: "KafkaQuorumAtRisk", Severity: "warning", After: 5 * time.Minute, Component: "kafka",
 		Summary: "The controller quorum in cluster CLUSTER cannot tolerate another failure",
 		Description: "A KRaft controller in cluster CLUSTER is not keeping up with the quorum leader. " +
 			"If another controller fails, there will be no active controller.",
 	})
-	alertZooKeeperQuorumAtRisk = declare(Alert{
+	ZooKeeperQuorumAtRisk = declare(Alert{
 		Name: "ZooKeeperQuorumAtRisk", Severity: "warning", After: 5 * time.Minute, Component: "zookeeper",
 		Refuted:     `zk_ensemble_serving_voters > floor(zk_ensemble_voters / 2) + 1`,
 		Summary:     "The ZooKeeper ensemble for cluster CLUSTER cannot tolerate another failure",
 		Description: "If another ZooKeeper server fails, the ensemble for cluster CLUSTER will lose its quorum.",
 	})
-	alertCertificateExpiring = declare(Alert{
+	CertificateExpiring = declare(Alert{
 		Name: "KafkaCertificateExpiring", Severity: "warning", After: 5 * time.Minute, Component: "kafka",
 		Summary: "A certificate for cluster CLUSTER expires soon",
 		Description: "In cluster CLUSTER, a certificate used by a broker, ZooKeeper or evenkeel expires within 14 days. " +
 			"Once the certificate has expired, new connections will fail.",
 	})
-	alertZooKeeperSlow = declare(Alert{
+	ZooKeeperSlow = declare(Alert{
 		Name: "ZooKeeperSlow", Severity: "warning", After: 5 * time.Minute, Component: "zookeeper", Label: "zk_server",
 		Threshold: 10, Unit: "queued requests", Value: "max by ($by, zk_server) (min_over_time(zk_outstanding_requests[2m]))",
 		Summary:     "ZooKeeper server SUBJECT in cluster CLUSTER is slow",
 		Description: "ZooKeeper server SUBJECT in cluster CLUSTER has a persistent request backlog.",
 	})
-	alertLostMessages = declare(Alert{
+	LostMessages = declare(Alert{
 		Name: "KafkaConsumerGroupLostMessages", Severity: "warning", Component: "consumers", Label: "consumergroup",
 		Unit:        "messages in 15 minutes",
 		Value:       "sum by ($by, consumergroup) (max by ($by, consumergroup, topic) (increase(kafka_consumergroup_lost_messages_total[15m])))",
 		Summary:     "Consumer group SUBJECT in cluster CLUSTER lost messages",
 		Description: "Messages were deleted by the retention policy before group SUBJECT in cluster CLUSTER consumed them.",
 	})
-	alertWillLoseMessages = declare(Alert{
+	WillLoseMessages = declare(Alert{
 		Name: "KafkaConsumerGroupWillLoseMessages", Severity: "warning", After: 2 * time.Minute, Component: "consumers", Label: "consumergroup",
 		neverRecurs: true,
 		Summary:     "Consumer group SUBJECT in cluster CLUSTER will lose messages",
 		Description: "The retention policy will soon delete messages that group SUBJECT in cluster CLUSTER has not yet consumed.",
 	})
-	alertLagging = declare(Alert{
+	Lagging = declare(Alert{
 		Name: "KafkaConsumerGroupLagging", After: 5 * time.Minute, Component: "consumers", Label: "consumergroup",
 		neverRecurs: true,
 		Summary:     "Consumer group SUBJECT in cluster CLUSTER is lagging",
 		Description: "Group SUBJECT in cluster CLUSTER has unread messages that have been waiting longer than its lag objective allows. " +
 			"The lag does not match any recurring pattern that evenkeel has learned for the group.",
 	})
-	alertMembersMissing = declare(Alert{
+	MembersMissing = declare(Alert{
 		Name: "KafkaGroupMembersMissing", Severity: "warning", After: 5 * time.Minute, Component: "consumers", Label: "consumergroup",
 		Summary: "Group SUBJECT in cluster CLUSTER has lost members or keeps rebalancing",
 		Description: "Group SUBJECT in cluster CLUSTER has fewer members than before, or its members keep rejoining. " +
 			"For example, a Kafka Connect worker may have stopped.",
 	})
-	alertTopicSilent = declare(Alert{
+	TopicSilent = declare(Alert{
 		Name: "KafkaTopicSilent", After: 2 * time.Minute, Component: "topics", Label: "topic",
 		Summary: "Topic SUBJECT in cluster CLUSTER is not receiving messages",
 		Description: "Topic SUBJECT in cluster CLUSTER has been idle for longer than expected. " +
 			"None of its partitions received a message in that time.",
 	})
-	alertUnexpectedMessages = declare(Alert{
+	UnexpectedMessages = declare(Alert{
 		Name: "KafkaTopicUnexpectedMessages", Component: "topics", Label: "topic",
 		Summary: "Topic SUBJECT in cluster CLUSTER received unexpected messages",
 		Description: "Topic SUBJECT in cluster CLUSTER received unexpected messages in the last hour. " +
@@ -257,19 +258,19 @@ var (
 		Summary:     "A transaction is hanging in cluster CLUSTER",
 		Description: "A transaction in cluster CLUSTER has exceeded its timeout. It is blocking read_committed consumers and log compaction.",
 	})
-	alertElectionFailed = declare(Alert{
+	ElectionFailed = declare(Alert{
 		Name: "EvenkeelElectionFailed", Severity: "warning", Component: "evenkeel",
 		Summary: "A preferred leader election failed in cluster CLUSTER",
 		Description: "evenkeel could not restore all preferred leaders in cluster CLUSTER. " +
 			"GET /api/v1/elections returns the affected partitions and the reason for the failure.",
 	})
-	alertCollectorFailing = declare(Alert{
+	CollectorFailing = declare(Alert{
 		Name: "EvenkeelCollectorFailing", Severity: "warning", After: 10 * time.Minute, Component: "evenkeel", Label: "collector",
 		Refuted:     `evenkeel_collector_success == 1 unless on ($on) evenkeel_shards`,
 		Summary:     "The SUBJECT collector is failing for cluster CLUSTER",
 		Description: "Metrics from the SUBJECT collector are missing for cluster CLUSTER. Alerts that depend on these metrics cannot fire.",
 	})
-	alertDegraded = declare(Alert{
+	Degraded = declare(Alert{
 		Name: "EvenkeelDegraded", Severity: "warning", After: 10 * time.Minute, Component: "evenkeel",
 		Summary: "The evenkeel instance that monitors cluster CLUSTER is degraded",
 		Description: "evenkeel has a problem with its state file, configuration, DNS lookups or alerting, or it has encountered a bug. " +

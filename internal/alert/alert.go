@@ -1,0 +1,87 @@
+// Package alert declares evenkeel's alerts, with their severities, delays and thresholds. The alerting rules are
+// generated from them.
+package alert
+
+import (
+	"slices"
+	"time"
+)
+
+// Alert is an alert on a kind of problem.
+type Alert struct {
+	Name      string
+	Severity  string        // the label severity; "" if each problem has its own
+	After     time.Duration // how long a problem lasts before the alert fires
+	Component string        // the label component
+	Label     string        // identifies what has the problem, besides kafka_cluster; "" if the cluster has it
+
+	Threshold float64 // must be exceeded, or reached if AtLeast is set
+	AtLeast   bool
+	Unit      string // of Threshold; "" if there is none
+	Value     string // what is compared with Threshold, in PromQL; "" if only evenkeel compares
+
+	// Refuted is true, in PromQL, for an instance that does not have the problem. It is for problems
+	// that only one of several instances may have.
+	Refuted string
+	// Expr is the whole expression of an alert that no problem causes.
+	Expr string
+
+	// The annotations. CLUSTER, SUBJECT and COUNT stand for the values of the labels and of Value, and STATUS for that of
+	// the brokers.
+	Summary     string
+	Description string
+
+	// neverRecurs exempts the alert from the rule for recurring problems.
+	neverRecurs bool
+
+	Disabled bool
+}
+
+// Table contains all alerts by name.
+type Table map[string]Alert
+
+// Defaults returns the alerts without overrides. The caller owns the map.
+func Defaults() Table {
+	table := Table{}
+	for _, a := range declared {
+		table[a.Name] = a
+	}
+	return table
+}
+
+// Names returns the names of all alerts, the most important first.
+func Names() []string {
+	names := make([]string, 0, len(declared))
+	for _, a := range declared {
+		names = append(names, a.Name)
+	}
+	return names
+}
+
+// Importance returns the position of an alert in [Names].
+func Importance(name string) int {
+	return slices.IndexFunc(declared, func(a Alert) bool { return a.Name == name })
+}
+
+// DefaultSeverity returns the severity of an alert without overrides, or "" if it has none.
+func DefaultSeverity(name string) string {
+	if i := Importance(name); i >= 0 {
+		return declared[i].Severity
+	}
+	return ""
+}
+
+// Exceeds reports whether a value exceeds the threshold of an alert, if it has one.
+func Exceeds(a Alert, value float64) bool {
+	switch {
+	case a.Unit == "":
+		return true
+	case a.AtLeast:
+		return value >= a.Threshold
+	default:
+		return value > a.Threshold
+	}
+}
+
+// MayRecur reports whether the rule for recurring problems applies to an alert.
+func MayRecur(a Alert) bool { return a.After > 0 && !a.Disabled && !a.neverRecurs }
