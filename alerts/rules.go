@@ -13,11 +13,11 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/config"
-	"github.com/evenkeel/evenkeel/internal/problems"
+	"github.com/evenkeel/evenkeel/internal/lifecycle"
 )
 
 // keepFiring bridges restarts of evenkeel and missed scrapes.
-const keepFiring = model.Duration(problems.KeepFiring)
+const keepFiring = model.Duration(lifecycle.KeepFiring)
 
 // fileNames are the names of the rule files by the component of their alerts. They must stay the same, so
 // that an upgrade replaces the files.

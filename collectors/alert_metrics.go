@@ -11,6 +11,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/lifecycle"
 	"github.com/evenkeel/evenkeel/internal/metrics"
 	"github.com/evenkeel/evenkeel/internal/problems"
 )
@@ -29,7 +30,7 @@ func (v *view) activeAlerts(yield func(cluster.AlertState, []string) bool) {
 	if v.Cluster == config.DefaultClusterName {
 		id = v.clusterIdentity()
 	}
-	for _, state := range problems.ActiveAlerts(append(v.RiskFindings(), v.Problems...)) {
+	for _, state := range lifecycle.ActiveAlerts(append(v.RiskFindings(), v.Problems...)) {
 		subject := alerts[state.Name].Label
 		isOwn := subject == "consumergroup" || subject == "topic" || strings.HasPrefix(state.Name, "Evenkeel")
 		if !isOwn && !v.exposition.cfg.Shard.First() {
@@ -76,9 +77,9 @@ const minHold = 5 * time.Minute
 func writeDiagnoses(v *view, w *metrics.Writer) {
 	e := v.exposition
 	current := problems.Diagnose(v.Snapshot, e.cfg.ExternalURL)
-	all := make(map[problems.AlertKey]heldDiagnosis, len(current))
+	all := make(map[lifecycle.AlertKey]heldDiagnosis, len(current))
 	for state, values := range v.activeAlerts {
-		key := problems.AlertKey{Name: state.Name, Subject: state.Subject}
+		key := lifecycle.AlertKey{Name: state.Name, Subject: state.Subject}
 		held, exists := e.diagnoses[key]
 		// The last poll before the alert fires is the one whose texts the first notification has.
 		lastPoll := state.Fires.Add(-e.cfg.Poll.Interval - e.cfg.Poll.Timeout)

@@ -7,8 +7,8 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/lifecycle"
 	"github.com/evenkeel/evenkeel/internal/metrics"
-	"github.com/evenkeel/evenkeel/internal/problems"
 )
 
 // autoPartitions is the number of partitions per shard above which topics.per_partition: auto
@@ -28,7 +28,7 @@ type Exposition struct {
 	previous     map[string]metrics.Part
 	previousSelf metrics.Part
 
-	diagnoses map[problems.AlertKey]heldDiagnosis
+	diagnoses map[lifecycle.AlertKey]heldDiagnosis
 }
 
 // NewExposition returns an exposition for the snapshots of a cluster.

@@ -7,7 +7,6 @@ import (
 
 	"github.com/IBM/sarama"
 
-	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/lag"
@@ -47,8 +46,7 @@ func finish(s *cluster.Snapshot) *cluster.Snapshot {
 	s.History = counters.Observe(s, tracking.Changes{})
 	lag.NewTracker(2*time.Second).Observe(s, nil)
 	s.Problems, _, _ = new(problems.Tracker).Update(s)
-	findings := problems.Tracker{Table: alert.Defaults()}
-	s.Risks, _, _ = (&risks.Tracker{Follow: findings.FollowRisks}).Update(s)
+	s.Risks, _, _ = new(risks.Tracker).Update(s)
 	return s
 }
 

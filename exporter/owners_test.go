@@ -9,7 +9,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
 	"github.com/evenkeel/evenkeel/internal/config"
-	"github.com/evenkeel/evenkeel/internal/problems"
+	"github.com/evenkeel/evenkeel/internal/lifecycle"
 )
 
 // The alerts are restored, and their subjects cannot be read.
@@ -33,7 +33,7 @@ owners: [{name: payments, groups: ^pay}, {name: search, groups: "1", topics: ^pa
 		s.Cluster = "a"
 		saved := cluster.Problem{Key: c.key, Alert: c.alert, Severity: cluster.SeverityWarning, Since: s.Finished.Add(-time.Hour)}
 		a := analysis.New(cfg.Clusters[0], alert.Defaults())
-		a.Restore(analysis.Saved{Problems: problems.Saved{At: s.Finished, Problems: []cluster.Problem{saved}}}, s.Finished)
+		a.Restore(analysis.Saved{Problems: lifecycle.Saved{At: s.Finished, Problems: []cluster.Problem{saved}}}, s.Finished)
 		e := newExporter(t, text, Options{})
 		e.currentWatchers()[0].Handle(a.Update(analysis.Reading{Snapshot: s}))
 		e.alerting.Wait()

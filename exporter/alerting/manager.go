@@ -26,6 +26,7 @@ import (
 	"github.com/evenkeel/evenkeel/exporter/state"
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/lifecycle"
 	"github.com/evenkeel/evenkeel/internal/problems"
 )
 
@@ -304,7 +305,7 @@ func annotator(s *cluster.Snapshot, externalURL string) func(labels.Labels, *lab
 	diagnoses := problems.Diagnose(s, externalURL)
 	return func(alert labels.Labels, annotations *labels.Builder) {
 		name := alert.Get(labels.AlertName)
-		key := problems.AlertKey{Name: name, Subject: alert.Get(builtIn[name].Label)}
+		key := lifecycle.AlertKey{Name: name, Subject: alert.Get(builtIn[name].Label)}
 		for i, text := range diagnoses[key].Values() {
 			annotation := problems.DiagnosisNames[i]
 			own := annotations.Get(annotation)

@@ -16,6 +16,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
 	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/lifecycle"
 	"github.com/evenkeel/evenkeel/internal/problems"
 	"github.com/evenkeel/evenkeel/internal/rebalance"
 	"github.com/evenkeel/evenkeel/internal/timeouts"
@@ -127,7 +128,7 @@ func TestCheckReportsStart(t *testing.T) {
 	since := time.Now().Add(-time.Hour).Truncate(time.Second)
 	saveState(t, file, func(c *state.Cluster) {
 		quorumLost := cluster.AlertState{Name: "ZooKeeperQuorumLost", Start: since}
-		c.Problems = problems.Saved{At: time.Now(), Problems: []cluster.Problem{{Key: cluster.KeyEnsemble, Since: since, Alerts: []cluster.AlertState{quorumLost}}}}
+		c.Problems = lifecycle.Saved{At: time.Now(), Problems: []cluster.Problem{{Key: cluster.KeyEnsemble, Since: since, Alerts: []cluster.AlertState{quorumLost}}}}
 	})
 	if p := first(); !p.Since.Equal(since) || len(p.Alerts) != 1 || !p.Alerts[0].Start.Equal(since) {
 		t.Errorf("with a state file: %+v, want since %v", p, since)

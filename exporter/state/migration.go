@@ -9,7 +9,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/alerts/evaluate"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/problems"
+	"github.com/evenkeel/evenkeel/internal/lifecycle"
 	"github.com/evenkeel/evenkeel/internal/rebalance"
 	"github.com/evenkeel/evenkeel/internal/tracking"
 )
@@ -67,7 +67,7 @@ func (f *firstCluster) migrate() Cluster {
 
 // problemsOf returns what alerts say about the start of problems, which the first release did not
 // store.
-func problemsOf(alerts evaluate.Saved) (saved problems.Saved) {
+func problemsOf(alerts evaluate.Saved) (saved lifecycle.Saved) {
 	for _, rule := range alerts {
 		for _, a := range rule.Alerts {
 			name := a.Labels.Get("alertname")

@@ -14,8 +14,8 @@ import (
 	"github.com/evenkeel/evenkeel/collectors/poll"
 	"github.com/evenkeel/evenkeel/exporter/snapshottest"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/lifecycle"
 	"github.com/evenkeel/evenkeel/internal/mounts"
-	"github.com/evenkeel/evenkeel/internal/problems"
 	"github.com/evenkeel/evenkeel/internal/timeouts"
 	"github.com/evenkeel/evenkeel/internal/tracking"
 )
@@ -38,7 +38,7 @@ func TestOpen(t *testing.T) {
 	}
 	seen := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
 	known := tracking.KnownBrokers{7: {ID: 7, Address: "b7:9092", RegistrationVersion: 2, Rack: "r", LastSeen: seen}}
-	problems := problems.Saved{At: seen, Problems: []cluster.Problem{{Key: cluster.GroupKey("k"), Severity: cluster.SeverityCritical, Since: seen}}}
+	problems := lifecycle.Saved{At: seen, Problems: []cluster.Problem{{Key: cluster.GroupKey("k"), Severity: cluster.SeverityCritical, Since: seen}}}
 	history := cluster.SavedHistory{
 		At:              seen,
 		RegisteredSince: map[int32]time.Time{7: seen},

@@ -10,6 +10,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/disks"
 	"github.com/evenkeel/evenkeel/internal/lag"
+	"github.com/evenkeel/evenkeel/internal/lifecycle"
 	"github.com/evenkeel/evenkeel/internal/problems"
 	"github.com/evenkeel/evenkeel/internal/risks"
 	"github.com/evenkeel/evenkeel/internal/tracking"
@@ -180,7 +181,7 @@ type Saved struct {
 	// ID is the one that Kafka has given the cluster. It is empty if unknown.
 	ID        string                          `json:"id,omitempty"`
 	Brokers   tracking.KnownBrokers           `json:"known_brokers"`
-	Problems  problems.Saved                  `json:"problems,omitzero"`
+	Problems  lifecycle.Saved                 `json:"problems,omitzero"`
 	History   cluster.SavedHistory            `json:"history,omitzero"`
 	Groups    map[string]lag.GroupMemory      `json:"groups,omitempty"`
 	Logs      map[string]lag.SavedLog         `json:"logs,omitempty"`
@@ -259,7 +260,6 @@ func (a *Analysis) Restore(saved Saved, now time.Time) {
 	a.problems.Restore(saved.Problems, now)
 	a.transactions = tracking.NewTransactions(saved.Transactions)
 	a.reassignments = saved.Reassignments
-	findings := &problems.Tracker{Table: a.alerts}
-	findings.Restore(problems.Saved{At: saved.Problems.At, Problems: saved.Risks}, now)
-	a.risks = &risks.Tracker{Follow: findings.FollowRisks, Accepted: a.cfg.Risks, Findings: saved.Risks}
+	a.risks = &risks.Tracker{Table: a.alerts, Accepted: a.cfg.Risks}
+	a.risks.Restore(lifecycle.Saved{At: saved.Problems.At, Problems: saved.Risks}, now)
 }

@@ -5,6 +5,9 @@ import (
 	"slices"
 )
 
+// NoNode stands for the whole cluster where the ID of a broker or a KRaft controller is expected.
+const NoNode int32 = -1
+
 // Recurrence describes a problem that keeps coming back.
 type Recurrence struct {
 	// IsAbsent is true between two occurrences.

@@ -74,3 +74,6 @@ func In(d time.Duration) string {
 	}
 	return "in " + Duration(d)
 }
+
+// InUTC returns a time to the minute, such as "2026-01-02 15:04 UTC".
+func InUTC(t time.Time) string { return t.UTC().Format("2006-01-02 15:04 MST") }

@@ -298,20 +298,6 @@ func TestBrokerThatFollowsQuorum(t *testing.T) {
 	})
 }
 
-func TestUncheckedRiskOfOldRelease(t *testing.T) {
-	now := time.Now()
-	key := cluster.ProblemKey{Kind: cluster.KindRisk, Subject: "unclean_election"}
-	// Version 0.2.0 stored a command without steps.
-	saved := cluster.Problem{Key: key, Action: "Turn the setting off.", Command: "kafka-configs.sh --alter"}
-	var tracker Tracker
-	tracker.Restore(Saved{At: now, Problems: []cluster.Problem{saved}}, now)
-	current, _, _ := tracker.FollowRisks(&cluster.Snapshot{Finished: now}, nil, []cluster.ProblemKey{key})
-	if len(current) != 1 {
-		t.Fatalf("got %d risks, want 1", len(current))
-	}
-	clustertest.Equal(t, "command", current[0].Command, "")
-}
-
 func TestCombinedNodesDownTogether(t *testing.T) {
 	s := clustertest.InRacks("-----", clustertest.OnBrokers("t", 1, 1, 2, 3, 4, 5))
 	s = clustertest.WithVoters(clustertest.WithDown(clustertest.WithDown(s, 4), 5), 1, 2, 3, 4, 5)

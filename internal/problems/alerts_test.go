@@ -10,6 +10,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
+	"github.com/evenkeel/evenkeel/internal/lifecycle"
 )
 
 // nineBrokers returns a cluster in which some brokers are down. Each partition has three replicas.
@@ -37,7 +38,7 @@ func nineBrokers(at time.Duration, minISR int, isDown ...int32) *cluster.Snapsho
 // firing returns the alerts that fire, as "KafkaBrokerDown 1".
 func firing(s *cluster.Snapshot) string {
 	var all []string
-	for _, a := range ActiveAlerts(s.Problems) {
+	for _, a := range lifecycle.ActiveAlerts(s.Problems) {
 		if !s.Finished.Before(a.Fires) {
 			all = append(all, strings.TrimSpace(a.Name+" "+a.Subject))
 		}
@@ -124,7 +125,7 @@ func TestOneFaultOneAlert(t *testing.T) {
 // TestAlertsOfEarlierReleases checks that an upgrade does not start an alert again.
 func TestAlertsOfEarlierReleases(t *testing.T) {
 	ps := Tracker{}
-	ps.Restore(Saved{At: clustertest.T0, Problems: []cluster.Problem{
+	ps.Restore(lifecycle.Saved{At: clustertest.T0, Problems: []cluster.Problem{
 		{Key: cluster.BrokerKey(1), Alert: "KafkaBrokerDown", Severity: cluster.SeverityWarning, Since: clustertest.T0.Add(-time.Hour)},
 		{Key: cluster.GroupKey("a b"), Alert: "KafkaConsumerGroupLagging", Severity: cluster.SeverityWarning, Since: clustertest.T0.Add(-time.Hour)},
 	}}, clustertest.T0)
@@ -175,7 +176,7 @@ func TestManyBrokersAreMoreThanTenth(t *testing.T) {
 		}
 		states := "down down" + strings.Repeat(" up", brokers-2)
 		s := clustertest.NewSnapshot(0, clustertest.Partitions(partitions...), clustertest.Brokers(states)...)
-		if got := detectProblems(s, &Tracker{Table: alert.Defaults()}).find(cluster.KeyBrokersDown) != nil; got != want {
+		if got := detectProblems(s).find(cluster.KeyBrokersDown) != nil; got != want {
 			t.Errorf("2 of %d brokers are down: many %t", brokers, got)
 		}
 	}

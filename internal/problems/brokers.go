@@ -262,7 +262,7 @@ func (p *finding) explainRefusal(failure cluster.Probe) {
 		p.Advice.Add(limits)
 	}
 	p.Effects = append(p.Effects, cluster.Effect{Text: "new client connections may fail, although evenkeel can still use its existing connections"})
-	p.tolerated = failoverPeriod
+	p.Tolerated = failoverPeriod
 }
 
 func (d *detector) checkBroker(b *cluster.Broker) {
@@ -271,8 +271,8 @@ func (d *detector) checkBroker(b *cluster.Broker) {
 	case d.snapshot.IsDecommissioned(b):
 	case !b.RegistryRead:
 		// A broker that was known to be down is still considered down.
-		old, isOngoing := d.before[cluster.BrokerKey(b.ID)]
-		knewMore := isOngoing && old.State != string(status)
+		old := d.before.Problem(cluster.BrokerKey(b.ID))
+		knewMore := old != nil && old.State != string(status)
 		if status != cluster.BrokerUnknown && !knewMore {
 			d.addBrokerUnreachable(b)
 		}
@@ -382,7 +382,11 @@ func (d *detector) addLeftovers(p *cluster.Problem, b *cluster.Broker) {
 	n := d.snapshot.Summary.Load(b.ID).Replicas
 	p.Text = fmt.Sprintf("%s is down, and %s left on it", b.Name(), cluster.Plural(n, "replica is", "replicas are"))
 	p.Reason = "it has far fewer replicas than other brokers, which suggests that it was removed"
-	moves, copies := risks.MoveAway(d.snapshot, b.ID, sorted(slices.Clone(d.problems)))
+	var others []cluster.Problem
+	for _, other := range d.problems {
+		others = append(others, other.Problem)
+	}
+	moves, copies := risks.MoveAway(d.snapshot, b.ID, others)
 	p.Advice.Add(advice.Do("move replicas", "If (and only if) the broker was removed permanently, move its replicas to other brokers."), moves)
 	p.Copies = copies
 }
@@ -432,7 +436,7 @@ func (d *detector) addBrokerUnreachable(b *cluster.Broker) {
 	}
 	// A broker that is added or removed is registered for a moment without listening. No client needs it.
 	if b.Drained && contact.Status == cluster.BrokerRefused {
-		p.tolerated = retryPeriod
+		p.Tolerated = retryPeriod
 	}
 	if b.RefusesConnections() {
 		p.Text = b.Name() + " is not accepting new connections"
@@ -440,7 +444,7 @@ func (d *detector) addBrokerUnreachable(b *cluster.Broker) {
 	}
 	// The delay of this alert runs meanwhile, in case the replicas stay out of sync when the broker responds again.
 	if n := d.impacts.of(p.Key).underReplicated.Count; n > 0 && d.exceeds(alert.UnderReplicated, float64(n)) {
-		p.conditions = append(p.conditions, alert.UnderReplicated.Name)
+		p.Conditions = append(p.Conditions, alert.UnderReplicated.Name)
 	}
 	d.addWithImpact(p)
 }

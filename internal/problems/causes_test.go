@@ -11,6 +11,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
 	"github.com/evenkeel/evenkeel/internal/kafka"
+	"github.com/evenkeel/evenkeel/internal/lifecycle"
 	"github.com/evenkeel/evenkeel/internal/risks"
 )
 
@@ -31,7 +32,7 @@ func TestSinglePollToleratesOnlyWhatIsKnownToBeNew(t *testing.T) {
 			s := clustertest.NewSnapshot(0, clustertest.Partitions(p), clustertest.Brokers("up up")...)
 			s.IsSinglePoll = c.isSinglePoll
 			w := newWatched()
-			w.problems.Restore(Saved{At: c.savedAt}, s.Finished)
+			w.problems.Restore(lifecycle.Saved{At: c.savedAt}, s.Finished)
 			w.poll(s)
 			if len(s.Problems) != 1 || s.Verdict() != c.want {
 				t.Errorf("%s: got %s with %v, want %s", name, s.Verdict(), s.Problems, c.want)
@@ -52,7 +53,7 @@ func TestAllBrokersHang(t *testing.T) {
 		w.poll(s)
 	}
 	p := w.last.Problem(cluster.KeyBrokersDown)
-	if alerts := ActiveAlerts(w.last.Problems); len(alerts) != 1 || p.Reason == "" || p.Advice.Has("start brokers") {
+	if alerts := lifecycle.ActiveAlerts(w.last.Problems); len(alerts) != 1 || p.Reason == "" || p.Advice.Has("start brokers") {
 		t.Errorf("got alerts %v, problem %#v", alerts, p)
 	}
 }

@@ -79,7 +79,7 @@ func (d *detector) addExpiringCertificate(key cluster.ProblemKey, c cluster.Cert
 	if !c.NotAfter.After(d.snapshot.Finished) {
 		expires = "expired"
 	}
-	p.Text = fmt.Sprintf("A certificate of %s %s at %s", owner, expires, inUTC(c.NotAfter))
+	p.Text = fmt.Sprintf("A certificate of %s %s at %s", owner, expires, cluster.InUTC(c.NotAfter))
 	p.Effects = []cluster.Effect{{Text: effect}}
 	if others > 0 {
 		p.Effects = append(p.Effects, cluster.Effect{Text: cluster.Plural(others, "other certificate expires soon", "other certificates expire soon")})

@@ -131,7 +131,7 @@ func (d *detector) checkComponents() {
 			continue
 		}
 		words := componentProblems[component]
-		p := finding{tolerated: words.tolerated, Problem: cluster.Problem{
+		p := finding{Tolerated: words.tolerated, Problem: cluster.Problem{
 			Key:        cluster.ProblemKey{Subject: string(component)},
 			Visibility: true,
 			Text:       words.text,
@@ -151,7 +151,7 @@ func (d *detector) checkDNS() {
 	if d.snapshot.DNSError == nil {
 		return
 	}
-	d.addFinding(finding{tolerated: retryPeriod, Problem: cluster.Problem{
+	d.addFinding(finding{Tolerated: retryPeriod, Problem: cluster.Problem{
 		Visibility: true,
 		Text:       "DNS is slow or failing on evenkeel's host",
 		Effects:    []cluster.Effect{{Text: "evenkeel is using the last known IP addresses, so a server that is new or has moved may appear unreachable"}},

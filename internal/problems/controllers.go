@@ -39,7 +39,7 @@ func (d *detector) checkController() {
 			Advice:  advice.Join(advice.Do("check controllers", "Check that a majority of the controllers are running and that requests to the brokers are not timing out."), keepMetadata),
 		}).setCause("unconfirmed", err)
 	case ok && !c.Exists:
-		p := d.addFinding(finding{tolerated: failoverPeriod, Problem: cluster.Problem{
+		p := d.addFinding(finding{Tolerated: failoverPeriod, Problem: cluster.Problem{
 			Text:    "The cluster has no active controller",
 			Effects: []cluster.Effect{{Text: "new leaders cannot be elected, and topics cannot be changed"}},
 			Advice:  advice.Join(advice.Do("check controllers", "Check that a majority of the controllers are running, and look for errors in their logs."), keepMetadata),
@@ -57,7 +57,7 @@ func (d *detector) checkControllerEpoch() {
 	if stale == nil {
 		return
 	}
-	p := d.addFinding(finding{tolerated: failoverPeriod, Problem: cluster.Problem{
+	p := d.addFinding(finding{Tolerated: failoverPeriod, Problem: cluster.Problem{
 		Text:    "The controller cannot move leaders",
 		Reason:  "/controller_epoch was changed after the controller was elected",
 		Effects: []cluster.Effect{{Text: "partitions go offline when their leader stops"}},
@@ -88,7 +88,7 @@ func (d *detector) checkOutdatedMetadata() {
 	if s.OutdatedBroker == nil {
 		return
 	}
-	p := finding{tolerated: retryPeriod, Problem: cluster.Problem{
+	p := finding{Tolerated: retryPeriod, Problem: cluster.Problem{
 		Text:    "The brokers disagree about leaders and ISRs",
 		Effects: []cluster.Effect{{Text: "some new topics, or some partitions whose leader has changed, are unavailable to clients"}},
 		Advice:  advice.Join(advice.Do("check controller connection", "Check that this broker and the controller can reach each other, and look for errors in their logs."), keepBrokers),
@@ -112,7 +112,7 @@ func (d *detector) checkMissingMetadata(b *cluster.Broker) {
 	if b.Registration == nil || !errors.Is(b.MetadataErr, kafka.ErrIncomplete) {
 		return
 	}
-	p := finding{tolerated: retryPeriod, Problem: cluster.Problem{
+	p := finding{Tolerated: retryPeriod, Problem: cluster.Problem{
 		Key:     d.kind.name.OfBroker(b.ID),
 		Text:    b.Name() + " has not received any metadata from the controller",
 		Effects: []cluster.Effect{{Text: "clients cannot use this broker or the partitions that it leads"}},
@@ -182,11 +182,11 @@ func (d *detector) checkLateVoters(q *cluster.Quorum) {
 
 func (d *detector) hasBrokerAlert(voter cluster.QuorumReplica) bool {
 	p := d.find(cluster.BrokerKey(voter.ID))
-	return p != nil && len(p.conditions) > 0
+	return p != nil && len(p.Conditions) > 0
 }
 
 func describeMissingVoters(q *cluster.Quorum, missing []cluster.QuorumReplica) finding {
-	p := finding{tolerated: failoverPeriod, Problem: cluster.Problem{
+	p := finding{Tolerated: failoverPeriod, Problem: cluster.Problem{
 		Severity: cluster.SeverityInfo,
 		Text:     fmt.Sprintf("Controller %d is not available", missing[0].ID),
 		Reason:   whyMissing(missing),

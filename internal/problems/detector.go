@@ -7,6 +7,37 @@ import (
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/lifecycle"
+)
+
+// finding is a problem with what only matters for its detection.
+type finding lifecycle.Finding
+
+func (p *finding) setCause(state string, err error) {
+	p.State = state
+	if err != nil {
+		p.Detail = err.Error()
+	}
+}
+
+// keepEffects keeps what was observed before the partitions became unreadable.
+func (p *finding) keepEffects(old *cluster.Problem) {
+	if old.Size > p.Size {
+		p.Effects = old.Effects
+		p.Size = old.Size
+	}
+	for _, a := range old.Alerts {
+		if a.Name == alert.Offline.Name || a.Name == alert.UnderMinISR.Name {
+			p.Conditions = append(p.Conditions, a.Name)
+		}
+	}
+}
+
+// How long it is normal that a controller or leaders are elected, and that a source cannot be read, for
+// example while evenkeel connects to ZooKeeper again.
+const (
+	failoverPeriod = 10 * time.Second
+	retryPeriod    = time.Minute
 )
 
 // detector finds the problems of one snapshot.
@@ -20,9 +51,9 @@ type detector struct {
 	kind     *kind
 	problems []*finding
 	// early contains the problems that are too new to be shown. Their time counts if they keep coming back.
-	early []cluster.Problem
+	early []*lifecycle.Finding
 	// before contains the problems of the last poll, and previous is its detector. That is nil in the first poll.
-	before   map[cluster.ProblemKey]*finding
+	before   *lifecycle.Tracker
 	previous *detector
 
 	onlyGroups  bool // see Tracker.OnlyGroups
@@ -31,32 +62,36 @@ type detector struct {
 	brokersDown cluster.Names
 	filling     []fillingDisk
 	lacksGroup  func(name string) bool
-	unseenRisks []cluster.ProblemKey
 }
 
-func detectProblems(s *cluster.Snapshot, ps *Tracker) *detector {
-	d := &detector{snapshot: s, alerts: ps.Table, accepted: ps.Accepted, onlyGroups: ps.OnlyGroups, before: ps.current, previous: ps.last}
-	d.metadata, _ = s.Metadata.Get()
-	d.lacksGroup = cluster.MissingGroups(s)
+// runChecks adds the problems of all kinds.
+func (d *detector) runChecks() {
+	d.metadata, _ = d.snapshot.Metadata.Get()
+	d.lacksGroup = cluster.MissingGroups(d.snapshot)
 	d.countBrokers()
 	d.impacts = newImpacts(d)
-	var found []*kind
 	for i := range kinds {
-		before := len(d.problems)
 		d.kind = &kinds[i]
 		d.kind.check(d)
-		if len(d.problems) > before {
-			found = append(found, d.kind)
-		}
 	}
-	for _, k := range found {
-		for _, rule := range k.inhibitions {
-			d.inhibit(k.name, rule)
-		}
+}
+
+// detection returns what the checks have found. Ignores reports whether a problem is turned off.
+func (d *detector) detection(ignores func(cluster.ProblemKey) bool) *lifecycle.Detection {
+	found := make([]*lifecycle.Finding, len(d.problems))
+	for i, p := range d.problems {
+		found[i] = (*lifecycle.Finding)(p)
 	}
-	d.relateStoppedGroups()
-	d.addStartOrders()
-	return d
+	return &lifecycle.Detection{
+		Snapshot:  d.snapshot,
+		Alerts:    d.alerts,
+		Found:     found,
+		Early:     d.early,
+		Sees:      func(p *cluster.Problem) bool { return kindOf(p.Key).sees(d, p) },
+		Origins:   d.originsOf,
+		Ignores:   ignores,
+		Exclusion: func(key cluster.ProblemKey) string { return namedSubjects[SubjectOf(key)].exclusion },
+	}
 }
 
 // exceeds reports whether a value exceeds the threshold of an alert, if it has one.
@@ -65,7 +100,7 @@ func (d *detector) exceeds(a *alert.Alert, value float64) bool {
 }
 
 // isOngoing reports whether the last poll had a problem.
-func (d *detector) isOngoing(key cluster.ProblemKey) bool { return d.before[key] != nil }
+func (d *detector) isOngoing(key cluster.ProblemKey) bool { return d.before.Problem(key) != nil }
 
 // find returns a problem that an earlier check has added, or nil.
 func (d *detector) find(key cluster.ProblemKey) *finding {
@@ -77,7 +112,7 @@ func (d *detector) find(key cluster.ProblemKey) *finding {
 
 // alertStart returns when the condition of an alert without a subject began, or zero if it was false in the last poll.
 func (d *detector) alertStart(a *alert.Alert) time.Time {
-	for _, p := range d.before {
+	for _, p := range d.before.Problems() {
 		for _, state := range p.Alerts {
 			if state.Name == a.Name && state.Start.Before(d.snapshot.Finished) {
 				return state.Start
@@ -93,12 +128,7 @@ func (d *detector) add(p cluster.Problem) *finding { return d.addFinding(finding
 // severity is SeverityInfo.
 func (d *detector) addFinding(p finding) *finding {
 	d.kind.complete(&p.Problem)
-	isBelowThreshold := p.count != nil && !alert.Exceeds(d.alerts[p.Alert], float64(*p.count))
-	if p.Severity != cluster.SeverityInfo && !isBelowThreshold {
-		p.conditions = append(p.conditions, p.Alert)
-	}
-	slices.Sort(p.conditions)
-	p.conditions = slices.DeleteFunc(slices.Compact(p.conditions), func(name string) bool { return d.alerts[name].Disabled })
+	(*lifecycle.Finding)(&p).CompleteConditions(d.alerts)
 	d.problems = append(d.problems, &p)
 	return &p
 }
@@ -106,12 +136,7 @@ func (d *detector) addFinding(p finding) *finding {
 // addEarly adds a problem of the kind that is being checked to the early ones.
 func (d *detector) addEarly(p finding) {
 	d.kind.complete(&p.Problem)
-	p.conditions = []string{p.Alert}
-	p.Observed = true
-	cluster.SetAdvice(&p.Problem, p.Advice)
-	p.Since = d.snapshot.Finished
-	p.setAlerts(d.alerts, nil, d.snapshot.Finished)
-	d.early = append(d.early, p.Problem)
+	d.early = append(d.early, (*lifecycle.Finding)(&p))
 }
 
 // addWithImpact adds a problem with the effects that are assigned to its key. Effects on clients have
@@ -121,14 +146,14 @@ func (d *detector) addWithImpact(p finding) *finding {
 	i := d.impacts.of(p.Key)
 	p.Effects = append(i.effects(), p.Effects...)
 	p.Size = i.size()
-	if old := d.before[p.Key]; old != nil && !d.partitionsKnown() {
+	if old := d.before.Problem(p.Key); old != nil && !d.partitionsKnown() {
 		p.keepEffects(old)
 	}
 	if i.offline.Count > i.accepted && d.exceeds(alert.Offline, float64(d.snapshot.Summary.Offline)) {
-		p.conditions = append(p.conditions, alert.Offline.Name)
+		p.Conditions = append(p.Conditions, alert.Offline.Name)
 	}
 	if i.underMinISR.Count > 0 && d.exceeds(alert.UnderMinISR, float64(max(d.snapshot.Summary.UnderMinISR, i.underMinISR.Count))) {
-		p.conditions = append(p.conditions, alert.UnderMinISR.Name)
+		p.Conditions = append(p.Conditions, alert.UnderMinISR.Name)
 	}
 	return d.addFinding(p)
 }

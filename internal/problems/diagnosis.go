@@ -7,6 +7,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/lifecycle"
 )
 
 // Diagnosis is what the notification of an alert says about its problem.
@@ -32,16 +33,16 @@ func (d Diagnosis) Values() []string {
 
 // Diagnose returns the diagnosis of each active alert. If several problems cause one alert, it is that of the most
 // important problem. The address of the status page may be empty.
-func Diagnose(s *cluster.Snapshot, externalURL string) map[AlertKey]Diagnosis {
-	causes := map[AlertKey][]*cluster.Problem{}
+func Diagnose(s *cluster.Snapshot, externalURL string) map[lifecycle.AlertKey]Diagnosis {
+	causes := map[lifecycle.AlertKey][]*cluster.Problem{}
 	all := slices.Concat(s.Problems, s.RiskFindings())
 	for i := range all {
 		for _, a := range all[i].ActiveAlerts() {
-			key := AlertKey{a.Name, a.Subject}
+			key := lifecycle.AlertKey{Name: a.Name, Subject: a.Subject}
 			causes[key] = append(causes[key], &all[i])
 		}
 	}
-	diagnoses := make(map[AlertKey]Diagnosis, len(causes))
+	diagnoses := make(map[lifecycle.AlertKey]Diagnosis, len(causes))
 	for key, problems := range causes {
 		d := diagnose(problems[0])
 		if more := len(problems) - 1; more > 0 {

@@ -68,7 +68,7 @@ func (d *detector) checkSpace(b *cluster.Broker, disk *cluster.Disk) {
 	if !isLow && left >= cluster.DiskWarningTime && !d.isOngoing(key) {
 		return
 	}
-	p := finding{objectiveSeverity: "warning", Problem: cluster.Problem{
+	p := finding{ObjectiveSeverity: "warning", Problem: cluster.Problem{
 		Key:     key,
 		Text:    b.Name() + " has a disk that is nearly full",
 		Reason:  spaceOf(disk),
@@ -76,10 +76,10 @@ func (d *detector) checkSpace(b *cluster.Broker, disk *cluster.Disk) {
 		Advice:  advice.Join(keepSegments, d.howToFree(disk)),
 	}}
 	if left > 0 && left < diskResolvedTime {
-		p.Text = fmt.Sprintf("%s has a disk that will be full at %s", b.Name(), inUTC(disk.Full))
+		p.Text = fmt.Sprintf("%s has a disk that will be full at %s", b.Name(), cluster.InUTC(disk.Full))
 	}
 	if left < diskCriticalTime || percent(disk.Usable) < min(threshold, diskCriticalPercent) {
-		p.objectiveSeverity = "critical"
+		p.ObjectiveSeverity = "critical"
 	}
 	d.addFinding(p)
 }

@@ -17,7 +17,7 @@ func (d *detector) checkImbalance() {
 	if imbalanced == 0 || !d.partitionsKnown() {
 		return
 	}
-	p := finding{count: &imbalanced, tolerated: d.alerts[alert.LeadershipImbalanced.Name].After, Problem: cluster.Problem{
+	p := finding{Count: &imbalanced, Tolerated: d.alerts[alert.LeadershipImbalanced.Name].After, Problem: cluster.Problem{
 		Text: "Leadership is imbalanced",
 		Effects: []cluster.Effect{{
 			Text: cluster.Partitions(imbalanced, "is", "are") + " not led by the preferred leader, so some brokers are doing more work than others",

@@ -137,7 +137,7 @@ func knownVerdict(g *cluster.Group) cluster.GroupVerdict {
 	case status != cluster.StatusUnknown && status != cluster.StatusOK:
 		return g.Verdict
 	case g.LastCause.Status != "":
-		return cluster.GroupVerdict{Status: g.LastCause.Status, Reason: g.LastCause.Reason + " (at " + inUTC(g.LastCauseAt) + ")"}
+		return cluster.GroupVerdict{Status: g.LastCause.Status, Reason: g.LastCause.Reason + " (at " + cluster.InUTC(g.LastCauseAt) + ")"}
 	case status == cluster.StatusOK && !g.LateSince.IsZero():
 		return cluster.GroupVerdict{Status: cluster.StatusUnknown, Reason: "it has not yet consumed any messages with a known age"}
 	default:
@@ -158,7 +158,7 @@ func causeWithoutMembers(s *cluster.Snapshot, g *cluster.Group, verdict cluster.
 	case g.MembersSeen.IsZero():
 		return verdict.Reason, startConsumers
 	}
-	reason = "it has had no members since " + inUTC(g.MembersSeen)
+	reason = "it has had no members since " + cluster.InUTC(g.MembersSeen)
 	if len(g.UnreadTopics) == 0 {
 		return reason, startConsumers
 	}
@@ -169,7 +169,7 @@ func causeWithoutMembers(s *cluster.Snapshot, g *cluster.Group, verdict cluster.
 // unreadCause returns the cause for a group whose members have gone on without some of its topics.
 func unreadCause(s *cluster.Snapshot, g *cluster.Group) (reason string, action advice.Advice) {
 	first := g.UnreadTopics[0]
-	reason = fmt.Sprintf("no member has read topic %s since %s", first.Topic, inUTC(first.Since))
+	reason = fmt.Sprintf("no member has read topic %s since %s", first.Topic, cluster.InUTC(first.Since))
 	if more := len(g.UnreadTopics) - 1; more > 0 {
 		reason += ", and " + cluster.Plural(more, "other topic is not being read either", "other topics are not being read either")
 	}

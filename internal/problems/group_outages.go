@@ -8,6 +8,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/lifecycle"
 )
 
 // Groups that stop together usually have one cause. Their problems stay apart, because teams route alerts by group.
@@ -69,7 +70,7 @@ func stopTime(g *cluster.Group) time.Time {
 
 func (d *detector) relate(groups []stoppedGroup) {
 	shared := d.describeShared(groups)
-	outage := &cluster.SharedOutage{Reason: "they were last seen working at about " + inUTC(groups[0].at) + shared}
+	outage := &cluster.SharedOutage{Reason: "they were last seen working at about " + cluster.InUTC(groups[0].at) + shared}
 	for _, g := range groups {
 		p := g.problem
 		p.Reason = fmt.Sprintf("%s other groups stopped at the same time%s; %s", cluster.Count(len(groups)-1), shared, p.Reason)
@@ -125,8 +126,10 @@ func isCovered(p *cluster.Problem, above []cluster.Problem) bool {
 	if !p.Part || !p.Observed || len(above) == 0 {
 		return false
 	}
-	listed := alertStates(above)
-	return !slices.ContainsFunc(p.ActiveAlerts(), func(a cluster.AlertState) bool { return !listed[AlertKey{a.Name, a.Subject}].Active })
+	listed := lifecycle.AlertStates(above)
+	return !slices.ContainsFunc(p.ActiveAlerts(), func(a cluster.AlertState) bool {
+		return !listed[lifecycle.AlertKey{Name: a.Name, Subject: a.Subject}].Active
+	})
 }
 
 // Fold returns sorted problems as the status page and evenkeel check list them. Covered parts are left out. Groups that

@@ -8,6 +8,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
+	"github.com/evenkeel/evenkeel/internal/lifecycle"
 )
 
 func TestGroupsStopTogether(t *testing.T) {
@@ -28,7 +29,7 @@ func TestGroupsStopTogether(t *testing.T) {
 	s.Groups = cluster.NewResult(&cluster.Groups{Groups: groups})
 	s.Problems = detect(s)
 
-	clustertest.Equal(t, "alerts", len(ActiveAlerts(s.Problems)), 32)
+	clustertest.Equal(t, "alerts", len(lifecycle.ActiveAlerts(s.Problems)), 32)
 	for i, g := range groups {
 		reason := s.Problem(cluster.GroupKey(g.Name)).Reason
 		for word, want := range map[string]bool{"29": i < 30, "10.0.0.7": i < 30, "orders": i < 30, "own-": false, "broker": false} {

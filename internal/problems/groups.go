@@ -116,14 +116,14 @@ func uncommittedProblem(g *cluster.Group) cluster.Problem {
 }
 
 func expiredGroupProblem(g *cluster.ExpiredGroup) finding {
-	return finding{count: new(1), Problem: cluster.Problem{
+	return finding{Count: new(1), Problem: cluster.Problem{
 		Key: cluster.GroupKey(g.Name), State: "lost offsets", Since: g.Seen,
 		Alert:  alert.LostMessages.Name,
 		Text:   "Kafka deleted the offsets of consumer group " + cluster.Printable(g.Name),
-		Reason: "the group had been inactive since " + inUTC(g.Active),
+		Reason: "the group had been inactive since " + cluster.InUTC(g.Active),
 		Advice: advice.Join(
 			advice.Do("reset offsets", "Before you start the consumers, reset the group's offsets to %s, when it was last active. "+
-				"If the group was lagging, choose an earlier time.", inUTC(g.Active)),
+				"If the group was lagging, choose an earlier time.", cluster.InUTC(g.Active)),
 			advice.DataLoss("no offsets", "Without this reset, the consumers will either skip messages or reprocess everything."),
 		),
 	}}
@@ -134,15 +134,15 @@ func expiredGroupProblem(g *cluster.ExpiredGroup) finding {
 func (d *detector) groupProblem(g *cluster.Group) (p finding, found bool) {
 	s := d.snapshot
 	name := cluster.Printable(g.Name)
-	p = finding{objectiveSeverity: "warning", Problem: cluster.Problem{Key: cluster.GroupKey(g.Name), Since: g.LateSince}}
+	p = finding{ObjectiveSeverity: "warning", Problem: cluster.Problem{Key: cluster.GroupKey(g.Name), Since: g.LateSince}}
 	reason, action := groupCause(s, g)
 	p.Reason = reason
 	if g.Critical {
-		p.objectiveSeverity = "critical"
+		p.ObjectiveSeverity = "critical"
 	}
 	if !g.LateSince.IsZero() {
-		p.conditions = append(p.conditions, alert.Lagging.Name)
-		p.laggingSince = g.DueSince
+		p.Conditions = append(p.Conditions, alert.Lagging.Name)
+		p.LaggingSince = g.DueSince
 	}
 	lossIsNear := !g.NextLoss.IsZero()
 	switch {
@@ -151,7 +151,7 @@ func (d *detector) groupProblem(g *cluster.Group) (p finding, found bool) {
 		p.Alert = alert.LostMessages.Name
 		p.Since = g.LostAt
 		p.Lasts = cluster.DataLossPeriod
-		p.count = new(countLost(g))
+		p.Count = new(countLost(g))
 		p.Text = fmt.Sprintf("Consumer group %s lost messages", name)
 		p.Reason = strings.TrimSuffix("the retention policy deleted the messages before the group consumed them; "+p.Reason, "; ")
 		p.Advice.Add(d.keepMessages(lostTopics(g)...), advice.DataLoss("offset reset", "Before you start or restart the consumers, set auto.offset.reset=earliest. "+

@@ -7,6 +7,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
+	"github.com/evenkeel/evenkeel/internal/lifecycle"
 )
 
 func lateGroup(name string) cluster.Group {
@@ -92,5 +93,5 @@ func TestGroupStuckBeforeFirstPoll(t *testing.T) {
 	s.Groups = cluster.NewResult(&cluster.Groups{Groups: []cluster.Group{g}})
 	var tracker Tracker
 	current, _, _ := tracker.Update(s)
-	clustertest.Equal(t, "fires", ActiveAlerts(current)[0].Fires, s.Finished)
+	clustertest.Equal(t, "fires", lifecycle.ActiveAlerts(current)[0].Fires, s.Finished)
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
+	"github.com/evenkeel/evenkeel/internal/lifecycle"
 )
 
 // TestQuietResolvesEveryAlert has the problems that outlast what a poll shows of their group.
@@ -23,7 +24,7 @@ func TestQuietResolvesEveryAlert(t *testing.T) {
 			w := newWatched()
 			w.problems.Ignores = func(_ Subject, name string) bool { return name == quiet }
 			saved := cluster.Problem{Key: cluster.GroupKey("g"), Severity: cluster.SeverityWarning, Since: clustertest.T0, Lasts: c.lasts}
-			w.problems.Restore(Saved{At: clustertest.T0, Problems: []cluster.Problem{saved}}, clustertest.T0)
+			w.problems.Restore(lifecycle.Saved{At: clustertest.T0, Problems: []cluster.Problem{saved}}, clustertest.T0)
 			for i := range 3 {
 				s := clustertest.NewSnapshot(time.Duration(i)*time.Minute, clustertest.Metadata(), clustertest.Brokers("up")...)
 				s.Groups = cluster.NewResult(&c.groups)

@@ -18,13 +18,28 @@ type inhibition struct {
 	asPart bool
 }
 
+// applyInhibitions applies the inhibitions of the kinds that have problems.
+func (d *detector) applyInhibitions() {
+	isFound := map[cluster.ProblemKind]bool{}
+	for _, p := range d.problems {
+		isFound[p.Key.Kind] = true
+	}
+	for i := range kinds {
+		for _, rule := range kinds[i].inhibitions {
+			if isFound[kinds[i].name] {
+				d.inhibit(kinds[i].name, rule)
+			}
+		}
+	}
+}
+
 // inhibit applies an inhibition to the problems of a kind.
 func (d *detector) inhibit(kind cluster.ProblemKind, rule inhibition) {
 	var causes []*finding
 	for _, cause := range d.problems {
-		matches := func(a *alert.Alert) bool { return slices.Contains(cause.conditions, a.Name) }
+		matches := func(a *alert.Alert) bool { return slices.Contains(cause.Conditions, a.Name) }
 		isSource := rule.by == nil || slices.ContainsFunc(rule.by, matches)
-		if isSource && len(cause.conditions) > 0 && cause.Key.Kind != kind {
+		if isSource && len(cause.Conditions) > 0 && cause.Key.Kind != kind {
 			causes = append(causes, cause)
 		}
 	}
@@ -35,14 +50,14 @@ func (d *detector) inhibit(kind cluster.ProblemKind, rule inhibition) {
 		if p.Key.Kind != kind {
 			return false
 		}
-		old := d.before[p.Key]
+		old := d.before.Problem(p.Key)
 		i := slices.IndexFunc(causes, func(cause *finding) bool { return rule.when == nil || rule.when(d, p, cause) })
 		switch {
 		case i < 0, rule.onlyNew && old != nil:
 			return false
 		case rule.asPart:
 			p.Part = true
-			p.partOf = causes[i].Key
+			p.PartOf = causes[i].Key
 			return false
 		}
 		return old == nil || len(old.Alerts) == 0 || d.snapshot.Finished.Before(old.Alerts[0].Fires)
@@ -97,7 +112,7 @@ func needsQuorum(_ *detector, p, cause *finding) bool {
 
 // isCritical reports whether the cause is critical by default. Effects that were kept from an earlier poll do not count.
 func isCritical(d *detector, _, cause *finding) bool {
-	return slices.ContainsFunc(cause.conditions, func(name string) bool {
+	return slices.ContainsFunc(cause.Conditions, func(name string) bool {
 		isCurrent := name == cause.Alert || d.impacts.of(cause.Key).isCritical()
 		return isCurrent && alert.DefaultSeverity(name) == "critical"
 	})

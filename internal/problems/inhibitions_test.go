@@ -10,6 +10,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
+	"github.com/evenkeel/evenkeel/internal/lifecycle"
 )
 
 func withoutAlert(name string) alert.Table {
@@ -33,7 +34,7 @@ func TestOnlyEnabledAlertsInhibit(t *testing.T) {
 	} {
 		for i, table := range []alert.Table{alert.Defaults(), withoutAlert(pair[0].Name)} {
 			current, _, _ := (&Tracker{Table: table}).Update(s)
-			if active := ActiveAlerts(current); len(active) != 1 || active[0].Name != pair[i].Name {
+			if active := lifecycle.ActiveAlerts(current); len(active) != 1 || active[0].Name != pair[i].Name {
 				t.Errorf("got %+v, want only %s", active, pair[i].Name)
 			}
 		}
@@ -42,8 +43,8 @@ func TestOnlyEnabledAlertsInhibit(t *testing.T) {
 
 func TestNewKindWithThresholdAlerts(t *testing.T) {
 	d := &detector{alerts: alert.Defaults(), kind: &kind{name: "new", alerts: alerts{alert.WritesSlow}}}
-	if p := d.add(cluster.Problem{}); !slices.Equal(p.conditions, []string{alert.WritesSlow.Name}) {
-		t.Errorf("got %v", p.conditions)
+	if p := d.add(cluster.Problem{}); !slices.Equal(p.Conditions, []string{alert.WritesSlow.Name}) {
+		t.Errorf("got %v", p.Conditions)
 	}
 }
 

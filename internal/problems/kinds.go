@@ -7,6 +7,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/lifecycle"
 )
 
 // kind declares a kind of problem.
@@ -20,7 +21,7 @@ type kind struct {
 	// sees reports whether the snapshot has the data in which check would find a problem. Otherwise the problem stays.
 	sees func(*detector, *cluster.Problem) bool
 	// origins returns the servers that a problem counts for if it recurs. It is nil for the default; see originsOf.
-	origins func(*detector, *cluster.Problem) []origin
+	origins func(*detector, *cluster.Problem) []lifecycle.Origin
 	// alerts can report the problems, besides those on their effects. The first is the default.
 	alerts      alerts
 	inhibitions []inhibition
@@ -129,11 +130,7 @@ var kinds = []kind{
 }
 
 // riskKind is the kind of all findings of risk checks.
-var riskKind = kind{
-	name:    cluster.KindRisk,
-	subject: SubjectRisk,
-	sees:    func(d *detector, p *cluster.Problem) bool { return !slices.Contains(d.unseenRisks, p.Key) },
-}
+var riskKind = kind{name: cluster.KindRisk, subject: SubjectRisk, sees: needsNothing}
 
 const (
 	rankUnreachable uint8 = iota + 1

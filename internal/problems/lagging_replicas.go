@@ -17,8 +17,8 @@ func (d *detector) checkLaggingReplicas() {
 		return
 	}
 	p := finding{
-		count:     new(d.snapshot.Summary.UnderReplicated[cluster.MissingLagging]),
-		tolerated: d.alerts[alert.UnderReplicated.Name].After,
+		Count:     new(d.snapshot.Summary.UnderReplicated[cluster.MissingLagging]),
+		Tolerated: d.alerts[alert.UnderReplicated.Name].After,
 		Problem: cluster.Problem{
 			Since: d.alertStart(alert.UnderReplicated),
 
@@ -34,7 +34,7 @@ func (d *detector) checkLaggingReplicas() {
 	d.explainLag(&p, suspects)
 	d.mentionElection(&p)
 	if i.isCritical() {
-		p.tolerated = 0
+		p.Tolerated = 0
 		d.explainReassignment(&p, len(suspects.Leaders)+len(suspects.Followers)+len(suspects.Links) > 0)
 	}
 	d.addWithImpact(p)
@@ -109,7 +109,7 @@ func (d *detector) explainStuck(p *finding, followers []int32) bool {
 		return false
 	}
 	p.Reason = fmt.Sprintf("replication is stuck on %s: since %s, the out-of-sync replicas have copied nothing, or are complete but stay outside the ISR",
-		cluster.BrokerNames(stuck).Brokers(), inUTC(s.History.StuckSince[stuck[0]]))
+		cluster.BrokerNames(stuck).Brokers(), cluster.InUTC(s.History.StuckSince[stuck[0]]))
 	p.Advice = advice.Join(
 		checkFetchers,
 		d.checkRestart(stuck[0]),
@@ -166,7 +166,7 @@ func (d *detector) mentionElection(p *finding) {
 	for _, id := range p.Brokers {
 		if at := d.snapshot.Elected[id]; began.Sub(at) < cluster.CatchUpPeriod {
 			p.Reason += fmt.Sprintf("; at %s, evenkeel moved partition leadership to broker %d, "+
-				"and it will not move more leaders to that broker for now", inUTC(at), id)
+				"and it will not move more leaders to that broker for now", cluster.InUTC(at), id)
 		}
 	}
 }

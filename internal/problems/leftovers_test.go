@@ -5,7 +5,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
 )
@@ -32,7 +31,7 @@ func TestLeftovers(t *testing.T) {
 		s.Release = release
 		s.Mode = cluster.ModeZooKeeper
 		s.Ensemble = &cluster.Ensemble{Servers: []cluster.Server{{Name: "zk1:2181"}, {Name: "zk2:2181"}}, Chroot: "/kafka"}
-		return detectProblems(s, &Tracker{Table: alert.Defaults()})
+		return detectProblems(s)
 	}
 	action := func(d *detector) string {
 		for _, p := range d.problems {

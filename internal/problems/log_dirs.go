@@ -51,7 +51,7 @@ func (d *detector) addFailedLogDirs(b *cluster.Broker, reasons ...string) {
 		Text:   b.Name() + " has a failed log directory",
 		Reason: strings.Join(reasons, ", "),
 	}}
-	hasLasted := d.isOngoing(key) && d.snapshot.Finished.Sub(d.before[key].Since) >= shutdownPeriod
+	hasLasted := d.isOngoing(key) && d.snapshot.Finished.Sub(d.before.Problem(key).Since) >= shutdownPeriod
 	if b.HasFailedLogDir() || hasLasted {
 		p.Advice = d.repairDisk(b)
 		d.addWithImpact(p)
@@ -62,7 +62,7 @@ func (d *detector) addFailedLogDirs(b *cluster.Broker, reasons ...string) {
 	p.Advice = advice.Do("await shutdown", "If the broker is shutting down, wait for the shutdown to complete. Otherwise, look for storage errors in its log (server.log).")
 	p.Advice.Add(d.emptyDiskWarning(key))
 	if !d.impacts.of(key).isCritical() {
-		p.tolerated = shutdownPeriod
+		p.Tolerated = shutdownPeriod
 	}
 	d.addWithImpact(p)
 }

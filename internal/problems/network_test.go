@@ -8,6 +8,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
+	"github.com/evenkeel/evenkeel/internal/lifecycle"
 	"github.com/evenkeel/evenkeel/internal/tracking"
 )
 
@@ -39,7 +40,7 @@ func TestWhoIsBlamedForLag(t *testing.T) {
 		s.History.CatchingUp = map[int32]bool{3: c.blocks != nil}
 		var tracker Tracker
 		clustertest.WantText(t, describeProblems(&tracker, s), want)
-		if got := tracker.current[cluster.KeyReplicasLag].Brokers; !slices.Equal(got, c.blocks) {
+		if got := tracker.configured.tracker.Problem(cluster.KeyReplicasLag).Brokers; !slices.Equal(got, c.blocks) {
 			t.Errorf("%s: brokers %v get no leaders, want %v", want, got, c.blocks)
 		}
 	}
@@ -84,7 +85,7 @@ func TestSlowBroker(t *testing.T) {
 			}
 			s.History = counters.Observe(s, tracking.Changes{})
 			current, _, _ := tracker.Update(s)
-			fires = fires || slices.ContainsFunc(ActiveAlerts(current), func(a cluster.AlertState) bool { return a.Fires.Before(s.Finished) })
+			fires = fires || slices.ContainsFunc(lifecycle.ActiveAlerts(current), func(a cluster.AlertState) bool { return a.Fires.Before(s.Finished) })
 		}
 		clustertest.Equal(t, name, fires, c.fires)
 	}

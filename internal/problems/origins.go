@@ -6,44 +6,33 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/lifecycle"
 )
 
-// origin is the server that an occurrence of a problem counts for. Occurrences add up only for the same origin, so
-// servers that restart one after the other do not make a problem recurring.
-type origin struct {
-	// Node is a broker or a KRaft controller, or noNode.
-	Node int32 `json:"node"`
-	// Name is the subject of the problem if there is no node. For a broker, it is the release and mode, so that the
-	// restarts of an upgrade or a migration do not add up.
-	Name string `json:"name,omitempty"`
-}
-
-const noNode = -1
-
 // originsOf returns the origins of a problem. By default, these are its brokers, or else its subject.
-func (d *detector) originsOf(p *cluster.Problem) []origin {
+func (d *detector) originsOf(p *cluster.Problem) []lifecycle.Origin {
 	origins := d.brokerOrigins(p.Brokers)
 	if find := kindOf(p.Key).origins; find != nil {
 		origins = find(d, p)
 	}
 	if len(origins) == 0 {
-		return []origin{subjectOrigin(p)}
+		return []lifecycle.Origin{subjectOrigin(p)}
 	}
 	return origins
 }
 
-func subjectOrigin(p *cluster.Problem) origin {
-	return origin{Node: noNode, Name: strings.TrimSpace(p.Key.Subject + " " + p.Key.Item)}
+func subjectOrigin(p *cluster.Problem) lifecycle.Origin {
+	return lifecycle.Origin{Node: cluster.NoNode, Name: strings.TrimSpace(p.Key.Subject + " " + p.Key.Item)}
 }
 
-func (d *detector) brokerOrigins(ids []int32) (origins []origin) {
+func (d *detector) brokerOrigins(ids []int32) (origins []lifecycle.Origin) {
 	for _, id := range ids {
-		origins = append(origins, origin{Node: id, Name: d.snapshot.History.Software[id]})
+		origins = append(origins, lifecycle.Origin{Node: id, Name: d.snapshot.History.Software[id]})
 	}
 	return origins
 }
 
-func downBrokers(d *detector, _ *cluster.Problem) []origin {
+func downBrokers(d *detector, _ *cluster.Problem) []lifecycle.Origin {
 	var ids []int32
 	for id, isDown := range d.impacts.downTogether {
 		if isDown {
@@ -54,7 +43,7 @@ func downBrokers(d *detector, _ *cluster.Problem) []origin {
 }
 
 // laggingBrokers also returns the cluster as a whole if a restart does not explain the lag. Followers may take turns.
-func laggingBrokers(d *detector, p *cluster.Problem) []origin {
+func laggingBrokers(d *detector, p *cluster.Problem) []lifecycle.Origin {
 	s := d.snapshot
 	if s.Summary == nil {
 		return nil
@@ -72,37 +61,39 @@ func laggingBrokers(d *detector, p *cluster.Problem) []origin {
 	return d.brokerOrigins(ids)
 }
 
-func electableBrokers(d *detector, _ *cluster.Problem) []origin {
+func electableBrokers(d *detector, _ *cluster.Problem) []lifecycle.Origin {
 	return d.brokerOrigins(d.snapshot.History.Electable)
 }
 
-func slowLeaders(d *detector, p *cluster.Problem) []origin { return d.brokerOrigins(p.SeenAt) }
+func slowLeaders(d *detector, p *cluster.Problem) []lifecycle.Origin {
+	return d.brokerOrigins(p.SeenAt)
+}
 
-func unprobedBrokers(d *detector, _ *cluster.Problem) []origin {
+func unprobedBrokers(d *detector, _ *cluster.Problem) []lifecycle.Origin {
 	if d.snapshot.Probing == nil {
 		return nil
 	}
 	return d.brokerOrigins(d.snapshot.Probing.Unprobed)
 }
 
-func missingVoters(d *detector, _ *cluster.Problem) (origins []origin) {
+func missingVoters(d *detector, _ *cluster.Problem) (origins []lifecycle.Origin) {
 	q, ok := d.snapshot.Quorum.Get()
 	if !ok {
 		return nil
 	}
 	for _, v := range cluster.LateVoters(q) {
-		origins = append(origins, origin{Node: v.ID})
+		origins = append(origins, lifecycle.Origin{Node: v.ID})
 	}
 	return origins
 }
 
 // missingServers returns no server for a loss of the quorum, which no restart should cause.
-func missingServers(d *detector, p *cluster.Problem) (origins []origin) {
+func missingServers(d *detector, p *cluster.Problem) (origins []lifecycle.Origin) {
 	if p.Alert != alert.ZooKeeperQuorumAtRisk.Name || d.snapshot.Ensemble == nil {
 		return nil
 	}
 	for _, server := range failedServersOf(d.snapshot.Ensemble) {
-		origins = append(origins, origin{Node: noNode, Name: server.name})
+		origins = append(origins, lifecycle.Origin{Node: cluster.NoNode, Name: server.name})
 	}
 	return origins
 }

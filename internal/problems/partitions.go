@@ -12,7 +12,7 @@ import (
 // checkOffline adds the partitions without a leader whose cause is no broker.
 func (d *detector) checkOffline() {
 	if d.impacts.of(cluster.KeyOffline).hasOffline() {
-		d.addWithImpact(finding{count: &d.snapshot.Summary.Offline, tolerated: failoverPeriod, Problem: cluster.Problem{
+		d.addWithImpact(finding{Count: &d.snapshot.Summary.Offline, Tolerated: failoverPeriod, Problem: cluster.Problem{
 			Text:   "Partitions have no leader",
 			Reason: "although their brokers are running",
 			Advice: advice.CheckControllerLog,
@@ -41,7 +41,7 @@ func (d *detector) checkMinISR() {
 		}
 	}
 	replicas := fewest[first.Name]
-	p := finding{count: &d.snapshot.Summary.UnderMinISR, Problem: cluster.Problem{
+	p := finding{Count: &d.snapshot.Summary.UnderMinISR, Problem: cluster.Problem{
 		Text:   fmt.Sprintf("Topic %s has fewer replicas than min.insync.replicas", first.Name),
 		Reason: fmt.Sprintf("%s has %s, and min.insync.replicas=%d", first.Name, cluster.Plural(replicas, "replica", "replicas"), first.MinISR),
 		Advice: advice.Join(

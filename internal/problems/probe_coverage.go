@@ -70,7 +70,7 @@ func (d *detector) explainProbe(p *finding, b *cluster.Broker) {
 			"To have Kafka move leadership back instead, set auto.leader.rebalance.enable=true on the brokers.")
 		p.setCause("not leader", s.Probing.ElectionErr)
 		// After a restart, the broker has to catch up, and Kafka looks for preferred leaders every five minutes.
-		p.tolerated = cluster.CatchUpPeriod
+		p.Tolerated = cluster.CatchUpPeriod
 	default:
 		d.explainRecords(p, partition, cmp.Or(b.EndToEnd, &cluster.EndToEnd{}))
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
+	"github.com/evenkeel/evenkeel/internal/lifecycle"
 )
 
 func TestWrites(t *testing.T) {
@@ -28,7 +29,7 @@ func TestWrites(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			c.broker.ID = 3
 			c.broker.Probe.Status = cluster.BrokerAlive
-			d := &detector{kind: &kind{}, snapshot: &cluster.Snapshot{Brokers: []cluster.Broker{c.broker}}, alerts: alert.Defaults(), impacts: &impacts{byCause: map[cluster.ProblemKey]*impact{}}}
+			d := &detector{before: &lifecycle.Tracker{}, kind: &kind{}, snapshot: &cluster.Snapshot{Brokers: []cluster.Broker{c.broker}}, alerts: alert.Defaults(), impacts: &impacts{byCause: map[cluster.ProblemKey]*impact{}}}
 			d.checkWrites(&c.broker)
 			d.checkSlowWrites()
 			got := ""
@@ -74,7 +75,7 @@ func TestSlowWrites(t *testing.T) {
 				}
 				s.Brokers = append(s.Brokers, b)
 			}
-			d := &detector{kind: &kind{}, snapshot: s, alerts: alert.Defaults(), impacts: &impacts{byCause: map[cluster.ProblemKey]*impact{}}}
+			d := &detector{before: &lifecycle.Tracker{}, kind: &kind{}, snapshot: s, alerts: alert.Defaults(), impacts: &impacts{byCause: map[cluster.ProblemKey]*impact{}}}
 			d.checkSlowWrites()
 			if len(d.problems) != 1 || d.problems[0].Text != c.text || d.problems[0].Reason != c.reason {
 				t.Errorf("got problems %+v, want %q, because %s", d.problems, c.text, c.reason)

@@ -28,7 +28,7 @@ func (d *detector) checkReady(b *cluster.Broker) {
 		if i < 0 {
 			continue
 		}
-		p := finding{tolerated: retryPeriod, Problem: cluster.Problem{
+		p := finding{Tolerated: retryPeriod, Problem: cluster.Problem{
 			Key:     cluster.KindNotReady.OfBroker(b.ID),
 			Text:    b.Name() + " is not serving some partitions that it leads",
 			Effects: []cluster.Effect{{Text: "consumers cannot look up offsets for these partitions, and other requests may fail too"}},

@@ -11,6 +11,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
+	"github.com/evenkeel/evenkeel/internal/lifecycle"
 )
 
 const recurrencePoll = 10 * time.Second
@@ -24,7 +25,7 @@ func withoutFollowers(at time.Duration, lagging ...int32) *cluster.Snapshot {
 }
 
 func isFiring(s *cluster.Snapshot, want *alert.Alert) bool {
-	return slices.ContainsFunc(ActiveAlerts(s.Problems), func(a cluster.AlertState) bool {
+	return slices.ContainsFunc(lifecycle.ActiveAlerts(s.Problems), func(a cluster.AlertState) bool {
 		// This is what the rules compare.
 		return a.Name == want.Name && s.Finished.Sub(a.Start) >= want.After
 	})
@@ -50,8 +51,8 @@ func TestRecurrence(t *testing.T) {
 			}
 			w.poll(s)
 			fires := isFiring(s, alert.UnderMinISR)
-			mustFire := share >= 0.5 && at >= windowDelays*delay && at < end
-			mustNotFire := share <= 0.2 || at < heldDelays*delay || at >= end+quietDelays*delay
+			mustFire := share >= 0.5 && at >= 6*delay && at < end
+			mustNotFire := share <= 0.2 || at < 2*delay || at >= end+2*delay
 			if mustFire && (!fires || s.Verdict() != cluster.Critical) || mustNotFire && fires {
 				t.Fatalf("seed %d, present for %s of %s: after %s, firing is %t: %v", seed, present, period, at, fires, s.Problems)
 			}

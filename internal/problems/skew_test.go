@@ -5,7 +5,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
 )
@@ -21,7 +20,7 @@ func assignedTo(assignments ...[]int32) *cluster.Snapshot {
 
 func findNote(t *testing.T, s *cluster.Snapshot, kind cluster.ProblemKind) *finding {
 	t.Helper()
-	note := detectProblems(s, &Tracker{Table: alert.Defaults()}).find(cluster.ProblemKey{Kind: kind})
+	note := detectProblems(s).find(cluster.ProblemKey{Kind: kind})
 	if note != nil && (note.Severity != cluster.SeverityInfo || len(note.Brokers) > 0) {
 		t.Errorf("%+v would alert or block elections", note)
 	}

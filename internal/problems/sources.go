@@ -88,7 +88,7 @@ func (d *detector) checkStatus() {
 	if d.seesStatus(nil) {
 		return
 	}
-	p := finding{tolerated: retryPeriod, Problem: cluster.Problem{
+	p := finding{Tolerated: retryPeriod, Problem: cluster.Problem{
 		Subject: "isr", Visibility: true,
 		Text:   "The status of the cluster is unknown",
 		Reason: "evenkeel is missing either the current broker list or the leader and ISR for some partitions",
@@ -178,7 +178,7 @@ var checkError = advice.Do("check error", "Check the error message for the cause
 func SourceName(source cluster.Source) string { return sources[source].name }
 
 func (d *detector) addSourceFailed(source cluster.Source, err error) {
-	p := finding{tolerated: retryPeriod, Problem: cluster.Problem{
+	p := finding{Tolerated: retryPeriod, Problem: cluster.Problem{
 		Key: cluster.ProblemKey{Subject: string(source)}, Subject: sources[source].collector, Visibility: true,
 		Text:   "evenkeel cannot read " + sources[source].name,
 		Advice: checkError,
@@ -243,7 +243,7 @@ func (d *detector) addFaults(source cluster.Source, faults []cluster.Fault) {
 		if d.isKafkasFault(source, f.Err) {
 			continue
 		}
-		p := finding{tolerated: retryPeriod, Problem: cluster.Problem{
+		p := finding{Tolerated: retryPeriod, Problem: cluster.Problem{
 			Key: key, Subject: sources[source].collector, Visibility: true,
 			Text:   fmt.Sprintf("evenkeel cannot read some %s", sources[source].name),
 			Reason: f.Target + ": " + explain(f.Reason).reason,

@@ -110,7 +110,7 @@ func (d *detector) checkSlowServers() {
 				d.addEarly(p)
 				continue
 			}
-			p.tolerated = slowPeriod
+			p.Tolerated = slowPeriod
 		}
 		d.addFinding(p)
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
+	"github.com/evenkeel/evenkeel/internal/lifecycle"
 	"github.com/evenkeel/evenkeel/internal/tracking"
 )
 
@@ -31,7 +32,7 @@ func (w *watched) restart(t *testing.T, now time.Time) {
 		t.Fatal(err)
 	}
 	history = cluster.SavedHistory{}
-	problems = Saved{}
+	problems = lifecycle.Saved{}
 	if err := json.Unmarshal(data, &[]any{&history, &problems}); err != nil {
 		t.Fatal(err)
 	}

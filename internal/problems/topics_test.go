@@ -5,13 +5,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
 )
 
 func problemKeys(s *cluster.Snapshot) (keys []string) {
-	for _, p := range detectProblems(s, &Tracker{Table: alert.Defaults()}).problems {
+	for _, p := range detectProblems(s).problems {
 		keys = append(keys, p.Key.String())
 	}
 	return keys

@@ -12,6 +12,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
+	"github.com/evenkeel/evenkeel/internal/lifecycle"
 	"github.com/evenkeel/evenkeel/internal/tracking"
 )
 
@@ -19,6 +20,13 @@ import (
 func detect(s *cluster.Snapshot) []cluster.Problem {
 	s.Problems, _, _ = new(Tracker).Update(s)
 	return s.Problems
+}
+
+// detectProblems returns the detector of a single snapshot.
+func detectProblems(s *cluster.Snapshot) *detector {
+	var tracker Tracker
+	tracker.Update(s)
+	return tracker.configured.last
 }
 
 func TestProblemsStartAndResolve(t *testing.T) {
@@ -174,7 +182,12 @@ func TestFailedDiskUnobserved(t *testing.T) {
 
 // effects returns the effects of a problem as "offline, under-replicated".
 func effectsOf(s *cluster.Snapshot, key string) string {
-	i := detectProblems(s, &Tracker{Table: alert.Defaults()}).impacts.of(earlierKey(key))
+	i := &impact{}
+	for cause, its := range detectProblems(s).impacts.byCause {
+		if cause.String() == key {
+			i = its
+		}
+	}
 	var found []string
 	for _, e := range []struct {
 		name string
@@ -582,11 +595,11 @@ func TestOverview(t *testing.T) {
 // restore returns problems that were saved at the time of a snapshot and restored later.
 func restore(t *testing.T, s *cluster.Snapshot, later time.Duration) *Tracker {
 	t.Helper()
-	data, err := json.Marshal(Saved{At: s.Finished, Problems: s.Problems})
+	data, err := json.Marshal(lifecycle.Saved{At: s.Finished, Problems: s.Problems})
 	if err != nil {
 		t.Fatal(err)
 	}
-	var saved Saved
+	var saved lifecycle.Saved
 	if err := json.Unmarshal(data, &saved); err != nil {
 		t.Fatal(err)
 	}

@@ -24,14 +24,14 @@ func (d *detector) checkSilentTopics() {
 	// Names are much cheaper to sort than problems.
 	slices.Sort(silent)
 	// Many topics share an objective, and stop in the same poll.
-	formatTime := cached(inUTC)
+	formatTime := cached(cluster.InUTC)
 	action := cached(func(maxSilence time.Duration) advice.Advice {
 		return advice.Join(checkProducers, advice.Do("raise silence", "If pauses of this length are normal, increase max_silence (currently %s).", cluster.Duration(maxSilence)))
 	})
 	d.problems = slices.Grow(d.problems, len(silent))
 	for _, name := range silent {
 		t := d.snapshot.Traffic.Topics[name]
-		p := finding{objectiveSeverity: t.Severity, Problem: cluster.Problem{
+		p := finding{ObjectiveSeverity: t.Severity, Problem: cluster.Problem{
 			Key: cluster.ProblemKey{Subject: name}, Since: t.SilentSince, OrEarlier: t.Rate == 0,
 			Text:   "Topic " + name + " is not receiving messages",
 			Reason: "no messages have arrived since evenkeel first saw the topic at " + formatTime(t.SilentSince),
@@ -76,10 +76,10 @@ func (d *detector) checkUnexpectedMessages() {
 		if !t.IsCurrent || t.Unexpected == 0 {
 			continue
 		}
-		d.addFinding(finding{objectiveSeverity: t.Severity, Problem: cluster.Problem{
+		d.addFinding(finding{ObjectiveSeverity: t.Severity, Problem: cluster.Problem{
 			Key: cluster.ProblemKey{Subject: name}, Since: t.UnexpectedSince,
 			Text:   fmt.Sprintf("Topic %s received %s", name, cluster.Plural(int(t.Unexpected), "unexpected message", "unexpected messages")),
-			Reason: fmt.Sprintf("evenkeel is configured to expect no messages on this topic, but messages started arriving at %s", inUTC(t.UnexpectedSince)),
+			Reason: fmt.Sprintf("evenkeel is configured to expect no messages on this topic, but messages started arriving at %s", cluster.InUTC(t.UnexpectedSince)),
 			Advice: advice.Do("inspect messages", "Inspect the latest messages in the topic. Dead-letter messages usually include the error in their headers. "+
 				"This problem resolves an hour after the last message arrives."),
 		}})
@@ -115,7 +115,7 @@ func (d *detector) checkIdle() {
 	p := d.add(cluster.Problem{
 		Severity: cluster.SeverityInfo, Since: last,
 		Text:   "No topic is receiving messages",
-		Reason: "the last message on a non-internal topic arrived at " + inUTC(last),
+		Reason: "the last message on a non-internal topic arrived at " + cluster.InUTC(last),
 		Advice: advice.Join(checkProducers, advice.Do("set silence", "To be alerted when a topic stops receiving messages, set max_silence in topics.objectives.")),
 	})
 	if d.snapshot.Traffic.IsShard {

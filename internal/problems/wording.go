@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"strings"
-	"time"
 
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
@@ -60,7 +59,7 @@ func explainError(state string, err error, owner string) explanation {
 	case authority != nil:
 		return explanation{
 			fmt.Sprintf(fails+"the CA certificate %s is only valid from %s to %s; Java clients that trust this CA directly may still work",
-				cluster.Printable(authority.Subject.String()), inUTC(authority.NotBefore), inUTC(authority.NotAfter)),
+				cluster.Printable(authority.Subject.String()), cluster.InUTC(authority.NotBefore), cluster.InUTC(authority.NotAfter)),
 			advice.Do("renew CA", "Renew the CA certificate. Add the new certificate to evenkeel's tls.ca_file or trust store, and to the clients' trust stores."),
 		}
 	case security.IsExpired(err):
@@ -86,5 +85,3 @@ func (p *finding) explainFailure(state string, err error) {
 	p.Reason = e.reason
 	p.Advice = e.advice
 }
-
-func inUTC(t time.Time) string { return t.UTC().Format("2006-01-02 15:04 MST") }

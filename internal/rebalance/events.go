@@ -46,7 +46,7 @@ func commandEvent(c Command, o Order) Event {
 		text = fmt.Sprintf("Broker %d excluded from elections", c.Broker)
 	}
 	if !o.Until.IsZero() {
-		text += " until " + formatTime(o.Until)
+		text += " until " + cluster.InUTC(o.Until)
 	}
 	return Event{At: o.Since, Text: fmt.Sprintf("%.300s", text+o.byAndReason())}
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
@@ -114,12 +113,10 @@ func describeBlocks(s *cluster.Snapshot, blocks []Block, ofAll *Block) string {
 		messages = append(messages, b.Message)
 	}
 	if ofAll != nil && !ofAll.Until.IsZero() {
-		messages[0] += " (until " + formatTime(ofAll.Until) + ")"
+		messages[0] += " (until " + cluster.InUTC(ofAll.Until) + ")"
 	}
 	if more := len(blocks) - len(messages); more > 0 {
 		messages = append(messages, "and "+cluster.Count(more)+" more")
 	}
 	return strings.Join(messages, "; ")
 }
-
-func formatTime(t time.Time) string { return t.UTC().Format("2006-01-02 15:04 MST") }

@@ -63,9 +63,9 @@ func (o *Order) active(now time.Time) bool {
 
 // String returns "since 2026-03-04 12:00 UTC by ann: new disk".
 func (o Order) String() string {
-	text := "since " + formatTime(o.Since)
+	text := "since " + cluster.InUTC(o.Since)
 	if o.Since.IsZero() {
-		text = "until " + formatTime(o.Until)
+		text = "until " + cluster.InUTC(o.Until)
 	}
 	return text + o.byAndReason()
 }

@@ -6,10 +6,13 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/evenkeel/evenkeel/internal/advice"
+	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/lifecycle"
 )
 
 // riskCheck looks for one kind of risk.
@@ -51,37 +54,46 @@ type assessment struct {
 
 // Tracker follows the risks of a cluster from poll to poll.
 type Tracker struct {
-	// Follow gives findings their start and their alerts. It keeps the earlier findings whose keys are unchecked.
-	Follow   func(s *cluster.Snapshot, found []cluster.Problem, unchecked []cluster.ProblemKey) (current, started, ended []cluster.Problem)
+	// Table contains the alerts with their overrides. It is nil for the defaults, and must not be changed.
+	Table    alert.Table
 	Accepted config.Risks
-	// Findings are those of the last poll.
-	Findings []cluster.Problem
+
+	findings lifecycle.Tracker
 }
+
+// Restore restores the findings of an earlier process before the first Update.
+func (r *Tracker) Restore(saved lifecycle.Saved, now time.Time) { r.findings.Restore(saved, now) }
 
 // Update returns the result of each check, the findings that are new, and those that have ended.
 func (r *Tracker) Update(s *cluster.Snapshot) (risks []cluster.Risk, started, ended []cluster.Problem) {
+	if r.Table == nil {
+		r.Table = alert.Defaults()
+	}
+	isUnchecked := map[cluster.ProblemKey]bool{}
+	detection := &lifecycle.Detection{Snapshot: s, Alerts: r.Table, Sees: func(p *cluster.Problem) bool { return !isUnchecked[p.Key] }}
 	var found []cluster.Problem
-	var unchecked []cluster.ProblemKey
 	for _, check := range riskChecks {
 		a := r.assess(s, check, found)
 		if a.Finding != nil {
 			found = append(found, *a.Finding)
+			finding := &lifecycle.Finding{Problem: *a.Finding}
+			finding.CompleteConditions(r.Table)
+			detection.Found = append(detection.Found, finding)
 		}
-		if a.keepsFinding {
-			unchecked = append(unchecked, check.key())
-		}
+		isUnchecked[check.key()] = a.keepsFinding
 		risks = append(risks, a.Risk)
 	}
-	r.Findings, started, ended = r.Follow(s, found, unchecked)
+	result := r.findings.Update(detection)
 	for i, check := range riskChecks {
 		risks[i].Finding = r.finding(check)
 	}
-	return risks, started, ended
+	return risks, result.Started, result.Resolved
 }
 
 func (r *Tracker) finding(check riskCheck) *cluster.Problem {
-	if i := slices.IndexFunc(r.Findings, func(p cluster.Problem) bool { return p.Key == check.key() }); i >= 0 {
-		return &r.Findings[i]
+	all := r.findings.Problems()
+	if i := slices.IndexFunc(all, func(p cluster.Problem) bool { return p.Key == check.key() }); i >= 0 {
+		return &all[i]
 	}
 	return nil
 }

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
 	"github.com/evenkeel/evenkeel/internal/config"
@@ -16,8 +15,7 @@ import (
 )
 
 func newRisks(accepted ...config.AcceptedRisk) *risks.Tracker {
-	findings := problems.Tracker{Table: alert.Defaults()}
-	return &risks.Tracker{Follow: findings.FollowRisks, Accepted: config.Risks{Accept: accepted}}
+	return &risks.Tracker{Accepted: config.Risks{Accept: accepted}}
 }
 
 // describeRisks updates the risks of a snapshot, and returns all that they say.

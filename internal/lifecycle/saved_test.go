@@ -1,4 +1,4 @@
-package problems
+package lifecycle
 
 import (
 	"bytes"
@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"reflect"
 	"testing"
+	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
@@ -44,4 +45,18 @@ func TestProblemsOfEarlierReleases(t *testing.T) {
 			t.Errorf("the state contains the number of a constant: %s", data)
 		}
 	}
+}
+
+func TestUncheckedRiskOfOldRelease(t *testing.T) {
+	now := time.Now()
+	key := cluster.ProblemKey{Kind: cluster.KindRisk, Subject: "unclean_election"}
+	// Version 0.2.0 stored a command without steps.
+	saved := cluster.Problem{Key: key, Action: "Turn the setting off.", Command: "kafka-configs.sh --alter"}
+	var tracker Tracker
+	tracker.Restore(Saved{At: now, Problems: []cluster.Problem{saved}}, now)
+	current := tracker.Update(&Detection{Snapshot: &cluster.Snapshot{Finished: now}, Sees: func(*cluster.Problem) bool { return false }}).Current
+	if len(current) != 1 {
+		t.Fatalf("got %d risks, want 1", len(current))
+	}
+	clustertest.Equal(t, "command", current[0].Command, "")
 }

@@ -1,4 +1,4 @@
-package problems
+package lifecycle
 
 import (
 	"cmp"
@@ -37,9 +37,9 @@ func problemSeverity(s *cluster.AlertState) cluster.Severity {
 
 // setAlerts sets the alerts of a problem whose conditions are true. The first one is active, and so
 // are those that have fired: an alert only ends with its own condition.
-func (p *finding) setAlerts(table alert.Table, before map[AlertKey]cluster.AlertState, now time.Time) {
+func (p *Finding) setAlerts(table alert.Table, before map[AlertKey]cluster.AlertState, now time.Time) {
 	p.Alerts = nil
-	for _, name := range p.conditions {
+	for _, name := range p.Conditions {
 		a := table[name]
 		key := AlertKey{Name: name}
 		if a.Label != "" {
@@ -50,14 +50,14 @@ func (p *finding) setAlerts(table alert.Table, before map[AlertKey]cluster.Alert
 			state = cluster.AlertState{Name: name, Subject: key.Subject, Start: now}
 		}
 		isPending := now.Before(state.Start.Add(a.After))
-		if name == alert.Lagging.Name && isPending && !p.laggingSince.IsZero() && p.laggingSince.Before(state.Start) {
-			state.Start = p.laggingSince
+		if name == alert.Lagging.Name && isPending && !p.LaggingSince.IsZero() && p.LaggingSince.Before(state.Start) {
+			state.Start = p.LaggingSince
 			// The alert fires at once, but not in the past.
 			if state.Start.Before(now.Add(-a.After)) {
 				state.Start = now.Add(-a.After)
 			}
 		}
-		state.Severity = cmp.Or(a.Severity, p.objectiveSeverity)
+		state.Severity = cmp.Or(a.Severity, p.ObjectiveSeverity)
 		state.Fires = state.Start.Add(a.After)
 		state.Active = state.Active && !now.Before(state.Fires)
 		p.Alerts = append(p.Alerts, state)
@@ -80,9 +80,9 @@ func (p *finding) setAlerts(table alert.Table, before map[AlertKey]cluster.Alert
 // AlertKey identifies an alert in a cluster.
 type AlertKey struct{ Name, Subject string }
 
-// alertStates returns the alerts of problems. If several problems cause the same one, the earliest start
+// AlertStates returns the alerts of problems. If several problems cause the same one, the earliest start
 // and the highest severity count.
-func alertStates(problems []cluster.Problem) map[AlertKey]cluster.AlertState {
+func AlertStates(problems []cluster.Problem) map[AlertKey]cluster.AlertState {
 	all := make(map[AlertKey]cluster.AlertState, len(problems))
 	for i := range problems {
 		for _, state := range problems[i].Alerts {
@@ -104,7 +104,7 @@ func alertStates(problems []cluster.Problem) map[AlertKey]cluster.AlertState {
 
 // ActiveAlerts returns the alerts that problems cause, sorted by name and subject.
 func ActiveAlerts(problems []cluster.Problem) []cluster.AlertState {
-	all := alertStates(problems)
+	all := AlertStates(problems)
 	maps.DeleteFunc(all, func(_ AlertKey, state cluster.AlertState) bool { return !state.Active })
 	return slices.SortedFunc(maps.Values(all), func(a, b cluster.AlertState) int {
 		return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.Subject, b.Subject))

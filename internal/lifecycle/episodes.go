@@ -1,4 +1,4 @@
-package problems
+package lifecycle
 
 import (
 	"cmp"
@@ -25,11 +25,21 @@ const KeepFiring = 5 * time.Minute
 // maxRestart is the longest gap between two polls that a restart of evenkeel explains.
 const maxRestart = 2 * time.Minute
 
+// Origin is the server that an occurrence of a problem counts for. Occurrences add up only for the same origin, so
+// servers that restart one after the other do not make a problem recurring.
+type Origin struct {
+	// Node is a broker or a KRaft controller, or cluster.NoNode.
+	Node int32 `json:"node"`
+	// Name is the subject of the problem if there is no node. For a broker, it is the release and mode, so that the
+	// restarts of an upgrade or a migration do not add up.
+	Name string `json:"name,omitempty"`
+}
+
 // episodeKey identifies the occurrences that add up.
 type episodeKey struct {
 	Alert   string `json:"alert"`
 	Subject string `json:"subject,omitempty"`
-	Origin  origin `json:"origin"`
+	Origin  Origin `json:"origin"`
 }
 
 // occurrence is a period in which the condition of an alert has held. Its times are those at which polls began, because
@@ -147,37 +157,63 @@ func (e *episode) observe(p *cluster.Problem, state cluster.AlertState, now time
 	e.Fired = now
 }
 
-// episodes applies the rule for recurring problems to the results of the tracker, which only knows the present occurrence.
-type episodes struct {
+// Episodes applies the rule for recurring problems to the results of a [Tracker], which only knows the present occurrence.
+type Episodes struct {
 	all map[episodeKey]*episode
-	// reported contains the recurring problems of the last poll.
+	// reported contains the recurring problems of the last poll. It is nil before the first.
 	reported map[cluster.ProblemKey]cluster.Problem
 }
 
-func (es *episodes) save() (saved []episode) {
+// Update adds the alerts of earlier occurrences to a result. A recurring problem is also kept between its occurrences.
+func (es *Episodes) Update(d *Detection, r Result) Result {
+	maps.DeleteFunc(es.all, func(_ episodeKey, e *episode) bool { return e.Problem != nil && d.ignores(e.Problem.Key) })
+	early := earlyProblems(d)
+	firing := es.observe(d, slices.Concat(r.Current, early))
+	r.Current = withRecurring(d, r.Current, early, firing)
+	r.Started, r.Resolved = es.report(r.Current, r.Started, r.Resolved)
+	return r
+}
+
+// earlyProblems returns the early findings as problems that have just started.
+func earlyProblems(d *Detection) (early []cluster.Problem) {
+	for _, p := range d.Early {
+		p.Conditions = []string{p.Alert}
+		p.Observed = true
+		p.Since = d.Snapshot.Finished
+		cluster.SetAdvice(&p.Problem, p.Advice)
+		p.setAlerts(d.Alerts, nil, d.Snapshot.Finished)
+		early = append(early, p.Problem)
+	}
+	return early
+}
+
+// Save returns the episodes together with the result of the last update, which has ended at some time.
+func (es *Episodes) Save(current []cluster.Problem, at time.Time) Saved {
+	saved := Saved{At: at, Problems: current}
 	for _, e := range es.sorted() {
-		saved = append(saved, *e)
-		saved[len(saved)-1].Occurrences = slices.Clone(e.Occurrences)
+		copied := *e
+		copied.Occurrences = slices.Clone(e.Occurrences)
+		saved.Episodes = append(saved.Episodes, copied)
 	}
 	return saved
 }
 
-func (es *episodes) restore(saved []episode) {
+// Restore restores saved episodes before the first Update.
+func (es *Episodes) Restore(saved Saved, now time.Time) {
+	if !saved.isRecent(now) {
+		return
+	}
 	es.all = map[episodeKey]*episode{}
-	for _, e := range saved {
+	for _, e := range saved.Episodes {
 		if len(e.Occurrences) == 0 {
 			continue
 		}
 		e.Occurrences = slices.Clone(e.Occurrences)
-		if e.Problem != nil {
-			e.Problem = new(*e.Problem)
-			kindOf(e.Problem.Key).complete(e.Problem)
-		}
 		es.all[e.episodeKey] = &e
 	}
 }
 
-func (es *episodes) sorted() []*episode {
+func (es *Episodes) sorted() []*episode {
 	return slices.SortedFunc(maps.Values(es.all), func(a, b *episode) int {
 		return cmp.Or(
 			cmp.Compare(alert.Importance(a.Alert), alert.Importance(b.Alert)),
@@ -188,21 +224,17 @@ func (es *episodes) sorted() []*episode {
 	})
 }
 
-// forget drops the recurring problems with some keys.
-func (es *episodes) forget(matches func(cluster.ProblemKey) bool) {
-	maps.DeleteFunc(es.all, func(_ episodeKey, e *episode) bool { return e.Problem != nil && matches(e.Problem.Key) })
-}
-
-// update adds the problems of a poll. It returns the episodes whose alerts fire because of earlier occurrences, by problem.
-func (es *episodes) update(d *detector, current []cluster.Problem, isFirstPoll bool) map[cluster.ProblemKey][]*episode {
-	now := d.snapshot.Started
+// observe adds the problems of a poll. It returns the episodes whose alerts fire because of earlier occurrences, by problem.
+func (es *Episodes) observe(d *Detection, present []cluster.Problem) map[cluster.ProblemKey][]*episode {
+	isFirstPoll := es.reported == nil
+	now := d.Snapshot.Started
 	if es.all == nil {
 		es.all = map[episodeKey]*episode{}
 	}
 	wasPresent := map[episodeKey]bool{}
 	for key, e := range es.all {
 		// The clock may have been wrong.
-		if e.last().End.After(now) || !alert.MayRecur(d.alerts[key.Alert]) {
+		if e.last().End.After(now) || !alert.MayRecur(d.Alerts[key.Alert]) {
 			delete(es.all, key)
 			continue
 		}
@@ -211,21 +243,21 @@ func (es *episodes) update(d *detector, current []cluster.Problem, isFirstPoll b
 		if isFirstPoll && now.Sub(e.last().End) > maxRestart {
 			e.IsPresent = false
 		}
-		e.advance(now, d.alerts[key.Alert].After)
+		e.advance(now, d.Alerts[key.Alert].After)
 	}
 	problemOf := map[episodeKey]cluster.ProblemKey{}
-	for _, problem := range slices.Concat(current, d.early) {
+	for _, problem := range present {
 		p := &problem
 		for _, state := range d.countedAlerts(p) {
-			if !alert.MayRecur(d.alerts[state.Name]) {
+			if !alert.MayRecur(d.Alerts[state.Name]) {
 				continue
 			}
-			for _, from := range d.originsOf(p) {
+			for _, from := range d.Origins(p) {
 				key := episodeKey{Alert: state.Name, Subject: state.Subject, Origin: from}
 				e := es.extend(key, wasPresent[key], now)
 				// The most important problem comes first, and stands for any others.
 				if !e.IsPresent {
-					e.observe(p, state, now, d.alerts[state.Name].After)
+					e.observe(p, state, now, d.Alerts[state.Name].After)
 					problemOf[key] = p.Key
 				}
 			}
@@ -259,15 +291,15 @@ func activateFirst(sorted []*episode) {
 
 // countedAlerts returns the alerts whose time a problem adds to. A loss of ZooKeeper's quorum hides that no controller
 // can work, and may be followed by a time without one.
-func (d *detector) countedAlerts(p *cluster.Problem) []cluster.AlertState {
-	if p.Alert == alert.ZooKeeperQuorumLost.Name && !d.snapshot.HasKRaftController() {
+func (d *Detection) countedAlerts(p *cluster.Problem) []cluster.AlertState {
+	if p.Alert == alert.ZooKeeperQuorumLost.Name && !d.Snapshot.HasKRaftController() {
 		return append(slices.Clip(p.Alerts), cluster.AlertState{Name: alert.NoController.Name})
 	}
 	return p.Alerts
 }
 
 // extend returns an episode whose last occurrence lasts until now.
-func (es *episodes) extend(key episodeKey, wasPresent bool, now time.Time) *episode {
+func (es *Episodes) extend(key episodeKey, wasPresent bool, now time.Time) *episode {
 	e := es.all[key]
 	if e == nil {
 		e = &episode{episodeKey: key}
@@ -281,20 +313,20 @@ func (es *episodes) extend(key episodeKey, wasPresent bool, now time.Time) *epis
 }
 
 // expire ends the recurring problems that are known to have stayed away, and forgets old episodes.
-func (es *episodes) expire(d *detector) {
-	now := d.snapshot.Started
+func (es *Episodes) expire(d *Detection) {
+	now := d.Snapshot.Started
 	for key, e := range es.all {
 		// A time in which evenkeel could not check a recurring problem counts only if the problem is still there.
 		if !e.IsPresent && !e.UncheckedSince.IsZero() {
 			e.last().End = e.UncheckedSince
 			e.UncheckedSince = time.Time{}
 		}
-		delay := d.alerts[key.Alert].After
+		delay := d.Alerts[key.Alert].After
 		absence := now.Sub(e.last().End)
 		if absence < quietDelays*delay {
 			continue
 		}
-		if e.Problem != nil && !kindOf(e.Problem.Key).sees(d, e.Problem) {
+		if e.Problem != nil && !d.Sees(e.Problem) {
 			continue
 		}
 		e.Problem = nil

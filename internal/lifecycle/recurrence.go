@@ -1,4 +1,4 @@
-package problems
+package lifecycle
 
 import (
 	"fmt"
@@ -13,25 +13,25 @@ import (
 
 // withRecurring returns the current problems with the alerts of their episodes, and with the recurring ones that are
 // absent at the moment. It does not change its arguments.
-func withRecurring(d *detector, current []cluster.Problem, firing map[cluster.ProblemKey][]*episode) []cluster.Problem {
+func withRecurring(d *Detection, current, early []cluster.Problem, firing map[cluster.ProblemKey][]*episode) []cluster.Problem {
 	if len(firing) == 0 {
 		return current
 	}
-	var all []*finding
+	var all []*Finding
 	isCurrent := map[cluster.ProblemKey]bool{}
 	for _, p := range current {
 		isCurrent[p.Key] = true
-		all = append(all, &finding{Problem: p})
+		all = append(all, &Finding{Problem: p})
 	}
-	for _, p := range d.early {
+	for _, p := range early {
 		if firing[p.Key] != nil && !isCurrent[p.Key] {
 			isCurrent[p.Key] = true
-			all = append(all, &finding{Problem: p})
+			all = append(all, &Finding{Problem: p})
 		}
 	}
 	for key, own := range firing {
 		if !isCurrent[key] {
-			all = append(all, &finding{Problem: d.absentProblem(own[0])})
+			all = append(all, &Finding{Problem: d.absentProblem(own[0])})
 		}
 	}
 	for _, p := range all {
@@ -41,14 +41,14 @@ func withRecurring(d *detector, current []cluster.Problem, firing map[cluster.Pr
 		}
 		recurring := slices.DeleteFunc(slices.Clone(own), func(e *episode) bool { return e.Problem == nil })
 		if len(recurring) > 0 {
-			p.markRecurring(recurring, !isCurrent[p.Key], d.snapshot.Started)
+			p.markRecurring(recurring, !isCurrent[p.Key], d.Snapshot.Started)
 		}
 	}
 	return sorted(all)
 }
 
 // absentProblem returns a recurring problem between two occurrences. Its advice was for a state that has passed.
-func (d *detector) absentProblem(e *episode) cluster.Problem {
+func (d *Detection) absentProblem(e *episode) cluster.Problem {
 	p := *e.Problem
 	p.Alerts = nil
 	p.Copies = nil
@@ -58,15 +58,15 @@ func (d *detector) absentProblem(e *episode) cluster.Problem {
 	))
 	p.Observed = true
 	p.UncheckedSince = time.Time{}
-	if !kindOf(p.Key).sees(d, &p) {
+	if !d.Sees(&p) {
 		p.UncheckedSince = e.last().End
-		cluster.MarkUnchecked(&p, d.snapshot.Finished, namedSubjects[SubjectOf(p.Key)].exclusion)
+		d.markUnchecked(&p)
 	}
 	return p
 }
 
 // addAlert adds an alert, or replaces the one with the same name.
-func (p *finding) addAlert(state cluster.AlertState) {
+func (p *Finding) addAlert(state cluster.AlertState) {
 	isSame := func(a cluster.AlertState) bool { return a.Name == state.Name }
 	p.Alerts = append(slices.DeleteFunc(slices.Clone(p.Alerts), isSame), state)
 	slices.SortStableFunc(p.Alerts, compareAlerts)
@@ -75,12 +75,12 @@ func (p *finding) addAlert(state cluster.AlertState) {
 }
 
 // markRecurring says how often the most important of some episodes has occurred.
-func (p *finding) markRecurring(recurring []*episode, isAbsent bool, now time.Time) {
+func (p *Finding) markRecurring(recurring []*episode, isAbsent bool, now time.Time) {
 	// A problem from the state file has its texts already.
 	isDescribed := p.Recurrence != nil
 	p.Recurrence = &cluster.Recurrence{IsAbsent: isAbsent}
 	for _, e := range recurring {
-		if e.Origin.Node != noNode {
+		if e.Origin.Node != cluster.NoNode {
 			p.Recurrence.Nodes = append(p.Recurrence.Nodes, e.Origin.Node)
 		}
 	}
@@ -112,13 +112,13 @@ func (e *episode) describe(now time.Time) string {
 	text := fmt.Sprintf("it occurred %s in the last %s, for about %s in total",
 		cluster.Plural(all.Count, "time", "times"), cluster.Duration(now.Sub(all.Since)), cluster.Duration(all.Total))
 	if !e.Seen.Equal(now) {
-		text += ", most recently at " + inUTC(e.Seen)
+		text += ", most recently at " + cluster.InUTC(e.Seen)
 	}
 	return text
 }
 
 // report returns the problems that have started or were resolved. A recurring problem starts and is resolved only once.
-func (es *episodes) report(current, started, resolved []cluster.Problem) (allStarted, allResolved []cluster.Problem) {
+func (es *Episodes) report(current, started, resolved []cluster.Problem) (allStarted, allResolved []cluster.Problem) {
 	before := es.reported
 	es.reported = map[cluster.ProblemKey]cluster.Problem{}
 	for _, p := range current {

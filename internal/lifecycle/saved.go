@@ -1,8 +1,9 @@
-package problems
+package lifecycle
 
 import (
 	"cmp"
 	"encoding/json"
+	"slices"
 	"strings"
 	"time"
 
@@ -17,6 +18,28 @@ type Saved struct {
 	// Problems have another name than those of earlier releases, which could not read them.
 	Problems []cluster.Problem `json:"current"`
 	Episodes []episode         `json:"episodes,omitempty"`
+}
+
+// isRecent reports whether the problems cannot have been resolved and started again since they were saved.
+func (s *Saved) isRecent(now time.Time) bool {
+	age := now.Sub(s.At)
+	return age >= 0 && age <= cluster.MaxSavedAge
+}
+
+// Complete returns a copy of saved problems, to each of which a function has added what the state file leaves out.
+func Complete(saved Saved, complete func(*cluster.Problem)) Saved {
+	saved.Problems = slices.Clone(saved.Problems)
+	for i := range saved.Problems {
+		complete(&saved.Problems[i])
+	}
+	saved.Episodes = slices.Clone(saved.Episodes)
+	for i := range saved.Episodes {
+		if e := &saved.Episodes[i]; e.Problem != nil {
+			e.Problem = new(*e.Problem)
+			complete(e.Problem)
+		}
+	}
+	return saved
 }
 
 // earlierProblem is a problem as earlier releases stored it.
@@ -48,16 +71,21 @@ func (s *Saved) UnmarshalJSON(data []byte) error {
 	return nil
 }
 
+// earlierKinds are the kinds that had a subject in earlier releases.
+var earlierKinds = []string{
+	"address", "bootstrap address", "broker", "disk", "fault", "group", "isr", "log directory", "registrations", "slow", "source", "writes",
+}
+
 // earlierKey parses a key that earlier releases stored as text: the kind, then the subject, then the item.
 func earlierKey(text string) cluster.ProblemKey {
 	key := cluster.ProblemKey{Kind: cluster.ProblemKind(text)}
-	for i := range kinds {
-		kind := kinds[i].name
-		if text == string(kind) {
-			return cluster.ProblemKey{Kind: kind}
-		}
-		if subject, found := strings.CutPrefix(text, string(kind)+" "); found {
-			key = cluster.ProblemKey{Kind: kind, Subject: subject}
+	// This is no slow ZooKeeper server with the name "writes".
+	if text == "slow writes" {
+		return key
+	}
+	for _, kind := range earlierKinds {
+		if subject, found := strings.CutPrefix(text, kind+" "); found {
+			key = cluster.ProblemKey{Kind: cluster.ProblemKind(kind), Subject: subject}
 		}
 	}
 	if key.Kind == cluster.KindDisk || key.Kind == cluster.KindFault {

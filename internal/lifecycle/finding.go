@@ -1,0 +1,117 @@
+package lifecycle
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/alert"
+	"github.com/evenkeel/evenkeel/internal/cluster"
+)
+
+// Detection is what the checks have found in one snapshot.
+type Detection struct {
+	Snapshot *cluster.Snapshot
+	Alerts   alert.Table
+	Found    []*Finding
+	// Early contains the problems that are too new to be shown. Their time counts if they keep coming back.
+	Early []*Finding
+
+	// Sees reports whether the snapshot has the data in which the checks would find a problem.
+	Sees func(*cluster.Problem) bool
+	// Origins returns the servers that a problem counts for if it recurs. Only [Episodes] needs it.
+	Origins func(*cluster.Problem) []Origin
+	// Ignores reports whether a problem is turned off, readable or not. It may be nil.
+	Ignores func(cluster.ProblemKey) bool
+	// Exclusion returns the setting that would turn a problem off, or "". It may be nil.
+	Exclusion func(cluster.ProblemKey) string
+}
+
+func (d *Detection) ignores(key cluster.ProblemKey) bool { return d.Ignores != nil && d.Ignores(key) }
+
+func (d *Detection) markUnchecked(p *cluster.Problem) {
+	exclusion := ""
+	if d.Exclusion != nil {
+		exclusion = d.Exclusion(p.Key)
+	}
+	cluster.MarkUnchecked(p, d.Snapshot.Finished, exclusion)
+}
+
+// Finding is a problem as a check reports it.
+type Finding struct {
+	cluster.Problem
+
+	// Conditions contains the names of the alerts whose conditions are true.
+	Conditions []string
+	// Count is compared with the alert's threshold. It is nil if the check has done that itself.
+	Count *int
+	// ObjectiveSeverity applies to alerts without a severity of their own.
+	ObjectiveSeverity string
+	// LaggingSince is an earlier start for the delay of KafkaConsumerGroupLagging, or zero.
+	LaggingSince time.Time
+	// PartOf is the key of the greater problem, if Part is set.
+	PartOf cluster.ProblemKey
+	// Tolerated is how long no action is needed, because the problem usually resolves itself.
+	Tolerated time.Duration
+
+	// mayBeOld is true if the first poll has found the problem, and no recent state file shows that it is new.
+	mayBeOld bool
+	// update is the number of the Update that found the problem, or 0 if a later finding has replaced it.
+	update int
+	// restored is true if the problem is from the state file, and has not been observed since.
+	restored bool
+	// reported has the Text and Alert with which the problem was last returned as started.
+	reported *cluster.Problem
+}
+
+// CompleteConditions adds the problem's own alert, unless the problem is information or below the threshold. It
+// removes the alerts that are disabled.
+func (p *Finding) CompleteConditions(table alert.Table) {
+	isBelowThreshold := p.Count != nil && !alert.Exceeds(table[p.Alert], float64(*p.Count))
+	if p.Severity != cluster.SeverityInfo && !isBelowThreshold {
+		p.Conditions = append(p.Conditions, p.Alert)
+	}
+	slices.Sort(p.Conditions)
+	p.Conditions = slices.DeleteFunc(slices.Compact(p.Conditions), func(name string) bool { return table[name].Disabled })
+}
+
+func (p *Finding) isWorseThan(old *Finding) bool {
+	return p.Severity < old.Severity && !p.Part || p.Rank < old.Rank
+}
+
+// isTolerated reports whether a problem is so new that it probably resolves itself.
+func (p *Finding) isTolerated(now time.Time) bool {
+	return !p.mayBeOld && now.Sub(p.Since) < p.Tolerated
+}
+
+// replaces reports whether a problem is another one than the old one with the same key: a group
+// that had stalled lost messages, or ZooKeeper lost its quorum after a single server.
+func (p *Finding) replaces(old *Finding) bool {
+	if p.Key.Kind == cluster.KindGroup {
+		return p.State != old.State
+	}
+	wasAtRisk := old.Alert == alert.ZooKeeperQuorumAtRisk.Name
+	return wasAtRisk && (p.Alert == alert.ZooKeeperQuorumLost.Name || p.Alert == alert.StatusUnknown.Name)
+}
+
+// sorted returns copies of problems, the most important first.
+func sorted(findings []*Finding) []cluster.Problem {
+	slices.SortFunc(findings, compareProblems)
+	all := make([]cluster.Problem, len(findings))
+	for i, p := range findings {
+		all[i] = p.Problem
+	}
+	return all
+}
+
+func compareProblems(a, b *Finding) int {
+	order := cmp.Or(cmp.Compare(a.Severity, b.Severity), cmp.Compare(a.Rank, b.Rank), cmp.Compare(b.Size, a.Size), a.Since.Compare(b.Since))
+	switch {
+	case order != 0:
+		return order
+	case a.Key.Kind != b.Key.Kind:
+		return cmp.Compare(a.Key.Kind, b.Key.Kind)
+	}
+	return cmp.Or(strings.Compare(a.Key.Subject, b.Key.Subject), cmp.Compare(a.Key.Item, b.Key.Item))
+}

@@ -1,0 +1,88 @@
+package problems
+
+import (
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/alert"
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/lifecycle"
+)
+
+// Tracker tracks the problems of a cluster from poll to poll.
+type Tracker struct {
+	// Table contains the alerts with their overrides. It is nil for the defaults, and must not be changed.
+	Table alert.Table
+	// OnlyGroups is set for the shards that export no alerts on the cluster. If they cannot read their groups,
+	// that needs an alert of its own, whatever the cause.
+	OnlyGroups bool
+	// Ignores reports whether the configuration turns off the problems of a subject, readable or not. It may be nil.
+	Ignores  func(subject Subject, name string) bool
+	Accepted config.Risks
+
+	configured pipeline
+}
+
+// Update returns the current problems of a snapshot, the most important first, those that started or became worse, and
+// those that were resolved.
+func (t *Tracker) Update(s *cluster.Snapshot) (current, started, resolved []cluster.Problem) {
+	if t.Table == nil {
+		t.Table = alert.Defaults()
+	}
+	r := t.configured.run(&detector{snapshot: s, alerts: t.Table, accepted: t.Accepted, onlyGroups: t.OnlyGroups}, t.ignores)
+	return r.Current, r.Started, r.Resolved
+}
+
+func (t *Tracker) ignores(key cluster.ProblemKey) bool {
+	return t.Ignores != nil && t.Ignores(SubjectOf(key), key.Subject)
+}
+
+// Save returns what Restore needs. The snapshot is that of the last update.
+func (t *Tracker) Save(s *cluster.Snapshot) lifecycle.Saved {
+	return t.configured.episodes.Save(s.Problems, s.Finished)
+}
+
+// SaveOnly returns what Restore needs to continue a single problem, if there is one with this key.
+func (t *Tracker) SaveOnly(key cluster.ProblemKey, now time.Time) lifecycle.Saved {
+	if p := t.configured.tracker.Problem(key); p != nil {
+		return lifecycle.Saved{At: now, Problems: []cluster.Problem{*p}}
+	}
+	return lifecycle.Saved{}
+}
+
+// Restore restores saved problems before the first Update.
+func (t *Tracker) Restore(saved lifecycle.Saved, now time.Time) {
+	t.configured.restore(saved, now)
+}
+
+// pipeline is the state of the stages that turn snapshots into problems.
+type pipeline struct {
+	tracker  lifecycle.Tracker
+	episodes lifecycle.Episodes
+	// last is the detector of the last snapshot, or nil before the first.
+	last *detector
+}
+
+func (p *pipeline) run(d *detector, ignores func(cluster.ProblemKey) bool) lifecycle.Result {
+	d.before = &p.tracker
+	d.previous = p.last
+
+	d.runChecks()
+	d.applyInhibitions()
+	d.relateStoppedGroups()
+	d.addStartOrders()
+	found := d.detection(ignores)
+	result := p.tracker.Update(found)
+	result = p.episodes.Update(found, result)
+
+	// A chain of detectors would keep all snapshots in memory.
+	d.previous = nil
+	p.last = d
+	return result
+}
+
+func (p *pipeline) restore(saved lifecycle.Saved, now time.Time) {
+	saved = lifecycle.Complete(saved, func(problem *cluster.Problem) { kindOf(problem.Key).complete(problem) })
+	p.tracker.Restore(saved, now)
+	p.episodes.Restore(saved, now)
+}
