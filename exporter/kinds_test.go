@@ -68,6 +68,14 @@ var otherProblems = []func(*sceneSnapshot, int){
 	},
 }
 
+func scenesOfAllKinds() []scene {
+	all := slices.Clone(scenes)
+	for _, change := range otherProblems {
+		all = append(all, scene{polls: 1, change: change})
+	}
+	return all
+}
+
 // blindSpots take from a snapshot what a poll lacks if one source fails.
 var blindSpots = []func(*sceneSnapshot){
 	(*sceneSnapshot).loseServers, (*sceneSnapshot).loseGroups, (*sceneSnapshot).losePartitions, (*sceneSnapshot).loseRegistry,
@@ -168,13 +176,9 @@ func (j *judged) poll(change func(*sceneSnapshot)) *cluster.Snapshot {
 // be read, and it must end in a healthy cluster.
 func TestKinds(t *testing.T) {
 	t.Parallel()
-	all := slices.Clone(scenes)
-	for _, change := range otherProblems {
-		all = append(all, scene{polls: 1, change: change})
-	}
 	e := newExporter(t, `{clusters: [{name: a, zookeeper: {servers: ["127.0.0.1:1"]}, poll: {interval: 1h}}]}`, Options{})
 	missing := problems.Kinds()
-	for _, sc := range all {
+	for _, sc := range scenesOfAllKinds() {
 		j := &judged{counters: tracking.NewCounters(), now: time.Now().Add(-time.Duration(sc.polls) * scenePoll)}
 		for i := range sc.polls {
 			j.poll(func(s *sceneSnapshot) { sc.change(s, i) })

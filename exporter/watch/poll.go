@@ -163,7 +163,7 @@ func (w *Watcher) save(r poll.Result) {
 	// Write the first result soon, in case this process is killed again and again.
 	last := w.current.Load()
 	important := last == nil || len(r.Started)+len(r.Resolved) > 0 || hasRecurred(last.Snapshot, r.Snapshot) ||
-		hasNewRemedy(last.Snapshot, r.Snapshot)
+		hasNewRemedy(last.Snapshot, r.Snapshot) || !slices.Equal(cluster.Objections(last.Snapshot), cluster.Objections(r.Snapshot))
 	w.state.Update(w.Config.Name, important, func(c *state.Cluster) {
 		c.Addresses = w.Config.Addresses()
 		c.Memory = saved

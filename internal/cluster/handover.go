@@ -10,11 +10,14 @@ import (
 
 const quorumUnknown = "the controller quorum could not be read"
 
+// EpochOutdated is why no leader can move while the snapshot has a StaleEpoch.
+const EpochOutdated = "the controller's epoch is outdated, so it cannot move leaders"
+
 // ControllerDoubt returns "" only if the snapshot shows that a controller can move leaders, and otherwise the reason.
 // Restarts, predictions, repair plans and elections all depend on it. Stopping are the nodes that are about to stop.
 func ControllerDoubt(s *Snapshot, stopping ...int32) string {
 	controller, isRead := s.Controller.Get()
-	past := pastDoubt(s, stopping)
+	objection := handoverObjection(s, stopping)
 	switch {
 	case errors.Is(s.Registrations.Err(), ErrNoController):
 		return "no active controller answers"
@@ -24,16 +27,16 @@ func ControllerDoubt(s *Snapshot, stopping ...int32) string {
 		return "evenkeel could not confirm that a controller is active"
 	case !controller.Exists:
 		return "no controller is active"
-	case past != "":
-		return past
+	case objection != "":
+		return objection
 	case s.MetadataDoubt() != "":
 		return s.MetadataDoubt()
 	case s.LeaderUnchecked:
 		return "the controller quorum could not be checked: during a migration, evenkeel needs ALTER permission on the cluster"
 	case s.HasKRaftController():
 		return quorumDoubt(s)
-	case s.StaleEpoch != nil, s.Problem(KeyStaleEpoch) != nil:
-		return "the controller's epoch is outdated, so it cannot move leaders"
+	case s.StaleEpoch != nil:
+		return EpochOutdated
 	}
 	if s.Ensemble != nil {
 		if quorum, known := s.Ensemble.HasQuorum(); known && !quorum {
@@ -77,33 +80,45 @@ type ElectionOutlook struct {
 	IsBlocked bool
 }
 
-// UnfitLeader returns why a broker must not get more leaders, or "". Every problem that names the broker counts,
-// unless the caller waives it.
-func UnfitLeader(s *Snapshot, broker int32, isWaived func(*Problem) bool) string {
-	for i := range s.Problems {
-		if p := &s.Problems[i]; slices.Contains(p.Brokers, broker) && !isWaived(p) {
-			return fmt.Sprintf("broker %d has the problem %s", broker, p.Alert)
-		}
-	}
-	if slices.Contains(recurringAt(s, KeyBrokersDown.Kind, KeyReplicasLag.Kind), broker) {
-		return fmt.Sprintf("the replicas on broker %d keep dropping out of sync", broker)
-	}
-	return ""
-}
-
-// servingKinds are the problems with which a broker still serves its in-sync replicas.
-var servingKinds = []ProblemKind{KindDisk, KindLogDir, KindRegistrations, KindISR}
-
 // unfitSuccessor returns why a broker must not take over from another one, or "". One that still serves clients may
 // take over from a broker that is no better off. Otherwise nobody could restart brokers whose disks are all filling.
 func unfitSuccessor(s *Snapshot, from, to int32) string {
-	return UnfitLeader(s, to, func(p *Problem) bool {
-		if hasStoppedFlapping(s, p, to) {
+	return WhyForbidden(s, ForbidLeading, to, func(o *Objection) bool {
+		if o.IsFlapping && hasSettled(s, to) {
 			return true
 		}
-		isNoBetter := func(own Problem) bool { return own.Severity <= p.Severity }
-		return slices.Contains(servingKinds, p.Key.Kind) && slices.ContainsFunc(s.BrokerProblems(from), isNoBetter)
+		isMilder := func(own *Objection) bool { return own.Severity > o.Severity }
+		return o.StillServes && WhyForbidden(s, ForbidLeading, from, isMilder) != ""
 	})
+}
+
+// checkUnreliable predicts the restarts again, as if the unreliable brokers had already failed.
+func (s *Snapshot) checkUnreliable(topics []Topic, sets [][]int32, impacts []*RestartImpact) {
+	var unreliable []int32
+	for _, o := range s.objections {
+		if o.Forbids&ForbidReplicas != 0 {
+			unreliable = append(unreliable, o.Node)
+		}
+	}
+	if len(unreliable) == 0 {
+		return
+	}
+	predicted := newPrediction(s, sets, AsItIs)
+	for _, id := range unreliable {
+		delete(predicted.serving, id)
+	}
+	note := func(h Harm) bool {
+		i := slices.IndexFunc(unreliable, h.Partition.InISR)
+		if impact := impacts[h.Set]; i >= 0 && impact.UnfitLeader == "" {
+			impact.UnfitLeader = fmt.Sprintf("%s would depend on broker %d, which keeps failing", h.Name(), unreliable[i])
+		}
+		return true
+	}
+	for t, p := range (&TopicMetadata{Topics: topics}).Partitions() {
+		if !t.Deleting {
+			predicted.visit(t, p, note)
+		}
+	}
 }
 
 // checkSuccessors checks the brokers that would take over leadership from each set of brokers.

@@ -177,7 +177,7 @@ func (s *Snapshot) LosesQuorum(nodes []int32, basis Basis) bool {
 			left++
 		case b != nil && !isRegistered:
 			// The node may be shutting down.
-		case slices.Contains(unreliableVoters(s), v.ID):
+		case IsForbidden(s, ForbidVoting, v.ID):
 			// The node may fail again during the restart.
 		case q.caughtUpWithin(v, FetchTimeout):
 			left++

@@ -66,6 +66,8 @@ type SavedHistory struct {
 	// CatchingUp contains the brokers that have just restarted, and have not been fully in sync since.
 	CatchingUp map[int32]bool      `json:"catching_up,omitempty"`
 	Responses  map[int32]Responses `json:"responses,omitempty"`
+	// BuiltInResponses ignores an override for the threshold of KafkaBrokerSlow. It is nil if there is none.
+	BuiltInResponses map[int32]Responses `json:"built_in_responses,omitempty"`
 	// Unproven contains the brokers that a poll found untried, and that have not proved since that they can lead. It
 	// lacks those that evenkeel has merely not watched for long enough.
 	Unproven map[int32]bool `json:"unproven,omitempty"`
@@ -109,6 +111,14 @@ type Responses struct {
 	At    time.Time     `json:"at,omitzero"`
 	Took  time.Duration `json:"took,omitempty"`
 	Peers time.Duration `json:"peers,omitempty"`
+}
+
+// BuiltInResponses returns the response times as the built-in threshold of KafkaBrokerSlow counts them.
+func BuiltInResponses(h *History) map[int32]Responses {
+	if h.BuiltInResponses != nil {
+		return h.BuiltInResponses
+	}
+	return h.Responses
 }
 
 // Loss is a partition that lost messages.

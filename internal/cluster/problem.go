@@ -56,7 +56,7 @@ type Problem struct {
 	Visibility bool       `json:"visibility,omitempty"` // evenkeel cannot see part of the cluster; the cluster itself may be healthy
 	Part       bool       `json:"part,omitempty"`       // belongs to a greater problem, which has the effects
 
-	// Brokers have this problem themselves, and it can hurt their clients. They get no leadership.
+	// Brokers have this problem themselves, and it can hurt their clients.
 	Brokers []int32 `json:"brokers,omitempty"`
 
 	// SeenAt contains the brokers whose data shows a problem of the whole cluster.
@@ -88,6 +88,20 @@ type Problem struct {
 	// Alerts are those whose conditions are true, the first one to report the problem first. None: the
 	// problem causes no alert.
 	Alerts []AlertState `json:"alerts,omitempty"`
+}
+
+// Recurrence describes a problem that keeps coming back.
+type Recurrence struct {
+	// IsAbsent is true between two occurrences.
+	IsAbsent bool `json:"absent,omitempty"`
+	// Nodes are the brokers or KRaft controllers at which the problem keeps occurring.
+	Nodes []int32 `json:"nodes,omitempty"`
+}
+
+// IsPresent reports whether the last poll has found a problem.
+func IsPresent(p *Problem) bool {
+	isAbsent := p.Recurrence != nil && p.Recurrence.IsAbsent
+	return p.Observed && !isAbsent
 }
 
 // SharedOutage is an outage of several consumer groups.

@@ -145,7 +145,7 @@ func (s *Snapshot) impactOnNodes(nodes []int32, doubts doubts) *RestartImpact {
 		switch {
 		case s.Broker(id) == nil && quorum.Voter(id) != nil:
 			impact.Down = impact.Down && !quorum.Follows(*quorum.Voter(id))
-			impact.Unknown = cmp.Or(impact.Unknown, s.migrationDoubt(), pastDoubt(s, nodes))
+			impact.Unknown = cmp.Or(impact.Unknown, s.migrationDoubt(), handoverObjection(s, nodes))
 		case s.Mode == ModeKRaft && quorum == nil && s.IsUnregistered(id), s.DualWrite && s.Broker(id) == nil:
 			impact.Down = false
 			impact.Unknown = quorumUnknown
@@ -250,11 +250,8 @@ func (s *Snapshot) doubtOthers(nodes []int32) string {
 // RollingRestartImpact is RestartImpact for nodes that are restarted in turns: all others must be running and in sync.
 func (s *Snapshot) RollingRestartImpact(nodes ...int32) *RestartImpact {
 	impact := s.RestartImpact(nodes...)
-	// Otherwise two unreliable brokers would wait for each other forever.
-	unreliable := UnreliableBrokers(s)
-	if isAmong(nodes, unreliable) {
-		unreliable = nil
-	}
+	// Two brokers that keep failing must not wait for each other forever.
+	stopsReliableNode := slices.ContainsFunc(nodes, func(id int32) bool { return !IsForbidden(s, ForbidReplicas, id) })
 	for i := range s.Brokers {
 		b := &s.Brokers[i]
 		if slices.Contains(nodes, b.ID) || impact.OthersNotReady != "" || s.IsDecommissioned(b) || s.hasStayedRemoved(b) {
@@ -268,7 +265,7 @@ func (s *Snapshot) RollingRestartImpact(nodes ...int32) *RestartImpact {
 			impact.awaited = b
 		case awaited.Count > 0:
 			impact.OthersNotReady = fmt.Sprintf("%s is not in sync for %s (%s)", b.Name(), Partitions(awaited.Count, "", ""), awaited)
-		case slices.Contains(unreliable, b.ID):
+		case stopsReliableNode && IsForbidden(s, ForbidReplicas, b.ID):
 			impact.OthersNotReady = b.Name() + " keeps failing"
 		// These releases do not record whether a replica that a reassignment names is new, or is catching up.
 		case s.IsOlderThan("2.4") && s.isAdding(b.ID):

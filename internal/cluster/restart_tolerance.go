@@ -20,12 +20,11 @@ func (p RestartPolicy) accepts(kind RiskKind, topic string) bool {
 // minSettle keeps a very short settle period from hiding a crash loop.
 const minSettle = time.Minute
 
-// hasStoppedFlapping reports whether a problem only counts the restarts or ISR changes of a broker that has been stable
-// since for the settle period. Kafka does not tell a planned restart from a crash.
-func hasStoppedFlapping(s *Snapshot, p *Problem, broker int32) bool {
+// hasSettled reports whether a broker has neither restarted nor left an ISR for the settle period. Kafka does not tell
+// a planned restart from a crash.
+func hasSettled(s *Snapshot, broker int32) bool {
 	registered := s.History.RegisteredSince[broker]
-	isFlapping := p.Key.Kind == KindRegistrations || p.Key.Kind == KindISR
-	if !isFlapping || p.Recurrence != nil || registered.IsZero() {
+	if registered.IsZero() {
 		return false
 	}
 	last := slices.MaxFunc(append([]time.Time{registered}, s.History.ISRSteps[broker]...), time.Time.Compare)

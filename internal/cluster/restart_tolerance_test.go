@@ -103,20 +103,20 @@ func TestRestartWithStuckFollower(t *testing.T) {
 func TestRestartWithFlappingSuccessor(t *testing.T) {
 	for name, c := range map[string]struct {
 		settle, registered, leftISR time.Duration
-		recurrence                  *cluster.Recurrence
+		isFlapping                  bool
 		isAllowed                   bool
 	}{
-		"stable":         {10 * time.Minute, 10 * time.Minute, time.Hour, nil, true},
-		"crash loop":     {10 * time.Minute, 9 * time.Minute, time.Hour, nil, false},
-		"left an ISR":    {10 * time.Minute, 20 * time.Minute, time.Minute, nil, false},
-		"no settle time": {0, 20 * time.Second, time.Hour, nil, false},
-		"recurring":      {time.Minute, 10 * time.Minute, time.Hour, &cluster.Recurrence{Nodes: []int32{2}}, false},
+		"stable":          {10 * time.Minute, 10 * time.Minute, time.Hour, true, true},
+		"crash loop":      {10 * time.Minute, 9 * time.Minute, time.Hour, true, false},
+		"left an ISR":     {10 * time.Minute, 20 * time.Minute, time.Minute, true, false},
+		"no settle time":  {0, 20 * time.Second, time.Hour, true, false},
+		"another problem": {time.Minute, 10 * time.Minute, time.Hour, false, false},
 	} {
 		s := toleranceSnapshot("", clustertest.Part(0, []int32{1, 2, 3}, 1, []int32{1, 2, 3}))
 		s.RestartPolicy.Settle = c.settle
 		s.History.RegisteredSince = map[int32]time.Time{2: s.Finished.Add(-c.registered)}
 		s.History.ISRSteps = map[int32][]time.Time{2: {s.Finished.Add(-c.leftISR)}}
-		s.Problems = []cluster.Problem{{Key: cluster.KindRegistrations.OfBroker(2), Brokers: []int32{2}, Recurrence: c.recurrence}}
+		cluster.SetObjections(s, []cluster.Objection{{Forbids: cluster.ForbidLeading, Node: 2, Reason: "it is unfit", IsFlapping: c.isFlapping}})
 		if impact := s.RollingRestartImpact(1); (verdictOf(impact) == cluster.Healthy) != c.isAllowed {
 			t.Errorf("%s: %+v", name, impact)
 		}

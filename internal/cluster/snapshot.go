@@ -109,6 +109,8 @@ type Snapshot struct {
 	History  History        // counters and times that span several snapshots
 	Problems []Problem      // the most severe and oldest first
 	Requests []RequestCount // sent to brokers since the process started
+
+	objections []Objection
 }
 
 // Owners says which team each group and topic belongs to. It is empty unless owners are configured.

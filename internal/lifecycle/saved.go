@@ -18,6 +18,8 @@ type Saved struct {
 	// Problems have another name than those of earlier releases, which could not read them.
 	Problems []cluster.Problem `json:"current"`
 	Episodes []episode         `json:"episodes,omitempty"`
+	// BuiltIn is what the built-in alert settings have found. It is nil if no alert has an override.
+	BuiltIn *Saved `json:"built_in,omitempty"`
 }
 
 // isRecent reports whether the problems cannot have been resolved and started again since they were saved.

@@ -46,7 +46,11 @@ type detector struct {
 	// metadata is nil if it could not be read.
 	metadata *cluster.TopicMetadata
 	alerts   alert.Table
-	accepted config.Risks
+	// isBuiltIn is true if the alerts have no overrides, and the problems only serve to find the objections.
+	isBuiltIn bool
+	accepted  config.Risks
+	// ignores reports whether a problem is turned off.
+	ignores func(cluster.ProblemKey) bool
 	// kind is the one that is being checked.
 	kind     *kind
 	problems []*finding
@@ -72,12 +76,14 @@ func (d *detector) runChecks() {
 	d.impacts = newImpacts(d)
 	for i := range kinds {
 		d.kind = &kinds[i]
-		d.kind.check(d)
+		if !d.isBuiltIn || d.kind.affectsObjections() {
+			d.kind.check(d)
+		}
 	}
 }
 
-// detection returns what the checks have found. Ignores reports whether a problem is turned off.
-func (d *detector) detection(ignores func(cluster.ProblemKey) bool) *lifecycle.Detection {
+// detection returns what the checks have found.
+func (d *detector) detection() *lifecycle.Detection {
 	found := make([]*lifecycle.Finding, len(d.problems))
 	for i, p := range d.problems {
 		found[i] = (*lifecycle.Finding)(p)
@@ -89,7 +95,7 @@ func (d *detector) detection(ignores func(cluster.ProblemKey) bool) *lifecycle.D
 		Early:     d.early,
 		Sees:      func(p *cluster.Problem) bool { return kindOf(p.Key).sees(d, p) },
 		Origins:   d.originsOf,
-		Ignores:   ignores,
+		Ignores:   d.ignores,
 		Exclusion: func(key cluster.ProblemKey) string { return namedSubjects[SubjectOf(key)].exclusion },
 	}
 }

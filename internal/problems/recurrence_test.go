@@ -92,7 +92,10 @@ func TestRecurringProblemIsReportedOnce(t *testing.T) {
 	clustertest.Equal(t, "present", cluster.IsPresent(&p), false)
 	clustertest.Equal(t, "since", p.Since, clustertest.T0)
 	clustertest.Equal(t, "fires", p.Alerts[0].Fires, clustertest.T0.Add(8*time.Minute))
-	clustertest.Equal(t, "unreliable brokers", fmt.Sprint(cluster.UnreliableBrokers(w.last)), "[2]")
+	for id := range int32(6) {
+		clustertest.Equal(t, fmt.Sprint("broker ", id, " gets no leaders"), cluster.IsForbidden(w.last, leading, id), id == 2)
+		clustertest.Equal(t, fmt.Sprint("broker ", id, " is unreliable"), cluster.IsForbidden(w.last, replicating, id), id == 2)
+	}
 	_, _, resolved := w.problems.Update(withoutFollowers(at + time.Hour))
 	clustertest.Equal(t, "resolved", clustertest.Keys(resolved), cluster.KeyReplicasLag.String())
 }

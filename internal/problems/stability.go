@@ -59,9 +59,16 @@ func (d *detector) checkISRs(b *cluster.Broker) {
 	}
 }
 
+func (d *detector) responses() map[int32]cluster.Responses {
+	if d.isBuiltIn {
+		return cluster.BuiltInResponses(&d.snapshot.History)
+	}
+	return d.snapshot.History.Responses
+}
+
 // isSlow reports whether a broker is repeatedly slower than the others. If most brokers take turns at that, none is.
 func (d *detector) isSlow(broker int32) bool {
-	all := d.snapshot.History.Responses
+	all := d.responses()
 	if all[broker].Slow < cluster.SlowResponses {
 		return false
 	}
@@ -78,7 +85,7 @@ func (d *detector) checkSlowBroker(b *cluster.Broker) {
 	if !b.Probe.Answered() || !d.isSlow(b.ID) {
 		return
 	}
-	r := d.snapshot.History.Responses[b.ID]
+	r := d.responses()[b.ID]
 	d.add(cluster.Problem{
 		Key:  cluster.KindSlowBroker.OfBroker(b.ID),
 		Text: b.Name() + " is responding slowly",
@@ -114,6 +121,13 @@ func (d *detector) checkSlowServers() {
 		}
 		d.addFinding(p)
 	}
+}
+
+func whoKeepsChanging(p *cluster.Problem) string {
+	if p.Key.Subject == cluster.ElectedZooKeeper {
+		return "the ZooKeeper leader keeps changing"
+	}
+	return "the active controller keeps changing"
 }
 
 // checkTerms adds that the active controller or the ZooKeeper leader keeps changing. A rolling restart can pass the

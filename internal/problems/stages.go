@@ -1,6 +1,8 @@
 package problems
 
 import (
+	"cmp"
+	"maps"
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/alert"
@@ -8,6 +10,8 @@ import (
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/lifecycle"
 )
+
+var builtInAlerts = alert.Defaults()
 
 // Tracker tracks the problems of a cluster from poll to poll.
 type Tracker struct {
@@ -20,17 +24,33 @@ type Tracker struct {
 	Ignores  func(subject Subject, name string) bool
 	Accepted config.Risks
 
+	// builtIn decides what is safe, and configured decides what is shown and who is notified.
+	builtIn    pipeline
 	configured pipeline
 }
 
 // Update returns the current problems of a snapshot, the most important first, those that started or became worse, and
-// those that were resolved.
+// those that were resolved. It also sets the snapshot's objections.
+//
+// Overrides reach deep into the checks and the life cycle, so the objections come from a run of their own without any.
+// That run is the first, because advice depends on the objections.
 func (t *Tracker) Update(s *cluster.Snapshot) (current, started, resolved []cluster.Problem) {
 	if t.Table == nil {
 		t.Table = alert.Defaults()
 	}
-	r := t.configured.run(&detector{snapshot: s, alerts: t.Table, accepted: t.Accepted, onlyGroups: t.OnlyGroups}, t.ignores)
+	builtIn := t.builtIn.run(t.newDetector(s, true))
+	cluster.SetObjections(s, objectionsOf(builtIn.Current, t.Table, s.Finished))
+	r := t.configured.run(t.newDetector(s, false))
 	return r.Current, r.Started, r.Resolved
+}
+
+func (t *Tracker) newDetector(s *cluster.Snapshot, isBuiltIn bool) *detector {
+	d := &detector{snapshot: s, alerts: t.Table, isBuiltIn: isBuiltIn, accepted: t.Accepted, ignores: t.ignores, onlyGroups: t.OnlyGroups}
+	if isBuiltIn {
+		d.alerts = builtInAlerts
+		d.ignores = func(key cluster.ProblemKey) bool { return !kindOf(key).affectsObjections() }
+	}
+	return d
 }
 
 func (t *Tracker) ignores(key cluster.ProblemKey) bool {
@@ -39,7 +59,11 @@ func (t *Tracker) ignores(key cluster.ProblemKey) bool {
 
 // Save returns what Restore needs. The snapshot is that of the last update.
 func (t *Tracker) Save(s *cluster.Snapshot) lifecycle.Saved {
-	return t.configured.episodes.Save(s.Problems, s.Finished)
+	saved := t.configured.episodes.Save(s.Problems, s.Finished)
+	if !maps.Equal(t.Table, builtInAlerts) {
+		saved.BuiltIn = new(t.builtIn.episodes.Save(t.builtIn.current, s.Finished))
+	}
+	return saved
 }
 
 // SaveOnly returns what Restore needs to continue a single problem, if there is one with this key.
@@ -52,6 +76,7 @@ func (t *Tracker) SaveOnly(key cluster.ProblemKey, now time.Time) lifecycle.Save
 
 // Restore restores saved problems before the first Update.
 func (t *Tracker) Restore(saved lifecycle.Saved, now time.Time) {
+	t.builtIn.restore(*cmp.Or(saved.BuiltIn, &saved), now)
 	t.configured.restore(saved, now)
 }
 
@@ -59,11 +84,13 @@ func (t *Tracker) Restore(saved lifecycle.Saved, now time.Time) {
 type pipeline struct {
 	tracker  lifecycle.Tracker
 	episodes lifecycle.Episodes
-	// last is the detector of the last snapshot, or nil before the first.
-	last *detector
+	// last and current are the detector and the problems of the last snapshot. They are nil before the first.
+	last    *detector
+	current []cluster.Problem
 }
 
-func (p *pipeline) run(d *detector, ignores func(cluster.ProblemKey) bool) lifecycle.Result {
+// run runs the stages in order.
+func (p *pipeline) run(d *detector) lifecycle.Result {
 	d.before = &p.tracker
 	d.previous = p.last
 
@@ -71,13 +98,14 @@ func (p *pipeline) run(d *detector, ignores func(cluster.ProblemKey) bool) lifec
 	d.applyInhibitions()
 	d.relateStoppedGroups()
 	d.addStartOrders()
-	found := d.detection(ignores)
+	found := d.detection()
 	result := p.tracker.Update(found)
 	result = p.episodes.Update(found, result)
 
 	// A chain of detectors would keep all snapshots in memory.
 	d.previous = nil
 	p.last = d
+	p.current = result.Current
 	return result
 }
 

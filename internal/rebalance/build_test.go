@@ -11,13 +11,13 @@ import (
 
 // scene is a cluster after an outage of broker 0, whose partitions broker 1 leads.
 type scene struct {
-	brokers  []cluster.Broker
-	topics   []cluster.Topic
-	problems []cluster.Problem
-	amend    func(s *cluster.Snapshot) // after the rest
-	policy   Policy
-	memory   Memory
-	now      time.Duration // since t0
+	brokers    []cluster.Broker
+	topics     []cluster.Topic
+	objections []cluster.Objection
+	amend      func(s *cluster.Snapshot) // after the rest
+	policy     Policy
+	memory     Memory
+	now        time.Duration // since t0
 }
 
 var t0 = time.Date(2026, 3, 4, 12, 0, 0, 0, time.UTC)
@@ -58,8 +58,9 @@ func (c *scene) snapshot(at time.Duration) *cluster.Snapshot {
 	s := &cluster.Snapshot{
 		Cluster: "c", Started: t0.Add(at), Finished: t0.Add(at), Mode: cluster.ModeZooKeeper,
 		Ensemble:   &cluster.Ensemble{Servers: []cluster.Server{{Name: "zk1:2181", Mode: cluster.ModeLeader}}},
-		Controller: cluster.NewResult(cluster.Controller{ID: 1, Exists: true, Named: true}), Brokers: c.brokers, Problems: c.problems,
+		Controller: cluster.NewResult(cluster.Controller{ID: 1, Exists: true, Named: true}), Brokers: c.brokers,
 	}
+	cluster.SetObjections(s, c.objections)
 	registrations := map[int32]*cluster.Registration{}
 	for i := range c.brokers {
 		if r := c.brokers[i].Registration; r != nil {

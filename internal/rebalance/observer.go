@@ -75,10 +75,10 @@ func (o *Observer) observeBrokers(s *cluster.Snapshot) {
 	o.brokers = brokers
 }
 
-// isUnfit reports whether a broker does not respond to new clients, or has another problem of its own.
+// isUnfit reports whether a broker does not respond to new clients, or must not get more leaders.
 func isUnfit(s *cluster.Snapshot, id int32) bool {
 	b := s.Broker(id)
-	return b == nil || !b.Contact().Answered() || len(s.BrokerProblems(id)) > 0
+	return b == nil || !b.Contact().Answered() || cluster.IsForbidden(s, cluster.ForbidLeading, id)
 }
 
 func (o *Observer) observeReplicas(s *cluster.Snapshot) {

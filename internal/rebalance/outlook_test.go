@@ -37,7 +37,7 @@ func TestOutlook(t *testing.T) {
 	later := advice.Do("elect later", "")
 	paused := func(c *scene) { c.memory.State.Paused = &Order{Since: t0} }
 	readOnly := amend(func(s *cluster.Snapshot) { s.Permissions = &cluster.Permissions{Describe: true} })
-	oneOfTwo := both(troubled(cluster.KindDisk, 0), func(c *scene) { c.topics[2].Partitions[0].Leader = 3 })
+	oneOfTwo := both(troubled(0), func(c *scene) { c.topics[2].Partitions[0].Leader = 3 })
 	excluded := func(c *scene) { c.policy.ExcludeBrokers = []int{0} }
 	for name, tt := range map[string]struct {
 		change change
@@ -47,7 +47,7 @@ func TestOutlook(t *testing.T) {
 		"nothing":           {nothing, []advice.ID{"await election"}, stepIDs(elect)},
 		"read-only ACLs":    {readOnly, stepIDs(grantPermission), stepIDs(grantPermission, later)},
 		"no lock":           {func(c *scene) { c.memory.NotLeader = "hidden" }, stepIDs(repairLock), stepIDs(elect)},
-		"full disk":         {troubled(cluster.KindDisk, 0), stepIDs(repairLeader), stepIDs(repairLeader, later)},
+		"full disk":         {troubled(0), stepIDs(repairLeader), stepIDs(repairLeader, later)},
 		"stuck replicas":    {lagging(2, 3), stepIDs(repairBrokers), stepIDs(repairBrokers, later)},
 		"paused, settling":  {both(paused, observedFor(0)), stepIDs(askAndResume, awaitSettling), stepIDs(askAndResume, awaitSettling, later)},
 		"closed window":     {opened(2 * time.Hour), stepIDs(awaitWindow), stepIDs(elect)},

@@ -188,8 +188,8 @@ func TestReorderIsBlocked(t *testing.T) {
 		"a reassignment":        {obstruct: amend(func(s *cluster.Snapshot) { s.Summary.Reassigning = 1 })},
 		"unknown reassignments": {obstruct: amend(func(s *cluster.Snapshot) { s.Summary.ReassignmentsKnown = false })},
 		"Kafka 2.3":             {obstruct: amend(func(s *cluster.Snapshot) { s.Release = "2.3" })},
-		"an unfit broker":       {obstruct: func(s *skewed) { troubled(cluster.KindDisk, 2)(s.stage.scene) }},
-		"a flapping broker":     {obstruct: func(s *skewed) { troubled(cluster.KindRegistrations, 2)(s.stage.scene) }},
+		"an unfit broker":       {obstruct: func(s *skewed) { troubled(2)(s.stage.scene) }},
+		"a flapping broker":     {obstruct: func(s *skewed) { flapping(2)(s.stage.scene) }},
 		"a replica out of sync": {obstruct: func(s *skewed) { setISR(s, 0, 1) }},
 		"a replica that has just caught up": {isSkippable: true, obstruct: func(s *skewed) {
 			setISR(s, 0, 1)

@@ -119,13 +119,12 @@ type evaluation struct {
 }
 
 func (e *evaluation) findBrokerProblems() {
-	isWaived := func(p *cluster.Problem) bool {
-		isFlapping := p.Key.Kind == cluster.KindRegistrations || p.Key.Kind == cluster.KindISR
-		return isFlapping && e.p.Manual.waived().Settling && !e.p.Manual.reorders()
+	isWaived := func(o *cluster.Objection) bool {
+		return o.IsFlapping && e.p.Manual.waived().Settling && !e.p.Manual.reorders()
 	}
 	for i := range e.s.Brokers {
 		id := e.s.Brokers[i].ID
-		e.problems[id] = cmp.Or(failedTrial(e.s, id), cluster.UnfitLeader(e.s, id, isWaived))
+		e.problems[id] = cmp.Or(failedTrial(e.s, id), cluster.WhyForbidden(e.s, cluster.ForbidLeading, id, isWaived))
 	}
 }
 
@@ -264,7 +263,7 @@ func (e *evaluation) unstable(*Candidate) (message string, until time.Time) {
 			if !e.s.Summary.HasLeftovers(id) && !e.isDownForADay(id) {
 				unhealthy = append(unhealthy, id)
 			}
-		} else if load.Lagging*100 > load.Replicas || slices.Contains(cluster.UnreliableBrokers(e.s), id) {
+		} else if load.Lagging*100 > load.Replicas || cluster.IsForbidden(e.s, cluster.ForbidReplicas, id) {
 			unhealthy = append(unhealthy, id)
 		}
 	}

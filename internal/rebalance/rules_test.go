@@ -90,8 +90,15 @@ func opened(ago time.Duration) change {
 	}
 }
 
-func troubled(kind cluster.ProblemKind, broker int32) change {
-	return func(c *scene) { c.problems = []cluster.Problem{{Key: kind.OfBroker(broker), Brokers: []int32{broker}}} }
+// troubled forbids giving leaders to a broker.
+func troubled(broker int32) change {
+	return func(c *scene) {
+		c.objections = []cluster.Objection{{Forbids: cluster.ForbidLeading, Node: broker, Reason: "its disk is full"}}
+	}
+}
+
+func flapping(broker int32) change {
+	return both(troubled(broker), func(c *scene) { c.objections[0].IsFlapping = true })
 }
 
 func newConnection(status cluster.BrokerStatus) change {
@@ -176,7 +183,7 @@ func TestRules(t *testing.T) {
 			func(c *scene) { c.policy.ExcludeBrokers = []int{1} },
 		},
 		"excluded topic":       {Excluded, func(c *scene) { c.policy.Topics.Exclude = regexp.MustCompile("t00") }, nothing},
-		"full disk":            {BrokerProblem, troubled(cluster.KindDisk, 0), troubled(cluster.KindDisk, 1)},
+		"full disk":            {BrokerProblem, troubled(0), troubled(1)},
 		"no new connection":    {ReplicaUnavailable, newConnection(cluster.BrokerRefused), nothing},
 		"connection not tried": {ReplicaUnavailable, newConnection(cluster.BrokerUnknown), nothing},
 		"outdated broker":      {NoController, amend(func(s *cluster.Snapshot) { s.OutdatedBroker = new(int32(2)) }), nothing},
@@ -271,9 +278,9 @@ func TestManualPlan(t *testing.T) {
 		"paused":                     {Manual{}, paused, 0},
 		"paused, forced":             {Manual{Force: true}, paused, 4},
 		"settling":                   {Manual{}, observedFor(time.Minute), 0},
-		"full disk":                  {Manual{Waived: Waivers{Settling: true}}, troubled(cluster.KindDisk, 0), 0},
-		"full disk, forced":          {Manual{Force: true}, troubled(cluster.KindDisk, 0), 4},
-		"flapping, waived":           {Manual{Waived: Waivers{Settling: true}}, troubled(cluster.KindISR, 0), 4},
+		"full disk":                  {Manual{Waived: Waivers{Settling: true}}, troubled(0), 0},
+		"full disk, forced":          {Manual{Force: true}, troubled(0), 4},
+		"flapping, waived":           {Manual{Waived: Waivers{Settling: true}}, flapping(0), 4},
 		"settling, forced":           {Manual{Force: true}, observedFor(0), 4},
 		"unstable":                   {Manual{}, down(2, 3), 0},
 		"unstable, forced":           {Manual{Force: true}, down(2, 3), 4},

@@ -48,6 +48,8 @@ func newPlanner(s *cluster.Snapshot, others []cluster.Problem) *planner {
 			p.refusals[b.ID] = "cannot store messages right now"
 		case s.Summary.Load(b.ID).OutOfSync > 0:
 			p.refusals[b.ID] = "has replicas that are out of sync"
+		case cluster.IsForbidden(s, cluster.ForbidReplicas, b.ID):
+			p.refusals[b.ID] = "keeps failing"
 		case slices.ContainsFunc(b.LogDirs, isFilling):
 			p.refusals[b.ID] = "has a disk that will soon be full"
 		default:

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
@@ -19,8 +20,21 @@ const (
 	slowMemory = 80 * time.Second
 )
 
-// observeResponses counts the responses that were slow, both in absolute terms and compared with the other brokers.
+// observeResponses counts by the built-in threshold too, because objections must not depend on an override.
 func observeResponses(h *cluster.History, next *cluster.Snapshot, threshold time.Duration) {
+	builtIn := time.Duration(alert.BrokerSlow.Threshold * float64(time.Second))
+	counted := countSlowResponses(cluster.BuiltInResponses(h), next, builtIn)
+	if threshold == builtIn {
+		h.Responses = counted
+		h.BuiltInResponses = nil
+		return
+	}
+	h.Responses = countSlowResponses(h.Responses, next, threshold)
+	h.BuiltInResponses = counted
+}
+
+// countSlowResponses counts the responses that were slow, both in absolute terms and compared with the other brokers.
+func countSlowResponses(before map[int32]cluster.Responses, next *cluster.Snapshot, threshold time.Duration) map[int32]cluster.Responses {
 	var times []time.Duration
 	for i := range next.Brokers {
 		if b := &next.Brokers[i]; b.Probe.Answered() && !b.IsDown() {
@@ -28,8 +42,7 @@ func observeResponses(h *cluster.History, next *cluster.Snapshot, threshold time
 		}
 	}
 	slices.Sort(times)
-	before := h.Responses
-	h.Responses = map[int32]cluster.Responses{}
+	all := map[int32]cluster.Responses{}
 	for i := range next.Brokers {
 		b := &next.Brokers[i]
 		if b.IsDown() {
@@ -45,8 +58,9 @@ func observeResponses(h *cluster.History, next *cluster.Snapshot, threshold time
 			addResponse(&r, b.Probe.Took, peers, threshold, next.Finished)
 		}
 		r.IsSilent = !b.Probe.Answered()
-		h.Responses[b.ID] = r
+		all[b.ID] = r
 	}
+	return all
 }
 
 func addResponse(r *cluster.Responses, took, peers, threshold time.Duration, now time.Time) {

@@ -1,0 +1,95 @@
+package problems
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/alert"
+	"github.com/evenkeel/evenkeel/internal/cluster"
+)
+
+// prohibition declares what the problems of a kind forbid.
+type prohibition struct {
+	// always applies to the brokers of a problem, or to the whole cluster.
+	always cluster.Forbidden
+	// ifRecurring applies to the nodes at which a problem recurs, even between its occurrences, or to the whole cluster.
+	ifRecurring cluster.Forbidden
+	// onlyIfCritical is for kinds that also have milder forms.
+	onlyIfCritical bool
+	// reason explains why something is always forbidden for the whole cluster.
+	reason func(*cluster.Problem) string
+	// stillServes and isFlapping are as in [cluster.Objection].
+	stillServes bool
+	isFlapping  bool
+}
+
+const (
+	leading     = cluster.ForbidLeading
+	replicating = cluster.ForbidReplicas
+	voting      = cluster.ForbidVoting
+	handover    = cluster.ForbidElections | cluster.ForbidRestarts
+)
+
+var nothing = &prohibition{}
+
+func because(reason string) func(*cluster.Problem) string {
+	return func(*cluster.Problem) string { return reason }
+}
+
+// objectionsOf returns what the problems by the built-in alert settings forbid. Configured is only used to say so
+// wherever an override may hide a problem.
+func objectionsOf(problems []cluster.Problem, configured alert.Table, now time.Time) (all []cluster.Objection) {
+	for i := range problems {
+		p := &problems[i]
+		forbids := kindOf(p.Key).forbids
+		// Only an override can dismiss a problem that evenkeel may no longer check, so its objection has to expire.
+		if cluster.IsLongUnchecked(p, now) {
+			continue
+		}
+		if forbids.onlyIfCritical && p.Severity != cluster.SeverityCritical {
+			continue
+		}
+		for _, o := range slices.Concat(forbids.plainObjections(p), forbids.recurringObjections(p)) {
+			o.Severity = p.Severity
+			o.StillServes = forbids.stillServes
+			o.IsFlapping = forbids.isFlapping
+			if configured[p.Alert] != builtInAlerts[p.Alert] {
+				o.Reason += " (ignoring alerts.overrides)"
+			}
+			all = append(all, o)
+		}
+	}
+	return all
+}
+
+func (f *prohibition) plainObjections(p *cluster.Problem) (all []cluster.Objection) {
+	switch {
+	case f.always == 0:
+		return nil
+	case f.always&handover != 0:
+		return []cluster.Objection{{Forbids: f.always, Node: cluster.NoNode, Reason: f.reason(p)}}
+	}
+	for _, id := range p.Brokers {
+		all = append(all, cluster.Objection{Forbids: f.always, Node: id, Reason: fmt.Sprintf("broker %d has the problem %s", id, p.Alert)})
+	}
+	return all
+}
+
+func (f *prohibition) recurringObjections(p *cluster.Problem) (all []cluster.Objection) {
+	if f.ifRecurring == 0 || p.Recurrence == nil {
+		return nil
+	}
+	nodes := p.Recurrence.Nodes
+	if len(nodes) == 0 && f.ifRecurring&handover != 0 {
+		nodes = []int32{cluster.NoNode}
+	}
+	for _, id := range nodes {
+		reason := "the problem " + p.Alert + " keeps recurring"
+		if f.ifRecurring&leading != 0 {
+			reason = fmt.Sprintf("the replicas on broker %d keep dropping out of sync", id)
+		}
+		all = append(all, cluster.Objection{Forbids: f.ifRecurring, Node: id, Reason: reason})
+	}
+	return all
+}

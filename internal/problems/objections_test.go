@@ -1,0 +1,91 @@
+package problems
+
+import (
+	"fmt"
+	"os"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/alert"
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
+)
+
+func TestKindsDeclareWhatTheyForbid(t *testing.T) {
+	for _, k := range kinds {
+		switch {
+		case k.forbids == nil:
+			t.Errorf("kind %q must declare what it forbids, if only nothing", k.name)
+		case k.forbids.always&handover != 0 && k.forbids.reason == nil:
+			t.Errorf("kind %q needs a reason for blocking the whole cluster", k.name)
+		case k.subject == SubjectBroker && k.forbids.always&leading == 0:
+			t.Errorf("a broker with a problem of kind %q would get more leaders", k.name)
+		}
+	}
+}
+
+// withRemovedBroker returns a cluster that could move the last replica of broker 4 to broker 2.
+func withRemovedBroker(at time.Duration) *cluster.Snapshot {
+	parts := []cluster.Partition{clustertest.Part(0, []int32{1, 3, 4}, 1, []int32{1, 3})}
+	for id := int32(1); id < 12; id++ {
+		on := []int32{1 + id%3, 1 + (id+1)%3, 1 + (id+2)%3}
+		parts = append(parts, clustertest.Part(id, on, on[0], on))
+	}
+	metadata := clustertest.Metadata(clustertest.WithMinISR(clustertest.Topic("orders", parts...), 1))
+	return clustertest.NewSnapshot(at, metadata, clustertest.Alive(1), clustertest.Alive(2), clustertest.Alive(3), clustertest.Down(4))
+}
+
+// The first poll must do, because a command has no other.
+func TestProblemsOfTheWholeCluster(t *testing.T) {
+	for name, test := range map[string]struct {
+		change    func(*cluster.Snapshot)
+		isAllowed bool
+	}{
+		"none":          {func(*cluster.Snapshot) {}, true},
+		"lost metadata": {func(s *cluster.Snapshot) { s.LostMetadata = &cluster.LostMetadata{At: s.Finished} }, false},
+		"the controller keeps changing": {func(s *cluster.Snapshot) {
+			terms := slices.Repeat([]cluster.Term{{Leader: "1", Start: s.Finished}}, 10)
+			s.History.Terms = map[string][]cluster.Term{cluster.ElectedController: terms}
+		}, false},
+	} {
+		s := withRemovedBroker(0)
+		test.change(s)
+		detect(s)
+		verdict, _ := s.RestartImpact(1).Verdict()
+		clustertest.Equal(t, name+": restart", verdict == cluster.Healthy, test.isAllowed)
+		clustertest.Equal(t, name+": elections", cluster.ControllerDoubt(s) == "", test.isAllowed)
+		clustertest.Equal(t, name+": reassignment", s.Problem(cluster.BrokerKey(4)).Advice.Steps.Command() != "", test.isAllowed)
+	}
+}
+
+func TestNoReplicasAreMovedToBrokerThatKeepsFailing(t *testing.T) {
+	tracker := Tracker{Table: withoutAlert(alert.BrokerUnreachable.Name)}
+	copiesToBroker2 := func(at time.Duration) bool {
+		s := withRemovedBroker(at)
+		if at%(5*time.Minute) != 0 {
+			s.Broker(2).Probe = cluster.Probe{Status: cluster.BrokerRefused}
+		}
+		s.Problems, _, _ = tracker.Update(s)
+		_, copies := s.Problem(cluster.BrokerKey(4)).Copies[2]
+		return copies
+	}
+	clustertest.Equal(t, "at first", copiesToBroker2(0), true)
+	for at := time.Minute; at < 20*time.Minute; at += time.Minute {
+		copiesToBroker2(at)
+	}
+	clustertest.Equal(t, "between two failures", copiesToBroker2(20*time.Minute), false)
+}
+
+// Disabling the alert dismisses the problem after a day, which must make no difference.
+func TestUncheckedObjectionExpires(t *testing.T) {
+	for _, table := range []alert.Table{alert.Defaults(), withoutAlert(alert.BrokerDown.Name)} {
+		tracker := Tracker{Table: table}
+		tracker.Update(withRemovedBroker(0))
+		for _, hours := range []time.Duration{1, 24, 25} {
+			s := clustertest.Unreadable(hours*time.Hour, os.ErrDeadlineExceeded)
+			tracker.Update(s)
+			clustertest.Equal(t, fmt.Sprint("after ", hours*time.Hour), cluster.IsForbidden(s, leading, 4), hours < 25)
+		}
+	}
+}
