@@ -25,16 +25,34 @@ var Triggers = []Trigger{TriggerInterval, TriggerWatch, TriggerLost, TriggerFoll
 // Snapshot is the state of a cluster as read by one poll. A published snapshot and
 // everything it refers to are immutable.
 type Snapshot struct {
+	// The poll and the evenkeel that ran it. The reader, the watcher and the probe write these fields.
+
 	Cluster  string // value of the kafka_cluster label
 	Trigger  Trigger
 	Started  time.Time // start of the poll
 	Finished time.Time // when the last response was received
+	// IsSinglePoll is true for the first poll of a command, which cannot wait for a problem to pass.
+	IsSinglePoll bool
+	// IsSecured is true if evenkeel connects to the brokers with TLS or a login.
+	IsSecured bool
+	Requests  []RequestCount // sent to brokers since the process started
+	// DNSError is nil unless lookups on evenkeel's host are slow or failing.
+	DNSError error
+	// Components is the state of the evenkeel that watches the cluster. It is nil for commands such as check.
+	Components ComponentErrors
+	// Probing is nil unless this instance probes.
+	Probing *Probing
+	// Elected contains when this evenkeel last gave leaders to each broker, in the last day.
+	Elected map[int32]time.Time
+	// FailedElection is a recent election by this evenkeel, or nil.
+	FailedElection *FailedElection
+
+	// What the servers said. The reader writes these fields. The analysis only adds to topics, groups and disks.
 
 	Ensemble          *Ensemble // nil if no ZooKeeper is configured
 	Registrations     Result[map[int32]*Registration]
 	Controller        Result[Controller]
 	ClusterID         string   // empty if unknown
-	LastClusterID     string   // as last read, maybe by an earlier process; empty if it never was
 	Mode              Mode     // ZooKeeper or KRaft; empty if not detected
 	Release           string   // MAJOR.MINOR of the oldest broker; empty if not detected
 	Brokers           []Broker // sorted by ID
@@ -44,14 +62,10 @@ type Snapshot struct {
 	ProbeTopic        *Topic // the topic of the probe, which Metadata does not contain; nil if there is none
 	Groups            Result[*Groups]
 	Quorum            Result[*Quorum] // KRaft controller quorum
-	// IsSinglePoll is true for the first poll of a command, which cannot wait for a problem to pass.
-	IsSinglePoll bool
 	// UnadvertisedAddress is a bootstrap address that has answered in this poll, and that no broker advertises.
 	UnadvertisedAddress string
 	// DualWrite is true if ZooKeeper shows that a KRaft controller has taken over. It is not read while Mode is KRaft.
 	DualWrite bool
-	// LostMetadata is nil unless the cluster has recently lost its metadata.
-	LostMetadata *LostMetadata
 	// OutdatedBroker is a broker that serves older metadata than another one, or nil. Its ID is -1 if it is only known
 	// by a bootstrap address.
 	OutdatedBroker *int32
@@ -70,23 +84,11 @@ type Snapshot struct {
 	ElectionPending bool
 	// ElectionRequested is when this election was requested; zero if it could not be read.
 	ElectionRequested time.Time
-	// FailedElection is a recent election by this evenkeel, or nil.
-	FailedElection *FailedElection
-	// Elected contains when this evenkeel last gave leaders to each broker, in the last day.
-	Elected map[int32]time.Time
-	// Components is the state of the evenkeel that watches the cluster. It is nil for commands such as check.
-	Components ComponentErrors
-	// DNSError is nil unless lookups on evenkeel's host are slow or failing.
-	DNSError error
-	// Probing is nil unless this instance probes.
-	Probing *Probing
 	// LeaderRebalance is the last known value of auto.leader.rebalance.enable, or nil.
 	LeaderRebalance *bool
 	Features        map[string]Feature // by name; nil if unknown
 	// ReplicaLagTime is the last known value of replica.lag.time.max.ms, or 0.
 	ReplicaLagTime time.Duration
-	// IsSecured is true if evenkeel connects to the brokers with TLS or a login.
-	IsSecured bool
 	// HiddenTopics is true if brokers are known to hide topics from evenkeel's user.
 	HiddenTopics bool
 	Permissions  *Permissions // of evenkeel's user; nil if unknown
@@ -96,21 +98,28 @@ type Snapshot struct {
 	ThrottleRates map[int32]ThrottleRates
 	// ThrottleRatesDenied is true if a permission to read them is missing.
 	ThrottleRatesDenied bool
-	Transactions        Transactions
-	Reassignments       []Reassignment
-	Traffic             Traffic
-	Owners              Owners
-	RestartPolicy       RestartPolicy
-	// Risks has an entry for each kind.
-	Risks []Risk
+	Outcomes            map[Source]Outcome
 
-	Outcomes map[Source]Outcome
-	Summary  *Summary       // nil if the metadata was not read
-	History  History        // counters and times that span several snapshots
-	Problems []Problem      // the most severe and oldest first
-	Requests []RequestCount // sent to brokers since the process started
+	// What was tracked across polls. The analysis writes these fields first.
 
+	LastClusterID string // as last read, maybe by an earlier process; empty if it never was
+	// LostMetadata is nil unless the cluster has recently lost its metadata.
+	LostMetadata  *LostMetadata
+	History       History // counters and times that span several snapshots
+	Traffic       Traffic
+	Transactions  Transactions
+	Reassignments []Reassignment
+
+	// What evenkeel concluded. The analysis derives these fields from the others and from the configuration.
+
+	Summary       *Summary // nil if the metadata was not read
+	RestartPolicy RestartPolicy
+	// objections are what the problems forbid, whatever the alert overrides. See [Objection].
 	objections []Objection
+	Problems   []Problem // the most severe and oldest first
+	// Risks has an entry for each kind.
+	Risks  []Risk
+	Owners Owners
 }
 
 // Owners says which team each group and topic belongs to. It is empty unless owners are configured.
