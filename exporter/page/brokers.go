@@ -69,10 +69,7 @@ func (c *current) stateOf(row *brokerRow, b *cluster.Broker) (state, class strin
 	own := c.Snapshot.BrokerProblems(b.ID)
 	switch status := b.Status(); {
 	case status == cluster.BrokerAlive && len(own) > 0:
-		if what, ok := strings.CutPrefix(own[0].Text, b.Name()); ok {
-			return "up, but" + what, classOf(&own[0])
-		}
-		return "up, but has a problem", classOf(&own[0])
+		return "up, but " + ailmentOf(b, &own[0]), classOf(&own[0])
 	case status == cluster.BrokerAlive && row.OutOfSync != nil && *row.OutOfSync > 0:
 		return "up, " + api.Plural(*row.OutOfSync, "replica") + " out of sync", classPlain
 	case status == cluster.BrokerAlive:
@@ -89,6 +86,29 @@ func (c *current) stateOf(row *brokerRow, b *cluster.Broker) (state, class strin
 		return "no new connections" + since, classOf(problem)
 	default:
 		return "no response" + since, classOf(problem)
+	}
+}
+
+// ailments describe the most common problems of a running broker in a few words.
+var ailments = map[cluster.ProblemKind]string{
+	cluster.KindLogDir:          "has offline replicas",
+	cluster.KindDisk:            "is running out of disk space",
+	cluster.KindWrites:          "is not accepting messages",
+	cluster.KindNotReady:        "is not serving some groups or partitions",
+	cluster.KindSlowBroker:      "is responding slowly",
+	cluster.KindRegistrations:   "has restarted repeatedly",
+	cluster.KindISR:             "has had unstable ISRs",
+	cluster.KeyReplicasLag.Kind: "has lost its followers",
+}
+
+func ailmentOf(b *cluster.Broker, p *cluster.Problem) string {
+	switch {
+	case p.Recurrence != nil && p.Recurrence.IsAbsent:
+		return "has a recurring problem"
+	case p.Key.Kind == cluster.KindLogDir && b.HasFailedLogDir():
+		return "has a failed log directory"
+	default:
+		return cmp.Or(ailments[p.Key.Kind], "has a problem")
 	}
 }
 

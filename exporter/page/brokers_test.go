@@ -25,3 +25,15 @@ func TestDiskUsed(t *testing.T) {
 		t.Errorf("got %v although no size is known", *used)
 	}
 }
+
+func TestAilmentOfBroker(t *testing.T) {
+	b := &cluster.Broker{ID: 2}
+	p := &cluster.Problem{Key: cluster.KindWrites.OfBroker(2), Text: "any wording"}
+	if got := ailmentOf(b, p); got != ailments[cluster.KindWrites] {
+		t.Errorf("got %q", got)
+	}
+	p.Recurrence = &cluster.Recurrence{IsAbsent: true}
+	if got := ailmentOf(b, p); got == ailments[cluster.KindWrites] {
+		t.Errorf("got %q between two occurrences", got)
+	}
+}

@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -77,3 +78,8 @@ func In(d time.Duration) string {
 
 // InUTC returns a time to the minute, such as "2026-01-02 15:04 UTC".
 func InUTC(t time.Time) string { return t.UTC().Format("2006-01-02 15:04 MST") }
+
+// JoinReasons returns the reasons that are not empty as one.
+func JoinReasons(reasons ...string) string {
+	return strings.Join(slices.DeleteFunc(reasons, func(reason string) bool { return reason == "" }), "; ")
+}

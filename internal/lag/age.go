@@ -131,7 +131,7 @@ func (g *group) measureTopic(t *topic) {
 		}
 	}
 	t.logs.Witness = Witness{}
-	if !longest.Since.IsZero() && !t.isLeftover && g.whyUnused() == "" {
+	if !longest.Since.IsZero() && !t.isLeftover && g.disuse() == inUse {
 		t.logs.Witness = longest
 	}
 }

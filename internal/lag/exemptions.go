@@ -49,9 +49,9 @@ func (u *usage) observe(g *group) {
 		u.Dormant = false
 	}
 	u.Dormant = u.Dormant || g.wasRetired()
-	reason := g.whyUnused()
-	g.Abandoned = reason != ""
-	g.WasUsedBriefly = reason == usedBriefly
+	evidence := g.disuse()
+	g.Abandoned = evidence != inUse
+	g.WasUsedBriefly = evidence == disuseBrief
 	g.MayBeCopied = len(g.mirrors) > 0 && g.Protocol == "" && m.MembersSeen.IsZero() && !g.InZooKeeper
 }
 
@@ -93,36 +93,62 @@ func (g *group) isOvertaken() (isOvertaken bool) {
 	return isOvertaken
 }
 
-// whyUnused returns the evidence that nobody expects the group to consume, or "" if there is none.
-func (g *group) whyUnused() string {
+// disuse is the evidence that nobody expects a group to consume.
+type disuse uint8
+
+const (
+	inUse disuse = iota
+	disuseDormant
+	disuseCopied
+	disuseReplaced
+	disuseGenerated
+	disuseBrief
+)
+
+func (g *group) disuse() disuse {
 	m := g.memory
 	switch {
 	case g.members > 0, g.Strict:
-		return ""
+		return inUse
 	case g.isDeclared() && !m.Expected:
-		return ""
+		return inUse
 	case m.Dormant:
-		return "it had long been inactive when evenkeel first saw it, and has not consumed since"
+		return disuseDormant
 	case g.hasCopiedOffsets():
-		return "it has never had members here, and MirrorMaker copies all of its topics from another cluster"
+		return disuseCopied
 	case g.isReplaced():
-		return "group " + cluster.Printable(m.ReplacedBy) + " has taken over its topics"
+		return disuseReplaced
 	case frameworks.SinkGroup.Match(g.Name) != "":
 		// A task that fails leaves its group, however new the connector is.
-		return ""
+		return inUse
 	case g.history.hasGeneratedName && !m.Established && !g.IsWatched:
-		return "its name looks generated, and it was used for less than a day after it was created"
+		return disuseGenerated
 	case g.wasUsedBriefly():
-		return usedBriefly
+		return disuseBrief
+	default:
+		return inUse
+	}
+}
+
+// whyUnused describes the disuse of the group. It returns "" if the group is in use.
+func (g *group) whyUnused() string {
+	switch g.disuse() {
+	case disuseDormant:
+		return "it had long been inactive when evenkeel first saw it, and has not consumed since"
+	case disuseCopied:
+		return "it has never had members here, and MirrorMaker copies all of its topics from another cluster"
+	case disuseReplaced:
+		return "group " + cluster.Printable(g.memory.ReplacedBy) + " has taken over its topics"
+	case disuseGenerated:
+		return "its name looks generated, and it was used for less than a day after it was created"
+	case disuseBrief:
+		return "it had members only in the first minutes after it was created"
 	default:
 		return ""
 	}
 }
 
-const (
-	briefUse    = 15 * time.Minute
-	usedBriefly = "it had members only in the first minutes after it was created"
-)
+const briefUse = 15 * time.Minute
 
 // wasUsedBriefly reports whether a group without members looks like a single run of a console consumer. Its protocol
 // shows that it had members, even if no poll saw them.

@@ -18,7 +18,7 @@ type deleted struct{ start, counted cluster.Offset }
 
 // observe counts the lost messages of the topics that the group is expected to consume.
 func (l *losses) observe(g *group) {
-	isUsed := g.whyUnused() == ""
+	isUsed := g.disuse() == inUse
 	for i := range g.topics {
 		t := &g.topics[i]
 		t.history.isExpected = isUsed && !t.isLeftover

@@ -225,7 +225,7 @@ func (es *Episodes) sorted() []*episode {
 }
 
 // observe adds the problems of a poll. It returns the episodes whose alerts fire because of earlier occurrences, by problem.
-func (es *Episodes) observe(d *Detection, present []cluster.Problem) map[cluster.ProblemKey][]*episode {
+func (es *Episodes) observe(d *Detection, problems []cluster.Problem) map[cluster.ProblemKey][]*episode {
 	isFirstPoll := es.reported == nil
 	now := d.Snapshot.Started
 	if es.all == nil {
@@ -246,7 +246,7 @@ func (es *Episodes) observe(d *Detection, present []cluster.Problem) map[cluster
 		e.advance(now, d.Alerts[key.Alert].After)
 	}
 	problemOf := map[episodeKey]cluster.ProblemKey{}
-	for _, problem := range present {
+	for _, problem := range problems {
 		p := &problem
 		for _, state := range d.countedAlerts(p) {
 			if !alert.MayRecur(d.Alerts[state.Name]) {

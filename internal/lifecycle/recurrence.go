@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/advice"
@@ -74,37 +73,58 @@ func (p *Finding) addAlert(state cluster.AlertState) {
 	p.Severity = problemSeverity(&p.Alerts[0])
 }
 
+// presence is what a poll has found of a recurring problem.
+type presence uint8
+
+const (
+	present presence = iota
+	absent
+	// milder is a lesser form, such as one missing ZooKeeper server between two losses of the quorum.
+	milder
+)
+
 // markRecurring says how often the most important of some episodes has occurred.
 func (p *Finding) markRecurring(recurring []*episode, isAbsent bool, now time.Time) {
-	// A problem from the state file has its texts already.
-	isDescribed := p.Recurrence != nil
+	e := recurring[0]
+	switch {
+	case p.Recurrence != nil:
+		// A problem from the state file is described already.
+	case isAbsent:
+		e.describe(&p.Problem, absent, now)
+	case !e.IsPresent && p.Alert == e.Alert:
+		e.describe(&p.Problem, milder, now)
+	default:
+		e.describe(&p.Problem, present, now)
+	}
 	p.Recurrence = &cluster.Recurrence{IsAbsent: isAbsent}
 	for _, e := range recurring {
 		if e.Origin.Node != cluster.NoNode {
 			p.Recurrence.Nodes = append(p.Recurrence.Nodes, e.Origin.Node)
 		}
 	}
-	e := recurring[0]
 	p.Part = false
 	p.Since = e.Firing.Start
-	if isDescribed {
-		return
-	}
-	switch {
-	case isAbsent:
-		p.Text += " (recurring, but not at the moment)"
-	case !e.IsPresent && p.Alert == e.Alert:
-		// A milder form must not hide what recurs, as one missing ZooKeeper server would between two losses of the quorum.
-		p.Reason = strings.TrimSuffix("at the moment: "+p.Text+"; "+p.Reason, "; ")
-		p.Text = e.Problem.Text + " (recurring, but not at the moment)"
-		p.Effects = e.Problem.Effects
-	default:
-		p.Text += " (recurring)"
-	}
-	p.Reason = strings.TrimSuffix(e.describe(now)+"; "+p.Reason, "; ")
 }
 
-func (e *episode) describe(now time.Time) string {
+// describe renders the texts of a recurring problem from those of single occurrences.
+func (e *episode) describe(p *cluster.Problem, found presence, now time.Time) {
+	// The title names what recurs, which a milder form must not hide.
+	subject := p
+	atTheMoment := ""
+	if found == milder {
+		subject = e.Problem
+		atTheMoment = "at the moment: " + p.Text
+	}
+	mark := "recurring, but not at the moment"
+	if found == present {
+		mark = "recurring"
+	}
+	p.Text = fmt.Sprintf("%s (%s)", subject.Text, mark)
+	p.Reason = cluster.JoinReasons(e.frequency(now), atTheMoment, p.Reason)
+	p.Effects = subject.Effects
+}
+
+func (e *episode) frequency(now time.Time) string {
 	all := e.Earlier
 	for _, o := range e.Occurrences {
 		all.add(o)

@@ -3,7 +3,6 @@ package problems
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"sync"
 
 	"github.com/evenkeel/evenkeel/internal/advice"
@@ -156,7 +155,7 @@ func (d *detector) checkBrokersDown() {
 		p.Text = fmt.Sprintf("Rack %s is down (%s)", racks.First[0], d.brokersDown.Brokers())
 		p.Advice.Add(advice.Do("check rack", "Check the rack's power and network, or the status of the availability zone."))
 	case racks.Count > 0:
-		p.Reason = strings.TrimSuffix("all brokers are down in "+racks.Of("rack")+"; "+p.Reason, "; ")
+		p.Reason = cluster.JoinReasons("all brokers are down in "+racks.Of("rack"), p.Reason)
 		fallthrough
 	default:
 		p.Advice.Add(advice.Do("find common cause", "Look for a common cause, such as a failed host, a power or network outage, or a deployment."))

@@ -2,7 +2,6 @@ package problems
 
 import (
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/advice"
@@ -48,7 +47,7 @@ func ExplainImbalance(s *cluster.Snapshot, started []cluster.Problem, outlook fu
 	}
 	o := outlook(s)
 	if p.Recurrence != nil && p.Observed {
-		o.Reason = strings.TrimSuffix(p.Reason+"; "+o.Reason, "; ")
+		o.Reason = cluster.JoinReasons(p.Reason, o.Reason)
 	}
 	p.Reason = o.Reason
 	cluster.SetAdvice(p, o.Advice)

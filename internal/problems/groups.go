@@ -2,7 +2,6 @@ package problems
 
 import (
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/advice"
@@ -153,7 +152,7 @@ func (d *detector) groupProblem(g *cluster.Group) (p finding, found bool) {
 		p.Lasts = cluster.DataLossPeriod
 		p.Count = new(countLost(g))
 		p.Text = fmt.Sprintf("Consumer group %s lost messages", name)
-		p.Reason = strings.TrimSuffix("the retention policy deleted the messages before the group consumed them; "+p.Reason, "; ")
+		p.Reason = cluster.JoinReasons("the retention policy deleted the messages before the group consumed them", p.Reason)
 		p.Advice.Add(d.keepMessages(lostTopics(g)...), advice.DataLoss("offset reset", "Before you start or restart the consumers, set auto.offset.reset=earliest. "+
 			"Otherwise, they will skip the remaining messages as well as the deleted ones."))
 	case lossIsNear && g.NextLossTopic == "":
