@@ -123,6 +123,16 @@ func TestRecurringElections(t *testing.T) {
 	m.waitForCheck(1)
 	must(t, m.check(3, "keeps changing", "--restart=0"))
 	must(t, m.check(3, "keeps changing", "--restart=3000"))
+
+	// A higher threshold ends the problem, but the restart is no safer.
+	file := strings.TrimPrefix(m.config, "--config.file=")
+	config, err := os.ReadFile(file)
+	must(t, err)
+	relaxed := strings.Replace(string(config), "alerts: {", "alerts: {overrides: {KafkaControllerFlapping: {threshold: 1000}}, ", 1)
+	must(t, os.WriteFile(file, []byte(relaxed), 0o644))
+	m.restart()
+	m.waitForCheck(0)
+	must(t, m.check(3, "ignoring alerts.overrides", "--restart=0"))
 }
 
 // TestEmptiedZooKeeper follows first the usual wrong advice, and then the runbook.
