@@ -58,14 +58,18 @@ func TestOverridesChangeNoObjection(t *testing.T) {
 	}
 }
 
-// playObjections returns the objections of each poll, without their reasons. evenkeel restarts now and then.
+// playObjections returns the objections of each poll, without their reasons. evenkeel restarts now and then. Only the
+// processes in the middle have the overrides.
 func playObjections(t *testing.T, sc scene, recurs bool, table alert.Table) (all [][]cluster.Objection) {
 	j := &judged{now: time.Date(2026, 1, 2, 3, 0, 0, 0, time.UTC)}
-	j.start(t, table)
 	// A recurring fault is present for two thirds of each period.
 	period := max(sc.polls-2, 3)
-	for poll := range 4 * period {
-		if poll%11 == 10 {
+	for poll := range 5 * period {
+		switch {
+		case poll%(period/2+1) != 0:
+		case poll == 0, poll >= 4*period-2:
+			j.start(t, alert.Defaults())
+		default:
 			j.start(t, table)
 		}
 		s := j.poll(func(s *sceneSnapshot) {

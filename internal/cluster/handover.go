@@ -87,8 +87,10 @@ func unfitSuccessor(s *Snapshot, from, to int32) string {
 		if o.IsFlapping && hasSettled(s, to) {
 			return true
 		}
-		isMilder := func(own *Objection) bool { return own.Severity > o.Severity }
-		return o.StillServes && WhyForbidden(s, ForbidLeading, from, isMilder) != ""
+		isAsBad := func(own Objection) bool {
+			return own.Node == from && own.Forbids&ForbidLeading != 0 && own.Severity <= o.Severity
+		}
+		return o.StillServes && slices.ContainsFunc(s.objections, isAsBad)
 	})
 }
 
@@ -110,7 +112,7 @@ func (s *Snapshot) checkUnreliable(topics []Topic, sets [][]int32, impacts []*Re
 	note := func(h Harm) bool {
 		i := slices.IndexFunc(unreliable, h.Partition.InISR)
 		if impact := impacts[h.Set]; i >= 0 && impact.UnfitLeader == "" {
-			impact.UnfitLeader = fmt.Sprintf("%s would depend on broker %d, which keeps failing", h.Name(), unreliable[i])
+			impact.UnfitLeader = fmt.Sprintf("%s, and %s would depend on it", WhyForbidden(s, ForbidReplicas, unreliable[i], nil), h.Name())
 		}
 		return true
 	}

@@ -266,7 +266,7 @@ func (s *Snapshot) RollingRestartImpact(nodes ...int32) *RestartImpact {
 		case awaited.Count > 0:
 			impact.OthersNotReady = fmt.Sprintf("%s is not in sync for %s (%s)", b.Name(), Partitions(awaited.Count, "", ""), awaited)
 		case stopsReliableNode && IsForbidden(s, ForbidReplicas, b.ID):
-			impact.OthersNotReady = b.Name() + " keeps failing"
+			impact.OthersNotReady = WhyForbidden(s, ForbidReplicas, b.ID, nil)
 		// These releases do not record whether a replica that a reassignment names is new, or is catching up.
 		case s.IsOlderThan("2.4") && s.isAdding(b.ID):
 			impact.OthersNotReady = b.Name() + " is not in sync for a partition that is being moved"

@@ -122,3 +122,26 @@ func TestRestartWithFlappingSuccessor(t *testing.T) {
 		}
 	}
 }
+
+// A successor that still serves clients may take over from a broker that is no better off.
+func TestRestartWithSuccessorThatStillServes(t *testing.T) {
+	for name, c := range map[string]struct {
+		own         cluster.Severity
+		stillServes bool
+		isAllowed   bool
+	}{
+		"milder problem":   {cluster.SeverityInfo, true, false},
+		"as bad":           {cluster.SeverityWarning, true, true},
+		"worse":            {cluster.SeverityCritical, true, true},
+		"no longer serves": {cluster.SeverityCritical, false, false},
+	} {
+		s := toleranceSnapshot("", clustertest.Part(0, []int32{1, 2, 3}, 1, []int32{1, 2, 3}))
+		cluster.SetObjections(s, []cluster.Objection{
+			{Forbids: cluster.ForbidLeading, Node: 1, Reason: "it is unfit", Severity: c.own},
+			{Forbids: cluster.ForbidLeading, Node: 2, Reason: "it is unfit", Severity: cluster.SeverityWarning, StillServes: c.stillServes},
+		})
+		if impact := s.RestartImpact(1); (verdictOf(impact) == cluster.Healthy) != c.isAllowed {
+			t.Errorf("%s: %+v", name, impact)
+		}
+	}
+}

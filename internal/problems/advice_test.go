@@ -59,7 +59,7 @@ func TestAdviceOnFailedDisk(t *testing.T) {
 		{"one of two candidates is down", func(s *cluster.Snapshot, _ *cluster.Partition) { clustertest.WithDown(s, 3) }, []string{"kafka-dump-log", "!UNCLEAN"}},
 		{"one candidate", func(_ *cluster.Snapshot, p *cluster.Partition) {
 			p.Replicas = []int32{1, 2}
-		}, []string{"(?s)" + keep + ".*To preserve the data.*LOSE.*UNCLEAN", "!" + replace, "!stopped now"}},
+		}, []string{"(?s)" + keep + ".*To preserve the data.*LOSE.*UNCLEAN", "!" + replace, "!safely now"}},
 		{"the broker does not say so", func(s *cluster.Snapshot, _ *cluster.Partition) { s.Broker(1).LogDirs = nil }, []string{"^critical.*" + keep}},
 		{"two failed disks", func(_ *cluster.Snapshot, p *cluster.Partition) {
 			p.ISR = nil
@@ -94,7 +94,7 @@ func TestAdviceOnFailedDisk(t *testing.T) {
 			p.ISR = []int32{2, 3}
 			s.HiddenTopics = true
 		}, []string{keep, "!" + replace}},
-		{"the restart stops writes", func(s *cluster.Snapshot, _ *cluster.Partition) { clustertest.TopicOf(s, "u").MinISR = 3 }, []string{"If broker 1 stopped now"}},
+		{"the restart stops writes", func(s *cluster.Snapshot, _ *cluster.Partition) { clustertest.TopicOf(s, "u").MinISR = 3 }, []string{"Broker 1 cannot be stopped safely now"}},
 	})
 }
 

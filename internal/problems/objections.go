@@ -15,7 +15,7 @@ type prohibition struct {
 	always cluster.Forbidden
 	// ifRecurring applies to the nodes at which a problem recurs, even between its occurrences, or to the whole cluster.
 	ifRecurring cluster.Forbidden
-	// onlyIfCritical is for kinds that also have milder forms.
+	// onlyIfCritical is for kinds that also have milder alerts.
 	onlyIfCritical bool
 	// reason explains why something is always forbidden for the whole cluster.
 	reason func(*cluster.Problem) string
@@ -37,8 +37,8 @@ func because(reason string) func(*cluster.Problem) string {
 	return func(*cluster.Problem) string { return reason }
 }
 
-// objectionsOf returns what the problems by the built-in alert settings forbid. Configured is only used to say so
-// wherever an override may hide a problem.
+// objectionsOf returns what problems forbid. They must have been found with the built-in alert settings. If the
+// configured table overrides a problem's alert, the user may not see the problem, so the reason mentions that.
 func objectionsOf(problems []cluster.Problem, configured alert.Table, now time.Time) (all []cluster.Objection) {
 	for i := range problems {
 		p := &problems[i]
@@ -47,7 +47,7 @@ func objectionsOf(problems []cluster.Problem, configured alert.Table, now time.T
 		if cluster.IsLongUnchecked(p, now) {
 			continue
 		}
-		if forbids.onlyIfCritical && p.Severity != cluster.SeverityCritical {
+		if forbids.onlyIfCritical && alert.DefaultSeverity(p.Alert) != "critical" {
 			continue
 		}
 		for _, o := range slices.Concat(forbids.plainObjections(p), forbids.recurringObjections(p)) {
@@ -80,16 +80,11 @@ func (f *prohibition) recurringObjections(p *cluster.Problem) (all []cluster.Obj
 	if f.ifRecurring == 0 || p.Recurrence == nil {
 		return nil
 	}
-	nodes := p.Recurrence.Nodes
-	if len(nodes) == 0 && f.ifRecurring&handover != 0 {
-		nodes = []int32{cluster.NoNode}
+	if len(p.Recurrence.Nodes) == 0 && f.ifRecurring&handover != 0 {
+		return []cluster.Objection{{Forbids: f.ifRecurring, Node: cluster.NoNode, Reason: "the problem " + p.Alert + " keeps recurring"}}
 	}
-	for _, id := range nodes {
-		reason := "the problem " + p.Alert + " keeps recurring"
-		if f.ifRecurring&leading != 0 {
-			reason = fmt.Sprintf("the replicas on broker %d keep dropping out of sync", id)
-		}
-		all = append(all, cluster.Objection{Forbids: f.ifRecurring, Node: id, Reason: reason})
+	for _, id := range p.Recurrence.Nodes {
+		all = append(all, cluster.Objection{Forbids: f.ifRecurring, Node: id, Reason: fmt.Sprintf("broker %d has the recurring problem %s", id, p.Alert)})
 	}
 	return all
 }

@@ -89,3 +89,33 @@ func TestUncheckedObjectionExpires(t *testing.T) {
 		}
 	}
 }
+
+// The state of 0.5.0 has only the problems with their overrides.
+func TestSavedSeverityLiftsNoObjection(t *testing.T) {
+	table := alert.Defaults()
+	lost := table[alert.ZooKeeperQuorumLost.Name]
+	lost.Severity = "warning"
+	table[lost.Name] = lost
+	tracker := &Tracker{Table: table}
+	poll := func(n int) *cluster.Snapshot {
+		s := withoutFollowers(time.Duration(n) * recurrencePoll)
+		server := cluster.Server{Name: "z", Mode: cluster.ModeStandalone, Status: cluster.ServerOK}
+		if n%8 < 5 {
+			server = cluster.Server{Name: "z", Mode: cluster.ModeNotServing, Status: cluster.ServerNotServing}
+		}
+		s.Ensemble = &cluster.Ensemble{Servers: []cluster.Server{server}}
+		s.Problems, _, _ = tracker.Update(s)
+		return s
+	}
+	var s *cluster.Snapshot
+	for n := range 5*8 - 2 {
+		s = poll(n)
+	}
+	saved := tracker.Save(s)
+	saved.BuiltIn = nil
+	tracker = &Tracker{Table: table}
+	tracker.Restore(saved, s.Finished)
+	if cluster.ControllerDoubt(poll(5*8-2)) == "" {
+		t.Error("leaders may be moved between two losses of the quorum")
+	}
+}

@@ -37,7 +37,7 @@ func (d *detector) checkRestart(broker int32) advice.Advice {
 	}
 	step := advice.Do("check restart", "Check that broker %d can be stopped safely.%s", broker, doubt)
 	if verdict, reason := d.snapshot.RestartImpact(broker).Verdict(); verdict == cluster.Critical {
-		step = advice.Do("unsafe restart", "If broker %d stopped now, %s. If possible, fix this and repeat the check before you stop the broker.%s", broker, reason, doubt)
+		step = advice.Do("unsafe restart", "Broker %d cannot be stopped safely now: %s. If possible, fix this and repeat the check before you stop the broker.%s", broker, reason, doubt)
 	}
 	return step.Run(advice.Shell("evenkeel", "check", "--cluster="+d.snapshot.Cluster, fmt.Sprint("--restart=", broker)))
 }

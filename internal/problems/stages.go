@@ -2,7 +2,6 @@ package problems
 
 import (
 	"cmp"
-	"maps"
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/alert"
@@ -60,9 +59,7 @@ func (t *Tracker) ignores(key cluster.ProblemKey) bool {
 // Save returns what Restore needs. The snapshot is that of the last update.
 func (t *Tracker) Save(s *cluster.Snapshot) lifecycle.Saved {
 	saved := t.configured.episodes.Save(s.Problems, s.Finished)
-	if !maps.Equal(t.Table, builtInAlerts) {
-		saved.BuiltIn = new(t.builtIn.episodes.Save(t.builtIn.current, s.Finished))
-	}
+	saved.BuiltIn = new(t.builtIn.episodes.Save(t.builtIn.current, s.Finished))
 	return saved
 }
 
