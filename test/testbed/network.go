@@ -78,7 +78,8 @@ func (c *Cluster) separateHosts(ctx context.Context) error {
 	}
 	controller := c.controllers[0]
 	controller.quorumAddr = controllerAddr
-	if err := controller.listenAt("CONTROLLER", controllerAddr); err != nil {
+	controller.addr = controllerAddr
+	if err := controller.listenAt("CONTROLLER://" + controllerAddr); err != nil {
 		return err
 	}
 	for _, s := range c.brokers {
@@ -90,23 +91,33 @@ func (c *Cluster) separateHosts(ctx context.Context) error {
 			ip -n %[1]s link set lo up
 			ip -n %[1]s link set eth0 up
 			ip -n %[1]s addr add %[2]s/24 dev eth0`, s.host(), s.ip)
-		if err := errors.Join(err, s.listenAt("PLAINTEXT", s.host()+":"+hostPort)); err != nil {
+		if err := errors.Join(err, s.listenAt(c.moveListeners(s))); err != nil {
 			return err
 		}
 	}
 	return errors.Join(c.writeHosts(c.brokerHostsFile()), c.PublishNames())
 }
 
+// moveListeners gives the listeners of a broker addresses on its host, and returns them as the listeners setting.
+func (c *Cluster) moveListeners(s *Server) string {
+	s.addr = s.host() + ":" + hostPort
+	listeners := "PLAINTEXT://" + s.addr
+	for name, addrs := range c.security.listeners {
+		addrs[s.id] = strings.Replace(addrs[s.id], "127.0.0.1", s.host(), 1)
+		listeners += "," + name + "://" + addrs[s.id]
+	}
+	return listeners
+}
+
 // listenAt overrides the loopback addresses in a node's configuration.
-func (s *Server) listenAt(listener, addr string) error {
-	s.addr = addr
+func (s *Server) listenAt(listeners string) error {
 	properties, err := os.ReadFile(s.PropertiesFile())
 	if err != nil {
 		return err
 	}
 	overrides := formatProperties(map[string]string{
-		"listeners":                listener + "://" + addr,
-		"advertised.listeners":     listener + "://" + addr,
+		"listeners":                listeners,
+		"advertised.listeners":     listeners,
 		"controller.quorum.voters": fmt.Sprintf("%d@%s", firstController, controllerAddr),
 	})
 	return os.WriteFile(s.PropertiesFile(), append(properties, overrides...), 0o644)

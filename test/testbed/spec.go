@@ -97,7 +97,7 @@ type Spec struct {
 	// HangingDisks enables Server.HangDisk for brokers. It requires Linux and a C compiler, and excludes MovableClocks.
 	HangingDisks bool
 	// SeparateHosts gives each broker its own network namespace and host name. It requires Isolate, Kafka 3.9 or
-	// later, and one separate controller. It excludes Listeners and Proxies.
+	// later, and one separate controller. It excludes Proxies, and Listeners with TLS or Kerberos.
 	SeparateHosts bool
 	// Log receives progress messages, if not nil.
 	Log io.Writer
