@@ -276,9 +276,11 @@ func TestPageShowsRuns(t *testing.T) {
 		Reason:     "<b>reason",
 		Counts:     map[rebalance.PartitionResult]int{rebalance.NotRestored: 1},
 		Partitions: []rebalance.Outcome{{Partition: rebalance.Partition{Topic: "topic", ID: 3}, Result: rebalance.NotRestored, Error: "<u>why"}},
+
+		LimitAssumed: []int32{7},
 	})
 	publishAt(e.currentWatchers()[0], now)
-	expect(t, e, "/clusters/a/elections", "&lt;b&gt;reason", "topic-3: &lt;u&gt;why", "partial", "1 failed")
+	expect(t, e, "/clusters/a/elections", "&lt;b&gt;reason", "topic-3: &lt;u&gt;why", "partial", "1 failed", "Broker 7")
 }
 
 func TestRunbookOfCluster(t *testing.T) {

@@ -374,6 +374,27 @@ func TestLeaderRebalance(t *testing.T) {
 	})
 }
 
+// A broker on trial may have restarted with another limit than the one that evenkeel remembers for the cluster.
+func TestReplicaLagTimeOfTrial(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f := newKRaft()
+		f.brokerConfigs = map[string]string{replicaLagTimeKey: "30000"}
+		p := kraftPoller(t, f)
+		p.poll(t)
+		f.brokerConfigs[replicaLagTimeKey] = "60000"
+		if got := p.poll(t).Broker(1).ReplicaLagTime; got != time.Minute {
+			t.Errorf("got %s during the trial, want 1m", got)
+		}
+		time.Sleep(2 * time.Minute)
+		if l := p.poll(t).History.Leadership[1]; l.Proof != cluster.Proven || l.IsAssumed {
+			t.Errorf("got %+v, want a proof by the broker's limit", l)
+		}
+		if got := p.poll(t).Broker(1).ReplicaLagTime; got != 0 {
+			t.Errorf("got %s after the trial, want no request", got)
+		}
+	})
+}
+
 func TestNoZooKeeperLockWithoutZooKeeper(t *testing.T) {
 	if lock := kraftOnly(t).ZooKeeperLock("/evenkeel", "holder"); lock != nil {
 		t.Errorf("got %+v", lock)

@@ -49,6 +49,22 @@ func (r *pollState) readBrokerConfigs(ctx context.Context, n kafka.Node) {
 	}
 }
 
+// readReplicaLagTimes asks each broker that is on trial for its own limit, because it may have restarted to change it.
+func (r *pollState) readReplicaLagTimes(ctx context.Context) {
+	// If no broker has reported the setting so far, evenkeel probably lacks the permission.
+	if r.ReplicaLagTime == 0 {
+		return
+	}
+	nodes := slices.DeleteFunc(r.answeringWith(func(i kafka.Identity) bool { return i.Configs }), func(n kafka.Node) bool {
+		return r.prev.History.Leadership[n.ID].Proof != cluster.OnTrial
+	})
+	concurrently(nodes, func(_ int, n kafka.Node) error {
+		values, err := r.reader.brokers.BrokerConfigs(ctx, n, replicaLagTimeKey)
+		setDuration(&r.Broker(n.ID).ReplicaLagTime, values[replicaLagTimeKey], time.Millisecond)
+		return err
+	})
+}
+
 // setDuration sets a duration if the text is a positive number.
 func setDuration(d *time.Duration, text string, unit time.Duration) {
 	if n, err := strconv.ParseInt(text, 10, 64); err == nil && n > 0 {

@@ -304,6 +304,7 @@ func (p *Reader) Read(ctx context.Context, trigger cluster.Trigger, lookups lag.
 	leaveTime(ctx, r.readConfigs)
 	leaveTime(ctx, r.readLogDirs)
 	leaveTime(ctx, r.readThrottleRates)
+	leaveTime(ctx, r.readReplicaLagTimes)
 	leaveTime(ctx, r.findMissingMetadata)
 	r.findHiddenTopics()
 	r.scanTransactions(ctx)

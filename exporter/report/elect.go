@@ -145,6 +145,9 @@ func (o ElectOptions) printPlan(d rebalance.Decision) {
 		}
 		o.printf("  %s-%d: leader %s, preferred leader %d", c.Topic, c.ID, formatLeader(c.Leader), c.Preferred)
 	}
+	if d.LimitAssumed {
+		o.printAssumption(*o.Broker)
+	}
 	forceable := o.printBlocks(d)
 	switch {
 	case len(d.Plan()) > 0:
@@ -208,6 +211,9 @@ func (o ElectOptions) printRun(run *rebalance.Run) {
 			continue
 		}
 		o.printf("  %s-%d: %s: %s", p.Topic, p.ID, p.Result, p.Error)
+	}
+	for _, id := range run.LimitAssumed {
+		o.printAssumption(id)
 	}
 	var counts []string
 	for _, result := range slices.Sorted(maps.Keys(run.Counts)) {

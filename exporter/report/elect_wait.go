@@ -47,6 +47,16 @@ func (o ElectOptions) printTrials(trials *rebalance.Trials) {
 	}
 	period := cluster.Duration(time.Duration(trials.Seconds * float64(time.Second)))
 	for _, id := range trials.Brokers {
-		o.printf("broker %d must first prove that it can lead: evenkeel waits until it has kept the followers of one partition for %s", id, period)
+		o.printf("broker %d must first prove that it can lead: evenkeel waits until the followers of one partition "+
+			"have replicated a new message, or have stayed in sync for %s", id, period)
 	}
+	if trials.LimitUnknown {
+		o.printf("replica.lag.time.max.ms is unknown, so a broker with traffic needs a replicated message: evenkeel waits up to %s for one",
+			cluster.Duration(cluster.MaxTrialPeriod))
+	}
+}
+
+func (o ElectOptions) printAssumption(broker int32) {
+	o.printf("warning: broker %d has passed its trial without traffic, so replica.lag.time.max.ms was assumed: "+
+		"in Kafka 0.11 and later, evenkeel can read it with DESCRIBE_CONFIGS on the cluster", broker)
 }

@@ -8,6 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/evenkeel/evenkeel/exporter/snapshottest"
 	"github.com/evenkeel/evenkeel/internal/rebalance"
 )
 
@@ -70,4 +71,13 @@ func TestAdviceWhileSettling(t *testing.T) {
 	if !strings.Contains(out.String(), "--skip-settle") || strings.Contains(out.String(), "--force") {
 		t.Error(out.String())
 	}
+}
+
+// An assumed limit is reported after a run, and also if Kafka has left nothing to elect.
+func TestAssumedLimitIsPrinted(t *testing.T) {
+	var out strings.Builder
+	o := ElectOptions{Out: &out, Manual: rebalance.Manual{Broker: new(int32(7))}}
+	o.printPlan(rebalance.Decision{At: time.Now(), LimitAssumed: true})
+	o.printRun(&rebalance.Run{Result: rebalance.Success, LimitAssumed: []int32{8}})
+	snapshottest.Contains(t, out.String(), "warning: broker 7", "warning: broker 8", "replica.lag.time.max.ms")
 }

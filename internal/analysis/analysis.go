@@ -112,13 +112,13 @@ func (a *Analysis) Update(r Reading) Result {
 	a.counters.Excluded = a.excluded(r.HasExcluded)
 	changes := tracking.Compare(a.previous, s)
 	a.leaderless = tracking.FollowLeaderless(s, a.leaderless, &changes)
+	s.Traffic = tracking.FollowTraffic(s, a.previous, &a.cfg, a.traffic)
+	a.traffic = s.Traffic.Topics
 	s.History = a.counters.Observe(s, changes)
 	s.History.StuckSince, s.History.StuckChecksums = tracking.StuckFollowers(a.previous, s)
 	s.History.WorkingLinks = tracking.WorkingLinks(a.previous, s)
 	s.RestartPolicy = cluster.RestartPolicy{Settle: a.cfg.Rebalance.Settle, Risks: a.cfg.Risks}
 	a.lag.Observe(s, r.TimestampOffsets)
-	s.Traffic = tracking.FollowTraffic(s, a.previous, &a.cfg, a.traffic)
-	a.traffic = s.Traffic.Topics
 	result := Result{Snapshot: s, Events: tracking.Events(a.previous, s, changes)}
 	s.Problems, result.Started, result.Resolved = a.problems.Update(s)
 	if r.Outlook != nil {

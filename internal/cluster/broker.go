@@ -102,6 +102,8 @@ type Broker struct {
 	MetadataErr error
 	// MinISRUnknown is true if topics inherit min.insync.replicas, and the value of this broker could not be read.
 	MinISRUnknown bool
+	// ReplicaLagTime is its replica.lag.time.max.ms. It is only read while the broker is on trial, and 0 otherwise.
+	ReplicaLagTime time.Duration
 	// Drained is true if the broker had no replicas in the last poll that could tell.
 	Drained bool
 	// DrainedSince is when evenkeel first found it so. It is zero unless Drained is true.

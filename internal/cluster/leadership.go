@@ -6,7 +6,8 @@ import (
 )
 
 // Proof is how far a broker has proved that it can lead. A broker that the others cannot reach still follows them, so
-// being in sync proves nothing. It has to lead a partition whose followers stay in the ISR for the TrialPeriod.
+// being in sync proves nothing. It has to lead a partition whose high watermark advances, which takes a fetch from every
+// follower in the ISR, or whose followers stay in the ISR for the TrialPeriod.
 type Proof uint8
 
 // The stages of a proof.
@@ -15,7 +16,7 @@ const (
 	ProofUnknown Proof = iota
 	// Untried means that the broker leads no partition with a running follower.
 	Untried
-	// OnTrial means that the followers have not been in sync for long enough.
+	// OnTrial means that the followers are in the ISR, but may never have reached the broker.
 	OnTrial
 	// FailedTrial means that the broker leads partitions with running followers, and none of them has kept these.
 	FailedTrial
@@ -32,6 +33,10 @@ type Leadership struct {
 	Epoch int32
 	// Since is the end of the first poll that found the partition at this epoch with its followers.
 	Since time.Time
+	// Advanced is the end of the first poll that found its high watermark advanced at this epoch, or zero.
+	Advanced time.Time
+	// IsAssumed is true if the broker is Proven only by waiting, although its replica.lag.time.max.ms is unknown.
+	IsAssumed bool
 	// Registered is the broker's History.RegisteredSince, which changes with a restart.
 	Registered time.Time
 }
@@ -44,14 +49,32 @@ func ReplicaLagTime(s *Snapshot) time.Duration {
 	return cmp.Or(s.ReplicaLagTime, 30*time.Second)
 }
 
-// TrialPeriod returns how long it takes at most until the metadata shows that followers cannot reach a new leader.
-func TrialPeriod(s *Snapshot) time.Duration {
+// MaxTrialPeriod is how long a broker with traffic stays on trial if none of its high watermarks advances, and its
+// replica.lag.time.max.ms is unknown. The trial has to end, because the producers may simply have stopped.
+const MaxTrialPeriod = 10 * time.Minute
+
+// TrialPeriod returns how long it takes at most until the metadata shows that followers cannot reach a new leader. That
+// is an assumption unless the broker has reported its limit.
+func TrialPeriod(s *Snapshot, broker int32) time.Duration {
 	lagTime := ReplicaLagTime(s)
-	propagation := 3 * time.Second
-	// The controllers of these releases learn of ISR changes late.
-	if s.Ensemble == nil && s.IsOlderThan("2.7") {
-		propagation = 10 * time.Second
+	if IsLagTimeKnown(s, broker) {
+		lagTime = s.Broker(broker).ReplicaLagTime
 	}
 	// A leader checks its followers twice per lag time.
-	return lagTime + lagTime/2 + propagation
+	return lagTime + lagTime/2 + ISRPropagation(s)
+}
+
+// IsLagTimeKnown reports whether this poll has read replica.lag.time.max.ms from a broker.
+func IsLagTimeKnown(s *Snapshot, broker int32) bool {
+	b := s.Broker(broker)
+	return b != nil && b.ReplicaLagTime > 0
+}
+
+// ISRPropagation returns how long it takes until the metadata shows that a leader has changed an ISR.
+func ISRPropagation(s *Snapshot) time.Duration {
+	// The controllers of these releases learn of ISR changes late.
+	if s.Ensemble == nil && s.IsOlderThan("2.7") {
+		return 10 * time.Second
+	}
+	return 3 * time.Second
 }

@@ -55,6 +55,8 @@ type Decision struct {
 	Waiting    []Block     `json:"waiting,omitempty"` // what blocks the other partitions
 	// Trials is nil unless some candidates have to wait for a trial during the run.
 	Trials *Trials `json:"trials,omitempty"`
+	// LimitAssumed is true if the broker of a plan with AwaitsProof has passed its trial only by an assumed limit.
+	LimitAssumed bool `json:"limit_assumed,omitempty"`
 	// Reordering is only set in the plan of a manual election with Reorder.
 	Reordering *Reordering `json:"reordering,omitempty"`
 

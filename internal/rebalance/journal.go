@@ -65,6 +65,9 @@ type Run struct {
 	Reason string `json:"reason,omitempty"`
 	// Forced reports whether the run was started with `--force`.
 	Forced bool `json:"forced,omitempty"`
+	// LimitAssumed holds the brokers that passed their trial without traffic, while their `replica.lag.time.max.ms` was
+	// unknown.
+	LimitAssumed []int32 `json:"limit_assumed,omitempty"`
 	// Batches is the number of batches.
 	Batches int `json:"batches"`
 	// Counts holds the partition counts by result.

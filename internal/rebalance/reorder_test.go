@@ -294,6 +294,9 @@ func TestReorderWithTrial(t *testing.T) {
 					p.ISR = []int32{cutOff}
 				}
 			}
+			for i := range snapshot.Brokers {
+				snapshot.Brokers[i].ReplicaLagTime = 30 * time.Second
+			}
 			snapshot.Summary = cluster.Summarize(metadata, snapshot.Brokers)
 			snapshot.History = counters.Observe(snapshot, tracking.Changes{})
 		}

@@ -72,7 +72,7 @@ func (r *Runner) run(ctx context.Context, p Policy, d Decision) (*Run, error) {
 	for _, c := range w.plan {
 		w.planned[c.Partition] = true
 	}
-	w.trials = runTrials{awaited: map[int32]bool{}, given: map[int32]bool{}}
+	w.trials = runTrials{awaited: map[int32]bool{}, given: map[int32]bool{}, givenActive: map[int32]bool{}}
 	w.result = Run{Cluster: r.opts.Cluster, Mode: string(config.ModeAuto), Started: time.Now(), Counts: map[PartitionResult]int{}}
 	if p.Manual != nil {
 		w.result.Mode = ModeManual
@@ -293,7 +293,7 @@ func (w *run) elect(ctx context.Context, s *cluster.Snapshot, batch []Candidate,
 		return false, err
 	}
 	elected := w.verify(ctx, batch, results, err)
-	w.noteBatch(batch)
+	w.noteBatch(s, batch)
 	switch {
 	case err != nil:
 		return false, err

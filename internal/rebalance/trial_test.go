@@ -41,6 +41,7 @@ func (g *stage) forget(isCutOff bool) {
 				p.ISR = []int32{0}
 			}
 		}
+		s.Brokers[0].ReplicaLagTime = 30 * time.Second
 		s.Summary = cluster.Summarize(metadata, s.Brokers)
 		s.History = counters.Observe(s, tracking.Changes{})
 		for t, p := range metadata.Partitions() {

@@ -76,6 +76,7 @@ func (c *Counters) Observe(next *cluster.Snapshot, changes Changes) cluster.Hist
 	add(c.history.ISRExpands, changes.ISRExpands)
 	c.history.Elections += changes.Elections
 	c.history.UncleanElections += len(changes.Losses)
+	previous := c.ends
 	c.history.Losses = slices.Concat(changes.Losses, c.observeEnds(next))
 	if len(c.history.Losses) > 0 {
 		c.history.DataLoss = addDataLoss(c.history.DataLoss, next.Finished, c.history.Losses)
@@ -83,7 +84,7 @@ func (c *Counters) Observe(next *cluster.Snapshot, changes Changes) cluster.Hist
 		c.history.DataLoss.Topics = nil
 	}
 	observeRegistrations(&c.history, next)
-	observeLeadership(&c.history, next)
+	observeLeadership(&c.history, previous, next)
 	observeResponses(&c.history, next, c.SlowResponse)
 	observeISRSteps(&c.history, next, changes)
 	observeUpgrades(&c.history, next)

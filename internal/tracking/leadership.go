@@ -8,33 +8,36 @@ import (
 
 // observeLeadership updates how far each broker has proved that it can lead. A proof lasts while the broker stays
 // registered and leads a replicated partition. So a restart ends it, even if no poll finds the broker down.
-func observeLeadership(h *cluster.History, next *cluster.Snapshot) {
+func observeLeadership(h *cluster.History, previous *cluster.TopicMetadata, next *cluster.Snapshot) {
 	before := h.Leadership
 	h.Leadership = map[int32]cluster.Leadership{}
 	if next.Summary == nil || !next.Summary.StatesKnown || cluster.ControllerDoubt(next) != "" {
 		return
 	}
-	found := findLeadership(next, before, h.CatchingUp)
+	slowFollowers := cluster.FindLagSuspects(next, h.CatchingUp).Followers
+	found := findLeadership(next, before, slowFollowers)
+	advanced := findAdvances(previous, next, slowFollowers)
 	wasUnproven := h.Unproven
 	h.Unproven = map[int32]bool{}
 	for i := range next.Brokers {
 		id := next.Brokers[i].ID
 		now, leads := found[id]
-		now.Registered = h.RegisteredSince[id]
 		last := before[id]
-		isSameStart := last.Registered.Equal(now.Registered)
+		advance, hasAdvanced := advanced[id]
 		switch {
 		case !leads:
 			now.Proof = cluster.Untried
-		case now.Proof == cluster.FailedTrial:
-		case isSameStart && last.Proof == cluster.Proven:
+		case now.Proof == cluster.FailedTrial, !last.Registered.Equal(h.RegisteredSince[id]):
+		case last.Proof == cluster.Proven:
 			now.Proof = cluster.Proven
-		case isSameStart && continuesTrial(last, now):
-			now.Since = last.Since
-			if next.Started.Sub(now.Since) >= cluster.TrialPeriod(next) {
-				now.Proof = cluster.Proven
-			}
+			now.IsAssumed = last.IsAssumed && !hasAdvanced
+		case continuesTrial(last, now):
+			now = judgeTrial(next, id, last)
 		}
+		if now.Proof == cluster.OnTrial && now.Advanced.IsZero() && hasAdvanced {
+			now = advance
+		}
+		now.Registered = h.RegisteredSince[id]
 		h.Leadership[id] = now
 		if now.Proof == cluster.Untried || now.Proof != cluster.Proven && wasUnproven[id] {
 			h.Unproven[id] = true
@@ -47,10 +50,72 @@ func continuesTrial(last, now cluster.Leadership) bool {
 	return isOnTrial && last.Partition == now.Partition && last.Epoch == now.Epoch
 }
 
+// judgeTrial decides whether a broker has passed, given that its partition on trial still has its followers.
+func judgeTrial(s *cluster.Snapshot, broker int32, l cluster.Leadership) cluster.Leadership {
+	waited := s.Started.Sub(l.Since)
+	switch {
+	// A high watermark also advances when the leader drops its followers, which only later metadata shows.
+	case !l.Advanced.IsZero():
+		if s.Started.Sub(l.Advanced) >= cluster.ISRPropagation(s) {
+			l.Proof = cluster.Proven
+		}
+	case waited < cluster.TrialPeriod(s, broker):
+	case cluster.IsLagTimeKnown(s, broker):
+		l.Proof = cluster.Proven
+	case waited >= cluster.MaxTrialPeriod, isIdle(s, broker):
+		l.Proof = cluster.Proven
+		l.IsAssumed = true
+	}
+	return l
+}
+
+// isIdle reports whether the polls have shown that nobody writes to the partitions that a broker leads or should lead.
+// It looks at whole topics and at their past, because a partition whose followers are cut off looks idle. Internal
+// topics do not count, because even an unused cluster writes to them.
+func isIdle(s *cluster.Snapshot, broker int32) bool {
+	metadata, _ := s.Metadata.Get()
+	for t, p := range metadata.Partitions() {
+		if t.Deleting || len(p.Replicas) < 2 || isInternalTopic(t.Name) {
+			continue
+		}
+		if p.Leader != broker && p.Replicas[0] != broker {
+			continue
+		}
+		traffic := s.Traffic.Topics[t.Name]
+		needed := cluster.TrialPeriod(s, broker)
+		if traffic.Rate > 0 {
+			needed = cluster.MaxTrialPeriod
+		}
+		if !traffic.IsCurrent || s.Started.Sub(traffic.SilentSince) < needed {
+			return false
+		}
+	}
+	return true
+}
+
+// findAdvances returns for each leader a partition with followers whose high watermark has advanced since the previous
+// poll. Without an epoch, another broker may have led the partition in between.
+func findAdvances(previous *cluster.TopicMetadata, s *cluster.Snapshot, slowFollowers []int32) map[int32]cluster.Leadership {
+	found := map[int32]cluster.Leadership{}
+	metadata, _ := s.Metadata.Get()
+	forEachCommonPartition(previous, metadata, func(t *cluster.Topic, old, cur *cluster.Partition) {
+		isSameTerm := old.State == cluster.StateRecorded && old.Leader == cur.Leader && old.LeaderEpoch == cur.LeaderEpoch && cur.LeaderEpoch >= 0
+		if isSameTerm && old.End.Before(cur.End) && judgeFollowers(s, cur, slowFollowers) == cluster.OnTrial {
+			found[cur.Leader] = cluster.Leadership{
+				Proof:     cluster.OnTrial,
+				Partition: cluster.NameOf(t, cur),
+				Epoch:     cur.LeaderEpoch,
+				Since:     s.Finished,
+				Advanced:  s.Finished,
+			}
+		}
+	})
+	return found
+}
+
 // findLeadership returns what one poll shows about the leaders of replicated partitions. The best partition of a broker
 // counts, and among those that have their followers, the one that is already on trial.
-func findLeadership(s *cluster.Snapshot, before map[int32]cluster.Leadership, catchingUp map[int32]bool) map[int32]cluster.Leadership {
-	slowFollowers := cluster.FindLagSuspects(s, catchingUp).Followers
+func findLeadership(s *cluster.Snapshot, before map[int32]cluster.Leadership, slowFollowers []int32) map[int32]cluster.Leadership {
 	found := map[int32]cluster.Leadership{}
 	metadata, _ := s.Metadata.Get()
 	for t, p := range metadata.Partitions() {
