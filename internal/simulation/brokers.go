@@ -41,6 +41,9 @@ type Broker struct {
 	ISRExits      []time.Time
 	// Elected is when an election of a client last made it a leader.
 	Elected time.Time
+	// ElectedInIsolation contains the partitions that elections of clients have given it since it last led no replicated
+	// partition. It is empty unless the broker has been isolated for all that time.
+	ElectedInIsolation []*Partition
 
 	isStopped bool
 	isFrozen  bool

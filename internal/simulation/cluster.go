@@ -55,6 +55,9 @@ type Cluster struct {
 
 	// OffsetsRetention is how long the offsets of an inactive group are kept.
 	OffsetsRetention time.Duration
+	// ReplicaLagTime is how long a follower stays in the ISR after the network has cut it off from its leader. The high
+	// watermark is stuck meanwhile. Brokers do not report this setting.
+	ReplicaLagTime time.Duration
 	// Latency is how long a response takes. The cluster may change meanwhile.
 	Latency  time.Duration
 	Failures map[Request]Failure

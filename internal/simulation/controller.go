@@ -28,6 +28,7 @@ func (c *Cluster) control() {
 	c.ZooKeeper.electLeader()
 	c.Controllers.electLeader()
 	c.updateLastCopy()
+	c.endIsolations()
 	if !c.HasQuorum() {
 		return
 	}
@@ -107,6 +108,7 @@ func (c *Cluster) setLeader(p *Partition, leader int32) {
 	}
 	p.Leader = leader
 	p.elected = time.Now()
+	p.stuckSince = time.Time{}
 	p.epoch++
 	p.version++
 	c.fireWatches()
@@ -117,6 +119,7 @@ func (c *Cluster) updateISR(p *Partition) {
 	if p.Leader == cluster.NoLeader {
 		return
 	}
+	c.updateStuckSince(p)
 	isr := slices.DeleteFunc(slices.Clone(p.Replicas), func(replica int32) bool { return !c.isInSync(p, replica) })
 	if slices.Equal(isr, p.ISR) {
 		return
@@ -155,8 +158,10 @@ func (c *Cluster) isInSync(p *Partition, replica int32) bool {
 	switch {
 	case replica == p.Leader:
 		return true
-	case b.Lags || !c.IsOnline(p, replica) || !c.canFetch(b, p) || c.IsCut(p, b):
+	case b.Lags || !c.IsOnline(p, replica) || !c.canFetch(b, p):
 		return false
+	case c.IsCut(p, b):
+		return slices.Contains(p.ISR, replica) && time.Since(p.stuckSince) < c.ReplicaLagTime
 	case slices.Contains(p.ISR, replica):
 		return true
 	case p.IsHeldBack(b):

@@ -63,6 +63,8 @@ type Partition struct {
 	elected time.Time
 	epoch   int32
 	version int32
+	// stuckSince is since when the ISR has had a follower that is cut off from this leader, or zero.
+	stuckSince time.Time
 	// replaced is the log before the first unclean election.
 	replaced *Log
 	// due is the part of the next message that the rate has added up to.
@@ -229,7 +231,7 @@ func (c *Cluster) produce(p *Partition) {
 	if !c.HasLeader(p) {
 		return
 	}
-	if !c.IsUnderMinISR(p) {
+	if !c.IsUnderMinISR(p) && !c.IsStuck(p) {
 		from := c.advanced
 		if p.Topic.created.After(from) {
 			from = p.Topic.created

@@ -23,6 +23,7 @@ func (l *life) checkElections() {
 	for _, b := range l.Brokers {
 		if b.Elected.After(l.changed) {
 			l.checkElected(b, l.truth.brokers[b])
+			l.checkTrial(b)
 		}
 	}
 }

@@ -71,6 +71,7 @@ var values = map[string][]string{
 	"SILENCE":    {"5m", "15m"},
 	"DOWNTIME":   {"2m", "10m", "40m"},
 	"DURATION":   {"25s", "1m", "1m", "2m", "2m", "3m", "6m", "12m", "25m", "40m"},
+	"LAGTIME":    {"1m", "2m", "5m"},
 	"FILLTIME":   {"1m", "20m", "1h", "3h"},
 	"DELAY":      {"5ms", "15ms", "25ms", "35ms", "45ms", "55ms", "65ms", "75ms", "85ms", "95ms"},
 	"FAIL":       {"hang", "break"},
@@ -134,7 +135,7 @@ func (s *step) match(line string) arguments {
 
 // findStep returns the step that a line describes, or nil.
 func findStep(line string) *step {
-	for _, steps := range slices.Concat(themes, [][]step{timeSteps, migrationSteps, outageSteps, intermittentSteps, rollSteps, reorderSteps, logSteps, expectations}) {
+	for _, steps := range slices.Concat(themes, [][]step{timeSteps, migrationSteps, outageSteps, intermittentSteps, rollSteps, reorderSteps, logSteps, trialSteps, expectations}) {
 		for i := range steps {
 			if steps[i].match(line) != nil {
 				return &steps[i]
@@ -288,6 +289,7 @@ func generate(seed uint64) script {
 			s.steps = append(s.steps, "follow the advice")
 		}
 	}
+	s.steps = addTrial(seed, s.steps)
 	s.steps = append(addReordering(seed, s.steps), "heal everything")
 	if seed%dayEach == 0 {
 		s.steps = append(s.steps, "delete everything and wait a day")
