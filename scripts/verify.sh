@@ -100,7 +100,7 @@ part() {
 	risks) tests ./test/acceptance '^TestRisk(Predictions|Commands)$' ;;
 	advice) tests ./test/acceptance '^Test(Advice|IgnoredReassignment|WrongAdvertisedAddress|TransactionHoldsOffsets)$' ;;
 	runbooks) tests ./test/acceptance '^Test(RunbookCommands|ReplacedController)$' ;;
-	network) namespaces && tests ./test/acceptance '^(TestNetwork|TestBadRoll)$' ;;
+	network) namespaces && tests ./test/acceptance '^(TestNetwork|TestBadRoll|TestRollWithHiddenLimit)$' ;;
 	probe) tests ./test/acceptance '^TestProbe' ;;
 	timing) tests ./test/acceptance '^Test(ExpectedLoss|EventLatency|EventLatencyKRaft|LagUnderLoad)$' -parallel 1 ;;
 	peers) tests ./test/acceptance '^TestFaultyPeers$' && tests ./test/fieldcases '^TestPeakMemory$' ;;

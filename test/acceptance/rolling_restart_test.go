@@ -27,7 +27,7 @@ func TestRollingRestart(t *testing.T) {
 		must(t, c.CommitOffset(ctx, "stopped", "test", 0, 0))
 		producer, err := c.StartProducer(ctx, "test", 50)
 		must(t, err)
-		restarted, out, err := runRollingRestart(t, c, func() {})
+		restarted, out, err := runRollingRestart(t, c, rebalanceConfig(t, c, "mode: off"), func() {})
 		if err != nil {
 			t.Errorf("the script failed: %v\n%s", err, out)
 		}
@@ -52,7 +52,7 @@ func TestRollingRestart(t *testing.T) {
 
 // runRollingRestart runs the script and returns the hosts that it restarted. Its ssh asks this process to
 // restart a broker, and whileStopped is called before the broker starts again.
-func runRollingRestart(t *testing.T, c *testbed.Cluster, whileStopped func()) (restarted, output string, err error) {
+func runRollingRestart(t *testing.T, c *testbed.Cluster, configFile string, whileStopped func()) (restarted, output string, err error) {
 	t.Helper()
 	ctx := t.Context()
 	dir := t.TempDir()
@@ -96,7 +96,7 @@ func runRollingRestart(t *testing.T, c *testbed.Cluster, whileStopped func()) (r
 	shell.Env = append(
 		os.Environ(),
 		"PATH="+dir+":"+os.Getenv("PATH"),
-		"EVENKEEL_CONFIG="+rebalanceConfig(t, c, "mode: off"),
+		"EVENKEEL_CONFIG="+configFile,
 		"STATE_DIRECTORY="+dir,
 	)
 	started := time.Now()
