@@ -33,6 +33,9 @@ type Block struct {
 	Message string `json:"message"`
 	// Until is when the block expires; omitted if it does not end by itself.
 	Until time.Time `json:"until,omitzero"`
+
+	// preferred is the preferred leader of the first partition that waits.
+	preferred int32
 }
 
 // MarshalJSON adds the deprecated fields guard and why.

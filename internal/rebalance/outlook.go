@@ -105,8 +105,8 @@ func relevantBlocks(d *Decision) []Block {
 func describeBlocks(s *cluster.Snapshot, blocks []Block, ofAll *Block) string {
 	// The message for an unstable cluster already names a failed trial as the cause.
 	if ofAll != nil && ofAll.Reason == ClusterUnstable {
-		cause := firstFailedTrial(s)
-		blocks = slices.DeleteFunc(slices.Clone(blocks), func(b Block) bool { return b.Message == cause })
+		failed := firstFailedTrial(s)
+		blocks = slices.DeleteFunc(slices.Clone(blocks), func(b Block) bool { return b.Reason == BrokerProblem && b.preferred == failed })
 	}
 	var messages []string
 	for _, b := range blocks[:min(len(blocks), cluster.MaxNames)] {

@@ -171,7 +171,7 @@ func (e *evaluation) findCandidatesIn(t *cluster.Topic, d *Decision, rules []rul
 func (e *evaluation) addCandidate(d *Decision, rules []rule, c Candidate) {
 	for _, r := range rules {
 		if message, until := e.apply(r, &c); message != "" {
-			d.wait(Block{Reason: r.reason, Partitions: 1, Message: message, Until: until})
+			d.wait(Block{Reason: r.reason, Partitions: 1, Message: message, Until: until, preferred: c.Preferred})
 			return
 		}
 	}
@@ -271,11 +271,8 @@ func (e *evaluation) unstable(*Candidate) (message string, until time.Time) {
 		return "", until
 	}
 	slices.Sort(unhealthy)
-	message = "several brokers are down or have lagging replicas: " + formatIDs(unhealthy)
-	if cause := firstFailedTrial(e.s); cause != "" {
-		return cause + "; " + message, until
-	}
-	return message, until
+	cause := failedTrial(e.s, firstFailedTrial(e.s))
+	return cluster.JoinReasons(cause, "several brokers are down or have lagging replicas: "+formatIDs(unhealthy)), until
 }
 
 func (e *evaluation) isDownForADay(broker int32) bool {

@@ -71,14 +71,14 @@ func failedTrial(s *cluster.Snapshot, broker int32) string {
 	return fmt.Sprintf("broker %d has lost the followers of %s, which may be unable to reach it", broker, l.Partition)
 }
 
-// firstFailedTrial returns why the first such broker has failed its trial, or "".
-func firstFailedTrial(s *cluster.Snapshot) string {
+// firstFailedTrial returns the first broker that has failed its trial, or cluster.NoNode.
+func firstFailedTrial(s *cluster.Snapshot) int32 {
 	for i := range s.Brokers {
-		if cause := failedTrial(s, s.Brokers[i].ID); cause != "" {
-			return cause
+		if id := s.Brokers[i].ID; s.History.Leadership[id].Proof == cluster.FailedTrial {
+			return id
 		}
 	}
-	return ""
+	return cluster.NoNode
 }
 
 // awaitProof blocks a plan with nothing to elect while its broker is on trial, or has failed. Kafka's own balancer may

@@ -99,6 +99,9 @@ func findAdvances(previous *cluster.TopicMetadata, s *cluster.Snapshot, slowFoll
 	found := map[int32]cluster.Leadership{}
 	metadata, _ := s.Metadata.Get()
 	forEachCommonPartition(previous, metadata, func(t *cluster.Topic, old, cur *cluster.Partition) {
+		if _, isFound := found[cur.Leader]; isFound {
+			return
+		}
 		isSameTerm := old.State == cluster.StateRecorded && old.Leader == cur.Leader && old.LeaderEpoch == cur.LeaderEpoch && cur.LeaderEpoch >= 0
 		if isSameTerm && old.End.Before(cur.End) && judgeFollowers(s, cur, slowFollowers) == cluster.OnTrial {
 			found[cur.Leader] = cluster.Leadership{
