@@ -67,11 +67,6 @@ func (l *life) mayDiffer(alert string, said, twin report) bool {
 	t := l.truth
 	b := t.brokerOf(alert)
 	own, fires := said.firing[alert]
-	// evenkeel cannot know that a past fault was interrupted if the only poll that would have shown it was canceled.
-	isPast := !t.recurrence.hasCause[alert] && t.mayRecur(alertName(alert))
-	if !fires && isPast && hasCanceledPoll(l.restarts) {
-		return true
-	}
 	switch alertName(alert) {
 	case "KafkaConsumerGroupLagging", willLose:
 		// Only the twin may have been told that the group is on time.
