@@ -313,7 +313,7 @@ func (s *faultTest) differencesFromHealthy(now samples) error {
 		is, has := now.values[series]
 		// After a scan during a fault, this risk is unknown until the next one, two minutes later.
 		awaitsScan := strings.Contains(series, `kind="hanging_transaction"`) && is == 0
-		// The sum of a topic's end offsets is absent for a minute after it has decreased.
+		// The sum of a topic's end offsets is absent after it has decreased. awaitForEachTopic limits that time.
 		awaitsSum := family == "kafka_topic_current_offset" && has != had
 		if !endsWithAny(family, volatileMetrics) && !ofOffsets && !awaitsScan && !awaitsSum {
 			wrong = append(wrong, fmt.Sprintf("%s: %v (%v), was %v (%v)", series, is, has, was, had))

@@ -4,7 +4,9 @@ package acceptance
 
 import (
 	"errors"
+	"fmt"
 	"math/rand/v2"
+	"strings"
 	"testing"
 	"time"
 
@@ -85,6 +87,29 @@ func (s *faultTest) run(t *testing.T, f *fault) {
 	s.check(f, &observations{
 		expectations: expectations, started: s.started, during: during, ended: ended, healthySince: healthySince, recovered: recovered,
 		sampler: sampler, recorder: recorder, log: s.p.log.String()[logged:],
+	})
+	// A rate needs two readings after the fault. They are at least five seconds apart.
+	s.awaitForEachTopic("kafka_topic_messages_in_per_second", 2*(5*time.Second+*faultInterval))
+	// A sum is absent for a minute after it has decreased.
+	s.awaitForEachTopic("kafka_topic_current_offset", time.Minute+2**faultInterval)
+}
+
+// awaitForEachTopic waits for a metric that may still be absent when all others have recovered.
+func (s *faultTest) awaitForEachTopic(metric string, limit time.Duration) {
+	s.t.Helper()
+	waitForStrict(s.t, metric+" is back", limit+extraTime, func() error {
+		now, err := s.p.scrape()
+		if err != nil {
+			return err
+		}
+		for series := range now.values {
+			topic, isFirst := strings.CutPrefix(series, `kafka_topic_partition_current_offset{partition="0",`)
+			_, isBack := now.values[metric+"{"+topic]
+			if isFirst && !isBack {
+				return fmt.Errorf("%s{%s is absent", metric, topic)
+			}
+		}
+		return nil
 	})
 }
 
