@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"os"
+	"slices"
 	"sync"
 	"testing"
 	"time"
@@ -77,8 +78,10 @@ func TestAlertScenarios(t *testing.T) {
 		}
 	})
 	// The thawed broker may not be in sync yet, and cannot join an ISR while ZooKeeper has no quorum.
-	a.slow = append(a.slow, "KafkaUnderReplicated/warning")
+	usual := a.slow
+	a.slow = append(slices.Clone(usual), "KafkaUnderReplicated/warning")
 	a.testQuorumLost()
+	a.slow = usual
 	a.scenario("password changed, evenkeel restarted", "KafkaClusterUnreachable/critical", func(t *testing.T) func() {
 		must(t, a.c.SetPassword(ctx, username, "second"))
 		a.p.restart() // existing connections stay authenticated
