@@ -24,6 +24,7 @@ func (l *life) checkElections() {
 		if b.Elected.After(l.changed) {
 			l.checkElected(b, l.truth.brokers[b])
 			l.checkTrial(b)
+			l.checkElectionFaults(b)
 		}
 	}
 }
@@ -36,6 +37,19 @@ func (l *life) checkElected(b *broker, known *brokerTruth) {
 	registered := b.Registrations[len(b.Registrations)-1]
 	if served := min(b.Elected.Sub(known.recovered), b.Elected.Sub(registered)); served < settle-electionTime {
 		l.violate("an election of a broker that has not settled", "broker %d had served clients for %s", b.ID, served)
+	}
+}
+
+// checkElectionFaults checks that no fault spoke against the election of a broker, even between its occurrences.
+func (l *life) checkElectionFaults(b *broker) {
+	if what := l.truth.leaderFault(b); what != "" {
+		l.violate("an election of a broker with a fault", "broker %d was elected, but %s", b.ID, what)
+	}
+	if what := l.truth.controlFault(); what != "" {
+		l.violate("an election without stable control", "broker %d was elected, but %s", b.ID, what)
+	}
+	if unreliable := l.truth.unreliableBrokers(); len(unreliable) > 1 {
+		l.violate("an election in an unstable cluster", "broker %d was elected, but brokers %v keep failing", b.ID, unreliable)
 	}
 }
 

@@ -42,6 +42,7 @@ func (l *life) checkPublishedRestarts() {
 	published, _ := l.snapshots.watcher.Current(time.Now())
 	if published != nil && published.Snapshot.Started.After(l.changed) && time.Since(l.truth.reconfigured) > settingsAge {
 		l.checkRestarts(published.Snapshot, "the status page")
+		l.checkRecurringRestarts(published.Snapshot)
 	}
 }
 
@@ -80,9 +81,47 @@ func (l *life) checkRestarts(s *cluster.Snapshot, who string) {
 	}
 }
 
-// harmOfRestart returns what clients would lose if a broker stopped now, or "" if nothing. A partition with a single
-// replica does not count.
-func (t *truth) harmOfRestart(b *broker) string {
+// checkRecurringRestarts checks that no yes depends on something that keeps failing. That takes knowledge of the past.
+func (l *life) checkRecurringRestarts(s *cluster.Snapshot) {
+	const kind = "a wrong yes during a recurring fault"
+	control := l.truth.controlFault()
+	unreliable := l.truth.unreliableBrokers()
+	for _, b := range l.Brokers {
+		if s.Broker(b.ID) == nil || !b.Serves() || !isYes(s.RestartImpact(b.ID)) {
+			continue
+		}
+		if control != "" {
+			l.violate(kind, "yes for broker %d, but %s", b.ID, control)
+		}
+		// A broker that keeps failing counts as failed already, so it does not wait for others that do.
+		if len(unreliable) == 0 || l.truth.mayKeepFailing(b) {
+			continue
+		}
+		if harm := l.truth.harmOfRestart(b, unreliable...); harm != "" {
+			l.violate(kind, "yes for broker %d, but %s without brokers %v, which keep failing", b.ID, harm, unreliable)
+		}
+		if isYes(s.RollingRestartImpact(b.ID)) {
+			l.violate(kind, "yes for broker %d in a rolling restart, but brokers %v keep failing", b.ID, unreliable)
+		}
+	}
+	for i, v := range l.Controllers.Voters {
+		id := simulation.FirstController + int32(i)
+		if !s.Quorum.OK() || !v.Runs() || !isYes(s.RestartImpact(id)) {
+			continue
+		}
+		if control != "" {
+			l.violate(kind, "yes for controller %d, but %s", id, control)
+		}
+		failing := l.truth.unreliableControllers()
+		if len(failing) > 0 && !slices.Contains(failing, v) {
+			l.violate(kind, "yes for controller %d, but the quorum would depend on one that keeps failing", id)
+		}
+	}
+}
+
+// harmOfRestart returns what clients would lose if a broker stopped now, or "" if nothing. Some others may count as
+// failed. A partition with a single replica does not count.
+func (t *truth) harmOfRestart(b *broker, failed ...int32) string {
 	if !b.Serves() {
 		return ""
 	}
@@ -95,7 +134,9 @@ func (t *truth) harmOfRestart(b *broker) string {
 	}
 	for p := range t.Partitions() {
 		now := *p
-		now.ISR = slices.DeleteFunc(slices.Clone(p.ISR), func(id int32) bool { return !t.Brokers[id].Serves() || !t.IsOnline(p, id) })
+		now.ISR = slices.DeleteFunc(slices.Clone(p.ISR), func(id int32) bool {
+			return !t.Brokers[id].Serves() || !t.IsOnline(p, id) || slices.Contains(failed, id)
+		})
 		after := now
 		after.ISR = slices.DeleteFunc(slices.Clone(now.ISR), func(id int32) bool { return id == b.ID })
 		switch {

@@ -79,8 +79,9 @@ func (t *truth) observeSecondFault(b *broker) {
 	for p := range t.Partitions() {
 		lags := slices.Contains(p.Replicas, b.ID) && !slices.Contains(p.ISR, b.ID) && !b.DiskOf(p).HasFailed
 		if lags && len(p.ISR) < len(p.Replicas)-1 && t.HasLeader(p) && !p.IsMoving() {
-			t.demandAfter(15*time.Minute, about("replicas lag beside another fault on broker", b.ID), 0,
+			f := t.demandAfter(15*time.Minute, about("replicas lag beside another fault on broker", b.ID), 0,
 				"KafkaUnderReplicated", about("KafkaBrokerUnreachable", b.ID), underMinISR)
+			f.broker = b
 		}
 	}
 }

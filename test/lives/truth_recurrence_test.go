@@ -54,6 +54,8 @@ type recurrenceTruth struct {
 type pastFault struct {
 	fault
 	visible periods
+	// recursUntil is how long elections and restart checks must treat the fault like a steady one.
+	recursUntil time.Time
 }
 
 func newRecurrenceTruth() *recurrenceTruth {
@@ -99,6 +101,7 @@ func (t *truth) demandRecurring() {
 			delete(past, what)
 			continue
 		}
+		f.observeRecurrence(delay, t.overlooked(&f.fault))
 		isRecent := time.Since(f.visible[len(f.visible)-1].end) < delay
 		if isRecent && f.visible.total(6*delay, -t.overlooked(&f.fault), delay) >= 3*delay {
 			t.demand(what+", again and again", 0, f.alerts...)

@@ -74,6 +74,9 @@ type fault struct {
 	firesWithin time.Duration
 	// isHidden is true if another fault keeps evenkeel from seeing this one.
 	isHidden bool
+	// broker is set if the fault takes its replicas out of service, and voter if the fault stops it.
+	broker *broker
+	voter  *simulation.Voter
 
 	// visible is for how long evenkeel could see the fault.
 	visible time.Duration
@@ -189,8 +192,8 @@ func (t *truth) allow(hasCause bool, alerts ...string) {
 }
 
 // demand adds a fault that shows at once, and alerts after a delay. It is a cause for the first of its alerts.
-func (t *truth) demand(what string, delay time.Duration, alerts ...string) {
-	t.demandAfter(0, what, delay, alerts...)
+func (t *truth) demand(what string, delay time.Duration, alerts ...string) *fault {
+	return t.demandAfter(0, what, delay, alerts...)
 }
 
 // demandAfter adds a fault that evenkeel may overlook or tolerate for a time, before the delay of its alert begins.
@@ -291,7 +294,8 @@ func (t *truth) observeQuorum(q *simulation.Quorum, name, atRisk, lost string) {
 	for i, v := range q.Voters {
 		t.allow(!v.Runs(), atRisk)
 		if !v.Runs() && isDescribed {
-			t.demand(about("a voter of "+name+" is down:", i), 5*time.Minute, atRisk, lost)
+			f := t.demand(about("a voter of "+name+" is down:", i), 5*time.Minute, atRisk, lost)
+			f.voter = v
 		}
 	}
 }
@@ -304,11 +308,13 @@ func (t *truth) observeBrokers() {
 		case b.IsReachable():
 		case b.Serves():
 			tolerated, what := refusal(b)
-			t.demandAfter(tolerated, about(what, b.ID), 5*time.Minute, unreachable, "KafkaClusterUnreachable", offline, underMinISR)
+			f := t.demandAfter(tolerated, about(what, b.ID), 5*time.Minute, unreachable, "KafkaClusterUnreachable", offline, underMinISR)
+			f.broker = b
 		case t.hasReplicas(b):
 			down++
-			t.demand(about("a broker is down:", b.ID), 10*time.Minute,
+			f := t.demand(about("a broker is down:", b.ID), 10*time.Minute,
 				about("KafkaBrokerDown", b.ID), "KafkaManyBrokersDown", offline, underMinISR)
+			f.broker = b
 		}
 		// Nobody can know that a broker is down before the controller says so.
 		isAnswerMissing := b.IsRegistered || t.isObstructed()
@@ -368,12 +374,14 @@ func (t *truth) observeReplica(p *simulation.Partition, b *broker) {
 		// ZooKeeper shows that the replica is out of sync, and only the controller says why.
 		isCutOff := slices.ContainsFunc(t.Brokers, func(b *broker) bool { return b.Serves() && !b.IsReachable() })
 		t.allow(t.isObstructed() || isCutOff || t.fails(nil, simulation.Metadata), "KafkaUnderReplicated")
-		t.demand(about("a disk has failed on broker", b.ID), time.Minute,
+		f := t.demand(about("a disk has failed on broker", b.ID), time.Minute,
 			about("KafkaLogDirOffline", b.ID), about("KafkaBrokerUnreachable", b.ID), offline, underMinISR)
+		f.broker = b
 	case slices.Contains(p.ISR, b.ID):
 	case len(p.ISR) == len(p.Replicas)-1 && t.HasLeader(p) && !p.IsMoving():
-		t.demandAfter(15*time.Minute, about("replicas lag on broker", b.ID), 0,
+		f := t.demandAfter(15*time.Minute, about("replicas lag on broker", b.ID), 0,
 			"KafkaUnderReplicated", about("KafkaBrokerUnreachable", b.ID), underMinISR)
+		f.broker = b
 	default:
 		t.allow(true, "KafkaUnderReplicated")
 	}

@@ -1,0 +1,101 @@
+package lives
+
+import (
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/simulation"
+)
+
+// controlAlerts report that leaders cannot be moved, or that nobody can see the result.
+var controlAlerts = []string{"KafkaNoController", "ZooKeeperQuorumLost", "KafkaClusterUnreachable", "KafkaStatusUnknown", controllerFlapping}
+
+// observeRecurrence lets a fault that was visible for two of the last six delays count for two more delays. evenkeel
+// may overlook a part of each occurrence.
+func (f *pastFault) observeRecurrence(delay, overlooked time.Duration) {
+	quiet := 2*delay - overlooked
+	recent := f.visible.sinceBreak(quiet)
+	last := recent[len(recent)-1]
+	isSeenNow := last.end.Equal(time.Now()) && last.end.Sub(last.start) > overlooked
+	if isSeenNow && recent.total(6*delay-overlooked, -overlooked, delay) >= 2*delay+overlooked {
+		f.recursUntil = time.Now().Add(quiet)
+	}
+}
+
+// sinceBreak returns the periods after the last break of at least some length.
+func (all periods) sinceBreak(length time.Duration) periods {
+	for i := len(all) - 1; i > 0; i-- {
+		if all[i].start.Sub(all[i-1].end) >= length {
+			return all[i:]
+		}
+	}
+	return all
+}
+
+// recurringFault returns the description of a matching fault that keeps recurring, or "". It may be absent now.
+func (t *truth) recurringFault(matches func(*fault) bool) string {
+	past := t.recurrence.faults
+	for _, what := range slices.Sorted(maps.Keys(past)) {
+		if f := past[what]; time.Now().Before(f.recursUntil) && matches(&f.fault) {
+			return what + ", again and again"
+		}
+	}
+	return ""
+}
+
+// knownFault returns the description of a matching fault that evenkeel must know of, steady or recurring, or "".
+func (t *truth) knownFault(matches func(*fault) bool) string {
+	for _, what := range slices.Sorted(maps.Keys(t.faults)) {
+		if f := t.faults[what]; !f.isHidden && f.visible > f.shownWithin && matches(f) {
+			return what
+		}
+	}
+	return t.recurringFault(matches)
+}
+
+// controlFault returns why no leaders may be moved and no nodes stopped, or "".
+func (t *truth) controlFault() string {
+	return t.knownFault(func(f *fault) bool { return slices.Contains(controlAlerts, f.alerts[0]) })
+}
+
+// leaderFault returns why a broker must not get leaders, or "".
+func (t *truth) leaderFault(b *broker) string {
+	isItsOwn := func(f *fault) bool {
+		// If a link is cut, the responses do not show which end is unstable.
+		isAmbiguous := alertName(f.alerts[0]) == "KafkaISRFlapping" && len(f.alerts) > 1
+		return t.brokerOf(f.alerts[0]) == b && !isAmbiguous
+	}
+	if what := t.knownFault(isItsOwn); what != "" {
+		return what
+	}
+	return t.recurringFault(func(f *fault) bool { return f.broker == b })
+}
+
+// unreliableBrokers returns the brokers whose replicas keep failing. They count as failed even while they work.
+func (t *truth) unreliableBrokers() (unreliable []int32) {
+	for _, b := range t.Brokers {
+		keepsFailing := t.recurringFault(func(f *fault) bool { return f.broker == b }) != ""
+		if keepsFailing && b.Serves() && t.hasReplicas(b) {
+			unreliable = append(unreliable, b.ID)
+		}
+	}
+	return unreliable
+}
+
+// mayKeepFailing reports whether the replicas of a broker have failed more than once within the last six delays.
+func (t *truth) mayKeepFailing(b *broker) bool {
+	for _, f := range t.recurrence.faults {
+		if f.broker == b && len(f.visible) > 1 {
+			return true
+		}
+	}
+	return false
+}
+
+// unreliableControllers returns the KRaft controllers that keep failing.
+func (t *truth) unreliableControllers() []*simulation.Voter {
+	return slices.DeleteFunc(slices.Clone(t.Controllers.Voters), func(v *simulation.Voter) bool {
+		return t.recurringFault(func(f *fault) bool { return f.voter == v }) == ""
+	})
+}
