@@ -43,6 +43,7 @@ type settings struct {
 	isPaused      bool
 	alertsOnRisks bool
 	disabledAlert string
+	override      override
 }
 
 type objective struct {
@@ -121,6 +122,9 @@ func (s *settings) overrides() string {
 	}
 	if s.disabledAlert != "" {
 		entries = append(entries, s.disabledAlert+": {enabled: false}")
+	}
+	if s.override.alert != "" {
+		entries = append(entries, s.override.String())
 	}
 	return strings.Join(entries, ", ")
 }

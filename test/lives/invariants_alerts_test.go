@@ -62,6 +62,9 @@ func (l *life) checkFaults(said report) {
 		if !f.isHidden {
 			f.visible += time.Minute
 		}
+		if l.truth.maySilence(f) {
+			continue
+		}
 		if f.visible > f.firesWithin && !admits && !said.firesAny(f.alerts[1:]) {
 			l.demanded[alertName(f.alerts[0])] = true
 		}
@@ -79,15 +82,16 @@ func (l *life) checkFaults(said report) {
 	}
 }
 
-// admitsBlindness reports whether an alert names something that keeps evenkeel from seeing everything.
+// admitsBlindness reports whether an alert names something that keeps evenkeel from seeing everything, or would
+// without an override.
 func (l *life) admitsBlindness(said report) bool {
+	admissions := slices.Concat(blindAlerts, []string{offline, "KafkaBrokerUnreachable", "KafkaBrokerNotReady"})
 	for alert := range said.firing {
-		name := alertName(alert)
-		if slices.Contains(blindAlerts, name) || name == offline || name == "KafkaBrokerUnreachable" || name == "KafkaBrokerNotReady" {
+		if slices.Contains(admissions, alertName(alert)) {
 			return true
 		}
 	}
-	return false
+	return l.truth.maySilenceAny(admissions)
 }
 
 func alertName(alert string) string {
@@ -118,6 +122,9 @@ func (l *life) checkCauses(said report) {
 	}
 	clear(l.truth.causes)
 	for _, alert := range said.alerts() {
+		if l.truth.overrides(alert, delayField, thresholdField) {
+			withoutCause[alert] = 0
+		}
 		since, hadCause := withoutCause[alert]
 		if !hadCause {
 			l.violate("false "+alertName(alert), "%s has never had a cause, but %s", alert, said)
@@ -146,6 +153,8 @@ func (l *life) checkSeverities(said report) {
 // severityOf returns the severity that an alert must have, or "" if it depends on a forecast.
 func (t *truth) severityOf(alert string) string {
 	switch name := alertName(alert); {
+	case name == t.settings.override.alert && t.settings.override.field == severityField:
+		return t.settings.override.value
 	case name == "KafkaDiskFilling":
 		b := t.brokerOf(alert)
 		isFull := func(d *disk) bool { return !d.HasFailed && t.UsedBytes(b, d) > d.Size/1000*991 }

@@ -16,11 +16,17 @@ import (
 
 // pollOnce reads a cluster like a command without a state file.
 func pollOnce(t *testing.T, c *simulation.Cluster) *cluster.Snapshot {
-	cfg, err := config.Parse("evenkeel.yml", fmt.Appendf(nil, "clusters: [{name: prod, %s}]", c.Addresses()))
+	return pollWith(t, c, "", poll.Memory{})
+}
+
+// pollWith reads a cluster like a command with the entries of alerts.overrides, and with what a state file contains.
+func pollWith(t *testing.T, c *simulation.Cluster, overrides string, memory poll.Memory) *cluster.Snapshot {
+	const text = "{alerts: {overrides: {%s}}, clusters: [{name: prod, %s}]}"
+	cfg, err := config.Parse("evenkeel.yml", fmt.Appendf(nil, text, overrides, c.Addresses()))
 	if err != nil {
 		t.Fatal(err)
 	}
-	poller, err := poll.New(cfg.Clusters[0], poll.Memory{}, slog.New(slog.DiscardHandler))
+	poller, err := poll.New(cfg.Clusters[0], memory, slog.New(slog.DiscardHandler))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -31,7 +37,7 @@ func pollOnce(t *testing.T, c *simulation.Cluster) *cluster.Snapshot {
 
 // runRestartCheck checks the answers of an evenkeel that has never seen the cluster before.
 func (l *life) runRestartCheck() {
-	s := pollOnce(l.t, l.Cluster)
+	s := pollWith(l.t, l.Cluster, l.settings.overrides(), poll.Memory{})
 	l.Lock()
 	defer l.Unlock()
 	l.checkRestarts(s, "check")
@@ -171,6 +177,12 @@ func (t *truth) observeUnrest() {
 		component := defaultAlerts[name].Component
 		isHarmless := component == "consumers" || component == "topics" || name == "KafkaLeadershipImbalanced" || slices.Contains(riskAlerts, name)
 		if hasCause && !isHarmless {
+			t.unrest = time.Now()
+		}
+	}
+	// With an override, a problem that still forbids restarts need not be shown as recurring.
+	for alert, until := range t.recurrence.allowedUntil {
+		if time.Now().Before(until) && t.overrides(alert, enabledField, delayField, thresholdField, severityField) {
 			t.unrest = time.Now()
 		}
 	}

@@ -361,6 +361,7 @@ const (
 // heal ends all faults, and checks that all problems and alerts end.
 func (l *life) heal() {
 	l.endIntermittence()
+	endOverride(l, nil)
 	if l.settings.traffic.topic != "" {
 		removeTrafficObjective(l, nil)
 	}

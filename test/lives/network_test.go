@@ -121,8 +121,8 @@ func (l *life) mayBeNamed(b *broker, alert string) bool {
 	case "KafkaISRFlapping":
 		return time.Since(l.truth.faulty[b]) < 30*time.Minute+slack
 	case "KafkaUnderReplicated", underMinISR, offline, brokerSlow, "KafkaBrokerDown", "KafkaBrokerUnreachable", "KafkaManyBrokersDown":
-		if l.truth.mayRecur(alert) {
-			return time.Since(l.truth.faulty[b]) < settingsAge+2*recurringDelay(alert)
+		if l.truth.mayRecur(alert) || l.truth.overrides(alert, delayField) {
+			return time.Since(l.truth.faulty[b]) < settingsAge+2*l.truth.longestDelay(alert)
 		}
 		return time.Since(l.truth.faulty[b]) < settingsAge
 	default:

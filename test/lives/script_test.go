@@ -78,6 +78,8 @@ var values = map[string][]string{
 	"PERCENT":    {"70", "78", "82", "86", "89"},
 	"SKEW":       {"10m", "35m", "2h", "-10m", "-35m"},
 	"ALERT":      {},
+	"FIELD":      {},
+	"VALUE":      {},
 	"NUMBER":     {},
 	"PRESENT":    {},
 	"ABSENT":     {},
@@ -135,7 +137,7 @@ func (s *step) match(line string) arguments {
 
 // findStep returns the step that a line describes, or nil.
 func findStep(line string) *step {
-	for _, steps := range slices.Concat(themes, [][]step{timeSteps, migrationSteps, outageSteps, intermittentSteps, rollSteps, reorderSteps, logSteps, trialSteps, expectations}) {
+	for _, steps := range slices.Concat(themes, [][]step{timeSteps, migrationSteps, outageSteps, intermittentSteps, rollSteps, reorderSteps, logSteps, trialSteps, overrideSteps, expectations}) {
 		for i := range steps {
 			if steps[i].match(line) != nil {
 				return &steps[i]
@@ -290,7 +292,8 @@ func generate(seed uint64) script {
 		}
 	}
 	s.steps = addTrial(seed, s.steps)
-	s.steps = append(addReordering(seed, s.steps), "heal everything")
+	s.steps = addReordering(seed, s.steps)
+	s.steps = append(addOverride(seed, s.steps), "heal everything")
 	if seed%dayEach == 0 {
 		s.steps = append(s.steps, "delete everything and wait a day")
 	}

@@ -38,6 +38,8 @@ type truth struct {
 	faulty map[*broker]time.Time
 	slow   map[*broker]time.Time
 	cut    time.Time
+	// overridden contains when each override was last in force, as long as it may have an effect.
+	overridden map[override]time.Time
 	// stateLost is when evenkeel last lost its state file.
 	stateLost time.Time
 	// reconfigured is when a setting of a topic was last changed.
@@ -108,6 +110,7 @@ func newTruth(c *simulation.Cluster, s *settings) *truth {
 		traffic:    map[string]*trafficTruth{},
 		failed:     map[failedRequest]time.Time{},
 		deleted:    map[string]time.Time{},
+		overridden: map[override]time.Time{},
 		events:     newEvents(),
 		recurrence: newRecurrenceTruth(),
 		faulty:     map[*broker]time.Time{},
@@ -128,6 +131,7 @@ func (t *truth) observe() {
 	t.before = t.faults
 	t.faults = map[string]*fault{}
 	clear(t.recurrence.hasCause)
+	t.observeOverride()
 	t.observeAccess()
 	t.observeQuorums()
 	t.observeLeaders()
