@@ -68,7 +68,7 @@ part() {
 	fleet) FLEET=$fleet tests ./collectors/poll '^TestFleet$' ;;
 	lives) go test -count 1 -timeout $timeout -v -run '^TestSeeds$' ./test/lives -seeds $lives ;;
 	rules) tests ./alerts '^Test(Promtool|RulesInPrometheus|CompatValues|AlertmanagerExamples|AlertmanagerMessages|SlackMessageSize)$' ;;
-	demands) tests ./test/lives '^TestDisabledAlerts$' ;;
+	demands) tests ./test/lives '^Test(DisabledAlerts|AllOverridesKeepGates)$' ;;
 	model) tests ./internal/rebalance '^Test(Model|Mutants)$' ;;
 	# This includes the simulations, unlike make race. The race detector can crash if two threads run the timers of one
 	# fake clock (golang/go#78156).
