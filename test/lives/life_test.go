@@ -325,6 +325,10 @@ func (l *life) stopFor(d time.Duration) {
 		l.truth.recurrence.forget()
 		for _, known := range l.truth.groups {
 			clear(known.seenLosses)
+			// evenkeel cannot know that a rebalance loop has ended while it was not running.
+			if time.Since(known.rebalanced) < d+statusTime {
+				known.rebalanced = time.Now()
+			}
 		}
 		for _, known := range l.truth.traffic {
 			// Messages that came meanwhile count as if they came now.
