@@ -385,6 +385,10 @@ func TestReplicaLagTimeOfTrial(t *testing.T) {
 		if got := p.poll(t).Broker(1).ReplicaLagTime; got != time.Minute {
 			t.Errorf("got %s during the trial, want 1m", got)
 		}
+		delete(f.brokerConfigs, replicaLagTimeKey)
+		if got := p.poll(t).Broker(1).ReplicaLagTime; got != time.Minute {
+			t.Errorf("got %s from a poll that could not read the limit, want 1m", got)
+		}
 		time.Sleep(2 * time.Minute)
 		if l := p.poll(t).History.Leadership[1]; l.Proof != cluster.Proven || l.IsAssumed {
 			t.Errorf("got %+v, want a proof by the broker's limit", l)

@@ -60,7 +60,12 @@ func (r *pollState) readReplicaLagTimes(ctx context.Context) {
 	})
 	concurrently(nodes, func(_ int, n kafka.Node) error {
 		values, err := r.reader.brokers.BrokerConfigs(ctx, n, replicaLagTimeKey)
-		setDuration(&r.Broker(n.ID).ReplicaLagTime, values[replicaLagTimeKey], time.Millisecond)
+		b := r.Broker(n.ID)
+		// One failed request must not shorten the trial.
+		if before := r.prev.Broker(n.ID); before != nil {
+			b.ReplicaLagTime = before.ReplicaLagTime
+		}
+		setDuration(&b.ReplicaLagTime, values[replicaLagTimeKey], time.Millisecond)
 		return err
 	})
 }

@@ -57,6 +57,6 @@ func (o ElectOptions) printTrials(trials *rebalance.Trials) {
 }
 
 func (o ElectOptions) printAssumption(broker int32) {
-	o.printf("warning: broker %d has passed its trial without traffic, so replica.lag.time.max.ms was assumed: "+
+	o.printf("warning: broker %d has passed its trial without a replicated message, so replica.lag.time.max.ms was assumed: "+
 		"in Kafka 0.11 and later, evenkeel can read it with DESCRIBE_CONFIGS on the cluster", broker)
 }

@@ -64,7 +64,7 @@ func TrialPeriod(s *Snapshot, broker int32) time.Duration {
 	return lagTime + lagTime/2 + ISRPropagation(s)
 }
 
-// IsLagTimeKnown reports whether this poll has read replica.lag.time.max.ms from a broker.
+// IsLagTimeKnown reports whether a broker has reported replica.lag.time.max.ms during its trial.
 func IsLagTimeKnown(s *Snapshot, broker int32) bool {
 	b := s.Broker(broker)
 	return b != nil && b.ReplicaLagTime > 0
@@ -77,4 +77,10 @@ func ISRPropagation(s *Snapshot) time.Duration {
 		return 10 * time.Second
 	}
 	return 3 * time.Second
+}
+
+// IsCoordinatorTopic reports whether the leaders of a topic coordinate consumer groups, transactions or share
+// groups. Moving them disturbs clients more than moving other partitions.
+func IsCoordinatorTopic(topic string) bool {
+	return topic == "__consumer_offsets" || topic == "__transaction_state" || topic == "__share_group_state"
 }

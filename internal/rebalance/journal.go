@@ -65,8 +65,8 @@ type Run struct {
 	Reason string `json:"reason,omitempty"`
 	// Forced reports whether the run was started with `--force`.
 	Forced bool `json:"forced,omitempty"`
-	// LimitAssumed holds the brokers that passed their trial without traffic, while their `replica.lag.time.max.ms` was
-	// unknown.
+	// LimitAssumed holds the brokers that passed their trial without a replicated message, while their
+	// `replica.lag.time.max.ms` was unknown.
 	LimitAssumed []int32 `json:"limit_assumed,omitempty"`
 	// Batches is the number of batches.
 	Batches int `json:"batches"`

@@ -142,7 +142,7 @@ func (e *evaluation) findCandidates(d *Decision, rules []rule) {
 	for _, internal := range []bool{false, true} {
 		for i := range metadata.Topics {
 			t := &metadata.Topics[i]
-			if isInternal(t.Name) == internal && !t.Deleting && e.p.Manual.matchesTopic(t.Name) {
+			if cluster.IsCoordinatorTopic(t.Name) == internal && !t.Deleting && e.p.Manual.matchesTopic(t.Name) {
 				e.findCandidatesIn(t, d, rules)
 			}
 		}
@@ -176,12 +176,6 @@ func (e *evaluation) addCandidate(d *Decision, rules []rule, c Candidate) {
 		}
 	}
 	d.Candidates = append(d.Candidates, c)
-}
-
-// isInternal reports whether the leaders of a topic coordinate consumer groups, transactions or share
-// groups. Moving them disturbs clients more than moving other partitions.
-func isInternal(topic string) bool {
-	return topic == "__consumer_offsets" || topic == "__transaction_state" || topic == "__share_group_state"
 }
 
 // unusable returns why nothing can be decided by a snapshot.
@@ -351,7 +345,7 @@ func (e *evaluation) unsettled(c *Candidate) (string, time.Time) {
 	}
 	left := e.p.Settle - ready
 	withOthers := max(left, e.settling[c.Preferred])
-	if isInternal(c.Topic) {
+	if cluster.IsCoordinatorTopic(c.Topic) {
 		left = min(withOthers, left+e.p.Settle)
 	} else {
 		e.settling[c.Preferred] = withOthers

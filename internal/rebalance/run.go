@@ -195,7 +195,7 @@ func (w *run) batch(d Decision) (batch []Candidate) {
 		if !w.isOpen(c) {
 			continue
 		}
-		if len(batch) == w.policy.BatchSize || len(batch) > 0 && isInternal(c.Topic) != isInternal(batch[0].Topic) {
+		if len(batch) == w.policy.BatchSize || len(batch) > 0 && cluster.IsCoordinatorTopic(c.Topic) != cluster.IsCoordinatorTopic(batch[0].Topic) {
 			break
 		}
 		batch = append(batch, c)

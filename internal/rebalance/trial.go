@@ -35,7 +35,8 @@ type runTrials struct {
 	// awaited contains the brokers that have yet to pass, and given those for which an election was requested.
 	awaited map[int32]bool
 	given   map[int32]bool
-	// givenActive contains the brokers that were given a partition with traffic.
+	// givenActive contains the brokers that were given a partition with at least one message a second. A lower
+	// rate may be a stray message.
 	givenActive map[int32]bool
 	// lastBatch is when the last batch ended, or zero.
 	lastBatch time.Time
@@ -143,7 +144,7 @@ func (w *run) suitsTrial(s *cluster.Snapshot, c Candidate, led int) bool {
 		return false
 	}
 	rate, _ := writeRate(s, c)
-	return rate > 0 && !isInternal(c.Topic) && s.Started.Sub(l.Since) >= cluster.TrialPeriod(s, c.Preferred)
+	return rate > 0 && !cluster.IsCoordinatorTopic(c.Topic) && s.Started.Sub(l.Since) >= cluster.TrialPeriod(s, c.Preferred)
 }
 
 // awaitsRates reports whether the run is so young that write rates may yet become known.
@@ -179,7 +180,7 @@ func (w *run) noteBatch(s *cluster.Snapshot, batch []Candidate) {
 			continue
 		}
 		w.trials.given[c.Preferred] = true
-		if rate, _ := writeRate(s, c); rate > 0 {
+		if rate, _ := writeRate(s, c); rate >= 1 {
 			w.trials.givenActive[c.Preferred] = true
 		}
 		w.noteAssumption(s, c.Preferred)
@@ -192,7 +193,7 @@ func (w *run) noteAssumption(s *cluster.Snapshot, broker int32) {
 		return
 	}
 	w.result.LimitAssumed = append(w.result.LimitAssumed, broker)
-	w.log.Warn("Broker passed its trial without traffic: replica.lag.time.max.ms was assumed", "broker", broker)
+	w.log.Warn("Broker passed its trial without a replicated message: replica.lag.time.max.ms was assumed", "broker", broker)
 }
 
 // compareForTrial sorts partitions by the harm that a failed trial would do. The end offset stands in for an unknown
@@ -208,7 +209,7 @@ func trialHarm(metadata *cluster.TopicMetadata, c Candidate) []float64 {
 		return []float64{math.Inf(1)}
 	}
 	internal := 0.0
-	if isInternal(c.Topic) {
+	if cluster.IsCoordinatorTopic(c.Topic) {
 		internal = 1
 	}
 	rate := math.Inf(1)

@@ -1,6 +1,7 @@
 package rebalance
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"testing"
@@ -19,9 +20,11 @@ const hiddenShrink = 3 * time.Minute
 type trafficStage struct {
 	*stage
 	// rates contains the messages per second of each partition of the first topic, which broker 0 should lead.
-	rates    []float64
-	isCutOff bool
-	started  time.Time
+	rates []float64
+	// lastOffsets contains where the producers of some partitions stop.
+	lastOffsets map[int32]int64
+	isCutOff    bool
+	started     time.Time
 	// taken contains when a poll first found that broker 0 leads a partition.
 	taken map[int32]time.Time
 }
@@ -64,7 +67,8 @@ func (g *trafficStage) replicate(p *cluster.Partition) {
 	default:
 		p.ISR = []int32{0}
 	}
-	p.End = cluster.OffsetAt(int64(g.rates[p.ID] * replicated.Sub(g.started).Seconds()))
+	end := int64(g.rates[p.ID] * replicated.Sub(g.started).Seconds())
+	p.End = cluster.OffsetAt(min(end, cmp.Or(g.lastOffsets[p.ID], end)))
 }
 
 func electByHand(t *testing.T, r *play) (*Run, error) {
@@ -209,6 +213,29 @@ func TestTrialOfIdleTopic(t *testing.T) {
 		r := g.startProcess(config.ModeOff)
 		time.AfterFunc(hiddenShrink, r.cancel)
 		if run, err := electByHand(t, r); err != nil || run.Batches != 2 || g.misplaced() != 1 {
+			t.Errorf("%+v, %v", run, err)
+		}
+	})
+}
+
+// Only the coordinators' topics are exempt, not those of tools such as ksqlDB.
+func TestTrialSeesTrafficOfTools(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		g := newTrafficStage(t, true, 0, 50, 50, 50)
+		g.scene.topics[0].Name = "_orders"
+		if run, err := electByHand(t, g.startProcess(config.ModeOff)); err != nil || run.Result != Partial || g.misplaced() != 2 {
+			t.Errorf("%+v, %v", run, err)
+		}
+	})
+}
+
+// A partition that has just received a single message must not keep a busy one from being tried.
+func TestTrialAfterStrayMessage(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		g := newTrafficStage(t, false, 0.2, 50, 50, 50)
+		g.lastOffsets = map[int32]int64{0: 1}
+		run, err := electByHand(t, g.startProcess(config.ModeOff))
+		if err != nil || run.Result != Success || run.Partitions[0].ID != 0 || run.LimitAssumed != nil || run.Seconds > 90 {
 			t.Errorf("%+v, %v", run, err)
 		}
 	})

@@ -23,11 +23,13 @@ func observeLeadership(h *cluster.History, previous *cluster.TopicMetadata, next
 		id := next.Brokers[i].ID
 		now, leads := found[id]
 		last := before[id]
+		isSameStart := last.Registered.Equal(h.RegisteredSince[id])
 		advance, hasAdvanced := advanced[id]
+		hasAdvanced = hasAdvanced && isSameStart
 		switch {
 		case !leads:
 			now.Proof = cluster.Untried
-		case now.Proof == cluster.FailedTrial, !last.Registered.Equal(h.RegisteredSince[id]):
+		case now.Proof == cluster.FailedTrial, !isSameStart:
 		case last.Proof == cluster.Proven:
 			now.Proof = cluster.Proven
 			now.IsAssumed = last.IsAssumed && !hasAdvanced
@@ -70,12 +72,12 @@ func judgeTrial(s *cluster.Snapshot, broker int32, l cluster.Leadership) cluster
 }
 
 // isIdle reports whether the polls have shown that nobody writes to the partitions that a broker leads or should lead.
-// It looks at whole topics and at their past, because a partition whose followers are cut off looks idle. Internal
-// topics do not count, because even an unused cluster writes to them.
+// It looks at whole topics and at their past, because a partition whose followers are cut off looks idle. The
+// coordinators' topics do not count, because even an unused cluster writes to them.
 func isIdle(s *cluster.Snapshot, broker int32) bool {
 	metadata, _ := s.Metadata.Get()
 	for t, p := range metadata.Partitions() {
-		if t.Deleting || len(p.Replicas) < 2 || isInternalTopic(t.Name) {
+		if t.Deleting || len(p.Replicas) < 2 || cluster.IsCoordinatorTopic(t.Name) {
 			continue
 		}
 		if p.Leader != broker && p.Replicas[0] != broker {

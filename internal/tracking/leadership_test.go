@@ -86,8 +86,11 @@ func TestEvidenceOfTrial(t *testing.T) {
 		metadata, _ := s.Metadata.Get()
 		metadata.Topics = append(metadata.Topics, clustertest.Topic("b", p))
 	}
-	restarted := func(s *cluster.Snapshot, p *cluster.Partition) {
+	killed := func(s *cluster.Snapshot, _ *cluster.Partition) {
 		s.Brokers[0].Registration.Registered = s.Started.Truncate(time.Minute)
+	}
+	restarted := func(s *cluster.Snapshot, p *cluster.Partition) {
+		killed(s, p)
 		p.LeaderEpoch = 2
 	}
 	for name, polls := range map[string][]trialPoll{
@@ -158,6 +161,11 @@ func TestEvidenceOfTrial(t *testing.T) {
 		"only another broker has reported its limit": {
 			{seconds: 0, end: 1, amend: limitOfOther, want: onTrial},
 			{seconds: 20, end: 1, amend: limitOfOther, want: proven, isAssumed: true},
+		},
+		"the watermark has advanced before a restart that kept the epoch": {
+			{seconds: 0, end: 1, want: onTrial},
+			{seconds: 70, end: 2, amend: killed, want: onTrial},
+			{seconds: 80, end: 2, amend: killed, want: onTrial},
 		},
 		"the broker restarts and gets its leadership back between two polls": {
 			{seconds: 0, end: 1, want: onTrial},
