@@ -25,9 +25,8 @@ func TestElectionInterruptions(t *testing.T) {
 func testElectionInterruptions(t *testing.T, kafka string) {
 	ctx := t.Context()
 	c := testbed.StartT(t, withShortTrials(testbed.Spec{Kafka: kafka, Brokers: 3, ZooKeeperProxies: kafka[0] < '4'}))
-	m := &interruptionTest{t: t, c: c, file: rebalanceConfigWithProxies(t, c, slowPolicy)}
+	m := &interruptionTest{c: c, file: rebalanceConfigWithProxies(t, c, slowPolicy)}
 	must(t, c.CreateTopic(ctx, "test", fortyPartitions()))
-	m.p = start(t, "--config.file="+m.file)
 	t.Run("the controller is killed", func(t *testing.T) {
 		m.in(t).interrupt(func() {
 			controller, err := c.Controller(ctx)
@@ -48,27 +47,23 @@ func testElectionInterruptions(t *testing.T, kafka string) {
 	t.Run("evenkeel is killed", func(t *testing.T) {
 		m.in(t).interrupt(func() {
 			m.p.kill()
-			m.p = start(m.parent, "--config.file="+m.file)
+			m.p = start(t, "--config.file="+m.file)
 		})
 	})
 }
 
 // interruptionTest interrupts runs on a cluster.
 type interruptionTest struct {
-	t, parent *testing.T
-	c         *testbed.Cluster
-	p         *program
-	file      string
+	t    *testing.T
+	c    *testbed.Cluster
+	p    *program
+	file string
 }
 
-// in reports errors to a subtest.
+// in starts a new evenkeel for a subtest. One that has seen all restarts would take broker 0 for flapping.
 func (m *interruptionTest) in(t *testing.T) *interruptionTest {
-	if m.parent == nil {
-		m.parent = m.t
-	}
 	m.t = t
-	m.p.t = t
-	t.Cleanup(func() { m.p.t = m.parent }) // restore it for the final stop
+	m.p = start(t, "--config.file="+m.file)
 	return m
 }
 

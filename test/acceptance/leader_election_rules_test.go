@@ -22,13 +22,15 @@ func TestRepeatedRestarts(t *testing.T) {
 	t.Parallel()
 	c := startElectionCluster(t, testbed.Spec{Kafka: "2.4.1"})
 	// It waits four times as long after the second loss, which must be longer than a restart on a busy machine.
-	p := startWithRebalancer(t, c, "mode: auto, settle: 25s, batch_pause: 200ms")
 	for i := range 3 {
+		// Each process has a new state file, or the broker would count as flapping. ZooKeeper keeps the losses.
+		p := startWithRebalancer(t, c, "mode: auto, settle: 25s, batch_pause: 200ms")
 		loseLeadership(t, c, p)
 		if i == 2 { // lost twice after an election
 			p.waitForMetrics("it waits", time.Minute, `evenkeel_rebalance_blocked{reason="backoff"} >0`)
 		}
-		p.waitForMetrics("its leaders return", 3*time.Minute, balanced)
+		p.waitForMetrics("its leaders return", 3*time.Minute, balanced, "evenkeel_rebalance_run_in_progress 0")
+		p.stop()
 	}
 }
 

@@ -99,9 +99,7 @@ func rebalanceConfig(t *testing.T, c *testbed.Cluster, policy string) (file stri
 func writeRebalanceConfig(t *testing.T, c *testbed.Cluster, zookeeper, policy string) (file string) {
 	t.Helper()
 	file = filepath.Join(t.TempDir(), "evenkeel.yml")
-	// Tests restart a broker so often that it would get no leadership for an hour.
-	const noFlapping = "alerts: {overrides: {KafkaBrokerFlapping: {threshold: 99}, KafkaISRFlapping: {threshold: 99}}}\n"
-	writeConfig(t, file, noFlapping+fmt.Sprintf("clusters:\n  - name: c\n    kafka: {brokers: [%s]}\n%s    poll: {interval: 500ms, timeout: %s}\n    rebalance: {%s}\n",
+	writeConfig(t, file, fmt.Sprintf("clusters:\n  - name: c\n    kafka: {brokers: [%s]}\n%s    poll: {interval: 500ms, timeout: %s}\n    rebalance: {%s}\n",
 		strings.Join(c.Bootstrap(), ", "), zookeeper, pollTimeout, policy))
 	return file
 }
