@@ -80,8 +80,8 @@ func (r *pollState) readLogDirs(ctx context.Context) {
 }
 
 // dueForLogDirs returns so many brokers that each has its turn once in an interval. A broker that was never asked does
-// not wait for its turn, because a command polls only once. Nor does one whose replicas have just gone offline: only its
-// answer distinguishes a failed disk from a shutdown.
+// not wait for its turn, because a command polls only once. Nor does one whose replicas have just gone offline or come
+// back: only its answer distinguishes a failed disk from a shutdown, and shows that the disk works again.
 func (r *pollState) dueForLogDirs(nodes []kafka.Node) []kafka.Node {
 	known := r.reader.logDirs
 	offline := map[int32]bool{}
@@ -99,7 +99,7 @@ func (r *pollState) dueForLogDirs(nodes []kafka.Node) []kafka.Node {
 		}
 		d := known[n.ID]
 		switch {
-		case d.due.IsZero(), offline[n.ID] && !d.hadOfflineReplicas:
+		case d.due.IsZero(), offline[n.ID] != d.hadOfflineReplicas:
 			urgent = append(urgent, n)
 		case !r.Started.Before(d.due):
 			due = append(due, n)
