@@ -153,6 +153,9 @@ func (t *truth) observeReadiness(p *partition) {
 	notReady := about("KafkaBrokerNotReady", b.ID)
 	isLoading := b.KeepsLoading && p.Topic.Name == cluster.OffsetsTopic
 	t.allow(isLoading || !t.HasLeader(p), notReady)
+	// While the problem is recurring, the first responses of a new coordinator look like its next occurrence.
+	isNewCoordinator := p.Topic.Name == cluster.OffsetsTopic && t.WasLoadingGroups(t.settings.interval)
+	t.allow(isNewCoordinator && time.Now().Before(t.recurrence.allowedUntil[notReady]), notReady)
 	if isLoading && b.IsReachable() && time.Since(t.restarted) > passingErrors {
 		t.demandAfter(passingErrors, about("groups are not loaded by broker", b.ID), 5*time.Minute, notReady)
 	}
