@@ -68,8 +68,10 @@ func (l *life) checkFaults(said report) {
 		if f.visible > f.firesWithin && !admits && !said.firesAny(f.alerts[1:]) {
 			l.demanded[alertName(f.alerts[0])] = true
 		}
-		// A problem whose alert is disabled is only information.
-		f.healthy = count(f.healthy, said.verdict == "healthy" && l.settings.disabledAlert == "")
+		// A problem whose alert is disabled is only information. So is evenkeel's blindness, if an override says so.
+		isDowngraded := func(alert string) bool { return l.truth.overrides(alert, severityField) }
+		isInformation := l.settings.disabledAlert != "" || admits && slices.ContainsFunc(blindAlerts, isDowngraded)
+		f.healthy = count(f.healthy, said.verdict == "healthy" && !isInformation)
 		f.silent = count(f.silent, !fires && !admits)
 		switch name := alertName(f.alerts[0]); {
 		case f.healthy > f.shownWithin:
