@@ -210,7 +210,7 @@ func (r *diskReading) fillsDisk(before logSizes, logs cluster.TopicLogs, l Topic
 	if len(before) == 0 || r.disk.Total == 0 {
 		return false
 	}
-	rate, lasts := before.forecast(l, logs.Replicas, false)
+	rate, lasts := before.forecast(l, logs.Replicas, nil)
 	return rate*lasts.Seconds() > float64(r.disk.Usable)
 }
 
@@ -219,12 +219,13 @@ func (r *diskReading) key(name string) contentKey { return contentKey{r.disk.Pat
 func (r *diskReading) add(name string, before logSizes, logs cluster.TopicLogs, l TopicLog) {
 	sizes := before.with(r.now, logs.Bytes)
 	batches := r.knownBefore[r.key(name)].batches
-	if next := batches.with(sizes); !slices.ContainsFunc(r.joined, next.last.Equal) {
+	next := batches.with(sizes)
+	if len(next) > 0 && !slices.ContainsFunc(r.joined, next[len(next)-1].at.Equal) {
 		batches = next
 	}
 	r.sizes[name] = sizes
 	r.known[r.key(name)] = knownContent{log: l, batches: batches}
-	rate, lasts := sizes.forecast(l, logs.Replicas, batches.goOn(r.now))
+	rate, lasts := sizes.forecast(l, logs.Replicas, batches)
 	if lasts > 0 {
 		r.disk.Growing = append(r.disk.Growing, cluster.GrowingTopic{Topic: name, Rate: rate, Until: r.now.Add(lasts)})
 	}

@@ -30,6 +30,11 @@ func hourly(gigabytes float64) schedule {
 	}
 }
 
+// withJump adds gigabytes that are written once, between two readings.
+func (s schedule) withJump(when time.Duration, gigabytes float64) schedule {
+	return s.then(when, constant(gigabytes/readingInterval.Hours())).then(when+readingInterval, s)
+}
+
 type logs = []simulatedLog
 
 func TestDisksThatFit(t *testing.T) {
@@ -57,6 +62,14 @@ func TestDisksThatFit(t *testing.T) {
 		"retention of an idle topic is raised": {
 			gigabytes: 60,
 			logs:      logs{{rate: constant(1).then(changed-2*day, constant(0)), retention: 2 * day, stuck: changed - 2*day, raised: changed}},
+		},
+		"a large jump and a small one": {
+			gigabytes: 100, days: 1, logs: logs{weekly(constant(0))},
+			other: constant(0).withJump(0, 1).withJump(hour, 70).withJump(2*hour, 3),
+		},
+		"small jumps and a large one": {
+			gigabytes: 100, days: 1, logs: logs{weekly(constant(0))},
+			other: constant(0).withJump(hour, 0.1).withJump(2*hour, 0.1).withJump(3*hour, 45),
 		},
 		"tiered storage": {gigabytes: 60, logs: logs{{rate: constant(2), retention: day, isTiered: true}}},
 		"compaction on the first day": {
@@ -112,7 +125,11 @@ func TestDisksThatFill(t *testing.T) {
 		"first day of the cluster":       {simulatedDisk{gigabytes: 220, logs: logs{{rate: constant(30), retention: day}}}, 4 * hour},
 		"four directories on one volume": {simulatedDisk{gigabytes: 120, dirs: 4, logs: logs{half, {rate: constant(0.1)}}}, 2 * day},
 		"hourly batches":                 {simulatedDisk{gigabytes: 250, logs: logs{half, {rate: constant(0).then(changed, hourly(10))}}}, 6 * hour},
-		"minutes":                        {simulatedDisk{gigabytes: 150, logs: logs{half}, other: constant(0).then(changed, constant(250))}, 8 * time.Minute},
+		"hourly batches after a large jump": {
+			simulatedDisk{gigabytes: 150, logs: logs{half}, other: hourly(5).withJump(8*hour, 60)},
+			4*hour + 28*time.Minute,
+		},
+		"minutes": {simulatedDisk{gigabytes: 150, logs: logs{half}, other: constant(0).then(changed, constant(250))}, 8 * time.Minute},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

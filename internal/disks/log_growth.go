@@ -57,9 +57,9 @@ const (
 
 // forecast returns by how many bytes a second a topic grows, and for how long that is expected to go on. A topic
 // that is written in batches grows although its size stands still.
-func (s logSizes) forecast(l TopicLog, replicas int, hasBatches bool) (rate float64, lasts time.Duration) {
+func (s logSizes) forecast(l TopicLog, replicas int, b batches) (rate float64, lasts time.Duration) {
 	last := s.last()
-	rate, start := s.growth(l.keepsAll(), hasBatches)
+	rate, start := s.growth(l.keepsAll(), b)
 	if rate <= 0 {
 		return 0, 0
 	}
@@ -93,7 +93,7 @@ func (s logSizes) forecast(l TopicLog, replicas int, hasBatches bool) (rate floa
 }
 
 // growth returns the bytes per second by which a topic grows beyond its daily waves, and a size from which it has.
-func (s logSizes) growth(keepsAll, hasBatches bool) (rate float64, start logSize) {
+func (s logSizes) growth(keepsAll bool, b batches) (rate float64, start logSize) {
 	last := s.last()
 	today, _ := s.largest(0, day)
 	yesterday, known := s.largest(day, 2*day)
@@ -101,7 +101,7 @@ func (s logSizes) growth(keepsAll, hasBatches bool) (rate float64, start logSize
 		if last.bytes < today.bytes && !keepsAll {
 			return 0, start
 		}
-		return s.paceSince(s[0], hasBatches), s[0]
+		return s.paceSince(s[0], b), s[0]
 	}
 	// Most topics grow at some hours only, so the largest sizes of the days count.
 	daily := dailyPace(yesterday, today)
@@ -126,18 +126,20 @@ func (s logSizes) growth(keepsAll, hasBatches bool) (rate float64, start logSize
 	if last.at.Sub(s[i].at) > time.Hour && last.at.Sub(s[i+1].at) >= minGrowthTime {
 		i++
 	}
-	return s.paceSince(s[i], hasBatches), s[i]
+	return s.paceSince(s[i], b), s[i]
 }
 
 // paceSince returns how fast a topic has grown since a size, if it still does.
-func (s logSizes) paceSince(start logSize, hasBatches bool) float64 {
+func (s logSizes) paceSince(start logSize, b batches) float64 {
 	if s.last().at.Sub(start.at) < minGrowthTime {
 		return 0
 	}
-	if hasBatches {
-		return pace(start, s.last())
+	steady := min(pace(start, s.last()), s.writePace())
+	if !b.goOn(s.last().at) {
+		return steady
 	}
-	return min(pace(start, s.last()), s.writePace())
+	start.bytes += b.outlierAfter(start.at)
+	return max(pace(start, s.last()), steady)
 }
 
 // run returns the sizes of a growth that includes the size start, from the last one before it.

@@ -140,24 +140,48 @@ func (s logSizes) hasRisen(period time.Duration) bool {
 	return len(s) > 0 && !slices.IsSortedFunc(s.recent(period, 2), func(a, b logSize) int { return cmp.Compare(b.bytes, a.bytes) })
 }
 
-// batches are the last two times that a size jumped between two readings, and stood still before and after.
-type batches struct{ before, last time.Time }
+// batches are the steps by which a size jumped between two readings, and stood still before and after. The oldest is first.
+type batches []logSize
 
-// with returns the batches after a new size.
+const (
+	// maxBatches is how many batches are remembered.
+	maxBatches = 24
+	// outlierFactor is how many times larger than all other batches a jump must be to count as a one-time event.
+	outlierFactor = 5
+)
+
+// with returns the batches after a new size. The old ones do not change.
 func (b batches) with(s logSizes) batches {
 	if len(s) < 4 {
 		return b
 	}
 	s = s[len(s)-4:]
 	around := max(s[1].bytes-s[0].bytes, s[3].bytes-s[2].bytes, s[3].bytes/2000)
-	if s[2].bytes-s[1].bytes <= 10*around {
+	step := s[2].bytes - s[1].bytes
+	if step <= 10*around {
 		return b
 	}
-	return batches{b.last, s[2].at}
+	b = append(slices.Clip(b), logSize{s[2].at, step})
+	return b[max(len(b)-maxBatches, 0):]
 }
 
 // goOn reports whether another batch is expected: two came within a day, and the next one is not overdue.
 func (b batches) goOn(now time.Time) bool {
-	pause := b.last.Sub(b.before)
-	return !b.before.IsZero() && pause < day && now.Sub(b.last) < pause*3/2
+	if len(b) < 2 {
+		return false
+	}
+	last := b[len(b)-1].at
+	pause := last.Sub(b[len(b)-2].at)
+	return pause < day && now.Sub(last) < pause*3/2
+}
+
+// outlierAfter returns the size of a jump after a time that is far larger than all other batches, or 0. Small batches
+// are no evidence that such a jump will be repeated. There must be at least two batches.
+func (b batches) outlierAfter(start time.Time) int64 {
+	bySize := slices.SortedFunc(slices.Values(b), func(x, y logSize) int { return cmp.Compare(y.bytes, x.bytes) })
+	largest := bySize[0]
+	if !largest.at.After(start) || largest.bytes <= outlierFactor*bySize[1].bytes {
+		return 0
+	}
+	return largest.bytes
 }

@@ -26,17 +26,18 @@ type diskTruth struct {
 	// filling and failed are when evenkeel last had a reason to think so.
 	filling time.Time
 	failed  time.Time
-	// batch is when other programs last wrote much at once. Until batchOverdue, their next batch may fill the disk.
+	// batch is when other programs last wrote much at once. Until batchOverdue, their next two batches may fill the disk.
 	batch        time.Time
 	batchOverdue time.Time
 }
 
-// noteBatch notes that other programs write some bytes at once. After two batches within a day, a third is expected.
+// noteBatch notes that other programs write some bytes at once. After two batches within a day, evenkeel cannot know
+// whether as many will follow.
 func (t *truth) noteBatch(b *broker, d *disk, bytes int64) {
 	known := t.disks[d]
 	pause := time.Since(known.batch)
 	known.batch = time.Now()
-	if pause < 24*time.Hour && t.UsedBytes(b, d)+2*bytes > d.Size {
+	if pause < 24*time.Hour && t.UsedBytes(b, d)+3*bytes > d.Size {
 		known.batchOverdue = time.Now().Add(pause*3/2 + 2*diskAge)
 	}
 }
