@@ -76,7 +76,8 @@ func isAtBroker(_ *detector, p, cause *finding) bool {
 
 func isPartOfOutage(d *detector, p, cause *finding) bool {
 	if cause.Key == cluster.KeyBrokersDown {
-		return d.impacts.downTogether[p.Brokers[0]]
+		// One alert is enough, but a broker that keeps failing is unreliable for longer than that alert lasts.
+		return !d.isBuiltIn && d.impacts.downTogether[p.Brokers[0]]
 	}
 	return p.Alert == alert.BrokerUnreachable.Name && !p.Visibility
 }
