@@ -18,6 +18,16 @@ var selfMetrics = []metric{
 		writeProblems,
 	),
 	custom(
+		"kafka_maintenance_deadline_timestamp_seconds",
+		"Unix time until which a broker, controller or ZooKeeper server is in maintenance. It is in the past while the node is overdue.",
+		[]string{"node", "reason"},
+		func(v *view, w *metrics.Writer) {
+			for _, a := range cluster.Announcements(v.Snapshot) {
+				w.Int(a.Until.Unix(), a.Node, a.Reason)
+			}
+		},
+	),
+	custom(
 		"kafka_problem_diagnosis_timestamp_seconds",
 		"Unix time when an alert's annotation texts were last updated: at its start, shortly before it fires, and when more than their numbers change.",
 		diagnosisLabels,

@@ -44,6 +44,12 @@ var otherProblems = []func(*sceneSnapshot, int){
 		}
 	},
 	func(s *sceneSnapshot, _ int) { s.HiddenTopics = true },
+	func(s *sceneSnapshot, _ int) {
+		s.Maintenance = []cluster.Announcement{{Node: "2", Since: s.Finished, Until: s.Finished.Add(time.Hour)}}
+	},
+	func(s *sceneSnapshot, _ int) {
+		s.Restarts = map[string][]cluster.Restart{"2": slices.Repeat([]cluster.Restart{{Stopped: s.Finished}}, 6)}
+	},
 	func(s *sceneSnapshot, _ int) { s.StaleEpoch = &cluster.StaleEpoch{Current: 3, Needed: 9} },
 	func(s *sceneSnapshot, _ int) { s.Unconfirmed = true },
 	func(s *sceneSnapshot, _ int) { s.Broker(2).MetadataErr = kafka.ErrIncomplete },

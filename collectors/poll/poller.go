@@ -10,6 +10,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/probe"
+	"github.com/evenkeel/evenkeel/internal/rebalance"
 )
 
 // Result is the snapshot of a poll and what changed since the previous one.
@@ -25,6 +26,8 @@ type Poller struct {
 	// HasExcluded reports whether somebody has excluded a broker from elections, in addition to the
 	// configuration. It may be nil.
 	HasExcluded func(broker int32) bool
+	// Orders returns the pause and the maintenance. It may be nil.
+	Orders func() rebalance.State
 	// Outlook explains an imbalance. It may be nil.
 	Outlook func(*cluster.Snapshot) cluster.ElectionOutlook
 	// FailedElection returns the last election that failed, nil if that is no problem any more. It may be nil.
@@ -63,6 +66,9 @@ func (p *Poller) Poll(ctx context.Context, trigger cluster.Trigger) Result {
 	reading.HasExcluded = p.HasExcluded
 	reading.Outlook = p.Outlook
 	s := reading.Snapshot
+	if p.Orders != nil {
+		rebalance.AddPlannedWork(s, p.Orders())
+	}
 	if p.FailedElection != nil {
 		s.FailedElection = p.FailedElection(s.Finished)
 	}

@@ -45,6 +45,8 @@ type Reader struct {
 	log            *slog.Logger
 
 	last atomic.Pointer[cluster.Snapshot] // empty before the first poll
+	// disconnected is when a broker last closed an idle connection, or nil.
+	disconnected atomic.Pointer[time.Time]
 
 	known            tracking.KnownBrokers
 	groups           knownGroups
@@ -386,6 +388,9 @@ type elector interface {
 }
 
 func (p *Reader) signal(t cluster.Trigger) {
+	if t == cluster.TriggerLost {
+		p.disconnected.Store(new(time.Now()))
+	}
 	if p.Notify != nil {
 		p.Notify(t)
 	}

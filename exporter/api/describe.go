@@ -51,6 +51,7 @@ func DescribeSnapshot(s *cluster.Snapshot, details bool) Cluster {
 		problem.concernsAllOwners = problems.ConcernsAllOwners(p.Key)
 		c.Troubles = append(c.Troubles, problem)
 	}
+	c.Maintenance = cluster.Announcements(s)
 	c.Survives = risks.Survive(s)
 	for i := range s.Risks {
 		c.Risks = append(c.Risks, describeRisk(&s.Risks[i]))

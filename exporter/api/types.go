@@ -35,6 +35,8 @@ type Cluster struct {
 	Shard string `json:"shard,omitempty"`
 	// Troubles holds the current problems.
 	Troubles []Problem `json:"troubles"`
+	// Maintenance holds the nodes that are in maintenance or overdue.
+	Maintenance []cluster.Announcement `json:"maintenance,omitempty"`
 	// Sources holds the result of reading each data source: `ensemble`, `registry`, `probes`, `partitions`, `groups`,
 	// `offsets`, `quorum`, `configs`, `log_dirs`.
 	Sources map[string]Source `json:"sources,omitempty"`

@@ -34,11 +34,12 @@ func (w *Watcher) useRebalancer() {
 		return file.Flush()
 	}
 	opts := rebalance.Options{
-		Cluster: name,
-		Policy:  rebalance.Policy{Rebalance: w.Config.Rebalance, MaxAge: MaxAge(w.Config.Poll)},
-		Poll:    w.PollNow,
-		Log:     w.log,
-		Record:  func(at time.Time, text string) { history.AddOnce(w.History, at, text) },
+		Cluster:     name,
+		Policy:      rebalance.Policy{Rebalance: w.Config.Rebalance, MaxAge: MaxAge(w.Config.Poll)},
+		Poll:        w.PollNow,
+		Log:         w.log,
+		Maintenance: saved.State.Maintenance,
+		Record:      func(at time.Time, text string) { history.AddOnce(w.History, at, text) },
 		Journal: rebalance.NewJournal(saved.Runs, func(runs []rebalance.Run) {
 			_ = save(func(r *state.Rebalance) { r.Runs = runs }) // logged; elections do not depend on the disk
 		}),

@@ -33,6 +33,8 @@ type Alert struct {
 
 	// neverRecurs exempts the alert from the rule for recurring problems.
 	neverRecurs bool
+	// accompaniesRestarts is true if the condition holds for a while in every restart, without harm to clients.
+	accompaniesRestarts bool
 
 	Disabled bool
 }
@@ -85,3 +87,6 @@ func Exceeds(a Alert, value float64) bool {
 
 // MayRecur reports whether the rule for recurring problems applies to an alert.
 func MayRecur(a Alert) bool { return a.After > 0 && !a.Disabled && !a.neverRecurs }
+
+// AccompaniesRestarts reports whether the condition of an alert is expected while its node is down or catching up.
+func AccompaniesRestarts(a Alert) bool { return a.accompaniesRestarts }

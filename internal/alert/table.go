@@ -74,7 +74,8 @@ var (
 	})
 	ManyBrokersDown = declare(Alert{
 		Name: "KafkaManyBrokersDown", Severity: "critical", After: 2 * time.Minute, Component: "kafka",
-		Threshold: 2, AtLeast: true, Unit: "brokers, and a whole rack or more than a tenth of the cluster",
+		accompaniesRestarts: true,
+		Threshold:           2, AtLeast: true, Unit: "brokers, and a whole rack or more than a tenth of the cluster",
 		Value: "count by ($by) (max by ($by, broker) (kafka_broker_registered) == 0" +
 			" and on ($on, broker) max by ($by, broker) (4 * kafka_broker_replicas)" +
 			" >= on ($on) group_left avg by ($by) (kafka_broker_replicas > 0))",
@@ -89,14 +90,16 @@ var (
 	})
 	BrokerDown = declare(Alert{
 		Name: "KafkaBrokerDown", Severity: "warning", After: 10 * time.Minute, Component: "kafka", Label: "broker",
-		Summary:     "Broker SUBJECT in cluster CLUSTER is down",
-		Description: "Broker SUBJECT in cluster CLUSTER has replicas assigned to it but is not registered.",
+		accompaniesRestarts: true,
+		Summary:             "Broker SUBJECT in cluster CLUSTER is down",
+		Description:         "Broker SUBJECT in cluster CLUSTER has replicas assigned to it but is not registered.",
 	})
 	BrokerUnreachable = declare(Alert{
 		Name: "KafkaBrokerUnreachable", Severity: "warning", After: 5 * time.Minute, Component: "kafka", Label: "broker",
-		Refuted:     `kafka_broker_up == 1`,
-		Summary:     "Broker SUBJECT in cluster CLUSTER is unreachable",
-		Description: "Broker SUBJECT in cluster CLUSTER is registered, but evenkeel cannot reach it or cannot open new connections to it.STATUS",
+		accompaniesRestarts: true,
+		Refuted:             `kafka_broker_up == 1`,
+		Summary:             "Broker SUBJECT in cluster CLUSTER is unreachable",
+		Description:         "Broker SUBJECT in cluster CLUSTER is registered, but evenkeel cannot reach it or cannot open new connections to it.STATUS",
 	})
 	BrokerAcceptsNothing = declare(Alert{
 		Name: "KafkaBrokerAcceptsNothing", Severity: "critical", After: time.Minute, Component: "kafka", Label: "broker",
@@ -122,7 +125,8 @@ var (
 	})
 	UnderReplicated = declare(Alert{
 		Name: "KafkaUnderReplicated", Severity: "warning", After: 15 * time.Minute, Component: "kafka",
-		Unit: "partitions", Value: `max by ($by) (kafka_under_replicated_partitions{reason="lagging"})`,
+		accompaniesRestarts: true,
+		Unit:                "partitions", Value: `max by ($by) (kafka_under_replicated_partitions{reason="lagging"})`,
 		Summary:     "Partitions in cluster CLUSTER have lagging replicas",
 		Description: "Replicas are out of sync for COUNT of the partitions in cluster CLUSTER, although the brokers that host them are running.",
 	})
@@ -161,21 +165,24 @@ var (
 	})
 	LeadershipImbalanced = declare(Alert{
 		Name: "KafkaLeadershipImbalanced", Severity: "warning", After: 30 * time.Minute, Component: "kafka",
-		Unit: "partitions", Value: `max by ($by) (kafka_not_preferred_partitions{electable="true"})`,
+		accompaniesRestarts: true,
+		Unit:                "partitions", Value: `max by ($by) (kafka_not_preferred_partitions{electable="true"})`,
 		Summary:     "Partition leadership in cluster CLUSTER is imbalanced",
 		Description: "For COUNT of the partitions in cluster CLUSTER, the preferred leader is in sync but is not the current leader.",
 	})
 	QuorumAtRisk = declare(Alert{
 		Name: "KafkaQuorumAtRisk", Severity: "warning", After: 5 * time.Minute, Component: "kafka",
-		Summary: "The controller quorum in cluster CLUSTER cannot tolerate another failure",
+		accompaniesRestarts: true,
+		Summary:             "The controller quorum in cluster CLUSTER cannot tolerate another failure",
 		Description: "A KRaft controller in cluster CLUSTER is not keeping up with the quorum leader. " +
 			"If another controller fails, there will be no active controller.",
 	})
 	ZooKeeperQuorumAtRisk = declare(Alert{
 		Name: "ZooKeeperQuorumAtRisk", Severity: "warning", After: 5 * time.Minute, Component: "zookeeper",
-		Refuted:     `zk_ensemble_serving_voters > floor(zk_ensemble_voters / 2) + 1`,
-		Summary:     "The ZooKeeper ensemble for cluster CLUSTER cannot tolerate another failure",
-		Description: "If another ZooKeeper server fails, the ensemble for cluster CLUSTER will lose its quorum.",
+		accompaniesRestarts: true,
+		Refuted:             `zk_ensemble_serving_voters > floor(zk_ensemble_voters / 2) + 1`,
+		Summary:             "The ZooKeeper ensemble for cluster CLUSTER cannot tolerate another failure",
+		Description:         "If another ZooKeeper server fails, the ensemble for cluster CLUSTER will lose its quorum.",
 	})
 	CertificateExpiring = declare(Alert{
 		Name: "KafkaCertificateExpiring", Severity: "warning", After: 5 * time.Minute, Component: "kafka",

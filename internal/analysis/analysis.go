@@ -37,6 +37,7 @@ type Analysis struct {
 	traffic       map[string]cluster.TopicTraffic
 	transactions  *tracking.Transactions
 	reassignments []cluster.Reassignment
+	restarts      map[string][]cluster.Restart
 	risks         *risks.Tracker
 }
 
@@ -118,6 +119,8 @@ func (a *Analysis) Update(r Reading) Result {
 	s.History.StuckSince, s.History.StuckChecksums = tracking.StuckFollowers(a.previous, s)
 	s.History.WorkingLinks = tracking.WorkingLinks(a.previous, s)
 	s.RestartPolicy = cluster.RestartPolicy{Settle: a.cfg.Rebalance.Settle, Risks: a.cfg.Risks}
+	tracking.FollowRestarts(a.previous, s, a.restarts)
+	a.restarts = s.Restarts
 	a.lag.Observe(s, r.TimestampOffsets)
 	result := Result{Snapshot: s, Events: tracking.Events(a.previous, s, changes)}
 	s.Problems, result.Started, result.Resolved = a.problems.Update(s)
@@ -197,9 +200,10 @@ type Saved struct {
 	// Refusing contains the addresses of the brokers that accept no new connections.
 	Refusing map[int32]string `json:"refusing,omitempty"`
 
-	Risks         []cluster.Problem         `json:"risks,omitempty"`
-	Transactions  []cluster.OpenTransaction `json:"open_transactions,omitempty"`
-	Reassignments []cluster.Reassignment    `json:"reassignments,omitempty"`
+	Risks         []cluster.Problem            `json:"risks,omitempty"`
+	Transactions  []cluster.OpenTransaction    `json:"open_transactions,omitempty"`
+	Reassignments []cluster.Reassignment       `json:"reassignments,omitempty"`
+	Restarts      map[string][]cluster.Restart `json:"restarts,omitempty"`
 }
 
 // Permitted contains when evenkeel last read some and all of a source.
@@ -225,6 +229,7 @@ func (a *Analysis) Save(s *cluster.Snapshot) Saved {
 		Risks:         s.RiskFindings(),
 		Transactions:  s.Transactions.Lasting,
 		Reassignments: s.Reassignments,
+		Restarts:      s.Restarts,
 	}
 }
 
@@ -260,6 +265,7 @@ func (a *Analysis) Restore(saved Saved, now time.Time) {
 	a.problems.Restore(saved.Problems, now)
 	a.transactions = tracking.NewTransactions(saved.Transactions)
 	a.reassignments = saved.Reassignments
+	a.restarts = saved.Restarts
 	a.risks = &risks.Tracker{Table: a.alerts, Accepted: a.cfg.Risks}
 	a.risks.Restore(lifecycle.Saved{At: saved.Problems.At, Problems: saved.Risks}, now)
 }

@@ -61,7 +61,9 @@ type SavedHistory struct {
 	StuckSince map[int32]time.Time `json:"stuck_since,omitempty"`
 	// StuckChecksums identifies the replicas that StuckSince refers to, and their leaders. A broker can have thousands of them.
 	StuckChecksums map[int32]uint32 `json:"stuck_checksums,omitempty"`
-	// Software contains the release and mode with which each broker was last up, such as "3.9 kraft".
+	// Software is only set in the state of 0.5.0 and earlier.
+	//
+	// Deprecated: Use [Snapshot.Restarts] to recognize planned restarts.
 	Software map[int32]string `json:"software,omitempty"`
 	// CatchingUp contains the brokers that have just restarted, and have not been fully in sync since.
 	CatchingUp map[int32]bool      `json:"catching_up,omitempty"`
@@ -80,6 +82,9 @@ const (
 	ElectedController = "controller"
 	ElectedZooKeeper  = "zookeeper"
 )
+
+// ISRStep is the length of the periods in [SavedHistory.ISRSteps].
+const ISRStep = 2 * time.Minute
 
 // TermsPeriod is how long a term is remembered after it has ended.
 const TermsPeriod = 30 * time.Minute

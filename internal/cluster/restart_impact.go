@@ -39,8 +39,10 @@ type RestartImpact struct {
 	Accepted []PartitionName `json:"accepted,omitempty"`
 	// LosesQuorum is true if the remaining KRaft controllers would have no majority.
 	LosesQuorum bool `json:"loses_quorum,omitempty"`
-	// OthersNotReady is why another broker is not back from its own restart. It is only set by
-	// [Snapshot.RollingRestartImpact].
+	// LosesEnsemble is true if the remaining ZooKeeper servers would have no majority.
+	LosesEnsemble bool `json:"loses_zookeeper_quorum,omitempty"`
+	// OthersNotReady is why the nodes have to wait for another one: it is in maintenance and must not stop together with
+	// them, or [Snapshot.RollingRestartImpact] has found that it is not back from its own restart.
 	OthersNotReady string `json:"others_not_ready,omitempty"`
 	// UnfitLeader is why a broker that would take over leadership, or that partitions would depend on, is not fit for that.
 	UnfitLeader string `json:"unfit_leader,omitempty"`
@@ -76,6 +78,8 @@ func (r *RestartImpact) Verdict() (verdict Verdict, reason string) {
 		return Critical, Partitions(len(r.UnderMinISR), "", "") + " would be below min ISR"
 	case r.LosesQuorum:
 		return Critical, "the controllers would lose their quorum"
+	case r.LosesEnsemble:
+		return Critical, "ZooKeeper would lose its quorum, counting the servers that are down or in maintenance"
 	case r.Unknown != "":
 		return Unknown, r.Unknown
 	case r.UnfitLeader != "":
@@ -107,7 +111,9 @@ func (s *Snapshot) RestartImpacts(sets [][]int32) []*RestartImpact {
 	doubts := s.doubts(topics)
 	impacts := make([]*RestartImpact, 0, len(sets))
 	for _, nodes := range sets {
-		impacts = append(impacts, s.impactOnNodes(nodes, doubts))
+		impact := s.impactOnNodes(nodes, doubts)
+		impact.OthersNotReady = maintenanceConflict(s, topics, nodes)
+		impacts = append(impacts, impact)
 	}
 	for harm := range s.Harms(topics, sets, AsItIs) {
 		switch impact := impacts[harm.Set]; {
@@ -250,6 +256,9 @@ func (s *Snapshot) doubtOthers(nodes []int32) string {
 // RollingRestartImpact is RestartImpact for nodes that are restarted in turns: all others must be running and in sync.
 func (s *Snapshot) RollingRestartImpact(nodes ...int32) *RestartImpact {
 	impact := s.RestartImpact(nodes...)
+	if others := otherAnnouncedNodes(s, nodes); len(others) > 0 {
+		impact.OthersNotReady = whyAnnounced(s, others[0])
+	}
 	// Two brokers that keep failing must not wait for each other forever.
 	stopsReliableNode := slices.ContainsFunc(nodes, func(id int32) bool { return !IsForbidden(s, ForbidReplicas, id) })
 	for i := range s.Brokers {

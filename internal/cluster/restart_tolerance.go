@@ -20,8 +20,7 @@ func (p RestartPolicy) accepts(kind RiskKind, topic string) bool {
 // minSettle keeps a very short settle period from hiding a crash loop.
 const minSettle = time.Minute
 
-// hasSettled reports whether a broker has neither restarted nor left an ISR for the settle period. Kafka does not tell
-// a planned restart from a crash.
+// hasSettled reports whether a broker has neither restarted nor left an ISR for the settle period.
 func hasSettled(s *Snapshot, broker int32) bool {
 	registered := s.History.RegisteredSince[broker]
 	if registered.IsZero() {
@@ -56,22 +55,48 @@ func isAccepted(s *Snapshot, h Harm, stopping []int32) bool {
 	if h.IsOffline && mayElectUnclean {
 		return false
 	}
-	var racks []string
 	for _, id := range h.Partition.Replicas {
 		isInSync := h.Partition.InISR(id) && !s.IsUnregistered(id)
 		if !isInSync && !isStuck(s, id) && !slices.Contains(h.Partition.Observers, id) {
 			return false
 		}
-		if b := s.Broker(id); b != nil && slices.Contains(stopping, id) {
+	}
+	lost := slices.DeleteFunc(slices.Clone(h.Partition.Replicas), func(id int32) bool { return !slices.Contains(stopping, id) })
+	return AcceptsLoss(s, h.Topic.Name, lost)
+}
+
+// AcceptsLoss reports whether the configuration accepts that a partition of a topic fails without some of its brokers.
+func AcceptsLoss(s *Snapshot, topic string, brokers []int32) bool {
+	var racks []string
+	for _, id := range brokers {
+		if b := s.Broker(id); b != nil {
 			racks = append(racks, b.Rack)
 		}
 	}
 	if len(racks) == 1 {
-		return s.RestartPolicy.accepts(RiskBrokerLoss, h.Topic.Name)
+		return s.RestartPolicy.accepts(RiskBrokerLoss, topic)
 	}
 	racks = slices.Compact(racks)
-	return len(racks) == 1 && racks[0] != "" && s.RestartPolicy.accepts(RiskRackLoss, h.Topic.Name)
+	return len(racks) == 1 && racks[0] != "" && s.RestartPolicy.accepts(RiskRackLoss, topic)
 }
+
+// LostReplicas returns the replicas without which a partition is offline or rejects writes. It returns nil if clients
+// can use the partition, or could not write to it with all of its replicas either.
+func LostReplicas(t *Topic, p *Partition, registered map[int32]bool) []int32 {
+	switch health := p.Health(t.MinISROf(p), registered); {
+	case t.Deleting:
+		return nil
+	case health == PartitionOffline:
+		return p.Replicas
+	case health == PartitionUnderMinISR && len(p.Replicas) >= t.MinISROf(p):
+		return p.MissingReplicas()
+	default:
+		return nil
+	}
+}
+
+// HasCaughtUp reports whether a rolling restart no longer waits for the replicas of a running broker.
+func HasCaughtUp(s *Snapshot, broker int32) bool { return awaitedReplicas(s, broker).Count == 0 }
 
 // awaitedReplicas returns the partitions for which a rolling restart waits until a broker is in sync. It does not wait
 // for a stuck replica if the link works, or if the topic may fail with a broker.

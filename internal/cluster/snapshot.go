@@ -46,6 +46,12 @@ type Snapshot struct {
 	Elected map[int32]time.Time
 	// FailedElection is a recent election by this evenkeel, or nil.
 	FailedElection *FailedElection
+	// PausedUntil is when a pause of elections ends. It is zero without a pause, and for one without an end.
+	PausedUntil time.Time
+	// Maintenance contains the stored announcements, sorted by node. The analysis marks those that have ended.
+	Maintenance []Announcement
+	// Disconnected is when a broker last closed one of evenkeel's idle connections, or zero.
+	Disconnected time.Time
 
 	// What the servers said. The reader writes these fields. The analysis only adds to topics, groups and disks.
 
@@ -109,6 +115,8 @@ type Snapshot struct {
 	Traffic       Traffic
 	Transactions  Transactions
 	Reassignments []Reassignment
+	// Restarts contains the restarts of the last day by node, the latest last. See [NodeName].
+	Restarts map[string][]Restart
 
 	// What evenkeel concluded. The analysis derives these fields from the others and from the configuration.
 

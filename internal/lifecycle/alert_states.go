@@ -57,6 +57,9 @@ func (p *Finding) setAlerts(table alert.Table, before map[AlertKey]cluster.Alert
 				state.Start = now.Add(-a.After)
 			}
 		}
+		if name == p.Alert && isPending && !p.DelayStart.IsZero() {
+			state.Start = p.DelayStart
+		}
 		state.Severity = cmp.Or(a.Severity, p.ObjectiveSeverity)
 		state.Fires = state.Start.Add(a.After)
 		state.Active = state.Active && !now.Before(state.Fires)

@@ -30,9 +30,16 @@ const maxRestart = 2 * time.Minute
 type Origin struct {
 	// Node is a broker or a KRaft controller, or cluster.NoNode.
 	Node int32 `json:"node"`
-	// Name is the subject of the problem if there is no node. For a broker, it is the release and mode, so that the
-	// restarts of an upgrade or a migration do not add up.
+	// Name is the ZooKeeper server or the subject of the problem, if there is no node.
 	Name string `json:"name,omitempty"`
+}
+
+// NodeName returns the name under which a snapshot has the restarts and the maintenance of an origin.
+func (o Origin) NodeName() string {
+	if o.Node == cluster.NoNode {
+		return o.Name
+	}
+	return cluster.NodeName(o.Node)
 }
 
 // episodeKey identifies the occurrences that add up.
@@ -83,14 +90,17 @@ type episode struct {
 
 func (e *episode) last() *occurrence { return &e.Occurrences[len(e.Occurrences)-1] }
 
-// hasHeldEnough applies the rule for recurring problems.
-func (e *episode) hasHeldEnough(now time.Time, delay time.Duration) bool {
-	windowStart := now.Add(-windowDelays * delay)
+// hasHeldEnough applies the rule for recurring problems. Occurrences that began with a planned restart do not count.
+func (e *episode) hasHeldEnough(s *cluster.Snapshot, a alert.Alert) bool {
+	windowStart := s.Started.Add(-windowDelays * a.After)
 	var total time.Duration
 	for _, o := range e.Occurrences {
-		total += min(o.End.Sub(o.Start), max(o.End.Sub(windowStart), 0), delay)
+		if alert.AccompaniesRestarts(a) && cluster.IsPlanned(s, e.Origin.NodeName(), o.Start, o.Start) {
+			continue
+		}
+		total += min(o.End.Sub(o.Start), max(o.End.Sub(windowStart), 0), a.After)
 	}
-	return total >= heldDelays*delay
+	return total >= heldDelays*a.After
 }
 
 // isResumed reports whether the alert is still firing because of an earlier occurrence.
@@ -117,7 +127,8 @@ func (e *episode) advance(now time.Time, delay time.Duration) {
 }
 
 // observe notes that the condition holds. The problem and the state of its alert are those of this occurrence alone.
-func (e *episode) observe(p *cluster.Problem, state cluster.AlertState, now time.Time, delay time.Duration) {
+func (e *episode) observe(p *cluster.Problem, state cluster.AlertState, s *cluster.Snapshot, a alert.Alert) {
+	now := s.Started
 	e.IsPresent = true
 	if p.Observed {
 		e.UncheckedSince = time.Time{}
@@ -129,11 +140,11 @@ func (e *episode) observe(p *cluster.Problem, state cluster.AlertState, now time
 	case e.Problem == nil && !state.Active && !isOwnAlert:
 		// Another problem reports the condition.
 		return
-	case e.Problem == nil && !e.hasHeldEnough(now, delay):
+	case e.Problem == nil && !e.hasHeldEnough(s, a):
 		if !state.Active {
 			return
 		}
-	case e.Problem != nil && e.Problem.Key != p.Key && e.Problem.Rank < p.Rank && now.Sub(e.Seen) < quietDelays*delay:
+	case e.Problem != nil && e.Problem.Key != p.Key && e.Problem.Rank < p.Rank && now.Sub(e.Seen) < quietDelays*a.After:
 		// A broker that keeps failing stays the problem while its replicas catch up.
 	case e.Problem != nil && !p.Observed:
 		// This poll has not seen the problem.
@@ -209,6 +220,10 @@ func (es *Episodes) Restore(saved Saved, now time.Time) {
 			continue
 		}
 		e.Occurrences = slices.Clone(e.Occurrences)
+		// Release 0.5.0 stored a broker's release here.
+		if e.Origin.Node != cluster.NoNode {
+			e.Origin.Name = ""
+		}
 		es.all[e.episodeKey] = &e
 	}
 }
@@ -257,7 +272,7 @@ func (es *Episodes) observe(d *Detection, problems []cluster.Problem) map[cluste
 				e := es.extend(key, wasPresent[key], now)
 				// The most important problem comes first, and stands for any others.
 				if !e.IsPresent {
-					e.observe(p, state, now, d.Alerts[state.Name].After)
+					e.observe(p, state, d.Snapshot, d.Alerts[state.Name])
 					problemOf[key] = p.Key
 				}
 			}

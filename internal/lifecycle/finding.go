@@ -50,6 +50,9 @@ type Finding struct {
 	ObjectiveSeverity string
 	// LaggingSince is an earlier start for the delay of KafkaConsumerGroupLagging, or zero.
 	LaggingSince time.Time
+	// DelayStart replaces the start of the problem's own alert while that is pending, unless it is zero. The problem is
+	// then tolerated from that start.
+	DelayStart time.Time
 	// PartOf is the key of the greater problem, if Part is set.
 	PartOf cluster.ProblemKey
 	// Tolerated is how long no action is needed, because the problem usually resolves itself.
@@ -82,7 +85,11 @@ func (p *Finding) isWorseThan(old *Finding) bool {
 
 // isTolerated reports whether a problem is so new that it probably resolves itself.
 func (p *Finding) isTolerated(now time.Time) bool {
-	return !p.mayBeOld && now.Sub(p.Since) < p.Tolerated
+	since := p.Since
+	if !p.DelayStart.IsZero() && len(p.Alerts) > 0 {
+		since = p.Alerts[0].Start
+	}
+	return !p.mayBeOld && now.Sub(since) < p.Tolerated
 }
 
 // replaces reports whether a problem is another one than the old one with the same key: a group

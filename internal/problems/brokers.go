@@ -12,12 +12,12 @@ import (
 	"github.com/evenkeel/evenkeel/internal/security"
 )
 
-// countBrokers counts the brokers, except those that were removed.
+// countBrokers counts the brokers, except those that were removed or are expected to be down.
 func (d *detector) countBrokers() {
 	for i := range d.snapshot.Brokers {
 		b := &d.snapshot.Brokers[i]
 		isEmpty := seesAssignment(d, nil) && d.snapshot.Summary.Load(b.ID).Replicas == 0
-		if isEmpty || d.snapshot.IsRemoved(b) {
+		if isEmpty || d.isExpectedDown(b) {
 			continue
 		}
 		d.brokers++
@@ -25,6 +25,11 @@ func (d *detector) countBrokers() {
 			d.brokersDown.Add(fmt.Sprint(b.ID))
 		}
 	}
+}
+
+// isExpectedDown reports whether a broker is down, but is no part of an outage.
+func (d *detector) isExpectedDown(b *cluster.Broker) bool {
+	return d.snapshot.IsRemoved(b) || b.IsDown() && d.isAnnounced(cluster.NodeName(b.ID))
 }
 
 func (d *detector) checkReachable() {
@@ -131,7 +136,7 @@ func (d *detector) lostRacks() (racks cluster.Names, brokers int) {
 		if slices.ContainsFunc(rack.Brokers, func(id int32) bool { return !s.IsUnregistered(id) }) {
 			continue
 		}
-		down := slices.DeleteFunc(rack.Brokers, func(id int32) bool { return s.IsRemoved(s.Broker(id)) })
+		down := slices.DeleteFunc(rack.Brokers, func(id int32) bool { return d.isExpectedDown(s.Broker(id)) })
 		if len(down) > 0 {
 			racks.Add(cluster.Printable(rack.Name))
 			brokers += len(down)

@@ -155,10 +155,10 @@ func (d *detector) addWithImpact(p finding) *finding {
 	if old := d.before.Problem(p.Key); old != nil && !d.partitionsKnown() {
 		p.keepEffects(old)
 	}
-	if i.offline.Count > i.accepted && d.exceeds(alert.Offline, float64(d.snapshot.Summary.Offline)) {
+	if i.offline.Count > i.accepted+i.announcedOffline && d.exceeds(alert.Offline, float64(d.snapshot.Summary.Offline)) {
 		p.Conditions = append(p.Conditions, alert.Offline.Name)
 	}
-	if i.underMinISR.Count > 0 && d.exceeds(alert.UnderMinISR, float64(max(d.snapshot.Summary.UnderMinISR, i.underMinISR.Count))) {
+	if i.underMinISR.Count > i.announcedUnderMinISR && d.exceeds(alert.UnderMinISR, float64(max(d.snapshot.Summary.UnderMinISR, i.underMinISR.Count))) {
 		p.Conditions = append(p.Conditions, alert.UnderMinISR.Name)
 	}
 	return d.addFinding(p)

@@ -1,6 +1,7 @@
 package problems
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -22,6 +23,11 @@ func (d *detector) checkImbalance() {
 			Text: cluster.Partitions(imbalanced, "is", "are") + " not led by the preferred leader, so some brokers are doing more work than others",
 		}},
 	}}
+	p.DelayStart = d.imbalanceStart()
+	// Somebody has decided to wait, and has said for how long.
+	if d.snapshot.Finished.Before(d.snapshot.PausedUntil) {
+		p.Severity = cluster.SeverityInfo
+	}
 	if d.electionStuck() {
 		p.Reason = "an earlier election is stuck and is blocking new elections"
 		p.Advice.Add(d.unblockElections(), advice.Do("elect", "Run evenkeel elect."))
@@ -29,6 +35,24 @@ func (d *detector) checkImbalance() {
 		p.Advice = advice.Do("plan election", "Run evenkeel elect --dry-run to see which leaders can be elected, and what is blocking the others.")
 	}
 	d.addFinding(p)
+}
+
+// imbalanceStart returns since when a preferred leader has been waiting for its election. In a long rolling restart, one
+// broker or another is always waiting, but none for longer than since its own restart.
+func (d *detector) imbalanceStart() time.Time {
+	s := d.snapshot
+	ongoing := cmp.Or(d.alertStart(alert.LeadershipImbalanced), s.Finished)
+	start := s.Finished
+	for _, id := range s.History.Electable {
+		r, _ := cluster.LastRestart(s, id)
+		if !r.Started.After(ongoing) || !cluster.IsPlanned(s, cluster.NodeName(id), r.Started, r.Started) {
+			return ongoing
+		}
+		if r.Started.Before(start) {
+			start = r.Started
+		}
+	}
+	return start
 }
 
 // ExplainImbalance gives the imbalance its reason and its advice. That is a step of its own after [Tracker.Update],

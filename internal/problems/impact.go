@@ -14,6 +14,9 @@ type impact struct {
 	offline, unreachable, underMinISR, underReplicated, groups cluster.Names
 	// accepted counts the offline partitions that do not alert yet; see isAcceptedOutage.
 	accepted int
+	// announcedOffline and announcedUnderMinISR count the partitions that do not alert; see isAcceptedMaintenance.
+	announcedOffline     int
+	announcedUnderMinISR int
 	// unreplicated counts the offline partitions that have no other replica.
 	unreplicated int
 }
@@ -40,6 +43,9 @@ func (i *impact) effects() (all []cluster.Effect) {
 			Text: "risks.accept suppresses alerts for " + cluster.Plural(i.accepted, "offline partition", "offline partitions") + " until KafkaBrokerDown fires",
 		})
 	}
+	if n := i.announcedOffline + i.announcedUnderMinISR; n > 0 {
+		all = append(all, cluster.Effect{Text: "risks.accept suppresses alerts for " + cluster.Partitions(n, "", "") + " during the maintenance"})
+	}
 	return all
 }
 
@@ -60,6 +66,7 @@ type impacts struct {
 	// downTogether contains the brokers that are one cause, because a partition may have replicas on all of them.
 	downTogether map[int32]bool
 	isAccepted   func(*cluster.Topic, *cluster.Partition) bool
+	isAnnounced  func(t *cluster.Topic, p *cluster.Partition, registered map[int32]bool) bool
 	registered   map[int32]bool
 	byCause      map[cluster.ProblemKey]*impact
 	offline      map[cluster.PartitionName][]cluster.ProblemKey // causes of offline partitions
@@ -70,12 +77,12 @@ func newImpacts(d *detector) *impacts {
 	s := d.snapshot
 	i := &impacts{
 		snapshot:     s,
-		downTogether: map[int32]bool{}, isAccepted: d.isAcceptedOutage, registered: s.RegisteredBrokers(),
+		downTogether: map[int32]bool{}, isAccepted: d.isAcceptedOutage, isAnnounced: d.isAcceptedMaintenance, registered: s.RegisteredBrokers(),
 		byCause: map[cluster.ProblemKey]*impact{}, offline: map[cluster.PartitionName][]cluster.ProblemKey{}, groups: map[string]bool{},
 	}
 	areManyDown := d.manyBrokersDown()
 	for _, b := range s.Brokers {
-		i.downTogether[b.ID] = areManyDown && b.IsDown() && !s.IsRemoved(&b)
+		i.downTogether[b.ID] = areManyDown && b.IsDown() && !d.isExpectedDown(&b)
 	}
 	metadata, ok := s.Metadata.Get()
 	if z := s.Summary; !ok || z == nil || !z.RegistryKnown || z.Offline+z.LeaderUnreachable+z.UnderMinISR+z.TotalUnderReplicated() == 0 {
@@ -134,6 +141,9 @@ func (i *impacts) addPartition(t *cluster.Topic, p *cluster.Partition) {
 	for _, cause := range i.appendCauses(make([]cluster.ProblemKey, 0, 2), p, missing, cluster.KeyReplicasLag) {
 		if health == cluster.PartitionUnderMinISR {
 			i.of(cause).underMinISR.AddPartition(name)
+			if i.isAnnounced(t, p, i.registered) {
+				i.of(cause).announcedUnderMinISR++
+			}
 		} else {
 			i.of(cause).underReplicated.AddPartition(name)
 		}
@@ -163,7 +173,10 @@ func (i *impacts) addOffline(t *cluster.Topic, p *cluster.Partition) {
 		if len(p.Replicas) == 1 {
 			i.of(cause).unreplicated++
 		}
-		if i.isAccepted(t, p) {
+		switch {
+		case i.isAnnounced(t, p, i.registered):
+			i.of(cause).announcedOffline++
+		case i.isAccepted(t, p):
 			i.of(cause).accepted++
 		}
 	}

@@ -11,7 +11,7 @@ import (
 
 // originsOf returns the origins of a problem. By default, these are its brokers, or else its subject.
 func (d *detector) originsOf(p *cluster.Problem) []lifecycle.Origin {
-	origins := d.brokerOrigins(p.Brokers)
+	origins := brokerOrigins(p.Brokers)
 	if find := kindOf(p.Key).origins; find != nil {
 		origins = find(d, p)
 	}
@@ -25,9 +25,9 @@ func subjectOrigin(p *cluster.Problem) lifecycle.Origin {
 	return lifecycle.Origin{Node: cluster.NoNode, Name: strings.TrimSpace(p.Key.Subject + " " + p.Key.Item)}
 }
 
-func (d *detector) brokerOrigins(ids []int32) (origins []lifecycle.Origin) {
+func brokerOrigins(ids []int32) (origins []lifecycle.Origin) {
 	for _, id := range ids {
-		origins = append(origins, lifecycle.Origin{Node: id, Name: d.snapshot.History.Software[id]})
+		origins = append(origins, lifecycle.Origin{Node: id})
 	}
 	return origins
 }
@@ -39,41 +39,50 @@ func downBrokers(d *detector, _ *cluster.Problem) []lifecycle.Origin {
 			ids = append(ids, id)
 		}
 	}
-	return d.brokerOrigins(ids)
+	return brokerOrigins(ids)
 }
 
-// laggingBrokers also returns the cluster as a whole if a restart does not explain the lag. Followers may take turns.
+// laggingBrokers returns the followers that are out of sync, or their leader if that has lost them. It also returns the
+// cluster as a whole if a restart does not explain the lag, because followers may take turns.
 func laggingBrokers(d *detector, p *cluster.Problem) []lifecycle.Origin {
 	s := d.snapshot
 	if s.Summary == nil {
 		return nil
 	}
 	var ids []int32
-	for id, load := range s.Summary.Loads {
-		if load.Lagging > 0 {
-			ids = append(ids, id)
+	for link := range s.Summary.LaggingLinks {
+		// Whoever is to blame, a partition cannot depend on a follower that keeps dropping out.
+		if slices.Contains(p.Brokers, link.Leader) && !d.isBuiltIn {
+			ids = append(ids, link.Leader)
+		} else {
+			ids = append(ids, link.Follower)
 		}
 	}
-	isUnexplained := func(id int32) bool { return !s.History.CatchingUp[id] && !s.Summary.Load(id).ShuttingDown }
-	if slices.ContainsFunc(ids, isUnexplained) {
-		return append(d.brokerOrigins(ids), subjectOrigin(p))
+	slices.Sort(ids)
+	ids = slices.Compact(ids)
+	isUnexplained := func(id int32) bool {
+		isRestarting := s.History.CatchingUp[id] || s.Summary.Load(id).ShuttingDown || cluster.InMaintenance(s, cluster.NodeName(id))
+		return !isRestarting || slices.Contains(p.Brokers, id)
 	}
-	return d.brokerOrigins(ids)
+	if slices.ContainsFunc(ids, isUnexplained) {
+		return append(brokerOrigins(ids), subjectOrigin(p))
+	}
+	return brokerOrigins(ids)
 }
 
 func electableBrokers(d *detector, _ *cluster.Problem) []lifecycle.Origin {
-	return d.brokerOrigins(d.snapshot.History.Electable)
+	return brokerOrigins(d.snapshot.History.Electable)
 }
 
-func slowLeaders(d *detector, p *cluster.Problem) []lifecycle.Origin {
-	return d.brokerOrigins(p.SeenAt)
+func slowLeaders(_ *detector, p *cluster.Problem) []lifecycle.Origin {
+	return brokerOrigins(p.SeenAt)
 }
 
 func unprobedBrokers(d *detector, _ *cluster.Problem) []lifecycle.Origin {
 	if d.snapshot.Probing == nil {
 		return nil
 	}
-	return d.brokerOrigins(d.snapshot.Probing.Unprobed)
+	return brokerOrigins(d.snapshot.Probing.Unprobed)
 }
 
 func missingVoters(d *detector, _ *cluster.Problem) (origins []lifecycle.Origin) {

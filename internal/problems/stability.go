@@ -34,14 +34,10 @@ func (d *detector) checkDataLoss() {
 }
 
 func (d *detector) checkRegistrations(b *cluster.Broker) {
-	key := cluster.KindRegistrations.OfBroker(b.ID)
-	// Only its first response shows whether the broker was restarted for an upgrade.
-	if !b.IsDown() && !b.Probe.Answered() && !d.isOngoing(key) {
-		return
-	}
-	if n := len(d.snapshot.History.Registrations[b.ID]); d.exceeds(alert.BrokerFlapping, float64(n)) {
+	s := d.snapshot
+	if n := len(cluster.Unplanned(s, b.ID, s.History.Registrations[b.ID], 0)); d.exceeds(alert.BrokerFlapping, float64(n)) {
 		d.add(cluster.Problem{
-			Key:  key,
+			Key:  cluster.KindRegistrations.OfBroker(b.ID),
 			Text: fmt.Sprintf("%s registered %d times within an hour", b.Name(), n),
 			Advice: advice.Join(advice.Do("check restarts", "Check whether the broker keeps restarting, and search its log (server.log) for session timeouts."),
 				advice.DataLoss("empty disk", "Do NOT wipe the broker's disk, which may hold the only copy of a partition.")),
@@ -50,7 +46,8 @@ func (d *detector) checkRegistrations(b *cluster.Broker) {
 }
 
 func (d *detector) checkISRs(b *cluster.Broker) {
-	if n := len(d.snapshot.History.ISRSteps[b.ID]); d.exceeds(alert.ISRFlapping, float64(n)) {
+	s := d.snapshot
+	if n := len(cluster.Unplanned(s, b.ID, s.History.ISRSteps[b.ID], cluster.ISRStep)); d.exceeds(alert.ISRFlapping, float64(n)) {
 		d.add(cluster.Problem{
 			Key:    cluster.KindISR.OfBroker(b.ID),
 			Text:   fmt.Sprintf("%s dropped out of ISRs or lost its followers %d times within half an hour", b.Name(), n),
@@ -130,19 +127,22 @@ func whoKeepsChanging(p *cluster.Problem) string {
 	return "the active controller keeps changing"
 }
 
-// checkTerms adds that the active controller or the ZooKeeper leader keeps changing. A rolling restart can pass the
-// role through every node, so the first term of each node does not count.
+// checkTerms adds that the active controller or the ZooKeeper leader keeps changing. A term does not count if
+// a planned restart has ended the one before. Nor does the first term of each node, because polls can miss a short restart.
 func (d *detector) checkTerms() {
 	for role, terms := range d.snapshot.History.Terms {
 		var leaders cluster.Names
 		hasLed := map[string]bool{}
-		for _, term := range terms {
-			if !hasLed[term.Leader] {
+		reelections := 0
+		for i, term := range terms {
+			switch {
+			case !hasLed[term.Leader]:
 				leaders.Add(term.Leader)
+			case !cluster.IsPlanned(d.snapshot, terms[i-1].Leader, term.Start, term.Start):
+				reelections++
 			}
 			hasLed[term.Leader] = true
 		}
-		reelections := len(terms) - leaders.Count
 		if reelections == 0 || !d.exceeds(alert.ControllerFlapping, float64(reelections)) {
 			continue
 		}

@@ -3,7 +3,6 @@ package problems
 import (
 	"encoding/json"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -154,39 +153,5 @@ func TestRestoredHistory(t *testing.T) {
 		clustertest.Equal(t, c.name, clustertest.Keys(detect(s)), c.want)
 		clustertest.Equal(t, c.name+": registrations", len(s.History.Registrations[0]) > 0, c.want != "")
 		clustertest.Equal(t, c.name+": registered since", s.History.RegisteredSince[1], clustertest.T0)
-	}
-}
-
-// TestPlannedRestartsAreNoFlapping restarts a broker three times. Each time, it is registered before it responds.
-func TestPlannedRestartsAreNoFlapping(t *testing.T) {
-	for name, c := range map[string]struct {
-		release string
-		mode    cluster.Mode
-		flaps   bool
-	}{
-		"the same software": {"3.6", cluster.ModeZooKeeper, true},
-		"another release":   {"3.9", cluster.ModeZooKeeper, false},
-		"another mode":      {"3.6", cluster.ModeMigration, false},
-	} {
-		problems := play(t, func(minute int) *cluster.Snapshot {
-			brokers := clustertest.Brokers("up up")
-			b := &brokers[1]
-			switch {
-			case minute > 26:
-				b.Release = c.release
-				b.Mode = c.mode
-			case minute%10 == 5:
-				b.Registration = nil
-			case minute%10 == 6:
-				b.Probe.Status = cluster.BrokerRefused
-			default:
-				b.Release = "3.6"
-				b.Mode = cluster.ModeZooKeeper
-			}
-			return clustertest.NewSnapshot(0, clustertest.Partitions(clustertest.Part(0, []int32{0, 1}, 0, []int32{0, 1})), brokers...)
-		}, 26)
-		if got := strings.Contains(strings.Join(problems, " "), string(cluster.KindRegistrations)); got != c.flaps {
-			t.Errorf("%s: flaps: %v, want %v", name, got, c.flaps)
-		}
 	}
 }

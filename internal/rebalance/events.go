@@ -69,6 +69,7 @@ func (r *Runner) publish(s State) {
 	r.mu.Lock()
 	r.status.Paused = s.Paused
 	r.status.Excluded = maps.Clone(s.Excluded)
+	r.maintenance = maps.Clone(s.Maintenance)
 	r.mu.Unlock()
 	if r.opts.Record == nil {
 		return

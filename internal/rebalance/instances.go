@@ -61,6 +61,6 @@ func (s *State) unreachedWarning(peers []kafka.LockPeer) string {
 		return ""
 	}
 	slices.Sort(names)
-	return fmt.Sprintf("; warning: this did not reach %d of %s (%s), which may elect leaders if started while no other instance is running",
+	return fmt.Sprintf("; warning: this did not reach %d of %s (%s), which will not know of it if started while no other instance is running",
 		len(names), cluster.Plural(len(s.Instances), "known instance", "known instances"), strings.Join(names, ", "))
 }

@@ -67,17 +67,22 @@ func (r *Runner) Execute(ctx context.Context, c Command) (result string, err err
 		result += fmt.Sprintf("; warning: no broker %d is known in this cluster", c.Broker)
 	}
 	blocks := c.Action == Pause || c.Action == Exclude && c.For > 0
-	if blocks {
-		result += s.unreachedWarning(r.opts.Store.peers())
+	return result + r.warnings(&s, err, blocks), nil
+}
+
+// warnings says who may not know of a command that was stored, now or after a restart.
+func (r *Runner) warnings(s *State, saveErr error, isOrder bool) (text string) {
+	if isOrder {
+		text = s.unreachedWarning(r.opts.Store.peers())
 	}
 	switch {
-	case err != nil:
-		result += "; warning: a restart of evenkeel may undo this, because " + err.Error()
-	case blocks && r.opts.Store.Persistent != nil && !r.opts.Store.Persistent():
-		result += "; warning: a restart of evenkeel or a new pod may undo this, because neither ZooKeeper nor a state_file " +
+	case saveErr != nil:
+		text += "; warning: a restart of evenkeel may undo this, because " + saveErr.Error()
+	case isOrder && r.opts.Store.Persistent != nil && !r.opts.Store.Persistent():
+		text += "; warning: a restart of evenkeel or a new pod may undo this, because neither ZooKeeper nor a state_file " +
 			"on a writable, persistent volume stores it (Helm: persistence.enabled=true)"
 	}
-	return result, nil
+	return text
 }
 
 // HasExcluded reports whether somebody has excluded a broker from elections.

@@ -17,7 +17,12 @@ func (s *State) setPause(order *Order) { s.Paused = s.replaceOrder(s.Paused, ord
 
 // setExclusion replaces the exclusion of a broker. The order is nil if the exclusion is lifted.
 func (s *State) setExclusion(broker int32, order *Order) {
-	s.putExclusion(broker, s.replaceOrder(s.exclusion(broker), order))
+	putOrder(&s.Excluded, broker, s.replaceOrder(orderOf(s.Excluded, broker), order))
+}
+
+// setMaintenance replaces the maintenance of a node. The order is nil if the maintenance has ended.
+func (s *State) setMaintenance(node string, order *Order) {
+	putOrder(&s.Maintenance, node, s.replaceOrder(orderOf(s.Maintenance, node), order))
 }
 
 // replaceOrder revokes an order, and returns its successor with a start that identifies it. Both may be nil.
@@ -44,17 +49,19 @@ func (s *State) revoke(starts ...time.Time) {
 
 func (s *State) hasRevoked(o *Order) bool { return slices.ContainsFunc(s.Revoked, o.Since.Equal) }
 
-func (s *State) exclusion(broker int32) *Order {
-	if order, ok := s.Excluded[broker]; ok {
+// orderOf returns an entry, or nil.
+func orderOf[K comparable](orders map[K]Order, key K) *Order {
+	if order, ok := orders[key]; ok {
 		return &order
 	}
 	return nil
 }
 
-func (s *State) putExclusion(broker int32, order *Order) {
-	delete(s.Excluded, broker)
+// putOrder sets an entry, or removes it if the order is nil.
+func putOrder[K comparable](orders *map[K]Order, key K, order *Order) {
+	delete(*orders, key)
 	if order != nil {
-		put(&s.Excluded, broker, *order)
+		put(orders, key, *order)
 	}
 }
 
@@ -87,9 +94,8 @@ func (s *State) merge(other *State) {
 		other.Paused = nil
 	}
 	s.Paused = longest(unlessRevoked(s.Paused, other), unlessRevoked(other.Paused, s))
-	for _, id := range slices.AppendSeq(slices.Collect(maps.Keys(s.Excluded)), maps.Keys(other.Excluded)) {
-		s.putExclusion(id, longest(unlessRevoked(s.exclusion(id), other), unlessRevoked(other.exclusion(id), s)))
-	}
+	s.Excluded = mergeOrders(s.Excluded, other.Excluded, s, other)
+	s.Maintenance = mergeOrders(s.Maintenance, other.Maintenance, s, other)
 	s.revoke(other.Revoked...)
 	for _, e := range other.Events {
 		s.addEvent(e)
@@ -99,6 +105,14 @@ func (s *State) merge(other *State) {
 			put(&s.Instances, id, instance)
 		}
 	}
+}
+
+// mergeOrders merges the orders of one kind that two states have.
+func mergeOrders[K comparable](ours, theirs map[K]Order, s, other *State) (merged map[K]Order) {
+	for _, key := range slices.AppendSeq(slices.Collect(maps.Keys(ours)), maps.Keys(theirs)) {
+		putOrder(&merged, key, longest(unlessRevoked(orderOf(ours, key), other), unlessRevoked(orderOf(theirs, key), s)))
+	}
+	return merged
 }
 
 func unlessRevoked(o *Order, by *State) *Order {

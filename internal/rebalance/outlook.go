@@ -20,6 +20,7 @@ func OutlookOf(r *Runner, s *cluster.Snapshot) cluster.ElectionOutlook {
 	m.Unauthorized = cmp.Or(m.Unauthorized, r.denied)
 	m.State.Paused = r.status.Paused
 	m.State.Excluded = r.status.Excluded
+	m.State.Maintenance = r.maintenance
 	// The instance that leads follows the same rules, and all instances should send the same alert.
 	if r.status.Holder != "" && !r.status.Leader {
 		m.NotLeader = ""

@@ -244,7 +244,7 @@ func (e *evaluation) noController(*Candidate) (message string, until time.Time) 
 }
 
 // unstable counts the brokers that are down or lag. A single one only blocks its own partitions. Those that
-// were probably removed do not count.
+// were probably removed do not count, and neither do those in an orderly restart.
 func (e *evaluation) unstable(*Candidate) (message string, until time.Time) {
 	var unhealthy []int32
 	brokers := 0
@@ -253,6 +253,9 @@ func (e *evaluation) unstable(*Candidate) (message string, until time.Time) {
 			continue
 		}
 		brokers++
+		if e.isRestartingInOrder(id) {
+			continue
+		}
 		if e.s.IsUnregistered(id) {
 			if !e.s.Summary.HasLeftovers(id) && !e.isDownForADay(id) {
 				unhealthy = append(unhealthy, id)
@@ -267,6 +270,11 @@ func (e *evaluation) unstable(*Candidate) (message string, until time.Time) {
 	slices.Sort(unhealthy)
 	cause := failedTrial(e.s, firstFailedTrial(e.s))
 	return cluster.JoinReasons(cause, "several brokers are down or have lagging replicas: "+formatIDs(unhealthy)), until
+}
+
+func (e *evaluation) isRestartingInOrder(broker int32) bool {
+	r, found := cluster.LastRestart(e.s, broker)
+	return found && r.Ended.IsZero() && cluster.IsOrderly(r) && !cluster.IsForbidden(e.s, cluster.ForbidReplicas, broker)
 }
 
 func (e *evaluation) isDownForADay(broker int32) bool {
@@ -299,6 +307,8 @@ func (e *evaluation) replicaUnavailable(c *Candidate) (message string, until tim
 	switch {
 	case e.s.IsUnregistered(c.Preferred):
 		message = fmt.Sprintf("broker %d is down", c.Preferred)
+	case e.isInMaintenance(c.Preferred):
+		message = fmt.Sprintf("broker %d is in maintenance %s", c.Preferred, e.m.State.Maintenance[cluster.NodeName(c.Preferred)])
 	case !b.Probe.Answered():
 		message = fmt.Sprintf("broker %d is not responding", c.Preferred)
 	case b.RefusesConnections():
@@ -313,6 +323,12 @@ func (e *evaluation) replicaUnavailable(c *Candidate) (message string, until tim
 		message = fmt.Sprintf("the replica on broker %d is not in sync", c.Preferred)
 	}
 	return message, until
+}
+
+// isInMaintenance reads the state, which is newer than the snapshot.
+func (e *evaluation) isInMaintenance(broker int32) bool {
+	order, found := e.m.State.Maintenance[cluster.NodeName(broker)]
+	return found && order.active(e.now)
 }
 
 func (e *evaluation) excluded(c *Candidate) (string, time.Time) {
@@ -364,11 +380,12 @@ func (e *evaluation) unsettled(c *Candidate) (string, time.Time) {
 }
 
 func (e *evaluation) backoff(c *Candidate) (string, time.Time) {
-	until, losses := e.m.State.backoff(c.Preferred, e.p.Settle, e.now)
+	losses := cluster.Unplanned(e.s, c.Preferred, e.m.State.recentLosses(c.Preferred, e.now), 0)
+	until := backoffEnd(losses, e.p.Settle, e.now)
 	if !e.now.Before(until) {
 		return "", time.Time{}
 	}
-	return fmt.Sprintf("broker %d lost leadership again after an election, %s within a day", c.Preferred, cluster.Plural(losses, "time", "times")), until
+	return fmt.Sprintf("broker %d lost leadership again after an election, %s within a day", c.Preferred, cluster.Plural(len(losses), "time", "times")), until
 }
 
 // Elapsed returns the time between two readings of the clock, including the time for which the

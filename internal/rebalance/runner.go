@@ -70,6 +70,8 @@ type Options struct {
 	Store       *Store
 	Journal     *Journal
 	Log         *slog.Logger
+	// Maintenance applies until the state has been read.
+	Maintenance map[string]Order
 	// Record adds an event to the history. It is called repeatedly with the same event, and may be nil.
 	Record func(at time.Time, text string)
 }
@@ -97,6 +99,8 @@ type Runner struct {
 	status      Status
 	// lastMemory is what the last automatic decision has read.
 	lastMemory Memory
+	// maintenance is that of the last state. It is replaced, never changed.
+	maintenance map[string]Order
 }
 
 // NewRunner returns a runner. It does nothing until Serve is called.
@@ -110,6 +114,8 @@ func NewRunner(opts Options) *Runner {
 		idle:     make(chan struct{}, 1),
 		observer: NewObserver(opts.Policy.MaxAge),
 		status:   newStatus(opts.Policy.Mode),
+
+		maintenance: opts.Maintenance,
 	}
 	r.observer.recorded = opts.Journal.lastDryRun()
 	r.idle <- struct{}{}
@@ -212,7 +218,8 @@ func (r *Runner) decide(ctx context.Context, p Policy) Decision {
 	if p.Mode != config.ModeOff || p.Manual != nil {
 		r.updateAccess(ctx)
 		m = r.memory(ctx, p)
-	} else if r.needsState() {
+	} else {
+		// Exclusions and maintenance decide what alerts, even without elections.
 		m.State, _ = r.state(ctx)
 	}
 	r.mu.Lock()
@@ -228,17 +235,6 @@ func (r *Runner) decide(ctx context.Context, p Policy) Decision {
 		r.status.Decision = d
 	}
 	return d
-}
-
-// needsState reports whether the state matters even without elections: the imbalance of an excluded broker is no
-// problem, and a migration is the last chance to copy the state from ZooKeeper.
-func (r *Runner) needsState() bool {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if r.last == nil {
-		return false
-	}
-	return !r.last.History.ImbalanceSince.IsZero() || r.last.HasKRaftController()
 }
 
 // updateAccess checks the permissions from time to time.
@@ -336,7 +332,8 @@ func (r *Runner) release(ctx context.Context) {
 	}
 }
 
-// state loads the state. The leader adds the running instances, and the brokers that have lost leadership again.
+// state loads the state, and removes the maintenance that has ended. The leader adds the running instances, and the
+// brokers that have lost leadership again.
 func (r *Runner) state(ctx context.Context) (State, error) {
 	state, err := r.opts.Store.load(ctx)
 	if err != nil {
@@ -348,6 +345,9 @@ func (r *Runner) state(ctx context.Context) (State, error) {
 	s := r.last
 	leader := r.status.Leader
 	r.mu.Unlock()
+	if s != nil && len(state.endedMaintenance(s)) > 0 {
+		return r.endMaintenance(ctx, s)
+	}
 	if !leader {
 		return state, nil
 	}

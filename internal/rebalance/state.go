@@ -30,6 +30,8 @@ type State struct {
 	Elected      map[int32][]Partition `json:"elected,omitempty"`    // sample of the last elections, by broker
 	ElectedAt    map[int32]time.Time   `json:"elected_at,omitempty"` // when each sample was taken, if known
 	Losses       map[int32][]time.Time `json:"losses,omitempty"`     // when a broker lost what was elected
+	// Maintenance contains the announcements by node. They stay after their deadline while the node is overdue.
+	Maintenance map[string]Order `json:"maintenance,omitempty"`
 	// Revoked identifies, by their Since, the latest orders that a command has ended or replaced. It keeps an instance
 	// that was out of touch from bringing them back.
 	Revoked []time.Time `json:"revoked,omitempty"`
@@ -42,7 +44,7 @@ type State struct {
 	Revision int32 `json:"revision,omitempty"`
 }
 
-// Order is what somebody has ordered: a pause, or the exclusion of a broker.
+// Order is what somebody has ordered: a pause, the exclusion of a broker, or the maintenance of a node.
 type Order struct {
 	// Since is when the pause or exclusion was requested.
 	Since time.Time `json:"since,omitzero"`
@@ -80,7 +82,7 @@ func (o Order) byAndReason() (text string) {
 	return text
 }
 
-// Orders describes the pause and the exclusions that apply now.
+// Orders describes the pause, the exclusions and the maintenance that apply now.
 func (s State) Orders(now time.Time) []string {
 	var texts []string
 	if s.Paused.active(now) {
@@ -89,6 +91,11 @@ func (s State) Orders(now time.Time) []string {
 	for _, broker := range slices.Sorted(maps.Keys(s.Excluded)) {
 		if order := s.Excluded[broker]; order.active(now) {
 			texts = append(texts, fmt.Sprintf("broker %d is excluded %s", broker, order))
+		}
+	}
+	for _, node := range slices.Sorted(maps.Keys(s.Maintenance)) {
+		if order := s.Maintenance[node]; order.active(now) {
+			texts = append(texts, fmt.Sprintf("node %s is in maintenance %s", node, order))
 		}
 	}
 	return texts
@@ -186,12 +193,11 @@ func (s *State) recentLosses(broker int32, now time.Time) []time.Time {
 	return slices.DeleteFunc(slices.Clone(s.Losses[broker]), func(at time.Time) bool { return now.Sub(at).Abs() >= lossPeriod })
 }
 
-// backoff returns until when a broker gets no leadership, because it has lost it again within a
+// backoffEnd returns until when a broker gets no leadership, because it has lost it again within a
 // day. The wait starts with twice the settle time and doubles with every loss.
-func (s *State) backoff(broker int32, settle time.Duration, now time.Time) (until time.Time, losses int) {
-	recent := s.recentLosses(broker, now)
+func backoffEnd(recent []time.Time, settle time.Duration, now time.Time) time.Time {
 	if len(recent) == 0 {
-		return until, 0
+		return time.Time{}
 	}
 	last := slices.MaxFunc(recent, time.Time.Compare)
 	if last.After(now) {
@@ -201,7 +207,7 @@ func (s *State) backoff(broker int32, settle time.Duration, now time.Time) (unti
 	for range recent {
 		wait = min(2*wait, lossPeriod)
 	}
-	return last.Add(wait), len(recent)
+	return last.Add(wait)
 }
 
 // expire removes what no longer counts.
@@ -210,6 +216,7 @@ func (s *State) expire(now time.Time) {
 		s.Paused = nil
 	}
 	maps.DeleteFunc(s.Excluded, func(_ int32, o Order) bool { return !o.active(now) })
+	maps.DeleteFunc(s.Maintenance, func(_ string, o Order) bool { return now.Sub(o.Until) >= overduePeriod })
 	maps.DeleteFunc(s.Instances, func(_ string, i Instance) bool { return now.Sub(i.Seen).Abs() >= instancePeriod })
 	s.Events = slices.DeleteFunc(s.Events, func(e Event) bool { return now.Sub(e.At).Abs() >= eventPeriod })
 	maps.DeleteFunc(s.Elected, func(broker int32, _ []Partition) bool {

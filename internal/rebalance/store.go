@@ -120,8 +120,16 @@ const maxSaves = 5
 
 // update changes the stored state and returns it.
 func (s *Store) update(ctx context.Context, change func(*State)) (State, error) {
+	return s.updateIf(ctx, func(*State) error { return nil }, change)
+}
+
+// updateIf is like update, but changes nothing if a check of the stored state fails.
+func (s *Store) updateIf(ctx context.Context, check func(*State) error, change func(*State)) (State, error) {
 	for try := 1; ; try++ {
 		state, err := s.load(ctx)
+		if err == nil {
+			err = check(&state)
+		}
 		if err != nil {
 			return state, err
 		}

@@ -53,13 +53,14 @@ func NewCounters() *Counters {
 }
 
 // Restore restores the history of an earlier process before the first Observe. After a long time
-// without polls, or if a clock was wrong, only each broker's last registration and release are still valid.
+// without polls, or if a clock was wrong, only each broker's last registration is still valid.
 func (c *Counters) Restore(saved cluster.SavedHistory, now time.Time) {
 	if age := now.Sub(saved.At); age < 0 || age > cluster.MaxSavedAge {
-		saved = cluster.SavedHistory{RegisteredSince: saved.RegisteredSince, Software: saved.Software}
+		saved = cluster.SavedHistory{RegisteredSince: saved.RegisteredSince}
 	}
 	c.history.SavedHistory = saved
 	c.history.Leadership = nil
+	c.history.Software = nil //nolint:staticcheck // Nothing else drops what earlier releases stored.
 }
 
 // Observe adds a new snapshot and its changes since the previous one. It must be
@@ -87,7 +88,6 @@ func (c *Counters) Observe(next *cluster.Snapshot, changes Changes) cluster.Hist
 	observeLeadership(&c.history, previous, next)
 	observeResponses(&c.history, next, c.SlowResponse)
 	observeISRSteps(&c.history, next, changes)
-	observeUpgrades(&c.history, next)
 	observeTerms(&c.history, next)
 	observeQueues(&c.history, next, c.SlowQueue)
 	at := next.Finished.Round(0) // without the monotonic clock

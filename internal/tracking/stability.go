@@ -11,7 +11,6 @@ import (
 const (
 	registrationPeriod = time.Hour
 	isrPeriod          = 30 * time.Minute
-	isrStep            = 2 * time.Minute
 )
 
 func observeRegistrations(h *cluster.History, next *cluster.Snapshot) {
@@ -84,7 +83,7 @@ func unstableBrokers(s *cluster.Snapshot, catchingUp map[int32]bool, shrinks map
 
 func observeISRSteps(h *cluster.History, next *cluster.Snapshot, changes Changes) {
 	h.ISRSteps = after(h.ISRSteps, next.Finished.Add(-isrPeriod))
-	step := next.Finished.Truncate(isrStep).Add(isrStep)
+	step := next.Finished.Truncate(cluster.ISRStep).Add(cluster.ISRStep)
 	for _, id := range unstableBrokers(next, h.CatchingUp, changes.ISRShrinks) {
 		// One outage counts once, although an offline partition keeps the broker in its ISR until it gets another leader.
 		isCounted := step.Equal
@@ -94,33 +93,6 @@ func observeISRSteps(h *cluster.History, next *cluster.Snapshot, changes Changes
 		if !slices.ContainsFunc(h.ISRSteps[id], isCounted) {
 			h.ISRSteps[id] = append(h.ISRSteps[id], step)
 		}
-	}
-}
-
-// observeUpgrades takes back the restart of a broker that has returned with another release or mode. Somebody has
-// planned it.
-func observeUpgrades(h *cluster.History, next *cluster.Snapshot) {
-	before := h.Software
-	h.Software = map[int32]string{}
-	for i := range next.Brokers {
-		b := &next.Brokers[i]
-		software, seen := before[b.ID]
-		if registered, _ := b.Registered(); registered && b.Release != "" {
-			software = b.Release + " " + string(b.Mode)
-		}
-		if software != "" {
-			h.Software[b.ID] = software
-		}
-		if seen && software != before[b.ID] {
-			dropLast(h.Registrations, b.ID)
-			dropLast(h.ISRSteps, b.ID)
-		}
-	}
-}
-
-func dropLast(times map[int32][]time.Time, broker int32) {
-	if n := len(times[broker]); n > 0 {
-		times[broker] = times[broker][:n-1]
 	}
 }
 

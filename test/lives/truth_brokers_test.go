@@ -2,25 +2,15 @@ package lives
 
 import (
 	"cmp"
-	"slices"
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/kafka"
 )
 
 // brokerTruth is what has happened to a broker.
 type brokerTruth struct {
-	// identity is the release and mode with which it has served last, and served when that was.
-	identity kafka.Identity
-	served   time.Time
-	// plannedStarts and plannedExits are the registrations and exits from ISRs of restarts that changed the identity.
-	plannedStarts []time.Time
-	plannedExits  []time.Time
-	// isPlanHidden is true until evenkeel can reach it after such a restart, and learn the new identity.
-	isPlanHidden bool
-	// planShown is since when the broker has been reachable with its new release or mode.
-	planShown time.Time
+	// served is when it has served last.
+	served time.Time
 	// kraftSince is since when evenkeel can reach it in KRaft mode, and isSeenInKRaft is true once a poll must have.
 	kraftSince    time.Time
 	isSeenInKRaft bool
@@ -34,7 +24,7 @@ type brokerTruth struct {
 }
 
 func (t *truth) observePast(b *broker) {
-	known := cmp.Or(t.brokers[b], &brokerTruth{identity: b.Identity})
+	known := cmp.Or(t.brokers[b], &brokerTruth{})
 	t.brokers[b] = known
 	t.observeRestarts(b, known)
 	t.observeService(b, known)
@@ -52,40 +42,17 @@ func (t *truth) hasLastedAPoll(start time.Time) bool {
 	return !start.IsZero() && time.Since(start) > t.settings.interval
 }
 
-// observeRestarts notes the causes of flapping. A restart that changes the release or the mode is none.
+// observeRestarts notes the causes of flapping.
 func (t *truth) observeRestarts(b *broker, known *brokerTruth) {
-	if b.Serves() && b.Identity != known.identity {
-		known.identity = b.Identity
-		known.isPlanHidden = true
-		known.planShown = time.Time{}
-		if t.isRemembered(b) {
-			known.addPlannedRestart(b)
-		}
-	}
 	if b.Serves() {
 		known.served = time.Now()
 	}
-	starts := countWithin(b.Registrations, time.Hour+slack) - countWithin(known.plannedStarts, time.Hour+slack)
-	exits := countWithin(b.ISRExits, 30*time.Minute+slack) - countWithin(known.plannedExits, 30*time.Minute+slack)
-	if known.isPlanHidden {
-		delete(t.events.brokers, b)
-		known.planShown = since(known.planShown, b.IsReachable())
-		known.isPlanHidden = !t.hasLastedAPoll(known.planShown)
-		exits++
-	}
-	t.allow(starts >= 3, about("KafkaBrokerFlapping", b.ID))
-	t.allow(exits >= 4, about("KafkaISRFlapping", b.ID))
-}
-
-func (known *brokerTruth) addPlannedRestart(b *broker) {
-	known.plannedStarts = append(known.plannedStarts, time.Now())
-	if i := slices.IndexFunc(b.ISRExits, func(exit time.Time) bool { return !exit.Before(known.served) }); i >= 0 {
-		known.plannedExits = append(known.plannedExits, b.ISRExits[i])
-	}
+	t.allow(countWithin(b.Registrations, time.Hour+slack) >= 3, about("KafkaBrokerFlapping", b.ID))
+	t.allow(countWithin(b.ISRExits, 30*time.Minute+slack) >= 4, about("KafkaISRFlapping", b.ID))
 }
 
 // isRemembered reports whether a broker has been up for a poll since evenkeel last lost its state file. Otherwise
-// evenkeel may know neither its rack nor its release.
+// evenkeel may not know its rack.
 func (t *truth) isRemembered(b *broker) bool {
 	return t.brokers[b].served.Sub(t.stateLost) > t.settings.interval
 }

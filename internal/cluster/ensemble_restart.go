@@ -1,0 +1,50 @@
+package cluster
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+)
+
+// AddServerImpact adds to an impact that some ZooKeeper servers stop, too. Servers in maintenance count as down. In a
+// rolling restart, all other servers must be serving.
+func AddServerImpact(s *Snapshot, impact *RestartImpact, stopping []string, isRolling bool) {
+	e := s.Ensemble
+	stopsServer := false
+	lost := 0
+	absent := 0
+	for i := range e.Servers {
+		server := &e.Servers[i]
+		isStopping := slices.Contains(stopping, server.Name)
+		isAnnounced := InMaintenance(s, server.Name)
+		isAbsent := !server.Mode.Serving() && !e.IsOutdated(server)
+		switch {
+		case isStopping:
+			// A server that does not respond to evenkeel may still be a part of the quorum.
+			stopsServer = stopsServer || server.Status != ServerRefused
+		case isRolling && isAnnounced:
+			impact.OthersNotReady = fmt.Sprintf("ZooKeeper server %s is %s", server.Name, DescribeAnnouncement(AnnouncementOf(s, server.Name)))
+		case isRolling && isAbsent:
+			impact.OthersNotReady = fmt.Sprintf("ZooKeeper server %s is not serving", server.Name)
+		}
+		switch {
+		case isAbsent:
+			absent++
+		case server.Mode != ModeObserver && (isStopping || isAnnounced):
+			lost++
+		}
+	}
+	if !stopsServer {
+		return
+	}
+	impact.Down = false
+	serving, isKnown := e.ServingVoters()
+	voters := e.ExpectedVoters()
+	if !isKnown || e.HasMode(ModeShared, ModeUnknown) {
+		impact.Unknown = cmp.Or(impact.Unknown, "evenkeel cannot tell which ZooKeeper servers are serving")
+		return
+	}
+	// The leader may still count a follower that has just failed.
+	impact.LosesEnsemble = min(serving, voters-absent)-lost <= voters/2
+	impact.Unknown = cmp.Or(impact.Unknown, WhyForbidden(s, ForbidRestarts, NoNode, nil))
+}

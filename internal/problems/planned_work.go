@@ -1,0 +1,141 @@
+package problems
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/evenkeel/evenkeel/internal/advice"
+	"github.com/evenkeel/evenkeel/internal/alert"
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/lifecycle"
+)
+
+// endlessRounds is the round in which a rolling restart gets a warning, however orderly it is.
+const endlessRounds = 6
+
+// checkEndlessRoll is the backstop for orderly restarts. It names the node that has reached the last round first.
+func (d *detector) checkEndlessRoll() {
+	s := d.snapshot
+	var first []cluster.Restart
+	node := ""
+	for _, name := range slices.Sorted(maps.Keys(s.Restarts)) {
+		rounds := slices.DeleteFunc(slices.Clone(s.Restarts[name]), func(r cluster.Restart) bool {
+			return r.IsPast || r.IsAnnounced || !cluster.IsOrderly(r)
+		})
+		if len(rounds) < endlessRounds {
+			continue
+		}
+		if first == nil || rounds[endlessRounds-1].Stopped.Before(first[endlessRounds-1].Stopped) {
+			first = rounds
+			node = name
+		}
+	}
+	if first == nil {
+		return
+	}
+	p := cluster.Problem{
+		Alert: alert.ControllerFlapping.Name,
+		Text:  "The rolling restart does not end",
+		Reason: fmt.Sprintf("%s has stopped %d times since %s, taking turns with the others",
+			cluster.NameNodes(s, []string{node}), len(first), cluster.InUTC(first[0].Stopped)),
+		Advice: advice.Do("check roll", "Check whether an operator or a script keeps restarting the servers, for example because of a setting that keeps changing. "+
+			"Otherwise, check the servers' logs for crashes and long pauses."),
+	}
+	if cluster.IsBroker(s, node) {
+		p.Alert = alert.BrokerFlapping.Name
+		p.Subject = node
+	}
+	d.add(p)
+}
+
+// checkMaintenance shows who is in maintenance. The nodes of one command are one problem.
+func (d *detector) checkMaintenance() {
+	s := d.snapshot
+	byDeadline := map[int64][]string{}
+	for _, a := range s.Maintenance {
+		if d.isAnnounced(a.Node) {
+			byDeadline[a.Until.UnixNano()] = append(byDeadline[a.Until.UnixNano()], a.Node)
+		}
+	}
+	for _, nodes := range byDeadline {
+		a := cluster.AnnouncementOf(s, nodes[0])
+		d.add(cluster.Problem{
+			Key:      cluster.ProblemKey{Subject: a.Node},
+			Severity: cluster.SeverityInfo,
+			Since:    a.Since,
+			Text:     fmt.Sprintf("Maintenance of %s until %s%s", cluster.NameNodes(s, nodes), cluster.InUTC(a.Until), cluster.ByAndReason(a)),
+			Reason:   "it ends by itself for each node that has restarted and is back in sync",
+		})
+	}
+}
+
+// isAnnounced reports whether a node is expected to be down or catching up. That never makes an objection go away.
+func (d *detector) isAnnounced(node string) bool {
+	return !d.isBuiltIn && cluster.InMaintenance(d.snapshot, node)
+}
+
+// isAcceptedMaintenance reports whether a partition fails only because of brokers in maintenance, and the configuration
+// accepts that.
+func (d *detector) isAcceptedMaintenance(t *cluster.Topic, p *cluster.Partition, registered map[int32]bool) bool {
+	lost := cluster.LostReplicas(t, p, registered)
+	isUnexpected := func(id int32) bool { return !d.isAnnounced(cluster.NodeName(id)) }
+	return !slices.ContainsFunc(lost, isUnexpected) && cluster.AcceptsLoss(d.snapshot, t.Name, lost)
+}
+
+// applyMaintenance changes the problems that accompany restarts. They do not alert if all of their nodes are in
+// maintenance, and they alert at once if one is overdue. The alerts for harm to clients stay as they are.
+func (d *detector) applyMaintenance() {
+	if d.isBuiltIn || len(d.snapshot.Maintenance) == 0 {
+		return
+	}
+	for _, p := range d.problems {
+		if !d.accompaniesRestarts(p.Alert) {
+			continue
+		}
+		origins := d.originsOf(&p.Problem)
+		unexpected := slices.DeleteFunc(slices.Clone(origins), func(o lifecycle.Origin) bool { return d.isAnnounced(o.NodeName()) })
+		if len(unexpected) == 0 {
+			d.expect(p, cluster.AnnouncementOf(d.snapshot, origins[0].NodeName()))
+		}
+		for _, o := range unexpected {
+			if a := cluster.AnnouncementOf(d.snapshot, o.NodeName()); a != nil {
+				d.markOverdue(p, a)
+				break
+			}
+		}
+	}
+}
+
+func (d *detector) accompaniesRestarts(name string) bool {
+	return alert.AccompaniesRestarts(d.alerts[name])
+}
+
+func (d *detector) expect(p *finding, a *cluster.Announcement) {
+	i := d.impacts.of(p.Key)
+	// Clients cannot use a leader that does not respond. After a hard stop, the controller replaces it within seconds.
+	if i.unreachable.Count > 0 {
+		if !i.isCritical() {
+			p.Tolerated = retryPeriod
+		}
+		return
+	}
+	p.Conditions = slices.DeleteFunc(p.Conditions, d.accompaniesRestarts)
+	p.Reason = cluster.JoinReasons(cluster.DescribeAnnouncement(a), p.Reason)
+	// Whoever does the work decides when the node is started.
+	if len(p.Conditions) == 0 {
+		p.Advice = advice.Advice{}
+	}
+}
+
+func (d *detector) markOverdue(p *finding, a *cluster.Announcement) {
+	p.Text += ", and the maintenance is overdue"
+	overdue := fmt.Sprintf("the maintenance of %s should have ended at %s%s",
+		cluster.NameNodes(d.snapshot, []string{a.Node}), cluster.InUTC(a.Until), cluster.ByAndReason(a))
+	p.Reason = cluster.JoinReasons(overdue, p.Reason)
+	p.Advice = advice.Join(
+		advice.Do("ask about maintenance", "Ask whether the work is still going on. If it is, run evenkeel maintenance again to extend it, and skip the other steps."),
+		p.Advice,
+	)
+	p.DelayStart = d.snapshot.Finished.Add(-d.alerts[p.Alert].After)
+}

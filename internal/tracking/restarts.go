@@ -1,0 +1,145 @@
+package tracking
+
+import (
+	"slices"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+)
+
+const (
+	// maxDowntime is how long a node may be down in an orderly restart.
+	maxDowntime = 10 * time.Minute
+	// rollPause is how long no node of a role must stop or return until their roll is over.
+	rollPause = time.Hour
+	// restartMemory covers the longest period over which anything counts restarts.
+	restartMemory = 24 * time.Hour
+	// maxRestarts limits the restarts that are remembered for one node.
+	maxRestarts = 30
+)
+
+// FollowRestarts sets the restarts of a snapshot, and marks the maintenance that has ended. Before contains the
+// restarts of the previous poll, or of an earlier process.
+//
+// A restart is orderly if evenkeel saw no sign of a crash, no client was harmed, the node was back in time, and most
+// other nodes of its role have had their turn.
+func FollowRestarts(previous, next *cluster.Snapshot, before map[string][]cluster.Restart) {
+	now := next.Finished
+	next.Restarts = recentRestarts(before, now)
+	// A maintenance that an earlier restart has ended must not cover another one.
+	endMaintenance(next, nil)
+	for _, nodes := range observeNodes(previous, next) {
+		closeRoll(next.Restarts, nodes, now)
+		for _, n := range nodes {
+			if all := followNode(next.Restarts[n.name], n, cluster.InMaintenance(next, n.name), now); len(all) > 0 {
+				next.Restarts[n.name] = all
+			}
+		}
+		judgeTurns(next.Restarts, nodes)
+		endMaintenance(next, nodes)
+	}
+}
+
+// recentRestarts returns a copy without the restarts that are too old to matter, or that a wrong clock has recorded.
+func recentRestarts(all map[string][]cluster.Restart, now time.Time) map[string][]cluster.Restart {
+	recent := map[string][]cluster.Restart{}
+	for name, restarts := range all {
+		for _, r := range restarts[max(len(restarts)-maxRestarts, 0):] {
+			if age := now.Sub(lastChange(r)); age >= 0 && age < restartMemory {
+				recent[name] = append(recent[name], r)
+			}
+		}
+	}
+	return recent
+}
+
+func lastChange(r cluster.Restart) time.Time {
+	return slices.MaxFunc([]time.Time{r.Stopped, r.Started, r.Ended}, time.Time.Compare)
+}
+
+// followNode adds what a poll has found to the restarts of a node.
+func followNode(all []cluster.Restart, n node, isAnnounced bool, now time.Time) []cluster.Restart {
+	isOngoing := len(all) > 0 && all[len(all)-1].Ended.IsZero()
+	switch {
+	case isOngoing:
+	case n.isStopped, n.hasRegistered:
+		all = append(all, cluster.Restart{Stopped: now, IsAnnounced: isAnnounced, IsSuspect: !n.isStopped || n.mayHaveCrashed})
+	default:
+		return all
+	}
+	r := &all[len(all)-1]
+	hasFailedAgain := !r.Started.IsZero() && (n.isStopped || n.hasRegistered)
+	if hasFailedAgain {
+		r.Started = time.Time{}
+	}
+	isLate := r.Started.IsZero() && now.Sub(r.Stopped) >= maxDowntime
+	r.IsSuspect = r.IsSuspect || hasFailedAgain || isLate || n.harmsClients
+	if n.isRunning && r.Started.IsZero() {
+		r.Started = now
+	}
+	// Another instance may have ended the maintenance a moment before this one finds the node in sync.
+	if n.isInSync {
+		r.Ended = now
+		return all
+	}
+	r.IsAnnounced = isAnnounced
+	if !isAnnounced && n.isRunning && now.Sub(r.Started) >= cluster.CatchUpPeriod {
+		r.Ended = now
+	}
+	return all
+}
+
+// closeRoll makes the verdicts on some nodes final if none of them has stopped or returned for a while.
+func closeRoll(all map[string][]cluster.Restart, nodes []node, now time.Time) {
+	isRecent := func(r cluster.Restart) bool { return now.Sub(lastChange(r)) < rollPause }
+	if slices.ContainsFunc(nodes, func(n node) bool { return slices.ContainsFunc(all[n.name], isRecent) }) {
+		return
+	}
+	for _, n := range nodes {
+		for i := range all[n.name] {
+			all[n.name][i].IsPast = true
+		}
+	}
+}
+
+// judgeTurns marks all restarts in this roll of a node that is more than one round ahead of most others. It compares
+// counts, because the order may change from round to round.
+func judgeTurns(all map[string][]cluster.Restart, nodes []node) {
+	rounds := make([]int, len(nodes))
+	unannounced := make([]int, len(nodes))
+	for i, n := range nodes {
+		for _, r := range all[n.name] {
+			if !r.IsPast {
+				rounds[i]++
+			}
+			if !r.IsPast && !r.IsAnnounced {
+				unannounced[i]++
+			}
+		}
+	}
+	for i, n := range nodes {
+		keepingUp := 0
+		for j := range nodes {
+			if j != i && rounds[j] >= unannounced[i]-1 {
+				keepingUp++
+			}
+		}
+		isAhead := unannounced[i] > 1 && 2*keepingUp <= len(nodes)-1
+		for j := range all[n.name] {
+			if r := &all[n.name][j]; !r.IsPast {
+				r.IsOutOfTurn = isAhead
+			}
+		}
+	}
+}
+
+// endMaintenance marks the announcements whose nodes have restarted and are back in sync, or are running after the deadline.
+func endMaintenance(s *cluster.Snapshot, nodes []node) {
+	for i := range s.Maintenance {
+		a := &s.Maintenance[i]
+		isDone := func(r cluster.Restart) bool { return r.Started.After(a.Since) && !r.Ended.IsZero() }
+		isRunning := func(n node) bool { return n.name == a.Node && n.isRunning }
+		hasExpired := !s.Finished.Before(a.Until) && slices.ContainsFunc(nodes, isRunning)
+		a.HasEnded = a.HasEnded || hasExpired || slices.ContainsFunc(s.Restarts[a.Node], isDone)
+	}
+}
