@@ -39,6 +39,19 @@ func (e *Exporter) serveCommand(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, err.Error(), http.StatusBadRequest)
 		return
 	}
+	e.execute(w, r, command.By, func(watcher *watch.Watcher) (string, error) {
+		ctx, cancel := context.WithTimeout(r.Context(), commandTimeout)
+		defer cancel()
+		result, err := watcher.Rebalancer.Execute(ctx, command)
+		if len(ignored) > 0 {
+			result += "; warning: ignored " + strings.Join(ignored, ", ")
+		}
+		return result, err
+	})
+}
+
+// execute runs a command that changes the stored state of a cluster, and responds with its result.
+func (e *Exporter) execute(w http.ResponseWriter, r *http.Request, user string, run func(*watch.Watcher) (string, error)) {
 	e.commands.RLock()
 	defer e.commands.RUnlock()
 	watcher, err := e.watcherFromRequest(r)
@@ -46,17 +59,16 @@ func (e *Exporter) serveCommand(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, err.Error(), http.StatusBadRequest)
 		return
 	}
-	ctx, cancel := context.WithTimeout(r.Context(), commandTimeout)
-	defer cancel()
-	result, err := watcher.Rebalancer.Execute(ctx, command)
-	log := e.log.With("kafka_cluster", watcher.Config.Name, "path", r.URL.Path, "user", command.By, "remote", r.RemoteAddr)
+	result, err := run(watcher)
+	log := e.log.With("kafka_cluster", watcher.Config.Name, "path", r.URL.Path, "user", user, "remote", r.RemoteAddr)
 	if err != nil {
 		log.Warn("Rebalance command rejected", "err", err)
-		http.Error(w, err.Error(), http.StatusBadGateway)
+		status := http.StatusBadGateway
+		if errors.Is(err, rebalance.ErrOtherMaintenance) {
+			status = http.StatusConflict
+		}
+		http.Error(w, err.Error(), status)
 		return
-	}
-	if len(ignored) > 0 {
-		result += "; warning: ignored " + strings.Join(ignored, ", ")
 	}
 	log.Info("Rebalance command accepted", "result", result)
 	local := watcher.Config.ZooKeeper == nil || watcher.Config.Rebalance.LockPath == ""

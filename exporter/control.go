@@ -35,7 +35,7 @@ func (e *Exporter) serveControl(ctx context.Context) (stop func()) {
 	}
 	listener, err := listen(path)
 	if err != nil {
-		e.log.Warn("Failed to open the control socket: evenkeel pause, resume and exclude cannot reach this process", "path", path, "err", err)
+		e.log.Warn("Failed to open the control socket: commands such as evenkeel pause cannot reach this process", "path", path, "err", err)
 		e.mu.Lock()
 		defer e.mu.Unlock()
 		e.controlErr = err
@@ -77,6 +77,8 @@ func (e *Exporter) controlHandler() http.Handler {
 	mux.HandleFunc("POST /pause", e.serveCommand)
 	mux.HandleFunc("POST /resume", e.serveCommand)
 	mux.HandleFunc("POST /exclude", e.serveCommand)
+	mux.HandleFunc("POST /maintenance", e.serveMaintenance)
+	mux.HandleFunc("POST /state", e.serveState)
 	mux.HandleFunc("POST /elect", e.serveElect)
 	mux.HandleFunc("POST /reorder", e.serveElect)
 	mux.HandleFunc("POST /addresses", e.serveAddresses)
@@ -92,6 +94,44 @@ func (e *Exporter) serveAddresses(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	api.WriteJSON(w, watcher.Config.Addresses())
+}
+
+// serveState returns the stored state, from which a restart check takes the maintenance.
+func (e *Exporter) serveState(w http.ResponseWriter, r *http.Request) {
+	watcher, err := e.watcherFromRequest(r)
+	if err != nil {
+		http.Error(w, err.Error(), http.StatusBadRequest)
+		return
+	}
+	state, err := rebalance.LoadState(r.Context(), watcher.Rebalancer)
+	if err != nil {
+		http.Error(w, err.Error(), http.StatusBadGateway)
+		return
+	}
+	api.WriteJSON(w, state)
+}
+
+// serveMaintenance records a maintenance. It polls first, so that an earlier restart cannot be taken for the announced
+// one, and afterwards, so that the page and the metrics show the maintenance when the command returns.
+func (e *Exporter) serveMaintenance(w http.ResponseWriter, r *http.Request) {
+	var m rebalance.Maintenance
+	if err := json.NewDecoder(r.Body).Decode(&m); err != nil {
+		http.Error(w, err.Error(), http.StatusBadRequest)
+		return
+	}
+	e.execute(w, r, m.By, func(watcher *watch.Watcher) (string, error) {
+		if _, err := watcher.PollNow(r.Context()); err != nil {
+			return "", fmt.Errorf("poll the cluster: %w", err)
+		}
+		ctx, cancel := context.WithTimeout(r.Context(), commandTimeout)
+		defer cancel()
+		result, err := rebalance.Announce(ctx, watcher.Rebalancer, m)
+		if err == nil {
+			// The maintenance is recorded, whatever happens to this poll.
+			_, _ = watcher.PollNow(ctx)
+		}
+		return result, err
+	})
 }
 
 // serveElect returns the plan of a manual election, or runs a plan.

@@ -102,14 +102,12 @@ func Check(ctx context.Context, cfg *config.Config, opts CheckOptions) (cluster.
 		return cluster.Unknown, err
 	}
 	if !opts.nodes().IsEmpty() {
-		// All polls use one poller, which keeps its connections and pauses after a rejected login.
-		poller, err := newPoller(clusters[0], file, opts.Logger)
+		checker, err := newRestartChecker(ctx, cfg, clusters[0], file, opts.Logger)
 		if err != nil {
 			return cluster.Unknown, err
 		}
-		defer poller.Close()
-		poller.AlwaysConnects = true
-		return checkRestart(ctx, opts, func() *cluster.Snapshot { return poller.Poll(ctx, cluster.TriggerInterval).Snapshot })
+		defer checker.close()
+		return checkRestart(ctx, opts, func() *cluster.Snapshot { return checker.poll(ctx) })
 	}
 	snapshots := make([]*cluster.Snapshot, len(clusters))
 	errs := make([]error, len(clusters))
@@ -182,6 +180,7 @@ func newPoller(c config.Cluster, file *state.File, log *slog.Logger) (*poll.Poll
 	}
 	poller.FailedElection = rebalance.NewJournal(saved.Rebalance.Runs, nil).LastFailure
 	poller.HasExcluded = func(broker int32) bool { return rebalance.HasExcluded(saved.Rebalance.State, broker, time.Now()) }
+	poller.Orders = func() rebalance.State { return saved.Rebalance.State }
 	poller.Outlook = func(s *cluster.Snapshot) cluster.ElectionOutlook { return electionOutlook(s, c.Rebalance, saved) }
 	return poller, nil
 }

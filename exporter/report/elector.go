@@ -30,6 +30,8 @@ type elector interface {
 	plan(ctx context.Context, m rebalance.Manual) (rebalance.Decision, error)
 	elect(ctx context.Context, m rebalance.Manual, d rebalance.Decision) (*rebalance.Run, error)
 	execute(ctx context.Context, c rebalance.Command) (result string, err error)
+	loadState(ctx context.Context) (rebalance.State, error)
+	announce(ctx context.Context, m rebalance.Maintenance) (result string, err error)
 	close()
 }
 
@@ -104,6 +106,28 @@ func (s *server) execute(ctx context.Context, c rebalance.Command) (string, erro
 	return strings.TrimSpace(string(text)), err
 }
 
+func (s *server) loadState(ctx context.Context) (state rebalance.State, err error) {
+	ctx, cancel := context.WithTimeout(ctx, commandTimeout)
+	defer cancel()
+	text, err := s.post(ctx, "state", url.Values{}, nil)
+	if err == nil {
+		err = json.Unmarshal(text, &state)
+	}
+	return state, err
+}
+
+func (s *server) announce(ctx context.Context, m rebalance.Maintenance) (string, error) {
+	body, err := json.Marshal(m)
+	if err != nil {
+		return "", err
+	}
+	text, err := s.post(ctx, "maintenance", url.Values{}, body)
+	if errors.Is(err, errRejected) {
+		err = rebalance.ErrOtherMaintenance
+	}
+	return strings.TrimSpace(string(text)), err
+}
+
 func (s *server) post(ctx context.Context, path string, values url.Values, body []byte) ([]byte, error) {
 	values.Set("cluster", s.cluster)
 	request, err := http.NewRequestWithContext(ctx, http.MethodPost, "http://evenkeel/"+path+"?"+values.Encode(), bytes.NewReader(body))
@@ -130,7 +154,7 @@ func (s *server) post(ctx context.Context, path string, values url.Values, body 
 	}
 }
 
-// errRejected means that the running evenkeel does not allow an election now.
+// errRejected means that the running evenkeel does not allow a command now.
 var errRejected = errors.New("rejected by the running evenkeel")
 
 // process connects to the cluster itself.
@@ -236,6 +260,23 @@ func (p *process) execute(ctx context.Context, c rebalance.Command) (string, err
 		return "", err
 	}
 	result, err := p.runner.Execute(ctx, c)
+	return fmt.Sprintf("cluster %s: %s", p.name, result), err
+}
+
+func (p *process) loadState(ctx context.Context) (rebalance.State, error) {
+	ctx, cancel := context.WithTimeout(ctx, commandTimeout)
+	defer cancel()
+	if err := p.findInstances(ctx); err != nil {
+		return rebalance.State{}, err
+	}
+	return rebalance.LoadState(ctx, p.runner)
+}
+
+func (p *process) announce(ctx context.Context, m rebalance.Maintenance) (string, error) {
+	if err := p.findInstances(ctx); err != nil {
+		return "", err
+	}
+	result, err := rebalance.Announce(ctx, p.runner, m)
 	return fmt.Sprintf("cluster %s: %s", p.name, result), err
 }
 

@@ -1,8 +1,10 @@
 package report
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
+	"net"
 	"slices"
 	"strconv"
 	"strings"
@@ -13,10 +15,12 @@ import (
 
 const rackPrefix = "rack:"
 
-// Nodes selects brokers and KRaft controllers. It is the value of a flag, such as 1,4,7 or rack:a.
+// Nodes selects brokers, KRaft controllers and ZooKeeper servers. It is the value of a flag, such as 1,4,7 or rack:a.
 type Nodes struct {
 	IDs   []int32
 	Racks []string
+	// Servers are the addresses of ZooKeeper servers.
+	Servers []string
 }
 
 // Set adds the nodes of a list.
@@ -27,9 +31,13 @@ func (n *Nodes) Set(list string) error {
 			n.Racks = append(n.Racks, rack)
 			continue
 		}
+		if host, port, err := net.SplitHostPort(item); err == nil && host != "" && port != "" {
+			n.Servers = append(n.Servers, item)
+			continue
+		}
 		id, err := config.ParseInt(item, 0)
 		if err != nil {
-			return fmt.Errorf("--restart: invalid broker ID %q; write IDs or racks, such as 1,4,7 or rack:a", item)
+			return fmt.Errorf("invalid node %q in --restart or maintenance; write IDs, racks or ZooKeeper servers, such as 1,4,7, rack:a or zk1:2181", item)
 		}
 		n.IDs = append(n.IDs, int32(id))
 	}
@@ -44,11 +52,11 @@ func (n Nodes) String() string {
 	for _, id := range n.IDs {
 		items = append(items, strconv.Itoa(int(id)))
 	}
-	return strings.Join(items, ",")
+	return strings.Join(append(items, n.Servers...), ",")
 }
 
 // IsEmpty reports whether nothing is selected.
-func (n Nodes) IsEmpty() bool { return len(n.IDs)+len(n.Racks) == 0 }
+func (n Nodes) IsEmpty() bool { return len(n.IDs)+len(n.Racks)+len(n.Servers) == 0 }
 
 // find returns the sorted IDs of the nodes. The error names one that the snapshot does not have.
 func (n Nodes) find(s *cluster.Snapshot) ([]int32, error) {
@@ -81,23 +89,41 @@ func listRacks(racks []cluster.Rack) string {
 	return "the racks are " + strings.Join(names, ", ")
 }
 
-// nameNodes returns a name such as "broker 1", or "brokers 1, 2 and controller 101".
-func nameNodes(s *cluster.Snapshot, ids []int32) string {
-	byRole := map[string][]string{}
-	for _, id := range ids {
-		role := "broker"
-		if s.Broker(id) == nil {
-			role = "controller"
-		}
-		byRole[role] = append(byRole[role], strconv.Itoa(int(id)))
-	}
-	var parts []string
-	for _, role := range []string{"broker", "controller"} {
-		if names := byRole[role]; len(names) > 0 {
-			parts = append(parts, cluster.Names{First: names, Count: len(names)}.Of(role))
+// findServers returns the ZooKeeper servers as the configuration spells them.
+func (n Nodes) findServers(s *cluster.Snapshot) (names []string, err error) {
+	var configured []string
+	if s.Ensemble != nil {
+		for i := range s.Ensemble.Servers {
+			configured = append(configured, s.Ensemble.Servers[i].Name)
 		}
 	}
-	return strings.Join(parts, " and ")
+	for _, address := range n.Servers {
+		i := slices.IndexFunc(configured, func(name string) bool { return strings.EqualFold(name, address) })
+		if i < 0 {
+			return nil, fmt.Errorf("no ZooKeeper server %q; zookeeper.servers lists %s", address, cmp.Or(strings.Join(configured, ", "), "none"))
+		}
+		names = append(names, configured[i])
+	}
+	slices.Sort(names)
+	return slices.Compact(names), nil
+}
+
+// names returns the names of all nodes; see [cluster.NodeName]. With acceptsAnyID, the snapshot need not have the IDs.
+func (n Nodes) names(s *cluster.Snapshot, acceptsAnyID bool) (names []string, err error) {
+	var ids []int32
+	if acceptsAnyID {
+		ids = n.IDs
+		n.IDs = nil
+	}
+	found, err := n.find(s)
+	servers, serversErr := n.findServers(s)
+	if err := cmp.Or(err, serversErr); err != nil {
+		return nil, fmt.Errorf("cluster %s has %w", s.Cluster, err)
+	}
+	for _, id := range slices.Concat(ids, found) {
+		names = append(names, cluster.NodeName(id))
+	}
+	return append(names, servers...), nil
 }
 
 func isVoter(s *cluster.Snapshot, id int32) bool {

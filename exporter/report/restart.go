@@ -20,6 +20,8 @@ type restartReport struct {
 	// Broker is nil if there are several nodes.
 	Broker *int32  `json:"broker,omitempty"`
 	Nodes  []int32 `json:"nodes"`
+	// Servers are the addresses of ZooKeeper servers.
+	Servers []string `json:"zookeeper_servers,omitempty"`
 	// Verdict is yes, no or unknown.
 	Verdict string `json:"verdict"`
 	Reason  string `json:"reason,omitempty"`
@@ -39,12 +41,19 @@ func newRestartReport(s *cluster.Snapshot, opts CheckOptions) (*restartReport, e
 		}
 		return nil, fmt.Errorf("cluster %s has %w", s.Cluster, err)
 	}
+	names, err := opts.nodes().names(s, false)
+	if err != nil {
+		return nil, err
+	}
 	impact := s.RestartImpact
 	if opts.Wait > 0 {
 		impact = s.RollingRestartImpact
 	}
-	r := &restartReport{Cluster: s.Cluster, Nodes: ids, RestartImpact: impact(ids...), name: nameNodes(s, ids)}
-	if len(ids) == 1 {
+	r := &restartReport{Cluster: s.Cluster, Nodes: append([]int32{}, ids...), Servers: names[len(ids):], RestartImpact: impact(ids...), name: cluster.NameNodes(s, names)}
+	if len(r.Servers) > 0 {
+		cluster.AddServerImpact(s, r.RestartImpact, r.Servers, opts.Wait > 0)
+	}
+	if len(ids) == 1 && len(r.Servers) == 0 {
 		r.Broker = &ids[0]
 	}
 	r.Obstacle = s.RestartObstacle(ids, r.RestartImpact)

@@ -32,7 +32,7 @@ import (
 // Exit statuses for invalid arguments or an invalid configuration.
 const (
 	exitInvalid       = 2
-	exitInvalidReport = 3 // for check and elect, where 2 has another meaning
+	exitInvalidReport = 3 // for check, elect and maintenance, where 2 has another meaning
 )
 
 const summary = "Monitors Kafka clusters and their ZooKeeper ensembles."
@@ -52,6 +52,7 @@ type options struct {
 	lagOutput        string
 	elect            electFlags
 	command          commandFlags
+	maintenance      report.MaintenanceOptions
 	configCheckFile  string
 	rulesCompat      string
 	rulesOutput      string
@@ -123,6 +124,8 @@ func Run(args []string) int {
 		return runLag(ctx, cfg, &o, log)
 	case "elect":
 		return runElect(ctx, cfg, &o, log)
+	case "maintenance":
+		return runMaintenance(ctx, cfg, o.maintenance, log)
 	case "pause", "resume", "exclude":
 		return runCommand(ctx, cfg, &o.command, rebalance.Action(command), log)
 	}
@@ -149,7 +152,9 @@ func isFormat(output string) bool {
 }
 
 // isReport reports whether a command uses exit status 3 for unknown.
-func isReport(command string) bool { return command == "check" || command == "elect" }
+func isReport(command string) bool {
+	return command == "check" || command == "elect" || command == "maintenance"
+}
 
 // fail prints an error in one line and returns the exit status.
 func fail(status int, err error) int {
@@ -192,7 +197,7 @@ func (o *options) newApp() *kingpin.Application {
 	boolVar(check.Flag("risks", "Show what to do about risks. Exit with at least 1 if there is one, and with 3 if that is unknown."), &o.check.Risks)
 	check.Flag(
 		"restart",
-		"Check whether brokers and KRaft controllers can be restarted together, such as 1, 1,4,7 or rack:a. Exit status: 0 yes, 2 no, 3 unknown.",
+		"Check whether brokers, KRaft controllers and ZooKeeper servers can be restarted together, such as 1, 1,4,7, rack:a or zk1:2181. Exit status: 0 yes, 2 no, 3 unknown.",
 	).PlaceHolder("NODES").SetValue(&o.check.RestartNodes)
 	durationVar(check.Flag(
 		"wait",
@@ -207,6 +212,7 @@ func (o *options) newApp() *kingpin.Application {
 
 	o.elect.add(app.Command("elect", "Elect preferred leaders now. Exit status: 0 done, 1 partly done, 2 blocked, 3 unknown."))
 
+	addMaintenance(app, &o.maintenance)
 	o.command.add(app)
 
 	configCheck := app.Command("config-check", "Check a configuration file.")
