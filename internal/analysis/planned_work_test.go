@@ -1,0 +1,304 @@
+package analysis_test
+
+import (
+	"encoding/json"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/alert"
+	"github.com/evenkeel/evenkeel/internal/analysis"
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
+	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/lifecycle"
+)
+
+// state is what polls find of a broker.
+type state int
+
+const (
+	up state = iota
+	down
+	// dead is still registered and in sync, but refuses connections. Frozen lets them time out.
+	dead
+	frozen
+	lagging
+)
+
+const interval = 15 * time.Second
+
+// stage is a cluster of three brokers with the topic orders on all of them. evenkeel restarts often, so its findings
+// have to survive the state file.
+type stage struct {
+	t        *testing.T
+	cfg      config.Cluster
+	analysis *analysis.Analysis
+	now      time.Duration
+	last     *cluster.Snapshot
+	fired    []string
+
+	brokers      [3]state
+	leader       int32
+	hasScratch   bool
+	disconnected time.Time
+	pausedUntil  time.Time
+	maintenance  []cluster.Announcement
+}
+
+func newStage(t *testing.T, settings string) *stage {
+	cfg, err := config.Parse("test.yml", []byte("clusters: [{name: c, kafka: {brokers: [h:9092]}, "+settings+"}]"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	g := &stage{t: t, cfg: cfg.Clusters[0]}
+	g.analysis = analysis.New(g.cfg, alert.Defaults())
+	g.wait(time.Minute)
+	return g
+}
+
+func (g *stage) snapshot() *cluster.Snapshot {
+	var brokers []cluster.Broker
+	var isr []int32
+	for i, found := range g.brokers {
+		b := clustertest.Alive(int32(i))
+		switch found {
+		case down:
+			b = clustertest.Down(b.ID)
+			b.DownSince = clustertest.T0.Add(g.now)
+			if old := g.last.Broker(b.ID); old.IsDown() {
+				b.DownSince = old.DownSince
+			}
+		case dead:
+			b.Probe.Status = cluster.BrokerRefused
+		case frozen:
+			b.Probe.Status = cluster.BrokerTimeout
+		}
+		if found != down && found != lagging {
+			isr = append(isr, b.ID)
+		}
+		brokers = append(brokers, b)
+	}
+	leader := isr[0]
+	if slices.Contains(isr, g.leader) {
+		leader = g.leader
+	}
+	topics := []cluster.Topic{clustertest.WithMinISR(clustertest.Topic("orders", clustertest.Part(0, []int32{0, 1, 2}, leader, isr)), 2)}
+	if g.hasScratch {
+		p := clustertest.Part(0, []int32{2}, 2, []int32{2})
+		if g.brokers[2] == down {
+			p.Leader = cluster.NoLeader
+		}
+		topics = append(topics, clustertest.WithMinISR(clustertest.Topic("scratch", p), 1))
+	}
+	s := clustertest.NewSnapshot(g.now, clustertest.Metadata(topics...), brokers...)
+	s.Controller = cluster.NewResult(cluster.Controller{Exists: true})
+	s.Disconnected = g.disconnected
+	s.PausedUntil = g.pausedUntil
+	s.Maintenance = slices.Clone(g.maintenance)
+	return s
+}
+
+func (g *stage) poll(after time.Duration) {
+	g.now += after
+	g.last = g.analysis.Update(analysis.Reading{Snapshot: g.snapshot()}).Snapshot
+	g.maintenance = cluster.Announcements(g.last)
+	for _, a := range lifecycle.ActiveAlerts(g.last.Problems) {
+		if !g.last.Finished.Before(a.Fires) && !slices.Contains(g.fired, a.Name) {
+			g.fired = append(g.fired, a.Name)
+		}
+	}
+}
+
+// wait begins with a restart of evenkeel.
+func (g *stage) wait(d time.Duration) {
+	if g.last != nil {
+		var saved analysis.Saved
+		data, _ := json.Marshal(g.analysis.Save(g.last))
+		if err := json.Unmarshal(data, &saved); err != nil {
+			g.t.Fatal(err)
+		}
+		g.analysis = analysis.New(g.cfg, alert.Defaults())
+		g.analysis.Restore(saved, g.last.Finished)
+	}
+	for range d / interval {
+		g.poll(interval)
+	}
+}
+
+// disconnect lets a broker close its connections. The next poll follows after a delay.
+func (g *stage) disconnect(id int, found state, delay time.Duration) {
+	g.now += interval / 2
+	g.brokers[id] = found
+	g.disconnected = clustertest.T0.Add(g.now)
+	g.poll(delay)
+}
+
+func (g *stage) stop(id int) { g.disconnect(id, down, time.Second) }
+
+func (g *stage) start(id int) {
+	g.brokers[id] = lagging
+	g.wait(interval)
+	g.brokers[id] = up
+	g.wait(2 * time.Minute)
+}
+
+func (g *stage) announce(id int32, d time.Duration) {
+	now := g.last.Finished
+	g.maintenance = append(g.maintenance, cluster.Announcement{Node: cluster.NodeName(id), Since: now, Until: now.Add(d)})
+	g.poll(time.Second)
+}
+
+func (g *stage) expect(alerts ...string) {
+	g.t.Helper()
+	slices.Sort(g.fired)
+	if !slices.Equal(g.fired, alerts) {
+		g.t.Errorf("after %s, %q have fired, want %q; problems: %v", g.now, g.fired, alerts, g.last.Problems)
+	}
+}
+
+func TestOrderlyRestarts(t *testing.T) {
+	flapping := []string{alert.BrokerFlapping.Name}
+	for name, c := range map[string]struct {
+		order string
+		stop  func(*stage, int)
+		want  []string
+	}{
+		"three rolls":         {"012 012 012", (*stage).stop, nil},
+		"the order changes":   {"012 021 102 201 120", (*stage).stop, nil},
+		"six rolls":           {"012 012 012 012 012 0", (*stage).stop, flapping},
+		"one broker":          {"111", (*stage).stop, flapping},
+		"two brokers":         {"01 01 0", (*stage).stop, flapping},
+		"one during one roll": {"1012 1", (*stage).stop, flapping},
+		"crashes": {"012 012 0", func(g *stage, id int) {
+			g.disconnect(id, dead, time.Second)
+			g.brokers[id] = down
+			g.poll(2 * time.Second)
+		}, flapping},
+		"hangs": {"012 012 0", func(g *stage, id int) {
+			g.brokers[id] = frozen
+			g.poll(interval)
+			g.stop(id)
+		}, flapping},
+		"polls are too late to tell": {"012 012 0", func(g *stage, id int) { g.disconnect(id, down, 7*time.Second) }, flapping},
+		"writes are rejected": {"012 012 0", func(g *stage, id int) {
+			g.stop(id)
+			g.brokers[(id+1)%3] = lagging
+			g.poll(time.Second)
+			g.brokers[(id+1)%3] = up
+		}, []string{alert.BrokerFlapping.Name, alert.ISRFlapping.Name}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			g := newStage(t, "")
+			for _, digit := range strings.ReplaceAll(c.order, " ", "") {
+				id := int(digit - '0')
+				c.stop(g, id)
+				g.wait(30 * time.Second)
+				g.start(id)
+			}
+			g.expect(c.want...)
+			g.wait(61 * time.Minute)
+			clustertest.Equal(t, "problems an hour later", clustertest.Keys(g.last.Problems), "")
+		})
+	}
+}
+
+func TestMaintenance(t *testing.T) {
+	t.Run("is quiet and ends by itself", func(t *testing.T) {
+		g := newStage(t, "")
+		g.announce(2, 2*time.Hour)
+		g.disconnect(2, dead, time.Second)
+		g.brokers[2] = down
+		g.wait(40 * time.Minute)
+		clustertest.Equal(t, "verdict", g.last.Verdict(), cluster.Healthy)
+		g.brokers[2] = lagging
+		g.wait(40 * time.Minute)
+		clustertest.Equal(t, "announcements while catching up", len(g.maintenance), 1)
+		g.start(2)
+		clustertest.Equal(t, "announcements afterwards", len(g.maintenance), 0)
+		g.expect()
+	})
+	t.Run("an earlier restart does not end it", func(t *testing.T) {
+		g := newStage(t, "")
+		g.stop(2)
+		g.brokers[2] = lagging
+		g.wait(interval)
+		g.announce(2, time.Hour)
+		g.start(2)
+		clustertest.Equal(t, "announcements", len(g.maintenance), 1)
+	})
+	t.Run("an overdue broker alerts at once", func(t *testing.T) {
+		g := newStage(t, "")
+		g.announce(2, 3*time.Minute)
+		g.stop(2)
+		g.wait(150 * time.Second)
+		g.expect()
+		g.wait(30 * time.Second)
+		g.expect(alert.BrokerDown.Name)
+		if text := g.last.Problems[0].Text; !strings.Contains(text, "overdue") {
+			t.Errorf("the problem is %q", text)
+		}
+	})
+	t.Run("a stop after the deadline is not overdue", func(t *testing.T) {
+		g := newStage(t, "")
+		g.announce(2, time.Minute)
+		g.wait(2 * time.Minute)
+		g.stop(2)
+		g.wait(5 * time.Minute)
+		g.expect()
+	})
+	t.Run("a second failure alerts", func(t *testing.T) {
+		g := newStage(t, "")
+		g.announce(2, time.Hour)
+		g.stop(2)
+		g.stop(1)
+		g.wait(3 * time.Minute)
+		g.expect(alert.UnderMinISR.Name)
+	})
+	t.Run("a leader that hangs alerts", func(t *testing.T) {
+		g := newStage(t, "")
+		g.announce(0, time.Hour)
+		g.brokers[0] = frozen
+		g.wait(6 * time.Minute)
+		g.expect(alert.BrokerUnreachable.Name)
+	})
+	for settings, want := range map[string][]string{
+		"": {alert.Offline.Name},
+		"risks: {accept: [{kind: broker_loss, topics: ^scratch}]}": nil,
+	} {
+		t.Run("an offline partition with "+settings, func(t *testing.T) {
+			g := newStage(t, settings)
+			g.hasScratch = true
+			g.announce(2, time.Hour)
+			g.stop(2)
+			g.wait(20 * time.Minute)
+			g.expect(want...)
+		})
+	}
+}
+
+func TestAnnouncedBrokerCountsAsDown(t *testing.T) {
+	g := newStage(t, "")
+	verdict := func(id int32) cluster.Verdict {
+		v, _ := g.last.RestartImpact(id).Verdict()
+		return v
+	}
+	clustertest.Equal(t, "before", verdict(1), cluster.Healthy)
+	g.announce(2, time.Minute)
+	clustertest.Equal(t, "another broker", verdict(1), cluster.Critical)
+	clustertest.Equal(t, "the same broker", verdict(2), cluster.Healthy)
+	g.wait(time.Minute)
+	clustertest.Equal(t, "after the deadline", verdict(1), cluster.Healthy)
+}
+
+func TestPauseStopsImbalanceClock(t *testing.T) {
+	g := newStage(t, "")
+	g.leader = 1
+	g.pausedUntil = g.last.Finished.Add(time.Hour)
+	g.wait(85 * time.Minute)
+	g.expect()
+	clustertest.Equal(t, "verdict", g.last.Verdict(), cluster.Healthy)
+	g.wait(6 * time.Minute)
+	g.expect(alert.LeadershipImbalanced.Name)
+}

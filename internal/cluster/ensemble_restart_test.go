@@ -1,0 +1,53 @@
+package cluster_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
+)
+
+// The first server is the one to stop. A star marks a server in maintenance.
+func TestRestartOfZooKeeperServer(t *testing.T) {
+	for _, c := range []struct {
+		servers   string
+		isRolling bool
+		want      cluster.Verdict
+	}{
+		{"follower leader follower", true, cluster.Healthy},
+		{"leader follower follower", false, cluster.Healthy},
+		{"standalone", false, cluster.Critical},
+		{"follower leader unreachable", false, cluster.Critical},
+		{"follower leader follower*", false, cluster.Critical},
+		{"follower* leader follower", true, cluster.Healthy},
+		{"unreachable leader follower", false, cluster.Healthy},
+		{"observer leader follower unreachable", false, cluster.Healthy},
+		{"follower leader follower follower follower*", false, cluster.Healthy},
+		{"follower leader follower follower follower*", true, cluster.Critical},
+		{"follower leader follower follower unreachable", true, cluster.Critical},
+		{"follower leader unknown", false, cluster.Unknown},
+	} {
+		s := clustertest.NewSnapshot(0, clustertest.Metadata(), clustertest.Brokers("up up")...)
+		s.Ensemble = &cluster.Ensemble{}
+		for i, field := range strings.Fields(c.servers) {
+			mode, isAnnounced := strings.CutSuffix(field, "*")
+			name := fmt.Sprintf("zk%d:2181", i)
+			server := cluster.Server{Name: name, Address: name, Mode: cluster.ServerMode(mode), Status: cluster.ServerOK}
+			if server.Mode == cluster.ModeUnreachable {
+				server.Status = cluster.ServerRefused
+			}
+			s.Ensemble.Servers = append(s.Ensemble.Servers, server)
+			if isAnnounced {
+				s.Maintenance = append(s.Maintenance, cluster.Announcement{Node: name, Until: s.Finished.Add(time.Hour)})
+			}
+		}
+		impact := s.RestartImpact()
+		cluster.AddServerImpact(s, impact, []string{"zk0:2181"}, c.isRolling)
+		if got, reason := impact.Verdict(); got != c.want {
+			t.Errorf("%s, rolling: %t: got %s (%s), want %s", c.servers, c.isRolling, got, reason, c.want)
+		}
+	}
+}
