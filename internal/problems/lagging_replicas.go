@@ -32,6 +32,10 @@ func (d *detector) checkLaggingReplicas() {
 		p.Advice = advice.Do("wait if restarted", "If a broker was restarted recently, wait for its replicas to catch up.")
 	}
 	d.explainLag(&p, suspects)
+	// A broker that is catching up is no safer to depend on, so the objections do not change.
+	if !d.isBuiltIn {
+		d.excuseCatchUps(&p)
+	}
 	d.mentionElection(&p)
 	if i.isCritical() {
 		p.Tolerated = 0

@@ -88,6 +88,7 @@ func (c *Counters) Observe(next *cluster.Snapshot, changes Changes) cluster.Hist
 	observeLeadership(&c.history, previous, next)
 	observeResponses(&c.history, next, c.SlowResponse)
 	observeISRSteps(&c.history, next, changes)
+	observeCatchUps(&c.history, next)
 	observeTerms(&c.history, next)
 	observeQueues(&c.history, next, c.SlowQueue)
 	at := next.Finished.Round(0) // without the monotonic clock

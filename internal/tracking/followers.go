@@ -44,13 +44,17 @@ func StuckFollowers(previous, next *cluster.Snapshot) (since map[int32]time.Time
 		if checksums[id] != previous.History.StuckChecksums[id] {
 			since[id] = next.Finished
 		}
-		// A broker keeps its last sizes for some minutes while its log directories cannot be read.
-		isAtBroker := func(f cluster.Fault) bool { return f.Target == cluster.BrokerTarget(id) }
-		if slices.ContainsFunc(next.Outcomes[cluster.SourceLogDirs].Faults, isAtBroker) {
+		if hasStaleSizes(next, id) {
 			since[id] = next.Finished
 		}
 	}
 	return since, checksums
+}
+
+// hasStaleSizes reports whether the log directories of a broker cannot be read. It keeps its last sizes for some minutes.
+func hasStaleSizes(s *cluster.Snapshot, broker int32) bool {
+	isAtBroker := func(f cluster.Fault) bool { return f.Target == cluster.BrokerTarget(broker) }
+	return slices.ContainsFunc(s.Outcomes[cluster.SourceLogDirs].Faults, isAtBroker)
 }
 
 // WorkingLinks returns the lagging links that have recently replicated at least as many partitions as are lagging, and
