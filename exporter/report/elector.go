@@ -65,6 +65,8 @@ func (s *server) close() { s.client.CloseIdleConnections() }
 // monitors reports whether the server's cluster is the configured one, and not another one of the
 // same name.
 func (s *server) monitors(ctx context.Context, c config.Cluster) bool {
+	ctx, cancel := context.WithTimeout(ctx, commandTimeout)
+	defer cancel()
 	var addresses []string
 	text, err := s.post(ctx, "addresses", url.Values{}, nil)
 	if err == nil {

@@ -2,6 +2,7 @@ package report
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"time"
@@ -23,8 +24,9 @@ type restartChecker struct {
 	readsStore bool
 	log        *slog.Logger
 
-	orders rebalance.State
-	last   *cluster.Snapshot
+	orders    rebalance.State
+	last      *cluster.Snapshot
+	hasWarned bool
 }
 
 func newRestartChecker(ctx context.Context, cfg *config.Config, c config.Cluster, file *state.File, log *slog.Logger) (*restartChecker, error) {
@@ -54,10 +56,12 @@ func newRestartChecker(ctx context.Context, cfg *config.Config, c config.Cluster
 func (c *restartChecker) poll(ctx context.Context) *cluster.Snapshot {
 	if c.readsStore {
 		orders, err := c.elector.loadState(ctx)
-		if err == nil {
+		switch {
+		case err == nil:
 			c.orders = orders
-		} else {
-			c.log.Debug("Failed to read the maintenance: using what was last known", "err", err)
+		case !c.hasWarned && !errors.Is(err, errOldInstance):
+			c.log.Warn("Failed to read the announced maintenance: the answer may not take it into account", "err", err)
+			c.hasWarned = true
 		}
 	}
 	c.last = c.poller.Poll(ctx, cluster.TriggerInterval).Snapshot

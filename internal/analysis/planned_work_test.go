@@ -45,6 +45,8 @@ type stage struct {
 	disconnected time.Time
 	pausedUntil  time.Time
 	maintenance  []cluster.Announcement
+	// quorum is nil unless the cluster has dedicated controllers.
+	quorum *cluster.Quorum
 }
 
 func newStage(t *testing.T, settings string) *stage {
@@ -97,6 +99,9 @@ func (g *stage) snapshot() *cluster.Snapshot {
 	s.Disconnected = g.disconnected
 	s.PausedUntil = g.pausedUntil
 	s.Maintenance = slices.Clone(g.maintenance)
+	if g.quorum != nil {
+		s.Quorum = cluster.NewResult(&cluster.Quorum{Leader: g.quorum.Leader, Epoch: g.quorum.Epoch, Voters: slices.Clone(g.quorum.Voters)})
+	}
 	return s
 }
 
@@ -181,6 +186,11 @@ func TestOrderlyRestarts(t *testing.T) {
 			g.poll(interval)
 			g.stop(id)
 		}, flapping},
+		"lag and then a crash": {"012 012 0", func(g *stage, id int) {
+			g.brokers[id] = lagging
+			g.wait(90 * time.Second)
+			g.stop(id)
+		}, flapping},
 		"polls are too late to tell": {"012 012 0", func(g *stage, id int) { g.disconnect(id, down, 7*time.Second) }, flapping},
 		"writes are rejected": {"012 012 0", func(g *stage, id int) {
 			g.stop(id)
@@ -222,11 +232,47 @@ func TestMaintenance(t *testing.T) {
 	t.Run("an earlier restart does not end it", func(t *testing.T) {
 		g := newStage(t, "")
 		g.stop(2)
-		g.brokers[2] = lagging
-		g.wait(interval)
+		g.brokers[2] = up
 		g.announce(2, time.Hour)
-		g.start(2)
+		g.wait(time.Minute)
 		clustertest.Equal(t, "announcements", len(g.maintenance), 1)
+	})
+	t.Run("ends after an extension and days of catching up", func(t *testing.T) {
+		g := newStage(t, "")
+		g.announce(2, time.Hour)
+		g.stop(2)
+		g.brokers[2] = lagging
+		g.wait(30 * time.Minute)
+		g.maintenance = nil
+		g.announce(2, 48*time.Hour)
+		for range 30 {
+			g.poll(time.Hour)
+		}
+		g.start(2)
+		clustertest.Equal(t, "announcements", len(g.maintenance), 0)
+		g.expect()
+	})
+	t.Run("lag gets no new delay at the deadline", func(t *testing.T) {
+		g := newStage(t, "")
+		g.announce(2, 30*time.Minute)
+		g.stop(2)
+		g.brokers[2] = lagging
+		g.wait(29 * time.Minute)
+		g.expect()
+		g.wait(time.Minute)
+		g.expect(alert.UnderReplicated.Name)
+	})
+	t.Run("does not explain earlier crashes", func(t *testing.T) {
+		g := newStage(t, "")
+		for range 4 {
+			g.brokers[2] = lagging
+			g.wait(time.Minute)
+			g.stop(2)
+			g.wait(2 * time.Minute)
+		}
+		g.announce(2, time.Hour)
+		clustertest.Equal(t, "must not lead", cluster.IsForbidden(g.last, cluster.ForbidLeading, 2), true)
+		clustertest.Equal(t, "is flapping", g.last.Problem(cluster.KindRegistrations.OfBroker(2)) != nil, true)
 	})
 	t.Run("an overdue broker alerts at once", func(t *testing.T) {
 		g := newStage(t, "")
@@ -301,4 +347,60 @@ func TestPauseStopsImbalanceClock(t *testing.T) {
 	clustertest.Equal(t, "verdict", g.last.Verdict(), cluster.Healthy)
 	g.wait(6 * time.Minute)
 	g.expect(alert.LeadershipImbalanced.Name)
+}
+
+const firstController = 100
+
+func (g *stage) addControllers(n int32) {
+	g.quorum = &cluster.Quorum{Leader: firstController, Epoch: 1}
+	for i := range n {
+		g.quorum.Voters = append(g.quorum.Voters, cluster.QuorumReplica{ID: firstController + i, Behind: cluster.AgeOf(0)})
+	}
+	g.wait(time.Minute)
+}
+
+// setBehind lets the next controller take over if the leader falls behind.
+func (g *stage) setBehind(id int32, behind time.Duration) {
+	q := g.quorum
+	q.Voter(id).Behind = cluster.AgeOf(behind)
+	if behind > 0 && id == q.Leader {
+		q.Leader = firstController + (id-firstController+1)%int32(len(q.Voters))
+		q.Epoch++
+	}
+}
+
+func TestControllersThatStopInTurn(t *testing.T) {
+	for order, want := range map[string][]string{
+		// Each controller is the leader when it stops.
+		"012012012": {alert.ControllerFlapping.Name},
+		// Here, a follower stops as well.
+		"0122012012012": nil,
+	} {
+		g := newStage(t, "")
+		g.addControllers(3)
+		for _, digit := range order {
+			id := firstController + digit - '0'
+			g.setBehind(id, time.Minute)
+			g.wait(30 * time.Second)
+			g.setBehind(id, 0)
+			g.wait(time.Minute)
+		}
+		g.expect(want...)
+	}
+}
+
+func TestMaintenanceOfController(t *testing.T) {
+	g := newStage(t, "")
+	g.addControllers(5)
+	g.announce(101, 20*time.Minute)
+	g.setBehind(101, 3*time.Second)
+	g.poll(interval)
+	g.setBehind(101, 0)
+	g.poll(interval)
+	clustertest.Equal(t, "announcements after a late fetch", len(g.maintenance), 1)
+	g.setBehind(101, time.Minute)
+	g.wait(19 * time.Minute)
+	g.expect()
+	g.wait(time.Minute)
+	g.expect(alert.QuorumAtRisk.Name)
 }

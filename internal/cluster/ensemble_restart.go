@@ -10,7 +10,6 @@ import (
 // rolling restart, all other servers must be serving.
 func AddServerImpact(s *Snapshot, impact *RestartImpact, stopping []string, isRolling bool) {
 	e := s.Ensemble
-	stopsServer := false
 	lost := 0
 	absent := 0
 	for i := range e.Servers {
@@ -20,8 +19,6 @@ func AddServerImpact(s *Snapshot, impact *RestartImpact, stopping []string, isRo
 		isAbsent := !server.Mode.Serving() && !e.IsOutdated(server)
 		switch {
 		case isStopping:
-			// A server that does not respond to evenkeel may still be a part of the quorum.
-			stopsServer = stopsServer || server.Status != ServerRefused
 		case isRolling && isAnnounced:
 			impact.OthersNotReady = fmt.Sprintf("ZooKeeper server %s is %s", server.Name, DescribeAnnouncement(AnnouncementOf(s, server.Name)))
 		case isRolling && isAbsent:
@@ -34,9 +31,7 @@ func AddServerImpact(s *Snapshot, impact *RestartImpact, stopping []string, isRo
 			lost++
 		}
 	}
-	if !stopsServer {
-		return
-	}
+	// A server that does not respond to evenkeel may still be a part of the quorum.
 	impact.Down = false
 	serving, isKnown := e.ServingVoters()
 	voters := e.ExpectedVoters()

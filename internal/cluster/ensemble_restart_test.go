@@ -24,6 +24,7 @@ func TestRestartOfZooKeeperServer(t *testing.T) {
 		{"follower leader follower*", false, cluster.Critical},
 		{"follower* leader follower", true, cluster.Healthy},
 		{"unreachable leader follower", false, cluster.Healthy},
+		{"unreachable leader follower*", false, cluster.Critical},
 		{"observer leader follower unreachable", false, cluster.Healthy},
 		{"follower leader follower follower follower*", false, cluster.Healthy},
 		{"follower leader follower follower follower*", true, cluster.Critical},

@@ -94,7 +94,7 @@ func unfitSuccessor(s *Snapshot, from, to int32) string {
 	})
 }
 
-// checkUnreliable predicts the restarts again, as if the unreliable brokers had already failed.
+// checkUnreliable predicts the restarts again, as if the unreliable brokers and those in maintenance had already failed.
 func (s *Snapshot) checkUnreliable(topics []Topic, sets [][]int32, impacts []*RestartImpact) {
 	var unreliable []int32
 	for _, o := range s.objections {
@@ -107,6 +107,9 @@ func (s *Snapshot) checkUnreliable(topics []Topic, sets [][]int32, impacts []*Re
 	}
 	predicted := newPrediction(s, sets, AsItIs)
 	for _, id := range unreliable {
+		delete(predicted.serving, id)
+	}
+	for _, id := range otherAnnouncedNodes(s, slices.Concat(sets...)) {
 		delete(predicted.serving, id)
 	}
 	note := func(h Harm) bool {

@@ -11,29 +11,36 @@ import (
 // ZooKeeper server has its configured address as its name.
 func NodeName(id int32) string { return strconv.Itoa(int(id)) }
 
-// IsBroker reports whether the name of a node is that of a known broker.
-func IsBroker(s *Snapshot, node string) bool {
+// Role is what a node is called in texts. A node that is both a broker and a KRaft controller counts as a broker.
+type Role string
+
+// The roles.
+const (
+	BrokerRole     Role = "broker"
+	ControllerRole Role = "controller"
+	ServerRole     Role = "ZooKeeper server"
+)
+
+// RoleOf returns the role of a node.
+func RoleOf(s *Snapshot, node string) Role {
 	id, err := strconv.ParseInt(node, 10, 32)
-	return err == nil && s.Broker(int32(id)) != nil
+	switch {
+	case err != nil:
+		return ServerRole
+	case s.Broker(int32(id)) == nil:
+		return ControllerRole
+	default:
+		return BrokerRole
+	}
 }
 
 // NameNodes returns a name such as "broker 1", or "brokers 1, 2 and controller 101".
 func NameNodes(s *Snapshot, nodes []string) string {
-	byRole := map[string][]string{}
-	for _, node := range nodes {
-		role := "controller"
-		switch {
-		case IsBroker(s, node):
-			role = "broker"
-		case strings.Contains(node, ":"):
-			role = "ZooKeeper server"
-		}
-		byRole[role] = append(byRole[role], node)
-	}
 	var parts []string
-	for _, role := range []string{"broker", "controller", "ZooKeeper server"} {
-		if names := byRole[role]; len(names) > 0 {
-			parts = append(parts, Names{First: names, Count: len(names)}.Of(role))
+	for _, role := range []Role{BrokerRole, ControllerRole, ServerRole} {
+		names := slices.DeleteFunc(slices.Clone(nodes), func(node string) bool { return RoleOf(s, node) != role })
+		if len(names) > 0 {
+			parts = append(parts, Names{First: names, Count: len(names)}.Of(string(role)))
 		}
 	}
 	return strings.Join(parts, " and ")
@@ -48,8 +55,10 @@ type Restart struct {
 	// Ended is zero until the node is back in sync, or has had enough time for that.
 	Ended time.Time `json:"ended,omitzero"`
 
-	// IsAnnounced is true if the node was in maintenance.
-	IsAnnounced bool `json:"announced,omitempty"`
+	// Announced and Deadline are the start and the end of the node's maintenance. They are zero if it had none.
+	Announced time.Time `json:"announced,omitzero"`
+	Deadline  time.Time `json:"deadline,omitzero"`
+
 	// IsSuspect is true if the node may have crashed, if clients were harmed, or if the node stayed away for too long.
 	IsSuspect bool `json:"suspect,omitempty"`
 	// IsOutOfTurn is true if the node has restarted more often than a rolling restart explains.
@@ -73,7 +82,9 @@ func IsPlanned(s *Snapshot, node string, from, to time.Time) bool {
 		if hasEnded || to.Before(r.Stopped.Add(-ShutdownPeriod)) {
 			continue
 		}
-		if !IsOrderly(r) && !r.IsAnnounced {
+		// An announcement does not explain what happened well before it.
+		isAnnounced := !to.Before(r.Announced.Add(-ShutdownPeriod)) && from.Before(r.Deadline)
+		if !IsOrderly(r) && !isAnnounced {
 			return false
 		}
 		isExplained = true
@@ -87,9 +98,9 @@ func Unplanned(s *Snapshot, broker int32, times []time.Time, period time.Duratio
 	return slices.DeleteFunc(slices.Clone(times), func(t time.Time) bool { return IsPlanned(s, NodeName(broker), t.Add(-period), t) })
 }
 
-// LastRestart returns the latest restart of a broker, if it had one within the last day.
-func LastRestart(s *Snapshot, broker int32) (r Restart, found bool) {
-	all := s.Restarts[NodeName(broker)]
+// LastRestart returns the latest restart of a node, if it had one within the last day.
+func LastRestart(s *Snapshot, node string) (r Restart, found bool) {
+	all := s.Restarts[node]
 	if len(all) == 0 {
 		return r, false
 	}

@@ -24,8 +24,8 @@ func (d *detector) checkImbalance() {
 		}},
 	}}
 	p.DelayStart = d.imbalanceStart()
-	// Somebody has decided to wait, and has said for how long.
-	if d.snapshot.Finished.Before(d.snapshot.PausedUntil) {
+	// Somebody has blocked the elections, and has said for how long. Several brokers that are down block them, too.
+	if d.snapshot.Finished.Before(d.snapshot.PausedUntil) || d.countAnnouncedDown() > 1 {
 		p.Severity = cluster.SeverityInfo
 	}
 	if d.electionStuck() {
@@ -44,7 +44,7 @@ func (d *detector) imbalanceStart() time.Time {
 	ongoing := cmp.Or(d.alertStart(alert.LeadershipImbalanced), s.Finished)
 	start := s.Finished
 	for _, id := range s.History.Electable {
-		r, _ := cluster.LastRestart(s, id)
+		r, _ := cluster.LastRestart(s, cluster.NodeName(id))
 		if !r.Started.After(ongoing) || !cluster.IsPlanned(s, cluster.NodeName(id), r.Started, r.Started) {
 			return ongoing
 		}

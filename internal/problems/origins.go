@@ -101,8 +101,13 @@ func missingServers(d *detector, p *cluster.Problem) (origins []lifecycle.Origin
 	if p.Alert != alert.ZooKeeperQuorumAtRisk.Name || d.snapshot.Ensemble == nil {
 		return nil
 	}
-	for _, server := range failedServersOf(d.snapshot.Ensemble) {
+	e := d.snapshot.Ensemble
+	for _, server := range failedServersOf(e) {
 		origins = append(origins, lifecycle.Origin{Node: cluster.NoNode, Name: server.name})
+	}
+	// A server that is not configured may be missing, too.
+	if serving, known := e.ServingVoters(); known && serving+len(origins) < e.ExpectedVoters() {
+		origins = append(origins, subjectOrigin(p))
 	}
 	return origins
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/alert"
@@ -21,7 +22,7 @@ func (d *detector) checkEndlessRoll() {
 	node := ""
 	for _, name := range slices.Sorted(maps.Keys(s.Restarts)) {
 		rounds := slices.DeleteFunc(slices.Clone(s.Restarts[name]), func(r cluster.Restart) bool {
-			return r.IsPast || r.IsAnnounced || !cluster.IsOrderly(r)
+			return r.IsPast || !r.Announced.IsZero() || !cluster.IsOrderly(r)
 		})
 		if len(rounds) < endlessRounds {
 			continue
@@ -42,7 +43,7 @@ func (d *detector) checkEndlessRoll() {
 		Advice: advice.Do("check roll", "Check whether an operator or a script keeps restarting the servers, for example because of a setting that keeps changing. "+
 			"Otherwise, check the servers' logs for crashes and long pauses."),
 	}
-	if cluster.IsBroker(s, node) {
+	if cluster.RoleOf(s, node) == cluster.BrokerRole {
 		p.Alert = alert.BrokerFlapping.Name
 		p.Subject = node
 	}
@@ -75,6 +76,15 @@ func (d *detector) isAnnounced(node string) bool {
 	return !d.isBuiltIn && cluster.InMaintenance(d.snapshot, node)
 }
 
+func (d *detector) countAnnouncedDown() (n int) {
+	for i := range d.snapshot.Brokers {
+		if b := &d.snapshot.Brokers[i]; b.IsDown() && d.isAnnounced(cluster.NodeName(b.ID)) {
+			n++
+		}
+	}
+	return n
+}
+
 // isAcceptedMaintenance reports whether a partition fails only because of brokers in maintenance, and the configuration
 // accepts that.
 func (d *detector) isAcceptedMaintenance(t *cluster.Topic, p *cluster.Partition, registered map[int32]bool) bool {
@@ -86,7 +96,7 @@ func (d *detector) isAcceptedMaintenance(t *cluster.Topic, p *cluster.Partition,
 // applyMaintenance changes the problems that accompany restarts. They do not alert if all of their nodes are in
 // maintenance, and they alert at once if one is overdue. The alerts for harm to clients stay as they are.
 func (d *detector) applyMaintenance() {
-	if d.isBuiltIn || len(d.snapshot.Maintenance) == 0 {
+	if d.isBuiltIn {
 		return
 	}
 	for _, p := range d.problems {
@@ -97,6 +107,9 @@ func (d *detector) applyMaintenance() {
 		unexpected := slices.DeleteFunc(slices.Clone(origins), func(o lifecycle.Origin) bool { return d.isAnnounced(o.NodeName()) })
 		if len(unexpected) == 0 {
 			d.expect(p, cluster.AnnouncementOf(d.snapshot, origins[0].NodeName()))
+		}
+		if slices.ContainsFunc(unexpected, d.hasLeftMaintenance) {
+			d.keepDelay(p)
 		}
 		for _, o := range unexpected {
 			if a := cluster.AnnouncementOf(d.snapshot, o.NodeName()); a != nil {
@@ -128,14 +141,31 @@ func (d *detector) expect(p *finding, a *cluster.Announcement) {
 	}
 }
 
+// hasLeftMaintenance reports whether the maintenance of a node has ended before its restart did.
+func (d *detector) hasLeftMaintenance(o lifecycle.Origin) bool {
+	r, _ := cluster.LastRestart(d.snapshot, o.NodeName())
+	return !r.Announced.IsZero() && (r.Ended.IsZero() || r.Ended.Equal(d.snapshot.Finished))
+}
+
+// keepDelay lets the time in maintenance count towards the delay of a problem's alert, which does not fire in the past.
+func (d *detector) keepDelay(p *finding) {
+	if old := d.before.Problem(p.Key); old != nil && len(old.Alerts) == 0 && p.Key != cluster.KeyImbalance {
+		p.DelayStart = slices.MaxFunc([]time.Time{old.Since, d.snapshot.Finished.Add(-d.alerts[p.Alert].After)}, time.Time.Compare)
+	}
+}
+
 func (d *detector) markOverdue(p *finding, a *cluster.Announcement) {
 	p.Text += ", and the maintenance is overdue"
 	overdue := fmt.Sprintf("the maintenance of %s should have ended at %s%s",
 		cluster.NameNodes(d.snapshot, []string{a.Node}), cluster.InUTC(a.Until), cluster.ByAndReason(a))
 	p.Reason = cluster.JoinReasons(overdue, p.Reason)
 	p.Advice = advice.Join(
-		advice.Do("ask about maintenance", "Ask whether the work is still going on. If it is, run evenkeel maintenance again to extend it, and skip the other steps."),
+		advice.Do("ask about maintenance", "Ask whether the work is still going on. "+
+			"If it is, skip the other steps, and extend the maintenance with evenkeel maintenance NODES --for=DURATION."),
 		p.Advice,
 	)
 	p.DelayStart = d.snapshot.Finished.Add(-d.alerts[p.Alert].After)
+	// Without a maintenance, one missing voter of five is only information.
+	p.Severity = cluster.SeverityWarning
+	(*lifecycle.Finding)(p).CompleteConditions(d.alerts)
 }

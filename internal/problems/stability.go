@@ -127,6 +127,24 @@ func whoKeepsChanging(p *cluster.Problem) string {
 	return "the active controller keeps changing"
 }
 
+// stopsFollowers reports whether the nodes of a role have stopped more often than the leader has changed. If only
+// leaders stop, they are failing under their load.
+func stopsFollowers(s *cluster.Snapshot, terms []cluster.Term) bool {
+	if len(terms) < 2 {
+		return false
+	}
+	stops := 0
+	for node, restarts := range s.Restarts {
+		isPeer := cluster.RoleOf(s, node) == cluster.RoleOf(s, terms[1].Leader)
+		for _, r := range restarts {
+			if isPeer && terms[1].Start.Sub(r.Stopped) < cluster.ShutdownPeriod {
+				stops++
+			}
+		}
+	}
+	return stops > len(terms)-1
+}
+
 // checkTerms adds that the active controller or the ZooKeeper leader keeps changing. A term does not count if
 // a planned restart has ended the one before. Nor does the first term of each node, because polls can miss a short restart.
 func (d *detector) checkTerms() {
@@ -134,11 +152,12 @@ func (d *detector) checkTerms() {
 		var leaders cluster.Names
 		hasLed := map[string]bool{}
 		reelections := 0
+		isRoll := stopsFollowers(d.snapshot, terms)
 		for i, term := range terms {
 			switch {
 			case !hasLed[term.Leader]:
 				leaders.Add(term.Leader)
-			case !cluster.IsPlanned(d.snapshot, terms[i-1].Leader, term.Start, term.Start):
+			case !isRoll, !cluster.IsPlanned(d.snapshot, terms[i-1].Leader, term.Start, term.Start):
 				reelections++
 			}
 			hasLed[term.Leader] = true

@@ -273,7 +273,7 @@ func (e *evaluation) unstable(*Candidate) (message string, until time.Time) {
 }
 
 func (e *evaluation) isRestartingInOrder(broker int32) bool {
-	r, found := cluster.LastRestart(e.s, broker)
+	r, found := cluster.LastRestart(e.s, cluster.NodeName(broker))
 	return found && r.Ended.IsZero() && cluster.IsOrderly(r) && !cluster.IsForbidden(e.s, cluster.ForbidReplicas, broker)
 }
 
@@ -308,7 +308,8 @@ func (e *evaluation) replicaUnavailable(c *Candidate) (message string, until tim
 	case e.s.IsUnregistered(c.Preferred):
 		message = fmt.Sprintf("broker %d is down", c.Preferred)
 	case e.isInMaintenance(c.Preferred):
-		message = fmt.Sprintf("broker %d is in maintenance %s", c.Preferred, e.m.State.Maintenance[cluster.NodeName(c.Preferred)])
+		order := e.m.State.Maintenance[cluster.NodeName(c.Preferred)]
+		message = fmt.Sprintf("broker %d is in maintenance until it has restarted and is in sync, or until %s", c.Preferred, cluster.InUTC(order.Until))
 	case !b.Probe.Answered():
 		message = fmt.Sprintf("broker %d is not responding", c.Preferred)
 	case b.RefusesConnections():

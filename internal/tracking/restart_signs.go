@@ -1,6 +1,7 @@
 package tracking
 
 import (
+	"errors"
 	"slices"
 	"time"
 
@@ -71,6 +72,10 @@ func isControlledShutdown(previous, s *cluster.Snapshot, b *cluster.Broker) bool
 	if b.IsDown() && s.Finished.Sub(b.DownSince) > cluster.ShutdownPeriod {
 		return false
 	}
+	// A broker that runs out of memory may drop out of the ISRs first.
+	if lag, isLagging := previous.History.CatchUps[b.ID]; isLagging && s.Finished.Sub(lag.Since) > cluster.ShutdownPeriod {
+		return false
+	}
 	lastContact := s.Disconnected
 	if old.Probe.Answered() && previous.Started.After(lastContact) {
 		lastContact = previous.Started
@@ -120,13 +125,15 @@ func observeControllers(s *cluster.Snapshot) (all []node) {
 	for _, v := range q.Voters {
 		if s.Broker(v.ID) == nil {
 			isLate := slices.Contains(late, v)
-			all = append(all, node{name: cluster.NodeName(v.ID), isStopped: isLate, isRunning: !isLate, isInSync: !isLate})
+			// A controller that is only a little late may just be busy.
+			isStopped := isLate && (!v.Behind.Known() || v.Behind.Duration() >= shortestSession)
+			all = append(all, node{name: cluster.NodeName(v.ID), isStopped: isStopped, isRunning: !isLate, isInSync: !isLate})
 		}
 	}
 	return all
 }
 
-// observeServers finds no sign of a crash, because ZooKeeper has no controlled shutdown.
+// observeServers only tells a stop from a hang, because ZooKeeper has no controlled shutdown.
 func observeServers(e *cluster.Ensemble) (all []node) {
 	if e == nil {
 		return nil
@@ -134,12 +141,18 @@ func observeServers(e *cluster.Ensemble) (all []node) {
 	stopped := 0
 	for i := range e.Servers {
 		server := &e.Servers[i]
-		isStopped := !server.Up() && server.Status != cluster.ServerUnknown
+		isStopped := !server.Up() && server.Status != cluster.ServerUnknown && !errors.Is(server.Err, cluster.ErrDropped)
 		if isStopped {
 			stopped++
 		}
 		isServing := server.Mode.Serving()
-		all = append(all, node{name: server.Name, isStopped: isStopped, isRunning: isServing, isInSync: isServing})
+		all = append(all, node{
+			name:           server.Name,
+			isStopped:      isStopped,
+			isRunning:      isServing,
+			isInSync:       isServing,
+			mayHaveCrashed: server.Status == cluster.ServerTimeout,
+		})
 	}
 	for i := range all {
 		all[i].harmsClients = 2*stopped >= len(all)

@@ -1,6 +1,7 @@
 package tracking
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -31,7 +32,7 @@ func FollowRestarts(previous, next *cluster.Snapshot, before map[string][]cluste
 	for _, nodes := range observeNodes(previous, next) {
 		closeRoll(next.Restarts, nodes, now)
 		for _, n := range nodes {
-			if all := followNode(next.Restarts[n.name], n, cluster.InMaintenance(next, n.name), now); len(all) > 0 {
+			if all := followNode(next.Restarts[n.name], n, next); len(all) > 0 {
 				next.Restarts[n.name] = all
 			}
 		}
@@ -45,7 +46,8 @@ func recentRestarts(all map[string][]cluster.Restart, now time.Time) map[string]
 	recent := map[string][]cluster.Restart{}
 	for name, restarts := range all {
 		for _, r := range restarts[max(len(restarts)-maxRestarts, 0):] {
-			if age := now.Sub(lastChange(r)); age >= 0 && age < restartMemory {
+			isAwaited := r.Ended.IsZero() && now.Sub(r.Deadline) < restartMemory
+			if age := now.Sub(lastChange(r)); age >= 0 && (age < restartMemory || isAwaited) {
 				recent[name] = append(recent[name], r)
 			}
 		}
@@ -58,16 +60,25 @@ func lastChange(r cluster.Restart) time.Time {
 }
 
 // followNode adds what a poll has found to the restarts of a node.
-func followNode(all []cluster.Restart, n node, isAnnounced bool, now time.Time) []cluster.Restart {
+func followNode(all []cluster.Restart, n node, s *cluster.Snapshot) []cluster.Restart {
+	now := s.Finished
 	isOngoing := len(all) > 0 && all[len(all)-1].Ended.IsZero()
 	switch {
 	case isOngoing:
 	case n.isStopped, n.hasRegistered:
-		all = append(all, cluster.Restart{Stopped: now, IsAnnounced: isAnnounced, IsSuspect: !n.isStopped || n.mayHaveCrashed})
+		all = append(all, cluster.Restart{Stopped: now, IsSuspect: !n.isStopped || n.mayHaveCrashed})
 	default:
 		return all
 	}
 	r := &all[len(all)-1]
+	isAnnounced := cluster.InMaintenance(s, n.name)
+	isOver := isOngoing && n.isInSync
+	// If a restart is over when evenkeel learns of a maintenance, the maintenance may be for the next one.
+	if isAnnounced && !isOver {
+		a := cluster.AnnouncementOf(s, n.name)
+		r.Announced = cmp.Or(r.Announced, a.Since)
+		r.Deadline = a.Until
+	}
 	hasFailedAgain := !r.Started.IsZero() && (n.isStopped || n.hasRegistered)
 	if hasFailedAgain {
 		r.Started = time.Time{}
@@ -77,13 +88,8 @@ func followNode(all []cluster.Restart, n node, isAnnounced bool, now time.Time) 
 	if n.isRunning && r.Started.IsZero() {
 		r.Started = now
 	}
-	// Another instance may have ended the maintenance a moment before this one finds the node in sync.
-	if n.isInSync {
-		r.Ended = now
-		return all
-	}
-	r.IsAnnounced = isAnnounced
-	if !isAnnounced && n.isRunning && now.Sub(r.Started) >= cluster.CatchUpPeriod {
+	hasHadEnoughTime := !isAnnounced && n.isRunning && now.Sub(r.Started) >= cluster.CatchUpPeriod
+	if n.isInSync || hasHadEnoughTime {
 		r.Ended = now
 	}
 	return all
@@ -112,7 +118,7 @@ func judgeTurns(all map[string][]cluster.Restart, nodes []node) {
 			if !r.IsPast {
 				rounds[i]++
 			}
-			if !r.IsPast && !r.IsAnnounced {
+			if !r.IsPast && r.Announced.IsZero() {
 				unannounced[i]++
 			}
 		}
@@ -137,7 +143,7 @@ func judgeTurns(all map[string][]cluster.Restart, nodes []node) {
 func endMaintenance(s *cluster.Snapshot, nodes []node) {
 	for i := range s.Maintenance {
 		a := &s.Maintenance[i]
-		isDone := func(r cluster.Restart) bool { return r.Started.After(a.Since) && !r.Ended.IsZero() }
+		isDone := func(r cluster.Restart) bool { return !r.Announced.IsZero() && r.Ended.After(a.Since) }
 		isRunning := func(n node) bool { return n.name == a.Node && n.isRunning }
 		hasExpired := !s.Finished.Before(a.Until) && slices.ContainsFunc(nodes, isRunning)
 		a.HasEnded = a.HasEnded || hasExpired || slices.ContainsFunc(s.Restarts[a.Node], isDone)
