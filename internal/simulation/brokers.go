@@ -34,8 +34,10 @@ type Broker struct {
 	// MinISR is reported for the topics that inherit the value, unless it is 0. It is not enforced.
 	MinISR int
 
-	// IsRegistered is what the controller thinks. It notices a failure with the next call of Advance.
+	// IsRegistered is what the controller thinks. It notices a crash with the first change after the session timeout.
 	IsRegistered bool
+	// Crashed is when the broker was last killed or frozen.
+	Crashed time.Time
 	// Registrations and ISRExits contain each time that the broker registered, and that its replicas left an ISR.
 	Registrations []time.Time
 	ISRExits      []time.Time
@@ -50,6 +52,8 @@ type Broker struct {
 	// starts counts the processes of the broker. The one with the number session has registered last.
 	starts  int
 	session int
+	// nextIdentity is the release and mode of its next process, or nil if they stay the same.
+	nextIdentity *kafka.Identity
 }
 
 // Disk is a log directory with a volume of its own. Unlike a real one, it goes on working when it is full.
@@ -99,6 +103,7 @@ func (b *Broker) IsFrozen() bool { return b.isFrozen }
 func (c *Cluster) Start(b *Broker) {
 	if b.isStopped {
 		b.starts++
+		c.applyIdentity(b)
 		for _, d := range b.Disks {
 			d.HasFailed = false
 		}
@@ -110,6 +115,17 @@ func (c *Cluster) Start(b *Broker) {
 
 // Kill ends the process of a broker, which closes its connections.
 func (c *Cluster) Kill(b *Broker) {
+	b.noteCrash()
+	c.endProcess(b)
+}
+
+func (b *Broker) noteCrash() {
+	if b.Serves() {
+		b.Crashed = time.Now()
+	}
+}
+
+func (c *Cluster) endProcess(b *Broker) {
 	b.isStopped = true
 	b.isFrozen = false
 	for client := range c.liveClients {
@@ -119,12 +135,15 @@ func (c *Cluster) Kill(b *Broker) {
 
 // Stop shuts a broker down, so that the controller knows it at once.
 func (c *Cluster) Stop(b *Broker) {
-	c.Kill(b)
+	c.endProcess(b)
 	c.control()
 }
 
 // Freeze suspends the process of a broker. Its connections stay open.
-func (c *Cluster) Freeze(b *Broker) { b.isFrozen = !b.isStopped }
+func (c *Cluster) Freeze(b *Broker) {
+	b.noteCrash()
+	b.isFrozen = !b.isStopped
+}
 
 // FailDisk breaks the last disk of a broker. Before Kafka 1.0, that ends the process.
 func (c *Cluster) FailDisk(b *Broker) {

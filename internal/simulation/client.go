@@ -25,7 +25,7 @@ const bootstrap = "kafka:9092"
 func (c *Cluster) Addresses() string {
 	keys := fmt.Sprintf("kafka: {brokers: [%q]}", bootstrap)
 	if c.IsZooKeeperConfigured {
-		keys += ", zookeeper: {servers: ['" + strings.Join(zooKeeperServers, "', '") + "']}"
+		keys += ", zookeeper: {servers: ['" + strings.Join(ZooKeeperServers, "', '") + "']}"
 	}
 	return keys
 }

@@ -10,8 +10,9 @@ import (
 	"github.com/evenkeel/evenkeel/internal/zookeeper"
 )
 
-// zooKeeperServers are the addresses of the voters.
-var zooKeeperServers = []string{"zk0:2181", "zk1:2181", "zk2:2181"}
+// ZooKeeperServers are the addresses of the voters.
+// ZooKeeperServers contains the addresses of the ZooKeeper voters.
+var ZooKeeperServers = []string{"zk0:2181", "zk1:2181", "zk2:2181"}
 
 // zooKeeperClient has the session of one reader.
 type zooKeeperClient struct{ client *client }
@@ -46,7 +47,7 @@ func (z zooKeeperClient) Read(context.Context) (*cluster.Ensemble, []cluster.Fau
 	e := &cluster.Ensemble{}
 	var faults []cluster.Fault
 	for i, v := range c.ZooKeeper.Voters {
-		s := cluster.Server{Name: zooKeeperServers[i], Address: zooKeeperServers[i], Mode: cluster.ModeFollower, Status: cluster.ServerOK}
+		s := cluster.Server{Name: ZooKeeperServers[i], Address: ZooKeeperServers[i], Mode: cluster.ModeFollower, Status: cluster.ServerOK}
 		switch {
 		case !v.Runs():
 			s.Mode = cluster.ModeUnreachable

@@ -11,6 +11,8 @@ import (
 const (
 	// catchUpTime is how long the replicas of a broker need to join the ISRs after it has registered.
 	catchUpTime = 30 * time.Second
+	// SessionTimeout is the least time that the controller needs to notice a crash.
+	SessionTimeout = 6 * time.Second
 	// copyTime is how long a reassignment needs to copy a partition.
 	copyTime = 3 * time.Minute
 )
@@ -40,7 +42,9 @@ func (c *Cluster) control() {
 
 func (c *Cluster) expireSessions() {
 	for _, b := range c.Brokers {
-		if b.IsRegistered && !b.Serves() {
+		isReplaced := b.session != b.starts
+		hasEnded := isReplaced || time.Since(b.Crashed) >= SessionTimeout
+		if b.IsRegistered && !b.Serves() && hasEnded {
 			b.IsRegistered = false
 			c.fireWatches()
 		}

@@ -20,19 +20,19 @@ func (c *Cluster) lacksZooKeeper(b *Broker) bool {
 	return b.UsesZooKeeper() && !c.ZooKeeper.HasMajority()
 }
 
-// Upgrade restarts a broker of Kafka 2.8 with the release that can migrate.
+// Upgrade stops a broker of Kafka 2.8, and installs the release that can migrate.
 func (c *Cluster) Upgrade(b *Broker) {
 	if b.Identity.Release == "2.8" {
-		c.restartAs(b, Releases[bridgeRelease])
+		c.reinstall(b, Releases[bridgeRelease])
 	}
 }
 
-// Prepare restarts a broker in migration mode, if all brokers are upgraded.
+// Prepare stops a broker and configures it for the migration, if all brokers are upgraded.
 func (c *Cluster) Prepare(b *Broker) {
 	identity := Releases[bridgeRelease]
 	if c.Identity == identity && b.Identity == identity {
 		identity.IsMigrating = true
-		c.restartAs(b, identity)
+		c.reinstall(b, identity)
 	}
 }
 
@@ -46,13 +46,13 @@ func (c *Cluster) StartMigration() {
 	}
 }
 
-// Migrate restarts a broker in KRaft mode, if the migration has started.
+// Migrate stops a broker and configures it for KRaft mode, if the migration has started.
 func (c *Cluster) Migrate(b *Broker) {
 	if c.IsMigrating && b.UsesZooKeeper() {
 		identity := Releases[bridgeRelease]
 		identity.Mode = cluster.ModeKRaft
 		identity.Quorum = true
-		c.restartAs(b, identity)
+		c.reinstall(b, identity)
 	}
 }
 
@@ -69,13 +69,24 @@ func (c *Cluster) HasMigrated() bool {
 	return c.ZooKeeper.Exists() && c.Controllers.Exists() && !c.IsMigrating
 }
 
-func (c *Cluster) restartAs(b *Broker, identity kafka.Identity) {
+func (c *Cluster) reinstall(b *Broker, identity kafka.Identity) {
 	c.Stop(b)
+	b.nextIdentity = &identity
+}
+
+// IsReinstalled reports whether the broker is stopped, and will start with another release or mode.
+func (b *Broker) IsReinstalled() bool { return b.nextIdentity != nil }
+
+func (c *Cluster) applyIdentity(b *Broker) {
+	if !b.IsReinstalled() {
+		return
+	}
+	identity := *b.nextIdentity
+	b.nextIdentity = nil
 	b.Identity = identity
 	if !slices.ContainsFunc(c.Brokers, func(other *Broker) bool { return other.Identity != identity }) {
 		c.Identity = identity
 	}
-	c.Start(b)
 }
 
 // updateLastCopy keeps the metadata when the controllers stop copying it to ZooKeeper, and drops it when they go on.

@@ -73,7 +73,7 @@ func (s *Shell) runsOlderThan(release string) bool {
 
 func (s *Shell) canConnect(option, address string) bool {
 	if option == "--zookeeper" {
-		return cluster.OlderRelease(s.cluster.Identity.Release, "3.0") && address == strings.Join(zooKeeperServers, ",")
+		return cluster.OlderRelease(s.cluster.Identity.Release, "3.0") && address == strings.Join(ZooKeeperServers, ",")
 	}
 	if cluster.OlderRelease(s.cluster.Identity.Release, "2.6") {
 		return false

@@ -47,6 +47,8 @@ type life struct {
 	intermittent []*intermittence
 	// isElectingByHand is true while somebody runs evenkeel elect.
 	isElectingByHand bool
+	// reinstallsAtOnce is for cases that depend on the exact instants of an upgrade or a migration.
+	reinstallsAtOnce bool
 
 	alerts    alertInvariants
 	texts     textInvariants

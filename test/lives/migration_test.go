@@ -14,9 +14,10 @@ const startMigration = "start the migration"
 
 // migrationSteps lead from Kafka 2.8 to KRaft. Each does nothing before its turn.
 var migrationSteps = []step{
-	{text: "upgrade broker BROKER", do: onBroker((*life).Upgrade)},
+	{text: "let upgrades take no time", do: func(l *life, _ arguments) { l.reinstallsAtOnce = true }},
+	{text: "upgrade broker BROKER", do: reinstallOne((*life).Upgrade)},
 	{text: "upgrade all brokers", do: roll((*life).Upgrade)},
-	{text: "prepare broker BROKER", do: onBroker((*life).Prepare)},
+	{text: "prepare broker BROKER", do: reinstallOne((*life).Prepare)},
 	{text: "prepare all brokers", do: roll((*life).Prepare)},
 	{text: startMigration, do: onCluster(func(l *life, _ arguments) {
 		l.StartMigration()
@@ -24,7 +25,7 @@ var migrationSteps = []step{
 		l.truth.describeDenied = time.Time{}
 	})},
 	{text: "deny altering the cluster", do: onCluster(func(l *life, _ arguments) { l.Denied[simulation.Alter] = true })},
-	{text: "migrate broker BROKER", do: onBroker((*life).Migrate)},
+	{text: "migrate broker BROKER", do: reinstallOne((*life).Migrate)},
 	{text: "migrate all brokers", do: roll((*life).Migrate)},
 	{text: "finalize the migration", do: onCluster(func(l *life, _ arguments) { l.FinalizeMigration() })},
 	{text: "retire ZooKeeper", do: onCluster(func(l *life, _ arguments) {
@@ -59,11 +60,35 @@ func (l *life) startVoters() {
 	}
 }
 
-// roll restarts the brokers one by one.
-func roll(restart func(*life, *broker)) action {
+// reinstallTime is how long a broker is down to change its release or mode.
+const reinstallTime = 25 * time.Second
+
+// reinstall stops a broker for a change, and starts it again. One that was down already starts at once.
+func (l *life) reinstall(b *broker, stop func(*life, *broker)) {
+	wasServing := b.Serves()
+	l.change(func() { stop(l, b) })
+	if !b.IsReinstalled() {
+		return
+	}
+	if wasServing && !l.reinstallsAtOnce {
+		l.waitExactly(reinstallTime)
+	}
+	l.change(func() { l.Start(b) })
+}
+
+func reinstallOne(stop func(*life, *broker)) action {
+	return func(l *life, a arguments) {
+		if id := a.count("BROKER"); id < len(l.Brokers) {
+			l.reinstall(l.Brokers[id], stop)
+		}
+	}
+}
+
+// roll reinstalls the brokers one by one.
+func roll(stop func(*life, *broker)) action {
 	return func(l *life, _ arguments) {
 		for _, b := range l.Brokers {
-			l.change(func() { restart(l, b) })
+			l.reinstall(b, stop)
 			l.wait(2 * time.Minute)
 		}
 	}

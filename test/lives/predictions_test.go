@@ -93,6 +93,7 @@ func (l *layout) lose(s *cluster.Snapshot, brokers []int32, topics map[string]bo
 	for _, id := range brokers {
 		l.Kill(l.Brokers[id])
 	}
+	time.Sleep(simulation.SessionTimeout)
 	l.Advance()
 	failed := l.failing()
 	if !maps.Equal(failed, predicted) || impact.Unknown != "" {
