@@ -40,10 +40,12 @@ type settings struct {
 	objective     objective
 	traffic       trafficObjective
 	mode          string
-	isPaused      bool
 	alertsOnRisks bool
 	disabledAlert string
 	override      override
+	// isPaused is true during a pause without an end, and pausedUntil is the end of any other.
+	isPaused    bool
+	pausedUntil time.Time
 }
 
 type objective struct {
@@ -86,6 +88,8 @@ func newSettings() *settings {
 		mode:          "auto",
 	}
 }
+
+func (s *settings) isPausedAt(at time.Time) bool { return s.isPaused || at.Before(s.pausedUntil) }
 
 // maxLag returns the objective of a group.
 func (s *settings) maxLag(group string) time.Duration {

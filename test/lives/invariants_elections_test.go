@@ -14,7 +14,7 @@ const electionTime = time.Second
 // checkElections checks the elections of evenkeel since the last change. It must be called before the next one.
 func (l *life) checkElections() {
 	isNew := l.ElectionRequested.After(l.changed)
-	if isNew && l.settings.isPaused {
+	if isNew && l.settings.isPausedAt(l.ElectionRequested) {
 		l.violate("an election during a pause", "evenkeel has elected although it is paused")
 	}
 	if isNew && l.settings.mode != "auto" && !l.isElectingByHand {
@@ -25,6 +25,7 @@ func (l *life) checkElections() {
 			l.checkElected(b, l.truth.brokers[b])
 			l.checkTrial(b)
 			l.checkElectionFaults(b)
+			l.checkElectionInMaintenance(b)
 		}
 	}
 }

@@ -49,6 +49,7 @@ func (l *life) checkPublishedRestarts() {
 	if published != nil && published.Snapshot.Started.After(l.changed) && time.Since(l.truth.reconfigured) > settingsAge {
 		l.checkRestarts(published.Snapshot, "the status page")
 		l.checkRecurringRestarts(published.Snapshot)
+		l.checkRestartsInMaintenance(published.Snapshot)
 	}
 }
 
@@ -179,6 +180,9 @@ func (t *truth) observeUnrest() {
 		if hasCause && !isHarmless {
 			t.unrest = time.Now()
 		}
+	}
+	if slices.ContainsFunc(slices.Concat(t.roles()...), t.mayBeAnnounced) {
+		t.unrest = time.Now()
 	}
 	// With an override, a problem that still forbids restarts need not be shown as recurring.
 	for alert, until := range t.recurrence.allowedUntil {

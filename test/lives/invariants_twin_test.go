@@ -67,6 +67,9 @@ func (l *life) mayDiffer(alert string, said, twin report) bool {
 	t := l.truth
 	b := t.brokerOf(alert)
 	own, fires := said.firing[alert]
+	if fires && l.hasMissedShutdown(alert) {
+		return true
+	}
 	switch alertName(alert) {
 	case "KafkaConsumerGroupLagging", willLose:
 		// Only the twin may have been told that the group is on time.
@@ -100,7 +103,7 @@ func (l *life) mayDiffer(alert string, said, twin report) bool {
 		// The state file has only the ISRs of offline partitions, and no log ends that would show a truncation.
 		return !fires && len(l.restartsNear([]time.Time{t.electedUnclean}, lossPeriod+lingering)) > 0
 	case "KafkaBrokerFlapping":
-		// evenkeel cannot know of a broker's restart or upgrade if the only poll that would have shown it was canceled.
+		// evenkeel cannot know of a broker's restart if the only poll that would have shown it was canceled.
 		return hasCanceledPoll(l.restartsNear(b.Registrations[1:], time.Hour+lingering))
 	case brokerLoss, rackLoss:
 		// evenkeel cannot know that a topic was briefly gone if the only poll that would have shown it was canceled.
@@ -121,6 +124,21 @@ func (l *life) mayDiffer(alert string, said, twin report) bool {
 	default:
 		return false
 	}
+}
+
+// hasMissedShutdown reports whether an alert may count a broker's stop because evenkeel was restarted at that moment.
+// Only the twin has then seen that it was a controlled shutdown.
+func (l *life) hasMissedShutdown(alert string) bool {
+	b := l.truth.brokerOf(alert)
+	if b == nil {
+		return false
+	}
+	var stops []time.Time
+	for _, r := range l.truth.planned.restarts[node{broker: b}] {
+		stops = append(stops, r.stopped)
+	}
+	counts := slices.Contains([]string{"KafkaBrokerFlapping", "KafkaISRFlapping", "KafkaBrokerDown"}, alertName(alert))
+	return counts && len(l.restartsNear(stops, time.Hour+maxDowntime+lingering)) > 0
 }
 
 // restartsNear returns the restarts of the last period that were within a minute of one of some events.

@@ -49,6 +49,8 @@ type life struct {
 	isElectingByHand bool
 	// reinstallsAtOnce is for cases that depend on the exact instants of an upgrade or a migration.
 	reinstallsAtOnce bool
+	// interruption happens to evenkeel while the next node of planned work is down. It may be nil.
+	interruption func(*instance)
 
 	alerts    alertInvariants
 	texts     textInvariants
@@ -301,6 +303,7 @@ func (l *life) check() {
 	l.checkIdleNote(said)
 	l.allowRecurring()
 	l.checkPublishedRestarts()
+	l.checkMaintenance()
 	l.checkTwin(said, twin)
 	l.checkFaults(said)
 	l.checkCauses(said)
@@ -325,6 +328,7 @@ func (l *life) stopFor(d time.Duration) {
 		clear(l.truth.faults)
 		l.truth.events = newEvents()
 		l.truth.recurrence.forget()
+		l.truth.planned.forget()
 		for _, known := range l.truth.groups {
 			clear(known.seenLosses)
 			// evenkeel cannot know that a rebalance loop has ended while it was not running.
@@ -353,6 +357,7 @@ func (l *life) loseState() {
 	}
 	l.change(func() {
 		l.settings.isPaused = false
+		l.settings.pausedUntil = time.Time{}
 		l.truth.forgetObservations()
 	})
 	start(l.instances()...)
@@ -368,6 +373,7 @@ const (
 func (l *life) heal() {
 	l.endIntermittence()
 	endOverride(l, nil)
+	l.endAllMaintenance()
 	if l.settings.traffic.topic != "" {
 		removeTrafficObjective(l, nil)
 	}

@@ -73,7 +73,7 @@ func (t *truth) runningFollowers(leader *broker) (followers []*broker) {
 // observeSecondFault adds a fault if a replica of a broker lags in a partition that lacks another replica too.
 func (t *truth) observeSecondFault(b *broker) {
 	// After a restart, evenkeel cannot know whether the broker has a fault or is only catching up.
-	if !b.IsRegistered || countWithin(b.Registrations, 15*time.Minute) > 0 {
+	if !b.IsRegistered || countWithin(b.Registrations, 15*time.Minute) > 0 || t.mayBeAnnounced(node{broker: b}) {
 		return
 	}
 	for p := range t.Partitions() {

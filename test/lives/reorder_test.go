@@ -89,7 +89,7 @@ func (l *life) checkReordered(before int, run *rebalance.Run) {
 		if !slices.Equal(slices.Sorted(slices.Values(r.Before)), slices.Sorted(slices.Values(r.After))) {
 			l.violate("a reordering changes a replica set", "%s had the replicas %v, and got %v", p, r.Before, r.After)
 		}
-		if l.settings.isPaused {
+		if l.settings.isPausedAt(time.Now()) {
 			l.violate("a reordering during a pause", "%s got the replicas %v", p, r.After)
 		}
 		if run == nil {

@@ -77,6 +77,10 @@ var values = map[string][]string{
 	"FAIL":       {"hang", "break"},
 	"PERCENT":    {"70", "78", "82", "86", "89"},
 	"SKEW":       {"10m", "35m", "2h", "-10m", "-35m"},
+	"NODES":      {"0", "1", "1", "2", "3", "rack:a", "voter:0", "voter:1"},
+	"DEADLINE":   {"5m", "20m", "1h"},
+	"ROLE":       {"brokers", "brokers", "voters"},
+	"ORDER":      {"ascending", "descending", "random"},
 	"ALERT":      {},
 	"FIELD":      {},
 	"VALUE":      {},
@@ -137,7 +141,7 @@ func (s *step) match(line string) arguments {
 
 // findStep returns the step that a line describes, or nil.
 func findStep(line string) *step {
-	for _, steps := range slices.Concat(themes, [][]step{timeSteps, migrationSteps, outageSteps, intermittentSteps, rollSteps, reorderSteps, logSteps, trialSteps, overrideSteps, expectations}) {
+	for _, steps := range slices.Concat(themes, [][]step{timeSteps, migrationSteps, outageSteps, intermittentSteps, rollSteps, plannedSteps, reorderSteps, logSteps, trialSteps, overrideSteps, expectations}) {
 		for i := range steps {
 			if steps[i].match(line) != nil {
 				return &steps[i]
@@ -152,6 +156,8 @@ const (
 	changesOfLife = 16
 	// dayEach is how many seeds have one that lets a whole day pass, which takes as long as five lives.
 	dayEach = 40
+	// plannedEach is how many seeds have one with planned work on a healthy cluster.
+	plannedEach = 5
 )
 
 // openings are the first steps of many lives, one of each row. They cause alerts, so that later steps meet some.
@@ -224,6 +230,10 @@ var releases = []string{"0.9", "2.8", "4.4", "0.9", "3.9", "4.4", "2.8"}
 func generate(seed uint64) script {
 	random := rand.New(rand.NewPCG(seed, 0))
 	s := script{release: releases[seed%uint64(len(releases))]}
+	if seed%plannedEach == 1 {
+		s.steps = planWork(random)
+		return s
+	}
 	mix := chooseMix(random)
 	// Bugs need several changes to the same subject, so half of the steps share their group and topic.
 	favorites := arguments{}

@@ -23,7 +23,7 @@ type step struct {
 // themes contains the steps that seeds choose from. A life has steps of some of the themes.
 var themes = [][]step{
 	topicSteps, trafficSteps, groupSteps, groupSteps, brokerSteps, diskSteps, quorumSteps, requestSteps, restartSteps, settingSteps, riskSteps,
-	denialSteps, networkSteps,
+	denialSteps, networkSteps, maintenanceSteps,
 }
 
 // skewClock applies to the messages that are written afterwards. A negative value lets the clock be behind.
@@ -453,6 +453,11 @@ func (l *life) pauseElections(pause bool) {
 	if pause {
 		command = "pause"
 	}
-	l.evenkeel.post(fmt.Sprintf("/-/rebalance/%s", command))
-	l.change(func() { l.settings.isPaused = pause })
+	for _, i := range l.instances() {
+		i.post(fmt.Sprintf("/-/rebalance/%s", command))
+	}
+	l.change(func() {
+		l.settings.isPaused = pause
+		l.settings.pausedUntil = time.Time{}
+	})
 }

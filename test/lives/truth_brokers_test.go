@@ -99,7 +99,7 @@ func (t *truth) observeManyDown() {
 	down := 0
 	for id, n := range replicas {
 		hasItsShare := 2*n*len(replicas) >= total
-		if hasItsShare && !t.Brokers[id].IsRegistered {
+		if hasItsShare && !t.Brokers[id].IsRegistered && !t.mayBeAnnounced(node{broker: t.Brokers[id]}) {
 			down++
 		}
 	}

@@ -57,10 +57,11 @@ func (t *truth) observeEvents() {
 func (t *truth) observeRegistrations(b *broker, known *brokerEvents) {
 	// A broker that was added has not registered again, and one without replicas may have been removed.
 	isDown := !b.IsRegistered && len(b.Registrations) > 0 && t.hasReplicas(b)
+	returned := known.registration.after
 	if t.witnesses(&known.registration, isDown, b.IsReachable()) {
-		known.registrations = append(known.registrations, time.Now())
+		known.registrations = append(known.registrations, returned)
 	}
-	if countWithin(known.registrations, time.Hour-slack) >= 3 {
+	if countWithin(t.unplanned(node{broker: b}, known.registrations), time.Hour-slack) >= 3 {
 		t.demand(about("a broker restarts again and again:", b.ID), 0, about("KafkaBrokerFlapping", b.ID))
 	}
 }
@@ -70,13 +71,14 @@ func (t *truth) observeExits(b *broker, known *brokerEvents) {
 		known.exitFrom[p] = cmp.Or(known.exitFrom[p], &transition{})
 		isInSync := p.Leader != cluster.NoLeader && slices.Contains(p.ISR, b.ID)
 		isOut := slices.Contains(p.Replicas, b.ID) && !slices.Contains(p.ISR, b.ID)
+		left := known.exitFrom[p].after
 		hasLeft := t.witnesses(known.exitFrom[p], isInSync, isOut)
 		// Replicas that leave at about the same time count once.
-		if hasLeft && countWithin(known.exits, slack) == 0 {
-			known.exits = append(known.exits, time.Now())
+		if hasLeft && countWithin(known.exits, time.Since(left)+slack) == 0 {
+			known.exits = append(known.exits, left)
 		}
 	}
-	if countWithin(known.exits, 30*time.Minute-slack) >= 4 {
+	if countWithin(t.unplanned(node{broker: b}, known.exits), 30*time.Minute-slack) >= 4 {
 		alerts := []string{about("KafkaISRFlapping", b.ID)}
 		// If a link is cut, the alert may name the broker at its other end.
 		for _, other := range t.Brokers {

@@ -15,7 +15,7 @@ var controlAlerts = []string{"KafkaNoController", "ZooKeeperQuorumLost", "KafkaC
 // may overlook a part of each occurrence.
 func (f *pastFault) observeRecurrence(delay, overlooked time.Duration) {
 	quiet := 2*delay - overlooked
-	recent := f.visible.sinceBreak(quiet)
+	recent := f.unplanned.sinceBreak(quiet)
 	last := recent[len(recent)-1]
 	isSeenNow := last.end.Equal(time.Now()) && last.end.Sub(last.start) > overlooked
 	if isSeenNow && recent.total(6*delay-overlooked, -overlooked, delay) >= 2*delay+overlooked {

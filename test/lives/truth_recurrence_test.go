@@ -54,6 +54,8 @@ type recurrenceTruth struct {
 type pastFault struct {
 	fault
 	visible periods
+	// unplanned contains the visible periods that no planned restart explained when the fault was last present.
+	unplanned periods
 	// recursUntil is how long elections and restart checks must treat the fault like a steady one.
 	recursUntil time.Time
 }
@@ -101,9 +103,16 @@ func (t *truth) demandRecurring() {
 			delete(past, what)
 			continue
 		}
+		if f.visible[len(f.visible)-1].end.Equal(time.Now()) {
+			f.unplanned = slices.DeleteFunc(slices.Clone(f.visible), func(p period) bool { return t.mayAccompanyPlan(&f.fault, p.start) })
+		}
+		if len(f.unplanned) == 0 {
+			continue
+		}
 		f.observeRecurrence(delay, t.overlooked(&f.fault))
-		isRecent := time.Since(f.visible[len(f.visible)-1].end) < delay
-		if isRecent && f.visible.total(6*delay, -t.overlooked(&f.fault), delay) >= 3*delay {
+		isRecent := time.Since(f.unplanned[len(f.unplanned)-1].end) < delay
+		// A recurring fault may be quiet while its node is in maintenance, or while a pause has an end.
+		if isRecent && !t.mayBeExpected(&f.fault) && f.unplanned.total(6*delay, -t.overlooked(&f.fault), delay) >= 3*delay {
 			t.demand(what+", again and again", 0, f.alerts...)
 			t.faults[what+", again and again"].isHidden = f.isHidden
 		}
@@ -213,7 +222,8 @@ func (t *truth) observeLeaders() {
 			role.witnessed = nil
 		}
 		t.allow(countWithin(role.changes, 30*time.Minute+slack) >= 6, controllerFlapping)
-		if countWithin(role.witnessed, 30*time.Minute-slack) >= 10 {
+		unplanned := slices.DeleteFunc(slices.Clone(role.witnessed), func(at time.Time) bool { return t.mayBeRolling(t.roles()[1+i], at) })
+		if countWithin(unplanned, 30*time.Minute-slack) >= 10 {
 			t.demand("the leader of the voters keeps changing", 0, controllerFlapping)
 		}
 	}

@@ -61,6 +61,7 @@ type truth struct {
 	lastServed map[*broker]time.Time
 	events     *events
 	recurrence *recurrenceTruth
+	planned    *plannedWork
 	brokers    map[*broker]*brokerTruth
 	disks      map[*disk]*diskTruth
 	groups     map[string]*groupTruth
@@ -113,6 +114,7 @@ func newTruth(c *simulation.Cluster, s *settings) *truth {
 		overridden: map[override]time.Time{},
 		events:     newEvents(),
 		recurrence: newRecurrenceTruth(),
+		planned:    newPlannedWork(),
 		faulty:     map[*broker]time.Time{},
 		slow:       map[*broker]time.Time{},
 		lastServed: map[*broker]time.Time{},
@@ -133,6 +135,7 @@ func (t *truth) observe() {
 	clear(t.recurrence.hasCause)
 	t.observeOverride()
 	t.observeAccess()
+	t.observePlannedWork()
 	t.observeQuorums()
 	t.observeLeaders()
 	t.observeBrokers()
@@ -146,6 +149,7 @@ func (t *truth) observe() {
 		t.observeReadiness(p)
 		t.observeElection(p)
 	}
+	t.observeImbalance()
 	if t.settings.alertsOnRisks {
 		t.observeRisks()
 	}
@@ -169,6 +173,8 @@ func (t *truth) forgetObservations() {
 	t.stateLost = time.Now()
 	t.events = newEvents()
 	t.recurrence.forget()
+	t.planned.forget()
+	clear(t.planned.announcements)
 	clear(t.faults)
 	for _, known := range t.traffic {
 		known.topic = nil
@@ -296,8 +302,12 @@ func (t *truth) observeQuorum(q *simulation.Quorum, name, atRisk, lost string) {
 	// Only brokers in KRaft mode describe the quorum of the controllers.
 	isDescribed := q == &t.ZooKeeper || slices.ContainsFunc(t.Brokers, func(b *broker) bool { return b.IsReachable() && b.Identity.Quorum })
 	for i, v := range q.Voters {
-		t.allow(!v.Runs(), atRisk)
-		if !v.Runs() && isDescribed {
+		if v.Runs() || t.isExpected(node{voter: v}, atRisk) {
+			continue
+		}
+		t.allow(true, atRisk)
+		if isDescribed {
+			t.demandOverdue(node{voter: v}, atRisk, lost)
 			f := t.demand(about("a voter of "+name+" is down:", i), 5*time.Minute, atRisk, lost)
 			f.voter = v
 		}
@@ -310,15 +320,16 @@ func (t *truth) observeBrokers() {
 		unreachable := about("KafkaBrokerUnreachable", b.ID)
 		switch {
 		case b.IsReachable():
+		case b.Serves() && t.mayBeAnnounced(node{broker: b}):
 		case b.Serves():
 			tolerated, what := refusal(b)
 			f := t.demandAfter(tolerated, about(what, b.ID), 5*time.Minute, unreachable, "KafkaClusterUnreachable", offline, underMinISR)
 			f.broker = b
 		case t.hasReplicas(b):
-			down++
-			f := t.demand(about("a broker is down:", b.ID), 10*time.Minute,
-				about("KafkaBrokerDown", b.ID), "KafkaManyBrokersDown", offline, underMinISR)
-			f.broker = b
+			if !t.isAnnounced(node{broker: b}) || t.isObstructed() {
+				down++
+			}
+			t.observeDown(b)
 		}
 		// Nobody can know that a broker is down before the controller says so.
 		isAnswerMissing := b.IsRegistered || t.isObstructed()
@@ -334,6 +345,14 @@ func (t *truth) observeBrokers() {
 		}
 	}
 	t.allow(down > 1, "KafkaManyBrokersDown")
+}
+
+func (t *truth) observeDown(b *broker) {
+	alerts := []string{about("KafkaBrokerDown", b.ID), "KafkaManyBrokersDown", offline, underMinISR}
+	if !t.isExpected(node{broker: b}, alerts[0]) {
+		t.demand(about("a broker is down:", b.ID), 10*time.Minute, alerts...).broker = b
+		t.demandOverdue(node{broker: b}, alerts...)
+	}
 }
 
 // refusal returns how long evenkeel may need to notice that it cannot reach a broker, and why it cannot.
@@ -360,14 +379,36 @@ func (t *truth) observePartition(p *simulation.Partition) {
 	if t.IsUnderMinISR(p) {
 		t.demandAfter(settingsAge, "a partition rejects writes", 2*time.Minute, underMinISR, offline)
 	}
-	if preferred := p.Replicas[0]; p.Leader != cluster.NoLeader && p.Leader != preferred && slices.Contains(p.ISR, preferred) {
-		t.allow(true, "KafkaLeadershipImbalanced")
-		if t.HasLeader(p) && !p.IsMoving() && t.Brokers[preferred].IsReachable() {
-			t.demandAfter(30*time.Minute, "leadership is imbalanced", 0, "KafkaLeadershipImbalanced")
-		}
-	}
 	for _, id := range p.Replicas {
 		t.observeReplica(p, t.Brokers[id])
+	}
+}
+
+const imbalanced = "KafkaLeadershipImbalanced"
+
+// observeImbalance adds a fault if a preferred leader is in sync, but does not lead. In a roll, the delay runs from the
+// restart of the broker that has waited longest.
+func (t *truth) observeImbalance() {
+	if time.Now().Before(t.settings.pausedUntil) {
+		return
+	}
+	var f *fault
+	var longest time.Duration
+	for p := range t.Partitions() {
+		b := t.Brokers[p.Replicas[0]]
+		if p.Leader == cluster.NoLeader || p.Leader == b.ID || !slices.Contains(p.ISR, b.ID) || t.isExpected(node{broker: b}, imbalanced) {
+			continue
+		}
+		t.allow(true, imbalanced)
+		if t.HasLeader(p) && !p.IsMoving() && b.IsReachable() {
+			f = t.demandAfter(30*time.Minute, "leadership is imbalanced", 0, imbalanced)
+			longest = max(longest, time.Since(t.lastPlannedRestart(b)))
+		}
+	}
+	if f != nil {
+		f.visible = min(f.visible, longest)
+		f.healthy = min(f.healthy, longest)
+		f.silent = min(f.silent, longest)
 	}
 }
 
@@ -381,7 +422,7 @@ func (t *truth) observeReplica(p *simulation.Partition, b *broker) {
 		f := t.demand(about("a disk has failed on broker", b.ID), time.Minute,
 			about("KafkaLogDirOffline", b.ID), about("KafkaBrokerUnreachable", b.ID), offline, underMinISR)
 		f.broker = b
-	case slices.Contains(p.ISR, b.ID):
+	case slices.Contains(p.ISR, b.ID), t.isExpected(node{broker: b}, "KafkaUnderReplicated"):
 	case len(p.ISR) == len(p.Replicas)-1 && t.HasLeader(p) && !p.IsMoving():
 		f := t.demandAfter(15*time.Minute, about("replicas lag on broker", b.ID), 0,
 			"KafkaUnderReplicated", about("KafkaBrokerUnreachable", b.ID), underMinISR)

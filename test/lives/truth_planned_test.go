@@ -1,0 +1,336 @@
+package lives
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/simulation"
+)
+
+const (
+	// maxDowntime is how long a node may be down in an orderly restart, and catchUpPeriod how long it may then catch up.
+	maxDowntime   = 10 * time.Minute
+	catchUpPeriod = 15 * time.Minute
+	// rollPause is how long no node must stop or return until a roll is over.
+	rollPause = time.Hour
+	// endlessRounds is the round in which a roll gets a warning.
+	endlessRounds = 6
+)
+
+// node is either a broker or a voter.
+type node struct {
+	broker *broker
+	voter  *simulation.Voter
+}
+
+func (n node) runs() bool {
+	if n.voter != nil {
+		return n.voter.Runs()
+	}
+	return n.broker.Serves() && !n.broker.IsCutOff
+}
+
+// plannedWork contains the restarts and the maintenance of all nodes.
+type plannedWork struct {
+	restarts      map[node][]*nodeRestart
+	announcements map[node]*announcement
+	// rolls are those of the brokers, the ZooKeeper servers and the controllers.
+	rolls [3]rollTruth
+}
+
+// nodeRestart lasts from the stop of a node until evenkeel must have seen it in sync again.
+type nodeRestart struct {
+	stopped time.Time
+	started time.Time
+	end     time.Time
+	isOver  bool
+	// seen is when evenkeel must have found the node down. It is zero if all polls may have missed that.
+	seen time.Time
+	// downSince, harmSince and backSince are since when evenkeel can see that the node is down, that clients are
+	// missing it, and that it is in sync.
+	downSince time.Time
+	harmSince time.Time
+	backSince time.Time
+
+	// isRepeated is true if this restart and a neighbour may look like one, because the node was never seen in sync.
+	isRepeated  bool
+	isSuspect   bool
+	isOutOfTurn bool
+	isAnnounced bool
+}
+
+// mayBePlanned is true unless evenkeel must know that a restart is neither orderly nor announced.
+func (r *nodeRestart) mayBePlanned() bool { return r.isAnnounced || !r.isSuspect && !r.isOutOfTurn }
+
+// rollTruth contains when the roll of one role has begun. It may look shorter to evenkeel if polls miss restarts.
+type rollTruth struct {
+	began     time.Time
+	last      time.Time
+	seenBegan time.Time
+	seenLast  time.Time
+}
+
+func newPlannedWork() *plannedWork {
+	return &plannedWork{restarts: map[node][]*nodeRestart{}, announcements: map[node]*announcement{}}
+}
+
+// forget notes that evenkeel may not know of the restarts so far, because it was stopped or has lost its state file.
+func (w *plannedWork) forget() {
+	for i := range w.rolls {
+		w.rolls[i].seenBegan = time.Now()
+	}
+}
+
+// roles returns the brokers, the ZooKeeper servers and the controllers.
+func (t *truth) roles() [][]node {
+	roles := make([][]node, 3)
+	for _, b := range t.Brokers {
+		roles[0] = append(roles[0], node{broker: b})
+	}
+	for i, q := range []simulation.Quorum{t.ZooKeeper, t.Controllers} {
+		for _, v := range q.Voters {
+			roles[1+i] = append(roles[1+i], node{voter: v})
+		}
+	}
+	return roles
+}
+
+func (t *truth) isServer(n node) bool { return slices.Contains(t.ZooKeeper.Voters, n.voter) }
+
+// idOf returns the ID of a broker or a controller.
+func (t *truth) idOf(n node) int32 {
+	if n.broker != nil {
+		return n.broker.ID
+	}
+	return simulation.FirstController + int32(slices.Index(t.Controllers.Voters, n.voter))
+}
+
+// nameOf returns the name of a node on the command line.
+func (t *truth) nameOf(n node) string {
+	if t.isServer(n) {
+		return simulation.ZooKeeperServers[slices.Index(t.ZooKeeper.Voters, n.voter)]
+	}
+	return fmt.Sprint(t.idOf(n))
+}
+
+// sees reports whether evenkeel can read the state of a node. A broker without replicas may have been removed.
+func (t *truth) sees(n node) bool {
+	switch {
+	case t.isObstructed():
+		return false
+	case n.broker != nil:
+		return t.hasReplicas(n.broker)
+	case t.isServer(n):
+		return t.IsZooKeeperConfigured && t.UsesZooKeeper()
+	default:
+		return t.Identity.Quorum && !t.fails(nil, simulation.DescribeQuorum) && !t.Denied[simulation.Describe]
+	}
+}
+
+func (t *truth) isBack(n node) bool {
+	return n.runs() && (n.broker == nil || !t.hasLaggingReplica(n.broker))
+}
+
+func (t *truth) lastRestart(n node) *nodeRestart {
+	all := t.planned.restarts[n]
+	if len(all) == 0 {
+		return nil
+	}
+	return all[len(all)-1]
+}
+
+func (t *truth) observePlannedWork() {
+	for i, nodes := range t.roles() {
+		roll := &t.planned.rolls[i]
+		for _, n := range nodes {
+			t.observeStop(n)
+			if r := t.lastRestart(n); r != nil && !r.isOver {
+				t.followRestart(n, r, roll)
+			}
+			t.observeAnnouncement(n)
+		}
+		for _, n := range nodes {
+			t.judgeTurns(n, nodes, roll)
+		}
+	}
+}
+
+// observeStop begins a restart if a node has just stopped, or has stopped and registered again in one step.
+func (t *truth) observeStop(n node) {
+	last := t.lastRestart(n)
+	if last != nil && last.started.IsZero() {
+		return
+	}
+	b := n.broker
+	hasRegistered := b != nil && len(b.Registrations) > 1 && b.Registrations[len(b.Registrations)-1].Equal(time.Now())
+	if last != nil && last.started.Equal(time.Now()) {
+		hasRegistered = false
+	}
+	if n.runs() && !hasRegistered {
+		return
+	}
+	r := &nodeRestart{stopped: time.Now(), isSuspect: b != nil && t.showsCrash(b)}
+	if last != nil && !last.isOver && !t.hasLastedAPoll(last.backSince) {
+		last.isRepeated = true
+		r.isRepeated = true
+	}
+	t.planned.restarts[n] = append(t.planned.restarts[n], r)
+}
+
+// showsCrash reports whether a broker has just failed while it was in an ISR. Otherwise, the responses are the same
+// as after a controlled shutdown.
+func (t *truth) showsCrash(b *broker) bool {
+	for p := range t.Partitions() {
+		if b.Crashed.Equal(time.Now()) && len(p.ISR) > 1 && slices.Contains(p.ISR, b.ID) {
+			return true
+		}
+	}
+	return false
+}
+
+// followRestart judges the time since the last change, and then notes the new state.
+func (t *truth) followRestart(n node, r *nodeRestart, roll *rollTruth) {
+	now := time.Now()
+	if now.Sub(roll.last) > rollPause+slack {
+		roll.began = now
+	}
+	roll.last = now
+	if t.hasLastedAPoll(r.downSince) && r.seen.IsZero() {
+		r.seen = now
+		if now.Sub(roll.seenLast) > rollPause-slack {
+			roll.seenBegan = r.stopped
+		}
+		roll.seenLast = r.stopped
+	}
+	isLate := t.hasLastedAPoll(r.downSince) && now.Sub(r.seen) > maxDowntime+t.settings.interval
+	r.isSuspect = r.isSuspect || isLate || t.hasLastedAPoll(r.harmSince)
+	r.end = now
+	r.isOver = t.hasLastedAPoll(r.backSince)
+	if n.runs() {
+		r.started = cmp.Or(r.started, now)
+	}
+	if !t.isBack(n) || r.stopped.Equal(now) {
+		r.isAnnounced = t.mayBeAnnounced(n)
+	}
+	b := n.broker
+	isDown := t.sees(n) && !n.runs() && (b == nil || !b.IsRegistered)
+	isOutOfTime := n.runs() && now.Sub(r.started) > catchUpPeriod+slack && !r.isAnnounced
+	isReachable := b == nil || b.IsReachable()
+	r.downSince = since(r.downSince, isDown)
+	r.harmSince = since(r.harmSince, isDown && b != nil && t.isMissedByClients(b))
+	r.backSince = since(r.backSince, t.sees(n) && isReachable && (t.isBack(n) || isOutOfTime))
+}
+
+// isMissedByClients reports whether evenkeel can see that a partition is offline or rejects writes without a broker.
+func (t *truth) isMissedByClients(b *broker) bool {
+	knowsMinimum := !t.hides(underMinISR) && time.Since(t.reconfigured) > settingsAge && time.Since(t.configsDenied) > settingsAge
+	for p := range t.Partitions() {
+		if !slices.Contains(p.Replicas, b.ID) || t.Denies("topic", p.Topic.Name) {
+			continue
+		}
+		isOffline := !t.HasLeader(p) && slices.Contains(p.ISR, b.ID)
+		if isOffline || knowsMinimum && t.HasLeader(p) && t.IsUnderMinISR(p) {
+			return true
+		}
+	}
+	return false
+}
+
+// judgeTurns compares the restarts of a node that evenkeel must have seen with all that the others have had.
+func (t *truth) judgeTurns(n node, nodes []node, roll *rollTruth) {
+	rounds := func(n node) int {
+		return countRestarts(t.planned.restarts[n], func(r *nodeRestart) bool { return !r.stopped.Before(roll.began) })
+	}
+	isAhead := func(own int) bool {
+		keepingUp := 0
+		for _, other := range nodes {
+			mayBeRemoved := other.broker != nil && !other.runs() && !t.hasReplicas(other.broker)
+			if other != n && (mayBeRemoved || rounds(other) >= own-1) {
+				keepingUp++
+			}
+		}
+		return own > 1 && 2*keepingUp < len(nodes)
+	}
+	all := t.planned.restarts[n]
+	counts := func(r *nodeRestart) bool {
+		return !r.seen.IsZero() && !r.isAnnounced && !r.stopped.Before(roll.seenBegan)
+	}
+	seen := countRestarts(all, counts)
+	distinct := countRestarts(all, func(r *nodeRestart) bool { return counts(r) && !r.isRepeated })
+	for _, r := range all {
+		r.isOutOfTurn = !r.stopped.Before(roll.seenBegan) && (isAhead(distinct) || r.isRepeated && isAhead(seen))
+	}
+	t.allow(rounds(n) >= endlessRounds && time.Since(roll.last) < rollPause+slack, flappingOf(n))
+}
+
+func countRestarts(all []*nodeRestart, counts func(*nodeRestart) bool) (n int) {
+	for _, r := range all {
+		if counts(r) {
+			n++
+		}
+	}
+	return n
+}
+
+func flappingOf(n node) string {
+	if n.broker == nil {
+		return controllerFlapping
+	}
+	return about("KafkaBrokerFlapping", n.broker.ID)
+}
+
+// mayBePlanned reports whether a planned restart of a node may explain an event. A broker may begin to hand over its
+// partitions a minute before it stops.
+func (t *truth) mayBePlanned(n node, at time.Time) bool {
+	isExplained := false
+	for _, r := range slices.Backward(t.planned.restarts[n]) {
+		if !at.Before(r.stopped) && !at.After(r.end) {
+			return r.mayBePlanned()
+		}
+		isNear := r.stopped.Sub(at) <= time.Minute+t.settings.interval && at.Sub(r.end) <= time.Minute
+		isExplained = isExplained || isNear && r.mayBePlanned()
+	}
+	return isExplained
+}
+
+// unplanned returns the events of a node that no planned restart explains.
+func (t *truth) unplanned(n node, events []time.Time) []time.Time {
+	return slices.DeleteFunc(slices.Clone(events), func(at time.Time) bool { return t.mayBePlanned(n, at) })
+}
+
+func (t *truth) mayBeRolling(nodes []node, at time.Time) bool {
+	return slices.ContainsFunc(nodes, func(n node) bool { return t.mayBePlanned(n, at) })
+}
+
+// restartAlerts are the alerts whose conditions hold for a while in every restart.
+var restartAlerts = []string{
+	"KafkaBrokerDown", "KafkaManyBrokersDown", "KafkaBrokerUnreachable", "KafkaUnderReplicated", imbalanced,
+	"KafkaQuorumAtRisk", "ZooKeeperQuorumAtRisk",
+}
+
+// restartingNodes returns the nodes whose restart may have a fault as its effect.
+func (t *truth) restartingNodes(f *fault) []node {
+	switch {
+	case !slices.Contains(restartAlerts, alertName(f.alerts[0])):
+		return nil
+	case f.broker == nil && f.voter == nil:
+		return t.roles()[0]
+	default:
+		return []node{{broker: f.broker, voter: f.voter}}
+	}
+}
+
+// mayAccompanyPlan reports whether an occurrence of a fault may have begun with a planned restart.
+func (t *truth) mayAccompanyPlan(f *fault, began time.Time) bool {
+	return t.mayBeRolling(t.restartingNodes(f), began)
+}
+
+// lastPlannedRestart returns the end of the last restart of a broker, or zero unless that may have been planned.
+func (t *truth) lastPlannedRestart(b *broker) time.Time {
+	if r := t.lastRestart(node{broker: b}); r != nil && r.mayBePlanned() {
+		return r.end
+	}
+	return time.Time{}
+}
