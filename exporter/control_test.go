@@ -60,6 +60,37 @@ func TestControlSocket(t *testing.T) {
 	}
 }
 
+// No server responds, so the restart check cannot say yes.
+func TestMaintenanceCommand(t *testing.T) {
+	t.Parallel()
+	const server = "127.0.0.1:1"
+	yaml := fmt.Sprintf(`{state_file: %q, clusters: [{name: a, zookeeper: {servers: [%q]}, poll: {timeout: 1s}, rebalance: {lock_path: ""}}]}`,
+		filepath.Join(t.TempDir(), "s"), server)
+	e := newExporter(t, yaml, Options{})
+	start(t, e)
+	for _, c := range []struct {
+		name          string
+		opts          report.MaintenanceOptions
+		want          cluster.Verdict
+		announcements int
+	}{
+		{"without a yes", report.MaintenanceOptions{For: time.Hour}, cluster.Unknown, 0},
+		{"forced", report.MaintenanceOptions{For: time.Hour, Force: true}, cluster.Healthy, 1},
+		{"too long", report.MaintenanceOptions{For: 8 * 24 * time.Hour, Force: true}, cluster.Unknown, 1},
+		{"ended", report.MaintenanceOptions{}, cluster.Healthy, 0},
+	} {
+		c.opts.Nodes.Servers = []string{server}
+		c.opts.Out = new(strings.Builder)
+		c.opts.Logger = e.log
+		if got, err := report.Maintain(t.Context(), e.cfg, c.opts); got != c.want {
+			t.Errorf("%s: got %s and %v, want %s; output: %s", c.name, got, err, c.want, c.opts.Out)
+		}
+		if got := rebalance.KnownState(e.currentWatchers()[0].Rebalancer).Maintenance; len(got) != c.announcements {
+			t.Errorf("%s: the maintenance is %v", c.name, got)
+		}
+	}
+}
+
 // TestDefaultStateFileIsShared runs a command and a second server that use the default state file of a
 // running server for another cluster of the same name.
 func TestDefaultStateFileIsShared(t *testing.T) {

@@ -35,7 +35,8 @@ func AddServerImpact(s *Snapshot, impact *RestartImpact, stopping []string, isRo
 	impact.Down = false
 	serving, isKnown := e.ServingVoters()
 	voters := e.ExpectedVoters()
-	if !isKnown || e.HasMode(ModeShared, ModeUnknown) {
+	_, isQuorumKnown := e.HasQuorum()
+	if !isKnown || !isQuorumKnown || e.HasMode(ModeShared, ModeUnknown) {
 		impact.Unknown = cmp.Or(impact.Unknown, "evenkeel cannot tell which ZooKeeper servers are serving")
 		return
 	}
