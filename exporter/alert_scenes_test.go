@@ -120,6 +120,12 @@ var scenes = []scene{
 	{"KafkaMetadataLost", minutes(1), func(s *sceneSnapshot, _ int) {
 		s.LostMetadata = &cluster.LostMetadata{FormerID: "former", Former: cluster.Inventory{Topics: 12}}
 	}},
+	{"KafkaClusterReplaced", minutes(2), func(s *sceneSnapshot, _ int) {
+		s.LostMetadata = &cluster.LostMetadata{FormerID: "former", Former: cluster.Inventory{Topics: 12}, IsReplaced: true}
+	}},
+	{"KafkaClusterReplaced", minutes(2), func(s *sceneSnapshot, _ int) {
+		s.OtherCluster = &cluster.OtherCluster{ID: "green", Address: "kafka:9092"}
+	}},
 	{"KafkaMetadataOutdated", minutes(5), func(s *sceneSnapshot, _ int) { s.OutdatedBroker = new(int32(2)) }},
 	{"KafkaQuorumAtRisk", minutes(5), func(s *sceneSnapshot, _ int) { s.setVoters(101, 102, 103) }},
 	{"KafkaBrokerDown", minutes(10), func(s *sceneSnapshot, _ int) { // a combined node

@@ -81,6 +81,7 @@ func (e *Exporter) controlHandler() http.Handler {
 	mux.HandleFunc("POST /state", e.serveState)
 	mux.HandleFunc("POST /elect", e.serveElect)
 	mux.HandleFunc("POST /reorder", e.serveElect)
+	mux.HandleFunc("POST /accept", e.serveAccept)
 	mux.HandleFunc("POST /addresses", e.serveAddresses)
 	return mux
 }

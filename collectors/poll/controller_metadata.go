@@ -140,6 +140,9 @@ func (r *pollState) findMetadata(ctx context.Context) (first *brokerMetadata, fa
 			faults = append(faults, nodeFault(n, err))
 			continue
 		}
+		if r.isFromOtherCluster(ctx, v) {
+			continue
+		}
 		queried++
 		for _, b := range v.metadata.Brokers {
 			r.startProbe(b)

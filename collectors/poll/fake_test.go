@@ -221,6 +221,10 @@ func (f *fakeCluster) CheckMetadata(ctx context.Context, n kafka.Node) error {
 	return f.note(ctx, fmt.Sprintf("check metadata %d", n.ID))
 }
 
+func (f *fakeCluster) ClusterID(ctx context.Context, n kafka.Node) (string, error) {
+	return f.clusterID, f.note(ctx, "cluster ID "+n.Addr)
+}
+
 func (f *fakeCluster) DescribeCluster(ctx context.Context, n kafka.Node) (*kafka.ClusterDescription, error) {
 	return f.clusterView, f.note(ctx, fmt.Sprintf("describe cluster %d", n.ID))
 }

@@ -10,6 +10,7 @@ import (
 	"cmp"
 	"context"
 	"runtime/debug"
+	"slices"
 	"sync"
 	"time"
 
@@ -142,7 +143,12 @@ func (r *pollState) hasMigratedBroker(ctx context.Context) bool {
 // reportedMode returns the mode reported by the brokers that have answered so far. During a
 // migration brokers differ, and the controller is in KRaft mode.
 func (r *pollState) reportedMode() (mode cluster.Mode) {
-	for _, n := range r.probes.answered() {
+	nodes := r.probes.answered()
+	// A bootstrap address may lead to another cluster, so it only counts if no broker has answered.
+	if slices.ContainsFunc(nodes, func(n kafka.Node) bool { return n.ID >= 0 }) {
+		nodes = slices.DeleteFunc(nodes, func(n kafka.Node) bool { return n.ID < 0 })
+	}
+	for _, n := range nodes {
 		if reported := r.reader.brokers.Identity(n).Mode; mode == "" || reported == cluster.ModeKRaft {
 			mode = reported
 		}

@@ -64,6 +64,7 @@ type Reader struct {
 	sessionTimeout   time.Duration // how long controllers wait for a broker; 0 if unknown
 	offsetsRetention time.Duration // offsets.retention.minutes; 0 if unknown
 	deadAddresses    []kafka.Node  // bootstrap addresses that did not answer in the last poll
+	bootstrap        bootstrapCheck
 	permitted        map[cluster.Source]analysis.Permitted
 	connections      map[int32]*connectionCheck
 	certificates     peerCertificates
@@ -253,6 +254,7 @@ func (r *pollState) checkID() {
 		p.log.Warn("Another cluster has this address now: forgetting the brokers and problems of the former one",
 			"former_id", p.clusterID, "id", r.ClusterID)
 		p.known = nil
+		p.bootstrap.ids = nil
 		p.logDirs = nil
 		p.omittedTopics = nil
 		clear(p.permitted)
@@ -293,6 +295,7 @@ func (p *Reader) Read(ctx context.Context, trigger cluster.Trigger, lookups lag.
 		logDirsRead: map[int32]time.Time{},
 	}
 	finishConnections := r.openConnections(ctx)
+	finishBootstrap := r.checkBootstrap(ctx)
 	r.stage(ctx, stage2Share, func(probing context.Context) {
 		// Probes may outlast the first stage, so that brokers found late have time to answer.
 		r.probes = newBrokerProbes(probing, p.brokers, time.Duration(float64(p.cfg.Poll.Timeout)*stage1Share))
@@ -313,6 +316,7 @@ func (p *Reader) Read(ctx context.Context, trigger cluster.Trigger, lookups lag.
 	r.findHeldOffsets(ctx)
 	r.findMisadvertised(ctx)
 	finishConnections()
+	finishBootstrap()
 	r.addCertificates()
 	r.checkDNS()
 	p.polls++
@@ -360,6 +364,7 @@ type brokerClient interface {
 	Connect(ctx context.Context, n kafka.Node) error
 	Metadata(ctx context.Context, n kafka.Node) (*kafka.Metadata, error)
 	CheckMetadata(ctx context.Context, n kafka.Node) error
+	ClusterID(ctx context.Context, n kafka.Node) (string, error)
 	DescribeCluster(ctx context.Context, n kafka.Node) (*kafka.ClusterDescription, error)
 	Reassignments(ctx context.Context, n kafka.Node) (kafka.Moves, error)
 	Quorum(ctx context.Context, n kafka.Node) (*cluster.Quorum, error)

@@ -60,6 +60,7 @@ type Watcher struct {
 	log        *slog.Logger
 	events     chan cluster.Trigger          // start a poll
 	requests   chan chan<- *cluster.Snapshot // from PollNow
+	changes    chan func()                   // from pollAfter
 	connected  bool                          // the first successful poll was logged
 	current    atomic.Pointer[Published]
 	complete   atomic.Pointer[cluster.Snapshot] // see LastComplete
@@ -96,6 +97,7 @@ func New(cfg config.Cluster, file *state.File, encoder *metrics.Encoder, alerts 
 		state:      file,
 		events:     make(chan cluster.Trigger, 1),
 		requests:   make(chan chan<- *cluster.Snapshot),
+		changes:    make(chan func()),
 		done:       make(chan struct{}),
 	}
 	w.failures.Store(&Failures{})
@@ -261,6 +263,11 @@ func (w *Watcher) wait(ctx context.Context, scheduler *pollScheduler) (trigger c
 			return "", nil, false
 		case t := <-w.events:
 			scheduler.note(t, time.Now())
+		case change := <-w.changes:
+			if w.analysis == nil {
+				w.startAnalysis()
+			}
+			change()
 		case request := <-w.requests:
 			return cluster.TriggerRun, request, true
 		case <-time.After(time.Until(due)):

@@ -20,8 +20,8 @@ var (
 		Name: "KafkaMetadataLost", Severity: "critical", After: time.Minute, Component: "kafka",
 		neverRecurs: true,
 		Summary:     "Cluster CLUSTER has lost its metadata",
-		Description: "Cluster CLUSTER has a new cluster ID, or has lost all of its topics at once. Restore the metadata. " +
-			"Do not delete meta.properties or format any disk.",
+		Description: "Cluster CLUSTER has a new cluster ID, or has lost all of its topics at once. " +
+			"Unless it was replaced on purpose, restore the metadata, and do not delete meta.properties or format any disk.",
 	})
 	ClusterUnreachable = declare(Alert{
 		Name: "KafkaClusterUnreachable", Severity: "critical", After: 2 * time.Minute, Component: "kafka",
@@ -87,6 +87,14 @@ var (
 		Name: "ZooKeeperMultipleLeaders", Severity: "critical", After: time.Minute, Component: "zookeeper",
 		Summary:     "The ZooKeeper ensemble for cluster CLUSTER has multiple leaders",
 		Description: "The ZooKeeper servers configured for cluster CLUSTER belong to different ensembles with different data.",
+	})
+	// Released rule files fix the severity of KafkaMetadataLost, so the warning needs a name of its own.
+	ClusterReplaced = declare(Alert{
+		Name: "KafkaClusterReplaced", Severity: "warning", After: 2 * time.Minute, Component: "kafka",
+		neverRecurs: true,
+		Summary:     "Cluster CLUSTER was replaced",
+		Description: "The addresses of cluster CLUSTER lead to a new cluster, which may not have the earlier messages. " +
+			"If that was planned, run evenkeel accept.",
 	})
 	BrokerDown = declare(Alert{
 		Name: "KafkaBrokerDown", Severity: "warning", After: 10 * time.Minute, Component: "kafka", Label: "broker",

@@ -108,7 +108,7 @@ func (a *Analysis) Update(r Reading) Result {
 		s.Summary = cluster.Summarize(metadata, s.Brokers)
 		a.lastWithMetadata = s
 	}
-	s.LostMetadata = a.loss.Observe(s, a.cfg.Addresses())
+	a.observeLoss(s)
 	a.observeDisks(s, r.LogDirsRead)
 	a.counters.Excluded = a.excluded(r.HasExcluded)
 	changes := tracking.Compare(a.previous, s)

@@ -53,6 +53,7 @@ type options struct {
 	elect            electFlags
 	command          commandFlags
 	maintenance      report.MaintenanceOptions
+	accept           acceptFlags
 	configCheckFile  string
 	rulesCompat      string
 	rulesOutput      string
@@ -126,6 +127,8 @@ func Run(args []string) int {
 		return runElect(ctx, cfg, &o, log)
 	case "maintenance":
 		return runMaintenance(ctx, cfg, o.maintenance, log)
+	case "accept":
+		return runAccept(ctx, cfg, &o.accept, log)
 	case "pause", "resume", "exclude":
 		return runCommand(ctx, cfg, &o.command, rebalance.Action(command), log)
 	}
@@ -214,6 +217,7 @@ func (o *options) newApp() *kingpin.Application {
 
 	addMaintenance(app, &o.maintenance)
 	o.command.add(app)
+	o.accept.add(app)
 
 	configCheck := app.Command("config-check", "Check a configuration file.")
 	configCheck.Arg("file", "Configuration file.").Required().StringVar(&o.configCheckFile)

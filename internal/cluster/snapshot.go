@@ -70,6 +70,8 @@ type Snapshot struct {
 	Quorum            Result[*Quorum] // KRaft controller quorum
 	// UnadvertisedAddress is a bootstrap address that has answered in this poll, and that no broker advertises.
 	UnadvertisedAddress string
+	// OtherCluster is nil unless the bootstrap addresses lead to another cluster than this one.
+	OtherCluster *OtherCluster
 	// DualWrite is true if ZooKeeper shows that a KRaft controller has taken over. It is not read while Mode is KRaft.
 	DualWrite bool
 	// OutdatedBroker is a broker that serves older metadata than another one, or nil. Its ID is -1 if it is only known
@@ -150,13 +152,16 @@ type LostMetadata struct {
 	Former Inventory `json:"former,omitzero"`
 	// Working is for how long the cluster has worked normally since then.
 	Working time.Duration `json:"working,omitempty"`
+	// IsReplaced is true once all former topics have been created again, and have worked.
+	IsReplaced bool `json:"replaced,omitempty"`
 }
 
 // Inventory is enough of a cluster's metadata to tell whether it is still there.
 type Inventory struct {
 	Topics int `json:"topics"`
-	// Partitions does not count those of internal topics.
+	// Partitions and Replicas do not count those of internal topics.
 	Partitions int `json:"partitions"`
+	Replicas   int `json:"replicas,omitempty"`
 	// Sample contains the IDs of some topics by name. An ID is empty if the release has none.
 	Sample map[string]string `json:"sample,omitempty"`
 }

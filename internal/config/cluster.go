@@ -35,7 +35,9 @@ const MaxPollInterval = time.Minute
 type Cluster struct {
 	Name   string            `yaml:"name"`   // unique; the label kafka_cluster
 	Labels map[string]string `yaml:"labels"` // added to all series of the cluster
-	Kafka  Kafka             `yaml:"kafka"`
+	// Disposable is true if the cluster may be recreated or replaced at any time, without an alert.
+	Disposable bool  `yaml:"disposable"`
+	Kafka      Kafka `yaml:"kafka"`
 	// ZooKeeper is nil if evenkeel must not connect to the ensemble. The cluster may have one
 	// nevertheless.
 	ZooKeeper *ZooKeeper `yaml:"zookeeper"`

@@ -119,3 +119,15 @@ func TestCheckMetadataRequestsNoTopics(t *testing.T) {
 		t.Errorf("%+v was sent, want an empty list of topics", sent)
 	}
 }
+
+func TestClusterIDRequestsNoTopics(t *testing.T) {
+	f := newKRaftBroker(t, func(r fakeRequest) fakeResponse { return r.answer(&kmsg.MetadataResponse{ClusterID: new("green")}) })
+	if id, err := newTestClient(t).ClusterID(testContext(t), f.node(0)); id != "green" || err != nil {
+		t.Errorf("ClusterID = %q, %v; want green", id, err)
+	}
+	sent := kmsg.NewPtrMetadataRequest()
+	f.readOnly(keyMetadata, sent)
+	if sent.Topics == nil || len(sent.Topics) > 0 {
+		t.Errorf("%+v was sent, want an empty list of topics", sent)
+	}
+}

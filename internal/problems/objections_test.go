@@ -44,6 +44,7 @@ func TestProblemsOfTheWholeCluster(t *testing.T) {
 	}{
 		"none":          {func(*cluster.Snapshot) {}, true},
 		"lost metadata": {func(s *cluster.Snapshot) { s.LostMetadata = &cluster.LostMetadata{At: s.Finished} }, false},
+		"replaced":      {func(s *cluster.Snapshot) { s.LostMetadata = &cluster.LostMetadata{At: s.Finished, IsReplaced: true} }, true},
 		"the controller keeps changing": {func(s *cluster.Snapshot) {
 			terms := slices.Repeat([]cluster.Term{{Leader: "1", Start: s.Finished}}, 10)
 			s.History.Terms = map[string][]cluster.Term{cluster.ElectedController: terms}
@@ -57,6 +58,17 @@ func TestProblemsOfTheWholeCluster(t *testing.T) {
 		clustertest.Equal(t, name+": elections", cluster.ControllerDoubt(s) == "", test.isAllowed)
 		clustertest.Equal(t, name+": reassignment", s.Problem(cluster.BrokerKey(4)).Advice.Steps.Command() != "", test.isAllowed)
 	}
+}
+
+// Whoever asks may mean the broker with this ID in the other cluster.
+func TestOtherClusterOnlyBlocksRestarts(t *testing.T) {
+	s := withRemovedBroker(0)
+	s.OtherCluster = &cluster.OtherCluster{ID: "green", Address: "kafka:9092"}
+	tracker := Tracker{Table: withoutAlert(alert.ClusterReplaced.Name)}
+	s.Problems, _, _ = tracker.Update(s)
+	verdict, _ := s.RestartImpact(1).Verdict()
+	clustertest.Equal(t, "restart", verdict, cluster.Unknown)
+	clustertest.Equal(t, "elections", cluster.ControllerDoubt(s), "")
 }
 
 func TestNoReplicasAreMovedToBrokerThatKeepsFailing(t *testing.T) {

@@ -48,6 +48,10 @@ func (c *client) CheckMetadata(ctx context.Context, n kafka.Node) error {
 	return err
 }
 
+func (c *client) ClusterID(ctx context.Context, n kafka.Node) (string, error) {
+	return request(ctx, c, n, Metadata, func(*Broker) (string, error) { return clusterID, nil })
+}
+
 func (b *Broker) registration() *cluster.Registration {
 	return &cluster.Registration{
 		ID:        b.ID,

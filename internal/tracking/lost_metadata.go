@@ -28,6 +28,8 @@ type Fingerprint struct {
 	Inventory cluster.Inventory `json:"inventory,omitzero"`
 	// Lost stays after the cluster counts as rebuilt, so that a late restore is not taken for another loss.
 	Lost *cluster.LostMetadata `json:"lost,omitempty"`
+	// AcceptedID is that of a cluster that was accepted before the first poll has read it.
+	AcceptedID string `json:"accepted_id,omitempty"`
 }
 
 // LossDetector notices that a cluster has lost its metadata. It is not safe for concurrent use.
@@ -56,6 +58,9 @@ func (d *LossDetector) Observe(s *cluster.Snapshot, addresses []string) *cluster
 	}
 	d.At = s.Finished
 	d.ID = cmp.Or(s.ClusterID, d.ID)
+	if d.AcceptedID != "" && d.AcceptedID == d.ID {
+		d.Accept(d.ID)
+	}
 	if showsAllTopics(s) {
 		metadata, _ := s.Metadata.Get()
 		d.Election = activeController(s).Election
@@ -68,7 +73,25 @@ func (d *LossDetector) Observe(s *cluster.Snapshot, addresses []string) *cluster
 	if !d.isLost() {
 		return nil
 	}
+	if !d.Lost.IsReplaced && isWorking(s) && hasAllOf(s, d.Lost.Former) {
+		d.Lost = new(*d.Lost)
+		d.Lost.IsReplaced = true
+	}
 	return d.Lost
+}
+
+// Accept ends the loss that the cluster with this ID has caused, or will cause when it is first polled. A later loss
+// is reported as usual.
+func (d *LossDetector) Accept(id string) {
+	if id != d.ID {
+		d.AcceptedID = id
+		return
+	}
+	d.AcceptedID = ""
+	if d.Lost != nil {
+		d.Lost = new(*d.Lost)
+		d.Lost.Working = cluster.RebuildPeriod
+	}
 }
 
 func (d *LossDetector) isLost() bool { return d.Lost != nil && d.Lost.Working < cluster.RebuildPeriod }
@@ -90,9 +113,11 @@ func (d *LossDetector) useAddresses(addresses []string) {
 func (d *LossDetector) addLoss(s *cluster.Snapshot) {
 	lost := cluster.LostMetadata{At: s.Finished, FormerID: d.ID, Former: d.Inventory}
 	hasFormerID := d.Lost != nil && d.ID != s.ClusterID && d.Lost.FormerID == s.ClusterID
-	if d.isLost() || hasFormerID {
+	isStillMissed := d.isLost() && !d.Lost.IsReplaced
+	if isStillMissed || hasFormerID {
 		lost = *d.Lost
 		lost.Working = 0
+		lost.IsReplaced = false
 	}
 	d.Lost = &lost
 	d.Inventory = cluster.Inventory{}
@@ -149,6 +174,33 @@ func isRestored(lost *cluster.LostMetadata, s *cluster.Snapshot) bool {
 	return hasAnyOf(metadata, lost.Former.Sample) && 10*inventoryOf(metadata).Partitions >= 9*lost.Former.Partitions
 }
 
+// hasAllOf reports whether all former topics exist again. After a real loss, clients may create the topics that they
+// use, so one missing topic, partition or replica is enough to refute that. Kafka creates its own topics on demand.
+func hasAllOf(s *cluster.Snapshot, former cluster.Inventory) bool {
+	if len(former.Sample) == 0 {
+		return false
+	}
+	metadata, _ := s.Metadata.Get()
+	for name := range former.Sample {
+		if !isKafkasTopic(name) && metadata.Topic(name) == nil {
+			return false
+		}
+	}
+	now := inventoryOf(metadata)
+	return userTopics(now) >= userTopics(former) && now.Partitions >= former.Partitions && now.Replicas >= former.Replicas
+}
+
+// userTopics counts the topics without Kafka's own, all of which are in the sample.
+func userTopics(inventory cluster.Inventory) int {
+	count := inventory.Topics
+	for name := range inventory.Sample {
+		if isKafkasTopic(name) {
+			count--
+		}
+	}
+	return count
+}
+
 // hasAnyOf reports whether one of some topics still exists with the same ID.
 func hasAnyOf(metadata *cluster.TopicMetadata, topics map[string]string) bool {
 	for name, id := range topics {
@@ -168,6 +220,9 @@ func inventoryOf(metadata *cluster.TopicMetadata) cluster.Inventory {
 		t := &metadata.Topics[i]
 		if !isKafkasTopic(t.Name) {
 			inventory.Partitions += len(t.Partitions)
+			for j := range t.Partitions {
+				inventory.Replicas += len(t.Partitions[j].Replicas)
+			}
 		}
 		isSampled := i%(len(metadata.Topics)/sampleSize+1) == 0 || isKafkasTopic(t.Name)
 		if isSampled && !t.Deleting {

@@ -127,3 +127,79 @@ func TestTopicOutsideTheSampleRefutesLoss(t *testing.T) {
 	d.Observe(clusterWith("a", topics...), []string{"k:9092"})
 	clustertest.Equal(t, "lost", d.Observe(clusterWith("a", topics[2]), []string{"k:9092"}), nil)
 }
+
+// withLayout gives each topic of a cluster the same partitions.
+func withLayout(s *cluster.Snapshot, partitions int, replicas ...int32) *cluster.Snapshot {
+	metadata, _ := s.Metadata.Get()
+	for i := range metadata.Topics {
+		metadata.Topics[i].Partitions = nil
+		for id := range int32(partitions) {
+			metadata.Topics[i].Partitions = append(metadata.Topics[i].Partitions, clustertest.Part(id, replicas, 1, replicas))
+		}
+	}
+	return s
+}
+
+func TestReplacedCluster(t *testing.T) {
+	const offsets = cluster.OffsetsTopic
+	var many []string
+	for i := range 1000 {
+		many = append(many, fmt.Sprintf("t%04d", i))
+	}
+	usual := func(id string, topics ...string) *cluster.Snapshot {
+		return withLayout(clusterWith(id, topics...), 2, 1, 2)
+	}
+	former := usual("a", offsets, "orders", "payments")
+	replaced := usual("b", "orders", "payments")
+	offline := usual("b", "orders", "payments")
+	offline.Summary.Offline = 1
+	for _, test := range []struct {
+		name  string
+		polls []*cluster.Snapshot
+		// want has an L for each poll in which the metadata is lost, and an R if the cluster counts as replaced.
+		want string
+	}{
+		{"topic by topic", []*cluster.Snapshot{former, usual("b"), usual("b", "orders"), replaced}, "-LLR"},
+		{"only once the topics work", []*cluster.Snapshot{former, offline, replaced, offline}, "-LRR"},
+		{"other topics", []*cluster.Snapshot{former, usual("b", "clicks", "orders", "views")}, "-L"},
+		{"fewer partitions", []*cluster.Snapshot{former, withLayout(clusterWith("b", "orders", "payments"), 1, 1, 2, 3, 4)}, "-L"},
+		{"fewer replicas", []*cluster.Snapshot{former, withLayout(clusterWith("b", "orders", "payments"), 2, 1)}, "-L"},
+		{"a topic outside the sample is missing", []*cluster.Snapshot{usual("a", many...), withLayout(clusterWith("b", many[:999]...), 3, 1, 2)}, "-L"},
+		{"the former topics are unknown", []*cluster.Snapshot{usual("a"), replaced}, "-L"},
+		{"the new cluster loses its metadata", []*cluster.Snapshot{former, replaced, usual("c", "orders")}, "-RL"},
+		{"the former ID returns without topics", []*cluster.Snapshot{former, replaced, usual("a")}, "-RL"},
+		{"rolled back", []*cluster.Snapshot{former, replaced, former}, "-R-"},
+	} {
+		m := Fingerprint{At: clustertest.T0}
+		got := ""
+		for _, s := range test.polls {
+			m = follow(t, m, s, "k:9092")
+			switch {
+			case m.Lost == nil:
+				got += "-"
+			case m.Lost.IsReplaced:
+				got += "R"
+			default:
+				got += "L"
+			}
+		}
+		clustertest.Equal(t, test.name, got, test.want)
+	}
+}
+
+func TestAcceptedCluster(t *testing.T) {
+	isLost := func(d *LossDetector, id string) bool {
+		d.Fingerprint = follow(t, d.Fingerprint, clusterWith(id, "topic of "+id), "k:9092")
+		return d.isLost()
+	}
+	d := &LossDetector{}
+	isLost(d, "a")
+	clustertest.Equal(t, "a new cluster", isLost(d, "b"), true)
+	d.Accept("b")
+	clustertest.Equal(t, "after it was accepted", isLost(d, "b"), false)
+	d.Accept("c")
+	clustertest.Equal(t, "before the switch", isLost(d, "b"), false)
+	clustertest.Equal(t, "accepted before its first poll", isLost(d, "c"), false)
+	d.Accept("d")
+	clustertest.Equal(t, "another one than the accepted", isLost(d, "e"), true)
+}

@@ -284,7 +284,7 @@ groups:
           component: kafka
           severity: critical
         annotations:
-          description: Cluster {{ $labels.kafka_cluster }} has a new cluster ID, or has lost all of its topics at once. Restore the metadata. Do not delete meta.properties or format any disk. Since {{ $value | humanizeTimestamp | reReplaceAll `([.][0-9]+)? [+]0000` `` }}.
+          description: Cluster {{ $labels.kafka_cluster }} has a new cluster ID, or has lost all of its topics at once. Unless it was replaced on purpose, restore the metadata, and do not delete meta.properties or format any disk. Since {{ $value | humanizeTimestamp | reReplaceAll `([.][0-9]+)? [+]0000` `` }}.
           summary: Cluster {{ $labels.kafka_cluster }} has lost its metadata{{ with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
           <<: *diagnosis1
       - alert: KafkaClusterUnreachable
@@ -389,6 +389,20 @@ groups:
         annotations:
           description: In cluster {{ $labels.kafka_cluster }}, {{ $count := "some" }}{{ range query `count by (kafka_cluster, cluster) (max by (kafka_cluster, cluster, broker) (kafka_broker_registered) == 0 and on (kafka_cluster, cluster, broker) max by (kafka_cluster, cluster, broker) (4 * kafka_broker_replicas) >= on (kafka_cluster, cluster) group_left avg by (kafka_cluster, cluster) (kafka_broker_replicas > 0))` }}{{ if and .Value (eq .Labels.kafka_cluster $labels.kafka_cluster) (eq .Labels.cluster $labels.cluster) }}{{ $count = .Value }}{{ end }}{{ end }}{{ print $count | reReplaceAll `^(\d+)(\d{3})$` `$1,$2` }} brokers that host replicas are down. The outage affects an entire rack or more than a tenth of the cluster. Since {{ $value | humanizeTimestamp | reReplaceAll `([.][0-9]+)? [+]0000` `` }}.
           summary: Several brokers in cluster {{ $labels.kafka_cluster }} are down{{ with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
+          <<: *diagnosis1
+      - alert: KafkaClusterReplaced
+        expr: |-
+          label_replace(
+            min by (kafka_cluster, cluster, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="KafkaClusterReplaced"})
+            <= max by (kafka_cluster, cluster, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="KafkaClusterReplaced"})) - 120,
+            "__name__", "KafkaClusterReplaced", "", "")
+        keep_firing_for: 5m
+        labels:
+          component: kafka
+          severity: warning
+        annotations:
+          description: The addresses of cluster {{ $labels.kafka_cluster }} lead to a new cluster, which may not have the earlier messages. If that was planned, run evenkeel accept. Since {{ $value | humanizeTimestamp | reReplaceAll `([.][0-9]+)? [+]0000` `` }}.
+          summary: Cluster {{ $labels.kafka_cluster }} was replaced{{ with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
           <<: *diagnosis1
       - alert: KafkaBrokerDown
         expr: |-

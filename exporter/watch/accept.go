@@ -1,0 +1,70 @@
+package watch
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+)
+
+var (
+	errNoNewCluster = errors.New("there is no new cluster to accept")
+	errNotRunning   = errors.New("the new cluster is not running yet: try again when its brokers are up")
+	errPinned       = errors.New("ZooKeeper still leads to the former cluster: update or remove zookeeper.servers, and restart evenkeel")
+)
+
+// AcceptCluster accepts the cluster that has replaced the former one, or to which the bootstrap addresses now lead. It
+// returns the ID of that cluster, which is empty before Kafka 0.10.1.
+func (w *Watcher) AcceptCluster(ctx context.Context) (id string, err error) {
+	s, err := w.pollAfter(ctx, w.reader.CheckBootstrapNow)
+	if err != nil {
+		return "", err
+	}
+	id, err = acceptableID(s)
+	if err != nil {
+		return "", err
+	}
+	_, err = w.pollAfter(ctx, func() {
+		w.analysis.Accept(id)
+		if s.OtherCluster != nil {
+			w.reader.FollowBootstrap()
+		}
+	})
+	if err != nil {
+		return "", err
+	}
+	// The check command reads the file, and may run next.
+	if err := w.state.Flush(); err != nil {
+		return "", fmt.Errorf("the new cluster is only accepted until evenkeel restarts: %w", err)
+	}
+	return id, nil
+}
+
+func acceptableID(s *cluster.Snapshot) (string, error) {
+	switch other := s.OtherCluster; {
+	case other != nil && other.IsPinnedByZooKeeper:
+		return "", errPinned
+	case other != nil:
+		return other.ID, nil
+	case !s.Reachable() || !s.Metadata.OK():
+		// This is also the state in which brokers refuse to join a cluster that has really lost its metadata.
+		return "", errNotRunning
+	case s.LostMetadata == nil:
+		return "", errNoNewCluster
+	default:
+		return s.LastClusterID, nil
+	}
+}
+
+// pollAfter runs a change between two polls, when it may use the reader and the analysis. Then it polls.
+func (w *Watcher) pollAfter(ctx context.Context, change func()) (*cluster.Snapshot, error) {
+	select {
+	case w.changes <- change:
+		return w.PollNow(ctx)
+	case <-w.done:
+		return nil, errors.New("polling has stopped")
+	case <-ctx.Done():
+		return nil, fmt.Errorf("wait for poll to end: %w", ctx.Err())
+	}
+}

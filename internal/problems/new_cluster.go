@@ -1,0 +1,101 @@
+package problems
+
+import (
+	"fmt"
+
+	"github.com/evenkeel/evenkeel/internal/advice"
+	"github.com/evenkeel/evenkeel/internal/cluster"
+)
+
+// checkLostMetadata adds that the cluster has a new ID, or has lost all of its topics at once.
+func (d *detector) checkLostMetadata() {
+	s := d.snapshot
+	lost := s.LostMetadata
+	if lost == nil || lost.IsReplaced {
+		return
+	}
+	source := "ZooKeeper's data"
+	if s.HasKRaftController() {
+		source = "the controllers' metadata log"
+	}
+	p := cluster.Problem{
+		Since:  lost.At,
+		Text:   "The cluster has lost its metadata",
+		Reason: "all of its topics disappeared at once",
+		Advice: advice.Join(
+			advice.Do("restore metadata", "Unless the cluster was replaced on purpose, restore %s from the original volume or from a backup.", source),
+			advice.DataLoss("keep identity", "Do NOT delete meta.properties or format any disk: the brokers may still have all messages, and could then delete them."),
+			// This is not the step's command, because it would be the only one that is offered during a disaster.
+			advice.Do("accept cluster", "If it was replaced on purpose, do not restore anything, and run %s.", acceptCommand(s).Line),
+		),
+	}
+	switch change := describeIDChange(s); {
+	case change != "":
+		p.Reason = change
+	case s.Ensemble == nil:
+		p.Reason += ", unless an ACL now hides them from evenkeel"
+	}
+	if n := lost.Former.Topics; n > 0 {
+		p.Effects = []cluster.Effect{{Text: cluster.Plural(n, "topic was", "topics were") + " lost"}}
+	}
+	d.add(p)
+}
+
+// checkReplaced adds that a new cluster has the topics of the former one.
+func (d *detector) checkReplaced() {
+	s := d.snapshot
+	if s.LostMetadata == nil || !s.LostMetadata.IsReplaced {
+		return
+	}
+	p := cluster.Problem{
+		Since:   s.LostMetadata.At,
+		Text:    "The cluster was replaced",
+		Reason:  "all of its topics were created again",
+		Effects: []cluster.Effect{{Text: "earlier messages and committed offsets are gone, unless they were copied"}},
+		Advice: advice.Join(
+			advice.Do("confirm replacement", "Find out whether this was planned. Until you know, keep all disks and backups of the former cluster."),
+			advice.Do("accept cluster", "If it was planned, accept the new cluster.").Run(acceptCommand(s)),
+		),
+	}
+	if change := describeIDChange(s); change != "" {
+		p.Reason = change + ", and " + p.Reason
+	}
+	d.add(p)
+}
+
+// checkOtherCluster adds that the bootstrap addresses lead to another cluster than the one that evenkeel is watching.
+func (d *detector) checkOtherCluster() {
+	s := d.snapshot
+	other := s.OtherCluster
+	if other == nil {
+		return
+	}
+	// If ZooKeeper has lost its data, it is the brokers that still belong to the right cluster.
+	if other.IsPinnedByZooKeeper && s.LostMetadata != nil {
+		return
+	}
+	follow := advice.Do("accept cluster", "If the switch was planned, accept the new cluster.").Run(acceptCommand(s))
+	if other.IsPinnedByZooKeeper {
+		follow = advice.Do("update ZooKeeper", "If the switch was planned, point zookeeper.servers at the new cluster or remove it, and restart evenkeel.")
+	}
+	d.add(cluster.Problem{
+		Text: "The configured addresses lead to another cluster",
+		Reason: fmt.Sprintf("%s belongs to cluster ID %s, but evenkeel is still watching %s",
+			other.Address, cluster.Printable(other.ID), cluster.Printable(s.LastClusterID)),
+		Effects: []cluster.Effect{{Text: "new clients connect to a cluster that is not monitored"}},
+		Advice:  advice.Join(follow, advice.Do("correct address", "If the switch was not planned, correct the DNS record or the load balancer.")),
+	})
+}
+
+// describeIDChange returns "" if a cluster that has lost its metadata still has its former ID.
+func describeIDChange(s *cluster.Snapshot) string {
+	former := s.LostMetadata.FormerID
+	if former == "" || former == s.LastClusterID {
+		return ""
+	}
+	return fmt.Sprintf("its cluster ID changed from %s to %s", cluster.Printable(former), cluster.Printable(s.LastClusterID))
+}
+
+func acceptCommand(s *cluster.Snapshot) advice.Command {
+	return advice.Shell("evenkeel", "accept", "--cluster="+s.Cluster)
+}

@@ -1,0 +1,25 @@
+source: [evenkeel maintenance-scenes dev]
+about: >
+  Somebody destroys a development cluster and starts it again from a compose file with a fixed cluster ID. All topics are back
+  as they were, and the group is consuming. There is nothing to restore, so this is only a warning, even if a broker fails later.
+config: {poll: {interval: 4s, timeout: 4s}}
+brokers: {1: {}}
+topics:
+  __consumer_offsets: {id: old-offsets, partitions: [{replicas: [1]}]}
+  orders: {id: old-orders, partitions: [{replicas: [1], end: 100}, {replicas: [1], end: 50}]}
+groups: {billing: {members: [{subscribed: [orders], assigned: {orders: [0, 1]}}], commits: {orders: {0: 100, 1: 50}}}}
+polls: 3
+status: healthy
+then:
+  - {brokers: {1: {state: down}}, polls: 5}
+  - brokers: {1: {}}
+    topics:
+      __consumer_offsets: {id: new-offsets, partitions: [{replicas: [1]}]}
+      orders: {id: new-orders, partitions: [{replicas: [1], end: 5}, {replicas: [1], end: 3}]}
+    groups: {billing: {members: [{subscribed: [orders], assigned: {orders: [0, 1]}}], commits: {orders: {0: 5, 1: 3}}}}
+    polls: 45
+    status: warning
+    alerts: [KafkaClusterReplaced]
+    says: ['cluster was replaced', 'evenkeel accept --cluster=c']
+    never_says: ['critical: ', 'topics were lost', '[Rr]estore']
+  - {brokers: {1: {state: down}}, polls: 5, never_says: ['topics were lost']}
