@@ -86,7 +86,7 @@ part() {
 	releases) tests ./test/acceptance 'OnReleases$|^TestBrokerRestartOnOldKRaft$|^TestRollingUpgrade' ;;
 	groups) tests ./test/acceptance '^Test(FirstDay|OldConsumerStops|ListenerDies|GroupTypes|ConsumerGroupsAllReleases|TransactionsAllReleases|ConsumerGroupsDuringOutageAllReleases|ConsumerGroupsDuringOutage|Transactions)$' ;;
 	disks) tests ./test/acceptance '^Test(DiskFills|OtherFileFillsDisk)$' ;;
-	recurring) tests ./test/acceptance '^Test(RecurringStalls|RecurringElections|EmptiedZooKeeper)$' ;;
+	recurring) tests ./test/acceptance '^Test(RecurringStalls|RecurringElections|EmptiedZooKeeper|RecreatedCluster|SwitchedAddress)$' ;;
 	denials) tests ./test/acceptance '^Test(AuthorizerLog|RecoveryWithoutDescribe)$' ;;
 	elections) tests ./test/acceptance '^Test(ElectionInterruptions|SuspendedInstance|ReplacedPod|PauseOfAbsentReplica|BlockedElectionsAreExplained|ManualElection|EvenLeaders|AutoLeaderRebalance|SeveralInstances|RepeatedRestarts|CrashLoop|InternalTopicsAreElectedLast|KilledEvenkeel|DownForADay|ForgottenReplica|LockNotWritable|ElectionZnodeNotWritable|ElectionWithFailedDisk|ReorderedReplicas|ElectionWithRefusedConnections|ElectionWithFillingDisk|FailedElectionEnds)$' ;;
 	batches) tests ./test/acceptance '^TestElectionBatchSizes$' -parallel 1 ;;
