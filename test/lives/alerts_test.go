@@ -61,7 +61,8 @@ var unreachableAlerts = map[string]struct{ file, test string }{
 	// Simulated metadata is only outdated while ZooKeeper has no quorum, and then ZooKeeperQuorumLost fires instead.
 	"KafkaMetadataOutdated": {"exporter/alert_scenes_test.go", "TestAlertScenes"},
 	// The simulated cluster keeps its ID and its offsets topic.
-	"KafkaMetadataLost": {"exporter/alert_scenes_test.go", "TestAlertScenes"},
+	"KafkaMetadataLost":    {"exporter/alert_scenes_test.go", "TestAlertScenes"},
+	"KafkaClusterReplaced": {"exporter/alert_scenes_test.go", "TestAlertScenes"},
 	// Lives have neither Prometheus nor Alertmanager.
 	"EvenkeelAbsent":   {"test/acceptance/quiet_faults_verify_test.go", "TestQuietClustersWithSameName"},
 	"EvenkeelWatchdog": {"test/acceptance/alerts_test.go", "TestAlerts"},
