@@ -108,8 +108,15 @@ func maintenanceConflict(s *Snapshot, topics []Topic, nodes []int32) string {
 	for harm := range s.Harms(topics, [][]int32{together}, AsItIs) {
 		i := slices.IndexFunc(others, func(id int32) bool { return slices.Contains(harm.Partition.Electable(), id) })
 		if i >= 0 && slices.ContainsFunc(nodes, harm.Partition.InISR) && !isAccepted(s, harm, together) {
-			return fmt.Sprintf("%s, and %s needs one of these brokers", whyAnnounced(s, others[i]), harm.Name())
+			return whyAnnounced(s, others[i]) + ", and " + describeHarm(harm)
 		}
 	}
 	return ""
+}
+
+func describeHarm(h Harm) string {
+	if h.IsOffline {
+		return fmt.Sprintf("%s would go offline", h.Name())
+	}
+	return fmt.Sprintf("%s would be below min ISR", h.Name())
 }
