@@ -159,11 +159,9 @@ func (d *detector) markOverdue(p *finding, a *cluster.Announcement) {
 	overdue := fmt.Sprintf("the maintenance of %s should have ended at %s%s",
 		cluster.NameNodes(d.snapshot, []string{a.Node}), cluster.InUTC(a.Until), cluster.ByAndReason(a))
 	p.Reason = cluster.JoinReasons(overdue, p.Reason)
-	p.Advice = advice.Join(
-		advice.Do("ask about maintenance", "Ask whether the work is still going on. "+
-			"If it is, skip the other steps, and extend the maintenance with evenkeel maintenance NODES --for=DURATION."),
-		p.Advice,
-	)
+	ask := advice.Do("ask about maintenance", "Ask whether the work is still going on. If it is, extend the maintenance, and skip the other steps.")
+	extend := advice.Shell("evenkeel", "maintenance", a.Node, "--cluster="+d.snapshot.Cluster, "--for=1h")
+	p.Advice = advice.Join(ask.Run(extend), p.Advice)
 	p.DelayStart = d.snapshot.Finished.Add(-d.alerts[p.Alert].After)
 	// Without a maintenance, one missing voter of five is only information.
 	p.Severity = cluster.SeverityWarning
