@@ -1,6 +1,7 @@
 package rebalance
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -77,6 +78,10 @@ func (m *Maintenance) apply(s *State, order Order) (result string) {
 		}
 		s.addEvent(Event{At: order.Since, Text: fmt.Sprintf("%.300s", "Maintenance of "+m.Name+" ended"+order.byAndReason())})
 		return "maintenance of " + m.Name + " ended"
+	}
+	// A command that only extends a maintenance need not repeat the reason.
+	for _, node := range m.Nodes {
+		order.Reason = cmp.Or(order.Reason, s.Maintenance[node].Reason)
 	}
 	text := fmt.Sprintf("Maintenance of %s announced until %s%s", m.Name, cluster.InUTC(order.Until), order.byAndReason())
 	s.addEvent(Event{At: order.Since, Text: fmt.Sprintf("%.300s", text)})

@@ -50,3 +50,15 @@ func TestMergeEndsMaintenancePerNode(t *testing.T) {
 		}
 	}
 }
+
+func TestExtensionKeepsReason(t *testing.T) {
+	var s State
+	m := Maintenance{Nodes: []string{"1"}, For: time.Hour}
+	for i, step := range []struct{ given, want string }{{"new disk", "new disk"}, {"", "new disk"}, {"new host", "new host"}} {
+		since := time.Now().Add(time.Duration(i) * time.Minute)
+		m.apply(&s, Order{Since: since, Until: since.Add(m.For), Reason: step.given})
+		if got := s.Maintenance["1"].Reason; got != step.want {
+			t.Errorf("after a command with the reason %q, the reason is %q, want %q", step.given, got, step.want)
+		}
+	}
+}
