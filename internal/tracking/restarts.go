@@ -29,7 +29,9 @@ func FollowRestarts(previous, next *cluster.Snapshot, before map[string][]cluste
 	next.Restarts = recentRestarts(before, now)
 	// A maintenance that an earlier restart has ended must not cover another one.
 	endMaintenance(next, nil)
-	for _, nodes := range observeNodes(previous, next) {
+	roles := observeNodes(previous, next)
+	closeRoll(next.Restarts, formerNodes(next.Restarts, slices.Concat(roles...)), now)
+	for _, nodes := range roles {
 		closeRoll(next.Restarts, nodes, now)
 		for _, n := range nodes {
 			if all := followNode(next.Restarts[n.name], n, next); len(all) > 0 {
@@ -93,6 +95,16 @@ func followNode(all []cluster.Restart, n node, s *cluster.Snapshot) []cluster.Re
 		r.Ended = now
 	}
 	return all
+}
+
+// formerNodes returns the nodes with restarts that a poll does not show, for example because they were removed.
+func formerNodes(all map[string][]cluster.Restart, current []node) (former []node) {
+	for name := range all {
+		if !slices.ContainsFunc(current, func(n node) bool { return n.name == name }) {
+			former = append(former, node{name: name})
+		}
+	}
+	return former
 }
 
 // closeRoll makes the verdicts on some nodes final if none of them has stopped or returned for a while.
