@@ -110,7 +110,8 @@ func (l *life) mayDiffer(alert string, said, twin report) bool {
 		return fires && hasCanceledPoll(l.restartsNear(slices.Collect(maps.Values(t.deleted)), 30*time.Minute))
 	case unclean:
 		// Only every few polls read topic configs, counted from the start. Until then, an instance cannot know of a change.
-		return time.Since(t.reconfigured) < settingsAge
+		// If a change is undone between two readings, the delay starts again only for the other instance.
+		return time.Since(t.reconfigured) < settingsAge || time.Since(t.uncleanRestored) < settingsAge+defaultAlerts[unclean].After
 	case "KafkaLogDirOffline":
 		// The last reading of a broker counts while it is away. After a restart, evenkeel cannot read it again.
 		return !b.IsReachable()

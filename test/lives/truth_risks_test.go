@@ -43,6 +43,11 @@ func (t *truth) observeRisks() {
 		t.observeSettings(p)
 		t.observeStalls(p)
 	}
+	allowsUnclean := slices.ContainsFunc(slices.Collect(t.Partitions()), func(p *partition) bool { return p.Topic.AllowsUnclean })
+	if allowsUnclean && time.Since(t.uncleanForbidden) < settingsAge {
+		t.uncleanRestored = time.Now()
+	}
+	t.uncleanForbidden = since(t.uncleanForbidden, !allowsUnclean)
 }
 
 func (t *truth) observeLayout(p *simulation.Partition) {

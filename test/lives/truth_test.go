@@ -44,6 +44,10 @@ type truth struct {
 	stateLost time.Time
 	// reconfigured is when a setting of a topic was last changed.
 	reconfigured time.Time
+	// uncleanForbidden is since when no topic allows unclean elections, and uncleanRestored is when such a period last
+	// ended that fits between two readings of the configs.
+	uncleanForbidden time.Time
+	uncleanRestored  time.Time
 	// deleted contains the last time that each topic was deleted.
 	deleted map[string]time.Time
 	// recreated is when a topic was last created. A poll may combine its settings with the partitions of the old one.
