@@ -238,6 +238,12 @@ func (c *Cluster) ElectUnclean(p *Partition) bool {
 	if !c.HasController() || p.Leader != cluster.NoLeader || i < 0 {
 		return false
 	}
+	// With eligible leader replicas, the ISR has been empty since the partition went offline.
+	if !c.Identity.EligibleLeaders {
+		for _, replica := range p.ISR {
+			c.Brokers[replica].recordISRExit()
+		}
+	}
 	p.ISR = []int32{p.Replicas[i]}
 	if p.replaced == nil {
 		p.replaced = &Log{Start: p.Start, End: p.End, Ahead: p.Ahead, Behind: p.Behind, batches: slices.Clone(p.batches)}
