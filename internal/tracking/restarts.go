@@ -156,7 +156,8 @@ func endMaintenance(s *cluster.Snapshot, nodes []node) {
 	for i := range s.Maintenance {
 		a := &s.Maintenance[i]
 		isDone := func(r cluster.Restart) bool { return !r.Announced.IsZero() && r.Ended.After(a.Since) }
-		isRunning := func(n node) bool { return n.name == a.Node && n.isRunning }
+		// A broker that has only just registered may not have been listening yet when it was probed.
+		isRunning := func(n node) bool { return n.name == a.Node && (n.isRunning || n.hasRegistered) }
 		hasExpired := !s.Finished.Before(a.Until) && slices.ContainsFunc(nodes, isRunning)
 		a.HasEnded = a.HasEnded || hasExpired || slices.ContainsFunc(s.Restarts[a.Node], isDone)
 	}
