@@ -190,7 +190,9 @@ func (z zooKeeperClient) PendingElection(ctx context.Context) (time.Time, error)
 
 func (z zooKeeperClient) ElectPreferred(ctx context.Context, requested map[string][]int32) (map[string][]int32, error) {
 	z.client.noteElection(requested)
-	return znodeRequest(ctx, z, ElectLeaders, func(c *Cluster) map[string][]int32 {
+	// An election shares the session with the polls, but is not one of their requests.
+	elector := client{Cluster: z.client.Cluster, onRequest: func() {}}
+	return znodeRequest(ctx, zooKeeperClient{&elector}, ElectLeaders, func(c *Cluster) map[string][]int32 {
 		c.elect(requested)
 		return requested
 	})
