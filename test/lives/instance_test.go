@@ -21,6 +21,7 @@ import (
 	"github.com/evenkeel/evenkeel/alerts/evaluate"
 	"github.com/evenkeel/evenkeel/exporter"
 	"github.com/evenkeel/evenkeel/exporter/api"
+	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/config"
 )
 
@@ -324,7 +325,9 @@ func (i *instance) report() report {
 	r.advice = map[string]suggestion{}
 	for _, p := range r.problems {
 		if p.Alert == "KafkaBrokerDown" && len(p.Steps) > 0 {
-			r.advice[leftovers] = suggestion{steps: p.Steps}
+			// Extending an overdue maintenance is an alternative to the repair, and not a part of it.
+			extends := func(s advice.Step) bool { return strings.HasPrefix(s.Command, "evenkeel maintenance ") }
+			r.advice[leftovers] = suggestion{steps: slices.DeleteFunc(slices.Clone(p.Steps), extends)}
 		}
 	}
 	for _, risk := range list.Clusters[0].Risks {
