@@ -18,7 +18,7 @@ offline="vulnerabilities lives demands model rules dashboards deploy kubernetes 
 # These parts are long, but their few servers are mostly idle. They start at once, outside the limit on JVMs.
 idle="disks denials clients"
 # These parts run side by side. Their clusters start in this order, so the longest tests come first.
-crowded="stalls recurring migration advice runbooks risks probe network notifications elections groups exporter quiet owners page releases logins testbed"
+crowded="stalls planned recurring migration advice runbooks risks probe network notifications elections groups exporter quiet owners page releases logins testbed"
 # These parts measure time, so they run one after the other when all other clusters have stopped.
 alone="timing peers alerts applications faults"
 # This part is a measurement that takes 20 minutes, so it runs only if it is named.
@@ -86,6 +86,7 @@ part() {
 	releases) tests ./test/acceptance 'OnReleases$|^TestBrokerRestartOnOldKRaft$|^TestRollingUpgrade' ;;
 	groups) tests ./test/acceptance '^Test(FirstDay|OldConsumerStops|ListenerDies|GroupTypes|ConsumerGroupsAllReleases|TransactionsAllReleases|ConsumerGroupsDuringOutageAllReleases|ConsumerGroupsDuringOutage|Transactions)$' ;;
 	disks) tests ./test/acceptance '^Test(DiskFills|OtherFileFillsDisk)$' ;;
+	planned) tests ./test/acceptance '^TestPlannedWork$' ;;
 	recurring) tests ./test/acceptance '^Test(RecurringStalls|RecurringElections|EmptiedZooKeeper|RecreatedCluster|SwitchedAddress)$' ;;
 	denials) tests ./test/acceptance '^Test(AuthorizerLog|RecoveryWithoutDescribe)$' ;;
 	elections) tests ./test/acceptance '^Test(ElectionInterruptions|SuspendedInstance|ReplacedPod|PauseOfAbsentReplica|BlockedElectionsAreExplained|ManualElection|EvenLeaders|AutoLeaderRebalance|SeveralInstances|RepeatedRestarts|CrashLoop|InternalTopicsAreElectedLast|KilledEvenkeel|DownForADay|ForgottenReplica|LockNotWritable|ElectionZnodeNotWritable|ElectionWithFailedDisk|ReorderedReplicas|ElectionWithRefusedConnections|ElectionWithFillingDisk|FailedElectionEnds)$' ;;

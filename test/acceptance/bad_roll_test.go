@@ -3,6 +3,8 @@
 package acceptance
 
 import (
+	"fmt"
+	"path/filepath"
 	"regexp"
 	"strconv"
 	"strings"
@@ -28,9 +30,10 @@ func TestBadRoll(t *testing.T) {
 		for partition := range int32(4) {
 			must(t, c.Produce(ctx, "busy", partition, 10))
 		}
+		createOffsetsTopic(t, c, "busy")
 		var repair func() error
-		file := rebalanceConfig(t, c, "mode: off")
-		restarted, out, err := runRollingRestart(t, c, file, func() {
+		_, file := startWithAdmin(t, c, "mode: off", filepath.Join(t.TempDir(), "state.json"))
+		restarted, out, err := runRollingRestart(t, c, documentedScript(t), file, func() {
 			var err error
 			repair, err = c.Broker(0).CutFollowers(ctx)
 			if err != nil {
@@ -75,12 +78,14 @@ func TestRollWithHiddenLimit(t *testing.T) {
 		must(t, c.Allow(ctx, "evenkeel", sarama.AclResourceGroup, "evenkeel", sarama.AclOperationRead))
 		var clusters config
 		clusters.add(c, "c", "SECURE", "", "{mechanism: PLAIN, username: evenkeel, password: right}")
-		file := tempFile(t, "clusters:\n"+clusters.String())
+		file := tempFile(t, fmt.Sprintf("state_file: %q\nclusters:\n%s", filepath.Join(t.TempDir(), "state.json"), clusters.String()))
 		must(t, c.CreateTopic(ctx, "busy", [][]int32{{0, 1, 2}, {0, 2, 1}, {0, 1, 2}, {1, 0, 2}, {1, 2, 0}, {2, 0, 1}, {2, 1, 0}}))
+		createOffsetsTopic(t, c, "busy")
 		_, err := c.StartProducer(ctx, "busy", 50)
 		must(t, err)
+		start(t, "--config.file="+file)
 
-		_, out, err := runRollingRestart(t, c, file, func() {})
+		_, out, err := runRollingRestart(t, c, documentedScript(t), file, func() {})
 		must(t, err)
 		runs := regexp.MustCompile(`success in (\d+)`).FindAllStringSubmatch(out, -1)
 		if len(runs) != 3 {
@@ -93,7 +98,7 @@ func TestRollWithHiddenLimit(t *testing.T) {
 		}
 
 		must(t, c.CreateTopic(ctx, "idle", [][]int32{{0, 1, 2}}))
-		restarted, out, err := runRollingRestart(t, c, file, func() {
+		restarted, out, err := runRollingRestart(t, c, documentedScript(t), file, func() {
 			if _, err := c.Broker(0).CutFollowers(ctx); err != nil {
 				t.Error(err)
 			}
@@ -115,4 +120,11 @@ func TestRollWithHiddenLimit(t *testing.T) {
 			t.Errorf("broker 0 leads %d partitions with traffic: %+v", led, busy)
 		}
 	})
+}
+
+// createOffsetsTopic commits an offset. Otherwise the first election would create __consumer_offsets for its lock, and
+// the broker under test would lead some of its partitions.
+func createOffsetsTopic(t *testing.T, c *testbed.Cluster, topic string) {
+	t.Helper()
+	must(t, c.CommitOffset(t.Context(), "stopped", topic, 0, 0))
 }

@@ -15,8 +15,18 @@ import (
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
 
-// TestRollingRestart runs the script of docs/command-line.md while a producer writes with acks=all and an
-// unrelated consumer group has stopped.
+// unannouncedScript is the loop that earlier releases documented, and that operators still run.
+const unannouncedScript = `set -e
+for broker in 0 1 2; do
+	evenkeel check --restart=$broker --wait=30m
+	ssh kafka$broker sudo systemctl restart kafka
+	evenkeel elect --broker=$broker --skip-settle --wait=30m --yes
+done
+evenkeel check --restart=0 --wait=30m
+`
+
+// TestRollingRestart runs both scripts while a producer writes with acks=all and an unrelated consumer group has
+// stopped. Only the documented one needs a running evenkeel.
 func TestRollingRestart(t *testing.T) {
 	t.Parallel()
 	onReleases(t, func(t *testing.T, kafka string) {
@@ -27,32 +37,38 @@ func TestRollingRestart(t *testing.T) {
 		must(t, c.CommitOffset(ctx, "stopped", "test", 0, 0))
 		producer, err := c.StartProducer(ctx, "test", 50)
 		must(t, err)
-		restarted, out, err := runRollingRestart(t, c, rebalanceConfig(t, c, "mode: off"), func() {})
-		if err != nil {
-			t.Errorf("the script failed: %v\n%s", err, out)
-		}
+		checkRollingRestart(t, c, unannouncedScript, rebalanceConfig(t, c, "mode: off"))
+		p, file := startWithAdmin(t, c, "mode: off", filepath.Join(t.TempDir(), "state.json"))
+		checkRollingRestart(t, c, documentedScript(t), file)
+		p.waitForMetrics("all maintenance has ended", time.Minute, "!"+deadlineMetric)
 		must(t, producer.Stop(ctx))
-		if restarted != "kafka0 kafka1 kafka2" {
-			t.Errorf("restarted %q", restarted)
-		}
 		if producer.Failed() > 0 || producer.Acked() != producer.Sent() {
 			t.Errorf("of %d messages %d were acknowledged: %v", producer.Sent(), producer.Acked(), producer.Failure())
-		}
-		for _, topic := range []string{"test", "__consumer_offsets"} {
-			partitions, err := c.Partitions(ctx, topic)
-			must(t, err)
-			for _, p := range partitions {
-				if len(p.ISR) != 3 || p.Leader != p.Replicas[0] {
-					t.Errorf("the script ended while %s-%d was %+v", topic, p.ID, p)
-				}
-			}
 		}
 	}, "1.1.1", "3.9.2", "4.4.0")
 }
 
-// runRollingRestart runs the script and returns the hosts that it restarted. Its ssh asks this process to
+// checkRollingRestart runs a script, which must restart all brokers and leave them in sync and with their leaders.
+func checkRollingRestart(t *testing.T, c *testbed.Cluster, script, configFile string) {
+	t.Helper()
+	restarted, _, err := runRollingRestart(t, c, script, configFile, func() {})
+	if err != nil || restarted != "kafka0 kafka1 kafka2" {
+		t.Fatalf("the script restarted %q and ended with %v", restarted, err)
+	}
+	for _, topic := range []string{"test", "__consumer_offsets"} {
+		partitions, err := c.Partitions(t.Context(), topic)
+		must(t, err)
+		for _, p := range partitions {
+			if len(p.ISR) != 3 || p.Leader != p.Replicas[0] {
+				t.Errorf("the script ended while %s-%d was %+v", topic, p.ID, p)
+			}
+		}
+	}
+}
+
+// runRollingRestart runs a script and returns the hosts that it restarted. Its ssh asks this process to
 // restart a broker, and whileStopped is called before the broker starts again.
-func runRollingRestart(t *testing.T, c *testbed.Cluster, configFile string, whileStopped func()) (restarted, output string, err error) {
+func runRollingRestart(t *testing.T, c *testbed.Cluster, script, configFile string, whileStopped func()) (restarted, output string, err error) {
 	t.Helper()
 	ctx := t.Context()
 	dir := t.TempDir()
@@ -60,11 +76,11 @@ func runRollingRestart(t *testing.T, c *testbed.Cluster, configFile string, whil
 	responses := filepath.Join(dir, "responses")
 	must(t, syscall.Mkfifo(requests, 0o600))
 	must(t, syscall.Mkfifo(responses, 0o600))
-	for name, script := range map[string]string{
+	for name, command := range map[string]string{
 		"ssh":      "echo $1 > " + requests + "; read answer < " + responses + "; [ \"$answer\" = ok ]",
 		"evenkeel": "exec " + binary + " \"$@\" --log.level=error",
 	} {
-		must(t, os.WriteFile(filepath.Join(dir, name), []byte("#!/bin/sh\n"+script+"\n"), 0o755))
+		must(t, os.WriteFile(filepath.Join(dir, name), []byte("#!/bin/sh\n"+command+"\n"), 0o755))
 	}
 	restarts := make(chan string)
 	var starting sync.WaitGroup
@@ -92,7 +108,7 @@ func runRollingRestart(t *testing.T, c *testbed.Cluster, configFile string, whil
 			_ = os.WriteFile(responses, []byte(answer+"\n"), 0o600) // otherwise the script fails
 		}
 	}()
-	shell := exec.CommandContext(ctx, "sh", "-c", documentedScript(t))
+	shell := exec.CommandContext(ctx, "sh", "-c", script)
 	shell.Env = append(
 		os.Environ(),
 		"PATH="+dir+":"+os.Getenv("PATH"),
@@ -111,12 +127,12 @@ func runRollingRestart(t *testing.T, c *testbed.Cluster, configFile string, whil
 // documentedScript returns the script for the testbed's brokers.
 func documentedScript(t *testing.T) string {
 	t.Helper()
-	text, err := os.ReadFile("../../docs/command-line.md")
+	text, err := os.ReadFile("../../docs/planned-work.md")
 	must(t, err)
 	_, script, _ := strings.Cut(string(text), "```sh\nset -e\n")
 	script, _, found := strings.Cut(script, "```")
 	if !found {
-		t.Fatal("docs/command-line.md has no script")
+		t.Fatal("docs/planned-work.md has no script")
 	}
 	return "set -e\n" + strings.NewReplacer("1 2 3", "0 1 2", "--restart=1", "--restart=0", "--cluster=prod", "--cluster=c").Replace(script)
 }
