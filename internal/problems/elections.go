@@ -23,7 +23,8 @@ func (d *detector) checkImbalance() {
 			Text: cluster.Partitions(imbalanced, "is", "are") + " not led by the preferred leader, so some brokers are doing more work than others",
 		}},
 	}}
-	p.DelayStart = d.imbalanceStart()
+	// After a pause, the problem is older than its alert.
+	p.DelayStart = cmp.Or(d.alertStart(alert.LeadershipImbalanced), d.snapshot.Finished)
 	// Somebody has blocked the elections, and has said for how long. Several brokers that are down block them, too.
 	if d.snapshot.Finished.Before(d.snapshot.PausedUntil) || d.countAnnouncedDown() > 1 {
 		p.Severity = cluster.SeverityInfo
@@ -35,24 +36,6 @@ func (d *detector) checkImbalance() {
 		p.Advice = advice.Do("plan election", "Run evenkeel elect --dry-run to see which leaders can be elected, and what is blocking the others.")
 	}
 	d.addFinding(p)
-}
-
-// imbalanceStart returns since when a preferred leader has been waiting for its election. In a long rolling restart, one
-// broker or another is always waiting, but none for longer than since its own restart.
-func (d *detector) imbalanceStart() time.Time {
-	s := d.snapshot
-	ongoing := cmp.Or(d.alertStart(alert.LeadershipImbalanced), s.Finished)
-	start := s.Finished
-	for _, id := range s.History.Electable {
-		r, _ := cluster.LastRestart(s, cluster.NodeName(id))
-		if !r.Started.After(ongoing) || !cluster.IsPlanned(s, cluster.NodeName(id), r.Started, r.Started) {
-			return ongoing
-		}
-		if r.Started.Before(start) {
-			start = r.Started
-		}
-	}
-	return start
 }
 
 // ExplainImbalance gives the imbalance its reason and its advice. That is a step of its own after [Tracker.Update],

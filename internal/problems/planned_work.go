@@ -1,6 +1,7 @@
 package problems
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -93,9 +94,9 @@ func (d *detector) isAcceptedMaintenance(t *cluster.Topic, p *cluster.Partition,
 	return !slices.ContainsFunc(lost, isUnexpected) && cluster.AcceptsLoss(d.snapshot, t.Name, lost)
 }
 
-// applyMaintenance changes the problems that accompany restarts. They do not alert if all of their nodes are in
+// applyPlannedWork changes the problems that accompany restarts. They do not alert if all of their nodes are in
 // maintenance, and they alert at once if one is overdue. The alerts for harm to clients stay as they are.
-func (d *detector) applyMaintenance() {
+func (d *detector) applyPlannedWork() {
 	if d.isBuiltIn {
 		return
 	}
@@ -104,6 +105,7 @@ func (d *detector) applyMaintenance() {
 			continue
 		}
 		origins := d.originsOf(&p.Problem)
+		d.restartDelay(p, origins)
 		unexpected := slices.DeleteFunc(slices.Clone(origins), func(o lifecycle.Origin) bool { return d.isAnnounced(o.NodeName()) })
 		if len(unexpected) == 0 {
 			d.expect(p, cluster.AnnouncementOf(d.snapshot, origins[0].NodeName()))
@@ -118,6 +120,26 @@ func (d *detector) applyMaintenance() {
 			}
 		}
 	}
+}
+
+// restartDelay lets the delay of an alert on the whole cluster run from the planned restart of the node that has caused
+// it for longest. In a roll, one node or another may always be away or waiting for its leaders.
+func (d *detector) restartDelay(p *finding, origins []lifecycle.Origin) {
+	a := d.alerts[p.Alert]
+	ongoing := d.alertStart(&a)
+	if a.Label != "" || ongoing.IsZero() {
+		return
+	}
+	var starts []time.Time
+	for _, o := range origins {
+		r, _ := cluster.LastRestart(d.snapshot, o.NodeName())
+		start := cmp.Or(r.Started, r.Stopped)
+		if !start.After(ongoing) || !cluster.IsPlanned(d.snapshot, o.NodeName(), start, start) {
+			return
+		}
+		starts = append(starts, start)
+	}
+	p.DelayStart = slices.MinFunc(starts, time.Time.Compare)
 }
 
 func (d *detector) accompaniesRestarts(name string) bool {

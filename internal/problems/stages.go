@@ -95,7 +95,7 @@ func (p *pipeline) run(d *detector) lifecycle.Result {
 	d.applyInhibitions()
 	d.relateStoppedGroups()
 	d.addStartOrders()
-	d.applyMaintenance()
+	d.applyPlannedWork()
 	found := d.detection()
 	result := p.tracker.Update(found)
 	result = p.episodes.Update(found, result)
