@@ -279,6 +279,10 @@ func (p *process) announce(ctx context.Context, m rebalance.Maintenance) (string
 		return "", err
 	}
 	result, err := rebalance.Announce(ctx, p.runner, m)
+	// ZooKeeper does not show whether an instance is running.
+	if _, isGroup := p.lock.(*kafka.GroupLock); !isGroup && m.For > 0 {
+		result += "; warning: no evenkeel is running on this host, and unless one runs elsewhere, you have to end the maintenance with --for=0s"
+	}
 	return fmt.Sprintf("cluster %s: %s", p.name, result), err
 }
 

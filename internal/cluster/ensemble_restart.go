@@ -10,6 +10,7 @@ import (
 // rolling restart, all other servers must be serving.
 func AddServerImpact(s *Snapshot, impact *RestartImpact, stopping []string, isRolling bool) {
 	e := s.Ensemble
+	announced := ""
 	lost := 0
 	absent := 0
 	for i := range e.Servers {
@@ -19,8 +20,8 @@ func AddServerImpact(s *Snapshot, impact *RestartImpact, stopping []string, isRo
 		isAbsent := !server.Mode.Serving() && !e.IsOutdated(server)
 		switch {
 		case isStopping:
-		case isRolling && isAnnounced:
-			impact.OthersNotReady = fmt.Sprintf("ZooKeeper server %s is %s", server.Name, DescribeAnnouncement(AnnouncementOf(s, server.Name)))
+		case isAnnounced:
+			announced = fmt.Sprintf("ZooKeeper server %s is %s", server.Name, DescribeAnnouncement(AnnouncementOf(s, server.Name)))
 		case isRolling && isAbsent:
 			impact.OthersNotReady = fmt.Sprintf("ZooKeeper server %s is not serving", server.Name)
 		}
@@ -30,6 +31,9 @@ func AddServerImpact(s *Snapshot, impact *RestartImpact, stopping []string, isRo
 		case server.Mode != ModeObserver && (isStopping || isAnnounced):
 			lost++
 		}
+	}
+	if isRolling {
+		impact.OthersNotReady = cmp.Or(announced, impact.OthersNotReady)
 	}
 	// A server that does not respond to evenkeel may still be a part of the quorum.
 	impact.Down = false
@@ -42,5 +46,8 @@ func AddServerImpact(s *Snapshot, impact *RestartImpact, stopping []string, isRo
 	}
 	// The leader may still count a follower that has just failed.
 	impact.LosesEnsemble = min(serving, voters-absent)-lost <= voters/2
+	if impact.LosesEnsemble && announced != "" {
+		impact.OthersNotReady = announced + ", and ZooKeeper would lose its quorum"
+	}
 	impact.Unknown = cmp.Or(impact.Unknown, WhyForbidden(s, ForbidRestarts, NoNode, nil))
 }

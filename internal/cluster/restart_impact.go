@@ -79,7 +79,7 @@ func (r *RestartImpact) Verdict() (verdict Verdict, reason string) {
 	case r.LosesQuorum:
 		return Critical, "the controllers would lose their quorum"
 	case r.LosesEnsemble:
-		return Critical, "ZooKeeper would lose its quorum, counting the servers that are down or in maintenance"
+		return Critical, "ZooKeeper would lose its quorum"
 	case r.Unknown != "":
 		return Unknown, r.Unknown
 	case r.UnfitLeader != "":

@@ -328,7 +328,7 @@ func (d *detector) addBrokerDown(b *cluster.Broker) {
 		Advice: advice.Do("start broker", "Start the broker. If it does not start, check its log (server.log)."),
 	}}
 	if b.Status() == cluster.BrokerFenced {
-		p.Reason = "the controller has fenced the broker because of missed heartbeats"
+		p.Reason = "the controller has fenced the broker after a shutdown or missed heartbeats"
 	}
 	switch heir := d.heirOf(b); {
 	case heir != nil:

@@ -67,7 +67,6 @@ func (d *detector) checkMaintenance() {
 			Severity: cluster.SeverityInfo,
 			Since:    a.Since,
 			Text:     fmt.Sprintf("Maintenance of %s until %s%s", cluster.NameNodes(s, nodes), cluster.InUTC(a.Until), cluster.ByAndReason(a)),
-			Reason:   "it ends by itself for each node that has restarted and is back in sync",
 		})
 	}
 }
