@@ -167,7 +167,7 @@ func (d *detector) groupProblem(g *cluster.Group) (p finding, found bool) {
 		p.Since = time.Time{}
 		when, why := d.describeLoss(g)
 		p.Text = fmt.Sprintf("Consumer group %s will lose messages of topic %s %s", name, g.NextLossTopic, when)
-		p.Reason = why + "; " + p.Reason
+		p.Reason = cluster.JoinReasons(why, p.Reason)
 		p.Advice = d.keepMessages(g.NextLossTopic)
 	case g.Verdict.Status == cluster.StatusMembersMissing:
 		p.Alert = alert.MembersMissing.Name
