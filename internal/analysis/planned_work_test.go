@@ -172,6 +172,7 @@ func TestOrderlyRestarts(t *testing.T) {
 	}{
 		"three rolls":         {"012 012 012", (*stage).stop, nil},
 		"the order changes":   {"012 021 102 201 120", (*stage).stop, nil},
+		"a trial run first":   {"0 012 012 012", (*stage).stop, nil},
 		"six rolls":           {"012 012 012 012 012 0", (*stage).stop, flapping},
 		"one broker":          {"111", (*stage).stop, flapping},
 		"two brokers":         {"01 01 0", (*stage).stop, flapping},

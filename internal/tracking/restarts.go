@@ -120,35 +120,49 @@ func closeRoll(all map[string][]cluster.Restart, nodes []node, now time.Time) {
 	}
 }
 
-// judgeTurns marks all restarts in this roll of a node that is more than one round ahead of most others. It compares
-// counts, because the order may change from round to round.
+// judgeTurns marks the restarts of a node that follow each other before most other nodes have had their turn. The order
+// may change from round to round, so that only applies to a node that is more than one round ahead of the others.
 func judgeTurns(all map[string][]cluster.Restart, nodes []node) {
-	rounds := make([]int, len(nodes))
-	unannounced := make([]int, len(nodes))
+	rolls := make([][]cluster.Restart, len(nodes))
 	for i, n := range nodes {
-		for _, r := range all[n.name] {
-			if !r.IsPast {
-				rounds[i]++
+		if first := slices.IndexFunc(all[n.name], func(r cluster.Restart) bool { return !r.IsPast }); first >= 0 {
+			rolls[i] = all[n.name][first:]
+		}
+	}
+	for i, roll := range rolls {
+		var unannounced []*cluster.Restart
+		for j := range roll {
+			roll[j].IsOutOfTurn = false
+			if roll[j].Announced.IsZero() {
+				unannounced = append(unannounced, &roll[j])
 			}
-			if !r.IsPast && r.Announced.IsZero() {
-				unannounced[i]++
+		}
+		keepsUp := func(other []cluster.Restart) bool { return len(other) >= len(unannounced)-1 }
+		if len(unannounced) < 2 || holdsForMostOthers(rolls, i, keepsUp) {
+			continue
+		}
+		for j, later := range unannounced[1:] {
+			earlier := unannounced[j]
+			isBetween := func(r cluster.Restart) bool {
+				return r.Stopped.After(earlier.Stopped) && r.Stopped.Before(later.Stopped)
+			}
+			hadTurn := func(other []cluster.Restart) bool { return slices.ContainsFunc(other, isBetween) }
+			if !holdsForMostOthers(rolls, i, hadTurn) {
+				earlier.IsOutOfTurn = true
+				later.IsOutOfTurn = true
 			}
 		}
 	}
-	for i, n := range nodes {
-		keepingUp := 0
-		for j := range nodes {
-			if j != i && rounds[j] >= unannounced[i]-1 {
-				keepingUp++
-			}
-		}
-		isAhead := unannounced[i] > 1 && 2*keepingUp <= len(nodes)-1
-		for j := range all[n.name] {
-			if r := &all[n.name][j]; !r.IsPast {
-				r.IsOutOfTurn = isAhead
-			}
+}
+
+func holdsForMostOthers(rolls [][]cluster.Restart, own int, holds func([]cluster.Restart) bool) bool {
+	count := 0
+	for i, roll := range rolls {
+		if i != own && holds(roll) {
+			count++
 		}
 	}
+	return 2*count > len(rolls)-1
 }
 
 // endMaintenance marks the announcements whose nodes have restarted and are back in sync, or are running after the deadline.

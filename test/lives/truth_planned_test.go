@@ -243,15 +243,18 @@ func (t *truth) judgeTurns(n node, nodes []node, roll *rollTruth) {
 	rounds := func(n node) int {
 		return countRestarts(t.planned.restarts[n], func(r *nodeRestart) bool { return !r.stopped.Before(roll.began) })
 	}
-	isAhead := func(own int) bool {
-		keepingUp := 0
+	mostOthers := func(holds func(node) bool) bool {
+		count := 0
 		for _, other := range nodes {
 			mayBeRemoved := other.broker != nil && !other.runs() && !t.hasReplicas(other.broker)
-			if other != n && (mayBeRemoved || rounds(other) >= own-1) {
-				keepingUp++
+			if other != n && (mayBeRemoved || holds(other)) {
+				count++
 			}
 		}
-		return own > 1 && 2*keepingUp < len(nodes)
+		return 2*count >= len(nodes)
+	}
+	isAhead := func(own int) bool {
+		return own > 1 && !mostOthers(func(other node) bool { return rounds(other) >= own-1 })
 	}
 	all := t.planned.restarts[n]
 	counts := func(r *nodeRestart) bool {
@@ -259,8 +262,16 @@ func (t *truth) judgeTurns(n node, nodes []node, roll *rollTruth) {
 	}
 	seen := countRestarts(all, counts)
 	distinct := countRestarts(all, func(r *nodeRestart) bool { return counts(r) && !r.isRepeated })
+	// followsClosely reports whether most others had no turn between a restart and another one of the same node.
+	followsClosely := func(r *nodeRestart) bool {
+		return slices.ContainsFunc(all, func(own *nodeRestart) bool {
+			isBetween := func(x *nodeRestart) bool { return x.stopped.Compare(r.stopped)*x.stopped.Compare(own.stopped) <= 0 }
+			hadTurn := func(other node) bool { return slices.ContainsFunc(t.planned.restarts[other], isBetween) }
+			return own != r && counts(own) && !mostOthers(hadTurn)
+		})
+	}
 	for _, r := range all {
-		r.isOutOfTurn = !r.stopped.Before(roll.seenBegan) && (isAhead(distinct) || r.isRepeated && isAhead(seen))
+		r.isOutOfTurn = !r.stopped.Before(roll.seenBegan) && (isAhead(distinct) || r.isRepeated && isAhead(seen)) && followsClosely(r)
 	}
 	t.allow(rounds(n) >= endlessRounds && time.Since(roll.last) < rollPause+slack, flappingOf(n))
 }
