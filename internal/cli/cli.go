@@ -37,10 +37,19 @@ const (
 
 const summary = "Monitors Kafka clusters and their ZooKeeper ensembles."
 
+// defaultCommandUsage adds the flags of serve to evenkeel --help, because they work without naming the command.
+const defaultCommandUsage = `{{range .App.Commands}}{{if .Default -}}
+Flags of {{.Name}}, the default command:
+{{.Flags|FlagsToTwoColumns|FormatTwoColumns}}
+{{end}}{{end -}}
+`
+
 type options struct {
 	cluster          []*clusterFlag
 	kafkaExporter    kafkaExporter
 	configFile       string
+	externalURL      string
+	isExternalURLSet bool
 	autoReload       autoReload
 	shard            string
 	ephemeralDir     string
@@ -61,7 +70,7 @@ type options struct {
 	log              promslog.Config
 }
 
-// clusterFlag describes a single cluster. It cannot be combined with a configuration file.
+// clusterFlag describes a single cluster. It takes precedence over a configuration file.
 type clusterFlag struct {
 	config.Flag
 	set bool // by the user
@@ -104,7 +113,7 @@ func Run(args []string) int {
 		}
 		return runRules(o.configFile, o.rulesOutput, o.kafkaExporter.labelNames()...)
 	case "config-check":
-		return runConfigCheck(o.configCheckFile)
+		return o.runConfigCheck()
 	}
 	if command == "serve" {
 		o.setDefaultBroker()
@@ -174,6 +183,7 @@ func (o *options) newApp() *kingpin.Application {
 		".SH \"NAME\"\nevenkeel \\- "+summary+"\n",
 		1,
 	)
+	app.UsageTemplate(strings.Replace(kingpin.DefaultUsageTemplate, "\nCommands:\n", "\n"+defaultCommandUsage+"Commands:\n", 1))
 	app.UsageWriter(os.Stdout)
 	app.DefaultEnvars()
 	app.HelpFlag.Short('h').NoEnvar()
@@ -182,6 +192,10 @@ func (o *options) newApp() *kingpin.Application {
 
 	serve := app.Command("serve", "Run the server (default).").Default()
 	o.web = webflag.AddFlags(serve, ":9308")
+	serve.Flag(
+		"web.external-url",
+		"URL at which users reach this instance, such as https://evenkeel.example.org. Alerts link to the status page there.",
+	).PlaceHolder("URL").IsSetByUser(&o.isExternalURLSet).StringVar(&o.externalURL)
 	o.kafkaExporter.addServer(serve)
 	serve.Flag("shard", "Shard i/n, with i starting at 0, if several instances share the groups and partition series of the same clusters.").StringVar(&o.shard)
 	durationVar(serve.Flag(
@@ -258,7 +272,7 @@ func (o *options) addCommonFlags(app *kingpin.Application) {
 	o.kafkaExporter.addCluster(app)
 	app.Flag(
 		"config.file",
-		"Configuration file. Cannot be combined with the flags for a single cluster. Default: $EVENKEEL_CONFIG, or "+defaultConfigFile+" if it exists.",
+		"Configuration file. If it has at most one cluster, the flags for a cluster take precedence over it. Default: $EVENKEEL_CONFIG, or "+defaultConfigFile+" if it exists.",
 	).NoEnvar().StringVar(&o.configFile)
 	promslogflag.AddFlags(app, &o.log)
 }
@@ -286,7 +300,7 @@ func (o *options) setConfigFile() {
 // setClusterFlag returns a flag for a single cluster that the user has set, "" if there is none.
 func (o *options) setClusterFlag() string {
 	for _, f := range slices.Concat(o.kafkaExporter.cluster, o.cluster) {
-		// Releases up to 0.4.0 accept --topic.config together with a configuration file.
+		// Earlier releases ignore --topic.config with a configuration file, so it needs another flag to take effect.
 		if f.set && f.Key != idle && f.Name != "topic.config" {
 			return "--" + f.Name
 		}
@@ -316,6 +330,10 @@ func (o *options) setDefaultBroker() {
 // clusterFlags returns the flags for a single cluster. evenkeel's own are last, so that they win, unless
 // only their environment variable is set.
 func (o *options) clusterFlags() []config.Flag {
+	// Without --sasl.enabled, the variables of kafka_exporter may be meant for ${NAME} in the file.
+	if o.configFile == "" || o.kafkaExporter.flag("sasl.enabled").set {
+		o.kafkaExporter.readVariables()
+	}
 	flags := o.kafkaExporter.translate()
 	for _, f := range o.cluster {
 		if f.set || !slices.ContainsFunc(o.kafkaExporter.cluster, func(k *clusterFlag) bool { return k.set && k.Key == f.Key && k.Text != "" }) {
@@ -325,7 +343,7 @@ func (o *options) clusterFlags() []config.Flag {
 	return flags
 }
 
-// configuration returns the configuration from the file or the flags, and for a file the
+// configuration returns the configuration from the file and the flags, and for a file the
 // function that loads it again.
 func (o *options) configuration() (*config.Config, func() (*config.Config, error), error) {
 	shard, err := config.ParseShard(o.shard)
@@ -344,26 +362,49 @@ func (o *options) configuration() (*config.Config, func() (*config.Config, error
 			slog.Warn("Flag has no effect without a configuration file", "flag", "--config.auto-reload-interval")
 		}
 		warnUnknownVariables(new(options).newApp())
-		cfg, err := finish(config.FromFlags(o.clusterFlags()...))
+		cfg, err := finish(config.FromFlags(append(o.clusterFlags(), o.externalURLFlag())...))
 		return cfg, nil, err
 	}
-	if flag := o.setClusterFlag(); flag != "" {
-		return nil, nil, fmt.Errorf("%s cannot be combined with --config.file or the configuration file that is used, %s: set it there", flag, o.configFile)
-	}
-	for _, f := range slices.Concat(o.kafkaExporter.cluster, o.cluster) {
-		switch {
-		case f.Text == "", f.Key == idle:
-		case f.set:
-			slog.Warn("Flag has no effect with a configuration file", "flag", "--"+f.Name, "file", o.configFile, "key", f.Key)
-		default:
-			slog.Warn("The environment variable of a flag has no effect with a configuration file", "flag", "--"+f.Name, "file", o.configFile)
-		}
-	}
 	o.autoReload.watch(o.configFile)
-	load := func() (*config.Config, error) { return finish(config.Load(o.configFile)) }
+	loadFile := o.fileLoader()
+	load := func() (*config.Config, error) { return finish(loadFile()) }
 	cfg, err := load()
 	return cfg, load, err
 }
+
+// externalURLFlag returns --web.external-url. Its environment variable gives way to a configuration file, which may
+// use the variable as part of the URL.
+func (o *options) externalURLFlag() config.Flag {
+	return config.Flag{Name: "web.external-url", Key: config.ExternalURLKey, Text: o.externalURL, IsFallback: !o.isExternalURLSet}
+}
+
+// fileLoader returns a function that loads the configuration file and applies the flags to it.
+func (o *options) fileLoader() func() (*config.Config, error) {
+	setFlag := o.setClusterFlag()
+	for _, f := range slices.Concat(o.kafkaExporter.cluster, o.cluster) {
+		switch {
+		case f.Text == "", f.Key == idle:
+		case !f.set:
+			slog.Warn("The environment variable of a flag has no effect with a configuration file", "flag", "--"+f.Name, "file", o.configFile)
+			f.Text = ""
+		case setFlag == "":
+			slog.Warn("Flag has no effect with a configuration file", "flag", "--"+f.Name, "file", o.configFile, "key", f.Key)
+		}
+	}
+	flags := []config.Flag{o.externalURLFlag()}
+	if setFlag != "" {
+		flags = append(flags, o.clusterFlags()...)
+	}
+	return func() (*config.Config, error) {
+		cfg, err := config.Load(o.configFile, flags...)
+		if err == nil && setFlag != "" && len(cfg.Clusters) > 1 {
+			return nil, fmt.Errorf("%s %w: set it in %s", setFlag, errSeveralClusters, o.configFile)
+		}
+		return cfg, err
+	}
+}
+
+var errSeveralClusters = errors.New("cannot be combined with a configuration file that has several clusters")
 
 // logWarnings logs the warnings about a configuration that was loaded.
 func logWarnings(cfg *config.Config) {

@@ -249,8 +249,19 @@ func checkKerberos(c config.Cluster) error {
 	return nil
 }
 
-func runConfigCheck(file string) int {
-	cfg, err := config.Load(file)
+// runConfigCheck checks a file with the flags for a cluster. A file that is valid by itself always passes, because
+// earlier releases ignore these flags here.
+func (o *options) runConfigCheck() int {
+	file := o.configCheckFile
+	o.configFile = file
+	cfg, err := o.fileLoader()()
+	if err != nil && o.setClusterFlag() != "" {
+		if withoutFlags, fileErr := config.Load(file); fileErr == nil {
+			slog.Warn("The file is valid, but evenkeel would not start with these flags", "err", err)
+			cfg = withoutFlags
+			err = nil
+		}
+	}
 	if err == nil {
 		err = checkStart(cfg)
 	}

@@ -138,7 +138,7 @@ func TestWarnings(t *testing.T) {
 			_, _, err := withFlags.configuration()
 			return err == nil
 		},
-		"config-check": func() bool { return runConfigCheck(file) == 0 },
+		"config-check": func() bool { return parsed(t, "config-check", file).runConfigCheck() == 0 },
 		"rules":        func() bool { return runRules(file, t.TempDir()) == 0 },
 	} {
 		var log bytes.Buffer

@@ -122,8 +122,7 @@ func (k *kafkaExporter) addServer(serve *kingpin.CmdClause) {
 
 // translate returns the flags that describe the cluster, with the values of their keys.
 func (k *kafkaExporter) translate() []config.Flag {
-	k.readVariables()
-	k.warnUnless("sasl.enabled", "sasl.username", "sasl.mechanism")
+	k.warnUnless("sasl.enabled", "sasl.username", "sasl.password", "sasl.mechanism")
 	k.warnUnless("tls.enabled", "tls.ca-file", "tls.cert-file", "tls.server-name")
 	k.warnUnless("use.consumelag.zookeeper", "zookeeper.server")
 	if k.flag("sasl.enabled").Text != "true" {
@@ -155,11 +154,11 @@ func (k *kafkaExporter) translate() []config.Flag {
 		k.clear("refresh.metadata")
 	}
 	var flags []config.Flag
-	if k.flag("offset.show-all").Text == "false" {
-		flags = append(flags, config.Flag{Name: "offset.show-all", Key: "groups.assigned_only", Text: "true"})
+	if showAll := k.flag("offset.show-all").Text; showAll != "" {
+		flags = append(flags, config.Flag{Name: "offset.show-all", Key: "groups.assigned_only", Text: strconv.FormatBool(showAll == "false")})
 	}
-	if strings.HasPrefix(k.flag("sasl.oauthbearer-token-url").Text, "http:") {
-		flags = append(flags, config.Flag{Name: "sasl.oauthbearer-token-url", Key: "kafka.sasl.oauth.allow_http", Text: "true"})
+	if url := k.flag("sasl.oauthbearer-token-url"); strings.HasPrefix(url.Text, "http:") {
+		flags = append(flags, config.Flag{Name: url.Name, Key: "kafka.sasl.oauth.allow_http", Text: "true", IsFallback: url.IsFallback})
 	}
 	for _, f := range k.cluster {
 		switch {
@@ -182,6 +181,7 @@ func (k *kafkaExporter) readVariables() {
 		}
 		f := k.flag(name)
 		f.Text = cmp.Or(f.Text, os.Getenv(variable))
+		f.IsFallback = !f.set
 	}
 }
 
@@ -239,6 +239,7 @@ func (k *kafkaExporter) translateLogin() {
 	switch strings.ToLower(mechanism.Text) {
 	case "":
 		mechanism.Text = string(config.Plain)
+		mechanism.IsFallback = true
 	case "awsiam":
 		mechanism.Text = string(config.AWSMSKIAM)
 	case "oauthbearer":

@@ -326,7 +326,7 @@ var clusterName = regexp.MustCompile(`^[\pL\pN_][\pL\pM\pN_.-]*$`)
 
 func (c *Cluster) validate() error {
 	if c.Name == "" {
-		return errorAt("name", "required: a unique name, such as prod")
+		return errorAt("name", "required: a unique name, such as prod, unless flags such as --kafka.brokers describe the cluster")
 	}
 	if !clusterName.MatchString(c.Name) {
 		return errorAt("name", "must consist of letters, digits, _, . and -, without spaces, and begin with a letter, a digit or _")

@@ -61,7 +61,9 @@ type translation struct {
 }
 
 // applyCommandConfig adds the settings of a cluster's properties file. The path is that of its section kafka.
-func (s *source) applyCommandConfig(k *Kafka, path string) (warnings []error, err error) {
+// Flags and a properties file that a flag names take precedence over the configuration file and its properties file.
+func (s *source) applyCommandConfig(c *Cluster, path string) (warnings []error, err error) {
+	k := &c.Kafka
 	if k.CommandConfig == "" {
 		return nil, nil
 	}
@@ -74,8 +76,16 @@ func (s *source) applyCommandConfig(k *Kafka, path string) (warnings []error, er
 		warnings = append(warnings, errorAt(fileKey, "%s: %s", k.CommandConfig, warning))
 	}
 	for _, one := range t.settings {
+		if s.setByFlag[fileKey] && one.text != "" {
+			s.unset(c, replacedBy("kafka."+one.key)...)
+		}
+	}
+	for _, one := range t.settings {
 		origin := origin{fileKey, k.CommandConfig + ": " + one.property}
 		keyPath := path + "." + one.key
+		if !s.setByFlag[fileKey] && s.isReplacedByFlag("kafka."+one.key) {
+			continue
+		}
 		if s.keysWithValue[keyPath] {
 			if one.text != "" && !hasValue(k, one) {
 				return nil, errorAt(keyPath, "has a different value in %s; remove one of the two", origin.name)

@@ -1,4 +1,4 @@
-// Package config reads and validates the configuration, from a YAML file or from flags.
+// Package config reads and validates the configuration, from a YAML file, from flags, or from both.
 //
 // Errors are one line with the place of the mistake and what is allowed there:
 //
@@ -68,13 +68,14 @@ func (w Web) AllowsHost(host string) bool {
 		slices.ContainsFunc(w.AllowedHosts, func(allowed string) bool { return strings.EqualFold(allowed, host) })
 }
 
-// Load reads and validates a configuration file.
-func Load(path string) (*Config, error) {
+// Load reads and validates a configuration file. Flags take precedence over it, but those for a cluster are ignored if
+// the file has several clusters.
+func Load(path string, flags ...Flag) (*Config, error) {
 	data, err := readFile(path)
 	if err != nil {
 		return nil, err
 	}
-	return Parse(path, data)
+	return Parse(path, data, flags...)
 }
 
 func readFile(path string) ([]byte, error) {
@@ -90,8 +91,8 @@ func readFile(path string) ([]byte, error) {
 
 // Parse validates the content of a configuration file; name is its name in errors.
 // References such as ${NAME} are replaced by environment variables.
-func Parse(name string, data []byte) (*Config, error) {
-	s := newSource(name)
+func Parse(name string, data []byte, flags ...Flag) (*Config, error) {
+	s := newSource(name, flags...)
 	root, err := s.parse(data)
 	if err == nil {
 		err = s.expand(root)
@@ -108,11 +109,14 @@ func (s *source) config(root *yaml.Node, locate func(error) error) (*Config, err
 	if err != nil {
 		return nil, locate(err)
 	}
+	if err := s.applyFlags(cfg); err != nil {
+		return nil, err
+	}
 	var warnings []error
 	for i := range cfg.Clusters {
 		c := &cfg.Clusters[i]
 		path := fmt.Sprintf("clusters[%d]", i)
-		ofFile, err := s.applyCommandConfig(&c.Kafka, path+".kafka")
+		ofFile, err := s.applyCommandConfig(c, path+".kafka")
 		if err != nil {
 			return nil, locate(s.atProperty(err))
 		}
@@ -205,7 +209,7 @@ func labelNames(root *yaml.Node) (names []string) {
 // validate returns an error for the first invalid value.
 func (c *Config) validate() error {
 	if len(c.Clusters) == 0 {
-		return errorAt("clusters", "required: a list of at least one cluster")
+		return errorAt("clusters", "required: a list of at least one cluster, or a flag such as --kafka.brokers")
 	}
 	names := map[string]bool{}
 	for i := range c.Clusters {
@@ -228,7 +232,7 @@ func (c *Config) validate() error {
 	}
 	return cmp.Or(
 		within("alerts", c.Alerts.validate()),
-		validURL("web.external_url", c.Web.ExternalURL),
+		validURL(ExternalURLKey, c.Web.ExternalURL),
 		validStateFile(c.StateFile),
 	)
 }
@@ -306,13 +310,16 @@ func within(parent string, err error) error {
 	return &keyError{path, e.err}
 }
 
-// locate adds the file and the line. A missing key has the line of its parent.
+// locate adds the file and the line, or the flag that has set the key. A missing key has the line of its parent.
 func (s *source) locate(err error) error {
 	var e *keyError
 	if !errors.As(err, &e) {
 		return err
 	}
 	for at := e.path; ; at = at[:max(strings.LastIndexAny(at, ".["), 0)] {
+		if s.setByFlag[at] {
+			return atFlag(s.flags, err)
+		}
 		if line, ok := s.lines[at]; ok || at == "" {
 			return fmt.Errorf("%s:%d: %w", s.file, line, e)
 		}

@@ -157,7 +157,7 @@ func (s *source) parse(data []byte) (*yaml.Node, error) {
 		return nil, err
 	}
 	if root == nil {
-		return nil, fmt.Errorf("%s: the file is empty; it must at least have the clusters key", s.file)
+		return nil, fmt.Errorf("%s: the file is empty; it must have at least one key, such as clusters", s.file)
 	}
 	findAliased(root, s.aliased)
 	return root, nil

@@ -12,12 +12,12 @@ type typed struct{ Brokers, ZooKeeper, ClusterName, PollInterval, PollTimeout, R
 
 func (f typed) config() (*Config, error) {
 	return FromFlags(
-		Flag{"kafka.brokers", "kafka.brokers", f.Brokers},
-		Flag{"zookeeper.servers", "zookeeper.servers", f.ZooKeeper},
-		Flag{"cluster.name", "name", f.ClusterName},
-		Flag{"poll.interval", "poll.interval", f.PollInterval},
-		Flag{"poll.timeout", "poll.timeout", f.PollTimeout},
-		Flag{"rebalance.mode", "rebalance.mode", f.RebalanceMode},
+		Flag{Name: "kafka.brokers", Key: "kafka.brokers", Text: f.Brokers},
+		Flag{Name: "zookeeper.servers", Key: "zookeeper.servers", Text: f.ZooKeeper},
+		Flag{Name: "cluster.name", Key: "name", Text: f.ClusterName},
+		Flag{Name: "poll.interval", Key: "poll.interval", Text: f.PollInterval},
+		Flag{Name: "poll.timeout", Key: "poll.timeout", Text: f.PollTimeout},
+		Flag{Name: "rebalance.mode", Key: "rebalance.mode", Text: f.RebalanceMode},
 	)
 }
 

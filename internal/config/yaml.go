@@ -32,9 +32,12 @@ type source struct {
 	// keysWithValue contains the paths of the keys that the file sets, and origins those that a properties file does.
 	keysWithValue map[string]bool
 	origins       map[string]origin
+	// flags take precedence over the file. setByFlag contains the paths of their keys, and of the sections that they add.
+	flags     []Flag
+	setByFlag map[string]bool
 }
 
-func newSource(file string) *source {
+func newSource(file string, flags ...Flag) *source {
 	return &source{
 		file:          file,
 		lines:         map[string]int{"": 1},
@@ -42,6 +45,8 @@ func newSource(file string) *source {
 		aliased:       map[*yaml.Node]bool{},
 		keysWithValue: map[string]bool{},
 		origins:       map[string]origin{},
+		flags:         flags,
+		setByFlag:     map[string]bool{},
 	}
 }
 
@@ -146,9 +151,10 @@ func (s *source) read(n *yaml.Node, v reflect.Value, tag reflect.StructTag, path
 	_, isExpression := reflect.TypeAssert[*regexp.Regexp](v)
 	switch {
 	case v.Kind() == reflect.Pointer && !isExpression:
-		value := newValue(v.Type().Elem())
-		v.Set(value.Addr())
-		return s.read(n, value, tag, path)
+		if v.IsNil() {
+			v.Set(newValue(v.Type().Elem()).Addr())
+		}
+		return s.read(n, v.Elem(), tag, path)
 	case v.Kind() == reflect.Struct:
 		return s.readStruct(n, v, path)
 	case v.Kind() == reflect.Map:

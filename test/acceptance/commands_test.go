@@ -64,7 +64,7 @@ func TestUsageErrors(t *testing.T) {
 		{"check --config.file=" + bad, 3, "zookeper"},
 		{"config-check " + bad, 2, "zookeper"},
 		{"config-check " + good, 0, ""},
-		{"--config.file=" + good + " --poll.interval=3s", 2, "--poll.interval"},
+		{"--config.file=" + good + " --poll.interval=abc", 2, "--poll.interval"},
 		{"--config.file=/nowhere/evenkeel.yml", 2, "/nowhere/evenkeel.yml"},
 		{"--zookeeper.servers=z1:no", 2, "--zookeeper.servers"},
 		{"--no-such-flag", 2, "no-such-flag"},
