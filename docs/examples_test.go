@@ -106,7 +106,11 @@ func loadConfig(t *testing.T, example string) error {
 	if strings.Contains(example, "mechanism: GSSAPI") {
 		example = strings.ReplaceAll(example, "/etc/krb5.conf", files+"secret")
 	}
-	cfg, err := config.Parse("example", []byte(example))
+	var flags []config.Flag
+	if strings.Contains(example, "from --kafka.brokers") {
+		flags = append(flags, config.Flag{Name: "kafka.brokers", Key: "kafka.brokers", Text: "kafka1:9092"})
+	}
+	cfg, err := config.Parse("example", []byte(example), flags...)
 	if err != nil {
 		return err
 	}

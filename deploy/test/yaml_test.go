@@ -15,6 +15,10 @@ func TestDocumentedYAML(t *testing.T) {
 	for _, page := range pages(t) {
 		for _, block := range yamlBlocks.FindAllStringSubmatch(read(t, page), -1) {
 			example := block[1]
+			// The chart requires a complete configuration.
+			if strings.Contains(example, "from --kafka.brokers") {
+				continue
+			}
 			key := parseYAML(t, example).Content[0].Value
 			t.Run(page+" "+key, func(t *testing.T) {
 				switch key {
