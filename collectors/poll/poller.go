@@ -62,7 +62,31 @@ func (p *Poller) UseProber(isActive func() bool) *probe.Prober {
 
 // Poll reads and analyzes the state of the cluster.
 func (p *Poller) Poll(ctx context.Context, trigger cluster.Trigger) Result {
-	reading := p.Read(ctx, trigger, p.analysis.Lookups())
+	return p.analyze(p.Read(ctx, trigger, p.analysis.Lookups()))
+}
+
+// maxCheckPolls limits the search for message ages. Each poll takes one step of a binary search per partition.
+const maxCheckPolls = 30
+
+// Check returns the snapshot for a command that reports once. It polls until it is known which groups miss a strict or
+// critical objective, but starts no poll after half of the poll timeout. These polls are too close together to show
+// how long a problem lasts, so they count as a single one.
+func (p *Poller) Check(ctx context.Context) *cluster.Snapshot {
+	s := p.Poll(ctx, cluster.TriggerInterval).Snapshot
+	for range maxCheckPolls - 1 {
+		needsAges := p.NeedsTimestamps() && len(cluster.UndecidedObjectives(s)) > 0
+		if !needsAges || time.Since(s.Started) >= p.cfg.Poll.Timeout/2 {
+			break
+		}
+		reading := p.Read(ctx, cluster.TriggerInterval, p.analysis.Lookups())
+		reading.Snapshot.Started = s.Started
+		reading.Snapshot.IsSinglePoll = true
+		s = p.analyze(reading).Snapshot
+	}
+	return s
+}
+
+func (p *Poller) analyze(reading analysis.Reading) Result {
 	reading.HasExcluded = p.HasExcluded
 	reading.Outlook = p.Outlook
 	s := reading.Snapshot

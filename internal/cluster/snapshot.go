@@ -31,7 +31,8 @@ type Snapshot struct {
 	Trigger  Trigger
 	Started  time.Time // start of the poll
 	Finished time.Time // when the last response was received
-	// IsSinglePoll is true for the first poll of a command, which cannot wait for a problem to pass.
+	// IsSinglePoll is true for the first poll of a command, which cannot wait for a problem to pass. It is also true for
+	// the polls that a check adds to find the age of messages, which share its start.
 	IsSinglePoll bool
 	// IsSecured is true if evenkeel connects to the brokers with TLS or a login.
 	IsSecured bool

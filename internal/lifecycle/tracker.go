@@ -94,6 +94,10 @@ func (t *Tracker) Update(d *Detection) Result {
 			p.Since = s.Finished
 			p.OrEarlier = t.saw == nil || !t.saw(&p.Problem)
 		}
+		// A command only knows when it noticed a problem.
+		if s.IsSinglePoll && !p.Since.Before(s.Started) {
+			p.OrEarlier = true
+		}
 		replaced := ongoing && p.replaces(old)
 		if ongoing && !replaced {
 			p.Since = old.Since
