@@ -178,7 +178,7 @@ var checkError = advice.Do("check error", "Check the error message for the cause
 func SourceName(source cluster.Source) string { return sources[source].name }
 
 func (d *detector) addSourceFailed(source cluster.Source, err error) {
-	p := finding{Tolerated: retryPeriod, Problem: cluster.Problem{
+	p := finding{Problem: cluster.Problem{
 		Key: cluster.ProblemKey{Subject: string(source)}, Subject: sources[source].collector, Visibility: true,
 		Text:   "evenkeel cannot read " + sources[source].name,
 		Advice: checkError,
@@ -192,7 +192,25 @@ func (d *detector) addSourceFailed(source cluster.Source, err error) {
 		p.Text = "evenkeel is not authorized to read " + sources[source].name
 		p.Advice = advice.Do("grant", "See docs/connecting.md for the required permissions.")
 	}
-	d.addFinding(p).setCause("", err)
+	d.addReadFailure(p, d.snapshot.Outcomes[source].Faults...).setCause("", err)
+}
+
+// addReadFailure adds a problem that failed requests have caused. A running instance waits to see whether they fail
+// again. A command cannot wait, so it only excuses brokers in maintenance.
+func (d *detector) addReadFailure(p finding, faults ...cluster.Fault) *finding {
+	if !d.snapshot.IsSinglePoll {
+		p.Tolerated = retryPeriod
+	} else if len(faults) > 0 && !slices.ContainsFunc(faults, d.isUnannounced) {
+		p.Severity = cluster.SeverityInfo
+	}
+	return d.addFinding(p)
+}
+
+// isUnannounced reports whether the target of a fault is anything but a broker in maintenance.
+func (d *detector) isUnannounced(f cluster.Fault) bool {
+	return !slices.ContainsFunc(d.snapshot.Brokers, func(b cluster.Broker) bool {
+		return f.Target == cluster.BrokerTarget(b.ID) && d.isAnnounced(cluster.NodeName(b.ID))
+	})
 }
 
 // explainError describes an error with a known cause.
@@ -243,7 +261,7 @@ func (d *detector) addFaults(source cluster.Source, faults []cluster.Fault) {
 		if d.isKafkasFault(source, f.Err) {
 			continue
 		}
-		p := finding{Tolerated: retryPeriod, Problem: cluster.Problem{
+		p := finding{Problem: cluster.Problem{
 			Key: key, Subject: sources[source].collector, Visibility: true,
 			Text:   fmt.Sprintf("evenkeel cannot read some %s", sources[source].name),
 			Reason: f.Target + ": " + explain(f.Reason).reason,
@@ -263,6 +281,6 @@ func (d *detector) addFaults(source cluster.Source, faults []cluster.Fault) {
 				advice.DataLoss("unchecked edit", "Kafka does not validate your changes, so an incorrect replica list or ISR causes data loss."))
 		}
 		p.explainError(f.Err)
-		d.addFinding(p).setCause(f.Reason, f.Err)
+		d.addReadFailure(p, f).setCause(f.Reason, f.Err)
 	}
 }
