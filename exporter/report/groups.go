@@ -2,6 +2,7 @@ package report
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/evenkeel/evenkeel/exporter/api"
@@ -13,13 +14,15 @@ const maxGroups = 6
 
 // groupsReport summarizes the groups of a cluster.
 type groupsReport struct {
-	Error        string             `json:"error,omitempty"` // if no groups could be read
-	*groupCounts                    // nil in that case
-	Missing      []string           `json:"not_read,omitempty"`    // sentences
-	LargestLag   *api.GroupSummary  `json:"largest_lag,omitempty"` // group that lags the most, which may be normal
-	Attention    []api.GroupSummary `json:"look,omitempty"`        // groups that need attention and are not among the problems, the most urgent first
-	More         int                `json:"more,omitempty"`        // groups that need attention but are not listed
-	// NotEvaluated is true without a recent state file, since a single poll cannot show that a group is lagging.
+	// Error says why the number of groups is unknown. The counts are nil in that case.
+	Error string `json:"error,omitempty"`
+	*groupCounts
+	Missing    []string           `json:"not_read,omitempty"`    // sentences
+	LargestLag *api.GroupSummary  `json:"largest_lag,omitempty"` // group that lags the most, which may be normal
+	Attention  []api.GroupSummary `json:"look,omitempty"`        // groups that need attention and are not among the problems, the most urgent first
+	More       int                `json:"more,omitempty"`        // groups that need attention but are not listed
+	// NotEvaluated is true without a running instance or a recent state file. Only strict and critical objectives
+	// can be checked then.
 	NotEvaluated bool `json:"lag_alerts_not_evaluated,omitempty"`
 }
 
@@ -44,6 +47,9 @@ func newGroupsReport(s *cluster.Snapshot) groupsReport {
 	}
 	all := api.SummarizeGroups(s, groups)
 	r := groupsReport{groupCounts: countGroups(all), Missing: api.MissingGroups(s, groups)}
+	if n := len(cluster.UndecidedObjectives(s)); n > 0 {
+		r.Missing = append(r.Missing, fmt.Sprintf("Groups with a strict or critical objective whose time lag is unknown: %s.", cluster.Count(n)))
+	}
 	old := countGroups(api.SummarizeOldGroups(s, groups))
 	r.Old = api.Optional(old.Total, !groups.OldUnknown)
 	r.Unused += old.Unused
@@ -59,7 +65,25 @@ func newGroupsReport(s *cluster.Snapshot) groupsReport {
 	}
 	r.More = max(len(r.Attention)-maxGroups, 0)
 	r.Attention = r.Attention[:len(r.Attention)-r.More]
+	if mayLackGroups(s, groups) {
+		r.Error = "some coordinators could not be read"
+		if r.Total > 0 {
+			r.Error += " (" + api.Plural(r.Total, "group") + " found)"
+		}
+		r.groupCounts = nil
+		r.LargestLag = nil
+	}
 	return r
+}
+
+// mayLackGroups reports whether the cluster may have groups that the poll has not found.
+func mayLackGroups(s *cluster.Snapshot, groups *cluster.Groups) bool {
+	for name := range groups.Unread {
+		if cluster.JudgedGroup(s, name) == nil {
+			return true
+		}
+	}
+	return slices.Contains(s.UnreadGroupPartitions(), true)
 }
 
 // needsAttention reports whether one poll shows something unusual about a group.
@@ -93,14 +117,17 @@ func countGroups(groups []api.GroupSummary) *groupCounts {
 	return c
 }
 
-// lines returns a heading, and then the details.
-func (r *groupsReport) lines() []string {
+// heading returns the number of groups, or why it is unknown.
+func (r *groupsReport) heading() string {
 	if r.groupCounts == nil {
-		return []string{"groups unknown: " + r.Error}
+		return "groups unknown: " + r.Error
 	}
 	old := 0
 	if r.Old != nil {
 		old = *r.Old
+	}
+	if r.Total == 0 && r.Old == nil {
+		return "no groups with offsets in Kafka"
 	}
 	head := fmt.Sprintf("%s, %s with members", api.Plural(r.Total, "group"), cluster.Count(r.WithMembers))
 	for _, part := range []struct {
@@ -114,17 +141,27 @@ func (r *groupsReport) lines() []string {
 			head += ", " + cluster.Count(part.n) + " " + part.text
 		}
 	}
-	if r.Total == 0 && old == 0 {
-		head = "no groups"
-	}
 	if g := r.LargestLag; g != nil {
 		head += fmt.Sprintf(", largest lag: %s (%s)", api.Plural(int(*g.Lag), "message"), cluster.Printable(g.Group))
 	}
-	lines := []string{head}
-	if r.NotEvaluated && r.Total+old > 0 {
-		lines = append(lines, "Lag alerts were not evaluated: that needs the state file of a running evenkeel.")
+	return head
+}
+
+// isEmpty reports whether the cluster is known to have no groups.
+func (r *groupsReport) isEmpty() bool {
+	return r.groupCounts != nil && r.Total == 0 && r.Old != nil && *r.Old == 0
+}
+
+// lines returns a heading, and then the details.
+func (r *groupsReport) lines() []string {
+	if r.isEmpty() {
+		return append([]string{"no groups"}, r.Missing...)
 	}
-	if r.Unused > 0 {
+	lines := []string{r.heading()}
+	if r.NotEvaluated && r.groupCounts != nil {
+		lines = append(lines, "Only strict and critical lag objectives were checked: the others need a running evenkeel.")
+	}
+	if r.groupCounts != nil && r.Unused > 0 {
 		lines = append(lines, "No alerts for "+api.Plural(r.Unused, "unused group")+": see Groups > Unused on the status page.")
 	}
 	lines = append(lines, r.Missing...)

@@ -112,5 +112,61 @@ func TestGroupsReportWithoutProblems(t *testing.T) {
 func TestUnusedGroupsAreCounted(t *testing.T) {
 	r := newGroupsReport(snapshottest.Groups(cluster.Group{Name: "a", Abandoned: true}, cluster.Group{Name: "b", Abandoned: true, Quiet: true}))
 	r.NotEvaluated = true
-	snapshottest.Contains(t, strings.Join(r.lines(), "\n"), "1 quiet", "1 unused group", "state file")
+	snapshottest.Contains(t, strings.Join(r.lines(), "\n"), "1 quiet", "1 unused group", "running evenkeel")
+}
+
+// The number of groups is unknown unless all coordinators have listed theirs.
+func TestGroupsReportWithUnreadCoordinators(t *testing.T) {
+	left := snapshottest.Group("left", cluster.StatusUnknown, snapshottest.Committed(1))
+	left.Members = 0
+	behind := snapshottest.Group("behind", cluster.StatusUnknown, snapshottest.Committed(1))
+	for name, fail := range map[string]func(*cluster.Snapshot, *cluster.Groups){
+		"failed request": func(_ *cluster.Snapshot, g *cluster.Groups) { g.FailedCoordinators = []int32{1} },
+		"moved group": func(_ *cluster.Snapshot, g *cluster.Groups) {
+			g.Unread = map[string]error{"moved": cluster.ErrNotReady}
+		},
+		"dead broker": func(s *cluster.Snapshot, _ *cluster.Groups) {
+			s.Brokers = []cluster.Broker{{ID: 1, Probe: cluster.Probe{Status: cluster.BrokerRefused}}}
+		},
+	} {
+		for _, found := range [][]cluster.Group{nil, {behind, left}} {
+			t.Run(fmt.Sprint(name, len(found)), func(t *testing.T) {
+				s := snapshottest.Groups(found...)
+				groups, _ := s.Groups.Get()
+				fail(s, groups)
+				r := newGroupsReport(s)
+				text, err := json.Marshal(r)
+				if err != nil {
+					t.Fatal(err)
+				}
+				snapshottest.Contains(t, string(text), `"error"`, `!"total"`, `!"with_members"`, `!"largest_lag"`)
+				snapshottest.Contains(t, groupsText(s), "groups unknown", "!no groups")
+				if len(found) > 0 {
+					snapshottest.Contains(t, groupsText(s), "2 groups found", "left")
+				}
+			})
+		}
+	}
+}
+
+func TestGroupsReportWithUnreadOldGroups(t *testing.T) {
+	s := snapshottest.Groups()
+	groups, _ := s.Groups.Get()
+	groups.OldUnknown = true
+	if r := newGroupsReport(s); r.isEmpty() || r.Old != nil {
+		t.Errorf("got %q", r.lines())
+	}
+}
+
+func TestGroupsReportWithUnknownAge(t *testing.T) {
+	g := snapshottest.Group("billing", cluster.StatusUnknown, snapshottest.Committed(1))
+	g.MaxLag = time.Minute
+	g.Strict = true
+	if r := newGroupsReport(snapshottest.Groups(g)); len(r.Missing) != 1 {
+		t.Errorf("unknown age: got %q", r.Missing)
+	}
+	g.Waited = cluster.AgeOf(time.Second)
+	if r := newGroupsReport(snapshottest.Groups(g)); len(r.Missing) != 0 {
+		t.Errorf("known age: got %q", r.Missing)
+	}
 }
