@@ -87,6 +87,9 @@ func checkExample(t *testing.T, example string) error {
 		return loadConfig(t, example)
 	case keys["scrape_configs"] != nil:
 		return checkWithTool(t, example, "promtool", "check", "config")
+	case keys["basic_auth"] != nil:
+		_, err := config.FromURLs([]string{"https://evenkeel:9308"}, tempFile(t, example))
+		return err
 	case keys["route"] != nil:
 		return checkWithTool(t, example, "amtool", "check-config")
 	case keys["config"] != nil, keys["persistence"] != nil:

@@ -23,15 +23,6 @@ import (
 // commandTimeout limits how long a command may take to store its result.
 const commandTimeout = 10 * time.Second
 
-// serveRemoteCommand is like serveCommand, but requires authentication.
-func (e *Exporter) serveRemoteCommand(w http.ResponseWriter, r *http.Request) {
-	if reason := e.forbiddenReason(true); reason != "" {
-		http.Error(w, reason, http.StatusForbidden)
-		return
-	}
-	e.serveCommand(w, r)
-}
-
 // serveCommand executes the command in the request's path.
 func (e *Exporter) serveCommand(w http.ResponseWriter, r *http.Request) {
 	command, ignored, err := commandFromRequest(r)
@@ -39,7 +30,7 @@ func (e *Exporter) serveCommand(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, err.Error(), http.StatusBadRequest)
 		return
 	}
-	e.execute(w, r, command.By, func(watcher *watch.Watcher) (string, error) {
+	e.execute(w, r, func(watcher *watch.Watcher) (string, error) {
 		ctx, cancel := context.WithTimeout(r.Context(), commandTimeout)
 		defer cancel()
 		result, err := watcher.Rebalancer.Execute(ctx, command)
@@ -51,7 +42,7 @@ func (e *Exporter) serveCommand(w http.ResponseWriter, r *http.Request) {
 }
 
 // execute runs a command that changes the stored state of a cluster, and responds with its result.
-func (e *Exporter) execute(w http.ResponseWriter, r *http.Request, user string, run func(*watch.Watcher) (string, error)) {
+func (e *Exporter) execute(w http.ResponseWriter, r *http.Request, run func(*watch.Watcher) (string, error)) {
 	e.commands.RLock()
 	defer e.commands.RUnlock()
 	watcher, err := e.watcherFromRequest(r)
@@ -60,12 +51,16 @@ func (e *Exporter) execute(w http.ResponseWriter, r *http.Request, user string, 
 		return
 	}
 	result, err := run(watcher)
-	log := e.log.With("kafka_cluster", watcher.Config.Name, "path", r.URL.Path, "user", user, "remote", r.RemoteAddr)
+	log := e.log.With("kafka_cluster", watcher.Config.Name, "path", r.URL.Path, "user", userOf(r), "remote", r.RemoteAddr)
 	if err != nil {
 		log.Warn("Rebalance command rejected", "err", err)
-		status := http.StatusBadGateway
-		if errors.Is(err, rebalance.ErrOtherMaintenance) {
+		// Commands take 502 for the response of a proxy.
+		status := http.StatusInternalServerError
+		switch {
+		case errors.Is(err, rebalance.ErrOtherMaintenance):
 			status = http.StatusConflict
+		case strings.HasPrefix(r.URL.Path, "/-/rebalance/"):
+			status = http.StatusBadGateway
 		}
 		http.Error(w, err.Error(), status)
 		return
@@ -73,7 +68,7 @@ func (e *Exporter) execute(w http.ResponseWriter, r *http.Request, user string, 
 	log.Info("Rebalance command accepted", "result", result)
 	local := watcher.Config.ZooKeeper == nil || watcher.Config.Rebalance.LockPath == ""
 	if local && watcher.Config.Rebalance.Mode != config.ModeAuto {
-		result += "; this does not apply to other instances, because this one is not in auto mode"
+		result += "; this does not apply to other instances unless you send it to them too, because this one is not in auto mode"
 	}
 	fmt.Fprintf(w, "cluster %s: %s\n", watcher.Config.Name, result)
 }
@@ -143,10 +138,9 @@ func commandFromRequest(r *http.Request) (c rebalance.Command, ignored []string,
 }
 
 func commandFromForm(r *http.Request) (c rebalance.Command, err error) {
-	user, _, _ := r.BasicAuth()
 	c = rebalance.Command{
 		Action: rebalance.Action(path.Base(r.URL.Path)),
-		By:     cmp.Or(user, r.FormValue("by")),
+		By:     userOf(r),
 		Reason: r.FormValue("reason"),
 	}
 	if r.FormValue("for") != "" {
@@ -173,26 +167,10 @@ func commandFromForm(r *http.Request) (c rebalance.Command, err error) {
 	return c, nil
 }
 
-// forbiddenReason returns why admin actions are disabled, "" if they are enabled.
-func (e *Exporter) forbiddenReason(needsAuthentication bool) string {
-	if !e.opts.EnableLifecycle {
-		return "lifecycle API is not enabled: start evenkeel with --web.enable-lifecycle"
-	}
-	if !needsAuthentication {
-		return ""
-	}
-	if e.opts.Authenticates == nil {
-		return "authentication is required: start evenkeel with --web.config.file and basic_auth_users or client certificates"
-	}
-	authenticates, err := e.opts.Authenticates()
-	switch {
-	case err != nil:
-		return "failed to read the web configuration: " + err.Error()
-	case !authenticates:
-		return "authentication is required: add basic_auth_users or required client certificates to the web configuration"
-	default:
-		return ""
-	}
+// userOf returns who has sent a request. Without a password, that is only a claim.
+func userOf(r *http.Request) string {
+	user, _, _ := r.BasicAuth()
+	return cmp.Or(user, r.FormValue("by"))
 }
 
 // watcherFromRequest returns the watcher of the cluster in the parameter cluster, which may

@@ -2,9 +2,7 @@ package exporter
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
-	"fmt"
 	"io/fs"
 	"net"
 	"net/http"
@@ -13,7 +11,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/exporter/api"
 	"github.com/evenkeel/evenkeel/exporter/watch"
-	"github.com/evenkeel/evenkeel/internal/rebalance"
+	"github.com/evenkeel/evenkeel/internal/config"
 )
 
 // controlHeaderTimeout limits how long a command may take to send its request. Only tests change it.
@@ -74,99 +72,22 @@ func listenControl(path string) (net.Listener, error) {
 
 func (e *Exporter) controlHandler() http.Handler {
 	mux := http.NewServeMux()
-	mux.HandleFunc("POST /pause", e.serveCommand)
-	mux.HandleFunc("POST /resume", e.serveCommand)
-	mux.HandleFunc("POST /exclude", e.serveCommand)
-	mux.HandleFunc("POST /maintenance", e.serveMaintenance)
-	mux.HandleFunc("POST /state", e.serveState)
-	mux.HandleFunc("POST /elect", e.serveElect)
-	mux.HandleFunc("POST /reorder", e.serveElect)
-	mux.HandleFunc("POST /accept", e.serveAccept)
-	mux.HandleFunc("POST /addresses", e.serveAddresses)
+	for _, c := range e.commandRoutes() {
+		mux.HandleFunc(c.method+" /"+c.name, c.handler)
+	}
+	mux.HandleFunc("POST /addresses", e.serveSetting(func(c config.Cluster) any { return c.Addresses() }))
+	mux.HandleFunc("POST /settings", e.serveSetting(func(c config.Cluster) any { return config.Digest(c) }))
 	return mux
 }
 
-// serveAddresses returns the addresses of a cluster, from which a command sees whether this is the
-// cluster that it means.
-func (e *Exporter) serveAddresses(w http.ResponseWriter, r *http.Request) {
-	watcher, err := e.watcherFromRequest(r)
-	if err != nil {
-		http.Error(w, err.Error(), http.StatusBadRequest)
-		return
-	}
-	api.WriteJSON(w, watcher.Config.Addresses())
-}
-
-// serveState returns the stored state, from which a restart check takes the maintenance.
-func (e *Exporter) serveState(w http.ResponseWriter, r *http.Request) {
-	watcher, err := e.watcherFromRequest(r)
-	if err != nil {
-		http.Error(w, err.Error(), http.StatusBadRequest)
-		return
-	}
-	state, err := rebalance.LoadState(r.Context(), watcher.Rebalancer)
-	if err != nil {
-		http.Error(w, err.Error(), http.StatusBadGateway)
-		return
-	}
-	api.WriteJSON(w, state)
-}
-
-// serveMaintenance records a maintenance. It polls first, so that an earlier restart cannot be taken for the announced
-// one, and afterwards, so that the page and the metrics show the maintenance when the command returns.
-func (e *Exporter) serveMaintenance(w http.ResponseWriter, r *http.Request) {
-	var m rebalance.Maintenance
-	if err := json.NewDecoder(r.Body).Decode(&m); err != nil {
-		http.Error(w, err.Error(), http.StatusBadRequest)
-		return
-	}
-	e.execute(w, r, m.By, func(watcher *watch.Watcher) (string, error) {
-		if _, err := watcher.PollNow(r.Context()); err != nil {
-			return "", fmt.Errorf("poll the cluster: %w", err)
+// serveSetting responds with something from which a command sees whether this is the cluster that it means.
+func (e *Exporter) serveSetting(get func(config.Cluster) any) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		watcher := watch.Find(e.currentWatchers(), r.FormValue("cluster"))
+		if watcher == nil {
+			http.Error(w, api.UnknownClusterError(r.FormValue("cluster")).Error(), http.StatusBadRequest)
+			return
 		}
-		ctx, cancel := context.WithTimeout(r.Context(), commandTimeout)
-		defer cancel()
-		result, err := rebalance.Announce(ctx, watcher.Rebalancer, m)
-		if err == nil {
-			// The maintenance is recorded, whatever happens to this poll.
-			_, _ = watcher.PollNow(ctx)
-		}
-		return result, err
-	})
-}
-
-// serveElect returns the plan of a manual election, or runs a plan.
-func (e *Exporter) serveElect(w http.ResponseWriter, r *http.Request) {
-	watcher, err := e.watcherFromRequest(r)
-	if err != nil {
-		http.Error(w, err.Error(), http.StatusBadRequest)
-		return
+		api.WriteJSON(w, get(watcher.Config))
 	}
-	var request api.ElectRequest
-	if err := json.NewDecoder(r.Body).Decode(&request); err != nil {
-		http.Error(w, err.Error(), http.StatusBadRequest)
-		return
-	}
-	var response api.ElectResponse
-	if request.Plan == nil {
-		response.Plan, err = planElection(r.Context(), watcher, request.Manual)
-	} else {
-		response.Run, err = watcher.Rebalancer.Elect(r.Context(), request.Manual, *request.Plan)
-	}
-	switch {
-	case errors.Is(err, rebalance.ErrRunning), errors.Is(err, rebalance.ErrBlocked):
-		http.Error(w, err.Error(), http.StatusConflict)
-	case err != nil:
-		http.Error(w, err.Error(), http.StatusBadGateway)
-	default:
-		api.WriteJSON(w, response)
-	}
-}
-
-// planElection polls first, because people often elect right after they have changed the cluster.
-func planElection(ctx context.Context, watcher *watch.Watcher, m rebalance.Manual) (rebalance.Decision, error) {
-	if _, err := watcher.PollNow(ctx); err != nil {
-		return rebalance.Decision{}, fmt.Errorf("poll the cluster: %w", err)
-	}
-	return watcher.Rebalancer.Plan(ctx, m), nil
 }

@@ -1,6 +1,6 @@
 // Package exporter runs evenkeel as a server: it polls the configured clusters and serves
-// metrics, status page and API from the published snapshots. HTTP requests never reach
-// Kafka or ZooKeeper.
+// metrics, status page and API from the published snapshots. Reading requests never reach
+// Kafka.
 //
 // This package is not meant for reuse by other modules.
 package exporter
@@ -13,6 +13,7 @@ import (
 	"net"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -23,6 +24,7 @@ import (
 	"github.com/evenkeel/evenkeel/exporter/alerting"
 	"github.com/evenkeel/evenkeel/exporter/api"
 	"github.com/evenkeel/evenkeel/exporter/page"
+	"github.com/evenkeel/evenkeel/exporter/report"
 	"github.com/evenkeel/evenkeel/exporter/state"
 	"github.com/evenkeel/evenkeel/exporter/watch"
 	"github.com/evenkeel/evenkeel/internal/cluster"
@@ -39,6 +41,8 @@ type Options struct {
 	MetricsPath     string                         // serves the metrics like /metrics; "": none
 	Version         string
 	Logger          *slog.Logger
+	// EnableAdminAPI lets authenticated users of the web server run every command.
+	EnableAdminAPI bool
 	// DroppedLogLines returns the number of log lines that were not written; nil: none.
 	DroppedLogLines func() uint64
 
@@ -57,6 +61,9 @@ type Exporter struct {
 	alerting *alerting.Manager
 	api      *api.Handler
 	page     *page.Handler
+	reports  *report.Server
+	// questions counts the reading requests of commands that the web server is handling.
+	questions atomic.Int32
 
 	registry         *prometheus.Registry // evenkeel's own metrics
 	reloadSuccessful prometheus.Gauge
@@ -130,6 +137,7 @@ func New(cfg *config.Config, opts Options) (*Exporter, error) {
 		return nil, err
 	}
 	e.api = api.NewHandler(e.currentWatchers, e.alerting)
+	e.reports = &report.Server{Watchers: e.currentWatchers}
 	e.page = page.NewHandler(e.currentWatchers, e.alerting, opts.Version)
 	e.recordReload(nil)
 	return e, nil

@@ -13,6 +13,9 @@ func (e *Exporter) Handler() http.Handler {
 	for pattern, handler := range e.routes() {
 		mux.HandleFunc(pattern, handler)
 	}
+	for _, c := range e.commandRoutes() {
+		mux.HandleFunc(c.method+" "+commandsPath+c.name, c.guard(c.handler))
+	}
 	routes := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path == e.opts.MetricsPath { // may be the path of another route
 			e.serveMetrics(w, r)
@@ -51,12 +54,13 @@ func (e *Exporter) routes() map[string]http.HandlerFunc {
 		"GET /-/healthy":              e.serveHealthy,
 		"GET /-/ready":                e.serveReady,
 		"POST /-/reload":              e.serveReload,
-		"POST /-/rebalance/pause":     e.serveRemoteCommand,
-		"POST /-/rebalance/resume":    e.serveRemoteCommand,
-		"POST /-/rebalance/exclude":   e.serveRemoteCommand,
+		"POST /-/rebalance/pause":     e.asPause(e.serveCommand),
+		"POST /-/rebalance/resume":    e.asPause(e.serveCommand),
+		"POST /-/rebalance/exclude":   e.asPause(e.serveCommand),
 
 		// Group names may contain slashes.
 		"GET /api/v1/clusters/{name}/groups/{group...}": e.api.Group,
+		"GET /api/v1/clusters/{name}/restart":           e.asQuestion(e.reports.RestartAPI),
 	}
 	maps.Copy(routes, e.page.Routes())
 	return routes
@@ -87,8 +91,14 @@ func (e *Exporter) serveReady(w http.ResponseWriter, _ *http.Request) {
 // serveReload requires authentication of browsers only. They send Origin with every POST, also for a
 // website that uses DNS rebinding.
 func (e *Exporter) serveReload(w http.ResponseWriter, r *http.Request) {
-	isBrowser := r.Header.Get("Origin") != ""
-	if reason := e.forbiddenReason(isBrowser); reason != "" {
+	var reason string
+	switch {
+	case !e.opts.EnableLifecycle:
+		reason = needsLifecycle
+	case r.Header.Get("Origin") != "":
+		reason = e.whyUnauthenticated()
+	}
+	if reason != "" {
 		http.Error(w, reason+", or reload with SIGHUP", http.StatusForbidden)
 		return
 	}

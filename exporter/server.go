@@ -67,16 +67,24 @@ func (e *Exporter) Server(l Limits) *http.Server {
 // maxStreams is the maximum number of concurrent requests on an HTTP/2 connection.
 const maxStreams = 16
 
+// maxPlan is the size of a request with the plan of an election, for about 400,000 partitions. The body is only read
+// for an authenticated user of the admin API.
+const maxPlan = 64 << 20
+
 // handler limits the size of requests and the duration of responses.
 func (l Limits) handler(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		d := &deadlineWriter{ResponseWriter: w, control: http.NewResponseController(w), limits: l, started: time.Now()}
-		if r.ContentLength > l.Body {
+		d := &deadlineWriter{ResponseWriter: w, control: http.NewResponseController(w), limits: l}
+		limit := l.Body
+		if r.URL.Path == commandsPath+"elect" || r.URL.Path == commandsPath+"reorder" {
+			limit = maxPlan
+		}
+		if r.ContentLength > limit {
 			w.Header().Set("Connection", "close")
-			http.Error(d, fmt.Sprintf("request body of %d bytes is too large (limit %d)", r.ContentLength, l.Body), http.StatusRequestEntityTooLarge)
+			http.Error(d, fmt.Sprintf("request body of %d bytes is too large (limit %d)", r.ContentLength, limit), http.StatusRequestEntityTooLarge)
 			return
 		}
-		r.Body = http.MaxBytesReader(w, r.Body, l.Body)
+		r.Body = http.MaxBytesReader(w, r.Body, limit)
 		next.ServeHTTP(d, r)
 	})
 }
@@ -86,6 +94,7 @@ type deadlineWriter struct {
 	http.ResponseWriter
 	control *http.ResponseController
 	limits  Limits
+	// started is the time of the first write.
 	started time.Time
 	written int
 }
@@ -95,6 +104,9 @@ const writeChunk = 256 << 10
 
 // Write returns an error if the client did not read the previous chunks in time.
 func (d *deadlineWriter) Write(data []byte) (written int, err error) {
+	if d.started.IsZero() {
+		d.started = time.Now()
+	}
 	for written < len(data) || len(data) == 0 {
 		deadline := d.started.Add(d.limits.Answer + time.Duration(d.written/d.limits.Rate)*time.Second)
 		if err := d.control.SetWriteDeadline(deadline); err != nil {

@@ -24,7 +24,7 @@ body:
     id: check
     attributes:
       label: Report
-      description: The output of `evenkeel check --output=json`. Run it on evenkeel's host, with the same user and configuration, if possible while the bug shows.
+      description: The output of `evenkeel check --output=json`. Run it with `--url` or on evenkeel's host, if possible while the bug shows.
       render: json
   - type: textarea
     id: log

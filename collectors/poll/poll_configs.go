@@ -143,6 +143,9 @@ func (r *pollState) refreshConfigs(ctx context.Context, metadata *cluster.TopicM
 	return faults
 }
 
+// RereadConfigs makes the next poll read the configs of all topics. It must not be called during a poll.
+func (p *Reader) RereadConfigs() { p.configsDue = time.Now() }
+
 // configTimeouts are the requests for settings that have timed out in a row.
 type configTimeouts struct {
 	count int
@@ -187,7 +190,8 @@ func (r *pollState) topicsToRefresh(metadata *cluster.TopicMetadata, now time.Ti
 		case !known, !same:
 			unread = append(unread, t.Name)
 			continue
-		case m.damaged: // every poll reports it
+		// Every poll reports a damaged topic.
+		case m.damaged, m.read.Before(r.reader.configsDue):
 			unread = append(unread, t.Name)
 		case now.Sub(m.read) >= maxConfigAge, m.minISR == 1 && isPartlyReplicated(t):
 			old = append(old, t.Name)

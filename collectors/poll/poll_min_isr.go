@@ -65,7 +65,9 @@ func (r *pollState) refreshMinISRDefaults(ctx context.Context, metadata *cluster
 	var due []kafka.Node
 	for _, n := range r.answeringWith(func(i kafka.Identity) bool { return i.Configs }) {
 		known[n.ID] = cmp.Or(r.reader.minISRDefaults[n.ID], &minISRDefault{})
-		if mayAsk && r.Started.Sub(known[n.ID].read) >= maxConfigAge {
+		read := known[n.ID].read
+		isOld := r.Started.Sub(read) >= maxConfigAge || read.Before(r.reader.configsDue)
+		if mayAsk && isOld {
 			due = append(due, n)
 		}
 	}

@@ -69,6 +69,7 @@ type Reader struct {
 	connections      map[int32]*connectionCheck
 	certificates     peerCertificates
 	configs          topicConfigs
+	configsDue       time.Time
 	logDirs          map[int32]*logDirs // by broker
 	minISRDefaults   map[int32]*minISRDefault
 	configTimeouts   configTimeouts

@@ -64,7 +64,7 @@ func SummarizeGroups(s *cluster.Snapshot, groups *cluster.Groups) []GroupSummary
 		}
 		summaries = append(summaries, summary)
 	}
-	slices.SortFunc(summaries, compareGroups)
+	slices.SortFunc(summaries, CompareGroups)
 	return summaries
 }
 
@@ -109,9 +109,9 @@ func sumLag(topics []cluster.GroupOffsets, metadata *cluster.TopicMetadata, aban
 	return Optional(sum, allKnown && partitions > 0), partitions
 }
 
-// compareGroups sorts by status, then by age and lag in descending order. Unknown values
+// CompareGroups sorts by status, then by age and lag in descending order. Unknown values
 // come first because they may be anything.
-func compareGroups(a, b GroupSummary) int {
+func CompareGroups(a, b GroupSummary) int {
 	return cmp.Or(
 		cmp.Compare(a.section(), b.section()),
 		cmp.Compare(slices.Index(cluster.GroupStatuses, a.Status), slices.Index(cluster.GroupStatuses, b.Status)),
@@ -163,7 +163,7 @@ func SummarizeOldGroups(s *cluster.Snapshot, groups *cluster.Groups) []GroupSumm
 	for i := range summaries {
 		summaries[i].Owner = s.Owners.Groups[summaries[i].Group]
 	}
-	slices.SortFunc(summaries, compareGroups)
+	slices.SortFunc(summaries, CompareGroups)
 	return summaries
 }
 

@@ -1,4 +1,5 @@
-// Package report implements the check, lag and elect commands, which poll a cluster and print a report.
+// Package report implements the commands that concern a cluster. They ask a running instance, or poll the cluster
+// themselves, and print the answer.
 //
 // This package is not meant for reuse by other modules.
 package report
@@ -12,12 +13,9 @@ import (
 	"log/slog"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
-	"github.com/evenkeel/evenkeel/collectors/poll"
 	"github.com/evenkeel/evenkeel/exporter/api"
-	"github.com/evenkeel/evenkeel/exporter/state"
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
@@ -50,12 +48,20 @@ func (o CheckOptions) nodes() Nodes {
 	return nodes
 }
 
+// progress returns where a command says what it is waiting for.
+func (o CheckOptions) progress() io.Writer {
+	if o.JSON {
+		return io.Discard
+	}
+	return o.Out
+}
+
 // clusterReport is a cluster in the report, with a summary of its groups instead of all
 // groups.
 type clusterReport struct {
 	api.Cluster
 	Groups groupsReport `json:"groups"`
-	// Elections is nil without a journal in the state file.
+	// Elections is nil if the journal is empty.
 	Elections *electionsReport `json:"rebalance,omitempty"`
 }
 
@@ -87,225 +93,192 @@ func newElectionsReport(runs []rebalance.Run, now time.Time) *electionsReport {
 	return r
 }
 
-// Check polls the clusters once, writes a report and returns the worst verdict.
-func Check(ctx context.Context, cfg *config.Config, opts CheckOptions) (cluster.Verdict, error) {
-	opts.Out = Terminal{opts.Out, opts.Color}
-	clusters, err := selectClusters(cfg.Clusters, opts.Clusters)
-	if err != nil {
-		return cluster.Unknown, err
-	}
-	if !opts.nodes().IsEmpty() && len(clusters) > 1 {
-		return cluster.Unknown, errors.New("--restart requires --cluster because the configuration has several clusters")
-	}
-	file, err := state.ReadFor(cfg, opts.Logger)
-	if err != nil {
-		return cluster.Unknown, err
-	}
-	if !opts.nodes().IsEmpty() {
-		checker, err := newRestartChecker(ctx, cfg, clusters[0], file, opts.Logger)
-		if err != nil {
-			return cluster.Unknown, err
-		}
-		defer checker.close()
-		return checkRestart(ctx, opts, func() *cluster.Snapshot { return checker.poll(ctx) })
-	}
-	snapshots := make([]*cluster.Snapshot, len(clusters))
-	errs := make([]error, len(clusters))
-	var polls sync.WaitGroup
-	for i, c := range clusters {
-		polls.Go(func() { snapshots[i], errs[i] = pollOnce(ctx, c, file, opts.Logger) })
-	}
-	polls.Wait()
-	if err := errors.Join(errs...); err != nil {
-		return cluster.Unknown, err
-	}
-	worst := cluster.Healthy
-	reports := make([]clusterReport, 0, len(snapshots))
-	for _, s := range snapshots {
-		worst = worst.Worse(s.Verdict())
-		if opts.Risks {
-			worst = worst.Worse(riskVerdict(s))
-		}
-		elections := newElectionsReport(file.Cluster(s.Cluster).Rebalance.Runs, s.Finished)
-		shown := *s
-		if !opts.JSON {
-			shown.Problems = problems.Fold(s.Problems)
-		}
-		groups := newGroupsReport(s)
-		groups.NotEvaluated = s.Finished.Sub(file.Cluster(s.Cluster).Problems.At) > cluster.MaxSavedAge
-		reports = append(reports, clusterReport{describe(&shown), groups, elections})
-	}
-	if opts.JSON {
-		return worst, writeJSON(opts.Out, map[string]any{"verdict": worst.String(), "clusters": reports})
-	}
-	for _, r := range reports {
-		text := r.text(colors(opts.Color)) + r.riskText(opts.Risks)
-		if _, err := io.WriteString(opts.Out, text); err != nil {
-			return worst, fmt.Errorf("write report: %w", err)
-		}
-	}
-	return worst, nil
+// checkAnswer is a report with what its text needs.
+type checkAnswer struct {
+	Report      clusterReport   `json:"report"`
+	Verdict     cluster.Verdict `json:"verdict"`
+	RiskVerdict cluster.Verdict `json:"risk_verdict"`
+	// Problems are folded as on the status page.
+	Problems []shownProblem `json:"problems"`
+	// RiskAdvice has the advice by the kind of risk.
+	RiskAdvice map[string]advice.Advice `json:"risk_advice"`
+	Survival   string                   `json:"survival"`
+	// ConfiguredQuiet is the same as in groupCounts.
+	ConfiguredQuiet int `json:"configured_quiet"`
 }
 
-// describe describes the snapshot of a single poll. It shows since when there is a problem, and when its
-// alerts fire, only if the state file does.
-func describe(s *cluster.Snapshot) api.Cluster {
-	c := api.DescribeSnapshot(s, false)
-	startUnknown := func(a cluster.AlertState) bool { return !a.Start.Before(s.Started) }
-	forgetStart := func(p *api.Problem) {
-		if p.OrEarlier && !p.Since.Before(s.Started) {
+// UnmarshalJSON restores the counts of the groups, which encoding/json cannot allocate.
+func (a *checkAnswer) UnmarshalJSON(data []byte) error {
+	type fields checkAnswer
+	groups := &a.Report.Groups
+	groups.groupCounts = &groupCounts{}
+	err := json.Unmarshal(data, (*fields)(a))
+	groups.configuredQuiet = a.ConfiguredQuiet
+	if groups.Error != "" {
+		groups.groupCounts = nil
+	}
+	return err
+}
+
+// shownProblem is a problem with what its JSON omits.
+type shownProblem struct {
+	api.Problem
+	Advice advice.Advice `json:"advice"`
+}
+
+func newCheckAnswer(s *cluster.Snapshot, runs []rebalance.Run) *checkAnswer {
+	a := &checkAnswer{
+		Report:      clusterReport{api.DescribeSnapshot(s, false), newGroupsReport(s), newElectionsReport(runs, s.Finished)},
+		Verdict:     s.Verdict(),
+		RiskVerdict: riskVerdict(s),
+		RiskAdvice:  map[string]advice.Advice{},
+	}
+	folded := *s
+	folded.Problems = problems.Fold(s.Problems)
+	for _, p := range api.DescribeSnapshot(&folded, false).Troubles {
+		a.Problems = append(a.Problems, shownProblem{p, p.Advice})
+	}
+	for _, risk := range a.Report.Risks {
+		if risk.Finding != nil {
+			a.RiskAdvice[risk.Kind] = risk.Finding.Advice
+		}
+	}
+	if counts := a.Report.Groups.groupCounts; counts != nil {
+		a.ConfiguredQuiet = counts.configuredQuiet
+	}
+	if a.Report.Summary != nil {
+		a.Survival = a.Report.Survives.String()
+	}
+	return a
+}
+
+// forgetStarts removes since when there is a problem, and when its alerts fire, unless that was known before a command
+// began to poll.
+func (a *checkAnswer) forgetStarts(began time.Time) {
+	forget := func(p *api.Problem) {
+		if p.OrEarlier && !p.Since.Before(began) {
 			p.Since = time.Time{}
 			p.OrEarlier = false
 		}
-		p.Alerts = slices.DeleteFunc(p.Alerts, startUnknown)
+		p.Alerts = slices.DeleteFunc(p.Alerts, func(a cluster.AlertState) bool { return !a.Start.Before(began) })
 	}
-	for i := range c.Troubles {
-		forgetStart(&c.Troubles[i])
+	for i := range a.Report.Troubles {
+		forget(&a.Report.Troubles[i])
 	}
-	for _, risk := range c.Risks {
+	for i := range a.Problems {
+		forget(&a.Problems[i].Problem)
+	}
+	for _, risk := range a.Report.Risks {
 		if risk.Finding != nil {
-			forgetStart(risk.Finding)
+			forget(risk.Finding)
 		}
 	}
-	return c
 }
 
-// newPoller returns a poller that knows the state file, which has the addresses of brokers that are down, and since
-// when there are problems.
-func newPoller(c config.Cluster, file *state.File, log *slog.Logger) (*poll.Poller, error) {
-	saved := file.Cluster(c.Name)
-	poller, err := poll.New(c, saved.Memory, log)
+// Check writes a report on the clusters, and returns the worst verdict.
+func Check(ctx context.Context, cfg *config.Config, opts CheckOptions) (cluster.Verdict, error) {
+	opts.Out = Terminal{opts.Out, opts.Color}
+	if !opts.nodes().IsEmpty() {
+		return persist(ctx, opts.Wait, opts.progress(), func(wait time.Duration) (cluster.Verdict, error) {
+			opts.Wait = wait
+			return opts.checkNodes(ctx, cfg)
+		})
+	}
+	all, err := findTargets(ctx, cfg, opts.Clusters, reading, opts.Logger)
+	defer all.close()
 	if err != nil {
-		return nil, fmt.Errorf("cluster %s: %w", c.Name, err)
+		return cluster.Unknown, err
 	}
-	poller.FailedElection = rebalance.NewJournal(saved.Rebalance.Runs, nil).LastFailure
-	poller.HasExcluded = func(broker int32) bool { return rebalance.HasExcluded(saved.Rebalance.State, broker, time.Now()) }
-	poller.Orders = func() rebalance.State { return saved.Rebalance.State }
-	poller.Outlook = func(s *cluster.Snapshot) cluster.ElectionOutlook { return electionOutlook(s, c.Rebalance, saved) }
-	return poller, nil
+	answers, errs := askAll(all.clusters, func(t target) (*checkAnswer, error) { return opts.checkCluster(ctx, t) })
+	missing := errors.Join(append(all.failures, errs...)...)
+	// Without --url, only an invalid configuration leaves a cluster without an answer.
+	if missing != nil && cfg.Remote == nil {
+		return cluster.Unknown, missing
+	}
+	return opts.write(slices.DeleteFunc(answers, func(a *checkAnswer) bool { return a == nil }), missing)
 }
 
-func pollOnce(ctx context.Context, c config.Cluster, file *state.File, log *slog.Logger) (*cluster.Snapshot, error) {
-	poller, err := newPoller(c, file, log)
+func (o CheckOptions) checkNodes(ctx context.Context, cfg *config.Config) (cluster.Verdict, error) {
+	all, err := findTarget(ctx, cfg, o.Clusters, reading, o.Logger)
+	defer all.close()
 	if err != nil {
-		return nil, err
+		return cluster.Unknown, err
 	}
-	defer poller.Close()
-	return poller.Poll(ctx, cluster.TriggerInterval).Snapshot, nil
+	sources, err := all.firstShards()
+	if err != nil {
+		return cluster.Unknown, err
+	}
+	a, err := checkRestart(ctx, sources, o, false)
+	if err != nil {
+		return cluster.Unknown, err
+	}
+	return a.Verdict, nil
 }
 
-// selectClusters returns the named clusters, or all if there are no names.
-func selectClusters(all []config.Cluster, names []string) ([]config.Cluster, error) {
-	if len(names) == 0 {
-		return all, nil
-	}
-	var selected []config.Cluster
-	for _, name := range names {
-		i := slices.IndexFunc(all, func(c config.Cluster) bool { return c.Name == name })
-		if i < 0 {
-			return nil, fmt.Errorf("--cluster: %w", api.UnknownClusterError(name))
+// checkCluster asks all sources. The error says what the answer lacks, which is nil if no source has answered.
+func (o CheckOptions) checkCluster(ctx context.Context, t target) (*checkAnswer, error) {
+	answers, errs := askAll(t.sources, func(s source) (*checkAnswer, error) { return s.check(ctx) })
+	// Of several instances for one shard, the one with the worst verdict counts.
+	byShard := map[int]*checkAnswer{}
+	for i, a := range answers {
+		if a == nil {
+			continue
 		}
-		selected = append(selected, all[i])
+		if o.Risks {
+			a.Verdict = a.Verdict.Worse(a.RiskVerdict)
+		}
+		index := t.sources[i].shard().Index
+		if other := byShard[index]; other == nil || other.Verdict.Worse(a.Verdict) != other.Verdict {
+			byShard[index] = a
+		}
 	}
-	return selected, nil
+	missing := errors.Join(append(errs, t.missingShards())...)
+	whole := joinShards(byShard)
+	if whole == nil || missing == nil {
+		return whole, missing
+	}
+	whole.Verdict = whole.Verdict.Worse(cluster.Unknown)
+	if len(byShard) < t.sources[0].shard().Of {
+		whole.Report.Groups.add(&groupsReport{Error: "a shard is missing"})
+	}
+	return whole, missing
+}
+
+// write writes the answers, after what they lack, and returns the verdict that it has written.
+func (o CheckOptions) write(answers []*checkAnswer, missing error) (cluster.Verdict, error) {
+	var output struct {
+		Clusters []clusterReport `json:"clusters"`
+		Missing  []string        `json:"missing,omitempty"`
+		Verdict  string          `json:"verdict"`
+	}
+	output.Clusters = []clusterReport{}
+	worst := cluster.Healthy
+	if missing != nil {
+		worst = cluster.Unknown
+		output.Missing = strings.Split(missing.Error(), "\n")
+	}
+	var text strings.Builder
+	for _, line := range output.Missing {
+		fmt.Fprintf(&text, "%s - %s\n", colors(o.Color).verdict(cluster.Unknown.String()), line)
+	}
+	for _, a := range answers {
+		worst = worst.Worse(a.Verdict)
+		a.Report.Verdict = a.Verdict.String()
+		output.Clusters = append(output.Clusters, a.Report)
+		text.WriteString(a.text(colors(o.Color)) + a.riskText(o.Risks))
+	}
+	output.Verdict = worst.String()
+	if o.JSON {
+		return worst, writeJSON(o.Out, output)
+	}
+	if _, err := io.WriteString(o.Out, text.String()); err != nil {
+		return worst, fmt.Errorf("write report: %w", err)
+	}
+	return worst, nil
 }
 
 func writeJSON(out io.Writer, v any) error {
 	enc := json.NewEncoder(out)
 	enc.SetIndent("", "  ")
 	return enc.Encode(v)
-}
-
-// text returns the report without its risks. The first line has the verdict and the most important problem,
-// or the size of a healthy cluster.
-func (r *clusterReport) text(color colors) string {
-	var b strings.Builder
-	fmt.Fprintf(&b, "cluster %s: %s", r.Name, color.verdict(r.Verdict))
-	problems := r.Troubles
-	hasHeadline := len(problems) > 0 && problems[0].Severity != cluster.SeverityInfo.String()
-	if hasHeadline {
-		fmt.Fprintf(&b, " - %s\n", headline(&problems[0]))
-		writeDetails(&b, &problems[0])
-		problems = problems[1:]
-	} else {
-		fmt.Fprintf(&b, " - %s\n", r.Overview)
-	}
-	for i := range problems {
-		p := &problems[i]
-		if !p.Seen && p.Severity == cluster.SeverityInfo.String() {
-			continue
-		}
-		fmt.Fprintf(&b, "  %s: %s\n", color.verdict(p.Severity), headline(p))
-		writeDetails(&b, p)
-	}
-	// Without any broker, the overview would only say "Kafka".
-	if hasHeadline && len(r.Brokers) > 0 {
-		fmt.Fprintf(&b, "  %s\n", r.Overview)
-	}
-	// If neither partitions nor groups are known, the problems already say why.
-	if r.Summary != nil || r.Groups.groupCounts != nil {
-		fmt.Fprintf(&b, "  %s\n", strings.Join(r.Groups.lines(), "\n    "))
-	}
-	return b.String()
-}
-
-// headline returns what is wrong, since when, and the most important effect. Part of a greater
-// problem has a reason instead.
-func headline(p *api.Problem) string {
-	text := p.Title
-	if since := p.FormatSince(time.Now()); since != "" {
-		text += ", " + since
-	}
-	switch {
-	case len(p.Effects) > 0:
-		text += ": " + p.Effects[0]
-	case p.Part && p.Reason != "":
-		text += ": " + p.Reason
-	}
-	return text
-}
-
-func writeDetails(b *strings.Builder, p *api.Problem) {
-	line := func(name, text string) {
-		if text != "" {
-			fmt.Fprintf(b, "      %s%s\n", name, text)
-		}
-	}
-	alert := api.FormatAlert(p.Alerts, time.Now())
-	if p.Part {
-		line("alert: ", alert)
-		return
-	}
-	for _, effect := range p.Effects[min(1, len(p.Effects)):] {
-		line("effect: ", effect)
-	}
-	if !p.Seen {
-		line("", "as recorded in the state file; this poll could not check it")
-	}
-	line("why: ", p.Reason)
-	line("error: ", p.Detail)
-	writeAdvice(b, "      ", p.Advice)
-	line("alert: ", alert)
-	if p.Severity != cluster.SeverityInfo.String() {
-		line("runbook: ", p.Runbook)
-	}
-}
-
-// writeAdvice gives each step, warning and command a line of its own.
-func writeAdvice(b *strings.Builder, indent string, a advice.Advice) {
-	layout := a.Layout()
-	label := "do"
-	for _, step := range layout.Entries {
-		fmt.Fprintf(b, "%s%s: %s\n", indent, label, step.Text)
-		label = "then"
-		for _, warning := range step.Warnings {
-			fmt.Fprintf(b, "%s  warning: %s\n", indent, warning)
-		}
-		if step.Command != "" {
-			fmt.Fprintf(b, "%s    %s\n", indent, step.Command)
-		}
-	}
-	for _, warning := range layout.Warnings {
-		fmt.Fprintf(b, "%swarning: %s\n", indent, warning)
-	}
 }

@@ -158,9 +158,7 @@ func TestCheckReportsParts(t *testing.T) {
 		for _, s := range polls {
 			s.Problems, _, _ = tracker.Update(s)
 		}
-		last.Problems = problems.Fold(last.Problems)
-		r := clusterReport{Cluster: describe(last)}
-		text := r.text(false)
+		text := newCheckAnswer(last, nil).text(false)
 		var found []string
 		for _, match := range severity.FindAllStringSubmatch(text, -1) {
 			found = append(found, match[1])

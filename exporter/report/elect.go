@@ -46,30 +46,19 @@ type ElectOptions struct {
 // Elect elects preferred leaders once and returns the exit status.
 func Elect(ctx context.Context, cfg *config.Config, opts ElectOptions) (int, error) {
 	opts.Out = Terminal{Out: opts.Out}
-	c, err := selectCluster(cfg.Clusters, opts.Cluster)
-	if err != nil {
-		return ElectUnknown, err
-	}
-	e, err := newElector(ctx, cfg, c, opts.Logger)
-	if err != nil {
-		return ElectUnknown, fmt.Errorf("cluster %s: %w", c.Name, err)
-	}
-	defer e.close()
-	return opts.run(ctx, e)
-}
-
-func selectCluster(all []config.Cluster, name string) (config.Cluster, error) {
-	if name == "" {
-		if len(all) > 1 {
-			return config.Cluster{}, errors.New("--cluster is required because the configuration has several clusters")
+	return persist(ctx, opts.Wait, opts.Out, func(wait time.Duration) (int, error) {
+		opts.Wait = wait
+		all, err := findTarget(ctx, cfg, []string{opts.Cluster}, electing, opts.Logger)
+		defer all.close()
+		if err != nil {
+			return ElectUnknown, err
 		}
-		return all[0], nil
-	}
-	selected, err := selectClusters(all, []string{name})
-	if err != nil {
-		return config.Cluster{}, err
-	}
-	return selected[0], nil
+		sources, err := all.firstShards()
+		if err != nil {
+			return ElectUnknown, err
+		}
+		return opts.run(ctx, sources[0])
+	})
 }
 
 func (o ElectOptions) printf(format string, args ...any) {
@@ -77,7 +66,7 @@ func (o ElectOptions) printf(format string, args ...any) {
 }
 
 // run prints the plan, asks for confirmation and elects.
-func (o ElectOptions) run(ctx context.Context, e elector) (int, error) {
+func (o ElectOptions) run(ctx context.Context, e source) (int, error) {
 	deadline := time.Now().Add(o.Wait)
 	d, err := o.awaitPlan(ctx, e, deadline)
 	if err != nil {
@@ -103,7 +92,7 @@ func (o ElectOptions) run(ctx context.Context, e elector) (int, error) {
 	case isRefused && time.Now().Before(deadline):
 		// Mode auto may be electing the same partitions.
 		o.printf("waiting: %s", err)
-		if !timeouts.Sleep(ctx, restartPause) {
+		if !timeouts.Sleep(ctx, retryPause) {
 			return ElectUnknown, ctx.Err()
 		}
 		o.Wait = time.Until(deadline)

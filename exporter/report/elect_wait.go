@@ -10,7 +10,7 @@ import (
 )
 
 // awaitPlan plans again until nothing is left that waiting may unblock, or until the deadline.
-func (o ElectOptions) awaitPlan(ctx context.Context, e elector, deadline time.Time) (rebalance.Decision, error) {
+func (o ElectOptions) awaitPlan(ctx context.Context, e source, deadline time.Time) (rebalance.Decision, error) {
 	lastMessage := ""
 	for {
 		d, err := e.plan(ctx, o.Manual)
@@ -22,7 +22,7 @@ func (o ElectOptions) awaitPlan(ctx context.Context, e elector, deadline time.Ti
 			o.printf("waiting: %s", block.Message)
 		}
 		lastMessage = block.Message
-		if !timeouts.Sleep(ctx, restartPause) {
+		if !timeouts.Sleep(ctx, retryPause) {
 			return d, ctx.Err()
 		}
 	}

@@ -14,7 +14,7 @@ import (
 
 // startingBroker is blocked for a minute. Another election is then running for a minute.
 type startingBroker struct {
-	elector
+	source
 	start  time.Time
 	reason rebalance.Reason
 }

@@ -60,8 +60,8 @@ func TestGroupsReport(t *testing.T) {
 
 // Kafka-compatible services report no replicas, so they have no summary of the partitions.
 func TestGroupsOfService(t *testing.T) {
-	r := clusterReport{Groups: newGroupsReport(onePoll())}
-	snapshottest.Contains(t, r.text(false), r.Groups.lines()...)
+	a := checkAnswer{Report: clusterReport{Groups: newGroupsReport(onePoll())}}
+	snapshottest.Contains(t, a.text(false), a.Report.Groups.lines()...)
 }
 
 func TestGroupsReportWithoutGroups(t *testing.T) {

@@ -7,16 +7,13 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/evenkeel/evenkeel/collectors/poll"
 	"github.com/evenkeel/evenkeel/exporter/api"
-	"github.com/evenkeel/evenkeel/exporter/state"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
 )
@@ -37,28 +34,72 @@ type LagOptions struct {
 	connector poll.Connector
 }
 
+// lagQuestion selects groups. Empty names select everything.
+type lagQuestion struct {
+	group string
+	owner string
+}
+
+// lagAnswer has the groups that could be read, and why others could not.
+type lagAnswer struct {
+	Groups []lagRow `json:"groups"`
+	Error  string   `json:"error"`
+	// IsNotFound is true if the error is an [api.ErrGroupNotFound].
+	IsNotFound bool `json:"not_found"`
+}
+
+// lagRow is a group with what its JSON omits.
+type lagRow struct {
+	Lag       api.GroupLag `json:"lag"`
+	NoOffsets bool         `json:"no_offsets"`
+}
+
+func newLagAnswer(name string, groups []api.GroupLag, err error) *lagAnswer {
+	a := &lagAnswer{IsNotFound: errors.Is(err, api.ErrGroupNotFound)}
+	if err != nil {
+		a.Error = fmt.Sprintf("cluster %s: %s", name, err)
+	}
+	for _, g := range groups {
+		a.Groups = append(a.Groups, lagRow{g, g.NoOffsets})
+	}
+	return a
+}
+
+// notFoundError is an [api.ErrGroupNotFound] with the text of an answer.
+type notFoundError string
+
+func (e notFoundError) Error() string { return string(e) }
+func (notFoundError) Unwrap() error   { return api.ErrGroupNotFound }
+
+func (a *lagAnswer) result() (groups []api.GroupLag, err error) {
+	for _, row := range a.Groups {
+		row.Lag.NoOffsets = row.NoOffsets
+		groups = append(groups, row.Lag)
+	}
+	switch {
+	case a.IsNotFound:
+		return groups, notFoundError(a.Error)
+	case a.Error != "":
+		return groups, errors.New(a.Error)
+	default:
+		return groups, nil
+	}
+}
+
 // Lag writes the lag of all groups, or of one group per partition. If some groups cannot be read, it writes the others
 // and returns an error.
 func Lag(ctx context.Context, cfg *config.Config, opts LagOptions) error {
-	clusters, err := selectClusters(cfg.Clusters, opts.Clusters)
+	all, err := findTargets(ctx, cfg, opts.Clusters, reading, opts.Logger)
+	defer all.close()
 	if err != nil {
 		return err
 	}
-	clusters = slices.DeleteFunc(slices.Clone(clusters), func(c config.Cluster) bool { return !api.MatchesOwner(c.Owners, opts.Owner) })
-	if len(clusters) == 0 {
+	clusters := slices.DeleteFunc(slices.Clone(all.clusters), func(t target) bool { return !api.MatchesOwner(t.owners, opts.Owner) })
+	if len(clusters) == 0 && len(all.failures) == 0 {
 		return fmt.Errorf("--owner: %w", api.UnknownOwnerError(opts.Owner))
 	}
-	file, err := state.ReadFor(cfg, opts.Logger)
-	if err != nil {
-		return err
-	}
-	found := make([][]api.GroupLag, len(clusters))
-	errs := make([]error, len(clusters))
-	var polls sync.WaitGroup
-	for i, c := range clusters {
-		polls.Go(func() { found[i], errs[i] = opts.read(ctx, c, file) })
-	}
-	polls.Wait()
+	found, errs := askAll(clusters, func(t target) ([]api.GroupLag, error) { return opts.read(ctx, t) })
+	errs = append(errs, all.failures...)
 	groups := slices.Concat(found...)
 	// A missing group is only an error if all clusters lack it.
 	failures := slices.DeleteFunc(slices.Clone(errs), func(err error) bool { return errors.Is(err, api.ErrGroupNotFound) })
@@ -72,44 +113,47 @@ func Lag(ctx context.Context, cfg *config.Config, opts LagOptions) error {
 	return errors.Join(err, opts.write(groups, len(clusters) > 1))
 }
 
-// read returns the selected groups of one cluster.
-func (o LagOptions) read(ctx context.Context, c config.Cluster, file *state.File) ([]api.GroupLag, error) {
-	if err := o.selectGroup(&c); err != nil {
-		return nil, fmt.Errorf("cluster %s: %w", c.Name, err)
+// read returns the selected groups of one cluster, from one source per shard.
+func (o LagOptions) read(ctx context.Context, t target) ([]api.GroupLag, error) {
+	var sources []source
+	for _, s := range t.sources {
+		isAsked := slices.ContainsFunc(sources, func(other source) bool { return other.shard().Index == s.shard().Index })
+		if !isAsked && (o.Group == "" || s.shard().Owns(o.Group)) {
+			sources = append(sources, s)
+		}
+		if alone, ok := s.(*process); ok {
+			alone.connector = o.connector
+		}
 	}
-	poller, err := newPoller(c, file, o.Logger)
-	if err != nil {
-		return nil, err
+	found, errs := askAll(sources, func(s source) ([]api.GroupLag, error) {
+		a, err := s.lag(ctx, lagQuestion{o.Group, o.Owner})
+		if err != nil {
+			return nil, err
+		}
+		return a.result()
+	})
+	if o.Group == "" || len(sources) == 0 {
+		errs = append(errs, t.missingShards())
 	}
-	defer poller.Close()
-	if o.connector != nil {
-		poller.UseConnector(o.connector)
+	groups := slices.Concat(found...)
+	if len(sources) > 1 {
+		slices.SortFunc(groups, func(a, b api.GroupLag) int { return api.CompareGroups(a.GroupSummary, b.GroupSummary) })
 	}
-	groups, err := o.describe(pollAges(ctx, poller, c.Poll.Timeout/2))
-	// Only a running evenkeel has watched a group for long enough to say why it does not alert.
-	for i := range groups {
-		groups[i].Exemption = ""
-	}
-	if err != nil {
-		return groups, fmt.Errorf("cluster %s: %w", c.Name, err)
-	}
-	return groups, nil
+	return groups, errors.Join(errs...)
 }
 
-// selectGroup restricts polls to the named group, so that other groups do not use up the timestamp lookups.
-func (o LagOptions) selectGroup(c *config.Cluster) (err error) {
+// checkGroup returns an error if a configuration rules out the group.
+func (q lagQuestion) checkGroup(c config.Cluster) error {
 	switch {
-	case o.Group == "":
+	case q.group == "":
 		return nil
-	case !c.Groups.Match(o.Group):
-		return fmt.Errorf("%w: %q is filtered out by groups.include or groups.exclude", api.ErrGroupNotFound, o.Group)
-	case o.Owner != "" && c.Owners.OfGroup(o.Group) != o.Owner:
-		return fmt.Errorf("%w: %q does not belong to owner %q", api.ErrGroupNotFound, o.Group, o.Owner)
+	case !c.Groups.Match(q.group):
+		return fmt.Errorf("%w: %q is filtered out by groups.include or groups.exclude", api.ErrGroupNotFound, q.group)
+	case q.owner != "" && c.Owners.OfGroup(q.group) != q.owner:
+		return fmt.Errorf("%w: %q does not belong to owner %q", api.ErrGroupNotFound, q.group, q.owner)
+	default:
+		return nil
 	}
-	// Old releases do not list groups without members.
-	c.Groups.Watch = []string{o.Group}
-	c.Groups.Include, err = regexp.Compile("^" + regexp.QuoteMeta(o.Group) + "$")
-	return err
 }
 
 // pollAges polls until the age of all uncommitted messages is known. It starts no poll after the time limit.
@@ -126,22 +170,23 @@ func pollAges(ctx context.Context, poller *poll.Poller, limit time.Duration) *cl
 	return s
 }
 
-func (o LagOptions) describe(s *cluster.Snapshot) (lags []api.GroupLag, err error) {
+// describe returns the selected groups of a snapshot, which is from a running instance if isWatched is true.
+func (q lagQuestion) describe(s *cluster.Snapshot, isWatched bool) (lags []api.GroupLag, err error) {
 	groups, ok := s.Groups.Get()
 	if !ok {
 		return nil, fmt.Errorf("groups could not be read: %w; run evenkeel check for details", whyNoGroups(s))
 	}
-	if o.Group != "" {
-		lag, err := api.DescribeGroupLag(s, o.Group)
+	if q.group != "" {
+		lag, err := api.DescribeGroupLag(s, q.group)
 		if err != nil {
 			return nil, err
 		}
 		return []api.GroupLag{lag}, nil
 	}
-	inKafka := api.SummarizeGroups(s, &cluster.Groups{Groups: withAllTopics(s, groups.Groups), Old: groups.Old})
-	inZooKeeper := api.SummarizeGroups(s, &cluster.Groups{Groups: withAllTopics(s, groups.InZooKeeper)})
+	inKafka := api.SummarizeGroups(s, &cluster.Groups{Groups: withAllTopics(s, groups.Groups, isWatched), Old: groups.Old})
+	inZooKeeper := api.SummarizeGroups(s, &cluster.Groups{Groups: withAllTopics(s, groups.InZooKeeper, isWatched)})
 	for _, g := range slices.Concat(inKafka, inZooKeeper) {
-		if o.Owner == "" || g.Owner == o.Owner {
+		if q.owner == "" || g.Owner == q.owner {
 			lags = append(lags, api.GroupLag{Cluster: s.Cluster, PolledAt: s.Finished, GroupSummary: g})
 		}
 	}
@@ -154,9 +199,9 @@ func (o LagOptions) describe(s *cluster.Snapshot) (lags []api.GroupLag, err erro
 	return lags, nil
 }
 
-// withAllTopics counts lag in topics that no member is reading, as Kafka's tool does. A single poll cannot tell a
-// leftover topic from one whose consumers have died.
-func withAllTopics(s *cluster.Snapshot, groups []cluster.Group) []cluster.Group {
+// withAllTopics counts lag in topics that no member is reading, as Kafka's tool does. Only a running instance can
+// distinguish a leftover topic from one whose consumers have died.
+func withAllTopics(s *cluster.Snapshot, groups []cluster.Group, isWatched bool) []cluster.Group {
 	metadata, _ := s.Metadata.Get()
 	groups = slices.Clone(groups)
 	for i := range groups {
@@ -165,9 +210,12 @@ func withAllTopics(s *cluster.Snapshot, groups []cluster.Group) []cluster.Group 
 			if !slices.Contains(g.AbandonedTopics, offsets.Topic) {
 				continue
 			}
-			if lag, isKnown := offsets.LagSum(metadata.Topic(offsets.Topic)); lag > 0 || !isKnown {
+			if lag, isKnown := offsets.LagSum(metadata.Topic(offsets.Topic)); lag == 0 && isKnown {
+				continue
+			}
+			g.LagTime = cluster.Age{}
+			if !isWatched {
 				g.Verdict = cluster.GroupVerdict{Status: cluster.StatusUnknown, Reason: "no member is reading topic " + offsets.Topic}
-				g.LagTime = cluster.Age{}
 			}
 		}
 		g.AbandonedTopics = nil

@@ -7,9 +7,10 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"slices"
+	"strings"
 	"time"
 
-	"github.com/evenkeel/evenkeel/exporter/state"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/rebalance"
@@ -33,69 +34,100 @@ type MaintenanceOptions struct {
 	Logger *slog.Logger
 }
 
+// announcement asks a source to record maintenance. Its fields are those of [rebalance.Maintenance].
+type announcement struct {
+	Nodes   Nodes                  `json:"nodes"`
+	For     time.Duration          `json:"for"`
+	By      string                 `json:"-"`
+	Reason  string                 `json:"reason"`
+	Checked []cluster.Announcement `json:"checked"`
+	Force   bool                   `json:"force"`
+}
+
+// record records the maintenance of the nodes as a snapshot knows them.
+func (a announcement) record(ctx context.Context, runner *rebalance.Runner, s *cluster.Snapshot) (string, error) {
+	nodes, err := a.Nodes.names(s, a.For == 0)
+	if err != nil {
+		return "", err
+	}
+	ctx, cancel := context.WithTimeout(ctx, commandTimeout)
+	defer cancel()
+	return rebalance.Announce(ctx, runner, rebalance.Maintenance{
+		Nodes:   nodes,
+		Name:    cluster.NameNodes(s, nodes),
+		For:     a.For,
+		By:      cmp.Or(a.By, unknownUser),
+		Reason:  a.Reason,
+		Checked: a.Checked,
+		Force:   a.Force,
+	})
+}
+
 // Maintain runs the restart check for some nodes, and announces their maintenance if it says yes. It returns Healthy if
 // the maintenance was recorded or ended, and otherwise the verdict of the check.
 func Maintain(ctx context.Context, cfg *config.Config, opts MaintenanceOptions) (cluster.Verdict, error) {
 	opts.Out = Terminal{opts.Out, opts.Color}
-	c, err := selectCluster(cfg.Clusters, opts.Cluster)
-	if err != nil {
-		return cluster.Unknown, err
-	}
-	file, err := state.ReadFor(cfg, opts.Logger)
-	if err != nil {
-		return cluster.Unknown, err
-	}
-	checker, err := newRestartChecker(ctx, cfg, c, file, opts.Logger)
-	if err != nil {
-		return cluster.Unknown, err
-	}
-	defer checker.close()
+	return persist(ctx, opts.Wait, opts.Out, func(wait time.Duration) (cluster.Verdict, error) {
+		opts.Wait = wait
+		all, err := findTarget(ctx, cfg, []string{opts.Cluster}, announcing, opts.Logger)
+		defer all.close()
+		if err != nil {
+			return cluster.Unknown, err
+		}
+		// An instance that does not answer may know of other maintenance.
+		sources, missing := all.firstShards()
+		needsYes := opts.For > 0 && !opts.Force
+		if len(sources) == 0 || missing != nil && needsYes {
+			return cluster.Unknown, missing
+		}
+		verdict, err := opts.maintain(ctx, sources)
+		if missing != nil {
+			return cluster.Unknown, errors.Join(missing, err)
+		}
+		return verdict, err
+	})
+}
+
+func (o MaintenanceOptions) maintain(ctx context.Context, sources []source) (cluster.Verdict, error) {
 	// Nobody should wait for a yes that cannot be recorded.
-	if _, err := checker.elector.loadState(ctx); err != nil {
-		return cluster.Unknown, fmt.Errorf("cluster %s: %w", c.Name, err)
+	for _, s := range sources {
+		if err := s.prepareAnnouncement(ctx); err != nil {
+			return cluster.Unknown, err
+		}
 	}
-	checker.readsStore = true
-	deadline := time.Now().Add(opts.Wait)
+	deadline := time.Now().Add(o.Wait)
 	for {
-		verdict, err := opts.checkAndAnnounce(ctx, checker)
+		verdict, err := o.checkAndAnnounce(ctx, sources)
 		if !errors.Is(err, rebalance.ErrOtherMaintenance) {
 			return verdict, err
 		}
-		fmt.Fprintf(opts.Out, "%s: checking again\n", rebalance.ErrOtherMaintenance)
-		if opts.Wait > 0 {
-			opts.Wait = max(time.Until(deadline), time.Nanosecond)
+		fmt.Fprintf(o.Out, "%s: checking again\n", rebalance.ErrOtherMaintenance)
+		if o.Wait > 0 {
+			o.Wait = max(time.Until(deadline), time.Nanosecond)
 		}
 	}
 }
 
-func (o MaintenanceOptions) checkAndAnnounce(ctx context.Context, checker *restartChecker) (cluster.Verdict, error) {
-	check := CheckOptions{RestartNodes: o.Nodes, Wait: o.Wait, Color: o.Color, Out: o.Out}
-	if o.For == 0 {
-		checker.poll(ctx)
-	} else {
-		verdict, err := checkRestart(ctx, check, func() *cluster.Snapshot { return checker.poll(ctx) })
-		if err != nil || verdict != cluster.Healthy && !o.Force {
-			return verdict, err
+func (o MaintenanceOptions) checkAndAnnounce(ctx context.Context, sources []source) (cluster.Verdict, error) {
+	a := announcement{Nodes: o.Nodes, For: o.For, By: o.By, Reason: o.Reason, Force: o.Force}
+	if o.For > 0 {
+		answer, err := checkRestart(ctx, sources, CheckOptions{RestartNodes: o.Nodes, Wait: o.Wait, Color: o.Color, Out: o.Out}, true)
+		if err != nil {
+			return cluster.Unknown, err
 		}
+		if answer.Verdict != cluster.Healthy && !o.Force {
+			return answer.Verdict, nil
+		}
+		a.Checked = answer.Maintenance
 	}
-	nodes, err := o.Nodes.names(checker.last, o.For == 0)
-	if err != nil {
-		return cluster.Unknown, err
+	// If two commands collide, the first instance refuses one of them before it has recorded anything.
+	sources = slices.SortedStableFunc(slices.Values(sources), func(a, b source) int { return strings.Compare(a.String(), b.String()) })
+	for _, s := range sources {
+		result, err := s.announce(ctx, a)
+		if err != nil {
+			return cluster.Unknown, fmt.Errorf("record the maintenance: %w", err)
+		}
+		fmt.Fprintln(o.Out, labelResult(result, s, sources))
 	}
-	ctx, cancel := context.WithTimeout(ctx, commandTimeout+2*checker.pollTimeout)
-	defer cancel()
-	result, err := checker.elector.announce(ctx, rebalance.Maintenance{
-		Nodes:   nodes,
-		Name:    cluster.NameNodes(checker.last, nodes),
-		For:     o.For,
-		By:      cmp.Or(o.By, "unknown user"),
-		Reason:  o.Reason,
-		Checked: checker.orders.Maintenance,
-		Force:   o.Force,
-	})
-	if err != nil {
-		return cluster.Unknown, fmt.Errorf("cluster %s: record the maintenance: %w", checker.last.Cluster, err)
-	}
-	_, err = fmt.Fprintln(o.Out, result)
-	return cluster.Healthy, err
+	return cluster.Healthy, nil
 }

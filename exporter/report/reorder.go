@@ -1,7 +1,6 @@
 package report
 
 import (
-	"errors"
 	"maps"
 	"slices"
 
@@ -9,9 +8,6 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/rebalance"
 )
-
-// errOldInstance means that the running evenkeel does not know a command.
-var errOldInstance = errors.New("the running evenkeel is too old for this command: upgrade and restart it")
 
 // printReordering replaces printPlan.
 func (o ElectOptions) printReordering(d rebalance.Decision) {
@@ -37,7 +33,7 @@ func (o ElectOptions) printReordering(d rebalance.Decision) {
 	case emptyPlanStatus(d) == ElectDone:
 		o.printf("nothing to reorder: the leaders are as even as replica placement and exclusions allow")
 	case d.Skipped()[rebalance.Settling] > 0:
-		o.printf("run this command again later, next to a running evenkeel; or check the brokers yourself, and add --skip-settle to skip the wait")
+		o.printf("run this command again later, with a running evenkeel; or check the brokers yourself, and add --skip-settle to skip the wait")
 	case len(d.Waiting) > 0:
 		o.printf("run this command again when these brokers have recovered, or leave one out with evenkeel exclude BROKER --for=1h")
 	}

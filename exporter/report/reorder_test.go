@@ -1,12 +1,11 @@
 package report
 
 import (
-	"context"
 	"errors"
 	"io"
-	"net"
 	"net/http"
 	"net/http/httptest"
+	"net/url"
 	"testing"
 	"time"
 
@@ -18,11 +17,11 @@ func TestReorderWithOldInstance(t *testing.T) {
 	mux.HandleFunc("POST /elect", func(http.ResponseWriter, *http.Request) { t.Error("a plain election was requested") })
 	old := httptest.NewServer(mux)
 	defer old.Close()
-	dial := func(ctx context.Context, _, _ string) (net.Conn, error) {
-		return new(net.Dialer).DialContext(ctx, "tcp", old.Listener.Addr().String())
+	base, err := url.Parse(old.URL)
+	if err != nil {
+		t.Fatal(err)
 	}
-	s := &server{cluster: "a", client: &http.Client{Transport: &http.Transport{DialContext: dial}}}
-	defer s.close()
+	s := &instance{base: base, client: old.Client()}
 	o := ElectOptions{Manual: rebalance.Manual{Reorder: true}, Yes: true, Out: io.Discard}
 	if status, err := o.run(t.Context(), s); status != ElectUnknown || !errors.Is(err, errOldInstance) {
 		t.Errorf("plan: status %d, %v", status, err)

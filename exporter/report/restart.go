@@ -2,13 +2,17 @@ package report
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
+	"net/url"
+	"strconv"
 	"strings"
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/timeouts"
 )
 
 // maxPartitionNames limits the partitions in the text report. JSON contains all.
@@ -27,93 +31,155 @@ type restartReport struct {
 	Reason  string `json:"reason,omitempty"`
 	*cluster.RestartImpact
 	cluster.Obstacle
-
-	name    string
-	verdict cluster.Verdict
 }
 
-// newRestartReport returns an error if the snapshot lacks one of the nodes.
-func newRestartReport(s *cluster.Snapshot, opts CheckOptions) (*restartReport, error) {
-	ids, err := opts.nodes().find(s)
-	if err != nil {
-		if unread := unreadNodes(s); unread != nil {
-			return nil, fmt.Errorf("cluster %s: cannot find %s: %w", s.Cluster, opts.nodes(), unread)
+// restartQuestion asks whether some nodes can be restarted together.
+type restartQuestion struct {
+	nodes Nodes
+	// isRolling also requires that all other nodes are running and in sync.
+	isRolling bool
+	// isRepeated is true if the command has asked before, and is waiting.
+	isRepeated       bool
+	isForMaintenance bool
+}
+
+func (q restartQuestion) values() url.Values {
+	return url.Values{"nodes": {q.nodes.String()}, "rolling": {strconv.FormatBool(q.isRolling)}, "repeated": {strconv.FormatBool(q.isRepeated)}}
+}
+
+// restartAnswer is a report with what its text and an announcement need.
+type restartAnswer struct {
+	// Report is nil if the snapshot lacks one of the nodes, and Error then says so.
+	Report *restartReport `json:"report"`
+	Error  string         `json:"error"`
+	// IsUnread is true if the node may only be missing because the poll was incomplete.
+	IsUnread bool `json:"unread"`
+
+	Verdict    cluster.Verdict `json:"verdict"`
+	Name       string          `json:"name"`
+	ProbeSteps advice.Steps    `json:"probe_steps"`
+	// Maintenance is what the check has taken into account.
+	Maintenance []cluster.Announcement `json:"maintenance"`
+}
+
+// answer answers the question from polls that begin after it. The function returns the snapshot of a poll that began no
+// earlier than a time.
+func (q restartQuestion) answer(poll func(notBefore time.Time) (*cluster.Snapshot, error)) (*restartAnswer, error) {
+	asked := time.Now()
+	notBefore := asked
+	for {
+		s, err := poll(notBefore)
+		if err != nil {
+			return nil, err
 		}
-		return nil, fmt.Errorf("cluster %s has %w", s.Cluster, err)
+		a := q.evaluate(s)
+		isEarly := max(notBefore.Sub(asked), s.Started.Sub(asked)) < cluster.FetchTimeout
+		switch {
+		case a.Report == nil:
+			return a, nil
+		case a.Verdict == cluster.Healthy && s.Quorum.OK() && isEarly:
+			// A controller may have been stopped a moment ago, which only a later poll shows.
+			notBefore = time.Now().Add(cluster.FetchTimeout)
+		case s.IsSinglePoll && s.HiddenTopics:
+			// A topic that was created during the poll looks hidden, too.
+			notBefore = time.Now().Add(time.Second)
+		case s.IsSinglePoll && a.Report.UnfitLeader != "" && len(s.Summary.LaggingLinks) > 0:
+			// Only a second poll shows whether a link with a lagging partition replicates the others.
+			notBefore = time.Now().Add(retryPause)
+		default:
+			return a, nil
+		}
 	}
-	names, err := opts.nodes().names(s, false)
+}
+
+// evaluate answers the question from one snapshot.
+func (q restartQuestion) evaluate(s *cluster.Snapshot) *restartAnswer {
+	names, err := q.nodes.names(s, false)
 	if err != nil {
-		return nil, err
+		unread := unreadNodes(s)
+		if unread != nil {
+			err = fmt.Errorf("cluster %s: cannot find %s: %w", s.Cluster, q.nodes, unread)
+		}
+		return &restartAnswer{Verdict: cluster.Unknown, Error: err.Error(), IsUnread: unread != nil}
 	}
+	// This cannot fail, because all nodes have names.
+	ids, _ := q.nodes.find(s)
 	impact := s.RestartImpact
-	if opts.Wait > 0 {
+	if q.isRolling {
 		impact = s.RollingRestartImpact
 	}
-	r := &restartReport{Cluster: s.Cluster, Nodes: append([]int32{}, ids...), Servers: names[len(ids):], RestartImpact: impact(ids...), name: cluster.NameNodes(s, names)}
+	r := &restartReport{Cluster: s.Cluster, Nodes: append([]int32{}, ids...), Servers: names[len(ids):], RestartImpact: impact(ids...)}
 	if len(r.Servers) > 0 {
-		cluster.AddServerImpact(s, r.RestartImpact, r.Servers, opts.Wait > 0)
+		cluster.AddServerImpact(s, r.RestartImpact, r.Servers, q.isRolling)
 	}
 	if len(ids) == 1 && len(r.Servers) == 0 {
 		r.Broker = &ids[0]
 	}
 	r.Obstacle = s.RestartObstacle(ids, r.RestartImpact)
-	r.verdict, r.Reason = r.RestartImpact.Verdict()
-	r.Verdict = map[cluster.Verdict]string{cluster.Healthy: "yes", cluster.Critical: "no", cluster.Unknown: "unknown"}[r.verdict]
-	return r, nil
+	a := &restartAnswer{Report: r, Name: cluster.NameNodes(s, names), ProbeSteps: r.ProbeSteps, Maintenance: s.Maintenance}
+	a.Verdict, r.Reason = r.RestartImpact.Verdict()
+	r.Verdict = map[cluster.Verdict]string{cluster.Healthy: "yes", cluster.Critical: "no", cluster.Unknown: "unknown"}[a.Verdict]
+	return a
 }
 
-// restartPause is the pause between two polls while waiting.
-const restartPause = 5 * time.Second
+// askRestart returns the worst answer of several sources, with the maintenance that any of them knows.
+func askRestart(ctx context.Context, sources []source, q restartQuestion) (*restartAnswer, error) {
+	answers, errs := askAll(sources, func(s source) (*restartAnswer, error) { return s.restart(ctx, q) })
+	if err := errors.Join(errs...); err != nil {
+		return nil, err
+	}
+	worst := answers[0]
+	var maintenance []cluster.Announcement
+	for _, a := range answers {
+		maintenance = append(maintenance, a.Maintenance...)
+		if worst.Verdict.Worse(a.Verdict) != worst.Verdict {
+			worst = a
+		}
+	}
+	worst.Maintenance = maintenance
+	return worst, nil
+}
 
-// checkRestart reports whether the nodes can be restarted. With opts.Wait, it polls until that is so and all others
-// are back, until the time is over, or until waiting cannot help. It returns Healthy, Critical or Unknown.
-func checkRestart(ctx context.Context, opts CheckOptions, poll func() *cluster.Snapshot) (cluster.Verdict, error) {
+// checkRestart prints whether the nodes can be restarted. With opts.Wait, it asks until that is so and all others
+// are back, until the time is over, or until waiting cannot help.
+func checkRestart(ctx context.Context, sources []source, opts CheckOptions, isForMaintenance bool) (*restartAnswer, error) {
 	deadline := time.Now().Add(opts.Wait)
+	q := restartQuestion{nodes: opts.nodes(), isRolling: opts.Wait > 0, isForMaintenance: isForMaintenance}
 	lastStatus := ""
-	wasAllowed := false
 	for {
-		s := poll()
-		r, err := newRestartReport(s, opts)
+		a, err := askRestart(ctx, sources, q)
+		if err != nil {
+			return nil, err
+		}
 		isOver := !time.Now().Before(deadline)
-		isAllowed := err == nil && r.verdict == cluster.Healthy
-		status := lastStatus
-		pause := restartPause
-		switch {
-		case err != nil && isOver, err != nil && unreadNodes(s) == nil:
-			return cluster.Unknown, err
-		case err != nil:
-			status = "waiting: " + err.Error()
-		case isAllowed && !wasAllowed && s.Quorum.OK():
-			// A controller may have been stopped a moment ago, which only a later poll shows.
-			pause = cluster.FetchTimeout
-		case s.IsSinglePoll && s.HiddenTopics:
-			// A topic that was created during the poll looks hidden, too.
-			pause = time.Second
-		case s.IsSinglePoll && r.UnfitLeader != "" && len(s.Summary.LaggingLinks) > 0:
-			// Only a second poll shows whether a link with a lagging partition replicates the others.
-		case isAllowed, isOver, r.IsPermanent:
-			return r.verdict, r.print(opts)
+		var status string
+		switch r := a.Report; {
+		case r == nil && isOver, r == nil && !a.IsUnread:
+			return nil, errors.New(a.Error)
+		case r == nil:
+			status = "waiting: " + a.Error
+		case a.Verdict == cluster.Healthy, isOver, r.IsPermanent:
+			return a, a.print(opts)
 		default:
-			status = fmt.Sprintf("waiting to restart %s of %s: %s", r.name, s.Cluster, r.Reason)
+			status = fmt.Sprintf("waiting to restart %s of %s: %s", a.Name, r.Cluster, r.Reason)
 			if r.Repair != "" {
 				status += "\n  " + r.Repair
 			}
 		}
-		if status != lastStatus && !opts.JSON {
-			fmt.Fprintln(opts.Out, status)
+		if status != lastStatus {
+			fmt.Fprintln(opts.progress(), status)
 		}
 		lastStatus = status
-		wasAllowed = isAllowed
-		select {
-		case <-ctx.Done():
-			return cluster.Unknown, ctx.Err()
-		case <-time.After(pause):
+		q.isRepeated = true
+		if !timeouts.Sleep(ctx, retryPause) {
+			return nil, ctx.Err()
 		}
 	}
 }
 
 // print writes the report as JSON or text.
-func (r *restartReport) print(opts CheckOptions) error {
+func (a *restartAnswer) print(opts CheckOptions) error {
+	r := a.Report
 	if opts.JSON {
 		return writeJSON(opts.Out, r)
 	}
@@ -122,7 +188,7 @@ func (r *restartReport) print(opts CheckOptions) error {
 	if r.Reason != "" {
 		answer += ", " + r.Reason
 	}
-	fmt.Fprintf(&b, "%s of %s: %s\n", r.name, r.Cluster, answer)
+	fmt.Fprintf(&b, "%s of %s: %s\n", a.Name, r.Cluster, answer)
 	writePartitions(&b, "would go offline", r.Offline)
 	writePartitions(&b, "acks=all would fail", r.UnderMinISR)
 	writePartitions(&b, "no other replica", r.Unreplicated)
@@ -134,9 +200,9 @@ func (r *restartReport) print(opts CheckOptions) error {
 	if r.Repair != "" {
 		fmt.Fprintf(&b, "  %s\n", r.Repair)
 	}
-	if len(r.ProbeSteps) > 0 {
+	if len(a.ProbeSteps) > 0 {
 		b.WriteString("  before you remove it, move the probe topic's replicas:\n")
-		writeAdvice(&b, "    ", advice.Advice{Steps: r.ProbeSteps})
+		writeAdvice(&b, "    ", advice.Advice{Steps: a.ProbeSteps})
 	}
 	_, err := io.WriteString(opts.Out, b.String())
 	return err

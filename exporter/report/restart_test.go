@@ -1,6 +1,7 @@
 package report
 
 import (
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -36,8 +37,29 @@ func restartSnapshot(minISR, partitions int) *cluster.Snapshot {
 	}
 }
 
+// polledSource answers restart checks from the snapshots of a function.
+type polledSource struct {
+	source
+	poll func() *cluster.Snapshot
+}
+
+func (s polledSource) restart(_ context.Context, q restartQuestion) (*restartAnswer, error) {
+	return q.answer(func(notBefore time.Time) (*cluster.Snapshot, error) {
+		time.Sleep(time.Until(notBefore))
+		return s.poll(), nil
+	})
+}
+
+func checkPolls(ctx context.Context, opts CheckOptions, poll func() *cluster.Snapshot) (cluster.Verdict, error) {
+	a, err := checkRestart(ctx, []source{polledSource{poll: poll}}, opts, false)
+	if err != nil {
+		return cluster.Unknown, err
+	}
+	return a.Verdict, nil
+}
+
 func checkOnce(t *testing.T, s *cluster.Snapshot, opts CheckOptions) (cluster.Verdict, error) {
-	return checkRestart(t.Context(), opts, func() *cluster.Snapshot { return s })
+	return checkPolls(t.Context(), opts, func() *cluster.Snapshot { return s })
 }
 
 func TestRestartOfSeveralNodes(t *testing.T) {
@@ -137,8 +159,8 @@ func TestReportRestartInJSON(t *testing.T) {
 }
 
 func TestColors(t *testing.T) {
-	c := clusterReport{Cluster: api.Cluster{Name: "prod", Verdict: "critical"}}
-	c.Troubles = []api.Problem{{Severity: "critical", Title: "down"}, {Severity: "warning", Title: "slow"}}
+	c := checkAnswer{Verdict: cluster.Critical}
+	c.Problems = []shownProblem{{Problem: api.Problem{Severity: "critical", Title: "down"}}, {Problem: api.Problem{Severity: "warning", Title: "slow"}}}
 	plain := c.text(false)
 	colored := c.text(true)
 	if strings.Contains(plain, "\x1b") {
@@ -182,7 +204,7 @@ func TestWaitForRestart(t *testing.T) {
 				return s
 			}
 			id := int32(1)
-			verdict, err := checkRestart(t.Context(), CheckOptions{Restart: &id, Wait: wait, Out: io.Discard}, poll)
+			verdict, err := checkPolls(t.Context(), CheckOptions{Restart: &id, Wait: wait, Out: io.Discard}, poll)
 			if err != nil || verdict != want || want == cluster.Healthy && polls != 4 {
 				t.Errorf("after %s: %v, %v after %d polls, want %v", wait, verdict, err, polls, want)
 			}
@@ -220,7 +242,7 @@ func TestRestartOfController(t *testing.T) {
 				return s
 			}
 			var out strings.Builder
-			verdict, err := checkRestart(t.Context(), CheckOptions{Restart: &c.restart, Out: &out}, poll)
+			verdict, err := checkPolls(t.Context(), CheckOptions{Restart: &c.restart, Out: &out}, poll)
 			if err != nil || verdict != c.want || !strings.Contains(out.String(), c.says) {
 				t.Errorf("%s: %v (%v): %s, want %v", name, verdict, err, &out, c.want)
 			}

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/evenkeel/evenkeel/exporter/api"
+	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
@@ -24,19 +25,19 @@ func riskVerdict(s *cluster.Snapshot) cluster.Verdict {
 }
 
 // riskText returns a line for each risk. The details say what to do, and what was not checked.
-func (r *clusterReport) riskText(withDetails bool) string {
+func (a *checkAnswer) riskText(withDetails bool) string {
 	var b strings.Builder
-	if line := r.Survives.String(); line != "" && r.Summary != nil {
-		fmt.Fprintf(&b, "  %s\n", line)
+	if a.Survival != "" {
+		fmt.Fprintf(&b, "  %s\n", a.Survival)
 	}
 	hasRisks := false
-	for _, risk := range r.Risks {
+	for _, risk := range a.Report.Risks {
 		if risk.Finding != nil && risk.Finding.Seen {
 			hasRisks = true
 			fmt.Fprintf(&b, "  risk: %s\n", risk.Finding.Text)
 		}
 		if withDetails {
-			writeRiskDetails(&b, risk)
+			writeRiskDetails(&b, risk, a.RiskAdvice[risk.Kind])
 		}
 	}
 	if hasRisks && !withDetails {
@@ -45,9 +46,9 @@ func (r *clusterReport) riskText(withDetails bool) string {
 	return b.String()
 }
 
-func writeRiskDetails(b *strings.Builder, risk api.Risk) {
+func writeRiskDetails(b *strings.Builder, risk api.Risk, remedy advice.Advice) {
 	if p := risk.Finding; p != nil && p.Seen {
-		writeDetails(b, p)
+		writeDetails(b, &shownProblem{*p, remedy})
 		if p.Severity == cluster.SeverityInfo.String() {
 			fmt.Fprintf(b, "      runbook: %s\n", p.Runbook)
 		}

@@ -8,14 +8,16 @@ import (
 	"testing"
 
 	"github.com/evenkeel/evenkeel/exporter/api"
+	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
 // TestForeignEscapeSequences reports a broker whose address clears the screen.
 func TestForeignEscapeSequences(t *testing.T) {
 	const address = "b1\x1b[2J\x1b]0;title\x07\u009b2J\x9b2J\r\u202e\U000e0067:9092"
 	const escaped = `b1\u001b[2J\u001b]0;title\u0007\u009b2J` + "\ufffd2J" + `\u000d\u202e\udb40\udc67:9092`
-	r := clusterReport{
-		Cluster: api.Cluster{Name: "a", Verdict: "critical", Troubles: []api.Problem{{Severity: "critical", Title: "broker 1 at " + address + " is down"}}},
+	r := checkAnswer{
+		Verdict:  cluster.Critical,
+		Problems: []shownProblem{{Problem: api.Problem{Severity: "critical", Title: "broker 1 at " + address + " is down"}}},
 	}
 	for _, color := range []bool{false, true} {
 		var out strings.Builder

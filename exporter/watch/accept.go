@@ -34,7 +34,6 @@ func (w *Watcher) AcceptCluster(ctx context.Context) (id string, err error) {
 	if err != nil {
 		return "", err
 	}
-	// The check command reads the file, and may run next.
 	if err := w.state.Flush(); err != nil {
 		return "", fmt.Errorf("the new cluster is only accepted until evenkeel restarts: %w", err)
 	}
@@ -54,17 +53,5 @@ func acceptableID(s *cluster.Snapshot) (string, error) {
 		return "", errNoNewCluster
 	default:
 		return s.LastClusterID, nil
-	}
-}
-
-// pollAfter runs a change between two polls, when it may use the reader and the analysis. Then it polls.
-func (w *Watcher) pollAfter(ctx context.Context, change func()) (*cluster.Snapshot, error) {
-	select {
-	case w.changes <- change:
-		return w.PollNow(ctx)
-	case <-w.done:
-		return nil, errors.New("polling has stopped")
-	case <-ctx.Done():
-		return nil, fmt.Errorf("wait for poll to end: %w", ctx.Err())
 	}
 }

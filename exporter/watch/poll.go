@@ -163,31 +163,13 @@ func (w *Watcher) save(r poll.Result) {
 	eventLog := w.History.Save()
 	// Write the first result soon, in case this process is killed again and again.
 	last := w.current.Load()
-	important := last == nil || len(r.Started)+len(r.Resolved) > 0 || hasRecurred(last.Snapshot, r.Snapshot) ||
-		hasNewRemedy(last.Snapshot, r.Snapshot) || !slices.Equal(cluster.Objections(last.Snapshot), cluster.Objections(r.Snapshot))
+	important := last == nil || len(r.Started)+len(r.Resolved) > 0 ||
+		!slices.Equal(cluster.Objections(last.Snapshot), cluster.Objections(r.Snapshot))
 	w.state.Update(w.Config.Name, important, func(c *state.Cluster) {
 		c.Addresses = w.Config.Addresses()
 		c.Memory = saved
 		c.EventLog = eventLog
 	})
-}
-
-// hasRecurred reports whether a recurring problem is back. It does not start again, but check reads it from the state file.
-func hasRecurred(before, after *cluster.Snapshot) bool {
-	return slices.ContainsFunc(before.Problems, func(old cluster.Problem) bool {
-		if old.Recurrence == nil || cluster.IsPresent(&old) {
-			return false
-		}
-		p := after.Problem(old.Key)
-		return p != nil && cluster.IsPresent(p)
-	})
-}
-
-// hasNewRemedy reports whether the advice for an imbalance has changed, which check reads from the state file.
-func hasNewRemedy(before, after *cluster.Snapshot) bool {
-	old := before.Problem(cluster.KeyImbalance)
-	current := after.Problem(cluster.KeyImbalance)
-	return old != nil && current != nil && !slices.Equal(old.Advice.Steps, current.Advice.Steps)
 }
 
 // FailuresMetric exists from the start, so that Prometheus knows a cluster whose first poll never succeeds.

@@ -60,13 +60,19 @@ type Watcher struct {
 	log        *slog.Logger
 	events     chan cluster.Trigger          // start a poll
 	requests   chan chan<- *cluster.Snapshot // from PollNow
-	changes    chan func()                   // from pollAfter
 	connected  bool                          // the first successful poll was logged
 	current    atomic.Pointer[Published]
 	complete   atomic.Pointer[cluster.Snapshot] // see LastComplete
 	lastPoll   atomic.Pointer[time.Time]        // end of the last poll that succeeded, or the start
 	failures   atomic.Pointer[Failures]
 	reached    atomic.Bool // a broker has responded since the start
+
+	// changes receives the functions of pollAfter.
+	changes chan func()
+	// lastActivity is when the last poll began, or a later event asked for one.
+	lastActivity atomic.Pointer[time.Time]
+	// published is closed and replaced after each snapshot.
+	published atomic.Pointer[chan struct{}]
 
 	lastShortage  atomic.Pointer[memoryShortage]
 	isReplaced    atomic.Bool
@@ -101,6 +107,8 @@ func New(cfg config.Cluster, file *state.File, encoder *metrics.Encoder, alerts 
 		done:       make(chan struct{}),
 	}
 	w.failures.Store(&Failures{})
+	w.lastActivity.Store(&time.Time{})
+	w.published.Store(new(make(chan struct{})))
 	if cfg.Shard.First() {
 		w.useRebalancer()
 		if cfg.Probe.Enabled {
@@ -182,6 +190,7 @@ func (w *Watcher) run(ctx context.Context) {
 			return
 		}
 		scheduler.begin(trigger, time.Now())
+		w.lastActivity.Store(new(time.Now()))
 		s, settled := w.poll(ctx, trigger)
 		scheduler.end(trigger, settled, s == nil || poll.IsPartial(s), time.Now())
 		if request != nil {
@@ -238,7 +247,7 @@ func (w *Watcher) PollNow(ctx context.Context) (*cluster.Snapshot, error) {
 	select {
 	case w.requests <- response:
 	case <-w.done:
-		return nil, errors.New("polling has stopped")
+		return nil, errStopped
 	case <-ctx.Done():
 		return nil, fmt.Errorf("wait for poll to start: %w", ctx.Err())
 	}
@@ -279,6 +288,7 @@ func (w *Watcher) wait(ctx context.Context, scheduler *pollScheduler) (trigger c
 // notify schedules a poll after an event. It does not block; an event is dropped if another one
 // is already waiting.
 func (w *Watcher) notify(t cluster.Trigger) {
+	w.lastActivity.Store(new(time.Now()))
 	select {
 	case w.events <- t:
 	default:
@@ -296,6 +306,7 @@ func (w *Watcher) Publish(p *Published) {
 	if p.Snapshot.Reachable() {
 		w.reached.Store(true)
 	}
+	close(*w.published.Swap(new(make(chan struct{}))))
 }
 
 // Current returns the published snapshot, nil before the first poll. Fresh reports whether

@@ -313,15 +313,10 @@ func TestNewProblemIsWrittenAtOnce(t *testing.T) {
 			}
 			return saved.Cluster("a").Problems.Problems
 		}
-		recurring := func(isAbsent bool) []cluster.Problem {
-			return []cluster.Problem{{Key: cluster.BrokerKey(7), Observed: true, Recurrence: &cluster.Recurrence{IsAbsent: isAbsent}}}
-		}
+		down := []cluster.Problem{{Key: cluster.BrokerKey(7), Observed: true}}
 		handle(nil, nil)
-		if written := handle(recurring(true), recurring(true)); len(written) != 1 {
+		if written := handle(down, down); len(written) != 1 {
 			t.Fatalf("the file has the problems %v", written)
-		}
-		if written := handle(recurring(false), nil); written[0].Recurrence.IsAbsent {
-			t.Error("the file lacks the next occurrence")
 		}
 	})
 }

@@ -2,9 +2,7 @@ package cli
 
 import (
 	"context"
-	"fmt"
 	"log/slog"
-	"os"
 
 	"github.com/alecthomas/kingpin/v2"
 
@@ -22,10 +20,5 @@ func (f *acceptFlags) add(app *kingpin.Application) {
 }
 
 func runAccept(ctx context.Context, cfg *config.Config, f *acceptFlags, log *slog.Logger) int {
-	result, err := report.Accept(ctx, cfg, f.cluster, currentUser(), log)
-	if err != nil {
-		return fail(1, err)
-	}
-	fmt.Fprintln(report.Terminal{Out: os.Stdout}, result)
-	return 0
+	return printResult(report.Accept(ctx, cfg, f.cluster, currentUser(), log))
 }

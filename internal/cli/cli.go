@@ -31,8 +31,9 @@ import (
 
 // Exit statuses for invalid arguments or an invalid configuration.
 const (
-	exitInvalid       = 2
-	exitInvalidReport = 3 // for check, elect and maintenance, where 2 has another meaning
+	exitInvalid = 2
+	// exitInvalidReport is for check, elect and maintenance, where 2 has another meaning.
+	exitInvalidReport = 3
 )
 
 const summary = "Monitors Kafka clusters and their ZooKeeper ensembles."
@@ -55,6 +56,8 @@ type options struct {
 	ephemeralDir     string
 	web              *web.FlagConfig
 	enableLifecycle  bool
+	enableAdminAPI   bool
+	remote           remoteFlags
 	check            report.CheckOptions
 	checkOutput      string
 	lag              report.LagOptions
@@ -98,6 +101,10 @@ func Run(args []string) int {
 	if err != nil {
 		return fail(invalid, fmt.Errorf("%w; try evenkeel --help", err))
 	}
+	cfg, err := o.remoteConfiguration()
+	if err != nil {
+		return fail(invalid, err)
+	}
 	o.setConfigFile()
 	log := newLogger(&o.log)
 	switch command {
@@ -118,7 +125,10 @@ func Run(args []string) int {
 	if command == "serve" {
 		o.setDefaultBroker()
 	}
-	cfg, load, err := o.configuration()
+	var load func() (*config.Config, error)
+	if cfg == nil {
+		cfg, load, err = o.configuration()
+	}
 	if err != nil {
 		return fail(invalid, err)
 	}
@@ -207,8 +217,9 @@ func (o *options) newApp() *kingpin.Application {
 		"Directory that is deleted with the pod or container, such as an emptyDir. A state file in it does not count as persistent.",
 	).PlaceHolder("DIR").StringVar(&o.ephemeralDir)
 	boolVar(serve.Flag("web.enable-lifecycle", "Enable POST /-/reload and, for authenticated users, /-/rebalance/..."), &o.enableLifecycle)
+	boolVar(serve.Flag("web.enable-admin-api", "Let authenticated users run elect, maintenance, accept, pause, resume and exclude with --url."), &o.enableAdminAPI)
 
-	check := app.Command("check", "Poll the clusters once and print a report. Exit status: 0 healthy, 1 warning, 2 critical, 3 unknown.")
+	check := app.Command("check", "Print a report on the clusters. Exit status: 0 healthy, 1 warning, 2 critical, 3 unknown.")
 	check.Flag("cluster", "Cluster to check (repeatable). Default: all.").StringsVar(&o.check.Clusters)
 	check.Flag("output", "Output format: text or json.").Default("text").StringVar(&o.checkOutput)
 	boolVar(check.Flag("risks", "Show what to do about risks. Exit with at least 1 if there is one, and with 3 if that is unknown."), &o.check.Risks)
@@ -232,6 +243,7 @@ func (o *options) newApp() *kingpin.Application {
 	addMaintenance(app, &o.maintenance)
 	o.command.add(app)
 	o.accept.add(app)
+	o.remote.add(app)
 
 	configCheck := app.Command("config-check", "Check a configuration file.")
 	configCheck.Arg("file", "Configuration file.").Required().StringVar(&o.configCheckFile)

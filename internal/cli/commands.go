@@ -65,6 +65,7 @@ func runServe(ctx context.Context, cfg *config.Config, load func() (*config.Conf
 	e, err := exporter.New(cfg, exporter.Options{
 		Load:            load,
 		EnableLifecycle: o.enableLifecycle,
+		EnableAdminAPI:  o.enableAdminAPI,
 		Authenticates:   o.authenticates,
 		MetricsPath:     o.kafkaExporter.metricsPath,
 		Version:         version.Version,

@@ -122,11 +122,17 @@ func runCommand(ctx context.Context, cfg *config.Config, f *commandFlags, action
 	if f.broker != nil {
 		command.Broker = *f.broker
 	}
-	result, err := report.Execute(ctx, cfg, f.cluster, command, log)
+	return printResult(report.Execute(ctx, cfg, f.cluster, command, log))
+}
+
+// printResult returns the exit status. A command that has reached only some instances has a result and an error.
+func printResult(result string, err error) int {
+	if result != "" {
+		fmt.Fprintln(report.Terminal{Out: os.Stdout}, result)
+	}
 	if err != nil {
 		return fail(1, err)
 	}
-	fmt.Fprintln(report.Terminal{Out: os.Stdout}, result)
 	return 0
 }
 

@@ -37,6 +37,8 @@ type Config struct {
 	// EphemeralDir is a directory that is deleted with the pod or container. It comes from a flag, and may be empty.
 	EphemeralDir string `yaml:"-"`
 	Web          Web    `yaml:"web"`
+	// Remote replaces all other fields in a command with --url. It is nil otherwise.
+	Remote *Remote `yaml:"-"`
 	// Warnings are about deprecated settings, in one line each like errors.
 	Warnings []error `yaml:"-"`
 }

@@ -148,7 +148,7 @@ func (d *detector) checkTopicObjectives() {
 		d.add(cluster.Problem{
 			Severity: cluster.SeverityInfo, Visibility: true,
 			Text:   "A single poll cannot tell whether " + cluster.Plural(unknown, "topic meets its objective", "topics meet their objectives"),
-			Advice: advice.Do("use state file", "Run this check on a host that has access to the state file of a running evenkeel instance."),
+			Advice: advice.Do("use state file", "Run this check with the --url of a running evenkeel instance."),
 		})
 	}
 }

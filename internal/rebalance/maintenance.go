@@ -25,15 +25,15 @@ var ErrOtherMaintenance = errors.New("other maintenance has just been announced"
 // Maintenance is a command that announces maintenance, or ends it.
 type Maintenance struct {
 	// Nodes are named as in [cluster.Announcement], and Name describes all of them, as in "brokers 1, 4".
-	Nodes []string `json:"nodes"`
-	Name  string   `json:"name"`
+	Nodes []string
+	Name  string
 	// For is 0 to end the maintenance.
-	For    time.Duration `json:"for"`
-	By     string        `json:"by"`
-	Reason string        `json:"reason"`
+	For    time.Duration
+	By     string
+	Reason string
 	// Checked is the maintenance that the restart check has taken into account. It does not matter with Force.
-	Checked map[string]Order `json:"checked"`
-	Force   bool             `json:"force"`
+	Checked []cluster.Announcement
+	Force   bool
 }
 
 // Announce records a maintenance, and returns the result in words. The store lets only one of two simultaneous
@@ -60,12 +60,32 @@ func (m *Maintenance) isCurrent(s *State) error {
 	if m.Force || m.For == 0 {
 		return nil
 	}
-	for node, order := range s.Maintenance {
-		if !order.Since.Equal(m.Checked[node].Since) && !slices.Contains(m.Nodes, node) {
-			return ErrOtherMaintenance
-		}
+	if lacksMaintenance(m.Checked, s, m.Nodes) {
+		return ErrOtherMaintenance
 	}
 	return nil
+}
+
+// lacksMaintenance reports whether a state has maintenance that is not among some announcements, apart from that of some nodes.
+func lacksMaintenance(known []cluster.Announcement, s *State, ignored []string) bool {
+	for node, order := range s.Maintenance {
+		isKnown := slices.ContainsFunc(known, func(a cluster.Announcement) bool { return a.Node == node && a.Since.Equal(order.Since) })
+		if !isKnown && order.active(time.Now()) && !slices.Contains(ignored, node) {
+			return true
+		}
+	}
+	return false
+}
+
+// MissesMaintenance reports whether maintenance was announced that a snapshot does not have. The next one will have it.
+func MissesMaintenance(ctx context.Context, r *Runner, s *cluster.Snapshot) (bool, error) {
+	state, err := LoadState(ctx, r)
+	if err != nil {
+		return false, err
+	}
+	state.expire(time.Now())
+	r.publish(state)
+	return lacksMaintenance(s.Maintenance, &state, nil), nil
 }
 
 func (m *Maintenance) apply(s *State, order Order) (result string) {

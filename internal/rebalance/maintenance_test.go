@@ -6,6 +6,8 @@ import (
 	"slices"
 	"testing"
 	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
 func newAnnouncer() *Runner {
@@ -23,7 +25,9 @@ func TestOutdatedCheckAnnouncesNothing(t *testing.T) {
 	}
 	announce(Maintenance{Nodes: []string{"1"}}, nil)
 	announce(Maintenance{Nodes: []string{"2"}}, ErrOtherMaintenance)
-	announce(Maintenance{Nodes: []string{"3"}, Checked: KnownState(r).Maintenance}, nil)
+	checked := &cluster.Snapshot{Finished: time.Now()}
+	AddPlannedWork(checked, KnownState(r))
+	announce(Maintenance{Nodes: []string{"3"}, Checked: checked.Maintenance}, nil)
 	announce(Maintenance{Nodes: []string{"4"}, Force: true}, nil)
 	if got := slices.Sorted(maps.Keys(KnownState(r).Maintenance)); !slices.Equal(got, []string{"1", "3", "4"}) {
 		t.Errorf("in maintenance: %q", got)

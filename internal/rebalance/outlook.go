@@ -28,7 +28,7 @@ func OutlookOf(r *Runner, s *cluster.Snapshot) cluster.ElectionOutlook {
 	return outlook(s, r.opts.Policy, m)
 }
 
-// UnwatchedOutlook returns the outlook for the elect command on a host without a running evenkeel.
+// UnwatchedOutlook returns the outlook for an elect command that has no running evenkeel to ask.
 func UnwatchedOutlook(s *cluster.Snapshot, cfg config.Rebalance, state State) cluster.ElectionOutlook {
 	cfg.Mode = config.ModeOff
 	observer := NewObserver(0)
@@ -39,16 +39,10 @@ func UnwatchedOutlook(s *cluster.Snapshot, cfg config.Rebalance, state State) cl
 		o.Reason = ""
 	}
 	if o.Advice.Has(idAwaitSettling) {
-		o.Advice.Add(advice.Do("skip settling", "Without a running evenkeel on this host, elect may be unable to measure that period. "+
+		o.Advice.Add(advice.Do("skip settling", "Without a running evenkeel to ask, elect may be unable to measure that period. "+
 			"If evenkeel elect --dry-run reports nothing else, and you know that the brokers have been healthy, run evenkeel elect --skip-settle."))
 	}
 	return o
-}
-
-// SettledOutlook returns the outlook if all replicas have settled, which a single poll cannot show.
-func SettledOutlook(s *cluster.Snapshot, cfg config.Rebalance, state State) cluster.ElectionOutlook {
-	cfg.Settle = 0
-	return outlook(s, Policy{Rebalance: cfg}, Memory{State: state})
 }
 
 // outlook applies the rules of whoever has to elect: evenkeel in mode auto, and otherwise the elect command.

@@ -1,0 +1,120 @@
+package exporter
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+
+	"github.com/evenkeel/evenkeel/exporter/api"
+	"github.com/evenkeel/evenkeel/exporter/report"
+	"github.com/evenkeel/evenkeel/exporter/watch"
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/rebalance"
+)
+
+// commandsPath is where the web server has the routes of the control socket.
+const commandsPath = "/-/commands/"
+
+// commandRoute is a route of the control socket and the web server.
+type commandRoute struct {
+	method  string
+	name    string
+	handler http.HandlerFunc
+	// guard restricts the handler on the web server.
+	guard func(http.HandlerFunc) http.HandlerFunc
+}
+
+func (e *Exporter) commandRoutes() []commandRoute {
+	return []commandRoute{
+		{http.MethodGet, "clusters", e.reports.Clusters, e.asQuestion},
+		{http.MethodGet, "check", e.reports.Check, e.asQuestion},
+		{http.MethodGet, "lag", e.reports.Lag, e.asQuestion},
+		{http.MethodGet, "restart", e.reports.Restart, e.asQuestion},
+		{http.MethodPost, "pause", e.serveCommand, e.asPause},
+		{http.MethodPost, "resume", e.serveCommand, e.asPause},
+		{http.MethodPost, "exclude", e.serveCommand, e.asPause},
+		{http.MethodPost, "restart", e.reports.Restart, e.asAdmin},
+		{http.MethodPost, "state", e.serveState, e.asAdmin},
+		{http.MethodPost, "maintenance", e.serveMaintenance, e.asAdmin},
+		{http.MethodPost, "elect", e.serveElect, e.asAdmin},
+		{http.MethodPost, "reorder", e.serveElect, e.asAdmin},
+		{http.MethodPost, "accept", e.serveAccept, e.asAdmin},
+	}
+}
+
+// serveState responds with an error if the stored state cannot be read.
+func (e *Exporter) serveState(w http.ResponseWriter, r *http.Request) {
+	watcher, err := e.watcherFromRequest(r)
+	if err != nil {
+		http.Error(w, err.Error(), http.StatusBadRequest)
+		return
+	}
+	if _, err := rebalance.LoadState(r.Context(), watcher.Rebalancer); err != nil {
+		http.Error(w, fmt.Sprintf("cluster %s: %s", watcher.Config.Name, err), http.StatusInternalServerError)
+	}
+}
+
+func (e *Exporter) serveMaintenance(w http.ResponseWriter, r *http.Request) {
+	e.execute(w, r, func(watcher *watch.Watcher) (string, error) { return report.Announce(r, watcher, userOf(r)) })
+}
+
+// serveElect returns the plan of a manual election, or runs a plan.
+func (e *Exporter) serveElect(w http.ResponseWriter, r *http.Request) {
+	watcher, err := e.watcherFromRequest(r)
+	if err != nil {
+		http.Error(w, err.Error(), http.StatusBadRequest)
+		return
+	}
+	var request api.ElectRequest
+	if err := json.NewDecoder(r.Body).Decode(&request); err != nil {
+		http.Error(w, err.Error(), http.StatusBadRequest)
+		return
+	}
+	var response api.ElectResponse
+	if request.Plan == nil {
+		response.Plan, err = planElection(r.Context(), watcher, request.Manual)
+	} else {
+		response.Run, err = watcher.Rebalancer.Elect(r.Context(), request.Manual, *request.Plan)
+	}
+	switch {
+	case errors.Is(err, rebalance.ErrRunning), errors.Is(err, rebalance.ErrBlocked):
+		http.Error(w, err.Error(), http.StatusConflict)
+	case err != nil && request.Plan == nil:
+		http.Error(w, err.Error(), http.StatusServiceUnavailable)
+	case err != nil:
+		http.Error(w, err.Error(), http.StatusInternalServerError)
+	default:
+		api.WriteJSON(w, response)
+	}
+}
+
+// planElection polls first, because people often elect right after they have changed the cluster.
+func planElection(ctx context.Context, watcher *watch.Watcher, m rebalance.Manual) (rebalance.Decision, error) {
+	if _, err := watcher.PollNow(ctx); err != nil {
+		return rebalance.Decision{}, fmt.Errorf("poll the cluster: %w", err)
+	}
+	return watcher.Rebalancer.Plan(ctx, m), nil
+}
+
+// serveAccept accepts a new cluster. Unlike the other commands, it works on every shard, because each has its own
+// connections and state.
+func (e *Exporter) serveAccept(w http.ResponseWriter, r *http.Request) {
+	name := r.FormValue("cluster")
+	watcher := watch.Find(e.currentWatchers(), name)
+	if watcher == nil {
+		http.Error(w, api.UnknownClusterError(name).Error(), http.StatusBadRequest)
+		return
+	}
+	id, err := watcher.AcceptCluster(r.Context())
+	if err != nil {
+		http.Error(w, err.Error(), http.StatusInternalServerError)
+		return
+	}
+	e.log.Info("New cluster accepted", "kafka_cluster", name, "id", id, "user", userOf(r))
+	if id != "" {
+		id = " with ID " + cluster.Printable(id)
+	}
+	fmt.Fprintf(w, "cluster %s: this instance has accepted the new cluster%s\n", name, id)
+}

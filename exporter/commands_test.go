@@ -1,0 +1,367 @@
+package exporter
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net/http"
+	"net/http/httptest"
+	"path"
+	"path/filepath"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/evenkeel/evenkeel/collectors/poll"
+	"github.com/evenkeel/evenkeel/exporter/api"
+	"github.com/evenkeel/evenkeel/exporter/report"
+	"github.com/evenkeel/evenkeel/exporter/snapshottest"
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/problems"
+	"github.com/evenkeel/evenkeel/internal/rebalance"
+	"github.com/evenkeel/evenkeel/internal/simulation"
+	"github.com/evenkeel/evenkeel/internal/tracking"
+)
+
+var quiet = slog.New(slog.DiscardHandler)
+
+func urlOf(t *testing.T, handler http.Handler) (url string) {
+	server := httptest.NewServer(handler)
+	t.Cleanup(server.Close)
+	return server.URL
+}
+
+// through returns the configuration of a command with --url.
+func through(t *testing.T, urls ...string) *config.Config {
+	t.Helper()
+	cfg, err := config.FromURLs(urls, "")
+	if err != nil {
+		t.Fatal(err)
+	}
+	return cfg
+}
+
+// runCheck returns the output, followed by the exit status and the error.
+func runCheck(t *testing.T, cfg *config.Config, opts report.CheckOptions) string {
+	var out strings.Builder
+	opts.Out = &out
+	opts.Logger = slog.New(slog.NewTextHandler(&out, nil))
+	verdict, err := report.Check(t.Context(), cfg, opts)
+	return fmt.Sprintf("%sexit %d, %v", &out, verdict, err)
+}
+
+func runLag(t *testing.T, cfg *config.Config, opts report.LagOptions) string {
+	var out strings.Builder
+	opts.Out = &out
+	opts.Logger = slog.New(slog.NewTextHandler(&out, nil))
+	err := report.Lag(t.Context(), cfg, opts)
+	return fmt.Sprintf("%serror: %v", &out, err)
+}
+
+// withSocket returns an exporter that does not poll, but answers commands.
+func withSocket(t *testing.T) *Exporter {
+	yaml := fmt.Sprintf(`{state_file: %q, clusters: [{name: a, zookeeper: {servers: ["127.0.0.1:1"]}}]}`, filepath.Join(t.TempDir(), "s"))
+	e := newExporter(t, yaml, Options{})
+	t.Cleanup(e.closeState)
+	t.Cleanup(e.serveControl(t.Context()))
+	return e
+}
+
+// TestSameThroughSocketAndURL causes every kind of problem.
+func TestSameThroughSocketAndURL(t *testing.T) {
+	t.Parallel()
+	e := withSocket(t)
+	remote := through(t, urlOf(t, e.Handler()))
+	for _, sc := range scenesOfAllKinds() {
+		// The times are so far ahead that their texts do not change during the test.
+		j := &judged{counters: tracking.NewCounters(), now: time.Now().Add(9000*24*time.Hour + 3*time.Hour)}
+		for i := range sc.polls {
+			j.poll(func(s *sceneSnapshot) { sc.change(s, i) })
+		}
+		e.currentWatchers()[0].Handle(poll.Result{Snapshot: j.last})
+		outputs := func(cfg *config.Config) string {
+			return strings.Join([]string{
+				runCheck(t, cfg, report.CheckOptions{}),
+				runCheck(t, cfg, report.CheckOptions{JSON: true, Risks: true}),
+				runLag(t, cfg, report.LagOptions{}),
+				runLag(t, cfg, report.LagOptions{JSON: true}),
+			}, "\n")
+		}
+		got := outputs(remote)
+		if want := outputs(e.cfg); got != want {
+			t.Fatalf("%s: through the URL:\n%s\nthrough the socket:\n%s", sc.alert, got, want)
+		}
+		verdict := j.last.Verdict()
+		want := []string{fmt.Sprintf("cluster %s: %s - ", j.last.Cluster, verdict), fmt.Sprintf("\nexit %d, <nil>", verdict)}
+		for _, p := range problems.Fold(j.last.Problems) {
+			if p.Observed && !p.Part && len(p.Advice.Steps) > 0 {
+				want = append(want, " do: "+p.Advice.Steps[0].Text)
+			}
+		}
+		snapshottest.Contains(t, got, want...)
+	}
+}
+
+func TestCommandsWithoutUsableInstance(t *testing.T) {
+	t.Parallel()
+	const polled = "evenkeel cannot reach ZooKeeper"
+	e := withSocket(t)
+	remote := through(t, urlOf(t, e.Handler()))
+	publishAt(e.currentWatchers()[0], time.Now().Add(time.Hour))
+	snapshottest.Contains(t, runCheck(t, e.cfg, report.CheckOptions{}), "is lost", "!"+polled)
+
+	edited := *e.cfg
+	edited.Clusters = []config.Cluster{e.cfg.Clusters[0]}
+	edited.Clusters[0].Kafka.MinInsyncReplicas = 2
+	snapshottest.Contains(t, runCheck(t, &edited, report.CheckOptions{}), "other settings", polled)
+
+	publishAt(e.currentWatchers()[0], time.Now().Add(-time.Hour))
+	snapshottest.Contains(t, runCheck(t, e.cfg, report.CheckOptions{}), "stuck", polled)
+	snapshottest.Contains(t, runCheck(t, remote, report.CheckOptions{}), "unknown - ", "stuck", "exit 3", "!"+polled)
+
+	for url, says := range map[string]string{
+		urlOf(t, http.NotFoundHandler()): "0.6.0",
+		urlOf(t, http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, "<html>") })): "login page",
+		"http://ann:secret@127.0.0.1:1": "connection refused",
+	} {
+		cfg := through(t, url)
+		snapshottest.Contains(t, runCheck(t, cfg, report.CheckOptions{JSON: true}), `"verdict": "unknown"`, says, "exit 3", "!secret")
+		snapshottest.Contains(t, runLag(t, cfg, report.LagOptions{}), says)
+		if result, err := report.Execute(t.Context(), cfg, "", rebalance.Command{Action: rebalance.Pause}, quiet); err == nil {
+			t.Errorf("%s: %s", url, result)
+		}
+	}
+}
+
+func newSimulation() *simulation.Cluster {
+	c := simulation.New(simulation.Releases["2.8"])
+	c.IsZooKeeperConfigured = false
+	c.CreateTopic("orders", 3, 3).MinISR = 2
+	for i := range 8 {
+		c.AddGroup(fmt.Sprint("group", i), "orders")
+	}
+	c.Advance()
+	return c
+}
+
+// monitor starts an instance without a state file for a simulated cluster.
+func monitor(t *testing.T, c *simulation.Cluster, shard config.Shard, opts Options) *Exporter {
+	t.Helper()
+	cfg, err := config.Parse("test.yml", fmt.Appendf(nil, `{state_file: "", clusters: [{name: a, %s, poll: {interval: 3s}, rebalance: {lock_path: ""}}]}`, c.Addresses()))
+	if err != nil {
+		t.Fatal(err)
+	}
+	shard.Take(cfg)
+	opts.Logger = quiet
+	if opts.Connector == nil {
+		opts.Connector = c.Connector(func() {})
+	}
+	e, err := New(cfg, opts)
+	if err != nil {
+		t.Fatal(err)
+	}
+	start(t, e)
+	return e
+}
+
+var withAdminAPI = Options{EnableAdminAPI: true, Authenticates: authenticated}
+
+func TestRestartRoute(t *testing.T) {
+	// run returns how many requests the cluster has received.
+	run := func(clients int) (requests int) {
+		synctest.Test(t, func(t *testing.T) {
+			c := newSimulation()
+			e := monitor(t, c, config.Shard{}, Options{Connector: c.Connector(func() { requests++ })})
+			var asking sync.WaitGroup
+			expect := func(query string, want int) {
+				for range clients {
+					asking.Go(func() {
+						if got, body := fetch(t, e, http.MethodGet, "/api/v1/clusters/a/restart?"+query); got.StatusCode != want {
+							t.Errorf("%s: got %d, want %d: %s", query, got.StatusCode, want, body)
+						}
+					})
+				}
+				time.Sleep(time.Minute)
+				asking.Wait()
+			}
+			time.Sleep(time.Second)
+			expect("nodes=1", http.StatusOK)
+			expect("nodes=1&nodes=2", http.StatusConflict)
+			expect("nodes=9", http.StatusNotFound)
+			expect("nodes=1&roling=true", http.StatusBadRequest)
+			expect("", http.StatusBadRequest)
+			// The last poll has not seen this, and no event announces it.
+			c.Lock()
+			c.Freeze(c.Brokers[2])
+			c.Unlock()
+			expect("nodes=1", http.StatusServiceUnavailable)
+		})
+		return requests
+	}
+	if alone, asked := run(0), run(maxQuestions); asked != alone {
+		t.Errorf("the cluster got %d requests instead of %d", asked, alone)
+	}
+}
+
+func TestWaitingQuestionsAreLimited(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		e := monitor(t, newSimulation(), config.Shard{}, Options{})
+		time.Sleep(time.Second)
+		var refused atomic.Int32
+		var asking sync.WaitGroup
+		for range maxQuestions + 3 {
+			asking.Go(func() {
+				if got, _ := fetch(t, e, http.MethodGet, "/api/v1/clusters/a/restart?nodes=1"); got.Header.Get("Retry-After") != "" {
+					refused.Add(1)
+				}
+			})
+		}
+		asking.Wait()
+		if refused.Load() != 3 {
+			t.Errorf("%d requests were refused, want 3", refused.Load())
+		}
+	})
+}
+
+func TestCommandPermissions(t *testing.T) {
+	t.Parallel()
+	const lifecycle, admin = "--web.enable-lifecycle", "--web.enable-admin-api"
+	for _, c := range []struct {
+		opts Options
+		// pause and others are what a refusal says, or empty if the command is allowed.
+		pause, others string
+	}{
+		{Options{Authenticates: authenticated}, lifecycle, admin},
+		{Options{EnableLifecycle: true, Authenticates: authenticated}, "", admin},
+		{Options{EnableLifecycle: true, EnableAdminAPI: true}, "authentication", "authentication"},
+		{withAdminAPI, "", ""},
+	} {
+		e := newExporter(t, twoClusters, c.opts)
+		for _, route := range e.commandRoutes() {
+			var want string
+			switch {
+			case route.method == http.MethodGet:
+				continue
+			case route.name == "pause", route.name == "resume", route.name == "exclude":
+				want = c.pause
+			default:
+				want = c.others
+			}
+			got, body := fetch(t, e, route.method, commandsPath+route.name)
+			if (got.StatusCode == http.StatusForbidden) != (want != "") || !strings.Contains(body, want) {
+				t.Errorf("%s with %+v: got %d %q, want %q", route.name, c.opts, got.StatusCode, body, want)
+			}
+		}
+		// The digest depends on passwords.
+		if got, _ := fetch(t, e, http.MethodPost, commandsPath+"settings?cluster=a"); got.StatusCode == http.StatusOK {
+			t.Error("the web server reveals the digest of the settings")
+		}
+	}
+}
+
+func maintain(t *testing.T, cfg *config.Config, opts report.MaintenanceOptions) string {
+	var out strings.Builder
+	opts.Out = &out
+	opts.Logger = quiet
+	verdict, err := report.Maintain(t.Context(), cfg, opts)
+	return fmt.Sprintf("%sexit %d, %v", &out, verdict, err)
+}
+
+func announced(e *Exporter) int {
+	return len(rebalance.KnownState(e.currentWatchers()[0].Rebalancer).Maintenance)
+}
+
+func TestInstancesWithoutLock(t *testing.T) {
+	t.Parallel()
+	c := newSimulation()
+	first := monitor(t, c, config.Shard{}, withAdminAPI)
+	second := monitor(t, c, config.Shard{}, withAdminAPI)
+	urls := []string{urlOf(t, first.Handler()), urlOf(t, second.Handler())}
+	broker := func(id int32) report.MaintenanceOptions {
+		return report.MaintenanceOptions{Nodes: report.Nodes{IDs: []int32{id}}, For: time.Hour}
+	}
+	withMissing := through(t, urls[0], "http://127.0.0.1:1")
+	snapshottest.Contains(t, maintain(t, withMissing, broker(1)), "exit 3", "127.0.0.1:1")
+	snapshottest.Contains(t, runCheck(t, withMissing, report.CheckOptions{}), "unknown - ", "cluster a: ", "exit 3")
+	result, err := report.Execute(t.Context(), withMissing, "", rebalance.Command{Action: rebalance.Pause}, quiet)
+	if err == nil || result == "" || first.currentWatchers()[0].Rebalancer.Status().Paused == nil {
+		t.Errorf("a pause that reaches one of two instances: %q, %v", result, err)
+	}
+
+	snapshottest.Contains(t, maintain(t, through(t, urls[1]), broker(1)), "exit 0")
+	snapshottest.Contains(t, maintain(t, through(t, urls...), broker(2)), "Broker 1 is in maintenance", "exit 2")
+	snapshottest.Contains(t, maintain(t, through(t, urls...), broker(1)), urls[0], urls[1], "exit 0")
+	if announced(first) != 1 || announced(second) != 1 {
+		t.Errorf("the instances know of %d and %d nodes in maintenance", announced(first), announced(second))
+	}
+}
+
+// An instance only refreshes the configs of a topic every few minutes.
+func TestMaintenanceReadsConfigs(t *testing.T) {
+	t.Parallel()
+	c := newSimulation()
+	remote := through(t, urlOf(t, monitor(t, c, config.Shard{}, withAdminAPI).Handler()))
+	snapshottest.Contains(t, runCheck(t, remote, report.CheckOptions{Restart: new(int32(1))}), "yes", "exit 0")
+	c.Lock()
+	c.Topics["orders"].MinISR = 3
+	c.Unlock()
+	snapshottest.Contains(t, maintain(t, remote, report.MaintenanceOptions{Nodes: report.Nodes{IDs: []int32{1}}, For: time.Hour}), "exit 2")
+}
+
+func TestWaitingSurvivesInterruptions(t *testing.T) {
+	t.Parallel()
+	for _, route := range []string{"clusters", "state", "restart", "maintenance"} {
+		t.Run(route, func(t *testing.T) {
+			t.Parallel()
+			e := monitor(t, newSimulation(), config.Shard{}, withAdminAPI)
+			var wasCut atomic.Bool
+			url := urlOf(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+				if path.Base(r.URL.Path) == route && !wasCut.Swap(true) {
+					e.Handler().ServeHTTP(httptest.NewRecorder(), r)
+					panic(http.ErrAbortHandler)
+				}
+				e.Handler().ServeHTTP(w, r)
+			}))
+			opts := report.MaintenanceOptions{Nodes: report.Nodes{IDs: []int32{1}}, For: time.Hour, Wait: time.Hour}
+			snapshottest.Contains(t, maintain(t, through(t, url), opts), "waiting: ", "exit 0")
+			if announced(e) != 1 {
+				t.Error("the maintenance is not recorded")
+			}
+		})
+	}
+}
+
+func TestCommandsCoverAllShards(t *testing.T) {
+	t.Parallel()
+	c := newSimulation()
+	var urls []string
+	for index := range 2 {
+		urls = append(urls, urlOf(t, monitor(t, c, config.Shard{Index: index, Of: 2}, withAdminAPI).Handler()))
+	}
+	all := through(t, urls[1], urls[0])
+	snapshottest.Contains(t, runCheck(t, all, report.CheckOptions{}), "8 groups", "exit 0")
+	var lags struct{ Groups []api.GroupLag }
+	text, isComplete := strings.CutSuffix(runLag(t, all, report.LagOptions{JSON: true}), "error: <nil>")
+	if err := json.Unmarshal([]byte(text), &lags); err != nil || !isComplete || len(lags.Groups) != 8 {
+		t.Errorf("%v: %s", err, text)
+	}
+	for _, group := range []string{"group0", "group1"} {
+		snapshottest.Contains(t, runLag(t, all, report.LagOptions{Group: group}), "orders", "error: <nil>")
+	}
+	if err := report.Lag(t.Context(), all, report.LagOptions{Group: "other", Out: t.Output()}); !errors.Is(err, api.ErrGroupNotFound) {
+		t.Errorf("a group that does not exist: %v", err)
+	}
+	for index, url := range urls {
+		missing := fmt.Sprintf("shard %d/2 is missing", 1-index)
+		snapshottest.Contains(t, runCheck(t, through(t, url), report.CheckOptions{}), missing, "cluster a: unknown", "groups unknown", "exit 3")
+		snapshottest.Contains(t, runLag(t, through(t, url), report.LagOptions{}), "GROUP", missing)
+	}
+	restart := report.CheckOptions{Restart: new(int32(1))}
+	snapshottest.Contains(t, runCheck(t, all, restart), "exit 0")
+	snapshottest.Contains(t, runCheck(t, through(t, urls[1]), restart), "first shard", fmt.Sprint("exit ", int(cluster.Unknown)))
+}

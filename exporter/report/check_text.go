@@ -1,0 +1,106 @@
+package report
+
+import (
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/evenkeel/evenkeel/exporter/api"
+	"github.com/evenkeel/evenkeel/internal/advice"
+	"github.com/evenkeel/evenkeel/internal/cluster"
+)
+
+// text returns the report without its risks. The first line has the verdict and the most important problem,
+// or the size of a healthy cluster.
+func (a *checkAnswer) text(color colors) string {
+	r := &a.Report
+	var b strings.Builder
+	fmt.Fprintf(&b, "cluster %s: %s", r.Name, color.verdict(a.Verdict.String()))
+	problems := a.Problems
+	hasHeadline := len(problems) > 0 && problems[0].Severity != cluster.SeverityInfo.String()
+	if hasHeadline {
+		fmt.Fprintf(&b, " - %s\n", headline(&problems[0]))
+		writeDetails(&b, &problems[0])
+		problems = problems[1:]
+	} else {
+		fmt.Fprintf(&b, " - %s\n", r.Overview)
+	}
+	for i := range problems {
+		p := &problems[i]
+		if !p.Seen && p.Severity == cluster.SeverityInfo.String() {
+			continue
+		}
+		fmt.Fprintf(&b, "  %s: %s\n", color.verdict(p.Severity), headline(p))
+		writeDetails(&b, p)
+	}
+	// Without any broker, the overview would only say "Kafka".
+	if hasHeadline && len(r.Brokers) > 0 {
+		fmt.Fprintf(&b, "  %s\n", r.Overview)
+	}
+	// If neither partitions nor groups are known, the problems already say why.
+	if r.Summary != nil || r.Groups.groupCounts != nil || r.Sources[string(cluster.SourceGroups)].OK {
+		fmt.Fprintf(&b, "  %s\n", strings.Join(r.Groups.lines(), "\n    "))
+	}
+	return b.String()
+}
+
+// headline returns what is wrong, since when, and the most important effect. Part of a greater
+// problem has a reason instead.
+func headline(p *shownProblem) string {
+	text := p.Title
+	if since := p.FormatSince(time.Now()); since != "" {
+		text += ", " + since
+	}
+	switch {
+	case len(p.Effects) > 0:
+		text += ": " + p.Effects[0]
+	case p.Part && p.Reason != "":
+		text += ": " + p.Reason
+	}
+	return text
+}
+
+func writeDetails(b *strings.Builder, p *shownProblem) {
+	line := func(name, text string) {
+		if text != "" {
+			fmt.Fprintf(b, "      %s%s\n", name, text)
+		}
+	}
+	alert := api.FormatAlert(p.Alerts, time.Now())
+	if p.Part {
+		line("alert: ", alert)
+		return
+	}
+	for _, effect := range p.Effects[min(1, len(p.Effects)):] {
+		line("effect: ", effect)
+	}
+	if !p.Seen {
+		line("", "as found earlier; the last poll could not check it")
+	}
+	line("why: ", p.Reason)
+	line("error: ", p.Detail)
+	writeAdvice(b, "      ", p.Advice)
+	line("alert: ", alert)
+	if p.Severity != cluster.SeverityInfo.String() {
+		line("runbook: ", p.Runbook)
+	}
+}
+
+// writeAdvice gives each step, warning and command a line of its own.
+func writeAdvice(b *strings.Builder, indent string, a advice.Advice) {
+	layout := a.Layout()
+	label := "do"
+	for _, step := range layout.Entries {
+		fmt.Fprintf(b, "%s%s: %s\n", indent, label, step.Text)
+		label = "then"
+		for _, warning := range step.Warnings {
+			fmt.Fprintf(b, "%s  warning: %s\n", indent, warning)
+		}
+		if step.Command != "" {
+			fmt.Fprintf(b, "%s    %s\n", indent, step.Command)
+		}
+	}
+	for _, warning := range layout.Warnings {
+		fmt.Fprintf(b, "%swarning: %s\n", indent, warning)
+	}
+}

@@ -1,0 +1,277 @@
+package report
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"crypto/tls"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"maps"
+	"net/http"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	promconfig "github.com/prometheus/common/config"
+
+	"github.com/evenkeel/evenkeel/exporter/api"
+	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/rebalance"
+)
+
+// commandTimeout limits a request that waits for no poll.
+const commandTimeout = 15 * time.Second
+
+// maxResponse is the size of the largest response that a command reads.
+const maxResponse = 1 << 30
+
+var (
+	errOldInstance = errors.New("it does not know this command: it must be evenkeel 0.6.0 or later, and restarted since the upgrade")
+	// errRejected means that the instance does not allow a command now.
+	errRejected = errors.New("rejected")
+)
+
+// unavailableError means that an instance has not answered, but may do so later.
+type unavailableError struct{ error }
+
+func (e unavailableError) Unwrap() error { return e.error }
+
+// instance is a running evenkeel, behind its control socket or a URL.
+type instance struct {
+	// name stands for the instance in errors.
+	name    string
+	base    *url.URL
+	client  *http.Client
+	isLocal bool
+	cluster monitoredCluster
+}
+
+// monitoredCluster is what an instance says about one of its clusters before the first question.
+type monitoredCluster struct {
+	Name   string       `json:"name"`
+	Shard  config.Shard `json:"shard"`
+	Owners []string     `json:"owners"`
+	// MaxAge is how long the instance waits for a poll.
+	MaxAge time.Duration `json:"max_age"`
+}
+
+// askForClusters returns the clusters of some instances.
+func askForClusters(ctx context.Context, remote *config.Remote) (all targets, err error) {
+	// A request on a new connection cannot fail because a proxy has closed an idle one.
+	client, err := promconfig.NewClientFromConfig(remote.Client, "evenkeel", promconfig.WithKeepAlivesDisabled())
+	if err != nil {
+		return all, fmt.Errorf("--http.config.file: %w", err)
+	}
+	found, errs := askAll(remote.URLs, func(u *url.URL) (instances []*instance, err error) {
+		server := instance{name: u.Redacted(), base: u.JoinPath("-/commands"), client: client}
+		clusters, err := ask[[]monitoredCluster](ctx, &server, request{method: http.MethodGet, path: "clusters", timeout: commandTimeout})
+		if err != nil {
+			return nil, err
+		}
+		for _, c := range *clusters {
+			server.cluster = c
+			instances = append(instances, new(server))
+		}
+		return instances, nil
+	})
+	all.failures = slices.DeleteFunc(errs, func(err error) bool { return err == nil })
+	for _, i := range slices.Concat(found...) {
+		n := slices.IndexFunc(all.clusters, func(t target) bool { return t.name == i.cluster.Name })
+		if n < 0 {
+			n = len(all.clusters)
+			all.clusters = append(all.clusters, target{name: i.cluster.Name})
+		}
+		t := &all.clusters[n]
+		t.sources = append(t.sources, i)
+		if first := t.sources[0].shard(); max(first.Of, 1) != max(i.cluster.Shard.Of, 1) {
+			return all, fmt.Errorf("cluster %s: %s is shard %s, but another instance is shard %s: name the shards of one set only", t.name, i.name, i.shard(), first)
+		}
+		for _, owner := range i.cluster.Owners {
+			t.owners = append(t.owners, config.Owner{Name: owner})
+		}
+	}
+	return all, nil
+}
+
+func (i *instance) String() string { return i.name }
+
+func (i *instance) shard() config.Shard { return i.cluster.Shard }
+
+func (i *instance) close() {}
+
+func (i *instance) check(ctx context.Context) (*checkAnswer, error) {
+	return ask[checkAnswer](ctx, i, request{method: http.MethodGet, path: "check"})
+}
+
+func (i *instance) lag(ctx context.Context, q lagQuestion) (*lagAnswer, error) {
+	return ask[lagAnswer](ctx, i, request{method: http.MethodGet, path: "lag", query: url.Values{"group": {q.group}, "owner": {q.owner}}})
+}
+
+// restart makes the instance poll if it may. A reading request over the network only waits for a poll.
+func (i *instance) restart(ctx context.Context, q restartQuestion) (*restartAnswer, error) {
+	r := request{method: http.MethodGet, path: "restart", query: q.values()}
+	if i.isLocal || q.isForMaintenance {
+		r.method = http.MethodPost
+	}
+	return ask[restartAnswer](ctx, i, r)
+}
+
+func (i *instance) plan(ctx context.Context, m rebalance.Manual) (rebalance.Decision, error) {
+	response, err := ask[api.ElectResponse](ctx, i, electRequest(api.ElectRequest{Manual: m}))
+	if err != nil {
+		return rebalance.Decision{}, err
+	}
+	return response.Plan, nil
+}
+
+func (i *instance) elect(ctx context.Context, m rebalance.Manual, d rebalance.Decision) (*rebalance.Run, error) {
+	r := electRequest(api.ElectRequest{Manual: m, Plan: &d})
+	r.timeout = 24 * time.Hour
+	response, err := ask[api.ElectResponse](ctx, i, r)
+	if err != nil {
+		return nil, err
+	}
+	return response.Run, nil
+}
+
+func electRequest(body api.ElectRequest) request {
+	r := request{method: http.MethodPost, path: "elect", body: body}
+	// On the usual path, an older instance would ignore Reorder and run a plain election.
+	if body.Manual.Reorder {
+		r.path = "reorder"
+	}
+	return r
+}
+
+func (i *instance) execute(ctx context.Context, c rebalance.Command) (string, error) {
+	query := url.Values{"by": {c.By}, "reason": {c.Reason}, "for": {c.For.String()}, "broker": {strconv.Itoa(int(c.Broker))}}
+	return i.order(ctx, request{path: string(c.Action), query: query, timeout: commandTimeout})
+}
+
+func (i *instance) prepareAnnouncement(ctx context.Context) error {
+	_, err := i.send(ctx, request{method: http.MethodPost, path: "state", timeout: commandTimeout})
+	return err
+}
+
+func (i *instance) announce(ctx context.Context, a announcement) (string, error) {
+	result, err := i.order(ctx, request{path: "maintenance", query: url.Values{"by": {a.By}}, body: a})
+	if errors.Is(err, errRejected) {
+		return "", rebalance.ErrOtherMaintenance
+	}
+	return result, err
+}
+
+func (i *instance) accept(ctx context.Context, user string) (string, error) {
+	return i.order(ctx, request{path: "accept", query: url.Values{"by": {user}}})
+}
+
+// order sends a command that changes something, and returns its result in words.
+func (i *instance) order(ctx context.Context, r request) (string, error) {
+	r.method = http.MethodPost
+	text, err := i.send(ctx, r)
+	if errors.As(err, new(unavailableError)) {
+		return "", fmt.Errorf("%w; the command may have taken effect, and it is safe to run it again", err)
+	}
+	return strings.TrimSpace(string(text)), err
+}
+
+type request struct {
+	method string
+	path   string
+	query  url.Values
+	// body is sent as JSON, unless it is nil.
+	body any
+	// timeout is 0 for a request that may wait for polls.
+	timeout time.Duration
+}
+
+// ask sends a request, and decodes the response.
+func ask[A any](ctx context.Context, i *instance, r request) (*A, error) {
+	text, err := i.send(ctx, r)
+	if err != nil {
+		return nil, err
+	}
+	answer := new(A)
+	if err := json.Unmarshal(text, answer); err != nil {
+		return nil, fmt.Errorf("%s: the response is not from evenkeel, but perhaps from a login page: %w", i.name, err)
+	}
+	return answer, nil
+}
+
+// send sends a request about the instance's cluster, and returns the body of the response.
+func (i *instance) send(ctx context.Context, r request) ([]byte, error) {
+	ctx, cancel := context.WithTimeout(ctx, cmp.Or(r.timeout, commandTimeout+3*i.cluster.MaxAge))
+	defer cancel()
+	var body bytes.Buffer
+	if r.body != nil {
+		if err := json.NewEncoder(&body).Encode(r.body); err != nil {
+			return nil, err
+		}
+	}
+	query := url.Values{"cluster": {i.cluster.Name}}
+	maps.Copy(query, r.query)
+	address := i.base.JoinPath(r.path)
+	address.RawQuery = query.Encode()
+	message, err := http.NewRequestWithContext(ctx, r.method, address.String(), &body)
+	if err != nil {
+		return nil, err
+	}
+	response, err := i.client.Do(message)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", i.name, connectionError(err))
+	}
+	defer response.Body.Close()
+	text, err := io.ReadAll(io.LimitReader(response.Body, maxResponse))
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", i.name, connectionError(err))
+	}
+	if response.StatusCode != http.StatusOK {
+		return nil, fmt.Errorf("%s: %w", i.name, statusError(response, text))
+	}
+	return text, nil
+}
+
+func connectionError(err error) error {
+	// The URL of a request means nothing to the user.
+	if withURL, ok := errors.AsType[*url.Error](err); ok {
+		err = withURL.Err
+	}
+	switch {
+	case errors.As(err, new(*tls.CertificateVerificationError)):
+		return fmt.Errorf("%w: check tls_config in --http.config.file", err)
+	case errors.Is(err, http.ErrSchemeMismatch), errors.As(err, new(*fs.PathError)):
+		return err
+	case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF):
+		return unavailableError{errors.New("the connection was closed")}
+	case errors.Is(err, context.DeadlineExceeded):
+		return unavailableError{errors.New("no response in time")}
+	default:
+		return unavailableError{err}
+	}
+}
+
+func statusError(response *http.Response, body []byte) error {
+	message := response.Status
+	// A proxy responds with a whole page.
+	if strings.HasPrefix(response.Header.Get("Content-Type"), "text/plain") {
+		message = fmt.Sprintf("%.2000s", bytes.TrimSpace(body))
+	}
+	switch response.StatusCode {
+	case http.StatusUnauthorized:
+		return errors.New("authentication failed: set the user and password in the file for --http.config.file")
+	case http.StatusNotFound:
+		return errOldInstance
+	case http.StatusConflict:
+		return fmt.Errorf("%w: %s", errRejected, message)
+	case http.StatusBadGateway, http.StatusServiceUnavailable, http.StatusGatewayTimeout:
+		return unavailableError{errors.New(message)}
+	default:
+		return errors.New(message)
+	}
+}

@@ -1,0 +1,97 @@
+package report
+
+import (
+	"context"
+	"errors"
+	"net"
+	"net/http"
+	"net/url"
+	"time"
+
+	"github.com/evenkeel/evenkeel/exporter/watch"
+	"github.com/evenkeel/evenkeel/internal/config"
+)
+
+// localTimeout is how long the instance on this host may take to say what it monitors.
+const localTimeout = 5 * time.Second
+
+// localSource returns the instance on this host if it suits the purpose, and otherwise the process.
+func localSource(ctx context.Context, cfg *config.Config, alone *process, p purpose) source {
+	dial := func(ctx context.Context, _, _ string) (net.Conn, error) {
+		return new(net.Dialer).DialContext(ctx, "unix", cfg.ControlSocket())
+	}
+	conn, err := dial(ctx, "", "")
+	if err != nil {
+		return alone
+	}
+	_ = conn.Close()
+	running := &instance{
+		name:    "running evenkeel",
+		base:    &url.URL{Scheme: "http", Host: "evenkeel", Path: "/"},
+		client:  &http.Client{Transport: &http.Transport{DialContext: dial, DisableKeepAlives: true}},
+		isLocal: true,
+		cluster: monitoredCluster{Name: alone.config.Name, MaxAge: watch.MaxAge(alone.config.Poll)},
+	}
+	if p == reading {
+		return &fallback{process: alone, running: running, err: running.compareSettings(ctx, alone.config)}
+	}
+	// All configurations of a user share the default state file, so the instance may have another cluster of this name.
+	if cfg.DefaultStateFile && !running.monitors(ctx, alone.config) {
+		return alone
+	}
+	return running
+}
+
+func (i *instance) monitors(ctx context.Context, c config.Cluster) bool {
+	addresses, err := ask[[]string](ctx, i, request{method: http.MethodPost, path: "addresses", timeout: commandTimeout})
+	return err == nil && c.SharesAddress(*addresses)
+}
+
+func (i *instance) compareSettings(ctx context.Context, c config.Cluster) error {
+	digest, err := ask[string](ctx, i, request{method: http.MethodPost, path: "settings", timeout: localTimeout})
+	if err == nil && *digest != config.Digest(c) {
+		return errors.New("it has other settings for this cluster")
+	}
+	return err
+}
+
+// fallback asks the instance on this host until that fails. From then on, this process polls.
+type fallback struct {
+	*process
+	running *instance
+	// err is why the instance is not asked.
+	err       error
+	hasLogged bool
+}
+
+func tryInstance[A any](ctx context.Context, f *fallback, ask func(source) (*A, error)) (*A, error) {
+	var answer *A
+	if f.err == nil {
+		answer, f.err = ask(f.running)
+	}
+	if f.err == nil || ctx.Err() != nil {
+		return answer, f.err
+	}
+	if !f.hasLogged {
+		f.log.Info("Polling the cluster instead of asking the running evenkeel", "kafka_cluster", f.config.Name, "reason", f.err)
+	}
+	f.hasLogged = true
+	return ask(f.process)
+}
+
+func (f *fallback) check(ctx context.Context) (*checkAnswer, error) {
+	return tryInstance(ctx, f, func(s source) (*checkAnswer, error) { return s.check(ctx) })
+}
+
+func (f *fallback) lag(ctx context.Context, q lagQuestion) (*lagAnswer, error) {
+	answer, err := tryInstance(ctx, f, func(s source) (*lagAnswer, error) { return s.lag(ctx, q) })
+	// The group may be new, or an old release may not list it.
+	if f.err == nil && answer.IsNotFound {
+		return f.process.lag(ctx, q)
+	}
+	return answer, err
+}
+
+func (f *fallback) restart(ctx context.Context, q restartQuestion) (*restartAnswer, error) {
+	return tryInstance(ctx, f, func(s source) (*restartAnswer, error) { return s.restart(ctx, q) })
+}

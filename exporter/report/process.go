@@ -1,0 +1,260 @@
+package report
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"regexp"
+	"strings"
+	"time"
+
+	"github.com/evenkeel/evenkeel/collectors/poll"
+	"github.com/evenkeel/evenkeel/exporter/state"
+	"github.com/evenkeel/evenkeel/exporter/watch"
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/kafka"
+	"github.com/evenkeel/evenkeel/internal/rebalance"
+	"github.com/evenkeel/evenkeel/internal/timeouts"
+)
+
+var errNoInstance = errors.New("no running evenkeel found: name it with --url, or run this command on its host, " +
+	"as the same user or group and with the same configuration")
+
+// process is the source that connects to the cluster itself.
+type process struct {
+	config    config.Cluster
+	readState func() (*state.File, error)
+	log       *slog.Logger
+	// connector replaces the network in tests.
+	connector poll.Connector
+
+	// open sets the following fields. The lock is nil if there are no other instances.
+	saved  state.Cluster
+	poller *poll.Poller
+	runner *rebalance.Runner
+	lock   watch.Lock
+
+	// readsStore is false if a restart check could only read the maintenance by joining the group of the instances.
+	readsStore bool
+	hasWarned  bool
+}
+
+// open prepares the polls, unless it has done so. The state file has the addresses of brokers that are down, and since
+// when there are problems.
+func (p *process) open() error {
+	if p.poller != nil {
+		return nil
+	}
+	file, err := p.readState()
+	if err != nil {
+		return err
+	}
+	p.saved = file.Cluster(p.config.Name)
+	p.poller, err = poll.New(p.config, p.saved.Memory, p.log)
+	if err != nil {
+		return fmt.Errorf("cluster %s: %w", p.config.Name, err)
+	}
+	if p.connector != nil {
+		p.poller.UseConnector(p.connector)
+	}
+	orders := &p.saved.Rebalance.State
+	p.poller.FailedElection = rebalance.NewJournal(p.saved.Rebalance.Runs, nil).LastFailure
+	p.poller.HasExcluded = func(broker int32) bool { return rebalance.HasExcluded(*orders, broker, time.Now()) }
+	p.poller.Orders = func() rebalance.State { return *orders }
+	p.poller.Outlook = func(s *cluster.Snapshot) cluster.ElectionOutlook {
+		return rebalance.UnwatchedOutlook(s, p.config.Rebalance, *orders)
+	}
+	opts := rebalance.Options{
+		Cluster: p.config.Name,
+		Policy:  rebalance.Policy{Rebalance: p.config.Rebalance, MaxAge: watch.MaxAge(p.config.Poll)},
+		Poll:    p.poll,
+		Log:     p.log,
+		Journal: rebalance.NewJournal(nil, nil),
+	}
+	// The configured mode is for the server.
+	opts.Policy.Mode = config.ModeOff
+	p.lock = watch.UseLock(&opts, p.poller, p.config.Rebalance.LockPath, watch.StateFile{})
+	p.runner = rebalance.NewRunner(opts)
+	p.readsStore = p.config.ZooKeeper != nil && p.lock != nil
+	return nil
+}
+
+func (p *process) close() {
+	if p.lock != nil {
+		p.lock.Close()
+	}
+	if p.poller != nil {
+		p.poller.Close()
+	}
+}
+
+func (p *process) String() string { return "this command" }
+
+func (p *process) shard() config.Shard { return config.Shard{} }
+
+func (p *process) check(ctx context.Context) (*checkAnswer, error) {
+	if err := p.open(); err != nil {
+		return nil, err
+	}
+	s := p.poller.Check(ctx)
+	a := newCheckAnswer(s, p.saved.Rebalance.Runs)
+	a.forgetStarts(s.Started)
+	a.Report.Groups.NotEvaluated = s.Finished.Sub(p.saved.Problems.At) > cluster.MaxSavedAge
+	return a, nil
+}
+
+func (p *process) lag(ctx context.Context, q lagQuestion) (*lagAnswer, error) {
+	if err := q.checkGroup(p.config); err != nil {
+		return newLagAnswer(p.config.Name, nil, err), nil
+	}
+	// Other groups would use up the timestamp lookups, and old releases do not list groups without members.
+	if q.group != "" {
+		p.config.Groups.Watch = []string{q.group}
+		p.config.Groups.Include = regexp.MustCompile("^" + regexp.QuoteMeta(strings.ToValidUTF8(q.group, "?")) + "$")
+	}
+	if err := p.open(); err != nil {
+		return nil, err
+	}
+	groups, err := q.describe(pollAges(ctx, p.poller, p.config.Poll.Timeout/2), false)
+	// Only a running evenkeel has watched a group for long enough to say why it does not alert.
+	for i := range groups {
+		groups[i].Exemption = ""
+	}
+	return newLagAnswer(p.config.Name, groups, err), nil
+}
+
+func (p *process) restart(ctx context.Context, q restartQuestion) (*restartAnswer, error) {
+	if err := p.open(); err != nil {
+		return nil, err
+	}
+	return q.answer(func(notBefore time.Time) (*cluster.Snapshot, error) {
+		timeouts.Sleep(ctx, time.Until(notBefore))
+		p.readMaintenance(ctx)
+		return p.poll(ctx)
+	})
+}
+
+// readMaintenance replaces the maintenance from the state file, since it may begin or end while a command is waiting.
+func (p *process) readMaintenance(ctx context.Context) {
+	if !p.readsStore {
+		return
+	}
+	stored, err := rebalance.LoadState(ctx, p.runner)
+	switch {
+	case err == nil:
+		p.saved.Rebalance.State = stored
+	case !p.hasWarned && ctx.Err() == nil:
+		p.log.Warn("Failed to read the announced maintenance: the answer may not take it into account", "err", err)
+		p.hasWarned = true
+	}
+}
+
+func (p *process) poll(ctx context.Context) (*cluster.Snapshot, error) {
+	s := p.poller.Poll(ctx, cluster.TriggerRun).Snapshot
+	if err := ctx.Err(); err != nil {
+		return nil, err
+	}
+	p.runner.Observe(s)
+	// A long pause between two polls erases what this adds.
+	p.runner.SeedFromRegistrations()
+	return s, nil
+}
+
+// reach polls the cluster, and fails if no broker responds.
+func (p *process) reach(ctx context.Context) error {
+	s, err := p.poll(ctx)
+	if err != nil {
+		return err
+	}
+	if s.Reachable() {
+		return nil
+	}
+	cause := "no broker has responded"
+	if len(s.Problems) > 0 {
+		cause = s.Problems[0].String()
+	}
+	return fmt.Errorf("cluster %s: %s", s.Cluster, cause)
+}
+
+// maxPlanPolls limits how often the cluster is polled until the plan is known.
+const maxPlanPolls = 3
+
+func (p *process) plan(ctx context.Context, m rebalance.Manual) (d rebalance.Decision, err error) {
+	if err := p.open(); err != nil {
+		return d, err
+	}
+	for polls := 0; !d.Known() && polls < maxPlanPolls; polls++ {
+		if err := p.reach(ctx); err != nil {
+			return d, err
+		}
+		d = p.runner.Plan(ctx, m)
+	}
+	return d, nil
+}
+
+func (p *process) elect(ctx context.Context, m rebalance.Manual, d rebalance.Decision) (*rebalance.Run, error) {
+	return p.runner.Elect(ctx, m, d)
+}
+
+// findInstances returns an error if nobody would receive a command. ZooKeeper keeps it for later.
+func (p *process) findInstances(ctx context.Context) error {
+	if err := p.open(); err != nil {
+		return err
+	}
+	if p.lock == nil {
+		return errNoInstance
+	}
+	if _, isGroup := p.lock.(*kafka.GroupLock); !isGroup {
+		return nil
+	}
+	if err := p.reach(ctx); err != nil {
+		return err
+	}
+	leader, _, err := p.lock.Lead(ctx)
+	if err == nil && leader == "" {
+		return fmt.Errorf("%w; without ZooKeeper, only an instance in mode auto can be reached through Kafka", errNoInstance)
+	}
+	return err
+}
+
+func (p *process) execute(ctx context.Context, c rebalance.Command) (string, error) {
+	ctx, cancel := context.WithTimeout(ctx, commandTimeout)
+	defer cancel()
+	if err := p.findInstances(ctx); err != nil {
+		return "", err
+	}
+	result, err := p.runner.Execute(ctx, c)
+	return fmt.Sprintf("cluster %s: %s", p.config.Name, result), err
+}
+
+func (p *process) prepareAnnouncement(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, commandTimeout+p.config.Poll.Timeout)
+	defer cancel()
+	if err := p.findInstances(ctx); err != nil {
+		return err
+	}
+	p.readsStore = true
+	_, err := rebalance.LoadState(ctx, p.runner)
+	return err
+}
+
+func (p *process) announce(ctx context.Context, a announcement) (string, error) {
+	s, err := p.poll(ctx)
+	if err != nil {
+		return "", err
+	}
+	// The instances may have stopped while the command was waiting.
+	if err := p.prepareAnnouncement(ctx); err != nil {
+		return "", err
+	}
+	result, err := a.record(ctx, p.runner, s)
+	// ZooKeeper does not show whether an instance is running.
+	if _, isGroup := p.lock.(*kafka.GroupLock); !isGroup && a.For > 0 {
+		result += "; warning: no evenkeel is running on this host, and unless one runs elsewhere, you have to end the maintenance with --for=0s"
+	}
+	return fmt.Sprintf("cluster %s: %s", p.config.Name, result), err
+}
+
+func (p *process) accept(context.Context, string) (string, error) { return "", errNoInstance }

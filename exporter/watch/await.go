@@ -1,0 +1,58 @@
+package watch
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+)
+
+var errStopped = errors.New("polling has stopped")
+
+// Latest returns the last snapshot. If a poll is running, or an event has asked for one, it waits for that poll.
+func Latest(ctx context.Context, w *Watcher) (*cluster.Snapshot, error) {
+	return Await(ctx, w, *w.lastActivity.Load())
+}
+
+// Await returns a snapshot whose poll began no earlier than a time. It starts no poll, and fails if the polls are stuck.
+func Await(ctx context.Context, w *Watcher, notBefore time.Time) (*cluster.Snapshot, error) {
+	errStuck := fmt.Errorf("cluster %s: evenkeel's polls are stuck: check its log", w.Config.Name)
+	ctx, cancel := context.WithTimeoutCause(ctx, max(time.Until(notBefore), 0)+MaxAge(w.Config.Poll), errStuck)
+	defer cancel()
+	for {
+		published := *w.published.Load()
+		p, isFresh := w.Current(time.Now())
+		switch {
+		case w.Healthy(time.Now()) != nil, p != nil && !isFresh:
+			return nil, errStuck
+		case p != nil && !p.Snapshot.Started.Before(notBefore):
+			return p.Snapshot, nil
+		}
+		select {
+		case <-published:
+		case <-w.done:
+			return nil, errStopped
+		case <-ctx.Done():
+			return nil, context.Cause(ctx)
+		}
+	}
+}
+
+// PollConfigs is like [Watcher.PollNow], but also reads the configs that other polls only refresh from time to time.
+func PollConfigs(ctx context.Context, w *Watcher) (*cluster.Snapshot, error) {
+	return w.pollAfter(ctx, w.reader.RereadConfigs)
+}
+
+// pollAfter runs a change between two polls, when it may use the reader and the analysis. Then it polls.
+func (w *Watcher) pollAfter(ctx context.Context, change func()) (*cluster.Snapshot, error) {
+	select {
+	case w.changes <- change:
+		return w.PollNow(ctx)
+	case <-w.done:
+		return nil, errStopped
+	case <-ctx.Done():
+		return nil, fmt.Errorf("wait for poll to end: %w", ctx.Err())
+	}
+}

@@ -1,0 +1,39 @@
+package config
+
+import "testing"
+
+func TestDigest(t *testing.T) {
+	digest := func(keys string) string {
+		t.Helper()
+		cfg, err := Parse("test.yml", []byte("clusters: [{name: a, "+keys+"}]"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		return Digest(cfg.Clusters[0])
+	}
+	const brokers = `kafka: {brokers: ["k:9092"]}, `
+	seen := map[string]string{}
+	for _, keys := range []string{
+		brokers,
+		brokers + "labels: {a: b, c: d, e: f, g: h}",
+		brokers + "groups: {include: a}",
+		brokers + "groups: {include: b}",
+		brokers + "groups: {exclude: b}",
+		brokers + "groups: {objectives: [{match: a, max_lag: 1m}]}",
+		brokers + "groups: {objectives: [{match: a, max_lag: 2m}]}",
+		brokers + "owners: [{name: o, groups: ^a}]",
+		brokers + "rebalance: {mode: auto, windows: [{cron: '0 2 * * *', duration: 1h}]}",
+		brokers + "rebalance: {mode: auto, windows: [{cron: '0 3 * * *', duration: 1h}]}",
+		`kafka: {brokers: ["k:9092"], sasl: {mechanism: PLAIN, username: u, password: one, networks: [10.0.0.0/8]}}`,
+		`kafka: {brokers: ["k:9092"], sasl: {mechanism: PLAIN, username: u, password: two, networks: [10.0.0.0/8]}}`,
+	} {
+		got := digest(keys)
+		if got != digest(keys) {
+			t.Errorf("%s: the digest changes", keys)
+		}
+		if other, found := seen[got]; found {
+			t.Errorf("%s has the same digest as %s", keys, other)
+		}
+		seen[got] = keys
+	}
+}
