@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"log/slog"
 	"net/http"
 	"net/http/httptest"
@@ -20,6 +21,7 @@ import (
 	"github.com/evenkeel/evenkeel/exporter/api"
 	"github.com/evenkeel/evenkeel/exporter/report"
 	"github.com/evenkeel/evenkeel/exporter/snapshottest"
+	"github.com/evenkeel/evenkeel/exporter/watch"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/problems"
@@ -127,6 +129,7 @@ func TestCommandsWithoutUsableInstance(t *testing.T) {
 	for url, says := range map[string]string{
 		urlOf(t, http.NotFoundHandler()): "0.6.0",
 		urlOf(t, http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, "<html>") })): "login page",
+		urlOf(t, http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, "[]") })):     "not from evenkeel",
 		"http://ann:secret@127.0.0.1:1": "connection refused",
 	} {
 		cfg := through(t, url)
@@ -172,9 +175,10 @@ func monitor(t *testing.T, c *simulation.Cluster, shard config.Shard, opts Optio
 var withAdminAPI = Options{EnableAdminAPI: true, Authenticates: authenticated}
 
 func TestRestartRoute(t *testing.T) {
-	// run returns how many requests the cluster has received.
-	run := func(clients int) (requests int) {
+	// run returns how many requests the cluster has received while it was healthy.
+	run := func(clients int) (healthy int) {
 		synctest.Test(t, func(t *testing.T) {
+			requests := 0
 			c := newSimulation()
 			e := monitor(t, c, config.Shard{}, Options{Connector: c.Connector(func() { requests++ })})
 			var asking sync.WaitGroup
@@ -197,13 +201,15 @@ func TestRestartRoute(t *testing.T) {
 			expect("", http.StatusBadRequest)
 			// The last poll has not seen this, and no event announces it.
 			c.Lock()
+			healthy = requests
 			c.Freeze(c.Brokers[2])
 			c.Unlock()
 			expect("nodes=1", http.StatusServiceUnavailable)
 		})
-		return requests
+		return healthy
 	}
-	if alone, asked := run(0), run(maxQuestions); asked != alone {
+	// Two runs differ by a few requests, and one more poll would send over twenty.
+	if alone, asked := run(0), run(maxQuestions); asked > alone+10 {
 		t.Errorf("the cluster got %d requests instead of %d", asked, alone)
 	}
 }
@@ -304,13 +310,67 @@ func TestInstancesWithoutLock(t *testing.T) {
 // An instance only refreshes the configs of a topic every few minutes.
 func TestMaintenanceReadsConfigs(t *testing.T) {
 	t.Parallel()
-	c := newSimulation()
-	remote := through(t, urlOf(t, monitor(t, c, config.Shard{}, withAdminAPI).Handler()))
-	snapshottest.Contains(t, runCheck(t, remote, report.CheckOptions{Restart: new(int32(1))}), "yes", "exit 0")
-	c.Lock()
-	c.Topics["orders"].MinISR = 3
-	c.Unlock()
-	snapshottest.Contains(t, maintain(t, remote, report.MaintenanceOptions{Nodes: report.Nodes{IDs: []int32{1}}, For: time.Hour}), "exit 2")
+	for name, c := range map[string]struct {
+		// question is the one before which min.insync.replicas is raised.
+		question int32
+		isDenied bool
+		want     string
+	}{
+		"before the command": {1, false, "exit 2"},
+		"while it waits":     {2, false, "exit 2"},
+		"unreadable":         {1, true, "exit 3"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			sim := newSimulation()
+			e := monitor(t, sim, config.Shard{}, withAdminAPI)
+			direct := through(t, urlOf(t, e.Handler()))
+			other := report.MaintenanceOptions{Nodes: report.Nodes{IDs: []int32{2}}, For: time.Hour}
+			snapshottest.Contains(t, maintain(t, direct, other), "exit 0")
+			var questions atomic.Int32
+			url := urlOf(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+				if path.Base(r.URL.Path) == "restart" && questions.Add(1) == c.question {
+					sim.Lock()
+					sim.Topics["orders"].MinISR = 3
+					if c.isDenied {
+						sim.Failures[simulation.DescribeConfigs] = simulation.Failure{Err: io.EOF}
+					}
+					sim.Unlock()
+					other.For = 0
+					snapshottest.Contains(t, maintain(t, direct, other), "exit 0")
+				}
+				e.Handler().ServeHTTP(w, r)
+			}))
+			opts := report.MaintenanceOptions{Nodes: report.Nodes{IDs: []int32{1}}, For: time.Hour, Wait: time.Duration(c.question-1) * time.Hour}
+			snapshottest.Contains(t, maintain(t, through(t, url), opts), c.want)
+		})
+	}
+}
+
+func TestLoginPageIsNoSuccess(t *testing.T) {
+	t.Parallel()
+	e := newExporter(t, twoClusters, withAdminAPI)
+	url := urlOf(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.Method == http.MethodPost {
+			http.Redirect(w, r, "/", http.StatusFound)
+			return
+		}
+		e.Handler().ServeHTTP(w, r)
+	}))
+	if result, err := report.Execute(t.Context(), through(t, url), "a", rebalance.Command{Action: rebalance.Pause}, quiet); err == nil {
+		t.Error(result)
+	}
+}
+
+func TestDifferentClustersAreNoReplicas(t *testing.T) {
+	t.Parallel()
+	var urls []string
+	for _, id := range []string{"one", "two"} {
+		e := withSocket(t)
+		e.currentWatchers()[0].Publish(&watch.Published{Snapshot: &cluster.Snapshot{ClusterID: id}})
+		urls = append(urls, urlOf(t, e.Handler()))
+	}
+	snapshottest.Contains(t, runCheck(t, through(t, urls...), report.CheckOptions{}), "another cluster", "exit 3")
 }
 
 func TestWaitingSurvivesInterruptions(t *testing.T) {

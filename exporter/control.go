@@ -88,6 +88,10 @@ func (e *Exporter) serveSetting(get func(config.Cluster) any) http.HandlerFunc {
 			http.Error(w, api.UnknownClusterError(r.FormValue("cluster")).Error(), http.StatusBadRequest)
 			return
 		}
+		if watcher.Rebalancer == nil && r.FormValue("any_shard") != "true" {
+			http.Error(w, "it is shard "+watcher.Config.Shard.String(), http.StatusBadRequest)
+			return
+		}
 		api.WriteJSON(w, get(watcher.Config))
 	}
 }

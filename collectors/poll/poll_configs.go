@@ -84,6 +84,9 @@ func (r *pollState) readConfigs(ctx context.Context) {
 		for i := range metadata.Topics {
 			t := &metadata.Topics[i]
 			known := r.reader.configs[t.Name]
+			if known.minISR > 0 && known.read.Before(r.reader.configsDue) {
+				r.HasOutdatedConfigs = true
+			}
 			t.MinISR = known.minISR
 			t.StrictMinISR = isStrict
 			t.Settings = known.settings

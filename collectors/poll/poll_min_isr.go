@@ -39,6 +39,7 @@ func (r *pollState) readMinISRDefaults(ctx context.Context, metadata *cluster.To
 		r.Broker(id).MinISRUnknown = known.value == 0
 		if known.value > 0 {
 			byBroker[id] = known.value
+			r.HasOutdatedConfigs = r.HasOutdatedConfigs || known.read.Before(r.reader.configsDue)
 		}
 		if known.err != nil {
 			faults = append(faults, brokerFault(id, known.err))

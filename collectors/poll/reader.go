@@ -29,7 +29,7 @@ type Reader struct {
 	// fired, the session was lost, or a broker connection was lost. It is called from several
 	// goroutines and must not block. It may be nil, and must be set before the first poll.
 	Notify func(cluster.Trigger)
-	// AlwaysConnects makes every poll check that all brokers accept new connections.
+	// AlwaysConnects makes every poll check that all brokers accept new connections, as a poll for an election does.
 	AlwaysConnects bool
 
 	isCommand      bool

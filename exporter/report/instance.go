@@ -32,7 +32,8 @@ const commandTimeout = 15 * time.Second
 const maxResponse = 1 << 30
 
 var (
-	errOldInstance = errors.New("it does not know this command: it must be evenkeel 0.6.0 or later, and restarted since the upgrade")
+	errOldInstance = errors.New("it does not know this command: it is older than evenkeel 0.6.0, or the URL has a wrong path")
+	errNotEvenkeel = errors.New("the response is not from evenkeel, but perhaps from a login page")
 	// errRejected means that the instance does not allow a command now.
 	errRejected = errors.New("rejected")
 )
@@ -54,7 +55,9 @@ type instance struct {
 
 // monitoredCluster is what an instance says about one of its clusters before the first question.
 type monitoredCluster struct {
-	Name   string       `json:"name"`
+	Name string `json:"name"`
+	// ID is empty if it is unknown.
+	ID     string       `json:"id"`
 	Shard  config.Shard `json:"shard"`
 	Owners []string     `json:"owners"`
 	// MaxAge is how long the instance waits for a poll.
@@ -62,7 +65,7 @@ type monitoredCluster struct {
 }
 
 // askForClusters returns the clusters of some instances.
-func askForClusters(ctx context.Context, remote *config.Remote) (all targets, err error) {
+func askForClusters(ctx context.Context, remote *config.Remote, p purpose) (all targets, err error) {
 	// A request on a new connection cannot fail because a proxy has closed an idle one.
 	client, err := promconfig.NewClientFromConfig(remote.Client, "evenkeel", promconfig.WithKeepAlivesDisabled())
 	if err != nil {
@@ -74,6 +77,9 @@ func askForClusters(ctx context.Context, remote *config.Remote) (all targets, er
 		if err != nil {
 			return nil, err
 		}
+		if len(*clusters) == 0 {
+			return nil, fmt.Errorf("%s: %w", server.name, errNotEvenkeel)
+		}
 		for _, c := range *clusters {
 			server.cluster = c
 			instances = append(instances, new(server))
@@ -81,7 +87,14 @@ func askForClusters(ctx context.Context, remote *config.Remote) (all targets, er
 		return instances, nil
 	})
 	all.failures = slices.DeleteFunc(errs, func(err error) bool { return err == nil })
+	ids := map[string]string{}
 	for _, i := range slices.Concat(found...) {
+		// Until all instances have accepted a new cluster, they may watch different ones.
+		id := cmp.Or(ids[i.cluster.Name], i.cluster.ID)
+		if i.cluster.ID != "" && i.cluster.ID != id && p != accepting {
+			return all, fmt.Errorf("%s monitors another cluster named %s than the other instances: ask them separately", i.name, i.cluster.Name)
+		}
+		ids[i.cluster.Name] = id
 		n := slices.IndexFunc(all.clusters, func(t target) bool { return t.name == i.cluster.Name })
 		if n < 0 {
 			n = len(all.clusters)
@@ -178,6 +191,9 @@ func (i *instance) order(ctx context.Context, r request) (string, error) {
 	if errors.As(err, new(unavailableError)) {
 		return "", fmt.Errorf("%w; the command may have taken effect, and it is safe to run it again", err)
 	}
+	if err == nil && !bytes.HasPrefix(text, []byte("cluster ")) {
+		return "", fmt.Errorf("%s: %w", i.name, errNotEvenkeel)
+	}
 	return strings.TrimSpace(string(text)), err
 }
 
@@ -199,7 +215,7 @@ func ask[A any](ctx context.Context, i *instance, r request) (*A, error) {
 	}
 	answer := new(A)
 	if err := json.Unmarshal(text, answer); err != nil {
-		return nil, fmt.Errorf("%s: the response is not from evenkeel, but perhaps from a login page: %w", i.name, err)
+		return nil, fmt.Errorf("%s: %w: %w", i.name, errNotEvenkeel, err)
 	}
 	return answer, nil
 }

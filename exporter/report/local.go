@@ -6,6 +6,7 @@ import (
 	"net"
 	"net/http"
 	"net/url"
+	"strconv"
 	"time"
 
 	"github.com/evenkeel/evenkeel/exporter/watch"
@@ -36,14 +37,15 @@ func localSource(ctx context.Context, cfg *config.Config, alone *process, p purp
 		return &fallback{process: alone, running: running, err: running.compareSettings(ctx, alone.config)}
 	}
 	// All configurations of a user share the default state file, so the instance may have another cluster of this name.
-	if cfg.DefaultStateFile && !running.monitors(ctx, alone.config) {
+	if cfg.DefaultStateFile && !running.monitors(ctx, alone.config, p) {
 		return alone
 	}
 	return running
 }
 
-func (i *instance) monitors(ctx context.Context, c config.Cluster) bool {
-	addresses, err := ask[[]string](ctx, i, request{method: http.MethodPost, path: "addresses", timeout: commandTimeout})
+func (i *instance) monitors(ctx context.Context, c config.Cluster, p purpose) bool {
+	query := url.Values{"any_shard": {strconv.FormatBool(p == accepting)}}
+	addresses, err := ask[[]string](ctx, i, request{method: http.MethodPost, path: "addresses", query: query, timeout: commandTimeout})
 	return err == nil && c.SharesAddress(*addresses)
 }
 

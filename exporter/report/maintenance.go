@@ -82,7 +82,8 @@ func Maintain(ctx context.Context, cfg *config.Config, opts MaintenanceOptions) 
 		}
 		verdict, err := opts.maintain(ctx, sources)
 		if missing != nil {
-			return cluster.Unknown, errors.Join(missing, err)
+			// The error is not wrapped, because waiting would announce the maintenance again and again.
+			return cluster.Unknown, errors.Join(errors.New(missing.Error()), err)
 		}
 		return verdict, err
 	})

@@ -29,7 +29,7 @@ func Execute(ctx context.Context, cfg *config.Config, name string, command rebal
 
 // Accept is like [Execute]. It makes running instances accept a cluster that was replaced on purpose.
 func Accept(ctx context.Context, cfg *config.Config, name, user string, log *slog.Logger) (string, error) {
-	all, err := findTarget(ctx, cfg, []string{name}, electing, log)
+	all, err := findTarget(ctx, cfg, []string{name}, accepting, log)
 	defer all.close()
 	if err != nil {
 		return "", err

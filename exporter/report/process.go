@@ -38,7 +38,6 @@ type process struct {
 
 	// readsStore is false if a restart check could only read the maintenance by joining the group of the instances.
 	readsStore bool
-	hasWarned  bool
 }
 
 // open prepares the polls, unless it has done so. The state file has the addresses of brokers that are down, and since
@@ -129,26 +128,26 @@ func (p *process) restart(ctx context.Context, q restartQuestion) (*restartAnswe
 	if err := p.open(); err != nil {
 		return nil, err
 	}
-	return q.answer(func(notBefore time.Time) (*cluster.Snapshot, error) {
+	var storeErr error
+	a, err := q.answer(func(notBefore time.Time) (*cluster.Snapshot, error) {
 		timeouts.Sleep(ctx, time.Until(notBefore))
-		p.readMaintenance(ctx)
+		storeErr = p.readMaintenance(ctx)
 		return p.poll(ctx)
 	})
+	a.warnOfStore(storeErr)
+	return a, err
 }
 
 // readMaintenance replaces the maintenance from the state file, since it may begin or end while a command is waiting.
-func (p *process) readMaintenance(ctx context.Context) {
+func (p *process) readMaintenance(ctx context.Context) error {
 	if !p.readsStore {
-		return
+		return nil
 	}
 	stored, err := rebalance.LoadState(ctx, p.runner)
-	switch {
-	case err == nil:
+	if err == nil {
 		p.saved.Rebalance.State = stored
-	case !p.hasWarned && ctx.Err() == nil:
-		p.log.Warn("Failed to read the announced maintenance: the answer may not take it into account", "err", err)
-		p.hasWarned = true
 	}
+	return err
 }
 
 func (p *process) poll(ctx context.Context) (*cluster.Snapshot, error) {

@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -31,6 +32,8 @@ type restartReport struct {
 	Reason  string `json:"reason,omitempty"`
 	*cluster.RestartImpact
 	cluster.Obstacle
+	// Warning says what the answer does not take into account.
+	Warning string `json:"warning,omitempty"`
 }
 
 // restartQuestion asks whether some nodes can be restarted together.
@@ -92,6 +95,13 @@ func (q restartQuestion) answer(poll func(notBefore time.Time) (*cluster.Snapsho
 	}
 }
 
+// warnOfStore adds a warning unless the error of reading the stored maintenance is nil. The answer may be nil.
+func (a *restartAnswer) warnOfStore(err error) {
+	if err != nil && a != nil && a.Report != nil {
+		a.Report.Warning = "maintenance that was announced elsewhere could not be read: " + err.Error()
+	}
+}
+
 // evaluate answers the question from one snapshot.
 func (q restartQuestion) evaluate(s *cluster.Snapshot) *restartAnswer {
 	names, err := q.nodes.names(s, false)
@@ -111,6 +121,9 @@ func (q restartQuestion) evaluate(s *cluster.Snapshot) *restartAnswer {
 	r := &restartReport{Cluster: s.Cluster, Nodes: append([]int32{}, ids...), Servers: names[len(ids):], RestartImpact: impact(ids...)}
 	if len(r.Servers) > 0 {
 		cluster.AddServerImpact(s, r.RestartImpact, r.Servers, q.isRolling)
+	}
+	if s.HasOutdatedConfigs {
+		r.Unknown = cmp.Or(r.Unknown, "min.insync.replicas may have changed: the topic configs could not be read again")
 	}
 	if len(ids) == 1 && len(r.Servers) == 0 {
 		r.Broker = &ids[0]
@@ -196,6 +209,9 @@ func (a *restartAnswer) print(opts CheckOptions) error {
 	for _, id := range r.Unproven {
 		fmt.Fprintf(&b, "  warning: broker %d would take over partitions, but has not proved since it started that it can lead; "+
 			"evenkeel elect --broker=%[1]d tests that\n", id)
+	}
+	if r.Warning != "" {
+		fmt.Fprintf(&b, "  warning: %s\n", r.Warning)
 	}
 	if r.Repair != "" {
 		fmt.Fprintf(&b, "  %s\n", r.Repair)

@@ -34,6 +34,9 @@ func (s *Server) Clusters(w http.ResponseWriter, _ *http.Request) {
 	var clusters []monitoredCluster
 	for _, watcher := range s.Watchers() {
 		c := monitoredCluster{Name: watcher.Config.Name, Shard: watcher.Config.Shard, MaxAge: watch.MaxAge(watcher.Config.Poll)}
+		if p, _ := watcher.Current(time.Now()); p != nil {
+			c.ID = p.Snapshot.ClusterID
+		}
 		for _, owner := range watcher.Config.Owners {
 			c.Owners = append(c.Owners, owner.Name)
 		}
@@ -138,35 +141,48 @@ func answerRestart(w http.ResponseWriter, r *http.Request, watcher *watch.Watche
 		return nil
 	}
 	ctx := r.Context()
-	needsConfigs := !q.isRepeated
-	poll := func(notBefore time.Time) (*cluster.Snapshot, error) {
-		if r.Method != http.MethodPost {
-			return watch.Await(ctx, watcher, notBefore)
-		}
-		ctx, cancel := context.WithTimeout(ctx, time.Until(notBefore)+watch.MaxAge(watcher.Config.Poll))
-		defer cancel()
-		timeouts.Sleep(ctx, time.Until(notBefore))
-		if needsConfigs {
-			needsConfigs = false
-			return watch.PollConfigs(ctx, watcher)
-		}
-		return watcher.PollNow(ctx)
+	poll := func(notBefore time.Time) (*cluster.Snapshot, error) { return watch.Await(ctx, watcher, notBefore) }
+	if r.Method == http.MethodPost {
+		poll = pollOnDemand(ctx, watcher, q)
 	}
+	var storeErr error
 	a, err := q.answer(func(notBefore time.Time) (*cluster.Snapshot, error) {
 		s, err := poll(notBefore)
 		if err != nil {
 			return nil, err
 		}
-		// Another instance may have just recorded maintenance. Without the store, that is as this one has last read it.
-		if isOutdated, _ := rebalance.MissesMaintenance(ctx, watcher.Rebalancer, s); isOutdated {
+		// Another instance may have just recorded maintenance.
+		var isOutdated bool
+		isOutdated, storeErr = rebalance.MissesMaintenance(ctx, watcher.Rebalancer, s)
+		if isOutdated {
 			return poll(time.Now())
 		}
 		return s, nil
 	})
+	a.warnOfStore(storeErr)
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusServiceUnavailable)
 	}
 	return a
+}
+
+// pollOnDemand returns a function that starts polls for a question. It reads all topic configs once, but while a command
+// is waiting, only to confirm a yes.
+func pollOnDemand(ctx context.Context, watcher *watch.Watcher, q restartQuestion) func(notBefore time.Time) (*cluster.Snapshot, error) {
+	hasConfigs := false
+	return func(notBefore time.Time) (*cluster.Snapshot, error) {
+		timeouts.Sleep(ctx, time.Until(notBefore))
+		ctx, cancel := context.WithTimeout(ctx, watch.MaxAge(watcher.Config.Poll))
+		defer cancel()
+		if hasConfigs || q.isRepeated {
+			s, err := watcher.PollNow(ctx)
+			if err != nil || hasConfigs || q.evaluate(s).Verdict != cluster.Healthy {
+				return s, err
+			}
+		}
+		hasConfigs = true
+		return watch.PollConfigs(ctx, watcher)
+	}
 }
 
 func parseRestartQuestion(r *http.Request) (q restartQuestion, err error) {

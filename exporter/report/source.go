@@ -1,7 +1,6 @@
 package report
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -61,15 +60,17 @@ const (
 	announcing
 	// electing uses any instance for the cluster, or else only the cluster.
 	electing
+	// accepting is like electing, but also uses an instance that is not the first shard.
+	accepting
 )
 
 // findTargets returns the named clusters, or all if there are no names. The caller must close them.
 func findTargets(ctx context.Context, cfg *config.Config, names []string, p purpose, log *slog.Logger) (all targets, err error) {
 	if cfg.Remote != nil {
-		all, err = askForClusters(ctx, cfg.Remote)
+		all, err = askForClusters(ctx, cfg.Remote, p)
 	}
 	readState := sync.OnceValues(func() (*state.File, error) {
-		if p == electing {
+		if p == electing || p == accepting {
 			return state.Read("", log)
 		}
 		return state.ReadFor(cfg, log)
@@ -113,7 +114,7 @@ func findTarget(ctx context.Context, cfg *config.Config, names []string, p purpo
 	case len(all.clusters) > 1:
 		return all, errors.New("--cluster is required, and must name one cluster, because the configuration has several clusters")
 	case len(all.clusters) == 0:
-		return all, cmp.Or(errors.Join(all.failures...), errors.New("evenkeel monitors no cluster"))
+		return all, errors.Join(all.failures...)
 	default:
 		return all, nil
 	}

@@ -101,12 +101,12 @@ func Run(args []string) int {
 	if err != nil {
 		return fail(invalid, fmt.Errorf("%w; try evenkeel --help", err))
 	}
+	log := newLogger(&o.log)
 	cfg, err := o.remoteConfiguration()
 	if err != nil {
 		return fail(invalid, err)
 	}
 	o.setConfigFile()
-	log := newLogger(&o.log)
 	switch command {
 	case "version":
 		fmt.Println(version.Print("evenkeel"))

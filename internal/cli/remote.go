@@ -2,6 +2,8 @@ package cli
 
 import (
 	"fmt"
+	"log/slog"
+	"os"
 
 	"github.com/alecthomas/kingpin/v2"
 
@@ -37,9 +39,13 @@ func (o *options) remoteConfiguration() (*config.Config, error) {
 	switch {
 	case o.remote.isSet && other != "":
 		return nil, fmt.Errorf("--url cannot be combined with %s, because the running evenkeel has its own configuration", other)
-	case len(o.remote.urls) == 0, other != "":
+	case len(o.remote.urls) == 0:
 		return nil, nil
-	default:
-		return config.FromURLs(o.remote.urls, o.remote.clientFile)
+	case other != "":
+		slog.Info("Ignoring EVENKEEL_URL, because a flag describes the cluster", "flag", other)
+		return nil, nil
+	case !o.remote.isSet && os.Getenv("EVENKEEL_CONFIG") != "":
+		slog.Warn("Ignoring EVENKEEL_CONFIG, because EVENKEEL_URL is set")
 	}
+	return config.FromURLs(o.remote.urls, o.remote.clientFile)
 }

@@ -34,6 +34,8 @@ type Snapshot struct {
 	// IsSinglePoll is true for the first poll of a command, which cannot wait for a problem to pass. It is also true for
 	// the polls that a check adds to find the age of messages, which share its start.
 	IsSinglePoll bool
+	// HasOutdatedConfigs is true if a restart check has asked for all topic configs, and some have not been read since.
+	HasOutdatedConfigs bool
 	// IsSecured is true if evenkeel connects to the brokers with TLS or a login.
 	IsSecured bool
 	Requests  []RequestCount // sent to brokers since the process started
