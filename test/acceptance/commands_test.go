@@ -227,11 +227,11 @@ func TestCompletion(t *testing.T) {
 		t.Fatalf("--completion-script-bash: status %d", code)
 	}
 	for typed, want := range map[string]string{
-		"che":             "check",
-		"check --resta":   "--restart",
-		"elect --for":     "--force",
-		"serve --web.ena": "--web.enable-lifecycle",
-		"config":          "config-check",
+		"che":                  "check",
+		"check --resta":        "--restart",
+		"elect --for":          "--force",
+		"serve --web.enable-l": "--web.enable-lifecycle",
+		"config":               "config-check",
 	} {
 		words := strings.Fields(typed)
 		complete := script + `
