@@ -34,6 +34,10 @@ func (e *Exporter) serveCommand(w http.ResponseWriter, r *http.Request) {
 		ctx, cancel := context.WithTimeout(r.Context(), commandTimeout)
 		defer cancel()
 		result, err := watcher.Rebalancer.Execute(ctx, command)
+		local := watcher.Config.ZooKeeper == nil || watcher.Config.Rebalance.LockPath == ""
+		if local && watcher.Config.Rebalance.Mode != config.ModeAuto {
+			result += "; this does not apply to other instances unless you send it to them too, because this one is not in auto mode"
+		}
 		if len(ignored) > 0 {
 			result += "; warning: ignored " + strings.Join(ignored, ", ")
 		}
@@ -66,10 +70,6 @@ func (e *Exporter) execute(w http.ResponseWriter, r *http.Request, run func(*wat
 		return
 	}
 	log.Info("Rebalance command accepted", "result", result)
-	local := watcher.Config.ZooKeeper == nil || watcher.Config.Rebalance.LockPath == ""
-	if local && watcher.Config.Rebalance.Mode != config.ModeAuto {
-		result += "; this does not apply to other instances unless you send it to them too, because this one is not in auto mode"
-	}
 	fmt.Fprintf(w, "cluster %s: %s\n", watcher.Config.Name, result)
 }
 

@@ -280,7 +280,7 @@ func statusError(response *http.Response, body []byte) error {
 	}
 	switch response.StatusCode {
 	case http.StatusUnauthorized:
-		return errors.New("authentication failed: set the user and password in the file for --http.config.file")
+		return errors.New("authentication failed: check the user and password in the file for --http.config.file")
 	case http.StatusNotFound:
 		return errOldInstance
 	case http.StatusConflict:
