@@ -1,9 +1,6 @@
 package exporter
 
 import (
-	"context"
-	"encoding/json"
-	"errors"
 	"fmt"
 	"net/http"
 
@@ -40,6 +37,7 @@ func (e *Exporter) commandRoutes() []commandRoute {
 		{http.MethodPost, "maintenance", e.serveMaintenance, e.asAdmin},
 		{http.MethodPost, "elect", e.serveElect, e.asAdmin},
 		{http.MethodPost, "reorder", e.serveElect, e.asAdmin},
+		{http.MethodPost, "outcome", e.serveOutcome, e.asAdmin},
 		{http.MethodPost, "accept", e.serveAccept, e.asAdmin},
 	}
 }
@@ -58,44 +56,6 @@ func (e *Exporter) serveState(w http.ResponseWriter, r *http.Request) {
 
 func (e *Exporter) serveMaintenance(w http.ResponseWriter, r *http.Request) {
 	e.execute(w, r, func(watcher *watch.Watcher) (string, error) { return report.Announce(r, watcher, userOf(r)) })
-}
-
-// serveElect returns the plan of a manual election, or runs a plan.
-func (e *Exporter) serveElect(w http.ResponseWriter, r *http.Request) {
-	watcher, err := e.watcherFromRequest(r)
-	if err != nil {
-		http.Error(w, err.Error(), http.StatusBadRequest)
-		return
-	}
-	var request api.ElectRequest
-	if err := json.NewDecoder(r.Body).Decode(&request); err != nil {
-		http.Error(w, err.Error(), http.StatusBadRequest)
-		return
-	}
-	var response api.ElectResponse
-	if request.Plan == nil {
-		response.Plan, err = planElection(r.Context(), watcher, request.Manual)
-	} else {
-		response.Run, err = watcher.Rebalancer.Elect(r.Context(), request.Manual, *request.Plan)
-	}
-	switch {
-	case errors.Is(err, rebalance.ErrRunning), errors.Is(err, rebalance.ErrBlocked):
-		http.Error(w, err.Error(), http.StatusConflict)
-	case err != nil && request.Plan == nil:
-		http.Error(w, err.Error(), http.StatusServiceUnavailable)
-	case err != nil:
-		http.Error(w, err.Error(), http.StatusInternalServerError)
-	default:
-		api.WriteJSON(w, response)
-	}
-}
-
-// planElection polls first, because people often elect right after they have changed the cluster.
-func planElection(ctx context.Context, watcher *watch.Watcher, m rebalance.Manual) (rebalance.Decision, error) {
-	if _, err := watcher.PollNow(ctx); err != nil {
-		return rebalance.Decision{}, fmt.Errorf("poll the cluster: %w", err)
-	}
-	return watcher.Rebalancer.Plan(ctx, m), nil
 }
 
 // serveAccept accepts a new cluster. Unlike the other commands, it works on every shard, because each has its own

@@ -17,8 +17,8 @@ import (
 // controlHeaderTimeout limits how long a command may take to send its request. Only tests change it.
 var controlHeaderTimeout = 5 * time.Second
 
-// controlStopTimeout limits how long a manual election may take to finish its batch.
-const controlStopTimeout = 10 * time.Second
+// controlStopTimeout limits how long a command may take to read its response.
+const controlStopTimeout = 2 * time.Second
 
 // serveControl accepts commands of the same user and group on a Unix socket beside the state file, until the
 // returned function is called. Without a state file it does nothing.

@@ -64,6 +64,8 @@ type Exporter struct {
 	reports  *report.Server
 	// questions counts the reading requests of commands that the web server is handling.
 	questions atomic.Int32
+	// manualElections has each recent *manualElection by its ID.
+	manualElections sync.Map
 
 	registry         *prometheus.Registry // evenkeel's own metrics
 	reloadSuccessful prometheus.Gauge
@@ -183,11 +185,12 @@ func (e *Exporter) Run(ctx context.Context) {
 	stopControl := e.serveControl(ctx) // reads the configuration
 	e.lifecycle.Unlock()
 	e.alerting.Run(ctx)
-	stopControl()
 	e.lifecycle.Lock()
 	defer e.lifecycle.Unlock()
 	e.phase = ended
+	// A manual election ends with its watcher, and its command still gets the outcome.
 	stopWatchers(e.currentWatchers())
+	stopControl()
 	e.alerting.Close()
 	e.closeState()
 }

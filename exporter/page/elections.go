@@ -132,6 +132,9 @@ func newRunRow(run rebalance.Run) runRow {
 	if run.Reordered > 0 {
 		counts = append(counts, cluster.Count(run.Reordered)+" reordered")
 	}
+	if n := len(run.MaybeReordered); n > 0 {
+		counts = append(counts, cluster.Count(n)+" maybe reordered")
+	}
 	row.Counts = strings.Join(counts, ", ")
 	for _, o := range run.Partitions {
 		if o.Error != "" && len(row.Failed) < maxFailedPartitions {

@@ -2,7 +2,9 @@ package report
 
 import (
 	"bufio"
+	"cmp"
 	"context"
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"io"
@@ -24,7 +26,7 @@ const (
 	ElectDone      = 0 // all preferred leaders were restored, or there was nothing to do
 	ElectPartly    = 1
 	ElectForbidden = 2 // blocked, or not confirmed
-	ElectUnknown   = 3 // the cluster could not be read
+	ElectUnknown   = 3 // the cluster could not be read, before or after a request
 )
 
 // maxPlanLines limits the partitions in a printed plan.
@@ -41,12 +43,29 @@ type ElectOptions struct {
 	In     io.Reader
 	Out    io.Writer
 	Logger *slog.Logger
+	// JSON gets the plan and the run when the command ends. It may be nil.
+	JSON io.Writer
+	// OrderFile gets the order of the replicas from before a reordering. It may be empty.
+	OrderFile string
+
+	result *electResult
+}
+
+// electResult is the JSON output.
+type electResult struct {
+	// Plan is nil if the cluster could not be read.
+	Plan *rebalance.Decision `json:"plan,omitempty"`
+	// Run is nil if nothing was changed, or if that is unknown.
+	Run    *rebalance.Run `json:"run,omitempty"`
+	Status int            `json:"exit_status"`
+	Error  string         `json:"error,omitempty"`
 }
 
 // Elect elects preferred leaders once and returns the exit status.
 func Elect(ctx context.Context, cfg *config.Config, opts ElectOptions) (int, error) {
 	opts.Out = Terminal{Out: opts.Out}
-	return persist(ctx, opts.Wait, opts.Out, func(wait time.Duration) (int, error) {
+	opts.result = &electResult{}
+	status, err := persist(ctx, opts.Wait, opts.Out, func(wait time.Duration) (int, error) {
 		opts.Wait = wait
 		all, err := findTarget(ctx, cfg, []string{opts.Cluster}, electing, opts.Logger)
 		defer all.close()
@@ -59,6 +78,14 @@ func Elect(ctx context.Context, cfg *config.Config, opts ElectOptions) (int, err
 		}
 		return opts.run(ctx, sources[0])
 	})
+	if opts.JSON == nil {
+		return status, err
+	}
+	opts.result.Status = status
+	if err != nil {
+		opts.result.Error = err.Error()
+	}
+	return status, errors.Join(err, writeJSON(Terminal{Out: opts.JSON}, opts.result))
 }
 
 func (o ElectOptions) printf(format string, args ...any) {
@@ -72,20 +99,25 @@ func (o ElectOptions) run(ctx context.Context, e source) (int, error) {
 	if err != nil {
 		return ElectUnknown, err
 	}
+	o.result.Plan = &d
 	if o.Reorder {
 		o.printReordering(d)
 	} else {
 		o.printPlan(d)
+	}
+	if err := o.saveOrder(d); err != nil {
+		return ElectUnknown, err
 	}
 	switch {
 	case len(d.Plan()) == 0:
 		return emptyPlanStatus(d), nil
 	case o.DryRun:
 		return ElectDone, nil
-	case !o.Yes && !o.confirm(len(d.Plan())):
+	case !o.Yes && !o.confirm(ctx, len(d.Plan())):
 		o.printf("canceled")
 		return ElectForbidden, nil
 	}
+	o.ID = rand.Text()
 	run, err := e.elect(ctx, o.Manual, d)
 	isRefused := errors.Is(err, rebalance.ErrRunning) || errors.Is(err, rebalance.ErrBlocked) || errors.Is(err, errRejected)
 	switch {
@@ -99,15 +131,21 @@ func (o ElectOptions) run(ctx context.Context, e source) (int, error) {
 		return o.run(ctx, e)
 	case isRefused:
 		return ElectForbidden, err
+	case errors.As(err, new(unknownOutcomeError)):
+		return ElectUnknown, err
 	case err != nil:
 		return ElectUnknown, fmt.Errorf("election not started: %w", err)
 	}
+	o.result.Run = run
 	o.printRun(run)
-	if run.Result == rebalance.Success {
+	switch {
+	case run.Result == rebalance.Success:
 		return ElectDone, nil
-	}
-	if o.Reorder {
-		o.printf("the leaders are not even yet: fix the cause, and run this command again")
+	case run.Result == rebalance.Unknown:
+		o.printf("%s", findOutcome)
+		return ElectUnknown, nil
+	case o.Reorder:
+		o.printf("the leaders may not be even yet: fix the cause, and run this command again")
 	}
 	return ElectPartly, nil
 }
@@ -129,7 +167,7 @@ func emptyPlanStatus(d rebalance.Decision) int {
 func (o ElectOptions) printPlan(d rebalance.Decision) {
 	for i, c := range d.Candidates {
 		if i == maxPlanLines {
-			o.printf("  ... and %s more", cluster.Count(len(d.Candidates)-maxPlanLines))
+			o.printf("  ... and %s more; --output=json lists all", cluster.Count(len(d.Candidates)-maxPlanLines))
 			break
 		}
 		o.printf("  %s-%d: leader %s, preferred leader %d", c.Topic, c.ID, formatLeader(c.Leader), c.Preferred)
@@ -182,16 +220,24 @@ func formatLeader(id int32) string {
 	return fmt.Sprint(id)
 }
 
-// confirm asks for confirmation. The end of the input is a no.
-func (o ElectOptions) confirm(partitions int) bool {
+// confirm asks for confirmation. The end of the input and an interrupt are a no.
+func (o ElectOptions) confirm(ctx context.Context, partitions int) bool {
 	action := "Elect"
 	if o.Reorder {
 		action = "This overrides any deliberate choice of preferred leaders. Reorder replicas and elect"
 	}
 	fmt.Fprintf(o.Out, "%s the preferred leaders of %s now? [y/N] ", action, api.Plural(partitions, "partition"))
-	answer, _ := bufio.NewReader(o.In).ReadString('\n')
-	answer = strings.ToLower(strings.TrimSpace(answer))
-	return answer == "y" || answer == "yes"
+	answers := make(chan string, 1)
+	go func() {
+		answer, _ := bufio.NewReader(o.In).ReadString('\n')
+		answers <- strings.ToLower(strings.TrimSpace(answer))
+	}()
+	select {
+	case answer := <-answers:
+		return answer == "y" || answer == "yes"
+	case <-ctx.Done():
+		return false
+	}
 }
 
 func (o ElectOptions) printRun(run *rebalance.Run) {
@@ -199,16 +245,22 @@ func (o ElectOptions) printRun(run *rebalance.Run) {
 		if p.Result == rebalance.Restored || p.Result == rebalance.NotNeeded {
 			continue
 		}
-		o.printf("  %s-%d: %s: %s", p.Topic, p.ID, p.Result, p.Error)
+		o.printf("  %s-%d: %s: %s", p.Topic, p.ID, p.Result, cmp.Or(p.Error, "the leader could not be read"))
 	}
 	for _, id := range run.LimitAssumed {
 		o.printAssumption(id)
 	}
 	var counts []string
+	if run.Reordered > 0 {
+		counts = append(counts, cluster.Count(run.Reordered)+" reordered")
+	}
+	if n := len(run.MaybeReordered); n > 0 {
+		counts = append(counts, cluster.Count(n)+" maybe reordered")
+	}
 	for _, result := range slices.Sorted(maps.Keys(run.Counts)) {
 		counts = append(counts, fmt.Sprintf("%s %s", cluster.Count(run.Counts[result]), result))
 	}
-	o.printf("%s in %.1f s: %s", run.Result, run.Seconds, strings.Join(counts, ", "))
+	o.printf("%s in %.1f s: %s", run.Result, run.Seconds, cmp.Or(strings.Join(counts, ", "), "nothing was changed"))
 	if run.Reason != "" {
 		o.printf("stopped early: %s", run.Reason)
 	}

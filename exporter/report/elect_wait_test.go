@@ -48,7 +48,7 @@ func TestElectWaits(t *testing.T) {
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			start := time.Now()
-			got, _ := ElectOptions{Wait: c.wait, Yes: true, Out: io.Discard}.run(t.Context(), startingBroker{start: start, reason: c.reason})
+			got, _ := ElectOptions{Wait: c.wait, Yes: true, Out: io.Discard, result: &electResult{}}.run(t.Context(), startingBroker{start: start, reason: c.reason})
 			if got != c.want || time.Since(start) != c.took {
 				t.Errorf("%+v: status %d after %v", c, got, time.Since(start))
 			}

@@ -20,7 +20,6 @@ import (
 
 	promconfig "github.com/prometheus/common/config"
 
-	"github.com/evenkeel/evenkeel/exporter/api"
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/rebalance"
 )
@@ -36,6 +35,8 @@ var (
 	errNotEvenkeel = errors.New("the response is not from evenkeel, but perhaps from a login page")
 	// errRejected means that the instance does not allow a command now.
 	errRejected = errors.New("rejected")
+	// errFailed means that the instance has tried to carry out a command.
+	errFailed = errors.New("failed")
 )
 
 // unavailableError means that an instance has not answered, but may do so later.
@@ -49,8 +50,9 @@ type instance struct {
 	name    string
 	base    *url.URL
 	client  *http.Client
-	isLocal bool
 	cluster monitoredCluster
+	// alone can read the cluster if the instance is on this host. It is nil otherwise.
+	alone *process
 }
 
 // monitoredCluster is what an instance says about one of its clusters before the first question.
@@ -116,7 +118,11 @@ func (i *instance) String() string { return i.name }
 
 func (i *instance) shard() config.Shard { return i.cluster.Shard }
 
-func (i *instance) close() {}
+func (i *instance) close() {
+	if i.alone != nil {
+		i.alone.close()
+	}
+}
 
 func (i *instance) check(ctx context.Context) (*checkAnswer, error) {
 	return ask[checkAnswer](ctx, i, request{method: http.MethodGet, path: "check"})
@@ -129,37 +135,10 @@ func (i *instance) lag(ctx context.Context, q lagQuestion) (*lagAnswer, error) {
 // restart makes the instance poll if it may. A reading request over the network only waits for a poll.
 func (i *instance) restart(ctx context.Context, q restartQuestion) (*restartAnswer, error) {
 	r := request{method: http.MethodGet, path: "restart", query: q.values()}
-	if i.isLocal || q.isForMaintenance {
+	if i.alone != nil || q.isForMaintenance {
 		r.method = http.MethodPost
 	}
 	return ask[restartAnswer](ctx, i, r)
-}
-
-func (i *instance) plan(ctx context.Context, m rebalance.Manual) (rebalance.Decision, error) {
-	response, err := ask[api.ElectResponse](ctx, i, electRequest(api.ElectRequest{Manual: m}))
-	if err != nil {
-		return rebalance.Decision{}, err
-	}
-	return response.Plan, nil
-}
-
-func (i *instance) elect(ctx context.Context, m rebalance.Manual, d rebalance.Decision) (*rebalance.Run, error) {
-	r := electRequest(api.ElectRequest{Manual: m, Plan: &d})
-	r.timeout = 24 * time.Hour
-	response, err := ask[api.ElectResponse](ctx, i, r)
-	if err != nil {
-		return nil, err
-	}
-	return response.Run, nil
-}
-
-func electRequest(body api.ElectRequest) request {
-	r := request{method: http.MethodPost, path: "elect", body: body}
-	// On the usual path, an older instance would ignore Reorder and run a plain election.
-	if body.Manual.Reorder {
-		r.path = "reorder"
-	}
-	return r
 }
 
 func (i *instance) execute(ctx context.Context, c rebalance.Command) (string, error) {
@@ -287,6 +266,8 @@ func statusError(response *http.Response, body []byte) error {
 		return fmt.Errorf("%w: %s", errRejected, message)
 	case http.StatusBadGateway, http.StatusServiceUnavailable, http.StatusGatewayTimeout:
 		return unavailableError{errors.New(message)}
+	case http.StatusInternalServerError:
+		return fmt.Errorf("%w: %s", errFailed, message)
 	default:
 		return errors.New(message)
 	}

@@ -30,7 +30,7 @@ func localSource(ctx context.Context, cfg *config.Config, alone *process, p purp
 		name:    "running evenkeel",
 		base:    &url.URL{Scheme: "http", Host: "evenkeel", Path: "/"},
 		client:  &http.Client{Transport: &http.Transport{DialContext: dial, DisableKeepAlives: true}},
-		isLocal: true,
+		alone:   alone,
 		cluster: monitoredCluster{Name: alone.config.Name, MaxAge: watch.MaxAge(alone.config.Poll)},
 	}
 	if p == reading {

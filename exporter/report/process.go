@@ -197,6 +197,16 @@ func (p *process) elect(ctx context.Context, m rebalance.Manual, d rebalance.Dec
 	return p.runner.Elect(ctx, m, d)
 }
 
+// findOutcome reads from the cluster what an instance has done of a run.
+func (p *process) findOutcome(ctx context.Context, run rebalance.Run) *rebalance.Run {
+	if err := p.open(); err != nil {
+		p.log.Warn("Failed to read the cluster", "err", err)
+		return &run
+	}
+	p.runner.Journal = rebalance.NewJournal([]rebalance.Run{run}, nil)
+	return rebalance.FindRun(ctx, p.runner, run.ID)
+}
+
 // findInstances returns an error if nobody would receive a command. ZooKeeper keeps it for later.
 func (p *process) findInstances(ctx context.Context) error {
 	if err := p.open(); err != nil {

@@ -22,7 +22,7 @@ func TestReorderWithOldInstance(t *testing.T) {
 		t.Fatal(err)
 	}
 	s := &instance{base: base, client: old.Client()}
-	o := ElectOptions{Manual: rebalance.Manual{Reorder: true}, Yes: true, Out: io.Discard}
+	o := ElectOptions{Manual: rebalance.Manual{Reorder: true}, Yes: true, Out: io.Discard, result: &electResult{}}
 	if status, err := o.run(t.Context(), s); status != ElectUnknown || !errors.Is(err, errOldInstance) {
 		t.Errorf("plan: status %d, %v", status, err)
 	}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"log/slog"
 	"os"
+	"os/signal"
 	"os/user"
 	"regexp"
 	"strings"
@@ -26,6 +27,7 @@ type electFlags struct {
 	topic      string
 	overrides  []string
 	skipSettle bool
+	output     string
 }
 
 func (f *electFlags) add(cmd *kingpin.CmdClause) {
@@ -39,6 +41,9 @@ func (f *electFlags) add(cmd *kingpin.CmdClause) {
 	boolVar(cmd.Flag("skip-settle", "After a planned restart: do not wait for the settle period, and ignore earlier restarts."), &f.skipSettle)
 	durationVar(cmd.Flag("wait", "Wait up to this long, such as 30m, until the preferred leaders can be elected."), &f.Wait)
 	boolVar(cmd.Flag("reorder", "First even out the preferred leaders by changing the order of replicas, which copies no data."), &f.Reorder)
+	cmd.Flag("save-order", "With --reorder: save the old order of the replicas in this file, for kafka-reassign-partitions.sh.").PlaceHolder("FILE").StringVar(&f.OrderFile)
+	// EVENKEEL_OUTPUT is meant for other commands.
+	cmd.Flag("output", "Output format: text, or json with the whole plan.").Default("text").NoEnvar().StringVar(&f.output)
 	cmd.Flag("override", "Replaced by --force.").Hidden().StringsVar(&f.overrides)
 }
 
@@ -66,6 +71,9 @@ func (f *electFlags) options() (o report.ElectOptions, err error) {
 	if f.Reorder && (f.Force || f.Broker != nil || f.Max > 0 || len(f.overrides) > 0) {
 		return o, errReorderFlags
 	}
+	if f.OrderFile != "" && !f.Reorder {
+		return o, errors.New("--save-order requires --reorder")
+	}
 	if f.topic != "" {
 		o.Topic, err = regexp.Compile(f.topic)
 		if err != nil {
@@ -83,8 +91,19 @@ func runElect(ctx context.Context, cfg *config.Config, o *options, log *slog.Log
 	if err != nil {
 		return fail(exitInvalidReport, err)
 	}
+	if !isFormat(o.elect.output) {
+		return fail(exitInvalidReport, fmt.Errorf("--output: invalid format %q, use text or json", o.elect.output))
+	}
 	opts.In = os.Stdin
 	opts.Out = os.Stdout
+	if strings.EqualFold(o.elect.output, "json") {
+		opts.JSON = os.Stdout
+		opts.Out = os.Stderr
+	}
+	defer context.AfterFunc(ctx, func() {
+		signal.Reset(os.Interrupt)
+		fmt.Fprintln(os.Stderr, "\ninterrupted: finishing any batch in progress; press Ctrl-C again to exit at once")
+	})()
 	opts.Logger = log
 	status, err := report.Elect(ctx, cfg, opts)
 	if err != nil {

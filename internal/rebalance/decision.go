@@ -123,6 +123,8 @@ type Policy struct {
 
 // Manual is a manual election. It ignores windows and backoff.
 type Manual struct {
+	// ID lets a command find its run again.
+	ID     string         `json:"id,omitempty"`
 	Topic  *regexp.Regexp `json:"topic,omitempty"`  // nil for all topics
 	Broker *int32         `json:"broker,omitempty"` // preferred leader; nil for all brokers
 	Max    int            `json:"max"`              // maximum number of partitions; 0 for no limit

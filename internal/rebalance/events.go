@@ -51,17 +51,23 @@ func commandEvent(c Command, o Order) Event {
 	return Event{At: o.Since, Text: fmt.Sprintf("%.300s", text+o.byAndReason())}
 }
 
-// electionEvent returns "evenkeel elected 3 leaders on broker 2".
-func electionEvent(restored []Candidate, p Policy) Event {
+// changeEvents returns events such as "evenkeel elected 3 leaders on broker 2".
+func changeEvents(at time.Time, mode string, reordered int, restored []Candidate) (events []Event) {
+	if reordered > 0 {
+		events = append(events, Event{At: at, Text: "evenkeel reordered the replicas of " + cluster.Plural(reordered, "partition", "partitions")})
+	}
+	if len(restored) == 0 {
+		return events
+	}
 	var ids []int32
 	for _, c := range restored {
 		ids = append(ids, c.Preferred)
 	}
 	text := fmt.Sprintf("evenkeel elected %s on %s", cluster.Plural(len(restored), "leader", "leaders"), cluster.BrokerNames(ids).Brokers())
-	if p.Manual != nil {
+	if mode == ModeManual {
 		text += " (manual election)"
 	}
-	return Event{At: time.Now(), Text: text}
+	return append(events, Event{At: at, Text: text})
 }
 
 // publish makes a state that was loaded or stored visible in the status and the history.
@@ -71,10 +77,15 @@ func (r *Runner) publish(s State) {
 	r.status.Excluded = maps.Clone(s.Excluded)
 	r.maintenance = maps.Clone(s.Maintenance)
 	r.mu.Unlock()
+	r.record(s.Events)
+}
+
+// record adds events to the history of this instance.
+func (r *Runner) record(events []Event) {
 	if r.opts.Record == nil {
 		return
 	}
-	for _, e := range s.Events {
+	for _, e := range events {
 		r.opts.Record(e.At, e.Text)
 	}
 }

@@ -18,14 +18,20 @@ type Result string
 
 // The results of a run.
 const (
-	Success Result = "success" // all elected leaders were verified
-	Partial Result = "partial" // the run ended early, or some leaders have not changed
-	Failed  Result = "failed"  // no leader has changed
-	DryRun  Result = "dry_run" // nothing was elected
+	// Success means that all elected leaders were verified.
+	Success Result = "success"
+	// Partial means that the run has changed something, but less than planned.
+	Partial Result = "partial"
+	// Failed means that the run has changed nothing.
+	Failed Result = "failed"
+	// Unknown means that the cluster could not be read after a request.
+	Unknown Result = "unknown"
+	// DryRun means that the run was only recorded.
+	DryRun Result = "dry_run"
 )
 
 // Results lists all results.
-var Results = []Result{Success, Partial, Failed, DryRun}
+var Results = []Result{Success, Partial, Failed, Unknown, DryRun}
 
 // PartitionResult is the result of one partition. It is the value of the label result of
 // evenkeel_rebalance_partitions_total.
@@ -37,7 +43,7 @@ const (
 	NotNeeded    PartitionResult = "not_needed"    // it already did
 	NotAvailable PartitionResult = "not_available" // the controller reports that it cannot lead
 	NotRestored  PartitionResult = "failed"
-	Unverified   PartitionResult = "unknown" // evenkeel was killed before it had read the leader
+	Unverified   PartitionResult = "unknown" // the leader has not been read since the request
 	Planned      PartitionResult = "planned" // in a dry run
 )
 
@@ -49,6 +55,8 @@ const ModeManual = "elect"
 
 // Run is a run in the journal. It is immutable.
 type Run struct {
+	// ID identifies a manual run.
+	ID string `json:"id,omitempty"`
 	// Cluster is the name of the cluster.
 	Cluster string `json:"cluster"`
 	// Mode is `auto`, `dry_run`, or `elect` for a manual run.
@@ -76,6 +84,8 @@ type Run struct {
 	Partitions []Outcome `json:"partitions,omitempty"`
 	// Reordered is the number of partitions whose replicas [`--reorder`] has put in another order.
 	Reordered int `json:"reordered,omitempty"`
+	// MaybeReordered holds the partitions whose replicas have not been read since evenkeel asked to reorder them.
+	MaybeReordered []Change `json:"maybe_reordered,omitempty"`
 	// LeftOut is the number of partitions omitted from `partitions` to save space.
 	LeftOut int `json:"partitions_left_out,omitempty"`
 	// Repaired is when the preferred leaders were restored after a failed run, whoever elected them; only set if they
@@ -158,16 +168,17 @@ func (j *Journal) saveProgress(r Run) {
 		return
 	}
 	runs := j.Runs()
-	if len(r.Partitions) > 0 {
+	if len(r.Partitions)+len(r.MaybeReordered)+r.Reordered > 0 {
 		r.limit()
 		runs = append([]Run{r}, runs...)
 	}
 	j.save(runs)
 }
 
+// limit keeps the last partitions, since those of the last batch may still be unknown.
 func (r *Run) limit() {
 	if n := len(r.Partitions); n > maxOutcomes {
-		r.Partitions = r.Partitions[:maxOutcomes]
+		r.Partitions = slices.Clone(r.Partitions[n-maxOutcomes:])
 		r.LeftOut = n - maxOutcomes
 	}
 }

@@ -23,6 +23,8 @@ type Reordering struct {
 	// Before and After count the preferred leaders of each broker that has any.
 	Before map[int32]int `json:"before"`
 	After  map[int32]int `json:"after"`
+	// LeftAlone counts the partitions that Kafka would not reorder, by the reason.
+	LeftAlone map[string]int `json:"left_alone,omitempty"`
 }
 
 // Change gives a partition another preferred leader. It cannot express another set of replicas.
@@ -30,7 +32,8 @@ type Change struct {
 	Partition
 	// Replicas is the order when the plan was made.
 	Replicas []int32 `json:"replicas"`
-	First    int32   `json:"first"`
+	// First is the broker ID of the replica that moves to the front.
+	First int32 `json:"first"`
 }
 
 // Reordered returns the replicas in their new order.
@@ -91,7 +94,7 @@ func (e *evaluation) planReordering() *Reordering {
 	if e.s.ProbeTopic != nil {
 		topics = append(slices.Clip(topics), *e.s.ProbeTopic)
 	}
-	plan := &Reordering{Before: map[int32]int{}, After: map[int32]int{}}
+	plan := &Reordering{Before: map[int32]int{}, After: map[int32]int{}, LeftAlone: map[string]int{}}
 	var all []Change
 	choices := make([]reorder.Topic, len(topics))
 	for i := range topics {
@@ -104,7 +107,11 @@ func (e *evaluation) planReordering() *Reordering {
 				continue
 			}
 			candidates := p.Replicas[:1]
-			if mayChange && !p.Unreadable && len(p.Observers) == 0 && !isExcluded(p.Replicas[0]) {
+			switch refusal := e.refusal(p); {
+			case !mayChange, p.Unreadable, len(p.Observers) > 0:
+			case refusal != "":
+				plan.LeftAlone[refusal]++
+			case !isExcluded(p.Replicas[0]):
 				candidates = slices.DeleteFunc(slices.Clone(p.Replicas), isExcluded)
 			}
 			choices[i] = append(choices[i], candidates)
@@ -121,6 +128,20 @@ func (e *evaluation) planReordering() *Reordering {
 		}
 	}
 	return plan
+}
+
+// refusal returns why Kafka rejects any assignment with the replicas of a partition, even in another order, or "".
+func (e *evaluation) refusal(p *cluster.Partition) string {
+	for _, id := range p.Replicas {
+		switch b := e.s.Broker(id); {
+		// A KRaft controller accepts a fenced broker. With ZooKeeper, nobody should wait for one that was removed.
+		case b == nil, b.Registration == nil && e.s.HasKRaftController(), e.s.IsRemoved(b):
+			return fmt.Sprintf("broker %d is not registered", id)
+		case b.IsCordoned():
+			return fmt.Sprintf("broker %d is cordoned", id)
+		}
+	}
+	return ""
 }
 
 // exclusionsIn returns a function that reports whether a broker must not be elected in a topic.
@@ -142,7 +163,7 @@ func (e *evaluation) findReorderedIn(t *cluster.Topic, d *Decision, rules []rule
 		c.Preferred = first
 		if change, isPlanned := e.p.changes[c.Partition]; isPlanned {
 			c.Preferred = change.First
-		} else if !ok || p.Unreadable || isExcluded(first) {
+		} else if !ok || p.Unreadable || isExcluded(first) || e.refusal(p) != "" {
 			continue
 		}
 		if c.Preferred != first || c.Preferred != p.Leader {

@@ -1,85 +1,175 @@
 package rebalance
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/timeouts"
 )
 
-// errNotReordered means that a batch was not elected, because its replicas are not known to have their new order.
-var errNotReordered = errors.New("reorder replicas")
+const (
+	// targetRequestTime is how long a request to reorder replicas should take. With ZooKeeper, the controller handles
+	// no failover meanwhile.
+	targetRequestTime = time.Second
+	// baseCost is the cost of reordering a partition, to which the size of its topic is added: with ZooKeeper, the
+	// controller rewrites the assignment of the whole topic for each partition.
+	baseCost = 100
+	// firstBudget allows for 5 partitions of a topic with 900, or for about 50 of small topics.
+	firstBudget = 5000
+	// maxGrowth limits how much larger a request is than the one before.
+	maxGrowth = 4
+)
 
-// reorder gives the partitions of a batch their planned order, and verifies it. The batch was decided on s.
-func (w *run) reorder(ctx context.Context, s *cluster.Snapshot, batch []Candidate, fence Fence) error {
+// pendingChange returns the change that a partition still needs, and its cost. That is 0 if it needs none.
+func (w *run) pendingChange(s *cluster.Snapshot, at Partition) (c Change, cost int) {
 	metadata, _ := s.Metadata.Get()
+	t := metadata.Topic(at.Topic)
+	c, isPlanned := w.policy.changes[at]
+	if !isPlanned || !c.isPending(t.Partition(at.ID)) {
+		return c, 0
+	}
+	return c, baseCost + len(t.Partitions)
+}
+
+// limitToBudget shortens a batch to what can be reordered in one request, but to no less than one partition.
+func (w *run) limitToBudget(batch []Candidate, s *cluster.Snapshot) []Candidate {
+	total := 0
+	for i, c := range batch {
+		_, cost := w.pendingChange(s, c.Partition)
+		total += cost
+		if i > 0 && total > w.budget {
+			return batch[:i]
+		}
+	}
+	return batch
+}
+
+// nextBudget returns the budget after a request with some cost.
+func nextBudget(budget, cost int, took time.Duration) int {
+	affordable := int(float64(cost) * targetRequestTime.Seconds() / max(took, targetRequestTime/maxGrowth).Seconds())
+	if took > targetRequestTime {
+		return affordable
+	}
+	// A small request that was quick says nothing against a larger one.
+	return max(budget, affordable)
+}
+
+// reorder gives the partitions of a batch their planned order, and returns those that can be elected. The error says
+// why others cannot. The batch was decided on s.
+func (w *run) reorder(ctx context.Context, s *cluster.Snapshot, batch []Candidate, fence Fence) ([]Candidate, error) {
 	var changes []Change
-	var orders []cluster.Move
+	total := 0
 	for _, candidate := range batch {
-		c, ok := w.policy.changes[candidate.Partition]
-		if ok && c.isPending(metadata.Topic(c.Topic).Partition(c.ID)) {
+		if c, cost := w.pendingChange(s, candidate.Partition); cost > 0 {
 			changes = append(changes, c)
-			orders = append(orders, cluster.Move{PartitionName: cluster.PartitionName{Topic: c.Topic, Partition: c.ID}, Replicas: c.Reordered()})
+			total += cost
 		}
 	}
 	if len(changes) == 0 {
-		return nil
+		return batch, nil
 	}
-	if err := w.opts.Reorder(ctx, s, orders, fence); err != nil {
-		return err
+	w.saveProgress(changes, nil)
+	took, err := w.requestOrder(ctx, s, changes, fence)
+	if took < 0 || wasNotSent(err) {
+		return nil, fmt.Errorf("reorder replicas: %w", err)
 	}
-	w.result.Reordered += len(changes)
-	w.log.Info("Replicas reordered", "partitions", len(changes))
-	if err := w.awaitOrder(ctx, changes); err != nil {
-		return err
+	w.budget = nextBudget(w.budget, total, took)
+	unchanged, unknown := w.awaitOrder(ctx, changes)
+	// Kafka has confirmed the new order, whatever has happened to it since.
+	if err == nil {
+		w.reordered = changes
+	} else {
+		w.reordered = without(changes, slices.Concat(unchanged, unknown))
+		w.result.MaybeReordered = append(w.result.MaybeReordered, unknown...)
+	}
+	w.log.Info("Replicas reordered", "partitions", len(w.reordered), "duration", took.Round(time.Millisecond))
+	switch {
+	case len(unknown) > 0:
+		return nil, fmt.Errorf("reorder replicas: %w", errors.Join(err, errors.New("the replicas could not be read afterwards")))
+	case len(unchanged) == 0:
+		err = nil
+	case err == nil:
+		c := unchanged[0]
+		return nil, fmt.Errorf("%s-%d does not have the replicas %v: check whether another tool has reassigned it", c.Topic, c.ID, c.Reordered())
+	default:
+		err = fmt.Errorf("reorder replicas: %w", err)
 	}
 	// The polls since the last decision may have found a reason not to elect.
 	if d := w.decide(ctx, w.policy); d.Blocked != nil {
-		return fmt.Errorf("%w: %s", errUnconfirmed, d.Blocked.Message)
+		return nil, cmp.Or(err, fmt.Errorf("%w: %s", errUnconfirmed, d.Blocked.Message))
 	}
-	return nil
+	return slices.DeleteFunc(batch, func(c Candidate) bool { return contains(unchanged, c.Partition) }), err
 }
 
-// awaitOrder polls until the partitions have exactly their old replicas in the new order.
-func (w *run) awaitOrder(ctx context.Context, changes []Change) error {
+func contains(changes []Change, at Partition) bool {
+	return slices.ContainsFunc(changes, func(c Change) bool { return c.Partition == at })
+}
+
+func without(changes, others []Change) []Change {
+	return slices.DeleteFunc(slices.Clone(changes), func(c Change) bool { return contains(others, c.Partition) })
+}
+
+// requestOrder returns how long the request itself took, without the checks before it. That is negative if it was not sent.
+func (w *run) requestOrder(ctx context.Context, s *cluster.Snapshot, changes []Change, fence Fence) (time.Duration, error) {
+	var orders []cluster.Move
+	for _, c := range changes {
+		orders = append(orders, cluster.Move{PartitionName: cluster.PartitionName{Topic: c.Topic, Partition: c.ID}, Replicas: c.Reordered()})
+	}
+	var sent time.Time
+	confirm := func(ctx context.Context) error {
+		defer func() { sent = time.Now() }()
+		return fence.Confirm(ctx)
+	}
+	err := w.opts.Reorder(ctx, s, orders, Fence{Revision: fence.Revision, Confirm: confirm})
+	if sent.IsZero() && err != nil {
+		return -1, err
+	}
+	return time.Since(sent), err
+}
+
+// awaitOrder polls until the partitions have their new order, or the controller has stopped working on them. It returns
+// those that have another order, and those that it could not read.
+func (w *run) awaitOrder(ctx context.Context, changes []Change) (unchanged, unknown []Change) {
+	left := slices.Clone(changes)
+	lastProgress := time.Now()
+	// readSince is when the replicas became readable, or last changed.
+	var readSince time.Time
+	for pause := minVerifyPause; ; pause = min(2*pause, verifyTimeout/2) {
+		metadata := w.readMetadata(ctx)
+		find := func(c Change) *cluster.Partition { return metadata.Topic(c.Topic).Partition(c.ID) }
+		count := len(left)
+		left = slices.DeleteFunc(left, func(c Change) bool { return c.isDone(find(c)) })
+		if len(left) < count {
+			lastProgress = time.Now()
+		}
+		if metadata == nil {
+			readSince = time.Time{}
+		} else if readSince.IsZero() || len(left) < count {
+			readSince = time.Now()
+		}
+		isSteady := metadata != nil && time.Since(readSince) >= verifyTimeout
+		if len(left) == 0 || isSteady || time.Since(lastProgress) >= unreadableTimeout {
+			unknown = slices.DeleteFunc(slices.Clone(left), func(c Change) bool { return find(c) != nil })
+			return without(left, unknown), unknown
+		}
+		time.Sleep(pause)
+	}
+}
+
+// readMetadata polls the cluster. It returns nil if the metadata is incomplete.
+func (w *run) readMetadata(ctx context.Context) *cluster.TopicMetadata {
 	ctx, cancel := context.WithTimeout(ctx, unreadableTimeout)
 	defer cancel()
-	failure := errors.New("the replicas could not be read after reordering them")
-	for pause := minVerifyPause; ; pause = min(2*pause, verifyTimeout/2) {
-		if s, err := w.opts.Poll(ctx); err == nil && unreadable(s) == "" {
-			metadata, _ := s.Metadata.Get()
-			find := func(c Change) *cluster.Partition { return metadata.Topic(c.Topic).Partition(c.ID) }
-			changes = slices.DeleteFunc(changes, func(c Change) bool { return find(c) == nil || c.isDone(find(c)) })
-			if len(changes) == 0 {
-				return nil
-			}
-			c := changes[0]
-			failure = fmt.Errorf("%s-%d has replicas %v instead of %v: check whether another tool has reassigned it",
-				c.Topic, c.ID, find(c).Replicas, c.Reordered())
-		}
-		if !timeouts.Sleep(ctx, pause) {
-			return failure
-		}
+	s, err := w.opts.Poll(ctx)
+	if err != nil || unreadable(s) != "" {
+		return nil
 	}
-}
-
-// request reorders the replicas of a batch, if the plan says so, and requests its election.
-func (w *run) request(
-	ctx context.Context,
-	s *cluster.Snapshot,
-	batch []Candidate,
-	partitions map[string][]int32,
-	fence Fence,
-) (map[string]map[int32]error, error) {
-	if err := w.reorder(ctx, s, batch, fence); err != nil {
-		return nil, fmt.Errorf("%w: %w", errNotReordered, err)
-	}
-	ctx, cancel := context.WithTimeout(ctx, electTimeout)
-	defer cancel()
-	return w.opts.Elect(ctx, s, partitions, fence)
+	metadata, _ := s.Metadata.Get()
+	return metadata
 }
 
 // unfinished returns an error if a reordering has nothing more to try, but the leaders are not known to be even.
@@ -97,4 +187,6 @@ func (w *run) unfinished(d Decision) error {
 }
 
 // hasWritten reports whether the run may have changed the cluster, so that it belongs in the journal.
-func (w *run) hasWritten() bool { return w.result.Batches > 0 || w.result.Reordered > 0 }
+func (w *run) hasWritten() bool {
+	return w.result.Batches+w.result.Reordered+len(w.result.MaybeReordered) > 0
+}

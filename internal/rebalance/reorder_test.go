@@ -245,7 +245,7 @@ func TestReorderNextToOtherTools(t *testing.T) {
 	onSkewed(t, "other replicas after the request", func(t *testing.T, s *skewed) {
 		s.afterRequest = func(orders []cluster.Move) { s.change(orders[0].Topic, orders[0].Partition, shrink) }
 		run, err := s.carryOut(s.plan(Manual{}))
-		if err != nil || run.Result != Failed || s.requests != 1 || len(s.stage.asks()) > 0 {
+		if err != nil || run.Result != Partial || s.requests != 1 || len(s.stage.asks()) > 0 {
 			t.Errorf("%+v, %v", run, err)
 		}
 	})

@@ -1,11 +1,11 @@
 package rebalance
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"log/slog"
-	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -56,10 +56,14 @@ type run struct {
 	retries int // of the current batch
 	result  Run
 	trials  runTrials
+	// reordered has the partitions that have their new order, but are not in the result yet.
+	reordered []Change
+	// budget limits the cost of a request to reorder replicas.
+	budget int
 }
 
 // run elects the preferred leaders of a plan, and of others that become ready meanwhile. It
-// returns an error if nothing was elected.
+// returns an error if it has sent no request that could change the cluster.
 func (r *Runner) run(ctx context.Context, p Policy, d Decision) (*Run, error) {
 	select {
 	case <-r.idle:
@@ -68,7 +72,7 @@ func (r *Runner) run(ctx context.Context, p Policy, d Decision) (*Run, error) {
 		return nil, fmt.Errorf("%w in this process", ErrRunning)
 	}
 	p.changes = d.Reordering.changes()
-	w := &run{Runner: r, policy: p, plan: d.Plan(), tried: map[Partition]bool{}, planned: map[Partition]bool{}}
+	w := &run{Runner: r, policy: p, plan: d.Plan(), tried: map[Partition]bool{}, planned: map[Partition]bool{}, budget: firstBudget}
 	for _, c := range w.plan {
 		w.planned[c.Partition] = true
 	}
@@ -76,7 +80,8 @@ func (r *Runner) run(ctx context.Context, p Policy, d Decision) (*Run, error) {
 	w.result = Run{Cluster: r.opts.Cluster, Mode: string(config.ModeAuto), Started: time.Now(), Counts: map[PartitionResult]int{}}
 	if p.Manual != nil {
 		w.result.Mode = ModeManual
-		w.result.Forced = p.Manual.Force || p.Manual.Waived != Waivers{}
+		w.result.ID = p.Manual.ID
+		w.result.Forced = p.Manual.Force || p.Manual.Waived.Unstable || p.Manual.Waived.ExcludedBrokers
 	}
 	// A batch is finished even if the process is being stopped.
 	finish := context.WithoutCancel(ctx)
@@ -86,6 +91,12 @@ func (r *Runner) run(ctx context.Context, p Policy, d Decision) (*Run, error) {
 	defer w.finish(finish)
 	for {
 		more, err := w.next(ctx, finish)
+		if errors.Is(err, context.Canceled) && ctx.Err() != nil {
+			err = errStopping
+			if p.Manual != nil && r.ctx.Err() == nil {
+				err = errInterrupted
+			}
+		}
 		if err != nil && !w.hasWritten() {
 			return nil, err
 		}
@@ -99,7 +110,7 @@ func (r *Runner) run(ctx context.Context, p Policy, d Decision) (*Run, error) {
 	if !w.hasWritten() {
 		return nil, fmt.Errorf("%w: nothing is left to elect", ErrBlocked)
 	}
-	w.end(finish)
+	w.addToJournal(finish)
 	return &w.result, nil
 }
 
@@ -124,7 +135,7 @@ func (w *run) next(ctx, finish context.Context) (more bool, err error) {
 		return false, fmt.Errorf("poll the cluster: %w", err)
 	}
 	d := w.decide(ctx, w.policy)
-	batch := w.batch(w.limitToTrials(d, s))
+	batch := w.limitToBudget(w.batch(w.limitToTrials(d, s)), s)
 	if len(batch) == 0 {
 		return w.awaitTrials(ctx, d, s)
 	}
@@ -142,7 +153,7 @@ func (w *run) next(ctx, finish context.Context) (more bool, err error) {
 // acquire acquires the right to elect.
 func (w *run) acquire(ctx context.Context) error {
 	if err := ctx.Err(); err != nil {
-		return errStopping
+		return err
 	}
 	if w.opts.Lock == nil {
 		return nil
@@ -156,7 +167,10 @@ func (w *run) acquire(ctx context.Context) error {
 	return err
 }
 
-var errStopping = errors.New("evenkeel is stopping")
+var (
+	errStopping    = errors.New("evenkeel is stopping")
+	errInterrupted = errors.New("the command was interrupted")
+)
 
 // pace waits until the pause since the last batch is over, whichever process elected it.
 func (w *run) pace(ctx context.Context) error {
@@ -171,7 +185,7 @@ func (w *run) pace(ctx context.Context) error {
 		}
 		select {
 		case <-ctx.Done():
-			return errStopping
+			return ctx.Err()
 		case <-time.After(wait):
 			return nil // reading the time again could wait forever, if the clock was set back
 		case <-w.ordered:
@@ -260,19 +274,24 @@ func (w *run) retry(err error) (more bool, _ error) {
 	return true, nil
 }
 
-// elect elects a batch and verifies the leaders.
+// elect reorders the replicas of a batch if the plan says so, elects it, and verifies the leaders.
 func (w *run) elect(ctx context.Context, s *cluster.Snapshot, batch []Candidate, revision int32) (more bool, err error) {
 	w.mu.Lock()
 	w.status.Running = true
 	w.mu.Unlock()
-	partitions := map[string][]int32{}
-	for _, c := range batch {
-		partitions[c.Topic] = append(partitions[c.Topic], c.ID)
-	}
-	w.saveProgress(batch)
-	defer func() { w.saveProgress(nil) }()
+	defer func() {
+		if len(w.reordered) > 0 {
+			w.recordChanges(ctx, nil)
+		}
+		w.saveProgress(nil, nil)
+	}()
 	fence := Fence{Revision: revision, Confirm: func(ctx context.Context) error { return w.confirm(ctx, revision) }}
-	results, err := w.request(ctx, s, batch, partitions, fence)
+	batch, failure := w.reorder(ctx, s, batch, fence)
+	var results map[string]map[int32]error
+	err = failure
+	if len(batch) > 0 {
+		results, err = w.request(ctx, s, batch, fence)
+	}
 	if denied := deniedError(results, err); denied != nil {
 		w.deny(denied, deniedInterval)
 		return false, fmt.Errorf("%w: %s", ErrBlocked, deniedMessage(denied))
@@ -280,21 +299,24 @@ func (w *run) elect(ctx context.Context, s *cluster.Snapshot, batch []Candidate,
 	switch {
 	case errors.Is(err, zookeeper.ErrElectionPending):
 		return false, err
-	case errors.Is(err, errUnconfirmed),
-		errors.Is(err, cluster.ErrStale),
-		errors.Is(err, cluster.ErrNotHeld),
-		errors.Is(err, kafka.ErrReassigning),
-		isNotController(results, err) && w.retries < maxRetries:
+	case wasNotSent(err), isNotController(results, err) && w.retries < maxRetries && !w.hasTakenEffect(ctx, batch):
 		return w.retry(errors.Join(err, anyError(results)))
 	}
 	w.retries = 0
 	w.result.Batches++
-	if errors.Is(err, errNotReordered) {
-		return false, err
+	if len(batch) == 0 {
+		return false, failure
 	}
 	elected := w.verify(ctx, batch, results, err)
 	w.noteBatch(s, batch)
 	switch {
+	case failure != nil:
+		return false, failure
+	case w.result.Counts[Unverified] > 0:
+		return false, cmp.Or(err, errors.New("the leaders could not be read after the election"))
+	case elected == len(batch):
+		// The leaders count, even if the response was lost.
+		return true, nil
 	case err != nil:
 		return false, err
 	case elected == 0:
@@ -303,24 +325,32 @@ func (w *run) elect(ctx context.Context, s *cluster.Snapshot, batch []Candidate,
 	return true, nil
 }
 
-// saveProgress saves the run as it is to appear in the journal if this process is killed now. The result of
-// the requested partitions is not known yet.
-func (w *run) saveProgress(requested []Candidate) {
+// request requests the election of a batch.
+func (w *run) request(ctx context.Context, s *cluster.Snapshot, batch []Candidate, fence Fence) (map[string]map[int32]error, error) {
+	partitions := map[string][]int32{}
+	for _, c := range batch {
+		partitions[c.Topic] = append(partitions[c.Topic], c.ID)
+	}
+	w.saveProgress(w.reordered, batch)
+	ctx, cancel := context.WithTimeout(ctx, electTimeout)
+	defer cancel()
+	return w.opts.Elect(ctx, s, partitions, fence)
+}
+
+// wasNotSent reports whether a check has kept a request from being sent.
+func wasNotSent(err error) bool {
+	checks := []error{errUnconfirmed, cluster.ErrStale, cluster.ErrNotHeld, kafka.ErrReassigning}
+	return slices.ContainsFunc(checks, func(check error) bool { return errors.Is(err, check) })
+}
+
+// saveProgress saves the run with the requests of its current batch, in case this process is killed.
+func (w *run) saveProgress(changes []Change, elections []Candidate) {
 	run := w.result
-	run.Ended = time.Now()
-	run.Seconds = run.Ended.Sub(run.Started).Seconds()
-	run.Result = Partial
 	run.Reason = "evenkeel was killed during the run"
-	run.Partitions = slices.Clone(run.Partitions)
-	run.Counts = maps.Clone(run.Counts)
-	for _, c := range requested {
-		run.Partitions = append(run.Partitions, Outcome{Partition: c.Partition, Before: c.leader(), Result: Unverified})
-	}
-	if len(requested) > 0 {
+	if len(changes)+len(elections) > 0 {
 		run.Batches++
-		run.Counts[Unverified] = len(requested)
 	}
-	w.Journal.saveProgress(run)
+	w.Journal.saveProgress(withIntent(run, changes, elections))
 }
 
 // errUnconfirmed means that an election was not sent.
@@ -387,12 +417,9 @@ func isNotController(results map[string]map[int32]error, err error) bool {
 	return len(results) > 0 && err == nil || errors.Is(err, kafka.ErrNotController)
 }
 
-// end adds the run to the journal.
-func (w *run) end(ctx context.Context) {
+func (w *run) addToJournal(ctx context.Context) {
 	run := &w.result
-	run.Ended = time.Now()
-	run.Seconds = run.Ended.Sub(run.Started).Seconds()
-	run.Result = runResult(run)
+	run.end()
 	w.count(run)
 	level := slog.LevelInfo
 	if run.Result != Success {
@@ -400,13 +427,22 @@ func (w *run) end(ctx context.Context) {
 	}
 	w.log.Log(ctx, level, "Elections finished", "result", run.Result, "reason", run.Reason, "batches", run.Batches,
 		"restored", run.Counts[Restored], "not_needed", run.Counts[NotNeeded], "not_available", run.Counts[NotAvailable],
-		"failed", run.Counts[NotRestored], "duration", run.Ended.Sub(run.Started).Round(time.Millisecond))
+		"failed", run.Counts[NotRestored], "unknown", run.Counts[Unverified], "reordered", run.Reordered, "maybe_reordered", len(run.MaybeReordered),
+		"duration", run.Ended.Sub(run.Started).Round(time.Millisecond))
+}
+
+func (r *Run) end() {
+	r.Ended = time.Now()
+	r.Seconds = r.Ended.Sub(r.Started).Seconds()
+	r.Result = runResult(r)
 }
 
 func runResult(run *Run) Result {
 	elected := run.Counts[Restored] + run.Counts[NotNeeded]
 	switch {
-	case elected == 0:
+	case run.Counts[Unverified]+len(run.MaybeReordered) > 0:
+		return Unknown
+	case elected+run.Reordered == 0:
 		return Failed
 	case run.Reason == "" && elected == len(run.Partitions):
 		return Success

@@ -206,11 +206,12 @@ func TestInterruptedRun(t *testing.T) {
 			func(g *stage) {
 				g.answer = func(map[string][]int32) (map[string]map[int32]error, error) { return nil, errors.New("EOF") }
 			},
-			Partial,
-			map[PartitionResult]int{Restored: 100},
-			true,
+			Success,
+			map[PartitionResult]int{Restored: 120},
+			false,
 		},
-		"the controller is slow": {response(sarama.ErrRequestTimedOut, true), Success, map[PartitionResult]int{Restored: 120}, false},
+		"the controller resigns while it commits": {response(sarama.ErrNotController, true), Success, map[PartitionResult]int{Restored: 120}, false},
+		"the controller is slow":                  {response(sarama.ErrRequestTimedOut, true), Success, map[PartitionResult]int{Restored: 120}, false},
 		"somebody else elects": {
 			response(sarama.ErrElectionNotNeeded, true),
 			Success,

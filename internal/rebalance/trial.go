@@ -261,7 +261,7 @@ func (w *run) awaitTrials(ctx context.Context, d Decision, s *cluster.Snapshot) 
 	// The observer of a command only counts time in which this run polls.
 	select {
 	case <-ctx.Done():
-		return false, errStopping
+		return false, ctx.Err()
 	case <-time.After(pause):
 	case <-w.ordered:
 	}

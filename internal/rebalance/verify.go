@@ -14,11 +14,15 @@ import (
 
 // verify reads the leaders of a batch, records the results, and returns how many are right.
 func (w *run) verify(ctx context.Context, batch []Candidate, responses map[string]map[int32]error, failure error) (elected int) {
-	metadata := w.awaitLeaders(ctx, batch, responses)
+	metadata, isCurrent := w.awaitLeaders(ctx, batch, responses)
 	var restored []Candidate
 	for _, c := range batch {
 		w.tried[c.Partition] = true
 		o := outcome(c, metadata, responses, failure)
+		isRead := isCurrent && metadata.Topic(c.Topic).Partition(c.ID) != nil
+		if o.Result == NotRestored && !isRead && mayChange(responses[c.Topic][c.ID]) {
+			o = Outcome{Partition: c.Partition, Before: o.Before, Result: Unverified, Error: "the leader could not be read"}
+		}
 		w.result.Partitions = append(w.result.Partitions, o)
 		w.result.Counts[o.Result]++
 		switch o.Result {
@@ -42,13 +46,23 @@ func (w *run) verify(ctx context.Context, batch []Candidate, responses map[strin
 		}
 	}
 	w.log.Info("Batch finished", "partitions", len(batch), "elected", elected, "batch", w.result.Batches)
+	w.recordChanges(ctx, restored)
+	return elected
+}
+
+// recordChanges adds what a batch has changed to the result, the history and the state of all instances.
+func (w *run) recordChanges(ctx context.Context, restored []Candidate) {
+	events := changeEvents(time.Now(), w.result.Mode, len(w.reordered), restored)
+	w.result.Reordered += len(w.reordered)
+	w.reordered = nil
+	w.record(events)
+	w.saveProgress(nil, nil)
 	ctx, cancel := context.WithTimeout(ctx, coordinatorTimeout)
 	defer cancel()
-	event := electionEvent(restored, w.policy)
 	state, err := w.opts.Store.update(ctx, func(s *State) {
 		s.LastElection = time.Now()
-		if len(restored) > 0 {
-			s.addEvent(event)
+		for _, e := range events {
+			s.addEvent(e)
 		}
 		for _, c := range restored {
 			s.addElected(c)
@@ -56,21 +70,21 @@ func (w *run) verify(ctx context.Context, batch []Candidate, responses map[strin
 	})
 	if err != nil {
 		w.log.Warn("Failed to save the elected partitions", "err", err)
-		return elected
+		return
 	}
 	w.publish(state)
-	return elected
 }
 
 // awaitLeaders polls until all leaders have changed that can, or until the timeout. It returns
-// the last metadata, nil if it could not be read.
-func (w *run) awaitLeaders(ctx context.Context, batch []Candidate, responses map[string]map[int32]error) (metadata *cluster.TopicMetadata) {
+// the last metadata that could be read, or nil, and whether that is from the last poll.
+func (w *run) awaitLeaders(ctx context.Context, batch []Candidate, responses map[string]map[int32]error) (metadata *cluster.TopicMetadata, isCurrent bool) {
 	ctx, cancel := context.WithTimeout(ctx, unreadableTimeout)
 	defer cancel()
 	deadline := time.Now().Add(verifyTimeout)
 	for pause := minVerifyPause; ; pause = min(2*pause, verifyTimeout/2) {
 		s, err := w.opts.Poll(ctx)
-		if err == nil && unreadable(s) == "" {
+		isCurrent = err == nil && unreadable(s) == ""
+		if isCurrent {
 			metadata, _ = s.Metadata.Get()
 		} else {
 			deadline = time.Now().Add(verifyTimeout)
@@ -80,10 +94,10 @@ func (w *run) awaitLeaders(ctx context.Context, batch []Candidate, responses map
 		})
 		left := time.Until(deadline)
 		if !canChange || left <= 0 {
-			return metadata
+			return metadata, isCurrent
 		}
 		if !timeouts.Sleep(ctx, min(pause, left)) {
-			return metadata
+			return metadata, isCurrent
 		}
 	}
 }
@@ -126,8 +140,6 @@ func outcome(c Candidate, metadata *cluster.TopicMetadata, responses map[string]
 		o.Error = err.Error()
 	case !responded && failure != nil:
 		o.Error = failure.Error()
-	case metadata == nil:
-		o.Error = "the leader could not be read"
 	case o.After == nil:
 		o.Error = "the partition has no leader"
 	default:
@@ -142,4 +154,11 @@ func (c *Candidate) leader() *int32 {
 		return nil
 	}
 	return new(c.Leader)
+}
+
+// hasTakenEffect reports whether a partition of a batch has its preferred leader. A controller that resigns while it
+// commits an election responds as if it had never been the controller.
+func (w *run) hasTakenEffect(ctx context.Context, batch []Candidate) bool {
+	metadata := w.readMetadata(ctx)
+	return slices.ContainsFunc(batch, func(c Candidate) bool { return c.Leader != c.Preferred && isElected(metadata, c) })
 }

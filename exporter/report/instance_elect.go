@@ -1,0 +1,105 @@
+package report
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+	"strconv"
+	"time"
+
+	"github.com/evenkeel/evenkeel/exporter/api"
+	"github.com/evenkeel/evenkeel/internal/rebalance"
+	"github.com/evenkeel/evenkeel/internal/timeouts"
+)
+
+const (
+	// followTimeout is how long one request waits for a run. The next request then shows whether the instance is alive.
+	followTimeout = 5 * time.Minute
+	// maxFollowFailures is how often in a row, once a second, a command fails to ask for the outcome before it gives up.
+	maxFollowFailures = 30
+)
+
+// unknownOutcomeError means that a run may have changed the cluster.
+type unknownOutcomeError struct{ cause error }
+
+func (e unknownOutcomeError) Unwrap() error { return e.cause }
+
+func (e unknownOutcomeError) Error() string {
+	return fmt.Sprintf("the outcome of the election is unknown: %s; %s", e.cause, findOutcome)
+}
+
+const findOutcome = "once evenkeel can read the cluster, its Elections page shows what has changed, and this command with --dry-run shows what is left"
+
+func (i *instance) plan(ctx context.Context, m rebalance.Manual) (rebalance.Decision, error) {
+	response, err := ask[api.ElectResponse](ctx, i, electRequest(api.ElectRequest{Manual: m}))
+	if err != nil {
+		return rebalance.Decision{}, err
+	}
+	return response.Plan, nil
+}
+
+func electRequest(body api.ElectRequest) request {
+	r := request{method: http.MethodPost, path: "elect", body: body}
+	// On the usual path, an older instance would ignore Reorder and run a plain election.
+	if body.Manual.Reorder {
+		r.path = "reorder"
+	}
+	return r
+}
+
+// elect returns the outcome even if the connection is lost. When ctx is done, it stops the run after its batch.
+func (i *instance) elect(ctx context.Context, m rebalance.Manual, d rebalance.Decision) (*rebalance.Run, error) {
+	if err := ctx.Err(); err != nil {
+		return nil, err
+	}
+	started := time.Now()
+	r := electRequest(api.ElectRequest{Manual: m, Plan: &d})
+	r.timeout = followTimeout
+	response, err := ask[api.ElectResponse](ctx, i, r)
+	if errors.As(err, new(unavailableError)) {
+		response, err = i.follow(ctx, m.ID)
+	}
+	lost, isLost := errors.AsType[unknownOutcomeError](err)
+	switch {
+	case err == nil:
+		return response.Run, nil
+	case isLost && i.alone != nil:
+		run := rebalance.Run{ID: m.ID, Cluster: i.cluster.Name, Started: started, Reason: "the running evenkeel has not reported the outcome, so it was read from the cluster: " + lost.cause.Error()}
+		return i.alone.findOutcome(context.WithoutCancel(ctx), rebalance.LostRun(run, d)), nil
+	default:
+		return nil, err
+	}
+}
+
+// follow asks for the outcome of a run until it has one, or the instance does not seem to return.
+func (i *instance) follow(ctx context.Context, id string) (*api.ElectResponse, error) {
+	for failures := 1; ; failures++ {
+		isStopping := ctx.Err() != nil
+		r := request{method: http.MethodPost, path: "outcome", query: url.Values{"id": {id}, "stop": {strconv.FormatBool(isStopping)}}, timeout: followTimeout}
+		attempt := ctx
+		if isStopping {
+			attempt = context.WithoutCancel(ctx)
+		}
+		asked := time.Now()
+		response, err := ask[api.ElectResponse](attempt, i, r)
+		switch {
+		case err == nil, errors.Is(err, errRejected), errors.Is(err, errFailed):
+			return response, err
+		case attempt.Err() != nil:
+			continue
+		case time.Since(asked) > commandTimeout && i.isAlive(ctx):
+			// A proxy has ended a request that was only waiting.
+			failures = 0
+		case time.Since(asked) > commandTimeout, failures >= maxFollowFailures, failures > 1 && i.alone != nil:
+			return nil, unknownOutcomeError{unavailableError{err}}
+		}
+		timeouts.Sleep(attempt, time.Second)
+	}
+}
+
+func (i *instance) isAlive(ctx context.Context) bool {
+	_, err := i.send(context.WithoutCancel(ctx), request{method: http.MethodGet, path: "clusters", timeout: commandTimeout})
+	return err == nil
+}
