@@ -3,6 +3,7 @@ package rebalance
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -136,7 +137,16 @@ type Journal struct {
 	mu    sync.Mutex
 	runs  []Run // newest first
 	notes []Note
-	save  func([]Run)
+	// current is the run in progress as it is to be saved, or nil.
+	current *Run
+	// sighting is what polls have shown so far of the last run, while its outcome is unknown.
+	sighting sighting
+	// regained is when each partition of a recent failure was last led by its preferred leader.
+	regained map[Partition]time.Time
+
+	// saving keeps an older list of runs from replacing a newer one.
+	saving sync.Mutex
+	save   func([]Run)
 }
 
 // NewJournal returns a journal with saved runs, newest first. Save may be nil. It is called with
@@ -151,27 +161,43 @@ func (j *Journal) Add(r Run) {
 	j.mu.Lock()
 	j.runs = slices.DeleteFunc(j.runs, func(old Run) bool { return r.Ended.Sub(old.Ended) > journalPeriod })
 	j.runs = slices.Insert(j.runs, 0, r)
+	if r.Result != DryRun {
+		j.current = nil
+	}
 	if len(j.runs) > detailedRuns {
 		old := &j.runs[detailedRuns]
 		old.LeftOut += len(old.Partitions)
 		old.Partitions = nil
 	}
 	j.mu.Unlock()
-	if j.save != nil {
-		j.save(j.Runs())
-	}
+	j.flush()
 }
 
 // saveProgress saves a run that has not ended, in case this process is killed. Add replaces it.
 func (j *Journal) saveProgress(r Run) {
+	r.limit()
+	j.mu.Lock()
+	j.current = nil
+	if len(r.Partitions)+len(r.MaybeReordered)+r.Reordered > 0 {
+		j.current = &r
+	}
+	j.mu.Unlock()
+	j.flush()
+}
+
+// flush saves all runs, including the one in progress.
+func (j *Journal) flush() {
 	if j.save == nil {
 		return
 	}
-	runs := j.Runs()
-	if len(r.Partitions)+len(r.MaybeReordered)+r.Reordered > 0 {
-		r.limit()
-		runs = append([]Run{r}, runs...)
+	j.saving.Lock()
+	defer j.saving.Unlock()
+	j.mu.Lock()
+	runs := slices.Clone(j.runs)
+	if j.current != nil {
+		runs = slices.Insert(runs, 0, *j.current)
 	}
+	j.mu.Unlock()
 	j.save(runs)
 }
 
@@ -237,20 +263,23 @@ func (j *Journal) markRepaired(s *cluster.Snapshot) {
 	}
 	hasChanged := false
 	j.mu.Lock()
+	maps.DeleteFunc(j.regained, func(_ Partition, at time.Time) bool { return s.Finished.Sub(at) >= failurePeriod })
 	for i := range j.runs {
 		run := &j.runs[i]
-		if run.needsRepair() && s.Finished.Sub(run.Ended) < failurePeriod && run.hasItsLeaders(s) {
+		if run.needsRepair() && s.Finished.Sub(run.Ended) < failurePeriod && j.hasRegained(run, s) {
 			run.Repaired = s.Finished
 			hasChanged = true
 		}
 	}
 	j.mu.Unlock()
-	if hasChanged && j.save != nil {
-		j.save(j.Runs())
+	if hasChanged {
+		j.flush()
 	}
 }
 
-func (r *Run) hasItsLeaders(s *cluster.Snapshot) bool {
+// hasRegained reports whether each failed partition has had its preferred leader since a run. Losing it again is not
+// the fault of the run.
+func (j *Journal) hasRegained(r *Run, s *cluster.Snapshot) bool {
 	if r.LeftOut > 0 {
 		return s.Summary.MaxImbalance() == 0
 	}
@@ -259,14 +288,19 @@ func (r *Run) hasItsLeaders(s *cluster.Snapshot) bool {
 		return false
 	}
 	metadata, _ := s.Metadata.Get()
-	return !slices.ContainsFunc(r.Partitions, func(o Outcome) bool {
+	hasAll := true
+	for _, o := range r.Partitions {
 		p := metadata.Topic(o.Topic).Partition(o.ID)
 		if p == nil || o.Result == Restored || o.Result == NotNeeded {
-			return false
+			continue
 		}
-		preferred, _ := p.Preferred()
-		return p.Leader != preferred
-	})
+		if preferred, _ := p.Preferred(); p.Leader == preferred {
+			put(&j.regained, o.Partition, s.Finished)
+		} else if !j.regained[o.Partition].After(r.Ended) {
+			hasAll = false
+		}
+	}
+	return hasAll
 }
 
 // LastFailure returns the last run that failed and is still a problem, or nil.

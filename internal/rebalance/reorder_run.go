@@ -74,7 +74,7 @@ func (w *run) reorder(ctx context.Context, s *cluster.Snapshot, batch []Candidat
 	}
 	w.saveProgress(changes, nil)
 	took, err := w.requestOrder(ctx, s, changes, fence)
-	if took < 0 || wasNotSent(err) {
+	if took < 0 || wasNotSent(err) || isUnauthorized(err) {
 		return nil, fmt.Errorf("reorder replicas: %w", err)
 	}
 	w.budget = nextBudget(w.budget, total, took)

@@ -139,6 +139,8 @@ func (w *run) next(ctx, finish context.Context) (more bool, err error) {
 	if len(batch) == 0 {
 		return w.awaitTrials(ctx, d, s)
 	}
+	// An earlier run must not get the credit for this batch.
+	w.resolveRuns(s, true)
 	// The order matters: the decision must be based on the state that is replaced here.
 	state, err := w.begin(finish, d)
 	if errors.Is(err, cluster.ErrStale) {

@@ -184,7 +184,7 @@ func (r *Runner) turn(ctx context.Context) {
 	unreleased := r.unreleased
 	last := r.last
 	r.mu.Unlock()
-	r.resolveRuns(last)
+	r.resolveRuns(last, false)
 	r.Journal.markRepaired(last)
 	if unreleased {
 		r.release(ctx)

@@ -10,8 +10,38 @@ import (
 	"github.com/evenkeel/evenkeel/internal/timeouts"
 )
 
-// resolvePeriod is how long the cluster shows what a run did. Later, others may have changed the same partitions.
-const resolvePeriod = time.Hour
+const (
+	// resolvePeriod is how long the cluster shows what a run did. Later, others may have changed the same partitions.
+	resolvePeriod = time.Hour
+	// deletionDelay is how long after a run a missing topic counts as deleted. Before that, an ACL may only be hiding it.
+	deletionDelay = 10 * time.Minute
+)
+
+// sighting is how many changes of a run the polls have shown, and since when.
+type sighting struct {
+	// started identifies the run.
+	started time.Time
+	changes int
+	since   time.Time
+}
+
+// noteSighting notes a run as a snapshot resolves it, and returns for how long its changes have stayed the same.
+func (j *Journal) noteSighting(run Run, s *cluster.Snapshot) time.Duration {
+	changes := run.Reordered + run.Counts[Restored]
+	if !j.sighting.started.Equal(run.Started) || j.sighting.changes != changes {
+		j.sighting = sighting{started: run.Started, changes: changes, since: s.Finished}
+	}
+	return s.Started.Sub(j.sighting.since)
+}
+
+// lacksTopic reports whether a snapshot lacks a topic in which a run has an unknown outcome.
+func lacksTopic(run Run, s *cluster.Snapshot) bool {
+	metadata, _ := s.Metadata.Get()
+	if slices.ContainsFunc(run.MaybeReordered, func(c Change) bool { return metadata.Topic(c.Topic) == nil }) {
+		return true
+	}
+	return slices.ContainsFunc(run.Partitions, func(o Outcome) bool { return o.Result == Unverified && metadata.Topic(o.Topic) == nil })
+}
 
 // withIntent returns a run as it is to be reported if nothing more is learned about some requests.
 func withIntent(run Run, changes []Change, elections []Candidate) Run {
@@ -52,13 +82,14 @@ func FindRun(ctx context.Context, r *Runner, id string) *Run {
 			return &runs[i]
 		}
 		if s, err := r.opts.Poll(ctx); err == nil {
-			r.resolveRuns(s)
+			r.resolveRuns(s, false)
 		}
 	}
 }
 
-// resolveRuns replaces what is unknown about recent runs by what a snapshot shows.
-func (r *Runner) resolveRuns(s *cluster.Snapshot) {
+// resolveRuns replaces what is unknown about recent runs by what a snapshot shows. Unless it is the last chance,
+// it waits for a slow controller and for missing topics.
+func (r *Runner) resolveRuns(s *cluster.Snapshot, isLastChance bool) {
 	if s == nil || unreadable(s) != "" {
 		return
 	}
@@ -71,32 +102,38 @@ func (r *Runner) resolveRuns(s *cluster.Snapshot) {
 		if run.Result != Unknown || age < 0 || age >= resolvePeriod {
 			continue
 		}
-		if resolved, found, ok := resolve(run, s, age >= verifyTimeout); ok {
+		isOverdue := isLastChance || age >= deletionDelay
+		mayBeHidden := s.HiddenTopics || !isOverdue
+		if mayBeHidden && lacksTopic(run, s) {
+			continue
+		}
+		resolved, found, isComplete := resolve(run, s)
+		// The controller can only still be working on the last run.
+		isSteady := true
+		if i == 0 {
+			isSteady = j.noteSighting(resolved, s) >= verifyTimeout
+		}
+		if isComplete || isSteady || isLastChance {
 			j.runs[i] = resolved
 			events = append(events, found...)
 			hasChanged = true
 		}
 	}
 	j.mu.Unlock()
-	if hasChanged && j.save != nil {
-		j.save(j.Runs())
+	if hasChanged {
+		j.flush()
 	}
 	r.record(events)
 }
 
-// resolve returns a run without unknown outcomes, and the events that it adds. Unless it is late, it fails if a
-// request has had no effect yet.
-func resolve(run Run, s *cluster.Snapshot, isLate bool) (resolved Run, events []Event, ok bool) {
+// resolve returns a run without unknown outcomes, and the events that it adds. It is complete if all requests have
+// had their effect. Partitions that no longer exist do not count.
+func resolve(run Run, s *cluster.Snapshot) (resolved Run, events []Event, isComplete bool) {
 	metadata, _ := s.Metadata.Get()
-	isComplete := true
+	isComplete = true
 	reordered := 0
 	for _, c := range run.MaybeReordered {
-		p := metadata.Topic(c.Topic).Partition(c.ID)
-		if p == nil {
-			// The topic may only be hidden.
-			return run, nil, false
-		}
-		if c.isDone(p) {
+		if c.isDone(metadata.Topic(c.Topic).Partition(c.ID)) {
 			reordered++
 		} else {
 			isComplete = false
@@ -112,7 +149,7 @@ func resolve(run Run, s *cluster.Snapshot, isLate bool) (resolved Run, events []
 		}
 		p := metadata.Topic(o.Topic).Partition(o.ID)
 		if p == nil {
-			return run, nil, false
+			continue
 		}
 		o.After = leaderOf(metadata, o.Partition)
 		preferred, _ := p.Preferred()
@@ -126,6 +163,9 @@ func resolve(run Run, s *cluster.Snapshot, isLate bool) (resolved Run, events []
 			// Only the intent was recorded, so the request may never have been sent.
 			isComplete = false
 			continue
+		case p.Leader == preferred:
+			o.Result = NotNeeded
+			o.Error = ""
 		default:
 			isComplete = false
 			o.Result = NotRestored
@@ -139,5 +179,5 @@ func resolve(run Run, s *cluster.Snapshot, isLate bool) (resolved Run, events []
 	run.Reordered += reordered
 	run.MaybeReordered = nil
 	run.Result = runResult(&run)
-	return run, changeEvents(run.Ended, run.Mode, reordered, restored), isComplete || isLate
+	return run, changeEvents(run.Ended, run.Mode, reordered, restored), isComplete
 }

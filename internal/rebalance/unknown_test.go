@@ -247,3 +247,18 @@ func TestSkippingTheWaitIsNotForced(t *testing.T) {
 		}
 	})
 }
+
+// TestRunInProgressStaysSaved changes the journal during a run, as the repair of an earlier failure does.
+func TestRunInProgressStaysSaved(t *testing.T) {
+	var saved []Run
+	j := NewJournal(nil, func(runs []Run) { saved = runs })
+	j.saveProgress(Run{ID: "a", Reordered: 1})
+	j.Add(Run{Result: DryRun})
+	if len(saved) != 2 || saved[0].ID != "a" {
+		t.Errorf("during the run: %+v", saved)
+	}
+	j.Add(Run{ID: "a", Result: Success, Reordered: 2})
+	if len(saved) != 2 || saved[0].Reordered != 2 {
+		t.Errorf("after the run: %+v", saved)
+	}
+}

@@ -81,12 +81,17 @@ func (w *run) awaitLeaders(ctx context.Context, batch []Candidate, responses map
 	ctx, cancel := context.WithTimeout(ctx, unreadableTimeout)
 	defer cancel()
 	deadline := time.Now().Add(verifyTimeout)
+	awaited := slices.Clone(batch)
 	for pause := minVerifyPause; ; pause = min(2*pause, verifyTimeout/2) {
 		s, err := w.opts.Poll(ctx)
 		isCurrent = err == nil && unreadable(s) == ""
 		if isCurrent {
 			metadata, _ = s.Metadata.Get()
-		} else {
+		}
+		count := len(awaited)
+		awaited = slices.DeleteFunc(awaited, func(c Candidate) bool { return isElected(metadata, c) })
+		// A slow controller may still be working on the request.
+		if !isCurrent || len(awaited) < count {
 			deadline = time.Now().Add(verifyTimeout)
 		}
 		canChange := slices.ContainsFunc(batch, func(c Candidate) bool {
@@ -125,11 +130,14 @@ func leaderOf(metadata *cluster.TopicMetadata, at Partition) *int32 {
 func outcome(c Candidate, metadata *cluster.TopicMetadata, responses map[string]map[int32]error, failure error) Outcome {
 	o := Outcome{Partition: c.Partition, Before: c.leader(), After: leaderOf(metadata, c.Partition), Result: NotRestored}
 	err, responded := responses[c.Topic][c.ID]
+	// Only the response can speak for a topic that has been deleted or hidden since.
+	isGone := metadata != nil && metadata.Topic(c.Topic) == nil
+	isUnneeded := c.Leader == c.Preferred || errors.Is(err, kafka.ErrElectionNotNeeded)
 	switch {
-	case isElected(metadata, c) && errors.Is(err, kafka.ErrElectionNotNeeded):
+	case isElected(metadata, c) && isUnneeded:
 		o.Result = NotNeeded
 		return o
-	case isElected(metadata, c):
+	case isElected(metadata, c), isGone && responded && err == nil:
 		o.Result = Restored
 		return o
 	case errors.Is(err, kafka.ErrPreferredNotAvailable):
