@@ -3,6 +3,7 @@ package simulation
 import (
 	"cmp"
 	"context"
+	"errors"
 	"syscall"
 	"time"
 
@@ -189,13 +190,21 @@ func (z zooKeeperClient) PendingElection(ctx context.Context) (time.Time, error)
 }
 
 func (z zooKeeperClient) ElectPreferred(ctx context.Context, requested map[string][]int32) (map[string][]int32, error) {
+	w, err := z.client.beginWrite(ctx)
+	if err != nil {
+		return nil, err
+	}
 	z.client.noteElection(requested)
 	// An election shares the session with the polls, but is not one of their requests.
 	elector := client{Cluster: z.client.Cluster, onRequest: func() {}}
-	return znodeRequest(ctx, zooKeeperClient{&elector}, ElectLeaders, func(c *Cluster) map[string][]int32 {
-		c.elect(requested)
-		return requested
+	lost, err := znodeRequest(ctx, zooKeeperClient{&elector}, ElectLeaders, func(c *Cluster) error {
+		_, err := c.elect(w, requested)
+		return err
 	})
+	if err != nil || lost != nil {
+		return nil, errors.Join(err, lost)
+	}
+	return requested, nil
 }
 
 func (z zooKeeperClient) OldGroups(ctx context.Context, _ func(string) bool) (zookeeper.OldGroups, []cluster.Fault, error) {

@@ -5,6 +5,7 @@
 package simulation
 
 import (
+	"context"
 	"sync"
 	"time"
 	"weak"
@@ -67,6 +68,8 @@ type Cluster struct {
 	ElectionRequested time.Time
 	// Reordered contains all orders of replicas that clients have set.
 	Reordered []Reordering
+	// OnWrite is called with the context of each write before it is sent, and without the lock. It may be nil.
+	OnWrite func(context.Context) *Write
 
 	advanced time.Time
 	// controller is the broker that is the controller with ZooKeeper.

@@ -253,7 +253,14 @@ func (i *instance) killAndStart() {
 	synctest.Wait()
 	dir := i.newDirectory()
 	i.must(os.CopyFS(dir, os.DirFS(i.dir)))
-	i.stop()
+	if i.life.isElectingByHand {
+		// The old process would finish its batch first. It does so unheard, while the new one starts.
+		i.life.nextRun.isKilled.Store(true)
+		i.life.nextRun.stopped = i.stopped
+		i.cancel()
+	} else {
+		i.stop()
+	}
 	i.dir = dir
 	i.life.awaitTwin()
 	start(i)

@@ -47,6 +47,9 @@ type life struct {
 	intermittent []*intermittence
 	// isElectingByHand is true while somebody runs evenkeel elect.
 	isElectingByHand bool
+	// nextRun is the next manual run, with what is going to interrupt it. endedRun is the one before it, or nil.
+	nextRun  *manualRun
+	endedRun *manualRun
 	// reinstallsAtOnce is for cases that depend on the exact instants of an upgrade or a migration.
 	reinstallsAtOnce bool
 	// interruption happens to evenkeel while the next node of planned work is down. It may be nil.
@@ -113,6 +116,7 @@ func newLife(t *testing.T, s script) *life {
 		t:         t,
 		settings:  newSettings(),
 		requested: make(chan struct{}, 1),
+		nextRun:   newManualRun(),
 		alerts:    newAlertInvariants(),
 		coverage:  coverage{demanded: map[string]bool{}},
 		reported:  map[string]bool{},
@@ -124,6 +128,7 @@ func newLife(t *testing.T, s script) *life {
 	})
 	l.settings.disabledAlert = s.disabledAlert
 	l.truth = newTruth(l.Cluster, l.settings)
+	l.OnWrite = l.onWrite
 	l.Latency = 10 * time.Millisecond
 	for _, b := range l.Brokers {
 		for _, d := range b.Disks {
@@ -275,6 +280,7 @@ func (l *life) check() {
 	said := l.evenkeel.report()
 	l.tracef("%s %v", said.verdict, said.alerts())
 	l.checkTexts(said)
+	l.checkRepaired()
 	for _, p := range said.problems {
 		l.reported[p.Alert] = true
 	}

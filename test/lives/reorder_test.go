@@ -15,7 +15,7 @@ const (
 
 var reorderSteps = []step{
 	{text: skewLeaders, do: onCluster(func(l *life, _ arguments) { l.skewLeaders() })},
-	{text: runReorder, do: func(l *life, _ arguments) { l.runReorder() }},
+	{text: runReorder, do: func(l *life, _ arguments) { l.runByHand(rebalance.Manual{Reorder: true}) }},
 	expect("even leaders", func(l *life, _ arguments) bool {
 		leaders := make([]int, len(l.Brokers))
 		for p := range l.Partitions() {
@@ -47,42 +47,7 @@ func (l *life) skewLeaders() {
 	}
 }
 
-// runReorder does what the control socket does for the command, while the life goes on.
-func (l *life) runReorder() {
-	runner := watcherOf(l.evenkeel.exporter).Rebalancer
-	manual := rebalance.Manual{Reorder: true}
-	var run *rebalance.Run
-	done := make(chan struct{})
-	l.change(func() { l.isElectingByHand = true })
-	before := len(l.Reordered)
-	go func() {
-		defer close(done)
-		if d := runner.Plan(l.t.Context(), manual); len(d.Plan()) > 0 {
-			// The command may be refused, and the invariants hold either way.
-			run, _ = runner.Elect(l.t.Context(), manual, d)
-		}
-	}()
-	for l.holds() && !isClosed(done) {
-		l.wait(time.Second)
-	}
-	<-done
-	l.change(func() {
-		l.isElectingByHand = false
-		l.checkReordered(before, run)
-	})
-	l.tracef("reordered %d partitions", len(l.Reordered)-before)
-}
-
-func isClosed(c chan struct{}) bool {
-	select {
-	case <-c:
-		return true
-	default:
-		return false
-	}
-}
-
-// checkReordered checks the requests of a run, which is nil if it was refused.
+// checkReordered checks the requests of a run, which is nil if the command has not learned its outcome.
 func (l *life) checkReordered(before int, run *rebalance.Run) {
 	for _, r := range l.Reordered[before:] {
 		p := r.Partition
@@ -92,9 +57,7 @@ func (l *life) checkReordered(before int, run *rebalance.Run) {
 		if l.settings.isPausedAt(time.Now()) {
 			l.violate("a reordering during a pause", "%s got the replicas %v", p, r.After)
 		}
-		if run == nil {
-			l.violate("a reordering is missing from the journal", "%s got the replicas %v", p, r.After)
-		} else if run.Result == rebalance.Success && p.Leader != r.After[0] {
+		if run != nil && run.Result == rebalance.Success && p.Leader != r.After[0] {
 			l.violate("a successful reordering leaves the old leader", "broker %d leads %s with replicas %v", p.Leader, p, p.Replicas)
 		}
 	}

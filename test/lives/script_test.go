@@ -1,6 +1,7 @@
 package lives
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"math/rand/v2"
@@ -74,6 +75,8 @@ var values = map[string][]string{
 	"LAGTIME":    {"1m", "2m", "5m"},
 	"FILLTIME":   {"1m", "20m", "1h", "3h"},
 	"DELAY":      {"5ms", "15ms", "25ms", "35ms", "45ms", "55ms", "65ms", "75ms", "85ms", "95ms"},
+	"WRITE":      {"1", "1", "2", "2", "3", "4", "5"},
+	"MOMENT":     {"1ms", "1ms", "5ms", "5ms", "15ms", "45ms", "150ms", "2s", "12s"},
 	"FAIL":       {"hang", "break"},
 	"PERCENT":    {"70", "78", "82", "86", "89"},
 	"SKEW":       {"10m", "35m", "2h", "-10m", "-35m"},
@@ -85,6 +88,8 @@ var values = map[string][]string{
 	"FIELD":      {},
 	"VALUE":      {},
 	"NUMBER":     {},
+	"COUNT":      {},
+	"RESULT":     {},
 	"PRESENT":    {},
 	"ABSENT":     {},
 	"FINDING": {
@@ -141,14 +146,14 @@ func (s *step) match(line string) arguments {
 
 // findStep returns the step that a line describes, or nil.
 func findStep(line string) *step {
-	for _, steps := range slices.Concat(themes, [][]step{timeSteps, migrationSteps, outageSteps, intermittentSteps, rollSteps, plannedSteps, reorderSteps, logSteps, trialSteps, overrideSteps, expectations}) {
+	for _, steps := range slices.Concat(themes, [][]step{timeSteps, migrationSteps, outageSteps, intermittentSteps, rollSteps, plannedSteps, reorderSteps, interruptionSteps, logSteps, trialSteps, overrideSteps, expectations}) {
 		for i := range steps {
 			if steps[i].match(line) != nil {
 				return &steps[i]
 			}
 		}
 	}
-	return intermittentStep(line)
+	return cmp.Or(intermittentStep(line), interruptionStep(line))
 }
 
 const (
@@ -303,7 +308,8 @@ func generate(seed uint64) script {
 	}
 	s.steps = addTrial(seed, s.steps)
 	s.steps = addReordering(seed, s.steps)
-	s.steps = append(addOverride(seed, s.steps), "heal everything")
+	s.steps = addOverride(seed, s.steps)
+	s.steps = append(addInterruptions(seed, s.steps), "heal everything")
 	if seed%dayEach == 0 {
 		s.steps = append(s.steps, "delete everything and wait a day")
 	}
