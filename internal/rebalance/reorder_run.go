@@ -131,33 +131,15 @@ func (w *run) requestOrder(ctx context.Context, s *cluster.Snapshot, changes []C
 	return time.Since(sent), err
 }
 
-// awaitOrder polls until the partitions have their new order, or the controller has stopped working on them. It returns
-// those that have another order, and those that it could not read.
+// awaitOrder waits for the new order. It returns the partitions that have another one, and those that it could not read.
 func (w *run) awaitOrder(ctx context.Context, changes []Change) (unchanged, unknown []Change) {
 	left := slices.Clone(changes)
-	lastProgress := time.Now()
-	// readSince is when the replicas became readable, or last changed.
-	var readSince time.Time
-	for pause := minVerifyPause; ; pause = min(2*pause, verifyTimeout/2) {
-		metadata := w.readMetadata(ctx)
-		find := func(c Change) *cluster.Partition { return metadata.Topic(c.Topic).Partition(c.ID) }
-		count := len(left)
-		left = slices.DeleteFunc(left, func(c Change) bool { return c.isDone(find(c)) })
-		if len(left) < count {
-			lastProgress = time.Now()
-		}
-		if metadata == nil {
-			readSince = time.Time{}
-		} else if readSince.IsZero() || len(left) < count {
-			readSince = time.Now()
-		}
-		isSteady := metadata != nil && time.Since(readSince) >= verifyTimeout
-		if len(left) == 0 || isSteady || time.Since(lastProgress) >= unreadableTimeout {
-			unknown = slices.DeleteFunc(slices.Clone(left), func(c Change) bool { return find(c) != nil })
-			return without(left, unknown), unknown
-		}
-		time.Sleep(pause)
-	}
+	metadata, isCurrent := w.await(ctx, func(metadata *cluster.TopicMetadata) int {
+		left = slices.DeleteFunc(left, func(c Change) bool { return c.isDone(metadata.Topic(c.Topic).Partition(c.ID)) })
+		return len(left)
+	})
+	unknown = slices.DeleteFunc(slices.Clone(left), func(c Change) bool { return isCurrent && metadata.Topic(c.Topic).Partition(c.ID) != nil })
+	return without(left, unknown), unknown
 }
 
 // readMetadata polls the cluster. It returns nil if the metadata is incomplete.

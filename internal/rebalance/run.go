@@ -327,11 +327,17 @@ func (w *run) elect(ctx context.Context, s *cluster.Snapshot, batch []Candidate,
 	return true, nil
 }
 
-// request requests the election of a batch.
+// request requests the election of a batch. It leaves out partitions that only needed another order: a slow controller
+// would seem to make no progress while it works on them.
 func (w *run) request(ctx context.Context, s *cluster.Snapshot, batch []Candidate, fence Fence) (map[string]map[int32]error, error) {
 	partitions := map[string][]int32{}
 	for _, c := range batch {
-		partitions[c.Topic] = append(partitions[c.Topic], c.ID)
+		if c.Leader != c.Preferred {
+			partitions[c.Topic] = append(partitions[c.Topic], c.ID)
+		}
+	}
+	if len(partitions) == 0 {
+		return nil, nil
 	}
 	w.saveProgress(w.reordered, batch)
 	ctx, cancel := context.WithTimeout(ctx, electTimeout)

@@ -1,6 +1,7 @@
 package rebalance
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -75,36 +76,42 @@ func (w *run) recordChanges(ctx context.Context, restored []Candidate) {
 	w.publish(state)
 }
 
-// awaitLeaders polls until all leaders have changed that can, or until the timeout. It returns
-// the last metadata that could be read, or nil, and whether that is from the last poll.
-func (w *run) awaitLeaders(ctx context.Context, batch []Candidate, responses map[string]map[int32]error) (metadata *cluster.TopicMetadata, isCurrent bool) {
-	ctx, cancel := context.WithTimeout(ctx, unreadableTimeout)
-	defer cancel()
-	deadline := time.Now().Add(verifyTimeout)
-	awaited := slices.Clone(batch)
+// await polls until nothing is pending, or until the controller has stopped making progress. It returns the last
+// metadata that could be read, or nil, and whether that is from the last poll.
+func (w *run) await(ctx context.Context, pending func(*cluster.TopicMetadata) int) (metadata *cluster.TopicMetadata, isCurrent bool) {
+	fewest := pending(nil)
+	lastProgress := time.Now()
+	// steadySince is when the cluster was last unreadable, or made progress.
+	steadySince := lastProgress
 	for pause := minVerifyPause; ; pause = min(2*pause, verifyTimeout/2) {
-		s, err := w.opts.Poll(ctx)
-		isCurrent = err == nil && unreadable(s) == ""
-		if isCurrent {
-			metadata, _ = s.Metadata.Get()
+		read := w.readMetadata(ctx)
+		metadata = cmp.Or(read, metadata)
+		isCurrent = read != nil
+		count := pending(metadata)
+		if count < fewest {
+			fewest = count
+			lastProgress = time.Now()
+			steadySince = lastProgress
+		} else if !isCurrent {
+			steadySince = time.Now()
 		}
-		count := len(awaited)
-		awaited = slices.DeleteFunc(awaited, func(c Candidate) bool { return isElected(metadata, c) })
-		// A slow controller may still be working on the request.
-		if !isCurrent || len(awaited) < count {
-			deadline = time.Now().Add(verifyTimeout)
-		}
-		canChange := slices.ContainsFunc(batch, func(c Candidate) bool {
-			return !isElected(metadata, c) && mayChange(responses[c.Topic][c.ID])
-		})
-		left := time.Until(deadline)
-		if !canChange || left <= 0 {
-			return metadata, isCurrent
-		}
-		if !timeouts.Sleep(ctx, min(pause, left)) {
+		left := min(verifyTimeout-time.Since(steadySince), unreadableTimeout-time.Since(lastProgress))
+		if count == 0 || left <= 0 || !timeouts.Sleep(ctx, min(pause, left)) {
 			return metadata, isCurrent
 		}
 	}
+}
+
+// awaitLeaders waits for the leaders that can change.
+func (w *run) awaitLeaders(ctx context.Context, batch []Candidate, responses map[string]map[int32]error) (metadata *cluster.TopicMetadata, isCurrent bool) {
+	return w.await(ctx, func(metadata *cluster.TopicMetadata) (pending int) {
+		for _, c := range batch {
+			if !isElected(metadata, c) && mayChange(responses[c.Topic][c.ID]) {
+				pending++
+			}
+		}
+		return pending
+	})
 }
 
 // mayChange returns whether the leader may still change after this response.
