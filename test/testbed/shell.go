@@ -27,6 +27,7 @@ const transactionsRelease = "3.9.2"
 // because Java does not find its class.
 func (r kafkaRelease) toolClasses() map[string]string {
 	mains := map[string]string{
+		"kafka-cluster.sh":             "org.apache.kafka.tools.ClusterTool",
 		"kafka-configs.sh":             "kafka.admin.ConfigCommand",
 		"kafka-consumer-groups.sh":     oldGroupTool,
 		"kafka-dump-log.sh":            "kafka.tools.DumpLogSegments",
