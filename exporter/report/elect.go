@@ -145,7 +145,7 @@ func (o ElectOptions) run(ctx context.Context, e source) (int, error) {
 		o.printf("%s", findOutcome)
 		return ElectUnknown, nil
 	case o.Reorder:
-		o.printf("the leaders may not be even yet: fix the cause, and run this command again")
+		o.printf("the leaders may not be even yet: to continue, run this command again")
 	}
 	return ElectPartly, nil
 }
