@@ -224,7 +224,9 @@ func group(c *current, r *http.Request) (any, error) {
 	content.Problems = c.problemCards(problems.SubjectGroup, name)
 	if cfg := c.watcher.Config.Groups; len(content.Problems) > 0 {
 		content.QuietYAML = config.SuggestQuiet(cfg, name)
-		content.MaxLagYAML = config.SuggestMaxLag(cfg, name, problems.SuggestedMaxLag(content.Details))
+		if !problems.IsLagChanging(content.Details) {
+			content.MaxLagYAML = config.SuggestMaxLag(cfg, name, problems.SuggestedMaxLag(content.Details))
+		}
 	}
 	slices.SortStableFunc(commits, func(a, b commitRow) int {
 		return cmp.Or(compareClasses(a.Class, b.Class), largestFirst(a.Lag, b.Lag), comparePartitions(&a, &b))

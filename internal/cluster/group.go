@@ -104,6 +104,9 @@ type Group struct {
 	RetryDelay time.Duration
 	// HasConstantAge is true if the group is committing, and its lag in seconds has stayed the same for a while.
 	HasConstantAge bool
+	// AgeGrowth is by how many seconds its lag in seconds has lately grown per second. It is 0 unless the group is
+	// committing, and its lag has been growing for a while.
+	AgeGrowth float64
 	// DueSince is when a stuck group missed its objective, if that was before evenkeel first saw it.
 	DueSince time.Time
 	// UsualWait is how long that message waits in the schedule of the group, or 0 if there is none. EarlierWait is the

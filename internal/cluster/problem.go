@@ -56,6 +56,9 @@ type Problem struct {
 	Visibility bool       `json:"visibility,omitempty"` // evenkeel cannot see part of the cluster; the cluster itself may be healthy
 	Part       bool       `json:"part,omitempty"`       // belongs to a greater problem, which has the effects
 
+	// Claims are the parts of Reason that can be wrong. They only apply while the problem is observed.
+	Claims []Claim `json:"-"`
+
 	// Brokers have this problem themselves, and it can hurt their clients.
 	Brokers []int32 `json:"brokers,omitempty"`
 

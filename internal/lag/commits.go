@@ -26,7 +26,6 @@ type history struct {
 	members    [windowSlots]int
 	rebalances rebalances
 	rateChange rateChange
-	steadyAge  steadyAge
 	lost       map[string]int
 
 	// wasParked is true if any topic has ever been parked. The decision owns undecidedSince.

@@ -97,21 +97,6 @@ func (r *slowRates) describe(change rateChange) string {
 	}
 }
 
-// steadyAge is a lag in seconds that a committing group has had since a time.
-type steadyAge struct {
-	age   time.Duration
-	since time.Time
-}
-
-// observe reports whether the lag has stayed the same for long enough to rule out a group that is much too slow.
-func (s *steadyAge) observe(g *group) bool {
-	age := g.LagTime.Duration()
-	if !g.LagTime.Known() || !cluster.IsReading(g.Verdict.Status) || (age-s.age).Abs() > max(age/20, g.resolution()) {
-		*s = steadyAge{age: age, since: g.now}
-	}
-	return g.now.Sub(s.since) >= max(2*g.windowLength(), age/3)
-}
-
 func perSecond(rate float64) string {
 	if rate >= 10 {
 		return cluster.Count(int64(math.Round(rate))) + " messages/s"

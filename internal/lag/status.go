@@ -15,7 +15,8 @@ type status struct {
 	CommitInterval time.Duration        `json:"commit_interval,omitempty"`
 	Symptom        cluster.GroupSymptom `json:"symptom,omitempty"`
 	// HasReachedEnd is true if the group was ever seen to have committed the end of a log with messages.
-	HasReachedEnd bool `json:"reached_end,omitempty"`
+	HasReachedEnd bool  `json:"reached_end,omitempty"`
+	Trend         trend `json:"trend,omitzero"`
 	workers
 }
 
@@ -55,7 +56,7 @@ func (s *status) observe(g *group) {
 		g.Verdict = cluster.GroupVerdict{Status: f.worst.status, Reason: f.describe(g)}
 	}
 	g.HasNothingToRead = f.worst == nil && g.isReadable()
-	g.HasConstantAge = g.history.steadyAge.observe(g)
+	s.Trend.observe(g)
 	s.observeSymptom(g, &f)
 }
 

@@ -8,7 +8,6 @@ import (
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/risks"
 	"github.com/evenkeel/evenkeel/internal/security"
 )
 
@@ -168,58 +167,6 @@ func (d *detector) checkBrokersDown() {
 	d.addWithImpact(p)
 }
 
-// explainSilence says what is found at the addresses of the brokers that are down. Their processes may still run.
-func (d *detector) explainSilence(p *finding) {
-	byStatus := map[cluster.BrokerStatus][]int32{}
-	// The last brokers have the last in-sync replicas of offline partitions.
-	var last, fetching []int32
-	for i := range d.snapshot.Brokers {
-		b := &d.snapshot.Brokers[i]
-		if d.impacts.downTogether[b.ID] && cluster.IsFetching(d.snapshot, b) {
-			fetching = append(fetching, b.ID)
-			continue
-		}
-		if d.impacts.downTogether[b.ID] {
-			byStatus[b.Probe.Status] = append(byStatus[b.Probe.Status], b.ID)
-		}
-		if b.IsDown() && d.impacts.of(cluster.BrokerKey(b.ID)).hasOffline() {
-			last = append(last, b.ID)
-		}
-	}
-	if len(byStatus[cluster.BrokerRefused]) == d.brokersDown.Count {
-		p.Reason = "the brokers are refusing connections"
-	}
-	start := advice.Do("start brokers", "Start the brokers.")
-	if len(fetching) > 0 {
-		p.Reason = "the controller has fenced " + cluster.BrokerNames(fetching).Brokers() + " despite a working connection to the controllers"
-		p.Advice = d.restartFenced(fetching[0])
-	}
-	if len(fetching) > 1 {
-		p.Advice.Add(advice.Do("repeat", "Do the same for %s, one at a time.", cluster.BrokerNames(fetching[1:]).Brokers()))
-	}
-	running := byStatus[cluster.BrokerAlive]
-	if len(running) > 0 {
-		brokers := cluster.BrokerNames(running).Brokers()
-		p.Reason = "evenkeel is still receiving responses from " + brokers
-		p.Advice.Add(advice.Do("check quorum connection", "Check network connectivity from %s to %s.", brokers, d.quorumOf(d.snapshot.Broker(running[0]))))
-	}
-	if n := len(running) + len(fetching); n == d.brokersDown.Count {
-		return
-	} else if n > 0 {
-		start = advice.Do("start other brokers", "Start the other brokers.")
-	}
-	if silent := cluster.BrokerNames(byStatus[cluster.BrokerTimeout]); silent.Count > 0 {
-		p.Reason = "requests to " + silent.Brokers() + " are timing out, which suggests hung processes or unreachable machines"
-		p.Advice.Add(advice.Do("check hung brokers", "Check whether the broker processes are responsive and their hosts are reachable."))
-		start = advice.Do("restart hung brokers", "Restart any brokers that are hung or have stopped.")
-	}
-	// If an unclean election is possible, addStartOrders gives the order.
-	if len(last) > 0 && len(last)+len(fetching) < d.brokersDown.Count && d.startOrders()[p.Key] == nil {
-		start = advice.Do("start last brokers", "Start %s first: no other broker has all the messages in the offline partitions.", cluster.BrokerNames(last).Brokers())
-	}
-	p.Advice.Add(start)
-}
-
 // addClusterUnreachable adds that no broker responds, with the cause of the first
 // failed probe. Failed bootstrap addresses are not reported anywhere else.
 func (d *detector) addClusterUnreachable() {
@@ -320,108 +267,6 @@ func (d *detector) addBrokerWithoutAddress(b *cluster.Broker) {
 	d.add(p).setCause(string(cluster.BrokerUnknown), b.Probe.Err)
 }
 
-func (d *detector) addBrokerDown(b *cluster.Broker) {
-	p := finding{Problem: cluster.Problem{
-		Key: cluster.BrokerKey(b.ID), Rank: rankBrokerDown, Alert: alert.BrokerDown.Name,
-		Text:   b.Name() + " is down",
-		Reason: "it is not registered",
-		Advice: advice.Do("start broker", "Start the broker. If it does not start, check its log (server.log)."),
-	}}
-	if b.Status() == cluster.BrokerFenced {
-		p.Reason = "the controller has fenced the broker after a shutdown or missed heartbeats"
-	}
-	switch heir := d.heirOf(b); {
-	case heir != nil:
-		p.Reason = fmt.Sprintf("its address now belongs to broker %d", heir.ID)
-		p.Advice = advice.Join(
-			advice.Do("start broker", "If broker %d is a separate server that has taken over the address, start broker %d.", heir.ID, b.ID),
-			advice.Do("move to new ID", "If the same host has come back with a new ID, move the replicas from broker %[1]d to broker %[2]d. "+
-				"If broker %[2]d has no replicas yet, you can restore the old ID instead. "+
-				"See the KafkaBrokerDown runbook for how to move the replicas or restore the ID.", b.ID, heir.ID),
-		)
-	case cluster.IsFetching(d.snapshot, b):
-		p.Text = b.Name() + " is running, but is fenced"
-		p.Reason = "it is copying the metadata log, so its connection to the controllers is working"
-		p.Advice = d.restartFenced(b.ID)
-	case b.Probe.Answered():
-		p.Text = b.Name() + " is running, but has lost contact with " + d.quorumOf(b)
-		p.Reason += ", although it still responds to requests"
-		p.Advice = advice.Do("check quorum connection", "Unless the broker is starting up or shutting down, check its network connection to %s, "+
-			"and look for errors in its log (server.log).", d.quorumOf(b))
-	case b.Probe.Status == cluster.BrokerTimeout:
-		p.Reason += ", and requests to it are timing out"
-		p.Advice = advice.Join(
-			advice.Do("check hung broker", "Check whether the broker process is hung or its host is unreachable."),
-			advice.Do("restart broker", "Restart the broker."),
-		)
-	case b.Probe.Status != cluster.BrokerUnknown && b.Status() != cluster.BrokerFenced:
-		p.Reason += ", and " + explain(string(b.Probe.Status)).reason
-	}
-	if d.snapshot.Migration().IsRunning && b.Mode != cluster.ModeKRaft {
-		p.Advice = advice.Join(advice.Do("check ZooKeeper", "Check that ZooKeeper has a quorum, which the broker needs in order to start."), p.Advice)
-	}
-	if d.snapshot.Finished.Sub(d.snapshot.History.DataLoss.At) < cluster.DataLossPeriod {
-		p.Advice = advice.Join(backUpOldLeader, p.Advice)
-	}
-	p.State = string(b.Status())
-	p.Advice.Add(d.emptyDiskWarning(p.Key))
-	// Nobody can copy a partition whose messages are only on this broker.
-	if d.snapshot.IsRemoved(b) && !d.impacts.of(p.Key).hasOffline() {
-		d.addLeftovers(&p.Problem, b)
-	}
-	d.addWithImpact(p)
-}
-
-// restartFenced returns what to do about a broker that is fenced although it can reach the controllers.
-func (d *detector) restartFenced(broker int32) advice.Advice {
-	return advice.Join(
-		advice.Do("check fenced broker", "Read the log of broker %d (server.log). If the broker is recovering its logs or shutting down, wait for it to finish.", broker),
-		d.checkRestart(broker),
-		advice.Do("restart fenced broker", "If the broker is stuck, for example because its heartbeats are rejected, restart it."),
-	)
-}
-
-// addLeftovers changes the problem of a broker that was probably removed.
-func (d *detector) addLeftovers(p *cluster.Problem, b *cluster.Broker) {
-	n := d.snapshot.Summary.Load(b.ID).Replicas
-	p.Text = fmt.Sprintf("%s is down, and %s left on it", b.Name(), cluster.Plural(n, "replica is", "replicas are"))
-	p.Reason = "it has far fewer replicas than other brokers, which suggests that it was removed"
-	var others []cluster.Problem
-	for _, other := range d.problems {
-		others = append(others, other.Problem)
-	}
-	moves, copies := risks.MoveAway(d.snapshot, b.ID, others)
-	p.Advice.Add(advice.Do("move replicas", "If (and only if) the broker was removed permanently, move its replicas to other brokers."), moves)
-	p.Copies = copies
-}
-
-// heirOf returns the only registered broker that advertises the address of one that is down, or nil.
-func (d *detector) heirOf(b *cluster.Broker) (heir *cluster.Broker) {
-	for i := range d.snapshot.Brokers {
-		other := &d.snapshot.Brokers[i]
-		if other.IsDown() || other.Address != b.Address || !b.Probe.Answered() {
-			continue
-		}
-		if heir != nil {
-			return nil
-		}
-		heir = other
-	}
-	return heir
-}
-
-// quorumOf returns where a broker registers.
-func (d *detector) quorumOf(b *cluster.Broker) string {
-	switch {
-	case !d.snapshot.HasKRaftController():
-		return "ZooKeeper"
-	case b.Mode == cluster.ModeMigration:
-		return "ZooKeeper or the controllers"
-	default:
-		return "the controllers"
-	}
-}
-
 func (d *detector) addBrokerUnreachable(b *cluster.Broker) {
 	contact := b.Contact()
 	p := finding{Problem: cluster.Problem{
@@ -433,7 +278,7 @@ func (d *detector) addBrokerUnreachable(b *cluster.Broker) {
 		p.Advice = advice.Do("check advertised name", "Clients may be affected too. Check the broker's advertised.listeners setting (advertised.host.name in older releases).")
 	}
 	if b.AnswersAt != "" {
-		p.Reason = fmt.Sprintf("it responds at %s but advertises %s", b.AnswersAt, b.Address)
+		p.because(fmt.Sprintf("it responds at %s but advertises %s", b.AnswersAt, b.Address), cluster.ClaimResponds)
 	}
 	if b.AnswersAt != "" || d.snapshot.MisadvertisedLeader() != nil {
 		p.Advice = correctListeners

@@ -55,6 +55,7 @@ func (d *detector) excuseCatchUps(p *finding) {
 func (d *detector) explainCatchUps(p *finding, brokers []int32) {
 	p.Text = "Replicas on " + cluster.BrokerNames(brokers).Brokers() + " are catching up"
 	p.Reason = ""
+	p.Claims = nil
 	p.Advice = advice.Join(advice.Do("await catch-up", "Wait for the replicas to catch up. A restart would not speed this up."), keepLeader)
 	d.explainThrottle(p)
 	var progress cluster.Names

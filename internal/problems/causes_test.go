@@ -62,7 +62,7 @@ func TestHotPartition(t *testing.T) {
 	for _, status := range []cluster.GroupStatus{cluster.StatusSlow, cluster.StatusCatchingUp} {
 		g := &cluster.Group{Members: 1, Verdict: cluster.GroupVerdict{Status: status}}
 		for _, g.Symptom = range []cluster.GroupSymptom{"", cluster.HotPartitions} {
-			if _, action := groupCause(&cluster.Snapshot{}, g); action.Has(groupAdvice[status].Steps[0].ID) != (g.Symptom == "") {
+			if action := groupCause(&cluster.Snapshot{}, g).advice; action.Has(groupAdvice[status].Steps[0].ID) != (g.Symptom == "") {
 				t.Errorf("%s with symptom %q: got %q", status, g.Symptom, action.Steps)
 			}
 		}

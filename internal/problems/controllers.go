@@ -41,6 +41,7 @@ func (d *detector) checkController() {
 	case ok && !c.Exists:
 		p := d.addFinding(finding{Tolerated: failoverPeriod, Problem: cluster.Problem{
 			Text:    "The cluster has no active controller",
+			Claims:  []cluster.Claim{{ID: cluster.ClaimNoController}},
 			Effects: []cluster.Effect{{Text: "new leaders cannot be elected, and topics cannot be changed"}},
 			Advice:  advice.Join(advice.Do("check controllers", "Check that a majority of the controllers are running, and look for errors in their logs."), keepMetadata),
 		}})
@@ -192,6 +193,9 @@ func describeMissingVoters(q *cluster.Quorum, missing []cluster.QuorumReplica) f
 		Reason:   whyMissing(missing),
 		Advice:   advice.Join(advice.Do("check controller", "Check that the controller is running and can reach the other controllers, and look for errors in its log."), keepQuorum),
 	}}
+	for _, v := range missing {
+		p.Claims = append(p.Claims, cluster.Claim{ID: cluster.ClaimVoterBehind, Nodes: []int32{v.ID}})
+	}
 	available := len(q.Voters) - len(missing)
 	if len(missing) > 1 {
 		p.Text = fmt.Sprintf("Only %d of %d controllers are available", available, len(q.Voters))

@@ -1,6 +1,7 @@
 package problems
 
 import (
+	"maps"
 	"slices"
 	"time"
 
@@ -18,6 +19,18 @@ func (p *finding) setCause(state string, err error) {
 	if err != nil {
 		p.Detail = err.Error()
 	}
+}
+
+// because replaces the reason by one that makes a claim about some nodes.
+func (p *finding) because(reason string, id cluster.ClaimID, nodes ...int32) {
+	p.Reason = reason
+	p.Claims = []cluster.Claim{{ID: id, Nodes: nodes}}
+}
+
+// also continues the reason with another claim. The text includes the punctuation that joins them.
+func (p *finding) also(text string, id cluster.ClaimID, nodes ...int32) {
+	p.Reason += text
+	p.Claims = append(slices.Clip(p.Claims), cluster.Claim{ID: id, Nodes: nodes})
 }
 
 // keepEffects keeps what was observed before the partitions became unreadable.
@@ -152,6 +165,12 @@ func (d *detector) addWithImpact(p finding) *finding {
 	i := d.impacts.of(p.Key)
 	p.Effects = append(i.effects(), p.Effects...)
 	p.Size = i.size()
+	if len(i.stale) > 0 {
+		stale := slices.Sorted(maps.Keys(i.stale))
+		p.Reason = cluster.JoinReasons(p.Reason, "the offline partitions have other replicas on "+cluster.BrokerNames(stale).Brokers()+
+			", but those were not in sync, so they cannot take over without losing messages")
+		p.also("", cluster.ClaimStaleReplica, stale...)
+	}
 	if old := d.before.Problem(p.Key); old != nil && !d.partitionsKnown() {
 		p.keepEffects(old)
 	}

@@ -59,5 +59,5 @@ func TestKnownRetryDelayExplainsNoConstantAge(t *testing.T) {
 	g := lateGroup("billing")
 	g.HasConstantAge = true
 	g.RetryDelay = time.Hour
-	clustertest.Equal(t, "suggests a delay", objectiveAdvice(&g, clustertest.T0).Has("fit delay"), false)
+	clustertest.Equal(t, "suggests a delay", objectiveAdvice(&g).Has("fit delay"), false)
 }

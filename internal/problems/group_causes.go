@@ -72,48 +72,86 @@ func adviceFor(status cluster.GroupStatus, symptom cluster.GroupSymptom) advice.
 	return groupAdvice[status]
 }
 
-// groupCause returns why a group does not read its messages in time, and what to do.
-func groupCause(s *cluster.Snapshot, g *cluster.Group) (reason string, action advice.Advice) {
-	reason, action = generalCause(s, g)
-	return reason, frameworkAdvice(g, action)
+// cause is why a group does not read its messages in time, and what to do.
+type cause struct {
+	reason string
+	claims []cluster.ClaimID
+	advice advice.Advice
+}
+
+// after returns the cause with another claim in front.
+func (c cause) after(reason string, id cluster.ClaimID) cause {
+	c.reason = cluster.JoinReasons(reason, c.reason)
+	c.claims = append([]cluster.ClaimID{id}, c.claims...)
+	return c
+}
+
+// verdictCause returns the known verdict of a group with some advice. An earlier verdict claims nothing about now.
+func verdictCause(g *cluster.Group, a advice.Advice) cause {
+	c := cause{reason: knownVerdict(g).Reason, advice: a}
+	if status := g.Verdict.Status; status != cluster.StatusUnknown && status != cluster.StatusOK {
+		c.claims = []cluster.ClaimID{cluster.ClaimOf(status)}
+	}
+	if g.Symptom == cluster.SlowerConsumers || g.Symptom == cluster.FasterProducers {
+		c.claims = append(c.claims, cluster.ClaimOf(g.Symptom))
+	}
+	return c
+}
+
+func groupCause(s *cluster.Snapshot, g *cluster.Group) cause {
+	c := generalCause(s, g)
+	c.advice = frameworkAdvice(g, c.advice)
+	if g.AgeGrowth > 0 && g.Verdict.Status == cluster.StatusSlow {
+		c = c.after("its time lag grows by "+describeGrowth(g.AgeGrowth), cluster.ClaimLagGrows)
+	}
+	return c
+}
+
+// describeGrowth returns a rate such as "3 min a day".
+func describeGrowth(perSecond float64) string {
+	perHour := time.Duration(perSecond * float64(time.Hour))
+	if perHour < time.Minute {
+		return cluster.Duration(24*perHour) + " a day"
+	}
+	return cluster.Duration(perHour) + " an hour"
 }
 
 // generalCause is groupCause for an application of any kind.
-func generalCause(s *cluster.Snapshot, g *cluster.Group) (reason string, action advice.Advice) {
-	verdict := knownVerdict(g)
+func generalCause(s *cluster.Snapshot, g *cluster.Group) cause {
+	status := knownVerdict(g).Status
 	// MembersSeen includes old consumers.
 	hasNoMembers := g.Members == 0 && g.MembersSeen.Before(s.Finished)
 	switch {
 	case isWorkerLoop(g):
-		return verdict.Reason, checkWorkers
+		return verdictCause(g, checkWorkers)
 	case !cluster.ConsumesTopics(g.Protocol):
-		return verdict.Reason, groupAdvice[verdict.Status]
+		return verdictCause(g, groupAdvice[status])
 	case g.Verdict.Status == cluster.StatusOK && g.LateSince.IsZero():
-		return "", advice.Advice{}
+		return cause{}
 	case g.OffsetsHeldIn != nil:
-		return fmt.Sprintf("an open transaction in %s has pending offset commits for the group, "+
-				"and consumers are blocked until the transaction ends", g.OffsetsHeldIn),
-			groupAdvice[cluster.StatusBlocked]
+		reason := fmt.Sprintf("an open transaction in %s has pending offset commits for the group, and consumers are blocked until the transaction ends", g.OffsetsHeldIn)
+		return cause{advice: groupAdvice[cluster.StatusBlocked]}.after(reason, cluster.ClaimOf(cluster.StatusBlocked))
 	case hasNoMembers && !g.KeepsRebalancing:
-		return causeWithoutMembers(s, g, verdict)
+		return causeWithoutMembers(s, g, status)
 	case g.InZooKeeper && g.Assigned != nil && len(g.Assigned) == 0:
-		return "its consumers are registered in ZooKeeper, but no partition has an owner", symptomAdvice[cluster.UnownedPartitions]
-	case len(g.UnreadTopics) > 0 && mayHaveStopped(verdict.Status):
+		return cause{advice: symptomAdvice[cluster.UnownedPartitions]}.
+			after("its consumers are registered in ZooKeeper, but no partition has an owner", cluster.ClaimOf(cluster.UnownedPartitions))
+	case len(g.UnreadTopics) > 0 && mayHaveStopped(status):
 		return unreadCause(s, g)
-	case g.Symptom == cluster.CrashLoop && verdict.Status != cluster.StatusBlocked:
-		return "its members leave soon after they join, which looks like a crash loop; " + verdict.Reason, checkCrashes
-	case g.KeepsRebalancing && verdict.Status != cluster.StatusBlocked:
-		return "it keeps rebalancing; " + verdict.Reason, checkPolling
-	case verdict.Status == cluster.StatusCatchingUp && g.Symptom == cluster.HotPartitions:
-		return verdict.Reason, advice.Do("wait for group", "Wait for the group to catch up.")
+	case g.Symptom == cluster.CrashLoop && status != cluster.StatusBlocked:
+		return verdictCause(g, checkCrashes).after("its members leave soon after they join, which looks like a crash loop", cluster.ClaimOf(cluster.CrashLoop))
+	case g.KeepsRebalancing && status != cluster.StatusBlocked:
+		return verdictCause(g, checkPolling).after("it keeps rebalancing", cluster.ClaimOf(cluster.RebalanceLoop))
+	case status == cluster.StatusCatchingUp && g.Symptom == cluster.HotPartitions:
+		return verdictCause(g, advice.Do("wait for group", "Wait for the group to catch up."))
 	case g.Symptom == cluster.HotPartitions:
-		return verdict.Reason, advice.Join(
+		return verdictCause(g, advice.Join(
 			advice.Do("spread keys", "Speed up processing, or have the producers spread their keys over more partitions. "+
 				"Adding consumers will not help: each lagging partition already has its own consumer."),
 			advice.Warn("key order", "Redistributing keys affects message ordering."),
-		)
+		))
 	default:
-		return verdict.Reason, adviceFor(verdict.Status, g.Symptom)
+		return verdictCause(g, adviceFor(status, g.Symptom))
 	}
 }
 
@@ -146,34 +184,35 @@ func knownVerdict(g *cluster.Group) cluster.GroupVerdict {
 }
 
 // causeWithoutMembers returns the cause for a group that has no members.
-func causeWithoutMembers(s *cluster.Snapshot, g *cluster.Group, verdict cluster.GroupVerdict) (reason string, action advice.Advice) {
+func causeWithoutMembers(s *cluster.Snapshot, g *cluster.Group, status cluster.GroupStatus) cause {
 	switch {
 	case commitsWithoutMembers(g) && len(g.UnreadTopics) > 0:
-		reason, action = unreadCause(s, g)
-		return reason, advice.Join(checkJob, action)
-	case commitsWithoutMembers(g) && mayHaveStopped(verdict.Status):
-		return verdict.Reason, advice.Join(checkJob, allowBatches, advice.Do("quiet group", "If the group is no longer used, add it to groups.quiet."))
+		c := unreadCause(s, g)
+		c.advice = advice.Join(checkJob, c.advice)
+		return c
+	case commitsWithoutMembers(g) && mayHaveStopped(status):
+		return verdictCause(g, advice.Join(checkJob, allowBatches, advice.Do("quiet group", "If the group is no longer used, add it to groups.quiet.")))
 	case commitsWithoutMembers(g):
-		return verdict.Reason, adviceFor(verdict.Status, g.Symptom)
+		return verdictCause(g, adviceFor(status, g.Symptom))
 	case g.MembersSeen.IsZero():
-		return verdict.Reason, startConsumers
+		return verdictCause(g, startConsumers)
 	}
-	reason = "it has had no members since " + cluster.InUTC(g.MembersSeen)
-	if len(g.UnreadTopics) == 0 {
-		return reason, startConsumers
+	c := cause{advice: startConsumers}
+	if len(g.UnreadTopics) > 0 {
+		c = unreadCause(s, g)
+		c.advice = advice.Join(advice.Do("start consumers", "Start the group's consumers."), c.advice)
 	}
-	unread, action := unreadCause(s, g)
-	return reason + "; " + unread, advice.Join(advice.Do("start consumers", "Start the group's consumers."), action)
+	return c.after("it has had no members since "+cluster.InUTC(g.MembersSeen), cluster.ClaimNoMembers)
 }
 
 // unreadCause returns the cause for a group whose members have gone on without some of its topics.
-func unreadCause(s *cluster.Snapshot, g *cluster.Group) (reason string, action advice.Advice) {
+func unreadCause(s *cluster.Snapshot, g *cluster.Group) cause {
 	first := g.UnreadTopics[0]
-	reason = fmt.Sprintf("no member has read topic %s since %s", first.Topic, cluster.InUTC(first.Since))
+	reason := fmt.Sprintf("no member has read topic %s since %s", first.Topic, cluster.InUTC(first.Since))
 	if more := len(g.UnreadTopics) - 1; more > 0 {
 		reason += ", and " + cluster.Plural(more, "other topic is not being read either", "other topics are not being read either")
 	}
-	action = advice.Do("start topic consumer", "Start the consumer for topic %s.", first.Topic)
+	action := advice.Do("start topic consumer", "Start the consumer for topic %s.", first.Topic)
 	switch {
 	case g.InZooKeeper:
 		action.Add(advice.Do("delete offsets", "If (and only if) the group no longer needs this topic, "+
@@ -182,7 +221,7 @@ func unreadCause(s *cluster.Snapshot, g *cluster.Group) (reason string, action a
 		action.Add(advice.Do("delete offsets", "If (and only if) the group no longer needs this topic, DELETE the group's committed offsets for the topic.").
 			Run(deleteOffsets(s, g, first.Topic)))
 	}
-	return reason, action
+	return cause{advice: action}.after(reason, cluster.ClaimUnreadTopic)
 }
 
 // deleteOffsets returns the command that deletes the offsets of a group in one topic.

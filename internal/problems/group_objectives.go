@@ -18,18 +18,21 @@ func SuggestedMaxLag(g *cluster.Group) time.Duration {
 	return fittingObjective(wait)
 }
 
+// IsLagChanging reports whether a group is consuming, and its lag is not known to be constant. No objective fits it then.
+func IsLagChanging(g *cluster.Group) bool {
+	return cluster.IsReading(knownVerdict(g).Status) && !g.HasConstantAge
+}
+
 // objectiveAdvice returns which objective would fit a late group, if its wait may be normal.
-func objectiveAdvice(g *cluster.Group, now time.Time) advice.Advice {
-	isSteady := now.Sub(g.LateSince) > 2*g.Waited.Duration()
+func objectiveAdvice(g *cluster.Group) advice.Advice {
 	switch {
+	case IsLagChanging(g):
+		return advice.Advice{}
 	case g.HasConstantAge && g.RetryDelay == 0:
-		return advice.Do("fit delay", "The time lag is constant, so the application may be delaying messages on purpose, as consumers of retry topics do. "+
-			"If so, set the group's max_lag to more than that delay.")
+		return advice.Do("fit delay", "If this lag is expected, for example because the application delays messages on purpose, "+
+			"set max_lag: %s for the group in groups.objectives.", config.FormatDuration(fittingObjective(max(g.Waited.Duration(), g.MaxLag))))
 	case g.Strict, g.Critical, g.UsualWait > 0, len(g.UnreadTopics) > 0, !g.Waited.Known():
 		return advice.Advice{}
-	case isSteady && cluster.IsReading(g.Verdict.Status):
-		return advice.Do("fit steady lag", "If the group is always this far behind, it will be reported as lagging until you set a suitable lag objective, such as max_lag: %s.",
-			config.FormatDuration(fittingObjective(g.Waited.Duration())))
 	case g.Waited.Duration() <= g.EarlierWait+g.EarlierWait/4:
 		return advice.Do("fit earlier lag", "The group has lagged by %s in the past. If this lag recurs at regular intervals, evenkeel will learn to treat it as normal. "+
 			"To resolve these alerts immediately, set max_lag: %s for the group in groups.objectives.",

@@ -134,8 +134,12 @@ func (d *detector) groupProblem(g *cluster.Group) (p finding, found bool) {
 	s := d.snapshot
 	name := cluster.Printable(g.Name)
 	p = finding{ObjectiveSeverity: "warning", Problem: cluster.Problem{Key: cluster.GroupKey(g.Name), Since: g.LateSince}}
-	reason, action := groupCause(s, g)
-	p.Reason = reason
+	c := groupCause(s, g)
+	action := c.advice
+	p.Reason = c.reason
+	for _, id := range c.claims {
+		p.Claims = append(p.Claims, cluster.Claim{ID: id})
+	}
 	if g.Critical {
 		p.ObjectiveSeverity = "critical"
 	}
@@ -183,7 +187,11 @@ func (d *detector) groupProblem(g *cluster.Group) (p finding, found bool) {
 	case !g.LateSince.IsZero():
 		p.State = stateLate
 		p.Text = fmt.Sprintf("Consumer group %s is lagging", name)
-		action.Add(objectiveAdvice(g, s.Finished))
+		if g.HasConstantAge {
+			p.Reason = cluster.JoinReasons("its time lag is constant", p.Reason)
+			p.also("", cluster.ClaimLagConstant)
+		}
+		action.Add(objectiveAdvice(g))
 		if g.Waited.Known() {
 			p.Effects = []cluster.Effect{{Text: describeWait(g)}}
 		}

@@ -64,26 +64,32 @@ func TestGroupWithEmptyName(t *testing.T) {
 }
 
 func TestObjectiveAdvice(t *testing.T) {
-	now := clustertest.T0.Add(time.Hour)
 	for name, c := range map[string]struct {
 		change func(g *cluster.Group)
 		want   string
 	}{
-		"first outage":  {func(*cluster.Group) {}, ""},
-		"second wait":   {func(g *cluster.Group) { g.EarlierWait = 23 * time.Hour }, "max_lag: 29h"},
-		"always behind": {func(g *cluster.Group) { g.Verdict.Status = cluster.StatusSlow }, "max_lag: 30m"},
+		"first outage": {func(*cluster.Group) {}, ""},
+		"second wait":  {func(g *cluster.Group) { g.EarlierWait = 23 * time.Hour }, "max_lag: 29h"},
+		"always behind": {func(g *cluster.Group) {
+			g.Verdict.Status = cluster.StatusSlow
+			g.HasConstantAge = true
+		}, "max_lag: 30m"},
+		"falling behind": {func(g *cluster.Group) {
+			g.Verdict.Status = cluster.StatusSlow
+			g.EarlierWait = 23 * time.Hour
+		}, ""},
 	} {
 		g := lateGroup("billing")
 		g.Waited = cluster.AgeOf(20 * time.Minute)
 		c.change(&g)
-		clustertest.Equal(t, name, regexp.MustCompile(`max_lag: \w+`).FindString(objectiveAdvice(&g, now).Steps.Text()), c.want)
+		clustertest.Equal(t, name, regexp.MustCompile(`max_lag: \w+`).FindString(objectiveAdvice(&g).Steps.Text()), c.want)
 	}
 }
 
 func TestRecoveredGroupHasNoCause(t *testing.T) {
 	g := &cluster.Group{Members: 1, KeepsRebalancing: true, Verdict: cluster.GroupVerdict{Status: cluster.StatusOK, Reason: "no lag"}}
-	reason, action := groupCause(&cluster.Snapshot{}, g)
-	clustertest.Equal(t, "reason and action", reason+action.Steps.Text(), "")
+	c := groupCause(&cluster.Snapshot{}, g)
+	clustertest.Equal(t, "reason and action", c.reason+c.advice.Steps.Text(), "")
 }
 
 func TestGroupStuckBeforeFirstPoll(t *testing.T) {

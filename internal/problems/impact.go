@@ -19,6 +19,8 @@ type impact struct {
 	announcedUnderMinISR int
 	// unreplicated counts the offline partitions that have no other replica.
 	unreplicated int
+	// stale contains the running brokers whose replicas of offline partitions may lack messages.
+	stale map[int32]bool
 }
 
 // effects returns the effects, the most important first.
@@ -103,7 +105,7 @@ func newImpacts(d *detector) *impacts {
 func (i *impacts) of(cause cluster.ProblemKey) *impact {
 	found := i.byCause[cause]
 	if found == nil {
-		found = &impact{}
+		found = &impact{stale: map[int32]bool{}}
 		i.byCause[cause] = found
 	}
 	return found
@@ -172,6 +174,12 @@ func (i *impacts) addOffline(t *cluster.Topic, p *cluster.Partition) {
 		i.of(cause).offline.AddPartition(name)
 		if len(p.Replicas) == 1 {
 			i.of(cause).unreplicated++
+		}
+		for _, id := range p.Replicas {
+			isRunning := i.registered[id] && i.snapshot.Broker(id).Probe.Answered() && !slices.Contains(p.Offline, id)
+			if isRunning && !slices.Contains(electable, id) {
+				i.of(cause).stale[id] = true
+			}
 		}
 		switch {
 		case i.isAnnounced(t, p, i.registered):

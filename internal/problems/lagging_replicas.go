@@ -94,7 +94,7 @@ func (d *detector) explainFollowers(p *finding, followers []int32) {
 	switch {
 	case d.explainStuck(p, followers):
 	case len(unexplained) == 0:
-		p.Reason = "the replicas are catching up after a restart"
+		p.because("the replicas have not caught up since a restart", cluster.ClaimRestarted, followers...)
 		p.Advice = advice.Do("wait for replicas", "Wait for the replicas to catch up. "+
 			"If the number of out-of-sync replicas does not decrease, check the brokers for slow disks, network problems and high load.")
 	default:
@@ -112,8 +112,9 @@ func (d *detector) explainStuck(p *finding, followers []int32) bool {
 	if len(stuck) == 0 {
 		return false
 	}
-	p.Reason = fmt.Sprintf("replication is stuck on %s: since %s, the out-of-sync replicas have copied nothing, or are complete but stay outside the ISR",
+	reason := fmt.Sprintf("replication is stuck on %s: since %s, the out-of-sync replicas have copied nothing, or are complete but stay outside the ISR",
 		cluster.BrokerNames(stuck).Brokers(), cluster.InUTC(s.History.StuckSince[stuck[0]]))
+	p.because(reason, cluster.ClaimStuck, stuck...)
 	p.Advice = advice.Join(
 		checkFetchers,
 		d.checkRestart(stuck[0]),
@@ -139,7 +140,7 @@ func checkListener(leaders []int32) advice.Advice {
 func (d *detector) blameLeaders(p *finding, leaders []int32) {
 	p.Text = d.lostFollowers(leaders)
 	brokers := cluster.BrokerNames(leaders).Brokers()
-	p.Reason = "the followers are out of sync with " + brokers + ", but not with other leaders"
+	p.because("the followers are out of sync with "+brokers+", but not with other leaders", cluster.ClaimLostFollowers, leaders...)
 	p.Advice = advice.Join(
 		checkListener(leaders),
 		advice.Do("check leader load", "If the network is healthy, check the load on the leader. Restarting the followers will not help."),
@@ -188,6 +189,7 @@ func (d *detector) explainReassignment(problem *finding, hasOtherCause bool) {
 		} else {
 			problem.Text = "A reassignment is keeping topic " + t.Name + " below its minimum ISR"
 			problem.Reason = reason
+			problem.Claims = nil
 			problem.Advice = advice.Advice{}
 		}
 		if !t.StrictMinISR {
@@ -213,7 +215,8 @@ func (d *detector) explainThrottle(problem *finding) {
 		if !found {
 			continue
 		}
-		problem.Reason = fmt.Sprintf("replication for %s on broker %d is throttled%s", cluster.NameOf(t, c.Partition), c.Follower, cluster.ToRate(c.Rate))
+		reason := fmt.Sprintf("replication for %s on broker %d is throttled%s", cluster.NameOf(t, c.Partition), c.Follower, cluster.ToRate(c.Rate))
+		problem.because(reason, cluster.ClaimThrottled, c.Follower)
 		problem.Advice = advice.Join(
 			advice.Do("await throttled copy", "Wait until the replicas are in sync, or increase the throttle rate."), advice.KeepThrottle,
 			raiseThrottle(s, t, c.Partition.ID, c.Partition.Leader, cluster.LeaderSide),

@@ -53,6 +53,7 @@ func (d *detector) addFailedLogDirs(b *cluster.Broker, reasons ...string) {
 	}}
 	hasLasted := d.isOngoing(key) && d.snapshot.Finished.Sub(d.before.Problem(key).Since) >= shutdownPeriod
 	if b.HasFailedLogDir() || hasLasted {
+		p.because(p.Reason, cluster.ClaimFailedDisk)
 		p.Advice = d.repairDisk(b)
 		d.addWithImpact(p)
 		return

@@ -14,7 +14,7 @@ func (d *detector) checkOffline() {
 	if d.impacts.of(cluster.KeyOffline).hasOffline() {
 		d.addWithImpact(finding{Count: &d.snapshot.Summary.Offline, Tolerated: failoverPeriod, Problem: cluster.Problem{
 			Text:   "Partitions have no leader",
-			Reason: "although their brokers are running",
+			Reason: "the brokers that could lead them are registered",
 			Advice: advice.CheckControllerLog,
 		}})
 	}

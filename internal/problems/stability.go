@@ -88,6 +88,7 @@ func (d *detector) checkSlowBroker(b *cluster.Broker) {
 		Text: b.Name() + " is responding slowly",
 		Reason: fmt.Sprintf("it was slow in %s polls; its last slow response took %s ms, compared with %s ms for the other brokers",
 			cluster.Count(r.Slow), cluster.Count(int(r.Took.Milliseconds())), cluster.Count(max(int(r.Peers.Milliseconds()), 1))),
+		Claims:  []cluster.Claim{{ID: cluster.ClaimSlow}},
 		Effects: []cluster.Effect{{Text: "requests to this broker are delayed, as are acks=all writes to partitions for which it is a follower"}},
 		Advice:  advice.Do("check slow broker", "Check this broker's CPU, garbage collection, disks and request queue. Also check the network for packet loss."),
 	})
@@ -170,6 +171,7 @@ func (d *detector) checkTerms() {
 			Text: "The active controller keeps changing",
 			Reason: fmt.Sprintf("there were at least %s in the last %s, won by %s", cluster.Plural(len(terms)-1, "election", "elections"),
 				cluster.Duration(d.snapshot.Finished.Sub(terms[1].Start)), leaders.Of("node")),
+			Claims:  []cluster.Claim{{ID: cluster.ClaimElections}},
 			Effects: []cluster.Effect{{Text: "during each election, partitions cannot get new leaders and topics cannot be changed"}},
 			Advice: advice.Join(advice.Do("check elections", "Check the logs of these nodes for the cause of the elections, such as long GC pauses, a slow disk or packet loss."),
 				keepBrokers),

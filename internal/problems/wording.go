@@ -84,4 +84,13 @@ func (p *finding) explainFailure(state string, err error) {
 	e := explainError(state, err, "broker")
 	p.Reason = e.reason
 	p.Advice = e.advice
+	p.Claims = nil
+	if id, found := failureClaims[cluster.BrokerStatus(state)]; found {
+		p.because(e.reason, id)
+	}
+}
+
+var failureClaims = map[cluster.BrokerStatus]cluster.ClaimID{
+	cluster.BrokerRefused: cluster.ClaimRefuses,
+	cluster.BrokerTimeout: cluster.ClaimTimesOut,
 }

@@ -1,0 +1,47 @@
+package cluster
+
+// Claim is a part of a problem's reason that names a cause, rules one out or describes a trend. Tests compare claims
+// with what has really happened, whatever their wording.
+type Claim struct {
+	ID ClaimID
+	// Nodes are the brokers or KRaft controllers that it is about. A claim without any is about the problem's subject.
+	Nodes []int32
+}
+
+// ClaimID identifies a claim.
+type ClaimID string
+
+// These claims are about brokers.
+const (
+	ClaimUnregistered   ClaimID = "is not registered, or is fenced"
+	ClaimResponds       ClaimID = "responds to requests"
+	ClaimRefuses        ClaimID = "refuses connections"
+	ClaimTimesOut       ClaimID = "does not respond in time"
+	ClaimCopiesMetadata ClaimID = "copies the metadata log"
+	ClaimAddressTaken   ClaimID = "has lost its address to another broker"
+	ClaimStaleReplica   ClaimID = "is running, but has no complete copy of an offline partition"
+	ClaimRestarted      ClaimID = "has restarted recently"
+	ClaimStuck          ClaimID = "has replicas that are out of sync and make no progress"
+	ClaimLostFollowers  ClaimID = "has followers that are only out of sync with it"
+	ClaimThrottled      ClaimID = "has a throttled replica that is out of sync"
+	ClaimFailedDisk     ClaimID = "has a failed log directory"
+	ClaimSlow           ClaimID = "responds more slowly than the others"
+)
+
+// These claims are about controllers.
+const (
+	ClaimNoController ClaimID = "has no active controller"
+	ClaimVoterBehind  ClaimID = "does not follow the quorum leader"
+	ClaimElections    ClaimID = "has had several elections"
+)
+
+// These claims are about a group. Its status and its symptom are claims too; see [ClaimOf].
+const (
+	ClaimNoMembers   ClaimID = "has no members"
+	ClaimUnreadTopic ClaimID = "does not read one of its topics"
+	ClaimLagGrows    ClaimID = "has a time lag that is growing"
+	ClaimLagConstant ClaimID = "has a constant time lag"
+)
+
+// ClaimOf returns the claim that a group has a status or a symptom.
+func ClaimOf[T GroupStatus | GroupSymptom](finding T) ClaimID { return ClaimID(finding) }

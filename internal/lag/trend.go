@@ -1,0 +1,69 @@
+package lag
+
+import (
+	"math"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+)
+
+// precision is 50 for 2%. A level covers that share of the lag, and a lag is only constant if it has changed by less
+// than that share of the time.
+const precision = 50
+
+// trend follows a group's lag in seconds over days, as a series of levels. A window cannot distinguish a lag that
+// creeps up from a constant one. The trend is the zero value while the lag is below half of the objective.
+type trend struct {
+	// Start is the first level, or the last one that was constant.
+	Start level `json:"start"`
+	// Level is the current one, and Previous the one before, or the same at first.
+	Previous level `json:"previous"`
+	Level    level `json:"level"`
+}
+
+// level is a lag in seconds, and when the group reached it.
+type level struct {
+	Age time.Duration `json:"age"`
+	At  time.Time     `json:"at"`
+}
+
+// pace returns by how many seconds per second the lag has changed between two levels.
+func pace(from, to level) float64 {
+	return (to.Age - from.Age).Seconds() / max(to.At.Sub(from.At).Seconds(), 1)
+}
+
+// observe sets HasConstantAge and AgeGrowth.
+func (t *trend) observe(g *group) {
+	if !g.LagTime.Known() {
+		return
+	}
+	current := level{Age: g.LagTime.Duration(), At: g.now}
+	tolerance := max(current.Age/precision, g.resolution())
+	// Crossing the objective is a level too, so that the pace is known by the time that the group is lagging.
+	hasCrossed := t.Level == t.Start && t.Level.Age <= g.MaxLag && current.Age > g.MaxLag
+	switch {
+	case g.MaxLag == 0, current.Age <= g.MaxLag/2:
+		*t = trend{}
+		return
+	case t.Level.At.IsZero():
+		*t = trend{Start: current, Previous: current, Level: current}
+	case (current.Age - t.Level.Age).Abs() > tolerance, hasCrossed:
+		t.Previous = t.Level
+		t.Level = current
+	}
+	if !cluster.IsReading(g.Verdict.Status) || current.Age <= g.MaxLag {
+		return
+	}
+	stayed := g.now.Sub(t.Level.At)
+	// isExplained reports whether the lag may be changing at a pace, although it has not reached another level yet.
+	isExplained := func(pace float64) bool { return pace != 0 && math.Abs(pace)*stayed.Seconds() < 3*tolerance.Seconds() }
+	recent := pace(t.Previous, t.Level)
+	isLong := stayed >= precision*tolerance
+	g.HasConstantAge = isLong && !isExplained(recent) && !isExplained(pace(t.Start, t.Level))
+	switch {
+	case g.HasConstantAge:
+		t.Start = t.Level
+	case recent > 0 && isExplained(recent) && t.Previous.Age > t.Start.Age:
+		g.AgeGrowth = recent
+	}
+}

@@ -1,0 +1,215 @@
+package problems
+
+import (
+	"fmt"
+
+	"github.com/evenkeel/evenkeel/internal/advice"
+	"github.com/evenkeel/evenkeel/internal/alert"
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/risks"
+)
+
+func (d *detector) addBrokerDown(b *cluster.Broker) {
+	p := finding{Problem: cluster.Problem{
+		Key: cluster.BrokerKey(b.ID), Rank: rankBrokerDown, Alert: alert.BrokerDown.Name,
+		Text:   b.Name() + " is down",
+		Advice: advice.Do("start broker", "Start the broker. If it does not start, check its log (server.log)."),
+	}}
+	p.because("it is not registered", cluster.ClaimUnregistered)
+	if b.Status() == cluster.BrokerFenced {
+		p.because("the controller has fenced the broker after a shutdown or missed heartbeats", cluster.ClaimUnregistered)
+	}
+	switch heir := d.heirOf(b); {
+	case heir != nil:
+		p.because(fmt.Sprintf("its address now belongs to broker %d", heir.ID), cluster.ClaimAddressTaken)
+		p.Advice = d.regainID(b, heir)
+	case isStarting(d.snapshot, b):
+		p.Text = b.Name() + " is running, but has not finished starting"
+		p.because("it is copying the metadata log", cluster.ClaimCopiesMetadata)
+		p.also(", but is refusing connections, as a broker does until it has registered, and while it shuts down", cluster.ClaimRefuses)
+		p.Advice = finishStart(b.ID)
+	case cluster.IsFetching(d.snapshot, b):
+		p.Text = b.Name() + " is running, but is fenced"
+		p.because("it is copying the metadata log, but the controller has not accepted it as a broker", cluster.ClaimCopiesMetadata)
+		p.Advice = d.restartFenced(b.ID)
+	case b.Probe.Answered():
+		p.Text = b.Name() + " is running, but has lost contact with " + d.quorumOf(b)
+		p.also(", although it still responds to requests", cluster.ClaimResponds)
+		p.Advice = advice.Do("check quorum connection", "Unless the broker is starting up or shutting down, check its network connection to %s, "+
+			"and look for errors in its log (server.log).", d.quorumOf(b))
+	case b.Probe.Status == cluster.BrokerTimeout:
+		p.also(", and requests to it are timing out", cluster.ClaimTimesOut)
+		p.Advice = advice.Join(
+			advice.Do("check hung broker", "Check whether the broker process is hung or its host is unreachable."),
+			advice.Do("restart broker", "Restart the broker."),
+		)
+	case b.Probe.Status == cluster.BrokerRefused && b.Status() != cluster.BrokerFenced:
+		p.also(", and it is refusing connections", cluster.ClaimRefuses)
+	case b.Probe.Status != cluster.BrokerUnknown && b.Status() != cluster.BrokerFenced:
+		p.Reason += ", and " + explain(string(b.Probe.Status)).reason
+	}
+	if d.snapshot.Migration().IsRunning && b.Mode != cluster.ModeKRaft {
+		p.Advice = advice.Join(advice.Do("check ZooKeeper", "Check that ZooKeeper has a quorum, which the broker needs in order to start."), p.Advice)
+	}
+	if d.snapshot.Finished.Sub(d.snapshot.History.DataLoss.At) < cluster.DataLossPeriod {
+		p.Advice = advice.Join(backUpOldLeader, p.Advice)
+	}
+	p.State = string(b.Status())
+	p.Advice.Add(d.emptyDiskWarning(p.Key))
+	// Nobody can copy a partition whose messages are only on this broker.
+	if d.snapshot.IsRemoved(b) && !d.impacts.of(p.Key).hasOffline() {
+		d.addLeftovers(&p.Problem, b)
+	}
+	d.addWithImpact(p)
+}
+
+// regainID returns what to do about a broker whose address belongs to another one.
+func (d *detector) regainID(b, heir *cluster.Broker) advice.Advice {
+	start := advice.Do("start broker", "If broker %d is a separate server that has taken over the address, start broker %d.", heir.ID, b.ID)
+	if d.seesAllPartitions() && !d.impacts.of(cluster.BrokerKey(b.ID)).hasOffline() {
+		return advice.Join(start, advice.Do("move to new ID", "If the same host has come back with a new ID, move the replicas from broker %[1]d to broker %[2]d. "+
+			"If broker %[2]d has no replicas yet, you can restore the old ID instead. "+
+			"See the KafkaBrokerDown runbook for how to move the replicas or restore the ID.", b.ID, heir.ID))
+	}
+	restore := advice.Join(restoreID(cluster.BrokerTarget(b.ID)), d.emptyDiskWarning(cluster.BrokerKey(b.ID)))
+	if d.snapshot.Summary == nil || d.snapshot.Summary.Load(heir.ID).Replicas > 0 {
+		restore.Add(advice.DataLoss("replicas of new ID", "If broker %d has replicas of its own, move them first, because they go offline when its ID changes.", heir.ID))
+	}
+	return advice.Join(restore, start)
+}
+
+func restoreID(brokers string) advice.Advice {
+	return advice.Join(
+		advice.Do("restore ID", "If the same host has come back with a new ID, restore the old ID of %s as described in the KafkaBrokerDown runbook.", brokers),
+		advice.Warn("no move without leader", "Do not reassign offline partitions. Without a leader to copy from, the reassignment never finishes."),
+	)
+}
+
+// isStarting reports whether the process of a broker is running, but has no listener for clients.
+func isStarting(s *cluster.Snapshot, b *cluster.Broker) bool {
+	return cluster.IsFetching(s, b) && b.Probe.Status == cluster.BrokerRefused
+}
+
+// finishStart does not rule out the way to the controllers: a node can copy the log and still find none to register with.
+func finishStart(broker int32) advice.Advice {
+	return advice.Join(
+		advice.Do("check starting broker", "Read the log of broker %d (server.log). If the broker is recovering its logs or shutting down, wait for it to finish.", broker),
+		advice.Do("check quorum settings", "If it cannot register, check its controller.quorum.voters or controller.quorum.bootstrap.servers, "+
+			"and its controller.listener.names. Then restart it."),
+	)
+}
+
+// restartFenced returns what to do about a broker that is fenced although it is copying the metadata log.
+func (d *detector) restartFenced(broker int32) advice.Advice {
+	return advice.Join(
+		advice.Do("check fenced broker", "Read the log of broker %d (server.log). If the broker is recovering its logs or shutting down, wait for it to finish.", broker),
+		d.checkRestart(broker),
+		advice.Do("restart fenced broker", "If the broker is stuck, for example because its heartbeats are rejected, restart it."),
+	)
+}
+
+// addLeftovers changes the problem of a broker that was probably removed.
+func (d *detector) addLeftovers(p *cluster.Problem, b *cluster.Broker) {
+	n := d.snapshot.Summary.Load(b.ID).Replicas
+	p.Text = fmt.Sprintf("%s is down, and %s left on it", b.Name(), cluster.Plural(n, "replica is", "replicas are"))
+	p.Reason = "it has far fewer replicas than other brokers, which suggests that it was removed"
+	var others []cluster.Problem
+	for _, other := range d.problems {
+		others = append(others, other.Problem)
+	}
+	moves, copies := risks.MoveAway(d.snapshot, b.ID, others)
+	p.Advice.Add(advice.Do("move replicas", "If (and only if) the broker was removed permanently, move its replicas to other brokers."), moves)
+	p.Copies = copies
+}
+
+// heirOf returns the only registered broker that advertises the address of one that is down, or nil.
+func (d *detector) heirOf(b *cluster.Broker) (heir *cluster.Broker) {
+	for i := range d.snapshot.Brokers {
+		other := &d.snapshot.Brokers[i]
+		if other.IsDown() || other.Address != b.Address || !b.Probe.Answered() {
+			continue
+		}
+		if heir != nil {
+			return nil
+		}
+		heir = other
+	}
+	return heir
+}
+
+// quorumOf returns where a broker registers.
+func (d *detector) quorumOf(b *cluster.Broker) string {
+	switch {
+	case !d.snapshot.HasKRaftController():
+		return "ZooKeeper"
+	case b.Mode == cluster.ModeMigration:
+		return "ZooKeeper or the controllers"
+	default:
+		return "the controllers"
+	}
+}
+
+// explainSilence says what is found at the addresses of the brokers that are down. Their processes may still run.
+func (d *detector) explainSilence(p *finding) {
+	byStatus := map[cluster.BrokerStatus][]int32{}
+	// The last brokers have the last in-sync replicas of offline partitions.
+	var last, fetching, replaced []int32
+	for i := range d.snapshot.Brokers {
+		b := &d.snapshot.Brokers[i]
+		if d.impacts.downTogether[b.ID] && cluster.IsFetching(d.snapshot, b) {
+			fetching = append(fetching, b.ID)
+			continue
+		}
+		if d.impacts.downTogether[b.ID] && d.heirOf(b) != nil {
+			replaced = append(replaced, b.ID)
+			continue
+		}
+		if d.impacts.downTogether[b.ID] {
+			byStatus[b.Probe.Status] = append(byStatus[b.Probe.Status], b.ID)
+		}
+		if b.IsDown() && d.impacts.of(cluster.BrokerKey(b.ID)).hasOffline() {
+			last = append(last, b.ID)
+		}
+	}
+	if len(byStatus[cluster.BrokerRefused]) == d.brokersDown.Count {
+		p.because("the brokers are refusing connections", cluster.ClaimRefuses, byStatus[cluster.BrokerRefused]...)
+	}
+	start := advice.Do("start brokers", "Start the brokers.")
+	if len(fetching) > 0 {
+		p.because("the metadata log is still being copied by "+cluster.BrokerNames(fetching).Brokers(), cluster.ClaimCopiesMetadata, fetching...)
+		p.Advice = d.restartFenced(fetching[0])
+		if isStarting(d.snapshot, d.snapshot.Broker(fetching[0])) {
+			p.Advice = finishStart(fetching[0])
+		}
+	}
+	if len(fetching) > 1 {
+		p.Advice.Add(advice.Do("repeat", "Do the same for %s, one at a time.", cluster.BrokerNames(fetching[1:]).Brokers()))
+	}
+	running := byStatus[cluster.BrokerAlive]
+	if len(running) > 0 {
+		brokers := cluster.BrokerNames(running).Brokers()
+		p.because("evenkeel is still receiving responses from "+brokers, cluster.ClaimResponds, running...)
+		p.Advice.Add(advice.Do("check quorum connection", "Check network connectivity from %s to %s.", brokers, d.quorumOf(d.snapshot.Broker(running[0]))))
+	}
+	if len(replaced) > 0 {
+		brokers := cluster.BrokerNames(replaced).Brokers()
+		p.because("brokers with other IDs are running where "+brokers+" used to be", cluster.ClaimAddressTaken, replaced...)
+		p.Advice.Add(restoreID(brokers), d.emptyDiskWarning(p.Key))
+	}
+	if n := len(running) + len(fetching) + len(replaced); n == d.brokersDown.Count {
+		return
+	} else if n > 0 {
+		start = advice.Do("start other brokers", "Start the other brokers.")
+	}
+	if silent := cluster.BrokerNames(byStatus[cluster.BrokerTimeout]); silent.Count > 0 {
+		p.because("requests to "+silent.Brokers()+" are timing out, which suggests hung processes or unreachable machines",
+			cluster.ClaimTimesOut, byStatus[cluster.BrokerTimeout]...)
+		p.Advice.Add(advice.Do("check hung brokers", "Check whether the broker processes are responsive and their hosts are reachable."))
+		start = advice.Do("restart hung brokers", "Restart any brokers that are hung or have stopped.")
+	}
+	// If an unclean election is possible, addStartOrders gives the order.
+	if len(last) > 0 && len(last)+len(fetching) < d.brokersDown.Count && d.startOrders()[p.Key] == nil {
+		start = advice.Do("start last brokers", "Start %s first: no other broker has all the messages in the offline partitions.", cluster.BrokerNames(last).Brokers())
+	}
+	p.Advice.Add(start)
+}
