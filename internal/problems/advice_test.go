@@ -286,7 +286,7 @@ func TestBrokerThatFollowsQuorum(t *testing.T) {
 		return clustertest.WithVoters(s, 1, 2, 3)
 	}, []variant{
 		{"it responds", nil, []string{fenced}},
-		{"it is starting", func(s *cluster.Snapshot, _ *cluster.Partition) { *s.Broker(3) = clustertest.Fenced(3) }, []string{fenced}},
+		{"it is starting", func(s *cluster.Snapshot, _ *cluster.Partition) { *s.Broker(3) = clustertest.Fenced(3) }, []string{"has not finished starting"}},
 		{"it responds, without times", func(s *cluster.Snapshot, _ *cluster.Partition) { withoutTimes(s) }, []string{fenced}},
 		{"it has stopped, without times", func(s *cluster.Snapshot, _ *cluster.Partition) {
 			withoutTimes(s)
