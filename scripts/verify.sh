@@ -96,7 +96,7 @@ part() {
 			tests ./internal/keystore '^TestFilesOf(Keytool|CertManager)$'
 		;;
 	page) tests ./test/acceptance '^Test(StatusPageUpdates|StatusPageFilters|Dashboards)$' ;;
-	exporter) tests ./test/acceptance '^Test(FrozenBroker|StartBeforeCluster|UnresolvableAdvertisedListener|BootstrapServersOnly|KRaftControllerOutage|ControllerResigns|RestartCheck|RestartEvidence|RestartWithAcceptedTopic|RollingRestart|EligibleLeaders|UncleanElectionDuringRestart|PollingDoesNotAffectClients|PollingWithoutZooKeeper|SharedCluster|ZooKeeperLoadBalancerFailures)$' ;;
+	exporter) tests ./test/acceptance '^Test(FrozenBroker|StartBeforeCluster|UnresolvableAdvertisedListener|BootstrapServersOnly|KRaftControllerOutage|ControllerResigns|RestartCheck|RestartEvidence|RestartWithAcceptedTopic|RollingRestart|EligibleLeaders|UncleanElectionDuringRestart|LostLogDuringRestart|PollingDoesNotAffectClients|PollingWithoutZooKeeper|SharedCluster|ZooKeeperLoadBalancerFailures)$' ;;
 	migration) tests ./test/acceptance '^TestKRaftMigration' ;;
 	risks) tests ./test/acceptance '^TestRisk(Predictions|Commands)$' ;;
 	advice) tests ./test/acceptance '^Test(Advice|IgnoredReassignment|WrongAdvertisedAddress|TransactionHoldsOffsets)$' ;;

@@ -137,7 +137,7 @@ func TestEligibleLeaders(t *testing.T) {
 		f := newKRaft()
 		f.identity.EligibleLeaders = true
 		f.eligible = []kafka.EligibleLeaders{
-			{PartitionName: cluster.PartitionName{Topic: "test", Partition: 0}, Replicas: []int32{0}},
+			{PartitionName: cluster.PartitionName{Topic: "test", Partition: 0}, Replicas: []int32{0}, LastKnown: []int32{1}},
 			{PartitionName: cluster.PartitionName{Topic: "test", Partition: 1}, Replicas: []int32{0}, LeaderEpoch: 1},
 			{PartitionName: cluster.PartitionName{Topic: "deleted"}},
 		}
@@ -148,6 +148,9 @@ func TestEligibleLeaders(t *testing.T) {
 		metadata, _ := s.Metadata.Get()
 		if p := metadata.Topic("test").Partitions; !slices.Equal(p[0].ELR, []int32{0}) || p[1].ELR != nil {
 			t.Errorf("got %+v, want no ELR from another leader epoch", p)
+		}
+		if got := metadata.Topic("test").Partitions[0].LastKnownELR; !slices.Equal(got, []int32{1}) {
+			t.Errorf("got the last known ELR %v, want broker 1", got)
 		}
 		f.features = map[string]cluster.Feature{elrFeature: {Supported: 1}}
 		f.requests = nil

@@ -35,10 +35,12 @@ func (r *pollState) fetchEligibleLeaders(ctx context.Context, v *brokerMetadata)
 		case p == nil:
 		case p.LeaderEpoch == e.LeaderEpoch:
 			p.ELR = e.Replicas
+			p.LastKnownELR = e.LastKnown
 		case p.Leader == cluster.NoLeader && old != nil && old.LeaderEpoch == p.LeaderEpoch:
 			// A leader was elected between the two requests. The next poll needs the replicas
 			// that were eligible until then to recognize an unclean election.
 			p.ELR = old.ELR
+			p.LastKnownELR = old.LastKnownELR
 		}
 	}
 }

@@ -197,6 +197,8 @@ type Saved struct {
 	BelowMinISR map[string]int `json:"below_min_isr,omitempty"`
 	// Leaderless shows whether the next election of an offline partition is unclean.
 	Leaderless []tracking.Leaderless `json:"leaderless,omitempty"`
+	// Ends show whether a log was truncated while evenkeel was not running.
+	Ends []tracking.SavedEnd `json:"ends,omitempty"`
 	// Refusing contains the addresses of the brokers that accept no new connections.
 	Refusing map[int32]string `json:"refusing,omitempty"`
 
@@ -226,6 +228,7 @@ func (a *Analysis) Save(s *cluster.Snapshot) Saved {
 		Fingerprint:   a.loss.Fingerprint,
 		BelowMinISR:   a.belowMinISR,
 		Leaderless:    a.leaderless,
+		Ends:          a.counters.SavedEnds(),
 		Risks:         s.RiskFindings(),
 		Transactions:  s.Transactions.Lasting,
 		Reassignments: s.Reassignments,
@@ -236,9 +239,9 @@ func (a *Analysis) Save(s *cluster.Snapshot) Saved {
 // maxStuckAge limits the age of saved stuck followers, which may have made progress since.
 const maxStuckAge = 2 * time.Minute
 
-// maxLeaderlessAge limits the age of saved offline partitions. Commands do not write the state file, so with an
-// abandoned one they would report the same unclean election forever.
-const maxLeaderlessAge = 24 * time.Hour
+// maxPartitionsAge limits the age of saved offline partitions and end offsets. Commands do not write the state file, so
+// with an abandoned one they would report the same loss forever.
+const maxPartitionsAge = 24 * time.Hour
 
 // Restore replaces what the analysis knows about the cluster. Only the counters of the metrics stay.
 func (a *Analysis) Restore(saved Saved, now time.Time) {
@@ -255,10 +258,12 @@ func (a *Analysis) Restore(saved Saved, now time.Time) {
 	a.lag = lag.NewTracker(a.cfg.Poll.Interval)
 	a.lag.Restore(saved.Groups, saved.Logs)
 	a.belowMinISR = saved.BelowMinISR
-	a.leaderless = nil
-	if now.Sub(saved.History.At).Abs() < maxLeaderlessAge {
-		a.leaderless = saved.Leaderless
+	if now.Sub(saved.History.At).Abs() >= maxPartitionsAge {
+		saved.Leaderless = nil
+		saved.Ends = nil
 	}
+	a.leaderless = saved.Leaderless
+	a.counters.RestoreEnds(saved.Ends)
 	a.traffic = saved.Traffic
 	a.disks = disks.NewForecaster(saved.Disks)
 	a.problems = &problems.Tracker{Table: a.alerts, OnlyGroups: !a.cfg.Shard.First(), Ignores: a.ignores, Accepted: a.cfg.Risks}

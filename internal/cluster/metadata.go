@@ -74,6 +74,9 @@ type Partition struct {
 	// ELR contains the eligible leader replicas (KIP-966), which left the ISR but have all committed
 	// messages. It is only read for partitions below their minimum ISR.
 	ELR []int32
+	// LastKnownELR contains the last leader of an offline partition. After a crash, it is no longer in the ELR, because
+	// it may have lost messages. Kafka still elects it once the ELR is empty.
+	LastKnownELR []int32
 
 	LeaderEpoch int32
 	Version     int32  // version of the state znode, which increases with every write; NoVersion without a znode

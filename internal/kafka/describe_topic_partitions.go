@@ -13,6 +13,7 @@ type EligibleLeaders struct {
 	cluster.PartitionName
 	LeaderEpoch int32
 	Replicas    []int32
+	LastKnown   []int32
 }
 
 // EligibleLeaders returns the eligible leader replicas of all partitions of the given topics. If a
@@ -45,6 +46,7 @@ func eligibleLeaders(response *kmsg.DescribeTopicPartitionsResponse) (all []Elig
 				PartitionName: cluster.PartitionName{Topic: text(topic.Topic), Partition: p.Partition},
 				LeaderEpoch:   p.LeaderEpoch,
 				Replicas:      p.EligibleLeaderReplicas,
+				LastKnown:     p.LastKnownELR,
 			})
 		}
 	}

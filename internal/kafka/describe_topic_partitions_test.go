@@ -19,6 +19,7 @@ func TestEligibleLeaders(t *testing.T) {
 			t.Error(err)
 		}
 		partition := kmsg.DescribeTopicPartitionsResponseTopicPartition{LeaderEpoch: 7, ISR: []int32{3}, EligibleLeaderReplicas: []int32{1, 2}}
+		partition.LastKnownELR = []int32{4}
 		response := &kmsg.DescribeTopicPartitionsResponse{}
 		if request.Cursor == nil {
 			response.NextCursor = &kmsg.DescribeTopicPartitionsResponseNextCursor{Topic: orders, Partition: 1}
@@ -33,8 +34,8 @@ func TestEligibleLeaders(t *testing.T) {
 	})
 	got, err := newTestClient(t).EligibleLeaders(testContext(t), f.node(5), []string{orders, deleted})
 	want := []EligibleLeaders{
-		{PartitionName: cluster.PartitionName{Topic: orders, Partition: 0}, LeaderEpoch: 7, Replicas: []int32{1, 2}},
-		{PartitionName: cluster.PartitionName{Topic: orders, Partition: 1}, LeaderEpoch: 7, Replicas: []int32{1, 2}},
+		{PartitionName: cluster.PartitionName{Topic: orders, Partition: 0}, LeaderEpoch: 7, Replicas: []int32{1, 2}, LastKnown: []int32{4}},
+		{PartitionName: cluster.PartitionName{Topic: orders, Partition: 1}, LeaderEpoch: 7, Replicas: []int32{1, 2}, LastKnown: []int32{4}},
 	}
 	if err != nil || !reflect.DeepEqual(got, want) {
 		t.Errorf("EligibleLeaders = %+v, %v; want %+v", got, err, want)

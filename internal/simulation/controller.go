@@ -253,6 +253,16 @@ func (c *Cluster) ElectUnclean(p *Partition) bool {
 	return true
 }
 
+// LoseUnflushed removes the last messages of an offline partition if only one broker had them, as a power failure
+// does. It reports whether that is so. The broker will still be elected.
+func (p *Partition) LoseUnflushed(b *Broker) bool {
+	if p.Leader != cluster.NoLeader || !slices.Equal(p.ISR, []int32{b.ID}) {
+		return false
+	}
+	p.truncate(max(p.End-LostMessages, p.Start))
+	return true
+}
+
 // RestoreLog brings back the log from before the first unclean election, as a second one does that elects the old leader.
 func (p *Partition) RestoreLog() {
 	if p.replaced != nil {

@@ -26,6 +26,8 @@ type Counters struct {
 	regressions map[cluster.PartitionName]endRegression // possible truncations
 	// ratedRegressions are the possible truncations at the time of rated.
 	ratedRegressions map[cluster.PartitionName]endRegression
+	// restoredEnds are from the state file, and have not been compared yet.
+	restoredEnds []SavedEnd
 }
 
 // imbalanceThreshold is the imbalance ratio of a broker above which leadership is imbalanced. It
@@ -294,5 +296,6 @@ func (c *Counters) observeEnds(next *cluster.Snapshot) (truncated []cluster.Loss
 			c.regressions[key] = endRegression{loss, next.Finished}
 		}
 	})
+	c.compareRestoredEnds(next, metadata)
 	return truncated
 }

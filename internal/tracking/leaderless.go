@@ -37,8 +37,8 @@ func FollowLeaderless(s *cluster.Snapshot, before []Leaderless, changes *Changes
 		switch {
 		case p == nil, t.Deleting, !t.HasIdentity(old.Identity), done[old.PartitionName]:
 		case p.State == cluster.StateUnknown, p.Leader == cluster.NoLeader && p.LeaderEpoch == old.LeaderEpoch:
-			// Replicas stay electable. A later ELR may be unreadable, or lack the last leader because that has crashed.
-			old.Electable = slices.Compact(slices.Sorted(slices.Values(slices.Concat(old.Electable, p.Electable()))))
+			// Replicas stay electable. A later ELR may be unreadable, or lack a replica because that has crashed.
+			old.Electable = slices.Compact(slices.Sorted(slices.Values(slices.Concat(old.Electable, mayBeComplete(p)))))
 			all = append(all, old)
 			done[old.PartitionName] = true
 		case old.wasElectedUnclean(p):
@@ -51,7 +51,7 @@ func FollowLeaderless(s *cluster.Snapshot, before []Leaderless, changes *Changes
 	for t, p := range metadata.Partitions() {
 		name := cluster.NameOf(t, p)
 		if mayBeElectedUnclean(p) && !done[name] && len(all) < maxLeaderless {
-			all = append(all, Leaderless{PartitionName: name, Identity: t.Identity(), LeaderEpoch: p.LeaderEpoch, Electable: p.Electable()})
+			all = append(all, Leaderless{PartitionName: name, Identity: t.Identity(), LeaderEpoch: p.LeaderEpoch, Electable: mayBeComplete(p)})
 		}
 	}
 	return all
@@ -61,8 +61,12 @@ func FollowLeaderless(s *cluster.Snapshot, before []Leaderless, changes *Changes
 // its next election.
 func mayBeElectedUnclean(p *cluster.Partition) bool {
 	isLeaderless := p.State == cluster.StateRecorded && p.Leader == cluster.NoLeader
-	return isLeaderless && len(p.Replicas) > 1 && p.LeaderEpoch >= 0 && len(p.Electable()) > 0
+	return isLeaderless && len(p.Replicas) > 1 && p.LeaderEpoch >= 0 && len(mayBeComplete(p)) > 0
 }
+
+// mayBeComplete returns the replicas whose election proves no loss. A last leader that has crashed usually still has
+// its log, and only the end offset shows if it does not.
+func mayBeComplete(p *cluster.Partition) []int32 { return slices.Concat(p.Electable(), p.LastKnownELR) }
 
 // wasElectedUnclean reports whether the very next leader was a replica that lacked messages. A later one may have
 // caught up first.

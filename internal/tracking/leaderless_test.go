@@ -21,6 +21,11 @@ func TestUncleanElectionAcrossPolls(t *testing.T) {
 	eligible := func(elr ...int32) *cluster.Snapshot {
 		return poll(clustertest.WithELR(state(5, cluster.NoLeader), elr...))
 	}
+	crashed := func(lastLeader int32, elr ...int32) *cluster.Snapshot {
+		p := clustertest.WithELR(state(5, cluster.NoLeader), elr...)
+		p.LastKnownELR = []int32{lastLeader}
+		return poll(p)
+	}
 	unclean := poll(state(6, 1, 1))
 	failed := clustertest.Unreadable(0, errors.New("timeout"))
 	recreated := clustertest.Topic("t", state(6, 1, 1))
@@ -39,6 +44,8 @@ func TestUncleanElectionAcrossPolls(t *testing.T) {
 		"unknown eligibility":     {polls{eligible(), failed, unclean}, 0},
 		"the ELR request fails":   {polls{eligible(0), eligible(), failed, unclean}, 1},
 		"the last leader crashed": {polls{eligible(0, 1), eligible(0), eligible(0), failed, unclean}, 0},
+		"first seen after that":   {polls{crashed(1, 0), failed, unclean}, 0},
+		"not the last leader":     {polls{crashed(0), failed, unclean}, 1},
 		"a stale ISR":             {polls{offline, poll(state(5, cluster.NoLeader, 0, 1)), failed, unclean}, 0},
 		"a recreated topic":       {polls{offline, failed, clustertest.NewSnapshot(0, clustertest.Metadata(recreated))}, 0},
 		"the partition had one":   {polls{poll(state(5, 0, 0)), failed, unclean}, 0},

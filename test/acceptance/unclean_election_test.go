@@ -4,6 +4,7 @@ package acceptance
 
 import (
 	"fmt"
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -54,4 +55,40 @@ func testUncleanElectionDuringRestart(t *testing.T, c *testbed.Cluster) {
 	p = start(t, "--config.file="+file)
 	p.awaitSeverity("KafkaUncleanElection", "critical")
 	p.waitForMetrics("one election was unclean", time.Minute, "kafka_offline_partitions 0", "kafka_unclean_leader_elections_total 1")
+}
+
+// TestLostLogDuringRestart lets the last leaders of two partitions return after a crash, while evenkeel is not running.
+// With eligible leader replicas, Kafka elects both. Only one of them has lost its log.
+func TestLostLogDuringRestart(t *testing.T) {
+	t.Parallel()
+	ctx := t.Context()
+	c := testbed.StartT(t, testbed.Spec{Kafka: "4.4.0", Brokers: 3, Controllers: 1})
+	topics := []string{"lost", "intact"}
+	for _, topic := range topics {
+		must(t, c.CreateTopic(ctx, topic, [][]int32{{0, 1}}))
+		must(t, c.Produce(ctx, topic, 0, 45))
+	}
+	must(t, c.Broker(1).Terminate(ctx))
+	file := tempFile(t, fmt.Sprintf("state_file: %s\nclusters: [{name: c, kafka: {brokers: [%s]}, poll: %s}]\n",
+		filepath.Join(t.TempDir(), "state.json"), strings.Join(c.Bootstrap(), ", "), pollConfig))
+	p := start(t, "--config.file="+file)
+	p.waitForMetrics("the end offsets", time.Minute,
+		`kafka_topic_partition_current_offset{partition="0",topic="lost"} 45`,
+		`kafka_topic_partition_current_offset{partition="0",topic="intact"} 45`)
+	must(t, c.Broker(0).Kill())
+	p.waitForMetrics("no leaders", time.Minute, "kafka_offline_partitions 2")
+	p.waitForPolls(2)
+	p.stop()
+
+	must(t, os.RemoveAll(filepath.Join(c.Broker(0).LogDirs()[0], "lost-0")))
+	must(t, c.Broker(0).Start(ctx))
+	for _, topic := range topics {
+		must(t, c.WaitForTopic(ctx, topic, func(p []testbed.Partition) bool { return p[0].Leader == 0 }))
+	}
+
+	p = start(t, "--config.file="+file)
+	p.awaitSeverity("KafkaUncleanElection", "critical")
+	p.waitForMetrics("one log was lost", time.Minute,
+		`kafka_log_truncations_total{topic="lost"} 1`,
+		`kafka_log_truncations_total{topic="intact"} 0`)
 }

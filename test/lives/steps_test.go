@@ -135,12 +135,16 @@ var brokerSteps = []step{
 	},
 	{text: "let broker BROKER finish loading groups", do: onBroker(func(_ *life, b *broker) { b.KeepsLoading = false })},
 	{text: "elect the preferred leaders", do: onCluster(func(l *life, _ arguments) { l.electPreferred() })},
-	{text: "elect unclean leaders", do: onCluster(func(l *life, _ arguments) { l.electUnclean() })},
+	{text: "elect unclean leaders", do: onCluster(func(l *life, _ arguments) { l.loseMessages(l.ElectUnclean) })},
 }
 
 // logSteps are only for cases. They change a log without the election that would do so in Kafka.
 var logSteps = []step{
 	{text: "restore the old log of TOPIC", do: onTopic(func(_ *life, t *topic, _ arguments) { t.Partitions[0].RestoreLog() })},
+	{text: "start broker BROKER without its last messages", do: onBroker(func(l *life, b *broker) {
+		l.loseMessages(func(p *partition) bool { return p.LoseUnflushed(b) })
+		l.Start(b)
+	})},
 }
 
 var diskSteps = []step{
@@ -423,11 +427,12 @@ func (l *life) electPreferred() {
 	}
 }
 
-func (l *life) electUnclean() {
+// loseMessages calls a function that reports whether it has truncated a partition.
+func (l *life) loseMessages(truncates func(*partition) bool) {
 	for p := range l.Partitions() {
 		end := p.End
 		written := time.Now().Add(-p.Age(end - simulation.LostMessages))
-		if l.ElectUnclean(p) {
+		if truncates(p) {
 			l.truth.electedUnclean = time.Now()
 			l.truth.isUncleanUnseen = true
 			l.truth.truncateLogEnds(p)
