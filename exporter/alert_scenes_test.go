@@ -126,6 +126,11 @@ var scenes = []scene{
 	{"KafkaClusterReplaced", minutes(2), func(s *sceneSnapshot, _ int) {
 		s.OtherCluster = &cluster.OtherCluster{ID: "green", Address: "kafka:9092"}
 	}},
+	{"KafkaMigrationStalled", minutes(60), func(s *sceneSnapshot, _ int) {
+		for i := range s.Brokers {
+			s.Brokers[i].Mode = cluster.ModeMigration
+		}
+	}},
 	{"KafkaMetadataOutdated", minutes(5), func(s *sceneSnapshot, _ int) { s.OutdatedBroker = new(int32(2)) }},
 	{"KafkaQuorumAtRisk", minutes(5), func(s *sceneSnapshot, _ int) { s.setVoters(101, 102, 103) }},
 	{"KafkaBrokerDown", minutes(10), func(s *sceneSnapshot, _ int) { // a combined node

@@ -204,6 +204,12 @@ var (
 		Summary:     "ZooKeeper server SUBJECT in cluster CLUSTER is slow",
 		Description: "ZooKeeper server SUBJECT in cluster CLUSTER has a persistent request backlog.",
 	})
+	MigrationStalled = declare(Alert{
+		Name: "KafkaMigrationStalled", Severity: "warning", After: time.Hour, Component: "kafka",
+		neverRecurs: true,
+		Summary:     "The migration of cluster CLUSTER to KRaft has not started",
+		Description: "All brokers in cluster CLUSTER are in migration mode, but no KRaft controller has taken over.",
+	})
 	LostMessages = declare(Alert{
 		Name: "KafkaConsumerGroupLostMessages", Severity: "warning", Component: "consumers", Label: "consumergroup",
 		Unit:        "messages in 15 minutes",

@@ -36,6 +36,34 @@ func (s *Snapshot) Migration() Migration {
 	return m
 }
 
+// MigrationPhase is a phase of a migration before any broker is in KRaft mode.
+type MigrationPhase string
+
+// The phases, in their order.
+const (
+	MigrationPreparing MigrationPhase = "preparing the brokers"
+	MigrationWaiting   MigrationPhase = "waiting for the KRaft controllers"
+	MigrationDualWrite MigrationPhase = "dual write"
+)
+
+// PhaseOfMigration returns the phase, or "" if the cluster is in none of them. Only ZooKeeper shows whether a KRaft
+// controller has taken over, so the phase is not known without it.
+func PhaseOfMigration(s *Snapshot) (phase MigrationPhase, known bool) {
+	isUnprepared := func(b Broker) bool { return b.Mode != ModeMigration && !s.IsDecommissioned(&b) }
+	switch m := s.Migration(); {
+	case !m.IsRunning, m.Migrated > 0:
+		return "", true
+	case s.DualWrite:
+		return MigrationDualWrite, true
+	case s.Ensemble == nil, !s.Registrations.OK(), !s.Controller.OK():
+		return "", false
+	case slices.ContainsFunc(s.Brokers, isUnprepared):
+		return MigrationPreparing, true
+	default:
+		return MigrationWaiting, true
+	}
+}
+
 // HasKRaftController reports whether the controller is known to be in KRaft mode. All brokers forward requests to it.
 func (s *Snapshot) HasKRaftController() bool { return s.Mode == ModeKRaft || s.DualWrite }
 

@@ -123,6 +123,8 @@ var kinds = []kind{
 		forbids:     nothing},
 	{name: "election", rank: rankImbalance, check: (*detector).checkElection, sees: needsNothing, alerts: alerts{alert.ElectionFailed},
 		forbids: nothing},
+	{name: "migration", rank: rankImbalance, check: (*detector).checkMigration, sees: seesMigration, alerts: alerts{alert.MigrationStalled},
+		forbids: nothing},
 	{name: "deletions", rank: rankImbalance, check: (*detector).checkDeletions, sees: (*detector).seesDeletions, forbids: nothing},
 	{name: "skew", rank: rankImbalance, check: (*detector).checkSkew, sees: seesAssignment, alerts: alerts{alert.LeadershipImbalanced},
 		forbids: nothing},

@@ -28,7 +28,9 @@ func Overview(s *cluster.Snapshot) string {
 		}
 	}
 	m := s.Migration()
-	switch {
+	switch phase, _ := cluster.PhaseOfMigration(s); {
+	case phase != "":
+		kafka += fmt.Sprintf(" (migrating: 0 of %d brokers, %s)", total, phase)
 	case m.IsRunning:
 		kafka += fmt.Sprintf(" (migrating: %d of %d brokers)", m.Migrated, total)
 	case s.Mode == cluster.ModeKRaft:

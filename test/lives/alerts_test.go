@@ -30,6 +30,7 @@ var demandingLives = map[string]string{
 	"KafkaBrokerFlapping":       "Kafka 4.4; " + crashLoop,
 	controllerFlapping:          "Kafka 4.4; for about 90s and then not for 90s: " + electVoter + "; wait 25m",
 	"KafkaLeadershipImbalanced": "Kafka 4.4; pause elections; restart broker 1; wait 40m",
+	migrationStalled:            "Kafka 3.9; prepare all brokers; wait 70m",
 	"KafkaQuorumAtRisk":         "Kafka 4.4; stop voter 1; wait 10m",
 	"ZooKeeperQuorumAtRisk":     "Kafka 2.8; stop voter 1; wait 10m",
 	lostMessages:                "Kafka 4.4; " + lossOfMessages,

@@ -391,6 +391,9 @@ func (l *life) heal() {
 	l.change(l.healApplications)
 	l.checkRecoveryWithoutDescribe()
 	l.wait(5 * time.Minute)
+	if l.truth.awaitsMigration() {
+		l.change(l.startMigration)
+	}
 	l.change(l.electPreferred)
 	l.wait(minHealthy)
 	healed := time.Now()

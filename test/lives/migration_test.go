@@ -19,11 +19,7 @@ var migrationSteps = []step{
 	{text: "upgrade all brokers", do: roll((*life).Upgrade)},
 	{text: "prepare broker BROKER", do: reinstallOne((*life).Prepare)},
 	{text: "prepare all brokers", do: roll((*life).Prepare)},
-	{text: startMigration, do: onCluster(func(l *life, _ arguments) {
-		l.StartMigration()
-		// Until now, ZooKeeper has shown what the ACL hides.
-		l.truth.describeDenied = time.Time{}
-	})},
+	{text: startMigration, do: onCluster(func(l *life, _ arguments) { l.startMigration() })},
 	{text: "deny altering the cluster", do: onCluster(func(l *life, _ arguments) { l.Denied[simulation.Alter] = true })},
 	{text: "migrate broker BROKER", do: reinstallOne((*life).Migrate)},
 	{text: "migrate all brokers", do: roll((*life).Migrate)},
@@ -132,4 +128,28 @@ func planRoll(random *rand.Rand, verb string) (phases []string) {
 		phases = append(phases, fill(random, before+verb+" broker BROKER"+after, arguments{"BROKER": fmt.Sprint(id)}))
 	}
 	return append(phases, verb+" all brokers")
+}
+
+func (l *life) startMigration() {
+	l.StartMigration()
+	// Until now, ZooKeeper has shown what the ACL hides.
+	l.truth.describeDenied = time.Time{}
+}
+
+const migrationStalled = "KafkaMigrationStalled"
+
+// awaitsMigration reports whether all brokers are prepared, except for those that were removed, and no KRaft controller
+// has taken over.
+func (t *truth) awaitsMigration() bool {
+	isUnprepared := func(b *broker) bool { return !b.Identity.IsMigrating && (b.IsRegistered || t.hasReplicas(b)) }
+	return !t.Controllers.Exists() && !slices.ContainsFunc(t.Brokers, isUnprepared)
+}
+
+func (t *truth) observeMigration() {
+	t.allow(t.awaitsMigration(), migrationStalled)
+	// Only a broker itself shows its mode, and only ZooKeeper shows who the controller is.
+	isUnreachable := func(b *broker) bool { return !b.IsReachable() }
+	if t.awaitsMigration() && t.IsZooKeeperConfigured && !slices.ContainsFunc(t.Brokers, isUnreachable) {
+		t.demandAfter(time.Hour, "the migration does not start", 0, migrationStalled)
+	}
 }

@@ -626,6 +626,20 @@ groups:
           description: In cluster {{ $labels.kafka_cluster }}, a certificate used by a broker, ZooKeeper or evenkeel expires within 14 days. Once the certificate has expired, new connections will fail. Since {{ $value | humanizeTimestamp | reReplaceAll `([.][0-9]+)? [+]0000` `` }}.
           summary: A certificate for cluster {{ $labels.kafka_cluster }} expires soon{{ with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
           <<: *diagnosis1
+      - alert: KafkaMigrationStalled
+        expr: |-
+          label_replace(
+            min by (kafka_cluster, cluster, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="KafkaMigrationStalled"})
+            <= max by (kafka_cluster, cluster, kafka_cluster_id) (timestamp(kafka_problem_start_timestamp_seconds{alert="KafkaMigrationStalled"})) - 3600,
+            "__name__", "KafkaMigrationStalled", "", "")
+        keep_firing_for: 5m
+        labels:
+          component: kafka
+          severity: warning
+        annotations:
+          description: All brokers in cluster {{ $labels.kafka_cluster }} are in migration mode, but no KRaft controller has taken over. Since {{ $value | humanizeTimestamp | reReplaceAll `([.][0-9]+)? [+]0000` `` }}.
+          summary: The migration of cluster {{ $labels.kafka_cluster }} to KRaft has not started{{ with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
+          <<: *diagnosis1
       - alert: KafkaBrokerLossRisk
         expr: |-
           label_replace(

@@ -1,0 +1,47 @@
+package problems
+
+import (
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/advice"
+	"github.com/evenkeel/evenkeel/internal/alert"
+	"github.com/evenkeel/evenkeel/internal/cluster"
+)
+
+// checkMigration adds that all brokers are ready for a migration to KRaft, but no KRaft controller has taken over.
+func (d *detector) checkMigration() {
+	s := d.snapshot
+	if phase, _ := cluster.PhaseOfMigration(s); phase != cluster.MigrationWaiting {
+		return
+	}
+	p := finding{Tolerated: d.alerts[alert.MigrationStalled.Name].After, Problem: cluster.Problem{
+		Text:   "The migration to KRaft is waiting for the controllers to take over",
+		Reason: "all brokers are in migration mode, but ZooKeeper shows no KRaft controller",
+		Advice: advice.Join(
+			advice.Do("check migration controllers", "Check that the KRaft controllers are running with zookeeper.metadata.migration.enable=true, "+
+				"and search the log of their leader for what it is waiting for."),
+			advice.Do("check migration brokers", "Check that every broker can connect to the controllers, and has the same cluster ID."),
+			advice.Warn("keep ZooKeeper mode", "Do not switch a broker to KRaft mode or stop ZooKeeper. The metadata has not been migrated."),
+		),
+	}}
+	// A command cannot wait, but a broker has been in its mode at least since it registered.
+	if s.IsSinglePoll && s.Finished.Sub(lastRegistration(s)) < p.Tolerated {
+		p.Severity = cluster.SeverityInfo
+	}
+	d.addFinding(p)
+}
+
+func lastRegistration(s *cluster.Snapshot) (last time.Time) {
+	for _, at := range s.History.RegisteredSince {
+		if at.After(last) {
+			last = at
+		}
+	}
+	return last
+}
+
+func seesMigration(d *detector, _ *cluster.Problem) bool {
+	// Without ZooKeeper in the configuration, the problem could never resolve.
+	_, known := cluster.PhaseOfMigration(d.snapshot)
+	return known || d.snapshot.Ensemble == nil
+}
