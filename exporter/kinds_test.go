@@ -30,6 +30,7 @@ var otherProblems = []func(*sceneSnapshot, int){
 	func(s *sceneSnapshot, _ int) { s.FailedElection = &cluster.FailedElection{Ended: s.Finished, Count: 1} },
 	func(s *sceneSnapshot, _ int) { s.topic.DeletionRequested = s.Finished.Add(-2 * time.Hour) },
 	func(s *sceneSnapshot, _ int) { s.Traffic.Unmatched = []string{"^typo"} },
+	func(s *sceneSnapshot, _ int) { s.Traffic.UnwatchedMirrors = []string{s.topic.Name} },
 	func(s *sceneSnapshot, _ int) {
 		s.Groups = cluster.NewResult(&cluster.Groups{UnmatchedObjectives: []string{"^typo"}, UnmatchedOwners: []string{"^typo"}})
 		metadata, _ := s.Metadata.Get()

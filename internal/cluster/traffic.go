@@ -8,7 +8,9 @@ type Traffic struct {
 	Topics map[string]TopicTraffic
 	// Unmatched contains the patterns of the objectives that apply to no topic.
 	Unmatched []string
-	IsShard   bool
+	// UnwatchedMirrors contains the checkpoint topics of the mirrors whose stop would trigger no alert.
+	UnwatchedMirrors []string
+	IsShard          bool
 }
 
 // TopicTraffic is what the end offsets of a topic have shown. The state file contains the fields with a JSON name.

@@ -47,6 +47,9 @@ func (c Convention) Match(name string) string {
 // Name is the inverse of Match.
 func (c Convention) Name(chosen string) string { return c.prefix + chosen + c.suffix }
 
+// MirroredFrom is the convention for the topics that MirrorMaker copies from a source cluster.
+func MirroredFrom(source string) Convention { return Convention{prefix: source + "."} }
+
 // IsOwnTopic reports whether Kafka Connect or MirrorMaker uses a topic for itself.
 func IsOwnTopic(topic string) bool {
 	return slices.Contains(ownTopics, topic) || MirrorHeartbeats.Match(topic) != "" || mirrorState.Match(topic) != ""

@@ -66,3 +66,20 @@ func explainHeartbeats(p *cluster.Problem, topic, source string) {
 		advice.Warn("other mirror tasks", "The heartbeats only cover the task that copies them. If MirrorMaker has several tasks, check the others too."),
 	)
 }
+
+// checkMirrors adds a note for each mirror whose stop would trigger no alert.
+func (d *detector) checkMirrors() {
+	for _, checkpoints := range d.snapshot.Traffic.UnwatchedMirrors {
+		source := frameworks.MirrorCheckpoints.Match(checkpoints)
+		d.add(cluster.Problem{
+			Key: cluster.ProblemKey{Subject: checkpoints}, Severity: cluster.SeverityInfo, Visibility: true,
+			Text:   "evenkeel may not notice if mirroring from " + cluster.Printable(source) + " stops",
+			Reason: "topic " + checkpoints + " has MirrorMaker's checkpoints, but evenkeel sees no topic " + frameworks.MirrorHeartbeats.Name(source),
+			Advice: advice.Join(
+				advice.Do("watch mirrored topic", "Set max_silence in topics.objectives for a mirrored topic that receives messages regularly."),
+				advice.Do("emit heartbeats", "If you run connect-mirror-maker.sh, you can set emit.heartbeats.enabled=true for both directions instead."),
+				advice.Do("exclude checkpoints", "If mirroring has ended, or the mirrored topics have no prefix, add %s to topics.exclude to remove this note.", checkpoints),
+			),
+		})
+	}
+}

@@ -156,6 +156,7 @@ var kinds = []kind{
 	{name: "unexpected messages", subject: SubjectTopic, rank: rankGroup, check: (*detector).checkUnexpectedMessages, sees: (*detector).seesTraffic,
 		alerts: alerts{alert.UnexpectedMessages}, forbids: nothing},
 	{name: "idle", rank: rankGroup, check: (*detector).checkIdle, sees: (*detector).seesIdle, alerts: alerts{alert.TopicSilent}, forbids: nothing},
+	{name: "unwatched mirror", subject: SubjectTopic, check: (*detector).checkMirrors, sees: seesMetadata, forbids: nothing},
 	{name: "topic objective", check: (*detector).checkTopicObjectives, sees: seesMetadata, alerts: alerts{alert.Degraded}, forbids: nothing},
 	{name: "group objective", check: groupObjectives.check, sees: groupObjectives.sees, forbids: nothing},
 	{name: "unmatched group owner", check: groupOwners.check, sees: groupOwners.sees, forbids: nothing},

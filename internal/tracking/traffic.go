@@ -39,6 +39,7 @@ func FollowTraffic(s, previous *cluster.Snapshot, cfg *config.Cluster, before ma
 	}
 	objectives := cfg.Topics.Objectives
 	isUsed := make([]bool, len(objectives))
+	var watched []string
 	for i := range metadata.Topics {
 		t := &metadata.Topics[i]
 		if !t.IsMonitored() {
@@ -63,6 +64,9 @@ func FollowTraffic(s, previous *cluster.Snapshot, cfg *config.Cluster, before ma
 			traffic.Severity = string(config.SeverityWarning)
 			traffic.MaxSilence = min(heartbeatPolls*cfg.Poll.Interval, maxHeartbeatSilence)
 		}
+		if traffic.MaxSilence > 0 {
+			watched = append(watched, t.Name)
+		}
 		if cfg.Shard.Owns(t.Name) {
 			observeTraffic(&traffic, t, s.Finished)
 			all.Topics[t.Name] = traffic
@@ -73,7 +77,23 @@ func FollowTraffic(s, previous *cluster.Snapshot, cfg *config.Cluster, before ma
 			all.Unmatched = append(all.Unmatched, o.Match.String())
 		}
 	}
+	all.UnwatchedMirrors = unwatchedMirrors(metadata, all.Topics, watched)
 	return all
+}
+
+// unwatchedMirrors returns the topics that have checkpoints from a cluster without heartbeats, unless one of the watched
+// topics is from that cluster.
+func unwatchedMirrors(metadata *cluster.TopicMetadata, topics map[string]cluster.TopicTraffic, watched []string) (checkpoints []string) {
+	for name, traffic := range topics {
+		source := frameworks.MirrorCheckpoints.Match(name)
+		if source == "" || traffic.End == 0 || metadata.Topic(frameworks.MirrorHeartbeats.Name(source)) != nil {
+			continue
+		}
+		if !slices.ContainsFunc(watched, func(topic string) bool { return frameworks.MirroredFrom(source).Match(topic) != "" }) {
+			checkpoints = append(checkpoints, name)
+		}
+	}
+	return checkpoints
 }
 
 func lacksTopic(s *cluster.Snapshot, name string) bool {

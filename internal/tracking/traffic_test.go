@@ -61,3 +61,24 @@ func TestHeartbeatsHaveAnObjective(t *testing.T) {
 		clustertest.Equal(t, name, traffic.Topics["east.heartbeats"].MaxSilence, c.want)
 	}
 }
+
+func TestUnwatchedMirrors(t *testing.T) {
+	for name, c := range map[string]struct {
+		checkpoints int64
+		other       string
+		want        int
+	}{
+		"no heartbeats":                   {5, "east.audit", 1},
+		"heartbeats that are not copied":  {5, "heartbeats", 1},
+		"an objective for another source": {5, "eastern.orders", 1},
+		"heartbeats":                      {5, "east.heartbeats", 0},
+		"an objective":                    {5, "east.orders", 0},
+		"no checkpoints":                  {0, "east.audit", 0},
+	} {
+		cfg := &config.Cluster{}
+		cfg.Topics.Objectives = []config.TopicObjective{{Match: regexp.MustCompile("orders"), MaxSilence: time.Hour, Severity: config.SeverityWarning}}
+		checkpoints := clustertest.Topic("east.checkpoints.internal", cluster.Partition{End: cluster.OffsetAt(c.checkpoints)})
+		s := clustertest.NewSnapshot(0, clustertest.Metadata(checkpoints, clustertest.Topic(c.other)))
+		clustertest.Equal(t, name, len(FollowTraffic(s, &cluster.Snapshot{}, cfg, nil).UnwatchedMirrors), c.want)
+	}
+}
