@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
@@ -71,11 +72,7 @@ func (d *Forecaster) Observe(broker int32, dirs []cluster.LogDir, now time.Time,
 			knownBefore: d.known[broker],
 			known:       known,
 		}
-		// An upgrade has shown that several directories share the disk. The sizes before are those of only one.
-		if len(disk.Paths) > 1 && !disk.IsEstimated && len(r.before[onlyLogs]) > 0 {
-			r.before = nil
-		}
-		r.addDirectories(dirs, disk.Paths[1:])
+		r.addDirectories(disk.Paths[1:])
 		r.addTopics(log)
 		r.addSpace()
 		saved[disk.Path] = r.sizes
@@ -119,22 +116,26 @@ type diskReading struct {
 	known       map[contentKey]knownContent
 	// missing is how much the broker has yet to copy from others.
 	missing int64
-	// joined contains when each further directory began to share the disk. Its logs then made the sizes jump.
-	joined []time.Time
+	// isRegrouped is true if a log directory has joined or left the disk since the last reading. That happens when a
+	// directory fails or returns, when two disks are equally full, or when an upgrade reveals the free space.
+	isRegrouped bool
 }
 
-// addDirectories marks the directories that share the disk. If one turns out to be on another disk, it forgets the
-// sizes of other files, because its logs were subtracted from them.
-func (r *diskReading) addDirectories(all []cluster.LogDir, sharing []string) {
-	for _, dir := range all {
-		if slices.Contains(sharing, dir.Path) {
-			first := r.before[sharedWith+dir.Path].with(r.now, dir.Size())[0]
-			r.sizes[sharedWith+dir.Path] = logSizes{first}
-			r.joined = append(r.joined, first.at)
-		} else if len(r.before[sharedWith+dir.Path]) > 0 {
-			r.before = maps.Clone(r.before)
-			delete(r.before, cluster.OtherFiles)
+// addDirectories marks the further directories that share the disk. If they have changed, it forgets the sizes of
+// other files, which are what the logs of all directories leave of the used space.
+func (r *diskReading) addDirectories(sharing []string) {
+	for _, path := range sharing {
+		r.sizes[sharedWith+path] = logSizes{{at: r.now}}
+		r.isRegrouped = r.isRegrouped || len(r.before[sharedWith+path]) == 0
+	}
+	for name := range r.before {
+		if strings.HasPrefix(name, sharedWith) && len(r.sizes[name]) == 0 {
+			r.isRegrouped = true
 		}
+	}
+	if r.isRegrouped {
+		r.before = maps.Clone(r.before)
+		delete(r.before, cluster.OtherFiles)
 	}
 }
 
@@ -217,12 +218,12 @@ func (r *diskReading) fillsDisk(before logSizes, logs cluster.TopicLogs, l Topic
 func (r *diskReading) key(name string) contentKey { return contentKey{r.disk.Path, name} }
 
 func (r *diskReading) add(name string, before logSizes, logs cluster.TopicLogs, l TopicLog) {
-	sizes := before.with(r.now, logs.Bytes)
-	batches := r.knownBefore[r.key(name)].batches
-	next := batches.with(sizes)
-	if len(next) > 0 && !slices.ContainsFunc(r.joined, next[len(next)-1].at.Equal) {
-		batches = next
+	// The logs of a directory that joins the disk are not growth.
+	if r.isRegrouped {
+		before = before.scaledTo(logs.Bytes)
 	}
+	sizes := before.with(r.now, logs.Bytes)
+	batches := r.knownBefore[r.key(name)].batches.with(sizes)
 	r.sizes[name] = sizes
 	r.known[r.key(name)] = knownContent{log: l, batches: batches}
 	rate, lasts := sizes.forecast(l, logs.Replicas, batches)

@@ -260,3 +260,32 @@ func TestUpgradeRevealsOtherFiles(t *testing.T) {
 		}
 	}
 }
+
+// TestDirectoryFailsAndReturns has two log directories on one volume. The second one keeps failing.
+func TestDirectoryFailsAndReturns(t *testing.T) {
+	log := TopicLog{Whole: true, Settings: cluster.TopicSettings{CleanupPolicy: "delete", RetentionTime: week}}
+	for name, c := range map[string]struct {
+		gigabytesPerHour float64
+		fills            bool
+	}{
+		"the topic hardly grows":   {0.01, false},
+		"the topic fills the disk": {4, true},
+	} {
+		disks := NewForecaster(nil)
+		for reading := range 60 {
+			at := time.Duration(reading) * readingInterval
+			bytes := int64((30 + c.gigabytesPerHour*at.Hours()) * float64(gigabyte))
+			dir := cluster.LogDir{Total: 100 * gigabyte, Usable: 98*gigabyte - 2*bytes, Logs: map[string]cluster.TopicLogs{"t": {Replicas: 1, Bytes: bytes}}}
+			dirs := []cluster.LogDir{dir, dir}
+			dirs[1].Path = "/second"
+			if reading%6 < 3 {
+				dirs[1] = cluster.LogDir{Path: "/second", Failed: true}
+			}
+			disks.Observe(1, dirs, clustertest.T0.Add(at), func(string) TopicLog { return log })
+			if fills := !dirs[0].Full.IsZero(); at >= 30*time.Minute && fills != c.fills {
+				t.Errorf("%s: after %s, the disk is full at %v", name, at, dirs[0].Full)
+				break
+			}
+		}
+	}
+}

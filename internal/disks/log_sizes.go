@@ -47,6 +47,18 @@ func (s logSizes) with(now time.Time, bytes int64) (kept logSizes) {
 	return kept
 }
 
+// scaledTo returns the sizes multiplied so that the last one is the given size. It returns nil if the last one is 0.
+func (s logSizes) scaledTo(bytes int64) (scaled logSizes) {
+	if len(s) == 0 || s.last().bytes == 0 {
+		return nil
+	}
+	for _, size := range s {
+		share := float64(size.bytes) / float64(s.last().bytes)
+		scaled = append(scaled, logSize{size.at, int64(share * float64(bytes))})
+	}
+	return scaled
+}
+
 // MarshalJSON writes pairs of a Unix time and a size.
 func (s logSizes) MarshalJSON() ([]byte, error) {
 	pairs := make([][2]int64, 0, len(s))
