@@ -322,6 +322,40 @@ func TestLossDuringRestart(t *testing.T) {
 	}
 }
 
+// A group is on time before a gap in the observations. The first poll afterwards finds its commit, and the next one
+// finds that it has caught up.
+func TestLossDuringGap(t *testing.T) {
+	for name, c := range map[string]struct {
+		commit    int64
+		retention time.Duration
+		isLost    bool
+	}{
+		"overtaken":                {commit: 150, retention: 30 * time.Minute, isLost: true},
+		"not overtaken":            {commit: 200, retention: 30 * time.Minute},
+		"deletes what it has read": {commit: 150, retention: -1},
+	} {
+		for _, restarts := range []bool{false, true} {
+			f := newTrackerTest(t)
+			f.topic.Settings = cluster.TopicSettings{CleanupPolicy: "delete", RetentionTime: c.retention}
+			f.end(0, 100)
+			f.commits[0] = 100
+			f.polls(windowSlots, nil)
+			f.now = f.now.Add(time.Hour)
+			if restarts {
+				f.restart()
+			}
+			f.end(0, 300)
+			f.topic.Partitions[0].Start = cluster.OffsetAt(200)
+			f.commits[0] = c.commit
+			f.poll()
+			f.commits[0] = 300
+			if isLost := !f.poll().LostAt.IsZero(); isLost != c.isLost {
+				t.Errorf("%s, with a restart %t: has lost messages is %t", name, restarts, isLost)
+			}
+		}
+	}
+}
+
 // Kafka deletes a whole segment at once, and a consumer skips to the new start before the next poll.
 func TestLossBetweenTwoPolls(t *testing.T) {
 	const (

@@ -49,18 +49,32 @@ func (l *losses) observeTopic(g *group, t *topic) {
 		}
 		if n := p.Start.Int() - p.history.lastCommit; n > 0 && t.isLimited(p) {
 			overtaken += n
-			isRestarted = isRestarted || !p.history.deleted.counted.Known()
+			isFirstSight := !p.history.deleted.counted.Known()
+			isRestarted = isRestarted || isFirstSight && g.mayHaveLostBeforeStart(p)
 		}
 		l.observePartition(g, t, p)
 	}
 	// A restart forgets the start of each log, but not how far retention had overtaken the group.
-	if isRestarted && g.memory.isLagging() && overtaken > t.logs.Overtaken {
+	if isRestarted && overtaken > t.logs.Overtaken {
 		l.LostAt = g.now
 	}
 	if isComplete {
 		t.logs.Overtaken = overtaken
 	}
 }
+
+// mayHaveLostBeforeStart reports whether retention may have overtaken the group while evenkeel was not running.
+func (g *group) mayHaveLostBeforeStart(p *partition) bool {
+	m := g.memory
+	if m.isLagging() {
+		return true
+	}
+	wasInUse := m.Known.Before(g.started) && m.Expected && !m.Dormant
+	return wasInUse && p.before == noCommit && g.mayHaveWaited(p)
+}
+
+// mayHaveWaited reports whether the next message may be older than those of a consumer that deletes what it has read.
+func (g *group) mayHaveWaited(p *partition) bool { return p.age.most > g.resolution() }
 
 // observePartition counts the unread messages that were deleted since the previous poll.
 //
@@ -78,6 +92,10 @@ func (l *losses) observePartition(g *group, t *topic, p *partition) {
 	isRecent := g.observations > 1 && p.history.commits[g.previousSlot()] >= 0
 	if isRecent && p.before < p.Start.Int() && g.maySkip(t, p) && t.isLimited(p) {
 		committed = p.before
+		start = p.Start
+	}
+	// The start from before a gap is outdated, and the group may skip the deleted messages before the next poll.
+	if !isRecent && g.mayHaveWaited(p) && t.isLimited(p) {
 		start = p.Start
 	}
 	n := max(start.Int()-max(committed, d.counted.Int()), 0)
