@@ -84,6 +84,8 @@ type episode struct {
 	// Problem is nil unless the episode is recurring. It is the problem as it was last Seen.
 	Problem *cluster.Problem `json:"problem,omitempty"`
 	Seen    time.Time        `json:"seen,omitzero"`
+	// Candidate is the problem as it was last Seen, while the present occurrence may still make the episode recurring.
+	Candidate *cluster.Problem `json:"candidate,omitempty"`
 	// UncheckedSince is set while a recurring problem is only present because evenkeel cannot check it.
 	UncheckedSince time.Time `json:"unchecked_since,omitzero"`
 }
@@ -130,6 +132,7 @@ func (e *episode) advance(now time.Time, delay time.Duration) {
 func (e *episode) observe(p *cluster.Problem, state cluster.AlertState, s *cluster.Snapshot, a alert.Alert) {
 	now := s.Started
 	e.IsPresent = true
+	e.Candidate = nil
 	if p.Observed {
 		e.UncheckedSince = time.Time{}
 	} else if e.Problem != nil {
@@ -141,6 +144,10 @@ func (e *episode) observe(p *cluster.Problem, state cluster.AlertState, s *clust
 		// Another problem reports the condition.
 		return
 	case e.Problem == nil && !e.hasHeldEnough(s, a):
+		if len(e.Occurrences) > 1 && p.Observed {
+			e.Candidate = new(*p)
+			e.Seen = now
+		}
 		if !state.Active {
 			return
 		}
@@ -152,6 +159,26 @@ func (e *episode) observe(p *cluster.Problem, state cluster.AlertState, s *clust
 		e.Problem = new(*p)
 		e.Seen = now
 	}
+	e.fire(state, now)
+}
+
+// observeEnd applies the rule once more when an occurrence has ended, because the time since the last poll counts too.
+func (e *episode) observeEnd(d *Detection) {
+	p := e.Candidate
+	e.Candidate = nil
+	if p == nil || d.ignores(p.Key) || !e.hasHeldEnough(d.Snapshot, d.Alerts[e.Alert]) {
+		return
+	}
+	for _, state := range p.Alerts {
+		if state.Name == e.Alert {
+			e.Problem = p
+			e.fire(state, d.Snapshot.Started)
+		}
+	}
+}
+
+// fire notes that the alert is firing, if it has done so before, has reached its delay or is recurring.
+func (e *episode) fire(state cluster.AlertState, now time.Time) {
 	switch {
 	case !e.Fired.IsZero():
 		e.Firing.Severity = cmp.Or(state.Severity, e.Firing.Severity)
@@ -276,6 +303,11 @@ func (es *Episodes) observe(d *Detection, problems []cluster.Problem) map[cluste
 					problemOf[key] = p.Key
 				}
 			}
+		}
+	}
+	for _, e := range es.all {
+		if !e.IsPresent {
+			e.observeEnd(d)
 		}
 	}
 	es.expire(d)

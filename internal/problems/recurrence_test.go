@@ -87,17 +87,46 @@ func recur(t *testing.T, w *watched) (at time.Duration, log []string) {
 func TestRecurringProblemIsReportedOnce(t *testing.T) {
 	w := newWatched()
 	at, log := recur(t, &w)
-	clustertest.Equal(t, "the end of the log", fmt.Sprint(log[len(log)-2:]), "[resolved 7m0s started 8m0s]")
+	clustertest.Equal(t, "the end of the log", fmt.Sprint(log[len(log)-2:]), "[started 6m0s started 7m0s]")
 	p := w.last.Problems[0]
 	clustertest.Equal(t, "present", cluster.IsPresent(&p), false)
 	clustertest.Equal(t, "since", p.Since, clustertest.T0)
-	clustertest.Equal(t, "fires", p.Alerts[0].Fires, clustertest.T0.Add(8*time.Minute))
+	clustertest.Equal(t, "fires", p.Alerts[0].Fires, clustertest.T0.Add(7*time.Minute))
 	for id := range int32(6) {
 		clustertest.Equal(t, fmt.Sprint("broker ", id, " gets no leaders"), cluster.IsForbidden(w.last, leading, id), id == 2)
 		clustertest.Equal(t, fmt.Sprint("broker ", id, " is unreliable"), cluster.IsForbidden(w.last, replicating, id), id == 2)
 	}
 	_, _, resolved := w.problems.Update(withoutFollowers(at + time.Hour))
 	clustertest.Equal(t, "resolved", clustertest.Keys(resolved), cluster.KeyReplicasLag.String())
+}
+
+// Writes fail four times. The fourth occurrence completes two delays only with the poll that finds it gone.
+func TestRecurrenceIsReachedAsOccurrenceEnds(t *testing.T) {
+	for name, test := range map[string]struct {
+		end      time.Duration
+		restarts bool
+		fires    bool
+	}{
+		"long enough":        {7 * time.Minute, false, true},
+		"across a restart":   {7 * time.Minute, true, true},
+		"one poll too short": {7*time.Minute - recurrencePoll, false, false},
+	} {
+		w := newWatched()
+		for at := time.Duration(0); at < 9*time.Minute; at += recurrencePoll {
+			s := withoutFollowers(at)
+			if at%(2*time.Minute) < time.Minute && at < test.end {
+				s = withoutFollowers(at, 2)
+			}
+			if test.restarts && at == test.end {
+				w.restart(t, s.Finished)
+			}
+			w.poll(s)
+			if fires := isFiring(s, alert.UnderMinISR); fires != (test.fires && at >= test.end) {
+				t.Errorf("%s: after %s, firing is %t", name, at, fires)
+				break
+			}
+		}
+	}
 }
 
 func TestRecurringProblemEnds(t *testing.T) {
