@@ -77,7 +77,9 @@ type Reassignment struct {
 	Replicas []int32 `json:"replicas"`
 	// Awaited are the replicas that must join the ISR before the move ends.
 	Awaited []int32 `json:"awaited,omitempty"`
-	// Copying is the lowest number of new replicas outside the ISR so far.
+	// NeverInSync are the awaited replicas whose sizes show the progress. It is only set up to Kafka 2.3.
+	NeverInSync []int32 `json:"never_in_sync,omitempty"`
+	// Copying is the lowest number of awaited replicas so far.
 	Copying int `json:"copying"`
 	// BytesLeft is the least that these replicas have lacked. It is nil until their sizes are known.
 	BytesLeft *int64 `json:"bytes_left,omitempty"`

@@ -112,16 +112,30 @@ func runningMoves(s *cluster.Snapshot, requested cluster.Reassignments, before [
 		if p.State == cluster.StateRecorded {
 			isAwaited := func(id int32) bool { return slices.Contains(p.Adding, id) || slices.Contains(requested[name], id) }
 			move.Awaited = slices.DeleteFunc(slices.Clone(p.Replicas), func(id int32) bool { return p.InISR(id) || !isAwaited(id) })
-			observeCopy(s, p, &move)
+			copying := move.Awaited
+			if requested[name] != nil {
+				move.NeverInSync = neverInSync(move)
+				copying = move.NeverInSync
+			}
+			observeCopy(s, p, &move, copying)
 		}
 		all = append(all, move)
 	}
 	return all
 }
 
-// observeCopy looks for progress. A replica that grows more slowly than its leader makes none.
-func observeCopy(s *cluster.Snapshot, p *cluster.Partition, move *cluster.Reassignment) {
-	copying := slices.DeleteFunc(slices.Clone(p.Adding), p.InISR)
+// neverInSync returns the replicas that a move has awaited all along, or else all that it awaits now. Up to Kafka 2.3,
+// they stand for the new replicas, which evenkeel cannot tell from the others after a restart.
+func neverInSync(move cluster.Reassignment) []int32 {
+	left := slices.DeleteFunc(slices.Clone(move.NeverInSync), func(id int32) bool { return !slices.Contains(move.Awaited, id) })
+	if len(left) == 0 {
+		return move.Awaited
+	}
+	return left
+}
+
+// observeCopy looks for progress of the copying replicas. A replica that grows more slowly than its leader makes none.
+func observeCopy(s *cluster.Snapshot, p *cluster.Partition, move *cluster.Reassignment, copying []int32) {
 	copied, left, isMeasured := measureCopy(s, move.PartitionName, p.Leader, copying)
 	// If the sizes show the progress, a replica that stays must not hide a stall by failing and returning.
 	needed := move.Awaited
@@ -135,7 +149,7 @@ func observeCopy(s *cluster.Snapshot, p *cluster.Partition, move *cluster.Reassi
 	if hasResumed || hasRestarted {
 		move.BytesLeft = nil
 	}
-	hasProgressed := hasResumed || len(copying) < move.Copying
+	hasProgressed := hasResumed || len(move.Awaited) < move.Copying
 	if isMeasured {
 		if move.BytesLeft == nil || left < *move.BytesLeft {
 			// Retention shrinks the log of the leader, also while nothing is copied.
@@ -148,7 +162,7 @@ func observeCopy(s *cluster.Snapshot, p *cluster.Partition, move *cluster.Reassi
 	if isBlocked && !move.IsBlocked && move.BytesLeft == nil && !move.IsStalled {
 		hasProgressed = true
 	}
-	move.Copying = min(move.Copying, len(copying))
+	move.Copying = min(move.Copying, len(move.Awaited))
 	move.IsBlocked = isBlocked
 	limit := maxUnmeasuredCopy
 	if isMeasured || isBlocked {

@@ -86,6 +86,31 @@ func TestReplicaThatStays(t *testing.T) {
 	}
 }
 
+// TestLaggingReplicaThatStays has a move that only waits for an old replica, up to Kafka 2.3. The result must not depend
+// on whether evenkeel knows that the replica is old. A digit is its size at a poll, and polls are five minutes apart.
+func TestLaggingReplicaThatStays(t *testing.T) {
+	for sizes, want := range map[string]string{"123456": "......", "111112": "...SS."} {
+		for _, adding := range [][]int32{nil, {1}} {
+			var moves []cluster.Reassignment
+			got := ""
+			for i, size := range sizes {
+				p := clustertest.Part(0, []int32{0, 1}, 0, []int32{0})
+				p.Reassigning = true
+				p.Adding = adding
+				brokers := clustertest.Brokers("up up")
+				brokers[0].LogDirs = withSize(10)
+				brokers[1].LogDirs = withSize(int64(size - '0'))
+				s := clustertest.NewSnapshot(time.Duration(i)*5*time.Minute, clustertest.Partitions(p), brokers...)
+				moves = FollowReassignments(s, cluster.Reassignments{{Topic: "t"}: {1, 0}}, cluster.NewResult(cluster.Reassignments{}), moves)
+				got += map[bool]string{false: ".", true: "S"}[moves[0].IsStalled]
+			}
+			if got != want {
+				t.Errorf("sizes %s, new replicas %v: got %s, want %s", sizes, adding, got, want)
+			}
+		}
+	}
+}
+
 func withSize(bytes int64) []cluster.LogDir {
 	return []cluster.LogDir{{Replicas: []cluster.ReplicaSize{{PartitionName: cluster.PartitionName{Topic: "t"}, Bytes: bytes}}}}
 }
