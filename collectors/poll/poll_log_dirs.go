@@ -145,6 +145,7 @@ func (r *pollState) refreshLogDirs(ctx context.Context, nodes []kafka.Node) {
 				delete(d.dirs[j].Logs, r.reader.cfg.Probe.Topic)
 			}
 			r.setCapacity(&d.dirs[j])
+			r.countMessages(&d.dirs[j])
 			d.dirs[j].SetSizes(r.prev.Reassignments)
 		}
 		d.omittedTopics = r.omittedLogs(d.dirs)
@@ -158,6 +159,23 @@ func (r *pollState) setCapacity(d *cluster.LogDir) {
 		d.IsEstimated = true
 		d.Total = capacity
 		d.Usable = max(capacity-d.Size(), 0)
+	}
+}
+
+// countMessages notes how many messages the replicas have now. Their sizes are used for minutes, in which retention may
+// delete most of a log.
+func (r *pollState) countMessages(d *cluster.LogDir) {
+	metadata, _ := r.Metadata.Get()
+	for i := range d.Replicas {
+		replica := &d.Replicas[i]
+		replica.Messages = -1
+		p := metadata.Topic(replica.Topic).Partition(replica.Partition)
+		if p == nil {
+			continue
+		}
+		if messages, known := cluster.Lag(p.End, p.Start); known {
+			replica.Messages = messages
+		}
 	}
 }
 
@@ -183,7 +201,7 @@ func (r *pollState) addLogDirs() {
 		for i := range metadata.Topics {
 			t := &metadata.Topics[i]
 			t.Logs = sizes[t.Name]
-			t.LeaderBytes = cluster.LeaderBytes(r.Snapshot, t)
+			t.LeaderBytes, t.LeaderMessages = cluster.LeaderLogs(r.Snapshot, t)
 		}
 	}
 }

@@ -39,6 +39,8 @@ type LogDir struct {
 type ReplicaSize struct {
 	PartitionName
 	Bytes int64
+	// Messages is how many the partition had in the poll that read the size, or -1 if that is unknown.
+	Messages int64
 }
 
 // GrowingTopic is something that fills a disk.
@@ -130,17 +132,24 @@ func (b *Broker) IsCordoned() bool {
 
 // ReplicaSize returns the size of a replica. The broker may be nil.
 func (b *Broker) ReplicaSize(name PartitionName) (bytes int64, known bool) {
+	size, known := findReplica(b, name)
+	return size.Bytes, known
+}
+
+// findReplica returns the larger copy of a replica that is moving between the log directories of a broker.
+func findReplica(b *Broker, name PartitionName) (size ReplicaSize, known bool) {
 	if b == nil {
-		return 0, false
+		return size, false
 	}
 	for i := range b.LogDirs {
 		sizes := b.LogDirs[i].Replicas
-		if j, found := slices.BinarySearchFunc(sizes, name, ReplicaSize.Compare); found {
-			bytes = max(bytes, sizes[j].Bytes)
+		j, found := slices.BinarySearchFunc(sizes, name, ReplicaSize.Compare)
+		if found && sizes[j].Bytes >= size.Bytes {
+			size = sizes[j]
 			known = true
 		}
 	}
-	return bytes, known
+	return size, known
 }
 
 // OtherFiles returns the used space of the volume that the logs do not explain.
@@ -185,17 +194,24 @@ func (t *Topic) Size() (bytes int64, known bool) {
 	return t.Logs.Bytes, replicas > 0 && t.Logs.Replicas >= replicas
 }
 
-// LeaderBytes returns the size of the logs of a topic's leaders, or 0 if one of them is unknown.
-func LeaderBytes(s *Snapshot, t *Topic) (sum int64) {
+// LeaderLogs returns the size of the logs of a topic's leaders, and how many messages they had when that was read.
+// Each sum is 0 if a part of it is unknown.
+func LeaderLogs(s *Snapshot, t *Topic) (bytes, messages int64) {
+	isCounted := true
 	for i := range t.Partitions {
 		p := &t.Partitions[i]
-		bytes, known := s.Broker(p.Leader).ReplicaSize(PartitionName{Topic: t.Name, Partition: p.ID})
+		size, known := findReplica(s.Broker(p.Leader), PartitionName{Topic: t.Name, Partition: p.ID})
 		if !known {
-			return 0
+			return 0, 0
 		}
-		sum += bytes
+		bytes += size.Bytes
+		messages += size.Messages
+		isCounted = isCounted && size.Messages >= 0
 	}
-	return sum
+	if !isCounted {
+		return bytes, 0
+	}
+	return bytes, messages
 }
 
 // MessageSize returns the average size of a message in the leaders' logs, because followers may be incomplete. In
@@ -206,15 +222,9 @@ func (t *Topic) MessageSize() (bytes float64, known bool) {
 	if t.LeaderBytes == 0 || t.Settings.CleanupPolicy != "delete" || t.Settings.IsTiered() {
 		return 0, false
 	}
-	var messages, copies int64
-	for i := range t.Partitions {
-		p := &t.Partitions[i]
-		n, known := Lag(p.End, p.Start)
-		if !known {
-			return 0, false
-		}
-		messages += n
-		copies += n * int64(len(p.Replicas))
+	if t.LeaderMessages == 0 || len(t.Partitions) == 0 {
+		return 0, false
 	}
-	return float64(t.LeaderBytes) / float64(max(messages, 1)), copies >= minMessages
+	copies := t.LeaderMessages * int64(len(t.Partitions[0].Replicas))
+	return float64(t.LeaderBytes) / float64(t.LeaderMessages), copies >= minMessages
 }

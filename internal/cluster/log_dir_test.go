@@ -9,8 +9,6 @@ import (
 
 func TestTopicSize(t *testing.T) {
 	partition := clustertest.Part(0, []int32{1, 2}, 1, []int32{1, 2})
-	partition.Start = cluster.OffsetAt(100)
-	partition.End = cluster.OffsetAt(300)
 	topic := clustertest.Topic("orders", partition)
 	topic.Settings.CleanupPolicy = "delete"
 	topic.Logs = cluster.TopicLogs{Replicas: 1, Bytes: 2000}
@@ -19,6 +17,7 @@ func TestTopicSize(t *testing.T) {
 	}
 	topic.Logs.Add(topic.Logs)
 	topic.LeaderBytes = 2000
+	topic.LeaderMessages = 200
 	if size, known := topic.Size(); !known || size != 4000 {
 		t.Errorf("got size %d, %v", size, known)
 	}
@@ -28,6 +27,22 @@ func TestTopicSize(t *testing.T) {
 	topic.Settings.CleanupPolicy = "compact"
 	if _, known := topic.MessageSize(); known {
 		t.Error("the size of messages is known in a compacted topic")
+	}
+}
+
+func TestLeaderLogs(t *testing.T) {
+	metadata := clustertest.Partitions(clustertest.Part(0, []int32{0}, 0, []int32{0}), clustertest.Part(1, []int32{0}, 0, []int32{0}))
+	topic := &metadata.Topics[0]
+	for second, want := range map[int64]int64{30: 40, 0: 10, -1: 0} {
+		brokers := clustertest.Brokers("up")
+		brokers[0].LogDirs = []cluster.LogDir{{Replicas: []cluster.ReplicaSize{
+			{PartitionName: cluster.PartitionName{Topic: topic.Name}, Bytes: 100, Messages: 10},
+			{PartitionName: cluster.PartitionName{Topic: topic.Name, Partition: 1}, Bytes: 300, Messages: second},
+		}}}
+		bytes, messages := cluster.LeaderLogs(clustertest.NewSnapshot(0, metadata, brokers...), topic)
+		if bytes != 400 || messages != want {
+			t.Errorf("with %d messages in the second log, got %d bytes and %d messages, want 400 and %d", second, bytes, messages, want)
+		}
 	}
 }
 
@@ -51,9 +66,10 @@ func TestSizeIsRounded(t *testing.T) {
 
 func TestTieredTopicHasNoMessageSize(t *testing.T) {
 	topic := cluster.Topic{
-		Settings:    cluster.TopicSettings{CleanupPolicy: "delete"},
-		LeaderBytes: 5000,
-		Partitions:  []cluster.Partition{{Replicas: []int32{0}, Start: cluster.OffsetAt(0), End: cluster.OffsetAt(1000)}},
+		Settings:       cluster.TopicSettings{CleanupPolicy: "delete"},
+		LeaderBytes:    5000,
+		LeaderMessages: 1000,
+		Partitions:     []cluster.Partition{{Replicas: []int32{0}}},
 	}
 	_, wasKnown := topic.MessageSize()
 	topic.Settings.Local.Key = "local.retention.ms"

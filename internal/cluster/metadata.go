@@ -105,8 +105,10 @@ type Topic struct {
 	Logs         TopicLogs // on the brokers whose log directories are known
 	// LeaderBytes is the size of the leaders' logs, or 0 if one of them is unknown.
 	LeaderBytes int64
-	Deleting    bool
-	Excluded    bool // by the configuration
+	// LeaderMessages is how many messages these logs had when their sizes were read, or 0 if that is unknown.
+	LeaderMessages int64
+	Deleting       bool
+	Excluded       bool // by the configuration
 	// DeletionRequested is when the topic was marked for deletion, by ZooKeeper's clock. It is zero if it
 	// was not, or without ZooKeeper. Old releases keep the mark of a topic that they do not delete.
 	DeletionRequested time.Time

@@ -67,7 +67,8 @@ func (f *trackerTest) limitSize(messages int64) {
 	const size = 100
 	f.topic.Settings.CleanupPolicy = "delete"
 	f.topic.Settings.RetentionBytes = messages * size
-	f.topic.LeaderBytes = size * (f.topic.Partitions[0].End.Int() + f.topic.Partitions[1].End.Int())
+	f.topic.LeaderMessages = f.topic.Partitions[0].End.Int() + f.topic.Partitions[1].End.Int()
+	f.topic.LeaderBytes = size * f.topic.LeaderMessages
 }
 
 // No lookup is answered. The group starts at the beginning of an almost full log.
