@@ -147,7 +147,10 @@ func (t *truth) observeCauses() {
 		delay := recurringDelay(alert)
 		window := 6*delay + slack
 		wasTrue := past.isTrue()
-		isUnchecked := wasTrue && t.hides(alert)
+		// evenkeel cannot know that a cause has ended after the last poll that could check it.
+		hasJustEnded := len(past) > 0 && time.Since(past[len(past)-1].end) < t.settings.interval
+		mayBeLastSeen := wasTrue || hasJustEnded
+		isUnchecked := mayBeLastSeen && t.hides(alert)
 		past = past.observe(r.hasCause[alert] || isUnchecked, window)
 		r.causes[alert] = past
 		if wasTrue && delay > 0 && past.total(window, 2*time.Minute, window) >= 2*delay {
