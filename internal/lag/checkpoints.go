@@ -91,5 +91,5 @@ func (g *group) matchCheckpoints(p *partition, points []point) *rule {
 	if w.rate(point.lag) >= 0 {
 		return &ruleSlow
 	}
-	return &ruleCatchingUp
+	return w.matchDecreasingRule()
 }

@@ -199,8 +199,15 @@ func (s *status) observeSymptom(g *group, f *findings) {
 		s.Symptom = cluster.FasterProducers
 	case g.Verdict.Status != cluster.StatusUnknown, !g.memory.isLagging():
 		s.Symptom = ""
+	case s.isLoop() && g.Members != cluster.UnknownMembers && g.now.Sub(r.since) >= loopPeriod:
+		// The members show that a loop has ended, even if the offsets cannot be read.
+		s.Symptom = ""
 	}
-	g.KeepsRebalancing = s.Symptom == cluster.CrashLoop || s.Symptom == cluster.RebalanceLoop
+	g.KeepsRebalancing = s.isLoop()
+}
+
+func (s *status) isLoop() bool {
+	return s.Symptom == cluster.CrashLoop || s.Symptom == cluster.RebalanceLoop
 }
 
 // hasHotPartitions reports whether a group reads too slowly only in partitions whose members have no other.

@@ -243,10 +243,31 @@ func (w *window) matchRuleWithCommits() *rule {
 	case w.lagOnlyGrew(), !keepsUp && w.rate(point.lag) >= 0:
 		return &ruleSlow
 	case !keepsUp:
-		return &ruleCatchingUp
+		return w.matchDecreasingRule()
 	default:
 		return &ruleKeepsUp
 	}
+}
+
+// matchDecreasingRule returns why the lag is decreasing. A group that retention keeps overtaking commits offsets that
+// it has never read.
+func (w *window) matchDecreasingRule() *rule {
+	var skipped, read, written int64
+	points := w.trend()
+	for i, p := range points[1:] {
+		before := points[i]
+		// For a share group, the start is the committed offset, and shows no deletions.
+		if p.committed > max(before.committed, p.start) {
+			from := max(before.committed, p.start)
+			skipped += from - before.committed
+			read += p.committed - from
+			written += p.end - before.end
+		}
+	}
+	if skipped > 0 && read <= written {
+		return &ruleOvertaken
+	}
+	return &ruleCatchingUp
 }
 
 // rule assigns a status. The reason is a function because it is needed only for the worst
@@ -316,6 +337,7 @@ var (
 		return "the group is committing, but its lag is not decreasing: " + w.describeTrend()
 	})
 	ruleBehind     = newRule(cluster.StatusSlow, fixedReason("the group is committing, but later than its objective allows"))
+	ruleOvertaken  = newRule(cluster.StatusSlow, fixedReason("the group is committing, but retention is deleting messages before it reaches them"))
 	ruleCatchingUp = newRule(cluster.StatusCatchingUp, func(w *window, _ time.Time) string {
 		return "the lag is decreasing: " + w.describeTrend()
 	})
