@@ -85,7 +85,9 @@ func (r *pollState) readLogDirs(ctx context.Context) {
 func (r *pollState) dueForLogDirs(nodes []kafka.Node) []kafka.Node {
 	known := r.reader.logDirs
 	offline := map[int32]bool{}
+	showsOffline := false
 	if metadata, ok := r.Metadata.Get(); ok {
+		showsOffline = metadata.OfflineReplicasKnown
 		for _, p := range metadata.Partitions() {
 			for _, id := range p.Offline {
 				offline[id] = true
@@ -103,6 +105,10 @@ func (r *pollState) dueForLogDirs(nodes []kafka.Node) []kafka.Node {
 			urgent = append(urgent, n)
 		case !r.Started.Before(d.due):
 			due = append(due, n)
+		}
+		// If the next request fails, an answer from before the repair must not report the disk again.
+		if showsOffline && d.hadOfflineReplicas && !offline[n.ID] {
+			d.dirs = slices.DeleteFunc(slices.Clone(d.dirs), func(dir cluster.LogDir) bool { return dir.Failed })
 		}
 		d.hadOfflineReplicas = offline[n.ID]
 	}
