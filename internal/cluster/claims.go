@@ -20,12 +20,18 @@ const (
 	ClaimCopiesMetadata ClaimID = "copies the metadata log"
 	ClaimAddressTaken   ClaimID = "has lost its address to another broker"
 	ClaimStaleReplica   ClaimID = "is running, but has no complete copy of an offline partition"
-	ClaimRestarted      ClaimID = "has restarted recently"
+	ClaimRejoined       ClaimID = "has registered recently"
 	ClaimStuck          ClaimID = "has replicas that are out of sync and make no progress"
 	ClaimLostFollowers  ClaimID = "has followers that are only out of sync with it"
 	ClaimThrottled      ClaimID = "has a throttled replica that is out of sync"
 	ClaimFailedDisk     ClaimID = "has a failed log directory"
 	ClaimSlow           ClaimID = "responds more slowly than the others"
+	ClaimOutOfSync      ClaimID = "is running, but has replicas that are out of sync"
+	ClaimCatchingUp     ClaimID = "has replicas that are catching up"
+	ClaimNewReplica     ClaimID = "has a new replica that a partition needs for its minimum ISR"
+	ClaimFewReplicas    ClaimID = "has far fewer replicas than the others"
+	ClaimLoadingGroups  ClaimID = "is loading its groups"
+	ClaimOutdated       ClaimID = "serves outdated metadata"
 )
 
 // These claims are about controllers.
@@ -33,6 +39,8 @@ const (
 	ClaimNoController ClaimID = "has no active controller"
 	ClaimVoterBehind  ClaimID = "does not follow the quorum leader"
 	ClaimElections    ClaimID = "has had several elections"
+	ClaimStaleEpoch   ClaimID = "has a controller with an outdated epoch"
+	ClaimNewDisk      ClaimID = "runs with a new metadata directory"
 )
 
 // These claims are about a group. Its status and its symptom are claims too; see [ClaimOf].
@@ -41,6 +49,7 @@ const (
 	ClaimUnreadTopic ClaimID = "does not read one of its topics"
 	ClaimLagGrows    ClaimID = "has a time lag that is growing"
 	ClaimLagConstant ClaimID = "has a constant time lag"
+	ClaimRetention   ClaimID = "has lost unread messages to retention"
 )
 
 // ClaimOf returns the claim that a group has a status or a symptom.

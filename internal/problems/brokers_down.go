@@ -45,7 +45,10 @@ func (d *detector) addBrokerDown(b *cluster.Broker) {
 		)
 	case b.Probe.Status == cluster.BrokerRefused && b.Status() != cluster.BrokerFenced:
 		p.also(", and it is refusing connections", cluster.ClaimRefuses)
-	case b.Probe.Status != cluster.BrokerUnknown && b.Status() != cluster.BrokerFenced:
+	case b.Probe.Status == cluster.BrokerUnknown:
+		// Without a probe, nothing shows that the process has ended.
+		p.Advice = advice.Do("start or restart broker", "Start the broker, or restart it if its process is hung. If it does not start, check its log (server.log).")
+	case b.Status() != cluster.BrokerFenced:
 		p.Reason += ", and " + explain(string(b.Probe.Status)).reason
 	}
 	if d.snapshot.Migration().IsRunning && b.Mode != cluster.ModeKRaft {
@@ -58,7 +61,7 @@ func (d *detector) addBrokerDown(b *cluster.Broker) {
 	p.Advice.Add(d.emptyDiskWarning(p.Key))
 	// Nobody can copy a partition whose messages are only on this broker.
 	if d.snapshot.IsRemoved(b) && !d.impacts.of(p.Key).hasOffline() {
-		d.addLeftovers(&p.Problem, b)
+		d.addLeftovers(&p, b)
 	}
 	d.addWithImpact(p)
 }
@@ -109,10 +112,10 @@ func (d *detector) restartFenced(broker int32) advice.Advice {
 }
 
 // addLeftovers changes the problem of a broker that was probably removed.
-func (d *detector) addLeftovers(p *cluster.Problem, b *cluster.Broker) {
+func (d *detector) addLeftovers(p *finding, b *cluster.Broker) {
 	n := d.snapshot.Summary.Load(b.ID).Replicas
 	p.Text = fmt.Sprintf("%s is down, and %s left on it", b.Name(), cluster.Plural(n, "replica is", "replicas are"))
-	p.Reason = "it has far fewer replicas than other brokers, which suggests that it was removed"
+	p.because("it has far fewer replicas than other brokers, which suggests that it was removed", cluster.ClaimFewReplicas)
 	var others []cluster.Problem
 	for _, other := range d.problems {
 		others = append(others, other.Problem)

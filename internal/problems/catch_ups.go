@@ -42,7 +42,9 @@ func (d *detector) excuseCatchUps(p *finding) {
 	if len(closing) == 0 || d.impacts.of(cluster.KeyReplicasLag).isCritical() || !d.partitionsKnown() {
 		return
 	}
-	if len(closing) == len(s.History.CatchUps) {
+	// Sizes are read at different times, so a complete replica that stays outside the ISR may seem to have closed a gap.
+	isComplete := func(id int32) bool { return s.History.CatchUps[id].Gap == 0 }
+	if len(closing) == len(s.History.CatchUps) && !slices.ContainsFunc(closing, isComplete) {
 		d.explainCatchUps(p, closing)
 	}
 	if len(excused) == len(s.History.CatchUps) {
@@ -67,4 +69,5 @@ func (d *detector) explainCatchUps(p *finding, brokers []int32) {
 			id, cluster.Size(c.Gap), cluster.Size(c.FirstGap), cluster.InUTC(c.Progressed.Add(left))))
 	}
 	p.Reason = cluster.JoinReasons(progress.String(), p.Reason)
+	p.also("", cluster.ClaimCatchingUp, brokers...)
 }

@@ -61,6 +61,7 @@ func (d *detector) checkControllerEpoch() {
 	p := d.addFinding(finding{Tolerated: failoverPeriod, Problem: cluster.Problem{
 		Text:    "The controller cannot move leaders",
 		Reason:  "/controller_epoch was changed after the controller was elected",
+		Claims:  []cluster.Claim{{ID: cluster.ClaimStaleEpoch}},
 		Effects: []cluster.Effect{{Text: "partitions go offline when their leader stops"}},
 		Advice:  advice.Join(advice.Do("stop KRaft controllers", "If you rolled back a migration, check that all KRaft controllers are stopped."), keepAllBrokers),
 	}})
@@ -96,7 +97,7 @@ func (d *detector) checkOutdatedMetadata() {
 	}}
 	if b := s.Broker(*s.OutdatedBroker); b != nil {
 		p.Brokers = []int32{b.ID}
-		p.Reason = cluster.BrokerTarget(b.ID) + " seems to be serving outdated metadata"
+		p.because(cluster.BrokerTarget(b.ID)+" seems to be serving outdated metadata", cluster.ClaimOutdated, b.ID)
 	}
 	if s.Migration().IsRunning {
 		p.Advice = advice.Do("check ZooKeeper", "Check that ZooKeeper has a quorum and that the KRaft controller can reach both ZooKeeper and the brokers.")
@@ -215,7 +216,7 @@ func (d *detector) seesQuorum(*cluster.Problem) bool {
 // explainNewDisk says how a controller with a new disk becomes a voter again. Removing a voter that is missing never
 // costs the others their majority.
 func (d *detector) explainNewDisk(p *finding, voter cluster.QuorumReplica) {
-	p.Reason = fmt.Sprintf("controller %d is running with a new metadata directory, so it is only an observer", voter.ID)
+	p.because(fmt.Sprintf("controller %d is running with a new metadata directory, so it is only an observer", voter.ID), cluster.ClaimNewDisk, voter.ID)
 	// The tool would take an ID that starts with a hyphen for an option.
 	remove := cluster.Tools(d.snapshot).Kafka(quorumTool, "remove-controller", "--controller-id", voter.ID, "--controller-directory-id="+voter.Directory)
 	p.Advice = advice.Join(

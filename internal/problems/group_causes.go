@@ -92,7 +92,8 @@ func verdictCause(g *cluster.Group, a advice.Advice) cause {
 	if status := g.Verdict.Status; status != cluster.StatusUnknown && status != cluster.StatusOK {
 		c.claims = []cluster.ClaimID{cluster.ClaimOf(status)}
 	}
-	if g.Symptom == cluster.SlowerConsumers || g.Symptom == cluster.FasterProducers {
+	switch g.Symptom {
+	case cluster.SlowerConsumers, cluster.FasterProducers, cluster.HotPartitions, cluster.CommitsOneShort, cluster.UnownedPartitions:
 		c.claims = append(c.claims, cluster.ClaimOf(g.Symptom))
 	}
 	return c
@@ -138,6 +139,10 @@ func generalCause(s *cluster.Snapshot, g *cluster.Group) cause {
 			after("its consumers are registered in ZooKeeper, but no partition has an owner", cluster.ClaimOf(cluster.UnownedPartitions))
 	case len(g.UnreadTopics) > 0 && mayHaveStopped(status):
 		return unreadCause(s, g)
+	case g.KeepsRebalancing && g.Members == cluster.UnknownMembers && status != cluster.StatusBlocked:
+		c := verdictCause(g, checkPolling)
+		c.reason = cluster.JoinReasons("it kept rebalancing until its members could no longer be read", c.reason)
+		return c
 	case g.Symptom == cluster.CrashLoop && status != cluster.StatusBlocked:
 		return verdictCause(g, checkCrashes).after("its members leave soon after they join, which looks like a crash loop", cluster.ClaimOf(cluster.CrashLoop))
 	case g.KeepsRebalancing && status != cluster.StatusBlocked:

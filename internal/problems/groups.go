@@ -157,6 +157,7 @@ func (d *detector) groupProblem(g *cluster.Group) (p finding, found bool) {
 		p.Count = new(countLost(g))
 		p.Text = fmt.Sprintf("Consumer group %s lost messages", name)
 		p.Reason = cluster.JoinReasons("the retention policy deleted the messages before the group consumed them", p.Reason)
+		p.also("", cluster.ClaimRetention)
 		p.Advice.Add(d.keepMessages(lostTopics(g)...), advice.DataLoss("offset reset", "Before you start or restart the consumers, set auto.offset.reset=earliest. "+
 			"Otherwise, they will skip the remaining messages as well as the deleted ones."))
 	case lossIsNear && g.NextLossTopic == "":

@@ -52,7 +52,7 @@ func (d *detector) explainLag(p *finding, suspects cluster.LagSuspects) {
 	case len(suspects.Leaders) > 0:
 		d.blameLeaders(p, suspects.Leaders)
 		if len(suspects.Followers) > 0 {
-			p.Reason += "; replicas on " + followers + " are out of sync too"
+			p.also("; replicas on "+followers+" are out of sync too", cluster.ClaimOutOfSync, suspects.Followers...)
 		}
 	case len(suspects.Deserted) > 0:
 		p.Text = d.lostFollowers(suspects.Deserted)
@@ -60,6 +60,7 @@ func (d *detector) explainLag(p *finding, suspects cluster.LagSuspects) {
 		p.Advice.Add(checkListener(suspects.Deserted), checkFetchers, checkFollowers, keepLeader)
 	case len(suspects.Followers) > 0:
 		p.Text = "Replicas on " + followers + " are out of sync"
+		p.also("", cluster.ClaimOutOfSync, suspects.Followers...)
 		d.explainFollowers(p, suspects.Followers)
 		d.explainThrottle(p)
 	case links != "":
@@ -94,7 +95,8 @@ func (d *detector) explainFollowers(p *finding, followers []int32) {
 	switch {
 	case d.explainStuck(p, followers):
 	case len(unexplained) == 0:
-		p.because("the replicas have not caught up since a restart", cluster.ClaimRestarted, followers...)
+		// A broker also registers again after a long pause, without a restart.
+		p.because("the replicas have not caught up since their broker rejoined the cluster", cluster.ClaimRejoined, followers...)
 		p.Advice = advice.Do("wait for replicas", "Wait for the replicas to catch up. "+
 			"If the number of out-of-sync replicas does not decrease, check the brokers for slow disks, network problems and high load.")
 	default:
@@ -184,12 +186,12 @@ func (d *detector) explainReassignment(problem *finding, hasOtherCause bool) {
 		}
 		reason := fmt.Sprintf("a reassignment is adding replicas to %s, "+
 			"and min.insync.replicas=%d applies even before the new replicas are in sync", cluster.NameOf(t, p), t.MinISR)
+		waiting := slices.DeleteFunc(slices.Clone(p.Adding), p.InISR)
 		if hasOtherCause {
-			problem.Reason += "; " + reason
+			problem.also("; "+reason, cluster.ClaimNewReplica, waiting...)
 		} else {
 			problem.Text = "A reassignment is keeping topic " + t.Name + " below its minimum ISR"
-			problem.Reason = reason
-			problem.Claims = nil
+			problem.because(reason, cluster.ClaimNewReplica, waiting...)
 			problem.Advice = advice.Advice{}
 		}
 		if !t.StrictMinISR {

@@ -41,7 +41,7 @@ func (d *detector) checkReady(b *cluster.Broker) {
 			p.Effects[0].Text = "consumers cannot join these groups or commit offsets, and their lag is unknown"
 		}
 		if errors.Is(faults[i].Err, kafka.ErrLoading) {
-			p.Reason = "the broker is still loading the groups from " + cluster.OffsetsTopic
+			p.because("the broker is still loading the groups from "+cluster.OffsetsTopic, cluster.ClaimLoadingGroups)
 			p.Advice = advice.Join(
 				advice.Do("await loading", "Wait for the broker to finish loading the groups."),
 				advice.Do("check log cleaner", "If the offsets topic is large, check that the log cleaner is running (log-cleaner.log)."),
