@@ -28,6 +28,8 @@ type Group struct {
 	Speed float64
 	// Period is the time between the runs of a job. It is 0 if the application reads all the time.
 	Period time.Duration
+	// Delay is how old a message must be before the application reads it.
+	Delay time.Duration
 	// IsRebalancing is true if the members never get their partitions.
 	IsRebalancing bool
 	// SkipsLastPartition is true if the application commits nothing for the last partition of each topic.
@@ -64,6 +66,7 @@ func (g *Group) Run(members int, speed float64) {
 	g.Members = members
 	g.Speed = speed
 	g.Period = 0
+	g.Delay = 0
 	g.IsRebalancing = false
 	g.SkipsLastPartition = false
 }
@@ -131,7 +134,11 @@ func (c *Cluster) consume(g *Group) {
 			g.Skipped = time.Now()
 		}
 		position := min(max(committed, p.Start), p.End)
-		g.Commit(p, max(position, min(position+most, p.readableEnd(g))))
+		end := p.readableEnd(g)
+		if g.Delay > 0 {
+			end = min(end, p.OffsetSince(time.Now().Add(-g.Delay)))
+		}
+		g.Commit(p, max(position, min(position+most, end)))
 	}
 }
 

@@ -129,6 +129,9 @@ func (c *Cluster) knownTo(b *Broker) *Cluster {
 	return c
 }
 
+// IsOutdated reports whether a broker does not learn what the controller decides.
+func (c *Cluster) IsOutdated(b *Broker) bool { return c.knownTo(b) != c }
+
 // canFetch reports whether a follower knows the current epoch of a partition. Leaders reject older ones.
 func (c *Cluster) canFetch(b *Broker, p *Partition) bool {
 	known := c.knownTo(b).Partition(p.Topic.Name, p.ID)

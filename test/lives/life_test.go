@@ -77,6 +77,8 @@ type coverage struct {
 	repaired []string
 	// demanded contains the alerts that had to fire, while no other alert could replace them.
 	demanded map[string]bool
+	// explained contains the claims and the first steps that were checked.
+	explained map[string]bool
 }
 
 // violation is an invariant that does not hold.
@@ -118,7 +120,7 @@ func newLife(t *testing.T, s script) *life {
 		requested: make(chan struct{}, 1),
 		nextRun:   newManualRun(),
 		alerts:    newAlertInvariants(),
-		coverage:  coverage{demanded: map[string]bool{}},
+		coverage:  coverage{demanded: map[string]bool{}, explained: map[string]bool{}},
 		reported:  map[string]bool{},
 		fired:     map[string]bool{},
 		lastRun:   map[string]time.Time{},
@@ -315,6 +317,7 @@ func (l *life) check() {
 	l.checkCauses(said)
 	l.checkSeverities(said)
 	l.checkBlame(said)
+	l.checkExplanations()
 }
 
 // stopInstances stops evenkeel first, since it keeps polling until its elections have ended.

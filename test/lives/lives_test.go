@@ -42,7 +42,7 @@ func TestSeeds(t *testing.T) {
 	// If evenkeel panics in a goroutine of its own, the stack trace shows the seed as a label.
 	t.Setenv("GODEBUG", "tracebacklabels=1")
 	next := make(chan uint64)
-	results := &results{t: t, repairs: map[string]int{}, demands: map[string]int{}}
+	results := &results{t: t, repairs: map[string]int{}, demands: map[string]int{}, explanations: map[string]int{}}
 	var workers sync.WaitGroup
 	for range runtime.GOMAXPROCS(0) {
 		workers.Go(func() {
@@ -65,6 +65,9 @@ func TestSeeds(t *testing.T) {
 	}
 	for _, alert := range slices.Sorted(maps.Keys(results.demands)) {
 		fmt.Printf("seeds that demand %s: %d\n", alert, results.demands[alert])
+	}
+	for _, what := range slices.Sorted(maps.Keys(results.explanations)) {
+		fmt.Printf("seeds that check %s: %d\n", what, results.explanations[what])
 	}
 	fmt.Printf("%d of %d seeds hold\n", played-results.failed, played)
 }
@@ -92,6 +95,8 @@ type results struct {
 	repairs map[string]int
 	// demands counts the seeds that have demanded each alert.
 	demands map[string]int
+	// explanations counts the seeds that have checked each claim and first step.
+	explanations map[string]int
 	// shrunken contains the kinds of violations whose steps were printed.
 	shrunken []string
 }
@@ -117,6 +122,9 @@ func (r *results) count(covered coverage) {
 	defer r.mu.Unlock()
 	for alert := range covered.demanded {
 		r.demands[alert]++
+	}
+	for what := range covered.explained {
+		r.explanations[what]++
 	}
 	for _, finding := range covered.repaired {
 		r.repairs[finding]++

@@ -146,7 +146,7 @@ func (s *step) match(line string) arguments {
 
 // findStep returns the step that a line describes, or nil.
 func findStep(line string) *step {
-	for _, steps := range slices.Concat(themes, [][]step{timeSteps, migrationSteps, outageSteps, intermittentSteps, rollSteps, plannedSteps, reorderSteps, interruptionSteps, logSteps, trialSteps, overrideSteps, expectations}) {
+	for _, steps := range slices.Concat(themes, [][]step{timeSteps, migrationSteps, outageSteps, intermittentSteps, rollSteps, plannedSteps, reorderSteps, interruptionSteps, explanationSteps, logSteps, trialSteps, overrideSteps, expectations}) {
 		for i := range steps {
 			if steps[i].match(line) != nil {
 				return &steps[i]
@@ -309,6 +309,7 @@ func generate(seed uint64) script {
 	s.steps = addTrial(seed, s.steps)
 	s.steps = addReordering(seed, s.steps)
 	s.steps = addOverride(seed, s.steps)
+	s.steps = addExplanations(seed, s.steps)
 	s.steps = append(addInterruptions(seed, s.steps), "heal everything")
 	if seed%dayEach == 0 {
 		s.steps = append(s.steps, "delete everything and wait a day")
