@@ -32,6 +32,7 @@ func (d *detector) checkLaggingReplicas() {
 		p.Advice = advice.Do("wait if restarted", "If a broker was restarted recently, wait for its replicas to catch up.")
 	}
 	d.explainLag(&p, suspects)
+	d.explainFailedDisk(&p, suspects)
 	// A broker that is catching up is no safer to depend on, so the objections do not change.
 	if !d.isBuiltIn {
 		d.excuseCatchUps(&p)
@@ -103,6 +104,25 @@ func (d *detector) explainFollowers(p *finding, followers []int32) {
 		p.Advice.Add(checkFetchers, checkFollowers, advice.Do("restart if stuck", "If fetcher threads have died, restart the follower "+
 			"once evenkeel check --restart reports that it is safe to do so."))
 	}
+}
+
+// explainFailedDisk names a failed log directory if the only lagging follower has one. ZooKeeper does not show which
+// replicas are offline, so they look like any that are out of sync.
+func (d *detector) explainFailedDisk(p *finding, suspects cluster.LagSuspects) {
+	followers := slices.Clone(suspects.Followers)
+	for _, link := range suspects.Links {
+		followers = append(followers, link.Follower)
+	}
+	if d.metadata.OfflineReplicasKnown || len(suspects.Leaders) > 0 || len(slices.Compact(followers)) != 1 {
+		return
+	}
+	id := followers[0]
+	// After a restart, the last answer about the directories may be from before their repair.
+	if d.snapshot.History.CatchingUp[id] || !d.snapshot.Broker(id).HasFailedLogDir() {
+		return
+	}
+	p.because(fmt.Sprintf("broker %d has a failed log directory, which probably holds these replicas", id), cluster.ClaimFailedDisk, id)
+	p.Advice = advice.Join(advice.Do("repair disk", "Repair the disk of broker %d as described in the KafkaLogDirOffline runbook.", id), keepLeader)
 }
 
 // explainStuck describes the followers that are making no progress, and reports whether there are any.
