@@ -181,6 +181,7 @@ func (g *group) fillWindow(t *topic, p *partition) *window {
 		points = append(points, at(slot))
 	}
 	p.window.points = points
+	p.window.isShared = shared != nil
 	p.window.lastStable = p.Stable
 	if !t.isUnread {
 		p.window.members = g.members

@@ -46,6 +46,8 @@ type window struct {
 	// known to have been written over a longer time than a transaction lasts.
 	writtenAtOnce bool
 	writtenApart  bool
+	// isShared is true for a share group, whose points have its committed offset as their start.
+	isShared bool
 	// missesObjective is true if the oldest unread message is older than the objective of the group.
 	missesObjective bool
 	// withoutCommit is for how long messages have waited without a commit. It may be longer than the window.
@@ -256,15 +258,14 @@ func (w *window) matchDecreasingRule() *rule {
 	points := w.trend()
 	for i, p := range points[1:] {
 		before := points[i]
-		// For a share group, the start is the committed offset, and shows no deletions.
-		if p.committed > max(before.committed, p.start) {
-			from := max(before.committed, p.start)
+		if p.committed > before.committed {
+			from := min(max(before.committed, p.start), p.committed)
 			skipped += from - before.committed
 			read += p.committed - from
 			written += p.end - before.end
 		}
 	}
-	if skipped > 0 && read <= written {
+	if skipped > 0 && read <= written && !w.isShared {
 		return &ruleOvertaken
 	}
 	return &ruleCatchingUp
