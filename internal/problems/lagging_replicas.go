@@ -28,7 +28,10 @@ func (d *detector) checkLaggingReplicas() {
 	suspects := cluster.FindLagSuspects(d.snapshot, d.snapshot.History.CatchingUp)
 	p.Brokers = slices.Concat(suspects.Leaders, suspects.Deserted)
 	// evenkeel may have missed a restart, but replicas that are catching up need no longer than this.
-	if p.Since.IsZero() || d.snapshot.Finished.Sub(p.Since) < cluster.CatchUpPeriod {
+	isNew := p.Since.IsZero() || d.snapshot.Finished.Sub(p.Since) < cluster.CatchUpPeriod
+	// It also misses the restarts during a time in which it cannot read the partitions.
+	wasUnreadable := d.previous != nil && !d.previous.partitionsKnown()
+	if isNew || wasUnreadable {
 		p.Advice = advice.Do("wait if restarted", "If a broker was restarted recently, wait for its replicas to catch up.")
 	}
 	d.explainLag(&p, suspects)
