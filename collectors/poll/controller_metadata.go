@@ -266,10 +266,20 @@ func (r *pollState) setController(v *brokerMetadata) {
 	}
 }
 
-// detectMissingController reports that there is no controller if none answered, although more
-// than half of the brokers did.
+// detectMissingController reports that there is no controller if the brokers that respond cannot reach one. They may
+// be a minority that is cut off together with evenkeel, so they must be most of the brokers that may be running, or
+// too few voters for a quorum must be responding.
 func (r *pollState) detectMissingController() {
-	if r.controllerUnreachable && 2*r.BrokersResponding > r.BrokersProbed {
+	if !r.controllerUnreachable {
+		return
+	}
+	mayBeRunning := r.BrokersProbed
+	for i := range r.Brokers {
+		if r.Brokers[i].Probe.Status == cluster.BrokerRefused {
+			mayBeRunning--
+		}
+	}
+	if 2*r.BrokersResponding > mayBeRunning || cluster.LacksVoters(r.Snapshot) {
 		r.Controller = cluster.NewResult(cluster.Controller{})
 	}
 }
@@ -331,6 +341,10 @@ func (r *pollState) requestQuorum(ctx context.Context, n kafka.Node) ([]cluster.
 		return []cluster.Fault{nodeFault(n, err)}, err
 	}
 	r.Quorum = cluster.NewResult(quorum)
+	r.LastVoters = nil
+	for _, voter := range quorum.Voters {
+		r.LastVoters = append(r.LastVoters, voter.ID)
+	}
 	r.Controller = cluster.NewResult(cluster.Controller{ID: quorum.Leader, Exists: true, Named: true})
 	return nil, nil
 }

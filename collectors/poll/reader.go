@@ -215,7 +215,7 @@ func newReader(cfg config.Cluster, saved Memory, log *slog.Logger) *Reader {
 	p.certificates.byAddress = map[string][]cluster.Certificate{}
 	maps.Copy(p.permitted, saved.Permitted)
 	p.restoreRefusing(saved.Refusing)
-	p.last.Store(&cluster.Snapshot{})
+	p.last.Store(&cluster.Snapshot{LastVoters: saved.Voters})
 	for name, memory := range saved.Groups {
 		if !p.wantsGroup(name) || memory.InZooKeeper {
 			continue
@@ -260,6 +260,7 @@ func (r *pollState) checkID() {
 		p.omittedTopics = nil
 		clear(p.permitted)
 		r.prev = &cluster.Snapshot{}
+		r.LastVoters = nil
 	}
 	p.clusterID = r.ClusterID
 }
@@ -289,6 +290,7 @@ func (p *Reader) Read(ctx context.Context, trigger cluster.Trigger, lookups lag.
 			Mode:            prev.Mode, // until brokers report another one
 			LeaderRebalance: prev.LeaderRebalance,
 			ReplicaLagTime:  prev.ReplicaLagTime,
+			LastVoters:      prev.LastVoters,
 		},
 		reader:      p,
 		prev:        prev,

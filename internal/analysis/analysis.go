@@ -201,6 +201,8 @@ type Saved struct {
 	Ends []tracking.SavedEnd `json:"ends,omitempty"`
 	// Refusing contains the addresses of the brokers that accept no new connections.
 	Refusing map[int32]string `json:"refusing,omitempty"`
+	// Voters contains the IDs of the KRaft voters, which nobody reports once their quorum is lost.
+	Voters []int32 `json:"voters,omitempty"`
 
 	Risks         []cluster.Problem            `json:"risks,omitempty"`
 	Transactions  []cluster.OpenTransaction    `json:"open_transactions,omitempty"`
@@ -229,6 +231,7 @@ func (a *Analysis) Save(s *cluster.Snapshot) Saved {
 		BelowMinISR:   a.belowMinISR,
 		Leaderless:    a.leaderless,
 		Ends:          a.counters.SavedEnds(),
+		Voters:        s.LastVoters,
 		Risks:         s.RiskFindings(),
 		Transactions:  s.Transactions.Lasting,
 		Reassignments: s.Reassignments,

@@ -76,6 +76,19 @@ func (q *Quorum) hasMajorityWithin(limit time.Duration) bool {
 	return 2*following > len(q.Voters)
 }
 
+// SilentVoters returns the last known voters that are also brokers, and at whose address nothing responds.
+func SilentVoters(s *Snapshot) []int32 {
+	return slices.DeleteFunc(slices.Clone(s.LastVoters), func(id int32) bool {
+		b := s.Broker(id)
+		return b == nil || !b.Probe.LeadsNowhere()
+	})
+}
+
+// LacksVoters reports whether so many voters are silent that the others cannot form a quorum.
+func LacksVoters(s *Snapshot) bool {
+	return len(s.LastVoters) > 0 && 2*len(SilentVoters(s)) >= len(s.LastVoters)
+}
+
 // HasNewDisk reports whether a voter runs with another metadata directory. A dynamic quorum knows its voters by their
 // directories, so the node is only an observer.
 func (q *Quorum) HasNewDisk(voter QuorumReplica) bool {

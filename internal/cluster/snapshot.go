@@ -71,6 +71,8 @@ type Snapshot struct {
 	ProbeTopic        *Topic // the topic of the probe, which Metadata does not contain; nil if there is none
 	Groups            Result[*Groups]
 	Quorum            Result[*Quorum] // KRaft controller quorum
+	// LastVoters contains the IDs of the KRaft voters as last read, maybe by an earlier process.
+	LastVoters []int32
 	// UnadvertisedAddress is a bootstrap address that has answered in this poll, and that no broker advertises.
 	UnadvertisedAddress string
 	// OtherCluster is nil unless the bootstrap addresses lead to another cluster than this one.

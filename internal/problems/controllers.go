@@ -47,7 +47,36 @@ func (d *detector) checkController() {
 		}})
 		if d.snapshot.Ensemble != nil && !d.snapshot.HasKRaftController() {
 			p.Advice = advice.Join(advice.Do("check ZooKeeper connection", "Check that the brokers can reach ZooKeeper, and look for errors in their controller.log."), keepBrokers)
+			return
 		}
+		d.explainSilentVoters(p)
+	}
+}
+
+// explainSilentVoters names the nodes to start. If the voters were never read, any broker may be one.
+func (d *detector) explainSilentVoters(p *finding) {
+	s := d.snapshot
+	var silent []int32
+	for i := range s.Brokers {
+		if b := &s.Brokers[i]; b.Probe.LeadsNowhere() {
+			silent = append(silent, b.ID)
+		}
+	}
+	switch {
+	case cluster.LacksVoters(s):
+		voters := cluster.BrokerNames(cluster.SilentVoters(s))
+		p.Reason = fmt.Sprintf("the quorum is lost: it needs %d of %d voters, and there is no response from %s",
+			len(s.LastVoters)/2+1, len(s.LastVoters), voters.Of("node"))
+		p.Advice = advice.Join(
+			advice.Do("start voters", "Start %s.", voters.Of("node")),
+			keepMetadata,
+			advice.Do("check voter network", "If a node is already running, check whether it hangs or is cut off from the network. "+
+				"Voters that can still reach each other may have a quorum that evenkeel cannot see."),
+			keepBrokers,
+		)
+	case len(s.LastVoters) == 0 && len(silent) > 0 && s.HasKRaftController():
+		start := advice.Do("start possible voters", "If the brokers are also the controllers, start %s.", cluster.BrokerNames(silent).Brokers())
+		p.Advice = advice.Join(start, keepMetadata, p.Advice)
 	}
 }
 

@@ -68,6 +68,9 @@ type Disk struct {
 // Serves reports whether the broker handles requests. It does not before it has registered.
 func (b *Broker) Serves() bool { return !b.isStopped && !b.isFrozen && b.session == b.starts }
 
+// IsStopped reports whether the broker's process has ended.
+func (b *Broker) IsStopped() bool { return b.isStopped }
+
 // IsReachable reports whether a new connection of evenkeel would work.
 func (b *Broker) IsReachable() bool { return b.Serves() && !b.IsCutOff && !b.RefusesConnections }
 
