@@ -20,7 +20,7 @@ var (
 		Name: "KafkaMetadataLost", Severity: "critical", After: time.Minute, Component: "kafka",
 		neverRecurs: true,
 		Summary:     "Cluster CLUSTER has lost its metadata",
-		Description: "Cluster CLUSTER has a new cluster ID, or has lost all of its topics at once. " +
+		Description: "Cluster CLUSTER has a new cluster ID, or has lost its metadata log or all of its topics at once. " +
 			"Unless it was replaced on purpose, restore the metadata, and do not delete meta.properties or format any disk.",
 	})
 	ClusterUnreachable = declare(Alert{

@@ -159,6 +159,8 @@ type LostMetadata struct {
 	Working time.Duration `json:"working,omitempty"`
 	// IsReplaced is true once all former topics have been created again, and have worked.
 	IsReplaced bool `json:"replaced,omitempty"`
+	// IsLogReset is true if the KRaft controllers lost their log while brokers kept serving their own copy of it.
+	IsLogReset bool `json:"log_reset,omitempty"`
 }
 
 // Inventory is enough of a cluster's metadata to tell whether it is still there.

@@ -7,7 +7,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
-// checkLostMetadata adds that the cluster has a new ID, or has lost all of its topics at once.
+// checkLostMetadata adds that the cluster has a new ID, or has lost its metadata log or all of its topics at once.
 func (d *detector) checkLostMetadata() {
 	s := d.snapshot
 	lost := s.LostMetadata
@@ -25,21 +25,31 @@ func (d *detector) checkLostMetadata() {
 		Advice: advice.Join(
 			advice.Do("restore metadata", "Unless the cluster was replaced on purpose, restore %s from the original volume or from a backup.", source),
 			advice.DataLoss("keep identity", "Do NOT delete meta.properties or format any disk: the brokers may still have all messages, and could then delete them."),
-			// This is not the step's command, because it would be the only one that is offered during a disaster.
-			advice.Do("accept cluster", "If it was replaced on purpose, do not restore anything, and run %s.", acceptCommand(s).Line),
 		),
 	}
 	switch change := describeIDChange(s); {
 	case change != "":
 		p.Reason = change
+	case lost.IsLogReset:
+		p.Reason = "the controllers' metadata log is shorter than before, and the brokers were left with their old copy"
+		p.Advice = restoreFromBroker
 	case s.Ensemble == nil:
 		p.Reason += ", unless an ACL now hides them from evenkeel"
 	}
+	// This is not the step's command, because it would be the only one that is offered during a disaster.
+	p.Advice.Add(advice.Do("accept cluster", "If the cluster was replaced on purpose, do not restore anything, and run %s.", acceptCommand(s).Line))
 	if n := lost.Former.Topics; n > 0 {
 		p.Effects = []cluster.Effect{{Text: cluster.Plural(n, "topic was", "topics were") + " lost"}}
 	}
 	d.add(p)
 }
+
+var restoreFromBroker = advice.Join(
+	advice.Do("back up metadata log", "Back up the __cluster_metadata-0 directory of every broker."),
+	advice.DataLoss("keep broker copies", "Do NOT restart any broker or delete its metadata log: "+
+		"it may be the last copy, and a broker that joins the empty controllers can delete its messages."),
+	advice.Do("restore metadata", "Restore the controllers from their original volumes or from a broker's copy, as the KafkaMetadataLost runbook describes."),
+)
 
 // checkReplaced adds that a new cluster has the topics of the former one.
 func (d *detector) checkReplaced() {

@@ -26,6 +26,8 @@ type Fingerprint struct {
 	// Election is that of the active controller. It only falls if the metadata was lost, or in a migration.
 	Election  int64             `json:"election,omitempty"`
 	Inventory cluster.Inventory `json:"inventory,omitzero"`
+	// Committed is the end of the KRaft metadata log. It is zero until a migration is complete.
+	Committed LogPosition `json:"committed,omitzero"`
 	// Lost stays after the cluster counts as rebuilt, so that a late restore is not taken for another loss.
 	Lost *cluster.LostMetadata `json:"lost,omitempty"`
 	// AcceptedID is that of a cluster that was accepted before the first poll has read it.
@@ -48,10 +50,15 @@ func (d *LossDetector) Observe(s *cluster.Snapshot, addresses []string) *cluster
 	d.useAddresses(addresses)
 	hasNewID := d.ID != "" && s.ClusterID != "" && d.ID != s.ClusterID
 	switch {
+	case !hasNewID && d.showsOldCopy(s):
+		// The topics of an old copy are not back, and the cluster is not working.
 	case d.Lost != nil && isRestored(d.Lost, s):
 		*d = LossDetector{Fingerprint: Fingerprint{Addresses: d.Addresses}}
 	case hasNewID || d.hasLostTopics(s):
 		d.addLoss(s)
+	case hasLostLog(s, d.Committed):
+		d.addLoss(s)
+		d.Lost.IsLogReset = true
 	case d.isLost() && isWorking(s) && elapsed > 0 && elapsed <= cluster.MaxSavedAge:
 		d.Lost = new(*d.Lost)
 		d.Lost.Working += elapsed
@@ -60,6 +67,10 @@ func (d *LossDetector) Observe(s *cluster.Snapshot, addresses []string) *cluster
 	d.ID = cmp.Or(s.ClusterID, d.ID)
 	if d.AcceptedID != "" && d.AcceptedID == d.ID {
 		d.Accept(d.ID)
+	}
+	d.Committed = followLog(s, d.Committed)
+	if d.showsOldCopy(s) {
+		return d.Lost
 	}
 	if showsAllTopics(s) {
 		metadata, _ := s.Metadata.Get()
@@ -95,6 +106,11 @@ func (d *LossDetector) Accept(id string) {
 }
 
 func (d *LossDetector) isLost() bool { return d.Lost != nil && d.Lost.Working < cluster.RebuildPeriod }
+
+// showsOldCopy reports whether brokers may still be serving the metadata that the controllers have lost.
+func (d *LossDetector) showsOldCopy(s *cluster.Snapshot) bool {
+	return d.isLost() && d.Lost.IsLogReset && !brokersFollowQuorum(s)
+}
 
 // useAddresses starts again if the addresses have changed. A loss stays as long as one of them does.
 func (d *LossDetector) useAddresses(addresses []string) {

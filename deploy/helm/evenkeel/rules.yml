@@ -284,7 +284,7 @@ groups:
           component: kafka
           severity: critical
         annotations:
-          description: Cluster {{ $labels.kafka_cluster }} has a new cluster ID, or has lost all of its topics at once. Unless it was replaced on purpose, restore the metadata, and do not delete meta.properties or format any disk. Since {{ $value | humanizeTimestamp | reReplaceAll `([.][0-9]+)? [+]0000` `` }}.
+          description: Cluster {{ $labels.kafka_cluster }} has a new cluster ID, or has lost its metadata log or all of its topics at once. Unless it was replaced on purpose, restore the metadata, and do not delete meta.properties or format any disk. Since {{ $value | humanizeTimestamp | reReplaceAll `([.][0-9]+)? [+]0000` `` }}.
           summary: Cluster {{ $labels.kafka_cluster }} has lost its metadata{{ with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
           <<: *diagnosis1
       - alert: KafkaClusterUnreachable
