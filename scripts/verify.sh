@@ -87,7 +87,7 @@ part() {
 	groups) tests ./test/acceptance '^Test(FirstDay|OldConsumerStops|ListenerDies|GroupTypes|ConsumerGroupsAllReleases|TransactionsAllReleases|ConsumerGroupsDuringOutageAllReleases|ConsumerGroupsDuringOutage|Transactions)$' ;;
 	disks) tests ./test/acceptance '^Test(DiskFills|OtherFileFillsDisk)$' ;;
 	planned) tests ./test/acceptance '^TestPlannedWork$' ;;
-	recurring) tests ./test/acceptance '^Test(RecurringStalls|RecurringElections|EmptiedZooKeeper|RecreatedCluster|SwitchedAddress)$' ;;
+	recurring) tests ./test/acceptance '^Test(RecurringStalls|RecurringElections|EmptiedZooKeeper|EmptiedControllers|LostCombinedNodes|RecreatedCluster|SwitchedAddress)$' ;;
 	denials) tests ./test/acceptance '^Test(AuthorizerLog|RecoveryWithoutDescribe)$' ;;
 	elections) tests ./test/acceptance '^Test(ElectionInterruptions|SuspendedInstance|ReplacedPod|PauseOfAbsentReplica|BlockedElectionsAreExplained|ManualElection|EvenLeaders|InterruptedReordering|ReorderingLargeTopic|ReorderingAroundBrokers|AutoLeaderRebalance|SeveralInstances|RepeatedRestarts|CrashLoop|InternalTopicsAreElectedLast|KilledEvenkeel|DownForADay|ForgottenReplica|LockNotWritable|ElectionZnodeNotWritable|ElectionWithFailedDisk|ReorderedReplicas|ElectionWithRefusedConnections|ElectionWithFillingDisk|FailedElectionEnds)$' ;;
 	batches) tests ./test/acceptance '^TestElectionBatchSizes$' -parallel 1 ;;

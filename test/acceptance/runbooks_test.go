@@ -41,6 +41,7 @@ var commandsWithoutScene = []struct{ pattern, release, why string }{
 	{`^(Unclean leader election|Log truncated|BadVersion for /migration)$`, "", "it is a log message"},
 	{`^((evenkeel )?check --restart|describe --replication)$`, "", "it only names a command in a sentence"},
 	{`--no-initial-controllers$| remove-controller | add-controller$`, "", "TestReplacedController runs it"},
+	{` BACKUP/`, "", "TestEmptiedControllers runs it"},
 	{`^evenkeel accept `, "", "TestRecreatedCluster runs it"},
 	{`^kafka-(metadata-quorum|storage)\.sh |Completed transition`, "2.8.2", "it needs KRaft"},
 	{` find-hanging | describe-producers | --start-offset `, "2.8.2", "it needs Kafka 3.0"},

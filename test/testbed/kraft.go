@@ -176,6 +176,20 @@ func (c *Cluster) formatDynamicQuorum(ctx context.Context) error {
 	return nil
 }
 
+// FormatControllers empties the separate controllers, which must be stopped, and formats them with the same cluster ID.
+func (c *Cluster) FormatControllers(ctx context.Context) error {
+	if c.spec.DynamicQuorum {
+		return c.formatDynamicQuorum(ctx)
+	}
+	for _, s := range c.controllers {
+		err := errors.Join(os.RemoveAll(s.MetadataDir()), formatKRaft(s.MetadataDir(), c.nodes.formatted, c.nodes.clusterID, s.id))
+		if err != nil {
+			return fmt.Errorf("testbed: format %s: %w", s.name, err)
+		}
+	}
+	return nil
+}
+
 // MetadataDir returns the directory with the metadata log of a KRaft node.
 func (s *Server) MetadataDir() string { return filepath.Join(filepath.Dir(s.PropertiesFile()), "data") }
 
