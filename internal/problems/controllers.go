@@ -50,6 +50,8 @@ func (d *detector) checkController() {
 			return
 		}
 		d.explainSilentVoters(p)
+		// Controllers that were emptied can look the same, and then the brokers have the last copy of the metadata.
+		p.Advice.Add(keepBrokers)
 	}
 }
 
@@ -72,7 +74,6 @@ func (d *detector) explainSilentVoters(p *finding) {
 			keepMetadata,
 			advice.Do("check voter network", "If a node is already running, check whether it hangs or is cut off from the network. "+
 				"Voters that can still reach each other may have a quorum that evenkeel cannot see."),
-			keepBrokers,
 		)
 	case len(s.LastVoters) == 0 && len(silent) > 0 && s.HasKRaftController():
 		start := advice.Do("start possible voters", "If the brokers are also the controllers, start %s.", cluster.BrokerNames(silent).Brokers())
