@@ -141,7 +141,7 @@ func addAffected(names map[string]string, name string, metadata *cluster.TopicMe
 
 var (
 	placeholder  = regexp.MustCompile(`\b(CLUSTER|BOOTSTRAP_SERVER|ZOOKEEPER_SERVER|BROKER|GROUP|TOPIC|PARTITION)\b`)
-	runbookLink  = regexp.MustCompile(`\]\((\w+)\.md\)`)
+	runbookLink  = regexp.MustCompile(`\]\((\w+)\.md(#[\w-]+)?\)`)
 	documentLink = regexp.MustCompile(`\]\((?:\.\./)+([^)]+)\)`)
 	// safeName matches names that a shell and PromQL do not interpret. Others are not filled in,
 	// because anybody who may use a group can choose its name.
