@@ -224,6 +224,10 @@ func (r *diskReading) add(name string, before logSizes, logs cluster.TopicLogs, 
 	}
 	sizes := before.with(r.now, logs.Bytes)
 	batches := r.knownBefore[r.key(name)].batches.with(sizes)
+	// Other files also seem to jump when logs are deleted that were wrongly attributed to this disk.
+	if n := len(batches); name == cluster.OtherFiles && n > 0 && r.before[usedSpace].fellAt(batches[n-1].at) {
+		batches = batches[:n-1]
+	}
 	r.sizes[name] = sizes
 	r.known[r.key(name)] = knownContent{log: l, batches: batches}
 	rate, lasts := sizes.forecast(l, logs.Replicas, batches)

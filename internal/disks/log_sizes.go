@@ -152,6 +152,12 @@ func (s logSizes) hasRisen(period time.Duration) bool {
 	return len(s) > 0 && !slices.IsSortedFunc(s.recent(period, 2), func(a, b logSize) int { return cmp.Compare(b.bytes, a.bytes) })
 }
 
+// fellAt reports whether the size at a time is lower than the one before.
+func (s logSizes) fellAt(at time.Time) bool {
+	i := len(s) - len(s.since(at))
+	return i > 0 && i < len(s) && s[i].at.Equal(at) && s[i].bytes < s[i-1].bytes
+}
+
 // batches are the steps by which a size jumped between two readings, and stood still before and after. The oldest is first.
 type batches []logSize
 
