@@ -9,6 +9,10 @@ import (
 // minRateInterval is the minimum time over which rates are computed.
 const minRateInterval = 5 * time.Second
 
+// maxRateGap is how long end offsets are kept for the next rate while no new ones can be read. They keep all partitions
+// of their poll in memory.
+const maxRateGap = 5 * time.Minute
+
 // observeRates sets how much is written to the partitions, from the end offsets of two polls. A poll soon
 // after another one, as after an event, has the same rates.
 func (c *Counters) observeRates(next *cluster.Snapshot) {
@@ -18,6 +22,9 @@ func (c *Counters) observeRates(next *cluster.Snapshot) {
 	}
 	isRead := next.Outcomes[cluster.SourceOffsets].Err == nil
 	elapsed := next.Finished.Sub(c.ratedAt)
+	if !isRead && elapsed > maxRateGap {
+		c.rated = nil
+	}
 	if !isRead || elapsed >= 0 && elapsed < minRateInterval {
 		forEachCommonPartition(c.ends, metadata, func(_ *cluster.Topic, old, cur *cluster.Partition) {
 			cur.WriteRate = old.WriteRate
