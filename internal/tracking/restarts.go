@@ -74,16 +74,19 @@ func followNode(all []cluster.Restart, n node, s *cluster.Snapshot) []cluster.Re
 	}
 	r := &all[len(all)-1]
 	isAnnounced := cluster.InMaintenance(s, n.name)
-	isOver := isOngoing && n.isInSync
-	// If a restart is over when evenkeel learns of a maintenance, the maintenance may be for the next one.
-	if isAnnounced && !isOver {
-		a := cluster.AnnouncementOf(s, n.name)
-		r.Announced = cmp.Or(r.Announced, a.Since)
-		r.Deadline = a.Until
-	}
 	hasFailedAgain := !r.Started.IsZero() && (n.isStopped || n.hasRegistered)
 	if hasFailedAgain {
 		r.Started = time.Time{}
+	}
+	if isAnnounced {
+		a := cluster.AnnouncementOf(s, n.name)
+		isOver := isOngoing && n.isInSync
+		wasRunning := r.Announced.IsZero() && !r.Started.IsZero() && !r.Started.After(a.Since)
+		// If the node is back when evenkeel learns of a maintenance, the maintenance may be for the next restart.
+		if !isOver && !wasRunning {
+			r.Announced = cmp.Or(r.Announced, a.Since)
+			r.Deadline = a.Until
+		}
 	}
 	isLate := r.Started.IsZero() && now.Sub(r.Stopped) >= maxDowntime
 	r.IsSuspect = r.IsSuspect || hasFailedAgain || isLate || n.harmsClients
