@@ -20,8 +20,6 @@ type History struct {
 	// Imbalanced is how many partitions an election would give back to their preferred leader, or 0 if
 	// leadership is balanced apart from what is excluded from elections.
 	Imbalanced int
-	// Electable contains the preferred leaders of these partitions.
-	Electable []int32
 	// WorkingLinks contains the lagging links that are replicating other partitions, and when they were seen to.
 	WorkingLinks map[Link]time.Time
 	// Leadership contains how far each broker has proved that it can lead.
@@ -57,6 +55,8 @@ type SavedHistory struct {
 	SlowSince       map[string]time.Time  `json:"slow_since,omitempty"`     // by ZooKeeper server: when its queue became long
 	ImbalanceSince  time.Time             `json:"imbalance_since,omitzero"` // zero if leadership is balanced or this is unknown
 	DataLoss        DataLoss              `json:"data_loss,omitzero"`
+	// Electable contains the preferred leaders of the partitions that History.Imbalanced counts.
+	Electable []int32 `json:"electable,omitempty"`
 	// StuckSince contains since when the out-of-sync replicas of a broker have made no progress.
 	StuckSince map[int32]time.Time `json:"stuck_since,omitempty"`
 	// StuckChecksums identifies the replicas that StuckSince refers to, and their leaders. A broker can have thousands of them.
