@@ -115,12 +115,30 @@ func TestConstantAge(t *testing.T) {
 		f := newTrackerTest(t)
 		produce := func() { f.end(0, f.topic.Partitions[0].End.Int()+10) }
 		f.polls(pollsIn(30*time.Minute), produce)
-		g := f.polls(pollsIn(40*time.Minute), func() {
+		g := f.polls(pollsIn(8*time.Hour), func() {
 			produce()
-			f.commits[0] += read
+			f.commits[0] = min(f.commits[0]+read, f.topic.Partitions[0].End.Int())
 		})
 		if g.HasConstantAge != want {
 			t.Errorf("reading %d of 10 messages: got %t", read, g.HasConstantAge)
+		}
+	}
+}
+
+// The group has stalled for half an hour, and then changes by three minutes a day.
+func TestLagCreepsAfterStall(t *testing.T) {
+	for _, read := range []int64{4790, 4810} {
+		f := newTrackerTest(t)
+		produce := func() { f.end(0, f.topic.Partitions[0].End.Int()+4800) }
+		f.polls(pollsIn(30*time.Minute), produce)
+		for poll := range pollsIn(24 * time.Hour) {
+			g := f.polls(1, func() {
+				produce()
+				f.commits[0] += read
+			})
+			if g.HasConstantAge {
+				t.Fatalf("reading %d of 4800 messages: constant in poll %d", read, poll)
+			}
 		}
 	}
 }

@@ -60,6 +60,8 @@ func (r *slowRates) add(g *group, p *partition, checkpoints []point) {
 	r.usual += float64(usual.perSecond)
 	// A single commit may cover much more time than the window.
 	r.isUnknown = r.isUnknown || w.checkpoints == nil && w.countCommits() < 2
+	// A commit that skips deleted messages does not show how fast the consumers are.
+	r.isUnknown = r.isUnknown || g.now.Sub(g.memory.LostAt) <= g.windowLength()
 	r.usualUnknown = r.usualUnknown || float64(usual.seconds) < min(2*g.windowLength(), usualRatePeriod).Seconds()
 }
 

@@ -7,9 +7,15 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
-// precision is 50 for 2%. A level covers that share of the lag, and a lag is only constant if it has changed by less
-// than that share of the time.
-const precision = 50
+const (
+	// precision is 50 for 2%. A level covers that share of the lag.
+	precision = 50
+	// constantRatio is how many times longer than its tolerance a level must last to be constant, but at most a day.
+	// It rules out a change of two minutes a day.
+	constantRatio = 720
+	// maxGrowth is the pace above which a lag is only following the clock, because the group makes no progress.
+	maxGrowth = 0.95
+)
 
 // trend follows a group's lag in seconds over days, as a series of levels. A window cannot distinguish a lag that
 // creeps up from a constant one. The trend is the zero value while the lag is below half of the objective.
@@ -58,11 +64,12 @@ func (t *trend) observe(g *group) {
 	// isExplained reports whether the lag may be changing at a pace, although it has not reached another level yet.
 	isExplained := func(pace float64) bool { return pace != 0 && math.Abs(pace)*stayed.Seconds() < 3*tolerance.Seconds() }
 	recent := pace(t.Previous, t.Level)
-	isLong := stayed >= precision*tolerance
+	isLong := stayed >= min(constantRatio*tolerance, 24*time.Hour)
 	g.HasConstantAge = isLong && !isExplained(recent) && !isExplained(pace(t.Start, t.Level))
 	switch {
 	case g.HasConstantAge:
 		t.Start = t.Level
+	case recent > maxGrowth:
 	case recent > 0 && isExplained(recent) && t.Previous.Age > t.Start.Age:
 		g.AgeGrowth = recent
 	}
