@@ -254,20 +254,22 @@ func connectionError(err error) error {
 func statusError(response *http.Response, body []byte) error {
 	message := response.Status
 	// A proxy responds with a whole page.
-	if strings.HasPrefix(response.Header.Get("Content-Type"), "text/plain") {
+	isText := strings.HasPrefix(response.Header.Get("Content-Type"), "text/plain")
+	if isText {
 		message = fmt.Sprintf("%.2000s", bytes.TrimSpace(body))
 	}
-	switch response.StatusCode {
-	case http.StatusUnauthorized:
+	switch status := response.StatusCode; {
+	case status == http.StatusUnauthorized:
 		return errors.New("authentication failed: check the user and password in the file for --http.config.file")
-	case http.StatusNotFound:
+	case status == http.StatusNotFound:
 		return errOldInstance
-	case http.StatusConflict:
+	case status == http.StatusConflict:
 		return fmt.Errorf("%w: %s", errRejected, message)
-	case http.StatusBadGateway, http.StatusServiceUnavailable, http.StatusGatewayTimeout:
-		return unavailableError{errors.New(message)}
-	case http.StatusInternalServerError:
+	case status == http.StatusInternalServerError && isText:
 		return fmt.Errorf("%w: %s", errFailed, message)
+	case status >= http.StatusInternalServerError, status == http.StatusRequestTimeout:
+		// The instance may have received the request.
+		return unavailableError{errors.New(message)}
 	default:
 		return errors.New(message)
 	}

@@ -24,8 +24,6 @@ const (
 // unknownOutcomeError means that a run may have changed the cluster.
 type unknownOutcomeError struct{ cause error }
 
-func (e unknownOutcomeError) Unwrap() error { return e.cause }
-
 func (e unknownOutcomeError) Error() string {
 	return fmt.Sprintf("the outcome of the election is unknown: %s; %s", e.cause, findOutcome)
 }
@@ -93,7 +91,7 @@ func (i *instance) follow(ctx context.Context, id string) (*api.ElectResponse, e
 			// A proxy has ended a request that was only waiting.
 			failures = 0
 		case time.Since(asked) > commandTimeout, failures >= maxFollowFailures, failures > 1 && i.alone != nil:
-			return nil, unknownOutcomeError{unavailableError{err}}
+			return nil, unknownOutcomeError{err}
 		}
 		timeouts.Sleep(attempt, time.Second)
 	}

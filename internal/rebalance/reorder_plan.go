@@ -135,7 +135,7 @@ func (e *evaluation) refusal(p *cluster.Partition) string {
 	for _, id := range p.Replicas {
 		switch b := e.s.Broker(id); {
 		// A KRaft controller accepts a fenced broker. With ZooKeeper, nobody should wait for one that was removed.
-		case b == nil, b.Registration == nil && e.s.HasKRaftController(), e.s.IsRemoved(b):
+		case b == nil, e.s.IsRemoved(b), e.isUnregistered(b):
 			return fmt.Sprintf("broker %d is not registered", id)
 		case b.IsCordoned():
 			return fmt.Sprintf("broker %d is cordoned", id)
@@ -144,13 +144,24 @@ func (e *evaluation) refusal(p *cluster.Partition) string {
 	return ""
 }
 
+// isUnregistered reports whether a KRaft controller has no registration of a broker. Before Kafka 4.0, a broker that is
+// only restarting looks the same, and a plan without it would have to be redone. Then the user must have excluded it.
+func (e *evaluation) isUnregistered(b *cluster.Broker) bool {
+	if b.Registration != nil || !e.s.HasKRaftController() {
+		return false
+	}
+	return !e.s.IsOlderThan("4.0") || e.isBrokerExcluded(b.ID)
+}
+
+func (e *evaluation) isBrokerExcluded(broker int32) bool {
+	order, ok := e.m.State.Excluded[broker]
+	return slices.Contains(e.p.ExcludeBrokers, int(broker)) || ok && order.active(e.now)
+}
+
 // exclusionsIn returns a function that reports whether a broker must not be elected in a topic.
 func (e *evaluation) exclusionsIn(topic string) func(broker int32) bool {
 	isTopicExcluded := !e.p.Topics.Match(topic)
-	return func(broker int32) bool {
-		order, ok := e.m.State.Excluded[broker]
-		return isTopicExcluded || slices.Contains(e.p.ExcludeBrokers, int(broker)) || ok && order.active(e.now)
-	}
+	return func(broker int32) bool { return isTopicExcluded || e.isBrokerExcluded(broker) }
 }
 
 // findReorderedIn replaces findCandidatesIn. It leaves out excluded partitions, which would block all others.

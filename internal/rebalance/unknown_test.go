@@ -211,6 +211,19 @@ func TestRequestsTakeAboutASecond(t *testing.T) {
 	})
 }
 
+// Before Kafka 4.0, a broker that is restarting has no registration either.
+func TestOldKRaftBrokerIsOnlyUnregisteredIfExcluded(t *testing.T) {
+	e := &evaluation{s: &cluster.Snapshot{Mode: cluster.ModeKRaft, Release: "3.9"}, p: &Policy{}, m: &Memory{}}
+	down := &cluster.Broker{ID: 2}
+	if e.isUnregistered(down) {
+		t.Error("a broker that is down counts as unregistered")
+	}
+	e.p.ExcludeBrokers = []int{2}
+	if !e.isUnregistered(down) {
+		t.Error("excluding the broker does not help")
+	}
+}
+
 func TestReorderLeavesAloneWhatKafkaRefuses(t *testing.T) {
 	for name, change := range map[string]func(*cluster.Snapshot){
 		"cordoned": func(s *cluster.Snapshot) { s.Brokers[2].LogDirs = []cluster.LogDir{{IsCordoned: true}} },
