@@ -198,6 +198,7 @@ func (d *detector) explainSilence(p *finding) {
 		brokers := cluster.BrokerNames(replaced).Brokers()
 		p.because("brokers with other IDs are running where "+brokers+" used to be", cluster.ClaimAddressTaken, replaced...)
 		p.Advice.Add(restoreID(brokers), d.emptyDiskWarning(p.Key))
+		p.Advice.Add(advice.DataLoss("replicas of new ID", "Replicas that were assigned to a new ID go offline when it changes, so move them beforehand."))
 	}
 	if n := len(running) + len(fetching) + len(replaced); n == d.brokersDown.Count {
 		return

@@ -51,6 +51,9 @@ func (d *detector) checkController() {
 		}
 		d.explainSilentVoters(p)
 		// Controllers that were emptied can look the same, and then the brokers have the last copy of the metadata.
+		if !cluster.LacksVoters(d.snapshot) {
+			p.Advice.Add(advice.Do("compare epochs", "If the controllers have a leader, check whether they have lost their log, as the KafkaNoController runbook describes."))
+		}
 		p.Advice.Add(keepBrokers)
 	}
 }
