@@ -211,6 +211,9 @@ func (c *Cluster) finishReassignment(p *Partition) {
 		return
 	}
 	p.Replicas = p.target
+	if p.Leader == p.Replicas[0] {
+		p.ElectionFailed = time.Time{}
+	}
 	p.ISR = slices.DeleteFunc(slices.Clone(p.target), isBehind)
 	p.target = nil
 	p.Adding = nil

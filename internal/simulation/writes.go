@@ -96,20 +96,28 @@ func (c *Cluster) carryOut(w *Write, partitions int, apply func(i int)) error {
 		err = errConnectionClosed
 	case ContinuesSlowly:
 		w.Pending = partitions
-		for i := range partitions {
-			time.AfterFunc(time.Duration(i+1)*SlowWriteTime, func() {
-				c.Lock()
-				defer c.Unlock()
-				w.Pending--
-				apply(i)
-			})
-		}
+		c.continueSlowly(w, partitions, apply)
 		return ErrHangs
 	}
 	for i := first; i < partitions; i++ {
 		apply(i)
 	}
 	return err
+}
+
+// continueSlowly carries out the rest of a write. A partition that does not change takes no time.
+func (c *Cluster) continueSlowly(w *Write, partitions int, apply func(i int)) {
+	if w.Pending == 0 {
+		return
+	}
+	time.AfterFunc(SlowWriteTime, func() {
+		c.Lock()
+		defer c.Unlock()
+		for done := len(w.Effects); w.Pending > 0 && len(w.Effects) == done; w.Pending-- {
+			apply(partitions - w.Pending)
+		}
+		c.continueSlowly(w, partitions, apply)
+	})
 }
 
 func (c *client) ElectPreferred(

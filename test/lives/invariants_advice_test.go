@@ -102,6 +102,8 @@ var firstSteps = map[advice.ID]firstStep{
 	"check ZooKeeper":          {leadsOn: true, finds: []cluster.ClaimID{lacksQuorum}},
 	"wait if restarted":        {leadsOn: true, finds: []cluster.ClaimID{cluster.ClaimRejoined}},
 	"disable unclean election": {leadsOn: true, ordersStarts: true},
+	// No response shows whether a leader is cut off, or all of its followers have a fault of their own.
+	"check leader network": {leadsOn: true, finds: []cluster.ClaimID{cluster.ClaimLostFollowers}},
 
 	"start broker":            startsBrokers,
 	"start brokers":           startsBrokers,
@@ -123,7 +125,6 @@ var firstSteps = map[advice.ID]firstStep{
 	"check slow broker":       finds(cluster.ClaimSlow),
 	"check broker log":        finds(refusesToLead, cluster.ClaimLoadingGroups),
 	"await loading":           finds(cluster.ClaimLoadingGroups),
-	"check leader network":    finds(cluster.ClaimLostFollowers),
 	"check fetchers":          finds(cannotFetch),
 	"check followers":         finds(cannotFetch),
 	"wait for replicas":       finds(cluster.ClaimRejoined),

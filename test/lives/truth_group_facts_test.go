@@ -94,11 +94,9 @@ func (t *truth) noteCommit(g *group, p *partition, r *reader, offset int64) {
 	f := t.facts
 	read := offset - max(r.offset, min(p.Start, offset))
 	written := p.End - r.end
-	isLate := p.Age(r.offset) > t.settings.maxLag(g.Name)
-	isTooRare := g.Period > 0 && isLate
 	f.note(offset < r.offset, cluster.ClaimOf(cluster.StatusRewound), g.Name)
 	f.note(read > written, cluster.ClaimOf(cluster.StatusCatchingUp), g.Name)
-	f.note(read <= written && offset < p.End || isTooRare, cluster.ClaimOf(cluster.StatusSlow), g.Name)
+	f.note(read <= written && offset < p.End, cluster.ClaimOf(cluster.StatusSlow), g.Name)
 	r.offset = offset
 	r.end = p.End
 	r.committed = time.Now()
@@ -111,6 +109,10 @@ func (t *truth) noteUnread(g *group, p *partition, r *reader) {
 	f.note(r.offset < p.Start, cluster.ClaimRetention, g.Name)
 	if r.offset >= p.End {
 		r.usualRate = min(r.usualRate, p.Topic.Rate)
+		// Writes that Kafka rejects do not count.
+		if !r.committed.IsZero() && time.Since(r.committed) >= time.Minute {
+			r.usualRate = 0
+		}
 		return
 	}
 	hasMember := g.Members > 0 && slices.Contains(g.Topics, p.Topic.Name)
@@ -120,6 +122,7 @@ func (t *truth) noteUnread(g *group, p *partition, r *reader) {
 	f.note(!hasMember, cluster.ClaimUnreadTopic, g.Name)
 	f.note(isIdle && !hasMember, cluster.ClaimOf(cluster.StatusStopped), g.Name)
 	f.note(isIdle && g.Members > 0, cluster.ClaimOf(cluster.StatusStalled), g.Name)
+	f.note(g.Period > 0 && p.Age(r.offset) > t.settings.maxLag(g.Name), cluster.ClaimOf(cluster.StatusSlow), g.Name)
 	f.note(isBlocked, cluster.ClaimOf(cluster.StatusBlocked), g.Name)
 	f.note(isLimited, cluster.ClaimOf(cluster.SlowerConsumers), g.Name)
 	f.note(p.Topic.Rate > r.usualRate, cluster.ClaimOf(cluster.FasterProducers), g.Name)
