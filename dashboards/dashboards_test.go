@@ -252,9 +252,32 @@ func checkQuery(expr string, declared map[string]metric) (problems []string) {
 		if !aggregated {
 			problems = append(problems, v.Name+" is not aggregated")
 		}
+		isOwnWork := strings.HasPrefix(v.Name, "kafka_probe_") || v.Name == "evenkeel_kafka_requests_total"
+		if !isOwnWork && addsInstances(v, path) {
+			problems = append(problems, v.Name+" is counted once for each instance")
+		}
 		return nil
 	})
 	return problems
+}
+
+// addsInstances reports whether the series of a selector are added up or counted before those of
+// several instances have become one. The path leads from the root to the selector.
+func addsInstances(node parser.Node, path []parser.Node) bool {
+	for _, above := range slices.Backward(path) {
+		switch a := above.(type) {
+		case *parser.BinaryExpr:
+			if a.RHS == node && (a.Op == parser.LAND || a.Op == parser.LUNLESS) {
+				return false // it only filters
+			}
+		case *parser.AggregateExpr:
+			if keepsInstances := slices.Contains(a.Grouping, "instance") != a.Without; !keepsInstances {
+				return a.Op == parser.SUM || a.Op == parser.COUNT
+			}
+		}
+		node = above
+	}
+	return false
 }
 
 func TestCheckQueryFindsProblems(t *testing.T) {
@@ -265,6 +288,7 @@ func TestCheckQueryFindsProblems(t *testing.T) {
 		`max(kafka_brokers{job=~"$job",kafka_cluster=~"$kafka_cluster",broker="1"})`:         "no label broker",
 		`max(kafka_brokers{job=~"$job"})`:                                                    "without the variables",
 		`kafka_brokers{job=~"$job",kafka_cluster=~"$kafka_cluster"}`:                         "not aggregated",
+		`sum(kafka_brokers{job=~"$job",kafka_cluster=~"$kafka_cluster"})`:                    "once for each instance",
 		`max(rate(kafka_brokers{job=~"$job",kafka_cluster=~"$kafka_cluster"}[1m]))`:          "rate of the gauge",
 		`max(delta(zk_mode_changes_total{job=~"$job",kafka_cluster=~"$kafka_cluster"}[1m]))`: "delta of the counter",
 	} {

@@ -51,7 +51,13 @@ func problem(instance, labels, reason string, start int) []string {
 }
 
 // results evaluates a query after two scrapes. It returns the given labels and the value of each series, sorted.
-func results(t *testing.T, expr string, before, current []string, shown ...string) (rows []string) {
+func results(t *testing.T, expr string, before, current []string, shown ...string) []string {
+	t.Helper()
+	return resultsSince(t, earlier, expr, before, current, shown...)
+}
+
+// resultsSince is results with another time of the first scrape.
+func resultsSince(t *testing.T, first int64, expr string, before, current []string, shown ...string) (rows []string) {
 	t.Helper()
 	expr = strings.NewReplacer("$job", ".*", "$kafka_cluster", ".*", "$topic", ".*").Replace(variables.Replace(expr))
 	rules, err := evaluate.Parse("query", fmt.Appendf(nil, "groups: [{name: query, rules: [{alert: Query, expr: %q}]}]", expr))
@@ -64,7 +70,7 @@ func results(t *testing.T, expr string, before, current []string, shown ...strin
 		IsReachability: func(string) bool { return true },
 		Logger:         slog.New(slog.NewTextHandler(t.Output(), nil)),
 	})
-	e.Observe(t.Context(), evaluate.Poll{At: time.Unix(earlier, 0), Samples: slices.Values(parseScrape(t, before))})
+	e.Observe(t.Context(), evaluate.Poll{At: time.Unix(first, 0), Samples: slices.Values(parseScrape(t, before))})
 	e.Observe(t.Context(), evaluate.Poll{At: time.Unix(now, 0), Samples: slices.Values(parseScrape(t, current))})
 	for _, a := range e.Alerts() {
 		if a.State != evaluate.Firing {
@@ -213,6 +219,22 @@ func TestProblemAnnotations(t *testing.T) {
 		slices.Sort(got)
 		if !slices.Equal(got, want) {
 			t.Errorf("%s: got %q, want %q", file, got, want)
+		}
+	}
+}
+
+// TestElectionAnnotations checks that an election is marked at Prometheus' default scrape interval.
+func TestElectionAnnotations(t *testing.T) {
+	runs := func(n int) []string {
+		return []string{series("a1", "evenkeel_rebalance_runs_total", `result="success"`, n)}
+	}
+	for file, d := range load(t) {
+		var got []string
+		for _, a := range d.Annotations.List {
+			got = append(got, resultsSince(t, now-60, a.Expr, runs(0), runs(1), "result")...)
+		}
+		if len(got) != 1 || !strings.HasPrefix(got[0], "success ") {
+			t.Errorf("%s: got %q, want one mark", file, got)
 		}
 	}
 }

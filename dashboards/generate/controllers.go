@@ -41,7 +41,7 @@ func controllers() *dashboard.DashboardBuilder {
 			"Servers down",
 			"ZooKeeper servers that are not responding, or KRaft controllers that are not following the leader. Good: 0."+runbook("ZooKeeperQuorumAtRisk"),
 			orange,
-			`count(max by (zk_server) (zk_up{}) == 0) or 0 * count(zk_up{}) or count(`+behind+`) or 0 * max(kafka_quorum_voters{})`,
+			`count(max by (zk_server) (zk_up{}) == 0) or 0 * max(zk_up{}) or count(`+behind+`) or 0 * max(kafka_quorum_voters{})`,
 		).Span(8)).
 		WithPanel(tile(
 			"Active controller",

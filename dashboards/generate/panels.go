@@ -43,8 +43,9 @@ func newBoard(name, title, description string, severalClusters bool) *dashboard.
 		Annotation(problemEvent("Problems of groups and topics", "purple", `consumergroup!=""`, `topic!=""`).UseValueForTime(true)).
 		Annotation(event("Broker registered", green, "Broker {{broker}} of {{kafka_cluster}} registered",
 			`1000 * max by (kafka_cluster, broker) (kafka_broker_registered_timestamp_seconds{})`).UseValueForTime(true)).
+		// The range holds two samples even if Prometheus scrapes only once a minute, which is its default.
 		Annotation(event("Preferred leader election", "blue", "evenkeel: election in {{kafka_cluster}}, {{result}}",
-			`max by (kafka_cluster, result) (increase(evenkeel_rebalance_runs_total{}[1m])) > 0`))
+			`max by (kafka_cluster, result) (increase(evenkeel_rebalance_runs_total{}[150s])) > 0`))
 }
 
 func variable(name, label, query string, multi bool) *dashboard.QueryVariableBuilder {
