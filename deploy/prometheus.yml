@@ -4,6 +4,7 @@ global:
   evaluation_interval: 15s
 rule_files:
   - /etc/prometheus/rules/evenkeel-*.yml # evenkeel rules --output=/etc/prometheus/rules
+  # With the Debian package, use this instead: /usr/share/evenkeel/alerts/*.yml
 scrape_configs:
   - job_name: evenkeel
     static_configs:

@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"reflect"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -66,6 +67,7 @@ func TestDebianPackage(t *testing.T) {
 	if os.Getuid() != 0 {
 		t.Skip("only root can install packages")
 	}
+	manual := read(t, "../../docs/alerts.md")
 	deb := debian(t)
 	root := t.TempDir()
 	write(t, filepath.Join(root, "var/lib/dpkg/status"), "")
@@ -86,6 +88,12 @@ func TestDebianPackage(t *testing.T) {
 		}
 	}
 	run(t, filepath.Join(root, "usr/bin/evenkeel"), "config-check", filepath.Join(root, "etc/evenkeel/evenkeel.yml"))
+
+	// Prometheus accepts a pattern that matches nothing.
+	pattern := regexp.MustCompile(`/usr/share/evenkeel/alerts/\S+\.yml`).FindString(manual)
+	if got, all := glob(t, root+pattern), glob(t, root+"/usr/share/evenkeel/alerts/*"); !slices.Equal(got, all) {
+		t.Errorf("the manual's %q matches %v, want %v", pattern, got, all)
+	}
 
 	// Only purge removes what is not part of the package.
 	const mine = "clusters: [{name: mine, kafka: {brokers: [k:1]}}]\n"
