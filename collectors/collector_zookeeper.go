@@ -47,7 +47,7 @@ var zookeeperCollector = &Collector{
 
 		ofEnsemble(
 			"zk_ensemble_servers",
-			"Number of configured servers.",
+			"Number of configured and discovered servers.",
 			func(e *cluster.Ensemble) (float64, bool) { return float64(len(e.Servers)), true },
 		),
 		ofEnsemble(

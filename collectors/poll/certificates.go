@@ -59,7 +59,8 @@ func describeCertificates(chain []*x509.Certificate) (described []cluster.Certif
 func (r *pollState) addCertificates() {
 	cfg := &r.reader.cfg
 	zooKeeper := cmp.Or(cfg.ZooKeeper, &config.ZooKeeper{})
-	addresses := slices.Clone(zooKeeper.Servers)
+	servers := slices.Concat(zooKeeper.Servers, r.reader.discovery.Known().Discovered())
+	addresses := slices.Clone(servers)
 	for i := range r.Brokers {
 		addresses = append(addresses, r.Brokers[i].Address)
 	}
@@ -74,7 +75,7 @@ func (r *pollState) addCertificates() {
 		}
 	}
 	if zooKeeper.TLS.Enabled {
-		for _, server := range zooKeeper.Servers {
+		for _, server := range servers {
 			r.addChain(cluster.RoleZooKeeper, server, known[server])
 		}
 	}

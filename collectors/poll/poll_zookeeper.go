@@ -26,6 +26,9 @@ func (r *pollState) readEnsemble(ctx context.Context) (faults []cluster.Fault) {
 	if err == nil {
 		r.Ensemble.Members = members
 		r.Ensemble.Served = true
+		if !r.reader.isCommand { // it ends before the next poll could use the result
+			r.reader.discovery.Update(r.Ensemble)
+		}
 		return faults
 	}
 	if stuck, ok := errors.AsType[*zookeeper.Stuck](err); ok {

@@ -37,6 +37,7 @@ type Reader struct {
 	clusterID      string         // ID that was last read; "" if unknown
 	ensemble       ensembleReader // nil without ZooKeeper, like registry
 	registry       registryReader
+	discovery      *zookeeper.Discovery // nil if it is turned off
 	brokers        brokerClient
 	electionClient elector
 	lock           *zookeeper.Lock // nil if this is the only instance, or without ZooKeeper
@@ -108,18 +109,23 @@ func NewReader(cfg config.Cluster, saved Memory, log *slog.Logger) (*Reader, err
 	p.closers = append(p.closers, electionClient.Close, brokers.Close)
 	p.minInvalidTime = max(minInvalid, invalidPolls*cfg.Poll.Interval)
 	if cfg.ZooKeeper != nil {
-		p.connectZooKeeper(*cfg.ZooKeeper)
+		p.connectZooKeeper(*cfg.ZooKeeper, saved.ZooKeepers)
 	}
 	return p, nil
 }
 
-func (p *Reader) connectZooKeeper(cfg config.ZooKeeper) {
+func (p *Reader) connectZooKeeper(cfg config.ZooKeeper, saved cluster.KnownServers) {
+	if cfg.Discover {
+		p.discovery = zookeeper.NewDiscovery(p.sessionOptions(cfg), saved)
+		p.closers = append(p.closers, p.discovery.Close)
+	}
 	opts := p.sessionOptions(cfg)
 	opts.Changed = p.zooKeeperChanged
 	session := zookeeper.NewSession(opts)
 	p.ensemble = zookeeper.NewEnsemble(cfg.Servers, zookeeper.EnsembleOptions{
 		Dial:      zookeeper.DialFunc(p.certificates.dialer(&p.resolver, cfg.TLS)),
 		AdminPort: cfg.AdminServerPort,
+		Discovery: p.discovery,
 	})
 	p.registry = session
 	p.closers = append(p.closers, session.Close)
@@ -143,6 +149,7 @@ func (p *Reader) UseConnector(connect Connector) {
 	p.electionClient = clients.Elections
 	p.ensemble = clients.Ensemble
 	p.registry = clients.Registry
+	p.discovery = nil
 }
 
 // ZooKeeperLock returns a lock that only one instance of evenkeel can hold, nil without ZooKeeper.
@@ -196,6 +203,7 @@ func (p *Reader) coordinator(group string) (n kafka.Node, exists bool, err error
 func (p *Reader) sessionOptions(cfg config.ZooKeeper) zookeeper.SessionOptions {
 	return zookeeper.SessionOptions{
 		Servers: cfg.Servers, Chroot: cfg.Chroot, Dial: zookeeper.DialFunc(p.resolver.Dialer(cfg.TLS)), Auth: zookeeper.NewAuth(cfg), Log: p.log,
+		Discovery: p.discovery, LoginNetworks: p.cfg.Kafka.SASL.Networks,
 	}
 }
 
@@ -233,6 +241,7 @@ func (p *Reader) Save(saved Memory) Memory {
 	saved.ID = p.clusterID
 	saved.Brokers = p.known
 	saved.Refusing = p.refusing()
+	saved.ZooKeepers = p.discovery.Known()
 	saved.Permitted = maps.Clone(p.permitted)
 	for name, m := range saved.Groups {
 		if known := p.groups[name]; known != nil && len(known.topics) > 0 {
@@ -331,7 +340,7 @@ func (r *pollState) checkDNS() {
 	p := r.reader
 	addresses := slices.Clone(p.cfg.Kafka.Brokers)
 	if p.cfg.ZooKeeper != nil {
-		addresses = append(addresses, p.cfg.ZooKeeper.Servers...)
+		addresses = slices.Concat(addresses, p.cfg.ZooKeeper.Servers, p.discovery.Known().Discovered())
 	}
 	for i := range r.Brokers {
 		addresses = append(addresses, r.Brokers[i].Address)

@@ -151,9 +151,9 @@ type Ensemble struct {
 	Leaders *int `json:"leaders,omitempty"`
 	// Voters is the number of voting members.
 	Voters *int `json:"voters,omitempty"`
-	// Servers holds the configured servers.
+	// Servers holds the configured and the discovered servers.
 	Servers []Server `json:"servers"`
-	// Unconfigured holds the members that are missing from evenkeel's configuration, by their own names.
+	// Unconfigured holds the members that are neither configured nor discovered, by their own names.
 	Unconfigured []string `json:"unconfigured,omitempty"`
 }
 

@@ -47,6 +47,9 @@ type announcement struct {
 // record records the maintenance of the nodes as a snapshot knows them.
 func (a announcement) record(ctx context.Context, runner *rebalance.Runner, s *cluster.Snapshot) (string, error) {
 	nodes, err := a.Nodes.names(s, a.For == 0)
+	if err == nil && a.For > 0 {
+		err = checkSharedNames(s, a.Nodes.Servers)
+	}
 	if err != nil {
 		return "", err
 	}
@@ -131,4 +134,14 @@ func (o MaintenanceOptions) checkAndAnnounce(ctx context.Context, sources []sour
 		fmt.Fprintln(o.Out, labelResult(result, s, sources))
 	}
 	return cluster.Healthy, nil
+}
+
+// checkSharedNames returns an error for a ZooKeeper server whose name means another server to the sidecars on other hosts.
+func checkSharedNames(s *cluster.Snapshot, servers []string) error {
+	isElsewhere := func(server cluster.Server) bool { return server.Discovered && !cluster.IsLoopback(server.Name) }
+	if i := slices.IndexFunc(servers, cluster.IsLoopback); i >= 0 && slices.ContainsFunc(s.Ensemble.Servers, isElsewhere) {
+		return fmt.Errorf("instances on other hosts would take %s for their own ZooKeeper server: "+
+			"in zookeeper.servers, use the host name from its server.N line", servers[i])
+	}
+	return nil
 }

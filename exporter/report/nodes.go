@@ -89,20 +89,20 @@ func listRacks(racks []cluster.Rack) string {
 	return "the racks are " + strings.Join(names, ", ")
 }
 
-// findServers returns the ZooKeeper servers as the configuration spells them.
+// findServers returns the ZooKeeper servers as evenkeel spells them.
 func (n Nodes) findServers(s *cluster.Snapshot) (names []string, err error) {
-	var configured []string
+	var known []string
 	if s.Ensemble != nil {
 		for i := range s.Ensemble.Servers {
-			configured = append(configured, s.Ensemble.Servers[i].Name)
+			known = append(known, s.Ensemble.Servers[i].Name)
 		}
 	}
 	for _, address := range n.Servers {
-		i := slices.IndexFunc(configured, func(name string) bool { return strings.EqualFold(name, address) })
+		i := slices.IndexFunc(known, func(name string) bool { return strings.EqualFold(name, address) })
 		if i < 0 {
-			return nil, fmt.Errorf("no ZooKeeper server %q; zookeeper.servers lists %s", address, cmp.Or(strings.Join(configured, ", "), "none"))
+			return nil, fmt.Errorf("no ZooKeeper server %q; evenkeel knows %s", address, cmp.Or(strings.Join(known, ", "), "none"))
 		}
-		names = append(names, configured[i])
+		names = append(names, known[i])
 	}
 	slices.Sort(names)
 	return slices.Compact(names), nil

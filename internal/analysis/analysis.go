@@ -203,6 +203,8 @@ type Saved struct {
 	Refusing map[int32]string `json:"refusing,omitempty"`
 	// Voters contains the IDs of the KRaft voters, which nobody reports once their quorum is lost.
 	Voters []int32 `json:"voters,omitempty"`
+	// ZooKeepers contains the discovered ZooKeeper servers.
+	ZooKeepers cluster.KnownServers `json:"zookeeper_servers,omitzero"`
 
 	Risks         []cluster.Problem            `json:"risks,omitempty"`
 	Transactions  []cluster.OpenTransaction    `json:"open_transactions,omitempty"`

@@ -77,6 +77,7 @@ func TestKafkaExporterFlags(t *testing.T) {
 			c.ZooKeeper = &config.ZooKeeper{
 				Servers:         []string{"z1:2181", "z2:2181"},
 				SASL:            config.ZooKeeperSASL{Kerberos: config.Kerberos{ServiceName: "zookeeper", ConfigFile: "/etc/krb5.conf"}},
+				Discover:        true,
 				AdminServerPort: 8080,
 			}
 		}},

@@ -55,9 +55,9 @@ var ServerStatuses = []ServerStatus{
 	ServerNotAllowed, ServerNotServing, ServerBadReply, ServerUnknown,
 }
 
-// Server is a configured ZooKeeper server as read by one poll.
+// Server is a configured or discovered ZooKeeper server as read by one poll.
 type Server struct {
-	Name    string // configured host:port; value of the zk_server label
+	Name    string // host:port; value of the zk_server label
 	Address string // IP:port that responded; may be empty
 	Mode    ServerMode
 	Status  ServerStatus
@@ -67,6 +67,9 @@ type Server struct {
 	Shared  bool               // the address leads to several servers
 	// Epoch rises with each leader election. It is 0 if unknown.
 	Epoch int64
+	// Member is the ID of the member that has answered at this address. It is empty if that was not asked.
+	Member     string
+	Discovered bool // it is not configured
 }
 
 // ErrNoCluster is the error if ZooKeeper has none of Kafka's data.
@@ -80,7 +83,7 @@ func (s *Server) Up() bool {
 	return s.Status == ServerOK || s.Status == ServerNotServing || s.Status == ServerNotAllowed
 }
 
-// Ensemble is the set of configured ZooKeeper servers, in configuration order.
+// Ensemble is the set of ZooKeeper servers: the configured ones in their order, and then the discovered ones.
 type Ensemble struct {
 	Chroot  string // of Kafka, such as /kafka; "" for the root
 	Servers []Server

@@ -9,6 +9,7 @@ import (
 
 // Member is a server in the ensemble's own, possibly dynamic, configuration.
 type Member struct {
+	ID     string // the number after "server."
 	Host   string // as configured in the ensemble
 	Port   int    // client port; 0 if unknown
 	Voting bool   // false for observers and members with weight 0
@@ -16,7 +17,12 @@ type Member struct {
 
 func isVoting(m Member) bool { return m.Voting }
 
-func (m Member) isAt(s *Server) bool { return m.matches(s.Name) || m.matches(s.Address) }
+func (m Member) isAt(s *Server) bool {
+	if s.Member != "" {
+		return m.ID == s.Member
+	}
+	return m.matches(s.Name) || m.matches(s.Address)
+}
 
 func (m Member) address() string {
 	if m.Port == 0 {
@@ -37,8 +43,8 @@ func (m Member) matches(address string) bool {
 	return a == b || net.ParseIP(a) == nil && net.ParseIP(b) == nil && (strings.HasPrefix(a, b+".") || strings.HasPrefix(b, a+"."))
 }
 
-// Unconfigured returns the addresses of members that are missing from evenkeel's
-// configuration. A server may be configured under another name, so the result is nil unless
+// Unconfigured returns the addresses of members that are neither configured nor
+// discovered. A server may be configured under another name, so the result is nil unless
 // there are more unmatched members than unmatched configured servers. A shared address may lead
 // to all of them.
 func (e *Ensemble) Unconfigured() []string {
@@ -90,6 +96,9 @@ func (e *Ensemble) unmatchedMembers() (members []Member) {
 func (e *Ensemble) IsOutdated(s *Server) bool {
 	if s.Mode != ModeUnreachable {
 		return false
+	}
+	if s.Member != "" {
+		return len(e.Members) > 0 && len(e.membersAt(s)) == 0
 	}
 	named := func(s Server) bool {
 		return slices.ContainsFunc(e.Members, func(m Member) bool { return m.matches(s.Name) })

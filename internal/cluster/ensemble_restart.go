@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 )
 
 // AddServerImpact adds to an impact that some ZooKeeper servers stop, too. Servers in maintenance count as down. In a
@@ -26,9 +27,10 @@ func AddServerImpact(s *Snapshot, impact *RestartImpact, stopping []string, isRo
 			impact.OthersNotReady = fmt.Sprintf("ZooKeeper server %s is not serving", server.Name)
 		}
 		switch {
+		case e.hasNoVote(server):
 		case isAbsent:
 			absent++
-		case server.Mode != ModeObserver && (isStopping || isAnnounced):
+		case isStopping || isAnnounced:
 			lost++
 		}
 	}
@@ -44,10 +46,31 @@ func AddServerImpact(s *Snapshot, impact *RestartImpact, stopping []string, isRo
 		impact.Unknown = cmp.Or(impact.Unknown, "evenkeel cannot tell which ZooKeeper servers are serving")
 		return
 	}
+	if name := announcedStranger(s); name != "" {
+		impact.Unknown = cmp.Or(impact.Unknown, fmt.Sprintf("ZooKeeper server %s is in maintenance, and this instance knows no server by that name", name))
+	}
 	// The leader may still count a follower that has just failed.
 	impact.LosesEnsemble = min(serving, voters-absent)-lost <= voters/2
 	if impact.LosesEnsemble && announced != "" {
 		impact.OthersNotReady = announced + ", and ZooKeeper would lose its quorum"
 	}
 	impact.Unknown = cmp.Or(impact.Unknown, WhyForbidden(s, ForbidRestarts, NoNode, nil))
+}
+
+// hasNoVote reports whether a server is known not to vote, even if it is down.
+func (e *Ensemble) hasNoVote(s *Server) bool {
+	members := e.membersAt(s)
+	return s.Mode == ModeObserver || len(members) > 0 && !slices.ContainsFunc(members, isVoting)
+}
+
+// announcedStranger returns a ZooKeeper server in maintenance that this instance does not know, or "". Another instance
+// may have another name for one of the known servers.
+func announcedStranger(s *Snapshot) string {
+	for _, a := range s.Maintenance {
+		isKnown := slices.ContainsFunc(s.Ensemble.Servers, func(server Server) bool { return server.Name == a.Node })
+		if strings.Contains(a.Node, ":") && !isKnown && InMaintenance(s, a.Node) {
+			return a.Node
+		}
+	}
+	return ""
 }

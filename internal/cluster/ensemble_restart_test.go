@@ -52,3 +52,22 @@ func TestRestartOfZooKeeperServer(t *testing.T) {
 		}
 	}
 }
+
+func TestRestartNextToDiscoveredServers(t *testing.T) {
+	s := clustertest.NewSnapshot(0, clustertest.Metadata(), clustertest.Brokers("up up")...)
+	s.Ensemble = &cluster.Ensemble{}
+	for i, mode := range []cluster.ServerMode{cluster.ModeFollower, cluster.ModeLeader, cluster.ModeFollower, cluster.ModeUnreachable} {
+		id := fmt.Sprint(i)
+		name := "zk" + id + ":2181"
+		s.Ensemble.Members = append(s.Ensemble.Members, cluster.Member{ID: id, Host: "zk" + id, Voting: mode.Serving()})
+		s.Ensemble.Servers = append(s.Ensemble.Servers, cluster.Server{Name: name, Address: name, Mode: mode, Member: id})
+	}
+	var impact cluster.RestartImpact
+	cluster.AddServerImpact(s, &impact, []string{"zk0:2181"}, false)
+	if impact.LosesEnsemble || impact.Unknown != "" {
+		t.Errorf("an observer is down: got %+v", impact)
+	}
+	s.Maintenance = []cluster.Announcement{{Node: "10.0.0.2:2181", Until: s.Finished.Add(time.Hour)}}
+	cluster.AddServerImpact(s, &impact, []string{"zk0:2181"}, false)
+	clustertest.WantText(t, impact.Unknown, "10.0.0.2:2181 is in maintenance")
+}

@@ -97,6 +97,8 @@ type ZooKeeper struct {
 	TLS     TLS           `yaml:"tls"`
 	Auth    ZooKeeperAuth `yaml:"auth"`
 	SASL    ZooKeeperSASL `yaml:"sasl"`
+	// Discover also monitors the members of the ensemble that are not in Servers.
+	Discover bool `yaml:"discover"`
 	// AdminServerPort is the port of the AdminServer on every server; 0: do not use it.
 	AdminServerPort int `yaml:"admin_server_port"`
 }
@@ -216,7 +218,7 @@ func defaultCluster() Cluster {
 	}
 }
 
-var defaultZooKeeper = ZooKeeper{AdminServerPort: 8080, SASL: ZooKeeperSASL{Kerberos: defaultZooKeeperKerberos}}
+var defaultZooKeeper = ZooKeeper{Discover: true, AdminServerPort: 8080, SASL: ZooKeeperSASL{Kerberos: defaultZooKeeperKerberos}}
 
 // complete sets what follows from other keys, and separates addresses from what people write with them.
 func (c *Cluster) complete() {

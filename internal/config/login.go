@@ -144,13 +144,14 @@ func (a ZooKeeperAuth) validate() error {
 }
 
 func (s SASL) validate() error {
-	if reflect.DeepEqual(s, SASL{Kerberos: defaultKerberos}) {
-		return nil
-	}
 	for i, network := range s.Networks {
 		if _, err := netip.ParsePrefix(network); err != nil {
 			return errorAt(fmt.Sprintf("networks[%d]", i), "must be an IP network, such as 10.1.0.0/16 or 2001:db8::/32")
 		}
+	}
+	// The networks also apply to discovered ZooKeeper servers.
+	if reflect.DeepEqual(s, SASL{Kerberos: defaultKerberos, Networks: s.Networks}) {
+		return nil
 	}
 	switch s.Mechanism {
 	case "":

@@ -62,7 +62,7 @@ func TestLogins(t *testing.T) {
 		}
 	}
 	want := &ZooKeeper{
-		Servers: []string{"zk1:2281"}, TLS: tls,
+		Servers: []string{"zk1:2281"}, TLS: tls, Discover: true,
 		Auth: ZooKeeperAuth{Username: "me", PasswordFile: "testdata/files/secret"},
 		SASL: ZooKeeperSASL{Kerberos: defaultZooKeeperKerberos},
 	}

@@ -138,6 +138,7 @@ func TestDefaults(t *testing.T) {
 		Kafka: Kafka{SASL: SASL{Kerberos: Kerberos{ServiceName: "kafka", ConfigFile: "/etc/krb5.conf"}}},
 		ZooKeeper: &ZooKeeper{
 			Servers:         []string{"zk1:2181"},
+			Discover:        true,
 			AdminServerPort: 8080,
 			SASL:            ZooKeeperSASL{Kerberos: Kerberos{ServiceName: "zookeeper", ConfigFile: "/etc/krb5.conf"}},
 		},

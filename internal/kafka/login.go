@@ -5,8 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"math"
-	"net"
-	"net/netip"
 	"strings"
 	"sync"
 	"time"
@@ -21,7 +19,7 @@ import (
 func (c *brokerConn) logIn(ctx context.Context, handshake int16) error {
 	conf := saramaConfig(existingConnDialer{c.socket})
 	if c.cfg.Login != nil {
-		if err := checkNetwork(c.socket.RemoteAddr(), c.cfg.LoginNetworks); err != nil {
+		if err := security.CheckNetwork(c.socket.RemoteAddr(), c.cfg.LoginNetworks); err != nil {
 			return &loginError{err: err}
 		}
 		switch err := c.cfg.Login(ctx, conf); {
@@ -53,27 +51,6 @@ func (c *brokerConn) logIn(ctx context.Context, handshake int16) error {
 		conf.Version = sarama.MaxVersion // later requests are limited by the broker's API versions
 	}
 	return err
-}
-
-// checkNetwork returns an error unless an address is in one of the networks, or there are none.
-func checkNetwork(remote net.Addr, networks []string) error {
-	if len(networks) == 0 {
-		return nil
-	}
-	address, err := netip.ParseAddrPort(remote.String())
-	if err != nil {
-		return err
-	}
-	for _, network := range networks {
-		prefix, err := netip.ParsePrefix(network)
-		if err != nil {
-			return err
-		}
-		if prefix.Contains(address.Addr().Unmap()) {
-			return nil
-		}
-	}
-	return fmt.Errorf("%s is not in kafka.sasl.networks, so no credentials were sent", address.Addr())
 }
 
 // setSASLVersion selects the SaslHandshake version. Sarama derives the SaslAuthenticate

@@ -3,6 +3,7 @@ package problems
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 
 	"github.com/evenkeel/evenkeel/internal/advice"
@@ -181,10 +182,25 @@ func (d *detector) addClusterUnreachable() {
 	}
 	// A broker that rejects evenkeel is running.
 	if !slices.ContainsFunc(faults, isRejection) {
+		if len(faults) > 0 && !slices.ContainsFunc(faults, isBeyondLoopback) {
+			p.Advice.Add(onlyLoopback("cluster", "kafka.brokers"))
+		}
 		p.Advice.Add(advice.DataLoss("empty disk", "If the cluster is down, check that all disks are mounted before you start the servers: "+
 			"a server that starts with an empty disk can erase the data on the others."))
 	}
 	d.addFinding(p)
+}
+
+// isBeyondLoopback reports whether a probe went to a known broker, or to a bootstrap address on another host.
+func isBeyondLoopback(f cluster.Fault) bool {
+	address, isBootstrap := strings.CutPrefix(f.Target, cluster.BootstrapAddress)
+	return !isBootstrap || !cluster.IsLoopback(address)
+}
+
+// onlyLoopback is the advice for a sidecar that only knows the server next to it.
+func onlyLoopback(whole, setting string) advice.Advice {
+	return advice.Do("add address", "evenkeel only knows addresses on its own host, so the rest of the %s may be fine. "+
+		"If it has servers on other hosts, add one of them to %s.", whole, setting)
 }
 
 func isRejection(f cluster.Fault) bool {

@@ -98,6 +98,9 @@ func (d *detector) addEnsembleUnreachable(e *cluster.Ensemble, failed failedServ
 		p.Text = "ZooKeeper rejects evenkeel"
 		p.Advice = failed.advice()
 	} else {
+		if d.servers(func(s *cluster.Server) bool { return !cluster.IsLoopback(s.Name) }).Count == 0 {
+			p.Advice.Add(onlyLoopback("ensemble", "zookeeper.servers"))
+		}
 		p.Advice.Add(keepZooKeeperData)
 		d.explainMigration(&p)
 	}

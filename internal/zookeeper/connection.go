@@ -10,12 +10,14 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"slices"
 	"sync"
 	"time"
 
 	"github.com/go-zookeeper/zk"
 
 	"github.com/evenkeel/evenkeel/internal/memory"
+	"github.com/evenkeel/evenkeel/internal/security"
 )
 
 // connectTimeout is the time to connect to a server and log in. A session takes a commit by the leader.
@@ -48,6 +50,12 @@ func (s *Session) open(ctx context.Context, server string, last []byte) (*connec
 	conn, err := s.opts.Dial(ctx, "tcp", server)
 	if err != nil {
 		return nil, err
+	}
+	if login != noLogin && !slices.Contains(s.opts.Servers, server) {
+		if err := security.CheckNetwork(conn.RemoteAddr(), s.opts.LoginNetworks); err != nil {
+			_ = conn.Close()
+			return nil, fmt.Errorf("%w: %w", errCredentials, err)
+		}
 	}
 	interrupt := context.AfterFunc(ctx, func() { _ = conn.SetDeadline(time.Unix(1, 0)) })
 	c := &connection{Conn: conn, server: server, login: attempt{server, login.credentials}, in: bufio.NewReader(conn), operations: map[int32]uint32{}}

@@ -28,11 +28,13 @@ type EnsembleOptions struct {
 	// AdminPort is the port of the AdminServer, which is queried with plain HTTP if mntr is
 	// not allowed. It is not used for hosts with several servers. 0 disables it.
 	AdminPort int
+	Discovery *Discovery // of further servers; may be nil
 }
 
-// Ensemble queries the configured ZooKeeper servers.
+// Ensemble queries the configured and the discovered ZooKeeper servers.
 type Ensemble struct {
-	opts EnsembleOptions
+	opts       EnsembleOptions
+	configured []string
 
 	mu      sync.Mutex // held by Read
 	servers []*server
@@ -43,27 +45,41 @@ func NewEnsemble(servers []string, opts EnsembleOptions) *Ensemble {
 	if opts.Dial == nil {
 		opts.Dial = defaultDial
 	}
-	e := &Ensemble{opts: opts}
+	e := &Ensemble{opts: opts, configured: servers}
+	e.setServers(servers)
+	return e
+}
+
+// setServers sets the servers to query, and keeps what is known about those that stay.
+func (e *Ensemble) setServers(names []string) {
+	before := e.servers
+	e.servers = nil
 	onHost := make(map[string]int)
-	for _, name := range servers {
-		host, _, _ := net.SplitHostPort(name) // without a port, queries fail anyway
-		onHost[host]++
-		e.servers = append(e.servers, &server{name: name, host: host})
+	for _, name := range names {
+		s := &server{name: name}
+		if i := slices.IndexFunc(before, func(s *server) bool { return s.name == name }); i >= 0 {
+			s = before[i]
+			before = slices.Delete(before, i, i+1)
+		}
+		s.host, _, _ = net.SplitHostPort(name) // without a port, queries fail anyway
+		onHost[s.host]++
+		e.servers = append(e.servers, s)
 	}
 	for _, s := range e.servers {
 		if onHost[s.host] > 1 {
 			s.host = "" // the AdminServer may belong to any of them
 		}
 	}
-	return e
 }
 
-// Read queries all servers concurrently. It returns them in the configured order, with a fault
+// Read queries all servers concurrently. It returns the configured ones first, with a fault
 // for each that failed, by the context's deadline and within three seconds. The caller owns
 // the result. It is safe for concurrent use.
 func (e *Ensemble) Read(ctx context.Context) (*cluster.Ensemble, []cluster.Fault) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
+	known := e.opts.Discovery.Known()
+	e.setServers(slices.Concat(e.configured, known.Discovered()))
 	out := &cluster.Ensemble{Servers: make([]cluster.Server, len(e.servers))}
 	errs := make([]error, len(e.servers))
 	var wg sync.WaitGroup
@@ -74,6 +90,8 @@ func (e *Ensemble) Read(ctx context.Context) (*cluster.Ensemble, []cluster.Fault
 				out.Servers[i] = s.failed("", errs[i])
 			}
 			dropServerStats(&out.Servers[i])
+			out.Servers[i].Member = known.Members[s.name]
+			out.Servers[i].Discovered = i >= len(e.configured)
 		})
 	}
 	wg.Wait()
@@ -92,7 +110,7 @@ func (e *Ensemble) Read(ctx context.Context) (*cluster.Ensemble, []cluster.Fault
 	return out, faults
 }
 
-// server is a configured server and what is known from earlier polls.
+// server is a server and what is known from earlier polls.
 type server struct {
 	name string
 	host string // for the AdminServer; "" if it must not be queried

@@ -59,7 +59,6 @@ func (s *Session) Members(ctx context.Context) ([]cluster.Member, error) {
 // weight.ID=WEIGHT. It fails if a server is invalid, since the number of members would be wrong.
 func parseMembers(config string) ([]cluster.Member, error) {
 	var members []cluster.Member
-	var ids []string
 	withoutWeight := map[string]bool{}
 	for line := range strings.Lines(config) {
 		key, value, _ := strings.Cut(strings.TrimSpace(line), "=")
@@ -70,14 +69,14 @@ func parseMembers(config string) ([]cluster.Member, error) {
 			if err != nil {
 				return nil, err
 			}
+			m.ID = id
 			members = append(members, m)
-			ids = append(ids, id)
 		case "weight":
 			withoutWeight[id] = strings.TrimSpace(value) == "0"
 		}
 	}
-	for i, id := range ids {
-		members[i].Voting = members[i].Voting && !withoutWeight[id]
+	for i, m := range members {
+		members[i].Voting = m.Voting && !withoutWeight[m.ID]
 	}
 	return members, nil
 }

@@ -15,17 +15,17 @@ import (
 func TestParseMembers(t *testing.T) {
 	for text, want := range map[string][]cluster.Member{
 		"": nil,
-		"server.1=zk1:2888:3888:participant\nversion=0":                          {{Host: "zk1", Voting: true}},
-		"server.1=zk1:2888:3888":                                                 {{Host: "zk1", Voting: true}},
-		"server.2=10.0.0.2:2888:3888:observer;0.0.0.0:2181\nversion=100000000\n": {{Host: "10.0.0.2", Port: 2181}},
-		"server.3=zk3:2888:3888:participant;zk3-out:2182":                        {{Host: "zk3-out", Port: 2182, Voting: true}},
-		"server.4=[::1]:2888:3888:participant;[::]:2181":                         {{Host: "::1", Port: 2181, Voting: true}},
-		"server.5=[::1]:2888:3888;2181":                                          {{Host: "::1", Port: 2181, Voting: true}},
-		"server.6=zk6:2888:3888|zk6b:2889:3889:participant;2181":                 {{Host: "zk6", Port: 2181, Voting: true}},
-		"server.7=zk7:2888:3888:participant;;2281":                               {{Host: "zk7", Voting: true}},
-		"server.8=zk8:2888:3888:participant;0.0.0.0:2181;0.0.0.0:2281":           {{Host: "zk8", Port: 2181, Voting: true}},
-		"group.1=1:2\nweight.1=1\nserver.1=a:1:2:observer":                       {{Host: "a"}},
-		"weight.1=0\nserver.1=a:1:2\nserver.11=b:1:2\nweight.11=2":               {{Host: "a"}, {Host: "b", Voting: true}},
+		"server.1=zk1:2888:3888:participant\nversion=0":                          {{ID: "1", Host: "zk1", Voting: true}},
+		"server.1=zk1:2888:3888":                                                 {{ID: "1", Host: "zk1", Voting: true}},
+		"server.2=10.0.0.2:2888:3888:observer;0.0.0.0:2181\nversion=100000000\n": {{ID: "2", Host: "10.0.0.2", Port: 2181}},
+		"server.3=zk3:2888:3888:participant;zk3-out:2182":                        {{ID: "3", Host: "zk3-out", Port: 2182, Voting: true}},
+		"server.4=[::1]:2888:3888:participant;[::]:2181":                         {{ID: "4", Host: "::1", Port: 2181, Voting: true}},
+		"server.5=[::1]:2888:3888;2181":                                          {{ID: "5", Host: "::1", Port: 2181, Voting: true}},
+		"server.6=zk6:2888:3888|zk6b:2889:3889:participant;2181":                 {{ID: "6", Host: "zk6", Port: 2181, Voting: true}},
+		"server.7=zk7:2888:3888:participant;;2281":                               {{ID: "7", Host: "zk7", Voting: true}},
+		"server.8=zk8:2888:3888:participant;0.0.0.0:2181;0.0.0.0:2281":           {{ID: "8", Host: "zk8", Port: 2181, Voting: true}},
+		"group.1=1:2\nweight.1=1\nserver.1=a:1:2:observer":                       {{ID: "1", Host: "a"}},
+		"weight.1=0\nserver.1=a:1:2\nserver.11=b:1:2\nweight.11=2":               {{ID: "1", Host: "a"}, {ID: "11", Host: "b", Voting: true}},
 	} {
 		got, err := parseMembers(text)
 		if err != nil {
@@ -72,7 +72,7 @@ func TestMembers(t *testing.T) {
 			t.Errorf("no znode: got %v", got)
 		}
 		z.set("/zookeeper/config", "server.1=zk1:2888:3888:participant;2181\nserver.2=zk2:2888:3888:observer;2181\nversion=0")
-		want := []cluster.Member{{Host: "zk1", Port: 2181, Voting: true}, {Host: "zk2", Port: 2181}}
+		want := []cluster.Member{{ID: "1", Host: "zk1", Port: 2181, Voting: true}, {ID: "2", Host: "zk2", Port: 2181}}
 		if diff := cmp.Diff(want, read()); diff != "" {
 			t.Error(diff)
 		}

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"log/slog"
 	"net"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -40,7 +41,11 @@ type SessionOptions struct {
 	Timeout time.Duration // session timeout; 0 for ten seconds
 	Dial    DialFunc      // nil for plain TCP
 	Auth    AuthFunc      // nil for no authentication
-	Log     *slog.Logger  // debug messages of the client library; may be nil
+	// Discovery has further servers to connect to. It may be nil.
+	Discovery *Discovery
+	// LoginNetworks are the IP prefixes of the discovered servers that may receive credentials; none: all.
+	LoginNetworks []string
+	Log           *slog.Logger // debug messages of the client library; may be nil
 	// Changed is called when brokers, controller, topics, partition states, deletions, elections or reassignments
 	// have changed since they were last read, and when the connection is lost. The argument is for logging: the
 	// path without the chroot, or "session". It is called sequentially, and not after Close has returned. It must
@@ -167,8 +172,9 @@ func (s *Session) connect(ctx context.Context) (*client, error) {
 		return nil, s.failure
 	}
 	var failures error
-	for range s.opts.Servers {
-		opened, err := s.openNext(ctx)
+	servers := slices.Concat(s.opts.Servers, s.opts.Discovery.Known().Discovered())
+	for range servers {
+		opened, err := s.openNext(ctx, servers)
 		if err == nil {
 			return s.start(opened)
 		}
@@ -190,9 +196,10 @@ func (s *Session) connect(ctx context.Context) (*client, error) {
 }
 
 // openNext opens a connection to the next server.
-func (s *Session) openNext(ctx context.Context) (*connection, error) {
-	server := s.opts.Servers[s.next]
-	s.next = (s.next + 1) % len(s.opts.Servers)
+func (s *Session) openNext(ctx context.Context, servers []string) (*connection, error) {
+	s.next %= len(servers)
+	server := servers[s.next]
+	s.next++
 	s.mu.Lock()
 	s.server = server
 	last := s.last
