@@ -18,7 +18,7 @@ offline="vulnerabilities lives demands model rules dashboards deploy kubernetes 
 # These parts are long, but their few servers are mostly idle. They start at once, outside the limit on JVMs.
 idle="disks denials clients"
 # These parts run side by side. Their clusters start in this order, so the longest tests come first.
-crowded="stalls planned recurring migration advice runbooks risks probe network remote notifications elections groups exporter quiet owners page releases logins testbed"
+crowded="stalls planned recurring migration advice runbooks risks probe network remote sidecars notifications elections groups exporter quiet owners page releases logins testbed"
 # These parts measure time, so they run one after the other when all other clusters have stopped.
 alone="timing peers alerts applications faults"
 # This part is a measurement that takes 20 minutes, so it runs only if it is named.
@@ -103,6 +103,7 @@ part() {
 	runbooks) tests ./test/acceptance '^Test(RunbookCommands|ReplacedController)$' ;;
 	network) namespaces && tests ./test/acceptance '^(TestNetwork|TestBadRoll|TestRollWithHiddenLimit)$' ;;
 	remote) namespaces && tests ./test/acceptance '^TestRemoteCommands$' ;;
+	sidecars) tests ./test/acceptance '^Test(Sidecars|MBeans)$' ;;
 	probe) tests ./test/acceptance '^TestProbe' ;;
 	timing) tests ./test/acceptance '^Test(ExpectedLoss|EventLatency|EventLatencyKRaft|LagUnderLoad)$' -parallel 1 ;;
 	peers) tests ./test/acceptance '^TestFaultyPeers$' && tests ./test/fieldcases '^TestPeakMemory$' ;;

@@ -26,6 +26,7 @@ func TestAPIServer(t *testing.T) {
 			}
 		})
 	}
+	t.Run("sidecar", testSidecar)
 	for _, file := range glob(t, "testdata/releases/*/kubernetes.yaml") {
 		t.Run(file, func(t *testing.T) {
 			run(t, "kubectl", "apply", "--filename="+file)
@@ -37,6 +38,15 @@ func TestAPIServer(t *testing.T) {
 			run(t, "kubectl", "delete", "--kustomize=../kubernetes/monitoring")
 		})
 	}
+}
+
+// testSidecar checks that the broker starts first, and that no probe of evenkeel can make its pod unready.
+func testSidecar(t *testing.T) {
+	run(t, "kubectl", "apply", "--filename=testdata/kafka-statefulset.yaml")
+	run(t, "kubectl", "patch", "statefulset", "kafka", "--patch-file=../kubernetes-sidecar.yaml")
+	const containers = "{range ..containers[*]}{.name} {.volumeMounts[*].name}{.readinessProbe}{.livenessProbe}{.startupProbe},{end}"
+	waitFor(t, "kafka data,evenkeel evenkeel-state,", "get", "statefulset", "kafka", "--output=jsonpath="+containers)
+	run(t, "kubectl", "delete", "statefulset", "kafka")
 }
 
 // helmBinary is the path of a Helm executable.

@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 )
 
@@ -99,7 +100,8 @@ func (c *Cluster) newBroker(plan brokerPlan) (s *Server, listeners []string, err
 	if err := errors.Join(err, writeProperties(file, properties)); err != nil {
 		return nil, nil, err
 	}
-	s.process = c.newProcess(plan.name, plan.subdir, javaCommand(c.java, c.log4j, c.kafkaClasspath, c.brokerOptions(), "kafka.Kafka", file))
+	options := slices.Concat(c.brokerOptions(), c.jmxOptions(s))
+	s.process = c.newProcess(plan.name, plan.subdir, javaCommand(c.java, c.log4j, c.kafkaClasspath, options, "kafka.Kafka", file))
 	s.canStart = func(ctx context.Context) error { return c.registry.unregistered(ctx, plan.id) }
 	s.ready = func(ctx context.Context) error {
 		if err := logHasStarted(s.process); err != nil {

@@ -15,6 +15,7 @@ type Server struct {
 	id        int
 	addr      string
 	adminAddr string
+	jmxAddr   string
 	// ip is the address of a broker with Spec.SeparateHosts.
 	ip string
 	// secureAddr is the TLS address of a ZooKeeper server, if it has one.

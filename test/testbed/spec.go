@@ -44,6 +44,8 @@ type Spec struct {
 	// OneJVM runs all ZooKeeper servers in one JVM. It saves time and memory, but the servers
 	// cannot be killed or frozen separately.
 	OneJVM bool
+	// ListsClientPorts adds the client ports to the ensemble's list of members, from 3.5. They cannot be guessed on one host.
+	ListsClientPorts bool
 	// AdminServer enables ZooKeeper's AdminServer, from 3.5.
 	AdminServer bool
 	// Chroot is Kafka's path in ZooKeeper, such as "/kafka". It is created.
@@ -60,6 +62,8 @@ type Spec struct {
 	BrokerProperties map[int]map[string]string
 	// ZooKeeperProperties are additional settings of all ZooKeeper servers.
 	ZooKeeperProperties map[string]string
+	// JMX enables Server.Gauges for brokers.
+	JMX bool
 	// BrokerOptions are additional JVM flags of brokers.
 	BrokerOptions []string
 	// Listeners are additional listeners of every broker for clients that authenticate.

@@ -157,6 +157,9 @@ func serverLines(p map[string]string, spec Spec, index int, ports []zkPorts) {
 		if i >= voters {
 			line += ":observer"
 		}
+		if spec.ListsClientPorts {
+			line += ";" + loopback(port.client)
+		}
 		p[fmt.Sprintf("server.%d", i+1)] = line
 	}
 	if index >= voters {

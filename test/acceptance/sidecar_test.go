@@ -1,0 +1,105 @@
+//go:build cluster && verify
+
+package acceptance
+
+import (
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"go.yaml.in/yaml/v3"
+
+	"github.com/evenkeel/evenkeel/test/testbed"
+)
+
+// TestSidecars runs one instance next to each broker and ZooKeeper server, with the flags of the example.
+func TestSidecars(t *testing.T) {
+	t.Parallel()
+	ctx := t.Context()
+	c := testbed.StartT(t, testbed.Spec{Kafka: "3.9.2", Brokers: 3, ListsClientPorts: true})
+	must(t, c.CreateTopic(ctx, "test", [][]int32{{0, 1, 2}, {1, 2, 0}, {2, 0, 1}}))
+	local := func(s *testbed.Server) string { return strings.Replace(s.Addr(), "127.0.0.1", "localhost", 1) }
+	flags := func(i int) []string {
+		return pollFlags(sidecarFlags(t, local(c.Broker(i)), c.Broker((i+1)%3).Addr())...)
+	}
+	var sidecars []*program
+	for i := range 3 {
+		sidecars = append(sidecars, start(t, append(flags(i), "--zookeeper.servers="+local(c.ZooKeeper(i)))...))
+	}
+	for i, p := range sidecars {
+		want := []string{"kafka_brokers 3"}
+		for j, s := range c.ZooKeepers() {
+			name := s.Addr()
+			if i == j {
+				name = local(s)
+			}
+			want = append(want, fmt.Sprintf("zk_up{zk_server=%q} 1", name))
+		}
+		p.waitForMetrics("all servers are discovered", time.Minute, want...)
+		p.awaitAlertsOfProblems()
+	}
+
+	t.Log("The ZooKeeper server of a sidecar is down, also when that sidecar restarts.")
+	must(t, c.ZooKeeper(0).Kill())
+	for _, p := range sidecars {
+		p.awaitAlertsOfProblems("ZooKeeperQuorumAtRisk")
+	}
+	sidecars[0].restart()
+	sidecars[0].waitForMetrics("it reads ZooKeeper", time.Minute, "kafka_brokers 3", "zk_ensemble_has_quorum 1")
+	sidecars[0].awaitAlertsOfProblems("ZooKeeperQuorumAtRisk")
+	must(t, c.ZooKeeper(0).Start(ctx))
+
+	t.Log("A pod is replaced, and its broker does not start.")
+	sidecars[0].stop()
+	must(t, c.Broker(0).KillAndExpire(ctx))
+	sidecars[0] = start(t, flags(0)...)
+	for _, p := range sidecars {
+		p.awaitAlertsOfProblems("KafkaBrokerDown")
+	}
+
+	alone := start(t, pollFlags("--kafka.brokers="+local(c.Broker(0)))...)
+	alone.awaitAlertsOfProblems("KafkaClusterUnreachable")
+	if action := alone.onlyCluster().Troubles[0].Action; !strings.Contains(action, "the rest of the cluster may be fine") {
+		t.Errorf("only loopback: got the advice %q", action)
+	}
+}
+
+// sidecarFlags returns the flags of the example, with the addresses of the own broker and of the Service.
+func sidecarFlags(t *testing.T, own, service string) (flags []string) {
+	t.Helper()
+	content, err := os.ReadFile("../../deploy/kubernetes-sidecar.yaml")
+	must(t, err)
+	var patch struct {
+		Spec struct {
+			Template struct {
+				Spec struct{ Containers []struct{ Args []string } }
+			}
+		}
+	}
+	must(t, yaml.Unmarshal(content, &patch))
+	for _, arg := range patch.Spec.Template.Spec.Containers[1].Args {
+		flags = append(flags, strings.NewReplacer("localhost:9092", own, "kafka:9092", service).Replace(arg))
+	}
+	return flags
+}
+
+// awaitAlertsOfProblems waits until the problems that need action have exactly these alerts.
+func (p *program) awaitAlertsOfProblems(want ...string) {
+	p.t.Helper()
+	p.waitFor(fmt.Sprint("problems with the alerts ", want), time.Minute, func() error {
+		var got []string
+		status := p.onlyCluster()
+		for _, problem := range status.Troubles {
+			if problem.Severity != "info" && !problem.Part {
+				got = append(got, problem.Alert)
+			}
+		}
+		if status.Stale || !slices.Equal(got, want) {
+			return fmt.Errorf("got %+v", status.Troubles)
+		}
+		return nil
+	})
+}
