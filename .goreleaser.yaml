@@ -49,6 +49,7 @@ archives:
       - deploy/alertmanager.yml
       - deploy/evenkeel.tmpl
       - deploy/kube-prometheus-stack.yaml
+      - deploy/kubernetes-sidecar.yaml
       - deploy/prometheus.yml
       - deploy/grafana
       - deploy/helm

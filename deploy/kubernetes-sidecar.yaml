@@ -8,7 +8,7 @@ spec:
         # Containers start in this order, so the broker does not wait for evenkeel's image.
         - name: kafka # change: the name of the broker's container
         - name: evenkeel
-          image: registry.example.org/evenkeel:0.5.0 # change: the image that you built and pushed
+          image: registry.example.org/evenkeel:VERSION # change: the image that you built and pushed
           args:
             - --cluster.name=prod
             # The second address keeps a new sidecar working if its own broker does not start.
