@@ -100,7 +100,7 @@ func (n Nodes) findServers(s *cluster.Snapshot) (names []string, err error) {
 	for _, address := range n.Servers {
 		i := slices.IndexFunc(known, func(name string) bool { return strings.EqualFold(name, address) })
 		if i < 0 {
-			return nil, fmt.Errorf("no ZooKeeper server %q; evenkeel knows %s", address, cmp.Or(strings.Join(known, ", "), "none"))
+			return nil, fmt.Errorf("no ZooKeeper server %q; the monitored servers are: %s", address, cmp.Or(strings.Join(known, ", "), "none"))
 		}
 		names = append(names, known[i])
 	}

@@ -47,7 +47,7 @@ func AddServerImpact(s *Snapshot, impact *RestartImpact, stopping []string, isRo
 		return
 	}
 	if name := announcedStranger(s); name != "" {
-		impact.Unknown = cmp.Or(impact.Unknown, fmt.Sprintf("ZooKeeper server %s is in maintenance, and this instance knows no server by that name", name))
+		impact.Unknown = cmp.Or(impact.Unknown, fmt.Sprintf("ZooKeeper server %s is in maintenance, but this instance monitors no server with that address", name))
 	}
 	// The leader may still count a follower that has just failed.
 	impact.LosesEnsemble = min(serving, voters-absent)-lost <= voters/2
@@ -63,7 +63,7 @@ func (e *Ensemble) hasNoVote(s *Server) bool {
 	return s.Mode == ModeObserver || len(members) > 0 && !slices.ContainsFunc(members, isVoting)
 }
 
-// announcedStranger returns a ZooKeeper server in maintenance that this instance does not know, or "". Another instance
+// announcedStranger returns a ZooKeeper server in maintenance that this instance does not monitor, or "". Another instance
 // may have another name for one of the known servers.
 func announcedStranger(s *Snapshot) string {
 	for _, a := range s.Maintenance {

@@ -199,7 +199,7 @@ func isBeyondLoopback(f cluster.Fault) bool {
 
 // onlyLoopback is the advice for a sidecar that only knows the server next to it.
 func onlyLoopback(whole, setting string) advice.Advice {
-	return advice.Do("add address", "evenkeel only knows addresses on its own host, so the rest of the %s may be fine. "+
+	return advice.Do("add address", "evenkeel only has addresses on its own host, so the rest of the %s may be fine. "+
 		"If it has servers on other hosts, add one of them to %s.", whole, setting)
 }
 

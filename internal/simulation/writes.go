@@ -44,7 +44,7 @@ type Write struct {
 	// Effects contains what the cluster has carried out so far, and Pending counts the partitions that will follow.
 	Effects []Effect
 	Pending int
-	// IsConfirmed is true if the response has told the client of all effects.
+	// IsConfirmed is true if the response has reported all effects to the client.
 	IsConfirmed bool
 }
 

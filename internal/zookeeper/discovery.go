@@ -25,7 +25,8 @@ type Discovery struct {
 	// These only open connections. The anonymous one is for addresses that may belong to anybody.
 	anonymous, trusted *Session
 
-	ctx      context.Context // of the searches
+	// ctx ends a running search when the discovery is closed.
+	ctx      context.Context
 	stop     context.CancelFunc
 	searches sync.WaitGroup
 

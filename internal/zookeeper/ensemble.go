@@ -28,7 +28,8 @@ type EnsembleOptions struct {
 	// AdminPort is the port of the AdminServer, which is queried with plain HTTP if mntr is
 	// not allowed. It is not used for hosts with several servers. 0 disables it.
 	AdminPort int
-	Discovery *Discovery // of further servers; may be nil
+	// Discovery has further servers to query. It may be nil.
+	Discovery *Discovery
 }
 
 // Ensemble queries the configured and the discovered ZooKeeper servers.
