@@ -105,8 +105,8 @@ type Problem struct {
 	Reason string `json:"reason,omitempty"`
 	// Effects holds the effects of the problem, most important first.
 	Effects []string `json:"effects,omitempty"`
-	// Action is what to do, with one line per step, warning or command. A warning starts with `Warning:`, and a command
-	// with `Run:`. For risks, this field does not include commands.
+	// Action is what to do, with one line per step, warning or command. A warning starts with `Warning:`, a command
+	// with `Run:`, and an alternative to the steps before it with `Or:`. For risks, this field does not include commands.
 	Action string `json:"action,omitempty"`
 	// Detail is the underlying error.
 	Detail string `json:"detail,omitempty"`

@@ -89,10 +89,8 @@ func writeDetails(b *strings.Builder, p *shownProblem) {
 // writeAdvice gives each step, warning and command a line of its own.
 func writeAdvice(b *strings.Builder, indent string, a advice.Advice) {
 	layout := a.Layout()
-	label := "do"
 	for _, step := range layout.Entries {
-		fmt.Fprintf(b, "%s%s: %s\n", indent, label, step.Text)
-		label = "then"
+		fmt.Fprintf(b, "%s%s: %s\n", indent, strings.ToLower(step.Label), step.Text)
 		for _, warning := range step.Warnings {
 			fmt.Fprintf(b, "%s  warning: %s\n", indent, warning)
 		}

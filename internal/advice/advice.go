@@ -27,6 +27,8 @@ type Step struct {
 	Text string `json:"text"`
 	// Command is a shell command. Any placeholders are explained in `text`.
 	Command string `json:"command,omitempty"`
+	// IsAlternative is true if this step, and those up to the next alternative, replace the steps before it.
+	IsAlternative bool `json:"alternative,omitempty"`
 }
 
 // Warning says what not to do, or what a step can destroy.
@@ -53,6 +55,27 @@ func DataLoss(id ID, format string, args ...any) Advice {
 	return Advice{Warnings: []Warning{{ID: id, Text: fmt.Sprintf(format, args...), IsDataLoss: true}}}
 }
 
+// Or returns advice to follow instead of all steps before it. It is not for advice that can be joined with a step that
+// must be carried out in any case: such steps state their conditions instead.
+func Or(parts ...Advice) Advice {
+	a := Join(parts...)
+	// The reader chooses by the first step, so that must be the action and not its preparation.
+	if len(a.Steps) > 1 && a.Steps[0].ID == idClientConfig {
+		a.Steps[1].Text += " " + a.Steps[0].Text
+		a.Steps = a.Steps[1:]
+	}
+	if len(a.Steps) > 0 {
+		a.Steps[0].IsAlternative = true
+	}
+	return a
+}
+
+// Without returns advice without one of its steps.
+func Without(a Advice, id ID) Advice {
+	a.Steps = slices.DeleteFunc(slices.Clone(a.Steps), func(step Step) bool { return step.ID == id })
+	return a
+}
+
 // Join returns the steps in order, and each step and warning only once. A warning of data loss guards the step before it.
 func Join(parts ...Advice) (all Advice) {
 	for _, part := range parts {
@@ -76,7 +99,7 @@ func Join(parts ...Advice) (all Advice) {
 // Add joins more advice to the end.
 func (a *Advice) Add(parts ...Advice) { *a = Join(*a, Join(parts...)) }
 
-// Run gives a single step its command.
+// Run gives a single step its command. Apply [Or] to the result.
 func (a Advice) Run(command Command) Advice {
 	a.Steps = Steps{{ID: a.Steps[0].ID, Text: a.Steps[0].Text, Command: command.Line}}
 	if command.needsClientConfig {

@@ -1,6 +1,8 @@
 package advice_test
 
 import (
+	"slices"
+	"strings"
 	"testing"
 
 	"github.com/evenkeel/evenkeel/internal/advice"
@@ -50,4 +52,41 @@ func TestStoredText(t *testing.T) {
 		{Text: "Check.", Command: "tool --command-config admin.properties"},
 	}
 	clustertest.Equal(t, "first action", advice.FromText("", ofRelease030).Brief().Steps.String(), "Check.")
+}
+
+func TestAlternatives(t *testing.T) {
+	secured := func(tool string) advice.Command {
+		return advice.Tools{IsSecured: true, BootstrapServer: "k"}.Kafka(tool)
+	}
+	start := advice.Do("start", "Start.")
+	shrink := advice.Or(advice.Do("shrink", "Shrink.").Run(secured("shrink")), advice.Do("verify", "Verify.").Run(advice.Command{Line: "verify"}))
+	remove := advice.Or(advice.Do("remove", "Remove.").Run(secured("remove")))
+	for name, c := range map[string]struct {
+		advice  advice.Advice
+		labels  []string
+		command string
+	}{
+		"after a step":       {advice.Join(start, shrink), []string{"Do", "Or", "Then"}, secured("shrink").Line + " && verify"},
+		"two alternatives":   {advice.Join(start, shrink, remove), []string{"Do", "Or", "Then", "Or"}, secured("shrink").Line + " && verify"},
+		"nothing to replace": {advice.Join(advice.Or(), remove), []string{"Do"}, secured("remove").Line},
+	} {
+		var labels []string
+		for _, e := range c.advice.Layout().Entries {
+			labels = append(labels, e.Label)
+		}
+		flat := c.advice.Flat()
+		if !slices.Equal(labels, c.labels) || flat.Command() != c.command {
+			t.Errorf("%s: labels %v and command %q, want %v and %q", name, labels, flat.Command(), c.labels, c.command)
+		}
+		want := strings.Count(strings.Join(c.labels, " "), "Or")
+		for _, text := range []string{flat.String(), flat.Text()} {
+			if strings.Count(text, "Or: ") != want {
+				t.Errorf("%s: want %d alternatives in %q", name, want, text)
+			}
+		}
+	}
+	advice.Or(start)
+	if start.Steps[0].IsAlternative {
+		t.Error("Or has changed shared advice")
+	}
 }

@@ -73,7 +73,7 @@ func (t Tools) Reassign(step Advice, moves any) Advice {
 // Cancel returns the steps that cancel a list of moves in Kafka 2.6 and later. Other moves keep their throttle.
 func (t Tools) Cancel(subject string, moves any) Advice {
 	return Join(
-		Do("save moves", "To cancel the reassignment instead, first save the list of partitions to a file.").Run(save(moveFile, moves)),
+		Do("save moves", "To cancel the reassignment, first save the list of partitions to a file.").Run(save(moveFile, moves)),
 		Do("cancel", "Cancel the reassignment for %s. This discards the data copied so far.", subject).
 			Run(t.Kafka("kafka-reassign-partitions.sh", "--reassignment-json-file", moveFile, "--cancel", "--preserve-throttles")),
 		DataLoss("cancel", "Cancel a reassignment only while the old replicas are in sync. Otherwise, messages can be lost."),

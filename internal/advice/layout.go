@@ -5,9 +5,13 @@ import (
 	"strings"
 )
 
+const labelOr = "Or"
+
 // Entry is a step with the warnings that must be read before it is carried out.
 type Entry struct {
 	Step
+	// Label is "Do", "Then" or "Or".
+	Label    string
 	Warnings []string
 }
 
@@ -20,8 +24,16 @@ type Layout struct {
 
 // Layout puts each warning of data loss next to its step.
 func (a Advice) Layout() (l Layout) {
-	for _, step := range a.Steps {
-		l.Entries = append(l.Entries, Entry{Step: step})
+	for i, step := range a.Steps {
+		e := Entry{Step: step, Label: "Then"}
+		switch {
+		case i == 0:
+			e.Label = "Do"
+			e.IsAlternative = false
+		case step.IsAlternative:
+			e.Label = labelOr
+		}
+		l.Entries = append(l.Entries, e)
 	}
 	for _, w := range a.Warnings {
 		place := &l.Warnings
@@ -38,7 +50,8 @@ func (a Advice) Flat() (steps Steps) {
 	const label = "Warning: "
 	l := a.Layout()
 	for _, e := range l.Entries {
-		steps = append(steps, Step{ID: e.ID, Text: strings.Join(append([]string{e.Text}, e.Warnings...), "\n"+label), Command: e.Command})
+		e.Text = strings.Join(append([]string{e.Text}, e.Warnings...), "\n"+label)
+		steps = append(steps, e.Step)
 	}
 	for _, warning := range l.Warnings {
 		steps = append(steps, Step{Text: label + warning})
@@ -57,20 +70,38 @@ func (steps Steps) index(id ID) int {
 func (steps Steps) String() string {
 	return steps.join("\n", func(step Step) string {
 		if step.Command == "" {
-			return step.Text
+			return step.line()
 		}
-		return step.Text + "\nRun: " + step.Command
+		return step.line() + "\nRun: " + step.Command
 	})
 }
 
 // Text returns the texts without the commands.
 func (steps Steps) Text() string {
-	return steps.join("\n", func(step Step) string { return step.Text })
+	return steps.join("\n", Step.line)
 }
 
-// Command returns all commands as one line, which stops at the first that fails.
+// line returns the text for outputs that have no labels, in which steps follow each other unless they say otherwise.
+func (step Step) line() string {
+	if step.IsAlternative {
+		return labelOr + ": " + step.Text
+	}
+	return step.Text
+}
+
+// Command returns the commands of the first alternative that has any. They form one line, which stops at the first
+// that fails.
 func (steps Steps) Command() string {
-	return steps.join(" && ", func(step Step) string { return step.Command })
+	var commands []string
+	for _, step := range steps {
+		if step.IsAlternative && len(commands) > 0 {
+			break
+		}
+		if step.Command != "" {
+			commands = append(commands, step.Command)
+		}
+	}
+	return strings.Join(commands, " && ")
 }
 
 func (steps Steps) join(separator string, part func(Step) string) string {

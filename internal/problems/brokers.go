@@ -51,7 +51,7 @@ func (d *detector) checkReachable() {
 
 var correctListeners = advice.Join(
 	advice.Do("check advertised address", "If the advertised address is correct, check the network, firewall rules and port forwarding for that address."),
-	advice.Do("set advertised address", "Otherwise, set advertised.listeners to an address that clients can reach. With Docker, use the host's address and the published port."),
+	advice.Or(advice.Do("set advertised address", "If the address is wrong, set advertised.listeners to an address that clients can reach. With Docker, use the host's address and the published port.")),
 	advice.Warn("keep advertised address", "If other clients depend on the advertised address, do not change it. "+
 		"Instead, add a separate listener or run evenkeel on the same network as those clients."),
 )

@@ -121,7 +121,7 @@ func (d *detector) addLeftovers(p *finding, b *cluster.Broker) {
 		others = append(others, other.Problem)
 	}
 	moves, copies := risks.MoveAway(d.snapshot, b.ID, others)
-	p.Advice.Add(advice.Do("move replicas", "If (and only if) the broker was removed permanently, move its replicas to other brokers."), moves)
+	p.Advice.Add(advice.Or(advice.Do("move replicas", "If (and only if) the broker was removed permanently, move its replicas to other brokers.")), moves)
 	p.Copies = copies
 }
 

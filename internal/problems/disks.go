@@ -163,10 +163,10 @@ func (d *detector) howToShorten(t *cluster.Topic, seconds float64) advice.Advice
 	}
 	command := cluster.Tools(d.snapshot).SetConfig(t.Name, retention.Key, half.Milliseconds())
 	if t.Settings.Local.Key != "" {
-		return advice.Do("shorten local retention", "Alternatively, reduce local retention for topic %s to %s. Older messages remain in tiered storage.",
-			t.Name, cluster.Duration(half)).Run(command)
+		return advice.Or(advice.Do("shorten local retention", "Reduce local retention for topic %s to %s. Older messages remain in tiered storage.",
+			t.Name, cluster.Duration(half)).Run(command))
 	}
-	return advice.Join(
+	return advice.Or(
 		advice.Do("shorten retention", "If (and only if) you cannot add space or move replicas, reduce retention for topic %s.", t.Name).Run(command),
 		advice.DataLoss("retention", "The shorter retention would DELETE all messages in topic %s that are older than %s, whether or not they have been consumed.",
 			t.Name, cluster.Duration(half)),

@@ -15,7 +15,7 @@ var checkCopiedGroup = advice.Join(
 		"Do not start consumers here unless you are failing over."),
 	advice.Do("check application", "If the application consumes from this cluster, check that it is running. For a Flink job, also check its checkpoints."),
 	allowBatches,
-	advice.Do("quiet group", "If the group is only a copy, or is no longer used, add it to groups.quiet."),
+	advice.Or(advice.Do("quiet group", "If the group is only a copy, or is no longer used, add it to groups.quiet.")),
 )
 
 // frameworkAdvice adapts the general advice to the framework that a group seems to belong to.
@@ -62,7 +62,7 @@ func explainHeartbeats(p *cluster.Problem, topic, source string) {
 	p.Reason = "topic " + topic + " has MirrorMaker's heartbeats, and " + p.Reason
 	p.Advice = advice.Join(
 		checkMirror,
-		advice.Do("exclude heartbeats", "If mirroring was stopped on purpose, add %s to topics.exclude.", topic),
+		advice.Or(advice.Do("exclude heartbeats", "If mirroring was stopped on purpose, add %s to topics.exclude.", topic)),
 		advice.Warn("other mirror tasks", "The heartbeats only cover the task that copies them. If MirrorMaker has several tasks, check the others too."),
 	)
 }
@@ -77,8 +77,8 @@ func (d *detector) checkMirrors() {
 			Reason: "topic " + checkpoints + " has MirrorMaker's checkpoints, but evenkeel sees no topic " + frameworks.MirrorHeartbeats.Name(source),
 			Advice: advice.Join(
 				advice.Do("watch mirrored topic", "Set max_silence in topics.objectives for a mirrored topic that receives messages regularly."),
-				advice.Do("emit heartbeats", "If you run connect-mirror-maker.sh, you can set emit.heartbeats.enabled=true for both directions instead."),
-				advice.Do("exclude checkpoints", "If mirroring has ended, or the mirrored topics have no prefix, add %s to topics.exclude to remove this note.", checkpoints),
+				advice.Or(advice.Do("emit heartbeats", "If you run connect-mirror-maker.sh, set emit.heartbeats.enabled=true for both directions.")),
+				advice.Or(advice.Do("exclude checkpoints", "If mirroring has ended, or the mirrored topics have no prefix, add %s to topics.exclude to remove this note.", checkpoints)),
 			),
 		})
 	}

@@ -11,8 +11,8 @@ import (
 const idAllowBatches advice.ID = "raise objective"
 
 var (
-	retireGroup    = advice.Do("retire group", "If the group is no longer used, add it to groups.quiet, or follow the runbook to delete the group and its committed offsets.")
-	allowBatches   = advice.Do(idAllowBatches, "If it is a batch job, increase the group's max_lag in groups.objectives.")
+	retireGroup    = advice.Or(advice.Do("retire group", "If the group is no longer used, add it to groups.quiet, or follow the runbook to delete the group and its committed offsets."))
+	allowBatches   = advice.Or(advice.Do(idAllowBatches, "If it is a batch job, increase the group's max_lag in groups.objectives."))
 	checkJob       = advice.Do("check job", "This group assigns partitions manually, as Flink does. Check that the application is running and that its checkpoints are succeeding.")
 	startConsumers = advice.Join(advice.Do("restart consumers", "If the application should be running, restart its consumers."), allowBatches, retireGroup)
 	checkCrashes   = advice.Do("check crashes", "Find out why the consumers are exiting. In the logs of the consumers that exited, check for a record that could not be processed, "+
@@ -196,7 +196,7 @@ func causeWithoutMembers(s *cluster.Snapshot, g *cluster.Group, status cluster.G
 		c.advice = advice.Join(checkJob, c.advice)
 		return c
 	case commitsWithoutMembers(g) && mayHaveStopped(status):
-		return verdictCause(g, advice.Join(checkJob, allowBatches, advice.Do("quiet group", "If the group is no longer used, add it to groups.quiet.")))
+		return verdictCause(g, advice.Join(checkJob, allowBatches, advice.Or(advice.Do("quiet group", "If the group is no longer used, add it to groups.quiet."))))
 	case commitsWithoutMembers(g):
 		return verdictCause(g, adviceFor(status, g.Symptom))
 	case g.MembersSeen.IsZero():
@@ -220,11 +220,11 @@ func unreadCause(s *cluster.Snapshot, g *cluster.Group) cause {
 	action := advice.Do("start topic consumer", "Start the consumer for topic %s.", first.Topic)
 	switch {
 	case g.InZooKeeper:
-		action.Add(advice.Do("delete offsets", "If (and only if) the group no longer needs this topic, "+
-			"DELETE the group's committed offsets for the topic under /consumers in ZooKeeper."))
+		action.Add(advice.Or(advice.Do("delete offsets", "If (and only if) the group no longer needs this topic, "+
+			"DELETE the group's committed offsets for the topic under /consumers in ZooKeeper.")))
 	case !s.IsOlderThan("2.4"):
-		action.Add(advice.Do("delete offsets", "If (and only if) the group no longer needs this topic, DELETE the group's committed offsets for the topic.").
-			Run(deleteOffsets(s, g, first.Topic)))
+		action.Add(advice.Or(advice.Do("delete offsets", "If (and only if) the group no longer needs this topic, DELETE the group's committed offsets for the topic.").
+			Run(deleteOffsets(s, g, first.Topic))))
 	}
 	return cause{advice: action}.after(reason, cluster.ClaimUnreadTopic)
 }

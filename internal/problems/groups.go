@@ -192,7 +192,7 @@ func (d *detector) groupProblem(g *cluster.Group) (p finding, found bool) {
 			p.Reason = cluster.JoinReasons("its time lag is constant", p.Reason)
 			p.also("", cluster.ClaimLagConstant)
 		}
-		action.Add(objectiveAdvice(g))
+		action.Add(advice.Or(objectiveAdvice(g)))
 		if g.Waited.Known() {
 			p.Effects = []cluster.Effect{{Text: describeWait(g)}}
 		}
@@ -205,6 +205,10 @@ func (d *detector) groupProblem(g *cluster.Group) (p finding, found bool) {
 		return finding{Problem: uncommittedProblem(g)}, true
 	default:
 		return finding{}, false
+	}
+	// A longer objective would not save the messages.
+	if p.State == stateLosing || p.State == stateLost {
+		action = advice.Without(action, idAllowBatches)
 	}
 	p.Advice.Add(action)
 	return p, true

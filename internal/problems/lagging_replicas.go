@@ -243,9 +243,11 @@ func (d *detector) explainThrottle(problem *finding) {
 		reason := fmt.Sprintf("replication for %s on broker %d is throttled%s", cluster.NameOf(t, c.Partition), c.Follower, cluster.ToRate(c.Rate))
 		problem.because(reason, cluster.ClaimThrottled, c.Follower)
 		problem.Advice = advice.Join(
-			advice.Do("await throttled copy", "Wait until the replicas are in sync, or increase the throttle rate."), advice.KeepThrottle,
-			raiseThrottle(s, t, c.Partition.ID, c.Partition.Leader, cluster.LeaderSide),
-			raiseThrottle(s, t, c.Partition.ID, c.Follower, cluster.FollowerSide),
+			advice.Do("await throttled copy", "Wait until the replicas are in sync."), advice.KeepThrottle,
+			advice.Or(
+				raiseThrottle(s, t, c.Partition.ID, c.Partition.Leader, cluster.LeaderSide),
+				raiseThrottle(s, t, c.Partition.ID, c.Follower, cluster.FollowerSide),
+			),
 		)
 		return
 	}

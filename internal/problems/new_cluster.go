@@ -37,7 +37,7 @@ func (d *detector) checkLostMetadata() {
 		p.Reason += ", unless an ACL now hides them from evenkeel"
 	}
 	// This is not the step's command, because it would be the only one that is offered during a disaster.
-	p.Advice.Add(advice.Do("accept cluster", "If the cluster was replaced on purpose, do not restore anything, and run %s.", acceptCommand(s).Line))
+	p.Advice.Add(advice.Or(advice.Do("accept cluster", "If the cluster was replaced on purpose, do not restore anything, and run %s.", acceptCommand(s).Line)))
 	if n := lost.Former.Topics; n > 0 {
 		p.Effects = []cluster.Effect{{Text: cluster.Plural(n, "topic was", "topics were") + " lost"}}
 	}
@@ -93,7 +93,7 @@ func (d *detector) checkOtherCluster() {
 		Reason: fmt.Sprintf("%s belongs to cluster ID %s, but evenkeel is still watching %s",
 			other.Address, cluster.Printable(other.ID), cluster.Printable(s.LastClusterID)),
 		Effects: []cluster.Effect{{Text: "new clients connect to a cluster that is not monitored"}},
-		Advice:  advice.Join(follow, advice.Do("correct address", "If the switch was not planned, correct the DNS record or the load balancer.")),
+		Advice:  advice.Join(follow, advice.Or(advice.Do("correct address", "If the switch was not planned, correct the DNS record or the load balancer."))),
 	})
 }
 

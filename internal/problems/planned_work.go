@@ -182,7 +182,7 @@ func (d *detector) markOverdue(p *finding, a *cluster.Announcement) {
 	p.Reason = cluster.JoinReasons(overdue, p.Reason)
 	ask := advice.Do("ask about maintenance", "Ask whether the work is still going on. If it is, extend the maintenance, and skip the other steps.")
 	extend := advice.Shell("evenkeel", "maintenance", a.Node, "--cluster="+d.snapshot.Cluster, "--for=1h")
-	p.Advice = advice.Join(ask.Run(extend), p.Advice)
+	p.Advice = advice.Join(ask.Run(extend), advice.Or(p.Advice))
 	p.DelayStart = d.snapshot.Finished.Add(-d.alerts[p.Alert].After)
 	// Without a maintenance, one missing voter of five is only information.
 	p.Severity = cluster.SeverityWarning

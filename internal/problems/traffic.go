@@ -26,7 +26,7 @@ func (d *detector) checkSilentTopics() {
 	// Many topics share an objective, and stop in the same poll.
 	formatTime := cached(cluster.InUTC)
 	action := cached(func(maxSilence time.Duration) advice.Advice {
-		return advice.Join(checkProducers, advice.Do("raise silence", "If pauses of this length are normal, increase max_silence (currently %s).", cluster.Duration(maxSilence)))
+		return advice.Join(checkProducers, advice.Or(advice.Do("raise silence", "If pauses of this length are normal, increase max_silence (currently %s).", cluster.Duration(maxSilence))))
 	})
 	d.problems = slices.Grow(d.problems, len(silent))
 	for _, name := range silent {

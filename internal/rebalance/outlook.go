@@ -39,8 +39,8 @@ func UnwatchedOutlook(s *cluster.Snapshot, cfg config.Rebalance, state State) cl
 		o.Reason = ""
 	}
 	if o.Advice.Has(idAwaitSettling) {
-		o.Advice.Add(advice.Do("skip settling", "Without a running evenkeel to ask, elect may be unable to measure that period. "+
-			"If evenkeel elect --dry-run reports nothing else, and you know that the brokers have been healthy, run evenkeel elect --skip-settle."))
+		o.Advice.Add(advice.Or(advice.Do("skip settling", "Without a running evenkeel to ask, elect may be unable to measure that period. "+
+			"If evenkeel elect --dry-run reports nothing else, and you know that the brokers have been healthy, run evenkeel elect --skip-settle.")))
 	}
 	return o
 }

@@ -52,7 +52,7 @@ func (a *assessment) checkReassignments() {
 	a.Finding.Reason = fmt.Sprintf("%s has made no progress for %s: %s", partitions.First[0], waited, reason)
 	a.Finding.Advice = action
 	if moves := cancelable(s, all.worst()); len(moves) > 0 && !s.IsOlderThan("2.6") {
-		a.Finding.Advice.Add(cluster.Tools(s).Cancel(cluster.Partitions(len(moves), "", ""), moves), all.coverage())
+		a.Finding.Advice.Add(advice.Or(cluster.Tools(s).Cancel(cluster.Partitions(len(moves), "", ""), moves)), all.coverage())
 	}
 }
 
@@ -104,7 +104,7 @@ func (a *assessment) whyStalled(t *cluster.Topic, p *cluster.Partition, copying 
 func (a *assessment) startAwaited(broker int32) advice.Advice {
 	action := advice.Do("start broker", "Start broker %d.", broker)
 	if !a.snapshot.IsOlderThan("2.6") {
-		action.Add(advice.Do("replace target", "If the broker is permanently gone, remove it from the reassignment file and rerun the reassignment with --additional."))
+		action.Add(advice.Or(advice.Do("replace target", "If the broker is permanently gone, remove it from the reassignment file and rerun the reassignment with --additional.")))
 	}
 	return action
 }
