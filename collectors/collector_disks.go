@@ -42,7 +42,7 @@ var disksCollector = &Collector{
 		),
 		eachTopic.value(
 			"kafka_topic_size_bytes",
-			"Size of the topic on all brokers.",
+			"Size of the topic on all brokers. A replica that cannot be read is assumed to be as large as an in-sync replica of its partition.",
 			func(_ *view, t *cluster.Topic) (float64, bool) { return number(t.Size()) },
 		),
 		eachTopic.value(

@@ -207,6 +207,7 @@ func (r *pollState) addLogDirs() {
 		for i := range metadata.Topics {
 			t := &metadata.Topics[i]
 			t.Logs = sizes[t.Name]
+			t.AssumedLogs = cluster.AssumeLogs(r.Snapshot, t)
 			t.LeaderBytes, t.LeaderMessages = cluster.LeaderLogs(r.Snapshot, t)
 		}
 	}

@@ -15,17 +15,18 @@ import (
 
 // topicRow is a topic in a table. Pointers are nil if the value is unknown.
 type topicRow struct {
-	Name         string
-	Partitions   int
-	Replicas     int // replication factor; 0 if unknown
-	MinISR       int // 0 if unknown
-	State, Class string
-	Messages     *int64
-	Rate         *float64
-	Size         *int64             // on all brokers
-	BytesIn      *int64             // per second, of one replica
-	Uneven       *cluster.TopicLogs // if a partition is much larger than others
-	Groups       *int               // that read it
+	Name          string
+	Partitions    int
+	Replicas      int // replication factor; 0 if unknown
+	MinISR        int // 0 if unknown
+	State, Class  string
+	Messages      *int64
+	Rate          *float64
+	Size          *int64 // on all brokers
+	IsSizeAssumed bool
+	BytesIn       *int64             // per second, of one replica
+	Uneven        *cluster.TopicLogs // if a partition is much larger than others
+	Groups        *int               // that read it
 	// Silence says for how long no message has come, or is empty.
 	Silence string
 
@@ -119,6 +120,7 @@ func newTopicRow(t *cluster.Topic, registered map[int32]bool) topicRow {
 	row.Messages = api.Optional(messages, known)
 	row.Rate = api.Optional(t.WriteRate())
 	row.Size = api.Optional(t.Size())
+	row.IsSizeAssumed = row.Size != nil && t.AssumedLogs.Bytes > 0
 	if t.Logs.IsUneven() {
 		row.Uneven = &t.Logs
 	}

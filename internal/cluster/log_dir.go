@@ -185,13 +185,53 @@ func (d *LogDir) Size() (bytes int64) {
 	return bytes
 }
 
-// Size returns the size of a topic on all brokers, unless the size of a replica is unknown.
+// Size returns the size of a topic on all brokers, unless the size of a replica is neither known nor assumed.
 func (t *Topic) Size() (bytes int64, known bool) {
-	replicas := 0
+	replicas := t.countReplicas()
+	return t.Logs.Bytes + t.AssumedLogs.Bytes, replicas > 0 && t.Logs.Replicas+t.AssumedLogs.Replicas >= replicas
+}
+
+func (t *Topic) countReplicas() (n int) {
 	for i := range t.Partitions {
-		replicas += len(t.Partitions[i].Replicas)
+		n += len(t.Partitions[i].Replicas)
 	}
-	return t.Logs.Bytes, replicas > 0 && t.Logs.Replicas >= replicas
+	return n
+}
+
+// AssumeLogs returns the logs of the replicas that were not read, such as those on a broker that is down. Each is
+// assumed to be as large as an in-sync replica of its partition. Nothing is assumed if a partition has no such replica.
+func AssumeLogs(s *Snapshot, t *Topic) (assumed TopicLogs) {
+	if t.Logs.Replicas == 0 || t.Logs.Replicas >= t.countReplicas() {
+		return TopicLogs{}
+	}
+	for i := range t.Partitions {
+		p := &t.Partitions[i]
+		unread := 0
+		largest := int64(0)
+		hasCompleteReplica := false
+		for _, id := range p.Replicas {
+			b := s.Broker(id)
+			size, known := b.ReplicaSize(NameOf(t, p))
+			switch {
+			case !known && slices.Contains(p.Adding, id):
+				// Nobody knows how much of a new replica has been copied.
+				return TopicLogs{}
+			case !known && b != nil && len(b.LogDirs) > 0 && !b.HasFailedLogDir():
+				// The replica is newer than the broker's last answer.
+				return TopicLogs{}
+			case !known:
+				unread++
+			case p.InISR(id):
+				hasCompleteReplica = true
+				largest = max(largest, size)
+			}
+		}
+		if unread > 0 && !hasCompleteReplica {
+			return TopicLogs{}
+		}
+		assumed.Add(TopicLogs{Replicas: unread, Bytes: int64(unread) * largest})
+	}
+	return assumed
 }
 
 // LeaderLogs returns the size of the logs of a topic's leaders, and how many messages they had when that was read.

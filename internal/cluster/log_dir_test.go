@@ -77,3 +77,34 @@ func TestTieredTopicHasNoMessageSize(t *testing.T) {
 		t.Errorf("got %g, %t; known without tiers: %t", size, known, wasKnown)
 	}
 }
+
+func TestAssumeLogs(t *testing.T) {
+	// Broker 1 has 100 bytes of the partition, broker 2 has 30, and broker 3 cannot be read.
+	for name, c := range map[string]struct {
+		isr  []int32
+		want int64
+	}{
+		"both are in sync":             {[]int32{1, 2, 3}, 230},
+		"the larger one is stale":      {[]int32{2}, 160},
+		"only stale replicas are left": {[]int32{3}, -1},
+	} {
+		topic := clustertest.Topic("orders", clustertest.Part(0, []int32{1, 2, 3}, c.isr[0], c.isr))
+		topic.Logs = cluster.TopicLogs{Replicas: 2, Bytes: 130}
+		holding := func(bytes int64) []cluster.LogDir {
+			return []cluster.LogDir{{Replicas: []cluster.ReplicaSize{{PartitionName: cluster.PartitionName{Topic: "orders"}, Bytes: bytes}}}}
+		}
+		s := &cluster.Snapshot{Brokers: []cluster.Broker{{ID: 1, LogDirs: holding(100)}, {ID: 2, LogDirs: holding(30)}, {ID: 3}}}
+		topic.AssumedLogs = cluster.AssumeLogs(s, &topic)
+		size, known := topic.Size()
+		if !known {
+			size = -1
+		}
+		clustertest.Equal(t, name, size, c.want)
+
+		s.Brokers[2].LogDirs = []cluster.LogDir{{Path: "/data"}}
+		clustertest.Equal(t, name+", broker 3 lacks the replica", cluster.AssumeLogs(s, &topic), cluster.TopicLogs{})
+		s.Brokers[2].LogDirs = nil
+		topic.Partitions[0].Adding = []int32{3}
+		clustertest.Equal(t, name+", new replica", cluster.AssumeLogs(s, &topic), cluster.TopicLogs{})
+	}
+}

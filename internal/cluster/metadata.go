@@ -103,6 +103,8 @@ type Topic struct {
 	StrictMinISR bool
 	Settings     TopicSettings
 	Logs         TopicLogs // on the brokers whose log directories are known
+	// AssumedLogs stand in for the replicas that Logs lacks; see [AssumeLogs].
+	AssumedLogs TopicLogs
 	// LeaderBytes is the size of the leaders' logs, or 0 if one of them is unknown.
 	LeaderBytes int64
 	// LeaderMessages is how many messages these logs had when their sizes were read, or 0 if that is unknown.
