@@ -3,6 +3,7 @@
 package history
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"sync"
@@ -49,11 +50,16 @@ type Event struct {
 	Bad bool `json:"problem,omitempty"`
 }
 
-// FailedPoll is a poll that could not read everything.
+// FailedPoll is a poll that could not read everything, or the last of consecutive polls with the same errors.
 type FailedPoll struct {
-	At     time.Time     `json:"at"` // end of the poll
-	Took   time.Duration `json:"took"`
-	Failed []string      `json:"failed"` // sources that could not be read completely, with the reason
+	// At is when the poll ended.
+	At   time.Time     `json:"at"`
+	Took time.Duration `json:"took"`
+	// Failed contains the sources that could not be read completely, with the reasons.
+	Failed []string `json:"failed"`
+	// Earlier is how many polls before it had the same errors, and Since is when the first of them ended.
+	Earlier int       `json:"earlier,omitempty"`
+	Since   time.Time `json:"since,omitzero"`
 }
 
 // Add adds an event.
@@ -83,7 +89,7 @@ func (h *History) Observe(s *cluster.Snapshot) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if failed := failures(s); len(failed) > 0 {
-		h.failedPolls = trim(append(h.failedPolls, FailedPoll{s.Finished, s.Finished.Sub(s.Started), failed}), maxFailedPolls)
+		h.addFailedPoll(FailedPoll{At: s.Finished, Took: s.Finished.Sub(s.Started), Failed: failed})
 	}
 	if h.firstPoll.IsZero() || h.firstPoll.After(s.Finished) {
 		h.firstPoll = s.Finished
@@ -92,6 +98,19 @@ func (h *History) Observe(s *cluster.Snapshot) {
 	h.expire(s.Finished)
 	h.lag.observe(s)
 	h.addPoint(s)
+}
+
+func (h *History) addFailedPoll(p FailedPoll) {
+	if n := len(h.failedPolls); n > 0 {
+		last := &h.failedPolls[n-1]
+		if last.At.Equal(h.lastPoll) && slices.Equal(last.Failed, p.Failed) {
+			p.Earlier = last.Earlier + 1
+			p.Since = cmp.Or(last.Since, last.At)
+			*last = p
+			return
+		}
+	}
+	h.failedPolls = trim(append(h.failedPolls, p), maxFailedPolls)
 }
 
 func failures(s *cluster.Snapshot) (failed []string) {

@@ -1,8 +1,10 @@
 package history
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -115,5 +117,23 @@ func TestAddOnce(t *testing.T) {
 	AddOnce(h, t0.Local(), "earlier")
 	if events := h.Events(t0); len(events) != 2 || events[1].Text != "earlier" {
 		t.Errorf("got %v", events)
+	}
+}
+
+func TestIdenticalFailedPollsAreOneRow(t *testing.T) {
+	h := New()
+	for minute := range 100 {
+		s := testState{at: time.Duration(minute) * time.Minute, unreadable: minute != 90}.snapshot()
+		if minute == 99 {
+			s.Outcomes[cluster.SourceGroups] = cluster.Outcome{Err: errors.New("another error")}
+		}
+		h.Observe(s)
+	}
+	var got []string
+	for _, p := range h.FailedPolls(t0.Add(100 * time.Minute)) {
+		got = append(got, fmt.Sprint(p.Earlier, " in ", p.At.Sub(cmp.Or(p.Since, p.At))))
+	}
+	if want := []string{"0 in 0s", "7 in 7m0s", "89 in 1h29m0s"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }

@@ -1,6 +1,7 @@
 package history
 
 import (
+	"cmp"
 	"slices"
 	"time"
 )
@@ -82,7 +83,7 @@ func (h *History) CompleteSince() (events, failedPolls time.Time) {
 	}
 	failedPolls = h.firstPoll
 	if len(h.failedPolls) >= maxFailedPolls {
-		failedPolls = h.failedPolls[0].At
+		failedPolls = cmp.Or(h.failedPolls[0].Since, h.failedPolls[0].At)
 	}
 	return events, failedPolls
 }

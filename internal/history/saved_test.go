@@ -1,7 +1,7 @@
 package history
 
 import (
-	"errors"
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -12,10 +12,10 @@ import (
 
 func TestSavedIsBounded(t *testing.T) {
 	long := strings.Repeat("€", 10_000)
-	failed := map[cluster.Source]cluster.Outcome{cluster.SourceGroups: {Err: errors.New(long)}}
 	h := New()
 	now := t0
-	for range 2 * maxEvents {
+	for i := range 2 * maxEvents {
+		failed := map[cluster.Source]cluster.Outcome{cluster.SourceGroups: {Err: fmt.Errorf("%d: %s", i, long)}}
 		now = now.Add(time.Second)
 		h = Restore(h.Save(), now)
 		h.Observe(&cluster.Snapshot{Finished: now, Outcomes: failed})
