@@ -15,6 +15,7 @@ import (
 	"github.com/evenkeel/evenkeel/collectors/poll"
 	"github.com/evenkeel/evenkeel/exporter/snapshottest"
 	"github.com/evenkeel/evenkeel/exporter/watch"
+	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
 	"github.com/evenkeel/evenkeel/internal/problems"
@@ -123,6 +124,42 @@ func TestPageShowsGroups(t *testing.T) {
 	expect(t, e, "/clusters/a/groups/quiet", exemption)
 }
 
+func TestPageShowsUpcomingAlert(t *testing.T) {
+	e := newExporter(t, twoClusters, Options{})
+	g := snapshottest.Group("billing", cluster.StatusStopped, snapshottest.Committed(1))
+	g.BehindAt = time.Now().Add(10*time.Minute + 50*time.Second)
+	publish := func(tracker *problems.Tracker) {
+		healthy := clustertest.Partitions(clustertest.Part(0, []int32{0}, 0, []int32{0}))
+		s := clustertest.NewSnapshot(time.Since(clustertest.T0), healthy, clustertest.Brokers("up")...)
+		s.Groups = cluster.NewResult(&cluster.Groups{Groups: []cluster.Group{g}})
+		s.Problems, _, _ = tracker.Update(s)
+		e.watchers[0].Handle(poll.Result{Snapshot: s})
+	}
+	publish(&problems.Tracker{})
+	expect(t, e, "/clusters/a", "billing is not consuming", "KafkaConsumerGroupLagging fires in about 15 min", "<b>Or:</b>", "!No problems")
+	expect(t, e, "/", "billing is not consuming")
+	expect(t, e, "/clusters/a/groups?show=unhealthy", "groups/billing")
+
+	table := alert.Defaults()
+	lagging := table[alert.Lagging.Name]
+	lagging.Disabled = true
+	table[alert.Lagging.Name] = lagging
+	publish(&problems.Tracker{Table: table})
+	expect(t, e, "/clusters/a", "billing is not consuming", "!fires in", "No problems")
+
+	g.LossIsNearAt = time.Now()
+	publish(&problems.Tracker{})
+	expect(t, e, "/clusters/a", "Alert KafkaConsumerGroupWillLoseMessages", "!No problems")
+
+	g.LateSince = time.Now()
+	lagging.Disabled = false
+	lagging.Severity = "info"
+	lagging.After = 0
+	table[alert.Lagging.Name] = lagging
+	publish(&problems.Tracker{Table: table})
+	expect(t, e, "/clusters/a", "<title>1 alert", "has been firing", "!No problems")
+}
+
 func TestPageShowsUnusedGroups(t *testing.T) {
 	e := newExporter(t, twoClusters, Options{})
 	s := snapshottest.Groups(cluster.Group{Name: "active"}, cluster.Group{Name: "retired", Abandoned: true})
@@ -202,7 +239,7 @@ func TestPageShowsOutage(t *testing.T) {
 	publishPoll(w, problems, back, false, 2, 2)
 	expect(t, e, "/", "Replication is lagging from broker 2 to broker 1", "resolved after 10 s: Broker 1 (b1:9092) is down")
 	publishPoll(w, problems, inSync, false, 2, 1, 2)
-	expect(t, e, "/", "Leadership is imbalanced")
+	expect(t, e, "/", "Leadership is imbalanced", "KafkaLeadershipImbalanced fires in", "<title>1 upcoming alert", "!No problems", "!is unknown")
 	publishPoll(w, problems, leads, false, 1, 1, 2)
 	expect(t, e, "/", "No problems", "!Leadership is imbalanced")
 }

@@ -99,6 +99,8 @@ func describeProblem(p *cluster.Problem) Problem {
 		Recurring: p.Recurrence != nil,
 		Alert:     p.Alert,
 		Alerts:    p.ActiveAlerts(),
+
+		ExpectedAlert: p.ExpectedAlert,
 	}
 	for _, e := range p.Effects {
 		out.Effects = append(out.Effects, e.String())

@@ -131,6 +131,9 @@ type Problem struct {
 	Advice advice.Advice `json:"-"`
 	// Alerts holds the alerts that are firing or pending, most severe first.
 	Alerts []cluster.AlertState `json:"alerts,omitempty"`
+	// ExpectedAlert is the alert that will follow if nothing changes, for example once a stopped group misses its lag
+	// objective, or at the deadline of a maintenance.
+	ExpectedAlert *cluster.ExpectedAlert `json:"expected_alert,omitempty"`
 
 	concernsAllOwners bool
 }

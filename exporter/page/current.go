@@ -85,6 +85,28 @@ func (c *current) Worst() *cluster.Problem {
 	return nil
 }
 
+// alerting returns the problems that have an alert or are on their way to one, even if they need nobody yet.
+func (c *current) alerting() []cluster.Problem {
+	if c.Snapshot == nil {
+		return nil
+	}
+	return slices.DeleteFunc(problems.Fold(c.ownProblems()), func(p cluster.Problem) bool {
+		return p.ExpectedAlert == nil && len(p.ActiveAlerts()) == 0
+	})
+}
+
+func (c *current) isFiring(p cluster.Problem) bool {
+	return slices.ContainsFunc(p.ActiveAlerts(), func(a cluster.AlertState) bool { return !c.Now.Before(a.Fires) })
+}
+
+// Headline returns the problem that explains the heading, or nil.
+func (c *current) Headline() *cluster.Problem {
+	if all := slices.Concat(c.problems(), c.alerting()); len(all) > 0 {
+		return &all[0]
+	}
+	return nil
+}
+
 // Class returns the class of the worst problem.
 func (c *current) Class() string {
 	switch worst := c.Worst(); {
@@ -92,20 +114,30 @@ func (c *current) Class() string {
 		return severityClasses[worst.Severity]
 	case c.Snapshot == nil || !c.Snapshot.IsStatusKnown():
 		return classUnknown
+	case len(c.alerting()) > 0:
+		return classPlain
 	default:
 		return classGood
 	}
 }
 
-// Heading returns the state of the cluster in two words.
+// Heading returns the state of the cluster in a few words.
 func (c *current) Heading() string {
 	if n := len(c.problems()); n > 0 {
 		return api.Plural(n, "problem")
 	}
-	if c.Class() == classUnknown {
+	switch c.Class() {
+	case classUnknown:
 		return "unknown"
+	case classPlain:
+		alerting := c.alerting()
+		if slices.ContainsFunc(alerting, c.isFiring) {
+			return api.Plural(len(alerting), "alert")
+		}
+		return api.Plural(len(alerting), "upcoming alert")
+	default:
+		return "healthy"
 	}
-	return "healthy"
 }
 
 // QuorumTitle returns the name of the view of ZooKeeper or the KRaft controllers.

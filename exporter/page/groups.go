@@ -20,6 +20,7 @@ type groupRow struct {
 	api.GroupSummary
 	InZooKeeper bool   // an old consumer group with offsets in ZooKeeper
 	Class       string // of its status
+	hasProblem  bool
 	Chart       *chart // lag of the last hour; only set for rows that are shown
 }
 
@@ -36,7 +37,8 @@ func groupRows(s *cluster.Snapshot) []groupRow {
 	summaries := api.SummarizeGroups(s, groups)
 	rows := make([]groupRow, 0, len(summaries)+len(groups.Old))
 	for i, g := range slices.Concat(summaries, api.SummarizeOldGroups(s, groups)) {
-		row := groupRow{GroupSummary: g, InZooKeeper: i >= len(summaries), Class: severityClasses[severities[cluster.GroupKey(g.Group)]]}
+		severity, hasProblem := severities[cluster.GroupKey(g.Group)]
+		row := groupRow{GroupSummary: g, InZooKeeper: i >= len(summaries), Class: severityClasses[severity], hasProblem: hasProblem}
 		switch {
 		case row.InZooKeeper && cluster.FindGroup(groups.InZooKeeper, g.Group) == nil:
 			row.Class = classUnknown
@@ -156,7 +158,7 @@ func groups(c *current, r *http.Request) (any, error) {
 		rows = c.ownGroups(s)
 		content.Missing = api.MissingGroups(s, all)
 	}
-	show := func(g *groupRow) bool { return g.Class == classBad || g.Class == classWarn }
+	show := func(g *groupRow) bool { return g.hasProblem && !g.Unused }
 	if r.FormValue("show") == "unused" {
 		show = func(g *groupRow) bool { return g.Unused }
 	}

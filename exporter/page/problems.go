@@ -1,6 +1,7 @@
 package page
 
 import (
+	"cmp"
 	"net/url"
 	"strconv"
 	"strings"
@@ -25,7 +26,7 @@ func (c *current) problemCard(p *cluster.Problem) problemCard {
 	card := problemCard{
 		Problem: *p,
 		Class:   severityClasses[p.Severity],
-		Firing:  api.FormatAlert(p.ActiveAlerts(), c.Now),
+		Firing:  cmp.Or(api.FormatAlert(p.ActiveAlerts(), c.Now), cluster.DescribeExpectedAlert(p.ExpectedAlert, c.Now)),
 	}
 	if _, ok := alerts.Runbook(p.Alert); ok {
 		card.Runbook = problems.RunbookPath(p.Alert, c.Name, p.Key)

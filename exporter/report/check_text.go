@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 	"time"
@@ -27,7 +28,8 @@ func (a *checkAnswer) text(color colors) string {
 	}
 	for i := range problems {
 		p := &problems[i]
-		if !p.Seen && p.Severity == cluster.SeverityInfo.String() {
+		mayAlert := p.ExpectedAlert != nil || len(p.Alerts) > 0
+		if !p.Seen && !mayAlert && p.Severity == cluster.SeverityInfo.String() {
 			continue
 		}
 		fmt.Fprintf(&b, "  %s: %s\n", color.verdict(p.Severity), headline(p))
@@ -66,7 +68,8 @@ func writeDetails(b *strings.Builder, p *shownProblem) {
 			fmt.Fprintf(b, "      %s%s\n", name, text)
 		}
 	}
-	alert := api.FormatAlert(p.Alerts, time.Now())
+	now := time.Now()
+	alert := cmp.Or(api.FormatAlert(p.Alerts, now), cluster.DescribeExpectedAlert(p.ExpectedAlert, now))
 	if p.Part {
 		line("alert: ", alert)
 		return

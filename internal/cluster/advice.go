@@ -105,6 +105,9 @@ func MarkUnchecked(p *Problem, now time.Time, exclusion string) {
 	p.Observed = false
 	p.UncheckedSince = cmp.Or(p.UncheckedSince, now)
 	p.WithdrawCommands()
+	if p.ExpectedAlert != nil && now.After(p.ExpectedAlert.Fires) {
+		p.ExpectedAlert = nil
+	}
 	if !IsLongUnchecked(p, now) || p.Advice.Has(advice.LongUnchecked) {
 		return
 	}

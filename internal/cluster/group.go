@@ -107,6 +107,10 @@ type Group struct {
 	// AgeGrowth is by how many seconds its lag in seconds has lately grown per second. It is 0 unless the group is
 	// committing, and its lag has been growing for a while.
 	AgeGrowth float64
+	// BehindAt is when the group misses its objective if it consumes nothing. It is zero unless the group is stuck.
+	BehindAt time.Time
+	// LossIsNearAt is when the first expected loss will become the NextLoss. It is zero if no loss is expected.
+	LossIsNearAt time.Time
 	// DueSince is when a stuck group missed its objective, if that was before evenkeel first saw it.
 	DueSince time.Time
 	// UsualWait is how long that message waits in the schedule of the group, or 0 if there is none. EarlierWait is the

@@ -91,6 +91,28 @@ type Problem struct {
 	// Alerts are those whose conditions are true, the first one to report the problem first. None: the
 	// problem causes no alert.
 	Alerts []AlertState `json:"alerts,omitempty"`
+	// ExpectedAlert is nil unless the problem has no alert yet, and will cause one if nothing changes.
+	ExpectedAlert *ExpectedAlert `json:"expected_alert,omitempty"`
+}
+
+// ExpectedAlert is an alert whose condition is not met yet, but will be if nothing changes.
+type ExpectedAlert struct {
+	// Name is the name of the alert.
+	Name string `json:"name"`
+	// Fires is roughly when the alert will fire.
+	Fires time.Time `json:"fires"`
+}
+
+// DescribeExpectedAlert says when an alert will fire. It returns "" for nil.
+func DescribeExpectedAlert(a *ExpectedAlert, now time.Time) string {
+	switch {
+	case a == nil:
+		return ""
+	case now.Before(a.Fires):
+		return a.Name + " fires in about " + Duration(a.Fires.Sub(now))
+	default:
+		return a.Name + " may fire at any time"
+	}
 }
 
 // Recurrence describes a problem that keeps coming back.

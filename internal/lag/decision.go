@@ -53,6 +53,9 @@ func (d *decision) observe(g *group, e excuse) {
 	} else if g.hasObjective() && g.isOnTime() {
 		g.Waited = cluster.AgeOf(g.age.most)
 	}
+	if g.Verdict.Status.IsStuck() && g.hasObjective() {
+		g.BehindAt = g.now.Add(max(g.MaxLag-g.age.least, 0))
+	}
 	g.MayHaveWaitedLonger = g.isBehind() && !g.age.isPrecise()
 	// The delay of the alert has begun already if the group was stuck before evenkeel first saw it.
 	m := g.memory

@@ -193,7 +193,11 @@ func (f *forecast) findNextLoss(g *group) {
 			at = expected
 		}
 	}
-	if at.IsZero() || m.Oldest.IsZero() || at.Sub(g.now) >= g.now.Sub(m.Oldest) {
+	if at.IsZero() || m.Oldest.IsZero() {
+		return
+	}
+	g.LossIsNearAt = m.Oldest.Add(at.Sub(m.Oldest) / 2)
+	if at.Sub(g.now) >= g.now.Sub(m.Oldest) {
 		return
 	}
 	// A group that follows its schedule reads the messages in time.

@@ -816,3 +816,19 @@ func TestUnreadGroupsAreSaved(t *testing.T) {
 	f.poll()
 	clustertest.Equal(t, "saved groups", len(f.tracker.Memory()), len(restored))
 }
+
+func TestStuckGroupIsBehindWhenExpected(t *testing.T) {
+	f := newTrackerTest(t)
+	write := func() { f.end(1, f.topic.Partitions[1].End.Int()+10) }
+	if g := f.polls(3, nil); !g.BehindAt.IsZero() {
+		t.Errorf("a group without lag is expected to be behind at %v", g.BehindAt)
+	}
+	g := f.polls(windowSlots+1, write)
+	expected := g.BehindAt
+	for i := 0; i < 1000 && g.LateSince.IsZero(); i++ {
+		g = f.polls(1, write)
+	}
+	if late := f.last.Finished.Sub(expected); late < 0 || late > interval {
+		t.Errorf("the group was lagging %v after the expected time", late)
+	}
+}

@@ -1,6 +1,7 @@
 package problems
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -136,12 +137,14 @@ func isCovered(p *cluster.Problem, above []cluster.Problem) bool {
 // stopped together are one problem, with the place and the severity of the worst.
 func Fold(all []cluster.Problem) (folded []cluster.Problem) {
 	groups := map[*cluster.SharedOutage][]string{}
+	firstAlerts := map[*cluster.SharedOutage]*cluster.ExpectedAlert{}
 	for _, p := range all {
 		if isCovered(&p, folded) {
 			continue
 		}
 		if p.Outage != nil {
 			groups[p.Outage] = append(groups[p.Outage], cluster.Printable(p.Subject))
+			firstAlerts[p.Outage] = earlier(firstAlerts[p.Outage], p.ExpectedAlert)
 		}
 		if len(groups[p.Outage]) <= 1 {
 			folded = append(folded, p)
@@ -154,9 +157,21 @@ func Fold(all []cluster.Problem) (folded []cluster.Problem) {
 			p.Subject = ""
 			p.Text = cluster.Count(n) + " consumer groups stopped together"
 			p.Reason = p.Outage.Reason
+			p.ExpectedAlert = firstAlerts[p.Outage]
 			p.Effects = []cluster.Effect{listed.Effect("messages are waiting for each of these groups")}
 			cluster.SetAdvice(p, advice.Join(findCommonCause, advice.Do("check consumers", "Check that the consumers are running, and look for errors in their logs.")))
 		}
 	}
 	return folded
+}
+
+// earlier returns the alert that fires first. Either may be nil.
+func earlier(a, b *cluster.ExpectedAlert) *cluster.ExpectedAlert {
+	if a == nil || b == nil {
+		return cmp.Or(a, b)
+	}
+	if b.Fires.Before(a.Fires) {
+		return b
+	}
+	return a
 }

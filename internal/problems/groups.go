@@ -201,6 +201,7 @@ func (d *detector) groupProblem(g *cluster.Group) (p finding, found bool) {
 		p.Severity = cluster.SeverityInfo
 		p.Since = stuckSince(g, s.Finished)
 		p.Text = fmt.Sprintf("Consumer group %s is not consuming", name)
+		p.ExpectedAlert = earlier(d.expectAlert(alert.Lagging, g.BehindAt), d.expectAlert(alert.WillLoseMessages, g.LossIsNearAt))
 	case len(g.UncommittedTopics) > 0:
 		return finding{Problem: uncommittedProblem(g)}, true
 	default:
@@ -212,6 +213,16 @@ func (d *detector) groupProblem(g *cluster.Group) (p finding, found bool) {
 	}
 	p.Advice.Add(action)
 	return p, true
+}
+
+// expectAlert returns the alert whose condition will be met at some time. It is nil if that time is zero, or if the
+// alert is disabled.
+func (d *detector) expectAlert(a *alert.Alert, at time.Time) *cluster.ExpectedAlert {
+	configured := d.alerts[a.Name]
+	if at.IsZero() || configured.Disabled {
+		return nil
+	}
+	return &cluster.ExpectedAlert{Name: a.Name, Fires: at.Add(configured.After)}
 }
 
 // isLosing reports whether the group has lost messages recently, or since it has been late.

@@ -160,6 +160,9 @@ func (d *detector) expect(p *finding, a *cluster.Announcement) {
 	if len(p.Conditions) == 0 {
 		p.Advice = advice.Advice{}
 	}
+	if len(p.Conditions) == 0 && !d.alerts[p.Alert].Disabled {
+		p.ExpectedAlert = &cluster.ExpectedAlert{Name: p.Alert, Fires: a.Until}
+	}
 }
 
 // hasLeftMaintenance reports whether the maintenance of a node has ended before its restart did.
