@@ -202,7 +202,7 @@ func TestPageShowsParts(t *testing.T) {
 
 	// The alert of broker 0 has fired before broker 1 failed.
 	publish(clustertest.OnePartition(now-time.Hour, "down up up"), clustertest.OnePartition(now, "down down up"))
-	expect(t, e, "/", "<title>2 problems", `"state warn">Broker 0`, "KafkaBrokerDown has been firing")
+	expect(t, e, "/", "<title>2 problems", `"state warn"><a href="clusters/a/brokers/0">Broker 0`, "KafkaBrokerDown has been firing")
 }
 
 func TestPageShowsOutage(t *testing.T) {
@@ -227,7 +227,8 @@ func TestPageShowsOutage(t *testing.T) {
 		"since "+lostAt,
 		"4 partitions are under-replicated",
 		`<a href="clusters/a/topics/t">t-0</a>`,
-		"and 1 more",
+		`and <a href="clusters/a/topics?show=unhealthy&amp;owner=">1 more</a>`,
+		`<h2><a href="clusters/a/brokers/1">Broker 1`,
 		`href="runbooks/KafkaBrokerDown?cluster=a&amp;problem=broker&#43;1"`,
 		"1 / 2",
 		"broker 1 is down",

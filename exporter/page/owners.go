@@ -52,7 +52,8 @@ func ownedBy[T any](owner string, all []T, ownerOf func(T) string) []T {
 // linkTarget cannot match names from the cluster, because their quotes and angle brackets are escaped.
 var linkTarget = regexp.MustCompile(`(<a [^>]*href=")([^"]*)`)
 
-// keepOwner adds the owner to the links of a rendered page, so that no template or runbook can drop the filter.
+// keepOwner adds the owner to the links of a rendered page, so that no template or runbook can drop the filter by
+// mistake. A link that names an owner, or an empty one, stays as it is.
 func keepOwner(page []byte, owner string) []byte {
 	return linkTarget.ReplaceAllFunc(page, func(link []byte) []byte {
 		parts := linkTarget.FindSubmatch(link)
@@ -61,6 +62,9 @@ func keepOwner(page []byte, owner string) []byte {
 			return link
 		}
 		query := target.Query()
+		if query.Has("owner") {
+			return link
+		}
 		query.Set("owner", owner)
 		target.RawQuery = query.Encode()
 		return slices.Concat(parts[1], []byte(html.EscapeString(target.String())))

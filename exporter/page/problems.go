@@ -2,6 +2,7 @@ package page
 
 import (
 	"cmp"
+	"fmt"
 	"net/url"
 	"strconv"
 	"strings"
@@ -16,8 +17,10 @@ import (
 // the template adds.
 type problemCard struct {
 	cluster.Problem
-	Class   string
-	Group   string // path of the group's page; empty for other problems
+	Class string
+	// View and Path identify the page of the problem's subject. They are empty if there is none.
+	View    string
+	Path    string
 	Runbook string // relative to /; empty if there is none
 	Firing  string // when its alert fires; empty if it causes none
 }
@@ -34,11 +37,38 @@ func (c *current) problemCard(p *cluster.Problem) problemCard {
 	if !p.Observed {
 		card.Class = classUnknown
 	}
-	if p.Key.Kind == cluster.KindGroup && cluster.JudgedGroup(c.Snapshot, p.Subject) != nil {
-		card.Group = "/groups/" + url.PathEscape(p.Subject)
-	}
+	card.View, card.Path = c.pageOf(p)
 	return card
 }
+
+// pageOf returns the view and the path of the page that shows the subject of a problem.
+func (c *current) pageOf(p *cluster.Problem) (view, path string) {
+	metadata, _ := c.Snapshot.Metadata.Get()
+	subject := problems.SubjectOf(p.Key)
+	switch {
+	case subject == problems.SubjectGroup && cluster.JudgedGroup(c.Snapshot, p.Subject) != nil:
+		return "group", "/groups/" + url.PathEscape(p.Subject)
+	case subject == problems.SubjectTopic && metadata.Topic(p.Key.Subject) != nil:
+		return "topic", "/topics/" + url.PathEscape(p.Key.Subject)
+	case subject == problems.SubjectBroker && len(p.Brokers) == 1 && c.Snapshot.Broker(p.Brokers[0]) != nil:
+		return "broker", fmt.Sprintf("/brokers/%d", p.Brokers[0])
+	case p.Key == cluster.KeyBrokersDown:
+		return "brokers", "/brokers"
+	case subject == problems.SubjectQuorum, subject == problems.SubjectServer:
+		return "quorum", "/quorum"
+	default:
+		return "", ""
+	}
+}
+
+var listPaths = map[cluster.EffectList]string{
+	cluster.UnhealthyPartitions: "/topics?show=unhealthy&owner=",
+	cluster.AffectedGroups:      "/groups?owner=",
+}
+
+// ListPath returns the path of the list with all subjects of an effect, or "" if there is none. The subjects may belong
+// to any owner.
+func (c *current) ListPath(e cluster.Effect) string { return listPaths[e.Of] }
 
 // Since says since when there is a problem. It is empty if that is unknown.
 func (c *current) Since(p cluster.Problem) string {
@@ -59,8 +89,14 @@ func (c *current) Since(p cluster.Problem) string {
 	}
 }
 
-// PathOf returns the path of a topic, partition or group, or "" if it has no page.
-func (c *current) PathOf(name string) string {
+// PathOf returns the path of a topic, partition or group that an effect names, or "" if it has no page.
+func (c *current) PathOf(e cluster.Effect, name string) string {
+	if e.Of == cluster.AffectedGroups {
+		if cluster.JudgedGroup(c.Snapshot, name) == nil {
+			return ""
+		}
+		return "/groups/" + url.PathEscape(name)
+	}
 	metadata, _ := c.Snapshot.Metadata.Get()
 	if metadata.Topic(name) != nil {
 		return "/topics/" + url.PathEscape(name)
@@ -69,9 +105,6 @@ func (c *current) PathOf(name string) string {
 		if _, err := strconv.Atoi(name[i+1:]); err == nil {
 			return "/topics/" + url.PathEscape(name[:i])
 		}
-	}
-	if cluster.JudgedGroup(c.Snapshot, name) != nil {
-		return "/groups/" + url.PathEscape(name)
 	}
 	return ""
 }

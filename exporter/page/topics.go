@@ -30,7 +30,7 @@ type topicRow struct {
 	// Silence says for how long no message has come, or is empty.
 	Silence string
 
-	health cluster.PartitionHealth
+	health health
 }
 
 // topicRows returns the topics, those with the worst partitions first.
@@ -60,14 +60,14 @@ func topicRows(s *cluster.Snapshot) []topicRow {
 	}
 	for i := range metadata.Topics {
 		t := &metadata.Topics[i]
-		row := newTopicRow(t, registered)
+		row := newTopicRow(s, t, registered)
 		row.Groups = api.Optional(readers[t.Name], knowsReaders)
 		row.Silence = describeSilence(s.Traffic.Topics[t.Name], s.Finished)
-		if p := own[t.Name]; p != nil && row.health == cluster.PartitionHealthy {
+		if p := own[t.Name]; p != nil && row.health == healthOK {
 			row.State = string(p.Key.Kind)
 			row.Class = severityClasses[p.Severity]
 			// The topic is sorted and filtered like the least unhealthy ones.
-			row.health = cluster.PartitionUnderReplicated
+			row.health = healthUnderReplicated
 		}
 		rows = append(rows, row)
 	}
@@ -98,8 +98,8 @@ func describeSilence(t cluster.TopicTraffic, now time.Time) string {
 	}
 }
 
-func newTopicRow(t *cluster.Topic, registered map[int32]bool) topicRow {
-	row := topicRow{Name: t.Name, Partitions: len(t.Partitions), MinISR: t.MinISR, health: cluster.PartitionHealthy}
+func newTopicRow(s *cluster.Snapshot, t *cluster.Topic, registered map[int32]bool) topicRow {
+	row := topicRow{Name: t.Name, Partitions: len(t.Partitions), MinISR: t.MinISR, health: healthOK}
 	messages := int64(0)
 	known := !t.Unreadable
 	affected := 0
@@ -109,7 +109,7 @@ func newTopicRow(t *cluster.Topic, registered map[int32]bool) topicRow {
 		n, ok := cluster.Lag(p.End, p.Start)
 		messages += n
 		known = known && ok
-		switch state := p.Health(t.MinISROf(p), registered); {
+		switch state := healthOf(s, t, p, registered); {
 		case state < row.health:
 			row.health = state
 			affected = 1
@@ -131,27 +131,59 @@ func newTopicRow(t *cluster.Topic, registered map[int32]bool) topicRow {
 	row.Class = healthStates[row.health].class
 	switch {
 	case t.Deleting:
-		row.health = cluster.PartitionHealthy
+		row.health = healthOK
 		row.State = "being deleted"
 		row.Class = classUnknown
 	case t.Unreadable:
-		row.health = cluster.PartitionUnknown
+		row.health = healthUnknown
 		row.State = "unknown"
 		row.Class = classUnknown
-	case row.health != cluster.PartitionHealthy && len(t.Partitions) > 1:
+	case row.health != healthOK && len(t.Partitions) > 1:
 		row.State = api.Plural(affected, "partition") + " " + row.State
 	}
 	return row
 }
 
-// healthStates describes the health of partitions.
-var healthStates = map[cluster.PartitionHealth]struct{ text, class string }{
-	cluster.PartitionOffline:         {"offline", classBad},
-	cluster.PartitionUnderMinISR:     {"below min ISR", classBad},
-	cluster.PartitionUnknown:         {"unknown", classUnknown},
-	cluster.PartitionAtMinISR:        {"at min ISR", classWarn},
-	cluster.PartitionUnderReplicated: {"under-replicated", classWarn},
-	cluster.PartitionHealthy:         {"ok", classGood},
+// health is the state of a partition, the worst first.
+type health uint8
+
+const (
+	healthOffline health = iota
+	healthUnderMinISR
+	healthUnreachable
+	healthUnknown
+	healthAtMinISR
+	healthUnderReplicated
+	healthOK
+)
+
+var healthStates = map[health]struct{ text, class string }{
+	healthOffline:         {"offline", classBad},
+	healthUnderMinISR:     {"below min ISR", classBad},
+	healthUnreachable:     {"without a reachable leader", classWarn},
+	healthUnknown:         {"unknown", classUnknown},
+	healthAtMinISR:        {"at min ISR", classWarn},
+	healthUnderReplicated: {"under-replicated", classWarn},
+	healthOK:              {"ok", classGood},
+}
+
+func healthOf(s *cluster.Snapshot, t *cluster.Topic, p *cluster.Partition, registered map[int32]bool) health {
+	switch h := p.Health(t.MinISROf(p), registered); {
+	case h == cluster.PartitionOffline:
+		return healthOffline
+	case h == cluster.PartitionUnderMinISR:
+		return healthUnderMinISR
+	case h == cluster.PartitionUnknown:
+		return healthUnknown
+	case cluster.HasUnreachableLeader(s, p):
+		return healthUnreachable
+	case h == cluster.PartitionAtMinISR:
+		return healthAtMinISR
+	case h == cluster.PartitionUnderReplicated:
+		return healthUnderReplicated
+	default:
+		return healthOK
+	}
 }
 
 type topicsContent struct {
@@ -169,7 +201,7 @@ func topics(c *current, r *http.Request) (any, error) {
 	if s != nil {
 		rows = c.ownTopics(s)
 	}
-	show := func(t *topicRow) bool { return t.health != cluster.PartitionHealthy }
+	show := func(t *topicRow) bool { return t.health != healthOK }
 	if r.FormValue("show") == "unused" {
 		content.Unused = c.unusedTopics()
 		show = func(t *topicRow) bool { return content.Unused.names[t.Name] }
@@ -197,7 +229,7 @@ type partitionRow struct {
 	Messages     *int64
 	Rate         *float64
 
-	health cluster.PartitionHealth
+	health health
 }
 
 type replica struct {
@@ -242,12 +274,12 @@ func topic(c *current, r *http.Request) (any, error) {
 	registered := s.RegisteredBrokers()
 	partitions := make([]partitionRow, 0, len(t.Partitions))
 	for i := range t.Partitions {
-		partitions = append(partitions, newPartitionRow(t, &t.Partitions[i], registered))
+		partitions = append(partitions, newPartitionRow(s, t, &t.Partitions[i], registered))
 	}
 	slices.SortStableFunc(partitions, func(a, b partitionRow) int { return cmp.Compare(a.health, b.health) })
 	content.Rows, content.Table = selectRows(r, partitions,
 		func(p *partitionRow) string { return fmt.Sprint(p.ID) },
-		func(p *partitionRow) bool { return p.health != cluster.PartitionHealthy },
+		func(p *partitionRow) bool { return p.health != healthOK },
 		column[partitionRow]{"id", func(a, b *partitionRow) int { return cmp.Compare(a.ID, b.ID) }},
 		column[partitionRow]{"leader", func(a, b *partitionRow) int { return strings.Compare(a.Leader, b.Leader) }},
 		column[partitionRow]{"rate", func(a, b *partitionRow) int { return largestFirst(a.Rate, b.Rate) }},
@@ -281,8 +313,8 @@ func kept(settings cluster.TopicSettings) string {
 	return strings.Join(limits, ", or ")
 }
 
-func newPartitionRow(t *cluster.Topic, p *cluster.Partition, registered map[int32]bool) partitionRow {
-	row := partitionRow{ID: p.ID, Leader: "none", health: p.Health(t.MinISROf(p), registered)}
+func newPartitionRow(s *cluster.Snapshot, t *cluster.Topic, p *cluster.Partition, registered map[int32]bool) partitionRow {
+	row := partitionRow{ID: p.ID, Leader: "none", health: healthOf(s, t, p, registered)}
 	row.State = healthStates[row.health].text
 	row.Class = healthStates[row.health].class
 	if !p.LeaderKnown() {
@@ -290,7 +322,7 @@ func newPartitionRow(t *cluster.Topic, p *cluster.Partition, registered map[int3
 	} else if p.State != cluster.StateAbsent && p.Leader != cluster.NoLeader {
 		row.Leader = fmt.Sprint(p.Leader)
 	}
-	if row.health == cluster.PartitionOffline {
+	if row.health == healthOffline {
 		row.Electable = p.Electable()
 	}
 	for _, id := range p.Replicas {

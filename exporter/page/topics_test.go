@@ -24,6 +24,7 @@ func TestTopicRows(t *testing.T) {
 		topic("below-minimum", healthy, recorded(1, 1, 1), recorded(2, 1, 1), recorded(3, 1, 1, 2)),
 		deleting,
 		topic("healthy", healthy),
+		topic("hung-leader", recorded(0, 4, 4, 1, 2)),
 		topic("leader-down", recorded(0, 3, 3, 1)),
 		topic("new", cluster.Partition{ID: 0, State: cluster.StateAbsent, Replicas: []int32{1}}),
 		topic("no-leader", recorded(0, cluster.NoLeader, 3)),
@@ -34,12 +35,13 @@ func TestTopicRows(t *testing.T) {
 	s := snapshottest.Doubtful(cluster.Topic{Name: "empty"})
 	s.Brokers = nil
 	for id := range int32(3) {
-		b := cluster.Broker{ID: id + 1, RegistryRead: true}
+		b := cluster.Broker{ID: id + 1, RegistryRead: true, Probe: cluster.Probe{Status: cluster.BrokerAlive}}
 		if id < 2 {
 			b.Registration = &cluster.Registration{ID: id + 1}
 		}
 		s.Brokers = append(s.Brokers, b)
 	}
+	s.Brokers = append(s.Brokers, cluster.Broker{ID: 4, RegistryRead: true, Registration: &cluster.Registration{ID: 4}, Probe: cluster.Probe{Status: cluster.BrokerTimeout}})
 	s.Metadata = cluster.NewResult(metadata)
 	got := ""
 	for _, row := range topicRows(s) {
@@ -49,6 +51,7 @@ func TestTopicRows(t *testing.T) {
 new: offline (bad)
 no-leader: offline (bad)
 below-minimum: 2 partitions below min ISR (bad)
+hung-leader: without a reachable leader (warn)
 unknown: unknown (unknown)
 unreadable: unknown (unknown)
 at-minimum: 1 partition at min ISR (warn)

@@ -178,3 +178,9 @@ func (b *Broker) Name() string {
 	}
 	return fmt.Sprintf("Broker %d (%s)", b.ID, b.Address)
 }
+
+// HasUnreachableLeader reports whether the leader of a partition has failed its probe.
+func HasUnreachableLeader(s *Snapshot, p *Partition) bool {
+	b := s.Broker(p.Leader)
+	return b != nil && b.Probe.Status != BrokerAlive && b.Probe.Status != BrokerUnknown
+}

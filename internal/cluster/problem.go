@@ -201,6 +201,23 @@ type Effect struct {
 	Text  string   `json:"text"`            // for example "3 partitions are offline"
 	Names []string `json:"names,omitempty"` // the first affected partitions or groups
 	More  int      `json:"more,omitempty"`  // number of affected partitions or groups that are not in Names
+	// Of says what the names stand for, if the status page has a list with all of them.
+	Of EffectList `json:"of,omitempty"`
+}
+
+// EffectList identifies a list of the status page.
+type EffectList string
+
+// The lists that contain the subjects of effects.
+const (
+	UnhealthyPartitions EffectList = "unhealthy partitions"
+	AffectedGroups      EffectList = "groups"
+)
+
+// Listed returns the effect with the list that contains all of its subjects.
+func Listed(list EffectList, e Effect) Effect {
+	e.Of = list
+	return e
 }
 
 func (e Effect) String() string {

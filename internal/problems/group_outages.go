@@ -158,7 +158,7 @@ func Fold(all []cluster.Problem) (folded []cluster.Problem) {
 			p.Text = cluster.Count(n) + " consumer groups stopped together"
 			p.Reason = p.Outage.Reason
 			p.ExpectedAlert = firstAlerts[p.Outage]
-			p.Effects = []cluster.Effect{listed.Effect("messages are waiting for each of these groups")}
+			p.Effects = []cluster.Effect{cluster.Listed(cluster.AffectedGroups, listed.Effect("messages are waiting for each of these groups"))}
 			cluster.SetAdvice(p, advice.Join(findCommonCause, advice.Do("check consumers", "Check that the consumers are running, and look for errors in their logs.")))
 		}
 	}

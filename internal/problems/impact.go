@@ -25,21 +25,17 @@ type impact struct {
 
 // effects returns the effects, the most important first.
 func (i *impact) effects() (all []cluster.Effect) {
-	if n := i.offline.Count; n > 0 {
-		all = append(all, i.offline.Effect("%s offline", cluster.Partitions(n, "is", "are")))
+	add := func(list cluster.EffectList, names cluster.Names, format, subject string) {
+		if names.Count > 0 {
+			all = append(all, cluster.Listed(list, names.Effect(format, subject)))
+		}
 	}
-	if n := i.underMinISR.Count; n > 0 {
-		all = append(all, i.underMinISR.Effect("producers with acks=all fail for %s", cluster.Partitions(n, "", "")))
-	}
-	if n := i.unreachable.Count; n > 0 {
-		all = append(all, i.unreachable.Effect("%s no reachable leader", cluster.Partitions(n, "has", "have")))
-	}
-	if n := i.groups.Count; n > 0 {
-		all = append(all, i.groups.Effect("%s for these partitions", cluster.Plural(n, "consumer group is waiting", "consumer groups are waiting")))
-	}
-	if n := i.underReplicated.Count; n > 0 {
-		all = append(all, i.underReplicated.Effect("%s under-replicated", cluster.Partitions(n, "is", "are")))
-	}
+	const partitions = cluster.UnhealthyPartitions
+	add(partitions, i.offline, "%s offline", cluster.Partitions(i.offline.Count, "is", "are"))
+	add(partitions, i.underMinISR, "producers with acks=all fail for %s", cluster.Partitions(i.underMinISR.Count, "", ""))
+	add(partitions, i.unreachable, "%s no reachable leader", cluster.Partitions(i.unreachable.Count, "has", "have"))
+	add(cluster.AffectedGroups, i.groups, "%s for these partitions", cluster.Plural(i.groups.Count, "consumer group is waiting", "consumer groups are waiting"))
+	add(partitions, i.underReplicated, "%s under-replicated", cluster.Partitions(i.underReplicated.Count, "is", "are"))
 	if i.accepted > 0 {
 		all = append(all, cluster.Effect{
 			Text: "risks.accept suppresses alerts for " + cluster.Plural(i.accepted, "offline partition", "offline partitions") + " until KafkaBrokerDown fires",
@@ -120,8 +116,7 @@ func (i *impacts) addPartition(t *cluster.Topic, p *cluster.Partition) {
 	case cluster.PartitionUnknown:
 		return
 	}
-	probe := i.snapshot.Broker(p.Leader).Probe.Status
-	if probe != cluster.BrokerAlive && probe != cluster.BrokerUnknown {
+	if cluster.HasUnreachableLeader(i.snapshot, p) {
 		i.of(cluster.BrokerKey(p.Leader)).unreachable.AddPartition(cluster.NameOf(t, p))
 	}
 	if health == cluster.PartitionHealthy {
