@@ -3,6 +3,7 @@ package page
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -29,9 +30,62 @@ type chart struct {
 	Last       *history.Sample // last known value
 }
 
-// newChart draws samples, oldest first, on a scale that starts at 0. If low is true, the lowest value is the worst.
+// newChart draws samples, oldest first, as steps. If low is true, the lowest value is the worst.
 // After maxGap without a sample, the value is unknown.
 func newChart(samples []history.Sample, now time.Time, low bool, maxGap time.Duration, format func(float64) string) *chart {
+	c, on := newFrame(samples, now, low, format)
+	c.drawSteps(samples, on, maxGap)
+	return c
+}
+
+// newLagChart draws the highest lag of each step as a line, which ends at the current lag unless that is nil.
+// It begins with the first lag if that is known and recent.
+func newLagChart(first history.Sample, steps []history.Sample, current *int64, now time.Time, maxGap time.Duration) *chart {
+	var points []history.Sample
+	if first.Known && now.Sub(first.At) < history.Span-history.LagStep {
+		points = append(points, first)
+	}
+	for _, p := range steps {
+		if !p.Known {
+			continue
+		}
+		// Growing lag is highest at the end of a step. The current lag replaces the value of the current
+		// step, unless that was higher.
+		switch end := p.At.Add(history.LagStep); {
+		case end.Before(now):
+			p.At = end
+		case current != nil && float32(p.Max) <= float32(*current):
+			continue
+		default:
+			start := slices.MaxFunc([]time.Time{p.At, first.At}, time.Time.Compare)
+			p.At = start.Add(now.Sub(start) / 2)
+		}
+		points = append(points, p)
+	}
+	if current != nil {
+		lag := float64(*current)
+		points = append(points, history.Sample{At: now, Value: history.Value{Last: lag, Min: lag, Max: lag, Known: true}})
+	}
+	c, on := newFrame(points, now, false, formatShort)
+	c.drawLine(points, on, maxGap)
+	return c
+}
+
+// scale shows a time span until now, and values from 0 to top.
+type scale struct {
+	now  time.Time
+	span time.Duration
+	top  float64
+}
+
+func (s scale) x(t time.Time) float64 {
+	return chartWidth * max(1-s.now.Sub(t).Seconds()/s.span.Seconds(), 0)
+}
+
+func (s scale) y(v float64) float64 { return chartHeight - 2 - (chartHeight-4)*v/s.top }
+
+// newFrame returns a chart without its paths, and the scale on which the samples fit.
+func newFrame(samples []history.Sample, now time.Time, low bool, format func(float64) string) (*chart, scale) {
 	c := &chart{}
 	span := minChartSpan
 	top := 0.0
@@ -52,22 +106,36 @@ func newChart(samples []history.Sample, now time.Time, low bool, maxGap time.Dur
 	for i := range chartTicks {
 		c.Ticks = append(c.Ticks, minute(now.Add(-span*time.Duration(chartTicks-1-i)/(chartTicks-1))))
 	}
-	if c.Last == nil {
-		return c
-	}
 	if top > 0 {
 		c.Top = format(top)
 	}
-	c.draw(samples, now, span, maxGap, cmp.Or(top, 1))
-	return c
+	return c, scale{now: now, span: span, top: cmp.Or(top, 1)}
 }
 
-// draw sets the paths. The chart shows a time span until now, and values from 0 to top.
-func (c *chart) draw(samples []history.Sample, now time.Time, span, maxGap time.Duration, top float64) {
-	x := func(t time.Time) float64 {
-		return chartWidth * max(1-now.Sub(t).Seconds()/span.Seconds(), 0)
+// drawLine sets the paths. It joins the points that are less than maxGap apart, and a single point becomes a dot.
+func (c *chart) drawLine(points []history.Sample, s scale, maxGap time.Duration) {
+	var line, area strings.Builder
+	for i, p := range points {
+		x := s.x(p.At)
+		y := s.y(p.Max)
+		if i == 0 || p.At.Sub(points[i-1].At) >= maxGap {
+			fmt.Fprintf(&line, "M%.1f %.1f", x, y)
+			fmt.Fprintf(&area, "M%.1f %d", x, chartHeight)
+		}
+		fmt.Fprintf(&line, "L%.1f %.1f", x, y)
+		fmt.Fprintf(&area, "L%.1f %.1f", x, y)
+		if i+1 == len(points) || points[i+1].At.Sub(p.At) >= maxGap {
+			fmt.Fprintf(&area, "V%dZ", chartHeight)
+		}
 	}
-	y := func(v float64) float64 { return chartHeight - 2 - (chartHeight-4)*v/top }
+	c.Line = line.String()
+	c.Area = area.String()
+}
+
+// drawSteps sets the paths.
+func (c *chart) drawSteps(samples []history.Sample, on scale, maxGap time.Duration) {
+	x := on.x
+	y := on.y
 	var line, area strings.Builder
 	continues := false // the line, from the sample before
 	for i, s := range samples {
@@ -78,7 +146,7 @@ func (c *chart) draw(samples []history.Sample, now time.Time, span, maxGap time.
 			fmt.Fprintf(&line, "M%.1f %.1f", x(s.At), y(s.Last))
 			fmt.Fprintf(&area, "M%.1f %d", x(s.At), chartHeight)
 		}
-		end := now
+		end := on.now
 		continues = false
 		if i+1 < len(samples) {
 			end = samples[i+1].At

@@ -12,6 +12,7 @@ import (
 	"github.com/evenkeel/evenkeel/exporter/watch"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/history"
 	"github.com/evenkeel/evenkeel/internal/problems"
 )
 
@@ -131,10 +132,18 @@ func (c *current) withCharts(rows []groupRow) []groupRow {
 	rows = slices.Clone(rows)
 	for i := range rows {
 		if lag := c.watcher.History.GroupLag(rows[i].Group, nil); !rows[i].InZooKeeper {
-			rows[i].Chart = newChart(lag.Total, c.Now, false, c.maxGap(), formatShort)
+			rows[i].Chart = c.lagChart(lag.First, lag.Total, rows[i].Lag)
 		}
 	}
 	return rows
+}
+
+// lagChart returns the chart for a row, whose lag is not the current one if the view shows old values.
+func (c *current) lagChart(first history.Sample, steps []history.Sample, lag *int64) *chart {
+	if c.Snapshot == nil || !c.Snapshot.Groups.OK() {
+		lag = nil
+	}
+	return newLagChart(first, steps, lag, c.Now, c.maxGap())
 }
 
 // maxGap is the time without a sample after which the charts show a gap.
@@ -269,7 +278,7 @@ func (c *current) addCharts(g *groupContent) {
 	lag := c.watcher.History.GroupLag(g.Group, names)
 	for i := range g.Rows {
 		if samples := lag.Partitions[names[i]]; samples != nil {
-			g.Rows[i].Chart = newChart(samples, c.Now, false, c.maxGap(), formatShort)
+			g.Rows[i].Chart = c.lagChart(history.Sample{}, samples, g.Rows[i].Lag)
 		}
 	}
 }

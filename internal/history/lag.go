@@ -10,8 +10,8 @@ import (
 // The lag of each group and partition is stored as the highest value of each step. The limit on
 // the number of partitions bounds the memory to about 10 MB for each cluster.
 const (
-	lagStep          = 2 * time.Minute
-	lagSteps         = int(Span / lagStep)
+	LagStep          = 2 * time.Minute
+	lagSteps         = int(Span / LagStep)
 	maxLagPartitions = 50_000
 )
 
@@ -29,6 +29,7 @@ type lagHistory struct {
 
 type groupLag struct {
 	seen   int64 // last step
+	first  Sample
 	total  lagSeries
 	topics map[string][]lagSeries // by partition
 }
@@ -74,6 +75,10 @@ func (h *lagHistory) observe(s *cluster.Snapshot) {
 		if known {
 			lag.total.add(step, float64(total))
 		}
+		if known && !lag.first.Known {
+			lag.first.At = s.Finished
+			lag.first.add(float64(total), true)
+		}
 	}
 }
 
@@ -97,7 +102,7 @@ func (h *lagHistory) series(g *groupLag, t *cluster.Topic, offsets *cluster.Grou
 // advance clears the steps since the last snapshot, and removes groups and partitions without a
 // value in the last hour.
 func (h *lagHistory) advance(now time.Time) {
-	step := now.Unix() / int64(lagStep/time.Second)
+	step := now.Unix() / int64(LagStep/time.Second)
 	if step == h.step {
 		return
 	}
@@ -136,7 +141,7 @@ func (s *lagSeries) clear(first, last int64) {
 func (s *lagSeries) samples(current int64) []Sample {
 	samples := make([]Sample, 0, lagSteps)
 	for step := current - int64(lagSteps) + 1; step <= current; step++ {
-		sample := Sample{At: time.Unix(step*int64(lagStep/time.Second), 0)}
+		sample := Sample{At: time.Unix(step*int64(LagStep/time.Second), 0)}
 		if v := s[step%int64(lagSteps)]; v > 0 {
 			sample.add(float64(v-1), true)
 		}
@@ -148,7 +153,9 @@ func (s *lagSeries) samples(current int64) []Sample {
 // GroupLag is the lag of a group within the last hour, oldest first. Each sample is the highest
 // lag within two minutes.
 type GroupLag struct {
-	Total      []Sample
+	Total []Sample
+	// First is the first total that was known, so a chart has a line before the first step has ended.
+	First      Sample
 	Partitions map[cluster.PartitionName][]Sample // only those that were requested
 }
 
@@ -162,6 +169,7 @@ func (h *History) GroupLag(group string, partitions []cluster.PartitionName) Gro
 		return lag
 	}
 	lag.Total = g.total.samples(h.lag.step)
+	lag.First = g.first
 	for _, p := range partitions {
 		if series := g.topics[p.Topic]; uint(p.Partition) < uint(len(series)) {
 			lag.Partitions[p] = series[p.Partition].samples(h.lag.step)
