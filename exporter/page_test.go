@@ -160,6 +160,26 @@ func TestPageShowsUpcomingAlert(t *testing.T) {
 	expect(t, e, "/clusters/a", "<title>1 alert", "has been firing", "!No problems")
 }
 
+func TestPageShowsRatesAndTopicLag(t *testing.T) {
+	e := newExporter(t, twoClusters, Options{})
+	publish := func(groups ...cluster.Group) {
+		e.watchers[0].Handle(poll.Result{Snapshot: snapshottest.Groups(groups...)})
+	}
+	fast := snapshottest.Group("fast", cluster.StatusOK, snapshottest.Committed(95))
+	slow := snapshottest.Group("slow", cluster.StatusSlow, snapshottest.Committed(23))
+	slow.Rates = &cluster.GroupRates{Written: 12, Committed: 7}
+	unused := snapshottest.Group("unused", cluster.StatusStopped, snapshottest.Committed(1))
+	unused.Abandoned = true
+	publish(fast, slow, unused)
+	expect(t, e, "/clusters/a/groups/slow", "<dd>12/s</dd>", "<dd>7/s ")
+	expect(t, e, "/clusters/a/groups/fast", "<dt>Rates</dt><dd>unknown")
+	expect(t, e, "/clusters/a/topics?sort=lag", ">77</td></tr>")
+
+	fast.Topics[0].Uncommitted = []int32{1}
+	publish(fast, slow)
+	expect(t, e, "/clusters/a/topics", ">unknown</td></tr>", "!>77<")
+}
+
 func TestPageShowsUnusedGroups(t *testing.T) {
 	e := newExporter(t, twoClusters, Options{})
 	s := snapshottest.Groups(cluster.Group{Name: "active"}, cluster.Group{Name: "retired", Abandoned: true})

@@ -27,6 +27,9 @@ type topicRow struct {
 	BytesIn       *int64             // per second, of one replica
 	Uneven        *cluster.TopicLogs // if a partition is much larger than others
 	Groups        *int               // that read it
+	// Lag is the highest among the groups that are in use. HasNoReader is true if there is no such group.
+	Lag         *int64
+	HasNoReader bool
 	// Silence says for how long no message has come, or is empty.
 	Silence string
 
@@ -50,6 +53,7 @@ func topicRows(s *cluster.Snapshot) []topicRow {
 			}
 		}
 	}
+	lags := highestLags(s, metadata)
 	registered := s.RegisteredBrokers()
 	rows := make([]topicRow, 0, len(metadata.Topics))
 	own := map[string]*cluster.Problem{}
@@ -62,6 +66,12 @@ func topicRows(s *cluster.Snapshot) []topicRow {
 		t := &metadata.Topics[i]
 		row := newTopicRow(s, t, registered)
 		row.Groups = api.Optional(readers[t.Name], knowsReaders)
+		// A shard sees only some of the groups.
+		if knowsReaders && !s.Traffic.IsShard {
+			lag, hasReader := lags[t.Name]
+			row.Lag = lag
+			row.HasNoReader = !hasReader
+		}
 		row.Silence = describeSilence(s.Traffic.Topics[t.Name], s.Finished)
 		if p := own[t.Name]; p != nil && row.health == healthOK {
 			row.State = string(p.Key.Kind)
@@ -73,6 +83,40 @@ func topicRows(s *cluster.Snapshot) []topicRow {
 	}
 	slices.SortStableFunc(rows, func(a, b topicRow) int { return cmp.Compare(a.health, b.health) })
 	return rows
+}
+
+// highestLags returns by topic the highest lag among the groups that are in use. A topic's entry is nil if
+// the lag of one of its groups is unknown.
+func highestLags(s *cluster.Snapshot, metadata *cluster.TopicMetadata) map[string]*int64 {
+	groups, ok := s.Groups.Get()
+	if !ok {
+		return nil
+	}
+	lags := map[string]*int64{}
+	for g := range cluster.AllGroups(groups) {
+		for i := range g.Topics {
+			t := metadata.Topic(g.Topics[i].Topic)
+			if t == nil || g.Abandoned || g.HasAbandoned(t.Name) {
+				continue
+			}
+			lag, known := g.Topics[i].LagSum(t)
+			switch highest, hasReader := lags[t.Name]; {
+			case !hasReader, !known:
+				lags[t.Name] = api.Optional(lag, known)
+			case highest != nil:
+				*highest = max(*highest, lag)
+			}
+		}
+	}
+	return lags
+}
+
+// LagText returns the highest lag in the topic.
+func (t topicRow) LagText() string {
+	if t.HasNoReader {
+		return dash
+	}
+	return formatOptional(t.Lag)
 }
 
 // hasAllCommits reports whether the commits of every group were read. The snapshot must have metadata.
@@ -215,6 +259,7 @@ func topics(c *current, r *http.Request) (any, error) {
 		column[topicRow]{"messages", func(a, b *topicRow) int { return largestFirst(a.Messages, b.Messages) }},
 		column[topicRow]{"size", func(a, b *topicRow) int { return largestFirst(a.Size, b.Size) }},
 		column[topicRow]{"groups", func(a, b *topicRow) int { return largestFirst(a.Groups, b.Groups) }},
+		column[topicRow]{"lag", func(a, b *topicRow) int { return largestFirst(a.Lag, b.Lag) }},
 	)
 	return content, nil
 }

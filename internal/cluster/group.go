@@ -107,6 +107,8 @@ type Group struct {
 	// AgeGrowth is by how many seconds its lag in seconds has lately grown per second. It is 0 unless the group is
 	// committing, and its lag has been growing for a while.
 	AgeGrowth float64
+	// Rates is nil unless the rates in all of its partitions are known.
+	Rates *GroupRates
 	// BehindAt is when the group misses its objective if it consumes nothing. It is zero unless the group is stuck.
 	BehindAt time.Time
 	// LossIsNearAt is when the first expected loss will become the NextLoss. It is zero if no loss is expected.
@@ -490,3 +492,9 @@ func (a Age) Known() bool { return a.plusOne > 0 }
 
 // Duration returns the age, or -1 if it is unknown.
 func (a Age) Duration() time.Duration { return a.plusOne - 1 }
+
+// GroupRates are the messages per second in the partitions of a group, averaged over the last polls.
+type GroupRates struct {
+	Written   float64
+	Committed float64
+}

@@ -109,3 +109,68 @@ func perSecond(rate float64) string {
 	}
 	return number + " messages/s"
 }
+
+// measureRates returns the rates of the whole group, or nil if they are unknown.
+func (s *status) measureRates(g *group) *cluster.GroupRates {
+	if !g.isReadable() || g.HasNothingToRead {
+		return nil
+	}
+	// A commit that skips deleted messages does not show how fast the consumers are.
+	if g.now.Sub(g.memory.LostAt) <= g.windowLength() {
+		return nil
+	}
+	var rates cluster.GroupRates
+	for i := range g.topics {
+		t := &g.topics[i]
+		if t.isLeftover {
+			continue
+		}
+		if len(t.offsets.Uncommitted) > 0 {
+			return nil
+		}
+		for j := range t.partitions {
+			from, to := s.ratePeriod(g, t, &t.partitions[j])
+			took := to.at.Sub(from.at)
+			if took < g.interval/2 || to.committed < from.committed || to.end < from.end {
+				return nil
+			}
+			rates.Written += float64(to.end-from.end) / took.Seconds()
+			rates.Committed += float64(to.committed-from.committed) / took.Seconds()
+		}
+	}
+	return &rates
+}
+
+// ratePeriod returns the observations between which the rates of a partition are measured. They are equal if there are
+// too few.
+func (s *status) ratePeriod(g *group, t *topic, p *partition) (from, to point) {
+	if !p.isReadable {
+		return from, to
+	}
+	at := func(slot int) point {
+		return point{at: g.times[slot], committed: p.history.commits[slot], end: p.log.ends[slot]}
+	}
+	to = at(g.slot)
+	from = to
+	for back := 1; back < g.observations; back++ {
+		earlier := at((g.slot - back + windowSlots) % windowSlots)
+		if earlier.committed < 0 || earlier.end < 0 {
+			break
+		}
+		from = earlier
+	}
+	checkpoints := t.history.checkpoints[p.ID]
+	isIdle := from.committed == to.end
+	switch {
+	case isIdle, !s.isBetweenCommits(g, p, checkpoints):
+		return from, to
+	case len(checkpoints) < 2:
+		return to, to
+	case g.now.Sub(checkpoints[len(checkpoints)-1].at) > 2*longestGap(checkpoints):
+		// The partition has been idle since these checkpoints.
+		return from, to
+	default:
+		// With rare commits, the window has either none, or one that covers more than the window.
+		return checkpoints[0], checkpoints[len(checkpoints)-1]
+	}
+}

@@ -56,6 +56,7 @@ func (s *status) observe(g *group) {
 		g.Verdict = cluster.GroupVerdict{Status: f.worst.status, Reason: f.describe(g)}
 	}
 	g.HasNothingToRead = f.worst == nil && g.isReadable()
+	g.Rates = s.measureRates(g)
 	s.Trend.observe(g)
 	s.observeSymptom(g, &f)
 }

@@ -832,3 +832,37 @@ func TestStuckGroupIsBehindWhenExpected(t *testing.T) {
 		t.Errorf("the group was lagging %v after the expected time", late)
 	}
 }
+
+func TestGroupRates(t *testing.T) {
+	perPoll := func(messages float64) float64 { return messages / interval.Seconds() }
+	for name, c := range map[string]struct {
+		// The group commits once in so many polls, and consumes so many of the 30 messages of each poll.
+		commitEvery, consumes int
+		want                  cluster.GroupRates
+	}{
+		"keeps up":    {1, 30, cluster.GroupRates{Written: perPoll(30), Committed: perPoll(30)}},
+		"slow":        {1, 15, cluster.GroupRates{Written: perPoll(30), Committed: perPoll(15)}},
+		"stalled":     {1, 0, cluster.GroupRates{Written: perPoll(30)}},
+		"checkpoints": {20, 30, cluster.GroupRates{Written: perPoll(30), Committed: perPoll(30)}},
+	} {
+		f := newTrackerTest(t)
+		if g := f.poll(); g.Rates != nil {
+			t.Errorf("%s: rates %+v after one poll", name, g.Rates)
+		}
+		polls := 0
+		g := f.polls(75, func() {
+			polls++
+			f.end(1, int64(100+30*polls))
+			if polls%c.commitEvery == 0 {
+				f.commits[1] = int64(100 + c.consumes*polls)
+			}
+		})
+		if g.Rates == nil || *g.Rates != c.want {
+			t.Errorf("%s: rates %+v, want %+v", name, g.Rates, c.want)
+		}
+		f.commits[1] = 0
+		if g := f.poll(); g.Rates != nil {
+			t.Errorf("%s: rates %+v after a reset", name, g.Rates)
+		}
+	}
+}
