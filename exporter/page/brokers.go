@@ -154,11 +154,10 @@ func newRestartAnswer(impact *cluster.RestartImpact) restartAnswer {
 }
 
 type brokersContent struct {
-	Rows    []brokerRow
-	Table   *tableState
-	Upgrade cluster.Upgrade
-	// ClassicGroups are the first of Upgrade.ClassicGroups.
-	ClassicGroups []string
+	Rows  []brokerRow
+	Table *tableState
+	// Upgrade is nil unless an upgrade is unfinished.
+	Upgrade *cluster.Upgrade
 }
 
 // HasRacks reports whether the table needs a column for racks.
@@ -182,10 +181,18 @@ func brokers(c *current, r *http.Request) (any, error) {
 		column[brokerRow]{"response", func(a, b *brokerRow) int { return largestFirst(a.ResponseSeconds, b.ResponseSeconds) }},
 	)
 	if c.Snapshot != nil {
-		content.Upgrade = c.Snapshot.Upgrade()
-		content.ClassicGroups = shorten(content.Upgrade.ClassicGroups, maxImpactNames).Names
+		content.Upgrade = unfinishedUpgrade(c.Snapshot)
 	}
 	return content, nil
+}
+
+// unfinishedUpgrade returns nil if all brokers run one release with its metadata version. Other features are optional.
+func unfinishedUpgrade(s *cluster.Snapshot) *cluster.Upgrade {
+	u := s.Upgrade()
+	if _, isBehind := u.Features["metadata.version"]; !isBehind && len(u.Releases) == 0 {
+		return nil
+	}
+	return &u
 }
 
 // maxImpactNames limits the partitions that the page of a broker names.

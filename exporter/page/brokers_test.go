@@ -37,3 +37,20 @@ func TestAilmentOfBroker(t *testing.T) {
 		t.Errorf("got %q between two occurrences", got)
 	}
 }
+
+func TestUnfinishedUpgrade(t *testing.T) {
+	behind := cluster.Feature{Supported: 2, Finalized: 1}
+	for name, c := range map[string]struct {
+		snapshot cluster.Snapshot
+		want     bool
+	}{
+		"ZooKeeper":        {cluster.Snapshot{Mode: cluster.ModeZooKeeper}, false},
+		"optional feature": {cluster.Snapshot{Features: map[string]cluster.Feature{"kraft.version": behind}}, false},
+		"metadata version": {cluster.Snapshot{Features: map[string]cluster.Feature{"metadata.version": behind}}, true},
+		"two releases":     {cluster.Snapshot{Brokers: []cluster.Broker{{ID: 1, Release: "3.8"}, {ID: 2, Release: "3.9"}}}, true},
+	} {
+		if got := unfinishedUpgrade(&c.snapshot) != nil; got != c.want {
+			t.Errorf("%s: shown is %v, want %v", name, got, c.want)
+		}
+	}
+}
