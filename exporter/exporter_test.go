@@ -235,7 +235,7 @@ func TestReady(t *testing.T) {
 func TestPageEscapesNames(t *testing.T) {
 	e := newExporter(t, twoClusters, Options{Version: "1.2.3"})
 	publishAt(e.watchers[0], time.Now())
-	expect(t, e, "/clusters/a", `/groups/%3Cg%3E">&lt;g&gt;</a>`, `<td class="n">4</td>`, "1.2.3", "broker &lt;b&gt;7&lt;/b&gt; is lost", "!<b>7", "b1:9092")
+	expect(t, e, "/clusters/a", `/groups/%3Cg%3E">&lt;g&gt;</a>`, `"Lag">4</td>`, "1.2.3", "broker &lt;b&gt;7&lt;/b&gt; is lost", "!<b>7", "b1:9092")
 	expect(t, e, "/clusters/b", "the first poll has not finished yet", `class="health unknown"`)
 	expect(t, e, "/", "broker &lt;b&gt;7&lt;/b&gt; is lost", "the first poll has not finished yet", `href="clusters/b"`)
 	publishAt(e.watchers[1], time.Now().Add(-time.Hour))

@@ -102,7 +102,7 @@ func TestPageShowsGroups(t *testing.T) {
 		"!fine 120",
 	)
 	expect(t, e, "/clusters/a/groups?page=2", "fine 120", "101 to 134 of 134")
-	expect(t, e, "/clusters/a/groups?q=workers", "Kafka Connect", "members missing", `<td class="n">–</td>`)
+	expect(t, e, "/clusters/a/groups?q=workers", "Kafka Connect", "members missing", `"Lag">–</td>`)
 	expect(t, e, "/clusters/a/groups/workers", "connect-1", "10.0.0.2", "runbooks/KafkaGroupMembersMissing", "!Lag", "!Partitions")
 	expect(t, e, "/clusters/a/groups?q=FINE+12&sort=-name", "1 to 10 of 10", "!quiet")
 	expect(t, e, "/clusters/a/groups?show=unhealthy", "1 to 2 of 2", "&lt;bad&gt;", "workers")

@@ -149,7 +149,7 @@ func (b *tab) setDarkMode(on bool) {
 	b.run(command(emulation.SetEmulatedMedia, emulation.SetEmulatedMediaParams{Features: features}))
 }
 
-// checkWidth checks that the page needs no horizontal scrolling, and that the titles of the tiles fit.
+// checkWidth checks that the page needs no horizontal scrolling, and that titles of tiles and numbers in tables fit.
 func (b *tab) checkWidth() {
 	b.t.Helper()
 	wide := evaluate[int](b, "document.documentElement.scrollWidth")
@@ -160,6 +160,11 @@ func (b *tab) checkWidth() {
 	const cutOff = `[...document.querySelectorAll('.tile span')].filter((e) => e.scrollWidth > e.clientWidth).map((e) => e.textContent).join()`
 	if titles := evaluate[string](b, cutOff); titles != "" {
 		b.t.Errorf("%s: too wide for their tiles: %s", b.name, titles)
+	}
+	const hidden = `[...document.querySelectorAll('td.n')].filter((e) => e.getBoundingClientRect().right > e.closest('.scroll').getBoundingClientRect().right + 1)
+		.map((e) => e.textContent).join()`
+	if numbers := evaluate[string](b, hidden); numbers != "" {
+		b.t.Errorf("%s: cut off by their tables: %s", b.name, numbers)
 	}
 }
 
