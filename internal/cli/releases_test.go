@@ -39,13 +39,26 @@ func TestReleases(t *testing.T) {
 		"flags":     release.checkFlags,
 		"metrics":   release.checkMetrics,
 		"fields":    release.checkFields,
-		"elections": release.checkElectionState,
+		"elections": eachFile("znode-state*.json", release.checkElectionState),
 		"rules":     release.checkRules,
-		"server":    release.checkServer,
+		"server":    eachFile("state*.json", release.checkServer),
 	}
 	for _, folder := range folders {
 		for name, check := range checks {
 			t.Run(filepath.Base(folder)+"/"+name, func(t *testing.T) { check(release{t, folder}) })
+		}
+	}
+}
+
+// eachFile returns a check that repeats another one for all files that match a pattern.
+func eachFile(pattern string, check func(r release, name string)) func(release) {
+	return func(r release) {
+		files, err := filepath.Glob(filepath.Join(r.folder, pattern))
+		if err != nil || len(files) == 0 {
+			r.Fatalf("%s: files %v, %v", pattern, files, err)
+		}
+		for _, file := range files {
+			check(r, filepath.Base(file))
 		}
 	}
 }
@@ -194,9 +207,9 @@ func addedType(t reflect.Type, name string) string {
 	return fieldType(reflect.TypeOf(fields[name]), nil)
 }
 
-func (r release) checkElectionState() {
+func (r release) checkElectionState(name string) {
 	var s rebalance.State
-	if err := json.Unmarshal(r.read("znode-state.json"), &s); err != nil {
+	if err := json.Unmarshal(r.read(name), &s); err != nil {
 		r.Fatal(err)
 	}
 	if s.Paused == nil || s.Paused.Since.IsZero() || len(s.Excluded) != 1 || s.LastElection.IsZero() || len(s.Elected) != 1 {
@@ -207,7 +220,7 @@ func (r release) checkElectionState() {
 			r.Errorf("broker %d is excluded for ever", broker)
 		}
 	}
-	r.checkNothingLost("znode-state.json", s)
+	r.checkNothingLost(name, s)
 }
 
 // convertedReleases stored some values in a form that is converted when it is read.
@@ -293,19 +306,19 @@ func (r release) checkRules() {
 	}
 }
 
-// checkServer starts with the configuration and the state file of the release, and requests all
+// checkServer starts with the configuration and a state file of the release, and requests all
 // routes.
-func (r release) checkServer() {
+func (r release) checkServer(stateFile string) {
 	cfg, err := config.Parse("evenkeel.yml", r.read("evenkeel.yml"))
 	if err != nil {
 		r.Fatal(err)
 	}
 	cfg.StateFile = filepath.Join(r.TempDir(), "state.json")
 	cfg.Alerts.Evaluate = true
-	if err := os.WriteFile(cfg.StateFile, r.read("state.json"), 0o600); err != nil {
+	if err := os.WriteFile(cfg.StateFile, r.read(stateFile), 0o600); err != nil {
 		r.Fatal(err)
 	}
-	r.checkStateFile(cfg.StateFile)
+	r.checkStateFile(stateFile, cfg.StateFile)
 	e, err := exporter.New(cfg, exporter.Options{Logger: slog.New(slog.DiscardHandler)})
 	if err != nil {
 		r.Fatal(err)
@@ -327,7 +340,7 @@ func (r release) checkServer() {
 	}
 }
 
-func (r release) checkStateFile(path string) {
+func (r release) checkStateFile(stateFile, path string) {
 	file, err := state.Read(path, slog.New(slog.DiscardHandler))
 	if err != nil {
 		r.Fatal(err)
@@ -336,7 +349,7 @@ func (r release) checkStateFile(path string) {
 		Version  int                                                    `json:"version"`
 		Clusters map[string]struct{ Problems struct{ Problems []any } } `json:"clusters"`
 	}
-	if err := json.Unmarshal(r.read("state.json"), &stored); err != nil {
+	if err := json.Unmarshal(r.read(stateFile), &stored); err != nil {
 		r.Fatal(err)
 	}
 	isOutage := func(p cluster.Problem) bool { return p.Key == cluster.BrokerKey(1) && !p.Since.IsZero() }
@@ -359,7 +372,7 @@ func (r release) checkStateFile(path string) {
 	if len(stored.Clusters) == 0 || len(file.Cluster(state.Process).Alerts) == 0 {
 		r.Error("the state file of the release has no clusters, or no alerts on evenkeel")
 	}
-	r.checkNothingLost("state.json", map[string]any{
+	r.checkNothingLost(stateFile, map[string]any{
 		"version":  stored.Version,
 		"id":       file.ID(),
 		"clusters": clusters,
