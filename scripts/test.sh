@@ -39,7 +39,8 @@ if [ "$1" = race ]; then
 	# The race detector makes tests five times as slow, so this checks only the packages with the most concurrency,
 	# without their simulations. The races part of make verify checks everything.
 	export GORACE=atexit_sleep_ms=0
-	run -race -skip '^Test(AlertScenes|Weeks|Model|ShortLivedGroups)$' \
+	# The race detector can crash if two threads run the timers of one fake clock (golang/go#78156).
+	run -race -cpu 1 -skip '^Test(AlertScenes|Weeks|Model|ShortLivedGroups)$' \
 		./alerts/notify ./collectors/poll ./exporter ./exporter/{alerting,report,state,watch} \
 		./internal/{kafka,probe,rebalance,zookeeper}
 	go build -race -o bin/race/evenkeel . || exit
