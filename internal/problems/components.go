@@ -102,7 +102,7 @@ var componentProblems = map[cluster.Component]struct {
 		text:   "evenkeel exports many per-partition series, which metrics.per_partition: false turns off",
 		effect: "Prometheus needs much more memory and CPU time than evenkeel's alerts and dashboards require",
 		advice: advice.Do("drop partition series", "Check that none of your own rules or dashboards, or those written for another exporter, use series with a partition label. "+
-			"Then set metrics.per_partition: false for the cluster, or pass --no-metrics.per-partition if you have no configuration file."),
+			"Then set metrics.per_partition: false for the cluster, or pass --no-metrics.per-partition."),
 		isInfo: true,
 	},
 	cluster.ComponentMemory: {
