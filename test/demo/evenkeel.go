@@ -113,6 +113,21 @@ func (w *evenkeel) enableElections() error {
 	return w.cmd.Process.Signal(syscall.SIGHUP)
 }
 
+// command runs a command against the running evenkeel, and prints it with its output.
+func (w *evenkeel) command(ctx context.Context, args ...string) error {
+	fmt.Printf("   $ evenkeel %s\n", strings.Join(args, " "))
+	cmd := exec.CommandContext(ctx, w.cmd.Path, append(args, "--config.file="+w.configFile)...)
+	cmd.Env = w.cmd.Env
+	output, err := cmd.CombinedOutput()
+	for line := range strings.Lines(string(output)) {
+		fmt.Print("     " + line)
+	}
+	if err != nil {
+		return fmt.Errorf("evenkeel %s: %w", args[0], err)
+	}
+	return nil
+}
+
 func (w *evenkeel) stop() {
 	w.isStopping.Store(true)
 	_ = w.cmd.Process.Signal(syscall.SIGTERM)

@@ -1,5 +1,5 @@
-// Command demo starts a temporary Kafka cluster and evenkeel, kills servers, stops a consumer, and prints what evenkeel
-// reports. Run it in the root of the repository. It runs until Ctrl-C.
+// Command demo starts a temporary Kafka cluster and evenkeel, kills and restarts servers, stops a consumer, and
+// prints what evenkeel reports. Run it in the root of the repository. It runs until Ctrl-C.
 package main
 
 import (
@@ -90,7 +90,7 @@ func demo(ctx context.Context, kafka, address string, story bool, r *receiver) (
 	defer program.stop()
 	printInfo(c, program, time.Since(started))
 	if story {
-		steps := append(brokerSteps(c, program), quorumSteps(c)...)
+		steps := slices.Concat(brokerSteps(c, program), maintenanceSteps(c, program), quorumSteps(c))
 		steps = append(steps, consumerStep(c, stopConsumer, r))
 		if err := play(ctx, program, steps, enter); err != nil {
 			return err

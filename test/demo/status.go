@@ -15,8 +15,12 @@ import (
 // status is the part of the API's response that the demo uses.
 type status struct {
 	Verdict  string
-	Troubles []struct{ Severity, Text string }
-	Ensemble struct {
+	Troubles []struct {
+		Severity, Text string
+		Alerts         []struct{}
+	}
+	Maintenance []struct{}
+	Ensemble    struct {
 		Servers []struct{ Name, Mode string }
 	} `json:"zookeeper"`
 	Quorum  *struct{ Leader int }
@@ -78,6 +82,16 @@ func (w *evenkeel) status(ctx context.Context) (status, error) {
 
 func (v status) isHealthy() bool {
 	return v.Verdict == "healthy" && v.isr() == "2 2" && v.lag(activeGroup) != "unknown"
+}
+
+// isQuiet reports whether no alert is pending or firing.
+func (v status) isQuiet() bool {
+	for _, t := range v.Troubles {
+		if len(t.Alerts) > 0 {
+			return false
+		}
+	}
+	return v.Verdict == "healthy"
 }
 
 // leaders returns the leaders of the topic, ordered by partition.

@@ -57,6 +57,30 @@ func brokerSteps(c *testbed.Cluster, w *evenkeel) []step {
 	}
 }
 
+// maintenanceSteps restart broker 1 while elections are on.
+func maintenanceSteps(c *testbed.Cluster, w *evenkeel) []step {
+	return []step{
+		{
+			name: "Announce maintenance, and shut down broker 1.",
+			look: "evenkeel checks that the broker can be stopped. This time it only shows a note, and nothing alerts before the deadline.",
+			do: func(ctx context.Context) error {
+				if err := w.command(ctx, "maintenance", "1", "--for=10m", "--wait=2m", "--reason=demo"); err != nil {
+					return err
+				}
+				return c.Broker(1).Terminate(ctx)
+			},
+			done: func(v status) bool { return v.leaders() == "0 0" && v.status(1) != "alive" && v.isQuiet() },
+		},
+		{
+			name: "Start broker 1 again.",
+			page: "/history",
+			look: "Its maintenance ends once it is in sync, and it gets its partitions back.",
+			do:   c.Broker(1).Start,
+			done: func(v status) bool { return v.leaders() == "0 1" && len(v.Maintenance) == 0 && v.isHealthy() },
+		},
+	}
+}
+
 func quorumSteps(c *testbed.Cluster) []step {
 	role := "the ZooKeeper leader"
 	find := c.ZooKeeperLeader
