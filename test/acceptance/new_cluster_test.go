@@ -167,6 +167,8 @@ func TestSwitchedAddress(t *testing.T) {
 
 	target.Store(green)
 	usual.waitFor("the switch is reported", 2*time.Minute, func() error { return watches(usual, blue, 1) })
+	// Each instance asks the bootstrap address once a minute, and they did not start together.
+	pinned.waitFor("the switch is reported with ZooKeeper", 2*time.Minute, func() error { return watches(pinned, blue, 1) })
 	for range 10 {
 		must(t, usual.check(1, "lead to another cluster"))
 		must(t, pinned.check(1, "zookeeper.servers"))
