@@ -173,7 +173,7 @@ func (d *detector) checkBrokersDown() {
 func (d *detector) addClusterUnreachable() {
 	p := finding{Problem: cluster.Problem{
 		Visibility: true,
-		Text:       fmt.Sprintf("evenkeel cannot reach any broker (%d tried)", d.snapshot.BrokersProbed),
+		Text:       "evenkeel cannot reach any broker",
 		Advice:     advice.Do("check reachability", "Check whether clients can reach the brokers, and check evenkeel's configuration and network."),
 	}}
 	faults := d.snapshot.Outcomes[cluster.SourceProbes].Faults
