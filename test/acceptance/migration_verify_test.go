@@ -200,7 +200,8 @@ func (m *migrationTest) checkCommands(i *migrationInstance, config string) {
 	}
 	m.checkProgress(i, i.expect(exitYes, config, "check"))
 	for id := range 3 {
-		i.expect(exitYes, config, "check", fmt.Sprint("--restart=", id))
+		// On a busy machine, a broker may be slow for a moment, which is a reason to say no.
+		i.expect(exitYes, config, "check", fmt.Sprint("--restart=", id), "--wait=45s")
 	}
 	i.expect(exitNo, config, "check", "--restart=0,1")
 }

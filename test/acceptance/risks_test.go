@@ -83,7 +83,7 @@ func (c *riskyCluster) create(topic string, minISR int, replicas ...int32) {
 	must(c.t, c.CreateTopicWith(c.t.Context(), topic, [][]int32{replicas}, map[string]string{"min.insync.replicas": fmt.Sprint(minISR)}))
 }
 
-// check runs the command, which reads all settings itself.
+// check runs the command, which shows the last poll of the running evenkeel.
 func (c *riskyCluster) check(into any, flags ...string) (status int) {
 	status, out, errs := run(c.t, slices.Concat([]string{"check", "--output=json"}, c.flags, flags)...)
 	if err := json.Unmarshal([]byte(out), into); err != nil {
@@ -136,9 +136,7 @@ func (c *riskyCluster) follow(steps advice.Steps, replacements ...string) (outpu
 	c.t.Helper()
 	for _, step := range steps {
 		if args, isOwn := strings.CutPrefix(step.Command, "evenkeel "); isOwn {
-			if status, out, errs := run(c.t, slices.Concat(strings.Fields(args), c.flags)...); status != 0 {
-				c.t.Fatalf("%s: status %d\n%s%s", step.Command, status, out, errs)
-			}
+			c.runUntilKnown(strings.Fields(args))
 			continue
 		}
 		var err error
@@ -204,8 +202,10 @@ func TestRiskPredictions(t *testing.T) {
 	onRiskyClusters(t, func(c *riskyCluster) {
 		topics := c.createAllLayouts()
 		c.awaitInSync()
-		ofBroker := c.await(cluster.RiskBrokerLoss, true, time.Minute).Topics
-		ofRack := c.await(cluster.RiskRackLoss, true, time.Minute).Topics
+		c.awaitMetrics("the last topic is known", fmt.Sprintf(`kafka_topic_partitions{topic=%q} 1`, topics[len(topics)-1]))
+		isComplete := func(r api.Risk) bool { return len(r.Topics) > 0 && r.Unknown == "" }
+		ofBroker := c.awaitRisk(cluster.RiskBrokerLoss, "covers all topics", time.Minute, isComplete).Topics
+		ofRack := c.awaitRisk(cluster.RiskRackLoss, "covers all topics", time.Minute, isComplete).Topics
 		failed := map[string]bool{}
 		for _, broker := range []int{0, 1} {
 			maps.Copy(failed, c.compareLoss(topics, fmt.Sprint(broker), broker))
@@ -389,4 +389,19 @@ func (c *riskyCluster) testPage(t *testing.T) {
 	pages.url = c.evenkeel.url
 	pages.checkViews("/clusters/prod", map[string]string{"/topics/ledger": "min.insync.replicas=2"})
 	pages.checkViews("/clusters/prod", map[string]string{"": "2 risks"})
+}
+
+// runUntilKnown runs a command that must succeed. Like a person, it asks again if the answer is unknown.
+func (c *riskyCluster) runUntilKnown(args []string) {
+	c.t.Helper()
+	waitFor(c.t, "evenkeel knows the answer", time.Minute, func() error {
+		status, out, errs := run(c.t, slices.Concat(args, c.flags)...)
+		if slices.Contains(exitUnknown, status) {
+			return errors.New(out + errs)
+		}
+		if status != 0 {
+			c.t.Fatalf("%v: status %d\n%s%s", args, status, out, errs)
+		}
+		return nil
+	})
 }
