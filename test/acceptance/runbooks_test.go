@@ -39,6 +39,7 @@ var commandsWithoutScene = []struct{ pattern, release, why string }{
 	{`^zkServer\.sh status$`, "", "the script is not in ZooKeeper's jars, and is more than the call of a class"},
 	{`^max by `, "", "it is PromQL"},
 	{`^(Unclean leader election|Log truncated|BadVersion for /migration)$`, "", "it is a log message"},
+	{`^(waiting for$|No brokers are known to KRaft$|Still waiting for ZK brokers )`, "", "it is a log message of a controller"},
 	{`^((evenkeel )?check --restart|describe --replication)$`, "", "it only names a command in a sentence"},
 	{`--no-initial-controllers$| remove-controller | add-controller$`, "", "TestReplacedController runs it"},
 	{` BACKUP/`, "", "TestEmptiedControllers runs it"},
