@@ -89,7 +89,7 @@ func TestSameThroughSocketAndURL(t *testing.T) {
 		outputs := func(cfg *config.Config) string {
 			return strings.Join([]string{
 				runCheck(t, cfg, report.CheckOptions{}),
-				runCheck(t, cfg, report.CheckOptions{JSON: true, Risks: true}),
+				runCheck(t, cfg, report.CheckOptions{JSON: true}),
 				runLag(t, cfg, report.LagOptions{}),
 				runLag(t, cfg, report.LagOptions{JSON: true}),
 			}, "\n")
@@ -345,6 +345,30 @@ func TestMaintenanceReadsConfigs(t *testing.T) {
 			snapshottest.Contains(t, maintain(t, through(t, url), opts), c.want)
 		})
 	}
+}
+
+func TestLocalRiskCheckReadsConfigs(t *testing.T) {
+	t.Parallel()
+	sim := newSimulation()
+	cfg, err := config.Parse("test.yml", fmt.Appendf(nil, `{state_file: %q, clusters: [{name: a, %s, rebalance: {lock_path: ""}}]}`,
+		filepath.Join(t.TempDir(), "s"), sim.Addresses()))
+	if err != nil {
+		t.Fatal(err)
+	}
+	e, err := New(cfg, Options{Logger: quiet, Connector: sim.Connector(func() {})})
+	if err != nil {
+		t.Fatal(err)
+	}
+	start(t, e)
+	remote := through(t, urlOf(t, e.Handler()))
+	risks := report.CheckOptions{Risks: true}
+	snapshottest.Contains(t, runCheck(t, remote, risks), "exit 0")
+
+	sim.Lock()
+	sim.Topics["orders"].MinISR = 3
+	sim.Unlock()
+	snapshottest.Contains(t, runCheck(t, remote, risks), "exit 0")
+	snapshottest.Contains(t, runCheck(t, cfg, risks), "orders", "exit 1")
 }
 
 func TestLoginPageIsNoSuccess(t *testing.T) {

@@ -217,7 +217,7 @@ func (o CheckOptions) checkNodes(ctx context.Context, cfg *config.Config) (clust
 
 // checkCluster asks all sources. The error says what the answer lacks, which is nil if no source has answered.
 func (o CheckOptions) checkCluster(ctx context.Context, t target) (*checkAnswer, error) {
-	answers, errs := askAll(t.sources, func(s source) (*checkAnswer, error) { return s.check(ctx) })
+	answers, errs := askAll(t.sources, func(s source) (*checkAnswer, error) { return s.check(ctx, o.Risks) })
 	// Of several instances for one shard, the one with the worst verdict counts.
 	byShard := map[int]*checkAnswer{}
 	for i, a := range answers {

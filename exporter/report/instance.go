@@ -124,8 +124,13 @@ func (i *instance) close() {
 	}
 }
 
-func (i *instance) check(ctx context.Context) (*checkAnswer, error) {
-	return ask[checkAnswer](ctx, i, request{method: http.MethodGet, path: "check"})
+// check makes an instance on this host read the configs again for risks, whose commands depend on them.
+func (i *instance) check(ctx context.Context, isForRisks bool) (*checkAnswer, error) {
+	r := request{method: http.MethodGet, path: "check"}
+	if i.alone != nil && isForRisks {
+		r.method = http.MethodPost
+	}
+	return ask[checkAnswer](ctx, i, r)
 }
 
 func (i *instance) lag(ctx context.Context, q lagQuestion) (*lagAnswer, error) {

@@ -81,8 +81,8 @@ func tryInstance[A any](ctx context.Context, f *fallback, ask func(source) (*A, 
 	return ask(f.process)
 }
 
-func (f *fallback) check(ctx context.Context) (*checkAnswer, error) {
-	return tryInstance(ctx, f, func(s source) (*checkAnswer, error) { return s.check(ctx) })
+func (f *fallback) check(ctx context.Context, isForRisks bool) (*checkAnswer, error) {
+	return tryInstance(ctx, f, func(s source) (*checkAnswer, error) { return s.check(ctx, isForRisks) })
 }
 
 func (f *fallback) lag(ctx context.Context, q lagQuestion) (*lagAnswer, error) {

@@ -93,7 +93,7 @@ func (p *process) String() string { return "this command" }
 
 func (p *process) shard() config.Shard { return config.Shard{} }
 
-func (p *process) check(ctx context.Context) (*checkAnswer, error) {
+func (p *process) check(ctx context.Context, _ bool) (*checkAnswer, error) {
 	if err := p.open(); err != nil {
 		return nil, err
 	}

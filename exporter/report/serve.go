@@ -45,7 +45,7 @@ func (s *Server) Clusters(w http.ResponseWriter, _ *http.Request) {
 	api.WriteJSON(w, clusters)
 }
 
-// Check answers the check command.
+// Check answers the check command. Only a POST request makes the instance poll.
 func (s *Server) Check(w http.ResponseWriter, r *http.Request) {
 	s.serveLatest(w, r, func(watcher *watch.Watcher, snapshot *cluster.Snapshot) any {
 		var runs []rebalance.Run
@@ -74,7 +74,7 @@ func (s *Server) serveLatest(w http.ResponseWriter, r *http.Request, answer func
 		http.Error(w, api.UnknownClusterError(r.FormValue("cluster")).Error(), http.StatusBadRequest)
 		return
 	}
-	snapshot, err := watch.Latest(r.Context(), watcher)
+	snapshot, err := snapshotFor(r, watcher)
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusServiceUnavailable)
 		return
@@ -91,6 +91,16 @@ func (s *Server) serveLatest(w http.ResponseWriter, r *http.Request, answer func
 	w.Header().Set("Content-Type", "application/json")
 	// An error means that the client has disconnected.
 	_ = encodings.ServeGzip(w, r, data)
+}
+
+// snapshotFor returns the last snapshot. For a POST request, it polls and reads all topic configs again.
+func snapshotFor(r *http.Request, watcher *watch.Watcher) (*cluster.Snapshot, error) {
+	if r.Method != http.MethodPost {
+		return watch.Latest(r.Context(), watcher)
+	}
+	ctx, cancel := context.WithTimeout(r.Context(), watch.MaxAge(watcher.Config.Poll))
+	defer cancel()
+	return watch.PollConfigs(ctx, watcher)
 }
 
 // Restart answers a command's restart check. Only a POST request makes the instance poll.

@@ -22,7 +22,7 @@ import (
 type source interface {
 	fmt.Stringer
 	shard() config.Shard
-	check(ctx context.Context) (*checkAnswer, error)
+	check(ctx context.Context, isForRisks bool) (*checkAnswer, error)
 	lag(ctx context.Context, q lagQuestion) (*lagAnswer, error)
 	restart(ctx context.Context, q restartQuestion) (*restartAnswer, error)
 

@@ -83,7 +83,7 @@ func (c *riskyCluster) create(topic string, minISR int, replicas ...int32) {
 	must(c.t, c.CreateTopicWith(c.t.Context(), topic, [][]int32{replicas}, map[string]string{"min.insync.replicas": fmt.Sprint(minISR)}))
 }
 
-// check runs the command, which shows the last poll of the running evenkeel.
+// check runs the command, which makes the running evenkeel poll if it has --risks or --restart.
 func (c *riskyCluster) check(into any, flags ...string) (status int) {
 	status, out, errs := run(c.t, slices.Concat([]string{"check", "--output=json"}, c.flags, flags)...)
 	if err := json.Unmarshal([]byte(out), into); err != nil {
@@ -108,7 +108,7 @@ func (c *riskyCluster) awaitRisk(kind cluster.RiskKind, condition string, limit 
 	c.t.Helper()
 	waitFor(c.t, fmt.Sprintf("%s %s", kind, condition), limit, func() error {
 		var report struct{ Clusters []struct{ Risks []api.Risk } }
-		c.check(&report)
+		c.check(&report, "--risks")
 		risks := report.Clusters[0].Risks
 		risk = risks[slices.IndexFunc(risks, func(r api.Risk) bool { return r.Kind == string(kind) })]
 		if !holds(risk) {
@@ -180,7 +180,7 @@ func (c *riskyCluster) awaitInSync() {
 		var report struct {
 			Clusters []struct{ Partitions api.PartitionSummary }
 		}
-		c.check(&report)
+		c.check(&report, "--risks")
 		if moving := report.Clusters[0].Partitions.Reassigning; moving == nil || *moving > 0 {
 			return fmt.Errorf("got %+v", report)
 		}
@@ -202,10 +202,8 @@ func TestRiskPredictions(t *testing.T) {
 	onRiskyClusters(t, func(c *riskyCluster) {
 		topics := c.createAllLayouts()
 		c.awaitInSync()
-		c.awaitMetrics("the last topic is known", fmt.Sprintf(`kafka_topic_partitions{topic=%q} 1`, topics[len(topics)-1]))
-		isComplete := func(r api.Risk) bool { return len(r.Topics) > 0 && r.Unknown == "" }
-		ofBroker := c.awaitRisk(cluster.RiskBrokerLoss, "covers all topics", time.Minute, isComplete).Topics
-		ofRack := c.awaitRisk(cluster.RiskRackLoss, "covers all topics", time.Minute, isComplete).Topics
+		ofBroker := c.await(cluster.RiskBrokerLoss, true, time.Minute).Topics
+		ofRack := c.await(cluster.RiskRackLoss, true, time.Minute).Topics
 		failed := map[string]bool{}
 		for _, broker := range []int{0, 1} {
 			maps.Copy(failed, c.compareLoss(topics, fmt.Sprint(broker), broker))
