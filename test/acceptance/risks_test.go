@@ -323,8 +323,13 @@ func TestRiskCommands(t *testing.T) {
 		c.await(cluster.RiskLeftoverThrottle, false, time.Minute)
 		c.abortTransactions()
 		c.awaitInSync()
-		if status := c.check(&report, "--risks"); status != 0 {
-			t.Errorf("check --risks exits with %d after all repairs: %v", status, report)
+		// The exit status also counts the messages that the group has lost.
+		var repaired struct{ Clusters []struct{ Risks []api.Risk } }
+		c.check(&repaired, "--risks")
+		for _, risk := range repaired.Clusters[0].Risks {
+			if risk.Present == nil || *risk.Present {
+				t.Errorf("after all repairs: %+v", risk)
+			}
 		}
 	})
 }
