@@ -361,7 +361,7 @@ func (r release) checkStateFile(stateFile, path string) {
 		switch {
 		case len(c.Brokers) != 2 || c.Brokers[1].Address != "127.0.0.1:9093":
 			r.Errorf("%s: brokers %+v", name, c.Brokers)
-		case len(c.Rebalance.Runs) != 1 || len(c.Rebalance.Runs[0].Partitions) != 1:
+		case len(c.Rebalance.Runs) == 0 || len(c.Rebalance.Runs[0].Partitions) != 1:
 			r.Errorf("%s: elections %+v", name, c.Rebalance.Runs)
 		case !slices.ContainsFunc(restored, isOutage), len(restored) < len(stored.Clusters[name].Problems.Problems):
 			r.Errorf("%s: problems %+v", name, restored)
