@@ -33,6 +33,8 @@ type logDirs struct {
 	failingSince time.Time
 	// hadOfflineReplicas is true if the metadata of the last poll showed offline replicas on the broker.
 	hadOfflineReplicas bool
+	// session identifies the broker's registration in the last poll. It is 0 if that is unknown.
+	session int64
 	// omittedTopics have logs in dirs, but were not in the metadata when these were read.
 	omittedTopics []string
 }
@@ -51,6 +53,18 @@ func (d *logDirs) recordTry(now time.Time, err error) {
 	}
 	d.due = now.Add(wait)
 }
+
+// observeSession reports whether the broker has registered again since the last poll.
+func (d *logDirs) observeSession(b *cluster.Broker) bool {
+	if b == nil || b.Registration == nil {
+		return false
+	}
+	before := d.session
+	d.session = b.Registration.Session
+	return before != 0 && before != d.session
+}
+
+func isFailed(dir cluster.LogDir) bool { return dir.Failed }
 
 // readLogDirs reads the log directories of the brokers whose turn it is, and adds what is known of all.
 func (r *pollState) readLogDirs(ctx context.Context) {
@@ -100,15 +114,18 @@ func (r *pollState) dueForLogDirs(nodes []kafka.Node) []kafka.Node {
 			continue
 		}
 		d := known[n.ID]
+		hasRestarted := d.observeSession(r.Broker(n.ID))
+		// A disk without replicas has none that could come back.
+		mayBeRepaired := hasRestarted && slices.ContainsFunc(d.dirs, isFailed)
 		switch {
-		case d.due.IsZero(), offline[n.ID] != d.hadOfflineReplicas:
+		case d.due.IsZero(), offline[n.ID] != d.hadOfflineReplicas, mayBeRepaired:
 			urgent = append(urgent, n)
 		case !r.Started.Before(d.due):
 			due = append(due, n)
 		}
 		// If the next request fails, an answer from before the repair must not report the disk again.
 		if showsOffline && d.hadOfflineReplicas && !offline[n.ID] {
-			d.dirs = slices.DeleteFunc(slices.Clone(d.dirs), func(dir cluster.LogDir) bool { return dir.Failed })
+			d.dirs = slices.DeleteFunc(slices.Clone(d.dirs), isFailed)
 		}
 		d.hadOfflineReplicas = offline[n.ID]
 	}
