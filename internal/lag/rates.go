@@ -110,40 +110,37 @@ func perSecond(rate float64) string {
 	return number + " messages/s"
 }
 
-// measureRates returns the rates of the whole group, or nil if they are unknown.
-func (s *status) measureRates(g *group) *cluster.GroupRates {
-	if !g.isReadable() || g.HasNothingToRead {
+// totalRates adds up the rates in the partitions of a group.
+type totalRates struct {
+	sum       cluster.GroupRates
+	isUnknown bool
+}
+
+func (r *totalRates) add(g *group, from, to point) {
+	took := to.at.Sub(from.at)
+	if took < g.interval/2 || to.committed < from.committed || to.end < from.end {
+		r.isUnknown = true
+		return
+	}
+	r.sum.Written += float64(to.end-from.end) / took.Seconds()
+	r.sum.Committed += float64(to.committed-from.committed) / took.Seconds()
+}
+
+// result returns nil if the rates are unknown.
+func (r *totalRates) result(g *group) *cluster.GroupRates {
+	if r.isUnknown || !g.isReadable() || g.HasNothingToRead {
 		return nil
 	}
 	// A commit that skips deleted messages does not show how fast the consumers are.
 	if g.now.Sub(g.memory.LostAt) <= g.windowLength() {
 		return nil
 	}
-	var rates cluster.GroupRates
-	for i := range g.topics {
-		t := &g.topics[i]
-		if t.isLeftover {
-			continue
-		}
-		if len(t.offsets.Uncommitted) > 0 {
-			return nil
-		}
-		for j := range t.partitions {
-			from, to := s.ratePeriod(g, t, &t.partitions[j])
-			took := to.at.Sub(from.at)
-			if took < g.interval/2 || to.committed < from.committed || to.end < from.end {
-				return nil
-			}
-			rates.Written += float64(to.end-from.end) / took.Seconds()
-			rates.Committed += float64(to.committed-from.committed) / took.Seconds()
-		}
-	}
-	return &rates
+	return new(r.sum)
 }
 
 // ratePeriod returns the observations between which the rates of a partition are measured. They are equal if there are
 // too few.
-func (s *status) ratePeriod(g *group, t *topic, p *partition) (from, to point) {
+func ratePeriod(g *group, p *partition, checkpoints []point, isBetweenCommits bool) (from, to point) {
 	if !p.isReadable {
 		return from, to
 	}
@@ -152,17 +149,16 @@ func (s *status) ratePeriod(g *group, t *topic, p *partition) (from, to point) {
 	}
 	to = at(g.slot)
 	from = to
-	for back := 1; back < g.observations; back++ {
+	for back := g.observations - 1; back > 0; back-- {
 		earlier := at((g.slot - back + windowSlots) % windowSlots)
-		if earlier.committed < 0 || earlier.end < 0 {
+		if earlier.committed >= 0 && earlier.end >= 0 {
+			from = earlier
 			break
 		}
-		from = earlier
 	}
-	checkpoints := t.history.checkpoints[p.ID]
 	isIdle := from.committed == to.end
 	switch {
-	case isIdle, !s.isBetweenCommits(g, p, checkpoints):
+	case isIdle, !isBetweenCommits:
 		return from, to
 	case len(checkpoints) < 2:
 		return to, to

@@ -33,6 +33,7 @@ type findings struct {
 	// oneShort is how many of them have exactly one unread message.
 	oneShort         int
 	rates            slowRates
+	total            totalRates
 	hasNewCheckpoint bool
 }
 
@@ -56,7 +57,7 @@ func (s *status) observe(g *group) {
 		g.Verdict = cluster.GroupVerdict{Status: f.worst.status, Reason: f.describe(g)}
 	}
 	g.HasNothingToRead = f.worst == nil && g.isReadable()
-	g.Rates = s.measureRates(g)
+	g.Rates = f.total.result(g)
 	s.Trend.observe(g)
 	s.observeSymptom(g, &f)
 }
@@ -101,9 +102,12 @@ func (s *status) observePartition(g *group, t *topic, p *partition, f *findings)
 	p.byPolls = w.matchRule()
 	r := p.byPolls
 	checkpoints := t.history.checkpoints[p.ID]
-	if !t.isUnread && s.isBetweenCommits(g, p, checkpoints) {
+	isBetweenCommits := !t.isUnread && s.isBetweenCommits(g, p, checkpoints)
+	if isBetweenCommits {
 		r = g.matchCheckpoints(p, checkpoints)
 	}
+	from, to := ratePeriod(g, p, checkpoints, isBetweenCommits)
+	f.total.add(g, from, to)
 	if g.awaitsRetry(t, p, r.status) {
 		r = &ruleAwaitsRetry
 	}
@@ -138,6 +142,7 @@ func (f *findings) addUncommitted(g *group, t *topic) {
 		}
 	}
 	for _, id := range t.offsets.Uncommitted {
+		f.total.isUnknown = true
 		f.add(&ruleUncommitted, cluster.PartitionName{Topic: t.Name, Partition: id}, nil, g.now)
 	}
 }
