@@ -89,7 +89,7 @@ part() {
 	planned) tests ./test/acceptance '^TestPlannedWork$' ;;
 	recurring) tests ./test/acceptance '^Test(RecurringStalls|RecurringElections|EmptiedZooKeeper|EmptiedControllers|LostCombinedNodes|RecreatedCluster|SwitchedAddress)$' ;;
 	denials) tests ./test/acceptance '^Test(AuthorizerLog|RecoveryWithoutDescribe)$' ;;
-	elections) tests ./test/acceptance '^Test(ElectionInterruptions|SuspendedInstance|ReplacedPod|PauseOfAbsentReplica|BlockedElectionsAreExplained|ManualElection|EvenLeaders|InterruptedReordering|ReorderingLargeTopic|ReorderingAroundBrokers|AutoLeaderRebalance|SeveralInstances|RepeatedRestarts|CrashLoop|InternalTopicsAreElectedLast|KilledEvenkeel|DownForADay|ForgottenReplica|LockNotWritable|ElectionZnodeNotWritable|ElectionWithFailedDisk|ReorderedReplicas|ElectionWithRefusedConnections|ElectionWithFillingDisk|FailedElectionEnds)$' ;;
+	elections) tests ./test/acceptance '^Test(ElectionInterruptions|SuspendedInstance|ReplacedPod|PauseOfAbsentReplica|BlockedElectionsAreExplained|ManualElection|EvenLeaders|ReorderingLargeTopic|ReorderingAroundBrokers|AutoLeaderRebalance|SeveralInstances|RepeatedRestarts|CrashLoop|InternalTopicsAreElectedLast|KilledEvenkeel|DownForADay|ForgottenReplica|LockNotWritable|ElectionZnodeNotWritable|ElectionWithFailedDisk|ReorderedReplicas|ElectionWithRefusedConnections|ElectionWithFillingDisk|FailedElectionEnds)$' ;;
 	batches) tests ./test/acceptance '^TestElectionBatchSizes$' -parallel 1 ;;
 	logins)
 		tests ./test/acceptance '^Test(CommandConfig|KerberosAuthentication|ListenersFromZooKeeper|ZooKeeperSASL)$' &&
@@ -105,7 +105,7 @@ part() {
 	remote) namespaces && tests ./test/acceptance '^TestRemoteCommands$' ;;
 	sidecars) tests ./test/acceptance '^Test(Sidecars|MBeans)$' ;;
 	probe) tests ./test/acceptance '^TestProbe' ;;
-	timing) tests ./test/acceptance '^Test(ExpectedLoss|EventLatency|EventLatencyKRaft|LagUnderLoad)$' -parallel 1 ;;
+	timing) tests ./test/acceptance '^Test(ExpectedLoss|EventLatency|EventLatencyKRaft|LagUnderLoad|InterruptedReordering)$' -parallel 1 ;;
 	peers) tests ./test/acceptance '^TestFaultyPeers$' && tests ./test/fieldcases '^TestPeakMemory$' ;;
 	alerts) tests ./test/acceptance '^TestAlertScenarios$' ;;
 	applications) tests ./test/acceptance '^TestApplications$' ;;

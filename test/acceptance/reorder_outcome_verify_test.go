@@ -62,8 +62,7 @@ func TestInterruptedReordering(t *testing.T) {
 	must(t, c.Paste(t.Context(), "kafka-reassign-partitions.sh --bootstrap-server "+c.Bootstrap()[0]+" --reassignment-json-file old-order.json --execute"))
 	must(t, c.WaitForTopic(t.Context(), "test", func(now []testbed.Partition) bool { return countChanges(old, now).reordered == 0 }))
 	waitFor(t, "the old preferred leaders", time.Minute, func() error {
-		// On a busy machine, the reassignment can make a broker slow, which blocks elections for minutes.
-		status, out, errs := run(t, "elect", "--yes", "--force", "--config.file="+s.config)
+		status, out, errs := run(t, "elect", "--yes", "--skip-settle", "--config.file="+s.config)
 		if status != report.ElectDone || countChanges(old, s.partitions()) != (changeCounts{}) {
 			return fmt.Errorf("status %d: %s%s", status, out, errs)
 		}
