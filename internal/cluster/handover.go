@@ -126,37 +126,53 @@ func (s *Snapshot) checkUnreliable(topics []Topic, sets [][]int32, impacts []*Re
 	}
 }
 
-// checkSuccessors checks the brokers that would take over leadership from each set of brokers.
+// checkSuccessors checks the brokers that would take over leadership from each set of brokers. Those in maintenance can
+// stop at any moment, so it also checks the brokers that would take over without them.
 func (s *Snapshot) checkSuccessors(topics []Topic, sets [][]int32, impacts []*RestartImpact) {
-	predicted := newPrediction(s, sets, AsItIs)
+	now := newPrediction(s, sets, AsItIs)
+	predictions := []*prediction{now}
+	if announced := otherAnnouncedNodes(s, nil); len(announced) > 0 {
+		later := newPrediction(s, sets, AsItIs)
+		for _, id := range announced {
+			delete(later.serving, id)
+		}
+		predictions = append(predictions, later)
+	}
 	isChecked := map[Link]bool{}
 	for t, p := range (&TopicMetadata{Topics: topics}).Partitions() {
-		set, stops := predicted.setOf[p.Leader]
-		if t.Deleting || !stops || !predicted.serves(p, p.Leader) {
+		set, stops := now.setOf[p.Leader]
+		if t.Deleting || !stops || !now.serves(p, p.Leader) {
 			continue
 		}
 		impact := impacts[set]
-		next := predicted.nextLeader(p, set)
-		if next == NoLeader || impact.UnfitLeader != "" {
-			continue
+		for _, predicted := range predictions {
+			next := predicted.nextLeader(p, set)
+			if next == NoLeader || impact.UnfitLeader != "" {
+				continue
+			}
+			reason := ""
+			if link := (Link{p.Leader, next}); !isChecked[link] {
+				isChecked[link] = true
+				s.noteSuccessor(impact, next)
+				reason = unfitSuccessor(s, p.Leader, next)
+			}
+			if reason == "" && s.wouldLoseFollowers(t, p, next, sets[set]) {
+				reason = fmt.Sprintf("broker %d has lost followers of the partitions that it already leads", next)
+			}
+			if reason != "" {
+				impact.UnfitLeader = fmt.Sprintf("%s, and would take over %s", reason, PartitionName{t.Name, p.ID})
+			}
 		}
-		if s.History.Unproven[next] && !slices.Contains(impact.Unproven, next) {
-			impact.Unproven = append(impact.Unproven, next)
-		}
-		if s.Broker(next).MinISRUnknown && impact.Unknown == "" {
-			impact.Unknown = fmt.Sprintf("min.insync.replicas of broker %d could not be read", next)
-		}
-		reason := ""
-		if link := (Link{p.Leader, next}); !isChecked[link] {
-			isChecked[link] = true
-			reason = unfitSuccessor(s, p.Leader, next)
-		}
-		if reason == "" && s.wouldLoseFollowers(t, p, next, sets[set]) {
-			reason = fmt.Sprintf("broker %d has lost followers of the partitions that it already leads", next)
-		}
-		if reason != "" {
-			impact.UnfitLeader = fmt.Sprintf("%s, and would take over %s", reason, PartitionName{t.Name, p.ID})
-		}
+	}
+}
+
+// noteSuccessor adds to an impact what is not known about a broker that would take over leadership.
+func (s *Snapshot) noteSuccessor(impact *RestartImpact, next int32) {
+	if s.History.Unproven[next] && !slices.Contains(impact.Unproven, next) {
+		impact.Unproven = append(impact.Unproven, next)
+	}
+	if s.Broker(next).MinISRUnknown && impact.Unknown == "" {
+		impact.Unknown = fmt.Sprintf("min.insync.replicas of broker %d could not be read", next)
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
@@ -246,4 +247,21 @@ func TestNextLeaderWithoutFollowers(t *testing.T) {
 	s := clustertest.NewSnapshot(0, clustertest.Metadata(topic), clustertest.Brokers("up up up")...)
 	clustertest.Equal(t, "broker 1 would take over", verdictOf(s.RestartImpact(0)), cluster.Critical)
 	clustertest.Equal(t, "broker 0 would take over", verdictOf(s.RestartImpact(2)), cluster.Healthy)
+}
+
+func TestSuccessorBehindAnnouncedBroker(t *testing.T) {
+	topic := clustertest.WithMinISR(clustertest.Topic("t",
+		clustertest.Part(0, []int32{0, 1, 2, 3}, 0, []int32{0, 1, 2, 3}),
+		clustertest.Part(1, []int32{2, 1, 3}, 2, []int32{2}),
+		clustertest.Part(2, []int32{1, 3, 2, 0}, 1, []int32{0, 1, 2, 3}),
+	), 2)
+	s := clustertest.NewSnapshot(0, clustertest.Metadata(topic), clustertest.Brokers("up up up up")...)
+	announce := func(node string) {
+		s.Maintenance = []cluster.Announcement{{Node: node, Since: s.Finished, Until: s.Finished.Add(time.Hour)}}
+	}
+	clustertest.Equal(t, "broker 1 would take over", verdictOf(s.RestartImpact(0)), cluster.Healthy)
+	announce("0")
+	clustertest.Equal(t, "the broker itself is in maintenance", verdictOf(s.RestartImpact(0)), cluster.Healthy)
+	announce("1")
+	clustertest.Equal(t, "broker 2, which has lost its followers, is next", s.RestartImpact(0).UnfitLeader != "", true)
 }
