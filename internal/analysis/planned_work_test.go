@@ -405,3 +405,36 @@ func TestMaintenanceOfController(t *testing.T) {
 	g.wait(time.Minute)
 	g.expect(alert.QuorumAtRisk.Name)
 }
+
+func TestAlertIsExpectedAtFirstDeadline(t *testing.T) {
+	for _, c := range []struct {
+		deadlines map[int32]time.Duration
+		want      string
+	}{
+		{map[int32]time.Duration{2: 20 * time.Minute}, alert.BrokerDown.Name},
+		{map[int32]time.Duration{101: 20 * time.Minute, 102: time.Hour}, alert.QuorumAtRisk.Name},
+		{map[int32]time.Duration{101: time.Hour, 102: 20 * time.Minute}, alert.QuorumAtRisk.Name},
+	} {
+		g := newStage(t, "")
+		g.addControllers(5)
+		for id, deadline := range c.deadlines {
+			g.announce(id, deadline)
+			if id < firstController {
+				g.stop(int(id))
+			} else {
+				g.setBehind(id, time.Minute)
+			}
+		}
+		g.wait(19 * time.Minute)
+		g.expect()
+		i := slices.IndexFunc(g.last.Problems, func(p cluster.Problem) bool { return p.ExpectedAlert != nil })
+		if i < 0 {
+			t.Fatalf("%v: no alert is expected: %v", c.deadlines, g.last.Problems)
+		}
+		expected := g.last.Problems[i].ExpectedAlert
+		clustertest.Equal(t, "alert", expected.Name, c.want)
+		clustertest.Equal(t, "time left", expected.Fires.Sub(g.last.Finished).Round(time.Minute), time.Minute)
+		g.wait(time.Minute)
+		g.expect(c.want)
+	}
+}

@@ -107,7 +107,7 @@ func (d *detector) applyPlannedWork() {
 		d.restartDelay(p, origins)
 		unexpected := slices.DeleteFunc(slices.Clone(origins), func(o lifecycle.Origin) bool { return d.isAnnounced(o.NodeName()) })
 		if len(unexpected) == 0 {
-			d.expect(p, cluster.AnnouncementOf(d.snapshot, origins[0].NodeName()))
+			d.expect(p, d.firstDue(origins))
 		}
 		if slices.ContainsFunc(unexpected, d.hasLeftMaintenance) {
 			d.keepDelay(p)
@@ -143,6 +143,16 @@ func (d *detector) restartDelay(p *finding, origins []lifecycle.Origin) {
 
 func (d *detector) accompaniesRestarts(name string) bool {
 	return alert.AccompaniesRestarts(d.alerts[name])
+}
+
+// firstDue returns the announcement that ends first. All origins must be in maintenance.
+func (d *detector) firstDue(origins []lifecycle.Origin) (first *cluster.Announcement) {
+	for _, o := range origins {
+		if a := cluster.AnnouncementOf(d.snapshot, o.NodeName()); first == nil || a.Until.Before(first.Until) {
+			first = a
+		}
+	}
+	return first
 }
 
 func (d *detector) expect(p *finding, a *cluster.Announcement) {
