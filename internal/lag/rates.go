@@ -62,6 +62,8 @@ func (r *slowRates) add(g *group, p *partition, checkpoints []point) {
 	r.isUnknown = r.isUnknown || w.checkpoints == nil && w.countCommits() < 2
 	// A commit that skips deleted messages does not show how fast the consumers are.
 	r.isUnknown = r.isUnknown || g.now.Sub(g.memory.LostAt) <= g.windowLength()
+	// Neither do commits that return to where the group was before a reset.
+	r.isUnknown = r.isUnknown || w.hasMovedBack()
 	r.usualUnknown = r.usualUnknown || float64(usual.seconds) < min(2*g.windowLength(), usualRatePeriod).Seconds()
 }
 

@@ -1,6 +1,7 @@
 package lag
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -78,6 +79,11 @@ func (w *window) countCommits() (n int) {
 // rewound reports whether the committed offset was higher before.
 func (w *window) rewound() bool {
 	return slices.ContainsFunc(w.points, func(p point) bool { return p.committed > w.last().committed })
+}
+
+// hasMovedBack reports whether any commit was lower than the one before it, even if the group has made up for that.
+func (w *window) hasMovedBack() bool {
+	return !slices.IsSortedFunc(w.points, func(a, b point) int { return cmp.Compare(a.committed, b.committed) })
 }
 
 func (w *window) hasReachedEnd() bool {
