@@ -105,6 +105,9 @@ var firstSteps = map[advice.ID]firstStep{
 	// No response shows whether a leader is cut off, or all of its followers have a fault of their own.
 	"check leader network": {leadsOn: true, finds: []cluster.ClaimID{cluster.ClaimLostFollowers}},
 
+	// A broker that shuts down during a poll responds first, and is unregistered later. The step mentions this.
+	"check quorum connection": finds(lacksQuorum, isStopped),
+
 	"start broker":            startsBrokers,
 	"start brokers":           startsBrokers,
 	"start last brokers":      startsBrokers,
@@ -118,7 +121,6 @@ var firstSteps = map[advice.ID]firstStep{
 	"check hung broker":       finds(isHung),
 	"check hung brokers":      finds(isHung),
 	"check connection limits": finds(limitsClients),
-	"check quorum connection": finds(lacksQuorum),
 	"check disk":              finds(cluster.ClaimFailedDisk),
 	"repair disk":             finds(cluster.ClaimFailedDisk),
 	"await shutdown":          finds(cluster.ClaimFailedDisk, isStopped),

@@ -137,7 +137,8 @@ func (t *truth) observeWorkerLoop(g *group, known *groupTruth) {
 	}
 	known.joined = since(known.joined, g.Members > 0)
 	awaitsRestart := known.hasCrashed && g.Members == 0
-	mayGoOn := isSettling && t.isHidden(g.Name)
+	// That time starts with the next poll, and stands still while evenkeel cannot read the group.
+	mayGoOn := time.Since(known.rebalanced) < statusTime+slack && t.isHidden(g.Name)
 	if g.IsRebalancing || awaitsRestart || mayGoOn {
 		known.rebalanced = time.Now()
 	}
@@ -170,7 +171,8 @@ func (t *truth) observeGroupAccess(g *group, known *groupTruth) {
 }
 
 func (t *truth) observeMissedPast(g *group, known *groupTruth) {
-	if t.isAtRestart(known.reset) || time.Since(t.lostConnection) <= slack {
+	// The state file does not say whether the last poll has listed all groups, so the first one cannot tell which are new.
+	if t.isAtRestart(known.reset) || t.isAtRestart(known.created) || time.Since(t.lostConnection) <= slack {
 		known.isPastMissed = true
 	} else if known.isPastMissed && !t.isHidden(g.Name) && t.hasRecovered(g, known) {
 		known.isPastMissed = false
