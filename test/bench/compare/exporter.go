@@ -70,6 +70,7 @@ func (e exporter) row(ctx context.Context, pid int, url string) (string, error) 
 	}
 	var took []time.Duration
 	var series int
+	var resident []int
 	for started := time.Now(); time.Since(started) < duration; {
 		called := time.Now()
 		series, err = scrape(ctx, url)
@@ -77,23 +78,39 @@ func (e exporter) row(ctx context.Context, pid int, url string) (string, error) 
 			return "", err
 		}
 		took = append(took, time.Since(called))
-		time.Sleep(interval - time.Since(called))
+		// Resident memory varies by a third between two garbage collections, so one sample says little.
+		for time.Since(called) < interval {
+			size, err := residentKiB(pid)
+			if err != nil {
+				return "", err
+			}
+			resident = append(resident, size)
+			time.Sleep(min(time.Second, interval-time.Since(called)))
+		}
 	}
 	after, err := testbed.CPU(pid)
 	if err != nil {
 		return "", err
 	}
-	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
-	if err != nil {
-		return "", err
-	}
-	_, resident, _ := strings.Cut(string(status), "VmRSS:")
-	resident, _, _ = strings.Cut(resident, "\n")
 	slices.Sort(took)
 	n := len(took)
 	cpu := (after - before) / time.Duration(n)
 	median := took[n/2].Round(time.Millisecond)
-	return fmt.Sprintf("| %s | %d | %v | %v | %s | %d |", e.name, n, cpu, median, strings.TrimSpace(resident), series), nil
+	total := 0
+	for _, size := range resident {
+		total += size
+	}
+	return fmt.Sprintf("| %s | %d | %v | %v | %d MiB | %d |", e.name, n, cpu, median, total/max(len(resident), 1)/1024, series), nil
+}
+
+func residentKiB(pid int) (size int, err error) {
+	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
+	if err != nil {
+		return 0, err
+	}
+	_, rest, _ := strings.Cut(string(status), "VmRSS:")
+	_, err = fmt.Sscan(rest, &size)
+	return size, err
 }
 
 // scrape reads the metrics with gzip, as Prometheus does, and returns the number of series.

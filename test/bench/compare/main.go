@@ -101,7 +101,7 @@ func printExporterCosts(ctx context.Context, c *testbed.Cluster, exporters []exp
 	if err := running.Wait(); err != nil {
 		return err
 	}
-	fmt.Println("| exporter | scrapes | CPU time per scrape | median scrape | resident memory | series |\n|---|---|---|---|---|---|")
+	fmt.Println("| exporter | scrapes | CPU time per scrape | median scrape | mean resident memory | series |\n|---|---|---|---|---|---|")
 	for _, row := range rows {
 		fmt.Println(row)
 	}
