@@ -2,6 +2,7 @@ package page
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
@@ -74,6 +75,20 @@ func TestUnknownReaders(t *testing.T) {
 		s.Groups = groups
 		if isKnown := topicRows(s)[0].Groups != nil; isKnown != (name == "all read") {
 			t.Errorf("%s: the number of readers is known: %t", name, isKnown)
+		}
+	}
+}
+
+// A shard sees only some of the groups, so another one may have a higher lag.
+func TestTopicLagIsUnknownOnShard(t *testing.T) {
+	offsets := []cluster.GroupOffsets{{Topic: "t", Commits: []cluster.Commit{{Partition: 0, Offset: cluster.OffsetAt(60)}}}}
+	s := snapshottest.Groups(snapshottest.Group("billing", cluster.StatusOK, offsets))
+	for isShard, want := range map[bool]string{false: "40", true: "unknown"} {
+		s.Traffic.IsShard = isShard
+		rows := topicRows(s)
+		i := slices.IndexFunc(rows, func(row topicRow) bool { return row.Name == "t" })
+		if got := rows[i].LagText(); got != want {
+			t.Errorf("on a shard: %t: the lag is %q, want %q", isShard, got, want)
 		}
 	}
 }

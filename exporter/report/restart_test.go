@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -302,5 +303,26 @@ func TestRestartWithUnprovenSuccessor(t *testing.T) {
 	verdict, err := checkOnce(t, s, CheckOptions{Out: &out, Restart: new(int32(1))})
 	if err != nil || verdict != cluster.Healthy || strings.Count(out.String(), "evenkeel elect --broker=2") != 1 {
 		t.Errorf("%v, %v:\n%s", verdict, err, &out)
+	}
+}
+
+// Scripts read these fields from the output of check --restart, and from the restart route.
+func TestRestartReportKeepsReleasedFields(t *testing.T) {
+	types := map[string]string{}
+	for _, field := range reflect.VisibleFields(reflect.TypeFor[restartReport]()) {
+		name, _, _ := strings.Cut(field.Tag.Get("json"), ",")
+		types[name] = field.Type.String()
+	}
+	for kind, names := range map[string]string{
+		"string":                  "cluster verdict reason others_not_ready unfit_leader move_probe unknown repair warning",
+		"bool":                    "down loses_quorum loses_zookeeper_quorum hidden_topics permanent",
+		"*int32":                  "broker",
+		"[]int32":                 "nodes unproven",
+		"[]string":                "zookeeper_servers",
+		"[]cluster.PartitionName": "offline under_min_isr unreplicated accepted",
+	} {
+		for name := range strings.FieldsSeq(names) {
+			clustertest.Equal(t, name, types[name], kind)
+		}
 	}
 }

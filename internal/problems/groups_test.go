@@ -2,9 +2,11 @@ package problems
 
 import (
 	"regexp"
+	"slices"
 	"testing"
 	"time"
 
+	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
 	"github.com/evenkeel/evenkeel/internal/lifecycle"
@@ -100,4 +102,21 @@ func TestGroupStuckBeforeFirstPoll(t *testing.T) {
 	var tracker Tracker
 	current, _, _ := tracker.Update(s)
 	clustertest.Equal(t, "fires", lifecycle.ActiveAlerts(current)[0].Fires, s.Finished)
+}
+
+func TestLongerObjectiveIsNoAdviceAgainstLoss(t *testing.T) {
+	for name, change := range map[string]func(*cluster.Group){
+		"lagging":   func(*cluster.Group) {},
+		"will lose": func(g *cluster.Group) { g.NextLoss = clustertest.T0.Add(time.Hour) },
+		"has lost":  func(g *cluster.Group) { g.LostAt = clustertest.T0 },
+	} {
+		g := lateGroup("billing")
+		change(&g)
+		s := clustertest.NewSnapshot(0, clustertest.Metadata(), clustertest.Alive(0))
+		s.Groups = cluster.NewResult(&cluster.Groups{Groups: []cluster.Group{g}})
+		s.Problems, _, _ = new(Tracker).Update(s)
+		steps := s.Problem(cluster.GroupKey(g.Name)).Advice.Steps
+		isAdvised := slices.ContainsFunc(steps, func(step advice.Step) bool { return step.ID == idAllowBatches })
+		clustertest.Equal(t, name, isAdvised, name == "lagging")
+	}
 }
