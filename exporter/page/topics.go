@@ -15,18 +15,22 @@ import (
 
 // topicRow is a topic in a table. Pointers are nil if the value is unknown.
 type topicRow struct {
-	Name          string
-	Partitions    int
-	Replicas      int // replication factor; 0 if unknown
-	MinISR        int // 0 if unknown
-	State, Class  string
-	Messages      *int64
-	Rate          *float64
-	Size          *int64 // on all brokers
+	Name       string
+	Partitions int
+	// Replicas is the replication factor. It and MinISR are 0 if they are unknown.
+	Replicas     int
+	MinISR       int
+	State, Class string
+	Messages     *int64
+	Rate         *float64
+	// Size includes all replicas, and BytesIn is how much one replica grows per second.
+	Size          *int64
 	IsSizeAssumed bool
-	BytesIn       *int64             // per second, of one replica
-	Uneven        *cluster.TopicLogs // if a partition is much larger than others
-	Groups        *int               // that read it
+	BytesIn       *int64
+	// Uneven is nil unless one partition is much larger than the others.
+	Uneven *cluster.TopicLogs
+	// Groups is the number of groups that read the topic.
+	Groups *int
 	// Lag is the highest among the groups that are in use. HasNoReader is true if there is no such group.
 	Lag         *int64
 	HasNoReader bool

@@ -103,7 +103,7 @@ type Topic struct {
 	StrictMinISR bool
 	Settings     TopicSettings
 	Logs         TopicLogs // on the brokers whose log directories are known
-	// AssumedLogs stand in for the replicas that Logs lacks; see [AssumeLogs].
+	// AssumedLogs are estimates for the replicas that are missing from Logs; see [AssumeLogs].
 	AssumedLogs TopicLogs
 	// LeaderBytes is the size of the leaders' logs, or 0 if one of them is unknown.
 	LeaderBytes int64

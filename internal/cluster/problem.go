@@ -201,11 +201,11 @@ type Effect struct {
 	Text  string   `json:"text"`            // for example "3 partitions are offline"
 	Names []string `json:"names,omitempty"` // the first affected partitions or groups
 	More  int      `json:"more,omitempty"`  // number of affected partitions or groups that are not in Names
-	// Of says what the names stand for, if the status page has a list with all of them.
+	// Of says what the names are. It is empty unless an EffectList includes all of them.
 	Of EffectList `json:"of,omitempty"`
 }
 
-// EffectList identifies a list of the status page.
+// EffectList is a set of partitions or groups that includes all subjects of an effect, even those that it does not name.
 type EffectList string
 
 // The lists that contain the subjects of effects.
