@@ -221,15 +221,27 @@ func hasHotPartitions(g *cluster.Group) bool {
 	if !cluster.IsReading(g.Verdict.Status) || g.Protocol == cluster.GroupTypeShare {
 		return false
 	}
+	// This rules out most groups without looking at their partitions.
+	if !slices.ContainsFunc(g.Clients, func(c cluster.GroupClient) bool { return hasOnePartition(&c) }) {
+		return false
+	}
 	owners := g.Owners()
 	for _, offsets := range g.Topics {
 		for _, c := range offsets.Commits {
 			members := owners[cluster.PartitionName{Topic: offsets.Topic, Partition: c.Partition}]
-			isAlone := len(members) == 1 && len(members[0].Assigned) == 1 && len(members[0].Assigned[offsets.Topic]) == 1
+			isAlone := len(members) == 1 && hasOnePartition(members[0])
 			if cluster.IsReading(c.Verdict) && !isAlone {
 				return false
 			}
 		}
 	}
-	return len(owners) > 0
+	return true
+}
+
+func hasOnePartition(c *cluster.GroupClient) bool {
+	n := 0
+	for _, partitions := range c.Assigned {
+		n += len(partitions)
+	}
+	return n == 1
 }

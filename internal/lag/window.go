@@ -1,7 +1,6 @@
 package lag
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -68,8 +67,8 @@ func (w *window) duration(now time.Time) time.Duration {
 func (w *window) committed() bool { return w.countCommits() > 0 }
 
 func (w *window) countCommits() (n int) {
-	for i, p := range w.points[1:] {
-		if p.committed != w.points[i].committed {
+	for i := 1; i < len(w.points); i++ {
+		if w.points[i].committed != w.points[i-1].committed {
 			n++
 		}
 	}
@@ -78,25 +77,43 @@ func (w *window) countCommits() (n int) {
 
 // rewound reports whether the committed offset was higher before.
 func (w *window) rewound() bool {
-	return slices.ContainsFunc(w.points, func(p point) bool { return p.committed > w.last().committed })
+	last := w.last().committed
+	for i := range w.points {
+		if w.points[i].committed > last {
+			return true
+		}
+	}
+	return false
 }
 
 // hasMovedBack reports whether any commit was lower than the one before it, even if the group has made up for that.
 func (w *window) hasMovedBack() bool {
-	return !slices.IsSortedFunc(w.points, func(a, b point) int { return cmp.Compare(a.committed, b.committed) })
+	for i := 1; i < len(w.points); i++ {
+		if w.points[i].committed < w.points[i-1].committed {
+			return true
+		}
+	}
+	return false
 }
 
 func (w *window) hasReachedEnd() bool {
 	return len(w.points) > 0 && w.last().committed == w.last().end && w.last().start < w.last().end
 }
 
+// caughtUp reports whether the lag was 0 in any observation. It runs for every partition with lag, and
+// slices.ContainsFunc would copy each point.
 func (w *window) caughtUp() bool {
-	return slices.ContainsFunc(w.points, func(p point) bool { return p.lag() == 0 })
+	for i := range w.points {
+		if w.points[i].lag() == 0 {
+			return true
+		}
+	}
+	return false
 }
 
 func (w *window) lagOnlyGrew() bool {
-	for i, p := range w.points[1:] {
-		if p.lag() < w.points[i].lag() {
+	for i := 1; i < len(w.points); i++ {
+		if w.points[i].lag() < w.points[i-1].lag() {
 			return false
 		}
 	}
