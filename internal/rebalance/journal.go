@@ -41,7 +41,7 @@ type PartitionResult string
 // The results of a partition.
 const (
 	Restored     PartitionResult = "restored"      // the preferred leader leads again
-	NotNeeded    PartitionResult = "not_needed"    // it already did
+	NotNeeded    PartitionResult = "not_needed"    // it already did, or the topic was deleted before the request
 	NotAvailable PartitionResult = "not_available" // the controller reports that it cannot lead
 	NotRestored  PartitionResult = "failed"
 	Unverified   PartitionResult = "unknown" // the leader has not been read since the request
