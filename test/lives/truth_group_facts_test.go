@@ -96,6 +96,8 @@ func (t *truth) noteCommit(g *group, p *partition, r *reader, offset int64) {
 	written := p.End - r.end
 	f.note(offset < r.offset, cluster.ClaimOf(cluster.StatusRewound), g.Name)
 	f.note(read > written, cluster.ClaimOf(cluster.StatusCatchingUp), g.Name)
+	// After an outage, a commit that covers more than a status window leaves less lag than the window began with.
+	f.note(g.Period == 0 && float64(read) > p.Topic.Rate*statusTime.Seconds(), cluster.ClaimOf(cluster.StatusCatchingUp), g.Name)
 	f.note(read <= written && offset < p.End, cluster.ClaimOf(cluster.StatusSlow), g.Name)
 	r.offset = offset
 	r.end = p.End
