@@ -40,7 +40,9 @@ func TestFirstDay(t *testing.T) {
 	_, out, _ = run(t, "check", "--config.file="+file)
 	t.Log(out)
 	snapshottest.Contains(t, out, "3 unused groups", "max_lag", "groups.quiet")
-	snapshottest.Contains(t, out, strings.Split(problems["nightly"].Action, "\n")...)
+	for _, step := range problems["nightly"].Steps {
+		snapshottest.Contains(t, out, step.Text)
+	}
 
 	must(t, c.Paste(t.Context(), problems["watched"].Steps.Command()))
 	writeConfig(t, file, config+p.suggestedYAML("nightly", "objectives")+p.suggestedYAML("retired", "quiet"))
@@ -48,8 +50,17 @@ func TestFirstDay(t *testing.T) {
 	p.waitForPolls(25)
 	overview, err = p.get("/clusters/c")
 	must(t, err)
+	// The nightly job still has to run before it misses its new objective.
+	snapshottest.Contains(t, overview, "1 upcoming alert", "!No problems")
+	must(t, c.CommitOffset(t.Context(), "nightly", "events", 0, hoursOfMessages))
+	p.waitForPolls(3)
+	overview, err = p.get("/clusters/c")
+	must(t, err)
 	snapshottest.Contains(t, overview, "No problems")
 }
+
+// hoursOfMessages is how far back the topics of createOldGroups reach.
+const hoursOfMessages = 72
 
 // createOldGroups creates topics with one message for each past hour, and groups that stopped reading them.
 func createOldGroups(t *testing.T, c *testbed.Cluster) {
@@ -59,21 +70,20 @@ func createOldGroups(t *testing.T, c *testbed.Cluster) {
 	producer, err := sarama.NewSyncProducer(c.Bootstrap(), config)
 	must(t, err)
 	defer producer.Close()
-	const hours = 72
 	for topic, retention := range map[string]time.Duration{"events": 7 * 24 * time.Hour, "logs": 12 * time.Hour} {
 		must(t, c.CreateTopicWith(ctx, topic, [][]int32{{0}}, map[string]string{"retention.ms": fmt.Sprint(retention.Milliseconds())}))
-		for i := range hours {
-			_, _, err := producer.SendMessage(&sarama.ProducerMessage{Topic: topic, Timestamp: time.Now().Add(time.Duration(i-hours) * time.Hour)})
+		for i := range hoursOfMessages {
+			_, _, err := producer.SendMessage(&sarama.ProducerMessage{Topic: topic, Timestamp: time.Now().Add(time.Duration(i-hoursOfMessages) * time.Hour)})
 			must(t, err)
 		}
 	}
 	admin, err := sarama.NewClusterAdmin(c.Bootstrap(), config)
 	must(t, err)
 	defer admin.Close()
-	must(t, admin.DeleteRecords("logs", map[int32]int64{0: hours - 12}))
+	must(t, admin.DeleteRecords("logs", map[int32]int64{0: hoursOfMessages - 12}))
 	must(t, c.CommitOffset(ctx, "overtaken", "logs", 0, 1))
 	for group, stopped := range map[string]int64{"dead": 60, "cache-6513270e": 5, "nightly": 18, "retired": 6, "job": 20, "watched": 27} {
-		must(t, c.CommitOffset(ctx, group, "events", 0, hours-stopped))
+		must(t, c.CommitOffset(ctx, group, "events", 0, hoursOfMessages-stopped))
 	}
 	must(t, c.CreateTopic(ctx, "live", [][]int32{{0}}))
 	must(t, c.Produce(ctx, "live", 0, 10))
