@@ -63,6 +63,8 @@ func TestZooKeeperFailures(t *testing.T) {
 			"zk_ensemble_has_quorum 1",
 			"zk_ensemble_serving_voters 3",
 			`kafka_topic_partition_current_offset{partition="1",topic="test"} 0`,
+			// This is the last series to appear, because it needs two polls.
+			`kafka_topic_messages_in_per_second{topic="test"} 0`,
 		)...,
 	)
 	leader, _ := leaderOf(t, p, c)
