@@ -11,6 +11,7 @@ import (
 	"reflect"
 	"slices"
 	"strconv"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -217,6 +218,11 @@ func (r *stateRecorder) possible(from, to time.Time) map[string][]float64 {
 		}
 	}
 	for i := 1; i < len(states); i++ {
+		for series, extremes := range states[i].partialCounts(states[i-1]) {
+			values[series] = append(values[series], extremes[:]...)
+		}
+	}
+	for i := 1; i < len(states); i++ {
 		for _, series := range states[i].ambiguousSince(states[i-1]) {
 			delete(values, series)
 		}
@@ -339,6 +345,33 @@ func (v clusterState) counts() map[string]float64 {
 		}
 	}
 	return want
+}
+
+// partialCounts returns the lowest and highest value of each count while the controller changes one partition after
+// the other. If some changes raise a count and others lower it, these lie outside the values before and after.
+func (v clusterState) partialCounts(before clusterState) map[string][2]float64 {
+	extremes := map[string][2]float64{}
+	for id, p := range v.partitions {
+		old, existed := before.partitions[id]
+		if !existed {
+			old = p
+		}
+		from := map[string]float64{}
+		to := map[string]float64{}
+		v.count(old, from)
+		v.count(p, to)
+		for series := range countSeries {
+			sum := extremes[series]
+			extremes[series] = [2]float64{sum[0] + min(from[series], to[series]), sum[1] + max(from[series], to[series])}
+		}
+	}
+	// The ratios are not sums over partitions.
+	after := v.counts()
+	maps.DeleteFunc(extremes, func(series string, _ [2]float64) bool {
+		_, exists := after[series]
+		return !exists || strings.Contains(series, "_ratio")
+	})
+	return extremes
 }
 
 // count adds a partition to the aggregated values.
