@@ -131,7 +131,8 @@ func (s *Snapshot) checkUnreliable(topics []Topic, sets [][]int32, impacts []*Re
 func (s *Snapshot) checkSuccessors(topics []Topic, sets [][]int32, impacts []*RestartImpact) {
 	now := newPrediction(s, sets, AsItIs)
 	predictions := []*prediction{now}
-	if announced := otherAnnouncedNodes(s, nil); len(announced) > 0 {
+	announced := otherAnnouncedNodes(s, nil)
+	if len(announced) > 0 {
 		later := newPrediction(s, sets, AsItIs)
 		for _, id := range announced {
 			delete(later.serving, id)
@@ -139,31 +140,54 @@ func (s *Snapshot) checkSuccessors(topics []Topic, sets [][]int32, impacts []*Re
 		predictions = append(predictions, later)
 	}
 	isChecked := map[Link]bool{}
+	check := func(t *Topic, p *Partition, leader, next int32) {
+		set := now.setOf[leader]
+		reason := ""
+		if link := (Link{leader, next}); !isChecked[link] {
+			isChecked[link] = true
+			s.noteSuccessor(impacts[set], next)
+			reason = unfitSuccessor(s, leader, next)
+		}
+		if reason == "" && s.wouldLoseFollowers(t, p, next, sets[set]) {
+			reason = fmt.Sprintf("broker %d has lost followers of the partitions that it already leads", next)
+		}
+		if reason != "" {
+			impacts[set].UnfitLeader = fmt.Sprintf("%s, and would take over %s", reason, PartitionName{t.Name, p.ID})
+		}
+	}
+	var leaders []int32
 	for t, p := range (&TopicMetadata{Topics: topics}).Partitions() {
-		set, stops := now.setOf[p.Leader]
-		if t.Deleting || !stops || !now.serves(p, p.Leader) {
+		if t.Deleting || !now.serves(p, p.Leader) {
 			continue
 		}
-		impact := impacts[set]
-		for _, predicted := range predictions {
-			next := predicted.nextLeader(p, set)
-			if next == NoLeader || impact.UnfitLeader != "" {
+		leaders = now.appendLeaders(leaders[:0], p, announced)
+		for _, leader := range leaders {
+			set, stops := now.setOf[leader]
+			if !stops {
 				continue
 			}
-			reason := ""
-			if link := (Link{p.Leader, next}); !isChecked[link] {
-				isChecked[link] = true
-				s.noteSuccessor(impact, next)
-				reason = unfitSuccessor(s, p.Leader, next)
-			}
-			if reason == "" && s.wouldLoseFollowers(t, p, next, sets[set]) {
-				reason = fmt.Sprintf("broker %d has lost followers of the partitions that it already leads", next)
-			}
-			if reason != "" {
-				impact.UnfitLeader = fmt.Sprintf("%s, and would take over %s", reason, PartitionName{t.Name, p.ID})
+			for _, predicted := range predictions {
+				next := predicted.nextLeader(p, set)
+				if next != NoLeader && next != p.Leader && impacts[set].UnfitLeader == "" {
+					check(t, p, leader, next)
+				}
 			}
 		}
 	}
+}
+
+// appendLeaders appends the leader of a partition, and the brokers that lead it next if those in maintenance stop.
+func (p *prediction) appendLeaders(leaders []int32, partition *Partition, announced []int32) []int32 {
+	leaders = append(leaders, partition.Leader)
+	for _, id := range partition.Replicas {
+		if !slices.Contains(announced, leaders[len(leaders)-1]) {
+			break
+		}
+		if id != partition.Leader && partition.InISR(id) && p.serves(partition, id) {
+			leaders = append(leaders, id)
+		}
+	}
+	return leaders
 }
 
 // noteSuccessor adds to an impact what is not known about a broker that would take over leadership.

@@ -265,3 +265,23 @@ func TestSuccessorBehindAnnouncedBroker(t *testing.T) {
 	announce("1")
 	clustertest.Equal(t, "broker 2, which has lost its followers, is next", s.RestartImpact(0).UnfitLeader != "", true)
 }
+
+func TestSuccessorOfAnnouncedLeader(t *testing.T) {
+	topic := clustertest.WithMinISR(clustertest.Topic("t",
+		clustertest.Part(0, []int32{1, 0, 2, 3}, 1, []int32{0, 1, 2, 3}),
+		clustertest.Part(1, []int32{2, 1, 3}, 2, []int32{2}),
+		clustertest.Part(2, []int32{3, 2, 1, 0}, 3, []int32{0, 1, 2, 3}),
+	), 2)
+	s := clustertest.NewSnapshot(0, clustertest.Metadata(topic), clustertest.Brokers("up up up up")...)
+	announce := func(node string) {
+		s.Maintenance = append(s.Maintenance, cluster.Announcement{Node: node, Since: s.Finished, Until: s.Finished.Add(time.Hour)})
+	}
+	isUnfit := func() bool { return s.RestartImpact(0).UnfitLeader != "" }
+	clustertest.Equal(t, "broker 1 stays the leader", isUnfit(), false)
+	announce("0")
+	clustertest.Equal(t, "only the broker itself is in maintenance", isUnfit(), false)
+	announce("1")
+	clustertest.Equal(t, "broker 2, which has lost its followers, leads without both", isUnfit(), true)
+	s.Maintenance = s.Maintenance[1:]
+	clustertest.Equal(t, "only the leader is in maintenance", isUnfit(), true)
+}
