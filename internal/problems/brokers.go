@@ -89,7 +89,7 @@ func (d *detector) readableLeaders() map[int32]bool {
 // checkAddresses checks whether several brokers advertise one address, such as that of a load balancer, and the
 // partitions of one of them cannot be read there.
 func (d *detector) checkAddresses() {
-	brokers := map[string][]int32{}
+	brokers := make(map[string][]int32, len(d.snapshot.Brokers))
 	for i := range d.snapshot.Brokers {
 		b := &d.snapshot.Brokers[i]
 		if registered, _ := b.Registered(); registered && b.Address != "" {

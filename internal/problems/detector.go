@@ -86,7 +86,7 @@ func (d *detector) runChecks() {
 	d.metadata, _ = d.snapshot.Metadata.Get()
 	d.lacksGroup = cluster.MissingGroups(d.snapshot)
 	d.countBrokers()
-	d.impacts = newImpacts(d)
+	d.findImpacts()
 	for i := range kinds {
 		d.kind = &kinds[i]
 		if !d.isBuiltIn || d.kind.affectsObjections() {

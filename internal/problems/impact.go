@@ -2,11 +2,13 @@ package problems
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"strings"
 
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/config"
 )
 
 // impact is what follows from one cause, such as a broker that is down.
@@ -57,30 +59,67 @@ func (i *impact) size() int {
 	return i.offline.Count + i.underMinISR.Count + i.unreachable.Count + i.underReplicated.Count
 }
 
+// circumstances are what impacts depend on, apart from the snapshot and the accepted risks.
+type circumstances struct {
+	// downTogether contains the brokers that are one cause, because a partition may have replicas on all of them.
+	downTogether map[int32]bool
+	// announced contains the nodes in maintenance.
+	announced []string
+	// brokerDown is the alert that ends an accepted outage.
+	brokerDown alert.Alert
+}
+
+func (d *detector) circumstances() circumstances {
+	c := circumstances{downTogether: map[int32]bool{}, brokerDown: d.alerts[alert.BrokerDown.Name]}
+	if d.manyBrokersDown() {
+		for i := range d.snapshot.Brokers {
+			b := &d.snapshot.Brokers[i]
+			c.downTogether[b.ID] = b.IsDown() && !d.isExpectedDown(b)
+		}
+	}
+	for _, a := range d.snapshot.Maintenance {
+		if d.isAnnounced(a.Node) {
+			c.announced = append(c.announced, a.Node)
+		}
+	}
+	return c
+}
+
+func (c *circumstances) equal(other *circumstances) bool {
+	return maps.Equal(c.downTogether, other.downTogether) && slices.Equal(c.announced, other.announced) && c.brokerDown == other.brokerDown
+}
+
 // impacts assigns every partition that is not in order to its causes, which are the keys of
 // problems. A partition without a leader counts only as offline.
 type impacts struct {
-	snapshot *cluster.Snapshot
-	// downTogether contains the brokers that are one cause, because a partition may have replicas on all of them.
-	downTogether map[int32]bool
-	isAccepted   func(*cluster.Topic, *cluster.Partition) bool
-	isAnnounced  func(t *cluster.Topic, p *cluster.Partition, registered map[int32]bool) bool
-	registered   map[int32]bool
-	byCause      map[cluster.ProblemKey]*impact
-	offline      map[cluster.PartitionName][]cluster.ProblemKey // causes of offline partitions
-	groups       map[string]bool                                // that wait for one of these partitions
+	circumstances
+	snapshot   *cluster.Snapshot
+	accepted   config.Risks
+	registered map[int32]bool
+	byCause    map[cluster.ProblemKey]*impact
+	// offline contains the causes of the offline partitions, and groups contains the groups that are waiting for one.
+	offline map[cluster.PartitionName][]cluster.ProblemKey
+	groups  map[string]bool
 }
 
-func newImpacts(d *detector) *impacts {
-	s := d.snapshot
-	i := &impacts{
-		snapshot:     s,
-		downTogether: map[int32]bool{}, isAccepted: d.isAcceptedOutage, isAnnounced: d.isAcceptedMaintenance, registered: s.RegisteredBrokers(),
-		byCause: map[cluster.ProblemKey]*impact{}, offline: map[cluster.PartitionName][]cluster.ProblemKey{}, groups: map[string]bool{},
+// findImpacts sets the impacts. That takes most of a run's time during an outage, so it keeps those of an earlier run
+// on the snapshot if the circumstances are the same.
+func (d *detector) findImpacts() {
+	c := d.circumstances()
+	if d.impacts == nil || !c.equal(&d.impacts.circumstances) {
+		d.impacts = newImpacts(d.snapshot, d.accepted, c)
 	}
-	areManyDown := d.manyBrokersDown()
-	for _, b := range s.Brokers {
-		i.downTogether[b.ID] = areManyDown && b.IsDown() && !d.isExpectedDown(&b)
+}
+
+func newImpacts(s *cluster.Snapshot, accepted config.Risks, c circumstances) *impacts {
+	i := &impacts{
+		circumstances: c,
+		snapshot:      s,
+		accepted:      accepted,
+		registered:    s.RegisteredBrokers(),
+		byCause:       map[cluster.ProblemKey]*impact{},
+		offline:       map[cluster.PartitionName][]cluster.ProblemKey{},
+		groups:        map[string]bool{},
 	}
 	metadata, ok := s.Metadata.Get()
 	if z := s.Summary; !ok || z == nil || !z.RegistryKnown || z.Offline+z.LeaderUnreachable+z.UnderMinISR+z.TotalUnderReplicated() == 0 {
@@ -138,7 +177,7 @@ func (i *impacts) addPartition(t *cluster.Topic, p *cluster.Partition) {
 	for _, cause := range i.appendCauses(make([]cluster.ProblemKey, 0, 2), p, missing, cluster.KeyReplicasLag) {
 		if health == cluster.PartitionUnderMinISR {
 			i.of(cause).underMinISR.AddPartition(name)
-			if i.isAnnounced(t, p, i.registered) {
+			if i.isAcceptedMaintenance(t, p) {
 				i.of(cause).announcedUnderMinISR++
 			}
 		} else {
@@ -177,9 +216,9 @@ func (i *impacts) addOffline(t *cluster.Topic, p *cluster.Partition) {
 			}
 		}
 		switch {
-		case i.isAnnounced(t, p, i.registered):
+		case i.isAcceptedMaintenance(t, p):
 			i.of(cause).announcedOffline++
-		case i.isAccepted(t, p):
+		case i.isAcceptedOutage(t, p):
 			i.of(cause).accepted++
 		}
 	}
@@ -198,10 +237,9 @@ func (i *impacts) addOffline(t *cluster.Topic, p *cluster.Partition) {
 
 // isAcceptedOutage reports whether a partition is offline only because its single replica is restarting, and the
 // configuration accepts that.
-func (d *detector) isAcceptedOutage(t *cluster.Topic, p *cluster.Partition) bool {
-	s := d.snapshot
-	brokerDown := d.alerts[alert.BrokerDown.Name]
-	if len(p.Replicas) != 1 || brokerDown.Disabled || !d.accepted.Accepts(string(cluster.RiskBrokerLoss), t.Name) {
+func (i *impacts) isAcceptedOutage(t *cluster.Topic, p *cluster.Partition) bool {
+	s := i.snapshot
+	if len(p.Replicas) != 1 || i.brokerDown.Disabled || !i.accepted.Accepts(string(cluster.RiskBrokerLoss), t.Name) {
 		return false
 	}
 	b := s.Broker(p.Replicas[0])
@@ -212,7 +250,15 @@ func (d *detector) isAcceptedOutage(t *cluster.Topic, p *cluster.Partition) bool
 	if s.IsSinglePoll && !b.DownSince.Before(s.Started) {
 		return false
 	}
-	return s.Finished.Sub(b.DownSince) < brokerDown.After
+	return s.Finished.Sub(b.DownSince) < i.brokerDown.After
+}
+
+// isAcceptedMaintenance reports whether a partition fails only because of brokers in maintenance, and the configuration
+// accepts that.
+func (i *impacts) isAcceptedMaintenance(t *cluster.Topic, p *cluster.Partition) bool {
+	lost := cluster.LostReplicas(t, p, i.registered)
+	isUnexpected := func(id int32) bool { return !slices.Contains(i.announced, cluster.NodeName(id)) }
+	return !slices.ContainsFunc(lost, isUnexpected) && cluster.AcceptsLoss(i.snapshot, t.Name, lost)
 }
 
 // appendCauses adds to an empty list why each of the replicas is not available, or otherwise if none has a fault.

@@ -3,9 +3,12 @@ package problems
 import (
 	"slices"
 	"testing"
+	"time"
 
+	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
+	"github.com/evenkeel/evenkeel/internal/config"
 )
 
 // In each case, broker 3 has a fault, and the replica on broker 2 is out of sync too.
@@ -48,4 +51,33 @@ func TestLagBesideAnotherFault(t *testing.T) {
 			clustertest.Equal(t, name+": lag beside "+key.String(), has(cluster.KeyReplicasLag), c.isBlamed)
 		}
 	}
+}
+
+// The configured run shares the impacts of the built-in run only if nothing makes them differ.
+func TestImpactsFollowCircumstances(t *testing.T) {
+	update := func(down []int32, disabled *alert.Alert, maintenance ...cluster.Announcement) []cluster.Problem {
+		s := clustertest.InRacks("----", clustertest.OnBrokers("a", 1, 1), clustertest.OnBrokers("b", 1, 3, 1, 2))
+		for _, id := range down {
+			s = clustertest.WithDown(s, id)
+			s.Broker(id).DownSince = s.Finished
+		}
+		tracker := Tracker{Table: alert.Defaults(), Accepted: config.Risks{Accept: []config.AcceptedRisk{{Kind: "broker_loss"}}}}
+		if disabled != nil {
+			overridden := *disabled
+			overridden.Disabled = true
+			tracker.Table[disabled.Name] = overridden
+		}
+		s.RestartPolicy.Risks = tracker.Accepted
+		s.Maintenance = maintenance
+		current, _, _ := tracker.Update(s)
+		return current
+	}
+	clustertest.Equal(t, "an accepted outage", update([]int32{1}, nil)[0].Alert, alert.BrokerDown.Name)
+	clustertest.Equal(t, "no other alert would end it", update([]int32{1}, alert.BrokerDown)[0].Alert, alert.Offline.Name)
+
+	announced := update([]int32{1}, nil, cluster.Announcement{Node: "1", Until: clustertest.T0.Add(time.Hour)})
+	clustertest.WantText(t, clustertest.Describe(announced), "during the maintenance")
+
+	clustertest.Equal(t, "two brokers are one problem", update([]int32{1, 2}, nil)[0].Key, cluster.KeyBrokersDown)
+	clustertest.Equal(t, "broker 1 has both partitions", update([]int32{1, 2}, alert.ManyBrokersDown)[0].Size, 2)
 }

@@ -85,14 +85,6 @@ func (d *detector) countAnnouncedDown() (n int) {
 	return n
 }
 
-// isAcceptedMaintenance reports whether a partition fails only because of brokers in maintenance, and the configuration
-// accepts that.
-func (d *detector) isAcceptedMaintenance(t *cluster.Topic, p *cluster.Partition, registered map[int32]bool) bool {
-	lost := cluster.LostReplicas(t, p, registered)
-	isUnexpected := func(id int32) bool { return !d.isAnnounced(cluster.NodeName(id)) }
-	return !slices.ContainsFunc(lost, isUnexpected) && cluster.AcceptsLoss(d.snapshot, t.Name, lost)
-}
-
 // applyPlannedWork changes the problems that accompany restarts. They do not alert if all of their nodes are in
 // maintenance, and they alert at once if one is overdue. The alerts for harm to clients stay as they are.
 func (d *detector) applyPlannedWork() {

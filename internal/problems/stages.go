@@ -39,7 +39,9 @@ func (t *Tracker) Update(s *cluster.Snapshot) (current, started, resolved []clus
 	}
 	builtIn := t.builtIn.run(t.newDetector(s, true))
 	cluster.SetObjections(s, objectionsOf(builtIn.Current, t.Table, s.Finished))
-	r := t.configured.run(t.newDetector(s, false))
+	d := t.newDetector(s, false)
+	d.impacts = t.builtIn.last.impacts
+	r := t.configured.run(d)
 	return r.Current, r.Started, r.Resolved
 }
 
