@@ -406,3 +406,26 @@ func (v clusterState) count(p partitionState, want map[string]float64) {
 		want[`kafka_under_replicated_partitions{reason="`+reason+`"}`]++
 	}
 }
+
+func TestPartialCounts(t *testing.T) {
+	ledBy := func(leaders ...int) clusterState {
+		v := clusterState{brokers: 2, registered: []int{0, 1}, partitions: map[partitionID]partitionState{}}
+		for id, leader := range leaders {
+			v.partitions[partitionID{"t", id}] = partitionState{Leader: leader, ISR: []int{0, 1}, replicas: []int{0, 1}}
+		}
+		return v
+	}
+	before := ledBy(0, 1, 0, 1)
+	for name, c := range map[string]struct {
+		after clusterState
+		want  [2]float64
+	}{
+		"no change":        {before, [2]float64{2, 2}},
+		"one leader moves": {ledBy(0, 0, 0, 1), [2]float64{2, 3}},
+		"two leaders swap": {ledBy(1, 0, 0, 1), [2]float64{1, 3}},
+	} {
+		if got := c.after.partialCounts(before)[brokerSeries("kafka_broker_leaders", 0)]; got != c.want {
+			t.Errorf("%s: got %v, want %v", name, got, c.want)
+		}
+	}
+}
