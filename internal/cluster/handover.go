@@ -126,68 +126,68 @@ func (s *Snapshot) checkUnreliable(topics []Topic, sets [][]int32, impacts []*Re
 	}
 }
 
-// checkSuccessors checks the brokers that would take over leadership from each set of brokers. Those in maintenance can
-// stop at any moment, so it also checks the brokers that would take over without them.
+// checkSuccessors checks the brokers that would take over leadership from each set of brokers. Brokers in maintenance
+// can stop at any moment, so whoever is next after one of them may have to lead, too.
 func (s *Snapshot) checkSuccessors(topics []Topic, sets [][]int32, impacts []*RestartImpact) {
-	now := newPrediction(s, sets, AsItIs)
-	predictions := []*prediction{now}
+	predicted := newPrediction(s, sets, AsItIs)
 	announced := otherAnnouncedNodes(s, nil)
-	if len(announced) > 0 {
-		later := newPrediction(s, sets, AsItIs)
-		for _, id := range announced {
-			delete(later.serving, id)
-		}
-		predictions = append(predictions, later)
-	}
 	isChecked := map[Link]bool{}
-	check := func(t *Topic, p *Partition, leader, next int32) {
-		set := now.setOf[leader]
+	check := func(t *Topic, p *Partition, set int, leader, next int32) {
 		reason := ""
 		if link := (Link{leader, next}); !isChecked[link] {
 			isChecked[link] = true
 			s.noteSuccessor(impacts[set], next)
 			reason = unfitSuccessor(s, leader, next)
 		}
-		if reason == "" && s.wouldLoseFollowers(t, p, next, sets[set]) {
+		if reason == "" && s.wouldLoseFollowers(t, p, next, sets[set], announced) {
 			reason = fmt.Sprintf("broker %d has lost followers of the partitions that it already leads", next)
 		}
 		if reason != "" {
 			impacts[set].UnfitLeader = fmt.Sprintf("%s, and would take over %s", reason, PartitionName{t.Name, p.ID})
 		}
 	}
-	var leaders []int32
+	var line []int32
 	for t, p := range (&TopicMetadata{Topics: topics}).Partitions() {
-		if t.Deleting || !now.serves(p, p.Leader) {
+		if t.Deleting || !predicted.serves(p, p.Leader) {
 			continue
 		}
-		leaders = now.appendLeaders(leaders[:0], p, announced)
-		for _, leader := range leaders {
-			set, stops := now.setOf[leader]
-			if !stops {
+		line = predicted.appendSuccession(line[:0], p)
+		for i, leader := range untilCertain(line, announced, nil) {
+			set, stops := predicted.setOf[leader]
+			isInSet := func(id int32) bool { return slices.Contains(sets[set], id) }
+			if !stops || slices.ContainsFunc(line[:i], isInSet) {
 				continue
 			}
-			for _, predicted := range predictions {
-				next := predicted.nextLeader(p, set)
-				if next != NoLeader && next != p.Leader && impacts[set].UnfitLeader == "" {
-					check(t, p, leader, next)
+			for _, next := range untilCertain(line[i+1:], announced, sets[set]) {
+				if !isInSet(next) && impacts[set].UnfitLeader == "" {
+					check(t, p, set, leader, next)
 				}
 			}
 		}
 	}
 }
 
-// appendLeaders appends the leader of a partition, and the brokers that lead it next if those in maintenance stop.
-func (p *prediction) appendLeaders(leaders []int32, partition *Partition, announced []int32) []int32 {
-	leaders = append(leaders, partition.Leader)
-	for _, id := range partition.Replicas {
-		if !slices.Contains(announced, leaders[len(leaders)-1]) {
-			break
-		}
-		if id != partition.Leader && partition.InISR(id) && p.serves(partition, id) {
-			leaders = append(leaders, id)
+// appendSuccession appends the leader of a partition, and the other brokers in the order in which Kafka would elect them.
+func (p *prediction) appendSuccession(line []int32, partition *Partition) []int32 {
+	line = append(line, partition.Leader)
+	for _, candidates := range [][]int32{partition.ISR, partition.ELR} {
+		for _, id := range partition.Replicas {
+			if slices.Contains(candidates, id) && !slices.Contains(line, id) && p.serves(partition, id) {
+				line = append(line, id)
+			}
 		}
 	}
-	return leaders
+	return line
+}
+
+// untilCertain cuts a line of succession after the first broker that is neither in maintenance nor stopping.
+func untilCertain(line, announced, stopping []int32) []int32 {
+	for i, id := range line {
+		if !slices.Contains(announced, id) && !slices.Contains(stopping, id) {
+			return line[:i+1]
+		}
+	}
+	return line
 }
 
 // noteSuccessor adds to an impact what is not known about a broker that would take over leadership.
@@ -202,7 +202,7 @@ func (s *Snapshot) noteSuccessor(impact *RestartImpact, next int32) {
 
 // wouldLoseFollowers reports whether a partition would depend on followers that are out of sync with its next leader
 // in other partitions. They may be unable to reach it, unless the link is known to work.
-func (s *Snapshot) wouldLoseFollowers(t *Topic, p *Partition, next int32, stopping []int32) bool {
+func (s *Snapshot) wouldLoseFollowers(t *Topic, p *Partition, next int32, stopping, announced []int32) bool {
 	kept := 0
 	lost := 0
 	for _, id := range p.ISR {
@@ -210,7 +210,7 @@ func (s *Snapshot) wouldLoseFollowers(t *Topic, p *Partition, next int32, stoppi
 		case slices.Contains(stopping, id):
 		case s.Summary.LaggingLinks[Link{next, id}] > 0 && !isLinkWorking(s, Link{next, id}):
 			lost++
-		default:
+		case id == next, !slices.Contains(announced, id):
 			kept++
 		}
 	}

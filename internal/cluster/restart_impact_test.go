@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -284,4 +285,34 @@ func TestSuccessorOfAnnouncedLeader(t *testing.T) {
 	clustertest.Equal(t, "broker 2, which has lost its followers, leads without both", isUnfit(), true)
 	s.Maintenance = s.Maintenance[1:]
 	clustertest.Equal(t, "only the leader is in maintenance", isUnfit(), true)
+}
+
+func TestSuccessorsDuringMaintenance(t *testing.T) {
+	unfit := func(id int32) cluster.Objection {
+		return cluster.Objection{Forbids: cluster.ForbidLeading, Node: id, Reason: "its disk is filling", StillServes: true}
+	}
+	deserted := clustertest.Part(1, []int32{2, 3}, 2, []int32{2})
+	for name, c := range map[string]struct {
+		replicas   []int32
+		others     []cluster.Partition
+		objections []cluster.Objection
+		announced  string
+		stopping   []int32
+		isUnfit    bool
+	}{
+		"the only working follower is in maintenance": {[]int32{0, 2, 1, 3}, []cluster.Partition{deserted}, nil, "1", []int32{0}, true},
+		"a working follower stays":                    {[]int32{0, 2, 1, 3}, []cluster.Partition{deserted}, nil, "0", []int32{0}, false},
+		"only one of two brokers may stop":            {[]int32{0, 1, 2, 3, 4}, nil, []cluster.Objection{unfit(2)}, "1 2", []int32{0}, true},
+		"a broker that stays comes first":             {[]int32{0, 1, 3, 2, 4}, nil, []cluster.Objection{unfit(2)}, "1 2", []int32{0}, false},
+		"the leader is no better off":                 {[]int32{0, 1, 2, 3}, nil, []cluster.Objection{unfit(0), unfit(2)}, "0 1", []int32{0, 1}, false},
+	} {
+		partitions := append([]cluster.Partition{clustertest.Part(0, c.replicas, 0, c.replicas)}, c.others...)
+		topic := clustertest.WithMinISR(clustertest.Topic("t", partitions...), 2)
+		s := clustertest.NewSnapshot(0, clustertest.Metadata(topic), clustertest.Brokers("up up up up up")...)
+		for node := range strings.FieldsSeq(c.announced) {
+			s.Maintenance = append(s.Maintenance, cluster.Announcement{Node: node, Since: s.Finished, Until: s.Finished.Add(time.Hour)})
+		}
+		cluster.SetObjections(s, c.objections)
+		clustertest.Equal(t, name, s.RestartImpact(c.stopping...).UnfitLeader != "", c.isUnfit)
+	}
 }
