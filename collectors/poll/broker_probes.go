@@ -250,7 +250,7 @@ func (r *pollState) listBrokers() (faults []cluster.Fault) {
 	for _, k := range r.reader.known.Sorted() {
 		b := cluster.Broker{ID: k.ID, Address: k.Address, Rack: k.Rack, Registration: registered[k.ID], RegistryRead: read,
 			Probe: cluster.Probe{Status: cluster.BrokerUnknown}, DownSince: k.DownSince, Drained: k.Drained, Mode: k.Mode,
-			DrainedSince: k.DrainedSince}
+			DrainedSince: k.DrainedSince, MayHaveHiddenReplicas: k.MayHaveHiddenReplicas}
 		if probe := r.probes.of(k.ID, k.Address); probe != nil {
 			b.Probe = probe.result
 			b.RegistrationVersion = probe.node.Registration

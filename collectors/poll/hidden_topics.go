@@ -29,6 +29,24 @@ func (r *pollState) findHiddenTopics() {
 	}
 	r.HiddenTopics = r.HiddenTopics || slices.ContainsFunc(suspects, isConfirmed)
 	r.reader.omittedTopics = suspects
+	r.markHiddenReplicas(r.HiddenTopics || len(suspects) > 0)
+}
+
+// markHiddenReplicas keeps a broker that crashes from looking removed because all of its topics are hidden. A broker
+// that an earlier poll found down and without replicas stays as it is.
+func (r *pollState) markHiddenReplicas(mayHideTopics bool) {
+	for i := range r.Brokers {
+		b := &r.Brokers[i]
+		hasLeft := b.Drained && b.DrainedSince.Before(r.Started) && !b.DownSince.IsZero()
+		if mayHideTopics && hasLeft {
+			continue
+		}
+		b.MayHaveHiddenReplicas = mayHideTopics
+		if known, ok := r.reader.known[b.ID]; ok {
+			known.MayHaveHiddenReplicas = mayHideTopics
+			r.reader.known[b.ID] = known
+		}
+	}
 }
 
 // omittedLogs returns the topics that have logs, but are not in the metadata. Brokers report all logs, whatever the

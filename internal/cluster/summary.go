@@ -404,6 +404,9 @@ func (s *Summary) HasLeftovers(broker int32) bool {
 // IsDecommissioned reports whether a broker has left the cluster properly: it has no replicas and is not registered.
 // What this poll could not read counts as it was last seen.
 func (s *Snapshot) IsDecommissioned(b *Broker) bool {
+	if b.MayHaveHiddenReplicas {
+		return false
+	}
 	hasLeft := b.IsDown()
 	if !b.RegistryRead {
 		hasLeft = !b.DownSince.IsZero()
@@ -420,5 +423,6 @@ func (s *Snapshot) IsRemoved(b *Broker) bool {
 	if s.IsDecommissioned(b) {
 		return true
 	}
-	return b.IsDown() && s.Summary != nil && s.Summary.AssignmentKnown && s.Summary.HasLeftovers(b.ID)
+	knowsReplicas := s.Summary != nil && s.Summary.AssignmentKnown && !b.MayHaveHiddenReplicas
+	return b.IsDown() && knowsReplicas && s.Summary.HasLeftovers(b.ID)
 }

@@ -57,6 +57,9 @@ func (d *detector) addBrokerDown(b *cluster.Broker) {
 	if d.snapshot.Finished.Sub(d.snapshot.History.DataLoss.At) < cluster.DataLossPeriod {
 		p.Advice = advice.Join(backUpOldLeader, p.Advice)
 	}
+	if b.Drained && b.MayHaveHiddenReplicas {
+		p.Effects = append(p.Effects, cluster.Effect{Text: "it may have replicas of topics that are hidden from evenkeel"})
+	}
 	p.State = string(b.Status())
 	p.Advice.Add(d.emptyDiskWarning(p.Key))
 	// Nobody can copy a partition whose messages are only on this broker.

@@ -31,6 +31,8 @@ type KnownBroker struct {
 	Drained bool `json:"drained,omitempty"`
 	// DrainedSince is the end of the first poll that found the broker without replicas. It is zero if it has some.
 	DrainedSince time.Time `json:"drained_since,omitzero"`
+	// MayHaveHiddenReplicas is as in [cluster.Broker]. It lasts while the metadata cannot be read.
+	MayHaveHiddenReplicas bool `json:"may_have_hidden_replicas,omitempty"`
 }
 
 // KnownBrokers contains the known brokers by ID.
