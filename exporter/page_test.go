@@ -546,3 +546,21 @@ func TestPageFiltersByOwner(t *testing.T) {
 	expect(t, e, "/clusters/a/groups?owner=%3Cx%3E", "no owner named “&lt;x&gt;”", "1 to 3 of 3", "!<x>")
 	expect(t, e, "/clusters/b/groups", "!owner")
 }
+
+func TestGroupsThatCannotBeSeen(t *testing.T) {
+	show := func(s *cluster.Snapshot) *Exporter {
+		e := newExporter(t, twoClusters, Options{})
+		e.watchers[0].Handle(poll.Result{Snapshot: s})
+		return e
+	}
+	expect(t, show(snapshottest.Groups()), "/clusters/a", "No consumer groups")
+	denied := snapshottest.Groups()
+	denied.Outcomes = map[cluster.Source]cluster.Outcome{cluster.SourceGroups: {Faults: []cluster.Fault{{Target: "broker 4"}}}}
+	expect(t, show(denied), "/clusters/a", "Some groups could not be read", "!No consumer groups")
+
+	group := cluster.Group{Name: "g", Topics: snapshottest.Committed(93)}
+	expect(t, show(snapshottest.Groups(group)), "/clusters/a/groups/g", "!higher than shown")
+	hidden := snapshottest.Groups(group)
+	hidden.HiddenTopics = true
+	expect(t, show(hidden), "/clusters/a/groups/g", "higher than shown")
+}

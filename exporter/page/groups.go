@@ -199,6 +199,8 @@ type groupContent struct {
 	Details  *cluster.Group // empty if the group was not evaluated
 	Lost     int            // messages that were deleted before the group consumed them
 	Clients  shortList[cluster.GroupClient]
+	// HiddenTopics is true if the group may consume more topics than evenkeel can see.
+	HiddenTopics bool
 	// QuietYAML and MaxLagYAML change the configuration for a group that has a problem.
 	QuietYAML  string
 	MaxLagYAML string
@@ -219,7 +221,7 @@ func group(c *current, r *http.Request) (any, error) {
 	if i < 0 {
 		return nil, fmt.Errorf("no group %q", name)
 	}
-	content := groupContent{groupRow: c.withCharts(rows[i : i+1])[0], Stale: stale, Details: &cluster.Group{}}
+	content := groupContent{groupRow: c.withCharts(rows[i : i+1])[0], Stale: stale, Details: &cluster.Group{}, HiddenTopics: s.HiddenTopics}
 	var commits []commitRow
 	if g := cmp.Or(inKafka, cluster.FindGroup(groups.InZooKeeper, name)); g == nil {
 		old := slices.IndexFunc(groups.Old, func(g cluster.OldGroup) bool { return g.Name == name })

@@ -22,16 +22,18 @@ const (
 )
 
 type overviewContent struct {
-	Problems     []problemCard // with all details
-	More         []problemCard // in a line each
-	Notes        []problemCard // that need nobody
-	Brokers      []brokerRow
-	AllBrokers   int
-	StaleGroups  *Stale
-	Groups       []groupRow
-	AllGroups    int
-	UnusedGroups int
-	Events       []history.Event
+	Problems    []problemCard // with all details
+	More        []problemCard // in a line each
+	Notes       []problemCard // that need nobody
+	Brokers     []brokerRow
+	AllBrokers  int
+	StaleGroups *Stale
+	// MissingGroups says in sentences what could not be read.
+	MissingGroups []string
+	Groups        []groupRow
+	AllGroups     int
+	UnusedGroups  int
+	Events        []history.Event
 }
 
 func overview(c *current, _ *http.Request) (any, error) {
@@ -46,6 +48,8 @@ func overview(c *current, _ *http.Request) (any, error) {
 	s, stale := c.lastGroups()
 	content.StaleGroups = stale
 	if s != nil {
+		all, _ := s.Groups.Get()
+		content.MissingGroups = api.MissingGroups(s, all)
 		groups := c.ownGroups(s)
 		content.Groups = c.withCharts(groups[:min(len(groups), overviewGroups)])
 		content.AllGroups = len(groups)

@@ -31,15 +31,21 @@ func (d *detector) checkGroups() {
 		return
 	}
 	for g := range cluster.AllGroups(groups) {
-		if g.WasUsedBriefly && waitingMessages(g, d.metadata) > 0 {
-			d.add(briefGroupProblem(g))
+		if g.WasUsedBriefly {
+			if lag, _ := waitingMessages(g, d.metadata); lag > 0 {
+				d.add(briefGroupProblem(g))
+			}
 		}
 		if !g.Alerts() {
 			continue
 		}
 		if p, ok := d.groupProblem(g); ok {
-			if lag := waitingMessages(g, d.metadata); lag > 0 {
-				p.Effects = append(p.Effects, cluster.Effect{Text: cluster.Plural(int(lag), "message is waiting", "messages are waiting")})
+			if lag, isComplete := waitingMessages(g, d.metadata); lag > 0 {
+				text := cluster.Plural(int(lag), "message is waiting", "messages are waiting")
+				if !isComplete {
+					text = "at least " + text
+				}
+				p.Effects = append(p.Effects, cluster.Effect{Text: text})
 				p.Size = int(lag)
 			}
 			d.addFinding(p)
@@ -253,15 +259,21 @@ func stuckSince(g *cluster.Group, now time.Time) time.Time {
 	return g.CommitsChanged
 }
 
-// waitingMessages returns the number of messages that wait for the group, as far as known.
-func waitingMessages(g *cluster.Group, metadata *cluster.TopicMetadata) (sum int64) {
+// waitingMessages returns the number of messages that are waiting for the group, and whether the lag of every partition
+// is known.
+func waitingMessages(g *cluster.Group, metadata *cluster.TopicMetadata) (sum int64, isComplete bool) {
+	isComplete = true
 	for _, offsets := range g.Topics {
 		topic := metadata.Topic(offsets.Topic)
 		for _, c := range offsets.Commits {
-			if lag, known := offsets.Lag(c, topic); known && c.Verdict != "" {
+			switch lag, known := offsets.Lag(c, topic); {
+			case c.Verdict == "":
+			case known:
 				sum += lag
+			default:
+				isComplete = false
 			}
 		}
 	}
-	return sum
+	return sum, isComplete
 }

@@ -120,3 +120,23 @@ func TestLongerObjectiveIsNoAdviceAgainstLoss(t *testing.T) {
 		clustertest.Equal(t, name, isAdvised, name == "lagging")
 	}
 }
+
+func TestWaitingMessagesWithUnknownPartition(t *testing.T) {
+	for want, secondEnd := range map[string]cluster.Offset{
+		"15 messages are waiting":          cluster.OffsetAt(5),
+		"at least 10 messages are waiting": {},
+	} {
+		topic := clustertest.WithPartitions(2, clustertest.OnBrokers("t", 1, 0))
+		topic.Partitions[0].End = cluster.OffsetAt(10)
+		topic.Partitions[1].End = secondEnd
+		g := lateGroup("billing")
+		g.Topics = []cluster.GroupOffsets{{Topic: "t", Commits: []cluster.Commit{
+			{Partition: 0, Offset: cluster.OffsetAt(0), Verdict: cluster.StatusStopped},
+			{Partition: 1, Offset: cluster.OffsetAt(0), Verdict: cluster.StatusUnknown},
+		}}}
+		s := clustertest.NewSnapshot(0, clustertest.Metadata(topic), clustertest.Alive(0))
+		s.Groups = cluster.NewResult(&cluster.Groups{Groups: []cluster.Group{g}})
+		effects := detect(s)[0].Effects
+		clustertest.Equal(t, "effect", effects[len(effects)-1].Text, want)
+	}
+}
