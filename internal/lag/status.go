@@ -205,8 +205,12 @@ func (s *status) observeSymptom(g *group, f *findings) {
 		s.Symptom = cluster.FasterProducers
 	case g.Verdict.Status != cluster.StatusUnknown, !g.memory.isLagging():
 		s.Symptom = ""
-	case s.isLoop() && g.Members != cluster.UnknownMembers && g.now.Sub(r.since) >= loopPeriod:
+	case !s.isLoop(), g.Members == cluster.UnknownMembers:
+	case g.now.Sub(r.since) >= loopPeriod:
 		// The members show that a loop has ended, even if the offsets cannot be read.
+		s.Symptom = ""
+	case g.now.Sub(g.memory.LastCauseAt) >= loopPeriod:
+		// A loop from before a long outage counts only once the members show it again.
 		s.Symptom = ""
 	}
 	g.KeepsRebalancing = s.isLoop()
