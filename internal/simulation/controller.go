@@ -124,6 +124,7 @@ func (c *Cluster) updateISR(p *Partition) {
 		return
 	}
 	c.updateStuckSince(p)
+	c.updateCuts(p)
 	isr := slices.DeleteFunc(slices.Clone(p.Replicas), func(replica int32) bool { return !c.isInSync(p, replica) })
 	if slices.Equal(isr, p.ISR) {
 		return
@@ -140,6 +141,24 @@ func (c *Cluster) updateISR(p *Partition) {
 	p.ISR = isr
 	p.version++
 	c.fireWatches()
+}
+
+// updateCuts remembers how much the followers had copied when they were cut off.
+func (c *Cluster) updateCuts(p *Partition) {
+	before := p.cutAt
+	p.cutAt = nil
+	for _, id := range p.Replicas {
+		if !c.IsCut(p, c.Brokers[id]) {
+			continue
+		}
+		if p.cutAt == nil {
+			p.cutAt = map[int32]int64{}
+		}
+		p.cutAt[id] = p.End
+		if end, wasCut := before[id]; wasCut {
+			p.cutAt[id] = end
+		}
+	}
 }
 
 // IsCut reports whether the network keeps a follower from the leader of a partition.

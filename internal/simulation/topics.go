@@ -65,6 +65,8 @@ type Partition struct {
 	version int32
 	// stuckSince is since when the ISR has had a follower that is cut off from this leader, or zero.
 	stuckSince time.Time
+	// cutAt is the end of the log when the network cut off a follower, by broker.
+	cutAt map[int32]int64
 	// replaced is the log before the first unclean election.
 	replaced *Log
 	// due is the part of the next message that the rate has added up to.
@@ -100,8 +102,12 @@ func (p *Partition) Size() int64 {
 	return bytes
 }
 
-// Bytes returns the size of the replica on a broker. A new replica grows at an even pace.
+// Bytes returns the size of the replica on a broker. A new replica grows at an even pace, and one that is cut off does
+// not grow.
 func (p *Partition) Bytes(b *Broker) int64 {
+	if end, isCut := p.cutAt[b.ID]; isCut && !slices.Contains(p.Adding, b.ID) {
+		return min(max(end-p.Start, 0)*MessageSize, p.Size())
+	}
 	if !slices.Contains(p.Adding, b.ID) || slices.Contains(p.ISR, b.ID) {
 		return p.Size()
 	}
