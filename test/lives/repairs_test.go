@@ -80,6 +80,10 @@ type repair struct {
 var untilLoop = regexp.MustCompile(`^until (.+) \| grep '([\w ]+)'; do sleep \d+; done$`)
 
 func (r *repair) carryOut() {
+	// Somebody who is asked to check the minimum ISR of a topic finds that it is too high, and does not go on.
+	if slices.ContainsFunc(r.topics, r.failsMinISRCheck) {
+		return
+	}
 	r.change(r.recordPartitions)
 	r.isRepeat = !slices.ContainsFunc(r.commands(), func(command string) bool {
 		return !changesConfig(command) || time.Since(r.lastRun[command]) >= settingsAge
@@ -102,6 +106,13 @@ func (r *repair) carryOut() {
 	r.change(func() { cured = r.checkResult() })
 	r.checkFindingEnds(cured)
 	r.repaired = append(r.repaired, r.finding)
+}
+
+func (r *repair) failsMinISRCheck(name string) bool {
+	r.Lock()
+	defer r.Unlock()
+	t := r.Topics[name]
+	return t != nil && t.MinISR > 1 && r.mentions("Check that min.insync.replicas is 1 for topic "+name+".")
 }
 
 func changesConfig(command string) bool { return strings.HasPrefix(command, "kafka-configs.sh") }
