@@ -131,7 +131,7 @@ func (f gatedFault) play(t *testing.T, override string) (decisions []string) {
 		decisions = l.watchDecisions(f.lasts/2, f.refused)
 		l.evenkeel.restart()
 		decisions = append(decisions, l.watchDecisions(f.lasts/2, f.refused)...)
-		if !l.ElectionRequested.IsZero() {
+		if !l.lastElectionRequest().IsZero() {
 			t.Error("evenkeel has elected leaders")
 		}
 		l.endIntermittence()
@@ -160,9 +160,16 @@ func (l *life) watchDecisions(d time.Duration, refused []int32) (decisions []str
 			l.violate("a wrong yes to a restart", "the status page and then check approve %v, but %v must be refused", approved, refused)
 		}
 		decisions = append(decisions, fmt.Sprintf("%s: approved %v, last election at %s",
-			time.Now().Format(time.TimeOnly), approved, l.ElectionRequested.Format(time.TimeOnly)))
+			time.Now().Format(time.TimeOnly), approved, l.lastElectionRequest().Format(time.TimeOnly)))
 	}
 	return decisions
+}
+
+// lastElectionRequest takes the lock, because evenkeel may be electing leaders at any time.
+func (l *life) lastElectionRequest() time.Time {
+	l.Lock()
+	defer l.Unlock()
+	return l.ElectionRequested
 }
 
 func approvedNodes(s *cluster.Snapshot) []int32 {
