@@ -9,7 +9,8 @@
 //   - ListOffsets without topics is the probe. It requires no permission and every
 //     release answers it. An open port is not enough: the kernel also accepts connections
 //     for a frozen broker.
-//   - ListOffsets for all partitions that a broker leads.
+//   - ListOffsets for all partitions that a broker leads, and with replica ID -2 for some of its replicas.
+//   - OffsetForLeaderEpoch for the partitions whose leader epoch has risen.
 //   - Metadata for all topics or for none, and DescribeCluster.
 //   - ListPartitionReassignments and DescribeQuorum; during a migration also UpdateFeatures, to validate no update.
 //   - DescribeTopicPartitions for topics whose ISR is below the minimum.

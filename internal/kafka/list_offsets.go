@@ -26,6 +26,16 @@ const (
 	// Identity.StableOffsets). The value is not part of the protocol, which uses the isolation
 	// level instead.
 	LastStable Position = math.MinInt64
+
+	// LogEnd is the end of a replica's own log, including the messages above the high watermark. Followers report it
+	// too. The value is not part of the protocol, which uses debuggingReplicaID instead.
+	LogEnd Position = math.MinInt64 + 1
+)
+
+// The replica IDs of clients that are not brokers.
+const (
+	consumerReplicaID  = -1
+	debuggingReplicaID = -2
 )
 
 // readCommitted is the isolation level read_committed.
@@ -35,6 +45,7 @@ const readCommitted = 1
 const (
 	timestampVersion      = 1 // oldest version with lookups by timestamp
 	lastStableVersion     = 2 // oldest version with isolation levels
+	leaderEpochVersion    = 4 // oldest version with leader epochs
 	maxListOffsetsVersion = 6 // newest version that is used; later ones only add positions
 )
 
@@ -45,19 +56,26 @@ var ErrNoOffset = errors.New("no offset in response")
 type LogOffsets struct {
 	Offsets map[string][]cluster.Offset // by topic, in the order of the request; unknown if there is none
 	Errs    []error                     // of single partitions, for example if the broker does not lead them
+	// Epochs contains the leader epoch of each offset, or -1. It is nil except for Latest in Kafka 2.1 and later.
+	Epochs map[string][]int32
 	// LeadsNone is true if the broker has denied all partitions. Another broker may have answered at its address.
 	LeadsNone bool
 }
 
 // ListOffsets returns the offsets of many partitions at one position, in one request. The partitions of a topic
-// must be sorted, and the node must lead them. The error is only for a failure of the request.
+// must be sorted, and the node must lead them, except for LogEnd. The error is only for a failure of the request.
 func (c *Client) ListOffsets(ctx context.Context, n Node, position Position, requested map[string][]int32) (LogOffsets, error) {
 	request := kmsg.NewPtrListOffsetsRequest()
 	versions := versionRange{newest: maxListOffsetsVersion}
-	if position == LastStable {
+	timestamp := int64(Latest)
+	switch position {
+	case LastStable:
 		request.IsolationLevel = readCommitted
-		position = Latest
 		versions.oldest = lastStableVersion
+	case LogEnd:
+		request.ReplicaID = debuggingReplicaID
+	default:
+		timestamp = int64(position)
 	}
 	result := LogOffsets{Offsets: make(map[string][]cluster.Offset, len(requested))}
 	partitions := 0
@@ -65,7 +83,7 @@ func (c *Client) ListOffsets(ctx context.Context, n Node, position Position, req
 		partitions += len(ids)
 		result.Offsets[topic] = make([]cluster.Offset, len(ids))
 		for _, id := range ids {
-			addPartition(request, topic, len(ids), id, int64(position))
+			addPartition(request, topic, len(ids), id, timestamp)
 		}
 	}
 	if len(request.Topics) == 0 {
@@ -75,8 +93,18 @@ func (c *Client) ListOffsets(ctx context.Context, n Node, position Position, req
 	if err != nil {
 		return LogOffsets{}, err
 	}
+	if position == Latest && response.Version >= leaderEpochVersion {
+		result.Epochs = make(map[string][]int32, len(requested))
+		for topic, ids := range requested {
+			result.Epochs[topic] = slices.Repeat([]int32{-1}, len(ids))
+		}
+	}
 	for _, topic := range response.Topics {
 		result.add(n, topic, requested[topic.Topic])
+	}
+	// A service that ignores the replica ID denies what it does not lead, which is no sign of a wrong broker.
+	if position == LogEnd {
+		return result, nil
 	}
 	hasOtherError := slices.ContainsFunc(result.Errs, func(err error) bool { return !isNotLeader(err) })
 	result.LeadsNone = len(result.Errs) == partitions && !hasOtherError
@@ -87,10 +115,14 @@ func (c *Client) ListOffsets(ctx context.Context, n Node, position Position, req
 // add adds the partitions of a topic that were requested.
 func (l *LogOffsets) add(n Node, topic kmsg.ListOffsetsResponseTopic, requested []int32) {
 	offsets := l.Offsets[topic.Topic]
+	epochs := l.Epochs[topic.Topic]
 	for _, p := range topic.Partitions {
 		if i, isRequested := slices.BinarySearch(requested, p.Partition); isRequested {
 			o := partitionOffset(n, topic.Topic, p)
 			offsets[i] = o.Offset
+			if epochs != nil {
+				epochs[i] = p.LeaderEpoch
+			}
 			if o.Err != nil {
 				l.Errs = append(l.Errs, o.Err)
 			}
@@ -98,7 +130,7 @@ func (l *LogOffsets) add(n Node, topic kmsg.ListOffsetsResponseTopic, requested 
 	}
 }
 
-// PartitionOffset is the first message of a partition at or after a timestamp.
+// PartitionOffset is the first message of a partition at or after a timestamp, or after a leader epoch.
 type PartitionOffset struct {
 	Offset cluster.Offset
 	At     time.Time // timestamp of the message; zero if it has none

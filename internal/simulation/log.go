@@ -26,6 +26,7 @@ type Log struct {
 type batch struct {
 	start int64
 	end   int64
+	epoch int32
 	from  time.Time
 	took  time.Duration
 	// skew is how far their timestamps are ahead.
@@ -41,14 +42,14 @@ type transaction struct {
 }
 
 // append adds the messages that were written since a time.
-func (l *Log) append(messages int64, from time.Time, skew time.Duration) {
+func (l *Log) append(messages int64, epoch int32, from time.Time, skew time.Duration) {
 	if messages == 0 {
 		return
 	}
 	if n := len(l.batches); n > 0 && l.batches[n-1].from.After(from) {
 		from = l.batches[n-1].from
 	}
-	l.batches = append(l.batches, batch{start: l.End, end: l.End + messages, from: from, took: time.Since(from), skew: skew})
+	l.batches = append(l.batches, batch{start: l.End, end: l.End + messages, epoch: epoch, from: from, took: time.Since(from), skew: skew})
 	l.End += messages
 	l.Ahead = max(l.Ahead, skew)
 	l.Behind = max(l.Behind, -skew)
