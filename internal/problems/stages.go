@@ -26,6 +26,7 @@ type Tracker struct {
 	// builtIn decides what is safe, and configured decides what is shown and who is notified.
 	builtIn    pipeline
 	configured pipeline
+	links      lifecycle.Links
 }
 
 // Update returns the current problems of a snapshot, the most important first, those that started or became worse, and
@@ -37,8 +38,9 @@ func (t *Tracker) Update(s *cluster.Snapshot) (current, started, resolved []clus
 	if t.Table == nil {
 		t.Table = alert.Defaults()
 	}
+	t.links.Update(s)
 	builtIn := t.builtIn.run(t.newDetector(s, true))
-	cluster.SetObjections(s, objectionsOf(builtIn.Current, t.Table, s.Finished))
+	cluster.SetObjections(s, append(objectionsOf(builtIn.Current, t.Table, s.Finished), linkObjections(t.links.Broken())...))
 	d := t.newDetector(s, false)
 	d.impacts = t.builtIn.last.impacts
 	r := t.configured.run(d)
@@ -47,6 +49,7 @@ func (t *Tracker) Update(s *cluster.Snapshot) (current, started, resolved []clus
 
 func (t *Tracker) newDetector(s *cluster.Snapshot, isBuiltIn bool) *detector {
 	d := &detector{snapshot: s, alerts: t.Table, isBuiltIn: isBuiltIn, accepted: t.Accepted, ignores: t.ignores, onlyGroups: t.OnlyGroups}
+	d.links = &t.links
 	if isBuiltIn {
 		d.alerts = builtInAlerts
 		d.ignores = func(key cluster.ProblemKey) bool { return !kindOf(key).affectsObjections() }
@@ -62,6 +65,7 @@ func (t *Tracker) ignores(key cluster.ProblemKey) bool {
 func (t *Tracker) Save(s *cluster.Snapshot) lifecycle.Saved {
 	saved := t.configured.episodes.Save(s.Problems, s.Finished)
 	saved.BuiltIn = new(t.builtIn.episodes.Save(t.builtIn.current, s.Finished))
+	t.links.Save(&saved)
 	return saved
 }
 
@@ -77,6 +81,7 @@ func (t *Tracker) SaveOnly(key cluster.ProblemKey, now time.Time) lifecycle.Save
 func (t *Tracker) Restore(saved lifecycle.Saved, now time.Time) {
 	t.builtIn.restore(*cmp.Or(saved.BuiltIn, &saved), now)
 	t.configured.restore(saved, now)
+	t.links.Restore(saved, now)
 }
 
 // pipeline is the state of the stages that turn snapshots into problems.

@@ -1,0 +1,104 @@
+package problems
+
+import (
+	"encoding/json"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
+	"github.com/evenkeel/evenkeel/internal/lifecycle"
+)
+
+// ledBy returns an idle partition on brokers 1 to 3, whose leader is the first of its ISR.
+func ledBy(isr ...int32) cluster.Partition {
+	p := clustertest.Part(0, []int32{1, 2, 3}, isr[0], isr)
+	p.WriteRateKnown = true
+	return p
+}
+
+func snapshotWith(partitions ...cluster.Partition) *cluster.Snapshot {
+	topic := clustertest.WithMinISR(clustertest.Topic("t"), 2)
+	for id, p := range partitions {
+		p.ID = int32(id)
+		topic.Partitions = append(topic.Partitions, p)
+	}
+	return clustertest.InRacks("---", topic)
+}
+
+func forbiddenBrokers(s *cluster.Snapshot, what cluster.Forbidden) []int32 {
+	return slices.DeleteFunc([]int32{1, 2, 3}, func(id int32) bool { return !cluster.IsForbidden(s, what, id) })
+}
+
+func TestBrokenLink(t *testing.T) {
+	type phase struct {
+		minutes    int
+		partitions []cluster.Partition
+	}
+	during := func(minutes int, partitions ...cluster.Partition) phase { return phase{minutes, partitions} }
+	cut := ledBy(1, 3)
+	idle := ledBy(1, 2, 3)
+	moved := ledBy(3, 1, 2)
+	busy := idle
+	busy.WriteRate = 1
+	unmeasured := idle
+	unmeasured.WriteRateKnown = false
+	for name, c := range map[string]struct {
+		phases   []phase
+		isBroken bool
+	}{
+		"short outage":         {phases: []phase{during(15, cut)}},
+		"two short outages":    {phases: []phase{during(8, cut), during(1, moved), during(8, cut)}},
+		"long outage":          {phases: []phase{during(16, cut, idle)}, isBroken: true},
+		"leaders moved":        {phases: []phase{during(16, cut), during(29, moved)}, isBroken: true},
+		"moved long ago":       {phases: []phase{during(16, cut), during(30, moved)}},
+		"recovered":            {phases: []phase{during(16, cut), during(1, idle)}},
+		"one stuck replica":    {phases: []phase{during(16, cut), during(1, cut, busy)}},
+		"unknown traffic":      {phases: []phase{during(16, cut, unmeasured)}},
+		"the follower's fault": {phases: []phase{during(16, cut, ledBy(3, 1))}},
+		"the leader's fault":   {phases: []phase{during(16, ledBy(1)), during(1, moved)}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			var s *cluster.Snapshot
+			var saved lifecycle.Saved
+			now := snapshotWith().Finished
+			for _, phase := range c.phases {
+				for range phase.minutes {
+					now = now.Add(time.Minute)
+					s = snapshotWith(phase.partitions...)
+					s.Started = now
+					s.Finished = now
+					saved = updateAfterRestart(t, saved, s)
+				}
+			}
+			var ends, follower []int32
+			if c.isBroken {
+				ends = []int32{1, 2}
+				follower = []int32{2}
+			}
+			if got := forbiddenBrokers(s, leading); !slices.Equal(got, ends) {
+				t.Errorf("brokers %v get no leaders, want %v", got, ends)
+			}
+			if got := forbiddenBrokers(s, replicating); !slices.Equal(got, follower) {
+				t.Errorf("brokers %v are unreliable, want %v", got, follower)
+			}
+		})
+	}
+}
+
+// updateAfterRestart passes a snapshot to a new tracker, and returns what the next one reads from the state file.
+func updateAfterRestart(t *testing.T, saved lifecycle.Saved, s *cluster.Snapshot) (next lifecycle.Saved) {
+	t.Helper()
+	var tracker Tracker
+	tracker.Restore(saved, s.Started)
+	s.Problems, _, _ = tracker.Update(s)
+	data, err := json.Marshal(tracker.Save(s))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := json.Unmarshal(data, &next); err != nil {
+		t.Fatal(err)
+	}
+	return next
+}
