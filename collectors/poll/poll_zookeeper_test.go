@@ -3,6 +3,8 @@ package poll
 import (
 	"context"
 	"errors"
+	"fmt"
+	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -10,7 +12,9 @@ import (
 	"github.com/IBM/sarama"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/kafka"
+	"github.com/evenkeel/evenkeel/internal/metrics/metricstest"
 )
 
 // newModern is a ZooKeeper-based cluster whose brokers registered with version 5.
@@ -117,6 +121,34 @@ func TestPartitionsFromZooKeeperAfterControllerLoss(t *testing.T) {
 			}
 		}
 	})
+}
+
+func TestWhoFollowsStates(t *testing.T) {
+	for name, c := range map[string]struct {
+		change   func(*fakeCluster, *Poller)
+		followed []bool
+		limited  int
+	}{
+		"exporter":        {func(*fakeCluster, *Poller) {}, []bool{true}, 0},
+		"old release":     {func(f *fakeCluster, _ *Poller) { f.registration(1).Version = 2 }, []bool{true}, 0},
+		"missing watches": {func(f *fakeCluster, _ *Poller) { f.lacksWatches = true }, []bool{true}, 1},
+		"failed poll":     {func(f *fakeCluster, _ *Poller) { f.fail["registry"] = errors.New("refused") }, nil, 1},
+		"migration":       {func(f *fakeCluster, _ *Poller) { f.kraftLeads = true }, []bool{false}, 1},
+		"command":         {func(_ *fakeCluster, p *Poller) { p.isCommand = true }, nil, 0},
+		"second shard":    {func(_ *fakeCluster, p *Poller) { p.cfg.Shard = config.Shard{Index: 1, Of: 2} }, nil, 0},
+		"no ZooKeeper":    {func(_ *fakeCluster, p *Poller) { p.registry = nil }, nil, 0},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			f := newModern()
+			p := poller(t, f)
+			c.change(f, p)
+			s := p.poll(t)
+			if !slices.Equal(f.followed, c.followed) {
+				t.Errorf("%s: got calls %v, want %v", name, f.followed, c.followed)
+			}
+			metricstest.WantSeries(t, metricsOf(t, p.cfg, s), fmt.Sprint(`evenkeel_limited{what="isr_shrinks"} `, c.limited))
+		})
+	}
 }
 
 // ZooKeeper may be configured but no longer in use.

@@ -84,8 +84,22 @@ type Partition struct {
 	End         Offset // high watermark
 	Stable      Offset // last stable offset; unknown unless it was queried
 
-	LastKnownEnd Offset  // last known value of End
-	LastLagging  []int32 // the replicas that were last seen out of sync
+	LastKnownEnd Offset // last known value of End
+	// States contains the versions of the state znode that a watch has shown, oldest first. It starts with the last one
+	// of the previous poll, if there is one, and is empty without a watch. It may be ahead of ISR, or behind it.
+	States []LeaderAndISR
+
+	// Deprecated: LastLagging is always empty.
+	LastLagging []int32
+}
+
+// LeaderAndISR is the state of a partition at one moment.
+type LeaderAndISR struct {
+	Leader      int32
+	LeaderEpoch int32
+	// Version is that of the state znode, or NoVersion.
+	Version int32
+	ISR     []int32
 }
 
 // Topic is a topic with its partitions.

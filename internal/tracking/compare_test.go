@@ -2,7 +2,6 @@ package tracking
 
 import (
 	"errors"
-	"maps"
 	"strings"
 	"testing"
 
@@ -40,39 +39,6 @@ func TestCompare(t *testing.T) {
 			clustertest.Equal(t, "elections", got.Elections, c.elections)
 			clustertest.Equal(t, "unclean", len(got.Losses), 0)
 		})
-	}
-}
-
-// A follower leaves the ISR and returns between two polls. Only the version of the znode shows it.
-func TestCompareISRBetweenPolls(t *testing.T) {
-	three := []int32{0, 1, 2}
-	state := func(version, epoch int32, replicas []int32, isr ...int32) cluster.Partition {
-		p := versioned(clustertest.Part(0, replicas, 0, isr), version)
-		p.LeaderEpoch = epoch
-		return p
-	}
-	for name, c := range map[string]struct {
-		polls   []cluster.Partition
-		shrinks map[int32]int
-	}{
-		"the only follower":          {[]cluster.Partition{state(0, 0, three[:2], 0, 1), state(28, 0, three[:2], 0, 1)}, map[int32]int{1: 14}},
-		"it is out now":              {[]cluster.Partition{state(0, 0, three, 0, 1, 2), state(5, 0, three, 0, 1)}, map[int32]int{2: 3}},
-		"it was out before":          {[]cluster.Partition{state(0, 0, three, 0, 1), state(1, 0, three, 0, 1, 2), state(7, 0, three, 0, 1, 2)}, map[int32]int{2: 3}},
-		"it is not known which":      {[]cluster.Partition{state(0, 0, three, 0, 1, 2), state(28, 0, three, 0, 1, 2)}, nil},
-		"elections":                  {[]cluster.Partition{state(0, 0, three[:2], 0, 1), state(4, 4, three[:2], 0, 1)}, nil},
-		"no znodes":                  {[]cluster.Partition{state(cluster.NoVersion, 0, three[:2], 0, 1), state(cluster.NoVersion, 0, three[:2], 0, 1)}, nil},
-		"somebody repaired the data": {[]cluster.Partition{{State: cluster.StateRecorded, Unreadable: true, Replicas: three[:2], ISR: three[:2]}, state(28, 0, three[:2], 0, 1)}, nil},
-	} {
-		total := Changes{ISRShrinks: map[int32]int{}}
-		var before *cluster.Snapshot
-		for _, p := range c.polls {
-			now := clustertest.NewSnapshot(0, clustertest.Partitions(p))
-			add(total.ISRShrinks, Compare(before, now).ISRShrinks)
-			before = now
-		}
-		if !maps.Equal(total.ISRShrinks, c.shrinks) {
-			t.Errorf("%s: shrinks %v, want %v", name, total.ISRShrinks, c.shrinks)
-		}
 	}
 }
 

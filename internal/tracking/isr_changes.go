@@ -6,60 +6,139 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
-// compareISR counts the replicas that left or joined the ISR. Replicas that were
-// removed from the assignment do not count.
+// maxOrderedISR is the size up to which a leader lists its ISR in the order in which the replicas joined. It keeps the
+// ISR in an immutable Scala set, and larger ones are ordered by hash.
+const maxOrderedISR = 4
+
+// countISRWrites counts the changes that watches have shown. It needs no earlier snapshot, so it includes what
+// happened while polls were failing.
+func (c *Changes) countISRWrites(metadata *cluster.TopicMetadata) {
+	if metadata == nil {
+		return
+	}
+	for t, p := range metadata.Partitions() {
+		for i := 1; i < len(p.States) && !t.Deleting; i++ {
+			c.countISRChange(p, p.States[i-1], p.States[i])
+		}
+	}
+}
+
+// compareISR counts the changes between two snapshots that countISRWrites does not cover.
 func (c *Changes) compareISR(old, cur *cluster.Partition) {
-	changed := 0
-	for _, r := range cur.Replicas {
-		before := old.InISR(r)
-		after := cur.InISR(r)
+	wasWatched := len(old.States) > 0
+	isWatched := len(cur.States) > 0
+	switch {
+	case wasWatched && isWatched:
+	case isWatched:
+		c.countISRChange(cur, sampledState(old), cur.States[0])
+	case wasWatched && !agreesWithZnode(old):
+		// The znode may have been ahead of the metadata, in which case its change has been counted.
+	default:
+		c.countISRChange(cur, sampledState(old), sampledState(cur))
+	}
+}
+
+// sampledState returns the state that a poll has seen, with its version if no later one can have been counted.
+func sampledState(p *cluster.Partition) cluster.LeaderAndISR {
+	state := cluster.LeaderAndISR{Leader: p.Leader, LeaderEpoch: p.LeaderEpoch, Version: p.Version, ISR: p.ISR}
+	if p.Unreadable || len(p.States) > 0 {
+		state.Version = cluster.NoVersion
+	}
+	return state
+}
+
+func agreesWithZnode(p *cluster.Partition) bool {
+	isr := p.States[len(p.States)-1].ISR
+	return len(isr) == len(p.ISR) && countMissing(isr, p.ISR) == 0
+}
+
+// countISRChange counts the replicas that left or joined the ISR. Replicas that were removed from the assignment do
+// not count.
+func (c *Changes) countISRChange(p *cluster.Partition, from, to cluster.LeaderAndISR) {
+	for _, r := range p.Replicas {
+		before := slices.Contains(from.ISR, r)
+		after := slices.Contains(to.ISR, r)
 		switch {
-		case before && !after:
-			c.addShrinks(cur, r, 1)
-			changed++
+		case before && !after && !endsReassignment(p, from, to):
+			c.addShrinks(to.Leader, r, 1)
 		case !before && after:
 			c.ISRExpands[r]++
-			changed++
 		}
 	}
-	cur.LastLagging = cur.MissingReplicas()
-	if len(cur.LastLagging) == 0 {
-		cur.LastLagging = old.MissingReplicas()
-	}
-	if len(cur.LastLagging) == 0 {
-		cur.LastLagging = old.LastLagging
-	}
-	if returns := (isrWrites(old, cur) - changed) / 2; returns > 0 {
-		if r, known := unstableFollower(cur); known {
-			c.addShrinks(cur, r, returns)
-			c.ISRExpands[r] += returns
-		}
+	followers, times := unseenShrinks(p, from, to)
+	for _, r := range followers {
+		c.addShrinks(to.Leader, r, times)
+		c.ISRExpands[r] += times
 	}
 }
 
-// isrWrites returns how often the leader has changed the ISR, or 0 if there is no znode for it. Every
-// change increases the version of the state, and those by the controller also the leader epoch.
-func isrWrites(old, cur *cluster.Partition) int {
-	if old.Version == cluster.NoVersion || cur.Version == cluster.NoVersion || old.Unreadable || cur.Unreadable {
+// endsReassignment reports whether the controller has changed a znode after all new replicas had caught up. It removes
+// the old replicas from the ISR before it removes them from the assignment.
+func endsReassignment(p *cluster.Partition, from, to cluster.LeaderAndISR) bool {
+	byController := to.Version != cluster.NoVersion && to.LeaderEpoch > from.LeaderEpoch
+	return p.Reassigning && byController && countMissing(p.Adding, to.ISR) == 0
+}
+
+// unseenShrinks returns the followers that have certainly both left and joined the ISR between two reads of a znode,
+// and how often. Each write of a leader either removes any number of followers, or appends one.
+func unseenShrinks(p *cluster.Partition, from, to cluster.LeaderAndISR) (followers []int32, times int) {
+	writes := leaderWrites(p, from, to)
+	if writes < 2 || len(p.Replicas) > maxOrderedISR {
+		return nil, 0
+	}
+	surplus := writes - countMissing(from.ISR, to.ISR) - countMissing(to.ISR, from.ISR)
+	if len(p.Replicas) == 2 && surplus >= 2 {
+		return slices.DeleteFunc(slices.Clone(p.Replicas), func(r int32) bool { return r == to.Leader }), surplus / 2
+	}
+	// At least one follower was out of sync. An odd surplus takes a write that has removed two.
+	wereOut := 1
+	if surplus%2 != 0 {
+		wereOut = 2
+	}
+	stayed := min(countInOrder(from.ISR, to.ISR), max(len(p.Replicas)-wereOut, 0))
+	appended := to.ISR[stayed:]
+	// The order proves nothing if a leader cannot have produced it with these writes.
+	if len(appended) >= writes || slices.Contains(appended, to.Leader) {
+		return nil, 0
+	}
+	return slices.DeleteFunc(slices.Clone(appended), func(r int32) bool { return !slices.Contains(from.ISR, r) }), 1
+}
+
+// leaderWrites returns how often the leader has changed the ISR. It returns 0 without znodes, and if the controller
+// has raised the leader epoch since, because the leader, the order and the assignment may have been different.
+func leaderWrites(p *cluster.Partition, from, to cluster.LeaderAndISR) int {
+	if from.Version == cluster.NoVersion || to.Leader == cluster.NoLeader {
 		return 0
 	}
-	return int(cur.Version-old.Version) - int(cur.LeaderEpoch-old.LeaderEpoch)
+	if from.LeaderEpoch != to.LeaderEpoch || to.LeaderEpoch != p.LeaderEpoch {
+		return 0
+	}
+	return max(int(to.Version-from.Version), 0)
 }
 
-// unstableFollower returns the replica that leaves and joins the ISR between polls: the one that was last
-// seen out of sync, or the only follower.
-func unstableFollower(p *cluster.Partition) (broker int32, known bool) {
-	followers := p.LastLagging
-	if len(followers) == 0 {
-		followers = slices.DeleteFunc(slices.Clone(p.Replicas), func(r int32) bool { return r == p.Leader })
+// countInOrder returns how many replicas at the start of an ISR were in an earlier one in the same order.
+func countInOrder(earlier, isr []int32) int {
+	n := 0
+	for _, r := range earlier {
+		if n < len(isr) && isr[n] == r {
+			n++
+		}
 	}
-	if len(followers) != 1 {
-		return 0, false
-	}
-	return followers[0], true
+	return n
 }
 
-func (c *Changes) addShrinks(p *cluster.Partition, follower int32, n int) {
+// countMissing returns how many of the replicas are not in the ISR.
+func countMissing(replicas, isr []int32) int {
+	n := 0
+	for _, r := range replicas {
+		if !slices.Contains(isr, r) {
+			n++
+		}
+	}
+	return n
+}
+
+func (c *Changes) addShrinks(leader, follower int32, n int) {
 	c.ISRShrinks[follower] += n
-	c.ShrunkLinks[cluster.Link{Leader: p.Leader, Follower: follower}] += n
+	c.ShrunkLinks[cluster.Link{Leader: leader, Follower: follower}] += n
 }

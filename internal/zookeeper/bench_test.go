@@ -49,7 +49,7 @@ func BenchmarkParse(b *testing.B) {
 	state := []byte(state01)
 	for i := 0; b.Loop(); i++ {
 		var p cluster.Partition
-		if err := parseState(state, &p); err != nil {
+		if err := parseState(state).apply(&p); err != nil {
 			b.Fatal(err)
 		}
 		if i%20 == 0 {

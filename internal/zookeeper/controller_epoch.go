@@ -3,7 +3,6 @@ package zookeeper
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"slices"
 	"strconv"
 	"strings"
@@ -32,11 +31,7 @@ type epochScan struct {
 func (s *Session) epochScan() epochScan { return *cmp.Or(s.epochs.Load(), &epochScan{}) }
 
 func countPasses(metadata *cluster.TopicMetadata) int {
-	total := 0
-	for i := range metadata.Topics {
-		total += len(metadata.Topics[i].Partitions)
-	}
-	return total/maxEpochReads + 1
+	return countPartitions(metadata)/maxEpochReads + 1
 }
 
 // next returns the partitions of the next pass. They are spread over all topics, because a command makes only one.
@@ -106,16 +101,15 @@ func (s *Session) highestEpoch(ctx context.Context, names []cluster.PartitionNam
 	}
 	epochs := make([]int32, len(names))
 	err := each(len(names), func(i int) error {
+		if state, ok := s.cachedState(names[i]); ok {
+			epochs[i] = state.controllerEpoch
+			return nil
+		}
 		node, err := s.get(ctx, pathOfState(names[i]))
 		if isZnodeError(err) {
 			return nil
 		}
-		var state struct {
-			Epoch int32 `json:"controller_epoch"`
-		}
-		if json.Unmarshal(node.data, &state) == nil {
-			epochs[i] = state.Epoch
-		}
+		epochs[i] = parseState(node.data).controllerEpoch
 		return err
 	})
 	highest := slices.Max(epochs)

@@ -18,7 +18,8 @@
 // can be recognized.
 //
 // The session sets watches. It reads only the partition states that have changed, and reports
-// changes to Changed in [SessionOptions].
+// changes to Changed in [SessionOptions]. [Session.FollowStates] also reads the states between polls, so that no ISR
+// change is missed.
 //
 // Only [Session.ElectPreferred] and [Lock] write.
 //

@@ -15,6 +15,7 @@ import (
 
 	"github.com/go-zookeeper/zk"
 
+	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/panics"
 	"github.com/evenkeel/evenkeel/internal/timeouts"
 )
@@ -49,7 +50,7 @@ type SessionOptions struct {
 	// Changed is called when brokers, controller, topics, partition states, deletions, elections or reassignments
 	// have changed since they were last read, and when the connection is lost. The argument is for logging: the
 	// path without the chroot, or "session". It is called sequentially, and not after Close has returned. It must
-	// not block or call the session. May be nil.
+	// not block or call the session. It is not called for states that only FollowStates has read. May be nil.
 	Changed func(what string)
 
 	// exclusive closes the session if a call exceeds its deadline, so that it acquires no lock afterwards.
@@ -72,7 +73,11 @@ type Session struct {
 	client *client    // nil if not connected
 	last   []byte     // session to continue after its connection was lost
 	closed bool
-	ending sync.WaitGroup // clients being closed
+	ending sync.WaitGroup // clients being closed, and background reads
+	// connections counts the clients so far.
+	connections int
+	states      map[cluster.PartitionName]*stateWatch
+	following   following
 
 	oldGroups map[string]*oldGroup // without members, by name; only OldGroups uses it
 	// epochs is replaced as a whole, so concurrent reads at worst repeat a pass.
@@ -85,7 +90,8 @@ type client struct {
 	*zk.Conn
 	connection *connection
 	calls      sync.WaitGroup
-	watches    map[string]watch // by path; guarded by the session's mu
+	watches    map[string]<-chan zk.Event // by path; guarded by the session's mu
+	hasSynced  atomic.Bool
 }
 
 // NewSession returns a session. It does not connect.
@@ -99,7 +105,12 @@ func NewSession(opts SessionOptions) *Session {
 		opts.Changed = func(string) {}
 	}
 	opts.Log = cmp.Or(opts.Log, slog.New(slog.DiscardHandler))
-	return &Session{opts: opts, auth: authenticator{prepare: opts.Auth}, connecting: make(chan struct{}, 1)}
+	return &Session{
+		opts:       opts,
+		auth:       authenticator{prepare: opts.Auth},
+		connecting: make(chan struct{}, 1),
+		states:     map[cluster.PartitionName]*stateWatch{},
+	}
 }
 
 // Close closes the session and fails running calls. It takes up to three seconds.
@@ -108,6 +119,9 @@ func (s *Session) Close() {
 	c := s.client
 	s.client = nil
 	s.closed = true
+	if s.following.cancel != nil {
+		s.following.cancel()
+	}
 	s.mu.Unlock()
 	if c != nil {
 		hanging := time.AfterFunc(closeTimeout, func() { _ = c.connection.Close() })
@@ -228,7 +242,7 @@ func (s *Session) start(opened *connection) (*client, error) {
 		_ = opened.Close()
 		return nil, errClosed
 	}
-	c := &client{connection: opened, watches: map[string]watch{}}
+	c := &client{connection: opened, watches: map[string]<-chan zk.Event{}}
 	var err error
 	c.Conn, _, err = zk.Connect([]string{opened.RemoteAddr().String()}, s.opts.Timeout,
 		zk.WithDialer(func(string, string, time.Duration) (net.Conn, error) { return opened, nil }),
@@ -240,6 +254,7 @@ func (s *Session) start(opened *connection) (*client, error) {
 	}
 	c.calls.Add(1)
 	s.client = c
+	s.connections++
 	return c, nil
 }
 

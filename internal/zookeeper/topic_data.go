@@ -122,32 +122,40 @@ func parseMove(data []byte) (name cluster.PartitionName, replicas []int32, err e
 
 // stateJSON is the data of /brokers/topics/TOPIC/partitions/ID/state.
 type stateJSON struct {
-	Leader      *int32    `json:"leader"`
-	LeaderEpoch int32     `json:"leader_epoch"`
-	ISR         brokerIDs `json:"isr"`
+	Leader          *int32    `json:"leader"`
+	LeaderEpoch     int32     `json:"leader_epoch"`
+	ISR             brokerIDs `json:"isr"`
+	ControllerEpoch int32     `json:"controller_epoch"`
 }
 
-// parseState sets the state of a partition. The ISR may be missing. The error says what is wrong with the
-// data; if the state can be read in spite of it, it is set.
-func parseState(data []byte, p *cluster.Partition) error {
+// parseState parses the state of a partition. The ISR may be missing.
+func parseState(data []byte) stateZnode {
 	var raw stateJSON
 	if err := json.Unmarshal(data, &raw); err != nil {
-		return err
+		return stateZnode{damage: err}
 	}
+	state := stateZnode{controllerEpoch: raw.ControllerEpoch}
 	if raw.Leader == nil || *raw.Leader < cluster.NoLeader {
-		return errors.New("no leader")
+		state.damage = errors.New("no leader")
+		return state
 	}
-	if raw.ISR.damage != nil && raw.ISR.ids == nil {
-		return fmt.Errorf("ISR: %w", raw.ISR.damage)
-	}
-	p.State = cluster.StateRecorded
-	p.Leader = *raw.Leader
-	p.LeaderEpoch = raw.LeaderEpoch
-	p.ISR = raw.ISR.ids
 	if raw.ISR.damage != nil {
-		return fmt.Errorf("ISR: %w", raw.ISR.damage)
+		state.damage = fmt.Errorf("ISR: %w", raw.ISR.damage)
 	}
-	return nil
+	state.isValid = raw.ISR.damage == nil || raw.ISR.ids != nil
+	state.LeaderAndISR = cluster.LeaderAndISR{Leader: *raw.Leader, LeaderEpoch: raw.LeaderEpoch, ISR: raw.ISR.ids}
+	return state
+}
+
+// apply sets the state of a partition if it is valid. The error says what is wrong with the data.
+func (z stateZnode) apply(p *cluster.Partition) error {
+	if z.isValid {
+		p.State = cluster.StateRecorded
+		p.Leader = z.Leader
+		p.LeaderEpoch = z.LeaderEpoch
+		p.ISR = slices.Clone(z.ISR)
+	}
+	return z.damage
 }
 
 // brokerIDs is a list of broker IDs in the data of a znode. Damage does not make the rest of the data

@@ -144,7 +144,7 @@ func TestParseState(t *testing.T) {
 		`{"leader":2,"isr":[2,0],"new":{}}`: {State: cluster.StateRecorded, Leader: 2, ISR: []int32{2, 0}},
 	} {
 		var got cluster.Partition
-		if err := parseState([]byte(data), &got); err != nil {
+		if err := parseState([]byte(data)).apply(&got); err != nil {
 			t.Errorf("%s: %v", data, err)
 		}
 		if diff := cmp.Diff(want, got, cmpopts.EquateEmpty(), cmp.AllowUnexported(cluster.Offset{}, cluster.Partition{})); diff != "" {
@@ -153,7 +153,7 @@ func TestParseState(t *testing.T) {
 	}
 	for _, data := range []string{"", "null", `{"isr":[0]}`, `{"leader":-2}`, `{"leader":"0"}`, `{"leader":0,"isr":[-1]}`, `{"leader":0,"isr":0}`} {
 		var got cluster.Partition
-		if err := parseState([]byte(data), &got); err == nil || got.State != cluster.StateUnknown {
+		if err := parseState([]byte(data)).apply(&got); err == nil || got.State != cluster.StateUnknown {
 			t.Errorf("%s: got %+v, want an error", data, got)
 		}
 	}
@@ -162,7 +162,7 @@ func TestParseState(t *testing.T) {
 // As in Kafka, an ISR that names a broker twice is valid.
 func TestParseStateWithDuplicate(t *testing.T) {
 	var got cluster.Partition
-	err := parseState([]byte(`{"leader":0,"isr":[0,1,1]}`), &got)
+	err := parseState([]byte(`{"leader":0,"isr":[0,1,1]}`)).apply(&got)
 	if err == nil || got.State != cluster.StateRecorded || !cmp.Equal(got.ISR, []int32{0, 1}) {
 		t.Errorf("got %+v, %v", got, err)
 	}
