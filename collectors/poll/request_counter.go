@@ -13,7 +13,7 @@ import (
 var polledAPIs = []string{
 	"ApiVersions", "ConsumerGroupDescribe", "DescribeCluster", "DescribeConfigs", "DescribeGroups", "DescribeLogDirs", "DescribeQuorum",
 	"DescribeShareGroupOffsets", "DescribeTopicPartitions", "ElectLeaders", "ListGroups", "ListOffsets", "ListPartitionReassignments",
-	"Metadata", "OffsetFetch", "ShareGroupDescribe", "StreamsGroupDescribe",
+	"Metadata", "OffsetFetch", "OffsetForLeaderEpoch", "ShareGroupDescribe", "StreamsGroupDescribe",
 }
 
 type requestCounter struct {

@@ -33,6 +33,8 @@ const DataLossPeriod = 15 * time.Minute
 type DataLoss struct {
 	At     time.Time `json:"at"` // zero if there was none
 	Topics []string  `json:"topics"`
+	// Messages is how many offsets were lost at least. It is 0 if only the metadata shows the loss.
+	Messages int64 `json:"messages,omitempty"`
 }
 
 // FaultKey is the source and reason of a fault.
@@ -136,7 +138,7 @@ type Loss struct {
 	OldLeader int32 // NoLeader if unknown
 	NewLeader int32
 	Before    Offset // last known end of the log before
-	After     Offset // lowest end since then
+	After     Offset // end of what was left, or else the lowest end since then
 }
 
 // MaxSavedAge limits the age of saved problems. After a longer time without polls, a problem may

@@ -84,6 +84,11 @@ type Partition struct {
 	End         Offset // high watermark
 	Stable      Offset // last stable offset; unknown unless it was queried
 
+	// EndEpoch is the leader epoch of LastKnownEnd. It may be too low unless HasEndEpoch is true, which means that the
+	// leader has reported it together with End.
+	EndEpoch    int32
+	HasEndEpoch bool
+
 	LastKnownEnd Offset // last known value of End
 	// States contains the versions of the state znode that a watch has shown, oldest first. It starts with the last one
 	// of the previous poll, if there is one, and is empty without a watch. It may be ahead of ISR, or behind it.

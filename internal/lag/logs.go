@@ -98,6 +98,12 @@ func (l *logs) observe(metadata *cluster.TopicMetadata, outcome cluster.Outcome,
 	})
 }
 
+func (l *logs) forgetLost(loss cluster.Loss) {
+	if t := l.topics[loss.Topic]; t != nil && int(loss.Partition) < len(t.partitions) && loss.After.Before(loss.Before) {
+		t.partitions[loss.Partition].forgetLost(loss.After.Int(), loss.Before.Int())
+	}
+}
+
 func (l *logs) fillSlot(metadata *cluster.TopicMetadata, slot int) {
 	l.eachReadable(metadata, func(log *log, p *cluster.Partition) {
 		log.starts[slot] = p.Start.Int()

@@ -23,9 +23,13 @@ func (d *detector) checkDataLoss() {
 		return
 	}
 	lost := cluster.FirstNames(loss.Topics)
+	text := "Messages were lost"
+	if loss.Messages > 0 {
+		text = "At least " + cluster.Plural(int(loss.Messages), "message was", "messages were") + " lost"
+	}
 	d.add(cluster.Problem{
 		Since:   loss.At,
-		Text:    "Messages were lost",
+		Text:    text,
 		Reason:  "a replica that was not in sync became the leader, or a log was truncated",
 		Effects: []cluster.Effect{lost.Effect("%s affected", cluster.Plural(lost.Count, "topic is", "topics are"))},
 		Advice: advice.Join(backUpOldLeader, advice.Do("notify owners", "Notify the owners of the affected topics."),

@@ -120,8 +120,10 @@ func TestRestartsChangeNoProblem(t *testing.T) {
 func TestRestoredHistory(t *testing.T) {
 	const minute = time.Minute
 	troubled := func(at time.Duration) *cluster.Snapshot {
-		s := clustertest.NewSnapshot(at, clustertest.Metadata(), clustertest.Brokers("up up")...)
+		s := clustertest.NewSnapshot(at, clustertest.Partitions(clustertest.Part(0, []int32{0}, 0, []int32{0})), clustertest.Brokers("up up")...)
 		s.Brokers[0].Registration.Registered = s.Finished
+		metadata, _ := s.Metadata.Get()
+		metadata.Topics[0].Partitions[0].LeaderEpoch = int32(at.Minutes())
 		s.Ensemble = &cluster.Ensemble{Servers: []cluster.Server{{Name: "z", Mode: cluster.ModeStandalone, Status: cluster.ServerOK, Stats: map[string]float64{"zk_outstanding_requests": 50}}}}
 		return s
 	}

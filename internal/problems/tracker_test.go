@@ -456,7 +456,7 @@ func TestProblemsOfUnstableCluster(t *testing.T) {
 		counters := tracking.NewCounters()
 		last := ""
 		for i := range polls {
-			s := clustertest.NewSnapshot(time.Duration(i)*every, clustertest.Metadata(), clustertest.Alive(0))
+			s := clustertest.NewSnapshot(time.Duration(i)*every, clustertest.Partitions(clustertest.Part(0, []int32{0}, 0, []int32{0})), clustertest.Alive(0))
 			changes := tracking.Changes{}
 			change(i, s, &changes)
 			s.History = counters.Observe(s, changes)

@@ -160,6 +160,7 @@ func TestEvents(t *testing.T) {
 	b.Controller = cluster.NewResult(cluster.Controller{ID: 0, Exists: true, Named: true})
 	a.Ensemble = &cluster.Ensemble{Servers: []cluster.Server{{Name: "z1", Mode: cluster.ModeFollower}}}
 	b.Ensemble = &cluster.Ensemble{Servers: []cluster.Server{{Name: "z1", Mode: cluster.ModeLeader}}}
+	b.History.Losses = Compare(a, b).Losses
 	got := strings.Join(Events(a, b, Compare(a, b)), "\n")
 	for _, want := range []string{
 		"ZooKeeper server z1 changed its mode from follower to leader", "Node 0 became the active controller", "Broker 0 registered again",
@@ -169,6 +170,7 @@ func TestEvents(t *testing.T) {
 			t.Errorf("missing event %q:\n%s", want, got)
 		}
 	}
+	b.History.Losses = nil
 	a.Ensemble.Servers[0].Mode = cluster.ModeLeader
 	b.Ensemble.Servers[0].Mode = cluster.ModeUnreachable
 	b.Controller = cluster.NewResult(cluster.Controller{})

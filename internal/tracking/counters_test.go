@@ -58,7 +58,9 @@ func TestCountersTruncations(t *testing.T) {
 
 func TestCountersLosses(t *testing.T) {
 	at := func(leader int32, isr []int32, end int64, version int32) cluster.Partition {
-		return versioned(withEnd(clustertest.Part(3, []int32{0, 1}, leader, isr), cluster.OffsetAt(end)), version)
+		p := versioned(withEnd(clustertest.Part(3, []int32{0, 1}, leader, isr), cluster.OffsetAt(end)), version)
+		p.LeaderEpoch = version
+		return p
 	}
 	counters := NewCounters()
 	var prev *cluster.Snapshot
@@ -351,7 +353,7 @@ func TestHistoryDoesNotGrow(t *testing.T) {
 func TestSecondDataLoss(t *testing.T) {
 	first := cluster.DataLoss{At: clustertest.T0, Topics: []string{"b"}}
 	for after, want := range map[time.Duration]string{time.Minute: "a b", cluster.DataLossPeriod: "a"} {
-		both := addDataLoss(first, first.At.Add(after), []cluster.Loss{{Topic: "a"}})
+		both := addDataLoss(first, first.At.Add(after), []cluster.Loss{{Topic: "a"}}, 0)
 		clustertest.Equal(t, after.String(), strings.Join(both.Topics, " "), want)
 	}
 }

@@ -10,7 +10,8 @@ import (
 const maxSavedEnds = 1000
 
 // SavedEnd is the last known end offset of a partition that is offline or has only one replica in sync. That replica
-// can return without its log while evenkeel is not running, and Kafka then elects it anyway.
+// can return without its log while evenkeel is not running, and Kafka then elects it anyway. Unlike [Watermarks], this
+// works without the ends of leader epochs.
 type SavedEnd struct {
 	cluster.PartitionName
 	// Identity is that of the topic.
@@ -20,7 +21,10 @@ type SavedEnd struct {
 }
 
 // RestoreEnds sets the end offsets of an earlier process. Each is compared with the first one that can be trusted.
-func (c *Counters) RestoreEnds(saved []SavedEnd) { c.restoredEnds = saved }
+func (c *Counters) RestoreEnds(ends []SavedEnd, watermarks Watermarks) {
+	c.restoredEnds = ends
+	c.watermarks = watermarks
+}
 
 // SavedEnds returns the end offsets that have to survive a restart, the most endangered first.
 func (c *Counters) SavedEnds() []SavedEnd {
@@ -58,7 +62,7 @@ func (c *Counters) SavedEnds() []SavedEnd {
 
 // compareRestoredEnds adds a regression for each log that is shorter than before the restart. A later poll has to
 // confirm it, like any other.
-func (c *Counters) compareRestoredEnds(s *cluster.Snapshot, metadata *cluster.TopicMetadata) {
+func (c *Counters) compareRestoredEnds(s *cluster.Snapshot, metadata *cluster.TopicMetadata, checks map[cluster.PartitionName]truncation) {
 	var waiting []SavedEnd
 	for _, saved := range c.restoredEnds {
 		t := metadata.Topic(saved.Topic)
@@ -67,13 +71,13 @@ func (c *Counters) compareRestoredEnds(s *cluster.Snapshot, metadata *cluster.To
 		switch {
 		case p == nil && !cluster.ShowsDeletions(s):
 			waiting = append(waiting, saved)
-		case p == nil, t.Deleting, !t.HasIdentity(saved.Identity):
+		case p == nil, t.Deleting, !t.HasIdentity(saved.Identity), checks[saved.PartitionName].settles(before):
 		case !p.End.Known(), p.State != cluster.StateRecorded, p.LeaderEpoch < saved.LeaderEpoch:
 			// Outdated metadata may name a former leader, whose end offset is outdated too.
 			waiting = append(waiting, saved)
 		case p.End.Before(before):
 			loss := cluster.Loss{Topic: t.Name, Partition: p.ID, OldLeader: cluster.NoLeader, Before: before, After: p.End}
-			c.regressions[saved.PartitionName] = endRegression{loss, s.Finished}
+			c.regressions[saved.PartitionName] = endRegression{truncation{loss, saved.LeaderEpoch}, s.Finished}
 		}
 	}
 	c.restoredEnds = waiting

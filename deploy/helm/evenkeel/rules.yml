@@ -373,7 +373,7 @@ groups:
           component: kafka
           severity: critical
         annotations:
-          description: Cluster {{ $labels.kafka_cluster }} elected a leader from outside the ISR, or the end offset of a partition decreased. See the evenkeel log for the affected partitions. Since {{ $value | humanizeTimestamp | reReplaceAll `([.][0-9]+)? [+]0000` `` }}.
+          description: Cluster {{ $labels.kafka_cluster }} elected a leader from outside the ISR, or the log of a partition was truncated. See the evenkeel log for the affected partitions. Since {{ $value | humanizeTimestamp | reReplaceAll `([.][0-9]+)? [+]0000` `` }}.
           summary: Messages were lost in cluster {{ $labels.kafka_cluster }}{{ with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
           <<: *diagnosis1
       - alert: KafkaManyBrokersDown
