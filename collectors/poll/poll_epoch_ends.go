@@ -12,7 +12,7 @@ import (
 // readEpochEnds asks the leaders where the past epochs end in which earlier polls have read high watermarks.
 func (r *pollState) readEpochEnds(ctx context.Context) {
 	requested := r.pastEpochsByLeader()
-	leaders := slices.DeleteFunc(answering(r.Snapshot), func(n kafka.Node) bool { return requested[n.ID] == nil })
+	leaders := slices.DeleteFunc(answering(r.Snapshot), func(n kafka.Node) bool { return requested[n.ID] == nil || !r.mayAskForOffsets(n) })
 	responses := make([]kafka.Offsets, len(leaders))
 	errs := concurrently(leaders, func(i int, n kafka.Node) (err error) {
 		responses[i], err = r.reader.brokers.EpochEnds(ctx, n, requested[n.ID])

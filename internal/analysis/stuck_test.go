@@ -1,7 +1,6 @@
 package analysis
 
 import (
-	"encoding/json"
 	"testing"
 	"time"
 
@@ -17,12 +16,12 @@ func withStuckReplicas(at time.Duration, leader int32, outOfSync ...int32) Readi
 	for _, id := range outOfSync {
 		topic.Partitions[id].ISR = []int32{1, 3}
 	}
-	follower := clustertest.Alive(2)
-	follower.LogDirs = []cluster.LogDir{{Replicas: []cluster.ReplicaSize{
-		{PartitionName: cluster.PartitionName{Topic: "t", Partition: 0}, Bytes: 7},
-		{PartitionName: cluster.PartitionName{Topic: "t", Partition: 1}, Bytes: 7},
-	}}}
-	return Reading{Snapshot: clustertest.NewSnapshot(at, clustertest.Metadata(topic), clustertest.Alive(1), follower, clustertest.Alive(3))}
+	s := clustertest.NewSnapshot(at, clustertest.Metadata(topic), clustertest.Alive(1), clustertest.Alive(2), clustertest.Alive(3))
+	s.Replication.LogEnds = map[cluster.Replica]cluster.Offset{
+		{Topic: "t", Partition: 0, Broker: 2}: cluster.OffsetAt(7),
+		{Topic: "t", Partition: 1, Broker: 2}: cluster.OffsetAt(7),
+	}
+	return Reading{Snapshot: s}
 }
 
 func TestAnotherReplicaIsNotStuckAtOnce(t *testing.T) {
@@ -39,16 +38,7 @@ func TestAnotherReplicaIsNotStuckAtOnce(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			running := New(config.Cluster{}, nil)
 			first := running.Update(withStuckReplicas(0, 1, 0)).Snapshot
-			data, err := json.Marshal(running.Save(first))
-			if err != nil {
-				t.Fatal(err)
-			}
-			var saved Saved
-			if err := json.Unmarshal(data, &saved); err != nil {
-				t.Fatal(err)
-			}
-			command := New(config.Cluster{}, nil)
-			command.Restore(saved, first.Finished)
+			command := restarted(t, running, first)
 			for who, a := range map[string]*Analysis{"a running instance": running, "a command": command} {
 				next := a.Update(withStuckReplicas(time.Minute, c.leader, c.outOfSync...)).Snapshot
 				want := first.Finished

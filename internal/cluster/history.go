@@ -17,6 +17,10 @@ type History struct {
 	ModeChanges       map[string]int // by configured ZooKeeper server
 	Faults            map[FaultKey]int
 	Losses            []Loss // found by the last poll
+	// Stalls counts for each follower the episodes in which it has held back the high watermarks of a leader.
+	Stalls map[int32]int
+	// NewStalls contains the links that the last poll has added to Stalls, sorted.
+	NewStalls []Link
 	// Imbalanced is how many partitions an election would give back to their preferred leader, or 0 if
 	// leadership is balanced apart from what is excluded from elections.
 	Imbalanced int
@@ -53,10 +57,12 @@ type SavedHistory struct {
 	// first poll that found them registered. It is zero for a broker that is no longer registered.
 	RegisteredSince map[int32]time.Time   `json:"registered_since,omitempty"`
 	Registrations   map[int32][]time.Time `json:"registrations,omitempty"`  // by broker: when it registered again in the last hour
-	ISRSteps        map[int32][]time.Time `json:"isr_steps,omitempty"`      // by broker: ends of the steps of two minutes in which its replicas left an ISR, in the last half hour
+	ISRSteps        map[int32][]time.Time `json:"isr_steps,omitempty"`      // by broker: the times of its ISR episodes in the last half hour, rounded up to ISRStep
 	SlowSince       map[string]time.Time  `json:"slow_since,omitempty"`     // by ZooKeeper server: when its queue became long
 	ImbalanceSince  time.Time             `json:"imbalance_since,omitzero"` // zero if leadership is balanced or this is unknown
 	DataLoss        DataLoss              `json:"data_loss,omitzero"`
+	// ISREpisodes contains the latest episode of each link within half an hour, sorted by link.
+	ISREpisodes []ISREpisode `json:"isr_episodes,omitempty"`
 	// Electable contains the preferred leaders of the partitions that History.Imbalanced counts.
 	Electable []int32 `json:"electable,omitempty"`
 	// StuckSince contains since when the out-of-sync replicas of a broker have made no progress.
@@ -89,6 +95,22 @@ const (
 
 // ISRStep is the length of the periods in [SavedHistory.ISRSteps].
 const ISRStep = 2 * time.Minute
+
+// ISREpisode is a period in which a follower was behind a leader. Polls see it as a stall, an ISR shrink, or both.
+type ISREpisode struct {
+	// Link has NoLeader if the partitions went offline.
+	Link Link `json:"link"`
+	// Broker is the end of the link that the episode counts for. Its episodes with the same Counted count once.
+	Broker  int32     `json:"broker"`
+	Counted time.Time `json:"counted"`
+	// Start and Last are the ends of the first and the last poll that found a stall or a shrink.
+	Start time.Time `json:"start"`
+	Last  time.Time `json:"last"`
+
+	HasStalled bool `json:"stalled,omitempty"`
+	HasShrunk  bool `json:"shrunk,omitempty"`
+	IsOpen     bool `json:"open,omitempty"`
+}
 
 // TermsPeriod is how long a term is remembered after it has ended.
 const TermsPeriod = 30 * time.Minute

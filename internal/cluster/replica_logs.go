@@ -1,8 +1,45 @@
 package cluster
 
+import "fmt"
+
 // Replication is what the brokers have reported about their logs, apart from the offsets that consumers see.
 type Replication struct {
 	// EpochEnds contains where a past leader epoch ends, for the partitions whose epoch has risen. An offset is unknown
 	// if the leader has answered that it does not know.
 	EpochEnds map[PartitionName]Offset
+	// LogEnds contains the ends of the replicas that are out of sync, and of those that were checked for stalls.
+	LogEnds map[Replica]Offset
+	// Stalled contains the links whose follower is in sync, but is holding back a high watermark.
+	Stalled map[Link]bool
+	// Reporting says whether a broker reports its log ends as a follower. It lacks those that were never asked.
+	Reporting map[int32]bool
+}
+
+// Replica is the copy of a partition on one broker.
+type Replica struct {
+	Topic     string
+	Partition int32
+	Broker    int32
+}
+
+// ReplicaOf returns the replica of a partition on a broker.
+func ReplicaOf(t *Topic, p *Partition, broker int32) Replica {
+	return Replica{Topic: t.Name, Partition: p.ID, Broker: broker}
+}
+
+// DescribeLinks returns text such as "from broker 1 to brokers 2, 3". The links must be sorted.
+func DescribeLinks(links []Link) string {
+	if len(links) == 2 && links[0] == (Link{Leader: links[1].Follower, Follower: links[1].Leader}) {
+		return fmt.Sprintf("between broker %d and broker %d", links[0].Leader, links[1].Leader)
+	}
+	var all Names
+	var followers []int32
+	for i, link := range links {
+		followers = append(followers, link.Follower)
+		if i+1 == len(links) || links[i+1].Leader != link.Leader {
+			all.Add(fmt.Sprintf("from broker %d to %s", link.Leader, BrokerNames(followers).Brokers()))
+			followers = nil
+		}
+	}
+	return all.String()
 }

@@ -92,8 +92,8 @@ type Summary struct {
 
 // Link is the replication from one broker to another.
 type Link struct {
-	Leader   int32
-	Follower int32
+	Leader   int32 `json:"leader"`
+	Follower int32 `json:"follower"`
 }
 
 // Load returns the counts of a broker. They are zero for an unknown broker.

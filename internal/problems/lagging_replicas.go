@@ -51,7 +51,7 @@ func (d *detector) checkLaggingReplicas() {
 // explainLag names the strongest suspects in the title, and the others in the reason.
 func (d *detector) explainLag(p *finding, suspects cluster.LagSuspects) {
 	followers := cluster.BrokerNames(suspects.Followers).Brokers()
-	links := describeLinks(suspects.Links)
+	links := cluster.DescribeLinks(suspects.Links)
 	switch {
 	case len(suspects.Leaders) > 0:
 		d.blameLeaders(p, suspects.Leaders)
@@ -171,23 +171,6 @@ func (d *detector) blameLeaders(p *finding, leaders []int32) {
 		advice.Do("check leader load", "If the network is healthy, check the load on the leader. Restarting the followers will not help."),
 		keepLeader,
 	)
-}
-
-// describeLinks returns text such as "from broker 1 to brokers 2, 3". The links must be sorted.
-func describeLinks(links []cluster.Link) string {
-	if len(links) == 2 && links[0] == (cluster.Link{Leader: links[1].Follower, Follower: links[1].Leader}) {
-		return fmt.Sprintf("between broker %d and broker %d", links[0].Leader, links[1].Leader)
-	}
-	var all cluster.Names
-	var followers []int32
-	for i, link := range links {
-		followers = append(followers, link.Follower)
-		if i+1 == len(links) || links[i+1].Leader != link.Leader {
-			all.Add(fmt.Sprintf("from broker %d to %s", link.Leader, cluster.BrokerNames(followers).Brokers()))
-			followers = nil
-		}
-	}
-	return all.String()
 }
 
 // mentionElection adds that evenkeel gave leaders to one of the problem's brokers shortly before it began.

@@ -51,13 +51,33 @@ func (d *detector) checkRegistrations(b *cluster.Broker) {
 
 func (d *detector) checkISRs(b *cluster.Broker) {
 	s := d.snapshot
-	if n := len(cluster.Unplanned(s, b.ID, s.History.ISRSteps[b.ID], cluster.ISRStep)); d.exceeds(alert.ISRFlapping, float64(n)) {
-		d.add(cluster.Problem{
-			Key:    cluster.KindISR.OfBroker(b.ID),
-			Text:   fmt.Sprintf("%s dropped out of ISRs or lost its followers %d times within half an hour", b.Name(), n),
-			Advice: advice.Do("check unstable broker", "Check this broker for slow disks, network problems, long GC pauses and high load."),
-		})
+	n := len(cluster.Unplanned(s, b.ID, s.History.ISRSteps[b.ID], cluster.ISRStep))
+	if !d.exceeds(alert.ISRFlapping, float64(n)) {
+		return
 	}
+	p := cluster.Problem{
+		Key:    cluster.KindISR.OfBroker(b.ID),
+		Text:   fmt.Sprintf("%s fell behind or lost its followers %d times within half an hour", b.Name(), n),
+		Advice: advice.Do("check unstable broker", "Check this broker for slow disks, network problems, long GC pauses and high load."),
+	}
+	links := flappingLinks(s, b.ID)
+	if len(links) > 0 {
+		p.Reason = "replication was interrupted " + cluster.DescribeLinks(links)
+	}
+	if len(links) == 1 && links[0].Follower == b.ID {
+		p.Advice.Add(advice.Do("check link", "Only one leader is affected, so also check broker %d and the network between the two.", links[0].Leader))
+	}
+	d.add(p)
+}
+
+// flappingLinks returns the sorted links whose last episode counts for a broker.
+func flappingLinks(s *cluster.Snapshot, broker int32) (links []cluster.Link) {
+	for _, e := range s.History.ISREpisodes {
+		if e.Broker == broker && e.Link.Leader != cluster.NoLeader && !cluster.IsPlanned(s, cluster.NodeName(broker), e.Start, e.Start) {
+			links = append(links, e.Link)
+		}
+	}
+	return links
 }
 
 func (d *detector) responses() map[int32]cluster.Responses {

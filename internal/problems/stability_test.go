@@ -129,7 +129,7 @@ func TestRestoredHistory(t *testing.T) {
 	}
 	counters := tracking.NewCounters()
 	observe := func(at time.Duration) cluster.SavedHistory {
-		changes := tracking.Changes{ISRShrinks: map[int32]int{0: 1}, Losses: []cluster.Loss{{Topic: "t"}}}
+		changes := tracking.Changes{ShrunkLinks: map[cluster.Link]int{{Leader: 1}: 1}, Losses: []cluster.Loss{{Topic: "t"}}}
 		return counters.Observe(troubled(at), changes).SavedHistory
 	}
 	for i := range 4 {

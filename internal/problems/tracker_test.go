@@ -464,8 +464,10 @@ func TestProblemsOfUnstableCluster(t *testing.T) {
 		}
 		return last
 	}
-	shrink := func(i int, _ *cluster.Snapshot, c *tracking.Changes) { c.ISRShrinks = map[int32]int{0: i} }
-	clustertest.Equal(t, "ISR shrinks at four times", play(5, 5*time.Minute, shrink), "isr 0")
+	shrink := func(_ int, _ *cluster.Snapshot, c *tracking.Changes) {
+		c.ShrunkLinks = map[cluster.Link]int{{Leader: 1}: 1}
+	}
+	clustertest.Equal(t, "ISR shrinks at four times", play(4, 5*time.Minute, shrink), "isr 0")
 	clustertest.Equal(t, "ISR shrinks at one time", play(5, 15*time.Second, shrink), "")
 	register := func(_ int, s *cluster.Snapshot, _ *tracking.Changes) {
 		s.Brokers[0].Registration.Registered = s.Finished

@@ -1,6 +1,7 @@
 package tracking
 
 import (
+	"slices"
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
@@ -78,4 +79,10 @@ func advanceCatchUp(c *cluster.CatchUp, sizes laggingSizes, now time.Time) {
 	c.Gap = min(c.Gap, sizes.gap)
 	c.Replicas = sizes.replicas
 	c.Bytes = sizes.bytes
+}
+
+// hasStaleSizes reports whether the log directories of a broker cannot be read. It keeps its last sizes for some minutes.
+func hasStaleSizes(s *cluster.Snapshot, broker int32) bool {
+	isAtBroker := func(f cluster.Fault) bool { return f.Target == cluster.BrokerTarget(broker) }
+	return slices.ContainsFunc(s.Outcomes[cluster.SourceLogDirs].Faults, isAtBroker)
 }

@@ -342,11 +342,12 @@ func TestHistoryDoesNotGrow(t *testing.T) {
 		s := clustertest.NewSnapshot(time.Duration(i)*time.Minute, clustertest.Metadata(), clustertest.Alive(0), clustertest.Alive(int32(i/10)+1))
 		s.Brokers[0].Registration.Registered = s.Finished
 		s.Ensemble = &cluster.Ensemble{Servers: []cluster.Server{{Name: s.Finished.String(), Stats: map[string]float64{"zk_outstanding_requests": 50}}}}
-		h = counters.Observe(s, Changes{ISRShrinks: map[int32]int{int32(i): 1}})
+		h = counters.Observe(s, Changes{ShrunkLinks: map[cluster.Link]int{{Follower: int32(i)}: 1}})
 	}
 	clustertest.Equal(t, "brokers", len(h.RegisteredSince), 2)
 	clustertest.Equal(t, "registrations", len(h.Registrations[0]), 60)
 	clustertest.Equal(t, "brokers that left an ISR within half an hour and a step", len(h.ISRSteps), 32)
+	clustertest.Equal(t, "episodes", len(h.ISREpisodes), 30)
 	clustertest.Equal(t, "slow servers", len(h.SlowSince), 1)
 }
 

@@ -4,15 +4,14 @@ import (
 	"cmp"
 	"fmt"
 	"hash/crc32"
-	"slices"
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
-// StuckFollowers returns since when each broker has copied nothing that its out-of-sync replicas lack. A replica that is
-// exactly as large as its leader lacks nothing. Brokers with a replica of unknown or outdated size start over, and so
-// do those whose out-of-sync replicas or their leaders have changed. It also returns the checksums that show this.
+// StuckFollowers returns since when each broker has copied nothing that its out-of-sync replicas lack. A replica that
+// has reached the high watermark lacks nothing. Brokers with a replica whose log end is unknown start over, and so do
+// those whose out-of-sync replicas or their leaders have changed. It also returns the checksums that show this.
 func StuckFollowers(previous, next *cluster.Snapshot) (since map[int32]time.Time, checksums map[int32]uint32) {
 	if next.Summary == nil || len(next.Summary.LaggingLinks) == 0 {
 		return nil, nil
@@ -28,10 +27,10 @@ func StuckFollowers(previous, next *cluster.Snapshot) (since map[int32]time.Time
 		for _, id := range p.MissingReplicas() {
 			name := cluster.NameOf(t, p)
 			checksums[id] = crc32.Update(checksums[id], crc32.IEEETable, fmt.Appendf(nil, "%s %d ", name, p.Leader))
-			size, isKnown := next.Broker(id).ReplicaSize(name)
-			before, wasKnown := previous.Broker(id).ReplicaSize(name)
-			complete, _ := next.Broker(p.Leader).ReplicaSize(name)
-			isCopying := wasKnown && size > before && size != complete
+			end, isKnown := next.Replication.LogEnds[cluster.ReplicaOf(t, p, id)]
+			before, wasKnown := previous.Replication.LogEnds[cluster.ReplicaOf(t, p, id)]
+			isComplete := p.End.Known() && !end.Before(p.End)
+			isCopying := wasKnown && end != before && !isComplete
 			since[id] = cmp.Or(since[id], previous.History.StuckSince[id], next.Finished)
 			// The first poll of a process continues from the state file.
 			isNew := !wasKnown && !previous.Finished.IsZero()
@@ -44,22 +43,13 @@ func StuckFollowers(previous, next *cluster.Snapshot) (since map[int32]time.Time
 		if checksums[id] != previous.History.StuckChecksums[id] {
 			since[id] = next.Finished
 		}
-		if hasStaleSizes(next, id) {
-			since[id] = next.Finished
-		}
 	}
 	return since, checksums
 }
 
-// hasStaleSizes reports whether the log directories of a broker cannot be read. It keeps its last sizes for some minutes.
-func hasStaleSizes(s *cluster.Snapshot, broker int32) bool {
-	isAtBroker := func(f cluster.Fault) bool { return f.Target == cluster.BrokerTarget(broker) }
-	return slices.ContainsFunc(s.Outcomes[cluster.SourceLogDirs].Faults, isAtBroker)
-}
-
 // WorkingLinks returns the lagging links that have recently replicated at least as many partitions as are lagging, and
 // when. An idle partition stays in sync across a broken link, but a high watermark only advances if the whole ISR has
-// fetched. Evidence expires before a link that broke afterwards can lose a follower.
+// fetched. Evidence ends with a stall, and expires before a link that broke afterwards can lose a follower.
 func WorkingLinks(previous, next *cluster.Snapshot) map[cluster.Link]time.Time {
 	if next.Summary == nil || len(next.Summary.LaggingLinks) == 0 {
 		return nil
@@ -81,6 +71,8 @@ func WorkingLinks(previous, next *cluster.Snapshot) map[cluster.Link]time.Time {
 	for link, lagging := range next.Summary.LaggingLinks {
 		at, wasWorking := previous.History.WorkingLinks[link]
 		switch {
+		case next.Replication.Stalled[link]:
+			continue
 		case advanced[link] >= lagging:
 			at = previous.Started
 		case !wasWorking, lagging > previous.Summary.LaggingLinks[link]:

@@ -1,7 +1,6 @@
 package tracking
 
 import (
-	"errors"
 	"testing"
 	"time"
 
@@ -9,44 +8,34 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
 )
 
-// TestStuckFollowers has brokers 2 and 3 with one out-of-sync replica each. Their sizes never change.
+// TestStuckFollowers has a broker 2 that is out of sync at offset 100 in the first poll.
 func TestStuckFollowers(t *testing.T) {
-	snapshot := func(at time.Duration, leader int32) *cluster.Snapshot {
-		topic := clustertest.Topic("t",
-			clustertest.Part(0, []int32{1, 2}, 1, []int32{1}),
-			clustertest.Part(1, []int32{4, 3}, leader, []int32{4}),
-		)
-		s := clustertest.NewSnapshot(at, clustertest.Metadata(topic), clustertest.Alive(1), clustertest.Alive(2), clustertest.Alive(3), clustertest.Alive(4))
-		for partition, id := range []int32{2, 3} {
-			size := cluster.ReplicaSize{PartitionName: cluster.NameOf(&topic, &topic.Partitions[partition]), Bytes: 100}
-			s.Broker(id).LogDirs = []cluster.LogDir{{Replicas: []cluster.ReplicaSize{size}}}
+	snapshot := func(at time.Duration, leader int32, watermark, end int64) *cluster.Snapshot {
+		p := withEnd(clustertest.Part(0, []int32{1, 2}, leader, []int32{1}), cluster.OffsetAt(watermark))
+		s := clustertest.NewSnapshot(at, clustertest.Partitions(p), clustertest.Alive(1), clustertest.Alive(2))
+		if end >= 0 {
+			s.Replication.LogEnds = map[cluster.Replica]cluster.Offset{{Topic: "t", Broker: 2}: cluster.OffsetAt(end)}
 		}
 		return s
 	}
-	failed := cluster.Fault{Target: cluster.BrokerTarget(3), Err: errors.New("timeout")}
-	for _, test := range []struct {
-		name    string
-		leader  int32
-		faults  []cluster.Fault
-		isStuck bool
+	for name, c := range map[string]struct {
+		leader    int32
+		watermark int64
+		end       int64
+		isStuck   bool
 	}{
-		{"it copies nothing", 4, nil, true},
-		{"it has no leader to copy from", cluster.NoLeader, nil, false},
-		{"its sizes are out of date", 4, []cluster.Fault{failed}, false},
+		"it copies nothing":             {1, 500, 100, true},
+		"it is complete, but stays out": {1, 500, 510, true},
+		"it is copying":                 {1, 500, 200, false},
+		"it is copying from the start":  {1, 500, 10, false},
+		"it is copying an unread topic": {1, -1, 200, false},
+		"it has no leader to copy from": {cluster.NoLeader, -1, 100, false},
+		"it does not answer":            {1, 500, -1, false},
 	} {
-		t.Run(test.name, func(t *testing.T) {
-			previous := snapshot(0, test.leader)
-			previous.History.StuckSince, previous.History.StuckChecksums = StuckFollowers(&cluster.Snapshot{}, previous)
-			next := snapshot(time.Minute, test.leader)
-			next.Outcomes = map[cluster.Source]cluster.Outcome{cluster.SourceLogDirs: {Faults: test.faults}}
-			check := func(when string, previousPoll *cluster.Snapshot) {
-				since, _ := StuckFollowers(previousPoll, next)
-				clustertest.Equal(t, "broker 2 is stuck "+when, since[2].Equal(previous.Finished), true)
-				clustertest.Equal(t, "broker 3 is stuck "+when, since[3].Equal(previous.Finished), test.isStuck)
-			}
-			check("in the next poll", previous)
-			check("after a restart", &cluster.Snapshot{History: previous.History})
-		})
+		previous := snapshot(0, c.leader, 400, 100)
+		previous.History.StuckSince, previous.History.StuckChecksums = StuckFollowers(&cluster.Snapshot{}, previous)
+		since, _ := StuckFollowers(previous, snapshot(time.Minute, c.leader, c.watermark, c.end))
+		clustertest.Equal(t, name, since[2].Equal(previous.Finished), c.isStuck)
 	}
 }
 
@@ -56,9 +45,7 @@ func laggingLink(at time.Duration, end int64) *cluster.Snapshot {
 	lagging.End = cluster.OffsetAt(int64(at.Seconds()))
 	inSync := clustertest.Part(1, []int32{1, 2}, 1, []int32{1, 2})
 	inSync.End = cluster.OffsetAt(end)
-	follower := clustertest.Alive(2)
-	follower.LogDirs = []cluster.LogDir{{Replicas: []cluster.ReplicaSize{{PartitionName: cluster.PartitionName{Topic: "a"}, Bytes: 7}}}}
-	return clustertest.NewSnapshot(at, clustertest.Metadata(clustertest.Topic("a", lagging, inSync)), clustertest.Alive(1), follower)
+	return clustertest.NewSnapshot(at, clustertest.Metadata(clustertest.Topic("a", lagging, inSync)), clustertest.Alive(1), clustertest.Alive(2))
 }
 
 func TestWorkingLinks(t *testing.T) {
@@ -83,6 +70,11 @@ func TestWorkingLinkNeedsRecentEvidence(t *testing.T) {
 	}
 	previous := laggingLink(10*time.Second, 6)
 	previous.History.WorkingLinks = WorkingLinks(laggingLink(0, 5), previous)
+	stalled := laggingLink(20*time.Second, 7)
+	stalled.Replication.Stalled = map[cluster.Link]bool{{Leader: 1, Follower: 2}: true}
+	if working := WorkingLinks(previous, stalled); len(working) > 0 {
+		t.Errorf("while another partition is stalled: %v", working)
+	}
 	next := laggingLink(20*time.Second, 6)
 	next.Summary.LaggingLinks[cluster.Link{Leader: 1, Follower: 2}]++
 	if working := WorkingLinks(previous, next); len(working) > 0 {

@@ -1,0 +1,154 @@
+package poll
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/kafka"
+)
+
+const (
+	// After maxLogEndAttempts, a broker that has never answered as a follower is only asked once per logEndBackoff. It
+	// may be a service or a proxy that closes the connection instead.
+	maxLogEndAttempts = 3
+	logEndBackoff     = 5 * time.Minute
+)
+
+// logEndSupport is whether a broker reports the log ends of its replicas. Only its answer as a follower confirms that,
+// because a service that ignores the replica ID still returns the high watermarks of the partitions that it leads.
+type logEndSupport struct {
+	isConfirmed bool
+	attempts    int
+	attempted   time.Time
+}
+
+func (s logEndSupport) isDue(now time.Time) bool {
+	return s.isConfirmed || s.attempts < maxLogEndAttempts || now.Sub(s.attempted) >= logEndBackoff
+}
+
+// readReplicas requests the log ends that show stalled and stuck followers, in one request per broker.
+func (r *pollState) readReplicas(ctx context.Context) {
+	p := r.reader
+	if !p.cfg.Shard.First() {
+		return
+	}
+	metadata, _ := r.Metadata.Get()
+	// The high watermarks are no older than this.
+	read := r.Outcomes[cluster.SourceOffsets].Started
+	wanted := slices.Concat(p.stalls.Wanted(metadata, r.prev, read), r.wantedFollowers(metadata))
+	r.Replication.LogEnds = r.requestLogEnds(ctx, wanted)
+	r.Replication.Stalled = p.stalls.Observe(metadata, r.Replication.LogEnds, read, time.Now())
+
+	maps.DeleteFunc(p.logEndSupport, func(id int32, _ logEndSupport) bool { return r.Broker(id) == nil })
+	r.Replication.Reporting = map[int32]bool{}
+	for id, support := range p.logEndSupport {
+		r.Replication.Reporting[id] = support.isConfirmed
+	}
+}
+
+// wantedFollowers returns the replicas that are out of sync, and some on each broker that has not answered as a follower.
+func (r *pollState) wantedFollowers(metadata *cluster.TopicMetadata) (wanted []cluster.Replica) {
+	const perBroker = 3
+	left := map[int32]int{}
+	for i := range r.Brokers {
+		if id := r.Brokers[i].ID; !r.reader.logEndSupport[id].isConfirmed {
+			left[id] = perBroker
+		}
+	}
+	for t, p := range metadata.Partitions() {
+		if t.Deleting || p.State != cluster.StateRecorded || p.Leader == cluster.NoLeader {
+			continue
+		}
+		// ZooKeeper also shows the topics that brokers deny, and they log every denial.
+		if r.HiddenTopics && !p.End.Known() {
+			continue
+		}
+		for _, id := range p.MissingReplicas() {
+			wanted = append(wanted, cluster.ReplicaOf(t, p, id))
+		}
+		for _, id := range p.ISR {
+			if left[id] > 0 && id != p.Leader && p.End.Known() {
+				wanted = append(wanted, cluster.ReplicaOf(t, p, id))
+				left[id]--
+			}
+		}
+	}
+	return wanted
+}
+
+// requestLogEnds returns the log ends that brokers report.
+func (r *pollState) requestLogEnds(ctx context.Context, replicas []cluster.Replica) map[cluster.Replica]cluster.Offset {
+	requested := partitionsByBroker(replicas)
+	nodes := slices.DeleteFunc(answering(r.Snapshot), func(n kafka.Node) bool {
+		isDue := requested[n.ID] != nil && r.reader.logEndSupport[n.ID].isDue(r.Started)
+		return !isDue || !r.mayAskForOffsets(n)
+	})
+	ctx, cancel := withShare(ctx, 2)
+	defer cancel()
+	responses := make([]kafka.LogOffsets, len(nodes))
+	errs := concurrently(nodes, func(i int, n kafka.Node) (err error) {
+		responses[i], err = r.reader.brokers.ListOffsets(ctx, n, kafka.LogEnd, requested[n.ID])
+		return err
+	})
+	ends := map[cluster.Replica]cluster.Offset{}
+	for i, n := range nodes {
+		support := r.reader.logEndSupport[n.ID]
+		asked, answered := r.addLogEnds(ends, n.ID, requested[n.ID], responses[i])
+		switch {
+		case support.isConfirmed && errs[i] != nil:
+			r.addOffsetsFault(n.ID, "check for stalled followers", errs[i])
+		case answered > 0:
+			r.reader.logEndSupport[n.ID] = logEndSupport{isConfirmed: true}
+		case asked > 0, errs[i] != nil:
+			support.attempts++
+			support.attempted = r.Started
+			r.reader.logEndSupport[n.ID] = support
+		}
+	}
+	return ends
+}
+
+// addLogEnds adds the known offsets of a response, and counts the partitions that the broker follows.
+func (r *pollState) addLogEnds(
+	ends map[cluster.Replica]cluster.Offset,
+	broker int32,
+	requested map[string][]int32,
+	response kafka.LogOffsets,
+) (asked, answered int) {
+	metadata, _ := r.Metadata.Get()
+	for topic, offsets := range response.Offsets {
+		t := metadata.Topic(topic)
+		for i, end := range offsets {
+			p := t.Partition(requested[topic][i])
+			if end.Known() {
+				ends[cluster.ReplicaOf(t, p, broker)] = end
+			}
+			if p.Leader == broker {
+				continue
+			}
+			asked++
+			if end.Known() {
+				answered++
+			}
+		}
+	}
+	return asked, answered
+}
+
+// partitionsByBroker returns the sorted partitions of some replicas, by broker and topic.
+func partitionsByBroker(replicas []cluster.Replica) map[int32]map[string][]int32 {
+	all := map[int32]map[string][]int32{}
+	for _, replica := range replicas {
+		if all[replica.Broker] == nil {
+			all[replica.Broker] = map[string][]int32{}
+		}
+		ids := all[replica.Broker][replica.Topic]
+		if i, found := slices.BinarySearch(ids, replica.Partition); !found {
+			all[replica.Broker][replica.Topic] = slices.Insert(ids, i, replica.Partition)
+		}
+	}
+	return all
+}

@@ -1,0 +1,145 @@
+package tracking
+
+import (
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+)
+
+// isrPeriod is how long an episode counts towards flapping.
+const isrPeriod = 30 * time.Minute
+
+// isrEpisodes adds the stalls and shrinks of one poll to a history. An episode lasts from when a follower falls behind
+// a leader until it has recovered, and counts for one of the two.
+type isrEpisodes struct {
+	history  *cluster.History
+	snapshot *cluster.Snapshot
+	changes  Changes
+	latest   map[cluster.Link]cluster.ISREpisode
+	// counted contains when each broker's latest count began.
+	counted map[int32]time.Time
+}
+
+func observeISREpisodes(h *cluster.History, s *cluster.Snapshot, changes Changes) {
+	h.ISRSteps = after(h.ISRSteps, s.Finished.Add(-isrPeriod))
+	h.NewStalls = nil
+	all := isrEpisodes{history: h, snapshot: s, changes: changes, latest: map[cluster.Link]cluster.ISREpisode{}, counted: map[int32]time.Time{}}
+	for _, e := range h.ISREpisodes {
+		if age := s.Finished.Sub(e.Last); age < 0 || age >= isrPeriod {
+			continue
+		}
+		all.latest[e.Link] = e
+		if e.Counted.After(all.counted[e.Broker]) {
+			all.counted[e.Broker] = e.Counted
+		}
+	}
+	failing := slices.AppendSeq(slices.Collect(maps.Keys(changes.ShrunkLinks)), maps.Keys(s.Replication.Stalled))
+	slices.SortFunc(failing, cluster.CompareLinks)
+	failing = slices.Compact(failing)
+	blame := all.blamer(failing)
+	for _, link := range failing {
+		all.addFailure(link, blame(link))
+	}
+	h.ISREpisodes = nil
+	for _, link := range slices.SortedFunc(maps.Keys(all.latest), cluster.CompareLinks) {
+		h.ISREpisodes = append(h.ISREpisodes, all.withRecovery(all.latest[link]))
+	}
+}
+
+// blamer returns a function that names the broker for which a failing link counts. That is the leader if more of its
+// links are failing than of the follower's. A follower that is stopping or starting is no evidence against its leader.
+func (all *isrEpisodes) blamer(failing []cluster.Link) func(cluster.Link) int32 {
+	s := all.snapshot
+	isAmbiguous := func(link cluster.Link) bool {
+		b := s.Broker(link.Follower)
+		if b == nil || b.Status() != cluster.BrokerAlive || link.Leader == cluster.NoLeader || s.Summary == nil {
+			return false
+		}
+		return !s.Summary.Load(b.ID).ShuttingDown && !all.history.CatchingUp[b.ID]
+	}
+	asLeader := map[int32]int{}
+	asFollower := map[int32]int{}
+	for _, link := range failing {
+		if isAmbiguous(link) {
+			asLeader[link.Leader]++
+			asFollower[link.Follower]++
+		}
+	}
+	return func(link cluster.Link) int32 {
+		if isAmbiguous(link) && asLeader[link.Leader] > asFollower[link.Follower] {
+			return link.Leader
+		}
+		return link.Follower
+	}
+}
+
+// addFailure continues or begins the episode of a link that is stalled or has shrunk.
+func (all *isrEpisodes) addFailure(link cluster.Link, blamed int32) {
+	s := all.snapshot
+	e := all.latest[link]
+	if all.isNew(link, e) {
+		e = cluster.ISREpisode{Link: link, Broker: blamed, Start: s.Finished, Counted: all.count(blamed, e)}
+	}
+	if s.Replication.Stalled[link] && !e.HasStalled {
+		e.HasStalled = true
+		all.history.Stalls[link.Follower]++
+		all.history.NewStalls = append(all.history.NewStalls, link)
+	}
+	e.HasShrunk = e.HasShrunk || all.changes.ShrunkLinks[link] > 0
+	e.Last = s.Finished
+	e.IsOpen = true
+	all.latest[link] = e
+}
+
+// isNew reports whether a failure of a link follows its last episode, which is zero if there was none.
+func (all *isrEpisodes) isNew(link cluster.Link, last cluster.ISREpisode) bool {
+	s := all.snapshot
+	switch {
+	case last.IsOpen:
+		return false
+	case s.Replication.Stalled[link]:
+		return true
+	case !last.HasShrunk:
+		// The high watermark can show the end of a stall one poll before the metadata shows the shrink that ended it.
+		return s.Finished.Sub(last.Last) >= cluster.ISRStep
+	default:
+		// A leader drops the partitions of one stall in several of its checks.
+		return s.Finished.Sub(last.Start) >= cluster.ReplicaLagTime(s)
+	}
+}
+
+// count counts a new episode for a broker, and returns when that count began. Episodes on different links count once
+// if they begin at about the same time.
+func (all *isrEpisodes) count(broker int32, previous cluster.ISREpisode) time.Time {
+	now := all.snapshot.Finished
+	last := all.counted[broker]
+	isRepeated := previous.Broker == broker && previous.Counted.Equal(last)
+	if now.Sub(last) < cluster.ISRStep && !isRepeated {
+		return last
+	}
+	// One outage counts once, although an offline partition keeps the broker in its ISR until it gets another leader.
+	steps := all.history.ISRSteps[broker]
+	if b := all.snapshot.Broker(broker); b != nil && !b.DownSince.IsZero() && slices.ContainsFunc(steps, b.DownSince.Before) {
+		return last
+	}
+	all.history.ISRSteps[broker] = append(steps, now.Truncate(cluster.ISRStep).Add(cluster.ISRStep))
+	all.counted[broker] = now
+	return now
+}
+
+// withRecovery closes an episode if the poll shows that its follower keeps up again. It need not do so in all
+// partitions, or one stuck replica would hide all later episodes.
+func (all *isrEpisodes) withRecovery(e cluster.ISREpisode) cluster.ISREpisode {
+	s := all.snapshot
+	if !knowsISRs(s) || s.Replication.Stalled[e.Link] {
+		return e
+	}
+	hasRejoined := all.changes.ISRExpands[e.Link.Follower] > 0
+	isStale := s.Finished.Sub(e.Last) >= cluster.ISRStep
+	if s.Summary.LaggingLinks[e.Link] == 0 || !e.HasShrunk || hasRejoined || isStale {
+		e.IsOpen = false
+	}
+	return e
+}
