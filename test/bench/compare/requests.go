@@ -62,12 +62,13 @@ func newBareClient(bootstrap string) (*bareClient, error) {
 		c.add("ListOffsets, start", conn, listOffsets(metadata, b.NodeID, -2, 0))
 		c.add("ListOffsets, end", conn, listOffsets(metadata, b.NodeID, -1, 0))
 		c.add("ListOffsets, last stable", conn, listOffsets(metadata, b.NodeID, -1, 1))
+		c.add("ListOffsets, sample of log ends", conn, sampleLogEnds(metadata, b.NodeID))
 		c.add("DescribeLogDirs", conn, &kmsg.DescribeLogDirsRequest{Version: 4})
 	}
 	return c, nil
 }
 
-func listOffsets(metadata *kmsg.MetadataResponse, leader int32, timestamp int64, isolation int8) kmsg.Request {
+func listOffsets(metadata *kmsg.MetadataResponse, leader int32, timestamp int64, isolation int8) *kmsg.ListOffsetsRequest {
 	request := &kmsg.ListOffsetsRequest{Version: 6, ReplicaID: -1, IsolationLevel: isolation}
 	for _, topic := range metadata.Topics {
 		t := kmsg.ListOffsetsRequestTopic{Topic: *topic.Topic}
@@ -77,6 +78,18 @@ func listOffsets(metadata *kmsg.MetadataResponse, leader int32, timestamp int64,
 			}
 		}
 		request.Topics = append(request.Topics, t)
+	}
+	return request
+}
+
+// sampleLogEnds returns the most expensive request for stalled followers, in which each partition has another topic.
+func sampleLogEnds(metadata *kmsg.MetadataResponse, leader int32) kmsg.Request {
+	const partitions = 32
+	request := listOffsets(metadata, leader, -1, 0)
+	request.ReplicaID = -2
+	request.Topics = request.Topics[:partitions]
+	for i, t := range request.Topics {
+		request.Topics[i].Partitions = t.Partitions[:min(len(t.Partitions), 1)]
 	}
 	return request
 }

@@ -12,4 +12,4 @@ then:
       - {topics: {payments: {configs: {min.insync.replicas: "2"}, partitions: [{replicas: [1, 3], isr: [1]}, {replicas: [2, 3], isr: [2]}]}}, polls: 9}
       - {topics: {payments: {configs: {min.insync.replicas: "2"}, partitions: [{replicas: [1, 3]}, {replicas: [2, 3]}]}}, polls: 9}
   - status: critical
-    says: ['Broker 3 .*dropped out', 'acks=all fail', 'occurred 8 times']
+    says: ['Broker 3 .*fell behind', 'acks=all fail', 'occurred 8 times']

@@ -1,0 +1,121 @@
+package stalls
+
+import (
+	"maps"
+	"math/rand/v2"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
+)
+
+// poll is a partition that broker 0 leads. An offset of -1 is not answered.
+type poll struct {
+	second    int
+	watermark int64
+	ends      [3]int64
+	// stalled contains the followers that must be reported.
+	stalled []int32
+}
+
+func (p poll) check(t *testing.T, d *Detector, change func(*cluster.Topic)) {
+	t.Helper()
+	partition := clustertest.Part(0, []int32{0, 1, 2}, 0, []int32{0, 1, 2})
+	partition.End = cluster.OffsetAt(p.watermark)
+	metadata := clustertest.Partitions(partition)
+	change(&metadata.Topics[0])
+	now := clustertest.T0.Add(time.Duration(p.second) * time.Second)
+	ends := map[cluster.Replica]cluster.Offset{}
+	for _, replica := range d.Wanted(metadata, &cluster.Snapshot{}, now) {
+		if end := p.ends[replica.Broker]; end >= 0 {
+			ends[replica] = cluster.OffsetAt(end)
+		}
+	}
+	want := map[cluster.Link]bool{}
+	for _, id := range p.stalled {
+		want[cluster.Link{Follower: id}] = true
+	}
+	if got := d.Observe(metadata, ends, now, now); !maps.Equal(got, want) {
+		t.Errorf("after %d s: got %v, want %v", p.second, got, want)
+	}
+}
+
+type ends = [3]int64
+
+var (
+	two    = []int32{2}
+	behind = poll{0, 100, ends{110, 110, 100}, nil}
+	stall  = poll{15, 100, ends{120, 120, 100}, two}
+)
+
+func unchanged(*cluster.Topic) {}
+
+func TestStalls(t *testing.T) {
+	for name, polls := range map[string][]poll{
+		"a follower stops, and recovers":  {behind, stall, {30, 130, ends{135, 135, 130}, nil}},
+		"both followers stop":             {behind, {15, 100, ends{120, 100, 100}, []int32{1, 2}}},
+		"messages are always in flight":   {behind, {15, 110, ends{900, 900, 110}, nil}, {30, 950, ends{999, 950, 950}, nil}},
+		"no writes":                       {{0, 5, ends{5, 5, 5}, nil}, {15, 5, ends{6, 5, 5}, nil}},
+		"quick polls":                     {behind, {1, 100, stall.ends, nil}, {9, 100, stall.ends, nil}, stall, {16, 100, stall.ends, two}},
+		"a slow follower has one stall":   {behind, {15, 105, ends{120, 120, 105}, two}, {30, 115, ends{130, 130, 115}, two}},
+		"the minimum ISR holds it back":   {behind, {15, 100, ends{110, 110, 110}, nil}},
+		"the leader has lost its tail":    {behind, {15, 100, ends{105, 110, 110}, nil}},
+		"silence does not start a stall":  {behind, {15, 100, ends{120, 120, -1}, nil}},
+		"silence does not end a stall":    {behind, stall, {30, 100, ends{-1, -1, -1}, two}},
+		"an unreadable stall has a limit": {behind, stall, {30, -1, ends{}, two}, {200, -1, ends{}, nil}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			d := &Detector{}
+			for _, p := range polls {
+				p.check(t, d, unchanged)
+			}
+		})
+	}
+}
+
+func TestNoStallAcrossChanges(t *testing.T) {
+	for name, change := range map[string]func(*cluster.Topic){
+		"another epoch":     func(t *cluster.Topic) { t.Partitions[0].EndEpoch++ },
+		"another leader":    func(t *cluster.Topic) { t.Partitions[0].Leader = 1 },
+		"a recreated topic": func(t *cluster.Topic) { t.Created++ },
+		"out of sync":       func(t *cluster.Topic) { t.Partitions[0].ISR = []int32{0, 1} },
+	} {
+		t.Run(name, func(t *testing.T) {
+			d := &Detector{}
+			behind.check(t, d, unchanged)
+			poll{15, 100, stall.ends, nil}.check(t, d, change)
+		})
+	}
+}
+
+// The only busy partition of a link has to be found among longer logs, although its stall has already begun.
+func TestSample(t *testing.T) {
+	const followers = 20
+	idle := clustertest.Topic("idle")
+	for id := range int32(2000) {
+		replicas := []int32{0, 1 + id%followers}
+		p := clustertest.Part(id, replicas, 0, replicas)
+		p.End = cluster.OffsetAt(1000 + rand.Int64N(1000))
+		idle.Partitions = append(idle.Partitions, p)
+	}
+	metadata := func(end int64, rate float64) *cluster.TopicMetadata {
+		p := clustertest.Part(0, []int32{0, 7}, 0, []int32{0, 7})
+		p.End = cluster.OffsetAt(end)
+		p.WriteRate = rate
+		return clustertest.Metadata(idle, clustertest.Topic("orders", p))
+	}
+	paused := clustertest.NewSnapshot(0, metadata(5, 0))
+	paused.Traffic.Topics = map[string]cluster.TopicTraffic{"orders": {SilentSince: clustertest.T0, Rate: 1, IsCurrent: true}}
+	for name, previous := range map[string]*cluster.Snapshot{
+		"in this interval": clustertest.NewSnapshot(0, metadata(4, 0)),
+		"in the last one":  clustertest.NewSnapshot(0, metadata(5, 1)),
+		"some time ago":    paused,
+	} {
+		got := sample(metadata(5, 0), previous)
+		if len(got) != followers*minSamplePerLink || !slices.Contains(got, cluster.Replica{Topic: "orders"}) {
+			t.Errorf("written %s: got %v", name, got)
+		}
+	}
+}
