@@ -112,5 +112,10 @@ func (g target) lateFollowers(t *cluster.Topic, p *cluster.Partition, ends map[c
 			late = append(late, id)
 		}
 	}
-	return late
+	if len(late) > 0 || !g.end.Before(ends[cluster.ReplicaOf(t, p, p.Leader)]) {
+		return late
+	}
+	// A follower confirms messages with its next fetch. If all have the messages, the one that has stopped fetching
+	// shows by not getting the later ones.
+	return slices.DeleteFunc(slices.Clone(p.ISR), func(id int32) bool { return ends[cluster.ReplicaOf(t, p, id)] != g.end })
 }

@@ -60,6 +60,8 @@ func TestStalls(t *testing.T) {
 		"no writes":                       {{0, 5, ends{5, 5, 5}, nil}, {15, 5, ends{6, 5, 5}, nil}},
 		"quick polls":                     {behind, {1, 100, stall.ends, nil}, {9, 100, stall.ends, nil}, stall, {16, 100, stall.ends, two}},
 		"a slow follower has one stall":   {behind, {15, 105, ends{120, 120, 105}, two}, {30, 115, ends{130, 130, 115}, two}},
+		"it stops right after a fetch":    {behind, {15, 100, ends{120, 120, 110}, two}},
+		"another one is about to fetch":   {behind, {15, 100, ends{120, 110, 100}, two}},
 		"the minimum ISR holds it back":   {behind, {15, 100, ends{110, 110, 110}, nil}},
 		"the leader has lost its tail":    {behind, {15, 100, ends{105, 110, 110}, nil}},
 		"silence does not start a stall":  {behind, {15, 100, ends{120, 120, -1}, nil}},

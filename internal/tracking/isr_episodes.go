@@ -49,7 +49,7 @@ func observeISREpisodes(h *cluster.History, s *cluster.Snapshot, changes Changes
 }
 
 // blamer returns a function that names the broker for which a failing link counts. That is the leader if more of its
-// links are failing than of the follower's. A follower that is stopping or starting is no evidence against its leader.
+// links are failing than of one of these followers. A follower that is stopping or starting is no evidence against it.
 func (all *isrEpisodes) blamer(failing []cluster.Link) func(cluster.Link) int32 {
 	s := all.snapshot
 	isAmbiguous := func(link cluster.Link) bool {
@@ -67,8 +67,14 @@ func (all *isrEpisodes) blamer(failing []cluster.Link) func(cluster.Link) int32 
 			asFollower[link.Follower]++
 		}
 	}
-	return func(link cluster.Link) int32 {
+	isBlamed := map[int32]bool{}
+	for _, link := range failing {
 		if isAmbiguous(link) && asLeader[link.Leader] > asFollower[link.Follower] {
+			isBlamed[link.Leader] = true
+		}
+	}
+	return func(link cluster.Link) int32 {
+		if isAmbiguous(link) && isBlamed[link.Leader] {
 			return link.Leader
 		}
 		return link.Follower
@@ -115,7 +121,7 @@ func (all *isrEpisodes) isNew(link cluster.Link, last cluster.ISREpisode) bool {
 func (all *isrEpisodes) count(broker int32, previous cluster.ISREpisode) time.Time {
 	now := all.snapshot.Finished
 	last := all.counted[broker]
-	isRepeated := previous.Broker == broker && previous.Counted.Equal(last)
+	isRepeated := !previous.Start.Before(last)
 	if now.Sub(last) < cluster.ISRStep && !isRepeated {
 		return last
 	}

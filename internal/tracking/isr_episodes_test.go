@@ -58,6 +58,7 @@ func TestISREpisodes(t *testing.T) {
 		"two leaders, minutes apart":     {"stall:01,,,,,,,,,stall:21", counts{1: 2}, 2},
 		"two links overlap all the time": {strings.Repeat("stall:01,stall:01 stall:21,stall:21,", 4), counts{1: 4}, 8},
 		"all followers of a leader":      {"stall:01 stall:02,shrink:01,shrink:02", counts{0: 1}, 2},
+		"a leader, and another link":     {"stall:01 stall:02 stall:21,,stall:01 stall:02 stall:12", counts{0: 2, 1: 1, 2: 1}, 6},
 		"an isolated broker":             {"stall:01 stall:02 stall:10 stall:20", counts{0: 1}, 4},
 		"two slow followers":             {"stall:01 stall:02 stall:12 stall:21", counts{1: 1, 2: 1}, 4},
 		"a slow follower and a dead one": {"shrink:01 shrink:03", counts{1: 1, 3: 1}, 0},
