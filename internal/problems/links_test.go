@@ -102,3 +102,26 @@ func updateAfterRestart(t *testing.T, saved lifecycle.Saved, s *cluster.Snapshot
 	}
 	return next
 }
+
+func TestStalledLink(t *testing.T) {
+	s := snapshotWith(ledBy(1, 2, 3), ledBy(2, 1, 3))
+	s.Replication.Stalled = map[cluster.Link]bool{{Leader: 1, Follower: 2}: true}
+	new(Tracker).Update(s)
+	if got := forbiddenBrokers(s, leading); !slices.Equal(got, []int32{1, 2}) {
+		t.Errorf("brokers %v get no leaders, want both ends", got)
+	}
+	wantUnfit := func(broker int32, want bool) {
+		t.Helper()
+		if reason := s.RestartImpact(broker).UnfitLeader; (reason != "") != want {
+			t.Errorf("restart of broker %d: got objection %q, want one: %t", broker, reason, want)
+		}
+	}
+	wantUnfit(2, false)
+	wantUnfit(3, true)
+
+	// Now no partition needs the follower, but it would still take over from broker 1.
+	metadata, _ := s.Metadata.Get()
+	metadata.Topics[0].MinISR = 1
+	wantUnfit(3, false)
+	wantUnfit(1, true)
+}

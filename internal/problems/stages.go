@@ -40,7 +40,7 @@ func (t *Tracker) Update(s *cluster.Snapshot) (current, started, resolved []clus
 	}
 	t.links.Update(s)
 	builtIn := t.builtIn.run(t.newDetector(s, true))
-	cluster.SetObjections(s, append(objectionsOf(builtIn.Current, t.Table, s.Finished), linkObjections(t.links.Broken())...))
+	cluster.SetObjections(s, append(objectionsOf(builtIn.Current, t.Table, s.Finished), linkObjections(s.Replication.Stalled, t.links.Broken())...))
 	d := t.newDetector(s, false)
 	d.impacts = t.builtIn.last.impacts
 	r := t.configured.run(d)
