@@ -72,6 +72,7 @@ type Cluster struct {
 	OnWrite func(context.Context) *Write
 
 	advanced time.Time
+	stall    stall
 	// controller is the broker that is the controller with ZooKeeper.
 	controller int32
 	// lastCopy is the metadata in ZooKeeper while KRaft controllers do not update it, and nil otherwise.

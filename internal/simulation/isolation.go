@@ -1,24 +1,6 @@
 package simulation
 
-import (
-	"slices"
-	"time"
-)
-
-// IsStuck reports whether the high watermark of a partition cannot advance, because the ISR still has a follower that
-// is cut off from the leader.
-func (c *Cluster) IsStuck(p *Partition) bool {
-	return c.ReplicaLagTime > 0 && slices.ContainsFunc(p.ISR, func(id int32) bool { return c.IsCut(p, c.Brokers[id]) })
-}
-
-func (c *Cluster) updateStuckSince(p *Partition) {
-	switch {
-	case !c.IsStuck(p):
-		p.stuckSince = time.Time{}
-	case p.stuckSince.IsZero():
-		p.stuckSince = time.Now()
-	}
-}
+import "slices"
 
 // noteElectionInIsolation updates ElectedInIsolation of the broker that a client has just elected for a partition.
 func (c *Cluster) noteElectionInIsolation(elected *Partition) {

@@ -19,6 +19,7 @@ var expectations = []step{
 		return slices.ContainsFunc(l.evenkeel.report().alerts(), func(alert string) bool { return alertName(alert) == a["ALERT"] })
 	}),
 	{text: "expect ALERT throughout DURATION", do: (*life).expectThroughout},
+	expect("a demand for ALERT so far", func(l *life, a arguments) bool { return l.demanded[a["ALERT"]] }),
 	expect("a warning", func(l *life, _ arguments) bool { return l.evenkeel.report().verdict == "warning" }),
 	expect("one alert", func(l *life, _ arguments) bool { return len(l.evenkeel.report().firing) == 1 }),
 	expect("no alert", func(l *life, _ arguments) bool { return len(l.evenkeel.report().firing) == 0 }),

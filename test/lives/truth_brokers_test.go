@@ -48,7 +48,6 @@ func (t *truth) observeRestarts(b *broker, known *brokerTruth) {
 		known.served = time.Now()
 	}
 	t.allow(countWithin(b.Registrations, time.Hour+slack) >= 3, about("KafkaBrokerFlapping", b.ID))
-	t.allow(countWithin(b.ISRExits, 30*time.Minute+slack) >= 4, about("KafkaISRFlapping", b.ID))
 }
 
 // isRemembered reports whether a broker has been up for a poll since evenkeel last lost its state file. Otherwise
