@@ -40,8 +40,10 @@ func (l ledLog) read(a *Analysis, at time.Duration) *cluster.Snapshot {
 	p := clustertest.Part(0, []int32{0, 1}, l.leader, []int32{max(l.leader, 0)})
 	p.LeaderEpoch = l.epoch
 	p.End = cluster.OffsetAt(l.end)
-	p.EndEpoch = l.epoch
-	p.HasEndEpoch = p.End.Known()
+	if p.End.Known() {
+		p.EndEpoch = l.epoch
+		p.HasEndEpoch = true
+	}
 	topic := cluster.Topic{Name: "t", ID: l.topicID, Partitions: []cluster.Partition{p}}
 	s := clustertest.NewSnapshot(at, clustertest.Metadata(topic), clustertest.Brokers("up up")...)
 	for _, epoch := range a.Lookups().PastEpochs(&topic) {
@@ -78,7 +80,16 @@ func TestLostMessages(t *testing.T) {
 		},
 		"a short log of an old format": {[]ledLog{{"a", 0, 6, 80, ends{4: -1}}}, counts{1, 0, 20}},
 		"a loss in the same epoch":     {[]ledLog{{"a", 0, 4, 80, nil}, {"a", 0, 5, 80, ends{4: 80}}}, counts{1, 0, 20}},
-		"two unclean elections":        {[]ledLog{{"a", 1, 6, 150, ends{4: 70}}, {"a", 0, 8, 200, ends{6: 100}}}, counts{2, 2, 80}},
+		"a former leader answers": {
+			[]ledLog{{"a", 1, 6, 150, ends{4: 70}}, {"a", 0, 4, 100, nil}, {"a", 1, 6, 150, ends{4: 70}}}, counts{1, 1, 30},
+		},
+		"again in a recreated topic": {
+			[]ledLog{{"a", 1, 6, 150, ends{4: 70}}, {"b", 0, 0, 10, nil}, {"b", 1, 2, 20, ends{0: 5}}}, counts{2, 2, 35},
+		},
+		"again without an answer": {
+			[]ledLog{{"a", 1, 6, 150, ends{4: 70}}, {"a", 1, 6, -1, nil}, {"a", 0, 8, 140, nil}}, counts{2, 2, 40},
+		},
+		"two unclean elections": {[]ledLog{{"a", 1, 6, 150, ends{4: 70}}, {"a", 0, 8, 200, ends{6: 100}}}, counts{2, 2, 80}},
 	} {
 		for _, restarts := range []bool{false, true} {
 			a := New(config.Cluster{}, nil)
@@ -97,10 +108,23 @@ func TestLostMessages(t *testing.T) {
 	}
 }
 
-func TestWatermarksNeedAnIdentityToBeSaved(t *testing.T) {
-	a := New(config.Cluster{}, nil)
-	a = restarted(t, a, ledLog{"", 0, 4, 100, nil}.read(a, 0))
-	s := ledLog{"", 0, 6, 150, map[int32]int64{4: 0}}.read(a, time.Hour)
+// The topic may have been recreated while evenkeel did not see it.
+func TestWatermarksNeedAnIdentityAcrossGaps(t *testing.T) {
+	for _, id := range []string{"", "a"} {
+		running := New(config.Cluster{}, nil)
+		second := restarted(t, running, ledLog{id, 0, 4, 100, nil}.read(running, 0))
+		running.Update(Reading{Snapshot: clustertest.NewSnapshot(time.Second, &cluster.TopicMetadata{StatesUnknown: true})})
+		for _, a := range []*Analysis{running, second} {
+			s := ledLog{"", 0, 6, 150, map[int32]int64{4: 0}}.read(a, time.Minute)
+			clustertest.Equal(t, "losses", len(s.History.Losses), 0)
+		}
+	}
+}
+
+func TestEpochEndsOfAnotherCluster(t *testing.T) {
+	s := clustertest.NewSnapshot(0, clustertest.Partitions(clustertest.Part(0, []int32{0}, 0, []int32{0})))
+	s.Replication.EpochEnds = map[cluster.PartitionName]cluster.Offset{{Topic: "t"}: cluster.OffsetAt(0)}
+	New(config.Cluster{}, nil).Update(Reading{Snapshot: s})
 	clustertest.Equal(t, "losses", len(s.History.Losses), 0)
 }
 

@@ -71,12 +71,15 @@ func TestSavedEndsAreLimited(t *testing.T) {
 	for i := range partitions {
 		partitions[i] = clustertest.Part(int32(i), []int32{0}, 0, []int32{0})
 		partitions[i].End = cluster.OffsetAt(1 << 40)
+		partitions[i].HasEndEpoch = true
 	}
 	last := &partitions[len(partitions)-1]
 	last.Replicas = []int32{0, 1}
 	topic := cluster.Topic{Name: "orders", ID: "3fjZ8PqlQxKc0yVnT5mB7w", Partitions: partitions}
 	a := New(config.Cluster{}, nil)
-	ends := a.Save(a.Update(Reading{Snapshot: clustertest.NewSnapshot(0, clustertest.Metadata(topic))}).Snapshot).Ends
+	saved := a.Save(a.Update(Reading{Snapshot: clustertest.NewSnapshot(0, clustertest.Metadata(topic))}).Snapshot)
+	clustertest.Equal(t, "topics with watermarks", len(saved.Watermarks), 0)
+	ends := saved.Ends
 	clustertest.Equal(t, "the first partition", ends[0].Partition, last.ID)
 	if data, err := json.Marshal(ends); err != nil || len(data) > 150_000 {
 		t.Errorf("the end offsets take %d bytes: %v", len(data), err)

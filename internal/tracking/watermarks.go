@@ -26,6 +26,7 @@ type TopicWatermarks struct {
 	// Partitions is indexed by partition ID.
 	Partitions   []watermark `json:"partitions"`
 	MissingSince time.Time   `json:"missing_since,omitzero"`
+	wasJustSeen  bool
 }
 
 // watermark is an array to keep the state file small. The zero value has no messages to lose.
@@ -44,13 +45,16 @@ func (w watermark) needsCheck(p *cluster.Partition) bool {
 	return w.end().Int() > 0 && p.HasEndEpoch && p.EndEpoch > w.epoch()
 }
 
-// of returns the watermarks of a topic, unless it was recreated.
+// of returns the watermarks of a topic, unless it was recreated. If polls have not followed the topic, that takes proof.
 func (all Watermarks) of(t *cluster.Topic) []watermark {
 	old := all[t.Name]
-	if old.Identity != t.Identity() && !t.HasIdentity(old.Identity) {
-		return nil
+	if old.Identity == t.Identity() {
+		return old.Partitions
 	}
-	return old.Partitions
+	if old.wasJustSeen && t.HasIdentity(old.Identity) {
+		return old.Partitions
+	}
+	return nil
 }
 
 // pastEpochs returns the epochs whose ends have to be requested for a topic, by partition.
@@ -70,10 +74,12 @@ func (all Watermarks) pastEpochs(t *cluster.Topic) (epochs map[int32]int32) {
 func (all Watermarks) check(metadata *cluster.TopicMetadata, ends map[cluster.PartitionName]cluster.Offset) map[cluster.PartitionName]truncation {
 	checks := map[cluster.PartitionName]truncation{}
 	for name, end := range ends {
-		if !end.Known() {
+		// The watermarks are gone if this poll has found another cluster.
+		marks := all[name.Topic].Partitions
+		if !end.Known() || int(name.Partition) >= len(marks) {
 			continue
 		}
-		w := all[name.Topic].Partitions[name.Partition]
+		w := marks[name.Partition]
 		checks[name] = truncation{epoch: w.epoch(), Loss: cluster.Loss{
 			Topic:     name.Topic,
 			Partition: name.Partition,
@@ -91,6 +97,7 @@ func (all Watermarks) advance(s *cluster.Snapshot, isChecked map[cluster.Partiti
 	metadata, _ := s.Metadata.Get()
 	next := make(Watermarks, len(all))
 	for name, old := range all {
+		old.wasJustSeen = false
 		old.MissingSince = cmp.Or(old.MissingSince, s.Finished)
 		mayReturn := old.isIdentified() && s.Finished.Sub(old.MissingSince).Abs() < missingTopicPeriod
 		if metadata.Topic(name) == nil && mayReturn && !cluster.ShowsDeletions(s) {
@@ -103,12 +110,7 @@ func (all Watermarks) advance(s *cluster.Snapshot, isChecked map[cluster.Partiti
 			continue
 		}
 		if marks := advanceTopic(all.of(t), t, isChecked); marks != nil {
-			// A poll that cannot read the identity must not erase it.
-			identity := t.Identity()
-			if identity == noIdentity {
-				identity = cmp.Or(all[t.Name].Identity, identity)
-			}
-			next[t.Name] = TopicWatermarks{Identity: identity, Partitions: marks}
+			next[t.Name] = TopicWatermarks{Identity: t.Identity(), Partitions: marks, wasJustSeen: true}
 		}
 	}
 	return next
@@ -126,8 +128,12 @@ func advanceTopic(old []watermark, t *cluster.Topic, isChecked map[cluster.Parti
 		if id < len(old) {
 			w = old[id]
 		}
-		isWaiting := w.needsCheck(p) && !isChecked[cluster.NameOf(t, p)]
-		if isWaiting || w == watermarkOf(p) {
+		isFormerLeader := p.EndEpoch < w.epoch() && t.Identity() != noIdentity
+		stays := w.needsCheck(p) || isFormerLeader
+		if stays && !isChecked[cluster.NameOf(t, p)] {
+			continue
+		}
+		if w == watermarkOf(p) {
 			continue
 		}
 		if changed == nil {
