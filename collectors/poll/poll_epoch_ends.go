@@ -1,37 +1,52 @@
 package poll
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
+	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/kafka"
 )
 
+// maxEpochEndsFailure is how long a leader is asked in vain until the ends count as unknown. A proxy may never answer.
+const maxEpochEndsFailure = time.Hour
+
 // readEpochEnds asks the leaders where the past epochs end in which earlier polls have read high watermarks.
 func (r *pollState) readEpochEnds(ctx context.Context) {
 	requested := r.pastEpochsByLeader()
 	leaders := slices.DeleteFunc(answering(r.Snapshot), func(n kafka.Node) bool { return requested[n.ID] == nil || !r.mayAskForOffsets(n) })
+	ctx, cancel := withShare(ctx, 3)
+	defer cancel()
 	responses := make([]kafka.Offsets, len(leaders))
 	errs := concurrently(leaders, func(i int, n kafka.Node) (err error) {
 		responses[i], err = r.reader.brokers.EpochEnds(ctx, n, requested[n.ID])
 		return err
 	})
 	r.Replication.EpochEnds = map[cluster.PartitionName]cluster.Offset{}
-	for i, err := range errs {
-		for topic, partitions := range responses[i] {
-			for id, end := range partitions {
-				err = moreSevere(err, end.Err)
-				if end.Err == nil {
-					r.Replication.EpochEnds[cluster.PartitionName{Topic: topic, Partition: id}] = end.Offset
+	failing := map[int32]time.Time{}
+	for i, n := range leaders {
+		since := cmp.Or(r.reader.epochEndsFailing[n.ID], r.Started)
+		givesUp := errors.Is(errs[i], kafka.ErrUnsupported) || r.Started.Sub(since) >= maxEpochEndsFailure
+		var failure error
+		for topic, partitions := range requested[n.ID] {
+			for id := range partitions {
+				end := responses[i][topic][id]
+				if err := cmp.Or(errs[i], end.Err); err != nil && !givesUp {
+					failure = moreSevere(failure, err)
+					continue
 				}
+				r.Replication.EpochEnds[cluster.PartitionName{Topic: topic, Partition: id}] = end.Offset
 			}
 		}
-		if err != nil && !errors.Is(err, kafka.ErrUnsupported) {
-			r.addOffsetsFault(leaders[i].ID, "check for lost messages", err)
+		if failure != nil {
+			failing[n.ID] = since
+			r.addOffsetsFault(n.ID, "check for lost messages", failure)
 		}
 	}
+	r.reader.epochEndsFailing = failing
 }
 
 func (r *pollState) pastEpochsByLeader() map[int32]map[string]map[int32]int32 {

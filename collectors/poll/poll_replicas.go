@@ -1,6 +1,7 @@
 package poll
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -8,6 +9,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/kafka"
+	"github.com/evenkeel/evenkeel/internal/stalls"
 )
 
 const (
@@ -36,11 +38,12 @@ func (r *pollState) readReplicas(ctx context.Context) {
 		return
 	}
 	metadata, _ := r.Metadata.Get()
-	// The high watermarks are no older than this.
-	read := r.Outcomes[cluster.SourceOffsets].Started
-	wanted := slices.Concat(p.stalls.Wanted(metadata, r.prev, read), r.wantedFollowers(metadata))
+	cutoff := r.Outcomes[cluster.SourceOffsets].Started.Add(-stalls.MinDuration(r.Snapshot))
+	wanted := slices.Concat(p.stalls.Wanted(metadata, r.prev, cutoff), r.wantedFollowers(metadata))
 	r.Replication.LogEnds = r.requestLogEnds(ctx, wanted)
-	r.Replication.Stalled = p.stalls.Observe(metadata, r.Replication.LogEnds, read, time.Now())
+	r.Replication.Stalled = p.stalls.Observe(metadata, r.Replication.LogEnds, cutoff, time.Now())
+	p.firstLogEnds = cmp.Or(p.firstLogEnds, time.Now())
+	r.Replication.StallsUnknown = p.firstLogEnds.After(cutoff)
 
 	maps.DeleteFunc(p.logEndSupport, func(id int32, _ logEndSupport) bool { return r.Broker(id) == nil })
 	r.Replication.Reporting = map[int32]bool{}
@@ -106,6 +109,9 @@ func (r *pollState) requestLogEnds(ctx context.Context, replicas []cluster.Repli
 			support.attempts++
 			support.attempted = r.Started
 			r.reader.logEndSupport[n.ID] = support
+		case !support.isConfirmed:
+			// The broker follows nothing.
+			delete(r.reader.logEndSupport, n.ID)
 		}
 	}
 	return ends

@@ -5,12 +5,14 @@ import "fmt"
 // Replication is what the brokers have reported about their logs, apart from the offsets that consumers see.
 type Replication struct {
 	// EpochEnds contains where a past leader epoch ends, for the partitions whose epoch has risen. An offset is unknown
-	// if the leader has answered that it does not know.
+	// if the leader does not know it, or will not tell.
 	EpochEnds map[PartitionName]Offset
 	// LogEnds contains the ends of the replicas that are out of sync, and of those that were checked for stalls.
 	LogEnds map[Replica]Offset
 	// Stalled contains the links whose follower is in sync, but is holding back a high watermark.
 	Stalled map[Link]bool
+	// StallsUnknown is true until this process has polled for long enough to see a stall.
+	StallsUnknown bool
 	// Reporting says whether a broker reports its log ends as a follower. It lacks those that were never asked.
 	Reporting map[int32]bool
 }

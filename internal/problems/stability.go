@@ -2,6 +2,7 @@ package problems
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/advice"
@@ -52,13 +53,18 @@ func (d *detector) checkRegistrations(b *cluster.Broker) {
 func (d *detector) checkISRs(b *cluster.Broker) {
 	s := d.snapshot
 	n := len(cluster.Unplanned(s, b.ID, s.History.ISRSteps[b.ID], cluster.ISRStep))
-	if !d.exceeds(alert.ISRFlapping, float64(n)) {
+	isFlapping := d.exceeds(alert.ISRFlapping, float64(n))
+	isStalled := slices.ContainsFunc(s.History.ISREpisodes, func(e cluster.ISREpisode) bool { return e.Broker == b.ID && isEndlessStall(e) })
+	if !isFlapping && !isStalled {
 		return
 	}
 	p := cluster.Problem{
 		Key:    cluster.KindISR.OfBroker(b.ID),
 		Text:   fmt.Sprintf("%s fell behind or lost its followers %d times within half an hour", b.Name(), n),
 		Advice: advice.Do("check unstable broker", "Check this broker for slow disks, network problems, long GC pauses and high load."),
+	}
+	if !isFlapping {
+		p.Text = b.Name() + " has been holding up replication for several minutes, although no ISR has shrunk"
 	}
 	links := flappingLinks(s, b.ID)
 	if len(links) > 0 {
@@ -68,6 +74,12 @@ func (d *detector) checkISRs(b *cluster.Broker) {
 		p.Advice.Add(advice.Do("check link", "Only one leader is affected, so also check broker %d and the network between the two.", links[0].Leader))
 	}
 	d.add(p)
+}
+
+// isEndlessStall reports whether a leader keeps waiting for a follower. No partition is under-replicated then, so no
+// other alert would fire.
+func isEndlessStall(e cluster.ISREpisode) bool {
+	return e.IsOpen && !e.HasShrunk && e.Last.Sub(e.Start) >= cluster.StuckPeriod
 }
 
 // flappingLinks returns the sorted links whose last episode counts for a broker.

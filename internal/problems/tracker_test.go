@@ -469,6 +469,14 @@ func TestProblemsOfUnstableCluster(t *testing.T) {
 	}
 	clustertest.Equal(t, "ISR shrinks at four times", play(4, 5*time.Minute, shrink), "isr 0")
 	clustertest.Equal(t, "ISR shrinks at one time", play(5, 15*time.Second, shrink), "")
+	stall := func(i int, s *cluster.Snapshot, _ *tracking.Changes) {
+		if i < 7 {
+			s.Replication.Stalled = map[cluster.Link]bool{{Leader: 1}: true}
+		}
+	}
+	clustertest.Equal(t, "one stall", play(4, time.Minute, stall), "")
+	clustertest.Equal(t, "a stall that does not end", play(7, time.Minute, stall), "isr 0")
+	clustertest.Equal(t, "a long stall that has ended", play(8, time.Minute, stall), "")
 	register := func(_ int, s *cluster.Snapshot, _ *tracking.Changes) {
 		s.Brokers[0].Registration.Registered = s.Finished
 	}

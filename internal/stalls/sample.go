@@ -14,6 +14,9 @@ const (
 	minSamplePerLink = 3
 )
 
+// ratePeriod turns the write rate of the previous poll into messages.
+const ratePeriod = 15 * time.Second
+
 // candidate is a partition with what shows how busy it is.
 type candidate struct {
 	topic     *cluster.Topic
@@ -81,7 +84,7 @@ func rankLinks(metadata *cluster.TopicMetadata, previous *cluster.Snapshot) map[
 		c := candidate{topic: t, partition: p, lastWrite: lastWrite}
 		if old := oldTopic.Partition(p.ID); old != nil {
 			written, _ := cluster.Lag(p.End, old.End)
-			c.messages = float64(written) + old.WriteRate*minDuration.Seconds()
+			c.messages = float64(written) + old.WriteRate*ratePeriod.Seconds()
 		}
 		for _, id := range p.ISR {
 			if id == p.Leader {

@@ -11,13 +11,14 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
-const (
-	// minDuration is how long a follower must lack a message to be stalled. It is below the default poll interval, so
-	// that two polls are enough.
-	minDuration = 10 * time.Second
-	// maxUnread is how long a stall continues while polls cannot read its partition.
-	maxUnread = 2 * time.Minute
-)
+// maxUnread is how long a stall continues while polls cannot read its partition.
+const maxUnread = 2 * time.Minute
+
+// MinDuration returns how long a follower must lack a message to be stalled. That is less than half of
+// replica.lag.time.max.ms and than the default poll interval, so that two polls are enough.
+func MinDuration(s *cluster.Snapshot) time.Duration {
+	return min(cluster.ReplicaLagTime(s)*3/10, 9*time.Second)
+}
 
 // Detector follows the partitions whose high watermark is behind their log end. The zero value is ready to use.
 type Detector struct {
@@ -44,15 +45,15 @@ func (g target) isAhead(t *cluster.Topic, p *cluster.Partition) bool {
 	return p.End.Before(g.end) && p.Leader == g.leader && p.EndEpoch == g.epoch && t.HasIdentity(g.topic)
 }
 
-func (g target) isDue(read time.Time) bool { return read.Sub(g.seen) >= minDuration }
+func (g target) isDue(cutoff time.Time) bool { return !g.seen.After(cutoff) }
 
-// Wanted returns the replicas whose log ends Observe needs. The high watermarks in the metadata were requested at read.
-// The metadata may be nil. The previous snapshot shows which partitions were busy before a stall.
-func (d *Detector) Wanted(metadata *cluster.TopicMetadata, previous *cluster.Snapshot, read time.Time) []cluster.Replica {
+// Wanted returns the replicas whose log ends Observe needs. The cutoff is MinDuration before the high watermarks
+// in the metadata were requested. The metadata may be nil. The previous snapshot shows which partitions are busy.
+func (d *Detector) Wanted(metadata *cluster.TopicMetadata, previous *cluster.Snapshot, cutoff time.Time) []cluster.Replica {
 	wanted := sample(metadata, previous)
 	for name, g := range d.targets {
 		t := metadata.Topic(name.Topic)
-		if p := t.Partition(name.Partition); isReadable(p) && g.isAhead(t, p) && g.isDue(read) {
+		if p := t.Partition(name.Partition); isReadable(p) && g.isAhead(t, p) && g.isDue(cutoff) {
 			for _, id := range p.ISR {
 				wanted = append(wanted, cluster.ReplicaOf(t, p, id))
 			}
@@ -62,7 +63,7 @@ func (d *Detector) Wanted(metadata *cluster.TopicMetadata, previous *cluster.Sna
 }
 
 // Observe returns the stalled links. The log ends were requested after the high watermarks, and received by now.
-func (d *Detector) Observe(metadata *cluster.TopicMetadata, ends map[cluster.Replica]cluster.Offset, read, now time.Time) map[cluster.Link]bool {
+func (d *Detector) Observe(metadata *cluster.TopicMetadata, ends map[cluster.Replica]cluster.Offset, cutoff, now time.Time) map[cluster.Link]bool {
 	targets := newTargets(metadata, ends, now)
 	stalled := map[cluster.Link]bool{}
 	for name, g := range d.targets {
@@ -72,7 +73,7 @@ func (d *Detector) Observe(metadata *cluster.TopicMetadata, ends map[cluster.Rep
 		case !isReadable(p) && now.Sub(g.seen) < maxUnread:
 		case !isReadable(p), !g.isAhead(t, p):
 			continue
-		case g.isDue(read):
+		case g.isDue(cutoff):
 			late := g.lateFollowers(t, p, ends)
 			// A follower that stays behind while it advances has one long stall, so it gets the next target at once.
 			if next, found := targets[name]; found {
@@ -112,7 +113,8 @@ func (g target) lateFollowers(t *cluster.Topic, p *cluster.Partition, ends map[c
 			late = append(late, id)
 		}
 	}
-	if len(late) > 0 || !g.end.Before(ends[cluster.ReplicaOf(t, p, p.Leader)]) {
+	// Below the minimum ISR, Kafka itself may hold back the high watermark.
+	if len(late) > 0 || len(p.MissingReplicas()) > 0 || !g.end.Before(ends[cluster.ReplicaOf(t, p, p.Leader)]) {
 		return late
 	}
 	// A follower confirms messages with its next fetch. If all have the messages, the one that has stopped fetching

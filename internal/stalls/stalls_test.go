@@ -27,8 +27,9 @@ func (p poll) check(t *testing.T, d *Detector, change func(*cluster.Topic)) {
 	metadata := clustertest.Partitions(partition)
 	change(&metadata.Topics[0])
 	now := clustertest.T0.Add(time.Duration(p.second) * time.Second)
+	cutoff := now.Add(-MinDuration(&cluster.Snapshot{}))
 	ends := map[cluster.Replica]cluster.Offset{}
-	for _, replica := range d.Wanted(metadata, &cluster.Snapshot{}, now) {
+	for _, replica := range d.Wanted(metadata, &cluster.Snapshot{}, cutoff) {
 		if end := p.ends[replica.Broker]; end >= 0 {
 			ends[replica] = cluster.OffsetAt(end)
 		}
@@ -37,7 +38,7 @@ func (p poll) check(t *testing.T, d *Detector, change func(*cluster.Topic)) {
 	for _, id := range p.stalled {
 		want[cluster.Link{Follower: id}] = true
 	}
-	if got := d.Observe(metadata, ends, now, now); !maps.Equal(got, want) {
+	if got := d.Observe(metadata, ends, cutoff, now); !maps.Equal(got, want) {
 		t.Errorf("after %d s: got %v, want %v", p.second, got, want)
 	}
 }
@@ -58,7 +59,7 @@ func TestStalls(t *testing.T) {
 		"both followers stop":             {behind, {15, 100, ends{120, 100, 100}, []int32{1, 2}}},
 		"messages are always in flight":   {behind, {15, 110, ends{900, 900, 110}, nil}, {30, 950, ends{999, 950, 950}, nil}},
 		"no writes":                       {{0, 5, ends{5, 5, 5}, nil}, {15, 5, ends{6, 5, 5}, nil}},
-		"quick polls":                     {behind, {1, 100, stall.ends, nil}, {9, 100, stall.ends, nil}, stall, {16, 100, stall.ends, two}},
+		"quick polls":                     {behind, {1, 100, stall.ends, nil}, {8, 100, stall.ends, nil}, stall, {16, 100, stall.ends, two}},
 		"a slow follower has one stall":   {behind, {15, 105, ends{120, 120, 105}, two}, {30, 115, ends{130, 130, 115}, two}},
 		"it stops right after a fetch":    {behind, {15, 100, ends{120, 120, 110}, two}},
 		"another one is about to fetch":   {behind, {15, 100, ends{120, 110, 100}, two}},
@@ -89,6 +90,31 @@ func TestNoStallAcrossChanges(t *testing.T) {
 			behind.check(t, d, unchanged)
 			poll{15, 100, stall.ends, nil}.check(t, d, change)
 		})
+	}
+}
+
+func TestWriteInFlightBelowMinISR(t *testing.T) {
+	d := &Detector{}
+	for _, p := range []poll{behind, {15, 100, ends{111, 110, 0}, nil}} {
+		p.check(t, d, func(t *cluster.Topic) { t.Partitions[0].ISR = []int32{0, 1} })
+	}
+}
+
+func TestStallContinuesWithoutISRs(t *testing.T) {
+	d := &Detector{}
+	behind.check(t, d, unchanged)
+	stall.check(t, d, unchanged)
+	poll{30, 100, stall.ends, two}.check(t, d, func(t *cluster.Topic) {
+		t.Partitions[0].State = cluster.StateUnknown
+		t.Partitions[0].ISR = nil
+	})
+}
+
+func TestTwoPollsAreEnough(t *testing.T) {
+	for _, limit := range []time.Duration{10 * time.Second, 20 * time.Second, 30 * time.Second, 5 * time.Minute} {
+		if got := MinDuration(&cluster.Snapshot{ReplicaLagTime: limit}); got >= min(limit/2, 15*time.Second) {
+			t.Errorf("with a limit of %s, a stall takes %s", limit, got)
+		}
 	}
 }
 

@@ -62,13 +62,13 @@ func (c *Changes) countISRChange(p *cluster.Partition, from, to cluster.LeaderAn
 		case before && !after && !endsReassignment(p, from, to):
 			c.addShrinks(to.Leader, r, 1)
 		case !before && after:
-			c.ISRExpands[r]++
+			c.addExpands(to.Leader, r, 1)
 		}
 	}
 	followers, times := unseenShrinks(p, from, to)
 	for _, r := range followers {
 		c.addShrinks(to.Leader, r, times)
-		c.ISRExpands[r] += times
+		c.addExpands(to.Leader, r, times)
 	}
 }
 
@@ -141,4 +141,9 @@ func countMissing(replicas, isr []int32) int {
 func (c *Changes) addShrinks(leader, follower int32, n int) {
 	c.ISRShrinks[follower] += n
 	c.ShrunkLinks[cluster.Link{Leader: leader, Follower: follower}] += n
+}
+
+func (c *Changes) addExpands(leader, follower int32, n int) {
+	c.ISRExpands[follower] += n
+	c.ExpandedLinks[cluster.Link{Leader: leader, Follower: follower}] += n
 }

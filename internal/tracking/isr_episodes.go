@@ -8,8 +8,12 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
-// isrPeriod is how long an episode counts towards flapping.
-const isrPeriod = 30 * time.Minute
+const (
+	// isrPeriod is how long an episode counts towards flapping.
+	isrPeriod = 30 * time.Minute
+	// blamePeriod is how long a new episode can still turn out to be the fault of its leader.
+	blamePeriod = 20 * time.Second
+)
 
 // isrEpisodes adds the stalls and shrinks of one poll to a history. An episode lasts from when a follower falls behind
 // a leader until it has recovered, and counts for one of the two.
@@ -26,27 +30,58 @@ func observeISREpisodes(h *cluster.History, s *cluster.Snapshot, changes Changes
 	h.ISRSteps = after(h.ISRSteps, s.Finished.Add(-isrPeriod))
 	h.NewStalls = nil
 	all := isrEpisodes{history: h, snapshot: s, changes: changes, latest: map[cluster.Link]cluster.ISREpisode{}, counted: map[int32]time.Time{}}
+	// The followers of a failing leader can show up one poll or one ISR check apart.
+	var young []cluster.Link
 	for _, e := range h.ISREpisodes {
 		if age := s.Finished.Sub(e.Last); age < 0 || age >= isrPeriod {
 			continue
 		}
 		all.latest[e.Link] = e
+		if s.Finished.Sub(e.Start) < blamePeriod {
+			young = append(young, e.Link)
+		}
 		if e.Counted.After(all.counted[e.Broker]) {
 			all.counted[e.Broker] = e.Counted
 		}
 	}
-	failing := slices.AppendSeq(slices.Collect(maps.Keys(changes.ShrunkLinks)), maps.Keys(s.Replication.Stalled))
-	slices.SortFunc(failing, cluster.CompareLinks)
-	failing = slices.Compact(failing)
-	blame := all.blamer(failing)
+	failing := sortedLinks(slices.Collect(maps.Keys(changes.ShrunkLinks)), slices.Collect(maps.Keys(s.Replication.Stalled)))
+	blame := all.blamer(sortedLinks(failing, young))
 	for _, link := range failing {
 		all.addFailure(link, blame(link))
+	}
+	for _, link := range young {
+		if e := all.latest[link]; e.Broker == link.Follower && blame(link) == link.Leader {
+			all.moveToLeader(e)
+		}
 	}
 	h.ISREpisodes = nil
 	for _, link := range slices.SortedFunc(maps.Keys(all.latest), cluster.CompareLinks) {
 		h.ISREpisodes = append(h.ISREpisodes, all.withRecovery(all.latest[link]))
 	}
 }
+
+func sortedLinks(a, b []cluster.Link) []cluster.Link {
+	return slices.Compact(slices.SortedFunc(slices.Values(slices.Concat(a, b)), cluster.CompareLinks))
+}
+
+// moveToLeader takes back the count of an episode's follower, unless another link shares that count.
+func (all *isrEpisodes) moveToLeader(e cluster.ISREpisode) {
+	moved := e
+	moved.Broker = e.Link.Leader
+	moved.Counted = all.count(moved.Broker, cluster.ISREpisode{})
+	all.latest[e.Link] = moved
+	for _, other := range all.latest {
+		if other.Broker == e.Broker && other.Counted.Equal(e.Counted) {
+			return
+		}
+	}
+	steps := all.history.ISRSteps[e.Broker]
+	if i := slices.IndexFunc(steps, stepOf(e.Counted).Equal); i >= 0 {
+		all.history.ISRSteps[e.Broker] = slices.Delete(steps, i, i+1)
+	}
+}
+
+func stepOf(t time.Time) time.Time { return t.Truncate(cluster.ISRStep).Add(cluster.ISRStep) }
 
 // blamer returns a function that names the broker for which a failing link counts. That is the leader if more of its
 // links are failing than of one of these followers. A follower that is stopping or starting is no evidence against it.
@@ -57,7 +92,8 @@ func (all *isrEpisodes) blamer(failing []cluster.Link) func(cluster.Link) int32 
 		if b == nil || b.Status() != cluster.BrokerAlive || link.Leader == cluster.NoLeader || s.Summary == nil {
 			return false
 		}
-		return !s.Summary.Load(b.ID).ShuttingDown && !all.history.CatchingUp[b.ID]
+		hasRestarted := slices.ContainsFunc(all.history.Registrations[b.ID], s.Finished.Add(-cluster.ISRStep).Before)
+		return !s.Summary.Load(b.ID).ShuttingDown && !hasRestarted
 	}
 	asLeader := map[int32]int{}
 	asFollower := map[int32]int{}
@@ -121,7 +157,7 @@ func (all *isrEpisodes) isNew(link cluster.Link, last cluster.ISREpisode) bool {
 func (all *isrEpisodes) count(broker int32, previous cluster.ISREpisode) time.Time {
 	now := all.snapshot.Finished
 	last := all.counted[broker]
-	isRepeated := !previous.Start.Before(last)
+	isRepeated := !previous.Start.Before(last) || previous.Counted.Equal(last)
 	if now.Sub(last) < cluster.ISRStep && !isRepeated {
 		return last
 	}
@@ -130,7 +166,7 @@ func (all *isrEpisodes) count(broker int32, previous cluster.ISREpisode) time.Ti
 	if b := all.snapshot.Broker(broker); b != nil && !b.DownSince.IsZero() && slices.ContainsFunc(steps, b.DownSince.Before) {
 		return last
 	}
-	all.history.ISRSteps[broker] = append(steps, now.Truncate(cluster.ISRStep).Add(cluster.ISRStep))
+	all.history.ISRSteps[broker] = append(steps, stepOf(now))
 	all.counted[broker] = now
 	return now
 }
@@ -139,10 +175,10 @@ func (all *isrEpisodes) count(broker int32, previous cluster.ISREpisode) time.Ti
 // partitions, or one stuck replica would hide all later episodes.
 func (all *isrEpisodes) withRecovery(e cluster.ISREpisode) cluster.ISREpisode {
 	s := all.snapshot
-	if !knowsISRs(s) || s.Replication.Stalled[e.Link] {
+	if !knowsISRs(s) || s.Replication.StallsUnknown || s.Replication.Stalled[e.Link] {
 		return e
 	}
-	hasRejoined := all.changes.ISRExpands[e.Link.Follower] > 0
+	hasRejoined := all.changes.ExpandedLinks[e.Link] > 0
 	isStale := s.Finished.Sub(e.Last) >= cluster.ISRStep
 	if s.Summary.LaggingLinks[e.Link] == 0 || !e.HasShrunk || hasRejoined || isStale {
 		e.IsOpen = false

@@ -26,7 +26,13 @@ func observeLinks(c *Counters, at time.Duration, words string) cluster.History {
 		case "out":
 			s.Summary.LaggingLinks[link]++
 		case "join":
-			changes.ISRExpands[link.Follower]++
+			changes.ExpandedLinks[link]++
+		case "stopping":
+			s.Summary.Loads[link.Follower] = &cluster.Load{ShuttingDown: true}
+		case "started":
+			s.Broker(link.Follower).Registration.Registered = s.Finished
+		case "first":
+			s.Replication.StallsUnknown = true
 		case "unknown":
 			s.Summary.StatesKnown = false
 		}
@@ -59,6 +65,14 @@ func TestISREpisodes(t *testing.T) {
 		"two links overlap all the time": {strings.Repeat("stall:01,stall:01 stall:21,stall:21,", 4), counts{1: 4}, 8},
 		"all followers of a leader":      {"stall:01 stall:02,shrink:01,shrink:02", counts{0: 1}, 2},
 		"a leader, and another link":     {"stall:01 stall:02 stall:21,,stall:01 stall:02 stall:12", counts{0: 2, 1: 1, 2: 1}, 6},
+		"followers one poll apart":       {"stall:01,stall:01 stall:02,,stall:02,stall:01 stall:02", counts{0: 2}, 4},
+		"followers one check apart":      {"shrink:01,shrink:02,,,shrink:01,shrink:02", counts{0: 2}, 0},
+		"one is behind others too":       {"stall:01 stall:21,stall:02", counts{0: 1, 1: 1}, 3},
+		"followers take turns":           {"stall:01,,stall:02", counts{1: 1, 2: 1}, 2},
+		"one of them is stopping":        {"shrink:01 shrink:02 stopping:02", counts{1: 1, 2: 1}, 0},
+		"a quick roll":                   {"shrink:01,started:01 shrink:02", counts{1: 1, 2: 1}, 0},
+		"it joins another leader":        {"shrink:01 out:01,join:21 out:01,shrink:01 out:01", counts{1: 1}, 0},
+		"evenkeel restarts":              {"stall:01,first:01,stall:01", counts{1: 1}, 1},
 		"an isolated broker":             {"stall:01 stall:02 stall:10 stall:20", counts{0: 1}, 4},
 		"two slow followers":             {"stall:01 stall:02 stall:12 stall:21", counts{1: 1, 2: 1}, 4},
 		"a slow follower and a dead one": {"shrink:01 shrink:03", counts{1: 1, 3: 1}, 0},
@@ -72,7 +86,9 @@ func TestISREpisodes(t *testing.T) {
 			}
 			episodes := counts{}
 			for id, times := range h.ISRSteps {
-				episodes[id] = len(times)
+				for range times {
+					episodes[id]++
+				}
 			}
 			if !maps.Equal(episodes, c.episodes) || sum(h.Stalls) != c.stalls {
 				t.Errorf("%s: episodes %v and stalls %v, want %v and %d", name, episodes, h.Stalls, c.episodes, c.stalls)

@@ -553,7 +553,7 @@ groups:
           component: kafka
           severity: warning
         annotations:
-          description: Broker {{ $labels.broker }} in cluster {{ $labels.kafka_cluster }} or its followers have stalled or dropped out of the ISR repeatedly in the last 30 minutes. Since {{ $value | humanizeTimestamp | reReplaceAll `([.][0-9]+)? [+]0000` `` }}.
+          description: Broker {{ $labels.broker }} in cluster {{ $labels.kafka_cluster }} or its followers have stalled or dropped out of the ISR repeatedly in the last 30 minutes, or a stall does not end. Since {{ $value | humanizeTimestamp | reReplaceAll `([.][0-9]+)? [+]0000` `` }}.
           summary: Replication keeps falling behind on broker {{ $labels.broker }} in cluster {{ $labels.kafka_cluster }}{{ with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
           <<: *diagnosis5
       - alert: KafkaBrokerFlapping
