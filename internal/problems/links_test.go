@@ -44,20 +44,27 @@ func TestBrokenLink(t *testing.T) {
 	busy.WriteRate = 1
 	unmeasured := idle
 	unmeasured.WriteRateKnown = false
+	unmeasuredCut := cut
+	unmeasuredCut.WriteRateKnown = false
 	for name, c := range map[string]struct {
 		phases   []phase
 		isBroken bool
 	}{
-		"short outage":         {phases: []phase{during(15, cut)}},
-		"two short outages":    {phases: []phase{during(8, cut), during(1, moved), during(8, cut)}},
-		"long outage":          {phases: []phase{during(16, cut, idle)}, isBroken: true},
-		"leaders moved":        {phases: []phase{during(16, cut), during(29, moved)}, isBroken: true},
-		"moved long ago":       {phases: []phase{during(16, cut), during(30, moved)}},
-		"recovered":            {phases: []phase{during(16, cut), during(1, idle)}},
-		"one stuck replica":    {phases: []phase{during(16, cut), during(1, cut, busy)}},
-		"unknown traffic":      {phases: []phase{during(16, cut, unmeasured)}},
-		"the follower's fault": {phases: []phase{during(16, cut, ledBy(3, 1))}},
-		"the leader's fault":   {phases: []phase{during(16, ledBy(1)), during(1, moved)}},
+		"short outage":          {phases: []phase{during(15, cut)}},
+		"two short outages":     {phases: []phase{during(8, cut), during(1, moved), during(8, cut)}},
+		"long outage":           {phases: []phase{during(16, cut, idle)}, isBroken: true},
+		"leaders moved":         {phases: []phase{during(16, cut), during(29, moved)}, isBroken: true},
+		"moved long ago":        {phases: []phase{during(16, cut), during(30, moved)}},
+		"recovered":             {phases: []phase{during(16, cut), during(2, idle)}},
+		"busy again":            {phases: []phase{during(16, cut), during(2, moved, busy)}},
+		"only idle ones left":   {phases: []phase{during(16, cut, idle), during(5, moved, idle)}, isBroken: true},
+		"leaders just returned": {phases: []phase{during(16, cut), during(1, moved), during(1, busy)}, isBroken: true},
+		"rare writes":           {phases: []phase{during(8, cut, idle), during(1, cut, busy), during(8, cut, idle)}},
+		"an excluded topic":     {phases: []phase{during(16, cut, unmeasured)}, isBroken: true},
+		"one stuck replica":     {phases: []phase{during(16, cut), during(2, cut, busy)}},
+		"unknown traffic":       {phases: []phase{during(16, unmeasuredCut, unmeasured)}},
+		"the follower's fault":  {phases: []phase{during(16, cut, ledBy(3, 1))}},
+		"the leader's fault":    {phases: []phase{during(16, ledBy(1)), during(1, moved)}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			var s *cluster.Snapshot
@@ -124,4 +131,32 @@ func TestStalledLink(t *testing.T) {
 	metadata.Topics[0].MinISR = 1
 	wantUnfit(3, false)
 	wantUnfit(1, true)
+}
+
+func TestLeaderStaysBlamedWhileLinkLags(t *testing.T) {
+	var links lifecycle.Links
+	link := cluster.Link{Leader: 1, Follower: 2}
+	for i, poll := range []struct {
+		partition cluster.Partition
+		isBlamed  bool
+	}{{ledBy(1), true}, {ledBy(1, 3), true}, {ledBy(1, 2, 3), false}, {ledBy(1, 3), false}} {
+		links.Update(snapshotWith(poll.partition))
+		if got := links.IsLeaderBlamed(link); got != poll.isBlamed {
+			t.Errorf("poll %d: the leader is blamed: %t, want %t", i, got, poll.isBlamed)
+		}
+	}
+}
+
+func TestStalledLinkStaysBroken(t *testing.T) {
+	var links lifecycle.Links
+	for minute := range 20 {
+		s := snapshotWith(ledBy(1, 3))
+		if minute > 15 {
+			s = snapshotWith(ledBy(1, 2, 3))
+			s.Replication.Stalled = map[cluster.Link]bool{{Leader: 1, Follower: 2}: true}
+		}
+		s.Started = s.Started.Add(time.Duration(minute) * time.Minute)
+		links.Update(s)
+	}
+	clustertest.Equal(t, "broken links", len(links.Broken()), 1)
 }
