@@ -59,6 +59,8 @@ func (c *Changes) countISRChange(p *cluster.Partition, from, to cluster.LeaderAn
 		before := slices.Contains(from.ISR, r)
 		after := slices.Contains(to.ISR, r)
 		switch {
+		case before && slices.Contains(p.Adding, r) && to.LeaderEpoch > from.LeaderEpoch:
+			// One reassignment has removed the replica, and the next one is adding it again.
 		case before && !after && !endsReassignment(p, from, to):
 			c.addShrinks(to.Leader, r, 1)
 		case !before && after:

@@ -92,8 +92,7 @@ func (all *isrEpisodes) blamer(failing []cluster.Link) func(cluster.Link) int32 
 		if b == nil || b.Status() != cluster.BrokerAlive || link.Leader == cluster.NoLeader || s.Summary == nil {
 			return false
 		}
-		hasRestarted := slices.ContainsFunc(all.history.Registrations[b.ID], s.Finished.Add(-cluster.ISRStep).Before)
-		return !s.Summary.Load(b.ID).ShuttingDown && !hasRestarted
+		return !s.Summary.Load(b.ID).ShuttingDown && !all.hasJustRestarted(b.ID)
 	}
 	asLeader := map[int32]int{}
 	asFollower := map[int32]int{}
@@ -115,6 +114,10 @@ func (all *isrEpisodes) blamer(failing []cluster.Link) func(cluster.Link) int32 
 		}
 		return link.Follower
 	}
+}
+
+func (all *isrEpisodes) hasJustRestarted(broker int32) bool {
+	return slices.ContainsFunc(all.history.Registrations[broker], all.snapshot.Finished.Add(-cluster.ISRStep).Before)
 }
 
 // addFailure continues or begins the episode of a link that is stalled or has shrunk.
@@ -158,7 +161,9 @@ func (all *isrEpisodes) count(broker int32, previous cluster.ISREpisode) time.Ti
 	now := all.snapshot.Finished
 	last := all.counted[broker]
 	isRepeated := !previous.Start.Before(last) || previous.Counted.Equal(last)
-	if now.Sub(last) < cluster.ISRStep && !isRepeated {
+	// Whether a count is planned is decided per step, so one crash would turn quick orderly restarts into flapping.
+	countsAgain := isRepeated && !all.hasJustRestarted(broker)
+	if now.Sub(last) < cluster.ISRStep && !countsAgain {
 		return last
 	}
 	// One outage counts once, although an offline partition keeps the broker in its ISR until it gets another leader.

@@ -73,6 +73,7 @@ func TestISREpisodes(t *testing.T) {
 		"a quick roll":                   {"shrink:01,started:01 shrink:02", counts{1: 1, 2: 1}, 0},
 		"it joins another leader":        {"shrink:01 out:01,join:21 out:01,shrink:01 out:01", counts{1: 1}, 0},
 		"evenkeel restarts":              {"stall:01,first:01,stall:01", counts{1: 1}, 1},
+		"quick restarts":                 {"shrink:01,started:01,shrink:01,started:01,shrink:01", counts{1: 1}, 0},
 		"an isolated broker":             {"stall:01 stall:02 stall:10 stall:20", counts{0: 1}, 4},
 		"two slow followers":             {"stall:01 stall:02 stall:12 stall:21", counts{1: 1, 2: 1}, 4},
 		"a slow follower and a dead one": {"shrink:01 shrink:03", counts{1: 1, 3: 1}, 0},
