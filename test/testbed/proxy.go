@@ -1,12 +1,15 @@
 package testbed
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"net"
+	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -30,9 +33,10 @@ type Proxy struct {
 
 // proxyFaults are the faults that a proxy currently injects.
 type proxyFaults struct {
-	blackhole bool
-	delay     time.Duration
-	rate      int // bytes per second; 0: unlimited
+	blackhole     bool
+	delay         time.Duration
+	rate          int // bytes per second; 0: unlimited
+	heldFollowers []int32
 }
 
 // NewProxy creates a proxy for a TCP address on its own port. The target does not need to listen
@@ -65,6 +69,12 @@ func (w *Proxy) Throttle(bytesPerSecond int) {
 func (w *Proxy) Blackhole() {
 	w.update(func(f *proxyFaults) { f.blackhole = true })
 	w.mustListen()
+}
+
+// HoldFollowers is Blackhole for the replica fetchers of some brokers only. Replication passes through the proxies of
+// Spec.Proxies if inter.broker.listener.name is PROXY.
+func (w *Proxy) HoldFollowers(brokers ...int32) {
+	w.update(func(f *proxyFaults) { f.heldFollowers = slices.Clone(brokers) })
 }
 
 // Refuse resets all connections and refuses new ones, as if nothing listened on the port. It ends
@@ -190,6 +200,8 @@ type proxyConn struct {
 	ctx    context.Context
 	cancel context.CancelFunc
 	client *net.TCPConn
+	// firstRequest is the first chunk from the client, which contains its client ID.
+	firstRequest atomic.Pointer[[]byte]
 
 	mu     sync.Mutex
 	server *net.TCPConn // nil until connected
@@ -275,6 +287,9 @@ func (l *proxyConn) forward(from, to *net.TCPConn, down bool) {
 	reader.Go(func() { l.read(from, parcels) })
 	defer reader.Wait()
 	for p := range parcels {
+		if !down {
+			l.firstRequest.CompareAndSwap(nil, &p.data)
+		}
 		if !l.write(p, to, down) {
 			return
 		}
@@ -337,7 +352,7 @@ func (l *proxyConn) awaitPermission(arrived time.Time, down bool) (rate int, ok 
 			f.rate = 0
 		}
 		var due <-chan time.Time
-		if !f.blackhole {
+		if !f.blackhole && !slices.ContainsFunc(f.heldFollowers, l.isFetcherOf) {
 			wait := time.Until(arrived.Add(f.delay))
 			if wait <= 0 {
 				return f.rate, l.ctx.Err() == nil
@@ -351,6 +366,12 @@ func (l *proxyConn) awaitPermission(arrived time.Time, down bool) (rate int, ok 
 			return 0, false
 		}
 	}
+}
+
+// isFetcherOf reports whether the client is a replica fetcher of a broker.
+func (l *proxyConn) isFetcherOf(broker int32) bool {
+	request := l.firstRequest.Load()
+	return request != nil && bytes.Contains(*request, fmt.Appendf(nil, "broker-%d-fetcher-", broker))
 }
 
 // pause waits for d or until the faults change.

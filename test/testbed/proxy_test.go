@@ -278,3 +278,18 @@ func TestProxyClosed(t *testing.T) {
 		t.Error("a closed proxy takes connections")
 	}
 }
+
+func TestProxyHoldsFollowers(t *testing.T) {
+	w := newTestProxy(t, startEcho(t))
+	held := call(t, w)
+	held.say(t, "broker-1-fetcher-0")
+	held.wantEcho(t, "broker-1-fetcher-0")
+	w.HoldFollowers(1)
+	held.say(t, "fetch")
+	other := call(t, w)
+	other.say(t, "broker-11-fetcher-0")
+	other.wantEcho(t, "broker-11-fetcher-0")
+	held.wantSilence(t)
+	w.Restore()
+	held.wantEcho(t, "fetch")
+}
