@@ -67,6 +67,8 @@ func testBrokerRestart(t *testing.T, kafka string) {
 		`kafka_under_replicated_partitions{reason="lagging"} 0`,
 		`kafka_not_preferred_partitions{electable="true"} 0`,
 		`kafka_broker_leader_imbalance_ratio{broker="0"} 0`,
+		noStalls(0),
+		noStalls(1),
 		`evenkeel_collector_success{collector="isr"} 1`,
 		`evenkeel_collector_success{collector="lag"} 1`,
 		fmt.Sprintf(`kafka_cluster_info{cluster_id="%s",mode="zookeeper",version="%s"} 1`, clusterID(t, c), release(kafka)),

@@ -145,3 +145,8 @@ func absent(want string) string { return "!" + want[:strings.LastIndexByte(want,
 func partitionSample(name string, partition, value int) string {
 	return fmt.Sprintf(`%s{partition="%d",topic="test"} %d`, name, partition, value)
 }
+
+// noStalls returns the sample of a follower that has never held back a high watermark.
+func noStalls(broker int) string {
+	return fmt.Sprintf(`kafka_replication_stalls_total{broker="%d"} 0`, broker)
+}
