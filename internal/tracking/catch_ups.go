@@ -51,6 +51,10 @@ func measureLagging(s *cluster.Snapshot) map[int32]laggingSizes {
 				continue
 			}
 			copied, left, isKnown := measureCopy(s, cluster.NameOf(t, p), p.Leader, []int32{id})
+			// Sizes are read at different times, and can show a gap where the offsets show none.
+			if isComplete(s, t, p, id) {
+				left = 0
+			}
 			sum := all[id]
 			sum.replicas++
 			sum.bytes += copied

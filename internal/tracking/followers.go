@@ -29,8 +29,7 @@ func StuckFollowers(previous, next *cluster.Snapshot) (since map[int32]time.Time
 			checksums[id] = crc32.Update(checksums[id], crc32.IEEETable, fmt.Appendf(nil, "%s %d ", name, p.Leader))
 			end, isKnown := next.Replication.LogEnds[cluster.ReplicaOf(t, p, id)]
 			before, wasKnown := previous.Replication.LogEnds[cluster.ReplicaOf(t, p, id)]
-			isComplete := p.End.Known() && !end.Before(p.End)
-			isCopying := wasKnown && end != before && !isComplete
+			isCopying := wasKnown && end != before && !isComplete(next, t, p, id)
 			since[id] = cmp.Or(since[id], previous.History.StuckSince[id], next.Finished)
 			// The first poll of a process continues from the state file.
 			isNew := !wasKnown && !previous.Finished.IsZero()
@@ -45,6 +44,12 @@ func StuckFollowers(previous, next *cluster.Snapshot) (since map[int32]time.Time
 		}
 	}
 	return since, checksums
+}
+
+// isComplete reports whether a replica that is out of sync is known to have reached the high watermark.
+func isComplete(s *cluster.Snapshot, t *cluster.Topic, p *cluster.Partition, broker int32) bool {
+	end := s.Replication.LogEnds[cluster.ReplicaOf(t, p, broker)]
+	return end.Known() && p.End.Known() && !end.Before(p.End)
 }
 
 // WorkingLinks returns the lagging links that have recently replicated at least as many partitions as are lagging, and

@@ -7,12 +7,12 @@ brokers:
   1: {log_dirs: {/data: {topics: {orders: 9000, events: 9000}}}}
   2: {log_dirs: {/data: {topics: {orders: 9000, events: 9000}}}}
   3: {log_dirs: {/data: {topics: {orders: 9000, events: 9000}}}}
-topics: {orders: {partitions: [{replicas: [1, 2, 3]}]}, events: {partitions: [{replicas: [2, 3, 1]}]}}
+topics: {orders: {partitions: [{replicas: [1, 2, 3], end: 9000}]}, events: {partitions: [{replicas: [2, 3, 1], end: 9000}]}}
 polls: 3
 status: healthy
 then:
   - brokers: {3: {state: down}}
-    topics: {orders: {partitions: [{replicas: [1, 2, 3], isr: [1, 2]}]}, events: {partitions: [{replicas: [2, 3, 1], isr: [2, 1]}]}}
+    topics: {orders: {partitions: [{replicas: [1, 2, 3], isr: [1, 2], end: 9000}]}, events: {partitions: [{replicas: [2, 3, 1], isr: [2, 1], end: 9000}]}}
     polls: 10
   - {brokers: {3: {log_dirs: {/data: {topics: {orders: 1000, events: 1000}}}}}, polls: 45}
   - {brokers: {3: {log_dirs: {/data: {topics: {orders: 2000, events: 2000}}}}}, polls: 45}
