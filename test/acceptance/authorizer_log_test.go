@@ -3,6 +3,7 @@
 package acceptance
 
 import (
+	"errors"
 	"os"
 	"regexp"
 	"testing"
@@ -66,4 +67,41 @@ func testAuthorizerLog(t *testing.T, kafka string) {
 
 	leastPrivileges(t, c, "tenant")
 	tenant.waitForClusterMetrics("tenant", "the granted permission", 6*time.Minute, "kafka_active_controllers 1")
+}
+
+// TestLogEndsNeedNoFurtherACL checks that the documented ACLs are enough to find stalls and lost messages.
+func TestLogEndsNeedNoFurtherACL(t *testing.T) {
+	onReleases(t, testLogEndsNeedNoFurtherACL, "4.4.0", "2.4.1")
+}
+
+func testLogEndsNeedNoFurtherACL(t *testing.T, kafka string) {
+	ctx := t.Context()
+	c := testbed.StartT(t, testbed.Spec{
+		Kafka: kafka, Brokers: 3, ZooKeepers: 1, Authorizer: true,
+		Listeners: []testbed.Listener{{Name: "SECURE", Protocol: "SASL_PLAINTEXT", Mechanisms: []string{"PLAIN"}}},
+		Users:     map[string]string{"documented": "right"},
+	})
+	must(t, c.CreateTopic(ctx, "test", [][]int32{{2, 1}}))
+	must(t, c.Produce(ctx, "test", 0, 10))
+	leastPrivileges(t, c, "documented")
+	var file config
+	file.add(c, "c", "SECURE", "", "{mechanism: PLAIN, password: right, username: documented}")
+	p := start(t, "--config.file="+tempFile(t, "clusters:\n"+file.String()))
+	p.waitForMetrics("the follower's log end", time.Minute, `kafka_replication_stalls_total{broker="1"} 0`)
+
+	must(t, c.Broker(2).Restart(ctx))
+	p.waitFor("the end of the old epoch", time.Minute, func() error {
+		s, err := p.scrape()
+		if err == nil && s.values[`evenkeel_kafka_requests_total{api="OffsetForLeaderEpoch"}`] == 0 {
+			return errors.New("it has not been requested")
+		}
+		return err
+	})
+	p.waitForMetrics("the answer", time.Minute, `kafka_log_truncations_total{topic="test"} 0`,
+		`evenkeel_permission{operation="describe",resource="topic"} 1`)
+	log, err := os.ReadFile(c.Broker(1).LogFile())
+	must(t, err)
+	if denials := regexp.MustCompile(`User:documented is Denied.*`).FindAll(log, -1); len(denials) > 0 {
+		t.Errorf("the new leader has logged %q", denials)
+	}
 }
