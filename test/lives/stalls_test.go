@@ -54,7 +54,8 @@ func stalling(matches func(l *life, broker int32, link cluster.Link) bool) actio
 			return
 		}
 		showsStall := l.truth.spansTwoPolls(a.duration("STALL"))
-		showsShrink := shrinks && l.UsesZooKeeper()
+		// Once KRaft controllers have taken over, the znodes are only a delayed copy, which evenkeel does not read.
+		showsShrink := shrinks && !l.Controllers.Exists()
 		for _, b := range l.Brokers {
 			leaders, replicas := followedBy(b, partitions)
 			m.expect(brokerSeries(stallsTotal, b), leaders*oneIf(showsStall), leaders)
