@@ -87,6 +87,10 @@ func IsPlanned(s *Snapshot, node string, from, to time.Time) bool {
 		if !IsOrderly(r) && !isAnnounced {
 			return false
 		}
+		// A later crash does not explain what happened before this restart was over.
+		if !to.After(r.Ended) {
+			return true
+		}
 		isExplained = true
 	}
 	return isExplained
