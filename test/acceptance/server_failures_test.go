@@ -147,6 +147,7 @@ var withoutRegistry = []string{
 	"kafka_broker_response_seconds",
 	"kafka_problem_start_timestamp_seconds", "kafka_problem_diagnosis_timestamp_seconds",
 	"kafka_isr_shrinks_total",
+	"kafka_replication_stalls_total",
 	"kafka_isr_expands_total",
 	"kafka_leader_elections_total",
 	"kafka_unclean_leader_elections_total",
