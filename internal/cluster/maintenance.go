@@ -18,6 +18,10 @@ type Announcement struct {
 	By string `json:"by,omitempty"`
 	// Reason is the reason given in the announcement.
 	Reason string `json:"reason,omitempty"`
+	// HeldSince is when `--hold` was given. A restart of the node does not end a held maintenance.
+	HeldSince time.Time `json:"held_since,omitzero"`
+	// Done is when `--done` ended the maintenance.
+	Done time.Time `json:"-"`
 	// HasEnded is true if the node has restarted and is back in sync, or is running after the deadline.
 	HasEnded bool `json:"-"`
 }
