@@ -17,7 +17,7 @@ import (
 	"github.com/evenkeel/evenkeel/exporter/api"
 	"github.com/evenkeel/evenkeel/exporter/watch"
 	"github.com/evenkeel/evenkeel/internal/config"
-	"github.com/evenkeel/evenkeel/internal/rebalance"
+	"github.com/evenkeel/evenkeel/internal/requests"
 )
 
 // commandTimeout limits how long a command may take to store its result.
@@ -61,7 +61,7 @@ func (e *Exporter) execute(w http.ResponseWriter, r *http.Request, run func(*wat
 		// Commands take 502 for the response of a proxy.
 		status := http.StatusInternalServerError
 		switch {
-		case errors.Is(err, rebalance.ErrOtherMaintenance):
+		case errors.Is(err, requests.ErrOtherMaintenance):
 			status = http.StatusConflict
 		case strings.HasPrefix(r.URL.Path, "/-/rebalance/"):
 			status = http.StatusBadGateway
@@ -125,7 +125,7 @@ func checkParameters(r *http.Request) (ignored []string, err error) {
 func isEmptyJSON(text string) bool { return strings.Trim(text, "{} \t\r\n") == "" }
 
 // commandFromRequest also returns the parts of the request that have no effect.
-func commandFromRequest(r *http.Request) (c rebalance.Command, ignored []string, err error) {
+func commandFromRequest(r *http.Request) (c requests.Command, ignored []string, err error) {
 	ignored, err = checkParameters(r)
 	if err != nil {
 		return c, nil, err
@@ -137,9 +137,9 @@ func commandFromRequest(r *http.Request) (c rebalance.Command, ignored []string,
 	return c, ignored, err
 }
 
-func commandFromForm(r *http.Request) (c rebalance.Command, err error) {
-	c = rebalance.Command{
-		Action: rebalance.Action(path.Base(r.URL.Path)),
+func commandFromForm(r *http.Request) (c requests.Command, err error) {
+	c = requests.Command{
+		Action: requests.Action(path.Base(r.URL.Path)),
 		By:     userOf(r),
 		Reason: r.FormValue("reason"),
 	}
@@ -153,11 +153,11 @@ func commandFromForm(r *http.Request) (c rebalance.Command, err error) {
 	c.Broker = int32(broker)
 	// The command line sends broker=0 and for=0s where they have no meaning.
 	switch {
-	case c.Action == rebalance.Resume && c.For > 0:
+	case c.Action == requests.Resume && c.For > 0:
 		return c, errors.New("resume does not take the for parameter: it ends the pause permanently")
-	case c.Action != rebalance.Exclude && cmp.Or(r.FormValue("broker"), "0") != "0":
+	case c.Action != requests.Exclude && cmp.Or(r.FormValue("broker"), "0") != "0":
 		return c, fmt.Errorf("%s applies to all brokers: use exclude for a single one", c.Action)
-	case c.Action != rebalance.Exclude:
+	case c.Action != requests.Exclude:
 		return c, nil
 	case err != nil:
 		return c, fmt.Errorf("invalid parameter broker=%q: use a broker ID, such as broker=3", r.FormValue("broker"))

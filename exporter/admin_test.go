@@ -16,6 +16,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/rebalance"
+	"github.com/evenkeel/evenkeel/internal/requests"
 )
 
 const clusterWithState = `
@@ -150,7 +151,7 @@ func TestPauseSurvivesRename(t *testing.T) {
 		return config.Parse("test.yml", fmt.Appendf(nil, template, dir, "reloaded"))
 	}
 	e := newExporter(t, fmt.Sprintf(template, dir, "first"), Options{Load: load})
-	if _, err := e.currentWatchers()[0].Rebalancer.Execute(t.Context(), rebalance.Command{Action: rebalance.Pause}); err != nil {
+	if _, err := e.currentWatchers()[0].Rebalancer.Execute(t.Context(), requests.Command{Action: requests.Pause}); err != nil {
 		t.Fatal(err)
 	}
 	if err := e.Reload(); err != nil {

@@ -91,14 +91,15 @@ type jsonField struct {
 	declaredIn reflect.Type
 }
 
-// jsonFields returns the encoded fields of a struct, including those of embedded structs.
+// jsonFields returns the encoded fields of a struct, including those of embedded structs. The tag api:"-" marks a field
+// that is stored, but never set in a response.
 func jsonFields(t reflect.Type) []jsonField {
 	var all []jsonField
 	for field := range t.Fields() {
 		switch {
 		case field.Anonymous:
 			all = append(all, jsonFields(field.Type)...)
-		case field.IsExported() && field.Tag.Get("json") != "-":
+		case field.IsExported() && field.Tag.Get("json") != "-" && field.Tag.Get("api") != "-":
 			all = append(all, jsonField{field, t})
 		}
 	}

@@ -50,7 +50,7 @@ func (e *Exporter) serveState(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, err.Error(), http.StatusBadRequest)
 		return
 	}
-	if _, err := rebalance.LoadState(r.Context(), watcher.Rebalancer); err != nil {
+	if _, err := rebalance.RequestsOf(watcher.Rebalancer).Refresh(r.Context()); err != nil {
 		http.Error(w, fmt.Sprintf("cluster %s: %s", watcher.Config.Name, err), http.StatusInternalServerError)
 	}
 }

@@ -26,6 +26,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/problems"
 	"github.com/evenkeel/evenkeel/internal/rebalance"
+	"github.com/evenkeel/evenkeel/internal/requests"
 	"github.com/evenkeel/evenkeel/internal/simulation"
 	"github.com/evenkeel/evenkeel/internal/tracking"
 )
@@ -135,7 +136,7 @@ func TestCommandsWithoutUsableInstance(t *testing.T) {
 		cfg := through(t, url)
 		snapshottest.Contains(t, runCheck(t, cfg, report.CheckOptions{JSON: true}), `"verdict": "unknown"`, says, "exit 3", "!secret")
 		snapshottest.Contains(t, runLag(t, cfg, report.LagOptions{}), says)
-		if result, err := report.Execute(t.Context(), cfg, "", rebalance.Command{Action: rebalance.Pause}, quiet); err == nil {
+		if result, err := report.Execute(t.Context(), cfg, "", requests.Command{Action: requests.Pause}, quiet); err == nil {
 			t.Errorf("%s: %s", url, result)
 		}
 	}
@@ -279,7 +280,7 @@ func maintain(t *testing.T, cfg *config.Config, opts report.MaintenanceOptions) 
 }
 
 func announced(e *Exporter) int {
-	return len(rebalance.KnownState(e.currentWatchers()[0].Rebalancer).Maintenance)
+	return len(rebalance.RequestsOf(e.currentWatchers()[0].Rebalancer).Known().Maintenance)
 }
 
 func TestInstancesWithoutLock(t *testing.T) {
@@ -294,7 +295,7 @@ func TestInstancesWithoutLock(t *testing.T) {
 	withMissing := through(t, urls[0], "http://127.0.0.1:1")
 	snapshottest.Contains(t, maintain(t, withMissing, broker(1)), "exit 3", "127.0.0.1:1")
 	snapshottest.Contains(t, runCheck(t, withMissing, report.CheckOptions{}), "unknown - ", "cluster a: ", "exit 3")
-	result, err := report.Execute(t.Context(), withMissing, "", rebalance.Command{Action: rebalance.Pause}, quiet)
+	result, err := report.Execute(t.Context(), withMissing, "", requests.Command{Action: requests.Pause}, quiet)
 	if err == nil || result == "" || first.currentWatchers()[0].Rebalancer.Status().Paused == nil {
 		t.Errorf("a pause that reaches one of two instances: %q, %v", result, err)
 	}
@@ -381,7 +382,7 @@ func TestLoginPageIsNoSuccess(t *testing.T) {
 		}
 		e.Handler().ServeHTTP(w, r)
 	}))
-	if result, err := report.Execute(t.Context(), through(t, url), "a", rebalance.Command{Action: rebalance.Pause}, quiet); err == nil {
+	if result, err := report.Execute(t.Context(), through(t, url), "a", requests.Command{Action: requests.Pause}, quiet); err == nil {
 		t.Error(result)
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/rebalance"
+	"github.com/evenkeel/evenkeel/internal/requests"
 )
 
 // TestControlSocket sends commands to a running server without ZooKeeper, where they cannot reach it
@@ -25,8 +26,8 @@ func TestControlSocket(t *testing.T) {
 		t.Fatal(err)
 	}
 	log := slog.New(slog.DiscardHandler)
-	send := func(c rebalance.Command) (string, error) { return report.Execute(t.Context(), cfg, "", c, log) }
-	if _, err := send(rebalance.Command{Action: rebalance.Pause}); err == nil {
+	send := func(c requests.Command) (string, error) { return report.Execute(t.Context(), cfg, "", c, log) }
+	if _, err := send(requests.Command{Action: requests.Pause}); err == nil {
 		t.Error("paused without a server")
 	}
 
@@ -36,19 +37,19 @@ func TestControlSocket(t *testing.T) {
 		t.Fatalf("no private socket: %v, %v", info, err)
 	}
 	r := e.currentWatchers()[0].Rebalancer
-	if result, err := send(rebalance.Command{Action: rebalance.Pause, By: "ann", Reason: "new disk & more"}); err != nil || !strings.Contains(result, "cluster a: ") {
+	if result, err := send(requests.Command{Action: requests.Pause, By: "ann", Reason: "new disk & more"}); err != nil || !strings.Contains(result, "cluster a: ") {
 		t.Fatalf("pause: %q, %v", result, err)
 	}
 	if p := r.Status().Paused; p == nil || p.By != "ann" || p.Reason != "new disk & more" || !p.Until.IsZero() {
 		t.Errorf("got pause %+v", p)
 	}
-	if _, err := send(rebalance.Command{Action: rebalance.Exclude, Broker: 3, For: time.Hour}); err != nil || len(r.Status().Excluded) != 1 {
+	if _, err := send(requests.Command{Action: requests.Exclude, Broker: 3, For: time.Hour}); err != nil || len(r.Status().Excluded) != 1 {
 		t.Errorf("exclude: %v, %v", r.Status().Excluded, err)
 	}
-	if _, err := send(rebalance.Command{Action: rebalance.Exclude, Broker: 3}); err != nil || len(r.Status().Excluded) != 0 {
+	if _, err := send(requests.Command{Action: requests.Exclude, Broker: 3}); err != nil || len(r.Status().Excluded) != 0 {
 		t.Errorf("include: %v, %v", r.Status().Excluded, err)
 	}
-	if _, err := send(rebalance.Command{Action: rebalance.Resume}); err != nil || r.Status().Paused != nil {
+	if _, err := send(requests.Command{Action: requests.Resume}); err != nil || r.Status().Paused != nil {
 		t.Errorf("resume: %+v, %v", r.Status().Paused, err)
 	}
 	status, err := report.Elect(t.Context(), cfg, report.ElectOptions{DryRun: true, Out: new(strings.Builder), Logger: log})
@@ -85,7 +86,7 @@ func TestMaintenanceCommand(t *testing.T) {
 		if got, err := report.Maintain(t.Context(), e.cfg, c.opts); got != c.want {
 			t.Errorf("%s: got %s and %v, want %s; output: %s", c.name, got, err, c.want, c.opts.Out)
 		}
-		if got := rebalance.KnownState(e.currentWatchers()[0].Rebalancer).Maintenance; len(got) != c.announcements {
+		if got := rebalance.RequestsOf(e.currentWatchers()[0].Rebalancer).Known().Maintenance; len(got) != c.announcements {
 			t.Errorf("%s: the maintenance is %v", c.name, got)
 		}
 	}
@@ -119,7 +120,7 @@ func TestDefaultStateFileIsShared(t *testing.T) {
 	if run(second).state.Persistent() {
 		t.Error("two servers use the same file")
 	}
-	pause := rebalance.Command{Action: rebalance.Pause}
+	pause := requests.Command{Action: requests.Pause}
 	if result, err := report.Execute(t.Context(), second, "", pause, log); err == nil {
 		t.Errorf("paused another cluster: %s", result)
 	}

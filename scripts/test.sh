@@ -42,7 +42,7 @@ if [ "$1" = race ]; then
 	# The race detector can crash if two threads run the timers of one fake clock (golang/go#78156).
 	run -race -cpu 1 -skip '^Test(AlertScenes|Weeks|Model|ShortLivedGroups)$' \
 		./alerts/notify ./collectors/poll ./exporter ./exporter/{alerting,report,state,watch} \
-		./internal/{kafka,probe,rebalance,zookeeper}
+		./internal/{kafka,probe,rebalance,requests,zookeeper}
 	go build -race -o bin/race/evenkeel . || exit
 	acceptance -binary "$PWD/bin/race/evenkeel"
 else

@@ -10,7 +10,7 @@ import (
 	"github.com/evenkeel/evenkeel/collectors/poll"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
-	"github.com/evenkeel/evenkeel/internal/rebalance"
+	"github.com/evenkeel/evenkeel/internal/requests"
 	"github.com/evenkeel/evenkeel/internal/simulation"
 )
 
@@ -88,9 +88,9 @@ func TestBrokerDiesDuringCheck(t *testing.T) {
 						left--
 					})
 					if test.inMaintenance != "" {
-						order := rebalance.Order{Since: time.Now(), Until: time.Now().Add(time.Hour)}
-						poller.Orders = func() rebalance.State {
-							return rebalance.State{Maintenance: map[string]rebalance.Order{test.inMaintenance: order}}
+						order := requests.Entry{Since: time.Now(), Until: time.Now().Add(time.Hour)}
+						poller.Orders = func() requests.State {
+							return requests.State{Maintenance: map[string]requests.Entry{test.inMaintenance: order}}
 						}
 					}
 					if test.isRunning {

@@ -10,7 +10,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/probe"
-	"github.com/evenkeel/evenkeel/internal/rebalance"
+	"github.com/evenkeel/evenkeel/internal/requests"
 )
 
 // Result is the snapshot of a poll and what changed since the previous one.
@@ -27,7 +27,7 @@ type Poller struct {
 	// configuration. It may be nil.
 	HasExcluded func(broker int32) bool
 	// Orders returns the pause and the maintenance. It may be nil.
-	Orders func() rebalance.State
+	Orders func() requests.State
 	// Outlook explains an imbalance. It may be nil.
 	Outlook func(*cluster.Snapshot) cluster.ElectionOutlook
 	// FailedElection returns the last election that failed, nil if that is no problem any more. It may be nil.
@@ -91,7 +91,7 @@ func (p *Poller) analyze(reading analysis.Reading) Result {
 	reading.Outlook = p.Outlook
 	s := reading.Snapshot
 	if p.Orders != nil {
-		rebalance.AddPlannedWork(s, p.Orders())
+		requests.AddPlannedWork(s, p.Orders())
 	}
 	if p.FailedElection != nil {
 		s.FailedElection = p.FailedElection(s.Finished)

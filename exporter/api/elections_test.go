@@ -7,6 +7,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/exporter/snapshottest"
 	"github.com/evenkeel/evenkeel/internal/rebalance"
+	"github.com/evenkeel/evenkeel/internal/requests"
 )
 
 func TestDescribeRebalance(t *testing.T) {
@@ -22,8 +23,8 @@ func TestDescribeRebalance(t *testing.T) {
 				{Reason: rebalance.Settling, Partitions: 3, Message: "broker 2"},
 			},
 		},
-		Paused:   &rebalance.Order{Since: since},
-		Excluded: map[int32]rebalance.Order{7: {Since: since, Until: since.Add(time.Hour)}},
+		Paused:   &requests.Entry{Since: since},
+		Excluded: map[int32]requests.Entry{7: {Since: since, Until: since.Add(time.Hour)}},
 	}
 	text, err := json.Marshal(DescribeRebalance(w, status, time.Now()))
 	if err != nil {

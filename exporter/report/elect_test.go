@@ -9,6 +9,7 @@ import (
 	"github.com/evenkeel/evenkeel/exporter/snapshottest"
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/rebalance"
+	"github.com/evenkeel/evenkeel/internal/requests"
 )
 
 // TestCommandsWithoutBroker checks that commands name the cause at once if no broker responds.
@@ -19,7 +20,7 @@ func TestCommandsWithoutBroker(t *testing.T) {
 		t.Fatal(err)
 	}
 	log := slog.New(slog.DiscardHandler)
-	_, paused := Execute(t.Context(), cfg, "", rebalance.Command{Action: rebalance.Pause}, log)
+	_, paused := Execute(t.Context(), cfg, "", requests.Command{Action: requests.Pause}, log)
 	status, elected := Elect(t.Context(), cfg, ElectOptions{Out: io.Discard, Logger: log})
 	if status != ElectUnknown {
 		t.Errorf("elect: status %d, want %d", status, ElectUnknown)

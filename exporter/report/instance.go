@@ -21,7 +21,7 @@ import (
 	promconfig "github.com/prometheus/common/config"
 
 	"github.com/evenkeel/evenkeel/internal/config"
-	"github.com/evenkeel/evenkeel/internal/rebalance"
+	"github.com/evenkeel/evenkeel/internal/requests"
 )
 
 // commandTimeout limits a request that waits for no poll.
@@ -146,9 +146,9 @@ func (i *instance) restart(ctx context.Context, q restartQuestion) (*restartAnsw
 	return ask[restartAnswer](ctx, i, r)
 }
 
-func (i *instance) execute(ctx context.Context, c rebalance.Command) (string, error) {
+func (i *instance) execute(ctx context.Context, c requests.Command) (string, error) {
 	query := url.Values{"by": {c.By}, "reason": {c.Reason}, "for": {c.For.String()}, "broker": {strconv.Itoa(int(c.Broker))}}
-	return i.order(ctx, request{path: string(c.Action), query: query, timeout: commandTimeout})
+	return i.command(ctx, request{path: string(c.Action), query: query, timeout: commandTimeout})
 }
 
 func (i *instance) prepareAnnouncement(ctx context.Context) error {
@@ -156,20 +156,20 @@ func (i *instance) prepareAnnouncement(ctx context.Context) error {
 	return err
 }
 
-func (i *instance) announce(ctx context.Context, a announcement) (string, error) {
-	result, err := i.order(ctx, request{path: "maintenance", query: url.Values{"by": {a.By}}, body: a})
+func (i *instance) announce(ctx context.Context, a maintenanceRequest) (string, error) {
+	result, err := i.command(ctx, request{path: "maintenance", query: url.Values{"by": {a.By}}, body: a})
 	if errors.Is(err, errRejected) {
-		return "", rebalance.ErrOtherMaintenance
+		return "", requests.ErrOtherMaintenance
 	}
 	return result, err
 }
 
 func (i *instance) accept(ctx context.Context, user string) (string, error) {
-	return i.order(ctx, request{path: "accept", query: url.Values{"by": {user}}})
+	return i.command(ctx, request{path: "accept", query: url.Values{"by": {user}}})
 }
 
-// order sends a command that changes something, and returns its result in words.
-func (i *instance) order(ctx context.Context, r request) (string, error) {
+// command sends a command that changes something, and returns its result in words.
+func (i *instance) command(ctx context.Context, r request) (string, error) {
 	r.method = http.MethodPost
 	text, err := i.send(ctx, r)
 	if errors.As(err, new(unavailableError)) {

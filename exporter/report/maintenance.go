@@ -14,6 +14,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/rebalance"
+	"github.com/evenkeel/evenkeel/internal/requests"
 )
 
 // MaintenanceOptions are the options of `evenkeel maintenance`.
@@ -34,18 +35,14 @@ type MaintenanceOptions struct {
 	Logger *slog.Logger
 }
 
-// announcement asks a source to record maintenance. Its fields are those of [rebalance.Maintenance].
-type announcement struct {
-	Nodes   Nodes                  `json:"nodes"`
-	For     time.Duration          `json:"for"`
-	By      string                 `json:"-"`
-	Reason  string                 `json:"reason"`
-	Checked []cluster.Announcement `json:"checked"`
-	Force   bool                   `json:"force"`
+// maintenanceRequest is a command with the nodes as the operator has named them.
+type maintenanceRequest struct {
+	Nodes Nodes `json:"nodes"`
+	requests.Maintenance
 }
 
 // record records the maintenance of the nodes as a snapshot knows them.
-func (a announcement) record(ctx context.Context, runner *rebalance.Runner, s *cluster.Snapshot) (string, error) {
+func (a maintenanceRequest) record(ctx context.Context, runner *rebalance.Runner, s *cluster.Snapshot) (string, error) {
 	nodes, err := a.Nodes.names(s, a.For == 0)
 	if err == nil && a.For > 0 {
 		err = checkSharedNames(s, a.Nodes.Servers)
@@ -55,15 +52,8 @@ func (a announcement) record(ctx context.Context, runner *rebalance.Runner, s *c
 	}
 	ctx, cancel := context.WithTimeout(ctx, commandTimeout)
 	defer cancel()
-	return rebalance.Announce(ctx, runner, rebalance.Maintenance{
-		Nodes:   nodes,
-		Name:    cluster.NameNodes(s, nodes),
-		For:     a.For,
-		By:      cmp.Or(a.By, unknownUser),
-		Reason:  a.Reason,
-		Checked: a.Checked,
-		Force:   a.Force,
-	})
+	a.By = cmp.Or(a.By, unknownUser)
+	return rebalance.RequestsOf(runner).Announce(ctx, s, nodes, a.Maintenance)
 }
 
 // Maintain runs the restart check for some nodes, and announces their maintenance if it says yes. It returns Healthy if
@@ -102,10 +92,10 @@ func (o MaintenanceOptions) maintain(ctx context.Context, sources []source) (clu
 	deadline := time.Now().Add(o.Wait)
 	for {
 		verdict, err := o.checkAndAnnounce(ctx, sources)
-		if !errors.Is(err, rebalance.ErrOtherMaintenance) {
+		if !errors.Is(err, requests.ErrOtherMaintenance) {
 			return verdict, err
 		}
-		fmt.Fprintf(o.Out, "%s: checking again\n", rebalance.ErrOtherMaintenance)
+		fmt.Fprintf(o.Out, "%s: checking again\n", requests.ErrOtherMaintenance)
 		if o.Wait > 0 {
 			o.Wait = max(time.Until(deadline), time.Nanosecond)
 		}
@@ -113,7 +103,7 @@ func (o MaintenanceOptions) maintain(ctx context.Context, sources []source) (clu
 }
 
 func (o MaintenanceOptions) checkAndAnnounce(ctx context.Context, sources []source) (cluster.Verdict, error) {
-	a := announcement{Nodes: o.Nodes, For: o.For, By: o.By, Reason: o.Reason, Force: o.Force}
+	a := maintenanceRequest{o.Nodes, requests.Maintenance{For: o.For, By: o.By, Reason: o.Reason, Force: o.Force}}
 	if o.For > 0 {
 		answer, err := checkRestart(ctx, sources, CheckOptions{RestartNodes: o.Nodes, Wait: o.Wait, Color: o.Color, Out: o.Out}, true)
 		if err != nil {

@@ -16,6 +16,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/kafka"
 	"github.com/evenkeel/evenkeel/internal/rebalance"
+	"github.com/evenkeel/evenkeel/internal/requests"
 	"github.com/evenkeel/evenkeel/internal/timeouts"
 )
 
@@ -58,12 +59,12 @@ func (p *process) open() error {
 	if p.connector != nil {
 		p.poller.UseConnector(p.connector)
 	}
-	orders := &p.saved.Rebalance.State
+	stored := &p.saved.Rebalance.State
 	p.poller.FailedElection = rebalance.NewJournal(p.saved.Rebalance.Runs, nil).LastFailure
-	p.poller.HasExcluded = func(broker int32) bool { return rebalance.HasExcluded(*orders, broker, time.Now()) }
-	p.poller.Orders = func() rebalance.State { return *orders }
+	p.poller.HasExcluded = func(broker int32) bool { return requests.HasExcluded(*stored, broker, time.Now()) }
+	p.poller.Orders = func() requests.State { return *stored }
 	p.poller.Outlook = func(s *cluster.Snapshot) cluster.ElectionOutlook {
-		return rebalance.UnwatchedOutlook(s, p.config.Rebalance, *orders)
+		return rebalance.UnwatchedOutlook(s, p.config.Rebalance, *stored)
 	}
 	opts := rebalance.Options{
 		Cluster: p.config.Name,
@@ -143,7 +144,7 @@ func (p *process) readMaintenance(ctx context.Context) error {
 	if !p.readsStore {
 		return nil
 	}
-	stored, err := rebalance.LoadState(ctx, p.runner)
+	stored, err := rebalance.RequestsOf(p.runner).Refresh(ctx)
 	if err == nil {
 		p.saved.Rebalance.State = stored
 	}
@@ -228,7 +229,7 @@ func (p *process) findInstances(ctx context.Context) error {
 	return err
 }
 
-func (p *process) execute(ctx context.Context, c rebalance.Command) (string, error) {
+func (p *process) execute(ctx context.Context, c requests.Command) (string, error) {
 	ctx, cancel := context.WithTimeout(ctx, commandTimeout)
 	defer cancel()
 	if err := p.findInstances(ctx); err != nil {
@@ -245,11 +246,11 @@ func (p *process) prepareAnnouncement(ctx context.Context) error {
 		return err
 	}
 	p.readsStore = true
-	_, err := rebalance.LoadState(ctx, p.runner)
+	_, err := rebalance.RequestsOf(p.runner).Refresh(ctx)
 	return err
 }
 
-func (p *process) announce(ctx context.Context, a announcement) (string, error) {
+func (p *process) announce(ctx context.Context, a maintenanceRequest) (string, error) {
 	s, err := p.poll(ctx)
 	if err != nil {
 		return "", err

@@ -163,7 +163,7 @@ func answerRestart(w http.ResponseWriter, r *http.Request, watcher *watch.Watche
 		}
 		// Another instance may have just recorded maintenance.
 		var isOutdated bool
-		isOutdated, storeErr = rebalance.MissesMaintenance(ctx, watcher.Rebalancer, s)
+		isOutdated, storeErr = rebalance.RequestsOf(watcher.Rebalancer).MissesMaintenance(ctx, s)
 		if isOutdated {
 			return poll(time.Now())
 		}
@@ -229,7 +229,7 @@ func parseRestartQuestion(r *http.Request) (q restartQuestion, err error) {
 // first, so that an earlier restart cannot be taken for the announced one, and afterwards, so that the page and the
 // metrics show the maintenance when the command returns.
 func Announce(r *http.Request, watcher *watch.Watcher, user string) (string, error) {
-	var a announcement
+	var a maintenanceRequest
 	if err := json.NewDecoder(r.Body).Decode(&a); err != nil {
 		return "", fmt.Errorf("invalid request: %w", err)
 	}

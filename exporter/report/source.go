@@ -14,10 +14,11 @@ import (
 	"github.com/evenkeel/evenkeel/exporter/state"
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/rebalance"
+	"github.com/evenkeel/evenkeel/internal/requests"
 	"github.com/evenkeel/evenkeel/internal/timeouts"
 )
 
-// A source answers a command's questions about one cluster, and carries out its orders. It is a running instance, or
+// A source answers a command's questions about one cluster, and carries out its changes. It is a running instance, or
 // this process.
 type source interface {
 	fmt.Stringer
@@ -28,10 +29,10 @@ type source interface {
 
 	plan(ctx context.Context, m rebalance.Manual) (rebalance.Decision, error)
 	elect(ctx context.Context, m rebalance.Manual, d rebalance.Decision) (*rebalance.Run, error)
-	execute(ctx context.Context, c rebalance.Command) (result string, err error)
+	execute(ctx context.Context, c requests.Command) (result string, err error)
 	// prepareAnnouncement returns an error if maintenance could not be recorded.
 	prepareAnnouncement(ctx context.Context) error
-	announce(ctx context.Context, a announcement) (result string, err error)
+	announce(ctx context.Context, a maintenanceRequest) (result string, err error)
 	accept(ctx context.Context, user string) (result string, err error)
 	close()
 }

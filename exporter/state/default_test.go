@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"github.com/evenkeel/evenkeel/internal/config"
-	"github.com/evenkeel/evenkeel/internal/rebalance"
+	"github.com/evenkeel/evenkeel/internal/requests"
 	"github.com/evenkeel/evenkeel/internal/tracking"
 )
 
@@ -163,7 +163,7 @@ func TestPauseIsNotLostWithTheAddresses(t *testing.T) {
 		}
 		f.Update("c", true, func(c *Cluster) {
 			c.Addresses = []string{"z1:2181/"}
-			c.Rebalance.State.Paused = &rebalance.Order{By: "ann"}
+			c.Rebalance.State.Paused = &requests.Entry{By: "ann"}
 		})
 		f.Close([]string{"c"})
 	}

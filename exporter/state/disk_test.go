@@ -13,7 +13,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/memory"
-	"github.com/evenkeel/evenkeel/internal/rebalance"
+	"github.com/evenkeel/evenkeel/internal/requests"
 )
 
 const serviceUser = 65532
@@ -40,7 +40,7 @@ func savePause(t *testing.T, path string) {
 	f := openDefault(t, path)
 	f.Update("c", true, func(c *Cluster) {
 		c.Addresses = []string{"k1:9092"}
-		c.Rebalance.State.Paused = &rebalance.Order{Reason: "new disk"}
+		c.Rebalance.State.Paused = &requests.Entry{Reason: "new disk"}
 	})
 	f.SetSamples(map[string][]byte{"c": {1}})
 	f.Close([]string{"c"})

@@ -11,6 +11,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/lifecycle"
 	"github.com/evenkeel/evenkeel/internal/rebalance"
+	"github.com/evenkeel/evenkeel/internal/requests"
 	"github.com/evenkeel/evenkeel/internal/tracking"
 )
 
@@ -19,7 +20,7 @@ import (
 type firstCluster struct {
 	Brokers   []tracking.KnownBroker `json:"known_brokers"`
 	Rebalance struct {
-		Kept rebalance.State `json:"kept"`
+		Kept requests.State `json:"kept"`
 		Runs []struct {
 			rebalance.Run
 			Overridden []string `json:"overridden"`

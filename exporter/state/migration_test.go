@@ -12,6 +12,7 @@ import (
 	"github.com/evenkeel/evenkeel/collectors/poll"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/rebalance"
+	"github.com/evenkeel/evenkeel/internal/requests"
 	"github.com/evenkeel/evenkeel/internal/tracking"
 )
 
@@ -39,11 +40,11 @@ func TestFirstFormat(t *testing.T) {
 	want := Cluster{
 		Memory: poll.Memory{Brokers: tracking.KnownBrokers{7: {ID: 7, Address: "b7:9092", LastSeen: at}}},
 		Rebalance: Rebalance{
-			State: rebalance.State{
+			State: requests.State{
 				Version:      1,
 				LastElection: at,
-				Paused:       &rebalance.Order{Since: at},
-				Excluded:     map[int32]rebalance.Order{3: {Until: at}},
+				Paused:       &requests.Entry{Since: at},
+				Excluded:     map[int32]requests.Entry{3: {Until: at}},
 				Elected:      map[int32][]rebalance.Partition{1: {{Topic: "a", ID: 2}}},
 				ElectedAt:    map[int32]time.Time{1: at},
 				Losses:       map[int32][]time.Time{2: {at}},

@@ -24,6 +24,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/history"
 	"github.com/evenkeel/evenkeel/internal/rebalance"
+	"github.com/evenkeel/evenkeel/internal/requests"
 	"github.com/evenkeel/evenkeel/internal/timeouts"
 )
 
@@ -51,7 +52,7 @@ type Cluster struct {
 
 // Rebalance is the state of automatic elections in a cluster.
 type Rebalance struct {
-	State rebalance.State `json:"state,omitzero"` // a copy, if it is stored in ZooKeeper
+	State requests.State  `json:"state,omitzero"` // a copy, if it is stored in ZooKeeper
 	Runs  []rebalance.Run `json:"runs,omitempty"` // newest first
 }
 

@@ -16,6 +16,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/history"
 	"github.com/evenkeel/evenkeel/internal/kafka"
 	"github.com/evenkeel/evenkeel/internal/rebalance"
+	"github.com/evenkeel/evenkeel/internal/requests"
 	"github.com/evenkeel/evenkeel/internal/zookeeper"
 )
 
@@ -46,7 +47,7 @@ func (w *Watcher) useRebalancer() {
 	}
 	kept := StateFile{
 		State: saved.State,
-		Save: func(s rebalance.State) error {
+		Save: func(s requests.State) error {
 			return save(func(r *state.Rebalance) {
 				if !w.isReplaced.Load() {
 					r.State = s
@@ -85,9 +86,9 @@ type Lock interface {
 
 // StateFile is where an instance keeps the state of elections, or its copy of the one in ZooKeeper.
 type StateFile struct {
-	State      rebalance.State             // that this instance knew last
-	Save       func(rebalance.State) error // may be nil
-	Persistent bool                        // the state outlives a restart
+	State      requests.State             // that this instance knew last
+	Save       func(requests.State) error // may be nil
+	Persistent bool                       // the state outlives a restart
 
 	// file replaces Persistent in a server, whose disk can fail and recover.
 	file *state.File
@@ -100,8 +101,8 @@ func (f StateFile) isPersistent() bool {
 	return f.Persistent
 }
 
-func (f StateFile) newStore() *rebalance.Store {
-	store := rebalance.NewLocalStore(f.State, f.Save)
+func (f StateFile) newStore() *requests.Store {
+	store := requests.NewLocalStore(f.State, f.Save)
 	store.Persistent = f.isPersistent
 	return store
 }
@@ -121,7 +122,7 @@ func useLock(opts *rebalance.Options, reader *poll.Reader, path string, file Sta
 	}
 	if lock := reader.ZooKeeperLock(path, elections.ProcessName()); lock != nil {
 		opts.Lock = zooKeeperLock{lock}
-		opts.Store = rebalance.NewZooKeeperStore(zooKeeperLock{lock}, file.State, file.Save)
+		opts.Store = requests.NewZooKeeperStore(zooKeeperLock{lock}, file.State, file.Save)
 		opts.CheckAccess = func(ctx context.Context, s *cluster.Snapshot) error {
 			return lock.CheckAccess(ctx, reader.WritesElections(s))
 		}
@@ -131,13 +132,13 @@ func useLock(opts *rebalance.Options, reader *poll.Reader, path string, file Sta
 	if opts.Policy.Mode != config.ModeAuto {
 		file = StateFile{}
 	}
-	store := &rebalance.Store{Save: file.Save}
+	store := &requests.Store{Save: file.Save}
 	group := kafka.GroupLockOptions{
 		Group:      strings.Trim(path, "/"),
 		Holder:     elections.ProcessName(),
 		Leads:      opts.Policy.Mode == config.ModeAuto,
 		Version:    -1,
-		Merge:      rebalance.Merge,
+		Merge:      requests.Merge,
 		Persistent: file.isPersistent,
 		Save:       func(data []byte, version int32) { _ = store.Keep(data, version) }, // the state file logs errors
 	}
@@ -167,7 +168,7 @@ func (l zooKeeperLock) Act(ctx context.Context) (holder string, acting bool, err
 	return holder, acting, withMigrationHint(err)
 }
 
-// Load implements rebalance.VersionedData.
+// Load implements requests.VersionedData.
 func (l zooKeeperLock) Load(ctx context.Context) (data []byte, version int32, err error) {
 	data, version, err = l.Lock.Load(ctx)
 	return data, version, withMigrationHint(err)
@@ -198,9 +199,9 @@ func (w *Watcher) retiredLock(s *cluster.Snapshot) error {
 	if _, ok := w.lock.(*zookeeper.Lock); !ok || s.Ensemble == nil || !s.Ensemble.Retired() {
 		return nil
 	}
-	orders := w.state.Cluster(w.Config.Name).Rebalance.State.Orders(s.Finished)
-	if len(orders) > 0 {
-		return errors.New("last seen in ZooKeeper: " + strings.Join(orders, "; "))
+	entries := w.state.Cluster(w.Config.Name).Rebalance.State.Orders(s.Finished)
+	if len(entries) > 0 {
+		return errors.New("last seen in ZooKeeper: " + strings.Join(entries, "; "))
 	}
 	if w.Config.Rebalance.Mode == config.ModeOff {
 		return nil

@@ -19,6 +19,7 @@ import (
 	"github.com/evenkeel/evenkeel/exporter/state"
 	"github.com/evenkeel/evenkeel/internal/analysis"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/requests"
 )
 
 // Failures are the polls that failed because of a bug in evenkeel.
@@ -70,7 +71,7 @@ func (w *Watcher) analyze(reading analysis.Reading) analysis.Result {
 	if w.Rebalancer != nil {
 		reading.HasExcluded = w.Rebalancer.HasExcluded
 		reading.Outlook = func(s *cluster.Snapshot) cluster.ElectionOutlook { return rebalance.OutlookOf(w.Rebalancer, s) }
-		rebalance.AddPlannedWork(s, rebalance.KnownState(w.Rebalancer))
+		requests.AddPlannedWork(s, rebalance.RequestsOf(w.Rebalancer).Known())
 		s.Elected = w.Rebalancer.Journal.Elected(s.Finished)
 		s.FailedElection = w.Rebalancer.Journal.LastFailure(s.Finished)
 	}

@@ -26,7 +26,7 @@ import (
 	"github.com/evenkeel/evenkeel/exporter/report"
 	"github.com/evenkeel/evenkeel/exporter/state"
 	"github.com/evenkeel/evenkeel/internal/config"
-	"github.com/evenkeel/evenkeel/internal/rebalance"
+	"github.com/evenkeel/evenkeel/internal/requests"
 )
 
 // Exit statuses for invalid arguments or an invalid configuration.
@@ -149,7 +149,7 @@ func Run(args []string) int {
 	case "accept":
 		return runAccept(ctx, cfg, &o.accept, log)
 	case "pause", "resume", "exclude":
-		return runCommand(ctx, cfg, &o.command, rebalance.Action(command), log)
+		return runCommand(ctx, cfg, &o.command, requests.Action(command), log)
 	}
 	return runServe(ctx, cfg, load, &o)
 }

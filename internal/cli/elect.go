@@ -16,6 +16,7 @@ import (
 	"github.com/evenkeel/evenkeel/exporter/report"
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/rebalance"
+	"github.com/evenkeel/evenkeel/internal/requests"
 )
 
 // errReorderFlags refuses flags that would skip safety checks, or carry out only a part of a plan.
@@ -113,28 +114,28 @@ func runElect(ctx context.Context, cfg *config.Config, o *options, log *slog.Log
 }
 
 type commandFlags struct {
-	rebalance.Command
+	requests.Command
 	cluster string
 	broker  *int32
 }
 
 func (f *commandFlags) add(app *kingpin.Application) {
-	add := func(action rebalance.Action, help string) *kingpin.CmdClause {
+	add := func(action requests.Action, help string) *kingpin.CmdClause {
 		cmd := app.Command(string(action), help)
 		cmd.Flag("cluster", "Cluster. Required if the configuration has several.").StringVar(&f.cluster)
 		return cmd
 	}
-	pause := add(rebalance.Pause, "Pause preferred-leader elections.")
+	pause := add(requests.Pause, "Pause preferred-leader elections.")
 	durationVar(pause.Flag("for", "Duration, such as 2h. Default: until evenkeel resume."), &f.For)
 	pause.Flag("reason", "Reason to show to other operators.").StringVar(&f.Reason)
-	add(rebalance.Resume, "Resume preferred-leader elections.")
-	exclude := add(rebalance.Exclude, "Exclude a broker from preferred-leader elections.")
+	add(requests.Resume, "Resume preferred-leader elections.")
+	exclude := add(requests.Exclude, "Exclude a broker from preferred-leader elections.")
 	exclude.Arg("broker", "Broker ID.").Required().SetValue(brokerFlag{"broker", &f.broker})
 	durationVar(exclude.Flag("for", "Duration, such as 4h; 0s ends the exclusion.").Required(), &f.For)
 	exclude.Flag("reason", "Reason to show to other operators.").StringVar(&f.Reason)
 }
 
-func runCommand(ctx context.Context, cfg *config.Config, f *commandFlags, action rebalance.Action, log *slog.Logger) int {
+func runCommand(ctx context.Context, cfg *config.Config, f *commandFlags, action requests.Action, log *slog.Logger) int {
 	command := f.Command
 	command.Action = action
 	command.By = currentUser()

@@ -10,7 +10,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/exporter/report"
 	"github.com/evenkeel/evenkeel/internal/config"
-	"github.com/evenkeel/evenkeel/internal/rebalance"
+	"github.com/evenkeel/evenkeel/internal/requests"
 )
 
 var errLongMaintenance = errors.New("--for must be at most a week (7d): run the command again later to extend the maintenance")
@@ -26,7 +26,7 @@ func addMaintenance(app *kingpin.Application, o *report.MaintenanceOptions) {
 }
 
 func runMaintenance(ctx context.Context, cfg *config.Config, opts report.MaintenanceOptions, log *slog.Logger) int {
-	if opts.For > rebalance.MaxMaintenance {
+	if opts.For > requests.MaxMaintenance {
 		return fail(exitInvalidReport, errLongMaintenance)
 	}
 	opts.By = currentUser()

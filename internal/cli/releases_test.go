@@ -25,7 +25,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
-	"github.com/evenkeel/evenkeel/internal/rebalance"
+	"github.com/evenkeel/evenkeel/internal/requests"
 )
 
 // TestReleases checks that everything that a release offered or stored still works. Each folder in
@@ -208,7 +208,7 @@ func addedType(t reflect.Type, name string) string {
 }
 
 func (r release) checkElectionState(name string) {
-	var s rebalance.State
+	var s requests.State
 	if err := json.Unmarshal(r.read(name), &s); err != nil {
 		r.Fatal(err)
 	}

@@ -115,7 +115,7 @@ func TestScene(t *testing.T) {
 	if len(d.Blocks()) != 0 || len(d.Plan()) != 4 {
 		t.Fatalf("%+v; want the four partitions of broker 0", d)
 	}
-	want := Candidate{Partition{"t00", 2}, 1, 0}
+	want := Candidate{Partition{Topic: "t00", ID: 2}, 1, 0}
 	if d.Plan()[2] != want || !d.At.Equal(t0.Add(20*time.Minute)) {
 		t.Errorf("third of the plan %v at %v, want %v", d.Plan()[2], d.At, want)
 	}

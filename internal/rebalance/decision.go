@@ -6,15 +6,11 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/requests"
 )
 
 // Partition identifies a partition.
-type Partition struct {
-	// Topic is the name of the topic.
-	Topic string `json:"topic"`
-	// ID is the partition ID.
-	ID int32 `json:"partition"`
-}
+type Partition = requests.Partition
 
 // Candidate is a partition that is not led by its preferred leader.
 type Candidate struct {
@@ -132,7 +128,7 @@ type Manual struct {
 	Force bool `json:"force"`
 	// Reorder first evens out the preferred leaders. Force then has no effect.
 	Reorder bool `json:"reorder,omitempty"`
-	// AwaitsProof waits for the trial of Broker even if there is nothing to elect.
+	// AwaitsProof waits for the maintenance and the trial of Broker even if there is nothing to elect.
 	AwaitsProof bool `json:"awaits_proof,omitempty"`
 	// Waived is a part of what Force ignores.
 	Waived Waivers `json:"waived,omitzero"`
@@ -162,7 +158,7 @@ func (m *Manual) matchesBroker(id int32) bool { return m == nil || m.Broker == n
 // Memory is what Decide needs besides the snapshot.
 type Memory struct {
 	Observer     *Observer // has observed the snapshot
-	State        State
+	State        requests.State
 	NotLeader    string // why another instance runs the elections, or "" if this one does
 	Unauthorized string // the missing permission, if known
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/requests"
 )
 
 // An instance learns what has happened through another one, even between two of its own polls.
@@ -17,9 +18,9 @@ func TestEventsReachOtherInstances(t *testing.T) {
 		shared := newAgreed()
 		r := g.start(quick(config.ModeAuto), nil, shared.store(), NewJournal(nil, nil))
 		time.Sleep(5 * time.Minute)
-		for _, c := range []Command{
-			{Action: Pause, By: "ann", Reason: "migration"}, {Action: Resume},
-			{Action: Exclude, Broker: 2, For: time.Hour}, {Action: Exclude, Broker: 2},
+		for _, c := range []requests.Command{
+			{Action: requests.Pause, By: "ann", Reason: "migration"}, {Action: requests.Resume},
+			{Action: requests.Exclude, Broker: 2, For: time.Hour}, {Action: requests.Exclude, Broker: 2},
 		} {
 			if _, err := r.Execute(t.Context(), c); err != nil {
 				t.Fatal(err)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/requests"
 )
 
 // TestModel simulates clusters with random faults, and compares every election with an oracle that
@@ -111,7 +112,7 @@ func (m *model) play() {
 // recover ends most faults and waits until leadership has returned.
 func (m *model) recover() {
 	m.w.calmDown()
-	m.update(func(s *State) {
+	m.update(func(s *requests.State) {
 		s.Paused = nil
 		s.Excluded = nil
 	})
@@ -143,15 +144,14 @@ func (m *model) stuck() bool {
 	return false
 }
 
-func (m *model) state() (s State) {
-	s, err := parseState(m.stored, 0)
-	if err != nil {
+func (m *model) state() (s requests.State) {
+	if err := json.Unmarshal(m.stored, &s); err != nil {
 		panic(err)
 	}
 	return s
 }
 
-func (m *model) update(change func(s *State)) {
+func (m *model) update(change func(s *requests.State)) {
 	s := m.state()
 	change(&s)
 	m.stored, _ = json.Marshal(s)
@@ -162,10 +162,10 @@ func (m *model) people() {
 	w := m.w
 	if w.chance(0.003) {
 		m.paused = !m.paused
-		m.update(func(s *State) {
+		m.update(func(s *requests.State) {
 			s.Paused = nil
 			if m.paused {
-				s.Paused = &Order{Since: m.now()}
+				s.Paused = &requests.Entry{Since: m.now()}
 			}
 		})
 	}
@@ -173,11 +173,11 @@ func (m *model) people() {
 		id := w.anyBroker().id
 		until := m.now().Add(30 * time.Minute)
 		m.excluded[id] = until
-		m.update(func(s *State) {
+		m.update(func(s *requests.State) {
 			if s.Excluded == nil {
-				s.Excluded = map[int32]Order{}
+				s.Excluded = map[int32]requests.Entry{}
 			}
-			s.Excluded[id] = Order{Until: until}
+			s.Excluded[id] = requests.Entry{Until: until}
 		})
 	}
 	if w.chance(0.002) {
@@ -222,7 +222,7 @@ func (m *model) poll(i *instance) {
 	for _, t := range m.w.topics {
 		for id, p := range t.partitions {
 			if preferred := p.replicas[0]; p.leader != preferred && !p.reassigning && slices.Contains(p.isr, preferred) {
-				now.ready[Partition{t.name, int32(id)}] = preferred
+				now.ready[Partition{Topic: t.name, ID: int32(id)}] = preferred
 			}
 		}
 	}
@@ -235,7 +235,7 @@ func (m *model) decide(id int, i *instance) {
 		memory.NotLeader = "another instance"
 	} else if unreadable(i.last) == "" {
 		metadata, _ := i.last.Metadata.Get()
-		if i.last.Finished.After(memory.State.LastElection) && memory.State.observe(metadata, m.now()) {
+		if i.last.Finished.After(memory.State.LastElection) && observeLosses(&memory.State, metadata, m.now()) {
 			m.stored, _ = json.Marshal(memory.State)
 		}
 		if i.last.Finished.Equal(m.now()) {
@@ -262,10 +262,10 @@ func (m *model) decide(id int, i *instance) {
 		}
 		m.elected[c.Preferred] = append(m.elected[c.Preferred], c.Partition)
 	}
-	m.update(func(s *State) {
+	m.update(func(s *requests.State) {
 		s.LastElection = m.now()
 		for _, c := range plan {
-			s.addElected(c)
+			requests.AddElected(s, c.Preferred, c.Partition)
 		}
 	})
 }
@@ -273,7 +273,7 @@ func (m *model) decide(id int, i *instance) {
 // noteLosses is the oracle's own version of State.observe.
 func (m *model) noteLosses() {
 	for broker, all := range m.elected {
-		sample := all[max(len(all)-maxSample, 0):]
+		sample := all[max(len(all)-requests.MaxSample, 0):]
 		gone := 0
 		for _, at := range sample {
 			if p := m.partition(at); p != nil && p.replicas[0] == broker && p.leader != broker {

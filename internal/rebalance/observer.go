@@ -89,7 +89,7 @@ func (o *Observer) observeReplicas(s *cluster.Snapshot) {
 		if !ok || p.State != cluster.StateRecorded || p.Leader == preferred || p.Reassigning || !p.InISR(preferred) {
 			continue
 		}
-		at := Partition{t.Name, p.ID}
+		at := Partition{Topic: t.Name, ID: p.ID}
 		if before, ok := o.replicas[at]; ok && before.preferred == preferred {
 			replicas[at] = before
 		} else {

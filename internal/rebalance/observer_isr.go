@@ -36,7 +36,7 @@ func (o *Observer) observeAbsences(s *cluster.Snapshot) {
 	for t, p := range metadata.Partitions() {
 		for _, id := range p.Replicas {
 			if !p.InISR(id) {
-				o.absences[replica{Partition{t.Name, p.ID}, id}] = absence{ended: o.clock, isOngoing: true}
+				o.absences[replica{Partition{Topic: t.Name, ID: p.ID}, id}] = absence{ended: o.clock, isOngoing: true}
 			}
 		}
 	}

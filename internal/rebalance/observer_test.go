@@ -9,7 +9,7 @@ import (
 
 // TestObserver checks what interrupts the time for which a replica has been ready.
 func TestObserver(t *testing.T) {
-	c := Candidate{Partition{"t00", 1}, 1, 0}
+	c := Candidate{Partition{Topic: "t00", ID: 1}, 1, 0}
 	for name, tt := range map[string]struct {
 		change func(s *scene) // for one poll
 		gap    time.Duration

@@ -8,6 +8,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/requests"
 )
 
 // OutlookOf returns why a runner has not restored the preferred leaders of a new snapshot, and what to do. It sends
@@ -18,9 +19,10 @@ func OutlookOf(r *Runner, s *cluster.Snapshot) cluster.ElectionOutlook {
 	m := r.lastMemory
 	m.Observer = r.observer
 	m.Unauthorized = cmp.Or(m.Unauthorized, r.denied)
-	m.State.Paused = r.status.Paused
-	m.State.Excluded = r.status.Excluded
-	m.State.Maintenance = r.maintenance
+	known := r.requests.Known()
+	m.State.Paused = known.Paused
+	m.State.Excluded = known.Excluded
+	m.State.Maintenance = known.Maintenance
 	// The instance that leads follows the same rules, and all instances should send the same alert.
 	if r.status.Holder != "" && !r.status.Leader {
 		m.NotLeader = ""
@@ -29,7 +31,7 @@ func OutlookOf(r *Runner, s *cluster.Snapshot) cluster.ElectionOutlook {
 }
 
 // UnwatchedOutlook returns the outlook for an elect command that has no running evenkeel to ask.
-func UnwatchedOutlook(s *cluster.Snapshot, cfg config.Rebalance, state State) cluster.ElectionOutlook {
+func UnwatchedOutlook(s *cluster.Snapshot, cfg config.Rebalance, state requests.State) cluster.ElectionOutlook {
 	cfg.Mode = config.ModeOff
 	observer := NewObserver(0)
 	observer.Observe(s)

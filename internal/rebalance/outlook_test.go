@@ -11,6 +11,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/requests"
 )
 
 func TestEveryReasonHasRemedy(t *testing.T) {
@@ -35,7 +36,7 @@ func stepIDs(parts ...advice.Advice) (ids []advice.ID) {
 func TestOutlook(t *testing.T) {
 	elect := advice.Do("elect", "")
 	later := advice.Do("elect later", "")
-	paused := func(c *scene) { c.memory.State.Paused = &Order{Since: t0} }
+	paused := func(c *scene) { c.memory.State.Paused = &requests.Entry{Since: t0} }
 	readOnly := amend(func(s *cluster.Snapshot) { s.Permissions = &cluster.Permissions{Describe: true} })
 	oneOfTwo := both(troubled(0), func(c *scene) { c.topics[2].Partitions[0].Leader = 3 })
 	excluded := func(c *scene) { c.policy.ExcludeBrokers = []int{0} }
@@ -89,7 +90,7 @@ func TestOutlookOfStandby(t *testing.T) {
 		})
 		r.Observe(g.snapshot())
 		r.turn(t.Context())
-		if _, err := r.Execute(t.Context(), Command{Action: Pause}); err != nil {
+		if _, err := r.Execute(t.Context(), requests.Command{Action: requests.Pause}); err != nil {
 			t.Fatal(err)
 		}
 		if o := OutlookOf(r, g.snapshot()); !slices.Equal(stepIDs(o.Advice), stepIDs(askAndResume, awaitSettling)) {
@@ -104,7 +105,7 @@ func TestSettlingSaysWhatWasNotWatched(t *testing.T) {
 	if got := c.decide().Waiting[0].Message; !strings.Contains(got, "not yet watched") {
 		t.Errorf("after a start: %s", got)
 	}
-	c.memory.Observer.restart(Partition{"t00", 0})
+	c.memory.Observer.restart(Partition{Topic: "t00", ID: 0})
 	if got := c.decide().Waiting[0].Message; strings.Contains(got, "not yet watched") {
 		t.Errorf("after a failure: %s", got)
 	}

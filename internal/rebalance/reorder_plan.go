@@ -9,6 +9,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/reorder"
+	"github.com/evenkeel/evenkeel/internal/requests"
 )
 
 // These reasons block a manual election with Reorder. They are not in Reasons, because they never block mode auto.
@@ -66,7 +67,7 @@ func (m *Manual) reorders() bool { return m != nil && m.Reorder }
 func (r *Runner) planReordering(ctx context.Context, p Policy) Decision {
 	ctx, cancel := context.WithTimeout(ctx, 3*storeTimeout)
 	defer cancel()
-	state, err := r.opts.Store.load(ctx)
+	state, err := r.requests.Load(ctx)
 	if err != nil {
 		return Decision{Blocked: &Block{Reason: NotLeader, Message: "the exclusions could not be read: " + err.Error()}}
 	}
@@ -115,7 +116,7 @@ func (e *evaluation) planReordering() *Reordering {
 				candidates = slices.DeleteFunc(slices.Clone(p.Replicas), isExcluded)
 			}
 			choices[i] = append(choices[i], candidates)
-			all = append(all, Change{Partition: Partition{t.Name, p.ID}, Replicas: p.Replicas})
+			all = append(all, Change{Partition: Partition{Topic: t.Name, ID: p.ID}, Replicas: p.Replicas})
 		}
 	}
 	for i, first := range reorder.Plan(choices) {
@@ -155,7 +156,7 @@ func (e *evaluation) isUnregistered(b *cluster.Broker) bool {
 
 func (e *evaluation) isBrokerExcluded(broker int32) bool {
 	order, ok := e.m.State.Excluded[broker]
-	return slices.Contains(e.p.ExcludeBrokers, int(broker)) || ok && order.active(e.now)
+	return slices.Contains(e.p.ExcludeBrokers, int(broker)) || ok && requests.IsActive(&order, e.now)
 }
 
 // exclusionsIn returns a function that reports whether a broker must not be elected in a topic.
@@ -169,7 +170,7 @@ func (e *evaluation) findReorderedIn(t *cluster.Topic, d *Decision, rules []rule
 	isExcluded := e.exclusionsIn(t.Name)
 	for i := range t.Partitions {
 		p := &t.Partitions[i]
-		c := Candidate{Partition: Partition{t.Name, p.ID}, Leader: p.Leader}
+		c := Candidate{Partition: Partition{Topic: t.Name, ID: p.ID}, Leader: p.Leader}
 		first, ok := p.Preferred()
 		c.Preferred = first
 		if change, isPlanned := e.p.changes[c.Partition]; isPlanned {

@@ -14,6 +14,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/kafka"
+	"github.com/evenkeel/evenkeel/internal/requests"
 	"github.com/evenkeel/evenkeel/internal/tracking"
 )
 
@@ -70,7 +71,7 @@ func (s *skewed) plan(m Manual) Decision {
 	return s.Plan(s.stage.t.Context(), m)
 }
 
-func (s *skewed) execute(c Command) {
+func (s *skewed) execute(c requests.Command) {
 	if _, err := s.Execute(s.stage.t.Context(), c); err != nil {
 		s.stage.t.Fatal(err)
 	}
@@ -112,13 +113,13 @@ func TestReorder(t *testing.T) {
 		s.expectEven(t)
 	})
 	onSkewed(t, "a pause between reordering and electing", func(t *testing.T, s *skewed) {
-		s.afterRequest = func([]cluster.Move) { s.execute(Command{Action: Pause}) }
+		s.afterRequest = func([]cluster.Move) { s.execute(requests.Command{Action: requests.Pause}) }
 		run, err := s.carryOut(s.plan(Manual{}))
 		if err != nil || run.Result == Success || run.Reordered != 4 || len(s.stage.asks()) > 0 || len(s.journal.Runs()) != 1 {
 			t.Fatalf("%+v, %v", run, err)
 		}
 		s.afterRequest = func([]cluster.Move) {}
-		s.execute(Command{Action: Resume})
+		s.execute(requests.Command{Action: requests.Resume})
 		s.expectEven(t)
 	})
 }
@@ -150,7 +151,7 @@ func TestReorderScope(t *testing.T) {
 		}, map[int32]int{0: 9, 1: 12, 2: 9}},
 		"exclude_brokers": {func(s *skewed, _ *Manual) { s.opts.Policy.ExcludeBrokers = []int{2} }, map[int32]int{0: 9, 1: 9}},
 		"an exclusion, even with --force": {func(s *skewed, m *Manual) {
-			s.execute(Command{Action: Exclude, Broker: 1, For: time.Hour})
+			s.execute(requests.Command{Action: requests.Exclude, Broker: 1, For: time.Hour})
 			m.Force = true
 		}, map[int32]int{0: 9, 2: 9}},
 	} {
@@ -184,7 +185,7 @@ func TestReorderIsBlocked(t *testing.T) {
 		obstruct    func(*skewed)
 		isSkippable bool
 	}{
-		"a pause":               {obstruct: func(s *skewed) { s.execute(Command{Action: Pause}) }},
+		"a pause":               {obstruct: func(s *skewed) { s.execute(requests.Command{Action: requests.Pause}) }},
 		"a reassignment":        {obstruct: amend(func(s *cluster.Snapshot) { s.Summary.Reassigning = 1 })},
 		"unknown reassignments": {obstruct: amend(func(s *cluster.Snapshot) { s.Summary.ReassignmentsKnown = false })},
 		"Kafka 2.3":             {obstruct: amend(func(s *cluster.Snapshot) { s.Release = "2.3" })},

@@ -10,6 +10,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/requests"
 )
 
 // Reason is why a preferred leader is not elected now. It is the value of the label reason of
@@ -91,6 +92,7 @@ func decide(s *cluster.Snapshot, p Policy, m Memory, now time.Time, clusterRules
 	e.findBrokerProblems()
 	e.findCandidates(&d, partitionRules)
 	d.Trials = findTrials(s, &p, d.Candidates)
+	e.awaitMaintenance(&d)
 	e.awaitProof(&d)
 	for _, r := range clusterRules {
 		if message, until := e.apply(r, nil); message != "" {
@@ -164,7 +166,7 @@ func (e *evaluation) findCandidatesIn(t *cluster.Topic, d *Decision, rules []rul
 			continue
 		}
 		e.partition = p
-		e.addCandidate(d, rules, Candidate{Partition: Partition{t.Name, p.ID}, Leader: p.Leader, Preferred: preferred})
+		e.addCandidate(d, rules, Candidate{Partition: Partition{Topic: t.Name, ID: p.ID}, Leader: p.Leader, Preferred: preferred})
 	}
 }
 
@@ -219,7 +221,7 @@ func (e *evaluation) notLeader(*Candidate) (string, time.Time) { return e.m.NotL
 
 func (e *evaluation) paused(*Candidate) (string, time.Time) {
 	p := e.m.State.Paused
-	if !p.active(e.now) {
+	if !requests.IsActive(p, e.now) {
 		return "", time.Time{}
 	}
 	return "paused " + p.String(), p.Until
@@ -304,12 +306,12 @@ func (e *evaluation) outsideWindow(*Candidate) (message string, opens time.Time)
 
 func (e *evaluation) replicaUnavailable(c *Candidate) (message string, until time.Time) {
 	b := e.s.Broker(c.Preferred)
+	maintenance := e.whyInMaintenance(c.Preferred)
 	switch {
 	case e.s.IsUnregistered(c.Preferred):
 		message = fmt.Sprintf("broker %d is down", c.Preferred)
-	case e.isInMaintenance(c.Preferred):
-		order := e.m.State.Maintenance[cluster.NodeName(c.Preferred)]
-		message = fmt.Sprintf("broker %d is in maintenance until it has restarted and is in sync, or until %s", c.Preferred, cluster.InUTC(order.Until))
+	case maintenance != "":
+		message = maintenance
 	case !b.Probe.Answered():
 		message = fmt.Sprintf("broker %d is not responding", c.Preferred)
 	case b.RefusesConnections():
@@ -326,10 +328,32 @@ func (e *evaluation) replicaUnavailable(c *Candidate) (message string, until tim
 	return message, until
 }
 
-// isInMaintenance reads the state, which is newer than the snapshot.
-func (e *evaluation) isInMaintenance(broker int32) bool {
-	order, found := e.m.State.Maintenance[cluster.NodeName(broker)]
-	return found && order.active(e.now)
+// whyInMaintenance returns "" unless a broker is in maintenance. It reads the state, which is newer than the snapshot.
+func (e *evaluation) whyInMaintenance(broker int32) string {
+	node := cluster.NodeName(broker)
+	entry, found := e.m.State.Maintenance[node]
+	switch {
+	case requests.MissesDone(e.s, &e.m.State, node):
+		return fmt.Sprintf("broker %d has not been polled since its maintenance ended", broker)
+	case !found || !requests.IsActive(&entry, e.now):
+		return ""
+	case entry.HeldSince.IsZero():
+		return fmt.Sprintf("broker %d is in maintenance until it has restarted and is in sync, or until %s", broker, cluster.InUTC(entry.Until))
+	default:
+		return fmt.Sprintf("broker %d is in maintenance until evenkeel maintenance %[1]d --done, or until %s", broker, cluster.InUTC(entry.Until))
+	}
+}
+
+// awaitMaintenance blocks a plan with nothing to elect while its broker is in maintenance. A command such as reboot
+// returns while the broker is still leading its partitions.
+func (e *evaluation) awaitMaintenance(d *Decision) {
+	m := e.p.Manual
+	if m == nil || !m.AwaitsProof || m.Broker == nil || len(d.Waiting) > 0 {
+		return
+	}
+	if message := e.whyInMaintenance(*m.Broker); message != "" {
+		d.wait(Block{Reason: ReplicaUnavailable, Message: message})
+	}
 }
 
 func (e *evaluation) excluded(c *Candidate) (string, time.Time) {
@@ -337,7 +361,7 @@ func (e *evaluation) excluded(c *Candidate) (string, time.Time) {
 	if e.p.Manual.waived().ExcludedBrokers {
 		broker = cluster.NoLeader
 	}
-	if x, ok := e.m.State.Excluded[broker]; ok && x.active(e.now) {
+	if x, ok := e.m.State.Excluded[broker]; ok && requests.IsActive(&x, e.now) {
 		return fmt.Sprintf("broker %d is excluded %s", c.Preferred, x), x.Until
 	}
 	if e.p.Excludes(c.Topic, broker) {
@@ -381,7 +405,7 @@ func (e *evaluation) unsettled(c *Candidate) (string, time.Time) {
 }
 
 func (e *evaluation) backoff(c *Candidate) (string, time.Time) {
-	losses := cluster.Unplanned(e.s, c.Preferred, e.m.State.recentLosses(c.Preferred, e.now), 0)
+	losses := cluster.Unplanned(e.s, c.Preferred, requests.RecentLosses(&e.m.State, c.Preferred, e.now), 0)
 	until := backoffEnd(losses, e.p.Settle, e.now)
 	if !e.now.Before(until) {
 		return "", time.Time{}

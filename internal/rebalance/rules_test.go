@@ -9,6 +9,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/requests"
 )
 
 // change changes a scene.
@@ -117,10 +118,12 @@ func TestRules(t *testing.T) {
 		return amend(func(s *cluster.Snapshot) { s.Ensemble = &cluster.Ensemble{Servers: []cluster.Server{{Mode: mode}}} })
 	}
 	pause := func(d time.Duration) change {
-		return func(c *scene) { c.memory.State.Paused = &Order{Since: t0, Until: t0.Add(c.now + d)} }
+		return func(c *scene) { c.memory.State.Paused = &requests.Entry{Since: t0, Until: t0.Add(c.now + d)} }
 	}
 	exclude := func(d time.Duration) change {
-		return func(c *scene) { c.memory.State.Excluded = map[int32]Order{0: {Since: t0, Until: t0.Add(c.now + d)}} }
+		return func(c *scene) {
+			c.memory.State.Excluded = map[int32]requests.Entry{0: {Since: t0, Until: t0.Add(c.now + d)}}
+		}
 	}
 	partition := func(f func(p *cluster.Partition)) change {
 		return func(c *scene) {
@@ -145,7 +148,7 @@ func TestRules(t *testing.T) {
 		"unconfirmed controller": {MetadataUnavailable, amend(func(s *cluster.Snapshot) { s.Unconfirmed = true }), nothing},
 		"another instance":       {NotLeader, func(c *scene) { c.memory.NotLeader = "b" }, nothing},
 		"pause":                  {Paused, pause(time.Second), pause(0)},
-		"endless pause":          {Paused, func(c *scene) { c.memory.State.Paused = &Order{Since: t0} }, nothing},
+		"endless pause":          {Paused, func(c *scene) { c.memory.State.Paused = &requests.Entry{Since: t0} }, nothing},
 		"no ALTER": {
 			Unauthorized,
 			amend(func(s *cluster.Snapshot) { s.Permissions = &cluster.Permissions{Describe: true} }),
@@ -215,7 +218,7 @@ func TestBrokersBlockOnlyThemselves(t *testing.T) {
 	}
 	c.topics[2].Partitions[1].Leader = 0
 	d := c.decide()
-	want := []Partition{{"t00", 2}, {"t00", 3}, {"t02", 1}}
+	want := []Partition{{Topic: "t00", ID: 2}, {Topic: "t00", ID: 3}, {Topic: "t02", ID: 1}}
 	if !slices.EqualFunc(d.Plan(), want, func(c Candidate, p Partition) bool { return c.Partition == p }) {
 		t.Errorf("%+v", d)
 	}
@@ -229,9 +232,9 @@ func TestUntil(t *testing.T) {
 	c := newScene(3, 4)
 	c.memory.Observer = c.observed(c.now)
 	for id := range int32(4) {
-		c.memory.Observer.replicas[Partition{"t00", id}] = replicaStatus{since: c.now - 9*time.Minute}
+		c.memory.Observer.replicas[Partition{Topic: "t00", ID: id}] = replicaStatus{since: c.now - 9*time.Minute}
 	}
-	c.memory.Observer.restart(Partition{"t00", 1})
+	c.memory.Observer.restart(Partition{Topic: "t00", ID: 1})
 	d := c.decide()
 	if len(d.Waiting) != 1 || d.Waiting[0].Partitions != 4 || !d.Waiting[0].Until.Equal(t0.Add(c.now+10*time.Minute)) {
 		t.Errorf("%+v", d)
@@ -251,7 +254,7 @@ func TestInternalTopicsWait(t *testing.T) {
 		c := newScene(3, 1)
 		c.topics = append([]cluster.Topic{{Name: "__consumer_offsets", Partitions: slices.Clone(c.topics[0].Partitions)}}, c.topics...)
 		c.memory.Observer = c.observed(age)
-		c.memory.Observer.restart(Partition{"t00", 0})
+		c.memory.Observer.restart(Partition{Topic: "t00", ID: 0})
 		d := c.decide()
 		if len(d.Plan()) != want || d.partitions(Settling) != 2-want {
 			t.Errorf("after %s: %+v", age, d)
@@ -262,7 +265,7 @@ func TestInternalTopicsWait(t *testing.T) {
 func TestManualPlan(t *testing.T) {
 	zero := int32(0)
 	one := int32(1)
-	paused := func(c *scene) { c.memory.State.Paused = &Order{Since: t0} }
+	paused := func(c *scene) { c.memory.State.Paused = &requests.Entry{Since: t0} }
 	for name, tt := range map[string]struct {
 		manual Manual
 		change change

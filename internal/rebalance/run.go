@@ -13,6 +13,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/kafka"
+	"github.com/evenkeel/evenkeel/internal/requests"
 	"github.com/evenkeel/evenkeel/internal/zookeeper"
 )
 
@@ -190,7 +191,7 @@ func (w *run) pace(ctx context.Context) error {
 			return ctx.Err()
 		case <-time.After(wait):
 			return nil // reading the time again could wait forever, if the clock was set back
-		case <-w.ordered:
+		case <-w.requests.Commanded():
 			if d := w.decide(ctx, w.policy); len(w.batch(d)) == 0 {
 				return nil // stop at once
 			}
@@ -198,10 +199,10 @@ func (w *run) pace(ctx context.Context) error {
 	}
 }
 
-func (w *run) load(ctx context.Context) (State, error) {
+func (w *run) load(ctx context.Context) (requests.State, error) {
 	ctx, cancel := context.WithTimeout(ctx, coordinatorTimeout)
 	defer cancel()
-	return w.opts.Store.load(ctx)
+	return w.requests.Load(ctx)
 }
 
 // batch returns the next partitions to elect. Internal topics have batches of their own, because Kafka
@@ -251,10 +252,10 @@ func (w *run) remaining(d Decision, s *cluster.Snapshot) error {
 }
 
 // begin saves that a batch is elected, unless the state has changed since the decision.
-func (w *run) begin(ctx context.Context, d Decision) (State, error) {
+func (w *run) begin(ctx context.Context, d Decision) (requests.State, error) {
 	ctx, cancel := context.WithTimeout(ctx, coordinatorTimeout)
 	defer cancel()
-	state, err := w.opts.Store.load(ctx)
+	state, err := w.requests.Load(ctx)
 	if err != nil {
 		return state, err
 	}
@@ -262,7 +263,7 @@ func (w *run) begin(ctx context.Context, d Decision) (State, error) {
 		return state, cluster.ErrStale
 	}
 	state.LastElection = time.Now()
-	state.Revision, err = w.opts.Store.replace(ctx, state)
+	state.Revision, err = w.requests.Replace(ctx, state)
 	return state, err
 }
 
@@ -384,7 +385,7 @@ func (w *run) checkRight(ctx context.Context, revision int32) error {
 			return err
 		}
 	}
-	state, err := w.opts.Store.load(ctx)
+	state, err := w.requests.Load(ctx)
 	if err == nil && state.Revision != revision {
 		err = cluster.ErrStale
 	}

@@ -1,7 +1,7 @@
 // Package rebalance elects preferred leaders when that is safe.
 //
 // [Decide] applies the rules to a snapshot. It is a pure function: what earlier snapshots
-// showed is in the [Observer], and what outlives a process is in the [State]. A [Runner]
+// showed is in the [Observer], and what outlives a process is in the [requests.State]. A [Runner]
 // decides after every poll. It elects in batches, decides again before each of them, and reads
 // the leaders afterwards, since a response to an election proves nothing.
 package rebalance
@@ -19,6 +19,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/kafka"
+	"github.com/evenkeel/evenkeel/internal/requests"
 	"github.com/evenkeel/evenkeel/internal/zookeeper"
 )
 
@@ -67,11 +68,11 @@ type Options struct {
 	// CheckAccess returns an error if a permission for elections is missing. May be nil.
 	CheckAccess func(ctx context.Context, s *cluster.Snapshot) error
 	Lock        Locker // nil if this is the only instance
-	Store       *Store
+	Store       *requests.Store
 	Journal     *Journal
 	Log         *slog.Logger
 	// Maintenance applies until the state has been read.
-	Maintenance map[string]Order
+	Maintenance map[string]requests.Entry
 	// Record adds an event to the history. It is called repeatedly with the same event, and may be nil.
 	Record func(at time.Time, text string)
 }
@@ -81,13 +82,13 @@ type Options struct {
 type Runner struct {
 	Journal *Journal // must not be changed after Serve was called
 
-	opts    Options
-	log     *slog.Logger
-	polled  chan struct{}   // there is a new snapshot
-	ordered chan struct{}   // somebody has changed the state
-	idle    chan struct{}   // contains a token unless a run is in progress
-	ctx     context.Context // done when Serve ends
-	cancel  context.CancelFunc
+	opts     Options
+	requests *requests.Manager
+	log      *slog.Logger
+	polled   chan struct{}   // there is a new snapshot
+	idle     chan struct{}   // contains a token unless a run is in progress
+	ctx      context.Context // done when Serve ends
+	cancel   context.CancelFunc
 
 	mu          sync.Mutex
 	observer    *Observer
@@ -99,8 +100,6 @@ type Runner struct {
 	status      Status
 	// lastMemory is what the last automatic decision has read.
 	lastMemory Memory
-	// maintenance is that of the last state. It is replaced, never changed.
-	maintenance map[string]Order
 }
 
 // NewRunner returns a runner. It does nothing until Serve is called.
@@ -110,13 +109,11 @@ func NewRunner(opts Options) *Runner {
 		opts:     opts,
 		log:      opts.Log,
 		polled:   make(chan struct{}, 1),
-		ordered:  make(chan struct{}, 1),
 		idle:     make(chan struct{}, 1),
 		observer: NewObserver(opts.Policy.MaxAge),
 		status:   newStatus(opts.Policy.Mode),
-
-		maintenance: opts.Maintenance,
 	}
+	r.requests = requests.NewManager(opts.Store, opts.Maintenance, r.record)
 	r.observer.recorded = opts.Journal.lastDryRun()
 	r.idle <- struct{}{}
 	r.ctx, r.cancel = context.WithCancel(context.Background())
@@ -154,7 +151,7 @@ func (r *Runner) Serve(ctx context.Context) {
 		case <-ctx.Done():
 			return
 		case <-r.polled:
-		case <-r.ordered:
+		case <-r.requests.Commanded():
 		}
 		r.turn(ctx)
 	}
@@ -335,32 +332,24 @@ func (r *Runner) release(ctx context.Context) {
 
 // state loads the state, and removes the maintenance that has ended. The leader adds the running instances, and the
 // brokers that have lost leadership again.
-func (r *Runner) state(ctx context.Context) (State, error) {
-	state, err := r.opts.Store.load(ctx)
-	if err != nil {
-		return state, err
-	}
-	state.expire(time.Now())
-	r.publish(state)
+func (r *Runner) state(ctx context.Context) (requests.State, error) {
 	r.mu.Lock()
 	s := r.last
 	leader := r.status.Leader
 	r.mu.Unlock()
-	if s != nil && len(state.endedMaintenance(s)) > 0 {
-		return r.endMaintenance(ctx, s)
+	state, err := r.requests.Observe(ctx, s)
+	if err != nil || !leader {
+		return state, err
 	}
-	if !leader {
-		return state, nil
-	}
-	changed := state.addInstances(r.opts.Store.peers(), time.Now())
+	changed := r.requests.AddInstances(&state)
 	if s != nil && unreadable(s) == "" && s.Started.After(state.LastElection) {
 		metadata, _ := s.Metadata.Get()
-		changed = state.observe(metadata, s.Finished) || changed
+		changed = observeLosses(&state, metadata, s.Finished) || changed
 	}
 	if !changed {
 		return state, nil
 	}
-	state.Revision, err = r.opts.Store.replace(ctx, state)
+	state.Revision, err = r.requests.Replace(ctx, state)
 	if errors.Is(err, cluster.ErrStale) {
 		err = nil // the next turn tries again
 	}

@@ -17,6 +17,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/requests"
 	"github.com/evenkeel/evenkeel/internal/zookeeper"
 )
 
@@ -50,7 +51,7 @@ func TestRunner(t *testing.T) {
 			t.Fatalf("the journal has %+v", runs)
 		}
 		o := runs[0].Partitions[7]
-		if o.Partition != (Partition{"t00", 7}) || *o.Before != 1 || *o.After != 0 || o.Result != Restored || o.Error != "" {
+		if o.Partition != (Partition{Topic: "t00", ID: 7}) || *o.Before != 1 || *o.After != 0 || o.Result != Restored || o.Error != "" {
 			t.Errorf("%+v", o)
 		}
 		if s := r.Status(); s.Runs[Success] != 1 || s.Partitions[Restored] != 120 || s.Running || len(s.Decision.Candidates) != 0 {
@@ -388,7 +389,7 @@ func TestPauseDuringRun(t *testing.T) {
 				g := newStage(t, 120)
 				var r *play
 				pause := func() {
-					if _, err := r.Execute(t.Context(), Command{Action: Pause}); err != nil {
+					if _, err := r.Execute(t.Context(), requests.Command{Action: requests.Pause}); err != nil {
 						t.Error(err)
 					}
 				}
@@ -416,7 +417,7 @@ func TestPauseDuringRun(t *testing.T) {
 				if n := len(g.asks()); n != 1 || r.Status().Decision.Blocked.Reason != Paused {
 					t.Errorf("%d batches; %+v", n, r.Status().Decision)
 				}
-				if _, err := r.Execute(t.Context(), Command{Action: Resume}); err != nil {
+				if _, err := r.Execute(t.Context(), requests.Command{Action: requests.Resume}); err != nil {
 					t.Error(err)
 				}
 				time.Sleep(time.Minute)
@@ -431,15 +432,15 @@ func TestPauseDuringRun(t *testing.T) {
 
 // Another instance pauses elections after this one has decided on a batch.
 func TestPauseAfterDecision(t *testing.T) {
-	store := newStore()
-	decided, err := store.load(t.Context())
+	store := requests.NewManager(newStore(), nil, nil)
+	decided, err := store.Load(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := store.update(t.Context(), func(s *State) { s.Paused = &Order{Since: t0} }); err != nil {
+	if _, err := store.Execute(t.Context(), requests.Command{Action: requests.Pause}); err != nil {
 		t.Fatal(err)
 	}
-	w := &run{Runner: &Runner{opts: Options{Store: store}}}
+	w := &run{Runner: &Runner{requests: store}}
 	if _, err := w.begin(t.Context(), Decision{revision: decided.Revision}); !errors.Is(err, cluster.ErrStale) {
 		t.Errorf("the batch begins with %v, want ErrStale", err)
 	}
@@ -449,7 +450,7 @@ func TestExclude(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		g := newStage(t, 10)
 		r := g.start(quick(config.ModeAuto), nil, newStore(), NewJournal(nil, nil))
-		if _, err := r.Execute(t.Context(), Command{Action: Exclude, For: 20 * time.Minute}); err != nil {
+		if _, err := r.Execute(t.Context(), requests.Command{Action: requests.Exclude, For: 20 * time.Minute}); err != nil {
 			t.Fatal(err)
 		}
 		time.Sleep(19 * time.Minute)
@@ -471,7 +472,7 @@ func TestExpiredPause(t *testing.T) {
 		g := newStage(t, 10)
 		g.balance(true)
 		r := g.start(quick(config.ModeAuto), nil, newStore(), NewJournal(nil, nil))
-		if _, err := r.Execute(t.Context(), Command{Action: Pause, For: time.Minute}); err != nil {
+		if _, err := r.Execute(t.Context(), requests.Command{Action: requests.Pause, For: time.Minute}); err != nil {
 			t.Fatal(err)
 		}
 		time.Sleep(2 * time.Minute)
@@ -534,9 +535,7 @@ func TestHasExcluded(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		g := newStage(t, 10)
 		e := newAgreed()
-		if _, err := e.store().update(t.Context(), func(s *State) {
-			s.Excluded = map[int32]Order{0: {Until: time.Now().Add(time.Hour)}}
-		}); err != nil {
+		if _, err := requests.NewManager(e.store(), nil, nil).Execute(t.Context(), requests.Command{Action: requests.Exclude, For: time.Hour}); err != nil {
 			t.Fatal(err)
 		}
 		g.amend = func(s *cluster.Snapshot) { s.History.ImbalanceSince = s.Started }
@@ -714,19 +713,19 @@ func (m *flakyMember) Holds(ctx context.Context) error {
 
 // TestTroubles checks that all leaders return in one run, whatever goes wrong meanwhile.
 func TestTroubles(t *testing.T) {
-	for name, prepare := range map[string]func(g *stage) (Locker, *Store){
-		"the clock was set back": func(*stage) (Locker, *Store) {
-			return nil, NewLocalStore(State{LastElection: time.Now().Add(time.Hour)}, nil)
+	for name, prepare := range map[string]func(g *stage) (Locker, *requests.Store){
+		"the clock was set back": func(*stage) (Locker, *requests.Store) {
+			return nil, requests.NewLocalStore(requests.State{LastElection: time.Now().Add(time.Hour)}, nil)
 		},
-		"the disk is full": func(*stage) (Locker, *Store) {
-			return nil, NewLocalStore(State{}, func(State) error { return errors.New("disk is full") })
+		"the disk is full": func(*stage) (Locker, *requests.Store) {
+			return nil, requests.NewLocalStore(requests.State{}, func(requests.State) error { return errors.New("disk is full") })
 		},
-		"the store is slow": func(*stage) (Locker, *Store) { return nil, &Store{Data: slowAgreed{newAgreed()}} },
-		"a batch is not sent": func(*stage) (Locker, *Store) {
+		"the store is slow": func(*stage) (Locker, *requests.Store) { return nil, &requests.Store{Data: slowAgreed{newAgreed()}} },
+		"a batch is not sent": func(*stage) (Locker, *requests.Store) {
 			e := newAgreed()
 			return &flakyMember{member: &member{agreed: e, self: "a"}}, e.store()
 		},
-		"a panic": func(g *stage) (Locker, *Store) {
+		"a panic": func(g *stage) (Locker, *requests.Store) {
 			g.beforeDo = func(int) {
 				g.beforeDo = nil
 				panic("odd")

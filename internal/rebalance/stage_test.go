@@ -13,6 +13,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/requests"
 )
 
 // stage is a cluster that runners poll and elect in. It stands in for brokers, whose part
@@ -168,7 +169,7 @@ func quick(mode config.Mode) Policy {
 }
 
 // start has a runner serve, and polls each 15 s, until it is stopped or the test ends.
-func (g *stage) start(p Policy, lock Locker, store *Store, journal *Journal) *play {
+func (g *stage) start(p Policy, lock Locker, store *requests.Store, journal *Journal) *play {
 	out := &play{stage: g, log: &strings.Builder{}, journal: journal}
 	out.Runner = NewRunner(Options{
 		Cluster: "c", Policy: p, Elect: g.elect, Lock: lock, Store: store, Journal: journal,
@@ -202,7 +203,7 @@ func (g *stage) start(p Policy, lock Locker, store *Store, journal *Journal) *pl
 	return out
 }
 
-func newStore() *Store { return NewLocalStore(State{}, nil) }
+func newStore() *requests.Store { return requests.NewLocalStore(requests.State{}, nil) }
 
 // agreed is a lock and a place that several runners share.
 type agreed struct {
@@ -232,7 +233,7 @@ func (e *agreed) Store(_ context.Context, data []byte, version int32) (int32, er
 	return e.version, nil
 }
 
-func (e *agreed) store() *Store { return &Store{Data: e} }
+func (e *agreed) store() *requests.Store { return &requests.Store{Data: e} }
 
 func (e *agreed) setBroken(err error) {
 	e.mu.Lock()

@@ -9,6 +9,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/metrics"
+	"github.com/evenkeel/evenkeel/internal/requests"
 )
 
 // Status is the current state of a Runner.
@@ -20,8 +21,8 @@ type Status struct {
 	Running    bool
 	Runs       map[Result]int          // since the process started
 	Partitions map[PartitionResult]int // since the process started
-	Paused     *Order
-	Excluded   map[int32]Order
+	Paused     *requests.Entry
+	Excluded   map[int32]requests.Entry
 }
 
 func newStatus(mode config.Mode) Status {
@@ -35,7 +36,9 @@ func (r *Runner) Status() Status {
 	s := r.status
 	s.Runs = maps.Clone(s.Runs)
 	s.Partitions = maps.Clone(s.Partitions)
-	s.Excluded = maps.Clone(s.Excluded)
+	known := r.requests.Known()
+	s.Paused = known.Paused
+	s.Excluded = maps.Clone(known.Excluded)
 	return s
 }
 

@@ -263,7 +263,7 @@ func (w *run) awaitTrials(ctx context.Context, d Decision, s *cluster.Snapshot) 
 	case <-ctx.Done():
 		return false, ctx.Err()
 	case <-time.After(pause):
-	case <-w.ordered:
+	case <-w.requests.Commanded():
 	}
 	return true, nil
 }

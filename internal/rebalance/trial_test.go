@@ -63,7 +63,7 @@ func TestTrialPasses(t *testing.T) {
 		if len(runs) != 1 || runs[0].Result != Success || g.misplaced() != 0 {
 			t.Fatalf("%d misplaced after %+v", g.misplaced(), runs)
 		}
-		if first := runs[0].Partitions[0].Partition; first != (Partition{"t00", 17}) || g.asked[0].partitions != 1 {
+		if first := runs[0].Partitions[0].Partition; first != (Partition{Topic: "t00", ID: 17}) || g.asked[0].partitions != 1 {
 			t.Errorf("the first batch has %d partitions, from %v", g.asked[0].partitions, first)
 		}
 		if waited := g.asked[1].at.Sub(g.asked[0].at); waited <= latestShrink || waited > time.Minute {

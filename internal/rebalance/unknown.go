@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/requests"
 	"github.com/evenkeel/evenkeel/internal/timeouts"
 )
 
@@ -93,7 +94,7 @@ func (r *Runner) resolveRuns(s *cluster.Snapshot, isLastChance bool) {
 	if s == nil || unreadable(s) != "" {
 		return
 	}
-	var events []Event
+	var events []requests.Event
 	hasChanged := false
 	j := r.Journal
 	j.mu.Lock()
@@ -128,7 +129,7 @@ func (r *Runner) resolveRuns(s *cluster.Snapshot, isLastChance bool) {
 
 // resolve returns a run without unknown outcomes, and the events that it adds. It is complete if all requests have
 // had their effect. Partitions that no longer exist do not count.
-func resolve(run Run, s *cluster.Snapshot) (resolved Run, events []Event, isComplete bool) {
+func resolve(run Run, s *cluster.Snapshot) (resolved Run, events []requests.Event, isComplete bool) {
 	metadata, _ := s.Metadata.Get()
 	isComplete = true
 	reordered := 0

@@ -12,6 +12,7 @@ import (
 	"github.com/IBM/sarama"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/requests"
 )
 
 // changed returns how many partitions have another order than at first, and how many another leader.
@@ -31,11 +32,11 @@ func (s *skewed) changed() (reordered, elected int) {
 
 // recordHistory returns a function that adds up the partitions in the history.
 func recordHistory(r *Runner) func() (reordered, elected int) {
-	events := map[Event]bool{}
+	events := map[requests.Event]bool{}
 	r.opts.Record = func(at time.Time, text string) {
 		r.mu.Lock()
 		defer r.mu.Unlock()
-		events[Event{at.UTC(), text}] = true
+		events[requests.Event{At: at.UTC(), Text: text}] = true
 	}
 	return func() (reordered, elected int) {
 		r.mu.Lock()

@@ -10,6 +10,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/kafka"
+	"github.com/evenkeel/evenkeel/internal/requests"
 	"github.com/evenkeel/evenkeel/internal/timeouts"
 )
 
@@ -60,20 +61,19 @@ func (w *run) recordChanges(ctx context.Context, restored []Candidate) {
 	w.saveProgress(nil, nil)
 	ctx, cancel := context.WithTimeout(ctx, coordinatorTimeout)
 	defer cancel()
-	state, err := w.opts.Store.update(ctx, func(s *State) {
+	_, err := w.requests.Update(ctx, func(s *requests.State) error {
 		s.LastElection = time.Now()
 		for _, e := range events {
-			s.addEvent(e)
+			requests.AddEvent(s, e)
 		}
 		for _, c := range restored {
-			s.addElected(c)
+			requests.AddElected(s, c.Preferred, c.Partition)
 		}
+		return nil
 	})
 	if err != nil {
 		w.log.Warn("Failed to save the elected partitions", "err", err)
-		return
 	}
-	w.publish(state)
 }
 
 // await polls until nothing is pending, or until the controller has stopped making progress. It returns the last

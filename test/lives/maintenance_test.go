@@ -8,6 +8,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/rebalance"
+	"github.com/evenkeel/evenkeel/internal/requests"
 )
 
 // maintenanceSteps are mixed into any life. NODES is a broker, a rack such as rack:a, or a voter such as voter:0.
@@ -139,13 +140,14 @@ func (l *life) announce(nodes []node, period time.Duration) {
 	if s == nil || period > 0 && slices.ContainsFunc(nodes, func(n node) bool { return !l.knows(s, n) }) {
 		return
 	}
-	m := rebalance.Maintenance{For: period, Name: "some nodes", By: "ann", Force: true}
+	m := requests.Maintenance{For: period, By: "ann", Force: true}
+	var names []string
 	for _, n := range nodes {
-		m.Nodes = append(m.Nodes, l.truth.nameOf(n))
+		names = append(names, l.truth.nameOf(n))
 	}
 	// The twin shares no store with evenkeel.
 	for _, i := range l.instances() {
-		_, err := rebalance.Announce(l.t.Context(), watcherOf(i.exporter).Rebalancer, m)
+		_, err := rebalance.RequestsOf(watcherOf(i.exporter).Rebalancer).Announce(l.t.Context(), s, names, m)
 		i.must(err)
 	}
 	synctest.Wait()

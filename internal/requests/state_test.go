@@ -1,6 +1,7 @@
-package rebalance
+package requests
 
 import (
+	"context"
 	"encoding/json"
 	"errors"
 	"reflect"
@@ -11,25 +12,36 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
+var t0 = time.Date(2026, 3, 4, 12, 0, 0, 0, time.UTC)
+
+func newZnode() *localData { return &localData{version: -1} }
+
+func update(ctx context.Context, store *Store, change func(*State)) (State, error) {
+	return NewManager(store, nil, nil).Update(ctx, func(s *State) error {
+		change(s)
+		return nil
+	})
+}
+
 func fullState() State {
 	return State{
-		Version: stateVersion, LastElection: t0, Paused: &Order{Since: t0, By: "ann", Reason: "disk"},
-		Excluded: map[int32]Order{3: {Since: t0, Until: t0.Add(time.Hour)}},
+		Version: stateVersion, LastElection: t0, Paused: &Entry{Since: t0, By: "ann", Reason: "disk"},
+		Excluded: map[int32]Entry{3: {Since: t0, Until: t0.Add(time.Hour)}},
 		Elected:  map[int32][]Partition{1: {{"a", 1}}}, Losses: map[int32][]time.Time{2: {t0}},
 	}
 }
 
 func TestSharedStore(t *testing.T) {
 	ctx := t.Context()
-	e := newAgreed()
-	store := e.store()
+	e := newZnode()
+	store := &Store{Data: e}
 	s, err := store.load(ctx)
 	if err != nil || s.Revision >= 0 {
 		t.Fatalf("%+v, %v", s, err)
 	}
 	want := fullState()
 	want.Revision = s.Revision
-	want.Revision, err = store.replace(ctx, want)
+	want.Revision, err = NewManager(store, nil, nil).Replace(ctx, want)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -48,22 +60,22 @@ func TestSharedStore(t *testing.T) {
 // TestConflicts checks that no change is lost if two processes change the state.
 func TestConflicts(t *testing.T) {
 	ctx := t.Context()
-	for name, store := range map[string]*Store{"shared": newAgreed().store(), "local": NewLocalStore(State{}, nil)} {
+	for name, store := range map[string]*Store{"shared": {Data: newZnode()}, "local": NewLocalStore(State{}, nil)} {
 		old, _ := store.load(ctx)
 		tries := 0
-		s, err := store.update(ctx, func(s *State) {
+		s, err := update(ctx, store, func(s *State) {
 			tries++
 			if tries == 1 {
-				if _, err := store.update(ctx, func(s *State) { s.LastElection = t0 }); err != nil {
+				if _, err := update(ctx, store, func(s *State) { s.LastElection = t0 }); err != nil {
 					t.Error(err)
 				}
 			}
-			s.Paused = &Order{Since: t0}
+			s.Paused = &Entry{Since: t0}
 		})
 		if err != nil || tries != 2 || s.Paused == nil || !s.LastElection.Equal(t0) {
 			t.Errorf("%s: %+v, %v, %d tries", name, s, err, tries)
 		}
-		if _, err := store.replace(ctx, old); !errors.Is(err, cluster.ErrStale) {
+		if _, err := NewManager(store, nil, nil).Replace(ctx, old); !errors.Is(err, cluster.ErrStale) {
 			t.Errorf("%s: an old revision: %v", name, err)
 		}
 	}
@@ -71,74 +83,33 @@ func TestConflicts(t *testing.T) {
 
 // TestSavedStates checks that a state file has what other instances have changed.
 func TestSavedStates(t *testing.T) {
-	e := newAgreed()
+	e := newZnode()
 	var saved State
 	full := errors.New("disk is full")
 	store := &Store{Data: e, Save: func(s State) error {
 		saved = s
 		return full
 	}}
-	if _, err := e.store().update(t.Context(), func(s *State) { s.Paused = &Order{By: "ann"} }); err != nil {
+	if _, err := update(t.Context(), &Store{Data: e}, func(s *State) { s.Paused = &Entry{By: "ann"} }); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := e.store().update(t.Context(), func(*State) {}); err != nil {
+	if _, err := update(t.Context(), &Store{Data: e}, func(*State) {}); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := store.load(t.Context()); err != nil || saved.Paused == nil || saved.Revision != 1 {
 		t.Errorf("saved %+v, %v", saved, err)
 	}
-	if _, err := store.update(t.Context(), func(s *State) { s.Paused = nil }); !errors.Is(err, full) || saved.Paused != nil {
+	if _, err := update(t.Context(), store, func(s *State) { s.Paused = nil }); !errors.Is(err, full) || saved.Paused != nil {
 		t.Errorf("saved %+v, %v", saved, err)
-	}
-}
-
-func TestLosses(t *testing.T) {
-	c := newScene(3, 4)
-	var s State
-	for i := range int32(4) {
-		s.addElected(Candidate{Partition{"t00", i}, 1, 0})
-	}
-	observe := func(leads int) bool {
-		for i := range c.topics[0].Partitions {
-			c.topics[0].Partitions[i].Leader = 1
-			if i < leads {
-				c.topics[0].Partitions[i].Leader = 0
-			}
-		}
-		metadata, _ := c.snapshot(0).Metadata.Get()
-		return s.observe(metadata, t0)
-	}
-	for _, step := range []struct {
-		leads int
-		lost  bool
-	}{{4, false}, {3, false}, {2, true}, {0, false}} {
-		if got := observe(step.leads); got != step.lost {
-			t.Errorf("leads %d of 4: lost %v", step.leads, got)
-		}
-	}
-	if len(s.Losses[0]) != 1 {
-		t.Errorf("losses: %v", s.Losses)
-	}
-	for name, change := range map[string]func(t *cluster.Topic){
-		"deleted topic":            func(t *cluster.Topic) { t.Deleting = true },
-		"another preferred leader": func(t *cluster.Topic) { t.Partitions[0].Replicas = []int32{1, 0} },
-	} {
-		c := newScene(3, 4)
-		change(&c.topics[0])
-		s := State{Elected: map[int32][]Partition{0: {{"t00", 0}}}}
-		metadata, _ := c.snapshot(0).Metadata.Get()
-		if s.observe(metadata, t0) {
-			t.Errorf("%s counts as a loss", name)
-		}
 	}
 }
 
 // A broker that is restarted long after an election has not lost its leadership again, whatever was elected since.
 func TestOldElectionIsForgotten(t *testing.T) {
 	s := State{LastElection: t0}
-	s.addElected(Candidate{Partition{"t00", 0}, 1, 0})
+	AddElected(&s, 0, Partition{"t00", 0})
 	s.LastElection = t0.AddDate(0, 6, 0)
-	s.addElected(Candidate{Partition{"t00", 1}, 0, 1})
+	AddElected(&s, 1, Partition{"t00", 1})
 	s.expire(s.LastElection.Add(time.Hour))
 	if s.Elected[0] != nil || s.Elected[1] == nil || len(s.ElectedAt) != 1 {
 		t.Errorf("elected %v at %v, want only broker 1", s.Elected, s.ElectedAt)
@@ -147,7 +118,7 @@ func TestOldElectionIsForgotten(t *testing.T) {
 	withoutTimes := State{LastElection: t0, Elected: map[int32][]Partition{0: {{"t00", 0}}}}
 	withoutTimes.expire(t0.Add(time.Hour))
 	kept := len(withoutTimes.Elected)
-	withoutTimes.expire(t0.Add(lossPeriod))
+	withoutTimes.expire(t0.Add(LossPeriod))
 	if kept != 1 || len(withoutTimes.Elected) != 0 {
 		t.Errorf("%d samples after an hour and %d after a day, want 1 and 0", kept, len(withoutTimes.Elected))
 	}
@@ -159,9 +130,13 @@ func TestStateSize(t *testing.T) {
 	var s State
 	for broker := range int32(300) {
 		for range 50 {
-			s.addElected(Candidate{Partition{strings.Repeat("x", 40), 12}, 1, broker})
+			AddElected(&s, broker, Partition{strings.Repeat("x", 40), 12})
 		}
 	}
+	for range 2 * maxEnded {
+		s.setPause(&Entry{Since: time.Now()})
+	}
+	s.expireEnded(time.Now())
 	size := len(s.Marshal())
 	limit := 1 << 20 / (3 * 2) * 3 / 4
 	if size > limit {
@@ -172,7 +147,7 @@ func TestStateSize(t *testing.T) {
 // TestLossInFuture checks that a loss does not count for longer than a day if the clock was wrong
 // when it was recorded.
 func TestLossInFuture(t *testing.T) {
-	s := State{Losses: map[int32][]time.Time{1: {t0.Add(time.Hour)}, 2: {t0.Add(365 * lossPeriod)}}}
+	s := State{Losses: map[int32][]time.Time{1: {t0.Add(time.Hour)}, 2: {t0.Add(365 * LossPeriod)}}}
 	s.expire(t0)
 	if len(s.Losses[1]) != 1 || len(s.Losses[2]) != 0 {
 		t.Errorf("losses: %v", s.Losses)
@@ -201,8 +176,8 @@ func FuzzParseState(f *testing.F) {
 
 // TestPauseOutlastsZooKeeper pauses through another process, and then replaces ZooKeeper by an empty one and by none.
 func TestPauseOutlastsZooKeeper(t *testing.T) {
-	znode := &localData{version: -1}
-	if _, err := NewZooKeeperStore(znode, State{}, nil).update(t.Context(), func(s *State) { s.Paused = &Order{By: "ann"} }); err != nil {
+	znode := newZnode()
+	if _, err := update(t.Context(), NewZooKeeperStore(znode, State{}, nil), func(s *State) { s.Paused = &Entry{By: "ann"} }); err != nil {
 		t.Fatal(err)
 	}
 	var file State
@@ -213,7 +188,7 @@ func TestPauseOutlastsZooKeeper(t *testing.T) {
 	if _, err := server.load(t.Context()); err != nil || file.Revision < 1 {
 		t.Fatalf("got copy %+v, %v", file, err)
 	}
-	for _, store := range []*Store{NewZooKeeperStore(&localData{version: -1}, file, nil), NewLocalStore(file, nil)} {
+	for _, store := range []*Store{NewZooKeeperStore(newZnode(), file, nil), NewLocalStore(file, nil)} {
 		if state, err := store.load(t.Context()); err != nil || len(state.Orders(t0)) != 1 {
 			t.Errorf("got %+v, %v", state, err)
 		}

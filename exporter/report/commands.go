@@ -8,14 +8,14 @@ import (
 	"strings"
 
 	"github.com/evenkeel/evenkeel/internal/config"
-	"github.com/evenkeel/evenkeel/internal/rebalance"
+	"github.com/evenkeel/evenkeel/internal/requests"
 )
 
 const unknownUser = "unknown user"
 
 // Execute executes a command in a cluster, whose name may be empty if the configuration has only one. It returns the
 // result in words, and also an error if the command has reached only some instances.
-func Execute(ctx context.Context, cfg *config.Config, name string, command rebalance.Command, log *slog.Logger) (string, error) {
+func Execute(ctx context.Context, cfg *config.Config, name string, command requests.Command, log *slog.Logger) (string, error) {
 	all, err := findTarget(ctx, cfg, []string{name}, electing, log)
 	defer all.close()
 	if err != nil {
@@ -23,7 +23,7 @@ func Execute(ctx context.Context, cfg *config.Config, name string, command rebal
 	}
 	command.By = cmp.Or(command.By, unknownUser)
 	sources, missing := all.firstShards()
-	result, err := orderAll(sources, func(s source) (string, error) { return s.execute(ctx, command) })
+	result, err := sendToAll(sources, func(s source) (string, error) { return s.execute(ctx, command) })
 	return result, errors.Join(missing, err)
 }
 
@@ -35,16 +35,16 @@ func Accept(ctx context.Context, cfg *config.Config, name, user string, log *slo
 		return "", err
 	}
 	t := all.clusters[0]
-	result, err := orderAll(t.sources, func(s source) (string, error) { return s.accept(ctx, user) })
+	result, err := sendToAll(t.sources, func(s source) (string, error) { return s.accept(ctx, user) })
 	return result, errors.Join(append(all.failures, t.missingShards(), err)...)
 }
 
-// orderAll sends an order to each source in turn, since they may share their state. It returns one line per success.
-func orderAll(sources []source, order func(source) (string, error)) (string, error) {
+// sendToAll sends a command to each source in turn, since they may share their state. It returns one line per success.
+func sendToAll(sources []source, send func(source) (string, error)) (string, error) {
 	var results []string
 	var errs []error
 	for _, s := range sources {
-		result, err := order(s)
+		result, err := send(s)
 		if err != nil {
 			errs = append(errs, err)
 			continue

@@ -1,4 +1,4 @@
-package rebalance
+package requests
 
 import (
 	"bytes"
@@ -26,7 +26,7 @@ type firstState struct {
 		At     time.Time `json:"at"`
 	} `json:"losses"`
 	PingPong map[int32]time.Time `json:"ping_pong"` // since when; the losses say the same
-	Paused   *Order              `json:"paused"`
+	Paused   *Entry              `json:"paused"`
 	Excluded map[int32]time.Time `json:"excluded"` // by broker: until when
 }
 
@@ -57,7 +57,7 @@ func (f *firstState) migrate() State {
 		}
 		for topic, partitions := range r.Partitions {
 			for _, id := range partitions {
-				s.addElected(Candidate{Partition: Partition{topic, id}, Preferred: r.Broker})
+				AddElected(&s, r.Broker, Partition{topic, id})
 			}
 		}
 	}
@@ -65,7 +65,7 @@ func (f *firstState) migrate() State {
 		put(&s.Losses, loss.Broker, append(s.Losses[loss.Broker], loss.At))
 	}
 	for broker, until := range f.Excluded {
-		put(&s.Excluded, broker, Order{Until: until})
+		put(&s.Excluded, broker, Entry{Until: until})
 	}
 	return s
 }

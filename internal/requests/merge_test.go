@@ -1,4 +1,4 @@
-package rebalance
+package requests
 
 import (
 	"bytes"
@@ -11,10 +11,10 @@ import (
 
 func TestMerge(t *testing.T) {
 	now := time.Now()
-	// A command is at a time of its instance's clock, in minutes from now. An order lasts some minutes, or 0 for ever.
+	// A command is at a time of its instance's clock, in minutes from now. An entry lasts some minutes, or 0 for ever.
 	type command struct {
 		at, lasts time.Duration
-		isOrder   bool
+		addsEntry bool
 	}
 	pauseFor := func(at, lasts time.Duration) command { return command{at, lasts, true} }
 	pause := func(at time.Duration) command { return pauseFor(at, 0) }
@@ -22,15 +22,15 @@ func TestMerge(t *testing.T) {
 	play := func(commands []command) []byte {
 		var s State
 		for _, c := range commands {
-			var order *Order
-			if c.isOrder {
-				order = &Order{Since: now.Add(c.at * time.Minute)}
+			var entry *Entry
+			if c.addsEntry {
+				entry = &Entry{Since: now.Add(c.at * time.Minute)}
 			}
 			if c.lasts > 0 {
-				order.Until = order.Since.Add(c.lasts * time.Minute)
+				entry.Until = entry.Since.Add(c.lasts * time.Minute)
 			}
-			s.setPause(order)
-			s.setExclusion(2, order)
+			s.setPause(entry)
+			s.setExclusion(2, entry)
 		}
 		return s.Marshal()
 	}
@@ -59,23 +59,13 @@ func TestMerge(t *testing.T) {
 		later := now.Add(time.Hour)
 		for _, merged := range [][]byte{Merge(a, b), Merge(b, a)} {
 			s, err := parseState(merged, 0)
-			if err != nil || s.Paused.active(later) != c.want || HasExcluded(s, 2, later) != c.want {
+			if err != nil || IsActive(s.Paused, later) != c.want || HasExcluded(s, 2, later) != c.want {
 				t.Errorf("%s: got %s, %v", name, merged, err)
 			}
 			if again := Merge(Merge(merged, a), b); !bytes.Equal(again, merged) {
 				t.Errorf("%s: merging again changes %s to %s", name, merged, again)
 			}
 		}
-	}
-}
-
-func TestRevokedOrdersAreLimited(t *testing.T) {
-	var s State
-	for i := range 2 * maxRevoked {
-		s.setPause(&Order{Since: t0.Add(time.Duration(i) * time.Hour)})
-	}
-	if len(s.Revoked) != maxRevoked || !s.Revoked[maxRevoked-1].Equal(s.Paused.Since.Add(-time.Hour)) {
-		t.Errorf("%v", s.Revoked)
 	}
 }
 
@@ -88,7 +78,7 @@ func TestMergeSpecialStates(t *testing.T) {
 		"none":            {nil, false},
 		"earlier release": {[]byte(`{"version":1,"paused":{"since":"2020-01-01T00:00:00Z"}}`), true},
 		"later release":   {[]byte(`{"version":2,"paused":{}}`), false},
-		"lost state":      {State{Paused: &Order{Since: time.Now(), StateLost: true}}.Marshal(), false},
+		"lost state":      {State{Paused: &Entry{Since: time.Now(), StateLost: true}}.Marshal(), false},
 	} {
 		if s, err := parseState(Merge(empty, c.older), 0); err != nil || (s.Paused != nil) != c.want {
 			t.Errorf("%s: got %+v, %v", name, s, err)
@@ -123,9 +113,9 @@ func TestUnreachedInstances(t *testing.T) {
 
 // An instance that had paused itself because it lost its state knows nothing of a real pause.
 func TestMergeAfterLostState(t *testing.T) {
-	resumed := State{Paused: &Order{Since: time.Now().Add(-time.Minute), StateLost: true}}
+	resumed := State{Paused: &Entry{Since: time.Now().Add(-time.Minute), StateLost: true}}
 	resumed.setPause(nil)
-	paused := State{Paused: &Order{Since: time.Now().Add(-time.Hour)}}
+	paused := State{Paused: &Entry{Since: time.Now().Add(-time.Hour)}}
 	if s, err := parseState(Merge(resumed.Marshal(), paused.Marshal()), 0); err != nil || s.Paused == nil {
 		t.Errorf("got %+v, %v", s, err)
 	}

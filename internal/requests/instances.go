@@ -1,4 +1,4 @@
-package rebalance
+package requests
 
 import (
 	"fmt"
@@ -30,6 +30,9 @@ func (s *Store) peers() []kafka.LockPeer {
 	}
 	return s.Peers()
 }
+
+// AddInstances adds the members of the group to a state, and reports whether that has changed it.
+func (m *Manager) AddInstances(s *State) bool { return s.addInstances(m.store.peers(), time.Now()) }
 
 // addInstances records the instances that are running, and reports whether that has changed the state. An instance
 // on its own changes nothing, so that its state does not become newer than those of the others.

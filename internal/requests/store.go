@@ -1,11 +1,10 @@
-package rebalance
+package requests
 
 import (
 	"context"
 	"errors"
 	"fmt"
 	"sync"
-	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/kafka"
@@ -20,7 +19,7 @@ type VersionedData interface {
 	Store(ctx context.Context, data []byte, version int32) (newVersion int32, err error)
 }
 
-// Store stores the state of elections. It is safe for concurrent use.
+// Store stores the state. It is safe for concurrent use.
 type Store struct {
 	Data VersionedData // shared by all instances
 	// Save, if set, is called with every new state, so that it survives if all instances stop.
@@ -88,11 +87,6 @@ func (s *Store) loadMissing(revision int32) (State, error) {
 	return parseState(s.initial, revision)
 }
 
-// replace replaces the revision that was loaded, and returns the new one.
-func (s *Store) replace(ctx context.Context, state State) (revision int32, err error) {
-	return s.Data.Store(ctx, state.Marshal(), state.Revision)
-}
-
 // errNotSaved means that a change is in effect, but is not in the state file.
 var errNotSaved = errors.New("the state file could not be written")
 
@@ -113,36 +107,6 @@ func (s *Store) Keep(data []byte, revision int32) error {
 		s.saveErr = fmt.Errorf("%w: %w", errNotSaved, s.saveErr)
 	}
 	return s.saveErr
-}
-
-// maxSaves limits how often a change is repeated because others change the state as well.
-const maxSaves = 5
-
-// update changes the stored state and returns it.
-func (s *Store) update(ctx context.Context, change func(*State)) (State, error) {
-	return s.updateIf(ctx, func(*State) error { return nil }, change)
-}
-
-// updateIf is like update, but changes nothing if a check of the stored state fails.
-func (s *Store) updateIf(ctx context.Context, check func(*State) error, change func(*State)) (State, error) {
-	for try := 1; ; try++ {
-		state, err := s.load(ctx)
-		if err == nil {
-			err = check(&state)
-		}
-		if err != nil {
-			return state, err
-		}
-		change(&state)
-		state.expire(time.Now())
-		state.Revision, err = s.replace(ctx, state)
-		if err == nil {
-			err = s.Keep(state.Marshal(), state.Revision)
-		}
-		if !errors.Is(err, cluster.ErrStale) || try == maxSaves {
-			return state, err
-		}
-	}
 }
 
 // localData is data in memory.

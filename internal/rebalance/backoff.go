@@ -1,0 +1,65 @@
+package rebalance
+
+import (
+	"slices"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/requests"
+)
+
+// observeLosses notes the brokers that have lost leadership again after an election, and returns
+// whether there were any.
+func observeLosses(s *requests.State, metadata *cluster.TopicMetadata, now time.Time) (changed bool) {
+	for broker, sample := range s.Elected {
+		lost := 0
+		for _, at := range sample {
+			if hasLost(metadata, broker, at) {
+				lost++
+			}
+		}
+		if 2*lost < len(sample) {
+			continue
+		}
+		put(&s.Losses, broker, append(requests.RecentLosses(s, broker, now), now))
+		delete(s.Elected, broker)
+		changed = true
+	}
+	return changed
+}
+
+// hasLost returns whether a preferred leader does not lead a partition.
+func hasLost(metadata *cluster.TopicMetadata, broker int32, at Partition) bool {
+	t := metadata.Topic(at.Topic)
+	p := t.Partition(at.ID)
+	if p == nil || t.Deleting || !p.LeaderKnown() {
+		return false
+	}
+	preferred, ok := p.Preferred()
+	return ok && preferred == broker && p.Leader != broker
+}
+
+// backoffEnd returns until when a broker gets no leadership, because it has lost it again within a
+// day. The wait starts with twice the settle time and doubles with every loss.
+func backoffEnd(recent []time.Time, settle time.Duration, now time.Time) time.Time {
+	if len(recent) == 0 {
+		return time.Time{}
+	}
+	last := slices.MaxFunc(recent, time.Time.Compare)
+	if last.After(now) {
+		last = now // the clock was set back
+	}
+	wait := settle
+	for range recent {
+		wait = min(2*wait, requests.LossPeriod)
+	}
+	return last.Add(wait)
+}
+
+// put sets a key of a map that may be nil.
+func put[K comparable, V any](m *map[K]V, key K, value V) {
+	if *m == nil {
+		*m = map[K]V{}
+	}
+	(*m)[key] = value
+}

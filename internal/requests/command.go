@@ -1,0 +1,83 @@
+package requests
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+)
+
+// Action is what a [Command] does.
+type Action string
+
+// The actions.
+const (
+	Pause   Action = "pause"   // stops all elections until Resume
+	Resume  Action = "resume"  // ends a pause
+	Exclude Action = "exclude" // prevents a broker from being elected
+)
+
+// Command changes what blocks the elections of all instances.
+type Command struct {
+	Action Action
+	Broker int32 // to exclude
+	// For is how long a pause or exclusion lasts. With 0, a pause has no end, and a broker is no
+	// longer excluded.
+	For    time.Duration
+	By     string // who sent it
+	Reason string
+}
+
+// Execute executes a command and returns its result in words.
+func (m *Manager) Execute(ctx context.Context, c Command) (result string, err error) {
+	entry := Entry{Since: time.Now(), By: c.By, Reason: c.Reason}
+	until := ""
+	if c.For > 0 {
+		entry.Until = entry.Since.Add(c.For)
+		until = " until " + entry.Until.UTC().Format(time.RFC3339)
+	}
+	addsEntry := c.Action == Pause || c.For > 0
+	warnings, err := m.command(ctx, addsEntry, func(s *State) error {
+		AddEvent(s, commandEvent(c, entry))
+		switch {
+		case c.Action == Pause:
+			s.setPause(&entry)
+			result = "elections paused" + cmp.Or(until, " until somebody resumes them")
+		case c.Action == Resume:
+			s.setPause(nil)
+			result = "elections resumed"
+		case c.For == 0:
+			s.setExclusion(c.Broker, nil)
+			result = fmt.Sprintf("broker %d no longer excluded from elections", c.Broker)
+		default:
+			s.setExclusion(c.Broker, &entry)
+			result = fmt.Sprintf("broker %d excluded from elections%s", c.Broker, until)
+		}
+		return nil
+	})
+	if err != nil {
+		return "", err
+	}
+	return result + warnings, nil
+}
+
+// commandEvent returns "Elections paused by ann: migration".
+func commandEvent(c Command, e Entry) Event {
+	var text string
+	switch {
+	case c.Action == Pause:
+		text = "Elections paused"
+	case c.Action == Resume:
+		text = "Elections resumed"
+	case c.For == 0:
+		text = fmt.Sprintf("Exclusion of broker %d lifted", c.Broker)
+	default:
+		text = fmt.Sprintf("Broker %d excluded from elections", c.Broker)
+	}
+	if !e.Until.IsZero() {
+		text += " until " + cluster.InUTC(e.Until)
+	}
+	return Event{At: e.Since, Text: fmt.Sprintf("%.300s", text+e.byAndReason())}
+}

@@ -1,0 +1,131 @@
+package requests
+
+import (
+	"bytes"
+	"encoding/json"
+	"os"
+	"strconv"
+	"testing"
+	"testing/synctest"
+	"time"
+)
+
+func (o operator) roll(restarts int) {
+	var nodes []string
+	for i := range restarts {
+		nodes = append(nodes, strconv.Itoa(i))
+	}
+	o.announce(anHour, nodes...)
+	o.announce(Maintenance{}, nodes...)
+}
+
+func TestResumeOutlastsLongRolls(t *testing.T) {
+	for _, restarts := range []int{99, 100, maxEnded + 1} {
+		o := newOperator(t, newZnode())
+		o.execute(Pause)
+		o.roll(restarts)
+		paused := o.stored()
+		o.execute(Resume)
+		o.roll(restarts)
+		for _, s := range o.merged(paused) {
+			if s.Paused != nil || len(s.Ended) > maxEnded || len(s.Revoked) > maxRevoked {
+				t.Errorf("after %d restarts: paused %v, %d ended, %d revoked", restarts, s.Paused, len(s.Ended), len(s.Revoked))
+			}
+		}
+	}
+}
+
+func TestEndOfMaintenanceOutlastsManyResumes(t *testing.T) {
+	o := newOperator(t, newZnode())
+	o.announce(anHour, "1")
+	announced := o.stored()
+	o.announce(Maintenance{}, "1")
+	o.must(update(t.Context(), o.store, func(s *State) {
+		for range 2 * maxEnded {
+			s.setPause(&Entry{Since: time.Now()})
+		}
+	}))
+	if s := o.merged(announced)[0]; len(s.Maintenance) > 0 {
+		t.Error("the maintenance is back")
+	}
+}
+
+func TestEndedEntriesExpire(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		o := newOperator(t, newZnode())
+		o.execute(Pause)
+		o.announce(anHour, "1")
+		old := o.stored()
+		o.execute(Resume)
+		o.announce(Maintenance{}, "1")
+		for i, wait := range []time.Duration{overduePeriod, 2 * time.Hour, endlessPeriod} {
+			time.Sleep(wait)
+			want := 2 - i
+			s := o.merged(old)[1]
+			s.expire(time.Now())
+			if len(s.Ended) != want || len(s.Revoked) != want || len(s.Maintenance) > 0 || (s.Paused == nil) != (want > 0) {
+				t.Errorf("after another %s: %s", wait, s.Marshal())
+			}
+		}
+	})
+}
+
+// as060 returns what 0.6.0 keeps of a state.
+func as060(s State) State {
+	s.Ended = nil
+	s.Finished = nil
+	for node, e := range s.Maintenance {
+		e.HeldSince = time.Time{}
+		s.Maintenance[node] = e
+	}
+	return s
+}
+
+func TestStateThat060HasRewritten(t *testing.T) {
+	for name, read := range map[string]func(o operator, before State) State{
+		"refresh": func(o operator, _ State) State {
+			o.must(o.Refresh(t.Context()))
+			return o.stored()
+		},
+		"command": func(o operator, _ State) State {
+			o.execute(Pause)
+			return o.stored()
+		},
+		"merge": func(o operator, before State) State { return o.merged(before)[0] },
+	} {
+		o := newOperator(t, newZnode())
+		o.announce(held, "1", "2", "3")
+		o.must(o.Update(t.Context(), func(s *State) error {
+			put(&s.Finished, "4", Entry{Since: time.Now(), Done: time.Now()})
+			return nil
+		}))
+		before := o.stored()
+		// It ends the maintenance of two nodes, and announces one of them again.
+		s := o.stored()
+		s.setMaintenance("2", nil)
+		s.setMaintenance("3", &Entry{Since: time.Now(), Until: time.Now().Add(time.Hour)})
+		o.must(o.Replace(t.Context(), as060(s)))
+
+		s = read(o, before)
+		if len(s.Maintenance) != 2 || s.Maintenance["1"].HeldSince.IsZero() || !s.Maintenance["3"].HeldSince.IsZero() || len(s.Finished) != 1 {
+			t.Errorf("%s: %s", name, s.Marshal())
+		}
+	}
+}
+
+func TestStateOf060OpensWhole(t *testing.T) {
+	data, err := os.ReadFile("../cli/testdata/releases/0.6.0/znode-state.json")
+	if err != nil {
+		t.Fatal(err)
+	}
+	synctest.Test(t, func(t *testing.T) {
+		o := newOperator(t, &localData{data: data})
+		time.Sleep(time.Until(o.stored().Paused.Since))
+		o.must(update(t.Context(), o.store, func(*State) {}))
+		var want bytes.Buffer
+		o.must(nil, json.Compact(&want, data))
+		if got := as060(o.stored()).Marshal(); !bytes.Equal(got, want.Bytes()) {
+			t.Errorf("got %s", got)
+		}
+	})
+}
