@@ -22,6 +22,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/requests"
+	"github.com/evenkeel/evenkeel/internal/security"
 )
 
 // commandTimeout limits a request that waits for no poll.
@@ -69,7 +70,8 @@ type monitoredCluster struct {
 // askForClusters returns the clusters of some instances.
 func askForClusters(ctx context.Context, remote *config.Remote, p purpose) (all targets, err error) {
 	// A request on a new connection cannot fail because a proxy has closed an idle one.
-	client, err := promconfig.NewClientFromConfig(remote.Client, "evenkeel", promconfig.WithKeepAlivesDisabled())
+	client, err := promconfig.NewClientFromConfig(remote.Client, "evenkeel",
+		promconfig.WithKeepAlivesDisabled(), promconfig.WithDialContextFunc(promconfig.DialContextFunc(security.DialSocket)))
 	if err != nil {
 		return all, fmt.Errorf("--http.config.file: %w", err)
 	}

@@ -1,7 +1,6 @@
 package report
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -114,17 +113,8 @@ func (q restartQuestion) evaluate(s *cluster.Snapshot) *restartAnswer {
 	}
 	// This cannot fail, because all nodes have names.
 	ids, _ := q.nodes.find(s)
-	impact := s.RestartImpact
-	if q.isRolling {
-		impact = s.RollingRestartImpact
-	}
-	r := &restartReport{Cluster: s.Cluster, Nodes: append([]int32{}, ids...), Servers: names[len(ids):], RestartImpact: impact(ids...)}
-	if len(r.Servers) > 0 {
-		cluster.AddServerImpact(s, r.RestartImpact, r.Servers, q.isRolling)
-	}
-	if s.HasOutdatedConfigs {
-		r.Unknown = cmp.Or(r.Unknown, "min.insync.replicas may have changed: the topic configs could not be read again")
-	}
+	r := &restartReport{Cluster: s.Cluster, Nodes: append([]int32{}, ids...), Servers: names[len(ids):]}
+	r.RestartImpact = cluster.CheckRestart(s, ids, r.Servers, q.isRolling)
 	if len(ids) == 1 && len(r.Servers) == 0 {
 		r.Broker = &ids[0]
 	}

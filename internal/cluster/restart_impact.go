@@ -95,6 +95,23 @@ func (r *RestartImpact) Verdict() (verdict Verdict, reason string) {
 	}
 }
 
+// CheckRestart is the restart check of the commands and the API, for brokers, controllers and ZooKeeper servers that
+// stop together. In a rolling restart, all other nodes must be running and in sync.
+func CheckRestart(s *Snapshot, nodes []int32, servers []string, isRolling bool) *RestartImpact {
+	check := s.RestartImpact
+	if isRolling {
+		check = s.RollingRestartImpact
+	}
+	impact := check(nodes...)
+	if len(servers) > 0 {
+		AddServerImpact(s, impact, servers, isRolling)
+	}
+	if s.HasOutdatedConfigs {
+		impact.Unknown = cmp.Or(impact.Unknown, "min.insync.replicas may have changed: the topic configs could not be read again")
+	}
+	return impact
+}
+
 // RestartImpact returns what would happen if some brokers and controllers were stopped together now. A yes requires
 // a controller that can move leaders, no hidden topics, fit successors, and the minimum ISR of each next leader.
 func (s *Snapshot) RestartImpact(nodes ...int32) *RestartImpact {
