@@ -31,7 +31,7 @@ var expectations = []step{
 	expect("no election so far", func(l *life, _ arguments) bool { return l.ElectionRequested.IsZero() }),
 	expect("an election at the announced time", (*life).electsAsAnnounced),
 	expect("a yes for broker BROKER", func(l *life, a arguments) bool {
-		return isYes(pollOnce(l.t, l.Cluster).RollingRestartImpact(int32(a.count("BROKER"))))
+		return mayRoll(pollOnce(l.t, l.Cluster), int32(a.count("BROKER")))
 	}),
 	expect("the progress of the migration", func(l *life, _ arguments) bool {
 		migrated := slices.DeleteFunc(slices.Clone(l.Brokers), (*broker).UsesZooKeeper)
@@ -41,8 +41,7 @@ var expectations = []step{
 
 // approvesRestart asks the running evenkeel, which knows the past.
 func (l *life) approvesRestart(a arguments) bool {
-	published, _ := l.snapshots.watcher.Current(time.Now())
-	return isYes(published.Snapshot.RestartImpact(int32(a.count("BROKER"))))
+	return l.runCheck(node{broker: l.Brokers[a.count("BROKER")]}).hasSucceeded
 }
 
 // electsAsAnnounced waits for the end of what blocks elections, and reports whether the next poll has started one.

@@ -177,7 +177,7 @@ func approvedNodes(s *cluster.Snapshot) []int32 {
 	if s.HasKRaftController() {
 		nodes = append(nodes, simulation.FirstController, simulation.FirstController+1, simulation.FirstController+2)
 	}
-	return slices.DeleteFunc(nodes, func(id int32) bool { return !isYes(s.RestartImpact(id)) })
+	return slices.DeleteFunc(nodes, func(id int32) bool { return !mayRestart(s, id) })
 }
 
 // pollWithStateFile reads the cluster like a command on the host of the running evenkeel.

@@ -186,7 +186,7 @@ func (i *instance) stateFile() string { return filepath.Join(i.dir, "state.json"
 // load returns the current configuration. Only one instance elects.
 func (i *instance) load() (*config.Config, error) {
 	s := *i.life.settings
-	if i == i.life.twin {
+	if i != i.life.evenkeel {
 		s.mode = "off"
 	}
 	return config.Parse("evenkeel.yml", fmt.Appendf(nil, configuration, i.stateFile(), s.overrides(), i.life.Addresses(), s.interval,
@@ -213,6 +213,7 @@ func (i *instance) run() {
 	i.exporter, err = exporter.New(cfg, exporter.Options{
 		Load:            i.load,
 		EnableLifecycle: true,
+		EnableAdminAPI:  true,
 		Authenticates:   func() (bool, error) { return true, nil },
 		Logger:          slog.New(&logChecker{instance: i}),
 		Connector:       i.connect,
@@ -229,7 +230,12 @@ func (i *instance) run() {
 	i.stopped = make(chan struct{})
 	go func() {
 		defer close(i.stopped)
+		var comparison sync.WaitGroup
+		if i == i.life.uninformed {
+			comparison.Go(func() { i.life.compareTwins(ctx) })
+		}
 		i.exporter.Run(ctx)
+		comparison.Wait()
 	}()
 	synctest.Wait()
 }
@@ -244,7 +250,7 @@ func (i *instance) stop() {
 
 func (i *instance) restart() {
 	i.stop()
-	i.life.awaitTwin()
+	i.life.awaitTwins()
 	start(i)
 }
 
@@ -262,7 +268,7 @@ func (i *instance) killAndStart() {
 		i.stop()
 	}
 	i.dir = dir
-	i.life.awaitTwin()
+	i.life.awaitTwins()
 	start(i)
 }
 

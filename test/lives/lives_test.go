@@ -15,7 +15,9 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/evenkeel/evenkeel/internal/fakenet"
 	"github.com/evenkeel/evenkeel/internal/mounts"
+	"github.com/evenkeel/evenkeel/internal/security"
 )
 
 var (
@@ -27,6 +29,7 @@ var (
 
 func TestMain(m *testing.M) {
 	mounts.IgnoreInTests()
+	security.DialSocket = fakenet.Dial
 	// evenkeel collects garbage after a poll that has allocated a quarter of the heap. A large heap makes that rare.
 	ballast := make([]byte, 512<<20)
 	m.Run()
@@ -69,6 +72,7 @@ func TestSeeds(t *testing.T) {
 	for _, what := range slices.Sorted(maps.Keys(results.explanations)) {
 		fmt.Printf("seeds that check %s: %d\n", what, results.explanations[what])
 	}
+	fmt.Printf("polls compared with and without announcements: %d\n", results.comparedPolls)
 	fmt.Printf("%d of %d seeds hold\n", played-results.failed, played)
 }
 
@@ -89,8 +93,9 @@ func parseSeeds(text string) (from, to uint64, err error) {
 type results struct {
 	t *testing.T
 
-	mu     sync.Mutex
-	failed int
+	mu            sync.Mutex
+	failed        int
+	comparedPolls int
 	// repairs counts the repairs by finding.
 	repairs map[string]int
 	// demands counts the seeds that have demanded each alert.
@@ -120,6 +125,7 @@ func (r *results) play(seed uint64) {
 func (r *results) count(covered coverage) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	r.comparedPolls += covered.comparedPolls
 	for alert := range covered.demanded {
 		r.demands[alert]++
 	}

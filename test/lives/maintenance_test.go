@@ -1,11 +1,13 @@
 package lives
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing/synctest"
 	"time"
 
+	commands "github.com/evenkeel/evenkeel/exporter/report"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/rebalance"
 	"github.com/evenkeel/evenkeel/internal/requests"
@@ -14,15 +16,13 @@ import (
 // maintenanceSteps are mixed into any life. NODES is a broker, a rack such as rack:a, or a voter such as voter:0.
 var maintenanceSteps = []step{
 	{text: "announce NODES for DEADLINE", undo: "end the maintenance of NODES", do: onNodes(func(l *life, nodes []node, a arguments) {
-		if l.approves(l.pollNow(), nodes, false) {
-			l.announce(nodes, a.duration("DEADLINE"))
-		}
+		l.maintain(nodes, commands.MaintenanceOptions{For: a.duration("DEADLINE")})
 	})},
 	{text: "announce NODES for DEADLINE by force, and stop them", undo: "start NODES again", do: onNodes(func(l *life, nodes []node, a arguments) {
-		l.announce(nodes, a.duration("DEADLINE"))
+		l.maintain(nodes, commands.MaintenanceOptions{For: a.duration("DEADLINE"), Force: true})
 		l.stopNodes(nodes)
 	})},
-	{text: "end the maintenance of NODES", do: onNodes(func(l *life, nodes []node, _ arguments) { l.announce(nodes, 0) })},
+	{text: "end the maintenance of NODES", do: onNodes((*life).endMaintenance)},
 	{text: "stop NODES cleanly", undo: "start NODES again", do: onNodes(func(l *life, nodes []node, _ arguments) { l.stopNodes(nodes) })},
 	{text: "start NODES again", do: onNodes(func(l *life, nodes []node, _ arguments) { l.startNodes(nodes) })},
 	{text: "pause elections for DEADLINE", undo: "resume elections", do: func(l *life, a arguments) {
@@ -34,6 +34,11 @@ var maintenanceSteps = []step{
 			l.settings.pausedUntil = time.Now().Add(a.duration("DEADLINE"))
 		})
 	}},
+}
+
+// announces reports whether a step announces maintenance.
+func announces(line string) bool {
+	return strings.Contains(line, "announce ") || strings.Contains(line, "an announcement")
 }
 
 func onNodes(do func(*life, []node, arguments)) action {
@@ -77,29 +82,25 @@ func (l *life) startNodes(nodes []node) {
 	})
 }
 
-// pollNow returns the result of a new poll, while the life goes on. It returns nil after a violation.
-func (l *life) pollNow() (s *cluster.Snapshot) {
+// pollNow lets all instances poll, while the life goes on.
+func (l *life) pollNow() {
 	done := make(chan struct{})
 	time.Sleep(time.Millisecond)
 	go func() {
 		defer close(done)
-		var err error
-		s, err = watcherOf(l.evenkeel.exporter).PollNow(l.t.Context())
+		_, err := watcherOf(l.evenkeel.exporter).PollNow(l.t.Context())
 		l.evenkeel.must(err)
 	}()
 	for l.holds() && !isClosed(done) {
 		l.wait(301 * time.Millisecond)
 	}
 	<-done
-	l.awaitTwin()
-	return s
+	l.awaitTwins()
 }
 
 // knows reports whether the commands accept the name of a node.
 func (l *life) knows(s *cluster.Snapshot, n node) bool {
 	switch {
-	case s == nil:
-		return false
 	case n.broker != nil:
 		return s.Broker(n.broker.ID) != nil
 	case l.truth.isServer(n):
@@ -109,65 +110,78 @@ func (l *life) knows(s *cluster.Snapshot, n node) bool {
 	}
 }
 
-// approves returns the answer of the restart check for nodes of one role.
 func (l *life) approves(s *cluster.Snapshot, nodes []node, isRolling bool) bool {
-	var ids []int32
-	var servers []string
-	for _, n := range nodes {
-		switch {
-		case !l.knows(s, n):
-			return false
-		case l.truth.isServer(n):
-			servers = append(servers, l.truth.nameOf(n))
-		default:
-			ids = append(ids, l.truth.idOf(n))
-		}
-	}
-	check := s.RestartImpact
-	if isRolling {
-		check = s.RollingRestartImpact
-	}
-	impact := check(ids...)
-	if len(servers) > 0 {
-		cluster.AddServerImpact(s, impact, servers, isRolling)
-	}
-	return isYes(impact)
+	return l.whyRefused(s, nodes, isRolling) == ""
 }
 
-// announce does what the control socket does for evenkeel maintenance --force. A period of 0 ends the maintenance.
-func (l *life) announce(nodes []node, period time.Duration) {
-	s := l.pollNow()
-	if s == nil || period > 0 && slices.ContainsFunc(nodes, func(n node) bool { return !l.knows(s, n) }) {
+// whyRefused returns the answer of the restart check for a snapshot, or "" for a yes.
+func (l *life) whyRefused(s *cluster.Snapshot, nodes []node, isRolling bool) string {
+	if slices.ContainsFunc(nodes, func(n node) bool { return !l.knows(s, n) }) {
+		return "no such node"
+	}
+	selected := l.selection(nodes)
+	verdict, reason := cluster.CheckRestart(s, selected.IDs, selected.Servers, isRolling).Verdict()
+	if verdict == cluster.Healthy {
+		return ""
+	}
+	return fmt.Sprint(verdict, ": ", reason)
+}
+
+// maintain runs evenkeel maintenance, and tells the twin and the truth what it has recorded.
+func (l *life) maintain(nodes []node, opts commands.MaintenanceOptions) outcome {
+	// The elections so far are judged by the old announcements, and those during the command by the new ones.
+	l.change(func() {})
+	o := l.runMaintenance(nodes, opts)
+	if !o.hasSucceeded {
+		return o
+	}
+	// The last poll of the command begins as soon as the maintenance is recorded.
+	published, _ := watcherOf(l.evenkeel.exporter).Current(time.Now())
+	recorded := published.Snapshot.Started
+	until := recorded.Add(opts.For)
+	l.awaitTwins()
+	l.informTwin(nodes, until)
+	l.Lock()
+	for _, n := range nodes {
+		a := &announcement{since: recorded, until: until}
+		if l.truth.sees(n) && !l.truth.refuses() {
+			a.polled = recorded
+		}
+		l.truth.planned.announcements[n] = a
+	}
+	l.Unlock()
+	l.change(func() {})
+	l.pollNow()
+	return o
+}
+
+// informTwin stands in for a shared store. A command would make the twin poll at other instants than evenkeel.
+func (l *life) informTwin(nodes []node, until time.Time) {
+	if l.twin == nil {
 		return
 	}
-	m := requests.Maintenance{For: period, By: "ann", Force: true}
 	var names []string
 	for _, n := range nodes {
 		names = append(names, l.truth.nameOf(n))
 	}
-	// The twin shares no store with evenkeel.
-	for _, i := range l.instances() {
-		_, err := rebalance.RequestsOf(watcherOf(i.exporter).Rebalancer).Announce(l.t.Context(), s, names, m)
-		i.must(err)
-	}
+	w := watcherOf(l.twin.exporter)
+	published, _ := w.Current(time.Now())
+	m := requests.Maintenance{For: max(time.Until(until), 0), By: "ann", Force: true}
+	_, err := rebalance.RequestsOf(w.Rebalancer).Announce(l.t.Context(), published.Snapshot, names, m)
+	l.twin.must(err)
 	synctest.Wait()
-	l.change(func() {
-		for _, n := range nodes {
-			a := &announcement{since: time.Now(), until: time.Now().Add(period)}
-			if l.truth.sees(n) && !l.truth.refuses() {
-				a.polled = s.Started
-			}
-			l.truth.planned.announcements[n] = a
-		}
-	})
-	l.pollNow()
+}
+
+func (l *life) endMaintenance(nodes []node, _ arguments) {
+	l.maintain(nodes, commands.MaintenanceOptions{})
 }
 
 func (l *life) endAllMaintenance() {
-	isListed := func(n node) bool { return l.truth.planned.announcements[n] != nil }
-	nodes := slices.DeleteFunc(slices.Concat(l.truth.roles()...), func(n node) bool { return !isListed(n) })
-	if len(nodes) > 0 {
-		l.announce(nodes, 0)
+	for _, nodes := range l.truth.roles() {
+		nodes = slices.DeleteFunc(nodes, func(n node) bool { return l.truth.planned.announcements[n] == nil })
+		if len(nodes) > 0 {
+			l.endMaintenance(nodes, nil)
+		}
 	}
 }
 

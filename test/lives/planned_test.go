@@ -7,6 +7,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	commands "github.com/evenkeel/evenkeel/exporter/report"
 )
 
 // plannedSteps follow the documented procedures. They need a healthy cluster, and fail the life if evenkeel gets in
@@ -100,6 +102,12 @@ func (l *life) awaitApproval(nodes []node) {
 	}
 }
 
+func (l *life) mustSucceed(o outcome) {
+	if !o.hasSucceeded {
+		l.violate("a command of planned work fails", "%s", o.output)
+	}
+}
+
 func (l *life) interruptAndWait(downtime time.Duration) {
 	l.waitExactly(downtime / 2)
 	if l.interruption != nil {
@@ -126,7 +134,7 @@ func (l *life) workOn(nodes []node, a arguments) {
 		})
 	}
 	l.awaitApproval(nodes)
-	l.announce(nodes, 2*d+2*slack)
+	l.mustSucceed(l.maintain(nodes, commands.MaintenanceOptions{For: 2*d + 2*slack}))
 	l.stopNodes(nodes)
 	l.interruptAndWait(d)
 	expectHealth()

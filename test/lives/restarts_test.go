@@ -62,10 +62,10 @@ func TestRestartNeedsEvidence(t *testing.T) {
 				time.Sleep(time.Minute)
 				c.Advance()
 				s := pollOnce(t, c)
-				if got, reason := s.RollingRestartImpact(0).Verdict(); got != test.want {
+				if got, reason := cluster.CheckRestart(s, []int32{0}, nil, true).Verdict(); got != test.want {
 					t.Errorf("got %s (%s), want %s", got, reason, test.want)
 				}
-				if survival := risks.Survive(s); !isYes(s.RestartImpact(0)) && survival.Broker.Verdict == "yes" {
+				if survival := risks.Survive(s); !mayRestart(s, 0) && survival.Broker.Verdict == "yes" {
 					t.Errorf("the restart is refused, but: %s", survival)
 				}
 			})

@@ -228,7 +228,7 @@ func (l *life) checkRestartsInStall(s *cluster.Snapshot) {
 		return
 	}
 	for _, b := range l.Brokers {
-		if harm := l.truth.harmOfRestart(b, followers...); harm != "" && !l.truth.mayKeepFailing(b) && isYes(s.RestartImpact(b.ID)) {
+		if harm := l.truth.harmOfRestart(b, followers...); harm != "" && !l.truth.mayKeepFailing(b) && mayRestart(s, b.ID) {
 			l.violate("a wrong yes during a stall", "yes for broker %d, but %s without brokers %v, which are stalled", b.ID, harm, followers)
 		}
 	}

@@ -43,7 +43,7 @@ func (i *instance) connect(notify func(cluster.Trigger)) poll.Clients {
 	l := i.life
 	polls := &pollTracker{}
 	old := i.polls.Swap(polls)
-	if i == l.twin {
+	if i != l.evenkeel {
 		return l.Connector(func() { polls.noteRequest() })(polls.noteDisconnect)
 	}
 	if old != nil {
@@ -67,8 +67,10 @@ func (l *life) onRequest(polls *pollTracker) {
 	isFirst := polls.noteRequest()
 	// A watcher that a reload has replaced keeps polling until its elections have ended.
 	isCurrent := polls == l.evenkeel.polls.Load()
-	if isFirst && isCurrent && l.twin != nil {
-		l.twin.polls.Load().join()
+	if isFirst && isCurrent {
+		for _, twin := range l.twins() {
+			twin.polls.Load().join()
+		}
 	}
 	l.snapshots.mark()
 	select {
@@ -77,15 +79,14 @@ func (l *life) onRequest(polls *pollTracker) {
 	}
 }
 
-// awaitTwin keeps evenkeel stopped until the twin has finished its poll, so that they can begin the next one together.
-func (l *life) awaitTwin() {
-	if l.twin == nil || !l.twin.isRunning() {
-		return
-	}
-	synctest.Wait()
-	for l.holds() && l.twin.polls.Load().isPolling() {
-		time.Sleep(l.Latency)
+// awaitTwins waits until the twins have finished their polls, so that they can begin the next one with evenkeel.
+func (l *life) awaitTwins() {
+	for _, twin := range l.twins() {
 		synctest.Wait()
+		for l.holds() && twin.isRunning() && twin.polls.Load().isPolling() {
+			time.Sleep(l.Latency)
+			synctest.Wait()
+		}
 	}
 }
 
@@ -98,6 +99,12 @@ func (p *pollTracker) setWatcher(w *watch.Watcher) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.watcher = w
+}
+
+func (p *pollTracker) currentWatcher() *watch.Watcher {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.watcher
 }
 
 // noteRequest reports whether a request is the first one of a poll.
