@@ -18,6 +18,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/kafka"
+	"github.com/evenkeel/evenkeel/internal/nodes"
 	"github.com/evenkeel/evenkeel/internal/problems"
 	"github.com/evenkeel/evenkeel/internal/tracking"
 )
@@ -409,6 +410,7 @@ func playScene(t *testing.T, sc scene, ruleFiles []string) (fired []string) {
 	}
 	e := newExporter(t, `{clusters: [{name: a, zookeeper: {servers: ["127.0.0.1:1"]}, poll: {interval: 30s, timeout: 10s}}], alerts: {evaluate: true, rule_files: `+string(settings)+`}}`, Options{})
 	w := e.currentWatchers()[0]
+	var records nodes.Tracker
 	counters := tracking.NewCounters()
 	problems := problems.Tracker{}
 	began := time.Now().Add(-24 * time.Hour).Truncate(time.Hour)
@@ -422,6 +424,7 @@ func playScene(t *testing.T, sc scene, ruleFiles []string) (fired []string) {
 		if metadata, ok := s.Metadata.Get(); ok {
 			s.Summary = cluster.Summarize(metadata, s.Brokers)
 		}
+		records.Update(s.Snapshot)
 		s.History = counters.Observe(s.Snapshot, tracking.Compare(prev, s.Snapshot))
 		s.Problems, _, _ = problems.Update(s.Snapshot)
 		w.Handle(poll.Result{Snapshot: s.Snapshot})

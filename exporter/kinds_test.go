@@ -2,6 +2,7 @@ package exporter
 
 import (
 	"html"
+	"maps"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -15,6 +16,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/kafka"
+	"github.com/evenkeel/evenkeel/internal/nodes"
 	"github.com/evenkeel/evenkeel/internal/problems"
 	"github.com/evenkeel/evenkeel/internal/tracking"
 )
@@ -151,6 +153,7 @@ func (s *sceneSnapshot) loseBrokers() {
 
 // judged is a series of polls without an exporter.
 type judged struct {
+	records  nodes.Tracker
 	counters *tracking.Counters
 	tracker  problems.Tracker
 	last     *cluster.Snapshot
@@ -173,6 +176,9 @@ func (j *judged) poll(change func(*sceneSnapshot)) *cluster.Snapshot {
 	if s.Metadata.OK() {
 		s.Summary = cluster.Summarize(metadata, s.Brokers)
 	}
+	staged := s.Restarts
+	j.records.Update(s.Snapshot)
+	maps.Copy(s.Restarts, staged)
 	s.History = j.counters.Observe(s.Snapshot, tracking.Compare(j.last, s.Snapshot))
 	s.Problems, _, _ = j.tracker.Update(s.Snapshot)
 	j.last = s.Snapshot

@@ -88,7 +88,7 @@ func (p *brokerProbes) probe(n kafka.Node) (result cluster.Probe) {
 	if err != nil {
 		return cluster.Probe{Status: kafka.Status(err), Err: err, Took: time.Since(started), WasStalled: wasStalled}
 	}
-	return cluster.Probe{Status: cluster.BrokerAlive, Took: took, WasStalled: wasStalled}
+	return cluster.Probe{Status: cluster.BrokerAlive, Took: took, WasStalled: wasStalled, Connected: p.client.ConnectedSince(n)}
 }
 
 // await returns when done returns true, which is called whenever a probe has ended, or when ctx is

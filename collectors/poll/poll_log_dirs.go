@@ -33,8 +33,8 @@ type logDirs struct {
 	failingSince time.Time
 	// hadOfflineReplicas is true if the metadata of the last poll showed offline replicas on the broker.
 	hadOfflineReplicas bool
-	// session identifies the broker's registration in the last poll. It is 0 if that is unknown.
-	session int64
+	// started is the broker's last known start.
+	started time.Time
 	// omittedTopics have logs in dirs, but were not in the metadata when these were read.
 	omittedTopics []string
 }
@@ -52,16 +52,6 @@ func (d *logDirs) recordTry(now time.Time, err error) {
 		wait = min(wait, now.Sub(d.failingSince))
 	}
 	d.due = now.Add(wait)
-}
-
-// observeSession reports whether the broker has registered again since the last poll.
-func (d *logDirs) observeSession(b *cluster.Broker) bool {
-	if b == nil || b.Registration == nil {
-		return false
-	}
-	before := d.session
-	d.session = b.Registration.Session
-	return before != 0 && before != d.session
 }
 
 func isFailed(dir cluster.LogDir) bool { return dir.Failed }
@@ -114,7 +104,9 @@ func (r *pollState) dueForLogDirs(nodes []kafka.Node) []kafka.Node {
 			continue
 		}
 		d := known[n.ID]
-		hasRestarted := d.observeSession(r.Broker(n.ID))
+		started := r.prev.Starts[cluster.NodeName(n.ID)]
+		hasRestarted := !started.Equal(d.started)
+		d.started = started
 		// A disk without replicas has none that could come back.
 		mayBeRepaired := hasRestarted && slices.ContainsFunc(d.dirs, isFailed)
 		switch {

@@ -149,6 +149,16 @@ func (g *stage) start(id int) {
 	g.wait(2 * time.Minute)
 }
 
+// crashLoop lets a broker crash several times before it is in sync.
+func (g *stage) crashLoop(id, times int) {
+	for range times {
+		g.disconnect(id, down, 7*time.Second)
+		g.wait(2 * time.Minute)
+		g.brokers[id] = lagging
+		g.wait(time.Minute)
+	}
+}
+
 func (g *stage) announce(id int32, d time.Duration) {
 	now := g.last.Finished
 	g.maintenance = append(g.maintenance, cluster.Announcement{Node: cluster.NodeName(id), Since: now, Until: now.Add(d)})
@@ -170,13 +180,22 @@ func TestOrderlyRestarts(t *testing.T) {
 		stop  func(*stage, int)
 		want  []string
 	}{
-		"three rolls":         {"012 012 012", (*stage).stop, nil},
-		"the order changes":   {"012 021 102 201 120", (*stage).stop, nil},
-		"a trial run first":   {"0 012 012 012", (*stage).stop, nil},
-		"six rolls":           {"012 012 012 012 012 0", (*stage).stop, flapping},
-		"one broker":          {"111", (*stage).stop, flapping},
-		"two brokers":         {"01 01 0", (*stage).stop, flapping},
-		"one during one roll": {"1012 1", (*stage).stop, flapping},
+		"three rolls":           {"012 012 012", (*stage).stop, nil},
+		"the order changes":     {"012 021 102 201 120", (*stage).stop, nil},
+		"a trial run first":     {"0 012 012 012", (*stage).stop, nil},
+		"six rolls":             {"012 012 012 012 012 0", (*stage).stop, flapping},
+		"one broker":            {"111", (*stage).stop, flapping},
+		"the order is reversed": {"012 210 012 210", (*stage).stop, nil},
+		"twice each":            {"001122 001122", (*stage).stop, nil},
+		"a pool":                {"01 01 01", (*stage).stop, nil},
+		"six rolls of a pool":   {"01 01 01 01 01 0", (*stage).stop, flapping},
+		"one during a roll":     {"1012 11", (*stage).stop, []string{alert.BrokerFlapping.Name, alert.ISRFlapping.Name}},
+		"one after a pool":      {"01 01 01 222", (*stage).stop, flapping},
+		"beside crashes":        {"10101", func(g *stage, id int) { g.disconnect(id, down, time.Duration(7-6*id)*time.Second) }, flapping},
+		"replication factor 1": {"012 012 012", func(g *stage, id int) {
+			g.hasScratch = true
+			g.stop(id)
+		}, nil},
 		"crashes": {"012 012 0", func(g *stage, id int) {
 			g.disconnect(id, dead, time.Second)
 			g.brokers[id] = down
@@ -274,6 +293,31 @@ func TestMaintenance(t *testing.T) {
 		g.announce(2, time.Hour)
 		clustertest.Equal(t, "must not lead", cluster.IsForbidden(g.last, cluster.ForbidLeading, 2), true)
 		clustertest.Equal(t, "is flapping", g.last.Problem(cluster.KindRegistrations.OfBroker(2)) != nil, true)
+	})
+	t.Run("crashes in it count for elections", func(t *testing.T) {
+		g := newStage(t, "")
+		g.announce(2, time.Hour)
+		g.crashLoop(2, 3)
+		g.start(2)
+		g.expect()
+		clustertest.Equal(t, "must not lead", cluster.IsForbidden(g.last, cluster.ForbidLeading, 2), true)
+		clustertest.Equal(t, "is shown", g.last.Problem(cluster.KindRegistrations.OfBroker(2)) != nil, true)
+	})
+	t.Run("outages in it count for restart checks", func(t *testing.T) {
+		g := newStage(t, "")
+		g.announce(2, 2*time.Hour)
+		g.crashLoop(2, 15)
+		g.start(2)
+		g.expect()
+		clustertest.Equal(t, "is unreliable", cluster.IsForbidden(g.last, cluster.ForbidReplicas, 2), true)
+	})
+	t.Run("crashes after it alert", func(t *testing.T) {
+		g := newStage(t, "")
+		g.announce(2, 8*time.Hour)
+		g.crashLoop(2, 3)
+		g.maintenance = nil
+		g.crashLoop(2, 3)
+		clustertest.Equal(t, "has fired", slices.Contains(g.fired, alert.BrokerFlapping.Name), true)
 	})
 	t.Run("an overdue broker alerts at once", func(t *testing.T) {
 		g := newStage(t, "")
@@ -388,6 +432,21 @@ func TestControllersThatStopInTurn(t *testing.T) {
 		}
 		g.expect(want...)
 	}
+}
+
+func TestAnnouncedElectionsOnlyObject(t *testing.T) {
+	g := newStage(t, "")
+	g.addControllers(3)
+	for range 9 {
+		id := g.quorum.Leader
+		g.announce(id, time.Hour)
+		g.setBehind(id, time.Minute)
+		g.setBehind(id, 0)
+		g.wait(time.Minute)
+		g.maintenance = nil
+	}
+	g.expect()
+	clustertest.Equal(t, "forbids elections", cluster.IsForbidden(g.last, cluster.ForbidElections, cluster.NoNode), true)
 }
 
 func TestMaintenanceOfController(t *testing.T) {

@@ -68,6 +68,8 @@ type Probe struct {
 	Err    error
 	// WasStalled is true if evenkeel itself got no CPU time for a while, so that Took says nothing about the broker.
 	WasStalled bool
+	// Connected is when the connection was opened on which the broker has responded, or zero.
+	Connected time.Time
 }
 
 // Answered reports whether the broker responded.

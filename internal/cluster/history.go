@@ -57,10 +57,11 @@ type SavedHistory struct {
 	// first poll that found them registered. It is zero for a broker that is no longer registered.
 	RegisteredSince map[int32]time.Time   `json:"registered_since,omitempty"`
 	Registrations   map[int32][]time.Time `json:"registrations,omitempty"`  // by broker: when it registered again in the last hour
-	ISRSteps        map[int32][]time.Time `json:"isr_steps,omitempty"`      // by broker: the times of its ISR episodes in the last half hour, rounded up to ISRStep
 	SlowSince       map[string]time.Time  `json:"slow_since,omitempty"`     // by ZooKeeper server: when its queue became long
 	ImbalanceSince  time.Time             `json:"imbalance_since,omitzero"` // zero if leadership is balanced or this is unknown
 	DataLoss        DataLoss              `json:"data_loss,omitzero"`
+	// ISRSteps contains when the ISR episodes of the last half hour were counted for each broker.
+	ISRSteps map[int32][]time.Time `json:"isr_steps,omitempty"`
 	// ISREpisodes contains the latest episode of each link within half an hour, sorted by link.
 	ISREpisodes []ISREpisode `json:"isr_episodes,omitempty"`
 	// Electable contains the preferred leaders of the partitions that History.Imbalanced counts.
@@ -93,7 +94,7 @@ const (
 	ElectedZooKeeper  = "zookeeper"
 )
 
-// ISRStep is the length of the periods in [SavedHistory.ISRSteps].
+// ISRStep is the period within which a broker's episodes on different links count once.
 const ISRStep = 2 * time.Minute
 
 // ISREpisode is a period in which a follower was behind a leader. Polls see it as a stall, an ISR shrink, or both.
@@ -122,6 +123,8 @@ type Term struct {
 	Epoch int64 `json:"epoch,omitempty"`
 	// Start is the end of the first poll that has seen the term.
 	Start time.Time `json:"start"`
+	// IsAnnounced is true if the leader before was in maintenance then.
+	IsAnnounced bool `json:"announced,omitempty"`
 }
 
 // CatchUpPeriod is how long replicas may take to catch up after a restart.

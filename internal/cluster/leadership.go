@@ -37,7 +37,7 @@ type Leadership struct {
 	Advanced time.Time
 	// IsAssumed is true if the broker is Proven only by waiting, although its replica.lag.time.max.ms is unknown.
 	IsAssumed bool
-	// Registered is the broker's History.RegisteredSince, which changes with a restart.
+	// Registered is the broker's History.RegisteredSince.
 	Registered time.Time
 }
 

@@ -52,7 +52,7 @@ type Restart struct {
 	Stopped time.Time `json:"stopped"`
 	// Started is zero while the node is down.
 	Started time.Time `json:"started,omitzero"`
-	// Ended is zero until the node is back in sync, or has had enough time for that.
+	// Ended is zero until the node is back in sync, or its next restart begins.
 	Ended time.Time `json:"ended,omitzero"`
 
 	// Announced and Deadline are the start and the end of the node's maintenance. They are zero if it had none.
@@ -63,7 +63,7 @@ type Restart struct {
 	IsSuspect bool `json:"suspect,omitempty"`
 	// IsOutOfTurn is true if the node has restarted more often than a rolling restart explains.
 	IsOutOfTurn bool `json:"out_of_turn,omitempty"`
-	// IsPast is true once the roll that the restart belongs to is over. Its verdict is then final.
+	// IsPast is true once the roll that the restart belongs to is over.
 	IsPast bool `json:"past,omitempty"`
 }
 
@@ -73,33 +73,38 @@ const ShutdownPeriod = time.Minute
 // IsOrderly reports whether a restart looks like a part of a rolling restart that is going well.
 func IsOrderly(r Restart) bool { return !r.IsSuspect && !r.IsOutOfTurn }
 
-// IsPlanned reports whether an orderly or announced restart of a node explains an event, which has happened between
-// two times. Such an event adds to no counter.
-func IsPlanned(s *Snapshot, node string, from, to time.Time) bool {
-	isExplained := false
-	for _, r := range s.Restarts[node] {
-		hasEnded := !r.Ended.IsZero() && r.Ended.Before(from)
-		if hasEnded || to.Before(r.Stopped.Add(-ShutdownPeriod)) {
-			continue
-		}
-		// An announcement does not explain what happened well before it.
-		isAnnounced := !to.Before(r.Announced.Add(-ShutdownPeriod)) && from.Before(r.Deadline)
-		if !IsOrderly(r) && !isAnnounced {
-			return false
-		}
-		// A later crash does not explain what happened before this restart was over.
-		if !to.After(r.Ended) {
-			return true
-		}
-		isExplained = true
+// IsUnderway reports whether a node is down at some time, or has neither caught up nor had enough time for that.
+func IsUnderway(r Restart, at time.Time) bool {
+	if !r.Ended.IsZero() && at.After(r.Ended) {
+		return false
 	}
-	return isExplained
+	return r.Started.IsZero() || at.Sub(r.Started) < CatchUpPeriod
 }
 
-// Unplanned returns the events that no planned restart of a broker explains. Each has happened at its time, or within
-// a period before it.
-func Unplanned(s *Snapshot, broker int32, times []time.Time, period time.Duration) []time.Time {
-	return slices.DeleteFunc(slices.Clone(times), func(t time.Time) bool { return IsPlanned(s, NodeName(broker), t.Add(-period), t) })
+// InOrderlyRestart reports whether an orderly restart of a node explains an event. Such an event counts for nothing.
+func InOrderlyRestart(s *Snapshot, node string, at time.Time) bool {
+	for _, r := range s.Restarts[node] {
+		if IsUnderway(r, at) {
+			return IsOrderly(r) && r.Stopped.Sub(at) <= ShutdownPeriod
+		}
+	}
+	return false
+}
+
+// InAnnouncedRestart reports whether a node was restarting in its maintenance at the time of an event. Such an event
+// causes no alert, but still counts for elections and restart checks.
+func InAnnouncedRestart(s *Snapshot, node string, at time.Time) bool {
+	for _, r := range s.Restarts[node] {
+		if r.Ended.IsZero() || !at.After(r.Ended) {
+			return max(r.Stopped.Sub(at), r.Announced.Sub(at)) <= ShutdownPeriod && at.Before(r.Deadline)
+		}
+	}
+	return false
+}
+
+// KnowsISRs reports whether a poll has read the registered brokers and the ISRs of all partitions.
+func KnowsISRs(s *Snapshot) bool {
+	return s.Summary != nil && s.Summary.StatesKnown && s.Summary.RegistryKnown
 }
 
 // LastRestart returns the latest restart of a node, if it had one within the last day.

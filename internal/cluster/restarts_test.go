@@ -11,9 +11,9 @@ func TestCrashRightAfterOrderlyRestart(t *testing.T) {
 		{Stopped: at(0), Started: at(5), Ended: at(10)},
 		{Stopped: at(30), Started: at(35), Ended: at(40), IsSuspect: true},
 	}}}
-	for second, want := range map[int64]bool{5: true, 10: true, 20: false, 35: false} {
-		if got := IsPlanned(s, "1", at(0), at(second)); got != want {
-			t.Errorf("an event up to second %d is planned: %t, want %t", second, got, want)
+	for second, want := range map[int64]bool{-61: false, -60: true, 5: true, 10: true, 20: false, 35: false} {
+		if got := InOrderlyRestart(s, "1", at(second)); got != want {
+			t.Errorf("an event at second %d is explained: %t, want %t", second, got, want)
 		}
 	}
 }

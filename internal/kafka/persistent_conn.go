@@ -28,7 +28,7 @@ type persistentConn struct {
 	inFlight  atomic.Pointer[inFlightCall] // running call
 	closed    atomic.Bool                  // close conn after the running call
 
-	opened        time.Time
+	opened        atomic.Pointer[time.Time]
 	mustReconnect atomic.Bool
 }
 
@@ -137,7 +137,7 @@ func (p *persistentConn) open(ctx context.Context) error {
 		return describeError(ctx, "connect", started, err)
 	}
 	p.conn = conn
-	p.opened = started
+	p.opened.Store(new(time.Now()))
 	p.cfg.is09 = !conn.identity.SupportsAPIVersions
 	p.cfg.supportsAPIVersions = p.cfg.supportsAPIVersions || conn.cfg.supportsAPIVersions
 	p.onIdentity(conn.identity)

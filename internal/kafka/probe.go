@@ -20,6 +20,17 @@ func (c *Client) Probe(ctx context.Context, n Node) (latency time.Duration, err 
 	return callBroker(ctx, c, b, n, b.probeConn, kmsg.ListOffsets.Name(), (*brokerConn).probe)
 }
 
+// ConnectedSince returns when the latest connection for probes was established, or zero. If a probe has just succeeded,
+// the broker's process is at least that old.
+func (c *Client) ConnectedSince(n Node) time.Time {
+	if b, err := c.broker(n); err == nil {
+		if opened := b.probeConn.opened.Load(); opened != nil {
+			return *opened
+		}
+	}
+	return time.Time{}
+}
+
 // Connect does what a new client does: it opens a connection, with TLS and login, and sends a probe. Then it closes
 // that connection. The other connections stay in use, whatever the result.
 func (c *Client) Connect(ctx context.Context, n Node) error {

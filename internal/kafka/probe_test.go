@@ -63,8 +63,14 @@ func TestLost(t *testing.T) {
 			f := newFakeBrokerOn(t, c.listener, emptyResponse)
 			client, losses := newClientWithLost(t, c.opts)
 			for range 2 {
+				before := time.Now()
+				mustProbe(t, client, f.node(2))
+				after := time.Now()
 				for range 20 { // interrupts the monitoring
 					mustProbe(t, client, f.node(2))
+				}
+				if since := client.ConnectedSince(f.node(2)); since.Before(before) || since.After(after) {
+					t.Errorf("connected since %s, want between %s and %s", since, before, after)
 				}
 				wantNoLoss(t, losses)
 				c.end(f)

@@ -47,7 +47,7 @@ func (p *persistentConn) dropWrongConn() {
 }
 
 func (p *persistentConn) hasMoved() bool {
-	if p.conn == nil || p.cfg.HasMoved == nil || time.Since(p.opened) < minConnAge {
+	if p.conn == nil || p.cfg.HasMoved == nil || time.Since(*p.opened.Load()) < minConnAge {
 		return false
 	}
 	return p.cfg.HasMoved(p.cfg.addr, p.conn.socket.RemoteAddr())

@@ -93,11 +93,11 @@ type episode struct {
 func (e *episode) last() *occurrence { return &e.Occurrences[len(e.Occurrences)-1] }
 
 // hasHeldEnough applies the rule for recurring problems. Occurrences that began with a planned restart do not count.
-func (e *episode) hasHeldEnough(s *cluster.Snapshot, a alert.Alert) bool {
-	windowStart := s.Started.Add(-windowDelays * a.After)
+func (e *episode) hasHeldEnough(d *Detection, a alert.Alert) bool {
+	windowStart := d.Snapshot.Started.Add(-windowDelays * a.After)
 	var total time.Duration
 	for _, o := range e.Occurrences {
-		if alert.AccompaniesRestarts(a) && cluster.IsPlanned(s, e.Origin.NodeName(), o.Start, o.Start) {
+		if alert.AccompaniesRestarts(a) && d.IsPlanned(e.Origin.NodeName(), o.Start) {
 			continue
 		}
 		total += min(o.End.Sub(o.Start), max(o.End.Sub(windowStart), 0), a.After)
@@ -129,8 +129,9 @@ func (e *episode) advance(now time.Time, delay time.Duration) {
 }
 
 // observe notes that the condition holds. The problem and the state of its alert are those of this occurrence alone.
-func (e *episode) observe(p *cluster.Problem, state cluster.AlertState, s *cluster.Snapshot, a alert.Alert) {
-	now := s.Started
+func (e *episode) observe(p *cluster.Problem, state cluster.AlertState, d *Detection) {
+	a := d.Alerts[state.Name]
+	now := d.Snapshot.Started
 	e.IsPresent = true
 	e.Candidate = nil
 	if p.Observed {
@@ -143,7 +144,7 @@ func (e *episode) observe(p *cluster.Problem, state cluster.AlertState, s *clust
 	case e.Problem == nil && !state.Active && !isOwnAlert:
 		// Another problem reports the condition.
 		return
-	case e.Problem == nil && !e.hasHeldEnough(s, a):
+	case e.Problem == nil && !e.hasHeldEnough(d, a):
 		if len(e.Occurrences) > 1 && p.Observed {
 			e.Candidate = new(*p)
 			e.Seen = now
@@ -166,7 +167,7 @@ func (e *episode) observe(p *cluster.Problem, state cluster.AlertState, s *clust
 func (e *episode) observeEnd(d *Detection) {
 	p := e.Candidate
 	e.Candidate = nil
-	if p == nil || d.ignores(p.Key) || !e.hasHeldEnough(d.Snapshot, d.Alerts[e.Alert]) {
+	if p == nil || d.ignores(p.Key) || !e.hasHeldEnough(d, d.Alerts[e.Alert]) {
 		return
 	}
 	for _, state := range p.Alerts {
@@ -299,7 +300,7 @@ func (es *Episodes) observe(d *Detection, problems []cluster.Problem) map[cluste
 				e := es.extend(key, wasPresent[key], now)
 				// The most important problem comes first, and stands for any others.
 				if !e.IsPresent {
-					e.observe(p, state, d.Snapshot, d.Alerts[state.Name])
+					e.observe(p, state, d)
 					problemOf[key] = p.Key
 				}
 			}

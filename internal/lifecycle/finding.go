@@ -22,6 +22,8 @@ type Detection struct {
 	Sees func(*cluster.Problem) bool
 	// Origins returns the servers that a problem counts for if it recurs. Only [Episodes] needs it.
 	Origins func(*cluster.Problem) []Origin
+	// IsPlanned reports whether a planned restart of a node explains an event. Only [Episodes] needs it.
+	IsPlanned func(node string, at time.Time) bool
 	// Ignores reports whether a problem is turned off, readable or not. It may be nil.
 	Ignores func(cluster.ProblemKey) bool
 	// Exclusion returns the setting that would turn a problem off, or "". It may be nil.

@@ -76,6 +76,49 @@ func (d *detector) isAnnounced(node string) bool {
 	return !d.isBuiltIn && cluster.InMaintenance(d.snapshot, node)
 }
 
+// isPlanned reports whether a restart of a node explains an event. For objections, only an orderly restart does.
+func (d *detector) isPlanned(node string, at time.Time) bool {
+	if cluster.InOrderlyRestart(d.snapshot, node, at) {
+		return true
+	}
+	return !d.isBuiltIn && cluster.InAnnouncedRestart(d.snapshot, node, at)
+}
+
+// flapping counts the events of a flapping alert that no orderly restart explains.
+type flapping struct {
+	all       int
+	announced int
+}
+
+func (f *flapping) add(isAnnounced bool) {
+	f.all++
+	if isAnnounced {
+		f.announced++
+	}
+}
+
+// countFlapping counts the events of a broker. A restart also explains those within a grace period after it.
+func countFlapping(s *cluster.Snapshot, broker int32, events []time.Time, grace time.Duration) (f flapping) {
+	node := cluster.NodeName(broker)
+	for _, at := range events {
+		earlier := at.Add(-grace)
+		if !cluster.InOrderlyRestart(s, node, at) && !cluster.InOrderlyRestart(s, node, earlier) {
+			f.add(cluster.InAnnouncedRestart(s, node, at) || cluster.InAnnouncedRestart(s, node, earlier))
+		}
+	}
+	return f
+}
+
+// addFlapping adds a problem that does not alert if maintenance explains it. It is still shown, because it still blocks
+// elections and restarts.
+func (d *detector) addFlapping(p cluster.Problem, a *alert.Alert, f flapping) {
+	if !d.isBuiltIn && !d.exceeds(a, float64(f.all-f.announced)) {
+		p.Severity = cluster.SeverityInfo
+		p.Reason = cluster.JoinReasons(p.Reason, "this does not alert because of announced maintenance, but it counts for elections and restart checks")
+	}
+	d.add(p)
+}
+
 func (d *detector) countAnnouncedDown() (n int) {
 	for i := range d.snapshot.Brokers {
 		if b := &d.snapshot.Brokers[i]; b.IsDown() && d.isAnnounced(cluster.NodeName(b.ID)) {
@@ -125,7 +168,7 @@ func (d *detector) restartDelay(p *finding, origins []lifecycle.Origin) {
 	for _, o := range origins {
 		r, _ := cluster.LastRestart(d.snapshot, o.NodeName())
 		start := cmp.Or(r.Started, r.Stopped)
-		if !start.After(ongoing) || !cluster.IsPlanned(d.snapshot, o.NodeName(), start, start) {
+		if !start.After(ongoing) || !d.isPlanned(o.NodeName(), start) {
 			return
 		}
 		starts = append(starts, start)

@@ -13,6 +13,9 @@ import (
 // slowPeriod is how long requests wait in a ZooKeeper server until it is slow.
 const slowPeriod = 2 * time.Minute
 
+// warmUp is how long a restarted broker may still fall behind after it was first in sync.
+const warmUp = time.Minute
+
 var backUpOldLeader = advice.Join(
 	advice.Do("back up old leader", "If a broker that is down led a partition that lost messages, back up the broker's data before you start it."),
 	advice.DataLoss("truncation", "On startup, the old leader deletes any messages that the new leader does not have."),
@@ -40,27 +43,28 @@ func (d *detector) checkDataLoss() {
 
 func (d *detector) checkRegistrations(b *cluster.Broker) {
 	s := d.snapshot
-	if n := len(cluster.Unplanned(s, b.ID, s.History.Registrations[b.ID], 0)); d.exceeds(alert.BrokerFlapping, float64(n)) {
-		d.add(cluster.Problem{
+	if f := countFlapping(s, b.ID, s.History.Registrations[b.ID], 0); d.exceeds(alert.BrokerFlapping, float64(f.all)) {
+		p := cluster.Problem{
 			Key:  cluster.KindRegistrations.OfBroker(b.ID),
-			Text: fmt.Sprintf("%s registered %d times within an hour", b.Name(), n),
+			Text: fmt.Sprintf("%s registered %d times within an hour", b.Name(), f.all),
 			Advice: advice.Join(advice.Do("check restarts", "Check whether the broker keeps restarting, and search its log (server.log) for session timeouts."),
 				advice.DataLoss("empty disk", "Do NOT wipe the broker's disk, which may hold the only copy of a partition.")),
-		})
+		}
+		d.addFlapping(p, alert.BrokerFlapping, f)
 	}
 }
 
 func (d *detector) checkISRs(b *cluster.Broker) {
 	s := d.snapshot
-	n := len(cluster.Unplanned(s, b.ID, s.History.ISRSteps[b.ID], cluster.ISRStep))
-	isFlapping := d.exceeds(alert.ISRFlapping, float64(n))
+	f := countFlapping(s, b.ID, s.History.ISRSteps[b.ID], warmUp)
+	isFlapping := d.exceeds(alert.ISRFlapping, float64(f.all))
 	isStalled := slices.ContainsFunc(s.History.ISREpisodes, func(e cluster.ISREpisode) bool { return e.Broker == b.ID && isEndlessStall(e) })
 	if !isFlapping && !isStalled {
 		return
 	}
 	p := cluster.Problem{
 		Key:    cluster.KindISR.OfBroker(b.ID),
-		Text:   fmt.Sprintf("%s fell behind or lost its followers %d times within half an hour", b.Name(), n),
+		Text:   fmt.Sprintf("%s fell behind or lost its followers %d times within half an hour", b.Name(), f.all),
 		Advice: advice.Do("check unstable broker", "Check this broker for slow disks, network problems, long GC pauses and high load."),
 	}
 	if !isFlapping {
@@ -73,7 +77,11 @@ func (d *detector) checkISRs(b *cluster.Broker) {
 	if len(links) == 1 && links[0].Follower == b.ID {
 		p.Advice.Add(advice.Do("check link", "Only one leader is affected, so also check broker %d and the network between the two.", links[0].Leader))
 	}
-	d.add(p)
+	if isStalled {
+		d.add(p)
+		return
+	}
+	d.addFlapping(p, alert.ISRFlapping, f)
 }
 
 // isEndlessStall reports whether a leader keeps waiting for a follower. No partition is under-replicated then, so no
@@ -85,7 +93,7 @@ func isEndlessStall(e cluster.ISREpisode) bool {
 // flappingLinks returns the sorted links whose last episode counts for a broker.
 func flappingLinks(s *cluster.Snapshot, broker int32) (links []cluster.Link) {
 	for _, e := range s.History.ISREpisodes {
-		if e.Broker == broker && e.Link.Leader != cluster.NoLeader && !cluster.IsPlanned(s, cluster.NodeName(broker), e.Start, e.Start) {
+		if e.Broker == broker && e.Link.Leader != cluster.NoLeader && !cluster.InOrderlyRestart(s, cluster.NodeName(broker), e.Start) {
 			links = append(links, e.Link)
 		}
 	}
@@ -183,23 +191,23 @@ func stopsFollowers(s *cluster.Snapshot, terms []cluster.Term) bool {
 }
 
 // checkTerms adds that the active controller or the ZooKeeper leader keeps changing. A term does not count if
-// a planned restart has ended the one before. Nor does the first term of each node, because polls can miss a short restart.
+// an orderly restart has ended the one before. Nor does the first term of each node, because polls can miss a short restart.
 func (d *detector) checkTerms() {
 	for role, terms := range d.snapshot.History.Terms {
 		var leaders cluster.Names
 		hasLed := map[string]bool{}
-		reelections := 0
+		var reelections flapping
 		isRoll := stopsFollowers(d.snapshot, terms)
 		for i, term := range terms {
 			switch {
 			case !hasLed[term.Leader]:
 				leaders.Add(term.Leader)
-			case !isRoll, !cluster.IsPlanned(d.snapshot, terms[i-1].Leader, term.Start, term.Start):
-				reelections++
+			case !isRoll, !cluster.InOrderlyRestart(d.snapshot, terms[i-1].Leader, term.Start):
+				reelections.add(term.IsAnnounced || cluster.InAnnouncedRestart(d.snapshot, terms[i-1].Leader, term.Start))
 			}
 			hasLed[term.Leader] = true
 		}
-		if reelections == 0 || !d.exceeds(alert.ControllerFlapping, float64(reelections)) {
+		if reelections.all == 0 || !d.exceeds(alert.ControllerFlapping, float64(reelections.all)) {
 			continue
 		}
 		p := cluster.Problem{
@@ -215,6 +223,6 @@ func (d *detector) checkTerms() {
 		if role == cluster.ElectedZooKeeper {
 			p.Text = "The ZooKeeper leader keeps changing"
 		}
-		d.add(p)
+		d.addFlapping(p, alert.ControllerFlapping, reelections)
 	}
 }

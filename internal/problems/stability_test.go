@@ -9,11 +9,13 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
 	"github.com/evenkeel/evenkeel/internal/lifecycle"
+	"github.com/evenkeel/evenkeel/internal/nodes"
 	"github.com/evenkeel/evenkeel/internal/tracking"
 )
 
 // watched is a cluster that is polled by one process after another.
 type watched struct {
+	records  nodes.Tracker
 	counters *tracking.Counters
 	problems *Tracker
 	last     *cluster.Snapshot // of the current process
@@ -35,12 +37,15 @@ func (w *watched) restart(t *testing.T, now time.Time) {
 	if err := json.Unmarshal(data, &[]any{&history, &problems}); err != nil {
 		t.Fatal(err)
 	}
+	restarts := w.last.Restarts
 	*w = newWatched()
+	w.records.Restore(restarts, history, now)
 	w.counters.Restore(history, now)
 	w.problems.Restore(problems, now)
 }
 
 func (w *watched) poll(s *cluster.Snapshot) {
+	w.records.Update(s)
 	s.History = w.counters.Observe(s, tracking.Compare(w.last, s))
 	s.Problems, _, _ = w.problems.Update(s)
 	w.last = s
@@ -127,10 +132,13 @@ func TestRestoredHistory(t *testing.T) {
 		s.Ensemble = &cluster.Ensemble{Servers: []cluster.Server{{Name: "z", Mode: cluster.ModeStandalone, Status: cluster.ServerOK, Stats: map[string]float64{"zk_outstanding_requests": 50}}}}
 		return s
 	}
+	var records nodes.Tracker
 	counters := tracking.NewCounters()
 	observe := func(at time.Duration) cluster.SavedHistory {
 		changes := tracking.Changes{ShrunkLinks: map[cluster.Link]int{{Leader: 1}: 1}, Losses: []cluster.Loss{{Topic: "t"}}}
-		return counters.Observe(troubled(at), changes).SavedHistory
+		s := troubled(at)
+		records.Update(s)
+		return counters.Observe(s, changes).SavedHistory
 	}
 	for i := range 4 {
 		observe(time.Duration(i) * 5 * minute)
@@ -151,6 +159,8 @@ func TestRestoredHistory(t *testing.T) {
 		restarted := tracking.NewCounters()
 		restarted.Restore(c.saved, clustertest.T0.Add(c.at))
 		s := troubled(c.at)
+		records.Restore(nil, c.saved, s.Finished)
+		records.Update(s)
 		s.History = restarted.Observe(s, tracking.Changes{})
 		clustertest.Equal(t, c.name, clustertest.Keys(detect(s)), c.want)
 		clustertest.Equal(t, c.name+": registrations", len(s.History.Registrations[0]) > 0, c.want != "")

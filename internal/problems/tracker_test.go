@@ -13,6 +13,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
 	"github.com/evenkeel/evenkeel/internal/lifecycle"
+	"github.com/evenkeel/evenkeel/internal/nodes"
 	"github.com/evenkeel/evenkeel/internal/tracking"
 )
 
@@ -453,12 +454,14 @@ func TestGroupProblemAsEffect(t *testing.T) {
 // Only a series of polls shows these problems.
 func TestProblemsOfUnstableCluster(t *testing.T) {
 	play := func(polls int, every time.Duration, change func(i int, s *cluster.Snapshot, c *tracking.Changes)) string {
+		var records nodes.Tracker
 		counters := tracking.NewCounters()
 		last := ""
 		for i := range polls {
 			s := clustertest.NewSnapshot(time.Duration(i)*every, clustertest.Partitions(clustertest.Part(0, []int32{0}, 0, []int32{0})), clustertest.Alive(0))
 			changes := tracking.Changes{}
 			change(i, s, &changes)
+			records.Update(s)
 			s.History = counters.Observe(s, changes)
 			last = clustertest.Keys(detect(s))
 		}

@@ -11,6 +11,8 @@ import (
 
 // scene is a cluster after an outage of broker 0, whose partitions broker 1 leads.
 type scene struct {
+	restarts   map[string][]cluster.Restart
+	starts     map[string]time.Time
 	brokers    []cluster.Broker
 	topics     []cluster.Topic
 	objections []cluster.Objection
@@ -58,7 +60,7 @@ func (c *scene) snapshot(at time.Duration) *cluster.Snapshot {
 	s := &cluster.Snapshot{
 		Cluster: "c", Started: t0.Add(at), Finished: t0.Add(at), Mode: cluster.ModeZooKeeper,
 		Ensemble:   &cluster.Ensemble{Servers: []cluster.Server{{Name: "zk1:2181", Mode: cluster.ModeLeader}}},
-		Controller: cluster.NewResult(cluster.Controller{ID: 1, Exists: true, Named: true}), Brokers: c.brokers,
+		Controller: cluster.NewResult(cluster.Controller{ID: 1, Exists: true, Named: true}), Brokers: c.brokers, Starts: c.starts, Restarts: c.restarts,
 	}
 	cluster.SetObjections(s, c.objections)
 	registrations := map[int32]*cluster.Registration{}
@@ -118,5 +120,15 @@ func TestScene(t *testing.T) {
 	want := Candidate{Partition{Topic: "t00", ID: 2}, 1, 0}
 	if d.Plan()[2] != want || !d.At.Equal(t0.Add(20*time.Minute)) {
 		t.Errorf("third of the plan %v at %v, want %v", d.Plan()[2], d.At, want)
+	}
+}
+
+// restarting gives a broker an announced restart that has not ended.
+func restarting(broker int32, hasCrashed bool) func(*scene) {
+	return func(c *scene) {
+		since := t0.Add(c.now - 5*time.Minute)
+		c.restarts = map[string][]cluster.Restart{
+			cluster.NodeName(broker): {{Stopped: since, Announced: since, Deadline: since.Add(time.Hour), IsSuspect: hasCrashed}},
+		}
 	}
 }

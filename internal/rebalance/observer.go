@@ -24,7 +24,7 @@ type Observer struct {
 
 type brokerStatus struct {
 	up      bool
-	session int64
+	started time.Time
 	since   time.Duration // value of the clock
 }
 
@@ -59,15 +59,12 @@ func (o *Observer) Observe(s *cluster.Snapshot) {
 func (o *Observer) observeBrokers(s *cluster.Snapshot) {
 	brokers := make(map[int32]brokerStatus, len(s.Summary.Loads))
 	for id := range s.Summary.Loads {
-		now := brokerStatus{since: o.clock}
+		now := brokerStatus{started: s.Starts[cluster.NodeName(id)], since: o.clock}
 		if b := s.Broker(id); b != nil {
 			registered, _ := b.Registered()
 			now.up = registered && !isUnfit(s, id)
-			if registered {
-				now.session = b.Registration.Session
-			}
 		}
-		if before, ok := o.brokers[id]; ok && before.up == now.up && (!now.up || before.session == now.session) {
+		if before, ok := o.brokers[id]; ok && before.up == now.up && before.started.Equal(now.started) {
 			now.since = before.since
 		}
 		brokers[id] = now

@@ -14,8 +14,8 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/kafka"
+	"github.com/evenkeel/evenkeel/internal/nodes"
 	"github.com/evenkeel/evenkeel/internal/requests"
-	"github.com/evenkeel/evenkeel/internal/tracking"
 )
 
 // skewed is a runner in mode off that has watched broker 0 lead three topics of six partitions for five minutes.
@@ -287,7 +287,7 @@ func TestReorderRequestFails(t *testing.T) {
 func TestReorderWithTrial(t *testing.T) {
 	// Brokers 1 and 2 have led nothing, and the followers of a cut-off broker drop out.
 	untried := func(s *skewed, cutOff int32) {
-		counters := tracking.NewCounters()
+		var records nodes.Tracker
 		s.stage.amend = func(snapshot *cluster.Snapshot) {
 			metadata, _ := snapshot.Metadata.Get()
 			for _, p := range metadata.Partitions() {
@@ -299,7 +299,7 @@ func TestReorderWithTrial(t *testing.T) {
 				snapshot.Brokers[i].ReplicaLagTime = 30 * time.Second
 			}
 			snapshot.Summary = cluster.Summarize(metadata, snapshot.Brokers)
-			snapshot.History = counters.Observe(snapshot, tracking.Changes{})
+			records.Update(snapshot)
 		}
 	}
 	onSkewed(t, "passed", func(t *testing.T, s *skewed) {

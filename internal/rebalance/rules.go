@@ -276,7 +276,7 @@ func (e *evaluation) unstable(*Candidate) (message string, until time.Time) {
 
 func (e *evaluation) isRestartingInOrder(broker int32) bool {
 	r, found := cluster.LastRestart(e.s, cluster.NodeName(broker))
-	return found && r.Ended.IsZero() && cluster.IsOrderly(r) && !cluster.IsForbidden(e.s, cluster.ForbidReplicas, broker)
+	return found && r.Ended.IsZero() && cluster.IsUnderway(r, e.s.Finished) && cluster.IsOrderly(r) && !cluster.IsForbidden(e.s, cluster.ForbidReplicas, broker)
 }
 
 func (e *evaluation) isDownForADay(broker int32) bool {
@@ -405,7 +405,8 @@ func (e *evaluation) unsettled(c *Candidate) (string, time.Time) {
 }
 
 func (e *evaluation) backoff(c *Candidate) (string, time.Time) {
-	losses := cluster.Unplanned(e.s, c.Preferred, requests.RecentLosses(&e.m.State, c.Preferred, e.now), 0)
+	isOrderly := func(at time.Time) bool { return cluster.InOrderlyRestart(e.s, cluster.NodeName(c.Preferred), at) }
+	losses := slices.DeleteFunc(requests.RecentLosses(&e.m.State, c.Preferred, e.now), isOrderly)
 	until := backoffEnd(losses, e.p.Settle, e.now)
 	if !e.now.Before(until) {
 		return "", time.Time{}

@@ -162,6 +162,7 @@ func TestRules(t *testing.T) {
 		"two brokers down":       {ClusterUnstable, down(2, 3), down(2)},
 		"two brokers lag":        {ClusterUnstable, lagging(2, 3), lagging(2)},
 		"one down, one lags":     {ClusterUnstable, both(down(2), lagging(3)), down(2)},
+		"one has crashed":        {ClusterUnstable, both(down(2, 3), restarting(2, true)), both(down(2, 3), restarting(2, false))},
 		"down for a day":         {ClusterUnstable, both(down(2, 3), downFor(24*time.Hour-1)), both(down(2, 3), downFor(24*time.Hour))},
 		"a forgotten replica":    {ClusterUnstable, both(down(2, 3), leftOn3(8)), both(down(2, 3), leftOn3(1))},
 		"window":                 {OutsideWindow, opened(time.Hour), opened(59 * time.Minute)},
@@ -192,6 +193,7 @@ func TestRules(t *testing.T) {
 		"outdated broker":      {NoController, amend(func(s *cluster.Snapshot) { s.OutdatedBroker = new(int32(2)) }), nothing},
 		"settling":             {Settling, observedFor(10*time.Minute - poll), observedFor(10 * time.Minute)},
 		"one loss":             {Backoff, lost(20*time.Minute - 1), lost(20 * time.Minute)},
+		"a loss by a crash":    {Backoff, both(lost(time.Minute), restarting(0, true)), both(lost(time.Minute), restarting(0, false))},
 		"three losses":         {Backoff, lost(3*time.Hour, 2*time.Hour, 80*time.Minute-1), lost(3*time.Hour, 2*time.Hour, 80*time.Minute)},
 		"losses a day ago":     {Backoff, lost(24*time.Hour-1, 40*time.Minute-1), lost(24*time.Hour, 39*time.Minute)},
 	} {

@@ -10,7 +10,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
-	"github.com/evenkeel/evenkeel/internal/tracking"
+	"github.com/evenkeel/evenkeel/internal/nodes"
 )
 
 // latestShrink is when Kafka at the latest removes followers that cannot reach a new leader.
@@ -33,7 +33,7 @@ func newTrialStage(t *testing.T, isCutOff bool) *stage {
 
 // forget starts with an empty history, like a new process.
 func (g *stage) forget(isCutOff bool) {
-	counters := tracking.NewCounters()
+	var records nodes.Tracker
 	g.amend = func(s *cluster.Snapshot) {
 		metadata, _ := s.Metadata.Get()
 		for _, p := range metadata.Partitions() {
@@ -43,7 +43,7 @@ func (g *stage) forget(isCutOff bool) {
 		}
 		s.Brokers[0].ReplicaLagTime = 30 * time.Second
 		s.Summary = cluster.Summarize(metadata, s.Brokers)
-		s.History = counters.Observe(s, tracking.Changes{})
+		records.Update(s)
 		for t, p := range metadata.Partitions() {
 			p.WriteRateKnown = true
 			if t.Name == "t00" && p.ID != 17 {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/nodes"
 	"github.com/evenkeel/evenkeel/internal/tracking"
 )
 
@@ -35,6 +36,7 @@ func newTrafficStage(t *testing.T, isCutOff bool, rates ...float64) *trafficStag
 
 // startProcess starts a runner that has never seen the cluster.
 func (g *trafficStage) startProcess(mode config.Mode) *play {
+	var records nodes.Tracker
 	counters := tracking.NewCounters()
 	previous := &cluster.Snapshot{}
 	g.amend = func(s *cluster.Snapshot) {
@@ -47,6 +49,7 @@ func (g *trafficStage) startProcess(mode config.Mode) *play {
 		}
 		s.Summary = cluster.Summarize(metadata, s.Brokers)
 		s.Traffic = tracking.FollowTraffic(s, previous, &config.Cluster{}, previous.Traffic.Topics)
+		records.Update(s)
 		s.History = counters.Observe(s, tracking.Changes{})
 		previous = s
 	}

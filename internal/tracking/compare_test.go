@@ -155,15 +155,13 @@ func TestEvents(t *testing.T) {
 		clustertest.Partitions(versioned(clustertest.Part(0, []int32{0, 1}, 1, []int32{1}), 4)),
 		clustertest.Brokers("up up")...,
 	)
-	a.Brokers[0].Registration = &cluster.Registration{ID: 0, Session: 8}
-	b.Brokers[0].Registration = &cluster.Registration{ID: 0, Session: 9}
 	b.Controller = cluster.NewResult(cluster.Controller{ID: 0, Exists: true, Named: true})
 	a.Ensemble = &cluster.Ensemble{Servers: []cluster.Server{{Name: "z1", Mode: cluster.ModeFollower}}}
 	b.Ensemble = &cluster.Ensemble{Servers: []cluster.Server{{Name: "z1", Mode: cluster.ModeLeader}}}
 	b.History.Losses = Compare(a, b).Losses
 	got := strings.Join(Events(a, b, Compare(a, b)), "\n")
 	for _, want := range []string{
-		"ZooKeeper server z1 changed its mode from follower to leader", "Node 0 became the active controller", "Broker 0 registered again",
+		"ZooKeeper server z1 changed its mode from follower to leader", "Node 0 became the active controller",
 		"Broker 1 took over 1 partition", "1 partition had an unclean leader election", "Broker 0 left 1 ISR", "Broker 1 joined 1 ISR",
 	} {
 		if !strings.Contains(got, want) {

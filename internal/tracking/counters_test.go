@@ -291,21 +291,6 @@ func TestCountersRecreatedTopicWithoutID(t *testing.T) {
 	}
 }
 
-func TestCountersRegisteredSince(t *testing.T) {
-	counters := NewCounters()
-	p := clustertest.Partitions(clustertest.Part(0, []int32{0}, 0, []int32{0}))
-	observe := func(s *cluster.Snapshot) cluster.History { return counters.Observe(s, Changes{}) }
-	clustertest.Equal(t, "first seen", observe(clustertest.NewSnapshot(1, p, clustertest.Alive(0))).RegisteredSince[0], clustertest.T0.Add(1))
-	clustertest.Equal(t, "still registered",
-		observe(clustertest.NewSnapshot(2, p, clustertest.Alive(0))).RegisteredSince[0], clustertest.T0.Add(1))
-	unread := clustertest.Alive(0)
-	unread.Registration = nil
-	unread.RegistryRead = false
-	clustertest.Equal(t, "could not be read", observe(clustertest.NewSnapshot(3, p, unread)).RegisteredSince[0], clustertest.T0.Add(1))
-	clustertest.Equal(t, "fenced", observe(clustertest.NewSnapshot(4, p, clustertest.Fenced(0))).RegisteredSince[0], time.Time{})
-	clustertest.Equal(t, "back", observe(clustertest.NewSnapshot(5, p, clustertest.Alive(0))).RegisteredSince[0], clustertest.T0.Add(5))
-}
-
 func TestControllerChanges(t *testing.T) {
 	c := NewCounters()
 	observe := func(controller cluster.Result[cluster.Controller]) int {
@@ -340,13 +325,10 @@ func TestHistoryDoesNotGrow(t *testing.T) {
 	var h cluster.History
 	for i := range 1000 {
 		s := clustertest.NewSnapshot(time.Duration(i)*time.Minute, clustertest.Metadata(), clustertest.Alive(0), clustertest.Alive(int32(i/10)+1))
-		s.Brokers[0].Registration.Registered = s.Finished
 		s.Ensemble = &cluster.Ensemble{Servers: []cluster.Server{{Name: s.Finished.String(), Stats: map[string]float64{"zk_outstanding_requests": 50}}}}
 		h = counters.Observe(s, Changes{ShrunkLinks: map[cluster.Link]int{{Follower: int32(i)}: 1}})
 	}
-	clustertest.Equal(t, "brokers", len(h.RegisteredSince), 2)
-	clustertest.Equal(t, "registrations", len(h.Registrations[0]), 60)
-	clustertest.Equal(t, "brokers that left an ISR within half an hour and a step", len(h.ISRSteps), 32)
+	clustertest.Equal(t, "brokers that left an ISR within half an hour", len(h.ISRSteps), 30)
 	clustertest.Equal(t, "episodes", len(h.ISREpisodes), 30)
 	clustertest.Equal(t, "slow servers", len(h.SlowSince), 1)
 }

@@ -62,7 +62,7 @@ func WorkingLinks(previous, next *cluster.Snapshot) map[cluster.Link]time.Time {
 	advanced := map[cluster.Link]int{}
 	before, _ := previous.Metadata.Get()
 	after, _ := next.Metadata.Get()
-	forEachCommonPartition(before, after, func(_ *cluster.Topic, old, cur *cluster.Partition) {
+	cluster.ForEachCommonPartition(before, after, func(_ *cluster.Topic, old, cur *cluster.Partition) {
 		if old.Leader != cur.Leader || !old.End.Before(cur.End) {
 			return
 		}

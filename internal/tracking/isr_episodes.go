@@ -76,12 +76,10 @@ func (all *isrEpisodes) moveToLeader(e cluster.ISREpisode) {
 		}
 	}
 	steps := all.history.ISRSteps[e.Broker]
-	if i := slices.IndexFunc(steps, stepOf(e.Counted).Equal); i >= 0 {
+	if i := slices.IndexFunc(steps, e.Counted.Equal); i >= 0 {
 		all.history.ISRSteps[e.Broker] = slices.Delete(steps, i, i+1)
 	}
 }
-
-func stepOf(t time.Time) time.Time { return t.Truncate(cluster.ISRStep).Add(cluster.ISRStep) }
 
 // blamer returns a function that names the broker for which a failing link counts. That is the leader if more of its
 // links are failing than of one of these followers. A follower that is stopping or starting is no evidence against it.
@@ -117,7 +115,7 @@ func (all *isrEpisodes) blamer(failing []cluster.Link) func(cluster.Link) int32 
 }
 
 func (all *isrEpisodes) hasJustRestarted(broker int32) bool {
-	return slices.ContainsFunc(all.history.Registrations[broker], all.snapshot.Finished.Add(-cluster.ISRStep).Before)
+	return all.snapshot.Finished.Sub(all.snapshot.Starts[cluster.NodeName(broker)]) < cluster.ISRStep
 }
 
 // addFailure continues or begins the episode of a link that is stalled or has shrunk.
@@ -161,17 +159,17 @@ func (all *isrEpisodes) count(broker int32, previous cluster.ISREpisode) time.Ti
 	now := all.snapshot.Finished
 	last := all.counted[broker]
 	isRepeated := !previous.Start.Before(last) || previous.Counted.Equal(last)
-	// Whether a count is planned is decided per step, so one crash would turn quick orderly restarts into flapping.
+	// A broker that is catching up may join and leave ISRs several times.
 	countsAgain := isRepeated && !all.hasJustRestarted(broker)
 	if now.Sub(last) < cluster.ISRStep && !countsAgain {
 		return last
 	}
 	// One outage counts once, although an offline partition keeps the broker in its ISR until it gets another leader.
 	steps := all.history.ISRSteps[broker]
-	if b := all.snapshot.Broker(broker); b != nil && !b.DownSince.IsZero() && slices.ContainsFunc(steps, b.DownSince.Before) {
+	if b := all.snapshot.Broker(broker); b != nil && !b.DownSince.IsZero() && slices.ContainsFunc(steps, b.DownSince.Add(-cluster.ISRStep).Before) {
 		return last
 	}
-	all.history.ISRSteps[broker] = append(steps, stepOf(now))
+	all.history.ISRSteps[broker] = append(steps, now)
 	all.counted[broker] = now
 	return now
 }
@@ -180,7 +178,7 @@ func (all *isrEpisodes) count(broker int32, previous cluster.ISREpisode) time.Ti
 // partitions, or one stuck replica would hide all later episodes.
 func (all *isrEpisodes) withRecovery(e cluster.ISREpisode) cluster.ISREpisode {
 	s := all.snapshot
-	if !knowsISRs(s) || s.Replication.StallsUnknown || s.Replication.Stalled[e.Link] {
+	if !cluster.KnowsISRs(s) || s.Replication.StallsUnknown || s.Replication.Stalled[e.Link] {
 		return e
 	}
 	hasRejoined := all.changes.ExpandedLinks[e.Link] > 0
@@ -189,4 +187,17 @@ func (all *isrEpisodes) withRecovery(e cluster.ISREpisode) cluster.ISREpisode {
 		e.IsOpen = false
 	}
 	return e
+}
+
+// after returns the times after a limit.
+func after(times map[int32][]time.Time, limit time.Time) map[int32][]time.Time {
+	recent := map[int32][]time.Time{}
+	for id, all := range times {
+		for _, t := range all {
+			if t.After(limit) {
+				recent[id] = append(recent[id], t)
+			}
+		}
+	}
+	return recent
 }

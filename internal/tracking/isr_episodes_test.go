@@ -11,7 +11,7 @@ import (
 )
 
 // observeLinks plays a poll in which each word is an event with a leader and a follower, such as "stall:01".
-func observeLinks(c *Counters, at time.Duration, words string) cluster.History {
+func observeLinks(c *Counters, starts map[string]time.Time, at time.Duration, words string) cluster.History {
 	s := clustertest.NewSnapshot(at, clustertest.Metadata(), clustertest.Brokers("up up up down")...)
 	s.Replication.Stalled = map[cluster.Link]bool{}
 	changes := Compare(nil, nil)
@@ -30,13 +30,14 @@ func observeLinks(c *Counters, at time.Duration, words string) cluster.History {
 		case "stopping":
 			s.Summary.Loads[link.Follower] = &cluster.Load{ShuttingDown: true}
 		case "started":
-			s.Broker(link.Follower).Registration.Registered = s.Finished
+			starts[cluster.NodeName(link.Follower)] = s.Finished
 		case "first":
 			s.Replication.StallsUnknown = true
 		case "unknown":
 			s.Summary.StatesKnown = false
 		}
 	}
+	s.Starts = starts
 	return c.Observe(s, changes)
 }
 
@@ -81,9 +82,10 @@ func TestISREpisodes(t *testing.T) {
 		// The result must not depend on the minute.
 		for start := time.Duration(0); start < cluster.ISRStep; start += 20 * time.Second {
 			counters := NewCounters()
+			starts := map[string]time.Time{}
 			var h cluster.History
 			for i, words := range strings.Split(c.polls, ",") {
-				h = observeLinks(counters, start+time.Duration(i)*15*time.Second, words)
+				h = observeLinks(counters, starts, start+time.Duration(i)*15*time.Second, words)
 			}
 			episodes := counts{}
 			for id, times := range h.ISRSteps {

@@ -134,7 +134,7 @@ func (c *Counters) observeEnds(s *cluster.Snapshot, metadata *cluster.TopicMetad
 	pending := c.regressions
 	c.ends = metadata
 	c.regressions = map[cluster.PartitionName]endRegression{}
-	forEachCommonPartition(before, metadata, func(topic *cluster.Topic, old, cur *cluster.Partition) {
+	cluster.ForEachCommonPartition(before, metadata, func(topic *cluster.Topic, old, cur *cluster.Partition) {
 		key := cluster.NameOf(topic, cur)
 		regression, isPending := pending[key]
 		if isPending && cur.End.Before(regression.After) {

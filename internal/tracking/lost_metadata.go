@@ -220,7 +220,7 @@ func userTopics(inventory cluster.Inventory) int {
 // hasAnyOf reports whether one of some topics still exists with the same ID.
 func hasAnyOf(metadata *cluster.TopicMetadata, topics map[string]string) bool {
 	for name, id := range topics {
-		if old, _ := sameTopic(metadata, &cluster.Topic{Name: name, ID: id}); old != nil {
+		if old, _ := cluster.SameTopic(metadata, &cluster.Topic{Name: name, ID: id}); old != nil {
 			return true
 		}
 	}

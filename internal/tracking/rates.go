@@ -26,13 +26,13 @@ func (c *Counters) observeRates(next *cluster.Snapshot) {
 		c.rated = nil
 	}
 	if !isRead || elapsed >= 0 && elapsed < minRateInterval {
-		forEachCommonPartition(c.ends, metadata, func(_ *cluster.Topic, old, cur *cluster.Partition) {
+		cluster.ForEachCommonPartition(c.ends, metadata, func(_ *cluster.Topic, old, cur *cluster.Partition) {
 			cur.WriteRate = old.WriteRate
 			cur.WriteRateKnown = old.WriteRateKnown && isRead
 		})
 		return
 	}
-	forEachCommonPartition(c.rated, metadata, func(t *cluster.Topic, old, cur *cluster.Partition) {
+	cluster.ForEachCommonPartition(c.rated, metadata, func(t *cluster.Topic, old, cur *cluster.Partition) {
 		// A new leader may briefly report an older end offset. Its return to the true one would look like a spike.
 		regression, wasBehind := c.ratedRegressions[cluster.PartitionName{Topic: t.Name, Partition: cur.ID}]
 		if wasBehind && cur.End.Known() && !cur.End.Before(regression.Before) {

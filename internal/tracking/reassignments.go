@@ -25,7 +25,7 @@ func AddReassignments(metadata, before *cluster.TopicMetadata, requested cluster
 			continue
 		}
 		moved.Reassigning = true
-		oldTopic, _ := sameTopic(before, topic)
+		oldTopic, _ := cluster.SameTopic(before, topic)
 		old := oldTopic.Partition(moved.ID)
 		for _, r := range replicas {
 			isNew := old == nil || !slices.Contains(old.Replicas, r) || slices.Contains(old.Adding, r)

@@ -19,14 +19,15 @@ func observeTerms(h *cluster.History, next *cluster.Snapshot) {
 		cluster.ElectedController: controllerTerm(next),
 		cluster.ElectedZooKeeper:  zooKeeperTerm(next.Ensemble),
 	} {
-		if terms := addTerm(before[role], current, next.Finished); len(terms) > 0 {
+		if terms := addTerm(before[role], current, next); len(terms) > 0 {
 			h.Terms[role] = terms
 		}
 	}
 }
 
 // addTerm returns the terms that have ended within cluster.TermsPeriod, and the current one. A term without a leader is unknown.
-func addTerm(terms []cluster.Term, current cluster.Term, now time.Time) []cluster.Term {
+func addTerm(terms []cluster.Term, current cluster.Term, s *cluster.Snapshot) []cluster.Term {
+	now := s.Finished
 	for len(terms) > 1 && now.Sub(terms[1].Start).Abs() >= cluster.TermsPeriod {
 		terms = terms[1:]
 	}
@@ -42,6 +43,7 @@ func addTerm(terms []cluster.Term, current cluster.Term, now time.Time) []cluste
 	isReelected := last.Epoch != 0 && current.Epoch != 0 && last.Epoch != current.Epoch
 	switch {
 	case isReelected || last.Leader != current.Leader:
+		current.IsAnnounced = cluster.InMaintenance(s, last.Leader)
 		return append(slices.Clip(terms), current)
 	case now.Sub(last.Start).Abs() >= stableTerm:
 		terms = terms[len(terms)-1:]

@@ -18,7 +18,7 @@ func KeepUnhealthy(s, before *cluster.Snapshot) {
 	for i := range metadata.Topics {
 		t := &metadata.Topics[i]
 		if t.Unreadable || slices.ContainsFunc(t.Partitions, func(p cluster.Partition) bool { return p.Unreadable }) {
-			if old, _ := sameTopic(last, t); old != nil {
+			if old, _ := cluster.SameTopic(last, t); old != nil {
 				keepUnhealthy(t, old, registered)
 			}
 		}

@@ -1,29 +1,55 @@
-package tracking
+package nodes
 
 import (
+	"cmp"
 	"slices"
+	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
-// observeLeadership updates how far each broker has proved that it can lead. A proof lasts while the broker stays
-// registered and leads a replicated partition. So a restart ends it, even if no poll finds the broker down.
-func observeLeadership(h *cluster.History, previous *cluster.TopicMetadata, next *cluster.Snapshot) {
-	before := h.Leadership
-	h.Leadership = map[int32]cluster.Leadership{}
-	if next.Summary == nil || !next.Summary.StatesKnown || cluster.ControllerDoubt(next) != "" {
-		return
+// trial is how far a broker has proved that it can lead. A proof lasts until the broker starts again or leads no
+// replicated partition.
+type trial struct {
+	cluster.Leadership
+	// started is the start of the broker that the proof is for.
+	started time.Time
+	// isUnproven is as in [cluster.SavedHistory.Unproven].
+	isUnproven bool
+}
+
+// followTrials updates the trials and adds their views.
+func (t *Tracker) followTrials(s *cluster.Snapshot) {
+	s.History.Leadership = map[int32]cluster.Leadership{}
+	s.History.Unproven = map[int32]bool{}
+	if s.Summary != nil && s.Summary.StatesKnown && cluster.ControllerDoubt(s) == "" {
+		t.judgeLeaders(s)
 	}
-	slowFollowers := cluster.FindLagSuspects(next, h.CatchingUp).Followers
-	found := findLeadership(next, before, slowFollowers)
-	advanced := findAdvances(previous, next, slowFollowers)
-	wasUnproven := h.Unproven
-	h.Unproven = map[int32]bool{}
-	for i := range next.Brokers {
-		id := next.Brokers[i].ID
+	for i := range s.Brokers {
+		id := s.Brokers[i].ID
+		r := t.broker(id)
+		r.trial.Leadership = s.History.Leadership[id]
+		r.trial.started = r.started
+		if proof := r.trial.Proof; proof == cluster.Untried || proof == cluster.Proven {
+			r.trial.isUnproven = proof == cluster.Untried
+		}
+		if r.trial.isUnproven {
+			s.History.Unproven[id] = true
+		}
+	}
+}
+
+func (t *Tracker) judgeLeaders(s *cluster.Snapshot) {
+	previous := cmp.Or(t.previous, &cluster.Snapshot{})
+	slowFollowers := cluster.FindLagSuspects(s, s.History.CatchingUp).Followers
+	found := findLeadership(s, previous.History.Leadership, slowFollowers)
+	advanced := findAdvances(previous, s, slowFollowers)
+	for i := range s.Brokers {
+		id := s.Brokers[i].ID
+		r := t.broker(id)
 		now, leads := found[id]
-		last := before[id]
-		isSameStart := last.Registered.Equal(h.RegisteredSince[id])
+		last := r.trial.Leadership
+		isSameStart := last.Proof != cluster.ProofUnknown && r.trial.started.Equal(r.started)
 		advance, hasAdvanced := advanced[id]
 		hasAdvanced = hasAdvanced && isSameStart
 		switch {
@@ -34,16 +60,13 @@ func observeLeadership(h *cluster.History, previous *cluster.TopicMetadata, next
 			now.Proof = cluster.Proven
 			now.IsAssumed = last.IsAssumed && !hasAdvanced
 		case continuesTrial(last, now):
-			now = judgeTrial(next, id, last)
+			now = judgeTrial(s, id, last)
 		}
 		if now.Proof == cluster.OnTrial && now.Advanced.IsZero() && hasAdvanced {
 			now = advance
 		}
-		now.Registered = h.RegisteredSince[id]
-		h.Leadership[id] = now
-		if now.Proof == cluster.Untried || now.Proof != cluster.Proven && wasUnproven[id] {
-			h.Unproven[id] = true
-		}
+		now.Registered = s.History.RegisteredSince[id]
+		s.History.Leadership[id] = now
 	}
 }
 
@@ -99,10 +122,11 @@ func isIdle(s *cluster.Snapshot, broker int32) bool {
 
 // findAdvances returns for each leader a partition with followers whose high watermark has advanced since the previous
 // poll. Without an epoch, another broker may have led the partition in between.
-func findAdvances(previous *cluster.TopicMetadata, s *cluster.Snapshot, slowFollowers []int32) map[int32]cluster.Leadership {
+func findAdvances(previous, s *cluster.Snapshot, slowFollowers []int32) map[int32]cluster.Leadership {
 	found := map[int32]cluster.Leadership{}
 	metadata, _ := s.Metadata.Get()
-	forEachCommonPartition(previous, metadata, func(t *cluster.Topic, old, cur *cluster.Partition) {
+	before, _ := previous.Metadata.Get()
+	cluster.ForEachCommonPartition(before, metadata, func(t *cluster.Topic, old, cur *cluster.Partition) {
 		if _, isFound := found[cur.Leader]; isFound {
 			return
 		}

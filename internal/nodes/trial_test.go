@@ -1,4 +1,4 @@
-package tracking
+package nodes
 
 import (
 	"testing"
@@ -7,10 +7,11 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
 	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/tracking"
 )
 
 func TestLeadership(t *testing.T) {
-	counters := NewCounters()
+	var tracker Tracker
 	for i, step := range []struct {
 		seconds      int
 		leader       int32
@@ -44,7 +45,8 @@ func TestLeadership(t *testing.T) {
 		if step.noController {
 			s.Controller = cluster.NewResult(cluster.Controller{})
 		}
-		h := counters.Observe(s, Changes{})
+		tracker.Update(s)
+		h := s.History
 		if got := h.Leadership[1].Proof; got != step.want || h.Unproven[1] != step.isUnproven {
 			t.Errorf("step %d: proof %d, unproven %t; want %+v", i, got, h.Unproven[1], step)
 		}
@@ -179,7 +181,7 @@ func TestEvidenceOfTrial(t *testing.T) {
 }
 
 func checkTrial(t *testing.T, polls []trialPoll) {
-	counters := NewCounters()
+	var tracker Tracker
 	previous := &cluster.Snapshot{}
 	for _, poll := range polls {
 		all := []int32{1, 2, 3}
@@ -192,9 +194,10 @@ func checkTrial(t *testing.T, polls []trialPoll) {
 			poll.amend(s, p)
 		}
 		s.Summary = cluster.Summarize(metadata, s.Brokers)
-		s.Traffic = FollowTraffic(s, previous, &config.Cluster{}, previous.Traffic.Topics)
+		s.Traffic = tracking.FollowTraffic(s, previous, &config.Cluster{}, previous.Traffic.Topics)
 		previous = s
-		if got := counters.Observe(s, Changes{}).Leadership[1]; got.Proof != poll.want || got.IsAssumed != poll.isAssumed {
+		tracker.Update(s)
+		if got := s.History.Leadership[1]; got.Proof != poll.want || got.IsAssumed != poll.isAssumed {
 			t.Errorf("after %d s: %+v, want proof %d and assumed %t", poll.seconds, got, poll.want, poll.isAssumed)
 		}
 	}

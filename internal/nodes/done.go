@@ -1,0 +1,117 @@
+package nodes
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+)
+
+// The reasons why the work on a node is not done.
+var (
+	ErrNotRestarted = errors.New("has not restarted")
+	ErrNotReady     = errors.New("is not ready")
+	ErrUnknown      = errors.New("cannot be checked")
+)
+
+// CheckDone returns nil if a node is running and in sync, and nothing shows that it has kept running since its
+// maintenance was announced.
+func CheckDone(s *cluster.Snapshot, node string) error {
+	name := cluster.NameNodes(s, []string{node})
+	if err := checkReady(s, node); err != nil {
+		return fmt.Errorf("%s %w", name, err)
+	}
+	a := cluster.AnnouncementOf(s, node)
+	if a == nil {
+		return nil
+	}
+	if evidence, found := runningBefore(s, node, s.Starts[node], beginning(a)); found {
+		return fmt.Errorf("%s %w since its maintenance was announced: %s", name, ErrNotRestarted, evidence)
+	}
+	return nil
+}
+
+func checkReady(s *cluster.Snapshot, node string) error {
+	b, voter, server := find(s, node)
+	q, _ := s.Quorum.Get()
+	switch {
+	case server != nil && server.Mode.Serving():
+		return nil
+	case server != nil && (server.Mode == cluster.ModeUnknown || server.Mode == cluster.ModeShared):
+		return fmt.Errorf("%w: its mode could not be read", ErrUnknown)
+	case server != nil:
+		return fmt.Errorf("%w: it is not serving", ErrNotReady)
+	case b == nil && voter == nil:
+		return fmt.Errorf("%w: it is not among the nodes that could be read", ErrUnknown)
+	case b != nil:
+		if err := checkBroker(s, b); err != nil {
+			return err
+		}
+	}
+	if voter != nil && !controllerStatus(q, *voter).isInSync {
+		return fmt.Errorf("%w: it is not keeping up with the active controller", ErrNotReady)
+	}
+	return nil
+}
+
+func checkBroker(s *cluster.Snapshot, b *cluster.Broker) error {
+	switch {
+	case b.IsDown():
+		return fmt.Errorf("%w: it is down", ErrNotReady)
+	case !b.Contact().Answered():
+		return fmt.Errorf("%w: it is not responding", ErrNotReady)
+	case !cluster.KnowsISRs(s):
+		return fmt.Errorf("%w: the ISRs could not be read", ErrUnknown)
+	case !brokerStatus(s, b).isInSync:
+		return fmt.Errorf("%w: it has %s", ErrNotReady, cluster.Plural(s.Summary.Load(b.ID).OutOfSync, "replica out of sync", "replicas out of sync"))
+	case s.HiddenTopics:
+		return fmt.Errorf("%w: %s", ErrUnknown, cluster.TopicsHidden)
+	default:
+		return nil
+	}
+}
+
+// find returns what a snapshot has of a node. A broker can also be a voter.
+func find(s *cluster.Snapshot, node string) (*cluster.Broker, *cluster.QuorumReplica, *cluster.Server) {
+	if id, err := strconv.ParseInt(node, 10, 32); err == nil {
+		q, _ := s.Quorum.Get()
+		return s.Broker(int32(id)), q.Voter(int32(id)), nil
+	}
+	if e := s.Ensemble; e != nil {
+		if i := slices.IndexFunc(e.Servers, func(server cluster.Server) bool { return server.Name == node }); i >= 0 {
+			return nil, nil, &e.Servers[i]
+		}
+	}
+	return nil, nil, nil
+}
+
+// runningBefore returns evidence that the present process of a node was already running at some time. Started is its
+// last known start.
+func runningBefore(s *cluster.Snapshot, node string, started, at time.Time) (evidence string, found bool) {
+	isOlder := func(since time.Time) bool { return !since.IsZero() && since.Before(at) }
+	b, _, server := find(s, node)
+	if b != nil && isOlder(b.Probe.Connected) {
+		return "evenkeel's connection to it has stayed open", true
+	}
+	if server != nil {
+		if u, isKnown := uptimeOf(s, server); isKnown && isOlder(u.read.Add(-u.serving)) {
+			return "it has been serving for " + cluster.Duration(u.serving), true
+		}
+	}
+	// ZooKeeper's clock may be wrong, and a node can return in the same term if no other one took over.
+	if started.After(at) {
+		return "", false
+	}
+	if b != nil && b.Registration != nil && isOlder(b.Registration.Registered) {
+		return "it has been registered since " + cluster.InUTC(b.Registration.Registered), true
+	}
+	for _, terms := range s.History.Terms {
+		if last := terms[len(terms)-1]; b == nil && last.Leader == node && last.Epoch != 0 && isOlder(last.Start) {
+			return "it has been the leader since " + cluster.InUTC(last.Start), true
+		}
+	}
+	return "", false
+}

@@ -1,0 +1,134 @@
+package nodes
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+)
+
+// registrationPeriod is how long a registration counts towards flapping.
+const registrationPeriod = time.Hour
+
+// registration is the evidence for the starts of a broker.
+type registration struct {
+	// since is zero while the broker is not registered.
+	since time.Time
+	// session is 0 without ZooKeeper.
+	session int64
+	// recent contains when polls have found the broker registered again.
+	recent []time.Time
+	// refusal is nil unless the broker has closed its connection and refused the next, and has stayed registered since.
+	refusal *refusal
+}
+
+// refusal is the only sign of a quick restart without ZooKeeper.
+type refusal struct {
+	since time.Time
+	// led is a partition that the broker led before, if any.
+	led cluster.Leadership
+	// wasInISR is true if the broker had not handed over its partitions.
+	wasInISR bool
+}
+
+// followRegistration updates the registration of a broker and its views, and sets the start that it shows.
+func (t *Tracker) followRegistration(o *observation, s *cluster.Snapshot, b *cluster.Broker) {
+	now := s.Finished
+	isRegistered, isKnown := b.Registered()
+	isFirst := o.registration == nil
+	if isFirst && !isKnown {
+		return
+	}
+	if isFirst {
+		o.registration = &registration{}
+	}
+	r := o.registration
+	r.recent = slices.DeleteFunc(slices.Clone(r.recent), func(at time.Time) bool { return now.Sub(at) >= registrationPeriod })
+	switch {
+	case b.IsDown():
+		*r = registration{recent: r.recent}
+	case isRegistered && r.update(b.Registration, now):
+		if !isFirst || hasJustJoined(s, b) {
+			o.start = t.newRegistration(b, r.since, now)
+		}
+	case r.session == 0:
+		t.followRefusal(o, s, b)
+	}
+	if o.start != nil && !isFirst && t.hasRecentPoll {
+		r.recent = append(r.recent, now)
+	}
+	s.History.RegisteredSince[b.ID] = r.since
+	if len(r.recent) > 0 {
+		s.History.Registrations[b.ID] = r.recent
+	}
+}
+
+// update reports whether a registration is a new one. An earlier time is from ZooKeeper, which evenkeel did not read before.
+func (r *registration) update(found *cluster.Registration, now time.Time) (isNew bool) {
+	since := cmp.Or(found.Registered, r.since, now)
+	hasNewSession := r.session != 0 && found.Session != 0 && r.session != found.Session
+	isNew = hasNewSession || since.After(r.since)
+	r.since = since
+	r.session = found.Session
+	if isNew {
+		r.refusal = nil
+	}
+	return isNew
+}
+
+// newRegistration only relies on ZooKeeper's clock for a start while evenkeel was not running.
+func (t *Tracker) newRegistration(b *cluster.Broker, registered, now time.Time) *start {
+	at := now
+	if t.previous == nil && registered.Before(now) {
+		at = registered
+	}
+	return &start{stopped: at, started: at, event: fmt.Sprintf("Broker %d registered again", b.ID)}
+}
+
+// hasJustJoined reports whether a broker that evenkeel sees for the first time is catching up after a restart.
+// ZooKeeper must show that it has registered recently, and well after another one.
+func hasJustJoined(s *cluster.Snapshot, b *cluster.Broker) bool {
+	registered := b.Registration.Registered
+	if s.Finished.Sub(registered) >= cluster.CatchUpPeriod || brokerStatus(s, b).isInSync {
+		return false
+	}
+	return slices.ContainsFunc(s.Brokers, func(other cluster.Broker) bool {
+		return other.Registration != nil && registered.Sub(other.Registration.Registered) > time.Minute
+	})
+}
+
+// followRefusal finds the restarts in which no poll sees that the broker has lost its registration.
+func (t *Tracker) followRefusal(o *observation, s *cluster.Snapshot, b *cluster.Broker) {
+	r := o.registration
+	isRefusing := b.Probe.Status == cluster.BrokerRefused
+	if old := t.previousBroker(b.ID); isRefusing && old != nil && old.Probe.Answered() {
+		r.refusal = cmp.Or(r.refusal, &refusal{since: s.Finished, led: o.trial.Leadership})
+	}
+	refused := r.refusal
+	if refused == nil || !cluster.KnowsISRs(s) {
+		return
+	}
+	if isRefusing && sharesISR(s, b.ID) {
+		refused.wasInISR = true
+	}
+	if !b.Probe.Answered() {
+		return
+	}
+	r.refusal = nil
+	// A proxy or a firewall has refused the connection.
+	if stillLeads(s, b.ID, refused.led) {
+		return
+	}
+	r.since = s.Finished
+	o.start = &start{stopped: refused.since, started: s.Finished, event: fmt.Sprintf("Broker %d restarted", b.ID)}
+	o.mayHaveCrashed = refused.wasInISR
+}
+
+// stillLeads reports whether a broker leads a partition in the same epoch as before.
+func stillLeads(s *cluster.Snapshot, broker int32, before cluster.Leadership) bool {
+	metadata, _ := s.Metadata.Get()
+	p := metadata.Topic(before.Partition.Topic).Partition(before.Partition.Partition)
+	return p != nil && p.Leader == broker && p.LeaderEpoch == before.Epoch
+}

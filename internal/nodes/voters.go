@@ -1,0 +1,94 @@
+package nodes
+
+import (
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+)
+
+// observeControllers finds no sign of a crash, because evenkeel has no connections to controllers. Nor does it see harm:
+// a quorum without a majority cannot be read, and is a problem of its own. A controller that is also a broker counts as
+// a broker.
+func (t *Tracker) observeControllers(s *cluster.Snapshot) (all []observation) {
+	q, ok := s.Quorum.Get()
+	if !ok {
+		return nil
+	}
+	for _, v := range q.Voters {
+		if s.Broker(v.ID) == nil {
+			all = append(all, observation{record: t.record(cluster.NodeName(v.ID)), status: controllerStatus(q, v)})
+		}
+	}
+	return all
+}
+
+func controllerStatus(q *cluster.Quorum, v cluster.QuorumReplica) status {
+	if !slices.Contains(cluster.LateVoters(q), v) {
+		return status{isRunning: true, isInSync: true}
+	}
+	// A controller that is only a little late may just be busy.
+	return status{isStopped: !v.Behind.Known() || v.Behind.Duration() >= shortestSession}
+}
+
+// observeServers only tells a stop from a hang, because ZooKeeper has no controlled shutdown.
+func (t *Tracker) observeServers(s *cluster.Snapshot) (all []observation) {
+	if s.Ensemble == nil {
+		return nil
+	}
+	stopped := 0
+	for i := range s.Ensemble.Servers {
+		server := &s.Ensemble.Servers[i]
+		o := observation{record: t.record(server.Name), status: serverStatus(server), mayHaveCrashed: server.Status == cluster.ServerTimeout}
+		if o.isStopped {
+			stopped++
+			o.uptime = uptime{}
+		}
+		if found, ok := uptimeOf(s, server); ok {
+			if o.uptime.showsRestart(found, s.Started) {
+				o.start = &start{stopped: s.Finished, started: s.Finished, event: "ZooKeeper server " + server.Name + " restarted"}
+			}
+			o.uptime = found
+		}
+		all = append(all, o)
+	}
+	for i := range all {
+		all[i].harmsClients = 2*stopped >= len(all)
+	}
+	return all
+}
+
+func serverStatus(server *cluster.Server) status {
+	return status{
+		isStopped: !server.Up() && server.Status != cluster.ServerUnknown && !errors.Is(server.Err, cluster.ErrDropped),
+		isRunning: server.Mode.Serving(),
+		isInSync:  server.Mode.Serving(),
+	}
+}
+
+// uptime is the evidence for the starts of a server in ZooKeeper 3.6 and later.
+type uptime struct {
+	// read is the end of the poll, or zero if there is no evidence.
+	read time.Time
+	// serving starts over with each leader election, too.
+	serving time.Duration
+	// elections counts those in which the process has taken part.
+	elections float64
+}
+
+func uptimeOf(s *cluster.Snapshot, server *cluster.Server) (u uptime, isKnown bool) {
+	millis, hasUptime := server.Stats["zk_uptime"]
+	elections, hasElections := server.Stats["zk_looking_count"]
+	u = uptime{read: s.Finished, serving: time.Duration(millis) * time.Millisecond, elections: elections}
+	return u, hasUptime && hasElections && server.Mode.Serving() && !server.Shared
+}
+
+// showsRestart reports whether a server has begun to serve again without counting another election, which only a new
+// process does.
+func (u uptime) showsRestart(next uptime, pollStarted time.Time) bool {
+	if u.read.IsZero() || next.elections > u.elections {
+		return false
+	}
+	return next.serving < max(u.serving, pollStarted.Sub(u.read))
+}
