@@ -36,6 +36,8 @@ func (e *Exporter) commandRoutes() []commandRoute {
 		{http.MethodPost, "restart", e.reports.Restart, e.asAdmin},
 		{http.MethodPost, "state", e.serveState, e.asAdmin},
 		{http.MethodPost, "maintenance", e.serveMaintenance, e.asAdmin},
+		{http.MethodPost, "hold", e.serveMaintenance, e.asAdmin},
+		{http.MethodPost, "done", e.serveDone, e.asAdmin},
 		{http.MethodPost, "elect", e.serveElect, e.asAdmin},
 		{http.MethodPost, "reorder", e.serveElect, e.asAdmin},
 		{http.MethodPost, "outcome", e.serveOutcome, e.asAdmin},
@@ -43,7 +45,8 @@ func (e *Exporter) commandRoutes() []commandRoute {
 	}
 }
 
-// serveState responds with an error if the stored state cannot be read.
+// serveState responds with an error if the stored state cannot be read. Otherwise it lists what 0.6.0, whose response is
+// empty, cannot store.
 func (e *Exporter) serveState(w http.ResponseWriter, r *http.Request) {
 	watcher, err := e.watcherFromRequest(r)
 	if err != nil {
@@ -52,11 +55,31 @@ func (e *Exporter) serveState(w http.ResponseWriter, r *http.Request) {
 	}
 	if _, err := rebalance.RequestsOf(watcher.Rebalancer).Refresh(r.Context()); err != nil {
 		http.Error(w, fmt.Sprintf("cluster %s: %s", watcher.Config.Name, err), http.StatusInternalServerError)
+		return
 	}
+	api.WriteJSON(w, map[string]bool{"holds": true})
 }
 
 func (e *Exporter) serveMaintenance(w http.ResponseWriter, r *http.Request) {
 	e.execute(w, r, func(watcher *watch.Watcher) (string, error) { return report.Announce(r, watcher, userOf(r)) })
+}
+
+func (e *Exporter) serveDone(w http.ResponseWriter, r *http.Request) {
+	e.commands.RLock()
+	defer e.commands.RUnlock()
+	watcher, err := e.watcherFromRequest(r)
+	if err != nil {
+		http.Error(w, err.Error(), http.StatusBadRequest)
+		return
+	}
+	result, err := report.Finish(w, r, watcher, userOf(r))
+	if err != nil {
+		http.Error(w, err.Error(), http.StatusInternalServerError)
+		return
+	}
+	if result != "" {
+		e.log.Info("Maintenance reported done", "kafka_cluster", watcher.Config.Name, "user", userOf(r), "remote", r.RemoteAddr, "result", result)
+	}
 }
 
 // serveAccept accepts a new cluster. Unlike the other commands, it works on every shard, because each has its own

@@ -33,6 +33,7 @@ const maxResponse = 1 << 30
 
 var (
 	errOldInstance = errors.New("it does not know this command: it is older than evenkeel 0.6.0, or the URL has a wrong path")
+	errNoHolds     = errors.New("it does not know --hold and --done: upgrade it to a release after 0.6.0")
 	errNotEvenkeel = errors.New("the response is not from evenkeel, but perhaps from a login page")
 	// errRejected means that the instance does not allow a command now.
 	errRejected = errors.New("rejected")
@@ -153,17 +154,43 @@ func (i *instance) execute(ctx context.Context, c requests.Command) (string, err
 	return i.command(ctx, request{path: string(c.Action), query: query, timeout: commandTimeout})
 }
 
-func (i *instance) prepareAnnouncement(ctx context.Context) error {
-	_, err := i.send(ctx, request{method: http.MethodPost, path: "state", timeout: commandTimeout})
-	return err
+func (i *instance) prepareAnnouncement(ctx context.Context, isHeld bool) error {
+	text, err := i.send(ctx, request{method: http.MethodPost, path: "state", timeout: commandTimeout})
+	if err != nil || !isHeld {
+		return err
+	}
+	var supported struct {
+		Holds bool `json:"holds"`
+	}
+	if json.Unmarshal(text, &supported) != nil || !supported.Holds {
+		return fmt.Errorf("%s: %w", i.name, errNoHolds)
+	}
+	return nil
 }
 
 func (i *instance) announce(ctx context.Context, a maintenanceRequest) (string, error) {
-	result, err := i.command(ctx, request{path: "maintenance", query: url.Values{"by": {a.By}}, body: a})
-	if errors.Is(err, errRejected) {
-		return "", requests.ErrOtherMaintenance
+	r := request{path: "maintenance", query: url.Values{"by": {a.By}}, body: a}
+	// On the usual path, a 0.6.0 replica behind the same URL would ignore the hold.
+	if a.Hold {
+		r.path = "hold"
 	}
-	return result, err
+	result, err := i.command(ctx, r)
+	switch {
+	case errors.Is(err, errRejected):
+		return "", requests.ErrOtherMaintenance
+	case errors.Is(err, errOldInstance) && a.Hold:
+		return "", fmt.Errorf("%s: %w", i.name, errNoHolds)
+	default:
+		return result, err
+	}
+}
+
+func (i *instance) finish(ctx context.Context, q doneRequest) (*doneAnswer, error) {
+	a, err := ask[doneAnswer](ctx, i, request{method: http.MethodPost, path: "done", query: url.Values{"by": {q.By}}, body: q})
+	if errors.Is(err, errOldInstance) {
+		return nil, fmt.Errorf("%s: %w", i.name, errNoHolds)
+	}
+	return a, err
 }
 
 func (i *instance) accept(ctx context.Context, user string) (string, error) {

@@ -29,7 +29,11 @@ type MaintenanceOptions struct {
 	// Wait is as in [CheckOptions].
 	Wait time.Duration
 	// Force records the maintenance whatever the restart check says.
-	Force  bool
+	Force bool
+	// Hold keeps a restart from ending the maintenance.
+	Hold bool
+	// Done ends the maintenance once the nodes have restarted and are in sync. For, Reason, Force and Hold are then ignored.
+	Done   bool
 	Color  bool
 	Out    io.Writer
 	Logger *slog.Logger
@@ -69,9 +73,13 @@ func Maintain(ctx context.Context, cfg *config.Config, opts MaintenanceOptions) 
 		}
 		// An instance that does not answer may know of other maintenance.
 		sources, missing := all.firstShards()
-		needsYes := opts.For > 0 && !opts.Force
-		if len(sources) == 0 || missing != nil && needsYes {
+		isChecked := opts.For > 0 && !opts.Force
+		needsAll := isChecked || opts.Done
+		if len(sources) == 0 || missing != nil && needsAll {
 			return cluster.Unknown, missing
+		}
+		if opts.Done {
+			return opts.finish(ctx, sources)
 		}
 		verdict, err := opts.maintain(ctx, sources)
 		if missing != nil {
@@ -85,7 +93,7 @@ func Maintain(ctx context.Context, cfg *config.Config, opts MaintenanceOptions) 
 func (o MaintenanceOptions) maintain(ctx context.Context, sources []source) (cluster.Verdict, error) {
 	// Nobody should wait for a yes that cannot be recorded.
 	for _, s := range sources {
-		if err := s.prepareAnnouncement(ctx); err != nil {
+		if err := s.prepareAnnouncement(ctx, o.Hold); err != nil {
 			return cluster.Unknown, err
 		}
 	}
@@ -103,7 +111,7 @@ func (o MaintenanceOptions) maintain(ctx context.Context, sources []source) (clu
 }
 
 func (o MaintenanceOptions) checkAndAnnounce(ctx context.Context, sources []source) (cluster.Verdict, error) {
-	a := maintenanceRequest{o.Nodes, requests.Maintenance{For: o.For, By: o.By, Reason: o.Reason, Force: o.Force}}
+	a := maintenanceRequest{o.Nodes, requests.Maintenance{For: o.For, Hold: o.Hold, By: o.By, Reason: o.Reason, Force: o.Force}}
 	if o.For > 0 {
 		answer, err := checkRestart(ctx, sources, CheckOptions{RestartNodes: o.Nodes, Wait: o.Wait, Color: o.Color, Out: o.Out}, true)
 		if err != nil {

@@ -62,7 +62,14 @@ func (p *process) open() error {
 	stored := &p.saved.Rebalance.State
 	p.poller.FailedElection = rebalance.NewJournal(p.saved.Rebalance.Runs, nil).LastFailure
 	p.poller.HasExcluded = func(broker int32) bool { return requests.HasExcluded(*stored, broker, time.Now()) }
-	p.poller.Orders = func() requests.State { return *stored }
+	p.poller.Orders = func() requests.State {
+		s := *stored
+		// Elections wait until a poll knows what was reported done.
+		if finished := p.finished(); finished != nil {
+			s.Finished = finished
+		}
+		return s
+	}
 	p.poller.Outlook = func(s *cluster.Snapshot) cluster.ElectionOutlook {
 		return rebalance.UnwatchedOutlook(s, p.config.Rebalance, *stored)
 	}
@@ -79,6 +86,10 @@ func (p *process) open() error {
 	p.runner = rebalance.NewRunner(opts)
 	p.readsStore = p.config.ZooKeeper != nil && p.lock != nil
 	return nil
+}
+
+func (p *process) finished() map[string]requests.Entry {
+	return rebalance.RequestsOf(p.runner).Known().Finished
 }
 
 func (p *process) close() {
@@ -185,11 +196,16 @@ func (p *process) plan(ctx context.Context, m rebalance.Manual) (d rebalance.Dec
 	if err := p.open(); err != nil {
 		return d, err
 	}
-	for polls := 0; !d.Known() && polls < maxPlanPolls; polls++ {
+	for range maxPlanPolls {
+		polledWith := len(p.finished())
 		if err := p.reach(ctx); err != nil {
 			return d, err
 		}
 		d = p.runner.Plan(ctx, m)
+		// The plan has read the state, which the first poll did not have.
+		if d.Known() && len(p.finished()) == polledWith {
+			break
+		}
 	}
 	return d, nil
 }
@@ -239,7 +255,7 @@ func (p *process) execute(ctx context.Context, c requests.Command) (string, erro
 	return fmt.Sprintf("cluster %s: %s", p.config.Name, result), err
 }
 
-func (p *process) prepareAnnouncement(ctx context.Context) error {
+func (p *process) prepareAnnouncement(ctx context.Context, _ bool) error {
 	ctx, cancel := context.WithTimeout(ctx, commandTimeout+p.config.Poll.Timeout)
 	defer cancel()
 	if err := p.findInstances(ctx); err != nil {
@@ -256,15 +272,30 @@ func (p *process) announce(ctx context.Context, a maintenanceRequest) (string, e
 		return "", err
 	}
 	// The instances may have stopped while the command was waiting.
-	if err := p.prepareAnnouncement(ctx); err != nil {
+	if err := p.prepareAnnouncement(ctx, a.Hold); err != nil {
 		return "", err
 	}
 	result, err := a.record(ctx, p.runner, s)
 	// ZooKeeper does not show whether an instance is running.
-	if _, isGroup := p.lock.(*kafka.GroupLock); !isGroup && a.For > 0 {
-		result += "; warning: no evenkeel is running on this host, and unless one runs elsewhere, you have to end the maintenance with --for=0s"
+	if _, isGroup := p.lock.(*kafka.GroupLock); !isGroup && a.For > 0 && !a.Hold {
+		result += "; warning: no evenkeel is running on this host, and unless one runs elsewhere, you have to end the maintenance with --done or --for=0s"
 	}
 	return fmt.Sprintf("cluster %s: %s", p.config.Name, result), err
+}
+
+func (p *process) finish(ctx context.Context, q doneRequest) (*doneAnswer, error) {
+	if err := p.open(); err != nil {
+		return nil, err
+	}
+	switch err := p.prepareAnnouncement(ctx, true); {
+	case errors.Is(err, errNoInstance):
+		return nil, err
+	case err != nil:
+		// The node that is restarting may be the only one that this process knows.
+		return &doneAnswer{Reason: err.Error()}, nil
+	default:
+		return q.answer(ctx, rebalance.RequestsOf(p.runner), p.poll)
+	}
 }
 
 func (p *process) accept(context.Context, string) (string, error) { return "", errNoInstance }

@@ -247,3 +247,25 @@ func Announce(r *http.Request, watcher *watch.Watcher, user string) (string, err
 	}
 	return result, err
 }
+
+// Finish answers a request of maintenance --done. It returns the result in words if it has accepted the request, and
+// leaves the response to the caller if it returns an error.
+func Finish(w http.ResponseWriter, r *http.Request, watcher *watch.Watcher, user string) (result string, err error) {
+	q := doneRequest{By: user}
+	if err := json.NewDecoder(r.Body).Decode(&q); err != nil {
+		return "", fmt.Errorf("invalid request: %w", err)
+	}
+	ctx, cancel := context.WithTimeout(r.Context(), commandTimeout+2*watch.MaxAge(watcher.Config.Poll))
+	defer cancel()
+	a, err := q.answer(ctx, rebalance.RequestsOf(watcher.Rebalancer), watcher.PollNow)
+	if err != nil {
+		return "", err
+	}
+	if a.Result != "" && !q.IsDryRun {
+		result = a.Result
+		// This poll records the restart. If it fails, elections wait for the next one.
+		_, _ = watcher.PollNow(ctx)
+	}
+	api.WriteJSON(w, a)
+	return result, nil
+}

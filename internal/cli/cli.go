@@ -64,7 +64,7 @@ type options struct {
 	lagOutput        string
 	elect            electFlags
 	command          commandFlags
-	maintenance      report.MaintenanceOptions
+	maintenance      maintenanceFlags
 	accept           acceptFlags
 	configCheckFile  string
 	rulesCompat      string
@@ -145,7 +145,7 @@ func Run(args []string) int {
 	case "elect":
 		return runElect(ctx, cfg, &o, log)
 	case "maintenance":
-		return runMaintenance(ctx, cfg, o.maintenance, log)
+		return runMaintenance(ctx, cfg, o.maintenance.MaintenanceOptions, log)
 	case "accept":
 		return runAccept(ctx, cfg, &o.accept, log)
 	case "pause", "resume", "exclude":

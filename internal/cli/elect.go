@@ -40,7 +40,7 @@ func (f *electFlags) add(cmd *kingpin.CmdClause) {
 	boolVar(cmd.Flag("yes", "Do not ask for confirmation."), &f.Yes)
 	boolVar(cmd.Flag("force", "Elect all preferred leaders that are in sync, even if elections are paused, the cluster is unstable, or they are excluded, have a problem, have not settled or have not proved that they can lead."), &f.Force)
 	boolVar(cmd.Flag("skip-settle", "After a planned restart: do not wait for the settle period, and ignore earlier restarts."), &f.skipSettle)
-	durationVar(cmd.Flag("wait", "Wait up to this long, such as 30m, until the preferred leaders can be elected."), &f.Wait)
+	durationVar(cmd.Flag("wait", "Wait up to this long, such as 30m, until the preferred leaders can be elected; with --broker, also until its maintenance has ended."), &f.Wait)
 	boolVar(cmd.Flag("reorder", "First even out the preferred leaders by changing the order of replicas, which copies no data."), &f.Reorder)
 	cmd.Flag("save-order", "With --reorder: save the old order of the replicas in this file, for kafka-reassign-partitions.sh.").PlaceHolder("FILE").StringVar(&f.OrderFile)
 	// EVENKEEL_OUTPUT is meant for other commands.

@@ -22,7 +22,8 @@ type Announcement struct {
 	HeldSince time.Time `json:"held_since,omitzero"`
 	// Done is when `--done` ended the maintenance.
 	Done time.Time `json:"-"`
-	// HasEnded is true if the node has restarted and is back in sync, or is running after the deadline.
+	// HasEnded is true if the work was reported done, or if the node is running after the deadline. Without a hold, it
+	// is also true once the node has restarted and is back in sync.
 	HasEnded bool `json:"-"`
 }
 
@@ -49,7 +50,15 @@ func InMaintenance(s *Snapshot, node string) bool {
 
 // DescribeAnnouncement returns "in maintenance until 2026-03-04 12:00 UTC (by ann: new disk)".
 func DescribeAnnouncement(a *Announcement) string {
-	return "in maintenance until " + InUTC(a.Until) + ByAndReason(a)
+	return "in maintenance until " + DescribeEnd(a) + ByAndReason(a)
+}
+
+// DescribeEnd returns the deadline of a maintenance, and says if it is held.
+func DescribeEnd(a *Announcement) string {
+	if a.HeldSince.IsZero() {
+		return InUTC(a.Until)
+	}
+	return InUTC(a.Until) + ", held for --done"
 }
 
 // ByAndReason returns " (by ann: new disk)", or less if these are unknown.

@@ -55,7 +55,7 @@ func (d *detector) checkEndlessRoll() {
 func (d *detector) checkMaintenance() {
 	s := d.snapshot
 	byDeadline := map[int64][]string{}
-	for _, a := range s.Maintenance {
+	for _, a := range cluster.Announcements(s) {
 		if d.isAnnounced(a.Node) {
 			byDeadline[a.Until.UnixNano()] = append(byDeadline[a.Until.UnixNano()], a.Node)
 		}
@@ -66,7 +66,7 @@ func (d *detector) checkMaintenance() {
 			Key:      cluster.ProblemKey{Subject: a.Node},
 			Severity: cluster.SeverityInfo,
 			Since:    a.Since,
-			Text:     fmt.Sprintf("Maintenance of %s until %s%s", cluster.NameNodes(s, nodes), cluster.InUTC(a.Until), cluster.ByAndReason(a)),
+			Text:     fmt.Sprintf("Maintenance of %s until %s%s", cluster.NameNodes(s, nodes), cluster.DescribeEnd(a), cluster.ByAndReason(a)),
 		})
 	}
 }

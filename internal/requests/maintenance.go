@@ -121,13 +121,6 @@ func (m *Manager) MissesMaintenance(ctx context.Context, last *cluster.Snapshot)
 	return lacksMaintenance(last.Maintenance, &s, nil), nil
 }
 
-// MissesDone reports whether a snapshot does not know yet that a node was reported done, and so may lack its restart.
-func MissesDone(last *cluster.Snapshot, s *State, node string) bool {
-	e := s.Finished[node]
-	isKnown := func(a cluster.Announcement) bool { return a.Node == node && !a.Done.Before(e.Done) }
-	return !e.Done.IsZero() && e.isRecent(last.Finished) && !slices.ContainsFunc(last.Maintenance, isKnown)
-}
-
 // isRecent reports whether a maintenance is still worth keeping.
 func (e Entry) isRecent(now time.Time) bool {
 	if e.Done.IsZero() {
