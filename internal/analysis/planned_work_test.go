@@ -434,6 +434,26 @@ func TestControllersThatStopInTurn(t *testing.T) {
 	}
 }
 
+// In these four rolls of a real quorum, two controllers have swapped the leadership, and polls have seen five stops.
+func TestQuickRollsOfControllers(t *testing.T) {
+	g := newStage(t, "")
+	g.addControllers(3)
+	for i := range int32(12) {
+		id := firstController + i%3
+		if id == g.quorum.Leader {
+			g.quorum.Leader = firstController + 1 - i%3
+			g.quorum.Epoch++
+		}
+		if slices.Contains([]int32{1, 7, 8, 9, 10}, i) {
+			g.setBehind(id, time.Minute)
+		}
+		g.poll(interval)
+		g.setBehind(id, 0)
+		g.poll(interval)
+	}
+	g.expect()
+}
+
 func TestAnnouncedElectionsOnlyObject(t *testing.T) {
 	g := newStage(t, "")
 	g.addControllers(3)

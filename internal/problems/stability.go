@@ -172,22 +172,28 @@ func whoKeepsChanging(p *cluster.Problem) string {
 	return "the active controller keeps changing"
 }
 
-// stopsFollowers reports whether the nodes of a role have stopped more often than the leader has changed. If only
-// leaders stop, they are failing under their load.
+// stopsFollowers reports whether some node has stopped more often than it has led. If only leaders stop, they are
+// failing under their load.
 func stopsFollowers(s *cluster.Snapshot, terms []cluster.Term) bool {
 	if len(terms) < 2 {
 		return false
 	}
-	stops := 0
+	ended := map[string]int{}
+	for _, term := range terms[:len(terms)-1] {
+		ended[term.Leader]++
+	}
 	for node, restarts := range s.Restarts {
-		isPeer := cluster.RoleOf(s, node) == cluster.RoleOf(s, terms[1].Leader)
+		stops := 0
 		for _, r := range restarts {
-			if isPeer && terms[1].Start.Sub(r.Stopped) < cluster.ShutdownPeriod {
+			if terms[1].Start.Sub(r.Stopped) < cluster.ShutdownPeriod {
 				stops++
 			}
 		}
+		if stops > ended[node] && cluster.RoleOf(s, node) == cluster.RoleOf(s, terms[1].Leader) {
+			return true
+		}
 	}
-	return stops > len(terms)-1
+	return false
 }
 
 // checkTerms adds that the active controller or the ZooKeeper leader keeps changing. A term does not count if
