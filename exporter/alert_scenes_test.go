@@ -121,7 +121,7 @@ var scenes = []scene{
 	{"KafkaMetadataLost", minutes(1), func(s *sceneSnapshot, _ int) {
 		s.LostMetadata = &cluster.LostMetadata{FormerID: "former", Former: cluster.Inventory{Topics: 12}}
 	}},
-	{"KafkaClusterReplaced", minutes(2), func(s *sceneSnapshot, _ int) {
+	{"KafkaMetadataLost", minutes(1), func(s *sceneSnapshot, _ int) {
 		s.LostMetadata = &cluster.LostMetadata{FormerID: "former", Former: cluster.Inventory{Topics: 12}, IsReplaced: true}
 	}},
 	{"KafkaClusterReplaced", minutes(2), func(s *sceneSnapshot, _ int) {

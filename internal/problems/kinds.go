@@ -43,7 +43,7 @@ type alerts = []*alert.Alert
 var kinds = []kind{
 	{name: cluster.KeyLostMetadata.Kind, rank: rankUnreachable, check: (*detector).checkLostMetadata, sees: needsNothing, alerts: alerts{alert.MetadataLost},
 		forbids: &prohibition{always: handover, reason: because("the cluster has lost its metadata")}},
-	{name: "replaced cluster", rank: rankUnreachable, check: (*detector).checkReplaced, sees: needsNothing, alerts: alerts{alert.ClusterReplaced},
+	{name: "replaced cluster", rank: rankUnreachable, check: (*detector).checkReplaced, sees: needsNothing, alerts: alerts{alert.MetadataLost},
 		forbids: nothing},
 	{name: "other cluster", rank: rankUnreachable, check: (*detector).checkOtherCluster, sees: needsNothing, alerts: alerts{alert.ClusterReplaced},
 		forbids: &prohibition{always: cluster.ForbidRestarts, reason: because("the configured addresses lead to another cluster")}},

@@ -51,7 +51,8 @@ var restoreFromBroker = advice.Join(
 	advice.Do("restore metadata", "Restore the controllers from their original volumes or from a broker's copy, as the KafkaMetadataLost runbook describes."),
 )
 
-// checkReplaced adds that a new cluster has the topics of the former one.
+// checkReplaced adds that a new cluster has the topics of the former one. That is as critical as any other loss,
+// because producers also create their topics again after a volume was lost.
 func (d *detector) checkReplaced() {
 	s := d.snapshot
 	if s.LostMetadata == nil || !s.LostMetadata.IsReplaced {

@@ -16,6 +16,8 @@ const (
 	// maxCommandGap is how old a state file may be for a command to compare the cluster with it. Commands do not write
 	// the file, so they would report a rebuilt cluster forever.
 	maxCommandGap = 24 * time.Hour
+	// acceptedMark is the value of LostMetadata.Working that all releases read as an accepted loss.
+	acceptedMark = time.Hour
 )
 
 // Fingerprint is what shows whether the cluster at some addresses is still the same. It is immutable.
@@ -28,7 +30,7 @@ type Fingerprint struct {
 	Inventory cluster.Inventory `json:"inventory,omitzero"`
 	// Committed is the end of the KRaft metadata log. It is zero until a migration is complete.
 	Committed LogPosition `json:"committed,omitzero"`
-	// Lost stays after the cluster counts as rebuilt, so that a late restore is not taken for another loss.
+	// Lost stays after it was accepted, so that a late restore is not taken for another loss.
 	Lost *cluster.LostMetadata `json:"lost,omitempty"`
 	// AcceptedID is that of a cluster that was accepted before the first poll has read it.
 	AcceptedID string `json:"accepted_id,omitempty"`
@@ -41,10 +43,10 @@ type LossDetector struct {
 	known map[string]string
 }
 
-// Observe adds a poll of the cluster at the configured addresses. It returns nil unless the metadata is lost.
+// Observe adds a poll of the cluster at the configured addresses. It returns a loss until the metadata is restored or
+// the loss is accepted, and otherwise nil.
 func (d *LossDetector) Observe(s *cluster.Snapshot, addresses []string) *cluster.LostMetadata {
-	elapsed := s.Finished.Sub(d.At)
-	if s.IsSinglePoll && elapsed > maxCommandGap {
+	if s.IsSinglePoll && s.Finished.Sub(d.At) > maxCommandGap {
 		*d = LossDetector{}
 	}
 	d.useAddresses(addresses)
@@ -59,9 +61,6 @@ func (d *LossDetector) Observe(s *cluster.Snapshot, addresses []string) *cluster
 	case hasLostLog(s, d.Committed):
 		d.addLoss(s)
 		d.Lost.IsLogReset = true
-	case d.isLost() && isWorking(s) && elapsed > 0 && elapsed <= cluster.MaxSavedAge:
-		d.Lost = new(*d.Lost)
-		d.Lost.Working += elapsed
 	}
 	d.At = s.Finished
 	d.ID = cmp.Or(s.ClusterID, d.ID)
@@ -101,11 +100,11 @@ func (d *LossDetector) Accept(id string) {
 	d.AcceptedID = ""
 	if d.Lost != nil {
 		d.Lost = new(*d.Lost)
-		d.Lost.Working = cluster.RebuildPeriod
+		d.Lost.Working = acceptedMark
 	}
 }
 
-func (d *LossDetector) isLost() bool { return d.Lost != nil && d.Lost.Working < cluster.RebuildPeriod }
+func (d *LossDetector) isLost() bool { return d.Lost != nil && d.Lost.Working < acceptedMark }
 
 // showsOldCopy reports whether brokers may still be serving the metadata that the controllers have lost.
 func (d *LossDetector) showsOldCopy(s *cluster.Snapshot) bool {

@@ -102,15 +102,13 @@ func TestRebuiltCluster(t *testing.T) {
 		m = follow(t, m, clustertest.Unreadable(0, errors.New("no session")), "k:9092")
 	}
 	clustertest.Equal(t, "after adding an address", follow(t, m, rebuilt, "k:9092", "new:9092").Lost != nil, true)
-	for range 59 {
-		m = follow(t, m, clusterWith("c"), "k:9092")
-	}
-	m = follow(t, m, rebuilt, "k:9092")
-	minutes := 0
-	for ; (&LossDetector{Fingerprint: m}).isLost() && minutes < 120; minutes++ {
+	for range 120 {
 		m = follow(t, m, rebuilt, "k:9092")
 	}
-	clustertest.Equal(t, "minutes of normal operation since the last new ID", minutes, 60)
+	d := LossDetector{Fingerprint: m}
+	clustertest.Equal(t, "lost after two hours of normal operation", d.isLost(), true)
+	d.Accept("b")
+	m = d.Fingerprint
 	clustertest.Equal(t, "after a late restore", follow(t, m, clusterWith("a", "orders", "payments"), "k:9092").Lost, nil)
 
 	rebuilt.IsSinglePoll = true
@@ -202,4 +200,16 @@ func TestAcceptedCluster(t *testing.T) {
 	clustertest.Equal(t, "accepted before its first poll", isLost(d, "c"), false)
 	d.Accept("d")
 	clustertest.Equal(t, "another one than the accepted", isLost(d, "e"), true)
+}
+
+// In 0.6.0, a loss also ended after an hour of normal operation. An upgrade must not bring it back.
+func TestLossFromEarlierRelease(t *testing.T) {
+	for working, want := range map[time.Duration]bool{59 * time.Minute: true, time.Hour: false, 61 * time.Minute: false} {
+		m := Fingerprint{Addresses: []string{"k:9092"}, At: clustertest.T0, ID: "b"}
+		m.Lost = &cluster.LostMetadata{FormerID: "a", Working: working, IsReplaced: true}
+		for range 5 {
+			m = follow(t, m, clusterWith("b", "orders"), "k:9092")
+		}
+		clustertest.Equal(t, fmt.Sprint("lost after ", working), (&LossDetector{Fingerprint: m}).isLost(), want)
+	}
 }

@@ -63,8 +63,8 @@ func (m *pagedCluster) wantOnlyWatchdog() {
 	}
 }
 
-// TestRecreatedCluster watches one cluster as disposable and as usual. For the latter, Prometheus has the rules of the
-// last release without KafkaClusterReplaced.
+// TestRecreatedCluster watches one cluster as disposable and as usual. For the latter, Prometheus has the rules of an
+// earlier release.
 func TestRecreatedCluster(t *testing.T) {
 	t.Parallel()
 	onReleases(t, func(t *testing.T, kafka string) {
@@ -88,11 +88,11 @@ func TestRecreatedCluster(t *testing.T) {
 		must(t, disposable.check(0, ""))
 
 		createUsedTopic(t, c, "payments")
-		usual.waitFor("the warning is sent", 4*time.Minute, func() error {
-			_, err := usual.inboxes["evenkeel"].find([]string{"/alertmanager", "KafkaClusterReplaced", "severity:warning", "evenkeel accept --cluster=prod"})
-			return err
-		})
-		must(t, usual.check(1, "was replaced"))
+		usual.waitFor("the replacement is critical", time.Minute, func() error { return usual.check(2, "was replaced") })
+		usual.restart()
+		usual.waitForMetrics("the first poll", time.Minute, "kafka_brokers 1")
+		must(t, usual.check(2, "was replaced"))
+		must(t, usual.check(2, "KafkaMetadataLost has been firing"))
 		if status, out, errs := run(t, "elect", "--yes", usual.config); status != 0 {
 			t.Errorf("elect exits with %d: %s%s", status, out, errs)
 		}

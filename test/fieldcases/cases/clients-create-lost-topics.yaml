@@ -1,7 +1,7 @@
 source: [evenkeel maintenance-scenes dev]
 about: >
   The controllers lose their metadata, and clients create the topics that they use with the brokers' defaults. The cluster
-  looks busy, but it was not replaced, so the problem stays critical.
+  looks busy, but it was not replaced, so the advice is to restore it.
 config: {poll: {interval: 4s, timeout: 4s}}
 brokers: {1: {}, 2: {}}
 topics:

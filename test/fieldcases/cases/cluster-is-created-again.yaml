@@ -1,7 +1,7 @@
 source: [evenkeel maintenance-scenes dev]
 about: >
-  Somebody destroys a development cluster and starts it again from a compose file with a fixed cluster ID. All topics are back
-  as they were, and the group is consuming. There is nothing to restore, so this is only a warning, even if a broker fails later.
+  A single node with a fixed cluster ID loses its volume. Producers create all topics again as they were, and the group is
+  consuming. All earlier messages are gone, so this stays critical for as long as nobody accepts it.
 config: {poll: {interval: 4s, timeout: 4s}}
 brokers: {1: {}}
 topics:
@@ -18,8 +18,8 @@ then:
       orders: {id: new-orders, partitions: [{replicas: [1], end: 5}, {replicas: [1], end: 3}]}
     groups: {billing: {members: [{subscribed: [orders], assigned: {orders: [0, 1]}}], commits: {orders: {0: 5, 1: 3}}}}
     polls: 45
-    status: warning
-    alerts: [KafkaClusterReplaced]
+    status: critical
+    alerts: [KafkaMetadataLost]
     says: ['cluster was replaced', 'evenkeel accept --cluster=c']
-    never_says: ['critical: ', 'topics were lost', '[Rr]estore']
+    never_says: ['topics were lost', '[Rr]estore']
   - {brokers: {1: {state: down}}, polls: 5, never_says: ['topics were lost']}
