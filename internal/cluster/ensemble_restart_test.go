@@ -71,3 +71,20 @@ func TestRestartNextToDiscoveredServers(t *testing.T) {
 	cluster.AddServerImpact(s, &impact, []string{"zk0:2181"}, false)
 	clustertest.WantText(t, impact.Unknown, "10.0.0.2:2181 is in maintenance")
 }
+
+func TestObjectionToRestartOfZooKeeperServer(t *testing.T) {
+	s := clustertest.NewSnapshot(0, clustertest.Metadata(), clustertest.Brokers("up up")...)
+	s.Ensemble = &cluster.Ensemble{}
+	for i, mode := range []cluster.ServerMode{cluster.ModeFollower, cluster.ModeLeader, cluster.ModeFollower} {
+		name := fmt.Sprintf("zk%d:2181", i)
+		s.Ensemble.Servers = append(s.Ensemble.Servers, cluster.Server{Name: name, Address: name, Mode: mode, Status: cluster.ServerOK})
+	}
+	verdict := func() cluster.Verdict {
+		impact := s.RestartImpact()
+		cluster.AddServerImpact(s, impact, []string{"zk0:2181"}, false)
+		return verdictOf(impact)
+	}
+	clustertest.Equal(t, "without objections", verdict(), cluster.Healthy)
+	cluster.SetObjections(s, []cluster.Objection{{Forbids: cluster.ForbidRestarts, Node: cluster.NoNode, Reason: "the addresses lead elsewhere"}})
+	clustertest.Equal(t, "restarts are forbidden", verdict(), cluster.Unknown)
+}

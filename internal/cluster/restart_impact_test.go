@@ -316,3 +316,31 @@ func TestSuccessorsDuringMaintenance(t *testing.T) {
 		clustertest.Equal(t, name, s.RestartImpact(c.stopping...).UnfitLeader != "", c.isUnfit)
 	}
 }
+
+// The partition can spare two of its four replicas, and broker 1 is about to stop.
+func TestUnreliableBrokerDuringMaintenance(t *testing.T) {
+	s := clustertest.InRacks("----", clustertest.OnBrokers("t", 2, 4, 3, 2, 1))
+	s.Maintenance = []cluster.Announcement{{Node: "2", Since: s.Finished, Until: s.Finished.Add(time.Hour)}}
+	clustertest.Equal(t, "broker 2 is in maintenance", verdictOf(s.RestartImpact(1)), cluster.Healthy)
+	cluster.SetObjections(s, []cluster.Objection{{Forbids: cluster.ForbidReplicas, Node: 3, Reason: "it keeps crashing"}})
+	clustertest.Equal(t, "broker 3 is unreliable too", verdictOf(s.RestartImpact(1)), cluster.Critical)
+	s.Maintenance = nil
+	clustertest.Equal(t, "after the maintenance", verdictOf(s.RestartImpact(1)), cluster.Healthy)
+}
+
+func TestRestartOfVoterDuringMaintenance(t *testing.T) {
+	for name, c := range map[string]struct {
+		voters    []int32
+		announced string
+		want      cluster.Verdict
+	}{
+		"another one of three": {[]int32{7, 8, 9}, "9", cluster.Critical},
+		"another one of five":  {[]int32{7, 8, 9, 10, 11}, "9", cluster.Healthy},
+		"the voter itself":     {[]int32{7, 8, 9}, "8", cluster.Healthy},
+	} {
+		s := clustertest.WithVoters(clustertest.InRacks("---", clustertest.OnBrokers("t", 2, 1, 2, 3)), c.voters...)
+		s.Mode = cluster.ModeKRaft
+		s.Maintenance = []cluster.Announcement{{Node: c.announced, Since: s.Finished, Until: s.Finished.Add(time.Hour)}}
+		clustertest.Equal(t, name, verdictOf(s.RestartImpact(8)), c.want)
+	}
+}
