@@ -74,7 +74,7 @@ type SavedHistory struct {
 	//
 	// Deprecated: Use [Snapshot.Restarts] to recognize planned restarts.
 	Software map[int32]string `json:"software,omitempty"`
-	// CatchUps contains the progress of each running broker that has out-of-sync replicas.
+	// CatchUps contains the progress of each broker that has out-of-sync replicas.
 	CatchUps map[int32]CatchUp `json:"catch_ups,omitempty"`
 	// CatchingUp contains the brokers that have just restarted, and have not been fully in sync since.
 	CatchingUp map[int32]bool      `json:"catching_up,omitempty"`

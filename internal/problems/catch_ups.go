@@ -12,26 +12,36 @@ import (
 )
 
 const (
-	// maxCatchUp is how long a broker may close its gap without an alert.
+	// maxCatchUp is how long after it was last in sync a broker must be expected to finish its copy.
 	maxCatchUp = 6 * time.Hour
 	// maxEstimate keeps the estimate for a nearly stalled copy from overflowing.
 	maxEstimate = 365 * 24 * time.Hour
 )
 
-// excuseCatchUps makes lagging replicas information while all their brokers are closing their gaps. The finding's Since
-// must be the start of its alert, or zero.
+// excuseCatchUps makes lagging replicas information while all their brokers are on course. The finding's Since must be
+// the start of its alert, or zero.
 func (d *detector) excuseCatchUps(p *finding) {
 	s := d.snapshot
 	start := cmp.Or(p.Since, s.Finished)
-	var closing, excused []int32
+	hasFired := !p.Since.IsZero() && s.Finished.Sub(p.Since) >= p.Tolerated
+	var lagging, closing, excused []int32
 	for _, id := range slices.Sorted(maps.Keys(s.History.CatchUps)) {
 		c := s.History.CatchUps[id]
+		if c.CannotCopy {
+			continue
+		}
+		lagging = append(lagging, id)
 		isClosing := s.Finished.Sub(c.Progressed) < cluster.StuckPeriod
+		if isClosing && s.Finished.Sub(cmp.Or(c.Slowest.Advanced, c.Progressed)) >= cluster.StuckPeriod {
+			isClosing = false
+			p.Reason += fmt.Sprintf("; broker %d is copying data, but topic %s has not advanced since %s",
+				id, c.Slowest.Topic, cluster.InUTC(c.Slowest.Advanced))
+		}
 		if isClosing {
 			closing = append(closing, id)
 		}
 		switch {
-		case isClosing && s.Finished.Sub(c.Since) < maxCatchUp:
+		case isClosing && isOnCourse(&c, hasFired):
 			excused = append(excused, id)
 		case !c.Progressed.IsZero() && c.Since.Before(start):
 			// The time for which the broker was excused counts toward the alert's delay.
@@ -44,29 +54,52 @@ func (d *detector) excuseCatchUps(p *finding) {
 	}
 	// Sizes are read at different times, so a complete replica that stays outside the ISR may seem to have closed a gap.
 	isComplete := func(id int32) bool { return s.History.CatchUps[id].Gap == 0 }
-	if len(closing) == len(s.History.CatchUps) && !slices.ContainsFunc(closing, isComplete) {
-		d.explainCatchUps(p, closing)
+	if len(closing) == len(lagging) && !slices.ContainsFunc(closing, isComplete) {
+		d.explainCatchUps(p, closing, excused)
 	}
-	if len(excused) == len(s.History.CatchUps) {
+	if len(excused) == len(lagging) {
 		p.Severity = cluster.SeverityInfo
 	}
 	// A broker that falls behind during the long copy of another one has the usual time to catch up.
 	p.DelayStart = start
 }
 
-func (d *detector) explainCatchUps(p *finding, brokers []int32) {
+// isOnCourse reports whether a copy that has made progress is expected to finish in time.
+func isOnCourse(c *cluster.CatchUp, hasFired bool) bool {
+	left := copyTimeLeft(c)
+	// An estimate that hovers around the deadline must not resolve the alert again and again.
+	if hasFired {
+		left += left / 4
+	}
+	return c.Progressed.Add(left).Before(cmp.Or(c.LastInSync, c.Since).Add(maxCatchUp))
+}
+
+// copyTimeLeft estimates how long after its last progress a copy will finish.
+func copyTimeLeft(c *cluster.CatchUp) time.Duration {
+	from := cmp.Or(c.RateFrom, cluster.GapSample{At: c.Measured, Gap: c.FirstGap})
+	rate := float64(from.Gap-c.Gap) / c.Progressed.Sub(from.At).Seconds()
+	return time.Duration(min(float64(c.Gap)/rate, maxEstimate.Seconds())) * time.Second
+}
+
+func (d *detector) explainCatchUps(p *finding, brokers, onCourse []int32) {
 	p.Text = "Replicas on " + cluster.BrokerNames(brokers).Brokers() + " are catching up"
 	p.Reason = ""
 	p.Claims = nil
-	p.Advice = advice.Join(advice.Do("await catch-up", "Wait for the replicas to catch up. A restart would not speed this up."), keepLeader)
+	step := "Wait for the replicas to catch up."
+	if len(onCourse) < len(brokers) {
+		step = "Check whether a slow disk or network is holding up the copy, or whether it keeps starting over. Otherwise, wait for it."
+	}
+	p.Advice = advice.Join(advice.Do("await catch-up", "%s A restart would not speed this up.", step), keepLeader)
 	d.explainThrottle(p)
 	var progress cluster.Names
 	for _, id := range brokers {
 		c := d.snapshot.History.CatchUps[id]
-		rate := float64(c.FirstGap-c.Gap) / c.Progressed.Sub(c.Measured).Seconds()
-		left := time.Duration(min(float64(c.Gap)/rate, maxEstimate.Seconds())) * time.Second
-		progress.Add(fmt.Sprintf("broker %d has %s of %s left to copy and should be in sync at about %s",
-			id, cluster.Size(c.Gap), cluster.Size(c.FirstGap), cluster.InUTC(c.Progressed.Add(left))))
+		text := fmt.Sprintf("broker %d has %s of %s left to copy and should be in sync at about %s",
+			id, cluster.Size(c.Gap), cluster.Size(c.FirstGap), cluster.InUTC(c.Progressed.Add(copyTimeLeft(&c))))
+		if !slices.Contains(onCourse, id) {
+			text += ", but has been out of sync since " + cluster.InUTC(c.LastInSync)
+		}
+		progress.Add(text)
 	}
 	p.Reason = cluster.JoinReasons(progress.String(), p.Reason)
 	p.also("", cluster.ClaimCatchingUp, brokers...)

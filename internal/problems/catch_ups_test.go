@@ -9,12 +9,14 @@ import (
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
+	"github.com/evenkeel/evenkeel/internal/tracking"
 )
 
 // logSize returns the size of a replica in megabytes at some minute. A negative size is unknown.
 type logSize func(minute int64) int64
 
-const wholeLog = 100000
+// wholeLog takes five hours to copy at 100 MB a minute.
+const wholeLog = 30000
 
 func growing(from, perMinute int64) logSize {
 	return func(minute int64) int64 { return from + perMinute*minute }
@@ -40,25 +42,52 @@ type catchUpScene struct {
 	// stale is a broker whose log directories cannot be read.
 	stale  int32
 	minISR int
+	// other is the size of broker 2's replica of a second topic, and otherEnd is its log end offset. Both are optional.
+	other, otherEnd logSize
+	// isDown and isInSync say in which minutes broker 2 is not lagging.
+	isDown, isInSync func(minute int64) bool
+	// otherIsDown stops broker 3 while it is out of sync.
+	otherIsDown bool
 }
 
 func (c catchUpScene) snapshot(minute int64) *cluster.Snapshot {
 	all := []int32{1, 2, 3, 4}
 	isr := []int32{1, 3, 4}
+	brokers := []cluster.Broker{clustertest.Alive(1), clustertest.Alive(2), clustertest.Alive(3), clustertest.Alive(4)}
+	if c.isDown != nil && c.isDown(minute) {
+		brokers[1] = clustertest.Down(2)
+	}
+	if c.isInSync != nil && c.isInSync(minute) {
+		isr = all
+	}
 	if minute >= c.otherFrom && minute < c.otherUntil {
 		isr = []int32{1, 4}
+		if c.otherIsDown {
+			brokers[2] = clustertest.Down(3)
+		}
 	}
 	topic := clustertest.Topic("t", clustertest.Part(0, all, 1, isr), clustertest.Part(1, all, 1, isr))
 	if c.joins > 0 && minute >= c.joins {
 		topic.Partitions[0].ISR = all
 	}
 	metadata := clustertest.Metadata(clustertest.WithMinISR(topic, max(c.minISR, 1)))
-	brokers := []cluster.Broker{clustertest.Alive(1), clustertest.Alive(2), clustertest.Alive(3), clustertest.Alive(4)}
+	if c.other != nil {
+		metadata.Topics = append(metadata.Topics, clustertest.WithMinISR(clustertest.Topic("u", clustertest.Part(0, all, 1, isr)), 1))
+	}
 	s := clustertest.NewSnapshot(time.Duration(minute)*time.Minute, metadata, brokers...)
 	// Each broker is read every two minutes, and the leader and the follower take turns.
 	setSizes(s.Broker(1), minute-(minute+1)%2, growing(wholeLog, 0), c.leader, c.leader)
 	setSizes(s.Broker(2), minute-minute%2, growing(0, 100), c.follower, c.second)
 	setSizes(s.Broker(3), minute, growing(wholeLog/2, 0), nil, nil)
+	if c.other != nil {
+		for id, megabytes := range map[int32]int64{1: 1000, 2: c.other(minute - minute%2)} {
+			dir := &s.Broker(id).LogDirs[0]
+			dir.Replicas = append(dir.Replicas, cluster.ReplicaSize{PartitionName: cluster.PartitionName{Topic: "u"}, Bytes: megabytes * 1e6})
+		}
+	}
+	if c.otherEnd != nil {
+		s.Replication.LogEnds = map[cluster.Replica]cluster.Offset{{Topic: "u", Broker: 2}: cluster.OffsetAt(c.otherEnd(minute))}
+	}
 	if c.stale > 0 {
 		fault := cluster.Fault{Target: cluster.BrokerTarget(c.stale), Err: errors.New("timeout")}
 		s.Outcomes[cluster.SourceLogDirs] = cluster.Outcome{Faults: []cluster.Fault{fault}}
@@ -84,20 +113,34 @@ func TestCatchUpAlerts(t *testing.T) {
 	steady := growing(0, 100)
 	for name, c := range map[string]struct {
 		scene catchUpScene
-		// fires is the first minute in which KafkaUnderReplicated fires.
+		// fires is the first minute in which KafkaUnderReplicated fires. The default copy is complete after 300 minutes,
+		// but stays outside the ISR.
 		fires int64
 	}{
-		"steady copy":                    {catchUpScene{}, 360},
-		"faster than a growing leader":   {catchUpScene{leader: growing(wholeLog, 80)}, 360},
-		"first sizes of the old disk":    {catchUpScene{follower: growing(wholeLog, 0).then(2, steady)}, 360},
-		"one replica joins the ISR":      {catchUpScene{joins: 60}, 360},
-		"another broker lags briefly":    {catchUpScene{otherFrom: 60, otherUntil: 70}, 360},
+		"steady copy":                    {catchUpScene{}, 305},
+		"faster than a growing leader":   {catchUpScene{leader: growing(6000, 80)}, 301},
+		"first sizes of the old disk":    {catchUpScene{follower: growing(wholeLog, 0).then(2, steady)}, 305},
+		"one replica joins the ISR":      {catchUpScene{joins: 60}, 305},
+		"another broker lags briefly":    {catchUpScene{otherFrom: 60, otherUntil: 70}, 305},
 		"another broker keeps lagging":   {catchUpScene{otherFrom: 60, otherUntil: 999}, 75},
 		"another broker never copies":    {catchUpScene{otherUntil: 999}, 15},
+		"another broker is down":         {catchUpScene{otherUntil: 999, otherIsDown: true}, 305},
+		"old disk was half as full":      {catchUpScene{follower: growing(3000, 0).then(2, growing(1600, 100))}, 289},
+		"old disk is read for long":      {catchUpScene{follower: growing(wholeLog, 0).then(8, steady)}, 305},
+		"stale first size of the leader": {catchUpScene{leader: growing(wholeLog-3000, 0).then(1, growing(wholeLog, 0))}, 305},
+		"would take weeks":               {catchUpScene{follower: growing(0, 1)}, 15},
+		"would take just too long":       {catchUpScene{follower: growing(0, 82)}, 15},
+		"just in time":                   {catchUpScene{follower: growing(0, 85)}, 359},
+		"slows down near the end":        {catchUpScene{follower: growing(0, 450).then(60, growing(26940, 1))}, 80},
+		"two topics advance":             {catchUpScene{other: growing(100, 3)}, 305},
+		"one topic never advances":       {catchUpScene{other: growing(5, 0)}, 15},
+		"one topic stops":                {catchUpScene{other: growing(0, 5).then(56, growing(280, 0))}, 61},
+		"one topic is being compacted":   {catchUpScene{other: growing(5, 0), otherEnd: growing(0, 1)}, 305},
+		"a log end is known at times":    {catchUpScene{other: growing(5, 0), otherEnd: func(minute int64) int64 { return minute%2*9 - 1 }}, 15},
 		"copies nothing":                 {catchUpScene{follower: growing(5, 0)}, 15},
 		"stalls early":                   {catchUpScene{follower: steady.then(6, growing(600, 0))}, 15},
 		"stalls late":                    {catchUpScene{follower: steady.then(60, growing(6000, 0))}, 65},
-		"stuck replica beside a copy":    {catchUpScene{second: growing(5, 0), joins: 60}, 65},
+		"stuck replica beside a copy":    {catchUpScene{follower: growing(0, 500), second: growing(5, 0), joins: 60}, 65},
 		"slower than the leader":         {catchUpScene{leader: growing(wholeLog, 120)}, 15},
 		"as fast as the leader":          {catchUpScene{leader: growing(wholeLog, 100)}, 15},
 		"retention shrinks the leader":   {catchUpScene{leader: growing(wholeLog, -100), follower: growing(5, 0)}, 15},
@@ -127,6 +170,72 @@ func TestCatchUpAlerts(t *testing.T) {
 	}
 }
 
+func TestCatchUpOverTime(t *testing.T) {
+	until := func(end int64) func(int64) bool { return func(minute int64) bool { return minute < end } }
+	fromScratch := func(minute int64) int64 { return minute % 36 * 500 }
+	isEvicted := func(minute int64) bool { return minute%36 == 35 }
+	for name, c := range map[string]struct {
+		scene catchUpScene
+		end   int64
+		// changes are the minutes in which KafkaUnderReplicated fires and resolves.
+		changes []int64
+	}{
+		"evicted every 36 minutes": {catchUpScene{follower: fromScratch, isDown: isEvicted}, 358, []int64{339}},
+		"starts over unnoticed":    {catchUpScene{follower: fromScratch}, 120, []int64{39}},
+		"in sync every 36 minutes": {catchUpScene{follower: fromScratch, isInSync: isEvicted}, 430, nil},
+		"down for half an hour":    {catchUpScene{follower: growing(-3000, 100), isDown: until(30)}, 120, nil},
+		"down for 90 minutes":      {catchUpScene{follower: growing(-9000, 100), isDown: until(90)}, 120, []int64{105}},
+		"the throttle is raised":   {catchUpScene{follower: growing(0, 10).then(120, growing(-34800, 300))}, 200, []int64{15, 128}},
+		"a topic stays stuck":      {catchUpScene{follower: growing(0, 300), other: growing(5, 0)}, 60, []int64{15}},
+		"hovers around six hours":  {catchUpScene{follower: func(minute int64) int64 { return 83*minute + minute/40%2*100 }}, 200, []int64{15}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newWatched()
+			var changes []int64
+			for minute := range c.end {
+				s := c.scene.snapshot(minute)
+				if minute%7 == 6 {
+					w.restart(t, s.Finished)
+				}
+				w.poll(s)
+				wasFiring := len(changes)%2 == 1
+				if isFiring(s, alert.UnderReplicated) != wasFiring {
+					changes = append(changes, minute)
+				}
+			}
+			if !slices.Equal(changes, c.changes) {
+				t.Errorf("the alert changes in minutes %v, want %v", changes, c.changes)
+			}
+		})
+	}
+}
+
+// The state of 0.6.0 has no LastInSync, no recent rate and no topics. The upgrade happens 100 minutes into a copy.
+func TestCatchUpFromEarlierRelease(t *testing.T) {
+	for name, c := range map[string]struct {
+		perMinute int64
+		stale     int32
+		fires     bool
+	}{
+		"on course":           {100, 0, false},
+		"sizes are not known": {100, 1, false},
+		"takes seven hours":   {72, 0, true},
+	} {
+		at := clustertest.T0.Add(100 * time.Minute)
+		copied := 2 * 100 * c.perMinute * 1e6
+		old := cluster.CatchUp{
+			Since: clustertest.T0, Measured: clustertest.T0, Progressed: at,
+			FirstGap: 2 * wholeLog * 1e6, Gap: 2*wholeLog*1e6 - copied, Replicas: 2, Bytes: copied,
+		}
+		counters := tracking.NewCounters()
+		counters.Restore(cluster.SavedHistory{At: at, CatchUps: map[int32]cluster.CatchUp{2: old}}, at)
+		s := catchUpScene{follower: growing(0, c.perMinute), stale: c.stale}.snapshot(101)
+		s.History = counters.Observe(s, tracking.Changes{})
+		detect(s)
+		clustertest.Equal(t, name, isFiring(s, alert.UnderReplicated), c.fires)
+	}
+}
+
 func (c catchUpScene) playUntil(end int64) (w watched) {
 	w = newWatched()
 	for minute := range end + 1 {
@@ -137,7 +246,7 @@ func (c catchUpScene) playUntil(end int64) (w watched) {
 
 func TestCatchUpEstimate(t *testing.T) {
 	p := catchUpScene{}.playUntil(100).last.Problem(cluster.KeyReplicasLag)
-	clustertest.WantText(t, p.Reason, "180 GB of 200 GB", cluster.InUTC(clustertest.T0.Add(1000*time.Minute)))
+	clustertest.WantText(t, p.Reason, "40 GB of 60 GB", cluster.InUTC(clustertest.T0.Add(300*time.Minute)))
 }
 
 func TestCatchUpRejectsWrites(t *testing.T) {
