@@ -234,6 +234,25 @@ func TestOrderlyRestarts(t *testing.T) {
 	}
 }
 
+func TestShrinksAroundOrderlyRestarts(t *testing.T) {
+	for after, want := range map[time.Duration][]string{30 * time.Second: nil, 75 * time.Second: {alert.ISRFlapping.Name}} {
+		g := newStage(t, "")
+		for range 4 {
+			g.stop(2)
+			g.wait(2 * time.Minute)
+			g.brokers[2] = up
+			g.wait(after)
+			g.brokers[2] = lagging
+			g.poll(interval)
+			g.brokers[2] = up
+			g.poll(interval)
+			g.stop(1)
+			g.start(1)
+		}
+		g.expect(want...)
+	}
+}
+
 func TestMaintenance(t *testing.T) {
 	t.Run("is quiet and ends by itself", func(t *testing.T) {
 		g := newStage(t, "")
@@ -301,6 +320,7 @@ func TestMaintenance(t *testing.T) {
 		g.start(2)
 		g.expect()
 		clustertest.Equal(t, "must not lead", cluster.IsForbidden(g.last, cluster.ForbidLeading, 2), true)
+		clustertest.Equal(t, "severity", cluster.Objections(g.last)[0].Severity, cluster.SeverityWarning)
 		clustertest.Equal(t, "is shown", g.last.Problem(cluster.KindRegistrations.OfBroker(2)) != nil, true)
 	})
 	t.Run("outages in it count for restart checks", func(t *testing.T) {

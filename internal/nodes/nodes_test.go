@@ -133,6 +133,7 @@ func TestEvidenceOfBrokerRestarts(t *testing.T) {
 		"killed and started at once": {[][]change{{}, {refuses}, {hangs}, {newEpoch}, {newEpoch}}, "counts", 1, "Broker 0 restarted"},
 		"killed and fenced":          {[][]change{{}, {refuses}, {down}, {newEpoch}, {newEpoch}}, "counts", 1, ""},
 		"without a controller":       {[][]change{{}, {refuses, unreadable}, {unreadable}, {newEpoch}}, "orderly", 1, "Broker 0 restarted"},
+		"ZooKeeper shows it too":     {[][]change{{}, {refuses}, {session(2, time.Minute)}, {newEpoch}}, "counts", 1, "Broker 0 registered again"},
 		"a proxy restarts":           {[][]change{{}, {refuses, unreadable}, {}}, "", 0, ""},
 		"a timeout":                  {[][]change{{}, {hangs}, {newEpoch}}, "", 0, ""},
 		"it never answered":          {[][]change{{refuses}, {refuses}, {newEpoch}}, "", 0, ""},
@@ -185,6 +186,45 @@ func TestLimitsOfOrderlyRestart(t *testing.T) {
 		s := g.poll(cluster.CatchUpPeriod, lags)
 		clustertest.Equal(t, "is still catching up", s.History.CatchingUp[0], false)
 		clustertest.Equal(t, "is still excused", cluster.InOrderlyRestart(s, "0", s.Finished), false)
+		g.poll(time.Second, lags, func(s *cluster.Snapshot) {
+			metadata, _ := s.Metadata.Get()
+			metadata.Topics[0] = clustertest.WithMinISR(metadata.Topics[0], 3)
+		})
+		g.poll(time.Second, down)
+		clustertest.Equal(t, "after later harm and another stop", g.verdicts("0"), want+" orderly")
+	}
+}
+
+func TestTurnsEndWithTheRoll(t *testing.T) {
+	for pause, want := range map[time.Duration]string{59 * time.Minute: "counts counts counts", time.Hour: "orderly orderly orderly"} {
+		var g scene
+		for range 3 {
+			g.poll(pause)
+			g.poll(time.Second, down)
+			g.poll(time.Second)
+		}
+		clustertest.Equal(t, pause.String(), g.verdicts("0"), want)
+	}
+}
+
+func TestStartBeforeFirstPoll(t *testing.T) {
+	before := map[int32]time.Time{0: at(-time.Hour)}
+	for name, c := range map[string]struct {
+		saved         cluster.SavedHistory
+		registrations int
+	}{
+		"no state":       {cluster.SavedHistory{}, 0},
+		"recent state":   {cluster.SavedHistory{At: at(-2 * time.Minute), RegisteredSince: before}, 1},
+		"old state":      {cluster.SavedHistory{At: at(-time.Hour), RegisteredSince: before}, 0},
+		"state of 0.5.0": {cluster.SavedHistory{At: at(0), RegisteredSince: map[int32]time.Time{0: at(-time.Minute)}, CatchingUp: map[int32]bool{0: true}}, 0},
+	} {
+		var g scene
+		g.tracker.Restore(nil, c.saved, at(0))
+		s := g.poll(0, session(2, -time.Minute), lags)
+		clustertest.Equal(t, name+": is catching up", s.History.CatchingUp[0], true)
+		clustertest.Equal(t, name+": started", s.Restarts["0"][0].Started, at(-time.Minute))
+		clustertest.Equal(t, name+": registrations", len(s.History.Registrations[0]), c.registrations)
+		clustertest.Equal(t, name+": events", len(g.events), 0)
 	}
 }
 
@@ -259,14 +299,21 @@ func TestMaintenanceExcusesOnlyItsTime(t *testing.T) {
 	g.poll(0)
 	g.announce("0")
 	clustertest.Equal(t, "before the restart", isExcused(g.poll(time.Minute)), false)
-	clustertest.Equal(t, "during the restart", isExcused(g.poll(time.Minute, down)), true)
+	before := g.last.Finished
+	clustertest.Equal(t, "during the restart", isExcused(g.poll(2*time.Minute, down)), true)
+	clustertest.Equal(t, "well before the stop", cluster.InAnnouncedRestart(g.last, "0", before), false)
+	stopped := g.last.Finished
+	g.poll(10*time.Minute, down)
+	g.announce("0")
+	clustertest.Equal(t, "before an extension", cluster.InAnnouncedRestart(g.poll(time.Second, down), "0", stopped), true)
 	clustertest.Equal(t, "after the deadline", isExcused(g.poll(time.Hour, down)), false)
 	g.announce("0")
 	clustertest.Equal(t, "extended", isExcused(g.poll(time.Minute, down)), true)
 	g.maintenance = nil
 	clustertest.Equal(t, "ended by hand", isExcused(g.poll(time.Minute, down)), false)
+	g.poll(time.Minute, lags)
 	g.announce("0")
-	g.poll(time.Minute, down)
+	clustertest.Equal(t, "resumed while catching up", isExcused(g.poll(time.Minute, lags)), true)
 	g.poll(time.Minute)
 	clustertest.Equal(t, "complete, but still stored", isExcused(g.poll(time.Minute, down)), false)
 }
@@ -329,4 +376,15 @@ func TestReportedRestart(t *testing.T) {
 		clustertest.Equal(t, "later", g.poll(cluster.MaxTrialPeriod).History.Leadership[0].Proof, cluster.Proven)
 		clustertest.Equal(t, "has one event", len(g.events) == 1, !wasSeen)
 	}
+}
+
+func TestReportFromSlowClockCountsOnce(t *testing.T) {
+	var g scene
+	g.poll(0)
+	a := g.announce("101")
+	a.Done = a.Since.Add(-time.Minute)
+	a.HasEnded = true
+	g.poll(time.Second)
+	g.poll(time.Second)
+	clustertest.Equal(t, "events", len(g.events), 1)
 }

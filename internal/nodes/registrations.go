@@ -110,7 +110,8 @@ func (t *Tracker) followRefusal(o *observation, s *cluster.Snapshot, b *cluster.
 	if refused == nil || !cluster.KnowsISRs(s) {
 		return
 	}
-	if isRefusing && sharesISR(s, b.ID) {
+	// If the broker has left the ISRs, it counts as stopped, and its restart has been judged already.
+	if isRefusing {
 		refused.wasInISR = true
 	}
 	if !b.Probe.Answered() {

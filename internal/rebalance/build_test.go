@@ -132,3 +132,11 @@ func restarting(broker int32, hasCrashed bool) func(*scene) {
 		}
 	}
 }
+
+// catchingUpFor gives broker 2 an orderly restart after which it has not been in sync.
+func catchingUpFor(d time.Duration) func(*scene) {
+	return func(c *scene) {
+		since := t0.Add(c.now - d)
+		c.restarts = map[string][]cluster.Restart{"2": {{Stopped: since, Started: since}}}
+	}
+}

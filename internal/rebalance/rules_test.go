@@ -163,6 +163,7 @@ func TestRules(t *testing.T) {
 		"two brokers lag":        {ClusterUnstable, lagging(2, 3), lagging(2)},
 		"one down, one lags":     {ClusterUnstable, both(down(2), lagging(3)), down(2)},
 		"one has crashed":        {ClusterUnstable, both(down(2, 3), restarting(2, true)), both(down(2, 3), restarting(2, false))},
+		"a long catch-up":        {ClusterUnstable, both(lagging(2, 3), catchingUpFor(15*time.Minute)), both(lagging(2, 3), catchingUpFor(14*time.Minute))},
 		"down for a day":         {ClusterUnstable, both(down(2, 3), downFor(24*time.Hour-1)), both(down(2, 3), downFor(24*time.Hour))},
 		"a forgotten replica":    {ClusterUnstable, both(down(2, 3), leftOn3(8)), both(down(2, 3), leftOn3(1))},
 		"window":                 {OutsideWindow, opened(time.Hour), opened(59 * time.Minute)},
