@@ -148,12 +148,12 @@ func advanceTopic(old []watermark, t *cluster.Topic, isChecked map[cluster.Parti
 	return changed
 }
 
-// noIdentity is the identity of a topic that cannot be told from a recreated one.
+// noIdentity is the identity of a topic that is indistinguishable from a recreated one.
 var noIdentity = new(cluster.Topic).Identity()
 
 func (t TopicWatermarks) isIdentified() bool { return t.Identity != noIdentity }
 
-// PastEpochs returns the function that tells the next poll which epochs to ask the leaders about.
+// PastEpochs returns a function that selects the epochs whose ends the next poll requests.
 func (c *Counters) PastEpochs() func(*cluster.Topic) map[int32]int32 { return c.watermarks.pastEpochs }
 
 // SavedWatermarks returns the watermarks that have to survive a restart. If there are too many, the last topics in

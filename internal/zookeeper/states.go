@@ -28,7 +28,7 @@ type stateWatch struct {
 	// connection is the number of the connection on which last was read, or 0 if the read failed.
 	connection int
 	hasFired   bool
-	// events tells a read whether the watch has fired before its result was stored.
+	// events counts the notifications, so that a read can detect one that arrives before its result is stored.
 	events int
 	// isPolled is true if Topics depends on the znode, so that its next change is reported.
 	isPolled bool
