@@ -53,6 +53,8 @@ type Cluster struct {
 	IsMigrating bool
 	// IsZooKeeperConfigured is true if new readers get the addresses of ZooKeeper.
 	IsZooKeeperConfigured bool
+	// HasZooKeeperUptime is true for ZooKeeper 3.6 and later. Only the oldest Kafka release runs with an earlier one.
+	HasZooKeeperUptime bool
 
 	// OffsetsRetention is how long the offsets of an inactive group are kept.
 	OffsetsRetention time.Duration
@@ -95,6 +97,7 @@ func New(identity kafka.Identity) *Cluster {
 	}
 	if c.UsesZooKeeper() {
 		c.ZooKeeper = newQuorum()
+		c.HasZooKeeperUptime = c.Identity.SupportsAPIVersions
 		c.IsZooKeeperConfigured = true
 	} else {
 		c.Controllers = newQuorum()

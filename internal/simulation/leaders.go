@@ -13,7 +13,8 @@ func (q *Quorum) ElectNext() {
 	for range q.Voters {
 		q.leader = (q.leader + 1) % len(q.Voters)
 		if q.Voters[q.leader].Runs() {
-			return
+			break
 		}
 	}
+	q.followLeader()
 }

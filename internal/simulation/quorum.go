@@ -31,6 +31,25 @@ func (q *Quorum) electLeader() {
 	if q.HasMajority() && !q.Voters[q.leader].Runs() {
 		q.leader = slices.IndexFunc(q.Voters, (*Voter).Runs)
 	}
+	q.followLeader()
+}
+
+// followLeader lets each voter that has lost its leader look for one, and serve once it has found it.
+func (q *Quorum) followLeader() {
+	for _, v := range q.Voters {
+		var leader *Voter
+		if v.Runs() && q.HasMajority() {
+			leader = q.Voters[q.leader]
+		}
+		if leader == v.leader {
+			continue
+		}
+		if v.leader != nil {
+			v.lostLeaders++
+		}
+		v.leader = leader
+		v.ServingSince = time.Now()
+	}
 }
 
 // Voter is a ZooKeeper server or a KRaft controller.
@@ -39,6 +58,12 @@ type Voter struct {
 	Stopped time.Time
 	// Outstanding is how many requests wait in a ZooKeeper server.
 	Outstanding int
+	// ServingSince is when the voter has found its leader. It is only valid while it has one.
+	ServingSince time.Time
+
+	leader *Voter
+	// lostLeaders counts the elections of its process, apart from the first.
+	lostLeaders int
 }
 
 // Runs reports whether the voter runs.
@@ -55,6 +80,9 @@ func (c *Cluster) StopVoter(v *Voter) {
 
 // StartVoter starts a voter.
 func (c *Cluster) StartVoter(v *Voter) {
+	if !v.Runs() {
+		v.lostLeaders = 0
+	}
 	v.Stopped = time.Time{}
 	c.control()
 }

@@ -4,6 +4,8 @@ import (
 	"errors"
 	"io"
 	"net/http"
+	"path"
+	"slices"
 	"strings"
 	"testing/synctest"
 	"time"
@@ -29,7 +31,7 @@ func (l *life) runCommand(run command) (o outcome) {
 	handler := l.evenkeel.handler
 	recordings := make(chan chan struct{})
 	cfg, stop := l.serve(func(w http.ResponseWriter, r *http.Request) {
-		if strings.HasSuffix(r.URL.Path, "/maintenance") {
+		if slices.Contains([]string{"maintenance", "hold", "done"}, path.Base(r.URL.Path)) {
 			recorded := make(chan struct{})
 			defer close(recorded)
 			recordings <- recorded
@@ -61,6 +63,7 @@ func (l *life) runCommand(run command) (o outcome) {
 		synctest.Wait()
 	}
 	l.tracef("COMMAND %+v", o)
+	l.lastOutcome = o
 	return o
 }
 

@@ -77,7 +77,29 @@ func (l *life) endIntermittence() {
 	}
 }
 
-// nextEvent returns when the cluster advances or an intermittent fault changes next, and what happens then.
+// scheduledChange happens once, while the other steps are played.
+type scheduledChange struct {
+	at time.Time
+	do func()
+}
+
+// scheduledStep returns the step for a line such as "in 40s: stop broker 1", or nil.
+func scheduledStep(line string) *step {
+	prefix, later, _ := strings.Cut(line, ": ")
+	timing := (&step{text: "in DURATION"}).match(prefix)
+	if timing == nil || findStep(later) == nil {
+		return nil
+	}
+	return &step{text: line, do: func(l *life, _ arguments) {
+		l.schedule(timing.duration("DURATION"), func() { l.play(later) })
+	}}
+}
+
+func (l *life) schedule(in time.Duration, do func()) {
+	l.scheduled = append(l.scheduled, scheduledChange{at: time.Now().Add(in), do: do})
+}
+
+// nextEvent returns when the cluster next advances or changes without a step, and what happens then.
 func (l *life) nextEvent() (at time.Time, happen func()) {
 	at = l.nextMinute
 	happen = l.endMinute
@@ -85,6 +107,15 @@ func (l *life) nextEvent() (at time.Time, happen func()) {
 		if i.next.Before(at) {
 			at = i.next
 			happen = func() { l.toggle(i) }
+		}
+	}
+	for i, change := range l.scheduled {
+		if change.at.Before(at) {
+			at = change.at
+			happen = func() {
+				l.scheduled = slices.Delete(l.scheduled, i, i+1)
+				change.do()
+			}
 		}
 	}
 	return at, happen

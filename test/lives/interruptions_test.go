@@ -269,7 +269,7 @@ func (l *life) awaitInterruption(m *manualRun, done chan struct{}) bool {
 	return false
 }
 
-// play plays a step during a run, unless the line is empty.
+// play plays a step during another one, unless the line is empty.
 func (l *life) play(line string) {
 	if line != "" {
 		l.tracef("INTERRUPTION %s", line)

@@ -38,7 +38,7 @@ var maintenanceSteps = []step{
 
 // announces reports whether a step announces maintenance.
 func announces(line string) bool {
-	return strings.Contains(line, "announce ") || strings.Contains(line, "an announcement")
+	return strings.HasPrefix(line, "announce ") || strings.HasPrefix(line, "hold ") || strings.Contains(line, "an announcement")
 }
 
 func onNodes(do func(*life, []node, arguments)) action {
@@ -132,22 +132,20 @@ func (l *life) maintain(nodes []node, opts commands.MaintenanceOptions) outcome 
 	// The elections so far are judged by the old announcements, and those during the command by the new ones.
 	l.change(func() {})
 	o := l.runMaintenance(nodes, opts)
+	if opts.Done {
+		l.checkDone(nodes, o)
+	}
 	if !o.hasSucceeded {
 		return o
 	}
 	// The last poll of the command begins as soon as the maintenance is recorded.
 	published, _ := watcherOf(l.evenkeel.exporter).Current(time.Now())
-	recorded := published.Snapshot.Started
-	until := recorded.Add(opts.For)
+	until := published.Snapshot.Started.Add(opts.For)
 	l.awaitTwins()
-	l.informTwin(nodes, until)
+	l.informTwin(nodes, opts, until)
 	l.Lock()
 	for _, n := range nodes {
-		a := &announcement{since: recorded, until: until}
-		if l.truth.sees(n) && !l.truth.refuses() {
-			a.polled = recorded
-		}
-		l.truth.planned.announcements[n] = a
+		l.truth.noteAnnouncement(n, opts, published.Snapshot)
 	}
 	l.Unlock()
 	l.change(func() {})
@@ -156,7 +154,7 @@ func (l *life) maintain(nodes []node, opts commands.MaintenanceOptions) outcome 
 }
 
 // informTwin stands in for a shared store. A command would make the twin poll at other instants than evenkeel.
-func (l *life) informTwin(nodes []node, until time.Time) {
+func (l *life) informTwin(nodes []node, opts commands.MaintenanceOptions, until time.Time) {
 	if l.twin == nil {
 		return
 	}
@@ -166,8 +164,14 @@ func (l *life) informTwin(nodes []node, until time.Time) {
 	}
 	w := watcherOf(l.twin.exporter)
 	published, _ := w.Current(time.Now())
-	m := requests.Maintenance{For: max(time.Until(until), 0), By: "ann", Force: true}
-	_, err := rebalance.RequestsOf(w.Rebalancer).Announce(l.t.Context(), published.Snapshot, names, m)
+	manager := rebalance.RequestsOf(w.Rebalancer)
+	var err error
+	if opts.Done {
+		_, err = manager.Finish(l.t.Context(), published.Snapshot, names, "ann", func(*cluster.Snapshot, string) error { return nil })
+	} else {
+		m := requests.Maintenance{For: max(time.Until(until), 0), Hold: opts.Hold, By: "ann", Force: true}
+		_, err = manager.Announce(l.t.Context(), published.Snapshot, names, m)
+	}
 	l.twin.must(err)
 	synctest.Wait()
 }
@@ -189,6 +193,9 @@ func (l *life) endAllMaintenance() {
 type announcement struct {
 	since time.Time
 	until time.Time
+	// began is after when the node has to restart. It stays the same if a held maintenance is extended.
+	began  time.Time
+	isHeld bool
 	// polled is when the command found out whether the node was running, or zero if it could not.
 	polled time.Time
 	// mayHaveEnded is true once the node has restarted and is in sync, or has run after the deadline. Ended is when
@@ -197,13 +204,35 @@ type announcement struct {
 	ended        time.Time
 }
 
+// noteAnnouncement records what a command has announced or ended. The snapshot is the first one after that.
+func (t *truth) noteAnnouncement(n node, opts commands.MaintenanceOptions, s *cluster.Snapshot) {
+	a := &announcement{since: s.Started, began: s.Started, until: s.Started.Add(opts.For), isHeld: opts.Hold}
+	if t.sees(n) && !t.refuses() {
+		a.polled = s.Started
+	}
+	old := t.planned.announcements[n]
+	t.planned.announcements[n] = a
+	if opts.For == 0 || opts.Hold || old == nil || !old.isHeld {
+		return
+	}
+	// After the deadline, it depends on the polls whether there was still a hold to extend.
+	shown := cluster.AnnouncementOf(s, t.nameOf(n))
+	isShownHeld := shown != nil && !shown.HeldSince.IsZero()
+	if isShownHeld || !old.mayHaveEnded {
+		a.isHeld = true
+		a.began = old.began
+		a.polled = old.polled
+	}
+}
+
 func (t *truth) observeAnnouncement(n node) {
 	a := t.planned.announcements[n]
 	if a == nil {
 		return
 	}
 	r := t.lastRestart(n)
-	hasRestarted := r != nil && !r.end.Before(a.since) && r.started.After(a.polled)
+	// No restart ends a held maintenance.
+	hasRestarted := !a.isHeld && r != nil && !r.end.Before(a.since) && r.started.After(a.polled)
 	hasRun := n.runs() || r.stopped.After(a.until.Add(-slack))
 	if hasRestarted && t.isBack(n) || hasRun && !time.Now().Before(a.until) {
 		a.mayHaveEnded = true
@@ -263,14 +292,16 @@ func (l *life) checkMaintenance() {
 	s := published.Snapshot
 	for _, n := range slices.Concat(l.truth.roles()...) {
 		a := l.truth.planned.announcements[n]
-		if a == nil || !s.Started.After(a.since) || !time.Now().Before(a.until) || !l.truth.sees(n) {
+		if a == nil || !s.Started.After(a.since) || !l.truth.sees(n) {
 			continue
 		}
 		name := l.truth.nameOf(n)
 		switch isListed := cluster.InMaintenance(s, name); {
 		case !isListed && l.truth.isAnnounced(n):
-			l.violate("a maintenance ends early", "node %s has not restarted and caught up", name)
-		case isListed && !l.truth.mayBeAnnounced(n) && time.Since(a.ended) > slack:
+			l.violate("a maintenance ends early", "node %s is held, or has not restarted and caught up", name)
+		case isListed && a.until.Equal(a.since):
+			l.violate("a maintenance does not end", "a command has ended that of node %s", name)
+		case isListed && !a.ended.IsZero() && time.Since(a.ended) > slack:
 			l.violate("a maintenance does not end", "node %s has restarted, and is in sync", name)
 		}
 	}

@@ -159,6 +159,8 @@ var mishaps = []struct{ name, steps, alert string }{
 	{"a second broker fails", "announce 0 for 1h; wait 3m; stop 0 cleanly; wait 2m; kill broker 1; wait 14m", underMinISR},
 	{"another broker lags", "announce voter:0 for 1h; wait 3m; stop voter:0 cleanly; let the replicas of broker 2 lag; wait 20m", "KafkaUnderReplicated"},
 	{"a voter fails beside a rack", "announce rack:b for 1h; wait 8m; stop rack:b cleanly; stop voter 2; wait 10m", "QuorumAtRisk"},
+	{"a voter fails after it is done", "hold voter:1 for 1h; stop voter 1; wait 4s; start voter 1; report voter:1 done within 2m; wait 3m; stop voter 1; wait 10m", "QuorumAtRisk"},
+	{"a broker keeps crashing briefly", strings.Repeat("kill broker 1; wait 8s; start broker 1; wait 4m; ", 3) + "wait 5m", "KafkaBrokerFlapping"},
 }
 
 func crashOf(id string) string {
@@ -217,6 +219,7 @@ func planJob(random *rand.Rand, size string) string {
 	if size == "3" {
 		downtimes = append(downtimes, "5m", "8m")
 	}
+	reboots := " in turn, and reboot each in " + choose(random, []string{"1s", "40s"}) + " for " + choose(random, []string{"4s", "20s", "2m"})
 	return choose(random, []string{
 		"restart the brokers in ORDER order, 1 at a time, for " + choose(random, downtimes) + " each",
 		"restart the brokers in ORDER order, 1 at a time, for " + choose(random, downtimes) + " each",
@@ -224,5 +227,7 @@ func planJob(random *rand.Rand, size string) string {
 		"restart the voters in ORDER order, 1 at a time, for " + choose(random, []string{"70s", "2m", "4m"}) + " each",
 		"pause elections for 40m; restart the brokers in ORDER order, 1 at a time, for 20s each; wait 40m",
 		"work on NODES for " + choose(random, []string{"2m", "7m", "18m"}) + " with an announcement",
+		"hold the brokers" + reboots,
+		choose(random, []string{"hold the voters", "announce the brokers"}) + reboots,
 	})
 }

@@ -17,6 +17,8 @@ const (
 	rollPause = time.Hour
 	// endlessRounds is the round in which a roll gets a warning.
 	endlessRounds = 6
+	// outOfTurn is by how many restarts a node must be ahead of every other one until they all count.
+	outOfTurn = 3
 )
 
 // node is either a broker or a voter.
@@ -56,9 +58,14 @@ type nodeRestart struct {
 
 	// isRepeated is true if this restart and a neighbour may look like one, because the node was never seen in sync.
 	isRepeated  bool
+	isCrash     bool
 	isSuspect   bool
 	isOutOfTurn bool
 	isAnnounced bool
+	// hasEndedProcess is false if the node was only frozen or cut off.
+	hasEndedProcess bool
+	// startsPoll is true if a broker has closed a connection of evenkeel, and no hanging request delays the next poll.
+	startsPoll bool
 }
 
 // mayBePlanned is true unless evenkeel must know that a restart is neither orderly nor announced.
@@ -118,7 +125,7 @@ func (t *truth) nameOf(n node) string {
 // sees reports whether evenkeel can read the state of a node. A broker without replicas may have been removed.
 func (t *truth) sees(n node) bool {
 	switch {
-	case t.isObstructed():
+	case t.isObstructed(), t.isUnwatched:
 		return false
 	case n.broker != nil:
 		return t.hasReplicas(n.broker)
@@ -171,7 +178,11 @@ func (t *truth) observeStop(n node) {
 	if n.runs() && !hasRegistered {
 		return
 	}
-	r := &nodeRestart{stopped: time.Now(), isSuspect: b != nil && t.showsCrash(b)}
+	r := &nodeRestart{stopped: time.Now(), isCrash: b != nil && t.showsCrash(b)}
+	r.isSuspect = r.isCrash
+	r.hasEndedProcess = b == nil || b.IsStopped() || hasRegistered
+	hangs := func(b *broker) bool { return b.IsFrozen() || b.IsCutOff }
+	r.startsPoll = b != nil && !t.refuses() && len(t.Failures) == 0 && !slices.ContainsFunc(t.Brokers, hangs)
 	if last != nil && !last.isOver && !t.hasLastedAPoll(last.backSince) {
 		last.isRepeated = true
 		r.isRepeated = true
@@ -197,7 +208,12 @@ func (t *truth) followRestart(n node, r *nodeRestart, roll *rollTruth) {
 		roll.began = now
 	}
 	roll.last = now
-	if t.hasLastedAPoll(r.downSince) && r.seen.IsZero() {
+	isInferred := r.seen.IsZero() && t.showsQuickRestart(n, r)
+	if known := t.events.brokers[n.broker]; isInferred && known != nil {
+		known.registrations = append(known.registrations, r.started)
+	}
+	isFoundDown := r.seen.IsZero() && t.hasLastedAPoll(r.downSince)
+	if isFoundDown || isInferred {
 		r.seen = now
 		if now.Sub(roll.seenLast) > rollPause-slack {
 			roll.seenBegan = r.stopped
@@ -223,11 +239,29 @@ func (t *truth) followRestart(n node, r *nodeRestart, roll *rollTruth) {
 	r.backSince = since(r.backSince, t.sees(n) && isReachable && (t.isBack(n) || isOutOfTime))
 }
 
+// showsQuickRestart reports whether the responses prove a restart that is over, even if no regular poll fell into it.
+func (t *truth) showsQuickRestart(n node, r *nodeRestart) bool {
+	if !r.hasEndedProcess || r.isRepeated || !t.hasLastedAPoll(r.backSince) {
+		return false
+	}
+	// The evidence is a difference between the responses before and after the restart.
+	before := r.stopped.Add(-t.settings.interval)
+	if t.restarted.After(before) || t.obstructed.After(before) {
+		return false
+	}
+	if n.voter != nil {
+		// A later election resets the uptime as well.
+		return t.showsUptime(n) && n.voter.ServingSince.Equal(r.started)
+	}
+	return r.startsPoll && r.started.Sub(r.stopped) > retryGap+time.Second
+}
+
 // isMissedByClients reports whether evenkeel can see that a partition is offline or rejects writes without a broker.
+// One with a single replica does not count.
 func (t *truth) isMissedByClients(b *broker) bool {
 	knowsMinimum := !t.hides(underMinISR) && time.Since(t.reconfigured) > settingsAge && time.Since(t.configsDenied) > settingsAge
 	for p := range t.Partitions() {
-		if !slices.Contains(p.Replicas, b.ID) || t.Denies("topic", p.Topic.Name) {
+		if len(p.Replicas) == 1 || !slices.Contains(p.Replicas, b.ID) || t.Denies("topic", p.Topic.Name) {
 			continue
 		}
 		isOffline := !t.HasLeader(p) && slices.Contains(p.ISR, b.ID)
@@ -240,40 +274,43 @@ func (t *truth) isMissedByClients(b *broker) bool {
 
 // judgeTurns compares the restarts of a node that evenkeel must have seen with all that the others have had.
 func (t *truth) judgeTurns(n node, nodes []node, roll *rollTruth) {
-	rounds := func(n node) int {
-		return countRestarts(t.planned.restarts[n], func(r *nodeRestart) bool { return !r.stopped.Before(roll.began) })
+	all := t.planned.restarts[n]
+	var seen []*nodeRestart
+	for _, r := range all {
+		r.isOutOfTurn = false
+		if !r.seen.IsZero() && !r.stopped.Before(roll.seenBegan) {
+			seen = append(seen, r)
+		}
 	}
-	mostOthers := func(holds func(node) bool) bool {
-		count := 0
-		for _, other := range nodes {
-			mayBeRemoved := other.broker != nil && !other.runs() && !t.hasReplicas(other.broker)
-			if other != n && (mayBeRemoved || holds(other)) {
-				count++
+	for first := range seen {
+		for end := first + outOfTurn; end <= len(seen); end++ {
+			stretch := seen[first:end]
+			others := t.mostTurns(n, nodes, seen[first].stopped, seen[end-1].seen)
+			distinct := countRestarts(stretch, func(r *nodeRestart) bool { return !r.isRepeated })
+			for _, r := range stretch {
+				own := distinct
+				if r.isRepeated {
+					own = len(stretch)
+				}
+				r.isOutOfTurn = r.isOutOfTurn || own-others >= outOfTurn
 			}
 		}
-		return 2*count >= len(nodes)
 	}
-	isAhead := func(own int) bool {
-		return own > 1 && !mostOthers(func(other node) bool { return rounds(other) >= own-1 })
+	rounds := countRestarts(all, func(r *nodeRestart) bool { return !r.stopped.Before(roll.began) })
+	t.allow(rounds >= endlessRounds && time.Since(roll.last) < rollPause+slack, flappingOf(n))
+}
+
+// mostTurns returns the most orderly restarts that the polls of a period may have found for any node but one.
+func (t *truth) mostTurns(n node, nodes []node, from, to time.Time) (most int) {
+	mayCount := func(r *nodeRestart) bool {
+		return !r.isCrash && !r.stopped.After(to) && !cmp.Or(r.seen, r.end).Before(from)
 	}
-	all := t.planned.restarts[n]
-	counts := func(r *nodeRestart) bool {
-		return !r.seen.IsZero() && !r.isAnnounced && !r.stopped.Before(roll.seenBegan)
+	for _, other := range nodes {
+		if other != n {
+			most = max(most, countRestarts(t.planned.restarts[other], mayCount))
+		}
 	}
-	seen := countRestarts(all, counts)
-	distinct := countRestarts(all, func(r *nodeRestart) bool { return counts(r) && !r.isRepeated })
-	// followsClosely reports whether most others had no turn between a restart and another one of the same node.
-	followsClosely := func(r *nodeRestart) bool {
-		return slices.ContainsFunc(all, func(own *nodeRestart) bool {
-			isBetween := func(x *nodeRestart) bool { return x.stopped.Compare(r.stopped)*x.stopped.Compare(own.stopped) <= 0 }
-			hadTurn := func(other node) bool { return slices.ContainsFunc(t.planned.restarts[other], isBetween) }
-			return own != r && counts(own) && !mostOthers(hadTurn)
-		})
-	}
-	for _, r := range all {
-		r.isOutOfTurn = !r.stopped.Before(roll.seenBegan) && (isAhead(distinct) || r.isRepeated && isAhead(seen)) && followsClosely(r)
-	}
-	t.allow(rounds(n) >= endlessRounds && time.Since(roll.last) < rollPause+slack, flappingOf(n))
+	return most
 }
 
 func countRestarts(all []*nodeRestart, counts func(*nodeRestart) bool) (n int) {
