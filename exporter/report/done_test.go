@@ -81,13 +81,17 @@ func TestDoneSeesControllerThatHasJustStopped(t *testing.T) {
 		stopped := time.Now().Add(-time.Millisecond)
 		poll := func(context.Context) (*cluster.Snapshot, error) {
 			s := restartSnapshot(1, 1)
+			now := cluster.AgeOf(0)
 			age := cluster.AgeOf(time.Since(stopped))
-			s.Quorum = cluster.NewResult(&cluster.Quorum{Leader: 101, Voters: []cluster.QuorumReplica{{ID: 101}, {ID: 102, Behind: age}}})
+			s.Quorum = cluster.NewResult(&cluster.Quorum{Leader: 101, Voters: []cluster.QuorumReplica{{ID: 101, Behind: now}, {ID: 102, Behind: age}, {ID: 103, Behind: now}}})
 			return s, nil
 		}
-		q := doneRequest{Nodes: Nodes{IDs: []int32{102}}}
-		if a, err := q.answer(t.Context(), requests.NewManager(heldStore("102"), nil, nil), poll); err != nil || a.Result != "" {
-			t.Errorf("got %+v, %v", a, err)
+		for _, id := range []int32{102, 103} {
+			q := doneRequest{Nodes: Nodes{IDs: []int32{id}}}
+			a, err := q.answer(t.Context(), requests.NewManager(heldStore("102", "103"), nil, nil), poll)
+			if err != nil || (a.Result != "") != (id == 103) {
+				t.Errorf("controller %d: got %+v, %v", id, a, err)
+			}
 		}
 	})
 }

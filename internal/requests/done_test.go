@@ -62,3 +62,18 @@ func TestDoneAfterMaintenanceHasEnded(t *testing.T) {
 		}
 	}
 }
+
+func TestMergeKeepsLastDone(t *testing.T) {
+	o := newOperator(t, newZnode())
+	o.announce(held, "1")
+	o.finish(o.snapshot(), "1")
+	first := o.stored()
+	o.announce(held, "1")
+	want := o.Known().Maintenance["1"].Since
+	o.finish(o.snapshot(), "1")
+	for _, s := range o.merged(first) {
+		if !s.Finished["1"].Since.Equal(want) {
+			t.Errorf("got %s", s.Marshal())
+		}
+	}
+}
