@@ -58,17 +58,27 @@ func (s *State) checkDone(last *cluster.Snapshot, nodes []string, check DoneChec
 	return nil
 }
 
-// unfinished returns the maintenance of some nodes that has yet to be reported done. It includes holds that have run
+// awaited returns the maintenance of a node that has yet to be reported done, or nil. That includes a hold that has run
 // out, or else a node that never restarts would pass at its deadline.
+func (s *State) awaited(node string) *Entry {
+	if e, found := s.Maintenance[node]; found {
+		return &e
+	}
+	if e := s.Finished[node]; e.Done.IsZero() && !e.HeldSince.IsZero() {
+		return &e
+	}
+	return nil
+}
+
+// unfinished returns the awaited maintenance of some nodes, unless it has no hold and has just ended by itself.
 func (s *State) unfinished(last *cluster.Snapshot, nodes []string) (all []cluster.Announcement) {
 	ended := s.endedMaintenance(last)
 	for _, node := range nodes {
-		e, found := s.Maintenance[node]
-		if !found {
-			e, found = s.Finished[node]
+		e := s.awaited(node)
+		if e == nil {
+			continue
 		}
-		hasEndedByItself := e.HeldSince.IsZero() && slices.Contains(ended, node)
-		if found && e.Done.IsZero() && !hasEndedByItself {
+		if !e.HeldSince.IsZero() || !slices.Contains(ended, node) {
 			all = append(all, e.announcement(node))
 		}
 	}

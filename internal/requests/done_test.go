@@ -77,3 +77,43 @@ func TestMergeKeepsLastDone(t *testing.T) {
 		}
 	}
 }
+
+func TestCommandsAfterHoldHasRunOut(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		o := newOperator(t, newZnode())
+		o.announce(held, "extended", "canceled", "late")
+		time.Sleep(held.For)
+		last := o.snapshot()
+		for i := range last.Maintenance {
+			last.Maintenance[i].HasEnded = true
+		}
+		o.must(o.Observe(t.Context(), last))
+		before := o.stored()
+		o.announce(Maintenance{}, "canceled")
+		for _, s := range o.merged(before) {
+			if s.awaited("canceled") != nil {
+				t.Errorf("got %s", s.Marshal())
+			}
+		}
+		o.announce(anHour, "extended", "canceled")
+		time.Sleep(extensionPeriod)
+		o.announce(anHour, "late")
+		for node, e := range o.Known().Maintenance {
+			if e.HeldSince.IsZero() == (node == "extended") {
+				t.Errorf("%s: held since %s", node, e.HeldSince)
+			}
+		}
+	})
+}
+
+func TestMergeKeepsHoldOfShorterMaintenance(t *testing.T) {
+	o := newOperator(t, newZnode())
+	other := newOperator(t, newZnode())
+	o.announce(held, "1")
+	other.announce(Maintenance{For: 2 * time.Hour}, "1")
+	for _, s := range o.merged(other.stored()) {
+		if e := s.Maintenance["1"]; e.HeldSince.IsZero() || time.Until(e.Until) < time.Hour {
+			t.Errorf("got %s", s.Marshal())
+		}
+	}
+}

@@ -19,6 +19,8 @@ const (
 	overduePeriod = 24 * time.Hour
 	// donePeriod is how long the instances have to learn that a maintenance was reported done.
 	donePeriod = time.Hour
+	// extensionPeriod is how long after a hold has run out an announcement still extends it.
+	extensionPeriod = time.Hour
 )
 
 // ErrOtherMaintenance means that a restart check is outdated, because somebody has announced maintenance since.
@@ -67,11 +69,15 @@ func (m *Manager) Announce(ctx context.Context, last *cluster.Snapshot, nodes []
 }
 
 func (s *State) cancel(nodes []string, name string, e Entry) (result string) {
-	if !slices.ContainsFunc(nodes, func(node string) bool { return entryOf(s.Maintenance, node) != nil }) {
+	if !slices.ContainsFunc(nodes, func(node string) bool { return s.awaited(node) != nil }) {
 		return "no maintenance of " + name + " is announced"
 	}
 	for _, node := range nodes {
 		s.setMaintenance(node, nil)
+		// A later entry without a hold replaces a hold that has run out. A merge would undo a deletion.
+		if old := s.awaited(node); old != nil {
+			s.Finished[node] = Entry{Since: old.Since.Add(time.Nanosecond), Until: old.Until}
+		}
 	}
 	s.addEventf(e.Since, "Maintenance of %s ended%s", name, e.byAndReason())
 	return "maintenance of " + name + " ended"
@@ -86,6 +92,9 @@ func (s *State) announce(nodes []string, name string, e Entry) (result string) {
 	for _, node := range nodes {
 		own := e
 		own.HeldSince = cmp.Or(e.HeldSince, s.Maintenance[node].HeldSince)
+		if old := s.awaited(node); old != nil && e.Since.Sub(old.Until) < extensionPeriod {
+			own.HeldSince = cmp.Or(own.HeldSince, old.HeldSince)
+		}
 		s.setMaintenance(node, &own)
 		if own.HeldSince.IsZero() {
 			hold = ""

@@ -88,13 +88,17 @@ func unlessEnded(e *Entry, by *State) *Entry {
 	return e
 }
 
-// longest returns the entry that ends last, or the first one if they end together. Both may be nil.
+// longest returns the entry that ends last, or the first one if they end together, with the later hold. Both may be nil.
 func longest(a, b *Entry) *Entry {
 	if a == nil || b == nil {
 		return cmp.Or(a, b)
 	}
 	if !a.Until.IsZero() && IsActive(b, a.Until) {
-		return b
+		a, b = b, a
 	}
-	return a
+	e := *a
+	if b.HeldSince.After(e.HeldSince) {
+		e.HeldSince = b.HeldSince
+	}
+	return &e
 }
