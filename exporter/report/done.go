@@ -27,6 +27,7 @@ type doneRequest struct {
 
 // doneAnswer has a result if the source agrees, and otherwise a reason.
 type doneAnswer struct {
+	Agrees bool   `json:"agrees"`
 	Result string `json:"result"`
 	Reason string `json:"reason"`
 	// IsCertain is false if the nodes could not be checked.
@@ -42,7 +43,7 @@ func (o MaintenanceOptions) finish(ctx context.Context, sources []source) (clust
 		switch {
 		case err != nil:
 			return cluster.Unknown, err
-		case a.Result != "":
+		case a.Agrees:
 			fmt.Fprintln(o.Out, a.Result)
 			return cluster.Healthy, nil
 		case !time.Now().Before(deadline):
@@ -71,19 +72,19 @@ func askDone(ctx context.Context, sources []source, q doneRequest) (*doneAnswer,
 	dryRun := q
 	dryRun.IsDryRun = true
 	for _, s := range sources[1:] {
-		if a, err := s.finish(ctx, dryRun); err != nil || a.Result == "" {
+		if a, err := s.finish(ctx, dryRun); err != nil || !a.Agrees {
 			return a, err
 		}
 	}
 	var results []string
 	for _, s := range sources {
 		a, err := s.finish(ctx, q)
-		if err != nil || a.Result == "" {
+		if err != nil || !a.Agrees {
 			return a, err
 		}
 		results = append(results, labelResult(a.Result, s, sources))
 	}
-	return &doneAnswer{Result: strings.Join(results, "\n")}, nil
+	return &doneAnswer{Agrees: true, Result: strings.Join(results, "\n")}, nil
 }
 
 // answer carries out the request on polls that begin after it.
@@ -110,7 +111,7 @@ func (q doneRequest) answer(
 	case err != nil:
 		return nil, err
 	default:
-		return &doneAnswer{Result: fmt.Sprintf("cluster %s: %s", s.Cluster, result)}, nil
+		return &doneAnswer{Agrees: true, Result: fmt.Sprintf("cluster %s: %s", s.Cluster, result)}, nil
 	}
 }
 
@@ -127,7 +128,7 @@ func (q doneRequest) record(ctx context.Context, manager *requests.Manager, s *c
 		return "", err
 	}
 	if q.IsDryRun {
-		return "ready", manager.CheckDone(s, names, nodes.CheckDone)
+		return "", manager.CheckDone(s, names, nodes.CheckDone)
 	}
 	return manager.Finish(ctx, s, names, cmp.Or(q.By, unknownUser), nodes.CheckDone)
 }

@@ -89,7 +89,7 @@ func TestDoneSeesControllerThatHasJustStopped(t *testing.T) {
 		for _, id := range []int32{102, 103} {
 			q := doneRequest{Nodes: Nodes{IDs: []int32{id}}}
 			a, err := q.answer(t.Context(), requests.NewManager(heldStore("102", "103"), nil, nil), poll)
-			if err != nil || (a.Result != "") != (id == 103) {
+			if err != nil || a.Agrees != (id == 103) {
 				t.Errorf("controller %d: got %+v, %v", id, a, err)
 			}
 		}
@@ -132,7 +132,7 @@ func TestDoneWithoutInstance(t *testing.T) {
 			t.Errorf("without a shared state: %v", err)
 		}
 		p.lock = unusedLock{}
-		if a, err := p.finish(t.Context(), q); err != nil || a.Result == "" || isBlocked() {
+		if a, err := p.finish(t.Context(), q); err != nil || !a.Agrees || isBlocked() {
 			t.Errorf("got %+v, %v", a, err)
 		}
 	})

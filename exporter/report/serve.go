@@ -261,7 +261,7 @@ func Finish(w http.ResponseWriter, r *http.Request, watcher *watch.Watcher, user
 	if err != nil {
 		return "", err
 	}
-	if a.Result != "" && !q.IsDryRun {
+	if a.Agrees && !q.IsDryRun {
 		result = a.Result
 		// This poll records the restart. If it fails, elections wait for the next one.
 		_, _ = watcher.PollNow(ctx)

@@ -338,7 +338,8 @@ func (e *evaluation) whyInMaintenance(broker int32) string {
 	case !found || !requests.IsActive(&entry, e.now):
 		return ""
 	case entry.HeldSince.IsZero():
-		return fmt.Sprintf("broker %d is in maintenance until it has restarted and is in sync, or until %s", broker, cluster.InUTC(entry.Until))
+		return fmt.Sprintf("broker %d is in maintenance until it has restarted and is in sync, or until %s; "+
+			"to end it yourself, run evenkeel maintenance %[1]d with --done or --for=0s", broker, cluster.InUTC(entry.Until))
 	default:
 		return fmt.Sprintf("broker %d is in maintenance until evenkeel maintenance %[1]d --done, or until %s", broker, cluster.InUTC(entry.Until))
 	}

@@ -41,7 +41,7 @@ func (m *Manager) Finish(ctx context.Context, last *cluster.Snapshot, nodes []st
 	case err != nil:
 		return "", err
 	case len(finished) == 0:
-		return cluster.NameNodes(last, nodes) + ": running, in sync and not in maintenance", nil
+		return cluster.NameNodes(last, nodes) + ": running, in sync and not in maintenance, so there was no check for a restart", nil
 	default:
 		return "maintenance of " + cluster.NameNodes(last, finished) + " is done" + warnings, nil
 	}

@@ -74,7 +74,8 @@ func (m *Manager) Replace(ctx context.Context, s State) (revision int32, err err
 	return m.store.Data.Store(ctx, s.Marshal(), s.Revision)
 }
 
-// Refresh reads the state, which another instance may have changed, and returns it without what has expired.
+// Refresh reads the state, which another instance may have changed, and returns it without what has expired. If
+// 0.6.0 has dropped a hold, Refresh stores it again.
 func (m *Manager) Refresh(ctx context.Context) (State, error) {
 	ctx, cancel := context.WithTimeout(ctx, refreshTimeout)
 	defer cancel()
