@@ -51,7 +51,7 @@ var otherProblems = []func(*sceneSnapshot, int){
 		s.Maintenance = []cluster.Announcement{{Node: "2", Since: s.Finished, Until: s.Finished.Add(time.Hour)}}
 	},
 	func(s *sceneSnapshot, _ int) {
-		s.Restarts = map[string][]cluster.Restart{"2": slices.Repeat([]cluster.Restart{{Stopped: s.Finished}}, 6)}
+		s.Restarts = map[string][]cluster.Restart{"1": {{Stopped: s.Finished}}, "2": slices.Repeat([]cluster.Restart{{Stopped: s.Finished}}, 6)}
 	},
 	func(s *sceneSnapshot, _ int) { s.StaleEpoch = &cluster.StaleEpoch{Current: 3, Needed: 9} },
 	func(s *sceneSnapshot, _ int) { s.Unconfirmed = true },

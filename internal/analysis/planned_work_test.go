@@ -234,6 +234,39 @@ func TestOrderlyRestarts(t *testing.T) {
 	}
 }
 
+func (g *stage) roll(order string, pause time.Duration) {
+	for _, digit := range strings.ReplaceAll(order, " ", "") {
+		g.stop(int(digit - '0'))
+		g.start(int(digit - '0'))
+		g.wait(pause)
+	}
+}
+
+func TestWhichRestartsAreOutOfTurn(t *testing.T) {
+	for order, want := range map[string]string{
+		"0000":                "xxxx",
+		"00 012 012 012":      "xxx..",
+		"01 01 01 01 01 0":    "......",
+		"01 01 01 01 01 01 0": "xxxxxxx",
+	} {
+		g := newStage(t, "")
+		g.roll(order, interval)
+		got := ""
+		for _, r := range g.last.Restarts["0"] {
+			got += map[bool]string{true: "x", false: "."}[r.IsOutOfTurn]
+		}
+		clustertest.Equal(t, order, got, want)
+	}
+}
+
+func TestSlowEndlessRoll(t *testing.T) {
+	for order, want := range map[string]bool{"01 01 01 01 01 01 01": true, "000000": false} {
+		g := newStage(t, "")
+		g.roll(order, 16*time.Minute)
+		clustertest.Equal(t, order, g.last.Problem(cluster.ProblemKey{Kind: "endless roll"}) != nil, want)
+	}
+}
+
 func TestShrinksAroundOrderlyRestarts(t *testing.T) {
 	for after, want := range map[time.Duration][]string{30 * time.Second: nil, 75 * time.Second: {alert.ISRFlapping.Name}} {
 		g := newStage(t, "")

@@ -70,6 +70,9 @@ type Restart struct {
 // ShutdownPeriod is how long before its stop a broker may begin to hand over its partitions.
 const ShutdownPeriod = time.Minute
 
+// EndlessRounds is the round in which a rolling restart gets a warning, however orderly it is.
+const EndlessRounds = 6
+
 // IsOrderly reports whether a restart looks like a part of a rolling restart that is going well.
 func IsOrderly(r Restart) bool { return !r.IsSuspect && !r.IsOutOfTurn }
 

@@ -67,7 +67,7 @@ func (t *Tracker) isControlledShutdown(s *cluster.Snapshot, b *cluster.Broker) b
 		return false
 	}
 	// A broker that runs out of memory may drop out of the ISRs first.
-	if lag, isLagging := previous.History.CatchUps[b.ID]; isLagging && s.Finished.Sub(lag.Since) > cluster.ShutdownPeriod {
+	if lag, isLagging := previous.History.CatchUps[b.ID]; isLagging && !lag.CannotCopy && s.Finished.Sub(lag.Since) > cluster.ShutdownPeriod {
 		return false
 	}
 	lastContact := s.Disconnected

@@ -108,8 +108,12 @@ func runningBefore(s *cluster.Snapshot, node string, started, at time.Time) (evi
 	if b != nil && b.Registration != nil && isOlder(b.Registration.Registered) {
 		return "it has been registered since " + cluster.InUTC(b.Registration.Registered), true
 	}
+	if b != nil {
+		l := s.History.Leadership[b.ID]
+		return fmt.Sprintf("it has been leading %s since %s", l.Partition, cluster.InUTC(l.Since)), l.Epoch >= 0 && isOlder(l.Since)
+	}
 	for _, terms := range s.History.Terms {
-		if last := terms[len(terms)-1]; b == nil && last.Leader == node && last.Epoch != 0 && isOlder(last.Start) {
+		if last := terms[len(terms)-1]; last.Leader == node && last.Epoch != 0 && isOlder(last.Start) {
 			return "it has been the leader since " + cluster.InUTC(last.Start), true
 		}
 	}

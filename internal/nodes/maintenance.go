@@ -22,10 +22,10 @@ func (o observation) followMaintenance(s *cluster.Snapshot, isNewRestart bool) {
 	case r == nil:
 	case !isOpen:
 		leaveMaintenance(r, now)
-	case r.Deadline.After(a.Since):
+	case !r.Announced.IsZero():
 		// The maintenance may have been extended or shortened.
 		r.Deadline = a.Until
-	case r.Started.IsZero(), !r.Announced.IsZero(), o.hasStartedSince(s, a.Since):
+	case r.Started.IsZero(), o.hasStartedSince(s, a.Since):
 		r.Announced = a.Since
 		r.Deadline = a.Until
 	}

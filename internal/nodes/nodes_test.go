@@ -74,6 +74,13 @@ func newEpoch(s *cluster.Snapshot) { partition(s).LeaderEpoch += 2 }
 func refuses(s *cluster.Snapshot)  { s.Brokers[0].Probe.Status = cluster.BrokerRefused }
 func hangs(s *cluster.Snapshot)    { s.Brokers[0].Probe.Status = cluster.BrokerTimeout }
 
+func both(a, b change) change {
+	return func(s *cluster.Snapshot) {
+		a(s)
+		b(s)
+	}
+}
+
 func lags(s *cluster.Snapshot) {
 	partition(s).Leader = 1
 	partition(s).ISR = []int32{1, 2}
@@ -134,7 +141,7 @@ func TestEvidenceOfBrokerRestarts(t *testing.T) {
 		"killed and fenced":          {[][]change{{}, {refuses}, {down}, {newEpoch}, {newEpoch}}, "counts", 1, ""},
 		"without a controller":       {[][]change{{}, {refuses, unreadable}, {unreadable}, {newEpoch}}, "orderly", 1, "Broker 0 restarted"},
 		"ZooKeeper shows it too":     {[][]change{{}, {refuses}, {session(2, time.Minute)}, {newEpoch}}, "counts", 1, "Broker 0 registered again"},
-		"a proxy restarts":           {[][]change{{}, {refuses, unreadable}, {}}, "", 0, ""},
+		"a proxy restarts":           {[][]change{{}, {unreadable}, {refuses, unreadable}, {}}, "", 0, ""},
 		"a timeout":                  {[][]change{{}, {hangs}, {newEpoch}}, "", 0, ""},
 		"it never answered":          {[][]change{{refuses}, {refuses}, {newEpoch}}, "", 0, ""},
 		"the session is the same":    {[][]change{{old}, {old, refuses}, {old, newEpoch}}, "", 0, ""},
@@ -327,28 +334,29 @@ func TestCheckDone(t *testing.T) {
 		found change
 		want  error
 	}{
-		"no evidence":               {"0", unchanged, nil},
-		"a new connection":          {"0", connected(time.Minute), nil},
-		"the old connection":        {"0", connected(0), ErrNotRestarted},
-		"the old registration":      {"0", session(1, -time.Hour), ErrNotRestarted},
-		"ZooKeeper's clock is slow": {"0", session(2, -time.Minute), nil},
-		"down":                      {"0", down, ErrNotReady},
-		"not responding":            {"0", hangs, ErrNotReady},
-		"catching up":               {"0", lags, ErrNotReady},
-		"its controller is behind":  {"0", behind(0), ErrNotReady},
-		"unknown ISRs":              {"0", unreadable, ErrUnknown},
-		"hidden topics":             {"0", func(s *cluster.Snapshot) { s.HiddenTopics = true }, ErrUnknown},
-		"a controller":              {"101", unchanged, nil},
-		"a late controller":         {"101", behind(101), ErrNotReady},
-		"the same term":             {"101", leads, ErrNotRestarted},
-		"an unknown node":           {"102", unchanged, ErrUnknown},
-		"a server without uptime":   {zk, unchanged, nil},
-		"a new server":              {zk, serving(time.Second, 1), nil},
-		"the old server":            {zk, serving(time.Hour, 1), ErrNotRestarted},
-		"a stopped server":          {zk, serverDown, ErrNotReady},
+		"no evidence":                {"0", newEpoch, nil},
+		"only the connection is new": {"0", connected(time.Minute), ErrNotRestarted},
+		"the old connection":         {"0", both(newEpoch, connected(0)), ErrNotRestarted},
+		"the old registration":       {"0", both(newEpoch, session(1, -time.Hour)), ErrNotRestarted},
+		"ZooKeeper's clock is slow":  {"0", session(2, -time.Minute), nil},
+		"down":                       {"0", down, ErrNotReady},
+		"not responding":             {"0", hangs, ErrNotReady},
+		"catching up":                {"0", lags, ErrNotReady},
+		"its controller is behind":   {"0", behind(0), ErrNotReady},
+		"unknown ISRs":               {"0", unreadable, ErrUnknown},
+		"hidden topics":              {"0", func(s *cluster.Snapshot) { s.HiddenTopics = true }, ErrUnknown},
+		"a controller":               {"101", unchanged, nil},
+		"a late controller":          {"101", behind(101), ErrNotReady},
+		"the same term":              {"101", leads, ErrNotRestarted},
+		"an unknown node":            {"102", unchanged, ErrUnknown},
+		"a server without uptime":    {zk, unchanged, nil},
+		"a new server":               {zk, serving(time.Second, 1), nil},
+		"the old server":             {zk, serving(time.Hour, 1), ErrNotRestarted},
+		"a stopped server":           {zk, serverDown, ErrNotReady},
 	} {
 		var g scene
-		g.poll(0, session(1, -time.Hour))
+		g.poll(-cluster.MaxTrialPeriod, session(1, -time.Hour))
+		g.poll(cluster.MaxTrialPeriod, session(1, -time.Hour))
 		a := g.announce(c.node)
 		a.HeldSince = a.Since
 		// An extension demands no further restart.

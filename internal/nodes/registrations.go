@@ -22,15 +22,17 @@ type registration struct {
 	recent []time.Time
 	// refusal is nil unless the broker has closed its connection and refused the next, and has stayed registered since.
 	refusal *refusal
+	// led is a partition that the broker led when it last responded, and epoch is its leader epoch.
+	led   cluster.PartitionName
+	epoch int32
 }
 
 // refusal is the only sign of a quick restart without ZooKeeper.
 type refusal struct {
 	since time.Time
-	// led is a partition that the broker led before, if any.
-	led cluster.Leadership
-	// wasInISR is true if the broker had not handed over its partitions.
-	wasInISR bool
+	// mayHaveCrashed is true if a poll has read the ISRs meanwhile. After a controlled shutdown, that poll would have
+	// found the broker stopped, and the refusal would not decide.
+	mayHaveCrashed bool
 }
 
 // followRegistration updates the registration of a broker and its views, and sets the start that it shows.
@@ -53,7 +55,8 @@ func (t *Tracker) followRegistration(o *observation, s *cluster.Snapshot, b *clu
 		if !isFirst || hasJustJoined(s, b) {
 			o.start = t.newRegistration(b, r.since, now)
 		}
-	case r.session == 0:
+	}
+	if r.session == 0 && !b.IsDown() {
 		t.followRefusal(o, s, b)
 	}
 	if o.start != nil && !isFirst && t.hasRecentPoll {
@@ -103,33 +106,39 @@ func hasJustJoined(s *cluster.Snapshot, b *cluster.Broker) bool {
 func (t *Tracker) followRefusal(o *observation, s *cluster.Snapshot, b *cluster.Broker) {
 	r := o.registration
 	isRefusing := b.Probe.Status == cluster.BrokerRefused
-	if old := t.previousBroker(b.ID); isRefusing && old != nil && old.Probe.Answered() {
-		r.refusal = cmp.Or(r.refusal, &refusal{since: s.Finished, led: o.trial.Leadership})
+	if old := t.previousBroker(b.ID); isRefusing && o.start == nil && old != nil && old.Probe.Answered() {
+		r.refusal = cmp.Or(r.refusal, &refusal{since: s.Finished})
 	}
 	refused := r.refusal
-	if refused == nil || !cluster.KnowsISRs(s) {
-		return
+	switch {
+	case !cluster.KnowsISRs(s):
+	case isRefusing && refused != nil:
+		refused.mayHaveCrashed = true
+	case b.Probe.Answered():
+		r.refusal = nil
+		// If the broker has stayed the leader, a proxy or a firewall has refused the connection.
+		isSameTerm := r.followLeader(s, b.ID)
+		if refused != nil && !isSameTerm {
+			r.since = s.Finished
+			o.start = &start{stopped: refused.since, started: s.Finished, event: fmt.Sprintf("Broker %d restarted", b.ID)}
+			o.mayHaveCrashed = refused.mayHaveCrashed
+		}
 	}
-	// If the broker has left the ISRs, it counts as stopped, and its restart has been judged already.
-	if isRefusing {
-		refused.wasInISR = true
-	}
-	if !b.Probe.Answered() {
-		return
-	}
-	r.refusal = nil
-	// A proxy or a firewall has refused the connection.
-	if stillLeads(s, b.ID, refused.led) {
-		return
-	}
-	r.since = s.Finished
-	o.start = &start{stopped: refused.since, started: s.Finished, event: fmt.Sprintf("Broker %d restarted", b.ID)}
-	o.mayHaveCrashed = refused.wasInISR
 }
 
-// stillLeads reports whether a broker leads a partition in the same epoch as before.
-func stillLeads(s *cluster.Snapshot, broker int32, before cluster.Leadership) bool {
+// followLeader reports whether a broker still leads its partition in the same epoch. Otherwise, it chooses another one.
+func (r *registration) followLeader(s *cluster.Snapshot, broker int32) (isSameTerm bool) {
 	metadata, _ := s.Metadata.Get()
-	p := metadata.Topic(before.Partition.Topic).Partition(before.Partition.Partition)
-	return p != nil && p.Leader == broker && p.LeaderEpoch == before.Epoch
+	if p := metadata.Topic(r.led.Topic).Partition(r.led.Partition); p != nil && p.Leader == broker && p.LeaderEpoch == r.epoch {
+		return true
+	}
+	r.led = cluster.PartitionName{}
+	for t, p := range metadata.Partitions() {
+		if p.Leader == broker {
+			r.led = cluster.NameOf(t, p)
+			r.epoch = p.LeaderEpoch
+			break
+		}
+	}
+	return false
 }

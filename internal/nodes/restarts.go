@@ -114,32 +114,42 @@ func closeRoll(peers []observation, now time.Time) {
 	}
 }
 
-// judgeTurn marks the latest restarts of a node as out of turn if no other node has kept up with them. One other node
-// is enough, because a roll may cover only a pool, and polls may miss restarts.
+// judgeTurn marks the latest restarts of a node as out of turn if a rolling restart does not explain them.
 func (r *record) judgeTurn(peers []observation) {
 	for i, first := range r.restarts {
-		latest := r.restarts[i:]
-		others := 0
-		for _, peer := range peers {
-			if peer.record != r {
-				others = max(others, peer.orderlyRestartsSince(first.Stopped))
+		if latest := r.restarts[i:]; !first.IsPast && isOutOfTurn(latest, r.turnsOfOthers(peers, first.Stopped)) {
+			for j := range latest {
+				latest[j].IsOutOfTurn = true
 			}
+			return
 		}
-		if first.IsPast || len(latest)-others <= maxLead {
-			continue
-		}
-		for j := range latest {
-			latest[j].IsOutOfTurn = true
-		}
-		return
 	}
 }
 
-func (r *record) orderlyRestartsSince(since time.Time) (n int) {
-	for _, restart := range r.restarts {
-		if cluster.IsOrderly(restart) && !restart.Stopped.Before(since) {
-			n++
-		}
+func isOutOfTurn(own []cluster.Restart, others int) bool {
+	switch {
+	case len(own) > cluster.EndlessRounds:
+		// Two failing nodes must not vouch for each other forever.
+		return true
+	case own[0].IsOutOfTurn:
+		// The node is back in turn as soon as another one restarts.
+		return others == 0
+	default:
+		return len(own)-others > maxLead
 	}
-	return n
+}
+
+// turnsOfOthers returns the most orderly restarts that another node has had since some time. One node is enough,
+// because a roll may cover only a pool, and polls may miss restarts.
+func (r *record) turnsOfOthers(peers []observation, since time.Time) (most int) {
+	for _, peer := range peers {
+		n := 0
+		for _, restart := range peer.restarts {
+			if peer.record != r && cluster.IsOrderly(restart) && !restart.Stopped.Before(since) {
+				n++
+			}
+		}
+		most = max(most, n)
+	}
+	return most
 }

@@ -13,9 +13,6 @@ import (
 	"github.com/evenkeel/evenkeel/internal/lifecycle"
 )
 
-// endlessRounds is the round in which a rolling restart gets a warning, however orderly it is.
-const endlessRounds = 6
-
 // checkEndlessRoll is the backstop for orderly restarts. It names the node that has reached the last round first.
 func (d *detector) checkEndlessRoll() {
 	s := d.snapshot
@@ -23,12 +20,12 @@ func (d *detector) checkEndlessRoll() {
 	node := ""
 	for _, name := range slices.Sorted(maps.Keys(s.Restarts)) {
 		rounds := slices.DeleteFunc(slices.Clone(s.Restarts[name]), func(r cluster.Restart) bool {
-			return r.IsPast || !r.Announced.IsZero() || !cluster.IsOrderly(r)
+			return r.IsPast || !r.Announced.IsZero() || r.IsSuspect
 		})
-		if len(rounds) < endlessRounds {
+		if len(rounds) < cluster.EndlessRounds || !takesTurns(s, name, rounds[1].Stopped) {
 			continue
 		}
-		if first == nil || rounds[endlessRounds-1].Stopped.Before(first[endlessRounds-1].Stopped) {
+		if first == nil || rounds[cluster.EndlessRounds-1].Stopped.Before(first[cluster.EndlessRounds-1].Stopped) {
 			first = rounds
 			node = name
 		}
@@ -49,6 +46,17 @@ func (d *detector) checkEndlessRoll() {
 		p.Subject = node
 	}
 	d.add(p)
+}
+
+// takesTurns reports whether another node of the same role has stopped since some time.
+func takesTurns(s *cluster.Snapshot, node string, since time.Time) bool {
+	for other := range s.Restarts {
+		last, _ := cluster.LastRestart(s, other)
+		if other != node && cluster.RoleOf(s, other) == cluster.RoleOf(s, node) && !last.Stopped.Before(since) {
+			return true
+		}
+	}
+	return false
 }
 
 // checkMaintenance shows who is in maintenance. The nodes of one command are one problem.

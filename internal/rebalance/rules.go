@@ -276,7 +276,8 @@ func (e *evaluation) unstable(*Candidate) (message string, until time.Time) {
 
 func (e *evaluation) isRestartingInOrder(broker int32) bool {
 	r, found := cluster.LastRestart(e.s, cluster.NodeName(broker))
-	return found && r.Ended.IsZero() && cluster.IsUnderway(r, e.s.Finished) && cluster.IsOrderly(r) && !cluster.IsForbidden(e.s, cluster.ForbidReplicas, broker)
+	isRestarting := found && r.Ended.IsZero() && cluster.IsUnderway(r, e.s.Finished)
+	return isRestarting && cluster.IsOrderly(r) && !cluster.IsForbidden(e.s, cluster.ForbidReplicas, broker)
 }
 
 func (e *evaluation) isDownForADay(broker int32) bool {
