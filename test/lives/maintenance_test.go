@@ -215,10 +215,10 @@ func (t *truth) noteAnnouncement(n node, opts commands.MaintenanceOptions, s *cl
 	if opts.For == 0 || opts.Hold || old == nil || !old.isHeld {
 		return
 	}
-	// After the deadline, it depends on the polls whether there was still a hold to extend.
+	// An hour after the deadline, a hold can only be extended if no poll has found the node running.
 	shown := cluster.AnnouncementOf(s, t.nameOf(n))
 	isShownHeld := shown != nil && !shown.HeldSince.IsZero()
-	if isShownHeld || !old.mayHaveEnded {
+	if isShownHeld || !old.mayHaveEnded || time.Since(old.until) < time.Hour {
 		a.isHeld = true
 		a.began = old.began
 		a.polled = old.polled

@@ -282,22 +282,32 @@ func (t *truth) judgeTurns(n node, nodes []node, roll *rollTruth) {
 			seen = append(seen, r)
 		}
 	}
-	for first := range seen {
-		for end := first + outOfTurn; end <= len(seen); end++ {
-			stretch := seen[first:end]
-			others := t.mostTurns(n, nodes, seen[first].stopped, seen[end-1].seen)
-			distinct := countRestarts(stretch, func(r *nodeRestart) bool { return !r.isRepeated })
-			for _, r := range stretch {
-				own := distinct
-				if r.isRepeated {
-					own = len(stretch)
-				}
-				r.isOutOfTurn = r.isOutOfTurn || own-others >= outOfTurn
+	for end, last := range seen {
+		for start, first := range seen[:end] {
+			others := t.mostTurns(n, nodes, first.stopped, last.seen)
+			switch {
+			case !first.isOutOfTurn:
+				markOutOfTurn(seen[start:end+1], others+outOfTurn)
+			case others == 0:
+				// A node that was out of turn only starts over once another one has restarted.
+				last.isOutOfTurn = true
 			}
 		}
 	}
+	markOutOfTurn(seen, endlessRounds+1)
 	rounds := countRestarts(all, func(r *nodeRestart) bool { return !r.stopped.Before(roll.began) })
 	t.allow(rounds >= endlessRounds && time.Since(roll.last) < rollPause+slack, flappingOf(n))
+}
+
+// markOutOfTurn marks some restarts of a node if evenkeel must have counted at least a number of them.
+func markOutOfTurn(all []*nodeRestart, limit int) {
+	if len(all) < limit {
+		return
+	}
+	distinct := countRestarts(all, func(r *nodeRestart) bool { return !r.isRepeated })
+	for _, r := range all {
+		r.isOutOfTurn = r.isOutOfTurn || r.isRepeated || distinct >= limit
+	}
 }
 
 // mostTurns returns the most orderly restarts that the polls of a period may have found for any node but one.
