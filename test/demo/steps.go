@@ -64,7 +64,7 @@ func maintenanceSteps(c *testbed.Cluster, w *evenkeel) []step {
 			name: "Announce maintenance, and shut down broker 1.",
 			look: "evenkeel checks that the broker can be stopped. This time it only shows a note, and nothing alerts before the deadline.",
 			do: func(ctx context.Context) error {
-				if err := w.command(ctx, "maintenance", "1", "--for=10m", "--wait=2m", "--reason=demo"); err != nil {
+				if err := w.command(ctx, "maintenance", "1", "--for=10m", "--wait=2m", "--hold", "--reason=demo"); err != nil {
 					return err
 				}
 				return c.Broker(1).Terminate(ctx)
@@ -72,10 +72,15 @@ func maintenanceSteps(c *testbed.Cluster, w *evenkeel) []step {
 			done: func(v status) bool { return v.leaders() == "0 0" && v.status(1) != "alive" && v.isQuiet() },
 		},
 		{
-			name: "Start broker 1 again.",
+			name: "Start broker 1 again, and end its maintenance.",
 			page: "/history",
-			look: "Its maintenance ends once it is in sync, and it gets its partitions back.",
-			do:   c.Broker(1).Start,
+			look: "The command waits until the broker is in sync. The broker then gets its partitions back.",
+			do: func(ctx context.Context) error {
+				if err := c.Broker(1).Start(ctx); err != nil {
+					return err
+				}
+				return w.command(ctx, "maintenance", "1", "--done", "--wait=2m")
+			},
 			done: func(v status) bool { return v.leaders() == "0 1" && len(v.Maintenance) == 0 && v.isHealthy() },
 		},
 	}
