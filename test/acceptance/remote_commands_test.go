@@ -215,8 +215,8 @@ func (h *outsideHost) testCurl(t *testing.T) {
 	}
 }
 
-// testRollingRestart runs the documented script, and interrupts each of its commands once. The election for broker 0 is
-// interrupted, that for broker 1 uses HTTP/2, and that for broker 2 uses HTTP/1.1.
+// testRollingRestart runs the documented script and a restart check, and interrupts each kind of request once. The
+// election for broker 0 is interrupted, that for broker 1 uses HTTP/2, and that for broker 2 uses HTTP/1.1.
 func (h *outsideHost) testRollingRestart(t *testing.T) {
 	c := h.cluster
 	producer, err := c.StartProducer(t.Context(), "busy", 20)
@@ -224,8 +224,9 @@ func (h *outsideHost) testRollingRestart(t *testing.T) {
 	in := startIngress(t, h, announceRequest, electionRequest, restartCheckRequest)
 	client, err := os.ReadFile(h.clientFile)
 	must(t, err)
+	loop := documentedScript(t) + "evenkeel check --cluster=c --restart=0 --wait=30m\n"
 	// The script needs the PATH on which runRollingRestart puts ssh and evenkeel.
-	script := strings.Join(h.command(ingressURL, `PATH="$PATH"`, "sh", tempFile(t, documentedScript(t))), " ")
+	script := strings.Join(h.command(ingressURL, `PATH="$PATH"`, "sh", tempFile(t, loop)), " ")
 	stopped := 0
 	restarted, _, err := runRollingRestart(t, c, script, "", func() {
 		stopped++

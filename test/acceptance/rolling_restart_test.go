@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"sync"
 	"syscall"
@@ -15,7 +16,7 @@ import (
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
 
-// unannouncedScript is the loop that earlier releases documented, and that operators still run.
+// unannouncedScript is the loop that 0.5.0 documented, and that operators still run.
 const unannouncedScript = `set -e
 for broker in 0 1 2; do
 	evenkeel check --restart=$broker --wait=30m
@@ -23,6 +24,16 @@ for broker in 0 1 2; do
 	evenkeel elect --broker=$broker --skip-settle --wait=30m --yes
 done
 evenkeel check --restart=0 --wait=30m
+`
+
+// unheldScript is the loop that 0.6.0 documented.
+const unheldScript = `set -e
+for broker in 0 1 2; do
+	evenkeel maintenance $broker --cluster=c --for=30m --wait=30m
+	ssh kafka$broker sudo systemctl restart kafka
+	evenkeel elect --cluster=c --broker=$broker --skip-settle --wait=30m --yes
+done
+evenkeel check --cluster=c --restart=0 --wait=30m
 `
 
 // TestRollingRestart runs both scripts while a producer writes with acks=all and an unrelated consumer group has
@@ -66,11 +77,35 @@ func checkRollingRestart(t *testing.T, c *testbed.Cluster, script, configFile st
 	}
 }
 
-// runRollingRestart runs a script and returns the hosts that it restarted. Its ssh asks this process to
-// restart a broker, and whileStopped is called before the broker starts again.
+// runRollingRestart is runScript with an ssh that restarts a broker. whileStopped is called before it starts again.
 func runRollingRestart(t *testing.T, c *testbed.Cluster, script, configFile string, whileStopped func()) (restarted, output string, err error) {
 	t.Helper()
-	ctx := t.Context()
+	var starting sync.WaitGroup
+	defer starting.Wait()
+	return runScript(t, script, configFile, func(host string) error {
+		broker := brokerOn(c, host)
+		err := broker.Terminate(t.Context())
+		whileStopped()
+		// systemctl does not wait until Kafka is ready, either.
+		starting.Go(func() { startServer(t, broker) })
+		return err
+	})
+}
+
+func brokerOn(c *testbed.Cluster, host string) *testbed.Server {
+	return c.Broker(int(host[len(host)-1] - '0'))
+}
+
+// startServer may be called from any goroutine.
+func startServer(t *testing.T, s *testbed.Server) {
+	if err := s.Start(t.Context()); err != nil {
+		t.Errorf("start %s: %v", s.Name(), err)
+	}
+}
+
+// runScript runs a script whose ssh command calls a function, and returns the hosts that it was called for.
+func runScript(t *testing.T, script, configFile string, ssh func(host string) error) (restarted, output string, err error) {
+	t.Helper()
 	dir := t.TempDir()
 	requests := filepath.Join(dir, "requests")
 	responses := filepath.Join(dir, "responses")
@@ -83,7 +118,6 @@ func runRollingRestart(t *testing.T, c *testbed.Cluster, script, configFile stri
 		must(t, os.WriteFile(filepath.Join(dir, name), []byte("#!/bin/sh\n"+command+"\n"), 0o755))
 	}
 	restarts := make(chan string)
-	var starting sync.WaitGroup
 	go func() {
 		var hosts []string
 		for {
@@ -94,21 +128,14 @@ func runRollingRestart(t *testing.T, c *testbed.Cluster, script, configFile stri
 				return
 			}
 			hosts = append(hosts, name)
-			broker := c.Broker(int(name[len(name)-1] - '0'))
 			answer := "ok"
-			if err := broker.Terminate(ctx); err != nil {
+			if err := ssh(name); err != nil {
 				answer = err.Error()
 			}
-			whileStopped()
-			starting.Go(func() { // systemctl does not wait until Kafka is ready, either
-				if err := broker.Start(ctx); err != nil {
-					t.Errorf("start %s: %v", broker.Name(), err)
-				}
-			})
 			_ = os.WriteFile(responses, []byte(answer+"\n"), 0o600) // otherwise the script fails
 		}
 	}()
-	shell := exec.CommandContext(ctx, "sh", "-c", script)
+	shell := exec.CommandContext(t.Context(), "sh", "-c", script)
 	shell.Env = append(
 		os.Environ(),
 		"PATH="+dir+":"+os.Getenv("PATH"),
@@ -119,20 +146,24 @@ func runRollingRestart(t *testing.T, c *testbed.Cluster, script, configFile stri
 	out, err := shell.CombinedOutput()
 	t.Logf("after %s: %v\n%s", time.Since(started).Round(time.Second), err, out)
 	must(t, os.WriteFile(requests, nil, 0o600)) // ends the goroutine
-	hosts := <-restarts
-	starting.Wait()
-	return hosts, string(out), err
+	return <-restarts, string(out), err
 }
 
-// documentedScript returns the script for the testbed's brokers.
+// documentedScript returns the manual's script for the testbed's brokers.
 func documentedScript(t *testing.T) string {
+	t.Helper()
+	return documentedLoop(t, 0, "0", "1", "2")
+}
+
+// documentedLoop returns one of the manual's scripts, with other nodes in its loop.
+func documentedLoop(t *testing.T, index int, nodes ...string) string {
 	t.Helper()
 	text, err := os.ReadFile("../../docs/planned-work.md")
 	must(t, err)
-	_, script, _ := strings.Cut(string(text), "```sh\nset -e\n")
-	script, _, found := strings.Cut(script, "```")
-	if !found {
-		t.Fatal("docs/planned-work.md has no script")
+	scripts := regexp.MustCompile("(?s)```sh\n(set -e\n.*? in ).*?(; do.*?)```").FindAllStringSubmatch(string(text), -1)
+	if index >= len(scripts) {
+		t.Fatalf("docs/planned-work.md has only %d scripts", len(scripts))
 	}
-	return "set -e\n" + strings.NewReplacer("1 2 3", "0 1 2", "--restart=1", "--restart=0", "--cluster=prod", "--cluster=c").Replace(script)
+	script := scripts[index][1] + strings.Join(nodes, " ") + scripts[index][2]
+	return strings.ReplaceAll(script, "--cluster=prod", "--cluster=c")
 }
