@@ -84,6 +84,9 @@ type SavedHistory struct {
 	// Unproven contains the brokers that a poll found untried, and that have not proved since that they can lead. It
 	// lacks those that evenkeel has merely not watched for long enough.
 	Unproven map[int32]bool `json:"unproven,omitempty"`
+	// Leading contains one partition for each broker that has no session in ZooKeeper. The broker has not restarted as
+	// long as it leads the partition in the same epoch.
+	Leading map[int32]PartitionTerm `json:"leading,omitempty"`
 	// Terms contains the recent terms of ElectedController and ElectedZooKeeper, the current one last.
 	Terms map[string][]Term `json:"terms,omitempty"`
 }
@@ -125,6 +128,16 @@ type Term struct {
 	Start time.Time `json:"start"`
 	// IsAnnounced is true if the leader before was in maintenance then.
 	IsAnnounced bool `json:"announced,omitempty"`
+}
+
+// PartitionTerm is a leader epoch of a partition.
+type PartitionTerm struct {
+	Topic     string `json:"topic"`
+	Partition int32  `json:"partition"`
+	// Epoch is negative if the brokers do not report it.
+	Epoch int32 `json:"epoch"`
+	// Start is the end of the first poll that has seen the term.
+	Start time.Time `json:"start"`
 }
 
 // CatchUpPeriod is how long replicas may take to catch up after a restart.

@@ -13,6 +13,7 @@ const shortestSession = 6 * time.Second
 func (t *Tracker) observeBrokers(s *cluster.Snapshot) (all []observation) {
 	s.History.RegisteredSince = map[int32]time.Time{}
 	s.History.Registrations = map[int32][]time.Time{}
+	s.History.Leading = map[int32]cluster.PartitionTerm{}
 	harming := harmingBrokers(s)
 	for i := range s.Brokers {
 		b := &s.Brokers[i]

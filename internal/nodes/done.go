@@ -97,8 +97,8 @@ func runningBefore(s *cluster.Snapshot, node string, started, at time.Time) (evi
 		return "evenkeel's connection to it has stayed open", true
 	}
 	if server != nil {
-		if u, isKnown := uptimeOf(s, server); isKnown && isOlder(u.read.Add(-u.serving)) {
-			return "it has been serving for " + cluster.Duration(u.serving), true
+		if u, isKnown := uptimeOf(s, server); isKnown && isOlder(u.since()) {
+			return "it has been serving since " + cluster.InUTC(u.since()), true
 		}
 	}
 	// ZooKeeper's clock may be wrong, and a node can return in the same term if no other one took over.
@@ -109,8 +109,10 @@ func runningBefore(s *cluster.Snapshot, node string, started, at time.Time) (evi
 		return "it has been registered since " + cluster.InUTC(b.Registration.Registered), true
 	}
 	if b != nil {
-		l := s.History.Leadership[b.ID]
-		return fmt.Sprintf("it has been leading %s since %s", l.Partition, cluster.InUTC(l.Since)), l.Epoch >= 0 && isOlder(l.Since)
+		led := s.History.Leading[b.ID]
+		// With ZooKeeper, a broker that is also the controller can return in the same epoch.
+		found = s.Mode == cluster.ModeKRaft && isOlder(led.Start)
+		return fmt.Sprintf("it has been leading %s-%d since %s", led.Topic, led.Partition, cluster.InUTC(led.Start)), found
 	}
 	for _, terms := range s.History.Terms {
 		if last := terms[len(terms)-1]; last.Leader == node && last.Epoch != 0 && isOlder(last.Start) {

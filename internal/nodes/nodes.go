@@ -54,6 +54,8 @@ type Tracker struct {
 	records map[string]*record
 	// previous is nil before the first poll of a process.
 	previous *cluster.Snapshot
+	// saved is the end of the last poll of an earlier process, or zero.
+	saved time.Time
 	// hasRecentPoll is false if a change may have happened long ago.
 	hasRecentPoll bool
 }
@@ -156,7 +158,7 @@ func (t *Tracker) addRestartViews(s *cluster.Snapshot) {
 // Restore replaces the records with those that the saved views of an earlier process describe.
 func (t *Tracker) Restore(restarts map[string][]cluster.Restart, saved cluster.SavedHistory, now time.Time) {
 	age := now.Sub(saved.At)
-	*t = Tracker{hasRecentPoll: age >= 0 && age <= cluster.MaxSavedAge}
+	*t = Tracker{saved: saved.At, hasRecentPoll: age >= 0 && age <= cluster.MaxSavedAge}
 	for name, all := range restarts {
 		r := t.record(name)
 		r.restarts = all
@@ -166,7 +168,7 @@ func (t *Tracker) Restore(restarts map[string][]cluster.Restart, saved cluster.S
 	}
 	for id, since := range saved.RegisteredSince {
 		r := t.broker(id)
-		r.registration = &registration{since: since}
+		r.registration = &registration{since: since, led: saved.Leading[id]}
 		if !t.hasRecentPoll {
 			continue
 		}

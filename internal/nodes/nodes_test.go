@@ -74,13 +74,6 @@ func newEpoch(s *cluster.Snapshot) { partition(s).LeaderEpoch += 2 }
 func refuses(s *cluster.Snapshot)  { s.Brokers[0].Probe.Status = cluster.BrokerRefused }
 func hangs(s *cluster.Snapshot)    { s.Brokers[0].Probe.Status = cluster.BrokerTimeout }
 
-func both(a, b change) change {
-	return func(s *cluster.Snapshot) {
-		a(s)
-		b(s)
-	}
-}
-
 func lags(s *cluster.Snapshot) {
 	partition(s).Leader = 1
 	partition(s).ISR = []int32{1, 2}
@@ -334,29 +327,28 @@ func TestCheckDone(t *testing.T) {
 		found change
 		want  error
 	}{
-		"no evidence":                {"0", newEpoch, nil},
-		"only the connection is new": {"0", connected(time.Minute), ErrNotRestarted},
-		"the old connection":         {"0", both(newEpoch, connected(0)), ErrNotRestarted},
-		"the old registration":       {"0", both(newEpoch, session(1, -time.Hour)), ErrNotRestarted},
-		"ZooKeeper's clock is slow":  {"0", session(2, -time.Minute), nil},
-		"down":                       {"0", down, ErrNotReady},
-		"not responding":             {"0", hangs, ErrNotReady},
-		"catching up":                {"0", lags, ErrNotReady},
-		"its controller is behind":   {"0", behind(0), ErrNotReady},
-		"unknown ISRs":               {"0", unreadable, ErrUnknown},
-		"hidden topics":              {"0", func(s *cluster.Snapshot) { s.HiddenTopics = true }, ErrUnknown},
-		"a controller":               {"101", unchanged, nil},
-		"a late controller":          {"101", behind(101), ErrNotReady},
-		"the same term":              {"101", leads, ErrNotRestarted},
-		"an unknown node":            {"102", unchanged, ErrUnknown},
-		"a server without uptime":    {zk, unchanged, nil},
-		"a new server":               {zk, serving(time.Second, 1), nil},
-		"the old server":             {zk, serving(time.Hour, 1), ErrNotRestarted},
-		"a stopped server":           {zk, serverDown, ErrNotReady},
+		"no evidence":               {"0", newEpoch, nil},
+		"a new connection":          {"0", connected(time.Minute), nil},
+		"the old connection":        {"0", connected(0), ErrNotRestarted},
+		"the old registration":      {"0", session(1, -time.Hour), ErrNotRestarted},
+		"ZooKeeper's clock is slow": {"0", session(2, -time.Minute), nil},
+		"down":                      {"0", down, ErrNotReady},
+		"not responding":            {"0", hangs, ErrNotReady},
+		"catching up":               {"0", lags, ErrNotReady},
+		"its controller is behind":  {"0", behind(0), ErrNotReady},
+		"unknown ISRs":              {"0", unreadable, ErrUnknown},
+		"hidden topics":             {"0", func(s *cluster.Snapshot) { s.HiddenTopics = true }, ErrUnknown},
+		"a controller":              {"101", unchanged, nil},
+		"a late controller":         {"101", behind(101), ErrNotReady},
+		"the same term":             {"101", leads, ErrNotRestarted},
+		"an unknown node":           {"102", unchanged, ErrUnknown},
+		"a server without uptime":   {zk, unchanged, nil},
+		"a new server":              {zk, serving(time.Second, 1), nil},
+		"the old server":            {zk, serving(time.Hour, 1), ErrNotRestarted},
+		"a stopped server":          {zk, serverDown, ErrNotReady},
 	} {
 		var g scene
-		g.poll(-cluster.MaxTrialPeriod, session(1, -time.Hour))
-		g.poll(cluster.MaxTrialPeriod, session(1, -time.Hour))
+		g.poll(0, session(1, -time.Hour))
 		a := g.announce(c.node)
 		a.HeldSince = a.Since
 		// An extension demands no further restart.
@@ -395,4 +387,36 @@ func TestReportFromSlowClockCountsOnce(t *testing.T) {
 	g.poll(time.Second)
 	g.poll(time.Second)
 	clustertest.Equal(t, "events", len(g.events), 1)
+}
+
+func (c *scene) restartEvenkeel() {
+	c.last.History.At = c.last.Finished
+	c.tracker.Restore(c.last.Restarts, c.last.History.SavedHistory, at(c.now))
+}
+
+func TestLeaderEpochOutlastsConnection(t *testing.T) {
+	for mode, want := range map[cluster.Mode]error{cluster.ModeKRaft: ErrNotRestarted, cluster.ModeZooKeeper: nil} {
+		var g scene
+		inMode := func(s *cluster.Snapshot) { s.Mode = mode }
+		g.poll(0)
+		g.announce("0")
+		g.poll(time.Second, hangs, unreadable)
+		g.restartEvenkeel()
+		if err := CheckDone(g.poll(time.Minute, inMode), "0"); !errors.Is(err, want) {
+			t.Errorf("%s: %v, want %v", mode, err, want)
+		}
+		if err := CheckDone(g.poll(time.Minute, inMode, newEpoch), "0"); err != nil {
+			t.Errorf("%s, in a new epoch: %v", mode, err)
+		}
+	}
+}
+
+func TestServerRestartsWhileEvenkeelIsAway(t *testing.T) {
+	for name, found := range map[string]change{"restart": serving(time.Minute, 1), "election": serving(time.Minute, 2), "nothing": serving(2*time.Hour, 1)} {
+		var g scene
+		g.poll(0, serving(time.Hour, 1))
+		g.announce(zk)
+		g.restartEvenkeel()
+		clustertest.Equal(t, name, g.poll(5*time.Minute, found).Maintenance[0].HasEnded, name == "restart")
+	}
 }

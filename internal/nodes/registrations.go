@@ -22,9 +22,8 @@ type registration struct {
 	recent []time.Time
 	// refusal is nil unless the broker has closed its connection and refused the next, and has stayed registered since.
 	refusal *refusal
-	// led is a partition that the broker led when it last responded, and epoch is its leader epoch.
-	led   cluster.PartitionName
-	epoch int32
+	// led is a partition that the broker led when it last responded, or zero.
+	led cluster.PartitionTerm
 }
 
 // refusal is the only sign of a quick restart without ZooKeeper.
@@ -58,6 +57,7 @@ func (t *Tracker) followRegistration(o *observation, s *cluster.Snapshot, b *clu
 	}
 	if r.session == 0 && !b.IsDown() {
 		t.followRefusal(o, s, b)
+		s.History.Leading[b.ID] = r.led
 	}
 	if o.start != nil && !isFirst && t.hasRecentPoll {
 		r.recent = append(r.recent, now)
@@ -129,14 +129,13 @@ func (t *Tracker) followRefusal(o *observation, s *cluster.Snapshot, b *cluster.
 // followLeader reports whether a broker still leads its partition in the same epoch. Otherwise, it chooses another one.
 func (r *registration) followLeader(s *cluster.Snapshot, broker int32) (isSameTerm bool) {
 	metadata, _ := s.Metadata.Get()
-	if p := metadata.Topic(r.led.Topic).Partition(r.led.Partition); p != nil && p.Leader == broker && p.LeaderEpoch == r.epoch {
+	if p := metadata.Topic(r.led.Topic).Partition(r.led.Partition); p != nil && p.Leader == broker && p.LeaderEpoch == r.led.Epoch {
 		return true
 	}
-	r.led = cluster.PartitionName{}
+	r.led = cluster.PartitionTerm{}
 	for t, p := range metadata.Partitions() {
 		if p.Leader == broker {
-			r.led = cluster.NameOf(t, p)
-			r.epoch = p.LeaderEpoch
+			r.led = cluster.PartitionTerm{Topic: t.Name, Partition: p.ID, Epoch: p.LeaderEpoch, Start: s.Finished}
 			break
 		}
 	}

@@ -59,9 +59,6 @@ func (t *Tracker) judgeLeaders(s *cluster.Snapshot) {
 		case last.Proof == cluster.Proven:
 			now.Proof = cluster.Proven
 			now.IsAssumed = last.IsAssumed && !hasAdvanced
-			if now.Partition == last.Partition && now.Epoch == last.Epoch {
-				now.Since = last.Since
-			}
 		case continuesTrial(last, now):
 			now = judgeTrial(s, id, last)
 		}

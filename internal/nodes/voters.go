@@ -41,13 +41,17 @@ func (t *Tracker) observeServers(s *cluster.Snapshot) (all []observation) {
 	for i := range s.Ensemble.Servers {
 		server := &s.Ensemble.Servers[i]
 		o := observation{record: t.record(server.Name), status: serverStatus(server), mayHaveCrashed: server.Status == cluster.ServerTimeout}
+		if t.previous == nil {
+			// A server that was serving then had taken part in at least one election.
+			o.uptime = uptime{read: t.saved, elections: 1}
+		}
 		if o.isStopped {
 			stopped++
 			o.uptime = uptime{}
 		}
 		if found, ok := uptimeOf(s, server); ok {
 			if o.uptime.showsRestart(found, s.Started) {
-				o.start = &start{stopped: s.Finished, started: s.Finished, event: "ZooKeeper server " + server.Name + " restarted"}
+				o.start = &start{stopped: found.since(), started: found.since(), event: "ZooKeeper server " + server.Name + " restarted"}
 			}
 			o.uptime = found
 		}
@@ -76,6 +80,8 @@ type uptime struct {
 	// elections counts those in which the process has taken part.
 	elections float64
 }
+
+func (u uptime) since() time.Time { return u.read.Add(-u.serving) }
 
 func uptimeOf(s *cluster.Snapshot, server *cluster.Server) (u uptime, isKnown bool) {
 	millis, hasUptime := server.Stats["zk_uptime"]
