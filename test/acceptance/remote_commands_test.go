@@ -215,7 +215,7 @@ func (h *outsideHost) testCurl(t *testing.T) {
 	}
 }
 
-// testRollingRestart runs the documented script and a restart check, and interrupts each kind of request once. The
+// testRollingRestart runs the documented script and a restart check, and interrupts three of their requests. The
 // election for broker 0 is interrupted, that for broker 1 uses HTTP/2, and that for broker 2 uses HTTP/1.1.
 func (h *outsideHost) testRollingRestart(t *testing.T) {
 	c := h.cluster

@@ -28,7 +28,7 @@ import (
 type requestKind string
 
 const (
-	announceRequest     requestKind = "POST maintenance"
+	announceRequest     requestKind = "POST hold"
 	electionRequest     requestKind = "POST elect"
 	restartCheckRequest requestKind = "GET restart"
 	// planRequest has the same route as electionRequest, but changes nothing.
