@@ -53,6 +53,13 @@ func (l *life) compareRestarts(with, without *cluster.Snapshot) {
 }
 
 func (l *life) compareElections(with, without rebalance.Decision) {
+	// The polls of the twins can end a few milliseconds apart, and so can the time for a broker to settle.
+	isEnding := func(b rebalance.Block) bool {
+		return b.Reason == rebalance.Settling && time.Until(b.Until) < time.Second
+	}
+	if slices.ContainsFunc(without.Waiting, isEnding) {
+		return
+	}
 	for _, c := range with.Plan() {
 		if !slices.Contains(without.Plan(), c) {
 			l.violate("an announcement allows an election", "broker %d may be elected, but without announcements: %v", c.Preferred, without.Blocks())

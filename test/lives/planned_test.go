@@ -202,7 +202,8 @@ func planWork(random *rand.Rand) []string {
 	lines = append(lines, choose(random, []string{"wait 3m", "wait 12m; expect the preferred leaders"}), "expect no alert so far")
 	mishap := choose(random, mishaps).steps
 	if random.IntN(8) == 0 {
-		mishap = "restart the ROLE for six rounds"
+		// The break ends the roll so far, because evenkeel may refuse a seventh round.
+		mishap = "wait 65m; restart the ROLE for six rounds"
 	}
 	var steps []string
 	for _, line := range append(lines, mishap, "heal everything") {
