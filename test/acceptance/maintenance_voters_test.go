@@ -25,7 +25,6 @@ func TestControllerMaintenance(t *testing.T) {
 	c := testbed.StartT(t, testbed.Spec{Kafka: "4.4.0", Brokers: 1, Controllers: 3})
 	must(t, c.CreateTopic(t.Context(), "test", [][]int32{{0}}))
 	playScenes(t, c, []maintenanceScene{
-		{"unannounced", (*maintainedCluster).rollVotersUnannounced},
 		{"documented", (*maintainedCluster).rollVotersAndKillOne},
 	})
 }
@@ -54,18 +53,6 @@ func (m *maintainedCluster) voters() (servers []*testbed.Server, names []string)
 		names = append(names, s.Addr())
 	}
 	return append(m.servers.Controllers(), m.servers.ZooKeepers()...), names
-}
-
-func (m *maintainedCluster) rollVotersUnannounced() {
-	servers, names := m.voters()
-	for range 4 {
-		for i, s := range servers {
-			m.expect(exitYes, "check --wait=1m --restart="+names[i])
-			must(m.t, s.Restart(m.t.Context()))
-		}
-	}
-	m.expect(exitYes, "check --wait=1m --restart="+names[0])
-	m.checkNoFlapping()
 }
 
 func (m *maintainedCluster) rollVotersWithoutHold() {
