@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"time"
@@ -271,6 +272,10 @@ func (e *evaluation) unstable(*Candidate) (message string, until time.Time) {
 	}
 	slices.Sort(unhealthy)
 	cause := failedTrial(e.s, firstFailedTrial(e.s))
+	// The followers of a leader that they cannot reach count as unhealthy before it drops them.
+	if stalled := slices.SortedFunc(maps.Keys(e.s.Replication.Stalled), cluster.CompareLinks); len(stalled) > 0 {
+		cause = cluster.JoinReasons(cause, "replication is stalled "+cluster.DescribeLinks(stalled))
+	}
 	return cluster.JoinReasons(cause, "several brokers are down or have lagging replicas: "+formatIDs(unhealthy)), until
 }
 

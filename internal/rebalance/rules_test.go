@@ -4,6 +4,7 @@ import (
 	"reflect"
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -433,5 +434,17 @@ func TestAnnouncedEndOfSettling(t *testing.T) {
 	observedFor(10 * time.Minute)(c)
 	if d := c.decide(); len(d.Plan()) != 8 {
 		t.Errorf("six minutes later: %+v", d)
+	}
+}
+
+func TestUnstableClusterNamesStalledLinks(t *testing.T) {
+	links := []cluster.Link{{Leader: 0, Follower: 2}, {Leader: 0, Follower: 3}}
+	c := newScene(4, 4)
+	lagging(2, 3)(c)
+	c.amend = func(s *cluster.Snapshot) {
+		s.Replication.Stalled = map[cluster.Link]bool{links[0]: true, links[1]: true}
+	}
+	if b := c.decide().Blocked; b == nil || !strings.Contains(b.Message, cluster.DescribeLinks(links)) {
+		t.Errorf("blocked by %+v", b)
 	}
 }

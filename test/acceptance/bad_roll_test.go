@@ -103,7 +103,9 @@ func TestRollWithHiddenLimit(t *testing.T) {
 				t.Error(err)
 			}
 		})
-		if err == nil || restarted != "kafka0" || !strings.Contains(out, "broker 0 has lost") {
+		// A poll may find the stall before the leader drops its followers.
+		namesLeader := strings.Contains(out, "broker 0 has lost") || strings.Contains(out, "stalled from broker 0")
+		if err == nil || restarted != "kafka0" || !namesLeader {
 			t.Errorf("the script restarted %q and ended with %v", restarted, err)
 		}
 		expectExit(t, exitNo, file, "check", "--restart=1")
