@@ -74,6 +74,8 @@ func newEpoch(s *cluster.Snapshot) { partition(s).LeaderEpoch += 2 }
 func refuses(s *cluster.Snapshot)  { s.Brokers[0].Probe.Status = cluster.BrokerRefused }
 func hangs(s *cluster.Snapshot)    { s.Brokers[0].Probe.Status = cluster.BrokerTimeout }
 
+func fenced(s *cluster.Snapshot) { s.Brokers[0].Registration.Fenced = true }
+
 func lags(s *cluster.Snapshot) {
 	partition(s).Leader = 1
 	partition(s).ISR = []int32{1, 2}
@@ -128,19 +130,20 @@ func TestEvidenceOfBrokerRestarts(t *testing.T) {
 		registrations int
 		event         string
 	}{
-		"a controlled shutdown":      {[][]change{{}, {down}, {lags}, {}}, "orderly", 1, ""},
-		"a stop while catching up":   {[][]change{{}, {down}, {lags}, {down}, {}}, "counts", 2, ""},
-		"killed and started at once": {[][]change{{}, {refuses}, {hangs}, {newEpoch}, {newEpoch}}, "counts", 1, "Broker 0 restarted"},
-		"killed and fenced":          {[][]change{{}, {refuses}, {down}, {newEpoch}, {newEpoch}}, "counts", 1, ""},
-		"without a controller":       {[][]change{{}, {refuses, unreadable}, {unreadable}, {newEpoch}}, "orderly", 1, "Broker 0 restarted"},
-		"ZooKeeper shows it too":     {[][]change{{}, {refuses}, {session(2, time.Minute)}, {newEpoch}}, "counts", 1, "Broker 0 registered again"},
-		"a proxy restarts":           {[][]change{{}, {unreadable}, {refuses, unreadable}, {}}, "", 0, ""},
-		"a timeout":                  {[][]change{{}, {hangs}, {newEpoch}}, "", 0, ""},
-		"it never answered":          {[][]change{{refuses}, {refuses}, {newEpoch}}, "", 0, ""},
-		"the session is the same":    {[][]change{{old}, {old, refuses}, {old, newEpoch}}, "", 0, ""},
-		"ZooKeeper is added":         {[][]change{{}, {old}}, "", 0, ""},
-		"too quick for a crash":      {[][]change{{old}, {session(2, 0), connected(2 * time.Second)}}, "orderly", 1, "Broker 0 registered again"},
-		"only the session is new":    {[][]change{{old}, {session(2, -2*time.Hour), connected(0)}}, "counts", 1, "Broker 0 registered again"},
+		"a controlled shutdown":       {[][]change{{}, {down}, {lags}, {}}, "orderly", 1, ""},
+		"a stop while catching up":    {[][]change{{}, {down}, {lags}, {down}, {}}, "counts", 2, ""},
+		"killed and started at once":  {[][]change{{}, {refuses}, {hangs}, {newEpoch}, {newEpoch}}, "counts", 1, "Broker 0 restarted"},
+		"killed and fenced":           {[][]change{{}, {refuses}, {down}, {newEpoch}, {newEpoch}}, "counts", 1, ""},
+		"without a controller":        {[][]change{{}, {refuses, unreadable}, {unreadable}, {newEpoch}}, "orderly", 1, "Broker 0 restarted"},
+		"ZooKeeper shows it too":      {[][]change{{}, {refuses}, {session(2, time.Minute)}, {newEpoch}}, "counts", 1, "Broker 0 registered again"},
+		"registered before listening": {[][]change{{}, {fenced}, {refuses}, {newEpoch}}, "orderly", 1, "Broker 0 registered again"},
+		"a proxy restarts":            {[][]change{{}, {unreadable}, {refuses, unreadable}, {}}, "", 0, ""},
+		"a timeout":                   {[][]change{{}, {hangs}, {newEpoch}}, "", 0, ""},
+		"it never answered":           {[][]change{{refuses}, {refuses}, {newEpoch}}, "", 0, ""},
+		"the session is the same":     {[][]change{{old}, {old, refuses}, {old, newEpoch}}, "", 0, ""},
+		"ZooKeeper is added":          {[][]change{{}, {old}}, "", 0, ""},
+		"too quick for a crash":       {[][]change{{old}, {session(2, 0), connected(2 * time.Second)}}, "orderly", 1, "Broker 0 registered again"},
+		"only the session is new":     {[][]change{{old}, {session(2, -2*time.Hour), connected(0)}}, "counts", 1, "Broker 0 registered again"},
 	} {
 		var g scene
 		for _, changes := range c.polls {
@@ -418,5 +421,14 @@ func TestServerRestartsWhileEvenkeelIsAway(t *testing.T) {
 		g.announce(zk)
 		g.restartEvenkeel()
 		clustertest.Equal(t, name, g.poll(5*time.Minute, found).Maintenance[0].HasEnded, name == "restart")
+	}
+}
+
+func TestOnlyLagMakesShutdownSuspect(t *testing.T) {
+	for cannotCopy, want := range map[bool]string{false: "counts", true: "orderly"} {
+		var g scene
+		g.poll(0).History.CatchUps = map[int32]cluster.CatchUp{0: {Since: at(0), CannotCopy: cannotCopy}}
+		g.poll(2*time.Minute, down, func(s *cluster.Snapshot) { s.Disconnected = s.Started })
+		clustertest.Equal(t, "verdict", g.verdicts("0"), want)
 	}
 }
