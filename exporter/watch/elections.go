@@ -86,9 +86,12 @@ type Lock interface {
 
 // StateFile is where an instance keeps the state of elections, or its copy of the one in ZooKeeper.
 type StateFile struct {
-	State      requests.State             // that this instance knew last
-	Save       func(requests.State) error // may be nil
-	Persistent bool                       // the state outlives a restart
+	// State is the last state that this instance knew.
+	State requests.State
+	// Save may be nil.
+	Save func(requests.State) error
+	// Persistent is true if the state outlives a restart.
+	Persistent bool
 
 	// file replaces Persistent in a server, whose disk can fail and recover.
 	file *state.File

@@ -32,7 +32,7 @@ func controllerStatus(q *cluster.Quorum, v cluster.QuorumReplica) status {
 	return status{isStopped: !v.Behind.Known() || v.Behind.Duration() >= shortestSession}
 }
 
-// observeServers only tells a stop from a hang, because ZooKeeper has no controlled shutdown.
+// observeServers treats only a hang as a sign of a crash, because ZooKeeper has no controlled shutdown.
 func (t *Tracker) observeServers(s *cluster.Snapshot) (all []observation) {
 	if s.Ensemble == nil {
 		return nil

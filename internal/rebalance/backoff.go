@@ -47,7 +47,8 @@ func backoffEnd(recent []time.Time, settle time.Duration, now time.Time) time.Ti
 	}
 	last := slices.MaxFunc(recent, time.Time.Compare)
 	if last.After(now) {
-		last = now // the clock was set back
+		// The clock was set back.
+		last = now
 	}
 	wait := settle
 	for range recent {

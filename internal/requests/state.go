@@ -22,13 +22,18 @@ const (
 // State is what the instances share through ZooKeeper or a Kafka group, and keep in their state files. It also has the
 // last elections, so that one revision covers both, and an election that has missed a pause cannot begin.
 type State struct {
-	Version      int                   `json:"version"`
-	LastElection time.Time             `json:"last_election,omitzero"` // start of the last batch
-	Paused       *Entry                `json:"paused,omitempty"`
-	Excluded     map[int32]Entry       `json:"excluded,omitempty"`   // by broker
-	Elected      map[int32][]Partition `json:"elected,omitempty"`    // sample of the last elections, by broker
-	ElectedAt    map[int32]time.Time   `json:"elected_at,omitempty"` // when each sample was taken, if known
-	Losses       map[int32][]time.Time `json:"losses,omitempty"`     // when a broker lost what was elected
+	Version int `json:"version"`
+	// LastElection is when the last batch started.
+	LastElection time.Time `json:"last_election,omitzero"`
+	Paused       *Entry    `json:"paused,omitempty"`
+	// Excluded contains the exclusions by broker.
+	Excluded map[int32]Entry `json:"excluded,omitempty"`
+	// Elected contains a sample of the partitions that were last given to each broker.
+	Elected map[int32][]Partition `json:"elected,omitempty"`
+	// ElectedAt contains when each sample was taken, if that is known.
+	ElectedAt map[int32]time.Time `json:"elected_at,omitempty"`
+	// Losses contains when each broker lost the leadership that an election had given it.
+	Losses map[int32][]time.Time `json:"losses,omitempty"`
 	// Maintenance contains the announcements by node. They stay after their deadline while the node is overdue.
 	Maintenance map[string]Entry `json:"maintenance,omitempty"`
 	// Finished contains the last maintenance of each node that was reported done, or whose hold has run out.
@@ -83,8 +88,10 @@ func HasExcluded(s State, broker int32, now time.Time) bool {
 // Marshal returns the data that instances share.
 func (s State) Marshal() []byte {
 	s.Version = stateVersion
-	s.Revision = 0             // the store has the revision
-	data, _ := json.Marshal(s) // all fields can be encoded
+	// The store keeps the revision beside the data.
+	s.Revision = 0
+	// All fields can be encoded, so there is no error.
+	data, _ := json.Marshal(s)
 	return data
 }
 

@@ -93,7 +93,7 @@ func (c *truthCluster) rollThreeTimes() {
 	must(c.t, c.FinishReassignment(c.t.Context(), "moved"))
 	for _, broker := range slices.Repeat(c.Brokers(), 3) {
 		must(c.t, broker.Terminate(c.t.Context()))
-		// An idle machine restarts a broker in two seconds. A stop that no poll has seen cannot be told from a crash.
+		// An idle machine restarts a broker in two seconds. A stop that no poll has seen may count as a crash.
 		c.awaitPolls()
 		must(c.t, broker.Start(c.t.Context()))
 		must(c.t, c.WaitForTopic(c.t.Context(), "__transaction_state", haveFullISRs))

@@ -127,7 +127,7 @@ func (l *life) whyRefused(s *cluster.Snapshot, nodes []node, isRolling bool) str
 	return fmt.Sprint(verdict, ": ", reason)
 }
 
-// maintain runs evenkeel maintenance, and tells the twin and the truth what it has recorded.
+// maintain runs evenkeel maintenance, and passes what it has recorded to the twin and the oracle.
 func (l *life) maintain(nodes []node, opts commands.MaintenanceOptions) outcome {
 	// The elections so far are judged by the old announcements, and those during the command by the new ones.
 	l.change(func() {})
