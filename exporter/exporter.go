@@ -43,6 +43,10 @@ type Options struct {
 	Logger          *slog.Logger
 	// EnableAdminAPI lets authenticated users of the web server run every command.
 	EnableAdminAPI bool
+	// AdminUsers are the only users of the web server who may write. If it is empty, all of them may.
+	AdminUsers []string
+	// PasswordUsers returns the users whose passwords the web server checks. It may be nil.
+	PasswordUsers func() ([]string, error)
 	// DroppedLogLines returns the number of log lines that were not written; nil: none.
 	DroppedLogLines func() uint64
 

@@ -1,6 +1,7 @@
 package exporter
 
 import (
+	"cmp"
 	"fmt"
 	"net/http"
 	"time"
@@ -44,7 +45,7 @@ func (e *Exporter) asWrite(isEnabled bool, refusal string, next http.HandlerFunc
 			http.Error(w, refusal, http.StatusForbidden)
 			return
 		}
-		if reason := e.whyUnauthenticated(); reason != "" {
+		if reason := cmp.Or(e.whyUnauthenticated(), e.whyNotAdmin(r)); reason != "" {
 			http.Error(w, reason, http.StatusForbidden)
 			return
 		}

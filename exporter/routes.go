@@ -88,13 +88,15 @@ func (e *Exporter) serveReady(w http.ResponseWriter, _ *http.Request) {
 	fmt.Fprintln(w, "evenkeel is ready.")
 }
 
-// serveReload requires authentication of browsers only. They send Origin with every POST, also for a
-// website that uses DNS rebinding.
+// serveReload requires authentication of browsers only, unless there is a list of admin users. Browsers send Origin with
+// every POST, also for a website that uses DNS rebinding.
 func (e *Exporter) serveReload(w http.ResponseWriter, r *http.Request) {
 	var reason string
 	switch {
 	case !e.opts.EnableLifecycle:
 		reason = needsLifecycle
+	case len(e.opts.AdminUsers) > 0:
+		reason = e.whyNotAdmin(r)
 	case r.Header.Get("Origin") != "":
 		reason = e.whyUnauthenticated()
 	}

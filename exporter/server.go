@@ -39,6 +39,7 @@ var DefaultLimits = Limits{
 
 // Server returns an HTTP server for Handler with the limits.
 func (e *Exporter) Server(l Limits) *http.Server {
+	e.checkAdminUsers()
 	open := &connections{max: cmp.Or(l.Open, memory.MaxConnections()), open: map[net.Conn]*connection{}}
 	checks := &passwordChecks{hosts: map[string]*hostChecks{}}
 	server := &http.Server{

@@ -57,6 +57,7 @@ type options struct {
 	web              *web.FlagConfig
 	enableLifecycle  bool
 	enableAdminAPI   bool
+	adminUsers       []string
 	remote           remoteFlags
 	check            report.CheckOptions
 	checkOutput      string
@@ -218,6 +219,11 @@ func (o *options) newApp() *kingpin.Application {
 	).PlaceHolder("DIR").StringVar(&o.ephemeralDir)
 	boolVar(serve.Flag("web.enable-lifecycle", "Enable POST /-/reload and, for authenticated users, /-/rebalance/..."), &o.enableLifecycle)
 	boolVar(serve.Flag("web.enable-admin-api", "Let authenticated users run elect, maintenance, accept, pause, resume and exclude with --url."), &o.enableAdminAPI)
+	adminUsers := serve.Flag(
+		"web.admin-users",
+		"Comma-separated web users, or names in client certificates, who may make changes and reload. Default: all authenticated users.",
+	).PlaceHolder("USERS")
+	adminUsers.SetValue(flagValue[[]string]{adminUsers, &o.adminUsers, parseUsers})
 
 	check := app.Command("check", "Print a report on the clusters. Exit status: 0 healthy, 1 warning, 2 critical, 3 unknown.")
 	check.Flag("cluster", "Cluster to check (repeatable). Default: all.").StringsVar(&o.check.Clusters)

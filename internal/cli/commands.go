@@ -66,6 +66,8 @@ func runServe(ctx context.Context, cfg *config.Config, load func() (*config.Conf
 		Load:            load,
 		EnableLifecycle: o.enableLifecycle,
 		EnableAdminAPI:  o.enableAdminAPI,
+		AdminUsers:      o.adminUsers,
+		PasswordUsers:   o.passwordUsers,
 		Authenticates:   o.authenticates,
 		MetricsPath:     o.kafkaExporter.metricsPath,
 		Version:         version.Version,
@@ -176,22 +178,44 @@ func useColor(out *os.File) bool {
 // requireClientCert is the client_auth_type of a web server that authenticates its clients.
 const requireClientCert = "RequireAndVerifyClientCert"
 
-// authenticates reports whether the web server requires authentication. It reads the web configuration
-// for each call, as the web server does.
+// authenticates reports whether the web server requires authentication.
 func (o *options) authenticates() (bool, error) {
-	file := *o.web.WebConfigFile
-	if file == "" {
+	if *o.web.WebConfigFile == "" {
 		return o.kafkaExporter.serverTLS && o.kafkaExporter.clientCerts, nil
 	}
-	data, err := os.ReadFile(file)
+	c, err := o.webConfig()
+	return len(c.Users) > 0 || c.TLSConfig.ClientAuth == requireClientCert, err
+}
+
+func (o *options) passwordUsers() ([]string, error) {
+	c, err := o.webConfig()
+	return slices.Sorted(maps.Keys(c.Users)), err
+}
+
+// webConfig reads the web configuration for each call, as the web server does.
+func (o *options) webConfig() (c web.Config, err error) {
+	if *o.web.WebConfigFile == "" {
+		return c, nil
+	}
+	data, err := os.ReadFile(*o.web.WebConfigFile)
 	if err != nil {
-		return false, err
+		return c, err
 	}
-	var c web.Config
-	if err := yaml.Unmarshal(data, &c); err != nil {
-		return false, err
+	err = yaml.Unmarshal(data, &c)
+	return c, err
+}
+
+// parseUsers rejects a list without names, because it would let every user write.
+func parseUsers(text string) (users []string, err error) {
+	for name := range strings.SplitSeq(text, ",") {
+		if name := strings.TrimSpace(name); name != "" {
+			users = append(users, name)
+		}
 	}
-	return len(c.Users) > 0 || c.TLSConfig.ClientAuth == requireClientCert, nil
+	if len(users) == 0 {
+		return nil, errors.New("the list is empty: name at least one user, such as ann,bob")
+	}
+	return users, nil
 }
 
 // checkStart does all that a start does without a network and without writing.

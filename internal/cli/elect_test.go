@@ -58,6 +58,22 @@ func TestAuthenticates(t *testing.T) {
 	}
 }
 
+func TestAdminUsersFlag(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "web.yml")
+	if err := os.WriteFile(file, []byte("basic_auth_users: {prometheus: x, ann: y}"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	t.Setenv("EVENKEEL_WEB_ADMIN_USERS", "ann, Bob Smith,")
+	o := parsed(t, "--web.config.file="+file)
+	users, err := o.passwordUsers()
+	if err != nil || strings.Join(users, "|") != "ann|prometheus" || strings.Join(o.adminUsers, "|") != "ann|Bob Smith" {
+		t.Errorf("users %q, admin users %q, %v", users, o.adminUsers, err)
+	}
+	if _, err := parseUsers(" ,"); err == nil {
+		t.Error("no error for an empty list")
+	}
+}
+
 func TestOverrideWaivesOnlyWhatItNames(t *testing.T) {
 	for args, want := range map[string]rebalance.Waivers{
 		"--override=slow":                                    {},
