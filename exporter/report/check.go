@@ -105,6 +105,8 @@ type checkAnswer struct {
 	Survival   string                   `json:"survival"`
 	// ConfiguredQuiet is the same as in groupCounts.
 	ConfiguredQuiet int `json:"configured_quiet"`
+	// IsUndecided is true if a strict or critical objective could not be checked.
+	IsUndecided bool `json:"undecided"`
 }
 
 // UnmarshalJSON restores the counts of the groups, which encoding/json cannot allocate.
@@ -149,7 +151,24 @@ func newCheckAnswer(s *cluster.Snapshot, runs []rebalance.Run) *checkAnswer {
 	if a.Report.Summary != nil {
 		a.Survival = a.Report.Survives.String()
 	}
+	if len(cluster.UndecidedObjectives(s)) > 0 {
+		a.setUndecided()
+	}
 	return a
+}
+
+func (a *checkAnswer) setUndecided() {
+	a.IsUndecided = true
+	a.Verdict = a.Verdict.Worse(cluster.Unknown)
+}
+
+// requireGroups makes the verdict unknown if a group that could not be read may have a strict or critical objective. A
+// running instance needs no such rule, because it keeps the problems of those groups.
+func (a *checkAnswer) requireGroups(objectives []config.Objective) {
+	isStrict := func(o config.Objective) bool { return o.Strict || o.Severity == config.SeverityCritical }
+	if a.Report.Groups.Error != "" && slices.ContainsFunc(objectives, isStrict) {
+		a.setUndecided()
+	}
 }
 
 // forgetStarts removes since when there is a problem, and when its alerts fire, unless that was known before a command

@@ -3,11 +3,13 @@ package report
 import (
 	"encoding/json"
 	"errors"
+	"fmt"
 	"log/slog"
 	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/evenkeel/evenkeel/exporter/api"
@@ -19,6 +21,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/lifecycle"
 	"github.com/evenkeel/evenkeel/internal/problems"
 	"github.com/evenkeel/evenkeel/internal/rebalance"
+	"github.com/evenkeel/evenkeel/internal/simulation"
 	"github.com/evenkeel/evenkeel/internal/timeouts"
 )
 
@@ -195,4 +198,71 @@ func TestCheckReportsExpectedAlert(t *testing.T) {
 	snapshottest.Contains(t, newCheckAnswer(s, nil).text(false), "!billing")
 	s.Problems[0].ExpectedAlert = &cluster.ExpectedAlert{Name: "KafkaConsumerGroupLagging", Fires: time.Now().Add(time.Hour)}
 	snapshottest.Contains(t, newCheckAnswer(s, nil).text(false), "billing is not consuming", "alert: KafkaConsumerGroupLagging")
+}
+
+// TestCheckThatRunsOutOfTime checks a group that stopped two hours ago.
+func TestCheckThatRunsOutOfTime(t *testing.T) {
+	for _, c := range []struct {
+		objective string
+		delay     time.Duration
+		want      cluster.Verdict
+	}{
+		{"max_lag: 110m, severity: critical", 0, cluster.Critical},
+		{"max_lag: 5h, severity: critical", 0, cluster.Healthy},
+		{"max_lag: 110m, severity: critical", 6 * time.Second, cluster.Unknown},
+		{"max_lag: 110m, strict: true", 6 * time.Second, cluster.Unknown},
+		{"max_lag: 110m", 6 * time.Second, cluster.Healthy},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			sim := simulation.New(simulation.Releases["4.4"])
+			sim.CreateTopic("orders", 3, 3).Rate = 10
+			billing := sim.AddGroup("billing", "orders")
+			for minute := range 180 {
+				if minute == 60 {
+					billing.Run(0, 0)
+				}
+				time.Sleep(time.Minute)
+				sim.Advance()
+			}
+			const file = `clusters: [{name: a, %s, poll: {timeout: 10s}, rebalance: {lock_path: ""}, groups: {objectives: [{match: ., %s}]}}]`
+			cfg, err := config.Parse("test.yml", fmt.Appendf(nil, file, sim.Addresses(), c.objective))
+			if err != nil {
+				t.Fatal(err)
+			}
+			p := &process{config: cfg.Clusters[0], log: slog.New(slog.DiscardHandler), connector: sim.Connector(func() {})}
+			p.readState = func() (*state.File, error) { return state.Read("", p.log) }
+			if err := p.open(); err != nil {
+				t.Fatal(err)
+			}
+			defer p.close()
+			// This function is called after each poll has read the cluster.
+			p.poller.FailedElection = func(time.Time) *cluster.FailedElection {
+				time.Sleep(c.delay)
+				return nil
+			}
+			a, err := p.check(t.Context(), false)
+			if err != nil {
+				t.Fatal(err)
+			}
+			t.Log(a.text(false))
+			clustertest.Equal(t, fmt.Sprint(c), a.Verdict, c.want)
+		})
+	}
+}
+
+func TestCheckOfUnreadGroups(t *testing.T) {
+	for _, c := range []struct {
+		objective config.Objective
+		before    cluster.Verdict
+		want      cluster.Verdict
+	}{
+		{config.Objective{}, cluster.Warning, cluster.Warning},
+		{config.Objective{Strict: true}, cluster.Healthy, cluster.Unknown},
+		{config.Objective{Severity: config.SeverityCritical}, cluster.Warning, cluster.Unknown},
+		{config.Objective{Strict: true}, cluster.Critical, cluster.Critical},
+	} {
+		a := checkAnswer{Verdict: c.before, Report: clusterReport{Groups: groupsReport{Error: "timeout"}}}
+		a.requireGroups([]config.Objective{c.objective})
+		clustertest.Equal(t, fmt.Sprint(c), a.Verdict, c.want)
+	}
 }

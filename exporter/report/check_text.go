@@ -19,11 +19,14 @@ func (a *checkAnswer) text(color colors) string {
 	fmt.Fprintf(&b, "cluster %s: %s", r.Name, color.verdict(a.Verdict.String()))
 	problems := a.Problems
 	hasHeadline := len(problems) > 0 && problems[0].Severity != cluster.SeverityInfo.String()
-	if hasHeadline {
+	switch {
+	case hasHeadline:
 		fmt.Fprintf(&b, " - %s\n", headline(&problems[0]))
 		writeDetails(&b, &problems[0])
 		problems = problems[1:]
-	} else {
+	case a.IsUndecided:
+		fmt.Fprintf(&b, " - a strict or critical lag objective could not be checked\n  %s\n", r.Overview)
+	default:
 		fmt.Fprintf(&b, " - %s\n", r.Overview)
 	}
 	for i := range problems {

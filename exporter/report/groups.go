@@ -47,8 +47,9 @@ func newGroupsReport(s *cluster.Snapshot) groupsReport {
 	}
 	all := api.SummarizeGroups(s, groups)
 	r := groupsReport{groupCounts: countGroups(all), Missing: api.MissingGroups(s, groups)}
-	if n := len(cluster.UndecidedObjectives(s)); n > 0 {
-		r.Missing = append(r.Missing, fmt.Sprintf("Groups with a strict or critical objective whose time lag is unknown: %s.", cluster.Count(n)))
+	if names := cluster.UndecidedObjectives(s); len(names) > 0 {
+		r.Missing = append(r.Missing, fmt.Sprintf("Groups with a strict or critical objective whose time lag is unknown: %s. "+
+			"Run evenkeel lag GROUP for details, or increase poll.timeout.", cluster.Printable(cluster.FirstNames(names).String())))
 	}
 	old := countGroups(api.SummarizeOldGroups(s, groups))
 	r.Old = api.Optional(old.Total, !groups.OldUnknown)

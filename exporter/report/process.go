@@ -112,6 +112,7 @@ func (p *process) check(ctx context.Context, _ bool) (*checkAnswer, error) {
 	s := p.poller.Check(ctx)
 	a := newCheckAnswer(s, p.saved.Rebalance.Runs)
 	a.forgetStarts(s.Started)
+	a.requireGroups(p.config.Groups.Objectives)
 	a.Report.Groups.NotEvaluated = s.Finished.Sub(p.saved.Problems.At) > cluster.MaxSavedAge
 	return a, nil
 }

@@ -18,6 +18,7 @@ func joinShards(byShard map[int]*checkAnswer) (whole *checkAnswer) {
 			continue
 		}
 		whole.Verdict = whole.Verdict.Worse(a.Verdict)
+		whole.IsUndecided = whole.IsUndecided || a.IsUndecided
 		whole.Report.Troubles = joinProblems(whole.Report.Troubles, a.Report.Troubles, func(p api.Problem) api.Problem { return p })
 		whole.Problems = joinProblems(whole.Problems, a.Problems, func(p shownProblem) api.Problem { return p.Problem })
 		whole.Report.Groups.add(&a.Report.Groups)
