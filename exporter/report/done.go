@@ -135,6 +135,8 @@ func (q doneRequest) record(ctx context.Context, manager *requests.Manager, s *c
 
 // names returns the names of the nodes. A process that has never seen a broker running may not know it, or its rack.
 func (q doneRequest) names(s *cluster.Snapshot, stored requests.State) ([]string, error) {
+	q.Nodes = q.Nodes.resolve(s)
+	_, addressErr := q.Nodes.findServers(s)
 	for _, node := range slices.Sorted(maps.Keys(stored.Maintenance)) {
 		id, err := config.ParseInt(node, 0)
 		if err != nil {
@@ -144,6 +146,10 @@ func (q doneRequest) names(s *cluster.Snapshot, stored requests.State) ([]string
 		isMissing := b == nil && !isVoter(s, int32(id))
 		if isMissing && slices.Contains(q.Nodes.IDs, int32(id)) {
 			return nil, fmt.Errorf("node %s %w: it is not among the nodes that could be read", node, nodes.ErrUnknown)
+		}
+		hasUnknownAddress := b == nil || b.Address == ""
+		if addressErr != nil && hasUnknownAddress {
+			return nil, fmt.Errorf("%s %w: node %s is in maintenance, and its address is unknown", q.Nodes, nodes.ErrUnknown, node)
 		}
 		hasUnknownRack := b != nil && b.Rack == "" && b.IsDown()
 		if len(q.Nodes.Racks) > 0 && (isMissing || hasUnknownRack) {

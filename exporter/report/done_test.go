@@ -44,6 +44,9 @@ func TestDoneOfSeveralNodes(t *testing.T) {
 		{"rack:a", "1 2 3", "", nodes.ErrUnknown, 3},
 		{"rack:a", "1 2 9", "b", nodes.ErrUnknown, 3},
 		{"9", "9", "", nodes.ErrUnknown, 1},
+		{"broker:9", "9", "", nodes.ErrUnknown, 1},
+		{"kafka9:9092", "9", "", nodes.ErrUnknown, 1},
+		{"broker:1", "1 9", "", nil, 1},
 		{"1", "1 9", "", nil, 1},
 	} {
 		s := restartSnapshot(1, 1)

@@ -49,7 +49,7 @@ type maintenanceRequest struct {
 func (a maintenanceRequest) record(ctx context.Context, runner *rebalance.Runner, s *cluster.Snapshot) (string, error) {
 	nodes, err := a.Nodes.names(s, a.For == 0)
 	if err == nil && a.For > 0 {
-		err = checkSharedNames(s, a.Nodes.Servers)
+		err = checkSharedNames(s, a.Nodes.resolve(s).Servers)
 	}
 	if err != nil {
 		return "", err

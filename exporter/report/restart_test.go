@@ -68,16 +68,17 @@ func TestRestartOfSeveralNodes(t *testing.T) {
 		verdict cluster.Verdict
 		says    string
 	}{
-		"rack:a":   {cluster.Critical, "brokers 1, 2 of prod: no, 1 partition would go offline"},
-		"2, 1,2":   {cluster.Critical, "brokers 1, 2 of prod: no"},
-		"rack:b":   {cluster.Healthy, "broker 3 of prod: yes, it is down"},
-		"1,rack:b": {cluster.Healthy, "brokers 1, 3 of prod: yes\n"},
-		"1,101":    {cluster.Healthy, "broker 1 and controller 101 of prod: yes\n"},
-		"101,102":  {cluster.Critical, "would lose their quorum"},
-		"rack:A":   {cluster.Unknown, "the racks are a, b"},
-		"1,9":      {cluster.Unknown, "no broker 9"},
-		"1,":       {cluster.Unknown, "invalid"},
-		"rack:":    {cluster.Unknown, "invalid"},
+		"rack:a":          {cluster.Critical, "brokers 1, 2 of prod: no, 1 partition would go offline"},
+		"2, 1,2":          {cluster.Critical, "brokers 1, 2 of prod: no"},
+		"Broker:1,Rack:b": {cluster.Healthy, "brokers 1, 3 of prod: yes\n"},
+		"rack:b":          {cluster.Healthy, "broker 3 of prod: yes, it is down"},
+		"1,rack:b":        {cluster.Healthy, "brokers 1, 3 of prod: yes\n"},
+		"1,101":           {cluster.Healthy, "broker 1 and controller 101 of prod: yes\n"},
+		"101,102":         {cluster.Critical, "would lose their quorum"},
+		"rack:A":          {cluster.Unknown, "the racks are a, b"},
+		"1,9":             {cluster.Unknown, "no broker 9"},
+		"1,":              {cluster.Unknown, "invalid"},
+		"rack:":           {cluster.Unknown, "invalid"},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			s := restartSnapshot(1, 1)
