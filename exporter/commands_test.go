@@ -370,6 +370,12 @@ func TestLocalRiskCheckReadsConfigs(t *testing.T) {
 	sim.Unlock()
 	snapshottest.Contains(t, runCheck(t, remote, risks), "exit 0")
 	snapshottest.Contains(t, runCheck(t, cfg, risks), "orders", "exit 1")
+
+	sim.Lock()
+	sim.Topics["orders"].MinISR = 2
+	sim.Unlock()
+	withoutCluster := &config.Config{Remote: &config.Remote{Socket: cfg.ControlSocket()}}
+	snapshottest.Contains(t, runCheck(t, withoutCluster, risks), "exit 0")
 }
 
 func TestLoginPageIsNoSuccess(t *testing.T) {

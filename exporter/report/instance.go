@@ -53,8 +53,10 @@ type instance struct {
 	base    *url.URL
 	client  *http.Client
 	cluster monitoredCluster
-	// alone can read the cluster if the instance is on this host. It is nil otherwise.
+	// alone can read the cluster if the command has its configuration. It is nil otherwise.
 	alone *process
+	// isLocal is true behind the control socket, where any command may make the instance poll.
+	isLocal bool
 }
 
 // monitoredCluster is what an instance says about one of its clusters before the first question.
@@ -76,8 +78,7 @@ func askForClusters(ctx context.Context, remote *config.Remote, p purpose) (all 
 	if err != nil {
 		return all, fmt.Errorf("--http.config.file: %w", err)
 	}
-	found, errs := askAll(remote.URLs, func(u *url.URL) (instances []*instance, err error) {
-		server := instance{name: u.Redacted(), base: u.JoinPath("-/commands"), client: client}
+	found, errs := askAll(instancesOf(remote, client), func(server instance) (instances []*instance, err error) {
 		clusters, err := ask[[]monitoredCluster](ctx, &server, request{method: http.MethodGet, path: "clusters", timeout: commandTimeout})
 		if err != nil {
 			return nil, err
@@ -130,7 +131,7 @@ func (i *instance) close() {
 // check makes an instance on this host read the configs again for risks, whose commands depend on them.
 func (i *instance) check(ctx context.Context, isForRisks bool) (*checkAnswer, error) {
 	r := request{method: http.MethodGet, path: "check"}
-	if i.alone != nil && isForRisks {
+	if i.isLocal && isForRisks {
 		r.method = http.MethodPost
 	}
 	return ask[checkAnswer](ctx, i, r)
@@ -143,7 +144,7 @@ func (i *instance) lag(ctx context.Context, q lagQuestion) (*lagAnswer, error) {
 // restart makes the instance poll if it may. A reading request over the network only waits for a poll.
 func (i *instance) restart(ctx context.Context, q restartQuestion) (*restartAnswer, error) {
 	r := request{method: http.MethodGet, path: "restart", query: q.values()}
-	if i.alone != nil || q.isForMaintenance {
+	if i.isLocal || q.isForMaintenance {
 		r.method = http.MethodPost
 	}
 	return ask[restartAnswer](ctx, i, r)

@@ -16,23 +16,47 @@ import (
 // localTimeout is how long the instance on this host may take to say what it monitors.
 const localTimeout = 5 * time.Second
 
-// localSource returns the instance on this host if it suits the purpose, and otherwise the process.
-func localSource(ctx context.Context, cfg *config.Config, alone *process, p purpose) source {
-	dial := func(ctx context.Context, _, _ string) (net.Conn, error) {
-		return new(net.Dialer).DialContext(ctx, "unix", cfg.ControlSocket())
-	}
-	conn, err := dial(ctx, "", "")
+// IsListening reports whether an instance accepts this user's connections on a control socket.
+func IsListening(socket string) bool {
+	conn, err := net.DialTimeout("unix", socket, localTimeout)
 	if err != nil {
-		return alone
+		return false
 	}
 	_ = conn.Close()
-	running := &instance{
+	return true
+}
+
+func localInstance(socket string) *instance {
+	dial := func(ctx context.Context, _, _ string) (net.Conn, error) {
+		return new(net.Dialer).DialContext(ctx, "unix", socket)
+	}
+	return &instance{
 		name:    "running evenkeel",
 		base:    &url.URL{Scheme: "http", Host: "evenkeel", Path: "/"},
 		client:  &http.Client{Transport: &http.Transport{DialContext: dial, DisableKeepAlives: true}},
-		alone:   alone,
-		cluster: monitoredCluster{Name: alone.config.Name, MaxAge: watch.MaxAge(alone.config.Poll)},
+		isLocal: true,
 	}
+}
+
+// instancesOf returns the instances that a command without a configuration asks. The client is for URLs.
+func instancesOf(remote *config.Remote, client *http.Client) (all []instance) {
+	if remote.Socket != "" {
+		return []instance{*localInstance(remote.Socket)}
+	}
+	for _, u := range remote.URLs {
+		all = append(all, instance{name: u.Redacted(), base: u.JoinPath("-/commands"), client: client})
+	}
+	return all
+}
+
+// localSource returns the instance on this host if it suits the purpose, and otherwise the process.
+func localSource(ctx context.Context, cfg *config.Config, alone *process, p purpose) source {
+	if !IsListening(cfg.ControlSocket()) {
+		return alone
+	}
+	running := localInstance(cfg.ControlSocket())
+	running.alone = alone
+	running.cluster = monitoredCluster{Name: alone.config.Name, MaxAge: watch.MaxAge(alone.config.Poll)}
 	if p == reading {
 		return &fallback{process: alone, running: running, err: running.compareSettings(ctx, alone.config)}
 	}

@@ -98,11 +98,12 @@ func createDirectory(dir string) error {
 }
 
 // FindDefault returns the path of the state file that a server without a configured one has
-// written, "" if there is none that this user can read.
+// written or is about to write, "" if this user can use neither such a file nor its control socket.
 func FindDefault() string {
 	for _, dir := range defaultDirectories() {
 		path := filepath.Join(dir, defaultName)
-		if unix.Access(path, unix.R_OK) == nil {
+		socket := (&config.Config{StateFile: path}).ControlSocket()
+		if unix.Access(path, unix.R_OK) == nil || unix.Access(socket, unix.W_OK) == nil {
 			return path
 		}
 	}

@@ -46,6 +46,7 @@ Flags of {{.Name}}, the default command:
 `
 
 type options struct {
+	flags            []*kingpin.FlagModel
 	cluster          []*clusterFlag
 	kafkaExporter    kafkaExporter
 	configFile       string
@@ -92,7 +93,7 @@ func Run(args []string) int {
 	if len(args) == 2 && args[0] == "--completion-bash" && !strings.HasPrefix(args[1], "-") {
 		args = args[:1] // complete command names: kingpin would complete arguments of serve
 	}
-	loadEnvironment(serviceEnvironment)
+	serviceVariables := loadEnvironment(serviceEnvironment)
 	var o options
 	command, err := o.parse(args)
 	invalid := exitInvalid
@@ -103,7 +104,8 @@ func Run(args []string) int {
 		return fail(invalid, fmt.Errorf("%w; try evenkeel --help", err))
 	}
 	log := newLogger(&o.log)
-	cfg, err := o.remoteConfiguration()
+	warnMissingUnits(o.flags)
+	cfg, err := o.remoteConfiguration(serviceVariables)
 	if err != nil {
 		return fail(invalid, err)
 	}
@@ -129,6 +131,9 @@ func Run(args []string) int {
 	var load func() (*config.Config, error)
 	if cfg == nil {
 		cfg, load, err = o.configuration()
+	}
+	if missing, ok := errors.AsType[config.NoClusterError](err); ok && command != "serve" {
+		cfg, err = o.localConfiguration(missing)
 	}
 	if err != nil {
 		return fail(invalid, err)
@@ -163,6 +168,7 @@ func (o *options) parse(args []string) (string, error) {
 		return "", err
 	}
 	command, err := app.Parse(args)
+	o.flags = allFlags(app)
 	// The variable EVENKEEL_OUTPUT is also the format of check.
 	if !o.isRulesOutputSet && isFormat(o.rulesOutput) {
 		o.rulesOutput = ""
@@ -308,11 +314,17 @@ func (o *options) setConfigFile() {
 	if slices.ContainsFunc(o.addressFlags(), func(f *clusterFlag) bool { return f.set }) {
 		return
 	}
-	o.configFile = cmp.Or(os.Getenv("EVENKEEL_CONFIG"), os.Getenv("EVENKEEL_CONFIG_FILE"))
-	_, err := os.Stat(defaultConfigFile)
-	if o.configFile == "" && !errors.Is(err, fs.ErrNotExist) { // a file that this user cannot read is an error
-		o.configFile = defaultConfigFile
+	o.configFile = implicitConfigFile()
+}
+
+// implicitConfigFile returns the file that applies without any flags, "" if there is none.
+func implicitConfigFile() string {
+	file := cmp.Or(os.Getenv("EVENKEEL_CONFIG"), os.Getenv("EVENKEEL_CONFIG_FILE"))
+	// A default file that this user cannot read is selected, so that it causes an error.
+	if _, err := os.Stat(defaultConfigFile); errors.Is(err, fs.ErrNotExist) {
+		return file
 	}
+	return cmp.Or(file, defaultConfigFile)
 }
 
 // setClusterFlag returns a flag for a single cluster that the user has set, "" if there is none.

@@ -14,21 +14,26 @@ import (
 const serviceEnvironment = "/etc/default/evenkeel"
 
 // loadEnvironment sets the variables in a file for systemd (EnvironmentFile), except those that are set
-// already. Not everyone may read the file, and many systems have none.
-func loadEnvironment(path string) {
+// already. It returns all variables of the file. Not everyone may read the file, and many systems have none.
+func loadEnvironment(path string) map[string]string {
 	data, err := os.ReadFile(path)
 	if err != nil {
-		return
+		return nil
 	}
+	variables := map[string]string{}
 	for line := range strings.Lines(string(data)) {
 		name, value, found := strings.Cut(strings.TrimSpace(line), "=")
 		if !found || strings.ContainsAny(name[:min(len(name), 1)], "#;") {
 			continue
 		}
+		variables[name] = unquote(strings.TrimSpace(value))
+	}
+	for name, value := range variables {
 		if _, isSet := os.LookupEnv(name); !isSet {
-			_ = os.Setenv(name, unquote(strings.TrimSpace(value))) // an invalid name has no effect
+			_ = os.Setenv(name, value) // an invalid name has no effect
 		}
 	}
+	return variables
 }
 
 var (

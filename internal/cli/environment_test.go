@@ -27,6 +27,7 @@ func TestLoadEnvironment(t *testing.T) {
 ; EVENKEEL_TEST_PLAIN=comment
 no variable
 =
+EVENKEEL_TEST_PLAIN=replaced
 EVENKEEL_TEST_PLAIN=a$b "c" # d 
  EVENKEEL_TEST_SINGLE='a\$b"'
 EVENKEEL_TEST_DOUBLE="a\$b\"\n"
@@ -36,7 +37,9 @@ EVENKEEL_TEST_SET=after`
 	if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	loadEnvironment(file)
+	if got := loadEnvironment(file)["EVENKEEL_TEST_SET"]; got != "after" {
+		t.Errorf("the value in the file is %q", got)
+	}
 	for name, value := range want {
 		if got, found := os.LookupEnv(name); got != value || !found {
 			t.Errorf("%s is %q, want %q", name, got, value)

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"fmt"
+	"log/slog"
 	"os"
 	"slices"
 	"strconv"
@@ -25,7 +26,7 @@ func boolVar(flag *kingpin.FlagClause, to *bool) {
 }
 
 func durationVar(flag *kingpin.FlagClause, to *time.Duration) {
-	flag.SetValue(flagValue[time.Duration]{flag, to, config.ParseDuration})
+	flag.SetValue(&durationValue{flagValue: flagValue[time.Duration]{flag, to, config.ParseDuration}})
 }
 
 func countVar(flag *kingpin.FlagClause, to *int) {
@@ -48,6 +49,31 @@ func (v flagValue[T]) Set(text string) (err error) {
 func (v flagValue[T]) IsBoolFlag() bool {
 	_, isBool := any(v.to).(*bool)
 	return isBool
+}
+
+// durationValue keeps its text, because nothing can be logged until all flags are parsed.
+type durationValue struct {
+	flagValue[time.Duration]
+	text string
+}
+
+// Set implements kingpin.Value.
+func (v *durationValue) Set(text string) error {
+	v.text = text
+	return v.flagValue.Set(text)
+}
+
+// warnMissingUnits warns about durations such as --for=30, by which people often mean minutes.
+func warnMissingUnits(flags []*kingpin.FlagModel) {
+	for _, flag := range flags {
+		v, isDuration := flag.Value.(*durationValue)
+		if !isDuration {
+			continue
+		}
+		if n, err := config.ParseInt(v.text, 1); err == nil {
+			slog.Warn("A duration without a unit means seconds", "flag", "--"+flag.Name, "action", fmt.Sprintf("Write %ds, %[1]dm or %[1]dh.", n))
+		}
+	}
 }
 
 // valueError names the flag, and its environment variable if that is set.

@@ -108,3 +108,19 @@ func TestCheckStart(t *testing.T) {
 		}
 	}
 }
+
+func TestDurationWithoutUnit(t *testing.T) {
+	for args, want := range map[string]int{
+		"maintenance 1 --for=30 --wait=5": 2,
+		"pause --for=30":                  1,
+		"pause --for=30s":                 0,
+		"exclude 1 --for=0":               0,
+		"elect --max=30":                  0,
+	} {
+		warnings := captureWarnings(t)
+		warnMissingUnits(parsed(t, strings.Fields(args)...).flags)
+		if strings.Count(warnings.String(), "\n") != want {
+			t.Errorf("%s: got %q, want %d warnings", args, warnings, want)
+		}
+	}
+}

@@ -37,7 +37,7 @@ type Config struct {
 	// EphemeralDir is a directory that is deleted with the pod or container. It comes from a flag, and may be empty.
 	EphemeralDir string `yaml:"-"`
 	Web          Web    `yaml:"web"`
-	// Remote replaces all other fields in a command with --url. It is nil otherwise.
+	// Remote replaces all other fields in a command that only asks running instances. It is nil otherwise.
 	Remote *Remote `yaml:"-"`
 	// Warnings are about deprecated settings, in one line each like errors.
 	Warnings []error `yaml:"-"`
@@ -132,7 +132,11 @@ func (s *source) config(root *yaml.Node, locate func(error) error) (*Config, err
 		c.complete()
 	}
 	if err := cfg.validate(); err != nil {
-		return nil, locate(s.atProperty(err))
+		err = locate(s.atProperty(err))
+		if !slices.ContainsFunc(cfg.Clusters, func(c Cluster) bool { return c.Name != "" || len(c.Addresses()) > 0 }) {
+			err = NoClusterError{err, cfg.StateFile}
+		}
+		return nil, err
 	}
 	for _, warning := range slices.Concat(warnings, cfg.limitPollIntervals(), cfg.Alerts.warnings()) {
 		if warning != nil {
@@ -140,6 +144,33 @@ func (s *source) config(root *yaml.Node, locate func(error) error) (*Config, err
 		}
 	}
 	return cfg, nil
+}
+
+// NoClusterError is the error of a configuration that has neither the name nor an address of any cluster.
+type NoClusterError struct {
+	error
+	// StateFile is empty unless the configuration sets it.
+	StateFile string
+}
+
+func (e NoClusterError) Unwrap() error { return e.error }
+
+// UsesVariable reports whether a configuration file is valid and refers to an environment variable.
+func UsesVariable(path, name string) bool {
+	data, err := ReadFile(path)
+	if err != nil {
+		return false
+	}
+	if _, err := Parse(path, data); err != nil {
+		return false
+	}
+	root, err := ParseDocument(path, data)
+	return err == nil && refersTo(root, name)
+}
+
+func refersTo(n *yaml.Node, variable string) bool {
+	return slices.Contains(reference.FindAllString(n.Value, -1), "${"+variable+"}") ||
+		slices.ContainsFunc(n.Content, func(child *yaml.Node) bool { return refersTo(child, variable) })
 }
 
 // LoadAlerts reads and validates the section alerts of a configuration file, and returns a

@@ -38,7 +38,8 @@ func (f Flag) NamesServers() bool {
 // which begin with the flag.
 func FromFlags(flags ...Flag) (*Config, error) {
 	if !slices.ContainsFunc(flags, func(f Flag) bool { return f.given() && f.NamesServers() }) {
-		return nil, errors.New("--kafka.brokers or --zookeeper.servers: one of them is required: brokers as HOST:PORT,..., or ZooKeeper servers as HOST:PORT,...[/chroot]; or --config.file for a file")
+		return nil, NoClusterError{error: errors.New("--kafka.brokers or --zookeeper.servers: one of them is required: " +
+			"brokers as HOST:PORT,..., or ZooKeeper servers as HOST:PORT,...[/chroot]; or --config.file for a file")}
 	}
 	s := newSource("", flags...)
 	return s.config(&yaml.Node{Kind: yaml.MappingNode}, func(err error) error { return atFlag(flags, err) })

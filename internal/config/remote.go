@@ -1,6 +1,7 @@
 package config
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"net/url"
@@ -13,6 +14,8 @@ import (
 type Remote struct {
 	URLs   []*url.URL
 	Client promconfig.HTTPClientConfig
+	// Socket is the control socket of the instance on this host. It replaces the other fields, unless it is empty.
+	Socket string
 }
 
 // FromURLs returns the configuration of a command with --url. Each list may have several URLs, separated by commas or
@@ -32,10 +35,42 @@ func FromURLs(lists []string, clientFile string) (*Config, error) {
 	}
 	if clientFile != "" {
 		client, _, err := promconfig.LoadHTTPConfigFile(clientFile)
+		if err == nil {
+			err = removeByteOrderMarks(client)
+		}
 		if err != nil {
 			return nil, fmt.Errorf("--http.config.file: %s: %w", clientFile, err)
 		}
 		remote.Client = *client
 	}
 	return &Config{Remote: remote}, nil
+}
+
+// removeByteOrderMarks keeps Prometheus' client from taking the mark at the start of a file for a part of its content.
+func removeByteOrderMarks(c *promconfig.HTTPClientConfig) error {
+	tls := &c.TLSConfig
+	errs := []error{inlineIfMarked(&tls.CAFile, &tls.CA), inlineIfMarked(&tls.CertFile, &tls.Cert), inlineIfMarked(&tls.KeyFile, &tls.Key)}
+	if a := c.BasicAuth; a != nil {
+		errs = append(errs, inlineIfMarked(&a.UsernameFile, &a.Username), inlineIfMarked(&a.PasswordFile, &a.Password))
+	}
+	if a := c.Authorization; a != nil {
+		errs = append(errs, inlineIfMarked(&a.CredentialsFile, &a.Credentials))
+	}
+	if a := c.OAuth2; a != nil {
+		errs = append(errs, inlineIfMarked(&a.ClientSecretFile, &a.ClientSecret))
+	}
+	return cmp.Or(errs...)
+}
+
+// inlineIfMarked replaces a file that has a byte order mark by its content. Other files are left to the client, which
+// reports their errors, and reads a rotated token again.
+func inlineIfMarked[T ~string](file *string, inline *T) error {
+	start, _ := readStart(*file, int64(len(byteOrderMark)))
+	if string(start) != byteOrderMark && !isUTF16(start) {
+		return nil
+	}
+	text, err := ReadSecret("", *file)
+	*file = ""
+	*inline = T(strings.TrimSpace(text))
+	return err
 }

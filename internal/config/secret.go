@@ -13,6 +13,8 @@ import (
 // maxSecret is the maximum size of a secret file in bytes.
 const maxSecret = 64 << 10
 
+const byteOrderMark = "\ufeff"
+
 var blankLinesAtEnd = regexp.MustCompile(`[\r\n]\s*$`)
 
 // ReadSecret returns inline, or the content of file if it is set, without what editors add: a byte order mark,
@@ -28,14 +30,18 @@ func ReadSecret(inline promconfig.Secret, file string) (string, error) {
 	if len(data) > maxSecret {
 		return "", fmt.Errorf("secret in %s: %w", file, errTooLarge)
 	}
-	if bytes.HasPrefix(data, []byte{0xff, 0xfe}) || bytes.HasPrefix(data, []byte{0xfe, 0xff}) {
+	if isUTF16(data) {
 		return "", fmt.Errorf("secret in %s: the file is in UTF-16; save it as UTF-8", file)
 	}
-	text := blankLinesAtEnd.ReplaceAllString(strings.TrimPrefix(string(data), "\ufeff"), "")
+	text := blankLinesAtEnd.ReplaceAllString(strings.TrimPrefix(string(data), byteOrderMark), "")
 	if text == "" {
 		return "", fmt.Errorf("secret in %s: %w", file, ErrEmpty)
 	}
 	return text, nil
+}
+
+func isUTF16(data []byte) bool {
+	return bytes.HasPrefix(data, []byte{0xff, 0xfe}) || bytes.HasPrefix(data, []byte{0xfe, 0xff})
 }
 
 var (
