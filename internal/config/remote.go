@@ -35,10 +35,12 @@ func FromURLs(lists []string, clientFile string) (*Config, error) {
 	}
 	if clientFile != "" {
 		client, _, err := promconfig.LoadHTTPConfigFile(clientFile)
-		if err == nil {
-			err = removeByteOrderMarks(client)
-		}
 		if err != nil {
+			// If the file cannot be read, the error already says so.
+			data, _ := ReadFile(clientFile)
+			return nil, fmt.Errorf("--http.config.file: %w", explainSyntax(clientFile, data, err))
+		}
+		if err := removeByteOrderMarks(client); err != nil {
 			return nil, fmt.Errorf("--http.config.file: %s: %w", clientFile, err)
 		}
 		remote.Client = *client

@@ -3,6 +3,7 @@ package config
 import (
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 )
 
@@ -30,5 +31,16 @@ func TestClientFilesWithByteOrderMark(t *testing.T) {
 	}
 	if _, err := FromURLs(urls, filepath.Join(dir, "bad.yml")); err == nil {
 		t.Error("a token in UTF-16 was accepted")
+	}
+}
+
+func TestClientFileWithTab(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "client.yml")
+	if err := os.WriteFile(file, []byte("basic_auth:\n\tusername: ann\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	_, err := FromURLs([]string{"https://evenkeel:9308"}, file)
+	if err == nil || !strings.Contains(err.Error(), file+":2:") {
+		t.Errorf("got %v, want an error at line 2", err)
 	}
 }
