@@ -173,6 +173,16 @@ func TestExistingConfigIsReloaded(t *testing.T) {
 	}
 }
 
+func TestAdminAPI(t *testing.T) {
+	for text, want := range map[string]bool{"": false, "web: {enableAdminAPI: true, adminUsers: [a, b]}": true} {
+		d := ofType[*apps.Deployment](helm(t, "%s", text))[0]
+		container := d.Spec.Template.Spec.Containers[0]
+		if hasEnv(d, "EVENKEEL_WEB_ENABLE_ADMIN_API", "true") != want || slices.Contains(container.Args, "--web.admin-users=a,b") != want {
+			t.Errorf("%q: got %v and %v", text, container.Env, container.Args)
+		}
+	}
+}
+
 // TestHookPod checks that network policies and injectors treat the pod of `helm test` like evenkeel.
 func TestHookPod(t *testing.T) {
 	pod := ofType[*core.Pod](helm(t, "{podLabels: {a: b}, podAnnotations: {c: d}}"))[0]

@@ -104,7 +104,10 @@ func TestPods(t *testing.T) {
 			args = append(args, strings.Replace(arg, "=:9308", "="+address, 1))
 		}
 		command := exec.Command("unshare", args...)
-		command.Env = []string{"PATH=" + os.Getenv("PATH"), container.Env[0].Name + "=" + container.Env[0].Value}
+		command.Env = []string{"PATH=" + os.Getenv("PATH")}
+		for _, variable := range container.Env {
+			command.Env = append(command.Env, variable.Name+"="+variable.Value)
+		}
 		serve(t, command, "http://"+address+"/-/healthy")
 	}
 }

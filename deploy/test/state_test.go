@@ -10,6 +10,7 @@ import (
 	apps "k8s.io/api/apps/v1"
 	core "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/labels"
+	"sigs.k8s.io/yaml"
 )
 
 func stateVolume(d *apps.Deployment) core.Volume {
@@ -55,6 +56,49 @@ func TestClaimPerReplica(t *testing.T) {
 	claims := ofType[*core.PersistentVolumeClaim](all)
 	if len(claims) != 1 || claims[0].Name != "evenkeel-replica-1-state" {
 		t.Errorf("the chart creates %v", claims)
+	}
+}
+
+// TestSharing also renders the values over the defaults of 0.6.0, as --reuse-values does.
+func TestSharing(t *testing.T) {
+	released := values(t, read(t, "testdata/releases/0.6.0/values.yaml"))
+	for text, want := range map[string]bool{
+		"{}":                                   false,
+		"{shards: 2}":                          false,
+		"{shareState: true}":                   true,
+		"{replicas: 2}":                        true,
+		"{replicaCount: 2}":                    true,
+		"{replicaCount: 2, shareState: null}":  true,
+		"{replicaCount: 2, shareState: false}": false,
+		"{replicaCount: 2, persistence: {enabled: true}}":                             true,
+		"{replicaCount: 2, extraEnv: [{name: EVENKEEL_STATE_SHARE, value: 'false'}]}": false,
+	} {
+		for _, r := range []release{{name: "evenkeel"}, {name: "evenkeel", defaults: released}} {
+			all, err := r.helm(t, values(t, text))
+			if err != nil {
+				t.Fatalf("%s: %v", text, err)
+			}
+			for _, d := range ofType[*apps.Deployment](all) {
+				if got := hasEnv(d, "EVENKEEL_STATE_SHARE", "true"); got != want {
+					t.Errorf("%s: sharing of %s is %t", text, d.Name, got)
+				}
+			}
+		}
+	}
+}
+
+func TestSidecarState(t *testing.T) {
+	var patch apps.StatefulSet
+	if err := yaml.UnmarshalStrict([]byte(read(t, "../kubernetes-sidecar.yaml")), &patch); err != nil {
+		t.Fatal(err)
+	}
+	sidecar := patch.Spec.Template.Spec.Containers[1]
+	want := []core.EnvVar{
+		{Name: "EVENKEEL_STATE_SHARE", Value: "true"},
+		{Name: "EVENKEEL_STATE_EPHEMERAL_DIR", Value: sidecar.VolumeMounts[0].MountPath},
+	}
+	if !slices.Equal(sidecar.Env, want) {
+		t.Errorf("got %v, want %v", sidecar.Env, want)
 	}
 }
 

@@ -28,11 +28,14 @@ existingConfig:
 secrets: []                     # [{name: ...}]: existing Secrets to mount at /etc/evenkeel/secrets/NAME
 
 layout: one                     # perCluster creates a Deployment for each cluster
-replicaCount: 1                 # instances that monitor the same clusters.
+replicaCount: 1                 # instances that monitor the same clusters
+shareState: ""                  # true or false: [share](#state) pauses and maintenance through Kafka; default: true with several replicas
 shards: 1                       # instances that [share](../../../docs/scaling.md) the groups and topics of large clusters
 
 web:
   enableLifecycle: false        # allow POST /-/reload and, with users, /-/rebalance/...
+  enableAdminAPI: false         # allow [commands](../../../docs/planned-work.md#on-kubernetes) such as maintenance and elect with --url; needs users in web.config
+  adminUsers: []                # the users who may make changes; default: all, including the one that Prometheus scrapes with
   config:
     secret: ""                  # an existing Secret with a [web configuration](https://github.com/prometheus/exporter-toolkit/blob/master/docs/web-configuration.md)
     key: web.yml

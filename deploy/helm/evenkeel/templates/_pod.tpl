@@ -9,10 +9,34 @@
 {{- if .root.Values.web.enableLifecycle }}
 - --web.enable-lifecycle
 {{- end }}
+{{- /* This is a flag, because an older image would ignore the variable and let all users write. */}}
+{{- with .root.Values.web.adminUsers }}
+- {{ printf "--web.admin-users=%s" (join "," .) | quote }}
+{{- end }}
 - --log.level={{ .root.Values.logLevel }}
 - --log.format={{ .root.Values.logFormat }}
 {{- range .root.Values.extraArgs }}
 - {{ . | quote }}
+{{- end }}
+{{- end }}
+
+{{- /*
+The variables that turn features on. Flags would clash with the same flags in extraArgs. A variable in
+extraEnv takes precedence, because server-side apply rejects duplicates.
+*/ -}}
+{{- define "evenkeel.featureEnv" -}}
+{{- $shares := .Values.shareState }}
+{{- if not (kindIs "bool" $shares) }}
+{{- $shares = gt (int .Values.replicaCount) 1 }}
+{{- end }}
+{{- $features := dict "EVENKEEL_STATE_SHARE" $shares "EVENKEEL_WEB_ENABLE_ADMIN_API" .Values.web.enableAdminAPI }}
+{{- range .Values.extraEnv }}
+{{- $_ := unset $features .name }}
+{{- end }}
+{{- range $name, $isOn := $features }}
+{{- if $isOn }}
+- {name: {{ $name }}, value: "true"}
+{{- end }}
 {{- end }}
 {{- end }}
 
@@ -142,6 +166,9 @@ env:
   {{- end }}
   {{- if $values.existingConfig.secret }}
   - {name: EVENKEEL_CONFIG_AUTO_RELOAD_INTERVAL, value: 30s}
+  {{- end }}
+  {{- with include "evenkeel.featureEnv" .root }}
+  {{- trim . | nindent 2 }}
   {{- end }}
   {{- end }}
   {{- with $values.extraEnv }}

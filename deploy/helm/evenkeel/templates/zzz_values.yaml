@@ -40,6 +40,10 @@ global: {}
 image:
   registry: ""
 replicaCount: 1
+shareState: ""
+web:
+  enableAdminAPI: false
+  adminUsers: []
 persistence:
   enabled: false
   size: 1Gi

@@ -33,9 +33,11 @@ config:
   web: {external_url: "https://evenkeel.example.org"}
 web:
   enableLifecycle: true
+  enableAdminAPI: true
+  adminUsers: [ansible, ann]
   config: {secret: web, tls: true, users: true}
 logFormat: json
-extraArgs: [--no-web.systemd-socket]
+extraArgs: [--no-web.systemd-socket, --web.enable-admin-api]
 serviceAccount: {annotations: {eks.amazonaws.com/role-arn: "arn:aws:iam::123456789012:role/evenkeel"}}
 service: {type: NodePort, annotations: {a: b}, labels: {c: d}}
 ingress:
