@@ -3,6 +3,7 @@ package rebalance
 import (
 	"context"
 	"fmt"
+	"runtime/debug"
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/requests"
@@ -48,8 +49,18 @@ func (r *Runner) Plan(ctx context.Context, m Manual) Decision {
 	return r.decide(ctx, r.manual(m))
 }
 
-// Elect elects the partitions of a plan, except for those that have been blocked meanwhile.
-func (r *Runner) Elect(ctx context.Context, m Manual, d Decision) (*Run, error) {
+// Elect elects the partitions of a plan, except for those that have been blocked meanwhile. After a panic, it returns a
+// run with an unknown outcome, which later polls resolve in the journal.
+func (r *Runner) Elect(ctx context.Context, m Manual, d Decision) (run *Run, err error) {
+	started := time.Now()
+	defer func() {
+		if v := recover(); v != nil {
+			reason := fmt.Sprint("panic: ", v)
+			r.log.Error("Election failed", "err", reason, "stack", string(debug.Stack()))
+			run = new(LostRun(Run{ID: m.ID, Cluster: r.opts.Cluster, Started: started, Reason: reason + "; please report this bug with evenkeel's log"}, d))
+			r.count(run)
+		}
+	}()
 	return r.run(ctx, r.manual(m), d)
 }
 

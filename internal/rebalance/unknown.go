@@ -94,10 +94,16 @@ func (r *Runner) resolveRuns(s *cluster.Snapshot, isLastChance bool) {
 	if s == nil || unreadable(s) != "" {
 		return
 	}
-	var events []requests.Event
-	hasChanged := false
-	j := r.Journal
+	events, hasChanged := r.Journal.resolveRuns(s, isLastChance)
+	if hasChanged {
+		r.Journal.flush()
+	}
+	r.record(events)
+}
+
+func (j *Journal) resolveRuns(s *cluster.Snapshot, isLastChance bool) (events []requests.Event, hasChanged bool) {
 	j.mu.Lock()
+	defer j.mu.Unlock()
 	for i, run := range j.runs {
 		age := s.Started.Sub(run.Ended)
 		if run.Result != Unknown || age < 0 || age >= resolvePeriod {
@@ -120,11 +126,7 @@ func (r *Runner) resolveRuns(s *cluster.Snapshot, isLastChance bool) {
 			hasChanged = true
 		}
 	}
-	j.mu.Unlock()
-	if hasChanged {
-		j.flush()
-	}
-	r.record(events)
+	return events, hasChanged
 }
 
 // resolve returns a run without unknown outcomes, and the events that it adds. It is complete if all requests have
