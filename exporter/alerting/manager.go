@@ -27,6 +27,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/lifecycle"
+	"github.com/evenkeel/evenkeel/internal/metrics"
 	"github.com/evenkeel/evenkeel/internal/problems"
 )
 
@@ -302,7 +303,11 @@ var builtIn = alert.Defaults()
 // annotator returns a function that adds the diagnosis of its problem to an alert. A rule of the user with the name of
 // a built-in alert gets it too, except for the annotations that it sets itself.
 func annotator(s *cluster.Snapshot, externalURL string) func(labels.Labels, *labels.Builder) {
-	diagnoses := problems.Diagnose(s, externalURL)
+	diagnoses := map[lifecycle.AlertKey]problems.Diagnosis{}
+	for key, d := range problems.Diagnose(s, externalURL) {
+		key.Subject = metrics.LabelValue(key.Subject)
+		diagnoses[key] = d
+	}
 	return func(alert labels.Labels, annotations *labels.Builder) {
 		name := alert.Get(labels.AlertName)
 		key := lifecycle.AlertKey{Name: name, Subject: alert.Get(builtIn[name].Label)}

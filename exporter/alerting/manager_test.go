@@ -13,6 +13,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	dto "github.com/prometheus/client_model/go"
 
+	"github.com/prometheus/prometheus/model/labels"
+
 	"github.com/evenkeel/evenkeel/alerts/evaluate"
 	"github.com/evenkeel/evenkeel/collectors"
 	"github.com/evenkeel/evenkeel/exporter/snapshottest"
@@ -191,5 +193,15 @@ func TestEvaluationsEndWithRun(t *testing.T) {
 		if alerts := e.Alerts(); len(alerts) != 0 {
 			t.Errorf("cluster %q was evaluated after the end: %v", name, alerts)
 		}
+	}
+}
+
+func TestDiagnosisOfEscapedName(t *testing.T) {
+	const name = "KafkaConsumerGroupLagging"
+	s := &cluster.Snapshot{Problems: []cluster.Problem{{Text: "lagging", Alerts: []cluster.AlertState{{Name: name, Subject: "a\tb", Active: true}}}}}
+	annotations := labels.NewBuilder(labels.EmptyLabels())
+	annotator(s, "")(labels.FromStrings(labels.AlertName, name, "consumergroup", `a\u0009b`), annotations)
+	if annotations.Labels().IsEmpty() {
+		t.Error("the alert has no diagnosis")
 	}
 }

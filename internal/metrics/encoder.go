@@ -181,7 +181,7 @@ func (w *Writer) check(values []string) {
 func (w *Writer) keep(v float64, values []string) {
 	labels := slices.Clone(values)
 	for i, label := range labels {
-		labels[i] = labelValue(label) // as in the encoded text
+		labels[i] = LabelValue(label) // as in the encoded text
 	}
 	w.collected = append(w.collected, Sample{Family: w.family, Value: v, Labels: labels})
 }

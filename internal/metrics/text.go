@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"unicode/utf8"
+	"unicode"
 )
 
 // header returns the lines HELP and TYPE. Only these differ between the formats.
@@ -37,10 +37,10 @@ type lineFormat []string
 
 // newLineFormat returns the format of a family with kafka_cluster and those of labels that it does not have itself.
 func newLineFormat(f *Family, cluster string, labels map[string]string) (format lineFormat) {
-	open := f.Name + "{" + ClusterLabel + `="` + escapedInQuotes.Replace(labelValue(cluster)) + `"`
+	open := f.Name + "{" + ClusterLabel + `="` + escapedInQuotes.Replace(LabelValue(cluster)) + `"`
 	for _, label := range slices.Sorted(maps.Keys(labels)) {
 		if !slices.Contains(f.Labels, label) {
-			open += "," + label + `="` + escapedInQuotes.Replace(labelValue(labels[label])) + `"`
+			open += "," + label + `="` + escapedInQuotes.Replace(LabelValue(labels[label])) + `"`
 		}
 	}
 	for _, label := range f.Labels {
@@ -61,26 +61,41 @@ func (f lineFormat) appendSeries(b []byte, escaped [][]byte) []byte {
 
 // appendLabelValue appends a label value as it stands between the quotes.
 func appendLabelValue(b, value []byte) []byte {
-	special := func(c byte) bool { return c == '\\' || c == '"' || c == '\n' || c >= utf8.RuneSelf }
+	special := func(c byte) bool { return c == '\\' || c == '"' || c < ' ' || c > '~' }
 	if len(value) <= MaxLabelValue && !slices.ContainsFunc(value, special) {
 		return append(b, value...)
 	}
-	return append(b, escapedInQuotes.Replace(labelValue(string(value)))...)
+	return append(b, escapedInQuotes.Replace(LabelValue(string(value)))...)
 }
 
 // MaxLabelValue is the maximum length of a label value in bytes. A name of 32 KB, which Kafka
 // allows for groups, would be repeated in every sample.
 const MaxLabelValue = 1000
 
-// labelValue returns s as it is exported: in valid UTF-8, because Prometheus would reject the
-// whole scrape, and if it is too long with a checksum instead of its end.
-func labelValue(s string) string {
+// LabelValue returns s as it is exported: without control characters, in valid UTF-8, because Prometheus would reject
+// the whole scrape, and if it is too long with a checksum instead of its end.
+func LabelValue(s string) string {
+	if strings.ContainsFunc(s, unicode.IsControl) {
+		s = escapedControls.Replace(s)
+	}
 	if len(s) > MaxLabelValue {
 		sum := fmt.Sprintf("...%08x", crc32.ChecksumIEEE([]byte(s)))
 		s = strings.ToValidUTF8(s[:MaxLabelValue-len(sum)], "") + sum
 	}
 	return strings.ToValidUTF8(s, "\uFFFD")
 }
+
+// escapedControls spells out control characters, so that names that differ only in them stay different series. Line
+// feeds separate the steps of advice, and the text format has an escape for them.
+var escapedControls = func() *strings.Replacer {
+	var pairs []string
+	for r := range unicode.MaxLatin1 {
+		if unicode.IsControl(r) && r != '\n' {
+			pairs = append(pairs, string(r), fmt.Sprintf(`\u%04x`, r))
+		}
+	}
+	return strings.NewReplacer(pairs...)
+}()
 
 // appendFloat appends v. Integers such as timestamps and sizes are formatted as such, which
 // is shorter and faster.

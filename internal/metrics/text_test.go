@@ -12,7 +12,10 @@ func TestLabelValues(t *testing.T) {
 	for value, written := range map[string]string{
 		"":                          ``,
 		"plain.name-1_x":            `plain.name-1_x`,
-		"two words\tand a tab":      "two words\tand a tab",
+		"two words\tand a tab":      `two words\\u0009and a tab`,
+		"\x1b[2J\r\x00":             `\\u001b[2J\\u000d\\u0000`,
+		"\x7f":                      `\\u007f`,
+		"\u009b2J":                  `\\u009b2J`,
 		`say "hi"`:                  `say \"hi\"`,
 		"two\nlines":                `two\nlines`,
 		`C:\dir\`:                   `C:\\dir\\`,
@@ -36,7 +39,7 @@ func TestLabelValues(t *testing.T) {
 		}
 		labels := parse(t, text)[leader.Name].GetMetric()[1].GetLabel()
 		for _, label := range labels {
-			if want := strings.ToValidUTF8(value, "\uFFFD"); label.GetValue() != want {
+			if want := LabelValue(value); label.GetValue() != want {
 				t.Errorf("label %s: got %q, want %q", label.GetName(), label.GetValue(), want)
 			}
 		}
@@ -93,7 +96,7 @@ func TestLongLabelValues(t *testing.T) {
 }
 
 // FuzzLabelValue checks that any label value can be parsed again, except for what
-// labelValue replaces.
+// LabelValue replaces.
 func FuzzLabelValue(f *testing.F) {
 	for _, seed := range []string{"", "t", `\`, "\"\n\\", "\xff\xfe\xfd", "é雪🐫", "\x00\r\t ", `\n`, "a\xc3"} {
 		f.Add(seed, seed+"x")
@@ -116,7 +119,7 @@ func FuzzLabelValue(f *testing.F) {
 		for i, suffix := range []string{"", "2"} {
 			labels := samples[i].GetLabel()
 			for at, want := range []string{partition, topic, partition + suffix} {
-				if got := labels[at].GetValue(); got != labelValue(want) {
+				if got := labels[at].GetValue(); got != LabelValue(want) {
 					t.Errorf("label %d of sample %d: got %q, want %q", at, i, got, want)
 				}
 			}
