@@ -25,7 +25,7 @@ type commandRoute struct {
 
 func (e *Exporter) commandRoutes() []commandRoute {
 	return []commandRoute{
-		{http.MethodGet, "clusters", e.reports.Clusters, e.asQuestion},
+		{http.MethodGet, "clusters", e.reports.Clusters, unguarded},
 		{http.MethodGet, "check", e.reports.Check, e.asQuestion},
 		{http.MethodGet, "lag", e.reports.Lag, e.asQuestion},
 		{http.MethodGet, "restart", e.reports.Restart, e.asQuestion},

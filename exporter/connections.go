@@ -17,11 +17,11 @@ type connections struct {
 
 	mu      sync.Mutex
 	open    map[net.Conn]*connection
-	waiting list.List // of net.Conn without a request in a handler, the longest waiting first
+	waiting list.List // of net.Conn without a protected request, the longest waiting first
 }
 
 type connection struct {
-	requests int           // in handlers; several with HTTP/2
+	requests int           // protected ones; several with HTTP/2
 	waiting  *list.Element // nil if there are requests
 }
 
@@ -66,28 +66,45 @@ func (c *connections) changed(conn net.Conn, state http.ConnState) {
 // handler protects connections while their requests are handled.
 func (c *connections) handler(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if conn, ok := r.Context().Value(connectionKey{}).(net.Conn); ok {
-			c.count(conn, 1)
-			defer c.count(conn, -1)
+		conn, _ := r.Context().Value(connectionKey{}).(net.Conn)
+		if c.protect(conn, r.Method == http.MethodPost && isForPause(r)) {
+			defer c.release(conn)
 		}
 		next.ServeHTTP(w, r)
 	})
 }
 
-// count adds requests to a connection, or removes them.
-func (c *connections) count(conn net.Conn, requests int) {
+// protect reports whether a connection stays open until it is released. Only pauses are protected in the last quarter
+// of the connections, so that requests that wait cannot keep a new client from connecting.
+func (c *connections) protect(conn net.Conn, isPause bool) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	o := c.open[conn]
+	if o == nil {
+		return false // closed
+	}
+	if o.waiting != nil {
+		protected := len(c.open) - c.waiting.Len()
+		if protected >= c.max-c.max/4 && !isPause {
+			c.waiting.MoveToBack(o.waiting)
+			return false
+		}
+		c.waiting.Remove(o.waiting)
+		o.waiting = nil
+	}
+	o.requests++
+	return true
+}
+
+func (c *connections) release(conn net.Conn) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	o := c.open[conn]
 	if o == nil {
 		return // closed
 	}
-	o.requests += requests
-	switch {
-	case o.requests == 0:
+	o.requests--
+	if o.requests == 0 {
 		o.waiting = c.waiting.PushBack(conn)
-	case o.waiting != nil:
-		c.waiting.Remove(o.waiting)
-		o.waiting = nil
 	}
 }

@@ -77,7 +77,11 @@ func (e *Exporter) controlHandler() http.Handler {
 	}
 	mux.HandleFunc("POST /addresses", e.serveSetting(func(c config.Cluster) any { return c.Addresses() }))
 	mux.HandleFunc("POST /settings", e.serveSetting(func(c config.Cluster) any { return config.Digest(c) }))
-	return mux
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if DefaultLimits.limitBody(w, r, "/") {
+			mux.ServeHTTP(w, r)
+		}
+	})
 }
 
 // serveSetting responds with something from which a command sees whether this is the cluster that it means.

@@ -68,6 +68,12 @@ type Exporter struct {
 	reports  *report.Server
 	// questions counts the reading requests of commands that the web server is handling.
 	questions atomic.Int32
+	// pauseBodies and adminBodies count the bytes in the bodies of the requests behind asPause and asAdmin.
+	pauseBodies atomic.Int64
+	adminBodies atomic.Int64
+	// plans counts the bytes of the requests for manual elections that have not ended.
+	plans       atomic.Int64
+	readingPlan sync.Mutex
 	// manualElections has each recent *manualElection by its ID.
 	manualElections sync.Map
 

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"net/http"
+	"sync/atomic"
 	"time"
 )
 
@@ -15,7 +16,18 @@ const (
 // maxQuestions limits the reading requests that wait for a poll, so that they cannot take all connections.
 const maxQuestions = 32
 
-// asQuestion guards a route that anyone may read.
+// maxBodies limits the bytes in the bodies of concurrent requests behind a guard. Decoded, they can take 20 times as much.
+const maxBodies = 1 << 20
+
+// isForPause reports whether a pause depends on a request. The command asks for the clusters first.
+func isForPause(r *http.Request) bool {
+	return r.URL.Path == commandsPath+"clusters" || r.URL.Path == commandsPath+"pause" || r.URL.Path == "/-/rebalance/pause"
+}
+
+// unguarded is for a route that anyone may read, and that never waits.
+func unguarded(next http.HandlerFunc) http.HandlerFunc { return next }
+
+// asQuestion guards a route that anyone may read, and that may wait for a poll.
 func (e *Exporter) asQuestion(next http.HandlerFunc) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		defer e.questions.Add(-1)
@@ -31,12 +43,12 @@ func (e *Exporter) asQuestion(next http.HandlerFunc) http.HandlerFunc {
 
 // asPause guards a route that pauses or resumes elections.
 func (e *Exporter) asPause(next http.HandlerFunc) http.HandlerFunc {
-	return e.asWrite(e.opts.EnableLifecycle || e.opts.EnableAdminAPI, needsLifecycle, next)
+	return e.asWrite(e.opts.EnableLifecycle || e.opts.EnableAdminAPI, needsLifecycle, limitBodies(&e.pauseBodies, next))
 }
 
 // asAdmin guards a route that polls or changes a cluster, or keeps alerts from firing.
 func (e *Exporter) asAdmin(next http.HandlerFunc) http.HandlerFunc {
-	return e.asWrite(e.opts.EnableAdminAPI, needsAdminAPI, next)
+	return e.asWrite(e.opts.EnableAdminAPI, needsAdminAPI, limitBodies(&e.adminBodies, next))
 }
 
 func (e *Exporter) asWrite(isEnabled bool, refusal string, next http.HandlerFunc) http.HandlerFunc {
@@ -52,6 +64,29 @@ func (e *Exporter) asWrite(isEnabled bool, refusal string, next http.HandlerFunc
 		allowWaiting(w)
 		next(w, r)
 	}
+}
+
+// limitBodies applies maxBodies. It never refuses a request without a body, such as that of the pause command.
+func limitBodies(total *atomic.Int64, next http.HandlerFunc) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		size := r.ContentLength
+		// Only a plan can be larger, and plans have a limit of their own.
+		if size < 0 || size > DefaultLimits.Body {
+			size = DefaultLimits.Body
+		}
+		defer total.Add(-size)
+		if sum := total.Add(size); size > 0 && sum > maxBodies {
+			refuseAsBusy(w, "too many large requests are in progress")
+			return
+		}
+		next(w, r)
+	}
+}
+
+// refuseAsBusy responds with 429, because after a 503 a command could not know whether it has taken effect.
+func refuseAsBusy(w http.ResponseWriter, reason string) {
+	w.Header().Set("Retry-After", "5")
+	http.Error(w, reason+", try again later", http.StatusTooManyRequests)
 }
 
 // allowWaiting lifts the write deadline for a handler that waits for polls. Its first write sets a new one.

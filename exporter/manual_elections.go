@@ -2,14 +2,15 @@ package exporter
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
+	"fmt"
 	"net/http"
 	"sync/atomic"
 	"time"
 
 	"github.com/evenkeel/evenkeel/exporter/api"
 	"github.com/evenkeel/evenkeel/exporter/watch"
+	"github.com/evenkeel/evenkeel/internal/memory"
 	"github.com/evenkeel/evenkeel/internal/rebalance"
 )
 
@@ -33,35 +34,55 @@ type manualElection struct {
 
 // serveElect returns the plan of a manual election, or runs a plan.
 func (e *Exporter) serveElect(w http.ResponseWriter, r *http.Request) {
-	watcher, err := e.watcherFromRequest(r)
-	var request api.ElectRequest
-	if err == nil {
-		err = json.NewDecoder(r.Body).Decode(&request)
+	// This comes first, because looking up a parameter would parse a large body that claims to be a form.
+	request, err := e.readElectRequest(w, r)
+	if errors.As(err, new(*http.MaxBytesError)) {
+		http.Error(w, planTooLarge(), http.StatusRequestEntityTooLarge)
+		return
 	}
+	if err != nil {
+		http.Error(w, fmt.Sprintf("invalid request: %.500s", err), http.StatusBadRequest)
+		return
+	}
+	watcher, err := e.watcherFromRequest(r)
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusBadRequest)
 		return
 	}
-	if request.Plan == nil {
-		servePlan(w, r, watcher, request.Manual)
-		return
+	defer e.plans.Add(-request.size)
+	switch {
+	case e.plans.Add(request.size) > memory.MaxPlan():
+		refuseAsBusy(w, "other elections are using the memory for plans")
+	case request.plan == nil:
+		servePlan(w, r, watcher, request.manual)
+	default:
+		e.startElection(r, watcher, request).follow(w, r)
 	}
+}
+
+func planTooLarge() string {
+	return fmt.Sprintf("the plan is larger than %d MiB: select fewer partitions with --topic or --max, or raise evenkeel's memory limit", memory.MaxPlan()>>20)
+}
+
+func (e *Exporter) startElection(r *http.Request, watcher *watch.Watcher, request electRequest) *manualElection {
+	id := request.manual.ID
 	// The command of an earlier release has no ID, and cannot come back for the outcome.
 	ctx := r.Context()
-	if request.Manual.ID != "" {
+	if id != "" {
 		ctx = context.WithoutCancel(ctx)
 	}
 	ctx, stop := context.WithCancel(ctx)
 	election := &manualElection{stop: stop, done: make(chan struct{})}
-	e.manualElections.Store(request.Manual.ID, election)
+	e.manualElections.Store(id, election)
 	e.log.Info("Manual election started", "kafka_cluster", watcher.Config.Name, "user", userOf(r), "remote", r.RemoteAddr)
 	go func() {
 		defer close(election.done)
 		defer stop()
-		defer time.AfterFunc(outcomePeriod, func() { e.manualElections.CompareAndDelete(request.Manual.ID, election) })
-		election.run, election.err = watcher.Rebalancer.Elect(ctx, request.Manual, *request.Plan)
+		// This function must not refer to the request, or it would keep the plan in memory.
+		defer time.AfterFunc(outcomePeriod, func() { e.manualElections.CompareAndDelete(id, election) })
+		election.run, election.err = watcher.Rebalancer.Elect(ctx, request.manual, *request.plan)
 	}()
-	election.follow(w, r)
+	return election
 }
 
 // servePlan polls first, because people often elect right after they have changed the cluster.

@@ -11,7 +11,13 @@ import (
 // one after the other, so a host that guesses over many connections would delay all others.
 type passwordChecks struct {
 	mu    sync.Mutex
-	hosts map[string]*hostChecks
+	hosts map[checkQueue]*hostChecks
+}
+
+// checkQueue gives pauses a queue of their own, because all clients behind a proxy have the same host.
+type checkQueue struct {
+	host       string
+	isForPause bool
 }
 
 type hostChecks struct {
@@ -28,7 +34,7 @@ func (p *passwordChecks) before(next http.Handler) http.Handler {
 			next.ServeHTTP(w, r)
 			return
 		}
-		checked := p.begin(r.RemoteAddr)
+		checked := p.begin(r)
 		defer checked()
 		next.ServeHTTP(w, r.WithContext(context.WithValue(r.Context(), checkedKey{}, checked)))
 	})
@@ -45,16 +51,17 @@ func (p *passwordChecks) after(next http.Handler) http.Handler {
 }
 
 // begin waits for the other checks of a host, and returns the function that ends this one.
-func (p *passwordChecks) begin(remoteAddr string) (end func()) {
-	host, _, err := net.SplitHostPort(remoteAddr)
+func (p *passwordChecks) begin(r *http.Request) (end func()) {
+	host, _, err := net.SplitHostPort(r.RemoteAddr)
 	if err != nil {
-		host = remoteAddr // a socket without a port
+		host = r.RemoteAddr // a socket without a port
 	}
+	queue := checkQueue{host, isForPause(r)}
 	p.mu.Lock()
-	h := p.hosts[host]
+	h := p.hosts[queue]
 	if h == nil {
 		h = &hostChecks{}
-		p.hosts[host] = h
+		p.hosts[queue] = h
 	}
 	h.requests++
 	p.mu.Unlock()
@@ -65,7 +72,7 @@ func (p *passwordChecks) begin(remoteAddr string) (end func()) {
 		defer p.mu.Unlock()
 		h.requests--
 		if h.requests == 0 {
-			delete(p.hosts, host)
+			delete(p.hosts, queue)
 		}
 	})
 }

@@ -41,7 +41,7 @@ var DefaultLimits = Limits{
 func (e *Exporter) Server(l Limits) *http.Server {
 	e.checkAdminUsers()
 	open := &connections{max: cmp.Or(l.Open, memory.MaxConnections()), open: map[net.Conn]*connection{}}
-	checks := &passwordChecks{hosts: map[string]*hostChecks{}}
+	checks := &passwordChecks{hosts: map[checkQueue]*hostChecks{}}
 	server := &http.Server{
 		Handler:           checks.after(open.handler(l.handler(e.Handler()))),
 		ConnContext:       open.add,
@@ -52,7 +52,7 @@ func (e *Exporter) Server(l Limits) *http.Server {
 		IdleTimeout:       l.Idle,
 		MaxHeaderBytes:    l.Header,
 		// The write deadline of an HTTP/2 stream does not close its connection.
-		HTTP2:    &http.HTTP2Config{WriteByteTimeout: l.Answer, MaxConcurrentStreams: maxStreams},
+		HTTP2:    &http.HTTP2Config{WriteByteTimeout: l.Answer, MaxConcurrentStreams: maxStreams, MaxReceiveBufferPerConnection: maxUnread},
 		ErrorLog: slog.NewLogLogger(e.log.Handler(), slog.LevelDebug),
 	}
 	// This is called before the first connection is accepted. Until then, exporter-toolkit has
@@ -68,26 +68,38 @@ func (e *Exporter) Server(l Limits) *http.Server {
 // maxStreams is the maximum number of concurrent requests on an HTTP/2 connection.
 const maxStreams = 16
 
-// maxPlan is the size of a request with the plan of an election, for about 400,000 partitions. The body is only read
-// for an authenticated user of the admin API.
-const maxPlan = 64 << 20
+// maxUnread is how many bytes of unread request bodies an HTTP/2 connection buffers. With the default of 1 MiB, the
+// connections alone could exceed the memory limit.
+const maxUnread = 128 << 10
 
 // handler limits the size of requests and the duration of responses.
 func (l Limits) handler(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		d := &deadlineWriter{ResponseWriter: w, control: http.NewResponseController(w), limits: l}
-		limit := l.Body
-		if r.URL.Path == commandsPath+"elect" || r.URL.Path == commandsPath+"reorder" {
-			limit = maxPlan
+		if l.limitBody(w, r, commandsPath) {
+			next.ServeHTTP(d, r)
 		}
-		if r.ContentLength > limit {
-			w.Header().Set("Connection", "close")
-			http.Error(d, fmt.Sprintf("request body of %d bytes is too large (limit %d)", r.ContentLength, limit), http.StatusRequestEntityTooLarge)
-			return
-		}
-		r.Body = http.MaxBytesReader(w, r.Body, limit)
-		next.ServeHTTP(d, r)
 	})
+}
+
+// limitBody returns false if it has refused a request. Commands is the path that the routes of commands start with.
+func (l Limits) limitBody(w http.ResponseWriter, r *http.Request, commands string) bool {
+	limit := l.Body
+	isPlan := r.URL.Path == commands+"elect" || r.URL.Path == commands+"reorder"
+	if isPlan {
+		limit = memory.MaxPlan()
+	}
+	if r.ContentLength > limit {
+		message := fmt.Sprintf("request body of %d bytes is too large (limit %d)", r.ContentLength, limit)
+		if isPlan {
+			message = planTooLarge()
+		}
+		w.Header().Set("Connection", "close")
+		http.Error(w, message, http.StatusRequestEntityTooLarge)
+		return false
+	}
+	r.Body = http.MaxBytesReader(w, r.Body, limit)
+	return true
 }
 
 // deadlineWriter extends the write deadline as the client reads the response.

@@ -2,14 +2,17 @@ package report
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"net/http"
 	"net/url"
 	"strconv"
 	"time"
 
 	"github.com/evenkeel/evenkeel/exporter/api"
+	"github.com/evenkeel/evenkeel/internal/encodings"
 	"github.com/evenkeel/evenkeel/internal/rebalance"
 	"github.com/evenkeel/evenkeel/internal/timeouts"
 )
@@ -19,6 +22,8 @@ const (
 	followTimeout = 5 * time.Minute
 	// maxFollowFailures is how often in a row, once a second, a command fails to ask for the outcome before it gives up.
 	maxFollowFailures = 30
+	// maxPlainPlan is the number of partitions above which a plan is compressed.
+	maxPlainPlan = 100
 )
 
 // unknownOutcomeError means that a run may have changed the cluster.
@@ -53,9 +58,7 @@ func (i *instance) elect(ctx context.Context, m rebalance.Manual, d rebalance.De
 		return nil, err
 	}
 	started := time.Now()
-	r := electRequest(api.ElectRequest{Manual: m, Plan: &d})
-	r.timeout = followTimeout
-	response, err := ask[api.ElectResponse](ctx, i, r)
+	response, err := i.sendPlan(ctx, m, d)
 	if errors.As(err, new(unavailableError)) {
 		response, err = i.follow(ctx, m.ID)
 	}
@@ -69,6 +72,30 @@ func (i *instance) elect(ctx context.Context, m rebalance.Manual, d rebalance.De
 	default:
 		return nil, err
 	}
+}
+
+// sendPlan starts a run. It sends the whole plan, because another replica than the one that has made it may get it. It
+// compresses a large one, because proxies limit the size of requests.
+func (i *instance) sendPlan(ctx context.Context, m rebalance.Manual, d rebalance.Decision) (*api.ElectResponse, error) {
+	send := func(body api.ElectRequest) (*api.ElectResponse, error) {
+		r := electRequest(body)
+		r.timeout = followTimeout
+		return ask[api.ElectResponse](ctx, i, r)
+	}
+	// These messages can be many, and a run does not need them.
+	d.Waiting = nil
+	if len(d.Candidates) > maxPlainPlan {
+		compressed, err := encodings.Gzip(func(w io.Writer) error { return json.NewEncoder(w).Encode(d) })
+		if err != nil {
+			return nil, err
+		}
+		response, err := send(api.ElectRequest{Manual: m, CompressedPlan: compressed})
+		// A response without a run is from 0.6.0, which has only planned again.
+		if err != nil || response.Run != nil {
+			return response, err
+		}
+	}
+	return send(api.ElectRequest{Manual: m, Plan: &d})
 }
 
 // follow asks for the outcome of a run until it has one, or the instance does not seem to return.

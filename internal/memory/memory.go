@@ -31,6 +31,10 @@ func MaxResponse() int { return int(min(max(limit()/24, 4<<20), 100<<20)) }
 // headers takes up to 100 KB.
 func MaxConnections() int { return int(min(max(limit()/(700<<10), 100), 10_000)) }
 
+// MaxPlan returns the maximum size of the plans of all manual elections as JSON: 22 MB, or about 250,000 partitions, if
+// the container has 384 MiB.
+func MaxPlan() int64 { return max(limit()/16, 4<<20) }
+
 // MaxStateFile returns the maximum size of the state file.
 func MaxStateFile() int64 { return max(limit()/4, 16<<20) }
 

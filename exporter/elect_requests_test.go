@@ -1,0 +1,159 @@
+package exporter
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"io"
+	"net/http"
+	"path"
+	"reflect"
+	"runtime/debug"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/evenkeel/evenkeel/exporter/api"
+	"github.com/evenkeel/evenkeel/exporter/report"
+	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/encodings"
+	"github.com/evenkeel/evenkeel/internal/memory"
+	"github.com/evenkeel/evenkeel/internal/rebalance"
+)
+
+func TestElectRequestsAreLimited(t *testing.T) {
+	defer debug.SetMemoryLimit(debug.SetMemoryLimit(128 << 20))
+	compressed := func(plan string) string {
+		data, _ := encodings.Gzip(func(w io.Writer) error {
+			_, err := io.WriteString(w, plan)
+			return err
+		})
+		body, _ := json.Marshal(api.ElectRequest{CompressedPlan: data})
+		return string(body)
+	}
+	const shortest = `{"candidates":[{"topic":"a","partition":0,"leader":0,"preferred":1}],` +
+		`"reordering":{"changes":[{"topic":"a","partition":0,"replicas":[0,1],"first":1}]}}`
+	padded := shortest + strings.Repeat(" ", int(memory.MaxPlan()))
+	synctest.Test(t, func(t *testing.T) {
+		e := monitor(t, newSimulation(), config.Shard{}, withAdminAPI)
+		time.Sleep(time.Second)
+		expect := func(want int, bodies ...string) {
+			for _, body := range bodies {
+				if got := postCommand(e, "elect", strings.NewReader(body)); got.Code != want {
+					t.Errorf("%.100s: got %d, want %d: %s", body, got.Code, want, got.Body)
+				}
+			}
+		}
+		expect(http.StatusOK, `{"manual":{"topic":"^[a-z.-]{1,249}$"}}`)
+		// These plans are valid, but nothing is left to elect.
+		expect(http.StatusConflict, `{"plan":`+shortest+`}`, compressed(shortest))
+		expect(http.StatusRequestEntityTooLarge, `{"plan":`+padded+`}`, compressed(padded))
+		expect(http.StatusBadRequest,
+			`{"plan":{"candidates":[{}]}}`,
+			`{"plan":{"candidates":[null]}}`,
+			compressed(`{"reordering":{"changes":[{}]}}`),
+			`{"plan":{"reordering":{"changes":[{"replicas":[`+strings.Repeat("0,", 2000)+`0]}]}}}`,
+			`{"compressed_plan":"AAAA"}`,
+			"{\"\xff\":0}",
+			`{"manual":{"id":"`+strings.Repeat("a", 200)+`"}}`,
+			`{"manual":{"topic":"`+strings.Repeat("a", 20_000)+`"}}`,
+			`{"manual":{"topic":"`+strings.Repeat("a{1000}", 100)+`"}}`,
+		)
+		if left := e.plans.Swap(memory.MaxPlan()); left != 0 {
+			t.Errorf("%d bytes are still counted", left)
+		}
+		expect(http.StatusTooManyRequests, compressed(shortest))
+	})
+}
+
+func TestBlockedPlanConfirmsNothing(t *testing.T) {
+	t.Parallel()
+	got, err := decodeElectRequest(strings.NewReader(`{"plan":{"blocked":{},"candidates":[{"topic":"a","partition":0,"leader":0,"preferred":1}]}}`))
+	if err != nil || len(got.plan.Plan()) > 0 {
+		t.Errorf("%+v, %v", got.plan, err)
+	}
+}
+
+func TestLargePlanArrivesWhole(t *testing.T) {
+	t.Parallel()
+	const nginxLimit = 1 << 20
+	plan := rebalance.Decision{Reordering: &rebalance.Reordering{}}
+	for i := range int32(13_500) {
+		p := rebalance.Partition{Topic: fmt.Sprintf("shop.orders.%08x", uint32(i/10)*2654435761), ID: i % 10}
+		plan.Candidates = append(plan.Candidates, rebalance.Candidate{Partition: p, Leader: i % 7, Preferred: 7 + i%11})
+		plan.Reordering.Changes = append(plan.Reordering.Changes, rebalance.Change{Partition: p, Replicas: []int32{i % 7, 7 + i%11, 20}, First: 7 + i%11})
+	}
+	e := withSocket(t)
+	for _, isOld := range []bool{false, true} {
+		url := urlOf(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			if r.Method == http.MethodGet {
+				e.Handler().ServeHTTP(w, r)
+				return
+			}
+			body, _ := io.ReadAll(r.Body)
+			if isOld {
+				body = bytes.Replace(body, []byte("compressed_plan"), []byte("unknown"), 1)
+			} else if len(body) > nginxLimit {
+				t.Error("the request is too large")
+			}
+			switch got, err := decodeElectRequest(bytes.NewReader(body)); {
+			case err != nil:
+				t.Error(err)
+			case got.plan == nil:
+				api.WriteJSON(w, api.ElectResponse{Plan: plan})
+			case reflect.DeepEqual(*got.plan, plan):
+				api.WriteJSON(w, api.ElectResponse{Run: &rebalance.Run{Result: rebalance.Success}})
+			}
+		}))
+		if got := runReorder(t.Context(), t, through(t, url), report.ElectOptions{Yes: true}); got.Status != report.ElectDone {
+			t.Errorf("old instance %t: %s", isOld, got.text)
+		}
+	}
+}
+
+// The proxy sends each request to the next replica, and loses the response to the run.
+func TestElectBehindRoundRobin(t *testing.T) {
+	t.Parallel()
+	c := skewedCluster(t, 102)
+	c.Lock()
+	partitions := c.Topics["skewed"].Partitions
+	for _, p := range partitions[1:] {
+		c.Reassign(p, []int32{1, 0, 2})
+	}
+	c.Advance()
+	c.Unlock()
+	replicas := []*Exporter{monitor(t, c, config.Shard{}, withAdminAPI), monitor(t, c, config.Shard{}, withAdminAPI)}
+	var turn, outcomes atomic.Int32
+	url := urlOf(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		e := replicas[turn.Add(1)%2]
+		if path.Base(r.URL.Path) == "outcome" {
+			outcomes.Add(1)
+		}
+		body, _ := io.ReadAll(r.Body)
+		if !bytes.Contains(body, []byte("compressed_plan")) {
+			r.Body = io.NopCloser(bytes.NewReader(body))
+			e.Handler().ServeHTTP(w, r)
+			return
+		}
+		// The operator has not confirmed this partition.
+		c.Lock()
+		c.Reassign(partitions[0], []int32{1, 0, 2})
+		c.Unlock()
+		go postCommand(e, "elect", bytes.NewReader(body))
+		w.WriteHeader(http.StatusGatewayTimeout)
+	}))
+	status, err := report.Elect(t.Context(), through(t, url), report.ElectOptions{
+		Manual: rebalance.Manual{Broker: new(int32(1)), AwaitsProof: true, Waived: rebalance.Waivers{Settling: true}},
+		Wait:   waitTimeout,
+		Yes:    true,
+		Out:    t.Output(),
+		Logger: quiet,
+	})
+	c.Lock()
+	defer c.Unlock()
+	if status != report.ElectDone || err != nil || outcomes.Load() < 2 || partitions[0].Leader != 0 || partitions[101].Leader != 1 {
+		t.Errorf("exit %d, %v, asked %d times, leaders %d and %d", status, err, outcomes.Load(), partitions[0].Leader, partitions[101].Leader)
+	}
+}
