@@ -1,6 +1,7 @@
 package exporter
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -15,8 +16,10 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/exporter/api"
+	"github.com/evenkeel/evenkeel/exporter/report"
 	"github.com/evenkeel/evenkeel/exporter/watch"
 	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/kafka"
 	"github.com/evenkeel/evenkeel/internal/requests"
 )
 
@@ -30,14 +33,10 @@ func (e *Exporter) serveCommand(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, err.Error(), http.StatusBadRequest)
 		return
 	}
-	e.execute(w, r, func(watcher *watch.Watcher) (string, error) {
+	e.executeAndRespond(w, r, func(watcher *watch.Watcher) (string, error) {
 		ctx, cancel := context.WithTimeout(r.Context(), commandTimeout)
 		defer cancel()
 		result, err := watcher.Rebalancer.Execute(ctx, command)
-		local := watcher.Config.ZooKeeper == nil || watcher.Config.Rebalance.LockPath == ""
-		if local && watcher.Config.Rebalance.Mode != config.ModeAuto {
-			result += "; this does not apply to other instances unless you send it to them too, because this one is not in auto mode"
-		}
 		if len(ignored) > 0 {
 			result += "; warning: ignored " + strings.Join(ignored, ", ")
 		}
@@ -45,32 +44,62 @@ func (e *Exporter) serveCommand(w http.ResponseWriter, r *http.Request) {
 	})
 }
 
-// execute runs a command that changes the stored state of a cluster, and responds with its result.
-func (e *Exporter) execute(w http.ResponseWriter, r *http.Request, run func(*watch.Watcher) (string, error)) {
-	e.commands.RLock()
-	defer e.commands.RUnlock()
+// executeAndRespond is like execute, and responds with the result in words.
+func (e *Exporter) executeAndRespond(w http.ResponseWriter, r *http.Request, run func(*watch.Watcher) (string, error)) {
+	if watcher, result := e.execute(w, r, run); watcher != nil {
+		fmt.Fprintf(w, "cluster %s: %s%s\n", watcher.Config.Name, result, report.Signature(watcher))
+	}
+}
+
+// execute runs a command that changes the stored state of a cluster. The watcher is nil if it has responded with an error.
+func (e *Exporter) execute(w http.ResponseWriter, r *http.Request, run func(*watch.Watcher) (string, error)) (*watch.Watcher, string) {
 	watcher, err := e.watcherFromRequest(r)
+	var body []byte
+	if err == nil {
+		body, err = io.ReadAll(r.Body)
+	}
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusBadRequest)
-		return
+		return nil, ""
 	}
+	r.Body = io.NopCloser(bytes.NewReader(body))
 	result, err := run(watcher)
+	// A reload may have copied the state just before the command changed it. A lock would let a command that waits for a
+	// poll hold up the reload, and with it every pause.
+	if e.isReplaced(watcher) {
+		r.Body = io.NopCloser(bytes.NewReader(body))
+		return e.execute(w, r, run)
+	}
 	log := e.log.With("kafka_cluster", watcher.Config.Name, "path", r.URL.Path, "user", userOf(r), "remote", r.RemoteAddr)
 	if err != nil {
 		log.Warn("Rebalance command rejected", "err", err)
-		// Commands take 502 for the response of a proxy.
-		status := http.StatusInternalServerError
-		switch {
-		case errors.Is(err, requests.ErrOtherMaintenance):
-			status = http.StatusConflict
-		case strings.HasPrefix(r.URL.Path, "/-/rebalance/"):
-			status = http.StatusBadGateway
-		}
-		http.Error(w, err.Error(), status)
-		return
+		http.Error(w, err.Error(), statusOf(r, err))
+		return nil, ""
 	}
-	log.Info("Rebalance command accepted", "result", result)
-	fmt.Fprintf(w, "cluster %s: %s\n", watcher.Config.Name, result)
+	if result != "" {
+		log.Info("Rebalance command accepted", "result", result)
+	}
+	return watcher, result
+}
+
+func (e *Exporter) isReplaced(watcher *watch.Watcher) bool {
+	e.replacing.Lock()
+	defer e.replacing.Unlock()
+	return !slices.Contains(e.currentWatchers(), watcher)
+}
+
+// statusOf returns the HTTP status of a command that has failed. With --wait, commands repeat a request after 502 or 503.
+func statusOf(r *http.Request, err error) int {
+	switch {
+	case strings.HasPrefix(r.URL.Path, "/-/rebalance/"):
+		return http.StatusBadGateway
+	case errors.Is(err, requests.ErrOtherMaintenance):
+		return http.StatusConflict
+	case errors.Is(err, kafka.ErrNotJoined), errors.Is(err, watch.ErrStopped):
+		return http.StatusServiceUnavailable
+	default:
+		return http.StatusInternalServerError
+	}
 }
 
 // commandParameters contains the parameters of all commands.

@@ -1,10 +1,12 @@
 package exporter
 
 import (
+	"context"
 	"fmt"
 	"net/http"
 
 	"github.com/evenkeel/evenkeel/exporter/api"
+	"github.com/evenkeel/evenkeel/exporter/elections"
 	"github.com/evenkeel/evenkeel/exporter/report"
 	"github.com/evenkeel/evenkeel/exporter/watch"
 	"github.com/evenkeel/evenkeel/internal/cluster"
@@ -37,6 +39,7 @@ func (e *Exporter) commandRoutes() []commandRoute {
 		{http.MethodPost, "state", e.serveState, e.asAdmin},
 		{http.MethodPost, "maintenance", e.serveMaintenance, e.asAdmin},
 		{http.MethodPost, "hold", e.serveMaintenance, e.asAdmin},
+		{http.MethodPost, "withdraw", e.serveWithdraw, e.asAdmin},
 		{http.MethodPost, "done", e.serveDone, e.asAdmin},
 		{http.MethodPost, "elect", e.serveElect, e.asAdmin},
 		{http.MethodPost, "reorder", e.serveElect, e.asAdmin},
@@ -54,31 +57,36 @@ func (e *Exporter) serveState(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	if _, err := rebalance.RequestsOf(watcher.Rebalancer).Refresh(r.Context()); err != nil {
-		http.Error(w, fmt.Sprintf("cluster %s: %s", watcher.Config.Name, err), http.StatusInternalServerError)
+		http.Error(w, fmt.Sprintf("cluster %s: %s", watcher.Config.Name, err), statusOf(r, err))
 		return
 	}
 	api.WriteJSON(w, map[string]bool{"holds": true})
 }
 
 func (e *Exporter) serveMaintenance(w http.ResponseWriter, r *http.Request) {
-	e.execute(w, r, func(watcher *watch.Watcher) (string, error) { return report.Announce(r, watcher, userOf(r)) })
+	e.executeAndRespond(w, r, func(watcher *watch.Watcher) (string, error) { return report.Announce(r, watcher, userOf(r)) })
+}
+
+func (e *Exporter) serveWithdraw(w http.ResponseWriter, r *http.Request) {
+	e.executeAndRespond(w, r, func(watcher *watch.Watcher) (string, error) {
+		ctx, cancel := context.WithTimeout(r.Context(), commandTimeout)
+		defer cancel()
+		wasRecorded, err := rebalance.RequestsOf(watcher.Rebalancer).Withdraw(ctx, r.FormValue("id"))
+		if wasRecorded {
+			return "announcement withdrawn", err
+		}
+		return "nothing to withdraw", err
+	})
 }
 
 func (e *Exporter) serveDone(w http.ResponseWriter, r *http.Request) {
-	e.commands.RLock()
-	defer e.commands.RUnlock()
-	watcher, err := e.watcherFromRequest(r)
-	if err != nil {
-		http.Error(w, err.Error(), http.StatusBadRequest)
-		return
-	}
-	result, err := report.Finish(w, r, watcher, userOf(r))
-	if err != nil {
-		http.Error(w, err.Error(), http.StatusInternalServerError)
-		return
-	}
-	if result != "" {
-		e.log.Info("Maintenance reported done", "kafka_cluster", watcher.Config.Name, "user", userOf(r), "remote", r.RemoteAddr, "result", result)
+	var answer any
+	watcher, _ := e.execute(w, r, func(watcher *watch.Watcher) (result string, err error) {
+		answer, result, err = report.Finish(r, watcher, userOf(r))
+		return result, err
+	})
+	if watcher != nil {
+		api.WriteJSON(w, answer)
 	}
 }
 
@@ -100,5 +108,5 @@ func (e *Exporter) serveAccept(w http.ResponseWriter, r *http.Request) {
 	if id != "" {
 		id = " with ID " + cluster.Printable(id)
 	}
-	fmt.Fprintf(w, "cluster %s: this instance has accepted the new cluster%s\n", name, id)
+	fmt.Fprintf(w, "cluster %s: this instance has accepted the new cluster%s (instance %s)\n", name, id, elections.ProcessName())
 }

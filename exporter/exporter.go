@@ -47,6 +47,8 @@ type Options struct {
 	AdminUsers []string
 	// PasswordUsers returns the users whose passwords the web server checks. It may be nil.
 	PasswordUsers func() ([]string, error)
+	// SharesState makes the instance share its state through Kafka in every mode.
+	SharesState bool
 	// DroppedLogLines returns the number of log lines that were not written; nil: none.
 	DroppedLogLines func() uint64
 
@@ -84,8 +86,8 @@ type Exporter struct {
 	// gathering lets one scrape at a time read the registry, so that many scrapes leave CPU time for the polls.
 	gathering sync.Mutex
 
-	// commands keeps a pause from reaching a watcher whose successor has already copied its state.
-	commands sync.RWMutex
+	// replacing is held while new watchers copy the state of the old ones, until they have replaced them.
+	replacing sync.Mutex
 
 	lifecycle sync.Mutex // serializes reloads with the start and end of Run
 	phase     phase      // guarded by lifecycle
@@ -160,6 +162,7 @@ func New(cfg *config.Config, opts Options) (*Exporter, error) {
 func (e *Exporter) newWatchers(cfg *config.Config, old []*watch.Watcher) ([]*watch.Watcher, error) {
 	watchers := make([]*watch.Watcher, 0, len(cfg.Clusters))
 	for _, c := range cfg.Clusters {
+		c.SharesState = e.opts.SharesState
 		before := watch.Find(old, c.Name)
 		if before != nil && before.Config.Equal(c) {
 			watchers = append(watchers, before)
@@ -277,8 +280,8 @@ func (e *Exporter) replaceWatchers(cfg *config.Config) (replaced []*watch.Watche
 	if err != nil {
 		return nil, err
 	}
-	e.commands.Lock()
-	defer e.commands.Unlock()
+	e.replacing.Lock()
+	defer e.replacing.Unlock()
 	e.state.FollowRenames(cfg.Clusters)
 	old := e.currentWatchers()
 	watchers, err := e.newWatchers(cfg, old)

@@ -23,7 +23,7 @@ func (e *Exporter) Handler() http.Handler {
 		}
 		mux.ServeHTTP(w, r)
 	})
-	return withHeaders(e.checkHost(http.NewCrossOriginProtection().Handler(routes)))
+	return withHeaders(e.checkHost(http.NewCrossOriginProtection().Handler(e.reports.Identify(routes))))
 }
 
 // checkHost rejects requests for other hosts than web.allowed_hosts. A page in a browser sends

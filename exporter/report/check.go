@@ -60,7 +60,9 @@ func (o CheckOptions) progress() io.Writer {
 // groups.
 type clusterReport struct {
 	api.Cluster
-	Groups groupsReport `json:"groups"`
+	// Instance is empty if the command has polled the cluster itself.
+	Instance string       `json:"instance,omitempty"`
+	Groups   groupsReport `json:"groups"`
 	// Elections is nil if the journal is empty.
 	Elections *electionsReport `json:"rebalance,omitempty"`
 }
@@ -130,7 +132,7 @@ type shownProblem struct {
 
 func newCheckAnswer(s *cluster.Snapshot, runs []rebalance.Run) *checkAnswer {
 	a := &checkAnswer{
-		Report:      clusterReport{api.DescribeSnapshot(s, false), newGroupsReport(s), newElectionsReport(runs, s.Finished)},
+		Report:      clusterReport{Cluster: api.DescribeSnapshot(s, false), Groups: newGroupsReport(s), Elections: newElectionsReport(runs, s.Finished)},
 		Verdict:     s.Verdict(),
 		RiskVerdict: riskVerdict(s),
 		RiskAdvice:  map[string]advice.Advice{},

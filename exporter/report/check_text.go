@@ -46,6 +46,7 @@ func (a *checkAnswer) text(color colors) string {
 	if r.Summary != nil || r.Groups.groupCounts != nil || r.Sources[string(cluster.SourceGroups)].OK {
 		fmt.Fprintf(&b, "  %s\n", strings.Join(r.Groups.lines(), "\n    "))
 	}
+	writeInstance(&b, r.Instance)
 	return b.String()
 }
 

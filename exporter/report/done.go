@@ -71,18 +71,21 @@ func (o MaintenanceOptions) refuse(a *doneAnswer) cluster.Verdict {
 func askDone(ctx context.Context, sources []source, q doneRequest) (*doneAnswer, error) {
 	dryRun := q
 	dryRun.IsDryRun = true
-	for _, s := range sources[1:] {
-		if a, err := s.finish(ctx, dryRun); err != nil || !a.Agrees {
-			return a, err
+	writers := onePerStore(sources)
+	others := slices.DeleteFunc(slices.Clone(sources), func(s source) bool { return s == writers[0] })
+	answers, errs := askAll(others, func(s source) (*doneAnswer, error) { return s.finish(ctx, dryRun) })
+	for i, a := range answers {
+		if errs[i] != nil || !a.Agrees {
+			return a, errs[i]
 		}
 	}
 	var results []string
-	for _, s := range sources {
+	for _, s := range writers {
 		a, err := s.finish(ctx, q)
 		if err != nil || !a.Agrees {
 			return a, err
 		}
-		results = append(results, labelResult(a.Result, s, sources))
+		results = append(results, labelResult(a.Result, s, writers))
 	}
 	return &doneAnswer{Agrees: true, Result: strings.Join(results, "\n")}, nil
 }

@@ -4,13 +4,9 @@ import (
 	"bytes"
 	"cmp"
 	"context"
-	"crypto/tls"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
-	"io/fs"
-	"maps"
 	"net/http"
 	"net/url"
 	"slices"
@@ -28,24 +24,6 @@ import (
 // commandTimeout limits a request that waits for no poll.
 const commandTimeout = 15 * time.Second
 
-// maxResponse is the size of the largest response that a command reads.
-const maxResponse = 1 << 30
-
-var (
-	errOldInstance = errors.New("it does not know this command: it is older than evenkeel 0.6.0, or the URL has a wrong path")
-	errNoHolds     = errors.New("it does not know --hold and --done: upgrade it to a release after 0.6.0")
-	errNotEvenkeel = errors.New("the response is not from evenkeel, but perhaps from a login page")
-	// errRejected means that the instance does not allow a command now.
-	errRejected = errors.New("rejected")
-	// errFailed means that the instance has tried to carry out a command.
-	errFailed = errors.New("failed")
-)
-
-// unavailableError means that an instance has not answered, but may do so later.
-type unavailableError struct{ error }
-
-func (e unavailableError) Unwrap() error { return e.error }
-
 // instance is a running evenkeel, behind its control socket or a URL.
 type instance struct {
 	// name stands for the instance in errors.
@@ -57,6 +35,13 @@ type instance struct {
 	alone *process
 	// isLocal is true behind the control socket, where any command may make the instance poll.
 	isLocal bool
+
+	// recipient is the ID of the replica that must get the requests. It is empty if any will do.
+	recipient string
+	// isOneOfSeveral is true if other replicas were found behind the same URL.
+	isOneOfSeveral bool
+	// isPaced is true if a proxy limits the rate of requests.
+	isPaced bool
 }
 
 // monitoredCluster is what an instance says about one of its clusters before the first question.
@@ -67,7 +52,8 @@ type monitoredCluster struct {
 	Shard  config.Shard `json:"shard"`
 	Owners []string     `json:"owners"`
 	// MaxAge is how long the instance waits for a poll.
-	MaxAge time.Duration `json:"max_age"`
+	MaxAge   time.Duration `json:"max_age"`
+	Instance identity      `json:"instance"`
 }
 
 // askForClusters returns the clusters of some instances.
@@ -77,6 +63,9 @@ func askForClusters(ctx context.Context, remote *config.Remote, p purpose) (all 
 		promconfig.WithKeepAlivesDisabled(), promconfig.WithDialContextFunc(promconfig.DialContextFunc(security.DialSocket)))
 	if err != nil {
 		return all, fmt.Errorf("--http.config.file: %w", err)
+	}
+	if client.CheckRedirect == nil {
+		client.CheckRedirect = keepMethod
 	}
 	found, errs := askAll(instancesOf(remote, client), func(server instance) (instances []*instance, err error) {
 		clusters, err := ask[[]monitoredCluster](ctx, &server, request{method: http.MethodGet, path: "clusters", timeout: commandTimeout})
@@ -122,6 +111,8 @@ func (i *instance) String() string { return i.name }
 
 func (i *instance) shard() config.Shard { return i.cluster.Shard }
 
+func (i *instance) store() string { return i.cluster.Instance.Store }
+
 func (i *instance) close() {
 	if i.alone != nil {
 		i.alone.close()
@@ -152,7 +143,8 @@ func (i *instance) restart(ctx context.Context, q restartQuestion) (*restartAnsw
 
 func (i *instance) execute(ctx context.Context, c requests.Command) (string, error) {
 	query := url.Values{"by": {c.By}, "reason": {c.Reason}, "for": {c.For.String()}, "broker": {strconv.Itoa(int(c.Broker))}}
-	return i.command(ctx, request{path: string(c.Action), query: query, timeout: commandTimeout})
+	// A pause must also work if the only instance has just been replaced.
+	return i.command(ctx, request{path: string(c.Action), query: query, timeout: commandTimeout, isForAny: !i.isOneOfSeveral})
 }
 
 func (i *instance) prepareAnnouncement(ctx context.Context, isHeld bool) error {
@@ -186,6 +178,14 @@ func (i *instance) announce(ctx context.Context, a maintenanceRequest) (string, 
 	}
 }
 
+func (i *instance) withdraw(ctx context.Context, a maintenanceRequest) error {
+	_, err := i.command(ctx, request{path: "withdraw", query: url.Values{"by": {a.By}, "id": {a.ID}}, timeout: commandTimeout})
+	if errors.Is(err, errOldInstance) {
+		return fmt.Errorf("%s: evenkeel 0.6.0 cannot withdraw an announcement", i.name)
+	}
+	return err
+}
+
 func (i *instance) finish(ctx context.Context, q doneRequest) (*doneAnswer, error) {
 	a, err := ask[doneAnswer](ctx, i, request{method: http.MethodPost, path: "done", query: url.Values{"by": {q.By}}, body: q})
 	if errors.Is(err, errOldInstance) {
@@ -209,103 +209,4 @@ func (i *instance) command(ctx context.Context, r request) (string, error) {
 		return "", fmt.Errorf("%s: %w", i.name, errNotEvenkeel)
 	}
 	return strings.TrimSpace(string(text)), err
-}
-
-type request struct {
-	method string
-	path   string
-	query  url.Values
-	// body is sent as JSON, unless it is nil.
-	body any
-	// timeout is 0 for a request that may wait for polls.
-	timeout time.Duration
-}
-
-// ask sends a request, and decodes the response.
-func ask[A any](ctx context.Context, i *instance, r request) (*A, error) {
-	text, err := i.send(ctx, r)
-	if err != nil {
-		return nil, err
-	}
-	answer := new(A)
-	if err := json.Unmarshal(text, answer); err != nil {
-		return nil, fmt.Errorf("%s: %w: %w", i.name, errNotEvenkeel, err)
-	}
-	return answer, nil
-}
-
-// send sends a request about the instance's cluster, and returns the body of the response.
-func (i *instance) send(ctx context.Context, r request) ([]byte, error) {
-	ctx, cancel := context.WithTimeout(ctx, cmp.Or(r.timeout, commandTimeout+3*i.cluster.MaxAge))
-	defer cancel()
-	var body bytes.Buffer
-	if r.body != nil {
-		if err := json.NewEncoder(&body).Encode(r.body); err != nil {
-			return nil, err
-		}
-	}
-	query := url.Values{"cluster": {i.cluster.Name}}
-	maps.Copy(query, r.query)
-	address := i.base.JoinPath(r.path)
-	address.RawQuery = query.Encode()
-	message, err := http.NewRequestWithContext(ctx, r.method, address.String(), &body)
-	if err != nil {
-		return nil, err
-	}
-	response, err := i.client.Do(message)
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", i.name, connectionError(err))
-	}
-	defer response.Body.Close()
-	text, err := io.ReadAll(io.LimitReader(response.Body, maxResponse))
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", i.name, connectionError(err))
-	}
-	if response.StatusCode != http.StatusOK {
-		return nil, fmt.Errorf("%s: %w", i.name, statusError(response, text))
-	}
-	return text, nil
-}
-
-func connectionError(err error) error {
-	// The URL of a request means nothing to the user.
-	if withURL, ok := errors.AsType[*url.Error](err); ok {
-		err = withURL.Err
-	}
-	switch {
-	case errors.As(err, new(*tls.CertificateVerificationError)):
-		return fmt.Errorf("%w: check tls_config in --http.config.file", err)
-	case errors.Is(err, http.ErrSchemeMismatch), errors.As(err, new(*fs.PathError)):
-		return err
-	case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF):
-		return unavailableError{errors.New("the connection was closed")}
-	case errors.Is(err, context.DeadlineExceeded):
-		return unavailableError{errors.New("no response in time")}
-	default:
-		return unavailableError{err}
-	}
-}
-
-func statusError(response *http.Response, body []byte) error {
-	message := response.Status
-	// A proxy responds with a whole page.
-	isText := strings.HasPrefix(response.Header.Get("Content-Type"), "text/plain")
-	if isText {
-		message = fmt.Sprintf("%.2000s", bytes.TrimSpace(body))
-	}
-	switch status := response.StatusCode; {
-	case status == http.StatusUnauthorized:
-		return errors.New("authentication failed: check the user and password in the file for --http.config.file")
-	case status == http.StatusNotFound:
-		return errOldInstance
-	case status == http.StatusConflict:
-		return fmt.Errorf("%w: %s", errRejected, message)
-	case status == http.StatusInternalServerError && isText:
-		return fmt.Errorf("%w: %s", errFailed, message)
-	case status >= http.StatusInternalServerError, status == http.StatusRequestTimeout:
-		// The instance may have received the request.
-		return unavailableError{errors.New(message)}
-	default:
-		return errors.New(message)
-	}
 }

@@ -103,6 +103,8 @@ func (i *instance) follow(ctx context.Context, id string) (*api.ElectResponse, e
 	for failures := 1; ; failures++ {
 		isStopping := ctx.Err() != nil
 		r := request{method: http.MethodPost, path: "outcome", query: url.Values{"id": {id}, "stop": {strconv.FormatBool(isStopping)}}, timeout: followTimeout}
+		// After a restart, the instance has a new ID, but still has the run in its journal.
+		r.isForAny = true
 		attempt := ctx
 		if isStopping {
 			attempt = context.WithoutCancel(ctx)

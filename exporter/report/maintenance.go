@@ -3,18 +3,19 @@ package report
 import (
 	"cmp"
 	"context"
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"io"
 	"log/slog"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/rebalance"
 	"github.com/evenkeel/evenkeel/internal/requests"
+	"github.com/evenkeel/evenkeel/internal/timeouts"
 )
 
 // MaintenanceOptions are the options of `evenkeel maintenance`.
@@ -42,10 +43,14 @@ type MaintenanceOptions struct {
 // maintenanceRequest is a command with the nodes as the operator has named them.
 type maintenanceRequest struct {
 	Nodes Nodes `json:"nodes"`
+	// IsRolling is as in the restart check.
+	IsRolling bool `json:"rolling,omitempty"`
 	requests.Maintenance
 }
 
-// record records the maintenance of the nodes as a snapshot knows them.
+func (a maintenanceRequest) isChecked() bool { return a.For > 0 && !a.Force }
+
+// record repeats the restart check on a new snapshot, and records the maintenance unless other maintenance was faster.
 func (a maintenanceRequest) record(ctx context.Context, runner *rebalance.Runner, s *cluster.Snapshot) (string, error) {
 	nodes, err := a.Nodes.names(s, a.For == 0)
 	if err == nil && a.For > 0 {
@@ -53,6 +58,10 @@ func (a maintenanceRequest) record(ctx context.Context, runner *rebalance.Runner
 	}
 	if err != nil {
 		return "", err
+	}
+	q := restartQuestion{nodes: a.Nodes, isRolling: a.IsRolling}
+	if a.isChecked() && q.evaluate(s).Verdict != cluster.Healthy {
+		return "", requests.ErrOtherMaintenance
 	}
 	ctx, cancel := context.WithTimeout(ctx, commandTimeout)
 	defer cancel()
@@ -90,6 +99,9 @@ func Maintain(ctx context.Context, cfg *config.Config, opts MaintenanceOptions) 
 	})
 }
 
+// quickTries is how often a command that collides with others checks again at once, even without time to wait.
+const quickTries = 3
+
 func (o MaintenanceOptions) maintain(ctx context.Context, sources []source) (cluster.Verdict, error) {
 	// Nobody should wait for a yes that cannot be recorded.
 	for _, s := range sources {
@@ -98,10 +110,15 @@ func (o MaintenanceOptions) maintain(ctx context.Context, sources []source) (clu
 		}
 	}
 	deadline := time.Now().Add(o.Wait)
-	for {
+	for try := 1; ; try++ {
 		verdict, err := o.checkAndAnnounce(ctx, sources)
 		if !errors.Is(err, requests.ErrOtherMaintenance) {
 			return verdict, err
+		}
+		if try >= quickTries {
+			if !time.Now().Before(deadline) || !timeouts.Sleep(ctx, retryPause) {
+				return verdict, err
+			}
 		}
 		fmt.Fprintf(o.Out, "%s: checking again\n", requests.ErrOtherMaintenance)
 		if o.Wait > 0 {
@@ -111,7 +128,11 @@ func (o MaintenanceOptions) maintain(ctx context.Context, sources []source) (clu
 }
 
 func (o MaintenanceOptions) checkAndAnnounce(ctx context.Context, sources []source) (cluster.Verdict, error) {
-	a := maintenanceRequest{o.Nodes, requests.Maintenance{For: o.For, Hold: o.Hold, By: o.By, Reason: o.Reason, Force: o.Force}}
+	a := maintenanceRequest{
+		Nodes:       o.Nodes,
+		IsRolling:   o.Wait > 0,
+		Maintenance: requests.Maintenance{ID: rand.Text(), For: o.For, Hold: o.Hold, By: o.By, Reason: o.Reason, Force: o.Force},
+	}
 	if o.For > 0 {
 		answer, err := checkRestart(ctx, sources, CheckOptions{RestartNodes: o.Nodes, Wait: o.Wait, Color: o.Color, Out: o.Out}, true)
 		if err != nil {
@@ -122,16 +143,41 @@ func (o MaintenanceOptions) checkAndAnnounce(ctx context.Context, sources []sour
 		}
 		a.Checked = answer.Maintenance
 	}
-	// If two commands collide, the first instance refuses one of them before it has recorded anything.
-	sources = slices.SortedStableFunc(slices.Values(sources), func(a, b source) int { return strings.Compare(a.String(), b.String()) })
-	for _, s := range sources {
-		result, err := s.announce(ctx, a)
-		if err != nil {
-			return cluster.Unknown, fmt.Errorf("record the maintenance: %w", err)
-		}
-		fmt.Fprintln(o.Out, labelResult(result, s, sources))
+	results, err := o.announce(ctx, onePerStore(sources), a)
+	for _, result := range results {
+		fmt.Fprintln(o.Out, result)
+	}
+	if err != nil {
+		return cluster.Unknown, fmt.Errorf("record the maintenance: %w", err)
 	}
 	return cluster.Healthy, nil
+}
+
+// announce returns the results that stay recorded. A checked announcement is recorded by all sources, or by none.
+func (o MaintenanceOptions) announce(ctx context.Context, sources []source, a maintenanceRequest) (results []string, err error) {
+	for n, s := range sources {
+		result, err := s.announce(ctx, a)
+		switch {
+		case err == nil:
+			results = append(results, labelResult(result, s, sources))
+		case a.isChecked():
+			o.withdraw(context.WithoutCancel(ctx), sources[:n], s, a)
+			return nil, err
+		default:
+			return results, err
+		}
+	}
+	return results, nil
+}
+
+func (o MaintenanceOptions) withdraw(ctx context.Context, recorded []source, failed source, a maintenanceRequest) {
+	// This source may have recorded the announcement all the same. If it does not respond, its first error says so.
+	_ = failed.withdraw(ctx, a)
+	for _, s := range recorded {
+		if err := s.withdraw(ctx, a); err != nil {
+			fmt.Fprintf(o.Out, "warning: the maintenance stays recorded, so end it with --for=0s if this command fails: %s\n", err)
+		}
+	}
 }
 
 // checkSharedNames returns an error for a ZooKeeper server whose name means another server to the sidecars on other hosts.

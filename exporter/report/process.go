@@ -105,6 +105,8 @@ func (p *process) String() string { return "this command" }
 
 func (p *process) shard() config.Shard { return config.Shard{} }
 
+func (p *process) store() string { return "" }
+
 func (p *process) check(ctx context.Context, _ bool) (*checkAnswer, error) {
 	if err := p.open(); err != nil {
 		return nil, err
@@ -233,15 +235,16 @@ func (p *process) findInstances(ctx context.Context) error {
 	if p.lock == nil {
 		return errNoInstance
 	}
-	if _, isGroup := p.lock.(*kafka.GroupLock); !isGroup {
+	group, isGroup := p.lock.(*kafka.GroupLock)
+	if !isGroup {
 		return nil
 	}
 	if err := p.reach(ctx); err != nil {
 		return err
 	}
-	leader, _, err := p.lock.Lead(ctx)
-	if err == nil && leader == "" {
-		return fmt.Errorf("%w; without ZooKeeper, only an instance in mode auto can be reached through Kafka", errNoInstance)
+	found, err := group.HasServer(ctx)
+	if err == nil && !found {
+		return fmt.Errorf("%w; without ZooKeeper, only an instance in mode auto or with --state.share can be reached through Kafka", errNoInstance)
 	}
 	return err
 }
@@ -282,6 +285,13 @@ func (p *process) announce(ctx context.Context, a maintenanceRequest) (string, e
 		result += "; warning: no evenkeel is running on this host, and unless one runs elsewhere, you have to end the maintenance with --done or --for=0s"
 	}
 	return fmt.Sprintf("cluster %s: %s", p.config.Name, result), err
+}
+
+func (p *process) withdraw(ctx context.Context, a maintenanceRequest) error {
+	ctx, cancel := context.WithTimeout(ctx, commandTimeout)
+	defer cancel()
+	_, err := rebalance.RequestsOf(p.runner).Withdraw(ctx, a.ID)
+	return err
 }
 
 func (p *process) finish(ctx context.Context, q doneRequest) (*doneAnswer, error) {

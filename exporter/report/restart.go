@@ -21,6 +21,8 @@ const maxPartitionNames = 20
 // restartReport reports whether brokers and controllers can be restarted together.
 type restartReport struct {
 	Cluster string `json:"cluster"`
+	// Instance is empty if the command has polled the cluster itself.
+	Instance string `json:"instance,omitempty"`
 	// Broker is nil if there are several nodes.
 	Broker *int32  `json:"broker,omitempty"`
 	Nodes  []int32 `json:"nodes"`
@@ -210,6 +212,7 @@ func (a *restartAnswer) print(opts CheckOptions) error {
 		b.WriteString("  before you remove it, move the probe topic's replicas:\n")
 		writeAdvice(&b, "    ", advice.Advice{Steps: a.ProbeSteps})
 	}
+	writeInstance(&b, r.Instance)
 	_, err := io.WriteString(opts.Out, b.String())
 	return err
 }

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/exporter/api"
+	"github.com/evenkeel/evenkeel/exporter/elections"
 	"github.com/evenkeel/evenkeel/exporter/watch"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
@@ -27,6 +28,10 @@ type Server struct {
 
 	// encoding lets one request at a time build a large answer, which leaves CPU time and memory for the polls.
 	encoding sync.Mutex
+
+	// id distinguishes this server from others, even if their host names and process IDs are the same.
+	id     string
+	idOnce sync.Once
 }
 
 // Clusters lists the clusters.
@@ -34,6 +39,7 @@ func (s *Server) Clusters(w http.ResponseWriter, _ *http.Request) {
 	var clusters []monitoredCluster
 	for _, watcher := range s.Watchers() {
 		c := monitoredCluster{Name: watcher.Config.Name, Shard: watcher.Config.Shard, MaxAge: watch.MaxAge(watcher.Config.Poll)}
+		c.Instance = s.identity(watcher)
 		if p, _ := watcher.Current(time.Now()); p != nil {
 			c.ID = p.Snapshot.ClusterID
 		}
@@ -52,7 +58,9 @@ func (s *Server) Check(w http.ResponseWriter, r *http.Request) {
 		if watcher.Rebalancer != nil {
 			runs = watcher.Rebalancer.Journal.Runs()
 		}
-		return newCheckAnswer(snapshot, runs)
+		a := newCheckAnswer(snapshot, runs)
+		a.Report.Instance = elections.ProcessName()
+		return a
 	})
 }
 
@@ -172,6 +180,10 @@ func answerRestart(w http.ResponseWriter, r *http.Request, watcher *watch.Watche
 	a.warnOfStore(storeErr)
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusServiceUnavailable)
+		return nil
+	}
+	if a.Report != nil {
+		a.Report.Instance = elections.ProcessName()
 	}
 	return a
 }
@@ -248,24 +260,23 @@ func Announce(r *http.Request, watcher *watch.Watcher, user string) (string, err
 	return result, err
 }
 
-// Finish answers a request of maintenance --done. It returns the result in words if it has accepted the request, and
-// leaves the response to the caller if it returns an error.
-func Finish(w http.ResponseWriter, r *http.Request, watcher *watch.Watcher, user string) (result string, err error) {
+// Finish returns the answer to a request of maintenance --done, and the result in words if it has accepted the request.
+func Finish(r *http.Request, watcher *watch.Watcher, user string) (answer any, result string, err error) {
 	q := doneRequest{By: user}
 	if err := json.NewDecoder(r.Body).Decode(&q); err != nil {
-		return "", fmt.Errorf("invalid request: %w", err)
+		return nil, "", fmt.Errorf("invalid request: %w", err)
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), commandTimeout+2*watch.MaxAge(watcher.Config.Poll))
 	defer cancel()
 	a, err := q.answer(ctx, rebalance.RequestsOf(watcher.Rebalancer), watcher.PollNow)
 	if err != nil {
-		return "", err
+		return nil, "", err
 	}
 	if a.Agrees && !q.IsDryRun {
 		result = a.Result
+		a.Result += Signature(watcher)
 		// This poll records the restart. If it fails, elections wait for the next one.
 		_, _ = watcher.PollNow(ctx)
 	}
-	api.WriteJSON(w, a)
-	return result, nil
+	return a, result, nil
 }

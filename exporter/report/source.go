@@ -13,6 +13,7 @@ import (
 	"github.com/evenkeel/evenkeel/exporter/api"
 	"github.com/evenkeel/evenkeel/exporter/state"
 	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/kafka"
 	"github.com/evenkeel/evenkeel/internal/rebalance"
 	"github.com/evenkeel/evenkeel/internal/requests"
 	"github.com/evenkeel/evenkeel/internal/timeouts"
@@ -23,6 +24,8 @@ import (
 type source interface {
 	fmt.Stringer
 	shard() config.Shard
+	// store is the same for sources that share their state. It is empty if that is not known.
+	store() string
 	check(ctx context.Context, isForRisks bool) (*checkAnswer, error)
 	lag(ctx context.Context, q lagQuestion) (*lagAnswer, error)
 	restart(ctx context.Context, q restartQuestion) (*restartAnswer, error)
@@ -33,6 +36,7 @@ type source interface {
 	// prepareAnnouncement returns an error if maintenance could not be recorded.
 	prepareAnnouncement(ctx context.Context, isHeld bool) error
 	announce(ctx context.Context, a maintenanceRequest) (result string, err error)
+	withdraw(ctx context.Context, a maintenanceRequest) error
 	finish(ctx context.Context, q doneRequest) (*doneAnswer, error)
 	accept(ctx context.Context, user string) (result string, err error)
 	close()
@@ -48,7 +52,7 @@ type target struct {
 // targets are the clusters that a command concerns.
 type targets struct {
 	clusters []target
-	// failures are the errors of the instances that did not say which clusters they monitor.
+	// failures say why instances may be missing.
 	failures []error
 }
 
@@ -107,7 +111,8 @@ func (all targets) close() {
 	}
 }
 
-// findTarget is findTargets for a command that concerns one cluster. It fails if that has no source at all.
+// findTarget is findTargets for a command that concerns one cluster, and adds the replicas behind each URL. It fails if
+// the cluster has no source at all.
 func findTarget(ctx context.Context, cfg *config.Config, names []string, p purpose, log *slog.Logger) (targets, error) {
 	all, err := findTargets(ctx, cfg, slices.DeleteFunc(slices.Clone(names), func(name string) bool { return name == "" }), p, log)
 	switch {
@@ -117,9 +122,18 @@ func findTarget(ctx context.Context, cfg *config.Config, names []string, p purpo
 		return all, errors.New("--cluster is required, and must name one cluster, because the configuration has several clusters")
 	case len(all.clusters) == 0:
 		return all, errors.Join(all.failures...)
-	default:
-		return all, nil
 	}
+	replicas, errs := askAll(all.clusters[0].sources, func(s source) ([]source, error) {
+		if i, isInstance := s.(*instance); isInstance && !i.isLocal {
+			return i.findReplicas(ctx, p)
+		}
+		return []source{s}, nil
+	})
+	all.clusters[0].sources = slices.Concat(replicas...)
+	if err := errors.Join(errs...); err != nil {
+		all.failures = append(all.failures, err)
+	}
+	return all, nil
 }
 
 // firstShards returns the sources that know about elections and maintenance. The error says why some may be missing.
@@ -166,7 +180,8 @@ func persist[T any](ctx context.Context, wait time.Duration, out io.Writer, try 
 	lastMessage := ""
 	for {
 		result, err := try(wait)
-		if !errors.As(err, new(unavailableError)) || ctx.Err() != nil || !time.Now().Before(deadline) {
+		isTemporary := errors.As(err, new(unavailableError)) || errors.Is(err, errNotDelivered) || errors.Is(err, kafka.ErrNotJoined)
+		if !isTemporary || ctx.Err() != nil || !time.Now().Before(deadline) {
 			return result, err
 		}
 		if err.Error() != lastMessage {

@@ -9,7 +9,8 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
-var errStopped = errors.New("polling has stopped")
+// ErrStopped means that evenkeel is stopping, or has reloaded the cluster's configuration.
+var ErrStopped = errors.New("polling has stopped")
 
 // Latest returns the last snapshot. If a poll is running, or an event has asked for one, it waits for that poll.
 func Latest(ctx context.Context, w *Watcher) (*cluster.Snapshot, error) {
@@ -33,7 +34,7 @@ func Await(ctx context.Context, w *Watcher, notBefore time.Time) (*cluster.Snaps
 		select {
 		case <-published:
 		case <-w.done:
-			return nil, errStopped
+			return nil, ErrStopped
 		case <-ctx.Done():
 			return nil, context.Cause(ctx)
 		}
@@ -51,7 +52,7 @@ func (w *Watcher) pollAfter(ctx context.Context, change func()) (*cluster.Snapsh
 	case w.changes <- change:
 		return w.PollNow(ctx)
 	case <-w.done:
-		return nil, errStopped
+		return nil, ErrStopped
 	case <-ctx.Done():
 		return nil, fmt.Errorf("wait for poll to end: %w", ctx.Err())
 	}

@@ -56,11 +56,35 @@ func (w *Watcher) useRebalancer() {
 		},
 		file: file,
 	}
-	w.lock = useLock(&opts, w.reader, w.Config.Rebalance.LockPath, kept)
-	if _, ok := w.lock.(*kafka.GroupLock); ok && w.Config.Rebalance.Mode != config.ModeAuto {
-		opts.Store = kept.newStore() // only mode auto joins the group
+	w.lock = useLock(&opts, w.reader, w.Config.Rebalance.LockPath, kept, w.sharesThroughGroup())
+	// Such an instance only joins the group to get the right to run a manual election.
+	if _, isGroup := w.lock.(*kafka.GroupLock); isGroup && !w.sharesThroughGroup() {
+		opts.Store = kept.newStore()
 	}
 	w.Rebalancer = rebalance.NewRunner(opts)
+}
+
+func (w *Watcher) sharesThroughGroup() bool {
+	return w.Config.SharesState || w.Config.Rebalance.Mode == config.ModeAuto
+}
+
+// SharedStore names the znode or group through which an instance shares its pauses, exclusions and maintenance. If there
+// is none, the error says why, and names the setting.
+func SharedStore(w *Watcher) (string, error) {
+	path := w.Config.Rebalance.LockPath
+	group, isGroup := w.lock.(*kafka.GroupLock)
+	switch {
+	case path == "":
+		return "", errors.New("its rebalance.lock_path is empty")
+	case w.Config.ZooKeeper != nil:
+		return "znode " + path, nil
+	case !isGroup, !w.sharesThroughGroup():
+		return "", errors.New("it runs without --state.share")
+	}
+	if err := group.Refusal(); err != nil {
+		return "", fmt.Errorf("--state.share has no effect while %w", err)
+	}
+	return "Kafka group " + strings.Trim(path, "/"), nil
 }
 
 // runElections runs the rebalancer in the background until stop is called, which waits until the
@@ -113,10 +137,10 @@ func (f StateFile) newStore() *requests.Store {
 // UseLock sets the options that depend on how instances coordinate: through ZooKeeper, or through
 // a group if there is none. It returns nil if path is empty.
 func UseLock(opts *rebalance.Options, poller *poll.Poller, path string, file StateFile) Lock {
-	return useLock(opts, poller.Reader, path, file)
+	return useLock(opts, poller.Reader, path, file, opts.Policy.Mode == config.ModeAuto)
 }
 
-func useLock(opts *rebalance.Options, reader *poll.Reader, path string, file StateFile) Lock {
+func useLock(opts *rebalance.Options, reader *poll.Reader, path string, file StateFile, sharesFile bool) Lock {
 	opts.Elect = reader.Elect
 	opts.Reorder = reader.ReorderReplicas
 	if path == "" {
@@ -131,8 +155,7 @@ func useLock(opts *rebalance.Options, reader *poll.Reader, path string, file Sta
 		}
 		return lock
 	}
-	// In other modes, the file has commands that were meant for this instance only.
-	if opts.Policy.Mode != config.ModeAuto {
+	if !sharesFile {
 		file = StateFile{}
 	}
 	store := &requests.Store{Save: file.Save}
@@ -140,6 +163,8 @@ func useLock(opts *rebalance.Options, reader *poll.Reader, path string, file Sta
 		Group:      strings.Trim(path, "/"),
 		Holder:     elections.ProcessName(),
 		Leads:      opts.Policy.Mode == config.ModeAuto,
+		Keeps:      sharesFile,
+		IsOptional: sharesFile && opts.Policy.Mode != config.ModeAuto,
 		Version:    -1,
 		Merge:      requests.Merge,
 		Persistent: file.isPersistent,

@@ -19,6 +19,7 @@ import (
 	"github.com/evenkeel/evenkeel/exporter/state"
 	"github.com/evenkeel/evenkeel/internal/analysis"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/kafka"
 	"github.com/evenkeel/evenkeel/internal/requests"
 )
 
@@ -102,6 +103,9 @@ func (w *Watcher) components(now time.Time) cluster.ComponentErrors {
 	// The note about a large scrape is only for the clusters where its advice helps.
 	if p == nil || !p.Encoded.HasPartitionSeries {
 		delete(errs, cluster.ComponentSeries)
+	}
+	if group, isGroup := w.lock.(*kafka.GroupLock); isGroup {
+		errs[cluster.ComponentSharing] = group.Refusal()
 	}
 	if w.Rebalancer != nil && w.Config.Rebalance.Mode == config.ModeAuto {
 		if pause := w.Rebalancer.Status().Paused; pause != nil && pause.StateLost {

@@ -247,7 +247,7 @@ func (w *Watcher) PollNow(ctx context.Context) (*cluster.Snapshot, error) {
 	select {
 	case w.requests <- response:
 	case <-w.done:
-		return nil, errStopped
+		return nil, ErrStopped
 	case <-ctx.Done():
 		return nil, fmt.Errorf("wait for poll to start: %w", ctx.Err())
 	}

@@ -54,6 +54,7 @@ type options struct {
 	isExternalURLSet bool
 	autoReload       autoReload
 	shard            string
+	sharesState      bool
 	ephemeralDir     string
 	web              *web.FlagConfig
 	enableLifecycle  bool
@@ -223,6 +224,10 @@ func (o *options) newApp() *kingpin.Application {
 		"state.ephemeral-dir",
 		"Directory that is deleted with the pod or container, such as an emptyDir. A state file in it does not count as persistent.",
 	).PlaceHolder("DIR").StringVar(&o.ephemeralDir)
+	boolVar(serve.Flag(
+		"state.share",
+		"Without ZooKeeper, share maintenance, pauses and exclusions with other instances through a Kafka group, as mode auto does.",
+	), &o.sharesState)
 	boolVar(serve.Flag("web.enable-lifecycle", "Enable POST /-/reload and, for authenticated users, /-/rebalance/..."), &o.enableLifecycle)
 	boolVar(serve.Flag("web.enable-admin-api", "Let authenticated users run elect, maintenance, accept, pause, resume and exclude with --url."), &o.enableAdminAPI)
 	adminUsers := serve.Flag(

@@ -68,6 +68,7 @@ func runServe(ctx context.Context, cfg *config.Config, load func() (*config.Conf
 		EnableAdminAPI:  o.enableAdminAPI,
 		AdminUsers:      o.adminUsers,
 		PasswordUsers:   o.passwordUsers,
+		SharesState:     o.sharesState,
 		Authenticates:   o.authenticates,
 		MetricsPath:     o.kafkaExporter.metricsPath,
 		Version:         version.Version,

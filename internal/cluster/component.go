@@ -25,6 +25,8 @@ const (
 	ComponentSavedGroups Component = "saved groups"
 	// ComponentPauses fails if the mode is auto, and nothing durable would store a pause.
 	ComponentPauses Component = "pauses"
+	// ComponentSharing fails if the instance is meant to share its state, but does not.
+	ComponentSharing Component = "sharing"
 	// ComponentSeries fails if a scrape is very large, and the cluster has per-partition series.
 	ComponentSeries Component = "series"
 	// ComponentMemory fails if a poll may need more memory than the limit allows.

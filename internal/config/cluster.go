@@ -50,6 +50,8 @@ type Cluster struct {
 	Risks     Risks      `yaml:"risks"`
 	Owners    Owners     `yaml:"owners"`
 	Shard     Shard      `yaml:"-"` // from a flag, because instances share the file
+	// SharesState is true if a server joins the Kafka group in every mode. It comes from a flag.
+	SharesState bool `yaml:"-"`
 	// AlertOverrides are those of all clusters, from Alerts.
 	AlertOverrides map[string]AlertOverride `yaml:"-"`
 	// ExternalURL is that of Web.

@@ -15,6 +15,7 @@ import (
 // hash must not leave the host.
 func Digest(c Cluster) string {
 	c.ExternalURL = ""
+	c.SharesState = false
 	if c.Shard.Whole() {
 		c.Shard = Shard{}
 	}

@@ -28,6 +28,10 @@ const (
 
 var errNoOffsetsTopic = errors.New("topic __consumer_offsets does not exist yet, or the DESCRIBE permission on it is missing")
 
+// ErrNotJoined means that a call has timed out while this process was not a member of the group. That is normal for a
+// few seconds after the coordinator has moved.
+var ErrNotJoined = errors.New("wait for members of group")
+
 // GroupLock elects a leader among several processes, allows one at a time to act, and distributes
 // their shared state. It needs no ZooKeeper: the processes are members of a group, as Kafka Connect
 // workers are.
@@ -56,6 +60,8 @@ type GroupLock struct {
 	gen      int32         // generation of the group
 	node     Node          // last known coordinator
 	assigned lockAssignment
+	// refusal is why an optional group cannot be joined. It outlasts other errors, until this process has joined.
+	refusal error
 }
 
 // GroupLockOptions configures a GroupLock.
@@ -63,6 +69,10 @@ type GroupLockOptions struct {
 	Group  string
 	Holder string // identifies this process to others, such as "host1 pid 77"
 	Leads  bool   // this process may become the leader
+	// Keeps is true for a server that uses the state, and false for a process that only joins for a command.
+	Keeps bool
+	// IsOptional lets Load and Store use this process's own copy of the state while it may not join the group.
+	IsOptional bool
 	// Coordinator returns the broker that coordinates the group. Exists is false if the cluster has
 	// no groups yet; n may then be any broker.
 	Coordinator func(group string) (n Node, exists bool, err error)
@@ -91,6 +101,7 @@ type lockMember struct {
 	Holder   string `json:"holder"`
 	Instance string `json:"instance,omitempty"`
 	Leads    bool   `json:"leads,omitempty"`
+	Keeps    bool   `json:"keeps,omitempty"`
 	Acts     bool   `json:"acts,omitempty"` // it has, or wants, the right to act
 	// Persistent is true if the process still knows the state after a restart.
 	Persistent bool `json:"persistent,omitempty"`
@@ -103,6 +114,8 @@ type lockAssignment struct {
 	LeaderID string `json:"leader_id,omitempty"`
 	Actor    string `json:"actor,omitempty"` // has the right to act
 	ActorID  string `json:"actor_id,omitempty"`
+	// IsKept is true if a member is a server that uses the state.
+	IsKept bool `json:"kept,omitempty"`
 	// Persistent is true if a member still knows the state after a restart.
 	Persistent bool `json:"persistent,omitempty"`
 	// Peers is empty if the group's leader runs an earlier release.
@@ -131,7 +144,24 @@ func NewGroupLock(client *Client, opts GroupLockOptions) *GroupLock {
 func (l *GroupLock) Persistent() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	if l.refusal != nil && l.opts.Persistent != nil {
+		return l.opts.Persistent()
+	}
 	return l.assigned.Persistent
+}
+
+// Refusal returns why Load and Store use this process's own copy of the state, or nil if they use the group.
+func (l *GroupLock) Refusal() error {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.refusal
+}
+
+// HasServer joins the group, and reports whether a member would keep a stored state. In 0.6.0 and earlier, only those
+// that may lead do so.
+func (l *GroupLock) HasServer(ctx context.Context) (found bool, err error) {
+	err = l.await(ctx, func() { found = l.assigned.IsKept || l.assigned.Leader != "" })
+	return found, err
 }
 
 // Peers returns the members of the last generation. The caller must not change them.
@@ -166,7 +196,7 @@ func (l *GroupLock) Act(ctx context.Context) (holder string, acting bool, err er
 		l.wants = true
 		return nil
 	}
-	err = l.propose(ctx, request, read)
+	err = l.propose(ctx, l.await, request, read)
 	if !acting {
 		l.change(func() { l.wants = false })
 	}
@@ -201,7 +231,7 @@ func (l *GroupLock) Done(ctx context.Context) error {
 		l.wants = false
 		return nil
 	}
-	return l.propose(ctx, release, func() {})
+	return l.propose(ctx, l.await, release, func() {})
 }
 
 // Resign leaves the group.
@@ -220,7 +250,7 @@ func (l *GroupLock) Close() {
 
 // Load returns the state and its version, -1 if there is none. The caller must not change the data.
 func (l *GroupLock) Load(ctx context.Context) (data []byte, version int32, err error) {
-	err = l.await(ctx, func() {
+	err = l.awaitState(ctx, func() {
 		data = l.assigned.Data
 		version = l.assigned.Version
 	})
@@ -233,7 +263,7 @@ func (l *GroupLock) Load(ctx context.Context) (data []byte, version int32, err e
 func (l *GroupLock) Store(ctx context.Context, data []byte, version int32) (newVersion int32, err error) {
 	proposed := lockState{Version: l.nextVersion(version), Data: bytes.Clone(data)}
 	stored := false
-	err = l.propose(ctx, func() error {
+	err = l.propose(ctx, l.awaitState, func() error {
 		if l.assigned.Version != version {
 			return cluster.ErrStale
 		}
@@ -294,17 +324,27 @@ func (l *GroupLock) change(update func()) {
 // await calls read, with mu held, when this process is a member of the group. It waits after errors,
 // since they often end soon: another process joins or hangs, or the coordinator moves.
 func (l *GroupLock) await(ctx context.Context, read func()) error {
+	return l.awaitUntil(ctx, func() bool { return l.joined }, read)
+}
+
+// awaitState is like await, but also calls read if this process has to use its own copy of the state.
+func (l *GroupLock) awaitState(ctx context.Context, read func()) error {
+	return l.awaitUntil(ctx, func() bool { return l.joined || l.refusal != nil }, read)
+}
+
+func (l *GroupLock) awaitUntil(ctx context.Context, isReady func() bool, read func()) error {
 	l.start.Do(func() { go l.run(l.ctx) })
 	for {
 		l.mu.Lock()
-		joined := l.joined
+		if isReady() {
+			read()
+			l.mu.Unlock()
+			return nil
+		}
 		err := l.err
 		changed := l.changed
-		if joined {
-			read()
-		}
 		l.mu.Unlock()
-		if joined || IsUnauthorized(err) {
+		if IsUnauthorized(err) {
 			return err
 		}
 		select {
@@ -313,22 +353,28 @@ func (l *GroupLock) await(ctx context.Context, read func()) error {
 		case <-ctx.Done():
 		case <-l.ctx.Done():
 		}
-		return fmt.Errorf("wait for members of group %q: %w", l.opts.Group, cmp.Or(err, ctx.Err(), l.ctx.Err()))
+		return fmt.Errorf("%w %q: %w", ErrNotJoined, l.opts.Group, cmp.Or(err, ctx.Err(), l.ctx.Err()))
 	}
 }
 
 // propose makes a change, starts a new generation, and calls read with its result.
-func (l *GroupLock) propose(ctx context.Context, change func() error, read func()) error {
+func (l *GroupLock) propose(ctx context.Context, await func(context.Context, func()) error, change func() error, read func()) error {
 	var rejected error
-	err := l.await(ctx, func() {
+	err := await(ctx, func() {
 		rejected = change()
-		if rejected == nil {
-			l.joined = false
-			l.rejoin <- struct{}{} // run receives it before joined is true again
+		if rejected == nil && l.joined {
+			l.startGeneration()
 		}
 	})
 	if err != nil || rejected != nil {
 		return errors.Join(err, rejected)
 	}
-	return l.await(ctx, read)
+	return await(ctx, read)
+}
+
+// startGeneration makes a member join again. The caller must hold mu. It does not block, because run empties the channel
+// before each join.
+func (l *GroupLock) startGeneration() {
+	l.joined = false
+	l.rejoin <- struct{}{}
 }

@@ -187,3 +187,48 @@ func TestGroupLockUnauthorized(t *testing.T) {
 		}
 	})
 }
+
+func TestOptionalGroup(t *testing.T) {
+	for _, c := range []struct {
+		isOptional bool
+		cause      error
+		want       error
+	}{
+		{true, sarama.ErrGroupAuthorizationFailed, nil},
+		{true, errNoOffsetsTopic, nil},
+		// The other members may be approving a restart just now.
+		{true, sarama.ErrNotCoordinatorForConsumer, ErrNotJoined},
+		{false, sarama.ErrGroupAuthorizationFailed, sarama.ErrGroupAuthorizationFailed},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			coordinator := func(string) (Node, bool, error) { return Node{}, true, c.cause }
+			l := NewGroupLock(NewClient(Options{}), GroupLockOptions{IsOptional: c.isOptional, Version: -1, Coordinator: coordinator})
+			defer l.Close()
+			ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+			defer cancel()
+			for _, text := range []string{"a", "b"} {
+				_, version, _ := l.Load(ctx)
+				if _, err := l.Store(ctx, []byte(text), version); !errors.Is(err, c.want) {
+					t.Errorf("%v: %v", c, err)
+				}
+			}
+			data, _, _ := l.Load(ctx)
+			if isAlone := c.want == nil; (string(data) == "b") != isAlone || (l.Refusal() != nil) != isAlone {
+				t.Errorf("%v: state %q, refusal %v", c, data, l.Refusal())
+			}
+			if _, acting, err := l.Act(ctx); acting || !errors.Is(err, c.cause) {
+				t.Errorf("%v: acting %t, %v", c, acting, err)
+			}
+		})
+	}
+}
+
+func TestOptionalGroupKeepsChangeDuringJoin(t *testing.T) {
+	merge := func(newer, older []byte) []byte { return []byte(string(newer) + string(older)) }
+	l := NewGroupLock(&Client{}, GroupLockOptions{IsOptional: true, Merge: merge, State: []byte("b"), Version: 2})
+	l.refusal = sarama.ErrGroupAuthorizationFailed
+	l.adopt(lockAssignment{lockState: lockState{Version: 7, Data: []byte("a")}}, 1)
+	if string(l.assigned.Data) != "ab" || l.assigned.Version <= 7 || len(l.rejoin) == 0 || l.Refusal() != nil {
+		t.Errorf("state %v, %d requests to join again, refusal %v", l.assigned.lockState, len(l.rejoin), l.Refusal())
+	}
+}

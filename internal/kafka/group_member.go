@@ -27,6 +27,12 @@ func (l *GroupLock) run(ctx context.Context) {
 		l.change(func() {
 			l.joined = false
 			l.err = err
+			// An offsets topic that this process has seen before is only missing from one broker's metadata.
+			lacksTopic := errors.Is(err, errNoOffsetsTopic) && l.node.Addr == ""
+			isRefused := lacksTopic || IsUnauthorized(err)
+			if isRefused && l.opts.IsOptional {
+				l.refusal = fmt.Errorf("it cannot join the Kafka group %q: %w", l.opts.Group, err)
+			}
 		})
 		switch {
 		case IsUnauthorized(err):
@@ -90,16 +96,29 @@ func (l *GroupLock) join(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	l.change(func() {
-		l.assigned = assigned
-		l.gen = g.Generation
-		l.joined = true
-		l.err = nil
-	})
+	l.change(func() { l.adopt(assigned, g.Generation) })
 	if l.opts.Save != nil && assigned.Version >= 0 {
 		go l.opts.Save(assigned.Data, assigned.Version) // the disk must not delay heartbeats
 	}
 	return nil
+}
+
+// adopt makes this process a member of a generation. The caller must hold mu.
+func (l *GroupLock) adopt(assigned lockAssignment, generation int32) {
+	own := l.assigned.lockState
+	l.assigned = assigned
+	l.gen = generation
+	l.joined = true
+	l.err = nil
+	if l.refusal == nil {
+		return
+	}
+	// A command may have changed this process's own copy while it was joining.
+	l.refusal = nil
+	l.assigned.lockState = l.merge(assigned.lockState, own)
+	if l.assigned.Version != assigned.Version {
+		l.startGeneration()
+	}
 }
 
 // coordinator returns the coordinator, or the last known one while the leaders are unknown, as they
@@ -128,7 +147,14 @@ func (l *GroupLock) createOffsetsTopic(ctx context.Context, n Node) error {
 // sendJoin joins the group, or updates what the other members know of this one.
 func (l *GroupLock) sendJoin(ctx context.Context, n Node) (*kmsg.JoinGroupResponse, error) {
 	l.mu.Lock()
-	self := lockMember{Holder: l.opts.Holder, Instance: l.opts.Instance, Leads: l.opts.Leads, Acts: l.wants, lockState: l.assigned.lockState}
+	self := lockMember{
+		Holder:    l.opts.Holder,
+		Instance:  l.opts.Instance,
+		Leads:     l.opts.Leads,
+		Keeps:     l.opts.Keeps,
+		Acts:      l.wants,
+		lockState: l.assigned.lockState,
+	}
 	request := kmsg.NewPtrJoinGroupRequest()
 	request.MemberID = l.id
 	l.mu.Unlock()
@@ -207,6 +233,7 @@ func (l *GroupLock) assign(members []kmsg.JoinGroupResponseMember) lockAssignmen
 			next.LeaderID = m.MemberID
 			next.Leader = member.Holder
 		}
+		next.IsKept = next.IsKept || member.Keeps
 		next.Persistent = next.Persistent || member.Persistent
 		next.Peers = append(next.Peers, LockPeer{m.MemberID, member.Holder, member.Instance, member.Persistent})
 		if !slices.ContainsFunc(l.assigned.Peers, func(p LockPeer) bool { return p.MemberID == m.MemberID }) {

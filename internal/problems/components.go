@@ -98,6 +98,13 @@ var componentProblems = map[cluster.Component]struct {
 		effect: "a new pod or process may run elections that should be paused, or move leadership to an excluded broker",
 		advice: useVolume,
 	},
+	cluster.ComponentSharing: {
+		text:   "evenkeel cannot share maintenance and pauses with other instances",
+		effect: "other instances alert for work that was announced here, and commands refuse a URL that leads to several instances",
+		advice: advice.Do("allow sharing", "Give evenkeel's user DESCRIBE on the __consumer_offsets topic, "+
+			"and READ on the group that rebalance.lock_path names (evenkeel by default)."),
+		isInfo: true,
+	},
 	cluster.ComponentSeries: {
 		text:   "evenkeel exports many per-partition series, which metrics.per_partition: false turns off",
 		effect: "Prometheus needs much more memory and CPU time than evenkeel's alerts and dashboards require",

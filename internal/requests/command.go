@@ -32,7 +32,7 @@ type Command struct {
 
 // Execute executes a command and returns its result in words.
 func (m *Manager) Execute(ctx context.Context, c Command) (result string, err error) {
-	entry := Entry{Since: time.Now(), By: c.By, Reason: c.Reason}
+	entry, shortened := newEntry(c.By, c.Reason)
 	until := ""
 	if c.For > 0 {
 		entry.Until = entry.Since.Add(c.For)
@@ -60,7 +60,7 @@ func (m *Manager) Execute(ctx context.Context, c Command) (result string, err er
 	if err != nil {
 		return "", err
 	}
-	return result + warnings, nil
+	return result + shortened + warnings, nil
 }
 
 // commandEvent returns "Elections paused by ann: migration".

@@ -1,6 +1,7 @@
 package requests
 
 import (
+	"fmt"
 	"strconv"
 	"time"
 
@@ -23,6 +24,19 @@ type Entry struct {
 	// HeldSince and Done are only set for maintenance, as in [cluster.Announcement].
 	HeldSince time.Time `json:"held_since,omitzero" api:"-"`
 	Done      time.Time `json:"done,omitzero" api:"-"`
+}
+
+// maxText is the number of characters that an entry keeps of a reason or user name. A Kafka group stores the whole state
+// in one message.
+const maxText = 200
+
+// newEntry returns an entry that starts now, and a warning if it has shortened the reason.
+func newEntry(by, reason string) (e Entry, warning string) {
+	e = Entry{Since: time.Now(), By: fmt.Sprintf("%.*s", maxText, by), Reason: fmt.Sprintf("%.*s", maxText, reason)}
+	if e.Reason != reason {
+		warning = fmt.Sprintf("; warning: the reason was shortened to %d characters", maxText)
+	}
+	return e, warning
 }
 
 // IsActive reports whether an entry, which may be nil, applies at a time.

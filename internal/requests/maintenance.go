@@ -23,11 +23,13 @@ const (
 	extensionPeriod = time.Hour
 )
 
-// ErrOtherMaintenance means that a restart check is outdated, because somebody has announced maintenance since.
-var ErrOtherMaintenance = errors.New("other maintenance has just been announced")
+// ErrOtherMaintenance means that a restart check is outdated, usually because somebody has announced maintenance since.
+var ErrOtherMaintenance = errors.New("other maintenance has just been announced, or the cluster has changed")
 
 // Maintenance is a command that announces maintenance, or cancels it. Commands send it to instances as JSON.
 type Maintenance struct {
+	// ID identifies the command for [Manager.Withdraw].
+	ID string `json:"id,omitempty"`
 	// For is 0 to cancel the maintenance.
 	For time.Duration `json:"for"`
 	// Hold keeps a restart of the node from ending the maintenance.
@@ -45,10 +47,10 @@ func (m *Manager) Announce(ctx context.Context, last *cluster.Snapshot, nodes []
 	if c.For < 0 || c.For > MaxMaintenance {
 		return "", fmt.Errorf("maintenance can last at most a week, not %s", c.For)
 	}
-	now := time.Now()
-	e := Entry{Since: now, Until: now.Add(c.For), By: c.By, Reason: fmt.Sprintf("%.200s", c.Reason)}
+	e, shortened := newEntry(c.By, c.Reason)
+	e.Until = e.Since.Add(c.For)
 	if c.Hold {
-		e.HeldSince = now
+		e.HeldSince = e.Since
 	}
 	name := cluster.NameNodes(last, nodes)
 	warnings, err := m.command(ctx, c.For > 0, func(s *State) error {
@@ -58,6 +60,7 @@ func (m *Manager) Announce(ctx context.Context, last *cluster.Snapshot, nodes []
 		case !c.Force && lacksMaintenance(c.Checked, s, nodes):
 			return ErrOtherMaintenance
 		default:
+			m.addAttempt(attempt{id: c.ID, name: name, nodes: nodes, until: e.Until, before: maps.Clone(s.Maintenance)})
 			result = s.announce(nodes, name, e)
 		}
 		return nil
@@ -65,7 +68,7 @@ func (m *Manager) Announce(ctx context.Context, last *cluster.Snapshot, nodes []
 	if err != nil {
 		return "", err
 	}
-	return result + warnings, nil
+	return result + shortened + warnings, nil
 }
 
 func (s *State) cancel(nodes []string, name string, e Entry) (result string) {
@@ -115,8 +118,8 @@ func lacksMaintenance(known []cluster.Announcement, s *State, ignored []string) 
 	return false
 }
 
-// MissesMaintenance reports whether maintenance was announced or reported done that a snapshot does not have. The next
-// one will have it.
+// MissesMaintenance reports whether maintenance was announced, ended or reported done since a snapshot. The next one will
+// show that.
 func (m *Manager) MissesMaintenance(ctx context.Context, last *cluster.Snapshot) (bool, error) {
 	s, err := m.Refresh(ctx)
 	if err != nil {
@@ -127,7 +130,8 @@ func (m *Manager) MissesMaintenance(ctx context.Context, last *cluster.Snapshot)
 			return true, nil
 		}
 	}
-	return lacksMaintenance(last.Maintenance, &s, nil), nil
+	wasEnded := func(a cluster.Announcement) bool { return !a.HasEnded && s.hasEnded(a.Since) }
+	return slices.ContainsFunc(last.Maintenance, wasEnded) || lacksMaintenance(last.Maintenance, &s, nil), nil
 }
 
 // isRecent reports whether a maintenance is still worth keeping.

@@ -33,12 +33,27 @@ type Manager struct {
 	mu sync.Mutex
 	// known is replaced, never changed.
 	known State
+	// attempts are the latest announcements to this manager, oldest first.
+	attempts []attempt
 }
 
 // NewManager returns a manager. The maintenance applies until the state has been read. Record adds events to the
 // history; it is called repeatedly with the same events, and may be nil.
 func NewManager(store *Store, maintenance map[string]Entry, record func([]Event)) *Manager {
-	return &Manager{store: store, record: record, commanded: make(chan struct{}, 1), known: State{Maintenance: maintenance}}
+	m := &Manager{store: store, record: record, commanded: make(chan struct{}, 1), known: State{Maintenance: maintenance}}
+	if store != nil {
+		store.notify = m.receive
+	}
+	return m
+}
+
+// receive publishes a state that the group has sent, so that the next poll already has it.
+func (m *Manager) receive(data []byte) {
+	if s, err := parseState(data, 0); err == nil {
+		s.complete(new(m.Known()))
+		s.expire(time.Now())
+		m.publish(s)
+	}
 }
 
 // Commanded receives a value after a command to this manager.

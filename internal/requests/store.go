@@ -31,6 +31,8 @@ type Store struct {
 
 	// initial is the state until Data has one. It may be nil.
 	initial []byte
+	// notify receives each new state before it is saved. It may be nil.
+	notify func(data []byte)
 
 	mu    sync.Mutex
 	saved int32 // last revision that was passed to Save
@@ -100,6 +102,9 @@ func (s *Store) Keep(data []byte, revision int32) error {
 	state, err := parseState(data, revision)
 	if err != nil {
 		return err
+	}
+	if s.notify != nil {
+		s.notify(data)
 	}
 	s.saved = revision
 	s.saveErr = s.Save(state)

@@ -1,0 +1,317 @@
+package exporter
+
+import (
+	"bytes"
+	"io"
+	"maps"
+	"net/http"
+	"net/http/httptest"
+	"path"
+	"regexp"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/evenkeel/evenkeel/exporter/elections"
+	"github.com/evenkeel/evenkeel/exporter/report"
+	"github.com/evenkeel/evenkeel/exporter/snapshottest"
+	"github.com/evenkeel/evenkeel/exporter/watch"
+	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/nodes"
+	"github.com/evenkeel/evenkeel/internal/rebalance"
+	"github.com/evenkeel/evenkeel/internal/requests"
+)
+
+func forAnHour(id int32) report.MaintenanceOptions {
+	return report.MaintenanceOptions{Nodes: report.Nodes{IDs: []int32{id}}, For: time.Hour}
+}
+
+func requestsOf(e *Exporter) *requests.Manager {
+	return rebalance.RequestsOf(e.currentWatchers()[0].Rebalancer)
+}
+
+func (s script) addInstance() *Exporter { return monitor(s.T, s.sim, config.Shard{}, withAdminAPI) }
+
+// roundRobin returns the configuration for one URL that leads to each handler in turn.
+func (s script) roundRobin(handlers ...http.Handler) *config.Config {
+	var count atomic.Int32
+	return through(s.T, s.serve(func(w http.ResponseWriter, r *http.Request) {
+		handlers[int(count.Add(1))%len(handlers)].ServeHTTP(w, r)
+	}))
+}
+
+// intercept returns a URL of an instance. The function gets the requests for one route, and reports whether it has responded.
+func (s script) intercept(e *Exporter, route string, handle func(http.ResponseWriter, *http.Request) bool) string {
+	return s.serve(func(w http.ResponseWriter, r *http.Request) {
+		if path.Base(r.URL.Path) != route || !handle(w, r) {
+			e.Handler().ServeHTTP(w, r)
+		}
+	})
+}
+
+// claimingStore makes an instance say that it shares its state, because the simulation has no group coordinator.
+func claimingStore(e *Exporter, store string) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		response := httptest.NewRecorder()
+		e.Handler().ServeHTTP(response, r)
+		maps.Copy(w.Header(), response.Header())
+		w.WriteHeader(response.Code)
+		_, _ = w.Write(regexp.MustCompile(`"store": ?""`).ReplaceAll(response.Body.Bytes(), []byte(`"store":"`+store+`"`)))
+	}
+}
+
+func TestReplicasThatShareNothing(t *testing.T) {
+	for _, stores := range [][2]string{{"", ""}, {"a", ""}, {"", "a"}, {"a", "b"}} {
+		runScript(t, func(s script) {
+			other := s.addInstance()
+			s.cfg = s.roundRobin(claimingStore(s.instance, stores[0]), claimingStore(other, stores[1]))
+			s.hold(time.Hour, "--state.share", "exit 3")
+			s.done(time.Hour, "--state.share", "exit 3", "!waiting")
+			snapshottest.Contains(s.T, runCheck(s.T, s.cfg, report.CheckOptions{RestartNodes: broker1}), "--state.share", "exit 3")
+			snapshottest.Contains(s.T, runCheck(s.T, s.cfg, report.CheckOptions{}), "exit 0")
+
+			_, err := report.Execute(s.Context(), s.cfg, "", requests.Command{Action: requests.Pause}, quiet)
+			for _, e := range []*Exporter{s.instance, other} {
+				s.wantAnnounced(e, 0)
+				if err == nil || requestsOf(e).Known().Paused == nil {
+					s.Errorf("a pause must reach both instances, and say that there may be more: %v", err)
+				}
+			}
+		})
+	}
+}
+
+func TestReplicaThatTheSearchHasMissed(t *testing.T) {
+	runScript(t, func(s script) {
+		other := s.addInstance()
+		var wasChosen atomic.Bool
+		once := func(w http.ResponseWriter, r *http.Request) bool {
+			if wasChosen.Swap(true) {
+				return false
+			}
+			other.Handler().ServeHTTP(w, r)
+			return true
+		}
+		s.cfg = through(s.T, s.intercept(s.instance, "hold", once))
+		s.hold(time.Hour, "--state.share", "exit 3")
+		s.wantAnnounced(other, 0)
+
+		wasChosen.Store(false)
+		s.cfg = through(s.T, s.intercept(s.instance, "pause", once))
+		if _, err := report.Execute(s.Context(), s.cfg, "", requests.Command{Action: requests.Pause}, quiet); err != nil {
+			s.Error(err)
+		}
+	})
+}
+
+func TestWaitingSurvivesReplacedInstance(t *testing.T) {
+	runScript(t, func(s script) {
+		successor := s.addInstance()
+		var isReplaced atomic.Bool
+		url := s.serve(func(w http.ResponseWriter, r *http.Request) {
+			if path.Base(r.URL.Path) == "maintenance" || isReplaced.Load() {
+				isReplaced.Store(true)
+				successor.Handler().ServeHTTP(w, r)
+				return
+			}
+			s.instance.Handler().ServeHTTP(w, r)
+		})
+		opts := forAnHour(1)
+		opts.Wait = time.Minute
+		snapshottest.Contains(s.T, maintain(s.T, through(s.T, url), opts), "waiting: ", "exit 0")
+		s.wantAnnounced(successor, 1)
+	})
+}
+
+func TestAllReplicasBehindOneURLMustAgree(t *testing.T) {
+	runScript(t, func(s script) {
+		s.hold(time.Hour, "exit 0")
+		time.Sleep(time.Minute)
+		// This instance has started too late to know that the broker has kept running.
+		late := s.addInstance()
+		_, _ = requestsOf(late).Update(s.Context(), func(state *requests.State) error {
+			state.Maintenance = maps.Clone(requestsOf(s.instance).Known().Maintenance)
+			return nil
+		})
+		s.cfg = s.roundRobin(claimingStore(s.instance, "a"), claimingStore(late, "a"))
+		s.done(time.Minute, nodes.ErrNotRestarted.Error(), "exit 2")
+		s.change(s.sim.Stop)
+		s.change(s.sim.Start)
+		s.done(0, "exit 0")
+		if got := announced(s.instance) + announced(late); got != 1 {
+			s.Errorf("the shared state was changed %d times, want once", 2-got)
+		}
+	})
+}
+
+func TestAnswersNameTheirInstance(t *testing.T) {
+	runScript(t, func(s script) {
+		name := elections.ProcessName()
+		for _, opts := range []report.CheckOptions{{}, {JSON: true}, {RestartNodes: broker1}, {RestartNodes: broker1, JSON: true}} {
+			snapshottest.Contains(s.T, runCheck(s.T, s.cfg, opts), name)
+		}
+		s.hold(time.Hour, "instance "+name, "not shared", "lock_path")
+		if got, _ := fetch(s.T, s.instance, http.MethodGet, "/api/v1/clusters"); got.Header.Get("Evenkeel-Instance") != name {
+			s.Error(got.Header)
+		}
+	})
+}
+
+func TestRefusedAnnouncementIsWithdrawn(t *testing.T) {
+	for _, isExtension := range []bool{false, true} {
+		runScript(t, func(s script) {
+			replicas := []*Exporter{s.instance, s.addInstance()}
+			var writes atomic.Int32
+			var urls []string
+			for _, e := range replicas {
+				direct := through(s.T, s.serve(e.Handler().ServeHTTP))
+				if isExtension {
+					maintain(s.T, direct, report.MaintenanceOptions{Nodes: broker1, For: 2 * time.Hour, Hold: true})
+				}
+				// Somebody announces broker 2 at the second instance, after the first one has recorded broker 1.
+				urls = append(urls, s.intercept(e, "maintenance", func(http.ResponseWriter, *http.Request) bool {
+					if writes.Add(1) == 2 {
+						rival := forAnHour(2)
+						rival.Force = true
+						maintain(s.T, direct, rival)
+					}
+					return false
+				}))
+			}
+			snapshottest.Contains(s.T, maintain(s.T, through(s.T, urls...), forAnHour(1)), "exit 2", "!broker 1 announced")
+			for _, e := range replicas {
+				entry, found := requestsOf(e).Known().Maintenance["1"]
+				isRestored := time.Until(entry.Until) > time.Hour && !entry.HeldSince.IsZero()
+				if found != isExtension || isRestored != isExtension {
+					s.Errorf("extension %t: broker 1 has the maintenance %#v", isExtension, entry)
+				}
+			}
+		})
+	}
+}
+
+func TestAnnouncementWithoutResponseIsWithdrawn(t *testing.T) {
+	runScript(t, func(s script) {
+		s.cfg = through(s.T, s.intercept(s.instance, "hold", func(w http.ResponseWriter, r *http.Request) bool {
+			s.instance.Handler().ServeHTTP(httptest.NewRecorder(), r)
+			w.WriteHeader(http.StatusGatewayTimeout)
+			return true
+		}))
+		s.hold(time.Hour, "exit 3")
+		s.wantAnnounced(s.instance, 0)
+	})
+}
+
+func TestBrokerStopsBetweenCheckAndRecord(t *testing.T) {
+	runScript(t, func(s script) {
+		s.cfg = through(s.T, s.intercept(s.instance, "hold", func(http.ResponseWriter, *http.Request) bool {
+			s.sim.Lock()
+			defer s.sim.Unlock()
+			s.sim.Stop(s.sim.Brokers[2])
+			return false
+		}))
+		s.hold(time.Hour, "!exit 0")
+		s.wantAnnounced(s.instance, 0)
+	})
+}
+
+func TestCollisionsEndWithTheDeadline(t *testing.T) {
+	runScript(t, func(s script) {
+		for _, wait := range []time.Duration{0, time.Minute} {
+			var tries atomic.Int32
+			url := s.intercept(s.instance, "maintenance", func(w http.ResponseWriter, _ *http.Request) bool {
+				if tries.Add(1) > 50 {
+					return false
+				}
+				w.WriteHeader(http.StatusConflict)
+				return true
+			})
+			opts := forAnHour(1)
+			opts.Wait = wait
+			started := time.Now()
+			snapshottest.Contains(s.T, maintain(s.T, through(s.T, url), opts), "exit 3")
+			if took := time.Since(started); took < wait || took > wait+10*time.Second {
+				s.Errorf("--wait=%s took %s", wait, took)
+			}
+		}
+	})
+}
+
+func TestResponsesOfProxies(t *testing.T) {
+	runScript(t, func(s script) {
+		for status, want := range map[int][]string{
+			http.StatusMovedPermanently:      {"to " + s.url + " ", "--url", "exit 3"},
+			http.StatusRequestEntityTooLarge: {"client_max_body_size", "exit 3"},
+			http.StatusPermanentRedirect:     {"exit 0"},
+			http.StatusTooManyRequests:       {"waiting: ", "exit 0"},
+		} {
+			var hasResponded atomic.Bool
+			url := s.intercept(s.instance, "maintenance", func(w http.ResponseWriter, r *http.Request) bool {
+				if hasResponded.Swap(true) {
+					return false
+				}
+				if status < http.StatusBadRequest {
+					w.Header().Set("Location", s.url+r.RequestURI)
+				}
+				w.WriteHeader(status)
+				return true
+			})
+			opts := forAnHour(1)
+			opts.Wait = time.Minute
+			snapshottest.Contains(s.T, maintain(s.T, through(s.T, url), opts), want...)
+		}
+	})
+}
+
+func TestProxyAllowsOneRequestPerSecond(t *testing.T) {
+	for _, status := range []int{http.StatusTooManyRequests, http.StatusServiceUnavailable} {
+		runScript(t, func(s script) {
+			var last atomic.Int64
+			s.cfg = through(s.T, s.serve(func(w http.ResponseWriter, r *http.Request) {
+				if now := time.Now().Unix(); last.Swap(now) == now {
+					w.WriteHeader(status)
+					return
+				}
+				s.instance.Handler().ServeHTTP(w, r)
+			}))
+			s.hold(time.Hour, "exit 0")
+		})
+	}
+}
+
+func TestCommandDoesNotHoldUpReload(t *testing.T) {
+	runScript(t, func(s script) {
+		e := s.instance
+		changed := *e.cfg
+		changed.Clusters = []config.Cluster{e.cfg.Clusters[0]}
+		changed.Clusters[0].Disposable = true
+		reload := sync.OnceValue(func() error { return e.apply(&changed) })
+		r := httptest.NewRequest(http.MethodPost, "/pause", bytes.NewBufferString("upgrade"))
+		e.execute(httptest.NewRecorder(), r, func(watcher *watch.Watcher) (string, error) {
+			if err := reload(); err != nil {
+				return "", err
+			}
+			reason, _ := io.ReadAll(r.Body)
+			return watcher.Rebalancer.Execute(s.Context(), requests.Command{Action: requests.Pause, Reason: string(reason)})
+		})
+		if pause := requestsOf(e).Known().Paused; pause == nil || pause.Reason != "upgrade" {
+			s.Errorf("the pause after the reload is %v", pause)
+		}
+	})
+}
+
+func TestLongReasonsAreShortened(t *testing.T) {
+	runScript(t, func(s script) {
+		long := strings.Repeat("ä", 1000)
+		opts := forAnHour(1)
+		opts.Reason = long
+		snapshottest.Contains(s.T, maintain(s.T, s.cfg, opts), "shortened", "exit 0")
+		for _, action := range []requests.Action{requests.Pause, requests.Exclude} {
+			result, _ := requestsOf(s.instance).Execute(s.Context(), requests.Command{Action: action, For: time.Hour, By: long, Reason: long})
+			snapshottest.Contains(s.T, result, "shortened")
+		}
+		snapshottest.Contains(s.T, string(requestsOf(s.instance).Known().Marshal()), long[:400], "!"+long[:402])
+	})
+}
