@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"net/http/httptest"
 	"path"
 	"reflect"
 	"runtime/debug"
@@ -17,6 +18,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/exporter/api"
 	"github.com/evenkeel/evenkeel/exporter/report"
+	"github.com/evenkeel/evenkeel/exporter/snapshottest"
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/encodings"
 	"github.com/evenkeel/evenkeel/internal/memory"
@@ -127,22 +129,26 @@ func TestElectBehindRoundRobin(t *testing.T) {
 	replicas := []*Exporter{monitor(t, c, config.Shard{}, withAdminAPI), monitor(t, c, config.Shard{}, withAdminAPI)}
 	var turn, outcomes atomic.Int32
 	url := urlOf(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		e := replicas[turn.Add(1)%2]
-		if path.Base(r.URL.Path) == "outcome" {
-			outcomes.Add(1)
-		}
 		body, _ := io.ReadAll(r.Body)
-		if !bytes.Contains(body, []byte("compressed_plan")) {
-			r.Body = io.NopCloser(bytes.NewReader(body))
-			e.Handler().ServeHTTP(w, r)
+		r.Body = io.NopCloser(bytes.NewReader(body))
+		isRun := bytes.Contains(body, []byte("compressed_plan"))
+		if isRun {
+			// The operator has not confirmed this partition.
+			c.Lock()
+			c.Reassign(partitions[0], []int32{1, 0, 2})
+			c.Unlock()
+		}
+		response := httptest.NewRecorder()
+		claimingStore(replicas[turn.Add(1)%2], "group")(response, r)
+		if isRun && response.Code == http.StatusOK {
+			w.WriteHeader(http.StatusGatewayTimeout)
 			return
 		}
-		// The operator has not confirmed this partition.
-		c.Lock()
-		c.Reassign(partitions[0], []int32{1, 0, 2})
-		c.Unlock()
-		go postCommand(e, "elect", bytes.NewReader(body))
-		w.WriteHeader(http.StatusGatewayTimeout)
+		if path.Base(r.URL.Path) == "outcome" && response.Code != http.StatusPreconditionFailed {
+			outcomes.Add(1)
+		}
+		w.WriteHeader(response.Code)
+		_, _ = w.Write(response.Body.Bytes())
 	}))
 	status, err := report.Elect(t.Context(), through(t, url), report.ElectOptions{
 		Manual: rebalance.Manual{Broker: new(int32(1)), AwaitsProof: true, Waived: rebalance.Waivers{Settling: true}},
@@ -153,7 +159,34 @@ func TestElectBehindRoundRobin(t *testing.T) {
 	})
 	c.Lock()
 	defer c.Unlock()
-	if status != report.ElectDone || err != nil || outcomes.Load() < 2 || partitions[0].Leader != 0 || partitions[101].Leader != 1 {
+	if status != report.ElectDone || err != nil || outcomes.Load() != 1 || partitions[0].Leader != 0 || partitions[101].Leader != 1 {
 		t.Errorf("exit %d, %v, asked %d times, leaders %d and %d", status, err, outcomes.Load(), partitions[0].Leader, partitions[101].Leader)
+	}
+}
+
+func TestElectAfterInstanceHasRefusedOrRestarted(t *testing.T) {
+	t.Parallel()
+	e := withSocket(t)
+	for want, respond := range map[string]func(http.ResponseWriter){
+		planTooLarge(): func(w http.ResponseWriter) { refuse(w, planTooLarge(), http.StatusRequestEntityTooLarge) },
+		"busy":         func(w http.ResponseWriter) { refuseAsBusy(w, "busy") },
+		"success":      func(w http.ResponseWriter) { w.WriteHeader(http.StatusBadGateway) },
+	} {
+		restarted := new(report.Server).Identify(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+			api.WriteJSON(w, api.ElectResponse{Run: &rebalance.Run{Result: rebalance.Success}})
+		}))
+		url := urlOf(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			switch body, _ := io.ReadAll(r.Body); {
+			case r.Method == http.MethodGet:
+				e.Handler().ServeHTTP(w, r)
+			case path.Base(r.URL.Path) == "outcome":
+				restarted.ServeHTTP(w, r)
+			case bytes.Contains(body, []byte(`"plan"`)):
+				respond(w)
+			default:
+				fmt.Fprint(w, `{"plan": {"candidates": [{}], "reordering": {}}}`)
+			}
+		}))
+		snapshottest.Contains(t, runReorder(t.Context(), t, through(t, url), report.ElectOptions{Yes: true}).text, want, "!proxy")
 	}
 }

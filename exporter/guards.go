@@ -6,6 +6,9 @@ import (
 	"net/http"
 	"sync/atomic"
 	"time"
+
+	"github.com/evenkeel/evenkeel/exporter/elections"
+	"github.com/evenkeel/evenkeel/exporter/report"
 )
 
 const (
@@ -83,10 +86,16 @@ func limitBodies(total *atomic.Int64, next http.HandlerFunc) http.HandlerFunc {
 	}
 }
 
+// refuse names the instance in an error that a command would otherwise blame on a proxy.
+func refuse(w http.ResponseWriter, message string, status int) {
+	w.Header().Set(report.InstanceHeader, elections.ProcessName())
+	http.Error(w, message, status)
+}
+
 // refuseAsBusy responds with 429, because after a 503 a command could not know whether it has taken effect.
 func refuseAsBusy(w http.ResponseWriter, reason string) {
 	w.Header().Set("Retry-After", "5")
-	http.Error(w, reason+", try again later", http.StatusTooManyRequests)
+	refuse(w, reason+", try again later", http.StatusTooManyRequests)
 }
 
 // allowWaiting lifts the write deadline for a handler that waits for polls. Its first write sets a new one.

@@ -37,7 +37,7 @@ func (e *Exporter) serveElect(w http.ResponseWriter, r *http.Request) {
 	// This comes first, because looking up a parameter would parse a large body that claims to be a form.
 	request, err := e.readElectRequest(w, r)
 	if errors.As(err, new(*http.MaxBytesError)) {
-		http.Error(w, planTooLarge(), http.StatusRequestEntityTooLarge)
+		refuse(w, planTooLarge(), http.StatusRequestEntityTooLarge)
 		return
 	}
 	if err != nil {

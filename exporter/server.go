@@ -95,7 +95,7 @@ func (l Limits) limitBody(w http.ResponseWriter, r *http.Request, commands strin
 			message = planTooLarge()
 		}
 		w.Header().Set("Connection", "close")
-		http.Error(w, message, http.StatusRequestEntityTooLarge)
+		refuse(w, message, http.StatusRequestEntityTooLarge)
 		return false
 	}
 	r.Body = http.MaxBytesReader(w, r.Body, limit)

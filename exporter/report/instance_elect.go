@@ -100,11 +100,12 @@ func (i *instance) sendPlan(ctx context.Context, m rebalance.Manual, d rebalance
 
 // follow asks for the outcome of a run until it has one, or the instance does not seem to return.
 func (i *instance) follow(ctx context.Context, id string) (*api.ElectResponse, error) {
+	isReplaced := false
 	for failures := 1; ; failures++ {
 		isStopping := ctx.Err() != nil
 		r := request{method: http.MethodPost, path: "outcome", query: url.Values{"id": {id}, "stop": {strconv.FormatBool(isStopping)}}, timeout: followTimeout}
 		// After a restart, the instance has a new ID, but still has the run in its journal.
-		r.isForAny = true
+		r.isForAny = isReplaced
 		attempt := ctx
 		if isStopping {
 			attempt = context.WithoutCancel(ctx)
@@ -115,6 +116,9 @@ func (i *instance) follow(ctx context.Context, id string) (*api.ElectResponse, e
 		case err == nil, errors.Is(err, errRejected), errors.Is(err, errFailed):
 			return response, err
 		case attempt.Err() != nil:
+			continue
+		case errors.Is(err, errOtherInstance) && !isReplaced:
+			isReplaced = true
 			continue
 		case time.Since(asked) > commandTimeout && i.isAlive(ctx):
 			// A proxy has ended a request that was only waiting.

@@ -161,8 +161,10 @@ func statusError(response *http.Response, body []byte) error {
 	switch status := response.StatusCode; {
 	case status == http.StatusPreconditionFailed:
 		return errOtherInstance
-	case status == http.StatusRequestEntityTooLarge && response.Header.Get(instanceHeader) == "":
+	case status == http.StatusRequestEntityTooLarge && response.Header.Get(InstanceHeader) == "":
 		return errTooLarge
+	case status == http.StatusTooManyRequests && response.Header.Get(InstanceHeader) != "":
+		return fmt.Errorf("%w: %s", errNotDelivered, message)
 	case status == http.StatusTooManyRequests:
 		return fmt.Errorf("%w: %w (%s)", errNotDelivered, errThrottled, response.Status)
 	case status == http.StatusServiceUnavailable && !isText:

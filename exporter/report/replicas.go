@@ -18,7 +18,7 @@ import (
 // One URL may lead to several replicas. A command finds them by asking repeatedly, and then treats them as if each had a
 // URL of its own: a request names its recipient, and is repeated until the load balancer has chosen that one.
 const (
-	instanceHeader  = "Evenkeel-Instance"
+	InstanceHeader  = "Evenkeel-Instance"
 	recipientHeader = "Evenkeel-Recipient"
 	// searchRequests miss the second of two replicas in one of 2,048 searches, if the load balancer chooses at random.
 	searchRequests = 11
@@ -73,7 +73,7 @@ func (s *Server) identity(watcher *watch.Watcher) identity {
 func (s *Server) Identify(next http.Handler) http.Handler {
 	name := elections.ProcessName()
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		w.Header().Set(instanceHeader, name)
+		w.Header().Set(InstanceHeader, name)
 		if id := r.Header.Get(recipientHeader); id != "" && id != s.ownID() {
 			http.Error(w, "this request is meant for another instance", http.StatusPreconditionFailed)
 			return
