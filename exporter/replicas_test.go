@@ -2,6 +2,7 @@ package exporter
 
 import (
 	"bytes"
+	"fmt"
 	"io"
 	"maps"
 	"net/http"
@@ -19,6 +20,8 @@ import (
 	"github.com/evenkeel/evenkeel/exporter/snapshottest"
 	"github.com/evenkeel/evenkeel/exporter/watch"
 	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/fakenet"
+	"github.com/evenkeel/evenkeel/internal/kafka"
 	"github.com/evenkeel/evenkeel/internal/nodes"
 	"github.com/evenkeel/evenkeel/internal/rebalance"
 	"github.com/evenkeel/evenkeel/internal/requests"
@@ -313,5 +316,49 @@ func TestLongReasonsAreShortened(t *testing.T) {
 			snapshottest.Contains(s.T, result, "shortened")
 		}
 		snapshottest.Contains(s.T, string(requestsOf(s.instance).Known().Marshal()), long[:400], "!"+long[:402])
+	})
+}
+
+func TestShardsBehindOneURL(t *testing.T) {
+	runScript(t, func(s script) {
+		first := monitor(s.T, s.sim, config.Shard{Index: 0, Of: 2}, withAdminAPI)
+		second := monitor(s.T, s.sim, config.Shard{Index: 1, Of: 2}, withAdminAPI)
+		s.cfg = s.roundRobin(first.Handler(), second.Handler())
+		s.hold(time.Hour, "exit 0")
+		s.wantAnnounced(first, 1)
+	})
+}
+
+func TestDifferentClustersBehindOneURL(t *testing.T) {
+	runScript(t, func(s script) {
+		var handlers []http.Handler
+		for _, id := range []string{"one", "two"} {
+			handlers = append(handlers, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+				if r.Method == http.MethodPost {
+					fmt.Fprint(w, "cluster a: accepted")
+					return
+				}
+				fmt.Fprintf(w, `[{"name": "a", "id": %[1]q, "instance": {"id": %[1]q, "store": "a"}}]`, id)
+			}))
+		}
+		s.cfg = s.roundRobin(handlers...)
+		s.hold(time.Hour, "different clusters", "exit 3")
+		if result, err := report.Accept(s.Context(), s.cfg, "", "", quiet); err != nil || strings.Count(result, "accepted") != 2 {
+			s.Errorf("accept: %q, %v", result, err)
+		}
+	})
+}
+
+// An instance must not approve a restart on its own while the others may be doing the same.
+func TestUnavailableGroup(t *testing.T) {
+	runScript(t, func(s script) {
+		opts := withAdminAPI
+		opts.SharesState = true
+		e := newExporter(s.T, "{state_file: '', clusters: [{name: a, kafka: {brokers: ['"+fakenet.Host+":1']}}]}", opts)
+		start(s.T, e)
+		command := forAnHour(1)
+		command.Wait = time.Minute
+		got := maintain(s.T, through(s.T, s.serve(e.Handler().ServeHTTP)), command)
+		snapshottest.Contains(s.T, got, "waiting: ", kafka.ErrNotJoined.Error(), "exit 3")
 	})
 }
