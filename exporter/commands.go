@@ -67,16 +67,21 @@ func (e *Exporter) serveMaintenance(w http.ResponseWriter, r *http.Request) {
 	e.executeAndRespond(w, r, func(watcher *watch.Watcher) (string, error) { return report.Announce(r, watcher, userOf(r)) })
 }
 
+// serveWithdraw responds with whether there was an announcement to withdraw.
 func (e *Exporter) serveWithdraw(w http.ResponseWriter, r *http.Request) {
-	e.executeAndRespond(w, r, func(watcher *watch.Watcher) (string, error) {
+	found := false
+	watcher, _ := e.execute(w, r, func(watcher *watch.Watcher) (result string, err error) {
 		ctx, cancel := context.WithTimeout(r.Context(), commandTimeout)
 		defer cancel()
-		wasRecorded, err := rebalance.RequestsOf(watcher.Rebalancer).Withdraw(ctx, r.FormValue("id"))
-		if wasRecorded {
-			return "announcement withdrawn", err
+		found, err = rebalance.RequestsOf(watcher.Rebalancer).Withdraw(ctx, r.FormValue("id"))
+		if found {
+			result = "announcement withdrawn"
 		}
-		return "nothing to withdraw", err
+		return result, err
 	})
+	if watcher != nil {
+		api.WriteJSON(w, found)
+	}
 }
 
 func (e *Exporter) serveDone(w http.ResponseWriter, r *http.Request) {

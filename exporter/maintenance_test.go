@@ -173,9 +173,7 @@ func TestInstanceOf060RefusesHolds(t *testing.T) {
 				balanced(w, r)
 			}
 		}
-		// Instances get an announcement in the order of their URLs, and this user name comes last.
-		oldURL := strings.Replace(s.serve(direct), "//", "//z@", 1)
-		for _, urls := range [][]string{{s.serve(balanced)}, {s.url, oldURL}} {
+		for _, urls := range [][]string{{s.serve(balanced)}, {s.url, s.serve(direct)}} {
 			s.cfg = through(s.T, urls...)
 			s.hold(time.Hour, "--hold", "exit 3")
 			s.done(time.Hour, "--done", "exit 3")

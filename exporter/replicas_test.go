@@ -71,7 +71,11 @@ func TestReplicasThatShareNothing(t *testing.T) {
 			other := s.addInstance()
 			s.cfg = s.roundRobin(claimingStore(s.instance, stores[0]), claimingStore(other, stores[1]))
 			s.hold(time.Hour, "--state.share", "exit 3")
-			s.done(time.Hour, "--state.share", "exit 3", "!waiting")
+			started := time.Now()
+			s.done(time.Hour, "--state.share", "exit 3")
+			if took := time.Since(started); took < 90*time.Second || took > 5*time.Minute {
+				s.Errorf("the command waited for %s, want long enough for a rolling update", took)
+			}
 			snapshottest.Contains(s.T, runCheck(s.T, s.cfg, report.CheckOptions{RestartNodes: broker1}), "--state.share", "exit 3")
 			snapshottest.Contains(s.T, runCheck(s.T, s.cfg, report.CheckOptions{}), "exit 0")
 
@@ -248,7 +252,7 @@ func TestResponsesOfProxies(t *testing.T) {
 			http.StatusMovedPermanently:      {"to " + s.url + " ", "--url", "exit 3"},
 			http.StatusRequestEntityTooLarge: {"client_max_body_size", "exit 3"},
 			http.StatusPermanentRedirect:     {"exit 0"},
-			http.StatusTooManyRequests:       {"waiting: ", "exit 0"},
+			http.StatusTooManyRequests:       {"exit 0"},
 		} {
 			var hasResponded atomic.Bool
 			url := s.intercept(s.instance, "maintenance", func(w http.ResponseWriter, r *http.Request) bool {
@@ -268,12 +272,12 @@ func TestResponsesOfProxies(t *testing.T) {
 	})
 }
 
-func TestProxyAllowsOneRequestPerSecond(t *testing.T) {
+func TestProxyLimitsRequestRate(t *testing.T) {
 	for _, status := range []int{http.StatusTooManyRequests, http.StatusServiceUnavailable} {
 		runScript(t, func(s script) {
 			var last atomic.Int64
 			s.cfg = through(s.T, s.serve(func(w http.ResponseWriter, r *http.Request) {
-				if now := time.Now().Unix(); last.Swap(now) == now {
+				if now := time.Now().Unix() / 2; last.Swap(now) == now {
 					w.WriteHeader(status)
 					return
 				}
@@ -309,13 +313,13 @@ func TestLongReasonsAreShortened(t *testing.T) {
 	runScript(t, func(s script) {
 		long := strings.Repeat("ä", 1000)
 		opts := forAnHour(1)
-		opts.Reason = long
+		opts.Reason = "a\r\nb" + long
 		snapshottest.Contains(s.T, maintain(s.T, s.cfg, opts), "shortened", "exit 0")
 		for _, action := range []requests.Action{requests.Pause, requests.Exclude} {
 			result, _ := requestsOf(s.instance).Execute(s.Context(), requests.Command{Action: action, For: time.Hour, By: long, Reason: long})
 			snapshottest.Contains(s.T, result, "shortened")
 		}
-		snapshottest.Contains(s.T, string(requestsOf(s.instance).Known().Marshal()), long[:400], "!"+long[:402])
+		snapshottest.Contains(s.T, string(requestsOf(s.instance).Known().Marshal()), `"reason":"a b`, long[:400], "!"+long[:402])
 	})
 }
 
@@ -360,5 +364,20 @@ func TestUnavailableGroup(t *testing.T) {
 		command.Wait = time.Minute
 		got := maintain(s.T, through(s.T, s.serve(e.Handler().ServeHTTP)), command)
 		snapshottest.Contains(s.T, got, "waiting: ", kafka.ErrNotJoined.Error(), "exit 3")
+		_, page := fetch(s.T, e, http.MethodGet, "/api/v1/clusters/a")
+		snapshottest.Contains(s.T, page, "cannot share")
+	})
+}
+
+func TestReplicaThatDoesNotRespond(t *testing.T) {
+	runScript(t, func(s script) {
+		hung := http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() })
+		working := s.instance.Handler()
+		s.cfg = s.roundRobin(hung, working, working)
+		asked := time.Now()
+		_, err := report.Execute(s.Context(), s.cfg, "", requests.Command{Action: requests.Pause}, quiet)
+		if pause := requestsOf(s.instance).Known().Paused; err == nil || pause == nil || pause.Since.Sub(asked) > time.Second {
+			s.Errorf("want a pause at once, and an error: %v, %v", pause, err)
+		}
 	})
 }

@@ -16,14 +16,25 @@ const unknownUser = "unknown user"
 // Execute executes a command in a cluster, whose name may be empty if the configuration has only one. It returns the
 // result in words, and also an error if the command has reached only some instances.
 func Execute(ctx context.Context, cfg *config.Config, name string, command requests.Command, log *slog.Logger) (string, error) {
-	all, err := findTarget(ctx, cfg, []string{name}, electing, log)
+	all, err := findCluster(ctx, cfg, []string{name}, electing, log)
 	defer all.close()
 	if err != nil {
 		return "", err
 	}
 	command.By = cmp.Or(command.By, unknownUser)
+	send := func(s source) (string, error) { return s.execute(ctx, command) }
+	// A pause must not wait for the search for replicas.
+	first, _ := all.firstShards()
+	result, err := sendToAll(first, send)
+	if err := all.addReplicas(ctx, electing); err != nil {
+		return result, err
+	}
 	sources, missing := all.firstShards()
-	result, err := sendToAll(sources, func(s source) (string, error) { return s.execute(ctx, command) })
+	hasMoreStores := len(onePerStore(sources)) > len(onePerStore(first))
+	mayBeMisdirected := err != nil && len(all.clusters[0].sources) > len(first)
+	if hasMoreStores || mayBeMisdirected {
+		result, err = sendToAll(sources, send)
+	}
 	return result, errors.Join(missing, err)
 }
 

@@ -31,7 +31,8 @@ type doneAnswer struct {
 	Result string `json:"result"`
 	Reason string `json:"reason"`
 	// IsCertain is false if the nodes could not be checked.
-	IsCertain bool `json:"certain"`
+	IsCertain bool   `json:"certain"`
+	Instance  string `json:"instance"`
 }
 
 // finish waits until all sources agree that the work is done, and ends the maintenance.
@@ -60,6 +61,7 @@ func (o MaintenanceOptions) finish(ctx context.Context, sources []source) (clust
 
 func (o MaintenanceOptions) refuse(a *doneAnswer) cluster.Verdict {
 	fmt.Fprintf(o.Out, "not done: %s\n  try again with --wait; to end the maintenance without a check, use --for=0s instead of --done\n", a.Reason)
+	writeInstance(o.Out, a.Instance)
 	if a.IsCertain {
 		return cluster.Critical
 	}

@@ -105,6 +105,9 @@ func (o ElectOptions) run(ctx context.Context, e source) (int, error) {
 	} else {
 		o.printPlan(d)
 	}
+	if i, isInstance := e.(*instance); isInstance {
+		writeInstance(o.Out, i.cluster.Instance.Name)
+	}
 	if err := o.saveOrder(d); err != nil {
 		return ElectUnknown, err
 	}

@@ -40,8 +40,8 @@ type instance struct {
 	recipient string
 	// isOneOfSeveral is true if other replicas were found behind the same URL.
 	isOneOfSeveral bool
-	// isPaced is true if a proxy limits the rate of requests.
-	isPaced bool
+	// hasSearched is true once the search for replicas has begun, which may use up a proxy's rate limit.
+	hasSearched bool
 }
 
 // monitoredCluster is what an instance says about one of its clusters before the first question.
@@ -111,7 +111,9 @@ func (i *instance) String() string { return i.name }
 
 func (i *instance) shard() config.Shard { return i.cluster.Shard }
 
-func (i *instance) store() string { return i.cluster.Instance.Store }
+func (i *instance) store() string {
+	return cmp.Or(i.cluster.Instance.Store, i.cluster.Instance.ID, i.name)
+}
 
 func (i *instance) close() {
 	if i.alone != nil {
@@ -143,8 +145,7 @@ func (i *instance) restart(ctx context.Context, q restartQuestion) (*restartAnsw
 
 func (i *instance) execute(ctx context.Context, c requests.Command) (string, error) {
 	query := url.Values{"by": {c.By}, "reason": {c.Reason}, "for": {c.For.String()}, "broker": {strconv.Itoa(int(c.Broker))}}
-	// A pause must also work if the only instance has just been replaced.
-	return i.command(ctx, request{path: string(c.Action), query: query, timeout: commandTimeout, isForAny: !i.isOneOfSeveral})
+	return i.command(ctx, request{path: string(c.Action), query: query, timeout: commandTimeout})
 }
 
 func (i *instance) prepareAnnouncement(ctx context.Context, isHeld bool) error {
@@ -179,11 +180,16 @@ func (i *instance) announce(ctx context.Context, a maintenanceRequest) (string, 
 }
 
 func (i *instance) withdraw(ctx context.Context, a maintenanceRequest) error {
-	_, err := i.command(ctx, request{path: "withdraw", query: url.Values{"by": {a.By}, "id": {a.ID}}, timeout: commandTimeout})
-	if errors.Is(err, errOldInstance) {
+	r := request{method: http.MethodPost, path: "withdraw", query: url.Values{"by": {a.By}, "id": {a.ID}}, timeout: commandTimeout}
+	found, err := ask[bool](ctx, i, r)
+	switch {
+	case errors.Is(err, errOldInstance):
 		return fmt.Errorf("%s: evenkeel 0.6.0 cannot withdraw an announcement", i.name)
+	case err == nil && !*found:
+		return fmt.Errorf("%s: the announcement was replaced, or the configuration was reloaded", i.name)
+	default:
+		return err
 	}
-	return err
 }
 
 func (i *instance) finish(ctx context.Context, q doneRequest) (*doneAnswer, error) {

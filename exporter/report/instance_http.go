@@ -70,18 +70,21 @@ func ask[A any](ctx context.Context, i *instance, r request) (*A, error) {
 func (i *instance) send(ctx context.Context, r request) ([]byte, error) {
 	ctx, cancel := context.WithTimeout(ctx, cmp.Or(r.timeout, commandTimeout+3*i.cluster.MaxAge))
 	defer cancel()
-	// An unexpected replica that shares nothing ends the command, because it may know of other maintenance.
-	mayRepeat := i.isOneOfSeveral || i.store() != ""
 	for try := 1; ; try++ {
-		if i.isPaced {
-			timeouts.Sleep(ctx, time.Second)
-		}
 		text, err := i.sendOnce(ctx, r)
-		if !errors.Is(err, errOtherInstance) || !mayRepeat || try == maxDeliveries {
+		var pause time.Duration
+		switch {
+		case errors.Is(err, errThrottled) && i.hasSearched:
+			pause = time.Second
+		case errors.Is(err, errOtherInstance) && i.isOneOfSeveral:
+			// With round robin, two commands that take turns would each keep getting the same replica.
+			pause = rand.N(20 * time.Millisecond)
+		default:
 			return text, err
 		}
-		// With round robin, two commands that take turns would each keep getting the same replica.
-		timeouts.Sleep(ctx, rand.N(20*time.Millisecond))
+		if try == maxDeliveries || !timeouts.Sleep(ctx, pause) {
+			return nil, err
+		}
 	}
 }
 

@@ -105,7 +105,7 @@ func (p *process) String() string { return "this command" }
 
 func (p *process) shard() config.Shard { return config.Shard{} }
 
-func (p *process) store() string { return "" }
+func (p *process) store() string { return p.String() }
 
 func (p *process) check(ctx context.Context, _ bool) (*checkAnswer, error) {
 	if err := p.open(); err != nil {

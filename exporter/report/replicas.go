@@ -6,6 +6,7 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
+	"io"
 	"net/http"
 	"slices"
 	"strings"
@@ -22,8 +23,8 @@ const (
 	recipientHeader = "Evenkeel-Recipient"
 	// searchRequests miss the second of two replicas in one of 2,048 searches, if the load balancer chooses at random.
 	searchRequests = 11
-	// searchTimeout keeps a replica that hangs from delaying a pause for long.
-	searchTimeout = 3 * time.Second
+	// searchTimeout allows for a proxy that lets a request through every few seconds.
+	searchTimeout = time.Minute
 	// maxDeliveries reach one of ten replicas in all but one of 30,000 cases.
 	maxDeliveries = 100
 )
@@ -32,11 +33,13 @@ var (
 	// errNotDelivered means that a request has had no effect, and that the command can start over.
 	errNotDelivered  = errors.New("the request did not reach the instance")
 	errOtherInstance = fmt.Errorf("%w: the URL now leads to another one, so run the command again; replicas need --state.share", errNotDelivered)
+	errOtherCluster  = errors.New("leads to instances that monitor different clusters")
 	errNotShared     = errors.New("leads to several instances that do not share maintenance and pauses")
 )
 
 // identity describes a running instance. It is empty for 0.6.0.
 type identity struct {
+	// ID changes when the instance restarts, and when it starts or stops sharing its state.
 	ID   string `json:"id"`
 	Name string `json:"name"`
 	// Store is the same for instances that share their state. If it is empty, NotShared says why.
@@ -47,7 +50,7 @@ type identity struct {
 func (i identity) String() string {
 	switch {
 	case i.ID == "":
-		return "one instance: it runs evenkeel 0.6.0"
+		return "one instance: it runs evenkeel 0.6.0, so finish the upgrade first"
 	case i.Store == "":
 		return i.Name + ": " + i.NotShared
 	default:
@@ -55,15 +58,12 @@ func (i identity) String() string {
 	}
 }
 
-func (s *Server) ownID() string {
-	s.idOnce.Do(func() { s.id = rand.Text() })
-	return s.id
-}
-
 func (s *Server) identity(watcher *watch.Watcher) identity {
+	s.idOnce.Do(func() { s.id = rand.Text() })
 	store, err := watch.SharedStore(watcher)
-	self := identity{ID: s.ownID(), Name: elections.ProcessName(), Store: store}
+	self := identity{ID: s.id, Name: elections.ProcessName(), Store: store}
 	if err != nil {
+		self.ID += "-alone"
 		self.NotShared = err.Error()
 	}
 	return self
@@ -74,12 +74,21 @@ func (s *Server) Identify(next http.Handler) http.Handler {
 	name := elections.ProcessName()
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set(InstanceHeader, name)
-		if id := r.Header.Get(recipientHeader); id != "" && id != s.ownID() {
+		if !s.isRecipient(r) {
 			http.Error(w, "this request is meant for another instance", http.StatusPreconditionFailed)
 			return
 		}
 		next.ServeHTTP(w, r)
 	})
+}
+
+func (s *Server) isRecipient(r *http.Request) bool {
+	id := r.Header.Get(recipientHeader)
+	if id == "" {
+		return true
+	}
+	watcher := watch.Find(s.Watchers(), r.URL.Query().Get("cluster"))
+	return watcher != nil && s.identity(watcher).ID == id
 }
 
 // Signature returns the end of a command's result, which names the instance and says if no other one will learn of it.
@@ -90,20 +99,40 @@ func Signature(watcher *watch.Watcher) string {
 	return fmt.Sprintf(" (instance %s)", elections.ProcessName())
 }
 
-func writeInstance(b *strings.Builder, name string) {
+func writeInstance(out io.Writer, name string) {
 	if name != "" {
-		fmt.Fprintf(b, "  answered by %s\n", name)
+		fmt.Fprintf(out, "  answered by %s\n", name)
 	}
+}
+
+// addReplicas adds the replicas behind each URL to the only cluster.
+func (all *targets) addReplicas(ctx context.Context, p purpose) error {
+	replicas, errs := askAll(all.clusters[0].sources, func(s source) ([]source, error) {
+		if i, isInstance := s.(*instance); isInstance && !i.isLocal {
+			return i.findReplicas(ctx, p)
+		}
+		return []source{s}, nil
+	})
+	err := errors.Join(errs...)
+	if errors.Is(err, errOtherCluster) {
+		return err
+	}
+	if err != nil {
+		all.failures = append(all.failures, err)
+	}
+	all.clusters[0].sources = slices.Concat(replicas...)
+	return nil
 }
 
 // findReplicas returns all instances that it finds behind the URL of one, beginning with that one. The error says why a
 // command must not rely on having found them all.
 func (i *instance) findReplicas(ctx context.Context, p purpose) ([]source, error) {
+	i.hasSearched = true
 	search := request{method: http.MethodGet, path: "clusters", timeout: searchTimeout}
 	answers, errs := askAll(slices.Repeat([]request{search}, searchRequests), func(r request) (*[]monitoredCluster, error) {
 		return ask[[]monitoredCluster](ctx, i, r)
 	})
-	i.isPaced = slices.ContainsFunc(errs, func(err error) bool { return errors.Is(err, errThrottled) })
+	incomplete := cmp.Or(errs...)
 	i.recipient = i.cluster.Instance.ID
 	found := []monitoredCluster{i.cluster}
 	for _, clusters := range slices.DeleteFunc(answers, func(a *[]monitoredCluster) bool { return a == nil }) {
@@ -115,7 +144,7 @@ func (i *instance) findReplicas(ctx context.Context, p purpose) ([]source, error
 		}
 	}
 	if len(found) == 1 {
-		return []source{i}, nil
+		return []source{i}, incomplete
 	}
 	var replicas []source
 	for _, c := range found {
@@ -128,9 +157,9 @@ func (i *instance) findReplicas(ctx context.Context, p purpose) ([]source, error
 	}
 	// Each instance accepts a new cluster for itself.
 	if p == accepting {
-		return replicas, nil
+		return replicas, incomplete
 	}
-	return replicas, checkShared(i.name, found)
+	return replicas, cmp.Or(checkShared(i.name, found), incomplete)
 }
 
 // checkShared returns an error unless the first shards behind a URL share one state.
@@ -141,7 +170,7 @@ func checkShared(url string, found []monitoredCluster) error {
 	for _, c := range found {
 		id = cmp.Or(id, c.ID)
 		if c.ID != "" && c.ID != id {
-			return fmt.Errorf("%s leads to instances that monitor different clusters named %s: ask them separately", url, c.Name)
+			return fmt.Errorf("%s %w named %s: ask them separately", url, errOtherCluster, c.Name)
 		}
 		descriptions = append(descriptions, c.Instance.String())
 	}
@@ -151,6 +180,7 @@ func checkShared(url string, found []monitoredCluster) error {
 	if len(found) < 2 || !slices.ContainsFunc(found, isApart) {
 		return nil
 	}
+	slices.Sort(descriptions)
 	return fmt.Errorf("%s %w (%s): start them with --state.share and the same rebalance.lock_path, or name each with its own --url",
 		url, errNotShared, strings.Join(descriptions, "; "))
 }
@@ -158,7 +188,6 @@ func checkShared(url string, found []monitoredCluster) error {
 // onePerStore returns one source for each state. Every command gets the states in the same order, so that of two commands
 // that collide, one is refused before it has recorded anything.
 func onePerStore(sources []source) []source {
-	key := func(s source) string { return cmp.Or(s.store(), s.String()) }
-	sorted := slices.SortedStableFunc(slices.Values(sources), func(a, b source) int { return strings.Compare(key(a), key(b)) })
-	return slices.CompactFunc(sorted, func(a, b source) bool { return key(a) == key(b) })
+	sorted := slices.SortedStableFunc(slices.Values(sources), func(a, b source) int { return strings.Compare(a.store(), b.store()) })
+	return slices.CompactFunc(sorted, func(a, b source) bool { return a.store() == b.store() })
 }

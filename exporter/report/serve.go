@@ -272,6 +272,7 @@ func Finish(r *http.Request, watcher *watch.Watcher, user string) (answer any, r
 	if err != nil {
 		return nil, "", err
 	}
+	a.Instance = elections.ProcessName()
 	if a.Agrees && !q.IsDryRun {
 		result = a.Result
 		a.Result += Signature(watcher)

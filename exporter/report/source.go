@@ -24,7 +24,7 @@ import (
 type source interface {
 	fmt.Stringer
 	shard() config.Shard
-	// store is the same for sources that share their state. It is empty if that is not known.
+	// store is only the same for sources that share their state.
 	store() string
 	check(ctx context.Context, isForRisks bool) (*checkAnswer, error)
 	lag(ctx context.Context, q lagQuestion) (*lagAnswer, error)
@@ -111,9 +111,17 @@ func (all targets) close() {
 	}
 }
 
-// findTarget is findTargets for a command that concerns one cluster, and adds the replicas behind each URL. It fails if
-// the cluster has no source at all.
+// findTarget is findCluster with the replicas behind each URL.
 func findTarget(ctx context.Context, cfg *config.Config, names []string, p purpose, log *slog.Logger) (targets, error) {
+	all, err := findCluster(ctx, cfg, names, p, log)
+	if err == nil {
+		err = all.addReplicas(ctx, p)
+	}
+	return all, err
+}
+
+// findCluster is findTargets for a command that concerns one cluster. It fails if that has no source at all.
+func findCluster(ctx context.Context, cfg *config.Config, names []string, p purpose, log *slog.Logger) (targets, error) {
 	all, err := findTargets(ctx, cfg, slices.DeleteFunc(slices.Clone(names), func(name string) bool { return name == "" }), p, log)
 	switch {
 	case err != nil:
@@ -122,18 +130,9 @@ func findTarget(ctx context.Context, cfg *config.Config, names []string, p purpo
 		return all, errors.New("--cluster is required, and must name one cluster, because the configuration has several clusters")
 	case len(all.clusters) == 0:
 		return all, errors.Join(all.failures...)
+	default:
+		return all, nil
 	}
-	replicas, errs := askAll(all.clusters[0].sources, func(s source) ([]source, error) {
-		if i, isInstance := s.(*instance); isInstance && !i.isLocal {
-			return i.findReplicas(ctx, p)
-		}
-		return []source{s}, nil
-	})
-	all.clusters[0].sources = slices.Concat(replicas...)
-	if err := errors.Join(errs...); err != nil {
-		all.failures = append(all.failures, err)
-	}
-	return all, nil
 }
 
 // firstShards returns the sources that know about elections and maintenance. The error says why some may be missing.
@@ -174,14 +173,28 @@ func askAll[S, A any](sources []S, ask func(S) (A, error)) ([]A, []error) {
 // retryPause is the pause between two questions of a command with --wait.
 const retryPause = 5 * time.Second
 
+// maxOverlap is how long a command waits for replicas that share nothing. In a rolling update, the chart runs the old pod
+// beside the new one for a minute.
+const maxOverlap = 2 * time.Minute
+
+func isTemporary(err error) bool {
+	return errors.As(err, new(unavailableError)) ||
+		errors.Is(err, errNotDelivered) ||
+		errors.Is(err, errNotShared) ||
+		errors.Is(err, kafka.ErrNotJoined)
+}
+
 // persist repeats a command with --wait while an instance is unavailable, and passes it the time that is left.
 func persist[T any](ctx context.Context, wait time.Duration, out io.Writer, try func(wait time.Duration) (T, error)) (T, error) {
 	deadline := time.Now().Add(wait)
+	overlapEnd := time.Now().Add(maxOverlap)
 	lastMessage := ""
 	for {
 		result, err := try(wait)
-		isTemporary := errors.As(err, new(unavailableError)) || errors.Is(err, errNotDelivered) || errors.Is(err, kafka.ErrNotJoined)
-		if !isTemporary || ctx.Err() != nil || !time.Now().Before(deadline) {
+		if !errors.Is(err, errNotShared) {
+			overlapEnd = time.Now().Add(maxOverlap)
+		}
+		if !isTemporary(err) || time.Now().After(overlapEnd) || ctx.Err() != nil || !time.Now().Before(deadline) {
 			return result, err
 		}
 		if err.Error() != lastMessage {

@@ -104,8 +104,9 @@ func (w *Watcher) components(now time.Time) cluster.ComponentErrors {
 	if p == nil || !p.Encoded.HasPartitionSeries {
 		delete(errs, cluster.ComponentSeries)
 	}
-	if group, isGroup := w.lock.(*kafka.GroupLock); isGroup {
-		errs[cluster.ComponentSharing] = group.Refusal()
+	// In mode auto, the elections report this error.
+	if group, isGroup := w.lock.(*kafka.GroupLock); isGroup && w.Config.SharesState && w.Config.Rebalance.Mode != config.ModeAuto {
+		errs[cluster.ComponentSharing] = group.Err()
 	}
 	if w.Rebalancer != nil && w.Config.Rebalance.Mode == config.ModeAuto {
 		if pause := w.Rebalancer.Status().Paused; pause != nil && pause.StateLost {

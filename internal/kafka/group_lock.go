@@ -157,6 +157,13 @@ func (l *GroupLock) Refusal() error {
 	return l.refusal
 }
 
+// Err returns why this process is not a member of the group, or nil.
+func (l *GroupLock) Err() error {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.err
+}
+
 // HasServer joins the group, and reports whether a member would keep a stored state. In 0.6.0 and earlier, only those
 // that may lead do so.
 func (l *GroupLock) HasServer(ctx context.Context) (found bool, err error) {
@@ -287,6 +294,10 @@ func (l *GroupLock) Store(ctx context.Context, data []byte, version int32) (newV
 // is older than any.
 func (l *GroupLock) nextVersion(version int32) int32 {
 	next := max(version+1, 1)
+	// The pause of a server that has lost its state has version 1, and must give way.
+	if l.opts.Keeps {
+		next = max(next, 2)
+	}
 	if l.opts.Leads || version > 1<<30 {
 		next = max(next, versionAt(time.Now()))
 	}

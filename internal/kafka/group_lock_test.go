@@ -196,6 +196,7 @@ func TestOptionalGroup(t *testing.T) {
 	}{
 		{true, sarama.ErrGroupAuthorizationFailed, nil},
 		{true, errNoOffsetsTopic, nil},
+		{true, sarama.ErrInvalidSessionTimeout, nil},
 		// The other members may be approving a restart just now.
 		{true, sarama.ErrNotCoordinatorForConsumer, ErrNotJoined},
 		{false, sarama.ErrGroupAuthorizationFailed, sarama.ErrGroupAuthorizationFailed},

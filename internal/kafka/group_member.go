@@ -29,7 +29,8 @@ func (l *GroupLock) run(ctx context.Context) {
 			l.err = err
 			// An offsets topic that this process has seen before is only missing from one broker's metadata.
 			lacksTopic := errors.Is(err, errNoOffsetsTopic) && l.node.Addr == ""
-			isRefused := lacksTopic || IsUnauthorized(err)
+			isRefused := lacksTopic || IsUnauthorized(err) ||
+				hasCode(err, sarama.ErrInconsistentGroupProtocol, sarama.ErrInvalidSessionTimeout, sarama.ErrGroupMaxSizeReached)
 			if isRefused && l.opts.IsOptional {
 				l.refusal = fmt.Errorf("it cannot join the Kafka group %q: %w", l.opts.Group, err)
 			}

@@ -100,8 +100,8 @@ var componentProblems = map[cluster.Component]struct {
 	},
 	cluster.ComponentSharing: {
 		text:   "evenkeel cannot share maintenance and pauses with other instances",
-		effect: "other instances alert for work that was announced here, and commands refuse a URL that leads to several instances",
-		advice: advice.Do("allow sharing", "Give evenkeel's user DESCRIBE on the __consumer_offsets topic, "+
+		effect: "commands may fail, and other instances alert for work that is announced here",
+		advice: advice.Do("allow sharing", "Check that the __consumer_offsets topic is available, and that evenkeel's user has DESCRIBE on it, "+
 			"and READ on the group that rebalance.lock_path names (evenkeel by default)."),
 		isInfo: true,
 	},

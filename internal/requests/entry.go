@@ -3,7 +3,10 @@ package requests
 import (
 	"fmt"
 	"strconv"
+	"strings"
 	"time"
+	"unicode"
+	"unicode/utf8"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
@@ -32,11 +35,16 @@ const maxText = 200
 
 // newEntry returns an entry that starts now, and a warning if it has shortened the reason.
 func newEntry(by, reason string) (e Entry, warning string) {
-	e = Entry{Since: time.Now(), By: fmt.Sprintf("%.*s", maxText, by), Reason: fmt.Sprintf("%.*s", maxText, reason)}
-	if e.Reason != reason {
+	e = Entry{Since: time.Now(), By: shortLine(by), Reason: shortLine(reason)}
+	if utf8.RuneCountInString(reason) > maxText {
 		warning = fmt.Sprintf("; warning: the reason was shortened to %d characters", maxText)
 	}
 	return e, warning
+}
+
+// shortLine replaces control characters by spaces, because the text becomes a metric label.
+func shortLine(text string) string {
+	return fmt.Sprintf("%.*s", maxText, strings.Join(strings.FieldsFunc(text, unicode.IsControl), " "))
 }
 
 // IsActive reports whether an entry, which may be nil, applies at a time.
