@@ -242,7 +242,7 @@ func (p *process) findInstances(ctx context.Context) error {
 	if err := p.reach(ctx); err != nil {
 		return err
 	}
-	found, err := group.HasServer(ctx)
+	found, err := kafka.HasServer(ctx, group)
 	if err == nil && !found {
 		return fmt.Errorf("%w; without ZooKeeper, only an instance in mode auto or with --state.share can be reached through Kafka", errNoInstance)
 	}

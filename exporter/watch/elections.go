@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -68,6 +69,22 @@ func (w *Watcher) sharesThroughGroup() bool {
 	return w.Config.SharesState || w.Config.Rebalance.Mode == config.ModeAuto
 }
 
+// readSharedState waits for the group before the first poll is analyzed. A new instance would otherwise report the
+// nodes that are in maintenance as failed.
+func (w *Watcher) readSharedState(ctx context.Context, first *cluster.Snapshot) {
+	if !w.Config.SharesState || w.lock == nil || !first.Metadata.OK() {
+		return
+	}
+	// The lock finds its coordinator in the last snapshot. It gets a copy, because the analysis changes this one.
+	last := *first
+	last.Brokers = slices.Clone(first.Brokers)
+	w.reader.Observe(&last)
+	ctx, cancel := context.WithTimeout(ctx, w.Config.Poll.Timeout)
+	defer cancel()
+	// After an error, the poll shows why the state is not shared.
+	_, _ = rebalance.RequestsOf(w.Rebalancer).Refresh(ctx)
+}
+
 // SharedStore names the znode or group through which an instance shares its pauses, exclusions and maintenance. If there
 // is none, the error says why, and names the setting.
 func SharedStore(w *Watcher) (string, error) {
@@ -81,7 +98,7 @@ func SharedStore(w *Watcher) (string, error) {
 	case !isGroup, !w.sharesThroughGroup():
 		return "", errors.New("it runs without --state.share")
 	}
-	if err := group.Refusal(); err != nil {
+	if err := kafka.Refusal(group); err != nil {
 		return "", fmt.Errorf("--state.share has no effect while %w", err)
 	}
 	return "Kafka group " + strings.Trim(path, "/"), nil

@@ -53,6 +53,9 @@ func (w *Watcher) poll(ctx context.Context, trigger cluster.Trigger) (s *cluster
 	if ctx.Err() != nil {
 		return nil, false // canceled: the reading is incomplete
 	}
+	if w.current.Load() == nil {
+		w.readSharedState(ctx, reading.Snapshot)
+	}
 	result := w.analyze(reading)
 	w.Handle(result)
 	return result.Snapshot, result.Settled()
@@ -106,7 +109,7 @@ func (w *Watcher) components(now time.Time) cluster.ComponentErrors {
 	}
 	// In mode auto, the elections report this error.
 	if group, isGroup := w.lock.(*kafka.GroupLock); isGroup && w.Config.SharesState && w.Config.Rebalance.Mode != config.ModeAuto {
-		errs[cluster.ComponentSharing] = group.Err()
+		errs[cluster.ComponentSharing] = kafka.JoinError(group)
 	}
 	if w.Rebalancer != nil && w.Config.Rebalance.Mode == config.ModeAuto {
 		if pause := w.Rebalancer.Status().Paused; pause != nil && pause.StateLost {

@@ -151,14 +151,14 @@ func (l *GroupLock) Persistent() bool {
 }
 
 // Refusal returns why Load and Store use this process's own copy of the state, or nil if they use the group.
-func (l *GroupLock) Refusal() error {
+func Refusal(l *GroupLock) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.refusal
 }
 
-// Err returns why this process is not a member of the group, or nil.
-func (l *GroupLock) Err() error {
+// JoinError returns why this process is not a member of the group, or nil.
+func JoinError(l *GroupLock) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.err
@@ -166,7 +166,7 @@ func (l *GroupLock) Err() error {
 
 // HasServer joins the group, and reports whether a member would keep a stored state. In 0.6.0 and earlier, only those
 // that may lead do so.
-func (l *GroupLock) HasServer(ctx context.Context) (found bool, err error) {
+func HasServer(ctx context.Context, l *GroupLock) (found bool, err error) {
 	err = l.await(ctx, func() { found = l.assigned.IsKept || l.assigned.Leader != "" })
 	return found, err
 }

@@ -214,8 +214,8 @@ func TestOptionalGroup(t *testing.T) {
 				}
 			}
 			data, _, _ := l.Load(ctx)
-			if isAlone := c.want == nil; (string(data) == "b") != isAlone || (l.Refusal() != nil) != isAlone {
-				t.Errorf("%v: state %q, refusal %v", c, data, l.Refusal())
+			if isAlone := c.want == nil; (string(data) == "b") != isAlone || (Refusal(l) != nil) != isAlone {
+				t.Errorf("%v: state %q, refusal %v", c, data, Refusal(l))
 			}
 			if _, acting, err := l.Act(ctx); acting || !errors.Is(err, c.cause) {
 				t.Errorf("%v: acting %t, %v", c, acting, err)
@@ -229,7 +229,7 @@ func TestOptionalGroupKeepsChangeDuringJoin(t *testing.T) {
 	l := NewGroupLock(&Client{}, GroupLockOptions{IsOptional: true, Merge: merge, State: []byte("b"), Version: 2})
 	l.refusal = sarama.ErrGroupAuthorizationFailed
 	l.adopt(lockAssignment{lockState: lockState{Version: 7, Data: []byte("a")}}, 1)
-	if string(l.assigned.Data) != "ab" || l.assigned.Version <= 7 || len(l.rejoin) == 0 || l.Refusal() != nil {
-		t.Errorf("state %v, %d requests to join again, refusal %v", l.assigned.lockState, len(l.rejoin), l.Refusal())
+	if string(l.assigned.Data) != "ab" || l.assigned.Version <= 7 || len(l.rejoin) == 0 || Refusal(l) != nil {
+		t.Errorf("state %v, %d requests to join again, refusal %v", l.assigned.lockState, len(l.rejoin), Refusal(l))
 	}
 }
