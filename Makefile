@@ -87,6 +87,7 @@ fuzz:
 	done
 
 update:
+	./scripts/copy-repository.sh
 	go test ./alerts ./collectors ./exporter -run '^Test(DocumentedAlerts|ReplacedAlerts|Golden|MetricsPageIsUpToDate|APIPageIsUpToDate)$$' -update
 	go run -C dashboards/generate . ..
 	go test -C deploy/test -count 1 -run '^Test(Copies|Readme)$$' . -update

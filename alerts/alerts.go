@@ -8,6 +8,7 @@ import (
 	"embed"
 
 	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/project"
 )
 
 //go:embed runbooks/*.md
@@ -21,7 +22,7 @@ func Runbook(alert string) (page []byte, ok bool) {
 
 // RunbookURL returns where the runbook of an alert is published.
 func RunbookURL(alert string) string {
-	return "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/" + alert + ".md"
+	return project.Files + "alerts/runbooks/" + alert + ".md"
 }
 
 // Files returns the built-in rules for a Prometheus server, without overrides.

@@ -35,6 +35,14 @@ var brokersCollector = &Collector{
 					w.Bool(len(v.Brokers) > 0, id, v.exposition.cfg.Addresses()[0])
 				}
 			}),
+		custom("evenkeel_web_info",
+			"Address of the status page and its runbooks, if web.external_url is set. Always 1.",
+			[]string{"external_url"},
+			func(v *view, w *metrics.Writer) {
+				if root := strings.TrimSuffix(v.exposition.cfg.ExternalURL, "/"); root != "" {
+					w.Int(1, root)
+				}
+			}),
 		single("kafka_brokers",
 			"Number of brokers that are registered, answer and accept new connections.",
 			func(v *view) (float64, bool) {

@@ -1,6 +1,7 @@
 package exporter
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -10,6 +11,7 @@ import (
 	"net/http/httptest"
 	"path"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -17,6 +19,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/evenkeel/evenkeel/alerts"
 	"github.com/evenkeel/evenkeel/collectors/poll"
 	"github.com/evenkeel/evenkeel/exporter/api"
 	"github.com/evenkeel/evenkeel/exporter/report"
@@ -25,6 +28,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/problems"
+	"github.com/evenkeel/evenkeel/internal/project"
 	"github.com/evenkeel/evenkeel/internal/rebalance"
 	"github.com/evenkeel/evenkeel/internal/requests"
 	"github.com/evenkeel/evenkeel/internal/simulation"
@@ -80,6 +84,7 @@ func TestSameThroughSocketAndURL(t *testing.T) {
 	t.Parallel()
 	e := withSocket(t)
 	remote := through(t, urlOf(t, e.Handler()))
+	ownRunbook := regexp.MustCompile(`http://[\d.:]+/runbooks/(\w+)\?cluster=\w+`)
 	for _, sc := range scenesOfAllKinds() {
 		// The times are so far ahead that their texts do not change during the test.
 		j := &judged{counters: tracking.NewCounters(), now: time.Now().Add(9000*24*time.Hour + 3*time.Hour)}
@@ -95,7 +100,7 @@ func TestSameThroughSocketAndURL(t *testing.T) {
 				runLag(t, cfg, report.LagOptions{JSON: true}),
 			}, "\n")
 		}
-		got := outputs(remote)
+		got := ownRunbook.ReplaceAllString(outputs(remote), alerts.RunbookURL("${1}"))
 		if want := outputs(e.cfg); got != want {
 			t.Fatalf("%s: through the URL:\n%s\nthrough the socket:\n%s", sc.alert, got, want)
 		}
@@ -455,4 +460,28 @@ func TestCommandsCoverAllShards(t *testing.T) {
 	restart := report.CheckOptions{Restart: new(int32(1))}
 	snapshottest.Contains(t, runCheck(t, all, restart), "exit 0")
 	snapshottest.Contains(t, runCheck(t, through(t, urls[1]), restart), "first shard", fmt.Sprint("exit ", int(cluster.Unknown)))
+}
+
+func TestCheckLinksToOwnRunbooks(t *testing.T) {
+	t.Parallel()
+	for _, external := range []string{"", "https://evenkeel.example.org/a/"} {
+		sim := newSimulation()
+		sim.Topics["orders"].MinISR = 4
+		const format = `{state_file: "", web: {external_url: %q}, clusters: [{name: a, %s}]}`
+		e := newExporter(t, fmt.Sprintf(format, external, sim.Addresses()), Options{Connector: sim.Connector(func() {})})
+		start(t, e)
+		address := urlOf(t, http.StripPrefix("/prefix", e.Handler())) + "/prefix/"
+		root := cmp.Or(external, address)
+		cfg := through(t, strings.Replace(address, "//", "//ann:secret@", 1))
+		snapshottest.Contains(t, runCheck(t, cfg, report.CheckOptions{JSON: true}), root+"runbooks/", "!"+project.Repository)
+
+		_, link, _ := strings.Cut(runCheck(t, cfg, report.CheckOptions{Risks: true}), "runbook: "+root)
+		link, _, _ = strings.Cut(link, "\n")
+		_, page := fetch(t, e, http.MethodGet, "/"+link)
+		snapshottest.Contains(t, page, "What to do")
+		_, metrics := fetch(t, e, http.MethodGet, "/metrics")
+		if strings.Contains(metrics, `external_url="`+strings.TrimSuffix(external, "/")+`"`) != (external != "") {
+			t.Errorf("evenkeel_web_info does not match the address %q", external)
+		}
+	}
 }

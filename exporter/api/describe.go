@@ -46,7 +46,7 @@ func DescribeSnapshot(s *cluster.Snapshot, details bool) Cluster {
 		c.Controller = &controller.ID
 	}
 	for _, p := range s.Problems {
-		problem := describeProblem(&p)
+		problem := describeProblem(s, &p)
 		problem.Owner = problems.OwnerOf(s, p.Key)
 		problem.concernsAllOwners = problems.ConcernsAllOwners(p.Key)
 		c.Troubles = append(c.Troubles, problem)
@@ -54,7 +54,7 @@ func DescribeSnapshot(s *cluster.Snapshot, details bool) Cluster {
 	c.Maintenance = cluster.Announcements(s)
 	c.Survives = risks.Survive(s)
 	for i := range s.Risks {
-		c.Risks = append(c.Risks, describeRisk(&s.Risks[i]))
+		c.Risks = append(c.Risks, describeRisk(s, &s.Risks[i]))
 	}
 	for source, outcome := range s.Outcomes {
 		c.Sources[string(source)] = Source{OK: outcome.Err == nil, Error: errorText(outcome.Err)}
@@ -82,7 +82,7 @@ func addSmallDetails(c *Cluster, s *cluster.Snapshot) {
 	c.SilentSince = describeSilence(s)
 }
 
-func describeProblem(p *cluster.Problem) Problem {
+func describeProblem(s *cluster.Snapshot, p *cluster.Problem) Problem {
 	out := Problem{
 		Severity:  p.Severity.String(),
 		Text:      p.Summary(),
@@ -105,13 +105,17 @@ func describeProblem(p *cluster.Problem) Problem {
 	for _, e := range p.Effects {
 		out.Effects = append(out.Effects, e.String())
 	}
-	if p.Alert != "" {
+	switch {
+	case p.Alert == "":
+	case s.ExternalURL != "":
+		out.Runbook = s.ExternalURL + "/" + problems.RunbookPath(p.Alert, s.Cluster, p.Key)
+	default:
 		out.Runbook = alerts.RunbookURL(p.Alert)
 	}
 	return out
 }
 
-func describeRisk(r *cluster.Risk) Risk {
+func describeRisk(s *cluster.Snapshot, r *cluster.Risk) Risk {
 	out := Risk{
 		Kind:     string(r.Kind),
 		Present:  Optional(r.IsPresent()),
@@ -121,7 +125,7 @@ func describeRisk(r *cluster.Risk) Risk {
 		Note:     r.Note,
 	}
 	if r.Finding != nil {
-		out.Finding = new(describeProblem(r.Finding))
+		out.Finding = new(describeProblem(s, r.Finding))
 		out.Command = r.Finding.Command
 	}
 	return out

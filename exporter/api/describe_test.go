@@ -44,7 +44,7 @@ func TestUnknownValuesAreOmitted(t *testing.T) {
 }
 
 func TestInactiveAlertsAreOmitted(t *testing.T) {
-	p := describeProblem(&cluster.Problem{Alerts: []cluster.AlertState{{Name: "KafkaOfflinePartitions"}, {Name: "KafkaBrokerDown", Active: true}}})
+	p := describeProblem(&cluster.Snapshot{}, &cluster.Problem{Alerts: []cluster.AlertState{{Name: "KafkaOfflinePartitions"}, {Name: "KafkaBrokerDown", Active: true}}})
 	if len(p.Alerts) != 1 || p.Alerts[0].Name != "KafkaBrokerDown" {
 		t.Errorf("alerts %+v", p.Alerts)
 	}

@@ -18,10 +18,8 @@ import (
 	"github.com/evenkeel/evenkeel/exporter/watch"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/problems"
+	"github.com/evenkeel/evenkeel/internal/project"
 )
-
-// repository is where the other documents are published that runbooks link to.
-const repository = "https://github.com/evenkeel/evenkeel/blob/main/"
 
 var markdown = goldmark.New(goldmark.WithExtensions(extension.Table))
 
@@ -179,5 +177,5 @@ func fillIn(text string, names map[string]string, query string) string {
 		query = "?" + query
 	}
 	text = runbookLink.ReplaceAllString(text, "](${1}"+strings.ReplaceAll(query, "$", "$$")+")")
-	return documentLink.ReplaceAllString(text, "]("+repository+"${1})")
+	return documentLink.ReplaceAllString(text, "]("+project.Files+"${1})")
 }

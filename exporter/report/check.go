@@ -11,10 +11,12 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"net/url"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/evenkeel/evenkeel/alerts"
 	"github.com/evenkeel/evenkeel/exporter/api"
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
@@ -176,22 +178,36 @@ func (a *checkAnswer) requireGroups(objectives []config.Objective) {
 // forgetStarts removes since when there is a problem, and when its alerts fire, unless that was known before a command
 // began to poll.
 func (a *checkAnswer) forgetStarts(began time.Time) {
-	forget := func(p *api.Problem) {
+	a.changeProblems(func(p *api.Problem) {
 		if p.OrEarlier && !p.Since.Before(began) {
 			p.Since = time.Time{}
 			p.OrEarlier = false
 		}
 		p.Alerts = slices.DeleteFunc(p.Alerts, func(a cluster.AlertState) bool { return !a.Start.Before(began) })
-	}
+	})
+}
+
+// linkRunbooks replaces the links to the repository by those to an instance.
+func (a *checkAnswer) linkRunbooks(root url.URL) {
+	root.User = nil
+	root.RawQuery = url.Values{"cluster": {a.Report.Name}}.Encode()
+	a.changeProblems(func(p *api.Problem) {
+		if p.Runbook == alerts.RunbookURL(p.Alert) {
+			p.Runbook = root.JoinPath("runbooks", p.Alert).String()
+		}
+	})
+}
+
+func (a *checkAnswer) changeProblems(change func(*api.Problem)) {
 	for i := range a.Report.Troubles {
-		forget(&a.Report.Troubles[i])
+		change(&a.Report.Troubles[i])
 	}
 	for i := range a.Problems {
-		forget(&a.Problems[i].Problem)
+		change(&a.Problems[i].Problem)
 	}
 	for _, risk := range a.Report.Risks {
 		if risk.Finding != nil {
-			forget(risk.Finding)
+			change(risk.Finding)
 		}
 	}
 }

@@ -127,7 +127,11 @@ func (i *instance) check(ctx context.Context, isForRisks bool) (*checkAnswer, er
 	if i.isLocal && isForRisks {
 		r.method = http.MethodPost
 	}
-	return ask[checkAnswer](ctx, i, r)
+	a, err := ask[checkAnswer](ctx, i, r)
+	if err == nil && !i.isLocal {
+		a.linkRunbooks(*i.base.JoinPath("../.."))
+	}
+	return a, err
 }
 
 func (i *instance) lag(ctx context.Context, q lagQuestion) (*lagAnswer, error) {

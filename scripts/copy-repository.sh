@@ -1,0 +1,11 @@
+#!/bin/bash
+# Copies the repository's address from internal/project to the files that cannot import it. The records of releases, and
+# the tests of their rules, keep the address that was released.
+set -euo pipefail
+cd "$(dirname "$0")/.."
+NEW=$(sed -n 's/^const Repository = "\(.*\)"$/\1/p' internal/project/project.go)
+OLD=$(sed -n 's/^home: //p' deploy/helm/evenkeel/Chart.yaml)
+export NEW OLD
+[ "${NEW:?}" != "${OLD:?}" ] || exit 0
+git grep -lzF "$OLD" -- . ':!*/testdata/releases/*' ':!alerts/evaluate/testdata' ':!internal/project' |
+	xargs -0 perl -pi -e 's/\Q$ENV{OLD}\E/$ENV{NEW}/g'
