@@ -183,6 +183,27 @@ func TestAdminAPI(t *testing.T) {
 	}
 }
 
+func TestExternalURLFromIngress(t *testing.T) {
+	for ingress, want := range map[string]string{
+		"enabled: false, hosts: [{host: a.org}]":                                                         "",
+		"enabled: true, hosts: [{host: '*.org'}]":                                                        "",
+		"enabled: true, hosts: [{host: '*.org'}, {host: a.org}, {host: b.org}], tls: [{hosts: [b.org]}]": "http://a.org",
+		"enabled: true, hosts: [{host: a.org, paths: [{path: '/k(/|$)(.*)'}]}], tls: [{hosts: [a.org]}]": "https://a.org/k",
+		"enabled: true, hosts: [{host: a.b.org, paths: [{path: '/.*'}]}], tls: [{hosts: ['*.b.org']}]":   "https://a.b.org",
+		"enabled: true, hosts: [{host: a.org, paths: [{path: /k/}]}], tls: [{secretName: s}]":            "https://a.org/k",
+	} {
+		got := ""
+		for _, variable := range ofType[*apps.Deployment](helm(t, "ingress: {%s}", ingress))[0].Spec.Template.Spec.Containers[0].Env {
+			if variable.Name == "EVENKEEL_WEB_EXTERNAL_URL" {
+				got = variable.Value
+			}
+		}
+		if got != want {
+			t.Errorf("%s: got %q, want %q", ingress, got, want)
+		}
+	}
+}
+
 // TestHookPod checks that network policies and injectors treat the pod of `helm test` like evenkeel.
 func TestHookPod(t *testing.T) {
 	pod := ofType[*core.Pod](helm(t, "{podLabels: {a: b}, podAnnotations: {c: d}}"))[0]

@@ -68,6 +68,7 @@ service:
   annotations: {}
   labels: {}
 
+# Links in alerts and dashboards use the first host, unless you set config.web.external_url
 ingress:
   enabled: false                # not with several shards or per-cluster Deployments
   className: ""

@@ -30,14 +30,36 @@ extraEnv takes precedence, because server-side apply rejects duplicates.
 {{- $shares = gt (int .Values.replicaCount) 1 }}
 {{- end }}
 {{- $features := dict "EVENKEEL_STATE_SHARE" $shares "EVENKEEL_WEB_ENABLE_ADMIN_API" .Values.web.enableAdminAPI }}
+{{- $_ := set $features "EVENKEEL_WEB_EXTERNAL_URL" (include "evenkeel.ingressURL" .) }}
 {{- range .Values.extraEnv }}
 {{- $_ := unset $features .name }}
 {{- end }}
-{{- range $name, $isOn := $features }}
-{{- if $isOn }}
-- {name: {{ $name }}, value: "true"}
+{{- range $name, $value := $features }}
+{{- if $value }}
+- {name: {{ $name }}, value: {{ quote $value }}}
 {{- end }}
 {{- end }}
+{{- end }}
+
+{{- /* The first address of the Ingress that has no wildcard. A path such as /evenkeel(/|$)(.*) ends before its pattern. */ -}}
+{{- define "evenkeel.ingressURL" -}}
+{{- $ingress := .Values.ingress }}
+{{- $url := "" }}
+{{- range $ingress.hosts }}
+{{- $host := default "" .host }}
+{{- if and $ingress.enabled (not $url) (regexMatch "^[\\w.-]+$" $host) }}
+{{- $scheme := "http" }}
+{{- range $ingress.tls }}
+{{- $secured := default (list $host) (get . "hosts") }}
+{{- if or (has $host $secured) (has (regexReplaceAll "^[^.]+" $host "*") $secured) }}
+{{- $scheme = "https" }}
+{{- end }}
+{{- end }}
+{{- $path := (default (list (dict "path" "/")) (get . "paths") | first).path }}
+{{- $url = printf "%s://%s%s" $scheme $host (regexFind "^/[\\w./~-]*[\\w~-]" (toString $path)) }}
+{{- end }}
+{{- end }}
+{{- $url }}
 {{- end }}
 
 {{- define "evenkeel.scheme" -}}
