@@ -87,12 +87,14 @@ func checkExample(t *testing.T, example string) error {
 		return loadConfig(t, example)
 	case keys["scrape_configs"] != nil:
 		return checkWithTool(t, example, "promtool", "check", "config")
+	case keys["groups"] != nil:
+		return checkWithTool(t, example, "promtool", "check", "rules")
 	case keys["basic_auth"] != nil:
 		_, err := config.FromURLs([]string{"https://evenkeel:9308"}, tempFile(t, example))
 		return err
 	case keys["route"] != nil:
 		return checkWithTool(t, example, "amtool", "check-config")
-	case keys["config"] != nil, keys["persistence"] != nil:
+	case keys["config"] != nil, keys["persistence"] != nil, keys["web"] != nil:
 		return checkChartValues(t, keys)
 	}
 	return errUnknownExample
@@ -105,6 +107,7 @@ func loadConfig(t *testing.T, example string) error {
 	example = keyStorePath.ReplaceAllLiteralString(example, fmt.Sprintf("cert_file: %q", keyStore))
 	example = certificatePath.ReplaceAllString(example, "${1}_file: "+files+"${1}.pem")
 	example = secretPath.ReplaceAllString(example, "${1}_file: "+files+"secret")
+	example = strings.ReplaceAll(example, "/etc/evenkeel/messages.yml", files+"secret")
 	// Without Kerberos, the loader accepts only the default path.
 	if strings.Contains(example, "mechanism: GSSAPI") {
 		example = strings.ReplaceAll(example, "/etc/krb5.conf", files+"secret")

@@ -2,7 +2,6 @@ package alerting
 
 import (
 	"bytes"
-	"errors"
 	"fmt"
 	"log/slog"
 	"net/url"
@@ -90,14 +89,30 @@ func (p *Plan) addEvaluator(name string, rules []*evaluate.Rule, maxGap time.Dur
 	}
 }
 
-// ruleFiles reads the user's own rules, or returns the built-in ones if there are none.
+// ruleFiles returns the user's own rules, and the built-in ones unless rule_files replaces them.
 func ruleFiles(cfg config.Alerts) ([]alerts.File, error) {
-	if len(cfg.RuleFiles) == 0 {
-		return alerts.ForEvaluator(cfg)
+	own, err := readRuleFiles("rule_files", cfg.RuleFiles)
+	if err != nil {
+		return nil, err
 	}
-	var files []alerts.File
+	extra, err := readRuleFiles("extra_rule_files", cfg.ExtraRuleFiles)
+	if err != nil {
+		return nil, err
+	}
+	if len(own) > 0 {
+		return alerts.Override(append(own, extra...), cfg)
+	}
+	builtIn, err := alerts.ForEvaluator(cfg)
+	if err != nil {
+		return nil, err
+	}
+	extra, err = alerts.Override(extra, cfg)
+	return append(builtIn, extra...), err
+}
+
+func readRuleFiles(key string, names []string) (files []alerts.File, err error) {
 	count := 0
-	for _, name := range cfg.RuleFiles {
+	for _, name := range names {
 		content, err := config.ReadFile(name)
 		if err != nil {
 			return nil, fmt.Errorf("rule file: %w", err)
@@ -108,14 +123,14 @@ func ruleFiles(cfg config.Alerts) ([]alerts.File, error) {
 		}
 		count += n
 		if count > maxRules {
-			return nil, fmt.Errorf("alerts.rule_files: with %s, there are more than the limit of %d rules", name, maxRules)
+			return nil, fmt.Errorf("alerts.%s: with %s, there are more than the limit of %d rules", key, name, maxRules)
 		}
 		files = append(files, alerts.File{Name: name, Content: content})
 	}
-	if count == 0 {
-		return nil, errors.New("alerts.rule_files: the files contain no rules, so no alert could fire; remove the key to use the built-in rules")
+	if count == 0 && len(names) > 0 {
+		return nil, fmt.Errorf("alerts.%s: the files contain no rules; remove the key to use only the built-in rules", key)
 	}
-	return alerts.Override(files, cfg)
+	return files, nil
 }
 
 const maxRules = 5000

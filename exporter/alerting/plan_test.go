@@ -66,3 +66,15 @@ func TestMistypedRuleFiles(t *testing.T) {
 		}
 	}
 }
+
+func TestExtraRuleFiles(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "extra.yml")
+	if err := os.WriteFile(file, []byte("groups: [{name: g, rules: [{alert: Backlog, expr: kafka_consumergroup_lag_sum > 1}]}]"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	builtIn, _ := ruleFiles(config.Alerts{})
+	all, err := ruleFiles(config.Alerts{ExtraRuleFiles: []string{file}, Labels: map[string]string{"team": "a"}})
+	if err != nil || len(all) != len(builtIn)+1 || !strings.Contains(string(all[len(builtIn)].Content), "team: a") {
+		t.Errorf("got %d files for %d built-in ones, want one more with the labels: %v", len(all), len(builtIn), err)
+	}
+}

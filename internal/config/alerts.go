@@ -23,6 +23,8 @@ type Alerts struct {
 	Overrides     map[string]AlertOverride `yaml:"overrides"`  // by the name of the alert
 	RuleFiles     []string                 `yaml:"rule_files"` // none: the built-in rules
 	Alertmanagers []Alertmanager           `yaml:"alertmanagers" list:"words"`
+	// ExtraRuleFiles are evaluated in addition to the built-in rules, or to RuleFiles.
+	ExtraRuleFiles []string `yaml:"extra_rule_files"`
 	// ClusterLabels are the names of the clusters' labels, which the rules for Prometheus keep.
 	ClusterLabels []string `yaml:"-"`
 }
@@ -46,9 +48,14 @@ type Alertmanager struct {
 var labelName = regexp.MustCompile(`^[a-zA-Z_][a-zA-Z0-9_]*$`)
 
 func (a *Alerts) validate() error {
-	idle := given(*a, "rule_files", "alertmanagers")
+	idle := given(*a, "rule_files", "extra_rule_files", "alertmanagers")
 	if len(idle) > 0 && !a.Evaluate {
 		return errorAt(idle[0], "has no effect, because alerts.evaluate is false; set evaluate: true or remove it")
+	}
+	for i, file := range a.ExtraRuleFiles {
+		if err := validFile(fmt.Sprintf("extra_rule_files[%d]", i), file); err != nil {
+			return err
+		}
 	}
 	for i, file := range a.RuleFiles {
 		if err := validFile(fmt.Sprintf("rule_files[%d]", i), file); err != nil {

@@ -145,3 +145,15 @@ func TestLongPollInterval(t *testing.T) {
 		t.Error("no error for a timeout that is longer than the interval")
 	}
 }
+
+func TestMaxLagWithoutUnit(t *testing.T) {
+	for text, warnings := range map[string]int{"10000": 1, `"10000"`: 1, "10000s": 0, "2h46m40s": 0} {
+		cfg, err := Parse("a.yml", []byte("clusters: [{name: a, kafka: {brokers: [a:1]}, groups: {objectives: [{max_lag: "+text+"}]}}]"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := cfg.Clusters[0].Groups.Objectives[0].MaxLag; got.Seconds() != 10000 || len(cfg.Warnings) != warnings {
+			t.Errorf("%s: got %s with the warnings %v", text, got, cfg.Warnings)
+		}
+	}
+}

@@ -168,7 +168,19 @@ func (s *source) read(n *yaml.Node, v reflect.Value, tag reflect.StructTag, path
 	if err != nil {
 		return errorAt(path, "%w", err)
 	}
+	if strings.HasSuffix(path, ".max_lag") {
+		s.warnOfMessageCount(n, v, path)
+	}
 	return nil
+}
+
+// warnOfMessageCount warns about a duration without a unit, because other exporters measure lag in messages.
+func (s *source) warnOfMessageCount(n *yaml.Node, v reflect.Value, path string) {
+	duration, isDuration := v.Interface().(time.Duration)
+	if _, err := ParseInt(n.Value, 1); err == nil && isDuration {
+		s.warn(n, path, fmt.Sprintf("is a time, not a number of messages, and means %s; add a unit, or see docs/recipes.md to alert on messages",
+			FormatDuration(duration)))
+	}
 }
 
 // readPatterns replaces the default. An empty pattern matches nothing.
