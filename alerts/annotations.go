@@ -21,6 +21,15 @@ const alertName = "(or $labels.__name__ $labels.alertname \"\")"
 // vmalert have no toTime.
 const formatTime = "humanizeTimestamp | reReplaceAll `([.][0-9]+)? [+]0000` ``"
 
+// since ends the description of an alert whose value is the start of its problem.
+const since = "Since {{ $value | " + formatTime + " }}."
+
+// descriptionFormat shows the diagnosis, or else a general text. Releases up to 0.6.0 export no first step.
+const descriptionFormat = "{{ range printf `topk(1, %s{alert=%q%s,first_step!=\"\"})`%s | query -}}" + `
+{{ .Labels.explanation }}
+Do: {{ .Labels.first_step }}
+{{ else }}%s`
+
 // addDiagnosis adds the annotations that evenkeel's own evaluator gets from the problem itself. Prometheus looks them
 // up in a metric: as labels of the alert, they would make it another one whenever they change. Annotations share no
 // variables, so each needs a query.
@@ -39,15 +48,20 @@ func addDiagnosis(r *rulefmt.Rule, a *alert.Alert, kept []string) {
 	if a.Label != "" {
 		names = append(names, a.Label)
 	}
-	matchers := []string{"alert=%q"}
-	values := []string{alertName}
+	var matchers, values string
 	for _, name := range names {
-		matchers = append(matchers, name+"=%q")
-		values = append(values, labelValue(name))
+		matchers += "," + name + "=%q"
+		values += " " + labelValue(name)
 	}
 	lookUp := func(body string) string {
-		query := fmt.Sprintf("topk(1, %s{%s})", diagnosisMetric, strings.Join(matchers, ","))
-		return fmt.Sprintf("{{ range printf `%s` %s | query }}{{ %s }}{{ end }}", query, strings.Join(values, " "), body)
+		const format = "{{ range printf `topk(1, %s{alert=%%q%s})` %s%s | query }}{{ %s }}{{ end }}"
+		return fmt.Sprintf(format, diagnosisMetric, matchers, alertName, values, body)
+	}
+	description := fmt.Sprintf(descriptionFormat, diagnosisMetric, a.Name, matchers, values, annotation(a, a.Description))
+	if a.Expr == "" {
+		r.Annotations["description"] = description + " {{ end }}" + since
+	} else {
+		r.Annotations["description"] = description + "{{ end }}"
 	}
 	for _, name := range problems.DiagnosisNames {
 		r.Annotations[name] = lookUp(fmt.Sprintf("label %q .", name))

@@ -61,11 +61,11 @@ func TestLineBreaksInGroupNames(t *testing.T) {
 	}
 }
 
-// TestQueriesOfLateGroup allows a query for each text of the diagnosis, and one for its time.
+// TestQueriesOfLateGroup allows a query for each text of the diagnosis, one for its time, and one for the description.
 func TestQueriesOfLateGroup(t *testing.T) {
 	r := rules(t, config.Alerts{})["KafkaConsumerGroupLagging"]
 	_, queries := expand(t, &r, map[string]string{"kafka_cluster": "c", "consumergroup": "g"})
-	if limit := len(problems.DiagnosisNames) + 1; queries > limit {
+	if limit := len(problems.DiagnosisNames) + 2; queries > limit {
 		t.Errorf("%d queries, want at most %d", queries, limit)
 	}
 }

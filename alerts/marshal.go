@@ -61,7 +61,7 @@ func shareDiagnoses(node *yaml.Node, anchors map[string]string) {
 	var text strings.Builder
 	shared := &yaml.Node{Kind: yaml.MappingNode}
 	for pair := range slices.Chunk(node.Content, 2) {
-		if strings.Contains(pair[1].Value, "`topk(1, "+diagnosisMetric) {
+		if strings.Contains(pair[1].Value, diagnosisMetric+"{alert=%q") {
 			shared.Content = append(shared.Content, pair...)
 			fmt.Fprintln(&text, pair[0].Value, pair[1].Value)
 		} else {

@@ -42,6 +42,7 @@ func laggingAlert(group string) postedAlert {
 		Annotations: map[string]string{
 			"summary":     group + " of prod lags",
 			"problem":     group + " has stopped",
+			"description": group + " has stopped\nWhy: no members",
 			"reason":      "no members",
 			"effects":     "7 messages are waiting",
 			"action":      "a && b",

@@ -119,7 +119,7 @@ func rule(a *alert.Alert, cfg config.Alerts, kept []string) rulefmt.Rule {
 		r.KeepFiringFor = keepFiring
 	}
 	if a.Expr == "" {
-		r.Annotations["description"] += " Since {{ $value | " + formatTime + " }}."
+		r.Annotations["description"] += " " + since
 	} else {
 		r.For = model.Duration(a.After)
 	}

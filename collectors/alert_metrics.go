@@ -19,7 +19,7 @@ import (
 // problemLabels are the name of the alert and its labels.
 var problemLabels = []string{"alert", "severity", "broker", "consumergroup", "topic", "zk_server", "collector", "kafka_cluster_id"}
 
-var diagnosisLabels = slices.Concat(problemLabels, problems.DiagnosisNames)
+var diagnosisLabels = slices.Concat(problemLabels, problems.DiagnosisNames, []string{"explanation", "first_step"})
 
 // activeAlerts yields the alerts with the values of their problemLabels. Except for the first one, shards have only
 // the alerts on their groups and topics, and on themselves.
@@ -71,6 +71,14 @@ type heldDiagnosis struct {
 	start time.Time
 }
 
+func (h heldDiagnosis) labelValues() []string {
+	d := forLabels(h.Diagnosis)
+	values := d.Values()
+	// A repeated notification has the same figures hours later.
+	d.Problem += h.taken.UTC().Format(" (as of 2006-01-02 15:04 UTC)")
+	return append(values, d.Explanation(), d.FirstStep)
+}
+
 // minHold is how long a diagnosis stays although the problem has changed.
 const minHold = 5 * time.Minute
 
@@ -89,7 +97,7 @@ func writeDiagnoses(v *view, w *metrics.Writer) {
 			held = heldDiagnosis{current[key], v.Finished, state.Start}
 		}
 		all[key] = held
-		w.Int(held.taken.Unix(), append(values, forLabels(held.Diagnosis).Values()...)...)
+		w.Int(held.taken.Unix(), append(values, held.labelValues()...)...)
 	}
 	e.diagnoses = all
 }
@@ -106,19 +114,25 @@ func differsInWords(a, b problems.Diagnosis) bool {
 	return a.Action != b.Action || a.ProblemURL != b.ProblemURL || words(a) != words(b)
 }
 
-// forLabels replaces what must not be shortened to fit into a label: people paste commands, and follow links. No step
-// is shown without all warnings. If the warnings alone are too long, the first ones stay.
+// forLabels replaces what must not be shortened to fit into a label: people paste commands, and follow links.
 func forLabels(d problems.Diagnosis) problems.Diagnosis {
-	reference := advice.Do("see status page", "See the status page, or run evenkeel check.")
-	if len(d.Action) > metrics.MaxLabelValue {
-		d.Action = advice.Join(d.Brief, reference).Flat().String()
-	}
-	for n := len(d.Brief.Warnings); len(d.Action) > metrics.MaxLabelValue; n-- {
-		d.Action = advice.Join(advice.Advice{Warnings: d.Brief.Warnings[:n]}, reference).Flat().String()
-	}
+	d.Action = fitSteps(d.Action, d.Brief)
+	d.FirstStep = fitSteps(d.FirstStep, d.Brief)
 	if len(d.ProblemURL) > metrics.MaxLabelValue || len(d.RunbookURL) > metrics.MaxLabelValue {
 		d.ProblemURL = ""
 		d.RunbookURL = ""
 	}
 	return d
+}
+
+// fitSteps replaces steps that are too long for a label. No step is shown without all warnings. If the warnings alone
+// are too long, the first ones stay.
+func fitSteps(text string, brief advice.Advice) string {
+	if len(text) > metrics.MaxLabelValue {
+		text = advice.Join(brief, problems.SeeStatusPage).Flat().String()
+	}
+	for n := len(brief.Warnings); len(text) > metrics.MaxLabelValue; n-- {
+		text = advice.Join(advice.Advice{Warnings: brief.Warnings[:n]}, problems.SeeStatusPage).Flat().String()
+	}
+	return text
 }

@@ -46,6 +46,7 @@ func TestDiagnosisIsSteady(t *testing.T) {
 	}
 	series = slices.Compact(series)
 	want := []string{"stalled for 0 s", "stalled for 9 min", "no members|3600 messages are waiting|Take care.\nWarning: It deletes data.\nSee the status page"}
+	clustertest.WantText(t, series[len(series)-1], `late \(as of .* UTC\)\nWhy: no members\nEffect: 3600 messages are waiting\|Take care`)
 	const link = "|https://evenkeel.example.org/kafka/clusters/c/groups/a%2Fb|"
 	if !slices.EqualFunc(series, want, strings.Contains) || !strings.Contains(series[0], link) {
 		t.Errorf("got %q, want %q with %s", series, want, link)
@@ -86,7 +87,11 @@ func TestLongWarnings(t *testing.T) {
 	s.Mode = cluster.ModeKRaft
 	s.Broker(1).LogDirs = []cluster.LogDir{{Path: "/a", Failed: true}}
 	found, _, _ := new(problems.Tracker).Update(s)
-	action := forLabels(problems.Diagnosis{Action: found[0].Action, Brief: cluster.BriefAdvice(&found[0])}).Action
+	d := forLabels(problems.Diagnosis{Action: found[0].Action, FirstStep: found[0].Action, Brief: cluster.BriefAdvice(&found[0])})
+	action := d.Action
+	if d.FirstStep != action {
+		t.Errorf("got the first step %q, want %q", d.FirstStep, action)
+	}
 	if len(action) > metrics.MaxLabelValue {
 		t.Errorf("got %d bytes", len(action))
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/evenkeel/evenkeel/alerts"
 	"github.com/evenkeel/evenkeel/alerts/evaluate"
 	"github.com/evenkeel/evenkeel/collectors/poll"
+	"github.com/evenkeel/evenkeel/exporter/snapshottest"
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/kafka"
@@ -458,6 +459,8 @@ func checkFiring(t *testing.T, s *cluster.Snapshot, a *evaluate.AlertStatus) {
 	if !strings.Contains(a.Annotations.Get("description"), "Since "+start) {
 		t.Errorf("%s: description %q, want the start %s", name, a.Annotations.Get("description"), start)
 	}
+	step, _, _ := strings.Cut(a.Annotations.Get("action"), "\n")
+	snapshottest.Contains(t, a.Annotations.Get("description"), a.Annotations.Get("problem"), a.Annotations.Get("reason"), "\nDo: "+step)
 	if _, ok := alerts.Runbook(name); !ok {
 		t.Errorf("%s has no runbook", name)
 	}

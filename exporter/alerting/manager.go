@@ -11,24 +11,17 @@ import (
 	"log/slog"
 	"maps"
 	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
-	"github.com/prometheus/prometheus/model/labels"
 
-	"github.com/evenkeel/evenkeel/alerts"
 	"github.com/evenkeel/evenkeel/alerts/evaluate"
 	"github.com/evenkeel/evenkeel/alerts/notify"
 	"github.com/evenkeel/evenkeel/collectors"
 	"github.com/evenkeel/evenkeel/exporter/state"
-	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/lifecycle"
-	"github.com/evenkeel/evenkeel/internal/metrics"
-	"github.com/evenkeel/evenkeel/internal/problems"
 )
 
 const (
@@ -141,7 +134,7 @@ func (m *Manager) Observe(s *cluster.Snapshot, encoded collectors.Encoded) {
 		m.evaluate(active, s.Cluster, evaluate.Poll{
 			At:       s.Finished,
 			Samples:  pollSamples(s.Cluster, encoded.Samples, m.gather(active, s.Cluster)),
-			Annotate: annotator(s, active.environment.ExternalURL.String()),
+			Annotate: annotator(s, active.environment.ExternalURL.String(), active.custom),
 			Unavailable: func(metric string) bool {
 				collector, _ := collectorOf(metric)
 				return encoded.Failed[collector]
@@ -296,28 +289,4 @@ func (m *Manager) notifications() []evaluate.Alert {
 		}
 	}
 	return all
-}
-
-var builtIn = alert.Defaults()
-
-// annotator returns a function that adds the diagnosis of its problem to an alert. A rule of the user with the name of
-// a built-in alert gets it too, except for the annotations that it sets itself.
-func annotator(s *cluster.Snapshot, externalURL string) func(labels.Labels, *labels.Builder) {
-	diagnoses := map[lifecycle.AlertKey]problems.Diagnosis{}
-	for key, d := range problems.Diagnose(s, externalURL) {
-		key.Subject = metrics.LabelValue(key.Subject)
-		diagnoses[key] = d
-	}
-	return func(alert labels.Labels, annotations *labels.Builder) {
-		name := alert.Get(labels.AlertName)
-		key := lifecycle.AlertKey{Name: name, Subject: alert.Get(builtIn[name].Label)}
-		for i, text := range diagnoses[key].Values() {
-			annotation := problems.DiagnosisNames[i]
-			own := annotations.Get(annotation)
-			isFree := own == "" || own == alerts.RunbookURL(name)
-			if text != "" && isFree {
-				annotations.Set(annotation, strings.ToValidUTF8(text, "?"))
-			}
-		}
-	}
 }

@@ -199,7 +199,7 @@ func TestDiagnosisOfEscapedName(t *testing.T) {
 	const name = "KafkaConsumerGroupLagging"
 	s := &cluster.Snapshot{Problems: []cluster.Problem{{Text: "lagging", Alerts: []cluster.AlertState{{Name: name, Subject: "a\tb", Active: true}}}}}
 	annotations := labels.NewBuilder(labels.EmptyLabels())
-	annotator(s, "")(labels.FromStrings(labels.AlertName, name, "consumergroup", `a\u0009b`), annotations)
+	annotator(s, "", nil)(labels.FromStrings(labels.AlertName, name, "consumergroup", `a\u0009b`), annotations)
 	if annotations.Labels().IsEmpty() {
 		t.Error("the alert has no diagnosis")
 	}

@@ -33,6 +33,8 @@ type Plan struct {
 	options map[string]evaluate.Options
 	// used contains the metrics that the rules for clusters read.
 	used map[string]bool
+	// custom contains the annotations that the user has written.
+	custom map[annotationKey]bool
 	// gathers is true if a rule uses a metric that polls do not encode.
 	gathers bool
 }
@@ -55,6 +57,7 @@ func NewPlan(cfg *config.Config) (*Plan, error) {
 		environment: evaluate.Environment{ExternalURL: *externalURL, ExternalLabels: cfg.Alerts.Labels},
 		options:     map[string]evaluate.Options{},
 		used:        map[string]bool{},
+		custom:      customAnnotations(clusterRules, cfg.Alerts),
 	}
 	for i, am := range cfg.Alerts.Alertmanagers {
 		client, err := newClient(am)

@@ -122,3 +122,14 @@ func (a Advice) Brief() Advice {
 	}
 	return brief
 }
+
+// First returns the first action with its preparation and its command, and all warnings. A fix that begins with
+// [KeepSteps] stays whole, because the other steps may be gone when the reader looks for them.
+func First(a Advice) Advice {
+	i := slices.IndexFunc(a.Steps, func(step Step) bool { return step.ID != idClientConfig })
+	if i < 0 || i == len(a.Steps)-1 || a.Steps[i].ID == KeepSteps.Steps[0].ID {
+		return a
+	}
+	a.Steps = a.Steps[:i+1]
+	return Join(a, Do("see other steps", "For the other steps, see the status page or run evenkeel check."))
+}

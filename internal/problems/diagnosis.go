@@ -2,6 +2,7 @@ package problems
 
 import (
 	"net/url"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -16,6 +17,8 @@ type Diagnosis struct {
 	Reason  string
 	Effects string
 	Action  string
+	// FirstStep is the beginning of Action, with all warnings.
+	FirstStep string
 	// Brief stands in for an action that is too long.
 	Brief advice.Advice
 	// ProblemURL and RunbookURL lead to the status page. They are empty if its address is unknown.
@@ -30,6 +33,24 @@ var DiagnosisNames = []string{"problem", "reason", "effects", "action", "problem
 func (d Diagnosis) Values() []string {
 	return []string{d.Problem, d.Reason, d.Effects, d.Action, d.ProblemURL, d.RunbookURL}
 }
+
+// lineBreaks also matches other control characters. Anybody can name a group, and must not add lines to a notification.
+var lineBreaks = regexp.MustCompile(`[\p{Cc}\p{Zl}\p{Zp}]`)
+
+// Explanation returns the part of an alert's description that comes before the first step.
+func (d Diagnosis) Explanation() string {
+	text := lineBreaks.ReplaceAllString(d.Problem, " ")
+	if d.Reason != "" {
+		text += "\nWhy: " + lineBreaks.ReplaceAllString(d.Reason, " ")
+	}
+	if d.Effects != "" {
+		text += "\nEffect: " + lineBreaks.ReplaceAllString(d.Effects, " ")
+	}
+	return text
+}
+
+// SeeStatusPage stands in for steps that a notification does not have.
+var SeeStatusPage = advice.Do("see status page", "See the status page, or run evenkeel check.")
 
 // Diagnose returns the diagnosis of each active alert. If several problems cause one alert, it is that of the most
 // important problem. The address of the status page may be empty.
@@ -59,6 +80,7 @@ func Diagnose(s *cluster.Snapshot, externalURL string) map[lifecycle.AlertKey]Di
 
 func diagnose(p *cluster.Problem) Diagnosis {
 	d := Diagnosis{Problem: p.Text, Reason: p.Reason, Action: p.Advice.Flat().String(), Brief: cluster.BriefAdvice(p)}
+	d.FirstStep = firstStep(p).Flat().String()
 	if !p.Observed {
 		d.Problem += " (could not be verified in the last poll)"
 	}
@@ -68,6 +90,17 @@ func diagnose(p *cluster.Problem) Diagnosis {
 	}
 	d.Effects = strings.Join(effects, "; ")
 	return d
+}
+
+func firstStep(p *cluster.Problem) advice.Advice {
+	if len(p.Advice.Steps) == 0 {
+		return advice.Join(p.Advice, SeeStatusPage)
+	}
+	// The steps for a risk only make sense together.
+	if p.Key.Kind == cluster.KindRisk {
+		return p.Advice
+	}
+	return advice.First(p.Advice)
 }
 
 // viewOf returns the path of the view that shows a problem, relative to the cluster's overview.

@@ -1,0 +1,61 @@
+package alerting
+
+import (
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/prometheus/prometheus/model/labels"
+
+	"github.com/evenkeel/evenkeel/alerts"
+	"github.com/evenkeel/evenkeel/alerts/evaluate"
+	"github.com/evenkeel/evenkeel/internal/alert"
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/lifecycle"
+	"github.com/evenkeel/evenkeel/internal/metrics"
+	"github.com/evenkeel/evenkeel/internal/problems"
+)
+
+var builtIn = alert.Defaults()
+
+type annotationKey struct{ alert, name string }
+
+// customAnnotations returns the annotations that the user has written, and that no diagnosis may replace.
+func customAnnotations(rules []*evaluate.Rule, cfg config.Alerts) map[annotationKey]bool {
+	custom := map[annotationKey]bool{}
+	for _, r := range rules {
+		if len(cfg.RuleFiles) > 0 && r.Annotations["description"] != "" {
+			custom[annotationKey{r.Name, "description"}] = true
+		}
+	}
+	return custom
+}
+
+// annotator returns a function that adds the diagnosis of its problem to an alert. A rule of the user with the name of
+// a built-in alert gets it too, except for the annotations that it sets itself.
+func annotator(s *cluster.Snapshot, externalURL string, custom map[annotationKey]bool) func(labels.Labels, *labels.Builder) {
+	diagnoses := problems.Diagnose(s, externalURL)
+	texts := map[lifecycle.AlertKey]map[string]string{}
+	for _, state := range lifecycle.ActiveAlerts(append(s.RiskFindings(), s.Problems...)) {
+		key := lifecycle.AlertKey{Name: state.Name, Subject: state.Subject}
+		d := diagnoses[key]
+		key.Subject = metrics.LabelValue(key.Subject)
+		texts[key] = map[string]string{
+			"description": fmt.Sprintf("%s\nDo: %s\nSince %s UTC.", d.Explanation(), d.FirstStep, state.Start.UTC().Format(time.DateTime)),
+		}
+		for i, text := range d.Values() {
+			texts[key][problems.DiagnosisNames[i]] = text
+		}
+	}
+	return func(alert labels.Labels, annotations *labels.Builder) {
+		name := alert.Get(labels.AlertName)
+		for annotation, text := range texts[lifecycle.AlertKey{Name: name, Subject: alert.Get(builtIn[name].Label)}] {
+			own := annotations.Get(annotation)
+			isFree := own == "" || own == alerts.RunbookURL(name) || annotation == "description"
+			if text != "" && isFree && !custom[annotationKey{name, annotation}] {
+				annotations.Set(annotation, strings.ToValidUTF8(text, "?"))
+			}
+		}
+	}
+}
