@@ -27,6 +27,7 @@ if [ "$1" = verify ]; then
 	need curl curl
 	need jq jq
 	PATH="$PATH:/usr/sbin" # only root's PATH has it on Debian
+	need nginx nginx
 	need krb5kdc krb5-kdc
 	need kadmin.local krb5-admin-server
 	[ "$(uname)" != Linux ] || need systemd-analyze systemd
@@ -47,6 +48,6 @@ $apt update
 # shellcheck disable=SC2086 # a list of words
 $apt install -y --no-install-recommends $missing >/dev/null
 # Their packages start them as services.
-for service in prometheus prometheus-alertmanager; do
+for service in prometheus prometheus-alertmanager nginx; do
 	case $missing in *" $service"*) systemctl disable --now "$service" >/dev/null 2>&1 || true ;; esac
 done

@@ -128,10 +128,7 @@ func runScript(t *testing.T, script, configFile string, ssh func(host string) er
 				return
 			}
 			hosts = append(hosts, name)
-			answer := "ok"
-			if err := ssh(name); err != nil {
-				answer = err.Error()
-			}
+			answer := answerOf(ssh, name)
 			_ = os.WriteFile(responses, []byte(answer+"\n"), 0o600) // otherwise the script fails
 		}
 	}()
@@ -147,6 +144,19 @@ func runScript(t *testing.T, script, configFile string, ssh func(host string) er
 	t.Logf("after %s: %v\n%s", time.Since(started).Round(time.Second), err, out)
 	must(t, os.WriteFile(requests, nil, 0o600)) // ends the goroutine
 	return <-restarts, string(out), err
+}
+
+// answerOf calls ssh in a goroutine of its own, so that the script also gets an answer after t.Fatal.
+func answerOf(ssh func(host string) error, host string) string {
+	answer := "failed"
+	var call sync.WaitGroup
+	call.Go(func() {
+		if ssh(host) == nil {
+			answer = "ok"
+		}
+	})
+	call.Wait()
+	return answer
 }
 
 // documentedScript returns the manual's script for the testbed's brokers.

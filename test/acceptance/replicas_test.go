@@ -1,0 +1,206 @@
+//go:build cluster && verify
+
+package acceptance
+
+import (
+	"fmt"
+	"os/exec"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/IBM/sarama"
+
+	"github.com/evenkeel/evenkeel/internal/testhost"
+	"github.com/evenkeel/evenkeel/test/testbed"
+)
+
+// TestReplicasBehindProxy maintains three combined nodes, of which only one may stop at a time.
+func TestReplicasBehindProxy(t *testing.T) {
+	t.Parallel()
+	c := testbed.StartT(t, withShortTrials(testbed.Spec{Kafka: "4.4.0", Brokers: 3, Properties: map[string]string{"min.insync.replicas": "2"}}))
+	must(t, c.CreateTopic(t.Context(), "test", [][]int32{{0, 1, 2}, {1, 2, 0}, {2, 0, 1}}))
+	createOffsetsTopic(t, c, "test")
+	_, err := c.StartProducer(t.Context(), "test", 10)
+	must(t, err)
+	r := startReplicas(t, fmt.Sprintf("brokers: [%s]", strings.Join(c.Bootstrap(), ", ")))
+	r.mustRun("check --restart=0 --wait=2m")
+	for round := range 20 {
+		r.race(strconv.Itoa(round%3), strconv.Itoa((round+1)%3))
+	}
+
+	// The group's coordinator is one of the brokers, so it stops too.
+	script := fmt.Sprintf("export EVENKEEL_URL=%s EVENKEEL_HTTP_CONFIG_FILE=%s\n", r.proxy, r.login)
+	script += withWait(documentedScript(t), 4*time.Minute)
+	stopped := 0
+	restarted, _, err := runRollingRestart(t, c, script, "", func() {
+		if stopped == 1 {
+			// The environment of a new command has an empty state directory.
+			replaced := r.instances[0]
+			replaced.cmd.Env = newCommand(t).Env
+			replaced.restart()
+		}
+		r.awaitMetrics(inMaintenance(strconv.Itoa(stopped)), "kafka_brokers 2")
+		stopped++
+	})
+	if err != nil || restarted != "kafka0 kafka1 kafka2" {
+		t.Fatalf("the script restarted %q and ended with %v", restarted, err)
+	}
+	r.awaitMetrics("!" + deadlineMetric)
+	r.checkQuiet()
+}
+
+// TestReplicasWithoutGroupACL begins like an upgrade that turns sharing on, and then grants the permission.
+func TestReplicasWithoutGroupACL(t *testing.T) {
+	t.Parallel()
+	c := testbed.StartT(t, testbed.Spec{
+		Kafka: "4.4.0", Brokers: 1, Authorizer: true,
+		Listeners: []testbed.Listener{{Name: "SECURE", Protocol: "SASL_PLAINTEXT", Mechanisms: []string{"PLAIN"}}},
+		Users:     map[string]string{"monitor": "right"},
+	})
+	must(t, c.CreateTopic(t.Context(), "test", [][]int32{{0}}))
+	createOffsetsTopic(t, c, "test")
+	leastPrivileges(t, c, "monitor")
+	r := startReplicas(t, fmt.Sprintf("brokers: [%s], sasl: {mechanism: PLAIN, username: monitor, password: right}", c.Listener("SECURE")[0]))
+
+	if status, out := r.run(r.proxy, "maintenance 0 --for=1h"); status != 3 || !strings.Contains(out, "--state.share") {
+		t.Errorf("the command through the proxy exits with %d, want a refusal that names the setting", status)
+	}
+	first := "http://" + r.instances[0].address()
+	for _, command := range []string{"maintenance 0 --for=1h --force", "pause --for=1h"} {
+		if status, out := r.run(first, command); status != 0 || !strings.Contains(out, "not shared") {
+			t.Errorf("%s exits with %d, want 0 and a warning that it is not shared", command, status)
+		}
+	}
+	r.instances[0].waitForMetrics("the maintenance", time.Minute, inMaintenance("0"))
+	r.checkQuiet()
+
+	must(t, c.Allow(t.Context(), "monitor", sarama.AclResourceGroup, "evenkeel", sarama.AclOperationRead))
+	r.awaitMetrics(inMaintenance("0"))
+	auto := start(t, "--config.file="+r.config, "--rebalance.mode=auto")
+	auto.waitForMetrics("the last one to join runs the elections", time.Minute, "evenkeel_rebalance_is_leader 1", inMaintenance("0"))
+}
+
+// replicaSet is two instances in mode off with --state.share, behind one URL.
+type replicaSet struct {
+	t         *testing.T
+	instances []*program
+	config    string
+	proxy     string
+	login     string
+}
+
+func startReplicas(t *testing.T, kafka string) *replicaSet {
+	t.Helper()
+	r := &replicaSet{
+		t:      t,
+		config: tempFile(t, fmt.Sprintf("{clusters: [{name: c, kafka: {%s}}], alerts: {evaluate: true}}", kafka)),
+		login:  tempFile(t, "basic_auth: {username: ann, password: fakepassword}"),
+	}
+	for range 2 {
+		r.instances = append(r.instances, startWithUser(t, "--config.file="+r.config, "--state.share", "--web.enable-admin-api", "--web.admin-users=ann"))
+	}
+	r.proxy = startNginx(t, r.instances[0].address(), r.instances[1].address())
+	r.awaitMetrics("kafka_cluster_reachable 1")
+	return r
+}
+
+func (p *program) address() string {
+	return p.url[strings.LastIndexAny(p.url, "@/")+1:]
+}
+
+func (r *replicaSet) run(url, command string) (status int, output string) {
+	r.t.Helper()
+	started := time.Now()
+	status, out, errs := run(r.t, append(strings.Fields(command), "--url="+url, "--http.config.file="+r.login)...)
+	r.t.Logf("%s exits with %d after %s:\n%s%s", command, status, time.Since(started).Round(time.Millisecond), out, errs)
+	return status, out + errs
+}
+
+func (r *replicaSet) mustRun(command string) {
+	r.t.Helper()
+	if status, _ := r.run(r.proxy, command); status != 0 {
+		r.t.Fatalf("%s has failed", command)
+	}
+}
+
+func (r *replicaSet) awaitMetrics(want ...string) {
+	r.t.Helper()
+	for _, p := range r.instances {
+		p.waitForMetrics(p.address(), time.Minute, want...)
+	}
+}
+
+// race announces two voters at once. The winner calls its work off.
+func (r *replicaSet) race(voters ...string) {
+	r.t.Helper()
+	statuses := make([]int, len(voters))
+	var scripts sync.WaitGroup
+	for i, voter := range voters {
+		scripts.Go(func() { statuses[i], _ = r.run(r.proxy, "maintenance --for=1h --hold "+voter) })
+	}
+	scripts.Wait()
+	winner := slices.Index(statuses, 0)
+	if winner < 0 || !slices.Contains(statuses, 2) {
+		r.t.Fatalf("the commands for %v exit with %v, want one yes and one no", voters, statuses)
+	}
+	r.mustRun("maintenance --for=0s " + voters[winner])
+}
+
+// checkQuiet is stricter than the alerts: it also fails for a problem that has ended before its alert's delay.
+func (r *replicaSet) checkQuiet() {
+	r.t.Helper()
+	problem := regexp.MustCompile(`.* alert=\w+ severity=(warning|critical) .*`)
+	for _, p := range r.instances {
+		(&maintainedCluster{program: p}).awaitPoll()
+		for _, line := range problem.FindAllString(p.log.String(), -1) {
+			r.t.Errorf("%s has reported a problem: %s", p.address(), line)
+		}
+		metrics, err := p.get("/metrics")
+		must(r.t, err)
+		for _, line := range regexp.MustCompile(`evenkeel_alerts\{.*\} [1-9]`).FindAllString(metrics, -1) {
+			if !strings.Contains(line, "EvenkeelWatchdog") {
+				r.t.Errorf("%s has a pending or firing alert: %s", p.address(), line)
+			}
+		}
+	}
+}
+
+// nginxConfig keeps nginx's default timeouts and body limit. With a single process, requests strictly alternate.
+const nginxConfig = `
+daemon off;
+master_process off;
+pid nginx.pid;
+events {}
+http {
+	access_log off;
+	client_body_temp_path body;
+	proxy_temp_path proxy;
+	fastcgi_temp_path fastcgi;
+	uwsgi_temp_path uwsgi;
+	scgi_temp_path scgi;
+	upstream evenkeel { server %s; server %s; }
+	server {
+		listen %s;
+		location / { proxy_pass http://evenkeel; }
+	}
+}`
+
+// startNginx returns the URL of a round-robin proxy.
+func startNginx(t *testing.T, first, second string) string {
+	t.Helper()
+	address := testbed.FreeAddress(t)
+	file := tempFile(t, fmt.Sprintf(nginxConfig, first, second, address))
+	nginx := exec.CommandContext(t.Context(), testhost.Program(t, "nginx"), "-p", t.TempDir(), "-c", file, "-e", "stderr")
+	nginx.SysProcAttr = testhost.ChildAttributes()
+	nginx.Stderr = t.Output()
+	must(t, nginx.Start())
+	// The end of the test kills it, which Wait reports as an error.
+	t.Cleanup(func() { _ = nginx.Wait() })
+	(&program{t: t, url: "http://ann:fakepassword@" + address}).awaitListening()
+	return "http://" + address
+}
