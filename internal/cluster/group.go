@@ -256,6 +256,9 @@ type GroupOffsets struct {
 	// ShareLags contains the lags of a share group by partition, without unknown ones. It is nil
 	// for other groups.
 	ShareLags map[int32]int64
+	// LagTime is the age of the oldest message that waits in this topic. It is unknown for a topic that the group no
+	// longer consumes. It is set by package lag.
+	LagTime Age
 }
 
 // Lag returns the number of messages of a partition that wait for the group. Only Kafka knows it for

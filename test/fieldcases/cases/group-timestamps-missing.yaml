@@ -16,3 +16,4 @@ expect:
   kafka_consumergroup_lag: 50
   kafka_consumergroup_lag_seconds: absent
   kafka_consumergroup_max_lag_seconds: absent
+  kafka_consumergroup_topic_lag_seconds: absent
