@@ -25,6 +25,9 @@ type dashboard struct {
 }
 
 type panel struct {
+	// row is the title of the collapsed row that the panel is in.
+	row string
+
 	Type, Title, Description string
 	Panels                   []panel // of a collapsed row
 	Targets                  []query
@@ -65,7 +68,10 @@ func load(t *testing.T) map[string]dashboard {
 			t.Fatalf("%s: %v", file, err)
 		}
 		for _, p := range d.Panels {
-			d.Panels = append(d.Panels, p.Panels...)
+			for _, folded := range p.Panels {
+				folded.row = p.Title
+				d.Panels = append(d.Panels, folded)
+			}
 		}
 		d.Panels = slices.DeleteFunc(d.Panels, func(p panel) bool { return p.Type == "row" })
 		all[file] = d
@@ -73,7 +79,7 @@ func load(t *testing.T) map[string]dashboard {
 	return all
 }
 
-var runbook = regexp.MustCompile(`/alerts/runbooks/(\w+\.md)\)`)
+var runbook = regexp.MustCompile(`\[Runbook\]\(\$\{runbooks:raw\}/(\w+\.md)`)
 
 func TestPanels(t *testing.T) {
 	for file, d := range load(t) {
@@ -202,7 +208,8 @@ func TestQueries(t *testing.T) {
 	}
 }
 
-var variables = strings.NewReplacer("$__rate_interval", "1m", "$__interval", "1m", "$__range", "1h")
+// variables also removes "@ end()", which changes nothing in a single evaluation, and which the evaluator rejects.
+var variables = strings.NewReplacer("$__rate_interval", "1m", "$__interval", "1m", "$__range", "1h", " @ end()", "")
 
 // checkQuery returns what is wrong with a query: an unknown metric or label, another cluster's
 // data, the series of several evenkeel instances side by side, or a function for another type of
@@ -252,7 +259,7 @@ func checkQuery(expr string, declared map[string]metric) (problems []string) {
 		if !aggregated {
 			problems = append(problems, v.Name+" is not aggregated")
 		}
-		isOwnWork := strings.HasPrefix(v.Name, "kafka_probe_") || v.Name == "evenkeel_kafka_requests_total"
+		isOwnWork := strings.HasPrefix(v.Name, "kafka_probe_") || v.Name == "evenkeel_kafka_requests_total" || v.Name == "evenkeel_rebalance_partitions_total"
 		if !isOwnWork && addsInstances(v, path) {
 			problems = append(problems, v.Name+" is counted once for each instance")
 		}

@@ -348,6 +348,7 @@ func TestRunbookOfCluster(t *testing.T) {
 	e.watchers[0].Handle(poll.Result{Snapshot: s})
 	expect(t, e, "/runbooks/KafkaBrokerDown?cluster=a&problem=broker+2", "<h1>KafkaBrokerDown</h1>", "Broker 2 (b2:9092) is down")
 	expect(t, e, "/runbooks/KafkaISRFlapping?cluster=a&problem=broker+2", "--cluster=a", "!CLUSTER")
+	expect(t, e, "/runbooks/KafkaISRFlapping.md?cluster=a", "<h1>KafkaISRFlapping</h1>", "--cluster=a")
 	expect(t, e, "/runbooks/KafkaISRFlapping", "--cluster=CLUSTER")
 }
 

@@ -6,13 +6,15 @@ import (
 	"github.com/grafana/grafana-foundation-sdk/go/timeseries"
 )
 
-var brokerColors = colors(map[string]string{
-	"alive": green, "unregistered": orange, "fenced": orange, "unresolvable": orange, "refused": orange, "timeout": orange,
-	"tls_error": orange, "auth_error": orange, "protocol_error": orange, "unknown": grey,
-})
+func brokerColors() []dashboard.ValueMapping {
+	all := map[string]string{"alive": green, "unknown": grey}
+	for _, status := range brokerFaults {
+		all[status] = orange
+	}
+	return colors(all)
+}
 
 func cluster() *dashboard.DashboardBuilder {
-	problem := colors(map[string]string{"1": orange})
 	return withHealth(newBoard("cluster", "Kafka: cluster", "What is wrong with a cluster, and which broker is causing it.", false).
 		WithPanel(tile(
 			"State",
@@ -21,23 +23,22 @@ func cluster() *dashboard.DashboardBuilder {
 			worst(clusterStates),
 		).Mappings(mappings(clusterStates)).Text(common.NewVizTextDisplayOptionsBuilder().ValueSize(32)))).
 		WithPanel(problemTable(false).Height(7)).
-		WithPanel(graph("Messages per second", "Messages produced to the ten busiest topics. Good: no sudden change.", "short",
-			"{{topic}}", "topk(10, "+produced("topic", ofApplications)+")")).
-		WithPanel(timeline(
-			"Brokers with problems",
-			"When a broker was down or did not answer, and why. Good: none."+runbook("KafkaBrokerUnreachable"),
-			"none",
-			problem,
-			"broker {{broker}}: {{status}}",
-			`max by (broker, status) (kafka_broker_status{status!="alive"}) == 1`,
-		).ShowValue(common.VisibilityModeNever)).
+		WithPanel(brokerLiveness().Height(7)).
+		WithPanel(serverModes().Height(7)).
+		WithPanel(isrChanges()).
+		WithPanel(leaderImbalance()).
+		WithPanel(highestLag()).
+		WithPanel(replicationStalls()).
+		WithPanel(elections()).
+		WithPanel(narrow(graph("Messages per second", "Messages produced to the ten busiest topics. Good: no sudden change.", "short",
+			"{{topic}}", busiestTopics(ofApplications, "")))).
 		WithPanel(grid(
 			"Brokers",
 			"One row per broker. Partitions at risk would go offline or reject writes if the broker stopped now. A partition can count for both. "+
 				"A restart can be unsafe at 0, too: run `evenkeel check --restart=ID` first.",
 			"Out of sync",
 			column{header: "Broker", label: "broker"},
-			column{header: "State", label: "status", expr: `max by (broker, status) (kafka_broker_status{}) == 1`, config: colored(brokerColors)},
+			column{header: "State", label: "status", expr: currentState("kafka_broker_status", "", "broker", "status", "alive"), config: colored(brokerColors())},
 			column{header: "Rack", label: "rack", expr: `max by (broker, rack) (kafka_broker_rack{})`},
 			column{header: "Leaders", expr: `max by (broker) (kafka_broker_leaders{})`},
 			column{header: "Preferred leaders", expr: `max by (broker) (kafka_broker_preferred_leaders{})`},
@@ -49,35 +50,8 @@ func cluster() *dashboard.DashboardBuilder {
 			column{header: "Response time", expr: `max by (broker) (kafka_broker_response_seconds{})`, config: unit("s")},
 			column{header: "Registered for", expr: `time() - max by (broker) (kafka_broker_registered_timestamp_seconds{})`, config: unit("s")},
 		)).
-		WithPanel(graph(
-			"Messages per second by leader",
-			"Messages produced to the partitions that each broker leads. Not available with sharding. Good: similar on all brokers.",
-			"short",
-			"broker {{broker}}",
-			`max by (broker) (kafka_broker_messages_in_per_second{})`,
-		).NoValue("unknown").Span(24)).
-		WithPanel(graph("Under-replicated partitions", "By reason: the broker is down, its log directory failed, or the replica is too slow. Good: 0.", "short",
-			"{{reason}}", `max by (reason) (kafka_under_replicated_partitions{})`)).
-		WithPanel(graph("Free disk space", "Free space per log directory. Good: no line reaches 0."+runbook("KafkaDiskFilling"), "bytes",
-			"broker {{broker}}: {{log_dir}}", `min by (broker, log_dir) (kafka_broker_log_dir_usable_bytes{})`)).
-		WithPanel(graph("Leaders by broker", "Good: flat lines. After a restart, a broker leads no partitions until a preferred leader election.", "short",
-			"broker {{broker}}", `max by (broker) (kafka_broker_leaders{})`)).
-		WithPanel(timeline(
-			"Risks",
-			"What would hurt in the next restart or failure. The status page lists the topics and the fixes. Good: none."+runbook("KafkaBrokerLossRisk"),
-			"none",
-			colors(map[string]string{"1": orange}),
-			"{{kind}}",
-			`max by (kind) (kafka_risk{}) == 1`,
-		).ShowValue(common.VisibilityModeNever)).
-		WithRow(dashboard.NewRowBuilder("Preferred leader elections").Collapsed(true).
-			WithPanel(graph(
-				"Preferred leaders not elected",
-				"Partitions that are not led by their preferred leader, by what blocks the election. Good: none."+runbook("KafkaLeadershipImbalanced"),
-				"short",
-				"{{reason}}",
-				`max by (reason) (evenkeel_rebalance_blocked{}) > 0`,
-			))).
+		WithRow(partitionRow()).
+		WithRow(riskRow()).
 		WithRow(probeRow()).
 		WithRow(certificateRow()).
 		WithRow(dashboard.NewRowBuilder("evenkeel").Collapsed(true).
@@ -91,6 +65,42 @@ func cluster() *dashboard.DashboardBuilder {
 			)).
 			WithPanel(graph("Requests to brokers per second", "What evenkeel itself sends to the cluster.", "short",
 				"{{api}}", `sum by (api) (rate(evenkeel_kafka_requests_total{}[$__rate_interval])) > 0`)))
+}
+
+func partitionRow() *dashboard.RowBuilder {
+	return dashboard.NewRowBuilder("Partitions and leaders").Collapsed(true).
+		WithPanel(graph(
+			"Messages per second by leader",
+			"Messages produced to the partitions that each broker leads. Not available with sharding. Good: similar on all brokers.",
+			"short",
+			"broker {{broker}}",
+			`max by (broker) (kafka_broker_messages_in_per_second{})`,
+		)).
+		WithPanel(graph("Under-replicated partitions", "By reason: the broker is down, its log directory failed, or the replica is too slow. Good: 0.", "short",
+			"{{reason}}", `max by (reason) (kafka_under_replicated_partitions{})`)).
+		WithPanel(graph("Leaders by broker", "Good: flat lines. After a restart, a broker leads no partitions until a preferred leader election.", "short",
+			"broker {{broker}}", `max by (broker) (kafka_broker_leaders{})`)).
+		WithPanel(graph(
+			"Preferred leaders not elected",
+			"Partitions that are not led by their preferred leader, by what blocks the election. Good: none."+runbook("KafkaLeadershipImbalanced"),
+			"short",
+			"{{reason}}",
+			`max by (reason) (evenkeel_rebalance_blocked{}) > 0`,
+		).NoValue("none, or unknown"))
+}
+
+func riskRow() *dashboard.RowBuilder {
+	return dashboard.NewRowBuilder("Disks and risks").Collapsed(true).
+		WithPanel(graph("Free disk space", "Free space per log directory. Good: no line reaches 0."+runbook("KafkaDiskFilling"), "bytes",
+			"broker {{broker}}: {{log_dir}}", `min by (broker, log_dir) (kafka_broker_log_dir_usable_bytes{})`)).
+		WithPanel(timeline(
+			"Risks",
+			"What would hurt in the next restart or failure. The status page lists the topics and the fixes. Good: none."+runbook("KafkaBrokerLossRisk"),
+			"none, or unknown",
+			colors(map[string]string{"1": orange}),
+			"{{kind}}",
+			`max by (kind) (kafka_risk{}) == 1`,
+		).ShowValue(common.VisibilityModeNever))
 }
 
 // probeRow is collapsed, because the probe is off by default.

@@ -14,16 +14,22 @@ func kraft(metric string) string {
 	return `label_replace(` + metric + `, "server", "node $1", "node", "(.*)")`
 }
 
+const notFollowing = "not following"
+
+var votersDown = `max by (server) (` + kraft(`kafka_quorum_voter_up{}`) + `) == 0`
+
 // serverStates are the modes of ZooKeeper servers and the roles of KRaft controllers.
 var serverStates = func() (all []state) {
 	for _, s := range []struct{ mode, color string }{
-		{"unreachable", orange}, {"not_serving", orange}, {"read_only", orange}, {"unknown", grey}, {"shared", "blue"},
-		{"standalone", green}, {"observer", "purple"}, {"follower", "blue"}, {"leader", green},
+		{"unreachable", orange}, {"not_serving", orange}, {"read_only", orange}, {"unknown", grey}, {"shared", blue},
+		{"standalone", green}, {"observer", purple}, {"follower", blue}, {"leader", green},
 	} {
 		all = append(all, state{s.mode, s.color, `max by (server) (` + zooKeeper(`zk_server_mode{mode="`+s.mode+`"}`) + `) == 1`})
 	}
 	return append(all,
-		state{"follower", "blue", `max by (server) (` + kraft(`kafka_quorum_node_role{role="follower"}`) + `) == 1`},
+		// The leader still lists a dead voter as a follower.
+		state{notFollowing, orange, votersDown},
+		state{"follower", blue, `max by (server) (` + kraft(`kafka_quorum_node_role{role="follower"}`) + `) == 1`},
 		state{"leader", green, `max by (server) (` + kraft(`kafka_quorum_node_role{role="leader"}`) + `) == 1`})
 }()
 
@@ -50,14 +56,7 @@ func controllers() *dashboard.DashboardBuilder {
 			`label_replace(max by (broker) (kafka_broker_is_controller{}) == 1, "node", "broker $1", "broker", "(.*)")
 or label_replace(max by (node) (kafka_quorum_node_role{role="leader"}) == 1, "node", "node $1", "node", "(.*)")`,
 		).TextMode(common.BigValueTextModeName).Span(8)).
-		WithPanel(timeline(
-			"Server modes",
-			"Good: one leader, and no change.",
-			"unknown",
-			mappings(serverStates),
-			"{{server}}",
-			worst(serverStates),
-		)).
+		WithPanel(serverModes()).
 		WithPanel(graph(
 			"Backlog",
 			"Requests that a ZooKeeper server has not answered yet, or metadata records that a KRaft node is behind the leader. Good: near 0."+runbook("ZooKeeperSlow"),
@@ -74,10 +73,15 @@ or label_replace(max by (node) (kafka_quorum_node_role{role="leader"}) == 1, "no
 				header: "Mode",
 				label:  "mode",
 				config: colored(colors(modes)),
-				expr: `max by (server, mode) (` + zooKeeper(`zk_server_mode{}`) + `) == 1
-or max by (server, mode) (label_replace(` + kraft(`kafka_quorum_node_role{}`) + `, "mode", "$1", "role", "(.*)")) == 1`,
+				expr: `max by (server, mode) (` + zooKeeper(currentState("zk_server_mode", "", "zk_server", "mode", "follower")) + `)
+or ` + withLabels(votersDown, "mode", notFollowing) + `
+or on (server) max by (server, mode) (label_replace(` + kraft(`kafka_quorum_node_role{}`) + `, "mode", "$1", "role", "(.*)")) == 1`,
 			},
-			column{header: "Response", label: "status", expr: `max by (server, status) (` + zooKeeper(`zk_server_status{}`) + `) == 1`},
+			column{
+				header: "Response",
+				label:  "status",
+				expr:   `max by (server, status) (` + zooKeeper(currentState("zk_server_status", "", "zk_server", "status", "ok")) + `)`,
+			},
 			column{header: "Version", label: "version", expr: `max by (server, version) (` + zooKeeper(`zk_server_info{}`) + `)`},
 			column{header: "Backlog", expr: backlog},
 			column{header: "Latency", expr: `max by (server) (` + zooKeeper(`zk_avg_latency{}`) + `)`, config: unit("ms")},

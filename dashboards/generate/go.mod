@@ -4,3 +4,7 @@ module github.com/evenkeel/evenkeel/dashboards/generate
 go 1.26.7
 
 require github.com/grafana/grafana-foundation-sdk/go v0.0.22
+
+require github.com/evenkeel/evenkeel v0.0.0
+
+replace github.com/evenkeel/evenkeel => ../..

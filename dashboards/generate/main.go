@@ -31,6 +31,10 @@ func write(dir string) error {
 		for i := range d.Links {
 			d.Links[i].Placement = nil // visible, and not in a menu
 		}
+		for i, v := range d.Templating.List {
+			// A bookmark must not pin the address of the runbooks.
+			d.Templating.List[i].SkipUrlSync = new(v.Name == "runbooks")
+		}
 		data, err := json.MarshalIndent(d, "", "  ")
 		if err != nil {
 			return err

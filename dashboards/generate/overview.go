@@ -12,6 +12,7 @@ var clusterStates = []state{
 	{"below min ISR", red, `max by (kafka_cluster) (kafka_under_min_isr_partitions{}) > 0`},
 	{"critical problem", red, `group by (kafka_cluster) (kafka_problem_start_timestamp_seconds{` + ofKafka + `,severity="critical"})`},
 	{"shard missing", red, `group by (kafka_cluster) (` + shardMissing + `)`},
+	{"maintenance", purple, onlyMaintenance},
 	{"broker down", orange, brokersDown + ` > 0`},
 	{"ZooKeeper server down", orange, `count by (kafka_cluster) (max by (kafka_cluster, zk_server) (zk_up{}) == 0)`},
 	{"under-replicated", orange, underReplicated + ` > 0`},
@@ -22,6 +23,13 @@ var clusterStates = []state{
 	{"unknown", grey, `max by (kafka_cluster) (evenkeel_poll_timestamp_seconds{})`},
 }
 
+// onlyMaintenance selects the clusters in maintenance whose state is known, and in which nothing else is wrong.
+var onlyMaintenance = `group by (kafka_cluster) (` + inMaintenance + `
+  and on (kafka_cluster) kafka_offline_partitions{}
+  unless on (kafka_cluster) kafka_problem_start_timestamp_seconds{` + ofKafka + `}
+  unless on (kafka_cluster) (kafka_broker_up{} == 0 unless on (kafka_cluster, broker) ` + brokersInMaintenance + `)
+)`
+
 const (
 	// ofKafka selects the problems that count for the state of a cluster.
 	ofKafka = ofCluster + `,alert!~"Evenkeel.*"`
@@ -29,12 +37,11 @@ const (
 	brokersDown     = `max by (kafka_cluster) (kafka_brokers_expected{}) - max by (kafka_cluster) (kafka_brokers{})`
 	underReplicated = `sum by (kafka_cluster) (max by (kafka_cluster, reason) (kafka_under_replicated_partitions{}))`
 	notPreferred    = `sum by (kafka_cluster) (max by (kafka_cluster, electable) (kafka_not_preferred_partitions{}))`
-	// stuckGroups counts the groups that consume nothing although messages are waiting. Groups
+	// stuck selects the groups that consume nothing although messages are waiting. Groups
 	// without an objective are quiet or abandoned.
-	stuckGroups = `count by (kafka_cluster) (
-  max by (kafka_cluster, consumergroup) (kafka_consumergroup_status{status=~"stopped|stalled|blocked_by_transaction"}) == 1
-  and on (kafka_cluster, consumergroup) max by (kafka_cluster, consumergroup) (kafka_consumergroup_lag_objective_seconds{})
-) or ` + noGroups
+	stuck = `max by (kafka_cluster, consumergroup) (kafka_consumergroup_status{status=~"stopped|stalled|blocked_by_transaction"}) == 1
+  and on (kafka_cluster, consumergroup) max by (kafka_cluster, consumergroup) (kafka_consumergroup_lag_objective_seconds{})`
+	stuckGroups = `count by (kafka_cluster) (` + stuck + `) or ` + noGroups
 	// noGroups is 0 for each cluster whose groups are all known. A count has no result if there is
 	// nothing to count.
 	noGroups = `0 * max by (kafka_cluster) (kafka_partitions{}) and on (kafka_cluster) max by (kafka_cluster) (evenkeel_collector_success{collector="lag"}) == 1

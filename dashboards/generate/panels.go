@@ -16,12 +16,12 @@ import (
 )
 
 const (
-	repository = "https://github.com/evenkeel/evenkeel"
-
 	green  = "green"
 	yellow = "yellow"
 	orange = "orange"
 	red    = "red"
+	blue   = "blue"
+	purple = "purple"
 	grey   = "#808080"
 	plain  = "transparent"
 )
@@ -36,15 +36,17 @@ func newBoard(name, title, description string, severalClusters bool) *dashboard.
 		WithVariable(dashboard.NewDatasourceVariableBuilder("datasource").Label("Data source").Type("prometheus")).
 		WithVariable(variable("job", "Job", "label_values(evenkeel_build_info, job)", true)).
 		WithVariable(variable("kafka_cluster", "Cluster", `label_values(evenkeel_poll_timestamp_seconds{job=~"$job"}, kafka_cluster)`, severalClusters)).
+		WithVariable(runbooksVariable()).
 		Link(dashboard.NewDashboardLinkBuilder("Kafka").Type(dashboard.DashboardLinkTypeDashboards).Tags([]string{"evenkeel"}).IncludeVars(true).KeepTime(true)).
 		Annotation(problemEvent("Critical problems", red, ofCluster+`,severity="critical"`)).
 		Annotation(problemEvent("Warnings", orange, ofCluster+`,severity!="critical"`)).
 		// Only the start is marked: the shades of thirty late groups would cover the chart.
-		Annotation(problemEvent("Problems of groups and topics", "purple", `consumergroup!=""`, `topic!=""`).UseValueForTime(true)).
+		Annotation(problemEvent("Problems of groups and topics", purple, `consumergroup!=""`, `topic!=""`).UseValueForTime(true)).
+		Annotation(event("Maintenance", grey, "in {{kafka_cluster}}", inMaintenance).TagKeys("node,reason")).
 		Annotation(event("Broker registered", green, "Broker {{broker}} of {{kafka_cluster}} registered",
 			`1000 * max by (kafka_cluster, broker) (kafka_broker_registered_timestamp_seconds{})`).UseValueForTime(true)).
 		// The range holds two samples even if Prometheus scrapes only once a minute, which is its default.
-		Annotation(event("Preferred leader election", "blue", "evenkeel: election in {{kafka_cluster}}, {{result}}",
+		Annotation(event("Preferred leader election", blue, "evenkeel: election in {{kafka_cluster}}, {{result}}",
 			`max by (kafka_cluster, result) (increase(evenkeel_rebalance_runs_total{}[150s])) > 0`))
 }
 
@@ -67,7 +69,12 @@ func event(name, color, text, expr string) *dashboard.AnnotationQueryBuilder {
 
 // query adds the variables that all dashboards have to each selector of an expression.
 func query(expr string) string {
-	expr = withOwner(withOwner(expr, "consumergroup"), "topic")
+	// A team's groups also read the topics of other teams.
+	owned := "topic"
+	if strings.Contains(expr, "$consumergroup") {
+		owned = "consumergroup"
+	}
+	expr = withOwner(expr, owned)
 	const variables = `{job=~"$job",kafka_cluster=~"$kafka_cluster"`
 	return strings.NewReplacer("{}", variables+"}", "{", variables+",").Replace(expr)
 }
@@ -91,14 +98,19 @@ func ownerVariable(label string) *dashboard.QueryVariableBuilder {
 	return variable("owner", "Owner", query("label_values(kafka_"+label+"_owner_info{}, kafka_owner)"), true)
 }
 
-// runbook returns a link for a description.
-func runbook(alert string) string {
-	return " [Runbook](" + runbookURL(alert) + ")"
+// currentState returns one series for each subject, with its state in a label. If instances disagree, the states that
+// are not usual win.
+func currentState(metric, matchers, subject, label, usual string) string {
+	in := func(condition string) string {
+		return fmt.Sprintf(`topk by (%[1]s) (1, max by (%[1]s, %[2]s) (%[3]s{%[4]s}) == 1)`,
+			subject, label, metric, strings.TrimPrefix(matchers+","+label+condition, ","))
+	}
+	return strings.Join([]string{in(`!~"` + usual + `|unknown"`), in(`="` + usual + `"`), in(`="unknown"`)}, "\nor on ("+subject+") ")
 }
 
-func runbookURL(alert string) string {
-	return repository + "/blob/main/alerts/runbooks/" + alert + ".md"
-}
+// wholeRange makes a function return the same value at each step of a graph. If the lines were chosen at each step,
+// they would have gaps, and the legend could list hundreds of them.
+const wholeRange = `[$__range] @ end()`
 
 // state is a condition and what to show while it is true.
 type state struct{ text, color, expr string }
@@ -152,13 +164,30 @@ func overTime(name, expr string) *prometheus.DataqueryBuilder {
 // graph shows a line for each series. The legend names the last values, the highest first.
 func graph(title, description, unit, name, expr string) *timeseries.PanelBuilder {
 	return timeseries.NewPanelBuilder().Title(title).Description(description).Datasource(source).Span(12).Height(8).
-		Unit(unit).Min(0).NoValue("none").
+		Unit(unit).Min(0).NoValue("unknown").
 		ColorScheme(dashboard.NewFieldColorBuilder().Mode(dashboard.FieldColorModeIdPaletteClassic)).
 		LineWidth(2).FillOpacity(0).ShowPoints(common.VisibilityModeNever).
-		Legend(common.NewVizLegendOptionsBuilder().ShowLegend(true).DisplayMode(common.LegendDisplayModeTable).Placement(common.LegendPlacementRight).
-			Calcs([]string{"lastNotNull"}).SortBy("Last *").SortDesc(true)).
+		Legend(legend(common.LegendPlacementRight)).
 		Tooltip(common.NewVizTooltipOptionsBuilder().Mode(common.TooltipDisplayModeMulti).Sort(common.SortOrderDescending)).
 		WithTarget(overTime(name, expr))
+}
+
+func legend(placement common.LegendPlacement) *common.VizLegendOptionsBuilder {
+	return common.NewVizLegendOptionsBuilder().ShowLegend(true).DisplayMode(common.LegendDisplayModeTable).Placement(placement).
+		Calcs([]string{"lastNotNull"}).SortBy("Last *").SortDesc(true)
+}
+
+// peakLegend is a legend below the graph, which also has the highest values.
+func peakLegend() *common.VizLegendOptionsBuilder {
+	return legend(common.LegendPlacementBottom).Calcs([]string{"max", "lastNotNull"})
+}
+
+// withLimit draws a dashed line.
+func withLimit(p *timeseries.PanelBuilder, limit float64) *timeseries.PanelBuilder {
+	steps := []dashboard.Threshold{{Color: plain}, {Value: &limit, Color: orange}}
+	return p.AxisSoftMax(1.2 * limit).
+		Thresholds(dashboard.NewThresholdsConfigBuilder().Mode(dashboard.ThresholdsModeAbsolute).Steps(steps)).
+		ThresholdsStyle(common.NewGraphThresholdsStyleConfigBuilder().Mode(common.GraphThresholdsStyleModeDashed))
 }
 
 // timeline shows states over time, one lane for each series.

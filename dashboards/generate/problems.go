@@ -23,7 +23,7 @@ const (
 
 	// diagnosed is the age of each problem. Instances may word it differently, so only the latest diagnosis counts.
 	diagnosed = `0 * topk by (` + problemLabels + `) (1,
-  max by (` + problemLabels + `, severity, problem, reason, action) (kafka_problem_diagnosis_timestamp_seconds{}` + whilePolling + `)
+  max by (` + problemLabels + `, severity, problem, reason, action, runbook_url) (kafka_problem_diagnosis_timestamp_seconds{}` + whilePolling + `)
 ) + on (` + problemLabels + `) group_left ()
 (time() - min by (` + problemLabels + `) (kafka_problem_start_timestamp_seconds{}` + whilePolling + `))`
 
@@ -44,12 +44,26 @@ or NaN * group by (kafka_cluster) (evenkeel_poll_failures_total{} unless on (kaf
 
 	shardMissing = `NaN * (count by (kafka_cluster) (group by (kafka_cluster, shard) (evenkeel_shard_info{}` + whilePolling + `))
 < max by (kafka_cluster) (evenkeel_shards{}))`
+
+	// inMaintenance is the time that each node has left. A node that is overdue has a problem instead.
+	inMaintenance = `topk by (kafka_cluster, node) (1,
+  max by (kafka_cluster, node, reason) (kafka_maintenance_deadline_timestamp_seconds{}` + whilePolling + `)
+) - time() > 0`
+
+	// belowAlerts starts the severity of rows that need nobody yet. The table sorts by the alphabet, and hides this prefix.
+	belowAlerts = "z-"
 )
+
+var brokersInMaintenance = replaceLabel(inMaintenance, "broker", "$1", "node", "(.*)")
+
+func replaceLabel(expr, label, value, from, pattern string) string {
+	return fmt.Sprintf(`label_replace(%s, %q, %q, %q, %q)`, expr, label, value, from, pattern)
+}
 
 // withLabels sets labels, given as names and values, on each series of an expression.
 func withLabels(expr string, pairs ...string) string {
 	for i := 0; i < len(pairs); i += 2 {
-		expr = fmt.Sprintf(`label_replace(%s, %q, %q, "", "")`, expr, pairs[i], pairs[i+1])
+		expr = replaceLabel(expr, pairs[i], pairs[i+1], "", "")
 	}
 	return expr
 }
@@ -65,19 +79,58 @@ func absence(expr, problem, reason string) string {
 	)
 }
 
+// countdown returns rows without an age. In their action, $1 is the value of the expression in minutes.
+func countdown(seconds, action string) string {
+	return replaceLabel(`NaN * count_values without () ("action", clamp_min(ceil((`+seconds+`) / 60), 1))`, "action", action, "action", "(.*)")
+}
+
+func maintenanceRows() string {
+	brokers := brokersInMaintenance + ` and on (kafka_cluster, broker) kafka_broker_status{}`
+	rows := countdown(brokers+" or on (kafka_cluster, node) "+inMaintenance, "Finish or extend the maintenance within $1 min.")
+	rows = replaceLabel(rows, "problem", "Controller $1 is in maintenance", "node", "(.+)")
+	rows = replaceLabel(rows, "problem", "ZooKeeper server $1 is in maintenance", "node", "(.*[^0-9].*)")
+	rows = replaceLabel(rows, "problem", "Broker $1 is in maintenance", "broker", "(.+)")
+	return withLabels(rows, "severity", belowAlerts+"maintenance", "node", "")
+}
+
+// stuckGroupRows explains the groups that are not consuming, but have no problem. Those for which no alert is expected
+// share a row, because a cluster can have hundreds of batch jobs.
+func stuckGroupRows() string {
+	const (
+		expected       = `min by (kafka_cluster, consumergroup, alert) (kafka_consumergroup_expected_alert_timestamp_seconds{}` + whilePolling + `)`
+		withoutProblem = ` unless on (kafka_cluster, consumergroup) (kafka_problem_start_timestamp_seconds{}` + whilePolling + `)`
+	)
+	upcoming := countdown(expected+" - time()"+withoutProblem, "Check the consumers. If nothing changes, the alert fires in about $1 min.")
+	upcoming = replaceLabel(withOwnRunbooks(upcoming), "problem", "Consumer group $1 is not consuming", "consumergroup", "(.*)")
+	others := "NaN * group by (kafka_cluster) (" + stuck + withoutProblem + " unless on (kafka_cluster, consumergroup) " + expected + ")"
+	return withLabels(upcoming, "severity", belowAlerts+"upcoming", "reason", "messages are waiting, but not yet for long enough to alert") +
+		"\nor " + withLabels(others,
+		"severity", belowAlerts+"info",
+		"problem", "Some consumer groups are not consuming",
+		"reason", "no alert is expected for them, for example because they run on a schedule",
+		"action", "See the consumer groups dashboard.",
+	)
+}
+
 // problemRows always returns a row, because an empty table would look healthy. A row after "or on ()" appears only if
 // there is none before it.
 func problemRows() string {
-	// Without an order, rows of the same severity would change places with each refresh.
-	return "sort(" + diagnosed +
+	rows := diagnosed +
+		"\nor " + maintenanceRows() +
+		"\nor " + stuckGroupRows() +
 		"\nor " + absence(notPolled, "The cluster is not monitored", "Prometheus has no recent poll from evenkeel") +
 		"\nor " + absence(shardMissing, "Part of the cluster is not monitored", "an evenkeel shard is missing") +
 		"\nor on () " + withLabels("NaN * group("+polling+")", "severity", "ok", "problem", "No problems") +
-		"\nor on () " + absence("vector(NaN)", "Nothing is monitored", "Prometheus has no metrics from evenkeel for this job and cluster") + ")"
+		"\nor on () " + absence("vector(NaN)", "Nothing is monitored", "Prometheus has no metrics from evenkeel for this job and cluster")
+	// Without an order, rows of the same severity would change places with each refresh.
+	return "sort(" + withRunbookURL(rows) + ")"
 }
 
 func problemTable(severalClusters bool) *table.PanelBuilder {
 	severities := colors(map[string]string{"critical": red, "warning": orange, "ok": green})
+	for text, color := range map[string]string{"upcoming": yellow, "maintenance": purple, "info": grey} {
+		severities[0].ValueMap.Options[belowAlerts+text] = dashboard.ValueMappingResult{Text: &text, Color: &color}
+	}
 	clusterName := column{label: "kafka_cluster"}
 	if severalClusters {
 		clusterName.header = "Cluster"
@@ -85,7 +138,7 @@ func problemTable(severalClusters bool) *table.PanelBuilder {
 	}
 	noAge := map[string]any{"type": "special", "options": map[string]any{"match": "nan", "result": map[string]string{"text": "–"}}}
 	columns := []column{
-		{header: "Severity", label: "severity", config: append(filled(severities), width(100))},
+		{header: "Severity", label: "severity", config: append(filled(severities), width(115))},
 		clusterName,
 		{header: "Problem", label: "problem", config: wrapped()},
 		{header: "For", expr: problemRows(), config: []dashboard.DynamicConfigValue{
@@ -97,10 +150,10 @@ func problemTable(severalClusters bool) *table.PanelBuilder {
 		}},
 		{header: "Why", label: "reason", config: wrapped()},
 		{header: "Do", label: "action", config: wrapped()},
-		{header: "Runbook", label: "alert", config: []dashboard.DynamicConfigValue{
-			{Id: "links", Value: []map[string]any{{"title": "Runbook", "url": runbookURL("${__value.raw}"), "targetBlank": true}}},
-			width(240),
-		}},
+		runbookColumn(),
+		{label: "alert"},
+		{label: "runbooks"},
+		{label: "runbook_url"},
 	}
 	for label := range strings.SplitSeq(subjectLabels, ", ") {
 		if label != clusterName.label {
@@ -108,7 +161,7 @@ func problemTable(severalClusters bool) *table.PanelBuilder {
 		}
 	}
 	const description = "evenkeel's diagnosis at the end of the selected time range. A problem is listed before its alert fires. " +
-		"Numbers in the texts are not kept up to date."
+		"Upcoming alerts and maintenance follow the problems. Numbers in the texts are not kept up to date."
 	return grid("Problems", description, "Severity", columns...).SortBy(ascending("Severity"))
 }
 

@@ -44,18 +44,24 @@ func produced(labels, selector string) string {
 )`, labels, "{"+selector+"}[$__rate_interval]")
 }
 
+// busiestTopics is produced for ten topics. The filter is an operator with its right side, and may be empty.
+func busiestTopics(selector, filter string) string {
+	average := `max by (topic) (avg_over_time(kafka_topic_messages_in_per_second{` + selector + `}` + wholeRange + `))`
+	return produced("topic", selector) + "\nand topk(10, " + average + filter + ")"
+}
+
 func topics() *dashboard.DashboardBuilder {
 	return newBoard("topics", "Kafka: topics", "Traffic and replication of each topic.", false).
 		WithVariable(ownerVariable("topic")).
 		WithVariable(variable("topic", "Topic", `label_values(kafka_topic_partitions{job=~"$job",kafka_cluster=~"$kafka_cluster"}, topic)`, true)).
 		WithPanel(graph("Messages produced per second", "The ten busiest topics. Good: no sudden change.", "short",
-			"{{topic}}", "topk(10, "+topicProduced+")")).
+			"{{topic}}", busiestTopics(`topic=~"$topic"`, ""))).
 		WithPanel(graph(
 			"Messages consumed per second",
 			"Messages for which consumer groups committed offsets, for the ten busiest topics. A topic with two groups counts twice.",
 			"short",
 			"{{topic}}",
-			consumed("topic"),
+			consumed("topic", `topic=~"$topic"`),
 		)).
 		WithPanel(grid("Topics", "One row per topic, the worst first. Click a name to see its partitions below.", "State",
 			column{header: "Topic", label: "topic", config: append(link("topics", "kafka_cluster", "${kafka_cluster}", "topic", "${__value.raw}"), width(300))},

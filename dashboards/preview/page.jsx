@@ -17,7 +17,7 @@ standardTransformersRegistry.setInit(() => [standardTransformers.mergeTransforme
 const settings = (names, isCustom) => names.map((path) => ({ id: isCustom ? `custom.${path}` : path, path, name: path, isCustom, process: (v) => v, shouldApply: () => true }));
 const fieldConfigRegistry = new FieldConfigOptionsRegistry(() => [
   ...settings(['unit', 'decimals', 'min', 'max', 'noValue', 'color', 'thresholds', 'mappings', 'links']),
-  ...settings(['align', 'cellOptions', 'width', 'wrapText', 'inspect', 'drawStyle', 'lineWidth', 'fillOpacity', 'showPoints', 'thresholdsStyle'], true),
+  ...settings(['align', 'cellOptions', 'width', 'wrapText', 'inspect', 'drawStyle', 'lineWidth', 'fillOpacity', 'showPoints', 'thresholdsStyle', 'axisSoftMax'], true),
 ]);
 
 // frames converts results as Grafana's data source does.

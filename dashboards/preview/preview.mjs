@@ -33,7 +33,7 @@ const server = createServer(({ url }, answer) => {
 });
 
 async function query(kind, parameters) {
-  const answer = await (await fetch(`http://127.0.0.1:${port}/api/v1/${kind}?${new URLSearchParams(parameters)}`)).json();
+  const answer = await (await fetch(`http://127.0.0.1:${port}/api/v1/${kind}`, { method: 'POST', body: new URLSearchParams(parameters) })).json();
   if (answer.status !== 'success') throw new Error(`${parameters.query}: ${answer.error}`);
   return answer.data.result;
 }
@@ -61,7 +61,7 @@ async function load({ dashboard: board, cluster, time: to }) {
       }
     }
   }
-  return { dashboard, events, step, from: from * 1000, to: to * 1000, variables: dashboard.templating.list.map((v) => [v.label, chosen[v.name] ?? (v.type === 'query' ? 'All' : 'Prometheus')]) };
+  return { dashboard, events, step, from: from * 1000, to: to * 1000, variables: dashboard.templating.list.filter((v) => !v.hide).map((v) => [v.label, chosen[v.name] ?? (v.type === 'query' ? 'All' : 'Prometheus')]) };
 }
 
 // shoot saves a picture of an address, and returns the HTML that the browser has shown.

@@ -32,7 +32,8 @@ type runbookContent struct {
 // shows the current problems with this alert and the names of the cluster in all commands;
 // ?problem=KEY selects a problem.
 func (h *Handler) runbook(w http.ResponseWriter, r *http.Request) {
-	name := alerts.CurrentName(r.PathValue("name"))
+	// The dashboards use the same file names here and in the repository.
+	name := alerts.CurrentName(strings.TrimSuffix(r.PathValue("name"), ".md"))
 	text, ok := alerts.Runbook(name)
 	if !ok {
 		http.Error(w, "no runbook with this name; see GET /api/v1/alerts or docs/alerts.md for the names", http.StatusNotFound)

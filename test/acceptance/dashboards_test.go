@@ -99,9 +99,9 @@ func compatRules(t *testing.T) (files []string, queries map[string]string) {
 }
 
 // needsProblemOrTLS reports whether a query has no result for a healthy cluster without TLS. Prometheus only has to
-// accept it here. The tests in dashboards/ check its results.
+// accept it here. The tests in dashboards/ and test/pictures check its results.
 func needsProblemOrTLS(expr string) bool {
-	return strings.Contains(expr, "min_over_time(kafka_problem_") || strings.Contains(expr, "_certificate_expiry_")
+	return regexp.MustCompile(`min_over_time\(kafka_problem_|_certificate_expiry_|^topk by \(kafka_cluster, node\)|increase\([^)]*@ end|_stalls_total`).MatchString(expr)
 }
 
 // usesKRaft reports whether a query uses metrics that exist only in KRaft mode.
@@ -168,7 +168,9 @@ func dashboardQueries(t *testing.T) map[string]string {
 			add(a.Name, a.Expr)
 		}
 		for _, v := range d.Templating.List {
-			if v.Type == "query" { // label_values(SELECTOR, label)
+			if expr, found := strings.CutPrefix(v.Definition, "query_result"); found {
+				add("variable "+v.Name, expr)
+			} else if v.Type == "query" { // label_values(SELECTOR, label)
 				selector := v.Definition[len("label_values("):strings.LastIndex(v.Definition, ",")]
 				add("variable "+v.Name, selector)
 			}

@@ -25,6 +25,7 @@ const scrapeInterval = 30 * time.Second
 // recorder advances the clusters, and scrapes their instances of evenkeel as Prometheus would.
 type recorder struct {
 	t         *testing.T
+	directory string
 	sites     []*site
 	instances []*instance
 	// metrics contains all scrapes, in the OpenMetrics format.
@@ -45,8 +46,8 @@ type picture struct {
 	Time      int64  `json:"time,omitempty"`
 }
 
-func newRecorder(t *testing.T, sites ...*site) *recorder {
-	return &recorder{t: t, sites: sites}
+func newRecorder(t *testing.T, directory string, sites ...*site) *recorder {
+	return &recorder{t: t, directory: directory, sites: sites}
 }
 
 func (r *recorder) must(err error) {
@@ -58,21 +59,24 @@ func (r *recorder) must(err error) {
 
 const configuration = `
 state_file: %q
-alerts: {evaluate: true}
-clusters: [{name: %s, %s, rebalance: {mode: auto, lock_path: ""}}]
+%s
+clusters: [{name: %s, %s, metrics: {per_partition: false}, rebalance: {mode: auto, lock_path: ""}}]
 `
 
-// watch starts an evenkeel for a cluster, until the end of the test.
-func (r *recorder) watch(s *site) *instance {
+// watch starts an evenkeel for a cluster, until the end of the test. Settings are top-level keys of its configuration.
+func (r *recorder) watch(s *site, shard config.Shard, settings string) *instance {
 	// Polls must not start at the instant at which the clusters advance.
 	time.Sleep(100 * time.Millisecond)
 	stateFile := filepath.Join(r.t.TempDir(), "state.json")
-	cfg, err := config.Parse("evenkeel.yml", fmt.Appendf(nil, configuration, stateFile, s.name, s.Addresses()))
+	cfg, err := config.Parse("evenkeel.yml", fmt.Appendf(nil, configuration, stateFile, settings, s.name, s.Addresses()))
 	r.must(err)
+	shard.Take(cfg)
 	e, err := exporter.New(cfg, exporter.Options{
-		Logger:        slog.New(slog.DiscardHandler),
-		Connector:     s.Connector(func() {}),
-		ListenControl: func(string) (net.Listener, error) { return make(idleListener), nil },
+		EnableAdminAPI: true,
+		Authenticates:  func() (bool, error) { return true, nil },
+		Logger:         slog.New(slog.DiscardHandler),
+		Connector:      s.Connector(func() {}),
+		ListenControl:  func(string) (net.Listener, error) { return make(idleListener), nil },
 	})
 	r.must(err)
 	var running sync.WaitGroup
@@ -125,9 +129,19 @@ func (r *recorder) scrape(i *instance) {
 	}
 }
 
+// announce starts half an hour of maintenance for a broker.
+func (r *recorder) announce(i *instance, s *site, broker int) {
+	body := fmt.Sprintf(`{"nodes": {"IDs": [%d]}, "for": %d, "reason": "new disk", "force": true}`, broker, 30*time.Minute)
+	r.request(i, http.MethodPost, "/-/commands/maintenance?cluster="+s.name, body)
+}
+
 func (r *recorder) get(i *instance, path string) string {
+	return r.request(i, http.MethodGet, path, "")
+}
+
+func (r *recorder) request(i *instance, method, path, body string) string {
 	response := httptest.NewRecorder()
-	i.handler.ServeHTTP(response, httptest.NewRequestWithContext(r.t.Context(), http.MethodGet, "http://localhost"+path, http.NoBody))
+	i.handler.ServeHTTP(response, httptest.NewRequestWithContext(r.t.Context(), method, "http://localhost"+path, strings.NewReader(body)))
 	if response.Code != http.StatusOK {
 		r.t.Fatalf("%s%s: %d %s", i.name, path, response.Code, response.Body)
 	}
@@ -172,5 +186,5 @@ func (r *recorder) finish() {
 }
 
 func (r *recorder) write(name string, content []byte) {
-	r.must(os.WriteFile(filepath.Join(*output, name), content, 0o600))
+	r.must(os.WriteFile(filepath.Join(r.directory, name), content, 0o600))
 }

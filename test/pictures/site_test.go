@@ -40,7 +40,9 @@ func newSite(name, release string, brokers int, teams ...string) *site {
 		for i, kind := range []string{"events", "changes", "commands", "audit", "retry"} {
 			topic := s.addTopic(team+"."+kind, 9, 3)
 			application := []string{"indexer", "sink", "service"}[i%3]
-			s.AddGroup(team+"-"+kind+"-"+application, topic.Name).Members = 3
+			group := s.AddGroup(team+"-"+kind+"-"+application, topic.Name)
+			group.Members = 3
+			group.Delay = time.Duration(i) * 5 * time.Second
 		}
 	}
 	s.Advance()
