@@ -2,7 +2,9 @@ package alerts
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/prometheus/prometheus/model/rulefmt"
@@ -69,6 +71,17 @@ func addDiagnosis(r *rulefmt.Rule, a *alert.Alert, kept []string) {
 	r.Annotations["as_of"] = lookUp("value . | " + formatTime)
 	published := fmt.Sprintf("{{ $url := printf %q %s }}", RunbookURL("%s"), alertName)
 	r.Annotations["runbook_url"] = published + lookUp(`$url = or (label "runbook_url" .) $url`) + "{{ $url }}"
+}
+
+var alertNameLabel = regexp.MustCompile(`\$labels\.alertname\b`)
+
+// withAlertName fills in $labels.alertname, which Prometheus lacks, so that one annotation can link a page per alert.
+func withAlertName(annotations map[string]string, name string) map[string]string {
+	filled := map[string]string{}
+	for key, text := range annotations {
+		filled[key] = alertNameLabel.ReplaceAllLiteralString(text, strconv.Quote(name))
+	}
+	return filled
 }
 
 func indent(text string) string {

@@ -54,7 +54,7 @@ func Table(overrides map[string]config.AlertOverride) (alert.Table, error) {
 // threshold matches the number in an expression that can be overridden. A comment marks it.
 var threshold = regexp.MustCompile(`[0-9.]+(?:[eE][-+]?[0-9]+)?( # threshold)`)
 
-// Override applies the labels and overrides of the configuration to the user's own rule files. An override
+// Override applies the labels, annotations and overrides of the configuration to the user's own rule files. An override
 // for an alert that is neither built in nor in the files is an error.
 func Override(files []File, cfg config.Alerts) ([]File, error) {
 	known := slices.Concat(alert.Names(), slices.Collect(maps.Keys(Replaced)))
@@ -107,6 +107,7 @@ func overrideGroup(g *rulefmt.RuleGroup, cfg config.Alerts) error {
 func overrideRule(r *rulefmt.Rule, cfg config.Alerts) error {
 	o := cfg.Overrides[r.Alert]
 	r.Labels = merge(cfg.Labels, r.Labels, o.Labels)
+	r.Annotations = merge(withAlertName(cfg.Annotations, r.Alert), r.Annotations, withAlertName(o.Annotations, r.Alert))
 	if o.Severity != "" {
 		r.Labels["severity"] = o.Severity
 	}

@@ -32,12 +32,12 @@ func Warnings(cfg config.Alerts) []error {
 		if !ok {
 			continue
 		}
-		warnings = append(warnings, fmt.Errorf("alerts.overrides.%s: replaced by %s; only severity and labels still apply", name, successor))
+		warnings = append(warnings, fmt.Errorf("alerts.overrides.%s: replaced by %s; only severity, labels and annotations still apply", name, successor))
 	}
 	return warnings
 }
 
-// currentOverrides returns the overrides without those of replaced alerts. Their severity and labels apply
+// currentOverrides returns the overrides without those of replaced alerts. Their severity, labels and annotations apply
 // to the successor, unless it has an override of its own. The rest would disable or delay an alert that
 // covers more than the old one.
 func currentOverrides(overrides map[string]config.AlertOverride) map[string]config.AlertOverride {
@@ -56,12 +56,13 @@ func currentOverrides(overrides map[string]config.AlertOverride) map[string]conf
 	return current
 }
 
-// inherit adds the severity and labels of a replaced alert that the override does not have yet. Who muted the
+// inherit adds the severity, labels and annotations of a replaced alert that the override does not have yet. Who muted the
 // old alert must still hear of late groups.
 func inherit(o, old config.AlertOverride) config.AlertOverride {
 	if old.Severity != "info" && old.Severity != "none" {
 		o.Severity = cmp.Or(o.Severity, old.Severity)
 	}
 	o.Labels = merge(old.Labels, o.Labels)
+	o.Annotations = merge(old.Annotations, o.Annotations)
 	return o
 }

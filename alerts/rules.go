@@ -87,6 +87,7 @@ func build(cfg config.Alerts, forPrometheus bool) ([]File, error) {
 		if forPrometheus && name != absent {
 			addDiagnosis(&r, &a, kept)
 		}
+		maps.Copy(r.Annotations, withAlertName(merge(cfg.Annotations, cfg.Overrides[name].Annotations), name))
 		groups[file].Rules = append(groups[file].Rules, r)
 	}
 	var files []File

@@ -199,18 +199,25 @@ func (e *Evaluator) evaluate(ctx context.Context, r *Rule, expr string, p Poll) 
 	active := make(map[string]*Alert, len(vector))
 	for _, s := range vector {
 		data := x.data(s)
-		alertLabels := labels.NewBuilder(s.Metric).Del(model.MetricNameLabel)
+		alertLabels := labels.NewBuilder(s.Metric)
 		for name, value := range e.opts.Environment.AlertLabels {
 			if !s.Metric.Has(name) {
 				alertLabels.Set(name, value)
 			}
 		}
+		withClusterLabels := x.data(promql.Sample{Metric: alertLabels.Labels(), F: s.F})
+		alertLabels.Del(model.MetricNameLabel)
 		for name, text := range r.Labels {
 			alertLabels.Set(name, x.expand(ctx, r.Name, text, data))
 		}
 		annotations := labels.NewBuilder(labels.EmptyLabels())
 		for name, text := range r.Annotations {
-			annotations.Set(name, x.expand(ctx, r.Name, text, data))
+			// A query by the cluster's labels would find nothing, because the stored series lack them.
+			if r.hasQuery[text] {
+				annotations.Set(name, x.expand(ctx, r.Name, text, data))
+			} else {
+				annotations.Set(name, x.expand(ctx, r.Name, text, withClusterLabels))
+			}
 		}
 		a := &Alert{Labels: alertLabels.Set(labels.AlertName, r.Name).Labels(), Value: model.SampleValue(s.F)}
 		if p.Annotate != nil {

@@ -32,6 +32,8 @@ type Rule struct {
 	PendingExpr string
 
 	selectors []selector // in Expr and the templates
+	// hasQuery contains the templates that run a query.
+	hasQuery map[string]bool
 	// needsFirst is true if Expr has no result unless its first selector finds a series.
 	needsFirst bool
 }
@@ -71,6 +73,7 @@ func newRule(g *rulefmt.RuleGroup, r *rulefmt.Rule) (*Rule, error) {
 		KeepFiringFor: time.Duration(r.KeepFiringFor),
 		Labels:        map[string]string{},
 		Annotations:   r.Annotations,
+		hasQuery:      map[string]bool{},
 	}
 	maps.Copy(rule.Labels, g.Labels)
 	maps.Copy(rule.Labels, r.Labels)
@@ -92,6 +95,7 @@ func (r *Rule) addTemplateSelectors() error {
 	templates := slices.Concat(slices.Sorted(maps.Values(r.Labels)), slices.Sorted(maps.Values(r.Annotations)))
 	for _, text := range templates {
 		for _, query := range templateQueries(r.Name, text) {
+			r.hasQuery[text] = true
 			selectors, err := parseSelectors(query)
 			if err != nil {
 				return fmt.Errorf("alert %s: template query %q: %w", r.Name, query, oneLine(err))

@@ -3,6 +3,7 @@ package alerting
 import (
 	"fmt"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/prometheus/prometheus/model/labels"
@@ -11,7 +12,6 @@ import (
 	"github.com/evenkeel/evenkeel/alerts/evaluate"
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/lifecycle"
 	"github.com/evenkeel/evenkeel/internal/metrics"
 	"github.com/evenkeel/evenkeel/internal/problems"
@@ -22,15 +22,35 @@ var builtIn = alert.Defaults()
 type annotationKey struct{ alert, name string }
 
 // customAnnotations returns the annotations that the user has written, and that no diagnosis may replace.
-func customAnnotations(rules []*evaluate.Rule, cfg config.Alerts) map[annotationKey]bool {
+func customAnnotations(rules []*evaluate.Rule) map[annotationKey]bool {
 	custom := map[annotationKey]bool{}
 	for _, r := range rules {
-		if len(cfg.RuleFiles) > 0 && r.Annotations["description"] != "" {
-			custom[annotationKey{r.Name, "description"}] = true
+		for name, text := range r.Annotations {
+			key := annotationKey{r.Name, name}
+			original, isBuiltIn := builtInAnnotations()[key]
+			if !isBuiltIn || text != original {
+				custom[key] = true
+			}
 		}
 	}
 	return custom
 }
+
+// builtInAnnotations returns the templates of the rules without any configuration.
+var builtInAnnotations = sync.OnceValue(func() map[annotationKey]string {
+	rules, _, err := parseRules(alerts.Evaluable())
+	// Only the user's rules can be invalid.
+	if err != nil {
+		panic(err)
+	}
+	texts := map[annotationKey]string{}
+	for _, r := range rules {
+		for name, text := range r.Annotations {
+			texts[annotationKey{r.Name, name}] = text
+		}
+	}
+	return texts
+})
 
 // annotator returns a function that adds the diagnosis of its problem to an alert. A rule of the user with the name of
 // a built-in alert gets it too, except for the annotations that it sets itself.
@@ -51,9 +71,7 @@ func annotator(s *cluster.Snapshot, externalURL string, custom map[annotationKey
 	return func(alert labels.Labels, annotations *labels.Builder) {
 		name := alert.Get(labels.AlertName)
 		for annotation, text := range texts[lifecycle.AlertKey{Name: name, Subject: alert.Get(builtIn[name].Label)}] {
-			own := annotations.Get(annotation)
-			isFree := own == "" || own == alerts.RunbookURL(name) || annotation == "description"
-			if text != "" && isFree && !custom[annotationKey{name, annotation}] {
+			if text != "" && !custom[annotationKey{name, annotation}] {
 				annotations.Set(annotation, strings.ToValidUTF8(text, "?"))
 			}
 		}

@@ -57,7 +57,7 @@ func NewPlan(cfg *config.Config) (*Plan, error) {
 		environment: evaluate.Environment{ExternalURL: *externalURL, ExternalLabels: cfg.Alerts.Labels},
 		options:     map[string]evaluate.Options{},
 		used:        map[string]bool{},
-		custom:      customAnnotations(clusterRules, cfg.Alerts),
+		custom:      customAnnotations(clusterRules),
 	}
 	for i, am := range cfg.Alerts.Alertmanagers {
 		client, err := newClient(am)

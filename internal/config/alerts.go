@@ -25,6 +25,8 @@ type Alerts struct {
 	Alertmanagers []Alertmanager           `yaml:"alertmanagers" list:"words"`
 	// ExtraRuleFiles are evaluated in addition to the built-in rules, or to RuleFiles.
 	ExtraRuleFiles []string `yaml:"extra_rule_files"`
+	// Annotations are added to all alerts, and replace built-in ones.
+	Annotations map[string]string `yaml:"annotations"`
 	// ClusterLabels are the names of the clusters' labels, which the rules for Prometheus keep.
 	ClusterLabels []string `yaml:"-"`
 }
@@ -36,6 +38,8 @@ type AlertOverride struct {
 	For       *time.Duration    `yaml:"for"`
 	Threshold *float64          `yaml:"threshold"`
 	Labels    map[string]string `yaml:"labels"` // added, or replaced
+	// Annotations take precedence over all others of the same name.
+	Annotations map[string]string `yaml:"annotations"`
 }
 
 // Alertmanager receives alerts.
@@ -62,12 +66,12 @@ func (a *Alerts) validate() error {
 			return err
 		}
 	}
-	if err := validLabels(a.Labels); err != nil {
+	if err := cmp.Or(validLabels(a.Labels), validAnnotations(a.Annotations)); err != nil {
 		return err
 	}
 	for _, name := range slices.Sorted(maps.Keys(a.Overrides)) {
 		o := a.Overrides[name]
-		if err := cmp.Or(validLabels(o.Labels), within("severity", validTemplate(o.Severity))); err != nil {
+		if err := cmp.Or(validLabels(o.Labels), validAnnotations(o.Annotations), within("severity", validTemplate(o.Severity))); err != nil {
 			return within(joinPath("overrides", name), err)
 		}
 	}
@@ -95,10 +99,23 @@ func validLabels(labels map[string]string) error {
 	return nil
 }
 
+func validAnnotations(annotations map[string]string) error {
+	for _, name := range slices.Sorted(maps.Keys(annotations)) {
+		path := joinPath("annotations", name)
+		if !labelName.MatchString(name) {
+			return errorAt(path, "must be an annotation name: letters, digits and _, not beginning with a digit")
+		}
+		if err := validTemplate(annotations[name]); err != nil {
+			return within(path, err)
+		}
+	}
+	return nil
+}
+
 // TemplateVariables defines the same variables as Prometheus does for the templates of alerts.
 const TemplateVariables = "{{$labels := .Labels}}{{$externalLabels := .ExternalLabels}}{{$externalURL := .ExternalURL}}{{$value := .Value}}"
 
-// validTemplate checks the value of a label as Prometheus does.
+// validTemplate checks the value of a label or an annotation as Prometheus does.
 func validTemplate(text string) error {
 	data := template.AlertTemplateData(nil, nil, "", promql.Sample{})
 	noResult := func(context.Context, string, time.Time) (promql.Vector, error) { return nil, nil }

@@ -19,6 +19,8 @@ func TestMisreadValues(t *testing.T) {
 		fmt.Sprintf(login, "“hunter2”"),
 		"alerts: {overrides: {ZooKeeperSlow: {threshold: .nan}}}",
 		"alerts: {labels: {team: '{{ oops'}}",
+		"alerts: {annotations: {wiki: '{{ oops'}}",
+		"alerts: {overrides: {ZooKeeperSlow: {annotations: {runbook-url: a}}}}",
 		"alerts: {overrides: {ZooKeeperSlow: {labels: {team: '{{ oops }}'}}}}",
 		"alerts: {labels: {team: '{{ .Values.team }}'}}",
 		"alerts: {evaluate: true, alertmanagers: [{url: 'http://a', basic_auth: {username_file: u}}]}",

@@ -1,14 +1,14 @@
-{{- /* Applies config.alerts.overrides and labels like `evenkeel rules`. The rules need no thresholds,
+{{- /* Applies config.alerts.overrides, labels and annotations like `evenkeel rules`. The rules need no thresholds,
 because evenkeel has the same configuration and applies them. */ -}}
 {{- if .Values.prometheusRule.enabled }}
 {{- $alerts := include "evenkeel.alerts" . | fromJson }}
 {{- $overrides := default dict (get $alerts "overrides") }}
 {{- $known := list "EvenkeelWatchdog" }}
-{{- /* An alert has the severity and labels of those that it replaced, unless it has an override. */ -}}
+{{- /* An alert has the severity, labels and annotations of those that it replaced, unless it has an override. */ -}}
 {{- $inherited := dict }}
 {{- range $old, $alert := .Files.Get "replaced.yml" | fromYaml }}
 {{- $known = append $known $old }}
-{{- $override := pick (default dict (get $overrides $old)) "severity" "labels" }}
+{{- $override := pick (default dict (get $overrides $old)) "severity" "labels" "annotations" }}
 {{- if has (get $override "severity") (list "info" "none") }}
 {{- $override = omit $override "severity" }}
 {{- end }}
@@ -55,6 +55,12 @@ beyond 200 kB go into the next resource. Each resource maps group names to rules
 {{- $text = $text | replace ",owner=%q" "" | replace ` (or $labels.owner "")` "" }}
 {{- end }}
 {{- $_ := set $rule.annotations $name $text }}
+{{- end }}
+{{- end }}
+{{- range list (get $alerts "annotations") (get $override "annotations") }}
+{{- range $name, $text := default dict . }}
+{{- $text = ternary "" (toString $text) (kindIs "invalid" $text) }}
+{{- $_ := set $rule.annotations $name (regexReplaceAllLiteral `\$labels\.alertname\b` $text (quote $rule.alert)) }}
 {{- end }}
 {{- end }}
 {{- with get $override "severity" }}

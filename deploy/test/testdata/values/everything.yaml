@@ -19,13 +19,14 @@ config:
     evaluate: true
     alertmanagers: [{url: "http://alertmanager:9093"}]
     labels: {team: streaming}
+    annotations: {runbook_url: "https://wiki.example.org/{{ $labels.alertname }}", note: "it's ours:\n ask us\n"}
     overrides:
       KafkaLeadershipImbalanced: {enabled: false}
       KafkaBrokerDown: {severity: critical, for: 5m}
-      KafkaBrokerUnreachable: {for: 90s}
+      KafkaBrokerUnreachable: {for: 90s, annotations: {note: "", action: Call us., description: "Down: {{ $labels.broker }}"}}
       KafkaGroupMembersMissing: {for: 1h30m}
       KafkaConsumerGroupStalled: {enabled: false, severity: info, for: 1h}   # replaced
-      KafkaTransactionHanging: {severity: critical, labels: {team: payments}}   # replaced
+      KafkaTransactionHanging: {severity: critical, labels: {team: payments}, annotations: {note: late}}   # replaced
       KafkaUnderReplicated: {for: 1d}
       EvenkeelAbsent: {for: 5m}
       ZooKeeperSlow: {threshold: 100, labels: {team: storage, component: disk}}
