@@ -36,9 +36,6 @@ Do: {{ .Labels.first_step }}
 // up in a metric: as labels of the alert, they would make it another one whenever they change. Annotations share no
 // variables, so each needs a query.
 func addDiagnosis(r *rulefmt.Rule, a *alert.Alert, kept []string) {
-	// Rules can share templates that do not name the alert. The metric name reaches them without becoming a label.
-	r.Expr = fmt.Sprintf("label_replace(\n%s,\n  \"__name__\", %q, \"\", \"\")", indent(r.Expr), a.Name)
-
 	names := slices.Concat(identity, kept)
 	// The alert's owner may have replaced that of the cluster, which the metric has.
 	if hasOwner(a) {
@@ -61,7 +58,7 @@ func addDiagnosis(r *rulefmt.Rule, a *alert.Alert, kept []string) {
 	}
 	description := fmt.Sprintf(descriptionFormat, diagnosisMetric, a.Name, matchers, values, annotation(a, a.Description))
 	if a.Expr == "" {
-		r.Annotations["description"] = description + " {{ end }}" + since
+		r.Annotations["description"] = description + " {{ end -}}\n" + since
 	} else {
 		r.Annotations["description"] = description + "{{ end }}"
 	}
@@ -82,10 +79,6 @@ func withAlertName(annotations map[string]string, name string) map[string]string
 		filled[key] = alertNameLabel.ReplaceAllLiteralString(text, strconv.Quote(name))
 	}
 	return filled
-}
-
-func indent(text string) string {
-	return "  " + strings.Join(strings.Split(text, "\n"), "\n  ")
 }
 
 // labelValue returns a label as an argument in a template. In old releases of vmalert, a missing label is nil.
@@ -136,6 +129,6 @@ func whichCluster(a *alert.Alert) string {
 	case absent:
 		known = "last_over_time(" + known + "[1d])"
 	}
-	return "{{ with $labels.cluster }} ({{ . }}){{ end }}" +
+	return "\n{{- with $labels.cluster }} ({{ . }}){{ end }}" +
 		"{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, " + known + ")` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}"
 }

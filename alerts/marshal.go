@@ -23,9 +23,34 @@ func Join(files []File) ([]byte, error) {
 	return marshal(groups...)
 }
 
-const header = `evenkeel decides what is wrong. Most rules only wait until a problem has lasted for the seconds
-that they subtract. Rules share the annotations that look up evenkeel's diagnosis, and
-label_replace passes the name of the alert to them.`
+const header = `evenkeel decides what is wrong, and exports when each problem began. A rule fires if that was at
+least its delay before the latest sample: "- 10 * 60 # delay" waits for ten minutes. Unlike "for",
+this survives restarts and missed scrapes.
+#
+To change a delay, set alerts.overrides.NAME.for in evenkeel's configuration, so that its status page
+agrees, and run "evenkeel rules --config.file=FILE". With Helm, set config.alerts.overrides.NAME.for.
+#
+The annotations look up evenkeel's diagnosis, and the text after "else" is the fallback. Rules share
+most lookups through YAML anchors (<<), and label_replace passes the alert's name to them.`
+
+// absentHeader is for the file that has only EvenkeelAbsent.
+const absentHeader = `This rule fires if no evenkeel instance monitors a cluster, so that the other rules cannot fire.
+To change its delay, set alerts.overrides.EvenkeelAbsent.for in evenkeel's configuration, and run
+"evenkeel rules --config.file=FILE".`
+
+func headerOf(groups []rulefmt.RuleGroup) string {
+	text := ""
+	for _, g := range groups {
+		for _, r := range g.Rules {
+			if r.Alert == absent {
+				text = absentHeader
+			} else if r.Alert != "" {
+				return header
+			}
+		}
+	}
+	return text
+}
 
 // marshal returns a rule file for people to review.
 func marshal(groups ...rulefmt.RuleGroup) ([]byte, error) {
@@ -33,14 +58,12 @@ func marshal(groups ...rulefmt.RuleGroup) ([]byte, error) {
 	if err := root.Encode(rulefmt.RuleGroups{Groups: groups}); err != nil {
 		return nil, err
 	}
-	anchors := map[string]string{}
-	shareDiagnoses(&root, anchors)
-	if len(anchors) > 0 {
-		root.HeadComment = header
-	}
+	shareDiagnoses(&root, map[string]string{})
+	root.HeadComment = headerOf(groups)
 	var content bytes.Buffer
 	encoder := yaml.NewEncoder(&content)
 	encoder.SetIndent(2)
+	encoder.CompactSeqIndent()
 	if err := encoder.Encode(&root); err != nil {
 		return nil, err
 	}

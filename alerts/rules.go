@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/prometheus/common/model"
 	"github.com/prometheus/prometheus/model/rulefmt"
@@ -83,8 +84,10 @@ func build(cfg config.Alerts, forPrometheus bool) ([]File, error) {
 		if groups[file] == nil {
 			groups[file] = &rulefmt.RuleGroup{Name: "evenkeel-" + strings.TrimSuffix(file, ".yml")}
 		}
-		r := rule(&a, cfg, kept)
-		if forPrometheus && name != absent {
+		r := rule(&a, cfg)
+		looksUpDiagnosis := forPrometheus && name != absent
+		r.Expr = promQL(expression(&a, looksUpDiagnosis), kept)
+		if looksUpDiagnosis {
 			addDiagnosis(&r, &a, kept)
 		}
 		maps.Copy(r.Annotations, withAlertName(merge(cfg.Annotations, cfg.Overrides[name].Annotations), name))
@@ -101,14 +104,13 @@ func build(cfg config.Alerts, forPrometheus bool) ([]File, error) {
 	return files, nil
 }
 
-func rule(a *alert.Alert, cfg config.Alerts, kept []string) rulefmt.Rule {
+func rule(a *alert.Alert, cfg config.Alerts) rulefmt.Rule {
 	own := map[string]string{
 		"component": a.Component,
 		"severity":  cmp.Or(a.Severity, "{{ $labels.severity }}"),
 	}
 	r := rulefmt.Rule{
 		Alert:  a.Name,
-		Expr:   promQL(withOwner(a, expression(a)), kept),
 		Labels: merge(cfg.Labels, own, cfg.Overrides[a.Name].Labels),
 		Annotations: map[string]string{
 			"summary":     annotation(a, a.Summary) + whichCluster(a),
@@ -143,9 +145,21 @@ const sharedName = "count by (cluster, kafka_cluster) (group by (cluster, kafka_
 // expression compares the start of the problem, which a restart does not change, so that it needs no "for". Its
 // value is the start. The problem has lasted until its last sample: without a staleness marker, as after
 // federation, a series outlives its problem by five minutes.
-func expression(a *alert.Alert) string {
+//
+// Rules share no recording rule. vmalert refuses to start with one unless it has remote write, evenkeel's evaluator
+// supports none, and two installations would write the same series.
+func expression(a *alert.Alert, needsName bool) string {
+	withLabels := func(expr string) string {
+		if needsName {
+			return withName(a, withOwner(a, expr))
+		}
+		if hasOwner(a) {
+			return "(" + withOwner(a, expr) + ")"
+		}
+		return expr
+	}
 	if a.Expr != "" {
-		return a.Expr
+		return withLabels(a.Expr)
 	}
 	subject := ""
 	if a.Label != "" {
@@ -154,19 +168,43 @@ func expression(a *alert.Alert) string {
 	series := fmt.Sprintf("kafka_problem_start_timestamp_seconds{alert=%q}", a.Name)
 	earliest := "min"
 	refuted := ""
-	// All instances must have the problem. An instance does not refute its own problem between two occurrences.
 	if a.Refuted != "" {
 		earliest = "max"
-		const format = "\nunless on ($on%[1]s) (\n  %[2]s\n  unless on (instance, $on%[1]s) %[3]s\n  unless on ($on) %[4]s\n)"
-		refuted = fmt.Sprintf(format, subject, a.Refuted, series, sharedName)
+		refuted = fmt.Sprintf(refutedFormat, subject, a.Refuted, series, sharedName)
 	}
 	by := "$by" + subject + ", kafka_cluster_id"
 	if a.Severity == "" {
 		by += ", severity"
 	}
-	start := fmt.Sprintf("%s by (%s) (%s)", earliest, by, series)
+	start := withLabels(fmt.Sprintf("%s by (%s) (%s)", earliest, by, series))
 	lastSample := fmt.Sprintf("max by (%s) (timestamp(%s))", by, series)
-	return fmt.Sprintf("%s\n<= %s - %.0f%s", start, lastSample, a.After.Seconds(), refuted)
+	if hasOwner(a) {
+		lastSample = "ignoring (owner) group_left () max without (owner) (" + lastSample + ")"
+	}
+	return fmt.Sprintf("%s\n<= %s - %s # delay%s", start, lastSample, seconds(a.After), refuted)
+}
+
+// refutedFormat requires all instances to have the problem. An instance does not refute its own problem between two
+// occurrences.
+const refutedFormat = `
+# Do not fire if another instance sees no problem, provided that the cluster's name is unique.
+unless on ($on%[1]s) (
+  %[2]s
+  unless on (instance, $on%[1]s) %[3]s
+  unless on ($on) %[4]s
+)`
+
+// seconds writes ten minutes as "10 * 60". Prometheus 2.42 does not accept 10m as a number.
+func seconds(d time.Duration) string {
+	if d > 0 && d%time.Minute == 0 {
+		return fmt.Sprintf("%.0f * 60", d.Minutes())
+	}
+	return fmt.Sprintf("%.0f", d.Seconds())
+}
+
+// withName lets rules share templates that do not name the alert. The metric name reaches them without becoming a label.
+func withName(a *alert.Alert, expr string) string {
+	return fmt.Sprintf(`label_replace(%s, "__name__", %q, "", "")`, expr, a.Name)
 }
 
 func hasOwner(a *alert.Alert) bool { return a.Label == "consumergroup" || a.Label == "topic" }
@@ -177,18 +215,16 @@ func withOwner(a *alert.Alert, expr string) string {
 	if !hasOwner(a) {
 		return expr
 	}
-	const format = `(
-%[1]s
-) * on ($on, %[2]s) group_left (owner) topk by (cluster, kafka_cluster, %[2]s) (
-  1, label_replace(kafka_%[2]s_owner_info{kafka_owner!=""}, "owner", "$1", "kafka_owner", "(.*)")
-) or on ($on, %[2]s) (
-%[1]s
-)`
-	return fmt.Sprintf(format, indent(expr), a.Label)
+	const format = `%[1]s
+  # Add the owner, if there is one.
+  * on ($on, %[2]s) group_left (owner) topk by (cluster, kafka_cluster, %[2]s) (
+    1, label_replace(kafka_%[2]s_owner_info{kafka_owner!=""}, "owner", "$1", "kafka_owner", "(.*)"))
+  or on ($on, %[2]s) %[1]s`
+	return fmt.Sprintf(format, expr, a.Label)
 }
 
-// delay matches the end of the comparison that expression makes.
-var delay = regexp.MustCompile(`(\(timestamp\(kafka_problem_start_timestamp_seconds\{alert="\w+"\}\)\)) - \d+`)
+// delay matches the end of the comparison that expression makes, in this release and in earlier ones.
+var delay = regexp.MustCompile(`(\(timestamp\(kafka_problem_start_timestamp_seconds\{alert="\w+"\}\)\)+) - \d+( \* 60\b)?`)
 
 // PendingExpr returns the expression of a built-in rule without its delay. It returns "" for other expressions.
 func PendingExpr(expr string) string {
@@ -223,5 +259,5 @@ func comparison(a *alert.Alert) string {
 	if a.AtLeast {
 		operator = ">="
 	}
-	return fmt.Sprintf("%s %s %g", a.Value, operator, a.Threshold)
+	return fmt.Sprintf("(%s %s %g)", a.Value, operator, a.Threshold)
 }

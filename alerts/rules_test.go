@@ -63,11 +63,11 @@ func TestOverride(t *testing.T) {
 	if r := got["KafkaNoController"]; r.Labels["severity"] != "critical" || r.Labels["namespace"] != "kafka" {
 		t.Errorf("without an override: %+v", r)
 	}
-	if r := got["KafkaBrokerUnreachable"]; !strings.Contains(r.Expr, " - 300\n") || r.Labels["team"] != "storage" || r.Labels["component"] != "disk" {
+	if r := got["KafkaBrokerUnreachable"]; !strings.Contains(r.Expr, " - 5 * 60 # delay\n") || r.Labels["team"] != "storage" || r.Labels["component"] != "disk" {
 		t.Errorf("changed for and labels: %+v", r)
 	}
 	// The running evenkeel may have another threshold.
-	if r := got["ZooKeeperSlow"]; !strings.Contains(r.Expr, " > 1.2345675e+06,") || r.For != model.Duration(5*time.Minute) {
+	if r := got["ZooKeeperSlow"]; !strings.Contains(r.Expr, " > 1.2345675e+06)") || r.For != model.Duration(5*time.Minute) {
 		t.Errorf("changed threshold: %+v", r)
 	}
 }
@@ -138,6 +138,29 @@ func TestMaxPollInterval(t *testing.T) {
 		}
 		if age := 2*config.MaxPollInterval + scrapeInterval; a.Name == "EvenkeelAbsent" && age >= 2*time.Minute+a.After {
 			t.Errorf("EvenkeelAbsent fires if the last poll is %s old", age)
+		}
+	}
+}
+
+// TestReadableRules checks that each file explains itself, and that each rule has its delay once, at the end of a line.
+func TestReadableRules(t *testing.T) {
+	for _, f := range alerts.Files() {
+		if header, _, _ := strings.Cut(string(f.Content), "groups:"); !strings.Contains(header, "alerts.overrides") {
+			t.Errorf("%s starts with %q", f.Name, header)
+		}
+	}
+	table := alert.Defaults()
+	for name, r := range rules(t, config.Alerts{}) {
+		a := table[name]
+		if a.Expr != "" {
+			continue
+		}
+		if strings.Count(r.Expr+"\n", " # delay\n") != 1 || !strings.Contains(alerts.PendingExpr(r.Expr), ") # delay") {
+			t.Errorf("%s: cannot find the delay in %s", name, r.Expr)
+		}
+		isOrdinary := a.Refuted == "" && a.Label != "consumergroup" && a.Label != "topic"
+		if isOrdinary && strings.Count(r.Expr, "\n") > 1 {
+			t.Errorf("%s has more than two lines: %s", name, r.Expr)
 		}
 	}
 }

@@ -76,6 +76,10 @@ func scaleExpr(text string, factor int64) (string, error) {
 			n.Step /= time.Duration(factor)
 			n.OriginalOffset /= time.Duration(factor)
 		case *parser.BinaryExpr:
+			// A delay is written as minutes * 60.
+			if product, ok := n.RHS.(*parser.BinaryExpr); ok && product.Op == parser.MUL && product.RHS.String() == "60" {
+				n.RHS = &parser.NumberLiteral{Val: 60 * product.LHS.(*parser.NumberLiteral).Val}
+			}
 			age, ok := n.RHS.(*parser.NumberLiteral)
 			isAge := n.Op.IsComparisonOperator() && strings.HasPrefix(n.LHS.String(), "time() - ")
 			isStart := n.Op == parser.SUB && strings.Contains(n.LHS.String(), "timestamp(")

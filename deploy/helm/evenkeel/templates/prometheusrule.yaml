@@ -71,8 +71,11 @@ beyond 200 kB go into the next resource. Each resource maps group names to rules
 {{- if hasKey $rule "for" }}
 {{- $_ := set $rule "for" . }}
 {{- else }}
-{{- $start := printf ")) - %s" (include "evenkeel.seconds" .) }}
-{{- $_ := set $rule "expr" (regexReplaceAll "\\)\\) - [0-9]+" $rule.expr $start) }}
+{{- $delay := include "evenkeel.seconds" . }}
+{{- if and (ne $delay "0") (eq (mod $delay 60) 0) }}
+{{- $delay = printf "%d * 60" (div $delay 60) }}
+{{- end }}
+{{- $_ := set $rule "expr" (regexReplaceAll "- [0-9 *]+ # delay" $rule.expr (printf "- %s # delay" $delay)) }}
 {{- end }}
 {{- end }}
 {{- if ne (get $override "enabled" | toString) "false" }}
@@ -100,13 +103,41 @@ metadata:
     {{- toYaml . | nindent 4 }}
     {{- end }}
 spec:
+  {{- /* The comment at the top of rules.yml, without the line on make update. */}}
+  {{- $.Files.Get "rules.yml" | regexFind "(\n#.*)+" | trim | nindent 2 }}
+  {{- $anchors := dict }}
   groups:
-    {{- range $name, $rules := $groups }}
-    - name: {{ quote $name }}
-      rules: {{ toYaml $rules | nindent 8 }}
+  {{- range $name, $rules := $groups }}
+  - name: {{ quote $name }}
+    rules:
+    {{- range $rules }}
+    {{- list (omit . "annotations") | toYaml | nindent 4 }}
+      annotations:
+        {{- include "evenkeel.ruleAnnotations" (dict "annotations" .annotations "anchors" $anchors) | trim | nindent 8 }}
     {{- end }}
+  {{- end }}
 {{- end }}
 {{- range $name, $_ := $overrides }}
 {{- if and (not (has $name $known)) (not (hasKey $alerts "rule_files")) }}{{ fail (printf "config.alerts.overrides.%s: unknown alert" $name) }}{{ end }}
+{{- end }}
+{{- end }}
+
+{{- /* The annotations of a rule. As in rules.yml, repeated lookups become an alias of one of the .anchors. */ -}}
+{{- define "evenkeel.ruleAnnotations" }}
+{{- $shared := "" }}
+{{- range $name, $text := .annotations }}
+{{- if regexMatch `^.*kafka_problem_diagnosis_timestamp_seconds\{alert=%q.*$` $text }}
+{{- $shared = printf "%s\n  %s: '%s'" $shared $name (replace "'" "''" $text) }}
+{{- else if ne $text (trim $text) }}
+{{ quote $name }}: {{ quote $text }}
+{{- else }}
+{{ dict $name $text | toYaml }}
+{{- end }}
+{{- end }}
+{{- if hasKey .anchors $shared }}
+<<: *{{ get .anchors $shared }}
+{{- else if $shared }}
+{{- $_ := set .anchors $shared (printf "diagnosis%d" (len .anchors | add1)) }}
+<<: &{{ get .anchors $shared }}{{ $shared }}
 {{- end }}
 {{- end }}
