@@ -65,7 +65,7 @@ func TestCompatValues(t *testing.T) {
 // TestRulesInPrometheus checks what only a Prometheus server sees: instances that are gone, several clusters with
 // one name, and series without staleness markers.
 func TestRulesInPrometheus(t *testing.T) {
-	files, err := alerts.ForPrometheus(config.Alerts{ClusterLabels: []string{"env"}})
+	files, err := alerts.ForPrometheus(config.Alerts{ClusterLabels: []string{"env", "owner"}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -73,7 +73,7 @@ func TestRulesInPrometheus(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, name := range []string{"absent.yml", "same-name.yml", "federation.yml", "labels.yml", "diagnosis.yml"} {
+	for _, name := range []string{"absent.yml", "same-name.yml", "federation.yml", "labels.yml", "diagnosis.yml", "owners.yml"} {
 		testRules(t, alerts.File{Content: joined}, name)
 	}
 }

@@ -54,7 +54,7 @@ func TestOverrideReplaced(t *testing.T) {
 	}
 	rule := rules(t, cfg)["KafkaConsumerGroupLagging"]
 	want := map[string]string{"component": "consumers", "severity": "critical", "team": "a", "dc": "eu"}
-	if !maps.Equal(rule.Labels, want) || !strings.Contains(rule.Expr, " - 300\n") {
+	if !maps.Equal(rule.Labels, want) || !strings.Contains(rule.Expr, " - 5 * 60 # delay") {
 		t.Errorf("inherited: %+v", rule)
 	}
 	table, err := alerts.Table(cfg.Overrides)

@@ -137,7 +137,7 @@ func TestQuietCertificate(t *testing.T) {
 	receiver, _ := notifyFrom(t, p)
 	p.waitForAlert(receiver, "KafkaCertificateExpiring/warning", "prod")
 	p.waitForVerdict("warning", "expires")
-	p.waitForAlert(receiver, "KafkaClusterUnreachable/critical", "Status: tls_error")
+	p.waitForAlert(receiver, "KafkaClusterUnreachable/critical", "certificate has expired")
 	p.waitForVerdict("critical", "certificate has expired")
 	p.waitForMetrics("the old connection works", time.Second, `kafka_broker_up{broker="0"} 0`, "kafka_offline_partitions 0")
 }

@@ -182,7 +182,7 @@ A line for each name, password, label or pattern below .value that Helm has read
 number. The original text is lost, and may have been different: no, 1.10 or 0123.
 */ -}}
 {{- define "evenkeel.unquoted" -}}
-{{- $isText := regexMatch `\.(labels|annotations|extensions|watch|scopes)\.|(name|password|secret|client_id|realm|profile|listener|include|exclude|match|quiet|\.topics?)$` .path }}
+{{- $isText := regexMatch `\.(labels|extensions|watch|scopes)\.|(name|password|secret|client_id|realm|profile|listener|include|exclude|match|quiet|\.topics?)$` .path }}
 {{- $isConverted := has (kindOf .value) (list "bool" "float64") }}
 {{- $hasConvertedKey := regexMatch `\.(true|false)$` .path }}
 {{- if has (kindOf .value) (list "map" "slice") }}

@@ -59,7 +59,6 @@ beyond 200 kB go into the next resource. Each resource maps group names to rules
 {{- end }}
 {{- range list (get $alerts "annotations") (get $override "annotations") }}
 {{- range $name, $text := default dict . }}
-{{- $text = ternary "" (toString $text) (kindIs "invalid" $text) }}
 {{- $_ := set $rule.annotations $name (regexReplaceAllLiteral `\$labels\.alertname\b` $text (quote $rule.alert)) }}
 {{- end }}
 {{- end }}
