@@ -92,7 +92,11 @@ func TestManyBrokersShareALane(t *testing.T) {
 
 func TestUnnoticedStallsAreUnknown(t *testing.T) {
 	for limited, want := range [][]string{{"0"}, nil} {
-		scrape := []string{series("a1", "kafka_replication_stalls_total", `broker="1"`, 0), series("a1", "evenkeel_limited", `what="replication_stalls"`, limited)}
+		scrape := []string{
+			series("a1", "kafka_offline_partitions", "", 0),
+			series("a1", "kafka_replication_stalls_total", `broker="1"`, 0),
+			series("a1", "evenkeel_limited", `what="replication_stalls"`, limited),
+		}
 		expectRows(t, results(t, clusterQuery(t, "Replication stalls"), scrape, scrape), want...)
 	}
 }

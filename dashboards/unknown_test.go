@@ -75,3 +75,22 @@ func TestHealthyTopic(t *testing.T) {
 		}
 	}
 }
+
+func TestCountersOfUnreadableCluster(t *testing.T) {
+	for title, counter := range map[string]string{"ISR shrinks and expansions": "kafka_isr_shrinks_total", "Elections": "kafka_leader_elections_total"} {
+		expr := clusterQuery(t, title)
+		before := []string{series("a1", counter, "", 7)}
+		expectRows(t, results(t, expr, before, before))
+		expectRows(t, results(t, expr, before, []string{before[0], series("a1", "kafka_offline_partitions", "", 0)}), "0")
+		if got := results(t, expr, before, []string{series("a1", counter, "", 8)}); len(got) != 1 {
+			t.Errorf("%s: got %q, want the event that was counted", title, got)
+		}
+	}
+}
+
+func TestLostMessagesOfShards(t *testing.T) {
+	expr := groupQueries(t, "Messages lost")[0]
+	first := append(shard("a1", "0", now), ofGroup("lost_messages_total", "g", "", 0))
+	expectRows(t, results(t, expr, first, first))
+	expectRows(t, results(t, expr, first, slices.Concat(first, shard("a2", "1", now))), "0")
+}

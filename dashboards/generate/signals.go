@@ -58,7 +58,11 @@ func eventGraph(title, description, name, expr string) *timeseries.PanelBuilder 
 	return narrow(graph(title, description, "suffix:/min", name, expr)).AxisSoftMax(1).Legend(peakLegend().SortBy("Max"))
 }
 
-func perMinute(counter string) string { return `60 * rate(` + counter + `[$__rate_interval])` }
+// perMinute is unknown instead of 0 while an instance cannot read the partitions, because its counters then stand still.
+func perMinute(counter string) string {
+	rate := `60 * rate(` + counter + `[$__rate_interval])`
+	return rate + ` > 0 or ` + rate + ` and on (job, instance) kafka_offline_partitions{}`
+}
 
 func perBroker(counter string) string { return `max by (broker) (` + perMinute(counter) + `)` }
 

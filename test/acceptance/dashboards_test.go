@@ -101,7 +101,9 @@ func compatRules(t *testing.T) (files []string, queries map[string]string) {
 // needsProblemOrTLS reports whether a query has no result for a healthy cluster without TLS. Prometheus only has to
 // accept it here. The tests in dashboards/ and test/pictures check its results.
 func needsProblemOrTLS(expr string) bool {
-	return regexp.MustCompile(`min_over_time\(kafka_problem_|_certificate_expiry_|^topk by \(kafka_cluster, node\)|increase\([^)]*@ end|_stalls_total`).MatchString(expr)
+	const maintenance = `^topk by \(kafka_cluster, node\)`
+	const countedEvents = `increase\([^)]*@ end|_stalls_total`
+	return regexp.MustCompile(`min_over_time\(kafka_problem_|_certificate_expiry_|` + maintenance + "|" + countedEvents).MatchString(expr)
 }
 
 // usesKRaft reports whether a query uses metrics that exist only in KRaft mode.
