@@ -123,13 +123,24 @@ func (a Advice) Brief() Advice {
 	return brief
 }
 
-// First returns the first action with its preparation and its command, and all warnings. A fix that begins with
-// [KeepSteps] stays whole, because the other steps may be gone when the reader looks for them.
-func First(a Advice) Advice {
+// First returns the first action with its preparation and its command, and all warnings. A step that is partial would
+// mislead alone, so the next action follows it, without a command. A fix that begins with [KeepSteps] stays whole,
+// because the other steps may be gone when the reader looks for them.
+func First(a Advice, partial ...ID) Advice {
 	i := slices.IndexFunc(a.Steps, func(step Step) bool { return step.ID != idClientConfig })
-	if i < 0 || i == len(a.Steps)-1 || a.Steps[i].ID == KeepSteps.Steps[0].ID {
+	if i < 0 {
 		return a
 	}
-	a.Steps = a.Steps[:i+1]
+	kept := slices.Clone(a.Steps[:i+1])
+	for _, step := range a.Steps[i+1:] {
+		if step.ID != idClientConfig && slices.Contains(partial, kept[len(kept)-1].ID) {
+			step.Command = ""
+			kept = append(kept, step)
+		}
+	}
+	if slices.Equal(kept, a.Steps) || kept.index(KeepSteps.Steps[0].ID) >= 0 {
+		return a
+	}
+	a.Steps = kept
 	return Join(a, Do("see other steps", "For the other steps, see the status page or run evenkeel check."))
 }

@@ -21,3 +21,19 @@ func TestFirst(t *testing.T) {
 		}
 	}
 }
+
+func TestFirstCompletesPartialSteps(t *testing.T) {
+	first := Do("a", "A").Run(Shell("a"))
+	choice := Join(first, Or(Do("b", "B").Run(Shell("b")), DataLoss("v", "V")), Do("c", "C"))
+	got := First(choice, "a")
+	if text := got.Flat().String(); !strings.HasPrefix(text, "A\nRun: a\nOr: B\nWarning: V\n") || strings.Contains(text, "Run: b") || got.Has("c") {
+		t.Errorf("got %s", text)
+	}
+	if First(choice).Has("b") || !First(choice, "a", "b").Has("c") || choice.Steps[1].Command == "" {
+		t.Error("only partial steps may be followed by another, and the original must not change")
+	}
+	got = First(Join(first, Do("b", "B").Run(Command{Line: "b", needsClientConfig: true})), "a")
+	if got.Has(idClientConfig) || !got.Has("b") || !got.Has("see other steps") {
+		t.Errorf("got %v", got)
+	}
+}

@@ -92,6 +92,15 @@ func diagnose(p *cluster.Problem) Diagnosis {
 	return d
 }
 
+// partialSteps mislead without the step after them: they are one side of a choice, or only gain time.
+var partialSteps = []advice.ID{
+	"ask about maintenance", "accept cluster", "update ZooKeeper", "check advertised address", "check copied offsets",
+	"extend retention", "add space for retention",
+}
+
+// errorSteps refer to the error message of a problem, which notifications do not have.
+var errorSteps = []advice.ID{"check error", "check probe topic", "check broker log", "check ulimit"}
+
 func firstStep(p *cluster.Problem) advice.Advice {
 	if len(p.Advice.Steps) == 0 {
 		return advice.Join(p.Advice, SeeStatusPage)
@@ -100,7 +109,11 @@ func firstStep(p *cluster.Problem) advice.Advice {
 	if p.Key.Kind == cluster.KindRisk {
 		return p.Advice
 	}
-	return advice.First(p.Advice)
+	first := advice.First(p.Advice, partialSteps...)
+	if p.Detail != "" && slices.ContainsFunc(errorSteps, first.Has) {
+		first.Add(advice.Do("see error", "The error message is on the status page."))
+	}
+	return first
 }
 
 // viewOf returns the path of the view that shows a problem, relative to the cluster's overview.
