@@ -149,6 +149,10 @@ func TestProblemTable(t *testing.T) {
 			),
 			want: []string{"warning a KafkaBrokerDown 60"},
 		},
+		"the diagnosis is dropped": {
+			current: append(polled("a1", now), problem("a1", brokerDown, "", now-60)[0]),
+			want:    []string{"warning a KafkaBrokerDown 60"},
+		},
 		"two shards": {
 			current: slices.Concat(
 				shard("a1", "0", now), problem("a1", degraded, "", now-9), problem("a1", lateGroup+`"x"`, "", now-1),

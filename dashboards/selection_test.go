@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -105,22 +106,64 @@ func maintenance(node string, until int) string {
 	return series("a1", "kafka_maintenance_deadline_timestamp_seconds", `node="`+node+`"`, until)
 }
 
+// valueOf returns the number that a panel of the cluster's dashboard shows as a text.
+func valueOf(t *testing.T, title, text string) int {
+	t.Helper()
+	mappings := fmt.Sprint(panelOf(t, "cluster", title).FieldConfig.Defaults.Mappings)
+	match := regexp.MustCompile(`(\d+):map\[[^]]* text:` + text + `]`).FindStringSubmatch(mappings)
+	if match == nil {
+		t.Fatalf("%s has no state %q", title, text)
+	}
+	value, _ := strconv.Atoi(match[1])
+	return value
+}
+
+func TestUnknownBrokersAreVisible(t *testing.T) {
+	const title = "Broker liveness"
+	scrape := []string{series("a1", "kafka_broker_status", `broker="13",status="unknown"`, 1)}
+	for i := range 13 {
+		broker := fmt.Sprintf(`broker="%d"`, i)
+		scrape = append(scrape, series("a1", "kafka_broker_up", broker, 1), series("a1", "kafka_broker_status", broker+`,status="alive"`, 1))
+	}
+	unknown := valueOf(t, title, "unknown")
+	expectRows(t, results(t, clusterQuery(t, title), nil, scrape, "lane"),
+		fmt.Sprint("broker 13 ", unknown), fmt.Sprint("brokers never down ", valueOf(t, title, "alive")))
+	wasUp := []string{series("a1", "kafka_broker_up", `broker="13"`, 1)}
+	expectRows(t, results(t, clusterQuery(t, title), wasUp, scrape, "lane"), fmt.Sprint("brokers never down ", unknown))
+}
+
 func TestMaintenanceHidesNothing(t *testing.T) {
-	state := func(scrape ...string) []string {
-		return results(t, clusterQuery(t, "State"), nil, append(polled("a1", now), scrape...))
+	expect := func(want string, scrape ...string) {
+		t.Helper()
+		scrape = slices.Concat(scrape, polled("a1", now), []string{maintenance("1", now+60)})
+		expectRows(t, results(t, clusterQuery(t, "State"), nil, scrape), fmt.Sprint(valueOf(t, "State", want)))
 	}
 	known := series("a1", "kafka_offline_partitions", "", 0)
-	for name, scrape := range map[string][]string{
-		"its own broker": {known, series("a1", "kafka_broker_up", `broker="1"`, 0)},
-		"another broker": {known, series("a1", "kafka_broker_up", `broker="4"`, 0)},
-		"a problem":      append(problem("a1", brokerDown, "", now), known),
-		"unknown":        nil,
+	brokers := series("a1", "kafka_brokers", "", 3)
+	lagging := series("a1", "kafka_under_replicated_partitions", `reason="lagging"`, 9)
+	misplaced := series("a1", "kafka_not_preferred_partitions", `electable="true"`, 9)
+	for state, c := range map[string]struct {
+		metric, label string
+		value         int
+		totals        []string
+	}{
+		"broker down":           {"kafka_broker_up", "broker", 0, []string{series("a1", "kafka_brokers_expected", "", 4)}},
+		"ZooKeeper server down": {"zk_up", "zk_server", 0, nil},
+		"controller down":       {"kafka_quorum_voter_up", "node", 0, nil},
+		"under-replicated":      {"kafka_broker_out_of_sync_replicas", "broker", 9, []string{lagging}},
+		"leaders misplaced":     {"kafka_broker_leader_imbalance_ratio", "broker", 1, []string{misplaced}},
 	} {
-		hasChanged := !slices.Equal(state(scrape...), state(append(scrape, maintenance("1", now+60))...))
-		if hasChanged != (name == "its own broker") {
-			t.Errorf("%s: maintenance changes the state: %t", name, hasChanged)
+		own := slices.Concat(c.totals, []string{known, brokers, series("a1", c.metric, c.label+`="1"`, c.value)})
+		expect("maintenance", own...)
+		expect(state, append(own, series("a1", c.metric, c.label+`="4"`, c.value))...)
+		if valueOf(t, "State", state) < valueOf(t, "State", "maintenance") {
+			t.Errorf("%s sorts below maintenance", state)
 		}
 	}
+	expect("under-replicated", known, lagging)
+	expect("unconfirmed", known, series("a1", "evenkeel_limited", `what="controller_unconfirmed"`, 1))
+	expect("warning", append(problem("a1", brokerDown, "", now), known)...)
+	expect("unknown")
 }
 
 func TestRowsWithoutAlerts(t *testing.T) {

@@ -12,23 +12,33 @@ var clusterStates = []state{
 	{"below min ISR", red, `max by (kafka_cluster) (kafka_under_min_isr_partitions{}) > 0`},
 	{"critical problem", red, `group by (kafka_cluster) (kafka_problem_start_timestamp_seconds{` + ofKafka + `,severity="critical"})`},
 	{"shard missing", red, `group by (kafka_cluster) (` + shardMissing + `)`},
-	{"maintenance", purple, onlyMaintenance},
-	{"broker down", orange, brokersDown + ` > 0`},
-	{"ZooKeeper server down", orange, `count by (kafka_cluster) (max by (kafka_cluster, zk_server) (zk_up{}) == 0)`},
-	{"under-replicated", orange, underReplicated + ` > 0`},
+	{"broker down", orange, unlessAnnounced(brokersDown+` > 0`, `kafka_broker_up{} == 0`)},
+	{"ZooKeeper server down", orange, unannouncedDown(`zk_up{}`, "zk_server")},
+	{"controller down", orange, unannouncedDown(`kafka_quorum_voter_up{}`, "node")},
+	{"under-replicated", orange, unlessAnnounced(underReplicated+` > 0`, `kafka_broker_out_of_sync_replicas{} > 0`)},
 	{"warning", orange, `group by (kafka_cluster) (kafka_problem_start_timestamp_seconds{` + ofKafka + `,alert!="KafkaLeadershipImbalanced"})`},
-	{"leaders misplaced", yellow, `max by (kafka_cluster) (kafka_not_preferred_partitions{electable="true"}) > 0`},
+	{"leaders misplaced", yellow, unlessAnnounced(
+		`max by (kafka_cluster) (kafka_not_preferred_partitions{electable="true"}) > 0`,
+		`kafka_broker_leader_imbalance_ratio{} > 0 unless kafka_broker_up{} == 0`,
+	)},
 	{"unconfirmed", grey, `min by (kafka_cluster) (evenkeel_limited{what="controller_unconfirmed"}) == 1`},
+	{"maintenance", purple, `group by (kafka_cluster) (` + inMaintenance + ` and on (kafka_cluster) kafka_offline_partitions{})`},
 	{"healthy", green, `max by (kafka_cluster) (kafka_offline_partitions{}) + max by (kafka_cluster) (kafka_brokers{})`},
 	{"unknown", grey, `max by (kafka_cluster) (evenkeel_poll_timestamp_seconds{})`},
 }
 
-// onlyMaintenance selects the clusters in maintenance whose state is known, and in which nothing else is wrong.
-var onlyMaintenance = `group by (kafka_cluster) (` + inMaintenance + `
-  and on (kafka_cluster) kafka_offline_partitions{}
-  unless on (kafka_cluster) kafka_problem_start_timestamp_seconds{` + ofKafka + `}
-  unless on (kafka_cluster) (kafka_broker_up{} == 0 unless on (kafka_cluster, broker) ` + brokersInMaintenance + `)
-)`
+// unlessAnnounced selects the clusters with a fault, unless the affected brokers are known and all in maintenance.
+func unlessAnnounced(fault, brokers string) string {
+	others := brokers + ` unless on (kafka_cluster, broker) ` + brokersInMaintenance
+	return fault + ` unless group by (kafka_cluster) (` + brokers + ` unless on (kafka_cluster) (` + others + `))`
+}
+
+// unannouncedDown selects the clusters with a server that is down and not in maintenance. The label names the server.
+func unannouncedDown(up, label string) string {
+	announced := replaceLabel(inMaintenance, label, "$1", "node", "(.*)")
+	server := `(kafka_cluster, ` + label + `) `
+	return `group by (kafka_cluster) (max by ` + server + `(` + up + `) == 0 unless on ` + server + announced + `)`
+}
 
 const (
 	// ofKafka selects the problems that count for the state of a cluster.

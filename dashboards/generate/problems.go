@@ -84,6 +84,14 @@ func countdown(seconds, action string) string {
 	return replaceLabel(`NaN * count_values without () ("action", clamp_min(ceil((`+seconds+`) / 60), 1))`, "action", action, "action", "(.*)")
 }
 
+// undiagnosedRows lists the problems by their alerts, in case the diagnosis metric is dropped for its long labels.
+func undiagnosedRows() string {
+	const ages = `topk by (` + problemLabels + `) (1,
+  time() - min by (` + problemLabels + `, severity) (kafka_problem_start_timestamp_seconds{}` + whilePolling + `))`
+	rows := `label_join(` + withOwnRunbooks(ages) + `, "problem", " ", "alert", "broker", "consumergroup", "topic", "zk_server", "collector")`
+	return withLabels(rows, "action", "Prometheus has no diagnosis. See the status page, or run evenkeel check.")
+}
+
 func maintenanceRows() string {
 	brokers := brokersInMaintenance + ` and on (kafka_cluster, broker) kafka_broker_status{}`
 	rows := countdown(brokers+" or on (kafka_cluster, node) "+inMaintenance, "Finish or extend the maintenance within $1 min.")
@@ -107,8 +115,8 @@ func stuckGroupRows() string {
 		"\nor " + withLabels(others,
 		"severity", belowAlerts+"info",
 		"problem", "Some consumer groups are not consuming",
-		"reason", "no alert is expected for them, for example because they run on a schedule",
-		"action", "See the consumer groups dashboard.",
+		"reason", "messages are waiting, but no alert is expected for these groups",
+		"action", "Fix any outage first. For the cause, see the status page or run evenkeel lag.",
 	)
 }
 
@@ -116,6 +124,7 @@ func stuckGroupRows() string {
 // there is none before it.
 func problemRows() string {
 	rows := diagnosed +
+		"\nor on (" + problemLabels + ") " + undiagnosedRows() +
 		"\nor " + maintenanceRows() +
 		"\nor " + stuckGroupRows() +
 		"\nor " + absence(notPolled, "The cluster is not monitored", "Prometheus has no recent poll from evenkeel") +

@@ -34,16 +34,18 @@ func brokerLiveness() *statetimeline.PanelBuilder {
 	const (
 		lowest = `min by (broker) (min_over_time(kafka_broker_up{}` + wholeRange + `))`
 		shared = `(` + lowest + ` == 1 and on () count(` + lowest + `) > 12)`
+		// A removed broker keeps its status for a day.
+		current = `kafka_broker_up{} or kafka_broker_status{status="unknown"} == 1`
 	)
-	// A removed broker keeps its status for a day.
-	lanes := "(" + worst(states) + ")\nand max by (broker) (kafka_broker_up{})"
+	lanes := "(" + worst(states) + ")\nand max by (broker) (" + current + ")"
 	return timeline(
 		"Broker liveness",
-		"When each broker was down, and why. With more than 12 brokers, those that were never down share a lane. Good: green."+runbook("KafkaBrokerDown"),
+		"When each broker was down, and why. With more than 12 brokers, those that were never down share a lane, "+
+			"which is grey while any of them is unknown. Good: green."+runbook("KafkaBrokerDown"),
 		"unknown",
 		mappings(states),
 		"{{lane}}",
-		"max by (lane) ("+replaceLabel(lanes+" unless "+shared, "lane", "broker $1", "broker", "(.*)")+
+		"min by (lane) ("+replaceLabel(lanes+" unless "+shared, "lane", "broker $1", "broker", "(.*)")+
 			"\nor "+withLabels(lanes+" and "+shared, "lane", "brokers never down")+")",
 	)
 }
