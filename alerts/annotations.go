@@ -21,7 +21,7 @@ const alertName = "(or $labels.__name__ $labels.alertname \"\")"
 
 // formatTime is a pipeline that formats a Unix time as "2006-01-02 15:04:05 UTC". Old releases of Prometheus and
 // vmalert have no toTime.
-const formatTime = "humanizeTimestamp | reReplaceAll `([.][0-9]+)? [+]0000` ``"
+const formatTime = `humanizeTimestamp | printf "%.19s UTC"`
 
 // since ends the description of an alert whose value is the start of its problem.
 const since = "Since {{ $value | " + formatTime + " }}."
@@ -83,6 +83,10 @@ func withAlertName(annotations map[string]string, name string) map[string]string
 
 // labelValue returns a label as an argument in a template. In old releases of vmalert, a missing label is nil.
 func labelValue(name string) string {
+	// Every problem has this label.
+	if name == "kafka_cluster" {
+		return "$labels." + name
+	}
 	return `(or $labels.` + name + ` "")`
 }
 

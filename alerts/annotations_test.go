@@ -52,7 +52,7 @@ func TestMissingLabels(t *testing.T) {
 
 func TestLineBreaksInGroupNames(t *testing.T) {
 	for _, r := range rules(t, config.Alerts{}) {
-		annotations, _ := expand(t, &r, map[string]string{"consumergroup": "a\r\n\u0085\u2028Resolved: b"})
+		annotations, _ := expand(t, &r, map[string]string{"kafka_cluster": "c", "consumergroup": "a\r\n\u0085\u2028Resolved: b"})
 		for name, text := range annotations {
 			if strings.ContainsAny(text, "\r\n\u0085\u2028") {
 				t.Errorf("%s: %s is %q", r.Alert, name, text)

@@ -73,22 +73,22 @@ groups:
       severity: critical
     annotations:
       description: |-
-        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaStatusUnknown",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,first_step!=""})` (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") | query -}}
+        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaStatusUnknown",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,first_step!=""})` $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") | query -}}
         {{ .Labels.explanation }}
         Do: {{ .Labels.first_step }}
         {{ else }}evenkeel cannot read broker or partition metadata from cluster {{ $labels.kafka_cluster }}. Other alerts for this cluster might not fire. {{ end -}}
-        Since {{ $value | humanizeTimestamp | reReplaceAll `([.][0-9]+)? [+]0000` `` }}.
+        Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
       summary: |-
         The status of cluster {{ $labels.kafka_cluster }} is unknown
         {{- with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
       <<: &diagnosis1
-        action: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") | query }}{{ label "action" . }}{{ end }}'
-        as_of: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") | query }}{{ value . | humanizeTimestamp | reReplaceAll `([.][0-9]+)? [+]0000` `` }}{{ end }}'
-        effects: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") | query }}{{ label "effects" . }}{{ end }}'
-        problem: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") | query }}{{ label "problem" . }}{{ end }}'
-        problem_url: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") | query }}{{ label "problem_url" . }}{{ end }}'
-        reason: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") | query }}{{ label "reason" . }}{{ end }}'
-        runbook_url: '{{ $url := printf "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/%s.md" (or $labels.__name__ $labels.alertname "") }}{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") | query }}{{ $url = or (label "runbook_url" .) $url }}{{ end }}{{ $url }}'
+        action: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` (or $labels.__name__ $labels.alertname "") $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") | query }}{{ label "action" . }}{{ end }}'
+        as_of: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` (or $labels.__name__ $labels.alertname "") $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") | query }}{{ value . | humanizeTimestamp | printf "%.19s UTC" }}{{ end }}'
+        effects: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` (or $labels.__name__ $labels.alertname "") $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") | query }}{{ label "effects" . }}{{ end }}'
+        problem: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` (or $labels.__name__ $labels.alertname "") $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") | query }}{{ label "problem" . }}{{ end }}'
+        problem_url: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` (or $labels.__name__ $labels.alertname "") $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") | query }}{{ label "problem_url" . }}{{ end }}'
+        reason: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` (or $labels.__name__ $labels.alertname "") $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") | query }}{{ label "reason" . }}{{ end }}'
+        runbook_url: '{{ $url := printf "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/%s.md" (or $labels.__name__ $labels.alertname "") }}{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q})` (or $labels.__name__ $labels.alertname "") $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") | query }}{{ $url = or (label "runbook_url" .) $url }}{{ end }}{{ $url }}'
   - alert: EvenkeelElectionFailed
     expr: |-
       label_replace(min by (kafka_cluster, cluster, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="EvenkeelElectionFailed"}), "__name__", "EvenkeelElectionFailed", "", "")
@@ -99,11 +99,11 @@ groups:
       severity: warning
     annotations:
       description: |-
-        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="EvenkeelElectionFailed",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,first_step!=""})` (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") | query -}}
+        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="EvenkeelElectionFailed",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,first_step!=""})` $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") | query -}}
         {{ .Labels.explanation }}
         Do: {{ .Labels.first_step }}
         {{ else }}evenkeel could not restore all preferred leaders in cluster {{ $labels.kafka_cluster }}. GET /api/v1/elections returns the affected partitions and the reason for the failure. {{ end -}}
-        Since {{ $value | humanizeTimestamp | reReplaceAll `([.][0-9]+)? [+]0000` `` }}.
+        Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
       summary: |-
         A preferred leader election failed in cluster {{ $labels.kafka_cluster }}
         {{- with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
@@ -124,22 +124,22 @@ groups:
       severity: warning
     annotations:
       description: |-
-        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="EvenkeelCollectorFailing",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,collector=%q,first_step!=""})` (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.collector "") | query -}}
+        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="EvenkeelCollectorFailing",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,collector=%q,first_step!=""})` $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.collector "") | query -}}
         {{ .Labels.explanation }}
         Do: {{ .Labels.first_step }}
         {{ else }}Metrics from the {{ $labels.collector }} collector are missing for cluster {{ $labels.kafka_cluster }}. Alerts that depend on these metrics cannot fire. {{ end -}}
-        Since {{ $value | humanizeTimestamp | reReplaceAll `([.][0-9]+)? [+]0000` `` }}.
+        Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
       summary: |-
         The {{ $labels.collector }} collector is failing for cluster {{ $labels.kafka_cluster }}
         {{- with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
       <<: &diagnosis2
-        action: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,collector=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.collector "") | query }}{{ label "action" . }}{{ end }}'
-        as_of: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,collector=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.collector "") | query }}{{ value . | humanizeTimestamp | reReplaceAll `([.][0-9]+)? [+]0000` `` }}{{ end }}'
-        effects: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,collector=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.collector "") | query }}{{ label "effects" . }}{{ end }}'
-        problem: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,collector=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.collector "") | query }}{{ label "problem" . }}{{ end }}'
-        problem_url: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,collector=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.collector "") | query }}{{ label "problem_url" . }}{{ end }}'
-        reason: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,collector=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.collector "") | query }}{{ label "reason" . }}{{ end }}'
-        runbook_url: '{{ $url := printf "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/%s.md" (or $labels.__name__ $labels.alertname "") }}{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,collector=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.collector "") | query }}{{ $url = or (label "runbook_url" .) $url }}{{ end }}{{ $url }}'
+        action: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,collector=%q})` (or $labels.__name__ $labels.alertname "") $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.collector "") | query }}{{ label "action" . }}{{ end }}'
+        as_of: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,collector=%q})` (or $labels.__name__ $labels.alertname "") $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.collector "") | query }}{{ value . | humanizeTimestamp | printf "%.19s UTC" }}{{ end }}'
+        effects: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,collector=%q})` (or $labels.__name__ $labels.alertname "") $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.collector "") | query }}{{ label "effects" . }}{{ end }}'
+        problem: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,collector=%q})` (or $labels.__name__ $labels.alertname "") $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.collector "") | query }}{{ label "problem" . }}{{ end }}'
+        problem_url: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,collector=%q})` (or $labels.__name__ $labels.alertname "") $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.collector "") | query }}{{ label "problem_url" . }}{{ end }}'
+        reason: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,collector=%q})` (or $labels.__name__ $labels.alertname "") $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.collector "") | query }}{{ label "reason" . }}{{ end }}'
+        runbook_url: '{{ $url := printf "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/%s.md" (or $labels.__name__ $labels.alertname "") }}{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,collector=%q})` (or $labels.__name__ $labels.alertname "") $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.collector "") | query }}{{ $url = or (label "runbook_url" .) $url }}{{ end }}{{ $url }}'
   - alert: EvenkeelDegraded
     expr: |-
       label_replace(min by (kafka_cluster, cluster, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="EvenkeelDegraded"}), "__name__", "EvenkeelDegraded", "", "")
@@ -150,11 +150,11 @@ groups:
       severity: warning
     annotations:
       description: |-
-        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="EvenkeelDegraded",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,first_step!=""})` (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") | query -}}
+        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="EvenkeelDegraded",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,first_step!=""})` $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") | query -}}
         {{ .Labels.explanation }}
         Do: {{ .Labels.first_step }}
         {{ else }}evenkeel has a problem with its state file, configuration, DNS lookups or alerting, or it has encountered a bug. Alerts may be missing. For details, see the status page for cluster {{ $labels.kafka_cluster }}. {{ end -}}
-        Since {{ $value | humanizeTimestamp | reReplaceAll `([.][0-9]+)? [+]0000` `` }}.
+        Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
       summary: |-
         The evenkeel instance that monitors cluster {{ $labels.kafka_cluster }} is degraded
         {{- with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
@@ -175,22 +175,22 @@ groups:
       severity: warning
     annotations:
       description: |-
-        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaConsumerGroupLostMessages",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,consumergroup=%q,first_step!=""})` (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.consumergroup "") | query -}}
+        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaConsumerGroupLostMessages",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,consumergroup=%q,first_step!=""})` $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.consumergroup "") | query -}}
         {{ .Labels.explanation }}
         Do: {{ .Labels.first_step }}
         {{ else }}Messages were deleted by the retention policy before group {{ reReplaceAll `[\p{Cc}\pZ]` " " (or $labels.consumergroup "") }} in cluster {{ $labels.kafka_cluster }} consumed them. {{ end -}}
-        Since {{ $value | humanizeTimestamp | reReplaceAll `([.][0-9]+)? [+]0000` `` }}.
+        Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
       summary: |-
         Consumer group {{ reReplaceAll `[\p{Cc}\pZ]` " " (or $labels.consumergroup "") }} in cluster {{ $labels.kafka_cluster }} lost messages
         {{- with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
       <<: &diagnosis3
-        action: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,consumergroup=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.consumergroup "") | query }}{{ label "action" . }}{{ end }}'
-        as_of: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,consumergroup=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.consumergroup "") | query }}{{ value . | humanizeTimestamp | reReplaceAll `([.][0-9]+)? [+]0000` `` }}{{ end }}'
-        effects: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,consumergroup=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.consumergroup "") | query }}{{ label "effects" . }}{{ end }}'
-        problem: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,consumergroup=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.consumergroup "") | query }}{{ label "problem" . }}{{ end }}'
-        problem_url: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,consumergroup=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.consumergroup "") | query }}{{ label "problem_url" . }}{{ end }}'
-        reason: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,consumergroup=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.consumergroup "") | query }}{{ label "reason" . }}{{ end }}'
-        runbook_url: '{{ $url := printf "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/%s.md" (or $labels.__name__ $labels.alertname "") }}{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,consumergroup=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.consumergroup "") | query }}{{ $url = or (label "runbook_url" .) $url }}{{ end }}{{ $url }}'
+        action: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,consumergroup=%q})` (or $labels.__name__ $labels.alertname "") $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.consumergroup "") | query }}{{ label "action" . }}{{ end }}'
+        as_of: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,consumergroup=%q})` (or $labels.__name__ $labels.alertname "") $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.consumergroup "") | query }}{{ value . | humanizeTimestamp | printf "%.19s UTC" }}{{ end }}'
+        effects: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,consumergroup=%q})` (or $labels.__name__ $labels.alertname "") $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.consumergroup "") | query }}{{ label "effects" . }}{{ end }}'
+        problem: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,consumergroup=%q})` (or $labels.__name__ $labels.alertname "") $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.consumergroup "") | query }}{{ label "problem" . }}{{ end }}'
+        problem_url: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,consumergroup=%q})` (or $labels.__name__ $labels.alertname "") $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.consumergroup "") | query }}{{ label "problem_url" . }}{{ end }}'
+        reason: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,consumergroup=%q})` (or $labels.__name__ $labels.alertname "") $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.consumergroup "") | query }}{{ label "reason" . }}{{ end }}'
+        runbook_url: '{{ $url := printf "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/%s.md" (or $labels.__name__ $labels.alertname "") }}{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,consumergroup=%q})` (or $labels.__name__ $labels.alertname "") $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.consumergroup "") | query }}{{ $url = or (label "runbook_url" .) $url }}{{ end }}{{ $url }}'
   - alert: KafkaConsumerGroupWillLoseMessages
     expr: |-
       label_replace(min by (kafka_cluster, cluster, consumergroup, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="KafkaConsumerGroupWillLoseMessages"})
@@ -205,11 +205,11 @@ groups:
       severity: warning
     annotations:
       description: |-
-        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaConsumerGroupWillLoseMessages",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,consumergroup=%q,first_step!=""})` (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.consumergroup "") | query -}}
+        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaConsumerGroupWillLoseMessages",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,consumergroup=%q,first_step!=""})` $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.consumergroup "") | query -}}
         {{ .Labels.explanation }}
         Do: {{ .Labels.first_step }}
         {{ else }}The retention policy will soon delete messages that group {{ reReplaceAll `[\p{Cc}\pZ]` " " (or $labels.consumergroup "") }} in cluster {{ $labels.kafka_cluster }} has not yet consumed. {{ end -}}
-        Since {{ $value | humanizeTimestamp | reReplaceAll `([.][0-9]+)? [+]0000` `` }}.
+        Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
       summary: |-
         Consumer group {{ reReplaceAll `[\p{Cc}\pZ]` " " (or $labels.consumergroup "") }} in cluster {{ $labels.kafka_cluster }} will lose messages
         {{- with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
@@ -228,11 +228,11 @@ groups:
       severity: '{{ $labels.severity }}'
     annotations:
       description: |-
-        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaConsumerGroupLagging",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,consumergroup=%q,first_step!=""})` (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.consumergroup "") | query -}}
+        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaConsumerGroupLagging",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,consumergroup=%q,first_step!=""})` $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.consumergroup "") | query -}}
         {{ .Labels.explanation }}
         Do: {{ .Labels.first_step }}
         {{ else }}Group {{ reReplaceAll `[\p{Cc}\pZ]` " " (or $labels.consumergroup "") }} in cluster {{ $labels.kafka_cluster }} has unread messages that have been waiting longer than its lag objective allows. The lag does not match any recurring pattern that evenkeel has learned for the group. {{ end -}}
-        Since {{ $value | humanizeTimestamp | reReplaceAll `([.][0-9]+)? [+]0000` `` }}.
+        Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
       summary: |-
         Consumer group {{ reReplaceAll `[\p{Cc}\pZ]` " " (or $labels.consumergroup "") }} in cluster {{ $labels.kafka_cluster }} is lagging
         {{- with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
@@ -251,11 +251,11 @@ groups:
       severity: warning
     annotations:
       description: |-
-        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaGroupMembersMissing",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,consumergroup=%q,first_step!=""})` (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.consumergroup "") | query -}}
+        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaGroupMembersMissing",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,consumergroup=%q,first_step!=""})` $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.consumergroup "") | query -}}
         {{ .Labels.explanation }}
         Do: {{ .Labels.first_step }}
         {{ else }}Group {{ reReplaceAll `[\p{Cc}\pZ]` " " (or $labels.consumergroup "") }} in cluster {{ $labels.kafka_cluster }} has fewer members than before, or its members keep rejoining. For example, a Kafka Connect worker may have stopped. {{ end -}}
-        Since {{ $value | humanizeTimestamp | reReplaceAll `([.][0-9]+)? [+]0000` `` }}.
+        Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
       summary: |-
         Group {{ reReplaceAll `[\p{Cc}\pZ]` " " (or $labels.consumergroup "") }} in cluster {{ $labels.kafka_cluster }} has lost members or keeps rebalancing
         {{- with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
@@ -274,22 +274,22 @@ groups:
       severity: '{{ $labels.severity }}'
     annotations:
       description: |-
-        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaTopicSilent",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,topic=%q,first_step!=""})` (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.topic "") | query -}}
+        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaTopicSilent",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,topic=%q,first_step!=""})` $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.topic "") | query -}}
         {{ .Labels.explanation }}
         Do: {{ .Labels.first_step }}
         {{ else }}Topic {{ $labels.topic }} in cluster {{ $labels.kafka_cluster }} has been idle for longer than expected. None of its partitions received a message in that time. {{ end -}}
-        Since {{ $value | humanizeTimestamp | reReplaceAll `([.][0-9]+)? [+]0000` `` }}.
+        Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
       summary: |-
         Topic {{ $labels.topic }} in cluster {{ $labels.kafka_cluster }} is not receiving messages
         {{- with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
       <<: &diagnosis4
-        action: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,topic=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.topic "") | query }}{{ label "action" . }}{{ end }}'
-        as_of: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,topic=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.topic "") | query }}{{ value . | humanizeTimestamp | reReplaceAll `([.][0-9]+)? [+]0000` `` }}{{ end }}'
-        effects: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,topic=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.topic "") | query }}{{ label "effects" . }}{{ end }}'
-        problem: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,topic=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.topic "") | query }}{{ label "problem" . }}{{ end }}'
-        problem_url: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,topic=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.topic "") | query }}{{ label "problem_url" . }}{{ end }}'
-        reason: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,topic=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.topic "") | query }}{{ label "reason" . }}{{ end }}'
-        runbook_url: '{{ $url := printf "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/%s.md" (or $labels.__name__ $labels.alertname "") }}{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,topic=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.topic "") | query }}{{ $url = or (label "runbook_url" .) $url }}{{ end }}{{ $url }}'
+        action: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,topic=%q})` (or $labels.__name__ $labels.alertname "") $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.topic "") | query }}{{ label "action" . }}{{ end }}'
+        as_of: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,topic=%q})` (or $labels.__name__ $labels.alertname "") $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.topic "") | query }}{{ value . | humanizeTimestamp | printf "%.19s UTC" }}{{ end }}'
+        effects: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,topic=%q})` (or $labels.__name__ $labels.alertname "") $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.topic "") | query }}{{ label "effects" . }}{{ end }}'
+        problem: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,topic=%q})` (or $labels.__name__ $labels.alertname "") $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.topic "") | query }}{{ label "problem" . }}{{ end }}'
+        problem_url: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,topic=%q})` (or $labels.__name__ $labels.alertname "") $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.topic "") | query }}{{ label "problem_url" . }}{{ end }}'
+        reason: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,topic=%q})` (or $labels.__name__ $labels.alertname "") $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.topic "") | query }}{{ label "reason" . }}{{ end }}'
+        runbook_url: '{{ $url := printf "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/%s.md" (or $labels.__name__ $labels.alertname "") }}{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,topic=%q})` (or $labels.__name__ $labels.alertname "") $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.topic "") | query }}{{ $url = or (label "runbook_url" .) $url }}{{ end }}{{ $url }}'
   - alert: KafkaTopicUnexpectedMessages
     expr: |-
       label_replace(min by (kafka_cluster, cluster, topic, kafka_cluster_id, severity) (kafka_problem_start_timestamp_seconds{alert="KafkaTopicUnexpectedMessages"})
@@ -304,11 +304,11 @@ groups:
       severity: '{{ $labels.severity }}'
     annotations:
       description: |-
-        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaTopicUnexpectedMessages",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,topic=%q,first_step!=""})` (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.topic "") | query -}}
+        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaTopicUnexpectedMessages",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,topic=%q,first_step!=""})` $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.topic "") | query -}}
         {{ .Labels.explanation }}
         Do: {{ .Labels.first_step }}
         {{ else }}Topic {{ $labels.topic }} in cluster {{ $labels.kafka_cluster }} received unexpected messages in the last hour. They may be dead-letter messages. evenkeel is configured to alert on any write to this topic. {{ end -}}
-        Since {{ $value | humanizeTimestamp | reReplaceAll `([.][0-9]+)? [+]0000` `` }}.
+        Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
       summary: |-
         Topic {{ $labels.topic }} in cluster {{ $labels.kafka_cluster }} received unexpected messages
         {{- with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
@@ -325,11 +325,11 @@ groups:
       severity: critical
     annotations:
       description: |-
-        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaMetadataLost",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,first_step!=""})` (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") | query -}}
+        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaMetadataLost",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,first_step!=""})` $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") | query -}}
         {{ .Labels.explanation }}
         Do: {{ .Labels.first_step }}
         {{ else }}Cluster {{ $labels.kafka_cluster }} has a new cluster ID, or has lost its metadata log or all of its topics at once. Unless it was replaced on purpose, restore the metadata, and do not delete meta.properties or format any disk. {{ end -}}
-        Since {{ $value | humanizeTimestamp | reReplaceAll `([.][0-9]+)? [+]0000` `` }}.
+        Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
       summary: |-
         Cluster {{ $labels.kafka_cluster }} has lost its metadata
         {{- with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
@@ -350,11 +350,11 @@ groups:
       severity: critical
     annotations:
       description: |-
-        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaClusterUnreachable",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,first_step!=""})` (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") | query -}}
+        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaClusterUnreachable",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,first_step!=""})` $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") | query -}}
         {{ .Labels.explanation }}
         Do: {{ .Labels.first_step }}
         {{ else }}evenkeel cannot reach any of the brokers in cluster {{ $labels.kafka_cluster }}, or cannot open new connections to them.{{ range query `group by (kafka_cluster, cluster, status) (kafka_broker_status{status!="alive"} == 1)` }}{{ if and (eq .Labels.kafka_cluster $labels.kafka_cluster) (eq .Labels.cluster $labels.cluster) (eq .Labels.broker $labels.broker) }} Status: {{ .Labels.status }}.{{ end }}{{ end }} {{ end -}}
-        Since {{ $value | humanizeTimestamp | reReplaceAll `([.][0-9]+)? [+]0000` `` }}.
+        Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
       summary: |-
         All brokers in cluster {{ $labels.kafka_cluster }} are unreachable
         {{- with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
@@ -369,11 +369,11 @@ groups:
       severity: critical
     annotations:
       description: |-
-        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaOfflinePartitions",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,first_step!=""})` (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") | query -}}
+        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaOfflinePartitions",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,first_step!=""})` $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") | query -}}
         {{ .Labels.explanation }}
         Do: {{ .Labels.first_step }}
         {{ else }}Cluster {{ $labels.kafka_cluster }} has no leader for {{ $count := "some" }}{{ range query `max by (kafka_cluster, cluster) (kafka_offline_partitions)` }}{{ if and .Value (eq .Labels.kafka_cluster $labels.kafka_cluster) (eq .Labels.cluster $labels.cluster) }}{{ $count = .Value }}{{ end }}{{ end }}{{ print $count | reReplaceAll `^(\d+)(\d{3})$` `$1,$2` }} of its partitions. Clients cannot produce to or consume from the affected partitions. {{ end -}}
-        Since {{ $value | humanizeTimestamp | reReplaceAll `([.][0-9]+)? [+]0000` `` }}.
+        Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
       summary: |-
         Partitions in cluster {{ $labels.kafka_cluster }} are offline
         {{- with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
@@ -388,11 +388,11 @@ groups:
       severity: critical
     annotations:
       description: |-
-        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaUnderMinISR",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,first_step!=""})` (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") | query -}}
+        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaUnderMinISR",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,first_step!=""})` $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") | query -}}
         {{ .Labels.explanation }}
         Do: {{ .Labels.first_step }}
         {{ else }}The number of in-sync replicas is below min.insync.replicas for {{ $count := "some" }}{{ range query `max by (kafka_cluster, cluster) (kafka_under_min_isr_partitions)` }}{{ if and .Value (eq .Labels.kafka_cluster $labels.kafka_cluster) (eq .Labels.cluster $labels.cluster) }}{{ $count = .Value }}{{ end }}{{ end }}{{ print $count | reReplaceAll `^(\d+)(\d{3})$` `$1,$2` }} of the partitions in cluster {{ $labels.kafka_cluster }}. In Kafka 3.7 and later, consumers do not receive new messages from these partitions. {{ end -}}
-        Since {{ $value | humanizeTimestamp | reReplaceAll `([.][0-9]+)? [+]0000` `` }}.
+        Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
       summary: |-
         Partitions in cluster {{ $labels.kafka_cluster }} are rejecting writes with acks=all
         {{- with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
@@ -407,11 +407,11 @@ groups:
       severity: critical
     annotations:
       description: |-
-        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaNoController",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,first_step!=""})` (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") | query -}}
+        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaNoController",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,first_step!=""})` $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") | query -}}
         {{ .Labels.explanation }}
         Do: {{ .Labels.first_step }}
         {{ else }}Leaders cannot be elected in cluster {{ $labels.kafka_cluster }}. If a broker fails now, the partitions it leads will go offline. Topics cannot be created or changed. {{ end -}}
-        Since {{ $value | humanizeTimestamp | reReplaceAll `([.][0-9]+)? [+]0000` `` }}.
+        Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
       summary: |-
         Cluster {{ $labels.kafka_cluster }} has no active controller
         {{- with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
@@ -426,11 +426,11 @@ groups:
       severity: critical
     annotations:
       description: |-
-        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaMetadataOutdated",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,first_step!=""})` (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") | query -}}
+        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaMetadataOutdated",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,first_step!=""})` $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") | query -}}
         {{ .Labels.explanation }}
         Do: {{ .Labels.first_step }}
         {{ else }}A broker in cluster {{ $labels.kafka_cluster }} is not receiving updates from the controller. Clients cannot access some partitions that are new or have a new leader. {{ end -}}
-        Since {{ $value | humanizeTimestamp | reReplaceAll `([.][0-9]+)? [+]0000` `` }}.
+        Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
       summary: |-
         A broker in cluster {{ $labels.kafka_cluster }} has outdated or no metadata
         {{- with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
@@ -445,11 +445,11 @@ groups:
       severity: critical
     annotations:
       description: |-
-        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaUncleanElection",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,first_step!=""})` (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") | query -}}
+        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaUncleanElection",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,first_step!=""})` $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") | query -}}
         {{ .Labels.explanation }}
         Do: {{ .Labels.first_step }}
         {{ else }}Cluster {{ $labels.kafka_cluster }} elected a leader from outside the ISR, or the log of a partition was truncated. See the evenkeel log for the affected partitions. {{ end -}}
-        Since {{ $value | humanizeTimestamp | reReplaceAll `([.][0-9]+)? [+]0000` `` }}.
+        Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
       summary: |-
         Messages were lost in cluster {{ $labels.kafka_cluster }}
         {{- with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
@@ -464,11 +464,11 @@ groups:
       severity: critical
     annotations:
       description: |-
-        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaManyBrokersDown",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,first_step!=""})` (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") | query -}}
+        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaManyBrokersDown",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,first_step!=""})` $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") | query -}}
         {{ .Labels.explanation }}
         Do: {{ .Labels.first_step }}
         {{ else }}In cluster {{ $labels.kafka_cluster }}, {{ $count := "some" }}{{ range query `count by (kafka_cluster, cluster) (max by (kafka_cluster, cluster, broker) (kafka_broker_registered) == 0 and on (kafka_cluster, cluster, broker) max by (kafka_cluster, cluster, broker) (4 * kafka_broker_replicas) >= on (kafka_cluster, cluster) group_left avg by (kafka_cluster, cluster) (kafka_broker_replicas > 0))` }}{{ if and .Value (eq .Labels.kafka_cluster $labels.kafka_cluster) (eq .Labels.cluster $labels.cluster) }}{{ $count = .Value }}{{ end }}{{ end }}{{ print $count | reReplaceAll `^(\d+)(\d{3})$` `$1,$2` }} brokers that host replicas are down. The outage affects an entire rack or more than a tenth of the cluster. {{ end -}}
-        Since {{ $value | humanizeTimestamp | reReplaceAll `([.][0-9]+)? [+]0000` `` }}.
+        Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
       summary: |-
         Several brokers in cluster {{ $labels.kafka_cluster }} are down
         {{- with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
@@ -483,11 +483,11 @@ groups:
       severity: warning
     annotations:
       description: |-
-        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaClusterReplaced",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,first_step!=""})` (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") | query -}}
+        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaClusterReplaced",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,first_step!=""})` $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") | query -}}
         {{ .Labels.explanation }}
         Do: {{ .Labels.first_step }}
         {{ else }}The addresses of cluster {{ $labels.kafka_cluster }} lead to a new cluster, which may not have the earlier messages. If that was planned, run evenkeel accept. {{ end -}}
-        Since {{ $value | humanizeTimestamp | reReplaceAll `([.][0-9]+)? [+]0000` `` }}.
+        Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
       summary: |-
         Cluster {{ $labels.kafka_cluster }} was replaced
         {{- with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
@@ -502,22 +502,22 @@ groups:
       severity: warning
     annotations:
       description: |-
-        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaBrokerDown",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q,first_step!=""})` (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.broker "") | query -}}
+        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaBrokerDown",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q,first_step!=""})` $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.broker "") | query -}}
         {{ .Labels.explanation }}
         Do: {{ .Labels.first_step }}
         {{ else }}Broker {{ $labels.broker }} in cluster {{ $labels.kafka_cluster }} has replicas assigned to it but is not registered. {{ end -}}
-        Since {{ $value | humanizeTimestamp | reReplaceAll `([.][0-9]+)? [+]0000` `` }}.
+        Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
       summary: |-
         Broker {{ $labels.broker }} in cluster {{ $labels.kafka_cluster }} is down
         {{- with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
       <<: &diagnosis5
-        action: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.broker "") | query }}{{ label "action" . }}{{ end }}'
-        as_of: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.broker "") | query }}{{ value . | humanizeTimestamp | reReplaceAll `([.][0-9]+)? [+]0000` `` }}{{ end }}'
-        effects: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.broker "") | query }}{{ label "effects" . }}{{ end }}'
-        problem: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.broker "") | query }}{{ label "problem" . }}{{ end }}'
-        problem_url: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.broker "") | query }}{{ label "problem_url" . }}{{ end }}'
-        reason: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.broker "") | query }}{{ label "reason" . }}{{ end }}'
-        runbook_url: '{{ $url := printf "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/%s.md" (or $labels.__name__ $labels.alertname "") }}{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.broker "") | query }}{{ $url = or (label "runbook_url" .) $url }}{{ end }}{{ $url }}'
+        action: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q})` (or $labels.__name__ $labels.alertname "") $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.broker "") | query }}{{ label "action" . }}{{ end }}'
+        as_of: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q})` (or $labels.__name__ $labels.alertname "") $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.broker "") | query }}{{ value . | humanizeTimestamp | printf "%.19s UTC" }}{{ end }}'
+        effects: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q})` (or $labels.__name__ $labels.alertname "") $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.broker "") | query }}{{ label "effects" . }}{{ end }}'
+        problem: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q})` (or $labels.__name__ $labels.alertname "") $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.broker "") | query }}{{ label "problem" . }}{{ end }}'
+        problem_url: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q})` (or $labels.__name__ $labels.alertname "") $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.broker "") | query }}{{ label "problem_url" . }}{{ end }}'
+        reason: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q})` (or $labels.__name__ $labels.alertname "") $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.broker "") | query }}{{ label "reason" . }}{{ end }}'
+        runbook_url: '{{ $url := printf "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/%s.md" (or $labels.__name__ $labels.alertname "") }}{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q})` (or $labels.__name__ $labels.alertname "") $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.broker "") | query }}{{ $url = or (label "runbook_url" .) $url }}{{ end }}{{ $url }}'
   - alert: KafkaBrokerUnreachable
     expr: |-
       label_replace(max by (kafka_cluster, cluster, broker, kafka_cluster_id) (kafka_problem_start_timestamp_seconds{alert="KafkaBrokerUnreachable"}), "__name__", "KafkaBrokerUnreachable", "", "")
@@ -534,11 +534,11 @@ groups:
       severity: warning
     annotations:
       description: |-
-        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaBrokerUnreachable",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q,first_step!=""})` (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.broker "") | query -}}
+        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaBrokerUnreachable",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q,first_step!=""})` $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.broker "") | query -}}
         {{ .Labels.explanation }}
         Do: {{ .Labels.first_step }}
         {{ else }}Broker {{ $labels.broker }} in cluster {{ $labels.kafka_cluster }} is registered, but evenkeel cannot reach it or cannot open new connections to it.{{ range query `group by (kafka_cluster, cluster, status, broker) (kafka_broker_status{status!="alive"} == 1)` }}{{ if and (eq .Labels.kafka_cluster $labels.kafka_cluster) (eq .Labels.cluster $labels.cluster) (eq .Labels.broker $labels.broker) }} Status: {{ .Labels.status }}.{{ end }}{{ end }} {{ end -}}
-        Since {{ $value | humanizeTimestamp | reReplaceAll `([.][0-9]+)? [+]0000` `` }}.
+        Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
       summary: |-
         Broker {{ $labels.broker }} in cluster {{ $labels.kafka_cluster }} is unreachable
         {{- with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
@@ -553,11 +553,11 @@ groups:
       severity: critical
     annotations:
       description: |-
-        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaBrokerAcceptsNothing",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q,first_step!=""})` (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.broker "") | query -}}
+        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaBrokerAcceptsNothing",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q,first_step!=""})` $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.broker "") | query -}}
         {{ .Labels.explanation }}
         Do: {{ .Labels.first_step }}
         {{ else }}Broker {{ $labels.broker }} in cluster {{ $labels.kafka_cluster }} is responding to requests but is not acknowledging messages. Its disk may be hung. {{ end -}}
-        Since {{ $value | humanizeTimestamp | reReplaceAll `([.][0-9]+)? [+]0000` `` }}.
+        Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
       summary: |-
         Broker {{ $labels.broker }} in cluster {{ $labels.kafka_cluster }} is not accepting messages
         {{- with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
@@ -572,11 +572,11 @@ groups:
       severity: warning
     annotations:
       description: |-
-        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaBrokerNotReady",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q,first_step!=""})` (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.broker "") | query -}}
+        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaBrokerNotReady",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q,first_step!=""})` $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.broker "") | query -}}
         {{ .Labels.explanation }}
         Do: {{ .Labels.first_step }}
         {{ else }}Broker {{ $labels.broker }} in cluster {{ $labels.kafka_cluster }} keeps reporting that it is not ready, for example because it is still loading consumer groups. {{ end -}}
-        Since {{ $value | humanizeTimestamp | reReplaceAll `([.][0-9]+)? [+]0000` `` }}.
+        Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
       summary: |-
         Broker {{ $labels.broker }} in cluster {{ $labels.kafka_cluster }} is not serving some of its groups or partitions
         {{- with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
@@ -591,11 +591,11 @@ groups:
       severity: warning
     annotations:
       description: |-
-        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaLogDirOffline",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q,first_step!=""})` (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.broker "") | query -}}
+        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaLogDirOffline",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q,first_step!=""})` $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.broker "") | query -}}
         {{ .Labels.explanation }}
         Do: {{ .Labels.first_step }}
         {{ else }}Broker {{ $labels.broker }} in cluster {{ $labels.kafka_cluster }} has taken a log directory offline. Any replicas in that directory are also offline. {{ end -}}
-        Since {{ $value | humanizeTimestamp | reReplaceAll `([.][0-9]+)? [+]0000` `` }}.
+        Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
       summary: |-
         Broker {{ $labels.broker }} in cluster {{ $labels.kafka_cluster }} has a failed log directory
         {{- with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
@@ -610,11 +610,11 @@ groups:
       severity: '{{ $labels.severity }}'
     annotations:
       description: |-
-        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaDiskFilling",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q,first_step!=""})` (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.broker "") | query -}}
+        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaDiskFilling",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q,first_step!=""})` $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.broker "") | query -}}
         {{ .Labels.explanation }}
         Do: {{ .Labels.first_step }}
         {{ else }}A disk on broker {{ $labels.broker }} in cluster {{ $labels.kafka_cluster }} is nearly full or will be full within 36 hours. When the disk fills up, the broker will shut down or take the log directory offline. {{ end -}}
-        Since {{ $value | humanizeTimestamp | reReplaceAll `([.][0-9]+)? [+]0000` `` }}.
+        Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
       summary: |-
         Broker {{ $labels.broker }} in cluster {{ $labels.kafka_cluster }} is running out of disk space
         {{- with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
@@ -629,11 +629,11 @@ groups:
       severity: warning
     annotations:
       description: |-
-        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaUnderReplicated",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,first_step!=""})` (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") | query -}}
+        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaUnderReplicated",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,first_step!=""})` $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") | query -}}
         {{ .Labels.explanation }}
         Do: {{ .Labels.first_step }}
         {{ else }}Replicas are out of sync for {{ $count := "some" }}{{ range query `max by (kafka_cluster, cluster) (kafka_under_replicated_partitions{reason="lagging"})` }}{{ if and .Value (eq .Labels.kafka_cluster $labels.kafka_cluster) (eq .Labels.cluster $labels.cluster) }}{{ $count = .Value }}{{ end }}{{ end }}{{ print $count | reReplaceAll `^(\d+)(\d{3})$` `$1,$2` }} of the partitions in cluster {{ $labels.kafka_cluster }}, although the brokers that host them are running. {{ end -}}
-        Since {{ $value | humanizeTimestamp | reReplaceAll `([.][0-9]+)? [+]0000` `` }}.
+        Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
       summary: |-
         Partitions in cluster {{ $labels.kafka_cluster }} have lagging replicas
         {{- with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
@@ -648,11 +648,11 @@ groups:
       severity: warning
     annotations:
       description: |-
-        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaBrokerSlow",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q,first_step!=""})` (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.broker "") | query -}}
+        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaBrokerSlow",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q,first_step!=""})` $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.broker "") | query -}}
         {{ .Labels.explanation }}
         Do: {{ .Labels.first_step }}
         {{ else }}Broker {{ $labels.broker }} in cluster {{ $labels.kafka_cluster }} has repeatedly responded much more slowly than the other brokers. {{ end -}}
-        Since {{ $value | humanizeTimestamp | reReplaceAll `([.][0-9]+)? [+]0000` `` }}.
+        Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
       summary: |-
         Broker {{ $labels.broker }} in cluster {{ $labels.kafka_cluster }} is slow
         {{- with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
@@ -667,11 +667,11 @@ groups:
       severity: warning
     annotations:
       description: |-
-        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaWritesSlow",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,first_step!=""})` (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") | query -}}
+        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaWritesSlow",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,first_step!=""})` $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") | query -}}
         {{ .Labels.explanation }}
         Do: {{ .Labels.first_step }}
         {{ else }}A broker in cluster {{ $labels.kafka_cluster }} is taking {{ $count := "some" }}{{ range query `max by (kafka_cluster, cluster) (kafka_probe_recent_acknowledgment_seconds)` }}{{ if and .Value (eq .Labels.kafka_cluster $labels.kafka_cluster) (eq .Labels.cluster $labels.cluster) }}{{ $count = .Value }}{{ end }}{{ end }}{{ print $count | reReplaceAll `^(\d+)(\d{3})$` `$1,$2` }} seconds to acknowledge a message with acks=all. {{ end -}}
-        Since {{ $value | humanizeTimestamp | reReplaceAll `([.][0-9]+)? [+]0000` `` }}.
+        Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
       summary: |-
         Writes to cluster {{ $labels.kafka_cluster }} are slow
         {{- with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
@@ -686,11 +686,11 @@ groups:
       severity: warning
     annotations:
       description: |-
-        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaISRFlapping",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q,first_step!=""})` (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.broker "") | query -}}
+        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaISRFlapping",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q,first_step!=""})` $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.broker "") | query -}}
         {{ .Labels.explanation }}
         Do: {{ .Labels.first_step }}
         {{ else }}Broker {{ $labels.broker }} in cluster {{ $labels.kafka_cluster }} or its followers have stalled or dropped out of the ISR repeatedly in the last 30 minutes, or a stall does not end. {{ end -}}
-        Since {{ $value | humanizeTimestamp | reReplaceAll `([.][0-9]+)? [+]0000` `` }}.
+        Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
       summary: |-
         Replication keeps falling behind on broker {{ $labels.broker }} in cluster {{ $labels.kafka_cluster }}
         {{- with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
@@ -705,11 +705,11 @@ groups:
       severity: warning
     annotations:
       description: |-
-        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaBrokerFlapping",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q,first_step!=""})` (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.broker "") | query -}}
+        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaBrokerFlapping",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,broker=%q,first_step!=""})` $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.broker "") | query -}}
         {{ .Labels.explanation }}
         Do: {{ .Labels.first_step }}
         {{ else }}Broker {{ $labels.broker }} in cluster {{ $labels.kafka_cluster }} has re-registered repeatedly in the last hour. {{ end -}}
-        Since {{ $value | humanizeTimestamp | reReplaceAll `([.][0-9]+)? [+]0000` `` }}.
+        Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
       summary: |-
         Broker {{ $labels.broker }} in cluster {{ $labels.kafka_cluster }} keeps restarting
         {{- with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
@@ -724,11 +724,11 @@ groups:
       severity: warning
     annotations:
       description: |-
-        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaControllerFlapping",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,first_step!=""})` (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") | query -}}
+        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaControllerFlapping",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,first_step!=""})` $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") | query -}}
         {{ .Labels.explanation }}
         Do: {{ .Labels.first_step }}
         {{ else }}The controllers or the ZooKeeper servers of cluster {{ $labels.kafka_cluster }} keep electing a new leader. During each election, partitions cannot get new leaders. {{ end -}}
-        Since {{ $value | humanizeTimestamp | reReplaceAll `([.][0-9]+)? [+]0000` `` }}.
+        Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
       summary: |-
         The active controller or the ZooKeeper leader of cluster {{ $labels.kafka_cluster }} keeps changing
         {{- with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
@@ -743,11 +743,11 @@ groups:
       severity: warning
     annotations:
       description: |-
-        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaLeadershipImbalanced",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,first_step!=""})` (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") | query -}}
+        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaLeadershipImbalanced",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,first_step!=""})` $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") | query -}}
         {{ .Labels.explanation }}
         Do: {{ .Labels.first_step }}
         {{ else }}For {{ $count := "some" }}{{ range query `max by (kafka_cluster, cluster) (kafka_not_preferred_partitions{electable="true"})` }}{{ if and .Value (eq .Labels.kafka_cluster $labels.kafka_cluster) (eq .Labels.cluster $labels.cluster) }}{{ $count = .Value }}{{ end }}{{ end }}{{ print $count | reReplaceAll `^(\d+)(\d{3})$` `$1,$2` }} of the partitions in cluster {{ $labels.kafka_cluster }}, the preferred leader is in sync but is not the current leader. {{ end -}}
-        Since {{ $value | humanizeTimestamp | reReplaceAll `([.][0-9]+)? [+]0000` `` }}.
+        Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
       summary: |-
         Partition leadership in cluster {{ $labels.kafka_cluster }} is imbalanced
         {{- with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
@@ -762,11 +762,11 @@ groups:
       severity: warning
     annotations:
       description: |-
-        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaQuorumAtRisk",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,first_step!=""})` (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") | query -}}
+        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaQuorumAtRisk",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,first_step!=""})` $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") | query -}}
         {{ .Labels.explanation }}
         Do: {{ .Labels.first_step }}
         {{ else }}A KRaft controller in cluster {{ $labels.kafka_cluster }} is not keeping up with the quorum leader. If another controller fails, there will be no active controller. {{ end -}}
-        Since {{ $value | humanizeTimestamp | reReplaceAll `([.][0-9]+)? [+]0000` `` }}.
+        Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
       summary: |-
         The controller quorum in cluster {{ $labels.kafka_cluster }} cannot tolerate another failure
         {{- with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
@@ -781,11 +781,11 @@ groups:
       severity: warning
     annotations:
       description: |-
-        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaCertificateExpiring",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,first_step!=""})` (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") | query -}}
+        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaCertificateExpiring",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,first_step!=""})` $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") | query -}}
         {{ .Labels.explanation }}
         Do: {{ .Labels.first_step }}
         {{ else }}In cluster {{ $labels.kafka_cluster }}, a certificate used by a broker, ZooKeeper or evenkeel expires within 14 days. Once the certificate has expired, new connections will fail. {{ end -}}
-        Since {{ $value | humanizeTimestamp | reReplaceAll `([.][0-9]+)? [+]0000` `` }}.
+        Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
       summary: |-
         A certificate for cluster {{ $labels.kafka_cluster }} expires soon
         {{- with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
@@ -800,11 +800,11 @@ groups:
       severity: warning
     annotations:
       description: |-
-        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaMigrationStalled",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,first_step!=""})` (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") | query -}}
+        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaMigrationStalled",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,first_step!=""})` $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") | query -}}
         {{ .Labels.explanation }}
         Do: {{ .Labels.first_step }}
         {{ else }}All brokers in cluster {{ $labels.kafka_cluster }} are in migration mode, but no KRaft controller has taken over. {{ end -}}
-        Since {{ $value | humanizeTimestamp | reReplaceAll `([.][0-9]+)? [+]0000` `` }}.
+        Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
       summary: |-
         The migration of cluster {{ $labels.kafka_cluster }} to KRaft has not started
         {{- with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
@@ -819,11 +819,11 @@ groups:
       severity: warning
     annotations:
       description: |-
-        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaBrokerLossRisk",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,first_step!=""})` (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") | query -}}
+        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaBrokerLossRisk",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,first_step!=""})` $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") | query -}}
         {{ .Labels.explanation }}
         Do: {{ .Labels.first_step }}
         {{ else }}Losing a single broker in cluster {{ $labels.kafka_cluster }} would take partitions offline, block writes or break the controller quorum. {{ end -}}
-        Since {{ $value | humanizeTimestamp | reReplaceAll `([.][0-9]+)? [+]0000` `` }}.
+        Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
       summary: |-
         Cluster {{ $labels.kafka_cluster }} would not survive the loss of a broker
         {{- with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
@@ -838,11 +838,11 @@ groups:
       severity: warning
     annotations:
       description: |-
-        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaRackLossRisk",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,first_step!=""})` (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") | query -}}
+        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaRackLossRisk",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,first_step!=""})` $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") | query -}}
         {{ .Labels.explanation }}
         Do: {{ .Labels.first_step }}
         {{ else }}Losing a single rack in cluster {{ $labels.kafka_cluster }} would take partitions offline, block writes or break the controller quorum. {{ end -}}
-        Since {{ $value | humanizeTimestamp | reReplaceAll `([.][0-9]+)? [+]0000` `` }}.
+        Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
       summary: |-
         Cluster {{ $labels.kafka_cluster }} would not survive the loss of a rack
         {{- with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
@@ -857,11 +857,11 @@ groups:
       severity: warning
     annotations:
       description: |-
-        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaUncleanElectionRisk",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,first_step!=""})` (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") | query -}}
+        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaUncleanElectionRisk",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,first_step!=""})` $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") | query -}}
         {{ .Labels.explanation }}
         Do: {{ .Labels.first_step }}
         {{ else }}Some topics in cluster {{ $labels.kafka_cluster }} can lose acknowledged messages if their last in-sync replica fails. {{ end -}}
-        Since {{ $value | humanizeTimestamp | reReplaceAll `([.][0-9]+)? [+]0000` `` }}.
+        Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
       summary: |-
         Topics in cluster {{ $labels.kafka_cluster }} allow unclean leader elections
         {{- with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
@@ -876,11 +876,11 @@ groups:
       severity: warning
     annotations:
       description: |-
-        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaLeftoverThrottleRisk",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,first_step!=""})` (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") | query -}}
+        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaLeftoverThrottleRisk",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,first_step!=""})` $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") | query -}}
         {{ .Labels.explanation }}
         Do: {{ .Labels.first_step }}
         {{ else }}If replicas in cluster {{ $labels.kafka_cluster }} fall out of sync, they will catch up slowly or not at all. {{ end -}}
-        Since {{ $value | humanizeTimestamp | reReplaceAll `([.][0-9]+)? [+]0000` `` }}.
+        Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
       summary: |-
         A replication throttle was left behind in cluster {{ $labels.kafka_cluster }}
         {{- with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
@@ -895,11 +895,11 @@ groups:
       severity: warning
     annotations:
       description: |-
-        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaStalledReassignmentRisk",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,first_step!=""})` (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") | query -}}
+        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaStalledReassignmentRisk",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,first_step!=""})` $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") | query -}}
         {{ .Labels.explanation }}
         Do: {{ .Labels.first_step }}
         {{ else }}The new replicas of a partition in cluster {{ $labels.kafka_cluster }} are not catching up with their leader. {{ end -}}
-        Since {{ $value | humanizeTimestamp | reReplaceAll `([.][0-9]+)? [+]0000` `` }}.
+        Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
       summary: |-
         A reassignment in cluster {{ $labels.kafka_cluster }} is not making progress
         {{- with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
@@ -914,11 +914,11 @@ groups:
       severity: warning
     annotations:
       description: |-
-        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaHangingTransactionRisk",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,first_step!=""})` (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") | query -}}
+        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="KafkaHangingTransactionRisk",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,first_step!=""})` $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") | query -}}
         {{ .Labels.explanation }}
         Do: {{ .Labels.first_step }}
         {{ else }}A transaction in cluster {{ $labels.kafka_cluster }} has exceeded its timeout. It is blocking read_committed consumers and log compaction. {{ end -}}
-        Since {{ $value | humanizeTimestamp | reReplaceAll `([.][0-9]+)? [+]0000` `` }}.
+        Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
       summary: |-
         A transaction is hanging in cluster {{ $labels.kafka_cluster }}
         {{- with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
@@ -941,11 +941,11 @@ groups:
       severity: critical
     annotations:
       description: |-
-        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="ZooKeeperQuorumLost",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,first_step!=""})` (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") | query -}}
+        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="ZooKeeperQuorumLost",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,first_step!=""})` $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") | query -}}
         {{ .Labels.explanation }}
         Do: {{ .Labels.first_step }}
         {{ else }}Kafka cannot elect leaders or change topics, and brokers drop out of the cluster when their ZooKeeper sessions expire. {{ end -}}
-        Since {{ $value | humanizeTimestamp | reReplaceAll `([.][0-9]+)? [+]0000` `` }}.
+        Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
       summary: |-
         The ZooKeeper ensemble for cluster {{ $labels.kafka_cluster }} has no quorum
         {{- with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
@@ -960,11 +960,11 @@ groups:
       severity: critical
     annotations:
       description: |-
-        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="ZooKeeperMultipleLeaders",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,first_step!=""})` (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") | query -}}
+        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="ZooKeeperMultipleLeaders",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,first_step!=""})` $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") | query -}}
         {{ .Labels.explanation }}
         Do: {{ .Labels.first_step }}
         {{ else }}The ZooKeeper servers configured for cluster {{ $labels.kafka_cluster }} belong to different ensembles with different data. {{ end -}}
-        Since {{ $value | humanizeTimestamp | reReplaceAll `([.][0-9]+)? [+]0000` `` }}.
+        Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
       summary: |-
         The ZooKeeper ensemble for cluster {{ $labels.kafka_cluster }} has multiple leaders
         {{- with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
@@ -985,11 +985,11 @@ groups:
       severity: warning
     annotations:
       description: |-
-        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="ZooKeeperQuorumAtRisk",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,first_step!=""})` (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") | query -}}
+        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="ZooKeeperQuorumAtRisk",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,first_step!=""})` $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") | query -}}
         {{ .Labels.explanation }}
         Do: {{ .Labels.first_step }}
         {{ else }}If another ZooKeeper server fails, the ensemble for cluster {{ $labels.kafka_cluster }} will lose its quorum. {{ end -}}
-        Since {{ $value | humanizeTimestamp | reReplaceAll `([.][0-9]+)? [+]0000` `` }}.
+        Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
       summary: |-
         The ZooKeeper ensemble for cluster {{ $labels.kafka_cluster }} cannot tolerate another failure
         {{- with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
@@ -1004,19 +1004,19 @@ groups:
       severity: warning
     annotations:
       description: |-
-        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="ZooKeeperSlow",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,zk_server=%q,first_step!=""})` (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.zk_server "") | query -}}
+        {{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert="ZooKeeperSlow",kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,zk_server=%q,first_step!=""})` $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.zk_server "") | query -}}
         {{ .Labels.explanation }}
         Do: {{ .Labels.first_step }}
         {{ else }}ZooKeeper server {{ $labels.zk_server }} in cluster {{ $labels.kafka_cluster }} has a persistent request backlog. {{ end -}}
-        Since {{ $value | humanizeTimestamp | reReplaceAll `([.][0-9]+)? [+]0000` `` }}.
+        Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
       summary: |-
         ZooKeeper server {{ $labels.zk_server }} in cluster {{ $labels.kafka_cluster }} is slow
         {{- with $labels.cluster }} ({{ . }}){{ end }}{{ with $labels.kafka_cluster_id }}{{ range printf `topk(1, evenkeel_cluster_known{kafka_cluster_id=%q})` . | query }} (at {{ .Labels.address }}){{ end }}{{ end }}
       <<: &diagnosis6
-        action: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,zk_server=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.zk_server "") | query }}{{ label "action" . }}{{ end }}'
-        as_of: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,zk_server=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.zk_server "") | query }}{{ value . | humanizeTimestamp | reReplaceAll `([.][0-9]+)? [+]0000` `` }}{{ end }}'
-        effects: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,zk_server=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.zk_server "") | query }}{{ label "effects" . }}{{ end }}'
-        problem: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,zk_server=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.zk_server "") | query }}{{ label "problem" . }}{{ end }}'
-        problem_url: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,zk_server=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.zk_server "") | query }}{{ label "problem_url" . }}{{ end }}'
-        reason: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,zk_server=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.zk_server "") | query }}{{ label "reason" . }}{{ end }}'
-        runbook_url: '{{ $url := printf "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/%s.md" (or $labels.__name__ $labels.alertname "") }}{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,zk_server=%q})` (or $labels.__name__ $labels.alertname "") (or $labels.kafka_cluster "") (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.zk_server "") | query }}{{ $url = or (label "runbook_url" .) $url }}{{ end }}{{ $url }}'
+        action: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,zk_server=%q})` (or $labels.__name__ $labels.alertname "") $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.zk_server "") | query }}{{ label "action" . }}{{ end }}'
+        as_of: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,zk_server=%q})` (or $labels.__name__ $labels.alertname "") $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.zk_server "") | query }}{{ value . | humanizeTimestamp | printf "%.19s UTC" }}{{ end }}'
+        effects: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,zk_server=%q})` (or $labels.__name__ $labels.alertname "") $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.zk_server "") | query }}{{ label "effects" . }}{{ end }}'
+        problem: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,zk_server=%q})` (or $labels.__name__ $labels.alertname "") $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.zk_server "") | query }}{{ label "problem" . }}{{ end }}'
+        problem_url: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,zk_server=%q})` (or $labels.__name__ $labels.alertname "") $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.zk_server "") | query }}{{ label "problem_url" . }}{{ end }}'
+        reason: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,zk_server=%q})` (or $labels.__name__ $labels.alertname "") $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.zk_server "") | query }}{{ label "reason" . }}{{ end }}'
+        runbook_url: '{{ $url := printf "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/%s.md" (or $labels.__name__ $labels.alertname "") }}{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,kafka_cluster_id=%q,zk_server=%q})` (or $labels.__name__ $labels.alertname "") $labels.kafka_cluster (or $labels.cluster "") (or $labels.kafka_cluster_id "") (or $labels.zk_server "") | query }}{{ $url = or (label "runbook_url" .) $url }}{{ end }}{{ $url }}'
