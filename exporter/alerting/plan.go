@@ -109,8 +109,34 @@ func ruleFiles(cfg config.Alerts) ([]alerts.File, error) {
 	if err != nil {
 		return nil, err
 	}
+	if err := checkExtraNames(extra, cfg); err != nil {
+		return nil, err
+	}
 	extra, err = alerts.Override(extra, cfg)
 	return append(builtIn, extra...), err
+}
+
+// checkExtraNames rejects the names of enabled built-in alerts, because diagnoses and overrides find a rule by its name.
+func checkExtraNames(files []alerts.File, cfg config.Alerts) error {
+	table, err := alerts.Table(cfg.Overrides)
+	if err != nil {
+		return err
+	}
+	for _, f := range files {
+		groups, errs := parseGroups(f.Content, true)
+		if len(errs) > 0 {
+			return fmt.Errorf("rule file %s: %w", f.Name, errs[0])
+		}
+		for _, g := range groups.Groups {
+			for _, r := range g.Rules {
+				if a, exists := table[r.Alert]; exists && !a.Disabled {
+					return fmt.Errorf("alerts.extra_rule_files: %s: %s is a built-in alert; rename your rule, or change the built-in one with alerts.overrides",
+						f.Name, r.Alert)
+				}
+			}
+		}
+	}
+	return nil
 }
 
 func readRuleFiles(key string, names []string) (files []alerts.File, err error) {

@@ -78,3 +78,19 @@ func TestExtraRuleFiles(t *testing.T) {
 		t.Errorf("got %d files for %d built-in ones, want one more with the labels: %v", len(all), len(builtIn), err)
 	}
 }
+
+func TestExtraRuleWithBuiltInName(t *testing.T) {
+	const name = "KafkaBrokerDown"
+	file := filepath.Join(t.TempDir(), "extra.yml")
+	if err := os.WriteFile(file, []byte("groups: [{name: g, rules: [{alert: "+name+", expr: kafka_brokers < 3}]}]"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	cfg := config.Alerts{ExtraRuleFiles: []string{file}}
+	if _, err := ruleFiles(cfg); err == nil || !strings.Contains(err.Error(), file+": "+name) {
+		t.Errorf("got %v, want an error with the file and the alert", err)
+	}
+	cfg.Overrides = map[string]config.AlertOverride{name: {Enabled: new(false)}}
+	if _, err := ruleFiles(cfg); err != nil {
+		t.Error(err)
+	}
+}
