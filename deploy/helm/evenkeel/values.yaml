@@ -68,7 +68,8 @@ service:
   annotations: {}
   labels: {}
 
-# Links in alerts and dashboards use the first host, unless you set config.web.external_url
+# Links in alerts and dashboards use the first host, unless you set config.web.external_url.
+# Set it if TLS ends at a load balancer: links start with http:// unless tls covers the host
 ingress:
   enabled: false                # not with several shards or per-cluster Deployments
   className: ""
