@@ -93,13 +93,21 @@ func writeDiagnoses(v *view, w *metrics.Writer) {
 		lastPoll := state.Fires.Add(-e.cfg.Poll.Interval - e.cfg.Poll.Timeout)
 		isDue := held.taken.Before(lastPoll) && !v.Finished.Before(lastPoll)
 		hasChanged := v.Finished.Sub(held.taken).Abs() >= minHold && differsInWords(held.Diagnosis, current[key])
-		if !exists || isDue || hasChanged || state.Start.Before(held.start) {
+		if !exists || isDue || hasChanged || isUnsafe(held.Brief, current[key].Brief) || state.Start.Before(held.start) {
 			held = heldDiagnosis{current[key], v.Finished, state.Start}
 		}
 		all[key] = held
 		w.Int(held.taken.Unix(), append(values, held.labelValues()...)...)
 	}
 	e.diagnoses = all
+}
+
+// isUnsafe reports whether held advice lacks a current warning of data loss, or a part of the current backup.
+func isUnsafe(held, current advice.Advice) bool {
+	if current.Has(cluster.BackupID) && !slices.Equal(held.Steps, current.Steps) {
+		return true
+	}
+	return slices.ContainsFunc(current.Warnings, func(w advice.Warning) bool { return w.IsDataLoss && !held.Has(w.ID) })
 }
 
 // quantity matches a number with the word after it, such as "59 s" and "1,200 messages". Its first group matches the

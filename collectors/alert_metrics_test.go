@@ -97,3 +97,27 @@ func TestLongWarnings(t *testing.T) {
 	}
 	clustertest.WantText(t, action, "See the status page", "Do NOT start the broker with an empty disk", "LOSE all messages in", "!stopped safely")
 }
+
+func TestDiagnosisGetsBackupAtOnce(t *testing.T) {
+	e := NewExposition(testConfig(t), metrics.NewEncoder(), slog.New(slog.DiscardHandler))
+	copies := cluster.LastCopies{}
+	for i, want := range []string{"!back up", "On broker 0, back up", "On brokers 0, 1, back up"} {
+		s := clustertest.Unreadable(time.Duration(i)*time.Second, nil)
+		s.History.LastCopies = copies
+		s.Problems = []cluster.Problem{{Key: cluster.KeyBrokersDown, Alerts: []cluster.AlertState{{Name: "KafkaManyBrokersDown", Active: true}}}}
+		cluster.AddBackup(s, &s.Problems[0])
+		encoded, err := e.Encode(s, func(name string) bool { return name == "kafka_problem_diagnosis_timestamp_seconds" })
+		if err != nil || len(encoded.Samples) != 1 {
+			t.Fatalf("got %v, %v", encoded.Samples, err)
+		}
+		clustertest.WantText(t, strings.Join(encoded.Samples[0].Labels, "|"), want)
+		copies[int32(i)] = []string{"t"}
+	}
+}
+
+func TestIsUnsafe(t *testing.T) {
+	held := advice.DataLoss("old", "1 partition")
+	clustertest.Equal(t, "new loss", isUnsafe(held, advice.DataLoss("new", "")), true)
+	clustertest.Equal(t, "other figures", isUnsafe(held, advice.DataLoss("old", "2 partitions")), false)
+	clustertest.Equal(t, "no loss", isUnsafe(held, advice.Warn("new", "")), false)
+}

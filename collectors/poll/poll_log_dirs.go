@@ -59,7 +59,8 @@ func isFailed(dir cluster.LogDir) bool { return dir.Failed }
 // readLogDirs reads the log directories of the brokers whose turn it is, and adds what is known of all.
 func (r *pollState) readLogDirs(ctx context.Context) {
 	nodes := r.answeringWith(func(i kafka.Identity) bool { return i.LogDirs })
-	if len(nodes) == 0 {
+	r.SkipsLogDirs = r.reader.cfg.Kafka.SkipLogDirs
+	if len(nodes) == 0 || r.SkipsLogDirs {
 		return
 	}
 	r.source(cluster.SourceLogDirs, func() (faults []cluster.Fault, err error) {

@@ -1,6 +1,7 @@
 package poll
 
 import (
+	"log/slog"
 	"os"
 	"slices"
 	"testing"
@@ -132,4 +133,59 @@ func TestSomeLogDirsAreUnknown(t *testing.T) {
 			`kafka_broker_log_dir_usable_bytes{broker="0",log_dir="/data"} 2000`,
 		)
 	})
+}
+
+func TestUnansweredLogDirs(t *testing.T) {
+	sent := time.Now()
+	before := sent.Add(-time.Hour)
+	after := sent.Add(time.Hour)
+	saved := Memory{UnansweredLogDirs: map[int32]cluster.Unanswered{0: {Count: 3, First: sent, Last: sent}}}
+	for name, c := range map[string]struct {
+		started   time.Time
+		connected time.Time
+		isOff     bool
+		want      int
+	}{
+		"evenkeel restarted":      {started: before, connected: after, want: 3},
+		"broker registered again": {started: after, connected: before, want: 3},
+		"broker restarted":        {started: after, connected: after, want: 1},
+		"turned off":              {isOff: true},
+	} {
+		cfg := testConfig(t)
+		cfg.Kafka.SkipLogDirs = c.isOff
+		r, err := NewReader(cfg, saved, slog.New(slog.DiscardHandler))
+		if err != nil {
+			t.Fatal(err)
+		}
+		r.Observe(&cluster.Snapshot{
+			Brokers: []cluster.Broker{{Probe: cluster.Probe{Connected: c.connected}}},
+			Starts:  map[string]time.Time{"0": c.started},
+		})
+		for _, got := range []cluster.Unanswered{r.Save(Memory{}).UnansweredLogDirs[0], r.clientOptions.LogDirsLimit.Save()[0]} {
+			if got.Count != c.want {
+				t.Errorf("%s: got %d unanswered requests, want %d", name, got.Count, c.want)
+			}
+		}
+		r.Close()
+	}
+}
+
+func TestSkipLogDirs(t *testing.T) {
+	f := newFake()
+	f.identity.LogDirs = true
+	f.logDirs = map[int32][]cluster.LogDir{0: {{Path: "/data", Total: 1000, Usable: 1}}}
+	var saved Memory
+	for _, isOff := range []bool{false, true} {
+		f.requests = nil
+		cfg := testConfig(t)
+		cfg.Kafka.SkipLogDirs = isOff
+		p := newPoller(cfg, saved, f, registryOf{f}, f, slog.New(slog.DiscardHandler))
+		s := p.poll(t)
+		saved = p.Memory(s)
+		isAsked := len(f.calls("log dirs")) > 0
+		isFull := slices.ContainsFunc(s.Problems, func(p cluster.Problem) bool { return p.Key.Kind == cluster.KindDisk })
+		if isAsked == isOff || isFull == isOff {
+			t.Errorf("skip_log_dirs: %t: got requests: %t, and a disk problem: %t", isOff, isAsked, isFull)
+		}
+	}
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"runtime/debug"
 	"slices"
 	"time"
@@ -174,6 +175,9 @@ func (w *Watcher) save(r poll.Result) {
 	last := w.current.Load()
 	important := last == nil || len(r.Started)+len(r.Resolved) > 0 ||
 		!slices.Equal(cluster.Objections(last.Snapshot), cluster.Objections(r.Snapshot))
+	// After a crash, no poll could find these again.
+	old := w.state.Cluster(w.Config.Name).Memory
+	important = important || !maps.Equal(old.UnansweredLogDirs, saved.UnansweredLogDirs) || len(r.Snapshot.History.Losses) > 0
 	w.state.Update(w.Config.Name, important, func(c *state.Cluster) {
 		c.Addresses = w.Config.Addresses()
 		c.Memory = saved

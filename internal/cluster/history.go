@@ -17,6 +17,8 @@ type History struct {
 	ModeChanges       map[string]int // by configured ZooKeeper server
 	Faults            map[FaultKey]int
 	Losses            []Loss // found by the last poll
+	// SuspectedCopies is like LastCopies, for the truncations that the next poll has to confirm.
+	SuspectedCopies LastCopies
 	// Stalls counts for each follower the episodes in which it has held back the high watermarks of a leader.
 	Stalls map[int32]int
 	// NewStalls contains the links that the last poll has added to Stalls, sorted.
@@ -60,6 +62,8 @@ type SavedHistory struct {
 	SlowSince       map[string]time.Time  `json:"slow_since,omitempty"`     // by ZooKeeper server: when its queue became long
 	ImbalanceSince  time.Time             `json:"imbalance_since,omitzero"` // zero if leadership is balanced or this is unknown
 	DataLoss        DataLoss              `json:"data_loss,omitzero"`
+	// LastCopies outlasts DataLossPeriod and MaxSavedAge. An entry ends when its replicas return or are removed.
+	LastCopies LastCopies `json:"last_copies,omitempty"`
 	// ISRSteps contains when the ISR episodes of the last half hour were counted for each broker.
 	ISRSteps map[int32][]time.Time `json:"isr_steps,omitempty"`
 	// ISREpisodes contains the latest episode of each link within half an hour, sorted by link.

@@ -268,3 +268,11 @@ func (t *Topic) MessageSize() (bytes float64, known bool) {
 	copies := t.LeaderMessages * int64(len(t.Partitions[0].Replicas))
 	return float64(t.LeaderBytes) / float64(t.LeaderMessages), copies >= minMessages
 }
+
+// Unanswered describes the requests for a broker's log directories since its last response.
+type Unanswered struct {
+	Count int `json:"count"`
+	// First and Last are when they were sent.
+	First time.Time `json:"first"`
+	Last  time.Time `json:"last"`
+}

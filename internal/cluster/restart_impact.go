@@ -44,6 +44,8 @@ type RestartImpact struct {
 	// OthersNotReady is why the nodes have to wait for another one: it is in maintenance and must not stop together with
 	// them, or [Snapshot.RollingRestartImpact] has found that it is not back from its own restart.
 	OthersNotReady string `json:"others_not_ready,omitempty"`
+	// NeedsBackup is why a broker that is down must not be started without a backup.
+	NeedsBackup string `json:"needs_backup,omitempty"`
 	// UnfitLeader is why a broker that would take over leadership, or that partitions would depend on, is not fit for that.
 	UnfitLeader string `json:"unfit_leader,omitempty"`
 	// Unproven contains the brokers that would take over leadership, and have not proved that they can lead. They do
@@ -68,6 +70,8 @@ type RestartImpact struct {
 // go offline"; it may be empty.
 func (r *RestartImpact) Verdict() (verdict Verdict, reason string) {
 	switch {
+	case r.NeedsBackup != "":
+		return Critical, r.NeedsBackup
 	case r.OthersNotReady != "":
 		return Critical, r.OthersNotReady
 	case r.Down && !r.LosesQuorum:
@@ -130,6 +134,7 @@ func (s *Snapshot) RestartImpacts(sets [][]int32) []*RestartImpact {
 	for _, nodes := range sets {
 		impact := s.impactOnNodes(nodes, doubts)
 		impact.OthersNotReady = maintenanceConflict(s, topics, nodes)
+		impact.NeedsBackup = missingBackup(s, nodes)
 		impacts = append(impacts, impact)
 	}
 	for harm := range s.Harms(topics, sets, AsItIs) {

@@ -3,6 +3,7 @@ package cluster
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -29,6 +30,12 @@ func permanent(format string, args ...any) Obstacle {
 
 // RestartObstacle returns what has to be repaired if the impact forbids the restart of some nodes.
 func (s *Snapshot) RestartObstacle(nodes []int32, impact *RestartImpact) Obstacle {
+	o := s.obstacleOf(nodes, impact)
+	o.Repair = strings.TrimSpace(backupBeforeRestart(s, nodes, impact) + " " + o.Repair)
+	return o
+}
+
+func (s *Snapshot) obstacleOf(nodes []int32, impact *RestartImpact) Obstacle {
 	if verdict, _ := impact.Verdict(); verdict != Critical {
 		return Obstacle{}
 	}

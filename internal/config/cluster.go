@@ -69,8 +69,10 @@ type Kafka struct {
 	MinInsyncReplicas int `yaml:"min_insync_replicas" min:"1"`
 	// LogDirCapacity is the size of each log directory's disk, for brokers that do not report it; 0 if unknown.
 	LogDirCapacity Bytes `yaml:"log_dir_capacity"`
-	TLS            TLS   `yaml:"tls"`
-	SASL           SASL  `yaml:"sasl"`
+	// SkipLogDirs turns off the requests for disk usage.
+	SkipLogDirs bool `yaml:"skip_log_dirs"`
+	TLS         TLS  `yaml:"tls"`
+	SASL        SASL `yaml:"sasl"`
 }
 
 // Bytes is a number of bytes, written with a unit.

@@ -50,11 +50,9 @@ type brokerState struct {
 	configsDenial  denial
 	notLeaderCount atomic.Int32
 
-	// logDirsTimeout is set from a timeout of DescribeLogDirs until the next response. Requests then use logDirsConn,
-	// and openLogDirs is the one that is running.
-	logDirsTimeout atomic.Pointer[error]
-	logDirsConn    *persistentConn
-	openLogDirs    atomic.Pointer[logDirsRequest]
+	// DescribeLogDirs uses logDirsConn after an unanswered request, and openLogDirs is the one that is running there.
+	logDirsConn *persistentConn
+	openLogDirs atomic.Pointer[logDirsRequest]
 }
 
 // NewClient returns a client. It connects on the first call. The caller must close it.
@@ -64,6 +62,9 @@ func NewClient(opts Options) *Client {
 	}
 	if opts.Dial == nil {
 		opts.Dial = new(net.Dialer).DialContext
+	}
+	if opts.LogDirsLimit == nil {
+		opts.LogDirsLimit = new(LogDirsLimit)
 	}
 	c := &Client{opts: opts, now: time.Now, brokers: map[brokerKey]*brokerState{}}
 	c.ctx, c.cancel = context.WithCancel(context.Background())
@@ -213,6 +214,9 @@ type Options struct {
 	// Login, if set, sets the credentials in conf.Net.SASL for each connection. It must
 	// respect ctx. The client sets the SASL version.
 	Login func(ctx context.Context, conf *sarama.Config) error
+
+	// LogDirsLimit, if set, replaces a limit that ends with the client.
+	LogDirsLimit *LogDirsLimit
 
 	// LoginNetworks are the IP prefixes of brokers to log in to; none: all brokers.
 	LoginNetworks []string

@@ -1,6 +1,7 @@
 package kafka
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net"
@@ -12,40 +13,66 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
-// maxLogDirsWait is how long a repeated DescribeLogDirs request stays open.
-const maxLogDirsWait = time.Hour
+const (
+	// maxLogDirsWait is how long the last DescribeLogDirs request of a [LogDirsLimit] is held back.
+	maxLogDirsWait = time.Hour
+	// maxLogDirsOpen is the deadline of a repeated request, whose response shows that the disk has recovered.
+	maxLogDirsOpen = 7 * 24 * time.Hour
+	// A request that fails within rejectionTime was rejected, and is not waiting for a disk.
+	rejectionTime = time.Second
+)
 
 // logDirsRequest is a running DescribeLogDirs request.
 type logDirsRequest struct {
 	conn   *persistentConn
 	cancel context.CancelFunc
+	done   chan struct{}
 	// sentTo is nil until the connection is ready.
 	sentTo atomic.Pointer[net.Addr]
 }
 
 // requestLogDirs avoids using up the threads of a broker with a hung disk, where each request blocks one. After a
-// timeout, the next request outlasts ctx on a connection of its own, and no further one is sent until it has ended.
+// timeout, the next request outlasts ctx on a connection of its own, until the [LogDirsLimit] allows another one.
 func (c *Client) requestLogDirs(ctx context.Context, n Node) (*kmsg.DescribeLogDirsResponse, error) {
 	b, err := c.broker(n)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", n, err)
 	}
-	timeout := b.logDirsTimeout.Load()
-	if timeout == nil {
+	open := b.openLogDirs.Load()
+	unanswered, err := c.opts.LogDirsLimit.check(n.ID)
+	if err != nil && !c.hasMoved(n, open) {
+		return nil, fmt.Errorf("%s: %w", n, err)
+	}
+	if open != nil {
+		open.cancel()
+		<-open.done
+	}
+	// Another server has the broker's address now.
+	if err != nil {
+		c.opts.LogDirsLimit.set(n.ID, cluster.Unanswered{})
+	}
+	if unanswered.Count == 0 {
 		return c.sendLogDirs(ctx, b, n, &logDirsRequest{conn: b.requestConn})
 	}
-	if open := b.openLogDirs.Load(); open != nil {
-		if peer := open.sentTo.Load(); peer != nil && c.opts.HasMoved != nil && c.opts.HasMoved(n.key().addr, *peer) {
-			open.cancel()
-		}
-		return nil, *timeout
-	}
+	return c.repeatLogDirs(ctx, b, n)
+}
 
-	lasting, cancel := context.WithTimeout(context.WithoutCancel(ctx), maxLogDirsWait)
-	request := &logDirsRequest{conn: b.logDirsConn, cancel: cancel}
+func (c *Client) hasMoved(n Node, open *logDirsRequest) bool {
+	if open == nil || c.opts.HasMoved == nil {
+		return false
+	}
+	peer := open.sentTo.Load()
+	return peer != nil && c.opts.HasMoved(n.key().addr, *peer)
+}
+
+// repeatLogDirs sends a request that stays open after ctx has ended.
+func (c *Client) repeatLogDirs(ctx context.Context, b *brokerState, n Node) (*kmsg.DescribeLogDirsResponse, error) {
+	lasting, cancel := context.WithTimeout(context.WithoutCancel(ctx), maxLogDirsOpen)
+	done := make(chan struct{})
+	request := &logDirsRequest{conn: b.logDirsConn, cancel: cancel, done: done}
 	b.openLogDirs.Store(request)
 	var response *kmsg.DescribeLogDirsResponse
-	done := make(chan struct{})
+	var err error
 	go func() {
 		response, err = c.sendLogDirs(lasting, b, n, request)
 		cancel()
@@ -61,7 +88,7 @@ func (c *Client) requestLogDirs(ctx context.Context, n Node) (*kmsg.DescribeLogD
 	if request.sentTo.Load() == nil {
 		cancel()
 	}
-	return nil, *timeout
+	return nil, fmt.Errorf("%s: no response to DescribeLogDirs: %w", n, context.DeadlineExceeded)
 }
 
 func (c *Client) sendLogDirs(ctx context.Context, b *brokerState, n Node, r *logDirsRequest) (*kmsg.DescribeLogDirsResponse, error) {
@@ -70,15 +97,25 @@ func (c *Client) sendLogDirs(ctx context.Context, b *brokerState, n Node, r *log
 		if err := conn.prepare(request, versionRange{newest: 5}); err != nil {
 			return nil, err
 		}
+		limit := c.opts.LogDirsLimit
+		before, err := limit.check(n.ID)
+		if err != nil {
+			return nil, err
+		}
+		sent := time.Now()
+		limit.set(n.ID, cluster.Unanswered{Count: before.Count + 1, First: cmp.Or(before.First, sent), Last: sent})
 		r.sentTo.Store(new(conn.socket.RemoteAddr()))
-		return conn.send(request)
+		response, err := conn.send(request)
+		switch {
+		case err == nil:
+			limit.set(n.ID, cluster.Unanswered{})
+		case ctx.Err() != nil, c.ctx.Err() != nil, Status(err) == cluster.BrokerTimeout:
+			// evenkeel has given up, however soon.
+		case time.Since(sent) < rejectionTime:
+			limit.set(n.ID, before)
+		}
+		return response, err
 	})
-	switch {
-	case err == nil:
-		b.logDirsTimeout.Store(nil)
-	case r.sentTo.Load() != nil && Status(err) == cluster.BrokerTimeout:
-		b.logDirsTimeout.CompareAndSwap(nil, &err)
-	}
 	dirs, _ := response.(*kmsg.DescribeLogDirsResponse)
 	return dirs, err
 }

@@ -2,6 +2,7 @@ package kafka
 
 import (
 	"context"
+	"errors"
 	"net"
 	"sync/atomic"
 	"testing"
@@ -24,7 +25,7 @@ func TestLogDirsOfHungDisk(t *testing.T) {
 			return r.answer(&kmsg.DescribeLogDirsResponse{Dirs: []kmsg.DescribeLogDirsResponseDir{{Dir: "/data"}}})
 		})
 		c := newClientInMemory(t, nil)
-		for range 90 {
+		for range 12 * 60 {
 			if dirs, err := c.LogDirs(t.Context(), f.node(0)); dirs != nil || Status(err) != cluster.BrokerTimeout {
 				t.Errorf("got %v, %v; want a timeout", dirs, err)
 			}
@@ -84,5 +85,32 @@ func testLogDirsWaitEnds(t *testing.T, dialHangs bool) {
 	hasMoved.Store(!dialHangs)
 	if err := askTwice(); err != nil {
 		t.Error(err)
+	}
+}
+
+// TestLogDirsLimit has a broker that closes each connection instead of responding, and a new client for each request.
+func TestLogDirsLimit(t *testing.T) {
+	for delay, want := range map[time.Duration]int32{0: 24, 2 * time.Second: maxUnanswered, 10 * time.Minute: maxUnanswered} {
+		fakenet.Test(t, func(t *testing.T) {
+			var received atomic.Int32
+			f := newKRaftBrokerOn(t, listenInMemory(t), func(fakeRequest) fakeResponse {
+				received.Add(1)
+				time.Sleep(delay)
+				return fakeResponse{close: true}
+			})
+			var limit LogDirsLimit
+			for i := range 24 {
+				c := NewClient(Options{Dial: fakenet.Dial, LogDirsLimit: &limit})
+				_, err := c.LogDirs(t.Context(), f.node(0))
+				c.Close()
+				if i == 2 && errors.Is(err, ErrLogDirsWithheld) != (delay > 0) {
+					t.Errorf("closed after %v: got %v within the first hour", delay, err)
+				}
+				time.Sleep(20 * time.Minute)
+			}
+			if got := received.Load(); got != want {
+				t.Errorf("closed after %v: got %d requests, want %d", delay, got, want)
+			}
+		})
 	}
 }

@@ -220,6 +220,7 @@ func earlyProblems(d *Detection) (early []cluster.Problem) {
 		p.Observed = true
 		p.Since = d.Snapshot.Finished
 		cluster.SetAdvice(&p.Problem, p.Advice)
+		cluster.AddBackup(d.Snapshot, &p.Problem)
 		p.setAlerts(d.Alerts, nil, d.Snapshot.Finished)
 		early = append(early, p.Problem)
 	}

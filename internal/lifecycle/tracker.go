@@ -90,6 +90,7 @@ func (t *Tracker) Update(d *Detection) Result {
 		p.update = t.updates
 		p.Observed = true
 		cluster.SetAdvice(&p.Problem, p.Advice)
+		cluster.AddBackup(s, &p.Problem)
 		if p.Since.IsZero() {
 			p.Since = s.Finished
 			p.OrEarlier = t.saw == nil || !t.saw(&p.Problem)
@@ -153,6 +154,7 @@ func (t *Tracker) resolve(d *Detection, now time.Time) (kept, resolved []*Findin
 			resolved = append(resolved, p)
 			continue
 		}
+		cluster.AddBackup(d.Snapshot, &p.Problem)
 		kept = append(kept, p)
 	}
 	return kept, resolved

@@ -157,13 +157,6 @@ func TestAdviceKeepsZooKeeperData(t *testing.T) {
 	}
 }
 
-func TestAdviceAfterDataLoss(t *testing.T) {
-	s := clustertest.WithDown(clustertest.InRacks("--", clustertest.OnBrokers("t", 1, 1, 2)), 2)
-	clustertest.WantText(t, allAdvice(s), "!back up the broker")
-	s.History.DataLoss.At = s.Finished
-	clustertest.WantText(t, allAdvice(s), "is down.*back up the broker's data")
-}
-
 func TestShutdownIsNoFailedDisk(t *testing.T) {
 	var tracker Tracker
 	describeProblems(&tracker, clustertest.InRacks("--", clustertest.OnBrokers("t", 1, 2, 1), clustertest.OnBrokers("u", 1, 1, 2)))

@@ -54,9 +54,6 @@ func (d *detector) addBrokerDown(b *cluster.Broker) {
 	if d.snapshot.Migration().IsRunning && b.Mode != cluster.ModeKRaft {
 		p.Advice = advice.Join(advice.Do("check ZooKeeper", "Check that ZooKeeper has a quorum, which the broker needs in order to start."), p.Advice)
 	}
-	if d.snapshot.Finished.Sub(d.snapshot.History.DataLoss.At) < cluster.DataLossPeriod {
-		p.Advice = advice.Join(backUpOldLeader, p.Advice)
-	}
 	if b.Drained && b.MayHaveHiddenReplicas {
 		p.Effects = append(p.Effects, cluster.Effect{Text: "it may have replicas of topics that are hidden from evenkeel"})
 	}

@@ -109,7 +109,8 @@ func firstStep(p *cluster.Problem) advice.Advice {
 	if p.Key.Kind == cluster.KindRisk {
 		return p.Advice
 	}
-	first := advice.First(p.Advice, partialSteps...)
+	// A backup only prepares the first action.
+	first := advice.First(p.Advice, append([]advice.ID{cluster.BackupID}, partialSteps...)...)
 	if p.Detail != "" && slices.ContainsFunc(errorSteps, first.Has) {
 		first.Add(advice.Do("see error", "The error message is on the status page."))
 	}

@@ -35,7 +35,7 @@ func (d *detector) checkDisks(b *cluster.Broker) {
 }
 
 func (d *detector) seesDisks(b *cluster.Broker) bool {
-	return b.LogDirs != nil || d.snapshot.IsDecommissioned(b)
+	return b.LogDirs != nil || d.snapshot.SkipsLogDirs || d.snapshot.IsDecommissioned(b)
 }
 
 // fillingDisk is a disk that is nearly full, or will soon be.

@@ -131,7 +131,7 @@ var kinds = []kind{
 	{name: "few leaders", rank: rankImbalance, check: (*detector).checkFewLeaders, sees: seesPartitions, alerts: alerts{alert.LeadershipImbalanced},
 		forbids: nothing},
 	{name: "empty brokers", rank: rankImbalance, check: (*detector).checkEmptyBrokers, sees: seesPartitions, forbids: nothing},
-	{name: "data loss", rank: rankDataLoss, check: (*detector).checkDataLoss, sees: needsNothing, alerts: alerts{alert.UncleanElection},
+	{name: cluster.KeyDataLoss.Kind, rank: rankDataLoss, check: (*detector).checkDataLoss, sees: needsNothing, alerts: alerts{alert.UncleanElection},
 		forbids: nothing},
 	{name: cluster.KindRegistrations, subject: SubjectBroker, rank: rankUnstable, check: eachBroker((*detector).checkRegistrations), sees: needsNothing,
 		alerts:  alerts{alert.BrokerFlapping},

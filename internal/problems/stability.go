@@ -16,11 +16,6 @@ const slowPeriod = 2 * time.Minute
 // warmUp is how long a restarted broker may still fall behind after it was first in sync.
 const warmUp = time.Minute
 
-var backUpOldLeader = advice.Join(
-	advice.Do("back up old leader", "If a broker that is down led a partition that lost messages, back up the broker's data before you start it."),
-	advice.DataLoss("truncation", "On startup, the old leader deletes any messages that the new leader does not have."),
-)
-
 func (d *detector) checkDataLoss() {
 	loss := d.snapshot.History.DataLoss
 	if d.snapshot.Finished.Sub(loss.At) >= cluster.DataLossPeriod {
@@ -36,9 +31,29 @@ func (d *detector) checkDataLoss() {
 		Text:    text,
 		Reason:  "a replica that was not in sync became the leader, or a log was truncated",
 		Effects: []cluster.Effect{lost.Effect("%s affected", cluster.Plural(lost.Count, "topic is", "topics are"))},
-		Advice: advice.Join(backUpOldLeader, advice.Do("notify owners", "Notify the owners of the affected topics."),
-			advice.Do("check unclean election", "Check whether unclean.leader.election.enable is set to true.")),
+		Advice:  advice.Join(advice.Do("notify owners", "Notify the owners of the affected topics."), d.preventLoss(loss.Topics)),
 	})
+}
+
+// preventLoss returns the step that fits the unclean.leader.election.enable of the topics that lost messages.
+func (d *detector) preventLoss(topics []string) advice.Advice {
+	var enabled, unknown cluster.Names
+	for _, name := range topics {
+		switch t := d.metadata.Topic(name); {
+		case t == nil, t.UncleanElection == nil:
+			unknown.Add(name)
+		case *t.UncleanElection:
+			enabled.Add(name)
+		}
+	}
+	switch {
+	case enabled.Count > 0:
+		return advice.Do("prevent unclean election", "Set unclean.leader.election.enable=false for %s, unless the owners prefer a loss to downtime.", enabled.Of("topic"))
+	case unknown.Count > 0:
+		return advice.Do("check unclean election", "Check whether unclean.leader.election.enable is set to true for %s.", unknown.Of("topic"))
+	default:
+		return advice.Do("find cause of loss", "Automatic unclean elections are off, so look for a power failure, a replaced disk or a manual unclean election.")
+	}
 }
 
 func (d *detector) checkRegistrations(b *cluster.Broker) {

@@ -132,6 +132,7 @@ func (a *assessment) run(check riskCheck) {
 		a.Finding.Key = check.key()
 		a.Finding.Alert = check.alert
 		cluster.SetAdvice(a.Finding, a.Finding.Advice)
+		cluster.AddBackup(a.snapshot, a.Finding)
 	}
 }
 

@@ -59,6 +59,7 @@ func (c *Counters) observeLosses(s *cluster.Snapshot, elections []cluster.Loss) 
 	if len(h.Losses) > 0 {
 		h.DataLoss = addDataLoss(h.DataLoss, s.Finished, h.Losses, messages)
 	}
+	c.observeLastCopies(s, metadata)
 }
 
 // countUnclean counts an unclean election that took place after an epoch, and reports whether it is new. The metadata

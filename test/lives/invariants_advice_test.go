@@ -21,6 +21,8 @@ const (
 
 var explanationSteps = []step{
 	{text: followFirstSteps, do: func(l *life, _ arguments) { l.followFirstSteps() }},
+	{text: followAllSteps, do: func(l *life, _ arguments) { l.followAllSteps() }},
+	expect("a backup", func(l *life, _ arguments) bool { return l.truth.copies.saved > 0 }),
 	{text: readTooSlowly, do: onGroup(func(_ *life, g *group, _ arguments) { g.Run(1, 0.95*usualRate) })},
 	{text: delayMessages, do: onGroup(func(_ *life, g *group, a arguments) {
 		g.Run(1, simulation.Unlimited)
@@ -63,6 +65,9 @@ func addExplanations(seed uint64, steps []string) []string {
 	if random.IntN(10) == 0 {
 		insert(choose(random, trends))
 	}
+	if random.IntN(10) == 0 {
+		insert(choose(random, losses) + "; " + choose(random, afterLosses) + "; " + followAllSteps)
+	}
 	return steps
 }
 
@@ -96,7 +101,7 @@ var startsBrokers = firstStep{finds: []cluster.ClaimID{isStopped}, starts: true}
 // firstSteps contains the steps with which the advice for a broker problem may begin.
 var firstSteps = map[advice.ID]firstStep{
 	"ask about maintenance":    {leadsOn: true},
-	"back up old leader":       {leadsOn: true},
+	cluster.BackupID:           {leadsOn: true},
 	"check restart":            {leadsOn: true},
 	"unsafe restart":           {leadsOn: true},
 	"check ZooKeeper":          {leadsOn: true, finds: []cluster.ClaimID{lacksQuorum}},

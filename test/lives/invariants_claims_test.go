@@ -100,6 +100,7 @@ func (l *life) checkExplanations() {
 	}
 	// An election by evenkeel may have changed the facts.
 	l.truth.observeFacts()
+	l.checkBackups(s)
 	for i := range s.Problems {
 		if p := &s.Problems[i]; cluster.IsPresent(p) {
 			l.checkClaims(p, s.Started.Add(-l.settings.interval))

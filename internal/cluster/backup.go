@@ -1,0 +1,119 @@
+package cluster
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/evenkeel/evenkeel/internal/advice"
+)
+
+// LastCopies contains, by broker, the sorted topics that lost messages while the broker's replica was down. Such a
+// replica may still have the messages, whether it was the leader or not, and deletes them when it follows the new leader.
+type LastCopies map[int32][]string
+
+// BackupID identifies the step and the warning that protect the last copy of lost messages.
+const BackupID advice.ID = "back up last copy"
+
+// KeyDataLoss is the key of the problem that reports lost messages.
+var KeyDataLoss = ProblemKey{Kind: "data loss"}
+
+var (
+	// brokerRepairs are the problems that people fix by starting the broker that is their subject.
+	brokerRepairs = []ProblemKind{KindBroker, KindLogDir, KindDisk, KindWrites}
+	// startsOtherBrokers contains the steps with which such a problem starts other brokers.
+	startsOtherBrokers = []advice.ID{"start complete replica", "start complete replicas", "disable unclean election", "stop worse replicas"}
+
+	// Any broker may be started because of outages, or of other problems that have a step of startsBrokers.
+	outages       = []ProblemKey{KeyDataLoss, KeyBrokersDown, KeyUnreachable, KeyOffline}
+	startsBrokers = []advice.ID{
+		"start broker", "start brokers", "start target", "start voters", "start possible voters", "finish deletion", "correct brokers",
+		"restart broker", "restart controller", "restart if stuck", "restart stuck follower",
+	}
+)
+
+// AddBackup puts the backup of last copies before advice that may lead somebody to start their brokers. It replaces
+// the backup of an earlier poll.
+func AddBackup(s *Snapshot, p *Problem) {
+	brokers := slices.DeleteFunc(lastCopyHolders(s), func(id int32) bool { return !mayStart(s, p, id) })
+	if len(brokers) == 0 && !p.Advice.Has(BackupID) {
+		return
+	}
+	rest := advice.Without(p.Advice, BackupID)
+	rest.Warnings = slices.DeleteFunc(slices.Clone(rest.Warnings), func(w advice.Warning) bool { return w.ID == BackupID })
+	// An alternative would replace the backup too. The question itself says when to skip the steps after it.
+	if len(rest.Steps) > 1 && rest.Steps[0].ID == "ask about maintenance" {
+		rest.Steps[1].IsAlternative = false
+	}
+	SetAdvice(p, advice.Join(backUp(s, brokers), rest))
+}
+
+func mayStart(s *Snapshot, p *Problem, broker int32) bool {
+	switch {
+	case slices.Contains(brokerRepairs, p.Key.Kind):
+		return p.Key.Subject == NodeName(broker) || slices.ContainsFunc(startsOtherBrokers, p.Advice.Has)
+	case p.Key == KeyVoters, p.Key == KeyController:
+		// A controller may be a broker too.
+		return len(s.LastVoters) == 0 || slices.Contains(s.LastVoters, broker)
+	default:
+		return slices.Contains(outages, p.Key) || slices.ContainsFunc(startsBrokers, p.Advice.Has)
+	}
+}
+
+// lastCopyHolders returns the sorted brokers that need a backup before they start.
+func lastCopyHolders(s *Snapshot) []int32 {
+	brokers := slices.Collect(maps.Keys(s.History.LastCopies))
+	brokers = slices.AppendSeq(brokers, maps.Keys(s.History.SuspectedCopies))
+	slices.Sort(brokers)
+	return slices.Compact(brokers)
+}
+
+// backUp names every broker, however many there are.
+func backUp(s *Snapshot, brokers []int32) advice.Advice {
+	if len(brokers) == 0 {
+		return advice.Advice{}
+	}
+	var ids, topics []string
+	for _, id := range brokers {
+		ids = append(ids, NodeName(id))
+		topics = slices.Concat(topics, s.History.LastCopies[id], s.History.SuspectedCopies[id])
+	}
+	who := "broker " + ids[0]
+	if len(ids) > 1 {
+		who = "brokers " + strings.Join(ids, ", ")
+	}
+	slices.Sort(topics)
+	what := "all log directories"
+	if names := FirstNames(slices.Compact(topics)); names.Count == len(names.First) {
+		what = "the partition directories of " + names.Of("topic")
+	}
+	return advice.Join(
+		advice.Do(BackupID, "On %s, back up %s to a place outside log.dirs.", who, what),
+		advice.DataLoss(BackupID, "Do NOT start or restart %s without a backup. "+
+			"A replica that is down may have the last copy of lost messages, and deletes them when it returns.", who),
+	)
+}
+
+// backupBeforeRestart returns the backup that a restart check asks for, or "". Unless the answer is yes, that includes
+// the other brokers, which somebody may start to get a yes.
+func backupBeforeRestart(s *Snapshot, nodes []int32, impact *RestartImpact) string {
+	brokers := lastCopyHolders(s)
+	if verdict, _ := impact.Verdict(); verdict == Healthy {
+		brokers = slices.DeleteFunc(brokers, func(id int32) bool { return !slices.Contains(nodes, id) })
+	}
+	if len(brokers) == 0 {
+		return ""
+	}
+	a := backUp(s, brokers)
+	return a.Steps[0].Text + " " + a.Warnings[0].Text
+}
+
+// missingBackup returns why a script must not start some brokers that are down, or "". No poll can see a backup.
+func missingBackup(s *Snapshot, nodes []int32) string {
+	for _, id := range lastCopyHolders(s) {
+		if slices.Contains(nodes, id) && s.IsUnregistered(id) {
+			return BrokerTarget(id) + " may have the last copy of lost messages, so back it up and then start it manually"
+		}
+	}
+	return ""
+}
