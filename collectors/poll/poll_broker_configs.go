@@ -2,6 +2,7 @@ package poll
 
 import (
 	"context"
+	"maps"
 	"math"
 	"slices"
 	"strconv"
@@ -28,10 +29,16 @@ func (r *pollState) readBrokerConfigs(ctx context.Context, n kafka.Node) {
 	if r.Mode == cluster.ModeKRaft {
 		sessionKey = sessionTimeoutKeyKRaft
 	}
-	values, err := r.reader.brokers.BrokerConfigs(ctx, n,
-		offsetsRetentionKey, transactionTimeoutKey, replicaLagTimeKey, processRolesKey, leaderRebalanceKey, sessionKey)
+	keys := []string{offsetsRetentionKey, transactionTimeoutKey, replicaLagTimeKey, processRolesKey, leaderRebalanceKey, sessionKey}
+	values, err := r.reader.brokers.BrokerConfigs(ctx, n, slices.AppendSeq(keys, maps.Values(cluster.ReplicationFactorKeys))...)
 	if err != nil {
 		return
+	}
+	r.ReplicationFactors = map[string]int{}
+	for topic, key := range cluster.ReplicationFactorKeys {
+		if factor, err := strconv.Atoi(values[key]); err == nil {
+			r.ReplicationFactors[topic] = factor
+		}
 	}
 	setDuration(&r.reader.offsetsRetention, values[offsetsRetentionKey], time.Minute)
 	setDuration(&r.reader.transactionTimeout, values[transactionTimeoutKey], time.Millisecond)

@@ -69,8 +69,8 @@ type Cluster struct {
 
 // Risk is the result of the check for one kind of risk.
 type Risk struct {
-	// Kind is `broker_loss`, `rack_loss`, `unclean_election`, `leftover_throttle`, `stalled_reassignment` or
-	// `hanging_transaction`.
+	// Kind is `broker_loss`, `rack_loss`, `unclean_election`, `leftover_throttle`, `stalled_reassignment`,
+	// `hanging_transaction` or `internal_topic`.
 	Kind string `json:"kind"`
 	// Present reports whether the cluster has this risk.
 	Present *bool `json:"present,omitempty"`

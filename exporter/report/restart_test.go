@@ -265,7 +265,7 @@ func TestWaitingCannotHelp(t *testing.T) {
 	}{
 		"two replicas":     {replicas: []int32{1, 2}, nodes: []int32{1}, says: "check --risks"},
 		"two brokers":      {replicas: []int32{1, 2, 3}, nodes: []int32{1, 2}, says: "Restart fewer"},
-		"one controller":   {replicas: []int32{1, 2, 3}, nodes: []int32{1}, voters: []cluster.QuorumReplica{{ID: 1}}, says: "not form a majority"},
+		"one controller":   {replicas: []int32{1, 2, 3}, nodes: []int32{1}, voters: []cluster.QuorumReplica{{ID: 1}}, says: "needs every controller"},
 		"a removed broker": {replicas: []int32{1, 2, 4}, nodes: []int32{1}, downFor: time.Hour, says: "move its replicas"},
 		"a small broker":   {replicas: []int32{1, 2, 4}, nodes: []int32{1}, downFor: time.Minute, took: wait, says: "not running\n  If broker 4 was removed"},
 	} {

@@ -188,3 +188,13 @@ func HasUnreachableLeader(s *Snapshot, p *Partition) bool {
 	b := s.Broker(p.Leader)
 	return b != nil && b.Probe.Status != BrokerAlive && b.Probe.Status != BrokerUnknown
 }
+
+// CountBrokers returns how many brokers the cluster is known to have, including those that are down.
+func CountBrokers(s *Snapshot) (n int) {
+	for i := range s.Brokers {
+		if !s.IsDecommissioned(&s.Brokers[i]) {
+			n++
+		}
+	}
+	return n
+}

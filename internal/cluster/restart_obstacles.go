@@ -73,8 +73,11 @@ func (s *Snapshot) quorumObstacle(nodes []int32, impact *RestartImpact) Obstacle
 		return Obstacle{}
 	}
 	if impact.LosesQuorum && s.LosesQuorum(nodes, AllInSync) {
+		if len(q.Voters) < 3 {
+			return permanent("a quorum of %d needs every controller. Plan for an outage, or run at least three controllers.", len(q.Voters))
+		}
 		return permanent("the remaining controllers would not form a majority in a quorum of %d. "+
-			"Restart fewer nodes at a time, or run at least three controllers.", len(q.Voters))
+			"Restart fewer nodes at a time.", len(q.Voters))
 	}
 	needsVoters := impact.LosesQuorum || impact.OthersNotReady != ""
 	for _, v := range q.Voters {

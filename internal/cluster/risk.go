@@ -13,7 +13,14 @@ const (
 	RiskLeftoverThrottle    RiskKind = "leftover_throttle"
 	RiskStalledReassignment RiskKind = "stalled_reassignment"
 	RiskHangingTransaction  RiskKind = "hanging_transaction"
+	RiskInternalTopic       RiskKind = "internal_topic"
 )
+
+// ReplicationFactorKeys contains the broker setting for each topic that Kafka creates when a client first needs it.
+var ReplicationFactorKeys = map[string]string{
+	OffsetsTopic:          "offsets.topic.replication.factor",
+	"__transaction_state": "transaction.state.log.replication.factor",
+}
 
 // Risk is the result of the check for one kind of risk. A risk is no fault, and does not change the verdict.
 type Risk struct {

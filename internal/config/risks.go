@@ -13,7 +13,7 @@ type Risks struct {
 
 // AcceptedRisk is a kind of risk that some topics may have.
 type AcceptedRisk struct {
-	Kind string `yaml:"kind" choices:"broker_loss, rack_loss, unclean_election, leftover_throttle, stalled_reassignment, hanging_transaction"`
+	Kind string `yaml:"kind" choices:"broker_loss, rack_loss, unclean_election, leftover_throttle, stalled_reassignment, hanging_transaction, internal_topic"`
 	// Topics is not anchored. If it is nil, the whole kind is accepted.
 	Topics *regexp.Regexp `yaml:"topics"`
 }

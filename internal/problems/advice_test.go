@@ -189,6 +189,8 @@ func TestAdviceOnRetention(t *testing.T) {
 		{"the time", func(s *cluster.Snapshot, _ *cluster.Partition) {
 			clustertest.TopicOf(s, "t").Settings.RetentionBytes = -1
 		}, []string{"retention.ms", "!retention.bytes"}},
+		{"unknown space", nil, []string{"If there is enough"}},
+		{"enough space", func(s *cluster.Snapshot, _ *cluster.Partition) { clustertest.WithDisks(s, 900) }, []string{"!If there is enough"}},
 		{"a full disk", func(s *cluster.Snapshot, _ *cluster.Partition) { clustertest.WithDisks(s, 10) }, []string{"First add disk space to broker 1"}},
 	})
 }
@@ -200,8 +202,8 @@ func TestControllerWithNewDisk(t *testing.T) {
 		want           string
 	}{
 		{"-old", 0, "remove-controller --controller-id 103 --controller-directory-id=-old\n.*add-controller"},
-		{"-old", time.Minute, "Check that the controller"},
-		{"", 0, "Check that the controller"},
+		{"-old", time.Minute, "Check that controller 103"},
+		{"", 0, "Check that controller 103"},
 	} {
 		s := clustertest.WithVoters(clustertest.InRacks("-"), 101, 102, 103)
 		q, _ := s.Quorum.Get()
@@ -279,12 +281,12 @@ func TestBrokerThatFollowsQuorum(t *testing.T) {
 		return clustertest.WithVoters(s, 1, 2, 3)
 	}, []variant{
 		{"it responds", nil, []string{fenced}},
-		{"it is starting", func(s *cluster.Snapshot, _ *cluster.Partition) { *s.Broker(3) = clustertest.Fenced(3) }, []string{"has not finished starting"}},
+		{"it is starting", func(s *cluster.Snapshot, _ *cluster.Partition) { *s.Broker(3) = clustertest.Fenced(3) }, []string{"is starting or shutting down"}},
 		{"it responds, without times", func(s *cluster.Snapshot, _ *cluster.Partition) { withoutTimes(s) }, []string{fenced}},
 		{"it has stopped, without times", func(s *cluster.Snapshot, _ *cluster.Partition) {
 			withoutTimes(s)
 			*s.Broker(3) = clustertest.Fenced(3)
-		}, []string{"is down.*Start the broker", "!" + fenced}},
+		}, []string{"is down.*Start broker 3", "!" + fenced}},
 		{"it has not migrated", func(s *cluster.Snapshot, _ *cluster.Partition) {
 			s.Broker(3).Mode = cluster.ModeMigration
 		}, []string{"lost contact with ZooKeeper", "!" + fenced}},

@@ -1,6 +1,7 @@
 package problems
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -27,6 +28,8 @@ func (d *detector) countBrokers() {
 	}
 }
 
+func (d *detector) hasOneBroker() bool { return cluster.CountBrokers(d.snapshot) == 1 }
+
 // isExpectedDown reports whether a broker is down, but is no part of an outage.
 func (d *detector) isExpectedDown(b *cluster.Broker) bool {
 	return d.snapshot.IsRemoved(b) || b.IsDown() && d.isAnnounced(cluster.NodeName(b.ID))
@@ -44,17 +47,20 @@ func (d *detector) checkReachable() {
 			Text:    "No leader can be reached at the address that it advertises",
 			Reason:  fmt.Sprintf("the cluster responds at %s but advertises %s for broker %d", s.UnadvertisedAddress, b.Address, b.ID),
 			Effects: []cluster.Effect{{Text: "clients in the same network as evenkeel cannot produce or consume"}},
-			Advice:  correctListeners,
+			Advice:  correctListeners(b),
 		}).setCause(string(b.Probe.Status), b.Probe.Err)
 	}
 }
 
-var correctListeners = advice.Join(
-	advice.Do("check advertised address", "If the advertised address is correct, check the network, firewall rules and port forwarding for that address."),
-	advice.Or(advice.Do("set advertised address", "If the address is wrong, set advertised.listeners to an address that clients can reach. With Docker, use the host's address and the published port.")),
-	advice.Warn("keep advertised address", "If other clients depend on the advertised address, do not change it. "+
-		"Instead, add a separate listener or run evenkeel on the same network as those clients."),
-)
+func correctListeners(b *cluster.Broker) advice.Advice {
+	return advice.Join(
+		advice.Do("check advertised address", "If the advertised address %s is correct, check the network, firewall rules and port forwarding for it.", b.Address),
+		advice.Or(advice.Do("set advertised address", "If the address is wrong, set advertised.listeners to an address that clients can reach. "+
+			"With Docker, use the host's address and the published port.")),
+		advice.Warn("keep advertised address", "If other clients depend on the advertised address, do not change it. "+
+			"Instead, add a separate listener or run evenkeel on the same network as those clients."),
+	)
+}
 
 // seesReachable reports whether a broker responds, or ZooKeeper shows that none can.
 func (d *detector) seesReachable(p *cluster.Problem) bool {
@@ -155,6 +161,7 @@ func (d *detector) checkBrokersDown() {
 	}}
 	d.explainSilence(&p)
 	p.Advice.Add(d.emptyDiskWarning(p.Key))
+	d.explainFullDisks(&p, d.snapshot.Brokers...)
 	switch racks, brokers := d.lostRacks(); {
 	case racks.Count == 1 && brokers == d.brokersDown.Count:
 		p.Text = fmt.Sprintf("Rack %s is down (%s)", racks.First[0], d.brokersDown.Brokers())
@@ -178,15 +185,20 @@ func (d *detector) addClusterUnreachable() {
 	}}
 	faults := d.snapshot.Outcomes[cluster.SourceProbes].Faults
 	if len(faults) > 0 {
-		p.explainFailure(faults[0].Reason, faults[0].Err)
+		p.explainFailure(faults[0].Target, faults[0].Reason, faults[0].Err)
 	}
 	// A broker that rejects evenkeel is running.
 	if !slices.ContainsFunc(faults, isRejection) {
 		if len(faults) > 0 && !slices.ContainsFunc(faults, isBeyondLoopback) {
 			p.Advice.Add(onlyLoopback("cluster", "kafka.brokers"))
 		}
+		loss := "can erase the data on the others"
+		if d.hasOneBroker() {
+			loss = "has none of its messages"
+		}
 		p.Advice.Add(advice.DataLoss("empty disk", "If the cluster is down, check that all disks are mounted before you start the servers: "+
-			"a server that starts with an empty disk can erase the data on the others."))
+			"a server that starts with an empty disk %s.", loss))
+		d.explainFullDisks(&p, d.snapshot.Brokers...)
 	}
 	d.addFinding(p)
 }
@@ -213,14 +225,15 @@ func (d *detector) addClusterRefuses() {
 	brokers := d.snapshot.Brokers
 	first := slices.IndexFunc(brokers, func(b cluster.Broker) bool { return b.RefusesConnections() })
 	p := finding{Problem: cluster.Problem{Text: "No broker is accepting new connections"}}
-	p.explainRefusal(brokers[first].Contact())
+	p.explainRefusal(&brokers[first])
 	d.addFinding(p)
 }
 
 // explainRefusal says why new connections fail while old ones work. That is normal while a broker stops.
-func (p *finding) explainRefusal(failure cluster.Probe) {
-	limits := advice.Do("check connection limits", "Check max.connections, max.connections.per.ip, the broker's open file limit, and the firewall.")
-	p.explainFailure(string(failure.Status), failure.Err)
+func (p *finding) explainRefusal(b *cluster.Broker) {
+	failure := b.Contact()
+	limits := advice.Do("check connection limits", "Check max.connections, max.connections.per.ip, the open file limit and the firewall on broker %d.", b.ID)
+	p.explainFailure(cluster.BrokerTarget(b.ID), string(failure.Status), failure.Err)
 	switch failure.Status {
 	case cluster.BrokerTimeout, cluster.BrokerRefused, cluster.BrokerProtocolError:
 		p.Advice = limits
@@ -232,6 +245,8 @@ func (p *finding) explainRefusal(failure cluster.Probe) {
 	p.Tolerated = failoverPeriod
 }
 
+var downStates = []cluster.BrokerStatus{cluster.BrokerUnregistered, cluster.BrokerFenced}
+
 func (d *detector) checkBroker(b *cluster.Broker) {
 	status := b.Status()
 	switch {
@@ -239,7 +254,7 @@ func (d *detector) checkBroker(b *cluster.Broker) {
 	case !b.RegistryRead:
 		// A broker that was known to be down is still considered down.
 		old := d.before.Problem(cluster.BrokerKey(b.ID))
-		knewMore := old != nil && old.State != string(status)
+		knewMore := old != nil && slices.Contains(downStates, cluster.BrokerStatus(old.State))
 		if status != cluster.BrokerUnknown && !knewMore {
 			d.addBrokerUnreachable(b)
 		}
@@ -275,10 +290,10 @@ func (d *detector) addBrokerWithoutAddress(b *cluster.Broker) {
 	}
 	if b.HasDamagedRegistration() {
 		p.Reason = "its registration has no valid address"
-		p.Advice.Add(d.checkRestart(b.ID), advice.Do("restart broker", "Restart the broker so that it registers again."))
+		p.Advice.Add(d.checkRestart(b.ID), advice.Do("restart broker", "Restart broker %d so that it registers again.", b.ID))
 	} else {
 		p.Reason = "none of its listeners matches evenkeel's configuration"
-		p.Advice = advice.Do("choose listener", "Set kafka.tls and kafka.sasl to match one of the broker's listeners, or select a listener with kafka.listener.")
+		p.Advice = advice.Do("choose listener", "Set kafka.tls and kafka.sasl to match a listener of broker %d, or select one with kafka.listener.", b.ID)
 	}
 	d.add(p).setCause(string(cluster.BrokerUnknown), b.Probe.Err)
 }
@@ -289,15 +304,17 @@ func (d *detector) addBrokerUnreachable(b *cluster.Broker) {
 		Key:  cluster.BrokerKey(b.ID),
 		Text: b.Name() + " is not responding",
 	}}
-	p.explainFailure(string(contact.Status), contact.Err)
-	if contact.Status == cluster.BrokerUnresolvable {
-		p.Advice = advice.Do("check advertised name", "Clients may be affected too. Check the broker's advertised.listeners setting (advertised.host.name in older releases).")
+	p.explainFailure(cluster.BrokerTarget(b.ID), string(contact.Status), contact.Err)
+	if contact.Status == cluster.BrokerUnresolvable && !errors.Is(contact.Err, security.ErrNameGone) {
+		p.Advice = advice.Do("check advertised name", "Clients may be affected too. Check that broker %d is running, "+
+			"and check its advertised.listeners setting (advertised.host.name in older releases).", b.ID)
 	}
+	d.explainFullDisks(&p, *b)
 	if b.AnswersAt != "" {
 		p.because(fmt.Sprintf("it responds at %s but advertises %s", b.AnswersAt, b.Address), cluster.ClaimResponds)
 	}
 	if b.AnswersAt != "" || d.snapshot.MisadvertisedLeader() != nil {
-		p.Advice = correctListeners
+		p.Advice = correctListeners(b)
 	}
 	// A broker that is added or removed is registered for a moment without listening. No client needs it.
 	if b.Drained && contact.Status == cluster.BrokerRefused {
@@ -305,7 +322,7 @@ func (d *detector) addBrokerUnreachable(b *cluster.Broker) {
 	}
 	if b.RefusesConnections() {
 		p.Text = b.Name() + " is not accepting new connections"
-		p.explainRefusal(contact)
+		p.explainRefusal(b)
 	}
 	// The delay of this alert runs meanwhile, in case the replicas stay out of sync when the broker responds again.
 	if n := d.impacts.of(p.Key).underReplicated.Count; n > 0 && d.exceeds(alert.UnderReplicated, float64(n)) {

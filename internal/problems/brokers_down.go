@@ -2,6 +2,7 @@ package problems
 
 import (
 	"fmt"
+	"time"
 
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/alert"
@@ -13,7 +14,7 @@ func (d *detector) addBrokerDown(b *cluster.Broker) {
 	p := finding{Problem: cluster.Problem{
 		Key: cluster.BrokerKey(b.ID), Rank: rankBrokerDown, Alert: alert.BrokerDown.Name,
 		Text:   b.Name() + " is down",
-		Advice: advice.Do("start broker", "Start the broker. If it does not start, check its log (server.log)."),
+		Advice: advice.Do("start broker", "Start broker %d. If it does not start, check its log (server.log).", b.ID),
 	}}
 	p.because("it is not registered", cluster.ClaimUnregistered)
 	if b.Status() == cluster.BrokerFenced {
@@ -23,8 +24,12 @@ func (d *detector) addBrokerDown(b *cluster.Broker) {
 	case heir != nil:
 		p.because(fmt.Sprintf("its address now belongs to broker %d", heir.ID), cluster.ClaimAddressTaken)
 		p.Advice = d.regainID(b, heir)
-	case isStarting(d.snapshot, b):
-		p.Text = b.Name() + " is running, but has not finished starting"
+	case isShuttingDown(d.snapshot, b):
+		p.Text = b.Name() + " is shutting down"
+		p.because("it has just left the cluster in an orderly way, and is refusing connections", cluster.ClaimRefuses)
+		p.Advice = advice.Do("start broker", "Start broker %d again once its process has exited.", b.ID)
+	case lacksListener(d.snapshot, b):
+		p.Text = b.Name() + " is starting or shutting down"
 		p.because("it is copying the metadata log", cluster.ClaimCopiesMetadata)
 		p.also(", but is refusing connections, as a broker does until it has registered, and while it shuts down", cluster.ClaimRefuses)
 		p.Advice = finishStart(b.ID)
@@ -35,21 +40,21 @@ func (d *detector) addBrokerDown(b *cluster.Broker) {
 	case b.Probe.Answered():
 		p.Text = b.Name() + " is running, but has lost contact with " + d.quorumOf(b)
 		p.also(", although it still responds to requests", cluster.ClaimResponds)
-		p.Advice = advice.Do("check quorum connection", "Unless the broker is starting up or shutting down, check its network connection to %s, "+
-			"and look for errors in its log (server.log).", d.quorumOf(b))
+		p.Advice = advice.Do("check quorum connection", "Unless broker %d is starting up or shutting down, check its network connection to %s, "+
+			"and look for errors in its log (server.log).", b.ID, d.quorumOf(b))
 	case b.Probe.Status == cluster.BrokerTimeout:
 		p.also(", and requests to it are timing out", cluster.ClaimTimesOut)
 		p.Advice = advice.Join(
-			advice.Do("check hung broker", "Check whether the broker process is hung or its host is unreachable."),
-			advice.Do("restart broker", "Restart the broker."),
+			advice.Do("check hung broker", "Check whether the process of broker %d is hung or its host is unreachable.", b.ID),
+			advice.Do("restart broker", "Restart broker %d.", b.ID),
 		)
 	case b.Probe.Status == cluster.BrokerRefused && b.Status() != cluster.BrokerFenced:
 		p.also(", and it is refusing connections", cluster.ClaimRefuses)
 	case b.Probe.Status == cluster.BrokerUnknown:
 		// Without a probe, nothing shows that the process has ended.
-		p.Advice = advice.Do("start or restart broker", "Start the broker, or restart it if its process is hung. If it does not start, check its log (server.log).")
-	case b.Status() != cluster.BrokerFenced:
-		p.Reason += ", and " + explain(string(b.Probe.Status)).reason
+		p.Advice = advice.Do("start or restart broker", "Start broker %d, or restart it if its process is hung. If it does not start, check its log (server.log).", b.ID)
+	case b.Status() != cluster.BrokerFenced, b.Probe.Status == cluster.BrokerUnresolvable:
+		p.Reason += ", and " + explainError(string(b.Probe.Status), b.Probe.Err, "broker").reason
 	}
 	if d.snapshot.Migration().IsRunning && b.Mode != cluster.ModeKRaft {
 		p.Advice = advice.Join(advice.Do("check ZooKeeper", "Check that ZooKeeper has a quorum, which the broker needs in order to start."), p.Advice)
@@ -59,6 +64,7 @@ func (d *detector) addBrokerDown(b *cluster.Broker) {
 	}
 	p.State = string(b.Status())
 	p.Advice.Add(d.emptyDiskWarning(p.Key))
+	d.explainFullDisks(&p, *b)
 	// Nobody can copy a partition whose messages are only on this broker.
 	if d.snapshot.IsRemoved(b) && !d.impacts.of(p.Key).hasOffline() {
 		d.addLeftovers(&p, b)
@@ -70,13 +76,16 @@ func (d *detector) addBrokerDown(b *cluster.Broker) {
 func (d *detector) regainID(b, heir *cluster.Broker) advice.Advice {
 	start := advice.Do("start broker", "If broker %d is a separate server that has taken over the address, start broker %d.", heir.ID, b.ID)
 	if d.seesAllPartitions() && !d.impacts.of(cluster.BrokerKey(b.ID)).hasOffline() {
-		return advice.Join(start, advice.Do("move to new ID", "If the same host has come back with a new ID, move the replicas from broker %[1]d to broker %[2]d. "+
-			"If broker %[2]d has no replicas yet, you can restore the old ID instead. "+
-			"See the KafkaBrokerDown runbook for how to move the replicas or restore the ID.", b.ID, heir.ID))
+		alternative := ""
+		if d.snapshot.Summary.Load(heir.ID).Replicas == 0 {
+			alternative = " You can restore the old ID instead, as long as the new one has no replicas."
+		}
+		return advice.Join(start, advice.Do("move to new ID", "If the same host has come back with a new ID, move the replicas from broker %d to broker %d.%s "+
+			"See the KafkaBrokerDown runbook for instructions.", b.ID, heir.ID, alternative))
 	}
 	restore := advice.Join(restoreID(cluster.BrokerTarget(b.ID)), d.emptyDiskWarning(cluster.BrokerKey(b.ID)))
 	if d.snapshot.Summary == nil || d.snapshot.Summary.Load(heir.ID).Replicas > 0 {
-		restore.Add(advice.DataLoss("replicas of new ID", "If broker %d has replicas of its own, move them first, because they go offline when its ID changes.", heir.ID))
+		restore.Add(advice.DataLoss("replicas of new ID", "First move any replicas that broker %d has of its own, because they go offline when its ID changes.", heir.ID))
 	}
 	return advice.Join(restore, start)
 }
@@ -88,9 +97,18 @@ func restoreID(brokers string) advice.Advice {
 	)
 }
 
-// isStarting reports whether the process of a broker is running, but has no listener for clients.
-func isStarting(s *cluster.Snapshot, b *cluster.Broker) bool {
+// lacksListener reports whether the process of a broker is running, but has no listener for clients.
+func lacksListener(s *cluster.Snapshot, b *cluster.Broker) bool {
 	return cluster.IsFetching(s, b) && b.Probe.Status == cluster.BrokerRefused
+}
+
+// fastestRestart is the least time that a broker needs to stop, and to copy the metadata log again.
+const fastestRestart = 10 * time.Second
+
+// isShuttingDown reports whether a broker without a listener is still the process that began a controlled shutdown.
+func isShuttingDown(s *cluster.Snapshot, b *cluster.Broker) bool {
+	r, found := cluster.LastRestart(s, cluster.NodeName(b.ID))
+	return found && !r.IsSuspect && s.Finished.Sub(r.Stopped) < fastestRestart && lacksListener(s, b)
 }
 
 // finishStart does not rule out the way to the controllers: a node can copy the log and still find none to register with.
@@ -121,7 +139,7 @@ func (d *detector) addLeftovers(p *finding, b *cluster.Broker) {
 		others = append(others, other.Problem)
 	}
 	moves, copies := risks.MoveAway(d.snapshot, b.ID, others)
-	p.Advice.Add(advice.Or(advice.Do("move replicas", "If (and only if) the broker was removed permanently, move its replicas to other brokers.")), moves)
+	p.Advice.Add(advice.Or(advice.Do("move replicas", "If (and only if) broker %d was removed permanently, move its replicas to other brokers.", b.ID)), moves)
 	p.Copies = copies
 }
 
@@ -156,7 +174,7 @@ func (d *detector) quorumOf(b *cluster.Broker) string {
 func (d *detector) explainSilence(p *finding) {
 	byStatus := map[cluster.BrokerStatus][]int32{}
 	// The last brokers have the last in-sync replicas of offline partitions.
-	var last, fetching, replaced []int32
+	var last, fetching, replaced, stopped []int32
 	for i := range d.snapshot.Brokers {
 		b := &d.snapshot.Brokers[i]
 		if d.impacts.downTogether[b.ID] && cluster.IsFetching(d.snapshot, b) {
@@ -170,6 +188,9 @@ func (d *detector) explainSilence(p *finding) {
 		if d.impacts.downTogether[b.ID] {
 			byStatus[b.Probe.Status] = append(byStatus[b.Probe.Status], b.ID)
 		}
+		if d.impacts.downTogether[b.ID] && !b.Probe.Answered() {
+			stopped = append(stopped, b.ID)
+		}
 		if b.IsDown() && d.impacts.of(cluster.BrokerKey(b.ID)).hasOffline() {
 			last = append(last, b.ID)
 		}
@@ -177,11 +198,11 @@ func (d *detector) explainSilence(p *finding) {
 	if len(byStatus[cluster.BrokerRefused]) == d.brokersDown.Count {
 		p.because("the brokers are refusing connections", cluster.ClaimRefuses, byStatus[cluster.BrokerRefused]...)
 	}
-	start := advice.Do("start brokers", "Start the brokers.")
+	start := advice.Do("start brokers", "Start %s.", nameAll(d.brokersDown))
 	if len(fetching) > 0 {
 		p.because("the metadata log is still being copied by "+cluster.BrokerNames(fetching).Brokers(), cluster.ClaimCopiesMetadata, fetching...)
 		p.Advice = d.restartFenced(fetching[0])
-		if isStarting(d.snapshot, d.snapshot.Broker(fetching[0])) {
+		if lacksListener(d.snapshot, d.snapshot.Broker(fetching[0])) {
 			p.Advice = finishStart(fetching[0])
 		}
 	}
@@ -203,12 +224,12 @@ func (d *detector) explainSilence(p *finding) {
 	if n := len(running) + len(fetching) + len(replaced); n == d.brokersDown.Count {
 		return
 	} else if n > 0 {
-		start = advice.Do("start other brokers", "Start the other brokers.")
+		start = advice.Do("start other brokers", "Start %s.", nameAll(cluster.BrokerNames(stopped)))
 	}
 	if silent := cluster.BrokerNames(byStatus[cluster.BrokerTimeout]); silent.Count > 0 {
 		p.because("requests to "+silent.Brokers()+" are timing out, which suggests hung processes or unreachable machines",
 			cluster.ClaimTimesOut, byStatus[cluster.BrokerTimeout]...)
-		p.Advice.Add(advice.Do("check hung brokers", "Check whether the broker processes are responsive and their hosts are reachable."))
+		p.Advice.Add(advice.Do("check hung brokers", "Check %s for a hung process or an unreachable host.", silent.Brokers()))
 		start = advice.Do("restart hung brokers", "Restart any brokers that are hung or have stopped.")
 	}
 	// If an unclean election is possible, addStartOrders gives the order.
@@ -216,4 +237,12 @@ func (d *detector) explainSilence(p *finding) {
 		start = advice.Do("start last brokers", "Start %s first: no other broker has all the messages in the offline partitions.", cluster.BrokerNames(last).Brokers())
 	}
 	p.Advice.Add(start)
+}
+
+// nameAll names stopped brokers, unless the list would leave some out.
+func nameAll(stopped cluster.Names) string {
+	if stopped.Count > len(stopped.First) {
+		return fmt.Sprintf("all %d brokers that have stopped", stopped.Count)
+	}
+	return stopped.Brokers()
 }

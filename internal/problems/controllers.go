@@ -36,17 +36,17 @@ func (d *detector) checkController() {
 			Alert: alert.StatusUnknown.Name, Visibility: true,
 			Text:    "evenkeel cannot confirm that a controller is active",
 			Effects: []cluster.Effect{{Text: "leaders and ISRs are unknown"}},
-			Advice:  advice.Join(advice.Do("check controllers", "Check that a majority of the controllers are running and that requests to the brokers are not timing out."), keepMetadata),
+			Advice:  advice.Join(advice.Do("check controllers", "Check that %s running and that requests to the brokers are not timing out.", d.neededVoters()), keepMetadata),
 		}).setCause("unconfirmed", err)
 	case ok && !c.Exists:
 		p := d.addFinding(finding{Tolerated: failoverPeriod, Problem: cluster.Problem{
 			Text:    "The cluster has no active controller",
 			Claims:  []cluster.Claim{{ID: cluster.ClaimNoController}},
 			Effects: []cluster.Effect{{Text: "new leaders cannot be elected, and topics cannot be changed"}},
-			Advice:  advice.Join(advice.Do("check controllers", "Check that a majority of the controllers are running, and look for errors in their logs."), keepMetadata),
+			Advice:  advice.Join(advice.Do("check controllers", "Check that %s running, and look for errors in the controller logs.", d.neededVoters()), keepMetadata),
 		}})
 		if d.snapshot.Ensemble != nil && !d.snapshot.HasKRaftController() {
-			p.Advice = advice.Join(advice.Do("check ZooKeeper connection", "Check that the brokers can reach ZooKeeper, and look for errors in their controller.log."), keepBrokers)
+			p.Advice = advice.Join(advice.Do("check ZooKeeper connection", "Check that the brokers can reach ZooKeeper, and look for errors in their controller.log."), d.keepHealthyBrokers())
 			return
 		}
 		d.explainSilentVoters(p)
@@ -54,7 +54,32 @@ func (d *detector) checkController() {
 		if !cluster.LacksVoters(d.snapshot) {
 			p.Advice.Add(advice.Do("compare epochs", "If the controllers have a leader, check whether they have lost their log, as the KafkaNoController runbook describes."))
 		}
-		p.Advice.Add(keepBrokers)
+		p.Advice.Add(d.keepHealthyBrokers())
+		d.explainFullDisks(p, d.snapshot.Brokers...)
+	}
+}
+
+// keepHealthyBrokers returns no warning if the only broker is the controller too, whose restart may be the fix.
+func (d *detector) keepHealthyBrokers() advice.Advice {
+	s := d.snapshot
+	if !d.hasOneBroker() {
+		return keepBrokers
+	}
+	if !s.HasKRaftController() || slices.ContainsFunc(s.LastVoters, func(id int32) bool { return s.Broker(id) != nil }) {
+		return advice.Advice{}
+	}
+	return keepBrokers
+}
+
+// neededVoters returns who has to be running for a quorum, with a verb.
+func (d *detector) neededVoters() string {
+	switch voters := d.snapshot.LastVoters; len(voters) {
+	case 1:
+		return fmt.Sprintf("controller %d is", voters[0])
+	case 2:
+		return fmt.Sprintf("controllers %d and %d are both", voters[0], voters[1])
+	default:
+		return "a majority of the controllers are"
 	}
 }
 
@@ -68,15 +93,22 @@ func (d *detector) explainSilentVoters(p *finding) {
 		}
 	}
 	switch {
+	case cluster.LacksVoters(s) && len(s.LastVoters) == 1:
+		p.Reason = fmt.Sprintf("there is no response from node %d, which is the only controller", s.LastVoters[0])
+		start := advice.Do("start voters", "Start node %d. If it is already running, check whether it hangs or is cut off from the network.", s.LastVoters[0])
+		p.Advice = advice.Join(start, keepMetadata)
 	case cluster.LacksVoters(s):
 		voters := cluster.BrokerNames(cluster.SilentVoters(s))
 		p.Reason = fmt.Sprintf("the quorum is lost: it needs %d of %d voters, and there is no response from %s",
 			len(s.LastVoters)/2+1, len(s.LastVoters), voters.Of("node"))
+		hidden := ""
+		if len(s.LastVoters) > 2 {
+			hidden = " Voters that can still reach each other may have a quorum that evenkeel cannot see."
+		}
 		p.Advice = advice.Join(
 			advice.Do("start voters", "Start %s.", voters.Of("node")),
 			keepMetadata,
-			advice.Do("check voter network", "If a node is already running, check whether it hangs or is cut off from the network. "+
-				"Voters that can still reach each other may have a quorum that evenkeel cannot see."),
+			advice.Do("check voter network", "If a node is already running, check whether it hangs or is cut off from the network.%s", hidden),
 		)
 	case len(s.LastVoters) == 0 && len(silent) > 0 && s.HasKRaftController():
 		start := advice.Do("start possible voters", "If the brokers are also the controllers, start %s.", cluster.BrokerNames(silent).Brokers())
@@ -225,11 +257,12 @@ func describeMissingVoters(q *cluster.Quorum, missing []cluster.QuorumReplica) f
 		Severity: cluster.SeverityInfo,
 		Text:     fmt.Sprintf("Controller %d is not available", missing[0].ID),
 		Reason:   whyMissing(missing),
-		Advice:   advice.Join(advice.Do("check controller", "Check that the controller is running and can reach the other controllers, and look for errors in its log."), keepQuorum),
 	}}
 	for _, v := range missing {
+		p.Advice.Add(advice.Do("check controller", "Check that controller %d is running and can reach the quorum leader, and look for errors in its log.", v.ID))
 		p.Claims = append(p.Claims, cluster.Claim{ID: cluster.ClaimVoterBehind, Nodes: []int32{v.ID}})
 	}
+	p.Advice.Add(keepQuorum)
 	available := len(q.Voters) - len(missing)
 	if len(missing) > 1 {
 		p.Text = fmt.Sprintf("Only %d of %d controllers are available", available, len(q.Voters))

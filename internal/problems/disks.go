@@ -19,6 +19,8 @@ const (
 	// Below diskCriticalTime or diskCriticalPercent of free space, nobody can wait any more.
 	diskCriticalTime    = 2 * time.Hour
 	diskCriticalPercent = 1
+	// diskNearlyFull is the state of a problem whose disk may stop the broker before its next report.
+	diskNearlyFull = "nearly full"
 )
 
 // checkDisks adds the disks that will soon be full. It also adds failed log directories without offline replicas,
@@ -73,7 +75,7 @@ func (d *detector) checkSpace(b *cluster.Broker, disk *cluster.Disk) {
 		Text:    b.Name() + " has a disk that is nearly full",
 		Reason:  spaceOf(disk),
 		Effects: []cluster.Effect{{Text: "when the disk is full, the broker will shut down or take the log directory offline"}},
-		Advice:  advice.Join(keepSegments, d.howToFree(disk)),
+		Advice:  advice.Join(keepSegments, d.howToFree(b.ID, disk)),
 	}}
 	if left > 0 && left < diskResolvedTime {
 		p.Text = fmt.Sprintf("%s has a disk that will be full at %s", b.Name(), cluster.InUTC(disk.Full))
@@ -81,7 +83,60 @@ func (d *detector) checkSpace(b *cluster.Broker, disk *cluster.Disk) {
 	if left < diskCriticalTime || percent(disk.Usable) < min(threshold, diskCriticalPercent) {
 		p.ObjectiveSeverity = "critical"
 	}
+	if isLow || left < diskCriticalTime {
+		p.State = diskNearlyFull
+	}
 	d.addFinding(p)
+}
+
+// explainFullDisks puts freeing space first if one of the brokers has stopped responding with a nearly full disk. Such a
+// broker reports no disks, but their problems last until it does.
+func (d *detector) explainFullDisks(p *finding, brokers ...cluster.Broker) {
+	var disks []string
+	for _, old := range d.before.Problems() {
+		if old.Key.Kind != cluster.KindDisk || old.State != diskNearlyFull {
+			continue
+		}
+		id := brokerID(old.Key.Subject)
+		if slices.ContainsFunc(brokers, func(b cluster.Broker) bool { return b.ID == id && b.Probe.LeadsNowhere() }) {
+			disks = append(disks, fmt.Sprintf("%s on broker %d", old.Key.Item, id))
+		}
+	}
+	if len(disks) == 0 {
+		return
+	}
+	slices.Sort(disks)
+	names := cluster.FirstNames(disks).String()
+	p.Reason = cluster.JoinReasons(p.Reason, "disk space was running out for "+names)
+	free := advice.Do("free space", "First free up or add disk space for %s, because a broker cannot run with a full disk.", names)
+	p.Advice = advice.Join(free, keepSegments, p.Advice)
+}
+
+// canMoveReplicas reports whether another broker may be able to take one of a broker's replicas.
+func (d *detector) canMoveReplicas(from int32) bool {
+	if !d.seesAllPartitions() {
+		return !d.hasOneBroker()
+	}
+	for i := range d.snapshot.Brokers {
+		to := &d.snapshot.Brokers[i]
+		if to.IsDown() || d.lacksSpace(to) {
+			continue
+		}
+		for _, p := range d.metadata.Partitions() {
+			if slices.Contains(p.Replicas, from) && !slices.Contains(p.Replicas, to.ID) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// lacksSpace reports whether all disks of a broker are known to be nearly full.
+func (d *detector) lacksSpace(b *cluster.Broker) bool {
+	threshold := d.alerts[alert.DiskFilling.Name].Threshold
+	return len(b.LogDirs) > 0 && !slices.ContainsFunc(b.LogDirs, func(dir cluster.LogDir) bool {
+		return !dir.Failed && 100*float64(dir.Usable) >= threshold*float64(dir.Total)
+	})
 }
 
 // spaceOf says how much is left on a disk, and what fills it.
@@ -121,10 +176,14 @@ func contentName(topic string) string {
 var keepSegments = advice.DataLoss("keep segments", "Never delete the *.log files in a Kafka log directory, because they contain message data.")
 
 // howToFree returns what to do about the greatest cause.
-func (d *detector) howToFree(disk *cluster.Disk) advice.Advice {
-	addSpace := advice.Do("add space", "Add disk space, or move replicas to brokers that have enough free space.")
-	otherFiles := advice.Do("check other files", "Check whether the disk is filling up with files outside the Kafka log directories, "+
-		"such as old copies of server.log. Alternatively, add disk space.")
+func (d *detector) howToFree(broker int32, disk *cluster.Disk) advice.Advice {
+	target := fmt.Sprintf("%s on broker %d", disk.Path, broker)
+	addSpace := advice.Do("add space", "Add disk space for %s.", target)
+	if d.canMoveReplicas(broker) {
+		addSpace = advice.Do("add space", "Add disk space for %s, or move replicas to brokers that have enough free space.", target)
+	}
+	otherFiles := advice.Do("check other files", "Check whether the disk for %s is filling up with files outside the Kafka log directories, "+
+		"such as old copies of server.log. Alternatively, add disk space.", target)
 	if len(disk.Growing) == 0 {
 		if disk.OtherFiles() > disk.Total/10 {
 			return otherFiles
@@ -136,7 +195,7 @@ func (d *detector) howToFree(disk *cluster.Disk) advice.Advice {
 	case g.Topic == cluster.OtherFiles:
 		return otherFiles
 	case g.IsCopied:
-		return advice.Do("add space or cancel", "Add disk space, or cancel the reassignment of topic %s if its old replicas are in sync.", g.Topic)
+		return advice.Do("add space or cancel", "Add disk space for %s, or cancel the reassignment of topic %s if its old replicas are in sync.", target, g.Topic)
 	}
 	t := d.metadata.Topic(g.Topic)
 	// Compacted topics hold state, and so do the topics of Kafka and its tools, whose names start with an underscore.
@@ -167,7 +226,7 @@ func (d *detector) howToShorten(t *cluster.Topic, seconds float64) advice.Advice
 			t.Name, cluster.Duration(half)).Run(command))
 	}
 	return advice.Or(
-		advice.Do("shorten retention", "If (and only if) you cannot add space or move replicas, reduce retention for topic %s.", t.Name).Run(command),
+		advice.Do("shorten retention", "If (and only if) you cannot make room in another way, reduce retention for topic %s.", t.Name).Run(command),
 		advice.DataLoss("retention", "The shorter retention would DELETE all messages in topic %s that are older than %s, whether or not they have been consumed.",
 			t.Name, cluster.Duration(half)),
 	)

@@ -2,6 +2,7 @@ package problems
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/advice"
@@ -149,6 +150,12 @@ func generalCause(s *cluster.Snapshot, g *cluster.Group) cause {
 		return verdictCause(g, checkPolling).after("it keeps rebalancing", cluster.ClaimOf(cluster.RebalanceLoop))
 	case status == cluster.StatusCatchingUp && g.Symptom == cluster.HotPartitions:
 		return verdictCause(g, advice.Do("wait for group", "Wait for the group to catch up."))
+	case g.Symptom == cluster.HotPartitions && evenlySlowTopics(s, g).Count > 0:
+		return verdictCause(g, advice.Join(
+			advice.Do("add partitions", "Speed up processing, or add partitions to %s and a consumer for each new partition. "+
+				"Adding consumers alone will not help: every partition is lagging, and already has its own consumer.", evenlySlowTopics(s, g).Of("topic")),
+			advice.Warn("key order", "Adding partitions cannot be undone. It moves keys to other partitions, which affects message ordering."),
+		))
 	case g.Symptom == cluster.HotPartitions:
 		return verdictCause(g, advice.Join(
 			advice.Do("spread keys", "Speed up processing, or have the producers spread their keys over more partitions. "+
@@ -158,6 +165,19 @@ func generalCause(s *cluster.Snapshot, g *cluster.Group) cause {
 	default:
 		return verdictCause(g, adviceFor(status, g.Symptom))
 	}
+}
+
+// evenlySlowTopics returns the topics in which a group is behind on every partition, so that none could take more keys.
+func evenlySlowTopics(s *cluster.Snapshot, g *cluster.Group) (topics cluster.Names) {
+	metadata, _ := s.Metadata.Get()
+	for _, offsets := range g.Topics {
+		t := metadata.Topic(offsets.Topic)
+		keepsUp := slices.ContainsFunc(offsets.Commits, func(c cluster.Commit) bool { return !cluster.IsReading(c.Verdict) })
+		if t != nil && len(offsets.Commits) == len(t.Partitions) && !keepsUp {
+			topics.Add(t.Name)
+		}
+	}
+	return topics
 }
 
 // isWorkerLoop reports whether a group that does not consume topics keeps rebalancing.

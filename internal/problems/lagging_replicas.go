@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/alert"
@@ -31,7 +32,8 @@ func (d *detector) checkLaggingReplicas() {
 	isNew := p.Since.IsZero() || d.snapshot.Finished.Sub(p.Since) < cluster.CatchUpPeriod
 	// It also misses the restarts during a time in which it cannot read the partitions.
 	wasUnreadable := d.previous != nil && !d.previous.partitionsKnown()
-	if isNew || wasUnreadable {
+	mayHaveMissedRestart := isNew || wasUnreadable
+	if mayHaveMissedRestart && slices.ContainsFunc(d.snapshot.Brokers, d.mayHaveRestarted) {
 		p.Advice = advice.Do("wait if restarted", "If a broker was restarted recently, wait for its replicas to catch up.")
 	}
 	d.explainLag(&p, suspects)
@@ -48,6 +50,15 @@ func (d *detector) checkLaggingReplicas() {
 	d.addWithImpact(p)
 }
 
+// mayHaveRestarted reports whether a running broker may have started within the last hour. Only ZooKeeper can rule that out.
+func (d *detector) mayHaveRestarted(b cluster.Broker) bool {
+	if b.Registration == nil {
+		return false
+	}
+	at := b.Registration.Registered
+	return at.IsZero() || d.snapshot.Finished.Sub(at) < time.Hour
+}
+
 // explainLag names the strongest suspects in the title, and the others in the reason.
 func (d *detector) explainLag(p *finding, suspects cluster.LagSuspects) {
 	followers := cluster.BrokerNames(suspects.Followers).Brokers()
@@ -61,7 +72,7 @@ func (d *detector) explainLag(p *finding, suspects cluster.LagSuspects) {
 	case len(suspects.Deserted) > 0:
 		p.Text = d.lostFollowers(suspects.Deserted)
 		p.Reason = "evenkeel cannot tell whether the cause is the leader, the followers or the network between them"
-		p.Advice.Add(checkListener(suspects.Deserted), checkFetchers, checkFollowers, keepLeader)
+		p.Advice.Add(checkListener(suspects.Deserted), checkFetchers(), checkFollowers, keepLeader)
 	case len(suspects.Followers) > 0:
 		p.Text = "Replicas on " + followers + " are out of sync"
 		p.also("", cluster.ClaimOutOfSync, suspects.Followers...)
@@ -70,7 +81,7 @@ func (d *detector) explainLag(p *finding, suspects cluster.LagSuspects) {
 	case links != "":
 		p.Text = "Replication is lagging " + links
 		p.Reason = "evenkeel cannot tell whether the cause is the leader, the follower or the network between them"
-		p.Advice.Add(checkFetchers, advice.Do("check link", "Check these brokers for connectivity problems, slow disks and high load."))
+		p.Advice.Add(checkFetchers(followersOf(suspects)...), advice.Do("check link", "Check these brokers for connectivity problems, slow disks and high load."))
 		// Restarting one follower does not help a leader that has lost several.
 		if len(suspects.Links) == 1 {
 			d.explainStuck(p, []int32{suspects.Links[0].Follower})
@@ -89,10 +100,25 @@ func (d *detector) explainLag(p *finding, suspects cluster.LagSuspects) {
 
 var (
 	checkFollowers = advice.Do("check followers", "Check the brokers for slow disks, network problems and high load.")
-	checkFetchers  = advice.Do("check fetchers", "Look in the follower's log (server.log) for ReplicaFetcher threads that have died or cannot reach the leader.")
 	keepLeader     = advice.DataLoss("keep leader", "The leader may have the only complete copy of the data. "+
 		"Do not stop the leader unless evenkeel check --restart reports that it is safe to do so.")
 )
+
+func checkFetchers(followers ...int32) advice.Advice {
+	target := "each follower"
+	if len(followers) > 0 {
+		target = cluster.BrokerNames(followers).Of("follower")
+	}
+	return advice.Do("check fetchers", "Look in the log (server.log) of %s for ReplicaFetcher threads that have died or cannot reach the leader.", target)
+}
+
+func followersOf(suspects cluster.LagSuspects) []int32 {
+	followers := slices.Clone(suspects.Followers)
+	for _, link := range suspects.Links {
+		followers = append(followers, link.Follower)
+	}
+	return followers
+}
 
 func (d *detector) explainFollowers(p *finding, followers []int32) {
 	unexplained := slices.DeleteFunc(slices.Clone(followers), func(id int32) bool { return d.snapshot.History.CatchingUp[id] })
@@ -104,7 +130,7 @@ func (d *detector) explainFollowers(p *finding, followers []int32) {
 		p.Advice = advice.Do("wait for replicas", "Wait for the replicas to catch up. "+
 			"If the number of out-of-sync replicas does not decrease, check the brokers for slow disks, network problems and high load.")
 	default:
-		p.Advice.Add(checkFetchers, checkFollowers, advice.Do("restart if stuck", "If fetcher threads have died, restart the follower "+
+		p.Advice.Add(checkFetchers(unexplained...), checkFollowers, advice.Do("restart if stuck", "If fetcher threads have died, restart the follower "+
 			"once evenkeel check --restart reports that it is safe to do so."))
 	}
 }
@@ -112,10 +138,7 @@ func (d *detector) explainFollowers(p *finding, followers []int32) {
 // explainFailedDisk names a failed log directory if the only lagging follower has one. ZooKeeper does not show which
 // replicas are offline, so they look like any that are out of sync.
 func (d *detector) explainFailedDisk(p *finding, suspects cluster.LagSuspects) {
-	followers := slices.Clone(suspects.Followers)
-	for _, link := range suspects.Links {
-		followers = append(followers, link.Follower)
-	}
+	followers := followersOf(suspects)
 	if d.metadata.OfflineReplicasKnown || len(suspects.Leaders) > 0 || len(slices.Compact(followers)) != 1 {
 		return
 	}
@@ -141,7 +164,7 @@ func (d *detector) explainStuck(p *finding, followers []int32) bool {
 		cluster.BrokerNames(stuck).Brokers(), cluster.InUTC(s.History.StuckSince[stuck[0]]))
 	p.because(reason, cluster.ClaimStuck, stuck...)
 	p.Advice = advice.Join(
-		checkFetchers,
+		checkFetchers(stuck...),
 		d.checkRestart(stuck[0]),
 		advice.Do("restart stuck follower", "Unless the log shows a network or disk problem, restart broker %d.", stuck[0]),
 		advice.Do("check ISR updates", "If the replicas stay out of sync, look for failed ISR updates in the logs of the leader and the controller."),

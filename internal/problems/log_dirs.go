@@ -60,7 +60,7 @@ func (d *detector) addFailedLogDirs(b *cluster.Broker, reasons ...string) {
 	}
 	p.Text = b.Name() + " has offline replicas"
 	p.Reason += "; either the broker is shutting down, or it has lost a log directory"
-	p.Advice = advice.Do("await shutdown", "If the broker is shutting down, wait for the shutdown to complete. Otherwise, look for storage errors in its log (server.log).")
+	p.Advice = advice.Do("await shutdown", "If broker %d is shutting down, wait for the shutdown to complete. Otherwise, look for storage errors in its log (server.log).", b.ID)
 	p.Advice.Add(d.emptyDiskWarning(key))
 	if !d.impacts.of(key).isCritical() {
 		p.Tolerated = shutdownPeriod
@@ -84,9 +84,9 @@ func (d *detector) repairDisk(b *cluster.Broker) (a advice.Advice) {
 		a = advice.DataLoss("empty disk", emptyLeader, "a partition that evenkeel cannot see")
 	case last.unreplicated.Count == 0:
 		return advice.Join(
-			advice.Do("check disk", "Check the broker's log (server.log) to see whether the disk is full or has failed."), keepSegments,
+			advice.Do("check disk", "Check the log of broker %d (server.log) to see whether the disk is full or has failed.", b.ID), keepSegments,
 			d.checkRestart(b.ID),
-			advice.Do("replace disk", "Expand or replace the disk, and restart the broker."),
+			advice.Do("replace disk", "Expand or replace the disk, and restart broker %d.", b.ID),
 			advice.DataLoss("empty disk", "If any partitions are offline, do NOT use an empty disk."), format,
 		)
 	}
@@ -97,12 +97,15 @@ func (d *detector) repairDisk(b *cluster.Broker) (a advice.Advice) {
 		a.Add(advice.Do("start complete replica", "Bring %s back online so that a leader can be elected without data loss.", last.otherBrokers.Brokers()))
 	}
 	a.Add(d.checkRestart(b.ID),
-		advice.Do("repair disk", "To preserve the data, expand or repair the disk, or copy its files to a new disk. Then restart the broker."), keepSegments)
+		advice.Do("repair disk", "To preserve the data, expand or repair the disk, or copy its files to a new disk. Then restart broker %d.", b.ID), keepSegments)
 	if n := len(last.electable); n > 0 {
 		a.Add(cluster.Tools(d.snapshot).ElectUnclean(cluster.Partitions(n, "", ""), last.electable))
 	}
 	if last.contested.Count > 0 {
 		a.Add(d.chooseReplica(last.contested))
+	}
+	if d.hasOneBroker() {
+		return advice.Join(a, format)
 	}
 	return advice.Join(a, advice.Warn("empty disk last", "Do not use an empty disk until all replicated partitions are back online."), format)
 }

@@ -97,5 +97,5 @@ func TestRunningServersAreNotStarted(t *testing.T) {
 	clustertest.WantText(t, allAdvice(clustertest.WithDown(s, 3)), "connectivity from brokers 2, 3", "!Start")
 	s = clustertest.InRacks("-", clustertest.OnBrokers("t", 1, 1))
 	s.Ensemble = &cluster.Ensemble{Servers: []cluster.Server{{Name: "zk", Mode: cluster.ModeNotServing, Status: cluster.ServerNotServing}}}
-	clustertest.WantText(t, allAdvice(s), "connectivity to the other servers", "!Start")
+	clustertest.WantText(t, allAdvice(s), "can be reached from server zk", "!Start")
 }

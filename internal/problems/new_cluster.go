@@ -65,7 +65,10 @@ func (d *detector) checkReplaced() {
 		Effects: []cluster.Effect{{Text: "earlier messages and committed offsets are gone, unless they were copied"}},
 		Advice: advice.Join(
 			advice.Do("confirm replacement", "Find out whether this was planned. Until you know, keep all disks and backups of the former cluster."),
-			advice.Do("accept cluster", "If it was planned, accept the new cluster.").Run(acceptCommand(s)),
+			advice.Do("restore cluster", "If it was not planned, stop the clients, and restore the former cluster from its original volumes or from a backup, "+
+				"as the KafkaMetadataLost runbook describes."),
+			advice.DataLoss("new messages", "Restoring the former cluster discards the messages that were written to the new one, so copy those first."),
+			advice.Or(advice.Do("accept cluster", "If it was planned, accept the new cluster.").Run(acceptCommand(s))),
 		),
 	}
 	if change := describeIDChange(s); change != "" {

@@ -45,11 +45,20 @@ func (d *detector) checkMinISR() {
 		Text:   fmt.Sprintf("Topic %s has fewer replicas than min.insync.replicas", first.Name),
 		Reason: fmt.Sprintf("%s has %s, and min.insync.replicas=%d", first.Name, cluster.Plural(replicas, "replica", "replicas"), first.MinISR),
 		Advice: advice.Join(
-			advice.Do("add replicas", "Increase the replication factor. If the cluster has enough brokers, evenkeel check --risks shows how to add replicas."),
+			advice.Do("add replicas", "Increase the replication factor of topic %s to at least %d. evenkeel check --risks shows how to add replicas.",
+				first.Name, first.MinISR),
 			advice.Do("only if urgent", "Continue only if you need to unblock producers before the new replicas are in sync."),
 			cluster.Tools(d.snapshot).LowerMinISR(first.Name, replicas),
 		),
 	}}
+	if brokers := cluster.CountBrokers(d.snapshot); brokers < first.MinISR {
+		p.Reason += ", but the cluster has only " + cluster.Plural(brokers, "broker", "brokers")
+		p.Advice = advice.Join(
+			cluster.Tools(d.snapshot).LowerMinISR(first.Name, replicas),
+			advice.Or(advice.Do("add brokers", "Add %s, and then give topic %s a replica on each broker.",
+				cluster.Plural(first.MinISR-brokers, "broker", "brokers"), first.Name)),
+		)
+	}
 	if len(fewest) > 1 {
 		p.Text = cluster.Count(len(fewest)) + " topics have fewer replicas than min.insync.replicas"
 	}

@@ -20,9 +20,9 @@ func (d *detector) checkWrites(b *cluster.Broker) {
 		Key:    cluster.KindWrites.OfBroker(b.ID),
 		Text:   b.Name() + " is not accepting messages",
 		Reason: "its disk may be hung",
-		Advice: advice.Do("check disks", "Check the broker's disks and server log for errors."),
+		Advice: advice.Do("check disks", "Check the disks and the log (server.log) of broker %d for errors.", b.ID),
 	}})
-	p.Advice.Add(d.checkRestart(b.ID), advice.Do("restart broker", "Restart the broker so that other brokers take over its partitions."), advice.KeepData)
+	p.Advice.Add(d.checkRestart(b.ID), advice.Do("restart broker", "Restart broker %d.", b.ID), d.keepData())
 	p.Effects = slices.Insert(p.Effects, 0, cluster.Effect{Text: "clients cannot write to the partitions led by this broker"})
 	p.setCause("rejected", b.EndToEnd.Err)
 }
@@ -59,12 +59,12 @@ func (d *detector) checkSlowWrites() {
 		Text:   fmt.Sprintf("Writes through %s take %g s", cluster.BrokerNames(leaders).Brokers(), math.Round(100*slowest.Seconds())/100),
 		SeenAt: leaders,
 		Reason: "either the leaders or their followers are slow",
-		Advice: advice.Do("check slow leaders", "Check these brokers and their followers for slow disks, high load and network problems."),
+		Advice: advice.Do("check slow leaders", "Check %s and the followers for slow disks, high load and network problems.", cluster.BrokerNames(leaders).Brokers()),
 	}
 	if suspect, ok := d.delaysAll(leaders); ok {
 		p.Brokers = []int32{suspect}
 		p.Reason = fmt.Sprintf("broker %d is slow", suspect)
-		p.Advice = advice.Do("check slow broker", "Check this broker for slow disks, high load and network problems.")
+		p.Advice = advice.Do("check slow broker", "Check broker %d for slow disks, high load and network problems.", suspect)
 	}
 	d.add(p)
 }
@@ -72,6 +72,9 @@ func (d *detector) checkSlowWrites() {
 // delaysAll returns the broker that has a replica of each partition with slow writes, and of no other. There may be
 // none, or several.
 func (d *detector) delaysAll(slow []int32) (broker int32, ok bool) {
+	if d.hasOneBroker() {
+		return slow[0], true
+	}
 	if d.snapshot.ProbeTopic == nil {
 		return 0, false
 	}

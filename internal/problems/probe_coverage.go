@@ -65,9 +65,9 @@ func (d *detector) explainProbe(p *finding, b *cluster.Broker) {
 		p.setCause("no partition", s.Probing.TopicErr)
 	case partition.Leader != b.ID:
 		p.Reason = fmt.Sprintf("broker %d is not currently the leader for its partition in topic %s", b.ID, topic)
-		p.Advice = advice.Do("await probe leader", "Wait for the broker to catch up. If leader elections are paused, also wait for them to resume. "+
+		p.Advice = advice.Do("await probe leader", "Wait for broker %d to catch up. If leader elections are paused, also wait for them to resume. "+
 			"To move leadership back to this broker, evenkeel needs Kafka 2.2 or later and ALTER permission on the cluster. "+
-			"To have Kafka move leadership back instead, set auto.leader.rebalance.enable=true on the brokers.")
+			"To have Kafka move leadership back instead, set auto.leader.rebalance.enable=true on the brokers.", b.ID)
 		p.setCause("not leader", s.Probing.ElectionErr)
 		// After a restart, the broker has to catch up, and Kafka looks for preferred leaders every five minutes.
 		p.Tolerated = cluster.CatchUpPeriod

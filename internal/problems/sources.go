@@ -59,11 +59,15 @@ func (d *detector) checkPermissions() {
 
 func (d *detector) checkUnconfirmed() {
 	if d.snapshot.Unconfirmed {
+		step := "If the cluster uses ZooKeeper, set zookeeper.servers."
+		if d.snapshot.Mode == cluster.ModeZooKeeper {
+			step = "Set zookeeper.servers in evenkeel's configuration."
+		}
 		d.add(cluster.Problem{
 			Severity: cluster.SeverityInfo, Visibility: true,
 			Text:   "evenkeel would not notice if this cluster lost its controller",
 			Reason: "these brokers cannot confirm that a controller is active",
-			Advice: advice.Do("set ZooKeeper servers", "If the cluster uses ZooKeeper, set zookeeper.servers."),
+			Advice: advice.Do("set ZooKeeper servers", "%s", step),
 		})
 	}
 }
@@ -150,7 +154,7 @@ func (d *detector) checkBootstrap() {
 			Severity: cluster.SeverityInfo, Visibility: true,
 			Text:   "No broker responds at " + address + ", which is configured in kafka.brokers",
 			Reason: explain(f.Reason).reason,
-			Advice: advice.Do("correct brokers", "Start the broker. If the broker was removed, update kafka.brokers to list only existing brokers."),
+			Advice: advice.Do("correct brokers", "Start the broker at %s. If it was removed, update kafka.brokers to list only existing brokers.", address),
 		}).setCause(f.Reason, f.Err)
 	}
 }

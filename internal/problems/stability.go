@@ -62,7 +62,7 @@ func (d *detector) checkRegistrations(b *cluster.Broker) {
 		p := cluster.Problem{
 			Key:  cluster.KindRegistrations.OfBroker(b.ID),
 			Text: fmt.Sprintf("%s registered %d times within an hour", b.Name(), f.all),
-			Advice: advice.Join(advice.Do("check restarts", "Check whether the broker keeps restarting, and search its log (server.log) for session timeouts."),
+			Advice: advice.Join(advice.Do("check restarts", "Check whether broker %d keeps restarting, and search its log (server.log) for session timeouts.", b.ID),
 				advice.DataLoss("empty disk", "Do NOT wipe the broker's disk, which may hold the only copy of a partition.")),
 		}
 		d.addFlapping(p, alert.BrokerFlapping, f)
@@ -80,7 +80,7 @@ func (d *detector) checkISRs(b *cluster.Broker) {
 	p := cluster.Problem{
 		Key:    cluster.KindISR.OfBroker(b.ID),
 		Text:   fmt.Sprintf("%s fell behind or lost its followers %d times within half an hour", b.Name(), f.all),
-		Advice: advice.Do("check unstable broker", "Check this broker for slow disks, network problems, long GC pauses and high load."),
+		Advice: advice.Do("check unstable broker", "Check broker %d for slow disks, network problems, long GC pauses and high load.", b.ID),
 	}
 	if !isFlapping {
 		p.Text = b.Name() + " has been holding up replication for several minutes, although no ISR has shrunk"
@@ -149,7 +149,7 @@ func (d *detector) checkSlowBroker(b *cluster.Broker) {
 			cluster.Count(r.Slow), cluster.Count(int(r.Took.Milliseconds())), cluster.Count(max(int(r.Peers.Milliseconds()), 1))),
 		Claims:  []cluster.Claim{{ID: cluster.ClaimSlow}},
 		Effects: []cluster.Effect{{Text: "requests to this broker are delayed, as are acks=all writes to partitions for which it is a follower"}},
-		Advice:  advice.Do("check slow broker", "Check this broker's CPU, garbage collection, disks and request queue. Also check the network for packet loss."),
+		Advice:  advice.Do("check slow broker", "Check the CPU, garbage collection, disks and request queue of broker %d. Also check the network for packet loss.", b.ID),
 	})
 }
 
@@ -239,7 +239,7 @@ func (d *detector) checkTerms() {
 			Claims:  []cluster.Claim{{ID: cluster.ClaimElections}},
 			Effects: []cluster.Effect{{Text: "during each election, partitions cannot get new leaders and topics cannot be changed"}},
 			Advice: advice.Join(advice.Do("check elections", "Check the logs of these nodes for the cause of the elections, such as long GC pauses, a slow disk or packet loss."),
-				keepBrokers),
+				d.keepHealthyBrokers()),
 		}
 		if role == cluster.ElectedZooKeeper {
 			p.Text = "The ZooKeeper leader keeps changing"

@@ -2,6 +2,7 @@ package problems
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"strings"
 
@@ -36,26 +37,24 @@ var failureReasons = map[string]string{
 }
 
 var failureAdvice = map[string]advice.Advice{
-	string(cluster.BrokerRefused):      advice.Do("check process", "Check that the process is running and listening on this address."),
-	string(cluster.BrokerTimeout):      advice.Do("check hang", "Check for a hung disk or process, an overloaded host, or a firewall that is dropping packets."),
-	string(cluster.ServerUnresolvable): advice.Do("check name", "Check that the host name is correct and that DNS is working."),
 	string(cluster.BrokerTLSError): advice.Do("check TLS", "Check that evenkeel and the server trust each other's certificates, and that the host name matches. "+
 		"Make sure that tls.enabled matches the listener's security protocol."),
 	string(cluster.BrokerAuthError): advice.Do("check SASL", "Check the mechanism, username and password in kafka.sasl. "+
 		"Make sure that the listener supports the mechanism."),
-	string(cluster.BrokerProtocolError): advice.Do("check listener", "Check that the address points to a Kafka listener."),
-	cluster.ReasonLocal:                 advice.Do("check ulimit", "See the error message for details. Check the file descriptor limit with ulimit -n."),
-	cluster.ReasonThrottled:             advice.Do("raise quota", "Raise the quota for evenkeel's user or client ID with kafka-configs.sh."),
+	cluster.ReasonLocal:     advice.Do("check ulimit", "See the error message for details. Check the file descriptor limit with ulimit -n."),
+	cluster.ReasonThrottled: advice.Do("raise quota", "Raise the quota for evenkeel's user or client ID with kafka-configs.sh."),
 }
 
 func explain(state string) explanation {
 	return explanation{cmp.Or(failureReasons[state], strings.ReplaceAll(state, "_", " ")), failureAdvice[state]}
 }
 
-// explainError is explain with what the error of a TLS handshake adds. Owner is "broker" or "server".
+// explainError is explain with what the error of a lookup or a TLS handshake adds. Owner is "broker" or "server".
 func explainError(state string, err error, owner string) explanation {
 	const fails = "the TLS handshake fails because "
 	switch authority := security.ExpiredAuthority(err); {
+	case errors.Is(err, security.ErrNameGone):
+		return explanation{reason: "its host name worked earlier but no longer resolves, so its host or container may be gone"}
 	case authority != nil:
 		return explanation{
 			fmt.Sprintf(fails+"the CA certificate %s is only valid from %s to %s; Java clients that trust this CA directly may still work",
@@ -78,12 +77,31 @@ func explainError(state string, err error, owner string) explanation {
 	}
 }
 
+// checkTarget returns what to do if no broker answers at a target. It has no steps for other failures.
+func checkTarget(target string, status cluster.BrokerStatus, err error) advice.Advice {
+	switch {
+	case status == cluster.BrokerRefused:
+		return advice.Do("check process", "Check that the process for %s is running and listening on its port.", target)
+	case status == cluster.BrokerTimeout:
+		return advice.Do("check hang", "Check %s for a hung disk or process, an overloaded host, or a firewall that is dropping packets.", target)
+	case status == cluster.BrokerProtocolError:
+		return advice.Do("check listener", "Check that %s points to a Kafka listener.", target)
+	case status != cluster.BrokerUnresolvable:
+		return advice.Advice{}
+	case errors.Is(err, security.ErrNameGone):
+		return advice.Do("check host", "Check that the host, container or pod for %s is running. If it is, check its DNS record.", target)
+	default:
+		return advice.Do("check name", "Check that the host name for %s is correct, and that DNS is working. "+
+			"The name of a container or pod only resolves while it is running.", target)
+	}
+}
+
 // explainFailure sets why a broker cannot be reached, and what to do.
-func (p *finding) explainFailure(state string, err error) {
+func (p *finding) explainFailure(target, state string, err error) {
 	p.setCause(state, err)
 	e := explainError(state, err, "broker")
 	p.Reason = e.reason
-	p.Advice = e.advice
+	p.Advice = advice.Join(checkTarget(target, cluster.BrokerStatus(state), err), e.advice)
 	p.Claims = nil
 	if id, found := failureClaims[cluster.BrokerStatus(state)]; found {
 		p.because(e.reason, id)

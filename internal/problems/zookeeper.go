@@ -17,7 +17,6 @@ var (
 	// keepZooKeeperData follows the advice for an ensemble that may have no quorum.
 	keepZooKeeperData = advice.DataLoss("empty ZooKeeper", "Do NOT start a ZooKeeper server with an empty data directory unless the other servers have a quorum. "+
 		"Servers with no data can form their own quorum. If they do, the cluster's topic metadata will be lost.")
-	checkPeers = advice.Do("check peers", "If a running server does not join the quorum, check its log and its connectivity to the other servers (ports 2888 and 3888).")
 )
 
 // checkEnsemble checks ZooKeeper. A server that is down is only a warning if the ensemble
@@ -58,10 +57,16 @@ func (d *detector) addQuorumLost(e *cluster.Ensemble, failed failedServers) {
 		p.Text = "ZooKeeper is not responding to clients"
 		p.Reason = "its servers report that they are serving, but the leader is not committing any transactions"
 		leader := "the ZooKeeper leader"
-		if i := slices.IndexFunc(e.Servers, func(s cluster.Server) bool { return s.Mode == cluster.ModeLeader }); i >= 0 {
+		if i := slices.IndexFunc(e.Servers, func(s cluster.Server) bool { return s.Mode == cluster.ModeLeader || s.Mode == cluster.ModeStandalone }); i >= 0 {
 			leader += " (" + e.Servers[i].Name + ")"
 		}
 		p.Advice = advice.Do("restart leader", "Stop %s. Wait up to one minute for another server to become the leader, and then start the stopped server again.", leader)
+		voters, known := e.Voters()
+		isStandalone := slices.ContainsFunc(e.Servers, func(s cluster.Server) bool { return s.Mode == cluster.ModeStandalone })
+		isTooSmall := known && voters < 3
+		if isStandalone || isTooSmall {
+			p.Advice = advice.Do("restart leader", "Check the disk of %s, and restart it. No other server can take over in the meantime.", leader)
+		}
 	}
 	p.Advice = advice.Join(keepZooKeeperData, p.Advice)
 	d.explainMigration(&p)
@@ -230,6 +235,9 @@ type failedServer struct {
 	explanation
 	name string
 	err  error
+	// isDown and lacksQuorum replace the advice, because all such servers share one step.
+	isDown      bool
+	lacksQuorum bool
 }
 
 type failedServers []failedServer
@@ -238,8 +246,7 @@ type failedServers []failedServer
 func failedServersOf(e *cluster.Ensemble) (failed failedServers) {
 	for i := range e.Servers {
 		s := &e.Servers[i]
-		f := failedServer{explanation: explain(string(s.Status)), name: s.Name, err: s.Err}
-		f.advice = advice.Do("start servers", "Start the ZooKeeper servers that are down.")
+		f := failedServer{explanation: explainError(string(s.Status), s.Err, "server"), name: s.Name, err: s.Err}
 		switch {
 		case s.Mode.Serving() && e.CommitsNothing():
 			f.reason = "it is not responding to clients"
@@ -248,19 +255,21 @@ func failedServersOf(e *cluster.Ensemble) (failed failedServers) {
 			f.advice = advice.Do("check connection limit", "Find out which processes on evenkeel's host keep connections to ZooKeeper open, or raise maxClientCnxns.")
 		case s.Mode == cluster.ModeReadOnly:
 			f.reason = explain(string(cluster.ModeReadOnly)).reason
-			f.advice = checkPeers
+			f.lacksQuorum = true
 		case s.Status == cluster.ServerNotServing:
-			f.advice = checkPeers
+			f.lacksQuorum = true
 		case s.Status == cluster.ServerBadReply:
 			f.advice = advice.Do("check client port", "Check that the addresses in zookeeper.servers point to ZooKeeper's client port.")
 		case s.Status == cluster.ServerOK, s.Status == cluster.ServerUnknown, s.Status == cluster.ServerNotAllowed:
 			continue
 		case s.Status == cluster.ServerTLSError:
-			f.explanation = explainError(string(s.Status), s.Err, "server")
+			// The explanation has the advice.
 		case e.IsOutdated(s):
-			f.reason += ", but no members are missing from the ensemble"
-			f.advice = advice.Do("correct servers", "If the server was replaced or removed, correct zookeeper.servers in evenkeel's configuration. "+
-				"Otherwise, check that evenkeel can reach the server.")
+			f.reason += ", but it does not seem to be a member of the ensemble"
+			f.advice = advice.Do("correct servers", "If server %s was replaced or removed, correct zookeeper.servers in evenkeel's configuration. "+
+				"Otherwise, check that evenkeel can reach the server.", s.Name)
+		default:
+			f.isDown = true
 		}
 		failed = append(failed, f)
 	}
@@ -276,7 +285,26 @@ func (f failedServers) String() string {
 	return strings.Join(texts, ", ")
 }
 
+// advice begins with the servers that are down, because the others may only be waiting for them.
 func (f failedServers) advice() (all advice.Advice) {
+	var down, waiting cluster.Names
+	for _, s := range f {
+		if s.isDown {
+			down.Add(s.name)
+		}
+		if s.lacksQuorum {
+			waiting.Add(s.name)
+		}
+	}
+	check := "Check"
+	if down.Count > 0 {
+		all.Add(advice.Do("start servers", "Start %s.", down.Of("ZooKeeper server")))
+		check = "If that is not enough, check"
+	}
+	if waiting.Count > 0 {
+		all.Add(advice.Do("check peers", "%s that the other members are running and can be reached from %s (ports 2888 and 3888), and read the log there.",
+			check, waiting.Of("server")))
+	}
 	for _, s := range f {
 		all.Add(s.advice)
 	}

@@ -30,6 +30,7 @@ var riskChecks = []riskCheck{
 	{cluster.RiskLeftoverThrottle, "Leftover throttles", "KafkaLeftoverThrottleRisk", (*assessment).checkThrottles},
 	{cluster.RiskStalledReassignment, "Stalled reassignments", "KafkaStalledReassignmentRisk", (*assessment).checkReassignments},
 	{cluster.RiskHangingTransaction, "Hanging transactions", "KafkaHangingTransactionRisk", (*assessment).checkTransactions},
+	{cluster.RiskInternalTopic, "Internal topics", "KafkaInternalTopicRisk", (*assessment).checkInternalTopics},
 }
 
 func (c riskCheck) key() cluster.ProblemKey {

@@ -264,3 +264,15 @@ func TestSurvivalSaysWhatWouldHappen(t *testing.T) {
 		clustertest.Equal(t, "answer", risks.Survive(clustertest.InRacks("--", topics...)).Broker.String(), want)
 	}
 }
+
+func TestInternalTopics(t *testing.T) {
+	s := clustertest.InRacks("-", clustertest.OnBrokers("t", 1, 1))
+	clustertest.WantText(t, describeRisks(newRisks(), s), "!internal_topic")
+	s.ReplicationFactors = map[string]int{cluster.OffsetsTopic: 3}
+	clustertest.WantText(t, describeRisks(newRisks(), s), "offsets.topic.replication.factor=1", "!min.isr")
+	clustertest.Equal(t, "alert", s.RiskFindings()[0].Alert, "KafkaInternalTopicRisk")
+	accepted := config.AcceptedRisk{Kind: "internal_topic", Topics: regexp.MustCompile("offsets")}
+	clustertest.WantText(t, describeRisks(newRisks(accepted), s), "!internal_topic")
+	s.HiddenTopics = true
+	clustertest.WantText(t, describeRisks(newRisks(), s), "!cannot create")
+}

@@ -2,6 +2,8 @@ package risks
 
 import (
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 
 	"github.com/evenkeel/evenkeel/internal/advice"
@@ -41,6 +43,46 @@ func (a *assessment) checkUncleanElection() {
 			Run(cluster.Tools(a.snapshot).SetConfig(e.topic.Name, key, false)))
 	}
 	a.Finding.Advice.Add(all.coverage(), advice.Warn("stay offline", "If all of a partition's in-sync replicas fail, the partition will then stay offline until one of them returns."))
+}
+
+// checkInternalTopics looks for topics that Kafka will fail to create. Reading the settings takes an optional
+// permission, so the lack of them must not make check --risks fail.
+func (a *assessment) checkInternalTopics() {
+	s := a.snapshot
+	if len(s.ReplicationFactors) == 0 {
+		a.Note = "Not checked, because evenkeel has not read the broker configs."
+		return
+	}
+	brokers := cluster.CountBrokers(s)
+	var p cluster.Problem
+	var topics, settings []string
+	for _, topic := range slices.Sorted(maps.Keys(s.ReplicationFactors)) {
+		factor := s.ReplicationFactors[topic]
+		if factor <= brokers || a.metadata.Topic(topic) != nil || s.HiddenTopics {
+			continue
+		}
+		if a.accepted.Accepts(string(a.Kind), topic) {
+			a.Accepted = append(a.Accepted, topic)
+			continue
+		}
+		key := cluster.ReplicationFactorKeys[topic]
+		topics = append(topics, topic)
+		settings = append(settings, fmt.Sprintf("%s=%d", key, brokers))
+		if topic != cluster.OffsetsTopic {
+			settings = append(settings, fmt.Sprintf("transaction.state.log.min.isr=%d", min(brokers, minCopies)))
+		}
+		p.Reason = cluster.JoinReasons(p.Reason, fmt.Sprintf("%s is %d", key, factor))
+		p.Effects = append(p.Effects, cluster.Effect{Text: sharedEffects[topic]})
+	}
+	if len(topics) == 0 {
+		return
+	}
+	p.Text = fmt.Sprintf("Kafka cannot create %s with only %s", strings.Join(topics, " and "), cluster.Plural(brokers, "broker", "brokers"))
+	p.Advice = advice.Join(
+		advice.Do("lower replication factor", "Set %s in the broker configuration, and restart Kafka.", strings.Join(settings, ", ")),
+		advice.Or(advice.Do("add brokers", "If the cluster is meant to have more brokers, add them first: a topic keeps its initial replication factor.")),
+	)
+	a.Finding = &p
 }
 
 func (a *assessment) checkThrottles() {

@@ -27,6 +27,10 @@ const (
 	maxAnswerAge = 24 * time.Hour
 )
 
+// ErrNameGone marks the error for a name that had an address earlier. Docker and Kubernetes remove the name of a
+// container that stops.
+var ErrNameGone = errors.New("the name resolved earlier")
+
 // LookupHost returns the IP addresses of a host. Only tests replace it.
 var LookupHost = func(ctx context.Context, resolver *net.Resolver, host string) ([]string, error) {
 	return resolver.LookupHost(ctx, host)
@@ -72,6 +76,10 @@ type hostRecord struct {
 func (h *hostRecord) hasAnswer() bool { return time.Since(h.answered) < maxAnswerAge }
 
 func (h *hostRecord) setAnswer(ips []string, err error) {
+	hasResolved := len(h.ips) > 0 || errors.Is(h.err, ErrNameGone)
+	if err != nil && hasResolved {
+		err = fmt.Errorf("%w (%w)", err, ErrNameGone)
+	}
 	h.ips = ips
 	h.err = err
 	h.answered = time.Now()

@@ -36,6 +36,7 @@ groups: {billing: {commits: {orders: {0: 9, 1: 9}}}}
 // namedCluster is a cluster whose servers have host names. It replaces global functions, so its tests are not parallel.
 type namedCluster struct {
 	t      *testing.T
+	fake   *fakeCluster
 	poller *poll.Poller
 	// names has the IP addresses of each host, separated by spaces, and routes the server behind each IP address.
 	names  sync.Map
@@ -48,7 +49,7 @@ func newNamedCluster(t *testing.T, description string) *namedCluster {
 	var w world
 	decode(t, []byte(description), &w)
 	fake := newCluster(t, inMemory, &w)
-	c := &namedCluster{t: t}
+	c := &namedCluster{t: t, fake: fake}
 	c.addHost("kafka.test", ipOfBroker1, fake.brokerServer[1])
 	c.addHost("k1.test", ipOfBroker1, fake.brokerServer[1])
 	c.addHost("k2.test", ipOfBroker2, fake.brokerServer[2])
@@ -159,6 +160,31 @@ func TestDeadNameServers(t *testing.T) {
 			}
 		})
 	}
+}
+
+// A container first refuses connections, and then loses its name.
+func TestNameOfStoppedContainer(t *testing.T) {
+	fakenet.Test(t, func(t *testing.T) {
+		c := newNamedCluster(t, namedBrokers)
+		c.poll(2)
+		c.fake.mu.Lock()
+		for _, b := range c.fake.Brokers {
+			b.State = "down"
+		}
+		c.fake.mu.Unlock()
+		c.fake.startServers(t)
+		c.poll(2)
+		c.names.Clear()
+		s := c.poll(3)
+		if s.Verdict() != cluster.Critical {
+			t.Errorf("the cluster is %s", s.Verdict())
+		}
+		for _, key := range []cluster.ProblemKey{cluster.KeyUnreachable, cluster.BrokerKey(1)} {
+			if p := s.Problem(key); !p.Advice.Has("check host") {
+				t.Errorf("%s: got %s", key, p.Action)
+			}
+		}
+	})
 }
 
 func TestDeadFirstAddress(t *testing.T) {

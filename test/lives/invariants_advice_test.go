@@ -103,6 +103,7 @@ var firstSteps = map[advice.ID]firstStep{
 	"ask about maintenance":    {leadsOn: true},
 	cluster.BackupID:           {leadsOn: true},
 	"check restart":            {leadsOn: true},
+	"free space":               {leadsOn: true},
 	"unsafe restart":           {leadsOn: true},
 	"check ZooKeeper":          {leadsOn: true, finds: []cluster.ClaimID{lacksQuorum}},
 	"wait if restarted":        {leadsOn: true, finds: []cluster.ClaimID{cluster.ClaimRejoined}},

@@ -5,4 +5,4 @@ topics: {orders: {partitions: [{replicas: [1], end: 100}]}}
 status: critical
 alerts: [KafkaClusterUnreachable]
 says: ['it responds at \S+ but advertises 127.0.0.1:1', advertised.listeners]
-never_says: [process is running]
+never_says: [Check that the process]

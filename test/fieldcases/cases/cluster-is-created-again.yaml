@@ -20,6 +20,6 @@ then:
     polls: 45
     status: critical
     alerts: [KafkaMetadataLost]
-    says: ['cluster was replaced', 'evenkeel accept --cluster=c']
-    never_says: ['topics were lost', '[Rr]estore']
+    says: ['cluster was replaced', 'not planned.*restore', 'evenkeel accept --cluster=c']
+    never_says: ['topics were lost']
   - {brokers: {1: {state: down}}, polls: 5, never_says: ['topics were lost']}

@@ -10,7 +10,7 @@ then:
     topics: {events: {partitions: [{replicas: [1, 2, 3], isr: [1, 2]}, {replicas: [2, 3, 1], isr: [2, 1]}]}}
     alerts: [KafkaBrokerDown]
     says: ['is running, but is fenced.*server\.log.*--restart=3.*restart it']
-    never_says: [network, Start the broker]
+    never_says: [network, Start broker 3]
   - brokers: {3: {state: fenced}}
     quorum: {leader: 1, voters: [{id: 1, end: 101}, {id: 2, end: 101}, {id: 3, end: 100, behind: 10s}]}
-    says: [Start the broker]
+    says: [Start broker 3]

@@ -8,4 +8,4 @@ quorum: {leader: 1, voters: [{id: 1, end: 100}, {id: 2, end: 100}, {id: 3, end: 
 topics: {events: {partitions: [{replicas: [1]}, {replicas: [2], leader: -1}, {replicas: [3], leader: -1}]}}
 status: critical
 says: ['(?i)restart']
-never_says: [Start the broker]
+never_says: [Start broker]
