@@ -20,7 +20,7 @@ import (
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
 
-// inbox is behind an Alertmanager with the example configuration. It has what each path has received.
+// inbox is behind an Alertmanager. It has what each path has received.
 type inbox struct {
 	alertmanager *service
 
@@ -28,8 +28,22 @@ type inbox struct {
 	messages []string
 }
 
-// startInbox applies pairs of old and new text to the example.
+// startInbox applies pairs of old and new text to the example configuration.
 func startInbox(t *testing.T, replacements ...string) *inbox {
+	example, err := os.ReadFile("../../deploy/alertmanager.yml")
+	must(t, err)
+	template, err := filepath.Abs("../../deploy/evenkeel.tmpl")
+	must(t, err)
+	text := strings.NewReplacer(append(replacements, "[evenkeel.tmpl]", fmt.Sprintf("[%q]", template))...).Replace(string(example))
+	text = regexp.MustCompile(`group_wait: \w+`).ReplaceAllString(text, "group_wait: 1s")
+	// A webhook gets all alerts, too.
+	text = strings.Replace(text, "  routes:\n", "  routes:\n    - {receiver: pager, group_by: [alertname], continue: true}\n", 1)
+	text = strings.Replace(text, "\nreceivers:", "    - receiver: chat\nreceivers:", 1)
+	return startInboxWith(t, text)
+}
+
+// startInboxWith takes a configuration whose receivers are below example.org.
+func startInboxWith(t *testing.T, text string) *inbox {
 	in := &inbox{}
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		body, _ := io.ReadAll(r.Body)
@@ -41,16 +55,7 @@ func startInbox(t *testing.T, replacements ...string) *inbox {
 		fmt.Fprint(w, "ok")
 	}))
 	t.Cleanup(server.Close)
-	example, err := os.ReadFile("../../deploy/alertmanager.yml")
-	must(t, err)
-	template, err := filepath.Abs("../../deploy/evenkeel.tmpl")
-	must(t, err)
-	text := strings.NewReplacer(append(replacements, "[evenkeel.tmpl]", fmt.Sprintf("[%q]", template))...).Replace(string(example))
 	text = regexp.MustCompile(`http://\w+\.example\.org`).ReplaceAllString(text, server.URL)
-	text = regexp.MustCompile(`group_wait: \w+`).ReplaceAllString(text, "group_wait: 1s")
-	// A webhook gets all alerts, too.
-	text = strings.Replace(text, "  routes:\n", "  routes:\n    - {receiver: pager, group_by: [alertname], continue: true}\n", 1)
-	text = strings.Replace(text, "\nreceivers:", "    - receiver: chat\nreceivers:", 1)
 	address := testbed.FreeAddress(t)
 	in.alertmanager = newService(t, "Alertmanager", address, "alertmanager", "--config.file="+tempFile(t, text),
 		"--storage.path="+t.TempDir(), "--web.listen-address="+address, "--cluster.listen-address=")
