@@ -1,6 +1,6 @@
 // Package exporter runs evenkeel as a server: it polls the configured clusters and serves
-// metrics, status page and API from the published snapshots. Reading requests never reach
-// Kafka.
+// metrics, status page and API from the published snapshots. Reading requests never start
+// a poll.
 //
 // This package is not meant for reuse by other modules.
 package exporter

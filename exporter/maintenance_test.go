@@ -210,3 +210,34 @@ func TestRestartCheckSeesOtherInstancesMaintenance(t *testing.T) {
 		snapshottest.Contains(s.T, body, `"no"`, "Broker 2")
 	})
 }
+
+func TestRemoteRestartCheckReadsConfigs(t *testing.T) {
+	runScript(t, func(s script) {
+		for i, want := range []string{"exit 2", "exit 0"} {
+			time.Sleep(time.Second)
+			s.sim.Lock()
+			s.sim.Topics["orders"].MinISR = 3 - i
+			s.sim.Unlock()
+			snapshottest.Contains(s.T, runCheck(s.T, s.cfg, report.CheckOptions{RestartNodes: broker1}), want)
+		}
+	})
+}
+
+func TestRepairOfDefaultMinISR(t *testing.T) {
+	runScript(t, func(s script) {
+		setDefault := func(value int) {
+			s.sim.Lock()
+			defer s.sim.Unlock()
+			s.sim.Topics["orders"].InheritsMinISR = true
+			for _, b := range s.sim.Brokers {
+				b.MinISR = value
+			}
+		}
+		setDefault(4)
+		time.Sleep(6 * time.Minute)
+		snapshottest.Contains(s.T, runCheck(s.T, s.cfg, report.CheckOptions{}), "exit 2")
+		setDefault(2)
+		time.Sleep(4 * time.Second)
+		snapshottest.Contains(s.T, runCheck(s.T, s.cfg, report.CheckOptions{}), "exit 0")
+	})
+}

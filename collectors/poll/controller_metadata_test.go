@@ -115,8 +115,8 @@ func TestKRaftCluster(t *testing.T) {
 		if got := f.calls("probe"); !slices.Equal(got, []string{"probe 0 b:9000", "probe 1 b:9001", "probe 2 b:9002"}) {
 			t.Errorf("second poll: got %q, want probes of all known brokers", got)
 		}
-		if got := f.calls("configs"); len(got) != 0 {
-			t.Errorf("second poll: got %q, want cached settings", got)
+		if got := f.calls("configs"); !slices.Equal(got, []string{"configs 0 1 topics"}) {
+			t.Errorf("second poll: got %q, want only the topic that is below its minimum ISR", got)
 		}
 	})
 }

@@ -17,6 +17,7 @@ func TestExportedConfigs(t *testing.T) {
 		f := newKRaft()
 		f.topicSettings = map[string]string{"retention.ms": "-1", "ratio": "0.5", "policy": "compact,delete", "secret": "", "word": "nan", "other": "1"}
 		p := kraftPoller(t, f)
+		f.configs["test"] = "1"
 		p.cfg.Topics.Configs = []string{"policy", "ratio", "retention.ms", "secret", "typo", "word"}
 		p.poll(t)
 		return f, p

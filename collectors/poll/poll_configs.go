@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"math"
 	"slices"
 	"strconv"
@@ -37,6 +38,8 @@ const (
 	// configsBatch is the maximum number of topics in one request. It also limits how many
 	// settings are refreshed in one poll.
 	configsBatch = 500
+	// maxProblemTopics limits the topics whose settings a poll reads again because a problem depends on them.
+	maxProblemTopics = 100
 )
 
 // topicKeys are the settings that are read of each topic.
@@ -109,7 +112,8 @@ func (r *pollState) readConfigs(ctx context.Context) {
 // that it cannot read. If there is nothing to request, it returns the faults of the last time.
 func (r *pollState) refreshConfigs(ctx context.Context, metadata *cluster.TopicMetadata) (faults []cluster.Fault) {
 	now := time.Now()
-	due := r.topicsToRefresh(metadata, now)
+	regular := r.topicsToRefresh(metadata, now)
+	due := withKeys(regular, r.problemTopics(metadata))
 	if len(due) == 0 || ctx.Err() != nil || r.mayBlockBroker(metadata) {
 		return r.reader.configFaults
 	}
@@ -121,7 +125,7 @@ func (r *pollState) refreshConfigs(ctx context.Context, metadata *cluster.TopicM
 			nodes = migrated
 		}
 		n := nodes[r.reader.configTimeouts.count%len(nodes)]
-		if !metadata.LeadersOnly {
+		if !metadata.LeadersOnly && len(regular) > 0 {
 			r.readBrokerConfigs(ctx, n)
 		}
 		read = func(ctx context.Context, topics []string) (topicConfigs, []cluster.Fault) {
@@ -204,6 +208,43 @@ func (r *pollState) topicsToRefresh(metadata *cluster.TopicMetadata, now time.Ti
 	r.reader.configs = memory
 	slices.SortFunc(old, func(a, b string) int { return cmp.Compare(memory[a].read.UnixNano(), memory[b].read.UnixNano()) })
 	return append(unread, old[:min(len(old), configsBatch)]...)
+}
+
+// problemTopics returns the topics whose problem in the last poll can be fixed by changing min.insync.replicas or the
+// retention. If there are too many, they take turns.
+func (r *pollState) problemTopics(metadata *cluster.TopicMetadata) []string {
+	// A broker that cannot reach ZooKeeper would block one of its threads for each request.
+	if metadata.StatesUnknown || metadata.LeadersOnly || r.MetadataDoubt() != "" {
+		return nil
+	}
+	topics := map[string]bool{}
+	for t := range r.underMinISR {
+		topics[t.Name] = true
+	}
+	if groups, ok := r.prev.Groups.Get(); ok {
+		for g := range cluster.AllGroups(groups) {
+			if !g.NextLoss.IsZero() && g.Alerts() {
+				topics[g.NextLossTopic] = true
+			}
+		}
+	}
+	known := r.reader.configs
+	names := slices.DeleteFunc(slices.Sorted(maps.Keys(topics)), func(name string) bool { return !known[name].isRead })
+	slices.SortStableFunc(names, func(a, b string) int { return known[a].read.Compare(known[b].read) })
+	return names[:min(len(names), maxProblemTopics)]
+}
+
+// underMinISR yields the partitions that were below their minimum ISR in the last poll.
+func (r *pollState) underMinISR(yield func(*cluster.Topic, *cluster.Partition) bool) {
+	before, ok := r.prev.Metadata.Get()
+	if !ok || r.prev.Summary == nil || r.prev.Summary.UnderMinISR == 0 {
+		return
+	}
+	for t, p := range before.Partitions() {
+		if p.Health(t.MinISROf(p), nil) == cluster.PartitionUnderMinISR && !yield(t, p) {
+			return
+		}
+	}
 }
 
 // isPartlyReplicated reports whether only some partitions of a topic have a single replica, as between two repairs. A

@@ -399,3 +399,26 @@ func TestSettingsThatHangAreRequestedRarely(t *testing.T) {
 		}
 	})
 }
+
+func TestProblemTopicsAreReadInTurn(t *testing.T) {
+	p := kraftPoller(t, newKRaft())
+	metadata := &cluster.TopicMetadata{}
+	for i := range maxProblemTopics + 2 {
+		name := fmt.Sprintf("t%04d", i)
+		partition := cluster.Partition{State: cluster.StateRecorded, Replicas: []int32{0, 1}, ISR: []int32{0}}
+		metadata.Topics = append(metadata.Topics, cluster.Topic{Name: name, MinISR: 2, Partitions: []cluster.Partition{partition}})
+		p.configs[name] = topicConfig{isRead: true, read: time.Now().Add(time.Duration(i) * time.Second)}
+	}
+	// The first topic has no problem, and a group is about to lose messages of the second.
+	metadata.Topics[0].MinISR = 1
+	metadata.Topics[1].MinISR = 1
+	prev := &cluster.Snapshot{
+		Metadata: cluster.NewResult(metadata),
+		Summary:  &cluster.Summary{UnderMinISR: maxProblemTopics},
+		Groups:   cluster.NewResult(&cluster.Groups{Groups: []cluster.Group{{Name: "g", NextLoss: time.Now(), NextLossTopic: "t0001"}}}),
+	}
+	due := (&pollState{Snapshot: prev, prev: prev, reader: p.Reader}).problemTopics(metadata)
+	if len(due) != maxProblemTopics || due[0] != "t0001" {
+		t.Errorf("got %v", due)
+	}
+}

@@ -63,11 +63,17 @@ func (r *pollState) refreshMinISRDefaults(ctx context.Context, metadata *cluster
 	// A broker that cannot reach ZooKeeper would block one of its threads for each request.
 	mayAsk := !r.mayBlockBroker(metadata) && r.MetadataDoubt() == "" && ctx.Err() == nil
 	known := map[int32]*minISRDefault{}
+	rejectsWrites := map[int32]bool{}
+	for t, p := range r.underMinISR {
+		if r.reader.configs[t.Name].inheritsMinISR {
+			rejectsWrites[p.Leader] = true
+		}
+	}
 	var due []kafka.Node
 	for _, n := range r.answeringWith(func(i kafka.Identity) bool { return i.Configs }) {
 		known[n.ID] = cmp.Or(r.reader.minISRDefaults[n.ID], &minISRDefault{})
 		read := known[n.ID].read
-		isOld := r.Started.Sub(read) >= maxConfigAge || read.Before(r.reader.configsDue)
+		isOld := r.Started.Sub(read) >= maxConfigAge || read.Before(r.reader.configsDue) || rejectsWrites[n.ID]
 		if mayAsk && isOld {
 			due = append(due, n)
 		}

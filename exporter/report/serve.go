@@ -159,10 +159,7 @@ func answerRestart(w http.ResponseWriter, r *http.Request, watcher *watch.Watche
 		return nil
 	}
 	ctx := r.Context()
-	poll := func(notBefore time.Time) (*cluster.Snapshot, error) { return watch.Await(ctx, watcher, notBefore) }
-	if r.Method == http.MethodPost {
-		poll = pollOnDemand(ctx, watcher, q)
-	}
+	poll := pollsFor(ctx, watcher, q, r.Method == http.MethodPost)
 	var storeErr error
 	a, err := q.answer(func(notBefore time.Time) (*cluster.Snapshot, error) {
 		s, err := poll(notBefore)
@@ -188,22 +185,34 @@ func answerRestart(w http.ResponseWriter, r *http.Request, watcher *watch.Watche
 	return a
 }
 
-// pollOnDemand returns a function that starts polls for a question. It reads all topic configs once, but while a command
-// is waiting, only to confirm a yes.
-func pollOnDemand(ctx context.Context, watcher *watch.Watcher, q restartQuestion) func(notBefore time.Time) (*cluster.Snapshot, error) {
-	hasConfigs := false
-	return func(notBefore time.Time) (*cluster.Snapshot, error) {
+// pollsFor returns a function that starts polls for a question, or waits for them. It reads all topic configs once, but
+// while a command is waiting, only to confirm a yes.
+func pollsFor(ctx context.Context, watcher *watch.Watcher, q restartQuestion, mayStart bool) func(notBefore time.Time) (*cluster.Snapshot, error) {
+	poll := func(notBefore time.Time, withConfigs bool) (*cluster.Snapshot, error) {
 		timeouts.Sleep(ctx, time.Until(notBefore))
 		ctx, cancel := context.WithTimeout(ctx, watch.MaxAge(watcher.Config.Poll))
 		defer cancel()
+		switch {
+		case mayStart && withConfigs:
+			return watch.PollConfigs(ctx, watcher)
+		case mayStart:
+			return watcher.PollNow(ctx)
+		case withConfigs:
+			return watch.AwaitConfigs(ctx, watcher)
+		default:
+			return watch.Await(ctx, watcher, notBefore)
+		}
+	}
+	hasConfigs := false
+	return func(notBefore time.Time) (*cluster.Snapshot, error) {
 		if hasConfigs || q.isRepeated {
-			s, err := watcher.PollNow(ctx)
+			s, err := poll(notBefore, false)
 			if err != nil || hasConfigs || q.evaluate(s).Verdict != cluster.Healthy {
 				return s, err
 			}
 		}
 		hasConfigs = true
-		return watch.PollConfigs(ctx, watcher)
+		return poll(notBefore, true)
 	}
 }
 

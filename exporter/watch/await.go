@@ -46,14 +46,34 @@ func PollConfigs(ctx context.Context, w *Watcher) (*cluster.Snapshot, error) {
 	return w.pollAfter(ctx, w.reader.RereadConfigs)
 }
 
-// pollAfter runs a change between two polls, when it may use the reader and the analysis. Then it polls.
+// AwaitConfigs is like [PollConfigs], but waits for the next poll instead of starting one.
+func AwaitConfigs(ctx context.Context, w *Watcher) (*cluster.Snapshot, error) {
+	// This fails if the polls are stuck.
+	if _, err := Latest(ctx, w); err != nil {
+		return nil, err
+	}
+	if err := w.betweenPolls(ctx, w.reader.RereadConfigs); err != nil {
+		return nil, err
+	}
+	return Await(ctx, w, time.Now())
+}
+
+// pollAfter runs a change between two polls. Then it polls.
 func (w *Watcher) pollAfter(ctx context.Context, change func()) (*cluster.Snapshot, error) {
+	if err := w.betweenPolls(ctx, change); err != nil {
+		return nil, err
+	}
+	return w.PollNow(ctx)
+}
+
+// betweenPolls runs a change before the next poll, when it may use the reader and the analysis.
+func (w *Watcher) betweenPolls(ctx context.Context, change func()) error {
 	select {
 	case w.changes <- change:
-		return w.PollNow(ctx)
+		return nil
 	case <-w.done:
-		return nil, ErrStopped
+		return ErrStopped
 	case <-ctx.Done():
-		return nil, fmt.Errorf("wait for poll to end: %w", ctx.Err())
+		return fmt.Errorf("wait for poll to end: %w", ctx.Err())
 	}
 }
