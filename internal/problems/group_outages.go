@@ -33,7 +33,7 @@ type stoppedGroup struct {
 func (d *detector) relateStoppedGroups() {
 	var stopped []stoppedGroup
 	for _, p := range d.problems {
-		if g := cluster.JudgedGroup(d.snapshot, p.Key.Subject); g != nil && p.Key.Kind == cluster.KindGroup {
+		if g := cluster.JudgedGroup(d.snapshot, p.Key.Subject); g != nil && p.Key.Kind == cluster.KindGroup && p.State != stateInOutage {
 			if at := stopTime(g); !at.IsZero() && d.snapshot.Finished.Sub(at) > stoppedWithin {
 				stopped = append(stopped, stoppedGroup{g, p, at})
 			}

@@ -97,9 +97,14 @@ type impacts struct {
 	accepted   config.Risks
 	registered map[int32]bool
 	byCause    map[cluster.ProblemKey]*impact
-	// offline contains the causes of the offline partitions, and groups contains the groups that are waiting for one.
+	// offline contains the causes of the offline partitions.
 	offline map[cluster.PartitionName][]cluster.ProblemKey
-	groups  map[string]bool
+	// outages contains the partitions that are offline or below their minimum ISR.
+	outages map[cluster.PartitionName]outage
+	// groups contains one outage that each group depends on.
+	groups map[string]outage
+	// blockedLeaders lead a partition that is below its minimum ISR.
+	blockedLeaders map[int32]bool
 }
 
 // findImpacts sets the impacts. That takes most of a run's time during an outage, so it keeps those of an earlier run
@@ -113,15 +118,21 @@ func (d *detector) findImpacts() {
 
 func newImpacts(s *cluster.Snapshot, accepted config.Risks, c circumstances) *impacts {
 	i := &impacts{
-		circumstances: c,
-		snapshot:      s,
-		accepted:      accepted,
-		registered:    s.RegisteredBrokers(),
-		byCause:       map[cluster.ProblemKey]*impact{},
-		offline:       map[cluster.PartitionName][]cluster.ProblemKey{},
-		groups:        map[string]bool{},
+		circumstances:  c,
+		snapshot:       s,
+		accepted:       accepted,
+		registered:     s.RegisteredBrokers(),
+		byCause:        map[cluster.ProblemKey]*impact{},
+		offline:        map[cluster.PartitionName][]cluster.ProblemKey{},
+		outages:        map[cluster.PartitionName]outage{},
+		groups:         map[string]outage{},
+		blockedLeaders: map[int32]bool{},
 	}
 	metadata, ok := s.Metadata.Get()
+	if ok && metadata.StatesUnknown {
+		i.addUncontrolled(metadata)
+		return i
+	}
 	if z := s.Summary; !ok || z == nil || !z.RegistryKnown || z.Offline+z.LeaderUnreachable+z.UnderMinISR+z.TotalUnderReplicated() == 0 {
 		return i
 	}
@@ -132,7 +143,7 @@ func newImpacts(s *cluster.Snapshot, accepted config.Risks, c circumstances) *im
 			}
 		}
 	}
-	i.addGroups()
+	i.addGroups(metadata.Topic(cluster.OffsetsTopic))
 	return i
 }
 
@@ -165,6 +176,10 @@ func (i *impacts) addPartition(t *cluster.Topic, p *cluster.Partition) {
 	missing := p.MissingReplicas()
 	if hasTooFewReplicas(t, p) { // writes fail even if all replicas return
 		i.of(cluster.KeyMinISR).underMinISR.AddPartition(name)
+		// Other topics can work like this for years, with acks=1.
+		if t.Name == cluster.OffsetsTopic {
+			i.outages[name] = outage{name, alert.UnderMinISR, []cluster.ProblemKey{cluster.KeyMinISR}}
+		}
 		health = cluster.PartitionUnderReplicated
 		if len(missing) == 0 {
 			return
@@ -174,7 +189,12 @@ func (i *impacts) addPartition(t *cluster.Topic, p *cluster.Partition) {
 	if health == cluster.PartitionUnderMinISR {
 		missing = append(missing, slices.DeleteFunc(slices.Clone(p.Adding), p.InISR)...)
 	}
-	for _, cause := range i.appendCauses(make([]cluster.ProblemKey, 0, 2), p, missing, cluster.KeyReplicasLag) {
+	causes := i.appendCauses(make([]cluster.ProblemKey, 0, 2), p, missing, cluster.KeyReplicasLag)
+	if health == cluster.PartitionUnderMinISR {
+		i.outages[name] = outage{name, alert.UnderMinISR, slices.Clone(causes)}
+		i.blockedLeaders[p.Leader] = true
+	}
+	for _, cause := range causes {
 		if health == cluster.PartitionUnderMinISR {
 			i.of(cause).underMinISR.AddPartition(name)
 			if i.isAcceptedMaintenance(t, p) {
@@ -233,6 +253,7 @@ func (i *impacts) addOffline(t *cluster.Topic, p *cluster.Partition) {
 		}
 	}
 	i.offline[name] = causes
+	i.outages[name] = outage{name, alert.Offline, causes}
 }
 
 // isAcceptedOutage reports whether a partition is offline only because its single replica is restarting, and the
@@ -295,32 +316,4 @@ func (i *impacts) lagsUnexpectedly(p *cluster.Partition, id int32) bool {
 	s := i.snapshot
 	isRestarting := s.Summary.Load(id).ShuttingDown || s.History.CatchingUp[id]
 	return i.registered[p.Leader] && !isRestarting && slices.Contains(p.MissingReplicas(), id)
-}
-
-// addGroups adds the groups that consume partitions without a leader.
-func (i *impacts) addGroups() {
-	groups, ok := i.snapshot.Groups.Get()
-	if !ok || len(i.offline) == 0 {
-		return
-	}
-	for g := range cluster.AllGroups(groups) {
-		if g.Quiet || g.Members == 0 {
-			continue
-		}
-		causes := map[cluster.ProblemKey]bool{}
-		for _, offsets := range g.Topics {
-			if g.HasAbandoned(offsets.Topic) {
-				continue
-			}
-			for _, c := range offsets.Commits {
-				for _, cause := range i.offline[cluster.PartitionName{Topic: offsets.Topic, Partition: c.Partition}] {
-					causes[cause] = true
-				}
-			}
-		}
-		for cause := range causes {
-			i.groups[g.Name] = !g.Strict
-			i.of(cause).groups.Add(cluster.Printable(g.Name))
-		}
-	}
 }

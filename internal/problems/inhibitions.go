@@ -69,7 +69,12 @@ func noBrokerIsLeft(d *detector, _, _ *finding) bool {
 	return !slices.ContainsFunc(d.snapshot.Brokers, func(b cluster.Broker) bool { return !b.IsDown() })
 }
 
-func waitsForLeader(d *detector, p, _ *finding) bool { return d.impacts.groups[p.Subject] }
+// waitsForFollowers is for a new leader, which serves no offsets until its high watermark has caught up. In Kafka 3.7 and
+// later, that takes min.insync.replicas replicas.
+func waitsForFollowers(d *detector, p, _ *finding) bool {
+	return p.Key.Item == string(cluster.SourceOffsets) && d.impacts.blockedLeaders[p.Brokers[0]]
+}
+
 func isAtBroker(_ *detector, p, cause *finding) bool {
 	return p.Key.Item == cluster.BrokerTarget(cause.Brokers[0])
 }
@@ -98,7 +103,8 @@ func isOutOfService(_ *detector, p, cause *finding) bool {
 func rejectsWrites(d *detector, p, cause *finding) bool {
 	t := d.metadata.Topic(p.Subject)
 	return cause.Key == cluster.KeyUnreachable || slices.ContainsFunc(t.Partitions, func(p cluster.Partition) bool {
-		return p.State == cluster.StateRecorded && len(p.ISR) < min(t.MinISR, len(p.Replicas))
+		_, found := d.impacts.outages[cluster.NameOf(t, &p)]
+		return found
 	})
 }
 

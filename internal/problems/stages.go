@@ -100,6 +100,7 @@ func (p *pipeline) run(d *detector) lifecycle.Result {
 
 	d.runChecks()
 	d.applyInhibitions()
+	d.attributeToOutages()
 	d.relateStoppedGroups()
 	d.addStartOrders()
 	d.applyPlannedWork()

@@ -229,7 +229,7 @@ func TestEffectsBelongToCauses(t *testing.T) {
 		{"the only replica", clustertest.Partitions(clustertest.Part(0, []int32{0}, cluster.NoLeader, []int32{0})), clustertest.Brokers("down up"),
 			map[string]string{"broker 0": "offline 1, groups 1"}, "broker 0", cluster.Critical},
 		{"below the minimum ISR", clustertest.Metadata(clustertest.WithMinISR(clustertest.Topic("t", clustertest.Part(0, []int32{0, 1}, 1, []int32{1})), 2)), clustertest.Brokers("fenced up"),
-			map[string]string{"broker 0": "under min ISR 1"}, "broker 0", cluster.Critical},
+			map[string]string{"broker 0": "under min ISR 1, groups 1"}, "broker 0", cluster.Critical},
 		{"only the last broker of the ISR helps", clustertest.Partitions(clustertest.Part(0, []int32{0, 1}, cluster.NoLeader, []int32{1})), clustertest.Brokers("down down up"),
 			map[string]string{cluster.KeyBrokersDown.String(): "offline 1, groups 1", "broker 1": "offline 1", "broker 0": ""}, "brokers down, broker 1, broker 0", cluster.Critical},
 		{"only a broker of the ELR helps", clustertest.Partitions(clustertest.WithELR(clustertest.Part(0, []int32{0, 1, 2}, cluster.NoLeader, nil), 1)), clustertest.Brokers("down down up"),
@@ -241,7 +241,7 @@ func TestEffectsBelongToCauses(t *testing.T) {
 		{"a lagging replica", clustertest.Partitions(clustertest.Part(0, []int32{0, 1}, 0, []int32{0})), clustertest.Brokers("up up"),
 			map[string]string{cluster.KeyReplicasLag.String(): "under-replicated 1"}, cluster.KeyReplicasLag.String(), cluster.Healthy},
 		{"lagging below the minimum ISR", clustertest.Metadata(clustertest.WithMinISR(clustertest.Topic("t", clustertest.Part(0, []int32{0, 1}, 0, []int32{0})), 2)), clustertest.Brokers("up up"),
-			map[string]string{cluster.KeyReplicasLag.String(): "under min ISR 1"}, cluster.KeyReplicasLag.String(), cluster.Critical},
+			map[string]string{cluster.KeyReplicasLag.String(): "under min ISR 1, groups 1"}, cluster.KeyReplicasLag.String(), cluster.Critical},
 		{"no reason is known", clustertest.Partitions(clustertest.Part(0, []int32{0}, cluster.NoLeader, []int32{0})), []cluster.Broker{clustertest.Alive(0)},
 			map[string]string{cluster.KeyOffline.String(): "offline 1, groups 1"}, cluster.KeyOffline.String(), cluster.Critical},
 		{"decommissioned", clustertest.Partitions(clustertest.Part(0, []int32{1}, 1, []int32{1})), clustertest.Brokers("down up"), nil, "", cluster.Healthy},
@@ -443,12 +443,12 @@ func TestGroupProblemAsEffect(t *testing.T) {
 	}
 	down := cluster.Broker{ID: 0, RegistryRead: true, Probe: cluster.Probe{Status: cluster.BrokerRefused}}
 	s := snapshot(down)
-	clustertest.Equal(t, "stalled because of the broker", clustertest.Keys(detect(s)), "broker 0")
+	clustertest.Equal(t, "stalled because of the broker", clustertest.Keys(Fold(detect(s))), "broker 0")
 	clustertest.Equal(t, "effects", effectsOf(s, "broker 0"), "offline 1, groups 1")
 	ps := Tracker{}
 	ps.Update(snapshot(clustertest.Alive(0)))
 	current, _, _ := ps.Update(snapshot(down))
-	clustertest.Equal(t, "stalled before", clustertest.Keys(current), "broker 0, group g")
+	clustertest.Equal(t, "stalled before", clustertest.Keys(Fold(current)), "broker 0, group g")
 }
 
 // Only a series of polls shows these problems.

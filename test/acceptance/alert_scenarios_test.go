@@ -172,9 +172,15 @@ func newAdmin(t *testing.T, c *testbed.Cluster) sarama.ClusterAdmin {
 // called or the test ends.
 func startIdleConsumer(t *testing.T, c *testbed.Cluster, group, topic string) (stop func()) {
 	t.Helper()
+	return startGoConsumer(t, c, group, topic, false)
+}
+
+// startGoConsumer starts a group member that needs no JVM.
+func startGoConsumer(t *testing.T, c *testbed.Cluster, group, topic string, commits bool) (stop func()) {
+	t.Helper()
 	conf := sarama.NewConfig()
 	conf.Version = sarama.V2_8_0_0
-	conf.Consumer.Offsets.AutoCommit.Enable = false
+	conf.Consumer.Offsets.AutoCommit.Enable = commits
 	member, err := sarama.NewConsumerGroup(c.Bootstrap(), group, conf)
 	must(t, err)
 	ctx, cancel := context.WithCancel(t.Context())
@@ -182,13 +188,16 @@ func startIdleConsumer(t *testing.T, c *testbed.Cluster, group, topic string) (s
 	go func() {
 		defer close(ended)
 		for ctx.Err() == nil {
-			_ = member.Consume(ctx, []string{topic}, idleHandler{}) // errors are retried
+			if member.Consume(ctx, []string{topic}, idleHandler{}) != nil {
+				time.Sleep(time.Second)
+			}
 		}
 	}()
 	stop = sync.OnceFunc(func() {
 		cancel()
 		<-ended
-		must(t, member.Close())
+		// The coordinator may be down.
+		_ = member.Close()
 	})
 	t.Cleanup(stop)
 	return stop
@@ -204,10 +213,11 @@ func (idleHandler) ConsumeClaim(s sarama.ConsumerGroupSession, expected sarama.C
 		select {
 		case <-s.Context().Done():
 			return nil
-		case _, open := <-expected.Messages():
+		case message, open := <-expected.Messages():
 			if !open {
 				return nil
 			}
+			s.MarkMessage(message, "")
 		}
 	}
 }

@@ -116,7 +116,7 @@ func (t *truth) observeWorkers(g *group, known *groupTruth) {
 	if t.hasLastedAPoll(known.working) {
 		known.used = time.Now()
 	}
-	if g.Members == 0 && !known.used.IsZero() {
+	if g.Members == 0 && !known.used.IsZero() && !t.isEffectOfOutage(g) {
 		t.demandAfter(statusTime, "workers are missing", 5*time.Minute, missing)
 	}
 }
@@ -143,7 +143,7 @@ func (t *truth) observeWorkerLoop(g *group, known *groupTruth) {
 		known.rebalanced = time.Now()
 	}
 	t.allow(isSettling, alert)
-	if g.IsRebalancing {
+	if g.IsRebalancing && !t.isEffectOfOutage(g) {
 		t.demandAfter(statusTime, "workers keep rebalancing", 5*time.Minute, alert)
 	}
 }
@@ -374,7 +374,19 @@ func (t *truth) allowGroupAlerts(g *group, known *groupTruth) {
 //
 // evenkeel gets statusTime before the delay of the alert begins, to look up the age of messages that it did not see
 // arrive, and to find out whether the group is catching up. It gets no time if it needs neither.
+// isEffectOfOutage reports whether a group depends on a partition that rejects writes, so that only the outage alerts.
+func (t *truth) isEffectOfOutage(g *group) bool {
+	depends := t.IsUnderMinISR(t.OffsetsPartition(g.Name))
+	for p := range t.committed(g) {
+		depends = depends || t.IsUnderMinISR(p)
+	}
+	return depends && !t.settings.isStrict(g.Name)
+}
+
 func (t *truth) demandGroupAlerts(g *group, known *groupTruth) {
+	if t.isEffectOfOutage(g) {
+		return
+	}
 	limit := max(t.settings.maxLag(g.Name), t.excusedWait(g, known))
 	if known.provenWait > limit && time.Since(known.caughtUp) > slack {
 		t.demandAfter(statusTime, waitingFault(g), 5*time.Minute, groupAlerts(g.Name)...)

@@ -304,3 +304,8 @@ func (r zkRegistry) reassigning(ctx context.Context, topic string) ([]int32, err
 	}
 	return slices.Sorted(maps.Keys(found)), nil
 }
+
+// SetTopicConfig changes one config of a topic.
+func (c *Cluster) SetTopicConfig(ctx context.Context, topic, key, value string) error {
+	return c.set(ctx, sarama.TopicResource, topic, map[string]string{key: value})
+}

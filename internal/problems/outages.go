@@ -1,0 +1,149 @@
+package problems
+
+import (
+	"cmp"
+	"iter"
+	"slices"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/advice"
+	"github.com/evenkeel/evenkeel/internal/alert"
+	"github.com/evenkeel/evenkeel/internal/cluster"
+)
+
+// stateInOutage is the state of a group whose problem is an effect of an outage.
+const stateInOutage = "in outage"
+
+// outage is a partition that is offline or below its minimum ISR.
+type outage struct {
+	partition cluster.PartitionName
+	alert     *alert.Alert
+	causes    []cluster.ProblemKey
+}
+
+func (o outage) reason() string {
+	state := "is offline"
+	switch o.alert {
+	case alert.UnderMinISR:
+		state = "has too few in-sync replicas"
+	case alert.NoController:
+		state = "has lost most of its replicas"
+	}
+	if o.partition.Topic == cluster.OffsetsTopic {
+		return "it cannot commit offsets, because " + o.partition.String() + " " + state
+	}
+	return "it reads " + o.partition.String() + ", which " + state
+}
+
+// dependencies yields the partitions that a group reads, and last the one that stores its offsets. The offsets topic may
+// be nil.
+func dependencies(g *cluster.Group, offsetsTopic *cluster.Topic) iter.Seq[cluster.PartitionName] {
+	return func(yield func(cluster.PartitionName) bool) {
+		for _, offsets := range g.Topics {
+			if g.HasAbandoned(offsets.Topic) {
+				continue
+			}
+			for _, c := range offsets.Commits {
+				if !yield(cluster.PartitionName{Topic: offsets.Topic, Partition: c.Partition}) {
+					return
+				}
+			}
+		}
+		if offsetsTopic != nil && !g.InZooKeeper {
+			yield(cluster.PartitionName{Topic: offsetsTopic.Name, Partition: cluster.CoordinatorPartition(g.Name, int32(len(offsetsTopic.Partitions)))})
+		}
+	}
+}
+
+// addUncontrolled adds the outages of a cluster whose ISRs are unknown. If its brokers are also its controllers, the loss
+// of most nodes leaves nobody to report them.
+func (i *impacts) addUncontrolled(metadata *cluster.TopicMetadata) {
+	causes := []cluster.ProblemKey{cluster.KeyController}
+	for t, p := range metadata.Partitions() {
+		lost := 0
+		for _, id := range p.Replicas {
+			if b := i.snapshot.Broker(id); b == nil || !b.Probe.Answered() {
+				lost++
+			}
+		}
+		if name := cluster.NameOf(t, p); lost > len(p.Replicas)/2 {
+			i.outages[name] = outage{name, alert.NoController, causes}
+		}
+	}
+	i.addGroups(metadata.Topic(cluster.OffsetsTopic))
+}
+
+// addGroups adds the groups that depend on an outage.
+func (i *impacts) addGroups(offsetsTopic *cluster.Topic) {
+	groups, ok := i.snapshot.Groups.Get()
+	if !ok || len(i.outages) == 0 {
+		return
+	}
+	for g := range cluster.AllGroups(groups) {
+		if g.Quiet {
+			continue
+		}
+		var listedBy []cluster.ProblemKey
+		for name := range dependencies(g, offsetsTopic) {
+			o, found := i.outages[name]
+			if !found {
+				continue
+			}
+			i.groups[g.Name] = o
+			for _, cause := range o.causes {
+				if g.Members != 0 && !slices.Contains(listedBy, cause) {
+					listedBy = append(listedBy, cause)
+					i.of(cause).groups.Add(cluster.Printable(g.Name))
+				}
+			}
+		}
+	}
+}
+
+// attributeToOutages names the outage as the cause of the groups that began to fail during it. Only strict groups keep
+// their alerts. The alert delay of the others begins when the outage ends.
+func (d *detector) attributeToOutages() {
+	start := cached(func(a *alert.Alert) time.Time { return cmp.Or(d.alertStart(a), d.snapshot.Finished) })
+	for _, p := range d.problems {
+		o, found := d.impacts.groups[p.Key.Subject]
+		// A loss of messages needs its own action, whatever has stopped the group.
+		isStopped := p.State == stateStuck || p.State == stateLate || p.Alert == alert.MembersMissing.Name
+		if !found || p.Key.Kind != cluster.KindGroup || !isStopped {
+			continue
+		}
+		g := cluster.JudgedGroup(d.snapshot, p.Key.Subject)
+		cause := d.alertingCause(o)
+		if cause == nil || g == nil || d.hasFailedBefore(g, start(o.alert)) {
+			continue
+		}
+		p.State = stateInOutage
+		p.Reason = o.reason()
+		p.Claims = nil
+		p.Advice = advice.Do("end outage", "Resolve %s first: %s. Then check that the group catches up.", o.alert.Name, cause.Text)
+		if !g.Strict {
+			p.Part = true
+			p.PartOf = cause.Key
+			p.Conditions = nil
+			p.ExpectedAlert = nil
+		}
+	}
+}
+
+// alertingCause returns a problem that alerts for an outage, or nil.
+func (d *detector) alertingCause(o outage) *finding {
+	for _, key := range o.causes {
+		if cause := d.find(key); cause != nil && slices.Contains(cause.Conditions, o.alert.Name) {
+			return cause
+		}
+	}
+	return nil
+}
+
+// hasFailedBefore reports whether a group had a problem of its own, or had lost its members, before an outage began.
+func (d *detector) hasFailedBefore(g *cluster.Group, outageStart time.Time) bool {
+	if old := d.before.Problem(cluster.GroupKey(g.Name)); old != nil && old.State != stateUncommitted {
+		return old.State != stateInOutage
+	}
+	// The cluster takes up to a session timeout to notice that a broker has died.
+	return g.Members == 0 && !commitsWithoutMembers(g) && outageStart.Sub(g.MembersSeen) > time.Minute
+}
