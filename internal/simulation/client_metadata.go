@@ -206,6 +206,9 @@ func (c *client) BrokerConfigs(ctx context.Context, n kafka.Node, _ ...string) (
 			"process.roles":                "broker",
 			"transaction.max.timeout.ms":   "900000",
 		}
+		if c.ReportsLagTime {
+			settings["replica.lag.time.max.ms"] = fmt.Sprint(max(c.ReplicaLagTime, 30*time.Second).Milliseconds())
+		}
 		if b.HasThrottleRate {
 			settings["follower.replication.throttled.rate"] = "1000000"
 		}

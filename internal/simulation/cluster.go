@@ -61,6 +61,8 @@ type Cluster struct {
 	// ReplicaLagTime is how long a follower stays in the ISR after the network has cut it off from its leader. The high
 	// watermark is stuck meanwhile. Brokers do not report this setting.
 	ReplicaLagTime time.Duration
+	// ReportsLagTime is true if the broker configs contain replica.lag.time.max.ms.
+	ReportsLagTime bool
 	// Latency is how long a response takes. The cluster may change meanwhile.
 	Latency  time.Duration
 	Failures map[Request]Failure

@@ -199,7 +199,8 @@ func planWork(random *rand.Rand) []string {
 			planJob(random, size),
 			choose(random, []string{"", "", "", "wait 2m", "wait 12m", "wait until DELAY into the next poll"}))
 	}
-	lines = append(lines, choose(random, []string{"wait 3m", "wait 12m; expect the preferred leaders"}), "expect no alert so far")
+	// Leaders return after the settle period and a trial, which takes ten minutes with idle partitions and a hidden limit.
+	lines = append(lines, choose(random, []string{"wait 3m", "wait 17m; expect the preferred leaders"}), "expect no alert so far")
 	mishap := choose(random, mishaps).steps
 	if random.IntN(8) == 0 {
 		// The break ends the roll so far, because evenkeel may refuse a seventh round.
