@@ -67,6 +67,16 @@ func PhaseOfMigration(s *Snapshot) (phase MigrationPhase, known bool) {
 // HasKRaftController reports whether the controller is known to be in KRaft mode. All brokers forward requests to it.
 func (s *Snapshot) HasKRaftController() bool { return s.Mode == ModeKRaft || s.DualWrite }
 
+// LacksZooKeeper reports whether a broker has yet to migrate while ZooKeeper has no quorum. It can then neither start
+// nor learn of new leaders.
+func LacksZooKeeper(s *Snapshot, b *Broker) bool {
+	if s.Ensemble == nil || b.Mode == ModeKRaft {
+		return false
+	}
+	quorum, known := s.Ensemble.HasQuorum()
+	return known && !quorum && s.Migration().IsRunning
+}
+
 // migrationDoubt returns why brokers may not learn what the controller decides. During a migration, it informs those
 // in ZooKeeper mode only after it has written a change to ZooKeeper.
 func (s *Snapshot) migrationDoubt() string {

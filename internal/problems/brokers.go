@@ -172,6 +172,7 @@ func (d *detector) checkBrokersDown() {
 	default:
 		p.Advice.Add(advice.Do("find common cause", "Look for a common cause, such as a failed host, a power or network outage, or a deployment."))
 	}
+	d.putZooKeeperFirst(&p, func(id int32) bool { return d.impacts.downTogether[id] })
 	d.addWithImpact(p)
 }
 
@@ -317,7 +318,7 @@ func (d *detector) addBrokerUnreachable(b *cluster.Broker) {
 		p.Advice = correctListeners(b)
 	}
 	// A broker that is added or removed is registered for a moment without listening. No client needs it.
-	if b.Drained && contact.Status == cluster.BrokerRefused {
+	if b.Drained && !b.MayHaveHiddenReplicas && contact.Status == cluster.BrokerRefused {
 		p.Tolerated = retryPeriod
 	}
 	if b.RefusesConnections() {

@@ -43,6 +43,7 @@ func (d *detector) checkLaggingReplicas() {
 		d.excuseCatchUps(&p)
 	}
 	d.mentionElection(&p)
+	d.putZooKeeperFirst(&p, func(id int32) bool { return slices.Contains(suspects.Followers, id) })
 	if i.isCritical() {
 		p.Tolerated = 0
 		d.explainReassignment(&p, len(suspects.Leaders)+len(suspects.Followers)+len(suspects.Links) > 0)

@@ -1,6 +1,7 @@
 package problems
 
 import (
+	"slices"
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/advice"
@@ -44,4 +45,13 @@ func seesMigration(d *detector, _ *cluster.Problem) bool {
 	// Without ZooKeeper in the configuration, the problem could never resolve.
 	_, known := cluster.PhaseOfMigration(d.snapshot)
 	return known || d.snapshot.Ensemble == nil
+}
+
+// putZooKeeperFirst adds a first step if one of the brokers of a problem cannot recover without ZooKeeper.
+func (d *detector) putZooKeeperFirst(p *finding, isAffected func(broker int32) bool) {
+	waits := func(b cluster.Broker) bool { return isAffected(b.ID) && cluster.LacksZooKeeper(d.snapshot, &b) }
+	if slices.ContainsFunc(d.snapshot.Brokers, waits) {
+		restore := advice.Do("check ZooKeeper", "Restore the ZooKeeper quorum. Brokers that have not migrated to KRaft need it to start and to follow new leaders.")
+		p.Advice = advice.Join(restore, p.Advice)
+	}
 }
