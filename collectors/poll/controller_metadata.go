@@ -9,6 +9,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/kafka"
+	"github.com/evenkeel/evenkeel/internal/security"
 )
 
 // Only an active controller can answer ListPartitionReassignments, so that request confirms the metadata. A KRaft
@@ -238,10 +239,10 @@ func (r *pollState) validate(v *brokerMetadata) error {
 }
 
 // controllerUnreachable reports whether the broker could not reach a controller. A missing
-// permission or another controller do not count.
+// permission, a broken connection to the broker or another controller do not count.
 func (v *brokerMetadata) controllerUnreachable() bool {
 	switch {
-	case v.controllerErr == nil, kafka.Reason(v.controllerErr) == cluster.ReasonPermission:
+	case v.controllerErr == nil, kafka.Reason(v.controllerErr) == cluster.ReasonPermission, security.IsClosed(v.controllerErr):
 		return false
 	case errors.Is(v.controllerErr, kafka.ErrNotController):
 		return v.metadata.Controller < 0

@@ -50,6 +50,7 @@ func (t *Tracker) Restore(saved Saved, now time.Time) {
 	}
 	t.current = map[cluster.ProblemKey]*Finding{}
 	t.savedAt = saved.At
+	episodes := saved.Episodes
 	for _, saved := range saved.Problems {
 		// Its episode brings such a problem back.
 		if saved.Recurrence != nil && saved.Recurrence.IsAbsent {
@@ -62,9 +63,25 @@ func (t *Tracker) Restore(saved Saved, now time.Time) {
 		if len(p.Alerts) == 0 && p.Severity != cluster.SeverityInfo {
 			p.Alerts = earlierAlerts(&p.Problem)
 		}
+		p.Alerts = presentAlerts(&p.Problem, episodes)
 		t.current[p.Key] = p
 		t.published = append(t.published, p.Problem)
 	}
+}
+
+// presentAlerts returns the alerts of a saved problem with the start of its present occurrence. A recurring problem is
+// saved with the start of its first one.
+func presentAlerts(p *cluster.Problem, episodes []episode) []cluster.AlertState {
+	alerts := slices.Clone(p.Alerts)
+	for i, state := range alerts {
+		j := slices.IndexFunc(episodes, func(e episode) bool {
+			return e.IsPresent && e.Problem != nil && e.Problem.Key == p.Key && e.Alert == state.Name && len(e.Occurrences) > 1
+		})
+		if j >= 0 {
+			alerts[i].Start = episodes[j].last().Start
+		}
+	}
+	return alerts
 }
 
 // Update compares what was detected in a snapshot with the problems so far. A problem that the snapshot has no data for
@@ -143,6 +160,10 @@ func (t *Tracker) resolve(d *Detection, now time.Time) (kept, resolved []*Findin
 		case isKept && p.restored && now.Sub(p.Since) < p.Lasts:
 			// Nothing can refute a past event.
 			p.Observed = true
+			// The problem of a group also says what the group is doing now.
+			if key.Kind == cluster.KindGroup && !d.Sees(&p.Problem) {
+				d.markUnchecked(&p.Problem)
+			}
 		case isKept && !d.Sees(&p.Problem) && !p.isDismissed(d.Alerts, now):
 			d.markUnchecked(&p.Problem)
 		default:

@@ -138,6 +138,11 @@ func (d *detector) seesSource(p *cluster.Problem) bool {
 	if o.Err == nil {
 		return true
 	}
+	// A failure that was still tolerated belongs to the outage that now prevents the request, and that has its own alert.
+	wasTolerated := p.Severity == cluster.SeverityInfo && len(p.Alerts) > 0 && p.Alert == alert.CollectorFailing.Name
+	if wasTolerated && errors.Is(o.Err, cluster.ErrDepends) {
+		return true
+	}
 	return len(o.Faults) > 0 && !slices.ContainsFunc(o.Faults, func(f cluster.Fault) bool { return !d.isKafkasFault(source, f.Err) })
 }
 
