@@ -11,6 +11,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/kafka"
+	"github.com/evenkeel/evenkeel/internal/tracking"
 )
 
 // brokerProbes probe brokers concurrently, each address once per poll.
@@ -216,8 +217,12 @@ func (r *pollState) followReportedBrokers() {
 	for id, b := range r.reader.known {
 		if reported := r.reportedBrokers[id]; reported != nil {
 			b.Address, _ = r.reader.address(reported)
+			b.LastSeen = time.Now()
 			r.reader.known[id] = b
-		} else if b.Drained {
+			continue
+		}
+		mayHaveCrashed := b.MayHaveHiddenReplicas && time.Since(b.LastSeen) <= tracking.KnownFor
+		if b.Drained && !mayHaveCrashed {
 			delete(r.reader.known, id)
 		}
 	}

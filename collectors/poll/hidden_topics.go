@@ -2,8 +2,10 @@ package poll
 
 import (
 	"slices"
+	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/kafka"
 )
 
 // findHiddenTopics looks for signs of topics that the metadata omits. Such a topic may also have been created since the
@@ -13,18 +15,24 @@ func (r *pollState) findHiddenTopics() {
 	if !ok {
 		return
 	}
+	// The earlier poll may be one from before a restart.
+	omitted := slices.Clone(r.reader.omittedTopics)
+	for _, b := range r.reader.known {
+		omitted = append(omitted, b.HiddenTopic)
+	}
+	slices.Sort(omitted)
 	var suspects []string
-	// Groups imply the offsets topic, which is never deleted.
-	if r.hasListedGroups || slices.Contains(r.reader.omittedTopics, cluster.OffsetsTopic) {
+	if r.hasOffsetsTopic() {
 		suspects = append(suspects, cluster.OffsetsTopic)
 	}
 	for _, known := range r.reader.logDirs {
 		suspects = append(suspects, known.omittedTopics...)
 	}
+	suspects = append(suspects, r.rememberHiddenTopics(metadata)...)
 	suspects = slices.Compact(slices.Sorted(slices.Values(suspects)))
 	suspects = slices.DeleteFunc(suspects, func(topic string) bool { return metadata.Topic(topic) != nil })
 	isConfirmed := func(topic string) bool {
-		_, wasOmitted := slices.BinarySearch(r.reader.omittedTopics, topic)
+		_, wasOmitted := slices.BinarySearch(omitted, topic)
 		return wasOmitted || r.IsSinglePoll
 	}
 	r.HiddenTopics = r.HiddenTopics || slices.ContainsFunc(suspects, isConfirmed)
@@ -32,12 +40,53 @@ func (r *pollState) findHiddenTopics() {
 	r.markHiddenReplicas(r.HiddenTopics || len(suspects) > 0)
 }
 
+// hasOffsetsTopic reports whether groups have implied the offsets topic, which is never deleted.
+func (r *pollState) hasOffsetsTopic() bool {
+	return r.hasListedGroups || slices.Contains(r.reader.omittedTopics, cluster.OffsetsTopic)
+}
+
+// rememberHiddenTopics updates the HiddenTopic of each known broker, and returns them. The only sign of hidden topics may
+// have come from a broker that has crashed since.
+func (r *pollState) rememberHiddenTopics(metadata *cluster.TopicMetadata) (topics []string) {
+	for id, b := range r.reader.known {
+		var candidates []string
+		if dirs := r.reader.logDirs[id]; dirs != nil {
+			candidates = slices.Sorted(slices.Values(dirs.omittedTopics))
+		}
+		if r.hasOffsetsTopic() || b.HiddenTopic == cluster.OffsetsTopic {
+			candidates = append(candidates, cluster.OffsetsTopic)
+		}
+		if b.HiddenTopic != "" && r.awaitsLogs(id) {
+			candidates = append(candidates, b.HiddenTopic)
+		}
+		b.HiddenTopic = ""
+		if i := slices.IndexFunc(candidates, func(topic string) bool { return metadata.Topic(topic) == nil }); i >= 0 {
+			b.HiddenTopic = candidates[i]
+			topics = append(topics, b.HiddenTopic)
+		}
+		r.reader.known[id] = b
+	}
+	return topics
+}
+
+// awaitsLogs reports whether a broker has yet to show which logs it has now. One that is running, but is not asked or
+// denies the request, never will.
+func (r *pollState) awaitsLogs(id int32) bool {
+	if b := r.Broker(id); b == nil || b.IsDown() || !b.Probe.Answered() {
+		return true
+	}
+	_, isRead := r.logDirsRead[id]
+	dirs := r.reader.logDirs[id]
+	return dirs != nil && !isRead && !kafka.IsUnauthorized(dirs.err)
+}
+
 // markHiddenReplicas keeps a broker that crashes from looking removed because all of its topics are hidden. A broker
-// that an earlier poll found down and without replicas stays as it is.
+// stays as it is if it has been down and without replicas for longer than it takes to find hidden topics.
 func (r *pollState) markHiddenReplicas(mayHideTopics bool) {
+	isOld := func(since time.Time) bool { return !since.IsZero() && r.Started.Sub(since) > maxLogDirAge }
 	for i := range r.Brokers {
 		b := &r.Brokers[i]
-		hasLeft := b.Drained && b.DrainedSince.Before(r.Started) && !b.DownSince.IsZero()
+		hasLeft := isOld(b.DrainedSince) && isOld(b.DownSince)
 		if mayHideTopics && hasLeft {
 			continue
 		}

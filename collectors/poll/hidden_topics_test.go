@@ -1,9 +1,13 @@
 package poll
 
 import (
+	"encoding/json"
+	"errors"
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/IBM/sarama"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/kafka"
@@ -21,8 +25,9 @@ func TestDownBrokerWithHiddenTopics(t *testing.T) {
 		isDown   bool
 	}
 	for name, stages := range map[string][]stage{
-		"hidden until the ACL is granted": {{withoutOffsetsTopic, true}, {withoutOffsetsTopic, true}, {metadataOf, false}},
-		"removed before the ACL was lost": {{metadataOf, false}, {withoutOffsetsTopic, false}, {withoutOffsetsTopic, false}},
+		"hidden until the ACL is granted":   {{withoutOffsetsTopic, true}, {withoutOffsetsTopic, true}, {metadataOf, false}},
+		"removed before the ACL was lost":   {{metadataOf, false}, {metadataOf, false}, {withoutOffsetsTopic, false}},
+		"found hidden soon after the crash": {{metadataOf, false}, {withoutOffsetsTopic, true}, {withoutOffsetsTopic, true}},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			f := newKRaft()
@@ -33,7 +38,79 @@ func TestDownBrokerWithHiddenTopics(t *testing.T) {
 				if isDown := s.Problem(cluster.BrokerKey(2)) != nil; isDown != stage.isDown {
 					t.Errorf("%s, poll %d: got a problem %v, want %v", name, i, isDown, stage.isDown)
 				}
-				time.Sleep(time.Minute)
+				time.Sleep(2 * logDirInterval)
+			}
+		})
+	}
+}
+
+// restarted returns a new poller with the state file of another one.
+func restarted(t *testing.T, f *fakeCluster, p *Poller, s *cluster.Snapshot) *Poller {
+	t.Helper()
+	data, err := json.Marshal(p.Memory(s))
+	var saved Memory
+	if err := errors.Join(err, json.Unmarshal(data, &saved)); err != nil {
+		t.Fatal(err)
+	}
+	return newPoller(p.cfg, saved, nil, nil, f, p.log)
+}
+
+// withThirdBroker adds a running broker 2, which has no replicas of the visible topics.
+func withThirdBroker(f *fakeCluster, logs map[string]cluster.TopicLogs) {
+	f.identity.LogDirs = true
+	f.logDirs = map[int32][]cluster.LogDir{2: {{Path: "/data", Logs: logs}}}
+	clear(f.fail)
+	f.metadata = func() *kafka.Metadata {
+		m := metadataOf()
+		m.Brokers[2] = &cluster.Registration{ID: 2, Endpoints: []cluster.Endpoint{{Host: "b", Port: 9002}}}
+		return m
+	}
+}
+
+// Only the logs of broker 2 show that a topic is hidden. Then that broker stops, and evenkeel restarts after each poll.
+func TestHiddenReplicasAreSaved(t *testing.T) {
+	for name, c := range map[string]struct {
+		failing   []string
+		err       error
+		isDrained bool
+	}{
+		"crashed":             {},
+		"drained":             {isDrained: true},
+		"unreadable metadata": {failing: []string{"metadata 0", "metadata 1"}, err: errors.New("broken")},
+		"denied controller":   {failing: []string{"reassignments 0", "reassignments 1"}, err: sarama.ErrClusterAuthorizationFailed},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			f := newKRaft()
+			withThirdBroker(f, map[string]cluster.TopicLogs{"secret": {Replicas: 1}})
+			p := kraftPoller(t, f)
+			next := func() *cluster.Snapshot {
+				time.Sleep(2 * logDirInterval)
+				s := p.poll(t)
+				p = restarted(t, f, p, s)
+				return s
+			}
+			next()
+			// A failed request does not show that the logs are gone.
+			f.logDirs = nil
+			f.fail["log dirs 2"] = errors.New("broken")
+			next()
+			if c.isDrained {
+				withThirdBroker(f, nil)
+				next()
+			}
+			f.metadata = metadataOf
+			f.fail["probe 2 b:9002"] = errors.New("refused")
+			for poll := range 4 {
+				s := next()
+				if isRemoved := s.Broker(2) == nil || s.IsRemoved(s.Broker(2)); isRemoved != c.isDrained {
+					t.Errorf("%s, poll %d: got removed %v", name, poll, isRemoved)
+				}
+				if s.Metadata.OK() && s.HiddenTopics == c.isDrained {
+					t.Errorf("%s, poll %d: got hidden topics %v", name, poll, s.HiddenTopics)
+				}
+				for _, request := range c.failing {
+					f.fail[request] = c.err
+				}
 			}
 		})
 	}

@@ -33,6 +33,9 @@ type KnownBroker struct {
 	DrainedSince time.Time `json:"drained_since,omitzero"`
 	// MayHaveHiddenReplicas is as in [cluster.Broker]. It lasts while the metadata cannot be read.
 	MayHaveHiddenReplicas bool `json:"may_have_hidden_replicas,omitempty"`
+	// HiddenTopic is missing from the metadata, although the broker has or may have a replica of it. A broker that is down
+	// cannot report its logs again.
+	HiddenTopic string `json:"hidden_topic,omitempty"`
 }
 
 // KnownBrokers contains the known brokers by ID.
