@@ -47,7 +47,6 @@ const (
 const (
 	ClaimNoMembers   ClaimID = "has no members"
 	ClaimUnreadTopic ClaimID = "does not read one of its topics"
-	ClaimLagGrows    ClaimID = "has a time lag that is growing"
 	ClaimLagConstant ClaimID = "has a constant time lag"
 	ClaimRetention   ClaimID = "has lost unread messages to retention"
 )

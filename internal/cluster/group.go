@@ -104,8 +104,10 @@ type Group struct {
 	RetryDelay time.Duration
 	// HasConstantAge is true if the group is committing, and its lag in seconds has stayed the same for a while.
 	HasConstantAge bool
-	// AgeGrowth is by how many seconds its lag in seconds has lately grown per second. It is 0 unless the group is
-	// committing, and its lag has been growing for a while.
+	// EarlierLagTime is what LagTime was at EarlierLagTimeAt. It is unknown unless the group is behind and committing.
+	EarlierLagTime   Age
+	EarlierLagTimeAt time.Time
+	// AgeGrowth estimates by how many seconds per second LagTime has lately grown, or is 0. It is only kept for other modules.
 	AgeGrowth float64
 	// Rates is nil unless the rates in all of its partitions are known.
 	Rates *GroupRates

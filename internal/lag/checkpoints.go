@@ -53,6 +53,10 @@ func (s *status) isBetweenCommits(g *group, p *partition, points []point) bool {
 	if interval == 0 {
 		return false
 	}
+	// A group that cannot finish its rebalance is not waiting for its next checkpoint.
+	if g.isStuckInLoop() {
+		return false
+	}
 	// Members that have left will not commit again.
 	if g.members == 0 && g.memory.CommitsChanged.Sub(g.memory.MembersSeen) < interval/2 {
 		return false
@@ -88,7 +92,7 @@ func (g *group) matchCheckpoints(p *partition, points []point) *rule {
 		return &ruleBetweenCommits
 	}
 	w.checkpoints = points
-	if w.rate(point.lag) >= 0 {
+	if !w.lagDecreases() {
 		return &ruleSlow
 	}
 	return w.matchDecreasingRule()

@@ -210,3 +210,24 @@ func TestNewSinkIsNotUnused(t *testing.T) {
 		clustertest.Equal(t, name, f.polls(pollsIn(20*time.Minute), nil).Abandoned, want)
 	}
 }
+
+// The group falls behind for an hour, and then catches up.
+func TestEarlierLagTime(t *testing.T) {
+	f := newTrackerTest(t)
+	measured := map[time.Time]cluster.Age{}
+	for _, read := range []int64{2, 13} {
+		for poll := range pollsIn(time.Hour) {
+			g := f.polls(1, func() {
+				f.end(0, f.topic.Partitions[0].End.Int()+10)
+				f.commits[0] += read
+			})
+			measured[f.last.Finished] = g.LagTime
+			clustertest.Equal(t, "the earlier measurement", g.EarlierLagTime, measured[g.EarlierLagTimeAt])
+			clustertest.Equal(t, "old enough", f.now.Sub(g.EarlierLagTimeAt) >= measurementGap, true)
+			if poll > pollsIn(40*time.Minute) {
+				clustertest.Equal(t, "known", g.EarlierLagTime.Known(), true)
+				clustertest.Equal(t, "lower than now", g.EarlierLagTime.Duration() < g.LagTime.Duration(), read < 10)
+			}
+		}
+	}
+}

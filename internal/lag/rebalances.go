@@ -22,6 +22,9 @@ const (
 	shortLife      = 90 * time.Second
 )
 
+// maxJobStart is how long the members of a job may keep joining before it commits.
+const maxJobStart = 10 * time.Minute
+
 var memberSeed = maphash.MakeSeed()
 
 // rebalances counts the rebalances of a group. The classic protocol has no counter, so it misses those that start and
@@ -30,6 +33,8 @@ type rebalances struct {
 	count int
 	// latest contains when the last ones were seen, the newest first.
 	latest [loopRebalances]time.Time
+	// loopSince is when the current loop was recognized, or zero.
+	loopSince time.Time
 
 	epoch int32
 	// members is the sum of the hashes of the member IDs.
@@ -73,6 +78,12 @@ func (r *rebalances) observe(g *cluster.Group, now time.Time) {
 	if !g.State.IsRebalancing() {
 		r.polls = 0
 	}
+	r.loopSince = cmp.Or(r.loopSince, now)
+	// The rebalances of a job's last run do not belong to those of its next one.
+	hasPaused := r.polls == 0 && now.Sub(r.latest[0]) > loopPeriod/2
+	if hasPaused || !r.isLoop(now) {
+		r.loopSince = time.Time{}
+	}
 }
 
 func (r *rebalances) observeMembers(clients []cluster.GroupClient, now time.Time) {
@@ -110,4 +121,12 @@ func (r *rebalances) add(n int, now time.Time) {
 
 func (r *rebalances) isLoop(now time.Time) bool {
 	return r.polls >= loopRebalances || now.Sub(r.latest[loopRebalances-1]) < loopPeriod
+}
+
+// isStuckInLoop reports whether the group is still rebalancing, and has done so without a commit for longer than a job
+// needs to start.
+func (g *group) isStuckInLoop() bool {
+	r := &g.history.rebalances
+	isRebalancing := r.polls > 0 || r.latest[0].Equal(g.now)
+	return isRebalancing && !r.loopSince.IsZero() && min(g.now.Sub(r.loopSince), g.now.Sub(g.memory.CommitsChanged)) >= maxJobStart
 }

@@ -37,8 +37,8 @@ type CurrentPeriod struct {
 	Backlog time.Duration `json:"backlog"`
 	// Observed is the last time that the age was precise.
 	Observed time.Time `json:"observed"`
-	// IsIrregular is true if the offsets were reset or messages were lost, and IsVague if only a lower bound of the age
-	// has been known so far. Such a period teaches no schedule.
+	// IsIrregular is true if the offsets were reset, messages were lost or the group was stuck in rebalances. IsVague is
+	// true if only a lower bound of the age has been known so far. Such a period teaches no schedule.
 	IsIrregular bool `json:"irregular,omitempty"`
 	IsVague     bool `json:"vague,omitempty"`
 }
@@ -57,7 +57,7 @@ func (s *schedule) observe(g *group) (e excuse) {
 	}
 	s.observeRewind(g)
 	s.observeOldest(g)
-	if g.memory.LostAt.Equal(g.now) || g.Verdict.Status == cluster.StatusRewound {
+	if g.memory.LostAt.Equal(g.now) || g.Verdict.Status == cluster.StatusRewound || g.isStuckInLoop() {
 		s.Wait.IsIrregular = !s.Wait.Start.IsZero()
 	}
 	switch {

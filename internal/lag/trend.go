@@ -15,6 +15,8 @@ const (
 	constantRatio = 720
 	// maxGrowth is the pace above which a lag is only following the clock, because the group makes no progress.
 	maxGrowth = 0.95
+	// measurementGap is the least time between the two measurements that people get to compare.
+	measurementGap = 10 * time.Minute
 )
 
 // trend follows a group's lag in seconds over days, as a series of levels. A window cannot distinguish a lag that
@@ -25,6 +27,9 @@ type trend struct {
 	// Level is the current one, and Previous the one before, or the same at first.
 	Previous level `json:"previous"`
 	Level    level `json:"level"`
+	// Earlier is the measurement to show beside the current one. Next replaces it after an hour, or a change by a tenth.
+	Earlier level `json:"earlier,omitzero"`
+	Next    level `json:"next,omitzero"`
 }
 
 // level is a lag in seconds, and when the group reached it.
@@ -38,7 +43,7 @@ func pace(from, to level) float64 {
 	return (to.Age - from.Age).Seconds() / max(to.At.Sub(from.At).Seconds(), 1)
 }
 
-// observe sets HasConstantAge and AgeGrowth.
+// observe sets the earlier measurement of a group, HasConstantAge and AgeGrowth.
 func (t *trend) observe(g *group) {
 	if !g.LagTime.Known() {
 		return
@@ -57,6 +62,7 @@ func (t *trend) observe(g *group) {
 		t.Previous = t.Level
 		t.Level = current
 	}
+	t.record(current)
 	if !cluster.IsReading(g.Verdict.Status) || current.Age <= g.MaxLag {
 		return
 	}
@@ -66,11 +72,32 @@ func (t *trend) observe(g *group) {
 	recent := pace(t.Previous, t.Level)
 	isLong := stayed >= min(constantRatio*tolerance, 24*time.Hour)
 	g.HasConstantAge = isLong && !isExplained(recent) && !isExplained(pace(t.Start, t.Level))
-	switch {
-	case g.HasConstantAge:
+	if g.HasConstantAge {
 		t.Start = t.Level
-	case recent > maxGrowth:
-	case recent > 0 && isExplained(recent) && t.Previous.Age > t.Start.Age:
+		t.Earlier = t.Level
+		t.Next = t.Level
+	}
+	if g.now.Sub(t.Earlier.At) >= measurementGap {
+		g.EarlierLagTime = cluster.AgeOf(t.Earlier.Age)
+		g.EarlierLagTimeAt = t.Earlier.At
+	}
+	isRising := recent > 0 && recent <= maxGrowth && t.Previous.Age > t.Start.Age
+	if isRising && isExplained(recent) {
 		g.AgeGrowth = recent
+	}
+}
+
+// record keeps a measurement that is old enough to show a change, which takes days if the lag creeps up.
+func (t *trend) record(current level) {
+	switch {
+	case t.Next.At.IsZero():
+		t.Earlier = current
+		t.Next = current
+	case current.At.Sub(t.Next.At) >= measurementGap && (current.Age-t.Next.Age).Abs() > current.Age/10:
+		t.Earlier = t.Next
+		t.Next = current
+	case current.At.Sub(t.Next.At) >= time.Hour:
+		// The measurement before may be from a short stall.
+		t.Earlier = t.Next
 	}
 }

@@ -120,6 +120,12 @@ func (w *window) lagOnlyGrew() bool {
 	return w.last().lag() > w.first().lag()
 }
 
+// lagDecreases reports whether the lag has fallen on average, and has not ended where it began, as it does after a dip.
+func (w *window) lagDecreases() bool {
+	points := w.trend()
+	return w.rate(point.lag) < 0 && points[len(points)-1].lag() != points[0].lag()
+}
+
 // trend returns the observations that show how fast the group is.
 func (w *window) trend() []point {
 	if w.checkpoints != nil {
@@ -128,13 +134,17 @@ func (w *window) trend() []point {
 	return w.points
 }
 
-func (w *window) describeTrend() string {
+// describeLags returns the last and the first lag of a group that is committing.
+func describeLags(w *window, _ time.Time) string {
 	when := "now"
 	if w.checkpoints != nil {
 		when = "after the last commit"
 	}
 	points := w.trend()
-	return fmt.Sprintf("%s %s, %s before", messages(points[len(points)-1].lag()), when, cluster.Count(points[0].lag()))
+	first := points[0]
+	last := points[len(points)-1]
+	return fmt.Sprintf("the group is committing, with a lag of %s %s, and %s about %s earlier",
+		messages(last.lag()), when, cluster.Count(first.lag()), cluster.Duration(last.at.Sub(first.at)))
 }
 
 // rate returns how much a value changes in a second, from the first to the last third of the
@@ -265,7 +275,7 @@ func (w *window) matchRuleWithCommits() *rule {
 		return &ruleKeepsUp
 	case !w.isFull():
 		return &ruleTooFewPoints
-	case w.lagOnlyGrew(), !keepsUp && w.rate(point.lag) >= 0:
+	case w.lagOnlyGrew(), !keepsUp && !w.lagDecreases():
 		return &ruleSlow
 	case !keepsUp:
 		return w.matchDecreasingRule()
@@ -356,13 +366,9 @@ var (
 	ruleRewound = newRule(cluster.StatusRewound, func(w *window, _ time.Time) string {
 		return fmt.Sprintf("the committed offset moved back to %d, and the lag is %s", w.last().committed, messages(w.last().lag()))
 	})
-	ruleKeepsUp = newRule(cluster.StatusOK, fixedReason("the group is keeping up with the producers"))
-	ruleSlow    = newRule(cluster.StatusSlow, func(w *window, _ time.Time) string {
-		return "the group is committing, but its lag is not decreasing: " + w.describeTrend()
-	})
+	ruleKeepsUp    = newRule(cluster.StatusOK, fixedReason("the group is keeping up with the producers"))
+	ruleSlow       = newRule(cluster.StatusSlow, describeLags)
 	ruleBehind     = newRule(cluster.StatusSlow, fixedReason("the group is committing, but later than its objective allows"))
 	ruleOvertaken  = newRule(cluster.StatusSlow, fixedReason("the group is committing, but retention is deleting messages before it reaches them"))
-	ruleCatchingUp = newRule(cluster.StatusCatchingUp, func(w *window, _ time.Time) string {
-		return "the lag is decreasing: " + w.describeTrend()
-	})
+	ruleCatchingUp = newRule(cluster.StatusCatchingUp, describeLags)
 )

@@ -89,6 +89,7 @@ func TestWindowEvaluate(t *testing.T) {
 
 		{"slower than the producer", window{points: run(rising(90, 5), rising(100, 10)), members: 1}, cluster.StatusSlow, ""},
 		{"constant lag", window{points: run(rising(0, 10), rising(5000, 10)), members: 1}, cluster.StatusSlow, ""},
+		{"dip in a constant lag", window{points: run(rising(0, 10), func(i int64) int64 { return 5000 + 10*i - 5*(i%10/8) }), members: 1}, cluster.StatusSlow, ""},
 		{"decreasing lag", window{points: run(rising(0, 100), rising(5000, 10)), members: 1}, cluster.StatusCatchingUp, ""},
 		{"decreasing lag, rare commits", window{points: run(func(i int64) int64 { return i / 4 * 400 }, rising(5000, 10)), members: 1}, cluster.StatusCatchingUp, ""},
 

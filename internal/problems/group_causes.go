@@ -90,7 +90,11 @@ func (c cause) after(reason string, id cluster.ClaimID) cause {
 // verdictCause returns the known verdict of a group with some advice. An earlier verdict claims nothing about now.
 func verdictCause(g *cluster.Group, a advice.Advice) cause {
 	c := cause{reason: knownVerdict(g).Reason, advice: a}
-	if status := g.Verdict.Status; status != cluster.StatusUnknown && status != cluster.StatusOK {
+	status := g.Verdict.Status
+	if status == cluster.StatusUnknown {
+		return c
+	}
+	if status != cluster.StatusOK {
 		c.claims = []cluster.ClaimID{cluster.ClaimOf(status)}
 	}
 	switch g.Symptom {
@@ -103,19 +107,12 @@ func verdictCause(g *cluster.Group, a advice.Advice) cause {
 func groupCause(s *cluster.Snapshot, g *cluster.Group) cause {
 	c := generalCause(s, g)
 	c.advice = frameworkAdvice(g, c.advice)
-	if g.AgeGrowth > 0 && g.Verdict.Status == cluster.StatusSlow {
-		c = c.after("its time lag grows by "+describeGrowth(g.AgeGrowth), cluster.ClaimLagGrows)
+	if g.EarlierLagTime.Known() {
+		measured := fmt.Sprintf("its time lag is %s now, and was %s about %s ago", cluster.Duration(g.LagTime.Duration()),
+			cluster.Duration(g.EarlierLagTime.Duration()), cluster.Duration(s.Finished.Sub(g.EarlierLagTimeAt)))
+		c.reason = cluster.JoinReasons(measured, c.reason)
 	}
 	return c
-}
-
-// describeGrowth returns a rate such as "3 min a day".
-func describeGrowth(perSecond float64) string {
-	perHour := time.Duration(perSecond * float64(time.Hour))
-	if perHour < time.Minute {
-		return cluster.Duration(24*perHour) + " a day"
-	}
-	return cluster.Duration(perHour) + " an hour"
 }
 
 // generalCause is groupCause for an application of any kind.

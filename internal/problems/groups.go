@@ -195,7 +195,7 @@ func (d *detector) groupProblem(g *cluster.Group) (p finding, found bool) {
 		p.State = stateLate
 		p.Text = fmt.Sprintf("Consumer group %s is lagging", name)
 		if g.HasConstantAge {
-			p.Reason = cluster.JoinReasons("its time lag is constant", p.Reason)
+			// The advice to raise the objective rests on this claim.
 			p.also("", cluster.ClaimLagConstant)
 		}
 		action.Add(advice.Or(objectiveAdvice(g)))

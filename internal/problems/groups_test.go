@@ -3,6 +3,7 @@ package problems
 import (
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -138,5 +139,18 @@ func TestWaitingMessagesWithUnknownPartition(t *testing.T) {
 		s.Groups = cluster.NewResult(&cluster.Groups{Groups: []cluster.Group{g}})
 		effects := detect(s)[0].Effects
 		clustertest.Equal(t, "effect", effects[len(effects)-1].Text, want)
+	}
+}
+
+func TestGroupCauseHasBothMeasurements(t *testing.T) {
+	s := &cluster.Snapshot{Finished: time.Now()}
+	g := &cluster.Group{LagTime: cluster.AgeOf(12 * time.Minute)}
+	if reason := groupCause(s, g).reason; strings.Contains(reason, "12 min") {
+		t.Errorf("without an earlier measurement: got %q", reason)
+	}
+	g.EarlierLagTime = cluster.AgeOf(9 * time.Minute)
+	g.EarlierLagTimeAt = s.Finished.Add(-time.Hour)
+	if reason := groupCause(s, g).reason; !regexp.MustCompile("12 min.* 9 min.* 60 min").MatchString(reason) {
+		t.Errorf("got %q", reason)
 	}
 }

@@ -28,7 +28,10 @@ var explanationSteps = []step{
 		g.Run(1, simulation.Unlimited)
 		g.Delay = a.duration("DURATION")
 	})},
-	expect("a growing lag", func(l *life, _ arguments) bool { return l.claims(cluster.ClaimLagGrows) }),
+	expect("a lower earlier lag of group GROUP", func(l *life, a arguments) bool {
+		g := cluster.JudgedGroup(l.lastSnapshot(), a["GROUP"])
+		return g.EarlierLagTime.Known() && g.EarlierLagTime.Duration() < g.LagTime.Duration()
+	}),
 	expect("a constant lag", func(l *life, _ arguments) bool { return l.claims(cluster.ClaimLagConstant) }),
 	expect("a stale replica", func(l *life, _ arguments) bool { return l.claims(cluster.ClaimStaleReplica) }),
 	expect("a leader for each partition", func(l *life, _ arguments) bool {

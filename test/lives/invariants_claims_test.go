@@ -53,7 +53,6 @@ var evidenceAges = map[cluster.ClaimID]time.Duration{
 	cluster.ClaimOf(cluster.HotPartitions):        statusTime,
 	cluster.ClaimOf(cluster.RebalanceLoop):        loopPeriod,
 	cluster.ClaimOf(cluster.CrashLoop):            statusTime,
-	cluster.ClaimLagGrows:                         statusTime,
 	cluster.ClaimLagConstant:                      0,
 	// This claim is about the past, and stays until the group has recovered.
 	cluster.ClaimRetention: 24 * time.Hour,

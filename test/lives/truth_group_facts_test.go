@@ -124,14 +124,15 @@ func (t *truth) noteUnread(g *group, p *partition, r *reader) {
 	f.note(!hasMember, cluster.ClaimUnreadTopic, g.Name)
 	f.note(isIdle && !hasMember, cluster.ClaimOf(cluster.StatusStopped), g.Name)
 	f.note(isIdle && g.Members > 0, cluster.ClaimOf(cluster.StatusStalled), g.Name)
-	f.note(g.Period > 0 && p.Age(r.offset) > t.settings.maxLag(g.Name), cluster.ClaimOf(cluster.StatusSlow), g.Name)
+	// As documented, a group that commits but misses its objective is slow.
+	f.note(g.Period+g.Delay > 0 && p.Age(r.offset) > t.settings.maxLag(g.Name), cluster.ClaimOf(cluster.StatusSlow), g.Name)
 	f.note(isBlocked, cluster.ClaimOf(cluster.StatusBlocked), g.Name)
 	f.note(isLimited, cluster.ClaimOf(cluster.SlowerConsumers), g.Name)
 	f.note(p.Topic.Rate > r.usualRate, cluster.ClaimOf(cluster.FasterProducers), g.Name)
 	f.note(hasMember && len(t.Subscribed(g)) == 1, cluster.ClaimOf(cluster.HotPartitions), g.Name)
 }
 
-// noteTrend notes how the age of a group's oldest unread message has changed.
+// noteTrend notes whether the age of a group's oldest unread message is constant.
 func (t *truth) noteTrend(g *group, ages []time.Duration) {
 	if len(ages) == 0 {
 		return
@@ -140,16 +141,4 @@ func (t *truth) noteTrend(g *group, ages []time.Duration) {
 	resolution := max(2*t.settings.interval, ages[len(ages)-1]/50)
 	period := ages[max(len(ages)-1-int(constantPolls*t.settings.interval/time.Minute), 0):]
 	t.facts.note(slices.Max(period)-slices.Min(period) <= 2*resolution, cluster.ClaimLagConstant, g.Name)
-	t.facts.note(mayBeGrowing(ages, 3*resolution), cluster.ClaimLagGrows, g.Name)
-}
-
-// mayBeGrowing reports whether the last change of an age was a rise. evenkeel cannot know that a slow rise has ended
-// before it would have added a visible amount.
-func mayBeGrowing(ages []time.Duration, visible time.Duration) bool {
-	for i := len(ages) - 1; i > 0; i-- {
-		if change := ages[i] - ages[i-1]; change.Abs() > time.Second {
-			return change > 0 && change*time.Duration(len(ages)-1-i) < visible
-		}
-	}
-	return false
 }
