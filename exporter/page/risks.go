@@ -27,7 +27,7 @@ func (c *current) Outlook() *outlook {
 		switch present, known := c.Snapshot.Risks[i].IsPresent(); {
 		case present:
 			o.Found++
-		case !known:
+		case !known && !c.Snapshot.Risks[i].IsSkipped:
 			o.Unchecked++
 		}
 	}

@@ -17,7 +17,7 @@ func riskVerdict(s *cluster.Snapshot) cluster.Verdict {
 		if present {
 			return cluster.Warning
 		}
-		if !known {
+		if !known && !s.Risks[i].IsSkipped {
 			verdict = cluster.Unknown
 		}
 	}

@@ -34,6 +34,8 @@ type Risk struct {
 	Accepted []string
 	// Unknown is why the check may have missed something. It is empty if the check was complete.
 	Unknown string
+	// IsSkipped is true if the check needs an optional permission, and has not run.
+	IsSkipped bool
 	// Note is a sentence on what the check has left out, or is still watching.
 	Note string
 }
@@ -41,7 +43,8 @@ type Risk struct {
 // IsPresent returns whether the cluster has the risk, and whether that is known.
 func (r *Risk) IsPresent() (present, known bool) {
 	present = r.Finding != nil && r.Finding.Observed
-	return present, present || r.Unknown == ""
+	isComplete := r.Unknown == "" && !r.IsSkipped
+	return present, present || isComplete
 }
 
 // RiskFindings returns the findings of all kinds of risks. The caller owns the slice.

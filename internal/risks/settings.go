@@ -50,6 +50,7 @@ func (a *assessment) checkUncleanElection() {
 func (a *assessment) checkInternalTopics() {
 	s := a.snapshot
 	if len(s.ReplicationFactors) == 0 {
+		a.IsSkipped = true
 		a.Note = "Not checked, because evenkeel has not read the broker configs."
 		return
 	}

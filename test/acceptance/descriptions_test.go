@@ -101,5 +101,5 @@ alerts:
 	expect("Replication keeps falling behind", fmt.Sprint("to broker ", follower), "Do: ")
 
 	must(t, c.Broker(0).KillAndExpire(ctx))
-	expect("Broker 0 (", "not registered", "under-replicated", "Start the broker")
+	expect("Broker 0 (", "not registered", "under-replicated", "Start broker 0")
 }
