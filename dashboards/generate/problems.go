@@ -15,7 +15,7 @@ const (
 	problemLabels = "alert, " + subjectLabels
 
 	// ofCluster selects the problems that are not about one group or topic. Risks are no faults, and last for months.
-	ofCluster = `consumergroup="",topic="",alert!~".*(Loss|Election|Throttle|Reassignment|Transaction)Risk"`
+	ofCluster = `consumergroup="",topic="",alert!~".*(Loss|Election|Throttle|Reassignment|Transaction|Topic)Risk"`
 
 	// polling has a series for each instance whose last poll is recent. The limit is that of EvenkeelAbsent.
 	polling      = `time() - evenkeel_poll_timestamp_seconds{} <= 120`

@@ -9,6 +9,7 @@ import (
 	"github.com/evenkeel/evenkeel/exporter/watch"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/project"
 )
 
 func TestPlaceholders(t *testing.T) {
@@ -61,7 +62,7 @@ func TestPlaceholdersOfProblem(t *testing.T) {
 func TestFillIn(t *testing.T) {
 	names := map[string]string{"CLUSTER": "prod", "GROUP": "$(reboot)", "BROKER": "2"}
 	text := "`x{c=\"CLUSTER\"} BROKERS BROKER GROUP TOPIC` [a](KafkaBrokerDown.md) [b](../../docs/lag.md#x) [c](https://example.org/x.md)"
-	want := "`x{c=\"prod\"} BROKERS 2 GROUP TOPIC` [a](KafkaBrokerDown?cluster=a%24b) [b](" + repository + "docs/lag.md#x) [c](https://example.org/x.md)"
+	want := "`x{c=\"prod\"} BROKERS 2 GROUP TOPIC` [a](KafkaBrokerDown?cluster=a%24b) [b](" + project.Files + "docs/lag.md#x) [c](https://example.org/x.md)"
 	if got := fillIn(text, names, "cluster=a%24b"); got != want {
 		t.Errorf("%s\nwant\n%s", got, want)
 	}
