@@ -125,7 +125,9 @@ func (r *pollState) refreshConfigs(ctx context.Context, metadata *cluster.TopicM
 			nodes = migrated
 		}
 		n := nodes[r.reader.configTimeouts.count%len(nodes)]
-		if !metadata.LeadersOnly && len(regular) > 0 {
+		isBrokerDue := len(regular) > 0 || now.Sub(r.reader.brokerConfigsRead) >= maxConfigAge
+		if !metadata.LeadersOnly && isBrokerDue {
+			r.reader.brokerConfigsRead = now
 			r.readBrokerConfigs(ctx, n)
 		}
 		read = func(ctx context.Context, topics []string) (topicConfigs, []cluster.Fault) {

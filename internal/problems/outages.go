@@ -113,7 +113,7 @@ func (d *detector) attributeToOutages() {
 		}
 		g := cluster.JudgedGroup(d.snapshot, p.Key.Subject)
 		cause := d.alertingCause(o)
-		if cause == nil || g == nil || d.hasFailedBefore(g, start(o.alert)) {
+		if cause == nil || g == nil || d.failsByItself(g, o, start(o.alert)) {
 			continue
 		}
 		p.State = stateInOutage
@@ -131,6 +131,10 @@ func (d *detector) attributeToOutages() {
 
 // alertingCause returns a problem that alerts for an outage, or nil.
 func (d *detector) alertingCause(o outage) *finding {
+	// Only the first shard exports that alert, and it may still reach the brokers.
+	if d.onlyGroups && o.alert == alert.NoController {
+		return nil
+	}
 	for _, key := range o.causes {
 		if cause := d.find(key); cause != nil && slices.Contains(cause.Conditions, o.alert.Name) {
 			return cause
@@ -139,11 +143,25 @@ func (d *detector) alertingCause(o outage) *finding {
 	return nil
 }
 
-// hasFailedBefore reports whether a group had a problem of its own, or had lost its members, before an outage began.
-func (d *detector) hasFailedBefore(g *cluster.Group, outageStart time.Time) bool {
-	if old := d.before.Problem(cluster.GroupKey(g.Name)); old != nil && old.State != stateUncommitted {
+// outageMargin allows for the session timeout before the cluster notices an outage, and for the last commits after that.
+const outageMargin = time.Minute
+
+// failsByItself reports whether there is evidence that the outage is not what has stopped a group.
+func (d *detector) failsByItself(g *cluster.Group, o outage, start time.Time) bool {
+	// It was already lagging when evenkeel first saw it.
+	if !g.DueSince.IsZero() {
+		return true
+	}
+	// Before Kafka 3.7, such a partition keeps working for producers with acks=1.
+	if o.alert == alert.UnderMinISR && g.CommitsChanged.Sub(start) > outageMargin {
+		return true
+	}
+	switch old := d.before.Problem(cluster.GroupKey(g.Name)); {
+	case old == nil, old.State == stateUncommitted:
+		return g.Members == 0 && !commitsWithoutMembers(g) && start.Sub(g.MembersSeen) > outageMargin
+	case old.State == stateStuck:
+		return start.Sub(old.Since) > outageMargin
+	default:
 		return old.State != stateInOutage
 	}
-	// The cluster takes up to a session timeout to notice that a broker has died.
-	return g.Members == 0 && !commitsWithoutMembers(g) && outageStart.Sub(g.MembersSeen) > time.Minute
 }

@@ -41,7 +41,7 @@ func addDownReplicas(copies cluster.LastCopies, s *cluster.Snapshot, t *cluster.
 func keepsCopy(s *cluster.Snapshot, t *cluster.Topic, broker int32) bool {
 	b := s.Broker(broker)
 	switch {
-	case b == nil, s.IsDecommissioned(b):
+	case b == nil:
 		return !cluster.ShowsDeletions(s)
 	case t == nil:
 		return !cluster.ShowsDeletions(s) && !isServing(b)
