@@ -87,6 +87,11 @@ func isPartOfOutage(d *detector, p, cause *finding) bool {
 	return p.Alert == alert.BrokerUnreachable.Name && !p.Visibility
 }
 
+// isLostVoter reports whether a broker is one of the controllers that the advice for a lost quorum says to start.
+func isLostVoter(d *detector, p, cause *finding) bool {
+	return cause.Advice.Has("start voters") && slices.Contains(d.snapshot.LastVoters, p.Brokers[0]) && isPartOfOutage(d, p, cause)
+}
+
 // votersAreBrokers reports whether each missing controller is a broker with an alert of its own.
 func votersAreBrokers(d *detector, _, cause *finding) bool {
 	q, _ := d.snapshot.Quorum.Get()

@@ -80,8 +80,11 @@ var kinds = []kind{
 		forbids: &prohibition{ifRecurring: leading | replicating | voting}},
 	{name: cluster.KindBroker, subject: SubjectBroker, rank: rankBroker, check: eachBroker((*detector).checkBroker),
 		sees: (*detector).seesBroker, alerts: alerts{alert.BrokerUnreachable, alert.BrokerDown, alert.UnderReplicated},
-		inhibitions: []inhibition{{by: alerts{alert.ManyBrokersDown, alert.ClusterUnreachable}, when: isPartOfOutage, asPart: true}},
-		forbids:     &prohibition{always: leading, ifRecurring: replicating | voting}},
+		inhibitions: []inhibition{
+			{by: alerts{alert.ManyBrokersDown, alert.ClusterUnreachable}, when: isPartOfOutage, asPart: true},
+			{by: alerts{alert.NoController}, when: isLostVoter, asPart: true},
+		},
+		forbids: &prohibition{always: leading, ifRecurring: replicating | voting}},
 	{name: "address", rank: rankBroker, check: (*detector).checkAddresses, sees: (*detector).seesAddress, alerts: alerts{alert.CollectorFailing},
 		forbids: &prohibition{always: leading}},
 	{name: cluster.KeyVoters.Kind, subject: SubjectQuorum, rank: rankVoters, check: (*detector).checkQuorum, sees: (*detector).seesQuorum,

@@ -160,7 +160,7 @@ func (d *detector) failsByItself(g *cluster.Group, o outage, start time.Time) bo
 	case old == nil, old.State == stateUncommitted:
 		return g.Members == 0 && !commitsWithoutMembers(g) && start.Sub(g.MembersSeen) > outageMargin
 	case old.State == stateStuck:
-		return start.Sub(old.Since) > outageMargin
+		return old.OrEarlier || start.Sub(old.Since) > outageMargin
 	default:
 		return old.State != stateInOutage
 	}

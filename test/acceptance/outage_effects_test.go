@@ -77,7 +77,7 @@ func testOutageEffects(t *testing.T, controllers int) {
 	const strict = "KafkaConsumerGroupLagging strict: it cannot commit offsets"
 	if controllers == 0 {
 		must(t, c.Broker(2).Kill())
-		p.expectOnlyAlerts(period, "KafkaNoController", "KafkaBrokerDown 1", strict)
+		p.expectOnlyAlerts(period, "KafkaNoController", strict)
 		return
 	}
 	must(t, c.Broker(2).KillAndExpire(ctx))

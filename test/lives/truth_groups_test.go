@@ -38,6 +38,8 @@ type groupTruth struct {
 	// evenkeel has seen go as scheduled.
 	period      time.Duration
 	regularRuns int
+	// wasOverdue is true while it is behind for a reason of its own, so that a later outage does not excuse it.
+	wasOverdue bool
 	// hasWaitedBefore is true if it has read messages that were older than the shortest objective.
 	hasWaitedBefore bool
 	// created is when Kafka last did not have the group, and used when it last had members in sight of evenkeel.
@@ -369,11 +371,6 @@ func (t *truth) allowGroupAlerts(g *group, known *groupTruth) {
 	t.allow(isStillLate || time.Since(known.lost) < lossPeriod, about(lostMessages, g.Name))
 }
 
-// demandGroupAlerts adds a fault if the responses prove that messages wait which the group is expected to read, and it
-// does not catch up.
-//
-// evenkeel gets statusTime before the delay of the alert begins, to look up the age of messages that it did not see
-// arrive, and to find out whether the group is catching up. It gets no time if it needs neither.
 // isEffectOfOutage reports whether a group depends on a partition that rejects writes, so that only the outage alerts.
 func (t *truth) isEffectOfOutage(g *group) bool {
 	depends := t.IsUnderMinISR(t.OffsetsPartition(g.Name))
@@ -383,11 +380,18 @@ func (t *truth) isEffectOfOutage(g *group) bool {
 	return depends && !t.settings.isStrict(g.Name)
 }
 
+// demandGroupAlerts adds a fault if the responses prove that messages wait which the group is expected to read, and it
+// does not catch up.
+//
+// evenkeel gets statusTime before the delay of the alert begins, to look up the age of messages that it did not see
+// arrive, and to find out whether the group is catching up. It gets no time if it needs neither.
 func (t *truth) demandGroupAlerts(g *group, known *groupTruth) {
-	if t.isEffectOfOutage(g) {
+	limit := max(t.settings.maxLag(g.Name), t.excusedWait(g, known))
+	isOverdue := known.provenWait > limit+statusTime && time.Since(known.caughtUp) > slack && !t.isHidden(g.Name)
+	if t.isEffectOfOutage(g) && !known.wasOverdue {
 		return
 	}
-	limit := max(t.settings.maxLag(g.Name), t.excusedWait(g, known))
+	known.wasOverdue = isOverdue
 	if known.provenWait > limit && time.Since(known.caughtUp) > slack {
 		t.demandAfter(statusTime, waitingFault(g), 5*time.Minute, groupAlerts(g.Name)...)
 	}

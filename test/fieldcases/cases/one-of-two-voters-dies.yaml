@@ -13,5 +13,5 @@ then:
     polls: 30
     status: critical
     expect: {kafka_active_controllers: 0}
-    alerts: [KafkaBrokerUnreachable, KafkaNoController]
+    alerts: [KafkaNoController]
     says: ['no active controller', 'the quorum is lost', 'Start node 2\.']
