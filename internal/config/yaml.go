@@ -176,7 +176,7 @@ func (s *source) read(n *yaml.Node, v reflect.Value, tag reflect.StructTag, path
 
 // warnOfMessageCount warns about a duration without a unit, because other exporters measure lag in messages.
 func (s *source) warnOfMessageCount(n *yaml.Node, v reflect.Value, path string) {
-	duration, isDuration := v.Interface().(time.Duration)
+	duration, isDuration := reflect.TypeAssert[time.Duration](v)
 	if _, err := ParseInt(n.Value, 1); err == nil && isDuration {
 		s.warn(n, path, fmt.Sprintf("is a time, not a number of messages, and means %s; add a unit, or see docs/recipes.md to alert on messages",
 			FormatDuration(duration)))
