@@ -205,6 +205,8 @@ func TestRestartRoute(t *testing.T) {
 			expect("nodes=9", http.StatusNotFound)
 			expect("nodes=1&roling=true", http.StatusBadRequest)
 			expect("", http.StatusBadRequest)
+			_, metrics := fetch(t, e, http.MethodGet, "/metrics")
+			snapshottest.Contains(t, metrics, `trigger="rebalance"} 0`)
 			// The last poll has not seen this, and no event announces it.
 			c.Lock()
 			healthy = requests
@@ -214,8 +216,8 @@ func TestRestartRoute(t *testing.T) {
 		})
 		return healthy
 	}
-	// Two runs differ by a few requests, and one more poll would send over twenty.
-	if alone, asked := run(0), run(maxQuestions); asked > alone+10 {
+	// Two runs differ by a few requests. Reading the configs for each client would add several per client.
+	if alone, asked := run(1), run(maxQuestions); asked > alone+maxQuestions {
 		t.Errorf("the cluster got %d requests instead of %d", asked, alone)
 	}
 }
