@@ -96,7 +96,8 @@ func (h helmBinary) testUpgrade(t *testing.T, file string) {
 func (h helmBinary) testPersistence(t *testing.T) {
 	h.installReleased(t, "testdata/releases/0.3.0/values/default.yaml")
 	h.upgrade(t, "--reuse-values")
-	notes := h.upgrade(t, "--reuse-values", "--set=persistence.enabled=true")
+	// Otherwise a second replica would turn sharing on, which restarts the first one.
+	notes := h.upgrade(t, "--reuse-values", "--set=persistence.enabled=true,shareState=true")
 	if !strings.Contains(notes, "evenkeel pause") {
 		t.Errorf("no warning about a lost pause: %s", notes)
 	}
