@@ -15,13 +15,15 @@ import (
 type connections struct {
 	max int
 
-	mu      sync.Mutex
-	open    map[net.Conn]*connection
-	waiting list.List // of net.Conn without a protected request, the longest waiting first
+	mu   sync.Mutex
+	open map[net.Conn]*connection
+	// waiting contains each net.Conn without a protected request. The first has been waiting longest.
+	waiting list.List
 }
 
 type connection struct {
-	requests int           // protected ones; several with HTTP/2
+	// requests counts the protected requests. HTTP/2 allows several at once.
+	requests int
 	waiting  *list.Element // nil if there are requests
 }
 

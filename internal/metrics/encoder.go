@@ -181,7 +181,8 @@ func (w *Writer) check(values []string) {
 func (w *Writer) keep(v float64, values []string) {
 	labels := slices.Clone(values)
 	for i, label := range labels {
-		labels[i] = LabelValue(label) // as in the encoded text
+		// Rules must see the same label values as a scrape.
+		labels[i] = LabelValue(label)
 	}
 	w.collected = append(w.collected, Sample{Family: w.family, Value: v, Labels: labels})
 }
