@@ -84,7 +84,7 @@ func newRule(g *rulefmt.RuleGroup, r *rulefmt.Rule) (*Rule, error) {
 	}
 	rule.Metrics = rule.Reads()
 	tree, _ := exprParser.ParseExpr(r.Expr)
-	rule.needsFirst = needsFirstSelector(tree)
+	rule.needsFirst = requiredSelector(tree) != ""
 	if err := rule.addTemplateSelectors(); err != nil {
 		return nil, err
 	}
@@ -163,19 +163,28 @@ func parseSelectors(expr string) ([]selector, error) {
 	return selectors, errs
 }
 
-// needsFirstSelector reports whether an expression only aggregates, filters or combines the series of its first
-// selector.
-func needsFirstSelector(expr parser.Expr) bool {
+// requiredSelector returns the first selector of an expression that only aggregates, filters or combines the series of
+// that selector. For other expressions, it returns "".
+func requiredSelector(expr parser.Expr) string {
 	switch e := expr.(type) {
 	case *parser.VectorSelector:
-		return true
+		return e.String()
+	case *parser.ParenExpr:
+		return requiredSelector(e.Expr)
 	case *parser.AggregateExpr:
-		return e.Param == nil && needsFirstSelector(e.Expr)
+		if e.Param == nil {
+			return requiredSelector(e.Expr)
+		}
+	case *parser.Call:
+		if e.Func.Name == "label_replace" {
+			return requiredSelector(e.Args[0])
+		}
 	case *parser.BinaryExpr:
-		return e.Op != parser.LOR && needsFirstSelector(e.LHS)
-	default:
-		return false
+		if left := requiredSelector(e.LHS); e.Op != parser.LOR || left == requiredSelector(e.RHS) {
+			return left
+		}
 	}
+	return ""
 }
 
 func newSelector(v *parser.VectorSelector, path []parser.Node) (selector, error) {

@@ -1,26 +1,48 @@
 package evaluate
 
-import "testing"
+import (
+	"strings"
+	"testing"
+
+	"github.com/evenkeel/evenkeel/alerts"
+)
 
 // A rule must be evaluated if it can have a result without any series of its first selector.
 func TestNeedsFirstSelector(t *testing.T) {
 	for expr, want := range map[string]bool{
 		"a > 1": true,
 		"min by (x) (a) <= max by (x) (b) - 60 unless c": true,
-		"a or b":              false,
-		"sum(a or vector(0))": false,
-		"absent(a)":           false,
-		"1 < a":               false,
-		"topk(scalar(a), b)":  false,
-		"vector(1) unless a":  false,
-		"a > 1 or absent(a)":  false,
+		`label_replace(a or b, "x", "y", "", "")`:        false,
+		`a{x="1"} or a{x="2"}`:                           false,
+		"a or b":                                         false,
+		"sum(a or vector(0))":                            false,
+		"absent(a)":                                      false,
+		"1 < a":                                          false,
+		"topk(scalar(a), b)":                             false,
+		"vector(1) unless a":                             false,
+		"a > 1 or absent(a)":                             false,
 	} {
 		tree, err := exprParser.ParseExpr(expr)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := needsFirstSelector(tree); got != want {
+		if got := requiredSelector(tree) != ""; got != want {
 			t.Errorf("%s needs its first selector: %t, want %t", expr, got, want)
+		}
+	}
+}
+
+// A healthy cluster must not cost one query per alert and poll.
+func TestProblemRulesNeedFirstSelector(t *testing.T) {
+	for _, f := range alerts.Evaluable() {
+		rules, err := Parse(f.Name, f.Content)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, r := range rules {
+			if strings.Contains(r.Expr, "kafka_problem_start") && !r.needsFirst {
+				t.Errorf("%s is evaluated without a problem: %s", r.Name, r.Expr)
+			}
 		}
 	}
 }
