@@ -97,12 +97,10 @@ type impacts struct {
 	accepted   config.Risks
 	registered map[int32]bool
 	byCause    map[cluster.ProblemKey]*impact
-	// offline contains the causes of the offline partitions.
-	offline map[cluster.PartitionName][]cluster.ProblemKey
 	// outages contains the partitions that are offline or below their minimum ISR.
 	outages map[cluster.PartitionName]outage
-	// groups contains one outage that each group depends on.
-	groups map[string]outage
+	// groups contains the outages that each group depends on, one for each alert and cause.
+	groups map[string][]outage
 	// blockedLeaders lead a partition that is below its minimum ISR.
 	blockedLeaders map[int32]bool
 }
@@ -123,9 +121,8 @@ func newImpacts(s *cluster.Snapshot, accepted config.Risks, c circumstances) *im
 		accepted:       accepted,
 		registered:     s.RegisteredBrokers(),
 		byCause:        map[cluster.ProblemKey]*impact{},
-		offline:        map[cluster.PartitionName][]cluster.ProblemKey{},
 		outages:        map[cluster.PartitionName]outage{},
-		groups:         map[string]outage{},
+		groups:         map[string][]outage{},
 		blockedLeaders: map[int32]bool{},
 	}
 	metadata, ok := s.Metadata.Get()
@@ -252,7 +249,6 @@ func (i *impacts) addOffline(t *cluster.Topic, p *cluster.Partition) {
 			}
 		}
 	}
-	i.offline[name] = causes
 	i.outages[name] = outage{name, alert.Offline, causes}
 }
 

@@ -21,6 +21,10 @@ type outage struct {
 	causes    []cluster.ProblemKey
 }
 
+func (o outage) hasSameCauses(other outage) bool {
+	return o.alert == other.alert && slices.Equal(o.causes, other.causes)
+}
+
 func (o outage) reason() string {
 	state := "is offline"
 	switch o.alert {
@@ -89,7 +93,7 @@ func (i *impacts) addGroups(offsetsTopic *cluster.Topic) {
 			if !found {
 				continue
 			}
-			i.groups[g.Name] = o
+			i.groups[g.Name] = append(slices.DeleteFunc(i.groups[g.Name], o.hasSameCauses), o)
 			for _, cause := range o.causes {
 				if g.Members != 0 && !slices.Contains(listedBy, cause) {
 					listedBy = append(listedBy, cause)
@@ -105,27 +109,32 @@ func (i *impacts) addGroups(offsetsTopic *cluster.Topic) {
 func (d *detector) attributeToOutages() {
 	start := cached(func(a *alert.Alert) time.Time { return cmp.Or(d.alertStart(a), d.snapshot.Finished) })
 	for _, p := range d.problems {
-		o, found := d.impacts.groups[p.Key.Subject]
 		// A loss of messages needs its own action, whatever has stopped the group.
 		isStopped := p.State == stateStuck || p.State == stateLate || p.Alert == alert.MembersMissing.Name
-		if !found || p.Key.Kind != cluster.KindGroup || !isStopped {
+		if p.Key.Kind != cluster.KindGroup || !isStopped {
 			continue
 		}
 		g := cluster.JudgedGroup(d.snapshot, p.Key.Subject)
-		cause := d.alertingCause(o)
-		if cause == nil || g == nil || d.failsByItself(g, o, start(o.alert)) {
-			continue
+		for _, o := range slices.Backward(d.impacts.groups[p.Key.Subject]) {
+			if cause := d.alertingCause(o); cause != nil && g != nil && !d.failsByItself(g, o, start(o.alert)) {
+				o.explain(p, g, cause)
+				break
+			}
 		}
-		p.State = stateInOutage
-		p.Reason = o.reason()
-		p.Claims = nil
-		p.Advice = advice.Do("end outage", "Resolve %s first: %s. Then check that the group catches up.", o.alert.Name, cause.Text)
-		if !g.Strict {
-			p.Part = true
-			p.PartOf = cause.Key
-			p.Conditions = nil
-			p.ExpectedAlert = nil
-		}
+	}
+}
+
+// explain makes the problem of a group an effect of the outage.
+func (o outage) explain(p *finding, g *cluster.Group, cause *finding) {
+	p.State = stateInOutage
+	p.Reason = o.reason()
+	p.Claims = nil
+	p.Advice = advice.Do("end outage", "Resolve %s first: %s. Then check that the group catches up.", o.alert.Name, cause.Text)
+	if !g.Strict {
+		p.Part = true
+		p.PartOf = cause.Key
+		p.Conditions = nil
+		p.ExpectedAlert = nil
 	}
 }
 

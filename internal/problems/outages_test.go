@@ -1,6 +1,7 @@
 package problems
 
 import (
+	"maps"
 	"strings"
 	"testing"
 	"time"
@@ -82,6 +83,25 @@ func TestGroupInOutage(t *testing.T) {
 		p := s.Problem(cluster.GroupKey("g"))
 		if alerts := len(p.ActiveAlerts()) > 0; alerts != c.alerts || strings.Contains(p.Action, alert.UnderMinISR.Name) != c.namesOutage {
 			t.Errorf("%s: alerts %t, because %s: %s", name, alerts, p.Reason, p.Action)
+		}
+	}
+}
+
+// An outage without an alert does not hide another one.
+func TestGroupInTwoOutages(t *testing.T) {
+	for disabled, named := range map[*alert.Alert]*alert.Alert{alert.UnderMinISR: alert.Offline, alert.Offline: alert.UnderMinISR} {
+		tracker := Tracker{Table: maps.Clone(alert.Defaults())}
+		a := tracker.Table[disabled.Name]
+		a.Disabled = true
+		tracker.Table[a.Name] = a
+		s := clustertest.NewSnapshot(0, clustertest.Metadata(
+			clustertest.WithMinISR(clustertest.Topic(cluster.OffsetsTopic, clustertest.Part(0, []int32{0, 1}, 1, []int32{1})), 2),
+			clustertest.Topic("t", clustertest.Part(0, []int32{0}, -1, []int32{0})),
+		), clustertest.Brokers("down up up")...)
+		s.Groups = outageSnapshot(0, "", nil).Groups
+		s.Problems, _, _ = tracker.Update(s)
+		if p := s.Problem(cluster.GroupKey("g")); len(p.ActiveAlerts()) > 0 || !strings.Contains(p.Action, named.Name) {
+			t.Errorf("without %s: %v, %s", disabled.Name, p.ActiveAlerts(), p.Action)
 		}
 	}
 }

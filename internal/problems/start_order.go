@@ -30,7 +30,7 @@ type startOrders map[cluster.ProblemKey]*startOrder
 
 func (d *detector) startOrders() startOrders {
 	orders := startOrders{}
-	if len(d.impacts.offline) == 0 {
+	if len(d.impacts.outages) == 0 {
 		return orders
 	}
 	for t, p := range d.metadata.Partitions() {
@@ -38,7 +38,7 @@ func (d *detector) startOrders() startOrders {
 			continue
 		}
 		name := cluster.NameOf(t, p)
-		if _, isOffline := d.impacts.offline[name]; !isOffline || len(p.Replicas) == 1 {
+		if d.impacts.outages[name].alert != alert.Offline || len(p.Replicas) == 1 {
 			continue
 		}
 		complete := p.Electable()
