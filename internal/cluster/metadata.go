@@ -61,10 +61,23 @@ type Partition struct {
 	Unreadable     bool
 	Reassigning    bool
 	WriteRateKnown bool
-	WriteRate      float64 // messages per second; valid if WriteRateKnown is set
-	Replicas       []int32 // in assignment order; the first one is the preferred leader
-	Adding         []int32 // replicas that a reassignment is adding; they may be out of sync
-	Observers      []int32 // replicas that are not expected in the ISR (Confluent Server)
+
+	// The offsets are read for every commit, so they share a cache line with the ID.
+	Start  Offset // log start offset
+	End    Offset // high watermark
+	Stable Offset // last stable offset; unknown unless it was queried
+
+	// EndEpoch is the leader epoch of LastKnownEnd. It may be too low unless HasEndEpoch is true, which means that the
+	// leader has reported it together with End.
+	EndEpoch    int32
+	HasEndEpoch bool
+
+	LastKnownEnd Offset // last known value of End
+
+	WriteRate float64 // messages per second; valid if WriteRateKnown is set
+	Replicas  []int32 // in assignment order; the first one is the preferred leader
+	Adding    []int32 // replicas that a reassignment is adding; they may be out of sync
+	Observers []int32 // replicas that are not expected in the ISR (Confluent Server)
 	// Leader is NoLeader if there is none. If State is StateUnknown, it may contain a
 	// broker to query for offsets.
 	Leader        int32
@@ -79,17 +92,7 @@ type Partition struct {
 	LastKnownELR []int32
 
 	LeaderEpoch int32
-	Version     int32  // version of the state znode, which increases with every write; NoVersion without a znode
-	Start       Offset // log start offset
-	End         Offset // high watermark
-	Stable      Offset // last stable offset; unknown unless it was queried
-
-	// EndEpoch is the leader epoch of LastKnownEnd. It may be too low unless HasEndEpoch is true, which means that the
-	// leader has reported it together with End.
-	EndEpoch    int32
-	HasEndEpoch bool
-
-	LastKnownEnd Offset // last known value of End
+	Version     int32 // version of the state znode, which increases with every write; NoVersion without a znode
 	// States contains the versions of the state znode that a watch has shown, oldest first. It starts with the last one
 	// of the previous poll, if there is one, and is empty without a watch. It may be ahead of ISR, or behind it.
 	States []LeaderAndISR

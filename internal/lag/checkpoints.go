@@ -42,7 +42,7 @@ func (s *status) recordCheckpoint(g *group, t *topic, p *partition, f *findings)
 
 func longestGap(points []point) (gap time.Duration) {
 	for i := 1; i < len(points); i++ {
-		gap = max(gap, points[i].at.Sub(points[i-1].at))
+		gap = max(gap, points[i].at-points[i-1].at)
 	}
 	return gap
 }

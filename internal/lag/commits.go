@@ -85,8 +85,10 @@ func (h *history) recordCommits(g *group) {
 				g.partitions = append(g.partitions, partition{Partition: p, commit: c, log: &logs[p.ID]})
 				t.history.grow(p.ID)
 			}
-			lag, _ := offsets.Lag(*c, metadata)
-			t.hasLag = t.hasLag || lag > 0
+			if !t.hasLag {
+				lag, _ := offsets.Lag(*c, metadata)
+				t.hasLag = lag > 0
+			}
 		}
 		t.partitions = g.partitions[first:]
 		for j := range t.partitions {
@@ -165,7 +167,7 @@ const (
 
 func (h *history) clearSlot(slot int) {
 	// A poll may miss the group. The slot must not keep the members of a whole window ago.
-	h.members[slot] = h.members[(slot+windowSlots-1)%windowSlots]
+	h.members[slot] = h.members[slotBefore(slot)]
 	for _, t := range h.topics {
 		for i := range t.partitions {
 			t.partitions[i].commits[slot] = -1
@@ -276,6 +278,10 @@ func (t *topicHistory) discardStaleOffsets(offsets *cluster.GroupOffsets) {
 
 // findCommit returns the index of the commit of a partition, or where it belongs.
 func findCommit(commits []cluster.Commit, partition int32) (index int, found bool) {
+	// Most groups have a commit for every partition.
+	if uint(partition) < uint(len(commits)) && commits[partition].Partition == partition {
+		return int(partition), true
+	}
 	return slices.BinarySearchFunc(commits, partition, func(c cluster.Commit, id int32) int { return cmp.Compare(c.Partition, id) })
 }
 

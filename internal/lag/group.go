@@ -12,7 +12,9 @@ import (
 // poll is what all groups of a snapshot have in common.
 type poll struct {
 	*Tracker
-	now             time.Time
+	now time.Time
+	// elapsed is the time from the first observation until now.
+	elapsed         time.Duration
 	metadata        *cluster.TopicMetadata
 	found           *cluster.Groups
 	hasTransactions bool
@@ -79,7 +81,7 @@ type partition struct {
 	// before is the previous commit, and gap is for how long it had been the same.
 	before int64
 	gap    time.Duration
-	// window has valid points only after fillWindow, and until that is called for another partition.
+	// window has valid points only after fillWindow or fillLatest, and until either is called for another partition.
 	window window
 	age    age
 	// byPolls is the rule that matches the window, regardless of checkpoints.
@@ -154,33 +156,31 @@ func (g *group) isGone(topic string) bool {
 }
 
 // fillWindow returns the window of a partition, with the latest observations without a gap.
-func (g *group) fillWindow(t *topic, p *partition) *window {
+func (g *group) fillWindow(t *topic, p *partition) *window { return g.fillLatest(t, p, windowSlots) }
+
+// fillLatest is like fillWindow, but with at most n observations.
+func (g *group) fillLatest(t *topic, p *partition, n int) *window {
 	if !p.isReadable {
 		return &p.window
 	}
 	commits := &p.history.commits
 	shared := t.history.shared[p.ID]
-	at := func(slot int) point {
+	points := g.points[:min(n, g.observations)]
+	first := len(points)
+	for slot := g.slot; first > 0 && commits[slot] >= 0 && p.log.ends[slot] >= 0; slot = slotBefore(slot) {
+		next := point{at: g.times[slot], committed: commits[slot], start: p.log.starts[slot], end: p.log.ends[slot]}
 		if shared != nil {
-			return point{at: g.times[slot], committed: commits[slot], start: commits[slot], end: commits[slot] + shared.lags[slot]}
+			next.start = next.committed
+			next.end = next.committed + shared.lags[slot]
 		}
-		return point{at: g.times[slot], committed: commits[slot], start: p.log.starts[slot], end: p.log.ends[slot]}
-	}
-	oldest := g.observations - 1
-	// Without lag, earlier observations do not matter.
-	if last := at(g.slot); last.end == last.committed {
-		oldest = 0
-	}
-	points := g.points[:0]
-	for back := oldest; back >= 0; back-- {
-		slot := (g.slot - back + windowSlots) % windowSlots
-		if commits[slot] < 0 || p.log.ends[slot] < 0 {
-			points = points[:0]
-			continue
+		first--
+		points[first] = next
+		// Without lag, earlier observations do not matter.
+		if slot == g.slot && next.end == next.committed {
+			break
 		}
-		points = append(points, at(slot))
 	}
-	p.window.points = points
+	p.window.points = points[first:]
 	p.window.isShared = shared != nil
 	p.window.lastStable = p.Stable
 	if !t.isUnread {

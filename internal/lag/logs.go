@@ -72,7 +72,8 @@ func (l *logs) add(topic *cluster.Topic) *topicLog {
 		l.topics[topic.Name] = t
 	}
 	t.identity = cluster.Topic{ID: topic.ID, Created: topic.Created}
-	for i := range topic.Partitions {
+	// The partitions are sorted, so a topic that has not grown costs one comparison.
+	for i := len(topic.Partitions) - 1; i >= 0 && int(topic.Partitions[i].ID) >= len(t.partitions); i-- {
 		for id := topic.Partitions[i].ID; isTracked(topic, id) && len(t.partitions) <= int(id); {
 			t.partitions = append(t.partitions, log{starts: noOffsets, ends: noOffsets})
 		}
@@ -141,8 +142,11 @@ func (l *logs) keepUnread(h *history, slot int) {
 			continue
 		}
 		log.isUsed = true
+		if !isSame(&log.identity, &t.identity) {
+			continue
+		}
 		for id := range min(len(t.partitions), len(log.partitions)) {
-			if commit := t.partitions[id].lastCommit; commit != noCommit && isSame(&log.identity, &t.identity) {
+			if commit := t.partitions[id].lastCommit; commit != noCommit {
 				log.partitions[id].keep(max(commit, log.partitions[id].starts[slot], 0), t)
 			}
 		}

@@ -38,7 +38,8 @@ func (l *losses) observe(g *group) {
 }
 
 func (l *losses) observeTopic(g *group, t *topic) {
-	var overtaken int64
+	var overtaken, lost int64
+	isRead := false
 	isComplete := !t.Unreadable && !g.OffsetsUnknown
 	isRestarted := false
 	for i := range t.partitions {
@@ -52,7 +53,14 @@ func (l *losses) observeTopic(g *group, t *topic) {
 			isFirstSight := !p.history.deleted.counted.Known()
 			isRestarted = isRestarted || isFirstSight && g.mayHaveLostBeforeStart(p)
 		}
-		l.observePartition(g, t, p)
+		isRead = true
+		lost += g.countLost(t, p)
+	}
+	if isRead {
+		g.history.lost[t.Name] += int(lost)
+	}
+	if lost > 0 {
+		l.LostAt = g.now
 	}
 	// A restart forgets the start of each log, but not how far retention had overtaken the group.
 	if isRestarted && overtaken > t.logs.Overtaken {
@@ -76,11 +84,11 @@ func (g *group) mayHaveLostBeforeStart(p *partition) bool {
 // mayHaveWaited reports whether the next message may be older than those of a consumer that deletes what it has read.
 func (g *group) mayHaveWaited(p *partition) bool { return p.age.most > g.resolution() }
 
-// observePartition counts the unread messages that were deleted since the previous poll.
+// countLost counts the unread messages that were deleted since the previous poll.
 //
 // Kafka Streams deletes what it has consumed, perhaps between the requests for its commits and for the start
 // of the log. So commits are compared with the start that was read before them.
-func (l *losses) observePartition(g *group, t *topic, p *partition) {
+func (g *group) countLost(t *topic, p *partition) int64 {
 	d := &p.history.deleted
 	if !d.start.Known() {
 		*d = deleted{start: p.Start, counted: p.Start}
@@ -100,10 +108,7 @@ func (l *losses) observePartition(g *group, t *topic, p *partition) {
 	}
 	n := max(start.Int()-max(committed, d.counted.Int()), 0)
 	*d = deleted{start: p.Start, counted: start}
-	g.history.lost[t.Name] += int(n)
-	if n > 0 {
-		l.LostAt = g.now
-	}
+	return n
 }
 
 // maySkip reports whether the group is so far behind that retention may overtake it between two polls.

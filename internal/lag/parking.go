@@ -38,10 +38,10 @@ func (g *group) park() {
 			continue
 		}
 		g.history.wasParked = true
+		at := g.now.Add(-2 * g.resolution()).Truncate(time.Millisecond)
 		for j := range t.partitions {
 			p := &t.partitions[j]
 			hasAge := p.age.estimate.Duration() > 2*g.resolution()
-			at := g.now.Add(-2 * g.resolution()).Truncate(time.Millisecond)
 			if hasAge && !p.log.isTested && p.log.canCheck(at, g.resolution()) && len(g.priorities) < maxTestLookups {
 				g.lookUp(t, p, at)
 			}
@@ -84,20 +84,30 @@ func (g *group) observeUndecided() {
 // thin drops the history after parked offsets, unless there is so little of it that the state file has room for it.
 // evenkeel's own observations are more reliable than the timestamps that replace them.
 func (l *logs) thin() {
-	var parked []*log
-	for _, t := range l.topics {
-		for i := range t.partitions {
-			if p := &t.partitions[i]; p.parked >= 0 && p.indexAbove(p.parked) < len(p.marks) {
-				parked = append(parked, p)
-			}
+	count := 0
+	for range l.parked {
+		count++
+		if count > l.maxParked {
+			break
 		}
 	}
-	l.isThinned = len(parked) > l.maxParked
+	l.isThinned = count > l.maxParked
 	if !l.isThinned {
 		return
 	}
-	for _, p := range parked {
+	for p := range l.parked {
 		p.dropParked()
+	}
+}
+
+// parked yields the logs in which messages are waiting for a parked group.
+func (l *logs) parked(yield func(*log) bool) {
+	for _, t := range l.topics {
+		for i := range t.partitions {
+			if p := &t.partitions[i]; p.parked >= 0 && p.indexAbove(p.parked) < len(p.marks) && !yield(p) {
+				return
+			}
+		}
 	}
 }
 

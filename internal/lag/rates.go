@@ -119,7 +119,7 @@ type totalRates struct {
 }
 
 func (r *totalRates) add(g *group, from, to point) {
-	took := to.at.Sub(from.at)
+	took := to.at - from.at
 	if took < g.interval/2 || to.committed < from.committed || to.end < from.end {
 		r.isUnknown = true
 		return
@@ -164,7 +164,7 @@ func ratePeriod(g *group, p *partition, checkpoints []point, isBetweenCommits bo
 		return from, to
 	case len(checkpoints) < 2:
 		return to, to
-	case g.now.Sub(checkpoints[len(checkpoints)-1].at) > 2*longestGap(checkpoints):
+	case g.elapsed-checkpoints[len(checkpoints)-1].at > 2*longestGap(checkpoints):
 		// The partition has been idle since these checkpoints.
 		return from, to
 	default:

@@ -26,47 +26,48 @@ type SavedLog struct {
 // Logs returns the log history that has to survive a restart, by topic. It contains only evenkeel's own observations.
 func (t *Tracker) Logs() map[string]SavedLog {
 	// The messages of unused groups and old topics are left out unless there is room for all marks.
-	first := func(l *log) int64 { return l.needed }
-	if t.countWaitedFor(first) > maxSavedMarks/maxMarks {
-		first = func(l *log) int64 { return l.wanted }
+	const maxComplete = maxSavedMarks / maxMarks
+	waited := t.waitedFor(func(l *log) int64 { return l.needed }, maxComplete+1)
+	if len(waited) > maxComplete {
+		waited = t.waitedFor(func(l *log) int64 { return l.wanted }, maxSavedMarks/minSavedMarks)
 	}
 	all := map[string]SavedLog{}
 	maps.Copy(all, t.logs.saved)
-	perLog := max(maxSavedMarks/max(t.countWaitedFor(first), 1), minSavedMarks)
-	left := maxSavedMarks
-	for _, name := range slices.Sorted(maps.Keys(t.logs.topics)) {
-		topic := t.logs.topics[name]
-		saved := SavedLog{Topic: topic.identity.Identity(), Ends: map[int32][][3]int64{}}
-		for i := range topic.partitions {
-			if l := &topic.partitions[i]; left >= perLog && t.isWaitedFor(l, first(l)) {
-				saved.Ends[int32(i)] = l.savedEnds(first(l), perLog)
-				left -= perLog
-				all[name] = saved
-			}
+	var saved SavedLog
+	for i, w := range waited {
+		topic := t.logs.topics[w.Topic]
+		if i == 0 || w.Topic != waited[i-1].Topic {
+			saved = SavedLog{Topic: topic.identity.Identity(), Ends: map[int32][][3]int64{}}
+			all[w.Topic] = saved
 		}
+		saved.Ends[w.Partition] = topic.partitions[w.Partition].savedEnds(w.offset, maxSavedMarks/len(waited))
 	}
 	return all
 }
 
-// isWaitedFor reports whether the message at an offset was there before the last poll.
-func (t *Tracker) isWaitedFor(l *log, offset int64) bool {
-	least, _ := l.observedAge(offset, t.previous)
-	return least >= t.interval/2
+type unreadMessage struct {
+	cluster.PartitionName
+	offset int64
 }
 
-func (t *Tracker) countWaitedFor(first func(*log) int64) (count int) {
-	for _, topic := range t.logs.topics {
-		for i := range topic.partitions {
-			if l := &topic.partitions[i]; t.isWaitedFor(l, first(l)) {
-				count++
+// waitedFor returns the first unread message of at most limit logs, if it was there before the last poll.
+func (t *Tracker) waitedFor(first func(*log) int64, limit int) (found []unreadMessage) {
+	for _, name := range slices.Sorted(maps.Keys(t.logs.topics)) {
+		logs := t.logs.topics[name].partitions
+		for i := 0; i < len(logs) && len(found) < limit; i++ {
+			offset := first(&logs[i])
+			if least, _ := logs[i].observedAge(offset, t.previous); least >= t.interval/2 {
+				found = append(found, unreadMessage{cluster.PartitionName{Topic: name, Partition: int32(i)}, offset})
 			}
 		}
 	}
-	return count
+	return found
 }
 
 // savedEnds returns at most n observed ends. They include those around an offset, and the last one.
-func (l *log) savedEnds(offset int64, n int) (ends [][3]int64) {
+func (l *log) savedEnds(offset int64, n int) [][3]int64 {
+	// This buffer stays on the stack.
+	ends := make([][3]int64, 0, maxMarks)
 	for _, m := range l.marks {
 		if m.seen == 0 {
 			continue
@@ -76,10 +77,11 @@ func (l *log) savedEnds(offset int64, n int) (ends [][3]int64) {
 		}
 		ends = append(ends, [3]int64{m.end, m.seen, m.last})
 	}
+	some := make([][3]int64, 0, min(n, len(ends)))
 	if len(ends) <= n {
-		return ends
+		return append(some, ends...)
 	}
-	some := [][3]int64{ends[0]}
+	some = append(some, ends[0])
 	for i := range n - 1 {
 		some = append(some, ends[1+i*(len(ends)-2)/(n-2)])
 	}

@@ -122,7 +122,7 @@ func (s *status) observePartition(g *group, t *topic, p *partition, f *findings)
 		f.rates.add(g, p, checkpoints)
 	}
 	p.commit.Verdict = r.status
-	f.add(r, cluster.PartitionName{Topic: t.Name, Partition: p.ID}, w, g.now)
+	f.add(r, cluster.PartitionName{Topic: t.Name, Partition: p.ID}, w, g.elapsed)
 }
 
 // awaitsRetry reports whether a partition only looks stalled or slow, because its messages are not due yet.
@@ -138,16 +138,16 @@ func (f *findings) addUncommitted(g *group, t *topic) {
 	arrived := g.memory.Arrived[t.Name]
 	for _, id := range slices.Sorted(maps.Keys(arrived)) {
 		if t.expectsCommits && g.now.Sub(arrived[id]) >= min(g.windowLength(), g.MaxLag)+t.retryDelay {
-			f.add(&ruleNeverCommitted, cluster.PartitionName{Topic: t.Name, Partition: id}, nil, g.now)
+			f.add(&ruleNeverCommitted, cluster.PartitionName{Topic: t.Name, Partition: id}, nil, g.elapsed)
 		}
 	}
 	for _, id := range t.offsets.Uncommitted {
 		f.total.isUnknown = true
-		f.add(&ruleUncommitted, cluster.PartitionName{Topic: t.Name, Partition: id}, nil, g.now)
+		f.add(&ruleUncommitted, cluster.PartitionName{Topic: t.Name, Partition: id}, nil, g.elapsed)
 	}
 }
 
-func (f *findings) add(r *rule, p cluster.PartitionName, w *window, now time.Time) {
+func (f *findings) add(r *rule, p cluster.PartitionName, w *window, now time.Duration) {
 	if r.status == cluster.StatusStalled {
 		f.stalled = append(f.stalled, p)
 	}

@@ -21,9 +21,10 @@ const minPointsToKeepUp = 3
 const maxMarkers = 10
 
 // point contains the committed offset of a group and the log offsets of the partition at
-// one time.
+// one time. Each poll creates hundreds of thousands of points, and with four words they fit into registers.
 type point struct {
-	at                    time.Time
+	// at is the time since the first observation of this process, as is the argument now in this file.
+	at                    time.Duration
 	committed, start, end int64
 }
 
@@ -60,11 +61,13 @@ func (w *window) last() point  { return w.points[len(w.points)-1] }
 // isFull reports whether the window is long enough to report a failure.
 func (w *window) isFull() bool { return len(w.points) >= windowSlots }
 
-func (w *window) duration(now time.Time) time.Duration {
-	return now.Sub(w.first().at).Round(time.Second)
+func (w *window) duration(now time.Duration) time.Duration {
+	return (now - w.first().at).Round(time.Second)
 }
 
-func (w *window) committed() bool { return w.countCommits() > 0 }
+func (w *window) committed() bool {
+	return w.first().committed != w.last().committed || w.countCommits() > 0
+}
 
 func (w *window) countCommits() (n int) {
 	for i := 1; i < len(w.points); i++ {
@@ -135,7 +138,7 @@ func (w *window) trend() []point {
 }
 
 // describeLags returns the last and the first lag of a group that is committing.
-func describeLags(w *window, _ time.Time) string {
+func describeLags(w *window, _ time.Duration) string {
 	when := "now"
 	if w.checkpoints != nil {
 		when = "after the last commit"
@@ -144,7 +147,7 @@ func describeLags(w *window, _ time.Time) string {
 	first := points[0]
 	last := points[len(points)-1]
 	return fmt.Sprintf("the group is committing, with a lag of %s %s, and %s about %s earlier",
-		messages(last.lag()), when, cluster.Count(first.lag()), cluster.Duration(last.at.Sub(first.at)))
+		messages(last.lag()), when, cluster.Count(first.lag()), cluster.Duration(last.at-first.at))
 }
 
 // rate returns how much a value changes in a second, from the first to the last third of the
@@ -157,7 +160,7 @@ func (w *window) rate(value func(point) int64) float64 {
 		from := points[i]
 		to := points[len(points)-1-i]
 		change += value(to) - value(from)
-		took += to.at.Sub(from.at)
+		took += to.at - from.at
 	}
 	return float64(change) / max(took.Seconds(), 1e-3)
 }
@@ -184,9 +187,9 @@ func (w *window) mayBeInvisible() bool {
 	return w.members > 0 && w.writtenAtOnce
 }
 
-// restsBeforeMarker reports whether the group has just read all but the last of some records that arrived together.
+// restsBeforeMarker reports whether the only unread record arrived together with others that the group has just read.
 func (w *window) restsBeforeMarker() bool {
-	if w.last().lag() != 1 || !w.committed() || !w.isIdle() {
+	if !w.committed() || !w.isIdle() {
 		return false
 	}
 	return !slices.ContainsFunc(w.points, func(p point) bool { return p.end == w.last().committed })
@@ -199,12 +202,12 @@ func (w *window) isPausing() bool {
 }
 
 // sinceCommit returns for how long the committed offset is known to have been the same.
-func (w *window) sinceCommit(now time.Time) string {
+func (w *window) sinceCommit(now time.Duration) string {
 	i := len(w.points) - 1
 	for i > 0 && w.points[i-1].committed == w.last().committed {
 		i--
 	}
-	return cluster.Duration(max(now.Sub(w.points[i].at), w.withoutCommit))
+	return cluster.Duration(max(now-w.points[i].at, w.withoutCommit))
 }
 
 // isIdle reports whether neither the log nor the committed offset changed since the previous observation.
@@ -309,17 +312,17 @@ func (w *window) matchDecreasingRule() *rule {
 type rule struct {
 	status cluster.GroupStatus
 	rank   int // index of the status in GroupStatuses; 0 is the worst
-	reason func(w *window, now time.Time) string
+	reason func(w *window, now time.Duration) string
 }
 
-func newRule(status cluster.GroupStatus, reason func(w *window, now time.Time) string) rule {
+func newRule(status cluster.GroupStatus, reason func(w *window, now time.Duration) string) rule {
 	return rule{status: status, rank: slices.Index(cluster.GroupStatuses, status), reason: reason}
 }
 
 func messages(n int64) string { return cluster.Plural(int(n), "message", "messages") }
 
-func fixedReason(text string) func(*window, time.Time) string {
-	return func(*window, time.Time) string { return text }
+func fixedReason(text string) func(*window, time.Duration) string {
+	return func(*window, time.Duration) string { return text }
 }
 
 var (
@@ -329,33 +332,33 @@ var (
 		fixedReason("the partition contains messages and is assigned to a member, but the group has not committed an offset, so its lag is unknown"),
 	)
 	ruleNeverCommitted = newRule(cluster.StatusStalled, fixedReason("messages have arrived, but the group has never committed an offset for it"))
-	ruleAhead          = newRule(cluster.StatusAhead, func(w *window, _ time.Time) string {
+	ruleAhead          = newRule(cluster.StatusAhead, func(w *window, _ time.Duration) string {
 		p := w.last()
 		return fmt.Sprintf("the committed offset %d is %s beyond the end of the log: messages were lost, the topic was recreated, or the offset was copied from another cluster",
 			p.committed, cluster.Count(p.committed-p.end))
 	})
 	ruleNoLag = newRule(cluster.StatusOK, fixedReason("no lag"))
 
-	ruleInvisible = newRule(cluster.StatusUnknown, func(w *window, _ time.Time) string {
+	ruleInvisible = newRule(cluster.StatusUnknown, func(w *window, _ time.Duration) string {
 		return cluster.Plural(int(w.last().lag()), "unread record may be a transaction marker", "unread records may be transaction markers") +
 			" or part of an aborted transaction, which consumers skip"
 	})
-	ruleCaughtUp = newRule(cluster.StatusOK, func(w *window, now time.Time) string {
+	ruleCaughtUp = newRule(cluster.StatusOK, func(w *window, now time.Duration) string {
 		return "the lag was 0 within the last " + cluster.Duration(w.duration(now))
 	})
-	ruleTooFewPoints = newRule(cluster.StatusUnknown, func(w *window, now time.Time) string {
+	ruleTooFewPoints = newRule(cluster.StatusUnknown, func(w *window, now time.Duration) string {
 		return fmt.Sprintf("lag of %s, observed for only %s", messages(w.last().lag()), cluster.Duration(w.duration(now)))
 	})
-	ruleBlocked = newRule(cluster.StatusBlocked, func(w *window, _ time.Time) string {
+	ruleBlocked = newRule(cluster.StatusBlocked, func(w *window, _ time.Duration) string {
 		return fmt.Sprintf("an open transaction is blocking %s starting at offset %d", messages(w.last().end-w.lastStable.Int()), w.lastStable.Int())
 	})
-	ruleUnknownMembers = newRule(cluster.StatusUnknown, func(w *window, now time.Time) string {
+	ruleUnknownMembers = newRule(cluster.StatusUnknown, func(w *window, now time.Duration) string {
 		return fmt.Sprintf("no new commits for %s, and the group members are unknown", w.sinceCommit(now))
 	})
-	ruleStopped = newRule(cluster.StatusStopped, func(w *window, now time.Time) string {
+	ruleStopped = newRule(cluster.StatusStopped, func(w *window, now time.Duration) string {
 		return "no member is consuming it, and there have been no new commits for " + w.sinceCommit(now)
 	})
-	ruleStalled = newRule(cluster.StatusStalled, func(w *window, now time.Time) string {
+	ruleStalled = newRule(cluster.StatusStalled, func(w *window, now time.Duration) string {
 		return "no new commits for " + w.sinceCommit(now)
 	})
 
@@ -363,7 +366,7 @@ var (
 	ruleBetweenCommits = newRule(cluster.StatusOK, fixedReason("the group commits infrequently, and its next commit is not overdue"))
 	ruleAwaitsCommit   = newRule(cluster.StatusUnknown, fixedReason("the group commits infrequently, so its speed is not known yet"))
 
-	ruleRewound = newRule(cluster.StatusRewound, func(w *window, _ time.Time) string {
+	ruleRewound = newRule(cluster.StatusRewound, func(w *window, _ time.Duration) string {
 		return fmt.Sprintf("the committed offset moved back to %d, and the lag is %s", w.last().committed, messages(w.last().lag()))
 	})
 	ruleKeepsUp    = newRule(cluster.StatusOK, fixedReason("the group is keeping up with the producers"))

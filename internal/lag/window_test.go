@@ -13,7 +13,7 @@ import (
 func pointsOf(pairs ...[2]int64) []point {
 	var points []point
 	for i, p := range pairs {
-		points = append(points, point{at: clustertest.T0.Add(time.Duration(i) * interval), committed: p[0], end: p[1]})
+		points = append(points, point{at: time.Duration(i) * interval, committed: p[0], end: p[1]})
 	}
 	return points
 }
@@ -62,7 +62,7 @@ func TestWindowEvaluate(t *testing.T) {
 		{"no commits, unknown members", window{points: run(fixed(40), fixed(50)), members: cluster.UnknownMembers}, cluster.StatusUnknown, ""},
 		{
 			"caught up in the previous observation",
-			window{points: append(run(fixed(50), fixed(50))[:10], point{at: clustertest.T0.Add(10 * interval), committed: 50, end: 60}), members: 1},
+			window{points: append(run(fixed(50), fixed(50))[:10], point{at: 10 * interval, committed: 50, end: 60}), members: 1},
 			cluster.StatusOK,
 			"",
 		},
@@ -84,7 +84,7 @@ func TestWindowEvaluate(t *testing.T) {
 
 		{"committed beyond the end", window{points: pointsOf([2]int64{60, 50}), members: 1}, cluster.StatusAhead, " 10 "},
 		{"committed beyond the end for a whole window", window{points: run(fixed(60), fixed(50))}, cluster.StatusAhead, ""},
-		{"rewound", window{points: append(run(fixed(50), fixed(50))[:10], point{at: clustertest.T0.Add(10 * interval), committed: 5, end: 50}), members: 1}, cluster.StatusRewound, " 5"},
+		{"rewound", window{points: append(run(fixed(50), fixed(50))[:10], point{at: 10 * interval, committed: 5, end: 50}), members: 1}, cluster.StatusRewound, " 5"},
 		{"rewound and caught up", window{points: append(run(fixed(50), fixed(50))[:9], pointsOf([2]int64{5, 50}, [2]int64{50, 50})...), members: 1}, cluster.StatusOK, ""},
 
 		{"slower than the producer", window{points: run(rising(90, 5), rising(100, 10)), members: 1}, cluster.StatusSlow, ""},
@@ -98,13 +98,13 @@ func TestWindowEvaluate(t *testing.T) {
 		{"deleted messages are no lag", window{points: from(45, run(fixed(40), fixed(50)))[:5], members: 1}, cluster.StatusUnknown, " 5 "},
 		{
 			"messages deleted, then new ones",
-			window{points: append(from(50, run(fixed(40), fixed(50))[:10]), point{at: clustertest.T0.Add(10 * interval), committed: 40, start: 50, end: 55}), members: 1},
+			window{points: append(from(50, run(fixed(40), fixed(50))[:10]), point{at: 10 * interval, committed: 40, start: 50, end: 55}), members: 1},
 			cluster.StatusOK,
 			"",
 		},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			now := clustertest.T0
+			var now time.Duration
 			if n := len(c.w.points); n > 0 {
 				now = c.w.points[n-1].at
 			}
