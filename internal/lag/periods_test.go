@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
 )
 
@@ -111,5 +112,24 @@ func TestNightlyLoadsOfVaryingSize(t *testing.T) {
 	t.Logf("%.1f %% of the nights alert", 100-silent)
 	if silent < 99.5 {
 		t.Fail()
+	}
+}
+
+// A lag that dips just below the objective now and then is no schedule, unlike that of a job, which catches up.
+func TestHoveringIsNoSchedule(t *testing.T) {
+	const length = 16 * time.Minute
+	for lowest, want := range map[time.Duration]time.Duration{0: length, 14 * time.Minute: 0} {
+		var s schedule
+		g := &group{poll: &poll{now: time.Unix(1e9, 0)}, Group: &cluster.Group{}, memory: &GroupMemory{}, history: &history{}}
+		g.MaxLag = 15 * time.Minute
+		g.age = age{least: lowest, most: lowest}
+		for range 4 {
+			s.Wait = CurrentPeriod{Wait: Period{Start: g.now, Length: length}}
+			g.now = g.now.Add(length)
+			s.observe(g)
+		}
+		if got := s.Waits.usual(g.now); got != want {
+			t.Errorf("a lag that falls to %s has the usual length %s, want %s", lowest, got, want)
+		}
 	}
 }

@@ -2,6 +2,7 @@ package lag
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
@@ -62,6 +63,7 @@ func (s *schedule) observe(g *group) (e excuse) {
 	}
 	switch {
 	case g.isOnTime():
+		s.forgetHovering(g)
 		s.endPeriod()
 		*s = schedule{Oldest: s.Oldest, Waits: s.Waits}
 	case g.isBehind():
@@ -196,6 +198,17 @@ func (s *schedule) isCatchingUpOnBacklog(g *group) bool {
 	// The status needs a window of polls, which each restart of evenkeel begins again. Both periods run at the same time.
 	awaitsStatus := g.Verdict.Status == cluster.StatusUnknown && g.now.Sub(s.Overdue) < g.windowLength()
 	return awaitsStatus || g.now.Sub(s.ReplaySince) < grace
+}
+
+// forgetHovering drops the periods just before the current one, if the lag has stayed close to the objective. Such a lag
+// crosses the objective with every commit, which must not look like the runs of a job.
+func (s *schedule) forgetHovering(g *group) {
+	if s.Wait.Start.IsZero() || g.age.most < g.MaxLag-slack(g.MaxLag) {
+		return
+	}
+	s.Waits = slices.DeleteFunc(slices.Clone(s.Waits), func(p Period) bool {
+		return p.Length <= longestUsual(g.MaxLag) && s.Wait.Start.Sub(p.Start) <= 2*p.Length
+	})
 }
 
 // endPeriod learns from the current period, if there is one.
