@@ -289,6 +289,10 @@ func fullSoon(used logSizes, free, missing, missingBefore int64) time.Time {
 		previous.bytes += max(missingBefore-missing, 0)
 	}
 	rate := pace(previous, last)
+	// A small rise after a deletion counts only as far as it exceeds what was deleted.
+	if i := used.lastFall(); i > 0 && last.bytes-used[i].bytes < free/4 {
+		rate = min(rate, pace(used[i-1], last))
+	}
 	if rate <= 0 || last.bytes-lowest.bytes < free/4 || timeToGrow(free, rate) > time.Hour {
 		return time.Time{}
 	}

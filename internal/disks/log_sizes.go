@@ -152,6 +152,16 @@ func (s logSizes) hasRisen(period time.Duration) bool {
 	return len(s) > 0 && !slices.IsSortedFunc(s.recent(period, 2), func(a, b logSize) int { return cmp.Compare(b.bytes, a.bytes) })
 }
 
+// lastFall returns the index of the last size that is lower than the one before, or -1.
+func (s logSizes) lastFall() int {
+	for i := len(s) - 1; i > 0; i-- {
+		if s[i].bytes < s[i-1].bytes {
+			return i
+		}
+	}
+	return -1
+}
+
 // fellAt reports whether the size at a time is lower than the one before.
 func (s logSizes) fellAt(at time.Time) bool {
 	i := len(s) - len(s.since(at))
