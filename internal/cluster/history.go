@@ -88,6 +88,8 @@ type SavedHistory struct {
 	// Unproven contains the brokers that a poll found untried, and that have not proved since that they can lead. It
 	// lacks those that evenkeel has merely not watched for long enough.
 	Unproven map[int32]bool `json:"unproven,omitempty"`
+	// TrialStarts contains the partition of each broker on trial, so that a restart does not prolong the MaxTrialPeriod.
+	TrialStarts map[int32]PartitionTerm `json:"trial_starts,omitempty"`
 	// Leading contains one partition for each broker that has no session in ZooKeeper. The broker has not restarted as
 	// long as it leads the partition in the same epoch.
 	Leading map[int32]PartitionTerm `json:"leading,omitempty"`

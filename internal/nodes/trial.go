@@ -16,12 +16,26 @@ type trial struct {
 	started time.Time
 	// isUnproven is as in [cluster.SavedHistory.Unproven].
 	isUnproven bool
+	// first may be from an earlier process. It is the zero value unless the broker is on trial.
+	first cluster.PartitionTerm
+}
+
+// updateFirst keeps the start of a trial while the leader epoch shows that the broker has led the partition all the time.
+func (t *trial) updateFirst() {
+	isSameTerm := t.Epoch >= 0 && t.Epoch == t.first.Epoch && t.Partition == cluster.PartitionName{Topic: t.first.Topic, Partition: t.first.Partition}
+	switch {
+	case t.Proof != cluster.OnTrial:
+		t.first = cluster.PartitionTerm{}
+	case !isSameTerm, t.started.After(t.first.Start), t.Since.Before(t.first.Start):
+		t.first = cluster.PartitionTerm{Topic: t.Partition.Topic, Partition: t.Partition.Partition, Epoch: t.Epoch, Start: t.Since}
+	}
 }
 
 // followTrials updates the trials and adds their views.
 func (t *Tracker) followTrials(s *cluster.Snapshot) {
 	s.History.Leadership = map[int32]cluster.Leadership{}
 	s.History.Unproven = map[int32]bool{}
+	s.History.TrialStarts = map[int32]cluster.PartitionTerm{}
 	if s.Summary != nil && s.Summary.StatesKnown && cluster.ControllerDoubt(s) == "" {
 		t.judgeLeaders(s)
 	}
@@ -30,6 +44,10 @@ func (t *Tracker) followTrials(s *cluster.Snapshot) {
 		r := t.broker(id)
 		r.trial.Leadership = s.History.Leadership[id]
 		r.trial.started = r.started
+		r.trial.updateFirst()
+		if r.trial.Proof == cluster.OnTrial {
+			s.History.TrialStarts[id] = r.trial.first
+		}
 		if proof := r.trial.Proof; proof == cluster.Untried || proof == cluster.Proven {
 			r.trial.isUnproven = proof == cluster.Untried
 		}
@@ -60,7 +78,7 @@ func (t *Tracker) judgeLeaders(s *cluster.Snapshot) {
 			now.Proof = cluster.Proven
 			now.IsAssumed = last.IsAssumed && !hasAdvanced
 		case continuesTrial(last, now):
-			now = judgeTrial(s, id, last)
+			now = judgeTrial(s, id, last, r.trial.first.Start)
 		}
 		if now.Proof == cluster.OnTrial && now.Advanced.IsZero() && hasAdvanced {
 			now = advance
@@ -76,7 +94,7 @@ func continuesTrial(last, now cluster.Leadership) bool {
 }
 
 // judgeTrial decides whether a broker has passed, given that its partition on trial still has its followers.
-func judgeTrial(s *cluster.Snapshot, broker int32, l cluster.Leadership) cluster.Leadership {
+func judgeTrial(s *cluster.Snapshot, broker int32, l cluster.Leadership, began time.Time) cluster.Leadership {
 	waited := s.Started.Sub(l.Since)
 	switch {
 	// A high watermark also advances when the leader drops its followers, which only later metadata shows.
@@ -87,7 +105,7 @@ func judgeTrial(s *cluster.Snapshot, broker int32, l cluster.Leadership) cluster
 	case waited < cluster.TrialPeriod(s, broker):
 	case cluster.IsLagTimeKnown(s, broker):
 		l.Proof = cluster.Proven
-	case waited >= cluster.MaxTrialPeriod, isIdle(s, broker):
+	case s.Started.Sub(began) >= cluster.MaxTrialPeriod, isIdle(s, broker):
 		l.Proof = cluster.Proven
 		l.IsAssumed = true
 	}

@@ -202,3 +202,27 @@ func checkTrial(t *testing.T, polls []trialPoll) {
 		}
 	}
 }
+
+func TestTrialContinuesOnlyInTheSameTerm(t *testing.T) {
+	began := time.Unix(1000, 0)
+	for name, change := range map[string]func(*trial){
+		"same term":       func(*trial) {},
+		"other epoch":     func(tr *trial) { tr.Epoch++ },
+		"other partition": func(tr *trial) { tr.Partition.Partition++ },
+		"broker restart":  func(tr *trial) { tr.started = tr.Since },
+		"lost followers":  func(tr *trial) { tr.Proof = cluster.FailedTrial },
+		"clock set back":  func(tr *trial) { tr.Since = began.Add(-time.Hour) },
+		"no epochs": func(tr *trial) {
+			tr.Epoch = -1
+			tr.first.Epoch = -1
+		},
+	} {
+		tr := trial{first: cluster.PartitionTerm{Start: began}}
+		tr.Leadership = cluster.Leadership{Proof: cluster.OnTrial, Since: began.Add(time.Minute)}
+		change(&tr)
+		tr.updateFirst()
+		if continues := tr.first.Start.Equal(began); continues != (name == "same term") {
+			t.Errorf("%s: the trial continues: %t", name, continues)
+		}
+	}
+}
