@@ -213,6 +213,16 @@ func (es *Episodes) Update(d *Detection, r Result) Result {
 	return r
 }
 
+// IsRecurringAt reports whether a problem is recurring at a node.
+func (es *Episodes) IsRecurringAt(key cluster.ProblemKey, node int32) bool {
+	for _, e := range es.all {
+		if e.Origin.Node == node && e.Problem != nil && e.Problem.Key == key {
+			return true
+		}
+	}
+	return false
+}
+
 // earlyProblems returns the early findings as problems that have just started.
 func earlyProblems(d *Detection) (early []cluster.Problem) {
 	for _, p := range d.Early {

@@ -2,6 +2,7 @@ package problems
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/advice"
@@ -226,6 +227,10 @@ func (d *detector) explainSilence(p *finding) {
 	} else if n > 0 {
 		start = advice.Do("start other brokers", "Start %s.", nameAll(cluster.BrokerNames(stopped)))
 	}
+	// Without a probe, nothing shows that a process has ended.
+	if len(byStatus[cluster.BrokerUnknown]) > 0 {
+		start = advice.Do("start or restart broker", "Start %s. If a process is hung, restart it.", nameAll(cluster.BrokerNames(stopped)))
+	}
 	if silent := cluster.BrokerNames(byStatus[cluster.BrokerTimeout]); silent.Count > 0 {
 		p.because("requests to "+silent.Brokers()+" are timing out, which suggests hung processes or unreachable machines",
 			cluster.ClaimTimesOut, byStatus[cluster.BrokerTimeout]...)
@@ -235,6 +240,9 @@ func (d *detector) explainSilence(p *finding) {
 	// If an unclean election is possible, addStartOrders gives the order.
 	if len(last) > 0 && len(last)+len(fetching) < d.brokersDown.Count && d.startOrders()[p.Key] == nil {
 		start = advice.Do("start last brokers", "Start %s first: no other broker has all the messages in the offline partitions.", cluster.BrokerNames(last).Brokers())
+		if slices.ContainsFunc(last, func(id int32) bool { return d.snapshot.Broker(id).Probe.Status == cluster.BrokerUnknown }) {
+			start = advice.Do("start or restart broker", "%s If a process is hung, restart it.", start.Steps[0].Text)
+		}
 	}
 	p.Advice.Add(start)
 }

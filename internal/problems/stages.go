@@ -96,6 +96,7 @@ type pipeline struct {
 // run runs the stages in order.
 func (p *pipeline) run(d *detector) lifecycle.Result {
 	d.before = &p.tracker
+	d.episodes = &p.episodes
 	d.previous = p.last
 
 	d.runChecks()
