@@ -28,6 +28,9 @@ var expectations = []step{
 	expect("a refusal for broker BROKER", func(l *life, a arguments) bool { return !l.approvesRestart(a) }),
 	expect("no problem with ALERT so far", func(l *life, a arguments) bool { return !l.reported[a["ALERT"]] }),
 	expect("the preferred leaders", func(l *life, _ arguments) bool { return !slices.ContainsFunc(l.Brokers, l.truth.awaitsLeadership) }),
+	expect("the preferred leaders except on idle brokers", func(l *life, _ arguments) bool {
+		return !slices.ContainsFunc(l.Brokers, func(b *broker) bool { return l.truth.awaitsLeadership(b) && l.truth.showsTrafficFor(b) })
+	}),
 	expect("no election so far", func(l *life, _ arguments) bool { return l.ElectionRequested.IsZero() }),
 	expect("an election at the announced time", (*life).electsAsAnnounced),
 	expect("a yes for broker BROKER", func(l *life, a arguments) bool {

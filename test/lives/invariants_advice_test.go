@@ -30,7 +30,13 @@ var explanationSteps = []step{
 	})},
 	expect("a lower earlier lag of group GROUP", func(l *life, a arguments) bool {
 		g := cluster.JudgedGroup(l.lastSnapshot(), a["GROUP"])
-		return g.EarlierLagTime.Known() && g.EarlierLagTime.Duration() < g.LagTime.Duration()
+		if !g.EarlierLagTime.Known() {
+			return false
+		}
+		ages := l.truth.facts.groups[g.Name].ages
+		trueAge := ages[len(ages)-1-int(time.Since(g.EarlierLagTimeAt)/time.Minute)]
+		earlier := g.EarlierLagTime.Duration()
+		return earlier < g.LagTime.Duration() && (earlier-trueAge).Abs() <= 2*time.Minute
 	}),
 	expect("a constant lag", func(l *life, _ arguments) bool { return l.claims(cluster.ClaimLagConstant) }),
 	expect("a stale replica", func(l *life, _ arguments) bool { return l.claims(cluster.ClaimStaleReplica) }),

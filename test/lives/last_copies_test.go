@@ -50,8 +50,9 @@ func (t *truth) noteLastCopies(p *partition) {
 func (t *truth) hasEnded(c *lastCopy) bool {
 	p := c.partition
 	hasReturned := slices.ContainsFunc(c.broker.Registrations, func(at time.Time) bool { return !at.Before(c.lost) })
-	isRemoved := t.Partition(p.Topic.Name, p.ID) != p || !slices.Contains(p.Replicas, c.broker.ID)
-	return hasReturned || isRemoved || !t.stateLost.Before(c.lost)
+	// A reassignment does not end a copy, which stays on the disk until its broker starts.
+	isDeleted := t.Partition(p.Topic.Name, p.ID) != p
+	return hasReturned || isDeleted || !t.stateLost.Before(c.lost)
 }
 
 // reportsLoss is false if the report may be about a partition of the same topic that is on other brokers.
@@ -83,7 +84,8 @@ func (l *life) checkBackups(s *cluster.Snapshot) {
 }
 
 // startsBroker goes by the words, as a person does, so that it also finds steps whose IDs evenkeel has overlooked.
-var startsBroker = regexp.MustCompile(`(?i)\b(start|restart|bring) (the |all |any |other )*broker`)
+var startsBroker = regexp.MustCompile(`(?i)\b(start|restart|reboot|bring) ((the|all|any|each|other|these|stopped|\d+) )*(broker|follower|leader)|` +
+	`\bbroker\b.*\b(start|restart) (it|them)\b`)
 
 // readAdvice reports whether the steps start a broker, and whether an earlier step has asked for its backup by name.
 func readAdvice(p *cluster.Problem, b *broker) (isStarted, isSaved bool) {

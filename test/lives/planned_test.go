@@ -200,7 +200,8 @@ func planWork(random *rand.Rand) []string {
 			choose(random, []string{"", "", "", "wait 2m", "wait 12m", "wait until DELAY into the next poll"}))
 	}
 	// Leaders return after the settle period and a trial, which takes ten minutes with idle partitions and a hidden limit.
-	lines = append(lines, choose(random, []string{"wait 3m", "wait 17m; expect the preferred leaders"}), "expect no alert so far")
+	const awaitLeaders = "wait 12m; expect the preferred leaders except on idle brokers; wait 5m; expect the preferred leaders"
+	lines = append(lines, choose(random, []string{"wait 3m", awaitLeaders}), "expect no alert so far")
 	mishap := choose(random, mishaps).steps
 	if random.IntN(8) == 0 {
 		// The break ends the roll so far, because evenkeel may refuse a seventh round.
