@@ -135,6 +135,8 @@ func (w *run) next(ctx, finish context.Context) (more bool, err error) {
 	if err != nil {
 		return false, fmt.Errorf("poll the cluster: %w", err)
 	}
+	// A trial can keep this run going long after it has repaired an earlier failure.
+	w.Journal.markRepaired(s)
 	d := w.decide(ctx, w.policy)
 	batch := w.limitToBudget(w.batch(w.limitToTrials(d, s)), s)
 	if len(batch) == 0 {
