@@ -38,37 +38,19 @@ func newChart(samples []history.Sample, now time.Time, low bool, maxGap time.Dur
 	return c
 }
 
-// newLagChart draws the highest lag of each step as a line, which ends at the current lag unless that is nil.
-// It begins with the first lag if that is known and recent.
-func newLagChart(first history.Sample, steps []history.Sample, current *int64, now time.Time, maxGap time.Duration) *chart {
-	var points []history.Sample
-	if first.Known && now.Sub(first.At) < history.Span-history.LagStep {
-		points = append(points, first)
-	}
-	for _, p := range steps {
-		if !p.Known {
-			continue
-		}
-		// Growing lag is highest at the end of a step. The current lag replaces the value of the current
-		// step, unless that was higher.
-		switch end := p.At.Add(history.LagStep); {
-		case end.Before(now):
-			p.At = end
-		case current != nil && float32(p.Max) <= float32(*current):
-			continue
-		default:
-			start := slices.MaxFunc([]time.Time{p.At, first.At}, time.Time.Compare)
-			p.At = start.Add(now.Sub(start) / 2)
-		}
-		points = append(points, p)
+// newLagChart draws the highest lag of each step, and ends at the current lag unless that is nil. It draws nothing
+// before since. A sloping line would show values that were never measured.
+func newLagChart(since time.Time, steps []history.Sample, current *int64, now time.Time, maxGap time.Duration) *chart {
+	// A step may fall between two polls, so only maxGap decides where the chart has a gap.
+	samples := slices.DeleteFunc(steps, func(s history.Sample) bool { return !s.Known })
+	if len(samples) > 0 && samples[0].At.Before(since) {
+		samples[0].At = since
 	}
 	if current != nil {
 		lag := float64(*current)
-		points = append(points, history.Sample{At: now, Value: history.Value{Last: lag, Min: lag, Max: lag, Known: true}})
+		samples = append(samples, history.Sample{At: now, Value: history.Value{Last: lag, Min: lag, Max: lag, Known: true}})
 	}
-	c, on := newFrame(points, now, false, formatShort)
-	c.drawLine(points, on, maxGap)
-	return c
+	return newChart(samples, now, false, maxGap, formatShort)
 }
 
 // scale shows a time span until now, and values from 0 to top.
@@ -110,26 +92,6 @@ func newFrame(samples []history.Sample, now time.Time, low bool, format func(flo
 		c.Top = format(top)
 	}
 	return c, scale{now: now, span: span, top: cmp.Or(top, 1)}
-}
-
-// drawLine sets the paths. It joins the points that are less than maxGap apart, and a single point becomes a dot.
-func (c *chart) drawLine(points []history.Sample, s scale, maxGap time.Duration) {
-	var line, area strings.Builder
-	for i, p := range points {
-		x := s.x(p.At)
-		y := s.y(p.Max)
-		if i == 0 || p.At.Sub(points[i-1].At) >= maxGap {
-			fmt.Fprintf(&line, "M%.1f %.1f", x, y)
-			fmt.Fprintf(&area, "M%.1f %d", x, chartHeight)
-		}
-		fmt.Fprintf(&line, "L%.1f %.1f", x, y)
-		fmt.Fprintf(&area, "L%.1f %.1f", x, y)
-		if i+1 == len(points) || points[i+1].At.Sub(p.At) >= maxGap {
-			fmt.Fprintf(&area, "V%dZ", chartHeight)
-		}
-	}
-	c.Line = line.String()
-	c.Area = area.String()
 }
 
 // drawSteps sets the paths.

@@ -47,8 +47,8 @@ func TestLagChart(t *testing.T) {
 	// The last step began a minute ago, and a negative lag is unknown.
 	steps := func(lags ...float64) (all []history.Sample) {
 		for i, lag := range lags {
-			start := now.Add(-time.Minute - time.Duration(len(lags)-1-i)*history.LagStep)
-			all = append(all, history.Sample{At: start, Value: history.Value{Max: lag, Known: lag >= 0}})
+			start := now.Add(-time.Minute - time.Duration(len(lags)-1-i)*history.PartitionStep)
+			all = append(all, history.Sample{At: start, Value: history.Value{Last: lag, Min: lag, Max: lag, Known: lag >= 0}})
 		}
 		return all
 	}
@@ -57,17 +57,19 @@ func TestLagChart(t *testing.T) {
 		current *int64
 		line    string
 	}{
-		"steady growth":      {steps(0, 20, 40, 50), new(int64(50)), "M0.0 38.0L0.0 38.0L240.0 23.6L480.0 9.2L600.0 2.0"},
-		"has just caught up": {steps(0, 20, 40, 50), new(int64(0)), "M0.0 38.0L0.0 38.0L240.0 23.6L480.0 9.2L540.0 2.0L600.0 38.0"},
-		"gap":                {steps(9, -1, 9, 9), new(int64(9)), "M0.0 2.0L0.0 2.0M480.0 2.0L480.0 2.0L600.0 2.0"},
-		"unknown now":        {steps(9, 9, 9, -1), nil, "M0.0 2.0L0.0 2.0L240.0 2.0L480.0 2.0"},
+		"a jump is not a ramp": {steps(0, 50, 50), new(int64(50)), "M0.0 38.0V38.0H240.0V2.0H480.0V2.0H600.0V2.0H600.0"},
+		"has just caught up":   {steps(0, 0, 50), new(int64(0)), "M0.0 38.0V38.0H240.0V38.0H480.0V2.0H600.0V38.0H600.0"},
+		"gap":                  {steps(9, -1, 9), nil, "M0.0 2.0V2.0H240.0M480.0 2.0V2.0H600.0"},
+		"unknown now":          {steps(9, 9, -1), nil, "M0.0 2.0V2.0H240.0V2.0H480.0"},
 	} {
-		if line := newLagChart(history.Sample{}, c.steps, c.current, now, 4*time.Minute).Line; line != c.line {
+		if line := newLagChart(time.Time{}, c.steps, c.current, now, history.PartitionStep).Line; line != c.line {
 			t.Errorf("%s: line %s, want %s", name, line, c.line)
 		}
 	}
-	first := history.Sample{At: now.Add(-time.Minute), Value: history.Value{Known: true}}
-	if line := newLagChart(first, steps(9), new(int64(9)), now, 4*time.Minute).Line; line != "M450.0 38.0L450.0 38.0L600.0 2.0" {
+	if line := newLagChart(time.Time{}, steps(9, -1, 9), nil, now, time.Hour).Line; line != "M0.0 2.0V2.0H480.0V2.0H600.0" {
+		t.Errorf("infrequent polls: line %s", line)
+	}
+	if line := newLagChart(now.Add(-30*time.Second), steps(9), nil, now, time.Hour).Line; line != "M525.0 2.0V2.0H600.0" {
 		t.Errorf("first minute: line %s", line)
 	}
 }

@@ -132,18 +132,18 @@ func (c *current) withCharts(rows []groupRow) []groupRow {
 	rows = slices.Clone(rows)
 	for i := range rows {
 		if lag := c.watcher.History.GroupLag(rows[i].Group, nil); !rows[i].InZooKeeper {
-			rows[i].Chart = c.lagChart(lag.First, lag.Total, rows[i].Lag)
+			rows[i].Chart = c.lagChart(lag.First.At, lag.Total, history.GroupStep, rows[i].Lag)
 		}
 	}
 	return rows
 }
 
 // lagChart returns the chart for a row, whose lag is not the current one if the view shows old values.
-func (c *current) lagChart(first history.Sample, steps []history.Sample, lag *int64) *chart {
+func (c *current) lagChart(since time.Time, steps []history.Sample, step time.Duration, lag *int64) *chart {
 	if c.Snapshot == nil || !c.Snapshot.Groups.OK() {
 		lag = nil
 	}
-	return newLagChart(first, steps, lag, c.Now, c.maxGap())
+	return newLagChart(since, steps, lag, c.Now, step+watch.MaxAge(c.watcher.Config.Poll).Truncate(step))
 }
 
 // maxGap is the time without a sample after which the charts show a gap.
@@ -280,7 +280,7 @@ func (c *current) addCharts(g *groupContent) {
 	lag := c.watcher.History.GroupLag(g.Group, names)
 	for i := range g.Rows {
 		if samples := lag.Partitions[names[i]]; samples != nil {
-			g.Rows[i].Chart = c.lagChart(history.Sample{}, samples, g.Rows[i].Lag)
+			g.Rows[i].Chart = c.lagChart(time.Time{}, samples, history.PartitionStep, g.Rows[i].Lag)
 		}
 	}
 }

@@ -10,28 +10,36 @@ import (
 // The lag of each group and partition is stored as the highest value of each step. The limit on
 // the number of partitions bounds the memory to about 10 MB for each cluster.
 const (
-	LagStep          = 2 * time.Minute
-	lagSteps         = int(Span / LagStep)
+	GroupStep        = 30 * time.Second
+	PartitionStep    = 2 * time.Minute
 	maxLagPartitions = 50_000
 )
 
-// lagSeries contains the highest lag of each step plus one; 0 if it was unknown.
-type lagSeries [lagSteps]float32
+// lagSeries is a ring that covers Span. It contains the highest lag of each step plus one, or 0 if that was unknown.
+type lagSeries []float32
 
-func (s *lagSeries) add(step int, lag float64) { s[step] = max(s[step], float32(lag)+1) }
+type partitionSeries [Span / PartitionStep]float32
+
+func (s lagSeries) stepSeconds() int64 { return int64(Span/time.Second) / int64(len(s)) }
+
+func (s lagSeries) add(at int64, lag float64) {
+	i := at / s.stepSeconds() % int64(len(s))
+	s[i] = max(s[i], float32(lag)+1)
+}
 
 // lagHistory contains the lag of all groups within the last hour.
 type lagHistory struct {
-	step       int64 // current step since the Unix epoch
+	// now is the Unix time at which the current GroupStep began.
+	now        int64
 	groups     map[string]*groupLag
 	partitions int // number of series in all groups
 }
 
 type groupLag struct {
-	seen   int64 // last step
+	seen   int64
 	first  Sample
 	total  lagSeries
-	topics map[string][]lagSeries // by partition
+	topics map[string][]partitionSeries
 }
 
 func (h *lagHistory) observe(s *cluster.Snapshot) {
@@ -40,16 +48,15 @@ func (h *lagHistory) observe(s *cluster.Snapshot) {
 	if !groupsOK || !metadataOK {
 		return
 	}
-	h.advance(s.Finished)
-	step := int(h.step % int64(lagSteps))
+	h.advance(s.Finished.Truncate(GroupStep).Unix())
 	for i := range groups.Groups {
 		g := &groups.Groups[i]
 		lag := h.groups[g.Name]
 		if lag == nil {
-			lag = &groupLag{topics: map[string][]lagSeries{}}
+			lag = &groupLag{total: make(lagSeries, Span/GroupStep), topics: map[string][]partitionSeries{}}
 			h.groups[g.Name] = lag
 		}
-		lag.seen = h.step
+		lag.seen = h.now
 		total := int64(0)
 		known := !g.OffsetsUnknown && cluster.ConsumesTopics(g.Protocol)
 		for j := range g.Topics {
@@ -68,12 +75,12 @@ func (h *lagHistory) observe(s *cluster.Snapshot) {
 				}
 				total += n
 				if uint(c.Partition) < uint(len(partitions)) {
-					partitions[c.Partition].add(step, float64(n))
+					lagSeries(partitions[c.Partition][:]).add(h.now, float64(n))
 				}
 			}
 		}
 		if known {
-			lag.total.add(step, float64(total))
+			lag.total.add(h.now, float64(total))
 		}
 		if known && !lag.first.Known {
 			lag.first.At = s.Finished
@@ -84,7 +91,7 @@ func (h *lagHistory) observe(s *cluster.Snapshot) {
 
 // series returns the series of the partitions of a topic. There are none before a message waits for the group,
 // and the last ones are missing if there are too many.
-func (h *lagHistory) series(g *groupLag, t *cluster.Topic, offsets *cluster.GroupOffsets) []lagSeries {
+func (h *lagHistory) series(g *groupLag, t *cluster.Topic, offsets *cluster.GroupOffsets) []partitionSeries {
 	series := g.topics[t.Name]
 	waits := func(c cluster.Commit) bool {
 		n, _ := offsets.Lag(c, t)
@@ -92,7 +99,7 @@ func (h *lagHistory) series(g *groupLag, t *cluster.Topic, offsets *cluster.Grou
 	}
 	missing := min(len(t.Partitions)-len(series), maxLagPartitions-h.partitions)
 	if missing > 0 && (series != nil || slices.ContainsFunc(offsets.Commits, waits)) {
-		series = append(series, make([]lagSeries, missing)...)
+		series = append(series, make([]partitionSeries, missing)...)
 		g.topics[t.Name] = series
 		h.partitions += missing
 	}
@@ -101,48 +108,57 @@ func (h *lagHistory) series(g *groupLag, t *cluster.Topic, offsets *cluster.Grou
 
 // advance clears the steps since the last snapshot, and removes groups and partitions without a
 // value in the last hour.
-func (h *lagHistory) advance(now time.Time) {
-	step := now.Unix() / int64(LagStep/time.Second)
-	if step == h.step {
+func (h *lagHistory) advance(now int64) {
+	const span = int64(Span / time.Second)
+	if now == h.now {
 		return
 	}
-	if h.groups == nil || step < h.step || step-h.step >= int64(lagSteps) {
-		*h = lagHistory{step: step, groups: map[string]*groupLag{}}
+	if h.groups == nil || now < h.now || now-h.now >= span {
+		*h = lagHistory{now: now, groups: map[string]*groupLag{}}
 		return
 	}
 	for name, g := range h.groups {
-		for topic, partitions := range g.topics {
-			isEmpty := true
-			for i := range partitions {
-				partitions[i].clear(h.step+1, step)
-				isEmpty = isEmpty && partitions[i] == lagSeries{}
-			}
-			if isEmpty {
-				delete(g.topics, topic)
-				h.partitions -= len(partitions)
-			}
-		}
-		g.total.clear(h.step+1, step)
-		if step-g.seen >= int64(lagSteps) {
+		h.advancePartitions(g, now)
+		g.total.clear(h.now, now)
+		if now-g.seen >= span {
 			delete(h.groups, name)
 		}
 	}
-	h.step = step
+	h.now = now
 }
 
-// clear removes the values of the steps from first to last.
-func (s *lagSeries) clear(first, last int64) {
-	for step := first; step <= last; step++ {
-		s[step%int64(lagSteps)] = 0
+func (h *lagHistory) advancePartitions(g *groupLag, now int64) {
+	const step = int64(PartitionStep / time.Second)
+	if now/step == h.now/step {
+		return
+	}
+	for topic, partitions := range g.topics {
+		isEmpty := true
+		for i := range partitions {
+			lagSeries(partitions[i][:]).clear(h.now, now)
+			isEmpty = isEmpty && partitions[i] == partitionSeries{}
+		}
+		if isEmpty {
+			delete(g.topics, topic)
+			h.partitions -= len(partitions)
+		}
+	}
+}
+
+// clear empties the steps that have begun between two Unix times.
+func (s lagSeries) clear(before, now int64) {
+	for step := before/s.stepSeconds() + 1; step <= now/s.stepSeconds(); step++ {
+		s[step%int64(len(s))] = 0
 	}
 }
 
 // samples returns the series, oldest first.
-func (s *lagSeries) samples(current int64) []Sample {
-	samples := make([]Sample, 0, lagSteps)
-	for step := current - int64(lagSteps) + 1; step <= current; step++ {
-		sample := Sample{At: time.Unix(step*int64(LagStep/time.Second), 0)}
-		if v := s[step%int64(lagSteps)]; v > 0 {
+func (s lagSeries) samples(now int64) []Sample {
+	samples := make([]Sample, 0, len(s))
+	current := now / s.stepSeconds()
+	for step := current - int64(len(s)) + 1; step <= current; step++ {
+		sample := Sample{At: time.Unix(step*s.stepSeconds(), 0)}
+		if v := s[step%int64(len(s))]; v > 0 {
 			sample.add(float64(v-1), true)
 		}
 		samples = append(samples, sample)
@@ -151,10 +167,10 @@ func (s *lagSeries) samples(current int64) []Sample {
 }
 
 // GroupLag is the lag of a group within the last hour, oldest first. Each sample is the highest
-// lag within two minutes.
+// lag within a GroupStep or a PartitionStep.
 type GroupLag struct {
 	Total []Sample
-	// First is the first total that was known, so a chart has a line before the first step has ended.
+	// First is the first total that was known, which is where a chart begins.
 	First      Sample
 	Partitions map[cluster.PartitionName][]Sample // only those that were requested
 }
@@ -168,11 +184,11 @@ func (h *History) GroupLag(group string, partitions []cluster.PartitionName) Gro
 	if g == nil {
 		return lag
 	}
-	lag.Total = g.total.samples(h.lag.step)
+	lag.Total = g.total.samples(h.lag.now)
 	lag.First = g.first
 	for _, p := range partitions {
 		if series := g.topics[p.Topic]; uint(p.Partition) < uint(len(series)) {
-			lag.Partitions[p] = series[p.Partition].samples(h.lag.step)
+			lag.Partitions[p] = lagSeries(series[p.Partition][:]).samples(h.lag.now)
 		}
 	}
 	return lag

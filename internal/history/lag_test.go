@@ -25,8 +25,9 @@ func lagAt(at time.Duration, group string, partitions int, lag int64) *cluster.S
 func TestGroupLag(t *testing.T) {
 	h := New()
 	for _, s := range []*cluster.Snapshot{
+		lagAt(-56*time.Minute, "g", 2, 900),
 		lagAt(0, "g", 2, 5), lagAt(10*time.Second, "g", 2, 70), lagAt(20*time.Second, "g", 2, 0), // a short peak
-		lagAt(6*time.Minute, "g", 2, 0),
+		lagAt(40*time.Second, "g", 2, 2), lagAt(6*time.Minute, "g", 2, 0),
 	} {
 		h.Observe(s)
 	}
@@ -35,12 +36,14 @@ func TestGroupLag(t *testing.T) {
 	if len(lag.Partitions) != 1 {
 		t.Errorf("%d partitions, want 1", len(lag.Partitions))
 	}
-	for name, samples := range map[string][]Sample{"140": lag.Total, "70": lag.Partitions[partition]} {
+	for want, samples := range map[string][]Sample{"0s 140; 30s 4; 6m0s 0; ": lag.Total, "0s 70; 6m0s 0; ": lag.Partitions[partition]} {
 		got := ""
-		for _, s := range samples[len(samples)-4:] {
-			got += fmt.Sprint(s.At.Sub(t0), " ", s.Max, " ", s.Known, "; ")
+		for _, s := range samples {
+			if s.Known {
+				got += fmt.Sprint(s.At.Sub(t0), " ", s.Max, "; ")
+			}
 		}
-		if want := "0s " + name + " true; 2m0s 0 false; 4m0s 0 false; 6m0s 0 true; "; got != want {
+		if got != want {
 			t.Errorf("%s, want %s", got, want)
 		}
 	}
