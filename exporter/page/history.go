@@ -49,15 +49,29 @@ func (c *current) events() []history.Event {
 // maxFoldedGap is the longest time between two events in the same row.
 const maxFoldedGap = 30 * time.Minute
 
-// foldEvents shows an event that repeats only at its latest time, even if others lie in between. Events are newest first.
+// foldEvents shows an event that repeats only at its latest time. Events are newest first. To keep outages apart, a row
+// never spans a poll in which a problem started, or an event that does not repeat, such as an announcement.
 func foldEvents(events []history.Event, now time.Time) (rows []history.Event) {
 	type repetition struct {
 		row   int
 		times int
 		first time.Time
 	}
+	counts := map[string]int{}
+	problemStarts := map[int64]bool{}
+	for _, e := range events {
+		counts[e.Text]++
+		if e.Bad {
+			problemStarts[e.At.UnixNano()] = true
+		}
+	}
 	byText := map[string]*repetition{}
 	for _, e := range events {
+		if problemStarts[e.At.UnixNano()] || counts[e.Text] == 1 {
+			clear(byText)
+			rows = append(rows, e)
+			continue
+		}
 		r := byText[e.Text]
 		if r == nil || r.first.Sub(e.At) > maxFoldedGap {
 			byText[e.Text] = &repetition{row: len(rows), times: 1, first: e.At}

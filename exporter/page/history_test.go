@@ -21,3 +21,21 @@ func TestFoldEvents(t *testing.T) {
 		t.Errorf("got %v, want %v", got, want)
 	}
 }
+
+func TestOutagesAreNotFolded(t *testing.T) {
+	at := func(minute int) time.Time { return time.Date(2026, 3, 4, 12, minute, 0, 0, time.UTC) }
+	for name, events := range map[string][]history.Event{
+		"crashes": {
+			{At: at(9), Text: "joined"}, {At: at(8), Text: "down", Bad: true}, {At: at(8), Text: "left"},
+			{At: at(3), Text: "joined"}, {At: at(2), Text: "left"}, {At: at(1), Text: "down", Bad: true},
+		},
+		"maintenance": {
+			{At: at(9), Text: "joined"}, {At: at(8), Text: "left"}, {At: at(7), Text: "announced"},
+			{At: at(3), Text: "joined"}, {At: at(2), Text: "left"},
+		},
+	} {
+		if got := foldEvents(events, at(10)); !slices.Equal(got, events) {
+			t.Errorf("%s: got %v", name, got)
+		}
+	}
+}
