@@ -165,8 +165,8 @@ func useLock(opts *rebalance.Options, reader *poll.Reader, path string, file Sta
 		return nil
 	}
 	if lock := reader.ZooKeeperLock(path, elections.ProcessName()); lock != nil {
-		opts.Lock = zooKeeperLock{lock}
-		opts.Store = requests.NewZooKeeperStore(zooKeeperLock{lock}, file.State, file.Save)
+		opts.Lock = zooKeeperLock{lock, reader}
+		opts.Store = requests.NewZooKeeperStore(zooKeeperLock{lock, reader}, file.State, file.Save)
 		opts.CheckAccess = func(ctx context.Context, s *cluster.Snapshot) error {
 			return lock.CheckAccess(ctx, reader.WritesElections(s))
 		}
@@ -205,25 +205,35 @@ func useLock(opts *rebalance.Options, reader *poll.Reader, path string, file Sta
 }
 
 // zooKeeperLock adds what to do to the errors that commands print.
-type zooKeeperLock struct{ *zookeeper.Lock }
+type zooKeeperLock struct {
+	*zookeeper.Lock
+	reader *poll.Reader
+}
 
 // Act implements rebalance.Locker.
 func (l zooKeeperLock) Act(ctx context.Context) (holder string, acting bool, err error) {
 	holder, acting, err = l.Lock.Act(ctx)
-	return holder, acting, withMigrationHint(err)
+	return holder, acting, explainLockError(err, l.reader.LastEnsemble())
 }
 
 // Load implements requests.VersionedData.
 func (l zooKeeperLock) Load(ctx context.Context) (data []byte, version int32, err error) {
 	data, version, err = l.Lock.Load(ctx)
-	return data, version, withMigrationHint(err)
+	return data, version, explainLockError(err, l.reader.LastEnsemble())
 }
 
-func withMigrationHint(err error) error {
-	if err == nil || zookeeper.IsUnauthorized(err) {
+var errRetiredLock = errors.New("the lock is in ZooKeeper (after a finalized migration to KRaft, set kafka.brokers and remove the zookeeper section)")
+
+// explainLockError only suggests doing without ZooKeeper if a poll has shown that Kafka no longer needs it.
+func explainLockError(err error, e *cluster.Ensemble) error {
+	switch {
+	case err == nil, zookeeper.IsUnauthorized(err):
 		return err
+	case e != nil && e.Retired():
+		return fmt.Errorf("%w: %w", errRetiredLock, err)
+	default:
+		return fmt.Errorf("the lock is in ZooKeeper: %w", err)
 	}
-	return fmt.Errorf("the lock is in ZooKeeper (after a finalized migration to KRaft, set kafka.brokers and remove the zookeeper section): %w", err)
 }
 
 // volatilePauses returns an error if neither ZooKeeper nor a durable file stores pauses. Other instances do not count,
