@@ -135,7 +135,11 @@ func (r release) checkMetrics() {
 	}
 }
 
-const groupRoute = "/api/v1/clusters/NAME/groups/GROUP"
+const (
+	groupRoute = "/api/v1/clusters/NAME/groups/GROUP"
+	// The fields of restartRoute are checked by TestReleasedRestartFields in exporter/report.
+	restartRoute = "/api/v1/clusters/NAME/restart"
+)
 
 // responses are the types of the API's responses.
 var responses = map[string]reflect.Type{
@@ -150,7 +154,7 @@ var responses = map[string]reflect.Type{
 func (r release) checkFields() {
 	for _, line := range r.lines("api.txt") {
 		route, field, found := strings.Cut(line, " .")
-		if !found {
+		if !found || route == restartRoute {
 			continue
 		}
 		field, want, _ := strings.Cut(field, ":")
@@ -330,7 +334,11 @@ func (r release) checkServer(stateFile string) {
 		response := httptest.NewRecorder()
 		handler.ServeHTTP(response, httptest.NewRequest(http.MethodGet, path, nil))
 		want := http.StatusOK
-		if route == groupRoute {
+		switch route {
+		case restartRoute:
+			// The request names no nodes.
+			want = http.StatusBadRequest
+		case groupRoute:
 			// No group is known before the first poll.
 			want = http.StatusServiceUnavailable
 		}
@@ -352,16 +360,22 @@ func (r release) checkStateFile(stateFile, path string) {
 	if err := json.Unmarshal(r.read(stateFile), &stored); err != nil {
 		r.Fatal(err)
 	}
-	isOutage := func(p cluster.Problem) bool { return p.Key == cluster.BrokerKey(1) && !p.Since.IsZero() }
 	clusters := map[string]state.Cluster{}
 	for name := range stored.Clusters {
 		c := file.Cluster(name)
 		clusters[name] = c
 		restored := c.Problems.Problems
+		hasElection := len(c.Rebalance.Runs) > 0 && len(c.Rebalance.Runs[0].Partitions) == 1
+		// The broker with the highest ID was down.
+		down := int32(-1)
+		for id := range c.Brokers {
+			down = max(down, id)
+		}
+		isOutage := func(p cluster.Problem) bool { return p.Key == cluster.BrokerKey(down) && !p.Since.IsZero() }
 		switch {
-		case len(c.Brokers) != 2 || c.Brokers[1].Address != "127.0.0.1:9093":
+		case len(c.Brokers) < 2 || c.Brokers[down].Address == "":
 			r.Errorf("%s: brokers %+v", name, c.Brokers)
-		case len(c.Rebalance.Runs) == 0 || len(c.Rebalance.Runs[0].Partitions) != 1:
+		case !hasElection && c.Brokers[down].Mode != cluster.ModeKRaft:
 			r.Errorf("%s: elections %+v", name, c.Rebalance.Runs)
 		case !slices.ContainsFunc(restored, isOutage), len(restored) < len(stored.Clusters[name].Problems.Problems):
 			r.Errorf("%s: problems %+v", name, restored)
