@@ -28,7 +28,7 @@ var (
 	outages       = []ProblemKey{KeyDataLoss, KeyBrokersDown, KeyUnreachable, KeyOffline}
 	startsBrokers = []advice.ID{
 		"start broker", "start brokers", "start target", "start voters", "start possible voters", "finish deletion", "correct brokers",
-		"restart broker", "restart controller", "restart if stuck", "restart stuck follower",
+		"restart broker", "restart controller", "restart if stuck", "restart stuck follower", "lower replication factor",
 	}
 )
 

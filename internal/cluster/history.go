@@ -63,7 +63,8 @@ type SavedHistory struct {
 	ImbalanceSince  time.Time             `json:"imbalance_since,omitzero"` // zero if leadership is balanced or this is unknown
 	DataLoss        DataLoss              `json:"data_loss,omitzero"`
 	// LastCopies outlasts DataLossPeriod and MaxSavedAge. An entry ends when its replicas return or are removed.
-	LastCopies LastCopies `json:"last_copies,omitempty"`
+	// It is nil in the state of 0.6.0, so an empty map is saved too.
+	LastCopies LastCopies `json:"last_copies,omitzero"`
 	// ISRSteps contains when the ISR episodes of the last half hour were counted for each broker.
 	ISRSteps map[int32][]time.Time `json:"isr_steps,omitempty"`
 	// ISREpisodes contains the latest episode of each link within half an hour, sorted by link.

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
 )
@@ -56,5 +57,53 @@ func TestRestartCheckAsksForBackup(t *testing.T) {
 		verdict, _ := impact.Verdict()
 		clustertest.Equal(t, "verdict", verdict, c.verdict)
 		clustertest.WantText(t, s.RestartObstacle([]int32{c.node}, impact).Repair, c.repair)
+	}
+}
+
+func TestBackupOnlyBeforeStarts(t *testing.T) {
+	other := cluster.ProblemKey{Kind: "other"}
+	for _, c := range []struct {
+		key    cluster.ProblemKey
+		step   advice.ID
+		voters []int32
+		want   bool
+	}{
+		{key: cluster.KindLogDir.OfBroker(2), want: true},
+		{key: cluster.BrokerKey(3), step: "start broker"},
+		{key: cluster.BrokerKey(3), step: "start complete replica", want: true},
+		{key: cluster.KeyController, want: true},
+		{key: cluster.KeyVoters, voters: []int32{2}, want: true},
+		{key: cluster.KeyVoters, voters: []int32{9}},
+		{key: cluster.KeyUnreachable, want: true},
+		{key: other, step: "start broker", want: true},
+		{key: other, step: "lower replication factor", want: true},
+		{key: other, step: "start consumers"},
+	} {
+		s := withLastCopy(2)
+		s.LastVoters = c.voters
+		p := cluster.Problem{Key: c.key, Advice: advice.Join(advice.Do(c.step, "This."), advice.Or(advice.Do("that", "That.")))}
+		cluster.AddBackup(s, &p)
+		if p.Advice.Has(cluster.BackupID) != c.want || !p.Advice.Steps[len(p.Advice.Steps)-1].IsAlternative {
+			t.Errorf("%+v: got %+v", c, p.Advice)
+		}
+	}
+}
+
+func TestBackupLeavesNothingOut(t *testing.T) {
+	s := withLastCopy(2)
+	p := cluster.Problem{Key: cluster.KeyDataLoss}
+	cluster.AddBackup(s, &p)
+	clustertest.WantText(t, p.Action, "broker 2", "topic t ")
+	s.History.SuspectedCopies = cluster.LastCopies{3: {"a", "b", "c", "d", "e", "f", "g", "h", "i", "j"}}
+	cluster.AddBackup(s, &p)
+	clustertest.WantText(t, p.Action, "brokers 2, 3", "all log directories")
+}
+
+func TestBackupBlocksOnlyItsDownBroker(t *testing.T) {
+	s := clustertest.WithDown(clustertest.InRacks("----", clustertest.OnBrokers("t", 1, 1, 2, 3, 4)), 2)
+	s.History.LastCopies = cluster.LastCopies{2: {"t"}, 3: {"t"}}
+	for node, want := range map[int32]string{1: "!last copy", 2: "last copy", 3: "!last copy"} {
+		_, reason := s.RestartImpact(node).Verdict()
+		clustertest.WantText(t, reason, want)
 	}
 }

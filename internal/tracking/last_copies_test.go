@@ -1,6 +1,7 @@
 package tracking
 
 import (
+	"encoding/json"
 	"fmt"
 	"testing"
 	"time"
@@ -41,4 +42,64 @@ func TestLastCopies(t *testing.T) {
 	clustertest.Equal(t, "failed disk", observe(day, 80, clustertest.Alive(2), 2), kept)
 	clustertest.Equal(t, "returned", observe(day, 80, clustertest.Alive(2)), none)
 	clustertest.Equal(t, "down again", observe(day, 80, clustertest.Down(2)), none)
+}
+
+func TestLastCopiesAfterUpgrade(t *testing.T) {
+	const loss = `{"data_loss": {"topics": ["deleted", "t"]}}`
+	c := NewCounters()
+	restore := func(states ...[]byte) {
+		var saved cluster.SavedHistory
+		for _, state := range states {
+			clustertest.Equal(t, "error", json.Unmarshal(state, &saved), nil)
+		}
+		c = NewCounters()
+		c.Restore(saved, clustertest.T0)
+	}
+	observe := func(down int32) string {
+		s := clustertest.InRacks("---", clustertest.WithPartitions(2, clustertest.OnBrokers("t", 1, 1, 2, 3)))
+		return fmt.Sprint(c.Observe(clustertest.WithDown(s, down), Changes{}).LastCopies)
+	}
+	restore([]byte(loss))
+	clustertest.Equal(t, "down at the upgrade", observe(2), "map[2:[t]]")
+	clustertest.Equal(t, "down later", observe(3), "map[]")
+	state, err := json.Marshal(c.history.SavedHistory)
+	clustertest.Equal(t, "error", err, nil)
+	restore(state, []byte(loss))
+	clustertest.Equal(t, "after a restart", observe(3), "map[]")
+}
+
+func TestLastCopyEndsOnlyWithEvidence(t *testing.T) {
+	unread := clustertest.Alive(2)
+	unread.Registration = nil
+	unread.RegistryRead = false
+	failed := clustertest.Alive(2)
+	failed.LogDirs = []cluster.LogDir{{Failed: true}}
+	topic := func(replicas []int32, isr ...int32) *cluster.Topic {
+		return new(clustertest.Topic("t", clustertest.Part(0, replicas, 1, isr)))
+	}
+	both := []int32{1, 2}
+	for name, c := range map[string]struct {
+		broker  cluster.Broker
+		topic   *cluster.Topic
+		isStale bool
+		want    bool
+	}{
+		"removed broker":                {broker: clustertest.Alive(3)},
+		"missing broker":                {broker: clustertest.Alive(3), isStale: true, want: true},
+		"deleted topic":                 {broker: clustertest.Down(2)},
+		"missing topic":                 {broker: clustertest.Down(2), isStale: true, want: true},
+		"missing topic, running broker": {broker: clustertest.Alive(2), isStale: true},
+		"unreadable topic":              {broker: clustertest.Alive(2), topic: &cluster.Topic{Unreadable: true}, want: true},
+		"reassigned while down":         {broker: clustertest.Down(2), topic: topic(both[:1], 1), want: true},
+		"reassigned":                    {broker: unread, topic: topic(both[:1], 1)},
+		"unknown registration":          {broker: unread, topic: topic(both, 1), want: true},
+		"in sync":                       {broker: unread, topic: topic(both, 1, 2)},
+		"failed disk":                   {broker: failed, topic: topic(both, 1), want: true},
+	} {
+		metadata := clustertest.Metadata()
+		s := clustertest.NewSnapshot(0, metadata, clustertest.Alive(1), c.broker)
+		metadata.StatesUnknown = c.isStale
+		clustertest.Equal(t, name, keepsCopy(s, c.topic, 2), c.want)
+	}
+	clustertest.Equal(t, "unknown broker", mayBeDown(&cluster.Snapshot{}, topic(both, 1).Partition(0), 2), true)
 }
