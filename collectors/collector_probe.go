@@ -61,7 +61,7 @@ var probeCollector = &Collector{
 		ofProbe(
 			"kafka_probe_waiting_seconds",
 			"How long the broker has not acknowledged any record. 0 if it acknowledged the last one, or rejected it for a reason such as a missing permission.",
-			func(e *cluster.EndToEnd) (float64, bool) { return e.Waiting.Seconds(), true },
+			func(e *cluster.EndToEnd) (float64, bool) { return e.Waiting.Seconds(), e.Waiting > 0 || !e.IsWithheld },
 		),
 	},
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/IBM/sarama"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/kafka"
 	"github.com/evenkeel/evenkeel/internal/metrics/metricstest"
 )
 
@@ -140,6 +141,7 @@ func TestUnansweredLogDirs(t *testing.T) {
 	before := sent.Add(-time.Hour)
 	after := sent.Add(time.Hour)
 	saved := Memory{UnansweredLogDirs: map[int32]cluster.Unanswered{0: {Count: 3, First: sent, Last: sent}}}
+	saved.UnansweredWrites = saved.UnansweredLogDirs
 	for name, c := range map[string]struct {
 		started   time.Time
 		connected time.Time
@@ -153,6 +155,7 @@ func TestUnansweredLogDirs(t *testing.T) {
 	} {
 		cfg := testConfig(t)
 		cfg.Kafka.SkipLogDirs = c.isOff
+		cfg.Probe.Enabled = !c.isOff
 		r, err := NewReader(cfg, saved, slog.New(slog.DiscardHandler))
 		if err != nil {
 			t.Fatal(err)
@@ -161,7 +164,8 @@ func TestUnansweredLogDirs(t *testing.T) {
 			Brokers: []cluster.Broker{{Probe: cluster.Probe{Connected: c.connected}}},
 			Starts:  map[string]time.Time{"0": c.started},
 		})
-		for _, got := range []cluster.Unanswered{r.Save(Memory{}).UnansweredLogDirs[0], r.clientOptions.LogDirsLimit.Save()[0]} {
+		now := r.Save(Memory{})
+		for _, got := range []cluster.Unanswered{now.UnansweredLogDirs[0], now.UnansweredWrites[0], r.clientOptions.ThreadLimit.Save(kafka.DiskUsage)[0]} {
 			if got.Count != c.want {
 				t.Errorf("%s: got %d unanswered requests, want %d", name, got.Count, c.want)
 			}

@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"errors"
 	"slices"
 	"time"
 )
@@ -23,6 +24,8 @@ type EndToEnd struct {
 	Err     error // of the last record; nil if it was acknowledged
 	// ReadErr is the error of the last attempt to read records.
 	ReadErr error
+	// IsWithheld is true if the probe has stopped writing, because its earlier writes may be blocking I/O threads.
+	IsWithheld bool
 }
 
 // Probing is how well the probe does its job.
@@ -39,6 +42,9 @@ type Probing struct {
 	// ElectionErr is why their preferred leaders could not be elected.
 	ElectionErr error
 }
+
+// ErrPaused is the [Probing.ElectionErr] during a pause.
+var ErrPaused = errors.New("elections are paused")
 
 // rejectedAfter is how long a broker may not answer a write. If it only waits for a follower, it answers after 10 s.
 const rejectedAfter = 20 * time.Second

@@ -269,7 +269,7 @@ func (t *Topic) MessageSize() (bytes float64, known bool) {
 	return float64(t.LeaderBytes) / float64(t.LeaderMessages), copies >= minMessages
 }
 
-// Unanswered describes the requests for a broker's log directories since its last response.
+// Unanswered describes a broker's requests of one kind since its last response.
 type Unanswered struct {
 	Count int `json:"count"`
 	// First and Last are when they were sent.

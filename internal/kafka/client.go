@@ -63,8 +63,8 @@ func NewClient(opts Options) *Client {
 	if opts.Dial == nil {
 		opts.Dial = new(net.Dialer).DialContext
 	}
-	if opts.LogDirsLimit == nil {
-		opts.LogDirsLimit = new(LogDirsLimit)
+	if opts.ThreadLimit == nil {
+		opts.ThreadLimit = new(ThreadLimit)
 	}
 	c := &Client{opts: opts, now: time.Now, brokers: map[brokerKey]*brokerState{}}
 	c.ctx, c.cancel = context.WithCancel(context.Background())
@@ -215,8 +215,8 @@ type Options struct {
 	// respect ctx. The client sets the SASL version.
 	Login func(ctx context.Context, conf *sarama.Config) error
 
-	// LogDirsLimit, if set, replaces a limit that ends with the client.
-	LogDirsLimit *LogDirsLimit
+	// ThreadLimit, if set, replaces a limit that ends with the client.
+	ThreadLimit *ThreadLimit
 
 	// LoginNetworks are the IP prefixes of brokers to log in to; none: all brokers.
 	LoginNetworks []string

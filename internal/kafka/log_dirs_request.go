@@ -1,7 +1,6 @@
 package kafka
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"net"
@@ -9,18 +8,10 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
-
-	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
-const (
-	// maxLogDirsWait is how long the last DescribeLogDirs request of a [LogDirsLimit] is held back.
-	maxLogDirsWait = time.Hour
-	// maxLogDirsOpen is the deadline of a repeated request, whose response shows that the disk has recovered.
-	maxLogDirsOpen = 7 * 24 * time.Hour
-	// A request that fails within rejectionTime was rejected, and is not waiting for a disk.
-	rejectionTime = time.Second
-)
+// maxLogDirsOpen is the deadline of a repeated request, whose response shows that the disk has recovered.
+const maxLogDirsOpen = 7 * 24 * time.Hour
 
 // logDirsRequest is a running DescribeLogDirs request.
 type logDirsRequest struct {
@@ -32,14 +23,14 @@ type logDirsRequest struct {
 }
 
 // requestLogDirs avoids using up the threads of a broker with a hung disk, where each request blocks one. After a
-// timeout, the next request outlasts ctx on a connection of its own, until the [LogDirsLimit] allows another one.
+// timeout, the next request outlasts ctx on a connection of its own, until the [ThreadLimit] allows another one.
 func (c *Client) requestLogDirs(ctx context.Context, n Node) (*kmsg.DescribeLogDirsResponse, error) {
 	b, err := c.broker(n)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", n, err)
 	}
 	open := b.openLogDirs.Load()
-	unanswered, err := c.opts.LogDirsLimit.check(n.ID)
+	unanswered, err := c.opts.ThreadLimit.Check(DiskUsage, n.ID)
 	if err != nil && !c.hasMoved(n, open) {
 		return nil, fmt.Errorf("%s: %w", n, err)
 	}
@@ -49,9 +40,9 @@ func (c *Client) requestLogDirs(ctx context.Context, n Node) (*kmsg.DescribeLogD
 	}
 	// Another server has the broker's address now.
 	if err != nil {
-		c.opts.LogDirsLimit.set(n.ID, cluster.Unanswered{})
+		c.opts.ThreadLimit.Reset(DiskUsage, n.ID)
 	}
-	if unanswered.Count == 0 {
+	if unanswered == 0 {
 		return c.sendLogDirs(ctx, b, n, &logDirsRequest{conn: b.requestConn})
 	}
 	return c.repeatLogDirs(ctx, b, n)
@@ -97,24 +88,10 @@ func (c *Client) sendLogDirs(ctx context.Context, b *brokerState, n Node, r *log
 		if err := conn.prepare(request, versionRange{newest: 5}); err != nil {
 			return nil, err
 		}
-		limit := c.opts.LogDirsLimit
-		before, err := limit.check(n.ID)
-		if err != nil {
-			return nil, err
-		}
-		sent := time.Now()
-		limit.set(n.ID, cluster.Unanswered{Count: before.Count + 1, First: cmp.Or(before.First, sent), Last: sent})
-		r.sentTo.Store(new(conn.socket.RemoteAddr()))
-		response, err := conn.send(request)
-		switch {
-		case err == nil:
-			limit.set(n.ID, cluster.Unanswered{})
-		case ctx.Err() != nil, c.ctx.Err() != nil, Status(err) == cluster.BrokerTimeout:
-			// evenkeel has given up, however soon.
-		case time.Since(sent) < rejectionTime:
-			limit.set(n.ID, before)
-		}
-		return response, err
+		return sendWithinLimit(ctx, c, DiskUsage, n.ID, func() (kmsg.Response, error) {
+			r.sentTo.Store(new(conn.socket.RemoteAddr()))
+			return conn.send(request)
+		})
 	})
 	dirs, _ := response.(*kmsg.DescribeLogDirsResponse)
 	return dirs, err

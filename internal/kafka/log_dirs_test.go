@@ -88,8 +88,8 @@ func testLogDirsWaitEnds(t *testing.T, dialHangs bool) {
 	}
 }
 
-// TestLogDirsLimit has a broker that closes each connection instead of responding, and a new client for each request.
-func TestLogDirsLimit(t *testing.T) {
+// TestThreadLimit has a broker that closes each connection instead of responding, and a new client for each request.
+func TestThreadLimit(t *testing.T) {
 	for delay, want := range map[time.Duration]int32{0: 24, 2 * time.Second: maxUnanswered, 10 * time.Minute: maxUnanswered} {
 		fakenet.Test(t, func(t *testing.T) {
 			var received atomic.Int32
@@ -98,12 +98,12 @@ func TestLogDirsLimit(t *testing.T) {
 				time.Sleep(delay)
 				return fakeResponse{close: true}
 			})
-			var limit LogDirsLimit
+			var limit ThreadLimit
 			for i := range 24 {
-				c := NewClient(Options{Dial: fakenet.Dial, LogDirsLimit: &limit})
+				c := NewClient(Options{Dial: fakenet.Dial, ThreadLimit: &limit})
 				_, err := c.LogDirs(t.Context(), f.node(0))
 				c.Close()
-				if i == 2 && errors.Is(err, ErrLogDirsWithheld) != (delay > 0) {
+				if i == 2 && errors.Is(err, ErrWithheld) != (delay > 0) {
 					t.Errorf("closed after %v: got %v within the first hour", delay, err)
 				}
 				time.Sleep(20 * time.Minute)

@@ -49,7 +49,9 @@ func (c *Client) Produce(ctx context.Context, n Node, topic string, partition in
 		default:
 			request.AddMessage(topic, partition, &sarama.Message{Key: key, Value: value})
 		}
-		response, err := conn.broker.Produce(request)
+		response, err := sendWithinLimit(ctx, c, DiskWrite, n.ID, func() (*sarama.ProduceResponse, error) {
+			return conn.broker.Produce(request)
+		})
 		if err != nil {
 			return 0, conn.redact(err)
 		}

@@ -1,6 +1,7 @@
 package probe
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -17,6 +18,11 @@ type broker struct {
 	pending      int             // attempts
 	ackTimes     []time.Duration // the last ones
 	hangs        bool            // whether it accepted nothing when it responded last
+
+	// turn is full during a write. A broker that leads several partitions gets their records one by one.
+	turn chan struct{}
+	// lastSent is the latest record that may have reached the broker.
+	lastSent *record
 }
 
 // typicalRecords is how many records AckTime follows from. It is their third quartile, because a slow disk may delay
@@ -49,8 +55,13 @@ func (p *Prober) Report(s *cluster.Snapshot) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for i := range s.Brokers {
-		if b := p.brokers[s.Brokers[i].ID]; b != nil {
-			s.Brokers[i].EndToEnd = b.report(s.Finished)
+		now := &s.Brokers[i]
+		if b := p.brokers[now.ID]; b != nil {
+			now.EndToEnd = b.report(s.Finished)
+		}
+		if p.isWithheld(now.ID) {
+			now.EndToEnd = cmp.Or(now.EndToEnd, &cluster.EndToEnd{})
+			now.EndToEnd.IsWithheld = true
 		}
 	}
 	s.Probing = p.coverage(s)
@@ -89,17 +100,24 @@ func (p *Prober) forgetUnreachable(s *cluster.Snapshot) {
 	}
 }
 
-// writeTimeout returns how long a broker may take to answer a write. Each write to a disk that hangs takes one of the
-// broker's threads until the disk works again, even if the connection is closed, and without threads the broker
-// answers nobody. So only the first write ends soon, in case its connection is at fault.
-func (p *Prober) writeTimeout(id int32) time.Duration {
-	timeout := writeTimeout
+func (p *Prober) isWithheld(id int32) bool {
+	_, err := p.opts.Client.ThreadLimit.Check(kafka.DiskWrite, id)
+	return err != nil
+}
+
+func (p *Prober) hasUnanswered(id int32) bool {
+	unanswered, _ := p.opts.Client.ThreadLimit.Check(kafka.DiskWrite, id)
+	return unanswered > 0
+}
+
+// noteRecovery resumes writing once a broker serves the last record that it was sent. After a long hang, this is the
+// only sign that the write has completed, because Kafka has closed its connection as idle.
+func (p *Prober) noteRecovery(id int32, read *record) {
 	p.of(id, func(b *broker) {
-		if !b.waitingSince.IsZero() && time.Since(b.waitingSince) >= writeTimeout {
-			timeout = maxHang
+		if read != nil && read == b.lastSent {
+			p.opts.Client.ThreadLimit.Reset(kafka.DiskWrite, id)
 		}
 	})
-	return timeout
 }
 
 func (p *Prober) of(id int32, change func(b *broker)) {
@@ -107,7 +125,7 @@ func (p *Prober) of(id int32, change func(b *broker)) {
 	defer p.mu.Unlock()
 	b := p.brokers[id]
 	if b == nil {
-		b = &broker{}
+		b = &broker{turn: make(chan struct{}, 1)}
 		p.brokers[id] = b
 	}
 	change(b)

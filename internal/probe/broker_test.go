@@ -15,34 +15,6 @@ import (
 
 var alwaysActive = Options{IsActive: func() bool { return true }}
 
-// TestWriteTimeout checks that only the first write to a broker that hangs is given up soon.
-func TestWriteTimeout(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		p := New(alwaysActive)
-		for _, step := range []struct {
-			name string
-			want time.Duration
-			err  error
-		}{
-			{"the broker works", writeTimeout, nil},
-			{"it hangs", writeTimeout, os.ErrDeadlineExceeded},
-			{"it still hangs", maxHang, os.ErrDeadlineExceeded},
-			{"it has recovered", maxHang, nil},
-			{"it works again", writeTimeout, nil},
-		} {
-			started := p.begin(1)
-			timeout := p.writeTimeout(1)
-			if timeout != step.want {
-				t.Errorf("%s: got %v, want %v", step.name, timeout, step.want)
-			}
-			if step.err != nil {
-				time.Sleep(timeout)
-			}
-			p.finish(1, started, time.Since(started), step.err)
-		}
-	})
-}
-
 // TestUnreachable checks which brokers still accept nothing when they respond again.
 func TestUnreachable(t *testing.T) {
 	for name, c := range map[string]struct {

@@ -3,6 +3,7 @@
 package probe
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"log/slog"
@@ -51,6 +52,7 @@ type Prober struct {
 
 // New returns a prober, which does nothing until Start.
 func New(opts Options) *Prober {
+	opts.Client.ThreadLimit = cmp.Or(opts.Client.ThreadLimit, new(kafka.ThreadLimit))
 	return &Prober{
 		opts:      opts,
 		client:    kafka.NewClient(opts.Client),

@@ -132,7 +132,7 @@ func (s *session) write(ctx context.Context, client *kafka.Client, to *leader, p
 	s.mu.Unlock()
 	s.prober.of(to.ID, func(b *broker) { b.totals.Sent++ })
 	for delay := minRetryDelay; ; delay = min(2*delay, maxRetryDelay) {
-		if to != nil && s.attempt(client, to, partition, sent) {
+		if to != nil && s.attemptInTurn(client, to, partition, sent) {
 			return
 		}
 		if time.Since(sent.sent) > maxRetries || !timeouts.Sleep(ctx, delay) {
@@ -142,11 +142,38 @@ func (s *session) write(ctx context.Context, client *kafka.Client, to *leader, p
 	}
 }
 
+// attemptInTurn waits for the broker's other writes. After an unanswered write it keeps the turn until it gets a
+// response, because the response to a write to another disk would reset the broker's [kafka.ThreadLimit].
+func (s *session) attemptInTurn(client *kafka.Client, to *leader, partition int32, sent *record) (done bool) {
+	var turn chan struct{}
+	s.prober.of(to.ID, func(b *broker) { turn = b.turn })
+	select {
+	case turn <- struct{}{}:
+		defer func() { <-turn }()
+	case <-to.ctx.Done():
+		return false
+	}
+	for {
+		if !s.prober.isWithheld(to.ID) && s.attempt(client, to, partition, sent) {
+			return true
+		}
+		if !s.prober.hasUnanswered(to.ID) || !timeouts.Sleep(to.ctx, interval) {
+			return false
+		}
+	}
+}
+
 // attempt sends a record once. It returns false if the record should be sent again.
 func (s *session) attempt(client *kafka.Client, to *leader, partition int32, sent *record) (done bool) {
 	p := s.prober
 	started := p.begin(to.ID)
-	ctx, cancel := context.WithTimeout(to.ctx, p.writeTimeout(to.ID))
+	p.of(to.ID, func(b *broker) { b.lastSent = sent })
+	// Only the first write ends soon, in case its connection is at fault.
+	timeout := writeTimeout
+	if p.hasUnanswered(to.ID) {
+		timeout = maxHang
+	}
+	ctx, cancel := context.WithTimeout(to.ctx, timeout)
 	defer cancel()
 	offset, err := client.Produce(ctx, to.Node, s.topic.Name, partition, key(sent.number), s.records[partition].value(sent.number))
 	if err != nil && to.ctx.Err() != nil {
@@ -208,6 +235,7 @@ func (s *session) read(client *kafka.Client, partition int32, from int64) (next 
 			found := s.records[partition].observe(m.Offset, m.Value)
 			s.mu.Unlock()
 			s.prober.count(found, time.Now())
+			s.prober.noteRecovery(l.ID, found.read)
 			if found.again {
 				return next, nil
 			}

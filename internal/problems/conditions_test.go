@@ -84,3 +84,23 @@ func TestRestartInClusterOfTwo(t *testing.T) {
 		{"the other is behind", func(_ *cluster.Snapshot, p *cluster.Partition) { p.ISR = []int32{1} }, []string{"!" + outage}},
 	})
 }
+
+func TestLogCleanerNeedsLargeLog(t *testing.T) {
+	for logs, want := range map[cluster.TopicLogs]string{
+		{}: "^If",
+		{Replicas: 1, LargestBytes: largeOffsetsLog - 1}:         "^$",
+		{Replicas: 1, LargestBytes: largeOffsetsLog, Largest: 7}: "^Check.*offsets-7",
+	} {
+		b := &cluster.Broker{LogDirs: []cluster.LogDir{{Logs: map[string]cluster.TopicLogs{cluster.OffsetsTopic: logs}}, {}}}
+		clustertest.WantText(t, checkLogCleaner(b).Flat().String(), want)
+	}
+}
+
+func TestProbeLeadership(t *testing.T) {
+	s := &cluster.Snapshot{Probing: &cluster.Probing{}}
+	p := clustertest.Part(0, []int32{1, 2, 3}, 3, []int32{2, 3})
+	clustertest.Equal(t, "out of sync", returnLeadership(s, &p, 1).Steps[0].ID, "await probe leader")
+	clustertest.Equal(t, "in sync", returnLeadership(s, &p, 2).Steps[0].ID, "allow probe election")
+	s.Probing.ElectionErr = cluster.ErrPaused
+	clustertest.Equal(t, "paused", returnLeadership(s, &p, 2).Steps[0].ID, "await resume")
+}

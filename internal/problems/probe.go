@@ -25,14 +25,23 @@ func (d *detector) checkWrites(b *cluster.Broker) {
 	p.Advice.Add(d.checkRestart(b.ID), advice.Do("restart broker", "Restart broker %d.", b.ID), d.keepData())
 	p.Effects = slices.Insert(p.Effects, 0, cluster.Effect{Text: "clients cannot write to the partitions led by this broker"})
 	p.setCause("rejected", b.EndToEnd.Err)
+	if b.EndToEnd.IsWithheld {
+		p.Reason = cluster.JoinReasons(p.Reason, writesWithheld)
+		p.Advice.Add(advice.Or(resumeProbe))
+	}
 }
+
+const writesWithheld = "the probe is holding back its writes, because each unanswered one can block an I/O thread"
+
+var resumeProbe = advice.Do("resume probe", "If the disk has recovered but the probe has not resumed, see docs/disks.md#hung-disks.")
 
 func isProbed(b *cluster.Broker) bool { return !b.IsDown() && b.EndToEnd != nil && b.Probe.Answered() }
 
 func (d *detector) seesWrites(b *cluster.Broker) bool {
 	// The probe was switched off, or another instance has taken it over.
 	hasStopped := d.snapshot.Components != nil && d.snapshot.Probing == nil
-	return hasStopped || b.IsDown() || isProbed(b) || !slices.Contains(d.snapshot.ProbedBrokers(), b)
+	isWriting := isProbed(b) && !b.EndToEnd.IsWithheld
+	return hasStopped || b.IsDown() || isWriting || !slices.Contains(d.snapshot.ProbedBrokers(), b)
 }
 
 func (d *detector) seesSlowWrites(p *cluster.Problem) bool {

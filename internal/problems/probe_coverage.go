@@ -2,6 +2,7 @@ package problems
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -65,14 +66,28 @@ func (d *detector) explainProbe(p *finding, b *cluster.Broker) {
 		p.setCause("no partition", s.Probing.TopicErr)
 	case partition.Leader != b.ID:
 		p.Reason = fmt.Sprintf("broker %d is not currently the leader for its partition in topic %s", b.ID, topic)
-		p.Advice = advice.Do("await probe leader", "Wait for broker %d to catch up. If leader elections are paused, also wait for them to resume. "+
-			"To move leadership back to this broker, evenkeel needs Kafka 2.2 or later and ALTER permission on the cluster. "+
-			"To have Kafka move leadership back instead, set auto.leader.rebalance.enable=true on the brokers.", b.ID)
+		p.Advice = returnLeadership(s, partition, b.ID)
 		p.setCause("not leader", s.Probing.ElectionErr)
 		// After a restart, the broker has to catch up, and Kafka looks for preferred leaders every five minutes.
 		p.Tolerated = cluster.CatchUpPeriod
+	case b.EndToEnd != nil && b.EndToEnd.IsWithheld:
+		p.Reason = writesWithheld
+		p.Advice = advice.Join(advice.Do("check hung disk", "Check broker %d for a hung disk.", b.ID), resumeProbe)
 	default:
 		d.explainRecords(p, partition, cmp.Or(b.EndToEnd, &cluster.EndToEnd{}))
+	}
+}
+
+// returnLeadership returns what it takes for a broker to lead its probe partition again.
+func returnLeadership(s *cluster.Snapshot, partition *cluster.Partition, broker int32) advice.Advice {
+	switch {
+	case !partition.InISR(broker):
+		return advice.Do("await probe leader", "Wait for broker %d to catch up.", broker)
+	case errors.Is(s.Probing.ElectionErr, cluster.ErrPaused):
+		return advice.Do("await resume", "Leader elections are paused. The probe will check broker %d again once they resume.", broker)
+	default:
+		return advice.Do("allow probe election", "To move leadership back to broker %d, evenkeel needs Kafka 2.2 or later and ALTER permission on the cluster. "+
+			"To have Kafka move leadership back instead, set auto.leader.rebalance.enable=true on the brokers.", broker)
 	}
 }
 

@@ -127,6 +127,7 @@ func TestUnprobed(t *testing.T) {
 			[]cluster.Partition{clustertest.Part(0, all, 1, all[:1])}, cluster.EndToEnd{Err: sarama.ErrNotEnoughReplicas},
 		},
 		"configuration for topic probe": {[]cluster.Partition{led}, cluster.EndToEnd{Err: sarama.ErrInvalidRecord}},
+		"hung-disks":                    {[]cluster.Partition{led}, cluster.EndToEnd{IsWithheld: true}},
 		"broker's log":                  {partitions: []cluster.Partition{led}},
 	} {
 		s := clustertest.NewSnapshot(0, clustertest.Metadata(), clustertest.Alive(1))
@@ -141,4 +142,20 @@ func TestUnprobed(t *testing.T) {
 			t.Errorf("got %+v, want an alert and the action %s", current, want)
 		}
 	}
+}
+
+func TestWithheldWritesResolveNothing(t *testing.T) {
+	var tracker Tracker
+	poll := func(records cluster.EndToEnd) *cluster.Problem {
+		s := clustertest.InRacks("-", clustertest.OnBrokers("t", 1, 1))
+		s.Broker(1).EndToEnd = &records
+		s.Problems, _, _ = tracker.Update(s)
+		return s.Problem(cluster.KindWrites.OfBroker(1))
+	}
+	for _, isWithheld := range []bool{false, true} {
+		p := poll(cluster.EndToEnd{Waiting: time.Minute, IsWithheld: isWithheld})
+		clustertest.Equal(t, "says how to resume", p.Advice.Has("resume probe"), isWithheld)
+	}
+	clustertest.Equal(t, "open after a reload", poll(cluster.EndToEnd{IsWithheld: true}) != nil, true)
+	clustertest.Equal(t, "open after a write", poll(cluster.EndToEnd{}) != nil, false)
 }

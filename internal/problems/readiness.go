@@ -32,7 +32,7 @@ func (d *detector) checkReady(b *cluster.Broker) {
 			Key:     cluster.KindNotReady.OfBroker(b.ID),
 			Text:    b.Name() + " is not serving some partitions that it leads",
 			Effects: []cluster.Effect{{Text: "consumers cannot look up offsets for these partitions, and other requests may fail too"}},
-			Advice:  advice.Do("check broker log", "Look for the cause of the error in the broker's log (server.log)."),
+			Advice:  advice.Do("check broker log", "Look for the cause of the error in the log of broker %d (server.log).", b.ID),
 			Detail:  faults[i].Err.Error(),
 		}}
 		p.Key.Item = string(source)
@@ -43,8 +43,8 @@ func (d *detector) checkReady(b *cluster.Broker) {
 		if errors.Is(faults[i].Err, kafka.ErrLoading) {
 			p.because("the broker is still loading the groups from "+cluster.OffsetsTopic, cluster.ClaimLoadingGroups)
 			p.Advice = advice.Join(
-				advice.Do("await loading", "Wait for the broker to finish loading the groups."),
-				advice.Do("check log cleaner", "If the offsets topic is large, check that the log cleaner is running (log-cleaner.log)."),
+				advice.Do("await loading", "Wait for broker %d to finish loading the groups.", b.ID),
+				checkLogCleaner(b),
 				advice.Warn("keep loading", "If you restart the broker, loading starts over."),
 			)
 		}
@@ -57,6 +57,26 @@ func (d *detector) checkReady(b *cluster.Broker) {
 		default:
 			d.addEarly(p)
 		}
+	}
+}
+
+// largeOffsetsLog is five segments of the default size. A working log cleaner usually leaves one or two.
+const largeOffsetsLog = 500 << 20
+
+// checkLogCleaner returns no step if the broker's partitions of the offsets topic are known to be small.
+func checkLogCleaner(b *cluster.Broker) advice.Advice {
+	var logs cluster.TopicLogs
+	for _, dir := range b.LogDirs {
+		logs.Add(dir.Logs[cluster.OffsetsTopic])
+	}
+	switch {
+	case logs.Replicas == 0:
+		return advice.Do("check log cleaner", "If the offsets topic is large, check that the log cleaner of broker %d is running (log-cleaner.log).", b.ID)
+	case logs.LargestBytes >= largeOffsetsLog:
+		return advice.Do("check log cleaner", "Check that the log cleaner of broker %d is running (log-cleaner.log): %s-%d has grown to %s.",
+			b.ID, cluster.OffsetsTopic, logs.Largest, cluster.Size(logs.LargestBytes))
+	default:
+		return advice.Advice{}
 	}
 }
 

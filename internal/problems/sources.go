@@ -234,7 +234,7 @@ func (p *finding) explainError(err error) {
 		p.Effects = []cluster.Effect{{Text: "the controllers could lose their quorum unnoticed"}}
 		p.Advice = advice.Do("grant", "Grant ALTER on the cluster to evenkeel's user until the migration is complete. "+
 			"Until then, check that a majority of the controllers are running before you restart any server.")
-	case errors.Is(err, kafka.ErrLogDirsWithheld):
+	case errors.Is(err, kafka.ErrWithheld):
 		p.Reason = cluster.JoinReasons(p.Reason, "evenkeel is holding back its disk requests, because each unanswered one can block an I/O thread")
 		p.Advice = advice.Do("check hung disk", "Check the broker for a hung disk. To resume the requests after it has recovered, see docs/disks.md#hung-disks.")
 	case errors.Is(err, kafka.ErrIncomplete):

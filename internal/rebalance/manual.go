@@ -6,6 +6,7 @@ import (
 	"runtime/debug"
 	"time"
 
+	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/requests"
 )
 
@@ -36,7 +37,7 @@ func (r *Runner) CheckPause(ctx context.Context) error {
 		return fmt.Errorf("read whether elections are paused: %w", err)
 	}
 	if requests.IsActive(state.Paused, time.Now()) {
-		return fmt.Errorf("elections are paused %s", state.Paused)
+		return fmt.Errorf("%w %s", cluster.ErrPaused, state.Paused)
 	}
 	return nil
 }

@@ -3,7 +3,11 @@
 package acceptance
 
 import (
+	"fmt"
+	"os/exec"
+	"strings"
 	"testing"
+	"time"
 
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
@@ -21,4 +25,34 @@ func TestPollingWithoutZooKeeper(t *testing.T) {
 	failed, err := c.TryProduce(ctx, []string{"test"})
 	must(t, err)
 	must(t, failed["test"])
+}
+
+// TestProbeLeavesThreads hangs the disk of a broker that closes idle connections soon, so that no request stays open.
+func TestProbeLeavesThreads(t *testing.T) {
+	t.Parallel()
+	c := testbed.StartT(t, testbed.Spec{
+		Kafka: "4.4.0", Brokers: 1, HangingDisks: true,
+		Properties: map[string]string{"num.io.threads": "8", "connections.max.idle.ms": "20000"},
+	})
+	must(t, c.CreateTopic(t.Context(), "test", [][]int32{{0}}))
+	p := start(t, probeConfig(t, c))
+	p.waitForMetrics("the broker is probed", 2*time.Minute, isProbed(0))
+	must(t, c.Broker(0).HangFileSystem())
+	p.awaitProblem("holding back its writes", true, 2*time.Minute)
+	p.awaitProblem("holding back its disk requests", true, 5*time.Minute)
+	for range 3 {
+		p.waitForPolls(10)
+	}
+	stacks, err := exec.CommandContext(t.Context(), "jstack", fmt.Sprint(c.Broker(0).PID())).Output()
+	must(t, err)
+	for _, handler := range []string{"handleProduceRequest", "handleDescribeLogDirsRequest"} {
+		if blocked := strings.Count(string(stacks), "KafkaApis."+handler+"("); blocked != 2 {
+			t.Errorf("%d threads are in %s, want 2", blocked, handler)
+		}
+	}
+	t.Logf("%d of 8 threads are busy", strings.Count(string(stacks), "KafkaApis.handle("))
+	must(t, c.Broker(0).RecoverDisk())
+	p.awaitProblem(acceptsNothing, false, 2*time.Minute)
+	must(t, c.Broker(0).Restart(t.Context()))
+	p.waitForMetrics("disk requests have resumed", 3*time.Minute, `evenkeel_collector_success{collector="disks"} 1`)
 }

@@ -162,7 +162,10 @@ func (s *Server) hangingFile() string { return s.log + ".hanging" }
 // requests that write nothing. It requires Spec.HangingDisks.
 func (s *Server) HangDisk() error { return os.WriteFile(s.hangingFile(), nil, 0o644) }
 
-// RecoverDisk undoes HangDisk.
+// HangFileSystem is like HangDisk, but also blocks DescribeLogDirs in Kafka 3.3 and later.
+func (s *Server) HangFileSystem() error { return os.WriteFile(s.hangingFile(), []byte("all"), 0o644) }
+
+// RecoverDisk undoes HangDisk and HangFileSystem.
 func (s *Server) RecoverDisk() error { return os.Remove(s.hangingFile()) }
 
 // LogDirs returns the directories in a broker's log.dirs.

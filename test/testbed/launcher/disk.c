@@ -1,12 +1,15 @@
 /*
  * LD_PRELOAD library that makes writes to the logs of topics wait while the
- * file named by EVENKEEL_DISK exists, as on a disk that hangs.
+ * file named by EVENKEEL_DISK exists, as on a disk that hangs. If that file
+ * is not empty, queries for the free space wait too.
  */
 #define _GNU_SOURCE
 #include <dlfcn.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
+#include <sys/statvfs.h>
 #include <sys/types.h>
 #include <sys/uio.h>
 #include <unistd.h>
@@ -46,4 +49,17 @@ ssize_t writev(int fd, const struct iovec *data, int count) {
     }
     wait_for_disk(fd);
     return real(fd, data, count);
+}
+
+int statvfs64(const char *path, struct statvfs64 *space) {
+    static int (*real)(const char *, struct statvfs64 *);
+    if (!real) {
+        real = (int (*)(const char *, struct statvfs64 *))dlsym(RTLD_NEXT, "statvfs64");
+    }
+    const char *hanging = getenv("EVENKEEL_DISK");
+    struct stat file;
+    while (hanging && !stat(hanging, &file) && file.st_size > 0) {
+        usleep(20000);
+    }
+    return real(path, space);
 }
