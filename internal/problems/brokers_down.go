@@ -108,8 +108,8 @@ const fastestRestart = 10 * time.Second
 
 // isShuttingDown reports whether a broker without a listener is still the process that began a controlled shutdown.
 func isShuttingDown(s *cluster.Snapshot, b *cluster.Broker) bool {
-	r, found := cluster.LastRestart(s, cluster.NodeName(b.ID))
-	return found && !r.IsSuspect && s.Finished.Sub(r.Stopped) < fastestRestart && lacksListener(s, b)
+	r, _ := cluster.LastRestart(s, cluster.NodeName(b.ID))
+	return !r.IsSuspect && s.Finished.Sub(r.Stopped) < fastestRestart && lacksListener(s, b)
 }
 
 // finishStart does not rule out the way to the controllers: a node can copy the log and still find none to register with.

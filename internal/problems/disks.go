@@ -94,7 +94,7 @@ func (d *detector) checkSpace(b *cluster.Broker, disk *cluster.Disk) {
 func (d *detector) explainFullDisks(p *finding, brokers ...cluster.Broker) {
 	var disks []string
 	for _, old := range d.before.Problems() {
-		if old.Key.Kind != cluster.KindDisk || old.State != diskNearlyFull {
+		if old.State != diskNearlyFull {
 			continue
 		}
 		id := brokerID(old.Key.Subject)

@@ -276,3 +276,18 @@ func TestInternalTopics(t *testing.T) {
 	s.HiddenTopics = true
 	clustertest.WantText(t, describeRisks(newRisks(), s), "!cannot create")
 }
+
+func TestTransactionLogNeedsBrokers(t *testing.T) {
+	const log = "__transaction_state"
+	for _, c := range []struct {
+		topic  string
+		factor int
+		want   string
+	}{{"t", 2, "min.isr=1"}, {"t", 1, "!cannot create"}, {log, 2, "!cannot create"}} {
+		s := clustertest.InRacks("-", clustertest.OnBrokers(c.topic, 1, 1))
+		s.ReplicationFactors = map[string]int{log: c.factor}
+		clustertest.WantText(t, describeRisks(newRisks(), s), c.want)
+	}
+	all, _, _ := newRisks().Update(clustertest.InRacks("-"))
+	clustertest.WantText(t, all[len(all)-1].Note, "Not checked")
+}

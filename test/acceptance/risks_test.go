@@ -3,6 +3,7 @@
 package acceptance
 
 import (
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -332,6 +333,38 @@ func TestRiskCommands(t *testing.T) {
 			}
 		}
 	})
+}
+
+// TestRiskInternalTopic gives a single broker Kafka's defaults, and then the settings that evenkeel suggests.
+func TestRiskInternalTopic(t *testing.T) {
+	t.Parallel()
+	ctx := t.Context()
+	c := watchCluster(t, testbed.Spec{Kafka: "4.4.0", Brokers: 1, Properties: map[string]string{
+		"offsets.topic.replication.factor":         "3",
+		"transaction.state.log.replication.factor": "3",
+		"transaction.state.log.min.isr":            "2",
+	}})
+	c.create("orders", 1, 0)
+	finding := c.awaitRepair(cluster.RiskInternalTopic, time.Minute).Finding
+	t.Logf("%s\nwhy: %s\n%s", finding.Text, finding.Reason, finding.Steps)
+	soon, cancel := context.WithTimeout(ctx, 15*time.Second)
+	defer cancel()
+	if _, err := c.StartTransactions(soon, "early"); err == nil {
+		t.Error("transactions work before the fix")
+	}
+
+	settings := regexp.MustCompile(`[a-z.]+=\d+`).FindAllString(finding.Steps[0].Text, -1)
+	properties, err := os.ReadFile(c.Broker(0).PropertiesFile())
+	must(t, err)
+	writeConfig(t, c.Broker(0).PropertiesFile(), string(properties)+"\n"+strings.Join(settings, "\n"))
+	must(t, c.Broker(0).Restart(ctx))
+	must(t, c.CommitOffset(ctx, "billing", "orders", 0, 0))
+	producer, err := c.StartTransactions(ctx, "biller")
+	must(t, err)
+	must(t, producer.Begin())
+	must(t, producer.Send(ctx, "orders", 0, 1))
+	must(t, producer.Commit(ctx))
+	c.await(cluster.RiskInternalTopic, false, time.Minute)
 }
 
 func (c *riskyCluster) repairStalledMove() {
