@@ -51,7 +51,7 @@ type Cluster struct {
 	Owners    Owners     `yaml:"owners"`
 	Shard     Shard      `yaml:"-"` // from a flag, because instances share the file
 	// SharesState is true if a server joins the Kafka group in every mode. It comes from a flag.
-	SharesState bool `yaml:"-"`
+	SharesState bool `yaml:"-" digest:"omitzero"`
 	// AlertOverrides are those of all clusters, from Alerts.
 	AlertOverrides map[string]AlertOverride `yaml:"-"`
 	// ExternalURL is that of Web.
@@ -70,7 +70,7 @@ type Kafka struct {
 	// LogDirCapacity is the size of each log directory's disk, for brokers that do not report it; 0 if unknown.
 	LogDirCapacity Bytes `yaml:"log_dir_capacity"`
 	// SkipLogDirs turns off the requests for disk usage.
-	SkipLogDirs bool `yaml:"skip_log_dirs"`
+	SkipLogDirs bool `yaml:"skip_log_dirs" digest:"omitzero"`
 	TLS         TLS  `yaml:"tls"`
 	SASL        SASL `yaml:"sasl"`
 }

@@ -13,6 +13,8 @@ import (
 
 // Digest returns a hash of the settings that decide what evenkeel finds in a cluster. They include passwords, so the
 // hash must not leave the host.
+//
+// A command may compare it with the hash of another release, so a new field needs the digest:"omitzero" tag.
 func Digest(c Cluster) string {
 	c.ExternalURL = ""
 	c.SharesState = false
@@ -37,7 +39,7 @@ func writeValue(w io.Writer, v reflect.Value) {
 		}
 	case reflect.Struct:
 		for i := range v.NumField() {
-			writeValue(w, v.Field(i))
+			writeField(w, v.Type().Field(i), v.Field(i))
 		}
 	case reflect.Slice, reflect.Array:
 		for i := range v.Len() {
@@ -59,4 +61,14 @@ func writeValue(w io.Writer, v reflect.Value) {
 		fmt.Fprint(w, v)
 	}
 	fmt.Fprint(w, ";")
+}
+
+func writeField(w io.Writer, field reflect.StructField, v reflect.Value) {
+	if field.Tag.Get("digest") == "omitzero" {
+		if v.IsZero() {
+			return
+		}
+		fmt.Fprint(w, field.Name)
+	}
+	writeValue(w, v)
 }

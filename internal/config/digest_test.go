@@ -24,6 +24,7 @@ func TestDigest(t *testing.T) {
 		brokers + "owners: [{name: o, groups: ^a}]",
 		brokers + "rebalance: {mode: auto, windows: [{cron: '0 2 * * *', duration: 1h}]}",
 		brokers + "rebalance: {mode: auto, windows: [{cron: '0 3 * * *', duration: 1h}]}",
+		`kafka: {brokers: ["k:9092"], skip_log_dirs: true}`,
 		`kafka: {brokers: ["k:9092"], sasl: {mechanism: PLAIN, username: u, password: one, networks: [10.0.0.0/8]}}`,
 		`kafka: {brokers: ["k:9092"], sasl: {mechanism: PLAIN, username: u, password: two, networks: [10.0.0.0/8]}}`,
 	} {
@@ -35,5 +36,26 @@ func TestDigest(t *testing.T) {
 			t.Errorf("%s has the same digest as %s", keys, other)
 		}
 		seen[got] = keys
+	}
+}
+
+// If the digest changes, the commands of one release no longer ask a running instance of another.
+func TestReleasedDigest(t *testing.T) {
+	cfg, err := Parse("test.yml", []byte(`
+clusters:
+  - name: a
+    kafka: {brokers: ["k:9092"]}
+    zookeeper: {servers: ["z:2181"]}
+    groups: {objectives: [{match: a, max_lag: 1m}]}
+    topics: {objectives: [{match: a, max_silence: 1h}]}
+    owners: [{name: o, groups: ^a}]
+    risks: {accept: [{kind: rack_loss}]}
+`))
+	if err != nil {
+		t.Fatal(err)
+	}
+	const want = "90e70c3a307c1bc9a1de34a3dea037532b7101887a84b79d8ebe5dd5ac587b2a"
+	if got := Digest(cfg.Clusters[0]); got != want {
+		t.Errorf("got %s, want %s as in 0.6.0", got, want)
 	}
 }
