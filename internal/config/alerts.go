@@ -39,7 +39,7 @@ type AlertOverride struct {
 	Threshold *float64          `yaml:"threshold"`
 	Labels    map[string]string `yaml:"labels"` // added, or replaced
 	// Annotations take precedence over all others of the same name.
-	Annotations map[string]string `yaml:"annotations"`
+	Annotations map[string]string `yaml:"annotations" digest:"omitzero"`
 }
 
 // Alertmanager receives alerts.

@@ -50,11 +50,13 @@ clusters:
     topics: {objectives: [{match: a, max_silence: 1h}]}
     owners: [{name: o, groups: ^a}]
     risks: {accept: [{kind: rack_loss}]}
+    rebalance: {mode: auto, windows: [{cron: "0 2 * * *", duration: 1h}]}
+alerts: {overrides: {KafkaBrokerDown: {for: 5m}}}
 `))
 	if err != nil {
 		t.Fatal(err)
 	}
-	const want = "90e70c3a307c1bc9a1de34a3dea037532b7101887a84b79d8ebe5dd5ac587b2a"
+	const want = "182d131fb0fabf6c743462ee6fda42d0e4332b0d2b1908e4f5212b917b3e4144"
 	if got := Digest(cfg.Clusters[0]); got != want {
 		t.Errorf("got %s, want %s as in 0.6.0", got, want)
 	}
