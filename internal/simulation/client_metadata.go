@@ -201,10 +201,11 @@ func (c *client) Quorum(ctx context.Context, n kafka.Node) (*cluster.Quorum, err
 func (c *client) BrokerConfigs(ctx context.Context, n kafka.Node, _ ...string) (map[string]string, error) {
 	return request(ctx, c, n, DescribeConfigs, func(b *Broker) (map[string]string, error) {
 		settings := map[string]string{
-			"offsets.retention.minutes":    fmt.Sprint(int(c.OffsetsRetention.Minutes())),
-			"auto.leader.rebalance.enable": "false",
-			"process.roles":                "broker",
-			"transaction.max.timeout.ms":   "900000",
+			"offsets.retention.minutes":        fmt.Sprint(int(c.OffsetsRetention.Minutes())),
+			"auto.leader.rebalance.enable":     "false",
+			"offsets.topic.replication.factor": "1",
+			"process.roles":                    "broker",
+			"transaction.max.timeout.ms":       "900000",
 		}
 		if c.ReportsLagTime {
 			settings["replica.lag.time.max.ms"] = fmt.Sprint(max(c.ReplicaLagTime, 30*time.Second).Milliseconds())
