@@ -108,7 +108,7 @@ func overview() *dashboard.DashboardBuilder {
 			orange,
 			total(stuckGroups),
 		)).
-		WithPanel(problemTable(true).Height(9)).
+		WithPanel(problemTable(true).Height(12)).
 		WithPanel(grid("Clusters", "One row per cluster, with its worst problem. Click a name to see the cluster.", "State",
 			column{header: "Cluster", label: "kafka_cluster", config: link("cluster", "kafka_cluster", "${__value.raw}")},
 			column{header: "State", expr: worst(clusterStates), config: colored(mappings(clusterStates))},

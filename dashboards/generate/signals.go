@@ -106,7 +106,7 @@ func leaderImbalance() *timeseries.PanelBuilder {
 		"percentunit",
 		"broker {{broker}}",
 		`max by (broker) (kafka_broker_leader_imbalance_ratio{})`,
-	)), 0.1)
+	)), 0.1).Legend(peakLegend().SortBy("Max"))
 }
 
 func elections() *timeseries.PanelBuilder {
