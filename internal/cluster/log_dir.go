@@ -3,6 +3,7 @@ package cluster
 import (
 	"maps"
 	"slices"
+	"sort"
 	"time"
 )
 
@@ -143,7 +144,7 @@ func findReplica(b *Broker, name PartitionName) (size ReplicaSize, known bool) {
 	}
 	for i := range b.LogDirs {
 		sizes := b.LogDirs[i].Replicas
-		j, found := slices.BinarySearchFunc(sizes, name, ReplicaSize.Compare)
+		j, found := sort.Find(len(sizes), func(j int) int { return name.Compare(sizes[j].PartitionName) })
 		if found && sizes[j].Bytes >= size.Bytes {
 			size = sizes[j]
 			known = true
@@ -240,7 +241,7 @@ func LeaderLogs(s *Snapshot, t *Topic) (bytes, messages int64) {
 	isCounted := true
 	for i := range t.Partitions {
 		p := &t.Partitions[i]
-		size, known := findReplica(s.Broker(p.Leader), PartitionName{Topic: t.Name, Partition: p.ID})
+		size, known := findReplica(s.Broker(p.Leader), NameOf(t, p))
 		if !known {
 			return 0, 0
 		}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/evenkeel/evenkeel/internal/advice"
 )
@@ -20,7 +21,10 @@ func (p PartitionName) String() string { return p.Topic + "-" + strconv.Itoa(int
 
 // Compare sorts by topic and partition.
 func (p PartitionName) Compare(o PartitionName) int {
-	return cmp.Or(cmp.Compare(p.Topic, o.Topic), cmp.Compare(p.Partition, o.Partition))
+	if order := strings.Compare(p.Topic, o.Topic); order != 0 {
+		return order
+	}
+	return cmp.Compare(p.Partition, o.Partition)
 }
 
 // RestartImpact describes what would happen if some brokers and KRaft controllers were stopped now.

@@ -136,6 +136,10 @@ func (g *group) finish() {
 		m.setLogs(g.topics[i].Name, g.topics[i].logs)
 	}
 	maps.DeleteFunc(m.Logs, func(topic string, _ GroupLogs) bool { return g.isGone(topic) })
+	// Each poll would copy the empty map, which takes a kilobyte.
+	if len(m.Logs) == 0 {
+		m.Logs = nil
+	}
 	g.SavedGroup = m.savedGroup()
 	g.NextLossIsBySize = m.Logs[g.NextLossTopic].LosesBySize
 }
