@@ -80,7 +80,11 @@ func LacksZooKeeper(s *Snapshot, b *Broker) bool {
 // migrationDoubt returns why brokers may not learn what the controller decides. During a migration, it informs those
 // in ZooKeeper mode only after it has written a change to ZooKeeper.
 func (s *Snapshot) migrationDoubt() string {
-	usesZooKeeper := func(b Broker) bool { return b.Mode != ModeKRaft && !b.IsDown() }
+	usesZooKeeper := func(b Broker) bool {
+		// A broker that responds may have clients, even if the metadata does not show that it has returned.
+		mayServe := !b.IsDown() || b.Probe.Answered()
+		return mayServe && b.Mode != ModeKRaft
+	}
 	if !slices.ContainsFunc(s.Brokers, usesZooKeeper) || !s.Migration().IsRunning {
 		return ""
 	}
