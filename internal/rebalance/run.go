@@ -112,6 +112,11 @@ func (r *Runner) run(ctx context.Context, p Policy, d Decision) (*Run, error) {
 		return nil, fmt.Errorf("%w: nothing is left to elect", ErrBlocked)
 	}
 	w.addToJournal(finish)
+	// The next poll must not report a failure that was over before the run ended.
+	r.mu.Lock()
+	last := r.last
+	r.mu.Unlock()
+	r.Journal.markRepaired(last)
 	return &w.result, nil
 }
 
