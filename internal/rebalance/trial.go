@@ -253,6 +253,8 @@ func (w *run) awaitTrials(ctx context.Context, d Decision, s *cluster.Snapshot) 
 			err = cmp.Or(err, fmt.Errorf("%w: broker %d has not proved that it can lead", ErrBlocked, id))
 		case time.Since(l.Since) < cluster.TrialPeriod(s, id):
 			pause = min(pause, cluster.TrialPeriod(s, id)-time.Since(l.Since))
+		case time.Since(l.Since) < period:
+			pause = min(pause, period-time.Since(l.Since))
 		}
 	}
 	if err != nil || len(w.trials.awaited) == 0 {

@@ -201,7 +201,10 @@ func TestTrialIgnoresInternalTraffic(t *testing.T) {
 			g.scene.topics[1].Partitions[0].ISR = []int32{0, 1}
 			run, err := electByHand(t, g.startProcess(config.ModeOff))
 			if err != nil || run.Result != Success || run.Batches != 2 || (run.Seconds > cluster.MaxTrialPeriod.Seconds()) != isExcluded {
-				t.Errorf("excluded %t: %+v, %v", isExcluded, run, err)
+				t.Fatalf("excluded %t: %+v, %v", isExcluded, run, err)
+			}
+			if trial := g.asks()[1].at.Sub(g.asks()[0].at); trial > cluster.MaxTrialPeriod {
+				t.Errorf("excluded %t: the trial took %s", isExcluded, trial)
 			}
 		})
 	}
