@@ -104,6 +104,7 @@ func (h *history) recordCommit(g *group, t *topic, p *partition) {
 	p.history = &t.history.partitions[p.ID]
 	p.before = p.history.lastCommit
 	p.gap = p.history.sinceCommit(g.now)
+	p.wasReadInSlot = p.history.commits[g.slot] >= 0
 	hasChanged := p.history.record(g.slot, p.commit.Offset)
 	if t.offsets.ShareLags != nil {
 		hasChanged = t.history.recordShared(p.ID, g.slot, p.commit.Offset, shareLag(t.offsets, p.Partition)) || hasChanged

@@ -322,6 +322,23 @@ func TestLossDuringRestart(t *testing.T) {
 	}
 }
 
+// The first poll finds a stuck group before the log start. Retention deletes more, and then the group catches up.
+func TestLossRightAfterTheFirstPoll(t *testing.T) {
+	for pause, want := range map[time.Duration]int{interval / 4: 50, interval: 50, time.Hour: 0} {
+		f := newTrackerTest(t)
+		f.topic.Settings = cluster.TopicSettings{CleanupPolicy: "delete", RetentionTime: 30 * time.Minute}
+		f.end(0, 300)
+		f.topic.Partitions[0].Start = cluster.OffsetAt(200)
+		f.polls(windowSlots, nil)
+		f.restart()
+		f.poll()
+		f.now = f.now.Add(pause - interval)
+		f.topic.Partitions[0].Start = cluster.OffsetAt(250)
+		f.commits[0] = 300
+		clustertest.Equal(t, "lost after "+pause.String(), f.poll().Lost["t"], want)
+	}
+}
+
 // A group is on time before a gap in the observations. The first poll afterwards finds its commit, and the next one
 // finds that it has caught up.
 func TestLossDuringGap(t *testing.T) {

@@ -78,6 +78,8 @@ type partition struct {
 	// isReadable is true if the commit and the log offsets are known.
 	isReadable bool
 	hasChanged bool
+	// wasReadInSlot is true if an earlier poll of the current slot has read the commit.
+	wasReadInSlot bool
 	// before is the previous commit, and gap is for how long it had been the same.
 	before int64
 	gap    time.Duration

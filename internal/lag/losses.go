@@ -98,7 +98,8 @@ func (g *group) countLost(t *topic, p *partition) int64 {
 	// Since the previous poll, a lagging or slow group may have continued at the start of the log. After a gap in the
 	// observations, it may as well have read everything.
 	isRecent := g.observations > 1 && p.history.commits[g.previousSlot()] >= 0
-	if isRecent && p.before < p.Start.Int() && g.maySkip(t, p) && t.isLimited(p) {
+	wasJustRead := isRecent || p.wasReadInSlot
+	if wasJustRead && p.before < p.Start.Int() && g.maySkip(t, p) && t.isLimited(p) {
 		committed = p.before
 		start = p.Start
 	}
