@@ -1,6 +1,7 @@
 package rebalance
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -10,7 +11,8 @@ import (
 
 // observeLosses notes the brokers that have lost leadership again after an election, and returns
 // whether there were any.
-func observeLosses(s *requests.State, metadata *cluster.TopicMetadata, now time.Time) (changed bool) {
+func observeLosses(s *requests.State, snapshot *cluster.Snapshot, now time.Time) (changed bool) {
+	metadata, _ := snapshot.Metadata.Get()
 	for broker, sample := range s.Elected {
 		lost := 0
 		for _, at := range sample {
@@ -21,11 +23,27 @@ func observeLosses(s *requests.State, metadata *cluster.TopicMetadata, now time.
 		if 2*lost < len(sample) {
 			continue
 		}
-		put(&s.Losses, broker, append(requests.RecentLosses(s, broker, now), now))
+		stopped := orderlyStopSince(snapshot, broker, cmp.Or(s.ElectedAt[broker], s.LastElection))
+		put(&s.Losses, broker, append(requests.RecentLosses(s, broker, now), cmp.Or(stopped, now)))
 		delete(s.Elected, broker)
 		changed = true
 	}
 	return changed
+}
+
+// orderlyStopSince returns when a broker last stopped after an election, or zero unless all those restarts were orderly.
+// Only auto mode observes losses, so it may first see one long after the restart that explains it.
+func orderlyStopSince(s *cluster.Snapshot, broker int32, elected time.Time) (stopped time.Time) {
+	for _, r := range s.Restarts[cluster.NodeName(broker)] {
+		if !r.Stopped.After(elected) {
+			continue
+		}
+		if !cluster.IsOrderly(r) {
+			return time.Time{}
+		}
+		stopped = r.Stopped
+	}
+	return stopped
 }
 
 // hasLost returns whether a preferred leader does not lead a partition.

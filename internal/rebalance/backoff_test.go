@@ -2,6 +2,7 @@ package rebalance
 
 import (
 	"testing"
+	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/requests"
@@ -20,8 +21,7 @@ func TestLosses(t *testing.T) {
 				c.topics[0].Partitions[i].Leader = 0
 			}
 		}
-		metadata, _ := c.snapshot(0).Metadata.Get()
-		return observeLosses(&s, metadata, t0)
+		return observeLosses(&s, c.snapshot(0), t0)
 	}
 	for _, step := range []struct {
 		leads int
@@ -41,9 +41,30 @@ func TestLosses(t *testing.T) {
 		c := newScene(3, 4)
 		change(&c.topics[0])
 		s := requests.State{Elected: map[int32][]Partition{0: {{Topic: "t00"}}}}
-		metadata, _ := c.snapshot(0).Metadata.Get()
-		if observeLosses(&s, metadata, t0) {
+		if observeLosses(&s, c.snapshot(0), t0) {
 			t.Errorf("%s counts as a loss", name)
+		}
+	}
+}
+
+func TestLossIsDatedByAnOrderlyRestart(t *testing.T) {
+	orderly := cluster.Restart{Stopped: t0.Add(-10 * time.Minute)}
+	for name, c := range map[string]struct {
+		restarts []cluster.Restart
+		want     time.Time
+	}{
+		"orderly":             {[]cluster.Restart{orderly}, orderly.Stopped},
+		"before the election": {[]cluster.Restart{{Stopped: t0.Add(-2 * time.Hour)}}, t0},
+		"after a crash":       {[]cluster.Restart{{Stopped: t0.Add(-20 * time.Minute), IsSuspect: true}, orderly}, t0},
+	} {
+		scene := newScene(3, 4)
+		scene.topics[0].Partitions[0].Leader = 1
+		snapshot := scene.snapshot(0)
+		snapshot.Restarts = map[string][]cluster.Restart{"0": c.restarts}
+		s := requests.State{LastElection: t0.Add(-time.Hour)}
+		requests.AddElected(&s, 0, Partition{Topic: "t00"})
+		if !observeLosses(&s, snapshot, t0) || !s.Losses[0][0].Equal(c.want) {
+			t.Errorf("%s: losses at %v, want %v", name, s.Losses[0], c.want)
 		}
 	}
 }

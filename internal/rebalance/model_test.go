@@ -240,8 +240,7 @@ func (m *model) decide(id int, i *instance) {
 	if id != m.leader {
 		memory.NotLeader = "another instance"
 	} else if unreadable(i.last) == "" {
-		metadata, _ := i.last.Metadata.Get()
-		if i.last.Finished.After(memory.State.LastElection) && observeLosses(&memory.State, metadata, m.now()) {
+		if i.last.Finished.After(memory.State.LastElection) && observeLosses(&memory.State, i.last, m.now()) {
 			m.stored, _ = json.Marshal(memory.State)
 		}
 		if i.last.Finished.Equal(m.now()) {

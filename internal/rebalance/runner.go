@@ -343,8 +343,7 @@ func (r *Runner) state(ctx context.Context) (requests.State, error) {
 	}
 	changed := r.requests.AddInstances(&state)
 	if s != nil && unreadable(s) == "" && s.Started.After(state.LastElection) {
-		metadata, _ := s.Metadata.Get()
-		changed = observeLosses(&state, metadata, s.Finished) || changed
+		changed = observeLosses(&state, s, s.Finished) || changed
 	}
 	if !changed {
 		return state, nil
