@@ -208,20 +208,34 @@ func (d *detector) mentionElection(p *finding) {
 	}
 }
 
+// reassignmentReason calls replicas new only in Kafka 2.4 and later. Earlier releases do not record which ones are.
+func (d *detector) reassignmentReason(t *cluster.Topic, p *cluster.Partition) (string, cluster.Claim) {
+	waiting := slices.DeleteFunc(slices.Clone(p.Adding), p.InISR)
+	if !d.snapshot.IsOlderThan("2.4") {
+		reason := fmt.Sprintf("a reassignment is adding replicas to %s, "+
+			"and min.insync.replicas=%d applies even before the new replicas are in sync", cluster.NameOf(t, p), t.MinISR)
+		return reason, cluster.Claim{ID: cluster.ClaimNewReplica, Nodes: waiting}
+	}
+	reason := fmt.Sprintf("the reassignment of %s is waiting for replicas that are out of sync, "+
+		"and min.insync.replicas=%d applies in the meantime", cluster.NameOf(t, p), t.MinISR)
+	if i := slices.IndexFunc(waiting, d.snapshot.IsUnregistered); i >= 0 {
+		return reason, cluster.Claim{ID: cluster.ClaimUnregistered, Nodes: []int32{waiting[i]}}
+	}
+	return reason, cluster.Claim{ID: cluster.ClaimOutOfSync, Nodes: waiting}
+}
+
 // explainReassignment names a partition that is below its minimum ISR only because its new replicas are not in sync yet.
 func (d *detector) explainReassignment(problem *finding, hasOtherCause bool) {
 	for t, p := range d.metadata.Partitions() {
 		if len(p.Adding) == 0 || len(p.MissingReplicas()) > 0 || p.Health(t.MinISROf(p), nil) != cluster.PartitionUnderMinISR {
 			continue
 		}
-		reason := fmt.Sprintf("a reassignment is adding replicas to %s, "+
-			"and min.insync.replicas=%d applies even before the new replicas are in sync", cluster.NameOf(t, p), t.MinISR)
-		waiting := slices.DeleteFunc(slices.Clone(p.Adding), p.InISR)
+		reason, claim := d.reassignmentReason(t, p)
 		if hasOtherCause {
-			problem.also("; "+reason, cluster.ClaimNewReplica, waiting...)
+			problem.also("; "+reason, claim.ID, claim.Nodes...)
 		} else {
 			problem.Text = "A reassignment is keeping topic " + t.Name + " below its minimum ISR"
-			problem.because(reason, cluster.ClaimNewReplica, waiting...)
+			problem.because(reason, claim.ID, claim.Nodes...)
 			problem.Advice = advice.Advice{}
 		}
 		if !t.StrictMinISR {
@@ -229,7 +243,7 @@ func (d *detector) explainReassignment(problem *finding, hasOtherCause bool) {
 		}
 		first := advice.Do("await reassignment", "Wait until the reassignment is complete.")
 		if i := slices.IndexFunc(p.Adding, d.snapshot.IsUnregistered); i >= 0 {
-			first = advice.Do("start target", "Start broker %d, which has been assigned a new replica.", p.Adding[i])
+			first = advice.Do("start target", "Start broker %d, which the reassignment is waiting for.", p.Adding[i])
 		}
 		tools := cluster.Tools(d.snapshot)
 		problem.Advice.Add(first, advice.Do("only if urgent", "Follow the remaining steps only if you need to unblock clients before the reassignment finishes."),
