@@ -99,9 +99,14 @@ func (m *Manager) Refresh(ctx context.Context) (State, error) {
 		return s, err
 	}
 	hadLostHold := s.complete(new(m.Known()))
+	samples := len(s.Elected)
 	s.expire(time.Now())
 	m.publish(s)
-	if hadLostHold {
+	// Expired samples may name deleted topics. A shared state drops them with its next change instead, because this
+	// instance may be out of touch, or may not be allowed to write.
+	_, isLocal := m.store.Data.(*localData)
+	dropsSamples := isLocal && len(s.Elected) < samples
+	if hadLostHold || dropsSamples {
 		// If this fails, the hold still applies here, and the next refresh tries again.
 		if revision, err := m.Replace(ctx, s); err == nil {
 			s.Revision = revision
