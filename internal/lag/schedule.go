@@ -38,8 +38,8 @@ type CurrentPeriod struct {
 	Backlog time.Duration `json:"backlog"`
 	// Observed is the last time that the age was precise.
 	Observed time.Time `json:"observed"`
-	// IsIrregular is true if the offsets were reset, messages were lost or the group was stuck in rebalances. IsVague is
-	// true if only a lower bound of the age has been known so far. Such a period teaches no schedule.
+	// IsIrregular is true if the offsets were reset, messages were lost, or rebalances or a transaction held the group up.
+	// IsVague is true if only a lower bound of the age has been known so far. Such a period teaches no schedule.
 	IsIrregular bool `json:"irregular,omitempty"`
 	IsVague     bool `json:"vague,omitempty"`
 }
@@ -58,7 +58,8 @@ func (s *schedule) observe(g *group) (e excuse) {
 	}
 	s.observeRewind(g)
 	s.observeOldest(g)
-	if g.memory.LostAt.Equal(g.now) || g.Verdict.Status == cluster.StatusRewound || g.isStuckInLoop() {
+	isBlocked := g.isBehind() && g.Verdict.Status == cluster.StatusBlocked
+	if g.memory.LostAt.Equal(g.now) || g.Verdict.Status == cluster.StatusRewound || g.isStuckInLoop() || isBlocked {
 		s.Wait.IsIrregular = !s.Wait.Start.IsZero()
 	}
 	switch {
