@@ -81,9 +81,16 @@ func (r *pollState) awaitsLogs(id int32) bool {
 }
 
 // markHiddenReplicas keeps a broker that crashes from looking removed because all of its topics are hidden. A broker
-// stays as it is if it has been down and without replicas for longer than it takes to find hidden topics.
+// stays as it is if it has been down and without replicas for longer than it takes to find hidden topics, or if the logs
+// of the other brokers have shown since then that none was hidden.
 func (r *pollState) markHiddenReplicas(mayHideTopics bool) {
-	isOld := func(since time.Time) bool { return !since.IsZero() && r.Started.Sub(since) > maxLogDirAge }
+	if !mayHideTopics {
+		r.reader.allTopicsVisible = r.oldestLogListing()
+	}
+	isOld := func(since time.Time) bool {
+		isChecked := r.Started.Sub(since) > maxLogDirAge || r.reader.allTopicsVisible.After(since)
+		return !since.IsZero() && isChecked
+	}
 	for i := range r.Brokers {
 		b := &r.Brokers[i]
 		hasLeft := isOld(b.DrainedSince) && isOld(b.DownSince)
@@ -96,6 +103,24 @@ func (r *pollState) markHiddenReplicas(mayHideTopics bool) {
 			r.reader.known[b.ID] = known
 		}
 	}
+}
+
+// oldestLogListing returns since when all running brokers have listed their logs. It is zero if one has not, or if logs
+// cannot show hidden topics.
+func (r *pollState) oldestLogListing() (oldest time.Time) {
+	if r.Mode != cluster.ModeKRaft || r.Migration().IsRunning {
+		return time.Time{}
+	}
+	for i := range r.Brokers {
+		switch dirs := r.reader.logDirs[r.Brokers[i].ID]; {
+		case r.Brokers[i].IsDown():
+		case dirs == nil, !dirs.isCompared:
+			return time.Time{}
+		case oldest.IsZero(), dirs.read.Before(oldest):
+			oldest = dirs.read
+		}
+	}
+	return oldest
 }
 
 // omittedLogs returns the topics that have logs, but are not in the metadata. Brokers report all logs, whatever the

@@ -37,6 +37,8 @@ type logDirs struct {
 	started time.Time
 	// omittedTopics have logs in dirs, but were not in the metadata when these were read.
 	omittedTopics []string
+	// isCompared is true if omittedTopics is complete, because all logs and the metadata could be read.
+	isCompared bool
 }
 
 // recordTry stores the result of a request and schedules the next one. After a failure, it waits as long as the
@@ -165,6 +167,7 @@ func (r *pollState) refreshLogDirs(ctx context.Context, nodes []kafka.Node) {
 			d.dirs[j].SetSizes(r.prev.Reassignments)
 		}
 		d.omittedTopics = r.omittedLogs(d.dirs)
+		d.isCompared = d.err == nil && r.Metadata.OK()
 		r.logDirsRead[n.ID] = d.read
 	}
 }
