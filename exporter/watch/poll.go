@@ -177,7 +177,9 @@ func (w *Watcher) save(r poll.Result) {
 		!slices.Equal(cluster.Objections(last.Snapshot), cluster.Objections(r.Snapshot))
 	// After a crash, no poll could find these again.
 	old := w.state.Cluster(w.Config.Name).Memory
-	important = important || !maps.Equal(old.UnansweredLogDirs, saved.UnansweredLogDirs) || len(r.Snapshot.History.Losses) > 0
+	important = important || len(r.Snapshot.History.Losses) > 0 ||
+		!maps.Equal(old.UnansweredLogDirs, saved.UnansweredLogDirs) ||
+		!maps.Equal(old.UnansweredWrites, saved.UnansweredWrites)
 	w.state.Update(w.Config.Name, important, func(c *state.Cluster) {
 		c.Addresses = w.Config.Addresses()
 		c.Memory = saved
