@@ -75,7 +75,8 @@ type Partition struct {
 	LastKnownEnd Offset // last known value of End
 
 	WriteRate float64 // messages per second; valid if WriteRateKnown is set
-	Replicas  []int32 // in assignment order; the first one is the preferred leader
+	// Replicas is in assignment order, so the first one is the preferred leader.
+	Replicas  []int32
 	Adding    []int32 // replicas that a reassignment is adding; they may be out of sync
 	Observers []int32 // replicas that are not expected in the ISR (Confluent Server)
 	// Leader is NoLeader if there is none. If State is StateUnknown, it may contain a
