@@ -290,6 +290,7 @@ func TestPageLinks(t *testing.T) {
 			if strings.HasPrefix(to, "https://") || strings.HasPrefix(to, "#") {
 				continue
 			}
+			to, _, _ = strings.Cut(to, "#")
 			target, query, _ := strings.Cut(to, "?")
 			base, _, _ := strings.Cut(from, "?")
 			if target == "" {
@@ -346,9 +347,9 @@ func TestRunbookOfCluster(t *testing.T) {
 	s := snapshottest.Doubtful(cluster.Topic{Name: "odd"})
 	s.Problems, _, _ = new(problems.Tracker).Update(s)
 	e.watchers[0].Handle(poll.Result{Snapshot: s})
-	expect(t, e, "/runbooks/KafkaBrokerDown?cluster=a&problem=broker+2", "<h1>KafkaBrokerDown</h1>", "Broker 2 (b2:9092) is down")
+	expect(t, e, "/runbooks/KafkaBrokerDown?cluster=a&problem=broker+2", ">KafkaBrokerDown</h1>", "Broker 2 (b2:9092) is down")
 	expect(t, e, "/runbooks/KafkaISRFlapping?cluster=a&problem=broker+2", "--cluster=a", "!CLUSTER")
-	expect(t, e, "/runbooks/KafkaISRFlapping.md?cluster=a", "<h1>KafkaISRFlapping</h1>", "--cluster=a")
+	expect(t, e, "/runbooks/KafkaISRFlapping.md?cluster=a", ">KafkaISRFlapping</h1>", "--cluster=a")
 	expect(t, e, "/runbooks/KafkaISRFlapping", "--cluster=CLUSTER")
 }
 

@@ -13,6 +13,7 @@ import (
 
 	"github.com/yuin/goldmark"
 	"github.com/yuin/goldmark/extension"
+	"github.com/yuin/goldmark/parser"
 
 	"github.com/evenkeel/evenkeel/alerts"
 	"github.com/evenkeel/evenkeel/exporter/watch"
@@ -21,7 +22,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/project"
 )
 
-var markdown = goldmark.New(goldmark.WithExtensions(extension.Table))
+var markdown = goldmark.New(goldmark.WithExtensions(extension.Table), goldmark.WithParserOptions(parser.WithAutoHeadingID()))
 
 type runbookContent struct {
 	Problems []problemCard // current ones with this alert
@@ -177,6 +178,6 @@ func fillIn(text string, names map[string]string, query string) string {
 	if query != "" {
 		query = "?" + query
 	}
-	text = runbookLink.ReplaceAllString(text, "](${1}"+strings.ReplaceAll(query, "$", "$$")+")")
+	text = runbookLink.ReplaceAllString(text, "](${1}"+strings.ReplaceAll(query, "$", "$$")+"${2})")
 	return documentLink.ReplaceAllString(text, "]("+project.Files+"${1})")
 }

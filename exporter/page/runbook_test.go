@@ -61,8 +61,8 @@ func TestPlaceholdersOfProblem(t *testing.T) {
 
 func TestFillIn(t *testing.T) {
 	names := map[string]string{"CLUSTER": "prod", "GROUP": "$(reboot)", "BROKER": "2"}
-	text := "`x{c=\"CLUSTER\"} BROKERS BROKER GROUP TOPIC` [a](KafkaBrokerDown.md) [b](../../docs/lag.md#x) [c](https://example.org/x.md)"
-	want := "`x{c=\"prod\"} BROKERS 2 GROUP TOPIC` [a](KafkaBrokerDown?cluster=a%24b) [b](" + project.Files + "docs/lag.md#x) [c](https://example.org/x.md)"
+	text := "`x{c=\"CLUSTER\"} BROKERS BROKER GROUP TOPIC` [a](KafkaBrokerDown.md#steps) [b](../../docs/lag.md#x) [c](https://example.org/x.md)"
+	want := "`x{c=\"prod\"} BROKERS 2 GROUP TOPIC` [a](KafkaBrokerDown?cluster=a%24b#steps) [b](" + project.Files + "docs/lag.md#x) [c](https://example.org/x.md)"
 	if got := fillIn(text, names, "cluster=a%24b"); got != want {
 		t.Errorf("%s\nwant\n%s", got, want)
 	}
@@ -75,7 +75,7 @@ func TestReplacedRunbook(t *testing.T) {
 	r.SetPathValue("name", "KafkaConsumerGroupStalled")
 	w := httptest.NewRecorder()
 	h.runbook(w, r)
-	if body := w.Body.String(); w.Code != http.StatusOK || !strings.Contains(body, "<h1>KafkaConsumerGroupLagging</h1>") {
+	if body := w.Body.String(); w.Code != http.StatusOK || !strings.Contains(body, `<h1 id="kafkaconsumergrouplagging">`) {
 		t.Errorf("%d %s", w.Code, body)
 	}
 }

@@ -103,7 +103,7 @@ func (r *runbookReader) command(alert, text string) string {
 	page, err := r.evenkeel.get("/runbooks/" + alert + "?cluster=prod")
 	must(r.t, err)
 	// The problems above the runbook have commands of their own.
-	_, page, _ = strings.Cut(page, "<h1>"+alert+"</h1>")
+	_, page, _ = strings.Cut(page, ">"+alert+"</h1>")
 	page, _, _ = strings.Cut(page, "</article>")
 	printed := commandsInHTML(page)
 	if len(printed) != len(written) {
