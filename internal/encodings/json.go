@@ -15,15 +15,16 @@ type JSONWriter struct {
 	depth  int
 	// isEmpty is true if the innermost open object has no field yet.
 	isEmpty bool
+	buffer  bytes.Buffer
 	err     error
 }
 
-// NewJSONWriter returns a writer that indents each level by a string. If that is empty, it writes a single line.
+// NewJSONWriter returns a writer that starts an indented line for each Key. If the indent is empty, it writes a single line.
 func NewJSONWriter(w io.Writer, indent string) *JSONWriter { return &JSONWriter{w: w, indent: indent} }
 
 // Begin opens an object that starts with the fields of a struct.
 func (j *JSONWriter) Begin(fields any) {
-	data := bytes.TrimSpace(bytes.TrimSuffix(j.marshal(fields), []byte("}")))
+	data := bytes.TrimSuffix(j.marshal(fields), []byte("}"))
 	j.write(data)
 	j.isEmpty = len(data) == len("{")
 	j.depth++
@@ -66,15 +67,14 @@ func (j *JSONWriter) newLine() {
 	}
 }
 
-func (j *JSONWriter) marshal(v any) (data []byte) {
-	switch {
-	case j.err != nil:
-	case j.indent == "":
-		data, j.err = json.Marshal(v)
-	default:
-		data, j.err = json.MarshalIndent(v, strings.Repeat(j.indent, j.depth), j.indent)
+// marshal returns a value on a single line, which is valid until the next call. Indenting the arrays of a state file
+// would triple its size.
+func (j *JSONWriter) marshal(v any) []byte {
+	j.buffer.Reset()
+	if j.err == nil {
+		j.err = json.NewEncoder(&j.buffer).Encode(v)
 	}
-	return data
+	return bytes.TrimSpace(j.buffer.Bytes())
 }
 
 func (j *JSONWriter) write(data []byte) {
