@@ -22,8 +22,9 @@ import (
 const (
 	interval = 15 * time.Second
 	// During the warm-up, an exporter fills its caches, and the brokers optimize their code.
-	warmUp   = 3 * time.Minute
-	duration = 2 * time.Minute
+	warmUp = 6 * time.Minute
+	// The measurement includes two rounds of the work that evenkeel does every five minutes.
+	duration = 10 * time.Minute
 )
 
 type exporter struct {

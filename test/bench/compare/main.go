@@ -2,7 +2,7 @@
 
 // Command compare measures what evenkeel and other exporters cost on a busy real cluster with 19,950
 // partitions and 1,000 consumer groups. The exporters run side by side, and are scraped every 15
-// seconds for two minutes. Arguments are the commands of other exporters, in which $BROKER, $ZOOKEEPER
+// seconds for ten minutes. Arguments are the commands of other exporters, in which $BROKER, $ZOOKEEPER
 // and $LISTEN are replaced by addresses:
 //
 //	go run ./test/bench/compare 'kafka_exporter --kafka.server=$BROKER --web.listen-address=$LISTEN'
