@@ -173,7 +173,7 @@ func (s *socket) bufferFor(request kmsg.Request, size int) []byte {
 	// Each connection keeps the buffer for as long as it is open.
 	const maxKept = 1 << 20
 	key := kmsg.Key(request.Key())
-	isFrequent := key == kmsg.ListOffsets || key == kmsg.OffsetFetch
+	isFrequent := key == kmsg.ListOffsets || key == kmsg.OffsetFetch || key == kmsg.Metadata
 	if !isFrequent || size > maxKept {
 		return make([]byte, size)
 	}

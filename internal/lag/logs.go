@@ -86,8 +86,11 @@ func isSame(a, b *cluster.Topic) bool {
 	return same
 }
 
-// observe adds the responses to lookups and the ends of the logs to their timelines.
-func (l *logs) observe(metadata *cluster.TopicMetadata, outcome cluster.Outcome, results []TimestampOffset, interval time.Duration) {
+// noSlot is the slot of a poll without groups, which does not count for their windows.
+const noSlot = -1
+
+// observe adds the responses to lookups and the ends of the logs to their timelines, and stores the offsets in a slot.
+func (l *logs) observe(metadata *cluster.TopicMetadata, outcome cluster.Outcome, results []TimestampOffset, interval time.Duration, slot int) {
 	for _, r := range results {
 		if t := l.topics[r.Topic]; t != nil && int(r.Partition) < len(t.partitions) {
 			t.partitions[r.Partition].addResult(r, outcome.Finished, 2*interval)
@@ -96,6 +99,10 @@ func (l *logs) observe(metadata *cluster.TopicMetadata, outcome cluster.Outcome,
 	maps.DeleteFunc(l.topics, func(name string, _ *topicLog) bool { return metadata.Topic(name) == nil })
 	l.eachReadable(metadata, func(log *log, p *cluster.Partition) {
 		log.observe(p.End.Int(), outcome.Started, outcome.Finished, interval)
+		if slot != noSlot {
+			log.starts[slot] = p.Start.Int()
+			log.ends[slot] = p.End.Int()
+		}
 	})
 }
 
@@ -103,13 +110,6 @@ func (l *logs) forgetLost(loss cluster.Loss) {
 	if t := l.topics[loss.Topic]; t != nil && int(loss.Partition) < len(t.partitions) && loss.After.Before(loss.Before) {
 		t.partitions[loss.Partition].forgetLost(loss.After.Int(), loss.Before.Int())
 	}
-}
-
-func (l *logs) fillSlot(metadata *cluster.TopicMetadata, slot int) {
-	l.eachReadable(metadata, func(log *log, p *cluster.Partition) {
-		log.starts[slot] = p.Start.Int()
-		log.ends[slot] = p.End.Int()
-	})
 }
 
 func (l *logs) clearSlot(slot int) {
