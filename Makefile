@@ -1,5 +1,6 @@
 # make demo     a real cluster on this machine, watched by evenkeel: start here; KAFKA=4.4.0 shows KRaft
 # make test     the tests that every change must pass: minutes
+# make simulations  the saved lives, weeks and alert scenes
 # make race     the concurrent packages and the binary, with the race detector
 # make verify   everything else; PARTS="faults alerts" runs some of it, FULL=1 all releases and fleets
 #
@@ -32,7 +33,7 @@ ifeq ($(shell uname),Darwin)
 export TMPDIR := /tmp
 endif
 
-.PHONY: bench build check deb demo fuzz lint pictures race release release-check release-snapshot simulate soak test update verify
+.PHONY: bench build check deb demo fuzz lint pictures race release release-check release-snapshot simulate simulations soak test update verify
 
 build:
 	CGO_ENABLED=0 go build -trimpath -ldflags '$(LDFLAGS)' -o bin/evenkeel .
@@ -45,6 +46,9 @@ demo:
 
 test:
 	@./scripts/test.sh test
+
+simulations:
+	@./scripts/test.sh simulations
 
 race:
 	@./scripts/test.sh race

@@ -1,5 +1,5 @@
 #!/bin/bash
-# test.sh test|race: runs the tests of make test or make race. It prints a line every half minute.
+# test.sh test|simulations|race: runs the tests of that make target. It prints a line every half minute.
 set -uo pipefail
 cd "$(dirname "$0")/.."
 
@@ -8,6 +8,8 @@ export GOFLAGS="$(go env GOFLAGS 2>/dev/null) -buildvcs=false"
 # The compiler and the linker are faster with less garbage collection. Tests keep the default.
 export GOGC=400
 status=0
+# These tests play hours or weeks on a fake clock. Only make simulations runs them.
+simulations='^Test(AlertScenes|Cases|MishapsAlert|Predictions|RandomOutagesAreNoSchedule|Recurrence|RollsAreQuiet|Seeds|ShortLivedGroups|Weeks)$'
 
 # run leaves go vet to make lint.
 run() {
@@ -29,6 +31,10 @@ heartbeat() {
 
 heartbeat &
 trap "kill $!" EXIT
+if [ "$1" = simulations ]; then
+	run -run "$simulations" ./...
+	exit $status
+fi
 ./scripts/setup.sh test || exit
 echo "Compiling, and fetching missing jars ..."
 go build ./test/testbed || exit
@@ -40,14 +46,14 @@ if [ "$1" = race ]; then
 	# without their simulations. The races part of make verify checks everything.
 	export GORACE=atexit_sleep_ms=0
 	# The race detector can crash if two threads run the timers of one fake clock (golang/go#78156).
-	run -race -cpu 1 -skip '^Test(AlertScenes|Weeks|Model|ShortLivedGroups)$' \
+	run -race -cpu 1 -skip "$simulations|^TestModel$" \
 		./alerts/notify ./collectors/poll ./exporter ./exporter/{alerting,report,state,watch} \
 		./internal/{kafka,probe,rebalance,requests,zookeeper}
 	go build -race -o bin/race/evenkeel . || exit
 	acceptance -binary "$PWD/bin/race/evenkeel"
 else
 	packages=$(go list ./... | grep -v '/test/acceptance$') || exit
-	run $packages
+	run -skip "$simulations" $packages
 	acceptance
 fi
 [ $status = 0 ] || echo "The tests have failed; see above." >&2
