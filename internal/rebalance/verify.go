@@ -141,7 +141,7 @@ func outcome(c Candidate, metadata *cluster.TopicMetadata, responses map[string]
 	isGone := metadata != nil && metadata.Topic(c.Topic) == nil
 	isUnneeded := c.Leader == c.Preferred || errors.Is(err, kafka.ErrElectionNotNeeded)
 	switch {
-	case isElected(metadata, c) && isUnneeded, isGone && errors.Is(err, kafka.ErrUnknownTopic):
+	case isElected(metadata, c) && isUnneeded, isGone && isUnneeded, isGone && errors.Is(err, kafka.ErrUnknownTopic):
 		o.Result = NotNeeded
 		return o
 	case isElected(metadata, c), isGone && responded && err == nil:
