@@ -187,6 +187,9 @@ func TestMishapsAlert(t *testing.T) {
 	}
 }
 
+// longJob takes too long for an orderly restart.
+const longJob = "work on NODES for 18m with an announcement"
+
 // planWork returns a life with up to five jobs that must be quiet, and a mishap after them.
 func planWork(random *rand.Rand) []string {
 	size := choose(random, []string{"3", "3", "6", "9"})
@@ -194,10 +197,14 @@ func planWork(random *rand.Rand) []string {
 	lines := []string{"grow to " + size + " brokers", "poll every " + interval, "wait 2m"}
 	// Each job may be a round, and the sixth one is not quiet.
 	for range 1 + random.IntN(endlessRounds-1) {
-		lines = append(lines,
-			choose(random, []string{"", "", "", "", "restart evenkeel", "during the next downtime, restart evenkeel", "during the next downtime, kill and start evenkeel"}),
-			planJob(random, size),
-			choose(random, []string{"", "", "", "wait 2m", "wait 12m", "wait until DELAY into the next poll"}))
+		restart := choose(random, []string{"", "", "", "", "restart evenkeel", "during the next downtime, restart evenkeel", "during the next downtime, kill and start evenkeel"})
+		job := planJob(random, size)
+		pause := choose(random, []string{"", "", "", "wait 2m", "wait 12m", "wait until DELAY into the next poll"})
+		// Two long outages in a row are a recurring problem for restart checks, which no announcement may lift.
+		if job == longJob && slices.Contains(lines, longJob) {
+			lines = append(lines, "wait 25m")
+		}
+		lines = append(lines, restart, job, pause)
 	}
 	// Leaders return after the settle period and a trial, which takes ten minutes with idle partitions and a hidden limit.
 	const awaitLeaders = "wait 12m; expect the preferred leaders except on idle brokers; wait 5m; expect the preferred leaders"
@@ -229,7 +236,7 @@ func planJob(random *rand.Rand, size string) string {
 		"restart the brokers in ORDER order, " + choose(random, []string{"2", "3"}) + " at a time, for " + choose(random, []string{"20s", "90s"}) + " each",
 		"restart the voters in ORDER order, 1 at a time, for " + choose(random, []string{"70s", "2m", "4m"}) + " each",
 		"pause elections for 40m; restart the brokers in ORDER order, 1 at a time, for 20s each; wait 40m",
-		"work on NODES for " + choose(random, []string{"2m", "7m", "18m"}) + " with an announcement",
+		choose(random, []string{"work on NODES for 2m with an announcement", "work on NODES for 7m with an announcement", longJob}),
 		"hold the brokers" + reboots,
 		choose(random, []string{"hold the voters", "announce the brokers"}) + reboots,
 	})
