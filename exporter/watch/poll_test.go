@@ -2,11 +2,16 @@ package watch
 
 import (
 	"log/slog"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
+	"github.com/evenkeel/evenkeel/collectors/poll"
 	"github.com/evenkeel/evenkeel/exporter/snapshottest"
+	"github.com/evenkeel/evenkeel/exporter/state"
 	"github.com/evenkeel/evenkeel/internal/analysis"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/fakenet"
@@ -77,4 +82,35 @@ func TestFailedPollsAreNoProgress(t *testing.T) {
 			t.Error("healthy again after a poll that failed")
 		}
 	})
+}
+
+func TestUnansweredRequestsAreWrittenAtOnce(t *testing.T) {
+	one := map[int32]cluster.Unanswered{0: {Count: 1}}
+	for _, before := range []poll.Memory{{UnansweredLogDirs: one}, {UnansweredWrites: one}} {
+		fakenet.Test(t, func(t *testing.T) {
+			w := newTestWatcher(t, unreachable, everyMinute, slog.New(slog.DiscardHandler))
+			defer w.reader.Close()
+			s, _ := w.poll(t.Context(), cluster.TriggerInterval)
+			path := filepath.Join(t.TempDir(), "state.json")
+			file, err := state.Open(path, w.log)
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer file.Close(nil)
+			w.state = file
+			isInFile := func() bool {
+				synctest.Wait()
+				data, _ := os.ReadFile(path)
+				return strings.Contains(string(data), `"unanswered_`)
+			}
+			file.Update("a", true, func(c *state.Cluster) { c.Memory = before })
+			if !isInFile() {
+				t.Fatal("the request was never written")
+			}
+			w.save(poll.Result{Snapshot: s})
+			if isInFile() {
+				t.Errorf("the change from %+v has not been written", before)
+			}
+		})
+	}
 }

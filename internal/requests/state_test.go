@@ -194,3 +194,22 @@ func TestPauseOutlastsZooKeeper(t *testing.T) {
 		}
 	}
 }
+
+// sharedData is any storage other than the local one.
+type sharedData struct{ VersionedData }
+
+func TestRefreshRewritesOnlyLocalState(t *testing.T) {
+	for _, isShared := range []bool{false, true} {
+		old := State{Revision: 1, LastElection: time.Now().Add(-2 * LossPeriod)}
+		AddElected(&old, 1, Partition{Topic: "deleted"})
+		store := NewLocalStore(old, nil)
+		if isShared {
+			store.Data = sharedData{store.Data}
+		}
+		s, err := NewManager(store, nil, nil).Refresh(t.Context())
+		isWritten := s.Revision != old.Revision
+		if err != nil || len(s.Elected) > 0 || isWritten == isShared {
+			t.Errorf("shared %t: elected %v, written %t, %v", isShared, s.Elected, isWritten, err)
+		}
+	}
+}
