@@ -108,11 +108,15 @@ func backupBeforeRestart(s *Snapshot, nodes []int32, impact *RestartImpact) stri
 	return a.Steps[0].Text + " " + a.Warnings[0].Text
 }
 
-// missingBackup returns why a script must not start some brokers that are down, or "". No poll can see a backup.
+// missingBackup returns why a script must not start or restart some brokers, or "". No poll can see a backup.
 func missingBackup(s *Snapshot, nodes []int32) string {
 	for _, id := range lastCopyHolders(s) {
-		if slices.Contains(nodes, id) && s.IsUnregistered(id) {
+		switch {
+		case !slices.Contains(nodes, id):
+		case s.IsUnregistered(id):
 			return BrokerTarget(id) + " may have the last copy of lost messages, so back it up and then start it manually"
+		default:
+			return BrokerTarget(id) + " may have the last copy of lost messages, so back it up before you restart it manually"
 		}
 	}
 	return ""

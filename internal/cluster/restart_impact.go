@@ -48,7 +48,7 @@ type RestartImpact struct {
 	// OthersNotReady is why the nodes have to wait for another one: it is in maintenance and must not stop together with
 	// them, or [Snapshot.RollingRestartImpact] has found that it is not back from its own restart.
 	OthersNotReady string `json:"others_not_ready,omitempty"`
-	// NeedsBackup is why a broker that is down must not be started without a backup.
+	// NeedsBackup is why a broker must not be started or restarted without a backup.
 	NeedsBackup string `json:"needs_backup,omitempty"`
 	// UnfitLeader is why a broker that would take over leadership, or that partitions would depend on, is not fit for that.
 	UnfitLeader string `json:"unfit_leader,omitempty"`
@@ -74,7 +74,7 @@ type RestartImpact struct {
 // go offline"; it may be empty.
 func (r *RestartImpact) Verdict() (verdict Verdict, reason string) {
 	switch {
-	case r.NeedsBackup != "":
+	case r.Down && r.NeedsBackup != "":
 		return Critical, r.NeedsBackup
 	case r.OthersNotReady != "":
 		return Critical, r.OthersNotReady
@@ -92,6 +92,9 @@ func (r *RestartImpact) Verdict() (verdict Verdict, reason string) {
 		return Unknown, r.Unknown
 	case r.UnfitLeader != "":
 		return Critical, r.UnfitLeader
+	case r.NeedsBackup != "":
+		// This reason suggests a manual restart, so it must not hide any harm of stopping the broker.
+		return Critical, r.NeedsBackup
 	case len(r.Accepted) > 0:
 		return Healthy, Partitions(len(r.Accepted), "", "") + " with an accepted risk would go offline or reject writes"
 	case len(r.Unreplicated) > 0:

@@ -99,11 +99,18 @@ func TestBackupLeavesNothingOut(t *testing.T) {
 	clustertest.WantText(t, p.Action, "brokers 2, 3", "all log directories")
 }
 
-func TestBackupBlocksOnlyItsDownBroker(t *testing.T) {
+func TestBackupBlocksOnlyItsBroker(t *testing.T) {
 	s := clustertest.WithDown(clustertest.InRacks("----", clustertest.OnBrokers("t", 1, 1, 2, 3, 4)), 2)
 	s.History.LastCopies = cluster.LastCopies{2: {"t"}, 3: {"t"}}
-	for node, want := range map[int32]string{1: "!last copy", 2: "last copy", 3: "!last copy"} {
+	for node, want := range map[int32]string{1: "!last copy", 2: "then start it", 3: "before you restart it"} {
 		_, reason := s.RestartImpact(node).Verdict()
 		clustertest.WantText(t, reason, want)
 	}
+}
+
+func TestBackupHidesNoHarm(t *testing.T) {
+	s := clustertest.InRacks("--", clustertest.OnBrokers("t", 2, 1, 2))
+	s.History.LastCopies = cluster.LastCopies{2: {"t"}}
+	_, reason := s.RestartImpact(2).Verdict()
+	clustertest.WantText(t, reason, "below min ISR")
 }
