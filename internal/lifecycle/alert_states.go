@@ -35,6 +35,11 @@ func problemSeverity(s *cluster.AlertState) cluster.Severity {
 	return cmp.Or(severities[alert.DefaultSeverity(s.Name)], cluster.SeverityWarning)
 }
 
+// SeverityWith returns the severity that the problem would have with an alert.
+func (p *Finding) SeverityWith(a alert.Alert) cluster.Severity {
+	return problemSeverity(&cluster.AlertState{Name: a.Name, Severity: cmp.Or(a.Severity, p.ObjectiveSeverity)})
+}
+
 // setAlerts sets the alerts of a problem whose conditions are true. The first one is active, and so
 // are those that have fired: an alert only ends with its own condition.
 func (p *Finding) setAlerts(table alert.Table, before map[AlertKey]cluster.AlertState, now time.Time) {

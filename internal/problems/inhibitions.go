@@ -107,9 +107,9 @@ func isOutOfService(_ *detector, p, cause *finding) bool {
 
 func rejectsWrites(d *detector, p, cause *finding) bool {
 	t := d.metadata.Topic(p.Subject)
-	return cause.Key == cluster.KeyUnreachable || slices.ContainsFunc(t.Partitions, func(p cluster.Partition) bool {
-		_, found := d.impacts.outages[cluster.NameOf(t, &p)]
-		return found
+	return cause.Key == cluster.KeyUnreachable || slices.ContainsFunc(t.Partitions, func(partition cluster.Partition) bool {
+		o, found := d.impacts.outages[cluster.NameOf(t, &partition)]
+		return found && d.mayReplace(o, p)
 	})
 }
 

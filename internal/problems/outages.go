@@ -9,6 +9,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/lifecycle"
 )
 
 // stateInOutage is the state of a group whose problem is an effect of an outage.
@@ -116,7 +117,8 @@ func (d *detector) attributeToOutages() {
 		}
 		g := cluster.JudgedGroup(d.snapshot, p.Key.Subject)
 		for _, o := range slices.Backward(d.impacts.groups[p.Key.Subject]) {
-			if cause := d.alertingCause(o); cause != nil && g != nil && !d.failsByItself(g, o, start(o.alert)) {
+			cause := d.alertingCause(o)
+			if cause != nil && g != nil && d.mayReplace(o, p) && !d.failsByItself(g, o, start(o.alert)) {
 				o.explain(p, g, cause)
 				break
 			}
@@ -136,6 +138,14 @@ func (o outage) explain(p *finding, g *cluster.Group, cause *finding) {
 		p.Conditions = nil
 		p.ExpectedAlert = nil
 	}
+}
+
+// mayReplace is false if an override has made the alert of an outage too slow or too mild to replace that of an effect.
+func (d *detector) mayReplace(o outage, effect *finding) bool {
+	a := d.alerts[o.alert.Name]
+	p := (*lifecycle.Finding)(effect)
+	isMilder := p.SeverityWith(a) > p.SeverityWith(d.alerts[p.Alert])
+	return !isMilder && a.After <= alert.Lagging.After
 }
 
 // alertingCause returns a problem that alerts for an outage, or nil.
@@ -161,9 +171,11 @@ func (d *detector) failsByItself(g *cluster.Group, o outage, start time.Time) bo
 	if !g.DueSince.IsZero() {
 		return true
 	}
-	// Before Kafka 3.7, such a partition keeps working for producers with acks=1.
-	if o.alert == alert.UnderMinISR && g.CommitsChanged.Sub(start) > outageMargin {
-		return true
+	if g.CommitsChanged.Sub(start) > outageMargin {
+		// Before Kafka 3.7, a partition below its minimum ISR keeps working for producers with acks=1.
+		if o.alert == alert.UnderMinISR || d.lagsOutsideOutages(g) {
+			return true
+		}
 	}
 	switch old := d.before.Problem(cluster.GroupKey(g.Name)); {
 	case old == nil, old.State == stateUncommitted:
@@ -173,4 +185,20 @@ func (d *detector) failsByItself(g *cluster.Group, o outage, start time.Time) bo
 	default:
 		return old.State != stateInOutage
 	}
+}
+
+// lagsOutsideOutages reports whether a group misses its objective in a partition that works.
+func (d *detector) lagsOutsideOutages(g *cluster.Group) bool {
+	for _, offsets := range g.Topics {
+		if g.HasAbandoned(offsets.Topic) {
+			continue
+		}
+		for _, c := range offsets.Commits {
+			_, isOut := d.impacts.outages[cluster.PartitionName{Topic: offsets.Topic, Partition: c.Partition}]
+			if !isOut && c.LagTime.Known() && c.LagTime.Duration() > g.MaxLag {
+				return true
+			}
+		}
+	}
+	return false
 }

@@ -52,7 +52,7 @@ func TestGroupInOutage(t *testing.T) {
 		// rejecting has the topic of each poll.
 		rejecting   []string
 		change      func(*cluster.Group)
-		isDisabled  bool
+		override    func(*alert.Alert)
 		alerts      bool
 		namesOutage bool
 	}{
@@ -68,11 +68,24 @@ func TestGroupInOutage(t *testing.T) {
 		"keeps committing":     {rejecting: []string{"t", "t", "t"}, change: func(g *cluster.Group) { g.CommitsChanged = g.LateSince }, alerts: true},
 		"no recovery":          {rejecting: []string{"t", ""}, alerts: true},
 		"loses messages":       {rejecting: []string{"t"}, change: func(g *cluster.Group) { g.LostAt = g.LateSince }, alerts: true},
-		"outage has no alert":  {rejecting: []string{"t"}, isDisabled: true, alerts: true},
+		"outage has no alert":  {rejecting: []string{"t"}, override: func(a *alert.Alert) { a.Disabled = true }, alerts: true},
+		"outage is info":       {rejecting: []string{"t"}, override: func(a *alert.Alert) { a.Severity = "info" }, alerts: true},
+		"outage is a warning":  {rejecting: []string{"t"}, override: func(a *alert.Alert) { a.Severity = "warning" }, namesOutage: true},
+		"critical beside a warning": {
+			rejecting: []string{"t"},
+			change:    func(g *cluster.Group) { g.Critical = true },
+			override:  func(a *alert.Alert) { a.Severity = "warning" },
+			alerts:    true,
+		},
+		"critical":              {rejecting: []string{"t"}, change: func(g *cluster.Group) { g.Critical = true }, namesOutage: true},
+		"outage alerts late":    {rejecting: []string{"t"}, override: func(a *alert.Alert) { a.After = time.Hour }, alerts: true},
+		"outage alerts in time": {rejecting: []string{"t"}, override: func(a *alert.Alert) { a.After = 5 * time.Minute }, namesOutage: true},
 	} {
 		tracker := Tracker{Table: alert.Table{}}
 		for name, a := range alert.Defaults() {
-			a.Disabled = c.isDisabled && name == alert.UnderMinISR.Name
+			if c.override != nil && name == alert.UnderMinISR.Name {
+				c.override(&a)
+			}
 			tracker.Table[name] = a
 		}
 		var s *cluster.Snapshot
@@ -84,6 +97,36 @@ func TestGroupInOutage(t *testing.T) {
 		if alerts := len(p.ActiveAlerts()) > 0; alerts != c.alerts || strings.Contains(p.Action, alert.UnderMinISR.Name) != c.namesOutage {
 			t.Errorf("%s: alerts %t, because %s: %s", name, alerts, p.Reason, p.Action)
 		}
+	}
+}
+
+// Partition 0 is offline, and partition 1 works.
+func TestGroupBesideOfflinePartition(t *testing.T) {
+	for name, c := range map[string]struct {
+		lagging int32
+		commits bool
+		alerts  bool
+	}{
+		"survived the outage, and lags elsewhere": {lagging: 1, commits: true, alerts: true},
+		"lags only in the offline partition":      {lagging: 0, commits: true},
+		"stopped with the outage":                 {lagging: 1},
+	} {
+		tracker := Tracker{Table: alert.Defaults()}
+		var s *cluster.Snapshot
+		for _, at := range []time.Duration{0, time.Minute, 2 * time.Minute} {
+			partitions := clustertest.Partitions(clustertest.Part(0, []int32{0}, -1, []int32{0}), clustertest.Part(1, []int32{1}, 1, []int32{1}))
+			s = clustertest.NewSnapshot(at, partitions, clustertest.Brokers("down up up")...)
+			s.Groups = outageSnapshot(at, "", func(g *cluster.Group) {
+				g.MaxLag = time.Minute
+				g.Topics[0].Commits = []cluster.Commit{{Partition: 0}, {Partition: 1, LagTime: cluster.AgeOf(time.Second)}}
+				g.Topics[0].Commits[c.lagging].LagTime = cluster.AgeOf(time.Hour)
+				if c.commits {
+					g.CommitsChanged = s.Finished
+				}
+			}).Groups
+			s.Problems, _, _ = tracker.Update(s)
+		}
+		clustertest.Equal(t, name, len(s.Problem(cluster.GroupKey("g")).ActiveAlerts()) > 0, c.alerts)
 	}
 }
 
