@@ -105,6 +105,7 @@ func electionsOf(t *testing.T, kafka string) {
 	// Brokers process the election although they do not own the znode.
 	opts.Auth = digest(passwordOf(secret))
 	owner := newTestSession(t, opts)
+	eventually(t, "the session is authenticated", func() bool { return owner.sync(within(t), topicsPath) == nil })
 	if _, err := owner.ElectPreferred(within(t), map[string][]int32{"orders": {0, 1, 2}}); err != nil {
 		t.Error(err)
 	}

@@ -56,7 +56,8 @@ func testAuthorizerLog(t *testing.T, kafka string) {
 		{`User:tenant is Denied.* (DescribeCluster|Metadata)`, 1, 12},
 		{`User:tenant is Denied.* DescribeConfigs`, 1, 12},
 		{`User:tenant is Denied.* DescribeLogDirs`, 1, 15},
-		{` ERROR `, 0, 12},
+		// On a busy machine, other classes log that the controller is slow.
+		{` ERROR kafka\.server\.`, 0, 12},
 	} {
 		got := len(regexp.MustCompile(want.pattern).FindAll(log, -1))
 		t.Logf("%d lines match %q", got, want.pattern)

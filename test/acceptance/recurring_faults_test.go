@@ -139,7 +139,7 @@ func TestRecurringElections(t *testing.T) {
 func TestEmptiedZooKeeper(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
-	c := testbed.StartT(t, testbed.Spec{Kafka: "3.9.2", ZooKeepers: 1, Brokers: 2, SessionTimeout: testbed.ShortSession})
+	c := testbed.StartT(t, testbed.Spec{Kafka: "3.9.2", ZooKeepers: 1, Brokers: 2})
 	must(t, c.CreateTopic(ctx, "test", assignment))
 	must(t, c.Produce(ctx, "test", 0, 10))
 	m := monitorWithPager(t, fmt.Sprintf("zookeeper: {servers: [%s]}", c.ZooKeeperConnect()), "")

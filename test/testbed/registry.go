@@ -92,7 +92,12 @@ func (r kraftRegistry) createTopic(ctx context.Context, name string, assignment 
 	for key, value := range config {
 		detail.ConfigEntries[key] = &value
 	}
-	return r.withAdmin(ctx, func(a sarama.ClusterAdmin) error { return a.CreateTopic(name, detail, false) })
+	err := r.withAdmin(ctx, func(a sarama.ClusterAdmin) error { return a.CreateTopic(name, detail, false) })
+	// The request is repeated if the controller resigns, although it may have been committed.
+	if errors.Is(err, sarama.ErrTopicAlreadyExists) {
+		return nil
+	}
+	return err
 }
 
 func (r kraftRegistry) addPartitions(ctx context.Context, topic string, present int, assignment [][]int32) error {
