@@ -130,14 +130,12 @@ func (c *riskyCluster) repairWithSmallDisks() {
 			must(t, b.TakeSpace(dir, adviceDisk-24<<20))
 		}
 	}
-	repairs := 0
-	for ; c.await(cluster.RiskBrokerLoss, true, time.Minute).Command != ""; repairs++ {
+	// Two partitions fit, so there must be at least one command.
+	for risk := c.awaitRepair(cluster.RiskBrokerLoss, time.Minute); risk.Command != ""; {
 		c.repair(cluster.RiskBrokerLoss, time.Minute, "orders")
 		c.awaitInSync()
-	}
-	t.Log(c.await(cluster.RiskBrokerLoss, true, time.Minute).Finding.Action)
-	if repairs == 0 {
-		t.Error("there was no command, although two partitions fit")
+		risk = c.await(cluster.RiskBrokerLoss, true, time.Minute)
+		t.Log(risk.Finding.Action)
 	}
 	for _, b := range c.Brokers()[1:] {
 		for dir, path := range b.LogDirs() {

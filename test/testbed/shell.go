@@ -118,6 +118,10 @@ func (c *Cluster) writeScript(ctx context.Context, dir, name string) (err error)
 	if name == "zookeeper-shell.sh" {
 		argv = append(argv, "-server")
 	}
+	// The default of five seconds includes the start of the client, which takes longer on a busy machine.
+	if name == "kafka-consumer-groups.sh" && rel.protocol.IsAtLeast(sarama.V2_0_0_0) {
+		argv = append(argv, "--timeout", "60000")
+	}
 	script := "#!/bin/sh\nexec"
 	for _, arg := range argv {
 		script += " " + shellQuote(arg)
