@@ -1,6 +1,7 @@
 package nodes
 
 import (
+	"slices"
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
@@ -60,7 +61,7 @@ func (t *Tracker) isControlledShutdown(s *cluster.Snapshot, b *cluster.Broker) b
 	if b.Probe.Answered() && !b.Probe.Connected.After(previous.Finished) {
 		return false
 	}
-	if !old.Probe.Answered() && cluster.KnowsISRs(previous) {
+	if !old.Probe.Answered() && cluster.KnowsISRs(previous) && !isHandingOver(previous, b.ID) {
 		return false
 	}
 	// The controller had given up on the broker long before its process ended.
@@ -76,6 +77,23 @@ func (t *Tracker) isControlledShutdown(s *cluster.Snapshot, b *cluster.Broker) b
 		lastContact = previous.Started
 	}
 	return s.Started.Sub(lastContact) < shortestSession
+}
+
+// isHandingOver reports whether a broker has left some ISRs, and leads nothing that another broker could lead. With
+// ZooKeeper, a controlled shutdown moves the leaders first and removes the followers afterwards, so a poll can read
+// the metadata in between, and then find the broker stopped.
+func isHandingOver(s *cluster.Snapshot, broker int32) (hasLeft bool) {
+	metadata, _ := s.Metadata.Get()
+	for t, p := range metadata.Partitions() {
+		if t.Deleting || !slices.Contains(p.Replicas, broker) {
+			continue
+		}
+		if p.Leader == broker && len(p.ISR) > 1 {
+			return false
+		}
+		hasLeft = hasLeft || !p.InISR(broker)
+	}
+	return hasLeft
 }
 
 // sharesISR reports whether a broker is in an ISR together with another one.

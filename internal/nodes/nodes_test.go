@@ -432,3 +432,29 @@ func TestOnlyLagMakesShutdownSuspect(t *testing.T) {
 		clustertest.Equal(t, "verdict", g.verdicts("0"), want)
 	}
 }
+
+func TestPollInTheMiddleOfShutdown(t *testing.T) {
+	all := []int32{0, 1, 2}
+	leads := clustertest.Part(0, all, 0, all)
+	follows := clustertest.Part(1, all, 1, all)
+	hasLeft := clustertest.Part(2, all, 1, []int32{1, 2})
+	for name, c := range map[string]struct {
+		partitions []cluster.Partition
+		next       time.Duration
+		want       string
+	}{
+		"the leaders have moved":    {[]cluster.Partition{follows, hasLeft}, time.Second, "orderly"},
+		"the session had to expire": {[]cluster.Partition{follows, hasLeft}, shortestSession, "counts"},
+		"it still leads":            {[]cluster.Partition{leads, hasLeft}, time.Second, "counts"},
+		"it has only followed":      {[]cluster.Partition{follows}, time.Second, "counts"},
+	} {
+		var g scene
+		g.poll(0)
+		g.poll(time.Second, refuses, func(s *cluster.Snapshot) {
+			metadata, _ := s.Metadata.Get()
+			metadata.Topics[0].Partitions = c.partitions
+		})
+		g.poll(c.next, down, func(s *cluster.Snapshot) { s.Disconnected = g.last.Started })
+		clustertest.Equal(t, name, g.verdicts("0"), c.want)
+	}
+}
