@@ -336,7 +336,7 @@ func (c *riskyCluster) startReplicaThatStays() {
 	must(t, c.Broker(2).Terminate(t.Context()))
 	must(t, c.StartReassignment(t.Context(), "orders", 0, []int32{1, 2}, 0))
 	c.awaitMetrics("the new replica is in sync", `kafka_topic_partition_in_sync_replica{partition="0",topic="orders"} 2`, "kafka_reassigning_partitions 1")
-	c.backdate(`"copying": 0,\s+"bytes_left"`, "progressed")
+	c.backdate(`"copying":0,"bytes_left"`, "progressed")
 	finding := c.await(cluster.RiskStalledReassignment, true, time.Minute).Finding
 	if !strings.HasPrefix(finding.Action, "Start broker 2.") {
 		t.Errorf("got %+v", finding)
