@@ -52,7 +52,7 @@ persistence:
   accessModes: [ReadWriteOnce]
   existingClaim: ""             # an existing PersistentVolumeClaim for the first replica; not with several shards or per-cluster Deployments
 
-# There is no CPU limit, because throttling delays polls
+# The memory request fits about 8,000 partitions and 400 groups. There is no CPU limit, because throttling delays polls
 resources:
   requests: {cpu: 50m, memory: 96Mi}
   limits: {memory: 384Mi}
