@@ -82,7 +82,9 @@ func TestSeveralInstances(t *testing.T) {
 	t.Parallel()
 	for _, spec := range []testbed.Spec{
 		{Kafka: "2.4.1", Brokers: 3, OneJVM: true},
-		{Kafka: "4.4.0", Brokers: 3}, // they coordinate through a group
+		// These instances coordinate through a group. With the default timeout, controllers keep resigning on a busy
+		// machine, which rightly blocks elections.
+		{Kafka: "4.4.0", Brokers: 3, Properties: map[string]string{"controller.quorum.fetch.timeout.ms": "8000"}},
 	} {
 		t.Run(spec.Kafka, func(t *testing.T) {
 			t.Parallel()
