@@ -56,7 +56,7 @@ func testLagUnderLoad(t *testing.T, release string) {
 	}
 	for partition := range 2 {
 		reported := toDuration(found.values[age("fast", partition)])
-		expected := j.expectedAge(found, partition)
+		expected := ageSince(producer.ProduceTime, found, partition)
 		t.Logf("after a restart and %v polls: %v, want %v", found.values[`evenkeel_polls_total{trigger="interval"}`], reported, expected)
 		if off := (reported - expected).Abs(); off > expected/10+2*loadPollInterval {
 			t.Errorf("partition %d is %v behind by its timestamps, want %v", partition, reported, expected)
@@ -118,7 +118,7 @@ func (j *lagChecker) check(s samples) {
 		end, endKnown := s.values["kafka_topic_partition_current_offset{"+of]
 		commit, commitKnown := s.values[`kafka_consumergroup_current_offset{consumergroup="fast",`+of]
 		lag, lagKnown := s.values[`kafka_consumergroup_lag{consumergroup="fast",`+of]
-		written, ok := j.producer.OffsetBefore(int32(partition), ended.Add(10*time.Millisecond))
+		written, ok := j.producer.OffsetBefore(int32(partition), ended.Add(recordPrecision))
 		switch {
 		case endKnown && ok && int64(end) > written:
 			j.t.Errorf("partition %d ends at %v, of %d that were written", partition, end, written)
@@ -131,8 +131,8 @@ func (j *lagChecker) check(s samples) {
 	}
 }
 
-// checkAge allows for one poll interval, the duration of the poll, and the time until a message is
-// visible to consumers.
+// checkAge demands the documented precision. A message reaches the log at some time between being produced and being
+// acknowledged, which can be a second apart at this rate.
 func (j *lagChecker) checkAge(s samples, partition int, lag float64) {
 	reported, known := s.values[age("fast", partition)]
 	if !known {
@@ -144,28 +144,28 @@ func (j *lagChecker) checkAge(s samples, partition int, lag float64) {
 		}
 		return
 	}
-	expected := j.expectedAge(s, partition)
-	if expected < 0 {
+	least := ageSince(j.producer.AckTime, s, partition)
+	most := ageSince(j.producer.ProduceTime, s, partition)
+	if most < 0 {
 		return // older than the producer's records
 	}
 	j.ages++
-	started, ended := pollTime(s)
-	off := (toDuration(reported) - expected).Abs()
+	got := toDuration(reported)
+	off := max(least-got, got-most)
 	j.worst = max(j.worst, off)
-	if limit := loadPollInterval + ended.Sub(started) + visibilityDelay; off > limit {
-		j.t.Errorf("partition %d is behind by %v, want %v", partition, toDuration(reported), expected)
+	if off > max(2*loadPollInterval, most/10)+recordPrecision {
+		j.t.Errorf("partition %d is behind by %v, want %v to %v", partition, got, least, most)
 	}
 }
 
-// visibilityDelay is the maximum time between producing a message and its visibility to consumers
-// on a busy machine.
-const visibilityDelay = 500 * time.Millisecond
+// recordPrecision is the largest error of the producer's records.
+const recordPrecision = 10 * time.Millisecond
 
-// expectedAge returns the age of the message at the committed offset at the end of the poll, or a
+// ageSince returns the age of the message at the committed offset at the end of the poll, or a
 // negative value if the producer has no record of it.
-func (j *lagChecker) expectedAge(s samples, partition int) time.Duration {
+func ageSince(timeOf func(int32, int64) (time.Time, bool), s samples, partition int) time.Duration {
 	commit := s.values[fmt.Sprintf(`kafka_consumergroup_current_offset{consumergroup="fast",partition="%d",topic="test"}`, partition)]
-	at, ok := j.producer.ProduceTime(int32(partition), int64(commit))
+	at, ok := timeOf(int32(partition), int64(commit))
 	if !ok {
 		return -1
 	}

@@ -25,14 +25,20 @@ type Producer struct {
 	closing             func()
 	finished            chan struct{}
 
-	mu      sync.Mutex
-	indexes map[int32]*offsetIndex // by partition
+	mu sync.Mutex
+	// indexes and acks record by partition when messages were produced and acknowledged.
+	indexes, acks map[int32]*offsetIndex
 }
 
 // StartProducer starts a producer with acks=all. perSecond limits the rate over all partitions; 0
 // means no limit. It runs in this process. Stop of the cluster ends it.
 func (c *Cluster) StartProducer(ctx context.Context, topic string, perSecond int) (*Producer, error) {
-	p := &Producer{quit: make(chan struct{}), finished: make(chan struct{}), indexes: make(map[int32]*offsetIndex)}
+	p := &Producer{
+		quit:     make(chan struct{}),
+		finished: make(chan struct{}),
+		indexes:  map[int32]*offsetIndex{},
+		acks:     map[int32]*offsetIndex{},
+	}
 	p.closing = sync.OnceFunc(func() { close(p.quit) })
 	conf := c.clientConfig()
 	conf.Net.MaxOpenRequests = 1 // preserves the order on retries
@@ -189,11 +195,20 @@ func (p *Producer) OffsetBefore(partition int32, t time.Time) (offset int64, ok 
 }
 
 // ProduceTime returns when the message at an offset was produced, within 5 ms. It returns false if
-// the offset is not acknowledged, was not written by this producer.
+// the offset is not acknowledged, or was not written by this producer.
 func (p *Producer) ProduceTime(partition int32, offset int64) (t time.Time, ok bool) {
+	return p.timeIn(p.indexes, partition, offset)
+}
+
+// AckTime is like ProduceTime, but returns when the message was acknowledged. Consumers could read it by then.
+func (p *Producer) AckTime(partition int32, offset int64) (t time.Time, ok bool) {
+	return p.timeIn(p.acks, partition, offset)
+}
+
+func (p *Producer) timeIn(indexes map[int32]*offsetIndex, partition int32, offset int64) (t time.Time, ok bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	j, ok := p.indexes[partition]
+	j, ok := indexes[partition]
 	if !ok {
 		return time.Time{}, false
 	}
@@ -204,12 +219,12 @@ func (p *Producer) ProduceTime(partition int32, offset int64) (t time.Time, ok b
 func (p *Producer) record(message *sarama.ProducerMessage) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	j, ok := p.indexes[message.Partition]
-	if !ok {
-		j = new(offsetIndex)
-		p.indexes[message.Partition] = j
+	if p.indexes[message.Partition] == nil {
+		p.indexes[message.Partition] = new(offsetIndex)
+		p.acks[message.Partition] = new(offsetIndex)
 	}
-	j.add(message.Offset, message.Timestamp.UnixNano())
+	p.indexes[message.Partition].add(message.Offset, message.Timestamp.UnixNano())
+	p.acks[message.Partition].add(message.Offset, time.Now().UnixNano())
 }
 
 // indexInterval is the maximum time between two entries, if there are messages between them. The
