@@ -33,8 +33,8 @@ type logDirs struct {
 	failingSince time.Time
 	// hadOfflineReplicas is true if the metadata of the last poll showed offline replicas on the broker.
 	hadOfflineReplicas bool
-	// started is the broker's last known start.
-	started time.Time
+	// connected is when the connection was opened on which the broker responded in the last poll.
+	connected time.Time
 	// omittedTopics have logs in dirs, but were not in the metadata when these were read.
 	omittedTopics []string
 	// isCompared is true if omittedTopics is complete, because all logs and the metadata could be read.
@@ -107,11 +107,10 @@ func (r *pollState) dueForLogDirs(nodes []kafka.Node) []kafka.Node {
 			continue
 		}
 		d := known[n.ID]
-		started := r.prev.Starts[cluster.NodeName(n.ID)]
-		hasRestarted := !started.Equal(d.started)
-		d.started = started
-		// A disk without replicas has none that could come back.
-		mayBeRepaired := hasRestarted && slices.ContainsFunc(d.dirs, isFailed)
+		connected := r.Broker(n.ID).Probe.Connected
+		// A disk without replicas has none that could come back, and a quick restart may only show in a new connection.
+		mayBeRepaired := !connected.Equal(d.connected) && slices.ContainsFunc(d.dirs, isFailed)
+		d.connected = connected
 		switch {
 		case d.due.IsZero(), offline[n.ID] != d.hadOfflineReplicas, mayBeRepaired:
 			urgent = append(urgent, n)
