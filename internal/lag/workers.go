@@ -59,7 +59,7 @@ type WorkerLoop struct {
 	Rebalancing time.Duration `json:"rebalancing"`
 	// Stable is for how long polls have found no rebalance since the last one.
 	Stable time.Duration `json:"stable,omitempty"`
-	// HasCrashed is true if the last worker to leave had only just joined. The time until it returns then counts too.
+	// HasCrashed is true if the last two workers to leave had only just joined. The time until a restart then counts too.
 	HasCrashed bool `json:"crashed,omitempty"`
 }
 
@@ -74,7 +74,7 @@ func (w *workers) observeLoop(g *group) bool {
 	elapsed := min(g.now.Sub(g.memory.Seen).Abs(), g.interval)
 	life := g.history.rebalances.longestLife
 	hasCrashed := life > 0 && life < shortLife
-	if hasCrashed && g.history.rebalances.shortLives > 0 {
+	if hasCrashed && g.history.rebalances.shortLives >= crashLoopLives {
 		loop.HasCrashed = true
 	}
 	if life >= shortLife {
