@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -316,6 +317,12 @@ func (w *run) elect(ctx context.Context, s *cluster.Snapshot, batch []Candidate,
 	w.result.Batches++
 	if len(batch) == 0 {
 		return false, failure
+	}
+	// An election through ZooKeeper has no response, so the lack of an error confirms nothing.
+	if s.IsOlderThan("2.2") {
+		for _, partitions := range results {
+			maps.DeleteFunc(partitions, func(_ int32, err error) bool { return err == nil })
+		}
 	}
 	elected := w.verify(ctx, batch, results, err)
 	w.noteBatch(s, batch)
