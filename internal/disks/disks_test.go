@@ -289,3 +289,16 @@ func TestDirectoryFailsAndReturns(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyANewPeakIsGrowthOnTheFirstDay(t *testing.T) {
+	start := time.Unix(1e9, 0)
+	for last, want := range map[int64]bool{79: false, 80: false, 81: true} {
+		var sizes logSizes
+		for i, gigabytes := range []int64{0, 20, 40, 60, 80, 70, last} {
+			sizes = sizes.with(start.Add(time.Duration(i)*4*time.Minute), gigabytes*1e9)
+		}
+		if rate, _ := sizes.growth(false, nil); (rate > 0) != want {
+			t.Errorf("at %d GB after a peak of 80: got a rate of %v, want growth: %t", last, rate, want)
+		}
+	}
+}

@@ -98,7 +98,7 @@ func (s logSizes) growth(keepsAll bool, b batches) (rate float64, start logSize)
 	today, _ := s.largest(0, day)
 	yesterday, known := s.largest(day, 2*day)
 	if !known {
-		if last.bytes < today.bytes && !keepsAll {
+		if !keepsAll && s.isWithinPeak() {
 			return 0, start
 		}
 		return s.paceSince(s[0], b), s[0]

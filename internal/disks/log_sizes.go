@@ -162,6 +162,11 @@ func (s logSizes) lastFall() int {
 	return -1
 }
 
+// isWithinPeak reports whether the size has fallen, and has not exceeded its earlier peak since.
+func (s logSizes) isWithinPeak() bool {
+	return slices.ContainsFunc(s[:s.lastFall()+1], func(size logSize) bool { return size.bytes >= s.last().bytes })
+}
+
 // fellAt reports whether the size at a time is lower than the one before.
 func (s logSizes) fellAt(at time.Time) bool {
 	i := len(s) - len(s.since(at))
