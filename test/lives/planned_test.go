@@ -207,7 +207,8 @@ func planWork(random *rand.Rand) []string {
 		lines = append(lines, restart, job, pause)
 	}
 	// Leaders return after the settle period and a trial, which takes ten minutes with idle partitions and a hidden limit.
-	const awaitLeaders = "wait 12m; expect the preferred leaders except on idle brokers; wait 5m; expect the preferred leaders"
+	// Before that, the last broker needs up to three polls to be found in sync.
+	const awaitLeaders = "wait 12m; expect the preferred leaders except on idle brokers; wait 8m; expect the preferred leaders"
 	lines = append(lines, choose(random, []string{"wait 3m", awaitLeaders}), "expect no alert so far")
 	mishap := choose(random, mishaps).steps
 	if random.IntN(8) == 0 {

@@ -80,6 +80,9 @@ func (t *truth) recordLogEnds() {
 // returnsOffsets reports whether evenkeel gets the offsets of a group in a topic. Old releases return them only for the
 // topics in the request.
 func (t *truth) returnsOffsets(group, topic string) bool {
+	if group == t.settings.excludedGroup {
+		return false
+	}
 	if t.Identity.AllOffsets || t.groups[group].expected[topic] {
 		return true
 	}
