@@ -102,7 +102,7 @@ func leaderImbalance() *timeseries.PanelBuilder {
 	return withLimit(narrow(graph(
 		"Leader imbalance",
 		"The share of its preferred partitions that each broker does not lead. The dashed line is Kafka's default threshold of 10%. "+
-			"The alert counts partitions, and can fire below it. Good: back to 0 soon after a restart."+runbook("KafkaLeadershipImbalanced"),
+			"By default, the alert only fires above it. Good: back to 0 soon after a restart."+runbook("KafkaLeadershipImbalanced"),
 		"percentunit",
 		"broker {{broker}}",
 		`max by (broker) (kafka_broker_leader_imbalance_ratio{})`,
