@@ -104,6 +104,7 @@ var timingMetrics = []string{
 	"kafka_problem_start_timestamp_seconds", "kafka_problem_diagnosis_timestamp_seconds", "kafka_broker_messages_in_per_second",
 	"kafka_broker_response_seconds", "kafka_consumergroup_lag_seconds", "kafka_consumergroup_max_lag_seconds", "kafka_consumergroup_status",
 	"kafka_consumergroup_expected_loss_timestamp_seconds", "kafka_consumergroup_expected_catch_up_timestamp_seconds",
+	"kafka_consumergroup_topic_lag_seconds", "kafka_consumergroup_expected_alert_timestamp_seconds",
 	"kafka_broker_log_dir_size_bytes", "kafka_broker_log_dir_usable_bytes", "kafka_topic_size_bytes", "kafka_topic_message_size_bytes",
 }
 
