@@ -82,9 +82,9 @@ type clusterFlag struct {
 	set bool // by the user
 }
 
-// gcPercent leaves just enough room for what a poll allocates, which is less than half of the live heap. So the
+// gcPercent leaves enough room for what a poll allocates, which is up to two thirds of the live heap. So the
 // garbage is collected once, after the poll.
-const gcPercent = 60
+const gcPercent = 80
 
 // Run runs evenkeel with the arguments after the program name and returns the exit status.
 func Run(args []string) int {

@@ -77,10 +77,11 @@ func (c *Client) ListOffsets(ctx context.Context, n Node, position Position, req
 	default:
 		timestamp = int64(position)
 	}
+	result := LogOffsets{Offsets: make(map[string][]cluster.Offset, len(requested))}
 	partitions := 0
-	request.Topics = make([]kmsg.ListOffsetsRequestTopic, 0, len(requested))
 	for topic, ids := range requested {
 		partitions += len(ids)
+		result.Offsets[topic] = make([]cluster.Offset, len(ids))
 		for _, id := range ids {
 			addPartition(request, topic, len(ids), id, timestamp)
 		}
@@ -88,11 +89,19 @@ func (c *Client) ListOffsets(ctx context.Context, n Node, position Position, req
 	if len(request.Topics) == 0 {
 		return LogOffsets{}, nil
 	}
-	response, err := c.to(n, versions).Request(ctx, &offsetsRequest{request, n, position, requested})
+	response, err := request.RequestWith(ctx, c.to(n, versions))
 	if err != nil {
 		return LogOffsets{}, err
 	}
-	result := response.(*offsetsResponse).result
+	if position == Latest && response.Version >= leaderEpochVersion {
+		result.Epochs = make(map[string][]int32, len(requested))
+		for topic, ids := range requested {
+			result.Epochs[topic] = slices.Repeat([]int32{-1}, len(ids))
+		}
+	}
+	for _, topic := range response.Topics {
+		result.add(n, topic, requested[topic.Topic])
+	}
 	// A service that ignores the replica ID denies what it does not lead, which is no sign of a wrong broker.
 	if position == LogEnd {
 		return result, nil
