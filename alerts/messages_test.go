@@ -52,6 +52,9 @@ func laggingAlert(group string) postedAlert {
 	}
 }
 
+// listedDescription matches a description in the list of annotations that Alertmanager itself sends to PagerDuty.
+var listedDescription = regexp.MustCompile(` - description = .*\nWhy: .*`)
+
 // TestAlertmanagerMessages checks what a real Alertmanager sends to each documented receiver.
 func TestAlertmanagerMessages(t *testing.T) {
 	const example = "../deploy/alertmanager.yml"
@@ -69,7 +72,10 @@ func TestAlertmanagerMessages(t *testing.T) {
 		{"PagerDuty with the operator", operatorExample(t), "pager", pagerDuty},
 	} {
 		t.Run(test.name, func(t *testing.T) {
-			deliver := startReceiver(t, test.file, test.receiver)
+			receive := startReceiver(t, test.file, test.receiver)
+			deliver := func(want string, alerts ...postedAlert) string {
+				return listedDescription.ReplaceAllString(receive(want, alerts...), "")
+			}
 			alert := laggingAlert(markupName)
 			got := deliver("[FIRING]", alert)
 			t.Log(got)
