@@ -37,6 +37,8 @@ type connection struct {
 	mu         sync.Mutex
 	operations map[int32]uint32 // requests without a response, by xid
 	lost       error            // why the connection was lost
+	// watching counts the running calls of getAndWatch, by path.
+	watching map[string]int
 }
 
 // open connects to a server, requests a session and logs in. If last is set, it continues that session.
@@ -58,7 +60,14 @@ func (s *Session) open(ctx context.Context, server string, last []byte) (*connec
 		}
 	}
 	interrupt := context.AfterFunc(ctx, func() { _ = conn.SetDeadline(time.Unix(1, 0)) })
-	c := &connection{Conn: conn, server: server, login: attempt{server, login.credentials}, in: bufio.NewReader(conn), operations: map[int32]uint32{}}
+	c := &connection{
+		Conn:       conn,
+		server:     server,
+		login:      attempt{server, login.credentials},
+		in:         bufio.NewReader(conn),
+		operations: map[int32]uint32{},
+		watching:   map[string]int{},
+	}
 	err = c.requestSession(s.opts.Timeout, last)
 	if err == nil {
 		err = c.logIn(login)
@@ -177,10 +186,33 @@ func (c *connection) Write(request []byte) (int, error) {
 		c.adopted = time.Now()
 		return len(request), nil
 	}
+	op := binary.BigEndian.Uint32(request[8:])
 	c.mu.Lock()
-	c.operations[int32(binary.BigEndian.Uint32(request[4:]))] = binary.BigEndian.Uint32(request[8:])
+	c.operations[int32(binary.BigEndian.Uint32(request[4:]))] = op
+	// A read has its length, xid, operation and the length of its path, followed by the path and the watch flag.
+	flag := len(request) - 1
+	if op == getDataOp && c.watching[string(request[4*4:flag])] > 0 {
+		request = append(request[:flag:flag], 1)
+	}
 	c.mu.Unlock()
 	return c.Conn.Write(request)
+}
+
+// getAndWatch reads a znode and sets a watch, whose event only reaches handleEvent. The library's GetW would also keep
+// a channel and the path, which take over 300 bytes per znode.
+func (c *client) getAndWatch(path string) ([]byte, *zk.Stat, error) {
+	c.connection.countWatching(path, 1)
+	defer c.connection.countWatching(path, -1)
+	return c.Get(path)
+}
+
+func (c *connection) countWatching(path string, change int) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.watching[path] += change
+	if c.watching[path] == 0 {
+		delete(c.watching, path)
+	}
 }
 
 // settleTime is how long the library has to set the watches of an earlier connection, of which there are none. A

@@ -82,3 +82,27 @@ func FuzzResponses(f *testing.F) {
 		}
 	})
 }
+
+func TestOnlyGetAndWatchSetsWatch(t *testing.T) {
+	fakenet.Test(t, func(t *testing.T) {
+		z, s, _ := newWatched(t, SessionOptions{})
+		const path = "/a"
+		z.set(path, "")
+		for _, read := range []struct {
+			get     func(*client, string) ([]byte, *zk.Stat, error)
+			watches int
+		}{
+			{(*client).getAndWatch, 1},
+			{(*client).Get, 0},
+		} {
+			_, err := call(within(t), s, func(c *client) ([]byte, error) {
+				data, _, err := read.get(c, path)
+				return data, err
+			})
+			if got := z.armed()[path]; err != nil || got != read.watches {
+				t.Errorf("got %d watches and error %v, want %d", got, err, read.watches)
+			}
+			z.set(path, "changed")
+		}
+	})
+}

@@ -38,7 +38,6 @@ type following struct {
 type followedState struct {
 	// versions is the next value of Partition.States. Snapshots share its first element.
 	versions []cluster.LeaderAndISR
-	isQueued bool
 	// reported is from the metadata of the last poll.
 	reported stateSummary
 }
@@ -46,7 +45,7 @@ type followedState struct {
 // stateSummary differs after each single change of a partition's state.
 type stateSummary struct {
 	leaderEpoch int32
-	inSync      int
+	inSync      int32
 }
 
 // FollowStates sets States of each partition, and reports whether all state znodes are being watched. It does not wait
@@ -60,8 +59,11 @@ func (s *Session) FollowStates(metadata *cluster.TopicMetadata) (isComplete bool
 	s.following.isActive = metadata != nil && countPartitions(metadata) <= maxFollowed
 	if !s.following.isActive {
 		s.following.queue = nil
-		for _, w := range s.states {
-			w.followedState = followedState{}
+		for _, watches := range s.states {
+			for _, w := range watches {
+				w.isQueued = false
+				w.followedState = followedState{}
+			}
 		}
 		return false
 	}
@@ -83,7 +85,7 @@ func (s *Session) followState(name cluster.PartitionName, p *cluster.Partition) 
 	}
 	if s.isCurrent(w) {
 		w.addVersion()
-	} else if time.Since(w.deniedAt) >= deniedRetry {
+	} else if w.deniedAt == nil || time.Since(*w.deniedAt) >= deniedRetry {
 		s.following.needsSync = true
 		s.queueState(name, w)
 	}
@@ -94,8 +96,8 @@ func (s *Session) followState(name cluster.PartitionName, p *cluster.Partition) 
 // checkAgainst treats the watch as fired if the controller reports a change that the watch has not shown. Servers may
 // send no event to a client that has lost the permission to read the znode.
 func (w *stateWatch) checkAgainst(p *cluster.Partition) {
-	reported := stateSummary{p.LeaderEpoch, len(p.ISR)}
-	read := stateSummary{w.last.LeaderEpoch, len(w.last.ISR)}
+	reported := stateSummary{p.LeaderEpoch, int32(len(p.ISR))}
+	read := stateSummary{w.last.LeaderEpoch, int32(len(w.last.ISR))}
 	if reported != w.reported && reported != read {
 		w.hasFired = true
 	}

@@ -15,7 +15,6 @@ import (
 
 	"github.com/go-zookeeper/zk"
 
-	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/panics"
 	"github.com/evenkeel/evenkeel/internal/timeouts"
 )
@@ -76,7 +75,7 @@ type Session struct {
 	ending sync.WaitGroup // clients being closed, and background reads
 	// connections counts the clients so far.
 	connections int
-	states      map[cluster.PartitionName]*stateWatch
+	states      map[string]map[int32]*stateWatch
 	following   following
 
 	oldGroups map[string]*oldGroup // without members, by name; only OldGroups uses it
@@ -109,7 +108,7 @@ func NewSession(opts SessionOptions) *Session {
 		opts:       opts,
 		auth:       authenticator{prepare: opts.Auth},
 		connecting: make(chan struct{}, 1),
-		states:     map[cluster.PartitionName]*stateWatch{},
+		states:     map[string]map[int32]*stateWatch{},
 	}
 }
 

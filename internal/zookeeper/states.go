@@ -15,33 +15,41 @@ import (
 // stateZnode is the result of one read of a partition's state znode.
 type stateZnode struct {
 	cluster.LeaderAndISR
-	controllerEpoch int32
 	czxid           int64
+	controllerEpoch int32
 	// isValid is true if the leader and the ISR are known, which they can be in spite of damage.
 	isValid bool
 	damage  error
 }
 
-// stateWatch is what a session knows about a partition's state znode. The session's mutex guards it.
+// stateWatch is what a session knows about a partition's state znode. The session's mutex guards it. There is one per
+// partition, so the fields are ordered to avoid padding.
 type stateWatch struct {
 	last stateZnode
 	// connection is the number of the connection on which last was read, or 0 if the read failed.
 	connection int
-	hasFired   bool
 	// events counts the notifications, so that a read can detect one that arrives before its result is stored.
-	events int
+	events   uint32
+	hasFired bool
 	// isPolled is true if Topics depends on the znode, so that its next change is reported.
 	isPolled bool
-	deniedAt time.Time
+	isQueued bool
+	// deniedAt is nil unless the last read was denied.
+	deniedAt *time.Time
 	followedState
 }
 
 // stateWatch returns the entry of a partition, which it adds if necessary. The caller holds the mutex.
 func (s *Session) stateWatch(name cluster.PartitionName) *stateWatch {
-	w := s.states[name]
+	topic := s.states[name.Topic]
+	if topic == nil {
+		topic = map[int32]*stateWatch{}
+		s.states[name.Topic] = topic
+	}
+	w := topic[name.Partition]
 	if w == nil {
 		w = &stateWatch{}
-		s.states[name] = w
+		topic[name.Partition] = w
 	}
 	return w
 }
@@ -55,7 +63,7 @@ func (s *Session) isCurrent(w *stateWatch) bool {
 func (s *Session) cachedState(name cluster.PartitionName) (stateZnode, bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if w := s.states[name]; s.isCurrent(w) {
+	if w := s.states[name.Topic][name.Partition]; s.isCurrent(w) {
 		return w.last, true
 	}
 	return stateZnode{}, false
@@ -86,7 +94,7 @@ func (s *Session) watchState(ctx context.Context, name cluster.PartitionName) (s
 		events := w.events
 		s.mu.Unlock()
 
-		data, stat, _, err := c.GetW(path)
+		data, stat, err := c.getAndWatch(path)
 		if err == nil {
 			state = parseState(data)
 			state.Version = stat.Version
@@ -121,9 +129,9 @@ func (s *Session) storeState(w *stateWatch, state stateZnode, hasFired bool, err
 	if err != nil {
 		w.connection = 0
 	}
-	w.deniedAt = time.Time{}
+	w.deniedAt = nil
 	if errors.Is(err, zk.ErrNoAuth) {
-		w.deniedAt = time.Now()
+		w.deniedAt = new(time.Now())
 	}
 	if s.following.isActive {
 		w.addVersion()
@@ -132,7 +140,7 @@ func (s *Session) storeState(w *stateWatch, state stateZnode, hasFired bool, err
 
 // stateChanged handles the event of a watch, and returns whether to report it. The caller holds the mutex.
 func (s *Session) stateChanged(name cluster.PartitionName) bool {
-	w := s.states[name]
+	w := s.states[name.Topic][name.Partition]
 	if w == nil {
 		return false
 	}
@@ -150,10 +158,19 @@ func (s *Session) stateChanged(name cluster.PartitionName) bool {
 func (s *Session) forgetDeletedStates(metadata *cluster.TopicMetadata) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if len(s.states) > countPartitions(metadata) {
-		maps.DeleteFunc(s.states, func(name cluster.PartitionName, _ *stateWatch) bool {
-			return metadata.Topic(name.Topic).Partition(name.Partition) == nil
-		})
+	entries := 0
+	for _, watches := range s.states {
+		entries += len(watches)
+	}
+	if entries <= countPartitions(metadata) {
+		return
+	}
+	for name, watches := range s.states {
+		topic := metadata.Topic(name)
+		maps.DeleteFunc(watches, func(id int32, _ *stateWatch) bool { return topic.Partition(id) == nil })
+		if len(watches) == 0 {
+			delete(s.states, name)
+		}
 	}
 }
 
