@@ -17,6 +17,7 @@ import (
 	"os/signal"
 	"path/filepath"
 	"syscall"
+	"time"
 
 	"golang.org/x/sync/errgroup"
 
@@ -90,6 +91,8 @@ func printExporterCosts(ctx context.Context, c *testbed.Cluster, exporters []exp
 	running, ctx := errgroup.WithContext(ctx)
 	for i, e := range exporters {
 		running.Go(func() error {
+			// Exporters that work at the same moment slow each other down, which adds noise to their CPU time.
+			time.Sleep(interval * time.Duration(i) / time.Duration(len(exporters)))
 			row, err := e.measure(ctx, c)
 			if err != nil {
 				return fmt.Errorf("%s: %w", e.name, err)
