@@ -59,7 +59,7 @@ type WorkerLoop struct {
 	Rebalancing time.Duration `json:"rebalancing"`
 	// Stable is for how long polls have found no rebalance since the last one.
 	Stable time.Duration `json:"stable,omitempty"`
-	// HasCrashed is true if the last two workers to leave had only just joined. The time until a restart then counts too.
+	// HasCrashed is true if the last worker to leave had only just joined. The time until a restart then counts too.
 	HasCrashed bool `json:"crashed,omitempty"`
 }
 
@@ -74,13 +74,15 @@ func (w *workers) observeLoop(g *group) bool {
 	elapsed := min(g.now.Sub(g.memory.Seen).Abs(), g.interval)
 	life := g.history.rebalances.longestLife
 	hasCrashed := life > 0 && life < shortLife
-	if hasCrashed && g.history.rebalances.shortLives >= crashLoopLives {
+	if hasCrashed && g.history.rebalances.shortLives > 0 {
 		loop.HasCrashed = true
 	}
 	if life >= shortLife {
 		loop.HasCrashed = false
 	}
-	awaitsRestart := loop.HasCrashed && g.Members < len(w.Workers)
+	// A single crash is not a loop, however long the worker is missing.
+	isSingleOutage := g.history.rebalances.shortLives < crashLoopLives && g.now.Sub(w.WorkersAt) > limit/2
+	awaitsRestart := loop.HasCrashed && g.Members < len(w.Workers) && !isSingleOutage
 	switch {
 	case life >= loopPeriod && loop.Rebalancing < limit:
 		// A rolling restart takes any time, but it keeps replacing members that have run for long.

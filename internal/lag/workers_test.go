@@ -98,3 +98,28 @@ func TestRollingRestartAfterOneShortLife(t *testing.T) {
 		clustertest.Equal(t, fmt.Sprint("stalled at step ", step), isLoop, false)
 	}
 }
+
+func TestWorkerCrashes(t *testing.T) {
+	for name, c := range map[string]struct {
+		lives   []time.Duration
+		absence time.Duration
+		isLoop  bool
+	}{
+		"one long outage":           {[]time.Duration{time.Minute}, 6 * time.Minute, false},
+		"two long outages":          {[]time.Duration{time.Minute, time.Minute}, 10 * time.Minute, true},
+		"every other life is short": {slices.Repeat([]time.Duration{45 * time.Second, 105 * time.Second}, 4), 2 * time.Minute, true},
+	} {
+		f := newWorkersTest(t)
+		for _, life := range c.lives {
+			f.restartWorker(0)
+			f.spend(life, cluster.GroupStable)
+			all := f.group.Clients
+			f.group.Clients = all[1:]
+			f.group.Members--
+			f.spend(c.absence, cluster.GroupStable)
+			f.group.Clients = all
+			f.group.Members++
+		}
+		clustertest.Equal(t, name, f.spend(interval, cluster.GroupStable), c.isLoop)
+	}
+}
