@@ -248,6 +248,11 @@ func (t *truth) isAnnounced(n node) bool {
 	return a != nil && !a.mayHaveEnded && time.Now().Before(a.until)
 }
 
+// staysAnnounced reports whether a node is certainly in maintenance until the truth is updated again.
+func (t *truth) staysAnnounced(n node) bool {
+	return t.isAnnounced(n) && time.Until(t.planned.announcements[n].until) > time.Minute
+}
+
 // mayBeAnnounced is also true until the deadline if the polls may have missed the restart that ends the maintenance.
 func (t *truth) mayBeAnnounced(n node) bool {
 	a := t.planned.announcements[n]
@@ -261,9 +266,7 @@ func (t *truth) isExpected(n node, alert string) bool {
 	}
 	// Without a controller, a stopped broker stays the leader of its partitions.
 	t.allow(t.isObstructed(), alert)
-	// The deadline may pass before the truth is updated again.
-	isDue := time.Until(t.planned.announcements[n].until) <= time.Minute
-	t.allow(isDue || !t.isAnnounced(n), alert)
+	t.allow(!t.staysAnnounced(n), alert)
 	return true
 }
 
