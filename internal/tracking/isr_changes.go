@@ -29,6 +29,8 @@ func (c *Changes) compareISR(old, cur *cluster.Partition) {
 	isWatched := len(cur.States) > 0
 	switch {
 	case wasWatched && isWatched:
+		// These are the same state, unless a poll in between has ended the watch.
+		c.countISRChange(cur, old.States[len(old.States)-1], cur.States[0])
 	case isWatched:
 		c.countISRChange(cur, sampledState(old), cur.States[0])
 	case wasWatched && !agreesWithZnode(old):
