@@ -41,6 +41,10 @@ func (d *detector) checkLaggingReplicas() {
 	// A broker that is catching up is no safer to depend on, so the objections do not change.
 	if !d.isBuiltIn {
 		d.excuseCatchUps(&p)
+		// No restart explains that these leaders have lost their followers, so waiting is unlikely to help.
+		if len(p.Brokers) > 0 {
+			p.Tolerated = min(p.Tolerated, retryPeriod)
+		}
 	}
 	d.mentionElection(&p)
 	d.putZooKeeperFirst(&p, func(id int32) bool { return slices.Contains(suspects.Followers, id) })
