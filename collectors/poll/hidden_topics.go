@@ -9,7 +9,7 @@ import (
 )
 
 // findHiddenTopics looks for signs of topics that the metadata omits. Such a topic may also have been created since the
-// metadata was read, so the next poll has to confirm it. A command cannot wait for that.
+// metadata was read, so a later poll has to confirm it. A command cannot wait for that.
 func (r *pollState) findHiddenTopics() {
 	metadata, ok := r.Metadata.Get()
 	if !ok {
@@ -31,13 +31,40 @@ func (r *pollState) findHiddenTopics() {
 	suspects = append(suspects, r.rememberHiddenTopics(metadata)...)
 	suspects = slices.Compact(slices.Sorted(slices.Values(suspects)))
 	suspects = slices.DeleteFunc(suspects, func(topic string) bool { return metadata.Topic(topic) != nil })
+	r.reader.listedOnce = r.awaitSecondListing(omitted)
 	isConfirmed := func(topic string) bool {
+		if r.IsSinglePoll {
+			return true
+		}
 		_, wasOmitted := slices.BinarySearch(omitted, topic)
-		return wasOmitted || r.IsSinglePoll
+		return wasOmitted && !r.reader.listedOnce[topic]
 	}
 	r.HiddenTopics = r.HiddenTopics || slices.ContainsFunc(suspects, isConfirmed)
 	r.reader.omittedTopics = suspects
 	r.markHiddenReplicas(r.HiddenTopics || len(suspects) > 0)
+}
+
+// awaitSecondListing returns the omitted topics whose logs only one poll has listed, and has their brokers asked again.
+// Such a topic may have been deleted since. A broker that is down or fails to list its logs is not waited for.
+func (r *pollState) awaitSecondListing(omittedBefore []string) map[string]bool {
+	listedOnce := map[string]bool{}
+	for id, dirs := range r.reader.logDirs {
+		_, isNewListing := r.logDirsRead[id]
+		for _, topic := range dirs.omittedTopics {
+			_, wasOmitted := slices.BinarySearch(omittedBefore, topic)
+			_, isDecided := listedOnce[topic]
+			switch {
+			case isNewListing && wasOmitted:
+				listedOnce[topic] = false
+			case isNewListing:
+				listedOnce[topic] = true
+				dirs.due = r.Started
+			case !isDecided && dirs.err == nil:
+				listedOnce[topic] = r.reader.listedOnce[topic]
+			}
+		}
+	}
+	return listedOnce
 }
 
 // hasOffsetsTopic reports whether groups have implied the offsets topic, which is never deleted.

@@ -145,3 +145,45 @@ func TestOnlyCompleteLogsProveRemoval(t *testing.T) {
 		})
 	}
 }
+
+// The first poll finds the log of a topic that the metadata lacks. The brokers then take turns to list their logs.
+func TestSecondListingConfirmsHiddenTopic(t *testing.T) {
+	for name, c := range map[string]struct {
+		change   func(*fakeCluster)
+		isHidden bool
+	}{
+		"hidden":     {func(*fakeCluster) {}, true},
+		"deleted":    {func(f *fakeCluster) { setLogs(f, nil) }, false},
+		"unreadable": {failListings, true},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			f := newKRaft()
+			withThirdBroker(f, nil)
+			setLogs(f, map[string]cluster.TopicLogs{"secret": {Replicas: 1}})
+			p := kraftPoller(t, f)
+			p.poll(t)
+			c.change(f)
+			for poll := 1; poll < 8; poll++ {
+				time.Sleep(time.Second)
+				// A broker that has yet to fail may still show that the topic is gone.
+				isUndecided := len(f.fail) > 0 && poll < 3
+				if got := p.poll(t).HiddenTopics; got != c.isHidden && !isUndecided {
+					t.Errorf("%s, poll %d: got hidden topics %t", name, poll, got)
+				}
+			}
+		})
+	}
+}
+
+func setLogs(f *fakeCluster, logs map[string]cluster.TopicLogs) {
+	for id := range int32(3) {
+		f.logDirs[id] = []cluster.LogDir{{Path: "/data", Logs: logs}}
+	}
+}
+
+func failListings(f *fakeCluster) {
+	f.logDirs = nil
+	for _, id := range []string{"0", "1", "2"} {
+		f.fail["log dirs "+id] = errors.New("broken")
+	}
+}
