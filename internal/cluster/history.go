@@ -24,7 +24,7 @@ type History struct {
 	// NewStalls contains the links that the last poll has added to Stalls, sorted.
 	NewStalls []Link
 	// Imbalanced is how many partitions an election would give back to their preferred leader, or 0 if
-	// leadership is balanced apart from what is excluded from elections.
+	// Electable is empty. Partitions that are excluded from elections do not count.
 	Imbalanced int
 	// WorkingLinks contains the lagging links that are replicating other partitions, and when they were seen to.
 	WorkingLinks map[Link]time.Time
@@ -69,8 +69,10 @@ type SavedHistory struct {
 	ISRSteps map[int32][]time.Time `json:"isr_steps,omitempty"`
 	// ISREpisodes contains the latest episode of each link within half an hour, sorted by link.
 	ISREpisodes []ISREpisode `json:"isr_episodes,omitempty"`
-	// Electable contains the preferred leaders of the partitions that History.Imbalanced counts.
+	// Electable contains the imbalanced brokers, sorted. An election would give each over 10% of its preferred partitions.
 	Electable []int32 `json:"electable,omitempty"`
+	// ElectableSince contains for each of these brokers since when that many partitions have each been electable.
+	ElectableSince map[int32]time.Time `json:"electable_since,omitempty"`
 	// StuckSince contains since when the out-of-sync replicas of a broker have made no progress.
 	StuckSince map[int32]time.Time `json:"stuck_since,omitempty"`
 	// StuckChecksums identifies the replicas that StuckSince refers to, and their leaders. A broker can have thousands of them.

@@ -2,6 +2,7 @@ package problems
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"time"
 
@@ -25,6 +26,11 @@ func (d *detector) checkImbalance() {
 	}}
 	// After a pause, the problem is older than its alert.
 	p.DelayStart = cmp.Or(d.alertStart(alert.LeadershipImbalanced), d.snapshot.Finished)
+	// In a roll or a series of reassignments, some partitions are always waiting, but none for long.
+	starts := slices.SortedFunc(maps.Values(d.snapshot.History.ElectableSince), time.Time.Compare)
+	if len(starts) > 0 && starts[0].After(p.DelayStart) {
+		p.DelayStart = starts[0]
+	}
 	// Somebody has blocked the elections, and has said for how long. Several brokers that are down block them, too.
 	if d.snapshot.Finished.Before(d.snapshot.PausedUntil) || d.countAnnouncedDown() > 1 {
 		p.Severity = cluster.SeverityInfo
