@@ -88,6 +88,7 @@ func row(a alert.Alert) string {
 		severity = map[string]string{
 			"broker":        "depends on the space and time left",
 			"consumergroup": "set by the objective",
+			"failure":       "[that of the failure's own alert](#a-second-failure), as is the delay",
 			"topic":         "set by the objective",
 		}[a.Label]
 	}

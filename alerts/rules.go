@@ -166,6 +166,10 @@ func expression(a *alert.Alert, needsName bool) string {
 		subject = ", " + a.Label
 	}
 	series := fmt.Sprintf("kafka_problem_start_timestamp_seconds{alert=%q}", a.Name)
+	// These alerts also have series for rule files that lack KafkaNewFailure.
+	if a.Name == alert.BrokerDown.Name || a.Name == alert.CollectorFailing.Name {
+		series = fmt.Sprintf(`kafka_problem_start_timestamp_seconds{alert=%q,fallback_for=""}`, a.Name)
+	}
 	earliest := "min"
 	refuted := ""
 	if a.Refuted != "" {
@@ -224,7 +228,7 @@ func withOwner(a *alert.Alert, expr string) string {
 }
 
 // delay matches the end of the comparison that expression makes, in this release and in earlier ones.
-var delay = regexp.MustCompile(`(\(timestamp\(kafka_problem_start_timestamp_seconds\{alert="\w+"\}\)\)+) - \d+( \* 60\b)?`)
+var delay = regexp.MustCompile(`(\(timestamp\(kafka_problem_start_timestamp_seconds\{alert="\w+"(?:,fallback_for="")?\}\)\)+) - \d+( \* 60\b)?`)
 
 // PendingExpr returns the expression of a built-in rule without its delay. It returns "" for other expressions.
 func PendingExpr(expr string) string {

@@ -17,38 +17,69 @@ import (
 )
 
 // problemLabels are the name of the alert and its labels.
-var problemLabels = []string{"alert", "severity", "broker", "consumergroup", "topic", "zk_server", "collector", "kafka_cluster_id"}
+var problemLabels = []string{"alert", "severity", "broker", "consumergroup", "topic", "zk_server", "collector", "kafka_cluster_id", "failure", "fallback_for"}
 
 var diagnosisLabels = slices.Concat(problemLabels, problems.DiagnosisNames, []string{"explanation", "first_step"})
 
-// activeAlerts yields the alerts with the values of their problemLabels. Except for the first one, shards have only
+// activeAlerts yields the alerts with their series. Except for the first one, shards have only
 // the alerts on their groups and topics, and on themselves.
-func (v *view) activeAlerts(yield func(cluster.AlertState, []string) bool) {
-	alerts := alert.Defaults()
+func (v *view) activeAlerts(yield func(cluster.AlertState, alertSeries) bool) {
 	// A name that somebody has chosen identifies the cluster.
 	id := ""
 	if v.Cluster == config.DefaultClusterName {
 		id = v.clusterIdentity()
 	}
 	for _, state := range lifecycle.ActiveAlerts(append(v.RiskFindings(), v.Problems...)) {
-		subject := alerts[state.Name].Label
-		isOwn := subject == "consumergroup" || subject == "topic" || strings.HasPrefix(state.Name, "Evenkeel")
+		subject := builtInAlerts[state.Name].Label
+		isOwn := subject == "consumergroup" || subject == "topic" || strings.HasPrefix(problems.OwnAlert(state), "Evenkeel")
 		if !isOwn && !v.exposition.cfg.Shard.First() {
 			continue
 		}
-		values := []string{state.Name, state.Severity, "", "", "", "", "", id}
-		if i := slices.Index(problemLabels, subject); i >= 0 {
-			values[i] = state.Subject
+		isNewFailure := state.Name == alert.NewFailure.Name
+		// The rule cannot know the delay, which is that of the failure's own alert.
+		if isNewFailure && v.Finished.Before(state.Fires) {
+			continue
 		}
-		if !yield(state, values) {
+		if !yield(state, seriesOf(state, id, "")) {
+			return
+		}
+		if isNewFailure && !yield(state, seriesOf(fallbackFor(state), id, state.Subject)) {
 			return
 		}
 	}
 }
 
+var builtInAlerts = alert.Defaults()
+
+// alertSeries has the values of the problemLabels, and the start that the rules compare with their delay.
+type alertSeries struct {
+	labels []string
+	start  time.Time
+}
+
+func seriesOf(state cluster.AlertState, clusterID, fallback string) alertSeries {
+	values := []string{state.Name, state.Severity, "", "", "", "", "", clusterID, "", fallback}
+	if i := slices.Index(problemLabels, builtInAlerts[state.Name].Label); i >= 0 {
+		values[i] = state.Subject
+	}
+	return alertSeries{values, state.Start}
+}
+
+// fallbackFor returns a warning that fires at once in the rule files of 0.7.0 and earlier, which lack KafkaNewFailure.
+// Later rules ignore it.
+func fallbackFor(failure cluster.AlertState) cluster.AlertState {
+	a := alert.CollectorFailing
+	subject := failure.Subject
+	if failure.Later.Broker != "" {
+		a = alert.BrokerDown
+		subject = failure.Later.Broker
+	}
+	return cluster.AlertState{Name: a.Name, Subject: subject, Severity: a.Severity, Start: failure.Fires.Add(-a.After)}
+}
+
 func writeProblems(v *view, w *metrics.Writer) {
-	for state, values := range v.activeAlerts {
-		w.Int(state.Start.Unix(), values...)
+	for _, series := range v.activeAlerts {
+		w.Int(series.start.Unix(), series.labels...)
 	}
 }
 
@@ -86,7 +117,7 @@ func writeDiagnoses(v *view, w *metrics.Writer) {
 	e := v.exposition
 	current := problems.Diagnose(v.Snapshot, e.cfg.ExternalURL)
 	all := make(map[lifecycle.AlertKey]heldDiagnosis, len(current))
-	for state, values := range v.activeAlerts {
+	for state, series := range v.activeAlerts {
 		key := lifecycle.AlertKey{Name: state.Name, Subject: state.Subject}
 		held, exists := e.diagnoses[key]
 		// The last poll before the alert fires is the one whose texts the first notification has.
@@ -97,7 +128,7 @@ func writeDiagnoses(v *view, w *metrics.Writer) {
 			held = heldDiagnosis{current[key], v.Finished, state.Start}
 		}
 		all[key] = held
-		w.Int(held.taken.Unix(), append(values, held.labelValues()...)...)
+		w.Int(held.taken.Unix(), append(series.labels, held.labelValues()...)...)
 	}
 	e.diagnoses = all
 }

@@ -4,7 +4,7 @@ templates: [evenkeel.tmpl]
 
 route:
   receiver: chat                  # warnings
-  group_by: [kafka_cluster, cluster, kafka_cluster_id, alertname]
+  group_by: [kafka_cluster, cluster, kafka_cluster_id, alertname, failure]
   group_wait: 30s
   group_interval: 5m
   repeat_interval: 12h

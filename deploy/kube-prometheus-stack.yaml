@@ -4,7 +4,7 @@ alertmanager:
   config:
     templates: [/etc/alertmanager/config/*.tmpl]
     route:
-      group_by: [namespace, kafka_cluster, alertname]
+      group_by: [namespace, kafka_cluster, alertname, failure]
       receiver: "null"
       routes:
         - {matchers: [alertname="Watchdog"], receiver: "null"}
@@ -13,10 +13,10 @@ alertmanager:
     inhibit_rules:
       - source_matchers: [severity="critical"]
         target_matchers: [severity=~"warning|info"]
-        equal: [namespace, alertname, kafka_cluster, consumergroup, topic]
+        equal: [namespace, alertname, kafka_cluster, consumergroup, topic, failure]
       - source_matchers: [severity="warning"]
         target_matchers: [severity="info"]
-        equal: [namespace, alertname, kafka_cluster, consumergroup, topic]
+        equal: [namespace, alertname, kafka_cluster, consumergroup, topic, failure]
       - source_matchers: [alertname="InfoInhibitor"]
         target_matchers: [severity="info"]
         equal: [namespace]

@@ -283,8 +283,8 @@ var scenes = []scene{
 	}},
 }
 
-// elsewhere contains alerts that do not depend on the state of a cluster.
-var elsewhere = []string{"EvenkeelAbsent", "EvenkeelElectionFailed", "EvenkeelWatchdog"}
+// elsewhere contains alerts that no single fault of a cluster causes.
+var elsewhere = []string{"EvenkeelAbsent", "EvenkeelElectionFailed", "EvenkeelWatchdog", "KafkaNewFailure"}
 
 // newSceneSnapshot returns a healthy cluster of three brokers and three ZooKeeper servers.
 func newSceneSnapshot(at time.Time) *sceneSnapshot {
@@ -402,6 +402,35 @@ func TestFailedElectionAlerts(t *testing.T) {
 	}
 }
 
+// TestSecondFailureWithReleasedRules plays two faults that have the same alert, with rules that lack KafkaNewFailure.
+func TestSecondFailureWithReleasedRules(t *testing.T) {
+	t.Parallel()
+	for fallback, fail := range map[string]func(*sceneSnapshot, int32){
+		"KafkaBrokerDown":          (*sceneSnapshot).stop,
+		"EvenkeelCollectorFailing": (*sceneSnapshot).leaveISR,
+	} {
+		sc := scene{polls: 2 * minutes(2), change: func(s *sceneSnapshot, poll int) {
+			s.topic.MinISR = 3
+			s.leaveISR(2)
+			if poll >= minutes(2) {
+				fail(s, 3)
+			}
+		}}
+		for _, release := range []string{"05245d8", "0.2.0", "0.6.0", "0.7.0"} {
+			files, err := filepath.Glob("../internal/cli/testdata/releases/" + release + "/alerts/[ek]*.yml")
+			if err != nil {
+				t.Fatal(err)
+			}
+			if fired := playScene(t, sc, files); !slices.Equal(fired, []string{"KafkaUnderMinISR", fallback}) {
+				t.Errorf("the rules of %s fired %v, want %s as the second", release, fired, fallback)
+			}
+		}
+		if fired := playScene(t, sc, nil); !slices.Equal(fired, []string{"KafkaUnderMinISR", "KafkaNewFailure"}) {
+			t.Errorf("the built-in rules fired %v", fired)
+		}
+	}
+}
+
 // playScene returns the alerts that fired. Without rule files, it uses the built-in rules.
 func playScene(t *testing.T, sc scene, ruleFiles []string) (fired []string) {
 	t.Helper()
@@ -450,7 +479,7 @@ func playScene(t *testing.T, sc scene, ruleFiles []string) (fired []string) {
 func checkFiring(t *testing.T, s *cluster.Snapshot, a *evaluate.AlertStatus) {
 	t.Helper()
 	name := a.Labels.Get("alertname")
-	i := slices.IndexFunc(s.Problems, func(p cluster.Problem) bool { return p.Alert == name })
+	i := slices.IndexFunc(s.Problems, func(p cluster.Problem) bool { return len(p.Alerts) > 0 && p.Alerts[0].Name == name })
 	if i < 0 || s.Problems[i].Severity.String() != a.Labels.Get("severity") || s.Problems[i].Alerts[0].Fires.After(s.Finished) {
 		t.Errorf("%s fires, but the problems are %+v", a.Labels, s.Problems)
 		return

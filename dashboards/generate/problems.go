@@ -10,7 +10,7 @@ import (
 
 const (
 	// subjectLabels say what a problem is about.
-	subjectLabels = "kafka_cluster, kafka_cluster_id, broker, consumergroup, topic, zk_server, collector"
+	subjectLabels = "kafka_cluster, kafka_cluster_id, broker, consumergroup, topic, zk_server, collector, failure"
 	// problemLabels identify a problem, whichever instance reports it.
 	problemLabels = "alert, " + subjectLabels
 
@@ -25,7 +25,7 @@ const (
 	diagnosed = `0 * topk by (` + problemLabels + `) (1,
   max by (` + problemLabels + `, severity, problem, reason, action, runbook_url) (kafka_problem_diagnosis_timestamp_seconds{}` + whilePolling + `)
 ) + on (` + problemLabels + `) group_left ()
-(time() - min by (` + problemLabels + `) (kafka_problem_start_timestamp_seconds{}` + whilePolling + `))`
+(time() - min by (` + problemLabels + `) (kafka_problem_start_timestamp_seconds{fallback_for=""}` + whilePolling + `))`
 
 	// notPolled is the age of the last poll of each cluster that no instance polls. A cluster is remembered for a day,
 	// unless its instance still runs without it, or it was renamed, as in EvenkeelAbsent.
@@ -87,8 +87,8 @@ func countdown(seconds, action string) string {
 // undiagnosedRows lists the problems by their alerts, in case the diagnosis metric is dropped for its long labels.
 func undiagnosedRows() string {
 	const ages = `topk by (` + problemLabels + `) (1,
-  time() - min by (` + problemLabels + `, severity) (kafka_problem_start_timestamp_seconds{}` + whilePolling + `))`
-	rows := `label_join(` + withOwnRunbooks(ages) + `, "problem", " ", "alert", "broker", "consumergroup", "topic", "zk_server", "collector")`
+  time() - min by (` + problemLabels + `, severity) (kafka_problem_start_timestamp_seconds{fallback_for=""}` + whilePolling + `))`
+	rows := `label_join(` + withOwnRunbooks(ages) + `, "problem", " ", "alert", "broker", "consumergroup", "topic", "zk_server", "collector", "failure")`
 	return withLabels(rows, "action", "Prometheus has no diagnosis. See the status page, or run evenkeel check.")
 }
 
@@ -189,7 +189,7 @@ func wrapped() []dashboard.DynamicConfigValue {
 func problemEvent(name, color string, matchers ...string) *dashboard.AnnotationQueryBuilder {
 	var starts []string
 	for _, m := range matchers {
-		starts = append(starts, `min_over_time(kafka_problem_start_timestamp_seconds{`+m+`}[$__interval])`)
+		starts = append(starts, `min_over_time(kafka_problem_start_timestamp_seconds{fallback_for="",`+m+`}[$__interval])`)
 	}
 	expr := `1000 * min by (severity, ` + problemLabels + `) (` + strings.Join(starts, " or ") + `)`
 	return event(name, color, "{{severity}}", expr).TitleFormat("{{alert}}").TagKeys(strings.ReplaceAll(subjectLabels, " ", ""))

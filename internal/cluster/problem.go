@@ -168,9 +168,24 @@ type AlertState struct {
 	Active bool `json:"active"`
 	// Fires is when the alert fired or is due to fire.
 	Fires time.Time `json:"fires"`
+	// Later is nil unless the alert is for a failure that the problem's other alerts do not cover.
+	Later *LaterFailure `json:"-"`
 }
 
-// ActiveAlerts returns the alerts that report the problem, the most severe first. The caller owns the slice.
+// LaterFailure is what has failed while other alerts were already firing.
+type LaterFailure struct {
+	// Alert would report the failure on a healthy cluster.
+	Alert string
+	// Culprits is a list such as "broker 2, broker 3".
+	Culprits string
+	// Effect is that of the first culprit. It may be empty.
+	Effect Effect
+	// Broker is a culprit whose KafkaBrokerDown is the fallback for KafkaNewFailure, or "".
+	Broker string
+}
+
+// ActiveAlerts returns the alerts that report the problem: those for later failures, and then the most severe first. The
+// caller owns the slice.
 func (p *Problem) ActiveAlerts() []AlertState {
 	return slices.DeleteFunc(slices.Clone(p.Alerts), func(a AlertState) bool { return !a.Active })
 }

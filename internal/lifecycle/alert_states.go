@@ -35,9 +35,15 @@ func problemSeverity(s *cluster.AlertState) cluster.Severity {
 	return cmp.Or(severities[alert.DefaultSeverity(s.Name)], cluster.SeverityWarning)
 }
 
-// SeverityWith returns the severity that the problem would have with an alert.
-func (p *Finding) SeverityWith(a alert.Alert) cluster.Severity {
-	return problemSeverity(&cluster.AlertState{Name: a.Name, Severity: cmp.Or(a.Severity, p.ObjectiveSeverity)})
+var builtIn = alert.Defaults()
+
+// MayReplace is false if overrides have made the alert of a cause too slow or too mild to replace that of an effect.
+func MayReplace(table alert.Table, cause, effect cluster.AlertState) bool {
+	if table[cause.Name].After > max(builtIn[cause.Name].After, table[effect.Name].After) {
+		return false
+	}
+	isBuiltIn := cause.Severity == builtIn[cause.Name].Severity && effect.Severity == builtIn[effect.Name].Severity
+	return isBuiltIn || problemSeverity(&cause) <= problemSeverity(&effect)
 }
 
 // setAlerts sets the alerts of a problem whose conditions are true. The first one is active, and so
@@ -86,7 +92,16 @@ func (p *Finding) setAlerts(table alert.Table, before map[AlertKey]cluster.Alert
 }
 
 // AlertKey identifies an alert in a cluster.
-type AlertKey struct{ Name, Subject string }
+type AlertKey struct {
+	Name    string `json:"name"`
+	Subject string `json:"subject,omitempty"`
+}
+
+func keyOf(state cluster.AlertState) AlertKey { return AlertKey{state.Name, state.Subject} }
+
+func compareKeys(a, b AlertKey) int {
+	return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.Subject, b.Subject))
+}
 
 // AlertStates returns the alerts of problems. If several problems cause the same one, the earliest start
 // and the highest severity count.
@@ -94,8 +109,15 @@ func AlertStates(problems []cluster.Problem) map[AlertKey]cluster.AlertState {
 	all := make(map[AlertKey]cluster.AlertState, len(problems))
 	for i := range problems {
 		for _, state := range problems[i].Alerts {
-			key := AlertKey{state.Name, state.Subject}
+			key := keyOf(state)
 			known, found := all[key]
+			// The alert for a later failure has its own delay, even if the condition is older.
+			if known.Later != nil && !state.Active {
+				continue
+			}
+			if state.Later != nil && !known.Active {
+				found = false
+			}
 			if found && known.Start.Before(state.Start) {
 				state.Start = known.Start
 				state.Fires = known.Fires
@@ -114,7 +136,5 @@ func AlertStates(problems []cluster.Problem) map[AlertKey]cluster.AlertState {
 func ActiveAlerts(problems []cluster.Problem) []cluster.AlertState {
 	all := AlertStates(problems)
 	maps.DeleteFunc(all, func(_ AlertKey, state cluster.AlertState) bool { return !state.Active })
-	return slices.SortedFunc(maps.Values(all), func(a, b cluster.AlertState) int {
-		return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.Subject, b.Subject))
-	})
+	return slices.SortedFunc(maps.Values(all), func(a, b cluster.AlertState) int { return compareKeys(keyOf(a), keyOf(b)) })
 }

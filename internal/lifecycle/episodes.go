@@ -93,11 +93,11 @@ type episode struct {
 func (e *episode) last() *occurrence { return &e.Occurrences[len(e.Occurrences)-1] }
 
 // hasHeldEnough applies the rule for recurring problems. Occurrences that began with a planned restart do not count.
-func (e *episode) hasHeldEnough(d *Detection, a alert.Alert) bool {
+func hasHeldEnough(d *Detection, a alert.Alert, occurrences []occurrence, node string) bool {
 	windowStart := d.Snapshot.Started.Add(-windowDelays * a.After)
 	var total time.Duration
-	for _, o := range e.Occurrences {
-		if alert.AccompaniesRestarts(a) && d.IsPlanned(e.Origin.NodeName(), o.Start) {
+	for _, o := range occurrences {
+		if alert.AccompaniesRestarts(a) && d.IsPlanned(node, o.Start) {
 			continue
 		}
 		total += min(o.End.Sub(o.Start), max(o.End.Sub(windowStart), 0), a.After)
@@ -144,7 +144,7 @@ func (e *episode) observe(p *cluster.Problem, state cluster.AlertState, d *Detec
 	case e.Problem == nil && !state.Active && !isOwnAlert:
 		// Another problem reports the condition.
 		return
-	case e.Problem == nil && !e.hasHeldEnough(d, a):
+	case e.Problem == nil && !hasHeldEnough(d, a, e.Occurrences, e.Origin.NodeName()):
 		if len(e.Occurrences) > 1 && p.Observed {
 			e.Candidate = new(*p)
 			e.Seen = now
@@ -167,7 +167,7 @@ func (e *episode) observe(p *cluster.Problem, state cluster.AlertState, d *Detec
 func (e *episode) observeEnd(d *Detection) {
 	p := e.Candidate
 	e.Candidate = nil
-	if p == nil || d.ignores(p.Key) || !e.hasHeldEnough(d, d.Alerts[e.Alert]) {
+	if p == nil || d.ignores(p.Key) || !hasHeldEnough(d, d.Alerts[e.Alert], e.Occurrences, e.Origin.NodeName()) {
 		return
 	}
 	for _, state := range p.Alerts {

@@ -22,7 +22,11 @@ type Detection struct {
 	Sees func(*cluster.Problem) bool
 	// Origins returns the servers that a problem counts for if it recurs. Only [Episodes] needs it.
 	Origins func(*cluster.Problem) []Origin
-	// IsPlanned reports whether a planned restart of a node explains an event. Only [Episodes] needs it.
+	// Blame returns what makes one of a problem's alerts true. Only [Failures] needs it.
+	Blame func(*Finding, cluster.AlertState) []Blame
+	// IsMasked reports whether a worse state hides the failure of a culprit. Only [Failures] needs it.
+	IsMasked func(Culprit) bool
+	// IsPlanned reports whether a planned restart of a node explains an event. A [Tracker] does not need it.
 	IsPlanned func(node string, at time.Time) bool
 	// Ignores reports whether a problem is turned off, readable or not. It may be nil.
 	Ignores func(cluster.ProblemKey) bool
@@ -55,6 +59,8 @@ type Finding struct {
 	// DelayStart replaces the start of the problem's own alert while that is pending, unless it is zero. The problem is
 	// then tolerated from that start.
 	DelayStart time.Time
+	// Blame is nil unless the check itself names the culprits of the problem's own alert.
+	Blame []Blame
 	// PartOf is the key of the greater problem, if Part is set.
 	PartOf cluster.ProblemKey
 	// Tolerated is how long no action is needed, because the problem usually resolves itself.

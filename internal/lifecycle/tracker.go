@@ -1,5 +1,6 @@
 // Package lifecycle follows problems and risks from poll to poll. A [Tracker] decides when they start and resolve, and
-// when their alerts fire. [Episodes] then adds up the occurrences of those that come and go.
+// when their alerts fire. [Episodes] then adds up the occurrences of those that come and go, and [Failures] adds
+// alerts for what has begun behind one that was already firing.
 package lifecycle
 
 import (

@@ -94,7 +94,7 @@ func TestOneFaultOneAlert(t *testing.T) {
 		},
 		"offline partitions, then no metadata": {
 			steps: []func(time.Duration) *cluster.Snapshot{brokersDown(1, 1, 2, 3), noPartitions},
-			want:  []string{"KafkaOfflinePartitions", "KafkaOfflinePartitions"},
+			want:  []string{"KafkaOfflinePartitions", "KafkaOfflinePartitions, KafkaStatusUnknown"},
 		},
 		"many brokers, whose alert is disabled": {
 			table: disabled,
@@ -110,8 +110,9 @@ func TestOneFaultOneAlert(t *testing.T) {
 					s = step(time.Duration(15*i+n) * minute)
 					s.Problems, _, _ = ps.Update(s)
 					if restarts && n%4 == 0 {
-						ps = restore(t, s, minute)
-						ps.Table = c.table
+						saved := ps.Save(s)
+						ps = &Tracker{Table: c.table}
+						ps.Restore(saved, s.Finished.Add(minute))
 					}
 				}
 				if got := firing(s); got != c.want[i] {

@@ -44,9 +44,10 @@ func BenchmarkProblems(b *testing.B) {
 		silent.Traffic.Topics[t.Name] = cluster.TopicTraffic{IsCurrent: true, MaxSilence: time.Minute, Severity: "warning", SilentSince: clustertest.T0.Add(-time.Hour)}
 	}
 	for name, s := range map[string]*cluster.Snapshot{
-		"healthy":       healthy,
-		"rack down":     largeCluster(func(id int32) bool { return id%3 == 0 }),
-		"silent topics": &silent,
+		"healthy":        healthy,
+		"rack down":      largeCluster(func(id int32) bool { return id%3 == 0 }),
+		"two racks down": largeCluster(func(id int32) bool { return id%3 != 0 }),
+		"silent topics":  &silent,
 	} {
 		b.Run(name, func(b *testing.B) {
 			var tracker Tracker

@@ -10,6 +10,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/lifecycle"
 	"github.com/evenkeel/evenkeel/internal/security"
 )
 
@@ -23,6 +24,7 @@ func (d *detector) countBrokers() {
 		}
 		d.brokers++
 		if b.IsDown() {
+			d.down = append(d.down, b.ID)
 			d.brokersDown.Add(fmt.Sprint(b.ID))
 		}
 	}
@@ -121,19 +123,39 @@ func (d *detector) checkAddresses() {
 	}
 }
 
-// manyBrokersDown reports whether so many brokers are down that they are one problem: several, and more than a tenth
-// or a whole rack.
-func (d *detector) manyBrokersDown() bool {
-	if d.alerts[alert.ManyBrokersDown.Name].Disabled || !d.exceeds(alert.ManyBrokersDown, float64(d.brokersDown.Count)) {
+// areMany reports whether stopped brokers are one problem: several, and more than a tenth or a whole rack. Up to a third
+// of the cluster may be in an orderly restart.
+func (d *detector) areMany(down []int32) bool {
+	s := d.snapshot
+	areSeveral := func(ids []int32) bool { return d.exceeds(alert.ManyBrokersDown, float64(len(ids))) }
+	if d.alerts[alert.ManyBrokersDown.Name].Disabled || !areSeveral(down) {
 		return false
 	}
-	racks, brokers := d.lostRacks()
-	return 10*d.brokersDown.Count > d.brokers || brokers > racks.Count
+	if racks, brokers := d.lostRacks(down); brokers > racks.Count || 3*len(down) > d.brokers {
+		return true
+	}
+	failed := slices.DeleteFunc(slices.Clone(down), func(id int32) bool { return cluster.InOrderlyRestart(s, cluster.NodeName(id), s.Finished) })
+	return areSeveral(failed) && 10*len(failed) > d.brokers
 }
 
-// lostRacks returns the racks in which no broker is left, and how many brokers with replicas are down in them. If all
+// blameForManyDown leaves out brokers that stop later, unless they are many by themselves. Each of them has
+// KafkaBrokerDown, as on a healthy cluster.
+func (d *detector) blameForManyDown() (all []lifecycle.Blame) {
+	isReported := func(id int32) bool {
+		return d.failures.IsReported(d.alerts[alert.ManyBrokersDown.Name], brokerCulprit(id, cluster.KindBroker), d.snapshot.Finished)
+	}
+	areMany := d.areMany(slices.DeleteFunc(slices.Clone(d.down), isReported))
+	for _, id := range d.down {
+		if areMany || isReported(id) {
+			all = append(all, lifecycle.Blame{Culprit: brokerCulprit(id, cluster.KindBroker)})
+		}
+	}
+	return all
+}
+
+// lostRacks returns the racks in which no broker is left, and how many of some stopped brokers are in them. If all
 // brokers are down, racks explain nothing.
-func (d *detector) lostRacks() (racks cluster.Names, brokers int) {
+func (d *detector) lostRacks(among []int32) (racks cluster.Names, brokers int) {
 	s := d.snapshot
 	if d.brokersDown.Count == d.brokers {
 		return racks, 0
@@ -142,7 +164,7 @@ func (d *detector) lostRacks() (racks cluster.Names, brokers int) {
 		if slices.ContainsFunc(rack.Brokers, func(id int32) bool { return !s.IsUnregistered(id) }) {
 			continue
 		}
-		down := slices.DeleteFunc(rack.Brokers, func(id int32) bool { return d.isExpectedDown(s.Broker(id)) })
+		down := slices.DeleteFunc(rack.Brokers, func(id int32) bool { return !slices.Contains(among, id) })
 		if len(down) > 0 {
 			racks.Add(cluster.Printable(rack.Name))
 			brokers += len(down)
@@ -152,17 +174,18 @@ func (d *detector) lostRacks() (racks cluster.Names, brokers int) {
 }
 
 func (d *detector) checkBrokersDown() {
-	if !d.manyBrokersDown() {
+	if !d.areMany(d.down) {
 		return
 	}
 	p := finding{Problem: cluster.Problem{
 		Key:  cluster.KeyBrokersDown,
 		Text: d.brokersDown.Effect("%d of %d brokers are down", d.brokersDown.Count, d.brokers).String(),
 	}}
+	p.Blame = d.blameForManyDown()
 	d.explainSilence(&p)
 	p.Advice.Add(d.emptyDiskWarning(p.Key))
 	d.explainFullDisks(&p, d.snapshot.Brokers...)
-	switch racks, brokers := d.lostRacks(); {
+	switch racks, brokers := d.lostRacks(d.down); {
 	case racks.Count == 1 && brokers == d.brokersDown.Count:
 		p.Text = fmt.Sprintf("Rack %s is down (%s)", racks.First[0], d.brokersDown.Brokers())
 		p.Advice.Add(advice.Do("check rack", "Check the rack's power and network, or the status of the availability zone."))

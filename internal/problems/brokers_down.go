@@ -192,7 +192,8 @@ func (d *detector) explainSilence(p *finding) {
 		if d.impacts.downTogether[b.ID] && !b.Probe.Answered() {
 			stopped = append(stopped, b.ID)
 		}
-		if b.IsDown() && d.impacts.of(cluster.BrokerKey(b.ID)).hasOffline() {
+		// The partitions of an old outage must not come before the brokers that have failed since.
+		if b.IsDown() && d.impacts.of(cluster.BrokerKey(b.ID)).hasOffline() && !d.hasLaterOutage(b) {
 			last = append(last, b.ID)
 		}
 	}

@@ -49,6 +49,7 @@ func (d *detector) excuseCatchUps(p *finding) {
 			p.DelayStart = start
 		}
 	}
+	d.onCourse = excused
 	if len(closing) == 0 || d.impacts.of(cluster.KeyReplicasLag).isCritical() || !d.partitionsKnown() {
 		return
 	}

@@ -3,9 +3,11 @@ package problems
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/lifecycle"
 )
 
 // checkCertificates adds one problem for each role with certificates that expire soon.
@@ -31,7 +33,12 @@ func (d *detector) checkCertificates() {
 		}
 		if len(expiring) > 0 {
 			first := slices.MinFunc(expiring, func(a, b cluster.Certificate) int { return a.NotAfter.Compare(b.NotAfter) })
-			d.addExpiringCertificate(key, first, holders[first], len(expiring)-1)
+			p := d.addExpiringCertificate(key, first, holders[first], len(expiring)-1)
+			// Certificates that expire on one day were usually issued together.
+			for _, c := range expiring {
+				name := fmt.Sprintf("%s certificate that expires on %s", role, c.NotAfter.UTC().Format(time.DateOnly))
+				p.Blame = append(p.Blame, lifecycle.Blame{Culprit: lifecycle.Culprit{Name: name}})
+			}
 		}
 	}
 }
@@ -56,7 +63,7 @@ func (d *detector) isUnused(role cluster.CertificateRole, chain cluster.Chain) b
 }
 
 // addExpiringCertificate adds the certificate that expires first, and how many others follow soon.
-func (d *detector) addExpiringCertificate(key cluster.ProblemKey, c cluster.Certificate, holders *cluster.Names, others int) {
+func (d *detector) addExpiringCertificate(key cluster.ProblemKey, c cluster.Certificate, holders *cluster.Names, others int) *finding {
 	p := cluster.Problem{
 		Key:    key,
 		Reason: "the certificate subject is " + cluster.Printable(c.Subject),
@@ -84,5 +91,5 @@ func (d *detector) addExpiringCertificate(key cluster.ProblemKey, c cluster.Cert
 	if others > 0 {
 		p.Effects = append(p.Effects, cluster.Effect{Text: cluster.Plural(others, "other certificate expires soon", "other certificates expire soon")})
 	}
-	d.add(p)
+	return d.add(p)
 }

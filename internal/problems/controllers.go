@@ -226,8 +226,7 @@ func (d *detector) checkQuorum() {
 				key = cluster.KeyBrokersDown
 			}
 			if broker := d.find(key); broker != nil {
-				isSame := func(e cluster.Effect) bool { return e.Text == noSpareController }
-				broker.Effects = append(slices.DeleteFunc(slices.Clone(broker.Effects), isSame), p.Effects...)
+				broker.Effects = append(slices.DeleteFunc(slices.Clone(broker.Effects), isQuorumRisk), p.Effects...)
 				broker.Advice.Add(keepQuorum)
 			}
 		}
@@ -274,7 +273,33 @@ func describeMissingVoters(q *cluster.Quorum, missing []cluster.QuorumReplica) f
 	return p
 }
 
-func (d *detector) seesQuorum(*cluster.Problem) bool {
+// hasLostQuorum reports whether the cluster has been without an active controller for longer than a failover.
+func (d *detector) hasLostQuorum() bool {
+	p := d.find(cluster.KeyController)
+	old := d.before.Problem(cluster.KeyController)
+	return p != nil && old != nil && slices.Contains(p.Conditions, alert.NoController.Name) && d.snapshot.Finished.Sub(old.Since) >= failoverPeriod
+}
+
+// withoutQuorumRisk removes the warning of a loss that has happened. Problems that cannot be checked would keep it.
+func (d *detector) withoutQuorumRisk(all []cluster.Problem) []cluster.Problem {
+	if !d.hasLostQuorum() {
+		return all
+	}
+	all = slices.Clone(all)
+	for i := range all {
+		all[i].Effects = slices.DeleteFunc(slices.Clone(all[i].Effects), isQuorumRisk)
+	}
+	return all
+}
+
+func isQuorumRisk(e cluster.Effect) bool { return e.Text == noSpareController }
+
+// seesQuorum also ends a risk to the quorum once that is lost, unless its alert has fired.
+func (d *detector) seesQuorum(p *cluster.Problem) bool {
+	hasFired := slices.ContainsFunc(p.ActiveAlerts(), func(a cluster.AlertState) bool { return !d.snapshot.Finished.Before(a.Fires) })
+	if !hasFired && d.hasLostQuorum() && d.mayReplace(alert.NoController.Name, &finding{Problem: *p}) {
+		return true
+	}
 	hasNone := d.snapshot.Mode == cluster.ModeZooKeeper && !d.snapshot.Migration().IsRunning
 	return hasNone || d.snapshot.Quorum.OK()
 }

@@ -2,6 +2,7 @@ package problems
 
 import (
 	"net/url"
+	"reflect"
 	"regexp"
 	"slices"
 	"strings"
@@ -53,7 +54,7 @@ func (d Diagnosis) Explanation() string {
 var SeeStatusPage = advice.Do("see status page", "See the status page, or run evenkeel check.")
 
 // Diagnose returns the diagnosis of each active alert. If several problems cause one alert, it is that of the most
-// important problem. The address of the status page may be empty.
+// important one that has begun with the alert. The address of the status page may be empty.
 func Diagnose(s *cluster.Snapshot, externalURL string) map[lifecycle.AlertKey]Diagnosis {
 	causes := map[lifecycle.AlertKey][]*cluster.Problem{}
 	all := slices.Concat(s.Problems, s.RiskFindings())
@@ -64,18 +65,47 @@ func Diagnose(s *cluster.Snapshot, externalURL string) map[lifecycle.AlertKey]Di
 		}
 	}
 	diagnoses := make(map[lifecycle.AlertKey]Diagnosis, len(causes))
+	states := lifecycle.AlertStates(all)
 	for key, problems := range causes {
-		d := diagnose(problems[0])
+		isNew := func(p *cluster.Problem) bool { return states[key].Start.Sub(p.Since) <= outageMargin }
+		first := problems[max(slices.IndexFunc(problems, isNew), 0)]
+		d := diagnose(withLaterFirst(*first, states[key].Later))
 		if more := len(problems) - 1; more > 0 {
 			d.Problem += " (and " + cluster.Plural(more, "more problem", "more problems") + ")"
 		}
 		if root := strings.TrimSuffix(externalURL, "/"); root != "" {
-			d.ProblemURL = root + "/clusters/" + url.PathEscape(s.Cluster) + viewOf(problems[0].Key)
-			d.RunbookURL = root + "/" + RunbookPath(key.Name, s.Cluster, problems[0].Key)
+			d.ProblemURL = root + "/clusters/" + url.PathEscape(s.Cluster) + viewOf(first.Key)
+			d.RunbookURL = root + "/" + RunbookPath(OwnAlert(states[key]), s.Cluster, first.Key)
 		}
 		diagnoses[key] = d
 	}
 	return diagnoses
+}
+
+// OwnAlert returns the name that an alert would have on a healthy cluster.
+func OwnAlert(state cluster.AlertState) string {
+	if state.Later != nil {
+		return state.Later.Alert
+	}
+	return state.Name
+}
+
+// withLaterFirst begins the texts of a problem with a later failure, which may be nil. The problem may include much
+// older ones.
+func withLaterFirst(p cluster.Problem, later *cluster.LaterFailure) *cluster.Problem {
+	if later == nil || builtInAlerts[later.Alert].Label != "" {
+		return &p
+	}
+	p.Text = "New: " + later.Culprits + ". " + p.Text
+	if later.Effect.Text == "" {
+		return &p
+	}
+	others := slices.DeleteFunc(slices.Clone(p.Effects), func(e cluster.Effect) bool { return reflect.DeepEqual(e, later.Effect) })
+	if len(others) > 0 && len(others) == len(p.Effects) {
+		others[0].Text = "in total, " + others[0].Text
+	}
+	p.Effects = append([]cluster.Effect{later.Effect}, others...)
+	return &p
 }
 
 func diagnose(p *cluster.Problem) Diagnosis {

@@ -9,6 +9,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/lifecycle"
 )
 
 // checkImbalance adds that an election would restore preferred leaders. If the preferred leader
@@ -30,6 +31,10 @@ func (d *detector) checkImbalance() {
 	starts := slices.SortedFunc(maps.Values(d.snapshot.History.ElectableSince), time.Time.Compare)
 	if len(starts) > 0 && starts[0].After(p.DelayStart) {
 		p.DelayStart = starts[0]
+	}
+	for id, since := range d.snapshot.History.ElectableSince {
+		start := slices.MaxFunc([]time.Time{since, p.DelayStart}, time.Time.Compare)
+		p.Blame = append(p.Blame, lifecycle.Blame{Culprit: brokerCulprit(id, ""), DelayStart: start, IsExcused: d.isAnnounced(cluster.NodeName(id))})
 	}
 	// Somebody has blocked the elections, and has said for how long. Several brokers that are down block them, too.
 	if d.snapshot.Finished.Before(d.snapshot.PausedUntil) || d.countAnnouncedDown() > 1 {

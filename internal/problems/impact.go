@@ -9,6 +9,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/lifecycle"
 )
 
 // impact is what follows from one cause, such as a broker that is down.
@@ -23,6 +24,8 @@ type impact struct {
 	unreplicated int
 	// stale contains the running brokers whose replicas of offline partitions may lack messages.
 	stale map[int32]bool
+	// shares contains the partitions that cause alerts, by culprit.
+	shares map[share]*cluster.Names
 }
 
 // effects returns the effects, the most important first.
@@ -71,7 +74,7 @@ type circumstances struct {
 
 func (d *detector) circumstances() circumstances {
 	c := circumstances{downTogether: map[int32]bool{}, brokerDown: d.alerts[alert.BrokerDown.Name]}
-	if d.manyBrokersDown() {
+	if d.areMany(d.down) {
 		for i := range d.snapshot.Brokers {
 			b := &d.snapshot.Brokers[i]
 			c.downTogether[b.ID] = b.IsDown() && !d.isExpectedDown(b)
@@ -95,12 +98,18 @@ type impacts struct {
 	circumstances
 	snapshot   *cluster.Snapshot
 	accepted   config.Risks
+	links      *lifecycle.Links
+	failures   *lifecycle.Failures
 	registered map[int32]bool
 	byCause    map[cluster.ProblemKey]*impact
 	// outages contains the partitions that are offline or below their minimum ISR.
 	outages map[cluster.PartitionName]outage
-	// groups contains the outages that each group depends on, one for each alert and cause.
+	// groups contains the outages that each group depends on, one for each alert, cause and start.
 	groups map[string][]outage
+	// sharesOf caches findShares, because an outage can have 100,000 partitions.
+	sharesOf func(brokerFault) brokerShares
+	// masked contains the offline topics that have too few replicas. They will reject writes again when they return.
+	masked map[lifecycle.Culprit]bool
 	// blockedLeaders lead a partition that is below its minimum ISR.
 	blockedLeaders map[int32]bool
 }
@@ -110,21 +119,26 @@ type impacts struct {
 func (d *detector) findImpacts() {
 	c := d.circumstances()
 	if d.impacts == nil || !c.equal(&d.impacts.circumstances) {
-		d.impacts = newImpacts(d.snapshot, d.accepted, c)
+		d.impacts = d.newImpacts(c)
 	}
 }
 
-func newImpacts(s *cluster.Snapshot, accepted config.Risks, c circumstances) *impacts {
+func (d *detector) newImpacts(c circumstances) *impacts {
+	s := d.snapshot
 	i := &impacts{
 		circumstances:  c,
 		snapshot:       s,
-		accepted:       accepted,
+		accepted:       d.accepted,
+		links:          d.links,
+		failures:       d.failures,
 		registered:     s.RegisteredBrokers(),
 		byCause:        map[cluster.ProblemKey]*impact{},
 		outages:        map[cluster.PartitionName]outage{},
 		groups:         map[string][]outage{},
+		masked:         map[lifecycle.Culprit]bool{},
 		blockedLeaders: map[int32]bool{},
 	}
+	i.sharesOf = cached(i.findShares)
 	metadata, ok := s.Metadata.Get()
 	if ok && metadata.StatesUnknown {
 		i.addUncontrolled(metadata)
@@ -148,7 +162,7 @@ func newImpacts(s *cluster.Snapshot, accepted config.Risks, c circumstances) *im
 func (i *impacts) of(cause cluster.ProblemKey) *impact {
 	found := i.byCause[cause]
 	if found == nil {
-		found = &impact{stale: map[int32]bool{}}
+		found = &impact{stale: map[int32]bool{}, shares: map[share]*cluster.Names{}}
 		i.byCause[cause] = found
 	}
 	return found
@@ -173,9 +187,10 @@ func (i *impacts) addPartition(t *cluster.Topic, p *cluster.Partition) {
 	missing := p.MissingReplicas()
 	if hasTooFewReplicas(t, p) { // writes fail even if all replicas return
 		i.of(cluster.KeyMinISR).underMinISR.AddPartition(name)
+		i.shareOf(cluster.KeyMinISR, share{alert.UnderMinISR, topicCulprit(t.Name)}).AddPartition(name)
 		// Other topics can work like this for years, with acks=1.
 		if t.Name == cluster.OffsetsTopic {
-			i.outages[name] = outage{name, alert.UnderMinISR, []cluster.ProblemKey{cluster.KeyMinISR}}
+			i.outages[name] = outage{name, alert.UnderMinISR, []cluster.ProblemKey{cluster.KeyMinISR}, i.startOf(alert.UnderMinISR, topicCulprit(t.Name))}
 		}
 		health = cluster.PartitionUnderReplicated
 		if len(missing) == 0 {
@@ -188,7 +203,7 @@ func (i *impacts) addPartition(t *cluster.Topic, p *cluster.Partition) {
 	}
 	causes := i.appendCauses(make([]cluster.ProblemKey, 0, 2), p, missing, cluster.KeyReplicasLag)
 	if health == cluster.PartitionUnderMinISR {
-		i.outages[name] = outage{name, alert.UnderMinISR, slices.Clone(causes)}
+		i.addOutage(outage{partition: name, alert: alert.UnderMinISR, causes: slices.Clone(causes)}, p, missing, i.isAcceptedMaintenance(t, p))
 		i.blockedLeaders[p.Leader] = true
 	}
 	for _, cause := range causes {
@@ -249,7 +264,11 @@ func (i *impacts) addOffline(t *cluster.Topic, p *cluster.Partition) {
 			}
 		}
 	}
-	i.outages[name] = outage{name, alert.Offline, causes}
+	if hasTooFewReplicas(t, p) {
+		i.masked[topicCulprit(t.Name)] = true
+	}
+	isAccepted := i.isAcceptedMaintenance(t, p) || i.isAcceptedOutage(t, p)
+	i.addOutage(outage{partition: name, alert: alert.Offline, causes: causes}, p, electable, isAccepted)
 }
 
 // isAcceptedOutage reports whether a partition is offline only because its single replica is restarting, and the
@@ -281,22 +300,7 @@ func (i *impacts) isAcceptedMaintenance(t *cluster.Topic, p *cluster.Partition) 
 // appendCauses adds to an empty list why each of the replicas is not available, or otherwise if none has a fault.
 func (i *impacts) appendCauses(causes []cluster.ProblemKey, p *cluster.Partition, replicas []int32, otherwise cluster.ProblemKey) []cluster.ProblemKey {
 	for _, id := range replicas {
-		var cause cluster.ProblemKey
-		switch b := i.snapshot.Broker(id); {
-		case i.downTogether[id]:
-			cause = cluster.KeyBrokersDown
-		case b == nil || b.Status() != cluster.BrokerAlive && b.Status() != cluster.BrokerUnknown:
-			cause = cluster.BrokerKey(id)
-		case b.Probe.Answered() && b.AcceptsNothing():
-			cause = cluster.KindWrites.OfBroker(id)
-		case slices.Contains(p.Offline, id) && !i.snapshot.Summary.Load(id).ShuttingDown:
-			cause = cluster.KindLogDir.OfBroker(id)
-		case i.lagsUnexpectedly(p, id):
-			cause = cluster.KeyReplicasLag
-		default:
-			continue
-		}
-		if !slices.Contains(causes, cause) {
+		if cause, _ := i.faultOf(p, id); cause.Kind != "" && !slices.Contains(causes, cause) {
 			causes = append(causes, cause)
 		}
 	}
@@ -304,6 +308,24 @@ func (i *impacts) appendCauses(causes []cluster.ProblemKey, p *cluster.Partition
 		return append(causes, otherwise)
 	}
 	return causes
+}
+
+// faultOf returns the problem that makes a replica unavailable, or a zero key. The fault is the broker's own kind of
+// problem. It is empty if the replica is only out of sync.
+func (i *impacts) faultOf(p *cluster.Partition, id int32) (cause cluster.ProblemKey, fault cluster.ProblemKind) {
+	switch b := i.snapshot.Broker(id); {
+	case i.downTogether[id]:
+		return cluster.KeyBrokersDown, cluster.KindBroker
+	case b == nil || b.Status() != cluster.BrokerAlive && b.Status() != cluster.BrokerUnknown:
+		cause = cluster.BrokerKey(id)
+	case b.Probe.Answered() && b.AcceptsNothing():
+		cause = cluster.KindWrites.OfBroker(id)
+	case slices.Contains(p.Offline, id) && !i.snapshot.Summary.Load(id).ShuttingDown:
+		cause = cluster.KindLogDir.OfBroker(id)
+	case i.lagsUnexpectedly(p, id):
+		return cluster.KeyReplicasLag, ""
+	}
+	return cause, cause.Kind
 }
 
 // lagsUnexpectedly reports whether a replica has a leader to fetch from, and is out of sync although it is not new and

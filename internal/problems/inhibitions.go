@@ -1,10 +1,12 @@
 package problems
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/lifecycle"
 )
 
 // inhibition hides a problem while its cause has an enabled alert. It never ends an alert that has fired.
@@ -14,7 +16,8 @@ type inhibition struct {
 	when func(d *detector, p, cause *finding) bool
 	// onlyNew spares a problem that was there before its cause.
 	onlyNew bool
-	// asPart keeps the problem as a part of its cause, and its alert's delay keeps running.
+	// asPart keeps the problem as a part of its cause, and its alert's delay keeps running. A part alerts if it begins after
+	// the alert of its cause has fired. So this must be set unless the cause is the only explanation for the problem.
 	asPart bool
 }
 
@@ -51,7 +54,7 @@ func (d *detector) inhibit(kind cluster.ProblemKind, rule inhibition) {
 			return false
 		}
 		old := d.before.Problem(p.Key)
-		i := slices.IndexFunc(causes, func(cause *finding) bool { return rule.when == nil || rule.when(d, p, cause) })
+		i := slices.IndexFunc(causes, func(cause *finding) bool { return d.inhibits(rule, p, cause) })
 		switch {
 		case i < 0, rule.onlyNew && old != nil:
 			return false
@@ -62,6 +65,26 @@ func (d *detector) inhibit(kind cluster.ProblemKind, rule inhibition) {
 		}
 		return old == nil || len(old.Alerts) == 0 || d.snapshot.Finished.Before(old.Alerts[0].Fires)
 	})
+}
+
+func (d *detector) inhibits(rule inhibition, p, cause *finding) bool {
+	if rule.when != nil && !rule.when(d, p, cause) {
+		return false
+	}
+	return len(p.Conditions) == 0 || slices.ContainsFunc(cause.Conditions, func(name string) bool { return d.mayReplace(name, p) })
+}
+
+// mayReplace is false if overrides have made an alert too slow or too mild to replace that of an effect.
+func (d *detector) mayReplace(name string, effect *finding) bool {
+	return lifecycle.MayReplace(d.alerts,
+		cluster.AlertState{Name: name, Severity: d.alerts[name].Severity},
+		cluster.AlertState{Name: effect.Alert, Severity: cmp.Or(d.alerts[effect.Alert].Severity, effect.ObjectiveSeverity)},
+	)
+}
+
+// keepsBrokersDown is for a ZooKeeper that is known to have no quorum. No broker can start without it.
+func keepsBrokersDown(d *detector, p, cause *finding) bool {
+	return !cause.Visibility && needsZooKeeper(d, p, cause)
 }
 
 func needsZooKeeper(d *detector, _, _ *finding) bool { return !d.snapshot.HasKRaftController() }
@@ -109,7 +132,8 @@ func rejectsWrites(d *detector, p, cause *finding) bool {
 	t := d.metadata.Topic(p.Subject)
 	return cause.Key == cluster.KeyUnreachable || slices.ContainsFunc(t.Partitions, func(partition cluster.Partition) bool {
 		o, found := d.impacts.outages[cluster.NameOf(t, &partition)]
-		return found && d.mayReplace(o, p)
+		// A topic that has received messages during the outage has stopped for another reason.
+		return found && d.mayReplace(o.alert.Name, p) && p.Since.Sub(o.start) <= outageMargin
 	})
 }
 

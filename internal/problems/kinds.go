@@ -41,7 +41,7 @@ type alerts = []*alert.Alert
 
 // kinds are checked and inhibited in this order, so a check can use the problems above it. The last one is the backstop.
 var kinds = []kind{
-	{name: cluster.KeyLostMetadata.Kind, rank: rankUnreachable, check: (*detector).checkLostMetadata, sees: needsNothing, alerts: alerts{alert.MetadataLost},
+	{name: cluster.KeyLostMetadata.Kind, rank: rankLostMetadata, check: (*detector).checkLostMetadata, sees: needsNothing, alerts: alerts{alert.MetadataLost},
 		forbids: &prohibition{always: handover, reason: because("the cluster has lost its metadata")}},
 	{name: "replaced cluster", rank: rankUnreachable, check: (*detector).checkReplaced, sees: needsNothing, alerts: alerts{alert.MetadataLost},
 		forbids: nothing},
@@ -72,9 +72,12 @@ var kinds = []kind{
 		inhibitions: []inhibition{{by: alerts{alert.NoController}, onlyNew: true}},
 		forbids:     &prohibition{always: leading, ifRecurring: handover}},
 	{name: cluster.KeyUnreachable.Kind, rank: rankUnreachable, check: (*detector).checkReachable, sees: (*detector).seesReachable,
-		alerts:      alerts{alert.ClusterUnreachable},
-		inhibitions: []inhibition{{by: alerts{alert.Offline, alert.ManyBrokersDown, alert.BrokerDown}, when: noBrokerIsLeft}},
-		forbids:     &prohibition{ifRecurring: handover}},
+		alerts: alerts{alert.ClusterUnreachable},
+		inhibitions: []inhibition{
+			{by: alerts{alert.Offline, alert.ManyBrokersDown, alert.BrokerDown}, when: noBrokerIsLeft},
+			{by: alerts{alert.ZooKeeperQuorumLost}, when: keepsBrokersDown, asPart: true},
+		},
+		forbids: &prohibition{ifRecurring: handover}},
 	{name: cluster.KeyBrokersDown.Kind, rank: rankBrokersDown, check: (*detector).checkBrokersDown, sees: seesRegistry,
 		alerts: alerts{alert.ManyBrokersDown}, origins: downBrokers,
 		forbids: &prohibition{ifRecurring: leading | replicating | voting}},
@@ -111,7 +114,7 @@ var kinds = []kind{
 		forbids: &prohibition{always: leading, ifRecurring: replicating}},
 	{name: cluster.KindNotReady, subject: SubjectBroker, rank: rankBroker, check: eachBroker((*detector).checkReady), sees: (*detector).seesReady,
 		alerts:      alerts{alert.BrokerNotReady},
-		inhibitions: []inhibition{{when: isOutOfService}, {by: alerts{alert.UnderMinISR}, when: waitsForFollowers, onlyNew: true}},
+		inhibitions: []inhibition{{when: isOutOfService, asPart: true}, {by: alerts{alert.UnderMinISR}, when: waitsForFollowers, onlyNew: true}},
 		forbids:     &prohibition{always: leading}},
 	{name: cluster.KindSlowBroker, subject: SubjectBroker, rank: rankUnstable, check: eachBroker((*detector).checkSlowBroker),
 		sees: itsBroker(seesResponse), alerts: alerts{alert.BrokerSlow},
@@ -182,15 +185,21 @@ var kinds = []kind{
 	{name: "skipped groups", check: (*detector).checkSkippedGroups, sees: seesGroups, alerts: alerts{alert.CollectorFailing}, forbids: nothing},
 	{name: "component", check: (*detector).checkComponents, sees: seesComponents, alerts: alerts{alert.Degraded}, forbids: nothing},
 	{name: "status", check: (*detector).checkStatus, sees: (*detector).seesStatus, alerts: alerts{alert.StatusUnknown},
-		inhibitions: []inhibition{{when: isCritical}},
-		forbids:     &prohibition{ifRecurring: handover}},
+		inhibitions: []inhibition{
+			{by: alerts{alert.ClusterUnreachable, alert.ZooKeeperQuorumLost, alert.NoController, alert.StatusUnknown}},
+			{by: alerts{alert.Offline, alert.ManyBrokersDown}, when: noBrokerIsLeft},
+			{when: isCritical, asPart: true},
+		},
+		forbids: &prohibition{ifRecurring: handover}},
 }
 
 // riskKind is the kind of all findings of risk checks.
 var riskKind = kind{name: cluster.KindRisk, subject: SubjectRisk, sees: needsNothing, forbids: nothing}
 
 const (
-	rankUnreachable uint8 = iota + 1
+	rankLostMetadata uint8 = iota + 1
+	rankQuorumLost
+	rankUnreachable
 	rankEnsemble
 	rankController
 	rankBrokersDown

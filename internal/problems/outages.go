@@ -1,7 +1,6 @@
 package problems
 
 import (
-	"cmp"
 	"iter"
 	"slices"
 	"time"
@@ -20,10 +19,11 @@ type outage struct {
 	partition cluster.PartitionName
 	alert     *alert.Alert
 	causes    []cluster.ProblemKey
+	start     time.Time
 }
 
 func (o outage) hasSameCauses(other outage) bool {
-	return o.alert == other.alert && slices.Equal(o.causes, other.causes)
+	return o.alert == other.alert && o.start.Equal(other.start) && slices.Equal(o.causes, other.causes)
 }
 
 func (o outage) reason() string {
@@ -64,6 +64,7 @@ func dependencies(g *cluster.Group, offsetsTopic *cluster.Topic) iter.Seq[cluste
 // of most nodes leaves nobody to report them.
 func (i *impacts) addUncontrolled(metadata *cluster.TopicMetadata) {
 	causes := []cluster.ProblemKey{cluster.KeyController}
+	start := i.startOf(alert.NoController, lifecycle.Culprit{Name: cluster.KeyController.String()})
 	for t, p := range metadata.Partitions() {
 		lost := 0
 		for _, id := range p.Replicas {
@@ -72,7 +73,7 @@ func (i *impacts) addUncontrolled(metadata *cluster.TopicMetadata) {
 			}
 		}
 		if name := cluster.NameOf(t, p); lost > len(p.Replicas)/2 {
-			i.outages[name] = outage{name, alert.NoController, causes}
+			i.outages[name] = outage{name, alert.NoController, causes, start}
 		}
 	}
 	i.addGroups(metadata.Topic(cluster.OffsetsTopic))
@@ -108,7 +109,6 @@ func (i *impacts) addGroups(offsetsTopic *cluster.Topic) {
 // attributeToOutages names the outage as the cause of the groups that began to fail during it. Only strict groups keep
 // their alerts. The alert delay of the others begins when the outage ends.
 func (d *detector) attributeToOutages() {
-	start := cached(func(a *alert.Alert) time.Time { return cmp.Or(d.alertStart(a), d.snapshot.Finished) })
 	for _, p := range d.problems {
 		// A loss of messages needs its own action, whatever has stopped the group.
 		isStopped := p.State == stateStuck || p.State == stateLate || p.Alert == alert.MembersMissing.Name
@@ -118,7 +118,7 @@ func (d *detector) attributeToOutages() {
 		g := cluster.JudgedGroup(d.snapshot, p.Key.Subject)
 		for _, o := range slices.Backward(d.impacts.groups[p.Key.Subject]) {
 			cause := d.alertingCause(o)
-			if cause != nil && g != nil && d.mayReplace(o, p) && !d.failsByItself(g, o, start(o.alert)) {
+			if cause != nil && g != nil && d.mayReplace(o.alert.Name, p) && !d.failsByItself(g, o) {
 				o.explain(p, g, cause)
 				break
 			}
@@ -140,14 +140,6 @@ func (o outage) explain(p *finding, g *cluster.Group, cause *finding) {
 	}
 }
 
-// mayReplace is false if an override has made the alert of an outage too slow or too mild to replace that of an effect.
-func (d *detector) mayReplace(o outage, effect *finding) bool {
-	a := d.alerts[o.alert.Name]
-	p := (*lifecycle.Finding)(effect)
-	isMilder := p.SeverityWith(a) > p.SeverityWith(d.alerts[p.Alert])
-	return !isMilder && a.After <= alert.Lagging.After
-}
-
 // alertingCause returns a problem that alerts for an outage, or nil.
 func (d *detector) alertingCause(o outage) *finding {
 	// Only the first shard exports that alert, and it may still reach the brokers.
@@ -166,12 +158,12 @@ func (d *detector) alertingCause(o outage) *finding {
 const outageMargin = time.Minute
 
 // failsByItself reports whether there is evidence that the outage is not what has stopped a group.
-func (d *detector) failsByItself(g *cluster.Group, o outage, start time.Time) bool {
+func (d *detector) failsByItself(g *cluster.Group, o outage) bool {
 	// It was already lagging when evenkeel first saw it.
 	if !g.DueSince.IsZero() {
 		return true
 	}
-	if g.CommitsChanged.Sub(start) > outageMargin {
+	if g.CommitsChanged.Sub(o.start) > outageMargin {
 		// Before Kafka 3.7, a partition below its minimum ISR keeps working for producers with acks=1.
 		if o.alert == alert.UnderMinISR || d.lagsOutsideOutages(g) {
 			return true
@@ -179,9 +171,9 @@ func (d *detector) failsByItself(g *cluster.Group, o outage, start time.Time) bo
 	}
 	switch old := d.before.Problem(cluster.GroupKey(g.Name)); {
 	case old == nil, old.State == stateUncommitted:
-		return g.Members == 0 && !commitsWithoutMembers(g) && start.Sub(g.MembersSeen) > outageMargin
+		return g.Members == 0 && !commitsWithoutMembers(g) && o.start.Sub(g.MembersSeen) > outageMargin
 	case old.State == stateStuck:
-		return old.OrEarlier || start.Sub(old.Since) > outageMargin
+		return old.OrEarlier || o.start.Sub(old.Since) > outageMargin
 	default:
 		return old.State != stateInOutage
 	}

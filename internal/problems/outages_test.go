@@ -11,7 +11,6 @@ import (
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
-	"github.com/evenkeel/evenkeel/internal/config"
 )
 
 // outageSnapshot has a lagging group that reads topic t. Broker 1 leads everything, and one topic rejects writes.
@@ -166,6 +165,6 @@ func TestOutageWithoutController(t *testing.T) {
 		s.Groups = outageSnapshot(0, "", nil).Groups
 		metadata, _ := s.Metadata.Get()
 		metadata.StatesUnknown = true
-		clustertest.Equal(t, brokers, len(newImpacts(s, config.Risks{}, circumstances{}).groups), want)
+		clustertest.Equal(t, brokers, len(detectProblems(s).impacts.groups), want)
 	}
 }

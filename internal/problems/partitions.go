@@ -4,8 +4,10 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/evenkeel/evenkeel/internal/advice"
+	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
@@ -33,10 +35,14 @@ func (d *detector) checkMinISR() {
 		return
 	}
 	fewest := map[string]int{}
+	// The text and the advice are about the latest topic.
 	var first *cluster.Topic
+	start := func(t *cluster.Topic) time.Time { return d.impacts.startOf(alert.UnderMinISR, topicCulprit(t.Name)) }
 	for t, p := range d.metadata.Partitions() {
 		if !t.Deleting && hasTooFewReplicas(t, p) {
-			first = cmp.Or(first, t)
+			if first == nil || start(t).After(start(first)) {
+				first = t
+			}
 			fewest[t.Name] = min(len(p.Replicas), cmp.Or(fewest[t.Name], t.MinISR))
 		}
 	}

@@ -181,7 +181,9 @@ func (d *detector) restartDelay(p *finding, origins []lifecycle.Origin) {
 		}
 		starts = append(starts, start)
 	}
-	p.DelayStart = slices.MinFunc(starts, time.Time.Compare)
+	if start := slices.MinFunc(starts, time.Time.Compare); start.After(p.DelayStart) {
+		p.DelayStart = start
+	}
 }
 
 func (d *detector) accompaniesRestarts(name string) bool {

@@ -8,6 +8,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/lifecycle"
 )
 
 // slowPeriod is how long requests wait in a ZooKeeper server until it is slow.
@@ -26,13 +27,21 @@ func (d *detector) checkDataLoss() {
 	if loss.Messages > 0 {
 		text = "At least " + cluster.Plural(int(loss.Messages), "message was", "messages were") + " lost"
 	}
-	d.add(cluster.Problem{
+	p := d.add(cluster.Problem{
 		Since:   loss.At,
 		Text:    text,
 		Reason:  "a replica that was not in sync became the leader, or a log was truncated",
 		Effects: []cluster.Effect{lost.Effect("%s affected", cluster.Plural(lost.Count, "topic is", "topics are"))},
 		Advice:  advice.Join(advice.Do("notify owners", "Notify the owners of the affected topics."), d.preventLoss(loss.Topics)),
 	})
+	p.Blame = []lifecycle.Blame{{Culprit: lifecycle.Culprit{Name: "lost messages", Fault: fmt.Sprint(loss.At.Unix())}}}
+	var latest cluster.Names
+	for _, l := range d.snapshot.History.Losses {
+		latest.AddPartition(cluster.PartitionName{Topic: l.Topic, Partition: l.Partition})
+	}
+	if latest.Count > 0 {
+		p.Blame[0].Effect = latest.Effect("%s lost messages", cluster.Partitions(latest.Count, "has", "have"))
+	}
 }
 
 // preventLoss returns the step that fits the unclean.leader.election.enable of the topics that lost messages.

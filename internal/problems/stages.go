@@ -27,6 +27,7 @@ type Tracker struct {
 	builtIn    pipeline
 	configured pipeline
 	links      lifecycle.Links
+	failures   lifecycle.Failures
 }
 
 // Update returns the current problems of a snapshot, the most important first, those that started or became worse, and
@@ -44,12 +45,13 @@ func (t *Tracker) Update(s *cluster.Snapshot) (current, started, resolved []clus
 	d := t.newDetector(s, false)
 	d.impacts = t.builtIn.last.impacts
 	r := t.configured.run(d)
-	return r.Current, r.Started, r.Resolved
+	return t.failures.Update(d.detection(), &t.configured.tracker, r.Current), r.Started, r.Resolved
 }
 
 func (t *Tracker) newDetector(s *cluster.Snapshot, isBuiltIn bool) *detector {
 	d := &detector{snapshot: s, alerts: t.Table, isBuiltIn: isBuiltIn, accepted: t.Accepted, ignores: t.ignores, onlyGroups: t.OnlyGroups}
 	d.links = &t.links
+	d.failures = &t.failures
 	if isBuiltIn {
 		d.alerts = builtInAlerts
 		d.ignores = func(key cluster.ProblemKey) bool { return !kindOf(key).affectsObjections() }
@@ -66,6 +68,7 @@ func (t *Tracker) Save(s *cluster.Snapshot) lifecycle.Saved {
 	saved := t.configured.episodes.Save(s.Problems, s.Finished)
 	saved.BuiltIn = new(t.builtIn.episodes.Save(t.builtIn.current, s.Finished))
 	t.links.Save(&saved)
+	t.failures.Save(&saved)
 	return saved
 }
 
@@ -82,6 +85,7 @@ func (t *Tracker) Restore(saved lifecycle.Saved, now time.Time) {
 	t.builtIn.restore(*cmp.Or(saved.BuiltIn, &saved), now)
 	t.configured.restore(saved, now)
 	t.links.Restore(saved, now)
+	t.failures.Restore(saved, now)
 }
 
 // pipeline is the state of the stages that turn snapshots into problems.
@@ -108,6 +112,7 @@ func (p *pipeline) run(d *detector) lifecycle.Result {
 	found := d.detection()
 	result := p.tracker.Update(found)
 	result = p.episodes.Update(found, result)
+	result.Current = d.withoutQuorumRisk(result.Current)
 
 	// A chain of detectors would keep all snapshots in memory.
 	d.previous = nil

@@ -141,8 +141,8 @@ func TestProblemsUnobserved(t *testing.T) {
 	)
 	malformed.Controller = cluster.FailedResult[cluster.Controller](errors.New("malformed"))
 	current, started, resolved := ps.Update(malformed)
-	clustertest.Equal(t, "changes with one state unknown", clustertest.Keys(started)+clustertest.Keys(resolved), "")
-	for _, p := range current {
+	clustertest.Equal(t, "changes with one state unknown", clustertest.Keys(started)+clustertest.Keys(resolved), "status")
+	for _, p := range Fold(current) {
 		clustertest.Equal(t, p.Key.String()+" observed", p.Observed, p.Key == cluster.BrokerKey(0))
 		clustertest.Equal(t, p.Key.String()+" severity", p.Severity, cluster.SeverityCritical)
 	}
@@ -155,8 +155,8 @@ func TestProblemsUnobserved(t *testing.T) {
 	)
 	unread.Registrations = cluster.FailedResult[map[int32]*cluster.Registration](nil)
 	unread.Controller = cluster.FailedResult[cluster.Controller](nil)
-	current, started, resolved = ps.Update(unread)
-	clustertest.Equal(t, "started without registrations", clustertest.Keys(started), "status")
+	current, _, resolved = ps.Update(unread)
+	clustertest.Equal(t, "shown without registrations", clustertest.Keys(Fold(current)), "controller, broker 0, status")
 	clustertest.Equal(t, "resolved without registrations", clustertest.Keys(resolved), "")
 	for _, p := range current {
 		if p.Key == cluster.BrokerKey(0) && p.State != string(cluster.BrokerUnregistered) {
@@ -802,7 +802,7 @@ func TestProblemsBesideUnknownPartition(t *testing.T) {
 				offlineAlerts++
 			}
 		}
-		if clustertest.Keys(s.Problems) != step.problems || offlineAlerts != 1 || !s.Problems[0].Observed {
+		if clustertest.Keys(Fold(s.Problems)) != step.problems || offlineAlerts != 1 || !s.Problems[0].Observed {
 			t.Errorf("step %d: problems %+v", i, s.Problems)
 		}
 	}

@@ -48,6 +48,7 @@ func (d *detector) checkEnsemble() {
 
 func (d *detector) addQuorumLost(e *cluster.Ensemble, failed failedServers) {
 	p := cluster.Problem{
+		Rank:    rankQuorumLost,
 		Text:    "ZooKeeper has no quorum",
 		Reason:  "not serving: " + failed.String(),
 		Effects: []cluster.Effect{{Text: "Kafka cannot elect leaders or change topics, and brokers drop out when their sessions expire"}},

@@ -19,6 +19,7 @@ var demandingLives = map[string]string{
 	"KafkaNoController":         "Kafka 4.4; stop two controllers; wait 30m; start all voters; wait 10m",
 	"KafkaUncleanElection":      "Kafka 4.4; " + uncleanElection,
 	"KafkaManyBrokersDown":      "Kafka 4.4; " + twoBrokersDown,
+	newFailure:                  "Kafka 4.4; place topic old on brokers 0; add a broker; place topic new on brokers 3; wait 2m; kill broker 0; wait 6m; kill broker 3; wait 7m",
 	"KafkaBrokerDown":           "Kafka 4.4; stop broker 1; wait 15m",
 	"KafkaBrokerUnreachable":    "Kafka 4.4; cut off broker 1; wait 10m",
 	"KafkaBrokerNotReady":       "Kafka 4.4; let broker 1 keep loading groups; wait 13m",

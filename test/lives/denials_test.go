@@ -71,7 +71,7 @@ func (r report) unresolved() []api.Problem {
 
 func (t *truth) mustResolveWithoutDescribe(p api.Problem) bool {
 	isAboutDenial := strings.Contains(p.Detail, "not authorized") || p.Alert == "EvenkeelCollectorFailing"
-	if p.Seen && isAboutDenial || p.Title == idleNote {
+	if p.Seen && isAboutDenial || outlastsHealing(p) {
 		return false
 	}
 	// evenkeel uses the log directories that it has read for a while, unless it has lost all that it knew.

@@ -12,6 +12,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -44,6 +45,8 @@ type settings struct {
 	alertsOnRisks bool
 	disabledAlert string
 	override      override
+	// rulesFolder contains rule files that replace the built-in rules, unless it is empty.
+	rulesFolder string
 	// isPaused is true during a pause without an end, and pausedUntil is the end of any other.
 	isPaused    bool
 	pausedUntil time.Time
@@ -134,9 +137,21 @@ func (s *settings) overrides() string {
 	return strings.Join(entries, ", ")
 }
 
+// ruleFiles returns the entries of alerts.rule_files.
+func (s *settings) ruleFiles() string {
+	if s.rulesFolder == "" {
+		return ""
+	}
+	var entries []string
+	for _, name := range []string{"evenkeel.yml", "groups.yml", "kafka.yml", "zookeeper.yml"} {
+		entries = append(entries, strconv.Quote(filepath.Join(s.rulesFolder, name)))
+	}
+	return strings.Join(entries, ", ")
+}
+
 const configuration = `
 state_file: %q
-alerts: {evaluate: true, overrides: {%s}}
+alerts: {evaluate: true, overrides: {%s}, rule_files: [%s]}
 clusters:
   - {name: prod, %s,
      poll: {interval: %s},
@@ -189,7 +204,7 @@ func (i *instance) load() (*config.Config, error) {
 	if i != i.life.evenkeel {
 		s.mode = "off"
 	}
-	return config.Parse("evenkeel.yml", fmt.Appendf(nil, configuration, i.stateFile(), s.overrides(), i.life.Addresses(), s.interval,
+	return config.Parse("evenkeel.yml", fmt.Appendf(nil, configuration, i.stateFile(), s.overrides(), s.ruleFiles(), i.life.Addresses(), s.interval,
 		s.excludedTopic, s.traffic,
 		s.excludedGroup, s.quietGroup, s.watchedGroup, s.objective, s.mode, settle))
 }
@@ -327,13 +342,19 @@ type report struct {
 	advice map[string]suggestion
 	// firing contains the alerts by name and subject, such as "KafkaBrokerDown 1".
 	firing map[string]api.Alert
+	// all contains every firing alert, even if several have the same name and subject.
+	all []api.Alert
+}
+
+func (i *instance) firingAlerts() []api.Alert {
+	var alerts api.Alerts
+	i.must(json.Unmarshal([]byte(i.get("/api/v1/alerts?cluster=prod")), &alerts))
+	return slices.DeleteFunc(alerts.Data.Alerts, func(a api.Alert) bool { return a.State != evaluate.Firing })
 }
 
 func (i *instance) report() report {
 	var list struct{ Clusters [1]api.Cluster }
 	i.must(json.Unmarshal([]byte(i.get("/api/v1/clusters")), &list))
-	var alerts api.Alerts
-	i.must(json.Unmarshal([]byte(i.get("/api/v1/alerts?cluster=prod")), &alerts))
 	r := report{verdict: list.Clusters[0].Verdict, problems: list.Clusters[0].Troubles, firing: map[string]api.Alert{}}
 	r.advice = map[string]suggestion{}
 	for _, p := range r.problems {
@@ -349,19 +370,22 @@ func (i *instance) report() report {
 			r.advice[risk.Kind] = suggestion{topics: risk.Topics, steps: risk.Finding.Steps}
 		}
 	}
-	for _, a := range alerts.Data.Alerts {
-		if a.State == evaluate.Firing {
-			subject := a.Labels.Get("broker") + a.Labels.Get("consumergroup") + a.Labels.Get("topic")
-			r.firing[strings.TrimSpace(a.Labels.Get("alertname")+" "+subject)] = a
-		}
+	r.all = i.firingAlerts()
+	for _, a := range r.all {
+		r.firing[notificationOf(a).alert()] = a
 	}
 	return r
+}
+
+// outlastsHealing reports whether a problem is the note on idle producers or on an uneven assignment.
+func outlastsHealing(p api.Problem) bool {
+	return p.Title == idleNote || strings.Contains(p.Title, "is the preferred leader of")
 }
 
 // isQuiet reports whether evenkeel sees nothing wrong at all, apart from where the replicas are and that producers rest.
 func (r report) isQuiet() bool {
 	alerts := slices.DeleteFunc(r.alerts(), func(alert string) bool { return alert == brokerLoss || alert == rackLoss })
-	problems := slices.DeleteFunc(slices.Clone(r.problems), func(p api.Problem) bool { return p.Title == idleNote })
+	problems := slices.DeleteFunc(slices.Clone(r.problems), outlastsHealing)
 	return r.verdict == "healthy" && len(problems)+len(alerts) == 0
 }
 

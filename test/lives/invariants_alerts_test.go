@@ -123,6 +123,10 @@ func (l *life) checkCauses(said report) {
 		}
 	}
 	clear(l.truth.causes)
+	// KafkaNewFailure stands for another alert, and may last as long. checkNewFailures checks why it starts.
+	if slices.ContainsFunc(said.alerts(), isClusterWide) {
+		withoutCause[newFailure] = 0
+	}
 	for _, alert := range said.alerts() {
 		if l.truth.overrides(alert, delayField, thresholdField) {
 			withoutCause[alert] = 0
@@ -152,11 +156,13 @@ func (l *life) checkSeverities(said report) {
 	l.alerts.misjudged = misjudged
 }
 
-// severityOf returns the severity that an alert must have, or "" if it depends on a forecast.
+// severityOf returns the severity that an alert must have, or "" if it depends on a forecast or on another alert.
 func (t *truth) severityOf(alert string) string {
 	switch name := alertName(alert); {
 	case name == t.settings.override.alert && t.settings.override.field == severityField:
 		return t.settings.override.value
+	case name == newFailure:
+		return ""
 	case name == "KafkaDiskFilling":
 		b := t.brokerOf(alert)
 		isFull := func(d *disk) bool { return !d.HasFailed && t.UsedBytes(b, d) > d.Size/1000*991 }

@@ -54,7 +54,7 @@ func (l *life) checkTexts(said report) {
 			l.checkText("a problem", text, badValue, badSentence, badNumber)
 		}
 	}
-	for _, a := range said.firing {
+	for _, a := range said.all {
 		a.Annotations.Range(func(annotation labels.Label) {
 			l.checkText("an alert", annotation.Value, badValue, badSentence, badNumber)
 		})

@@ -82,6 +82,7 @@ func (t *truth) observeSecondFault(b *broker) {
 			f := t.demandAfter(15*time.Minute, about("replicas lag beside another fault on broker", b.ID), 0,
 				"KafkaUnderReplicated", about("KafkaBrokerUnreachable", b.ID), underMinISR)
 			f.broker = b
+			t.blameFollower(f, p, b)
 		}
 	}
 }

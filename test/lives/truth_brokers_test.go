@@ -2,6 +2,7 @@ package lives
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
@@ -95,16 +96,38 @@ func (t *truth) observeManyDown() {
 			total++
 		}
 	}
-	down := 0
+	var down []*broker
 	for id, n := range replicas {
 		hasItsShare := 2*n*len(replicas) >= total
-		if hasItsShare && !t.Brokers[id].IsRegistered && !t.mayBeAnnounced(node{broker: t.Brokers[id]}) {
-			down++
+		b := t.Brokers[id]
+		if hasItsShare && !b.IsRegistered && !t.mayBeAnnounced(node{broker: b}) {
+			down = append(down, b)
 		}
 	}
-	if down > 1 && 10*down > len(t.Brokers) {
+	if !t.containsRack(down) {
+		down = slices.DeleteFunc(down, t.mayBeRestarting)
+	}
+	if len(down) > 1 && 10*len(down) > len(t.Brokers) {
 		t.demand("several brokers are down", 2*time.Minute, "KafkaManyBrokersDown", offline, underMinISR)
 	}
+}
+
+// containsRack reports whether evenkeel must know that some brokers include a whole rack of several brokers.
+func (t *truth) containsRack(brokers []*broker) bool {
+	if cluster.OlderRelease(t.Identity.Release, "0.10") {
+		return false
+	}
+	isMissing := func(b *broker) bool { return !slices.Contains(brokers, b) || !t.isRemembered(b) }
+	return slices.ContainsFunc(brokers, func(of *broker) bool {
+		rack := slices.DeleteFunc(slices.Clone(t.Brokers), func(b *broker) bool { return b.Rack != of.Rack })
+		return len(rack) > 1 && !slices.ContainsFunc(rack, isMissing)
+	})
+}
+
+// mayBeRestarting reports whether a broker may have had a controlled shutdown, and still has time to return.
+func (t *truth) mayBeRestarting(b *broker) bool {
+	r := t.lastRestart(node{broker: b})
+	return r != nil && !r.isSuspect
 }
 
 // passingErrors is how long a broker may answer that it is not ready before that is a problem.

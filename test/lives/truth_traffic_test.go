@@ -33,7 +33,7 @@ type trafficTruth struct {
 }
 
 func (t *truth) observeTraffic() {
-	for _, name := range slices.Compact(slices.Clone(values["TOPIC"])) {
+	for _, name := range slices.Compact(slices.Concat(values["TOPIC"], t.placedTopics)) {
 		known := cmp.Or(t.traffic[name], &trafficTruth{ends: map[*topic]int64{}})
 		t.traffic[name] = known
 		t.observeWrites(name, known)

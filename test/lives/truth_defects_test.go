@@ -1,0 +1,113 @@
+package lives
+
+import (
+	"fmt"
+	"slices"
+	"time"
+)
+
+// defectTruth contains what is broken, whether or not it deserves an alert.
+type defectTruth struct {
+	// present contains the description of each defect.
+	present map[string]bool
+	// noticed is the latest time at which evenkeel may first see the newest defect.
+	noticed time.Time
+	// nodes contains the last failure of each node, including breaks that are shorter than relapsePeriod.
+	nodes map[node]period
+}
+
+func (t *truth) observeDefects() {
+	d := &t.defects
+	now := time.Now()
+	before := d.present
+	d.present = map[string]bool{}
+	add := func(isPresent bool, what ...any) {
+		if isPresent {
+			d.present[fmt.Sprintln(what...)] = true
+		}
+	}
+	for _, n := range slices.Concat(t.roles()...) {
+		for kind, isPresent := range t.defectsOf(n) {
+			add(isPresent, t.nameOf(n), kind)
+			if isPresent {
+				d.noteFailure(n)
+			}
+		}
+	}
+	for p := range t.Partitions() {
+		for _, id := range p.Replicas {
+			add(!slices.Contains(p.ISR, id), p.Topic.Name, "lacks", id)
+		}
+		add(t.IsUnderMinISR(p), p.Topic.Name, "rejects writes")
+		add(p.Leader != p.Replicas[0], p.Topic.Name, "is not led by", p.Replicas[0])
+	}
+	for request := range t.Failures {
+		add(true, request, "fails")
+	}
+	for what := range d.present {
+		if !before[what] {
+			d.noticed = now.Add(time.Minute + t.settings.interval)
+		}
+	}
+	// evenkeel cannot know when something began that it could not read at the time.
+	isUnread := t.isObstructed() || t.isUnwatched || t.hides(underMinISR) || t.refuses()
+	mayBeOutdated := time.Since(t.reconfigured) < settingsAge || time.Since(t.configsDenied) < settingsAge
+	if isUnread || mayBeOutdated || t.electedUnclean.Equal(now) {
+		d.noticed = now.Add(time.Minute + t.settings.interval)
+	}
+}
+
+func (t *truth) defectsOf(n node) map[string]bool {
+	b := n.broker
+	if b == nil {
+		return map[string]bool{"down": !n.runs()}
+	}
+	return map[string]bool{
+		"down":        !b.Serves(),
+		"unreachable": !b.IsReachable(),
+		"out of sync": t.hasLaggingReplica(b),
+		"isolated":    b.IsIsolated,
+		"cut link":    b.CutFrom != nil || slices.ContainsFunc(t.Brokers, func(other *broker) bool { return other.CutFrom == b }),
+		"failed disk": slices.ContainsFunc(b.Disks, func(d *disk) bool { return d.HasFailed }),
+	}
+}
+
+func (d *defectTruth) noteFailure(n node) {
+	last := d.nodes[n]
+	if time.Since(last.end) > relapsePeriod {
+		last.start = time.Now()
+	}
+	last.end = time.Now()
+	d.nodes[n] = last
+}
+
+// isCausedBy reports whether a node has a part in a fault.
+func (f *fault) isCausedBy(n node) bool {
+	if n.voter != nil {
+		return f.voter == n.voter
+	}
+	if len(f.culprits) == 0 {
+		return f.broker == n.broker
+	}
+	return slices.Contains(f.culprits, n.broker)
+}
+
+// blameLeader adds the last in-sync replicas of an offline partition to the culprits of a fault.
+func (t *truth) blameLeader(f *fault, p *partition) {
+	for _, id := range p.ISR {
+		if !t.IsOnline(p, id) {
+			f.culprits = append(f.culprits, t.Brokers[id])
+		}
+	}
+}
+
+// blameFollower adds the broker that keeps a follower out of sync to the culprits of a fault.
+func (t *truth) blameFollower(f *fault, p *partition, follower *broker) {
+	switch leader := t.Brokers[p.Leader]; {
+	case slices.Contains(p.ISR, follower.ID):
+	case leader.IsIsolated:
+		f.culprits = append(f.culprits, leader)
+	default:
+		f.culprits = append(f.culprits, follower)
+	}
+}
