@@ -181,13 +181,15 @@ func (fs *Failures) summarize() summary {
 // outageAlerts follow each other while one outage of a broker spreads and recedes.
 var outageAlerts = []string{alert.Offline.Name, alert.UnderMinISR.Name, alert.ManyBrokersDown.Name}
 
-// reportsEveryCulprit is true for an active alert that has a subject, or that is about the state of the whole cluster
-// as this instance sees it. No other instance could refute a KafkaNewFailure for that.
+// stateAlerts are about one state of the whole cluster, whichever problem describes it.
+var stateAlerts = []string{alert.MetadataLost.Name, alert.ClusterUnreachable.Name, alert.ZooKeeperQuorumLost.Name, alert.StatusUnknown.Name}
+
+// reportsEveryCulprit is true for an active alert that cannot have a second failure.
 func reportsEveryCulprit(state cluster.AlertState, table alert.Table) bool {
-	if !state.Active || state.Name == alert.ZooKeeperQuorumAtRisk.Name {
+	if !state.Active {
 		return false
 	}
-	return table[state.Name].Label != "" || table[state.Name].Refuted != ""
+	return table[state.Name].Label != "" || slices.Contains(stateAlerts, state.Name)
 }
 
 // begin returns a failure that is present. If its culprit is already causing an outage, it is a part of that.

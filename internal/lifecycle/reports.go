@@ -127,6 +127,8 @@ func (r *reporter) continueReports() (unreported []*failure) {
 		case f.Report.Active && !r.table[f.Report.Name].Disabled:
 			f.Report.Severity = cmp.Or(r.table[f.Report.Name].Severity, r.table[f.Report.For].Severity, f.Report.Severity)
 			r.attach(f, f.Report)
+		case !f.IsPresent && f.IsReported:
+			// The alert that has reported a recurring failure may end a poll sooner.
 		case !r.addsNoHarm(f):
 			unreported = append(unreported, f)
 		}

@@ -58,7 +58,8 @@ func (d *detector) inhibit(kind cluster.ProblemKind, rule inhibition) {
 		switch {
 		case i < 0, rule.onlyNew && old != nil:
 			return false
-		case rule.asPart:
+		// A problem that cannot be checked would stay, and fire, if it were only left out.
+		case rule.asPart, old != nil && !kindOf(p.Key).sees(d, old):
 			p.Part = true
 			p.PartOf = causes[i].Key
 			return false

@@ -118,6 +118,8 @@ func addOtherFault(s *cluster.Snapshot, fault string) {
 	case "voter":
 		q, _ := clustertest.WithVoters(s, 101, 102, 103).Quorum.Get()
 		q.Voters[2].Behind = cluster.AgeOf(time.Hour)
+	case "metadata":
+		s.LostMetadata = &cluster.LostMetadata{IsReplaced: value == "replaced"}
 	case "expires":
 		chain := cluster.Chain{Holder: "0", Certificates: []cluster.Certificate{certificate(365*day, after)}}
 		if value == "" {
@@ -243,9 +245,11 @@ func TestLaterFailures(t *testing.T) {
 			"20m lag7" + strings.Repeat(", 12m lag7 lag8, 1m lag7", 3) + ", 1m lag7, 10m lag9 announced=9",
 			"15 UnderReplicated, 52 NewFailure UnderReplicated: broker 8",
 		},
-		"a dead replica is replaced":     {"5m down4, 10m down4 t02-adds11", "2 UnderMinISR"},
-		"a topic gets more replicas":     {"5m topic0, 10m topic0 t07-adds11", "2 UnderMinISR"},
-		"a new topic waits for replicas": {"5m down4, 5m down4 topic0 t07-adds11", "2 UnderMinISR, 7 NewFailure UnderMinISR: topic t07"},
+		"a dead replica is replaced":        {"5m down4, 10m down4 t02-adds11", "2 UnderMinISR"},
+		"a topic gets more replicas":        {"5m topic0, 10m topic0 t07-adds11", "2 UnderMinISR"},
+		"a new topic waits for replicas":    {"5m down4, 5m down4 topic0 t07-adds11", "2 UnderMinISR, 7 NewFailure UnderMinISR: topic t07"},
+		"unknown before the quorum is lost": {"1m isr-unknown, 10m isr-unknown no-controller", "2 NoController"},
+		"a lost cluster is replaced":        {"5m metadata=lost, 5m metadata=replaced", "1 MetadataLost"},
 		"a second component": {
 			fmt.Sprintf("15m broken=%s, 15m broken=%[1]s broken=%s", cluster.ComponentRules, cluster.ComponentMetrics),
 			"10 EvenkeelDegraded, 25 NewFailure EvenkeelDegraded: component metrics",
