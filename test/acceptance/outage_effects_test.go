@@ -77,7 +77,8 @@ func testOutageEffects(t *testing.T, controllers int) {
 	const strict = "KafkaConsumerGroupLagging strict: it cannot commit offsets"
 	if controllers == 0 {
 		must(t, c.Broker(2).Kill())
-		p.expectOnlyAlerts(period, "KafkaNoController", strict)
+		// A poll may have seen broker 1 fenced while there was still a quorum. That is an earlier failure, and not an effect.
+		p.expectOnlyAlerts(period, "KafkaNoController", "KafkaBrokerDown 1", strict)
 		return
 	}
 	must(t, c.Broker(2).KillAndExpire(ctx))
