@@ -9,7 +9,7 @@ export GOFLAGS="$(go env GOFLAGS 2>/dev/null) -buildvcs=false"
 export GOGC=400
 status=0
 # These tests play hours or weeks on a fake clock. Only make simulations runs them.
-simulations='^Test(AlertScenes|Cases|MishapsAlert|Predictions|RandomOutagesAreNoSchedule|Recurrence|RollsAreQuiet|SecondFailure|Seeds|ShortLivedGroups|StandingFaultIsNoNews|Weeks)$'
+simulations='^Test(AlertScenes|Cases|MishapsAlert|Predictions|RandomOutagesAreNoSchedule|Recurrence|RollsAreQuiet|SecondFailure|SecondFailureWithReleasedRules|Seeds|ShortLivedGroups|StandingFaultIsNoNews|Weeks)$'
 
 # run leaves go vet to make lint.
 run() {
