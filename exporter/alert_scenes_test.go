@@ -21,6 +21,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/kafka"
 	"github.com/evenkeel/evenkeel/internal/nodes"
 	"github.com/evenkeel/evenkeel/internal/problems"
+	"github.com/evenkeel/evenkeel/internal/replication"
 	"github.com/evenkeel/evenkeel/internal/tracking"
 )
 
@@ -442,6 +443,7 @@ func playScene(t *testing.T, sc scene, ruleFiles []string) (fired []string) {
 	w := e.currentWatchers()[0]
 	var records nodes.Tracker
 	counters := tracking.NewCounters()
+	var replicas replication.Tracker
 	problems := problems.Tracker{}
 	began := time.Now().Add(-24 * time.Hour).Truncate(time.Hour)
 	var prev *cluster.Snapshot
@@ -455,7 +457,8 @@ func playScene(t *testing.T, sc scene, ruleFiles []string) (fired []string) {
 			s.Summary = cluster.Summarize(metadata, s.Brokers)
 		}
 		records.Update(s.Snapshot)
-		s.History = counters.Observe(s.Snapshot, tracking.Compare(prev, s.Snapshot))
+		counters.Observe(s.Snapshot, tracking.Compare(prev, s.Snapshot))
+		replicas.Update(s.Snapshot, replication.Compare(prev, s.Snapshot))
 		s.Problems, _, _ = problems.Update(s.Snapshot)
 		w.Handle(poll.Result{Snapshot: s.Snapshot})
 		e.alerting.Wait()

@@ -18,6 +18,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/kafka"
 	"github.com/evenkeel/evenkeel/internal/nodes"
 	"github.com/evenkeel/evenkeel/internal/problems"
+	"github.com/evenkeel/evenkeel/internal/replication"
 	"github.com/evenkeel/evenkeel/internal/tracking"
 )
 
@@ -155,6 +156,7 @@ func (s *sceneSnapshot) loseBrokers() {
 type judged struct {
 	records  nodes.Tracker
 	counters *tracking.Counters
+	replicas replication.Tracker
 	tracker  problems.Tracker
 	last     *cluster.Snapshot
 	now      time.Time
@@ -179,7 +181,8 @@ func (j *judged) poll(change func(*sceneSnapshot)) *cluster.Snapshot {
 	staged := s.Restarts
 	j.records.Update(s.Snapshot)
 	maps.Copy(s.Restarts, staged)
-	s.History = j.counters.Observe(s.Snapshot, tracking.Compare(j.last, s.Snapshot))
+	j.counters.Observe(s.Snapshot, tracking.Compare(j.last, s.Snapshot))
+	j.replicas.Update(s.Snapshot, replication.Compare(j.last, s.Snapshot))
 	s.Problems, _, _ = j.tracker.Update(s.Snapshot)
 	j.last = s.Snapshot
 	return j.last

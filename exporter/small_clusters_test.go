@@ -10,6 +10,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
 	"github.com/evenkeel/evenkeel/internal/nodes"
 	"github.com/evenkeel/evenkeel/internal/problems"
+	"github.com/evenkeel/evenkeel/internal/replication"
 	"github.com/evenkeel/evenkeel/internal/risks"
 	"github.com/evenkeel/evenkeel/internal/tracking"
 )
@@ -66,6 +67,7 @@ func playSmallScene(sc scene, brokers []int32, isKRaft bool) []cluster.Problem {
 	var tracker problems.Tracker
 	var last *cluster.Snapshot
 	counters := tracking.NewCounters()
+	var replicas replication.Tracker
 	for i := -2; i < sc.polls; i++ {
 		s := newSceneSnapshot(clustertest.T0.Add(time.Duration(i) * scenePoll))
 		s.topic.HasSettings = true
@@ -80,7 +82,8 @@ func playSmallScene(sc scene, brokers []int32, isKRaft bool) []cluster.Problem {
 			clustertest.WithVoters(s.Snapshot, brokers...)
 		}
 		records.Update(s.Snapshot)
-		s.History = counters.Observe(s.Snapshot, tracking.Compare(last, s.Snapshot))
+		counters.Observe(s.Snapshot, tracking.Compare(last, s.Snapshot))
+		replicas.Update(s.Snapshot, replication.Compare(last, s.Snapshot))
 		s.Problems, _, _ = tracker.Update(s.Snapshot)
 		last = s.Snapshot
 	}

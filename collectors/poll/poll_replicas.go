@@ -9,7 +9,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/kafka"
-	"github.com/evenkeel/evenkeel/internal/stalls"
+	"github.com/evenkeel/evenkeel/internal/replication"
 )
 
 const (
@@ -38,7 +38,7 @@ func (r *pollState) readReplicas(ctx context.Context) {
 		return
 	}
 	metadata, _ := r.Metadata.Get()
-	cutoff := r.Outcomes[cluster.SourceOffsets].Started.Add(-stalls.MinDuration(r.Snapshot))
+	cutoff := r.Outcomes[cluster.SourceOffsets].Started.Add(-replication.MinStall(r.Snapshot))
 	wanted := slices.Concat(p.stalls.Wanted(metadata, r.prev, cutoff), r.wantedFollowers(metadata))
 	r.Replication.LogEnds = r.requestLogEnds(ctx, wanted)
 	r.Replication.Stalled = p.stalls.Observe(metadata, r.Replication.LogEnds, cutoff, time.Now())

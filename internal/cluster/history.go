@@ -28,6 +28,15 @@ type History struct {
 	Imbalanced int
 	// WorkingLinks contains the lagging links that are replicating other partitions, and when they were seen to.
 	WorkingLinks map[Link]time.Time
+	// IsLeaderBlamed says whether the present lag of a link counts for its leader.
+	IsLeaderBlamed map[Link]bool
+	// BrokenLinks have replicated nothing for the built-in delay of KafkaUnderReplicated, and neither broker alone is
+	// to blame. They are sorted.
+	BrokenLinks []Link
+	// StableSince contains when each broker was last down, started, or was to blame for a stall or an ISR shrink.
+	StableSince map[int32]time.Time
+	// Joined contains the replicas that have joined an ISR within the settle period.
+	Joined map[Replica]time.Time
 	// Leadership contains how far each broker has proved that it can lead.
 	Leadership map[int32]Leadership
 }

@@ -1,6 +1,9 @@
 package cluster
 
-import "fmt"
+import (
+	"cmp"
+	"fmt"
+)
 
 // Replication is what the brokers have reported about their logs, apart from the offsets that consumers see.
 type Replication struct {
@@ -27,6 +30,11 @@ type Replica struct {
 // ReplicaOf returns the replica of a partition on a broker.
 func ReplicaOf(t *Topic, p *Partition, broker int32) Replica {
 	return Replica{Topic: t.Name, Partition: p.ID, Broker: broker}
+}
+
+// CompareLinks sorts links by leader, and then by follower.
+func CompareLinks(a, b Link) int {
+	return cmp.Or(cmp.Compare(a.Leader, b.Leader), cmp.Compare(a.Follower, b.Follower))
 }
 
 // DescribeLinks returns text such as "from broker 1 to brokers 2, 3". The links must be sorted.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
+	"github.com/evenkeel/evenkeel/internal/replication"
 )
 
 // acceptedKind accepts one kind of risk for all topics.
@@ -115,7 +116,9 @@ func TestRestartWithFlappingSuccessor(t *testing.T) {
 		s := toleranceSnapshot("", clustertest.Part(0, []int32{1, 2, 3}, 1, []int32{1, 2, 3}))
 		s.RestartPolicy.Settle = c.settle
 		s.History.RegisteredSince = map[int32]time.Time{2: s.Finished.Add(-c.registered)}
-		s.History.ISRSteps = map[int32][]time.Time{2: {s.Finished.Add(-c.leftISR)}}
+		var replicas replication.Tracker
+		replicas.Restore(cluster.SavedHistory{At: s.Finished, ISRSteps: map[int32][]time.Time{2: {s.Finished.Add(-c.leftISR)}}}, nil, s.Finished)
+		replicas.Update(s, replication.Changes{})
 		cluster.SetObjections(s, []cluster.Objection{{Forbids: cluster.ForbidLeading, Node: 2, Reason: "it is unfit", IsFlapping: c.isFlapping}})
 		if impact := s.RollingRestartImpact(1); (verdictOf(impact) == cluster.Healthy) != c.isAllowed {
 			t.Errorf("%s: %+v", name, impact)

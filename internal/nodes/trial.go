@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/replication"
 )
 
 // trial is how far a broker has proved that it can lead. A proof lasts until the broker starts again or leads no
@@ -59,7 +60,7 @@ func (t *Tracker) followTrials(s *cluster.Snapshot) {
 
 func (t *Tracker) judgeLeaders(s *cluster.Snapshot) {
 	previous := cmp.Or(t.previous, &cluster.Snapshot{})
-	slowFollowers := cluster.FindLagSuspects(s, s.History.CatchingUp).Followers
+	slowFollowers := replication.FindSuspects(s).Followers
 	found := findLeadership(s, previous.History.Leadership, slowFollowers)
 	advanced := findAdvances(previous, s, slowFollowers)
 	for i := range s.Brokers {

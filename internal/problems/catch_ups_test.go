@@ -9,7 +9,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
-	"github.com/evenkeel/evenkeel/internal/tracking"
+	"github.com/evenkeel/evenkeel/internal/replication"
 )
 
 // logSize returns the size of a replica in megabytes at some minute. A negative size is unknown.
@@ -227,10 +227,10 @@ func TestCatchUpFromEarlierRelease(t *testing.T) {
 			Since: clustertest.T0, Measured: clustertest.T0, Progressed: at,
 			FirstGap: 2 * wholeLog * 1e6, Gap: 2*wholeLog*1e6 - copied, Replicas: 2, Bytes: copied,
 		}
-		counters := tracking.NewCounters()
-		counters.Restore(cluster.SavedHistory{At: at, CatchUps: map[int32]cluster.CatchUp{2: old}}, at)
+		var replicas replication.Tracker
+		replicas.Restore(cluster.SavedHistory{At: at, CatchUps: map[int32]cluster.CatchUp{2: old}}, nil, at)
 		s := catchUpScene{follower: growing(0, c.perMinute), stale: c.stale}.snapshot(101)
-		s.History = counters.Observe(s, tracking.Changes{})
+		replicas.Update(s, replication.Changes{})
 		detect(s)
 		clustertest.Equal(t, name, isFiring(s, alert.UnderReplicated), c.fires)
 	}

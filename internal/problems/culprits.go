@@ -79,7 +79,7 @@ func (i *impacts) laggard(a *alert.Alert, link cluster.Link) int32 {
 	isReported := func(a *alert.Alert) bool {
 		return i.failures.IsReported(*a, brokerCulprit(link.Follower, ""), i.snapshot.Finished)
 	}
-	if i.links.IsLeaderBlamed(link) && !isReported(a) && !isReported(alert.UnderMinISR) {
+	if i.snapshot.History.IsLeaderBlamed[link] && !isReported(a) && !isReported(alert.UnderMinISR) {
 		return link.Leader
 	}
 	return link.Follower

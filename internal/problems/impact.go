@@ -98,7 +98,6 @@ type impacts struct {
 	circumstances
 	snapshot   *cluster.Snapshot
 	accepted   config.Risks
-	links      *lifecycle.Links
 	failures   *lifecycle.Failures
 	registered map[int32]bool
 	byCause    map[cluster.ProblemKey]*impact
@@ -129,7 +128,6 @@ func (d *detector) newImpacts(c circumstances) *impacts {
 		circumstances:  c,
 		snapshot:       s,
 		accepted:       d.accepted,
-		links:          d.links,
 		failures:       d.failures,
 		registered:     s.RegisteredBrokers(),
 		byCause:        map[cluster.ProblemKey]*impact{},

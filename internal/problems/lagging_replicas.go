@@ -9,6 +9,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/replication"
 )
 
 // checkLaggingReplicas adds the brokers that are running, but have replicas that are out of sync.
@@ -26,7 +27,7 @@ func (d *detector) checkLaggingReplicas() {
 			Reason: "the replicas are not keeping up with their leaders, or are still catching up after a restart",
 		},
 	}
-	suspects := cluster.FindLagSuspects(d.snapshot, d.snapshot.History.CatchingUp)
+	suspects := replication.FindSuspects(d.snapshot)
 	p.Brokers = slices.Concat(suspects.Leaders, suspects.Deserted)
 	// evenkeel may have missed a restart, but replicas that are catching up need no longer than this.
 	isNew := p.Since.IsZero() || d.snapshot.Finished.Sub(p.Since) < cluster.CatchUpPeriod
@@ -65,7 +66,7 @@ func (d *detector) mayHaveRestarted(b cluster.Broker) bool {
 }
 
 // explainLag names the strongest suspects in the title, and the others in the reason.
-func (d *detector) explainLag(p *finding, suspects cluster.LagSuspects) {
+func (d *detector) explainLag(p *finding, suspects replication.Suspects) {
 	followers := cluster.BrokerNames(suspects.Followers).Brokers()
 	links := cluster.DescribeLinks(suspects.Links)
 	switch {
@@ -117,7 +118,7 @@ func checkFetchers(followers ...int32) advice.Advice {
 	return advice.Do("check fetchers", "Look in the log (server.log) of %s for ReplicaFetcher threads that have died or cannot reach the leader.", target)
 }
 
-func followersOf(suspects cluster.LagSuspects) []int32 {
+func followersOf(suspects replication.Suspects) []int32 {
 	followers := slices.Clone(suspects.Followers)
 	for _, link := range suspects.Links {
 		followers = append(followers, link.Follower)
@@ -142,7 +143,7 @@ func (d *detector) explainFollowers(p *finding, followers []int32) {
 
 // explainFailedDisk names a failed log directory if the only lagging follower has one. ZooKeeper does not show which
 // replicas are offline, so they look like any that are out of sync.
-func (d *detector) explainFailedDisk(p *finding, suspects cluster.LagSuspects) {
+func (d *detector) explainFailedDisk(p *finding, suspects replication.Suspects) {
 	followers := followersOf(suspects)
 	if d.metadata.OfflineReplicasKnown || len(suspects.Leaders) > 0 || len(slices.Compact(followers)) != 1 {
 		return

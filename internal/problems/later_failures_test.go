@@ -19,6 +19,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/lifecycle"
+	"github.com/evenkeel/evenkeel/internal/replication"
 )
 
 // messyCluster returns a cluster of twelve brokers with faults such as "down1". Broker 0 leads a partition that all
@@ -149,6 +150,7 @@ func addOtherFault(s *cluster.Snapshot, fault string) {
 // Unless restart is nil, it edits the state with which evenkeel restarts after each poll.
 func playFaults(t *testing.T, table alert.Table, script string, restart func(*lifecycle.Saved)) (string, *cluster.Snapshot) {
 	tracker := &Tracker{Table: table}
+	var replicas replication.Tracker
 	lastFired := map[string]time.Time{}
 	var notifications []string
 	var s *cluster.Snapshot
@@ -161,6 +163,9 @@ func playFaults(t *testing.T, table alert.Table, script string, restart func(*li
 		}
 		for end := at + length; at < end; at += 30 * time.Second {
 			s = messyCluster(at, words[1:])
+			tracked := *s
+			replicas.Update(&tracked, replication.Changes{})
+			s.History.IsLeaderBlamed = tracked.History.IsLeaderBlamed
 			s.Problems, _, _ = tracker.Update(s)
 			for _, a := range lifecycle.ActiveAlerts(s.Problems) {
 				labels := strings.ReplaceAll(strings.TrimSpace(a.Name+" "+a.Subject), "Kafka", "")

@@ -9,6 +9,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
 	"github.com/evenkeel/evenkeel/internal/lifecycle"
+	"github.com/evenkeel/evenkeel/internal/replication"
 )
 
 // ledBy returns an idle partition on brokers 1 to 3, whose leader is the first of its ISR.
@@ -99,8 +100,13 @@ func updateAfterRestart(t *testing.T, saved lifecycle.Saved, s *cluster.Snapshot
 	t.Helper()
 	var tracker Tracker
 	tracker.Restore(saved, s.Started)
+	var replicas replication.Tracker
+	replicas.Restore(cluster.SavedHistory{At: saved.At}, saved.Links, s.Started)
+	replicas.Update(s, replication.Changes{})
 	s.Problems, _, _ = tracker.Update(s)
-	data, err := json.Marshal(tracker.Save(s))
+	saved = tracker.Save(s)
+	saved.Links = replicas.SavedLinks()
+	data, err := json.Marshal(saved)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -134,29 +140,31 @@ func TestStalledLink(t *testing.T) {
 }
 
 func TestLeaderStaysBlamedWhileLinkLags(t *testing.T) {
-	var links lifecycle.Links
+	var replicas replication.Tracker
 	link := cluster.Link{Leader: 1, Follower: 2}
 	for i, poll := range []struct {
 		partition cluster.Partition
 		isBlamed  bool
 	}{{ledBy(1), true}, {ledBy(1, 3), true}, {ledBy(1, 2, 3), false}, {ledBy(1, 3), false}} {
-		links.Update(snapshotWith(poll.partition))
-		if got := links.IsLeaderBlamed(link); got != poll.isBlamed {
+		s := snapshotWith(poll.partition)
+		replicas.Update(s, replication.Changes{})
+		if got := s.History.IsLeaderBlamed[link]; got != poll.isBlamed {
 			t.Errorf("poll %d: the leader is blamed: %t, want %t", i, got, poll.isBlamed)
 		}
 	}
 }
 
 func TestStalledLinkStaysBroken(t *testing.T) {
-	var links lifecycle.Links
+	var replicas replication.Tracker
+	var s *cluster.Snapshot
 	for minute := range 20 {
-		s := snapshotWith(ledBy(1, 3))
+		s = snapshotWith(ledBy(1, 3))
 		if minute > 15 {
 			s = snapshotWith(ledBy(1, 2, 3))
 			s.Replication.Stalled = map[cluster.Link]bool{{Leader: 1, Follower: 2}: true}
 		}
 		s.Started = s.Started.Add(time.Duration(minute) * time.Minute)
-		links.Update(s)
+		replicas.Update(s, replication.Changes{})
 	}
-	clustertest.Equal(t, "broken links", len(links.Broken()), 1)
+	clustertest.Equal(t, "broken links", len(s.History.BrokenLinks), 1)
 }

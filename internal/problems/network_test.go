@@ -83,7 +83,7 @@ func TestSlowBroker(t *testing.T) {
 					s.Brokers[i].Probe.Status = cluster.BrokerTimeout
 				}
 			}
-			s.History = counters.Observe(s, tracking.Changes{})
+			counters.Observe(s, tracking.Changes{})
 			current, _, _ := tracker.Update(s)
 			fires = fires || slices.ContainsFunc(lifecycle.ActiveAlerts(current), func(a cluster.AlertState) bool { return a.Fires.Before(s.Finished) })
 		}

@@ -10,6 +10,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
 	"github.com/evenkeel/evenkeel/internal/lifecycle"
 	"github.com/evenkeel/evenkeel/internal/nodes"
+	"github.com/evenkeel/evenkeel/internal/replication"
 	"github.com/evenkeel/evenkeel/internal/tracking"
 )
 
@@ -17,6 +18,7 @@ import (
 type watched struct {
 	records  nodes.Tracker
 	counters *tracking.Counters
+	replicas replication.Tracker
 	problems *Tracker
 	last     *cluster.Snapshot // of the current process
 }
@@ -28,6 +30,7 @@ func (w *watched) restart(t *testing.T, now time.Time) {
 	t.Helper()
 	history := w.last.History.SavedHistory
 	problems := w.problems.Save(w.last)
+	problems.Links = w.replicas.SavedLinks()
 	data, err := json.Marshal([]any{history, problems})
 	if err != nil {
 		t.Fatal(err)
@@ -41,12 +44,14 @@ func (w *watched) restart(t *testing.T, now time.Time) {
 	*w = newWatched()
 	w.records.Restore(restarts, history, now)
 	w.counters.Restore(history, now)
+	w.replicas.Restore(history, problems.Links, now)
 	w.problems.Restore(problems, now)
 }
 
 func (w *watched) poll(s *cluster.Snapshot) {
 	w.records.Update(s)
-	s.History = w.counters.Observe(s, tracking.Compare(w.last, s))
+	w.counters.Observe(s, tracking.Compare(w.last, s))
+	w.replicas.Update(s, replication.Compare(w.last, s))
 	s.Problems, _, _ = w.problems.Update(s)
 	w.last = s
 }
@@ -134,11 +139,13 @@ func TestRestoredHistory(t *testing.T) {
 	}
 	var records nodes.Tracker
 	counters := tracking.NewCounters()
+	var replicas replication.Tracker
 	observe := func(at time.Duration) cluster.SavedHistory {
-		changes := tracking.Changes{ShrunkLinks: map[cluster.Link]int{{Leader: 1}: 1}, Losses: []cluster.Loss{{Topic: "t"}}}
 		s := troubled(at)
 		records.Update(s)
-		return counters.Observe(s, changes).SavedHistory
+		counters.Observe(s, tracking.Changes{Losses: []cluster.Loss{{Topic: "t"}}})
+		replicas.Update(s, replication.Changes{ShrunkLinks: map[cluster.Link]int{{Leader: 1}: 1}})
+		return s.History.SavedHistory
 	}
 	for i := range 4 {
 		observe(time.Duration(i) * 5 * minute)
@@ -161,7 +168,9 @@ func TestRestoredHistory(t *testing.T) {
 		s := troubled(c.at)
 		records.Restore(nil, c.saved, s.Finished)
 		records.Update(s)
-		s.History = restarted.Observe(s, tracking.Changes{})
+		restarted.Observe(s, tracking.Changes{})
+		replicas.Restore(c.saved, nil, s.Finished)
+		replicas.Update(s, replication.Changes{})
 		clustertest.Equal(t, c.name, clustertest.Keys(detect(s)), c.want)
 		clustertest.Equal(t, c.name+": registrations", len(s.History.Registrations[0]) > 0, c.want != "")
 		clustertest.Equal(t, c.name+": registered since", s.History.RegisteredSince[1], clustertest.T0)

@@ -26,7 +26,6 @@ type Tracker struct {
 	// builtIn decides what is safe, and configured decides what is shown and who is notified.
 	builtIn    pipeline
 	configured pipeline
-	links      lifecycle.Links
 	failures   lifecycle.Failures
 }
 
@@ -39,9 +38,8 @@ func (t *Tracker) Update(s *cluster.Snapshot) (current, started, resolved []clus
 	if t.Table == nil {
 		t.Table = alert.Defaults()
 	}
-	t.links.Update(s)
 	builtIn := t.builtIn.run(t.newDetector(s, true))
-	cluster.SetObjections(s, append(objectionsOf(builtIn.Current, t.Table, s.Finished), linkObjections(s.Replication.Stalled, t.links.Broken())...))
+	cluster.SetObjections(s, append(objectionsOf(builtIn.Current, t.Table, s.Finished), linkObjections(s.Replication.Stalled, s.History.BrokenLinks)...))
 	d := t.newDetector(s, false)
 	d.impacts = t.builtIn.last.impacts
 	r := t.configured.run(d)
@@ -50,7 +48,6 @@ func (t *Tracker) Update(s *cluster.Snapshot) (current, started, resolved []clus
 
 func (t *Tracker) newDetector(s *cluster.Snapshot, isBuiltIn bool) *detector {
 	d := &detector{snapshot: s, alerts: t.Table, isBuiltIn: isBuiltIn, accepted: t.Accepted, ignores: t.ignores, onlyGroups: t.OnlyGroups}
-	d.links = &t.links
 	d.failures = &t.failures
 	if isBuiltIn {
 		d.alerts = builtInAlerts
@@ -67,7 +64,6 @@ func (t *Tracker) ignores(key cluster.ProblemKey) bool {
 func (t *Tracker) Save(s *cluster.Snapshot) lifecycle.Saved {
 	saved := t.configured.episodes.Save(s.Problems, s.Finished)
 	saved.BuiltIn = new(t.builtIn.episodes.Save(t.builtIn.current, s.Finished))
-	t.links.Save(&saved)
 	t.failures.Save(&saved)
 	return saved
 }
@@ -84,7 +80,6 @@ func (t *Tracker) SaveOnly(key cluster.ProblemKey, now time.Time) lifecycle.Save
 func (t *Tracker) Restore(saved lifecycle.Saved, now time.Time) {
 	t.builtIn.restore(*cmp.Or(saved.BuiltIn, &saved), now)
 	t.configured.restore(saved, now)
-	t.links.Restore(saved, now)
 	t.failures.Restore(saved, now)
 }
 

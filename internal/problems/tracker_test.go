@@ -14,6 +14,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
 	"github.com/evenkeel/evenkeel/internal/lifecycle"
 	"github.com/evenkeel/evenkeel/internal/nodes"
+	"github.com/evenkeel/evenkeel/internal/replication"
 	"github.com/evenkeel/evenkeel/internal/tracking"
 )
 
@@ -453,26 +454,32 @@ func TestGroupProblemAsEffect(t *testing.T) {
 
 // Only a series of polls shows these problems.
 func TestProblemsOfUnstableCluster(t *testing.T) {
-	play := func(polls int, every time.Duration, change func(i int, s *cluster.Snapshot, c *tracking.Changes)) string {
+	type changes struct {
+		leaders tracking.Changes
+		isrs    replication.Changes
+	}
+	play := func(polls int, every time.Duration, change func(i int, s *cluster.Snapshot, c *changes)) string {
 		var records nodes.Tracker
 		counters := tracking.NewCounters()
+		var replicas replication.Tracker
 		last := ""
 		for i := range polls {
 			s := clustertest.NewSnapshot(time.Duration(i)*every, clustertest.Partitions(clustertest.Part(0, []int32{0}, 0, []int32{0})), clustertest.Alive(0))
-			changes := tracking.Changes{}
-			change(i, s, &changes)
+			var found changes
+			change(i, s, &found)
 			records.Update(s)
-			s.History = counters.Observe(s, changes)
+			counters.Observe(s, found.leaders)
+			replicas.Update(s, found.isrs)
 			last = clustertest.Keys(detect(s))
 		}
 		return last
 	}
-	shrink := func(_ int, _ *cluster.Snapshot, c *tracking.Changes) {
-		c.ShrunkLinks = map[cluster.Link]int{{Leader: 1}: 1}
+	shrink := func(_ int, _ *cluster.Snapshot, c *changes) {
+		c.isrs.ShrunkLinks = map[cluster.Link]int{{Leader: 1}: 1}
 	}
 	clustertest.Equal(t, "ISR shrinks at four times", play(4, 5*time.Minute, shrink), "isr 0")
 	clustertest.Equal(t, "ISR shrinks at one time", play(5, 15*time.Second, shrink), "")
-	stall := func(i int, s *cluster.Snapshot, _ *tracking.Changes) {
+	stall := func(i int, s *cluster.Snapshot, _ *changes) {
 		if i < 7 {
 			s.Replication.Stalled = map[cluster.Link]bool{{Leader: 1}: true}
 		}
@@ -480,12 +487,12 @@ func TestProblemsOfUnstableCluster(t *testing.T) {
 	clustertest.Equal(t, "one stall", play(4, time.Minute, stall), "")
 	clustertest.Equal(t, "a stall that does not end", play(7, time.Minute, stall), "isr 0")
 	clustertest.Equal(t, "a long stall that has ended", play(8, time.Minute, stall), "")
-	register := func(_ int, s *cluster.Snapshot, _ *tracking.Changes) {
+	register := func(_ int, s *cluster.Snapshot, _ *changes) {
 		s.Brokers[0].Registration.Registered = s.Finished
 	}
 	clustertest.Equal(t, "three new registrations", play(4, 5*time.Minute, register), "registrations 0")
 	clustertest.Equal(t, "two new registrations", play(3, 5*time.Minute, register), "")
-	unread := func(i int, s *cluster.Snapshot, _ *tracking.Changes) {
+	unread := func(i int, s *cluster.Snapshot, _ *changes) {
 		s.Brokers[0].Registration.Registered = time.Unix(1, 0)
 		if i%2 == 1 {
 			s.Brokers[0].Registration = nil
@@ -493,20 +500,20 @@ func TestProblemsOfUnstableCluster(t *testing.T) {
 		}
 	}
 	clustertest.Equal(t, "registrations that cannot be read", play(9, 5*time.Minute, unread), "")
-	migrated := func(i int, s *cluster.Snapshot, _ *tracking.Changes) { // from ZooKeeper to KRaft and back, again and again
+	migrated := func(i int, s *cluster.Snapshot, _ *changes) { // from ZooKeeper to KRaft and back, again and again
 		if i%2 == 0 {
 			s.Brokers[0].Registration.Registered = time.Unix(1, 0)
 		}
 	}
 	clustertest.Equal(t, "registrations with and without a time", play(9, 5*time.Minute, migrated), "")
-	busy := func(_ int, s *cluster.Snapshot, _ *tracking.Changes) {
+	busy := func(_ int, s *cluster.Snapshot, _ *changes) {
 		s.Ensemble = &cluster.Ensemble{Servers: []cluster.Server{{Name: "z", Mode: cluster.ModeStandalone, Status: cluster.ServerOK, Stats: map[string]float64{"zk_outstanding_requests": 11}}}}
 	}
 	clustertest.Equal(t, "slow ZooKeeper", play(6, time.Minute, busy), "slow z")
 	clustertest.Equal(t, "ZooKeeper busy for a moment", play(2, time.Minute, busy), "")
-	unclean := func(i int, _ *cluster.Snapshot, c *tracking.Changes) {
+	unclean := func(i int, _ *cluster.Snapshot, c *changes) {
 		if i == 0 {
-			c.Losses = []cluster.Loss{{Topic: "t"}}
+			c.leaders.Losses = []cluster.Loss{{Topic: "t"}}
 		}
 	}
 	clustertest.Equal(t, "unclean election", play(2, time.Minute, unclean), cluster.ProblemKey{Kind: "data loss"}.String())

@@ -12,6 +12,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/nodes"
+	"github.com/evenkeel/evenkeel/internal/replication"
 	"github.com/evenkeel/evenkeel/internal/requests"
 )
 
@@ -62,6 +63,7 @@ type model struct {
 // instance is one evenkeel.
 type instance struct {
 	records  nodes.Tracker
+	replicas replication.Tracker
 	observer *Observer
 	last     *cluster.Snapshot
 	hangs    bool    // its polls do not return
@@ -208,10 +210,11 @@ func (m *model) poll(i *instance) {
 		g = sight{nothing: m.w.chance(0.02), movesHidden: m.w.chance(0.01), statesHidden: m.w.chance(0.01)}
 	}
 	i.last = m.w.snapshot(m.now(), g)
-	// The model has no trials, so it only takes the starts from the records.
+	// The model has no trials, so it only takes since when the brokers have been stable.
 	tracked := *i.last
 	i.records.Update(&tracked)
-	i.last.Starts = tracked.Starts
+	i.replicas.Update(&tracked, replication.Changes{})
+	i.last.History.StableSince = tracked.History.StableSince
 	i.observer.Observe(i.last)
 	if !g.clear() {
 		return

@@ -7,8 +7,8 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
-// Observer measures for how long brokers have served clients without a problem, and for how long the preferred
-// leaders of partitions that others lead have been in sync. It is not safe for concurrent use.
+// Observer measures for how long brokers have served clients without a problem, and for how long partitions have been
+// candidates. Restarts and ISR changes are left to [replication.StableFor]. It is not safe for concurrent use.
 //
 // Time is only counted if it was observed: after a gap, such as a suspended process or a cluster
 // that could not be read, everything starts again from zero.
@@ -19,13 +19,11 @@ type Observer struct {
 	brokers  map[int32]brokerStatus
 	replicas map[Partition]replicaStatus // preferred leaders that are in sync but do not lead
 	recorded map[Partition]bool          // of these, the ones that are in the journal of dry runs
-	absences map[replica]absence
 }
 
 type brokerStatus struct {
-	up      bool
-	started time.Time
-	since   time.Duration // value of the clock
+	up    bool
+	since time.Duration // value of the clock
 }
 
 type replicaStatus struct {
@@ -46,25 +44,23 @@ func (o *Observer) Observe(s *cluster.Snapshot) {
 		o.clock = 0
 		o.brokers = nil
 		o.replicas = nil
-		o.absences = nil
 	} else {
 		o.clock += step
 	}
 	o.last = s.Finished
 	o.observeBrokers(s)
 	o.observeReplicas(s)
-	o.observeAbsences(s)
 }
 
 func (o *Observer) observeBrokers(s *cluster.Snapshot) {
 	brokers := make(map[int32]brokerStatus, len(s.Summary.Loads))
 	for id := range s.Summary.Loads {
-		now := brokerStatus{started: s.Starts[cluster.NodeName(id)], since: o.clock}
+		now := brokerStatus{since: o.clock}
 		if b := s.Broker(id); b != nil {
 			registered, _ := b.Registered()
 			now.up = registered && !isUnfit(s, id)
 		}
-		if before, ok := o.brokers[id]; ok && before.up == now.up && before.started.Equal(now.started) {
+		if before, ok := o.brokers[id]; ok && before.up == now.up {
 			now.since = before.since
 		}
 		brokers[id] = now
@@ -121,11 +117,18 @@ func (o *Observer) readyFor(c *Candidate) time.Duration {
 		return 0
 	}
 	r, ok := o.replicas[c.Partition]
-	b := o.brokers[c.Preferred]
-	if !ok || !b.up || r.preferred != c.Preferred {
+	if !ok || r.preferred != c.Preferred {
 		return 0
 	}
-	return o.clock - max(r.since, b.since)
+	return min(o.clock-r.since, o.upFor(c.Preferred))
+}
+
+// upFor returns for how long a broker has served clients without a problem.
+func (o *Observer) upFor(broker int32) time.Duration {
+	if b := o.brokers[broker]; b.up {
+		return o.clock - b.since
+	}
+	return 0
 }
 
 // isAllItSaw reports whether a period reaches back to the start of the observation, so that it may really be longer.

@@ -24,7 +24,6 @@ func TestObserver(t *testing.T) {
 		"no new connection":          {change: newConnection(cluster.BrokerRefused), want: poll},
 		"the same, unreadable":       {change: newConnection(cluster.BrokerRefused), blind: true, want: poll},
 		"a problem of the broker":    {change: troubled(0), want: poll},
-		"a restart":                  {change: func(s *scene) { s.starts = map[string]time.Time{"0": t0} }, want: poll},
 		"another partition lags":     {change: func(s *scene) { s.topics[0].Partitions[0].ISR = []int32{1} }, want: 7 * poll},
 		"this partition lags":        {change: func(s *scene) { s.topics[0].Partitions[1].ISR = []int32{1} }, want: poll},
 		"it leads":                   {change: func(s *scene) { s.topics[0].Partitions[1].Leader = 0 }, want: poll},

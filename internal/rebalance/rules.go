@@ -11,6 +11,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/replication"
 	"github.com/evenkeel/evenkeel/internal/requests"
 )
 
@@ -389,8 +390,9 @@ func (e *evaluation) unsettled(c *Candidate) (string, time.Time) {
 	}
 	ready := e.m.Observer.readyFor(c)
 	if e.p.Manual.reorders() {
-		ready = e.m.Observer.inSyncFor(c)
+		ready = e.m.Observer.upFor(c.Preferred)
 	}
+	ready = min(ready, replication.StableFor(e.s, cluster.Replica{Topic: c.Topic, Partition: c.ID, Broker: c.Preferred}))
 	left := e.p.Settle - ready
 	withOthers := max(left, e.settling[c.Preferred])
 	if cluster.IsCoordinatorTopic(c.Topic) {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/replication"
 	"github.com/evenkeel/evenkeel/internal/requests"
 )
 
@@ -24,6 +25,8 @@ type stage struct {
 
 	mu          sync.Mutex
 	polls       int
+	previous    *cluster.Snapshot
+	replicas    replication.Tracker
 	did         []string // what was done, in order: poll, begin, elect, gave, end
 	asked       []askedFor
 	beforeDo    func(batch int)                                                  // called before the n-th election, from 1 on
@@ -56,6 +59,11 @@ func (g *stage) snapshot() *cluster.Snapshot {
 	s := now.snapshot(0)
 	s.Started = time.Now()
 	s.Finished = time.Now()
+	s.RestartPolicy.Settle = time.Hour
+	tracked := *s
+	g.replicas.Update(&tracked, replication.Compare(g.previous, s))
+	s.History.Joined = tracked.History.Joined
+	g.previous = s
 	if g.amend != nil {
 		g.amend(s)
 	}

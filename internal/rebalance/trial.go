@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/replication"
 )
 
 const (
@@ -244,7 +245,7 @@ func (w *run) awaitTrials(ctx context.Context, d Decision, s *cluster.Snapshot) 
 		case l.Proof == cluster.FailedTrial:
 			err = fmt.Errorf("%w: %s; run evenkeel check", ErrBlocked, failedTrial(s, id))
 		// The first partition of a trial loses its followers before the second one, and they look as if they were lagging.
-		case d.Blocked != nil && slices.Contains(cluster.FindLagSuspects(s, s.History.CatchingUp).Leaders, id):
+		case d.Blocked != nil && slices.Contains(replication.FindSuspects(s).Leaders, id):
 			err = fmt.Errorf("%w: broker %d has lost followers, which may be unable to reach it; run evenkeel check", ErrBlocked, id)
 		case d.Blocked != nil:
 			err = cmp.Or(err, fmt.Errorf("%w: %s", ErrBlocked, d.Blocked.Message))

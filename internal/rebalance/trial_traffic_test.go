@@ -50,7 +50,7 @@ func (g *trafficStage) startProcess(mode config.Mode) *play {
 		s.Summary = cluster.Summarize(metadata, s.Brokers)
 		s.Traffic = tracking.FollowTraffic(s, previous, &config.Cluster{}, previous.Traffic.Topics)
 		records.Update(s)
-		s.History = counters.Observe(s, tracking.Changes{})
+		counters.Observe(s, tracking.Changes{})
 		previous = s
 	}
 	r := g.start(quick(mode), nil, newStore(), NewJournal(nil, nil))

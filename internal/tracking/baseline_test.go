@@ -8,6 +8,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
+	"github.com/evenkeel/evenkeel/internal/replication"
 )
 
 // pollOf returns a snapshot with one partition, whose first in-sync replica leads. Without any, its state is unknown.
@@ -65,9 +66,12 @@ func TestChangesAcrossUnknownStates(t *testing.T) {
 		baseline := &cluster.Snapshot{}
 		for _, s := range c.polls {
 			changes := Compare(baseline, s)
+			isrs := replication.Compare(baseline, s)
 			baseline = NextBaseline(baseline, s)
-			got.shrinks += sum(changes.ISRShrinks)
-			got.expands += sum(changes.ISRExpands)
+			for id := range int32(3) {
+				got.shrinks += isrs.ISRShrinks[id]
+				got.expands += isrs.ISRExpands[id]
+			}
 			got.elections += changes.Elections
 			got.unclean += len(changes.Losses)
 		}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
+	"github.com/evenkeel/evenkeel/internal/replication"
 )
 
 func versioned(p cluster.Partition, version int32) cluster.Partition {
@@ -31,10 +32,13 @@ func TestCompare(t *testing.T) {
 		{"state unknown", cluster.Partition{ID: 0, Replicas: []int32{0, 1, 2}}, nil, nil, 0},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			got := Compare(clustertest.NewSnapshot(0, clustertest.Partitions(before)), clustertest.NewSnapshot(1, clustertest.Partitions(c.after)))
+			previous := clustertest.NewSnapshot(0, clustertest.Partitions(before))
+			next := clustertest.NewSnapshot(1, clustertest.Partitions(c.after))
+			got := Compare(previous, next)
+			isrs := replication.Compare(previous, next)
 			for id := range int32(4) {
-				clustertest.Equal(t, "shrinks", got.ISRShrinks[id], c.shrinks[id])
-				clustertest.Equal(t, "expands", got.ISRExpands[id], c.expands[id])
+				clustertest.Equal(t, "shrinks", isrs.ISRShrinks[id], c.shrinks[id])
+				clustertest.Equal(t, "expands", isrs.ISRExpands[id], c.expands[id])
 			}
 			clustertest.Equal(t, "elections", got.Elections, c.elections)
 			clustertest.Equal(t, "unclean", len(got.Losses), 0)
@@ -67,7 +71,8 @@ func TestCompareDifferentTopics(t *testing.T) {
 		"a partition is added": {clustertest.NewSnapshot(0, clustertest.Partitions(a)), clustertest.NewSnapshot(1, clustertest.Partitions(a, clustertest.Part(1, []int32{1}, 1, []int32{1})))},
 	} {
 		c := Compare(pair[0], pair[1])
-		if len(c.ISRShrinks)+len(c.ISRExpands)+c.Elections+len(c.Losses) != 0 {
+		isrs := replication.Compare(pair[0], pair[1])
+		if len(isrs.ISRShrinks)+len(isrs.ISRExpands)+c.Elections+len(c.Losses) != 0 {
 			t.Errorf("%s: %+v, want nothing", name, c)
 		}
 	}
@@ -159,7 +164,8 @@ func TestEvents(t *testing.T) {
 	a.Ensemble = &cluster.Ensemble{Servers: []cluster.Server{{Name: "z1", Mode: cluster.ModeFollower}}}
 	b.Ensemble = &cluster.Ensemble{Servers: []cluster.Server{{Name: "z1", Mode: cluster.ModeLeader}}}
 	b.History.Losses = Compare(a, b).Losses
-	got := strings.Join(Events(a, b, Compare(a, b)), "\n")
+	isrEvents := new(replication.Tracker).Update(b, replication.Compare(a, b))
+	got := strings.Join(append(Events(a, b, Compare(a, b)), isrEvents...), "\n")
 	for _, want := range []string{
 		"ZooKeeper server z1 changed its mode from follower to leader", "Node 0 became the active controller",
 		"Broker 1 took over 1 partition", "1 partition had an unclean leader election", "Broker 0 left 1 ISR", "Broker 1 joined 1 ISR",

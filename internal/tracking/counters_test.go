@@ -9,7 +9,13 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
+	"github.com/evenkeel/evenkeel/internal/replication"
 )
+
+func historyOf(c *Counters, s *cluster.Snapshot, changes Changes) cluster.History {
+	c.Observe(s, changes)
+	return s.History
+}
 
 func withEnd(p cluster.Partition, end cluster.Offset) cluster.Partition {
 	p.End = end
@@ -48,7 +54,7 @@ func TestCountersTruncations(t *testing.T) {
 						clustertest.Alive(0),
 					)
 				}
-				h = counters.Observe(next, Compare(prev, next))
+				h = historyOf(counters, next, Compare(prev, next))
 				prev = next
 			}
 			clustertest.Equal(t, "truncations", h.Truncations["t"], c.want)
@@ -74,7 +80,7 @@ func TestCountersLosses(t *testing.T) {
 		at(1, []int32{1}, 86, 3),
 	} {
 		s := clustertest.NewSnapshot(time.Duration(i)*time.Second*2, clustertest.Partitions(p), clustertest.Brokers("down up")...)
-		s.History = counters.Observe(s, Compare(prev, s))
+		s.History = historyOf(counters, s, Compare(prev, s))
 		got = append(got, s.History.Losses...)
 		prev = s
 	}
@@ -98,7 +104,7 @@ func TestCountersTruncationDelay(t *testing.T) {
 			clustertest.Alive(0),
 		)
 		s.Finished = s.Finished.Add(at)
-		return counters.Observe(s, Changes{}).Truncations["t"]
+		return historyOf(counters, s, Changes{}).Truncations["t"]
 	}
 	for _, c := range []struct {
 		at   time.Duration
@@ -120,7 +126,7 @@ func TestCountersImbalanceSince(t *testing.T) {
 	counters := NewCounters()
 	var prev *cluster.Snapshot
 	observe := func(s *cluster.Snapshot) time.Time {
-		h := counters.Observe(s, Compare(prev, s))
+		h := historyOf(counters, s, Compare(prev, s))
 		prev = s
 		return h.ImbalanceSince
 	}
@@ -167,10 +173,10 @@ func TestCountersImbalanced(t *testing.T) {
 	} {
 		counters := NewCounters()
 		counters.Excluded = c.excluded
-		h := counters.Observe(clustertest.NewSnapshot(0, clustertest.Metadata(c.topics...), clustertest.Brokers("up up")...), Changes{})
+		h := historyOf(counters, clustertest.NewSnapshot(0, clustertest.Metadata(c.topics...), clustertest.Brokers("up up")...), Changes{})
 		clustertest.Equal(t, c.name, h.Imbalanced, c.want)
 		clustertest.Equal(t, c.name+": the metric counts all", h.ImbalanceSince, clustertest.T0)
-		h = counters.Observe(clustertest.NewSnapshot(1, clustertest.Metadata(large), clustertest.Brokers("up up")...), Changes{})
+		h = historyOf(counters, clustertest.NewSnapshot(1, clustertest.Metadata(large), clustertest.Brokers("up up")...), Changes{})
 		clustertest.Equal(t, c.name+", then balanced", h.Imbalanced, 0)
 	}
 }
@@ -190,7 +196,7 @@ func TestCountersModeChanges(t *testing.T) {
 	} {
 		s := clustertest.Unreadable(0, errors.New("x"))
 		s.Ensemble = &cluster.Ensemble{Servers: []cluster.Server{{Name: "z", Mode: mode}}}
-		h = counters.Observe(s, Changes{})
+		h = historyOf(counters, s, Changes{})
 	}
 	clustertest.Equal(t, "mode changes", h.ModeChanges["z"], 1)
 }
@@ -206,6 +212,7 @@ func TestCountersElectionsAndISRChanges(t *testing.T) {
 	counters := NewCounters()
 	var prev *cluster.Snapshot
 	var h, first cluster.History
+	var replicas replication.Tracker
 	for i, s := range []*cluster.Snapshot{
 		at(0, 1, 0, 0, 1),
 		at(1, 2, 0, 0),    // 1 leaves
@@ -214,7 +221,8 @@ func TestCountersElectionsAndISRChanges(t *testing.T) {
 		at(4, 5, 0, 1, 0), // a clean election
 		at(5, 6, 0, 0),    // 1 leaves again
 	} {
-		h = counters.Observe(s, Compare(prev, s))
+		replicas.Update(s, replication.Compare(prev, s))
+		h = historyOf(counters, s, Compare(prev, s))
 		prev = s
 		if i == 1 {
 			first = h
@@ -230,32 +238,22 @@ func TestCountersElectionsAndISRChanges(t *testing.T) {
 	clustertest.Equal(t, "expands of 0 in an earlier history", first.ISRExpands[0], 0)
 }
 
-func TestCountersReturnCopy(t *testing.T) {
+func TestCountersKeepPublishedHistory(t *testing.T) {
 	counters := NewCounters()
 	s := clustertest.NewSnapshot(0, clustertest.Metadata(), clustertest.Alive(3))
 	s.Outcomes = map[cluster.Source]cluster.Outcome{
 		cluster.SourceProbes: {Faults: []cluster.Fault{{Reason: "timeout"}}},
 		cluster.SourceGroups: {Err: errors.New("x")},
 	}
-	h := counters.Observe(s, Changes{})
-	if n, ok := h.ISRShrinks[3]; !ok || n != 0 {
-		t.Errorf("shrinks of a known broker = %d, %v, want 0, true", n, ok)
+	h := historyOf(counters, s, Changes{})
+	next := clustertest.NewSnapshot(1, clustertest.Metadata(clustertest.Topic("t")), clustertest.Alive(3))
+	next.Outcomes = s.Outcomes
+	again := historyOf(counters, next, Changes{})
+	for i, h := range []cluster.History{h, again} {
+		clustertest.Equal(t, "polls", h.Polls[cluster.TriggerInterval], i+1)
+		clustertest.Equal(t, "faults", h.Faults[cluster.FaultKey{Source: cluster.SourceProbes, Reason: "timeout"}], i+1)
+		clustertest.Equal(t, "topics", len(h.Truncations), i)
 	}
-	clustertest.Equal(t, "polls", h.Polls[cluster.TriggerInterval], 1)
-	clustertest.Equal(t, "faults", h.Faults[cluster.FaultKey{Source: cluster.SourceProbes, Reason: "timeout"}], 1)
-	h.Polls[cluster.TriggerInterval] = 99
-	for _, counters := range []map[int32]int{h.ISRShrinks, h.ISRExpands} {
-		counters[3] = 99
-	}
-	h.Faults[cluster.FaultKey{Source: cluster.SourceProbes, Reason: "timeout"}] = 99
-	h.Truncations["t"] = 99
-	again := counters.Observe(clustertest.NewSnapshot(1, clustertest.Metadata(), clustertest.Alive(3)), Changes{})
-	clustertest.Equal(t, "shrinks after the caller changed its copy", again.ISRShrinks[3], 0)
-	clustertest.Equal(t, "expands after the caller changed its copy", again.ISRExpands[3], 0)
-	clustertest.Equal(t, "truncations after the caller changed its copy", again.Truncations["t"], 0)
-	clustertest.Equal(t, "faults after the caller changed its copy",
-		again.Faults[cluster.FaultKey{Source: cluster.SourceProbes, Reason: "timeout"}], 1)
-	clustertest.Equal(t, "polls after the caller changed its copy", counters.Observe(s, Changes{}).Polls[cluster.TriggerInterval], 3)
 }
 
 // A recreated topic must not count as truncated or as having had elections.
@@ -283,7 +281,7 @@ func TestCountersRecreatedTopicWithoutID(t *testing.T) {
 		var h cluster.History
 		for i := range c.readings {
 			s := clustertest.NewSnapshot(time.Duration(i)*10*time.Second, clustertest.Metadata(c.readings[i]), clustertest.Brokers("up up")...)
-			h = counters.Observe(s, Compare(last, s))
+			h = historyOf(counters, s, Compare(last, s))
 			last = s
 		}
 		clustertest.Equal(t, name+": elections", h.Elections, c.elections)
@@ -296,7 +294,7 @@ func TestControllerChanges(t *testing.T) {
 	observe := func(controller cluster.Result[cluster.Controller]) int {
 		s := clustertest.NewSnapshot(0, clustertest.Metadata())
 		s.Controller = controller
-		return c.Observe(s, Changes{}).ControllerChanges
+		return historyOf(c, s, Changes{}).ControllerChanges
 	}
 	first := cluster.Controller{ID: 1, Exists: true, Named: true, Election: 5}
 	again := first
@@ -321,12 +319,14 @@ func TestControllerChanges(t *testing.T) {
 
 // What is remembered of brokers and servers that no longer exist is forgotten.
 func TestHistoryDoesNotGrow(t *testing.T) {
+	var replicas replication.Tracker
 	counters := NewCounters()
 	var h cluster.History
 	for i := range 1000 {
 		s := clustertest.NewSnapshot(time.Duration(i)*time.Minute, clustertest.Metadata(), clustertest.Alive(0), clustertest.Alive(int32(i/10)+1))
 		s.Ensemble = &cluster.Ensemble{Servers: []cluster.Server{{Name: s.Finished.String(), Stats: map[string]float64{"zk_outstanding_requests": 50}}}}
-		h = counters.Observe(s, Changes{ShrunkLinks: map[cluster.Link]int{{Follower: int32(i)}: 1}})
+		replicas.Update(s, replication.Changes{ShrunkLinks: map[cluster.Link]int{{Follower: int32(i)}: 1}})
+		h = historyOf(counters, s, Changes{})
 	}
 	clustertest.Equal(t, "brokers that left an ISR within half an hour", len(h.ISRSteps), 30)
 	clustertest.Equal(t, "episodes", len(h.ISREpisodes), 30)

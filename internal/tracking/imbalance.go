@@ -15,10 +15,14 @@ const imbalanceThreshold = 0.10
 
 // observeImbalance updates which brokers are imbalanced, and since when. It changes nothing if that is unknown.
 func (c *Counters) observeImbalance(s *cluster.Snapshot) {
+	h := &s.History
+	h.ImbalanceSince = c.before.ImbalanceSince
 	if !cluster.KnowsISRs(s) {
+		h.Imbalanced = c.before.Imbalanced
+		h.Electable = c.before.Electable
+		h.ElectableSince = c.before.ElectableSince
 		return
 	}
-	h := &c.history
 	if s.Summary.MaxImbalance() <= imbalanceThreshold {
 		h.ImbalanceSince = time.Time{}
 	} else if h.ImbalanceSince.IsZero() {
@@ -26,7 +30,6 @@ func (c *Counters) observeImbalance(s *cluster.Snapshot) {
 	}
 	byPartition, byBroker := c.findElectable(s)
 	c.electableSince = byPartition
-	h.Imbalanced = 0
 	h.ElectableSince = map[int32]time.Time{}
 	for broker, starts := range byBroker {
 		tolerated := int(imbalanceThreshold * float64(s.Summary.Load(broker).PreferredLeaders))
@@ -58,8 +61,8 @@ func (c *Counters) findElectable(s *cluster.Snapshot) (byPartition map[cluster.P
 		name := cluster.NameOf(t, p)
 		since := c.electableSince[name]
 		// The state file has one time per broker, or in 0.7.0 and earlier, one for the cluster.
-		if c.electableSince == nil && slices.Contains(c.history.Electable, preferred) {
-			since = cmp.Or(c.history.ElectableSince[preferred], c.history.ImbalanceSince)
+		if c.electableSince == nil && slices.Contains(c.before.Electable, preferred) {
+			since = cmp.Or(c.before.ElectableSince[preferred], c.before.ImbalanceSince)
 		}
 		// A time in the future means that the clock was wrong.
 		if since.IsZero() || since.After(s.Finished) {

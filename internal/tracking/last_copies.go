@@ -8,9 +8,9 @@ import (
 
 // observeLastCopies remembers the replicas that are down during a loss until they return, however long that takes.
 func (c *Counters) observeLastCopies(s *cluster.Snapshot, metadata *cluster.TopicMetadata) {
-	h := &c.history
+	h := &s.History
 	copies := cluster.LastCopies{}
-	for broker, topics := range h.LastCopies {
+	for broker, topics := range c.before.LastCopies {
 		for _, topic := range topics {
 			if keepsCopy(s, metadata.Topic(topic), broker) {
 				copies[broker] = append(copies[broker], topic)

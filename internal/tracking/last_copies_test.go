@@ -19,7 +19,7 @@ func TestLastCopies(t *testing.T) {
 		p.Offline = offline
 		metadata := clustertest.Metadata(clustertest.Topic("t", p, clustertest.Part(1, []int32{1, 4}, 1, []int32{1})))
 		s := clustertest.NewSnapshot(at, metadata, clustertest.Alive(1), follower, clustertest.Alive(3), clustertest.Down(4))
-		h := c.Observe(s, Changes{})
+		h := historyOf(c, s, Changes{})
 		return fmt.Sprint(h.SuspectedCopies, h.LastCopies)
 	}
 	const (
@@ -35,7 +35,7 @@ func TestLastCopies(t *testing.T) {
 	observe(3*time.Minute, 80, crashed)
 	clustertest.Equal(t, "confirmed", observe(4*time.Minute, 80, crashed), kept)
 
-	saved := c.history.SavedHistory
+	saved := c.before.SavedHistory
 	c = NewCounters()
 	c.Restore(saved, clustertest.T0.Add(day))
 	clustertest.Equal(t, "a day later", observe(day, 80, clustertest.Down(2)), kept)
@@ -57,12 +57,12 @@ func TestLastCopiesAfterUpgrade(t *testing.T) {
 	}
 	observe := func(down int32) string {
 		s := clustertest.InRacks("---", clustertest.WithPartitions(2, clustertest.OnBrokers("t", 1, 1, 2, 3)))
-		return fmt.Sprint(c.Observe(clustertest.WithDown(s, down), Changes{}).LastCopies)
+		return fmt.Sprint(historyOf(c, clustertest.WithDown(s, down), Changes{}).LastCopies)
 	}
 	restore([]byte(loss))
 	clustertest.Equal(t, "down at the upgrade", observe(2), "map[2:[t]]")
 	clustertest.Equal(t, "down later", observe(3), "map[]")
-	state, err := json.Marshal(c.history.SavedHistory)
+	state, err := json.Marshal(c.before.SavedHistory)
 	clustertest.Equal(t, "error", err, nil)
 	restore(state, []byte(loss))
 	clustertest.Equal(t, "after a restart", observe(3), "map[]")

@@ -28,14 +28,18 @@ func nameOfLoss(l cluster.Loss) cluster.PartitionName {
 
 // observeLosses counts truncated logs and unclean elections. Elections are those that the metadata proves unclean.
 func (c *Counters) observeLosses(s *cluster.Snapshot, elections []cluster.Loss) {
-	h := &c.history
-	h.Losses = nil
+	h := &s.History
+	h.DataLoss = c.before.DataLoss
+	h.UncleanElections = c.before.UncleanElections
+	h.Truncations = cloneCounts(c.before.Truncations)
 	if s.Finished.Sub(h.DataLoss.At) > time.Hour {
 		h.DataLoss.Topics = nil
 		clear(c.uncleanEpochs)
 	}
 	metadata, ok := s.Metadata.Get()
 	if !ok {
+		h.LastCopies = c.before.LastCopies
+		h.SuspectedCopies = c.before.SuspectedCopies
 		return
 	}
 	maps.DeleteFunc(h.Truncations, func(topic string, _ int) bool { return metadata.Topic(topic) == nil })
@@ -47,12 +51,12 @@ func (c *Counters) observeLosses(s *cluster.Snapshot, elections []cluster.Loss) 
 		h.Truncations[t.Topic]++
 		messages += t.Before.Int() - t.After.Int()
 		hasNewLeader := t.OldLeader != cluster.NoLeader && t.OldLeader != t.NewLeader
-		t.Unclean = hasNewLeader && c.countUnclean(metadata, t.Loss, t.epoch)
+		t.Unclean = hasNewLeader && c.countUnclean(h, metadata, t.Loss, t.epoch)
 		h.Losses = append(h.Losses, t.Loss)
 	}
 	for _, loss := range elections {
 		p := metadata.Topic(loss.Topic).Partition(loss.Partition)
-		if c.countUnclean(metadata, loss, p.LeaderEpoch-1) {
+		if c.countUnclean(h, metadata, loss, p.LeaderEpoch-1) {
 			h.Losses = append(h.Losses, loss)
 		}
 	}
@@ -64,14 +68,14 @@ func (c *Counters) observeLosses(s *cluster.Snapshot, elections []cluster.Loss) 
 
 // countUnclean counts an unclean election that took place after an epoch, and reports whether it is new. The metadata
 // and the log can show the same election in different polls.
-func (c *Counters) countUnclean(metadata *cluster.TopicMetadata, loss cluster.Loss, after int32) bool {
+func (c *Counters) countUnclean(h *cluster.History, metadata *cluster.TopicMetadata, loss cluster.Loss, after int32) bool {
 	t := metadata.Topic(loss.Topic)
 	p := t.Partition(loss.Partition)
 	if last, found := c.uncleanEpochs[nameOfLoss(loss)]; found && last.epoch > after && t.HasIdentity(last.identity) {
 		return false
 	}
 	c.uncleanEpochs[nameOfLoss(loss)] = topicEpoch{identity: t.Identity(), epoch: max(p.LeaderEpoch, p.EndEpoch)}
-	c.history.UncleanElections++
+	h.UncleanElections++
 	return true
 }
 

@@ -7,20 +7,21 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
-func observeQueues(h *cluster.History, next *cluster.Snapshot, slowQueue float64) {
+// followQueues returns since when each ZooKeeper server's queue has been long.
+func followQueues(before map[string]time.Time, next *cluster.Snapshot, slowQueue float64) map[string]time.Time {
 	if next.Ensemble == nil {
-		return
+		return before
 	}
-	before := h.SlowSince
-	h.SlowSince = map[string]time.Time{}
+	slow := map[string]time.Time{}
 	for i := range next.Ensemble.Servers {
 		server := &next.Ensemble.Servers[i]
 		since, wasSlow := before[server.Name]
 		switch {
 		case server.Stats["zk_outstanding_requests"] > slowQueue:
-			h.SlowSince[server.Name] = cmp.Or(since, next.Finished)
+			slow[server.Name] = cmp.Or(since, next.Finished)
 		case wasSlow && server.Status != cluster.ServerOK:
-			h.SlowSince[server.Name] = since
+			slow[server.Name] = since
 		}
 	}
+	return slow
 }

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/replication"
 )
 
 // AddReassignments marks the partitions that a controller up to Kafka 2.3 is moving. It assigns all
@@ -136,7 +137,7 @@ func neverInSync(move cluster.Reassignment) []int32 {
 
 // observeCopy looks for progress of the copying replicas. A replica that grows more slowly than its leader makes none.
 func observeCopy(s *cluster.Snapshot, p *cluster.Partition, move *cluster.Reassignment, copying []int32) {
-	copied, left, isMeasured := measureCopy(s, move.PartitionName, p.Leader, copying)
+	copied, left, isMeasured := replication.MeasureCopy(s, move.PartitionName, p.Leader, copying)
 	// If the sizes show the progress, a replica that stays must not hide a stall by failing and returning.
 	needed := move.Awaited
 	if isMeasured {
@@ -175,16 +176,4 @@ func observeCopy(s *cluster.Snapshot, p *cluster.Partition, move *cluster.Reassi
 	case s.Finished.Sub(move.Progressed) >= limit:
 		move.IsStalled = true
 	}
-}
-
-// measureCopy returns the size of some followers, and how much smaller they are than their leader.
-func measureCopy(s *cluster.Snapshot, name cluster.PartitionName, leader int32, followers []int32) (copied, left int64, known bool) {
-	whole, known := s.Broker(leader).ReplicaSize(name)
-	for _, id := range followers {
-		size, isKnown := s.Broker(id).ReplicaSize(name)
-		known = known && isKnown
-		copied += size
-		left += max(whole-size, 0)
-	}
-	return copied, left, known
 }

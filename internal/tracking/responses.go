@@ -21,15 +21,15 @@ const (
 )
 
 // observeResponses counts by the built-in threshold too, because objections must not depend on an override.
-func observeResponses(h *cluster.History, next *cluster.Snapshot, threshold time.Duration) {
+func observeResponses(before *cluster.History, next *cluster.Snapshot, threshold time.Duration) {
+	h := &next.History
 	builtIn := time.Duration(alert.BrokerSlow.Threshold * float64(time.Second))
-	counted := countSlowResponses(cluster.BuiltInResponses(h), next, builtIn)
+	counted := countSlowResponses(cluster.BuiltInResponses(before), next, builtIn)
 	if threshold == builtIn {
 		h.Responses = counted
-		h.BuiltInResponses = nil
 		return
 	}
-	h.Responses = countSlowResponses(h.Responses, next, threshold)
+	h.Responses = countSlowResponses(before.Responses, next, threshold)
 	h.BuiltInResponses = counted
 }
 

@@ -11,18 +11,18 @@ import (
 // stableTerm is how long a leader must stay until its predecessors are forgotten.
 const stableTerm = 10 * time.Minute
 
-// observeTerms follows the active controller and the ZooKeeper leader.
-func observeTerms(h *cluster.History, next *cluster.Snapshot) {
-	before := h.Terms
-	h.Terms = map[string][]cluster.Term{}
+// followTerms follows the active controller and the ZooKeeper leader.
+func followTerms(before map[string][]cluster.Term, next *cluster.Snapshot) map[string][]cluster.Term {
+	all := map[string][]cluster.Term{}
 	for role, current := range map[string]cluster.Term{
 		cluster.ElectedController: controllerTerm(next),
 		cluster.ElectedZooKeeper:  zooKeeperTerm(next.Ensemble),
 	} {
 		if terms := addTerm(before[role], current, next); len(terms) > 0 {
-			h.Terms[role] = terms
+			all[role] = terms
 		}
 	}
+	return all
 }
 
 // addTerm returns the terms that have ended within cluster.TermsPeriod, and the current one. A term without a leader is unknown.

@@ -18,6 +18,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/metrics"
 	"github.com/evenkeel/evenkeel/internal/nodes"
+	"github.com/evenkeel/evenkeel/internal/replication"
 	"github.com/evenkeel/evenkeel/internal/tracking"
 )
 
@@ -123,11 +124,13 @@ func newEncode(b *testing.B) func(*cluster.Snapshot, func(string) bool) collecto
 	exposition := collectors.NewExposition(cfg.Clusters[0], metrics.NewEncoder(), slog.New(slog.DiscardHandler))
 	var records nodes.Tracker
 	counters := tracking.NewCounters()
+	var replicas replication.Tracker
 	return func(s *cluster.Snapshot, wanted func(string) bool) collectors.Encoded {
 		metadata, _ := s.Metadata.Get()
 		s.Summary = cluster.Summarize(metadata, s.Brokers)
 		records.Update(s)
-		s.History = counters.Observe(s, tracking.Compare(s, s))
+		counters.Observe(s, tracking.Compare(s, s))
+		replicas.Update(s, replication.Compare(s, s))
 		encoded, err := exposition.Encode(s, wanted)
 		if err != nil {
 			b.Fatal(err)

@@ -1,10 +1,9 @@
-package cluster_test
+package replication
 
 import (
 	"slices"
 	"testing"
 
-	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
 )
 
@@ -15,7 +14,8 @@ func TestLeaderWithoutFollowers(t *testing.T) {
 		clustertest.Part(1, []int32{3, 2, 1}, 2, []int32{2}),
 	)
 	s := clustertest.NewSnapshot(0, clustertest.Metadata(topic), clustertest.Alive(1), clustertest.Alive(2), clustertest.Alive(3))
-	suspects := cluster.FindLagSuspects(s, map[int32]bool{3: true})
+	s.History.CatchingUp = map[int32]bool{3: true}
+	suspects := FindSuspects(s)
 	if !slices.Equal(suspects.Leaders, []int32{2}) || len(suspects.Followers)+len(suspects.Links) > 0 {
 		t.Errorf("got %+v, want only broker 2", suspects)
 	}
@@ -24,7 +24,7 @@ func TestLeaderWithoutFollowers(t *testing.T) {
 func TestOnlyLeaderWithoutFollowers(t *testing.T) {
 	topic := clustertest.Topic("a", clustertest.Part(0, []int32{1, 2, 3}, 2, []int32{2}))
 	s := clustertest.NewSnapshot(0, clustertest.Metadata(topic), clustertest.Alive(1), clustertest.Alive(2), clustertest.Alive(3))
-	if suspects := cluster.FindLagSuspects(s, nil); len(suspects.Leaders) > 0 || !slices.Equal(suspects.Deserted, []int32{2}) {
+	if suspects := FindSuspects(s); len(suspects.Leaders) > 0 || !slices.Equal(suspects.Deserted, []int32{2}) {
 		t.Errorf("got %+v, want broker 2 as a possible cause", suspects)
 	}
 }

@@ -1,4 +1,4 @@
-package tracking
+package replication
 
 import (
 	"errors"
@@ -29,7 +29,7 @@ func shrinksOfPolls(polls ...cluster.Partition) map[int32]int {
 	var before *cluster.Snapshot
 	for _, p := range polls {
 		now := clustertest.NewSnapshot(0, clustertest.Partitions(p))
-		add(total, Compare(before, now).ISRShrinks)
+		total = addCounts(&cluster.Snapshot{}, total, Compare(before, now).ISRShrinks)
 		before = now
 	}
 	return total
@@ -82,7 +82,7 @@ func TestNoShrinkIsInvented(t *testing.T) {
 func tryWrites(t *testing.T, replicas int, from, to cluster.LeaderAndISR, happened [maxOrderedISR]int) {
 	p := polledAs(replicas, to)
 	c := Compare(nil, nil)
-	c.countISRChange(&p, from, to)
+	c.countISRChange(&cluster.Topic{}, &p, from, to)
 	isExact := replicas == 2 || len(from.ISR) == replicas && to.Version <= 2 && len(to.ISR) == replicas
 	for r, want := range happened {
 		if got := c.ISRShrinks[int32(r)]; got > want || isExact && got < want {

@@ -1,4 +1,4 @@
-package tracking
+package replication
 
 import (
 	"testing"
@@ -11,7 +11,8 @@ import (
 // TestStuckFollowers has a broker 2 that is out of sync at offset 100 in the first poll.
 func TestStuckFollowers(t *testing.T) {
 	snapshot := func(at time.Duration, leader int32, watermark, end int64) *cluster.Snapshot {
-		p := withEnd(clustertest.Part(0, []int32{1, 2}, leader, []int32{1}), cluster.OffsetAt(watermark))
+		p := clustertest.Part(0, []int32{1, 2}, leader, []int32{1})
+		p.End = cluster.OffsetAt(watermark)
 		s := clustertest.NewSnapshot(at, clustertest.Partitions(p), clustertest.Alive(1), clustertest.Alive(2))
 		if end >= 0 {
 			s.Replication.LogEnds = map[cluster.Replica]cluster.Offset{{Topic: "t", Broker: 2}: cluster.OffsetAt(end)}
@@ -33,8 +34,8 @@ func TestStuckFollowers(t *testing.T) {
 		"it does not answer":            {1, 500, -1, false},
 	} {
 		previous := snapshot(0, c.leader, 400, 100)
-		previous.History.StuckSince, previous.History.StuckChecksums = StuckFollowers(&cluster.Snapshot{}, previous)
-		since, _ := StuckFollowers(previous, snapshot(time.Minute, c.leader, c.watermark, c.end))
+		previous.History.StuckSince, previous.History.StuckChecksums = stuckFollowers(&cluster.Snapshot{}, previous)
+		since, _ := stuckFollowers(previous, snapshot(time.Minute, c.leader, c.watermark, c.end))
 		clustertest.Equal(t, name, since[2].Equal(previous.Finished), c.isStuck)
 	}
 }
@@ -55,7 +56,7 @@ func TestWorkingLinks(t *testing.T) {
 		want int
 	}{{5, 0}, {5, 0}, {6, 1}, {6, 1}, {6, 0}} {
 		s := laggingLink(time.Duration(i)*10*time.Second, step.end)
-		s.History.WorkingLinks = WorkingLinks(previous, s)
+		s.History.WorkingLinks = workingLinks(previous, s)
 		if len(s.History.WorkingLinks) != step.want {
 			t.Errorf("poll %d: %v", i, s.History.WorkingLinks)
 		}
@@ -65,19 +66,19 @@ func TestWorkingLinks(t *testing.T) {
 
 // The link may have broken after it replicated a message to a partition that has been idle since.
 func TestWorkingLinkNeedsRecentEvidence(t *testing.T) {
-	if working := WorkingLinks(laggingLink(0, 5), laggingLink(time.Minute, 6)); len(working) > 0 {
+	if working := workingLinks(laggingLink(0, 5), laggingLink(time.Minute, 6)); len(working) > 0 {
 		t.Errorf("with polls a minute apart: %v", working)
 	}
 	previous := laggingLink(10*time.Second, 6)
-	previous.History.WorkingLinks = WorkingLinks(laggingLink(0, 5), previous)
+	previous.History.WorkingLinks = workingLinks(laggingLink(0, 5), previous)
 	stalled := laggingLink(20*time.Second, 7)
 	stalled.Replication.Stalled = map[cluster.Link]bool{{Leader: 1, Follower: 2}: true}
-	if working := WorkingLinks(previous, stalled); len(working) > 0 {
+	if working := workingLinks(previous, stalled); len(working) > 0 {
 		t.Errorf("while another partition is stalled: %v", working)
 	}
 	next := laggingLink(20*time.Second, 6)
 	next.Summary.LaggingLinks[cluster.Link{Leader: 1, Follower: 2}]++
-	if working := WorkingLinks(previous, next); len(working) > 0 {
+	if working := workingLinks(previous, next); len(working) > 0 {
 		t.Errorf("after another partition has lost the follower: %v", working)
 	}
 }

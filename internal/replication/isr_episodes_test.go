@@ -1,4 +1,4 @@
-package tracking
+package replication
 
 import (
 	"maps"
@@ -11,7 +11,7 @@ import (
 )
 
 // observeLinks plays a poll in which each word is an event with a leader and a follower, such as "stall:01".
-func observeLinks(c *Counters, starts map[string]time.Time, at time.Duration, words string) cluster.History {
+func observeLinks(tracker *Tracker, starts map[string]time.Time, at time.Duration, words string) cluster.History {
 	s := clustertest.NewSnapshot(at, clustertest.Metadata(), clustertest.Brokers("up up up down")...)
 	s.Replication.Stalled = map[cluster.Link]bool{}
 	changes := Compare(nil, nil)
@@ -38,7 +38,8 @@ func observeLinks(c *Counters, starts map[string]time.Time, at time.Duration, wo
 		}
 	}
 	s.Starts = starts
-	return c.Observe(s, changes)
+	tracker.Update(s, changes)
+	return s.History
 }
 
 func TestISREpisodes(t *testing.T) {
@@ -81,11 +82,11 @@ func TestISREpisodes(t *testing.T) {
 	} {
 		// The result must not depend on the minute.
 		for start := time.Duration(0); start < cluster.ISRStep; start += 20 * time.Second {
-			counters := NewCounters()
+			tracker := &Tracker{}
 			starts := map[string]time.Time{}
 			var h cluster.History
 			for i, words := range strings.Split(c.polls, ",") {
-				h = observeLinks(counters, starts, start+time.Duration(i)*15*time.Second, words)
+				h = observeLinks(tracker, starts, start+time.Duration(i)*15*time.Second, words)
 			}
 			episodes := counts{}
 			for id, times := range h.ISRSteps {

@@ -1,4 +1,4 @@
-package tracking
+package replication
 
 import (
 	"testing"

@@ -1,47 +1,53 @@
-package cluster
+package replication
 
 import (
-	"cmp"
 	"maps"
 	"slices"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
-// LagSuspects explains why replicas on running brokers are out of sync.
-type LagSuspects struct {
+// Suspects explains why replicas on running brokers are out of sync.
+type Suspects struct {
 	// Leaders have lost several followers that keep up with other leaders. If they have kept none, one such follower is enough.
 	Leaders []int32
 	// Followers are behind several leaders, are catching up after a restart, are throttled, or lack ZooKeeper.
 	Followers []int32
 	// Links have a follower that is behind only this leader. Either broker, or the network between them, may be the cause.
-	Links []Link
+	Links []cluster.Link
 	// Deserted are the leaders in Links that have lost several followers and kept none. No other leader shows whether
 	// these followers can keep up.
 	Deserted []int32
 }
 
-// CompareLinks sorts links by leader, and then by follower.
-func CompareLinks(a, b Link) int {
-	return cmp.Or(cmp.Compare(a.Leader, b.Leader), cmp.Compare(a.Follower, b.Follower))
+// blamesLeader reports whether the failure of a link counts for its leader.
+func (s Suspects) blamesLeader(link cluster.Link) bool {
+	return slices.Contains(s.Leaders, link.Leader) || slices.Contains(s.Deserted, link.Leader)
 }
 
 // linkCounts counts the peers of a broker.
 type linkCounts struct{ lagging, inSync int }
 
-// FindLagSuspects compares who is out of sync with whom. Idle partitions stay in sync even across a broken link, so a
-// link counts as lagging if any of its partitions does.
-func FindLagSuspects(s *Snapshot, catchingUp map[int32]bool) (suspects LagSuspects) {
+// FindSuspects returns who is to blame for the replicas that are out of sync. Idle partitions stay in sync even across
+// a broken link, so a link counts as lagging if any of its partitions does.
+func FindSuspects(s *cluster.Snapshot) Suspects {
 	if s.Summary == nil || len(s.Summary.LaggingLinks) == 0 {
-		return suspects
+		return Suspects{}
 	}
-	isLagging, isUnexplained := readLinks(s, catchingUp)
+	return blame(readLinks(s))
+}
+
+// blame compares who is behind whom. It is the only rule for that, whether the evidence is lag, a stall or a shrink. It
+// takes ownership of isLagging.
+func blame(isLagging, isUnexplained map[cluster.Link]bool) (suspects Suspects) {
 	asLeader := map[int32]linkCounts{}
 	asFollower := map[int32]linkCounts{}
 	for link, lags := range isLagging {
 		asLeader[link.Leader] = asLeader[link.Leader].with(lags)
 		asFollower[link.Follower] = asFollower[link.Follower].with(lags)
 	}
-	maps.DeleteFunc(isLagging, func(_ Link, lags bool) bool { return !lags })
-	links := slices.SortedFunc(maps.Keys(isLagging), CompareLinks)
+	maps.DeleteFunc(isLagging, func(_ cluster.Link, lags bool) bool { return !lags })
+	links := slices.SortedFunc(maps.Keys(isLagging), cluster.CompareLinks)
 
 	// Followers that are behind for a known reason only confirm what another one shows.
 	isAccused := map[int32]bool{}
@@ -60,7 +66,7 @@ func FindLagSuspects(s *Snapshot, catchingUp map[int32]bool) (suspects LagSuspec
 			leaders[id] = true
 		}
 	}
-	links = slices.DeleteFunc(links, func(l Link) bool { return leaders[l.Leader] || leaders[l.Follower] })
+	links = slices.DeleteFunc(links, func(l cluster.Link) bool { return leaders[l.Leader] || leaders[l.Follower] })
 
 	behind := map[int32]int{}
 	for _, link := range links {
@@ -78,7 +84,7 @@ func FindLagSuspects(s *Snapshot, catchingUp map[int32]bool) (suspects LagSuspec
 		}
 	}
 	suspects.Leaders = slices.Sorted(maps.Keys(leaders))
-	links = slices.DeleteFunc(links, func(l Link) bool { return leaders[l.Leader] })
+	links = slices.DeleteFunc(links, func(l cluster.Link) bool { return leaders[l.Leader] })
 
 	followers := map[int32]bool{}
 	for _, link := range links {
@@ -103,31 +109,31 @@ func (c linkCounts) with(lags bool) linkCounts {
 }
 
 // readLinks returns whether each link between running brokers is lagging, and whether for no known reason.
-func readLinks(s *Snapshot, catchingUp map[int32]bool) (isLagging, isUnexplained map[Link]bool) {
-	isLagging = map[Link]bool{}
-	isUnexplained = map[Link]bool{}
+func readLinks(s *cluster.Snapshot) (isLagging, isUnexplained map[cluster.Link]bool) {
+	isLagging = map[cluster.Link]bool{}
+	isUnexplained = map[cluster.Link]bool{}
 	metadata, _ := s.Metadata.Get()
 	for t, p := range metadata.Partitions() {
-		if t.Deleting || p.State != StateRecorded || s.IsUnregistered(p.Leader) {
+		if t.Deleting || p.State != cluster.StateRecorded || s.IsUnregistered(p.Leader) {
 			continue
 		}
 		for _, id := range p.ISR {
-			if link := (Link{p.Leader, id}); id != p.Leader && !isLagging[link] {
+			if link := (cluster.Link{Leader: p.Leader, Follower: id}); id != p.Leader && !isLagging[link] {
 				isLagging[link] = false
 			}
 		}
 		for _, id := range p.MissingReplicas() {
-			if b := s.Broker(id); b == nil || b.Status() != BrokerAlive {
+			if b := s.Broker(id); b == nil || b.Status() != cluster.BrokerAlive {
 				continue
 			}
 			isStopping := s.Summary.Load(id).ShuttingDown
 			if slices.Contains(p.Offline, id) && !isStopping {
 				continue
 			}
-			link := Link{p.Leader, id}
+			link := cluster.Link{Leader: p.Leader, Follower: id}
 			isLagging[link] = true
 			_, isThrottled := s.ThrottleOfCopy(t, p, id)
-			if !isThrottled && !isStopping && !catchingUp[id] && !LacksZooKeeper(s, s.Broker(id)) {
+			if !isThrottled && !isStopping && !s.History.CatchingUp[id] && !cluster.LacksZooKeeper(s, s.Broker(id)) {
 				isUnexplained[link] = true
 			}
 		}

@@ -1,4 +1,4 @@
-package tracking
+package replication
 
 import (
 	"slices"
@@ -10,33 +10,61 @@ import (
 // ISR in an immutable Scala set, and larger ones are ordered by hash.
 const maxOrderedISR = 4
 
+// Changes contains the ISR changes between two snapshots.
+type Changes struct {
+	// ISRShrinks and ISRExpands count each broker's replicas that left or joined an ISR.
+	ISRShrinks map[int32]int
+	ISRExpands map[int32]int
+	// ShrunkLinks and ExpandedLinks contain the same by link. The leader may be NoLeader.
+	ShrunkLinks   map[cluster.Link]int
+	ExpandedLinks map[cluster.Link]int
+
+	joined []cluster.Replica
+}
+
+// Compare ignores partitions whose state is unknown in one of the snapshots, and topics that were recreated.
+func Compare(previous, next *cluster.Snapshot) Changes {
+	c := Changes{
+		ISRShrinks:    map[int32]int{},
+		ISRExpands:    map[int32]int{},
+		ShrunkLinks:   map[cluster.Link]int{},
+		ExpandedLinks: map[cluster.Link]int{},
+	}
+	if previous == nil {
+		return c
+	}
+	before, _ := previous.Metadata.Get()
+	after, _ := next.Metadata.Get()
+	c.countISRWrites(after)
+	cluster.ForEachCommonPartition(before, after, c.compareISR)
+	return c
+}
+
 // countISRWrites counts the changes that watches have shown. It needs no earlier snapshot, so it includes what
 // happened while polls were failing.
 func (c *Changes) countISRWrites(metadata *cluster.TopicMetadata) {
-	if metadata == nil {
-		return
-	}
 	for t, p := range metadata.Partitions() {
 		for i := 1; i < len(p.States) && !t.Deleting; i++ {
-			c.countISRChange(p, p.States[i-1], p.States[i])
+			c.countISRChange(t, p, p.States[i-1], p.States[i])
 		}
 	}
 }
 
 // compareISR counts the changes between two snapshots that countISRWrites does not cover.
-func (c *Changes) compareISR(old, cur *cluster.Partition) {
+func (c *Changes) compareISR(t *cluster.Topic, old, cur *cluster.Partition) {
 	wasWatched := len(old.States) > 0
 	isWatched := len(cur.States) > 0
 	switch {
+	case old.State != cluster.StateRecorded, cur.State != cluster.StateRecorded:
 	case wasWatched && isWatched:
 		// These are the same state, unless a poll in between has ended the watch.
-		c.countISRChange(cur, old.States[len(old.States)-1], cur.States[0])
+		c.countISRChange(t, cur, old.States[len(old.States)-1], cur.States[0])
 	case isWatched:
-		c.countISRChange(cur, sampledState(old), cur.States[0])
+		c.countISRChange(t, cur, sampledState(old), cur.States[0])
 	case wasWatched && !agreesWithZnode(old):
 		// The znode may have been ahead of the metadata, in which case its change has been counted.
 	default:
-		c.countISRChange(cur, sampledState(old), sampledState(cur))
+		c.countISRChange(t, cur, sampledState(old), sampledState(cur))
 	}
 }
 
@@ -56,7 +84,7 @@ func agreesWithZnode(p *cluster.Partition) bool {
 
 // countISRChange counts the replicas that left or joined the ISR. Replicas that were removed from the assignment do
 // not count.
-func (c *Changes) countISRChange(p *cluster.Partition, from, to cluster.LeaderAndISR) {
+func (c *Changes) countISRChange(t *cluster.Topic, p *cluster.Partition, from, to cluster.LeaderAndISR) {
 	for _, r := range p.Replicas {
 		before := slices.Contains(from.ISR, r)
 		after := slices.Contains(to.ISR, r)
@@ -66,13 +94,13 @@ func (c *Changes) countISRChange(p *cluster.Partition, from, to cluster.LeaderAn
 		case before && !after && !endsReassignment(p, from, to):
 			c.addShrinks(to.Leader, r, 1)
 		case !before && after:
-			c.addExpands(to.Leader, r, 1)
+			c.addExpands(to.Leader, cluster.ReplicaOf(t, p, r), 1)
 		}
 	}
 	followers, times := unseenShrinks(p, from, to)
 	for _, r := range followers {
 		c.addShrinks(to.Leader, r, times)
-		c.addExpands(to.Leader, r, times)
+		c.addExpands(to.Leader, cluster.ReplicaOf(t, p, r), times)
 	}
 }
 
@@ -147,7 +175,8 @@ func (c *Changes) addShrinks(leader, follower int32, n int) {
 	c.ShrunkLinks[cluster.Link{Leader: leader, Follower: follower}] += n
 }
 
-func (c *Changes) addExpands(leader, follower int32, n int) {
-	c.ISRExpands[follower] += n
-	c.ExpandedLinks[cluster.Link{Leader: leader, Follower: follower}] += n
+func (c *Changes) addExpands(leader int32, follower cluster.Replica, n int) {
+	c.ISRExpands[follower.Broker] += n
+	c.ExpandedLinks[cluster.Link{Leader: leader, Follower: follower.Broker}] += n
+	c.joined = append(c.joined, follower)
 }

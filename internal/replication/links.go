@@ -1,4 +1,4 @@
-package lifecycle
+package replication
 
 import (
 	"cmp"
@@ -10,13 +10,17 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
-// Links follows replica lag per pair of leader and follower. A single poll is not enough for that: whom it blames depends
+// linkMemory is how long a link's failure is remembered. A recurring KafkaUnderReplicated lasts for as long.
+var linkMemory = 2 * alert.UnderReplicated.After
+
+// links follows replica lag per pair of leader and follower. A single poll is not enough for that: whom it blames depends
 // on the other brokers, and a link disappears from it when the leader hands its partitions over.
-type Links struct {
-	all map[cluster.Link]linkState
+type links struct {
+	all map[cluster.Link]LinkState
 }
 
-type linkState struct {
+// LinkState is what the state file contains of a link.
+type LinkState struct {
 	Leader   int32 `json:"leader"`
 	Follower int32 `json:"follower"`
 	// IsLeaderBlamed is true if any poll has blamed the leader since the link began to lag.
@@ -24,7 +28,7 @@ type linkState struct {
 	Outage         outage `json:"outage,omitzero"`
 }
 
-func (l linkState) link() cluster.Link { return cluster.Link{Leader: l.Leader, Follower: l.Follower} }
+func (l LinkState) link() cluster.Link { return cluster.Link{Leader: l.Leader, Follower: l.Follower} }
 
 // outage spans the polls in which a link replicated nothing, and neither broker was to blame.
 type outage struct {
@@ -47,25 +51,21 @@ func (o *outage) observeReplication(now time.Time, trial time.Duration) {
 	}
 }
 
-// Broken returns the links whose outage has lasted for the built-in delay of KafkaUnderReplicated, in order. A link
-// stays broken until it replicates again, or no poll has shown the outage for two delays.
-func (ls *Links) Broken() (broken []cluster.Link) {
+// addViews adds the links that count for their leader, and those that are broken.
+func (ls *links) addViews(s *cluster.Snapshot) {
+	s.History.IsLeaderBlamed = map[cluster.Link]bool{}
 	for _, l := range ls.sorted() {
+		s.History.IsLeaderBlamed[l.link()] = l.IsLeaderBlamed
 		if l.Outage.isLong() {
-			broken = append(broken, l.link())
+			s.History.BrokenLinks = append(s.History.BrokenLinks, l.link())
 		}
 	}
-	return broken
 }
 
-// IsLeaderBlamed reports whether the present lag of a link counts for its leader.
-func (ls *Links) IsLeaderBlamed(link cluster.Link) bool { return ls.all[link].IsLeaderBlamed }
-
-// Update adds a snapshot.
-func (ls *Links) Update(s *cluster.Snapshot) {
+func (ls *links) update(s *cluster.Snapshot) {
 	for link, l := range ls.all {
 		// A negative age means that the clock was wrong.
-		if age := s.Started.Sub(l.Outage.End); age < 0 || age >= quietDelays*alert.UnderReplicated.After {
+		if age := s.Started.Sub(l.Outage.End); age < 0 || age >= linkMemory {
 			l.Outage = outage{}
 			ls.set(link, l)
 		}
@@ -73,10 +73,10 @@ func (ls *Links) Update(s *cluster.Snapshot) {
 	if s.Summary == nil || !s.Summary.StatesKnown || len(s.Summary.LaggingLinks)+len(ls.all) == 0 {
 		return
 	}
-	suspects := cluster.FindLagSuspects(s, s.History.CatchingUp)
+	suspects := FindSuspects(s)
 	for link, r := range ls.read(s) {
 		l := ls.all[link]
-		blamesLeader := slices.Contains(suspects.Leaders, link.Leader) || slices.Contains(suspects.Deserted, link.Leader)
+		blamesLeader := suspects.blamesLeader(link)
 		blamesBroker := blamesLeader || slices.Contains(suspects.Followers, link.Follower)
 		isLagging := s.Summary.LaggingLinks[link] > 0
 		if blamesLeader || !isLagging {
@@ -106,7 +106,7 @@ type linkReading struct {
 }
 
 // read returns the links that are lagging or remembered.
-func (ls *Links) read(s *cluster.Snapshot) map[cluster.Link]*linkReading {
+func (ls *links) read(s *cluster.Snapshot) map[cluster.Link]*linkReading {
 	readings := map[cluster.Link]*linkReading{}
 	for _, link := range slices.AppendSeq(slices.Collect(maps.Keys(ls.all)), maps.Keys(s.Summary.LaggingLinks)) {
 		readings[link] = &linkReading{}
@@ -132,32 +132,19 @@ func (ls *Links) read(s *cluster.Snapshot) map[cluster.Link]*linkReading {
 }
 
 // set stores the state of a link, or forgets the link if there is nothing to remember.
-func (ls *Links) set(link cluster.Link, l linkState) {
+func (ls *links) set(link cluster.Link, l LinkState) {
 	if !l.IsLeaderBlamed && l.Outage.Start.IsZero() {
 		delete(ls.all, link)
 		return
 	}
 	if ls.all == nil {
-		ls.all = map[cluster.Link]linkState{}
+		ls.all = map[cluster.Link]LinkState{}
 	}
 	l.Leader = link.Leader
 	l.Follower = link.Follower
 	ls.all[link] = l
 }
 
-func (ls *Links) sorted() []linkState {
-	return slices.SortedFunc(maps.Values(ls.all), func(a, b linkState) int { return cluster.CompareLinks(a.link(), b.link()) })
-}
-
-// Save adds the links to saved problems.
-func (ls *Links) Save(saved *Saved) { saved.Links = ls.sorted() }
-
-// Restore restores saved links before the first Update.
-func (ls *Links) Restore(saved Saved, now time.Time) {
-	if !saved.isRecent(now) {
-		return
-	}
-	for _, l := range saved.Links {
-		ls.set(l.link(), l)
-	}
+func (ls *links) sorted() []LinkState {
+	return slices.SortedFunc(maps.Values(ls.all), func(a, b LinkState) int { return cluster.CompareLinks(a.link(), b.link()) })
 }

@@ -1,4 +1,4 @@
-package tracking
+package replication
 
 import (
 	"cmp"
@@ -9,10 +9,10 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
-// StuckFollowers returns since when each broker has copied nothing that its out-of-sync replicas lack. A replica that
+// stuckFollowers returns since when each broker has copied nothing that its out-of-sync replicas lack. A replica that
 // has reached the high watermark lacks nothing. Brokers with a replica whose log end is unknown start over, and so do
 // those whose out-of-sync replicas or their leaders have changed. It also returns the checksums that show this.
-func StuckFollowers(previous, next *cluster.Snapshot) (since map[int32]time.Time, checksums map[int32]uint32) {
+func stuckFollowers(previous, next *cluster.Snapshot) (since map[int32]time.Time, checksums map[int32]uint32) {
 	if next.Summary == nil || len(next.Summary.LaggingLinks) == 0 {
 		return nil, nil
 	}
@@ -52,10 +52,10 @@ func isComplete(s *cluster.Snapshot, t *cluster.Topic, p *cluster.Partition, bro
 	return end.Known() && p.End.Known() && !end.Before(p.End)
 }
 
-// WorkingLinks returns the lagging links that have recently replicated at least as many partitions as are lagging, and
+// workingLinks returns the lagging links that have recently replicated at least as many partitions as are lagging, and
 // when. An idle partition stays in sync across a broken link, but a high watermark only advances if the whole ISR has
 // fetched. Evidence ends with a stall, and expires before a link that broke afterwards can lose a follower.
-func WorkingLinks(previous, next *cluster.Snapshot) map[cluster.Link]time.Time {
+func workingLinks(previous, next *cluster.Snapshot) map[cluster.Link]time.Time {
 	if next.Summary == nil || len(next.Summary.LaggingLinks) == 0 {
 		return nil
 	}

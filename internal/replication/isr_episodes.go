@@ -1,4 +1,4 @@
-package tracking
+package replication
 
 import (
 	"maps"
@@ -26,13 +26,15 @@ type isrEpisodes struct {
 	counted map[int32]time.Time
 }
 
-func observeISREpisodes(h *cluster.History, s *cluster.Snapshot, changes Changes) {
-	h.ISRSteps = after(h.ISRSteps, s.Finished.Add(-isrPeriod))
-	h.NewStalls = nil
+func observeISREpisodes(before *cluster.History, s *cluster.Snapshot, changes Changes) {
+	h := &s.History
+	h.ISRSteps = after(before.ISRSteps, s.Finished.Add(-isrPeriod))
+	h.Stalls = map[int32]int{}
+	maps.Copy(h.Stalls, before.Stalls)
 	all := isrEpisodes{history: h, snapshot: s, changes: changes, latest: map[cluster.Link]cluster.ISREpisode{}, counted: map[int32]time.Time{}}
 	// The followers of a failing leader can show up one poll or one ISR check apart.
 	var young []cluster.Link
-	for _, e := range h.ISREpisodes {
+	for _, e := range before.ISREpisodes {
 		if age := s.Finished.Sub(e.Last); age < 0 || age >= isrPeriod {
 			continue
 		}
@@ -45,16 +47,15 @@ func observeISREpisodes(h *cluster.History, s *cluster.Snapshot, changes Changes
 		}
 	}
 	failing := sortedLinks(slices.Collect(maps.Keys(changes.ShrunkLinks)), slices.Collect(maps.Keys(s.Replication.Stalled)))
-	blame := all.blamer(sortedLinks(failing, young))
+	culprits := all.culprits(sortedLinks(failing, young))
 	for _, link := range failing {
-		all.addFailure(link, blame(link))
+		all.addFailure(link, culprits[link])
 	}
 	for _, link := range young {
-		if e := all.latest[link]; e.Broker == link.Follower && blame(link) == link.Leader {
+		if e := all.latest[link]; e.Broker == link.Follower && culprits[link] == link.Leader {
 			all.moveToLeader(e)
 		}
 	}
-	h.ISREpisodes = nil
 	for _, link := range slices.SortedFunc(maps.Keys(all.latest), cluster.CompareLinks) {
 		h.ISREpisodes = append(h.ISREpisodes, all.withRecovery(all.latest[link]))
 	}
@@ -81,37 +82,39 @@ func (all *isrEpisodes) moveToLeader(e cluster.ISREpisode) {
 	}
 }
 
-// blamer returns a function that names the broker for which a failing link counts. That is the leader if more of its
-// links are failing than of one of these followers. A follower that is stopping or starting is no evidence against it.
-func (all *isrEpisodes) blamer(failing []cluster.Link) func(cluster.Link) int32 {
+// culprits returns the broker for which each failing link counts. Older lag on other links is no evidence.
+func (all *isrEpisodes) culprits(failing []cluster.Link) map[cluster.Link]int32 {
+	culprits := map[cluster.Link]int32{}
+	isUnexplained := map[cluster.Link]bool{}
+	for _, link := range failing {
+		culprits[link] = link.Follower
+		if all.isUnexplained(link) {
+			isUnexplained[link] = true
+		}
+	}
+	if len(isUnexplained) == 0 {
+		return culprits
+	}
+	isLagging, _ := readLinks(all.snapshot)
+	maps.DeleteFunc(isLagging, func(_ cluster.Link, lags bool) bool { return lags })
+	maps.Copy(isLagging, isUnexplained)
+	suspects := blame(isLagging, isUnexplained)
+	for link := range isUnexplained {
+		if suspects.blamesLeader(link) {
+			culprits[link] = link.Leader
+		}
+	}
+	return culprits
+}
+
+// isUnexplained is false if the follower is stopping or starting, which is no evidence against its leader.
+func (all *isrEpisodes) isUnexplained(link cluster.Link) bool {
 	s := all.snapshot
-	isAmbiguous := func(link cluster.Link) bool {
-		b := s.Broker(link.Follower)
-		if b == nil || b.Status() != cluster.BrokerAlive || link.Leader == cluster.NoLeader || s.Summary == nil {
-			return false
-		}
-		return !s.Summary.Load(b.ID).ShuttingDown && !all.hasJustRestarted(b.ID)
+	b := s.Broker(link.Follower)
+	if b == nil || b.Status() != cluster.BrokerAlive || link.Leader == cluster.NoLeader || s.Summary == nil {
+		return false
 	}
-	asLeader := map[int32]int{}
-	asFollower := map[int32]int{}
-	for _, link := range failing {
-		if isAmbiguous(link) {
-			asLeader[link.Leader]++
-			asFollower[link.Follower]++
-		}
-	}
-	isBlamed := map[int32]bool{}
-	for _, link := range failing {
-		if isAmbiguous(link) && asLeader[link.Leader] > asFollower[link.Follower] {
-			isBlamed[link.Leader] = true
-		}
-	}
-	return func(link cluster.Link) int32 {
-		if isAmbiguous(link) && isBlamed[link.Leader] {
-			return link.Leader
-		}
-		return link.Follower
-	}
+	return !s.Summary.Load(b.ID).ShuttingDown && !all.hasJustRestarted(b.ID)
 }
 
 func (all *isrEpisodes) hasJustRestarted(broker int32) bool {

@@ -1,4 +1,4 @@
-package stalls
+package replication
 
 import (
 	"maps"
@@ -20,14 +20,14 @@ type poll struct {
 	stalled []int32
 }
 
-func (p poll) check(t *testing.T, d *Detector, change func(*cluster.Topic)) {
+func (p poll) check(t *testing.T, d *StallDetector, change func(*cluster.Topic)) {
 	t.Helper()
 	partition := clustertest.Part(0, []int32{0, 1, 2}, 0, []int32{0, 1, 2})
 	partition.End = cluster.OffsetAt(p.watermark)
 	metadata := clustertest.Partitions(partition)
 	change(&metadata.Topics[0])
 	now := clustertest.T0.Add(time.Duration(p.second) * time.Second)
-	cutoff := now.Add(-MinDuration(&cluster.Snapshot{}))
+	cutoff := now.Add(-MinStall(&cluster.Snapshot{}))
 	ends := map[cluster.Replica]cluster.Offset{}
 	for _, replica := range d.Wanted(metadata, &cluster.Snapshot{}, cutoff) {
 		if end := p.ends[replica.Broker]; end >= 0 {
@@ -70,7 +70,7 @@ func TestStalls(t *testing.T) {
 		"an unreadable stall has a limit": {behind, stall, {30, -1, ends{}, two}, {200, -1, ends{}, nil}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			d := &Detector{}
+			d := &StallDetector{}
 			for _, p := range polls {
 				p.check(t, d, unchanged)
 			}
@@ -86,7 +86,7 @@ func TestNoStallAcrossChanges(t *testing.T) {
 		"out of sync":       func(t *cluster.Topic) { t.Partitions[0].ISR = []int32{0, 1} },
 	} {
 		t.Run(name, func(t *testing.T) {
-			d := &Detector{}
+			d := &StallDetector{}
 			behind.check(t, d, unchanged)
 			poll{15, 100, stall.ends, nil}.check(t, d, change)
 		})
@@ -94,14 +94,14 @@ func TestNoStallAcrossChanges(t *testing.T) {
 }
 
 func TestWriteInFlightBelowMinISR(t *testing.T) {
-	d := &Detector{}
+	d := &StallDetector{}
 	for _, p := range []poll{behind, {15, 100, ends{111, 110, 0}, nil}} {
 		p.check(t, d, func(t *cluster.Topic) { t.Partitions[0].ISR = []int32{0, 1} })
 	}
 }
 
 func TestStallContinuesWithoutISRs(t *testing.T) {
-	d := &Detector{}
+	d := &StallDetector{}
 	behind.check(t, d, unchanged)
 	stall.check(t, d, unchanged)
 	poll{30, 100, stall.ends, two}.check(t, d, func(t *cluster.Topic) {
@@ -112,7 +112,7 @@ func TestStallContinuesWithoutISRs(t *testing.T) {
 
 func TestTwoPollsAreEnough(t *testing.T) {
 	for _, limit := range []time.Duration{10 * time.Second, 20 * time.Second, 30 * time.Second, 5 * time.Minute} {
-		if got := MinDuration(&cluster.Snapshot{ReplicaLagTime: limit}); got >= min(limit/2, 15*time.Second) {
+		if got := MinStall(&cluster.Snapshot{ReplicaLagTime: limit}); got >= min(limit/2, 15*time.Second) {
 			t.Errorf("with a limit of %s, a stall takes %s", limit, got)
 		}
 	}

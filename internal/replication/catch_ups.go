@@ -1,4 +1,4 @@
-package tracking
+package replication
 
 import (
 	"cmp"
@@ -25,14 +25,13 @@ type laggingSizes struct {
 	isUnknown bool
 }
 
-// observeCatchUps follows the gap between each out-of-sync broker and its leaders.
-func observeCatchUps(h *cluster.History, next *cluster.Snapshot) {
-	if next.Summary == nil || !next.Summary.StatesKnown || !next.Summary.RegistryKnown {
-		return
+// followCatchUps follows the gap between each out-of-sync broker and its leaders.
+func followCatchUps(before map[int32]cluster.CatchUp, next *cluster.Snapshot) map[int32]cluster.CatchUp {
+	if !cluster.KnowsISRs(next) {
+		return before
 	}
 	now := next.Finished
-	before := h.CatchUps
-	h.CatchUps = map[int32]cluster.CatchUp{}
+	all := map[int32]cluster.CatchUp{}
 	for id, sizes := range measureLagging(next) {
 		c, found := before[id]
 		// The clock may have been wrong.
@@ -48,8 +47,9 @@ func observeCatchUps(h *cluster.History, next *cluster.Snapshot) {
 			advanceCatchUp(&c, sizes, now)
 			advanceTopics(&c, sizes.topics, now)
 		}
-		h.CatchUps[id] = c
+		all[id] = c
 	}
+	return all
 }
 
 // measureLagging returns all brokers with out-of-sync replicas, including those that cannot copy any.
@@ -73,7 +73,7 @@ func measureLagging(s *cluster.Snapshot) map[int32]*laggingSizes {
 }
 
 func (l *laggingSizes) add(s *cluster.Snapshot, t *cluster.Topic, p *cluster.Partition, broker int32) {
-	copied, left, isKnown := measureCopy(s, cluster.NameOf(t, p), p.Leader, []int32{broker})
+	copied, left, isKnown := MeasureCopy(s, cluster.NameOf(t, p), p.Leader, []int32{broker})
 	// Sizes are read at different times, and can show a gap where the offsets show none.
 	if isComplete(s, t, p, broker) {
 		left = 0
@@ -156,4 +156,16 @@ func hasTopicAdvanced(old, cur cluster.TopicCopy) bool {
 func hasStaleSizes(s *cluster.Snapshot, broker int32) bool {
 	isAtBroker := func(f cluster.Fault) bool { return f.Target == cluster.BrokerTarget(broker) }
 	return slices.ContainsFunc(s.Outcomes[cluster.SourceLogDirs].Faults, isAtBroker)
+}
+
+// MeasureCopy returns the size of some followers, and how much smaller they are than their leader.
+func MeasureCopy(s *cluster.Snapshot, name cluster.PartitionName, leader int32, followers []int32) (copied, left int64, known bool) {
+	whole, known := s.Broker(leader).ReplicaSize(name)
+	for _, id := range followers {
+		size, isKnown := s.Broker(id).ReplicaSize(name)
+		known = known && isKnown
+		copied += size
+		left += max(whole-size, 0)
+	}
+	return copied, left, known
 }

@@ -1,8 +1,4 @@
-// Package stalls finds in-sync followers that hold back a high watermark, as they do before their leader drops them.
-//
-// One poll reads the leader's log end. If the high watermark is still below that offset in a later poll, the followers
-// report their own log ends. Those that have not reached the offset are stalled.
-package stalls
+package replication
 
 import (
 	"slices"
@@ -14,14 +10,18 @@ import (
 // maxUnread is how long a stall continues while polls cannot read its partition.
 const maxUnread = 2 * time.Minute
 
-// MinDuration returns how long a follower must lack a message to be stalled. That is less than half of
+// MinStall returns how long a follower must lack a message to be stalled. That is less than half of
 // replica.lag.time.max.ms and than the default poll interval, so that two polls are enough.
-func MinDuration(s *cluster.Snapshot) time.Duration {
+func MinStall(s *cluster.Snapshot) time.Duration {
 	return min(cluster.ReplicaLagTime(s)*3/10, 9*time.Second)
 }
 
-// Detector follows the partitions whose high watermark is behind their log end. The zero value is ready to use.
-type Detector struct {
+// StallDetector finds in-sync followers that hold back a high watermark, as they do before their leader drops them. The
+// zero value is ready to use.
+//
+// One poll reads the leader's log end. If the high watermark is still below that offset in a later poll, the followers
+// report their own log ends. Those that have not reached the offset are stalled.
+type StallDetector struct {
 	targets map[cluster.PartitionName]target
 }
 
@@ -47,9 +47,9 @@ func (g target) isAhead(t *cluster.Topic, p *cluster.Partition) bool {
 
 func (g target) isDue(cutoff time.Time) bool { return !g.seen.After(cutoff) }
 
-// Wanted returns the replicas whose log ends Observe needs. The cutoff is MinDuration before the high watermarks
+// Wanted returns the replicas whose log ends Observe needs. The cutoff is MinStall before the high watermarks
 // in the metadata were requested. The metadata may be nil. The previous snapshot shows which partitions are busy.
-func (d *Detector) Wanted(metadata *cluster.TopicMetadata, previous *cluster.Snapshot, cutoff time.Time) []cluster.Replica {
+func (d *StallDetector) Wanted(metadata *cluster.TopicMetadata, previous *cluster.Snapshot, cutoff time.Time) []cluster.Replica {
 	wanted := sample(metadata, previous)
 	for name, g := range d.targets {
 		t := metadata.Topic(name.Topic)
@@ -63,7 +63,7 @@ func (d *Detector) Wanted(metadata *cluster.TopicMetadata, previous *cluster.Sna
 }
 
 // Observe returns the stalled links. The log ends were requested after the high watermarks, and received by now.
-func (d *Detector) Observe(metadata *cluster.TopicMetadata, ends map[cluster.Replica]cluster.Offset, cutoff, now time.Time) map[cluster.Link]bool {
+func (d *StallDetector) Observe(metadata *cluster.TopicMetadata, ends map[cluster.Replica]cluster.Offset, cutoff, now time.Time) map[cluster.Link]bool {
 	targets := newTargets(metadata, ends, now)
 	stalled := map[cluster.Link]bool{}
 	for name, g := range d.targets {

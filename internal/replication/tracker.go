@@ -1,0 +1,101 @@
+// Package replication alone decides which link between a leader and a follower is failing, who is to blame, and since
+// when a replica has been stable. A [Tracker] adds its results to the history of each snapshot.
+package replication
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+)
+
+// maxStuckAge limits the age of saved stuck followers, which may have made progress since.
+const maxStuckAge = 2 * time.Minute
+
+// Tracker follows the replicas of one cluster. The zero value is ready to use. It is not safe for concurrent use.
+type Tracker struct {
+	// last has only a history after Restore.
+	last  *cluster.Snapshot
+	links links
+}
+
+func (t *Tracker) previous() *cluster.Snapshot { return cmp.Or(t.last, &cluster.Snapshot{}) }
+
+// MeasureProgress adds which followers are stuck, and which lagging links still work. It runs before Update, because
+// the end of a restart depends on these, and blame depends on restarts.
+func (t *Tracker) MeasureProgress(s *cluster.Snapshot) {
+	s.History.StuckSince, s.History.StuckChecksums = stuckFollowers(t.previous(), s)
+	s.History.WorkingLinks = workingLinks(t.previous(), s)
+}
+
+// Update adds everything else, and returns events. The snapshot must have its restarts and write rates.
+func (t *Tracker) Update(s *cluster.Snapshot, changes Changes) (events []string) {
+	previous := t.previous()
+	s.History.ISRShrinks = addCounts(s, previous.History.ISRShrinks, changes.ISRShrinks)
+	s.History.ISRExpands = addCounts(s, previous.History.ISRExpands, changes.ISRExpands)
+	observeISREpisodes(&previous.History, s, changes)
+	s.History.CatchUps = followCatchUps(previous.History.CatchUps, s)
+	s.History.StableSince = stableBrokers(previous, s)
+	s.History.Joined = recentJoins(previous, s, changes)
+	t.links.update(s)
+	t.links.addViews(s)
+	t.last = s
+
+	if stalled := s.History.NewStalls; len(stalled) > 0 {
+		events = append(events, "Replication stalled "+cluster.DescribeLinks(stalled))
+	}
+	return slices.Concat(events, isrEvent("left", changes.ISRShrinks), isrEvent("joined", changes.ISRExpands))
+}
+
+// addCounts returns the sums, with a counter for every broker.
+func addCounts(s *cluster.Snapshot, before, added map[int32]int) map[int32]int {
+	sums := map[int32]int{}
+	for i := range s.Brokers {
+		sums[s.Brokers[i].ID] = 0
+	}
+	maps.Copy(sums, before)
+	for id, n := range added {
+		sums[id] += n
+	}
+	return sums
+}
+
+func sum(counts map[int32]int) (total int) {
+	for _, n := range counts {
+		total += n
+	}
+	return total
+}
+
+func isrEvent(verb string, counts map[int32]int) []string {
+	total := sum(counts)
+	if total == 0 {
+		return nil
+	}
+	brokers := cluster.BrokerNames(slices.Collect(maps.Keys(counts))).Of("Broker")
+	return []string{fmt.Sprintf("%s %s %s", brokers, verb, cluster.Plural(total, "ISR", "ISRs"))}
+}
+
+// SavedLinks returns what Restore needs besides the history.
+func (t *Tracker) SavedLinks() []LinkState { return t.links.sorted() }
+
+// Restore replaces what the tracker knows with the state of an earlier process. Only the counters stay.
+func (t *Tracker) Restore(saved cluster.SavedHistory, savedLinks []LinkState, now time.Time) {
+	counted := t.previous().History
+	h := cluster.History{ISRShrinks: counted.ISRShrinks, ISRExpands: counted.ISRExpands, Stalls: counted.Stalls}
+	t.links = links{}
+	age := now.Sub(saved.At)
+	if age >= 0 && age <= cluster.MaxSavedAge {
+		h.SavedHistory = saved
+		for _, l := range savedLinks {
+			t.links.set(l.link(), l)
+		}
+	}
+	if age >= maxStuckAge {
+		h.StuckSince = nil
+	}
+	t.last = &cluster.Snapshot{History: h}
+}
