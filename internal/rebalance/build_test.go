@@ -90,11 +90,19 @@ func (c *scene) observed(long time.Duration) *Observer {
 	return o
 }
 
+// observeUntil lets the observer of the memory see the polls that it has missed.
+func (c *scene) observeUntil(end time.Duration) {
+	for at := c.memory.Observer.last.Sub(t0) + poll; at <= end; at += poll {
+		c.memory.Observer.Observe(c.snapshot(at))
+	}
+}
+
 // decide decides after twenty quiet minutes, unless the memory has an observer.
 func (c *scene) decide() Decision {
 	if c.memory.Observer == nil {
 		c.memory.Observer = c.observed(c.now)
 	}
+	c.observeUntil(c.now)
 	s := c.snapshot(c.now)
 	if c.amend != nil {
 		c.amend(s)

@@ -28,6 +28,13 @@ func TestMutants(t *testing.T) {
 		}
 		t.Run("without "+string(reason), func(t *testing.T) { expectNoticed(t, reason, without(reason)) })
 	}
+	isUnstable := func(r rule) bool { return r.reason == ClusterUnstable }
+	t.Run("new trouble is ignored", func(t *testing.T) {
+		expectNoticed(t, ClusterUnstable, func(m *model) { m.clusterRules = slices.DeleteFunc(slices.Clone(m.clusterRules), isUnstable) })
+	})
+	t.Run("old trouble is ignored", func(t *testing.T) {
+		expectNoticed(t, ClusterUnstable, func(m *model) { m.partitionRules = slices.DeleteFunc(slices.Clone(m.partitionRules), isUnstable) })
+	})
 	t.Run("short settle time", func(t *testing.T) { expectNoticed(t, Settling, func(m *model) { m.policy.Settle -= time.Minute }) })
 	t.Run("old snapshots", func(t *testing.T) { expectNoticed(t, MetadataUnavailable, func(m *model) { m.policy.MaxAge *= 4 }) })
 }

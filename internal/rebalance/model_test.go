@@ -72,9 +72,10 @@ type instance struct {
 
 // truth is the state of the cluster at a poll. It does not share code with Observer.
 type truth struct {
-	at       time.Duration
-	sessions map[int32]int64 // of brokers that are up
-	ready    map[Partition]int32
+	at        time.Duration
+	sessions  map[int32]int64 // of brokers that are up
+	ready     map[Partition]int32
+	unhealthy map[int32]bool
 }
 
 func newModel(seed uint64) *model {
@@ -122,7 +123,8 @@ func (m *model) recover() {
 	})
 	m.paused = false
 	m.excluded = map[int32]time.Time{}
-	for end := m.w.now + 52*time.Hour; m.stuck(); { // a day for the dead broker, and one for earlier losses
+	// Earlier losses can delay an election for a day.
+	for end := m.w.now + 28*time.Hour; m.stuck(); {
 		m.w.now += 15 * time.Second
 		m.w.crashLoop()
 		m.turn()
@@ -219,7 +221,7 @@ func (m *model) poll(i *instance) {
 	if !g.clear() {
 		return
 	}
-	now := truth{m.w.now, map[int32]int64{}, map[Partition]int32{}}
+	now := truth{m.w.now, map[int32]int64{}, map[Partition]int32{}, m.unhealthy()}
 	for _, b := range m.w.brokers {
 		if b.in() && b.answers {
 			now.sessions[b.id] = b.session
@@ -327,6 +329,7 @@ func (m *model) forbidden(id int, i *instance, c Candidate) (Reason, string) {
 		return "", "" // the rest may have changed since the poll
 	}
 	b := w.brokers[c.Preferred]
+	isHealthy := func(id int32) bool { return !i.seen[len(i.seen)-1].unhealthy[id] }
 	switch {
 	case w.denied:
 		return Unauthorized, "not allowed"
@@ -334,8 +337,10 @@ func (m *model) forbidden(id int, i *instance, c Candidate) (Reason, string) {
 		return NoController, "no controller can elect"
 	case p == nil || !b.in() || !b.answers || p.reassigning || !slices.Contains(p.isr, b.id):
 		return ReplicaUnavailable, "the replica cannot lead"
-	case m.unhealthy() > max(1, m.size()/50):
-		return ClusterUnstable, "several brokers have problems"
+	case i.newlyUnhealthy(m.settle) > max(1, m.size()/50):
+		return ClusterUnstable, "several brokers have new problems"
+	case len(slices.DeleteFunc(slices.Clone(p.replicas), isHealthy)) > 1:
+		return ClusterUnstable, "several replicas have problems"
 	}
 	if ready := i.readyFor(c, m.maxAge); ready < m.settle {
 		return Settling, fmt.Sprint("ready for ", ready)
@@ -388,23 +393,29 @@ func (m *model) size() int {
 	return len(brokers)
 }
 
-// unhealthy counts brokers that are down or lag. The model has few partitions, so that one that lags
-// is more than 1 %. A broker that is down for a day is only part of the calm phase.
-func (m *model) unhealthy() int {
-	replicas := map[int32]int{}
-	total := 0
-	m.replicas(func(_ *modelPartition, broker int32) {
-		replicas[broker]++
-		total++
-	})
+// unhealthy returns the brokers that are down or lag. The model has few partitions, so that one that lags
+// is more than 1 %.
+func (m *model) unhealthy() map[int32]bool {
 	brokers := map[int32]bool{}
 	m.replicas(func(p *modelPartition, broker int32) {
-		b := m.w.brokers[broker]
-		late := b.in() && !slices.Contains(p.isr, broker) && !slices.Contains(p.adding, broker) && !slices.Contains(p.failed, broker)
-		removed := replicas[broker] < (total+4*len(replicas)-1)/(4*len(replicas))
-		if late || !b.in() && b != m.w.dead && !removed {
+		isLate := !slices.Contains(p.isr, broker) && !slices.Contains(p.adding, broker) && !slices.Contains(p.failed, broker)
+		if isLate || !m.w.brokers[broker].in() {
 			brokers[broker] = true
 		}
 	})
-	return len(brokers)
+	return brokers
+}
+
+// newlyUnhealthy counts the unhealthy brokers that a poll has seen healthy within the settle period.
+func (i *instance) newlyUnhealthy(settle time.Duration) int {
+	last := i.seen[len(i.seen)-1]
+	recent := map[int32]bool{}
+	for n := len(i.seen) - 1; n > 0 && last.at-i.seen[n].at < settle; n-- {
+		for id := range last.unhealthy {
+			if !i.seen[n-1].unhealthy[id] {
+				recent[id] = true
+			}
+		}
+	}
+	return len(recent)
 }

@@ -17,6 +17,7 @@ type Observer struct {
 	last     time.Time     // end of the last readable poll
 	clock    time.Duration // observed time
 	brokers  map[int32]brokerStatus
+	troubles map[int32]trouble
 	replicas map[Partition]replicaStatus // preferred leaders that are in sync but do not lead
 	recorded map[Partition]bool          // of these, the ones that are in the journal of dry runs
 }
@@ -43,6 +44,7 @@ func (o *Observer) Observe(s *cluster.Snapshot) {
 	if step := s.Finished.Sub(o.last); step < 0 || Elapsed(o.last, s.Finished) > o.maxGap {
 		o.clock = 0
 		o.brokers = nil
+		o.troubles = nil
 		o.replicas = nil
 	} else {
 		o.clock += step
@@ -54,7 +56,9 @@ func (o *Observer) Observe(s *cluster.Snapshot) {
 
 func (o *Observer) observeBrokers(s *cluster.Snapshot) {
 	brokers := make(map[int32]brokerStatus, len(s.Summary.Loads))
+	troubles := map[int32]trouble{}
 	for id := range s.Summary.Loads {
+		troubles[id] = o.troubleOf(s, id)
 		now := brokerStatus{since: o.clock}
 		if b := s.Broker(id); b != nil {
 			registered, _ := b.Registered()
@@ -66,6 +70,7 @@ func (o *Observer) observeBrokers(s *cluster.Snapshot) {
 		brokers[id] = now
 	}
 	o.brokers = brokers
+	o.troubles = troubles
 }
 
 // isUnfit reports whether a broker does not respond to new clients, or must not get more leaders.

@@ -49,7 +49,7 @@ func TestOutlook(t *testing.T) {
 		"read-only ACLs":    {readOnly, stepIDs(grantPermission), stepIDs(grantPermission, later)},
 		"no lock":           {func(c *scene) { c.memory.NotLeader = "hidden" }, stepIDs(repairLock), stepIDs(elect)},
 		"full disk":         {troubled(0), stepIDs(repairLeader), stepIDs(repairLeader, later)},
-		"stuck replicas":    {lagging(2, 3), stepIDs(repairBrokers), stepIDs(repairBrokers, later)},
+		"stuck replicas":    {recently(lagging(2, 3)), stepIDs(repairBrokers), stepIDs(repairBrokers, later)},
 		"paused, settling":  {both(paused, observedFor(0)), stepIDs(askAndResume, awaitSettling), stepIDs(askAndResume, awaitSettling, later)},
 		"closed window":     {opened(2 * time.Hour), stepIDs(awaitWindow), stepIDs(elect)},
 		"backoff":           {lost(time.Minute), stepIDs(awaitBackoff), stepIDs(elect)},

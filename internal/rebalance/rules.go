@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"strconv"
 	"time"
@@ -19,7 +18,7 @@ import (
 // evenkeel_rebalance_blocked.
 type Reason string
 
-// The reasons. The first seven block all elections, the others those of some partitions.
+// The reasons. The first seven block all elections, the others those of some partitions. ClusterUnstable does both.
 const (
 	MetadataUnavailable Reason = "metadata_unavailable"
 	NotLeader           Reason = "not_leader"
@@ -65,7 +64,7 @@ var clusterRules = []rule{
 	{reason: Paused, forceable: true, check: (*evaluation).paused, remedy: askAndResume},
 	{reason: Unauthorized, check: (*evaluation).unauthorized, remedy: grantPermission},
 	{reason: NoController, check: (*evaluation).noController, remedy: repairController},
-	{reason: ClusterUnstable, forceable: true, check: (*evaluation).unstable, remedy: repairBrokers},
+	{reason: ClusterUnstable, forceable: true, check: (*evaluation).unstableCluster, remedy: repairBrokers},
 	{reason: OutsideWindow, automatic: true, check: (*evaluation).outsideWindow, remedy: awaitWindow},
 }
 
@@ -73,6 +72,7 @@ var partitionRules = []rule{
 	{reason: ReplicaUnavailable, check: (*evaluation).replicaUnavailable, remedy: awaitReplica},
 	{reason: Excluded, forceable: true, check: (*evaluation).excluded, remedy: liftExclusion},
 	{reason: BrokerProblem, forceable: true, check: (*evaluation).brokerProblem, remedy: repairLeader},
+	{reason: ClusterUnstable, forceable: true, check: (*evaluation).unstablePartition, remedy: repairBrokers},
 	{reason: Settling, forceable: true, check: (*evaluation).unsettled, remedy: awaitSettling},
 	{reason: Backoff, automatic: true, check: (*evaluation).backoff, remedy: awaitBackoff},
 }
@@ -92,6 +92,7 @@ func decide(s *cluster.Snapshot, p Policy, m Memory, now time.Time, clusterRules
 	}
 	e := &evaluation{s: s, p: &p, m: &m, now: now, settling: map[int32]time.Duration{}, problems: map[int32]string{}}
 	e.findBrokerProblems()
+	e.unhealthy = e.findUnhealthy()
 	e.findCandidates(&d, partitionRules)
 	d.Trials = findTrials(s, &p, d.Candidates)
 	e.awaitMaintenance(&d)
@@ -120,6 +121,8 @@ type evaluation struct {
 	settling map[int32]time.Duration
 	// problems contains why each broker with a problem of its own gets no leadership.
 	problems map[int32]string
+	// unhealthy contains since when brokers have been down or lagging.
+	unhealthy map[int32]time.Time
 }
 
 func (e *evaluation) findBrokerProblems() {
@@ -245,50 +248,6 @@ func (e *evaluation) noController(*Candidate) (message string, until time.Time) 
 		message = "the controller has not finished another election yet; if it does not within minutes, restart the broker that is the controller"
 	}
 	return message, until
-}
-
-// unstable counts the brokers that are down or lag. A single one only blocks its own partitions. Those that
-// were probably removed do not count, and neither do those in an orderly restart.
-func (e *evaluation) unstable(*Candidate) (message string, until time.Time) {
-	var unhealthy []int32
-	brokers := 0
-	for id, load := range e.s.Summary.Loads {
-		if load.Replicas == 0 {
-			continue
-		}
-		brokers++
-		if e.isRestartingInOrder(id) {
-			continue
-		}
-		if e.s.IsUnregistered(id) {
-			if !e.s.Summary.HasLeftovers(id) && !e.isDownForADay(id) {
-				unhealthy = append(unhealthy, id)
-			}
-		} else if load.Lagging*100 > load.Replicas || cluster.IsForbidden(e.s, cluster.ForbidReplicas, id) {
-			unhealthy = append(unhealthy, id)
-		}
-	}
-	if len(unhealthy) <= max(1, brokers/50) || e.p.Manual.waived().Unstable {
-		return "", until
-	}
-	slices.Sort(unhealthy)
-	cause := failedTrial(e.s, firstFailedTrial(e.s))
-	// The followers of a leader that they cannot reach count as unhealthy before it drops them.
-	if stalled := slices.SortedFunc(maps.Keys(e.s.Replication.Stalled), cluster.CompareLinks); len(stalled) > 0 {
-		cause = cluster.JoinReasons(cause, "replication is stalled "+cluster.DescribeLinks(stalled))
-	}
-	return cluster.JoinReasons(cause, "several brokers are down or have lagging replicas: "+formatIDs(unhealthy)), until
-}
-
-func (e *evaluation) isRestartingInOrder(broker int32) bool {
-	r, found := cluster.LastRestart(e.s, cluster.NodeName(broker))
-	isRestarting := found && r.Ended.IsZero() && cluster.IsUnderway(r, e.s.Finished)
-	return isRestarting && cluster.IsOrderly(r) && !cluster.IsForbidden(e.s, cluster.ForbidReplicas, broker)
-}
-
-func (e *evaluation) isDownForADay(broker int32) bool {
-	b := e.s.Broker(broker)
-	return b != nil && !b.DownSince.IsZero() && e.s.Finished.Sub(b.DownSince) >= 24*time.Hour
 }
 
 // outsideWindow returns when the next maintenance window opens, unless one is open now.

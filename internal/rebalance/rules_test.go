@@ -42,30 +42,19 @@ func lagging(brokers ...int) change {
 	}
 }
 
-// downFor has broker 3 go down this long ago.
-func downFor(d time.Duration) change {
-	return amend(func(s *cluster.Snapshot) { s.Broker(3).DownSince = s.Finished.Add(-d) })
-}
-
-// leftOn3 removes all but some of the eight replicas of broker 3.
-func leftOn3(replicas int) change {
+// since applies a change some time ago, and lets an observer see it until now or the next change.
+func since(ago time.Duration, f change) change {
 	return func(c *scene) {
-		for i := range c.topics {
-			for j := range c.topics[i].Partitions {
-				p := &c.topics[i].Partitions[j]
-				if !slices.Contains(p.Replicas, 3) {
-					continue
-				}
-				replicas--
-				if replicas < 0 {
-					p.Replicas = []int32{1, 2}
-					p.ISR = []int32{1, 2}
-					p.Leader = 1
-				}
-			}
+		if c.memory.Observer == nil {
+			c.memory.Observer = NewObserver(c.policy.MaxAge)
+			c.memory.Observer.Observe(c.snapshot(0))
 		}
+		c.observeUntil(c.now - ago - poll)
+		f(c)
 	}
 }
+
+func recently(f change) change { return since(time.Minute, f) }
 
 func both(changes ...change) change {
 	return func(c *scene) {
@@ -133,6 +122,8 @@ func TestRules(t *testing.T) {
 			}
 		}
 	}
+	third := partition(func(p *cluster.Partition) { p.Replicas = []int32{0, 1, 2} })
+	allUp := func(c *scene) { c.brokers = newScene(4, 4).brokers }
 	for name, tt := range map[string]struct {
 		reason          Reason
 		blocked, passes change
@@ -160,13 +151,14 @@ func TestRules(t *testing.T) {
 		"pending election":       {NoController, amend(func(s *cluster.Snapshot) { s.ElectionPending = true }), nothing},
 		"silent controller":      {NoController, amend(func(s *cluster.Snapshot) { s.Brokers[1].Probe.Status = cluster.BrokerTimeout }), nothing},
 		"no quorum":              {NoController, ensemble(cluster.ModeNotServing), ensemble(cluster.ModeFollower)},
-		"two brokers down":       {ClusterUnstable, down(2, 3), down(2)},
-		"two brokers lag":        {ClusterUnstable, lagging(2, 3), lagging(2)},
-		"one down, one lags":     {ClusterUnstable, both(down(2), lagging(3)), down(2)},
-		"one has crashed":        {ClusterUnstable, both(down(2, 3), restarting(2, true)), both(down(2, 3), restarting(2, false))},
-		"a long catch-up":        {ClusterUnstable, both(lagging(2, 3), catchingUpFor(15*time.Minute)), both(lagging(2, 3), catchingUpFor(14*time.Minute))},
-		"down for a day":         {ClusterUnstable, both(down(2, 3), downFor(24*time.Hour-1)), both(down(2, 3), downFor(24*time.Hour))},
-		"a forgotten replica":    {ClusterUnstable, both(down(2, 3), leftOn3(8)), both(down(2, 3), leftOn3(1))},
+		"two brokers down":       {ClusterUnstable, recently(down(2, 3)), recently(down(2))},
+		"two brokers lag":        {ClusterUnstable, recently(lagging(2, 3)), recently(lagging(2))},
+		"one down, one lags":     {ClusterUnstable, recently(both(down(2), lagging(3))), both(down(2), recently(lagging(3)))},
+		"one has crashed":        {ClusterUnstable, both(recently(down(2, 3)), restarting(2, true)), both(recently(down(2, 3)), restarting(2, false))},
+		"a long catch-up":        {ClusterUnstable, both(recently(lagging(2, 3)), catchingUpFor(15*time.Minute)), both(recently(lagging(2, 3)), catchingUpFor(14*time.Minute))},
+		"old trouble":            {ClusterUnstable, since(10*time.Minute-poll, down(2, 3)), since(10*time.Minute, down(2, 3))},
+		"it gets worse":          {ClusterUnstable, both(lagging(2, 3), recently(down(2, 3))), both(down(2, 3), recently(both(allUp, lagging(2, 3))))},
+		"two of its replicas":    {ClusterUnstable, both(third, down(2), lagging(1)), both(third, down(2), lagging(3))},
 		"window":                 {OutsideWindow, opened(time.Hour), opened(59 * time.Minute)},
 		"broker down":            {ReplicaUnavailable, down(0), nothing},
 		"broker does not answer": {ReplicaUnavailable, func(c *scene) { c.brokers[0].Probe.Status = cluster.BrokerTimeout }, nothing},
@@ -289,12 +281,12 @@ func TestManualPlan(t *testing.T) {
 		"full disk, forced":          {Manual{Force: true}, troubled(0), 4},
 		"flapping, waived":           {Manual{Waived: Waivers{Settling: true}}, flapping(0), 4},
 		"settling, forced":           {Manual{Force: true}, observedFor(0), 4},
-		"unstable":                   {Manual{}, down(2, 3), 0},
-		"unstable, forced":           {Manual{Force: true}, down(2, 3), 4},
+		"unstable":                   {Manual{}, recently(down(2, 3)), 0},
+		"unstable, forced":           {Manual{Force: true}, recently(down(2, 3)), 4},
 		"excluded, forced":           {Manual{Force: true}, func(c *scene) { c.policy.ExcludeBrokers = []int{0} }, 4},
 		"paused, all waived":         {Manual{Waived: Waivers{true, true, true}}, paused, 0},
 		"settling, waived":           {Manual{Waived: Waivers{Settling: true}}, observedFor(0), 4},
-		"unstable, waived":           {Manual{Waived: Waivers{Unstable: true}}, down(2, 3), 4},
+		"unstable, waived":           {Manual{Waived: Waivers{Unstable: true}}, recently(down(2, 3)), 4},
 		"excluded, waived":           {Manual{Waived: Waivers{ExcludedBrokers: true}}, func(c *scene) { c.policy.ExcludeBrokers = []int{0} }, 4},
 		"excluded, others waived":    {Manual{Waived: Waivers{Unstable: true, Settling: true}}, func(c *scene) { c.policy.ExcludeBrokers = []int{0} }, 0},
 		"topic excluded, all waived": {Manual{Waived: Waivers{true, true, true}}, func(c *scene) { c.policy.Topics.Exclude = regexp.MustCompile("t") }, 0},
@@ -440,11 +432,33 @@ func TestAnnouncedEndOfSettling(t *testing.T) {
 func TestUnstableClusterNamesStalledLinks(t *testing.T) {
 	links := []cluster.Link{{Leader: 0, Follower: 2}, {Leader: 0, Follower: 3}}
 	c := newScene(4, 4)
-	lagging(2, 3)(c)
+	recently(lagging(2, 3))(c)
 	c.amend = func(s *cluster.Snapshot) {
 		s.Replication.Stalled = map[cluster.Link]bool{links[0]: true, links[1]: true}
 	}
 	if b := c.decide().Blocked; b == nil || !strings.Contains(b.Message, cluster.DescribeLinks(links)) {
 		t.Errorf("blocked by %+v", b)
+	}
+}
+
+// A command has watched nothing, so only the state file can show that trouble is old.
+func TestAgeOfTroubleInNewProcess(t *testing.T) {
+	for age, want := range map[time.Duration]int{0: 0, 9 * time.Minute: 0, 10 * time.Minute: 4, -time.Hour: 0} {
+		for _, fault := range []change{down(2, 3), lagging(2, 3)} {
+			c := newScene(4, 4)
+			fault(c)
+			c.policy.Manual = &Manual{Waived: Waivers{Settling: true}}
+			s := c.snapshot(c.now)
+			switch began := s.Finished.Add(-age); {
+			case age == 0:
+			case s.IsUnregistered(2):
+				s.Broker(2).DownSince = began
+			default:
+				s.History.CatchUps = map[int32]cluster.CatchUp{2: {LastInSync: began}}
+			}
+			if d := Decide(s, c.policy, Memory{}, s.Finished); len(d.Plan()) != want {
+				t.Errorf("trouble for %s: got %+v, want %d partitions", age, d, want)
+			}
+		}
 	}
 }

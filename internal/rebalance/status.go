@@ -119,8 +119,9 @@ func (r *Runner) collect(send func(f *metrics.Family, v float64, labels ...strin
 				send(blockedMetric, float64(blocked[reason]), string(reason))
 			}
 		}
+		skipped := d.Skipped()
 		for _, rule := range partitionRules {
-			send(skippedMetric, float64(blocked[rule.reason]), string(rule.reason))
+			send(skippedMetric, float64(skipped[rule.reason]), string(rule.reason))
 		}
 	}
 	for _, result := range Results {

@@ -245,6 +245,7 @@ func (c *Cluster) electOne(p *Partition) error {
 		return kafka.ErrPreferredNotAvailable
 	}
 	c.Brokers[p.Leader].Elected = time.Now()
+	p.Elected = time.Now()
 	c.noteElectionInIsolation(p)
 	return nil
 }

@@ -3,11 +3,9 @@
 package acceptance
 
 import (
-	"encoding/json"
 	"fmt"
 	"os"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -87,42 +85,23 @@ func testKilledDuringRun(t *testing.T, c *testbed.Cluster) {
 	must(t, c.ElectPreferred(ctx, "__consumer_offsets")) // where evenkeel's group is stored
 }
 
-// TestDownForADay has two brokers down for a day, during which evenkeel was off for hours. They do not count.
-func TestDownForADay(t *testing.T) {
+// TestTwoDeadBrokers checks that old trouble does not keep an unrelated broker from getting its leaders back.
+func TestTwoDeadBrokers(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
 	c := testbed.StartT(t, withShortTrials(testbed.Spec{Kafka: "3.9.2", Brokers: 4, OneJVM: true}))
 	must(t, c.CreateTopic(ctx, "test", [][]int32{{0, 3}, {0, 3}, {0, 3}, {3, 0}}))
-	must(t, c.CreateTopic(ctx, "others", [][]int32{{1, 2}, {2, 1}, {1, 2}, {2, 1}}))
-	state := filepath.Join(t.TempDir(), "state.json")
-	p, _ := startWithAdmin(t, c, "mode: off", state)
+	must(t, c.CreateTopic(ctx, "others", [][]int32{{1, 2}, {2, 1}, {1, 2}, {2, 1}, {0, 3, 1, 2}}))
+	p, _ := startWithAdmin(t, c, "mode: auto, settle: 30s", filepath.Join(t.TempDir(), "state.json"))
 	loseLeadership(t, c, p)
-	p.waitForMetrics("broker 0 is in sync", time.Minute, `kafka_not_preferred_partitions{electable="true"} 3`)
 	must(t, c.Broker(1).KillAndExpire(ctx))
 	must(t, c.Broker(2).KillAndExpire(ctx))
-	p.waitForMetrics("two are down", time.Minute, `kafka_broker_registered{broker="1"} 0`, `kafka_broker_registered{broker="2"} 0`)
-	p.stop()
-	const policy = "mode: auto, settle: 100ms"
-	backdate(t, state, 23*time.Hour)
-	p, _ = startWithAdmin(t, c, policy, state)
-	p.waitForMetrics("they count for a day", time.Minute, `evenkeel_rebalance_blocked{reason="cluster_unstable"} 3`)
-	p.stop()
-	backdate(t, state, 2*time.Hour)
-	p, _ = startWithAdmin(t, c, policy, state)
-	p.waitForMetrics("the leaders of broker 0 return", time.Minute, balanced)
-}
-
-// backdate makes all times in a state file earlier, as if evenkeel had been off since.
-func backdate(t *testing.T, file string, by time.Duration) {
-	t.Helper()
-	text, err := os.ReadFile(file)
+	producer, err := c.StartProducer(ctx, "test", 100)
 	must(t, err)
-	text = regexp.MustCompile(`"\d{4}-\d\d-\d\dT[^"]+"`).ReplaceAllFunc(text, func(quoted []byte) []byte {
-		var at time.Time
-		must(t, json.Unmarshal(quoted, &at))
-		earlier, err := json.Marshal(at.Add(-by))
-		must(t, err)
-		return earlier
-	})
-	must(t, os.WriteFile(file, text, 0o600))
+	p.waitForMetrics("only the partition with two dead replicas waits", 2*time.Minute,
+		`kafka_broker_leaders{broker="0"} 3`, `evenkeel_rebalance_blocked{reason="cluster_unstable"} 1`)
+	must(t, producer.Stop(ctx))
+	if producer.Failed() > 0 || producer.Acked() == 0 {
+		t.Errorf("%d writes failed and %d succeeded: %v", producer.Failed(), producer.Acked(), producer.Failure())
+	}
 }
