@@ -33,6 +33,9 @@ type History struct {
 	// BrokenLinks have replicated nothing for the built-in delay of KafkaUnderReplicated, and neither broker alone is
 	// to blame. They are sorted.
 	BrokenLinks []Link
+	// OnlyBehind contains the followers whose recent failures were all behind one leader, and that leader. All running
+	// followers of the leader are in sync now.
+	OnlyBehind map[int32]int32
 	// StableSince contains when each broker was last down, started, or was to blame for a stall or an ISR shrink.
 	StableSince map[int32]time.Time
 	// Joined contains the replicas that have joined an ISR within the settle period.

@@ -33,6 +33,8 @@ type Objection struct {
 	StillServes bool
 	// IsFlapping is true if the problem only counts past restarts or ISR changes.
 	IsFlapping bool
+	// IsLag is true if the problem is that replication links of the broker fail.
+	IsLag bool
 }
 
 // SetObjections must be called before the snapshot is published.
@@ -58,6 +60,21 @@ func WhyForbidden(s *Snapshot, what Forbidden, node int32, isWaived func(*Object
 // IsForbidden reports whether something is forbidden for a node.
 func IsForbidden(s *Snapshot, what Forbidden, node int32) bool {
 	return WhyForbidden(s, what, node, nil) != ""
+}
+
+// withoutOwnLinks returns a snapshot without the objections that only the links of one stopping broker cause, or s if
+// there are none. A restart is often the fix for a leader that keeps losing its followers.
+func withoutOwnLinks(s *Snapshot, stopping []int32) *Snapshot {
+	isOwn := func(o Objection) bool {
+		leader, isFound := s.History.OnlyBehind[o.Node]
+		return o.IsLag && isFound && slices.Equal(stopping, []int32{leader})
+	}
+	if !slices.ContainsFunc(s.objections, isOwn) {
+		return s
+	}
+	copied := *s
+	copied.objections = slices.DeleteFunc(slices.Clone(s.objections), isOwn)
+	return &copied
 }
 
 // handoverObjection returns why some nodes must not stop, or "". Without nodes, it returns why no leader may be elected.

@@ -55,6 +55,8 @@ type RestartImpact struct {
 	// Unproven contains the brokers that would take over leadership, and have not proved that they can lead. They do
 	// not speak against the restart, because a broker may be the preferred leader of no partition.
 	Unproven []int32 `json:"unproven,omitempty"`
+	// IgnoresOwnLinks is true if followers count as reliable because they have only fallen behind the broker itself.
+	IgnoresOwnLinks bool `json:"ignores_own_links,omitempty"`
 	// MoveProbe is the command that empties a single broker, if the replicas of the probe are all that is left on it.
 	MoveProbe string `json:"move_probe,omitempty"`
 	// ProbeSteps are the same as a list.
@@ -99,6 +101,8 @@ func (r *RestartImpact) Verdict() (verdict Verdict, reason string) {
 		return Healthy, Partitions(len(r.Accepted), "", "") + " with an accepted risk would go offline or reject writes"
 	case len(r.Unreplicated) > 0:
 		return Healthy, Partitions(len(r.Unreplicated), "", "") + " without another replica would go offline"
+	case r.IgnoresOwnLinks:
+		return Healthy, "its followers are in sync, and have not fallen behind any other leader"
 	case len(r.ProbeSteps) > 0:
 		return Healthy, "only the probe topic's replicas are left on it"
 	default:
@@ -158,6 +162,12 @@ func (s *Snapshot) RestartImpacts(sets [][]int32) []*RestartImpact {
 	}
 	s.checkUnreliable(topics, sets, impacts)
 	s.checkSuccessors(topics, sets, impacts)
+	for i, nodes := range sets {
+		if own := withoutOwnLinks(s, nodes); own != s {
+			impacts[i] = own.RestartImpact(nodes...)
+			impacts[i].IgnoresOwnLinks = true
+		}
+	}
 	return impacts
 }
 
@@ -285,6 +295,7 @@ func (s *Snapshot) doubtOthers(nodes []int32) string {
 // RollingRestartImpact is RestartImpact for nodes that are restarted in turns: all others must be running and in sync.
 func (s *Snapshot) RollingRestartImpact(nodes ...int32) *RestartImpact {
 	impact := s.RestartImpact(nodes...)
+	s = withoutOwnLinks(s, nodes)
 	if others := otherAnnouncedNodes(s, nodes); len(others) > 0 {
 		impact.OthersNotReady = whyAnnounced(s, others[0])
 	}

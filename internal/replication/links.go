@@ -26,6 +26,10 @@ type LinkState struct {
 	// IsLeaderBlamed is true if any poll has blamed the leader since the link began to lag.
 	IsLeaderBlamed bool   `json:"leader_blamed,omitempty"`
 	Outage         outage `json:"outage,omitzero"`
+	// Lagged is the last poll in which the link was lagging. The link is forgotten linkMemory later.
+	Lagged time.Time `json:"lagged,omitzero"`
+	// KeptUp is true if the follower was seen to keep up with other leaders during any such poll.
+	KeptUp bool `json:"kept_up,omitempty"`
 }
 
 func (l LinkState) link() cluster.Link { return cluster.Link{Leader: l.Leader, Follower: l.Follower} }
@@ -51,8 +55,8 @@ func (o *outage) observeReplication(now time.Time, trial time.Duration) {
 	}
 }
 
-// addViews adds the links that count for their leader, and those that are broken.
 func (ls *links) addViews(s *cluster.Snapshot) {
+	s.History.OnlyBehind = ls.onlyBehind(s)
 	s.History.IsLeaderBlamed = map[cluster.Link]bool{}
 	for _, l := range ls.sorted() {
 		s.History.IsLeaderBlamed[l.link()] = l.IsLeaderBlamed
@@ -62,25 +66,70 @@ func (ls *links) addViews(s *cluster.Snapshot) {
 	}
 }
 
+// onlyBehind returns the followers that have recently failed behind just one leader, while they kept up with others.
+// It leaves out the leaders that have a lagging or stalled follower now.
+func (ls *links) onlyBehind(s *cluster.Snapshot) map[int32]int32 {
+	leaders := map[int32]int32{}
+	isFailing := map[int32]bool{}
+	for link, l := range ls.all {
+		if l.KeptUp {
+			leaders[link.Follower] = link.Leader
+		}
+		if l.Lagged.Equal(s.Started) {
+			isFailing[link.Leader] = true
+		}
+	}
+	for link := range s.Replication.Stalled {
+		isFailing[link.Leader] = true
+	}
+	failed := slices.Collect(maps.Keys(ls.all))
+	for _, e := range s.History.ISREpisodes {
+		failed = append(failed, e.Link)
+		if e.Broker == e.Link.Leader {
+			delete(leaders, e.Broker)
+		}
+	}
+	for _, link := range failed {
+		if leaders[link.Follower] != link.Leader || isFailing[link.Leader] {
+			delete(leaders, link.Follower)
+		}
+	}
+	return leaders
+}
+
+// isExpired is also true for a time in the future, which means that the clock was wrong.
+func isExpired(at time.Time, s *cluster.Snapshot) bool {
+	age := s.Started.Sub(at)
+	return age < 0 || age >= linkMemory
+}
+
 func (ls *links) update(s *cluster.Snapshot) {
 	for link, l := range ls.all {
-		// A negative age means that the clock was wrong.
-		if age := s.Started.Sub(l.Outage.End); age < 0 || age >= linkMemory {
+		if isExpired(l.Outage.End, s) {
 			l.Outage = outage{}
-			ls.set(link, l)
 		}
+		if isExpired(l.Lagged, s) {
+			l.Lagged = time.Time{}
+			l.KeptUp = false
+		}
+		ls.set(link, l)
 	}
 	if s.Summary == nil || !s.Summary.StatesKnown || len(s.Summary.LaggingLinks)+len(ls.all) == 0 {
 		return
 	}
 	suspects := FindSuspects(s)
-	for link, r := range ls.read(s) {
+	readings, keepsUp := ls.read(s)
+	for link, r := range readings {
 		l := ls.all[link]
 		blamesLeader := suspects.blamesLeader(link)
 		blamesBroker := blamesLeader || slices.Contains(suspects.Followers, link.Follower)
 		isLagging := s.Summary.LaggingLinks[link] > 0
 		if blamesLeader || !isLagging {
 			l.IsLeaderBlamed = isLagging
+		}
+		if isLagging {
+			l.Lagged = s.Started
+			l.KeptUp = l.KeptUp || keepsUp[link.Follower] || slices.Contains(suspects.Leaders, link.Leader)
 		}
 		switch {
 		case r.isReplicating && !s.Replication.Stalled[link]:
@@ -105,16 +154,21 @@ type linkReading struct {
 	isReplicating bool
 }
 
-// read returns the links that are lagging or remembered.
-func (ls *links) read(s *cluster.Snapshot) map[cluster.Link]*linkReading {
-	readings := map[cluster.Link]*linkReading{}
+// read returns the links that are lagging or remembered, and the followers that replicate traffic on a link without lag.
+func (ls *links) read(s *cluster.Snapshot) (readings map[cluster.Link]*linkReading, keepsUp map[int32]bool) {
+	keepsUp = map[int32]bool{}
+	readings = map[cluster.Link]*linkReading{}
 	for _, link := range slices.AppendSeq(slices.Collect(maps.Keys(ls.all)), maps.Keys(s.Summary.LaggingLinks)) {
 		readings[link] = &linkReading{}
 	}
 	metadata, _ := s.Metadata.Get()
 	for t, p := range metadata.Partitions() {
+		hasTraffic := p.WriteRateKnown && p.WriteRate > 0
 		for _, id := range p.Replicas {
 			link := cluster.Link{Leader: p.Leader, Follower: id}
+			if hasTraffic && id != p.Leader && p.InISR(id) && s.Summary.LaggingLinks[link] == 0 {
+				keepsUp[id] = true
+			}
 			r := readings[link]
 			if r == nil {
 				continue
@@ -123,17 +177,17 @@ func (ls *links) read(s *cluster.Snapshot) map[cluster.Link]*linkReading {
 			switch name := cluster.NameOf(t, p); {
 			case !p.InISR(id):
 				r.lagging = name
-			case p.WriteRateKnown && p.WriteRate > 0, name == ls.all[link].Outage.Partition:
+			case hasTraffic, name == ls.all[link].Outage.Partition:
 				r.isReplicating = true
 			}
 		}
 	}
-	return readings
+	return readings, keepsUp
 }
 
 // set stores the state of a link, or forgets the link if there is nothing to remember.
 func (ls *links) set(link cluster.Link, l LinkState) {
-	if !l.IsLeaderBlamed && l.Outage.Start.IsZero() {
+	if !l.IsLeaderBlamed && l.Outage.Start.IsZero() && l.Lagged.IsZero() {
 		delete(ls.all, link)
 		return
 	}
