@@ -10,7 +10,7 @@ import (
 	"github.com/evenkeel/evenkeel/exporter/report"
 	"github.com/evenkeel/evenkeel/exporter/watch"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/rebalance"
+	"github.com/evenkeel/evenkeel/internal/requests"
 )
 
 // commandsPath is where the web server has the routes of the control socket.
@@ -56,7 +56,7 @@ func (e *Exporter) serveState(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, err.Error(), http.StatusBadRequest)
 		return
 	}
-	if _, err := rebalance.RequestsOf(watcher.Rebalancer).Refresh(r.Context()); err != nil {
+	if _, err := requests.Of(watcher.Requests).Refresh(r.Context()); err != nil {
 		http.Error(w, fmt.Sprintf("cluster %s: %s", watcher.Config.Name, err), statusOf(r, err))
 		return
 	}
@@ -73,7 +73,7 @@ func (e *Exporter) serveWithdraw(w http.ResponseWriter, r *http.Request) {
 	watcher, _ := e.execute(w, r, func(watcher *watch.Watcher) (result string, err error) {
 		ctx, cancel := context.WithTimeout(r.Context(), commandTimeout)
 		defer cancel()
-		found, err = rebalance.RequestsOf(watcher.Rebalancer).Withdraw(ctx, r.FormValue("id"))
+		found, err = requests.Of(watcher.Requests).Withdraw(ctx, r.FormValue("id"))
 		if found {
 			result = "announcement withdrawn"
 		}

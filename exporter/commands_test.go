@@ -29,7 +29,6 @@ import (
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/problems"
 	"github.com/evenkeel/evenkeel/internal/project"
-	"github.com/evenkeel/evenkeel/internal/rebalance"
 	"github.com/evenkeel/evenkeel/internal/requests"
 	"github.com/evenkeel/evenkeel/internal/simulation"
 	"github.com/evenkeel/evenkeel/internal/tracking"
@@ -287,7 +286,7 @@ func maintain(t *testing.T, cfg *config.Config, opts report.MaintenanceOptions) 
 }
 
 func announced(e *Exporter) int {
-	return len(rebalance.RequestsOf(e.currentWatchers()[0].Rebalancer).Known().Maintenance)
+	return len(requests.Of(e.currentWatchers()[0].Requests).Known().Maintenance)
 }
 
 func TestInstancesWithoutLock(t *testing.T) {

@@ -12,7 +12,6 @@ import (
 	"github.com/evenkeel/evenkeel/exporter/report"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
-	"github.com/evenkeel/evenkeel/internal/rebalance"
 	"github.com/evenkeel/evenkeel/internal/requests"
 )
 
@@ -86,7 +85,7 @@ func TestMaintenanceCommand(t *testing.T) {
 		if got, err := report.Maintain(t.Context(), e.cfg, c.opts); got != c.want {
 			t.Errorf("%s: got %s and %v, want %s; output: %s", c.name, got, err, c.want, c.opts.Out)
 		}
-		if got := rebalance.RequestsOf(e.currentWatchers()[0].Rebalancer).Known().Maintenance; len(got) != c.announcements {
+		if got := requests.Of(e.currentWatchers()[0].Requests).Known().Maintenance; len(got) != c.announcements {
 			t.Errorf("%s: the maintenance is %v", c.name, got)
 		}
 	}

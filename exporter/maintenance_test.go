@@ -16,7 +16,6 @@ import (
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/fakenet"
 	"github.com/evenkeel/evenkeel/internal/nodes"
-	"github.com/evenkeel/evenkeel/internal/rebalance"
 	"github.com/evenkeel/evenkeel/internal/requests"
 	"github.com/evenkeel/evenkeel/internal/security"
 	"github.com/evenkeel/evenkeel/internal/simulation"
@@ -136,9 +135,9 @@ func TestDoneNeedsAllInstances(t *testing.T) {
 		time.Sleep(time.Minute)
 		// This instance has started too late to know that the broker has kept running.
 		late := monitor(s.T, s.sim, config.Shard{}, withAdminAPI)
-		manager := rebalance.RequestsOf(late.currentWatchers()[0].Rebalancer)
+		manager := requests.Of(late.currentWatchers()[0].Requests)
 		if _, err := manager.Update(s.Context(), func(state *requests.State) error {
-			state.Maintenance = maps.Clone(rebalance.RequestsOf(s.instance.currentWatchers()[0].Rebalancer).Known().Maintenance)
+			state.Maintenance = maps.Clone(requests.Of(s.instance.currentWatchers()[0].Requests).Known().Maintenance)
 			return nil
 		}); err != nil {
 			s.Fatal(err)
@@ -199,7 +198,7 @@ func TestAnnouncementOf060(t *testing.T) {
 func TestRestartCheckSeesOtherInstancesMaintenance(t *testing.T) {
 	runScript(t, func(s script) {
 		// Another instance changes the store, which this one only reads after a poll.
-		manager := rebalance.RequestsOf(s.instance.currentWatchers()[0].Rebalancer)
+		manager := requests.Of(s.instance.currentWatchers()[0].Requests)
 		synctest.Wait()
 		stored, _ := manager.Load(s.Context())
 		stored.Maintenance = map[string]requests.Entry{"2": {Since: time.Now(), Until: time.Now().Add(time.Hour)}}

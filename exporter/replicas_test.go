@@ -23,7 +23,6 @@ import (
 	"github.com/evenkeel/evenkeel/internal/fakenet"
 	"github.com/evenkeel/evenkeel/internal/kafka"
 	"github.com/evenkeel/evenkeel/internal/nodes"
-	"github.com/evenkeel/evenkeel/internal/rebalance"
 	"github.com/evenkeel/evenkeel/internal/requests"
 )
 
@@ -32,7 +31,7 @@ func forAnHour(id int32) report.MaintenanceOptions {
 }
 
 func requestsOf(e *Exporter) *requests.Manager {
-	return rebalance.RequestsOf(e.currentWatchers()[0].Rebalancer)
+	return requests.Of(e.currentWatchers()[0].Requests)
 }
 
 func (s script) addInstance() *Exporter { return monitor(s.T, s.sim, config.Shard{}, withAdminAPI) }

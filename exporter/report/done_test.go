@@ -122,7 +122,8 @@ func TestDoneWithoutInstance(t *testing.T) {
 				t.Fatal(err)
 			}
 			t.Cleanup(p.close)
-			p.runner = rebalance.NewRunner(rebalance.Options{Store: store, Journal: p.runner.Journal, Policy: rebalance.Policy{MaxAge: time.Minute}})
+			p.requests = requests.NewManager(store, nil, nil)
+			p.runner = rebalance.NewRunner(rebalance.Options{Journal: p.runner.Journal, Policy: rebalance.Policy{MaxAge: time.Minute}}, p.requests)
 			return p
 		}
 		isBlocked := func() bool {

@@ -13,7 +13,6 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
-	"github.com/evenkeel/evenkeel/internal/rebalance"
 	"github.com/evenkeel/evenkeel/internal/requests"
 	"github.com/evenkeel/evenkeel/internal/timeouts"
 )
@@ -51,7 +50,7 @@ type maintenanceRequest struct {
 func (a maintenanceRequest) isChecked() bool { return a.For > 0 && !a.Force }
 
 // record repeats the restart check on a new snapshot, and records the maintenance unless other maintenance was faster.
-func (a maintenanceRequest) record(ctx context.Context, runner *rebalance.Runner, s *cluster.Snapshot) (string, error) {
+func (a maintenanceRequest) record(ctx context.Context, manager *requests.Manager, s *cluster.Snapshot) (string, error) {
 	nodes, err := a.Nodes.names(s, a.For == 0)
 	if err == nil && a.For > 0 {
 		err = checkSharedNames(s, a.Nodes.resolve(s).Servers)
@@ -66,7 +65,7 @@ func (a maintenanceRequest) record(ctx context.Context, runner *rebalance.Runner
 	ctx, cancel := context.WithTimeout(ctx, commandTimeout)
 	defer cancel()
 	a.By = cmp.Or(a.By, unknownUser)
-	return rebalance.RequestsOf(runner).Announce(ctx, s, nodes, a.Maintenance)
+	return manager.Announce(ctx, s, nodes, a.Maintenance)
 }
 
 // Maintain runs the restart check for some nodes, and announces their maintenance if it says yes. It returns Healthy if

@@ -32,10 +32,11 @@ type process struct {
 	connector poll.Connector
 
 	// open sets the following fields. The lock is nil if there are no other instances.
-	saved  state.Cluster
-	poller *poll.Poller
-	runner *rebalance.Runner
-	lock   watch.Lock
+	saved    state.Cluster
+	poller   *poll.Poller
+	requests *requests.Manager
+	runner   *rebalance.Runner
+	lock     watch.Lock
 
 	// readsStore is false if a restart check could only read the maintenance by joining the group of the instances.
 	readsStore bool
@@ -65,7 +66,7 @@ func (p *process) open() error {
 	p.poller.Orders = func() requests.State {
 		s := *stored
 		// Elections wait until a poll knows what was reported done.
-		if finished := p.finished(); finished != nil {
+		if finished := p.requests.Known().Finished; finished != nil {
 			s.Finished = finished
 		}
 		return s
@@ -83,13 +84,10 @@ func (p *process) open() error {
 	// The configured mode is for the server.
 	opts.Policy.Mode = config.ModeOff
 	p.lock = watch.UseLock(&opts, p.poller, p.config.Rebalance.LockPath, watch.StateFile{})
-	p.runner = rebalance.NewRunner(opts)
+	p.requests = requests.NewManager(opts.Store, nil, nil)
+	p.runner = rebalance.NewRunner(opts, p.requests)
 	p.readsStore = p.config.ZooKeeper != nil && p.lock != nil
 	return nil
-}
-
-func (p *process) finished() map[string]requests.Entry {
-	return rebalance.RequestsOf(p.runner).Known().Finished
 }
 
 func (p *process) close() {
@@ -158,7 +156,7 @@ func (p *process) readMaintenance(ctx context.Context) error {
 	if !p.readsStore {
 		return nil
 	}
-	stored, err := rebalance.RequestsOf(p.runner).Refresh(ctx)
+	stored, err := p.requests.Refresh(ctx)
 	if err == nil {
 		p.saved.Rebalance.State = stored
 	}
@@ -200,13 +198,13 @@ func (p *process) plan(ctx context.Context, m rebalance.Manual) (d rebalance.Dec
 		return d, err
 	}
 	for range maxPlanPolls {
-		polledWith := len(p.finished())
+		polledWith := len(p.requests.Known().Finished)
 		if err := p.reach(ctx); err != nil {
 			return d, err
 		}
 		d = p.runner.Plan(ctx, m)
 		// The plan has read the state, which the first poll did not have.
-		if d.Known() && len(p.finished()) == polledWith {
+		if d.Known() && len(p.requests.Known().Finished) == polledWith {
 			break
 		}
 	}
@@ -266,7 +264,7 @@ func (p *process) prepareAnnouncement(ctx context.Context, _ bool) error {
 		return err
 	}
 	p.readsStore = true
-	_, err := rebalance.RequestsOf(p.runner).Refresh(ctx)
+	_, err := p.requests.Refresh(ctx)
 	return err
 }
 
@@ -279,7 +277,7 @@ func (p *process) announce(ctx context.Context, a maintenanceRequest) (string, e
 	if err := p.prepareAnnouncement(ctx, a.Hold); err != nil {
 		return "", err
 	}
-	result, err := a.record(ctx, p.runner, s)
+	result, err := a.record(ctx, p.requests, s)
 	// ZooKeeper does not show whether an instance is running.
 	if _, isGroup := p.lock.(*kafka.GroupLock); !isGroup && a.For > 0 && !a.Hold {
 		result += "; warning: no evenkeel is running on this host, and unless one runs elsewhere, you have to end the maintenance with --done or --for=0s"
@@ -290,7 +288,7 @@ func (p *process) announce(ctx context.Context, a maintenanceRequest) (string, e
 func (p *process) withdraw(ctx context.Context, a maintenanceRequest) error {
 	ctx, cancel := context.WithTimeout(ctx, commandTimeout)
 	defer cancel()
-	_, err := rebalance.RequestsOf(p.runner).Withdraw(ctx, a.ID)
+	_, err := p.requests.Withdraw(ctx, a.ID)
 	return err
 }
 
@@ -305,7 +303,7 @@ func (p *process) finish(ctx context.Context, q doneRequest) (*doneAnswer, error
 		// The node that is restarting may be the only one that this process knows.
 		return &doneAnswer{Reason: err.Error()}, nil
 	default:
-		return q.answer(ctx, rebalance.RequestsOf(p.runner), p.poll)
+		return q.answer(ctx, p.requests, p.poll)
 	}
 }
 

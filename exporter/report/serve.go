@@ -18,6 +18,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/encodings"
 	"github.com/evenkeel/evenkeel/internal/rebalance"
+	"github.com/evenkeel/evenkeel/internal/requests"
 	"github.com/evenkeel/evenkeel/internal/timeouts"
 )
 
@@ -168,7 +169,7 @@ func answerRestart(w http.ResponseWriter, r *http.Request, watcher *watch.Watche
 		}
 		// Another instance may have just recorded maintenance.
 		var isOutdated bool
-		isOutdated, storeErr = rebalance.RequestsOf(watcher.Rebalancer).MissesMaintenance(ctx, s)
+		isOutdated, storeErr = requests.Of(watcher.Requests).MissesMaintenance(ctx, s)
 		if isOutdated {
 			return poll(time.Now())
 		}
@@ -261,7 +262,7 @@ func Announce(r *http.Request, watcher *watch.Watcher, user string) (string, err
 	if err != nil {
 		return "", fmt.Errorf("poll the cluster: %w", err)
 	}
-	result, err := a.record(ctx, watcher.Rebalancer, s)
+	result, err := a.record(ctx, requests.Of(watcher.Requests), s)
 	if err == nil {
 		// The maintenance is recorded, whatever happens to this poll.
 		_, _ = watcher.PollNow(ctx)
@@ -277,7 +278,7 @@ func Finish(r *http.Request, watcher *watch.Watcher, user string) (answer any, r
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), commandTimeout+2*watch.MaxAge(watcher.Config.Poll))
 	defer cancel()
-	a, err := q.answer(ctx, rebalance.RequestsOf(watcher.Rebalancer), watcher.PollNow)
+	a, err := q.answer(ctx, requests.Of(watcher.Requests), watcher.PollNow)
 	if err != nil {
 		return nil, "", err
 	}

@@ -21,7 +21,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/zookeeper"
 )
 
-// useRebalancer sets the rebalancer and its lock.
+// useRebalancer sets the requests, the rebalancer and their lock.
 func (w *Watcher) useRebalancer() {
 	// The journal outlives this watcher, so its function must not refer to w.
 	name := w.Config.Name
@@ -62,7 +62,9 @@ func (w *Watcher) useRebalancer() {
 	if _, isGroup := w.lock.(*kafka.GroupLock); isGroup && !w.sharesThroughGroup() {
 		opts.Store = kept.newStore()
 	}
-	w.Rebalancer = rebalance.NewRunner(opts)
+	manager := requests.NewManager(opts.Store, opts.Maintenance, opts.Record)
+	w.Requests = (*requests.Handle)(manager)
+	w.Rebalancer = rebalance.NewRunner(opts, manager)
 }
 
 func (w *Watcher) sharesThroughGroup() bool {
@@ -82,7 +84,7 @@ func (w *Watcher) readSharedState(ctx context.Context, first *cluster.Snapshot) 
 	ctx, cancel := context.WithTimeout(ctx, w.Config.Poll.Timeout)
 	defer cancel()
 	// After an error, the poll shows why the state is not shared.
-	_, _ = rebalance.RequestsOf(w.Rebalancer).Refresh(ctx)
+	_, _ = requests.Of(w.Requests).Refresh(ctx)
 }
 
 // SharedStore names the znode or group through which an instance shares its pauses, exclusions and maintenance. If there

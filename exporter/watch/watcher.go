@@ -24,6 +24,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/metrics"
 	"github.com/evenkeel/evenkeel/internal/probe"
 	"github.com/evenkeel/evenkeel/internal/rebalance"
+	"github.com/evenkeel/evenkeel/internal/requests"
 )
 
 // Alerts evaluates alerting rules after each poll.
@@ -46,6 +47,8 @@ type Watcher struct {
 	Config     config.Cluster
 	Rebalancer *rebalance.Runner // nil if another shard runs the elections
 	History    *history.History  // of the last hours
+	// Requests has the pauses, exclusions and maintenance. It is nil if another shard has them.
+	Requests *requests.Handle
 	// Components returns a new map with the state of the components that all clusters share. It may be nil.
 	Components func() cluster.ComponentErrors
 
@@ -58,9 +61,9 @@ type Watcher struct {
 	alerts     Alerts
 	state      *state.File
 	log        *slog.Logger
-	events     chan cluster.Trigger          // start a poll
-	requests   chan chan<- *cluster.Snapshot // from PollNow
-	connected  bool                          // the first successful poll was logged
+	events     chan cluster.Trigger // start a poll
+	pollNow    chan chan<- *cluster.Snapshot
+	connected  bool // the first successful poll was logged
 	current    atomic.Pointer[Published]
 	complete   atomic.Pointer[cluster.Snapshot] // see LastComplete
 	lastPoll   atomic.Pointer[time.Time]        // end of the last poll that succeeded, or the start
@@ -102,7 +105,7 @@ func New(cfg config.Cluster, file *state.File, encoder *metrics.Encoder, alerts 
 		log:        log,
 		state:      file,
 		events:     make(chan cluster.Trigger, 1),
-		requests:   make(chan chan<- *cluster.Snapshot),
+		pollNow:    make(chan chan<- *cluster.Snapshot),
 		changes:    make(chan func()),
 		done:       make(chan struct{}),
 	}
@@ -245,7 +248,7 @@ func (w *Watcher) Healthy(now time.Time) error {
 func (w *Watcher) PollNow(ctx context.Context) (*cluster.Snapshot, error) {
 	response := make(chan *cluster.Snapshot, 1)
 	select {
-	case w.requests <- response:
+	case w.pollNow <- response:
 	case <-w.done:
 		return nil, ErrStopped
 	case <-ctx.Done():
@@ -277,7 +280,7 @@ func (w *Watcher) wait(ctx context.Context, scheduler *pollScheduler) (trigger c
 				w.startAnalysis()
 			}
 			change()
-		case request := <-w.requests:
+		case request := <-w.pollNow:
 			return cluster.TriggerRun, request, true
 		case <-time.After(time.Until(due)):
 			return trigger, nil, ctx.Err() == nil

@@ -27,10 +27,8 @@ func TestEventsReachOtherInstances(t *testing.T) {
 			}
 		}
 		var got []string
-		other := NewRunner(Options{
-			Policy: quick(config.ModeDryRun), Store: shared.store(), Journal: NewJournal(nil, nil), Log: slog.New(slog.DiscardHandler),
-			Record: func(_ time.Time, text string) { got = append(got, text) },
-		})
+		manager := requests.NewManager(shared.store(), nil, func(_ time.Time, text string) { got = append(got, text) })
+		other := NewRunner(Options{Policy: quick(config.ModeDryRun), Journal: NewJournal(nil, nil), Log: slog.New(slog.DiscardHandler)}, manager)
 		other.turn(t.Context())
 		want := []string{
 			"evenkeel elected 3 leaders on broker 0", "Elections paused by ann: migration", "Elections resumed",

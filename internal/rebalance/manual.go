@@ -10,9 +10,6 @@ import (
 	"github.com/evenkeel/evenkeel/internal/requests"
 )
 
-// RequestsOf returns the pauses, exclusions and maintenance that a runner obeys.
-func RequestsOf(r *Runner) *requests.Manager { return r.requests }
-
 // Execute executes a command and returns its result in words.
 func (r *Runner) Execute(ctx context.Context, c requests.Command) (result string, err error) {
 	result, err = r.requests.Execute(ctx, c)

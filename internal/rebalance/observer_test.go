@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/requests"
 )
 
 // TestObserver checks what interrupts the time for which a replica has been ready.
@@ -71,7 +72,7 @@ func TestSeedFromRegistrations(t *testing.T) {
 	if d := s.decide(); len(d.Plan()) != 4 {
 		t.Errorf("after: %+v", d)
 	}
-	r := NewRunner(Options{Journal: NewJournal(nil, nil)})
+	r := NewRunner(Options{Journal: NewJournal(nil, nil)}, requests.NewManager(nil, nil, nil))
 	r.Observe(s.snapshot(s.now))
 	r.Observe(&cluster.Snapshot{}) // unreadable
 	r.SeedFromRegistrations()

@@ -85,9 +85,9 @@ func TestOutlookOfStandby(t *testing.T) {
 		shared := newAgreed()
 		shared.leader = "a"
 		r := NewRunner(Options{
-			Policy: quick(config.ModeAuto), Lock: &member{agreed: shared, self: "b"}, Store: shared.store(),
+			Policy: quick(config.ModeAuto), Lock: &member{agreed: shared, self: "b"},
 			Journal: NewJournal(nil, nil), Log: slog.New(slog.DiscardHandler),
-		})
+		}, requests.NewManager(shared.store(), nil, nil))
 		r.Observe(g.snapshot())
 		r.turn(t.Context())
 		if _, err := r.Execute(t.Context(), requests.Command{Action: requests.Pause}); err != nil {

@@ -68,10 +68,10 @@ type Options struct {
 	// CheckAccess returns an error if a permission for elections is missing. May be nil.
 	CheckAccess func(ctx context.Context, s *cluster.Snapshot) error
 	Lock        Locker // nil if this is the only instance
-	Store       *requests.Store
 	Journal     *Journal
 	Log         *slog.Logger
-	// Maintenance applies until the state has been read.
+	// Store and Maintenance are for [requests.NewManager]. The runner does not read them.
+	Store       *requests.Store
 	Maintenance map[string]requests.Entry
 	// Record adds an event to the history. It is called repeatedly with the same event, and may be nil.
 	Record func(at time.Time, text string)
@@ -102,18 +102,18 @@ type Runner struct {
 	lastMemory Memory
 }
 
-// NewRunner returns a runner. It does nothing until Serve is called.
-func NewRunner(opts Options) *Runner {
+// NewRunner returns a runner that obeys the requests of a manager. It does nothing until Serve is called.
+func NewRunner(opts Options, manager *requests.Manager) *Runner {
 	r := &Runner{
 		Journal:  opts.Journal,
 		opts:     opts,
+		requests: manager,
 		log:      opts.Log,
 		polled:   make(chan struct{}, 1),
 		idle:     make(chan struct{}, 1),
 		observer: NewObserver(opts.Policy.MaxAge),
 		status:   newStatus(opts.Policy.Mode),
 	}
-	r.requests = requests.NewManager(opts.Store, opts.Maintenance, r.record)
 	r.observer.recorded = opts.Journal.lastDryRun()
 	r.idle <- struct{}{}
 	r.ctx, r.cancel = context.WithCancel(context.Background())

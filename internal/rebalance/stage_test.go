@@ -179,8 +179,9 @@ func quick(mode config.Mode) Policy {
 // start has a runner serve, and polls each 15 s, until it is stopped or the test ends.
 func (g *stage) start(p Policy, lock Locker, store *requests.Store, journal *Journal) *play {
 	out := &play{stage: g, log: &strings.Builder{}, journal: journal}
+	record := func(at time.Time, text string) { out.record([]requests.Event{{At: at, Text: text}}) }
 	out.Runner = NewRunner(Options{
-		Cluster: "c", Policy: p, Elect: g.elect, Lock: lock, Store: store, Journal: journal,
+		Cluster: "c", Policy: p, Elect: g.elect, Lock: lock, Journal: journal,
 		Log: slog.New(slog.NewTextHandler(out.log, nil)), CheckAccess: g.checkAccess,
 		Poll: func(ctx context.Context) (*cluster.Snapshot, error) {
 			if g.pollErr != nil {
@@ -190,7 +191,7 @@ func (g *stage) start(p Policy, lock Locker, store *requests.Store, journal *Jou
 			out.Observe(s)
 			return s, ctx.Err()
 		},
-	})
+	}, requests.NewManager(store, nil, record))
 	ctx, cancel := context.WithCancel(g.t.Context())
 	var wg sync.WaitGroup
 	wg.Go(func() { out.Serve(ctx) })

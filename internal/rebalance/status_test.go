@@ -8,10 +8,11 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/requests"
 )
 
 func TestBlockedMetrics(t *testing.T) {
-	r := NewRunner(Options{Policy: standardPolicy(), Journal: NewJournal(nil, nil)})
+	r := NewRunner(Options{Policy: standardPolicy(), Journal: NewJournal(nil, nil)}, requests.NewManager(nil, nil, nil))
 	r.status = newStatus(config.ModeAuto)
 	r.status.Decision = Decision{
 		At:      time.Now(),

@@ -27,7 +27,7 @@ const (
 // Manager reads and changes the state of one cluster. It is safe for concurrent use.
 type Manager struct {
 	store     *Store
-	record    func([]Event)
+	record    func(at time.Time, text string)
 	commanded chan struct{}
 
 	mu sync.Mutex
@@ -37,9 +37,15 @@ type Manager struct {
 	attempts []attempt
 }
 
+// Handle is a manager without its methods, which an exported field would promise to other modules.
+type Handle Manager
+
+// Of returns the manager behind a handle.
+func Of(h *Handle) *Manager { return (*Manager)(h) }
+
 // NewManager returns a manager. The maintenance applies until the state has been read. Record adds events to the
 // history; it is called repeatedly with the same events, and may be nil.
-func NewManager(store *Store, maintenance map[string]Entry, record func([]Event)) *Manager {
+func NewManager(store *Store, maintenance map[string]Entry, record func(at time.Time, text string)) *Manager {
 	m := &Manager{store: store, record: record, commanded: make(chan struct{}, 1), known: State{Maintenance: maintenance}}
 	if store != nil {
 		store.notify = m.receive
@@ -77,7 +83,9 @@ func (m *Manager) publish(s State) {
 	}
 	m.mu.Unlock()
 	if m.record != nil {
-		m.record(s.Events)
+		for _, e := range s.Events {
+			m.record(e.At, e.Text)
+		}
 	}
 }
 

@@ -9,7 +9,6 @@ import (
 
 	commands "github.com/evenkeel/evenkeel/exporter/report"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/rebalance"
 	"github.com/evenkeel/evenkeel/internal/requests"
 )
 
@@ -164,7 +163,7 @@ func (l *life) informTwin(nodes []node, opts commands.MaintenanceOptions, until 
 	}
 	w := watcherOf(l.twin.exporter)
 	published, _ := w.Current(time.Now())
-	manager := rebalance.RequestsOf(w.Rebalancer)
+	manager := requests.Of(w.Requests)
 	var err error
 	if opts.Done {
 		_, err = manager.Finish(l.t.Context(), published.Snapshot, names, "ann", func(*cluster.Snapshot, string) error { return nil })
