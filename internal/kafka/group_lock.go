@@ -270,17 +270,27 @@ func (l *GroupLock) Load(ctx context.Context) (data []byte, version int32, err e
 func (l *GroupLock) Store(ctx context.Context, data []byte, version int32) (newVersion int32, err error) {
 	proposed := lockState{Version: l.nextVersion(version), Data: bytes.Clone(data)}
 	stored := false
+	var before *lockState
+	var generation int32
 	err = l.propose(ctx, l.awaitState, func() error {
 		if l.assigned.Version != version {
 			return cluster.ErrStale
 		}
+		before = new(l.assigned.lockState)
 		l.assigned.lockState = proposed
+		generation = l.gen
 		return nil
 	}, func() {
 		stored = l.assigned.Version == proposed.Version && bytes.Equal(l.assigned.Data, proposed.Data)
 	})
 	switch {
 	case err != nil:
+		// Otherwise every later attempt to join would propose the change again.
+		l.change(func() {
+			if before != nil && l.gen == generation {
+				l.assigned.lockState = *before
+			}
+		})
 		return version, err
 	case !stored: // another member stored the same version
 		return version, cluster.ErrStale

@@ -7,12 +7,16 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"github.com/IBM/sarama"
+	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/evenkeel/evenkeel/internal/fakenet"
 )
 
 // TestGroupLockAssign checks what the leader decides from what the members want and know.
@@ -232,4 +236,32 @@ func TestOptionalGroupKeepsChangeDuringJoin(t *testing.T) {
 	if string(l.assigned.Data) != "ab" || l.assigned.Version <= 7 || len(l.rejoin) == 0 || Refusal(l) != nil {
 		t.Errorf("state %v, %d requests to join again, refusal %v", l.assigned.lockState, len(l.rejoin), Refusal(l))
 	}
+}
+
+// A broker that has just started may lack the offsets topic, while other instances are using the group.
+func TestOptionalGroupRemembersOffsetsTopic(t *testing.T) {
+	fakenet.Test(t, func(t *testing.T) {
+		fake, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.ListenFn(fakenet.Listen))
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer fake.Close()
+		node := Node{Addr: fake.ListenAddrs()[0], Registration: 5}
+		var hasTopic atomic.Bool
+		l := NewGroupLock(NewClient(Options{Dial: fakenet.Dial}), GroupLockOptions{
+			Group: "g", IsOptional: true, Version: -1,
+			Coordinator: func(string) (Node, bool, error) { return node, hasTopic.Load(), nil },
+		})
+		defer l.Close()
+		for i, want := range []error{nil, nil, errNoOffsetsTopic} {
+			hasTopic.Store(i == 1)
+			time.Sleep(time.Minute)
+			ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+			_, version, _ := l.Load(ctx)
+			if _, err := l.Store(ctx, []byte("a"), version); !errors.Is(err, want) {
+				t.Errorf("step %d: got %v, want %v", i, err, want)
+			}
+			cancel()
+		}
+	})
 }
