@@ -56,9 +56,12 @@ func (e *Exporter) serveState(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, err.Error(), http.StatusBadRequest)
 		return
 	}
-	if _, err := requests.Of(watcher.Requests).Refresh(r.Context()); err != nil {
-		http.Error(w, fmt.Sprintf("cluster %s: %s", watcher.Config.Name, err), statusOf(r, err))
-		return
+	// Forced maintenance does not need the stored state.
+	if r.FormValue("force") != "true" {
+		if _, err := requests.Of(watcher.Requests).Refresh(r.Context()); err != nil {
+			http.Error(w, fmt.Sprintf("cluster %s: %s", watcher.Config.Name, err), statusOf(r, err))
+			return
+		}
 	}
 	api.WriteJSON(w, map[string]bool{"holds": true})
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"slices"
 	"strings"
 
 	"github.com/evenkeel/evenkeel/internal/config"
@@ -32,7 +33,8 @@ func Execute(ctx context.Context, cfg *config.Config, name string, command reque
 	sources, missing := all.firstShards()
 	hasMoreStores := len(onePerStore(sources)) > len(onePerStore(first))
 	mayBeMisdirected := err != nil && len(all.clusters[0].sources) > len(first)
-	if hasMoreStores || mayBeMisdirected {
+	missesReplicas := slices.ContainsFunc(first, hasPending) && len(sources) > len(first)
+	if hasMoreStores || mayBeMisdirected || missesReplicas {
 		result, err = sendToAll(sources, send)
 	}
 	return result, errors.Join(missing, err)

@@ -42,6 +42,8 @@ type instance struct {
 	isOneOfSeveral bool
 	// hasSearched is true once the search for replicas has begun, which may use up a proxy's rate limit.
 	hasSearched bool
+	// hasPending is true once a response has had the [PendingHeader].
+	hasPending bool
 }
 
 // monitoredCluster is what an instance says about one of its clusters before the first question.
@@ -152,9 +154,10 @@ func (i *instance) execute(ctx context.Context, c requests.Command) (string, err
 	return i.command(ctx, request{path: string(c.Action), query: query, timeout: commandTimeout})
 }
 
-func (i *instance) prepareAnnouncement(ctx context.Context, isHeld bool) error {
-	text, err := i.send(ctx, request{method: http.MethodPost, path: "state", timeout: commandTimeout})
-	if err != nil || !isHeld {
+func (i *instance) prepareAnnouncement(ctx context.Context, o MaintenanceOptions) error {
+	query := url.Values{"force": {strconv.FormatBool(o.Force)}}
+	text, err := i.send(ctx, request{method: http.MethodPost, path: "state", query: query, timeout: commandTimeout})
+	if err != nil || !o.Hold {
 		return err
 	}
 	var supported struct {

@@ -118,6 +118,9 @@ func (i *instance) sendOnce(ctx context.Context, r request) ([]byte, error) {
 	if response.StatusCode != http.StatusOK {
 		return nil, fmt.Errorf("%s: %w", i.name, statusError(response, text))
 	}
+	if response.Header.Get(PendingHeader) != "" {
+		i.hasPending = true
+	}
 	return text, nil
 }
 

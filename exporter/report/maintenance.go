@@ -104,7 +104,7 @@ const quickTries = 3
 func (o MaintenanceOptions) maintain(ctx context.Context, sources []source) (cluster.Verdict, error) {
 	// Nobody should wait for a yes that cannot be recorded.
 	for _, s := range sources {
-		if err := s.prepareAnnouncement(ctx, o.Hold); err != nil {
+		if err := s.prepareAnnouncement(ctx, o); err != nil {
 			return cluster.Unknown, err
 		}
 	}
@@ -142,7 +142,17 @@ func (o MaintenanceOptions) checkAndAnnounce(ctx context.Context, sources []sour
 		}
 		a.Checked = answer.Maintenance
 	}
-	results, err := o.announce(ctx, onePerStore(sources), a)
+	writers := onePerStore(sources)
+	results, err := o.announce(ctx, writers, a)
+	if a.Force && slices.ContainsFunc(writers, hasPending) {
+		for _, s := range sources {
+			if !slices.Contains(writers, s) {
+				more, failure := o.announce(ctx, []source{s}, a)
+				results = append(results, more...)
+				err = errors.Join(err, failure)
+			}
+		}
+	}
 	for _, result := range results {
 		fmt.Fprintln(o.Out, result)
 	}

@@ -257,7 +257,7 @@ func (p *process) execute(ctx context.Context, c requests.Command) (string, erro
 	return fmt.Sprintf("cluster %s: %s", p.config.Name, result), err
 }
 
-func (p *process) prepareAnnouncement(ctx context.Context, _ bool) error {
+func (p *process) prepareAnnouncement(ctx context.Context, _ MaintenanceOptions) error {
 	ctx, cancel := context.WithTimeout(ctx, commandTimeout+p.config.Poll.Timeout)
 	defer cancel()
 	if err := p.findInstances(ctx); err != nil {
@@ -274,7 +274,7 @@ func (p *process) announce(ctx context.Context, a maintenanceRequest) (string, e
 		return "", err
 	}
 	// The instances may have stopped while the command was waiting.
-	if err := p.prepareAnnouncement(ctx, a.Hold); err != nil {
+	if err := p.prepareAnnouncement(ctx, MaintenanceOptions{}); err != nil {
 		return "", err
 	}
 	result, err := a.record(ctx, p.requests, s)
@@ -296,7 +296,7 @@ func (p *process) finish(ctx context.Context, q doneRequest) (*doneAnswer, error
 	if err := p.open(); err != nil {
 		return nil, err
 	}
-	switch err := p.prepareAnnouncement(ctx, true); {
+	switch err := p.prepareAnnouncement(ctx, MaintenanceOptions{}); {
 	case errors.Is(err, errNoInstance):
 		return nil, err
 	case err != nil:

@@ -21,6 +21,8 @@ import (
 const (
 	InstanceHeader  = "Evenkeel-Instance"
 	recipientHeader = "Evenkeel-Recipient"
+	// PendingHeader marks the response to a command that the instance could not share yet.
+	PendingHeader = "Evenkeel-Pending"
 	// searchRequests miss the second of two replicas in one of 2,048 searches, if the load balancer chooses at random.
 	searchRequests = 11
 	// searchTimeout allows for a proxy that lets a request through every few seconds.
@@ -183,6 +185,12 @@ func checkShared(url string, found []monitoredCluster) error {
 	slices.Sort(descriptions)
 	return fmt.Errorf("%s %w (%s): start them with --state.share and the same rebalance.lock_path, or name each with its own --url",
 		url, errNotShared, strings.Join(descriptions, "; "))
+}
+
+// hasPending reports whether a source could not share a command, which each replica must then get for itself.
+func hasPending(s source) bool {
+	i, isInstance := s.(*instance)
+	return isInstance && i.hasPending
 }
 
 // onePerStore returns one source for each state. Every command gets the states in the same order, so that of two commands

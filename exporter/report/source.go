@@ -34,7 +34,7 @@ type source interface {
 	elect(ctx context.Context, m rebalance.Manual, d rebalance.Decision) (*rebalance.Run, error)
 	execute(ctx context.Context, c requests.Command) (result string, err error)
 	// prepareAnnouncement returns an error if maintenance could not be recorded.
-	prepareAnnouncement(ctx context.Context, isHeld bool) error
+	prepareAnnouncement(ctx context.Context, o MaintenanceOptions) error
 	announce(ctx context.Context, a maintenanceRequest) (result string, err error)
 	withdraw(ctx context.Context, a maintenanceRequest) error
 	finish(ctx context.Context, q doneRequest) (*doneAnswer, error)

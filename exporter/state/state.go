@@ -54,6 +54,8 @@ type Cluster struct {
 type Rebalance struct {
 	State requests.State  `json:"state,omitzero"` // a copy, if it is stored in ZooKeeper
 	Runs  []rebalance.Run `json:"runs,omitempty"` // newest first
+	// Pending contains the changes that ZooKeeper or the group does not have yet.
+	Pending []requests.Pending `json:"pending,omitempty"`
 }
 
 // File is the state file. Without a path the state is kept in memory, where it
@@ -208,18 +210,23 @@ func (f *File) FollowRenames(clusters []config.Cluster) {
 	for _, c := range clusters {
 		delete(unconfigured, c.Name)
 	}
-	for _, former := range unconfigured {
+	for name, former := range unconfigured {
 		elections := former.Rebalance.State
-		if len(elections.Orders(time.Now())) == 0 {
-			continue
-		}
 		for _, c := range clusters {
-			own := f.clusters[c.Name]
-			if c.SharesAddress(former.Addresses) && elections.Revision > own.Rebalance.State.Revision {
-				own.Addresses = c.Addresses()
-				own.Rebalance.State = elections
-				f.clusters[c.Name] = own
+			if !c.SharesAddress(former.Addresses) {
+				continue
 			}
+			own := f.clusters[c.Name]
+			if len(elections.Orders(time.Now())) > 0 && elections.Revision > own.Rebalance.State.Revision {
+				own.Rebalance.State = elections
+			} else if len(former.Rebalance.Pending) == 0 {
+				continue
+			}
+			own.Addresses = c.Addresses()
+			own.Rebalance.Pending = slices.Concat(own.Rebalance.Pending, former.Rebalance.Pending)
+			f.clusters[c.Name] = own
+			former.Rebalance.Pending = nil
+			f.clusters[name] = former
 		}
 	}
 }

@@ -46,16 +46,17 @@ func (w *Watcher) useRebalancer() {
 			_ = save(func(r *state.Rebalance) { r.Runs = runs }) // logged; elections do not depend on the disk
 		}),
 	}
+	saveRequests := func(update func(*state.Rebalance)) error {
+		return save(func(r *state.Rebalance) {
+			if !w.isReplaced.Load() {
+				update(r)
+			}
+		})
+	}
 	kept := StateFile{
 		State: saved.State,
-		Save: func(s requests.State) error {
-			return save(func(r *state.Rebalance) {
-				if !w.isReplaced.Load() {
-					r.State = s
-				}
-			})
-		},
-		file: file,
+		Save:  func(s requests.State) error { return saveRequests(func(r *state.Rebalance) { r.State = s }) },
+		file:  file,
 	}
 	w.lock = useLock(&opts, w.reader, w.Config.Rebalance.LockPath, kept, w.sharesThroughGroup())
 	// Such an instance only joins the group to get the right to run a manual election.
@@ -63,6 +64,11 @@ func (w *Watcher) useRebalancer() {
 		opts.Store = kept.newStore()
 	}
 	manager := requests.NewManager(opts.Store, opts.Maintenance, opts.Record)
+	manager.KeepPending(requests.PendingFile{
+		Saved:      saved.Pending,
+		Save:       func(p []requests.Pending) error { return saveRequests(func(r *state.Rebalance) { r.Pending = p }) },
+		Persistent: file.Persistent,
+	})
 	w.Requests = (*requests.Handle)(manager)
 	w.Rebalancer = rebalance.NewRunner(opts, manager)
 }
@@ -224,15 +230,13 @@ func (l zooKeeperLock) Load(ctx context.Context) (data []byte, version int32, er
 	return data, version, explainLockError(err, l.reader.LastEnsemble())
 }
 
-var errRetiredLock = errors.New("the lock is in ZooKeeper (after a finalized migration to KRaft, set kafka.brokers and remove the zookeeper section)")
-
 // explainLockError only suggests doing without ZooKeeper if a poll has shown that Kafka no longer needs it.
 func explainLockError(err error, e *cluster.Ensemble) error {
 	switch {
 	case err == nil, zookeeper.IsUnauthorized(err):
 		return err
 	case e != nil && e.Retired():
-		return fmt.Errorf("%w: %w", errRetiredLock, err)
+		return fmt.Errorf("%w: %w", requests.ErrRetiredStore, err)
 	default:
 		return fmt.Errorf("the lock is in ZooKeeper: %w", err)
 	}

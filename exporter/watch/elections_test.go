@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/requests"
 )
 
 func TestExplainLockError(t *testing.T) {
@@ -19,7 +20,7 @@ func TestExplainLockError(t *testing.T) {
 		"stopped after a migration": {&cluster.Ensemble{Servers: down, Optional: true}, true},
 	} {
 		err := explainLockError(io.EOF, c.ensemble)
-		if !errors.Is(err, io.EOF) || errors.Is(err, errRetiredLock) != c.isRetired {
+		if !errors.Is(err, io.EOF) || errors.Is(err, requests.ErrRetiredStore) != c.isRetired {
 			t.Errorf("%s: %v", name, err)
 		}
 	}

@@ -39,7 +39,11 @@ func (m *Manager) Execute(ctx context.Context, c Command) (result string, err er
 		until = " until " + entry.Until.UTC().Format(time.RFC3339)
 	}
 	addsEntry := c.Action == Pause || c.For > 0
-	warnings, err := m.command(ctx, addsEntry, func(s *State) error {
+	sub := subject(pauseSubject)
+	if c.Action == Exclude {
+		sub = subject(fmt.Sprintf(exclusionFormat, c.Broker))
+	}
+	warnings, err := m.command(ctx, scope{subjects: []subject{sub}, addsEntry: addsEntry}, func(s *State) error {
 		AddEvent(s, commandEvent(c, entry))
 		switch {
 		case c.Action == Pause:

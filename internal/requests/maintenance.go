@@ -53,7 +53,7 @@ func (m *Manager) Announce(ctx context.Context, last *cluster.Snapshot, nodes []
 		e.HeldSince = e.Since
 	}
 	name := cluster.NameNodes(last, nodes)
-	warnings, err := m.command(ctx, c.For > 0, func(s *State) error {
+	warnings, err := m.command(ctx, scope{subjects: maintenanceSubjects(nodes), addsEntry: c.For > 0, isChecked: !c.Force}, func(s *State) error {
 		switch {
 		case c.For == 0:
 			result = s.cancel(nodes, name, e)

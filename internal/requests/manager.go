@@ -2,7 +2,7 @@
 //
 // Each [Entry] has an ID. A command never edits an entry: it ends the old one, and adds a new one. The ID of an ended
 // entry is kept until the entry would have expired, so [Merge] can join the states of two instances without comparing
-// their clocks.
+// their clocks. Only a [Pending] change is ordered by time, because each instance has its own entry for the same command.
 //
 // Other modules can reach [State], [Entry] and [Store], so operations on them are functions or methods of [Manager].
 package requests
@@ -12,6 +12,7 @@ import (
 	"errors"
 	"maps"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
@@ -20,6 +21,8 @@ import (
 const (
 	// refreshTimeout limits how long reading the state may take.
 	refreshTimeout = 10 * time.Second
+	// outageTimeout is how long a command that can do without the store waits for it, if the last read has failed.
+	outageTimeout = 3 * time.Second
 	// maxSaves limits how often a change is repeated because others change the state as well.
 	maxSaves = 5
 )
@@ -29,10 +32,17 @@ type Manager struct {
 	store     *Store
 	record    func(at time.Time, text string)
 	commanded chan struct{}
+	// file is nil unless this process is a server.
+	file *PendingFile
+	// isUnavailable is true if the last read has not reached the store.
+	isUnavailable atomic.Bool
+	// saving keeps the writes of the pending changes in order, without blocking readers.
+	saving sync.Mutex
 
 	mu sync.Mutex
-	// known is replaced, never changed.
-	known State
+	// known and pending are replaced, never changed.
+	known   State
+	pending []Pending
 	// attempts are the latest announcements to this manager, oldest first.
 	attempts []attempt
 }
@@ -56,7 +66,7 @@ func NewManager(store *Store, maintenance map[string]Entry, record func(at time.
 // receive publishes a state that the group has sent, so that the next poll already has it.
 func (m *Manager) receive(data []byte) {
 	if s, err := parseState(data, 0); err == nil {
-		s.complete(new(m.Known()))
+		m.complete(&s)
 		s.expire(time.Now())
 		m.publish(s)
 	}
@@ -65,36 +75,60 @@ func (m *Manager) receive(data []byte) {
 // Commanded receives a value after a command to this manager.
 func (m *Manager) Commanded() <-chan struct{} { return m.commanded }
 
-// Known returns the entries of the last refresh or update, without waiting. The caller must not change them.
+// Known returns the entries of the last refresh or update with the pending changes, without waiting. The caller must not
+// change them.
 func (m *Manager) Known() State {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	return m.known
+	s, pending := m.published()
+	if len(pending) > 0 {
+		s = cloneEntries(s)
+		s.apply(pending)
+		s.expire(time.Now())
+	}
+	return s
 }
 
-func (m *Manager) publish(s State) {
+func (m *Manager) published() (State, []Pending) {
 	m.mu.Lock()
-	m.known = State{
+	defer m.mu.Unlock()
+	return m.known, m.pending
+}
+
+// complete adds what 0.6.0 has dropped from a stored state.
+func (m *Manager) complete(s *State) (hadLostHold bool) {
+	known, _ := m.published()
+	return s.complete(&known)
+}
+
+func cloneEntries(s State) State {
+	return State{
 		Paused:      s.Paused,
 		Excluded:    maps.Clone(s.Excluded),
 		Maintenance: maps.Clone(s.Maintenance),
 		Finished:    maps.Clone(s.Finished),
 		Ended:       maps.Clone(s.Ended),
+		Stamps:      maps.Clone(s.Stamps),
 	}
+}
+
+func (m *Manager) publish(s State) {
+	m.mu.Lock()
+	m.known = cloneEntries(s)
 	m.mu.Unlock()
+	m.recordEvents(s.Events)
+}
+
+func (m *Manager) recordEvents(events []Event) {
 	if m.record != nil {
-		for _, e := range s.Events {
+		for _, e := range events {
 			m.record(e.At, e.Text)
 		}
 	}
 }
 
-// Load returns the stored state as it is. The caller owns it.
-func (m *Manager) Load(ctx context.Context) (State, error) { return m.store.load(ctx) }
-
 // Replace replaces the revision that was loaded, and returns the new one.
 func (m *Manager) Replace(ctx context.Context, s State) (revision int32, err error) {
-	return m.store.Data.Store(ctx, s.Marshal(), s.Revision)
+	revision, err = m.store.Data.Store(ctx, s.Marshal(), s.Revision)
+	return revision, markUnavailable(err)
 }
 
 // Refresh reads the state, which another instance may have changed, and returns it without what has expired. If
@@ -106,7 +140,7 @@ func (m *Manager) Refresh(ctx context.Context) (State, error) {
 	if err != nil {
 		return s, err
 	}
-	hadLostHold := s.complete(new(m.Known()))
+	hadLostHold := m.complete(&s)
 	samples := len(s.Elected)
 	s.expire(time.Now())
 	m.publish(s)
@@ -130,7 +164,7 @@ func (m *Manager) Update(ctx context.Context, change func(*State) error) (State,
 		if err != nil {
 			return s, err
 		}
-		s.complete(new(m.Known()))
+		m.complete(&s)
 		s.expire(time.Now())
 		if err := change(&s); err != nil {
 			return s, err
@@ -147,30 +181,56 @@ func (m *Manager) Update(ctx context.Context, change func(*State) error) (State,
 	}
 }
 
+// scope describes what a command changes.
+type scope struct {
+	subjects  []subject
+	addsEntry bool
+	// isChecked is true if the entry must not be added without knowing the shared state.
+	isChecked bool
+}
+
 // command stores an operator's change. It takes effect even on a full disk, since a pause must always work.
-func (m *Manager) command(ctx context.Context, addsEntry bool, change func(*State) error) (warnings string, err error) {
-	s, err := m.Update(ctx, change)
-	if err != nil && !errors.Is(err, errNotSaved) {
-		return "", err
+func (m *Manager) command(ctx context.Context, c scope, change func(*State) error) (warnings string, err error) {
+	defer m.signalCommand()
+	worksAlone := c.addsEntry && !c.isChecked && m.file != nil
+	if worksAlone && m.isUnavailable.Load() {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, outageTimeout)
+		defer cancel()
 	}
+	s, undo, err := m.updateOrUndo(ctx, c.subjects, change)
+	// A client that has disconnected takes its command for failed.
+	isAbandoned := errors.Is(ctx.Err(), context.Canceled)
+	switch {
+	case isUnavailable(err) && worksAlone && !isAbandoned:
+		return m.commandAlone(c.subjects, change, err)
+	case isUnavailable(err) && len(undo) > 0:
+		return "", errors.Join(err, m.replacePending(nil, undo))
+	case err != nil && !errors.Is(err, errNotSaved):
+		return "", err
+	case c.addsEntry:
+		return s.unreachedWarning(m.store.peers()) + restartWarning(err, m.store.Persistent == nil || m.store.Persistent()), nil
+	default:
+		return restartWarning(err, true), nil
+	}
+}
+
+func (m *Manager) signalCommand() {
 	select {
 	case m.commanded <- struct{}{}:
 	default:
 	}
-	return m.warnings(&s, err, addsEntry), nil
 }
 
-// warnings says who may not know of a command that was stored, now or after a restart.
-func (m *Manager) warnings(s *State, saveErr error, addsEntry bool) (text string) {
-	if addsEntry {
-		text = s.unreachedWarning(m.store.peers())
-	}
+// restartWarning says why a restart may undo a command. It is empty if that cannot happen.
+func restartWarning(saveErr error, isPersistent bool) string {
 	switch {
 	case saveErr != nil:
-		text += "; warning: a restart of evenkeel may undo this, because " + saveErr.Error()
-	case addsEntry && m.store.Persistent != nil && !m.store.Persistent():
-		text += "; warning: a restart of evenkeel or a new pod may undo this, because neither ZooKeeper nor a state_file " +
+		return "; warning: a restart of evenkeel may undo this, because " + saveErr.Error()
+	case !isPersistent:
+		return "; warning: a restart of evenkeel or a new pod may undo this, because neither ZooKeeper nor a state_file " +
 			"on a writable, persistent volume stores it (Helm: persistence.enabled=true)"
+	default:
+		return ""
 	}
-	return text
 }

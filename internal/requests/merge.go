@@ -70,6 +70,9 @@ func (s *State) complete(other *State) (hadLostHold bool) {
 	for id, expires := range other.Ended {
 		put(&s.Ended, id, cmp.Or(s.Ended[id], expires))
 	}
+	for sub, stamp := range other.Stamps {
+		put(&s.Stamps, sub, max(s.Stamps[sub], stamp))
+	}
 	return hadLostHold
 }
 

@@ -43,6 +43,8 @@ type State struct {
 	Ended map[string]int64 `json:"ended,omitempty"`
 	// Revoked repeats the starts of the last ended entries for 0.6.0 and earlier, which do not know Ended.
 	Revoked []time.Time `json:"revoked,omitempty"`
+	// Stamps contains when a command last changed each subject, in Unix microseconds. An earlier [Pending] change gives way.
+	Stamps map[subject]int64 `json:"stamps,omitempty"`
 	// Instances are those that recently shared the state through a group, by the ID of their state file.
 	Instances map[string]Instance `json:"instances,omitempty"`
 	// Events are the latest elections and commands, oldest first.
@@ -152,6 +154,7 @@ func (s *State) expire(now time.Time) {
 	maps.DeleteFunc(s.Maintenance, func(_ string, e Entry) bool { return !e.isRecent(now) })
 	maps.DeleteFunc(s.Finished, func(_ string, e Entry) bool { return !e.isRecent(now) })
 	s.expireEnded(now)
+	s.expireStamps(now)
 	maps.DeleteFunc(s.Instances, func(_ string, i Instance) bool { return now.Sub(i.Seen).Abs() >= instancePeriod })
 	s.Events = slices.DeleteFunc(s.Events, func(e Event) bool { return now.Sub(e.At).Abs() >= eventPeriod })
 	maps.DeleteFunc(s.Elected, func(broker int32, _ []Partition) bool {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/kafka"
+	"github.com/evenkeel/evenkeel/internal/zookeeper"
 )
 
 // VersionedData is data with a version, such as a znode. It is safe for concurrent use.
@@ -62,11 +63,28 @@ func NewZooKeeperStore(znode VersionedData, saved State, save func(State) error)
 	return s
 }
 
+// ErrRetiredStore means that the store will not come back.
+var ErrRetiredStore = errors.New("the lock is in ZooKeeper (after a finalized migration to KRaft, set kafka.brokers and remove the zookeeper section)")
+
+// unavailableError means that the store has neither carried out a request nor refused it, as far as is known.
+type unavailableError struct{ error }
+
+func (e unavailableError) Unwrap() error { return e.error }
+
+func isUnavailable(err error) bool { return errors.As(err, new(unavailableError)) }
+
+func markUnavailable(err error) error {
+	if err == nil || errors.Is(err, cluster.ErrStale) || errors.Is(err, ErrRetiredStore) || kafka.IsUnauthorized(err) || zookeeper.IsUnauthorized(err) {
+		return err
+	}
+	return unavailableError{err}
+}
+
 // load returns the state. The caller owns it.
 func (s *Store) load(ctx context.Context) (State, error) {
 	data, revision, err := s.Data.Load(ctx)
 	if err != nil {
-		return State{Revision: revision}, err
+		return State{Revision: revision}, markUnavailable(err)
 	}
 	if revision < 0 {
 		return s.loadMissing(revision)

@@ -1,0 +1,173 @@
+package exporter
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"path/filepath"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/IBM/sarama"
+	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/evenkeel/evenkeel/exporter/report"
+	"github.com/evenkeel/evenkeel/exporter/snapshottest"
+	"github.com/evenkeel/evenkeel/exporter/watch"
+	"github.com/evenkeel/evenkeel/internal/fakenet"
+	"github.com/evenkeel/evenkeel/internal/requests"
+	"github.com/evenkeel/evenkeel/internal/security"
+)
+
+// sharing has two replicas behind one URL. They poll the simulation, and join a group on a coordinator in memory.
+type sharing struct {
+	script
+	a, b replica
+	// cannotWrite is as if the offsets topic were below its minimum ISR.
+	cannotWrite atomic.Bool
+}
+
+type replica struct {
+	*Exporter
+	dir  string
+	stop func()
+}
+
+func runSharing(t *testing.T, test func(s *sharing)) {
+	dial := security.DialSocket
+	lookup := security.LookupHost
+	defer func() {
+		security.DialSocket = dial
+		security.LookupHost = lookup
+	}()
+	security.LookupHost = func(context.Context, *net.Resolver, string) ([]string, error) { return []string{fakenet.Host}, nil }
+	fakenet.Test(t, func(t *testing.T) {
+		s := &sharing{script: script{T: t, sim: newSimulation()}}
+		fake, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.ListenFn(fakenet.Listen))
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(fake.Close)
+		fake.ControlKey(kmsg.SyncGroup.Int16(), func(kmsg.Request) (kmsg.Response, error, bool) {
+			fake.KeepControl()
+			return &kmsg.SyncGroupResponse{Version: 2, ErrorCode: int16(sarama.ErrConsumerCoordinatorNotAvailable)}, nil, s.cannotWrite.Load()
+		})
+		coordinator := fake.ListenAddrs()[0]
+		security.DialSocket = func(ctx context.Context, network, address string) (net.Conn, error) {
+			if strings.HasSuffix(address, ":9092") {
+				address = coordinator
+			}
+			return fakenet.Dial(ctx, network, address)
+		}
+		s.a = s.startReplica(t.TempDir(), "a")
+		s.b = s.startReplica(t.TempDir(), "a")
+		s.cfg = s.roundRobin(s.a.Handler(), s.b.Handler())
+		time.Sleep(time.Minute)
+		test(s)
+	})
+}
+
+func (s *sharing) startReplica(dir, cluster string) replica {
+	opts := withAdminAPI
+	opts.SharesState = true
+	opts.Connector = s.sim.Connector(func() {})
+	opts.ListenControl = func(string) (net.Listener, error) { return fakenet.Listen("tcp", fakenet.Host+":0") }
+	e := newExporter(s.T, fmt.Sprintf("{state_file: %q, clusters: [{name: %s, %s}]}", filepath.Join(dir, "s"), cluster, s.sim.Addresses()), opts)
+	return replica{e, dir, start(s.T, e)}
+}
+
+func (s *sharing) execute(c requests.Command, want ...string) {
+	s.Helper()
+	result, err := report.Execute(s.Context(), s.cfg, "", c, quiet)
+	snapshottest.Contains(s.T, fmt.Sprint(result, " failed: ", err != nil, " ", err), want...)
+}
+
+func (s *sharing) brake(want string) {
+	s.Helper()
+	s.execute(requests.Command{Action: requests.Pause}, want, "failed: false")
+	s.execute(requests.Command{Action: requests.Exclude, Broker: 2, For: time.Hour}, want, "failed: false")
+	forced := report.MaintenanceOptions{Nodes: broker1, For: time.Hour, Hold: true, Force: true}
+	snapshottest.Contains(s.T, maintain(s.T, s.cfg, forced), want, "exit 0")
+}
+
+func (s *sharing) repair() {
+	s.cannotWrite.Store(false)
+	time.Sleep(time.Minute)
+}
+
+func (s *sharing) wantEntries(want int, replicas ...replica) {
+	s.Helper()
+	for i, r := range replicas {
+		if got := requestsOf(r.Exporter).Known().Orders(time.Now()); len(got) != want {
+			s.Errorf("replica %d has %q, want %d entries", i, got, want)
+		}
+	}
+}
+
+func TestSharingAfterOutage(t *testing.T) {
+	for _, nameAfterRestart := range []string{"a", "renamed"} {
+		runSharing(t, func(s *sharing) {
+			s.cannotWrite.Store(true)
+			s.brake("not shared yet")
+			s.wantEntries(3, s.a, s.b)
+			s.a.stop()
+			s.b.stop()
+			restarted := s.startReplica(s.a.dir, nameAfterRestart)
+			empty := s.startReplica(s.TempDir(), nameAfterRestart)
+			s.wantEntries(3, restarted)
+			s.repair()
+			s.wantEntries(3, restarted, empty)
+			if requestsOf(restarted.Exporter).HasPending() {
+				s.Error("the changes are still pending")
+			}
+		})
+	}
+}
+
+func TestSharingKeepsLaterCommands(t *testing.T) {
+	runSharing(t, func(s *sharing) {
+		s.cannotWrite.Store(true)
+		s.brake("not shared yet")
+		s.b.stop()
+		s.repair()
+		s.cfg = s.roundRobin(s.a.Handler())
+		s.execute(requests.Command{Action: requests.Resume}, "failed: false")
+		s.execute(requests.Command{Action: requests.Exclude, Broker: 2}, "failed: false")
+		s.hold(0, "exit 0")
+		late := s.startReplica(s.b.dir, "a")
+		time.Sleep(time.Minute)
+		s.wantEntries(0, s.a, late)
+	})
+}
+
+func TestSharingDropsFailedCommands(t *testing.T) {
+	runSharing(t, func(s *sharing) {
+		s.execute(requests.Command{Action: requests.Pause}, "failed: false")
+		for _, fail := range []func(){
+			func() { s.execute(requests.Command{Action: requests.Resume}, "failed: true") },
+			func() { s.hold(time.Hour, "exit 3") },
+		} {
+			s.cannotWrite.Store(true)
+			fail()
+			s.repair()
+			s.wantEntries(1, s.a, s.b)
+		}
+		if stored, err := requestsOf(s.a.Exporter).Refresh(s.Context()); err != nil || len(stored.Events) != 1 {
+			s.Errorf("a failed command has applied for a moment: %v, %v", stored.Events, err)
+		}
+	})
+}
+
+func TestSharingBeforeFirstPoll(t *testing.T) {
+	runSharing(t, func(s *sharing) {
+		s.brake("!not shared")
+		added := s.startReplica(s.TempDir(), "a")
+		first, err := watch.Await(s.Context(), added.currentWatchers()[0], time.Time{})
+		if err != nil || len(first.Maintenance) != 1 {
+			s.Errorf("the first snapshot lacks the maintenance: %v", err)
+		}
+	})
+}
