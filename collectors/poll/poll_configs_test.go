@@ -421,4 +421,9 @@ func TestProblemTopicsAreReadInTurn(t *testing.T) {
 	if len(due) != maxProblemTopics || due[0] != "t0001" {
 		t.Errorf("got %v", due)
 	}
+	// A broker with outdated metadata may have lost ZooKeeper, and would block a thread for each request.
+	doubtful := &cluster.Snapshot{OutdatedBroker: new(int32(0))}
+	if due := (&pollState{Snapshot: doubtful, prev: prev, reader: p.Reader}).problemTopics(metadata); len(due) > 0 {
+		t.Errorf("got %d topics while the brokers disagree", len(due))
+	}
 }
