@@ -167,8 +167,23 @@ func (d *detector) checkOutdatedMetadata() {
 	if s.Migration().IsRunning {
 		p.Advice = advice.Do("check ZooKeeper", "Check that ZooKeeper has a quorum and that the KRaft controller can reach both ZooKeeper and the brokers.")
 		p.Advice.Add(keepAllBrokers)
+		p.Brokers = outdatedInMigration(s)
 	}
 	d.addFinding(p)
+}
+
+// outdatedInMigration returns the brokers whose metadata may be outdated. Those in ZooKeeper mode usually stop getting
+// updates together, and a poll only finds the one that it happens to ask.
+func outdatedInMigration(s *cluster.Snapshot) (ids []int32) {
+	if found := s.Broker(*s.OutdatedBroker); found != nil && found.Mode == cluster.ModeKRaft {
+		return []int32{found.ID}
+	}
+	for i := range s.Brokers {
+		if b := &s.Brokers[i]; b.Mode != cluster.ModeKRaft && b.Probe.Answered() {
+			ids = append(ids, b.ID)
+		}
+	}
+	return ids
 }
 
 var checkControllerReaches = advice.Do("check controller reaches", "Check that a controller is active, and that it can reach the broker at the address in advertised.listeners. "+

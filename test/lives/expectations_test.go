@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/exporter/api"
+	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
 // expectations are steps of cases. They demand more than the invariants, which must hold in any life.
@@ -30,6 +31,11 @@ var expectations = []step{
 	expect("the preferred leaders", func(l *life, _ arguments) bool { return !slices.ContainsFunc(l.Brokers, l.truth.awaitsLeadership) }),
 	expect("the preferred leaders except on idle brokers", func(l *life, _ arguments) bool {
 		return !slices.ContainsFunc(l.Brokers, func(b *broker) bool { return l.truth.awaitsLeadership(b) && l.truth.showsTrafficFor(b) })
+	}),
+	expect("NUMBER brokers that must not lead", func(l *life, a arguments) bool {
+		published, _ := watcherOf(l.evenkeel.exporter).Current(time.Now())
+		mayLead := func(b *broker) bool { return !cluster.IsForbidden(published.Snapshot, cluster.ForbidLeading, b.ID) }
+		return len(slices.DeleteFunc(slices.Clone(l.Brokers), mayLead)) == a.count("NUMBER")
 	}),
 	expect("no election so far", func(l *life, _ arguments) bool { return l.ElectionRequested.IsZero() }),
 	expect("an election at the announced time", (*life).electsAsAnnounced),
