@@ -158,7 +158,7 @@ func resolve(run Run, s *cluster.Snapshot) (resolved Run, events []requests.Even
 		preferred, _ := p.Preferred()
 		hasMoved := o.Before == nil || *o.Before != preferred
 		switch {
-		case hasMoved && p.Leader == preferred:
+		case hasMoved && p.Leader == preferred && !hasFailedOver(p, o.Before):
 			o.Result = Restored
 			o.Error = ""
 			restored = append(restored, Candidate{Partition: o.Partition, Preferred: preferred})

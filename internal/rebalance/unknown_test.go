@@ -7,11 +7,13 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/IBM/sarama"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/requests"
 )
 
@@ -274,5 +276,33 @@ func TestRunInProgressStaysSaved(t *testing.T) {
 	j.Add(Run{ID: "a", Result: Success, Reordered: 2})
 	if len(saved) != 2 || saved[0].Reordered != 2 {
 		t.Errorf("after the run: %+v", saved)
+	}
+}
+
+func TestFailoverIsNoElection(t *testing.T) {
+	for _, isConfirmed := range []bool{false, true} {
+		synctest.Test(t, func(t *testing.T) {
+			g := newStage(t, 3)
+			g.answer = func(map[string][]int32) (map[string]map[int32]error, error) {
+				g.scene.topics[0].Partitions[0].ISR = []int32{0}
+				if isConfirmed {
+					return map[string]map[int32]error{"t00": {0: nil, 1: nil, 2: nil}}, nil
+				}
+				return nil, context.DeadlineExceeded
+			}
+			r := g.start(quick(config.ModeOff), nil, newStore(), NewJournal(nil, nil))
+			time.Sleep(2 * time.Minute)
+			d := r.Plan(t.Context(), Manual{})
+			want := 2
+			if isConfirmed {
+				want = 3
+			}
+			if run, err := r.Elect(t.Context(), Manual{}, d); err != nil || run.Result != Success || run.Counts[Restored] != want {
+				t.Errorf("confirmed %t: %+v, %v", isConfirmed, run, err)
+			}
+			if lost, _, _ := resolve(LostRun(Run{}, d), g.snapshot()); lost.Counts[Restored] != 2 {
+				t.Errorf("after a kill: %+v", lost)
+			}
+		})
 	}
 }

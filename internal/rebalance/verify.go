@@ -16,11 +16,14 @@ import (
 
 // verify reads the leaders of a batch, records the results, and returns how many are right.
 func (w *run) verify(ctx context.Context, batch []Candidate, responses map[string]map[int32]error, failure error) (elected int) {
-	metadata, isCurrent := w.awaitLeaders(ctx, batch, responses)
+	metadata, failedOver, isCurrent := w.awaitLeaders(ctx, batch, responses)
 	var restored []Candidate
 	for _, c := range batch {
 		w.tried[c.Partition] = true
 		o := outcome(c, metadata, responses, failure)
+		if o.Result == Restored && failedOver[c.Partition] {
+			o.Result = NotNeeded
+		}
 		isRead := isCurrent && metadata.Topic(c.Topic).Partition(c.ID) != nil
 		if o.Result == NotRestored && !isRead && mayChange(responses[c.Topic][c.ID]) {
 			o = Outcome{Partition: c.Partition, Before: o.Before, Result: Unverified, Error: "the leader could not be read"}
@@ -102,16 +105,34 @@ func (w *run) await(ctx context.Context, pending func(*cluster.TopicMetadata) in
 	}
 }
 
-// awaitLeaders waits for the leaders that can change.
-func (w *run) awaitLeaders(ctx context.Context, batch []Candidate, responses map[string]map[int32]error) (metadata *cluster.TopicMetadata, isCurrent bool) {
-	return w.await(ctx, func(metadata *cluster.TopicMetadata) (pending int) {
+// awaitLeaders waits for the leaders that can change. Unless Kafka has confirmed an election, the first poll that shows
+// the new leader decides whether the partition has failed over instead.
+func (w *run) awaitLeaders(
+	ctx context.Context,
+	batch []Candidate,
+	responses map[string]map[int32]error,
+) (metadata *cluster.TopicMetadata, failedOver map[Partition]bool, isCurrent bool) {
+	failedOver = map[Partition]bool{}
+	metadata, isCurrent = w.await(ctx, func(metadata *cluster.TopicMetadata) (pending int) {
 		for _, c := range batch {
-			if !isElected(metadata, c) && mayChange(responses[c.Topic][c.ID]) {
+			err, responded := responses[c.Topic][c.ID]
+			isConfirmed := responded && err == nil
+			_, isDecided := failedOver[c.Partition]
+			if isElected(metadata, c) && !isConfirmed && !isDecided {
+				failedOver[c.Partition] = hasFailedOver(metadata.Topic(c.Topic).Partition(c.ID), c.leader())
+			}
+			if !isElected(metadata, c) && mayChange(err) {
 				pending++
 			}
 		}
 		return pending
 	})
+	return metadata, failedOver, isCurrent
+}
+
+// hasFailedOver reports whether the former leader has left the ISR. After an election, it stays there.
+func hasFailedOver(p *cluster.Partition, former *int32) bool {
+	return former != nil && !p.InISR(*former)
 }
 
 // mayChange returns whether the leader may still change after this response.

@@ -53,6 +53,9 @@ type Effect struct {
 	Partition  *Partition
 	Broker     int32
 	IsElection bool
+	// FormerLeader and At are only set for an election.
+	FormerLeader int32
+	At           time.Time
 }
 
 // Shows reports whether an effect can still be read from the cluster.
@@ -209,10 +212,14 @@ func (c *Cluster) elect(w *Write, requested map[string][]int32) (map[string]map[
 	}
 	err := c.carryOut(w, len(names), func(i int) {
 		p := c.Partition(names[i].Topic, names[i].Partition)
+		former := cluster.NoLeader
+		if p != nil {
+			former = p.Leader
+		}
 		err := c.electOne(p)
 		put(results, names[i].Topic, names[i].Partition, err)
 		if err == nil {
-			w.Effects = append(w.Effects, Effect{Partition: p, Broker: p.Leader, IsElection: true})
+			w.Effects = append(w.Effects, Effect{Partition: p, Broker: p.Leader, IsElection: true, FormerLeader: former, At: time.Now()})
 		}
 	})
 	if err != nil {

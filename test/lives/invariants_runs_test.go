@@ -49,12 +49,25 @@ func (l *life) carriedOut(m *manualRun) (all, knowable tally) {
 		for _, e := range w.Effects {
 			all.add(e)
 			isConfirmed := w.IsConfirmed && !m.isKilled.Load()
-			if isConfirmed || l.Shows(e) {
+			isEvident := l.Shows(e) && !l.looksLikeFailover(e)
+			if isConfirmed || isEvident {
 				knowable.add(e)
 			}
 		}
 	}
 	return all, knowable
+}
+
+// looksLikeFailover reports whether the former leader left the ISRs before evenkeel had to read the result of an election.
+// The metadata then has the same leader and ISR as if the election had never happened.
+func (l *life) looksLikeFailover(e simulation.Effect) bool {
+	const requestTimeout = 10 * time.Second
+	if !e.IsElection || e.FormerLeader < 0 {
+		return false
+	}
+	return slices.ContainsFunc(l.Brokers[e.FormerLeader].ISRExits, func(exit time.Time) bool {
+		return !exit.Before(e.At) && exit.Sub(e.At) <= requestTimeout
+	})
 }
 
 // wasUnreadable reports whether a fault may have kept evenkeel from reading the result of a write just now.
