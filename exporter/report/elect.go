@@ -178,6 +178,9 @@ func (o ElectOptions) printPlan(d rebalance.Decision) {
 	if d.LimitAssumed {
 		o.printAssumption(*o.Broker)
 	}
+	if d.Moving > 0 {
+		o.printf("%s skipped: a reassignment is in progress", api.Plural(d.Moving, "partition"))
+	}
 	forceable := o.printBlocks(d)
 	switch {
 	case len(d.Plan()) > 0:
@@ -191,7 +194,7 @@ func (o ElectOptions) printPlan(d rebalance.Decision) {
 		o.printf("run this command again later; or check the brokers yourself, and add --skip-settle")
 	case forceable:
 		o.printf("use --force to elect the replicas that are in sync anyway")
-	case emptyPlanStatus(d) == ElectDone:
+	case emptyPlanStatus(d) == ElectDone && d.Moving == 0:
 		o.printf("nothing to elect: all partitions are led by their preferred leaders")
 	}
 }
@@ -262,6 +265,9 @@ func (o ElectOptions) printRun(run *rebalance.Run) {
 	}
 	for _, result := range slices.Sorted(maps.Keys(run.Counts)) {
 		counts = append(counts, fmt.Sprintf("%s %s", cluster.Count(run.Counts[result]), result))
+	}
+	if run.Moving > 0 {
+		counts = append(counts, cluster.Count(run.Moving)+" skipped for a reassignment")
 	}
 	o.printf("%s in %.1f s: %s", run.Result, run.Seconds, cmp.Or(strings.Join(counts, ", "), "nothing was changed"))
 	if run.Reason != "" {

@@ -81,3 +81,11 @@ func TestAssumedLimitIsPrinted(t *testing.T) {
 	o.printRun(&rebalance.Run{Result: rebalance.Success, LimitAssumed: []int32{8}})
 	snapshottest.Contains(t, out.String(), "warning: broker 7", "warning: broker 8", "replica.lag.time.max.ms")
 }
+
+func TestMovingPartitionsArePrinted(t *testing.T) {
+	var out strings.Builder
+	o := ElectOptions{Out: &out}
+	o.printPlan(rebalance.Decision{At: time.Now(), Moving: 2})
+	o.printRun(&rebalance.Run{Result: rebalance.Success, Moving: 3})
+	snapshottest.Contains(t, out.String(), "2 partitions skipped", "3 skipped", "!all partitions")
+}

@@ -5,6 +5,7 @@ import (
 	"regexp"
 	"time"
 
+	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/requests"
 )
@@ -52,6 +53,8 @@ type Decision struct {
 	Candidates []Candidate `json:"candidates"`
 	Blocked    *Block      `json:"blocked,omitempty"` // blocks all elections
 	Waiting    []Block     `json:"waiting,omitempty"` // what blocks the other partitions
+	// Moving is the number of partitions that a plan with AwaitsProof skips, because they are being reassigned.
+	Moving int `json:"moving,omitempty"`
 	// Trials is nil unless some candidates have to wait for a trial during the run.
 	Trials *Trials `json:"trials,omitempty"`
 	// LimitAssumed is true if the broker of a plan with AwaitsProof has passed its trial only by an assumed limit.
@@ -128,7 +131,8 @@ type Manual struct {
 	Force bool `json:"force"`
 	// Reorder first evens out the preferred leaders. Force then has no effect.
 	Reorder bool `json:"reorder,omitempty"`
-	// AwaitsProof waits for the maintenance and the trial of Broker even if there is nothing to elect.
+	// AwaitsProof waits for the maintenance and the trial of Broker even if there is nothing to elect. It skips
+	// partitions that are being reassigned.
 	AwaitsProof bool `json:"awaits_proof,omitempty"`
 	// Waived is a part of what Force ignores.
 	Waived Waivers `json:"waived,omitzero"`
@@ -147,6 +151,11 @@ func (m *Manual) waived() Waivers {
 		return Waivers{}
 	}
 	return m.Waived
+}
+
+// skips reports whether an election leaves out a partition instead of waiting for it. A reassignment can take hours.
+func (m *Manual) skips(p *cluster.Partition) bool {
+	return m != nil && m.AwaitsProof && !m.Reorder && p.Reassigning
 }
 
 func (m *Manual) matchesTopic(name string) bool {

@@ -83,6 +83,8 @@ type Run struct {
 	Counts map[PartitionResult]int `json:"counts"`
 	// Partitions holds the per-partition results, in batch order.
 	Partitions []Outcome `json:"partitions,omitempty"`
+	// Moving is the number of partitions that `--wait` skipped because they were being reassigned.
+	Moving int `json:"moving,omitempty"`
 	// Reordered is the number of partitions whose replicas [`--reorder`] has put in another order.
 	Reordered int `json:"reordered,omitempty"`
 	// MaybeReordered holds the partitions whose replicas have not been read since evenkeel asked to reorder them.

@@ -144,6 +144,7 @@ func (w *run) next(ctx, finish context.Context) (more bool, err error) {
 	// A trial can keep this run going long after it has repaired an earlier failure.
 	w.Journal.markRepaired(s)
 	d := w.decide(ctx, w.policy)
+	w.result.Moving = d.Moving
 	batch := w.limitToBudget(w.batch(w.limitToTrials(d, s)), s)
 	if len(batch) == 0 {
 		return w.awaitTrials(ctx, d, s)
@@ -245,7 +246,7 @@ func (w *run) remaining(d Decision, s *cluster.Snapshot) error {
 	metadata, _ := s.Metadata.Get()
 	left := 0
 	for _, c := range untried {
-		if hasLost(metadata, c.Preferred, c.Partition) {
+		if hasLost(metadata, c.Preferred, c.Partition) && !w.policy.Manual.skips(metadata.Topic(c.Topic).Partition(c.ID)) {
 			left++
 		}
 	}

@@ -98,6 +98,10 @@ func (e *evaluation) awaitProof(d *Decision) {
 	}
 	d.LimitAssumed = e.s.History.Leadership[id].IsAssumed
 	switch e.s.History.Leadership[id].Proof {
+	case cluster.Untried:
+		if d.Moving > 0 {
+			d.wait(Block{Reason: ReplicaUnavailable, Message: fmt.Sprintf("broker %d cannot prove that it can lead while all its partitions are being reassigned", id)})
+		}
 	case cluster.OnTrial:
 		d.wait(Block{Reason: Settling, Message: fmt.Sprintf("broker %d has not yet proved that it can lead", id)})
 	case cluster.FailedTrial:
