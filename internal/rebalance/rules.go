@@ -170,6 +170,10 @@ func (e *evaluation) findCandidatesIn(t *cluster.Topic, d *Decision, rules []rul
 		if !ok || p.Unreadable || p.State != cluster.StateRecorded || p.Leader == preferred || !e.p.Manual.matchesBroker(preferred) {
 			continue
 		}
+		if e.p.Manual.skips(p) {
+			d.Moving++
+			continue
+		}
 		e.partition = p
 		e.addCandidate(d, rules, Candidate{Partition: Partition{Topic: t.Name, ID: p.ID}, Leader: p.Leader, Preferred: preferred})
 	}

@@ -34,6 +34,7 @@ var holdSteps = []step{
 		l.maintain(nodes, commands.MaintenanceOptions{Done: true, Wait: a.duration("DURATION")})
 	})},
 	{text: "run elect --wait for broker BROKER", do: func(l *life, a arguments) { l.handLeadersBack(l.Brokers[a.count("BROKER")]) }},
+	{text: "let each move of TOPIC take DURATION", do: onTopic(func(_ *life, t *topic, a arguments) { t.CopyTime = a.duration("DURATION") })},
 	{text: "hold the ROLE in turn, and reboot each in DURATION for DOWNTIME", do: func(l *life, a arguments) { l.runLoop(a, true) }},
 	{text: "announce the ROLE in turn, and reboot each in DURATION for DOWNTIME", do: func(l *life, a arguments) { l.runLoop(a, false) }},
 	expect("a successful command", func(l *life, _ arguments) bool { return l.lastOutcome.hasSucceeded }),
@@ -66,12 +67,22 @@ func (l *life) runLoop(a arguments, holds bool) {
 			l.mustSucceed(l.handLeadersBack(n.broker))
 		}
 		l.change(func() {
-			lacksLeaders := n.broker != nil && l.truth.awaitsLeadership(n.broker)
+			lacksLeaders := n.broker != nil && l.truth.isOwedLeadership(n.broker)
 			if !hasRebooted || lacksLeaders {
 				l.violate("the loop goes on too early", "node %s is not back: %s", l.truth.nameOf(n), l.lastOutcome.output)
 			}
 		})
 	}
+}
+
+// isOwedLeadership reports whether elect --wait has yet to hand a partition back. It skips those that are moving.
+func (t *truth) isOwedLeadership(b *broker) bool {
+	for p := range t.Partitions() {
+		if p.Replicas[0] == b.ID && p.Leader != b.ID && !p.IsMoving() {
+			return true
+		}
+	}
+	return false
 }
 
 // handLeadersBack runs evenkeel elect --broker --skip-settle --wait --yes.
