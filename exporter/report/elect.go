@@ -56,9 +56,21 @@ type electResult struct {
 	// Plan is nil if the cluster could not be read.
 	Plan *rebalance.Decision `json:"plan,omitempty"`
 	// Run is nil if nothing was changed, or if that is unknown.
-	Run    *rebalance.Run `json:"run,omitempty"`
-	Status int            `json:"exit_status"`
-	Error  string         `json:"error,omitempty"`
+	Run *rebalance.Run `json:"run,omitempty"`
+	exit
+}
+
+// exit repeats the exit status in the JSON output, for scripts that cannot trust that of kubectl exec.
+type exit struct {
+	Status int    `json:"exit_status"`
+	Error  string `json:"error,omitempty"`
+}
+
+func exitWith(status int, err error) exit {
+	if err != nil {
+		return exit{Status: status, Error: err.Error()}
+	}
+	return exit{Status: status}
 }
 
 // Elect elects preferred leaders once and returns the exit status.
@@ -81,10 +93,7 @@ func Elect(ctx context.Context, cfg *config.Config, opts ElectOptions) (int, err
 	if opts.JSON == nil {
 		return status, err
 	}
-	opts.result.Status = status
-	if err != nil {
-		opts.result.Error = err.Error()
-	}
+	opts.result.exit = exitWith(status, err)
 	return status, errors.Join(err, writeJSON(Terminal{Out: opts.JSON}, opts.result))
 }
 

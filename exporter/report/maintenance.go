@@ -37,6 +37,8 @@ type MaintenanceOptions struct {
 	Color  bool
 	Out    io.Writer
 	Logger *slog.Logger
+	// JSON gets the exit status when the command ends. It may be nil.
+	JSON io.Writer
 }
 
 // maintenanceRequest is a command with the nodes as the operator has named them.
@@ -72,7 +74,7 @@ func (a maintenanceRequest) record(ctx context.Context, manager *requests.Manage
 // the maintenance was recorded or ended, and otherwise the verdict of the check.
 func Maintain(ctx context.Context, cfg *config.Config, opts MaintenanceOptions) (cluster.Verdict, error) {
 	opts.Out = Terminal{opts.Out, opts.Color}
-	return persist(ctx, opts.Wait, opts.Out, func(wait time.Duration) (cluster.Verdict, error) {
+	verdict, err := persist(ctx, opts.Wait, opts.Out, func(wait time.Duration) (cluster.Verdict, error) {
 		opts.Wait = wait
 		all, err := findTarget(ctx, cfg, []string{opts.Cluster}, announcing, opts.Logger)
 		defer all.close()
@@ -96,6 +98,10 @@ func Maintain(ctx context.Context, cfg *config.Config, opts MaintenanceOptions) 
 		}
 		return verdict, err
 	})
+	if opts.JSON == nil {
+		return verdict, err
+	}
+	return verdict, errors.Join(err, writeJSON(Terminal{Out: opts.JSON}, exitWith(int(verdict), err)))
 }
 
 // quickTries is how often a command that collides with others checks again at once, even without time to wait.

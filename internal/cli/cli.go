@@ -152,7 +152,7 @@ func Run(args []string) int {
 	case "elect":
 		return runElect(ctx, cfg, &o, log)
 	case "maintenance":
-		return runMaintenance(ctx, cfg, o.maintenance.MaintenanceOptions, log)
+		return runMaintenance(ctx, cfg, &o.maintenance, log)
 	case "accept":
 		return runAccept(ctx, cfg, &o.accept, log)
 	case "pause", "resume", "exclude":

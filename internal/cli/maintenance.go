@@ -22,6 +22,7 @@ var (
 
 type maintenanceFlags struct {
 	report.MaintenanceOptions
+	output string
 	// These are true for flags on the command line. With --done, their environment variables are ignored.
 	hasFor    bool
 	hasReason bool
@@ -59,12 +60,20 @@ func addMaintenance(app *kingpin.Application, o *maintenanceFlags) {
 		"with --done, until the nodes are back."), &o.Wait)
 	cmd.Flag("reason", "Reason to show to other operators.").IsSetByUser(&o.hasReason).StringVar(&o.Reason)
 	boolVar(cmd.Flag("force", "Announce the maintenance even if the restart check does not say yes.").IsSetByUser(&o.hasForce), &o.Force)
+	// EVENKEEL_OUTPUT is meant for other commands.
+	cmd.Flag("output", "Output format: text, or json with the exit status.").Default("text").NoEnvar().EnumVar(&o.output, "text", "json")
 }
 
-func runMaintenance(ctx context.Context, cfg *config.Config, opts report.MaintenanceOptions, log *slog.Logger) int {
+func runMaintenance(ctx context.Context, cfg *config.Config, f *maintenanceFlags, log *slog.Logger) int {
+	opts := f.MaintenanceOptions
 	opts.By = currentUser()
-	opts.Color = useColor(os.Stdout)
-	opts.Out = os.Stdout
+	out := os.Stdout
+	if f.output == "json" {
+		opts.JSON = os.Stdout
+		out = os.Stderr
+	}
+	opts.Color = useColor(out)
+	opts.Out = out
 	opts.Logger = log
 	verdict, err := report.Maintain(ctx, cfg, opts)
 	if err != nil {

@@ -1,7 +1,12 @@
 package cli
 
 import (
+	"encoding/json"
 	"errors"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 )
@@ -28,4 +33,27 @@ func TestMaintenanceFlags(t *testing.T) {
 	t.Setenv("EVENKEEL_DONE", "true")
 	check("--hold", nil)
 	check("--done", nil)
+}
+
+func TestMaintenancePrintsItsExitStatus(t *testing.T) {
+	server := httptest.NewServer(http.NotFoundHandler())
+	defer server.Close()
+	out, err := os.Create(filepath.Join(t.TempDir(), "out"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer out.Close()
+	usual := os.Stdout
+	os.Stdout = out
+	status := Run([]string{"maintenance", "1", "--done", "--output=json", "--url=" + server.URL})
+	os.Stdout = usual
+	var answer struct {
+		Status int    `json:"exit_status"`
+		Error  string `json:"error"`
+	}
+	text, err := os.ReadFile(out.Name())
+	err = errors.Join(err, json.Unmarshal(text, &answer))
+	if err != nil || status != exitInvalidReport || answer.Status != status || answer.Error == "" {
+		t.Errorf("exit status %d, output %s, %v", status, text, err)
+	}
 }
