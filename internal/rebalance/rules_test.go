@@ -158,6 +158,7 @@ func TestRules(t *testing.T) {
 		"a long catch-up":        {ClusterUnstable, both(recently(lagging(2, 3)), catchingUpFor(15*time.Minute)), both(recently(lagging(2, 3)), catchingUpFor(14*time.Minute))},
 		"old trouble":            {ClusterUnstable, since(10*time.Minute-poll, down(2, 3)), since(10*time.Minute, down(2, 3))},
 		"it gets worse":          {ClusterUnstable, both(lagging(2, 3), recently(down(2, 3))), both(down(2, 3), recently(both(allUp, lagging(2, 3))))},
+		"unreliable, then dead":  {ClusterUnstable, both(unreliable(2, 3), recently(down(2, 3))), both(lagging(2, 3), recently(unreliable(2, 3)))},
 		"two of its replicas":    {ClusterUnstable, both(third, down(2), lagging(1)), both(third, down(2), lagging(3))},
 		"window":                 {OutsideWindow, opened(time.Hour), opened(59 * time.Minute)},
 		"broker down":            {ReplicaUnavailable, down(0), nothing},
@@ -451,8 +452,10 @@ func TestAgeOfTroubleInNewProcess(t *testing.T) {
 			s := c.snapshot(c.now)
 			switch began := s.Finished.Add(-age); {
 			case age == 0:
+				s.Broker(2).DownSince = t0
 			case s.IsUnregistered(2):
 				s.Broker(2).DownSince = began
+				s.History.CatchUps = map[int32]cluster.CatchUp{2: {LastInSync: t0}}
 			default:
 				s.History.CatchUps = map[int32]cluster.CatchUp{2: {LastInSync: began}}
 			}

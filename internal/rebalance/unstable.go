@@ -14,18 +14,18 @@ type brokerHealth int
 
 const (
 	brokerHealthy brokerHealth = iota
+	// brokerLagging is also a broker that keeps failing.
 	brokerLagging
-	// brokerFailed is down, or keeps failing.
-	brokerFailed
+	brokerDown
 )
 
 func healthOf(s *cluster.Snapshot, broker int32) brokerHealth {
 	switch load := s.Summary.Load(broker); {
 	case load.Replicas == 0:
 		return brokerHealthy
-	case s.IsUnregistered(broker), cluster.IsForbidden(s, cluster.ForbidReplicas, broker):
-		return brokerFailed
-	case load.Lagging*100 > load.Replicas:
+	case s.IsUnregistered(broker):
+		return brokerDown
+	case load.Lagging*100 > load.Replicas, cluster.IsForbidden(s, cluster.ForbidReplicas, broker):
 		return brokerLagging
 	default:
 		return brokerHealthy
@@ -46,10 +46,12 @@ func (o *Observer) troubleOf(s *cluster.Snapshot, broker int32) trouble {
 	case wasObserved && health > before.health:
 	case wasObserved:
 		since = before.since
-	case health == brokerLagging:
+	default:
 		since = s.History.CatchUps[broker].LastInSync
-	case s.Broker(broker) != nil:
-		since = s.Broker(broker).DownSince
+		// DownSince alone is no evidence, because it is restored from a state file of any age.
+		if b := s.Broker(broker); b != nil && !since.IsZero() && b.DownSince.After(since) {
+			since = b.DownSince
+		}
 	}
 	if since.IsZero() || since.After(s.Finished) {
 		since = s.Finished
@@ -109,7 +111,7 @@ func (e *evaluation) hasNewTrouble(broker int32) bool {
 	if !isUnhealthy {
 		return false
 	}
-	for leader := range e.s.History.Unproven {
+	for leader := range e.s.History.Leadership {
 		if e.s.Summary.LaggingLinks[cluster.Link{Leader: leader, Follower: broker}] > 0 && failedTrial(e.s, leader) != "" {
 			return true
 		}
