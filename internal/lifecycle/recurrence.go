@@ -98,6 +98,8 @@ func (p *Finding) markRecurring(recurring []*episode, isAbsent bool, now time.Ti
 	}
 	p.Recurrence = &cluster.Recurrence{IsAbsent: isAbsent}
 	for _, e := range recurring {
+		// The latest occurrence may have had another cause.
+		p.Brokers = slices.Compact(slices.Sorted(slices.Values(slices.Concat(p.Brokers, e.Problem.Brokers))))
 		if e.Origin.Node != cluster.NoNode {
 			p.Recurrence.Nodes = append(p.Recurrence.Nodes, e.Origin.Node)
 		}

@@ -224,3 +224,25 @@ func TestRestartOfSickLeader(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyOwnLinksAreIgnored(t *testing.T) {
+	broken := linkObjections(nil, []cluster.Link{{Leader: 1, Follower: 2}})
+	for name, c := range map[string]struct {
+		objections []cluster.Objection
+		stopping   []int32
+		want       bool
+	}{
+		"a broken link":       {broken, []int32{1}, true},
+		"with another broker": {broken, []int32{1, 3}, false},
+		"another problem":     {[]cluster.Objection{{Node: 2}}, []int32{1}, false},
+		"another follower":    {[]cluster.Objection{{Node: 3, IsLag: true}}, []int32{0}, false},
+	} {
+		s := snapshotWith(ledBy(1, 2, 3))
+		s.History.OnlyBehind = map[int32]int32{2: 1}
+		cluster.SetObjections(s, slices.Clone(c.objections))
+		clustertest.Equal(t, name, s.RestartImpact(c.stopping...).IgnoresOwnLinks, c.want)
+		if !slices.Equal(cluster.Objections(s), c.objections) {
+			t.Errorf("%s: the check has changed the snapshot", name)
+		}
+	}
+}

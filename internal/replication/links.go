@@ -85,11 +85,12 @@ func (ls *links) onlyBehind(s *cluster.Snapshot) map[int32]int32 {
 	failed := slices.Collect(maps.Keys(ls.all))
 	for _, e := range s.History.ISREpisodes {
 		failed = append(failed, e.Link)
-		if e.Broker == e.Link.Leader {
-			delete(leaders, e.Broker)
-		}
 	}
 	for _, link := range failed {
+		// A follower that has lost a third broker may be the sick leader itself.
+		if leaders[link.Leader] != link.Follower {
+			delete(leaders, link.Leader)
+		}
 		if leaders[link.Follower] != link.Leader || isFailing[link.Leader] {
 			delete(leaders, link.Follower)
 		}

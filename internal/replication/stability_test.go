@@ -58,3 +58,25 @@ func TestStableFor(t *testing.T) {
 		}
 	}
 }
+
+func TestStableSinceLastFailure(t *testing.T) {
+	failed := clustertest.T0.Add(-time.Minute)
+	for name, saved := range map[string]cluster.SavedHistory{
+		"an episode that went on":      {ISREpisodes: []cluster.ISREpisode{{Broker: 0, Last: failed}}},
+		"an episode that was replaced": {ISRSteps: map[int32][]time.Time{0: {failed}}},
+	} {
+		s := clustertest.NewSnapshot(0, clustertest.Partitions(), clustertest.Brokers("up")...)
+		s.History.SavedHistory = saved
+		s.History.RegisteredSince = map[int32]time.Time{0: failed.Add(-time.Hour)}
+		clustertest.Equal(t, name, stableBrokers(&cluster.Snapshot{}, s)[0], failed)
+	}
+}
+
+func TestJoinsExpire(t *testing.T) {
+	for age, want := range map[time.Duration]int{time.Minute: 1, time.Hour: 0, -time.Hour: 0} {
+		s := &cluster.Snapshot{Finished: clustertest.T0}
+		s.RestartPolicy.Settle = time.Hour
+		s.History.Joined = map[cluster.Replica]time.Time{{}: s.Finished.Add(-age)}
+		clustertest.Equal(t, age.String(), len(recentJoins(s, s, Changes{})), want)
+	}
+}

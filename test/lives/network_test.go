@@ -22,6 +22,7 @@ const healBroker = "heal the network of broker BROKER"
 
 // observeNetwork adds slow brokers, and notes when each broker last had a fault of its own.
 func (t *truth) observeNetwork() {
+	t.observeCuts()
 	isFast := func(b *broker) bool { return b.IsReachable() && b.IsRegistered && b.Delay == 0 }
 	others := slices.DeleteFunc(slices.Clone(t.Brokers), isFast)
 	for _, b := range t.Brokers {

@@ -10,6 +10,10 @@ import (
 
 // brokerTruth is what has happened to a broker.
 type brokerTruth struct {
+	// cutFrom contains when the broker was last cut off from each leader, and ownFault when it was last down or slow.
+	cutFrom  map[int32]time.Time
+	ownFault time.Time
+
 	// served is when it has served last.
 	served time.Time
 	// kraftSince is since when evenkeel can reach it in KRaft mode, and isSeenInKRaft is true once a poll must have.

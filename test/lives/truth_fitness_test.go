@@ -83,6 +83,39 @@ func (t *truth) unreliableBrokers() (unreliable []int32) {
 	return unreliable
 }
 
+// observeCuts notes why replicas are out of sync.
+func (t *truth) observeCuts() {
+	for p := range t.Partitions() {
+		for _, id := range p.Replicas {
+			b := t.Brokers[id]
+			switch known := t.brokers[b]; {
+			case known == nil, p.Leader < 0, slices.Contains(p.ISR, id):
+			case b.Lags, !b.Serves(), !t.IsOnline(p, id):
+				known.ownFault = time.Now()
+			case !t.IsCut(p, b):
+			case known.cutFrom == nil:
+				known.cutFrom = map[int32]time.Time{p.Leader: time.Now()}
+			default:
+				known.cutFrom[p.Leader] = time.Now()
+			}
+		}
+	}
+}
+
+// unreliableWithout leaves out the brokers that have recently failed only because they were cut off from one leader.
+func (t *truth) unreliableWithout(leader *broker) []int32 {
+	isRecent := func(at time.Time) bool { return time.Since(at) < 30*time.Minute-slack }
+	return slices.DeleteFunc(t.unreliableBrokers(), func(id int32) bool {
+		known := t.brokers[t.Brokers[id]]
+		for other, at := range known.cutFrom {
+			if other != leader.ID && isRecent(at) {
+				return false
+			}
+		}
+		return !known.cutFrom[leader.ID].IsZero() && !isRecent(known.ownFault)
+	})
+}
+
 // mayKeepFailing reports whether the replicas of a broker have failed more than once within the last six delays.
 func (t *truth) mayKeepFailing(b *broker) bool {
 	for _, f := range t.recurrence.faults {
