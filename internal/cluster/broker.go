@@ -75,11 +75,6 @@ type Probe struct {
 // Answered reports whether the broker responded.
 func (p Probe) Answered() bool { return p.Status == BrokerAlive }
 
-// LeadsNowhere reports whether nothing answers at the probed address.
-func (p Probe) LeadsNowhere() bool {
-	return p.Status == BrokerRefused || p.Status == BrokerTimeout || p.Status == BrokerUnresolvable
-}
-
 // Broker is a known broker: it is registered or has replicas, or was seen within the
 // last 24 hours (see tracking.KnownFor).
 type Broker struct {

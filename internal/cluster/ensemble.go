@@ -75,9 +75,6 @@ type Server struct {
 // ErrNoCluster is the error if ZooKeeper has none of Kafka's data.
 var ErrNoCluster = errors.New("no Kafka cluster is registered")
 
-// ErrDropped is the error of a server that accepts connections and closes them without an answer.
-var ErrDropped = errors.New("connection closed without an answer")
-
 // Up reports whether the server sent any valid response.
 func (s *Server) Up() bool {
 	return s.Status == ServerOK || s.Status == ServerNotServing || s.Status == ServerNotAllowed
