@@ -268,19 +268,9 @@ func (r *pollState) setController(v *brokerMetadata) {
 }
 
 // detectMissingController reports that there is no controller if the brokers that respond cannot reach one. They may
-// be a minority that is cut off together with evenkeel, so they must be most of the brokers that may be running, or
-// too few voters for a quorum must be responding.
+// be a minority that is cut off together with evenkeel, but that looks the same as the death of all others.
 func (r *pollState) detectMissingController() {
-	if !r.controllerUnreachable {
-		return
-	}
-	mayBeRunning := r.BrokersProbed
-	for i := range r.Brokers {
-		if r.Brokers[i].Probe.Status == cluster.BrokerRefused {
-			mayBeRunning--
-		}
-	}
-	if 2*r.BrokersResponding > mayBeRunning || cluster.LacksVoters(r.Snapshot) {
+	if r.controllerUnreachable {
 		r.Controller = cluster.NewResult(cluster.Controller{})
 	}
 }

@@ -248,7 +248,7 @@ func TestStaleMetadataWithoutController(t *testing.T) {
 	})
 }
 
-func TestControllerUnknownIfMostBrokersAreDown(t *testing.T) {
+func TestControllerMissingIfMostBrokersAreDown(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := newKRaft()
 		p := kraftPoller(t, f)
@@ -256,8 +256,8 @@ func TestControllerUnknownIfMostBrokersAreDown(t *testing.T) {
 		f.hang["reassignments 0"] = true
 		f.fail["probe 1 b:9001"] = errors.New("refused")
 		s := p.poll(t)
-		if _, known := s.Controller.Get(); known {
-			t.Error("controller reported missing, although only one of three brokers answered")
+		if c, known := s.Controller.Get(); !known || c.Exists {
+			t.Error("the controller is not reported missing, although the only broker that answers cannot reach it")
 		}
 	})
 }

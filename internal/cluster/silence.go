@@ -24,5 +24,14 @@ func IsSilent(s *Server) bool {
 // ErrDropped is the error of a server that accepts connections and closes them without an answer.
 var ErrDropped = errors.New("connection closed without an answer")
 
+// ErrLoginFailed marks a login that a running broker has rejected, or for which evenkeel has no credentials.
+var ErrLoginFailed = errors.New("authentication failed")
+
 // IsDropped reports whether a connection was accepted, and closed without an answer.
-func IsDropped(err error) bool { return errors.Is(err, ErrDropped) || security.IsClosed(err) }
+func IsDropped(err error) bool {
+	if errors.Is(err, ErrDropped) {
+		return true
+	}
+	// Brokers before Kafka 1.0 answer the SASL handshake, and then reject a login by closing the connection.
+	return security.IsClosed(err) && !errors.Is(err, ErrLoginFailed)
+}

@@ -206,6 +206,8 @@ type socket struct {
 	buffer     []byte
 	legacySASL atomic.Bool   // during a login with SaslHandshake v0, where responses may be empty
 	maxSize    atomic.Uint32 // maximum response size in roundTrip; 0 for maxSmallResponse
+	// hasAnswered is true once the peer has sent anything.
+	hasAnswered atomic.Bool
 
 	// State of the response stream. Only one goroutine may read at a time.
 	length     [4]byte // size field of the next response
@@ -216,6 +218,9 @@ type socket struct {
 // Read reads response data. It returns a frameError if a response has an invalid size.
 func (s *socket) Read(p []byte) (int, error) {
 	n, err := s.Conn.Read(p)
+	if n > 0 {
+		s.hasAnswered.Store(true)
+	}
 	if frameErr := s.checkFrames(p[:n]); frameErr != nil {
 		return 0, frameErr
 	}

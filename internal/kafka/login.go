@@ -12,6 +12,7 @@ import (
 	"github.com/IBM/sarama"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/security"
 )
 
@@ -44,7 +45,11 @@ func (c *brokerConn) logIn(ctx context.Context, handshake int16) error {
 		err = sarama.ErrNotConnected
 	}
 	if c.cfg.Login != nil {
-		err = classifyLoginError(ctx, security.RedactError(err, secretsIn(conf)...))
+		err = security.RedactError(err, secretsIn(conf)...)
+		if security.IsClosed(err) && !c.socket.hasAnswered.Load() {
+			err = fmt.Errorf("%w: %w", cluster.ErrDropped, err)
+		}
+		err = classifyLoginError(ctx, err)
 		c.cfg.Observe(apiName(new(kmsg.SASLAuthenticateRequest)), err)
 	}
 	if c.apiVersions == nil {
@@ -76,6 +81,8 @@ type loginError struct{ err error }
 
 func (e *loginError) Error() string { return "authentication failed: " + e.err.Error() }
 func (e *loginError) Unwrap() error { return e.err }
+
+func (e *loginError) Is(target error) bool { return target == cluster.ErrLoginFailed }
 
 // redact removes credentials from an error that the broker returned. Sarama may renew the
 // login during any request (see renewLogin).

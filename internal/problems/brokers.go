@@ -240,6 +240,9 @@ func onlyLoopback(whole, setting string) advice.Advice {
 }
 
 func isRejection(f cluster.Fault) bool {
+	if cluster.IsDropped(f.Err) {
+		return false
+	}
 	return f.Reason == string(cluster.BrokerAuthError) || f.Reason == string(cluster.BrokerTLSError)
 }
 
@@ -262,8 +265,8 @@ func (p *finding) explainRefusal(b *cluster.Broker) {
 	case cluster.BrokerTimeout, cluster.BrokerRefused, cluster.BrokerProtocolError:
 		p.Advice = limits
 	}
-	if failure.Status == cluster.BrokerTLSError && security.IsClosed(failure.Err) {
-		p.Advice.Add(limits)
+	if cluster.IsDropped(failure.Err) {
+		p.Advice = advice.Join(failureAdvice[string(failure.Status)], limits)
 	}
 	p.Effects = append(p.Effects, cluster.Effect{Text: "new client connections may fail, although evenkeel can still use its existing connections"})
 	p.Tolerated = failoverPeriod
@@ -312,10 +315,14 @@ func (d *detector) addBrokerWithoutAddress(b *cluster.Broker) {
 		Key: cluster.BrokerKey(b.ID), Visibility: true,
 		Text: fmt.Sprintf("Broker %d cannot be checked", b.ID),
 	}
-	if b.HasDamagedRegistration() {
+	switch {
+	case b.Registration.Version == 1:
+		p.Reason = "it runs Kafka 0.8, which is not supported"
+		p.Advice = advice.Do("upgrade Kafka", "evenkeel needs Kafka 0.9 or later. Use another monitor until you have upgraded the cluster.")
+	case b.HasDamagedRegistration():
 		p.Reason = "its registration has no valid address"
 		p.Advice.Add(d.checkRestart(b.ID), advice.Do("restart broker", "Restart broker %d so that it registers again.", b.ID))
-	} else {
+	default:
 		p.Reason = "none of its listeners matches evenkeel's configuration"
 		p.Advice = advice.Do("choose listener", "Set kafka.tls and kafka.sasl to match a listener of broker %d, or select one with kafka.listener.", b.ID)
 	}
@@ -341,7 +348,7 @@ func (d *detector) addBrokerUnreachable(b *cluster.Broker) {
 		p.Advice = correctListeners(b)
 	}
 	// A broker that is added or removed is registered for a moment without listening. No client needs it.
-	if b.Drained && !b.MayHaveHiddenReplicas && contact.Status == cluster.BrokerRefused {
+	if b.Drained && !b.MayHaveHiddenReplicas && contact.LeadsNowhere() {
 		p.Tolerated = retryPeriod
 	}
 	if b.RefusesConnections() {

@@ -27,13 +27,13 @@ func (d *detector) addBrokerDown(b *cluster.Broker) {
 		p.Advice = d.regainID(b, heir)
 	case isShuttingDown(d.snapshot, b):
 		p.Text = b.Name() + " is shutting down"
-		p.because("it has just left the cluster in an orderly way, and is refusing connections", cluster.ClaimRefuses)
+		p.because("it has just left the cluster in an orderly way, and is not responding", cluster.ClaimUnregistered)
 		p.Advice = advice.Do("start broker", "Start broker %d again once its process has exited.", b.ID)
 	case lacksListener(d.snapshot, b):
 		p.Text = b.Name() + " is starting or shutting down"
-		p.because("it is copying the metadata log", cluster.ClaimCopiesMetadata)
-		p.also(", but is refusing connections, as a broker does until it has registered, and while it shuts down", cluster.ClaimRefuses)
-		p.Advice = finishStart(b.ID)
+		p.because("it is copying the metadata log, but is not responding, which is normal until a broker has registered, and while it shuts down",
+			cluster.ClaimCopiesMetadata)
+		p.Advice = d.finishStart(b.ID)
 	case cluster.IsFetching(d.snapshot, b):
 		p.Text = b.Name() + " is running, but is fenced"
 		p.because("it is copying the metadata log, but the controller has not accepted it as a broker", cluster.ClaimCopiesMetadata)
@@ -100,7 +100,7 @@ func restoreID(brokers string) advice.Advice {
 
 // lacksListener reports whether the process of a broker is running, but has no listener for clients.
 func lacksListener(s *cluster.Snapshot, b *cluster.Broker) bool {
-	return cluster.IsFetching(s, b) && b.Probe.Status == cluster.BrokerRefused
+	return cluster.IsFetching(s, b) && b.Probe.LeadsNowhere()
 }
 
 // fastestRestart is the least time that a broker needs to stop, and to copy the metadata log again.
@@ -113,9 +113,14 @@ func isShuttingDown(s *cluster.Snapshot, b *cluster.Broker) bool {
 }
 
 // finishStart does not rule out the way to the controllers: a node can copy the log and still find none to register with.
-func finishStart(broker int32) advice.Advice {
+func (d *detector) finishStart(broker int32) advice.Advice {
+	var check advice.Advice
+	if d.snapshot.LosesQuorum([]int32{broker}, cluster.AsItIs) {
+		check = d.checkRestart(broker)
+	}
 	return advice.Join(
 		advice.Do("check starting broker", "Read the log of broker %d (server.log). If the broker is recovering its logs or shutting down, wait for it to finish.", broker),
+		check,
 		advice.Do("check quorum settings", "If it cannot register, check its controller.quorum.voters or controller.quorum.bootstrap.servers, "+
 			"and its controller.listener.names. Then restart it."),
 	)
@@ -205,7 +210,7 @@ func (d *detector) explainSilence(p *finding) {
 		p.because("the metadata log is still being copied by "+cluster.BrokerNames(fetching).Brokers(), cluster.ClaimCopiesMetadata, fetching...)
 		p.Advice = d.restartFenced(fetching[0])
 		if lacksListener(d.snapshot, d.snapshot.Broker(fetching[0])) {
-			p.Advice = finishStart(fetching[0])
+			p.Advice = d.finishStart(fetching[0])
 		}
 	}
 	if len(fetching) > 1 {

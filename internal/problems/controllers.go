@@ -50,6 +50,10 @@ func (d *detector) checkController() {
 			return
 		}
 		d.explainSilentVoters(p)
+		if 2*d.snapshot.BrokersResponding <= d.snapshot.BrokersProbed {
+			p.Reason = cluster.JoinReasons(p.Reason, "evenkeel and the brokers that still respond may also be cut off from a working cluster")
+			p.Claims = nil
+		}
 		// Controllers that were emptied can look the same, and then the brokers have the last copy of the metadata.
 		if !cluster.LacksVoters(d.snapshot) {
 			p.Advice.Add(advice.Do("compare epochs", "If the controllers have a leader, check whether they have lost their log, as the KafkaNoController runbook describes."))

@@ -55,6 +55,8 @@ func explainError(state string, err error, owner string) explanation {
 	switch authority := security.ExpiredAuthority(err); {
 	case errors.Is(err, security.ErrNameGone):
 		return explanation{reason: "its host name worked earlier but no longer resolves, so its host or container may be gone"}
+	case cluster.IsDropped(err):
+		return explanation{reason: "connections to it are closed without a response"}
 	case authority != nil:
 		return explanation{
 			fmt.Sprintf(fails+"the CA certificate %s is only valid from %s to %s; Java clients that trust this CA directly may still work",
@@ -79,9 +81,13 @@ func explainError(state string, err error, owner string) explanation {
 
 // checkTarget returns what to do if no broker answers at a target. It has no steps for other failures.
 func checkTarget(target string, status cluster.BrokerStatus, err error) advice.Advice {
+	checkProcess := advice.Do("check process", "Check that the process for %s is running and listening on its port.", target)
 	switch {
 	case status == cluster.BrokerRefused:
-		return advice.Do("check process", "Check that the process for %s is running and listening on its port.", target)
+		return checkProcess
+	case cluster.IsDropped(err):
+		return advice.Join(checkProcess, advice.Do("check closed connections", "If it is, check its connection limits, any proxy in front of it, "+
+			"and that kafka.tls and kafka.sasl match its listener."))
 	case status == cluster.BrokerTimeout:
 		return advice.Do("check hang", "Check %s for a hung disk or process, an overloaded host, or a firewall that is dropping packets.", target)
 	case status == cluster.BrokerProtocolError:

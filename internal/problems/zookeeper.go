@@ -1,7 +1,6 @@
 package problems
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -57,21 +56,38 @@ func (d *detector) addQuorumLost(e *cluster.Ensemble, failed failedServers) {
 	if e.CommitsNothing() {
 		p.Text = "ZooKeeper is not responding to clients"
 		p.Reason = "its servers report that they are serving, but the leader is not committing any transactions"
-		leader := "the ZooKeeper leader"
-		if i := slices.IndexFunc(e.Servers, func(s cluster.Server) bool { return s.Mode == cluster.ModeLeader || s.Mode == cluster.ModeStandalone }); i >= 0 {
-			leader += " (" + e.Servers[i].Name + ")"
-		}
-		p.Advice = advice.Do("restart leader", "Stop %s. Wait up to one minute for another server to become the leader, and then start the stopped server again.", leader)
-		voters, known := e.Voters()
-		isStandalone := slices.ContainsFunc(e.Servers, func(s cluster.Server) bool { return s.Mode == cluster.ModeStandalone })
-		isTooSmall := known && voters < 3
-		if isStandalone || isTooSmall {
-			p.Advice = advice.Do("restart leader", "Check the disk of %s, and restart it. No other server can take over in the meantime.", leader)
-		}
+		p.Advice = d.replaceLeader(e, failed)
 	}
 	p.Advice = advice.Join(keepZooKeeperData, p.Advice)
 	d.explainMigration(&p)
 	d.add(p)
+}
+
+// replaceLeader returns what to do about a leader that commits nothing. Stopping it only helps if the others are a majority.
+func (d *detector) replaceLeader(e *cluster.Ensemble, failed failedServers) advice.Advice {
+	leaders := d.servers(leads).First
+	leader := "the ZooKeeper leader"
+	if len(leaders) > 0 {
+		leader += " (" + leaders[0] + ")"
+	}
+	var impact cluster.RestartImpact
+	cluster.AddServerImpact(d.snapshot, &impact, leaders, false)
+	stop := advice.Do("restart leader", "Stop %s. Wait up to one minute for another server to become the leader, and then start the stopped server again.", leader)
+	switch voters, isKnown := e.Voters(); {
+	case e.HasMode(cluster.ModeStandalone), isKnown && voters < 3:
+		return advice.Do("restart leader", "Check the disk of %s, and restart it. No other server can take over in the meantime.", leader)
+	case impact.LosesEnsemble:
+		return advice.Join(failed.advice(), advice.Do("check leader disk", "Check the disk and the load of %s.", leader),
+			advice.Warn("keep ZooKeeper leader", "Do not stop the leader until enough other servers are serving to form a majority without it."))
+	case impact.Unknown != "", len(leaders) == 0:
+		return advice.Join(failed.advice(), advice.Do("count servers", "Continue only if enough servers are serving to form a majority without the leader."), stop)
+	default:
+		return stop
+	}
+}
+
+func leads(s *cluster.Server) bool {
+	return s.Mode == cluster.ModeLeader || s.Mode == cluster.ModeStandalone
 }
 
 // explainMigration says why a cluster with brokers in KRaft mode still needs ZooKeeper. Everything else about such a
@@ -97,13 +113,17 @@ func (d *detector) addEnsembleUnreachable(e *cluster.Ensemble, failed failedServ
 		Advice:     advice.Do("check ZooKeeper addresses", "Check that the ZooKeeper servers are running and that the addresses in evenkeel's configuration are correct."),
 	}
 	rejecting := d.servers(func(s *cluster.Server) bool {
-		return s.Status == cluster.ServerTLSError || errors.Is(s.Err, cluster.ErrDropped)
+		return s.Status == cluster.ServerTLSError && !cluster.IsSilent(s)
 	})
 	if rejecting.Count > len(e.Servers)/2 {
 		p.Alert = alert.StatusUnknown.Name
 		p.Text = "ZooKeeper rejects evenkeel"
 		p.Advice = failed.advice()
 	} else {
+		p.Reason += "; either ZooKeeper has no quorum, or only evenkeel is cut off from it"
+		for _, s := range failed {
+			p.Advice.Add(s.advice)
+		}
 		if d.servers(func(s *cluster.Server) bool { return !cluster.IsLoopback(s.Name) }).Count == 0 {
 			p.Advice.Add(onlyLoopback("ensemble", "zookeeper.servers"))
 		}
@@ -123,7 +143,6 @@ func (d *detector) checkLeaders() {
 	if !known || n < 2 {
 		return
 	}
-	leads := func(s *cluster.Server) bool { return s.Mode == cluster.ModeLeader || s.Mode == cluster.ModeStandalone }
 	leaders := d.servers(leads)
 	p := cluster.Problem{
 		Text:    fmt.Sprintf("ZooKeeper has %d leaders", n),
@@ -164,16 +183,15 @@ func (d *detector) seesEnsemble(*cluster.Problem) bool {
 	return d.servers(func(s *cluster.Server) bool { return s.Status == cluster.ServerUnknown }).Count == 0
 }
 
-// seesServers reports whether the servers that a problem names have answered, or are known to be stopped.
+// seesServers reports whether the servers that a problem names have answered.
 func (d *detector) seesServers(p *cluster.Problem) bool {
 	named := []string{p.Key.Subject}
 	for _, e := range p.Effects {
 		named = append(named, e.Names...)
 	}
 	silent := d.servers(func(s *cluster.Server) bool {
-		isStopped := s.Status == cluster.ServerRefused && !errors.Is(s.Err, cluster.ErrDropped)
 		hasAnswered := s.Status == cluster.ServerOK || s.Status == cluster.ServerNotServing
-		return slices.Contains(named, s.Name) && !isStopped && !hasAnswered
+		return slices.Contains(named, s.Name) && !hasAnswered
 	})
 	return silent.Count == 0 || d.snapshot.Ensemble.Retired()
 }
@@ -236,7 +254,7 @@ type failedServer struct {
 	explanation
 	name string
 	err  error
-	// isDown and lacksQuorum replace the advice, because all such servers share one step.
+	// isDown and lacksQuorum come before the advice, because all such servers share one step.
 	isDown      bool
 	lacksQuorum bool
 }
@@ -251,9 +269,6 @@ func failedServersOf(e *cluster.Ensemble) (failed failedServers) {
 		switch {
 		case s.Mode.Serving() && e.CommitsNothing():
 			f.reason = "it is not responding to clients"
-		case errors.Is(s.Err, cluster.ErrDropped):
-			f.reason = "it closes connections immediately, which suggests that evenkeel's host has reached maxClientCnxns"
-			f.advice = advice.Do("check connection limit", "Find out which processes on evenkeel's host keep connections to ZooKeeper open, or raise maxClientCnxns.")
 		case s.Mode == cluster.ModeReadOnly:
 			f.reason = explain(string(cluster.ModeReadOnly)).reason
 			f.lacksQuorum = true
@@ -263,12 +278,16 @@ func failedServersOf(e *cluster.Ensemble) (failed failedServers) {
 			f.advice = advice.Do("check client port", "Check that the addresses in zookeeper.servers point to ZooKeeper's client port.")
 		case s.Status == cluster.ServerOK, s.Status == cluster.ServerUnknown, s.Status == cluster.ServerNotAllowed:
 			continue
-		case s.Status == cluster.ServerTLSError:
+		case s.Status == cluster.ServerTLSError && !cluster.IsSilent(s):
 			// The explanation has the advice.
 		case e.IsOutdated(s):
 			f.reason += ", but it does not seem to be a member of the ensemble"
 			f.advice = advice.Do("correct servers", "If server %s was replaced or removed, correct zookeeper.servers in evenkeel's configuration. "+
 				"Otherwise, check that evenkeel can reach the server.", s.Name)
+		case cluster.IsDropped(s.Err):
+			f.isDown = true
+			f.advice = advice.Do("check connection limit", "If a running server closes connections, check its limit of connections per host, "+
+				"any proxy in front of it, and that zookeeper.tls matches its port.")
 		default:
 			f.isDown = true
 		}

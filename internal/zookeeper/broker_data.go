@@ -29,8 +29,12 @@ func parseRegistration(id int32, data []byte) (*cluster.Registration, error) {
 	}
 	r.Version = raw.Version
 	r.Rack = raw.Rack
+	// Kafka 0.8 is not supported, but its registration is not damaged.
+	if raw.Version == 1 {
+		return r, nil
+	}
 	if raw.Version < 2 {
-		return r, fmt.Errorf("unsupported registration version %d", raw.Version) // 1 is Kafka 0.8
+		return r, fmt.Errorf("unsupported registration version %d", raw.Version)
 	}
 	if len(raw.Endpoints) == 0 {
 		return r, errors.New("registration without an endpoint")

@@ -63,7 +63,7 @@ func sendCommand(ctx context.Context, dial DialFunc, server, word string) (reply
 	case err != nil:
 		return nil, "", fmt.Errorf("%w: %w", cluster.ErrDropped, err)
 	case len(reply) == 0:
-		return nil, "", fmt.Errorf("%w, check that this is a ZooKeeper server: %w", cluster.ErrDropped, io.EOF)
+		return nil, "", fmt.Errorf("%w, check that a ZooKeeper server is running there and has not reached maxClientCnxns: %w", cluster.ErrDropped, io.EOF)
 	}
 	return reply, address, refusal(reply)
 }

@@ -70,7 +70,7 @@ func newNamedCluster(t *testing.T, description string) *namedCluster {
 		time.Sleep(time.Minute)
 		synctest.Wait()
 		security.LookupHost = fakenet.LookupHost
-		security.DialSocket = fakenet.Dial
+		security.DialSocket = dial
 	})
 	return c
 }
