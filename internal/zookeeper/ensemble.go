@@ -131,7 +131,7 @@ func (s *server) read(ctx context.Context, opts EnsembleOptions) (_ cluster.Serv
 	ctx, cancel := context.WithTimeout(ctx, serverTimeout)
 	defer cancel()
 
-	server := s.query(ctx, opts.Dial)
+	server := s.queryFirst(ctx, opts.Dial)
 	if s.observe(server) {
 		server = s.queryShared(ctx, opts.Dial, server)
 	}

@@ -26,6 +26,16 @@ var ensembleStats = map[string]bool{
 	"zk_outstanding_requests": true, // high in every poll only if all servers are slow
 }
 
+// queryFirst leaves time to try a shared address again, because the connection may lead to a silent server.
+func (s *server) queryFirst(ctx context.Context, dial DialFunc) cluster.Server {
+	if !s.shared {
+		return s.query(ctx, dial)
+	}
+	ctx, cancel := context.WithTimeout(ctx, serverTimeout/3)
+	defer cancel()
+	return s.query(ctx, dial)
+}
+
 // observe records a response. It returns whether the address is, or may be, shared by several
 // servers, because this response does not fit the last one.
 func (s *server) observe(server cluster.Server) (shared bool) {
@@ -40,7 +50,7 @@ func (s *server) observe(server cluster.Server) (shared bool) {
 		s.last.Stats = maps.Clone(server.Stats) // the caller adds to its own
 		return last.Mode != "" && differs(&last, &server)
 	default:
-		return served && server.Status == cluster.ServerRefused
+		return served && cluster.IsSilent(&server)
 	}
 }
 

@@ -1,14 +1,18 @@
 package zookeeper
 
 import (
+	"context"
 	"fmt"
+	"io"
 	"net"
 	"strings"
 	"sync/atomic"
+	"syscall"
 	"testing"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/fakenet"
+	"github.com/evenkeel/evenkeel/internal/security"
 )
 
 func srvrOf(mode string, received int) string {
@@ -66,6 +70,38 @@ func TestSharedAddress(t *testing.T) {
 			}
 			if queries := len(s.requests()); queries > 10*len(modes) {
 				t.Errorf("%d queries in 10 polls", queries)
+			}
+		})
+	}
+}
+
+func TestDeadServerBehindSharedAddress(t *testing.T) {
+	for name, c := range map[string]struct {
+		pollsBefore int
+		err         error
+	}{
+		"refused":          {1, &net.OpError{Err: syscall.ECONNREFUSED}},
+		"closed handshake": {1, &security.Error{Err: io.EOF}},
+		"silent":           {2, context.DeadlineExceeded},
+	} {
+		fakenet.Run(t, name, func(t *testing.T) {
+			s := newWordServer(t, takesTurns("leader", "follower"))
+			var isNextDead atomic.Bool
+			e := NewEnsemble([]string{s.name()}, EnsembleOptions{Dial: func(ctx context.Context, network, address string) (net.Conn, error) {
+				if !isNextDead.Swap(false) {
+					return fakenet.Dial(ctx, network, address)
+				}
+				if isTimeout(c.err) {
+					<-ctx.Done()
+				}
+				return nil, c.err
+			}})
+			for range c.pollsBefore {
+				readOne(t, e)
+			}
+			isNextDead.Store(true)
+			if out, faults := readOne(t, e); out.Mode != cluster.ModeShared {
+				t.Errorf("%+v, faults %v", out, faults)
 			}
 		})
 	}
