@@ -44,7 +44,7 @@ func (s *Session) Members(ctx context.Context) ([]cluster.Member, error) {
 	case errors.Is(err, zk.ErrNoNode) || errors.Is(err, zk.ErrNoAuth):
 		return nil, nil
 	case isTimeout(err) && time.Since(started) > electionTime:
-		return nil, &Stuck{Server: s.lastServer(), err: err}
+		return nil, &Stuck{Server: s.awaitedServer(), err: err}
 	case err != nil:
 		return nil, wrapPath("read", configPath, err)
 	}

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -24,6 +25,8 @@ type fakeZooKeeper struct {
 	t        testing.TB
 	listener net.Listener
 	wg       sync.WaitGroup
+	// srvr is the reply to that command, if the server has one.
+	srvr atomic.Value
 
 	mu       sync.Mutex
 	nodes    map[string]*fakeNode
@@ -154,6 +157,11 @@ func (z *fakeZooKeeper) serve(conn net.Conn) {
 		delete(z.watches, w)
 		z.mu.Unlock()
 	}()
+	if word, _ := r.Peek(4); string(word) == "srvr" {
+		reply, _ := z.srvr.Load().(string)
+		_, _ = io.WriteString(conn, reply)
+		return
+	}
 	session, ok := z.serveGreeting(r, w)
 	for ok {
 		if r.Buffered() == 0 && w.Flush() != nil {

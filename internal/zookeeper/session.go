@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"log/slog"
 	"net"
-	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -63,7 +62,6 @@ type Session struct {
 
 	connecting chan struct{} // has room for one call, which may use the fields below
 	auth       authenticator
-	next       int       // index of the server to try next
 	failure    error     // of the last attempt to connect
 	failedAt   time.Time // when it failed
 
@@ -73,6 +71,9 @@ type Session struct {
 	last   []byte     // session to continue after its connection was lost
 	closed bool
 	ending sync.WaitGroup // clients being closed, and background reads
+	// triedAt is when server was tried, and awaited is what awaitedServer returned before that.
+	triedAt time.Time
+	awaited string
 	// connections counts the clients so far.
 	connections int
 	states      map[string]map[int32]*stateWatch
@@ -165,7 +166,7 @@ func (s *Session) connected() (*client, error) {
 	return s.client, nil
 }
 
-// connect returns the client for a call. If there is none, it tries each server once. The caller must end the call.
+// connect returns the client for a call. If there is none, it opens one. The caller must end the call.
 func (s *Session) connect(ctx context.Context) (*client, error) {
 	c, err := s.connected()
 	if c != nil || err != nil {
@@ -175,7 +176,7 @@ func (s *Session) connect(ctx context.Context) (*client, error) {
 	case s.connecting <- struct{}{}:
 		defer func() { <-s.connecting }()
 	case <-ctx.Done():
-		return nil, fmt.Errorf("no session with ZooKeeper server %s yet: %w", s.lastServer(), ctx.Err())
+		return nil, fmt.Errorf("no session with ZooKeeper server %s yet: %w", s.awaitedServer(), ctx.Err())
 	}
 	c, err = s.connected() // another call may have connected
 	if c != nil || err != nil {
@@ -184,53 +185,16 @@ func (s *Session) connect(ctx context.Context) (*client, error) {
 	if time.Since(s.failedAt) < electionTime {
 		return nil, s.failure
 	}
-	var failures error
-	servers := slices.Concat(s.opts.Servers, s.opts.Discovery.Known().Discovered())
-	for range servers {
-		opened, err := s.openNext(ctx, servers)
-		if err == nil {
-			return s.start(opened)
-		}
-		err = fmt.Errorf("ZooKeeper server %s: %w", s.lastServer(), err)
-		if failures == nil {
-			failures = fmt.Errorf("no session with ZooKeeper: %w", err)
-		} else {
-			failures = fmt.Errorf("%w; %w", failures, err)
-		}
-		if ctx.Err() != nil {
-			break
-		}
+	opened, err := s.openAny(ctx)
+	if err == nil {
+		return s.start(opened)
 	}
-	if !isTimeout(failures) { // which may be that of this call
-		s.failure = failures
+	// A timeout is not remembered, because the next call may have more time.
+	if !isTimeout(err) {
+		s.failure = err
 		s.failedAt = time.Now()
 	}
-	return nil, failures
-}
-
-// openNext opens a connection to the next server.
-func (s *Session) openNext(ctx context.Context, servers []string) (*connection, error) {
-	s.next %= len(servers)
-	server := servers[s.next]
-	s.next++
-	s.mu.Lock()
-	s.server = server
-	last := s.last
-	s.mu.Unlock()
-	c, err := s.open(ctx, server, last)
-	if !errors.Is(err, errExpired) {
-		return c, err
-	}
-	s.mu.Lock()
-	s.last = nil
-	s.mu.Unlock()
-	return s.open(ctx, server, nil)
-}
-
-func (s *Session) lastServer() string {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.server
+	return nil, err
 }
 
 // start returns a client for its first call.

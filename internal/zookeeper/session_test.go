@@ -180,7 +180,6 @@ func TestNextServerAfterTimeout(t *testing.T) {
 		good.sessions = map[int64]bool{1: true} // an ensemble shares its sessions
 		frozen.when(func(int32, string) action { return hang })
 		s := newTestSession(t, SessionOptions{}, frozen, good)
-		s.next = 0
 		ctx, cancel := context.WithTimeout(t.Context(), 200*time.Millisecond)
 		defer cancel()
 		if _, err := s.get(ctx, "/a"); err == nil || !strings.Contains(err.Error(), frozen.name()) {
