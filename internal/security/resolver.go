@@ -59,6 +59,8 @@ var strictResolver = &net.Resolver{StrictErrors: true}
 type Resolver struct {
 	mu    sync.Mutex
 	hosts map[string]*hostRecord
+	// isFailing is whether the last Check returned an error.
+	isFailing bool
 }
 
 // hostRecord is what is known about a host name. The mutex of the resolver guards it.
@@ -70,6 +72,7 @@ type hostRecord struct {
 	answered time.Time
 	// failure is nil while DNS works for this name.
 	failure error
+	isSlow  bool
 	running *lookup
 }
 
@@ -143,7 +146,10 @@ func (r *Resolver) start(h *hostRecord) *lookup {
 		}
 	}
 	retry := time.AfterFunc(retryLookupAfter, func() {
-		update(func() { h.failure = fmt.Errorf("lookup %s: no answer within %v", h.name, retryLookupAfter) })
+		update(func() {
+			h.failure = fmt.Errorf("lookup %s: no answer within %v", h.name, retryLookupAfter)
+			h.isSlow = true
+		})
 		// Only the system can tell that a name does not exist: the next name server may not know internal names.
 		if ips, err := LookupHost(ctx, failoverResolver, h.name); err == nil {
 			update(func() { h.setAnswer(ips, nil) })
@@ -163,7 +169,9 @@ func (r *Resolver) start(h *hostRecord) *lookup {
 // finish records the result of the running lookup.
 func (h *hostRecord) finish(ips []string, err error) {
 	h.failure = nil
-	if took := time.Since(h.running.started); took >= slowLookup {
+	took := time.Since(h.running.started)
+	h.isSlow = took >= slowLookup
+	if h.isSlow {
 		h.failure = fmt.Errorf("lookup %s took %v", h.name, took.Round(time.Second))
 	}
 	h.running = nil
@@ -203,11 +211,7 @@ func systemLookup(ctx context.Context, name string) ([]string, error) {
 
 // Retain forgets all hosts except those of the given HOST:PORT addresses, and cancels their lookups.
 func (r *Resolver) Retain(addresses []string) {
-	keep := map[string]bool{}
-	for _, address := range addresses {
-		name, _, _ := net.SplitHostPort(address)
-		keep[name] = true
-	}
+	keep := hostNames(addresses)
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for name, h := range r.hosts {
@@ -221,17 +225,42 @@ func (r *Resolver) Retain(addresses []string) {
 	}
 }
 
-// Check returns an error if the last lookup of a host was slow or failed. It repeats such lookups in the background,
-// because the next connection may be minutes away.
-func (r *Resolver) Check() (err error) {
+func hostNames(addresses []string) map[string]bool {
+	names := map[string]bool{}
+	for _, address := range addresses {
+		name, _, _ := net.SplitHostPort(address)
+		names[name] = true
+	}
+	return names
+}
+
+// Check returns an error if the last lookup of a server that answers was slow or failed. Other names prove nothing,
+// because Docker can answer SERVFAIL for a stopped container. If no server with a name answers, slow lookups count, and
+// so do failures that were already reported.
+//
+// After any failure, Check repeats the lookups in the background, because the next connection may be minutes away.
+func (r *Resolver) Check(answering []string) (err error) {
+	isUp := hostNames(answering)
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	for _, name := range slices.Sorted(maps.Keys(r.hosts)) {
-		if h := r.hosts[name]; h.failure != nil {
+	names := slices.Sorted(maps.Keys(r.hosts))
+	firstUp := slices.IndexFunc(names, func(name string) bool { return isUp[name] })
+	for _, name := range names {
+		h := r.hosts[name]
+		if h.failure == nil {
+			continue
+		}
+		r.start(h)
+		switch {
+		case isUp[name]:
 			err = h.failure
-			r.start(h)
+		case firstUp >= 0:
+			r.start(r.hosts[names[firstUp]])
+		case h.isSlow || r.isFailing:
+			err = h.failure
 		}
 	}
+	r.isFailing = err != nil
 	return err
 }
 

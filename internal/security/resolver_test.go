@@ -56,12 +56,12 @@ func TestResolver(t *testing.T) {
 			if took := time.Since(started); !slices.Equal(ips, s.want.ips) || !errors.Is(err, s.want.err) || took != s.want.after {
 				t.Errorf("%s: got %v, %v after %v, want %v", s.name, ips, err, took, s.want)
 			}
-			if err := r.Check(); (err != nil) != s.isFault {
+			if err := r.Check([]string{"k1.test:9092"}); (err != nil) != s.isFault {
 				t.Errorf("%s: Check returned %v", s.name, err)
 			}
 		}
 		r.Retain(nil)
-		if err := r.Check(); err != nil {
+		if err := r.Check([]string{"k1.test:9092"}); err != nil {
 			t.Errorf("got %v for a host that is no longer used", err)
 		}
 	})

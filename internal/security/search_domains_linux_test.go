@@ -51,7 +51,7 @@ func TestSearchDomains(t *testing.T) {
 		if !slices.Equal(ips, c.want) || isNotFound(err) != (c.want == nil) {
 			t.Errorf("%s: got %v, %v, want %v", name, ips, err, c.want)
 		}
-		if err := r.Check(); (err != nil) != c.isFault {
+		if err := r.Check([]string{host + ":9092"}); (err != nil) != c.isFault {
 			t.Errorf("%s: Check returned %v", name, err)
 		}
 	}

@@ -24,6 +24,8 @@ const (
 	ipOfBroker2   = "127.77.1.2"
 	ipOfZooKeeper = "127.77.1.3"
 	blackHole     = "127.77.1.99"
+	// servFail takes the place of the IP addresses of a name whose lookups fail.
+	servFail = "SERVFAIL"
 
 	namedBrokers = `
 brokers: {1: {advertised: "k1.test:9092"}, 2: {advertised: "k2.test:9092"}}
@@ -90,7 +92,11 @@ func (c *namedCluster) lookUp(ctx context.Context, r *net.Resolver, host string)
 	if dead == 2 {
 		return nil, &net.DNSError{Name: host, IsTimeout: true}
 	}
-	if ips, ok := c.names.Load(host); ok {
+	ips, ok := c.names.Load(host)
+	if ips == servFail {
+		return nil, &net.DNSError{Name: host, Err: "server misbehaving", IsTemporary: true}
+	}
+	if ok {
 		return strings.Fields(ips.(string)), nil
 	}
 	return fakenet.LookupHost(ctx, r, host)
@@ -184,6 +190,73 @@ func TestNameOfStoppedContainer(t *testing.T) {
 				t.Errorf("%s: got %s", key, p.Action)
 			}
 		}
+	})
+}
+
+// stopContainer stops a server, and makes the lookups of its name fail.
+func (c *namedCluster) stopContainer(name string, s *fakeServer) {
+	c.names.Store(name, servFail)
+	s.stop()
+}
+
+func (c *namedCluster) expectDNSError(polls int, want bool) {
+	c.t.Helper()
+	for i := range polls {
+		if err := c.poll(1).DNSError; (err != nil) != want {
+			c.t.Fatalf("poll %d: got DNS error %v", i, err)
+		}
+	}
+}
+
+func TestServFailForStoppedContainers(t *testing.T) {
+	fakenet.Test(t, func(t *testing.T) {
+		c := newNamedCluster(t, namedBrokers+withZooKeeper)
+		c.poll(2)
+		c.stopContainer("k2.test", c.fake.brokerServer[2])
+		c.expectDNSError(45, false)
+		c.stopContainer("z1.test", c.fake.zooKeepers["z1"])
+		c.expectDNSError(5, false)
+		c.stopContainer("k1.test", c.fake.brokerServer[1])
+		c.expectDNSError(5, false)
+		c.deadNameServers.Store(2)
+		c.expectDNSError(5, true)
+	})
+}
+
+func TestServFailAfterScaleDown(t *testing.T) {
+	fakenet.Test(t, func(t *testing.T) {
+		c := newNamedCluster(t, strings.NewReplacer("[1, 2]", "[1]", "[2, 1]", "[1]").Replace(namedBrokers))
+		c.poll(2)
+		c.fake.mu.Lock()
+		delete(c.fake.Brokers, 2)
+		c.fake.mu.Unlock()
+		c.stopContainer("k2.test", c.fake.brokerServer[2])
+		c.expectDNSError(45, false)
+	})
+}
+
+func TestServFailForRunningServer(t *testing.T) {
+	for name, ensemble := range map[string]string{"kafka.test": "", "k2.test": "", "z1.test": withZooKeeper} {
+		fakenet.Run(t, name, func(t *testing.T) {
+			c := newNamedCluster(t, namedBrokers+ensemble)
+			c.poll(2)
+			c.names.Store(name, servFail)
+			c.expect(c.poll(41), "dns")
+		})
+	}
+}
+
+// Brokers that move while DNS is broken look dead.
+func TestServFailWhileBrokersMove(t *testing.T) {
+	fakenet.Test(t, func(t *testing.T) {
+		c := newNamedCluster(t, namedBrokers)
+		c.poll(3)
+		c.names.Store("k1.test", servFail)
+		c.stopContainer("k2.test", c.fake.brokerServer[2])
+		c.poll(1)
+		c.expectDNSError(2, true)
+		c.stopContainer("kafka.test", c.fake.brokerServer[1])
+		c.expectDNSError(10, true)
 	})
 }
 
