@@ -32,6 +32,36 @@ func TestNetwork(t *testing.T) {
 	})
 }
 
+// The proxy of a dead node still accepts connections, and then closes them. That must not change the page.
+func TestQuorumLostBehindProxies(t *testing.T) {
+	t.Parallel()
+	c := testbed.StartT(t, testbed.Spec{Kafka: "4.4.0", Brokers: 3, Proxies: true})
+	must(t, c.CreateTopic(t.Context(), "test", [][]int32{{0, 1, 2}}))
+	views := map[string]*program{}
+	for name, addresses := range map[string][]string{"directly": c.Bootstrap(), "behind proxies": c.ProxiedBootstrap()} {
+		views[name] = start(t, "--kafka.brokers="+strings.Join(addresses, ","), "--poll.interval="+networkInterval.String())
+		views[name].waitForMetrics("the quorum is known", 20*time.Second, "kafka_quorum_voters 3", "kafka_brokers 3")
+	}
+	must(t, c.Broker(1).Kill())
+	must(t, c.Broker(2).Kill())
+	// The alert has a delay of one minute, and the last node needs some seconds to notice the loss.
+	deadline := time.Now().Add(90 * time.Second)
+	for name, p := range views {
+		p.waitFor("KafkaNoController is due "+name, 45*time.Second, func() error {
+			problems := p.onlyCluster().Troubles
+			for _, problem := range problems {
+				for _, a := range problem.Alerts {
+					if a.Name == "KafkaNoController" && a.Fires.Before(deadline) && strings.Contains(problem.Action, "Start nodes 1, 2") {
+						t.Logf("%s: %s", name, problem.Action)
+						return nil
+					}
+				}
+			}
+			return fmt.Errorf("got %+v", problems)
+		})
+	}
+}
+
 func testLeaderCut(t *testing.T, c *testbed.Cluster) {
 	p := startOnNetwork(t, c)
 	producer, err := c.StartProducer(t.Context(), "test", 6)
