@@ -23,6 +23,8 @@ type brokerProbes struct {
 	mu      sync.Mutex // guards the fields below and results while probes are running
 	probes  []*runningProbe
 	changed chan struct{} // closed and replaced whenever a probe ends
+	// departed contains the last result for each address that is probed, but not waited for.
+	departed map[string]cluster.Probe
 
 	returned map[kafka.Node]bool // by next
 }
@@ -113,7 +115,10 @@ func (p *brokerProbes) await(ctx context.Context, done func() bool) {
 
 func (p *brokerProbes) wait(ctx context.Context) {
 	p.await(ctx, func() bool {
-		return !slices.ContainsFunc(p.probes, func(b *runningProbe) bool { return !b.ended })
+		return !slices.ContainsFunc(p.probes, func(b *runningProbe) bool {
+			_, hasDeparted := p.departed[b.node.Addr]
+			return !b.ended && !hasDeparted
+		})
 	})
 }
 
@@ -191,7 +196,8 @@ func (r *pollState) finishProbes() {
 		for _, n := range r.reader.knownNodes() {
 			r.probes.start(n)
 		}
-		r.probes.wait(context.Background()) // each probe has its own deadline
+		r.probes.finish()
+		r.recheckClosed()
 		faults := append(r.listBrokers(), r.listBootstrap()...)
 		r.Release = oldestRelease(r.Brokers, r.reader.known)
 		r.detectMissingController()
@@ -258,6 +264,7 @@ func (r *pollState) listBrokers() (faults []cluster.Fault) {
 			DrainedSince: k.DrainedSince, MayHaveHiddenReplicas: k.MayHaveHiddenReplicas}
 		if probe := r.probes.of(k.ID, k.Address); probe != nil {
 			b.Probe = probe.result
+			r.markClosed(&b)
 			b.RegistrationVersion = probe.node.Registration
 			nodes = append(nodes, probe.node)
 			if b.Probe.Answered() {

@@ -10,7 +10,7 @@ import (
 //  1. Within half of the poll timeout, it queries every ZooKeeper server and sends a liveness check to every known
 //     broker. In parallel, it reads the broker registrations, the controller and the partitions. The check of a broker
 //     that is discovered late may continue into the second stage. A broker that does not respond is skipped for the
-//     rest of the poll.
+//     rest of the poll. The poll does not wait for a silent broker that has left the cluster without replicas.
 //  2. Within three quarters of the timeout, it reads the controller quorum, the groups and their committed offsets.
 //  3. In the remaining time, it reads start and end offsets from each leader, the ends of past epochs and of some
 //     replicas, and then what is due: a batch of topic configs, log directories, throttle rates and last stable offsets.

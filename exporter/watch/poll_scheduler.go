@@ -3,6 +3,7 @@ package watch
 import (
 	"time"
 
+	"github.com/evenkeel/evenkeel/collectors/poll"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
@@ -21,7 +22,8 @@ var followUps = []time.Duration{500 * time.Millisecond, time.Second, 2 * time.Se
 
 // pollScheduler decides when the next poll is due. The loss of a broker in a large cluster
 // causes thousands of notifications. To avoid adding load, a poll after an event starts no
-// sooner than twice the duration of the last poll, and later while events keep coming.
+// sooner than twice the duration of the last poll, and later while events keep coming. Time in which
+// a poll has only waited counts as a part of that pause, or a silent address would hide controlled shutdowns.
 type pollScheduler struct {
 	interval time.Duration
 
@@ -29,6 +31,7 @@ type pollScheduler struct {
 	ended    time.Time       // of the last poll
 	event    cluster.Trigger // pending event; "" if there is none
 	partial  bool            // the last poll did not read everything
+	waited   time.Duration
 	backoff  backoff
 	origin   time.Time // start of the followUps
 	followUp int       // index of the next one; from len(followUps) on none is due
@@ -52,7 +55,15 @@ func (s *pollScheduler) gap() time.Duration {
 	if s.partial {
 		return minGap
 	}
-	return max(minGap, 2*s.ended.Sub(s.started))
+	return max(minGap, 2*(s.ended.Sub(s.started)-s.waited))
+}
+
+// waitingTime returns how long a poll has waited for brokers and ZooKeeper servers after it had read the metadata.
+func waitingTime(s *cluster.Snapshot) time.Duration {
+	if s == nil || poll.IsPartial(s) {
+		return 0
+	}
+	return s.Outcomes[cluster.SourceProbes].Finished.Sub(s.Outcomes[cluster.SourceRegistry].Finished)
 }
 
 // next returns the time and the trigger of the next poll.
@@ -65,7 +76,7 @@ func (s *pollScheduler) next() (time.Time, cluster.Trigger) {
 	if at.Before(s.ended) {
 		at = s.ended // the poll took longer than the interval
 	}
-	earliest := s.ended.Add(s.backoff.apply(s.gap()))
+	earliest := s.ended.Add(max(minGap, s.backoff.apply(s.gap())-s.waited))
 	followUp := func(due time.Time) {
 		if due.Before(earliest) {
 			due = earliest
@@ -99,9 +110,10 @@ func (s *pollScheduler) begin(trigger cluster.Trigger, now time.Time) {
 
 // end records the end of a poll. Settled means that the cluster did not change since the
 // poll before and is not about to, partial that the poll did not read everything.
-func (s *pollScheduler) end(trigger cluster.Trigger, settled, partial bool, now time.Time) {
+func (s *pollScheduler) end(trigger cluster.Trigger, settled, partial bool, waited time.Duration, now time.Time) {
 	s.ended = now
 	s.partial = partial
+	s.waited = waited
 	switch trigger {
 	case cluster.TriggerInterval, cluster.TriggerRun:
 	case cluster.TriggerFollowUp:

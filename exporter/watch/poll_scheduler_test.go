@@ -14,6 +14,7 @@ type timeline struct {
 	now time.Time
 
 	partial bool // polls do not read everything
+	waited  time.Duration
 }
 
 var zero = time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
@@ -41,7 +42,7 @@ func (l *timeline) polls(at time.Duration, want cluster.Trigger, took time.Durat
 	}
 	l.p.begin(trigger, l.now)
 	l.now = l.now.Add(took)
-	l.p.end(trigger, settled, l.partial, l.now)
+	l.p.end(trigger, settled, l.partial, l.waited, l.now)
 }
 
 const ms = time.Millisecond
@@ -98,6 +99,23 @@ func TestGapAfterLongPoll(t *testing.T) {
 	l.polls(20000*ms, cluster.TriggerFollowUp, 4000*ms, true)
 }
 
+func TestWaitingCountsAsPause(t *testing.T) {
+	l := newTimeline(t, time.Minute)
+	l.waited = 5 * time.Second
+	l.polls(0, cluster.TriggerInterval, 5100*ms, false)
+	for range 8 {
+		now := l.now.Sub(zero)
+		l.event(now, cluster.TriggerLost)
+		l.polls(now+minGap, cluster.TriggerLost, 5100*ms, false)
+	}
+	// Four seconds of work still need a pause of eight.
+	l = newTimeline(t, time.Minute)
+	l.waited = 5 * time.Second
+	l.polls(0, cluster.TriggerInterval, 9*time.Second, false)
+	l.event(9*time.Second, cluster.TriggerLost)
+	l.polls(12*time.Second, cluster.TriggerLost, 0, false)
+}
+
 func TestBackoff(t *testing.T) {
 	l := newTimeline(t, time.Minute)
 	l.polls(0, cluster.TriggerInterval, 0, false)
@@ -133,7 +151,7 @@ func TestManyNotifications(t *testing.T) {
 		if due, trigger := l.p.next(); !due.After(l.now) {
 			polls++
 			l.p.begin(trigger, l.now)
-			l.p.end(trigger, false, false, l.now.Add(100*ms))
+			l.p.end(trigger, false, false, 0, l.now.Add(100*ms))
 		}
 	}
 	if polls < 12 || polls > 70 {
@@ -147,6 +165,6 @@ func TestEventDuringPoll(t *testing.T) {
 	l.p.begin(cluster.TriggerInterval, l.now)
 	l.event(20*ms, cluster.TriggerWatch)
 	l.at(50 * ms)
-	l.p.end(cluster.TriggerInterval, false, false, l.now)
+	l.p.end(cluster.TriggerInterval, false, false, 0, l.now)
 	l.polls(250*ms, cluster.TriggerWatch, 0, false)
 }

@@ -195,7 +195,7 @@ func (w *Watcher) run(ctx context.Context) {
 		scheduler.begin(trigger, time.Now())
 		w.lastActivity.Store(new(time.Now()))
 		s, settled := w.poll(ctx, trigger)
-		scheduler.end(trigger, settled, s == nil || poll.IsPartial(s), time.Now())
+		scheduler.end(trigger, settled, s == nil || poll.IsPartial(s), waitingTime(s), time.Now())
 		if request != nil {
 			request <- s
 		}

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/tracking"
 )
 
 // shortestSession is the shortest default time after which a controller notices that a broker has crashed.
@@ -21,6 +22,9 @@ func (t *Tracker) observeBrokers(s *cluster.Snapshot) (all []observation) {
 		o := observation{record: t.broker(b.ID), mayHaveCrashed: !t.isControlledShutdown(s, b), harmsClients: harming[b.ID]}
 		t.followRegistration(&o, s, b)
 		o.status = brokerStatus(s, b)
+		if r := o.ongoing(); r != nil && o.start == nil && o.registration != nil {
+			o.hasKeptRunning = o.started.Before(r.Stopped) && o.registration.since.Before(r.Stopped)
+		}
 		if !s.IsDecommissioned(b) {
 			all = append(all, o)
 		}
@@ -54,14 +58,16 @@ func (t *Tracker) previousBroker(id int32) *cluster.Broker {
 func (t *Tracker) isControlledShutdown(s *cluster.Snapshot, b *cluster.Broker) bool {
 	previous := t.previous
 	old := t.previousBroker(b.ID)
-	if old == nil || b.Probe.Status == cluster.BrokerTimeout {
+	if old == nil || tracking.Hangs(b.Probe) {
 		return false
 	}
 	// The process has kept running, so it has lost its session.
 	if b.Probe.Answered() && !b.Probe.Connected.After(previous.Finished) {
 		return false
 	}
-	if !old.Probe.Answered() && cluster.KnowsISRs(previous) && !isHandingOver(previous, b.ID) {
+	// If the broker stopped during the previous poll, that poll may have read the ISRs before.
+	wasStopped := !old.Probe.Answered() && !tracking.ClosedAt(old.Probe).After(previous.Started)
+	if wasStopped && cluster.KnowsISRs(previous) && !isHandingOver(previous, b.ID) {
 		return false
 	}
 	// The controller had given up on the broker long before its process ended.

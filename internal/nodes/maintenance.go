@@ -15,12 +15,14 @@ func (o observation) followMaintenance(s *cluster.Snapshot, isNewRestart bool) {
 	// A maintenance that an earlier restart has ended must not cover another one.
 	isOpen := cluster.InMaintenance(s, o.name) && !o.hasCompleted(a)
 	r := o.ongoing()
-	if isNewRestart {
+	// Silence alone does not prove that the work was done.
+	isUnproven := o.start != nil && o.start.isUncertain && o.isInSync
+	if isNewRestart || isUnproven {
 		r = &o.restarts[len(o.restarts)-1]
 	}
 	switch {
 	case r == nil:
-	case !isOpen:
+	case !isOpen, isUnproven:
 		leaveMaintenance(r, now)
 	case !r.Announced.IsZero():
 		// The maintenance may have been extended or shortened.

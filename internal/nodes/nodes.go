@@ -32,6 +32,8 @@ type observation struct {
 	// mayHaveCrashed only has a meaning in the poll in which a restart begins.
 	mayHaveCrashed bool
 	harmsClients   bool
+	// hasKeptRunning is true if a node that responds again has only been frozen or cut off.
+	hasKeptRunning bool
 }
 
 // status is the part of an observation that needs no earlier poll.
@@ -47,6 +49,8 @@ type start struct {
 	started time.Time
 	// event describes the evidence, as in "Broker 2 registered again".
 	event string
+	// isUncertain is true if the restart of a proxy would look the same.
+	isUncertain bool
 }
 
 // Tracker keeps the records of a cluster's nodes. The zero value has none. It is not safe for concurrent use.

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/tracking"
 )
 
 // registrationPeriod is how long a registration counts towards flapping.
@@ -20,7 +21,7 @@ type registration struct {
 	session int64
 	// recent contains when polls have found the broker registered again.
 	recent []time.Time
-	// refusal is nil unless the broker has closed its connection and refused the next, and has stayed registered since.
+	// refusal is nil unless the broker has closed its connection and not answered the next, and has stayed registered.
 	refusal *refusal
 	// led is a partition that the broker led when it last responded, or zero.
 	led cluster.PartitionTerm
@@ -105,7 +106,7 @@ func hasJustJoined(s *cluster.Snapshot, b *cluster.Broker) bool {
 // followRefusal finds the restarts in which no poll sees that the broker has lost its registration.
 func (t *Tracker) followRefusal(o *observation, s *cluster.Snapshot, b *cluster.Broker) {
 	r := o.registration
-	isRefusing := b.Probe.Status == cluster.BrokerRefused
+	isRefusing := b.Probe.LeadsNowhere() && !tracking.Hangs(b.Probe)
 	if old := t.previousBroker(b.ID); isRefusing && o.start == nil && old != nil && old.Probe.Answered() {
 		r.refusal = cmp.Or(r.refusal, &refusal{since: s.Finished})
 	}
@@ -116,11 +117,13 @@ func (t *Tracker) followRefusal(o *observation, s *cluster.Snapshot, b *cluster.
 		refused.mayHaveCrashed = true
 	case b.Probe.Answered():
 		r.refusal = nil
+		hasLed := r.led.Topic != ""
 		// If the broker has stayed the leader, a proxy or a firewall has refused the connection.
 		isSameTerm := r.followLeader(s, b.ID)
 		if refused != nil && !isSameTerm {
 			r.since = s.Finished
 			o.start = &start{stopped: refused.since, started: s.Finished, event: fmt.Sprintf("Broker %d restarted", b.ID)}
+			o.start.isUncertain = !hasLed
 			o.mayHaveCrashed = refused.mayHaveCrashed
 		}
 	}

@@ -63,6 +63,13 @@ func (o observation) followRestart(now time.Time) (isNew bool) {
 	if o.harmsClients && cluster.IsUnderway(*r, now) {
 		r.IsSuspect = true
 	}
+	if o.isRunning && r.Started.IsZero() && o.hasKeptRunning {
+		// The silence was an outage. It is no start, and completes no maintenance.
+		r.IsSuspect = true
+		r.Ended = now
+		leaveMaintenance(r, now)
+		return isNew
+	}
 	started := now
 	if o.start != nil {
 		started = o.start.started

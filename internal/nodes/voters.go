@@ -1,7 +1,6 @@
 package nodes
 
 import (
-	"errors"
 	"slices"
 	"time"
 
@@ -32,7 +31,7 @@ func controllerStatus(q *cluster.Quorum, v cluster.QuorumReplica) status {
 	return status{isStopped: !v.Behind.Known() || v.Behind.Duration() >= shortestSession}
 }
 
-// observeServers treats only a hang as a sign of a crash, because ZooKeeper has no controlled shutdown.
+// observeServers finds no sign of a crash either, because ZooKeeper has no controlled shutdown.
 func (t *Tracker) observeServers(s *cluster.Snapshot) (all []observation) {
 	if s.Ensemble == nil {
 		return nil
@@ -40,32 +39,57 @@ func (t *Tracker) observeServers(s *cluster.Snapshot) (all []observation) {
 	stopped := 0
 	for i := range s.Ensemble.Servers {
 		server := &s.Ensemble.Servers[i]
-		o := observation{record: t.record(server.Name), status: serverStatus(server), mayHaveCrashed: server.Status == cluster.ServerTimeout}
-		if t.previous == nil {
+		o := observation{record: t.record(server.Name), status: serverStatus(server)}
+		if t.previous == nil && o.ongoing() == nil {
 			// A server that was serving then had taken part in at least one election.
 			o.uptime = uptime{read: t.saved, elections: 1}
 		}
 		if o.isStopped {
 			stopped++
-			o.uptime = uptime{}
 		}
-		if found, ok := uptimeOf(s, server); ok {
-			if o.uptime.showsRestart(found, s.Started) {
-				o.start = &start{stopped: found.since(), started: found.since(), event: "ZooKeeper server " + server.Name + " restarted"}
-			}
-			o.uptime = found
-		}
+		o.followUptime(s, server)
 		all = append(all, o)
 	}
+	// A server may be serving again before its name leads to its new address.
+	hasQuorum, _ := s.Ensemble.HasQuorum()
 	for i := range all {
-		all[i].harmsClients = 2*stopped >= len(all)
+		all[i].harmsClients = 2*stopped >= len(all) && !hasQuorum
 	}
 	return all
 }
 
+// followUptime finds the restarts that polls have missed, and the silences that were no restarts.
+func (o *observation) followUptime(s *cluster.Snapshot, server *cluster.Server) {
+	found, isKnown := uptimeOf(s, server)
+	isBack := o.isRunning && o.ongoing() != nil
+	switch {
+	case !isKnown && !isBack:
+		return
+	case !isKnown:
+		found = uptime{}
+	case o.uptime.read.IsZero():
+	case isBack && found.elections > o.uptime.elections:
+		// A new process also counts an election of the whole ensemble since its start.
+		o.hasKeptRunning = hasJoinedAlone(s, found)
+	case isBack:
+		o.hasKeptRunning = !o.uptime.showsRestart(found, s.Started)
+	case o.uptime.showsRestart(found, s.Started):
+		o.start = &start{stopped: found.since(), started: found.since(), event: "ZooKeeper server " + server.Name + " restarted"}
+	}
+	o.uptime = found
+}
+
+// hasJoinedAlone reports whether another server has been serving since well before some uptime began.
+func hasJoinedAlone(s *cluster.Snapshot, u uptime) bool {
+	return slices.ContainsFunc(s.Ensemble.Servers, func(server cluster.Server) bool {
+		other, isKnown := uptimeOf(s, &server)
+		return isKnown && other.serving-u.serving > shortestSession
+	})
+}
+
 func serverStatus(server *cluster.Server) status {
 	return status{
-		isStopped: !server.Up() && server.Status != cluster.ServerUnknown && !errors.Is(server.Err, cluster.ErrDropped),
+		isStopped: !server.Up() && server.Status != cluster.ServerUnknown,
 		isRunning: server.Mode.Serving(),
 		isInSync:  server.Mode.Serving(),
 	}

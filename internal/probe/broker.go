@@ -7,6 +7,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/kafka"
+	"github.com/evenkeel/evenkeel/internal/tracking"
 )
 
 // broker is what the records show about a broker.
@@ -91,7 +92,7 @@ func (p *Prober) forgetUnreachable(s *cluster.Snapshot) {
 			b.hangs = now.AcceptsNothing()
 			continue
 		}
-		b.hangs = b.hangs && !now.IsDown() && now.Probe.Status == cluster.BrokerTimeout
+		b.hangs = b.hangs && !now.IsDown() && tracking.Hangs(now.Probe)
 		if !b.hangs {
 			b.waitingSince = time.Time{}
 			b.ackTimes = nil

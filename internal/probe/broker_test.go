@@ -11,6 +11,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
+	"github.com/evenkeel/evenkeel/internal/tracking"
 )
 
 var alwaysActive = Options{IsActive: func() bool { return true }}
@@ -20,17 +21,19 @@ func TestUnreachable(t *testing.T) {
 	for name, c := range map[string]struct {
 		before time.Duration // how long it accepted nothing while it responded
 		status cluster.BrokerStatus
+		err    error
 		want   bool
 	}{
-		"it hung, and has no threads left": {time.Minute, cluster.BrokerTimeout, true},
-		"it hung, and is restarted":        {time.Minute, cluster.BrokerRefused, false},
-		"its network failed":               {0, cluster.BrokerTimeout, false},
+		"it hung, and has no threads left": {time.Minute, cluster.BrokerTimeout, nil, true},
+		"it hung, and is restarted":        {time.Minute, cluster.BrokerRefused, nil, false},
+		"it hung, and its host reboots":    {time.Minute, cluster.BrokerTimeout, &tracking.ClosedError{At: clustertest.T0}, false},
+		"its network failed":               {0, cluster.BrokerTimeout, nil, false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				p := New(alwaysActive)
 				poll := func(status cluster.BrokerStatus) *cluster.Broker {
-					s := &cluster.Snapshot{Finished: time.Now(), Brokers: []cluster.Broker{{ID: 1, Probe: cluster.Probe{Status: status}}}}
+					s := &cluster.Snapshot{Finished: time.Now(), Brokers: []cluster.Broker{{ID: 1, Probe: cluster.Probe{Status: status, Err: c.err}}}}
 					p.Report(s)
 					p.forgetUnreachable(s)
 					return &s.Brokers[0]
