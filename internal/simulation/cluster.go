@@ -65,6 +65,7 @@ type Cluster struct {
 	ReportsLagTime bool
 	// Latency is how long a response takes. The cluster may change meanwhile.
 	Latency  time.Duration
+	Network  Network
 	Failures map[Request]Failure
 	// Denied contains what ACLs keep from evenkeel.
 	Denied map[Resource]bool
@@ -90,6 +91,7 @@ type Cluster struct {
 func New(identity kafka.Identity) *Cluster {
 	c := &Cluster{
 		Identity:         identity,
+		Network:          Refused,
 		Topics:           map[string]*Topic{},
 		Groups:           map[string]*Group{},
 		OffsetsRetention: 7 * 24 * time.Hour,

@@ -131,7 +131,8 @@ var firstSteps = map[advice.ID]firstStep{
 	"start complete replica":  {finds: []cluster.ClaimID{hasLastCopy}, starts: true},
 	"start complete replicas": {finds: []cluster.ClaimID{hasLastCopy}, starts: true},
 
-	"check process":           finds(cluster.ClaimRefuses),
+	"check process":           finds(lacksListener),
+	"check host":              finds(isStopped),
 	"check hang":              finds(isHung),
 	"check hung broker":       finds(isHung),
 	"check hung brokers":      finds(isHung),

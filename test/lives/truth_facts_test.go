@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"syscall"
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
@@ -22,6 +23,7 @@ const (
 	isStopped      cluster.ClaimID = "has no process"
 	isSafeToStart  cluster.ClaimID = "can start without winning an unclean election"
 	isHung         cluster.ClaimID = "is hung, or its host is unreachable"
+	lacksListener  cluster.ClaimID = "does not accept connections on its own host"
 	limitsClients  cluster.ClaimID = "limits new connections"
 	lacksQuorum    cluster.ClaimID = "cannot reach a quorum"
 	hasLastCopy    cluster.ClaimID = "has all messages of an offline partition"
@@ -106,9 +108,15 @@ func (t *truth) noteProcess(b *broker) {
 	f := t.facts
 	hangs := b.IsFrozen() || b.IsCutOff
 	f.noteBroker(b.IsStopped(), isStopped, b)
-	f.noteBroker(hangs, isHung, b)
-	f.noteBroker(hangs, cluster.ClaimTimesOut, b)
-	f.noteBroker(!hangs && !b.IsReachable(), cluster.ClaimRefuses, b)
+	// Facts last until the next change, and the address of a broker that has just stopped may fall silent before that.
+	err := t.DialError(b)
+	refuses := errors.Is(err, syscall.ECONNREFUSED)
+	fallsSilent := refuses && b.IsStopped() && slices.Contains([]simulation.Network{simulation.Silent, simulation.Pods}, t.Network)
+	timesOut := errors.Is(err, simulation.ErrHangs) || fallsSilent
+	f.noteBroker(timesOut, isHung, b)
+	f.noteBroker(timesOut, cluster.ClaimTimesOut, b)
+	f.noteBroker(refuses, cluster.ClaimRefuses, b)
+	f.noteBroker(b.IsStopped() || !hangs && !b.IsReachable(), lacksListener, b)
 	f.noteBroker(b.RefusesConnections, limitsClients, b)
 	f.noteBroker(b.Serves() && !b.IsCutOff, cluster.ClaimResponds, b)
 	f.noteBroker(!b.IsRegistered, cluster.ClaimUnregistered, b)
