@@ -29,16 +29,17 @@ func TestSilentBroker(t *testing.T) {
 			want   string
 			isDone bool
 		}{
-			"a controlled shutdown":        {[][]change{{}, {down, closed}, {}}, "orderly", true},
-			"a shutdown during a poll":     {[][]change{{}, {closedAfter(1)}, {down, closed}, {}}, "orderly", true},
-			"a crash":                      {[][]change{{}, {closed}, {down, closed}, {}}, "counts", true},
-			"a freeze":                     {[][]change{{}, {down, hangs}}, "counts", false},
-			"a quick crash":                {[][]change{{}, {closed}, {newEpoch}}, "counts", true},
-			"a quick crash of a follower":  {[][]change{{follows}, {follows, closed}, {lags}, {follows}}, "counts", true},
-			"a follower's proxy restarts":  {[][]change{{follows}, {follows, closed}, {follows}}, "counts", false},
-			"a leader's proxy restarts":    {[][]change{{}, {closed}, {}}, "", false},
-			"cut off while it is lagging":  {[][]change{{}, {lags, hangs}, {lags}, {}}, "counts", false},
-			"out of reach after its start": {[][]change{{}, {down, closed}, {lags, closed}, {closed}, {}}, "orderly", true},
+			"a controlled shutdown":         {[][]change{{}, {down, closed}, {}}, "orderly", true},
+			"a shutdown during a poll":      {[][]change{{}, {closedAfter(1)}, {down, closed}, {}}, "orderly", true},
+			"a crash":                       {[][]change{{}, {closed}, {down, closed}, {}}, "counts", true},
+			"a freeze":                      {[][]change{{}, {down, hangs}}, "counts", false},
+			"a quick crash":                 {[][]change{{}, {closed}, {newEpoch}}, "counts", true},
+			"a quick crash of a follower":   {[][]change{{follows}, {follows, closed}, {lags}, {follows}}, "counts", true},
+			"a follower's proxy restarts":   {[][]change{{follows}, {follows, closed}, {follows}}, "counts", false},
+			"a leader's proxy restarts":     {[][]change{{}, {closed}, {}}, "", false},
+			"a proxy restarts during a lag": {[][]change{{lags}, {lags, closed}, {follows}}, "orderly", false},
+			"cut off while it is lagging":   {[][]change{{}, {lags, hangs}, {lags}, {}}, "counts", false},
+			"out of reach after its start":  {[][]change{{}, {down, closed}, {lags, closed}, {closed}, {}}, "orderly", true},
 		} {
 			var g scene
 			g.poll(0, c.polls[0]...)
@@ -117,4 +118,22 @@ func TestServerIsOutOfReachWhileEvenkeelRestarts(t *testing.T) {
 	g.restartEvenkeel()
 	g.poll(time.Second, serving(20*time.Second, 1))
 	clustertest.Equal(t, "verdict", g.verdicts(zk), "orderly")
+}
+
+func TestRegistrationProvesStartOfSilentBroker(t *testing.T) {
+	for name, c := range map[string]struct {
+		registered time.Duration
+		meanwhile  func(*scene)
+	}{
+		"ZooKeeper's clock is slow": {-time.Minute, func(*scene) {}},
+		"evenkeel restarts":         {2 * time.Second, (*scene).restartEvenkeel},
+	} {
+		var g scene
+		g.poll(0, session(1, -time.Hour))
+		g.poll(time.Second, down)
+		g.poll(time.Second, session(2, c.registered), hangs)
+		c.meanwhile(&g)
+		g.poll(time.Second, session(2, c.registered))
+		clustertest.Equal(t, name, g.verdicts("0"), "orderly")
+	}
 }
