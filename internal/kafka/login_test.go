@@ -432,3 +432,21 @@ func TestConnectAfterPasswordChange(t *testing.T) {
 	clock.Add(int64(rejectedDelay))
 	expect(cluster.BrokerAlive, 5)
 }
+
+func TestClosedLogin(t *testing.T) {
+	for _, answersHandshake := range []bool{false, true} {
+		f := newFakeBroker(t, func(r fakeRequest) fakeResponse {
+			if answersHandshake && r.key == keySaslHandshake && r.version == 0 {
+				return fakeResponse{body: saslResponse(r, 0).body, closeAfter: true}
+			}
+			return fakeResponse{close: true}
+		})
+		c, _ := newLoginClient(t)
+		// The second probe gets its error from the backoff.
+		for range 2 {
+			if _, err := c.Probe(testContext(t), f.node(0)); err == nil || cluster.IsDropped(err) == answersHandshake {
+				t.Errorf("handshake answered: %t, dropped: %t: %v", answersHandshake, cluster.IsDropped(err), err)
+			}
+		}
+	}
+}

@@ -1,0 +1,119 @@
+package problems
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"strconv"
+	"testing"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/advice"
+	"github.com/evenkeel/evenkeel/internal/alert"
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
+	"github.com/evenkeel/evenkeel/internal/security"
+)
+
+var (
+	errClosedHandshake = &security.Error{Err: io.EOF}
+	errUntrusted       = &security.Error{Err: errors.New("unknown CA")}
+)
+
+func stepIDs(a advice.Advice) string {
+	var ids []advice.ID
+	for _, step := range a.Steps {
+		ids = append(ids, step.ID)
+	}
+	return fmt.Sprintf("%q", ids)
+}
+
+func TestClosedConnectionIsNoRejection(t *testing.T) {
+	closedLogin := errors.Join(cluster.ErrLoginFailed, io.EOF)
+	for name, c := range map[string]struct {
+		status cluster.BrokerStatus
+		err    error
+		want   advice.ID
+	}{
+		"login without any answer":     {cluster.BrokerAuthError, errors.Join(closedLogin, cluster.ErrDropped), "check process"},
+		"login closed after an answer": {cluster.BrokerAuthError, closedLogin, "check SASL"},
+		"closed TLS handshake":         {cluster.BrokerTLSError, errClosedHandshake, "check process"},
+		"untrusted certificate":        {cluster.BrokerTLSError, errUntrusted, "check TLS"},
+	} {
+		s := clustertest.Unreadable(0, c.err)
+		s.BrokersProbed = 1
+		s.Outcomes[cluster.SourceProbes] = cluster.Outcome{Faults: []cluster.Fault{{Target: "broker 1", Reason: string(c.status), Err: c.err}}}
+		p := detect(s)[0]
+		clustertest.Equal(t, name, p.Advice.Steps[0].ID, c.want)
+		clustertest.Equal(t, name+": warns of empty disks", len(p.Advice.Warnings) > 0, c.want == "check process")
+	}
+}
+
+func TestClosedHandshakeWithZooKeeper(t *testing.T) {
+	for err, want := range map[error]*alert.Alert{errClosedHandshake: alert.ZooKeeperQuorumLost, errUntrusted: alert.StatusUnknown} {
+		s := clustertest.Unreadable(0, err)
+		s.Ensemble = &cluster.Ensemble{Servers: []cluster.Server{{Name: "zk", Mode: cluster.ModeUnreachable, Status: cluster.ServerTLSError, Err: err}}}
+		p := detect(s)[0]
+		mayBeDown := want == alert.ZooKeeperQuorumLost
+		clustertest.Equal(t, "alert", p.Alert, want.Name)
+		clustertest.Equal(t, "warns of empty disks", len(p.Advice.Warnings) > 0, mayBeDown)
+		clustertest.Equal(t, "starts the server", failedServersOf(s.Ensemble).advice().Has("start servers"), mayBeDown)
+	}
+}
+
+func TestRestartOfStartingVoterIsChecked(t *testing.T) {
+	for want, voters := range map[bool][]int32{true: {1, 2}, false: {1, 2, 3}} {
+		s := clustertest.WithDown(clustertest.InRacks("---", clustertest.OnBrokers("t", 1, 1, 2, 3)), 2)
+		d := &detector{snapshot: clustertest.WithVoters(s, voters...)}
+		steps := d.finishStart(2)
+		clustertest.Equal(t, stepIDs(steps), steps.Has("unsafe restart"), want)
+		clustertest.Equal(t, stepIDs(steps), steps.Has("check restart"), false)
+	}
+}
+
+func TestStepsForStuckZooKeeperLeader(t *testing.T) {
+	leader := cluster.Server{Name: "leader", Mode: cluster.ModeLeader, Status: cluster.ServerOK}
+	follower := cluster.Server{Name: "follower", Mode: cluster.ModeFollower, Status: cluster.ServerOK}
+	silent := cluster.Server{Name: "silent", Mode: cluster.ModeUnreachable, Status: cluster.ServerTimeout}
+	hidden := cluster.Server{Name: "hidden", Mode: cluster.ModeUnknown, Status: cluster.ServerNotAllowed}
+	for name, c := range map[string]struct {
+		servers []cluster.Server
+		want    string
+	}{
+		"all are serving":      {[]cluster.Server{leader, follower, follower}, `["restart leader"]`},
+		"two voters":           {[]cluster.Server{leader, follower}, `["restart leader"]`},
+		"a follower is silent": {[]cluster.Server{leader, follower, silent}, `["start servers" "check leader disk"]`},
+		"a mode is hidden":     {[]cluster.Server{leader, follower, hidden}, `["count servers" "restart leader"]`},
+		"the leader is silent": {[]cluster.Server{silent, follower, follower}, `["start servers" "count servers" "restart leader"]`},
+	} {
+		for i := range c.servers {
+			c.servers[i].Address = strconv.Itoa(i)
+		}
+		c.servers[1].Stats = map[string]float64{"zk_quorum_size": float64(len(c.servers))}
+		e := &cluster.Ensemble{Servers: c.servers, Stuck: true}
+		d := &detector{snapshot: &cluster.Snapshot{Ensemble: e}}
+		clustertest.Equal(t, name, stepIDs(d.replaceLeader(e, failedServersOf(e))), c.want)
+	}
+}
+
+func TestOnlyAnAnswerResolvesProblemOfServer(t *testing.T) {
+	for status, want := range map[cluster.ServerStatus]bool{
+		cluster.ServerOK: true, cluster.ServerNotServing: true, cluster.ServerRefused: false, cluster.ServerTimeout: false,
+	} {
+		d := &detector{snapshot: &cluster.Snapshot{Ensemble: &cluster.Ensemble{Servers: []cluster.Server{{Name: "zk", Status: status}}}}}
+		var p cluster.Problem
+		p.Key.Subject = "zk"
+		clustertest.Equal(t, string(status), d.seesServers(&p), want)
+	}
+}
+
+func TestSilenceOfDrainedBrokerIsTolerated(t *testing.T) {
+	for status, want := range map[cluster.BrokerStatus]time.Duration{
+		cluster.BrokerRefused: retryPeriod, cluster.BrokerTimeout: retryPeriod, cluster.BrokerAuthError: 0,
+	} {
+		s := clustertest.InRacks("--", clustertest.OnBrokers("t", 1, 1))
+		s.Broker(2).Drained = true
+		s.Broker(2).Probe.Status = status
+		clustertest.Equal(t, string(status), detectProblems(s).find(cluster.BrokerKey(2)).Tolerated, want)
+	}
+}
