@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
@@ -47,6 +48,7 @@ func (s *State) apply(pending []Pending) (changed bool) {
 		switch last := s.Stamps[p.Subject]; {
 		case p.IsUndo && last == p.Stamp:
 			s.setEntry(p.Subject, p.Entry)
+			s.undoDone(p)
 			put(&s.Stamps, p.Subject, last+1)
 		case !p.IsUndo && last < p.Stamp && p.Entry != nil:
 			e := *p.Entry
@@ -65,6 +67,15 @@ func (s *State) apply(pending []Pending) (changed bool) {
 		}
 	}
 	return changed
+}
+
+// undoDone takes back the report that a maintenance is done, which would count as a restart of its node.
+func (s *State) undoDone(p Pending) {
+	node := strings.TrimPrefix(string(p.Subject), maintenancePrefix)
+	if e, found := s.Finished[node]; found && p.Entry != nil && e.Since.Equal(p.Entry.Since) {
+		// A merge would undo a deletion.
+		s.Finished[node] = Entry{Since: e.Since.Add(time.Nanosecond), Until: e.Until}
+	}
 }
 
 // Load returns the stored state. It stores the pending changes first, so that no election or command can miss them. The

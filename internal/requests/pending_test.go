@@ -135,3 +135,31 @@ func TestStampsExpire(t *testing.T) {
 		t.Errorf("left: %v", s.Stamps)
 	}
 }
+
+func TestFailedDoneReportsNoRestart(t *testing.T) {
+	link, m, other := newFlaky()
+	last := &cluster.Snapshot{}
+	nodes := []string{"1"}
+	expect := func(name string, isDone bool) {
+		t.Helper()
+		// The other instance sees the failed write before it is undone.
+		_, _ = other.Refresh(t.Context())
+		_, _ = m.Refresh(t.Context())
+		if s, _ := other.Refresh(t.Context()); s.Finished["1"].Done.IsZero() == isDone || (s.awaited("1") == nil) != isDone {
+			t.Errorf("%s: maintenance %#v, finished %#v", name, s.Maintenance, s.Finished)
+		}
+	}
+	isReady := func(*cluster.Snapshot, string) error { return nil }
+	_, _ = m.Announce(t.Context(), last, nodes, Maintenance{For: time.Hour, Hold: true})
+	link.storeErrs = []error{io.EOF}
+	_, _ = m.Finish(t.Context(), last, nodes, "", isReady)
+	expect("the command fails", false)
+	_, _ = m.Finish(t.Context(), last, nodes, "", isReady)
+	expect("it is repeated", true)
+
+	_, _ = m.Announce(t.Context(), last, nodes, Maintenance{For: time.Hour})
+	link.storeErrs = []error{io.EOF}
+	_, _ = m.Announce(t.Context(), last, nodes, Maintenance{})
+	_, _ = m.Announce(t.Context(), last, nodes, Maintenance{})
+	expect("a command for the next maintenance fails", true)
+}
