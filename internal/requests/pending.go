@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/kafka"
+	"github.com/evenkeel/evenkeel/internal/zookeeper"
 )
 
 // Pending is a change that an instance makes to the shared state as soon as it can reach it again.
@@ -50,7 +52,12 @@ func (s *State) apply(pending []Pending) (changed bool) {
 			s.setEntry(p.Subject, p.Entry)
 			s.undoDone(p)
 			put(&s.Stamps, p.Subject, last+1)
-		case !p.IsUndo && last < p.Stamp && p.Entry != nil:
+		case p.IsUndo, p.Entry == nil:
+			continue
+		case !IsActive(p.Entry, time.Now()) && IsActive(s.entry(p.Subject), time.Now()):
+			// A short pause must not end a longer one that its instance has never seen.
+			continue
+		case last < p.Stamp:
 			e := *p.Entry
 			// The instance may not have known of a hold.
 			if old := s.entry(p.Subject); old != nil {
@@ -105,6 +112,11 @@ func (m *Manager) share(ctx context.Context, s *State, pending []Pending) (err e
 	if s.apply(pending) {
 		s.expire(time.Now())
 		s.Revision, err = m.Replace(ctx, *s)
+		// An instance that may only read would otherwise never load the state again.
+		if kafka.IsUnauthorized(err) || zookeeper.IsUnauthorized(err) {
+			m.recordEvents([]Event{{At: time.Now(), Text: "Commands that were not shared yet have been dropped: " + err.Error()}})
+			_ = m.replacePending(pending, nil)
+		}
 		if err != nil {
 			return err
 		}

@@ -2,6 +2,7 @@ package requests
 
 import (
 	"context"
+	"errors"
 	"io"
 	"testing"
 	"testing/synctest"
@@ -162,4 +163,43 @@ func TestFailedDoneReportsNoRestart(t *testing.T) {
 	_, _ = m.Announce(t.Context(), last, nodes, Maintenance{})
 	_, _ = m.Announce(t.Context(), last, nodes, Maintenance{})
 	expect("a command for the next maintenance fails", true)
+}
+
+func TestExpiredPendingPauseEndsNoOther(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		data, cutOff, other := newFlaky()
+		data.loadErr = io.EOF
+		_, first := other.Execute(t.Context(), Command{Action: Pause})
+		time.Sleep(time.Second)
+		_, second := cutOff.Execute(t.Context(), Command{Action: Pause, For: time.Minute})
+		time.Sleep(time.Hour)
+		data.loadErr = nil
+		s, err := cutOff.Refresh(t.Context())
+		if err := errors.Join(first, second, err); err != nil || s.Paused == nil {
+			t.Errorf("got the pause %v and the error %v", s.Paused, err)
+		}
+	})
+}
+
+type readOnlyData struct{ *flakyData }
+
+func (readOnlyData) Store(context.Context, []byte, int32) (int32, error) {
+	return 0, sarama.ErrGroupAuthorizationFailed
+}
+
+func TestDeniedPendingChangeIsDropped(t *testing.T) {
+	data, m, _ := newFlaky()
+	m.store.Data = readOnlyData{data}
+	data.loadErr = io.EOF
+	if _, err := m.Execute(t.Context(), Command{Action: Pause}); err != nil {
+		t.Fatal(err)
+	}
+	data.loadErr = nil
+	events := 0
+	m.record = func(time.Time, string) { events++ }
+	_, first := m.Refresh(t.Context())
+	_, second := m.Refresh(t.Context())
+	if first == nil || second != nil || events != 1 {
+		t.Errorf("got the errors %v and %v, and %d events", first, second, events)
+	}
 }
