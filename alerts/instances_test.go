@@ -28,7 +28,7 @@ func TestTwoInstances(t *testing.T) {
 	healthy := map[string][]evaluate.Sample{ // as the second instance sees it
 		"KafkaClusterUnreachable":  {sampleOf("b", "kafka_cluster_reachable", 1)},
 		"KafkaBrokerUnreachable":   {sampleOf("b", "kafka_broker_up", 1, "broker", "1")},
-		"KafkaNoController":        {sampleOf("b", "kafka_active_controllers", 1)},
+		"KafkaNoController":        {sampleOf("b", "kafka_quorum_leader_id", 0)},
 		"ZooKeeperQuorumLost":      {sampleOf("b", "zk_ensemble_has_quorum", 1)},
 		"ZooKeeperQuorumAtRisk":    {sampleOf("b", "zk_ensemble_serving_voters", 3), sampleOf("b", "zk_ensemble_voters", 3)},
 		"EvenkeelCollectorFailing": {sampleOf("b", "evenkeel_collector_success", 1, "collector", "1")},
