@@ -121,7 +121,9 @@ func (w *run) awaitLeaders(
 			if isElected(metadata, c) && !isConfirmed && !isDecided {
 				failedOver[c.Partition] = hasFailedOver(metadata.Topic(c.Topic).Partition(c.ID), c.leader())
 			}
-			if !isElected(metadata, c) && mayChange(err) {
+			// A deleted topic would hide that the controller is making progress with the others.
+			isGone := metadata != nil && metadata.Topic(c.Topic) == nil
+			if !isElected(metadata, c) && !isGone && mayChange(err) {
 				pending++
 			}
 		}
