@@ -41,8 +41,9 @@ type GroupSummary struct {
 	AbandonedTopics []string `json:"abandoned_topics,omitempty"`
 	// Exemption is the same as in [Group].
 	Exemption string `json:"exemption,omitempty"`
-	// Unused is true if the group causes no alerts although groups.quiet does not match it.
-	Unused bool `json:"-"`
+	// Unused is true if the group is [exempt] from alerts because nobody seems to use it, and does not match
+	// `groups.quiet`.
+	Unused bool `json:"unused,omitempty"`
 	// NoOffsets: the group has no committed offsets and therefore no lag.
 	NoOffsets bool `json:"-"`
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
-// maxGroups limits the groups in a report. Old clusters have many abandoned groups.
+// maxGroups limits the groups in a report. Old clusters have many unused groups.
 const maxGroups = 6
 
 // groupsReport summarizes the groups of a cluster.

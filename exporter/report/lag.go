@@ -255,7 +255,7 @@ func (o LagOptions) write(groups []api.GroupLag, showCluster bool) error {
 }
 
 func groupRows(groups []api.GroupLag) [][]string {
-	rows := [][]string{{"CLUSTER", "GROUP", "STATUS", "STATE", "LAG", "TIME-LAG", "MEMBERS"}}
+	rows := [][]string{{"CLUSTER", "GROUP", "STATUS", "STATE", "LAG", "TIME-LAG", "MEMBERS", "NOTE"}}
 	for _, g := range groups {
 		lag := formatNumber(g.Lag)
 		age := api.FormatSeconds(g.MaxLagSeconds)
@@ -263,7 +263,13 @@ func groupRows(groups []api.GroupLag) [][]string {
 			lag = ""
 			age = ""
 		}
-		rows = append(rows, []string{g.Cluster, g.Group, string(g.Status), string(g.State), lag, age, formatNumber(g.Members)})
+		note := ""
+		if g.Unused {
+			note = "unused"
+		} else if g.Quiet {
+			note = "quiet"
+		}
+		rows = append(rows, []string{g.Cluster, g.Group, string(g.Status), string(g.State), lag, age, formatNumber(g.Members), note})
 	}
 	return rows
 }
