@@ -4,7 +4,6 @@ import (
 	"maps"
 	"regexp"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/advice"
@@ -21,8 +20,7 @@ var problemLabels = []string{"alert", "severity", "broker", "consumergroup", "to
 
 var diagnosisLabels = slices.Concat(problemLabels, problems.DiagnosisNames, []string{"explanation", "first_step"})
 
-// activeAlerts yields the alerts with their series. Except for the first one, shards have only
-// the alerts on their groups and topics, and on themselves.
+// activeAlerts yields the alerts with their series.
 func (v *view) activeAlerts(yield func(cluster.AlertState, alertSeries) bool) {
 	// A name that somebody has chosen identifies the cluster.
 	id := ""
@@ -31,8 +29,7 @@ func (v *view) activeAlerts(yield func(cluster.AlertState, alertSeries) bool) {
 	}
 	for _, state := range lifecycle.ActiveAlerts(append(v.RiskFindings(), v.Problems...)) {
 		subject := builtInAlerts[state.Name].Label
-		isOwn := subject == "consumergroup" || subject == "topic" || strings.HasPrefix(problems.OwnAlert(state), "Evenkeel")
-		if !isOwn && !v.exposition.cfg.Shard.First() {
+		if !v.reports(subject == "consumergroup" || subject == "topic", problems.OwnAlert(state)) {
 			continue
 		}
 		isNewFailure := state.Name == alert.NewFailure.Name

@@ -47,7 +47,7 @@ func Families() []*metrics.Family {
 	for _, c := range All() {
 		all = append(all, c.Families()...)
 	}
-	return append(all, familiesOf(selfMetrics)...)
+	return slices.Concat(all, familiesOf(verdictMetrics), familiesOf(selfMetrics))
 }
 
 // Families returns the metrics of the collector.

@@ -1,6 +1,7 @@
 package collectors
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -93,6 +94,22 @@ var brokersCollector = &Collector{
 				since, seen := v.History.RegisteredSince[b.ID]
 				return seconds(since), seen && isRegistered(b)
 			}),
+		eachBroker.value("kafka_broker_start_timestamp_seconds",
+			"Unix time when the running broker last started. Without ZooKeeper, absent until evenkeel has seen it start.",
+			func(v *view, b *cluster.Broker) (float64, bool) {
+				if !isRegistered(b) {
+					return 0, false
+				}
+				return timestamp(cmp.Or(b.Registration.Registered, v.Starts[cluster.NodeName(b.ID)]))
+			}),
+		eachBroker.samples("kafka_broker_health",
+			"State of the broker: 0 alive, 1 down or unreachable in maintenance, 2 unknown, 3 unreachable, 4 down. Absent if it has left without replicas.",
+			[]string{"rack"},
+			func(v *view, w *metrics.Writer, b *cluster.Broker) {
+				if !v.IsDecommissioned(b) {
+					w.Int(brokerHealth(v.Snapshot, b), brokerLabel(b.ID), b.Rack)
+				}
+			}),
 		eachBroker.value("kafka_broker_response_seconds",
 			"Response time of the broker in the last poll.",
 			func(_ *view, b *cluster.Broker) (float64, bool) {
@@ -145,6 +162,28 @@ func (v *view) clusterIdentity() string {
 		return v.LastClusterID
 	}
 	return strings.Join(slices.Sorted(slices.Values(v.exposition.cfg.Addresses())), ",")
+}
+
+func brokerHealth(s *cluster.Snapshot, b *cluster.Broker) int64 {
+	const (
+		alive = iota
+		inMaintenance
+		unknown
+		unreachable
+		down
+	)
+	switch isUp, isKnown := b.Up(); {
+	case !isKnown:
+		return unknown
+	case isUp:
+		return alive
+	case cluster.InMaintenance(s, cluster.NodeName(b.ID)):
+		return inMaintenance
+	case b.IsDown():
+		return down
+	default:
+		return unreachable
+	}
 }
 
 func isRegistered(b *cluster.Broker) bool {

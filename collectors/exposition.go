@@ -1,6 +1,8 @@
 package collectors
 
 import (
+	"cmp"
+	"errors"
 	"fmt"
 	"log/slog"
 	"time"
@@ -25,10 +27,10 @@ type Exposition struct {
 	limited   bool                 // the last snapshot had too many partitions for series of each
 
 	// previous contains the metrics of the last snapshot, by collector.
-	previous     map[string]metrics.Part
-	previousSelf metrics.Part
+	previous map[string]metrics.Part
 
 	diagnoses map[lifecycle.AlertKey]heldDiagnosis
+	rows      map[cluster.ProblemKey]heldDiagnosis
 }
 
 // NewExposition returns an exposition for the snapshots of a cluster.
@@ -84,20 +86,32 @@ func (e *Exposition) Encode(s *cluster.Snapshot, wanted func(metric string) bool
 			out.Failed[c.Name] = true
 		}
 	}
-	itself, samples, err := e.enc.Encode(s.Cluster, e.cfg.Labels, wanted, func(w *metrics.Writer) {
-		w.Reuse(e.previousSelf)
-		for _, m := range selfMetrics {
+	verdicts, samples, err := e.encodeAll(v, "verdicts", verdictMetrics, wanted)
+	if err != nil {
+		out.Err = cmp.Or(out.Err, errors.New("encoding the verdicts panicked"))
+		e.log.Error("Failed to encode the verdicts", "err", err)
+	}
+	out.Cluster = append(out.Cluster, verdicts)
+	out.Samples = append(out.Samples, samples...)
+	out.Self, samples, err = e.encodeAll(v, "self", selfMetrics, wanted)
+	if err != nil {
+		return Encoded{}, fmt.Errorf("encode evenkeel's own metrics of cluster %s: %w", s.Cluster, err)
+	}
+	out.Samples = append(out.Samples, samples...)
+	return out, nil
+}
+
+// encodeAll encodes metrics that belong to no collector, and that every shard exposes.
+func (e *Exposition) encodeAll(v *view, name string, all []metric, wanted func(string) bool) (metrics.Part, []metrics.Sample, error) {
+	part, samples, err := e.enc.Encode(v.Cluster, e.cfg.Labels, wanted, func(w *metrics.Writer) {
+		w.Reuse(e.previous[name])
+		for _, m := range all {
 			w.Begin(m.Family)
 			m.emit(v, w)
 		}
 	})
-	if err != nil {
-		return Encoded{}, fmt.Errorf("encode evenkeel's own metrics of cluster %s: %w", s.Cluster, err)
-	}
-	out.Self = itself
-	e.previousSelf = itself
-	out.Samples = append(out.Samples, samples...)
-	return out, nil
+	e.previous[name] = part
+	return part, samples, err
 }
 
 // logLimit logs when the number of partitions exceeds the limit for series of single partitions.

@@ -34,6 +34,7 @@ func TestGolden(t *testing.T) {
 		for i, c := range applying(s) {
 			compareGolden(t, c.Name+"_"+name, exposition(t, encoded.Cluster[i]))
 		}
+		compareGolden(t, "verdicts_"+name, exposition(t, encoded.Cluster[len(encoded.Cluster)-1]))
 		compareGolden(t, "self_"+name, exposition(t, encoded.Self))
 	}
 }

@@ -19,8 +19,12 @@ type dashboard struct {
 	UID, Title  string
 	Panels      []panel
 	Annotations struct{ List []query }
+	Links       []struct{ IncludeVars bool }
 	Templating  struct {
-		List []struct{ Name, Definition string }
+		List []struct {
+			Name, Definition string
+			Multi            bool
+		}
 	}
 }
 
@@ -33,8 +37,8 @@ type panel struct {
 	Targets                  []query
 	Transformations          []struct {
 		Options struct {
-			ExcludeByName map[string]bool
-			RenameByName  map[string]string
+			Include      struct{ Names []string }
+			RenameByName map[string]string
 		}
 	}
 	FieldConfig struct {
@@ -49,7 +53,11 @@ type panel struct {
 	}
 }
 
-type query struct{ Name, RefID, Expr, TitleFormat, TextFormat string }
+type query struct {
+	Name, RefID, Expr, TitleFormat, TextFormat string
+	Interval                                   string
+	Range                                      bool
+}
 
 func load(t *testing.T) map[string]dashboard {
 	t.Helper()
@@ -163,12 +171,8 @@ func checkColumns(p panel) (problems []string) {
 			problems = append(problems, "override for the missing column "+o.Matcher.Options)
 		}
 	}
-	for _, target := range p.Targets {
-		field := "Value"
-		if len(p.Targets) > 1 {
-			field += " #" + target.RefID
-		}
-		if organize.RenameByName[field] == "" && !organize.ExcludeByName[field] {
+	for _, field := range p.Transformations[len(p.Transformations)-2].Options.Include.Names {
+		if organize.RenameByName[field] == "" {
 			problems = append(problems, "column without a header: "+field)
 		}
 	}
@@ -179,7 +183,7 @@ func TestCheckColumnsFindsProblems(t *testing.T) {
 	p := panel{}
 	if err := json.Unmarshal([]byte(`{
 		"targets": [{"refId": "A"}, {"refId": "B"}],
-		"transformations": [{"options": {"renameByName": {"Value #A": "State", "1": "1", "2": "2", "3": "3", "4": "4", "5": "5", "6": "6", "7": "7", "8": "8", "9": "9"}}}],
+		"transformations": [{"options": {"include": {"names": ["Value #A", "Value #B"]}}}, {"options": {"renameByName": {"Value #A": "State", "1": "1", "2": "2", "3": "3", "4": "4", "5": "5", "6": "6", "7": "7", "8": "8", "9": "9"}}}],
 		"fieldConfig": {"overrides": [{"matcher": {"options": "State"}}, {"matcher": {"options": "Mode"}}]}
 	}`), &p); err != nil {
 		t.Fatal(err)
@@ -200,6 +204,9 @@ func TestQueries(t *testing.T) {
 		for _, p := range d.Panels {
 			for _, target := range p.Targets {
 				check(p.Title, target.Expr)
+				for _, problem := range checkSteps(target) {
+					t.Errorf("%s: %s: %s", file, p.Title, problem)
+				}
 			}
 		}
 		for _, a := range d.Annotations.List {
@@ -209,7 +216,7 @@ func TestQueries(t *testing.T) {
 }
 
 // variables also removes "@ end()", which changes nothing in a single evaluation, and which the evaluator rejects.
-var variables = strings.NewReplacer("$__rate_interval", "1m", "$__interval", "1m", "$__range", "1h", " @ end()", "")
+var variables = strings.NewReplacer("$__rate_interval", "4m", "$__interval", "1m", "$__range", "1h", " @ end()", "")
 
 // checkQuery returns what is wrong with a query: an unknown metric or label, another cluster's
 // data, the series of several evenkeel instances side by side, or a function for another type of
@@ -218,6 +225,9 @@ func checkQuery(expr string, declared map[string]metric) (problems []string) {
 	tree, err := parser.NewParser(parser.Options{}).ParseExpr(variables.Replace(expr))
 	if err != nil {
 		return []string{err.Error()}
+	}
+	if len(expr) > 800 {
+		problems = append(problems, fmt.Sprintf("%d characters are too long to copy and edit", len(expr)))
 	}
 	parser.Inspect(tree, func(node parser.Node, path []parser.Node) error {
 		v, ok := node.(*parser.VectorSelector)
@@ -239,6 +249,9 @@ func checkQuery(expr string, declared map[string]metric) (problems []string) {
 			if !slices.Contains(append([]string{"__name__", "job", "kafka_cluster"}, m.labels...), matcher.Name) {
 				problems = append(problems, v.Name+" has no label "+matcher.Name)
 			}
+		}
+		if isFilter(v, path) {
+			return nil
 		}
 		if selected["job"] != "$job" || selected["kafka_cluster"] != "$kafka_cluster" {
 			problems = append(problems, v.Name+" without the variables")
@@ -268,6 +281,84 @@ func checkQuery(expr string, declared map[string]metric) (problems []string) {
 	return problems
 }
 
+// isFilter reports whether the values of a selector are only compared with other series of their cluster or instance.
+// The path leads from the root to the selector.
+func isFilter(node parser.Node, path []parser.Node) bool {
+	keepsCluster := true
+	for _, above := range slices.Backward(path) {
+		switch a := above.(type) {
+		case *parser.AggregateExpr:
+			keepsCluster = keepsCluster && slices.Contains(a.Grouping, "kafka_cluster")
+		case *parser.BinaryExpr:
+			filters := a.Op == parser.LAND || a.Op == parser.LUNLESS || a.Op.IsComparisonOperator()
+			if m := a.VectorMatching; filters && a.RHS == node && m != nil && keepsCluster {
+				return slices.Contains(m.MatchingLabels, "kafka_cluster") == m.On
+			}
+		}
+		node = above
+	}
+	return false
+}
+
+// checkSteps returns why a query is not fit for every scrape interval and time range.
+func checkSteps(q query) (problems []string) {
+	if q.Interval != "1m" {
+		problems = append(problems, "a step may be shorter than Prometheus' default scrape interval")
+	}
+	if !q.Range {
+		return problems
+	}
+	if len(q.Expr) > 400 {
+		problems = append(problems, fmt.Sprintf("%d characters are too long for a graph", len(q.Expr)))
+	}
+	tree, err := parser.NewParser(parser.Options{}).ParseExpr(variables.Replace(q.Expr))
+	if err != nil {
+		return append(problems, err.Error())
+	}
+	parser.Inspect(tree, func(node parser.Node, path []parser.Node) error {
+		v, ok := node.(*parser.VectorSelector)
+		if !ok || isFilter(v, path) {
+			return nil
+		}
+		if _, coversStep := path[len(path)-1].(*parser.MatrixSelector); !coversStep {
+			problems = append(problems, v.Name+" misses what happens between two steps")
+		}
+		return nil
+	})
+	return problems
+}
+
+func TestCheckStepsFindsProblems(t *testing.T) {
+	if got := checkSteps(query{Range: true, Expr: "max(kafka_brokers)" + strings.Repeat(" ", 400)}); len(got) != 3 {
+		t.Errorf("found %q, want a short step, a long query and a missed outage", got)
+	}
+}
+
+// TestLinks checks that links pass only values that their target accepts, and encode them once.
+func TestLinks(t *testing.T) {
+	for file, d := range load(t) {
+		hasSeveralClusters := false
+		for _, v := range d.Templating.List {
+			hasSeveralClusters = hasSeveralClusters || v.Name == "kafka_cluster" && v.Multi
+		}
+		for _, link := range d.Links {
+			if link.IncludeVars == hasSeveralClusters {
+				t.Errorf("%s: got includeVars = %t", file, link.IncludeVars)
+			}
+		}
+		for _, p := range d.Panels {
+			if hasSeveralClusters && strings.Contains(p.Description, "${kafka_cluster") {
+				t.Errorf("%s: %s links to several clusters", file, p.Title)
+			}
+			for _, link := range regexp.MustCompile(`url:\S*__value[^]\s]*`).FindAllString(fmt.Sprint(p.FieldConfig.Overrides), -1) {
+				if link != "url:${__value.raw:raw}" && !strings.HasSuffix(link, "=${__value.raw:percentencode}") {
+					t.Errorf("%s: %s: Grafana's default encoding is wrong for %s", file, p.Title, link)
+				}
+			}
+		}
+	}
+}
+
 // addsInstances reports whether the series of a selector are added up or counted before those of
 // several instances have become one. The path leads from the root to the selector.
 func addsInstances(node parser.Node, path []parser.Node) bool {
@@ -291,13 +382,14 @@ func TestCheckQueryFindsProblems(t *testing.T) {
 	declared := metrics(t)
 	for expr, want := range map[string]string{
 		`max(`: "parse error",
-		`max(kafka_nothing{job=~"$job",kafka_cluster=~"$kafka_cluster"})`:                    "does not exist",
-		`max(kafka_brokers{job=~"$job",kafka_cluster=~"$kafka_cluster",broker="1"})`:         "no label broker",
-		`max(kafka_brokers{job=~"$job"})`:                                                    "without the variables",
-		`kafka_brokers{job=~"$job",kafka_cluster=~"$kafka_cluster"}`:                         "not aggregated",
-		`sum(kafka_brokers{job=~"$job",kafka_cluster=~"$kafka_cluster"})`:                    "once for each instance",
-		`max(rate(kafka_brokers{job=~"$job",kafka_cluster=~"$kafka_cluster"}[1m]))`:          "rate of the gauge",
-		`max(delta(zk_mode_changes_total{job=~"$job",kafka_cluster=~"$kafka_cluster"}[1m]))`: "delta of the counter",
+		`max(kafka_nothing{job=~"$job",kafka_cluster=~"$kafka_cluster"})`:                       "does not exist",
+		`max(kafka_brokers{job=~"$job",kafka_cluster=~"$kafka_cluster",broker="1"})`:            "no label broker",
+		`max(kafka_brokers{job=~"$job"})`:                                                       "without the variables",
+		`kafka_brokers{job=~"$job",kafka_cluster=~"$kafka_cluster"}`:                            "not aggregated",
+		`sum(kafka_brokers{job=~"$job",kafka_cluster=~"$kafka_cluster"})`:                       "once for each instance",
+		`max(kafka_brokers{job=~"$job",kafka_cluster=~"$kafka_cluster"} unless on (job) zk_up)`: "zk_up without the variables",
+		`max(rate(kafka_brokers{job=~"$job",kafka_cluster=~"$kafka_cluster"}[1m]))`:             "rate of the gauge",
+		`max(delta(zk_mode_changes_total{job=~"$job",kafka_cluster=~"$kafka_cluster"}[1m]))`:    "delta of the counter",
 	} {
 		if got := strings.Join(checkQuery(expr, declared), "\n"); !strings.Contains(got, want) {
 			t.Errorf("%s: found %q, want %q", expr, got, want)

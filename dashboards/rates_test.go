@@ -126,7 +126,7 @@ func playRates(t *testing.T, release string, changes []func(*busyTopic), panel s
 	time.Sleep(24 * time.Hour)
 	b.Advance()
 	b.restart()
-	const warmUp = 5
+	const warmUp = 17
 	for i := -warmUp; i < 12; i++ {
 		if i >= 0 && i%2 == 0 && i/2 < len(changes) {
 			changes[i/2](b)

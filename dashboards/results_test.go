@@ -32,22 +32,33 @@ func running(instance string) string {
 	return fmt.Sprintf(`evenkeel_build_info{instance=%q} 1`, instance)
 }
 
-func polled(instance string, at int) []string {
-	return []string{running(instance), series(instance, "evenkeel_poll_timestamp_seconds", "", at)}
+// started is an instance before its first poll, or after its polls have stopped.
+func started(instance string) []string {
+	return []string{running(instance), series(instance, "evenkeel_poll_failures_total", "", 0)}
 }
 
-func shard(instance, index string, at int) []string {
-	return append(polled(instance, at),
-		series(instance, "evenkeel_shard_info", `shard="`+index+`"`, 1),
+// The values of kafka_cluster_health.
+const (
+	healthy = iota
+	warning
+	_
+	critical
+)
+
+func polled(instance string, health int) []string {
+	return append(started(instance), series(instance, "kafka_cluster_health", "", health))
+}
+
+func shard(instance, index string, health int) []string {
+	return append(started(instance),
+		series(instance, "kafka_cluster_health", `shard="`+index+`"`, health),
 		series(instance, "evenkeel_shards", "", 2),
 	)
 }
 
-func problem(instance, labels, reason string, start int) []string {
-	return []string{
-		series(instance, "kafka_problem_start_timestamp_seconds", labels, start),
-		series(instance, "kafka_problem_diagnosis_timestamp_seconds", fmt.Sprintf("%s,reason=%q", labels, reason), start),
-	}
+func row(instance, key, severity string, since int) []string {
+	labels := fmt.Sprintf("key=%q,problem=%q,severity=%q,reason=%q", key, key, severity, "as seen by "+instance)
+	return []string{series(instance, "kafka_problem_timestamp_seconds", labels, since)}
 }
 
 // results evaluates a query after two scrapes. It returns the given labels and the value of each series, sorted.
@@ -59,7 +70,7 @@ func results(t *testing.T, expr string, before, current []string, shown ...strin
 // resultsSince is results with another time of the first scrape.
 func resultsSince(t *testing.T, first int64, expr string, before, current []string, shown ...string) (rows []string) {
 	t.Helper()
-	expr = strings.NewReplacer("$job", ".*", "$kafka_cluster", ".*", "$topic", ".*").Replace(variables.Replace(expr))
+	expr = strings.NewReplacer("$job", ".*", "$kafka_cluster", ".*", "$topic", ".*", "$owner", ".*").Replace(variables.Replace(expr))
 	rules, err := evaluate.Parse("query", fmt.Appendf(nil, "groups: [{name: query, rules: [{alert: Query, expr: %q}]}]", expr))
 	if err != nil {
 		t.Fatal(err)
@@ -128,74 +139,64 @@ func panelOf(t *testing.T, board, title string) panel {
 	return panels[i]
 }
 
-const (
-	brokerDown = `alert="KafkaBrokerDown",severity="warning",broker="4"`
-	degraded   = `alert="EvenkeelDegraded",severity="warning"`
-	lateGroup  = `alert="KafkaConsumerGroupLagging",severity="warning",consumergroup=`
-)
-
-func TestProblemTable(t *testing.T) {
-	expr := clusterQuery(t, "Problems")
-	for name, c := range map[string]struct{ before, current, want []string }{
+// TestStateAndProblems checks that the two panels agree, whichever instances are running.
+func TestStateAndProblems(t *testing.T) {
+	const notMonitored = "4"
+	for name, c := range map[string]struct{ before, current, states, rows []string }{
 		"healthy clusters": {
-			current: slices.Concat(polled("a1", now), polled("b1", now)),
-			want:    []string{"ok NaN"},
+			current: slices.Concat(polled("a1", healthy), polled("b1", healthy)),
+			states:  []string{"0", "0"},
+			rows:    []string{"No problems NaN"},
 		},
-		"no metrics": {want: []string{"critical EvenkeelAbsent NaN"}},
+		"no metrics": {},
 		"two instances with different words": {
-			current: slices.Concat(
-				polled("a1", now), problem("a1", brokerDown, "refused", now-60),
-				polled("a2", now), problem("a2", brokerDown, "fenced", now-50),
-			),
-			want: []string{"warning a KafkaBrokerDown 60"},
+			current: slices.Concat(polled("a1", warning), row("a1", "down", "warning", now-60), polled("a2", warning), row("a2", "down", "warning", now-50)),
+			states:  []string{"1"},
+			rows:    []string{"warning a down 60"},
 		},
-		"the diagnosis is dropped": {
-			current: append(polled("a1", now), problem("a1", brokerDown, "", now-60)[0]),
-			want:    []string{"warning a KafkaBrokerDown 60"},
+		"two instances disagree": {
+			current: slices.Concat(polled("a1", warning), row("a1", "down", "warning", now-60), polled("a2", critical), row("a2", "down", "critical", now-50)),
+			states:  []string{"3"},
+			rows:    []string{"critical a down 50", "warning a down 60"},
 		},
-		"two shards": {
-			current: slices.Concat(
-				shard("a1", "0", now), problem("a1", degraded, "", now-9), problem("a1", lateGroup+`"x"`, "", now-1),
-				shard("a2", "1", now), problem("a2", degraded, "", now-9), problem("a2", lateGroup+`"y"`, "", now-2),
-			),
-			want: []string{"warning a EvenkeelDegraded 9", "warning a KafkaConsumerGroupLagging 1", "warning a KafkaConsumerGroupLagging 2"},
+		"the rows are dropped": {current: polled("a1", warning), states: []string{"1"}},
+		"the second shard has a problem": {
+			current: slices.Concat(shard("a1", "0", healthy), shard("a2", "1", warning), row("a2", "lag", "warning", now-2)),
+			states:  []string{"1"},
+			rows:    []string{"warning a lag 2"},
 		},
 		"a shard no longer polls": {
-			current: slices.Concat(shard("a1", "0", now), shard("a2", "1", now-600)),
-			want:    []string{"critical a EvenkeelAbsent NaN"},
+			current: slices.Concat(shard("a1", "0", healthy), shard("a3", "0", healthy), started("a2")),
+			states:  []string{notMonitored},
+			rows:    []string{"not monitored a NaN"},
 		},
 		"the instance of one cluster is gone": {
-			before:  polled("a1", earlier),
-			current: polled("b1", now),
-			want:    []string{"critical a EvenkeelAbsent 30"},
+			before:  polled("a1", healthy),
+			current: polled("b1", healthy),
+			states:  []string{"0", notMonitored},
+			rows:    []string{"not monitored a NaN"},
 		},
-		"polls have stopped": {
-			current: polled("a1", now-600),
-			want:    []string{"critical a EvenkeelAbsent 600"},
+		"polls have stopped, or the instance is too old": {
+			current: started("a1"),
+			states:  []string{notMonitored},
+			rows:    []string{"not monitored a NaN"},
 		},
-		"no poll has succeeded": {
-			current: append(polled("b1", now), running("a1"), series("a1", "evenkeel_poll_failures_total", "", 3)),
-			want:    []string{"critical a EvenkeelAbsent NaN"},
-		},
-		"an instance hangs with an old problem": {
-			current: slices.Concat(polled("a1", now-600), problem("a1", brokerDown, "", now-700), polled("a2", now)),
-			want:    []string{"ok NaN"},
-		},
-		"a cluster was renamed": {
-			before:  append(polled("a1", earlier), series("a1", "evenkeel_cluster_known", `kafka_cluster_id="A"`, 1)),
-			current: append(polled("b1", now), series("b1", "evenkeel_cluster_known", `kafka_cluster_id="A"`, 1)),
-			want:    []string{"ok NaN"},
+		"another instance has taken over": {
+			before:  polled("a1", warning),
+			current: polled("a2", healthy),
+			states:  []string{"0"},
+			rows:    []string{"No problems NaN"},
 		},
 		"a cluster was removed from the configuration": {
-			before:  polled("a1", earlier),
-			current: append(polled("b1", now), running("a1")),
-			want:    []string{"ok NaN"},
+			before:  polled("a1", healthy),
+			current: append(polled("b1", healthy), running("a1")),
+			states:  []string{"0"},
+			rows:    []string{"No problems NaN"},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			if got := results(t, expr, c.before, c.current, "severity", "kafka_cluster", "alert"); !slices.Equal(got, c.want) {
-				t.Errorf("got %q, want %q", got, c.want)
-			}
+			expectRows(t, results(t, clusterQuery(t, "State"), c.before, c.current), c.states...)
+			expectRows(t, results(t, clusterQuery(t, "Problems"), c.before, c.current, "severity", "kafka_cluster", "problem"), c.rows...)
 		})
 	}
 }
@@ -209,7 +210,8 @@ func TestProblemAnnotations(t *testing.T) {
 		if alert.Label != "" {
 			labels += "," + alert.Label + `="1"`
 		}
-		scrape = slices.Concat(scrape, problem("a1", labels, "", 7), problem("a2", labels, "", 8))
+		const metric = "kafka_problem_start_timestamp_seconds"
+		scrape = append(scrape, series("a1", metric, labels, 7), series("a2", metric, labels, 8))
 		if !alert.Disabled {
 			want = append(want, name+" 7000")
 		}
@@ -277,7 +279,7 @@ func TestOwnerFilter(t *testing.T) {
 	}
 	before := slices.Concat(lost("billing", "payments", 0), lost("search", "web", 0))
 	// The owner of search is no longer exported, as after its deletion.
-	current := slices.Concat(polled("a1", now), lost("billing", "payments", 0), lost("search", "web", 50)[:1])
+	current := slices.Concat([]string{series("a1", "kafka_stuck_consumergroups", "", 0)}, lost("billing", "payments", 0), lost("search", "web", 50)[:1])
 	for owner, hasLost := range map[string]bool{"payments": false, "web": true, ".*": true} {
 		expr := strings.NewReplacer("$owner", owner, "$consumergroup", ".*").Replace(panelOf(t, "groups", "Messages lost").Targets[0].Expr)
 		if got := results(t, expr, before, current); len(got) != 1 || (got[0] != "0") != hasLost {

@@ -8,14 +8,14 @@ import (
 func TestTotalOfClusters(t *testing.T) {
 	expr := clusterQuery(t, "Offline partitions")
 	offline := func(instance string, n int) []string {
-		return append(polled(instance, now), series(instance, "kafka_offline_partitions", "", n))
+		return append(polled(instance, healthy), series(instance, "kafka_offline_partitions", "", n))
 	}
 	for name, c := range map[string]struct{ before, current, want []string }{
 		"all are known":              {current: slices.Concat(offline("a1", 0), offline("b1", 0)), want: []string{"0"}},
-		"one of two instances knows": {current: slices.Concat(offline("a1", 0), polled("a2", now)), want: []string{"0"}},
-		"one is unreachable":         {current: slices.Concat(offline("a1", 0), polled("b1", now))},
-		"one is not monitored":       {before: polled("b1", earlier), current: offline("a1", 0)},
-		"the known one has problems": {current: slices.Concat(offline("a1", 3), polled("b1", now)), want: []string{"3"}},
+		"one of two instances knows": {current: slices.Concat(offline("a1", 0), polled("a2", healthy)), want: []string{"0"}},
+		"one is unreachable":         {current: slices.Concat(offline("a1", 0), polled("b1", healthy))},
+		"one is not monitored":       {before: polled("b1", healthy), current: offline("a1", 0)},
+		"the known one has problems": {current: slices.Concat(offline("a1", 3), polled("b1", healthy)), want: []string{"3"}},
 	} {
 		if got := results(t, expr, c.before, c.current); !slices.Equal(got, c.want) {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)
@@ -24,56 +24,28 @@ func TestTotalOfClusters(t *testing.T) {
 }
 
 func TestGroupsOfShards(t *testing.T) {
-	expr := panelOf(t, "groups", "Stalled").Targets[0].Expr
-	reading := func(instance, index string, success int) []string {
-		return append(shard(instance, index, now), series(instance, "evenkeel_collector_success", `collector="lag"`, success))
+	reading := func(instance, index string) []string {
+		return append(shard(instance, index, healthy), series(instance, "kafka_stuck_consumergroups", `shard="`+index+`"`, 0))
 	}
-	first := append(reading("a1", "0", 1), series("a1", "kafka_partitions", "", 9))
+	queries := []string{groupQueries(t, "Stalled")[0], groupQueries(t, "Messages lost")[0], panelOf(t, "overview", "Groups not committing").Targets[0].Expr}
 	for name, c := range map[string]struct{ second, want []string }{
-		"reads its groups": {second: reading("a2", "1", 1), want: []string{"0"}},
-		"cannot read them": {second: reading("a2", "1", 0)},
+		"reads its groups": {second: reading("a2", "1"), want: []string{"0"}},
+		"cannot read them": {second: shard("a2", "1", healthy)},
+		"is a replica":     {second: reading("a2", "0")},
 		"is missing":       {},
 	} {
-		if got := results(t, expr, nil, slices.Concat(first, c.second)); !slices.Equal(got, c.want) {
-			t.Errorf("the second shard %s: got %q, want %q", name, got, c.want)
+		for _, expr := range queries {
+			if got := results(t, expr, nil, slices.Concat(reading("a1", "0"), c.second)); !slices.Equal(got, c.want) {
+				t.Errorf("the second shard %s: got %q, want %q from %s", name, got, c.want, expr)
+			}
 		}
 	}
 }
 
-// The states of clusters and topics end with these two.
-const (
-	stateHealthy = "1"
-	stateUnknown = "0"
-)
-
-func TestHealthyCluster(t *testing.T) {
-	expr := clusterQuery(t, "State")
-	first := append(shard("a1", "0", now), series("a1", "kafka_offline_partitions", "", 0), series("a1", "kafka_brokers", "", 3))
-	all := slices.Concat(first, shard("a2", "1", now))
-	for name, scrape := range map[string][]string{
-		"healthy":       all,
-		"shard missing": first,
-		"unconfirmed":   append(slices.Clone(all), series("a1", "evenkeel_limited", `what="controller_unconfirmed"`, 1)),
-	} {
-		got := results(t, expr, nil, scrape)
-		if len(got) != 1 || (got[0] == stateHealthy) != (name == "healthy") {
-			t.Errorf("%s: got state %q", name, got)
-		}
-	}
-}
-
-func TestHealthyTopic(t *testing.T) {
-	expr := panelOf(t, "topics", "Topics").Targets[0].Expr
-	scrape := []string{
-		series("a1", "kafka_topic_partitions", `topic="t"`, 2),
-		series("a1", "kafka_topic_offline_partitions", `topic="t"`, 0),
-		series("a1", "kafka_topic_under_replicated_partitions", `topic="t"`, 0),
-	}
-	for known, want := range []string{stateUnknown, stateUnknown, stateHealthy} {
-		if got := results(t, expr, nil, scrape[:1+known]); !slices.Equal(got, []string{want}) {
-			t.Errorf("%d of 2 counts are known: got state %q, want %s", known, got, want)
-		}
-	}
+func TestMissingShardLeavesAGap(t *testing.T) {
+	expr := panelOf(t, "overview", "State of the clusters").Targets[0].Expr
+	expectRows(t, results(t, expr, nil, shard("a1", "0", healthy)))
+	expectRows(t, results(t, expr, nil, slices.Concat(shard("a1", "0", healthy), shard("a2", "1", healthy))), "0")
 }
 
 func TestCountersOfUnreadableCluster(t *testing.T) {
@@ -86,11 +58,4 @@ func TestCountersOfUnreadableCluster(t *testing.T) {
 			t.Errorf("%s: got %q, want the event that was counted", title, got)
 		}
 	}
-}
-
-func TestLostMessagesOfShards(t *testing.T) {
-	expr := groupQueries(t, "Messages lost")[0]
-	first := append(shard("a1", "0", now), ofGroup("lost_messages_total", "g", "", 0))
-	expectRows(t, results(t, expr, first, first))
-	expectRows(t, results(t, expr, first, slices.Concat(first, shard("a2", "1", now))), "0")
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -62,8 +63,12 @@ func TestMetricsPageIsUpToDate(t *testing.T) {
 		}
 		declared += len(c.Families())
 	}
+	others := collectors.Families()[declared:]
+	self := slices.IndexFunc(others, func(f *metrics.Family) bool { return f.Name == "kafka_problem_start_timestamp_seconds" })
+	b.WriteString("## Verdicts\n\nWhat the status page says, for dashboards. A higher value of a health or state is worse, so use `max` and `max_over_time`.\n\n")
+	writeTable(&b, others[:self])
 	b.WriteString("## evenkeel\n\nPer-cluster metrics:\n\n")
-	writeTable(&b, collectors.Families()[declared:])
+	writeTable(&b, others[self:])
 	b.WriteString("Per-cluster metrics for [automatic leader elections](../rebalance.md):\n\n")
 	writeTable(&b, rebalance.Metrics)
 	b.WriteString("Alerting metrics, exported if evenkeel evaluates [alerts](../alerts.md) itself:\n\n")

@@ -8,7 +8,7 @@ import (
 
 func brokerColors() []dashboard.ValueMapping {
 	all := map[string]string{"alive": green, "unknown": grey}
-	for _, status := range brokerFaults {
+	for _, status := range []string{"unregistered", "fenced", "unresolvable", "refused", "timeout", "tls_error", "auth_error", "protocol_error"} {
 		all[status] = orange
 	}
 	return colors(all)
@@ -18,27 +18,28 @@ func cluster() *dashboard.DashboardBuilder {
 	return withHealth(newBoard("cluster", "Kafka: cluster", "What is wrong with a cluster, and which broker is causing it.", false).
 		WithPanel(tile(
 			"State",
-			"The worst problem of the cluster.",
+			"The health of the cluster, as in `evenkeel check`.",
 			green,
-			worst(clusterStates),
-		).Mappings(mappings(clusterStates)).Text(common.NewVizTextDisplayOptionsBuilder().ValueSize(32)))).
+			clusterState,
+		).Mappings(clusterStates).Text(common.NewVizTextDisplayOptionsBuilder().ValueSize(32)))).
 		WithPanel(problemTable(false).Height(7)).
-		WithPanel(brokerLiveness().Height(7)).
-		WithPanel(serverModes().Height(7)).
+		WithPanel(brokerLiveness().Span(8).Height(7)).
+		WithPanel(brokersByRack().Span(8).Height(7)).
+		WithPanel(serverModes().Span(8).Height(7)).
 		WithPanel(isrChanges()).
 		WithPanel(leaderImbalance()).
 		WithPanel(highestLag()).
 		WithPanel(replicationStalls()).
 		WithPanel(elections()).
-		WithPanel(narrow(graph("Messages per second", "Messages produced to the ten busiest topics. Good: no sudden change.", "short",
-			"{{topic}}", busiestTopics(ofApplications, "")))).
+		WithPanel(ranked(narrow(graph("Messages per second", "Messages produced to the ten busiest topics. Good: no sudden change.", "short",
+			"{{topic}}", busiestTopics(produced(ofApplications)))), common.LegendPlacementBottom)).
 		WithPanel(grid(
 			"Brokers",
 			"One row per broker. Partitions at risk would go offline or reject writes if the broker stopped now. A partition can count for both. "+
 				"A restart can be unsafe at 0, too: run `evenkeel check --restart=ID` first.",
 			"Out of sync",
 			column{header: "Broker", label: "broker"},
-			column{header: "State", label: "status", expr: currentState("kafka_broker_status", "", "broker", "status", "alive"), config: colored(brokerColors())},
+			column{header: "State", label: "status", expr: currentState("kafka_broker_status{}", "broker", "status", "alive", ""), config: colored(brokerColors())},
 			column{header: "Rack", label: "rack", expr: `max by (broker, rack) (kafka_broker_rack{})`},
 			column{header: "Leaders", expr: `max by (broker) (kafka_broker_leaders{})`},
 			column{header: "Preferred leaders", expr: `max by (broker) (kafka_broker_preferred_leaders{})`},
@@ -48,7 +49,7 @@ func cluster() *dashboard.DashboardBuilder {
 				expr:   `max by (broker) (kafka_broker_stop_would_offline_partitions{}) + max by (broker) (kafka_broker_stop_would_break_min_isr_partitions{})`,
 			},
 			column{header: "Response time", expr: `max by (broker) (kafka_broker_response_seconds{})`, config: unit("s")},
-			column{header: "Registered for", expr: `time() - max by (broker) (kafka_broker_registered_timestamp_seconds{})`, config: unit("s")},
+			column{header: "Running for", expr: `time() - max by (broker) (kafka_broker_start_timestamp_seconds{})`, config: unit("s")},
 		)).
 		WithRow(partitionRow()).
 		WithRow(riskRow()).
@@ -59,9 +60,9 @@ func cluster() *dashboard.DashboardBuilder {
 				"Collectors",
 				"Whether evenkeel could read the data. Good: all the time."+runbook("EvenkeelCollectorFailing"),
 				"unknown",
-				mappings([]state{{"ok", green, ""}, {"failed", orange, ""}}),
+				mappings(state{"failed", orange}, state{"ok", green}),
 				"{{collector}}",
-				`max by (collector) (evenkeel_collector_success{})`,
+				"max by (collector) ("+trough("evenkeel_collector_success{}")+")",
 			)).
 			WithPanel(graph("Requests to brokers per second", "What evenkeel itself sends to the cluster.", "short",
 				"{{api}}", `sum by (api) (rate(evenkeel_kafka_requests_total{}[$__rate_interval])) > 0`)))
@@ -74,32 +75,32 @@ func partitionRow() *dashboard.RowBuilder {
 			"Messages produced to the partitions that each broker leads. Not available with sharding. Good: similar on all brokers.",
 			"short",
 			"broker {{broker}}",
-			`max by (broker) (kafka_broker_messages_in_per_second{})`,
+			`max by (broker) (avg_over_time(kafka_broker_messages_in_per_second{}[$__interval]))`,
 		)).
 		WithPanel(graph("Under-replicated partitions", "By reason: the broker is down, its log directory failed, or the replica is too slow. Good: 0.", "short",
-			"{{reason}}", `max by (reason) (kafka_under_replicated_partitions{})`)).
+			"{{reason}}", "max by (reason) ("+peak("kafka_under_replicated_partitions{}")+")")).
 		WithPanel(graph("Leaders by broker", "Good: flat lines. After a restart, a broker leads no partitions until a preferred leader election.", "short",
-			"broker {{broker}}", `max by (broker) (kafka_broker_leaders{})`)).
+			"broker {{broker}}", "max by (broker) ("+trough("kafka_broker_leaders{}")+")")).
 		WithPanel(graph(
 			"Preferred leaders not elected",
 			"Partitions that are not led by their preferred leader, by what blocks the election. Good: none."+runbook("KafkaLeadershipImbalanced"),
 			"short",
 			"{{reason}}",
-			`max by (reason) (evenkeel_rebalance_blocked{}) > 0`,
+			"max by (reason) ("+peak("evenkeel_rebalance_blocked{}")+") > 0",
 		).NoValue("none, or unknown"))
 }
 
 func riskRow() *dashboard.RowBuilder {
 	return dashboard.NewRowBuilder("Disks and risks").Collapsed(true).
 		WithPanel(graph("Free disk space", "Free space per log directory. Good: no line reaches 0."+runbook("KafkaDiskFilling"), "bytes",
-			"broker {{broker}}: {{log_dir}}", `min by (broker, log_dir) (kafka_broker_log_dir_usable_bytes{})`)).
+			"broker {{broker}}: {{log_dir}}", "min by (broker, log_dir) ("+trough("kafka_broker_log_dir_usable_bytes{}")+")")).
 		WithPanel(timeline(
 			"Risks",
 			"What would hurt in the next restart or failure. The status page lists the topics and the fixes. Good: none."+runbook("KafkaBrokerLossRisk"),
 			"none, or unknown",
 			colors(map[string]string{"1": orange}),
 			"{{kind}}",
-			`max by (kind) (kafka_risk{}) == 1`,
+			"max by (kind) ("+peak("kafka_risk{}")+") == 1",
 		).ShowValue(common.VisibilityModeNever))
 }
 
@@ -128,7 +129,7 @@ func probeRow() *dashboard.RowBuilder {
 			"Time without an accepted write",
 			"How long a broker has gone without acknowledging a probe record. Good: 0."+runbook("KafkaBrokerAcceptsNothing"),
 			"s",
-			`max by (broker) (kafka_probe_waiting_seconds{})`,
+			"max by (broker) ("+peak("kafka_probe_waiting_seconds{}")+")",
 		)).
 		WithPanel(byBroker(
 			"Records lost",

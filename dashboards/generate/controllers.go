@@ -14,35 +14,29 @@ func kraft(metric string) string {
 	return `label_replace(` + metric + `, "server", "node $1", "node", "(.*)")`
 }
 
-const notFollowing = "not following"
+// serverStates are the values of kafka_metadata_server_state.
+var serverStates = mappings(
+	state{"leader", green},
+	state{"follower", blue},
+	state{"observer", purple},
+	state{"standalone", green},
+	state{"shared", blue},
+	state{"unknown", grey},
+	state{"read-only", orange},
+	state{"not serving", orange},
+	state{"not following", orange},
+	state{"unreachable", orange},
+)
 
-var votersDown = `max by (server) (` + kraft(`kafka_quorum_voter_up{}`) + `) == 0`
-
-// serverStates are the modes of ZooKeeper servers and the roles of KRaft controllers.
-var serverStates = func() (all []state) {
-	for _, s := range []struct{ mode, color string }{
-		{"unreachable", orange}, {"not_serving", orange}, {"read_only", orange}, {"unknown", grey}, {"shared", blue},
-		{"standalone", green}, {"observer", purple}, {"follower", blue}, {"leader", green},
-	} {
-		all = append(all, state{s.mode, s.color, `max by (server) (` + zooKeeper(`zk_server_mode{mode="`+s.mode+`"}`) + `) == 1`})
-	}
-	return append(all,
-		// The leader still lists a dead voter as a follower.
-		state{notFollowing, orange, votersDown},
-		state{"follower", blue, `max by (server) (` + kraft(`kafka_quorum_node_role{role="follower"}`) + `) == 1`},
-		state{"leader", green, `max by (server) (` + kraft(`kafka_quorum_node_role{role="leader"}`) + `) == 1`})
-}()
+func backlog(requests, records string) string {
+	return "max by (server) (" + zooKeeper(requests) + "\nor " + kraft(records) + ")"
+}
 
 func controllers() *dashboard.DashboardBuilder {
-	modes := map[string]string{}
-	for _, s := range serverStates {
-		modes[s.text] = s.color
-	}
-	backlog := `max by (server) (` + zooKeeper(`zk_outstanding_requests{}`) + `) or max by (server) (` + kraft(`kafka_quorum_lag_records{}`) + `)`
 	behind := `max by (node) (kafka_quorum_voter_up{}) == 0`
 	return newBoard("controllers", "Kafka: ZooKeeper and controllers", "The servers that store a cluster's metadata: ZooKeeper, or KRaft controllers.", false).
 		WithPanel(tile("Quorum", "Whether the servers can store changes. Without a quorum, no leader is elected. Good: yes."+runbook("ZooKeeperQuorumLost"), green,
-			`max(zk_ensemble_has_quorum{}) or max(kafka_quorum_leader_id{}) >= bool 0`).Mappings(mappings([]state{{"yes", green, ""}, {"no", red, ""}})).Span(8)).
+			`max(zk_ensemble_has_quorum{}) or max(kafka_quorum_leader_id{}) >= bool 0`).Mappings(mappings(state{"no", red}, state{"yes", green})).Span(8)).
 		WithPanel(tile(
 			"Servers down",
 			"ZooKeeper servers that are not responding, or KRaft controllers that are not following the leader. Good: 0."+runbook("ZooKeeperQuorumAtRisk"),
@@ -62,7 +56,7 @@ or label_replace(max by (node) (kafka_quorum_node_role{role="leader"}) == 1, "no
 			"Requests that a ZooKeeper server has not answered yet, or metadata records that a KRaft node is behind the leader. Good: near 0."+runbook("ZooKeeperSlow"),
 			"short",
 			"{{server}}",
-			backlog,
+			backlog(peak("zk_outstanding_requests{}"), peak("kafka_quorum_lag_records{}")),
 		)).
 		WithPanel(grid(
 			"Servers",
@@ -71,19 +65,16 @@ or label_replace(max by (node) (kafka_quorum_node_role{role="leader"}) == 1, "no
 			column{header: "Server", label: "server"},
 			column{
 				header: "Mode",
-				label:  "mode",
-				config: colored(colors(modes)),
-				expr: `max by (server, mode) (` + zooKeeper(currentState("zk_server_mode", "", "zk_server", "mode", "follower")) + `)
-or ` + withLabels(votersDown, "mode", notFollowing) + `
-or on (server) max by (server, mode) (label_replace(` + kraft(`kafka_quorum_node_role{}`) + `, "mode", "$1", "role", "(.*)")) == 1`,
+				config: colored(serverStates),
+				expr:   "max by (server) (kafka_metadata_server_state{})\nor 2 * max by (server) (" + kraft(`kafka_quorum_node_role{role="observer"} == 1`) + ")",
 			},
 			column{
 				header: "Response",
 				label:  "status",
-				expr:   `max by (server, status) (` + zooKeeper(currentState("zk_server_status", "", "zk_server", "status", "ok")) + `)`,
+				expr:   `max by (server, status) (` + zooKeeper(currentState("zk_server_status{}", "zk_server", "status", "ok", "")) + `)`,
 			},
 			column{header: "Version", label: "version", expr: `max by (server, version) (` + zooKeeper(`zk_server_info{}`) + `)`},
-			column{header: "Backlog", expr: backlog},
+			column{header: "Backlog", expr: backlog("zk_outstanding_requests{}", "kafka_quorum_lag_records{}")},
 			column{header: "Latency", expr: `max by (server) (` + zooKeeper(`zk_avg_latency{}`) + `)`, config: unit("ms")},
 			column{header: "Connections", expr: `max by (server) (` + zooKeeper(`zk_num_alive_connections{}`) + `)`},
 		))

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"github.com/grafana/grafana-foundation-sdk/go/common"
 	"github.com/grafana/grafana-foundation-sdk/go/dashboard"
 	"github.com/grafana/grafana-foundation-sdk/go/stat"
 	"github.com/grafana/grafana-foundation-sdk/go/table"
@@ -12,165 +13,144 @@ var groupColors = colors(map[string]string{
 	"slow": yellow, "catching_up": yellow, "unknown": grey, "ok": green,
 })
 
-// ofObjective is the lag of each group as a share of what its objective allows.
-const ofObjective = `max by (consumergroup) (kafka_consumergroup_max_lag_seconds{consumergroup=~"$consumergroup"})
-/ on (consumergroup) min by (consumergroup) (kafka_consumergroup_lag_objective_seconds{consumergroup=~"$consumergroup"})`
-
 const (
-	groupAndTopic = `consumergroup=~"$consumergroup",topic=~"$topic"`
+	selectedGroups = `consumergroup=~"$consumergroup"`
+	groupAndTopic  = selectedGroups + "," + selectedTopics
 
-	// withObjective drops quiet and abandoned groups.
-	withObjective = ` and on (consumergroup) group by (consumergroup) (last_over_time(kafka_consumergroup_lag_objective_seconds{}` + wholeRange + `))`
+	// ofTopics drops the groups that only have offsets in other topics than the selected ones. Groups whose offsets are
+	// unknown stay.
+	ofTopics = "\n" + `unless on (kafka_cluster, consumergroup) (kafka_consumergroup_current_offset_sum{{topic!~"$topic"}}
+  unless on (kafka_cluster, consumergroup) kafka_consumergroup_current_offset_sum{{topic=~"$topic"}})`
+	ofSelection = ofGroupOwner + ofTopics
+
+	// inUse and inConsumedTopics compare within an instance. Another one, without state, may take a failed group for unused.
+	inUse            = "\n" + `unless on (instance, kafka_cluster, consumergroup) kafka_consumergroup_lag_ignored{{reason="unused"}}`
+	inConsumedTopics = "\n" + `unless ignoring (reason) kafka_consumergroup_lag_ignored{{reason=~"unused|old_topic"}}`
+
+	// ofObjective is the lag of each group as a share of what its objective allows.
+	ofObjective = `max by (consumergroup) (kafka_consumergroup_active_lag_seconds{` + selectedGroups + `}` + ofSelection + `)
+/ min by (consumergroup) (kafka_consumergroup_lag_objective_seconds{})`
+
+	groupTopicName = "{{consumergroup}} / {{topic}}"
 )
 
-// ofTopics drops the groups that only have offsets in other topics than the selected ones. Groups whose offsets are
-// unknown stay.
-func ofTopics(groups string) string {
-	return "(" + groups + `) unless on (consumergroup) (
-  group by (consumergroup) (kafka_consumergroup_current_offset_sum{topic!~"$topic"})
-  unless group by (consumergroup) (kafka_consumergroup_current_offset_sum{topic=~"$topic"})
-)`
-}
-
-// mostLagging returns the ten lines with the highest peak, and the five that are highest at the end of the time range.
-// Groups without an objective get a negative rank, so that abandoned groups only fill the places that are left.
-func mostLagging(labels, lag string) string {
-	highest := func(expr string) string { return "max by (" + labels + ") (" + expr + ")" }
-	peak := highest("max_over_time(" + lag + wholeRange + ")")
-	last := highest("last_over_time(" + lag + "[$__rate_interval] @ end())")
-	return highest(lag) + " and (\n  topk(10, " + peak + withObjective + " or -1 / (1 + " + peak + "))\n  or topk(5, " + last + " > 0" + withObjective + ")\n)"
-}
-
-// consumed is the rate of commits by some labels, for the ten busiest lines.
-func consumed(labels, selector string) string {
-	offsets := `kafka_consumergroup_current_offset_sum{` + selector + `}`
-	sum := func(expr string) string {
-		return `sum by (` + labels + `) (max by (consumergroup, topic) (` + expr + `))`
-	}
-	return sum(`clamp_min(deriv(`+offsets+`[$__rate_interval]), 0)`) + "\nand topk(10, " + sum(`delta(`+offsets+wholeRange+`)`) + ")"
+// lagGraph shows the ten highest lines of a metric among those that count. With the operator "and", it shows the others.
+func lagGraph(title, description, unit, metric, operator string) *timeseries.PanelBuilder {
+	lag := peak(metric+"{"+groupAndTopic+"}") + "\n" + operator + " ignoring (reason) " + peak("kafka_consumergroup_lag_ignored")
+	return graph(title, description, unit, groupTopicName, "topk(10, max by (consumergroup, topic) ("+lag+ofGroupOwner+"))")
 }
 
 // withLagAndRates adds the four graphs that the dashboard opens with.
 func withLagAndRates(board *dashboard.DashboardBuilder) *dashboard.DashboardBuilder {
-	const (
-		labels = "consumergroup, topic"
-		name   = "{{consumergroup}} / {{topic}}"
-		isRead = ` and group by (topic) (last_over_time(kafka_consumergroup_current_offset_sum{` + groupAndTopic + `}` + wholeRange + `))`
-	)
-	lines := " Shows the ten highest peaks and the five highest current values. Good: no line keeps rising." + runbook("KafkaConsumerGroupLagging")
+	const isRead = "\nand on (kafka_cluster, topic) (kafka_consumergroup_current_offset_sum{{" + selectedGroups + "}}" + ofGroupOwner + ")"
+	lines := " Shows the ten highest at each time, without the lag that does not count. Good: no line keeps rising." + runbook("KafkaConsumerGroupLagging")
 	for _, p := range []*timeseries.PanelBuilder{
-		graph("Lag in messages", "Messages that a group has not committed."+lines, "short",
-			name, mostLagging(labels, `kafka_consumergroup_lag_sum{`+groupAndTopic+`}`)),
-		graph("Lag in seconds", "The age of the oldest message that a group has not committed."+lines, "s",
-			name, mostLagging(labels, `kafka_consumergroup_topic_lag_seconds{`+groupAndTopic+`}`)),
+		lagGraph("Lag in messages", "Messages that a group has not committed."+lines, "short", "kafka_consumergroup_lag_sum", "unless"),
+		lagGraph("Lag in seconds", "The age of the oldest message that a group has not committed."+lines, "s", "kafka_consumergroup_topic_lag_seconds", "unless"),
 		graph("Messages produced per second", "The ten busiest topics that the selected groups read. Good: no sudden change.", "short",
-			"{{topic}}", busiestTopics(`topic=~"$topic"`, isRead)),
+			"{{topic}}", busiestTopics(slope("kafka_topic_current_offset{"+selectedTopics+"}")+isRead)),
 		graph("Messages consumed per second", "Committed by the ten busiest groups, per topic. Good: the same as produced.", "short",
-			name, consumed(labels, groupAndTopic)),
+			groupTopicName, "topk(10, max by (consumergroup, topic) ("+slope("kafka_consumergroup_current_offset_sum{"+groupAndTopic+"}")+ofGroupOwner+"))"),
 	} {
-		board.WithPanel(p.Height(10).AxisSoftMax(10).Legend(peakLegend()).NoValue("unknown, or no committed offsets"))
+		board.WithPanel(ranked(p, common.LegendPlacementBottom).Height(10).AxisSoftMax(10).NoValue("unknown, or no lag that counts"))
 	}
 	return board
 }
 
+// orNone is 0 if all shards can read their groups. It follows a count, which has no result if there is nothing to count.
+const orNone = "\nor 0 * (count(group by (shard) (kafka_stuck_consumergroups{})) >= (max(evenkeel_shards{}) or vector(1)))"
+
+func countGroups(groups string) string { return "count(" + groups + ")" + orNone }
+
+func statusTile(title, status, description string) *stat.PanelBuilder {
+	const counts = "\nunless on (instance, kafka_cluster, consumergroup) " + `kafka_consumergroup_lag_ignored{{reason!="old_topic"}}`
+	inStatus := `max by (consumergroup) (kafka_consumergroup_status{` + selectedGroups + `,status="` + status + `"} == 1` + counts + ofSelection + `)`
+	return tile(title, description+" Unused and quiet groups are left out."+runbook("KafkaConsumerGroupLagging"), orange, countGroups(inStatus))
+}
+
+func lostMessages() *stat.PanelBuilder {
+	// The time range may include groups that have been deleted since.
+	const lost = `increase(kafka_consumergroup_lost_messages_total{` + groupAndTopic + `}[$__range])
+unless on (kafka_cluster, consumergroup) last_over_time(kafka_consumergroup_owner_info{{kafka_owner!~"$owner"}}[$__range])`
+	return tile(
+		"Messages lost",
+		"Messages deleted before a group consumed them, in the selected time range. Good: 0."+runbook("KafkaConsumerGroupLostMessages"),
+		orange,
+		"sum(max by (consumergroup, topic) ("+lost+")) > 0"+orNone,
+	)
+}
+
 func groups() *dashboard.DashboardBuilder {
-	count := func(groups string) string { return "count(" + ofTopics(groups) + ")\nor sum(" + noGroups + ")" }
-	const lost = `sum(max by (consumergroup, topic) (increase(kafka_consumergroup_lost_messages_total{` + groupAndTopic + `}[$__range])))`
-	statusTile := func(title, status, description string) *stat.PanelBuilder {
-		inStatus := `max by (consumergroup) (kafka_consumergroup_status{consumergroup=~"$consumergroup",status="` + status + `"}) == 1`
-		return tile(title, description+runbook("KafkaConsumerGroupLagging"), orange, count(inStatus))
-	}
 	board := newBoard("groups", "Kafka: consumer groups", "Which groups are lagging, and why.", false).
 		WithVariable(ownerVariable("consumergroup")).
-		WithVariable(variable(
-			"consumergroup",
-			"Group",
-			`label_values(kafka_consumergroup_members{job=~"$job",kafka_cluster=~"$kafka_cluster"}, consumergroup)`,
-			true,
-		)).
-		WithVariable(variable(
-			"topic",
-			"Topic",
-			`label_values(kafka_consumergroup_current_offset_sum{job=~"$job",kafka_cluster=~"$kafka_cluster",consumergroup=~"$consumergroup"}, topic)`,
-			true,
-		))
+		WithVariable(variable("consumergroup", "Group", query("label_values(kafka_consumergroup_members{}, consumergroup)"), true)).
+		WithVariable(variable("topic", "Topic", query("label_values(kafka_consumergroup_current_offset_sum{"+selectedGroups+"}, topic)"), true))
+	byPartition := peak("kafka_consumergroup_lag{"+groupAndTopic+"}") + "\nunless ignoring (partition, reason) " + peak("kafka_consumergroup_lag_ignored")
 	return withLagAndRates(board).
 		WithPanel(tile(
 			"Groups",
-			"All groups, including share groups, Kafka Streams and Kafka Connect workers.",
+			"All groups, including unused ones, share groups, Kafka Streams and Kafka Connect workers.",
 			plain,
-			count(`max by (consumergroup) (kafka_consumergroup_members{consumergroup=~"$consumergroup"})`),
+			countGroups("max by (consumergroup) (kafka_consumergroup_members{"+selectedGroups+"}"+ofSelection+")"),
 		)).
 		WithPanel(tile(
 			"Behind their objective",
 			"Groups with more lag than their objective allows. Good: 0."+runbook("KafkaConsumerGroupLagging"),
 			orange,
-			count(ofObjective+" > 1"),
+			countGroups(ofObjective+" > 1"),
 		)).
 		WithPanel(statusTile("Stalled", "stalled", "Members are connected, but are not committing although messages are waiting. Good: 0.")).
 		WithPanel(statusTile("Stopped", "stopped", "No members, and messages are waiting. Good: 0, except for groups that run intermittently.")).
 		WithPanel(statusTile("Blocked by a transaction", "blocked_by_transaction", "An open transaction is blocking all new messages. Good: 0.")).
-		WithPanel(tile(
-			"Messages lost",
-			"Messages deleted before a group consumed them, in the selected time range. Good: 0."+runbook("KafkaConsumerGroupLostMessages"),
-			orange,
-			lost+" > 0\nor "+lost+" unless on () ("+shardMissing+")",
-		)).
+		WithPanel(lostMessages()).
 		WithPanel(groupTable().Height(12)).
+		WithPanel(ignoredLagTable().Span(12)).
+		WithPanel(ranked(lagGraph("Messages that do not count", "The lag of the rows in the table beside this graph.", "short", "kafka_consumergroup_lag_sum", "and"),
+			common.LegendPlacementRight).NoValue("none, or unknown")).
 		WithRow(dashboard.NewRowBuilder("Partitions").Collapsed(true).
-			WithPanel(graph("Lag by partition",
+			WithPanel(ranked(graph("Lag by partition",
 				"The partitions with the highest lag. One line far above the others indicates a slow consumer or a hot key. "+
 					"Without per-partition series, open the group on evenkeel's status page.",
 				"short",
 				"{{consumergroup}} {{topic}}/{{partition}}",
-				mostLagging("consumergroup, topic, partition", `kafka_consumergroup_lag{`+groupAndTopic+`}`)).Span(24).NoValue(withoutPartitions)))
+				"topk(10, max by (consumergroup, topic, partition) ("+byPartition+ofGroupOwner+"))",
+			), common.LegendPlacementRight).Span(24).NoValue(withoutPartitions)))
 }
 
 func groupTable() *table.PanelBuilder {
-	const lag = `max by (consumergroup, topic) (kafka_consumergroup_lag_sum{consumergroup=~"$consumergroup"})`
-	columns := []column{
-		{
-			header: "Group",
-			label:  "consumergroup",
-			config: append(link("groups", "kafka_cluster", "${kafka_cluster}", "consumergroup", "${__value.raw}"), width(300)),
-		},
-		{
+	const shown = inUse + ofSelection
+	ofGroup := func(labels, metric string) string {
+		return "max by (" + labels + ") (" + metric + "{" + selectedGroups + "}" + shown + ")"
+	}
+	// The sum is unknown if the lag in one topic is.
+	const lag = `sum by (consumergroup) (max by (consumergroup, topic) (kafka_consumergroup_lag_sum{` + selectedGroups + `}` + inConsumedTopics + ofSelection + `))
+unless group by (consumergroup) (kafka_consumergroup_current_offset_sum{} unless kafka_consumergroup_lag_sum` + inConsumedTopics + `)`
+	const description = "One row per group that is not unused, the worst first, with its lag in all topics that it consumes. " +
+		"Lag is compared with the lowest objective of the group. Click a name to see only that group."
+	return grid("Groups", description, "Lag / objective",
+		column{header: "Group", label: "consumergroup", config: append(link("groups", "consumergroup"), width(300))},
+		column{
 			header: "Status",
 			label:  "status",
-			expr:   currentState("kafka_consumergroup_status", `consumergroup=~"$consumergroup"`, "consumergroup", "status", "ok"),
+			expr:   currentState("kafka_consumergroup_status{"+selectedGroups+"}", "consumergroup", "status", "ok", shown),
 			config: colored(groupColors),
 		},
-		{
-			header: "Lag / objective",
-			expr:   ofObjective,
-			config: append(unit("percentunit"), dashboard.DynamicConfigValue{Id: "decimals", Value: 0}),
-		},
-		{
-			header: "Time lag",
-			expr:   `max by (consumergroup) (kafka_consumergroup_max_lag_seconds{consumergroup=~"$consumergroup"})`,
-			config: unit("s"),
-		},
-		{
-			header: "Lag in messages",
-			// The sum is unknown if the lag in one topic is.
-			expr: `sum by (consumergroup) (` + lag + `)
-unless on (consumergroup) (group by (consumergroup, topic) (kafka_consumergroup_current_offset_sum{}) unless ` + lag + `)`,
-		},
-		{header: "Protocol", label: "protocol", expr: `max by (consumergroup, protocol) (kafka_consumergroup_info{consumergroup=~"$consumergroup"})`},
-		{header: "State", label: "state", expr: currentState("kafka_consumergroup_state", `consumergroup=~"$consumergroup"`, "consumergroup", "state", "Stable")},
-		{header: "Members", expr: `max by (consumergroup) (kafka_consumergroup_members{consumergroup=~"$consumergroup"})`},
-		{
-			header: "Last commit",
-			expr:   `time() - max by (consumergroup) (kafka_consumergroup_last_commit_change_timestamp_seconds{consumergroup=~"$consumergroup"})`,
-			config: unit("s"),
-		},
-	}
-	for i, c := range columns {
-		if c.expr != "" {
-			columns[i].expr = ofTopics(c.expr)
-		}
-	}
-	const description = "One row per group, the worst first, with its lag in all of its topics. Lag is compared with the lowest objective of the group. " +
-		"Click a name to see only that group."
-	return grid("Groups", description, "Lag / objective", columns...)
+		column{header: "Lag / objective", expr: ofObjective, config: append(unit("percentunit"), dashboard.DynamicConfigValue{Id: "decimals", Value: 0})},
+		column{header: "Time lag", expr: ofGroup("consumergroup", "kafka_consumergroup_max_lag_seconds"), config: unit("s")},
+		column{header: "Lag in messages", expr: lag},
+		column{header: "Protocol", label: "protocol", expr: ofGroup("consumergroup, protocol", "kafka_consumergroup_info")},
+		column{header: "State", label: "state", expr: currentState("kafka_consumergroup_state{"+selectedGroups+"}", "consumergroup", "state", "Stable", shown)},
+		column{header: "Members", expr: ofGroup("consumergroup", "kafka_consumergroup_members")},
+		column{header: "Last commit", expr: "time() - " + ofGroup("consumergroup", "kafka_consumergroup_last_commit_change_timestamp_seconds"), config: unit("s")},
+	)
+}
+
+func ignoredLagTable() *table.PanelBuilder {
+	const description = "Lag that the graphs above leave out. An unused group looks retired, and a quiet one matches groups.quiet. " +
+		"A group has offsets in an old_topic, but only consumes others. In its first minutes, evenkeel may be undecided whether a group is unused."
+	return whenEmpty(grid("Unused groups, and other lag that does not count", description, "Why",
+		column{header: "Group", label: "consumergroup", config: link("groups", "consumergroup")},
+		column{header: "Topic", label: "topic"},
+		column{header: "Why", label: "reason", expr: "max by (consumergroup, topic, reason) (kafka_consumergroup_lag_ignored{" + groupAndTopic + "}" + ofGroupOwner + ")"},
+	), "none, or unknown")
 }

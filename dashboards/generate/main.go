@@ -2,6 +2,7 @@
 package main
 
 import (
+	"bytes"
 	"encoding/json"
 	"fmt"
 	"os"
@@ -38,6 +39,10 @@ func write(dir string) error {
 		data, err := json.MarshalIndent(d, "", "  ")
 		if err != nil {
 			return err
+		}
+		// The overview has no single cluster.
+		if *d.Uid == "evenkeel-overview" {
+			data = bytes.ReplaceAll(data, []byte(ofSelectedCluster), nil)
 		}
 		if err := os.WriteFile(filepath.Join(dir, *d.Uid+".json"), append(data, '\n'), 0o644); err != nil {
 			return err

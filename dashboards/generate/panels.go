@@ -1,8 +1,8 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
-	"regexp"
 	"strings"
 
 	"github.com/grafana/grafana-foundation-sdk/go/cog"
@@ -28,6 +28,11 @@ const (
 
 var source = common.DataSourceRef{Type: new("prometheus"), Uid: new("${datasource}")}
 
+// minStep is the shortest step of all queries. Grafana derives $__interval and $__rate_interval from it instead of from
+// the data source's setting, which is 15 seconds by default. So they contain samples at Prometheus' default scrape
+// interval.
+const minStep = "1m"
+
 // newBoard returns a dashboard with what all of them have. Each of its queries uses the variables
 // job and kafka_cluster, see query.
 func newBoard(name, title, description string, severalClusters bool) *dashboard.DashboardBuilder {
@@ -37,17 +42,34 @@ func newBoard(name, title, description string, severalClusters bool) *dashboard.
 		WithVariable(variable("job", "Job", "label_values(evenkeel_build_info, job)", true)).
 		WithVariable(variable("kafka_cluster", "Cluster", `label_values(evenkeel_poll_timestamp_seconds{job=~"$job"}, kafka_cluster)`, severalClusters)).
 		WithVariable(runbooksVariable()).
-		Link(dashboard.NewDashboardLinkBuilder("Kafka").Type(dashboard.DashboardLinkTypeDashboards).Tags([]string{"evenkeel"}).IncludeVars(true).KeepTime(true)).
+		Links(boardLinks(severalClusters)).
 		Annotation(problemEvent("Critical problems", red, ofCluster+`,severity="critical"`)).
 		Annotation(problemEvent("Warnings", orange, ofCluster+`,severity!="critical"`)).
 		// Only the start is marked: the shades of thirty late groups would cover the chart.
 		Annotation(problemEvent("Problems of groups and topics", purple, `consumergroup!=""`, `topic!=""`).UseValueForTime(true)).
-		Annotation(event("Maintenance", grey, "in {{kafka_cluster}}", inMaintenance).TagKeys("node,reason")).
-		Annotation(event("Broker registered", green, "Broker {{broker}} of {{kafka_cluster}} registered",
-			`1000 * max by (kafka_cluster, broker) (kafka_broker_registered_timestamp_seconds{})`).UseValueForTime(true)).
-		// The range holds two samples even if Prometheus scrapes only once a minute, which is its default.
+		Annotation(event("Maintenance", grey, "in {{kafka_cluster}}",
+			`max by (kafka_cluster, node, reason) (max_over_time(kafka_maintenance_deadline_timestamp_seconds{}[$__interval])) > time()`).TagKeys("node,reason")).
+		Annotation(event("Broker started", green, "Broker {{broker}} of {{kafka_cluster}} started",
+			`1000 * max by (kafka_cluster, broker) (kafka_broker_start_timestamp_seconds{})`).UseValueForTime(true)).
 		Annotation(event("Preferred leader election", blue, "evenkeel: election in {{kafka_cluster}}, {{result}}",
-			`max by (kafka_cluster, result) (increase(evenkeel_rebalance_runs_total{}[150s])) > 0`))
+			`max by (kafka_cluster, result) (increase(evenkeel_rebalance_runs_total{}[$__rate_interval])) > 0`))
+}
+
+// boardURL opens a dashboard with the selected data source and job.
+func boardURL(board string) string {
+	return "/d/evenkeel-" + board + "?${datasource:queryparam}&${job:queryparam}"
+}
+
+// boardLinks lead to the other dashboards. These do not accept several clusters, or All.
+func boardLinks(severalClusters bool) (links []cog.Builder[dashboard.DashboardLink]) {
+	if !severalClusters {
+		byTag := dashboard.NewDashboardLinkBuilder("Kafka").Type(dashboard.DashboardLinkTypeDashboards).Tags([]string{"evenkeel"})
+		return append(links, byTag.IncludeVars(true).KeepTime(true))
+	}
+	for _, board := range []string{"cluster", "topics", "groups", "controllers"} {
+		links = append(links, dashboard.NewDashboardLinkBuilder("Kafka: "+board).Type(dashboard.DashboardLinkTypeLink).Url(boardURL(board)).KeepTime(true))
+	}
+	return links
 }
 
 func variable(name, label, query string, multi bool) *dashboard.QueryVariableBuilder {
@@ -64,71 +86,48 @@ func variable(name, label, query string, multi bool) *dashboard.QueryVariableBui
 }
 
 func event(name, color, text, expr string) *dashboard.AnnotationQueryBuilder {
-	return dashboard.NewAnnotationQueryBuilder().Name(name).Datasource(source).IconColor(color).Expr(query(expr)).Step("60s").TitleFormat(name).TextFormat(text)
+	return dashboard.NewAnnotationQueryBuilder().Name(name).Datasource(source).IconColor(color).Expr(query(expr)).Step(minStep).TitleFormat(name).TextFormat(text)
 }
 
-// query adds the variables that all dashboards have to each selector of an expression.
+// query adds the variables that all dashboards have to each selector with braces. A selector that only filters needs
+// none, because it is matched by cluster or instance. It has no braces, or double ones around its matchers.
 func query(expr string) string {
-	// A team's groups also read the topics of other teams.
-	owned := "topic"
-	if strings.Contains(expr, "$consumergroup") {
-		owned = "consumergroup"
-	}
-	expr = withOwner(expr, owned)
 	const variables = `{job=~"$job",kafka_cluster=~"$kafka_cluster"`
-	return strings.NewReplacer("{}", variables+"}", "{", variables+",").Replace(expr)
+	return strings.NewReplacer("{{", "{", "}}", "}", "{}", variables+"}", "{", variables+",").Replace(expr)
 }
 
-// withOwner drops the groups or topics of other owners wherever an expression selects by that label's variable. Without
-// configured owners, it drops nothing.
-func withOwner(expr, label string) string {
-	selector := fmt.Sprintf(`\w+\{[^}]*%[1]s=~"\$%[1]s"[^}]*\}`, label)
-	vector := regexp.MustCompile(`\w+\(` + selector + `(\[[^]]*\](?: @ end\(\))?)\)|` + selector)
-	return vector.ReplaceAllStringFunc(expr, func(selected string) string {
-		others := fmt.Sprintf(`kafka_%s_owner_info{kafka_owner!~"$owner"}`, label)
-		// A range may include groups or topics that have been deleted since.
-		if period := vector.FindStringSubmatch(selected)[1]; period != "" {
-			others = "last_over_time(" + others + period + ")"
-		}
-		return fmt.Sprintf("(%s unless on (%s) %s)", selected, label, others)
-	})
-}
+// These follow a selector, and drop the groups or topics of other owners. Without configured owners, they drop nothing.
+const (
+	ofGroupOwner = "\n" + `unless on (kafka_cluster, consumergroup) kafka_consumergroup_owner_info{{kafka_owner!~"$owner"}}`
+	ofTopicOwner = "\n" + `unless on (kafka_cluster, topic) kafka_topic_owner_info{{kafka_owner!~"$owner"}}`
+)
+
+// peak returns the highest value within each step of a graph, so that a short outage shows in a long time range.
+func peak(selector string) string { return "max_over_time(" + selector + "[$__interval])" }
+
+// trough is peak for values that are worse if they are lower.
+func trough(selector string) string { return "min_over_time(" + selector + "[$__interval])" }
 
 func ownerVariable(label string) *dashboard.QueryVariableBuilder {
 	return variable("owner", "Owner", query("label_values(kafka_"+label+"_owner_info{}, kafka_owner)"), true)
 }
 
 // currentState returns one series for each subject, with its state in a label. If instances disagree, the states that
-// are not usual win.
-func currentState(metric, matchers, subject, label, usual string) string {
-	in := func(condition string) string {
-		return fmt.Sprintf(`topk by (%[1]s) (1, max by (%[1]s, %[2]s) (%[3]s{%[4]s}) == 1)`,
-			subject, label, metric, strings.TrimPrefix(matchers+","+label+condition, ","))
-	}
-	return strings.Join([]string{in(`!~"` + usual + `|unknown"`), in(`="` + usual + `"`), in(`="unknown"`)}, "\nor on ("+subject+") ")
+// are not usual win. The filter is an operator with its right side, and may be empty.
+func currentState(selector, subject, label, usual, filter string) string {
+	unusual := strings.TrimSuffix(selector, "}") + fmt.Sprintf(`,%s!~"%s|unknown"}`, label, usual)
+	unusual = strings.Replace(unusual, "{,", "{", 1)
+	return fmt.Sprintf("topk by (%[1]s) (1, max by (%[1]s, %[2]s) ((2 * %[3]s or %[4]s) > 0%[5]s))", subject, label, unusual, selector, filter)
 }
 
-// wholeRange makes a function return the same value at each step of a graph. If the lines were chosen at each step,
-// they would have gaps, and the legend could list hundreds of them.
-const wholeRange = `[$__range] @ end()`
+// state is what to show for a value of a metric.
+type state struct{ text, color string }
 
-// state is a condition and what to show while it is true.
-type state struct{ text, color, expr string }
-
-// worst returns an expression for the first state whose condition is true, as a number. The first
-// state has the highest, so that tables can sort by it.
-func worst(states []state) string {
-	var all []string
-	for i, s := range states {
-		all = append(all, fmt.Sprintf("(%s) * 0 + %d", s.expr, len(states)-1-i))
-	}
-	return strings.Join(all, "\nor ")
-}
-
-func mappings(states []state) []dashboard.ValueMapping {
+// mappings shows the values 0, 1, 2 and so on as states.
+func mappings(states ...state) []dashboard.ValueMapping {
 	texts := map[string]dashboard.ValueMappingResult{}
 	for i, s := range states {
-		texts[fmt.Sprint(len(states)-1-i)] = dashboard.ValueMappingResult{Text: &s.text, Color: &s.color, Index: new(int32(i))}
+		texts[fmt.Sprint(i)] = dashboard.ValueMappingResult{Text: &s.text, Color: &s.color, Index: new(int32(i))}
 	}
 	return []dashboard.ValueMapping{{ValueMap: &dashboard.ValueMap{Type: dashboard.MappingTypeValueToText, Options: texts}}}
 }
@@ -153,20 +152,21 @@ func tile(title, description, color, expr string) *stat.PanelBuilder {
 }
 
 func instant(expr string) *prometheus.DataqueryBuilder {
-	return prometheus.NewDataqueryBuilder().Datasource(source).Expr(query(expr)).Instant().RefId("A")
+	return prometheus.NewDataqueryBuilder().Datasource(source).Expr(query(expr)).Interval(minStep).Instant().RefId("A")
 }
 
 // overTime returns a query for series with a name.
 func overTime(name, expr string) *prometheus.DataqueryBuilder {
-	return prometheus.NewDataqueryBuilder().Datasource(source).Expr(query(expr)).LegendFormat(name).Range().RefId("A")
+	return prometheus.NewDataqueryBuilder().Datasource(source).Expr(query(expr)).LegendFormat(name).Interval(minStep).Range().RefId("A")
 }
 
-// graph shows a line for each series. The legend names the last values, the highest first.
+// graph shows a line for each series. The legend names the last values, the highest first. A line with a single point
+// is only visible if points are shown.
 func graph(title, description, unit, name, expr string) *timeseries.PanelBuilder {
 	return timeseries.NewPanelBuilder().Title(title).Description(description).Datasource(source).Span(12).Height(8).
 		Unit(unit).Min(0).NoValue("unknown").
 		ColorScheme(dashboard.NewFieldColorBuilder().Mode(dashboard.FieldColorModeIdPaletteClassic)).
-		LineWidth(2).FillOpacity(0).ShowPoints(common.VisibilityModeNever).
+		LineWidth(2).FillOpacity(0).ShowPoints(common.VisibilityModeAuto).PointSize(3).
 		Legend(legend(common.LegendPlacementRight)).
 		Tooltip(common.NewVizTooltipOptionsBuilder().Mode(common.TooltipDisplayModeMulti).Sort(common.SortOrderDescending)).
 		WithTarget(overTime(name, expr))
@@ -180,6 +180,11 @@ func legend(placement common.LegendPlacement) *common.VizLegendOptionsBuilder {
 // peakLegend is a legend below the graph, which also has the highest values.
 func peakLegend() *common.VizLegendOptionsBuilder {
 	return legend(common.LegendPlacementBottom).Calcs([]string{"max", "lastNotNull"})
+}
+
+// ranked is for a graph of the highest lines at each step. Lines come and go, so their last values would mislead.
+func ranked(p *timeseries.PanelBuilder, placement common.LegendPlacement) *timeseries.PanelBuilder {
+	return p.Legend(legend(placement).Calcs([]string{"max"}).SortBy("Max"))
 }
 
 // withLimit draws a dashed line.
@@ -199,7 +204,7 @@ func timeline(title, description, none string, values []dashboard.ValueMapping, 
 }
 
 // column is a column of a table: a label of the rows, a value, or a label of the series that expr
-// returns. A column without a header is hidden.
+// returns.
 type column struct {
 	header, label, expr string
 	config              []dashboard.DynamicConfigValue
@@ -227,13 +232,19 @@ func filled(values []dashboard.ValueMapping) []dashboard.DynamicConfigValue {
 	}
 }
 
-// link opens another dashboard for the row, with variables taken from its columns.
-func link(board string, variables ...string) []dashboard.DynamicConfigValue {
-	url := "/d/evenkeel-" + board + "?${datasource:queryparam}&${job:queryparam}&${__url_time_range}"
-	for i := 0; i < len(variables); i += 2 {
-		url += "&var-" + variables[i] + "=" + variables[i+1]
+// link opens a dashboard with a variable set to the cell's value. Grafana would leave characters such as & as they are.
+func link(board, variable string) []dashboard.DynamicConfigValue {
+	url := boardURL(board) + "&${__url_time_range}"
+	if variable != "kafka_cluster" {
+		url += "&${kafka_cluster:queryparam}"
 	}
+	url += "&var-" + variable + "=${__value.raw:percentencode}"
 	return []dashboard.DynamicConfigValue{{Id: "links", Value: []map[string]string{{"title": "Open", "url": url}}}}
+}
+
+// whenEmpty sets the text for a table without rows, which must not appear in its empty cells.
+func whenEmpty(p *table.PanelBuilder, text string) *table.PanelBuilder {
+	return p.NoValue(text).OverrideByRegexp(".*", []dashboard.DynamicConfigValue{{Id: "noValue", Value: "–"}})
 }
 
 // ascending sorts a table by a column, the lowest values first.
@@ -258,37 +269,32 @@ func valueField(columns []column, refID rune) string {
 // grid is a table with a row for each set of labels that the columns have in common, the highest
 // values of the column sortBy first.
 func grid(title, description, sortBy string, columns ...column) *table.PanelBuilder {
-	p := table.NewPanelBuilder().Title(title).Description(description).Datasource(source).Span(24).Height(8).
-		Unit("short").NoValue("–").SortBy([]cog.Builder[common.TableSortByFieldState]{common.NewTableSortByFieldStateBuilder().DisplayName(sortBy).Desc(true)})
-	hidden := map[string]bool{"Time": true}
+	return tableOf(title, description, dashboard.DataTransformerConfig{Id: "merge", Options: map[string]any{}}, columns).
+		SortBy([]cog.Builder[common.TableSortByFieldState]{common.NewTableSortByFieldStateBuilder().DisplayName(sortBy).Desc(true)})
+}
+
+// tableOf shows some columns of what a transformation makes of their queries. It drops all other labels.
+func tableOf(title, description string, first dashboard.DataTransformerConfig, columns []column) *table.PanelBuilder {
+	p := table.NewPanelBuilder().Title(title).Description(description).Datasource(source).Span(24).Height(8).Unit("short").NoValue("–")
+	var fields []string
 	order := map[string]int{}
 	names := map[string]string{}
 	refID := 'A'
 	for i, c := range columns {
-		if c.header == "" {
-			hidden[c.label] = true
-			continue
-		}
 		field := c.label
 		if c.expr != "" {
-			value := valueField(columns, refID)
+			field = cmp.Or(field, valueField(columns, refID))
 			p.WithTarget(instant(c.expr).Format(prometheus.PromQueryFormatTable).RefId(string(refID)))
 			refID++
-			if field == "" {
-				field = value
-			} else {
-				hidden[value] = true
-			}
 		}
+		fields = append(fields, field)
 		order[field] = i
 		names[field] = c.header
 		if len(c.config) > 0 {
 			p.OverrideByName(c.header, c.config)
 		}
 	}
-	return p.WithTransformation(dashboard.DataTransformerConfig{Id: "merge", Options: map[string]any{}}).
-		WithTransformation(dashboard.DataTransformerConfig{
-			Id:      "organize",
-			Options: map[string]any{"excludeByName": hidden, "indexByName": order, "renameByName": names},
-		})
+	return p.WithTransformation(first).
+		WithTransformation(dashboard.DataTransformerConfig{Id: "filterFieldsByName", Options: map[string]any{"include": map[string]any{"names": fields}}}).
+		WithTransformation(dashboard.DataTransformerConfig{Id: "organize", Options: map[string]any{"indexByName": order, "renameByName": names}})
 }

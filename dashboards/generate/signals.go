@@ -1,8 +1,7 @@
 package main
 
 import (
-	"fmt"
-
+	"github.com/grafana/grafana-foundation-sdk/go/common"
 	"github.com/grafana/grafana-foundation-sdk/go/statetimeline"
 	"github.com/grafana/grafana-foundation-sdk/go/timeseries"
 )
@@ -12,42 +11,41 @@ func serverModes() *statetimeline.PanelBuilder {
 		"ZooKeeper or KRaft quorum",
 		"The mode of each ZooKeeper server, or the role of each KRaft controller. KRaft roles are unknown without a leader. Good: one leader, and no change.",
 		"unknown",
-		mappings(serverStates),
+		serverStates,
 		"{{server}}",
-		worst(serverStates),
+		"max by (server) ("+peak("kafka_metadata_server_state{}")+")",
 	)
 }
 
-// brokerFaults are the statuses of a broker that is down.
-var brokerFaults = []string{"unregistered", "fenced", "unresolvable", "refused", "timeout", "tls_error", "auth_error", "protocol_error"}
+// brokerStates are the values of kafka_broker_health.
+var brokerStates = mappings(
+	state{"alive", green},
+	state{"maintenance", purple},
+	state{"unknown", grey},
+	state{"unreachable", orange},
+	state{"down", orange},
+)
 
+// brokerLiveness has as many lanes as are legible. "@ end()" chooses the same brokers at each step.
 func brokerLiveness() *statetimeline.PanelBuilder {
-	inStatus := func(status, color string) state {
-		return state{status, color, `max by (broker) (kafka_broker_status{status="` + status + `"}) == 1`}
-	}
-	states := []state{{"maintenance", purple, `min by (broker) (kafka_broker_up{}) == 0 and on (broker) ` + brokersInMaintenance}}
-	for _, status := range brokerFaults {
-		states = append(states, inStatus(status, orange))
-	}
-	states = append(states, inStatus("alive", green), inStatus("unknown", grey))
-
-	const (
-		lowest = `min by (broker) (min_over_time(kafka_broker_up{}` + wholeRange + `))`
-		shared = `(` + lowest + ` == 1 and on () count(` + lowest + `) > 12)`
-		// A removed broker keeps its status for a day.
-		current = `kafka_broker_up{} or kafka_broker_status{status="unknown"} == 1`
-	)
-	lanes := "(" + worst(states) + ")\nand max by (broker) (" + current + ")"
 	return timeline(
 		"Broker liveness",
-		"When each broker was down, and why. With more than 12 brokers, those that were never down share a lane, "+
-			"which is grey while any of them is unknown. Good: green."+runbook("KafkaBrokerDown"),
+		"When each broker was down. In a larger cluster, it shows the nine brokers that were down the longest. Good: green."+runbook("KafkaBrokerDown"),
 		"unknown",
-		mappings(states),
-		"{{lane}}",
-		"min by (lane) ("+replaceLabel(lanes+" unless "+shared, "lane", "broker $1", "broker", "(.*)")+
-			"\nor "+withLabels(lanes+" and "+shared, "lane", "brokers never down")+")",
+		brokerStates,
+		"broker {{broker}}",
+		"max by (broker) ("+peak("kafka_broker_health{}")+")\nand topk(9, max by (broker) (sum_over_time(kafka_broker_health{}[$__range] @ end())))",
 	)
+}
+
+func brokersByRack() *timeseries.PanelBuilder {
+	return graph(
+		"Brokers not alive",
+		"How many brokers of each rack were down, unreachable, in maintenance or unknown. Good: 0."+runbook("KafkaManyBrokersDown"),
+		"short",
+		"brokers {{rack}}",
+		"sum by (rack) (max by (rack, broker) ("+peak("kafka_broker_health{}")+") > bool 0)",
+	).Decimals(0).AxisSoftMax(2)
 }
 
 // narrow makes three graphs fit side by side.
@@ -57,20 +55,21 @@ func narrow(p *timeseries.PanelBuilder) *timeseries.PanelBuilder {
 
 // eventGraph shows rates that are usually 0, so its legend starts with the highest peak.
 func eventGraph(title, description, name, expr string) *timeseries.PanelBuilder {
-	return narrow(graph(title, description, "suffix:/min", name, expr)).AxisSoftMax(1).Legend(peakLegend().SortBy("Max"))
+	return ranked(narrow(graph(title, description, "suffix:/min", name, expr)), common.LegendPlacementBottom).AxisSoftMax(1)
 }
+
+func rateOf(counter string) string { return `60 * rate(` + counter + `[$__rate_interval])` }
 
 // perMinute is unknown instead of 0 while an instance cannot read the partitions, because its counters then stand still.
 func perMinute(counter string) string {
-	rate := `60 * rate(` + counter + `[$__rate_interval])`
-	return rate + ` > 0 or ` + rate + ` and on (job, instance) kafka_offline_partitions{}`
+	return rateOf(counter) + " > 0\nor " + rateOf(counter) + " and on (instance, kafka_cluster) kafka_offline_partitions"
 }
 
 func perBroker(counter string) string { return `max by (broker) (` + perMinute(counter) + `)` }
 
 // mostCounted selects up to five brokers whose counter has increased.
 func mostCounted(counter string) string {
-	return fmt.Sprintf("%s\nand topk(5, max by (broker) (increase(%s%s)) > 0)", perBroker(counter), counter, wholeRange)
+	return "topk(5, max by (broker) (" + rateOf(counter) + ") > 0)"
 }
 
 func isrChanges() *timeseries.PanelBuilder {
@@ -88,13 +87,13 @@ func isrChanges() *timeseries.PanelBuilder {
 
 func replicationStalls() *timeseries.PanelBuilder {
 	const stalls = `kafka_replication_stalls_total{}`
-	all := "sum(" + perBroker(stalls) + ")"
+	const unlessLimited = ` unless on (instance, kafka_cluster) evenkeel_limited{{what="replication_stalls"}} == 1`
 	return eventGraph(
 		"Replication stalls",
 		"How often an in-sync follower held back a leader for several seconds, and the five followers that did so most often. "+
 			"Unknown instead of 0 if evenkeel could miss stalls. Good: 0."+runbook("KafkaISRFlapping"),
 		"stalls",
-		all+" > 0\nor "+all+` unless min(evenkeel_limited{what="replication_stalls"} and on (job, instance) `+stalls+`) == 1`,
+		"sum(max by (broker) ("+perMinute(stalls)+unlessLimited+"))",
 	).WithTarget(overTime("stalls of broker {{broker}}", mostCounted(stalls)).RefId("B"))
 }
 
@@ -105,14 +104,13 @@ func leaderImbalance() *timeseries.PanelBuilder {
 			"By default, the alert only fires above it. Good: back to 0 soon after a restart."+runbook("KafkaLeadershipImbalanced"),
 		"percentunit",
 		"broker {{broker}}",
-		`max by (broker) (kafka_broker_leader_imbalance_ratio{})`,
+		"max by (broker) ("+peak("kafka_broker_leader_imbalance_ratio{}")+")",
 	)), 0.1).Legend(peakLegend().SortBy("Max"))
 }
 
 func elections() *timeseries.PanelBuilder {
 	highest := func(counter string) string { return "max(" + perMinute(counter) + ")" }
-	const requested = `evenkeel_rebalance_partitions_total{}`
-	byResult := `sum by (result) (` + perMinute(requested) + `) and max by (result) (increase(` + requested + wholeRange + `)) > 0`
+	byResult := "sum by (result) (" + rateOf("evenkeel_rebalance_partitions_total{}") + ") > 0"
 	return eventGraph(
 		"Elections",
 		"Partitions that changed their leader, the results of evenkeel's preferred leader elections, and controller elections. "+
@@ -126,12 +124,12 @@ func elections() *timeseries.PanelBuilder {
 }
 
 func highestLag() *timeseries.PanelBuilder {
-	return narrow(graph(
+	return ranked(narrow(graph(
 		"Highest lag",
-		"The age of the oldest waiting message, for the consumer groups with the most lag. Quiet and abandoned groups are left out. "+
+		"The age of the oldest waiting message, for the ten consumer groups with the most lag at each time. Unused and quiet groups are left out. "+
 			"Good: no line keeps rising."+runbook("KafkaConsumerGroupLagging"),
 		"s",
 		"{{consumergroup}}",
-		mostLagging("consumergroup", `kafka_consumergroup_max_lag_seconds{}`)+withObjective,
-	)).AxisSoftMax(10).NoValue("unknown, or no active groups")
+		"topk(10, max by (consumergroup) ("+peak("kafka_consumergroup_active_lag_seconds{}")+"))",
+	)), common.LegendPlacementBottom).AxisSoftMax(10).NoValue("unknown, or no active groups")
 }

@@ -11,13 +11,13 @@ const { dashboard, events, from, to, step, variables } = window.board;
 const theme = createTheme({ colors: { mode: 'dark' } });
 const timeRange = { from: dateTime(from), to: dateTime(to), raw: { from: dateTime(from), to: dateTime(to) } };
 standardTransformersRegistry.setInit(() => [standardTransformers.mergeTransformer, standardTransformers.organizeFieldsTransformer, standardTransformers.orderFieldsTransformer,
-  standardTransformers.renameFieldsTransformer, standardTransformers.filterFieldsByNameTransformer].map((t) => ({ id: t.id, name: t.name, transformation: async () => t })));
+  standardTransformers.renameFieldsTransformer, standardTransformers.filterFieldsByNameTransformer, standardTransformers.sortByTransformer].map((t) => ({ id: t.id, name: t.name, transformation: async () => t })));
 
 // The settings that a panel or an override may have.
 const settings = (names, isCustom) => names.map((path) => ({ id: isCustom ? `custom.${path}` : path, path, name: path, isCustom, process: (v) => v, shouldApply: () => true }));
 const fieldConfigRegistry = new FieldConfigOptionsRegistry(() => [
   ...settings(['unit', 'decimals', 'min', 'max', 'noValue', 'color', 'thresholds', 'mappings', 'links']),
-  ...settings(['align', 'cellOptions', 'width', 'wrapText', 'inspect', 'drawStyle', 'lineWidth', 'fillOpacity', 'showPoints', 'thresholdsStyle', 'axisSoftMax'], true),
+  ...settings(['align', 'cellOptions', 'width', 'wrapText', 'inspect', 'drawStyle', 'lineWidth', 'fillOpacity', 'showPoints', 'pointSize', 'thresholdsStyle', 'axisSoftMax'], true),
 ]);
 
 // frames converts results as Grafana's data source does.

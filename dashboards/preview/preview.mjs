@@ -9,7 +9,7 @@ import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import { build } from 'esbuild';
 
-const minute = 60, range = 60 * minute, step = 30;
+const minute = 60, range = 60 * minute, step = minute;
 const dashboardWidth = 1600;
 const pageSize = { width: 1400, height: 900 };
 

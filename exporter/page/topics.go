@@ -37,7 +37,7 @@ type topicRow struct {
 	// Silence says for how long no message has come, or is empty.
 	Silence string
 
-	health health
+	health cluster.TopicHealth
 }
 
 // topicRows returns the topics, those with the worst partitions first.
@@ -60,12 +60,7 @@ func topicRows(s *cluster.Snapshot) []topicRow {
 	lags := highestLags(s, metadata)
 	registered := s.RegisteredBrokers()
 	rows := make([]topicRow, 0, len(metadata.Topics))
-	own := map[string]*cluster.Problem{}
-	for i, p := range s.Problems {
-		if problems.SubjectOf(p.Key) == problems.SubjectTopic {
-			own[p.Subject] = &s.Problems[i]
-		}
-	}
+	own := problems.OfTopics(s)
 	for i := range metadata.Topics {
 		t := &metadata.Topics[i]
 		row := newTopicRow(s, t, registered)
@@ -77,15 +72,14 @@ func topicRows(s *cluster.Snapshot) []topicRow {
 			row.HasNoReader = !hasReader
 		}
 		row.Silence = describeSilence(s.Traffic.Topics[t.Name], s.Finished)
-		if p := own[t.Name]; p != nil && row.health == healthOK {
+		if p := own[t.Name]; p != nil && row.health == cluster.TopicOK {
 			row.State = string(p.Key.Kind)
 			row.Class = severityClasses[p.Severity]
-			// The topic is sorted and filtered like the least unhealthy ones.
-			row.health = healthUnderReplicated
+			row.health = cluster.TopicHasProblem
 		}
 		rows = append(rows, row)
 	}
-	slices.SortStableFunc(rows, func(a, b topicRow) int { return cmp.Compare(a.health, b.health) })
+	slices.SortStableFunc(rows, func(a, b topicRow) int { return cmp.Compare(b.health, a.health) })
 	return rows
 }
 
@@ -147,23 +141,17 @@ func describeSilence(t cluster.TopicTraffic, now time.Time) string {
 }
 
 func newTopicRow(s *cluster.Snapshot, t *cluster.Topic, registered map[int32]bool) topicRow {
-	row := topicRow{Name: t.Name, Partitions: len(t.Partitions), MinISR: t.MinISR, health: healthOK}
+	row := topicRow{Name: t.Name, Partitions: len(t.Partitions), MinISR: t.MinISR}
 	messages := int64(0)
 	known := !t.Unreadable
-	affected := 0
+	var affected int
+	row.health, affected = cluster.HealthOfTopic(s, t, registered)
 	for i := range t.Partitions {
 		p := &t.Partitions[i]
 		row.Replicas = max(row.Replicas, len(p.Replicas))
 		n, ok := cluster.Lag(p.End, p.Start)
 		messages += n
 		known = known && ok
-		switch state := healthOf(s, t, p, registered); {
-		case state < row.health:
-			row.health = state
-			affected = 1
-		case state == row.health:
-			affected++
-		}
 	}
 	row.Messages = api.Optional(messages, known)
 	row.Rate = api.Optional(t.WriteRate())
@@ -179,59 +167,23 @@ func newTopicRow(s *cluster.Snapshot, t *cluster.Topic, registered map[int32]boo
 	row.Class = healthStates[row.health].class
 	switch {
 	case t.Deleting:
-		row.health = healthOK
+		row.health = cluster.TopicOK
 		row.State = "being deleted"
 		row.Class = classUnknown
-	case t.Unreadable:
-		row.health = healthUnknown
-		row.State = "unknown"
-		row.Class = classUnknown
-	case row.health != healthOK && len(t.Partitions) > 1:
+	case affected > 0 && row.health != cluster.TopicOK && len(t.Partitions) > 1:
 		row.State = api.Plural(affected, "partition") + " " + row.State
 	}
 	return row
 }
 
-// health is the state of a partition, the worst first.
-type health uint8
-
-const (
-	healthOffline health = iota
-	healthUnderMinISR
-	healthUnreachable
-	healthUnknown
-	healthAtMinISR
-	healthUnderReplicated
-	healthOK
-)
-
-var healthStates = map[health]struct{ text, class string }{
-	healthOffline:         {"offline", classBad},
-	healthUnderMinISR:     {"below min ISR", classBad},
-	healthUnreachable:     {"without a reachable leader", classWarn},
-	healthUnknown:         {"unknown", classUnknown},
-	healthAtMinISR:        {"at min ISR", classWarn},
-	healthUnderReplicated: {"under-replicated", classWarn},
-	healthOK:              {"ok", classGood},
-}
-
-func healthOf(s *cluster.Snapshot, t *cluster.Topic, p *cluster.Partition, registered map[int32]bool) health {
-	switch h := p.Health(t.MinISROf(p), registered); {
-	case h == cluster.PartitionOffline:
-		return healthOffline
-	case h == cluster.PartitionUnderMinISR:
-		return healthUnderMinISR
-	case h == cluster.PartitionUnknown:
-		return healthUnknown
-	case cluster.HasUnreachableLeader(s, p):
-		return healthUnreachable
-	case h == cluster.PartitionAtMinISR:
-		return healthAtMinISR
-	case h == cluster.PartitionUnderReplicated:
-		return healthUnderReplicated
-	default:
-		return healthOK
-	}
+var healthStates = map[cluster.TopicHealth]struct{ text, class string }{
+	cluster.TopicOffline:         {"offline", classBad},
+	cluster.TopicUnderMinISR:     {"below min ISR", classBad},
+	cluster.TopicUnreachable:     {"without a reachable leader", classWarn},
+	cluster.TopicUnknown:         {"unknown", classUnknown},
+	cluster.TopicAtMinISR:        {"at min ISR", classWarn},
+	cluster.TopicUnderReplicated: {"under-replicated", classWarn},
+	cluster.TopicOK:              {"ok", classGood},
 }
 
 type topicsContent struct {
@@ -249,7 +201,7 @@ func topics(c *current, r *http.Request) (any, error) {
 	if s != nil {
 		rows = c.ownTopics(s)
 	}
-	show := func(t *topicRow) bool { return t.health != healthOK }
+	show := func(t *topicRow) bool { return t.health != cluster.TopicOK }
 	if r.FormValue("show") == "unused" {
 		content.Unused = c.unusedTopics()
 		show = func(t *topicRow) bool { return content.Unused.names[t.Name] }
@@ -278,7 +230,7 @@ type partitionRow struct {
 	Messages     *int64
 	Rate         *float64
 
-	health health
+	health cluster.TopicHealth
 }
 
 type replica struct {
@@ -325,10 +277,10 @@ func topic(c *current, r *http.Request) (any, error) {
 	for i := range t.Partitions {
 		partitions = append(partitions, newPartitionRow(s, t, &t.Partitions[i], registered))
 	}
-	slices.SortStableFunc(partitions, func(a, b partitionRow) int { return cmp.Compare(a.health, b.health) })
+	slices.SortStableFunc(partitions, func(a, b partitionRow) int { return cmp.Compare(b.health, a.health) })
 	content.Rows, content.Table = selectRows(r, partitions,
 		func(p *partitionRow) string { return fmt.Sprint(p.ID) },
-		func(p *partitionRow) bool { return p.health != healthOK },
+		func(p *partitionRow) bool { return p.health != cluster.TopicOK },
 		column[partitionRow]{"id", func(a, b *partitionRow) int { return cmp.Compare(a.ID, b.ID) }},
 		column[partitionRow]{"leader", func(a, b *partitionRow) int { return strings.Compare(a.Leader, b.Leader) }},
 		column[partitionRow]{"rate", func(a, b *partitionRow) int { return largestFirst(a.Rate, b.Rate) }},
@@ -363,7 +315,7 @@ func kept(settings cluster.TopicSettings) string {
 }
 
 func newPartitionRow(s *cluster.Snapshot, t *cluster.Topic, p *cluster.Partition, registered map[int32]bool) partitionRow {
-	row := partitionRow{ID: p.ID, Leader: "none", health: healthOf(s, t, p, registered)}
+	row := partitionRow{ID: p.ID, Leader: "none", health: cluster.HealthOfPartition(s, t, p, registered)}
 	row.State = healthStates[row.health].text
 	row.Class = healthStates[row.health].class
 	if !p.LeaderKnown() {
@@ -371,7 +323,7 @@ func newPartitionRow(s *cluster.Snapshot, t *cluster.Topic, p *cluster.Partition
 	} else if p.State != cluster.StateAbsent && p.Leader != cluster.NoLeader {
 		row.Leader = fmt.Sprint(p.Leader)
 	}
-	if row.health == healthOffline {
+	if row.health == cluster.TopicOffline {
 		row.Electable = p.Electable()
 	}
 	for _, id := range p.Replicas {

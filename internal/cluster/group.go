@@ -90,6 +90,8 @@ type Group struct {
 	UncommittedTopics []string
 	// Abandoned is true if nobody expects the group to consume.
 	Abandoned bool
+	// MayBeUnused is true while evenkeel is finding out whether a group, or one of its topics, was retired long ago.
+	MayBeUnused bool
 	// WasUsedBriefly is true if the only reason is that it had members for a few minutes after it was created.
 	WasUsedBriefly bool
 	// MayBeCopied is true if the group has never had members, and MirrorMaker copies offsets to the cluster.
@@ -231,6 +233,23 @@ func (g *Group) Stuck() bool {
 
 // HasAbandoned reports whether the group has commits for a topic that it was never seen to consume.
 func (g *Group) HasAbandoned(topic string) bool { return slices.Contains(g.AbandonedTopics, topic) }
+
+// WhyLagIsIgnored returns why the lag of a group in a topic does not count, or "" if it does. For the empty topic, it
+// returns what applies to the whole group. The metric kafka_consumergroup_lag_ignored exports the reasons.
+func WhyLagIsIgnored(g *Group, topic string) string {
+	switch {
+	case g.Quiet:
+		return "quiet"
+	case g.Abandoned:
+		return "unused"
+	case g.MayBeUnused:
+		return "undecided"
+	case g.HasAbandoned(topic):
+		return "old_topic"
+	default:
+		return ""
+	}
+}
 
 // OldGroup is a group of old high-level consumers, which use ZooKeeper (/consumers).
 type OldGroup struct {

@@ -20,11 +20,15 @@ func (v Verdict) String() string {
 // Worse returns the more severe of two verdicts. Critical is more severe than
 // Unknown, which is more severe than Warning.
 func (v Verdict) Worse(o Verdict) Verdict {
-	rank := [...]int{Healthy: 0, Warning: 1, Unknown: 2, Critical: 3}
-	if rank[o] > rank[v] {
+	if VerdictRank(o) > VerdictRank(v) {
 		return o
 	}
 	return v
+}
+
+// VerdictRank returns a number that is higher for a worse verdict. The metric kafka_cluster_health exports it.
+func VerdictRank(v Verdict) int {
+	return [...]int{Healthy: 0, Warning: 1, Unknown: 2, Critical: 3}[v]
 }
 
 // Verdict returns the overall health of the cluster. Critical problems of the

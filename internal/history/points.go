@@ -169,7 +169,7 @@ func maxLagSeconds(s *cluster.Snapshot) (highest float64, known bool) {
 	for i := range groups {
 		switch g := &groups[i]; {
 		case !g.Alerts():
-		case g.LagTime.Known():
+		case g.LagTime.Known() && !g.MayBeUnused:
 			highest = max(highest, g.LagTime.Duration().Seconds())
 			known = true
 		case g.Stuck(), !g.LateSince.IsZero(), hasUnknownOffsets(g, metadata):

@@ -51,6 +51,7 @@ func (u *usage) observe(g *group) {
 	u.Dormant = u.Dormant || g.wasRetired()
 	evidence := g.disuse()
 	g.Abandoned = evidence != inUse
+	g.MayBeUnused = evidence == inUse && g.mayProveRetired()
 	g.WasUsedBriefly = evidence == disuseBrief
 	g.MayBeCopied = len(g.mirrors) > 0 && g.Protocol == "" && m.MembersSeen.IsZero() && !g.InZooKeeper
 }
@@ -61,16 +62,32 @@ func (g *group) wasRetired() bool {
 	if m.Expected {
 		return false
 	}
-	inactive := day
-	if g.history.hasGeneratedName {
-		inactive = time.Hour
-	}
+	inactive := g.retiredAfter()
 	sinceFirstSight := g.now.Sub(m.Known)
 	wasFarBehind := g.age.hint-sinceFirstSight >= inactive
 	// Retention that overtakes a group later on is a loss.
 	wasOvertaken := sinceFirstSight < g.windowLength() && !m.isLagging() && g.isOvertaken()
 	hadStopped := !g.LastCommit.IsZero() && m.Known.Sub(g.LastCommit) >= inactive
 	return hadStopped || wasFarBehind || wasOvertaken
+}
+
+// retiredAfter returns how long a group must have been inactive before evenkeel first saw it, to count as retired.
+func (g *group) retiredAfter() time.Duration {
+	if g.history.hasGeneratedName {
+		return time.Hour
+	}
+	return day
+}
+
+// mayProveRetired reports whether the next polls may show that a group has long stopped consuming a topic, or all of
+// them. Logs without timestamps never show that, so the time is limited.
+func (g *group) mayProveRetired() bool {
+	sinceFirstSight := g.now.Sub(g.memory.Known)
+	if g.memory.KnowsTopics || g.isDeclared() || sinceFirstSight >= 2*g.windowLength() {
+		return false
+	}
+	hasLag := slices.ContainsFunc(g.topics, func(t topic) bool { return t.hasLag })
+	return hasLag && g.age.most-sinceFirstSight >= g.retiredAfter()
 }
 
 // isOvertaken reports whether the committed offset is before the log start in every partition with unread messages.

@@ -77,3 +77,33 @@ func TestStrictHasNoExemption(t *testing.T) {
 		}
 	}
 }
+
+// The log has no timestamps, so nothing shows whether the group was retired long ago.
+func TestMayBeUnused(t *testing.T) {
+	for name, c := range map[string]struct {
+		change func(f *trackerTest)
+		want   bool
+	}{
+		"without members": {func(*trackerTest) {}, true},
+		"without lag":     {func(f *trackerTest) { f.commits[0] = 100 }, false},
+		"watched":         {func(f *trackerTest) { f.group.IsWatched = true }, false},
+		"with partitions": {func(f *trackerTest) {
+			f.group.Members = 1
+			f.group.Assigned = map[string][]int32{"t": {0, 1}}
+		}, false},
+		"with a recent lag": {func(f *trackerTest) {
+			f.commits[0] = 100
+			f.poll()
+			f.end(0, 200)
+		}, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			f := newTrackerTest(t)
+			f.group.Members = 0
+			f.commits[0] = 10
+			c.change(f)
+			clustertest.Equal(t, "at first", f.poll().MayBeUnused, c.want)
+			clustertest.Equal(t, "later", f.polls(2*windowSlots, nil).MayBeUnused, false)
+		})
+	}
+}

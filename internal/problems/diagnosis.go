@@ -73,13 +73,32 @@ func Diagnose(s *cluster.Snapshot, externalURL string) map[lifecycle.AlertKey]Di
 		if more := len(problems) - 1; more > 0 {
 			d.Problem += " (and " + cluster.Plural(more, "more problem", "more problems") + ")"
 		}
-		if root := strings.TrimSuffix(externalURL, "/"); root != "" {
-			d.ProblemURL = root + "/clusters/" + url.PathEscape(s.Cluster) + viewOf(first.Key)
-			d.RunbookURL = root + "/" + RunbookPath(OwnAlert(states[key]), s.Cluster, first.Key)
-		}
+		d.addLinks(externalURL, s.Cluster, OwnAlert(states[key]), first.Key)
 		diagnoses[key] = d
 	}
 	return diagnoses
+}
+
+// DiagnoseRow returns the diagnosis of a problem for a row in a table. A narrow cell cuts off the end of a text, so
+// FirstStep begins with the warnings.
+func DiagnoseRow(s *cluster.Snapshot, p *cluster.Problem, externalURL string) Diagnosis {
+	d := diagnose(p)
+	first := firstStep(p)
+	d.FirstStep = append(advice.Advice{Warnings: first.Warnings}.Flat(), advice.Advice{Steps: first.Steps}.Flat()...).String()
+	if a := p.ExpectedAlert; a != nil {
+		d.Reason = cluster.JoinReasons(d.Reason, a.Name+" is expected at "+cluster.InUTC(a.Fires))
+	}
+	if p.Alert != "" {
+		d.addLinks(externalURL, s.Cluster, p.Alert, p.Key)
+	}
+	return d
+}
+
+func (d *Diagnosis) addLinks(externalURL, clusterName, alert string, key cluster.ProblemKey) {
+	if root := strings.TrimSuffix(externalURL, "/"); root != "" {
+		d.ProblemURL = root + "/clusters/" + url.PathEscape(clusterName) + viewOf(key)
+		d.RunbookURL = root + "/" + RunbookPath(alert, clusterName, key)
+	}
 }
 
 // OwnAlert returns the name that an alert would have on a healthy cluster.

@@ -260,6 +260,17 @@ func OwnerOf(s *cluster.Snapshot, key cluster.ProblemKey) string {
 	}
 }
 
+// OfTopics returns the problems with the traffic of topics, by topic.
+func OfTopics(s *cluster.Snapshot) map[string]*cluster.Problem {
+	all := map[string]*cluster.Problem{}
+	for i := range s.Problems {
+		if p := &s.Problems[i]; SubjectOf(p.Key) == SubjectTopic {
+			all[p.Subject] = p
+		}
+	}
+	return all
+}
+
 // Of returns the current problems of a subject, the most important first. The quorum has no name, and includes its
 // servers.
 func Of(s *cluster.Snapshot, subject Subject, name string) []cluster.Problem {

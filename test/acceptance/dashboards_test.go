@@ -56,8 +56,7 @@ func checkDashboards(t *testing.T, zooKeeper string, perPartition bool) {
 			queries[name] = "(" + expr + ") or vector(0)"
 		}
 	}
-	// The state of a topic is never empty. Its lowest value means unknown.
-	queries["topics have a known state"] = "min(" + queries["evenkeel-topics.json/Topics/A/all"] + ") > 0"
+	queries["topics are healthy"] = "max(" + queries["evenkeel-topics.json/Topics/A/all"] + ") == 0"
 	maps.Copy(queries, recorded)
 	maps.DeleteFunc(queries, func(_, expr string) bool { return usesKRaft(expr) && !strings.Contains(expr, "or ") }) // see TestRestartCheck
 	if perPartition {
@@ -101,9 +100,9 @@ func compatRules(t *testing.T) (files []string, queries map[string]string) {
 // needsProblemOrTLS reports whether a query has no result for a healthy cluster without TLS. Prometheus only has to
 // accept it here. The tests in dashboards/ and test/pictures check its results.
 func needsProblemOrTLS(expr string) bool {
-	const maintenance = `^topk by \(kafka_cluster, node\)`
-	const countedEvents = `increase\([^)]*@ end|_stalls_total`
-	return regexp.MustCompile(`min_over_time\(kafka_problem_|_certificate_expiry_|` + maintenance + "|" + countedEvents).MatchString(expr)
+	const onlyEvents = `min_over_time\(kafka_problem_|kafka_maintenance_|^topk\(5|_stalls_total`
+	const ignoredLag = `kafka_consumergroup_lag_ignored\{job|and ignoring \(reason\)`
+	return regexp.MustCompile(onlyEvents + "|" + ignoredLag + "|_certificate_expiry_").MatchString(expr)
 }
 
 // usesKRaft reports whether a query uses metrics that exist only in KRaft mode.

@@ -19,10 +19,11 @@ func TestRecord(t *testing.T) {
 		t.Skip("make pictures runs this")
 	}
 	synctest.Test(t, func(t *testing.T) {
-		time.Sleep(time.Until(time.Date(2026, 1, 5, 7, 40, 0, 0, time.UTC)))
+		time.Sleep(time.Until(time.Date(2026, 1, 2, 7, 40, 0, 0, time.UTC)))
 		prod := newSite("prod", "4.4", 9, "checkout", "catalog", "users", "search", "billing", "stock")
+		prod.addLeftovers("checkout-events-indexer")
 		payments := newSite("payments", "3.9", 3, "cards", "refunds")
-		logs := newSite("logs", "4.4", 3, "access")
+		logs := newSite("logs", "4.4", 60, "access")
 		prod.addRisks()
 
 		r := newRecorder(t, *output, prod, payments, logs)
@@ -54,10 +55,12 @@ func TestRecord(t *testing.T) {
 		prod.change(func() { prod.Kill(prod.Brokers[4]) })
 		r.runUntil("09:04")
 		payments.change(func() { payments.StopVoter(payments.ZooKeeper.Voters[0]) })
+		logs.change(logs.loseZone)
 		r.runUntil("09:13")
 		r.savePage("lost", page, "/clusters/prod")
 		r.addDashboard("overview", "broker-down", prod)
 		r.addDashboard("cluster", "broker-down", prod)
+		r.addDashboard("cluster", "zone-down", logs)
 		r.addDashboard("topics", "broker-down", prod)
 		r.addDashboard("groups", "stalled", prod)
 		r.addDashboard("controllers", "zookeeper-down", payments)

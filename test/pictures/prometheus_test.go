@@ -10,6 +10,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -30,7 +31,7 @@ func must(t *testing.T, err error) {
 	}
 }
 
-func startPrometheus(t *testing.T, recording string) prometheus {
+func startPrometheus(t *testing.T, recording string, scrapeInterval time.Duration) prometheus {
 	t.Helper()
 	data := t.TempDir()
 	load := exec.CommandContext(t.Context(), testhost.Program(t, "promtool"),
@@ -45,7 +46,7 @@ func startPrometheus(t *testing.T, recording string) prometheus {
 		"--web.listen-address="+string(p),
 		"--log.level=error",
 		// A recording has no staleness markers.
-		"--query.lookback-delta=29s",
+		"--query.lookback-delta="+(scrapeInterval-time.Second).String(),
 	)
 	server.SysProcAttr = testhost.ChildAttributes()
 	server.Stderr = t.Output()
@@ -62,10 +63,10 @@ func startPrometheus(t *testing.T, recording string) prometheus {
 	}
 }
 
-// query returns the ten minutes before a time, as for a graph.
+// query evaluates an expression as one step of a graph.
 func (p prometheus) query(t *testing.T, expr string, end time.Time) (model.Matrix, error) {
 	t.Helper()
-	form := url.Values{"query": {expr}, "start": {fmt.Sprint(end.Unix() - 600)}, "end": {fmt.Sprint(end.Unix())}, "step": {"30"}}
+	form := url.Values{"query": {expr}, "start": {fmt.Sprint(end.Unix())}, "end": {fmt.Sprint(end.Unix())}, "step": {"30"}}
 	request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, "http://"+string(p)+"/api/v1/query_range?"+form.Encode(), http.NoBody)
 	must(t, err)
 	response, err := http.DefaultClient.Do(request)
@@ -84,9 +85,11 @@ func (p prometheus) query(t *testing.T, expr string, end time.Time) (model.Matri
 	return answer.Data.Result, err
 }
 
+type target struct{ Expr, LegendFormat, Interval string }
+
 type panel struct {
 	Title       string
-	Targets     []struct{ Expr, LegendFormat string }
+	Targets     []target
 	FieldConfig struct {
 		Defaults struct {
 			Mappings []struct {
@@ -96,49 +99,75 @@ type panel struct {
 	}
 }
 
-// visiblePanels returns the panels of a dashboard that are not in a collapsed row, by title.
+// visiblePanels returns the annotations of a dashboard, and the panels that are not in a collapsed row, by title.
 func visiblePanels(t *testing.T, board string) map[string]panel {
 	t.Helper()
 	data, err := os.ReadFile("../../dashboards/evenkeel-" + board + ".json")
 	must(t, err)
-	var d struct{ Panels []panel }
+	var d struct {
+		Panels      []panel
+		Annotations struct {
+			List []struct{ Name, Expr, Step string }
+		}
+	}
 	must(t, json.Unmarshal(data, &d))
 	panels := map[string]panel{}
 	for _, p := range d.Panels {
 		panels[p.Title] = p
+	}
+	for _, a := range d.Annotations.List {
+		panels["annotation "+a.Name] = panel{Title: a.Name, Targets: []target{{Expr: a.Expr, Interval: a.Step}}}
 	}
 	return panels
 }
 
 var placeholder = regexp.MustCompile(`{{\w+}}`)
 
-// show returns a line "NAME = VALUE" for each series that a panel shows at a time. Rows of tables are named as problems.
-func (p prometheus) show(t *testing.T, shown panel, cluster string, at time.Time) string {
+// view is what somebody has selected in Grafana.
+type view struct {
+	cluster string
+	at      time.Time
+	// step follows from the time range and the width of a panel.
+	step time.Duration
+	// legend replaces that of the queries, unless it is empty.
+	legend string
+}
+
+// interpolate replaces the variables as Grafana does with a data source that has the default scrape interval.
+func (v view) interpolate(t *testing.T, q target) string {
 	t.Helper()
-	variables := strings.NewReplacer(
-		"$kafka_cluster", cluster, "$job", ".*", "$owner", ".*", "$consumergroup", ".*", "$topic", ".*", "$__rate_interval", "2m", "$__range", "10m",
-	)
-	var lines strings.Builder
+	minStep, err := time.ParseDuration(cmp.Or(q.Interval, "15s"))
+	must(t, err)
+	step := max(v.step, minStep)
+	return strings.NewReplacer(
+		"$kafka_cluster", v.cluster, "$job", ".*", "$owner", ".*", "$consumergroup", ".*", "$topic", ".*",
+		"$__interval", model.Duration(step).String(),
+		"$__rate_interval", model.Duration(max(step+minStep, 4*minStep)).String(),
+		"$__range", model.Duration(10*step).String(),
+	).Replace(q.Expr)
+}
+
+// show returns a line "NAME = VALUE" for each series that a panel shows. Rows of tables are named as problems.
+func (p prometheus) show(t *testing.T, shown panel, v view) string {
+	t.Helper()
+	var lines []string
 	for _, target := range shown.Targets {
-		result, err := p.query(t, variables.Replace(target.Expr), at)
+		result, err := p.query(t, v.interpolate(t, target), v.at)
 		if err != nil {
 			t.Fatalf("%s: %v", shown.Title, err)
 		}
 		for _, series := range result {
-			last := series.Values[len(series.Values)-1]
-			if last.Timestamp.Unix() != at.Unix() {
-				continue
-			}
-			format := cmp.Or(target.LegendFormat, "{{problem}}; {{reason}}; {{action}}; {{runbook}}")
+			format := cmp.Or(v.legend, target.LegendFormat, "{{problem}}; {{reason}}; {{action}}; {{runbook_url}}")
 			name := placeholder.ReplaceAllStringFunc(format, func(label string) string {
 				return string(series.Metric[model.LabelName(strings.Trim(label, "{}"))])
 			})
-			value := fmt.Sprintf("%.6g", float64(last.Value))
+			value := fmt.Sprintf("%.6g", float64(series.Values[0].Value))
 			for _, m := range shown.FieldConfig.Defaults.Mappings {
 				value = m.Options[value].Text
 			}
-			fmt.Fprintf(&lines, "%s = %s\n", name, value)
+			lines = append(lines, fmt.Sprintf("%s = %s\n", strings.ReplaceAll(name, "\n", " "), value))
 		}
 	}
-	return lines.String()
+	slices.Sort(lines)
+	return strings.Join(lines, "")
 }

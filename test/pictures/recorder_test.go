@@ -2,6 +2,7 @@ package pictures
 
 import (
 	"bytes"
+	"context"
 	"encoding/json"
 	"fmt"
 	"log/slog"
@@ -11,6 +12,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -20,12 +22,13 @@ import (
 	"github.com/evenkeel/evenkeel/internal/config"
 )
 
-const scrapeInterval = 30 * time.Second
-
 // recorder advances the clusters, and scrapes their instances of evenkeel as Prometheus would.
 type recorder struct {
 	t         *testing.T
 	directory string
+	// interval is the time between two scrapes.
+	interval  time.Duration
+	started   int
 	sites     []*site
 	instances []*instance
 	// metrics contains all scrapes, in the OpenMetrics format.
@@ -36,6 +39,7 @@ type recorder struct {
 type instance struct {
 	name    string
 	handler http.Handler
+	stop    func()
 }
 
 // picture is a dashboard at a time. Without a dashboard, it is the status page in the file NAME.html.
@@ -47,7 +51,7 @@ type picture struct {
 }
 
 func newRecorder(t *testing.T, directory string, sites ...*site) *recorder {
-	return &recorder{t: t, directory: directory, sites: sites}
+	return &recorder{t: t, directory: directory, interval: 30 * time.Second, sites: sites}
 }
 
 func (r *recorder) must(err error) {
@@ -60,7 +64,7 @@ func (r *recorder) must(err error) {
 const configuration = `
 state_file: %q
 %s
-clusters: [{name: %s, %s, metrics: {per_partition: false}, rebalance: {mode: auto, lock_path: ""}}]
+clusters: [{name: %s, %s, metrics: {per_partition: false}, rebalance: {mode: auto, lock_path: ""}, groups: {quiet: [sandbox]}}]
 `
 
 // watch starts an evenkeel for a cluster, until the end of the test. Settings are top-level keys of its configuration.
@@ -80,9 +84,16 @@ func (r *recorder) watch(s *site, shard config.Shard, settings string) *instance
 	})
 	r.must(err)
 	var running sync.WaitGroup
-	running.Go(func() { e.Run(r.t.Context()) })
+	ctx, cancel := context.WithCancel(r.t.Context())
+	running.Go(func() { e.Run(ctx) })
 	r.t.Cleanup(running.Wait)
-	i := &instance{name: fmt.Sprintf("evenkeel%d:9308", len(r.instances)), handler: e.Handler()}
+	i := &instance{name: fmt.Sprintf("evenkeel%d:9308", r.started), handler: e.Handler()}
+	i.stop = func() {
+		cancel()
+		running.Wait()
+		r.instances = slices.DeleteFunc(r.instances, func(other *instance) bool { return other == i })
+	}
+	r.started++
 	r.instances = append(r.instances, i)
 	return i
 }
@@ -110,7 +121,7 @@ func (r *recorder) runUntil(clock string) {
 		for _, s := range r.sites {
 			s.change(s.advance)
 		}
-		if time.Now().Truncate(scrapeInterval).Equal(time.Now()) {
+		if time.Now().Truncate(r.interval).Equal(time.Now()) {
 			for _, i := range r.instances {
 				r.scrape(i)
 			}

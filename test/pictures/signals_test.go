@@ -2,6 +2,7 @@ package pictures
 
 import (
 	"regexp"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -29,13 +30,13 @@ var faults = []struct {
 		{"groups", "Lag in messages", "billing / orders = 0", `billing / orders = 10\d{3}`},
 		{"groups", "Messages consumed per second", "billing / orders = 30", "billing / orders = 0"},
 		{"groups", "Messages produced per second", "orders = 30", "orders = 30"},
-		{"cluster", "Problems", "No problems; ; ;  = NaN", `Consumer group billing .* \d+ min.; https://evenkeel.test/runbooks/KafkaConsumerGroupLagging.md = NaN`},
+		{"cluster", "Problems", "No problems; ; ;  = NaN", `Consumer group billing .*KafkaConsumerGroupLagging is expected at .* = [\d.]+`},
 	}},
 	{name: "it catches up", until: "08:12", play: func(s *site) { s.Groups["billing"].Run(1, 1e6) }},
 	{name: "a broker stops for maintenance", until: "08:13", isAnnounced: true, play: func(s *site) { s.Stop(s.Brokers[2]) }, changes: []change{
-		{"cluster", "State", " = healthy", " = maintenance"},
+		{"cluster", "State", " = healthy", " = healthy"},
 		{"cluster", "Broker liveness", "broker 2 = alive", "broker 2 = maintenance"},
-		{"cluster", "Problems", "No problems.*", `Broker 2 is in maintenance; new disk; .* (29|30) min.*`},
+		{"cluster", "Problems", "No problems.*", `Maintenance of broker 2 until .*new disk.*`},
 		{"cluster", "Leader imbalance", "broker 2 = 0", "broker 2 = 1"},
 		{"cluster", "Elections", "leader changes = 0", "leader changes = " + aboveZero},
 	}},
@@ -47,19 +48,21 @@ var faults = []struct {
 	{name: "a follower stalls", until: "08:28", play: func(s *site) { s.Stall([]cluster.Link{{Leader: 0, Follower: 1}}) }, changes: []change{
 		{"cluster", "Replication stalls", "stalls = 0", "stalls of broker 1 = " + aboveZero},
 	}},
-	// One event in two minutes is 0.5 per minute, or a little more after extrapolation.
+	// One event in four minutes is 0.25 per minute, or a little more after extrapolation.
 	{name: "it leaves the ISR", until: "08:29", play: func(s *site) { s.DropStalled() }, changes: []change{
-		{"cluster", "ISR shrinks and expansions", "shrinks = 0", `shrinks = 0\.[56].*`},
-		{"cluster", "ISR shrinks and expansions", "shrinks = 0", `shrinks on broker 1 = 0\.[56].*`},
+		{"cluster", "ISR shrinks and expansions", "shrinks = 0", `shrinks = 0\.2[5-9].*`},
+		{"cluster", "ISR shrinks and expansions", "shrinks = 0", `shrinks on broker 1 = 0\.2[5-9].*`},
 	}},
 	{name: "it joins again", until: "08:30", play: func(s *site) { s.EndStall() }, changes: []change{
-		{"cluster", "ISR shrinks and expansions", "expansions = 0", `expansions = 0\.[56].*`},
+		{"cluster", "ISR shrinks and expansions", "expansions = 0", `expansions = 0\.2[5-9].*`},
 	}},
 	{name: "a voter stops", until: "08:32", play: stopVoter, changes: []change{
 		{"cluster", "ZooKeeper or KRaft quorum", ".* = leader", ".* = (unreachable|not following)"},
 	}},
 	{name: "a broker dies", until: "08:34", play: func(s *site) { s.Kill(s.Brokers[1]) }, changes: []change{
-		{"cluster", "Broker liveness", "broker 1 = alive", "broker 1 = (unregistered|fenced)"},
+		{"cluster", "Broker liveness", "broker 1 = alive", "broker 1 = down"},
+		{"cluster", "Brokers not alive", "brokers eu-1b = 0", "brokers eu-1b = 1"},
+		{"cluster", "State", " = (healthy|warning)", " = warning"},
 		{"cluster", "Brokers down", " = 0", " = 1"},
 	}},
 }
@@ -88,13 +91,13 @@ func TestSignals(t *testing.T) {
 	recording := t.TempDir()
 	var times []time.Time
 	synctest.Test(t, func(t *testing.T) { times = recordFaults(t, recording) })
-	p := startPrometheus(t, recording)
+	p := startPrometheus(t, recording, 30*time.Second)
 	boards := map[string]map[string]panel{"cluster": visiblePanels(t, "cluster"), "groups": visiblePanels(t, "groups")}
 	for name := range setups {
 		for i, f := range faults {
 			for _, c := range f.changes {
 				for j, want := range []string{c.before, c.after} {
-					got := p.show(t, boards[c.board][c.panel], name, times[i+j])
+					got := p.show(t, boards[c.board][c.panel], view{cluster: name, at: times[i+j]})
 					if len(regexp.MustCompile("(?m)^"+want+"$").FindAllString(got, -1)) != 1 {
 						t.Errorf("%s: %s: %s at %s: want one line %q, got:\n%s", name, f.name, c.panel, times[i+j].UTC().Format("15:04"), want, got)
 					}
@@ -103,12 +106,17 @@ func TestSignals(t *testing.T) {
 		}
 		for _, panels := range boards {
 			for title, shown := range panels {
-				if len(shown.Targets) > 0 && p.show(t, shown, name, times[0]) == "" {
+				if isNeverEmpty(title, shown) && p.show(t, shown, view{cluster: name, at: times[0]}) == "" {
 					t.Errorf("%s: %s is empty while the cluster is healthy", name, title)
 				}
 			}
 		}
 	}
+}
+
+// isNeverEmpty is false for rows, and for what only shows events or exceptions.
+func isNeverEmpty(title string, p panel) bool {
+	return len(p.Targets) > 0 && !strings.HasPrefix(title, "annotation ") && !strings.Contains(title, "not count")
 }
 
 // recordFaults returns the time before each fault, and the time after the last.

@@ -38,7 +38,7 @@ func newSite(name, release string, brokers int, teams ...string) *site {
 	}
 	for _, team := range teams {
 		for i, kind := range []string{"events", "changes", "commands", "audit", "retry"} {
-			topic := s.addTopic(team+"."+kind, 9, 3)
+			topic := s.addTopic(team+"."+kind, max(9, brokers), 3)
 			application := []string{"indexer", "sink", "service"}[i%3]
 			group := s.AddGroup(team+"-"+kind+"-"+application, topic.Name)
 			group.Members = 3
@@ -63,6 +63,34 @@ func (s *site) addRisks() {
 	s.addTopic("newsletter", 1, 1)
 	s.addTopic("ledger", 1, 3).MinISR = 3
 	s.Reassign(s.addTopic("invoices", 1, 3).Partitions[0], []int32{0, 3, 2})
+}
+
+// addLeftovers adds what old clusters have, and lets three days pass: a retired group, a quiet one, and a group with
+// offsets in a topic that it no longer reads.
+func (s *site) addLeftovers(active string) {
+	old := s.addTopic("orders.v1", 6, 3)
+	s.Advance()
+	for _, name := range []string{"orders-export", "sandbox"} {
+		s.AddGroup(name, old.Name).Run(0, 0)
+	}
+	for _, p := range old.Partitions {
+		for _, name := range []string{"orders-export", "sandbox", active} {
+			s.Groups[name].Commit(p, p.End)
+		}
+	}
+	for range 3 * 24 {
+		time.Sleep(time.Hour)
+		s.advance()
+	}
+}
+
+// loseZone kills every third broker.
+func (s *site) loseZone() {
+	for _, b := range s.Brokers {
+		if b.Rack == s.Brokers[1].Rack {
+			s.Kill(b)
+		}
+	}
 }
 
 // change changes the cluster while evenkeel polls it.

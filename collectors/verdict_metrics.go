@@ -1,0 +1,151 @@
+package collectors
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/evenkeel/evenkeel/alerts"
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/history"
+	"github.com/evenkeel/evenkeel/internal/metrics"
+	"github.com/evenkeel/evenkeel/internal/problems"
+)
+
+// maxProblemRows limits the series with texts. The worst problems come first.
+const maxProblemRows = 50
+
+// verdictMetrics say what the status page says, so that dashboards only have to select. They disappear when polls stop.
+var verdictMetrics = []metric{
+	custom("kafka_cluster_health",
+		"Health of the cluster, as in evenkeel check: 0 healthy, 1 warning, 2 unknown, 3 critical. With shards, the highest value counts.",
+		[]string{"shard"},
+		func(v *view, w *metrics.Writer) {
+			own := *v.Snapshot
+			own.Problems = v.ownProblems()
+			w.Int(int64(cluster.VerdictRank(own.Verdict())), v.shardLabel())
+		}),
+	custom("kafka_problem_timestamp_seconds",
+		fmt.Sprintf("Unix time when a problem on the status page began, for the %d worst ones. Sorting by the order label puts the worst first.", maxProblemRows),
+		[]string{"key", "order", "severity", "problem", "reason", "action", "runbook_url"},
+		writeProblemRows),
+	custom("kafka_stuck_consumergroups",
+		"Number of groups that are stopped, stalled or blocked by a transaction, without unused and quiet ones. Absent if a group could not be checked.",
+		[]string{"shard"},
+		func(v *view, w *metrics.Writer) {
+			if n, known := history.StuckGroups.Read(v.Snapshot); known {
+				w.Float(n, v.shardLabel())
+			}
+		}),
+	custom("kafka_topic_health",
+		"State of the topic: 0 ok, 1 silent or unexpected messages, 2 under-replicated, 3 at min ISR, 4 unknown, 5 unreachable leader, 6 below min ISR, 7 offline.",
+		[]string{"topic"},
+		writeTopicHealth),
+	custom("kafka_metadata_server_state",
+		"Mode of a ZooKeeper server or KRaft voter: 0 leader, 1 follower, 2 observer, 3 standalone, 4 shared, 5 unknown, 6 read-only, 7 not serving, "+
+			"8 not following the KRaft leader, 9 unreachable.",
+		[]string{"server"},
+		writeServerStates),
+}
+
+func (v *view) shardLabel() string {
+	if shard := v.exposition.cfg.Shard; !shard.Whole() {
+		return metrics.Itoa(shard.Index)
+	}
+	return ""
+}
+
+// reports returns whether this shard reports a problem. Only the first shard knows about maintenance, so the others
+// keep to their groups and topics, and to themselves.
+func (v *view) reports(isOfGroupOrTopic bool, alert string) bool {
+	return v.exposition.cfg.Shard.First() || isOfGroupOrTopic || strings.HasPrefix(alert, "Evenkeel")
+}
+
+func (v *view) ownProblems() []cluster.Problem {
+	return slices.DeleteFunc(slices.Clone(v.Problems), func(p cluster.Problem) bool {
+		return !v.reports(!problems.ConcernsAllOwners(p.Key), p.Alert)
+	})
+}
+
+func writeProblemRows(v *view, w *metrics.Writer) {
+	e := v.exposition
+	listed := problems.Fold(v.ownProblems())
+	rows := map[cluster.ProblemKey]heldDiagnosis{}
+	for i := range listed[:min(len(listed), maxProblemRows)] {
+		p := &listed[i]
+		current := problems.DiagnoseRow(v.Snapshot, p, e.cfg.ExternalURL)
+		held := e.rows[p.Key]
+		hasChanged := held.Problem != current.Problem || held.FirstStep != current.FirstStep
+		// The figures in a reason can change with every poll, and each change is another series.
+		if hasChanged || v.Finished.Sub(held.taken).Abs() >= minHold {
+			held = heldDiagnosis{Diagnosis: current, taken: v.Finished}
+		}
+		rows[p.Key] = held
+		d := held.Diagnosis
+		// A step must not be cut off, and the status page has all of it.
+		if len(d.FirstStep) > metrics.MaxLabelValue {
+			d.FirstStep = problems.SeeStatusPage.Flat().String()
+		}
+		d = forLabels(d)
+		if p.Alert != "" {
+			d.RunbookURL = cmp.Or(d.RunbookURL, alerts.RunbookURL(p.Alert))
+		}
+		w.Int(cmp.Or(p.Since, held.taken).Unix(), p.Key.String(), rowOrder(p.Severity, p.Rank), p.Severity.String(), d.Problem, d.Reason, d.FirstStep, d.RunbookURL)
+	}
+	e.rows = rows
+	if len(listed) > maxProblemRows {
+		p := &listed[maxProblemRows]
+		const text = "There are more problems than this table shows"
+		w.Int(cmp.Or(p.Since, v.Finished).Unix(), "more", rowOrder(p.Severity, 255), p.Severity.String(), text, "", problems.SeeStatusPage.Flat().String(), "")
+	}
+}
+
+// rowOrder does not use the position of a problem, because each new problem would then start new series for the others.
+func rowOrder(severity cluster.Severity, rank uint8) string {
+	return fmt.Sprintf("%d%03d", severity, rank)
+}
+
+func writeTopicHealth(v *view, w *metrics.Writer) {
+	registered := v.RegisteredBrokers()
+	own := problems.OfTopics(v.Snapshot)
+	for _, t := range v.topics() {
+		health, _ := cluster.HealthOfTopic(v.Snapshot, t, registered)
+		if own[t.Name] != nil {
+			health = max(health, cluster.TopicHasProblem)
+		}
+		w.Int(int64(health), t.Name)
+	}
+}
+
+// notFollowing is the mode of a KRaft voter that is behind or dead. The leader still lists it as a follower.
+const notFollowing cluster.ServerMode = "not following"
+
+// serverStates are the modes in the order of their values.
+var serverStates = []cluster.ServerMode{
+	cluster.ModeLeader, cluster.ModeFollower, cluster.ModeObserver, cluster.ModeStandalone, cluster.ModeShared,
+	cluster.ModeUnknown, cluster.ModeReadOnly, cluster.ModeNotServing, notFollowing, cluster.ModeUnreachable,
+}
+
+func writeServerStates(v *view, w *metrics.Writer) {
+	if !v.exposition.cfg.Shard.First() {
+		return
+	}
+	write := func(name string, mode cluster.ServerMode) { w.Int(int64(slices.Index(serverStates, mode)), name) }
+	if zookeeperCollector.applies(v.Snapshot) {
+		eachServer.visit(v, func(name string, s *cluster.Server) { write(name, s.Mode) })
+	}
+	q, ok := v.Quorum.Get()
+	if !ok {
+		return
+	}
+	for _, n := range q.Voters {
+		mode := cluster.ModeFollower
+		if n.ID == q.Leader {
+			mode = cluster.ModeLeader
+		} else if !q.Follows(n) {
+			mode = notFollowing
+		}
+		write("node "+brokerLabel(n.ID), mode)
+	}
+}
