@@ -42,6 +42,9 @@ func headerOf(groups []rulefmt.RuleGroup) string {
 	text := ""
 	for _, g := range groups {
 		for _, r := range g.Rules {
+			if strings.Contains(r.Expr, firingMetric) {
+				return shortHeader
+			}
 			if r.Alert == absent {
 				text = absentHeader
 			} else if r.Alert != "" {
@@ -84,7 +87,7 @@ func shareDiagnoses(node *yaml.Node, anchors map[string]string) {
 	var text strings.Builder
 	shared := &yaml.Node{Kind: yaml.MappingNode}
 	for pair := range slices.Chunk(node.Content, 2) {
-		if strings.Contains(pair[1].Value, diagnosisMetric+"{alert=%q") {
+		if strings.Contains(pair[1].Value, diagnosisMetric+"{alert=%q") || strings.HasPrefix(pair[1].Value, setMatchers) {
 			shared.Content = append(shared.Content, pair...)
 			fmt.Fprintln(&text, pair[0].Value, pair[1].Value)
 		} else {

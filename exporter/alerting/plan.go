@@ -284,7 +284,7 @@ func isProcessMetric(metric string) bool {
 // isReachability reports whether a metric keeps its value when a cluster cannot be reached.
 func isReachability(metric string) bool {
 	return slices.Contains([]string{"kafka_cluster_reachable", "kafka_broker_up", "kafka_broker_status", "zk_up"}, metric) ||
-		hasPrefix(metric, "evenkeel_", "kafka_problem_", "zk_server_", "zk_ensemble_")
+		hasPrefix(metric, "evenkeel_", "kafka_problem_", "kafka_alert", "kafka_cluster_health", "zk_server_", "zk_ensemble_")
 }
 
 func hasPrefix(metric string, prefixes ...string) bool {

@@ -71,6 +71,7 @@ type options struct {
 	accept           acceptFlags
 	configCheckFile  string
 	rulesCompat      string
+	rulesShort       bool
 	rulesOutput      string
 	isRulesOutputSet bool
 	log              promslog.Config
@@ -119,10 +120,13 @@ func Run(args []string) int {
 		if flag := o.setClusterFlag(); flag != "" && flag != "--kafka.labels" {
 			log.Warn("Flag has no effect on the rules, and keeps a default configuration file from being read", "flag", flag)
 		}
+		if o.rulesCompat != "" && o.rulesShort {
+			return fail(invalid, errors.New("--compat cannot be combined with --short; run the command once for each"))
+		}
 		if o.rulesCompat != "" {
 			return runCompatRules(o.rulesCompat, o.rulesOutput)
 		}
-		return runRules(o.configFile, o.rulesOutput, o.kafkaExporter.labelNames()...)
+		return runRules(o.configFile, o.rulesOutput, o.rulesShort, o.kafkaExporter.labelNames()...)
 	case "config-check":
 		return o.runConfigCheck()
 	}
@@ -273,6 +277,7 @@ func (o *options) newApp() *kingpin.Application {
 		"compat",
 		"Print recording rules instead, which give evenkeel's metrics the names and labels of another exporter: "+strings.Join(alerts.Exporters(), ", ")+".",
 	).PlaceHolder("EXPORTER").HintOptions(alerts.Exporters()...).StringVar(&o.rulesCompat)
+	rules.Flag("short", "Use the short rules, which keep the labels of the target and work with any configuration. Recommended.").BoolVar(&o.rulesShort)
 	rules.Flag("output", "Directory for the rule files. It is created if it does not exist.").IsSetByUser(&o.isRulesOutputSet).StringVar(&o.rulesOutput)
 
 	app.Command("version", "Print the version.")

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -301,25 +302,33 @@ func (o *options) runConfigCheck() int {
 
 // runRules writes the alerting rules. The configuration file is optional. The rules keep the labels of its clusters,
 // and those that flags name.
-func runRules(configFile, directory string, clusterLabels ...string) int {
+func runRules(configFile, directory string, isShort bool, clusterLabels ...string) int {
 	cfg := new(config.Config)
 	var err error
 	if configFile != "" {
 		cfg, err = config.LoadAlerts(configFile)
 	}
-	var files []alerts.File
-	if err == nil {
-		cfg.Alerts.ClusterLabels = append(cfg.Alerts.ClusterLabels, clusterLabels...)
-		files, err = alerts.ForPrometheus(cfg.Alerts)
-	}
 	if err != nil {
 		return fail(exitInvalid, err)
 	}
+	cfg.Alerts.ClusterLabels = append(cfg.Alerts.ClusterLabels, clusterLabels...)
+	long, longErr := alerts.ForPrometheus(cfg.Alerts)
+	short, shortErr := alerts.Short(cfg.Alerts)
+	if err := cmp.Or(longErr, shortErr); err != nil {
+		return fail(exitInvalid, err)
+	}
 	logWarnings(cfg)
-	// If all alerts of a file are disabled, an empty file replaces the one that was written before.
-	for _, builtIn := range alerts.Files() {
-		if !slices.ContainsFunc(files, func(f alerts.File) bool { return f.Name == builtIn.Name }) {
-			files = append(files, alerts.File{Name: builtIn.Name, Content: []byte("groups: []\n")})
+	files := long
+	if isShort {
+		files = []alerts.File{short}
+	}
+	// An empty file replaces one whose alerts are all disabled. It also replaces the other form, or each alert would fire twice.
+	for _, f := range append(alerts.Files(), short) {
+		_, err := os.Stat(filepath.Join(directory, "evenkeel-"+f.Name))
+		isExpected := !isShort && f.Name != short.Name
+		isWritten := slices.ContainsFunc(files, func(written alerts.File) bool { return written.Name == f.Name })
+		if !isWritten && (isExpected || err == nil) {
+			files = append(files, alerts.File{Name: f.Name, Content: []byte("groups: []\n")})
 		}
 	}
 	return writeRules(files, directory)

@@ -139,7 +139,7 @@ func TestWarnings(t *testing.T) {
 			return err == nil
 		},
 		"config-check": func() bool { return parsed(t, "config-check", file).runConfigCheck() == 0 },
-		"rules":        func() bool { return runRules(file, t.TempDir()) == 0 },
+		"rules":        func() bool { return runRules(file, t.TempDir(), false) == 0 },
 	} {
 		var log bytes.Buffer
 		newLogger(&promslog.Config{Writer: &log})
@@ -159,12 +159,34 @@ func TestRulesOfDisabledGroup(t *testing.T) {
 	if err := os.WriteFile(file, []byte("alerts: {overrides: {EvenkeelAbsent: {enabled: false}}}"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if runRules("", dir) != 0 || runRules(file, dir) != 0 {
+	if runRules("", dir, false) != 0 || runRules(file, dir, false) != 0 {
 		t.Fatal("the rules were not written")
 	}
 	rules, err := os.ReadFile(filepath.Join(dir, "evenkeel-absent.yml"))
 	if err != nil || bytes.Contains(rules, []byte("EvenkeelAbsent")) {
 		t.Errorf("got %s (%v)", rules, err)
+	}
+}
+
+// TestSwitchingRules checks that a directory never has both forms of an alert.
+func TestSwitchingRules(t *testing.T) {
+	dir := t.TempDir()
+	for i, isShort := range []bool{true, false, true} {
+		if runRules("", dir, isShort) != 0 {
+			t.Fatal("the rules were not written")
+		}
+		files, _ := filepath.Glob(filepath.Join(dir, "*"))
+		var all []byte
+		for _, file := range files {
+			rules, _ := os.ReadFile(file)
+			all = append(all, rules...)
+		}
+		if bytes.Count(all, []byte("alert: KafkaBrokerDown")) != 1 || bytes.Contains(all, []byte("kafka_alert_firing")) != isShort {
+			t.Errorf("step %d: got\n%s", i, all)
+		}
+		if i == 0 && len(files) != 1 {
+			t.Errorf("got %q, want one file", files)
+		}
 	}
 }
 

@@ -54,6 +54,8 @@ type Cluster struct {
 	SharesState bool `yaml:"-" digest:"omitzero"`
 	// AlertOverrides are those of all clusters, from Alerts.
 	AlertOverrides map[string]AlertOverride `yaml:"-"`
+	// AlertLabels are those of all alerts.
+	AlertLabels map[string]string `yaml:"-" digest:"omitzero"`
 	// ExternalURL is that of Web.
 	ExternalURL string `yaml:"-"`
 }

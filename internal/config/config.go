@@ -128,6 +128,7 @@ func (s *source) config(root *yaml.Node, locate func(error) error) (*Config, err
 			warnings = append(warnings, within(path+".zookeeper", c.ZooKeeper.TLS.warning()), within(path+".zookeeper", c.ZooKeeper.chrootWarning()))
 		}
 		c.AlertOverrides = cfg.Alerts.Overrides
+		c.AlertLabels = cfg.Alerts.Labels
 		c.ExternalURL = cfg.Web.ExternalURL
 		c.complete()
 	}

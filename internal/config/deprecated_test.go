@@ -46,6 +46,7 @@ func TestDeprecatedKeys(t *testing.T) {
 	want := load(t, "same_without_defaults")
 	want.Clusters[0].Rebalance.Settle = 20 * time.Minute
 	want.Alerts.Labels = map[string]string{"dc": "eu"}
+	want.Clusters[0].AlertLabels = want.Alerts.Labels
 	got.Warnings = nil
 	if !reflect.DeepEqual(got, want) {
 		t.Errorf("got %+v, want %+v", got, want)

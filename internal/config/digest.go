@@ -17,6 +17,7 @@ import (
 // A command may compare it with the hash of another release, so a new field needs the digest:"omitzero" tag.
 func Digest(c Cluster) string {
 	c.ExternalURL = ""
+	c.AlertLabels = nil
 	c.SharesState = false
 	if c.Shard.Whole() {
 		c.Shard = Shard{}

@@ -2,6 +2,7 @@ package metrics
 
 import (
 	"fmt"
+	"maps"
 	"runtime/debug"
 	"slices"
 	"strconv"
@@ -110,6 +111,16 @@ func (w *Writer) Begin(f *Family) {
 	w.format = newLineFormat(f, w.cluster, w.labels)
 	w.collect = w.wanted != nil && w.wanted(f.Name)
 	w.batch.reset(len(f.Labels))
+}
+
+// AddLabels adds labels to the following samples of the family, in place of those that it was last called with. They
+// take precedence over those of the cluster, but not over the family's own.
+func (w *Writer) AddLabels(labels map[string]string) {
+	w.flush()
+	all := map[string]string{}
+	maps.Copy(all, w.labels)
+	maps.Copy(all, labels)
+	w.format = newLineFormat(w.family, w.cluster, all)
 }
 
 // Int writes a sample like Float. Above 2^53 it rounds, as Prometheus does.

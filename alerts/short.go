@@ -1,0 +1,169 @@
+package alerts
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/prometheus/common/model"
+	"github.com/prometheus/prometheus/model/rulefmt"
+
+	"github.com/evenkeel/evenkeel/internal/alert"
+	"github.com/evenkeel/evenkeel/internal/config"
+)
+
+const firingMetric = "kafka_alert_firing"
+
+const shortHeader = `evenkeel decides when an alert fires, and exports it as kafka_alert_firing. To change a delay, threshold,
+severity or label, set alerts.overrides.NAME in evenkeel's configuration. This file stays the same.
+#
+Alerts keep the labels of the target. If replicas differ in more labels than instance and pod, drop
+these with alert_relabel_configs. The rules share their annotations through a YAML anchor (<<).`
+
+// Short returns one file with the rules that pass on what evenkeel exports as firing. They depend only on custom
+// annotations, on labels that the metric cannot have, and on the override of EvenkeelAbsent.
+func Short(cfg config.Alerts) (File, error) {
+	cfg.Overrides = currentOverrides(cfg.Overrides)
+	if err := checkOverrides(cfg, alert.Names()); err != nil {
+		return File{}, err
+	}
+	table, err := Table(cfg.Overrides)
+	if err != nil {
+		return File{}, err
+	}
+	var rules []rulefmt.Rule
+	for _, name := range alert.Names() {
+		a := table[name]
+		var r rulefmt.Rule
+		switch {
+		case name == watchdog, name == absent && a.Disabled:
+			continue
+		case name == absent:
+			r = absentRule(&a, cfg)
+		default:
+			r = shortRule(&a, cfg)
+		}
+		r.Alert = name
+		r.KeepFiringFor = keepFiring
+		maps.Copy(r.Annotations, withAlertName(merge(cfg.Annotations, cfg.Overrides[name].Annotations), name))
+		rules = append(rules, r)
+	}
+	content, err := marshal(splitGroup("evenkeel", rules)...)
+	return File{Name: "short.yml", Content: content}, err
+}
+
+func shortRule(a *alert.Alert, cfg config.Alerts) rulefmt.Rule {
+	r := rulefmt.Rule{
+		Expr:   fmt.Sprintf("min without (instance, pod) (%s{alert=%q})", firingMetric, a.Name),
+		Labels: customLabels(cfg, a.Name),
+		Annotations: map[string]string{
+			"summary":     shortSummary,
+			"description": shortDescription,
+			"problem_url": shortProblemURL,
+			"runbook_url": shortRunbookURL,
+		},
+	}
+	maps.DeleteFunc(r.Labels, isExportable)
+	if hasOwner(a) {
+		r.Labels = merge(map[string]string{"owner": `{{ or $labels.kafka_owner $labels.owner "" }}`}, r.Labels)
+	}
+	if a.Refuted != "" {
+		r.Expr += promQL(refutation(a), nil)
+	}
+	return r
+}
+
+// MetricLabels returns the configured labels of an alert that kafka_alert_firing has.
+func MetricLabels(cfg config.Alerts, name string) map[string]string {
+	cfg.Overrides = currentOverrides(cfg.Overrides)
+	labels := customLabels(cfg, name)
+	maps.DeleteFunc(labels, func(name, value string) bool { return !isExportable(name, value) })
+	return labels
+}
+
+// customLabels returns the configured labels of an alert. Only an override can change its severity or component.
+func customLabels(cfg config.Alerts, name string) map[string]string {
+	labels := merge(cfg.Labels)
+	delete(labels, "severity")
+	delete(labels, "component")
+	o := cfg.Overrides[name]
+	if o.Severity != "" {
+		labels["severity"] = o.Severity
+	}
+	return merge(labels, o.Labels)
+}
+
+// isExportable is false for a template, which only Prometheus can expand, and for a label that the rules need themselves.
+func isExportable(name, value string) bool {
+	isReserved := slices.Contains(diagnosisKey, name) || name == "instance" || name == "pod" || strings.HasPrefix(name, "__")
+	return !isReserved && !strings.Contains(value, "{{")
+}
+
+// diagnosisKey has the labels that identify the diagnosis of an alert.
+var diagnosisKey = []string{"alert", "kafka_cluster", "kafka_cluster_id", "broker", "consumergroup", "topic", "zk_server", "collector", "failure"}
+
+// setMatchers sets $matchers to select the texts of an alert. Annotations share no variables, so each one begins with it.
+// The cluster label may be a configured one, which these series do not have.
+var setMatchers = `{{ $matchers := printf "fallback_for='',cluster=~%q" (printf "\\Q%s\\E|" (or $labels.cluster "")) -}}
+{{ range $name, $text := $labels }}{{ if match "^(` + strings.Join(diagnosisKey, "|") + `)$" $name -}}
+{{ $matchers = printf "%s,%s=%q" $matchers $name $text }}{{ end }}{{ end -}}
+`
+
+// eachDiagnosis has at most one result.
+const eachDiagnosis = `{{ range printf "topk(1, ` + diagnosisMetric + `{%s})" $matchers | query }}`
+
+var (
+	shortSummary = setMatchers + `{{ range printf "topk(1, kafka_alert_info{%s})" $matchers | query }}{{ label "summary" . }}
+{{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}`
+
+	shortDescription = setMatchers + eachDiagnosis + `{{ label "explanation" . }}
+Do: {{ label "first_step" . }}
+{{ else }}For the diagnosis, see the status page or run evenkeel check.
+{{ end }}` + since
+
+	shortProblemURL = setMatchers + eachDiagnosis + `{{ label "problem_url" . }}{{ end }}`
+
+	shortRunbookURL = setMatchers + `{{ $url := printf "` + RunbookURL("%s") + `" $labels.alert -}}
+` + eachDiagnosis + `{{ $url = or (label "runbook_url" .) $url }}{{ end }}{{ $url }}`
+)
+
+// absentRule has all configured labels, because no instance exports this alert.
+func absentRule(a *alert.Alert, cfg config.Alerts) rulefmt.Rule {
+	const description = "Prometheus has no current metrics from evenkeel or from one of its shards, or an instance is too old for these rules. " +
+		"Other alerts cannot fire."
+	return rulefmt.Rule{
+		Expr:        promQL(shortAbsentExpr, nil),
+		For:         model.Duration(a.After),
+		Labels:      merge(map[string]string{"component": a.Component, "severity": a.Severity}, customLabels(cfg, a.Name)),
+		Annotations: map[string]string{"summary": annotation(a, a.Summary), "description": description, "runbook_url": RunbookURL(a.Name)},
+	}
+}
+
+// shortAbsentExpr takes the target's labels from a metric that exists before the first poll.
+const shortAbsentExpr = `max without (instance, pod) (last_over_time(evenkeel_poll_failures_total[1d])) and on ($on) (
+  # Nobody polls the cluster. It is remembered for a day, unless its instance runs without it.
+  (
+    evenkeel_poll_failures_total
+    or last_over_time(evenkeel_poll_failures_total[1d]) unless on (job, instance, cluster) evenkeel_build_info
+    # A cluster was renamed if its ID is still monitored, unless it had two names for over 15 minutes.
+    unless on (job, instance, $on) (
+      last_over_time(evenkeel_cluster_known[1d]) and on (cluster, kafka_cluster_id) evenkeel_cluster_known
+      unless on (cluster, kafka_cluster_id) count_over_time(
+        (count by (cluster, kafka_cluster_id) (group by (cluster, kafka_cluster_id, kafka_cluster) (evenkeel_cluster_known)) > 1)[1d:1m]
+      ) > 15
+    )
+  ) unless on ($on) time() - evenkeel_poll_timestamp_seconds <= 120
+  # Polls keep failing, or a shard is gone.
+  or min by ($on) (increase(evenkeel_poll_failures_total[10m])) > 4
+  or count by ($on) (count by ($on, shard) (evenkeel_shard_info)) < max by ($on) (evenkeel_shards)
+)
+# An instance is too old for these rules.
+or group without (instance, pod) (evenkeel_poll_timestamp_seconds unless kafka_alerts)
+# One of several clusters with the default name is gone. A new instance may not have learned its ID yet.
+or group without (instance, pod, address) (
+    last_over_time(evenkeel_cluster_known{kafka_cluster="default"}[1d]) == 1
+    unless on (job, instance, cluster) evenkeel_cluster_known
+    unless on (address) evenkeel_cluster_known == 0
+  ) unless on (kafka_cluster_id) evenkeel_cluster_known and on ($on) evenkeel_cluster_known
+or on () absent(evenkeel_build_info)`

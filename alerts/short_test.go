@@ -1,0 +1,105 @@
+package alerts_test
+
+import (
+	"bytes"
+	"maps"
+	"os"
+	"testing"
+	"time"
+
+	"github.com/prometheus/prometheus/model/rulefmt"
+	"go.yaml.in/yaml/v3"
+
+	"github.com/evenkeel/evenkeel/alerts"
+	"github.com/evenkeel/evenkeel/internal/config"
+)
+
+func shortRules(t *testing.T, cfg config.Alerts) []byte {
+	t.Helper()
+	file, err := alerts.Short(cfg)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return file.Content
+}
+
+func groupsOf(t *testing.T, content []byte) []rulefmt.RuleGroup {
+	t.Helper()
+	var file rulefmt.RuleGroups
+	if err := yaml.Unmarshal(content, &file); err != nil {
+		t.Fatal(err)
+	}
+	return file.Groups
+}
+
+func TestShortRulesFile(t *testing.T) {
+	want := shortRules(t, config.Alerts{})
+	if *update {
+		if err := os.WriteFile("rules.yml", want, 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if got, err := os.ReadFile("rules.yml"); err != nil || !bytes.Equal(got, want) {
+		t.Errorf("rules.yml is out of date (%v): run make update", err)
+	}
+	if len(want) > 20_000 {
+		t.Errorf("%d bytes are too many to review", len(want))
+	}
+}
+
+// Mimir and Azure's managed Prometheus accept 20 rules per group.
+func TestGroupSize(t *testing.T) {
+	long, err := alerts.Joined()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, g := range append(groupsOf(t, long), groupsOf(t, shortRules(t, config.Alerts{}))...) {
+		if len(g.Rules) > 20 {
+			t.Errorf("%s has %d rules", g.Name, len(g.Rules))
+		}
+	}
+}
+
+func TestShortRulesFitAnyConfiguration(t *testing.T) {
+	cfg := config.Alerts{
+		ClusterLabels: []string{"env"},
+		Overrides: map[string]config.AlertOverride{
+			"KafkaBrokerDown":     {For: new(time.Minute), Severity: "critical", Labels: map[string]string{"team": "storage"}},
+			"ZooKeeperSlow":       {Threshold: new(100.0)},
+			"KafkaUnderMinISR":    {Enabled: new(false)},
+			"KafkaBrokerLossRisk": {},
+		},
+	}
+	if !bytes.Equal(shortRules(t, cfg), shortRules(t, config.Alerts{})) {
+		t.Error("the rules depend on the configuration")
+	}
+}
+
+// Each configured label is either in the metric or in the rule.
+func TestCustomLabelsAndAnnotations(t *testing.T) {
+	const name = "KafkaBrokerDown"
+	cfg := config.Alerts{
+		Labels:      map[string]string{"team": "all", "env": "prod", "severity": "ignored", "where": "{{ $externalLabels.region }}"},
+		Annotations: map[string]string{"runbook_url": "wiki/{{ $labels.alertname }}"},
+		Overrides:   map[string]config.AlertOverride{name: {Labels: map[string]string{"team": "storage", "broker": "any"}}},
+	}
+	if got, want := alerts.MetricLabels(cfg, name), map[string]string{"team": "storage", "env": "prod"}; !maps.Equal(got, want) {
+		t.Errorf("the metric has %v, want %v", got, want)
+	}
+	rules := map[string]rulefmt.Rule{}
+	for _, g := range groupsOf(t, shortRules(t, cfg)) {
+		for _, r := range g.Rules {
+			rules[r.Alert] = r
+		}
+	}
+	r := rules[name]
+	if want := map[string]string{"broker": "any", "where": cfg.Labels["where"]}; !maps.Equal(r.Labels, want) {
+		t.Errorf("the rule has %v, want %v", r.Labels, want)
+	}
+	if r.Annotations["runbook_url"] != `wiki/{{ "`+name+`" }}` || r.Annotations["description"] == "" {
+		t.Errorf("got the annotations %v", r.Annotations)
+	}
+	if got := rules["EvenkeelAbsent"].Labels; got["team"] != "all" || got["severity"] != "critical" {
+		t.Errorf("EvenkeelAbsent has %v", got)
+	}
+}
