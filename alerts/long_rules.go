@@ -144,7 +144,7 @@ func expression(a *alert.Alert, needsName bool) string {
 	refuted := ""
 	if a.Refuted != "" {
 		earliest = "max"
-		refuted = refutation(a)
+		refuted = fmt.Sprintf(refutedFormat, subjectLabel(a), a.Refuted, series, sharedName)
 	}
 	by := "$by" + subjectLabel(a) + ", kafka_cluster_id"
 	if a.Severity == "" {
@@ -157,6 +157,16 @@ func expression(a *alert.Alert, needsName bool) string {
 	}
 	return fmt.Sprintf("%s\n<= %s - %s # delay%s", start, lastSample, seconds(a.After), refuted)
 }
+
+// refutedFormat requires all instances to have the problem. An instance does not refute its own problem between two
+// occurrences.
+const refutedFormat = `
+# Do not fire if another instance sees no problem, provided that the cluster's name is unique.
+unless on ($on%[1]s) (
+  %[2]s
+  unless on (instance, $on%[1]s) %[3]s
+  unless on ($on) %[4]s
+)`
 
 // seconds writes ten minutes as "10 * 60". Prometheus 2.42 does not accept 10m as a number.
 func seconds(d time.Duration) string {

@@ -76,6 +76,7 @@ func TestRulesInPrometheus(t *testing.T) {
 	for _, name := range []string{"absent.yml", "same-name.yml", "federation.yml", "labels.yml", "diagnosis.yml", "owners.yml"} {
 		testRules(t, alerts.File{Content: joined}, name)
 	}
+	testRules(t, alerts.File{Content: shortRules(t, config.Alerts{})}, "short.yml")
 }
 
 // testRules runs the tests in a file of testdata.

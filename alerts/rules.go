@@ -75,19 +75,6 @@ func startSeries(a *alert.Alert) string {
 // order of the labels keeps the Helm chart from adding the configured ones.
 const sharedName = "count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1"
 
-// refutation follows an expression, and requires all instances to have the problem. An instance does not refute its own
-// problem between two occurrences.
-func refutation(a *alert.Alert) string {
-	const format = `
-# Do not fire if another instance sees no problem, provided that the cluster's name is unique.
-unless on ($on%[1]s) (
-  %[2]s
-  unless on (instance, $on%[1]s) %[3]s
-  unless on ($on) %[4]s
-)`
-	return fmt.Sprintf(format, subjectLabel(a), a.Refuted, startSeries(a), sharedName)
-}
-
 // identity are the labels that identify a cluster. People usually tell the targets of several clusters apart with the
 // label cluster.
 var identity = []string{"kafka_cluster", "cluster"}

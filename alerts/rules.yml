@@ -39,10 +39,10 @@ groups:
   - alert: KafkaClusterUnreachable
     expr: |-
       min without (instance, pod) (kafka_alert_firing{alert="KafkaClusterUnreachable"})
-      # Do not fire if another instance sees no problem, provided that the cluster's name is unique.
+      # Not if another instance sees no problem, or has not yet waited for the delay.
       unless on (kafka_cluster, cluster) (
-        kafka_cluster_reachable == 1
-        unless on (instance, kafka_cluster, cluster) kafka_problem_start_timestamp_seconds{alert="KafkaClusterUnreachable"}
+        (kafka_cluster_reachable == 1 or kafka_problem_start_timestamp_seconds{alert="KafkaClusterUnreachable"})
+        unless on (instance, kafka_cluster) kafka_alert_firing{alert="KafkaClusterUnreachable"}
         unless on (kafka_cluster, cluster) count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
       )
     keep_firing_for: 5m
@@ -51,10 +51,10 @@ groups:
   - alert: ZooKeeperQuorumLost
     expr: |-
       min without (instance, pod) (kafka_alert_firing{alert="ZooKeeperQuorumLost"})
-      # Do not fire if another instance sees no problem, provided that the cluster's name is unique.
+      # Not if another instance sees no problem, or has not yet waited for the delay.
       unless on (kafka_cluster, cluster) (
-        zk_ensemble_has_quorum == 1
-        unless on (instance, kafka_cluster, cluster) kafka_problem_start_timestamp_seconds{alert="ZooKeeperQuorumLost"}
+        (zk_ensemble_has_quorum == 1 or kafka_problem_start_timestamp_seconds{alert="ZooKeeperQuorumLost"})
+        unless on (instance, kafka_cluster) kafka_alert_firing{alert="ZooKeeperQuorumLost"}
         unless on (kafka_cluster, cluster) count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
       )
     keep_firing_for: 5m
@@ -63,10 +63,10 @@ groups:
   - alert: KafkaStatusUnknown
     expr: |-
       min without (instance, pod) (kafka_alert_firing{alert="KafkaStatusUnknown"})
-      # Do not fire if another instance sees no problem, provided that the cluster's name is unique.
+      # Not if another instance sees no problem, or has not yet waited for the delay.
       unless on (kafka_cluster, cluster) (
-        min by (kafka_cluster, cluster, instance) (evenkeel_collector_success{collector=~"isr|brokers"}) == 1
-        unless on (instance, kafka_cluster, cluster) kafka_problem_start_timestamp_seconds{alert="KafkaStatusUnknown"}
+        (min by (kafka_cluster, cluster, instance) (evenkeel_collector_success{collector=~"isr|brokers"}) == 1 or kafka_problem_start_timestamp_seconds{alert="KafkaStatusUnknown"})
+        unless on (instance, kafka_cluster) kafka_alert_firing{alert="KafkaStatusUnknown"}
         unless on (kafka_cluster, cluster) count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
       )
     keep_firing_for: 5m
@@ -85,10 +85,10 @@ groups:
   - alert: KafkaNoController
     expr: |-
       min without (instance, pod) (kafka_alert_firing{alert="KafkaNoController"})
-      # Do not fire if another instance sees no problem, provided that the cluster's name is unique.
+      # Not if another instance sees no problem, or has not yet waited for the delay.
       unless on (kafka_cluster, cluster) (
-        kafka_quorum_leader_id >= 0
-        unless on (instance, kafka_cluster, cluster) kafka_problem_start_timestamp_seconds{alert="KafkaNoController"}
+        (kafka_quorum_leader_id >= 0 or kafka_problem_start_timestamp_seconds{alert="KafkaNoController"})
+        unless on (instance, kafka_cluster) kafka_alert_firing{alert="KafkaNoController"}
         unless on (kafka_cluster, cluster) count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
       )
     keep_firing_for: 5m
@@ -132,10 +132,10 @@ groups:
   - alert: KafkaBrokerUnreachable
     expr: |-
       min without (instance, pod) (kafka_alert_firing{alert="KafkaBrokerUnreachable"})
-      # Do not fire if another instance sees no problem, provided that the cluster's name is unique.
+      # Not if another instance sees no problem, or has not yet waited for the delay.
       unless on (kafka_cluster, cluster, broker) (
-        kafka_broker_up == 1
-        unless on (instance, kafka_cluster, cluster, broker) kafka_problem_start_timestamp_seconds{alert="KafkaBrokerUnreachable"}
+        (kafka_broker_up == 1 or kafka_problem_start_timestamp_seconds{alert="KafkaBrokerUnreachable"})
+        unless on (instance, kafka_cluster, broker) kafka_alert_firing{alert="KafkaBrokerUnreachable"}
         unless on (kafka_cluster, cluster) count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
       )
     keep_firing_for: 5m
@@ -206,10 +206,10 @@ groups:
   - alert: ZooKeeperQuorumAtRisk
     expr: |-
       min without (instance, pod) (kafka_alert_firing{alert="ZooKeeperQuorumAtRisk"})
-      # Do not fire if another instance sees no problem, provided that the cluster's name is unique.
+      # Not if another instance sees no problem, or has not yet waited for the delay.
       unless on (kafka_cluster, cluster) (
-        zk_ensemble_serving_voters > floor(zk_ensemble_voters / 2) + 1
-        unless on (instance, kafka_cluster, cluster) kafka_problem_start_timestamp_seconds{alert="ZooKeeperQuorumAtRisk"}
+        (zk_ensemble_serving_voters > floor(zk_ensemble_voters / 2) + 1 or kafka_problem_start_timestamp_seconds{alert="ZooKeeperQuorumAtRisk"})
+        unless on (instance, kafka_cluster) kafka_alert_firing{alert="ZooKeeperQuorumAtRisk"}
         unless on (kafka_cluster, cluster) count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
       )
     keep_firing_for: 5m
@@ -317,10 +317,10 @@ groups:
   - alert: EvenkeelCollectorFailing
     expr: |-
       min without (instance, pod) (kafka_alert_firing{alert="EvenkeelCollectorFailing"})
-      # Do not fire if another instance sees no problem, provided that the cluster's name is unique.
+      # Not if another instance sees no problem, or has not yet waited for the delay.
       unless on (kafka_cluster, cluster, collector) (
-        evenkeel_collector_success == 1 unless on (kafka_cluster, cluster) evenkeel_shards
-        unless on (instance, kafka_cluster, cluster, collector) kafka_problem_start_timestamp_seconds{alert="EvenkeelCollectorFailing",fallback_for=""}
+        (evenkeel_collector_success == 1 unless on (kafka_cluster, cluster) evenkeel_shards or kafka_problem_start_timestamp_seconds{alert="EvenkeelCollectorFailing",fallback_for=""})
+        unless on (instance, kafka_cluster, collector) kafka_alert_firing{alert="EvenkeelCollectorFailing"}
         unless on (kafka_cluster, cluster) count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
       )
     keep_firing_for: 5m

@@ -54,8 +54,9 @@ func Short(cfg config.Alerts) (File, error) {
 }
 
 func shortRule(a *alert.Alert, cfg config.Alerts) rulefmt.Rule {
+	firing := fmt.Sprintf("%s{alert=%q}", firingMetric, a.Name)
 	r := rulefmt.Rule{
-		Expr:   fmt.Sprintf("min without (instance, pod) (%s{alert=%q})", firingMetric, a.Name),
+		Expr:   "min without (instance, pod) (" + firing + ")",
 		Labels: customLabels(cfg, a.Name),
 		Annotations: map[string]string{
 			"summary":     shortSummary,
@@ -69,10 +70,19 @@ func shortRule(a *alert.Alert, cfg config.Alerts) rulefmt.Rule {
 		r.Labels = merge(map[string]string{"owner": `{{ or $labels.kafka_owner $labels.owner "" }}`}, r.Labels)
 	}
 	if a.Refuted != "" {
-		r.Expr += promQL(refutation(a), nil)
+		r.Expr += promQL(fmt.Sprintf(unlessRefuted, subjectLabel(a), a.Refuted, startSeries(a), firing, sharedName), nil)
 	}
 	return r
 }
+
+// unlessRefuted waits for the other instances, because one that is cut off cannot tell that from an outage.
+const unlessRefuted = `
+# Not if another instance sees no problem, or has not yet waited for the delay.
+unless on ($on%[1]s) (
+  (%[2]s or %[3]s)
+  unless on (instance, kafka_cluster%[1]s) %[4]s
+  unless on ($on) %[5]s
+)`
 
 // MetricLabels returns the configured labels of an alert that kafka_alert_firing has.
 func MetricLabels(cfg config.Alerts, name string) map[string]string {

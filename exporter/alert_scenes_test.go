@@ -349,7 +349,7 @@ func newSceneSnapshot(at time.Time) *sceneSnapshot {
 }
 
 // TestAlertScenes plays every scene. A fault must fire exactly one alert, which the problems name as well.
-// The rules of earlier releases must fire the alert, too.
+// The short rules must fire it in the same poll, and the rules of earlier releases must fire it, too.
 func TestAlertScenes(t *testing.T) {
 	for _, name := range alert.Names() {
 		played := slices.ContainsFunc(scenes, func(sc scene) bool { return sc.alert == name })
@@ -378,7 +378,7 @@ func TestAlertScenes(t *testing.T) {
 			if sc.alert != "" {
 				want = []string{sc.alert}
 			}
-			if fired := playScene(t, sc, nil); !slices.Equal(fired, want) {
+			if fired := playBothForms(t, sc); !slices.Equal(fired, want) {
 				t.Errorf("fired: %v, want %v", fired, want)
 			}
 			if !strings.Contains(earlierRules.String(), "alert: "+sc.alert+"\n") {
@@ -398,7 +398,7 @@ func TestFailedElectionAlerts(t *testing.T) {
 	failed := scene{alert, 2, func(s *sceneSnapshot, _ int) {
 		s.FailedElection = &cluster.FailedElection{Ended: s.Finished.Add(-time.Second), Partitions: []string{"t-0"}, Count: 1}
 	}}
-	if fired := playScene(t, failed, nil); !slices.Equal(fired, []string{alert}) {
+	if fired := playBothForms(t, failed); !slices.Equal(fired, []string{alert}) {
 		t.Errorf("fired: %v, want %s", fired, alert)
 	}
 }
@@ -426,20 +426,38 @@ func TestSecondFailureWithReleasedRules(t *testing.T) {
 				t.Errorf("the rules of %s fired %v, want %s as the second", release, fired, fallback)
 			}
 		}
-		if fired := playScene(t, sc, nil); !slices.Equal(fired, []string{"KafkaUnderMinISR", "KafkaNewFailure"}) {
+		if fired := playBothForms(t, sc); !slices.Equal(fired, []string{"KafkaUnderMinISR", "KafkaNewFailure"}) {
 			t.Errorf("the built-in rules fired %v", fired)
 		}
 	}
 }
 
-// playScene returns the alerts that fired. Without rule files, it uses the built-in rules.
+// playBothForms returns the alerts that the built-in rules fired, and checks that the short rules agree.
+func playBothForms(t *testing.T, sc scene) (fired []string) {
+	t.Helper()
+	fired, want := playTimedScene(t, sc, nil)
+	if _, got := playTimedScene(t, sc, []string{"../alerts/rules.yml"}); !slices.Equal(got, want) {
+		t.Errorf("the short rules fired %q, want %q", got, want)
+	}
+	return fired
+}
+
+// playScene returns the alerts that rule files fired.
 func playScene(t *testing.T, sc scene, ruleFiles []string) (fired []string) {
+	t.Helper()
+	fired, _ = playTimedScene(t, sc, ruleFiles)
+	return fired
+}
+
+// playTimedScene also returns when each alert fired, and with which labels. Without rule files, it uses the built-in rules.
+func playTimedScene(t *testing.T, sc scene, ruleFiles []string) (fired, events []string) {
 	t.Helper()
 	settings, err := json.Marshal(ruleFiles)
 	if err != nil {
 		t.Fatal(err)
 	}
-	e := newExporter(t, `{clusters: [{name: a, zookeeper: {servers: ["127.0.0.1:1"]}, poll: {interval: 30s, timeout: 10s}}], alerts: {evaluate: true, rule_files: `+string(settings)+`}}`, Options{})
+	const clusters = `clusters: [{name: a, zookeeper: {servers: ["127.0.0.1:1"]}, poll: {interval: 30s, timeout: 10s}}]`
+	e := newExporter(t, `{`+clusters+`, alerts: {evaluate: true, overrides: {EvenkeelAbsent: {enabled: false}}, rule_files: `+string(settings)+`}}`, Options{})
 	w := e.currentWatchers()[0]
 	var records nodes.Tracker
 	counters := tracking.NewCounters()
@@ -469,12 +487,13 @@ func playScene(t *testing.T, sc scene, ruleFiles []string) (fired []string) {
 				continue
 			}
 			fired = append(fired, name)
+			events = append(events, fmt.Sprint("poll ", i, " ", a.Labels.MatchLabels(false, "alert")))
 			if ruleFiles == nil {
 				checkFiring(t, s.Snapshot, &a)
 			}
 		}
 	}
-	return fired
+	return fired, events
 }
 
 // checkFiring checks that the problems of the cluster name the alert with the same severity, and that both

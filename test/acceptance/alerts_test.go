@@ -368,7 +368,7 @@ func startAlertmanager(t *testing.T, p *webhookReceiver) *service {
 }
 
 // startPrometheus starts a Prometheus server that scrapes evenkeel and evaluates rules. The target may be several
-// URLs, separated by commas.
+// URLs, separated by commas. It has the label team="kafka".
 func startPrometheus(t *testing.T, target, alertmanager, every string, rules []string) *service {
 	t.Helper()
 	dir := t.TempDir()
@@ -376,7 +376,7 @@ func startPrometheus(t *testing.T, target, alertmanager, every string, rules []s
 	host := func(url string) string { return strings.NewReplacer("http://", "", ",", `", "`).Replace(url) }
 	writeConfig(t, file, fmt.Sprintf(`global: {scrape_interval: %[1]s, scrape_timeout: %[1]s, evaluation_interval: %[1]s}
 rule_files: ["%[2]s"]
-scrape_configs: [{job_name: evenkeel, static_configs: [{targets: ["%[3]s"]}]}]
+scrape_configs: [{job_name: evenkeel, static_configs: [{targets: ["%[3]s"], labels: {team: kafka}}]}]
 alerting: {alertmanagers: [{static_configs: [{targets: ["%[4]s"]}]}]}
 `, every, strings.Join(rules, `", "`), host(target), host(alertmanager)))
 	address := testbed.FreeAddress(t)

@@ -64,14 +64,18 @@ func (r *recorder) must(err error) {
 const configuration = `
 state_file: %q
 %s
-clusters: [{name: %s, %s, metrics: {per_partition: false}, rebalance: {mode: auto, lock_path: ""}, groups: {quiet: [sandbox]}}]
+clusters: [{name: %s, %s, metrics: {per_partition: false}, rebalance: {mode: auto, lock_path: ""},
+  groups: {quiet: [sandbox]}, owners: [{name: payments, groups: ^billing}]}]
 `
 
 // watch starts an evenkeel for a cluster, until the end of the test. Settings are top-level keys of its configuration.
 func (r *recorder) watch(s *site, shard config.Shard, settings string) *instance {
+	return r.watchWithState(s, shard, settings, filepath.Join(r.t.TempDir(), "state.json"))
+}
+
+func (r *recorder) watchWithState(s *site, shard config.Shard, settings, stateFile string) *instance {
 	// Polls must not start at the instant at which the clusters advance.
 	time.Sleep(100 * time.Millisecond)
-	stateFile := filepath.Join(r.t.TempDir(), "state.json")
 	cfg, err := config.Parse("evenkeel.yml", fmt.Appendf(nil, configuration, stateFile, settings, s.name, s.Addresses()))
 	r.must(err)
 	shard.Take(cfg)

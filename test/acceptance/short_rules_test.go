@@ -1,0 +1,98 @@
+//go:build cluster && verify
+
+package acceptance
+
+import (
+	"fmt"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/evenkeel/evenkeel/test/testbed"
+)
+
+// teamRoutes are those of a shared Alertmanager. Its Slack receiver sends the default text of Telegram and Discord.
+const teamRoutes = `
+route:
+  receiver: rest
+  group_by: [alertname]
+  group_wait: 15s
+  group_interval: 15s
+  routes: [{receiver: kafka, matchers: [team="kafka"]}]
+receivers:
+  - name: rest
+    webhook_configs: [{url: "http://chat.example.org/rest"}]
+  - name: kafka
+    slack_configs: [{api_url: "http://chat.example.org/kafka", text: 'BEGIN{{ template "telegram.default.message" . }}END'}]
+`
+
+// TestShortRules checks what a team gets from two replicas with the rule file as it is checked in.
+func TestShortRules(t *testing.T) {
+	t.Parallel()
+	ctx := t.Context()
+	c := testbed.StartT(t, testbed.Spec{Kafka: "4.4.0", Brokers: 3, Controllers: 1})
+	must(t, c.CreateTopic(ctx, "orders", onThreeBrokers))
+	_, err := c.StartProducer(ctx, "orders", 20)
+	must(t, err)
+	groups := []string{"billing-service", "search-indexer", "warehouse-export"}
+	var consumers []*testbed.Consumer
+	for _, group := range groups {
+		consumer, err := c.StartConsumer(ctx, group, "orders")
+		must(t, err)
+		consumers = append(consumers, consumer)
+	}
+	file := tempFile(t, fmt.Sprintf(`clusters:
+  - name: prod
+    kafka: {brokers: [%s]}
+    poll: {interval: 2s, timeout: 10s}
+    owners: [{name: billing, groups: ^billing}]
+    groups: {watch: [%s], objectives: [{max_lag: 30s}]}
+web: {external_url: "https://evenkeel.example.org"}
+alerts:
+  overrides: {KafkaBrokerDown: {for: 10s}, KafkaConsumerGroupLagging: {for: 10s}}
+`, strings.Join(c.Bootstrap(), ", "), strings.Join(groups, ", ")))
+	first := start(t, "--config.file="+file)
+	second := start(t, "--config.file="+file)
+	for _, group := range groups {
+		first.waitForMetrics("the group is followed", 2*time.Minute, statusOf(group, "ok"))
+		second.waitForMetrics("the group is followed", 2*time.Minute, statusOf(group, "ok"))
+	}
+	rules, err := filepath.Abs("../../alerts/rules.yml")
+	must(t, err)
+	in := startInboxWith(t, teamRoutes)
+	prometheus := startPrometheus(t, first.url+","+second.url, in.alertmanager.url, "2s", []string{rules})
+	await := func(texts ...string) (text string) {
+		first.waitFor(fmt.Sprintf("a notification says %q", texts), 3*time.Minute, func() (err error) {
+			text, err = in.find(texts)
+			return err
+		})
+		text = text[strings.Index(text, "BEGIN"):strings.Index(text, "END")]
+		t.Log(text)
+		return text
+	}
+
+	for _, consumer := range consumers {
+		must(t, consumer.Stop())
+	}
+	lagging := await(append([]string{"/kafka", "owner = billing", "\nDo: ", "problem_url = https://evenkeel.example.org/"}, groups...)...)
+	if n := len([]rune(lagging)); n > 4096 {
+		t.Errorf("three alerts have %d characters", n)
+	}
+	must(t, c.Broker(2).KillAndExpire(ctx))
+	await("/kafka", "Broker 2 in cluster prod is down", "Start broker 2")
+
+	first.waitFor("both replicas have all alerts", time.Minute, func() error {
+		n, err := prometheus.count("kafka_alert_firing")
+		if err == nil && n != 8 {
+			err = fmt.Errorf("got %d series", n)
+		}
+		return err
+	})
+	if all := in.unsilenced(t); len(all) != 4 {
+		t.Errorf("want four alerts, got %v", all)
+	}
+	if message, err := in.find([]string{"/rest "}); err == nil {
+		t.Errorf("the catch-all receiver got %s", message)
+	}
+}
