@@ -78,6 +78,8 @@ type Group struct {
 	LagTime         Age            // highest LagTime of the group's commits; unknown if one is unknown
 	Lost            map[string]int // by topic: messages that were deleted before the group consumed them
 	ExpectedCatchUp time.Time      // when the lag will be 0; zero if it does not decrease, or if unknown
+	// IsLagTimeRough is true if the LagTime of a commit that counts is rough. No alert may then rely on LagTime.
+	IsLagTimeRough bool
 	// MembersMissingSince is when the group last had all members. It is zero unless the status is
 	// StatusMembersMissing.
 	MembersMissingSince time.Time
@@ -322,6 +324,8 @@ func (g *GroupOffsets) LagSum(t *Topic) (sum int64, known bool) {
 // Commit is the committed offset of one partition: the next offset to consume.
 type Commit struct {
 	Partition int32
+	// IsLagTimeRough is true if LagTime is interpolated between bounds that are too far apart for an alert to rely on it.
+	IsLagTimeRough bool
 	// Offset is the start offset in a share group: all messages before it are processed, and
 	// some after it may be. Kafka updates it with a delay.
 	Offset Offset

@@ -3,6 +3,7 @@ package lag
 import (
 	"math"
 	"math/rand/v2"
+	"sort"
 	"testing"
 	"time"
 
@@ -19,13 +20,7 @@ type testLog struct {
 
 // end returns the log end offset at a time.
 func (w *testLog) end(at time.Time) int64 {
-	n := int64(0)
-	for _, t := range w.times {
-		if !t.After(at) {
-			n++
-		}
-	}
-	return n
+	return int64(sort.Search(len(w.times), func(i int) bool { return w.times[i].After(at) }))
 }
 
 // since returns the first message with at least the given timestamp, like a broker.
