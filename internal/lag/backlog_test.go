@@ -183,6 +183,7 @@ func TestLagTimeDuringBacklog(t *testing.T) {
 	for name, readers := range map[string][]backlogReader{
 		"slow":               {slowReader},
 		"replay":             {replayReader},
+		"fast replay":        {{behind: backlogHistory, speed: 60, fetch: 10}},
 		"replay by fetches":  {{behind: backlogHistory, speed: 20, fetch: 500}},
 		"replay beside slow": {replayReader, slowReader},
 	} {
@@ -297,6 +298,34 @@ func TestRoughAgeBelowObservedWait(t *testing.T) {
 	f := roughTest(t)
 	f.tracker.histories["g"].topics["t"].partitions[0].waiting.since = f.now.Add(-3 * time.Hour).UnixMilli()
 	clustertest.Equal(t, "lag in seconds", f.poll().LagTime, cluster.UnknownAge)
+}
+
+func TestLookupAimsAhead(t *testing.T) {
+	for name, c := range map[string]struct {
+		commits []int64
+		want    int64
+	}{
+		"reading":      {[]int64{20, 40, 60}, 80},
+		"a jump":       {[]int64{40, 40, 60}, 60},
+		"a reset":      {[]int64{100, 80, 60}, 60},
+		"near the end": {[]int64{0, 45, 90}, 99},
+	} {
+		f := newTrackerTest(t)
+		for _, commit := range c.commits[:2] {
+			f.commits[0] = commit
+			f.poll()
+		}
+		// Ten messages were written in each hour.
+		log := &f.tracker.logs.topics["t"].partitions[0]
+		for i := range int64(10) {
+			at := f.now.Add(time.Duration(i-10) * time.Hour).UnixMilli()
+			log.insert(mark{end: 10 * i, first: at, last: at})
+		}
+		want, _ := log.nextLookup(c.want, f.now, 2*interval)
+		f.commits[0] = c.commits[2]
+		f.poll()
+		clustertest.Equal(t, name, f.tracker.Lookups().Since["t"][0], want)
+	}
 }
 
 // The group was already behind when evenkeel started (confluentinc/librdkafka 1395).
