@@ -56,7 +56,7 @@ func (d *detector) describeLoss(g *cluster.Group) (when, why string) {
 	}
 	t := d.metadata.Topic(g.NextLossTopic)
 	hasSizeLimit := t != nil && t.Settings.RetentionBytes > 0
-	mayBeEarlier := hasSizeLimit || !g.LagTime.Known()
+	mayBeEarlier := hasSizeLimit || !g.LagTime.Known() || g.IsLagTimeRough
 	if mayBeEarlier && left >= time.Second {
 		when += " at the latest"
 	}
