@@ -467,7 +467,7 @@ const (
 	// StatusMembersMissing means that a group that does not consume topics, such as that of Kafka
 	// Connect workers, has lost members.
 	StatusMembersMissing GroupStatus = "members_missing"
-	// StatusSlow means that the group commits, but its lag does not decrease.
+	// StatusSlow means that the group commits, but its lag does not decrease, or a partition is waiting for a busy member.
 	StatusSlow GroupStatus = "slow"
 	// StatusCatchingUp means that the group has a high lag that decreases.
 	StatusCatchingUp GroupStatus = "catching_up"

@@ -66,7 +66,15 @@ func (s *status) isBetweenCommits(g *group, p *partition, points []point) bool {
 	if !p.age.mayBeInvisible {
 		sinceCommit = min(sinceCommit, p.age.most)
 	}
-	return sinceCommit <= min(interval+interval/2, cmp.Or(g.MaxLag, quietCommitLimit))
+	return sinceCommit <= min(interval+interval/2, g.longestCommitPause())
+}
+
+func (g *group) longestCommitPause() time.Duration { return cmp.Or(g.MaxLag, quietCommitLimit) }
+
+// coversPreviousEnd reports whether the last of several checkpoints has committed all that the one before it left unread.
+func coversPreviousEnd(points []point) bool {
+	n := len(points)
+	return points[n-1].committed >= points[n-2].end
 }
 
 // matchCheckpoints returns the rule for a partition with checkpoints. If the
@@ -78,14 +86,13 @@ func (g *group) matchCheckpoints(p *partition, points []point) *rule {
 	}
 	g.hasCheckpoints = true
 	w := &p.window
-	n := len(points)
-	if n < 2 {
+	if len(points) < 2 {
 		if p.age.isPrecise() && !w.missesObjective {
 			return &ruleBetweenCommits
 		}
 		return &ruleAwaitsCommit
 	}
-	if points[n-1].committed >= points[n-2].end {
+	if coversPreviousEnd(points) {
 		if w.missesObjective {
 			return &ruleBehind
 		}

@@ -27,6 +27,9 @@ type history struct {
 	rebalances rebalances
 	rateChange rateChange
 	lost       map[string]int
+	// awaitsTurn contains when the member of a partition last committed a backlog in another one. It also belongs to the
+	// status stage, and is not kept by member, so that it outlasts a rebalance.
+	awaitsTurn map[cluster.PartitionName]time.Duration
 
 	// wasParked is true if any topic has ever been parked. The decision owns undecidedSince.
 	wasParked      bool

@@ -2,10 +2,54 @@ package lag
 
 import (
 	"fmt"
+	"maps"
 	"slices"
+	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
+
+// backlogPolls is for how many polls messages must have waited to count as a backlog. With half a window, a member that
+// commits at least once per window is seen in its backlog before its other partitions count as stalled.
+const backlogPolls = windowSlots / 2
+
+// commitsBacklog reports whether a new commit in a partition covers messages that had to wait for their member.
+func (g *group) commitsBacklog(t *topic, p *partition) bool {
+	earlierEnd := p.log.ends[(g.slot+windowSlots-backlogPolls)%windowSlots]
+	if p.before >= earlierEnd {
+		return false
+	}
+	// The messages of a retry topic are meant to wait.
+	if t.retryDelay > 0 {
+		return false
+	}
+	// Infrequent commits cover old messages even if the member keeps up.
+	if points := t.history.checkpoints[p.ID]; len(points) > 1 && longestGap(points) <= g.longestCommitPause() {
+		return !coversPreviousEnd(points)
+	}
+	return true
+}
+
+// recordTurns notes which partitions are waiting for their turn, because their member has just committed a backlog in
+// another one. Clients finish the fetch of one partition before they start the next, which can take many minutes.
+func (h *history) recordTurns(g *group, backlogs map[cluster.PartitionName]bool) {
+	maps.DeleteFunc(h.awaitsTurn, func(_ cluster.PartitionName, at time.Duration) bool { return g.elapsed-at >= g.windowLength() })
+	if len(backlogs) == 0 {
+		return
+	}
+	owners := g.Owners()
+	busyIn := map[*cluster.GroupClient][]cluster.PartitionName{}
+	for p := range backlogs {
+		for _, m := range owners[p] {
+			busyIn[m] = append(busyIn[m], p)
+		}
+	}
+	for p, members := range owners {
+		if slices.ContainsFunc(busyIn[members[0]], func(other cluster.PartitionName) bool { return other != p }) {
+			h.awaitsTurn = put(h.awaitsTurn, p, g.elapsed)
+		}
+	}
+}
 
 func partitionNames(partitions []cluster.PartitionName) (names cluster.Names) {
 	for _, p := range partitions {

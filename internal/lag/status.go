@@ -35,6 +35,8 @@ type findings struct {
 	rates            slowRates
 	total            totalRates
 	hasNewCheckpoint bool
+	// backlogs contains the partitions in which this poll has found a backlog being committed.
+	backlogs map[cluster.PartitionName]bool
 }
 
 // observe sets the verdicts of the group and its commits.
@@ -52,6 +54,7 @@ func (s *status) observe(g *group) {
 			f.addUncommitted(g, t)
 		}
 	}
+	g.history.recordTurns(g, f.backlogs)
 	g.history.rateChange = f.compareRates(g.history.rateChange)
 	if f.worst != nil {
 		g.Verdict = cluster.GroupVerdict{Status: f.worst.status, Reason: f.describe(g)}
@@ -85,9 +88,13 @@ func (g *group) isReadable() bool {
 }
 
 func (s *status) observePartition(g *group, t *topic, p *partition, f *findings) {
+	name := cluster.PartitionName{Topic: t.Name, Partition: p.ID}
 	w := g.fillWindow(t, p)
 	if p.hasChanged && p.isReadable {
 		s.recordCheckpoint(g, t, p, f)
+		if g.commitsBacklog(t, p) {
+			f.backlogs = put(f.backlogs, name, true)
+		}
 	}
 	if p.hasChanged {
 		keepsUp := p.age.estimate.Known() && p.age.estimate.Duration() <= checkpointPolls*g.interval
@@ -111,6 +118,7 @@ func (s *status) observePartition(g *group, t *topic, p *partition, f *findings)
 	if g.awaitsRetry(t, p, r.status) {
 		r = &ruleAwaitsRetry
 	}
+	r = g.excuseTurn(r, name)
 	if w.hasReachedEnd() {
 		s.HasReachedEnd = true
 	}
@@ -122,7 +130,7 @@ func (s *status) observePartition(g *group, t *topic, p *partition, f *findings)
 		f.rates.add(g, p, checkpoints)
 	}
 	p.commit.Verdict = r.status
-	f.add(r, cluster.PartitionName{Topic: t.Name, Partition: p.ID}, w, g.elapsed)
+	f.add(r, name, w, g.elapsed)
 }
 
 // awaitsRetry reports whether a partition only looks stalled or slow, because its messages are not due yet.
@@ -133,12 +141,21 @@ func (g *group) awaitsRetry(t *topic, p *partition, status cluster.GroupStatus) 
 	return t.retryDelay > 0 && p.age.most <= t.retryDelay+min(g.windowLength(), g.MaxLag)
 }
 
+// excuseTurn replaces the rule of a stalled partition if its member is busy with the backlog of another one.
+func (g *group) excuseTurn(r *rule, p cluster.PartitionName) *rule {
+	if r.status == cluster.StatusStalled && g.history.awaitsTurn[p] > 0 {
+		return &ruleAwaitsTurn
+	}
+	return r
+}
+
 // addUncommitted adds the partitions of a topic that have no commit.
 func (f *findings) addUncommitted(g *group, t *topic) {
 	arrived := g.memory.Arrived[t.Name]
 	for _, id := range slices.Sorted(maps.Keys(arrived)) {
 		if t.expectsCommits && g.now.Sub(arrived[id]) >= min(g.windowLength(), g.MaxLag)+t.retryDelay {
-			f.add(&ruleNeverCommitted, cluster.PartitionName{Topic: t.Name, Partition: id}, nil, g.elapsed)
+			name := cluster.PartitionName{Topic: t.Name, Partition: id}
+			f.add(g.excuseTurn(&ruleNeverCommitted, name), name, nil, g.elapsed)
 		}
 	}
 	for _, id := range t.offsets.Uncommitted {

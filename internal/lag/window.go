@@ -311,12 +311,19 @@ func (w *window) matchDecreasingRule() *rule {
 // of possibly many thousand partitions.
 type rule struct {
 	status cluster.GroupStatus
-	rank   int // index of the status in GroupStatuses; 0 is the worst
+	// rank orders the rules like GroupStatuses, and 0 is the worst. It leaves room for a rule between two statuses.
+	rank   int
 	reason func(w *window, now time.Duration) string
 }
 
 func newRule(status cluster.GroupStatus, reason func(w *window, now time.Duration) string) rule {
-	return rule{status: status, rank: slices.Index(cluster.GroupStatuses, status), reason: reason}
+	return rule{status: status, rank: 2 * slices.Index(cluster.GroupStatuses, status), reason: reason}
+}
+
+// outranking returns a rule that describes a group in preference to the other rules of its status.
+func outranking(r rule) rule {
+	r.rank--
+	return r
 }
 
 func messages(n int64) string { return cluster.Plural(int(n), "message", "messages") }
@@ -361,6 +368,8 @@ var (
 	ruleStalled = newRule(cluster.StatusStalled, func(w *window, now time.Duration) string {
 		return "no new commits for " + w.sinceCommit(now)
 	})
+	// A partition that is waiting for its turn may also be stuck, so the reason of a slow group names it.
+	ruleAwaitsTurn = outranking(newRule(cluster.StatusSlow, fixedReason("no new commits, while its consumer is working through a backlog in other partitions")))
 
 	ruleAwaitsRetry    = newRule(cluster.StatusOK, fixedReason("the unread messages are waiting for their retry delay"))
 	ruleBetweenCommits = newRule(cluster.StatusOK, fixedReason("the group commits infrequently, and its next commit is not overdue"))
