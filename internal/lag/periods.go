@@ -63,23 +63,24 @@ func (p Period) isLike(other Period) bool {
 const certainBeats = 4
 
 // isSchedule reports whether a new period that follows two others at an interval is more than chance. At least half of
-// the periods of a comparable length must belong to such a series, unless this series is long.
+// the periods of a comparable length must belong to a series, unless this series is long. Three periods at another
+// interval may be chance as well, so it takes four for such a series to count.
 func (all Periods) isSchedule(next Period, interval time.Duration) bool {
 	series := all.before(next, interval)
 	if len(series) == certainBeats {
 		return true
 	}
 	isScheduled := map[Period]bool{}
-	mark := func(p Period, earlier Periods) {
+	mark := func(p Period, earlier Periods, needed int) {
 		for _, p := range append(earlier, p) {
-			isScheduled[p] = isScheduled[p] || len(earlier) >= 2
+			isScheduled[p] = isScheduled[p] || len(earlier) >= needed
 		}
 	}
-	mark(next, series)
+	mark(next, series, 2)
 	for i, p := range all[1:] {
-		for _, interval := range []time.Duration{p.Start.Sub(all[i].Start), day, week} {
-			mark(p, all[:i+1].before(p, interval))
-		}
+		mark(p, all[:i+1].before(p, interval), 2)
+		mark(p, all[:i+1].before(p, p.Start.Sub(all[i].Start)), 3)
+		mark(p, all[:i+1].before(p, day), 3)
 	}
 	votes := 1
 	for _, p := range all {
