@@ -98,6 +98,36 @@ func TestApplications(t *testing.T) {
 	a.skipPoison()
 }
 
+// TestBurst lets one Java consumer work through a burst in several partitions, which it reads one after the other.
+func TestBurst(t *testing.T) {
+	const partitions = 6
+	ctx := t.Context()
+	kafka := testbed.StartT(t, testbed.Spec{Kafka: "4.4.0", Brokers: 1})
+	must(t, kafka.CreateTopic(ctx, "jobs", slices.Repeat([][]int32{{0}}, partitions)))
+	_, err := kafka.StartJavaConsumer(ctx, testbed.JavaConsumerSpec{Group: "workers", Topics: []string{"jobs"}, Work: 6 * time.Millisecond})
+	must(t, err)
+	config := fmt.Sprintf("clusters: [{name: c, kafka: {brokers: [%q]}, poll: %s}]", kafka.Bootstrap()[0], pollConfig)
+	a := &applications{program: start(t, "--config.file="+tempFile(t, config))}
+	a.cluster = "c"
+	a.waitForMetrics("the group has committed", time.Minute, `kafka_consumergroup_status{consumergroup="workers",status="ok"} 1`)
+
+	for p := range int32(partitions) {
+		must(t, kafka.Produce(ctx, "jobs", p, 1000))
+	}
+	wasSlow := false
+	a.waitFor("the group has been slow and has recovered", 2*time.Minute, func() error {
+		verdict := a.clusterView("c").Groups["workers"].Verdict
+		if verdict.Status.IsStuck() {
+			t.Fatalf("the consumer is working, but has the verdict %+v", verdict)
+		}
+		wasSlow = wasSlow || verdict.Status == cluster.StatusSlow
+		if !wasSlow || verdict.Status != cluster.StatusOK {
+			return fmt.Errorf("got %+v", verdict)
+		}
+		return nil
+	})
+}
+
 func startApplications(t *testing.T) *applications {
 	ctx := t.Context()
 	a := &applications{producers: make(map[string]*testbed.Producer)}

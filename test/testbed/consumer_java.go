@@ -43,6 +43,8 @@ type JavaConsumerSpec struct {
 	NeverCommits bool
 	// Record records every message that the consumer reads; see Consumer.Messages.
 	Record bool
+	// Work is how long the consumer takes to process a message.
+	Work time.Duration
 }
 
 // StartJavaConsumer starts the Java client of the cluster's release in a separate process. It
@@ -110,6 +112,9 @@ func (spec JavaConsumerSpec) properties(session time.Duration) map[string]string
 	}
 	if spec.Record {
 		p["evenkeel.tell"] = "true"
+	}
+	if spec.Work > 0 {
+		p["evenkeel.work"] = millis(spec.Work)
 	}
 	if spec.NeverCommits {
 		p["enable.auto.commit"] = "false"

@@ -21,6 +21,7 @@ import org.apache.kafka.common.errors.WakeupException;
  * topics, of which the group gives it partitions. With evenkeel.assign=0,1 among
  * the settings it takes these partitions of the only topic for itself. With
  * evenkeel.tell it prints of each message partition, offset, time of reading and value.
+ * With evenkeel.work=N it takes N milliseconds to process each message.
  */
 public final class Member {
     public static void main(String[] args) throws Throwable {
@@ -31,6 +32,7 @@ public final class Member {
         List<String> topics = Arrays.asList(args).subList(1, args.length);
         Object assign = settings.remove("evenkeel.assign");
         boolean tell = settings.remove("evenkeel.tell") != null;
+        Object work = settings.remove("evenkeel.work");
         KafkaConsumer<byte[], byte[]> consumer = new KafkaConsumer<>(settings);
         Thread main = Thread.currentThread();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> {
@@ -61,6 +63,9 @@ public final class Member {
                         System.out.println("read: " + record.partition() + " " + record.offset() + " "
                                 + System.currentTimeMillis() + " " + new String((byte[]) record.value(), StandardCharsets.UTF_8));
                     }
+                }
+                if (work != null) {
+                    Thread.sleep(records.count() * Long.parseLong(work.toString()));
                 }
                 // 0.9 commits of its own accord for members only.
                 if (assign != null && System.nanoTime() - committed > 200_000_000) {
