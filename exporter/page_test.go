@@ -136,8 +136,8 @@ func TestPageShowsUpcomingAlert(t *testing.T) {
 		e.watchers[0].Handle(poll.Result{Snapshot: s})
 	}
 	publish(&problems.Tracker{})
-	expect(t, e, "/clusters/a", "billing is not consuming", "KafkaConsumerGroupLagging fires in about 15 min", "<b>Or:</b>", "!No problems")
-	expect(t, e, "/", "billing is not consuming")
+	expect(t, e, "/clusters/a", "billing is not committing", "KafkaConsumerGroupLagging fires in about 15 min", "<b>Or:</b>", "!No problems")
+	expect(t, e, "/", "billing is not committing")
 	expect(t, e, "/clusters/a/groups?show=unhealthy", "groups/billing")
 
 	table := alert.Defaults()
@@ -145,7 +145,7 @@ func TestPageShowsUpcomingAlert(t *testing.T) {
 	lagging.Disabled = true
 	table[alert.Lagging.Name] = lagging
 	publish(&problems.Tracker{Table: table})
-	expect(t, e, "/clusters/a", "billing is not consuming", "!fires in", "No problems")
+	expect(t, e, "/clusters/a", "billing is not committing", "!fires in", "No problems")
 
 	g.LossIsNearAt = time.Now()
 	publish(&problems.Tracker{})

@@ -102,7 +102,7 @@ var (
 		{history.OfflinePartitions, "Partitions offline", "/topics?show=unhealthy", false, formatWhole},
 		{history.UnderMinISRPartitions, "Below min ISR", "/topics?show=unhealthy", false, formatWhole},
 		{history.UnderReplicatedPartitions, "Under-replicated", "/topics?show=unhealthy", false, formatWhole},
-		{history.StuckGroups, "Groups not consuming", "/groups?show=unhealthy", false, formatWhole},
+		{history.StuckGroups, "Groups not committing", "/groups?show=unhealthy", false, formatWhole},
 		{history.MessagesPerSecond, "Messages in", "/topics?sort=rate", false, formatRate},
 	}
 	otherTiles = []figure{

@@ -194,10 +194,10 @@ func TestElectionsReport(t *testing.T) {
 func TestCheckReportsExpectedAlert(t *testing.T) {
 	t.Parallel()
 	s := clustertest.OnePartition(0, "up up up")
-	s.Problems = []cluster.Problem{{Key: cluster.GroupKey("billing"), Severity: cluster.SeverityInfo, Text: "billing is not consuming"}}
+	s.Problems = []cluster.Problem{{Key: cluster.GroupKey("billing"), Severity: cluster.SeverityInfo, Text: "billing is not committing"}}
 	snapshottest.Contains(t, newCheckAnswer(s, nil).text(false), "!billing")
 	s.Problems[0].ExpectedAlert = &cluster.ExpectedAlert{Name: "KafkaConsumerGroupLagging", Fires: time.Now().Add(time.Hour)}
-	snapshottest.Contains(t, newCheckAnswer(s, nil).text(false), "billing is not consuming", "alert: KafkaConsumerGroupLagging")
+	snapshottest.Contains(t, newCheckAnswer(s, nil).text(false), "billing is not committing", "alert: KafkaConsumerGroupLagging")
 }
 
 // TestCheckThatRunsOutOfTime checks a group that stopped two hours ago.

@@ -228,7 +228,7 @@ func (g *Group) Owners() map[PartitionName][]*GroupClient {
 // Alerts reports whether somebody needs to know if the group stops.
 func (g *Group) Alerts() bool { return !g.Quiet && !g.Abandoned }
 
-// Stuck reports whether messages wait for the group, and it does not consume them.
+// Stuck reports whether messages wait for the group, and it does not commit them.
 func (g *Group) Stuck() bool {
 	return g.Verdict.Status.IsStuck() && g.Alerts() && ConsumesTopics(g.Protocol)
 }

@@ -98,3 +98,19 @@ func TestUnownedPartition(t *testing.T) {
 		f.checkSymptom(name, c.want)
 	}
 }
+
+// The last commits of a group stay in the window after its members have left.
+func TestGroupWithoutMembersIsNotCommitting(t *testing.T) {
+	f := newTrackerTest(t)
+	f.polls(2*windowSlots, func() {
+		f.produce(10)
+		f.commits[0]++
+		f.commits[1]++
+	})
+	f.group.Members = 0
+	for range windowSlots {
+		if v := f.poll().Verdict; strings.Contains(v.Reason, "is committing") {
+			t.Fatalf("got %+v", v)
+		}
+	}
+}

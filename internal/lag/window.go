@@ -137,7 +137,8 @@ func (w *window) trend() []point {
 	return w.points
 }
 
-// describeLags returns the last and the first lag of a group that is committing.
+// describeLags returns the last and the first lag of a group that has committed in the window. Its members may have left
+// since, so no reason says that it is committing.
 func describeLags(w *window, _ time.Duration) string {
 	when := "now"
 	if w.checkpoints != nil {
@@ -146,7 +147,7 @@ func describeLags(w *window, _ time.Duration) string {
 	points := w.trend()
 	first := points[0]
 	last := points[len(points)-1]
-	return fmt.Sprintf("the group is committing, with a lag of %s %s, and %s about %s earlier",
+	return fmt.Sprintf("the lag is %s %s, and was %s about %s earlier",
 		messages(last.lag()), when, cluster.Count(first.lag()), cluster.Duration(last.at-first.at))
 }
 
@@ -380,7 +381,7 @@ var (
 	})
 	ruleKeepsUp    = newRule(cluster.StatusOK, fixedReason("the group is keeping up with the producers"))
 	ruleSlow       = newRule(cluster.StatusSlow, describeLags)
-	ruleBehind     = newRule(cluster.StatusSlow, fixedReason("the group is committing, but later than its objective allows"))
-	ruleOvertaken  = newRule(cluster.StatusSlow, fixedReason("the group is committing, but retention is deleting messages before it reaches them"))
+	ruleBehind     = newRule(cluster.StatusSlow, fixedReason("the last commits came later than the objective allows"))
+	ruleOvertaken  = newRule(cluster.StatusSlow, fixedReason("retention is deleting messages before the group reaches them"))
 	ruleCatchingUp = newRule(cluster.StatusCatchingUp, describeLags)
 )

@@ -206,7 +206,7 @@ func (d *detector) groupProblem(g *cluster.Group) (p finding, found bool) {
 		p.State = stateStuck
 		p.Severity = cluster.SeverityInfo
 		p.Since = stuckSince(g, s.Finished)
-		p.Text = fmt.Sprintf("Consumer group %s is not consuming", name)
+		p.Text = fmt.Sprintf("Consumer group %s is not committing", name)
 		p.ExpectedAlert = earlier(d.expectAlert(alert.Lagging, g.BehindAt), d.expectAlert(alert.WillLoseMessages, g.LossIsNearAt))
 	case len(g.UncommittedTopics) > 0:
 		return finding{Problem: uncommittedProblem(g)}, true
@@ -246,7 +246,7 @@ func countLost(g *cluster.Group) (n int) {
 	return max(n, 1) // the counters start with the process
 }
 
-// stuckSince returns when a group without progress consumed its last message; zero if that was
+// stuckSince returns when a group without progress committed its last message; zero if that was
 // before evenkeel observed it.
 func stuckSince(g *cluster.Group, now time.Time) time.Time {
 	if g.CommitsChanged.IsZero() || !g.LagTime.Known() || g.IsLagTimeRough {
