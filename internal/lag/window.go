@@ -370,7 +370,7 @@ var (
 		return "no new commits for " + w.sinceCommit(now)
 	})
 	// A partition that is waiting for its turn may also be stuck, so the reason of a slow group names it.
-	ruleAwaitsTurn = outranking(newRule(cluster.StatusSlow, fixedReason("no new commits, while its consumer is working through a backlog in other partitions")))
+	ruleAwaitsTurn = outranking(newRule(cluster.StatusSlow, fixedReason("no new commits, but its consumer has been working through a backlog in other partitions")))
 
 	ruleAwaitsRetry    = newRule(cluster.StatusOK, fixedReason("the unread messages are waiting for their retry delay"))
 	ruleBetweenCommits = newRule(cluster.StatusOK, fixedReason("the group commits infrequently, and its next commit is not overdue"))

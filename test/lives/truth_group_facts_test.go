@@ -20,6 +20,8 @@ const (
 
 // groupPast is what a group has done so far.
 type groupPast struct {
+	// readBacklog is when the group last committed messages that had waited for several polls.
+	readBacklog time.Time
 	// readers are by the name of the partition, because offsets can outlive a topic.
 	readers map[string]*reader
 	// ages contains the age of the oldest unread message after each minute.
@@ -59,8 +61,15 @@ func (t *truth) noteGroup(g *group) {
 		r := cmp.Or(past.readers[p.String()], &reader{offset: offset, end: p.End, usualRate: p.Topic.Rate})
 		past.readers[p.String()] = r
 		if offset != r.offset {
+			if p.Age(r.offset) >= 4*t.settings.interval {
+				past.readBacklog = time.Now()
+			}
 			t.noteCommit(g, p, r, offset)
 		}
+		// As documented, a partition is slow if it waits while the member commits a backlog in another. The responses do
+		// not show whether the member has turned to it since.
+		isWaiting := g.Members > 0 && offset < p.End && r.committed.Before(past.readBacklog)
+		f.note(isWaiting && time.Since(past.readBacklog) <= time.Minute, cluster.ClaimOf(cluster.StatusSlow), g.Name)
 		t.noteUnread(g, p, r)
 		if p.Topic.Name != t.groups[g.Name].retiredFrom {
 			age = max(age, p.Age(offset))
