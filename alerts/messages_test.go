@@ -52,8 +52,29 @@ func laggingAlert(group string) postedAlert {
 	}
 }
 
+// withShortAnnotations returns an alert as the short rules send it.
+func withShortAnnotations(alert postedAlert) postedAlert {
+	long := alert.Annotations
+	const description = "%s\nWhy: %s\nEffect: %s\nDo: %s\nSince 2026-12-31 13:02:30 UTC."
+	alert.Annotations = map[string]string{
+		"summary":     long["summary"],
+		"description": fmt.Sprintf(description, long["problem"], long["reason"], long["effects"], long["action"]),
+		"problem_url": long["problem_url"],
+		"runbook_url": long["runbook_url"],
+	}
+	return alert
+}
+
+// ruleForm gives an alert the annotations of the long or the short rules.
+type ruleForm func(postedAlert) postedAlert
+
+var ruleForms = map[string]ruleForm{
+	"long":  func(alert postedAlert) postedAlert { return alert },
+	"short": withShortAnnotations,
+}
+
 // listedDescription matches a description in the list of annotations that Alertmanager itself sends to PagerDuty.
-var listedDescription = regexp.MustCompile(` - description = .*\nWhy: .*`)
+var listedDescription = regexp.MustCompile(` - description = .*\nWhy: .*(\nEffect: .*\nDo: .*)?`)
 
 // TestAlertmanagerMessages checks what a real Alertmanager sends to each documented receiver.
 func TestAlertmanagerMessages(t *testing.T) {
@@ -71,45 +92,56 @@ func TestAlertmanagerMessages(t *testing.T) {
 		{"Slack with the operator", operatorExample(t), "chat", slack},
 		{"PagerDuty with the operator", operatorExample(t), "pager", pagerDuty},
 	} {
-		t.Run(test.name, func(t *testing.T) {
-			receive := startReceiver(t, test.file, test.receiver)
-			deliver := func(want string, alerts ...postedAlert) string {
-				return listedDescription.ReplaceAllString(receive(want, alerts...), "")
-			}
-			alert := laggingAlert(markupName)
-			got := deliver("[FIRING]", alert)
-			t.Log(got)
-			snapshottest.Contains(t, got, test.want...)
-			snapshottest.Contains(t, got, "\nWhy: no members\n", "\nEffect: 7 messages", "http://localhost/runbook")
+		for name, form := range ruleForms {
+			t.Run(test.name+"/"+name, func(t *testing.T) { checkMessages(t, test.file, test.receiver, form, test.want) })
+		}
+	}
+}
 
-			alert.EndsAt = time.Now()
-			snapshottest.Contains(t, deliver("[RESOLVED]", alert), "Resolved: ", "!Why:")
+func checkMessages(t *testing.T, file, receiver string, form ruleForm, want []string) {
+	receive := startReceiver(t, file, receiver)
+	deliver := func(want string, alerts ...postedAlert) string {
+		return listedDescription.ReplaceAllString(receive(want, alerts...), "")
+	}
+	alert := form(laggingAlert(markupName))
+	got := deliver("[FIRING]", alert)
+	t.Log(got)
+	snapshottest.Contains(t, got, want...)
+	snapshottest.Contains(t, got, "\nWhy: no members\n", "\nEffect: 7 messages", "http://localhost/group", "http://localhost/runbook")
 
-			// An alert from another source may have no annotations.
-			deliver("[FIRING] Other", postedAlert{Labels: map[string]string{"alertname": "Other"}})
+	alert.EndsAt = time.Now()
+	snapshottest.Contains(t, deliver("[RESOLVED]", alert), "Resolved: ", "!Why:")
 
-			var many []postedAlert
-			for i := range 12 {
-				many = append(many, laggingAlert(fmt.Sprint("group", i)))
-				// The resolved alert may still be in the first group of alerts.
-				many[i].Labels["alertname"] = "Many"
-			}
-			if got := deliver("all 12 alerts", many...); strings.Count(got, "Why:") != 10 {
-				t.Errorf("want ten of the alerts in %s", got)
-			}
-		})
+	// An alert from another source may have no annotations.
+	deliver("[FIRING] Other", postedAlert{Labels: map[string]string{"alertname": "Other"}})
+
+	var many []postedAlert
+	for i := range 12 {
+		many = append(many, form(laggingAlert(fmt.Sprint("group", i))))
+		// The resolved alert may still be in the first group of alerts.
+		many[i].Labels["alertname"] = "Many"
+	}
+	if got := deliver("all 12 alerts", many...); strings.Count(got, "Why:") != 10 {
+		t.Errorf("want ten of the alerts in %s", got)
 	}
 }
 
 // TestSlackMessageSize checks that Slack, which cuts a text at about 8,000 bytes, cuts neither an action nor the pointer
 // to Alertmanager.
 func TestSlackMessageSize(t *testing.T) {
+	for name, form := range ruleForms {
+		t.Run(name, func(t *testing.T) { checkSlackMessageSize(t, form) })
+	}
+}
+
+func checkSlackMessageSize(t *testing.T, form ruleForm) {
 	deliver := startReceiver(t, "../deploy/alertmanager.yml", "chat")
 	for _, test := range []struct {
 		name, filler        string
 		alerts, size, named int
 	}{
 		{name: "usual", filler: "x", alerts: 10, size: 140, named: 10},
+		{name: "wordy", filler: "x", alerts: 10, size: 200, named: 6},
 		{name: "one", filler: "x", alerts: 1, size: 1000, named: 1},
 		{name: "longest", filler: "x", alerts: 10, size: 1000, named: 1},
 		{name: "escaped", filler: "&", alerts: 10, size: 1000, named: 1},
@@ -123,9 +155,9 @@ func TestSlackMessageSize(t *testing.T) {
 			for name := range alert.Annotations {
 				alert.Annotations[name] = pad(name + "=")
 			}
-			alert.Annotations["summary"] = test.name
+			alert.Annotations["summary"] = test.name + " problem="
 			alert.Annotations["action"] = action
-			alerts = append(alerts, alert)
+			alerts = append(alerts, form(alert))
 		}
 		title := fmt.Sprintf("[FIRING:%d] %s", test.alerts, test.name)
 		_, text, _ := strings.Cut(deliver(strings.Replace(title, ":1]", "]", 1), alerts...), " text:")
@@ -139,6 +171,9 @@ func TestSlackMessageSize(t *testing.T) {
 		actions := strings.Count(text, strings.ReplaceAll(action, "&", "&amp;"))
 		if actions != strings.Count(text, "Do: ") || actions == 0 && test.filler == "x" {
 			t.Errorf("%s: an action is missing or incomplete in %s", test.name, text)
+		}
+		if strings.Count(text, "Stop it.") != actions {
+			t.Errorf("%s: a step lacks its warning in %s", test.name, text)
 		}
 		if hasPointer := strings.Contains(text, "See Alertmanager"); hasPointer != (actions < test.alerts) {
 			t.Errorf("%s: %d of %d actions, pointer: %v", test.name, actions, test.alerts, hasPointer)
@@ -196,11 +231,15 @@ func localConfig(t *testing.T, file, receiver, url, smarthost string) []byte {
 	).Replace(string(readExample(t, file)))
 	text = regexp.MustCompile(`http://\w+\.example\.org`).ReplaceAllString(text, url)
 	if receiver == "teams" {
+		text = regexp.MustCompile(`(?m)^  # ([- ] )`).ReplaceAllString(text, "  $1")
 		version, _ := exec.Command(testhost.Program(t, "alertmanager"), "--version").CombinedOutput()
 		if regexp.MustCompile(`version 0\.2[0-7]\.`).Match(version) {
-			t.Skip("Teams requires Alertmanager 0.28 or later")
+			// These releases have no receiver for Teams, so the one for Slack sends its texts.
+			text = strings.NewReplacer(
+				"msteamsv2_configs", "slack_configs",
+				"- webhook_url:", "- send_resolved: true\n        fallback: none\n        api_url:",
+			).Replace(text)
 		}
-		text = regexp.MustCompile(`(?m)^  # ([- ] )`).ReplaceAllString(text, "  $1")
 	}
 	var config map[string]any
 	if err := yaml.Unmarshal([]byte(text), &config); err != nil {
