@@ -280,7 +280,13 @@ func TestOverrides(t *testing.T) {
 	if err := yaml.Unmarshal([]byte(run(t, binary(t), "rules", "--config.file="+file)), &printed); err != nil {
 		t.Fatal(err)
 	}
-	got := alerts(ofType[*monitoring.PrometheusRule](all)[0].Spec)
+	spec := ofType[*monitoring.PrometheusRule](all)[0].Spec
+	for name, size := range groupSizes(spec) {
+		if size > 20 {
+			t.Errorf("group %s has %d rules, but managed services accept only 20", name, size)
+		}
+	}
+	got := alerts(spec)
 	want := alerts(printed)
 	if len(want) < 20 || len(got) != len(want) {
 		t.Errorf("%d alerts, want %d", len(got), len(want))

@@ -18,6 +18,7 @@ func copies(t *testing.T) map[string]string {
 	text := run(t, binary(t), "rules", "--config.file=../systemd/evenkeel.yml")
 	rules := "# Generated with `evenkeel rules` by make update.\n" + text
 	all := map[string]string{
+		"../helm/evenkeel/short-rules.yml":    "# Copied from alerts/rules.yml by make update.\n" + read(t, "../../alerts/rules.yml"),
 		"../helm/evenkeel/rules.yml":          rules,
 		"../kubernetes/monitoring/rules.yaml": prometheusRule(rules),
 	}

@@ -25,6 +25,26 @@ spec:
     matchLabels: {{ include "evenkeel.selector" $ | nindent 6 }}
   {{- $defaults := dict "port" "http" "scheme" (include "evenkeel.scheme" $) }}
   {{- $endpoint := merge (omit $monitor "enabled" "namespace" "labels" "targetLabels" "podTargetLabels") $defaults }}
+  {{- if $.Values.prometheusRule.short }}
+  {{- $_ := set $endpoint "metricRelabelings" (concat (include "evenkeel.keepNamespace" $ | fromYamlArray) (default list (get $endpoint "metricRelabelings"))) }}
+  {{- if and (eq $kind "ServiceMonitor") (gt (int $.Values.shards) 1) }}
+  {{- $_ := set $endpoint "relabelings" (concat (include "evenkeel.joinShards" $ | fromYamlArray) (default list (get $endpoint "relabelings"))) }}
+  {{- end }}
+  {{- end }}
   {{ eq $kind "PodMonitor" | ternary "podMetricsEndpoints" "endpoints" }}: {{ list $endpoint | toYaml | nindent 4 }}
 {{- end }}
+{{- end }}
+
+{{- /* Each shard has its own Service, and the short rules would fire once for each value of the service label. */ -}}
+{{- define "evenkeel.joinShards" -}}
+- {action: replace, sourceLabels: [service], regex: "(.+)-[0-9]+", targetLabel: service}
+{{- end }}
+
+{{- /*
+Prometheus renames the configured namespace label of an alert to exported_namespace, because the target has one too.
+This renames it back. The empty group removes a label, because older operators ignore an empty replacement.
+*/ -}}
+{{- define "evenkeel.keepNamespace" -}}
+- {action: replace, sourceLabels: [__name__, exported_namespace], regex: "kafka_alert_firing;(.+)", targetLabel: namespace}
+- {action: replace, sourceLabels: [__name__], regex: "kafka_alert_firing()", targetLabel: exported_namespace}
 {{- end }}

@@ -1,6 +1,8 @@
 {{- /* Applies config.alerts.overrides, labels and annotations like `evenkeel rules`. The rules need no thresholds,
 because evenkeel has the same configuration and applies them. */ -}}
 {{- if .Values.prometheusRule.enabled }}
+{{- $isShort := .Values.prometheusRule.short }}
+{{- $file := .Files.Get (ternary "short-rules.yml" "rules.yml" $isShort) }}
 {{- $alerts := include "evenkeel.alerts" . | fromJson }}
 {{- $overrides := default dict (get $alerts "overrides") }}
 {{- $known := list "EvenkeelWatchdog" }}
@@ -19,7 +21,7 @@ because evenkeel has the same configuration and applies them. */ -}}
 {{- $_ := set $overrides $alert $override }}
 {{- end }}
 {{- end }}
-{{- /* Alerts keep the labels of their cluster, except those that the rules set or need themselves. */ -}}
+{{- /* The long rules keep the labels of the clusters, except those that they set or need themselves. */ -}}
 {{- $names := list }}
 {{- range default list (get .Values.config "clusters") }}
 {{- $names = concat $names (keys (default dict (get . "labels"))) }}
@@ -40,12 +42,16 @@ beyond 200 kB go into the next resource. Each resource maps group names to rules
 */ -}}
 {{- $resources := list }}
 {{- $free := 0 }}
-{{- range $group := (.Files.Get "rules.yml" | fromYaml).groups }}
+{{- range $group := (fromYaml $file).groups }}
 {{- range .rules }}
 {{- $known = append $known .alert }}
 {{- $override := default dict (get $overrides .alert) }}
+{{- $rule := . }}
+{{- if $isShort }}
+{{- include "evenkeel.overrideShortRule" (dict "rule" $rule "labels" $alerts.labels "override" $override) }}
+{{- else }}
 {{- $labels := merge (dict) (default dict (get $override "labels")) .labels $alerts.labels }}
-{{- $rule := set . "labels" $labels }}
+{{- $_ := set $rule "labels" $labels }}
 {{- $_ := set $rule "expr" (replace $by $kept $rule.expr) }}
 {{- range $name, $text := $rule.annotations }}
 {{- if contains "kafka_problem_diagnosis" $text }}
@@ -55,11 +61,6 @@ beyond 200 kB go into the next resource. Each resource maps group names to rules
 {{- $text = $text | replace ",owner=%q" "" | replace ` (or $labels.owner "")` "" }}
 {{- end }}
 {{- $_ := set $rule.annotations $name $text }}
-{{- end }}
-{{- end }}
-{{- range list (get $alerts "annotations") (get $override "annotations") }}
-{{- range $name, $text := default dict . }}
-{{- $_ := set $rule.annotations $name (regexReplaceAllLiteral `\$labels\.alertname\b` $text (quote $rule.alert)) }}
 {{- end }}
 {{- end }}
 {{- with get $override "severity" }}
@@ -77,7 +78,15 @@ beyond 200 kB go into the next resource. Each resource maps group names to rules
 {{- $_ := set $rule "expr" (regexReplaceAll "- [0-9 *]+ # delay" $rule.expr (printf "- %s # delay" $delay)) }}
 {{- end }}
 {{- end }}
-{{- if ne (get $override "enabled" | toString) "false" }}
+{{- end }}
+{{- range list (get $alerts "annotations") (get $override "annotations") }}
+{{- range $name, $text := default dict . }}
+{{- $_ := set $rule.annotations $name (regexReplaceAllLiteral `\$labels\.alertname\b` $text (quote $rule.alert)) }}
+{{- end }}
+{{- end }}
+{{- /* evenkeel does not export a disabled alert, so its short rule can stay. */ -}}
+{{- $isExported := and $isShort (ne $rule.alert "EvenkeelAbsent") }}
+{{- if or $isExported (ne (get $override "enabled" | toString) "false") }}
 {{- $size := toJson $rule | len }}
 {{- if gt $size $free }}
 {{- $resources = append $resources dict }}
@@ -102,8 +111,8 @@ metadata:
     {{- toYaml . | nindent 4 }}
     {{- end }}
 spec:
-  {{- /* The comment at the top of rules.yml, without the line on make update. */}}
-  {{- $.Files.Get "rules.yml" | regexFind "(\n#.*)+" | trim | nindent 2 }}
+  {{- /* The comment at the top of the file, without the line on make update. */}}
+  {{- $file | regexFind "(\n#.*)+" | trim | nindent 2 }}
   {{- $anchors := dict }}
   groups:
   {{- range $name, $rules := $groups }}
@@ -112,7 +121,7 @@ spec:
     {{- range $rules }}
     {{- list (omit . "annotations") | toYaml | nindent 4 }}
       annotations:
-        {{- include "evenkeel.ruleAnnotations" (dict "annotations" .annotations "anchors" $anchors) | trim | nindent 8 }}
+        {{- include "evenkeel.ruleAnnotations" (dict "annotations" .annotations "anchors" $anchors "isShort" $isShort) | trim | nindent 8 }}
     {{- end }}
   {{- end }}
 {{- end }}
@@ -121,7 +130,35 @@ spec:
 {{- end }}
 {{- end }}
 
-{{- /* The annotations of a rule. As in rules.yml, repeated lookups become an alias of one of the .anchors. */ -}}
+{{- /*
+Applies the common .labels and an .override to a short .rule, like alerts.Short. evenkeel exports most labels itself.
+The rule gets only templates, and labels that the metric cannot have. No instance exports EvenkeelAbsent.
+*/ -}}
+{{- define "evenkeel.overrideShortRule" }}
+{{- $isAbsent := eq .rule.alert "EvenkeelAbsent" }}
+{{- $custom := omit .labels "severity" "component" }}
+{{- with get .override "severity" }}
+{{- $_ := set $custom "severity" . }}
+{{- end }}
+{{- range $name, $value := default dict (get .override "labels") }}
+{{- $_ := set $custom $name $value }}
+{{- end }}
+{{- $reserved := list "alert" "broker" "collector" "consumergroup" "failure" "instance" "kafka_cluster" "kafka_cluster_id" "pod" "topic" "zk_server" }}
+{{- $labels := default dict (get .rule "labels") }}
+{{- range $name, $value := $custom }}
+{{- if or $isAbsent (has $name $reserved) (hasPrefix "__" $name) (contains "{{" (toString $value)) }}
+{{- $_ := set $labels $name (toString $value) }}
+{{- end }}
+{{- end }}
+{{- if $labels }}
+{{- $_ := set .rule "labels" $labels }}
+{{- end }}
+{{- if and $isAbsent (hasKey .override "for") }}
+{{- $_ := set .rule "for" (printf "%ss" (include "evenkeel.seconds" (get .override "for" | toString))) }}
+{{- end }}
+{{- end }}
+
+{{- /* The annotations of a rule. As in the rule files, repeated lookups become an alias of one of the .anchors. */ -}}
 {{- define "evenkeel.ruleAnnotations" }}
 {{- $shared := "" }}
 {{- range $name, $text := .annotations }}
@@ -129,6 +166,8 @@ spec:
 {{- $shared = printf "%s\n  %s: '%s'" $shared $name (replace "'" "''" $text) }}
 {{- else if ne $text (trim $text) }}
 {{ quote $name }}: {{ quote $text }}
+{{- else if and $.isShort (contains "query" $text) }}
+{{- $shared = print $shared (dict $name $text | toYaml | nindent 2) }}
 {{- else }}
 {{ dict $name $text | toYaml }}
 {{- end }}

@@ -67,6 +67,7 @@ podMonitor:
   interval: 15s
   scrapeTimeout: 10s
 prometheusRule:
+  short: false
   namespace: ""
 deploymentAnnotations: {}
 hostAliases: []

@@ -1,0 +1,371 @@
+# Copied from alerts/rules.yml by make update.
+# evenkeel decides when an alert fires, and exports it as kafka_alert_firing. To change a delay, threshold,
+# severity or label, set alerts.overrides.NAME in evenkeel's configuration. This file stays the same.
+#
+# Alerts keep the labels of the target. If replicas differ in more labels than instance and pod, drop
+# these with alert_relabel_configs. The rules share their annotations through a YAML anchor (<<).
+groups:
+- name: evenkeel
+  rules:
+  - alert: KafkaMetadataLost
+    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaMetadataLost"})
+    keep_firing_for: 5m
+    annotations:
+      <<: &diagnosis1
+        description: |-
+          {{ $matchers := printf "fallback_for='',cluster=~%q" (printf "\\Q%s\\E|" (or $labels.cluster "")) -}}
+          {{ range $name, $text := $labels }}{{ if match "^(alert|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $name -}}
+          {{ $matchers = printf "%s,%s=%q" $matchers $name $text }}{{ end }}{{ end -}}
+          {{ range printf "topk(1, kafka_problem_diagnosis_timestamp_seconds{%s})" $matchers | query }}{{ label "explanation" . }}
+          Do: {{ label "first_step" . }}
+          {{ else }}For the diagnosis, see the status page or run evenkeel check.
+          {{ end }}Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
+        problem_url: |-
+          {{ $matchers := printf "fallback_for='',cluster=~%q" (printf "\\Q%s\\E|" (or $labels.cluster "")) -}}
+          {{ range $name, $text := $labels }}{{ if match "^(alert|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $name -}}
+          {{ $matchers = printf "%s,%s=%q" $matchers $name $text }}{{ end }}{{ end -}}
+          {{ range printf "topk(1, kafka_problem_diagnosis_timestamp_seconds{%s})" $matchers | query }}{{ label "problem_url" . }}{{ end }}
+        runbook_url: |-
+          {{ $matchers := printf "fallback_for='',cluster=~%q" (printf "\\Q%s\\E|" (or $labels.cluster "")) -}}
+          {{ range $name, $text := $labels }}{{ if match "^(alert|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $name -}}
+          {{ $matchers = printf "%s,%s=%q" $matchers $name $text }}{{ end }}{{ end -}}
+          {{ $url := printf "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/%s.md" $labels.alert -}}
+          {{ range printf "topk(1, kafka_problem_diagnosis_timestamp_seconds{%s})" $matchers | query }}{{ $url = or (label "runbook_url" .) $url }}{{ end }}{{ $url }}
+        summary: |-
+          {{ $matchers := printf "fallback_for='',cluster=~%q" (printf "\\Q%s\\E|" (or $labels.cluster "")) -}}
+          {{ range $name, $text := $labels }}{{ if match "^(alert|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $name -}}
+          {{ $matchers = printf "%s,%s=%q" $matchers $name $text }}{{ end }}{{ end -}}
+          {{ range printf "topk(1, kafka_alert_info{%s})" $matchers | query }}{{ label "summary" . }}
+          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
+  - alert: KafkaClusterUnreachable
+    expr: |-
+      min without (instance, pod) (kafka_alert_firing{alert="KafkaClusterUnreachable"})
+      # Do not fire if another instance sees no problem, provided that the cluster's name is unique.
+      unless on (kafka_cluster, cluster) (
+        kafka_cluster_reachable == 1
+        unless on (instance, kafka_cluster, cluster) kafka_problem_start_timestamp_seconds{alert="KafkaClusterUnreachable"}
+        unless on (kafka_cluster, cluster) count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
+      )
+    keep_firing_for: 5m
+    annotations:
+      <<: *diagnosis1
+  - alert: ZooKeeperQuorumLost
+    expr: |-
+      min without (instance, pod) (kafka_alert_firing{alert="ZooKeeperQuorumLost"})
+      # Do not fire if another instance sees no problem, provided that the cluster's name is unique.
+      unless on (kafka_cluster, cluster) (
+        zk_ensemble_has_quorum == 1
+        unless on (instance, kafka_cluster, cluster) kafka_problem_start_timestamp_seconds{alert="ZooKeeperQuorumLost"}
+        unless on (kafka_cluster, cluster) count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
+      )
+    keep_firing_for: 5m
+    annotations:
+      <<: *diagnosis1
+  - alert: KafkaStatusUnknown
+    expr: |-
+      min without (instance, pod) (kafka_alert_firing{alert="KafkaStatusUnknown"})
+      # Do not fire if another instance sees no problem, provided that the cluster's name is unique.
+      unless on (kafka_cluster, cluster) (
+        min by (kafka_cluster, cluster, instance) (evenkeel_collector_success{collector=~"isr|brokers"}) == 1
+        unless on (instance, kafka_cluster, cluster) kafka_problem_start_timestamp_seconds{alert="KafkaStatusUnknown"}
+        unless on (kafka_cluster, cluster) count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
+      )
+    keep_firing_for: 5m
+    annotations:
+      <<: *diagnosis1
+  - alert: KafkaOfflinePartitions
+    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaOfflinePartitions"})
+    keep_firing_for: 5m
+    annotations:
+      <<: *diagnosis1
+  - alert: KafkaUnderMinISR
+    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaUnderMinISR"})
+    keep_firing_for: 5m
+    annotations:
+      <<: *diagnosis1
+  - alert: KafkaNoController
+    expr: |-
+      min without (instance, pod) (kafka_alert_firing{alert="KafkaNoController"})
+      # Do not fire if another instance sees no problem, provided that the cluster's name is unique.
+      unless on (kafka_cluster, cluster) (
+        kafka_quorum_leader_id >= 0
+        unless on (instance, kafka_cluster, cluster) kafka_problem_start_timestamp_seconds{alert="KafkaNoController"}
+        unless on (kafka_cluster, cluster) count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
+      )
+    keep_firing_for: 5m
+    annotations:
+      <<: *diagnosis1
+  - alert: KafkaMetadataOutdated
+    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaMetadataOutdated"})
+    keep_firing_for: 5m
+    annotations:
+      <<: *diagnosis1
+  - alert: KafkaUncleanElection
+    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaUncleanElection"})
+    keep_firing_for: 5m
+    annotations:
+      <<: *diagnosis1
+  - alert: KafkaManyBrokersDown
+    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaManyBrokersDown"})
+    keep_firing_for: 5m
+    annotations:
+      <<: *diagnosis1
+  - alert: ZooKeeperMultipleLeaders
+    expr: min without (instance, pod) (kafka_alert_firing{alert="ZooKeeperMultipleLeaders"})
+    keep_firing_for: 5m
+    annotations:
+      <<: *diagnosis1
+  - alert: KafkaNewFailure
+    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaNewFailure"})
+    keep_firing_for: 5m
+    annotations:
+      <<: *diagnosis1
+  - alert: KafkaClusterReplaced
+    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaClusterReplaced"})
+    keep_firing_for: 5m
+    annotations:
+      <<: *diagnosis1
+  - alert: KafkaBrokerDown
+    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaBrokerDown"})
+    keep_firing_for: 5m
+    annotations:
+      <<: *diagnosis1
+  - alert: KafkaBrokerUnreachable
+    expr: |-
+      min without (instance, pod) (kafka_alert_firing{alert="KafkaBrokerUnreachable"})
+      # Do not fire if another instance sees no problem, provided that the cluster's name is unique.
+      unless on (kafka_cluster, cluster, broker) (
+        kafka_broker_up == 1
+        unless on (instance, kafka_cluster, cluster, broker) kafka_problem_start_timestamp_seconds{alert="KafkaBrokerUnreachable"}
+        unless on (kafka_cluster, cluster) count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
+      )
+    keep_firing_for: 5m
+    annotations:
+      <<: *diagnosis1
+  - alert: KafkaBrokerAcceptsNothing
+    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaBrokerAcceptsNothing"})
+    keep_firing_for: 5m
+    annotations:
+      <<: *diagnosis1
+  - alert: KafkaBrokerNotReady
+    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaBrokerNotReady"})
+    keep_firing_for: 5m
+    annotations:
+      <<: *diagnosis1
+  - alert: KafkaLogDirOffline
+    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaLogDirOffline"})
+    keep_firing_for: 5m
+    annotations:
+      <<: *diagnosis1
+  - alert: KafkaDiskFilling
+    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaDiskFilling"})
+    keep_firing_for: 5m
+    annotations:
+      <<: *diagnosis1
+  - alert: KafkaUnderReplicated
+    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaUnderReplicated"})
+    keep_firing_for: 5m
+    annotations:
+      <<: *diagnosis1
+- name: evenkeel-2
+  rules:
+  - alert: KafkaBrokerSlow
+    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaBrokerSlow"})
+    keep_firing_for: 5m
+    annotations:
+      <<: *diagnosis1
+  - alert: KafkaWritesSlow
+    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaWritesSlow"})
+    keep_firing_for: 5m
+    annotations:
+      <<: *diagnosis1
+  - alert: KafkaISRFlapping
+    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaISRFlapping"})
+    keep_firing_for: 5m
+    annotations:
+      <<: *diagnosis1
+  - alert: KafkaBrokerFlapping
+    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaBrokerFlapping"})
+    keep_firing_for: 5m
+    annotations:
+      <<: *diagnosis1
+  - alert: KafkaControllerFlapping
+    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaControllerFlapping"})
+    keep_firing_for: 5m
+    annotations:
+      <<: *diagnosis1
+  - alert: KafkaLeadershipImbalanced
+    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaLeadershipImbalanced"})
+    keep_firing_for: 5m
+    annotations:
+      <<: *diagnosis1
+  - alert: KafkaQuorumAtRisk
+    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaQuorumAtRisk"})
+    keep_firing_for: 5m
+    annotations:
+      <<: *diagnosis1
+  - alert: ZooKeeperQuorumAtRisk
+    expr: |-
+      min without (instance, pod) (kafka_alert_firing{alert="ZooKeeperQuorumAtRisk"})
+      # Do not fire if another instance sees no problem, provided that the cluster's name is unique.
+      unless on (kafka_cluster, cluster) (
+        zk_ensemble_serving_voters > floor(zk_ensemble_voters / 2) + 1
+        unless on (instance, kafka_cluster, cluster) kafka_problem_start_timestamp_seconds{alert="ZooKeeperQuorumAtRisk"}
+        unless on (kafka_cluster, cluster) count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
+      )
+    keep_firing_for: 5m
+    annotations:
+      <<: *diagnosis1
+  - alert: KafkaCertificateExpiring
+    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaCertificateExpiring"})
+    keep_firing_for: 5m
+    annotations:
+      <<: *diagnosis1
+  - alert: ZooKeeperSlow
+    expr: min without (instance, pod) (kafka_alert_firing{alert="ZooKeeperSlow"})
+    keep_firing_for: 5m
+    annotations:
+      <<: *diagnosis1
+  - alert: KafkaMigrationStalled
+    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaMigrationStalled"})
+    keep_firing_for: 5m
+    annotations:
+      <<: *diagnosis1
+  - alert: KafkaConsumerGroupLostMessages
+    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaConsumerGroupLostMessages"})
+    keep_firing_for: 5m
+    labels:
+      owner: '{{ or $labels.kafka_owner $labels.owner "" }}'
+    annotations:
+      <<: *diagnosis1
+  - alert: KafkaConsumerGroupWillLoseMessages
+    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaConsumerGroupWillLoseMessages"})
+    keep_firing_for: 5m
+    labels:
+      owner: '{{ or $labels.kafka_owner $labels.owner "" }}'
+    annotations:
+      <<: *diagnosis1
+  - alert: KafkaConsumerGroupLagging
+    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaConsumerGroupLagging"})
+    keep_firing_for: 5m
+    labels:
+      owner: '{{ or $labels.kafka_owner $labels.owner "" }}'
+    annotations:
+      <<: *diagnosis1
+  - alert: KafkaGroupMembersMissing
+    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaGroupMembersMissing"})
+    keep_firing_for: 5m
+    labels:
+      owner: '{{ or $labels.kafka_owner $labels.owner "" }}'
+    annotations:
+      <<: *diagnosis1
+  - alert: KafkaTopicSilent
+    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaTopicSilent"})
+    keep_firing_for: 5m
+    labels:
+      owner: '{{ or $labels.kafka_owner $labels.owner "" }}'
+    annotations:
+      <<: *diagnosis1
+  - alert: KafkaTopicUnexpectedMessages
+    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaTopicUnexpectedMessages"})
+    keep_firing_for: 5m
+    labels:
+      owner: '{{ or $labels.kafka_owner $labels.owner "" }}'
+    annotations:
+      <<: *diagnosis1
+  - alert: KafkaBrokerLossRisk
+    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaBrokerLossRisk"})
+    keep_firing_for: 5m
+    annotations:
+      <<: *diagnosis1
+  - alert: KafkaRackLossRisk
+    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaRackLossRisk"})
+    keep_firing_for: 5m
+    annotations:
+      <<: *diagnosis1
+  - alert: KafkaUncleanElectionRisk
+    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaUncleanElectionRisk"})
+    keep_firing_for: 5m
+    annotations:
+      <<: *diagnosis1
+- name: evenkeel-3
+  rules:
+  - alert: KafkaLeftoverThrottleRisk
+    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaLeftoverThrottleRisk"})
+    keep_firing_for: 5m
+    annotations:
+      <<: *diagnosis1
+  - alert: KafkaStalledReassignmentRisk
+    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaStalledReassignmentRisk"})
+    keep_firing_for: 5m
+    annotations:
+      <<: *diagnosis1
+  - alert: KafkaHangingTransactionRisk
+    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaHangingTransactionRisk"})
+    keep_firing_for: 5m
+    annotations:
+      <<: *diagnosis1
+  - alert: KafkaInternalTopicRisk
+    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaInternalTopicRisk"})
+    keep_firing_for: 5m
+    annotations:
+      <<: *diagnosis1
+  - alert: EvenkeelElectionFailed
+    expr: min without (instance, pod) (kafka_alert_firing{alert="EvenkeelElectionFailed"})
+    keep_firing_for: 5m
+    annotations:
+      <<: *diagnosis1
+  - alert: EvenkeelCollectorFailing
+    expr: |-
+      min without (instance, pod) (kafka_alert_firing{alert="EvenkeelCollectorFailing"})
+      # Do not fire if another instance sees no problem, provided that the cluster's name is unique.
+      unless on (kafka_cluster, cluster, collector) (
+        evenkeel_collector_success == 1 unless on (kafka_cluster, cluster) evenkeel_shards
+        unless on (instance, kafka_cluster, cluster, collector) kafka_problem_start_timestamp_seconds{alert="EvenkeelCollectorFailing",fallback_for=""}
+        unless on (kafka_cluster, cluster) count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
+      )
+    keep_firing_for: 5m
+    annotations:
+      <<: *diagnosis1
+  - alert: EvenkeelDegraded
+    expr: min without (instance, pod) (kafka_alert_firing{alert="EvenkeelDegraded"})
+    keep_firing_for: 5m
+    annotations:
+      <<: *diagnosis1
+  - alert: EvenkeelAbsent
+    expr: |-
+      max without (instance, pod) (last_over_time(evenkeel_poll_failures_total[1d])) and on (kafka_cluster, cluster) (
+        # Nobody polls the cluster. It is remembered for a day, unless its instance runs without it.
+        (
+          evenkeel_poll_failures_total
+          or last_over_time(evenkeel_poll_failures_total[1d]) unless on (job, instance, cluster) evenkeel_build_info
+          # A cluster was renamed if its ID is still monitored, unless it had two names for over 15 minutes.
+          unless on (job, instance, kafka_cluster, cluster) (
+            last_over_time(evenkeel_cluster_known[1d]) and on (cluster, kafka_cluster_id) evenkeel_cluster_known
+            unless on (cluster, kafka_cluster_id) count_over_time(
+              (count by (cluster, kafka_cluster_id) (group by (cluster, kafka_cluster_id, kafka_cluster) (evenkeel_cluster_known)) > 1)[1d:1m]
+            ) > 15
+          )
+        ) unless on (kafka_cluster, cluster) time() - evenkeel_poll_timestamp_seconds <= 120
+        # Polls keep failing, or a shard is gone.
+        or min by (kafka_cluster, cluster) (increase(evenkeel_poll_failures_total[10m])) > 4
+        or count by (kafka_cluster, cluster) (count by (kafka_cluster, cluster, shard) (evenkeel_shard_info)) < max by (kafka_cluster, cluster) (evenkeel_shards)
+      )
+      # An instance is too old for these rules.
+      or group without (instance, pod) (evenkeel_poll_timestamp_seconds unless kafka_alerts)
+      # One of several clusters with the default name is gone. A new instance may not have learned its ID yet.
+      or group without (instance, pod, address) (
+          last_over_time(evenkeel_cluster_known{kafka_cluster="default"}[1d]) == 1
+          unless on (job, instance, cluster) evenkeel_cluster_known
+          unless on (address) evenkeel_cluster_known == 0
+        ) unless on (kafka_cluster_id) evenkeel_cluster_known and on (kafka_cluster, cluster) evenkeel_cluster_known
+      or on () absent(evenkeel_build_info)
+    for: 2m
+    keep_firing_for: 5m
+    labels:
+      component: evenkeel
+      severity: critical
+    annotations:
+      description: Prometheus has no current metrics from evenkeel or from one of its shards, or an instance is too old for these rules. Other alerts cannot fire.
+      runbook_url: https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/EvenkeelAbsent.md
+      summary: '{{ if $labels.kafka_cluster }}Cluster {{ $labels.kafka_cluster }} is{{ else }}Kafka clusters are{{ end }} not being monitored'
