@@ -132,7 +132,7 @@ services:
     ports: ["127.0.0.1:9090:9090"]
     volumes:
       - ./prometheus.yml:/etc/prometheus/prometheus.yml:ro
-      - ./helm/evenkeel/rules.yml:/etc/prometheus/rules/evenkeel-rules.yml:ro
+      - ../alerts/rules.yml:/etc/prometheus/rules/evenkeel-short.yml:ro
       - prometheus-data:/prometheus
 
   alertmanager:

@@ -3,8 +3,8 @@ global:
   scrape_interval: 15s
   evaluation_interval: 15s
 rule_files:
-  - /etc/prometheus/rules/evenkeel-*.yml # evenkeel rules --output=/etc/prometheus/rules
-  # With the Debian package, use this instead: /usr/share/evenkeel/alerts/*.yml
+  - /etc/prometheus/rules/evenkeel-*.yml # evenkeel rules --short --output=/etc/prometheus/rules
+  # With the Debian package, use this instead: /usr/share/evenkeel/short-rules.yml
 scrape_configs:
   - job_name: evenkeel
     static_configs:

@@ -20,7 +20,7 @@ import (
 func debian(t *testing.T) string {
 	t.Helper()
 	dir := t.TempDir()
-	for _, name := range []string{"LICENSE", "CHANGELOG.md"} { // nfpm packs links as links
+	for _, name := range []string{"LICENSE", "CHANGELOG.md", "alerts/rules.yml"} { // nfpm packs links as links
 		write(t, filepath.Join(dir, name), read(t, filepath.Join(root, name)))
 	}
 	for _, name := range []string{"dashboards", "deploy"} {
