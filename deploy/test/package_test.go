@@ -67,7 +67,9 @@ func TestDebianPackage(t *testing.T) {
 	if os.Getuid() != 0 {
 		t.Skip("only root can install packages")
 	}
-	manual := read(t, "../../docs/alerts.md")
+	guide := read(t, "../../docs/alerts.md")
+	reference := read(t, "../../docs/reference/alerting.md")
+	shortRules := read(t, "../../alerts/rules.yml")
 	deb := debian(t)
 	root := t.TempDir()
 	write(t, filepath.Join(root, "var/lib/dpkg/status"), "")
@@ -90,9 +92,19 @@ func TestDebianPackage(t *testing.T) {
 	run(t, filepath.Join(root, "usr/bin/evenkeel"), "config-check", filepath.Join(root, "etc/evenkeel/evenkeel.yml"))
 
 	// Prometheus accepts a pattern that matches nothing.
-	pattern := regexp.MustCompile(`/usr/share/evenkeel/alerts/\S+\.yml`).FindString(manual)
-	if got, all := glob(t, root+pattern), glob(t, root+"/usr/share/evenkeel/alerts/*"); !slices.Equal(got, all) {
-		t.Errorf("the manual's %q matches %v, want %v", pattern, got, all)
+	pattern := regexp.MustCompile(`/usr/share/evenkeel/alerts/\S+\.yml`).FindString(reference)
+	longFiles := glob(t, root+pattern)
+	if all := glob(t, root+"/usr/share/evenkeel/alerts/*"); !slices.Equal(longFiles, all) {
+		t.Errorf("the manual's %q matches %v, want %v", pattern, longFiles, all)
+	}
+	for _, file := range longFiles {
+		if strings.Contains(read(t, file), "kafka_alert_firing") {
+			t.Errorf("%s has short rules, so each alert would fire twice", file)
+		}
+	}
+	shortFile := regexp.MustCompile(`/usr/share/evenkeel/[\w-]+\.yml`).FindString(guide)
+	if read(t, root+shortFile) != shortRules {
+		t.Errorf("the manual's %q does not have the short rules", shortFile)
 	}
 
 	// Only purge removes what is not part of the package.
