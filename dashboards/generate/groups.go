@@ -63,9 +63,9 @@ const orNone = "\nor 0 * (count(group by (shard) (kafka_stuck_consumergroups{}))
 func countGroups(groups string) string { return "count(" + groups + ")" + orNone }
 
 func statusTile(title, status, description string) *stat.PanelBuilder {
-	const counts = "\nunless on (instance, kafka_cluster, consumergroup) " + `kafka_consumergroup_lag_ignored{{reason!="old_topic"}}`
+	const counts = "\nunless on (instance, kafka_cluster, consumergroup) " + `kafka_consumergroup_lag_ignored{{reason=~"unused|quiet"}}`
 	inStatus := `max by (consumergroup) (kafka_consumergroup_status{` + selectedGroups + `,status="` + status + `"} == 1` + counts + ofSelection + `)`
-	return tile(title, description+" Unused and quiet groups are left out."+runbook("KafkaConsumerGroupLagging"), orange, countGroups(inStatus))
+	return tile(title, description+" Unused and quiet groups, and those with offsets in ZooKeeper, are left out."+runbook("KafkaConsumerGroupLagging"), orange, countGroups(inStatus))
 }
 
 func lostMessages() *stat.PanelBuilder {
@@ -94,10 +94,10 @@ func groups() *dashboard.DashboardBuilder {
 			countGroups("max by (consumergroup) (kafka_consumergroup_members{"+selectedGroups+"}"+ofSelection+")"),
 		)).
 		WithPanel(tile(
-			"Behind their objective",
-			"Groups with more lag than their objective allows. Good: 0."+runbook("KafkaConsumerGroupLagging"),
+			"Lagging",
+			"Groups whose alert for lag or lost messages is pending or firing. Good: 0."+runbook("KafkaConsumerGroupLagging"),
 			orange,
-			countGroups(ofObjective+" > 1"),
+			countGroups("max by (consumergroup) (kafka_problem_start_timestamp_seconds{"+selectedGroups+`,alert=~"KafkaConsumerGroup.*"}`+ofSelection+")"),
 		)).
 		WithPanel(statusTile("Stalled", "stalled", "Members are connected, but are not committing although messages are waiting. Good: 0.")).
 		WithPanel(statusTile("Stopped", "stopped", "No members, and messages are waiting. Good: 0, except for groups that run intermittently.")).

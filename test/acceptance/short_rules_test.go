@@ -45,7 +45,7 @@ func TestShortRules(t *testing.T) {
 	file := tempFile(t, fmt.Sprintf(`clusters:
   - name: prod
     kafka: {brokers: [%s]}
-    poll: {interval: 2s, timeout: 10s}
+    poll: `+pollConfig+`
     owners: [{name: billing, groups: ^billing}]
     groups: {watch: [%s], objectives: [{max_lag: 30s}]}
 web: {external_url: "https://evenkeel.example.org"}

@@ -152,6 +152,16 @@ func comparePanels(t *testing.T, p prometheus, boards map[string]map[string]pane
 	compare(boards["cluster"]["Highest lag"], "", true, seconds)
 	compare(column(boards["groups"]["Groups"], 3), "{{consumergroup}}", true, messages)
 
+	lagging := 0
+	for _, problem := range a.cluster.Troubles {
+		if problem.Alert == "KafkaConsumerGroupLagging" && len(problem.Alerts) > 0 {
+			lagging++
+		}
+	}
+	if lagging > 0 {
+		compare(boards["groups"]["Lagging"], "", true, []string{fmt.Sprint(" = ", lagging)})
+	}
+
 	// Groups are missing while their coordinator moves.
 	_, isRead := a.cluster.Groups[movedGroup]
 	graph := p.show(t, boards["groups"]["Lag in messages"], view{cluster: "prod", at: a.at.Add(time.Second)})
