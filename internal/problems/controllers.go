@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/alert"
@@ -232,7 +233,7 @@ func (d *detector) checkQuorum() {
 		d.checkLateVoters(q)
 		return
 	}
-	p := describeMissingVoters(q, missing)
+	p := d.describeMissingVoters(q, missing)
 	replaced := slices.IndexFunc(missing, q.HasNewDisk)
 	if replaced >= 0 {
 		d.explainNewDisk(&p, missing[replaced])
@@ -260,7 +261,7 @@ func (d *detector) checkLateVoters(q *cluster.Quorum) {
 	if len(late) == 0 {
 		return
 	}
-	if p := describeMissingVoters(q, late); p.Severity == cluster.SeverityWarning {
+	if p := d.describeMissingVoters(q, late); p.Severity == cluster.SeverityWarning {
 		d.addEarly(p)
 	}
 }
@@ -270,11 +271,11 @@ func (d *detector) hasBrokerAlert(voter cluster.QuorumReplica) bool {
 	return p != nil && len(p.Conditions) > 0
 }
 
-func describeMissingVoters(q *cluster.Quorum, missing []cluster.QuorumReplica) finding {
+func (d *detector) describeMissingVoters(q *cluster.Quorum, missing []cluster.QuorumReplica) finding {
 	p := finding{Tolerated: failoverPeriod, Problem: cluster.Problem{
 		Severity: cluster.SeverityInfo,
 		Text:     fmt.Sprintf("Controller %d is not available", missing[0].ID),
-		Reason:   whyMissing(missing),
+		Reason:   whyMissing(missing, d.snapshot.Finished),
 	}}
 	for _, v := range missing {
 		p.Advice.Add(advice.Do("check controller", "Check that controller %d is running and can reach the quorum leader, and look for errors in its log.", v.ID))
@@ -364,14 +365,14 @@ func (d *detector) addController() advice.Advice {
 		Run(advice.Shell(quorumTool, "--bootstrap-server", d.snapshot.BootstrapServer(), "--command-config", "controller.properties", "add-controller"))
 }
 
-func whyMissing(voters []cluster.QuorumReplica) string {
+func whyMissing(voters []cluster.QuorumReplica, now time.Time) string {
 	var reasons []string
 	for _, v := range voters {
-		since := "since that leader was elected"
+		since := "that leader was elected"
 		if v.Behind.Known() {
-			since = "for " + cluster.Duration(v.Behind.Duration())
+			since = cluster.InUTC(now.Add(-v.Behind.Duration()))
 		}
-		reasons = append(reasons, fmt.Sprintf("controller %d has not caught up with the leader %s", v.ID, since))
+		reasons = append(reasons, fmt.Sprintf("controller %d has not caught up with the leader since %s", v.ID, since))
 	}
 	return strings.Join(reasons, "; ")
 }

@@ -60,8 +60,8 @@ func (d *detector) checkReady(b *cluster.Broker) {
 	}
 }
 
-// largeOffsetsLog is five segments of the default size. A working log cleaner usually leaves one or two.
-const largeOffsetsLog = 500 << 20
+// largeOffsetsLog is about five segments of the default size. A working log cleaner usually leaves one or two.
+const largeOffsetsLog = 500_000_000
 
 // checkLogCleaner returns no step if the broker's partitions of the offsets topic are known to be small.
 func checkLogCleaner(b *cluster.Broker) advice.Advice {
@@ -73,8 +73,8 @@ func checkLogCleaner(b *cluster.Broker) advice.Advice {
 	case logs.Replicas == 0:
 		return advice.Do("check log cleaner", "If the offsets topic is large, check that the log cleaner of broker %d is running (log-cleaner.log).", b.ID)
 	case logs.LargestBytes >= largeOffsetsLog:
-		return advice.Do("check log cleaner", "Check that the log cleaner of broker %d is running (log-cleaner.log): %s-%d has grown to %s.",
-			b.ID, cluster.OffsetsTopic, logs.Largest, cluster.Size(logs.LargestBytes))
+		return advice.Do("check log cleaner", "Check that the log cleaner of broker %d is running (log-cleaner.log): %s-%d is larger than %s.",
+			b.ID, cluster.OffsetsTopic, logs.Largest, cluster.Size(largeOffsetsLog))
 	default:
 		return advice.Advice{}
 	}

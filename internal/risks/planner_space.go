@@ -143,7 +143,7 @@ func (sp *space) checks() advice.Advice {
 		return advice.Do("check space", "Check that the partitions fit on %s, because evenkeel does not know the partition sizes.%s", targets.Brokers(), cost)
 	case unmeasured.Count > 0:
 		return advice.Do("check space", "Check that there is room for %s on %s, because evenkeel does not know how much disk space is free.%s",
-			cluster.Size(most), unmeasured.Brokers(), cost)
+			roundedSize(most), unmeasured.Brokers(), cost)
 	default:
 		return advice.Advice{}
 	}
@@ -158,5 +158,14 @@ func (sp *space) amount() string {
 	for _, bytes := range sp.copied {
 		total += bytes
 	}
-	return cluster.Size(total)
+	return "up to " + roundedSize(total)
+}
+
+// roundedSize rounds up to two digits, and to at least 10 MB, so that the advice stays the same while a topic grows.
+func roundedSize(bytes int64) string {
+	unit := int64(10e6)
+	for bytes > 100*unit {
+		unit *= 10
+	}
+	return cluster.Size(max((bytes+unit-1)/unit, 1) * unit)
 }

@@ -43,12 +43,12 @@ func TestPlanFitsOnDisks(t *testing.T) {
 	checkVariants(t, func() *cluster.Snapshot {
 		return clustertest.WithDisks(clustertest.InRacks("---", clustertest.WithPartitions(3, clustertest.OnBrokers("t", 1, 1))), 500, 180, 180)
 	}, []variant{
-		{"copies add up", nil, []string{"copies 160 MB", `"partition":1`, `!"partition":2`, "Broker 2 would have a disk", "!unknown"}},
+		{"copies add up", nil, []string{"copies up to 160 MB", `"partition":1`, `!"partition":2`, "Broker 2 would have a disk", "!unknown"}},
 		{"nothing fits", func(s *cluster.Snapshot, _ *cluster.Partition) { clustertest.WithDisks(s, 500, 139, 139) }, []string{"free disk space", "!kafka-"}},
 		{"sizes from before the last plan", func(_ *cluster.Snapshot, p *cluster.Partition) {
 			p.Replicas = []int32{1, 2, 3}
 			p.ISR = p.Replicas
-		}, []string{"copies 80 MB", `!"partition":2`}},
+		}, []string{"copies up to 80 MB", `!"partition":2`}},
 		{"a second disk is empty", func(s *cluster.Snapshot, _ *cluster.Partition) {
 			s.Broker(2).LogDirs = append(s.Broker(2).LogDirs, cluster.LogDir{Total: 1e9, Usable: 1e9})
 		}, []string{`!"partition":2`}},
@@ -72,7 +72,7 @@ func TestPlanForLeftovers(t *testing.T) {
 		s := clustertest.InRacks("----", clustertest.WithPartitions(20, clustertest.OnBrokers("busy", 1, 1, 2, 3)), clustertest.WithPartitions(2, clustertest.OnBrokers("t", 1, 1, 2, 4)))
 		return clustertest.WithDisks(clustertest.WithDown(s, 4), 500, 500, 150)
 	}, []variant{
-		{"copies add up", nil, []string{"copies 40 MB", `!"partition":1`, "free space for partition t-1"}},
+		{"copies add up", nil, []string{"copies up to 40 MB", `!"partition":1`, "free space for partition t-1"}},
 		{"the target is restarting", func(s *cluster.Snapshot, _ *cluster.Partition) { clustertest.WithDown(s, 3) }, []string{"!kafka-"}},
 		{"a replica lags", func(_ *cluster.Snapshot, p *cluster.Partition) { p.ISR = []int32{1} }, []string{"cannot suggest a command for partition t-0", `!"partition":0`}},
 		{"no other broker", func(_ *cluster.Snapshot, p *cluster.Partition) {

@@ -37,19 +37,19 @@ func (a *assessment) checkReassignments() {
 	}
 	partitions := all.partitionNames()
 	worst := all[0].partitions[0]
-	waited := cluster.Duration(s.Finished.Sub(stalled[worst].Progressed))
+	since := cluster.InUTC(stalled[worst].Progressed)
 	a.Finding = &cluster.Problem{
 		Text:    "The reassignment of " + all.subject() + " is not making progress",
 		Effects: []cluster.Effect{partitions.Effect("the old replicas of %s stay in use", cluster.Partitions(partitions.Count, "", ""))},
 	}
 	if stalled[worst].IsIgnored {
-		a.Finding.Reason = fmt.Sprintf("%s has been in /admin/reassign_partitions for %s, "+
-			"but the controller has not started the reassignment", partitions.First[0], waited)
+		a.Finding.Reason = fmt.Sprintf("%s has been in /admin/reassign_partitions since %s, "+
+			"but the controller has not started the reassignment", partitions.First[0], since)
 		a.Finding.Advice = startIgnoredMoves(s)
 		return
 	}
 	reason, action := a.whyStalled(all[0].topic, worst, stalled[worst].Awaited)
-	a.Finding.Reason = fmt.Sprintf("%s has made no progress for %s: %s", partitions.First[0], waited, reason)
+	a.Finding.Reason = fmt.Sprintf("%s has made no progress since %s: %s", partitions.First[0], since, reason)
 	a.Finding.Advice = action
 	if moves := cancelable(s, all.worst()); len(moves) > 0 && !s.IsOlderThan("2.6") {
 		a.Finding.Advice.Add(advice.Or(cluster.Tools(s).Cancel(cluster.Partitions(len(moves), "", ""), moves)), all.coverage())
@@ -170,8 +170,8 @@ func (a *assessment) checkTransactions() {
 	}
 	a.Finding = &cluster.Problem{
 		Text: "A transaction is hanging in " + all.subject(),
-		Reason: fmt.Sprintf("the last stable offset of %s has stayed behind the end offset for %s, and %s is %s",
-			worst.PartitionName, cluster.Duration(worst.Seen.Sub(worst.Since)), limit, cluster.Duration(timeout)),
+		Reason: fmt.Sprintf("the last stable offset of %s has stayed behind the end offset since %s, and %s is %s",
+			worst.PartitionName, cluster.InUTC(worst.Since), limit, cluster.Duration(timeout)),
 		Effects: transactionEffects(all),
 	}
 	a.suggestAbort(worst)
