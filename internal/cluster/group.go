@@ -98,6 +98,8 @@ type Group struct {
 	WasUsedBriefly bool
 	// MayBeCopied is true if the group has never had members, and MirrorMaker copies offsets to the cluster.
 	MayBeCopied bool
+	// SteadyReason is the reason of the verdict without figures that change with every poll. It is empty if there are none.
+	SteadyReason string
 	// Exemption says why the group does not alert, although it is behind.
 	Exemption string
 	// Waited is a lower bound for the age of the oldest unread message if the group is behind, and an upper bound if it

@@ -56,6 +56,11 @@ type Problem struct {
 	Visibility bool       `json:"visibility,omitempty"` // evenkeel cannot see part of the cluster; the cluster itself may be healthy
 	Part       bool       `json:"part,omitempty"`       // belongs to a greater problem, which has the effects
 
+	// Steady has Text and Reason for metric labels.
+	Steady SteadyTexts `json:"steady,omitzero"`
+	// Figures are at most three measurements. They only apply while the problem is observed.
+	Figures []Figure `json:"-"`
+
 	// Claims are the parts of Reason that can be wrong. They only apply while the problem is observed.
 	Claims []Claim `json:"-"`
 
@@ -218,6 +223,8 @@ type Effect struct {
 	More  int      `json:"more,omitempty"`  // number of affected partitions or groups that are not in Names
 	// Of says what the names are. It is empty unless an EffectList includes all of them.
 	Of EffectList `json:"of,omitempty"`
+	// Steady replaces Text in metric labels, like [SteadyTexts]. It is empty if Text has no figure that changes.
+	Steady string `json:"steady,omitempty"`
 }
 
 // EffectList is a set of partitions or groups that includes all subjects of an effect, even those that it does not name.

@@ -91,13 +91,24 @@ func (r *slowRates) describe(change rateChange) string {
 	text := fmt.Sprintf("; producers are writing %s to the slow partitions, and consumers are reading %s", perSecond(r.written), perSecond(r.read))
 	switch {
 	case change.slowerConsumers && change.fasterProducers:
-		return text + "; the producers have sped up and the consumers have slowed down, both from " + perSecond(r.usual)
-	case change.slowerConsumers:
-		return text + "; the consumers have slowed down from " + perSecond(r.usual)
-	case change.fasterProducers:
-		return text + "; the producers have sped up from " + perSecond(r.usual)
+		return text + "; " + change.String() + ", both from " + perSecond(r.usual)
+	case change.slowerConsumers, change.fasterProducers:
+		return text + "; " + change.String() + " from " + perSecond(r.usual)
 	default:
 		return text
+	}
+}
+
+func (c rateChange) String() string {
+	switch {
+	case c.slowerConsumers && c.fasterProducers:
+		return "the producers have sped up and the consumers have slowed down"
+	case c.slowerConsumers:
+		return "the consumers have slowed down"
+	case c.fasterProducers:
+		return "the producers have sped up"
+	default:
+		return ""
 	}
 }
 

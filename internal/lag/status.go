@@ -24,10 +24,11 @@ type status struct {
 type findings struct {
 	// worst is the worst rule that has matched. Where is the first partition that it matches, and others is how many
 	// more there are.
-	worst  *rule
-	reason string
-	where  cluster.PartitionName
-	others int
+	worst        *rule
+	reason       string
+	steadyReason string
+	where        cluster.PartitionName
+	others       int
 	// stalled contains all partitions with that status.
 	stalled []cluster.PartitionName
 	// oneShort is how many of them have exactly one unread message.
@@ -57,7 +58,8 @@ func (s *status) observe(g *group) {
 	g.history.recordTurns(g, f.backlogs)
 	g.history.rateChange = f.compareRates(g.history.rateChange)
 	if f.worst != nil {
-		g.Verdict = cluster.GroupVerdict{Status: f.worst.status, Reason: f.describe(g)}
+		g.Verdict.Status = f.worst.status
+		g.Verdict.Reason, g.SteadyReason = f.describe(g)
 	}
 	g.HasNothingToRead = f.worst == nil && g.isReadable()
 	g.Rates = f.total.result(g)
@@ -130,7 +132,7 @@ func (s *status) observePartition(g *group, t *topic, p *partition, f *findings)
 		f.rates.add(g, p, checkpoints)
 	}
 	p.commit.Verdict = r.status
-	f.add(r, name, w, g.elapsed)
+	f.add(r, name, w, g)
 }
 
 // awaitsRetry reports whether a partition only looks stalled or slow, because its messages are not due yet.
@@ -155,23 +157,27 @@ func (f *findings) addUncommitted(g *group, t *topic) {
 	for _, id := range slices.Sorted(maps.Keys(arrived)) {
 		if t.expectsCommits && g.now.Sub(arrived[id]) >= min(g.windowLength(), g.MaxLag)+t.retryDelay {
 			name := cluster.PartitionName{Topic: t.Name, Partition: id}
-			f.add(g.excuseTurn(&ruleNeverCommitted, name), name, nil, g.elapsed)
+			f.add(g.excuseTurn(&ruleNeverCommitted, name), name, nil, g)
 		}
 	}
 	for _, id := range t.offsets.Uncommitted {
 		f.total.isUnknown = true
-		f.add(&ruleUncommitted, cluster.PartitionName{Topic: t.Name, Partition: id}, nil, g.elapsed)
+		f.add(&ruleUncommitted, cluster.PartitionName{Topic: t.Name, Partition: id}, nil, g)
 	}
 }
 
-func (f *findings) add(r *rule, p cluster.PartitionName, w *window, now time.Duration) {
+func (f *findings) add(r *rule, p cluster.PartitionName, w *window, g *group) {
 	if r.status == cluster.StatusStalled {
 		f.stalled = append(f.stalled, p)
 	}
 	switch {
 	case f.worst == nil || r.rank < f.worst.rank:
 		f.worst = r
-		f.reason = r.reason(w, now)
+		f.reason = r.reason(w, g.elapsed)
+		f.steadyReason = f.reason
+		if r.steadyReason != nil {
+			f.steadyReason = r.steadyReason(w, g)
+		}
 		f.where = p
 		f.others = 0
 	case r == f.worst:
@@ -180,25 +186,28 @@ func (f *findings) add(r *rule, p cluster.PartitionName, w *window, now time.Dur
 }
 
 // describe returns the reason for the worst status, with the partitions that it applies to.
-func (f *findings) describe(g *group) string {
-	reason := f.reason
+func (f *findings) describe(g *group) (reason, steadyReason string) {
 	if f.worst.status == cluster.StatusOK {
-		return reason
+		return f.reason, ""
 	}
 	where := fmt.Sprintf("%s, partition %d", f.where.Topic, f.where.Partition)
 	if f.others > 0 {
 		where += " and " + cluster.Count(f.others) + " more"
 	}
+	owners := ""
 	if f.worst.status == cluster.StatusStalled {
-		reason += f.describeOwners(g)
+		owners = f.describeOwners(g)
 		if len(f.stalled) > 1 {
 			where = "partitions " + partitionNames(f.stalled).String()
 		}
 	}
+	reason = where + ": " + f.reason + owners
+	steadyReason = where + ": " + f.steadyReason + owners
 	if f.worst == &ruleSlow && !f.rates.isUnknown {
 		reason += f.rates.describe(g.history.rateChange)
+		steadyReason = cluster.JoinReasons(steadyReason, g.history.rateChange.String())
 	}
-	return where + ": " + reason
+	return reason, steadyReason
 }
 
 // observeSymptom updates the Symptom of the group. It takes many polls to recognize one, so the last one stays while

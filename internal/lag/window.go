@@ -203,12 +203,12 @@ func (w *window) isPausing() bool {
 }
 
 // sinceCommit returns for how long the committed offset is known to have been the same.
-func (w *window) sinceCommit(now time.Duration) string {
+func (w *window) sinceCommit(now time.Duration) time.Duration {
 	i := len(w.points) - 1
 	for i > 0 && w.points[i-1].committed == w.last().committed {
 		i--
 	}
-	return cluster.Duration(max(now-w.points[i].at, w.withoutCommit))
+	return max(now-w.points[i].at, w.withoutCommit)
 }
 
 // isIdle reports whether neither the log nor the committed offset changed since the previous observation.
@@ -315,6 +315,8 @@ type rule struct {
 	// rank orders the rules like GroupStatuses, and 0 is the worst. It leaves room for a rule between two statuses.
 	rank   int
 	reason func(w *window, now time.Duration) string
+	// steadyReason is the reason without figures that change with every poll. It is nil if the reason has none.
+	steadyReason func(w *window, g *group) string
 }
 
 func newRule(status cluster.GroupStatus, reason func(w *window, now time.Duration) string) rule {
@@ -326,6 +328,25 @@ func outranking(r rule) rule {
 	r.rank--
 	return r
 }
+
+// steadily returns the rule with a constant steadyReason.
+func (r rule) steadily(text string) rule {
+	r.steadyReason = func(*window, *group) string { return text }
+	return r
+}
+
+// newStuckRule returns a rule whose reason has a placeholder for how long the group has not committed.
+func newStuckRule(status cluster.GroupStatus, format string) rule {
+	r := newRule(status, func(w *window, now time.Duration) string {
+		return fmt.Sprintf(format, "for "+cluster.Duration(w.sinceCommit(now)))
+	})
+	r.steadyReason = func(w *window, g *group) string {
+		return fmt.Sprintf(format, "since "+cluster.InUTC(g.now.Add(-w.sinceCommit(g.elapsed))))
+	}
+	return r
+}
+
+const whyAhead = "beyond the end of the log: messages were lost, the topic was recreated, or the offset was copied from another cluster"
 
 func messages(n int64) string { return cluster.Plural(int(n), "message", "messages") }
 
@@ -342,9 +363,8 @@ var (
 	ruleNeverCommitted = newRule(cluster.StatusStalled, fixedReason("messages have arrived, but the group has never committed an offset for it"))
 	ruleAhead          = newRule(cluster.StatusAhead, func(w *window, _ time.Duration) string {
 		p := w.last()
-		return fmt.Sprintf("the committed offset %d is %s beyond the end of the log: messages were lost, the topic was recreated, or the offset was copied from another cluster",
-			p.committed, cluster.Count(p.committed-p.end))
-	})
+		return fmt.Sprintf("the committed offset %d is %s %s", p.committed, cluster.Count(p.committed-p.end), whyAhead)
+	}).steadily("the committed offset is " + whyAhead)
 	ruleNoLag = newRule(cluster.StatusOK, fixedReason("no lag"))
 
 	ruleInvisible = newRule(cluster.StatusUnknown, func(w *window, _ time.Duration) string {
@@ -356,19 +376,13 @@ var (
 	})
 	ruleTooFewPoints = newRule(cluster.StatusUnknown, func(w *window, now time.Duration) string {
 		return fmt.Sprintf("lag of %s, observed for only %s", messages(w.last().lag()), cluster.Duration(w.duration(now)))
-	})
+	}).steadily("evenkeel has not observed it for long enough")
 	ruleBlocked = newRule(cluster.StatusBlocked, func(w *window, _ time.Duration) string {
 		return fmt.Sprintf("an open transaction is blocking %s starting at offset %d", messages(w.last().end-w.lastStable.Int()), w.lastStable.Int())
-	})
-	ruleUnknownMembers = newRule(cluster.StatusUnknown, func(w *window, now time.Duration) string {
-		return fmt.Sprintf("no new commits for %s, and the group members are unknown", w.sinceCommit(now))
-	})
-	ruleStopped = newRule(cluster.StatusStopped, func(w *window, now time.Duration) string {
-		return "no member is consuming it, and there have been no new commits for " + w.sinceCommit(now)
-	})
-	ruleStalled = newRule(cluster.StatusStalled, func(w *window, now time.Duration) string {
-		return "no new commits for " + w.sinceCommit(now)
-	})
+	}).steadily("an open transaction is blocking the messages")
+	ruleUnknownMembers = newStuckRule(cluster.StatusUnknown, "no new commits %s, and the group members are unknown")
+	ruleStopped        = newStuckRule(cluster.StatusStopped, "no member is consuming it, and there have been no new commits %s")
+	ruleStalled        = newStuckRule(cluster.StatusStalled, "no new commits %s")
 	// A partition that is waiting for its turn may also be stuck, so the reason of a slow group names it.
 	ruleAwaitsTurn = outranking(newRule(cluster.StatusSlow, fixedReason("no new commits, but its consumer has been working through a backlog in other partitions")))
 
@@ -378,10 +392,10 @@ var (
 
 	ruleRewound = newRule(cluster.StatusRewound, func(w *window, _ time.Duration) string {
 		return fmt.Sprintf("the committed offset moved back to %d, and the lag is %s", w.last().committed, messages(w.last().lag()))
-	})
+	}).steadily("the committed offset moved back")
 	ruleKeepsUp    = newRule(cluster.StatusOK, fixedReason("the group is keeping up with the producers"))
-	ruleSlow       = newRule(cluster.StatusSlow, describeLags)
+	ruleSlow       = newRule(cluster.StatusSlow, describeLags).steadily("the lag is not decreasing")
 	ruleBehind     = newRule(cluster.StatusSlow, fixedReason("the last commits came later than the objective allows"))
 	ruleOvertaken  = newRule(cluster.StatusSlow, fixedReason("retention is deleting messages before the group reaches them"))
-	ruleCatchingUp = newRule(cluster.StatusCatchingUp, describeLags)
+	ruleCatchingUp = newRule(cluster.StatusCatchingUp, describeLags).steadily("the lag is decreasing")
 )

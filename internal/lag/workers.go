@@ -40,6 +40,7 @@ func (w *workers) observe(g *group) cluster.GroupVerdict {
 	isComplete := g.now.Sub(w.WorkersAt).Abs() < g.windowLength()
 	if isComplete && isLoop {
 		reason := "it has spent " + cluster.Duration(w.WorkerLoop.Rebalancing) + " rebalancing or waiting for crashed workers"
+		g.SteadyReason = "it has spent several minutes rebalancing or waiting for crashed workers"
 		return cluster.GroupVerdict{Status: cluster.StatusStalled, Reason: reason}
 	}
 	if isComplete {

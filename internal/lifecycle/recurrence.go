@@ -110,33 +110,41 @@ func (p *Finding) markRecurring(recurring []*episode, isAbsent bool, now time.Ti
 
 // describe renders the texts of a recurring problem from those of single occurrences.
 func (e *episode) describe(p *cluster.Problem, found presence, now time.Time) {
-	// The title names what recurs, which a milder form must not hide.
-	subject := p
-	atTheMoment := ""
-	if found == milder {
-		subject = e.Problem
-		atTheMoment = "at the moment: " + p.Text
-	}
-	mark := "recurring, but not at the moment"
-	if found == present {
-		mark = "recurring"
-	}
-	p.Text = fmt.Sprintf("%s (%s)", subject.Text, mark)
-	p.Reason = cluster.JoinReasons(e.frequency(now), atTheMoment, p.Reason)
-	p.Effects = subject.Effects
-}
-
-func (e *episode) frequency(now time.Time) string {
 	all := e.Earlier
 	for _, o := range e.Occurrences {
 		all.add(o)
 	}
-	text := fmt.Sprintf("it occurred %s in the last %s, for about %s in total",
+	frequency := fmt.Sprintf("it occurred %s in the last %s, for about %s in total",
 		cluster.Plural(all.Count, "time", "times"), cluster.Duration(now.Sub(all.Since)), cluster.Duration(all.Total))
-	if !e.Seen.Equal(now) {
-		text += ", most recently at " + cluster.InUTC(e.Seen)
+	figures := []cluster.Figure{cluster.CountFigure("Occurrences", all.Count)}
+	if e.Seen.Equal(now) {
+		p.Figures = append(figures, p.Figures...)
+	} else {
+		frequency += ", most recently at " + cluster.InUTC(e.Seen)
+		p.Figures = append(figures, cluster.TimeFigure("Time since it last occurred", now.Sub(e.Seen)))
 	}
-	return text
+	// The title names what recurs, which a milder form must not hide.
+	subject := *p
+	if found == milder {
+		subject = *e.Problem
+	}
+	steadyFrequency := "it has kept occurring since " + cluster.InUTC(all.Since)
+	p.Steady.Text, p.Steady.Reason = found.texts(cluster.WithSteadyTexts(subject), cluster.WithSteadyTexts(*p), steadyFrequency)
+	p.Text, p.Reason = found.texts(subject, *p, frequency)
+	p.Effects = subject.Effects
+}
+
+// texts returns the text and the reason of a recurring problem from the subject that recurs and its current form.
+func (found presence) texts(subject, current cluster.Problem, frequency string) (text, reason string) {
+	mark := "recurring, but not at the moment"
+	if found == present {
+		mark = "recurring"
+	}
+	atTheMoment := ""
+	if found == milder {
+		atTheMoment = "at the moment: " + current.Text
+	}
+	return fmt.Sprintf("%s (%s)", subject.Text, mark), cluster.JoinReasons(frequency, atTheMoment, current.Reason)
 }
 
 // report returns the problems that have started or were resolved. A recurring problem starts and is resolved only once.

@@ -92,16 +92,27 @@ func (d *detector) explainCatchUps(p *finding, brokers, onCourse []int32) {
 	}
 	p.Advice = advice.Join(advice.Do("await catch-up", "%s A restart would not speed this up.", step), keepLeader)
 	d.explainThrottle(p)
-	var progress cluster.Names
+	var progress, steadyProgress cluster.Names
+	var gap int64
+	var end time.Time
 	for _, id := range brokers {
 		c := d.snapshot.History.CatchUps[id]
-		text := fmt.Sprintf("broker %d has %s of %s left to copy and should be in sync at about %s",
-			id, cluster.Size(c.Gap), cluster.Size(c.FirstGap), cluster.InUTC(c.Progressed.Add(copyTimeLeft(&c))))
-		if !slices.Contains(onCourse, id) {
-			text += ", but has been out of sync since " + cluster.InUTC(c.LastInSync)
+		inSync := c.Progressed.Add(copyTimeLeft(&c))
+		gap += c.Gap
+		if inSync.After(end) {
+			end = inSync
 		}
-		progress.Add(text)
+		text := fmt.Sprintf("broker %d has %s of %s left to copy and should be in sync at about %s",
+			id, cluster.Size(c.Gap), cluster.Size(c.FirstGap), cluster.InUTC(inSync))
+		late := ""
+		if !slices.Contains(onCourse, id) {
+			late = ", but has been out of sync since " + cluster.InUTC(c.LastInSync)
+		}
+		progress.Add(text + late)
+		steadyProgress.Add(fmt.Sprintf("broker %d is copying data%s", id, late))
 	}
+	p.Figures = []cluster.Figure{cluster.SizeFigure("Data left to copy", gap), cluster.TimeFigure("Estimated time until in sync", end.Sub(d.snapshot.Finished))}
+	p.Steady.Reason = cluster.JoinReasons(steadyProgress.String(), p.Reason)
 	p.Reason = cluster.JoinReasons(progress.String(), p.Reason)
 	p.also("", cluster.ClaimCatchingUp, brokers...)
 }

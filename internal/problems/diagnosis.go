@@ -25,6 +25,8 @@ type Diagnosis struct {
 	// ProblemURL and RunbookURL lead to the status page. They are empty if its address is unknown.
 	ProblemURL string
 	RunbookURL string
+	// Figures are empty if the last poll could not check the problem.
+	Figures []cluster.Figure
 }
 
 // DiagnosisNames are the annotations for the values of [Diagnosis.Values].
@@ -56,8 +58,20 @@ var SeeStatusPage = advice.Do("see status page", "See the status page, or run ev
 // Diagnose returns the diagnosis of each active alert. If several problems cause one alert, it is that of the most
 // important one that has begun with the alert. The address of the status page may be empty.
 func Diagnose(s *cluster.Snapshot, externalURL string) map[lifecycle.AlertKey]Diagnosis {
-	causes := map[lifecycle.AlertKey][]*cluster.Problem{}
+	return diagnoseAlerts(slices.Concat(s.Problems, s.RiskFindings()), s.Cluster, externalURL)
+}
+
+// DiagnoseSteadily is like [Diagnose], but uses the [cluster.SteadyTexts].
+func DiagnoseSteadily(s *cluster.Snapshot, externalURL string) map[lifecycle.AlertKey]Diagnosis {
 	all := slices.Concat(s.Problems, s.RiskFindings())
+	for i := range all {
+		all[i] = cluster.WithSteadyTexts(all[i])
+	}
+	return diagnoseAlerts(all, s.Cluster, externalURL)
+}
+
+func diagnoseAlerts(all []cluster.Problem, clusterName, externalURL string) map[lifecycle.AlertKey]Diagnosis {
+	causes := map[lifecycle.AlertKey][]*cluster.Problem{}
 	for i := range all {
 		for _, a := range all[i].ActiveAlerts() {
 			key := lifecycle.AlertKey{Name: a.Name, Subject: a.Subject}
@@ -73,16 +87,16 @@ func Diagnose(s *cluster.Snapshot, externalURL string) map[lifecycle.AlertKey]Di
 		if more := len(problems) - 1; more > 0 {
 			d.Problem += " (and " + cluster.Plural(more, "more problem", "more problems") + ")"
 		}
-		d.addLinks(externalURL, s.Cluster, OwnAlert(states[key]), first.Key)
+		d.addLinks(externalURL, clusterName, OwnAlert(states[key]), first.Key)
 		diagnoses[key] = d
 	}
 	return diagnoses
 }
 
-// DiagnoseRow returns the diagnosis of a problem for a row in a table. A narrow cell cuts off the end of a text, so
-// FirstStep begins with the warnings.
+// DiagnoseRow returns the steady diagnosis of a problem for a row in a table. A narrow cell cuts off the end of a text,
+// so FirstStep begins with the warnings.
 func DiagnoseRow(s *cluster.Snapshot, p *cluster.Problem, externalURL string) Diagnosis {
-	d := diagnose(p)
+	d := diagnose(new(cluster.WithSteadyTexts(*p)))
 	first := firstStep(p)
 	d.FirstStep = append(advice.Advice{Warnings: first.Warnings}.Flat(), advice.Advice{Steps: first.Steps}.Flat()...).String()
 	if a := p.ExpectedAlert; a != nil {
@@ -130,7 +144,9 @@ func withLaterFirst(p cluster.Problem, later *cluster.LaterFailure) *cluster.Pro
 func diagnose(p *cluster.Problem) Diagnosis {
 	d := Diagnosis{Problem: p.Text, Reason: p.Reason, Action: p.Advice.Flat().String(), Brief: cluster.BriefAdvice(p)}
 	d.FirstStep = firstStep(p).Flat().String()
-	if !p.Observed {
+	if p.Observed {
+		d.Figures = p.Figures
+	} else {
 		d.Problem += " (could not be verified in the last poll)"
 	}
 	var effects []string

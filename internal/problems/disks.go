@@ -73,12 +73,13 @@ func (d *detector) checkSpace(b *cluster.Broker, disk *cluster.Disk) {
 	p := finding{ObjectiveSeverity: "warning", Problem: cluster.Problem{
 		Key:     key,
 		Text:    b.Name() + " has a disk that is nearly full",
-		Reason:  spaceOf(disk),
+		Figures: []cluster.Figure{cluster.SizeFigure("Free space", disk.Usable)},
 		Effects: []cluster.Effect{{Text: "when the disk is full, the broker will shut down or take the log directory offline"}},
 		Advice:  advice.Join(keepSegments, d.howToFree(b.ID, disk)),
 	}}
+	p.Reason, p.Steady.Reason = spaceOf(disk)
 	if left > 0 && left < diskResolvedTime {
-		p.Text = fmt.Sprintf("%s has a disk that will be full at %s", b.Name(), cluster.InUTC(disk.Full))
+		p.forecast(b.Name()+" has a disk that will be full", "at "+cluster.InUTC(disk.Full), "Time until the disk is full", left)
 	}
 	if left < diskCriticalTime || percent(disk.Usable) < min(threshold, diskCriticalPercent) {
 		p.ObjectiveSeverity = "critical"
@@ -139,15 +140,17 @@ func (d *detector) lacksSpace(b *cluster.Broker) bool {
 	})
 }
 
-// spaceOf says how much is left on a disk, and what fills it.
-func spaceOf(disk *cluster.Disk) string {
-	text := fmt.Sprintf("%s of %s is free for %s", cluster.Size(disk.Usable), cluster.Size(disk.Total), strings.Join(disk.Paths, ", "))
+// spaceOf says how much is left on a disk, and what fills it. The steady text only names the greatest cause.
+func spaceOf(disk *cluster.Disk) (text, steady string) {
+	paths := strings.Join(disk.Paths, ", ")
+	text = fmt.Sprintf("%s of %s is free for %s", cluster.Size(disk.Usable), cluster.Size(disk.Total), paths)
+	steady = fmt.Sprintf("the %s disk for %s", cluster.Size(disk.Total), paths)
 	var parts []string
 	for _, g := range disk.Growing[:min(len(disk.Growing), cluster.MaxNames)] {
 		parts = append(parts, fmt.Sprintf("%s: %s per hour", contentName(g.Topic), cluster.Size(int64(g.Rate*3600))))
 	}
 	if len(parts) > 0 {
-		return text + "; the disk is filling up with " + strings.Join(parts, ", ")
+		return text + "; the disk is filling up with " + strings.Join(parts, ", "), steady + " is filling up fastest with " + contentName(disk.Growing[0].Topic)
 	}
 	sizes := map[string]int64{cluster.OtherFiles: disk.OtherFiles()}
 	for topic, logs := range disk.Logs {
@@ -159,7 +162,7 @@ func spaceOf(disk *cluster.Disk) string {
 	for _, name := range names[:min(len(names), cluster.MaxNames)] {
 		parts = append(parts, contentName(name)+": "+cluster.Size(sizes[name]))
 	}
-	return text + "; the disk holds " + strings.Join(parts, ", ")
+	return text + "; the disk holds " + strings.Join(parts, ", "), "the largest share of " + steady + " is taken by " + contentName(names[0])
 }
 
 func contentName(topic string) string {
@@ -211,11 +214,11 @@ func (d *detector) howToShorten(t *cluster.Topic, seconds float64) advice.Advice
 	retention := t.Settings.OnDisk()
 	stored := time.Duration(min(seconds, cmp.Or(retention.Time, cluster.Forever).Seconds())) * time.Second
 	half := (stored / 2).Truncate(time.Minute)
-	if half >= 2*time.Hour {
-		half = half.Truncate(time.Hour)
-	}
-	if half >= 48*time.Hour {
-		half = half.Truncate(24 * time.Hour)
+	// A round time keeps the advice the same from poll to poll.
+	for _, unit := range []time.Duration{5 * time.Minute, 15 * time.Minute, time.Hour, 24 * time.Hour} {
+		if half >= 2*unit {
+			half = half.Truncate(unit)
+		}
 	}
 	if half == 0 {
 		return advice.Do("stop producers", "Until more space is available, stop producing to topic %s.", t.Name)

@@ -1,6 +1,7 @@
 package problems
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -77,20 +78,23 @@ func adviceFor(status cluster.GroupStatus, symptom cluster.GroupSymptom) advice.
 // cause is why a group does not read its messages in time, and what to do.
 type cause struct {
 	reason string
-	claims []cluster.ClaimID
-	advice advice.Advice
+	// steadyReason is the reason for [cluster.SteadyTexts].
+	steadyReason string
+	claims       []cluster.ClaimID
+	advice       advice.Advice
 }
 
-// after returns the cause with another claim in front.
-func (c cause) after(reason string, id cluster.ClaimID) cause {
+// after returns the cause with another reason and its claims in front.
+func (c cause) after(reason string, ids ...cluster.ClaimID) cause {
 	c.reason = cluster.JoinReasons(reason, c.reason)
-	c.claims = append([]cluster.ClaimID{id}, c.claims...)
+	c.steadyReason = cluster.JoinReasons(reason, c.steadyReason)
+	c.claims = append(slices.Clone(ids), c.claims...)
 	return c
 }
 
 // verdictCause returns the known verdict of a group with some advice. An earlier verdict claims nothing about now.
 func verdictCause(g *cluster.Group, a advice.Advice) cause {
-	c := cause{reason: knownVerdict(g).Reason, advice: a}
+	c := cause{reason: knownVerdict(g).Reason, steadyReason: steadyVerdictReason(g), advice: a}
 	status := g.Verdict.Status
 	if status == cluster.StatusUnknown {
 		return c
@@ -139,9 +143,7 @@ func generalCause(s *cluster.Snapshot, g *cluster.Group) cause {
 	case len(g.UnreadTopics) > 0 && mayHaveStopped(status):
 		return unreadCause(s, g)
 	case g.KeepsRebalancing && g.Members == cluster.UnknownMembers && status != cluster.StatusBlocked:
-		c := verdictCause(g, checkPolling)
-		c.reason = cluster.JoinReasons("it kept rebalancing until its members could no longer be read", c.reason)
-		return c
+		return verdictCause(g, checkPolling).after("it kept rebalancing until its members could no longer be read")
 	case g.Symptom == cluster.CrashLoop && status != cluster.StatusBlocked:
 		return verdictCause(g, checkCrashes).after("its members leave soon after they join, which looks like a crash loop", cluster.ClaimOf(cluster.CrashLoop))
 	case g.KeepsRebalancing && status != cluster.StatusBlocked:
@@ -206,6 +208,19 @@ func knownVerdict(g *cluster.Group) cluster.GroupVerdict {
 	}
 }
 
+// steadyVerdictReason returns the reason of knownVerdict without figures that change or have become outdated.
+func steadyVerdictReason(g *cluster.Group) string {
+	known := knownVerdict(g)
+	switch {
+	case known == g.Verdict:
+		return cmp.Or(g.SteadyReason, known.Reason)
+	case g.LastCause.Status != "":
+		return fmt.Sprintf("its last known status was %s (at %s)", known.Status, cluster.InUTC(g.LastCauseAt))
+	default:
+		return known.Reason
+	}
+}
+
 // causeWithoutMembers returns the cause for a group that has no members.
 func causeWithoutMembers(s *cluster.Snapshot, g *cluster.Group, status cluster.GroupStatus) cause {
 	switch {
@@ -261,13 +276,24 @@ func deleteOffsets(s *cluster.Snapshot, g *cluster.Group, topic string) advice.C
 	return cluster.Tools(s).Kafka(tool, "--delete-offsets", "--group", g.Name, option, advice.TopicName(topic))
 }
 
-// describeWait returns how long the oldest unread message has waited, and how long is usual.
-func describeWait(g *cluster.Group) string {
-	text := "the oldest unread message has been waiting "
+// addWait adds how long the oldest unread message has waited, and how long is usual.
+func (p *finding) addWait(g *cluster.Group) {
+	waited := cluster.Duration(g.Waited.Duration())
+	figure := cluster.TimeFigure("Age of the oldest unread message", g.Waited.Duration()+g.RetryDelay)
 	if g.MayHaveWaitedLonger {
-		text += "at least "
+		waited = "at least " + waited
+		figure.Name += atLeast
 	}
-	text += cluster.Duration(g.Waited.Duration())
+	comparison := "over "
+	if g.Waited.Duration() <= g.MaxLag {
+		comparison = "up to "
+	}
+	p.Effects = append(p.Effects, cluster.Effect{Text: describeWait(g, waited), Steady: describeWait(g, comparison+cluster.Duration(g.MaxLag))})
+	p.Figures = append(p.Figures, figure)
+}
+
+func describeWait(g *cluster.Group, waited string) string {
+	text := "the oldest unread message has been waiting " + waited
 	if g.RetryDelay > 0 {
 		text += " beyond its retry delay of " + cluster.Duration(g.RetryDelay)
 	}

@@ -74,7 +74,7 @@ func (d *detector) relate(groups []stoppedGroup) {
 	outage := &cluster.SharedOutage{Reason: "they were last seen working at about " + cluster.InUTC(groups[0].at) + shared}
 	for _, g := range groups {
 		p := g.problem
-		p.Reason = fmt.Sprintf("%s other groups stopped at the same time%s; %s", cluster.Count(len(groups)-1), shared, p.Reason)
+		p.surroundReason(fmt.Sprintf("%s other groups stopped at the same time%s", cluster.Count(len(groups)-1), shared), "")
 		// A loss of messages is more urgent, and has its own advice.
 		if p.State == stateStuck || p.State == stateLate {
 			p.Outage = outage
@@ -157,6 +157,7 @@ func Fold(all []cluster.Problem) (folded []cluster.Problem) {
 			p.Subject = ""
 			p.Text = cluster.Count(n) + " consumer groups stopped together"
 			p.Reason = p.Outage.Reason
+			p.Steady = cluster.SteadyTexts{}
 			p.ExpectedAlert = firstAlerts[p.Outage]
 			p.Effects = []cluster.Effect{cluster.Listed(cluster.AffectedGroups, listed.Effect("messages are waiting for each of these groups"))}
 			cluster.SetAdvice(p, advice.Join(findCommonCause, advice.Do("check consumers", "Check that the consumers are running, and look for errors in their logs.")))

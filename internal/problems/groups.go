@@ -41,12 +41,7 @@ func (d *detector) checkGroups() {
 		}
 		if p, ok := d.groupProblem(g); ok {
 			if lag, isComplete := waitingMessages(g, d.metadata); lag > 0 {
-				text := cluster.Plural(int(lag), "message is waiting", "messages are waiting")
-				if !isComplete {
-					text = "at least " + text
-				}
-				p.Effects = append(p.Effects, cluster.Effect{Text: text})
-				p.Size = int(lag)
+				p.addWaitingMessages(lag, isComplete)
 			}
 			d.addFinding(p)
 		}
@@ -56,6 +51,22 @@ func (d *detector) checkGroups() {
 			d.addFinding(expiredGroupProblem(g))
 		}
 	}
+}
+
+// addWaitingMessages adds the lag of a group. Its steady text only has the order of magnitude.
+func (p *finding) addWaitingMessages(lag int64, isComplete bool) {
+	e := cluster.Effect{Text: cluster.Plural(int(lag), "message is waiting", "messages are waiting"), Steady: "messages are waiting"}
+	for least := int64(1000); least <= lag && least < 1e18; least *= 10 {
+		e.Steady = "at least " + cluster.Count(least) + " messages are waiting"
+	}
+	figure := cluster.CountFigure("Messages waiting", lag)
+	if !isComplete {
+		e.Text = "at least " + e.Text
+		figure.Name += atLeast
+	}
+	p.Effects = append(p.Effects, e)
+	p.Figures = append(p.Figures, figure)
+	p.Size = int(lag)
 }
 
 func (d *detector) seesGroup(p *cluster.Problem) bool {
@@ -142,7 +153,6 @@ func (d *detector) groupProblem(g *cluster.Group) (p finding, found bool) {
 	p = finding{ObjectiveSeverity: "warning", Problem: cluster.Problem{Key: cluster.GroupKey(g.Name), Since: g.LateSince}}
 	c := groupCause(s, g)
 	action := c.advice
-	p.Reason = c.reason
 	for _, id := range c.claims {
 		p.Claims = append(p.Claims, cluster.Claim{ID: id})
 	}
@@ -162,7 +172,7 @@ func (d *detector) groupProblem(g *cluster.Group) (p finding, found bool) {
 		p.Lasts = cluster.DataLossPeriod
 		p.Count = new(countLost(g))
 		p.Text = fmt.Sprintf("Consumer group %s lost messages", name)
-		p.Reason = cluster.JoinReasons("the retention policy deleted the messages before the group consumed them", p.Reason)
+		c = c.after("the retention policy deleted the messages before the group consumed them")
 		p.also("", cluster.ClaimRetention)
 		p.Advice.Add(d.keepMessages(lostTopics(g)...), advice.DataLoss("offset reset", "Before you start or restart the consumers, set auto.offset.reset=earliest. "+
 			"Otherwise, they will skip the remaining messages as well as the deleted ones."))
@@ -170,15 +180,16 @@ func (d *detector) groupProblem(g *cluster.Group) (p finding, found bool) {
 		p.State = stateLosing
 		p.Alert = alert.WillLoseMessages.Name
 		p.Since = time.Time{}
-		p.Text = fmt.Sprintf("Consumer group %s will lose its offsets %s", name, cluster.In(g.NextLoss.Sub(s.Finished)))
-		p.Reason = "Kafka deletes the offsets of inactive groups; " + p.Reason
+		left := g.NextLoss.Sub(s.Finished)
+		p.forecast("Consumer group "+name+" will lose its offsets", cluster.In(left), "Time until the offsets are deleted", left)
+		c = c.after("Kafka deletes the offsets of inactive groups")
 	case lossIsNear:
 		p.State = stateLosing
 		p.Alert = alert.WillLoseMessages.Name
 		p.Since = time.Time{}
 		when, why := d.describeLoss(g)
-		p.Text = fmt.Sprintf("Consumer group %s will lose messages of topic %s %s", name, g.NextLossTopic, when)
-		p.Reason = cluster.JoinReasons(why, p.Reason)
+		p.forecast("Consumer group "+name+" will lose messages of topic "+g.NextLossTopic, when, "Time until messages are lost", g.NextLoss.Sub(s.Finished))
+		c = c.after(why)
 		p.Advice = d.keepMessages(g.NextLossTopic)
 	case g.Verdict.Status == cluster.StatusMembersMissing:
 		p.Alert = alert.MembersMissing.Name
@@ -200,7 +211,7 @@ func (d *detector) groupProblem(g *cluster.Group) (p finding, found bool) {
 		}
 		action.Add(advice.Or(objectiveAdvice(g)))
 		if g.Waited.Known() {
-			p.Effects = []cluster.Effect{{Text: describeWait(g)}}
+			p.addWait(g)
 		}
 	case g.Stuck() && g.UsualWait == 0:
 		p.State = stateStuck
@@ -213,6 +224,8 @@ func (d *detector) groupProblem(g *cluster.Group) (p finding, found bool) {
 	default:
 		return finding{}, false
 	}
+	p.Reason = c.reason
+	p.Steady.Reason = c.steadyReason
 	// A longer objective would not save the messages.
 	if p.State == stateLosing || p.State == stateLost {
 		action = advice.Without(action, idAllowBatches)

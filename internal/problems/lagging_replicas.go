@@ -207,8 +207,8 @@ func (d *detector) mentionElection(p *finding) {
 	began := cmp.Or(p.Since, d.snapshot.Finished)
 	for _, id := range p.Brokers {
 		if at := d.snapshot.Elected[id]; began.Sub(at) < cluster.CatchUpPeriod {
-			p.Reason += fmt.Sprintf("; at %s, evenkeel moved partition leadership to broker %d, "+
-				"and it will not move more leaders to that broker for now", cluster.InUTC(at), id)
+			p.surroundReason("", fmt.Sprintf("at %s, evenkeel moved partition leadership to broker %d, "+
+				"and it will not move more leaders to that broker for now", cluster.InUTC(at), id))
 		}
 	}
 }

@@ -130,6 +130,7 @@ func (d *detector) attributeToOutages() {
 func (o outage) explain(p *finding, g *cluster.Group, cause *finding) {
 	p.State = stateInOutage
 	p.Reason = o.reason()
+	p.Steady.Reason = ""
 	p.Claims = nil
 	p.Advice = advice.Do("end outage", "Resolve %s first: %s. Then check that the group catches up.", o.alert.Name, cause.Text)
 	if !g.Strict {

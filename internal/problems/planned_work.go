@@ -120,11 +120,12 @@ func countFlapping(s *cluster.Snapshot, broker int32, events []time.Time, grace 
 // addFlapping adds a problem that does not alert if maintenance explains it. It is still shown, because it still blocks
 // elections and restarts.
 func (d *detector) addFlapping(p cluster.Problem, a *alert.Alert, f flapping) {
+	found := finding{Problem: p}
 	if !d.isBuiltIn && !d.exceeds(a, float64(f.all-f.announced)) {
-		p.Severity = cluster.SeverityInfo
-		p.Reason = cluster.JoinReasons(p.Reason, "this does not alert because of announced maintenance, but it counts for elections and restart checks")
+		found.Severity = cluster.SeverityInfo
+		found.surroundReason("", "this does not alert because of announced maintenance, but it counts for elections and restart checks")
 	}
-	d.add(p)
+	d.addFinding(found)
 }
 
 func (d *detector) countAnnouncedDown() (n int) {
@@ -210,7 +211,7 @@ func (d *detector) expect(p *finding, a *cluster.Announcement) {
 		return
 	}
 	p.Conditions = slices.DeleteFunc(p.Conditions, d.accompaniesRestarts)
-	p.Reason = cluster.JoinReasons(cluster.DescribeAnnouncement(a), p.Reason)
+	p.surroundReason(cluster.DescribeAnnouncement(a), "")
 	// Whoever does the work decides when the node is started.
 	if len(p.Conditions) == 0 {
 		p.Advice = advice.Advice{}
@@ -237,7 +238,7 @@ func (d *detector) markOverdue(p *finding, a *cluster.Announcement) {
 	p.Text += ", and the maintenance is overdue"
 	overdue := fmt.Sprintf("the maintenance of %s should have ended at %s%s",
 		cluster.NameNodes(d.snapshot, []string{a.Node}), cluster.InUTC(a.Until), cluster.ByAndReason(a))
-	p.Reason = cluster.JoinReasons(overdue, p.Reason)
+	p.surroundReason(overdue, "")
 	ask := advice.Do("ask about maintenance", "Ask whether the work is still going on. If it is, extend the maintenance, and skip the other steps.")
 	extend := advice.Shell("evenkeel", "maintenance", a.Node, "--cluster="+d.snapshot.Cluster, "--for=1h")
 	p.Advice = advice.Join(ask.Run(extend), advice.Or(p.Advice))

@@ -65,10 +65,12 @@ func (d *detector) checkSlowWrites() {
 		return
 	}
 	p := cluster.Problem{
-		Text:   fmt.Sprintf("Writes through %s take %g s", cluster.BrokerNames(leaders).Brokers(), math.Round(100*slowest.Seconds())/100),
-		SeenAt: leaders,
-		Reason: "either the leaders or their followers are slow",
-		Advice: advice.Do("check slow leaders", "Check %s and the followers for slow disks, high load and network problems.", cluster.BrokerNames(leaders).Brokers()),
+		Text:    fmt.Sprintf("Writes through %s take %g s", cluster.BrokerNames(leaders).Brokers(), math.Round(100*slowest.Seconds())/100),
+		Steady:  cluster.SteadyTexts{Text: "Writes through " + cluster.BrokerNames(leaders).Brokers() + " are slow"},
+		Figures: []cluster.Figure{cluster.TimeFigure("Slowest write", slowest)},
+		SeenAt:  leaders,
+		Reason:  "either the leaders or their followers are slow",
+		Advice:  advice.Do("check slow leaders", "Check %s and the followers for slow disks, high load and network problems.", cluster.BrokerNames(leaders).Brokers()),
 	}
 	if suspect, ok := d.delaysAll(leaders); ok {
 		p.Brokers = []int32{suspect}

@@ -69,8 +69,10 @@ func (d *detector) checkRegistrations(b *cluster.Broker) {
 	s := d.snapshot
 	if f := countFlapping(s, b.ID, s.History.Registrations[b.ID], 0); d.exceeds(alert.BrokerFlapping, float64(f.all)) {
 		p := cluster.Problem{
-			Key:  cluster.KindRegistrations.OfBroker(b.ID),
-			Text: fmt.Sprintf("%s registered %d times within an hour", b.Name(), f.all),
+			Key:     cluster.KindRegistrations.OfBroker(b.ID),
+			Text:    fmt.Sprintf("%s registered %d times within an hour", b.Name(), f.all),
+			Steady:  cluster.SteadyTexts{Text: b.Name() + " keeps registering again"},
+			Figures: []cluster.Figure{cluster.CountFigure("Registrations within an hour", f.all)},
 			Advice: advice.Join(advice.Do("check restarts", "Check whether broker %d keeps restarting, and search its log (server.log) for session timeouts.", b.ID),
 				advice.DataLoss("empty disk", "Do NOT wipe the broker's disk, which may hold the only copy of a partition.")),
 		}
@@ -87,12 +89,16 @@ func (d *detector) checkISRs(b *cluster.Broker) {
 		return
 	}
 	p := cluster.Problem{
-		Key:    cluster.KindISR.OfBroker(b.ID),
-		Text:   fmt.Sprintf("%s fell behind or lost its followers %d times within half an hour", b.Name(), f.all),
-		Advice: advice.Do("check unstable broker", "Check broker %d for slow disks, network problems, long GC pauses and high load.", b.ID),
+		Key:     cluster.KindISR.OfBroker(b.ID),
+		Text:    fmt.Sprintf("%s fell behind or lost its followers %d times within half an hour", b.Name(), f.all),
+		Steady:  cluster.SteadyTexts{Text: b.Name() + " keeps falling behind or losing its followers"},
+		Figures: []cluster.Figure{cluster.CountFigure("Interruptions within half an hour", f.all)},
+		Advice:  advice.Do("check unstable broker", "Check broker %d for slow disks, network problems, long GC pauses and high load.", b.ID),
 	}
 	if !isFlapping {
 		p.Text = b.Name() + " has been holding up replication for several minutes, although no ISR has shrunk"
+		p.Steady.Text = ""
+		p.Figures = nil
 	}
 	links := flappingLinks(s, b.ID)
 	if len(links) > 0 {
@@ -156,6 +162,8 @@ func (d *detector) checkSlowBroker(b *cluster.Broker) {
 		Text: b.Name() + " is responding slowly",
 		Reason: fmt.Sprintf("it was slow in %s polls; its last slow response took %s ms, compared with %s ms for the other brokers",
 			cluster.Count(r.Slow), cluster.Count(int(r.Took.Milliseconds())), cluster.Count(max(int(r.Peers.Milliseconds()), 1))),
+		Steady:  cluster.SteadyTexts{Reason: "it was much slower than the other brokers in several polls"},
+		Figures: []cluster.Figure{cluster.TimeFigure("Last slow response", r.Took), cluster.TimeFigure("Response of the other brokers", r.Peers)},
 		Claims:  []cluster.Claim{{ID: cluster.ClaimSlow}},
 		Effects: []cluster.Effect{{Text: "requests to this broker are delayed, as are acks=all writes to partitions for which it is a follower"}},
 		Advice:  advice.Do("check slow broker", "Check the CPU, garbage collection, disks and request queue of broker %d. Also check the network for packet loss.", b.ID),
@@ -245,6 +253,8 @@ func (d *detector) checkTerms() {
 			Text: "The active controller keeps changing",
 			Reason: fmt.Sprintf("there were at least %s in the last %s, won by %s", cluster.Plural(len(terms)-1, "election", "elections"),
 				cluster.Duration(d.snapshot.Finished.Sub(terms[1].Start)), leaders.Of("node")),
+			Steady:  cluster.SteadyTexts{Reason: "the elections were won by " + leaders.Of("node")},
+			Figures: []cluster.Figure{cluster.CountFigure("Recent elections"+atLeast, len(terms)-1)},
 			Claims:  []cluster.Claim{{ID: cluster.ClaimElections}},
 			Effects: []cluster.Effect{{Text: "during each election, partitions cannot get new leaders and topics cannot be changed"}},
 			Advice: advice.Join(advice.Do("check elections", "Check the logs of these nodes for the cause of the elections, such as long GC pauses, a slow disk or packet loss."),

@@ -78,8 +78,10 @@ func (d *detector) checkUnexpectedMessages() {
 		}
 		d.addFinding(finding{ObjectiveSeverity: t.Severity, Problem: cluster.Problem{
 			Key: cluster.ProblemKey{Subject: name}, Since: t.UnexpectedSince,
-			Text:   fmt.Sprintf("Topic %s received %s", name, cluster.Plural(int(t.Unexpected), "unexpected message", "unexpected messages")),
-			Reason: fmt.Sprintf("evenkeel is configured to expect no messages on this topic, but messages started arriving at %s", cluster.InUTC(t.UnexpectedSince)),
+			Text:    fmt.Sprintf("Topic %s received %s", name, cluster.Plural(int(t.Unexpected), "unexpected message", "unexpected messages")),
+			Steady:  cluster.SteadyTexts{Text: "Topic " + name + " received unexpected messages"},
+			Figures: []cluster.Figure{cluster.CountFigure("Unexpected messages", t.Unexpected)},
+			Reason:  fmt.Sprintf("evenkeel is configured to expect no messages on this topic, but messages started arriving at %s", cluster.InUTC(t.UnexpectedSince)),
 			Advice: advice.Do("inspect messages", "Inspect the latest messages in the topic. Dead-letter messages usually include the error in their headers. "+
 				"This problem resolves an hour after the last message arrives."),
 		}})

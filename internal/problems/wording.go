@@ -5,11 +5,30 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"time"
 
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/security"
 )
+
+// atLeast ends the name of a figure that is a lower bound.
+const atLeast = " (at least)"
+
+// forecast sets the text to an event and when it is expected. The time that is left becomes a figure, and the steady
+// text only has a rough limit for it.
+func (p *finding) forecast(event, when, figure string, left time.Duration) {
+	const day = 24 * time.Hour
+	limit := left.Truncate(day) + day
+	for _, shorter := range []time.Duration{12 * time.Hour, 6 * time.Hour, 2 * time.Hour, 30 * time.Minute} {
+		if left < shorter {
+			limit = shorter
+		}
+	}
+	p.Text = event + " " + when
+	p.Steady.Text = event + " within " + cluster.Duration(limit)
+	p.Figures = append(p.Figures, cluster.TimeFigure(figure, left))
+}
 
 type explanation struct {
 	reason string
