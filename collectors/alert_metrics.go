@@ -2,7 +2,6 @@ package collectors
 
 import (
 	"maps"
-	"regexp"
 	"slices"
 	"time"
 
@@ -91,63 +90,30 @@ func writeOwners(w *metrics.Writer, owners map[string]string, isExposed func(nam
 	}
 }
 
-// heldDiagnosis is a diagnosis that stays as it is, because each change of a label is another series in Prometheus.
-type heldDiagnosis struct {
-	problems.Diagnosis
-	taken time.Time
-	// start is that of the alert. It moves back when the problem turns out to be recurring.
-	start time.Time
-}
-
-func (h heldDiagnosis) labelValues() []string {
-	d := forLabels(h.Diagnosis)
-	values := d.Values()
-	// A repeated notification has the same figures hours later.
-	d.Problem += h.taken.UTC().Format(" (as of 2006-01-02 15:04 UTC)")
-	return append(values, d.Explanation(), d.FirstStep)
-}
-
-// minHold is how long a diagnosis stays although the problem has changed.
-const minHold = 5 * time.Minute
-
 func writeDiagnoses(v *view, w *metrics.Writer) {
-	e := v.exposition
-	current := problems.Diagnose(v.Snapshot, e.cfg.ExternalURL)
-	all := make(map[lifecycle.AlertKey]heldDiagnosis, len(current))
+	limit := v.exposition.alertTexts
+	limit.expire(v.Finished)
 	for state, series := range v.activeAlerts {
 		key := lifecycle.AlertKey{Name: state.Name, Subject: state.Subject}
-		held, exists := e.diagnoses[key]
-		// The last poll before the alert fires is the one whose texts the first notification has.
-		lastPoll := state.Fires.Add(-e.cfg.Poll.Interval - e.cfg.Poll.Timeout)
-		isDue := held.taken.Before(lastPoll) && !v.Finished.Before(lastPoll)
-		hasChanged := v.Finished.Sub(held.taken).Abs() >= minHold && differsInWords(held.Diagnosis, current[key])
-		if !exists || isDue || hasChanged || isUnsafe(held.Brief, current[key].Brief) || state.Start.Before(held.start) {
-			held = heldDiagnosis{current[key], v.Finished, state.Start}
+		d := limit.choose(key, forLabels(v.diagnosis(key)), v.Finished)
+		w.Int(d.confirmed.Unix(), slices.Concat(series.labels, d.Values(), []string{d.Explanation(), d.FirstStep})...)
+	}
+}
+
+func writeFigures(v *view, w *metrics.Writer) {
+	for state, series := range v.activeAlerts {
+		for _, f := range v.diagnosis(lifecycle.AlertKey{Name: state.Name, Subject: state.Subject}).Figures {
+			w.Float(f.Value, slices.Concat(series.labels, []string{f.Name, f.Unit})...)
 		}
-		all[key] = held
-		w.Int(held.taken.Unix(), append(series.labels, held.labelValues()...)...)
 	}
-	e.diagnoses = all
 }
 
-// isUnsafe reports whether held advice lacks a current warning of data loss, or a part of the current backup.
-func isUnsafe(held, current advice.Advice) bool {
-	if current.Has(cluster.BackupID) && !slices.Equal(held.Steps, current.Steps) {
-		return true
+// diagnosis returns the current diagnosis of an active alert.
+func (v *view) diagnosis(key lifecycle.AlertKey) problems.Diagnosis {
+	if v.diagnoses == nil {
+		v.diagnoses = problems.DiagnoseSteadily(v.Snapshot, v.exposition.cfg.ExternalURL)
 	}
-	return slices.ContainsFunc(current.Warnings, func(w advice.Warning) bool { return w.IsDataLoss && !held.Has(w.ID) })
-}
-
-// quantity matches a number with the word after it, such as "59 s" and "1,200 messages". Its first group matches the
-// numbers that are names instead, as in "broker 2", "kafka2:9092" and "/brokers/2".
-var quantity = regexp.MustCompile(`(?i)((?:broker|controller)s? \d+(?:(?:, | and )\d+)*|[a-z/:=-]\d[\d.]*)|\d[\d.]*(?:,\d{3})*(?: \w+)?`)
-
-// differsInWords ignores the quantities that change with every poll. Any change of the advice counts.
-func differsInWords(a, b problems.Diagnosis) bool {
-	words := func(d problems.Diagnosis) string {
-		return quantity.ReplaceAllString(d.Problem+"\n"+d.Reason+"\n"+d.Effects, "$1")
-	}
-	return a.Action != b.Action || a.ProblemURL != b.ProblemURL || words(a) != words(b)
+	return v.diagnoses[key]
 }
 
 // forLabels replaces what must not be shortened to fit into a label: people paste commands, and follow links.

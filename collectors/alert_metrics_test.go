@@ -3,7 +3,6 @@ package collectors
 import (
 	"fmt"
 	"log/slog"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -11,68 +10,115 @@ import (
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
+	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/metrics"
 	"github.com/evenkeel/evenkeel/internal/problems"
 )
 
-// TestDiagnosisIsSteady has a group whose numbers change in every poll, and whose cause changes once.
-func TestDiagnosisIsSteady(t *testing.T) {
+const (
+	diagnosisMetric = "kafka_problem_diagnosis_timestamp_seconds"
+	figureMetric    = "kafka_problem_figure"
+)
+
+// alerting returns a problem with an alert.
+func alerting(reason string, steps ...advice.Advice) cluster.Problem {
+	p := lateGroup("a/b")
+	p.Reason = reason
+	p.Alerts = []cluster.AlertState{{Name: "KafkaConsumerGroupLagging", Subject: "a/b", Active: true}}
+	cluster.SetAdvice(&p, advice.Join(steps...))
+	return p
+}
+
+func startBroker(id int) advice.Advice { return advice.Do("start broker", "Start broker %d.", id) }
+
+// forBothTexts runs a test for the alerts and for the rows of the dashboards. Its poll returns the labels of a problem.
+func forBothTexts(t *testing.T, test func(t *testing.T, poll func(time.Duration, cluster.Problem) string)) {
+	t.Helper()
+	for _, metric := range []string{diagnosisMetric, rowMetric} {
+		t.Run(metric, func(t *testing.T) {
+			e := exposeAs(t, config.Shard{})
+			test(t, func(at time.Duration, p cluster.Problem) string {
+				// Each poll follows one without the problem, which must not reset the limit.
+				samplesOf(t, e, withProblems(at), metric)
+				sample := samplesOf(t, e, withProblems(at, p), metric)[0]
+				return sample[:strings.LastIndexByte(sample, ' ')]
+			})
+		})
+	}
+}
+
+func TestTextsFollowEachPoll(t *testing.T) {
+	forBothTexts(t, func(t *testing.T, poll func(time.Duration, cluster.Problem) string) {
+		// Texts that return are no new series, so they never reach the limit.
+		for i := range 5 * maxTexts {
+			culprit := fmt.Sprint("broker ", i%3, " is down")
+			clustertest.WantText(t, poll(time.Duration(i)*time.Second, alerting(culprit, startBroker(1))), culprit)
+		}
+		clustertest.WantText(t, poll(time.Minute, alerting("broker 9 is down", startBroker(1))), "broker 9 is down")
+	})
+}
+
+func TestTickingTextIsLimited(t *testing.T) {
+	for _, culprits := range []int{1, 3} {
+		forBothTexts(t, func(t *testing.T, poll func(time.Duration, cluster.Problem) string) {
+			series := map[string]bool{}
+			for i := range 120 {
+				broker := i % culprits
+				labels := poll(time.Duration(i)*30*time.Second, alerting(fmt.Sprintf("broker %d, poll %d", broker, i), startBroker(broker)))
+				clustertest.WantText(t, labels, fmt.Sprintf("broker %d, poll", broker), fmt.Sprint("Start broker ", broker))
+				series[labels] = true
+			}
+			// Each first step gets a new text every five minutes.
+			if more := len(series) - maxTexts; more < 9*culprits || more > 12*culprits {
+				t.Errorf("%d first steps have made %d series in an hour", culprits, len(series))
+			}
+
+			loss := advice.DataLoss("loss", "It deletes data.")
+			clustertest.WantText(t, poll(time.Hour, alerting("new", startBroker(0), loss)), "It deletes data")
+			other := alerting("another culprit", startBroker(0), loss)
+			other.Claims = []cluster.Claim{{ID: cluster.ClaimOutOfSync, Nodes: []int32{7}}}
+			clustertest.WantText(t, poll(time.Hour, other), "another culprit")
+			for i := range maxTexts {
+				reason := fmt.Sprint("much later ", i)
+				clustertest.WantText(t, poll(2*time.Hour, alerting(reason, startBroker(0))), reason)
+			}
+		})
+	}
+}
+
+func TestDiagnosisSaysHowCurrentItIs(t *testing.T) {
+	e := exposeAs(t, config.Shard{})
+	confirmed := func(at time.Duration, reason string) string {
+		fields := strings.Fields(samplesOf(t, e, withProblems(at, alerting(reason)), diagnosisMetric)[0])
+		return fields[len(fields)-1]
+	}
+	for i := range maxTexts {
+		confirmed(0, fmt.Sprint(i))
+	}
+	want := fmt.Sprint(withProblems(time.Minute).Finished.Unix())
+	clustertest.Equal(t, "same text", confirmed(time.Minute, fmt.Sprint(maxTexts-1)), want)
+	clustertest.Equal(t, "held text", confirmed(2*time.Minute, "other"), want)
+
+	samplesOf(t, e, withProblems(textPeriod), diagnosisMetric)
+	clustertest.Equal(t, "remembered subjects", len(e.alertTexts)+len(e.rowTexts), 0)
+}
+
+func TestFiguresAreValues(t *testing.T) {
 	cfg := testConfig(t)
-	cfg.Poll.Interval = 30 * time.Second
 	cfg.ExternalURL = "https://evenkeel.example.org/kafka/"
 	e := NewExposition(cfg, metrics.NewEncoder(), slog.New(slog.DiscardHandler))
-	var series []string
-	for at := time.Duration(0); at < 3*time.Hour; at += cfg.Poll.Interval {
-		s := clustertest.Unreadable(at, nil)
-		p := cluster.Problem{
-			Key: cluster.GroupKey("a/b"), Text: "late", Observed: true, Reason: "stalled for " + cluster.Duration(at),
-			Effects: []cluster.Effect{{Text: fmt.Sprint(at.Seconds(), " messages are waiting")}},
-			Alerts:  []cluster.AlertState{{Name: "KafkaConsumerGroupLagging", Subject: "a/b", Active: true, Fires: clustertest.T0.Add(10 * time.Minute)}},
-		}
-		if at >= time.Hour {
-			p.Reason = "no members"
-			cluster.SetAdvice(&p, advice.Join(
-				advice.Do("first", "Take care."),
-				advice.Do("long", "Do it.").Run(advice.Shell(strings.Repeat("long ", 300))),
-				advice.DataLoss("loss", "It deletes data."),
-			))
-		}
-		s.Problems = []cluster.Problem{p}
-		encoded, err := e.Encode(s, func(name string) bool { return name == "kafka_problem_diagnosis_timestamp_seconds" })
-		if err != nil || len(encoded.Samples) != 1 {
-			t.Fatalf("got %v, %v", encoded.Samples, err)
-		}
-		series = append(series, strings.Join(encoded.Samples[0].Labels, "|"))
-	}
-	series = slices.Compact(series)
-	want := []string{"stalled for 0 s", "stalled for 9 min", "no members|3600 messages are waiting|Take care.\nWarning: It deletes data.\nSee the status page"}
-	clustertest.WantText(t, series[len(series)-1], `late \(as of .* UTC\)\nWhy: no members\nEffect: 3600 messages are waiting\|Take care`)
-	const link = "|https://evenkeel.example.org/kafka/clusters/c/groups/a%2Fb|"
-	if !slices.EqualFunc(series, want, strings.Contains) || !strings.Contains(series[0], link) {
-		t.Errorf("got %q, want %q with %s", series, want, link)
-	}
-}
+	p := alerting("stalled for 19 min")
+	p.Steady = cluster.SteadyTexts{Text: "steady title", Reason: "stalled since 08:42"}
+	p.Effects = []cluster.Effect{{Text: "305 messages are waiting", Steady: "messages are waiting"}, {Text: "other effect"}}
+	p.Figures = []cluster.Figure{cluster.TimeFigure("Age", time.Minute), cluster.TimeFigure("Left", -time.Second)}
+	s := withProblems(0, p)
+	clustertest.WantText(t, samplesOf(t, e, s, diagnosisMetric)[0],
+		"steady title\nWhy: stalled since 08:42\nEffect: messages are waiting; other effect", "!19 min", "!305 messages", "/kafka/clusters/c/groups/a%2Fb")
+	clustertest.WantText(t, samplesOf(t, e, s, rowMetric)[0], "steady title.stalled since 08:42")
+	clustertest.WantText(t, strings.Join(samplesOf(t, e, s, figureMetric), "\n"), `^KafkaConsumerGroupLagging\|.*a/b.*\|Age\|seconds 60\n.*Left\|seconds 0$`)
 
-func TestDiffersInWords(t *testing.T) {
-	for texts, want := range map[[2]string]bool{
-		{"late for 59 s (3.5 GB)", "late for 2 min (900 MB)"}:  false,
-		{"1 message waits", "70 messages waits"}:               false,
-		{"Start broker 2 first", "Start broker 3 first"}:       true,
-		{"Brokers 1, 2 and 3 fail", "Brokers 1, 2 and 4 fail"}: true,
-		{"kafka2:9092", "kafka3:9092"}:                         true,
-		{"/clusters/c/brokers/2", "/clusters/c/brokers/3"}:     true,
-	} {
-		if got := differsInWords(problems.Diagnosis{Reason: texts[0]}, problems.Diagnosis{Reason: texts[1]}); got != want {
-			t.Errorf("%q: got %t", texts, got)
-		}
-	}
-}
-
-// A lag that passes a thousand must not start another series.
-func TestSeparatorsAreNoWords(t *testing.T) {
-	if differsInWords(problems.Diagnosis{Effects: "999 messages are waiting"}, problems.Diagnosis{Effects: "1,234,567 messages are waiting"}) {
-		t.Error("the diagnosis has changed")
-	}
+	p.Observed = false
+	clustertest.Equal(t, "figures of an unchecked problem", len(samplesOf(t, e, withProblems(0, p), figureMetric)), 0)
 }
 
 // TestLongWarnings has a failed disk whose warnings alone are too long for a label.
@@ -106,18 +152,11 @@ func TestDiagnosisGetsBackupAtOnce(t *testing.T) {
 		s.History.LastCopies = copies
 		s.Problems = []cluster.Problem{{Key: cluster.KeyBrokersDown, Alerts: []cluster.AlertState{{Name: "KafkaManyBrokersDown", Active: true}}}}
 		cluster.AddBackup(s, &s.Problems[0])
-		encoded, err := e.Encode(s, func(name string) bool { return name == "kafka_problem_diagnosis_timestamp_seconds" })
+		encoded, err := e.Encode(s, func(name string) bool { return name == diagnosisMetric })
 		if err != nil || len(encoded.Samples) != 1 {
 			t.Fatalf("got %v, %v", encoded.Samples, err)
 		}
 		clustertest.WantText(t, strings.Join(encoded.Samples[0].Labels, "|"), want)
 		copies[int32(i)] = []string{"t"}
 	}
-}
-
-func TestIsUnsafe(t *testing.T) {
-	held := advice.DataLoss("old", "1 partition")
-	clustertest.Equal(t, "new loss", isUnsafe(held, advice.DataLoss("new", "")), true)
-	clustertest.Equal(t, "other figures", isUnsafe(held, advice.DataLoss("old", "2 partitions")), false)
-	clustertest.Equal(t, "no loss", isUnsafe(held, advice.Warn("new", "")), false)
 }

@@ -14,7 +14,9 @@ import (
 	"slices"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/lifecycle"
 	"github.com/evenkeel/evenkeel/internal/metrics"
+	"github.com/evenkeel/evenkeel/internal/problems"
 )
 
 // Collector declares a group of related metrics and emits them from a snapshot.
@@ -79,6 +81,8 @@ type view struct {
 
 	shownTopics []*cluster.Topic // cache of topics()
 	groupLags   []topicLag       // cache of groupLags()
+	// diagnoses is the cache of diagnosis().
+	diagnoses map[lifecycle.AlertKey]problems.Diagnosis
 }
 
 func applying(s *cluster.Snapshot) []*Collector {

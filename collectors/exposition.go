@@ -29,19 +29,21 @@ type Exposition struct {
 	// previous contains the metrics of the last snapshot, by collector.
 	previous map[string]metrics.Part
 
-	diagnoses map[lifecycle.AlertKey]heldDiagnosis
-	rows      map[cluster.ProblemKey]heldDiagnosis
+	alertTexts diagnosisLimit[lifecycle.AlertKey]
+	rowTexts   diagnosisLimit[cluster.ProblemKey]
 }
 
 // NewExposition returns an exposition for the snapshots of a cluster.
 func NewExposition(cfg config.Cluster, enc *metrics.Encoder, log *slog.Logger) *Exposition {
 	return &Exposition{
-		cfg:       cfg,
-		enc:       enc,
-		log:       log,
-		panicked:  map[string]int{},
-		succeeded: map[string]time.Time{},
-		previous:  map[string]metrics.Part{},
+		cfg:        cfg,
+		enc:        enc,
+		log:        log,
+		panicked:   map[string]int{},
+		succeeded:  map[string]time.Time{},
+		previous:   map[string]metrics.Part{},
+		alertTexts: diagnosisLimit[lifecycle.AlertKey]{},
+		rowTexts:   diagnosisLimit[cluster.ProblemKey]{},
 	}
 }
 

@@ -71,29 +71,20 @@ func (v *view) ownProblems() []cluster.Problem {
 func writeProblemRows(v *view, w *metrics.Writer) {
 	e := v.exposition
 	listed := problems.Fold(v.ownProblems())
-	rows := map[cluster.ProblemKey]heldDiagnosis{}
+	e.rowTexts.expire(v.Finished)
 	for i := range listed[:min(len(listed), maxProblemRows)] {
 		p := &listed[i]
-		current := problems.DiagnoseRow(v.Snapshot, p, e.cfg.ExternalURL)
-		held := e.rows[p.Key]
-		hasChanged := held.Problem != current.Problem || held.FirstStep != current.FirstStep
-		// The figures in a reason can change with every poll, and each change is another series.
-		if hasChanged || v.Finished.Sub(held.taken).Abs() >= minHold {
-			held = heldDiagnosis{Diagnosis: current, taken: v.Finished}
-		}
-		rows[p.Key] = held
-		d := held.Diagnosis
+		d := problems.DiagnoseRow(v.Snapshot, p, e.cfg.ExternalURL)
 		// A step must not be cut off, and the status page has all of it.
 		if len(d.FirstStep) > metrics.MaxLabelValue {
 			d.FirstStep = problems.SeeStatusPage.Flat().String()
 		}
-		d = forLabels(d)
+		d = e.rowTexts.choose(p.Key, forLabels(d), v.Finished).Diagnosis
 		if p.Alert != "" {
 			d.RunbookURL = cmp.Or(d.RunbookURL, alerts.RunbookURL(p.Alert))
 		}
-		w.Int(cmp.Or(p.Since, held.taken).Unix(), p.Key.String(), rowOrder(p.Severity, p.Rank), p.Severity.String(), d.Problem, d.Reason, d.FirstStep, d.RunbookURL)
+		w.Int(cmp.Or(p.Since, v.Finished).Unix(), p.Key.String(), rowOrder(p.Severity, p.Rank), p.Severity.String(), d.Problem, d.Reason, d.FirstStep, d.RunbookURL)
 	}
-	e.rows = rows
 	if len(listed) > maxProblemRows {
 		p := &listed[maxProblemRows]
 		const text = "There are more problems than this table shows"

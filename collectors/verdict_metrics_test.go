@@ -3,7 +3,6 @@ package collectors
 import (
 	"fmt"
 	"log/slog"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -73,23 +72,12 @@ func TestRowsAreLimited(t *testing.T) {
 	clustertest.WantText(t, rows[maxProblemRows], "warning.There are more problems")
 }
 
-func TestRowFollowsItsProblem(t *testing.T) {
+func TestRowHasFirstStep(t *testing.T) {
 	e := exposeAs(t, config.Shard{})
 	p := lateGroup("g")
-	row := func(at time.Duration) string {
-		p.Reason = "waiting for " + cluster.Duration(at)
-		return samplesOf(t, e, withProblems(at, p), rowMetric)[0]
-	}
-	var series []string
-	for at := time.Duration(0); at < time.Hour; at += 15 * time.Second {
-		series = append(series, row(at))
-	}
-	clustertest.Equal(t, "series in an hour", len(slices.Compact(series)), 12)
-
-	p.Text = "g lost messages"
-	clustertest.WantText(t, row(time.Hour-time.Second), "g lost messages")
+	row := func() string { return samplesOf(t, e, withProblems(0, p), rowMetric)[0] }
 	cluster.SetAdvice(&p, advice.Join(advice.Do("restart", "Restart it."), advice.DataLoss("loss", "It skips messages.")))
-	clustertest.WantText(t, row(time.Hour), `\|Warning: It skips messages.\nRestart it.\|`)
+	clustertest.WantText(t, row(), `\|Warning: It skips messages.\nRestart it.\|`)
 	cluster.SetAdvice(&p, advice.Do("long", "Restart it.").Run(advice.Shell(strings.Repeat("long ", 300))))
-	clustertest.WantText(t, row(time.Hour), "!long", "See the status page")
+	clustertest.WantText(t, row(), "!long", "See the status page")
 }

@@ -50,7 +50,7 @@ func problemTable(severalClusters bool) *table.PanelBuilder {
 		runbookColumn(),
 	)
 	description := "The problems on evenkeel's status page at the end of the selected time range, with the first step. A problem is listed before its alert fires. " +
-		"The reason can be five minutes old. If a cluster is not monitored, check that evenkeel and all of its shards are running, and that Prometheus scrapes them." + runbook("EvenkeelAbsent")
+		"For figures such as the lag or the free disk space, see the other panels or the status page. If a cluster is not monitored, check that evenkeel and all of its shards are running, and that Prometheus scrapes them." + runbook("EvenkeelAbsent")
 	worstFirst := dashboard.DataTransformerConfig{Id: "sortBy", Options: map[string]any{"sort": []map[string]string{{"field": "order"}}}}
 	return whenEmpty(tableOf("Problems", description, worstFirst, columns), "unknown: see evenkeel's status page")
 }

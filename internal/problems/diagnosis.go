@@ -1,6 +1,7 @@
 package problems
 
 import (
+	"fmt"
 	"net/url"
 	"reflect"
 	"regexp"
@@ -25,6 +26,8 @@ type Diagnosis struct {
 	// ProblemURL and RunbookURL lead to the status page. They are empty if its address is unknown.
 	ProblemURL string
 	RunbookURL string
+	// Cause identifies the problem, its culprits and the claims about them, whatever the wording. It is not for people.
+	Cause string
 	// Figures are empty if the last poll could not check the problem.
 	Figures []cluster.Figure
 }
@@ -144,6 +147,7 @@ func withLaterFirst(p cluster.Problem, later *cluster.LaterFailure) *cluster.Pro
 func diagnose(p *cluster.Problem) Diagnosis {
 	d := Diagnosis{Problem: p.Text, Reason: p.Reason, Action: p.Advice.Flat().String(), Brief: cluster.BriefAdvice(p)}
 	d.FirstStep = firstStep(p).Flat().String()
+	d.Cause = fmt.Sprint(p.Key, p.Brokers, p.Claims)
 	if p.Observed {
 		d.Figures = p.Figures
 	} else {
