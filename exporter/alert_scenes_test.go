@@ -19,10 +19,6 @@ import (
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/kafka"
-	"github.com/evenkeel/evenkeel/internal/nodes"
-	"github.com/evenkeel/evenkeel/internal/problems"
-	"github.com/evenkeel/evenkeel/internal/replication"
-	"github.com/evenkeel/evenkeel/internal/tracking"
 )
 
 // scene is a state of the cluster in which an alert fires.
@@ -44,6 +40,11 @@ type sceneSnapshot struct {
 const scenePoll = 30 * time.Second
 
 func minutes(n int) int { return n*int(time.Minute/scenePoll) + 2 }
+
+// began returns when the change began.
+func (s *sceneSnapshot) began(poll int) time.Time {
+	return s.Finished.Add(-time.Duration(poll) * scenePoll)
+}
 
 // stop makes a broker unregistered. Its partitions get other leaders.
 func (s *sceneSnapshot) stop(id int32) {
@@ -86,11 +87,11 @@ func (s *sceneSnapshot) setServer(i int, mode cluster.ServerMode, status cluster
 }
 
 // setVoters sets a quorum of three controllers.
-func (s *sceneSnapshot) setVoters(leader, follower, dead int32) {
+func (s *sceneSnapshot) setVoters(leader, follower, dead int32, poll int) {
 	s.Quorum = cluster.NewResult(&cluster.Quorum{Leader: leader, Voters: []cluster.QuorumReplica{
 		{ID: leader, Behind: cluster.AgeOf(0)},
 		{ID: follower, Behind: cluster.AgeOf(time.Second)},
-		{ID: dead, Behind: cluster.AgeOf(time.Minute)},
+		{ID: dead, Behind: cluster.AgeOf(time.Minute + time.Duration(poll)*scenePoll)},
 	}})
 }
 
@@ -135,13 +136,13 @@ var scenes = []scene{
 		}
 	}},
 	{"KafkaMetadataOutdated", minutes(5), func(s *sceneSnapshot, _ int) { s.OutdatedBroker = new(int32(2)) }},
-	{"KafkaQuorumAtRisk", minutes(5), func(s *sceneSnapshot, _ int) { s.setVoters(101, 102, 103) }},
-	{"KafkaBrokerDown", minutes(10), func(s *sceneSnapshot, _ int) { // a combined node
-		s.setVoters(1, 3, 2)
+	{"KafkaQuorumAtRisk", minutes(5), func(s *sceneSnapshot, poll int) { s.setVoters(101, 102, 103, poll) }},
+	{"KafkaBrokerDown", minutes(10), func(s *sceneSnapshot, poll int) { // a combined node
+		s.setVoters(1, 3, 2, poll)
 		s.stop(2)
 	}},
-	{"KafkaCertificateExpiring", minutes(5), func(s *sceneSnapshot, _ int) {
-		shared := []cluster.Certificate{{NotAfter: s.Finished.Add(time.Hour)}}
+	{"KafkaCertificateExpiring", minutes(5), func(s *sceneSnapshot, poll int) {
+		shared := []cluster.Certificate{{NotAfter: s.began(poll).Add(time.Hour)}}
 		s.Certificates = map[cluster.CertificateRole][]cluster.Chain{
 			cluster.RoleBroker:    {{Holder: "1", Certificates: shared}, {Holder: "2", Certificates: shared}},
 			cluster.RoleZooKeeper: {{Holder: "z1:2181", Certificates: shared}},
@@ -188,8 +189,8 @@ var scenes = []scene{
 		s.Outcomes[cluster.SourceGroups] = cluster.Outcome{Faults: []cluster.Fault{{Target: "broker 2", Reason: cluster.ReasonRetriable, Err: kafka.ErrLoading}}}
 	}},
 	{"KafkaBrokerSlow", minutes(7), func(s *sceneSnapshot, _ int) { s.Broker(2).Probe.Took = 2 * time.Second }},
-	{"KafkaWritesSlow", minutes(5), func(s *sceneSnapshot, _ int) {
-		s.Broker(2).EndToEnd = &cluster.EndToEnd{AckTime: 4 * time.Second}
+	{"KafkaWritesSlow", minutes(5), func(s *sceneSnapshot, poll int) {
+		s.Broker(2).EndToEnd = &cluster.EndToEnd{AckTime: time.Duration(4+poll) * time.Second}
 	}},
 	{"KafkaLogDirOffline", minutes(1), func(s *sceneSnapshot, _ int) {
 		metadata, _ := s.Metadata.Get()
@@ -197,9 +198,9 @@ var scenes = []scene{
 		s.topic.Partitions[1].Offline = []int32{1}
 		s.topic.Partitions[1].ISR = []int32{2, 3}
 	}},
-	{"KafkaDiskFilling", minutes(3), func(s *sceneSnapshot, _ int) {
+	{"KafkaDiskFilling", minutes(3), func(s *sceneSnapshot, poll int) {
 		s.Broker(2).LogDirs = []cluster.LogDir{{
-			Path: "/data", Total: 1000, Usable: 100, Full: s.Finished.Add(time.Hour),
+			Path: "/data", Total: 1000, Usable: 100 - int64(poll), Full: s.Finished.Add(time.Hour),
 			Growing: []cluster.GrowingTopic{{Topic: "t", Rate: 0.1}},
 		}}
 	}},
@@ -211,11 +212,11 @@ var scenes = []scene{
 	{"KafkaBrokerFlapping", minutes(30), func(s *sceneSnapshot, _ int) {
 		s.Broker(2).Registration.Registered = s.Finished.Truncate(5 * time.Minute)
 	}},
-	{"KafkaTopicSilent", minutes(2), func(s *sceneSnapshot, _ int) {
-		s.setTraffic(cluster.TopicTraffic{SilentSince: s.Finished.Add(-time.Hour), Rate: 5, MaxSilence: time.Minute})
+	{"KafkaTopicSilent", minutes(2), func(s *sceneSnapshot, poll int) {
+		s.setTraffic(cluster.TopicTraffic{SilentSince: s.began(poll).Add(-time.Hour), Rate: 5, MaxSilence: time.Minute})
 	}},
-	{"KafkaTopicUnexpectedMessages", minutes(0), func(s *sceneSnapshot, _ int) {
-		s.setTraffic(cluster.TopicTraffic{SilentSince: s.Finished, Unexpected: 1, UnexpectedSince: s.Finished})
+	{"KafkaTopicUnexpectedMessages", minutes(0), func(s *sceneSnapshot, poll int) {
+		s.setTraffic(cluster.TopicTraffic{SilentSince: s.Finished, Unexpected: 1 + int64(poll), UnexpectedSince: s.began(poll)})
 	}},
 	{"KafkaGroupMembersMissing", minutes(5), func(s *sceneSnapshot, _ int) { s.setGroupStatus(cluster.StatusMembersMissing, 1) }},
 	{"KafkaConsumerGroupLagging", minutes(20), func(s *sceneSnapshot, poll int) {
@@ -459,37 +460,18 @@ func playTimedScene(t *testing.T, sc scene, ruleFiles []string) (fired, events [
 	const clusters = `clusters: [{name: a, zookeeper: {servers: ["127.0.0.1:1"]}, poll: {interval: 30s, timeout: 10s}}]`
 	e := newExporter(t, `{`+clusters+`, alerts: {evaluate: true, overrides: {EvenkeelAbsent: {enabled: false}}, rule_files: `+string(settings)+`}}`, Options{})
 	w := e.currentWatchers()[0]
-	var records nodes.Tracker
-	counters := tracking.NewCounters()
-	var replicas replication.Tracker
-	problems := problems.Tracker{}
-	began := time.Now().Add(-24 * time.Hour).Truncate(time.Hour)
-	var prev *cluster.Snapshot
-	const healthy = 5 // polls before the change
-	for i := range healthy + sc.polls {
-		s := newSceneSnapshot(began.Add(time.Duration(i) * scenePoll))
-		if i >= healthy {
-			sc.change(s, i-healthy)
-		}
-		if metadata, ok := s.Metadata.Get(); ok {
-			s.Summary = cluster.Summarize(metadata, s.Brokers)
-		}
-		records.Update(s.Snapshot)
-		counters.Observe(s.Snapshot, tracking.Compare(prev, s.Snapshot))
-		replicas.Update(s.Snapshot, replication.Compare(prev, s.Snapshot))
-		s.Problems, _, _ = problems.Update(s.Snapshot)
-		w.Handle(poll.Result{Snapshot: s.Snapshot})
+	for s := range sc.snapshots {
+		w.Handle(poll.Result{Snapshot: s})
 		e.alerting.Wait()
-		prev = s.Snapshot
 		for _, a := range e.alerting.Evaluators()["a"].Alerts() {
 			name := a.Labels.Get("alertname")
 			if a.State != evaluate.Firing || name == "EvenkeelWatchdog" || slices.Contains(fired, name) {
 				continue
 			}
 			fired = append(fired, name)
-			events = append(events, fmt.Sprint("poll ", i, " ", a.Labels.MatchLabels(false, "alert")))
+			events = append(events, fmt.Sprint(s.Finished.Sub(sceneStart), " ", a.Labels.MatchLabels(false, "alert")))
 			if ruleFiles == nil {
-				checkFiring(t, s.Snapshot, &a)
+				checkFiring(t, s, &a)
 			}
 		}
 	}

@@ -5,12 +5,17 @@ import (
 	"fmt"
 	"html"
 	"log/slog"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
 	"sync"
+	"time"
 
 	"github.com/prometheus/prometheus/model/labels"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/problems"
 )
 
 var (
@@ -45,6 +50,10 @@ var pages = []string{
 type textInvariants struct {
 	checked sync.Map
 	page    int
+	// firstSeen contains when each text for metric labels first appeared, by problem.
+	firstSeen map[cluster.ProblemKey]map[string]time.Time
+	// disturbed is when the script last changed the cluster or the settings.
+	disturbed time.Time
 }
 
 // checkTexts checks the texts of the problems and alerts.
@@ -58,6 +67,50 @@ func (l *life) checkTexts(said report) {
 		a.Annotations.Range(func(annotation labels.Label) {
 			l.checkText("an alert", annotation.Value, badValue, badSentence, badNumber)
 		})
+	}
+}
+
+// Undisturbed, a problem may still get maxNewTexts within steadyPeriod, for example while leaders return in turns.
+const (
+	maxNewTexts  = 7
+	steadyPeriod = 10 * time.Minute
+)
+
+// checkSteadyTexts checks that the texts for metric labels do not tick. It does not read them from the metrics, whose
+// limit would hide that.
+func (l *life) checkSteadyTexts() {
+	published, _ := watcherOf(l.evenkeel.exporter).Current(time.Now())
+	if published == nil {
+		return
+	}
+	if l.texts.firstSeen == nil {
+		l.texts.firstSeen = map[cluster.ProblemKey]map[string]time.Time{}
+	}
+	s := published.Snapshot
+	for _, p := range slices.Concat(s.Problems, s.RiskFindings()) {
+		// The dashboards have no rows for risks.
+		if p.Key.Kind == cluster.KindRisk && len(p.Alerts) == 0 {
+			continue
+		}
+		d := problems.DiagnoseRow(s, &p, "")
+		text := d.Explanation() + "\nDo: " + d.Action
+		seen := l.texts.firstSeen[p.Key]
+		if seen == nil {
+			seen = map[string]time.Time{}
+			l.texts.firstSeen[p.Key] = seen
+		}
+		if _, isKnown := seen[text]; isKnown {
+			continue
+		}
+		seen[text] = time.Now()
+		for _, part := range d.Values() {
+			l.checkText("a label", part, badValue, badSentence, badNumber)
+		}
+		recent := maps.Clone(seen)
+		maps.DeleteFunc(recent, func(_ string, at time.Time) bool { return !at.After(l.texts.disturbed) || time.Since(at) >= steadyPeriod })
+		if len(recent) > maxNewTexts {
+			l.violate("a ticking text for "+p.Alert, "%s", strings.Join(slices.Sorted(maps.Keys(recent)), "\n\n"))
+		}
 	}
 }
 
