@@ -16,6 +16,10 @@ groups:
           {{ range $name, $text := $labels }}{{ if match "^(alert|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $name -}}
           {{ $matchers = printf "%s,%s=%q" $matchers $name $text }}{{ end }}{{ end -}}
           {{ range printf "topk(1, kafka_problem_diagnosis_timestamp_seconds{%s})" $matchers | query }}{{ label "explanation" . }}
+          {{ range printf "max by (figure, unit) (kafka_problem_figure{%s,instance=%q})" $matchers (label "instance" .) | query | sortByLabel "figure" -}}
+          {{ label "figure" . }}: {{ if eq (label "unit" .) "seconds" }}{{ value . | humanizeDuration }}
+          {{- else if eq (label "unit" .) "bytes" }}{{ value . | humanize }}B{{ else }}{{ value . | printf "%.0f" }}{{ end }}
+          {{ end -}}
           Do: {{ label "first_step" . }}
           {{ else }}For the diagnosis, see the status page or run evenkeel check.
           {{ end }}Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.

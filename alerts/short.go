@@ -127,7 +127,12 @@ var (
 	shortSummary = setMatchers + `{{ range printf "topk(1, kafka_alert_info{%s})" $matchers | query }}{{ label "summary" . }}
 {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}`
 
+	// The figures come from the same replica as the text.
 	shortDescription = setMatchers + eachDiagnosis + `{{ label "explanation" . }}
+{{ range printf "max by (figure, unit) (kafka_problem_figure{%s,instance=%q})" $matchers (label "instance" .) | query | sortByLabel "figure" -}}
+{{ label "figure" . }}: {{ if eq (label "unit" .) "seconds" }}{{ value . | humanizeDuration }}
+{{- else if eq (label "unit" .) "bytes" }}{{ value . | humanize }}B{{ else }}{{ value . | printf "%.0f" }}{{ end }}
+{{ end -}}
 Do: {{ label "first_step" . }}
 {{ else }}For the diagnosis, see the status page or run evenkeel check.
 {{ end }}` + since

@@ -75,7 +75,7 @@ alerts:
 	for _, consumer := range consumers {
 		must(t, consumer.Stop())
 	}
-	lagging := await(append([]string{"/kafka", "owner = billing", "\nDo: ", "problem_url = https://evenkeel.example.org/"}, groups...)...)
+	lagging := await(append([]string{"/kafka", "owner = billing", "\nMessages waiting: ", "\nDo: ", "problem_url = https://evenkeel.example.org/"}, groups...)...)
 	if n := len([]rune(lagging)); n > 4096 {
 		t.Errorf("three alerts have %d characters", n)
 	}
