@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/evenkeel/evenkeel/alerts"
+	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/history"
 	"github.com/evenkeel/evenkeel/internal/metrics"
@@ -57,9 +58,9 @@ func (v *view) shardLabel() string {
 }
 
 // reports returns whether this shard reports a problem. Only the first shard knows about maintenance, so the others
-// keep to their groups and topics, and to themselves.
-func (v *view) reports(isOfGroupOrTopic bool, alert string) bool {
-	return v.exposition.cfg.Shard.First() || isOfGroupOrTopic || strings.HasPrefix(alert, "Evenkeel")
+// keep to their groups and topics, and to themselves. Only a topic's own shard sees that its logs were truncated.
+func (v *view) reports(isOfGroupOrTopic bool, name string) bool {
+	return v.exposition.cfg.Shard.First() || isOfGroupOrTopic || name == alert.UncleanElection.Name || strings.HasPrefix(name, "Evenkeel")
 }
 
 func (v *view) ownProblems() []cluster.Problem {

@@ -60,6 +60,17 @@ func TestOnlyFirstShardJudgesBrokers(t *testing.T) {
 	}
 }
 
+func TestEveryShardReportsLostMessages(t *testing.T) {
+	const name = "KafkaUncleanElection"
+	s := withProblems(0, cluster.Problem{
+		Key: cluster.KeyDataLoss, Severity: cluster.SeverityCritical, Observed: true,
+		Alert: name, Alerts: []cluster.AlertState{{Name: name, Active: true}},
+	})
+	e := exposeAs(t, config.Shard{Index: 1, Of: 2})
+	clustertest.Equal(t, "health", samplesOf(t, e, s, "kafka_cluster_health")[0], "1 3")
+	clustertest.Equal(t, "alerts", len(samplesOf(t, e, s, "kafka_alert_firing")), 1)
+}
+
 func TestRowsAreLimited(t *testing.T) {
 	var all []cluster.Problem
 	for i := range 1000 {
