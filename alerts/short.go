@@ -15,11 +15,11 @@ import (
 
 const firingMetric = "kafka_alert_firing"
 
-const shortHeader = `evenkeel decides when an alert fires, and exports it as kafka_alert_firing. To change a delay, threshold,
-severity or label, set alerts.overrides.NAME in evenkeel's configuration. This file stays the same.
+const shortHeader = `evenkeel decides when an alert fires. To change a delay, threshold, severity or label, set
+alerts.overrides.NAME in its configuration. Only annotations, templates and EvenkeelAbsent need new rules.
 #
-Alerts keep the labels of the target. If replicas differ in more labels than instance and pod, drop
-these with alert_relabel_configs. The rules share their annotations through a YAML anchor (<<).`
+Alerts keep the labels of the target. If replicas differ in more than instance and pod, drop these
+labels with alert_relabel_configs.`
 
 // Short returns one file with the rules that pass on what evenkeel exports as firing. They depend only on custom
 // annotations, on labels that the metric cannot have, and on the override of EvenkeelAbsent.
@@ -55,8 +55,13 @@ func Short(cfg config.Alerts) (File, error) {
 
 func shortRule(a *alert.Alert, cfg config.Alerts) rulefmt.Rule {
 	firing := fmt.Sprintf("%s{alert=%q}", firingMetric, a.Name)
+	expr := "min without (instance, pod) (" + firing + ")"
+	// The metric cannot have the owner label, because many targets do.
+	if hasOwner(a) {
+		expr = "min without (instance, pod, kafka_owner) (\n  label_replace(" + firing + `, "owner", "$1", "kafka_owner", "(.+)"))`
+	}
 	r := rulefmt.Rule{
-		Expr:   "min without (instance, pod) (" + firing + ")",
+		Expr:   expr,
 		Labels: customLabels(cfg, a.Name),
 		Annotations: map[string]string{
 			"summary":     shortSummary,
@@ -66,20 +71,19 @@ func shortRule(a *alert.Alert, cfg config.Alerts) rulefmt.Rule {
 		},
 	}
 	maps.DeleteFunc(r.Labels, isExportable)
-	if hasOwner(a) {
-		r.Labels = merge(map[string]string{"owner": `{{ or $labels.kafka_owner $labels.owner "" }}`}, r.Labels)
-	}
 	if a.Refuted != "" {
 		r.Expr += promQL(fmt.Sprintf(unlessRefuted, subjectLabel(a), a.Refuted, startSeries(a), firing, sharedName), nil)
 	}
 	return r
 }
 
-// unlessRefuted waits for the other instances, because one that is cut off cannot tell that from an outage.
+// unlessRefuted waits for the other instances, because one that is cut off cannot tell that from an outage. An instance
+// whose polls have stopped has no health, and does not count.
 const unlessRefuted = `
-# Not if another instance sees no problem, or has not yet waited for the delay.
+# Not while another instance disagrees.
 unless on ($on%[1]s) (
   (%[2]s or %[3]s)
+  and on (instance, kafka_cluster) kafka_cluster_health
   unless on (instance, kafka_cluster%[1]s) %[4]s
   unless on ($on) %[5]s
 )`
@@ -111,25 +115,29 @@ func isExportable(name, value string) bool {
 }
 
 // diagnosisKey has the labels that identify the diagnosis of an alert.
-var diagnosisKey = []string{"alert", "kafka_cluster", "kafka_cluster_id", "broker", "consumergroup", "topic", "zk_server", "collector", "failure"}
+var diagnosisKey = []string{"alert", "cluster", "kafka_cluster", "kafka_cluster_id", "broker", "consumergroup", "topic", "zk_server", "collector", "failure"}
 
-// setMatchers sets $matchers to select the texts of an alert. Annotations share no variables, so each one begins with it.
-// The cluster label may be a configured one, which these series do not have.
-var setMatchers = `{{ $matchers := printf "fallback_for='',cluster=~%q" (printf "\\Q%s\\E|" (or $labels.cluster "")) -}}
-{{ range $name, $text := $labels }}{{ if match "^(` + strings.Join(diagnosisKey, "|") + `)$" $name -}}
-{{ $matchers = printf "%s,%s=%q" $matchers $name $text }}{{ end }}{{ end -}}
+// setMatchers sets $key to the matchers for the texts of an alert, and $all to those for its firing series. Annotations
+// share no variables, so each one begins with it.
+var setMatchers = `{{ $key := "fallback_for=''" }}{{ $all := "" }}{{ range $n, $v := $labels -}}
+{{ if ne $n "owner" }}{{ $all = printf "%s%s=%q," $all $n $v }}{{ end -}}
+{{ if match "^(` + strings.Join(diagnosisKey, "|") + `)$" $n -}}
+{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
 `
 
-// eachDiagnosis has at most one result.
-const eachDiagnosis = `{{ range printf "topk(1, ` + diagnosisMetric + `{%s})" $matchers | query }}`
+// lookUp begins a range over at most one series of a metric. It prefers the instances that fire the alert, because
+// clusters of the same name may differ in any target label. In vmalert, $labels has more labels than these series.
+func lookUp(metric string) string {
+	return `{{ range printf "topk(1, %s{%s} and on (instance) ` + firingMetric + `{%s} or on () %[1]s{%[2]s})" "` + metric + `" $key $all | query -}}` + "\n"
+}
 
 var (
-	shortSummary = setMatchers + `{{ range printf "topk(1, kafka_alert_info{%s})" $matchers | query }}{{ label "summary" . }}
+	shortSummary = setMatchers + lookUp("kafka_alert_info") + `{{ label "summary" . }}
 {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}`
 
 	// The figures come from the same replica as the text.
-	shortDescription = setMatchers + eachDiagnosis + `{{ label "explanation" . }}
-{{ range printf "max by (figure, unit) (kafka_problem_figure{%s,instance=%q})" $matchers (label "instance" .) | query | sortByLabel "figure" -}}
+	shortDescription = setMatchers + lookUp(diagnosisMetric) + `{{ label "explanation" . }}
+{{ range printf "max by (figure, unit) (kafka_problem_figure{%s,instance=%q})" $key (label "instance" .) | query | sortByLabel "figure" -}}
 {{ label "figure" . }}: {{ if eq (label "unit" .) "seconds" }}{{ value . | humanizeDuration }}
 {{- else if eq (label "unit" .) "bytes" }}{{ value . | humanize }}B{{ else }}{{ value . | printf "%.0f" }}{{ end }}
 {{ end -}}
@@ -137,10 +145,10 @@ Do: {{ label "first_step" . }}
 {{ else }}For the diagnosis, see the status page or run evenkeel check.
 {{ end }}` + since
 
-	shortProblemURL = setMatchers + eachDiagnosis + `{{ label "problem_url" . }}{{ end }}`
+	shortProblemURL = setMatchers + lookUp(diagnosisMetric) + `{{ label "problem_url" . }}{{ end }}`
 
 	shortRunbookURL = setMatchers + `{{ $url := printf "` + RunbookURL("%s") + `" $labels.alert -}}
-` + eachDiagnosis + `{{ $url = or (label "runbook_url" .) $url }}{{ end }}{{ $url }}`
+` + lookUp(diagnosisMetric) + `{{ $url = or (label "runbook_url" .) $url }}{{ end }}{{ $url }}`
 )
 
 // absentRule has all configured labels, because no instance exports this alert.

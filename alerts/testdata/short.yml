@@ -129,6 +129,7 @@ tests:
       - {series: 'kafka_alert_firing{instance="a", pod="a", job="evenkeel", team="kafka", kafka_cluster="c", alert="KafkaNoController"}', values: 60x60}
       - {series: 'kafka_problem_start_timestamp_seconds{instance="a", pod="a", job="evenkeel", team="kafka", kafka_cluster="c", alert="KafkaNoController"}', values: 60x60}
       - {series: 'kafka_quorum_leader_id{instance="b", kafka_cluster="c"}', values: 1x60}
+      - {series: 'kafka_cluster_health{instance="b", kafka_cluster="c"}', values: 0x60}
     promql_expr_test:
       - {expr: 'count by (alertname, team, kafka_cluster, kafka_cluster_id) (ALERTS{alertstate="firing"})', eval_time: 40m, exp_samples: []}
   - name: the other quorum belongs to another cluster of the same name
@@ -147,8 +148,18 @@ tests:
       - {series: 'kafka_alert_firing{instance="a", pod="a", job="evenkeel", team="kafka", kafka_cluster="c", alert="KafkaNoController"}', values: 60x60}
       - {series: 'kafka_problem_start_timestamp_seconds{instance="a", pod="a", job="evenkeel", team="kafka", kafka_cluster="c", alert="KafkaNoController"}', values: 60x60}
       - {series: 'kafka_quorum_leader_id{instance="b", kafka_cluster="c"}', values: 1x60}
+      - {series: 'kafka_cluster_health{instance="b", kafka_cluster="c"}', values: 0x60}
     promql_expr_test:
       - {expr: 'count by (alertname, team, kafka_cluster, kafka_cluster_id) (ALERTS{alertstate="firing"})', eval_time: 40m, exp_samples: [{labels: '{alertname="KafkaNoController", team="kafka", kafka_cluster="c"}', value: 1}]}
+  - name: the polls of the other replica have stopped before its delay has passed
+    interval: 1m
+    input_series:
+      - {series: 'kafka_alert_firing{instance="a", kafka_cluster="c", alert="KafkaNoController"}', values: 60x60}
+      - {series: 'kafka_problem_start_timestamp_seconds{instance="b", kafka_cluster="c", alert="KafkaNoController"}', values: 60x60}
+      - {series: 'kafka_cluster_health{instance="b", kafka_cluster="c"}', values: 3x5 stale}
+    promql_expr_test:
+      - {expr: 'count(ALERTS{alertname="KafkaNoController"})', eval_time: 4m, exp_samples: []}
+      - {expr: 'count(ALERTS{alertname="KafkaNoController"})', eval_time: 7m, exp_samples: [{labels: '{}', value: 1}]}
   - name: replicas give one alert with its own diagnosis, the owner and the target's labels
     interval: 1m
     input_series:
@@ -162,13 +173,14 @@ tests:
       - {series: 'kafka_problem_diagnosis_timestamp_seconds{cluster="eu.1", kafka_cluster="c", alert="KafkaConsumerGroupLagging", consumergroup="other", explanation="Another group"}', values: 99x60}
       - {series: 'kafka_alert_firing{kafka_cluster="c", alert="KafkaBrokerDown", broker="2"}', values: 60x60}
       - {series: 'kafka_problem_diagnosis_timestamp_seconds{kafka_cluster="c", alert="KafkaBrokerDown", broker="2", fallback_for="KafkaUnderMinISR: broker 2", explanation="For old rules"}', values: 60x60}
-      - {series: 'kafka_alert_firing{kafka_cluster="c", cluster="configured", alert="KafkaUnderMinISR"}', values: 60x60}
-      - {series: 'kafka_problem_diagnosis_timestamp_seconds{kafka_cluster="c", alert="KafkaUnderMinISR", explanation="Writes fail", first_step="Start it."}', values: 60x60}
+      - {series: 'kafka_alert_firing{instance="a", env="prod", kafka_cluster="c", alert="KafkaUnderMinISR"}', values: 60x60}
+      - {series: 'kafka_problem_diagnosis_timestamp_seconds{instance="b", env="test", kafka_cluster="c", alert="KafkaUnderMinISR", explanation="Another cluster"}', values: 99x60}
+      - {series: 'kafka_problem_diagnosis_timestamp_seconds{instance="a", env="prod", kafka_cluster="c", alert="KafkaUnderMinISR", explanation="Writes fail", first_step="Start it."}', values: 60x60}
     alert_rule_test:
       - alertname: KafkaConsumerGroupLagging
         eval_time: 5m
         exp_alerts:
-          - exp_labels: {alert: KafkaConsumerGroupLagging, kafka_cluster: c, cluster: eu.1, consumergroup: 'a"b', severity: warning, team: kafka, owner: billing, kafka_owner: billing}
+          - exp_labels: {alert: KafkaConsumerGroupLagging, kafka_cluster: c, cluster: eu.1, consumergroup: 'a"b', severity: warning, team: kafka, owner: billing}
             exp_annotations:
               summary: It lags (eu.1)
               description: "No members\nDo: Start it.\nSince 1970-01-01 00:01:00 UTC."
@@ -186,9 +198,9 @@ tests:
       - alertname: KafkaUnderMinISR
         eval_time: 5m
         exp_alerts:
-          - exp_labels: {alert: KafkaUnderMinISR, kafka_cluster: c, cluster: configured}
+          - exp_labels: {alert: KafkaUnderMinISR, kafka_cluster: c, env: prod}
             exp_annotations:
-              summary: KafkaUnderMinISR in cluster c (configured)
+              summary: KafkaUnderMinISR in cluster c
               description: "Writes fail\nDo: Start it.\nSince 1970-01-01 00:01:00 UTC."
               problem_url: ""
               runbook_url: https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/KafkaUnderMinISR.md

@@ -162,7 +162,7 @@ func replay(t *testing.T, recording string, files ...alerts.File) map[string]per
 			if a.State != evaluate.Firing {
 				continue
 			}
-			key := a.Labels.MatchLabels(false, "job", "alert", "kafka_owner").String()
+			key := a.Labels.MatchLabels(false, "job", "alert").String()
 			p, exists := periods[key]
 			if !exists {
 				p = period{name: a.Name, from: now}

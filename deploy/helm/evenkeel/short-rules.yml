@@ -1,9 +1,9 @@
 # Copied from alerts/rules.yml by make update.
-# evenkeel decides when an alert fires, and exports it as kafka_alert_firing. To change a delay, threshold,
-# severity or label, set alerts.overrides.NAME in evenkeel's configuration. This file stays the same.
+# evenkeel decides when an alert fires. To change a delay, threshold, severity or label, set
+# alerts.overrides.NAME in its configuration. Only annotations, templates and EvenkeelAbsent need new rules.
 #
-# Alerts keep the labels of the target. If replicas differ in more labels than instance and pod, drop
-# these with alert_relabel_configs. The rules share their annotations through a YAML anchor (<<).
+# Alerts keep the labels of the target. If replicas differ in more than instance and pod, drop these
+# labels with alert_relabel_configs.
 groups:
 - name: evenkeel
   rules:
@@ -13,37 +13,50 @@ groups:
     annotations:
       <<: &diagnosis1
         description: |-
-          {{ $matchers := printf "fallback_for='',cluster=~%q" (printf "\\Q%s\\E|" (or $labels.cluster "")) -}}
-          {{ range $name, $text := $labels }}{{ if match "^(alert|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $name -}}
-          {{ $matchers = printf "%s,%s=%q" $matchers $name $text }}{{ end }}{{ end -}}
-          {{ range printf "topk(1, kafka_problem_diagnosis_timestamp_seconds{%s})" $matchers | query }}{{ label "explanation" . }}
+          {{ $key := "fallback_for=''" }}{{ $all := "" }}{{ range $n, $v := $labels -}}
+          {{ if ne $n "owner" }}{{ $all = printf "%s%s=%q," $all $n $v }}{{ end -}}
+          {{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n -}}
+          {{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
+          {{ range printf "topk(1, %s{%s} and on (instance) kafka_alert_firing{%s} or on () %[1]s{%[2]s})" "kafka_problem_diagnosis_timestamp_seconds" $key $all | query -}}
+          {{ label "explanation" . }}
+          {{ range printf "max by (figure, unit) (kafka_problem_figure{%s,instance=%q})" $key (label "instance" .) | query | sortByLabel "figure" -}}
+          {{ label "figure" . }}: {{ if eq (label "unit" .) "seconds" }}{{ value . | humanizeDuration }}
+          {{- else if eq (label "unit" .) "bytes" }}{{ value . | humanize }}B{{ else }}{{ value . | printf "%.0f" }}{{ end }}
+          {{ end -}}
           Do: {{ label "first_step" . }}
           {{ else }}For the diagnosis, see the status page or run evenkeel check.
           {{ end }}Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
         problem_url: |-
-          {{ $matchers := printf "fallback_for='',cluster=~%q" (printf "\\Q%s\\E|" (or $labels.cluster "")) -}}
-          {{ range $name, $text := $labels }}{{ if match "^(alert|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $name -}}
-          {{ $matchers = printf "%s,%s=%q" $matchers $name $text }}{{ end }}{{ end -}}
-          {{ range printf "topk(1, kafka_problem_diagnosis_timestamp_seconds{%s})" $matchers | query }}{{ label "problem_url" . }}{{ end }}
+          {{ $key := "fallback_for=''" }}{{ $all := "" }}{{ range $n, $v := $labels -}}
+          {{ if ne $n "owner" }}{{ $all = printf "%s%s=%q," $all $n $v }}{{ end -}}
+          {{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n -}}
+          {{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
+          {{ range printf "topk(1, %s{%s} and on (instance) kafka_alert_firing{%s} or on () %[1]s{%[2]s})" "kafka_problem_diagnosis_timestamp_seconds" $key $all | query -}}
+          {{ label "problem_url" . }}{{ end }}
         runbook_url: |-
-          {{ $matchers := printf "fallback_for='',cluster=~%q" (printf "\\Q%s\\E|" (or $labels.cluster "")) -}}
-          {{ range $name, $text := $labels }}{{ if match "^(alert|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $name -}}
-          {{ $matchers = printf "%s,%s=%q" $matchers $name $text }}{{ end }}{{ end -}}
+          {{ $key := "fallback_for=''" }}{{ $all := "" }}{{ range $n, $v := $labels -}}
+          {{ if ne $n "owner" }}{{ $all = printf "%s%s=%q," $all $n $v }}{{ end -}}
+          {{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n -}}
+          {{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
           {{ $url := printf "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/%s.md" $labels.alert -}}
-          {{ range printf "topk(1, kafka_problem_diagnosis_timestamp_seconds{%s})" $matchers | query }}{{ $url = or (label "runbook_url" .) $url }}{{ end }}{{ $url }}
+          {{ range printf "topk(1, %s{%s} and on (instance) kafka_alert_firing{%s} or on () %[1]s{%[2]s})" "kafka_problem_diagnosis_timestamp_seconds" $key $all | query -}}
+          {{ $url = or (label "runbook_url" .) $url }}{{ end }}{{ $url }}
         summary: |-
-          {{ $matchers := printf "fallback_for='',cluster=~%q" (printf "\\Q%s\\E|" (or $labels.cluster "")) -}}
-          {{ range $name, $text := $labels }}{{ if match "^(alert|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $name -}}
-          {{ $matchers = printf "%s,%s=%q" $matchers $name $text }}{{ end }}{{ end -}}
-          {{ range printf "topk(1, kafka_alert_info{%s})" $matchers | query }}{{ label "summary" . }}
+          {{ $key := "fallback_for=''" }}{{ $all := "" }}{{ range $n, $v := $labels -}}
+          {{ if ne $n "owner" }}{{ $all = printf "%s%s=%q," $all $n $v }}{{ end -}}
+          {{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n -}}
+          {{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
+          {{ range printf "topk(1, %s{%s} and on (instance) kafka_alert_firing{%s} or on () %[1]s{%[2]s})" "kafka_alert_info" $key $all | query -}}
+          {{ label "summary" . }}
           {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
   - alert: KafkaClusterUnreachable
     expr: |-
       min without (instance, pod) (kafka_alert_firing{alert="KafkaClusterUnreachable"})
-      # Do not fire if another instance sees no problem, provided that the cluster's name is unique.
+      # Not while another instance disagrees.
       unless on (kafka_cluster, cluster) (
-        kafka_cluster_reachable == 1
-        unless on (instance, kafka_cluster, cluster) kafka_problem_start_timestamp_seconds{alert="KafkaClusterUnreachable"}
+        (kafka_cluster_reachable == 1 or kafka_problem_start_timestamp_seconds{alert="KafkaClusterUnreachable"})
+        and on (instance, kafka_cluster) kafka_cluster_health
+        unless on (instance, kafka_cluster) kafka_alert_firing{alert="KafkaClusterUnreachable"}
         unless on (kafka_cluster, cluster) count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
       )
     keep_firing_for: 5m
@@ -52,10 +65,11 @@ groups:
   - alert: ZooKeeperQuorumLost
     expr: |-
       min without (instance, pod) (kafka_alert_firing{alert="ZooKeeperQuorumLost"})
-      # Do not fire if another instance sees no problem, provided that the cluster's name is unique.
+      # Not while another instance disagrees.
       unless on (kafka_cluster, cluster) (
-        zk_ensemble_has_quorum == 1
-        unless on (instance, kafka_cluster, cluster) kafka_problem_start_timestamp_seconds{alert="ZooKeeperQuorumLost"}
+        (zk_ensemble_has_quorum == 1 or kafka_problem_start_timestamp_seconds{alert="ZooKeeperQuorumLost"})
+        and on (instance, kafka_cluster) kafka_cluster_health
+        unless on (instance, kafka_cluster) kafka_alert_firing{alert="ZooKeeperQuorumLost"}
         unless on (kafka_cluster, cluster) count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
       )
     keep_firing_for: 5m
@@ -64,10 +78,11 @@ groups:
   - alert: KafkaStatusUnknown
     expr: |-
       min without (instance, pod) (kafka_alert_firing{alert="KafkaStatusUnknown"})
-      # Do not fire if another instance sees no problem, provided that the cluster's name is unique.
+      # Not while another instance disagrees.
       unless on (kafka_cluster, cluster) (
-        min by (kafka_cluster, cluster, instance) (evenkeel_collector_success{collector=~"isr|brokers"}) == 1
-        unless on (instance, kafka_cluster, cluster) kafka_problem_start_timestamp_seconds{alert="KafkaStatusUnknown"}
+        (min by (kafka_cluster, cluster, instance) (evenkeel_collector_success{collector=~"isr|brokers"}) == 1 or kafka_problem_start_timestamp_seconds{alert="KafkaStatusUnknown"})
+        and on (instance, kafka_cluster) kafka_cluster_health
+        unless on (instance, kafka_cluster) kafka_alert_firing{alert="KafkaStatusUnknown"}
         unless on (kafka_cluster, cluster) count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
       )
     keep_firing_for: 5m
@@ -86,10 +101,11 @@ groups:
   - alert: KafkaNoController
     expr: |-
       min without (instance, pod) (kafka_alert_firing{alert="KafkaNoController"})
-      # Do not fire if another instance sees no problem, provided that the cluster's name is unique.
+      # Not while another instance disagrees.
       unless on (kafka_cluster, cluster) (
-        kafka_quorum_leader_id >= 0
-        unless on (instance, kafka_cluster, cluster) kafka_problem_start_timestamp_seconds{alert="KafkaNoController"}
+        (kafka_quorum_leader_id >= 0 or kafka_problem_start_timestamp_seconds{alert="KafkaNoController"})
+        and on (instance, kafka_cluster) kafka_cluster_health
+        unless on (instance, kafka_cluster) kafka_alert_firing{alert="KafkaNoController"}
         unless on (kafka_cluster, cluster) count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
       )
     keep_firing_for: 5m
@@ -133,10 +149,11 @@ groups:
   - alert: KafkaBrokerUnreachable
     expr: |-
       min without (instance, pod) (kafka_alert_firing{alert="KafkaBrokerUnreachable"})
-      # Do not fire if another instance sees no problem, provided that the cluster's name is unique.
+      # Not while another instance disagrees.
       unless on (kafka_cluster, cluster, broker) (
-        kafka_broker_up == 1
-        unless on (instance, kafka_cluster, cluster, broker) kafka_problem_start_timestamp_seconds{alert="KafkaBrokerUnreachable"}
+        (kafka_broker_up == 1 or kafka_problem_start_timestamp_seconds{alert="KafkaBrokerUnreachable"})
+        and on (instance, kafka_cluster) kafka_cluster_health
+        unless on (instance, kafka_cluster, broker) kafka_alert_firing{alert="KafkaBrokerUnreachable"}
         unless on (kafka_cluster, cluster) count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
       )
     keep_firing_for: 5m
@@ -207,10 +224,11 @@ groups:
   - alert: ZooKeeperQuorumAtRisk
     expr: |-
       min without (instance, pod) (kafka_alert_firing{alert="ZooKeeperQuorumAtRisk"})
-      # Do not fire if another instance sees no problem, provided that the cluster's name is unique.
+      # Not while another instance disagrees.
       unless on (kafka_cluster, cluster) (
-        zk_ensemble_serving_voters > floor(zk_ensemble_voters / 2) + 1
-        unless on (instance, kafka_cluster, cluster) kafka_problem_start_timestamp_seconds{alert="ZooKeeperQuorumAtRisk"}
+        (zk_ensemble_serving_voters > floor(zk_ensemble_voters / 2) + 1 or kafka_problem_start_timestamp_seconds{alert="ZooKeeperQuorumAtRisk"})
+        and on (instance, kafka_cluster) kafka_cluster_health
+        unless on (instance, kafka_cluster) kafka_alert_firing{alert="ZooKeeperQuorumAtRisk"}
         unless on (kafka_cluster, cluster) count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
       )
     keep_firing_for: 5m
@@ -232,45 +250,45 @@ groups:
     annotations:
       <<: *diagnosis1
   - alert: KafkaConsumerGroupLostMessages
-    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaConsumerGroupLostMessages"})
+    expr: |-
+      min without (instance, pod, kafka_owner) (
+        label_replace(kafka_alert_firing{alert="KafkaConsumerGroupLostMessages"}, "owner", "$1", "kafka_owner", "(.+)"))
     keep_firing_for: 5m
-    labels:
-      owner: '{{ or $labels.kafka_owner $labels.owner "" }}'
     annotations:
       <<: *diagnosis1
   - alert: KafkaConsumerGroupWillLoseMessages
-    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaConsumerGroupWillLoseMessages"})
+    expr: |-
+      min without (instance, pod, kafka_owner) (
+        label_replace(kafka_alert_firing{alert="KafkaConsumerGroupWillLoseMessages"}, "owner", "$1", "kafka_owner", "(.+)"))
     keep_firing_for: 5m
-    labels:
-      owner: '{{ or $labels.kafka_owner $labels.owner "" }}'
     annotations:
       <<: *diagnosis1
   - alert: KafkaConsumerGroupLagging
-    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaConsumerGroupLagging"})
+    expr: |-
+      min without (instance, pod, kafka_owner) (
+        label_replace(kafka_alert_firing{alert="KafkaConsumerGroupLagging"}, "owner", "$1", "kafka_owner", "(.+)"))
     keep_firing_for: 5m
-    labels:
-      owner: '{{ or $labels.kafka_owner $labels.owner "" }}'
     annotations:
       <<: *diagnosis1
   - alert: KafkaGroupMembersMissing
-    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaGroupMembersMissing"})
+    expr: |-
+      min without (instance, pod, kafka_owner) (
+        label_replace(kafka_alert_firing{alert="KafkaGroupMembersMissing"}, "owner", "$1", "kafka_owner", "(.+)"))
     keep_firing_for: 5m
-    labels:
-      owner: '{{ or $labels.kafka_owner $labels.owner "" }}'
     annotations:
       <<: *diagnosis1
   - alert: KafkaTopicSilent
-    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaTopicSilent"})
+    expr: |-
+      min without (instance, pod, kafka_owner) (
+        label_replace(kafka_alert_firing{alert="KafkaTopicSilent"}, "owner", "$1", "kafka_owner", "(.+)"))
     keep_firing_for: 5m
-    labels:
-      owner: '{{ or $labels.kafka_owner $labels.owner "" }}'
     annotations:
       <<: *diagnosis1
   - alert: KafkaTopicUnexpectedMessages
-    expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaTopicUnexpectedMessages"})
+    expr: |-
+      min without (instance, pod, kafka_owner) (
+        label_replace(kafka_alert_firing{alert="KafkaTopicUnexpectedMessages"}, "owner", "$1", "kafka_owner", "(.+)"))
     keep_firing_for: 5m
-    labels:
-      owner: '{{ or $labels.kafka_owner $labels.owner "" }}'
     annotations:
       <<: *diagnosis1
   - alert: KafkaBrokerLossRisk
@@ -318,10 +336,11 @@ groups:
   - alert: EvenkeelCollectorFailing
     expr: |-
       min without (instance, pod) (kafka_alert_firing{alert="EvenkeelCollectorFailing"})
-      # Do not fire if another instance sees no problem, provided that the cluster's name is unique.
+      # Not while another instance disagrees.
       unless on (kafka_cluster, cluster, collector) (
-        evenkeel_collector_success == 1 unless on (kafka_cluster, cluster) evenkeel_shards
-        unless on (instance, kafka_cluster, cluster, collector) kafka_problem_start_timestamp_seconds{alert="EvenkeelCollectorFailing",fallback_for=""}
+        (evenkeel_collector_success == 1 unless on (kafka_cluster, cluster) evenkeel_shards or kafka_problem_start_timestamp_seconds{alert="EvenkeelCollectorFailing",fallback_for=""})
+        and on (instance, kafka_cluster) kafka_cluster_health
+        unless on (instance, kafka_cluster, collector) kafka_alert_firing{alert="EvenkeelCollectorFailing"}
         unless on (kafka_cluster, cluster) count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
       )
     keep_firing_for: 5m

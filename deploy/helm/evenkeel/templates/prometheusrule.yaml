@@ -143,7 +143,7 @@ The rule gets only templates, and labels that the metric cannot have. No instanc
 {{- range $name, $value := default dict (get .override "labels") }}
 {{- $_ := set $custom $name $value }}
 {{- end }}
-{{- $reserved := list "alert" "broker" "collector" "consumergroup" "failure" "instance" "kafka_cluster" "kafka_cluster_id" "pod" "topic" "zk_server" }}
+{{- $reserved := list "alert" "broker" "cluster" "collector" "consumergroup" "failure" "instance" "kafka_cluster" "kafka_cluster_id" "pod" "topic" "zk_server" }}
 {{- $labels := default dict (get .rule "labels") }}
 {{- range $name, $value := $custom }}
 {{- if or $isAbsent (has $name $reserved) (hasPrefix "__" $name) (contains "{{" (toString $value)) }}
