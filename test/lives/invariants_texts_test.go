@@ -70,7 +70,7 @@ func (l *life) checkTexts(said report) {
 	}
 }
 
-// Undisturbed, a problem may still get maxNewTexts within steadyPeriod, for example while leaders return in turns.
+// Undisturbed, a problem may still get maxNewTexts within steadyPeriod, for example while brokers settle after a roll.
 const (
 	maxNewTexts  = 7
 	steadyPeriod = 10 * time.Minute
@@ -86,6 +86,10 @@ func (l *life) checkSteadyTexts() {
 	if l.texts.firstSeen == nil {
 		l.texts.firstSeen = map[cluster.ProblemKey]map[string]time.Time{}
 	}
+	l.Lock()
+	// An election changes the cluster too.
+	steadySince := slices.MaxFunc([]time.Time{l.texts.disturbed, l.ElectionRequested}, time.Time.Compare)
+	l.Unlock()
 	s := published.Snapshot
 	for _, p := range slices.Concat(s.Problems, s.RiskFindings()) {
 		// The dashboards have no rows for risks.
@@ -107,7 +111,7 @@ func (l *life) checkSteadyTexts() {
 			l.checkText("a label", part, badValue, badSentence, badNumber)
 		}
 		recent := maps.Clone(seen)
-		maps.DeleteFunc(recent, func(_ string, at time.Time) bool { return !at.After(l.texts.disturbed) || time.Since(at) >= steadyPeriod })
+		maps.DeleteFunc(recent, func(_ string, at time.Time) bool { return !at.After(steadySince) || time.Since(at) >= steadyPeriod })
 		if len(recent) > maxNewTexts {
 			l.violate("a ticking text for "+p.Alert, "%s", strings.Join(slices.Sorted(maps.Keys(recent)), "\n\n"))
 		}
