@@ -20,9 +20,9 @@ var (
 	checkCrashes   = advice.Do("check crashes", "Find out why the consumers are exiting. In the logs of the consumers that exited, check for a record that could not be processed, "+
 		"and look for out-of-memory kills and failed health checks. "+
 		"If the consumers leave the group without exiting, max.poll.interval.ms may be too short.")
-	checkStall = advice.Do("check stall", "Check that the consumers are running, and read their logs. "+
-		"Usual causes are a message that keeps failing, a blocked dependency such as a database, a paused consumer, and a static member that has died. "+
-		"If the consumers are processing messages, check for long batches, and for commits that are failing or disabled.")
+	checkStall = advice.Do("check stall", "Read the consumers' logs. "+
+		"Usual causes are a message that keeps failing, a blocked dependency, a paused consumer and a dead static member. "+
+		"If the consumers are working, check for long batches, and for failing or disabled commits.")
 	checkPolling = advice.Do("check polling", "First check whether the consumers take longer than max.poll.interval.ms to process a batch. "+
 		"If so, increase that interval or decrease max.poll.records. If not, look for consumers that are crashing or disconnecting.")
 	checkWorkers = advice.Do("check workers", "Check the members' logs to find out why they keep rejoining, and look for members that are crashing or disconnecting. "+

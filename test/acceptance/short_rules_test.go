@@ -19,6 +19,7 @@ route:
   group_by: [alertname]
   group_wait: 15s
   group_interval: 15s
+  repeat_interval: 30s
   routes: [{receiver: kafka, matchers: [team="kafka"]}]
 receivers:
   - name: rest
@@ -75,7 +76,15 @@ alerts:
 	for _, consumer := range consumers {
 		must(t, consumer.Stop())
 	}
-	lagging := await(append([]string{"/kafka", "owner = billing", "\nMessages waiting: ", "\nDo: ", "problem_url = https://evenkeel.example.org/"}, groups...)...)
+	await("/kafka", "no members", groups[0])
+	// Stalled groups have the longest diagnosis.
+	for _, group := range groups {
+		_, err := c.StartJavaConsumer(ctx, testbed.JavaConsumerSpec{Group: group, Topics: []string{"orders"}, NeverCommits: true})
+		must(t, err)
+	}
+	lagging := await("/kafka", "owner = billing", "Messages waiting: ", "problem_url = https://evenkeel.example.org/",
+		groups[0]+" is lagging\nWhy: partitions", groups[1]+" is lagging\nWhy: partitions", groups[2]+" is lagging\nWhy: partitions")
+	t.Log(len(lagging), "bytes")
 	if n := len([]rune(lagging)); n > 4096 {
 		t.Errorf("three alerts have %d characters", n)
 	}

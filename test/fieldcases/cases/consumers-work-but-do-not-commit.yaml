@@ -16,4 +16,4 @@ then:
   - {topics: {events: {partitions: [{replicas: [1], end: 106}, {replicas: [1], end: 106}, {replicas: [1], end: 106}]}}, groups: {workers: {members: [{assigned: {events: [0, 1, 2]}}], commits: {events: {0: 10, 1: 10, 2: 10}}}}, polls: 3}
   - {topics: {events: {partitions: [{replicas: [1], end: 118}, {replicas: [1], end: 118}, {replicas: [1], end: 118}]}}, groups: {workers: {members: [{assigned: {events: [0, 1, 2]}}], commits: {events: {0: 10, 1: 10, 2: 10}}}}, polls: 3}
   - alerts: [KafkaConsumerGroupLagging]
-    says: ['to do: .*long batches.*commits that are failing']
+    says: ['to do: .*long batches.*failing or disabled commits']
