@@ -70,10 +70,10 @@ func (l *life) checkTexts(said report) {
 	}
 }
 
-// Undisturbed, a problem may still get maxNewTexts within steadyPeriod, for example while brokers settle after a roll.
+// Undisturbed, a problem may still get maxNewTexts within steadyPeriod, for example while a dozen brokers catch up in turns.
 const (
-	maxNewTexts  = 7
-	steadyPeriod = 10 * time.Minute
+	maxNewTexts  = 20
+	steadyPeriod = 30 * time.Minute
 )
 
 // checkSteadyTexts checks that the texts for metric labels do not tick. It does not read them from the metrics, whose
