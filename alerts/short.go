@@ -135,8 +135,10 @@ var (
 	shortSummary = setMatchers + lookUp("kafka_alert_info") + `{{ label "summary" . }}
 {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}`
 
-	// The figures come from the same replica as the text.
-	shortDescription = setMatchers + lookUp(diagnosisMetric) + `{{ label "explanation" . }}
+	// The figures come from the same replica as the text. For lag, they replace the line with the effects, which has the
+	// same figures rounded.
+	shortDescription = setMatchers + lookUp(diagnosisMetric) + `{{ $text := label "explanation" . -}}
+{{ if eq $labels.alert "` + alert.Lagging.Name + `" }}{{ reReplaceAll "\nEffect: .*" "" $text }}{{ else }}{{ $text }}{{ end }}
 {{ range printf "max by (figure, unit) (kafka_problem_figure{%s,instance=%q})" $key (label "instance" .) | query | sortByLabel "figure" -}}
 {{ label "figure" . }}: {{ if eq (label "unit" .) "seconds" }}{{ value . | humanizeDuration }}
 {{- else if eq (label "unit" .) "bytes" }}{{ value . | humanize }}B{{ else }}{{ value . | printf "%.0f" }}{{ end }}

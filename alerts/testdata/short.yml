@@ -165,10 +165,10 @@ tests:
     input_series:
       - {series: 'kafka_alert_firing{instance="a", pod="a", team="kafka", owner="ops", cluster="eu.1", kafka_cluster="c", alert="KafkaConsumerGroupLagging", consumergroup="a\"b", severity="warning", kafka_owner="billing"}', values: 60x60}
       - {series: 'kafka_alert_info{instance="a", cluster="eu.1", kafka_cluster="c", alert="KafkaConsumerGroupLagging", consumergroup="a\"b", summary="It lags"}', values: 1x60}
-      - {series: 'kafka_problem_diagnosis_timestamp_seconds{instance="a", cluster="eu.1", kafka_cluster="c", alert="KafkaConsumerGroupLagging", consumergroup="a\"b", explanation="No members", first_step="Start it.", problem_url="http://e/g", runbook_url="http://e/r"}', values: 60x60}
+      - {series: 'kafka_problem_diagnosis_timestamp_seconds{instance="a", cluster="eu.1", kafka_cluster="c", alert="KafkaConsumerGroupLagging", consumergroup="a\"b", explanation="No members\nEffect: messages are waiting", first_step="Start it.", problem_url="http://e/g", runbook_url="http://e/r"}', values: 60x60}
       - {series: 'kafka_alert_firing{instance="b", pod="b", team="kafka", owner="ops", cluster="eu.1", kafka_cluster="c", alert="KafkaConsumerGroupLagging", consumergroup="a\"b", severity="warning", kafka_owner="billing"}', values: 70x60}
       - {series: 'kafka_alert_info{instance="b", cluster="eu.1", kafka_cluster="c", alert="KafkaConsumerGroupLagging", consumergroup="a\"b", summary="It lags"}', values: 1x60}
-      - {series: 'kafka_problem_diagnosis_timestamp_seconds{instance="b", cluster="eu.1", kafka_cluster="c", alert="KafkaConsumerGroupLagging", consumergroup="a\"b", explanation="No members", first_step="Start it.", problem_url="http://e/g", runbook_url="http://e/r"}', values: 70x60}
+      - {series: 'kafka_problem_diagnosis_timestamp_seconds{instance="b", cluster="eu.1", kafka_cluster="c", alert="KafkaConsumerGroupLagging", consumergroup="a\"b", explanation="No members\nEffect: messages are waiting", first_step="Start it.", problem_url="http://e/g", runbook_url="http://e/r"}', values: 70x60}
       - {series: 'kafka_problem_diagnosis_timestamp_seconds{cluster="eu-1", kafka_cluster="c", alert="KafkaConsumerGroupLagging", consumergroup="a\"b", explanation="Another cluster"}', values: 99x60}
       - {series: 'kafka_problem_diagnosis_timestamp_seconds{cluster="eu.1", kafka_cluster="c", alert="KafkaConsumerGroupLagging", consumergroup="other", explanation="Another group"}', values: 99x60}
       - {series: 'kafka_alert_firing{kafka_cluster="c", alert="KafkaBrokerDown", broker="2"}', values: 60x60}

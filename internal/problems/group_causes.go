@@ -279,7 +279,7 @@ func deleteOffsets(s *cluster.Snapshot, g *cluster.Group, topic string) advice.C
 // addWait adds how long the oldest unread message has waited, and how long is usual.
 func (p *finding) addWait(g *cluster.Group) {
 	waited := cluster.Duration(g.Waited.Duration())
-	figure := cluster.TimeFigure("Age of the oldest unread message", g.Waited.Duration()+g.RetryDelay)
+	figure := cluster.TimeFigure("Time lag", g.Waited.Duration()+g.RetryDelay)
 	if g.MayHaveWaitedLonger {
 		waited = "at least " + waited
 		figure.Name += atLeast

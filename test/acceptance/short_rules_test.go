@@ -69,7 +69,7 @@ alerts:
 			return err
 		})
 		text = text[strings.Index(text, "BEGIN"):strings.Index(text, "END")]
-		t.Log(text)
+		t.Logf("%d bytes: %s", len(text), text)
 		return text
 	}
 
@@ -84,7 +84,6 @@ alerts:
 	}
 	lagging := await("/kafka", "owner = billing", "Messages waiting: ", "problem_url = https://evenkeel.example.org/",
 		groups[0]+" is lagging\nWhy: partitions", groups[1]+" is lagging\nWhy: partitions", groups[2]+" is lagging\nWhy: partitions")
-	t.Log(len(lagging), "bytes")
 	if n := len([]rune(lagging)); n > 4096 {
 		t.Errorf("three alerts have %d characters", n)
 	}

@@ -18,7 +18,8 @@ groups:
           {{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n -}}
           {{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
           {{ range printf "topk(1, %s{%s} and on (instance) kafka_alert_firing{%s} or on () %[1]s{%[2]s})" "kafka_problem_diagnosis_timestamp_seconds" $key $all | query -}}
-          {{ label "explanation" . }}
+          {{ $text := label "explanation" . -}}
+          {{ if eq $labels.alert "KafkaConsumerGroupLagging" }}{{ reReplaceAll "\nEffect: .*" "" $text }}{{ else }}{{ $text }}{{ end }}
           {{ range printf "max by (figure, unit) (kafka_problem_figure{%s,instance=%q})" $key (label "instance" .) | query | sortByLabel "figure" -}}
           {{ label "figure" . }}: {{ if eq (label "unit" .) "seconds" }}{{ value . | humanizeDuration }}
           {{- else if eq (label "unit" .) "bytes" }}{{ value . | humanize }}B{{ else }}{{ value . | printf "%.0f" }}{{ end }}
