@@ -116,12 +116,12 @@ func (e *episode) describe(p *cluster.Problem, found presence, now time.Time) {
 	}
 	frequency := fmt.Sprintf("it occurred %s in the last %s, for about %s in total",
 		cluster.Plural(all.Count, "time", "times"), cluster.Duration(now.Sub(all.Since)), cluster.Duration(all.Total))
-	figures := []cluster.Figure{cluster.CountFigure("Occurrences", all.Count)}
+	count := cluster.CountFigure("Occurrences", all.Count)
 	if e.Seen.Equal(now) {
-		p.Figures = append(figures, p.Figures...)
+		p.Figures = append([]cluster.Figure{count}, p.Figures...)
 	} else {
 		frequency += ", most recently at " + cluster.InUTC(e.Seen)
-		p.Figures = append(figures, cluster.TimeFigure("Time since it last occurred", now.Sub(e.Seen)))
+		p.Figures = []cluster.Figure{count, cluster.TimeFigure("Time since it last occurred", now.Sub(e.Seen))}
 	}
 	// The title names what recurs, which a milder form must not hide.
 	subject := *p
