@@ -64,8 +64,7 @@ func (r *recorder) must(err error) {
 const configuration = `
 state_file: %q
 %s
-clusters: [{name: %s, %s, metrics: {per_partition: false}, rebalance: {mode: auto, lock_path: ""},
-  groups: {quiet: [sandbox]}, owners: [{name: payments, groups: ^billing}]}]
+clusters: [{name: %s, %s, metrics: {per_partition: false}, rebalance: {mode: auto, lock_path: ""}%s}]
 `
 
 // watch starts an evenkeel for a cluster, until the end of the test. Settings are top-level keys of its configuration.
@@ -76,7 +75,7 @@ func (r *recorder) watch(s *site, shard config.Shard, settings string) *instance
 func (r *recorder) watchWithState(s *site, shard config.Shard, settings, stateFile string) *instance {
 	// Polls must not start at the instant at which the clusters advance.
 	time.Sleep(100 * time.Millisecond)
-	cfg, err := config.Parse("evenkeel.yml", fmt.Appendf(nil, configuration, stateFile, settings, s.name, s.Addresses()))
+	cfg, err := config.Parse("evenkeel.yml", fmt.Appendf(nil, configuration, stateFile, settings, s.name, s.Addresses(), s.settings))
 	r.must(err)
 	shard.Take(cfg)
 	e, err := exporter.New(cfg, exporter.Options{

@@ -87,6 +87,7 @@ func newOrdersSite() *site {
 	s := newSite("prod", "4.4", 3)
 	s.addTopic("orders", 3, 3)
 	s.AddGroup("billing", "orders")
+	s.settings = ", owners: [{name: payments, groups: billing}]"
 	return s
 }
 

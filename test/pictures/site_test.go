@@ -11,7 +11,9 @@ import (
 // site is a simulated cluster with its applications. Each run has the same traffic.
 type site struct {
 	*simulation.Cluster
-	name      string
+	name string
+	// settings are further keys of the cluster in the configuration, each after a comma.
+	settings  string
 	random    *rand.Rand
 	producers []producer
 }
@@ -68,6 +70,7 @@ func (s *site) addRisks() {
 // addLeftovers adds what old clusters have, and lets three days pass: a retired group, a quiet one, and a group with
 // offsets in a topic that it no longer reads.
 func (s *site) addLeftovers(active string) {
+	s.settings = ", groups: {quiet: [sandbox]}"
 	old := s.addTopic("orders.v1", 6, 3)
 	s.Advance()
 	for _, name := range []string{"orders-export", "sandbox"} {
