@@ -22,7 +22,7 @@ func cluster() *dashboard.DashboardBuilder {
 			green,
 			clusterState,
 		).Mappings(clusterStates).Text(common.NewVizTextDisplayOptionsBuilder().ValueSize(32)))).
-		WithPanel(problemTable(false).Height(7)).
+		WithPanel(problemTable(false).Height(8)).
 		WithPanel(brokerLiveness().Span(8).Height(7)).
 		WithPanel(brokersByRack().Span(8).Height(7)).
 		WithPanel(serverModes().Span(8).Height(7)).
