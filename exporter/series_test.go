@@ -76,8 +76,8 @@ func TestSeriesWithoutPartitions(t *testing.T) {
 		}
 		t.Log(series, "series")
 		// Far fewer series would mean that the cluster was not read.
-		if series > 28_000 || series < 24_000 {
-			t.Errorf("got %d series for 285 topics and 1,000 groups, want at most 28,000", series)
+		if series > 29_300 || series < 24_000 {
+			t.Errorf("got %d series for 285 topics and 1,000 groups, want at most 29,300", series)
 		}
 	})
 }

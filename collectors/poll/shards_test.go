@@ -2,6 +2,7 @@ package poll
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -46,15 +47,16 @@ func crowded() *fakeCluster {
 	return f
 }
 
-// shareOf returns the series of one shard without evenkeel's own metrics and response times.
+// shareOf returns the series of one shard without evenkeel's own metrics, response times, and what each shard says about its part.
 func shareOf(t *testing.T, shard config.Shard) []string {
 	t.Helper()
+	omitted := regexp.MustCompile(`^(#|evenkeel_|kafka_(alerts|cluster_health|stuck_consumergroups)\{)|_timestamp_seconds`)
 	f := crowded()
 	p := poller(t, f)
 	p.cfg.Shard = shard
 	var lines []string
 	for line := range strings.Lines(metricsOf(t, p.cfg, p.poll(t))) {
-		if !strings.HasPrefix(line, "#") && !strings.HasPrefix(line, "evenkeel_") && !strings.Contains(line, "_timestamp_seconds") {
+		if !omitted.MatchString(line) {
 			lines = append(lines, line)
 		}
 	}

@@ -230,7 +230,7 @@ func (g *Group) Owners() map[PartitionName][]*GroupClient {
 // Alerts reports whether somebody needs to know if the group stops.
 func (g *Group) Alerts() bool { return !g.Quiet && !g.Abandoned }
 
-// Stuck reports whether messages wait for the group, and it does not commit them.
+// Stuck reports whether messages are waiting for the group, and it is not committing them.
 func (g *Group) Stuck() bool {
 	return g.Verdict.Status.IsStuck() && g.Alerts() && ConsumesTopics(g.Protocol)
 }

@@ -123,11 +123,11 @@ web: {external_url: "http://%s/"}
 	for way, in := range map[string]*inbox{"evenkeel": own, "Prometheus": ofPrometheus} {
 		for _, texts := range [][]string{
 			{"/alertmanager", "KafkaBrokerDown", "env:production", "reason:it is not registered", "action:Start broker 2", "under-replicated (clicks-"},
-			{"/alertmanager", "KafkaConsumerGroupLagging", "env:production", "reason:partitions orders-0", "action:Check that the consumers are running", "messages are waiting"},
+			{"/alertmanager", "KafkaConsumerGroupLagging", "env:production", "reason:partitions orders-0", "action:Read the consumers", "messages are waiting"},
 			{"/kafka", "Broker 2 (", "Why: it is not registered", "Do: Start broker 2", "/clusters/prod/brokers/2|"},
 			{"/kafka", "Topic clicks is not receiving messages", "/clusters/prod/topics/clicks|"},
 			{"/kafka", "Topic orders.DLT received 1 unexpected message"},
-			{"/billing", "billing &lt;!here> is lagging", "Do: Check that the consumers are running"},
+			{"/billing", "billing &lt;!here> is lagging", "Do: Read the consumers"},
 		} {
 			message := ""
 			p.waitFor(fmt.Sprintf("%s notifies %q", way, texts), 4*time.Minute, func() (err error) {

@@ -9,4 +9,4 @@ groups:
   billing: {members: [{subscribed: [orders], assigned: {orders: [0]}}], commits: {orders: {0: 50}}, pending: true}
   audit: {members: [{subscribed: [orders], assigned: {orders: [0]}}], commits: {orders: {0: 50}}}
 polls: 40
-says: ['billing is lagging.*transaction in __consumer_offsets-0 has pending', 'audit is lagging.*Check that the consumers are running']
+says: ['billing is lagging.*transaction in __consumer_offsets-0 has pending', 'audit is lagging.*a message that keeps failing']
