@@ -106,6 +106,13 @@ var timingMetrics = []string{
 	"kafka_consumergroup_expected_loss_timestamp_seconds", "kafka_consumergroup_expected_catch_up_timestamp_seconds",
 	"kafka_consumergroup_topic_lag_seconds", "kafka_consumergroup_expected_alert_timestamp_seconds",
 	"kafka_broker_log_dir_size_bytes", "kafka_broker_log_dir_usable_bytes", "kafka_topic_size_bytes", "kafka_topic_message_size_bytes",
+	"kafka_consumergroup_active_lag_seconds", "kafka_consumergroup_lag_ignored", "kafka_broker_start_timestamp_seconds",
+}
+
+// verdictMetrics say what is wrong with Kafka, ZooKeeper or evenkeel, so any fault may change them.
+var verdictMetrics = []string{
+	"kafka_cluster_health", "kafka_problem_timestamp_seconds", "kafka_problem_figure", "kafka_metadata_server_state",
+	"kafka_stuck_consumergroups", "kafka_alerts", "kafka_alert_firing", "kafka_alert_info",
 }
 
 // differences returns the series with a metric name prefix that differ between two samples.
@@ -114,10 +121,11 @@ func (s samples) differences(other samples, prefix string) (moved []string) {
 		name, _, _ := strings.Cut(series, "{")
 		return name
 	}
+	ignored := slices.Concat(timingMetrics, verdictMetrics)
 	for _, both := range [][2]samples{{s, other}, {other, s}} {
 		for series, value := range both[0].values {
 			is, there := both[1].values[series]
-			if strings.HasPrefix(series, prefix) && !slices.Contains(timingMetrics, family(series)) && (!there || is != value) {
+			if strings.HasPrefix(series, prefix) && !slices.Contains(ignored, family(series)) && (!there || is != value) {
 				moved = append(moved, series)
 			}
 		}

@@ -114,11 +114,13 @@ func TestZooKeeperFailures(t *testing.T) {
 		"!kafka_brokers",
 		`!kafka_broker_up{broker="0"}`,
 		`kafka_broker_status{broker="0",status="unknown"} 1`,
+		`kafka_cluster_health{shard=""} 3`,
+		"!kafka_stuck_consumergroups",
 		`evenkeel_collector_success{collector="isr"} 0`,
 		`evenkeel_collector_success{collector="zookeeper"} 1`,
 	)
 	for name := range s.names {
-		if strings.HasPrefix(name, "kafka_") && !slices.Contains(withoutRegistry, name) {
+		if strings.HasPrefix(name, "kafka_") && !slices.Contains(withoutRegistry, name) && !slices.Contains(verdictMetrics, name) {
 			t.Errorf("%s is present without ZooKeeper", name)
 		}
 	}
@@ -144,6 +146,7 @@ func TestZooKeeperFailures(t *testing.T) {
 var withoutRegistry = []string{
 	"kafka_cluster_reachable",
 	"kafka_broker_status",
+	"kafka_broker_health",
 	"kafka_broker_response_seconds",
 	"kafka_problem_start_timestamp_seconds", "kafka_problem_diagnosis_timestamp_seconds",
 	"kafka_isr_shrinks_total",

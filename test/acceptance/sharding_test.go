@@ -69,8 +69,11 @@ func shardMetrics(p *program) (map[string]float64, error) {
 	}
 	values := map[string]float64{}
 	for series, value := range s.values {
-		switch {
+		switch name, _, _ := strings.Cut(series, "{"); {
 		case !strings.HasPrefix(series, "kafka_") && !strings.HasPrefix(series, "zk_"):
+			continue
+		case slices.Contains(verdictMetrics, name):
+			// Each shard has its own verdicts.
 			continue
 		case strings.HasPrefix(series, "kafka_broker_messages_in_per_second"):
 			// This metric needs all offsets, which no shard reads.
