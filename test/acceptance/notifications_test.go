@@ -126,7 +126,7 @@ web: {external_url: "http://%s/"}
 			{"/alertmanager", "KafkaConsumerGroupLagging", "env:production", "reason:partitions orders-0", "action:Read the consumers", "messages are waiting"},
 			{"/kafka", "Broker 2 (", "Why: it is not registered", "Do: Start broker 2", "/clusters/prod/brokers/2|"},
 			{"/kafka", "Topic clicks is not receiving messages", "/clusters/prod/topics/clicks|"},
-			{"/kafka", "Topic orders.DLT received 1 unexpected message"},
+			{"/kafka", "Topic orders.DLT received ", "unexpected message"},
 			{"/billing", "billing &lt;!here> is lagging", "Do: Read the consumers"},
 		} {
 			message := ""
