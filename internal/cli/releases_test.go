@@ -37,6 +37,7 @@ func TestReleases(t *testing.T) {
 	}
 	checks := map[string]func(release){
 		"flags":     release.checkFlags,
+		"config":    eachFile("evenkeel*.yml", release.checkConfig),
 		"metrics":   release.checkMetrics,
 		"fields":    release.checkFields,
 		"elections": eachFile("znode-state*.json", release.checkElectionState),
@@ -93,6 +94,16 @@ func (r release) checkFlags() {
 		if !offered[flag] {
 			r.Errorf("evenkeel %s is gone", flag)
 		}
+	}
+}
+
+func (r release) checkConfig(name string) {
+	cfg, err := config.Parse(name, r.read(name))
+	if err != nil {
+		r.Fatal(err)
+	}
+	if err := checkStart(cfg); err != nil {
+		r.Errorf("%s: %v", name, err)
 	}
 }
 
