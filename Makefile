@@ -2,7 +2,7 @@
 # make test     the tests that every change must pass: minutes
 # make simulations  the saved lives, weeks and alert scenes
 # make race     the concurrent packages and the binary, with the race detector
-# make verify   everything else; PARTS="faults alerts" runs some of it, FULL=1 all releases and fleets
+# make verify   the release check; PARTS="faults alerts" runs other parts, FULL=1 all parts on all releases
 #
 # make build    bin/evenkeel
 # make simulate SEEDS=1-200  random lives of a simulated cluster

@@ -35,7 +35,7 @@ func readParts(t *testing.T) (selections []selection, docsReaders []string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	var defined, scheduled []string
+	var defined, scheduled, releaseCheck []string
 	for _, branch := range partBranch.FindAllStringSubmatch(string(script), -1) {
 		defined = append(defined, branch[1])
 		for _, command := range testsCommand.FindAllStringSubmatch(branch[2], -1) {
@@ -46,6 +46,8 @@ func readParts(t *testing.T) (selections []selection, docsReaders []string) {
 		switch list[1] {
 		case "docs_readers":
 			docsReaders = strings.Fields(list[2])
+		case "release_check":
+			releaseCheck = strings.Fields(list[2])
 		case "fleets", "offline", "idle", "crowded", "alone", "measurements":
 			scheduled = append(scheduled, strings.Fields(list[2])...)
 		}
@@ -54,6 +56,11 @@ func readParts(t *testing.T) (selections []selection, docsReaders []string) {
 	slices.Sort(scheduled)
 	if !slices.Equal(defined, scheduled) {
 		t.Errorf("scripts/verify.sh defines the parts\n%v\nbut schedules\n%v", defined, scheduled)
+	}
+	for _, part := range releaseCheck {
+		if !slices.Contains(defined, part) {
+			t.Errorf("release_check in scripts/verify.sh has the unknown part %s", part)
+		}
 	}
 	return selections, docsReaders
 }

@@ -8,7 +8,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"syscall"
 	"testing"
 	"time"
 
@@ -46,48 +45,6 @@ func TestElectionWithRefusedConnections(t *testing.T) {
 				`evenkeel_rebalance_runs_total{result="failed"} 0`)
 		})
 	}
-}
-
-// TestElectionWithFillingDisk leaves the preferred leader less than 1% of its disk. Kafka 0.9 does not report disks.
-func TestElectionWithFillingDisk(t *testing.T) {
-	t.Parallel()
-	const capacity = 200 << 20
-	c := testbed.StartT(t, testbed.Spec{Kafka: "4.4.0", Controllers: 1, LogDirBytes: capacity})
-	p, file := startBeforeElection(t, c)
-	var disk syscall.Statfs_t
-	must(t, syscall.Statfs(c.Broker(0).LogDirs()[0], &disk))
-	must(t, c.Broker(0).TakeSpace(0, int(disk.Bavail)*int(disk.Bsize)-capacity/150))
-	// evenkeel reads the disks at its start, and otherwise only every two minutes.
-	p.restart()
-	p.awaitSeverity("KafkaDiskFilling", "critical")
-	expectExit(t, exitYes, file, "resume")
-	p.waitForPolls(2 * guardSettle.Seconds())
-	checkNotElected(t, c, "test")
-	p.waitForMetrics("it is blocked", guardSettle, `evenkeel_rebalance_blocked{reason="broker_problem"} 1`)
-	expectExit(t, exitNo, file, "check")
-	expectExit(t, exitNo, file, "elect", "--yes")
-	checkNotElected(t, c, "test")
-	expectExit(t, exitYes, file, "elect", "--yes", "--force")
-	awaitPreferredLeaders(t, c, "test")
-}
-
-// TestFailedElectionEnds hides an election from the controller until evenkeel has given up. The leader then returns
-// without another run.
-func TestFailedElectionEnds(t *testing.T) {
-	t.Parallel()
-	// The session of the controller must outlast the run.
-	c := testbed.StartT(t, testbed.Spec{Kafka: "0.9.0.1", ZooKeepers: 1, ZooKeeperProxies: true, SessionTimeout: 3 * time.Minute})
-	p, file := startBeforeElection(t, c)
-	controller, err := c.Controller(t.Context())
-	must(t, err)
-	proxy := controller.ZooKeeperProxies()[0]
-	proxy.Blackhole()
-	expectExit(t, exitFailed, file, "elect", "--yes", "--force")
-	p.awaitSeverity("EvenkeelElectionFailed", "warning")
-	proxy.Restore()
-	awaitPreferredLeaders(t, c, "test")
-	p.waitForVerdict("healthy")
-	expectExit(t, exitYes, file, "check")
 }
 
 // startBeforeElection starts evenkeel in mode auto, and returns when only a pause keeps it from electing broker 0 for

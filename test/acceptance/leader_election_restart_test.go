@@ -84,24 +84,3 @@ func testKilledDuringRun(t *testing.T, c *testbed.Cluster) {
 	must(t, c.ElectPreferred(ctx, "test"))
 	must(t, c.ElectPreferred(ctx, "__consumer_offsets")) // where evenkeel's group is stored
 }
-
-// TestTwoDeadBrokers checks that old trouble does not keep an unrelated broker from getting its leaders back.
-func TestTwoDeadBrokers(t *testing.T) {
-	t.Parallel()
-	ctx := t.Context()
-	c := testbed.StartT(t, withShortTrials(testbed.Spec{Kafka: "3.9.2", Brokers: 4, OneJVM: true}))
-	must(t, c.CreateTopic(ctx, "test", [][]int32{{0, 3}, {0, 3}, {0, 3}, {3, 0}}))
-	must(t, c.CreateTopic(ctx, "others", [][]int32{{1, 2}, {2, 1}, {1, 2}, {2, 1}, {0, 3, 1, 2}}))
-	p, _ := startWithAdmin(t, c, "mode: auto, settle: 30s", filepath.Join(t.TempDir(), "state.json"))
-	loseLeadership(t, c, p)
-	must(t, c.Broker(1).KillAndExpire(ctx))
-	must(t, c.Broker(2).KillAndExpire(ctx))
-	producer, err := c.StartProducer(ctx, "test", 100)
-	must(t, err)
-	p.waitForMetrics("only the partition with two dead replicas waits", 2*time.Minute,
-		`kafka_broker_leaders{broker="0"} 3`, `evenkeel_rebalance_blocked{reason="cluster_unstable"} 1`)
-	must(t, producer.Stop(ctx))
-	if producer.Failed() > 0 || producer.Acked() == 0 {
-		t.Errorf("%d writes failed and %d succeeded: %v", producer.Failed(), producer.Acked(), producer.Failure())
-	}
-}

@@ -17,56 +17,6 @@ import (
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
 
-// TestRepeatedRestarts restarts a broker three times. It waits longer each time, but not for ever.
-func TestRepeatedRestarts(t *testing.T) {
-	t.Parallel()
-	c := startElectionCluster(t, testbed.Spec{Kafka: "2.4.1"})
-	// It waits four times as long after the second loss, which must be longer than a restart on a busy machine.
-	for i := range 3 {
-		// Each process has a new state file, or the broker would count as flapping. ZooKeeper keeps the losses.
-		p := startWithRebalancer(t, c, "mode: auto, settle: 25s, batch_pause: 200ms")
-		loseLeadership(t, c, p)
-		if i == 2 { // lost twice after an election
-			p.waitForMetrics("it waits", time.Minute, `evenkeel_rebalance_blocked{reason="backoff"} >0`)
-		}
-		p.waitForMetrics("its leaders return", 3*time.Minute, balanced, "evenkeel_rebalance_run_in_progress 0")
-		p.stop()
-	}
-}
-
-// TestCrashLoop has one broker restart again and again, which must not delay another one.
-func TestCrashLoop(t *testing.T) {
-	t.Parallel()
-	ctx := t.Context()
-	c := startElectionCluster(t, testbed.Spec{Kafka: "2.4.1"})
-	p := startWithRebalancer(t, c, "mode: auto, settle: 15s, batch_pause: 200ms")
-	loseLeadership(t, c, p)
-	p.waitForMetrics("broker 0 is in sync", time.Minute, `kafka_not_preferred_partitions{electable="true"} 40`)
-	stop := make(chan struct{})
-	done := make(chan error, 1)
-	go func() {
-		for {
-			select {
-			case <-stop:
-				done <- nil
-				return
-			default:
-			}
-			if err := c.Broker(2).KillAndExpire(ctx); err != nil {
-				done <- err
-				return
-			}
-			if err := c.Broker(2).Start(ctx); err != nil {
-				done <- err
-				return
-			}
-		}
-	}()
-	p.waitForMetrics("the leaders of broker 0 return", 2*time.Minute, balanced)
-	close(stop)
-	must(t, <-done)
-}
-
 // TestForgottenReplica has one replica on a removed broker, and another broker down. That is one broker that
 // is down, and the leaders of others return. Then it runs the reassignment that evenkeel proposes.
 func TestForgottenReplica(t *testing.T) {

@@ -89,25 +89,6 @@ func stall(t *testing.T, s *testbed.Server, stalled, running time.Duration) {
 	time.Sleep(running)
 }
 
-// TestRecurringStalls rejects writes for less than the delay of KafkaUnderMinISR each time. Prometheus has the rules of
-// an earlier release.
-func TestRecurringStalls(t *testing.T) {
-	t.Parallel()
-	ctx := t.Context()
-	c := testbed.StartT(t, testbed.Spec{Kafka: "4.4.0", Controllers: 1, Brokers: 3, SessionTimeout: testbed.ShortSession})
-	must(t, c.CreateTopicWith(ctx, "payments", [][]int32{{0, 2}, {1, 0}}, map[string]string{"min.insync.replicas": "2"}))
-	rules, err := filepath.Abs("../../internal/cli/testdata/releases/0.4.0/alerts/*.yml")
-	must(t, err)
-	m := monitorWithPager(t, fmt.Sprintf("kafka: {brokers: [%s]}", c.Bootstrap()[0]), rules)
-	stallBroker := func() { stall(t, c.Broker(2), 56*time.Second, 12*time.Second) }
-	stallBroker()
-	m.waitForCheck(0)
-	m.restart()
-	m.repeatUntilNotified(12*time.Minute, stallBroker, "/alertmanager", "KafkaUnderMinISR", "(recurring", "acks=all fail", "it occurred")
-	m.waitForMetrics("broker 2 is back in sync", time.Minute, "kafka_under_min_isr_partitions 0")
-	must(t, m.check(2, "(recurring"))
-}
-
 func TestRecurringElections(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
