@@ -19,11 +19,17 @@ import (
 
 var update = flag.Bool("update", false, "update the table in docs/alerts.md")
 
-// TestRunbooks checks that each alert has a runbook that starts with what to do, and each runbook
+// kubernetesPage is the only page among the runbooks that belongs to no alert.
+const kubernetesPage = "Kubernetes"
+
+// startsWithWarning matches steps that begin with bold text.
+var startsWithWarning = regexp.MustCompile(`^What to do\n\n(1\. |- )?\*\*`)
+
+// TestRunbooks checks that each alert has a runbook that starts with what to check, and each runbook
 // an alert.
 func TestRunbooks(t *testing.T) {
-	all := alert.Names()
-	for _, name := range all {
+	all := append(alert.Names(), kubernetesPage)
+	for _, name := range alert.Names() {
 		page, ok := alerts.Runbook(name)
 		if !ok {
 			t.Errorf("%s has no runbook", name)
@@ -33,6 +39,9 @@ func TestRunbooks(t *testing.T) {
 		_, first, _ := strings.Cut(rest, "\n## ")
 		if title != "# "+name || !strings.HasPrefix(first, "What to do\n") {
 			t.Errorf("runbook %s must have its name as title, and \"What to do\" as first heading", name)
+		}
+		if startsWithWarning.MatchString(first) {
+			t.Errorf("runbook %s must start with what to check; put the warning directly before the step that it guards", name)
 		}
 		for _, part := range strings.Split(string(page), "](")[1:] {
 			target, _, _ := strings.Cut(part, ")")
@@ -96,13 +105,26 @@ func row(a alert.Alert) string {
 	if a.After > 0 {
 		after = model.Duration(a.After).String()
 	}
-	threshold := ""
-	if a.Unit != "" {
-		threshold = fmt.Sprintf("%g %s", a.Threshold, a.Unit)
-	}
 	note := map[string]string{"EvenkeelAbsent": ", only in Prometheus", "EvenkeelWatchdog": ", only without Prometheus"}[a.Name]
 	if a.Disabled {
 		note = ", [off by default](risks.md#alerts)"
 	}
-	return fmt.Sprintf("| [%s](../alerts/runbooks/%[1]s.md)%s | %s | %s | %s |\n", a.Name, note, severity, after, threshold)
+	return fmt.Sprintf("| [%s](../alerts/runbooks/%[1]s.md)%s | %s | %s | %s |\n", a.Name, note, severity, after, describeThreshold(a))
+}
+
+// describeThreshold says on which side of its threshold an alert fires.
+func describeThreshold(a alert.Alert) string {
+	comparison := "over"
+	switch {
+	case a.Unit == "":
+		return ""
+	case a.Name == alert.LeadershipImbalanced.Name:
+		// A fixed ratio decides by default. The threshold only adds a minimum count.
+		return "[over 10%](rebalance.md#how-much-imbalance-counts) of one broker's preferred partitions"
+	case a.Name == alert.DiskFilling.Name:
+		comparison = "under"
+	case a.AtLeast:
+		comparison = "at least"
+	}
+	return fmt.Sprintf("%s %g %s", comparison, a.Threshold, a.Unit)
 }

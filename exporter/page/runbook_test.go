@@ -1,12 +1,15 @@
 package page
 
 import (
+	"cmp"
 	"net/http"
 	"net/http/httptest"
+	"regexp"
 	"strings"
 	"testing"
 
 	"github.com/evenkeel/evenkeel/exporter/watch"
+	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/project"
@@ -77,6 +80,35 @@ func TestReplacedRunbook(t *testing.T) {
 	h.runbook(w, r)
 	if body := w.Body.String(); w.Code != http.StatusOK || !strings.Contains(body, `<h1 id="kafkaconsumergrouplagging">`) {
 		t.Errorf("%d %s", w.Code, body)
+	}
+}
+
+// TestLinksBetweenRunbooks follows each link to a runbook or to the Kubernetes page, as the status page serves them.
+func TestLinksBetweenRunbooks(t *testing.T) {
+	h := NewHandler(func() []*watch.Watcher { return nil }, nil, "")
+	article := func(name string) string {
+		r := httptest.NewRequest(http.MethodGet, "/runbooks/"+name, nil)
+		r.SetPathValue("name", name)
+		w := httptest.NewRecorder()
+		h.runbook(w, r)
+		_, text, _ := strings.Cut(w.Body.String(), "<article")
+		text, _, _ = strings.Cut(text, "</article>")
+		return text
+	}
+	relativeLink := regexp.MustCompile(`href="([^":#]*)(?:#([^"]+))?"`)
+	linked := map[string]bool{}
+	for _, name := range append(alert.Names(), "Kubernetes") {
+		for _, link := range relativeLink.FindAllStringSubmatch(article(name), -1) {
+			target := cmp.Or(link[1], name)
+			heading := cmp.Or(link[2], strings.ToLower(target))
+			if !strings.Contains(article(target), ` id="`+heading+`"`) {
+				t.Errorf("%s: broken link %s", name, link[0])
+			}
+			linked[link[1]] = true
+		}
+	}
+	if !linked["Kubernetes"] {
+		t.Error("no runbook links to the Kubernetes page")
 	}
 }
 

@@ -100,7 +100,7 @@ func playRunbooks(r *runbookReader) {
 }
 
 func (r *runbookReader) checkAllCommandsRan() {
-	var left []string
+	left := commandsOfRunbook(r.t, "Kubernetes")
 	for _, alert := range alert.Names() {
 		left = append(left, commandsOfRunbook(r.t, alert)...)
 	}
