@@ -133,4 +133,6 @@ func (r *pollState) hasData(source cluster.Source) bool {
 	return r.Outcomes[source].Err == nil
 }
 
+func isTimeout(err error) bool { return kafka.Status(err) == cluster.BrokerTimeout }
+
 func isDenial(f cluster.Fault) bool { return f.Reason == cluster.ReasonPermission }

@@ -58,8 +58,8 @@ func (r *pollState) awaitSecondListing(omittedBefore []string) map[string]bool {
 				listedOnce[topic] = false
 			case isNewListing:
 				listedOnce[topic] = true
-				dirs.due = r.Started
-			case !isDecided && dirs.err == nil:
+				dirs.Due = r.Started
+			case !isDecided && dirs.Err == nil:
 				listedOnce[topic] = r.reader.listedOnce[topic]
 			}
 		}
@@ -104,7 +104,7 @@ func (r *pollState) awaitsLogs(id int32) bool {
 	}
 	_, isRead := r.logDirsRead[id]
 	dirs := r.reader.logDirs[id]
-	return dirs != nil && !isRead && !kafka.IsUnauthorized(dirs.err)
+	return dirs != nil && !isRead && !kafka.IsUnauthorized(dirs.Err)
 }
 
 // markHiddenReplicas keeps a broker that crashes from looking removed because all of its topics are hidden. A broker

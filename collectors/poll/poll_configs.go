@@ -124,7 +124,7 @@ func (r *pollState) refreshConfigs(ctx context.Context, metadata *cluster.TopicM
 		if migrated := r.answeringWith(func(i kafka.Identity) bool { return i.Mode == cluster.ModeKRaft }); len(migrated) > 0 {
 			nodes = migrated
 		}
-		n := nodes[r.reader.configTimeouts.count%len(nodes)]
+		n := nodes[r.reader.configTimeouts.Failures%len(nodes)]
 		isBrokerDue := len(regular) > 0 || now.Sub(r.reader.brokerConfigsRead) >= maxConfigAge
 		if !metadata.LeadersOnly && isBrokerDue {
 			r.reader.brokerConfigsRead = now
@@ -155,24 +155,15 @@ func (r *pollState) refreshConfigs(ctx context.Context, metadata *cluster.TopicM
 // RereadConfigs makes the next poll read the configs of all topics. It must not be called during a poll.
 func (p *Reader) RereadConfigs() { p.configsDue = time.Now() }
 
-// configTimeouts are the requests for settings that have timed out in a row.
-type configTimeouts struct {
-	count int
-	last  time.Time
-	pause time.Duration
-}
-
-func (t *configTimeouts) add(now time.Time) {
-	t.count++
-	t.last = now
-	t.pause = min(max(3*t.pause, time.Minute), 24*time.Hour)
+// configPause is the wait after requests for settings have timed out in a row. It triples from a minute up to a day.
+func configPause(timeouts int, _ time.Duration) time.Duration {
+	return time.Duration(min(math.Pow(3, float64(timeouts-1)), 24*60)) * time.Minute
 }
 
 // mayBlockBroker reports whether the last request for settings may still wait for a ZooKeeper that evenkeel cannot
 // see. Each such request takes one of the broker's eight threads, and without them it serves no client.
 func (r *pollState) mayBlockBroker(metadata *cluster.TopicMetadata) bool {
-	t := &r.reader.configTimeouts
-	if r.reader.registry != nil || r.Mode != cluster.ModeZooKeeper || time.Since(t.last) >= t.pause {
+	if r.reader.registry != nil || r.Mode != cluster.ModeZooKeeper || r.reader.configTimeouts.Check(time.Now()) == nil {
 		return false
 	}
 	// A new topic or leader shows that ZooKeeper works.
@@ -265,10 +256,8 @@ func isPartlyReplicated(t *cluster.Topic) bool {
 func (r *pollState) configsFromBroker(ctx context.Context, n kafka.Node, topics []string) (topicConfigs, []cluster.Fault) {
 	exported := r.reader.cfg.Topics.Configs
 	reported, refused, err := r.reader.brokers.TopicConfigs(ctx, n, topics, withKeys(topicKeys, exported)...)
-	if err == nil {
-		r.reader.configTimeouts = configTimeouts{}
-	} else if kafka.Status(err) == cluster.BrokerTimeout {
-		r.reader.configTimeouts.add(time.Now())
+	if err == nil || isTimeout(err) {
+		r.reader.configTimeouts.Record(time.Now(), err, configPause)
 	}
 	if err != nil {
 		return nil, []cluster.Fault{brokerFault(n.ID, err)}

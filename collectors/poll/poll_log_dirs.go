@@ -9,6 +9,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/kafka"
+	"github.com/evenkeel/evenkeel/internal/retry"
 )
 
 const (
@@ -25,12 +26,8 @@ type logDirs struct {
 	dirs []cluster.LogDir
 	// read is when the broker reported them, or zero if it never has.
 	read time.Time
-	// due is the time of the next request. It is zero before the first one.
-	due time.Time
-	// err is the error of the last request.
-	err error
-	// failingSince is when the requests began to fail. It is valid only while err is set.
-	failingSince time.Time
+	// Backoff also has the broker's next turn after a success. Due is zero before the first request.
+	retry.Backoff
 	// hadOfflineReplicas is true if the metadata of the last poll showed offline replicas on the broker.
 	hadOfflineReplicas bool
 	// connected is when the connection was opened on which the broker responded in the last poll.
@@ -39,21 +36,6 @@ type logDirs struct {
 	omittedTopics []string
 	// isCompared is true if omittedTopics is complete, because all logs and the metadata could be read.
 	isCompared bool
-}
-
-// recordTry stores the result of a request and schedules the next one. After a failure, it waits as long as the
-// requests have been failing, up to logDirInterval. So the problem ends soon after a short overload, and a broker
-// that keeps failing gets no more requests than others.
-func (d *logDirs) recordTry(now time.Time, err error) {
-	if d.err == nil {
-		d.failingSince = now
-	}
-	d.err = err
-	wait := logDirInterval
-	if err != nil {
-		wait = min(wait, now.Sub(d.failingSince))
-	}
-	d.due = now.Add(wait)
 }
 
 func isFailed(dir cluster.LogDir) bool { return dir.Failed }
@@ -71,10 +53,10 @@ func (r *pollState) readLogDirs(ctx context.Context) {
 		for _, n := range nodes {
 			known := r.reader.logDirs[n.ID]
 			switch {
-			case known.err != nil:
-				faults = append(faults, brokerFault(n.ID, known.err))
-				err = known.err
-			case !known.due.IsZero():
+			case known.Err != nil:
+				faults = append(faults, brokerFault(n.ID, known.Err))
+				err = known.Err
+			case !known.Due.IsZero():
 				succeeded = true
 			}
 		}
@@ -112,9 +94,9 @@ func (r *pollState) dueForLogDirs(nodes []kafka.Node) []kafka.Node {
 		mayBeRepaired := !connected.Equal(d.connected) && slices.ContainsFunc(d.dirs, isFailed)
 		d.connected = connected
 		switch {
-		case d.due.IsZero(), offline[n.ID] != d.hadOfflineReplicas, mayBeRepaired:
+		case d.Due.IsZero(), offline[n.ID] != d.hadOfflineReplicas, mayBeRepaired:
 			urgent = append(urgent, n)
-		case !r.Started.Before(d.due):
+		case !r.Started.Before(d.Due):
 			due = append(due, n)
 		}
 		// If the next request fails, an answer from before the repair must not report the disk again.
@@ -123,7 +105,7 @@ func (r *pollState) dueForLogDirs(nodes []kafka.Node) []kafka.Node {
 		}
 		d.hadOfflineReplicas = offline[n.ID]
 	}
-	slices.SortStableFunc(due, func(a, b kafka.Node) int { return known[a.ID].due.Compare(known[b.ID].due) })
+	slices.SortStableFunc(due, func(a, b kafka.Node) int { return known[a.ID].Due.Compare(known[b.ID].Due) })
 	share := float64(r.reader.cfg.Poll.Interval) / float64(logDirInterval)
 	turns := int(math.Ceil(share * float64(len(nodes))))
 	return append(urgent, due[:min(turns, len(due))]...)
@@ -148,11 +130,16 @@ func (r *pollState) refreshLogDirs(ctx context.Context, nodes []kafka.Node) {
 	})
 	for i, n := range due {
 		d := known[n.ID]
-		isFirst := d.due.IsZero()
-		d.recordTry(r.Started, errs[i])
-		// The turns begin within the first interval, or the last broker would wait for two.
-		if isFirst && d.err == nil {
-			d.due = r.Started.Add(logDirInterval * time.Duration(i+1) / time.Duration(len(due)))
+		isFirst := d.Due.IsZero()
+		// The problem ends soon after a short overload, and a broker that keeps failing gets no more requests than others.
+		d.Record(r.Started, errs[i], retry.Doubling(logDirInterval))
+		switch {
+		case d.Err != nil:
+		case isFirst:
+			// The turns begin within the first interval, or the last broker would wait for two.
+			d.Due = r.Started.Add(logDirInterval * time.Duration(i+1) / time.Duration(len(due)))
+		default:
+			d.Due = r.Started.Add(logDirInterval)
 		}
 		if d.read.Before(r.Started) {
 			continue
@@ -166,7 +153,7 @@ func (r *pollState) refreshLogDirs(ctx context.Context, nodes []kafka.Node) {
 			d.dirs[j].SetSizes(r.prev.Reassignments)
 		}
 		d.omittedTopics = r.omittedLogs(d.dirs)
-		d.isCompared = d.err == nil && r.Metadata.OK()
+		d.isCompared = d.Err == nil && r.Metadata.OK()
 		r.logDirsRead[n.ID] = d.read
 	}
 }

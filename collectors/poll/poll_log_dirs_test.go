@@ -106,18 +106,6 @@ func TestLogDirsAreReadAgain(t *testing.T) {
 	})
 }
 
-// TestLogDirsFailAgain checks that earlier failures do not delay the retry after a new one.
-func TestLogDirsFailAgain(t *testing.T) {
-	var d logDirs
-	d.recordTry(time.Now(), os.ErrDeadlineExceeded)
-	d.recordTry(d.due, nil)
-	failed := d.due
-	d.recordTry(failed, os.ErrDeadlineExceeded)
-	if wait := d.due.Sub(failed); wait != 0 {
-		t.Errorf("the retry waits %v, want none", wait)
-	}
-}
-
 // TestSomeLogDirsAreUnknown has a broker that can describe only one of its directories.
 func TestSomeLogDirsAreUnknown(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

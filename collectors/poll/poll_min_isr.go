@@ -88,7 +88,7 @@ func (r *pollState) refreshMinISRDefaults(ctx context.Context, metadata *cluster
 		return err
 	})
 	lacksZooKeeper := r.Mode == cluster.ModeZooKeeper && r.reader.registry == nil
-	if lacksZooKeeper && slices.ContainsFunc(errs, func(err error) bool { return kafka.Status(err) == cluster.BrokerTimeout }) {
-		r.reader.configTimeouts.add(time.Now())
+	if i := slices.IndexFunc(errs, isTimeout); i >= 0 && lacksZooKeeper {
+		r.reader.configTimeouts.Record(time.Now(), errs[i], configPause)
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/kafka"
 	"github.com/evenkeel/evenkeel/internal/replication"
+	"github.com/evenkeel/evenkeel/internal/retry"
 )
 
 const (
@@ -23,12 +24,14 @@ const (
 // because a service that ignores the replica ID still returns the high watermarks of the partitions that it leads.
 type logEndSupport struct {
 	isConfirmed bool
-	attempts    int
-	attempted   time.Time
+	backoff     retry.Backoff
 }
 
-func (s logEndSupport) isDue(now time.Time) bool {
-	return s.isConfirmed || s.attempts < maxLogEndAttempts || now.Sub(s.attempted) >= logEndBackoff
+func logEndPause(failures int, _ time.Duration) time.Duration {
+	if failures < maxLogEndAttempts {
+		return 0
+	}
+	return logEndBackoff
 }
 
 // readReplicas requests the log ends that show stalled and stuck followers, in one request per broker.
@@ -86,7 +89,7 @@ func (r *pollState) wantedFollowers(metadata *cluster.TopicMetadata) (wanted []c
 func (r *pollState) requestLogEnds(ctx context.Context, replicas []cluster.Replica) map[cluster.Replica]cluster.Offset {
 	requested := partitionsByBroker(replicas)
 	nodes := slices.DeleteFunc(answering(r.Snapshot), func(n kafka.Node) bool {
-		isDue := requested[n.ID] != nil && r.reader.logEndSupport[n.ID].isDue(r.Started)
+		isDue := requested[n.ID] != nil && r.reader.logEndSupport[n.ID].backoff.Check(r.Started) == nil
 		return !isDue || !r.mayAskForOffsets(n)
 	})
 	ctx, cancel := withShare(ctx, 2)
@@ -105,11 +108,11 @@ func (r *pollState) requestLogEnds(ctx context.Context, replicas []cluster.Repli
 			r.addOffsetsFault(n.ID, "check for stalled followers", errs[i])
 		case answered > 0:
 			r.reader.logEndSupport[n.ID] = logEndSupport{isConfirmed: true}
+		case support.isConfirmed:
 		case asked > 0, errs[i] != nil:
-			support.attempts++
-			support.attempted = r.Started
+			support.backoff.Record(r.Started, cmp.Or(errs[i], kafka.ErrNoOffset), logEndPause)
 			r.reader.logEndSupport[n.ID] = support
-		case !support.isConfirmed:
+		default:
 			// The broker follows nothing.
 			delete(r.reader.logEndSupport, n.ID)
 		}

@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/IBM/sarama"
+
+	"github.com/evenkeel/evenkeel/internal/retry"
 )
 
 // Client sends requests to brokers. It keeps connections open between calls and is safe for
@@ -20,14 +22,15 @@ type Client struct {
 	ctx    context.Context
 	cancel context.CancelFunc
 
+	// mu also guards all backoffs.
 	mu      sync.Mutex
 	brokers map[brokerKey]*brokerState
 
 	// Any broker may get these requests, so their denials apply to all brokers.
-	reassignmentsDenial denial
-	quorumDenial        denial
-	updateDenial        denial
-	operationsDenial    denial
+	reassignmentsDenial retry.Backoff
+	quorumDenial        retry.Backoff
+	updateDenial        retry.Backoff
+	operationsDenial    retry.Backoff
 }
 
 // brokerKey identifies brokers that share connections. A bootstrap address and the broker
@@ -47,7 +50,7 @@ type brokerState struct {
 	singleConn *persistentConn
 	identity   atomic.Pointer[Identity]
 
-	configsDenial  denial
+	configsDenial  retry.Backoff
 	notLeaderCount atomic.Int32
 
 	// DescribeLogDirs uses logDirsConn after an unanswered request, and openLogDirs is the one that is running there.
@@ -111,13 +114,13 @@ func (c *Client) broker(n Node) (*brokerState, error) {
 		b = &brokerState{}
 		onIdentity := func(i Identity) { b.identity.Store(&i) }
 		throttle := new(throttle)
-		shared := new(backoff)
+		shared := new(retry.Backoff)
 		b.probeConn = c.newConn(key, throttle, shared, onIdentity)
 		b.requestConn = c.newConn(key, throttle, shared, onIdentity)
 		// A login that this connection cannot make must not stop the calls on those that are logged in.
-		b.singleConn = c.newConn(key, throttle, new(backoff), func(Identity) {})
+		b.singleConn = c.newConn(key, throttle, new(retry.Backoff), func(Identity) {})
 		b.singleConn.closed.Store(true)
-		b.logDirsConn = c.newConn(key, throttle, new(backoff), func(Identity) {})
+		b.logDirsConn = c.newConn(key, throttle, new(retry.Backoff), func(Identity) {})
 		b.logDirsConn.closed.Store(true)
 		if c.opts.Lost != nil {
 			b.probeConn.onClosed = func() { c.opts.Lost(n) }
@@ -127,7 +130,7 @@ func (c *Client) broker(n Node) (*brokerState, error) {
 	return b, nil
 }
 
-func (c *Client) newConn(key brokerKey, t *throttle, b *backoff, onIdentity func(Identity)) *persistentConn {
+func (c *Client) newConn(key brokerKey, t *throttle, b *retry.Backoff, onIdentity func(Identity)) *persistentConn {
 	return &persistentConn{
 		cfg:        &dialConfig{Options: c.opts, brokerKey: key, throttle: t},
 		backoff:    b,
@@ -171,10 +174,17 @@ func (b *brokerState) excuseClosedLogin(err error) error {
 	return fmt.Errorf("connection closed during authentication: %w", login.err)
 }
 
+// checkBackoff returns the last error of a request that is not due yet.
+func (c *Client) checkBackoff(b *retry.Backoff) error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return b.Check(c.now())
+}
+
 // callBroker calls do with one of the broker's connections.
 func callBroker[T any](ctx context.Context, c *Client, b *brokerState, n Node, conn *persistentConn, api string, do func(*brokerConn) (T, error)) (T, error) {
 	var zero T
-	if err := conn.backoff.check(c.now()); err != nil {
+	if err := c.checkBackoff(conn.backoff); err != nil {
 		return zero, fmt.Errorf("%s: %w", n, err)
 	}
 	ctx, cancel := context.WithTimeout(ctx, timeLeft(ctx))
@@ -183,7 +193,7 @@ func callBroker[T any](ctx context.Context, c *Client, b *brokerState, n Node, c
 
 	value, err := callWithDeadline(ctx, conn, api, do)
 	err = b.excuseClosedLogin(err)
-	conn.backoff.record(err, c.now())
+	c.recordLogin(conn.backoff, err)
 	if err != nil {
 		return zero, fmt.Errorf("%s: %w", n, err)
 	}

@@ -20,7 +20,7 @@ const brokersOnly = 1
 // DescribeCluster returns the registered brokers.
 func (c *Client) DescribeCluster(ctx context.Context, n Node) (*ClusterDescription, error) {
 	request := kmsg.NewPtrDescribeClusterRequest()
-	request.IncludeClusterAuthorizedOperations = c.operationsDenial.check(c.now()) == nil
+	request.IncludeClusterAuthorizedOperations = c.checkBackoff(&c.operationsDenial) == nil
 	request.EndpointType = brokersOnly
 	request.IncludeFencedBrokers = true
 	to := c.to(n, versionRange{newest: 2})
@@ -42,7 +42,7 @@ func (c *Client) DescribeCluster(ctx context.Context, n Node) (*ClusterDescripti
 	var allowed operations
 	if request.IncludeClusterAuthorizedOperations {
 		allowed = operations(response.ClusterAuthorizedOperations)
-		c.operationsDenial.record(allowed.err(), c.now())
+		c.recordDenial(&c.operationsDenial, allowed.err())
 	}
 	if allowed != unknownOperations {
 		d.Permissions = &cluster.Permissions{Alter: allowed.has(opAlter), Describe: allowed.has(opDescribe)}

@@ -6,13 +6,13 @@ import (
 	"fmt"
 	"math"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/IBM/sarama"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/retry"
 	"github.com/evenkeel/evenkeel/internal/security"
 )
 
@@ -154,39 +154,19 @@ const (
 	unsentDelay = 15 * time.Second
 )
 
-// backoff delays logins after failures. The zero value allows all.
-type backoff struct {
-	mu    sync.Mutex
-	err   error // last login error; nil if there was none
-	until time.Time
-}
-
-// check returns the last login error until the next attempt is allowed.
-func (b *backoff) check(now time.Time) error {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	if b.err == nil || !now.Before(b.until) {
-		return nil
-	}
-	return fmt.Errorf("%w; next attempt after %s", b.err, b.until.Format(time.TimeOnly))
-}
-
-// record updates the backoff with the result of a call. Concurrent failures count as one.
-func (b *backoff) record(err error, now time.Time) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
+// recordLogin delays the next login after a call whose login has failed. Concurrent failures count as one.
+func (c *Client) recordLogin(backoff *retry.Backoff, err error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	now := c.now()
 	switch {
-	case isLoginError(err):
-		if b.err != nil && now.Before(b.until) {
-			return
+	case !isLoginError(err) && gotResponse(err):
+		*backoff = retry.Backoff{}
+	case isLoginError(err) && backoff.Check(now) == nil:
+		delay := rejectedDelay
+		if errors.As(err, new(*credentialsError)) || closedByPeer(err) {
+			delay = unsentDelay
 		}
-		b.err = err
-		b.until = now.Add(unsentDelay)
-		var credentials *credentialsError
-		if !errors.As(err, &credentials) && !closedByPeer(err) {
-			b.until = now.Add(rejectedDelay)
-		}
-	case gotResponse(err):
-		b.err = nil
+		backoff.Record(now, fmt.Errorf("%w; next attempt after %s", err, now.Add(delay).Format(time.TimeOnly)), retry.Fixed(delay))
 	}
 }

@@ -3,57 +3,34 @@ package kafka
 import (
 	"context"
 	"math"
-	"sync"
 	"time"
 
 	"github.com/IBM/sarama"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/evenkeel/evenkeel/internal/retry"
 )
 
 // maxDenialWait is how long a newly granted permission can go unnoticed.
 const maxDenialWait = 5 * time.Minute
 
-// denial delays a request that needs a missing permission, because brokers log every denial. It waits as long as the
-// request has been denied, up to maxDenialWait, so an ACL that is missing for a moment costs little.
-type denial struct {
-	mu    sync.Mutex
-	err   error
-	since time.Time
-	retry time.Time
-}
-
-// check returns the last denial until the request is due again.
-func (d *denial) check(now time.Time) error {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	if now.Before(d.retry) {
-		return d.err
-	}
-	return nil
-}
-
-// record stores the result of a request.
-func (d *denial) record(err error, now time.Time) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
+// recordDenial delays a request that needs a missing permission, because brokers log every denial.
+func (c *Client) recordDenial(denial *retry.Backoff, err error) {
 	if !IsUnauthorized(err) {
-		d.err = nil
-		return
+		err = nil
 	}
-	if d.err == nil {
-		d.since = now
-	}
-	d.err = err
-	d.retry = now.Add(min(now.Sub(d.since), maxDenialWait))
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	denial.Record(c.now(), err, retry.Doubling(maxDenialWait))
 }
 
 // unlessDenied sends a request, or repeats its recent denial.
-func unlessDenied[T any](c *Client, d *denial, send func() (T, error)) (value T, err error) {
-	if err := d.check(c.now()); err != nil {
+func unlessDenied[T any](c *Client, denial *retry.Backoff, send func() (T, error)) (value T, err error) {
+	if err := c.checkBackoff(denial); err != nil {
 		return value, err
 	}
 	value, err = send()
-	d.record(err, c.now())
+	c.recordDenial(denial, err)
 	return value, err
 }
 

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/panics"
+	"github.com/evenkeel/evenkeel/internal/retry"
 )
 
 // abandonAfter is how long a call may take to return after its socket was closed. That
@@ -18,7 +19,7 @@ const abandonAfter = 200 * time.Millisecond
 // necessary. It runs one call at a time.
 type persistentConn struct {
 	cfg        *dialConfig
-	backoff    *backoff
+	backoff    *retry.Backoff
 	onIdentity func(Identity) // called with the broker's identity after each connect
 	onClosed   func()         // called when the idle connection was closed; nil disables monitoring
 

@@ -10,6 +10,7 @@ import (
 	"github.com/go-zookeeper/zk"
 
 	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/retry"
 )
 
 const (
@@ -83,16 +84,11 @@ type authenticator struct {
 	prepare AuthFunc // nil for no authentication
 
 	mu     sync.Mutex
-	denied map[attempt]denial
+	denied map[attempt]retry.Backoff
 }
 
 // attempt identifies a login to a server.
 type attempt struct{ server, credentials string }
-
-type denial struct {
-	err error
-	at  time.Time
-}
 
 // login returns the login to a server. The error is that of the last attempt if it was denied recently.
 func (a *authenticator) login(server string) (*Login, error) {
@@ -106,9 +102,8 @@ func (a *authenticator) login(server string) (*Login, error) {
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	last, ok := a.denied[attempt{server, login.credentials}]
-	if ok && time.Since(last.at) < deniedPause {
-		return nil, last.err
+	if err := a.denied[attempt{server, login.credentials}].Check(time.Now()); err != nil {
+		return nil, err
 	}
 	return login, nil
 }
@@ -121,7 +116,7 @@ func (a *authenticator) remember(made attempt, err error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if a.denied == nil {
-		a.denied = map[attempt]denial{}
+		a.denied = map[attempt]retry.Backoff{}
 	}
-	a.denied[made] = denial{err, time.Now()}
+	a.denied[made] = retry.Backoff{Err: err, Due: time.Now().Add(deniedPause)}
 }

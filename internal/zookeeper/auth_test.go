@@ -97,7 +97,7 @@ func TestDeniedCredentialsAreRetried(t *testing.T) {
 		t.Errorf("another server: got error %v", err)
 	}
 	for key, d := range a.denied {
-		d.at = d.at.Add(-deniedPause - time.Second)
+		d.Due = d.Due.Add(-deniedPause - time.Second)
 		a.denied[key] = d
 	}
 	if _, err := a.login("zk1:2181"); err != nil {

@@ -13,6 +13,7 @@ import (
 	"github.com/jcmturner/gokrb5/v8/types"
 
 	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/retry"
 	"github.com/evenkeel/evenkeel/internal/security"
 )
 
@@ -20,17 +21,17 @@ import (
 type kerberos struct {
 	account config.SASL
 
-	mu    sync.Mutex
-	err   error     // of the last login to the KDC
-	until time.Time // when the next one is allowed after an error: some KDCs lock accounts
+	mu sync.Mutex
+	// backoff delays logins to the KDC after an error, because some KDCs lock accounts.
+	backoff retry.Backoff
 }
 
 // login gets a ticket for a server.
 func (k *kerberos) login(server string) (*Login, error) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	if time.Now().Before(k.until) {
-		return nil, k.err
+	if err := k.backoff.Check(time.Now()); err != nil {
+		return nil, err
 	}
 	client, err := security.KerberosClient(k.account)
 	if err != nil {
@@ -39,9 +40,9 @@ func (k *kerberos) login(server string) (*Login, error) {
 	defer client.Destroy()
 	if err := client.Login(); err != nil {
 		reason, _, _ := strings.Cut(err.Error(), " < ") // from the cause to its causes
-		k.err = fmt.Errorf("log in to Kerberos as %s@%s: %s", k.account.Username, client.Credentials.Domain(), reason)
-		k.until = time.Now().Add(deniedPause)
-		return nil, k.err
+		err = fmt.Errorf("log in to Kerberos as %s@%s: %s", k.account.Username, client.Credentials.Domain(), reason)
+		k.backoff.Record(time.Now(), err, retry.Fixed(deniedPause))
+		return nil, err
 	}
 	host, _, err := net.SplitHostPort(server)
 	if err != nil {

@@ -15,6 +15,7 @@ import (
 	"github.com/go-zookeeper/zk"
 
 	"github.com/evenkeel/evenkeel/internal/panics"
+	"github.com/evenkeel/evenkeel/internal/retry"
 	"github.com/evenkeel/evenkeel/internal/timeouts"
 )
 
@@ -62,8 +63,7 @@ type Session struct {
 
 	connecting chan struct{} // has room for one call, which may use the fields below
 	auth       authenticator
-	failure    error     // of the last attempt to connect
-	failedAt   time.Time // when it failed
+	backoff    retry.Backoff
 
 	mu     sync.Mutex // held while Changed is called
 	server string     // that was tried last
@@ -182,8 +182,8 @@ func (s *Session) connect(ctx context.Context) (*client, error) {
 	if c != nil || err != nil {
 		return c, err
 	}
-	if time.Since(s.failedAt) < electionTime {
-		return nil, s.failure
+	if err := s.backoff.Check(time.Now()); err != nil {
+		return nil, err
 	}
 	opened, err := s.openAny(ctx)
 	if err == nil {
@@ -191,8 +191,7 @@ func (s *Session) connect(ctx context.Context) (*client, error) {
 	}
 	// A timeout is not remembered, because the next call may have more time.
 	if !isTimeout(err) {
-		s.failure = err
-		s.failedAt = time.Now()
+		s.backoff.Record(time.Now(), err, retry.Fixed(electionTime))
 	}
 	return nil, err
 }
