@@ -1,6 +1,7 @@
 package poll
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"math"
@@ -23,6 +24,54 @@ const (
 	replicaLagTimeKey          = "replica.lag.time.max.ms"
 )
 
+// cachedConfigs is the answer to a request for configs that polls repeat.
+type cachedConfigs struct {
+	// values has the last known value of each setting. The last request that returned any was sent at read.
+	values map[string]string
+	read   time.Time
+	// tried is when the last request was sent, and err is its error.
+	tried time.Time
+	err   error
+}
+
+func (c *cachedConfigs) store(now time.Time, values map[string]string, err error) {
+	c.tried = now
+	c.err = err
+	if err != nil || values == nil {
+		return
+	}
+	if c.values == nil {
+		c.values = map[string]string{}
+	}
+	maps.Copy(c.values, values)
+	c.read = now
+}
+
+// duration returns a setting, or 0 unless it is a positive number.
+func (c *cachedConfigs) duration(key string, unit time.Duration) time.Duration {
+	n, _ := strconv.ParseInt(c.values[key], 10, 64)
+	return time.Duration(min(max(n, 0), int64(cluster.Forever/unit))) * unit
+}
+
+// keepBrokers returns what is known about some brokers, with empty entries for new ones. It forgets the others, because
+// a broker that does not answer may restart with other configs or disks.
+func keepBrokers[T any](known map[int32]*T, nodes []kafka.Node) map[int32]*T {
+	kept := make(map[int32]*T, len(nodes))
+	for _, n := range nodes {
+		kept[n.ID] = cmp.Or(known[n.ID], new(T))
+	}
+	return kept
+}
+
+// refreshBrokerConfigs requests some settings from the brokers in a cache.
+func (r *pollState) refreshBrokerConfigs(ctx context.Context, cache map[int32]*cachedConfigs, nodes []kafka.Node, keys ...string) {
+	concurrently(nodes, func(_ int, n kafka.Node) error {
+		values, err := r.reader.brokers.BrokerConfigs(ctx, n, keys...)
+		cache[n.ID].store(r.Started, values, err)
+		return err
+	})
+}
+
 // readBrokerConfigs reads the settings that all brokers usually share from one. What cannot be read stays as it is.
 func (r *pollState) readBrokerConfigs(ctx context.Context, n kafka.Node) {
 	sessionKey := sessionTimeoutKeyZooKeeper
@@ -31,6 +80,8 @@ func (r *pollState) readBrokerConfigs(ctx context.Context, n kafka.Node) {
 	}
 	keys := []string{offsetsRetentionKey, transactionTimeoutKey, replicaLagTimeKey, processRolesKey, leaderRebalanceKey, sessionKey}
 	values, err := r.reader.brokers.BrokerConfigs(ctx, n, slices.AppendSeq(keys, maps.Values(cluster.ReplicationFactorKeys))...)
+	shared := &r.reader.sharedConfigs
+	shared.store(r.Started, values, err)
 	if err != nil {
 		return
 	}
@@ -40,9 +91,7 @@ func (r *pollState) readBrokerConfigs(ctx context.Context, n kafka.Node) {
 			r.ReplicationFactors[topic] = factor
 		}
 	}
-	setDuration(&r.reader.offsetsRetention, values[offsetsRetentionKey], time.Minute)
-	setDuration(&r.reader.transactionTimeout, values[transactionTimeoutKey], time.Millisecond)
-	setDuration(&r.ReplicaLagTime, values[replicaLagTimeKey], time.Millisecond)
+	r.ReplicaLagTime = cmp.Or(shared.duration(replicaLagTimeKey, time.Millisecond), r.ReplicaLagTime)
 	// In KRaft, controllers are often processes of their own, whose settings cannot be read.
 	if r.HasKRaftController() && !strings.Contains(values[processRolesKey], "controller") {
 		return
@@ -52,7 +101,7 @@ func (r *pollState) readBrokerConfigs(ctx context.Context, n kafka.Node) {
 	}
 	// ZooKeeper shows at once which brokers are down.
 	if r.Mode == cluster.ModeKRaft || r.reader.registry == nil {
-		setDuration(&r.reader.sessionTimeout, values[sessionKey], time.Millisecond)
+		r.reader.sessionTimeout = cmp.Or(shared.duration(sessionKey, time.Millisecond), r.reader.sessionTimeout)
 	}
 }
 
@@ -65,31 +114,20 @@ func (r *pollState) readReplicaLagTimes(ctx context.Context) {
 	nodes := slices.DeleteFunc(r.answeringWith(func(i kafka.Identity) bool { return i.Configs }), func(n kafka.Node) bool {
 		return r.prev.History.Leadership[n.ID].Proof != cluster.OnTrial
 	})
-	concurrently(nodes, func(_ int, n kafka.Node) error {
-		values, err := r.reader.brokers.BrokerConfigs(ctx, n, replicaLagTimeKey)
-		b := r.Broker(n.ID)
-		// One failed request must not shorten the trial.
-		if before := r.prev.Broker(n.ID); before != nil {
-			b.ReplicaLagTime = before.ReplicaLagTime
-		}
-		setDuration(&b.ReplicaLagTime, values[replicaLagTimeKey], time.Millisecond)
-		return err
-	})
-}
-
-// setDuration sets a duration if the text is a positive number.
-func setDuration(d *time.Duration, text string, unit time.Duration) {
-	if n, err := strconv.ParseInt(text, 10, 64); err == nil && n > 0 {
-		*d = time.Duration(min(n, int64(cluster.Forever/unit))) * unit
+	// The cache keeps one failed request from shortening the trial.
+	r.reader.replicaLagTimes = keepBrokers(r.reader.replicaLagTimes, nodes)
+	r.refreshBrokerConfigs(ctx, r.reader.replicaLagTimes, nodes, replicaLagTimeKey)
+	for id, known := range r.reader.replicaLagTimes {
+		r.Broker(id).ReplicaLagTime = known.duration(replicaLagTimeKey, time.Millisecond)
 	}
 }
 
 // offsetsRetention returns how long Kafka keeps the offsets of groups that nobody uses: the default if the
 // brokers do not say, and 0 if their release is unknown.
 func (r *pollState) offsetsRetention() time.Duration {
-	switch {
-	case r.reader.offsetsRetention > 0:
-		return r.reader.offsetsRetention
+	switch configured := r.reader.sharedConfigs.duration(offsetsRetentionKey, time.Minute); {
+	case configured > 0:
+		return configured
 	case r.Release == "":
 		return 0
 	case r.IsOlderThan("2.0"): // KIP-186
@@ -102,14 +140,6 @@ func (r *pollState) offsetsRetention() time.Duration {
 // throttleInterval is how often the rates of each broker are read.
 const throttleInterval = 2 * time.Minute
 
-// throttleRates is the last attempt to read the rates of a broker.
-type throttleRates struct {
-	// rates is nil if the attempt failed.
-	rates    cluster.ThrottleRates
-	isDenied bool
-	tried    time.Time
-}
-
 // readThrottleRates reads the rates of all brokers while a topic lists throttled replicas.
 func (r *pollState) readThrottleRates(ctx context.Context) {
 	metadata, ok := r.Metadata.Get()
@@ -119,27 +149,22 @@ func (r *pollState) readThrottleRates(ctx context.Context) {
 	}
 	// Before Kafka 1.1, brokers do not report their dynamic settings.
 	nodes := r.answeringWith(func(i kafka.Identity) bool { return i.Configs && !cluster.OlderRelease(i.Release, "1.1") })
-	attempts := make([]throttleRates, len(nodes))
-	concurrently(nodes, func(i int, n kafka.Node) error {
-		attempts[i] = r.reader.throttleRates[n.ID]
-		if r.Started.Sub(attempts[i].tried) < throttleInterval || ctx.Err() != nil {
-			return nil
+	cache := keepBrokers(r.reader.throttleRates, nodes)
+	r.reader.throttleRates = cache
+	if ctx.Err() == nil {
+		due := slices.DeleteFunc(nodes, func(n kafka.Node) bool { return r.Started.Sub(cache[n.ID].tried) < throttleInterval })
+		// A rate that the next response lacks has been removed, or is unknown.
+		for _, n := range due {
+			cache[n.ID].values = nil
 		}
-		attempts[i] = throttleRates{tried: r.Started}
-		values, err := r.reader.brokers.BrokerConfigs(ctx, n, cluster.LeaderSide.RateKey(), cluster.FollowerSide.RateKey())
-		attempts[i].isDenied = kafka.IsUnauthorized(err)
-		if err == nil {
-			attempts[i].rates = parseThrottleRates(values)
-		}
-		return err
-	})
-	r.reader.throttleRates = make(map[int32]throttleRates, len(nodes))
-	r.ThrottleRates = make(map[int32]cluster.ThrottleRates, len(nodes))
-	for i, n := range nodes {
-		r.reader.throttleRates[n.ID] = attempts[i]
-		r.ThrottleRatesDenied = r.ThrottleRatesDenied || attempts[i].isDenied
-		if attempts[i].rates != nil {
-			r.ThrottleRates[n.ID] = attempts[i].rates
+		r.refreshBrokerConfigs(ctx, cache, due, cluster.LeaderSide.RateKey(), cluster.FollowerSide.RateKey())
+	}
+
+	r.ThrottleRates = map[int32]cluster.ThrottleRates{}
+	for id, known := range cache {
+		r.ThrottleRatesDenied = r.ThrottleRatesDenied || kafka.IsUnauthorized(known.err)
+		if known.values != nil {
+			r.ThrottleRates[id] = parseThrottleRates(known.values)
 		}
 	}
 }

@@ -125,9 +125,8 @@ func (r *pollState) refreshConfigs(ctx context.Context, metadata *cluster.TopicM
 			nodes = migrated
 		}
 		n := nodes[r.reader.configTimeouts.Failures%len(nodes)]
-		isBrokerDue := len(regular) > 0 || now.Sub(r.reader.brokerConfigsRead) >= maxConfigAge
+		isBrokerDue := len(regular) > 0 || now.Sub(r.reader.sharedConfigs.tried) >= maxConfigAge
 		if !metadata.LeadersOnly && isBrokerDue {
-			r.reader.brokerConfigsRead = now
 			r.readBrokerConfigs(ctx, n)
 		}
 		read = func(ctx context.Context, topics []string) (topicConfigs, []cluster.Fault) {

@@ -1,7 +1,6 @@
 package poll
 
 import (
-	"cmp"
 	"context"
 	"math"
 	"slices"
@@ -113,10 +112,7 @@ func (r *pollState) dueForLogDirs(nodes []kafka.Node) []kafka.Node {
 
 // refreshLogDirs reads from the brokers that are due.
 func (r *pollState) refreshLogDirs(ctx context.Context, nodes []kafka.Node) {
-	known := make(map[int32]*logDirs, len(nodes))
-	for _, n := range nodes {
-		known[n.ID] = cmp.Or(r.reader.logDirs[n.ID], &logDirs{})
-	}
+	known := keepBrokers(r.reader.logDirs, nodes)
 	r.reader.logDirs = known
 	due := r.dueForLogDirs(nodes)
 	errs := concurrently(due, func(_ int, n kafka.Node) error {

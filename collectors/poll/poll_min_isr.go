@@ -1,7 +1,6 @@
 package poll
 
 import (
-	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -12,16 +11,8 @@ import (
 	"github.com/evenkeel/evenkeel/internal/kafka"
 )
 
-// minISRDefault is min.insync.replicas of one broker. Brokers differ while a change is being rolled out.
-type minISRDefault struct {
-	// value is 0 if it is unknown.
-	value int
-	read  time.Time
-	// err is the error of the last request.
-	err error
-}
-
-// readMinISRDefaults sets the minimum ISR of the topics that inherit it from their leaders.
+// readMinISRDefaults sets the minimum ISR of the topics that inherit it from their leaders. Brokers differ while a
+// change is being rolled out.
 func (r *pollState) readMinISRDefaults(ctx context.Context, metadata *cluster.TopicMetadata) (faults []cluster.Fault) {
 	var inheriting []*cluster.Topic
 	for i := range metadata.Topics {
@@ -36,9 +27,10 @@ func (r *pollState) readMinISRDefaults(ctx context.Context, metadata *cluster.To
 	r.refreshMinISRDefaults(ctx, metadata, inheriting[r.reader.polls%len(inheriting)].Name)
 	byBroker := map[int32]int{}
 	for id, known := range r.reader.minISRDefaults {
-		r.Broker(id).MinISRUnknown = known.value == 0
-		if known.value > 0 {
-			byBroker[id] = known.value
+		value, _ := strconv.Atoi(known.values[kafka.InheritedMinISRKey])
+		r.Broker(id).MinISRUnknown = value <= 0
+		if value > 0 {
+			byBroker[id] = value
 			r.HasOutdatedConfigs = r.HasOutdatedConfigs || known.read.Before(r.reader.configsDue)
 		}
 		if known.err != nil {
@@ -57,34 +49,32 @@ func (r *pollState) readMinISRDefaults(ctx context.Context, metadata *cluster.To
 	return faults
 }
 
-// refreshMinISRDefaults asks each broker for one topic that inherits the value, which needs no ACL on the cluster. It
-// forgets brokers that do not answer, because they may restart with another value.
+// refreshMinISRDefaults asks each broker for one topic that inherits the value, which needs no ACL on the cluster.
 func (r *pollState) refreshMinISRDefaults(ctx context.Context, metadata *cluster.TopicMetadata, topic string) {
+	nodes := r.answeringWith(func(i kafka.Identity) bool { return i.Configs })
+	known := keepBrokers(r.reader.minISRDefaults, nodes)
+	r.reader.minISRDefaults = known
 	// A broker that cannot reach ZooKeeper would block one of its threads for each request.
-	mayAsk := !r.mayBlockBroker(metadata) && r.MetadataDoubt() == "" && ctx.Err() == nil
-	known := map[int32]*minISRDefault{}
+	if r.mayBlockBroker(metadata) || r.MetadataDoubt() != "" || ctx.Err() != nil {
+		return
+	}
 	rejectsWrites := map[int32]bool{}
 	for t, p := range r.underMinISR {
 		if r.reader.configs[t.Name].inheritsMinISR {
 			rejectsWrites[p.Leader] = true
 		}
 	}
-	var due []kafka.Node
-	for _, n := range r.answeringWith(func(i kafka.Identity) bool { return i.Configs }) {
-		known[n.ID] = cmp.Or(r.reader.minISRDefaults[n.ID], &minISRDefault{})
+	due := slices.DeleteFunc(nodes, func(n kafka.Node) bool {
 		read := known[n.ID].read
-		isOld := r.Started.Sub(read) >= maxConfigAge || read.Before(r.reader.configsDue) || rejectsWrites[n.ID]
-		if mayAsk && isOld {
-			due = append(due, n)
-		}
-	}
-	r.reader.minISRDefaults = known
+		return r.Started.Sub(read) < maxConfigAge && !read.Before(r.reader.configsDue) && !rejectsWrites[n.ID]
+	})
 	errs := concurrently(due, func(_ int, n kafka.Node) error {
 		reported, _, err := r.reader.brokers.TopicConfigs(ctx, n, []string{topic}, minISRKey)
-		known[n.ID].err = err
-		if value, _ := strconv.Atoi(reported[topic][kafka.InheritedMinISRKey]); value > 0 {
-			*known[n.ID] = minISRDefault{value: value, read: r.Started}
+		// The topic may have got a value of its own since its configs were read.
+		if reported[topic][kafka.InheritedMinISRKey] == "" {
+			reported = nil
 		}
+		known[n.ID].store(r.Started, reported[topic], err)
 		return err
 	})
 	lacksZooKeeper := r.Mode == cluster.ModeZooKeeper && r.reader.registry == nil

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/kafka"
@@ -28,7 +29,7 @@ func (r *pollState) scanTransactions(ctx context.Context) {
 	scan := &tracking.TransactionScan{
 		Open:       map[cluster.PartitionName]int64{},
 		Starts:     map[cluster.PartitionName]cluster.Offset{},
-		MaxTimeout: r.reader.transactionTimeout,
+		MaxTimeout: r.reader.sharedConfigs.duration(transactionTimeoutKey, time.Millisecond),
 	}
 	r.transactionScan = scan
 	if !r.reader.cfg.Shard.First() {
