@@ -88,9 +88,7 @@ func (c *brokerConn) fetchAPIVersions() error {
 // ApiVersions. It sends Metadata v1 for no topics, which is safe for all releases: Kafka 0.9
 // answers it with a v0 response.
 func (c *brokerConn) detectAPIVersions() (bool, error) {
-	request := kmsg.NewPtrMetadataRequest()
-	request.Version = 1
-	request.Topics = []kmsg.MetadataRequestTopic{} // nil would request all topics
+	request := &kmsg.MetadataRequest{Version: 1, Topics: noTopics}
 	body, err := c.setupRequest(request)
 	var setup *setupError
 	if closedByPeer(err) && errors.As(err, &setup) {
@@ -105,7 +103,7 @@ func (c *brokerConn) detectAPIVersions() (bool, error) {
 	case hasMetadataVersion(body, 1):
 		return true, nil
 	default:
-		return false, &setupError{action: apiName(request), err: errMetadataFormat}
+		return false, &setupError{action: apiName(request), err: errors.New("response matches no known version of Metadata")}
 	}
 }
 

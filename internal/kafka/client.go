@@ -101,13 +101,11 @@ func (c *Client) Retain(nodes []Node) {
 	}
 }
 
-// broker returns the state of a broker and creates it if necessary.
-func (c *Client) broker(n Node) (*brokerState, error) {
+// broker returns the state of a broker and creates it if necessary. Calls fail before they connect once the client
+// is closed.
+func (c *Client) broker(n Node) *brokerState {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.ctx.Err() != nil {
-		return nil, errClosed
-	}
 	key := n.key()
 	b := c.brokers[key]
 	if b == nil {
@@ -127,7 +125,7 @@ func (c *Client) broker(n Node) (*brokerState, error) {
 		}
 		c.brokers[key] = b
 	}
-	return b, nil
+	return b
 }
 
 func (c *Client) newConn(key brokerKey, t *throttle, b *retry.Backoff, onIdentity func(Identity)) *persistentConn {
@@ -150,25 +148,15 @@ func timeLeft(ctx context.Context) time.Duration {
 	return time.Until(deadline)
 }
 
-// withConn calls do with the connection that is used for everything but probes.
-func withConn[T any](ctx context.Context, c *Client, n Node, api string, do func(*brokerConn) (T, error)) (T, error) {
-	b, err := c.broker(n)
-	if err != nil {
-		var zero T
-		return zero, fmt.Errorf("%s: %w", n, err)
-	}
-	return callBroker(ctx, c, b, n, b.requestConn, api, do)
-}
-
 // excuseClosedLogin returns a connection error instead of a login error if the broker
 // closed the connection during a login but accepted one before. It is probably shutting
 // down. Only brokers before Kafka 1.0 reject a login by closing the connection.
-func (b *brokerState) excuseClosedLogin(err error) error {
+func excuseClosedLogin(known Identity, err error) error {
 	var login *loginError
 	if !errors.As(err, &login) || !closedByPeer(login.err) {
 		return err
 	}
-	if known := b.identity.Load(); known == nil || !known.SupportsAPIVersions || known.Release == "0.10" || known.Release == "0.11" {
+	if !known.SupportsAPIVersions || known.Release == "0.10" || known.Release == "0.11" {
 		return err
 	}
 	return fmt.Errorf("connection closed during authentication: %w", login.err)
@@ -182,22 +170,24 @@ func (c *Client) checkBackoff(b *retry.Backoff) error {
 }
 
 // callBroker calls do with one of the broker's connections.
-func callBroker[T any](ctx context.Context, c *Client, b *brokerState, n Node, conn *persistentConn, api string, do func(*brokerConn) (T, error)) (T, error) {
-	var zero T
-	if err := c.checkBackoff(conn.backoff); err != nil {
-		return zero, fmt.Errorf("%s: %w", n, err)
+func callBroker[T any](ctx context.Context, c *Client, n Node, conn *persistentConn, api string, do func(*brokerConn) (T, error)) (value T, err error) {
+	if c.ctx.Err() != nil {
+		return value, fmt.Errorf("%s: %w", n, errClosed)
 	}
+	if err := c.checkBackoff(conn.backoff); err != nil {
+		return value, fmt.Errorf("%s: %w", n, err)
+	}
+
 	ctx, cancel := context.WithTimeout(ctx, timeLeft(ctx))
 	defer cancel()
 	defer context.AfterFunc(c.ctx, cancel)()
-
-	value, err := callWithDeadline(ctx, conn, api, do)
-	err = b.excuseClosedLogin(err)
+	result, err := callWithDeadline(ctx, conn, api, do)
+	err = excuseClosedLogin(c.Identity(n), err)
 	c.recordLogin(conn.backoff, err)
 	if err != nil {
-		return zero, fmt.Errorf("%s: %w", n, err)
+		return value, fmt.Errorf("%s: %w", n, err)
 	}
-	return value, nil
+	return result, nil
 }
 
 // clientID is used by brokers for logs and quotas.

@@ -129,9 +129,6 @@ func (c *brokerConn) close() {
 	}
 }
 
-// errMetadataFormat is returned if a response matches no known Metadata version.
-var errMetadataFormat = errors.New("response matches no known version of Metadata")
-
 // dialConfig is the configuration of connections to a broker.
 type dialConfig struct {
 	Options

@@ -27,7 +27,7 @@ const preferredElection = 0
 // partitions, because an empty list means all partitions to Kafka.
 func (c *Client) ElectPreferred(ctx context.Context, n Node, partitions map[string][]int32, confirm func() error) (map[string]map[int32]error, error) {
 	request := newElectLeadersRequest(partitions)
-	if request == nil {
+	if len(request.Topics) == 0 {
 		return nil, nil
 	}
 	request.TimeoutMillis = electionTimeoutMillis(ctx)
@@ -61,8 +61,7 @@ func (c *Client) ElectPreferred(ctx context.Context, n Node, partitions map[stri
 	return elected, nil
 }
 
-// newElectLeadersRequest returns a request for the partitions, sorted and without
-// duplicates, or nil if there are none.
+// newElectLeadersRequest returns a request for the partitions, sorted and without duplicates.
 func newElectLeadersRequest(partitions map[string][]int32) *kmsg.ElectLeadersRequest {
 	request := kmsg.NewPtrElectLeadersRequest()
 	request.ElectionType = preferredElection
@@ -72,9 +71,6 @@ func newElectLeadersRequest(partitions map[string][]int32) *kmsg.ElectLeadersReq
 		}
 		ids := slices.Compact(slices.Sorted(slices.Values(partitions[name])))
 		request.Topics = append(request.Topics, kmsg.ElectLeadersRequestTopic{Topic: name, Partitions: ids})
-	}
-	if len(request.Topics) == 0 {
-		return nil
 	}
 	return request
 }

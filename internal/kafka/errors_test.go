@@ -94,7 +94,7 @@ func TestStatusAndReason(t *testing.T) {
 func TestRecoverPanic(t *testing.T) {
 	f := newFakeBroker(t, emptyResponse)
 	c := newTestClient(t)
-	_, err := withConn(testContext(t), c, f.node(2), "ListGroups", func(*brokerConn) (int, error) {
+	_, err := callBroker(testContext(t), c, f.node(2), c.broker(f.node(2)).requestConn, "ListGroups", func(*brokerConn) (int, error) {
 		panic("slice bounds out of range")
 	})
 	if !errors.Is(err, panics.Err) {

@@ -14,8 +14,6 @@ import (
 // its quorum. This happens during a migration, where the check needs ALTER on the cluster. It comes with the cause.
 var ErrLeaderUnchecked = errors.New("could not check the controller quorum during a migration")
 
-var errNoMajority = errors.New("too few other controllers are following it")
-
 // Moves are the ongoing reassignments: the replicas being added, by topic and partition.
 type Moves map[string]map[int32][]int32
 
@@ -61,7 +59,7 @@ func (c *Client) checkControllerLeads(ctx context.Context, n Node) (err error) {
 		var quorum *cluster.Quorum
 		quorum, err = c.Quorum(ctx, n)
 		if err == nil && !cluster.HasMajority(quorum) {
-			return fmt.Errorf("%s: controller %d: %w", n, quorum.Leader, errNoMajority)
+			return fmt.Errorf("%s: controller %d: too few other controllers are following it", n, quorum.Leader)
 		}
 	case identity.IsMigrating:
 		_, err = unlessDenied(c, &c.updateDenial, func() (any, error) { return nil, c.validateNoUpdate(ctx, n) })

@@ -25,10 +25,7 @@ type logDirsRequest struct {
 // requestLogDirs avoids using up the threads of a broker with a hung disk, where each request blocks one. After a
 // timeout, the next request outlasts ctx on a connection of its own, until the [ThreadLimit] allows another one.
 func (c *Client) requestLogDirs(ctx context.Context, n Node) (*kmsg.DescribeLogDirsResponse, error) {
-	b, err := c.broker(n)
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", n, err)
-	}
+	b := c.broker(n)
 	open := b.openLogDirs.Load()
 	unanswered, err := c.opts.ThreadLimit.Check(DiskUsage, n.ID)
 	if err != nil && !c.hasMoved(n, open) {
@@ -43,7 +40,7 @@ func (c *Client) requestLogDirs(ctx context.Context, n Node) (*kmsg.DescribeLogD
 		c.opts.ThreadLimit.Reset(DiskUsage, n.ID)
 	}
 	if unanswered == 0 {
-		return c.sendLogDirs(ctx, b, n, &logDirsRequest{conn: b.requestConn})
+		return c.sendLogDirs(ctx, n, &logDirsRequest{conn: b.requestConn})
 	}
 	return c.repeatLogDirs(ctx, b, n)
 }
@@ -65,7 +62,7 @@ func (c *Client) repeatLogDirs(ctx context.Context, b *brokerState, n Node) (*km
 	var response *kmsg.DescribeLogDirsResponse
 	var err error
 	go func() {
-		response, err = c.sendLogDirs(lasting, b, n, request)
+		response, err = c.sendLogDirs(lasting, n, request)
 		cancel()
 		b.openLogDirs.Store(nil)
 		close(done)
@@ -82,9 +79,9 @@ func (c *Client) repeatLogDirs(ctx context.Context, b *brokerState, n Node) (*km
 	return nil, fmt.Errorf("%s: no response to DescribeLogDirs: %w", n, context.DeadlineExceeded)
 }
 
-func (c *Client) sendLogDirs(ctx context.Context, b *brokerState, n Node, r *logDirsRequest) (*kmsg.DescribeLogDirsResponse, error) {
+func (c *Client) sendLogDirs(ctx context.Context, n Node, r *logDirsRequest) (*kmsg.DescribeLogDirsResponse, error) {
 	request := kmsg.NewPtrDescribeLogDirsRequest()
-	response, err := callBroker(ctx, c, b, n, r.conn, apiName(request), func(conn *brokerConn) (kmsg.Response, error) {
+	response, err := callBroker(ctx, c, n, r.conn, apiName(request), func(conn *brokerConn) (kmsg.Response, error) {
 		if err := conn.prepare(request, versionRange{newest: 5}); err != nil {
 			return nil, err
 		}

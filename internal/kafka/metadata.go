@@ -46,39 +46,30 @@ func (c *Client) Metadata(ctx context.Context, n Node) (*Metadata, error) {
 
 // CheckMetadata returns [ErrIncomplete] if a broker has no metadata. It requests no topics, but Kafka 0.9 returns them.
 func (c *Client) CheckMetadata(ctx context.Context, n Node) error {
-	_, err := c.requestMetadata(ctx, n, []kmsg.MetadataRequestTopic{})
+	_, err := c.requestMetadata(ctx, n, noTopics)
 	return err
 }
 
 // ClusterID returns the ID of the cluster that a new client would reach at an address, or "" before Kafka 0.10.1. It
 // opens a connection for that, because the existing ones outlive a change in DNS or in a load balancer.
 func (c *Client) ClusterID(ctx context.Context, n Node) (string, error) {
-	b, err := c.broker(n)
+	to := c.to(n, versionRange{newest: maxMetadataVersion})
+	to.conn = c.broker(n).singleConn
+	response, err := (&kmsg.MetadataRequest{Topics: noTopics}).RequestWith(ctx, to)
 	if err != nil {
-		return "", fmt.Errorf("%s: %w", n, err)
-	}
-	request := kmsg.NewPtrMetadataRequest()
-	request.Topics = []kmsg.MetadataRequestTopic{}
-	request.AllowAutoTopicCreation = false
-	return callBroker(ctx, c, b, n, b.singleConn, kmsg.Metadata.Name(), func(conn *brokerConn) (string, error) {
-		if err := conn.prepare(request, versionRange{newest: maxMetadataVersion}); err != nil {
-			return "", err
-		}
-		response, err := conn.send(request)
-		if metadata, ok := response.(*kmsg.MetadataResponse); ok && err == nil {
-			return text(metadata.ClusterID), nil
-		}
 		return "", err
-	})
+	}
+	return text(response.ClusterID), nil
 }
 
 const maxMetadataVersion = 12
 
+// noTopics is not nil, which would request all topics.
+var noTopics = []kmsg.MetadataRequestTopic{}
+
 // requestMetadata requests all topics if topics is nil.
 func (c *Client) requestMetadata(ctx context.Context, n Node, topics []kmsg.MetadataRequestTopic) (*kmsg.MetadataResponse, error) {
-	request := kmsg.NewPtrMetadataRequest()
-	request.Topics = topics
-	request.AllowAutoTopicCreation = false
+	request := &kmsg.MetadataRequest{Topics: topics, AllowAutoTopicCreation: false}
 	response, err := request.RequestWith(ctx, c.to(n, versionRange{newest: maxMetadataVersion}))
 	if err != nil {
 		return nil, err

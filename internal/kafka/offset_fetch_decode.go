@@ -1,10 +1,7 @@
 package kafka
 
 import (
-	"encoding/binary"
-	"errors"
-	"math"
-
+	"github.com/twmb/franz-go/pkg/kbin"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
@@ -33,80 +30,44 @@ type fetchedGroup struct {
 
 // ReadFrom decodes a response.
 func (r *batchResponse) ReadFrom(body []byte) error {
-	d := &decoder{data: body}
-	r.ThrottleMillis = d.int32()
-	for n := d.length(); n > 0 && d.err == nil; n-- {
-		g := fetchedGroup{name: string(d.take(d.length()))}
-		for n := d.length(); n > 0 && d.err == nil; n-- {
+	d := &kbin.Reader{Src: body}
+	r.ThrottleMillis = d.Int32()
+	for n := d.CompactArrayLen(); n > 0 && d.Ok(); n-- {
+		g := fetchedGroup{name: string(d.CompactNullableBytes())}
+		for n := d.CompactArrayLen(); n > 0 && d.Ok(); n-- {
 			g.topics = append(g.topics, decodeCommits(d))
 		}
-		g.code = d.int16()
-		d.skipTags()
+		g.code = d.Int16()
+		skipTags(d)
 		r.groups = append(r.groups, g)
 	}
-	d.skipTags()
-	return d.err
+	skipTags(d)
+	return d.Complete()
 }
 
 // decodeCommits decodes a topic.
-func decodeCommits(d *decoder) cluster.GroupOffsets {
+func decodeCommits(d *kbin.Reader) cluster.GroupOffsets {
 	const minCommitSize = 20
-	t := cluster.GroupOffsets{Topic: string(d.take(d.length()))}
-	n := d.length()
-	t.Commits = make([]cluster.Commit, 0, min(n, len(d.data)/minCommitSize))
-	for ; n > 0 && d.err == nil; n-- {
-		partition := d.int32()
-		offset := d.int64()
-		d.int32()          // the leader epoch
-		d.take(d.length()) // the consumer's own text
-		addCommit(&t, partition, offset, d.int16())
-		d.skipTags()
+	t := cluster.GroupOffsets{Topic: string(d.CompactNullableBytes())}
+	n := max(int(d.CompactArrayLen()), 0)
+	t.Commits = make([]cluster.Commit, 0, min(n, len(d.Src)/minCommitSize))
+	for ; n > 0 && d.Ok(); n-- {
+		partition := d.Int32()
+		offset := d.Int64()
+		d.Int32()                // the leader epoch
+		d.CompactNullableBytes() // the consumer's own text
+		addCommit(&t, partition, offset, d.Int16())
+		skipTags(d)
 	}
-	d.skipTags()
+	skipTags(d)
 	return t
 }
 
-// decoder reads the fields of a response in a flexible version. After an error, the values mean nothing.
-type decoder struct {
-	data []byte
-	err  error
-}
-
-var errTruncated = errors.New("response is shorter than its fields")
-
-var zeros [8]byte
-
-func (d *decoder) take(n int) []byte {
-	if n > len(d.data) {
-		*d = decoder{err: errTruncated}
-		return zeros[:]
-	}
-	field := d.data[:n]
-	d.data = d.data[n:]
-	return field
-}
-
-func (d *decoder) int16() int16 { return int16(binary.BigEndian.Uint16(d.take(2))) }
-func (d *decoder) int32() int32 { return int32(binary.BigEndian.Uint32(d.take(4))) }
-func (d *decoder) int64() int64 { return int64(binary.BigEndian.Uint64(d.take(8))) }
-
-func (d *decoder) uvarint() int {
-	value, n := binary.Uvarint(d.data)
-	if n <= 0 || value > math.MaxInt32 {
-		*d = decoder{err: errTruncated}
-		return 0
-	}
-	d.data = d.data[n:]
-	return int(value)
-}
-
-// length reads the length of a string or an array, which is 0 for null.
-func (d *decoder) length() int { return max(d.uvarint()-1, 0) }
-
-func (d *decoder) skipTags() {
-	for n := d.uvarint(); n > 0 && d.err == nil; n-- {
+// skipTags stops at the end of the data, whereas [kmsg.SkipTags] would loop for any count that a response names.
+func skipTags(d *kbin.Reader) {
+	for n := d.Uvarint(); n > 0 && d.Ok(); n-- {
 		// Each field has a number, a size and its bytes.
-		d.uvarint()
-		d.take(d.uvarint())
+		d.Uvarint()
+		d.Span(int(d.Uvarint()))
 	}
 }

@@ -59,10 +59,7 @@ func (o operations) err() error {
 // lacksDescribeConfigs reports whether a broker says that it would deny a request for its configs. It asks Kafka 2.4
 // and later, which do not log the operations that they check for this answer. Kafka 2.3 would log each denied one.
 func (c *Client) lacksDescribeConfigs(ctx context.Context, n Node) bool {
-	request := kmsg.NewPtrMetadataRequest()
-	request.Topics = []kmsg.MetadataRequestTopic{}
-	request.AllowAutoTopicCreation = false
-	request.IncludeClusterAuthorizedOperations = true
+	request := &kmsg.MetadataRequest{Topics: noTopics, IncludeClusterAuthorizedOperations: true}
 	allowed, _ := unlessDenied(c, &c.operationsDenial, func() (operations, error) {
 		response, err := request.RequestWith(ctx, c.to(n, versionRange{oldest: 9, newest: 10}))
 		if err != nil {

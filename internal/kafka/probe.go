@@ -3,7 +3,6 @@ package kafka
 import (
 	"context"
 	"errors"
-	"fmt"
 	"os"
 	"time"
 
@@ -13,20 +12,14 @@ import (
 // Probe sends a ListOffsets request without topics, on a separate connection. It returns
 // the latency of the request, without the time for connecting or for a quota.
 func (c *Client) Probe(ctx context.Context, n Node) (latency time.Duration, err error) {
-	b, err := c.broker(n)
-	if err != nil {
-		return 0, fmt.Errorf("%s: %w", n, err)
-	}
-	return callBroker(ctx, c, b, n, b.probeConn, kmsg.ListOffsets.Name(), (*brokerConn).probe)
+	return callBroker(ctx, c, n, c.broker(n).probeConn, kmsg.ListOffsets.Name(), (*brokerConn).probe)
 }
 
 // ConnectedSince returns when the latest connection for probes was established, or zero. If a probe has just succeeded,
 // the broker's process is at least that old.
 func (c *Client) ConnectedSince(n Node) time.Time {
-	if b, err := c.broker(n); err == nil {
-		if opened := b.probeConn.opened.Load(); opened != nil {
-			return *opened
-		}
+	if opened := c.broker(n).probeConn.opened.Load(); opened != nil {
+		return *opened
 	}
 	return time.Time{}
 }
@@ -34,11 +27,7 @@ func (c *Client) ConnectedSince(n Node) time.Time {
 // Connect does what a new client does: it opens a connection, with TLS and login, and sends a probe. Then it closes
 // that connection. The other connections stay in use, whatever the result.
 func (c *Client) Connect(ctx context.Context, n Node) error {
-	b, err := c.broker(n)
-	if err != nil {
-		return fmt.Errorf("%s: %w", n, err)
-	}
-	_, err = callBroker(ctx, c, b, n, b.singleConn, kmsg.ListOffsets.Name(), (*brokerConn).probe)
+	_, err := callBroker(ctx, c, n, c.broker(n).singleConn, kmsg.ListOffsets.Name(), (*brokerConn).probe)
 	return err
 }
 

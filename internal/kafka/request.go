@@ -11,13 +11,11 @@ import (
 	"time"
 
 	"github.com/IBM/sarama"
+	"github.com/twmb/franz-go/pkg/kbin"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/evenkeel/evenkeel/internal/security"
 )
-
-// errCorrelation is returned if a response belongs to another request.
-var errCorrelation = errors.New("correlation id does not match the request")
 
 // requestor sends requests to a broker, in the newest of some versions that the broker supports. It
 // implements kmsg.Requestor, which the RequestWith method of every request needs. Sarama does not support all
@@ -25,6 +23,7 @@ var errCorrelation = errors.New("correlation id does not match the request")
 type requestor struct {
 	client   *Client
 	node     Node
+	conn     *persistentConn
 	versions versionRange
 
 	// confirm may be nil. It is called when the connection is ready, right before the request is
@@ -35,13 +34,12 @@ type requestor struct {
 	secrets []string // redacted in messages of the last response
 }
 
-// to returns a requestor for a broker.
+// to returns a requestor for a broker, on the connection for everything but probes.
 func (c *Client) to(n Node, versions versionRange) *requestor {
-	return &requestor{client: c, node: n, versions: versions}
+	return &requestor{client: c, node: n, conn: c.broker(n).requestConn, versions: versions}
 }
 
-// Request sends a request on the connection for everything but probes. Its error does not include
-// error codes in the response.
+// Request sends a request. Its error does not include error codes in the response.
 func (r *requestor) Request(ctx context.Context, request kmsg.Request) (kmsg.Response, error) {
 	type result struct {
 		response     kmsg.Response
@@ -49,7 +47,7 @@ func (r *requestor) Request(ctx context.Context, request kmsg.Request) (kmsg.Res
 		notConfirmed error
 	}
 	r.api = apiName(request)
-	got, err := withConn(ctx, r.client, r.node, r.api, func(conn *brokerConn) (got result, err error) {
+	got, err := callBroker(ctx, r.client, r.node, r.conn, r.api, func(conn *brokerConn) (got result, err error) {
 		if err := conn.prepare(request, r.versions); err != nil {
 			return got, err
 		}
@@ -153,16 +151,16 @@ func (s *socket) roundTrip(request kmsg.Request) ([]byte, error) {
 		return nil, err
 	}
 	if int32(binary.BigEndian.Uint32(head[4:])) != s.correlation {
-		return nil, errCorrelation
+		return nil, errors.New("correlation id does not match the request")
 	}
 	body := s.bufferFor(request, int(binary.BigEndian.Uint32(head[:])-4)) // the size was checked by Read
 	if _, err := io.ReadFull(s, body); err != nil {
 		return nil, err
 	}
 	if request.IsFlexible() && request.Key() != kmsg.ApiVersions.Int16() {
-		header := decoder{data: body}
-		header.skipTags() // Kafka has not defined any yet
-		body = header.data
+		header := kbin.Reader{Src: body}
+		skipTags(&header) // Kafka has not defined any yet
+		body = header.Src
 	}
 	return body, nil
 }

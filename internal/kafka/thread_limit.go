@@ -35,8 +35,6 @@ const (
 // ErrWithheld means that a [DiskRequest] was not sent, to protect the broker. Its [Status] is a timeout.
 var ErrWithheld = errors.New("request not sent, because earlier ones may still be blocking I/O threads")
 
-var errWithheld = fmt.Errorf("%w: %w", ErrWithheld, os.ErrDeadlineExceeded)
-
 // ThreadLimit counts each broker's requests since its last response of the same kind. Closing a connection does not
 // free a thread, so the counts outlast connections and clients. It is safe for concurrent use, but a broker must get
 // only one request of a kind at a time.
@@ -91,7 +89,7 @@ func (l *ThreadLimit) checkLocked(kind DiskRequest, broker int32) error {
 	// The last request is the last chance to notice a recovery, so it is not spent as soon as a connection closes.
 	isEarly := u.Count == maxUnanswered-1 && time.Since(u.Last).Abs() < lastRequestDelay
 	if isEarly || u.Count >= maxUnanswered || blocked >= maxBlocked {
-		return errWithheld
+		return fmt.Errorf("%w: %w", ErrWithheld, os.ErrDeadlineExceeded)
 	}
 	return nil
 }

@@ -23,10 +23,7 @@ func isNotLeader(err error) bool {
 // countNotLeader records whether a broker has denied all partitions of a request. If it keeps doing so, the next calls
 // reconnect.
 func (c *Client) countNotLeader(n Node, denied bool) {
-	b, err := c.broker(n)
-	if err != nil {
-		return
-	}
+	b := c.broker(n)
 	if !denied {
 		b.notLeaderCount.Store(0)
 		return
