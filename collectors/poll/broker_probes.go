@@ -200,7 +200,11 @@ func (r *pollState) finishProbes() {
 		r.recheckClosed()
 		faults := append(r.listBrokers(), r.listBootstrap()...)
 		r.Release = oldestRelease(r.Brokers, r.reader.known)
-		r.detectMissingController()
+		// The brokers that cannot reach a controller may be a minority that is cut off together with evenkeel, but that
+		// looks the same as the death of all others.
+		if r.controllerUnreachable {
+			r.Controller = cluster.NewResult(cluster.Controller{})
+		}
 		r.Mode = cmp.Or(r.reportedMode(), r.Mode)
 		if r.HasKRaftController() != r.prev.HasKRaftController() {
 			// These are settings of the former controller.

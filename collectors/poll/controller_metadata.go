@@ -267,14 +267,6 @@ func (r *pollState) setController(v *brokerMetadata) {
 	}
 }
 
-// detectMissingController reports that there is no controller if the brokers that respond cannot reach one. They may
-// be a minority that is cut off together with evenkeel, but that looks the same as the death of all others.
-func (r *pollState) detectMissingController() {
-	if r.controllerUnreachable {
-		r.Controller = cluster.NewResult(cluster.Controller{})
-	}
-}
-
 // sessionTimeout returns how long the controller waits for a broker before it fences or
 // removes it.
 func (r *pollState) sessionTimeout(v *brokerMetadata) time.Duration {

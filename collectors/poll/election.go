@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -38,7 +39,8 @@ func (p *Reader) Elect(
 	requested map[string][]int32,
 	f rebalance.Fence,
 ) (map[string]map[int32]error, error) {
-	if !hasPartitions(requested) {
+	hasPartitions := slices.ContainsFunc(slices.Collect(maps.Values(requested)), func(ids []int32) bool { return len(ids) > 0 })
+	if !hasPartitions {
 		return nil, nil
 	}
 	n, byZnode, err := p.elector(s)
@@ -89,15 +91,6 @@ func (p *Reader) WritesElections(s *cluster.Snapshot) bool {
 // znodeTimeout is how long to wait for the controller to process an election in ZooKeeper.
 // Kafka 0.9 takes about a second for a hundred partitions.
 const znodeTimeout = 30 * time.Second
-
-func hasPartitions(requested map[string][]int32) bool {
-	for _, ids := range requested {
-		if len(ids) > 0 {
-			return true
-		}
-	}
-	return false
-}
 
 // elector returns the broker to send the election to, or whether to write it to ZooKeeper.
 func (p *Reader) elector(s *cluster.Snapshot) (n kafka.Node, byZnode bool, err error) {

@@ -16,8 +16,6 @@ import (
 
 const firstTransactionRelease = "0.11"
 
-var errOtherShard = errors.New("only the first shard looks for open transactions")
-
 // scanTransactions requests the last stable offsets of all partitions if that is due, also of excluded topics.
 // DescribeProducers would say more, but needs the permission to read messages.
 func (r *pollState) scanTransactions(ctx context.Context) {
@@ -33,7 +31,7 @@ func (r *pollState) scanTransactions(ctx context.Context) {
 	}
 	r.transactionScan = scan
 	if !r.reader.cfg.Shard.First() {
-		scan.Err = errOtherShard
+		scan.Err = errors.New("only the first shard looks for open transactions")
 		return
 	}
 	if r.IsOlderThan(firstTransactionRelease) {

@@ -61,12 +61,11 @@ func (r *pollState) hideProbeTopic() {
 	if !ok || !r.reader.cfg.Probe.Enabled {
 		return
 	}
-	r.ProbeTopic = metadata.Topic(r.reader.cfg.Probe.Topic)
-	if r.ProbeTopic == nil {
+	topic := metadata.Topic(r.reader.cfg.Probe.Topic)
+	if topic == nil {
 		return
 	}
-	topic := *r.ProbeTopic
-	r.ProbeTopic = &topic
+	r.ProbeTopic = new(*topic)
 	others := *metadata
 	others.Topics = slices.DeleteFunc(slices.Clone(metadata.Topics), func(t cluster.Topic) bool { return t.Name == topic.Name })
 	r.Metadata = cluster.NewResult(&others)

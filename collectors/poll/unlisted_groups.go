@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/kafka"
 )
 
@@ -44,16 +43,6 @@ const anyBroker = -1
 
 // knownGroups contains the groups that may not be listed, by name.
 type knownGroups map[string]*knownGroup
-
-func newKnownGroups(cfg config.Cluster) knownGroups {
-	m := knownGroups{}
-	for _, name := range cfg.Groups.Watch {
-		if cfg.Groups.Match(name) && cfg.Shard.Owns(name) {
-			m.get(name).watched = true
-		}
-	}
-	return m
-}
 
 func (m knownGroups) get(group string) *knownGroup {
 	u := m[group]

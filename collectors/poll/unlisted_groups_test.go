@@ -56,7 +56,7 @@ func TestWatchedGroupsWithShards(t *testing.T) {
 		cfg := testConfig(t)
 		cfg.Groups.Watch = []string{"w"}
 		cfg.Shard = config.Shard{Index: i, Of: 2}
-		requests += len(newKnownGroups(cfg))
+		requests += len(newReader(cfg, Memory{}, nil).groups)
 	}
 	if requests != 1 {
 		t.Errorf("%d shards read the group, want 1", requests)

@@ -5,7 +5,6 @@ package probe
 import (
 	"cmp"
 	"context"
-	"crypto/rand"
 	"log/slog"
 	"sync"
 	"time"
@@ -130,6 +129,3 @@ func (p *Prober) endSession() {
 	}
 	p.session = nil
 }
-
-// newRun returns a name for the records of a session.
-func newRun() string { return rand.Text()[:8] }

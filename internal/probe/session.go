@@ -2,6 +2,7 @@ package probe
 
 import (
 	"context"
+	"crypto/rand"
 	"errors"
 	"sync"
 	"time"
@@ -51,7 +52,8 @@ func (p *Prober) startSession(ctx context.Context, snapshot *cluster.Snapshot) *
 	ctx, cancel := context.WithCancel(ctx)
 	s := &session{prober: p, topic: snapshot.ProbeTopic, ctx: ctx, cancel: cancel, leaders: map[int32]*leader{}}
 	s.setLeaders(snapshot)
-	run := newRun()
+	// The name of the run tells these records from those of other sessions.
+	run := rand.Text()[:8]
 	for range s.topic.Partitions {
 		s.records = append(s.records, newRecords(run))
 	}

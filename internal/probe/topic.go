@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"maps"
+	"slices"
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
@@ -40,23 +41,35 @@ func (p *Prober) maintainTopic(ctx context.Context, s *cluster.Snapshot) {
 	p.leaving = leaving
 }
 
-func (p *Prober) addPartitions(ctx context.Context, s *cluster.Snapshot, missing [][]int32) (err error) {
-	if !p.opts.Config.CreateTopic {
-		return errNotAllowed
-	}
-	n, known := controller(s)
-	if !known {
+// change calls send with the controller.
+func (p *Prober) change(ctx context.Context, s *cluster.Snapshot, send func(context.Context, kafka.Node) error) error {
+	c, _ := s.Controller.Get()
+	i := slices.IndexFunc(s.Brokers, func(b cluster.Broker) bool {
+		isUp, _ := b.Up()
+		isController := c.Named && c.ID == b.ID
+		// In KRaft, any broker forwards requests to the controller.
+		return isUp && (isController || s.HasKRaftController())
+	})
+	if i < 0 {
 		return errNoController
 	}
 	ctx, cancel := context.WithTimeout(ctx, changeTimeout)
 	defer cancel()
 	// Such requests are rare, so the connection is closed.
 	defer p.client.Retain(nil)
-	if s.ProbeTopic == nil {
-		err = p.createTopic(ctx, n, missing)
-	} else {
-		err = p.client.AddPartitions(ctx, n, s.ProbeTopic.Name, len(s.ProbeTopic.Partitions), missing)
+	return send(ctx, kafka.NodeOf(&s.Brokers[i]))
+}
+
+func (p *Prober) addPartitions(ctx context.Context, s *cluster.Snapshot, missing [][]int32) error {
+	if !p.opts.Config.CreateTopic {
+		return errNotAllowed
 	}
+	err := p.change(ctx, s, func(ctx context.Context, n kafka.Node) error {
+		if s.ProbeTopic == nil {
+			return p.createTopic(ctx, n, missing)
+		}
+		return p.client.AddPartitions(ctx, n, s.ProbeTopic.Name, len(s.ProbeTopic.Partitions), missing)
+	})
 	if err == nil {
 		p.opts.Logger.Info("Created partitions for the probe", "topic", p.opts.Config.Topic, "partitions", len(missing))
 	}
@@ -98,20 +111,15 @@ func (p *Prober) restoreLeaders(ctx context.Context, s *cluster.Snapshot) {
 }
 
 func (p *Prober) elect(ctx context.Context, s *cluster.Snapshot, ids []int32) error {
-	n, known := controller(s)
-	if !known {
-		return errNoController
-	}
-	ctx, cancel := context.WithTimeout(ctx, changeTimeout)
-	defer cancel()
-	if p.CheckPause != nil {
-		if err := p.CheckPause(ctx); err != nil {
-			return err
+	return p.change(ctx, s, func(ctx context.Context, n kafka.Node) error {
+		if p.CheckPause != nil {
+			if err := p.CheckPause(ctx); err != nil {
+				return err
+			}
 		}
-	}
-	defer p.client.Retain(nil)
-	_, err := p.client.ElectPreferred(ctx, n, map[string][]int32{s.ProbeTopic.Name: ids}, nil)
-	return err
+		_, err := p.client.ElectPreferred(ctx, n, map[string][]int32{s.ProbeTopic.Name: ids}, nil)
+		return err
+	})
 }
 
 // ledByOthers returns the partitions whose preferred leaders are in sync, but do not lead them.
@@ -128,23 +136,6 @@ func ledByOthers(s *cluster.Snapshot) (ids []int32) {
 		}
 	}
 	return ids
-}
-
-// controller returns the controller, or a broker that forwards requests to it.
-func controller(s *cluster.Snapshot) (n kafka.Node, known bool) {
-	c, _ := s.Controller.Get()
-	for i := range s.Brokers {
-		b := &s.Brokers[i]
-		up, _ := b.Up()
-		isController := c.Named && c.ID == b.ID
-		if !isController && !s.HasKRaftController() {
-			continue
-		}
-		if up {
-			return kafka.NodeOf(b), true
-		}
-	}
-	return n, false
 }
 
 // drainPause is how long a broker counts as leaving after it has lost a replica. Tools drain a broker in batches, and

@@ -34,9 +34,11 @@ type Command struct {
 func (m *Manager) Execute(ctx context.Context, c Command) (result string, err error) {
 	entry, shortened := newEntry(c.By, c.Reason)
 	until := ""
+	eventEnd := ""
 	if c.For > 0 {
 		entry.Until = entry.Since.Add(c.For)
 		until = " until " + entry.Until.UTC().Format(time.RFC3339)
+		eventEnd = " until " + cluster.InUTC(entry.Until)
 	}
 	addsEntry := c.Action == Pause || c.For > 0
 	sub := subject(pauseSubject)
@@ -44,44 +46,30 @@ func (m *Manager) Execute(ctx context.Context, c Command) (result string, err er
 		sub = subject(fmt.Sprintf(exclusionFormat, c.Broker))
 	}
 	warnings, err := m.command(ctx, scope{subjects: []subject{sub}, addsEntry: addsEntry}, func(s *State) error {
-		AddEvent(s, commandEvent(c, entry))
+		var event string
 		switch {
 		case c.Action == Pause:
 			s.setPause(&entry)
+			event = "Elections paused"
 			result = "elections paused" + cmp.Or(until, " until somebody resumes them")
 		case c.Action == Resume:
 			s.setPause(nil)
+			event = "Elections resumed"
 			result = "elections resumed"
 		case c.For == 0:
 			s.setExclusion(c.Broker, nil)
+			event = fmt.Sprintf("Exclusion of broker %d lifted", c.Broker)
 			result = fmt.Sprintf("broker %d no longer excluded from elections", c.Broker)
 		default:
 			s.setExclusion(c.Broker, &entry)
+			event = fmt.Sprintf("Broker %d excluded from elections", c.Broker)
 			result = fmt.Sprintf("broker %d excluded from elections%s", c.Broker, until)
 		}
+		s.addEventf(entry.Since, "%s%s%s", event, eventEnd, entry.byAndReason())
 		return nil
 	})
 	if err != nil {
 		return "", err
 	}
 	return result + shortened + warnings, nil
-}
-
-// commandEvent returns "Elections paused by ann: migration".
-func commandEvent(c Command, e Entry) Event {
-	var text string
-	switch {
-	case c.Action == Pause:
-		text = "Elections paused"
-	case c.Action == Resume:
-		text = "Elections resumed"
-	case c.For == 0:
-		text = fmt.Sprintf("Exclusion of broker %d lifted", c.Broker)
-	default:
-		text = fmt.Sprintf("Broker %d excluded from elections", c.Broker)
-	}
-	if !e.Until.IsZero() {
-		text += " until " + cluster.InUTC(e.Until)
-	}
-	return Event{At: e.Since, Text: fmt.Sprintf("%.300s", text+e.byAndReason())}
 }

@@ -83,8 +83,7 @@ func (s State) Orders(now time.Time) []string {
 
 // HasExcluded reports whether a command has excluded a broker from elections.
 func HasExcluded(s State, broker int32, now time.Time) bool {
-	entry, ok := s.Excluded[broker]
-	return ok && IsActive(&entry, now)
+	return IsActive(entryOf(s.Excluded, broker), now)
 }
 
 // Marshal returns the data that instances share.

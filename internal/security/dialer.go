@@ -24,14 +24,11 @@ import (
 // DialFunc connects to addr, a HOST:PORT, before ctx ends.
 type DialFunc func(ctx context.Context, network, addr string) (net.Conn, error)
 
-// DialSocket opens the connections of [Dialer]. Only tests replace it, by a network in memory.
+// DialSocket opens the connections of [Resolver.Dialer]. Only tests replace it, by a network in memory.
 var DialSocket DialFunc = new(net.Dialer).DialContext
 
 // Dialer returns a function that connects as configured, with TLS if it is enabled. TLS
 // errors are of type [*Error]. Errors of TCP and of the context are returned as they are.
-func Dialer(c config.TLS) DialFunc { return new(Resolver).Dialer(c) }
-
-// Dialer is like the function [Dialer], but shares its lookups with the other dialers of the resolver.
 func (r *Resolver) Dialer(c config.TLS) DialFunc {
 	if !c.Enabled {
 		return r.dialTCP

@@ -59,7 +59,7 @@ func dial(t *testing.T, c config.TLS, addr string) error {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
-	conn, err := Dialer(c)(ctx, "tcp", addr)
+	conn, err := new(Resolver).Dialer(c)(ctx, "tcp", addr)
 	if err != nil {
 		return err
 	}
@@ -150,7 +150,7 @@ func TestHandshakeTimeout(t *testing.T) {
 		}
 		defer silent.Close()
 		addr := silent.Addr().String()
-		dialled := Dialer(config.TLS{Enabled: true})
+		dialled := new(Resolver).Dialer(config.TLS{Enabled: true})
 
 		ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
 		defer cancel()

@@ -23,7 +23,7 @@ func TestIsOutOfResources(t *testing.T) {
 	defer func() { _ = listener.Close() }()
 	_, port, _ := net.SplitHostPort(listener.Addr().String())
 	useAllFiles(t)
-	dial := Dialer(config.TLS{})
+	dial := new(Resolver).Dialer(config.TLS{})
 	for _, host := range []string{"127.0.0.1", "k1.example.com"} {
 		conn, err := dial(context.Background(), "tcp", net.JoinHostPort(host, port))
 		if !IsOutOfResources(err) {

@@ -198,7 +198,7 @@ func TestInvalidFiles(t *testing.T) {
 		"key as certificate":  {config.TLS{CAFile: good.ca, CertFile: good.key, KeyFile: good.key}, good.key},
 	} {
 		tc.c.Enabled = true
-		_, err := Dialer(tc.c)(t.Context(), "tcp", "127.0.0.1:1")
+		_, err := new(Resolver).Dialer(tc.c)(t.Context(), "tcp", "127.0.0.1:1")
 		t.Run(name, func(t *testing.T) { expect(t, err, names(tc.names)) })
 	}
 }
@@ -217,7 +217,7 @@ func TestExpiryOfTheAuthority(t *testing.T) {
 		f := newFiles(t)
 		f.writeCA(t, a)
 		c := config.TLS{Enabled: true, CAFile: f.ca, SkipNameCheck: skipsName}
-		conn, err := Dialer(c)(t.Context(), "tcp", addr)
+		conn, err := new(Resolver).Dialer(c)(t.Context(), "tcp", addr)
 		if err != nil {
 			t.Fatal(err)
 		}

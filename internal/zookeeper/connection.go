@@ -70,7 +70,10 @@ func (s *Session) open(ctx context.Context, server string, last []byte) (*connec
 	}
 	err = c.requestSession(s.opts.Timeout, last)
 	if err == nil {
-		err = c.logIn(login)
+		// The library supports no SASL, and would send denied credentials again for ever.
+		if err = login.run(c.exchange); err != nil {
+			err = fmt.Errorf("authenticate: %w", err)
+		}
 		s.auth.remember(c.login, err)
 	}
 	if !interrupt() && err == nil {
@@ -149,15 +152,6 @@ func readResponse(r io.Reader) ([]byte, error) {
 	response := bytes.NewBuffer(head[:])
 	_, err := io.CopyN(response, r, int64(size))
 	return response.Bytes(), err
-}
-
-// logIn logs in before the library sends its first request. The library supports no SASL, and would send denied
-// credentials again for ever.
-func (c *connection) logIn(login *Login) error {
-	if err := login.run(c.exchange); err != nil {
-		return fmt.Errorf("authenticate: %w", err)
-	}
-	return nil
 }
 
 // exchange sends an authentication request and returns the body of the response.

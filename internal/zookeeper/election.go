@@ -108,21 +108,17 @@ func (s *Session) writeElection(ctx context.Context, e election) error {
 		return slices.IndexFunc(results, func(r zk.MultiResponse) bool { return r.Error != nil }), err
 	})
 	switch {
-	case err == nil:
-		return nil
-	case !sent.Load():
-		return wrapPath("write", path, err)
+	case err == nil, !sent.Load():
 	case failed > len(e.checks): // after the election itself
-		return wrapPath("write", path, fmt.Errorf("%w: %w", cluster.ErrStale, err))
+		err = fmt.Errorf("%w: %w", cluster.ErrStale, err)
 	case errors.Is(err, zk.ErrNodeExists):
-		return wrapPath("write", path, fmt.Errorf("%w: %w", ErrElectionPending, err))
+		err = fmt.Errorf("%w: %w", ErrElectionPending, err)
 	case failed >= 0 && failed < len(e.checks) && errors.Is(err, zk.ErrNoNode):
-		return wrapPath("write", path, fmt.Errorf("%w (%s): %w", errTopicChanged, ops[failed].(*zk.CheckVersionRequest).Path, err))
+		err = fmt.Errorf("%w (%s): %w", errTopicChanged, ops[failed].(*zk.CheckVersionRequest).Path, err)
 	case errors.Is(err, errConnectionLost), ctx.Err() != nil:
-		return wrapPath("write", path, fmt.Errorf("%w: %w", errElectionUnknown, err))
-	default:
-		return wrapPath("write", path, err)
+		err = fmt.Errorf("%w: %w", errElectionUnknown, err)
 	}
+	return wrapPath("write", path, err)
 }
 
 // electionExists reports whether the znode still contains this election.

@@ -52,18 +52,16 @@ func Reason(err error) string {
 		return cluster.ReasonPanic
 	case errors.Is(err, errWantsTLS), security.IsTLS(err):
 		return string(cluster.ServerTLSError)
-	}
-	// A lookup that timed out is both a DNS error and a timeout. Report it as a DNS error.
-	if _, ok := errors.AsType[*net.DNSError](err); ok {
+	case errors.As(err, new(*net.DNSError)):
+		// A lookup that timed out is both a DNS error and a timeout. Report it as a DNS error.
 		return string(cluster.ServerUnresolvable)
-	}
-	if isTimeout(err) {
+	case isTimeout(err):
 		return string(cluster.ServerTimeout)
-	}
-	if _, ok := errors.AsType[*net.OpError](err); ok || isConnectionLost(err) || errors.Is(err, io.EOF) {
+	case errors.As(err, new(*net.OpError)), isConnectionLost(err), errors.Is(err, io.EOF):
 		return string(cluster.ServerRefused)
+	default:
+		return string(cluster.ServerBadReply)
 	}
-	return string(cluster.ServerBadReply)
 }
 
 func isTimeout(err error) bool {

@@ -29,8 +29,6 @@ const (
 	maxGroupAge = 2 * time.Minute
 )
 
-var errOldOffsets = fmt.Errorf("more than %d offsets of old consumers: exclude groups with groups.exclude, or delete unused ones", maxOldOffsets)
-
 // OldGroups are groups of old consumers, sorted by name.
 type OldGroups struct {
 	Groups  []cluster.OldGroup
@@ -199,7 +197,7 @@ func (s *Session) readOldOffsets(ctx context.Context, groups []*oldGroup, starte
 		}
 	}
 	if offsets > maxOldOffsets {
-		return errOldOffsets
+		return fmt.Errorf("more than %d offsets of old consumers: exclude groups with groups.exclude, or delete unused ones", maxOldOffsets)
 	}
 	return together(reads...)
 }

@@ -4,7 +4,6 @@ import (
 	"crypto/md5"
 	"crypto/rand"
 	"encoding/hex"
-	"errors"
 	"fmt"
 	"regexp"
 	"strings"
@@ -16,13 +15,11 @@ import (
 
 const saslOp = 102
 
-var errNoSASL = errors.New("server does not support this SASL mechanism: check its JAAS configuration")
-
 // challenge sends the first SASL token and returns the server's challenge.
 func challenge(send exchange, token []byte) ([]byte, error) {
 	response, err := sendToken(send, token)
 	if err == nil && len(response) == 0 {
-		err = fmt.Errorf("%w: %w", errNoSASL, zk.ErrAuthFailed)
+		err = fmt.Errorf("server does not support this SASL mechanism: check its JAAS configuration: %w", zk.ErrAuthFailed)
 	}
 	return response, err
 }

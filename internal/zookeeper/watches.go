@@ -40,12 +40,6 @@ func (s *Session) isWatched(path string) bool {
 	}
 }
 
-func (s *Session) remember(c *client, path string, fired <-chan zk.Event) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	c.watches[path] = fired
-}
-
 // watch sets a watch on a znode unless there is one. It must be called before the znode is read: then every change is
 // either read or reported.
 func (s *Session) watch(ctx context.Context, path string) error {
@@ -56,7 +50,9 @@ func (s *Session) watch(ctx context.Context, path string) error {
 	_, err := call(ctx, s, func(c *client) (none struct{}, err error) {
 		fired, err := c.setWatch(full, slices.Contains(watchedLists, path))
 		if err == nil {
-			s.remember(c, full, fired)
+			s.mu.Lock()
+			defer s.mu.Unlock()
+			c.watches[full] = fired
 		}
 		return none, err
 	})
