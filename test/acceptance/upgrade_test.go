@@ -32,7 +32,7 @@ receivers: [{name: pager, webhook_configs: [{url: "http://pager.example.org/", s
 func TestUpgradeAndRollback(t *testing.T) {
 	t.Parallel()
 	previous := buildRelease(t, previousRelease)
-	for _, spec := range []testbed.Spec{{Kafka: "3.9.2", ZooKeepers: 1}, {Kafka: "4.4.0", Controllers: 1}} {
+	for _, spec := range []testbed.Spec{{Kafka: "3.9.2", Brokers: 3, ZooKeepers: 1}, {Kafka: "4.4.0", Brokers: 3, Controllers: 1}} {
 		t.Run(spec.Kafka, func(t *testing.T) {
 			t.Parallel()
 			ctx := t.Context()
