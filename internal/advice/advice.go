@@ -16,6 +16,8 @@ type ID string
 type Advice struct {
 	Steps    Steps     `json:"steps,omitempty"`
 	Warnings []Warning `json:"warnings,omitempty"`
+	// StartsBrokers is true if one of the steps was made with [Start].
+	StartsBrokers bool `json:"starts_brokers,omitempty"`
 }
 
 // Step is one thing to do.
@@ -43,6 +45,14 @@ type Warning struct {
 // Do returns a step.
 func Do(id ID, format string, args ...any) Advice {
 	return Advice{Steps: Steps{{ID: id, Text: fmt.Sprintf(format, args...)}}}
+}
+
+// Start returns a step that leads somebody to start or restart brokers, so the backup of last copies must come first.
+// [Do] is enough if the step only starts the broker that is the subject of its problem.
+func Start(id ID, format string, args ...any) Advice {
+	a := Do(id, format, args...)
+	a.StartsBrokers = true
+	return a
 }
 
 // Warn returns a warning.
@@ -79,6 +89,7 @@ func Without(a Advice, id ID) Advice {
 // Join returns the steps in order, and each step and warning only once. A warning of data loss guards the step before it.
 func Join(parts ...Advice) (all Advice) {
 	for _, part := range parts {
+		all.StartsBrokers = all.StartsBrokers || part.StartsBrokers
 		for _, w := range part.Warnings {
 			if w.IsDataLoss && w.Guards == "" && len(all.Steps) > 0 {
 				w.Guards = all.Steps[len(all.Steps)-1].ID
@@ -116,7 +127,7 @@ func (a Advice) Has(id ID) bool {
 // Brief returns the first action without its command, and all warnings. So the first action of any advice must be
 // safe without the others.
 func (a Advice) Brief() Advice {
-	brief := Advice{Warnings: a.Warnings}
+	brief := Advice{Warnings: a.Warnings, StartsBrokers: a.StartsBrokers}
 	if i := slices.IndexFunc(a.Steps, func(step Step) bool { return step.ID != idClientConfig }); i >= 0 {
 		brief.Steps = Steps{{ID: a.Steps[i].ID, Text: a.Steps[i].Text}}
 	}

@@ -18,20 +18,6 @@ const BackupID advice.ID = "back up last copy"
 // KeyDataLoss is the key of the problem that reports lost messages.
 var KeyDataLoss = ProblemKey{Kind: "data loss"}
 
-var (
-	// brokerRepairs are the problems that people fix by starting the broker that is their subject.
-	brokerRepairs = []ProblemKind{KindBroker, KindLogDir, KindDisk, KindWrites}
-	// startsOtherBrokers contains the steps with which such a problem starts other brokers.
-	startsOtherBrokers = []advice.ID{"start complete replica", "start complete replicas", "disable unclean election", "stop worse replicas"}
-
-	// Any broker may be started because of outages, or of other problems that have a step of startsBrokers.
-	outages       = []ProblemKey{KeyDataLoss, KeyBrokersDown, KeyUnreachable, KeyOffline}
-	startsBrokers = []advice.ID{
-		"start broker", "start brokers", "start target", "start voters", "start possible voters", "finish deletion", "correct brokers",
-		"restart broker", "restart controller", "restart if stuck", "restart stuck follower", "lower replication factor",
-	}
-)
-
 // AddBackup puts the backup of last copies before advice that may lead somebody to start their brokers. It replaces
 // the backup of an earlier poll.
 func AddBackup(s *Snapshot, p *Problem) {
@@ -48,15 +34,22 @@ func AddBackup(s *Snapshot, p *Problem) {
 	SetAdvice(p, advice.Join(backUp(s, brokers), rest))
 }
 
+// mayStart reports whether a problem may lead somebody to start a broker. Some problems do so whatever their steps say.
 func mayStart(s *Snapshot, p *Problem, broker int32) bool {
-	switch {
-	case slices.Contains(brokerRepairs, p.Key.Kind):
-		return p.Key.Subject == NodeName(broker) || slices.ContainsFunc(startsOtherBrokers, p.Advice.Has)
-	case p.Key == KeyVoters, p.Key == KeyController:
+	// A problem that cannot be checked may come from the state file of 0.7.0, whose steps declare nothing.
+	if !p.UncheckedSince.IsZero() && p.Advice.Has(BackupID) {
+		return true
+	}
+	switch p.Key.Kind {
+	case KeyDataLoss.Kind, KeyBrokersDown.Kind, KeyUnreachable.Kind, KeyOffline.Kind:
+		return true
+	case KeyVoters.Kind, KeyController.Kind:
 		// A controller may be a broker too.
 		return len(s.LastVoters) == 0 || slices.Contains(s.LastVoters, broker)
+	case KindBroker, KindLogDir, KindDisk, KindWrites:
+		return p.Advice.StartsBrokers || p.Key.Subject == NodeName(broker)
 	default:
-		return slices.Contains(outages, p.Key) || slices.ContainsFunc(startsBrokers, p.Advice.Has)
+		return p.Advice.StartsBrokers
 	}
 }
 

@@ -1,6 +1,7 @@
 package problems
 
 import (
+	"encoding/json"
 	"errors"
 	"slices"
 	"testing"
@@ -64,28 +65,57 @@ func TestBackupOnlyBeforeStarts(t *testing.T) {
 	other := cluster.ProblemKey{Kind: "other"}
 	for _, c := range []struct {
 		key    cluster.ProblemKey
-		step   advice.ID
+		starts bool
 		voters []int32
 		want   bool
 	}{
 		{key: cluster.KindLogDir.OfBroker(2), want: true},
-		{key: cluster.BrokerKey(3), step: "start broker"},
-		{key: cluster.BrokerKey(3), step: "start complete replica", want: true},
+		{key: cluster.BrokerKey(3)},
+		{key: cluster.BrokerKey(3), starts: true, want: true},
 		{key: cluster.KeyController, want: true},
 		{key: cluster.KeyVoters, voters: []int32{2}, want: true},
 		{key: cluster.KeyVoters, voters: []int32{9}},
 		{key: cluster.KeyUnreachable, want: true},
-		{key: other, step: "start broker", want: true},
-		{key: other, step: "lower replication factor", want: true},
-		{key: other, step: "start consumers"},
+		{key: other, starts: true, want: true},
+		{key: other},
 	} {
 		s := withLastCopy(2)
 		s.LastVoters = c.voters
-		p := cluster.Problem{Key: c.key, Advice: advice.Join(advice.Do(c.step, "This."), advice.Or(advice.Do("that", "That.")))}
+		step := advice.Do("this", "This.")
+		if c.starts {
+			step = advice.Start("this", "This.")
+		}
+		p := cluster.Problem{Key: c.key, Advice: advice.Join(step.Run(advice.Shell("this")), advice.Or(advice.Do("that", "That.")))}
 		cluster.AddBackup(s, &p)
 		if p.Advice.Has(cluster.BackupID) != c.want || !p.Advice.Steps[len(p.Advice.Steps)-1].IsAlternative {
 			t.Errorf("%+v: got %+v", c, p.Advice)
 		}
+	}
+}
+
+func TestUncheckedProblemGetsBackup(t *testing.T) {
+	start := advice.Start("start", "Start it.")
+	for name, c := range map[string]struct {
+		advice advice.Advice
+		want   bool
+	}{
+		"declared":           {start, true},
+		"commands withdrawn": {start.Run(advice.Shell("start")), true},
+		"saved by 0.7.0":     {advice.Join(advice.Do(cluster.BackupID, "Back up."), advice.Do("start", "Start it.")), true},
+		"starts nothing":     {advice.Do("wait", "Wait."), false},
+	} {
+		saved, err := json.Marshal(c.advice)
+		if err != nil {
+			t.Fatal(err)
+		}
+		p := cluster.Problem{Key: cluster.KeyReplicasLag}
+		if err := json.Unmarshal(saved, &p.Advice); err != nil {
+			t.Fatal(err)
+		}
+		s := withLastCopy(2)
+		cluster.MarkUnchecked(&p, s.Finished, "")
+		cluster.AddBackup(s, &p)
+		clustertest.Equal(t, name, p.Advice.Has(cluster.BackupID), c.want)
 	}
 }
 

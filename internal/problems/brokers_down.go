@@ -205,7 +205,7 @@ func (d *detector) explainSilence(p *finding) {
 	if len(byStatus[cluster.BrokerRefused]) == d.brokersDown.Count {
 		p.because("the brokers are refusing connections", cluster.ClaimRefuses, byStatus[cluster.BrokerRefused]...)
 	}
-	start := advice.Do("start brokers", "Start %s.", nameAll(d.brokersDown))
+	start := advice.Start("start brokers", "Start %s.", nameAll(d.brokersDown))
 	if len(fetching) > 0 {
 		p.because("the metadata log is still being copied by "+cluster.BrokerNames(fetching).Brokers(), cluster.ClaimCopiesMetadata, fetching...)
 		p.Advice = d.restartFenced(fetching[0])
@@ -231,23 +231,23 @@ func (d *detector) explainSilence(p *finding) {
 	if n := len(running) + len(fetching) + len(replaced); n == d.brokersDown.Count {
 		return
 	} else if n > 0 {
-		start = advice.Do("start other brokers", "Start %s.", nameAll(cluster.BrokerNames(stopped)))
+		start = advice.Start("start other brokers", "Start %s.", nameAll(cluster.BrokerNames(stopped)))
 	}
 	// Without a probe, nothing shows that a process has ended.
 	if len(byStatus[cluster.BrokerUnknown]) > 0 {
-		start = advice.Do("start or restart broker", "Start %s. If a process is hung, restart it.", nameAll(cluster.BrokerNames(stopped)))
+		start = advice.Start("start or restart broker", "Start %s. If a process is hung, restart it.", nameAll(cluster.BrokerNames(stopped)))
 	}
 	if silent := cluster.BrokerNames(byStatus[cluster.BrokerTimeout]); silent.Count > 0 {
 		p.because("requests to "+silent.Brokers()+" are timing out, which suggests hung processes or unreachable machines",
 			cluster.ClaimTimesOut, byStatus[cluster.BrokerTimeout]...)
 		p.Advice.Add(advice.Do("check hung brokers", "Check %s for a hung process or an unreachable host.", silent.Brokers()))
-		start = advice.Do("restart hung brokers", "Restart any brokers that are hung or have stopped.")
+		start = advice.Start("restart hung brokers", "Restart any brokers that are hung or have stopped.")
 	}
 	// If an unclean election is possible, addStartOrders gives the order.
 	if len(last) > 0 && len(last)+len(fetching) < d.brokersDown.Count && d.startOrders()[p.Key] == nil {
-		start = advice.Do("start last brokers", "Start %s first: no other broker has all the messages in the offline partitions.", cluster.BrokerNames(last).Brokers())
+		start = advice.Start("start last brokers", "Start %s first: no other broker has all the messages in the offline partitions.", cluster.BrokerNames(last).Brokers())
 		if slices.ContainsFunc(last, func(id int32) bool { return d.snapshot.Broker(id).Probe.Status == cluster.BrokerUnknown }) {
-			start = advice.Do("start or restart broker", "%s If a process is hung, restart it.", start.Steps[0].Text)
+			start = advice.Start("start or restart broker", "%s If a process is hung, restart it.", start.Steps[0].Text)
 		}
 	}
 	p.Advice.Add(start)

@@ -100,7 +100,7 @@ func (d *detector) explainSilentVoters(p *finding) {
 	switch {
 	case cluster.LacksVoters(s) && len(s.LastVoters) == 1:
 		p.Reason = fmt.Sprintf("there is no response from node %d, which is the only controller", s.LastVoters[0])
-		start := advice.Do("start voters", "Start node %d. If it is already running, check whether it hangs or is cut off from the network.", s.LastVoters[0])
+		start := advice.Start("start voters", "Start node %d. If it is already running, check whether it hangs or is cut off from the network.", s.LastVoters[0])
 		p.Advice = advice.Join(start, keepMetadata)
 	case cluster.LacksVoters(s):
 		voters := cluster.BrokerNames(cluster.SilentVoters(s))
@@ -111,12 +111,12 @@ func (d *detector) explainSilentVoters(p *finding) {
 			hidden = " Voters that can still reach each other may have a quorum that evenkeel cannot see."
 		}
 		p.Advice = advice.Join(
-			advice.Do("start voters", "Start %s.", voters.Of("node")),
+			advice.Start("start voters", "Start %s.", voters.Of("node")),
 			keepMetadata,
 			advice.Do("check voter network", "If a node is already running, check whether it hangs or is cut off from the network.%s", hidden),
 		)
 	case len(s.LastVoters) == 0 && len(silent) > 0 && s.HasKRaftController():
-		start := advice.Do("start possible voters", "If the brokers are also the controllers, start %s.", cluster.BrokerNames(silent).Brokers())
+		start := advice.Start("start possible voters", "If the brokers are also the controllers, start %s.", cluster.BrokerNames(silent).Brokers())
 		p.Advice = advice.Join(start, keepMetadata, p.Advice)
 	}
 }

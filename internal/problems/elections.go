@@ -106,7 +106,7 @@ func (d *detector) unblockElections() advice.Advice {
 	controller, _ := d.snapshot.Controller.Get()
 	return advice.Join(
 		d.checkRestart(controller.ID),
-		advice.Do(idRestartController, "Restart broker %d, which is the active controller.", controller.ID),
+		advice.Start(idRestartController, "Restart broker %d, which is the active controller.", controller.ID),
 		advice.Warn("keep election znode", "Do not delete /admin/preferred_replica_election yourself. The next controller will remove it."),
 	)
 }

@@ -136,7 +136,7 @@ func (d *detector) explainFollowers(p *finding, followers []int32) {
 		p.Advice = advice.Do("wait for replicas", "Wait for the replicas to catch up. "+
 			"If the number of out-of-sync replicas does not decrease, check the brokers for slow disks, network problems and high load.")
 	default:
-		p.Advice.Add(checkFetchers(unexplained...), checkFollowers, advice.Do("restart if stuck", "If fetcher threads have died, restart the follower "+
+		p.Advice.Add(checkFetchers(unexplained...), checkFollowers, advice.Start("restart if stuck", "If fetcher threads have died, restart the follower "+
 			"once evenkeel check --restart reports that it is safe to do so."))
 	}
 }
@@ -172,7 +172,7 @@ func (d *detector) explainStuck(p *finding, followers []int32) bool {
 	p.Advice = advice.Join(
 		checkFetchers(stuck...),
 		d.checkRestart(stuck[0]),
-		advice.Do("restart stuck follower", "Unless the log shows a network or disk problem, restart broker %d.", stuck[0]),
+		advice.Start("restart stuck follower", "Unless the log shows a network or disk problem, restart broker %d.", stuck[0]),
 		advice.Do("check ISR updates", "If the replicas stay out of sync, look for failed ISR updates in the logs of the leader and the controller."),
 		keepLeader,
 	)
@@ -248,7 +248,7 @@ func (d *detector) explainReassignment(problem *finding, hasOtherCause bool) {
 		}
 		first := advice.Do("await reassignment", "Wait until the reassignment is complete.")
 		if i := slices.IndexFunc(p.Adding, d.snapshot.IsUnregistered); i >= 0 {
-			first = advice.Do("start target", "Start broker %d, which the reassignment is waiting for.", p.Adding[i])
+			first = advice.Start("start target", "Start broker %d, which the reassignment is waiting for.", p.Adding[i])
 		}
 		tools := cluster.Tools(d.snapshot)
 		problem.Advice.Add(first, advice.Do("only if urgent", "Follow the remaining steps only if you need to unblock clients before the reassignment finishes."),

@@ -94,7 +94,7 @@ func (d *detector) repairDisk(b *cluster.Broker) (a advice.Advice) {
 		a.Add(onlyCopy(last.unreplicated))
 	}
 	if last.otherBrokers.Count > 0 {
-		a.Add(advice.Do("start complete replica", "Bring %s back online so that a leader can be elected without data loss.", last.otherBrokers.Brokers()))
+		a.Add(advice.Start("start complete replica", "Bring %s back online so that a leader can be elected without data loss.", last.otherBrokers.Brokers()))
 	}
 	a.Add(d.checkRestart(b.ID),
 		advice.Do("repair disk", "To preserve the data, expand or repair the disk, or copy its files to a new disk. Then restart broker %d.", b.ID), keepSegments)
@@ -121,7 +121,7 @@ func (d *detector) chooseReplica(partitions cluster.Names) advice.Advice {
 	}
 	return advice.Join(
 		compare,
-		advice.Do("stop worse replicas", "Kafka elects the first online replica in the replica list, no matter how far behind that replica is. "+
+		advice.Start("stop worse replicas", "Kafka elects the first online replica in the replica list, no matter how far behind that replica is. "+
 			"Make sure that the broker with the best replica is running. "+
 			"Then stop any brokers that have an online replica earlier in the list. "+
 			"Stopping a broker can take its other partitions offline or block writes, so run evenkeel check --restart for each broker first."),

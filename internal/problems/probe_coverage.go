@@ -59,7 +59,7 @@ func (d *detector) explainProbe(p *finding, b *cluster.Broker) {
 		p.setCause("no topic", s.Probing.TopicErr)
 	case s.ProbeTopic.Deleting:
 		p.Reason = "topic " + topic + " is being deleted"
-		p.Advice = advice.Do("finish deletion", "Start all brokers that host replicas of the topic so that Kafka can finish deleting it. Alternatively, set probe.topic to another name.")
+		p.Advice = advice.Start("finish deletion", "Start all brokers that host replicas of the topic so that Kafka can finish deleting it. Alternatively, set probe.topic to another name.")
 	case partition == nil:
 		p.Reason = fmt.Sprintf("broker %d is not the preferred leader for any partition in topic %s", b.ID, topic)
 		p.Advice = creationStep(s, "ALTER")
@@ -95,7 +95,7 @@ func returnLeadership(s *cluster.Snapshot, partition *cluster.Partition, broker 
 func creationStep(s *cluster.Snapshot, permission string) advice.Advice {
 	switch command := cluster.CreateProbePartitions(s, s.Probing.Topic); {
 	case command.Line == "":
-		return advice.Do("start brokers", "Start the brokers that are down. evenkeel cannot create a probe partition until more brokers are running. "+
+		return advice.Start("start brokers", "Start the brokers that are down. evenkeel cannot create a probe partition until more brokers are running. "+
 			"If the missing brokers were removed permanently, set probe.topic to another name.")
 	case kafka.IsUnauthorized(s.Probing.TopicErr):
 		return advice.Do("grant", "Grant %s on the topic, or create the partitions yourself.", permission).Run(command)

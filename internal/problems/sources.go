@@ -159,7 +159,7 @@ func (d *detector) checkBootstrap() {
 			Severity: cluster.SeverityInfo, Visibility: true,
 			Text:   "No broker responds at " + address + ", which is configured in kafka.brokers",
 			Reason: explain(f.Reason).reason,
-			Advice: advice.Do("correct brokers", "Start the broker at %s. If it was removed, update kafka.brokers to list only existing brokers.", address),
+			Advice: advice.Start("correct brokers", "Start the broker at %s. If it was removed, update kafka.brokers to list only existing brokers.", address),
 		}).setCause(f.Reason, f.Err)
 	}
 }

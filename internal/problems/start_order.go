@@ -10,7 +10,7 @@ import (
 
 // unknownOrder is the advice if evenkeel cannot see which replicas are stale.
 var unknownOrder = advice.Join(
-	advice.Do("start complete replicas", "If partitions are offline, first start the brokers that were last in sync, with their data intact."),
+	advice.Start("start complete replicas", "If partitions are offline, first start the brokers that were last in sync, with their data intact."),
 	advice.DataLoss("start order", "If you start other brokers first and unclean leader election is enabled, "+
 		"Kafka may elect an out-of-sync replica. You would then LOSE acknowledged messages."),
 )
@@ -96,14 +96,14 @@ func (d *detector) describeOrder(order *startOrder, all startOrders) advice.Advi
 	}
 	// A broker that should start first may have stale replicas of its own, or of partitions that evenkeel cannot see.
 	if slices.ContainsFunc(order.complete, hasToWait) || !d.seesAllPartitions() {
-		return advice.Join(advice.Do("disable unclean election", "There may be no safe order in which to start the brokers. First make sure that all topics with offline partitions have "+
+		return advice.Join(advice.Start("disable unclean election", "There may be no safe order in which to start the brokers. First make sure that all topics with offline partitions have "+
 			"unclean.leader.election.enable=false; see the KafkaOfflinePartitions runbook."), loss)
 	}
 	verb := "Repair"
 	if slices.ContainsFunc(order.complete, d.snapshot.IsUnregistered) {
 		verb = "Start"
 	}
-	return advice.Join(advice.Do("start complete replicas", "%s %s first, with the existing data intact (not with an empty disk). Wait until a leader is elected for %s. "+
+	return advice.Join(advice.Start("start complete replicas", "%s %s first, with the existing data intact (not with an empty disk). Wait until a leader is elected for %s. "+
 		"If the up-to-date replicas have lost their data, follow the KafkaOfflinePartitions runbook instead.",
 		verb, cluster.BrokerNames(order.complete).Brokers(), order.partitions.Of("partition")), loss)
 }

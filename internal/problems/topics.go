@@ -64,7 +64,7 @@ func (d *detector) seesDeletions(*cluster.Problem) bool {
 func whyNotDeleted(down, inUse cluster.Names) (reason string, action advice.Advice) {
 	switch {
 	case down.Count > 0:
-		return "Kafka is waiting to delete the replicas on " + down.Brokers(), advice.Do("start brokers", "Start %s.", down.Brokers())
+		return "Kafka is waiting to delete the replicas on " + down.Brokers(), advice.Start("start brokers", "Start %s.", down.Brokers())
 	case inUse.Count > 0:
 		return "delete.topic.enable is false or a reassignment is in progress, so clients can still use the topics", advice.Join(
 			advice.Do("unmark topic", "To keep a topic that is still in use, first delete its znode under /admin/delete_topics."),
@@ -73,6 +73,6 @@ func whyNotDeleted(down, inUse cluster.Names) (reason string, action advice.Advi
 		)
 	default:
 		return "the controller is not deleting the topics", advice.Join(advice.CheckControllerLog,
-			advice.Do("restart controller", "Restart the controller once evenkeel check --restart reports that it is safe to do so."))
+			advice.Start("restart controller", "Restart the controller once evenkeel check --restart reports that it is safe to do so."))
 	}
 }

@@ -80,7 +80,7 @@ func (a *assessment) checkInternalTopics() {
 	}
 	p.Text = fmt.Sprintf("Kafka cannot create %s with only %s", strings.Join(topics, " and "), cluster.Plural(brokers, "broker", "brokers"))
 	p.Advice = advice.Join(
-		advice.Do("lower replication factor", "Set %s in the broker configuration, and restart Kafka.", strings.Join(settings, ", ")),
+		advice.Start("lower replication factor", "Set %s in the broker configuration, and restart Kafka.", strings.Join(settings, ", ")),
 		advice.Or(advice.Do("add brokers", "If the cluster is meant to have more brokers, add them first: a topic keeps its initial replication factor.")),
 	)
 	a.Finding = &p

@@ -71,7 +71,7 @@ func startIgnoredMoves(s *cluster.Snapshot) advice.Advice {
 
 func (a *assessment) whyStalled(t *cluster.Topic, p *cluster.Partition, copying []int32) (reason string, action advice.Advice) {
 	if p.Leader == cluster.NoLeader {
-		return "it has no leader", advice.Join(advice.Do("start brokers", "Start the brokers that host the partition's in-sync replicas."), advice.KeepData)
+		return "it has no leader", advice.Join(advice.Start("start brokers", "Start the brokers that host the partition's in-sync replicas."), advice.KeepData)
 	}
 	// Kafka lists the replicas that stay before those that the reassignment removes.
 	if missing := p.MissingReplicas(); len(copying) == 0 && len(missing) > 0 {
@@ -102,7 +102,7 @@ func (a *assessment) whyStalled(t *cluster.Topic, p *cluster.Partition, copying 
 
 // startAwaited returns what to do about a broker that a reassignment waits for.
 func (a *assessment) startAwaited(broker int32) advice.Advice {
-	action := advice.Do("start broker", "Start broker %d.", broker)
+	action := advice.Start("start broker", "Start broker %d.", broker)
 	if !a.snapshot.IsOlderThan("2.6") {
 		action.Add(advice.Or(advice.Do("replace target", "If the broker is permanently gone, remove it from the reassignment file and rerun the reassignment with --additional.")))
 	}
