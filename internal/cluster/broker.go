@@ -184,12 +184,15 @@ func HasUnreachableLeader(s *Snapshot, p *Partition) bool {
 	return b != nil && b.Probe.Status != BrokerAlive && b.Probe.Status != BrokerUnknown
 }
 
-// CountBrokers returns how many brokers the cluster is known to have, including those that are down.
-func CountBrokers(s *Snapshot) (n int) {
+// BrokerIDs returns the sorted IDs of the brokers that match.
+func BrokerIDs(s *Snapshot, matches func(*Broker) bool) (ids []int32) {
 	for i := range s.Brokers {
-		if !s.IsDecommissioned(&s.Brokers[i]) {
-			n++
+		if matches(&s.Brokers[i]) {
+			ids = append(ids, s.Brokers[i].ID)
 		}
 	}
-	return n
+	return ids
 }
+
+// CountBrokers returns how many brokers the cluster is known to have, including those that are down.
+func CountBrokers(s *Snapshot) int { return len(s.Brokers) - len(BrokerIDs(s, s.IsDecommissioned)) }

@@ -16,25 +16,19 @@ import (
 
 // countBrokers counts the brokers, except those that were removed or are expected to be down.
 func (d *detector) countBrokers() {
-	for i := range d.snapshot.Brokers {
-		b := &d.snapshot.Brokers[i]
+	counts := func(b *cluster.Broker) bool {
 		isEmpty := seesAssignment(d, nil) && d.snapshot.Summary.Load(b.ID).Replicas == 0
-		if isEmpty || d.isExpectedDown(b) {
-			continue
-		}
-		d.brokers++
-		if b.IsDown() {
-			d.down = append(d.down, b.ID)
-			d.brokersDown.Add(fmt.Sprint(b.ID))
-		}
+		return !isEmpty && !d.isExpectedDown(b)
 	}
+	d.brokers = len(cluster.BrokerIDs(d.snapshot, counts))
+	d.down = cluster.BrokerIDs(d.snapshot, func(b *cluster.Broker) bool { return b.IsDown() && counts(b) })
 }
 
 func (d *detector) hasOneBroker() bool { return cluster.CountBrokers(d.snapshot) == 1 }
 
 // isExpectedDown reports whether a broker is down, but is no part of an outage.
 func (d *detector) isExpectedDown(b *cluster.Broker) bool {
-	return d.snapshot.IsRemoved(b) || b.IsDown() && d.isAnnounced(cluster.NodeName(b.ID))
+	return d.snapshot.IsRemoved(b) || d.isAnnouncedDown(b)
 }
 
 func (d *detector) checkReachable() {
@@ -66,7 +60,7 @@ func correctListeners(b *cluster.Broker) advice.Advice {
 
 // seesReachable reports whether a broker responds, or ZooKeeper shows that none can.
 func (d *detector) seesReachable(p *cluster.Problem) bool {
-	areAllDown := d.brokers > 0 && d.brokersDown.Count == d.brokers
+	areAllDown := d.brokers > 0 && len(d.down) == d.brokers
 	return areAllDown || d.seesAnyBroker(p)
 }
 
@@ -157,7 +151,7 @@ func (d *detector) blameForManyDown() (all []lifecycle.Blame) {
 // brokers are down, racks explain nothing.
 func (d *detector) lostRacks(among []int32) (racks cluster.Names, brokers int) {
 	s := d.snapshot
-	if d.brokersDown.Count == d.brokers {
+	if len(d.down) == d.brokers {
 		return racks, 0
 	}
 	for _, rack := range s.Racks() {
@@ -177,17 +171,18 @@ func (d *detector) checkBrokersDown() {
 	if !d.areMany(d.down) {
 		return
 	}
+	down := cluster.BrokerNames(d.down)
 	p := finding{Problem: cluster.Problem{
 		Key:  cluster.KeyBrokersDown,
-		Text: d.brokersDown.Effect("%d of %d brokers are down", d.brokersDown.Count, d.brokers).String(),
+		Text: fmt.Sprintf("%d of %d brokers are down (%s)", down.Count, d.brokers, down),
 	}}
 	p.Blame = d.blameForManyDown()
 	d.explainSilence(&p)
 	p.Advice.Add(d.emptyDiskWarning(p.Key))
 	d.explainFullDisks(&p, d.snapshot.Brokers...)
 	switch racks, brokers := d.lostRacks(d.down); {
-	case racks.Count == 1 && brokers == d.brokersDown.Count:
-		p.Text = fmt.Sprintf("Rack %s is down (%s)", racks.First[0], d.brokersDown.Brokers())
+	case racks.Count == 1 && brokers == len(d.down):
+		p.Text = fmt.Sprintf("Rack %s is down (%s)", racks.First[0], down.Brokers())
 		p.Advice.Add(advice.Do("check rack", "Check the rack's power and network, or the status of the availability zone."))
 	case racks.Count > 0:
 		p.Reason = cluster.JoinReasons("all brokers are down in "+racks.Of("rack"), p.Reason)

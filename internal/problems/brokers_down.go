@@ -150,18 +150,12 @@ func (d *detector) addLeftovers(p *finding, b *cluster.Broker) {
 }
 
 // heirOf returns the only registered broker that advertises the address of one that is down, or nil.
-func (d *detector) heirOf(b *cluster.Broker) (heir *cluster.Broker) {
-	for i := range d.snapshot.Brokers {
-		other := &d.snapshot.Brokers[i]
-		if other.IsDown() || other.Address != b.Address || !b.Probe.Answered() {
-			continue
-		}
-		if heir != nil {
-			return nil
-		}
-		heir = other
+func (d *detector) heirOf(b *cluster.Broker) *cluster.Broker {
+	heirs := cluster.BrokerIDs(d.snapshot, func(other *cluster.Broker) bool { return !other.IsDown() && other.Address == b.Address })
+	if len(heirs) != 1 || !b.Probe.Answered() {
+		return nil
 	}
-	return heir
+	return d.snapshot.Broker(heirs[0])
 }
 
 // quorumOf returns where a broker registers.
@@ -180,32 +174,32 @@ func (d *detector) quorumOf(b *cluster.Broker) string {
 func (d *detector) explainSilence(p *finding) {
 	byStatus := map[cluster.BrokerStatus][]int32{}
 	// The last brokers have the last in-sync replicas of offline partitions.
-	var last, fetching, replaced, stopped []int32
+	var last, fetching, replaced, running, stopped []int32
 	for i := range d.snapshot.Brokers {
 		b := &d.snapshot.Brokers[i]
-		if d.impacts.downTogether[b.ID] && cluster.IsFetching(d.snapshot, b) {
+		switch {
+		case !d.impacts.downTogether[b.ID]:
+		case cluster.IsFetching(d.snapshot, b):
 			fetching = append(fetching, b.ID)
 			continue
-		}
-		if d.impacts.downTogether[b.ID] && d.heirOf(b) != nil {
+		case d.heirOf(b) != nil:
 			replaced = append(replaced, b.ID)
 			continue
-		}
-		if d.impacts.downTogether[b.ID] {
-			byStatus[b.Probe.Status] = append(byStatus[b.Probe.Status], b.ID)
-		}
-		if d.impacts.downTogether[b.ID] && !b.Probe.Answered() {
+		case b.Probe.Answered():
+			running = append(running, b.ID)
+		default:
 			stopped = append(stopped, b.ID)
+			byStatus[b.Probe.Status] = append(byStatus[b.Probe.Status], b.ID)
 		}
 		// The partitions of an old outage must not come before the brokers that have failed since.
 		if b.IsDown() && d.impacts.of(cluster.BrokerKey(b.ID)).hasOffline() && !d.hasLaterOutage(b) {
 			last = append(last, b.ID)
 		}
 	}
-	if len(byStatus[cluster.BrokerRefused]) == d.brokersDown.Count {
+	if len(byStatus[cluster.BrokerRefused]) == len(d.down) {
 		p.because("the brokers are refusing connections", cluster.ClaimRefuses, byStatus[cluster.BrokerRefused]...)
 	}
-	start := advice.Start("start brokers", "Start %s.", nameAll(d.brokersDown))
+	start := advice.Start("start brokers", "Start %s.", nameAll(d.down))
 	if len(fetching) > 0 {
 		p.because("the metadata log is still being copied by "+cluster.BrokerNames(fetching).Brokers(), cluster.ClaimCopiesMetadata, fetching...)
 		p.Advice = d.restartFenced(fetching[0])
@@ -216,7 +210,6 @@ func (d *detector) explainSilence(p *finding) {
 	if len(fetching) > 1 {
 		p.Advice.Add(advice.Do("repeat", "Do the same for %s, one at a time.", cluster.BrokerNames(fetching[1:]).Brokers()))
 	}
-	running := byStatus[cluster.BrokerAlive]
 	if len(running) > 0 {
 		brokers := cluster.BrokerNames(running).Brokers()
 		p.because("evenkeel is still receiving responses from "+brokers, cluster.ClaimResponds, running...)
@@ -228,14 +221,14 @@ func (d *detector) explainSilence(p *finding) {
 		p.Advice.Add(restoreID(brokers), d.emptyDiskWarning(p.Key))
 		p.Advice.Add(advice.DataLoss("replicas of new ID", "Replicas that were assigned to a new ID go offline when it changes, so move them beforehand."))
 	}
-	if n := len(running) + len(fetching) + len(replaced); n == d.brokersDown.Count {
+	if n := len(running) + len(fetching) + len(replaced); n == len(d.down) {
 		return
 	} else if n > 0 {
-		start = advice.Start("start other brokers", "Start %s.", nameAll(cluster.BrokerNames(stopped)))
+		start = advice.Start("start other brokers", "Start %s.", nameAll(stopped))
 	}
 	// Without a probe, nothing shows that a process has ended.
 	if len(byStatus[cluster.BrokerUnknown]) > 0 {
-		start = advice.Start("start or restart broker", "Start %s. If a process is hung, restart it.", nameAll(cluster.BrokerNames(stopped)))
+		start = advice.Start("start or restart broker", "Start %s. If a process is hung, restart it.", nameAll(stopped))
 	}
 	if silent := cluster.BrokerNames(byStatus[cluster.BrokerTimeout]); silent.Count > 0 {
 		p.because("requests to "+silent.Brokers()+" are timing out, which suggests hung processes or unreachable machines",
@@ -244,7 +237,7 @@ func (d *detector) explainSilence(p *finding) {
 		start = advice.Start("restart hung brokers", "Restart any brokers that are hung or have stopped.")
 	}
 	// If an unclean election is possible, addStartOrders gives the order.
-	if len(last) > 0 && len(last)+len(fetching) < d.brokersDown.Count && d.startOrders()[p.Key] == nil {
+	if len(last) > 0 && len(last)+len(fetching) < len(d.down) && d.startOrders()[p.Key] == nil {
 		start = advice.Start("start last brokers", "Start %s first: no other broker has all the messages in the offline partitions.", cluster.BrokerNames(last).Brokers())
 		if slices.ContainsFunc(last, func(id int32) bool { return d.snapshot.Broker(id).Probe.Status == cluster.BrokerUnknown }) {
 			start = advice.Start("start or restart broker", "%s If a process is hung, restart it.", start.Steps[0].Text)
@@ -254,9 +247,9 @@ func (d *detector) explainSilence(p *finding) {
 }
 
 // nameAll names stopped brokers, unless the list would leave some out.
-func nameAll(stopped cluster.Names) string {
-	if stopped.Count > len(stopped.First) {
-		return fmt.Sprintf("all %d brokers that have stopped", stopped.Count)
+func nameAll(stopped []int32) string {
+	if len(stopped) > cluster.MaxNames {
+		return fmt.Sprintf("all %d brokers that have stopped", len(stopped))
 	}
-	return stopped.Brokers()
+	return cluster.BrokerNames(stopped).Brokers()
 }

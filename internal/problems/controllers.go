@@ -91,12 +91,7 @@ func (d *detector) neededVoters() string {
 // explainSilentVoters names the nodes to start. If the voters were never read, any broker may be one.
 func (d *detector) explainSilentVoters(p *finding) {
 	s := d.snapshot
-	var silent []int32
-	for i := range s.Brokers {
-		if b := &s.Brokers[i]; b.Probe.LeadsNowhere() {
-			silent = append(silent, b.ID)
-		}
-	}
+	silent := cluster.BrokerIDs(s, func(b *cluster.Broker) bool { return b.Probe.LeadsNowhere() })
 	switch {
 	case cluster.LacksVoters(s) && len(s.LastVoters) == 1:
 		p.Reason = fmt.Sprintf("there is no response from node %d, which is the only controller", s.LastVoters[0])
@@ -179,16 +174,11 @@ func (d *detector) checkOutdatedMetadata() {
 
 // outdatedInMigration returns the brokers whose metadata may be outdated. Those in ZooKeeper mode usually stop getting
 // updates together, and a poll only finds the one that it happens to ask.
-func outdatedInMigration(s *cluster.Snapshot) (ids []int32) {
+func outdatedInMigration(s *cluster.Snapshot) []int32 {
 	if found := s.Broker(*s.OutdatedBroker); found != nil && found.Mode == cluster.ModeKRaft {
 		return []int32{found.ID}
 	}
-	for i := range s.Brokers {
-		if b := &s.Brokers[i]; b.Mode != cluster.ModeKRaft && b.Probe.Answered() {
-			ids = append(ids, b.ID)
-		}
-	}
-	return ids
+	return cluster.BrokerIDs(s, func(b *cluster.Broker) bool { return b.Mode != cluster.ModeKRaft && b.Probe.Answered() })
 }
 
 var checkControllerReaches = advice.Do("check controller reaches", "Check that a controller is active, and that it can reach the broker at the address in advertised.listeners. "+

@@ -37,7 +37,7 @@ func (d *detector) checkImbalance() {
 		p.Blame = append(p.Blame, lifecycle.Blame{Culprit: brokerCulprit(id, ""), DelayStart: start, IsExcused: d.isAnnounced(cluster.NodeName(id))})
 	}
 	// Somebody has blocked the elections, and has said for how long. Several brokers that are down block them, too.
-	if d.snapshot.Finished.Before(d.snapshot.PausedUntil) || d.countAnnouncedDown() > 1 {
+	if d.snapshot.Finished.Before(d.snapshot.PausedUntil) || len(cluster.BrokerIDs(d.snapshot, d.isAnnouncedDown)) > 1 {
 		p.Severity = cluster.SeverityInfo
 	}
 	if d.electionStuck() {

@@ -14,19 +14,14 @@ func Overview(s *cluster.Snapshot) string {
 	if s.Release != "" {
 		kafka += " " + s.Release
 	}
-	up := 0
-	total := 0
-	for i := range s.Brokers {
-		b := &s.Brokers[i]
-		ok, known := b.Up()
-		if s.IsDecommissioned(b) {
-			continue
+	total := cluster.CountBrokers(s)
+	up := len(cluster.BrokerIDs(s, func(b *cluster.Broker) bool {
+		isUp, known := b.Up()
+		if !known {
+			isUp = b.Probe.Answered()
 		}
-		total++
-		if ok || !known && b.Probe.Answered() {
-			up++
-		}
-	}
+		return isUp && !s.IsDecommissioned(b)
+	}))
 	m := s.Migration()
 	switch phase, _ := cluster.PhaseOfMigration(s); {
 	case phase != "":

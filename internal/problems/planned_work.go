@@ -128,13 +128,8 @@ func (d *detector) addFlapping(p cluster.Problem, a *alert.Alert, f flapping) {
 	d.addFinding(found)
 }
 
-func (d *detector) countAnnouncedDown() (n int) {
-	for i := range d.snapshot.Brokers {
-		if b := &d.snapshot.Brokers[i]; b.IsDown() && d.isAnnounced(cluster.NodeName(b.ID)) {
-			n++
-		}
-	}
-	return n
+func (d *detector) isAnnouncedDown(b *cluster.Broker) bool {
+	return b.IsDown() && d.isAnnounced(cluster.NodeName(b.ID))
 }
 
 // applyPlannedWork changes the problems that accompany restarts. They do not alert if all of their nodes are in

@@ -89,13 +89,10 @@ func (d *detector) delaysAll(slow []int32) (broker int32, ok bool) {
 	if d.snapshot.ProbeTopic == nil {
 		return 0, false
 	}
-	var suspects []int32
-	for i := range d.snapshot.Brokers {
-		suspects = append(suspects, d.snapshot.Brokers[i].ID)
-	}
-	for _, p := range d.snapshot.ProbeTopic.Partitions {
-		suspects = slices.DeleteFunc(suspects, func(id int32) bool { return p.InISR(id) != slices.Contains(slow, p.Leader) })
-	}
+	suspects := cluster.BrokerIDs(d.snapshot, func(b *cluster.Broker) bool {
+		contradicts := func(p cluster.Partition) bool { return p.InISR(b.ID) != slices.Contains(slow, p.Leader) }
+		return !slices.ContainsFunc(d.snapshot.ProbeTopic.Partitions, contradicts)
+	})
 	// In a small cluster, every broker has a replica of each partition.
 	if len(suspects) != 1 {
 		suspects = slices.DeleteFunc(slices.Clone(slow), func(id int32) bool { return !d.isSlow(id) })

@@ -50,7 +50,6 @@ func (d *detector) checkFewLeaders() {
 		return
 	}
 	average := float64(s.Partitions) / float64(d.brokers)
-	var names cluster.Names
 	var idle []int32
 	lacking := 0.0
 	for i := range d.snapshot.Brokers {
@@ -58,7 +57,6 @@ func (d *detector) checkFewLeaders() {
 		load := s.Load(b.ID)
 		n := float64(load.PreferredLeaders)
 		if !b.IsDown() && load.Replicas > 0 && n <= minSkew*average && average-n >= minSkewExcess {
-			names.Add(fmt.Sprint(b.ID))
 			idle = append(idle, b.ID)
 			lacking += average - n
 		}
@@ -68,7 +66,7 @@ func (d *detector) checkFewLeaders() {
 	}
 	d.add(cluster.Problem{
 		Severity: cluster.SeverityInfo,
-		Text:     "Almost no partitions have their preferred leader on " + names.Brokers(),
+		Text:     "Almost no partitions have their preferred leader on " + cluster.BrokerNames(idle).Brokers(),
 		Reason:   unevenReplicas,
 		Advice:   d.evenOut(lacking, func(_, to int32) bool { return slices.Contains(idle, to) }),
 	})
@@ -101,12 +99,9 @@ func (d *detector) checkEmptyBrokers() {
 	if !d.partitionsKnown() || s.HiddenTopics || s.Summary.Partitions < len(s.Brokers) {
 		return
 	}
-	var empty cluster.Names
-	for i := range s.Brokers {
-		if b := &s.Brokers[i]; !b.IsDown() && !b.DrainedSince.IsZero() && s.Finished.Sub(b.DrainedSince) >= maxEmpty {
-			empty.Add(fmt.Sprint(b.ID))
-		}
-	}
+	empty := cluster.BrokerNames(cluster.BrokerIDs(s, func(b *cluster.Broker) bool {
+		return !b.IsDown() && !b.DrainedSince.IsZero() && s.Finished.Sub(b.DrainedSince) >= maxEmpty
+	}))
 	if empty.Count == 0 {
 		return
 	}

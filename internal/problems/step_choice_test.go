@@ -53,7 +53,7 @@ func TestStartNamesStoppedBrokers(t *testing.T) {
 	s.Broker(2).Probe.Status = cluster.BrokerTimeout
 	s.Broker(3).Probe.Status = cluster.BrokerAlive
 	clustertest.WantText(t, allAdvice(s), `Start brokers 4(,| and) 5\.`)
-	clustertest.WantText(t, nameAll(cluster.BrokerNames([]int32{1, 2, 3, 4, 5, 6, 7})), "all 7")
+	clustertest.WantText(t, nameAll([]int32{1, 2, 3, 4, 5, 6, 7}), "all 7")
 	clustertest.WantText(t, checkFetchers(2).Steps[0].Text, "follower 2")
 	clustertest.WithVoters(s, 1, 2, 4)
 	s.Problems, _, _ = new(Tracker).Update(s)

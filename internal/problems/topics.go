@@ -1,7 +1,6 @@
 package problems
 
 import (
-	"fmt"
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/advice"
@@ -17,7 +16,7 @@ func (d *detector) checkDeletions() {
 	if !d.seesDeletions(nil) {
 		return
 	}
-	var waiting, inUse, down cluster.Names
+	var waiting, inUse cluster.Names
 	since := d.snapshot.Finished
 	replicas := map[int32]bool{} // brokers with replicas of these topics
 	for i := range d.metadata.Topics {
@@ -41,11 +40,7 @@ func (d *detector) checkDeletions() {
 	if waiting.Count == 0 {
 		return
 	}
-	for i := range d.snapshot.Brokers {
-		if b := &d.snapshot.Brokers[i]; replicas[b.ID] && b.IsDown() {
-			down.Add(fmt.Sprint(b.ID))
-		}
-	}
+	down := cluster.BrokerIDs(d.snapshot, func(b *cluster.Broker) bool { return replicas[b.ID] && b.IsDown() })
 	p := cluster.Problem{
 		Severity: cluster.SeverityInfo, Since: since,
 		Text: "Topics are pending deletion",
@@ -53,7 +48,7 @@ func (d *detector) checkDeletions() {
 			waiting.Effect("%s marked for deletion, but not deleted", cluster.Plural(waiting.Count, "topic is", "topics are")),
 		},
 	}
-	p.Reason, p.Advice = whyNotDeleted(down, inUse)
+	p.Reason, p.Advice = whyNotDeleted(cluster.BrokerNames(down), inUse)
 	d.add(p)
 }
 

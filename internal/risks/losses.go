@@ -21,11 +21,9 @@ type domains struct {
 // brokerDomains leaves out decommissioned brokers.
 func brokerDomains(s *cluster.Snapshot) domains {
 	d := domains{noun: "broker"}
-	for i := range s.Brokers {
-		if b := &s.Brokers[i]; !s.IsDecommissioned(b) {
-			d.names = append(d.names, fmt.Sprint(b.ID))
-			d.sets = append(d.sets, []int32{b.ID})
-		}
+	for _, id := range cluster.BrokerIDs(s, func(b *cluster.Broker) bool { return !s.IsDecommissioned(b) }) {
+		d.names = append(d.names, fmt.Sprint(id))
+		d.sets = append(d.sets, []int32{id})
 	}
 	return d
 }
