@@ -156,13 +156,14 @@ func (e *Ensemble) anyServes() bool {
 	return slices.ContainsFunc(e.Servers, func(s Server) bool { return s.Mode.Serving() })
 }
 
-func isLeader(s *Server) bool { return s.Mode == ModeLeader || s.Mode == ModeStandalone }
+// IsLeader reports whether a server leads an ensemble, or runs alone.
+func IsLeader(s *Server) bool { return s.Mode == ModeLeader || s.Mode == ModeStandalone }
 
 // Leaders returns the number of leaders and standalone servers. Other servers only serve while
 // there is a leader, which may not be configured. The number is unknown if there seems to be
 // none, but a server did not report its mode or is not configured.
 func (e *Ensemble) Leaders() (n int, known bool) {
-	n = e.countServers(isLeader)
+	n = e.countServers(IsLeader)
 	if quorum, _ := e.HasQuorum(); quorum || n > 0 {
 		return max(n, 1), true
 	}
@@ -179,17 +180,11 @@ func (e *Ensemble) HasQuorum() (quorum, known bool) {
 	if e.CommitsNothing() {
 		return false, !e.Optional
 	}
-	notServing := 0
-	shared := false
-	for i := range e.Servers {
-		shared = shared || e.Servers[i].Shared
-		switch m := e.Servers[i].Mode; {
-		case m.Serving():
-			return true, true
-		case m == ModeNotServing || m == ModeReadOnly:
-			notServing++
-		}
+	if e.anyServes() {
+		return true, true
 	}
+	notServing := len(slices.DeleteFunc(slices.Clone(e.Servers), func(s Server) bool { return s.Mode != ModeNotServing && s.Mode != ModeReadOnly }))
+	shared := slices.ContainsFunc(e.Servers, func(s Server) bool { return s.Shared })
 	voters, _ := e.Voters()
 	othersMayServe := !shared && len(e.Servers) < voters && voters-notServing > voters/2
 	return false, notServing > 0 && !othersMayServe && !e.Optional

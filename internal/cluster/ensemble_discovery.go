@@ -25,10 +25,8 @@ func (k KnownServers) Discovered() []string {
 // Undiscovered returns the members to search for: those without a configured server, unless they serve where they were
 // discovered. The result is nil while a configured server may be any of them.
 func (e *Ensemble) Undiscovered() (members []Member) {
-	for i := range e.Servers {
-		if s := &e.Servers[i]; s.Member == "" && len(e.membersAt(s)) == 0 && !e.IsOutdated(s) {
-			return nil
-		}
+	if slices.ContainsFunc(e.Servers, func(s Server) bool { return s.Member == "" && e.isUnmatched(s) }) {
+		return nil
 	}
 	for _, m := range e.Members {
 		if !slices.ContainsFunc(e.Servers, func(s Server) bool { return m.isAt(&s) && (!s.Discovered || s.Mode.Serving()) }) {

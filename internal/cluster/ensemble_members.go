@@ -48,18 +48,9 @@ func (m Member) matches(address string) bool {
 // there are more unmatched members than unmatched configured servers. A shared address may lead
 // to all of them.
 func (e *Ensemble) Unconfigured() []string {
-	strangers := 0
-	for i := range e.Servers {
-		s := &e.Servers[i]
-		if s.Mode == ModeShared {
-			return nil
-		}
-		if len(e.membersAt(s)) == 0 && !e.IsOutdated(s) {
-			strangers++
-		}
-	}
+	matched := slices.DeleteFunc(slices.Clone(e.Servers), e.isUnmatched)
 	missing := e.unmatchedMembers()
-	if len(missing) <= strangers {
+	if e.HasMode(ModeShared) || len(missing) <= len(e.Servers)-len(matched) {
 		return nil
 	}
 	var addresses []string
@@ -71,24 +62,19 @@ func (e *Ensemble) Unconfigured() []string {
 
 // membersAt returns the members that a configured server may be: several if they run on one host
 // and the ensemble does not report their ports.
-func (e *Ensemble) membersAt(s *Server) (members []Member) {
-	for _, m := range e.Members {
-		if m.isAt(s) {
-			members = append(members, m)
-		}
-	}
-	return members
+func (e *Ensemble) membersAt(s *Server) []Member {
+	return slices.DeleteFunc(slices.Clone(e.Members), func(m Member) bool { return !m.isAt(s) })
 }
 
 // unmatchedMembers returns the members that no configured server matches.
-func (e *Ensemble) unmatchedMembers() (members []Member) {
-	for _, m := range e.Members {
-		if !slices.ContainsFunc(e.Servers, func(s Server) bool { return m.isAt(&s) }) {
-			members = append(members, m)
-		}
-	}
-	return members
+func (e *Ensemble) unmatchedMembers() []Member {
+	return slices.DeleteFunc(slices.Clone(e.Members), func(m Member) bool {
+		return slices.ContainsFunc(e.Servers, func(s Server) bool { return m.isAt(&s) })
+	})
 }
+
+// isUnmatched reports whether a server matches no member, but may be one under another name.
+func (e *Ensemble) isUnmatched(s Server) bool { return len(e.membersAt(&s)) == 0 && !e.IsOutdated(&s) }
 
 // IsOutdated reports whether no member seems to have the address of a server that cannot be
 // reached: its name is not among those of the members, although others are, or the leader has all
@@ -113,7 +99,7 @@ func (e *Ensemble) IsOutdated(s *Server) bool {
 // countVoters counts the voters among the servers that say that they serve. One that matches no
 // member is a member with another name, or was removed from the ensemble.
 func (e *Ensemble) countVoters() int {
-	follows := func(s *Server) bool { return s.Mode == ModeFollower || isLeader(s) }
+	follows := func(s *Server) bool { return s.Mode == ModeFollower || IsLeader(s) }
 	strangers := e.countServers(func(s *Server) bool { return follows(s) && len(e.membersAt(s)) == 0 })
 	if len(e.Members) == 0 {
 		return strangers

@@ -58,8 +58,10 @@ func (q *Quorum) Voter(id int32) *QuorumReplica {
 func (q *Quorum) Follows(r QuorumReplica) bool { return q.caughtUpWithin(r, maxVoterDelay) }
 
 // LateVoters returns the voters that have missed a fetch, including those that do not count as down yet.
-func LateVoters(q *Quorum) []QuorumReplica {
-	return slices.DeleteFunc(slices.Clone(q.Voters), func(v QuorumReplica) bool { return q.caughtUpWithin(v, FetchTimeout) })
+func LateVoters(q *Quorum) []QuorumReplica { return q.votersBehind(FetchTimeout) }
+
+func (q *Quorum) votersBehind(limit time.Duration) []QuorumReplica {
+	return slices.DeleteFunc(slices.Clone(q.Voters), func(v QuorumReplica) bool { return q.caughtUpWithin(v, limit) })
 }
 
 // HasMajority reports whether most voters keep up with the leader. Before Kafka 3.7, a leader that has lost them keeps
@@ -67,13 +69,7 @@ func LateVoters(q *Quorum) []QuorumReplica {
 func HasMajority(q *Quorum) bool { return q.hasMajorityWithin(maxVoterDelay) }
 
 func (q *Quorum) hasMajorityWithin(limit time.Duration) bool {
-	following := 0
-	for _, v := range q.Voters {
-		if q.caughtUpWithin(v, limit) {
-			following++
-		}
-	}
-	return 2*following > len(q.Voters)
+	return 2*len(q.votersBehind(limit)) < len(q.Voters)
 }
 
 // SilentVoters returns the last known voters that are also brokers, and at whose address nothing responds.

@@ -43,10 +43,7 @@ func ParseThrottleList(text string) *ThrottleList {
 	}
 	var list *ThrottleList
 	for pair := range strings.SplitSeq(text, ",") {
-		before, after, found := strings.Cut(strings.TrimSpace(pair), ":")
-		if !found {
-			continue
-		}
+		before, after, _ := strings.Cut(strings.TrimSpace(pair), ":")
 		partition, partitionErr := strconv.ParseInt(before, 10, 32)
 		broker, brokerErr := strconv.ParseInt(after, 10, 32)
 		if partitionErr != nil || brokerErr != nil {

@@ -119,13 +119,9 @@ func briefGroupProblem(g *cluster.Group) cluster.Problem {
 
 // uncommittedProblem is information, because the application may store its offsets elsewhere.
 func uncommittedProblem(g *cluster.Group) cluster.Problem {
-	var topics cluster.Names
-	for _, topic := range g.UncommittedTopics {
-		topics.Add(topic)
-	}
 	return cluster.Problem{
 		Key: cluster.GroupKey(g.Name), State: stateUncommitted, Severity: cluster.SeverityInfo,
-		Text:   "Consumer group " + cluster.Printable(g.Name) + " has never committed an offset in " + topics.Of("topic"),
+		Text:   "Consumer group " + cluster.Printable(g.Name) + " has never committed an offset in " + cluster.FirstNames(g.UncommittedTopics).Of("topic"),
 		Reason: "messages have arrived in partitions assigned to the group, but without committed offsets the lag is unknown",
 		Advice: advice.Do("check commits", "Unless the application stores its offsets outside Kafka, check the consumer logs for errors."),
 	}

@@ -1,6 +1,7 @@
 package problems
 
 import (
+	"maps"
 	"slices"
 	"time"
 
@@ -26,19 +27,11 @@ func (d *detector) checkMigration() {
 		),
 	}}
 	// A command cannot wait, but a broker has been in its mode at least since it registered.
-	if s.IsSinglePoll && s.Finished.Sub(lastRegistration(s)) < p.Tolerated {
+	isRecent := func(registered time.Time) bool { return s.Finished.Sub(registered) < p.Tolerated }
+	if s.IsSinglePoll && slices.ContainsFunc(slices.Collect(maps.Values(s.History.RegisteredSince)), isRecent) {
 		p.Severity = cluster.SeverityInfo
 	}
 	d.addFinding(p)
-}
-
-func lastRegistration(s *cluster.Snapshot) (last time.Time) {
-	for _, at := range s.History.RegisteredSince {
-		if at.After(last) {
-			last = at
-		}
-	}
-	return last
 }
 
 func seesMigration(d *detector, _ *cluster.Problem) bool {

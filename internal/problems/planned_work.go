@@ -146,7 +146,11 @@ func (d *detector) applyPlannedWork() {
 		d.restartDelay(p, origins)
 		unexpected := slices.DeleteFunc(slices.Clone(origins), func(o lifecycle.Origin) bool { return d.isAnnounced(o.NodeName()) })
 		if len(unexpected) == 0 {
-			d.expect(p, d.firstDue(origins))
+			due := func(o lifecycle.Origin) *cluster.Announcement {
+				return cluster.AnnouncementOf(d.snapshot, o.NodeName())
+			}
+			first := slices.MinFunc(origins, func(a, b lifecycle.Origin) int { return due(a).Until.Compare(due(b).Until) })
+			d.expect(p, due(first))
 		}
 		if slices.ContainsFunc(unexpected, d.hasLeftMaintenance) {
 			d.keepDelay(p)
@@ -184,16 +188,6 @@ func (d *detector) restartDelay(p *finding, origins []lifecycle.Origin) {
 
 func (d *detector) accompaniesRestarts(name string) bool {
 	return alert.AccompaniesRestarts(d.alerts[name])
-}
-
-// firstDue returns the announcement that ends first. All origins must be in maintenance.
-func (d *detector) firstDue(origins []lifecycle.Origin) (first *cluster.Announcement) {
-	for _, o := range origins {
-		if a := cluster.AnnouncementOf(d.snapshot, o.NodeName()); first == nil || a.Until.Before(first.Until) {
-			first = a
-		}
-	}
-	return first
 }
 
 func (d *detector) expect(p *finding, a *cluster.Announcement) {

@@ -65,7 +65,7 @@ func (d *detector) addQuorumLost(e *cluster.Ensemble, failed failedServers) {
 
 // replaceLeader returns what to do about a leader that commits nothing. Stopping it only helps if the others are a majority.
 func (d *detector) replaceLeader(e *cluster.Ensemble, failed failedServers) advice.Advice {
-	leaders := d.servers(leads).First
+	leaders := d.servers(cluster.IsLeader).First
 	leader := "the ZooKeeper leader"
 	if len(leaders) > 0 {
 		leader += " (" + leaders[0] + ")"
@@ -84,10 +84,6 @@ func (d *detector) replaceLeader(e *cluster.Ensemble, failed failedServers) advi
 	default:
 		return stop
 	}
-}
-
-func leads(s *cluster.Server) bool {
-	return s.Mode == cluster.ModeLeader || s.Mode == cluster.ModeStandalone
 }
 
 // explainMigration says why a cluster with brokers in KRaft mode still needs ZooKeeper. Everything else about such a
@@ -143,7 +139,7 @@ func (d *detector) checkLeaders() {
 	if !known || n < 2 {
 		return
 	}
-	leaders := d.servers(leads)
+	leaders := d.servers(cluster.IsLeader)
 	p := cluster.Problem{
 		Text:    fmt.Sprintf("ZooKeeper has %d leaders", n),
 		Reason:  "the configured servers belong to different ensembles",
@@ -159,7 +155,7 @@ func (d *detector) checkLeaders() {
 	odd := d.servers(func(s *cluster.Server) bool {
 		follows := func(f cluster.Server) bool { return f.Mode == cluster.ModeFollower && f.Epoch == s.Epoch }
 		isFollowed := s.Mode == cluster.ModeLeader && slices.ContainsFunc(e.Servers, follows)
-		return leads(s) && !isFollowed
+		return cluster.IsLeader(s) && !isFollowed
 	})
 	if odd.Count > 0 && odd.Count < leaders.Count {
 		p.Reason = "the configured followers belong to another ensemble than " + odd.Of("server")
