@@ -21,12 +21,14 @@ const (
 	namesFile     = "testdata/exported_names.txt"
 	recordCommand = "go test ./test -run TestExportedNames -record"
 	reuseNotice   = "This package is not meant for reuse by other modules."
+	// comparableSuffix marks a struct that other modules can compare, or use as a map key.
+	comparableSuffix = ".=="
 )
 
 // The flag is not part of make update, so that no name is recorded by accident.
 var record = flag.Bool("record", false, "add new exported names to "+namesFile)
 
-// TestExportedNames compares the names that another module can use with the recorded ones.
+// TestExportedNames compares the names that another module can use with the recorded ones, and which structs it can compare.
 func TestExportedNames(t *testing.T) {
 	content, err := os.ReadFile(namesFile)
 	if err != nil {
@@ -38,7 +40,8 @@ func TestExportedNames(t *testing.T) {
 	if removed := without(recorded, exported); len(removed) > 0 {
 		t.Errorf("Other modules can no longer use these names:\n\n%s\n\n"+
 			"Restore those that were in a release. If a name was never released, or only its internal type "+
-			"was renamed or moved, delete its line from test/%s.", strings.Join(removed, "\n"), namesFile)
+			"was renamed or moved, delete its line from test/%s. A struct loses %s by gaining a slice, map or function, "+
+			"even an unexported one: put that behind a pointer.", strings.Join(removed, "\n"), namesFile, comparableSuffix)
 	}
 	added := without(exported, recorded)
 	switch {
@@ -54,6 +57,19 @@ func TestExportedNames(t *testing.T) {
 			"Unexport them, or move them to an internal package. Instead of adding a method to an internal type, "+
 			"write a function. If they must be exported, as fields of the HTTP API must, run: %s",
 			strings.Join(added, "\n"), recordCommand)
+	}
+}
+
+func TestComparableStructsAreRecorded(t *testing.T) {
+	pkg := types.NewPackage(modulePrefix+"p", "p")
+	list := types.NewSlice(types.Typ[types.Int])
+	for field, want := range map[types.Type]bool{list: false, types.NewPointer(list): true} {
+		fields := types.NewStruct([]*types.Var{types.NewField(token.NoPos, pkg, "hidden", field, false)}, nil)
+		names := nameSet{}
+		names.addNamed(types.NewNamed(types.NewTypeName(token.NoPos, pkg, "T", nil), fields, nil))
+		if got := names["p.T"+comparableSuffix]; got != want {
+			t.Errorf("with a field of type %s: got %t, want %t", field, got, want)
+		}
 	}
 }
 
@@ -152,7 +168,7 @@ func (s nameSet) addReachable(name string, t types.Type) {
 		for argument := range t.TypeArgs().Types() {
 			s.addReachable(name, argument)
 		}
-		s.addNamed(t.Origin())
+		s.addNamed(t)
 	case *types.Struct:
 		s.addFields(name, t)
 	case *types.Interface:
@@ -180,10 +196,15 @@ func (s nameSet) addNamed(t *types.Named) {
 		return
 	}
 	name := strings.TrimPrefix(pkg.Path(), modulePrefix) + "." + t.Obj().Name()
+	// Whether a generic type is comparable depends on its arguments.
+	if _, isStruct := t.Underlying().(*types.Struct); isStruct && types.Comparable(t) {
+		s[name+comparableSuffix] = true
+	}
 	if _, visited := s[name]; visited {
 		return
 	}
 	s[name] = false
+	t = t.Origin()
 	s.addReachable(name, t.Underlying())
 	for method := range types.NewMethodSet(types.NewPointer(t)).Methods() {
 		s.addObject(name, method.Obj())
