@@ -35,11 +35,6 @@ type History struct {
 	lastPoll    time.Time
 }
 
-// New returns an empty history.
-func New() *History {
-	return &History{}
-}
-
 // Event is a change in a cluster.
 type Event struct {
 	// At is the time of the election or command, or of the poll that detected the change.

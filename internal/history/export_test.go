@@ -1,0 +1,4 @@
+package history
+
+// New returns an empty history.
+func New() *History { return &History{} }
