@@ -14,6 +14,7 @@ import (
 	"slices"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/lifecycle"
 	"github.com/evenkeel/evenkeel/internal/metrics"
 	"github.com/evenkeel/evenkeel/internal/problems"
@@ -63,13 +64,11 @@ func familiesOf(declared []metric) []*metrics.Family {
 	return all
 }
 
-func (c *Collector) emit(v *view, w *metrics.Writer) {
-	for _, m := range c.metrics {
-		if v.exposition.cfg.Shard.First() || !m.clusterWide() {
-			w.Begin(m.Family)
-			m.emit(v, w)
-		}
-	}
+// metricsOf returns the metrics that a shard exposes. Only the first has those that belong to no topic or group.
+func (c *Collector) metricsOf(shard config.Shard) []metric {
+	return slices.DeleteFunc(slices.Clone(c.metrics), func(m metric) bool {
+		return !shard.First() && !slices.Contains(m.Labels, "topic") && !slices.Contains(m.Labels, "consumergroup")
+	})
 }
 
 // view is a snapshot to expose.
@@ -98,12 +97,7 @@ func (c *Collector) isRefused(s *cluster.Snapshot) bool {
 
 // succeeded reports whether all required sources of the collector were read.
 func (c *Collector) succeeded(s *cluster.Snapshot) bool {
-	for _, source := range c.Sources {
-		if s.Outcomes[source].Err != nil {
-			return false
-		}
-	}
-	return true
+	return !slices.ContainsFunc(c.Sources, func(source cluster.Source) bool { return s.Outcomes[source].Err != nil })
 }
 
 // hasProblem reports whether a problem says that a part of the collector's data cannot be read.

@@ -69,11 +69,7 @@ func (e *Exposition) Encode(s *cluster.Snapshot, wanted func(metric string) bool
 	out.HasPartitionSeries = v.perPartition || e.cfg.Groups.PerPartition
 	e.logLimit(s, !v.perPartition && e.cfg.Topics.PerPartition == config.PerPartitionAuto)
 	for _, c := range applying(s) {
-		part, samples, err := e.enc.Encode(s.Cluster, e.cfg.Labels, wanted, func(w *metrics.Writer) {
-			w.Reuse(e.previous[c.Name])
-			c.emit(v, w)
-		})
-		e.previous[c.Name] = part
+		part, samples, err := e.encodeAll(v, c.Name, c.metricsOf(e.cfg.Shard), wanted)
 		if err != nil {
 			e.panicked[c.Name]++
 			out.Err = fmt.Errorf("collector %s panicked", c.Name)
@@ -103,7 +99,7 @@ func (e *Exposition) Encode(s *cluster.Snapshot, wanted func(metric string) bool
 	return out, nil
 }
 
-// encodeAll encodes metrics that belong to no collector, and that every shard exposes.
+// encodeAll encodes some metrics. It reuses what it last encoded under the same name.
 func (e *Exposition) encodeAll(v *view, name string, all []metric, wanted func(string) bool) (metrics.Part, []metrics.Sample, error) {
 	part, samples, err := e.enc.Encode(v.Cluster, e.cfg.Labels, wanted, func(w *metrics.Writer) {
 		w.Reuse(e.previous[name])

@@ -1,7 +1,6 @@
 package collectors
 
 import (
-	"slices"
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
@@ -11,12 +10,6 @@ import (
 type metric struct {
 	*metrics.Family
 	emit func(v *view, w *metrics.Writer)
-}
-
-// clusterWide reports whether no series belongs to a single topic or group. Only the first shard
-// exposes such a metric.
-func (m metric) clusterWide() bool {
-	return !slices.Contains(m.Labels, "topic") && !slices.Contains(m.Labels, "consumergroup")
 }
 
 // custom declares a metric with any labels.
