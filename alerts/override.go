@@ -64,12 +64,17 @@ func Override(files []File, cfg config.Alerts) ([]File, error) {
 		if err := yaml.Unmarshal(f.Content, &rules); err != nil {
 			return nil, fmt.Errorf("rule file %s: %w", f.Name, err)
 		}
-		for i := range rules.Groups {
-			for _, r := range rules.Groups[i].Rules {
+		for i, g := range rules.Groups {
+			rules.Groups[i].Rules = nil
+			for _, r := range g.Rules {
 				known = append(known, r.Alert)
-			}
-			if err := overrideGroup(&rules.Groups[i], cfg); err != nil {
-				return nil, err
+				if enabled := cfg.Overrides[r.Alert].Enabled; enabled != nil && !*enabled {
+					continue
+				}
+				if err := overrideRule(&r, cfg); err != nil {
+					return nil, fmt.Errorf("alerts.overrides.%s: %w", r.Alert, err)
+				}
+				rules.Groups[i].Rules = append(rules.Groups[i].Rules, r)
 			}
 		}
 		content, err := yaml.Marshal(rules)
@@ -86,19 +91,6 @@ func checkOverrides(cfg config.Alerts, known []string) error {
 	for _, name := range slices.Sorted(maps.Keys(cfg.Overrides)) {
 		if !slices.Contains(known, name) {
 			return fmt.Errorf("alerts.overrides.%s: unknown alert; the alerts are %s", name, strings.Join(known, ", "))
-		}
-	}
-	return nil
-}
-
-func overrideGroup(g *rulefmt.RuleGroup, cfg config.Alerts) error {
-	g.Rules = slices.DeleteFunc(g.Rules, func(r rulefmt.Rule) bool {
-		enabled := cfg.Overrides[r.Alert].Enabled
-		return enabled != nil && !*enabled
-	})
-	for i := range g.Rules {
-		if err := overrideRule(&g.Rules[i], cfg); err != nil {
-			return fmt.Errorf("alerts.overrides.%s: %w", g.Rules[i].Alert, err)
 		}
 	}
 	return nil
@@ -122,4 +114,57 @@ func overrideRule(r *rulefmt.Rule, cfg config.Alerts) error {
 		r.Expr = threshold.ReplaceAllString(r.Expr, strconv.FormatFloat(*o.Threshold, 'f', -1, 64)+"$1")
 	}
 	return nil
+}
+
+// Replaced contains the alerts of earlier releases, with the one that replaced each.
+var Replaced = map[string]string{
+	"KafkaConsumerGroupStalled":        "KafkaConsumerGroupLagging",
+	"KafkaConsumerGroupWithoutMembers": "KafkaConsumerGroupLagging",
+	"KafkaTransactionHanging":          "KafkaConsumerGroupLagging",
+}
+
+// CurrentName returns the name of the alert that replaced an alert, or the same name if none did.
+func CurrentName(alert string) string {
+	return cmp.Or(Replaced[alert], alert)
+}
+
+// Warnings returns a warning for each override of a replaced alert or a former threshold.
+func Warnings(cfg config.Alerts) []error {
+	var warnings []error
+	if cfg.Overrides[absent].Threshold != nil {
+		warnings = append(warnings, fmt.Errorf("alerts.overrides.%s.threshold: has no effect any more; use for", absent))
+	}
+	for _, name := range slices.Sorted(maps.Keys(cfg.Overrides)) {
+		if successor, ok := Replaced[name]; ok {
+			warnings = append(warnings, fmt.Errorf("alerts.overrides.%s: replaced by %s; only severity, labels and annotations still apply", name, successor))
+		}
+	}
+	return warnings
+}
+
+// currentOverrides returns the overrides without those of replaced alerts. Their severity, labels and annotations apply
+// to the successor, unless it has an override of its own. The rest would disable or delay an alert that
+// covers more than the old one.
+func currentOverrides(overrides map[string]config.AlertOverride) map[string]config.AlertOverride {
+	current := map[string]config.AlertOverride{}
+	for _, name := range slices.Sorted(maps.Keys(overrides)) {
+		successor := CurrentName(name)
+		if own, ok := overrides[successor]; ok {
+			current[successor] = own
+		} else {
+			current[successor] = inherit(current[successor], overrides[name])
+		}
+	}
+	return current
+}
+
+// inherit adds the severity, labels and annotations of a replaced alert that the override does not have yet. Who muted the
+// old alert must still hear of late groups.
+func inherit(o, old config.AlertOverride) config.AlertOverride {
+	if old.Severity != "info" && old.Severity != "none" {
+		o.Severity = cmp.Or(o.Severity, old.Severity)
+	}
+	o.Labels = merge(old.Labels, o.Labels)
+	o.Annotations = merge(old.Annotations, o.Annotations)
+	return o
 }

@@ -5,7 +5,6 @@ import (
 	"iter"
 	"math"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/prometheus/common/model"
@@ -145,21 +144,13 @@ func (s *store) findOrCreate(sample *Sample) *series {
 	if !f.applySelectors(sample.label, created) {
 		return nil
 	}
-	created.Metric = newLabels(sample)
+	b := labels.NewBuilder(labels.FromStrings(model.MetricNameLabel, sample.Metric))
+	for i, name := range sample.Names {
+		b.Set(name, sample.Values[i])
+	}
+	created.Metric = b.Labels()
 	f.series[string(s.key)] = created
 	return created
-}
-
-func newLabels(sample *Sample) labels.Labels {
-	b := labels.NewScratchBuilder(len(sample.Names) + 1)
-	b.Add(model.MetricNameLabel, sample.Metric)
-	for i, name := range sample.Names {
-		if sample.Values[i] != "" { // an empty label is the same as a missing one
-			b.Add(strings.Clone(name), strings.Clone(sample.Values[i]))
-		}
-	}
-	b.Sort()
-	return b.Labels()
 }
 
 // markStale marks the end of the series like Prometheus, so that instant selectors no longer return it.
