@@ -2,6 +2,7 @@ package alerting
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"log/slog"
 	"net/url"
@@ -19,6 +20,7 @@ import (
 	"github.com/evenkeel/evenkeel/alerts/notify"
 	"github.com/evenkeel/evenkeel/collectors"
 	"github.com/evenkeel/evenkeel/exporter/watch"
+	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/metrics"
 	"github.com/evenkeel/evenkeel/internal/rebalance"
@@ -93,64 +95,43 @@ func (p *Plan) addEvaluator(name string, rules []*evaluate.Rule, maxGap time.Dur
 }
 
 // ruleFiles returns the user's own rules, and the built-in ones unless rule_files replaces them.
-func ruleFiles(cfg config.Alerts) ([]alerts.File, error) {
-	own, err := readRuleFiles("rule_files", cfg.RuleFiles)
-	if err != nil {
+func ruleFiles(cfg config.Alerts) (builtIn []alerts.File, err error) {
+	var table alert.Table
+	if len(cfg.RuleFiles) == 0 {
+		builtIn, err = alerts.ForEvaluator(cfg)
+		if err != nil {
+			return nil, err
+		}
+		// The overrides have just been validated.
+		table, _ = alerts.Table(cfg.Overrides)
+	}
+	own, ownErr := readRuleFiles("rule_files", cfg.RuleFiles, nil)
+	extra, extraErr := readRuleFiles("extra_rule_files", cfg.ExtraRuleFiles, table)
+	if err := cmp.Or(ownErr, extraErr); err != nil {
 		return nil, err
 	}
-	extra, err := readRuleFiles("extra_rule_files", cfg.ExtraRuleFiles)
-	if err != nil {
-		return nil, err
-	}
-	if len(own) > 0 {
-		return alerts.Override(append(own, extra...), cfg)
-	}
-	builtIn, err := alerts.ForEvaluator(cfg)
-	if err != nil {
-		return nil, err
-	}
-	if err := checkExtraNames(extra, cfg); err != nil {
-		return nil, err
-	}
-	extra, err = alerts.Override(extra, cfg)
-	return append(builtIn, extra...), err
+	own, err = alerts.Override(append(own, extra...), cfg)
+	return append(builtIn, own...), err
 }
 
-// checkExtraNames rejects the names of enabled built-in alerts, because diagnoses and overrides find a rule by its name.
-func checkExtraNames(files []alerts.File, cfg config.Alerts) error {
-	table, err := alerts.Table(cfg.Overrides)
-	if err != nil {
-		return err
-	}
-	for _, f := range files {
-		groups, errs := parseGroups(f.Content, true)
-		if len(errs) > 0 {
-			return fmt.Errorf("rule file %s: %w", f.Name, errs[0])
-		}
-		for _, g := range groups.Groups {
-			for _, r := range g.Rules {
-				if a, exists := table[r.Alert]; exists && !a.Disabled {
-					return fmt.Errorf("alerts.extra_rule_files: %s: %s is a built-in alert; rename your rule, or change the built-in one with alerts.overrides",
-						f.Name, r.Alert)
-				}
-			}
-		}
-	}
-	return nil
-}
-
-func readRuleFiles(key string, names []string) (files []alerts.File, err error) {
+// readRuleFiles rejects the names of the enabled alerts in a table, because diagnoses and overrides find a rule by its name.
+func readRuleFiles(key string, names []string, table alert.Table) (files []alerts.File, err error) {
 	count := 0
 	for _, name := range names {
 		content, err := config.ReadFile(name)
 		if err != nil {
 			return nil, fmt.Errorf("rule file: %w", err)
 		}
-		n, err := countRules(name, content)
+		rules, err := listRules(name, content)
 		if err != nil {
 			return nil, err
 		}
-		count += n
+		for _, r := range rules {
+			if a, exists := table[r.Alert]; exists && !a.Disabled {
+				return nil, fmt.Errorf("alerts.%s: %s: %s is a built-in alert; rename your rule, or change the built-in one with alerts.overrides", key, name, r.Alert)
+			}
+		}
+		count += len(rules)
 		if count > maxRules {
 			return nil, fmt.Errorf("alerts.%s: with %s, there are more than the limit of %d rules", key, name, maxRules)
 		}
@@ -173,14 +154,14 @@ func parseGroups(content []byte, ignoreUnknown bool) (*rulefmt.RuleGroups, []err
 	return rulefmt.Parse(content, ignoreUnknown, model.UTF8Validation, parser.NewParser(parser.Options{}), slog.New(slog.DiscardHandler))
 }
 
-// countRules checks a rule file as the user wrote it, so that errors have its lines.
-func countRules(name string, content []byte) (count int, err error) {
+// listRules checks a rule file as the user wrote it, so that errors have its lines.
+func listRules(name string, content []byte) (rules []rulefmt.Rule, err error) {
 	doc, err := config.ParseDocument(name, content)
 	if err != nil {
-		return 0, fmt.Errorf("rule file %w", err)
+		return nil, fmt.Errorf("rule file %w", err)
 	}
 	if doc == nil {
-		return 0, nil
+		return nil, nil
 	}
 	var manifest struct {
 		Kind   string
@@ -188,7 +169,7 @@ func countRules(name string, content []byte) (count int, err error) {
 		Rules  any
 	}
 	if doc.Decode(&manifest) == nil && manifest.Kind != "" {
-		return 0, fmt.Errorf("rule file %s:%d: this is a Kubernetes manifest; the file must contain only what is below spec", name, doc.Line)
+		return nil, fmt.Errorf("rule file %s:%d: this is a Kubernetes manifest; the file must contain only what is below spec", name, doc.Line)
 	}
 	groups, errs := parseGroups(content, false)
 	if len(errs) > 0 && foreignKeys.MatchString(errs[0].Error()) && manifest.Groups != nil && manifest.Rules == nil {
@@ -196,15 +177,15 @@ func countRules(name string, content []byte) (count int, err error) {
 		groups, errs = parseGroups(content, true)
 	}
 	if len(errs) > 0 {
-		return 0, fmt.Errorf("rule file %s: %w", name, errs[0])
+		return nil, fmt.Errorf("rule file %s: %w", name, errs[0])
 	}
 	for _, g := range groups.Groups {
-		count += len(g.Rules)
+		rules = append(rules, g.Rules...)
 	}
 	if doc.Line > 1 && groups.Groups == nil && bytes.Contains(content, []byte("\n---")) {
-		return 0, fmt.Errorf("rule file %s:%d: Prometheus reads only the first YAML document, which is empty; remove the --- above", name, doc.Line)
+		return nil, fmt.Errorf("rule file %s:%d: Prometheus reads only the first YAML document, which is empty; remove the --- above", name, doc.Line)
 	}
-	return count, nil
+	return rules, nil
 }
 
 // parseRules returns the rules about clusters, and those about evenkeel's own process only.
