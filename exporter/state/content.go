@@ -28,18 +28,12 @@ type content struct {
 
 type groupKey struct{ cluster, group string }
 
-func decode(data []byte, c *content) error {
-	var header struct {
-		Version int `json:"version"`
+// decode decodes a file whose outline has a version.
+func decode(data []byte, version int, c *content) error {
+	if version > formatVersion {
+		return fmt.Errorf("written by a newer release: its format has version %d, this release reads version %d", version, formatVersion)
 	}
-	err := json.Unmarshal(data, &header)
-	if err == nil && header.Version > formatVersion {
-		return fmt.Errorf("written by a newer release: its format has version %d, this release reads version %d", header.Version, formatVersion)
-	}
-	if err == nil {
-		err = json.Unmarshal(data, c)
-	}
-	if err != nil {
+	if err := json.Unmarshal(data, c); err != nil {
 		return fmt.Errorf("not an evenkeel state file: %w", err)
 	}
 	if c.Version != formatVersion {
@@ -145,9 +139,10 @@ func (c content) countGroups() int {
 	return weighGroups(all, withLogs)
 }
 
-// countGroups counts the groups of a file in the same way, without decoding them.
-func countGroups(data []byte) int {
+// readOutline returns the version of a file, and counts its groups in the same way, without decoding them.
+func readOutline(data []byte) (version, groups int) {
 	var outline struct {
+		Version  int `json:"version"`
 		Clusters map[string]struct {
 			Groups map[string]struct {
 				Logs *struct{} `json:"logs"`
@@ -165,5 +160,5 @@ func countGroups(data []byte) int {
 			}
 		}
 	}
-	return weighGroups(all, withLogs)
+	return outline.Version, weighGroups(all, withLogs)
 }

@@ -134,11 +134,12 @@ func Read(path string, log *slog.Logger) (*File, error) {
 		f.wasEmpty = true
 		return f, nil
 	}
-	if err := checkGroups(path, countGroups(data)); err != nil {
+	version, groups := readOutline(data)
+	if err := checkGroups(path, groups); err != nil {
 		return nil, fmt.Errorf("state_file: %w", err)
 	}
 	var c content
-	if err := decode(data, &c); err != nil {
+	if err := decode(data, version, &c); err != nil {
 		return nil, fmt.Errorf("state_file %s: %w; move it away to start with an empty one", path, err)
 	}
 	f.id = c.ID
