@@ -158,9 +158,6 @@ func translateFile(k *Kafka) (*translation, error) {
 	return t, t.checkValues()
 }
 
-// copy sets a key to a property.
-func (t *translation) copy(key, property string) { t.set(key, property, t.properties[property]) }
-
 func (t *translation) set(key, property, text string) {
 	t.settings = append(t.settings, setting{key, property, text})
 }
@@ -229,7 +226,7 @@ func withoutRepetitions(list string) string {
 
 func (t *translation) translateTLS() {
 	for _, property := range slices.Sorted(maps.Keys(tlsProperties)) {
-		t.copy("tls."+tlsProperties[property], property)
+		t.set("tls."+tlsProperties[property], property, t.properties[property])
 	}
 	t.set("tls.key_file", "the key in ssl.keystore.location or ssl.keystore.key", "")
 	const identification = "ssl.endpoint.identification.algorithm"

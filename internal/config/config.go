@@ -245,16 +245,14 @@ func (c *Config) validate() error {
 	if len(c.Clusters) == 0 {
 		return errorAt("clusters", "required: a list of at least one cluster, or a flag such as --kafka.brokers")
 	}
-	names := map[string]bool{}
 	for i := range c.Clusters {
 		path := fmt.Sprintf("clusters[%d]", i)
 		if err := c.Clusters[i].validate(); err != nil {
 			return within(path, err)
 		}
-		if names[c.Clusters[i].Name] {
+		if slices.ContainsFunc(c.Clusters[:i], func(other Cluster) bool { return other.Name == c.Clusters[i].Name }) {
 			return errorAt(path+".name", "another cluster has this name; it must be unique")
 		}
-		names[c.Clusters[i].Name] = true
 		if _, isSet := c.Alerts.Labels["owner"]; isSet && len(c.Clusters[i].Owners) > 0 {
 			return errorAt("alerts.labels.owner", "would replace the owners in %s.owners; move it to the labels of the clusters, where it is the default", path)
 		}

@@ -134,22 +134,13 @@ func (s *source) unset(c *Cluster, keys ...string) {
 		if s.setByFlag[path] {
 			continue
 		}
-		clearField(reflect.ValueOf(c), key)
+		// The entries of maps are overwritten instead.
+		if v := field(c, key); v.IsValid() {
+			v.SetZero()
+		}
 		delete(s.keysWithValue, path)
 		maps.DeleteFunc(s.lines, func(at string, _ int) bool { return lastIndex.ReplaceAllString(at, "") == path })
 	}
-}
-
-// clearField sets a key such as kafka.brokers to its zero value. It leaves the entries of maps, which are overwritten.
-func clearField(v reflect.Value, key string) {
-	for name := range strings.SplitSeq(key, ".") {
-		v = reflect.Indirect(v)
-		if v.Kind() != reflect.Struct {
-			return
-		}
-		v = v.FieldByIndex(fieldsOf(v.Type())[name].Index)
-	}
-	v.SetZero()
 }
 
 func textNode(text string) *yaml.Node {

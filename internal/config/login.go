@@ -111,10 +111,14 @@ func given(section any, keys ...string) (all []string) {
 	return all
 }
 
-// field returns the value of a key such as tls.enabled in a section.
+// field returns the value of a key such as tls.enabled in a section. It is invalid below a map or a nil pointer.
 func field(section any, key string) reflect.Value {
 	v := reflect.ValueOf(section)
 	for name := range strings.SplitSeq(key, ".") {
+		v = reflect.Indirect(v)
+		if v.Kind() != reflect.Struct {
+			return reflect.Value{}
+		}
 		v = v.FieldByIndex(fieldsOf(v.Type())[name].Index)
 	}
 	return v

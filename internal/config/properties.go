@@ -1,7 +1,6 @@
 package config
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"regexp"
@@ -22,7 +21,7 @@ var (
 
 // parseProperties parses a properties file as Kafka's tools do, and trims the values as its clients do.
 func parseProperties(data []byte) (map[string]string, error) {
-	if bytes.HasPrefix(data, []byte{0xff, 0xfe}) || bytes.HasPrefix(data, []byte{0xfe, 0xff}) {
+	if isUTF16(data) {
 		return nil, errors.New("the file is in UTF-16; save it as UTF-8")
 	}
 	text, isUTF8 := strings.CutPrefix(string(data), "\ufeff")

@@ -3,6 +3,7 @@ package config
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -128,23 +129,20 @@ func (s wallClockSchedule) Next(after time.Time) time.Time {
 	}
 }
 
+var daysUntilSunday = regexp.MustCompile(`^([0-6])-7$`)
+
 // sundayAsZero replaces Sunday as 7, which a crontab allows and the parser does not.
 func sundayAsZero(schedule string) string {
 	fields := strings.Fields(schedule)
 	if len(fields) != 5 {
 		return schedule
 	}
-	var days []string
-	for part := range strings.SplitSeq(fields[4], ",") {
-		var from int
-		_, err := fmt.Sscanf(part, "%d-7", &from)
-		switch {
-		case part == "7":
-			part = "0"
-		case err == nil && part == fmt.Sprintf("%d-7", from) && from < 7:
-			part = fmt.Sprintf("%d-6,0", from)
+	days := strings.Split(fields[4], ",")
+	for i, day := range days {
+		days[i] = daysUntilSunday.ReplaceAllString(day, "$1-6,0")
+		if day == "7" {
+			days[i] = "0"
 		}
-		days = append(days, part)
 	}
 	fields[4] = strings.Join(days, ",")
 	return strings.Join(fields, " ")
