@@ -24,7 +24,10 @@ func observeLosses(s *requests.State, snapshot *cluster.Snapshot, now time.Time)
 			continue
 		}
 		stopped := orderlyStopSince(snapshot, broker, cmp.Or(s.ElectedAt[broker], s.LastElection))
-		put(&s.Losses, broker, append(requests.RecentLosses(s, broker, now), cmp.Or(stopped, now)))
+		if s.Losses == nil {
+			s.Losses = map[int32][]time.Time{}
+		}
+		s.Losses[broker] = append(requests.RecentLosses(s, broker, now), cmp.Or(stopped, now))
 		delete(s.Elected, broker)
 		changed = true
 	}
@@ -73,12 +76,4 @@ func backoffEnd(recent []time.Time, settle time.Duration, now time.Time) time.Ti
 		wait = min(2*wait, requests.LossPeriod)
 	}
 	return last.Add(wait)
-}
-
-// put sets a key of a map that may be nil.
-func put[K comparable, V any](m *map[K]V, key K, value V) {
-	if *m == nil {
-		*m = map[K]V{}
-	}
-	(*m)[key] = value
 }

@@ -154,7 +154,7 @@ type Journal struct {
 // NewJournal returns a journal with saved runs, newest first. Save may be nil. It is called with
 // all runs when one was added, or has made progress, and must not change them.
 func NewJournal(runs []Run, save func([]Run)) *Journal {
-	return &Journal{runs: slices.Clone(runs), save: save}
+	return &Journal{runs: slices.Clone(runs), regained: map[Partition]time.Time{}, save: save}
 }
 
 // Add adds a run.
@@ -297,7 +297,7 @@ func (j *Journal) hasRegained(r *Run, s *cluster.Snapshot) bool {
 			continue
 		}
 		if preferred, _ := p.Preferred(); p.Leader == preferred {
-			put(&j.regained, o.Partition, s.Finished)
+			j.regained[o.Partition] = s.Finished
 		} else if !j.regained[o.Partition].After(r.Ended) {
 			hasAll = false
 		}

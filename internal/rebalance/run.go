@@ -187,7 +187,9 @@ var (
 // pace waits until the pause since the last batch is over, whichever process elected it.
 func (w *run) pace(ctx context.Context) error {
 	for {
-		state, err := w.load(ctx)
+		loading, cancel := context.WithTimeout(ctx, coordinatorTimeout)
+		state, err := w.requests.Load(loading)
+		cancel()
 		if err != nil {
 			return err
 		}
@@ -206,12 +208,6 @@ func (w *run) pace(ctx context.Context) error {
 			}
 		}
 	}
-}
-
-func (w *run) load(ctx context.Context) (requests.State, error) {
-	ctx, cancel := context.WithTimeout(ctx, coordinatorTimeout)
-	defer cancel()
-	return w.requests.Load(ctx)
 }
 
 // batch returns the next partitions to elect. Internal topics have batches of their own, because Kafka

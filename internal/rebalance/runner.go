@@ -112,7 +112,7 @@ func NewRunner(opts Options, manager *requests.Manager) *Runner {
 		polled:   make(chan struct{}, 1),
 		idle:     make(chan struct{}, 1),
 		observer: NewObserver(opts.Policy.MaxAge),
-		status:   newStatus(opts.Policy.Mode),
+		status:   Status{Mode: opts.Policy.Mode, Runs: map[Result]int{}, Partitions: map[PartitionResult]int{}},
 	}
 	r.observer.recorded = opts.Journal.lastDryRun()
 	r.idle <- struct{}{}
@@ -126,12 +126,8 @@ func (r *Runner) Observe(s *cluster.Snapshot) {
 	defer r.mu.Unlock()
 	r.observer.Observe(s)
 	r.last = s
-	signal(r.polled)
-}
-
-func signal(c chan struct{}) {
 	select {
-	case c <- struct{}{}:
+	case r.polled <- struct{}{}:
 	default:
 	}
 }
@@ -279,11 +275,13 @@ func isUnauthorized(err error) bool {
 // memory reads the state, and acquires the leadership among the instances in mode auto.
 func (r *Runner) memory(ctx context.Context, p Policy) (m Memory) {
 	if p.Mode == config.ModeAuto && p.Manual == nil {
-		err := r.lead(ctx, &m)
-		if isUnauthorized(err) {
+		switch holder, leading, err := r.lead(ctx); {
+		case isUnauthorized(err):
 			m.Unauthorized = lockDeniedMessage(err)
-		} else if err != nil {
+		case err != nil:
 			m.NotLeader = "it is unknown which instance runs the elections: " + err.Error()
+		case !leading:
+			m.NotLeader = holder + " runs the elections"
 		}
 	}
 	state, err := r.state(ctx)
@@ -298,20 +296,16 @@ func (r *Runner) memory(ctx context.Context, p Policy) (m Memory) {
 	return m
 }
 
-func (r *Runner) lead(ctx context.Context, m *Memory) (err error) {
-	holder := ""
-	leading := true
+func (r *Runner) lead(ctx context.Context) (holder string, leading bool, err error) {
+	leading = true
 	if r.opts.Lock != nil {
 		holder, leading, err = r.opts.Lock.Lead(ctx)
 	}
 	r.mu.Lock()
+	defer r.mu.Unlock()
 	r.status.Leader = leading && err == nil
 	r.status.Holder = holder
-	r.mu.Unlock()
-	if err == nil && !leading {
-		m.NotLeader = holder + " runs the elections"
-	}
-	return err
+	return holder, leading, err
 }
 
 // release releases the right to elect.

@@ -25,10 +25,6 @@ type Status struct {
 	Excluded   map[int32]requests.Entry
 }
 
-func newStatus(mode config.Mode) Status {
-	return Status{Mode: mode, Runs: map[Result]int{}, Partitions: map[PartitionResult]int{}}
-}
-
 // Status returns the current state. What the decision refers to must not be changed.
 func (r *Runner) Status() Status {
 	r.mu.Lock()

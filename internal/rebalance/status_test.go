@@ -13,7 +13,7 @@ import (
 
 func TestBlockedMetrics(t *testing.T) {
 	r := NewRunner(Options{Policy: standardPolicy(), Journal: NewJournal(nil, nil)}, requests.NewManager(nil, nil, nil))
-	r.status = newStatus(config.ModeAuto)
+	r.status.Mode = config.ModeAuto
 	r.status.Decision = Decision{
 		At:      time.Now(),
 		Blocked: &Block{Reason: Paused, Partitions: 7},

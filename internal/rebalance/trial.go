@@ -122,7 +122,7 @@ func (w *run) limitToTrials(d Decision, s *cluster.Snapshot) Decision {
 		if !w.suitsTrial(s, c, led[c.Preferred]) {
 			continue
 		}
-		if best, ok := chosen[c.Preferred]; !ok || compareForTrial(metadata, c, best) < 0 {
+		if best, ok := chosen[c.Preferred]; !ok || slices.Compare(trialHarm(metadata, c), trialHarm(metadata, best)) < 0 {
 			chosen[c.Preferred] = c
 		}
 	}
@@ -201,13 +201,8 @@ func (w *run) noteAssumption(s *cluster.Snapshot, broker int32) {
 	w.log.Warn("Broker passed its trial without a replicated message: replica.lag.time.max.ms was assumed", "broker", broker)
 }
 
-// compareForTrial sorts partitions by the harm that a failed trial would do. The end offset stands in for an unknown
-// write rate.
-func compareForTrial(metadata *cluster.TopicMetadata, a, b Candidate) int {
-	return slices.Compare(trialHarm(metadata, a), trialHarm(metadata, b))
-}
-
-// trialHarm returns the criteria in the order of their importance. What is unknown counts as the worst.
+// trialHarm rates the harm that a failed trial would do, by criteria in the order of their importance. What is unknown
+// counts as the worst. The end offset stands in for an unknown write rate.
 func trialHarm(metadata *cluster.TopicMetadata, c Candidate) []float64 {
 	p := metadata.Topic(c.Topic).Partition(c.ID)
 	if p == nil {
