@@ -144,7 +144,7 @@ func New(cfg *config.Config, opts Options) (*Exporter, error) {
 	e.registry.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "evenkeel_state_persistent",
 		Help: "Whether the state survives a restart: there is a state file, it can be written, and it is not deleted with the pod or container.",
-	}, e.statePersistent))
+	}, func() float64 { return metrics.BoolValue(e.state.Persistent()) }))
 	e.alerting = alerting.NewManager(e.state, e.registry, e.healthy, e.log)
 	e.registry.MustRegister(e.alerting)
 	if err := e.apply(cfg); err != nil {
@@ -351,10 +351,6 @@ func (e *Exporter) components() cluster.ComponentErrors {
 		cluster.ComponentStateDirectory: e.state.Missing(),
 		cluster.ComponentStateVolume:    e.state.Ephemeral(),
 	}
-}
-
-func (e *Exporter) statePersistent() float64 {
-	return metrics.BoolValue(e.state.Persistent())
 }
 
 // runners yields the current rebalancers by cluster.

@@ -83,7 +83,10 @@ func (e *Exporter) encodeOwnMetrics(format expfmt.Format) ([]byte, error) {
 	}
 	var buf bytes.Buffer
 	encoder := expfmt.NewEncoder(&buf, format)
-	labels := e.clusterLabels()
+	labels := map[string]map[string]string{}
+	for _, watcher := range e.currentWatchers() {
+		labels[watcher.Config.Name] = watcher.Config.Labels
+	}
 	for _, family := range gathered {
 		for _, m := range family.Metric {
 			m.Label = withClusterLabels(m.Label, labels)
@@ -99,15 +102,6 @@ func (e *Exporter) encodeOwnMetrics(format expfmt.Format) ([]byte, error) {
 		return nil, fmt.Errorf("encode evenkeel's own metrics: %w", err)
 	}
 	return buf.Bytes(), nil
-}
-
-// clusterLabels returns the configured labels by cluster.
-func (e *Exporter) clusterLabels() map[string]map[string]string {
-	all := map[string]map[string]string{}
-	for _, watcher := range e.currentWatchers() {
-		all[watcher.Config.Name] = watcher.Config.Labels
-	}
-	return all
 }
 
 // withClusterLabels adds the configured labels to those of a metric about a cluster.
@@ -133,4 +127,19 @@ func untype(counter *dto.MetricFamily) {
 	for _, m := range counter.Metric {
 		m.Untyped = &dto.Untyped{Value: m.Counter.Value}
 	}
+}
+
+// manySeries is the size of a scrape above which evenkeel suggests turning off per-partition series.
+const manySeries = 250_000
+
+// checkSeries returns an error if a scrape would have many series now, whether or not anybody scrapes.
+func checkSeries(watchers []*watch.Watcher) error {
+	series := 0
+	for _, part := range scrapedParts(watchers, time.Now()) {
+		series += part.Samples()
+	}
+	if series <= manySeries {
+		return nil
+	}
+	return fmt.Errorf("a scrape has %d series, more than %d", series, manySeries)
 }

@@ -71,13 +71,11 @@ func (h *Handler) Alerts(w http.ResponseWriter, r *http.Request) {
 			continue
 		}
 		for _, a := range evaluator.Alerts() {
-			if a.State != evaluate.Resolved {
+			isOwned := owner == "" || a.Labels.Get("owner") == owner
+			if isOwned && a.State != evaluate.Resolved {
 				alerts = append(alerts, describeAlert(a))
 			}
 		}
-	}
-	if owner != "" {
-		alerts = slices.DeleteFunc(alerts, func(a Alert) bool { return a.Labels.Get("owner") != owner })
 	}
 	slices.SortFunc(alerts, func(a, b Alert) int { return labels.Compare(a.Labels, b.Labels) })
 	WriteJSON(w, Alerts{Status: "success", Data: AlertsData{alerts}})

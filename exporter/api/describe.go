@@ -79,7 +79,12 @@ func addSmallDetails(c *Cluster, s *cluster.Snapshot) {
 	c.Upgrade = s.Upgrade()
 	c.TopicOwners = maps.Clone(s.Owners.Topics)
 	maps.DeleteFunc(c.TopicOwners, func(_, owner string) bool { return owner == "" })
-	c.SilentSince = describeSilence(s)
+	c.SilentSince = map[string]time.Time{}
+	for name, t := range s.Traffic.Topics {
+		if t.IsCurrent {
+			c.SilentSince[name] = t.SilentSince
+		}
+	}
 }
 
 func describeProblem(s *cluster.Snapshot, p *cluster.Problem) Problem {
@@ -172,19 +177,17 @@ func describeQuorum(r cluster.Result[*cluster.Quorum]) *Quorum {
 // DescribeBroker describes a broker of a snapshot.
 func DescribeBroker(s *cluster.Snapshot, b *cluster.Broker) Broker {
 	out := Broker{
-		ID:         b.ID,
-		Address:    b.Address,
-		Rack:       b.Rack,
-		Status:     string(b.Status()),
-		Up:         Optional(b.Up()),
-		Registered: Optional(b.Registered()),
-		Error:      errorText(b.Contact().Err),
+		ID:              b.ID,
+		Address:         b.Address,
+		Rack:            b.Rack,
+		Status:          string(b.Status()),
+		Up:              Optional(b.Up()),
+		Registered:      Optional(b.Registered()),
+		ResponseSeconds: Optional(b.Probe.Took.Seconds(), b.Probe.Answered()),
+		Error:           errorText(b.Contact().Err),
 	}
 	if b.Registration != nil && !b.Registration.Registered.IsZero() {
 		out.RegisteredAt = &b.Registration.Registered
-	}
-	if b.Probe.Answered() {
-		out.ResponseSeconds = new(b.Probe.Took.Seconds())
 	}
 	for i := range b.LogDirs {
 		out.LogDirs = append(out.LogDirs, describeLogDir(&b.LogDirs[i]))
@@ -194,16 +197,13 @@ func DescribeBroker(s *cluster.Snapshot, b *cluster.Broker) Broker {
 		return out
 	}
 	load := summary.Load(b.ID)
-	if summary.AssignmentKnown {
-		out.PreferredLeaders = &load.PreferredLeaders
-	}
+	out.PreferredLeaders = Optional(load.PreferredLeaders, summary.AssignmentKnown)
 	if summary.StatesKnown {
 		out.Leaders = &load.Leaders
 		out.OutOfSync = &load.OutOfSync
 		out.ImbalanceRatio = Optional(load.ImbalanceRatio())
-		if registered, known := b.Registered(); summary.RegistryKnown && registered && known {
-			out.StopOfflines = &load.RestartOffline
-		}
+		registered, known := b.Registered()
+		out.StopOfflines = Optional(load.RestartOffline, summary.RegistryKnown && registered && known)
 	}
 	return out
 }
@@ -235,10 +235,9 @@ func describePartitions(s *cluster.Summary) *PartitionSummary {
 		out.LeaderUnreachable = Optional(s.LeaderUnreachable, s.ProbesKnown)
 		out.UnderReplicated = map[string]int{}
 		for _, reason := range cluster.MissingReasons {
-			if reason == cluster.MissingLogDir && !s.LogDirsKnown {
-				continue
+			if reason != cluster.MissingLogDir || s.LogDirsKnown {
+				out.UnderReplicated[string(reason)] = s.UnderReplicated[reason]
 			}
-			out.UnderReplicated[string(reason)] = s.UnderReplicated[reason]
 		}
 		out.UnderMinISR = Optional(s.UnderMinISR, s.MinISRKnown)
 		out.AtMinISR = Optional(s.AtMinISR, s.MinISRKnown)
@@ -301,14 +300,4 @@ func errorText(err error) string {
 		return ""
 	}
 	return err.Error()
-}
-
-func describeSilence(s *cluster.Snapshot) map[string]time.Time {
-	since := map[string]time.Time{}
-	for name, t := range s.Traffic.Topics {
-		if t.IsCurrent {
-			since[name] = t.SilentSince
-		}
-	}
-	return since
 }

@@ -102,9 +102,7 @@ func DescribeRebalance(w *watch.Watcher, s rebalance.Status, now time.Time) Reba
 		r.DecidedAt = &d.At
 		r.Blocked = d.Blocks()
 		r.Skipped = d.Skipped()
-		if d.Known() {
-			r.Candidates = new(len(d.Candidates))
-		}
+		r.Candidates = Optional(len(d.Candidates), d.Known())
 	}
 	return r
 }

@@ -130,11 +130,8 @@ func describeGroup(s *cluster.Snapshot, g *cluster.Group, metadata *cluster.Topi
 		out.Topics = DescribeCommits(g.Topics, metadata, g.Owners())
 	}
 	for _, c := range g.Clients {
-		client := Client{ID: c.ID, Host: c.Host, InstanceID: c.InstanceID}
-		if g.Type == cluster.GroupTypeStreams {
-			client.Tasks = new(c.Tasks)
-		}
-		out.Clients = append(out.Clients, client)
+		tasks := Optional(c.Tasks, g.Type == cluster.GroupTypeStreams)
+		out.Clients = append(out.Clients, Client{ID: c.ID, Host: c.Host, Tasks: tasks, InstanceID: c.InstanceID})
 	}
 	return out
 }

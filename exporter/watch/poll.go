@@ -11,16 +11,15 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/evenkeel/evenkeel/internal/config"
-	"github.com/evenkeel/evenkeel/internal/metrics"
-	"github.com/evenkeel/evenkeel/internal/problems"
-	"github.com/evenkeel/evenkeel/internal/rebalance"
-
 	"github.com/evenkeel/evenkeel/collectors/poll"
 	"github.com/evenkeel/evenkeel/exporter/state"
 	"github.com/evenkeel/evenkeel/internal/analysis"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/kafka"
+	"github.com/evenkeel/evenkeel/internal/metrics"
+	"github.com/evenkeel/evenkeel/internal/problems"
+	"github.com/evenkeel/evenkeel/internal/rebalance"
 	"github.com/evenkeel/evenkeel/internal/requests"
 )
 
@@ -134,7 +133,7 @@ func (w *Watcher) fail(err error) {
 func (w *Watcher) succeed() {
 	failures := w.Failures()
 	if !failures.dropMemory() {
-		w.setLastPoll(time.Now())
+		w.lastPoll.Store(new(time.Now()))
 	}
 	failures.InARow = 0
 	w.failures.Store(&failures)

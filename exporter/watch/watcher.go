@@ -154,7 +154,7 @@ func Find(watchers []*Watcher, name string) *Watcher {
 func (w *Watcher) Start() {
 	ctx, cancel := context.WithCancel(context.Background())
 	w.cancel = cancel
-	w.setLastPoll(time.Now())
+	w.lastPoll.Store(new(time.Now()))
 	go w.run(ctx)
 	if w.Rebalancer != nil {
 		w.stopElections = w.runElections()
@@ -225,8 +225,6 @@ func (w *Watcher) freeMemory() {
 			"action", "raise the memory limit, or split the cluster across instances with --shard")
 	}
 }
-
-func (w *Watcher) setLastPoll(t time.Time) { w.lastPoll.Store(&t) }
 
 // maxMissedPolls is after how many intervals without a poll the polling counts as stuck.
 const maxMissedPolls = 5
