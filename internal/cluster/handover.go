@@ -3,7 +3,9 @@ package cluster
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
+	"time"
 
 	"github.com/evenkeel/evenkeel/internal/advice"
 )
@@ -94,14 +96,30 @@ func unfitSuccessor(s *Snapshot, from, to int32) string {
 	})
 }
 
-// checkUnreliable predicts the restarts again, as if the unreliable brokers and those in maintenance had already failed.
-func (s *Snapshot) checkUnreliable(topics []Topic, sets [][]int32, impacts []*RestartImpact) {
-	var unreliable []int32
-	for _, o := range s.objections {
-		if o.Forbids&ForbidReplicas != 0 {
-			unreliable = append(unreliable, o.Node)
+// longLag is the total lag that makes a recurring KafkaUnderReplicated. Without interruptions, it is no less harmful.
+const longLag = 30 * time.Minute
+
+// unreliableBrokers returns why no partition may depend on the replicas of some brokers. Idle replicas stay in sync
+// even on a broker that cannot keep up.
+func unreliableBrokers(s *Snapshot) map[int32]string {
+	reasons := map[int32]string{}
+	for id, c := range s.History.CatchUps {
+		if s.Finished.Sub(c.Since) >= longLag && !HasCaughtUp(s, id) {
+			reasons[id] = fmt.Sprintf("broker %d has had out-of-sync replicas since %s", id, InUTC(c.Since))
 		}
 	}
+	for _, o := range slices.Backward(s.objections) {
+		if o.Forbids&ForbidReplicas != 0 {
+			reasons[o.Node] = o.Reason
+		}
+	}
+	return reasons
+}
+
+// checkUnreliable predicts the restarts again, as if the unreliable brokers and those in maintenance had already failed.
+func (s *Snapshot) checkUnreliable(topics []Topic, sets [][]int32, impacts []*RestartImpact) {
+	reasons := unreliableBrokers(s)
+	unreliable := slices.Sorted(maps.Keys(reasons))
 	if len(unreliable) == 0 {
 		return
 	}
@@ -115,7 +133,7 @@ func (s *Snapshot) checkUnreliable(topics []Topic, sets [][]int32, impacts []*Re
 	note := func(h Harm) bool {
 		i := slices.IndexFunc(unreliable, h.Partition.InISR)
 		if impact := impacts[h.Set]; i >= 0 && impact.UnfitLeader == "" {
-			impact.UnfitLeader = fmt.Sprintf("%s, and %s would depend on it", WhyForbidden(s, ForbidReplicas, unreliable[i], nil), h.Name())
+			impact.UnfitLeader = fmt.Sprintf("%s, and %s would depend on it", reasons[unreliable[i]], h.Name())
 		}
 		return true
 	}

@@ -148,3 +148,29 @@ func TestRestartWithSuccessorThatStillServes(t *testing.T) {
 		}
 	}
 }
+
+// Broker 3 is behind in test-0. Without broker 4, test-1 would depend on it.
+func TestRestartBesideLongLag(t *testing.T) {
+	for name, c := range map[string]struct {
+		lag        time.Duration
+		isIsolated bool
+		isAllowed  bool
+	}{
+		"short":             {29 * time.Minute, false, true},
+		"long":              {30 * time.Minute, false, false},
+		"one stuck replica": {time.Hour, true, true},
+	} {
+		s := toleranceSnapshot("",
+			clustertest.Part(0, []int32{1, 2, 3}, 1, []int32{1, 2}),
+			clustertest.Part(1, []int32{2, 4, 3}, 2, []int32{2, 4, 3}),
+		)
+		s.History.CatchUps = map[int32]cluster.CatchUp{3: {Since: s.Finished.Add(-c.lag)}}
+		if c.isIsolated {
+			s.History.StuckSince = map[int32]time.Time{3: s.Finished.Add(-c.lag)}
+			s.History.WorkingLinks = map[cluster.Link]time.Time{{Leader: 1, Follower: 3}: s.Started}
+		}
+		if impact := s.RestartImpact(4); (verdictOf(impact) == cluster.Healthy) != c.isAllowed {
+			t.Errorf("%s: %+v", name, impact)
+		}
+	}
+}
