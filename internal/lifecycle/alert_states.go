@@ -46,8 +46,12 @@ func MayReplace(table alert.Table, cause, effect cluster.AlertState) bool {
 	return isBuiltIn || problemSeverity(&cause) <= problemSeverity(&effect)
 }
 
-// setAlerts sets the alerts of a problem whose conditions are true. The first one is active, and so
-// are those that have fired: an alert only ends with its own condition.
+// maxPostponement is how much later an alert may fire than the pending one that it replaces. It is not a multiple of the
+// usual poll intervals, so that instances agree.
+const maxPostponement = 80 * time.Second
+
+// setAlerts sets the alerts of a problem whose conditions are true. The first one is active. Others stay active if they
+// have fired, because an alert only ends with its own condition, or if they will fire well before the first.
 func (p *Finding) setAlerts(table alert.Table, before map[AlertKey]cluster.AlertState, now time.Time) {
 	p.Alerts = nil
 	for _, name := range p.Conditions {
@@ -73,13 +77,17 @@ func (p *Finding) setAlerts(table alert.Table, before map[AlertKey]cluster.Alert
 		}
 		state.Severity = cmp.Or(a.Severity, p.ObjectiveSeverity)
 		state.Fires = state.Start.Add(a.After)
-		state.Active = state.Active && !now.Before(state.Fires)
 		p.Alerts = append(p.Alerts, state)
 	}
 	slices.SortStableFunc(p.Alerts, compareAlerts)
 	if len(p.Alerts) == 0 {
 		p.Severity = cluster.SeverityInfo
 		return
+	}
+	for i := range p.Alerts {
+		state := &p.Alerts[i]
+		isDueSooner := p.Alerts[0].Fires.Sub(state.Fires) > maxPostponement
+		state.Active = state.Active && (isDueSooner || !now.Before(state.Fires))
 	}
 	p.Alerts[0].Active = p.Alerts[0].Active || !p.Part
 	// A loss of messages does not wait for the delay of a critical lag alert.
