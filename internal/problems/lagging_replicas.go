@@ -35,7 +35,7 @@ func (d *detector) checkLaggingReplicas() {
 	wasUnreadable := d.previous != nil && !d.previous.partitionsKnown()
 	mayHaveMissedRestart := isNew || wasUnreadable
 	if mayHaveMissedRestart && slices.ContainsFunc(d.snapshot.Brokers, d.mayHaveRestarted) {
-		p.Advice = advice.Do("wait if restarted", "If a broker was restarted recently, wait for its replicas to catch up.")
+		p.Advice = waitIfRestarted
 	}
 	d.explainLag(&p, suspects)
 	d.explainFailedDisk(&p, suspects)
@@ -71,14 +71,14 @@ func (d *detector) explainLag(p *finding, suspects replication.Suspects) {
 	links := cluster.DescribeLinks(suspects.Links)
 	switch {
 	case len(suspects.Leaders) > 0:
+		// The followers keep up with other leaders, so waiting is not the first step.
+		p.Advice = advice.Advice{}
 		d.blameLeaders(p, suspects.Leaders)
 		if len(suspects.Followers) > 0 {
 			p.also("; replicas on "+followers+" are out of sync too", cluster.ClaimOutOfSync, suspects.Followers...)
 		}
 	case len(suspects.Deserted) > 0:
-		p.Text = d.lostFollowers(suspects.Deserted)
-		p.Reason = "evenkeel cannot tell whether the cause is the leader, the followers or the network between them"
-		p.Advice.Add(checkListener(suspects.Deserted), checkFetchers(), checkFollowers, keepLeader)
+		d.blameLeaders(p, suspects.Deserted)
 	case len(suspects.Followers) > 0:
 		p.Text = "Replicas on " + followers + " are out of sync"
 		p.also("", cluster.ClaimOutOfSync, suspects.Followers...)
@@ -105,8 +105,9 @@ func (d *detector) explainLag(p *finding, suspects replication.Suspects) {
 }
 
 var (
-	checkFollowers = advice.Do("check followers", "Check the brokers for slow disks, network problems and high load.")
-	keepLeader     = advice.DataLoss("keep leader", "The leader may have the only complete copy of the data. "+
+	waitIfRestarted = advice.Do("wait if restarted", "If a broker was restarted recently, wait for its replicas to catch up.")
+	checkFollowers  = advice.Do("check followers", "Check the brokers for slow disks, network problems and high load.")
+	keepLeader      = advice.DataLoss("keep leader", "The leader may have the only complete copy of the data. "+
 		"Do not stop the leader unless evenkeel check --restart reports that it is safe to do so.")
 )
 
@@ -131,10 +132,7 @@ func (d *detector) explainFollowers(p *finding, followers []int32) {
 	switch {
 	case d.explainStuck(p, followers):
 	case len(unexplained) == 0:
-		// A broker also registers again after a long pause, without a restart.
-		p.because("the replicas have not caught up since their broker rejoined the cluster", cluster.ClaimRejoined, followers...)
-		p.Advice = advice.Do("wait for replicas", "Wait for the replicas to catch up. "+
-			"If the number of out-of-sync replicas does not decrease, check the brokers for slow disks, network problems and high load.")
+		p.Advice = advice.Join(waitIfRestarted, checkFollowers)
 	default:
 		p.Advice.Add(checkFetchers(unexplained...), checkFollowers, advice.Start("restart if stuck", "If fetcher threads have died, restart the follower "+
 			"once evenkeel check --restart reports that it is safe to do so."))
@@ -179,27 +177,25 @@ func (d *detector) explainStuck(p *finding, followers []int32) bool {
 	return true
 }
 
-func (d *detector) lostFollowers(leaders []int32) string {
-	if len(leaders) > 1 {
-		return "Brokers " + cluster.BrokerNames(leaders).String() + " have lost their followers"
-	}
-	return d.snapshot.Broker(leaders[0]).Name() + " has lost its followers"
-}
-
 func checkListener(leaders []int32) advice.Advice {
 	return advice.Do("check leader network", "Check that the other brokers can reach the inter-broker listener on %s, "+
 		"and look for firewall, DNS, MTU or TLS problems.", cluster.BrokerNames(leaders).Brokers())
 }
 
+// blameLeaders names the followers too, because each of them may have a fault of its own.
 func (d *detector) blameLeaders(p *finding, leaders []int32) {
-	p.Text = d.lostFollowers(leaders)
-	brokers := cluster.BrokerNames(leaders).Brokers()
-	p.because("the followers are out of sync with "+brokers+", but not with other leaders", cluster.ClaimLostFollowers, leaders...)
-	p.Advice = advice.Join(
-		checkListener(leaders),
-		advice.Do("check leader load", "If the network is healthy, check the load on the leader. Restarting the followers will not help."),
-		keepLeader,
-	)
+	p.Text = d.snapshot.Broker(leaders[0]).Name() + " has lost its followers"
+	if len(leaders) > 1 {
+		p.Text = "Brokers " + cluster.BrokerNames(leaders).String() + " have lost their followers"
+	}
+	var followers []int32
+	for link := range d.snapshot.Summary.LaggingLinks {
+		if slices.Contains(leaders, link.Leader) {
+			followers = append(followers, link.Follower)
+		}
+	}
+	p.Reason = "evenkeel cannot tell whether the cause is the leader, the network or the followers on " + cluster.BrokerNames(followers).Brokers()
+	p.Advice.Add(checkListener(leaders), checkFetchers(), checkFollowers, keepLeader)
 }
 
 // mentionElection adds that evenkeel gave leaders to one of the problem's brokers shortly before it began.
@@ -239,9 +235,13 @@ func (d *detector) explainReassignment(problem *finding, hasOtherCause bool) {
 		if hasOtherCause {
 			problem.also("; "+reason, claim.ID, claim.Nodes...)
 		} else {
-			problem.Text = "A reassignment is keeping topic " + t.Name + " below its minimum ISR"
+			problem.Text = "Topic " + t.Name + " is below its minimum ISR during a reassignment"
 			problem.because(reason, claim.ID, claim.Nodes...)
 			problem.Advice = advice.Advice{}
+			// In these releases, followers that cannot reach their leader may look like new replicas.
+			if d.snapshot.IsOlderThan("2.4") {
+				problem.Advice = checkListener([]int32{p.Leader})
+			}
 		}
 		if !t.StrictMinISR {
 			problem.Effects = append(problem.Effects, cluster.Effect{Text: "consumers are not receiving new messages from these partitions"})

@@ -18,14 +18,14 @@ func TestWhoIsBlamedForLag(t *testing.T) {
 		isCut  func(leader, follower int32) bool
 		blocks []int32
 	}{
-		"Broker 1 .* lost its followers.*evenkeel moved":     {"---", func(l, _ int32) bool { return l == 1 }, []int32{1}},
-		"Broker 2 .* lost its followers .*other leaders [|]": {"---", func(l, f int32) bool { return l == 2 || f == 2 }, []int32{2}},
-		"Brokers 2, 3 have lost their":                       {"------", func(l, _ int32) bool { return l == 2 || l == 3 }, []int32{2, 3}},
-		"Broker 2 .* replicas on broker 5":                   {"------", func(l, f int32) bool { return l == 2 || f == 5 }, []int32{2}},
-		"Replicas on broker 3 are":                           {"---", func(_, f int32) bool { return f == 3 }, nil},
-		"Replicas on brokers 2, 3 are":                       {"---", func(_, f int32) bool { return f != 1 }, nil},
-		"between broker 2 and broker 3":                      {"---", func(l, f int32) bool { return l+f == 5 }, nil},
-		"from broker 1 to broker 2 .*cannot tell":            {"--", func(l, _ int32) bool { return l == 1 }, nil},
+		"Broker 1 .* lost its followers.*evenkeel moved":    {"---", func(l, _ int32) bool { return l == 1 }, []int32{1}},
+		"Broker 2 .* lost its followers .*brokers 1, 3 [|]": {"---", func(l, f int32) bool { return l == 2 || f == 2 }, []int32{2}},
+		"Brokers 2, 3 have lost their":                      {"------", func(l, _ int32) bool { return l == 2 || l == 3 }, []int32{2, 3}},
+		"Broker 2 .* replicas on broker 5":                  {"------", func(l, f int32) bool { return l == 2 || f == 5 }, []int32{2}},
+		"Replicas on broker 3 are":                          {"---", func(_, f int32) bool { return f == 3 }, nil},
+		"Replicas on brokers 2, 3 are":                      {"---", func(_, f int32) bool { return f != 1 }, nil},
+		"between broker 2 and broker 3":                     {"---", func(l, f int32) bool { return l+f == 5 }, nil},
+		"from broker 1 to broker 2 .*cannot tell":           {"--", func(l, _ int32) bool { return l == 1 }, nil},
 	} {
 		all := []int32{1, 2, 3, 4, 5, 6}[:len(c.racks)]
 		topic := clustertest.WithMinISR(clustertest.Topic("t"), 2)
