@@ -148,6 +148,10 @@ func generalCause(s *cluster.Snapshot, g *cluster.Group) cause {
 		return verdictCause(g, checkCrashes).after("its members leave soon after they join, which looks like a crash loop", cluster.ClaimOf(cluster.CrashLoop))
 	case g.KeepsRebalancing && status != cluster.StatusBlocked:
 		return verdictCause(g, checkPolling).after("it keeps rebalancing", cluster.ClaimOf(cluster.RebalanceLoop))
+	case status == cluster.StatusCatchingUp && g.EarlierLagTime.Known() && g.EarlierLagTime.Duration() <= g.LagTime.Duration():
+		// Fewer messages may be waiting only because fewer have arrived.
+		watch := advice.Do("watch time lag", "Check whether the time lag starts to fall. If it does not, find out why the consumers are slow.")
+		return cause{reason: knownVerdict(g).Reason, steadyReason: "its time lag has not fallen yet", advice: watch}
 	case status == cluster.StatusCatchingUp && g.Symptom == cluster.HotPartitions:
 		return verdictCause(g, advice.Do("wait for group", "Wait for the group to catch up."))
 	case g.Symptom == cluster.HotPartitions && evenlySlowTopics(s, g).Count > 0:
