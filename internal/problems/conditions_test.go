@@ -85,17 +85,6 @@ func TestRestartInClusterOfTwo(t *testing.T) {
 	})
 }
 
-func TestLogCleanerNeedsLargeLog(t *testing.T) {
-	for logs, want := range map[cluster.TopicLogs]string{
-		{}: "^If",
-		{Replicas: 1, LargestBytes: largeOffsetsLog - 1}:         "^$",
-		{Replicas: 1, LargestBytes: largeOffsetsLog, Largest: 7}: "^Check.*offsets-7",
-	} {
-		b := &cluster.Broker{LogDirs: []cluster.LogDir{{Logs: map[string]cluster.TopicLogs{cluster.OffsetsTopic: logs}}, {}}}
-		clustertest.WantText(t, checkLogCleaner(b).Flat().String(), want)
-	}
-}
-
 func TestProbeLeadership(t *testing.T) {
 	s := &cluster.Snapshot{Probing: &cluster.Probing{}}
 	p := clustertest.Part(0, []int32{1, 2, 3}, 3, []int32{2, 3})

@@ -44,7 +44,7 @@ func (d *detector) checkReady(b *cluster.Broker) {
 			p.because("the broker is still loading the groups from "+cluster.OffsetsTopic, cluster.ClaimLoadingGroups)
 			p.Advice = advice.Join(
 				advice.Do("await loading", "Wait for broker %d to finish loading the groups.", b.ID),
-				checkLogCleaner(b),
+				advice.Do("check log cleaner", "If the offsets topic is large, check that the log cleaner of broker %d is running (log-cleaner.log).", b.ID),
 				advice.Warn("keep loading", "If you restart the broker, loading starts over."),
 			)
 		}
@@ -57,26 +57,6 @@ func (d *detector) checkReady(b *cluster.Broker) {
 		default:
 			d.addEarly(p)
 		}
-	}
-}
-
-// largeOffsetsLog is about five segments of the default size. A working log cleaner usually leaves one or two.
-const largeOffsetsLog = 500_000_000
-
-// checkLogCleaner returns no step if the broker's partitions of the offsets topic are known to be small.
-func checkLogCleaner(b *cluster.Broker) advice.Advice {
-	var logs cluster.TopicLogs
-	for _, dir := range b.LogDirs {
-		logs.Add(dir.Logs[cluster.OffsetsTopic])
-	}
-	switch {
-	case logs.Replicas == 0:
-		return advice.Do("check log cleaner", "If the offsets topic is large, check that the log cleaner of broker %d is running (log-cleaner.log).", b.ID)
-	case logs.LargestBytes >= largeOffsetsLog:
-		return advice.Do("check log cleaner", "Check that the log cleaner of broker %d is running (log-cleaner.log): %s-%d is larger than %s.",
-			b.ID, cluster.OffsetsTopic, logs.Largest, cluster.Size(largeOffsetsLog))
-	default:
-		return advice.Advice{}
 	}
 }
 
