@@ -77,12 +77,8 @@ func (d *detector) addBrokerDown(b *cluster.Broker) {
 func (d *detector) regainID(b, heir *cluster.Broker) advice.Advice {
 	start := advice.Do("start broker", "If broker %d is a separate server that has taken over the address, start broker %d.", heir.ID, b.ID)
 	if d.seesAllPartitions() && !d.impacts.of(cluster.BrokerKey(b.ID)).hasOffline() {
-		alternative := ""
-		if d.snapshot.Summary.Load(heir.ID).Replicas == 0 {
-			alternative = " You can restore the old ID instead, as long as the new one has no replicas."
-		}
-		return advice.Join(start, advice.Do("move to new ID", "If the same host has come back with a new ID, move the replicas from broker %d to broker %d.%s "+
-			"See the KafkaBrokerDown runbook for instructions.", b.ID, heir.ID, alternative))
+		return advice.Join(start, advice.Do("move to new ID", "If the same host has come back with a new ID, move the replicas from broker %d to broker %d. "+
+			"See the KafkaBrokerDown runbook for instructions.", b.ID, heir.ID))
 	}
 	restore := advice.Join(restoreID(cluster.BrokerTarget(b.ID)), d.emptyDiskWarning(cluster.BrokerKey(b.ID)))
 	if d.snapshot.Summary == nil || d.snapshot.Summary.Load(heir.ID).Replicas > 0 {

@@ -176,7 +176,7 @@ func TestStepsAfterMissedRestart(t *testing.T) {
 func TestStepsForNewID(t *testing.T) {
 	s := clustertest.WithDown(clustertest.InRacks("---", clustertest.OnBrokers("t", 1, 1, 2)), 2)
 	s.Broker(1).Address = "other:9092"
-	clustertest.WantText(t, allAdvice(s), "restore the old ID instead")
+	clustertest.WantText(t, allAdvice(s), "move the replicas from broker 2")
 }
 
 func TestStepsForSlowGroup(t *testing.T) {
