@@ -190,7 +190,7 @@ func TestAdviceOnRetention(t *testing.T) {
 			clustertest.TopicOf(s, "t").Settings.RetentionBytes = -1
 		}, []string{"retention.ms", "!retention.bytes"}},
 		{"unknown space", nil, []string{"If there is enough"}},
-		{"enough space", func(s *cluster.Snapshot, _ *cluster.Partition) { clustertest.WithDisks(s, 900) }, []string{"!If there is enough"}},
+		{"enough space", func(s *cluster.Snapshot, _ *cluster.Partition) { clustertest.WithDisks(s, 900) }, []string{"If there is enough", "!First add disk space"}},
 		{"a full disk", func(s *cluster.Snapshot, _ *cluster.Partition) { clustertest.WithDisks(s, 10) }, []string{"First add disk space to broker 1"}},
 	})
 }

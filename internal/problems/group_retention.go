@@ -27,13 +27,10 @@ func (d *detector) keepMessages(topics ...string) (steps advice.Advice) {
 			continue
 		}
 		increase := fmt.Sprintf("%s for topic %s until the group has caught up", limitsOf(t), name)
-		switch filling := d.fillingBrokers(t); {
-		case filling.Count > 0:
+		if filling := d.fillingBrokers(t); filling.Count > 0 {
 			steps.Add(advice.Do("add space for retention", "First add disk space to %s, because a broker shuts down when its disk is full. Then increase %s.",
 				filling.Brokers(), increase))
-		case !slices.ContainsFunc(d.snapshot.Brokers, hasUnknownSpace):
-			steps.Add(advice.Do("extend retention", "Increase %s. Its disks have room now, but watch them as the topic grows.", increase))
-		default:
+		} else {
 			steps.Add(advice.Do("extend retention", "If there is enough disk space, increase %s.", increase))
 		}
 	}
@@ -41,10 +38,6 @@ func (d *detector) keepMessages(topics ...string) (steps advice.Advice) {
 		return advice.Do("extend retention", "If there is enough disk space, increase %s for the affected topics until the group has caught up.", anyLimit)
 	}
 	return steps
-}
-
-func hasUnknownSpace(b cluster.Broker) bool {
-	return len(b.LogDirs) == 0 || slices.ContainsFunc(b.LogDirs, func(dir cluster.LogDir) bool { return dir.Total == 0 })
 }
 
 // describeLoss returns when and why a group will lose messages.

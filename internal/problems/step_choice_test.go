@@ -112,7 +112,6 @@ func TestSpaceNeedsEvidence(t *testing.T) {
 	clustertest.Equal(t, "their space is unknown", d.canMoveReplicas(2), true)
 	failed := cluster.Broker{LogDirs: []cluster.LogDir{{Failed: true}}}
 	clustertest.Equal(t, "a failed disk lacks space", d.lacksSpace(&failed), true)
-	clustertest.Equal(t, "a disk without a size", hasUnknownSpace(failed), true)
 
 	var tracker Tracker
 	tracker.Update(clustertest.WithDisks(s, 10, 900, 900))
