@@ -2,7 +2,6 @@ package problems
 
 import (
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/advice"
@@ -39,7 +38,7 @@ func (d *detector) checkSkew() {
 		Severity: cluster.SeverityInfo,
 		Text:     fmt.Sprintf("Broker %d is the preferred leader of %s of %s partitions", broker, cluster.Count(n), cluster.Count(s.Partitions)),
 		Reason:   unevenReplicas,
-		Advice:   d.evenOut(excess, func(from, _ int32) bool { return from == broker }),
+		Advice:   d.evenOut(),
 	})
 }
 
@@ -51,14 +50,12 @@ func (d *detector) checkFewLeaders() {
 	}
 	average := float64(s.Partitions) / float64(d.brokers)
 	var idle []int32
-	lacking := 0.0
 	for i := range d.snapshot.Brokers {
 		b := &d.snapshot.Brokers[i]
 		load := s.Load(b.ID)
 		n := float64(load.PreferredLeaders)
 		if !b.IsDown() && load.Replicas > 0 && n <= minSkew*average && average-n >= minSkewExcess {
 			idle = append(idle, b.ID)
-			lacking += average - n
 		}
 	}
 	if len(idle) == 0 {
@@ -68,29 +65,19 @@ func (d *detector) checkFewLeaders() {
 		Severity: cluster.SeverityInfo,
 		Text:     "Almost no partitions have their preferred leader on " + cluster.BrokerNames(idle).Brokers(),
 		Reason:   unevenReplicas,
-		Advice:   d.evenOut(lacking, func(_, to int32) bool { return slices.Contains(idle, to) }),
+		Advice:   d.evenOut(),
 	})
 }
 
-// evenOut suggests reordering replicas if that can hand over at least half of the leaders that should move.
-func (d *detector) evenOut(leaders float64, helps func(from, to int32) bool) advice.Advice {
-	s := d.snapshot.Summary
-	movable := 0.0
-	for t, p := range d.metadata.Partitions() {
-		from, _ := p.Preferred()
-		takesOver := func(to int32) bool {
-			return helps(from, to) && s.Load(to).PreferredLeaders+1 < s.Load(from).PreferredLeaders
-		}
-		if !t.Deleting && !t.HasPlacement && len(p.Observers) == 0 && slices.ContainsFunc(p.Replicas, takesOver) {
-			movable++
-		}
+// evenOut returns the steps that spread the preferred leaders.
+func (d *detector) evenOut() advice.Advice {
+	reassign := advice.Do("reorder replicas", "Reassign partitions so that each broker is the preferred leader (first replica) for the same number of partitions. "+
+		"Where possible, only reorder the existing replicas, so that no data is copied.")
+	if d.snapshot.IsOlderThan("2.4") {
+		return reassign
 	}
-	if d.snapshot.IsOlderThan("2.4") || 2*movable < leaders {
-		return advice.Do("reorder replicas", "Reassign partitions so that each broker is the preferred leader (first replica) for the same number of partitions. "+
-			"Where possible, only reorder the existing replicas, so that no data is copied.")
-	}
-	return advice.Do("elect with reorder", "Unless this placement is deliberate, run evenkeel elect --reorder. "+
-		"It shows its plan first, and changes only the order of replicas, so no data is copied.")
+	return advice.Join(advice.Do("elect with reorder", "Unless this placement is deliberate, run evenkeel elect --reorder. "+
+		"It shows its plan first, and changes only the order of replicas, so no data is copied."), advice.Or(reassign))
 }
 
 // checkEmptyBrokers adds the running brokers that have had no replicas for a day.

@@ -34,10 +34,9 @@ func TestNotesSuggestReordering(t *testing.T) {
 		replicas [][]int32
 		suggests bool
 	}{
-		"skew":                 {"skew", "2.4", [][]int32{{0, 1, 2}}, true},
-		"skew on Kafka 2.3":    {"skew", "2.3", [][]int32{{0, 1, 2}}, false},
-		"skew with no choices": {"skew", "4.4", [][]int32{{0}, {0}, {0}, {1, 2}}, false},
-		"few leaders":          {"few leaders", "4.4", [][]int32{{0, 2}, {1, 2}}, true},
+		"skew":              {"skew", "2.4", [][]int32{{0, 1, 2}}, true},
+		"skew on Kafka 2.3": {"skew", "2.3", [][]int32{{0, 1, 2}}, false},
+		"few leaders":       {"few leaders", "4.4", [][]int32{{0, 2}, {1, 2}}, true},
 	} {
 		s := assignedTo(c.replicas...)
 		s.Release = c.release
