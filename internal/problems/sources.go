@@ -59,15 +59,11 @@ func (d *detector) checkPermissions() {
 
 func (d *detector) checkUnconfirmed() {
 	if d.snapshot.Unconfirmed {
-		step := "If the cluster uses ZooKeeper, set zookeeper.servers."
-		if d.snapshot.Mode == cluster.ModeZooKeeper {
-			step = "Set zookeeper.servers in evenkeel's configuration."
-		}
 		d.add(cluster.Problem{
 			Severity: cluster.SeverityInfo, Visibility: true,
 			Text:   "evenkeel would not notice if this cluster lost its controller",
 			Reason: "these brokers cannot confirm that a controller is active",
-			Advice: advice.Do("set ZooKeeper servers", "%s", step),
+			Advice: advice.Do("set ZooKeeper servers", "If the cluster uses ZooKeeper, set zookeeper.servers in evenkeel's configuration."),
 		})
 	}
 }
