@@ -46,23 +46,15 @@ func (d *detector) checkDataLoss() {
 
 // preventLoss returns the step that fits the unclean.leader.election.enable of the topics that lost messages.
 func (d *detector) preventLoss(topics []string) advice.Advice {
-	var enabled, unknown cluster.Names
-	for _, name := range topics {
-		switch t := d.metadata.Topic(name); {
-		case t == nil, t.UncleanElection == nil:
-			unknown.Add(name)
-		case *t.UncleanElection:
-			enabled.Add(name)
-		}
-	}
-	switch {
-	case enabled.Count > 0:
-		return advice.Do("prevent unclean election", "Set unclean.leader.election.enable=false for %s, unless the owners prefer a loss to downtime.", enabled.Of("topic"))
-	case unknown.Count > 0:
-		return advice.Do("check unclean election", "Check whether unclean.leader.election.enable is set to true for %s.", unknown.Of("topic"))
-	default:
+	suspects := cluster.FirstNames(slices.DeleteFunc(slices.Clone(topics), func(name string) bool {
+		t := d.metadata.Topic(name)
+		return t != nil && t.UncleanElection != nil && !*t.UncleanElection
+	}))
+	if suspects.Count == 0 {
 		return advice.Do("find cause of loss", "Automatic unclean elections are off, so look for a power failure, a replaced disk or a manual unclean election.")
 	}
+	return advice.Do("prevent unclean election", "Check whether unclean.leader.election.enable is true for %s. "+
+		"If so, set it to false, unless the owners prefer a loss to downtime.", suspects.Of("topic"))
 }
 
 func (d *detector) checkRegistrations(b *cluster.Broker) {
