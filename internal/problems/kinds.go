@@ -134,8 +134,6 @@ var kinds = []kind{
 	{name: "deletions", rank: rankImbalance, check: (*detector).checkDeletions, sees: (*detector).seesDeletions, forbids: nothing},
 	{name: "skew", rank: rankImbalance, check: (*detector).checkSkew, sees: seesAssignment, alerts: alerts{alert.LeadershipImbalanced},
 		forbids: nothing},
-	{name: "few leaders", rank: rankImbalance, check: (*detector).checkFewLeaders, sees: seesPartitions, alerts: alerts{alert.LeadershipImbalanced},
-		forbids: nothing},
 	{name: "empty brokers", rank: rankImbalance, check: (*detector).checkEmptyBrokers, sees: seesPartitions, forbids: nothing},
 	{name: cluster.KeyDataLoss.Kind, rank: rankDataLoss, check: (*detector).checkDataLoss, sees: needsNothing, alerts: alerts{alert.UncleanElection},
 		forbids: nothing},

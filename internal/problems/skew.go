@@ -13,14 +13,11 @@ import (
 // A broker is out of line if its preferred leaders are this multiple of the average, and differ by enough to matter.
 const (
 	maxSkew       = 1.5
-	minSkew       = 0.1
 	minSkewExcess = 10
 )
 
 // maxEmpty is how long a broker may wait for its first replicas, or for its removal.
 const maxEmpty = 24 * time.Hour
-
-const unevenReplicas = "replicas are assigned unevenly, so elections do not balance the load"
 
 // checkSkew adds that replicas are assigned so unevenly that preferred leaders do not spread the load.
 func (d *detector) checkSkew() {
@@ -37,34 +34,7 @@ func (d *detector) checkSkew() {
 	d.add(cluster.Problem{
 		Severity: cluster.SeverityInfo,
 		Text:     fmt.Sprintf("Broker %d is the preferred leader of %s of %s partitions", broker, cluster.Count(n), cluster.Count(s.Partitions)),
-		Reason:   unevenReplicas,
-		Advice:   d.evenOut(),
-	})
-}
-
-// checkFewLeaders adds the running brokers that have replicas, but are hardly ever the preferred leader.
-func (d *detector) checkFewLeaders() {
-	s := d.snapshot.Summary
-	if !d.partitionsKnown() || d.brokers == 0 {
-		return
-	}
-	average := float64(s.Partitions) / float64(d.brokers)
-	var idle []int32
-	for i := range d.snapshot.Brokers {
-		b := &d.snapshot.Brokers[i]
-		load := s.Load(b.ID)
-		n := float64(load.PreferredLeaders)
-		if !b.IsDown() && load.Replicas > 0 && n <= minSkew*average && average-n >= minSkewExcess {
-			idle = append(idle, b.ID)
-		}
-	}
-	if len(idle) == 0 {
-		return
-	}
-	d.add(cluster.Problem{
-		Severity: cluster.SeverityInfo,
-		Text:     "Almost no partitions have their preferred leader on " + cluster.BrokerNames(idle).Brokers(),
-		Reason:   unevenReplicas,
+		Reason:   "replicas are assigned unevenly, so elections do not balance the load",
 		Advice:   d.evenOut(),
 	})
 }

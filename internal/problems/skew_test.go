@@ -27,25 +27,13 @@ func findNote(t *testing.T, s *cluster.Snapshot, kind cluster.ProblemKind) *find
 	return note
 }
 
-func TestNotesSuggestReordering(t *testing.T) {
-	for name, c := range map[string]struct {
-		kind     cluster.ProblemKind
-		release  string
-		replicas [][]int32
-		suggests bool
-	}{
-		"skew":              {"skew", "2.4", [][]int32{{0, 1, 2}}, true},
-		"skew on Kafka 2.3": {"skew", "2.3", [][]int32{{0, 1, 2}}, false},
-		"few leaders":       {"few leaders", "4.4", [][]int32{{0, 2}, {1, 2}}, true},
-	} {
-		s := assignedTo(c.replicas...)
-		s.Release = c.release
-		if note := findNote(t, s, c.kind); note == nil || note.Advice.Has("elect with reorder") != c.suggests {
-			t.Errorf("%s: %+v", name, note)
+func TestSkewSuggestsReordering(t *testing.T) {
+	for release, suggests := range map[string]bool{"2.3": false, "2.4": true} {
+		s := assignedTo([]int32{0, 1, 2})
+		s.Release = release
+		if note := findNote(t, s, "skew"); note == nil || note.Advice.Has("elect with reorder") != suggests {
+			t.Errorf("Kafka %s: %+v", release, note)
 		}
-	}
-	if note := findNote(t, assignedTo([]int32{0, 1}, []int32{1, 0}), "few leaders"); note != nil {
-		t.Errorf("a broker without replicas: %+v", note)
 	}
 }
 
