@@ -13,6 +13,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/testhost"
 )
 
 var (
@@ -146,11 +147,8 @@ func checkChartValues(t *testing.T, values map[string]any) error {
 }
 
 func checkWithTool(t *testing.T, example, tool string, args ...string) error {
-	if _, err := exec.LookPath(tool); err != nil {
-		t.Skipf("the example is valid YAML, but %s is not installed", tool)
-	}
 	file := tempFile(t, example)
-	out, err := exec.CommandContext(t.Context(), tool, append(args, file)...).CombinedOutput()
+	out, err := exec.CommandContext(t.Context(), testhost.Program(t, tool), append(args, file)...).CombinedOutput()
 	if err != nil {
 		return fmt.Errorf("%s: %w\n%s", tool, err, out)
 	}

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/exporter/report"
+	"github.com/evenkeel/evenkeel/internal/testhost"
 )
 
 // kubectl logs its calls, and prints $ANSWERn for call n. It always exits with 0, as after the loss of the kubelet.
@@ -24,6 +25,7 @@ const kubectl = `kubectl() {
 
 // TestKubernetesLoop runs the manual's loop, in evenkeel's own pod and in sidecars.
 func TestKubernetesLoop(t *testing.T) {
+	testhost.NeedPrograms(t, "sh", "grep", "printenv", "wc")
 	page, err := os.ReadFile("../docs/planned-work.md")
 	if err != nil {
 		t.Fatal(err)

@@ -7,6 +7,8 @@ cd "$(dirname "$0")/.."
 export GOFLAGS="$(go env GOFLAGS 2>/dev/null) -buildvcs=false"
 # The compiler and the linker are faster with less garbage collection. Tests keep the default.
 export GOGC=400
+# A test that lacks a program fails instead of skipping.
+export TEST_REQUIRE_PROGRAMS=1
 status=0
 # These tests play hours or weeks on a fake clock. Only make simulations runs them.
 simulations='^Test(AlertScenes|Cases|MishapsAlert|Predictions|RandomOutagesAreNoSchedule|Recurrence|RollsAreQuiet|SecondFailure|SecondFailureWithReleasedRules|Seeds|ShortLivedGroups|StandingFaultIsNoNews|Weeks)$'

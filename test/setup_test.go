@@ -12,6 +12,9 @@ import (
 
 // TestProgramNames checks that setup.sh and the tests accept the program names of other systems than Debian.
 func TestProgramNames(t *testing.T) {
+	testhost.NeedPrograms(t, "sh")
+	// A name that is not accepted must fail the test.
+	t.Setenv(testhost.RequirePrograms, "1")
 	for _, installed := range []map[string]string{
 		{"alertmanager": "prometheus-alertmanager", "chrome": "chromium"},
 		{"alertmanager": "alertmanager", "chrome": "chromium-browser"},

@@ -7,10 +7,12 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
+	"github.com/evenkeel/evenkeel/internal/testhost"
 )
 
 // TestCommandInShell checks that a real shell passes on each word as it is.
 func TestCommandInShell(t *testing.T) {
+	testhost.NeedPrograms(t, "sh")
 	words := []string{"", "x';echo hello;'", "$(echo a)", "`echo a`", "[::1]:9092", "{a,b}", "zürich"}
 	for c := ' '; c <= '~'; c++ {
 		words = append(words, string(c), "a"+string(c)+"b")

@@ -10,6 +10,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/evenkeel/evenkeel/internal/testhost"
 )
 
 // workshop is a directory with an authority, an intermediate one, and a client's certificate and key.
@@ -19,6 +21,7 @@ type workshop struct {
 }
 
 func newWorkshop(t testing.TB) *workshop {
+	testhost.NeedPrograms(t, "openssl", "sh", "awk", "cat", "rm", "tr")
 	w := &workshop{t, t.TempDir()}
 	if version := w.run("openssl version > out"); bytes.HasPrefix(version, []byte("LibreSSL")) {
 		t.Skipf("needs the options of OpenSSL 3, found %s", version)

@@ -3,6 +3,7 @@ package testhost
 
 import (
 	_ "embed"
+	"os"
 	"os/exec"
 	"runtime"
 	"strings"
@@ -14,14 +15,31 @@ import (
 //go:embed find-program.sh
 var findProgram string
 
-// Program returns the path of a program such as "alertmanager" or "chrome", or fails the test.
+// RequirePrograms is the environment variable with which the make targets turn a missing program into a failure. It
+// lacks the usual prefix, because evenkeel warns about such variables.
+const RequirePrograms = "TEST_REQUIRE_PROGRAMS"
+
+// Program returns the path of a program such as "alertmanager" or "chrome". If the program is missing, it skips the
+// test, or fails it if [RequirePrograms] is set.
 func Program(t testing.TB, name string) string {
 	t.Helper()
 	path, err := exec.Command("/bin/sh", "-c", findProgram, "sh", name).Output()
-	if err != nil {
+	switch {
+	case err == nil:
+	case os.Getenv(RequirePrograms) == "":
+		t.Skipf("needs %s, which is not installed", name)
+	default:
 		t.Fatalf("find %s: %v; run scripts/setup.sh test", name, err)
 	}
 	return strings.TrimSpace(string(path))
+}
+
+// NeedPrograms is like [Program], for programs that a test or its scripts call by name.
+func NeedPrograms(t testing.TB, names ...string) {
+	t.Helper()
+	for _, name := range names {
+		Program(t, name)
+	}
 }
 
 // NeedLinux skips the test on other systems, and names the feature that they lack.

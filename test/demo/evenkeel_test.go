@@ -12,10 +12,13 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/evenkeel/evenkeel/internal/testhost"
 )
 
 // runScript runs a shell script in place of evenkeel. It returns the demo's context and the result of the start.
 func runScript(t *testing.T, script string, api http.HandlerFunc) (context.Context, *evenkeel, error) {
+	testhost.NeedPrograms(t, "sleep")
 	dir := t.TempDir()
 	binary := filepath.Join(dir, "evenkeel")
 	if err := os.WriteFile(binary, []byte("#!/bin/sh\n"+script), 0o700); err != nil {

@@ -13,6 +13,8 @@ import (
 	"testing"
 
 	"go.uber.org/goleak"
+
+	"github.com/evenkeel/evenkeel/internal/testhost"
 )
 
 // childVariable makes the test binary start a process, print its ID, and wait to be killed.
@@ -69,6 +71,7 @@ func startSleep() (pid int, err error) {
 
 // TestProcessesEndWithProgram sends SIGKILL to a program that has a child process.
 func TestProcessesEndWithProgram(t *testing.T) {
+	testhost.NeedPrograms(t, "sleep")
 	program := exec.Command(os.Args[0])
 	program.Env = append(os.Environ(), childVariable+"=1", "TMPDIR="+t.TempDir())
 	program.Stderr = os.Stderr
