@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"net/http"
 	"slices"
 	"strings"
 	"time"
@@ -68,16 +67,12 @@ func (w *evenkeel) await(ctx context.Context, done func(status) bool) (status, e
 
 func (w *evenkeel) status(ctx context.Context) (status, error) {
 	var v status
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, w.url+"/api/v1/clusters/demo", nil)
+	text, err := w.get(ctx, "/api/v1/clusters/demo")
 	if err != nil {
 		return v, err
 	}
-	res, err := http.DefaultClient.Do(req)
-	if err != nil {
-		return v, err
-	}
-	defer res.Body.Close()
-	return v, json.NewDecoder(res.Body).Decode(&v)
+	err = json.Unmarshal(text, &v)
+	return v, err
 }
 
 func (v status) isHealthy() bool {

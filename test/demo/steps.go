@@ -20,6 +20,8 @@ type step struct {
 	do         func(ctx context.Context) error
 	// done reports whether evenkeel shows the result.
 	done func(v status) bool
+	// showsLag adds the lag to the metrics that are printed. It would otherwise change in every step.
+	showsLag bool
 }
 
 func brokerSteps(c *testbed.Cluster, w *evenkeel) []step {
@@ -29,6 +31,8 @@ func brokerSteps(c *testbed.Cluster, w *evenkeel) []step {
 			look: "The overview shows no problems.",
 			do:   func(context.Context) error { return nil },
 			done: func(v status) bool { return v.leaders() == "0 1" && v.isHealthy() },
+
+			showsLag: true,
 		},
 		{
 			name: "Kill broker 0 with kill -9.",
@@ -134,11 +138,13 @@ func consumerStep(c *testbed.Cluster, stop func() error, r *receiver) step {
 			}
 			return isKafka09(c) || v.Groups[retiredGroup].Abandoned
 		},
+		showsLag: true,
 	}
 }
 
-// play runs the steps, and prints evenkeel's status after each.
+// play runs the steps. After each, it prints evenkeel's status and the metrics that have changed.
 func play(ctx context.Context, w *evenkeel, steps []step, enter <-chan struct{}) error {
+	var before []string
 	for i, s := range steps {
 		fmt.Printf("\n%d. %s\n   Look at %s/clusters/demo%s\n   %s\n", i+1, s.name, w.url, s.page, s.look)
 		if err := pause(ctx, enter); err != nil {
@@ -154,6 +160,15 @@ func play(ctx context.Context, w *evenkeel, steps []step, enter <-chan struct{})
 			return fmt.Errorf("step %d: wait for evenkeel: %w", i+1, err)
 		}
 		fmt.Printf("   After %.0f s, evenkeel shows:\n%s\n", time.Since(started).Seconds(), v)
+		after, err := w.scrape(ctx)
+		if err != nil {
+			return fmt.Errorf("step %d: %w", i+1, err)
+		}
+		fmt.Printf("   In %s/metrics:\n", w.url)
+		for _, line := range changedSignals(before, after, s.showsLag) {
+			fmt.Println("     " + line)
+		}
+		before = after
 	}
 	return nil
 }
