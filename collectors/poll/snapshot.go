@@ -8,6 +8,7 @@ import (
 
 	"github.com/evenkeel/evenkeel/internal/analysis"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/kafka"
 	"github.com/evenkeel/evenkeel/internal/tracking"
 )
@@ -36,6 +37,7 @@ func (r *pollState) finish() analysis.Reading {
 	p.retriable.filter(s.Outcomes, s.Started, p.cfg.Poll.Interval)
 	s.Requests = p.requests.counts()
 	s.IsSecured = p.cfg.Kafka.TLS.Enabled || p.cfg.Kafka.SASL.Mechanism != ""
+	s.ShouldElect = p.cfg.Rebalance.Mode == config.ModeAuto && p.cfg.Shard.First()
 	if s.Ensemble != nil {
 		m := s.Migration()
 		usesKRaft := s.Mode == cluster.ModeKRaft || m.Migrated > 0

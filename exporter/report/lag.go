@@ -178,6 +178,10 @@ func (q lagQuestion) describe(s *cluster.Snapshot, isWatched bool) (lags []api.G
 	}
 	if q.group != "" {
 		lag, err := api.DescribeGroupLag(s, q.group)
+		// A command that polls by itself asks for the group by name.
+		if isWatched && errors.Is(err, api.ErrGroupNotFound) && s.IsOlderThan("0.11") {
+			return nil, fmt.Errorf("%w; Kafka 0.10.1 and earlier do not list groups without members, so add it to groups.watch", err)
+		}
 		if err != nil {
 			return nil, err
 		}

@@ -179,7 +179,7 @@ var kinds = []kind{
 	{name: "bootstrap address", check: (*detector).checkBootstrap, sees: (*detector).seesAnyBroker, alerts: alerts{alert.BrokerUnreachable},
 		inhibitions: []inhibition{{by: alerts{alert.ClusterUnreachable}}},
 		forbids:     nothing},
-	{name: "unconfirmed", check: (*detector).checkUnconfirmed, sees: seesMetadata, alerts: alerts{alert.NoController}, forbids: nothing},
+	{name: "unconfirmed", check: (*detector).checkUnconfirmed, sees: seesMetadata, alerts: alerts{alert.NoController, alert.Degraded}, forbids: nothing},
 	{name: "skipped groups", check: (*detector).checkSkippedGroups, sees: seesGroups, alerts: alerts{alert.CollectorFailing}, forbids: nothing},
 	{name: "component", check: (*detector).checkComponents, sees: seesComponents, alerts: alerts{alert.Degraded}, forbids: nothing},
 	{name: "status", check: (*detector).checkStatus, sees: (*detector).seesStatus, alerts: alerts{alert.StatusUnknown},

@@ -58,14 +58,22 @@ func (d *detector) checkPermissions() {
 }
 
 func (d *detector) checkUnconfirmed() {
-	if d.snapshot.Unconfirmed {
-		d.add(cluster.Problem{
-			Severity: cluster.SeverityInfo, Visibility: true,
-			Text:   "evenkeel would not notice if this cluster lost its controller",
-			Reason: "these brokers cannot confirm that a controller is active",
-			Advice: advice.Do("set ZooKeeper servers", "If the cluster uses ZooKeeper, set zookeeper.servers in evenkeel's configuration."),
-		})
+	if !d.snapshot.Unconfirmed {
+		return
 	}
+	p := cluster.Problem{
+		Severity: cluster.SeverityInfo, Visibility: true,
+		Text:    "evenkeel would not notice if this cluster lost its controller",
+		Reason:  "these brokers cannot confirm that a controller is active",
+		Effects: []cluster.Effect{{Text: "evenkeel cannot elect preferred leaders"}},
+		Advice:  advice.Do("set ZooKeeper servers", "If the cluster uses ZooKeeper, set zookeeper.servers in evenkeel's configuration."),
+	}
+	if d.snapshot.ShouldElect {
+		p.Severity = cluster.SeverityWarning
+		p.Alert = alert.Degraded.Name
+		p.Text = "Automatic elections are on, but cannot work"
+	}
+	d.add(p)
 }
 
 func (d *detector) checkSkippedGroups() {
