@@ -2,6 +2,7 @@ package exporter
 
 import (
 	"cmp"
+	"crypto/tls"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -243,13 +244,13 @@ func TestWaitingQuestionsAreLimited(t *testing.T) {
 
 func TestCommandPermissions(t *testing.T) {
 	t.Parallel()
-	const lifecycle, admin = "--web.enable-lifecycle", "--web.enable-admin-api"
+	const admin = "--web.enable-admin-api"
 	for _, c := range []struct {
 		opts Options
 		// pause and others are what a refusal says, or empty if the command is allowed.
 		pause, others string
 	}{
-		{Options{Authenticates: authenticated}, lifecycle, admin},
+		{Options{Authenticates: authenticated}, admin, admin},
 		{Options{EnableLifecycle: true, Authenticates: authenticated}, "", admin},
 		{Options{EnableLifecycle: true, EnableAdminAPI: true}, "authentication", "authentication"},
 		{withAdminAPI, "", ""},
@@ -428,6 +429,41 @@ func TestWaitingSurvivesInterruptions(t *testing.T) {
 			snapshottest.Contains(t, maintain(t, through(t, url), opts), "waiting: ", "exit 0")
 			if announced(e) != 1 {
 				t.Error("the maintenance is not recorded")
+			}
+		})
+	}
+}
+
+func TestWaitingAndTLSErrors(t *testing.T) {
+	t.Parallel()
+	rotating := func(*tls.ClientHelloInfo) (*tls.Config, error) { return nil, errors.New("no certificate yet") }
+	for name, c := range map[string]struct {
+		server *tls.Config
+		waits  bool
+	}{
+		"no client certificate":            {&tls.Config{ClientAuth: tls.RequireAnyClientCert}, false},
+		"no client certificate in TLS 1.2": {&tls.Config{ClientAuth: tls.RequireAnyClientCert, MaxVersion: tls.VersionTLS12}, false},
+		"server without its certificate":   {&tls.Config{GetConfigForClient: rotating}, true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			server := httptest.NewUnstartedServer(http.NotFoundHandler())
+			server.TLS = c.server
+			server.EnableHTTP2 = true
+			server.Config.ErrorLog = slog.NewLogLogger(quiet.Handler(), slog.LevelError)
+			server.StartTLS()
+			defer server.Close()
+			cfg := through(t, server.URL)
+			cfg.Remote.Client.TLSConfig.InsecureSkipVerify = true
+			// In TLS 1.3, a reset can overtake the alert. Then the command only learns the cause in its next try.
+			opts := report.MaintenanceOptions{Nodes: report.Nodes{IDs: []int32{1}}, For: time.Hour, Wait: time.Minute}
+			if c.waits {
+				opts.Wait = 3 * time.Second
+			}
+			text := maintain(t, cfg, opts)
+			waits := regexp.MustCompile(`waiting: .*tls`).MatchString(text)
+			if waits != c.waits || strings.Contains(text, "tls_config") == c.waits {
+				t.Error(text)
 			}
 		})
 	}

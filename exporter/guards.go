@@ -46,7 +46,7 @@ func (e *Exporter) asQuestion(next http.HandlerFunc) http.HandlerFunc {
 
 // asPause guards a route that pauses or resumes elections.
 func (e *Exporter) asPause(next http.HandlerFunc) http.HandlerFunc {
-	return e.asWrite(e.opts.EnableLifecycle || e.opts.EnableAdminAPI, needsLifecycle, limitBodies(&e.pauseBodies, next))
+	return e.asWrite(e.opts.EnableLifecycle || e.opts.EnableAdminAPI, needsAdminAPI+" or --web.enable-lifecycle", limitBodies(&e.pauseBodies, next))
 }
 
 // asAdmin guards a route that polls or changes a cluster, or keeps alerts from firing.

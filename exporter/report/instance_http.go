@@ -17,6 +17,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/evenkeel/evenkeel/internal/security"
 	"github.com/evenkeel/evenkeel/internal/timeouts"
 )
 
@@ -133,13 +134,17 @@ func keepMethod(next *http.Request, earlier []*http.Request) error {
 	return nil
 }
 
+// tlsInternalError is the alert of a server that cannot load its own certificate, which may be in the middle of a
+// rotation. crypto/tls only exposes the text of an alert that it has received.
+const tlsInternalError = tls.AlertError(80)
+
 func connectionError(err error) error {
 	// The URL of a request means nothing to the user.
 	if withURL, ok := errors.AsType[*url.Error](err); ok {
 		err = withURL.Err
 	}
 	switch {
-	case errors.As(err, new(*tls.CertificateVerificationError)):
+	case security.IsTLS(err) && !strings.HasSuffix(err.Error(), tlsInternalError.Error()):
 		return fmt.Errorf("%w: check tls_config in --http.config.file", err)
 	case errors.Is(err, http.ErrSchemeMismatch), errors.As(err, new(*fs.PathError)):
 		return err
