@@ -342,6 +342,39 @@ func TestPageShowsRuns(t *testing.T) {
 	expect(t, e, "/clusters/a/elections", "&lt;b&gt;reason", "topic-3: &lt;u&gt;why", "partial", "1 failed", "Broker 7")
 }
 
+func TestPageShowsISRShrinks(t *testing.T) {
+	e := newExporter(t, oneCluster, Options{})
+	s := clustertest.NewSnapshot(0, clustertest.Metadata(), clustertest.Alive(1), clustertest.Alive(2))
+	s.Finished = time.Now()
+	s.History.ISRShrinks = map[int32]int{2: 1234}
+	e.currentWatchers()[0].Publish(&watch.Published{Snapshot: s})
+	for _, page := range []string{"/", "/clusters/a/brokers", "/clusters/a/brokers/2"} {
+		expect(t, e, page, "ISR shrinks", ">1,234")
+	}
+	expect(t, e, "/clusters/a/brokers/1", "!1,234")
+	if _, page := fetch(t, e, "GET", "/clusters/a/brokers?sort=shrinks"); strings.Index(page, "/brokers/2") > strings.Index(page, "/brokers/1") {
+		t.Error("the broker with the most shrinks is not first")
+	}
+}
+
+func TestElectionsPageSummarizesZooKeeperErrors(t *testing.T) {
+	for servers, want := range map[string][]string{
+		`zookeeper: {servers: ["127.0.0.1:1", "127.0.0.1:2"]}`: {"cannot read the cluster from ZooKeeper", "!127.0.0.1"},
+		`kafka: {brokers: ["127.0.0.1:1"]}`:                    {"metadata could not be read", "!ZooKeeper"},
+	} {
+		e := newExporter(t, "{clusters: [{name: a, "+servers+", rebalance: {mode: auto}}]}", Options{})
+		stop := start(t, e)
+		snapshottest.Eventually(t, "elections are blocked", func() bool {
+			w := e.currentWatchers()[0]
+			_, err := w.PollNow(t.Context())
+			blocked := w.Rebalancer.Status().Decision.Blocked
+			return err == nil && blocked != nil && strings.Contains(blocked.Message, "could not be read")
+		})
+		expect(t, e, "/clusters/a/elections", want...)
+		stop()
+	}
+}
+
 func TestRunbookOfCluster(t *testing.T) {
 	e := newExporter(t, twoClusters, Options{})
 	s := snapshottest.Doubtful(cluster.Topic{Name: "odd"})

@@ -61,10 +61,23 @@ func (c *current) elections() *electionStatus {
 		return nil
 	}
 	status := c.watcher.Rebalancer.Status()
+	status.Decision.Blocked = c.summarize(status.Decision.Blocked)
 	e := &electionStatus{Rebalance: api.DescribeRebalance(c.watcher, status, c.Now), decision: status.Decision}
 	e.Text = e.text(c.Now)
 	e.addImbalance(c.Snapshot)
 	return e
+}
+
+// summarize replaces the message of a block that ZooKeeper causes, because it has an error for each server.
+func (c *current) summarize(b *rebalance.Block) *rebalance.Block {
+	s := c.Snapshot
+	if b == nil || b.Reason != rebalance.MetadataUnavailable {
+		return b
+	}
+	if s == nil || s.Ensemble == nil || s.HasKRaftController() || s.Registrations.OK() {
+		return b
+	}
+	return &rebalance.Block{Reason: b.Reason, Message: "evenkeel cannot read the cluster from ZooKeeper; the Overview and ZooKeeper pages show why"}
 }
 
 func (e *electionStatus) addImbalance(s *cluster.Snapshot) {
