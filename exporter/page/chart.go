@@ -30,14 +30,6 @@ type chart struct {
 	Last       *history.Sample // last known value
 }
 
-// newChart draws samples, oldest first, as steps. If low is true, the lowest value is the worst.
-// After maxGap without a sample, the value is unknown.
-func newChart(samples []history.Sample, now time.Time, low bool, maxGap time.Duration, format func(float64) string) *chart {
-	c, on := newFrame(samples, now, low, format)
-	c.drawSteps(samples, on, maxGap)
-	return c
-}
-
 // newLagChart draws the highest lag of each step, and ends at the current lag unless that is nil. It draws nothing
 // before since. A sloping line would show values that were never measured.
 func newLagChart(since time.Time, steps []history.Sample, current *int64, now time.Time, maxGap time.Duration) *chart {
@@ -66,8 +58,9 @@ func (s scale) x(t time.Time) float64 {
 
 func (s scale) y(v float64) float64 { return chartHeight - 2 - (chartHeight-4)*v/s.top }
 
-// newFrame returns a chart without its paths, and the scale on which the samples fit.
-func newFrame(samples []history.Sample, now time.Time, low bool, format func(float64) string) (*chart, scale) {
+// newChart draws samples, oldest first, as steps. If low is true, the lowest value is the worst.
+// After maxGap without a sample, the value is unknown.
+func newChart(samples []history.Sample, now time.Time, low bool, maxGap time.Duration, format func(float64) string) *chart {
 	c := &chart{}
 	span := minChartSpan
 	top := 0.0
@@ -91,13 +84,12 @@ func newFrame(samples []history.Sample, now time.Time, low bool, format func(flo
 	if top > 0 {
 		c.Top = format(top)
 	}
-	return c, scale{now: now, span: span, top: cmp.Or(top, 1)}
+	c.drawSteps(samples, scale{now: now, span: span, top: cmp.Or(top, 1)}, maxGap)
+	return c
 }
 
 // drawSteps sets the paths.
 func (c *chart) drawSteps(samples []history.Sample, on scale, maxGap time.Duration) {
-	x := on.x
-	y := on.y
 	var line, area strings.Builder
 	continues := false // the line, from the sample before
 	for i, s := range samples {
@@ -105,8 +97,8 @@ func (c *chart) drawSteps(samples []history.Sample, on scale, maxGap time.Durati
 			continue
 		}
 		if !continues {
-			fmt.Fprintf(&line, "M%.1f %.1f", x(s.At), y(s.Last))
-			fmt.Fprintf(&area, "M%.1f %d", x(s.At), chartHeight)
+			fmt.Fprintf(&line, "M%.1f %.1f", on.x(s.At), on.y(s.Last))
+			fmt.Fprintf(&area, "M%.1f %d", on.x(s.At), chartHeight)
 		}
 		end := on.now
 		continues = false
@@ -118,9 +110,9 @@ func (c *chart) drawSteps(samples []history.Sample, on scale, maxGap time.Durati
 			end = s.At.Add(maxGap)
 			continues = false
 		}
-		steps := fmt.Sprintf("V%.1fH%.1f", y(s.Last), x(end))
+		steps := fmt.Sprintf("V%.1fH%.1f", on.y(s.Last), on.x(end))
 		if s.Min != s.Max {
-			steps = fmt.Sprintf("V%.1fV%.1f", y(s.Min), y(s.Max)) + steps
+			steps = fmt.Sprintf("V%.1fV%.1f", on.y(s.Min), on.y(s.Max)) + steps
 		}
 		line.WriteString(steps)
 		area.WriteString(steps)

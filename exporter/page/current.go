@@ -60,9 +60,6 @@ var severityClasses = map[cluster.Severity]string{
 
 // problems returns the problems that need somebody.
 func (c *current) problems() []cluster.Problem {
-	if c.Snapshot == nil {
-		return nil
-	}
 	return slices.DeleteFunc(problems.Fold(c.ownProblems()), func(p cluster.Problem) bool { return p.Severity == cluster.SeverityInfo })
 }
 
@@ -87,9 +84,6 @@ func (c *current) Worst() *cluster.Problem {
 
 // alerting returns the problems that have an alert or are on their way to one, even if they need nobody yet.
 func (c *current) alerting() []cluster.Problem {
-	if c.Snapshot == nil {
-		return nil
-	}
 	return slices.DeleteFunc(problems.Fold(c.ownProblems()), func(p cluster.Problem) bool {
 		return p.ExpectedAlert == nil && len(p.ActiveAlerts()) == 0
 	})

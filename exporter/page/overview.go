@@ -39,9 +39,7 @@ type overviewContent struct {
 func overview(c *current, _ *http.Request) (any, error) {
 	events := c.events()
 	content := overviewContent{Events: events[:min(len(events), overviewEvents)]}
-	if c.Snapshot != nil {
-		content.addProblems(c)
-	}
+	content.addProblems(c)
 	rows := c.brokerRows()
 	content.Brokers = rows[:min(len(rows), overviewBrokers)]
 	content.AllBrokers = len(rows)
@@ -119,8 +117,7 @@ func (c *current) Tiles() []tile { return c.tiles(headTiles) }
 // Charts returns the other figures.
 func (c *current) Charts() []tile { return c.tiles(otherTiles) }
 
-func (c *current) tiles(figures []figure) []tile {
-	tiles := make([]tile, 0, len(figures))
+func (c *current) tiles(figures []figure) (tiles []tile) {
 	for _, f := range figures {
 		tiles = append(tiles, c.tile(f))
 	}

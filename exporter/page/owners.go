@@ -23,8 +23,11 @@ func ownersOf(w *watch.Watcher) (names []string) {
 	return slices.Compact(names)
 }
 
-// ownProblems returns the problems of the selected owner and those of the whole cluster. There must be a snapshot.
+// ownProblems returns the problems of the selected owner and those of the whole cluster.
 func (c *current) ownProblems() []cluster.Problem {
+	if c.Snapshot == nil {
+		return nil
+	}
 	return ownedBy(c.Owner, c.Snapshot.Problems, func(p cluster.Problem) string {
 		if problems.ConcernsAllOwners(p.Key) {
 			return c.Owner

@@ -68,7 +68,6 @@ type options struct {
 	elect            electFlags
 	command          commandFlags
 	maintenance      maintenanceFlags
-	accept           acceptFlags
 	configCheckFile  string
 	rulesCompat      string
 	rulesShort       bool
@@ -158,7 +157,7 @@ func Run(args []string) int {
 	case "maintenance":
 		return runMaintenance(ctx, cfg, &o.maintenance, log)
 	case "accept":
-		return runAccept(ctx, cfg, &o.accept, log)
+		return printResult(report.Accept(ctx, cfg, o.command.cluster, currentUser(), log))
 	case "pause", "resume", "exclude":
 		return runCommand(ctx, cfg, &o.command, requests.Action(command), log)
 	}
@@ -263,7 +262,6 @@ func (o *options) newApp() *kingpin.Application {
 
 	addMaintenance(app, &o.maintenance)
 	o.command.add(app)
-	o.accept.add(app)
 	o.remote.add(app)
 
 	configCheck := app.Command("config-check", "Check a configuration file.")

@@ -133,6 +133,7 @@ func (f *commandFlags) add(app *kingpin.Application) {
 	exclude.Arg("broker", "Broker ID.").Required().SetValue(brokerFlag{"broker", &f.broker})
 	durationVar(exclude.Flag("for", "Duration, such as 4h; 0s ends the exclusion.").Required(), &f.For)
 	exclude.Flag("reason", "Reason to show to other operators.").StringVar(&f.Reason)
+	add("accept", "Accept a cluster that was replaced on purpose, or to which the configured addresses now lead.")
 }
 
 func runCommand(ctx context.Context, cfg *config.Config, f *commandFlags, action requests.Action, log *slog.Logger) int {
