@@ -17,8 +17,8 @@ type signalMetric struct {
 	isLag      bool
 }
 
-// signalMetrics are the five signals. In KRaft mode, the quorum takes the place of ZooKeeper. Kafka 0.9 has no timestamps,
-// so its lag in seconds is not known at first.
+// signalMetrics are the five signals. In KRaft mode, the quorum takes the place of ZooKeeper. On Kafka 0.9, the
+// demo's group stores its offsets in ZooKeeper.
 var signalMetrics = []signalMetric{
 	{name: "zk_server_mode", isStateSet: true},
 	{name: "kafka_quorum_leader_id"},
@@ -27,6 +27,7 @@ var signalMetrics = []signalMetric{
 	{name: "kafka_isr_shrinks_total"},
 	{name: "kafka_broker_leader_imbalance_ratio"},
 	{name: "kafka_consumergroup_lag_sum", isLag: true},
+	{name: "kafka_consumergroupzookeeper_lag_zookeeper", isLag: true},
 	{name: "kafka_consumergroup_max_lag_seconds", isLag: true},
 }
 

@@ -54,7 +54,8 @@ func brokerSteps(c *testbed.Cluster, w *evenkeel) []step {
 		{
 			name: "Let evenkeel elect the preferred leaders (rebalance.mode: auto).",
 			page: "/elections",
-			look: "Once broker 0 has been stable (here 5 s, by default 10 minutes), it gets its partitions back.",
+			look: "Once broker 0 has been stable (here 5 s, by default 10 minutes), it gets its partitions back.\n" +
+				"   Reloading the changed configuration resets the counters.",
 			do:   func(context.Context) error { return w.enableElections() },
 			done: func(v status) bool { return v.leaders() == "0 1" && v.ratio(0) == 0 && v.isHealthy() },
 		},
