@@ -180,7 +180,8 @@ func (q lagQuestion) describe(s *cluster.Snapshot, isWatched bool) (lags []api.G
 		lag, err := api.DescribeGroupLag(s, q.group)
 		// A command that polls by itself asks for the group by name.
 		if isWatched && errors.Is(err, api.ErrGroupNotFound) && s.IsOlderThan("0.11") {
-			return nil, fmt.Errorf("%w; Kafka 0.10.1 and earlier do not list groups without members, so add it to groups.watch", err)
+			return nil, fmt.Errorf("%w; Kafka 0.10.1 and earlier do not list groups without members: "+
+				"add it to groups.watch, or set zookeeper.servers if its offsets are in ZooKeeper", err)
 		}
 		if err != nil {
 			return nil, err
