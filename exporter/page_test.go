@@ -351,10 +351,16 @@ func TestPageShowsISRShrinks(t *testing.T) {
 	for _, page := range []string{"/", "/clusters/a/brokers", "/clusters/a/brokers/2"} {
 		expect(t, e, page, "ISR shrinks", ">1,234")
 	}
-	expect(t, e, "/clusters/a/brokers/1", "!1,234")
+	expect(t, e, "/clusters/a/brokers/1", "ISR shrinks</dt><dd>0 ")
 	if _, page := fetch(t, e, "GET", "/clusters/a/brokers?sort=shrinks"); strings.Index(page, "/brokers/2") > strings.Index(page, "/brokers/1") {
 		t.Error("the broker with the most shrinks is not first")
 	}
+	withoutISRs := *s
+	withoutISRs.Summary = new(*s.Summary)
+	withoutISRs.Summary.StatesKnown = false
+	e.currentWatchers()[0].Publish(&watch.Published{Snapshot: &withoutISRs})
+	expect(t, e, "/clusters/a/brokers/1", "ISR shrinks</dt><dd>unknown")
+	expect(t, e, "/clusters/a/brokers/2", ">1,234")
 }
 
 func TestElectionsPageSummarizesZooKeeperErrors(t *testing.T) {

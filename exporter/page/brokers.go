@@ -20,7 +20,7 @@ type brokerRow struct {
 	Replicas     *int     // nil if unknown
 	DiskUsed     *float64 // share of the fullest disk; nil if unknown
 	Rate         *float64 // messages per second; nil if unknown
-	ISRShrinks   int
+	ISRShrinks   *int     // nil if unknown
 	Controller   bool
 	State, Class string
 	Restart      restartAnswer
@@ -46,7 +46,7 @@ func (c *current) brokerRows() []brokerRow {
 
 func (c *current) brokerRow(b *cluster.Broker) brokerRow {
 	s := c.Snapshot
-	row := brokerRow{Broker: api.DescribeBroker(s, b), Restart: c.tablesOf(s).restarts[b.ID], ISRShrinks: s.History.ISRShrinks[b.ID]}
+	row := brokerRow{Broker: api.DescribeBroker(s, b), Restart: c.tablesOf(s).restarts[b.ID]}
 	controller, _ := s.Controller.Get()
 	row.Controller = controller.Exists && controller.Named && controller.ID == b.ID
 	if s.Summary != nil && s.Summary.AssignmentKnown {
@@ -55,6 +55,8 @@ func (c *current) brokerRow(b *cluster.Broker) brokerRow {
 	if rate, known := c.tablesOf(s).rates[b.ID]; known {
 		row.Rate = &rate
 	}
+	shrinks := s.History.ISRShrinks[b.ID]
+	row.ISRShrinks = api.Optional(shrinks, shrinks > 0 || row.OutOfSync != nil)
 	row.DiskUsed = diskUsed(b.LogDirs)
 	row.State, row.Class = c.stateOf(&row, b)
 	return row
@@ -178,7 +180,7 @@ func brokers(c *current, r *http.Request) (any, error) {
 		column[brokerRow]{"rate", func(a, b *brokerRow) int { return largestFirst(a.Rate, b.Rate) }},
 		column[brokerRow]{"replicas", func(a, b *brokerRow) int { return largestFirst(a.Replicas, b.Replicas) }},
 		column[brokerRow]{"outofsync", func(a, b *brokerRow) int { return largestFirst(a.OutOfSync, b.OutOfSync) }},
-		column[brokerRow]{"shrinks", func(a, b *brokerRow) int { return cmp.Compare(b.ISRShrinks, a.ISRShrinks) }},
+		column[brokerRow]{"shrinks", func(a, b *brokerRow) int { return largestFirst(a.ISRShrinks, b.ISRShrinks) }},
 		column[brokerRow]{"disk", func(a, b *brokerRow) int { return largestFirst(a.DiskUsed, b.DiskUsed) }},
 		column[brokerRow]{"response", func(a, b *brokerRow) int { return largestFirst(a.ResponseSeconds, b.ResponseSeconds) }},
 	)
