@@ -86,7 +86,9 @@ func maintenanceSteps(c *testbed.Cluster, w *evenkeel) []step {
 				}
 				return w.command(ctx, "maintenance", "1", "--done", "--wait=2m")
 			},
-			done: func(v status) bool { return v.leaders() == "0 1" && len(v.Maintenance) == 0 && v.isHealthy() },
+			done: func(v status) bool {
+				return v.leaders() == "0 1" && v.ratio(1) == 0 && len(v.Maintenance) == 0 && v.isHealthy()
+			},
 		},
 	}
 }
