@@ -52,9 +52,8 @@ func (c *current) brokerRow(b *cluster.Broker) brokerRow {
 	if s.Summary != nil && s.Summary.AssignmentKnown {
 		row.Replicas = new(s.Summary.Load(b.ID).Replicas)
 	}
-	if rate, known := c.tablesOf(s).rates[b.ID]; known {
-		row.Rate = &rate
-	}
+	rate, known := c.tablesOf(s).rates[b.ID]
+	row.Rate = api.Optional(rate, known)
 	shrinks := s.History.ISRShrinks[b.ID]
 	row.ISRShrinks = api.Optional(shrinks, shrinks > 0 || row.OutOfSync != nil)
 	row.DiskUsed = diskUsed(b.LogDirs)
@@ -64,7 +63,7 @@ func (c *current) brokerRow(b *cluster.Broker) brokerRow {
 
 // stateOf returns the state of a broker and its class.
 func (c *current) stateOf(row *brokerRow, b *cluster.Broker) (state, class string) {
-	problem := c.problem(cluster.BrokerKey(b.ID))
+	problem := c.Snapshot.Problem(cluster.BrokerKey(b.ID))
 	since := ""
 	if problem != nil {
 		since = " for " + api.FormatAge(problem.Since, c.Now)
@@ -246,7 +245,7 @@ func (c *current) fillingDirs(b *cluster.Broker) map[string]string {
 	for _, disk := range cluster.Disks(b.LogDirs) {
 		key := cluster.KindDisk.OfBroker(b.ID)
 		key.Item = disk.Path
-		if p := c.problem(key); p != nil {
+		if p := c.Snapshot.Problem(key); p != nil {
 			for _, path := range disk.Paths {
 				classes[path] = cmp.Or(classOf(p), classUnknown)
 			}

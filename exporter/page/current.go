@@ -142,14 +142,6 @@ func (c *current) QuorumTitle() string {
 	return "ZooKeeper"
 }
 
-// problem returns the problem with a key, or nil.
-func (c *current) problem(key cluster.ProblemKey) *cluster.Problem {
-	if c.Snapshot == nil {
-		return nil
-	}
-	return c.Snapshot.Problem(key)
-}
-
 // classOf returns the class for a problem that may be nil.
 func classOf(p *cluster.Problem) string {
 	if p == nil {

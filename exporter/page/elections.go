@@ -61,23 +61,28 @@ func (c *current) elections() *electionStatus {
 		return nil
 	}
 	status := c.watcher.Rebalancer.Status()
-	status.Decision.Blocked = c.summarize(status.Decision.Blocked)
+	status.Decision.Blocked = summarizeBlock(status, c.Snapshot)
 	e := &electionStatus{Rebalance: api.DescribeRebalance(c.watcher, status, c.Now), decision: status.Decision}
 	e.Text = e.text(c.Now)
 	e.addImbalance(c.Snapshot)
 	return e
 }
 
-// summarize replaces the message of a block that ZooKeeper causes, because it has an error for each server.
-func (c *current) summarize(b *rebalance.Block) *rebalance.Block {
-	s := c.Snapshot
-	if b == nil || b.Reason != rebalance.MetadataUnavailable {
+// summarizeBlock replaces the message of a block that ZooKeeper causes, because it can have an error for each server.
+func summarizeBlock(status rebalance.Status, s *cluster.Snapshot) *rebalance.Block {
+	b := status.Decision.Blocked
+	if b == nil || s == nil || s.Ensemble == nil {
 		return b
 	}
-	if s == nil || s.Ensemble == nil || s.HasKRaftController() || s.Registrations.OK() {
-		return b
+	summary := *b
+	isHeldByOther := status.Holder != "" && !status.Leader
+	switch {
+	case b.Reason == rebalance.MetadataUnavailable && !s.Registrations.OK() && !s.HasKRaftController():
+		summary.Message = "evenkeel cannot read the cluster from ZooKeeper; the Overview and ZooKeeper pages show why"
+	case b.Reason == rebalance.NotLeader && !isHeldByOther:
+		summary.Message = "evenkeel cannot read its election lock or shared state; its log has the error"
 	}
-	return &rebalance.Block{Reason: b.Reason, Message: "evenkeel cannot read the cluster from ZooKeeper; the Overview and ZooKeeper pages show why"}
+	return &summary
 }
 
 func (e *electionStatus) addImbalance(s *cluster.Snapshot) {

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/exporter/api"
+	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/rebalance"
 )
 
@@ -39,6 +40,27 @@ func TestElectionStatus(t *testing.T) {
 		e := &electionStatus{Rebalance: tt.status, decision: tt.decision}
 		if got := e.text(now); got != tt.text {
 			t.Errorf("%+v: %q, want %q", tt.status, got, tt.text)
+		}
+	}
+}
+
+func TestLockErrorsAreSummarized(t *testing.T) {
+	withZooKeeper := &cluster.Snapshot{Ensemble: &cluster.Ensemble{}}
+	for name, c := range map[string]struct {
+		status   rebalance.Status
+		snapshot *cluster.Snapshot
+		isKept   bool
+	}{
+		"unknown holder":   {rebalance.Status{}, withZooKeeper, false},
+		"unreadable state": {rebalance.Status{Holder: "me", Leader: true}, withZooKeeper, false},
+		"another holder":   {rebalance.Status{Holder: "other"}, withZooKeeper, true},
+		"no ZooKeeper":     {rebalance.Status{}, &cluster.Snapshot{}, true},
+	} {
+		block := rebalance.Block{Reason: rebalance.NotLeader, Partitions: 3, Message: "original"}
+		c.status.Decision.Blocked = new(block)
+		got := summarizeBlock(c.status, c.snapshot)
+		if (*got == block) != c.isKept || got.Partitions != 3 || *c.status.Decision.Blocked != block {
+			t.Errorf("%s: got %+v", name, got)
 		}
 	}
 }
