@@ -11,7 +11,7 @@ export GOGC=400
 export TEST_REQUIRE_PROGRAMS=1
 status=0
 # These tests play hours or weeks on a fake clock. Only make simulations runs them.
-simulations='^Test(AlertScenes|Cases|MishapsAlert|Predictions|RandomOutagesAreNoSchedule|Recurrence|RollsAreQuiet|SecondFailure|SecondFailureWithReleasedRules|Seeds|ShortLivedGroups|StandingFaultIsNoNews|Weeks)$'
+simulations=$(cat scripts/simulations.txt)
 
 # run leaves go vet to make lint.
 run() {
