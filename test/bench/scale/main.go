@@ -4,6 +4,10 @@
 // the one before, or of the sizes in the arguments:
 //
 //	go run ./test/bench/scale [FLAGS] PARTITIONS/GROUPS ...
+//
+// With -brokers, it compares the CPU time for clusters that differ only in their number of brokers:
+//
+//	go run ./test/bench/scale -brokers 3,150 20000/1000
 package main
 
 import (
@@ -41,8 +45,10 @@ const (
 var (
 	hasDeadGroups = flag.Bool("dead", true, "whether one group per topic is dead, up to half of all groups")
 	// The log history is at its largest after 65 polls.
-	warmUpPolls = flag.Int("polls", 70, "the number of polls before the measurement")
-	binaryPath  = flag.String("binary", "", "the evenkeel to measure, instead of the one in the working directory")
+	warmUpPolls  = flag.Int("polls", 70, "the number of polls before the measurement")
+	binaryPath   = flag.String("binary", "", "the evenkeel to measure, instead of the one in the working directory")
+	brokerCounts = flag.String("brokers", "", "numbers of brokers to compare, such as 3,150; each is a multiple of 3")
+	baselinePath = flag.String("baseline", "", "with -brokers, another evenkeel to measure beside it")
 )
 
 // pollInterval is as short as the size of the cluster allows, so that the history fills quickly.
@@ -79,13 +85,16 @@ func run(ctx context.Context, sizes []string) error {
 			return fmt.Errorf("build evenkeel: %w\n%s", err, out)
 		}
 	}
+	if *brokerCounts != "" {
+		return compareBrokers(ctx, binary, dir, sizes)
+	}
 	fmt.Printf("Times are CPU times. The last column is the peak memory after %d clients have read the API and the pages.\n\n", clients)
 	fmt.Println("| partitions | groups | series | CPU per poll | heap | peak memory | scrape | page | API | state file | peak with clients |")
 	fmt.Println("|---|---|---|---|---|---|---|---|---|---|---|")
 	for _, size := range sizes {
-		var partitions, groups int
-		if _, err := fmt.Sscanf(size, "%d/%d", &partitions, &groups); err != nil {
-			return fmt.Errorf("%q is not PARTITIONS/GROUPS: %w", size, err)
+		partitions, groups, err := parseSize(size)
+		if err != nil {
+			return err
 		}
 		row, err := measure(ctx, binary, dir, partitions, groups)
 		if err != nil {
@@ -96,9 +105,16 @@ func run(ctx context.Context, sizes []string) error {
 	return nil
 }
 
+func parseSize(size string) (partitions, groups int, err error) {
+	if _, err := fmt.Sscanf(size, "%d/%d", &partitions, &groups); err != nil {
+		return 0, 0, fmt.Errorf("%q is not PARTITIONS/GROUPS: %w", size, err)
+	}
+	return partitions, groups, nil
+}
+
 // measure runs evenkeel with a simulated cluster and returns its row of the table.
 func measure(ctx context.Context, binary, parent string, partitions, groups int) (string, error) {
-	s, err := simulate(partitions, groups)
+	s, err := simulate(partitions, groups, zones, pollInterval(partitions))
 	if err != nil {
 		return "", err
 	}
@@ -107,7 +123,7 @@ func measure(ctx context.Context, binary, parent string, partitions, groups int)
 	if err != nil {
 		return "", err
 	}
-	e, err := start(ctx, binary, dir, s)
+	e, err := start(ctx, binary, dir, s, "--log.level=warn")
 	if err != nil {
 		return "", err
 	}
@@ -155,7 +171,7 @@ type evenkeel struct {
 	address string
 }
 
-func start(ctx context.Context, binary, dir string, s *simulation) (*evenkeel, error) {
+func start(ctx context.Context, binary, dir string, s *simulation, flags ...string) (*evenkeel, error) {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		return nil, err
@@ -167,8 +183,8 @@ func start(ctx context.Context, binary, dir string, s *simulation) (*evenkeel, e
 		"--web.listen-address="+e.address,
 		"--poll.interval="+s.interval.String(),
 		"--poll.timeout="+s.interval.String(),
-		"--log.level=warn",
 	)
+	e.cmd.Args = append(e.cmd.Args, flags...)
 	e.cmd.Env = append(os.Environ(), "STATE_DIRECTORY="+dir)
 	e.cmd.Stderr = os.Stderr
 	e.cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
