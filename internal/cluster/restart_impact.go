@@ -3,6 +3,7 @@ package cluster
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -307,7 +308,7 @@ func (s *Snapshot) RollingRestartImpact(nodes ...int32) *RestartImpact {
 			continue
 		}
 		up, known := b.Up()
-		awaited := awaitedReplicas(s, b.ID)
+		awaited := awaitedReplicas(s, b.ID, math.MaxInt)
 		switch {
 		case known && !up:
 			impact.OthersNotReady = b.Name() + " is not running"
