@@ -140,7 +140,7 @@ func newCheckAnswer(s *cluster.Snapshot, runs []rebalance.Run) *checkAnswer {
 		RiskAdvice:  map[string]advice.Advice{},
 	}
 	folded := *s
-	folded.Problems = problems.Fold(s.Problems)
+	folded.Problems = foldBrokers(s, problems.Fold(s.Problems))
 	for _, p := range api.DescribeSnapshot(&folded, false).Troubles {
 		a.Problems = append(a.Problems, shownProblem{p, p.Advice})
 	}

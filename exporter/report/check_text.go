@@ -3,6 +3,7 @@ package report
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -10,6 +11,55 @@ import (
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
+
+// foldBrokers lists only the first of many brokers that are flapping or slow in the same way, as in a zone with a bad
+// network. That problem names the other brokers.
+func foldBrokers(s *cluster.Snapshot, all []cluster.Problem) (folded []cluster.Problem) {
+	type likeness struct {
+		kind                  cluster.ProblemKind
+		severity              cluster.Severity
+		isObserved, isPending bool
+	}
+	likenessOf := func(p cluster.Problem) likeness {
+		return likeness{p.Key.Kind, p.Severity, p.Observed, p.ExpectedAlert != nil}
+	}
+	alike := map[likeness][]cluster.Problem{}
+	for _, p := range all {
+		if p.Key.Kind == cluster.KindISR || p.Key.Kind == cluster.KindSlowBroker {
+			alike[likenessOf(p)] = append(alike[likenessOf(p)], p)
+		}
+	}
+	for _, p := range all {
+		switch group := alike[likenessOf(p)]; {
+		case len(group) <= cluster.MaxNames:
+			folded = append(folded, p)
+		case group[0].Key == p.Key:
+			p.Effects = slices.Concat([]cluster.Effect{describeOthers(s, group)}, p.Effects)
+			folded = append(folded, p)
+		}
+	}
+	return folded
+}
+
+// describeOthers names the brokers of all problems but the first, and the rack if all are in the same one.
+func describeOthers(s *cluster.Snapshot, group []cluster.Problem) cluster.Effect {
+	var others, racks []string
+	for _, b := range s.Brokers {
+		i := slices.IndexFunc(group, func(p cluster.Problem) bool { return p.Key == p.Key.Kind.OfBroker(b.ID) })
+		if i >= 0 {
+			racks = append(racks, b.Rack)
+		}
+		if i > 0 {
+			others = append(others, fmt.Sprint(b.ID))
+		}
+	}
+	racks = slices.Compact(racks)
+	place := ""
+	if len(racks) == 1 && racks[0] != "" {
+		place = " in rack " + cluster.Printable(racks[0])
+	}
+	return cluster.Effect{Text: fmt.Sprintf("%d other brokers%s have the same problem", len(group)-1, place), Names: others}
+}
 
 // text returns the report without its risks. The first line has the verdict and the most important problem,
 // or the size of a healthy cluster.

@@ -51,5 +51,8 @@ func DescribeLinks(links []Link) string {
 			followers = nil
 		}
 	}
+	if all.Count > MaxNames {
+		return fmt.Sprintf("on %s links, such as from broker %d to broker %d", Count(len(links)), links[0].Leader, links[0].Follower)
+	}
 	return all.String()
 }
