@@ -4,6 +4,7 @@ package history
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 	"sync"
@@ -19,6 +20,8 @@ const (
 	maxFailedPolls = 50
 	maxDowntimes   = 50
 	maxTextBytes   = 1000
+	// busyHour is the number of events above which an hour is summarized before older events are dropped.
+	busyHour = 30
 	// Retention applies to events, failed polls and downtimes.
 	Retention = 24 * time.Hour
 )
@@ -43,6 +46,11 @@ type Event struct {
 	Text string `json:"text"`
 	// Bad is true if a problem started.
 	Bad bool `json:"problem,omitempty"`
+
+	// isCommand is true for the events of AddOnce. They are never summarized, because they would be added again.
+	isCommand bool
+	// summarized is the number of events that this one replaces.
+	summarized int
 }
 
 // FailedPoll is a poll that could not read everything, or the last of consecutive polls with the same errors.
@@ -61,7 +69,8 @@ type FailedPoll struct {
 func (h *History) Add(at time.Time, text string, problem bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.events = trim(append(h.events, Event{at, shorten(text), problem}), maxEvents)
+	h.events = append(h.events, Event{At: at, Text: shorten(text), Bad: problem})
+	h.limitEvents()
 }
 
 // AddOnce adds an event that may be reported late and repeatedly, such as a command to another instance.
@@ -69,14 +78,66 @@ func AddOnce(h *History, at time.Time, text string) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	text = shorten(text)
-	if slices.ContainsFunc(h.events, func(e Event) bool { return e.At.Equal(at) && e.Text == text }) {
+	if i := slices.IndexFunc(h.events, func(e Event) bool { return e.At.Equal(at) && e.Text == text }); i >= 0 {
+		// The state file does not record this.
+		h.events[i].isCommand = true
 		return
 	}
 	i := len(h.events)
 	for i > 0 && h.events[i-1].At.After(at) {
 		i--
 	}
-	h.events = trim(slices.Insert(h.events, i, Event{At: at, Text: text}), maxEvents)
+	h.events = slices.Insert(h.events, i, Event{At: at, Text: text, isCommand: true})
+	h.limitEvents()
+}
+
+// limitEvents makes room at the cost of the busiest hour, or else of the oldest events.
+func (h *History) limitEvents() {
+	for len(h.events) > maxEvents {
+		hour := h.busiestHour()
+		if len(hour) <= busyHour {
+			break
+		}
+		h.summarizeOne(hour)
+	}
+	h.events = trim(h.events, maxEvents)
+}
+
+// busiestHour returns the indexes of the events that may be summarized, for the hour that has most of them.
+func (h *History) busiestHour() (busiest []int) {
+	byHour := map[time.Time][]int{}
+	for i, e := range h.events {
+		if e.isCommand || e.summarized > 0 {
+			continue
+		}
+		byHour[e.hour()] = append(byHour[e.hour()], i)
+		if len(byHour[e.hour()]) > len(busiest) {
+			busiest = byHour[e.hour()]
+		}
+	}
+	return busiest
+}
+
+func (e Event) hour() time.Time { return e.At.UTC().Truncate(time.Hour) }
+
+// summarizeOne removes one event of an hour and counts it in the hour's summary. The first and last events stay,
+// because they show the cause and the outcome. Of the others, the starts of problems stay longest.
+func (h *History) summarizeOne(hour []int) {
+	middle := hour[busyHour/3 : len(hour)-busyHour/3]
+	routine := slices.IndexFunc(middle, func(i int) bool { return !h.events[i].Bad })
+	i := middle[max(routine, 0)]
+	removed := h.events[i]
+	h.events = slices.Delete(h.events, i, i+1)
+
+	i = slices.IndexFunc(h.events, func(e Event) bool { return e.summarized > 0 && e.hour().Equal(removed.hour()) })
+	if i < 0 {
+		i = hour[0]
+		h.events = slices.Insert(h.events, i, Event{At: h.events[i].At})
+	}
+	summary := &h.events[i]
+	summary.summarized++
+	summary.Bad = summary.Bad || removed.Bad
+	summary.Text = fmt.Sprintf("%s more events in the hour from %s are not listed", cluster.Count(summary.summarized), cluster.InUTC(removed.hour()))
 }
 
 // Observe adds the snapshot of a new poll.

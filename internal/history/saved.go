@@ -74,6 +74,7 @@ func (h *History) FirstPoll() time.Time {
 }
 
 // CompleteSince returns the time from which no event or incomplete poll has been dropped for lack of space.
+// The summary of a busy hour stands for its events.
 func (h *History) CompleteSince() (events, failedPolls time.Time) {
 	h.mu.Lock()
 	defer h.mu.Unlock()

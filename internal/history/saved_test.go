@@ -31,7 +31,7 @@ func TestSavedIsBounded(t *testing.T) {
 	later := h.Save()
 	clustertest.Equal(t, "entries a day later", len(later.Events)+len(later.FailedPolls)+len(later.Downtimes), 0)
 	clustertest.Equal(t, "first poll", later.FirstPoll, t0.Add(time.Second))
-	clustertest.Equal(t, "text in the earlier copy", saved.Events[0].Text, strings.Repeat("€", maxTextBytes/3)+"…")
+	clustertest.Equal(t, "text in the earlier copy", saved.Events[maxEvents-1].Text, strings.Repeat("€", maxTextBytes/3)+"…")
 }
 
 func TestRestoreInventsNoDowntime(t *testing.T) {
