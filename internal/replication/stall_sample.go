@@ -1,18 +1,19 @@
 package replication
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
-// Asking for all partitions would double the requests for end offsets, so a poll asks for the busiest of each link. A
-// leader with few followers gets more of them, because a follower can have several fetcher threads.
-const (
-	samplePerLeader  = 32
-	minSamplePerLink = 3
-)
+// samplePerLeader bounds the sample, because asking for all partitions would double the requests for end offsets. The
+// links of a leader share it. Several partitions per link help because a follower can have several fetcher threads.
+const samplePerLeader = 32
+
+// fewMessages keeps a partition with rare writes from looking as if it had slowed down.
+const fewMessages = 10
 
 // ratePeriod turns the write rate of the previous poll into messages.
 const ratePeriod = 15 * time.Second
@@ -21,57 +22,100 @@ const ratePeriod = 15 * time.Second
 type candidate struct {
 	topic     *cluster.Topic
 	partition *cluster.Partition
-	// messages covers the last two intervals, because a stalled partition looks idle in the last one.
-	messages float64
-	// lastWrite is that of the whole topic. It is zero if unknown.
-	lastWrite time.Time
+	// recent and earlier are the messages of the last two intervals.
+	recent, earlier float64
+	// lastWrite is that of the whole topic in Unix milliseconds. It is zero if unknown.
+	lastWrite int64
 }
 
+// messages covers both intervals, because a stalled partition looks idle in the last one.
+func (c *candidate) messages() float64 { return c.recent + c.earlier }
+
+// pace is below 1 if the high watermark has slowed down, as it does when a stall begins.
+func (c *candidate) pace() float64 { return (c.recent + fewMessages) / (c.earlier + fewMessages) }
+
 // isBusier falls back on the last write for producers that pause, and on the length of the log in the first poll.
-func (c candidate) isBusier(other candidate) bool {
-	if c.messages != other.messages {
-		return c.messages > other.messages
+func (c *candidate) isBusier(other *candidate) bool {
+	if c.messages() != other.messages() {
+		return c.messages() > other.messages()
 	}
-	if !c.lastWrite.Equal(other.lastWrite) {
-		return c.lastWrite.After(other.lastWrite)
+	if c.lastWrite != other.lastWrite {
+		return c.lastWrite > other.lastWrite
 	}
 	return other.partition.End.Before(c.partition.End)
 }
 
-// ranking contains the busiest candidates, in descending order.
-type ranking []candidate
+// rankedLink has the busiest partitions that a follower copies from one leader, in descending order.
+type rankedLink struct {
+	follower int32
+	busiest  []*candidate
+}
 
-func (r *ranking) add(c candidate) {
-	i := len(*r)
-	for i > 0 && c.isBusier((*r)[i-1]) {
+// rankedLinks are the links of one leader, sorted by follower.
+type rankedLinks []rankedLink
+
+// share returns how many partitions of each link are sampled. It falls as links are added.
+func (links rankedLinks) share() int { return max(samplePerLeader/len(links), 1) }
+
+func (links rankedLinks) with(follower int32, c *candidate) rankedLinks {
+	at, found := slices.BinarySearchFunc(links, follower, func(l rankedLink, id int32) int { return cmp.Compare(l.follower, id) })
+	if !found {
+		links = slices.Insert(links, at, rankedLink{follower: follower})
+	}
+	busiest := links[at].busiest
+	i := len(busiest)
+	for i > 0 && c.isBusier(busiest[i-1]) {
 		i--
 	}
-	if i < samplePerLeader {
-		*r = slices.Insert((*r)[:min(len(*r), samplePerLeader-1)], i, c)
+	if n := links.share(); i < n {
+		links[at].busiest = slices.Insert(busiest[:min(len(busiest), n-1)], i, c)
 	}
+	return links
 }
 
-// sample returns the leaders' replicas of the busiest partitions. It may contain duplicates.
-func sample(metadata *cluster.TopicMetadata, previous *cluster.Snapshot) (leaders []cluster.Replica) {
-	rankings := rankLinks(metadata, previous)
-	followers := map[int32]int{}
-	for link := range rankings {
-		followers[link.Leader]++
-	}
-	for link, r := range rankings {
-		n := max(samplePerLeader/followers[link.Leader], minSamplePerLink)
-		for _, c := range (*r)[:min(n, len(*r))] {
-			leaders = append(leaders, cluster.ReplicaOf(c.topic, c.partition, link.Leader))
+// sample returns the leaders' replicas of at most samplePerLeader partitions each. It may contain duplicates.
+func sample(metadata *cluster.TopicMetadata, previous *cluster.Snapshot, poll int) (replicas []cluster.Replica) {
+	for leader, candidates := range candidatesByLeader(metadata, previous) {
+		links := rankLinks(candidates)
+		if len(links) > samplePerLeader {
+			// Leaders take different turns, so that a stalled follower need not wait for its turn.
+			links = chooseLinks(links, poll+int(leader))
+		}
+		for _, l := range links {
+			for _, c := range l.busiest[:min(links.share(), len(l.busiest))] {
+				replicas = append(replicas, cluster.ReplicaOf(c.topic, c.partition, leader))
+			}
 		}
 	}
-	return leaders
+	return replicas
 }
 
-func rankLinks(metadata *cluster.TopicMetadata, previous *cluster.Snapshot) map[cluster.Link]*ranking {
-	rankings := map[cluster.Link]*ranking{}
+// chooseLinks returns samplePerLeader of a leader's links. Half of them take turns, which finds stalls on links with
+// rare writes. The others are those that have slowed down most.
+func chooseLinks(links rankedLinks, turn int) rankedLinks {
+	const inTurn = samplePerLeader / 2
+	first := (turn % len(links)) * inTurn % len(links)
+	links = slices.Concat(links[first:], links[:first])
+	slices.SortStableFunc(links[inTurn:], func(a, b rankedLink) int { return cmp.Compare(a.busiest[0].pace(), b.busiest[0].pace()) })
+	return links[:samplePerLeader]
+}
+
+func rankLinks(candidates []*candidate) (links rankedLinks) {
+	for _, c := range candidates {
+		for _, id := range c.partition.ISR {
+			if id != c.partition.Leader {
+				links = links.with(id, c)
+			}
+		}
+	}
+	return links
+}
+
+func candidatesByLeader(metadata *cluster.TopicMetadata, previous *cluster.Snapshot) map[int32][]*candidate {
+	byLeader := map[int32][]*candidate{}
 	before, _ := previous.Metadata.Get()
 	var topic, oldTopic *cluster.Topic
-	var lastWrite time.Time
+	var lastWrite int64
 	for t, p := range metadata.Partitions() {
 		if !isReadable(p) {
 			continue
@@ -81,31 +125,21 @@ func rankLinks(metadata *cluster.TopicMetadata, previous *cluster.Snapshot) map[
 			oldTopic = before.Topic(t.Name)
 			lastWrite = lastWriteOf(previous, t)
 		}
-		c := candidate{topic: t, partition: p, lastWrite: lastWrite}
+		c := &candidate{topic: t, partition: p, lastWrite: lastWrite}
 		if old := oldTopic.Partition(p.ID); old != nil {
 			written, _ := cluster.Lag(p.End, old.End)
-			c.messages = float64(written) + old.WriteRate*ratePeriod.Seconds()
+			c.recent = float64(written)
+			c.earlier = old.WriteRate * ratePeriod.Seconds()
 		}
-		for _, id := range p.ISR {
-			if id == p.Leader {
-				continue
-			}
-			link := cluster.Link{Leader: p.Leader, Follower: id}
-			r := rankings[link]
-			if r == nil {
-				r = &ranking{}
-				rankings[link] = r
-			}
-			r.add(c)
-		}
+		byLeader[p.Leader] = append(byLeader[p.Leader], c)
 	}
-	return rankings
+	return byLeader
 }
 
-func lastWriteOf(s *cluster.Snapshot, t *cluster.Topic) time.Time {
+func lastWriteOf(s *cluster.Snapshot, t *cluster.Topic) int64 {
 	traffic := s.Traffic.Topics[t.Name]
 	if at, known := traffic.LastMessage(); known {
-		return at
+		return at.UnixMilli()
 	}
-	return time.Time{}
+	return 0
 }

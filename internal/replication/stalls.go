@@ -23,6 +23,7 @@ func MinStall(s *cluster.Snapshot) time.Duration {
 // report their own log ends. Those that have not reached the offset are stalled.
 type StallDetector struct {
 	targets map[cluster.PartitionName]target
+	polls   int
 }
 
 // target is a log end that the high watermark has to reach.
@@ -50,7 +51,7 @@ func (g target) isDue(cutoff time.Time) bool { return !g.seen.After(cutoff) }
 // Wanted returns the replicas whose log ends Observe needs. The cutoff is MinStall before the high watermarks
 // in the metadata were requested. The metadata may be nil. The previous snapshot shows which partitions are busy.
 func (d *StallDetector) Wanted(metadata *cluster.TopicMetadata, previous *cluster.Snapshot, cutoff time.Time) []cluster.Replica {
-	wanted := sample(metadata, previous)
+	wanted := sample(metadata, previous, d.polls)
 	for name, g := range d.targets {
 		t := metadata.Topic(name.Topic)
 		if p := t.Partition(name.Partition); isReadable(p) && g.isAhead(t, p) && g.isDue(cutoff) {
@@ -87,6 +88,7 @@ func (d *StallDetector) Observe(metadata *cluster.TopicMetadata, ends map[cluste
 		}
 	}
 	d.targets = targets
+	d.polls++
 	return stalled
 }
 

@@ -141,9 +141,96 @@ func TestSample(t *testing.T) {
 		"in the last one":  clustertest.NewSnapshot(0, metadata(5, 1)),
 		"some time ago":    paused,
 	} {
-		got := sample(metadata(5, 0), previous)
-		if len(got) != followers*minSamplePerLink || !slices.Contains(got, cluster.Replica{Topic: "orders"}) {
+		got := sample(metadata(5, 0), previous, 0)
+		if len(got) != followers || !slices.Contains(got, cluster.Replica{Topic: "orders"}) {
 			t.Errorf("written %s: got %v", name, got)
+		}
+	}
+}
+
+// mesh is a cluster in which each broker leads some partitions for each other broker.
+type mesh struct {
+	brokers, perLink int32
+	// written is the number of messages per poll in each partition.
+	written int64
+}
+
+// metadata returns a poll. Stalls begin halfway between polls 1 and 2.
+func (m mesh) metadata(poll int64, isStalled func(cluster.Link) bool) *cluster.TopicMetadata {
+	watermark := func(link cluster.Link, poll int64) int64 {
+		if isStalled(link) {
+			return min(poll*m.written, m.written*3/2)
+		}
+		return poll * m.written
+	}
+	topic := clustertest.Topic("orders")
+	for id := range m.brokers * (m.brokers - 1) * m.perLink {
+		leader := id % m.brokers
+		link := cluster.Link{Leader: leader, Follower: (leader + 1 + id/m.brokers%(m.brokers-1)) % m.brokers}
+		replicas := []int32{leader, link.Follower}
+		p := clustertest.Part(id, replicas, leader, replicas)
+		p.End = cluster.OffsetAt(1000 + watermark(link, poll))
+		p.WriteRate = float64(watermark(link, poll)-watermark(link, poll-1)) / ratePeriod.Seconds()
+		topic.Partitions = append(topic.Partitions, p)
+	}
+	return clustertest.Metadata(topic)
+}
+
+// pollsUntilFound returns how many polls after their start it takes to report some stalled links.
+func (m mesh) pollsUntilFound(t *testing.T, links int, isStalled func(cluster.Link) bool) int64 {
+	t.Helper()
+	d := &StallDetector{}
+	for poll := int64(1); poll < 20; poll++ {
+		metadata := m.metadata(poll, isStalled)
+		previous := &cluster.Snapshot{Metadata: cluster.NewResult(m.metadata(poll-1, isStalled))}
+		now := clustertest.T0.Add(time.Duration(poll) * ratePeriod)
+		cutoff := now.Add(-MinStall(previous))
+		ends := map[cluster.Replica]cluster.Offset{}
+		for _, r := range d.Wanted(metadata, previous, cutoff) {
+			p := metadata.Topic(r.Topic).Partition(r.Partition)
+			ends[r] = p.End
+			if r.Broker == p.Leader && poll > 1 && isStalled(cluster.Link{Leader: p.Leader, Follower: p.ISR[1]}) {
+				ends[r] = cluster.OffsetAt(p.End.Int() + 1)
+			}
+		}
+		stalled := d.Observe(metadata, ends, cutoff, now)
+		for link := range stalled {
+			if !isStalled(link) {
+				t.Fatalf("poll %d reports the working link %v", poll, link)
+			}
+		}
+		if len(stalled) >= links {
+			return poll - 1
+		}
+	}
+	t.Fatal("the stall was not found")
+	return 0
+}
+
+func TestSampleSize(t *testing.T) {
+	for brokers, perLeader := range map[int32]int{3: 32, 4: 30, 11: 30, 12: 22, 33: 32, 34: 32} {
+		metadata := mesh{brokers, 16, 100}.metadata(1, func(cluster.Link) bool { return false })
+		if got := len(sample(metadata, &cluster.Snapshot{}, 0)); got != perLeader*int(brokers) {
+			t.Errorf("%d brokers: got %d partitions, want %d each", brokers, got, perLeader)
+		}
+	}
+}
+
+func TestStallsInLargeCluster(t *testing.T) {
+	// Each leader has 48 followers, so each link has its turn once in three polls.
+	const brokers = 49
+	for written, singleLink := range map[int64]int64{100: 2, 0: 4} {
+		m := mesh{brokers, 1, written}
+		for _, id := range []int32{1, 24, 48} {
+			if got := m.pollsUntilFound(t, 2, func(l cluster.Link) bool { return l.Follower == id }); got != 2 {
+				t.Errorf("%d messages: follower %d takes %d polls", written, id, got)
+			}
+			if got := m.pollsUntilFound(t, 2, func(l cluster.Link) bool { return l.Leader == id }); got != 2 {
+				t.Errorf("%d messages: leader %d takes %d polls", written, id, got)
+			}
+			if got := m.pollsUntilFound(t, 1, func(l cluster.Link) bool { return l == cluster.Link{Follower: id} }); got > singleLink {
+				t.Errorf("%d messages: the link to broker %d takes %d polls", written, id, got)
+			}
 		}
 	}
 }
