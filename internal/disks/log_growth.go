@@ -216,7 +216,7 @@ func TopicLogs(s *cluster.Snapshot, broker int32) func(topic string) TopicLog {
 				l.StartUnknown = false
 				l.Whole = l.Whole && p.Start.Int() == 0
 			}
-			if slices.Contains(p.MissingReplicas(), broker) {
+			if slices.Contains(p.Replicas, broker) && slices.Contains(p.MissingReplicas(), broker) {
 				isCopied = true
 			}
 			if slices.Contains(p.Adding, broker) && !p.InISR(broker) {

@@ -77,27 +77,26 @@ func (c *Client) ListOffsets(ctx context.Context, n Node, position Position, req
 	default:
 		timestamp = int64(position)
 	}
-	result := LogOffsets{Offsets: make(map[string][]cluster.Offset, len(requested))}
 	partitions := 0
-	for topic, ids := range requested {
+	for _, ids := range requested {
 		partitions += len(ids)
-		result.Offsets[topic] = make([]cluster.Offset, len(ids))
+	}
+	if partitions == 0 {
+		return LogOffsets{}, nil
+	}
+	request.Topics = make([]kmsg.ListOffsetsRequestTopic, 0, len(requested))
+	for topic, ids := range requested {
 		for _, id := range ids {
 			addPartition(request, topic, len(ids), id, timestamp)
 		}
-	}
-	if len(request.Topics) == 0 {
-		return LogOffsets{}, nil
 	}
 	response, err := request.RequestWith(ctx, c.to(n, versions))
 	if err != nil {
 		return LogOffsets{}, err
 	}
+	result := LogOffsets{Offsets: splitByTopic(make([]cluster.Offset, partitions), requested)}
 	if position == Latest && response.Version >= leaderEpochVersion {
-		result.Epochs = make(map[string][]int32, len(requested))
-		for topic, ids := range requested {
-			result.Epochs[topic] = slices.Repeat([]int32{-1}, len(ids))
-		}
+		result.Epochs = splitByTopic(slices.Repeat([]int32{-1}, partitions), requested)
 	}
 	for _, topic := range response.Topics {
 		result.add(n, topic, requested[topic.Topic])
@@ -110,6 +109,16 @@ func (c *Client) ListOffsets(ctx context.Context, n Node, position Position, req
 	result.LeadsNone = len(result.Errs) == partitions && !hasOtherError
 	c.countNotLeader(n, result.LeadsNone)
 	return result, nil
+}
+
+// splitByTopic gives each topic its part of one slice. In a large cluster, a broker leads one partition of many topics.
+func splitByTopic[T any](all []T, requested map[string][]int32) map[string][]T {
+	byTopic := make(map[string][]T, len(requested))
+	for topic, ids := range requested {
+		byTopic[topic] = all[:len(ids):len(ids)]
+		all = all[len(ids):]
+	}
+	return byTopic
 }
 
 // add adds the partitions of a topic that were requested.

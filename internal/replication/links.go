@@ -58,12 +58,13 @@ func (o *outage) observeReplication(now time.Time, trial time.Duration) {
 func (ls *links) addViews(s *cluster.Snapshot) {
 	s.History.OnlyBehind = ls.onlyBehind(s)
 	s.History.IsLeaderBlamed = map[cluster.Link]bool{}
-	for _, l := range ls.sorted() {
-		s.History.IsLeaderBlamed[l.link()] = l.IsLeaderBlamed
+	for link, l := range ls.all {
+		s.History.IsLeaderBlamed[link] = l.IsLeaderBlamed
 		if l.Outage.isLong() {
-			s.History.BrokenLinks = append(s.History.BrokenLinks, l.link())
+			s.History.BrokenLinks = append(s.History.BrokenLinks, link)
 		}
 	}
+	slices.SortFunc(s.History.BrokenLinks, cluster.CompareLinks)
 }
 
 // onlyBehind returns the followers that have recently failed behind just one leader, while they kept up with others.
@@ -201,5 +202,9 @@ func (ls *links) set(link cluster.Link, l LinkState) {
 }
 
 func (ls *links) sorted() []LinkState {
-	return slices.SortedFunc(maps.Values(ls.all), func(a, b LinkState) int { return cluster.CompareLinks(a.link(), b.link()) })
+	sorted := slices.Grow([]LinkState(nil), len(ls.all))
+	for _, link := range slices.SortedFunc(maps.Keys(ls.all), cluster.CompareLinks) {
+		sorted = append(sorted, ls.all[link])
+	}
+	return sorted
 }
