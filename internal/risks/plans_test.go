@@ -103,7 +103,7 @@ func TestSecondReplicaStopsNoClient(t *testing.T) {
 			p.Replicas = []int32{1, 2, 3}
 			p.Adding = []int32{2, 3}
 			p.Reassigning = true
-		}, []string{"critical: A reassignment.*consumers.*replicas=1\n", "!network"}},
+		}, []string{"critical: .* during a reassignment.*consumers.*replicas=1\n", "!network"}},
 	})
 }
 
