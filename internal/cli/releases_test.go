@@ -102,6 +102,7 @@ func (r release) checkConfig(name string) {
 	if err != nil {
 		r.Fatal(err)
 	}
+	cfg.StateFile = filepath.Join(r.TempDir(), "state.json")
 	if err := checkStart(cfg); err != nil {
 		r.Errorf("%s: %v", name, err)
 	}
@@ -376,7 +377,7 @@ func (r release) checkStateFile(stateFile, path string) {
 		c := file.Cluster(name)
 		clusters[name] = c
 		restored := c.Problems.Problems
-		hasElection := len(c.Rebalance.Runs) > 0 && len(c.Rebalance.Runs[0].Partitions) == 1
+		hasElection := len(c.Rebalance.Runs) > 0 && len(c.Rebalance.Runs[0].Partitions) > 0
 		// The broker with the highest ID was down.
 		down := int32(-1)
 		for id := range c.Brokers {
