@@ -99,26 +99,32 @@ func unfitSuccessor(s *Snapshot, from, to int32) string {
 // longLag is the total lag that makes a recurring KafkaUnderReplicated. Without interruptions, it is no less harmful.
 const longLag = 30 * time.Minute
 
-// unreliableBrokers returns why no partition may depend on the replicas of some brokers. Idle replicas stay in sync
-// even on a broker that cannot keep up.
-func unreliableBrokers(s *Snapshot) map[int32]string {
-	reasons := map[int32]string{}
-	for id, c := range s.History.CatchUps {
-		if s.Finished.Sub(c.Since) >= longLag && !HasCaughtUp(s, id) {
-			reasons[id] = fmt.Sprintf("broker %d has had out-of-sync replicas since %s", id, InUTC(c.Since))
-		}
-	}
+// checkUnreliable notes the restarts that would make a partition depend on a broker that keeps failing, or that has long
+// been lagging. Idle replicas stay in sync even on a broker that cannot keep up.
+func (s *Snapshot) checkUnreliable(topics []Topic, sets [][]int32, impacts []*RestartImpact) {
+	failing := map[int32]string{}
 	for _, o := range slices.Backward(s.objections) {
 		if o.Forbids&ForbidReplicas != 0 {
-			reasons[o.Node] = o.Reason
+			failing[o.Node] = o.Reason
 		}
 	}
-	return reasons
+	// Stopping a broker that counts as failed seems harmless, so the lagging ones must first count as working.
+	checkWithout(s, failing, topics, sets, impacts)
+
+	all := map[int32]string{}
+	for id, c := range s.History.CatchUps {
+		if s.Finished.Sub(c.Since) >= longLag && !HasCaughtUp(s, id) {
+			all[id] = fmt.Sprintf("broker %d has had out-of-sync replicas since %s", id, InUTC(c.Since))
+		}
+	}
+	maps.Copy(all, failing)
+	if len(all) > len(failing) {
+		checkWithout(s, all, topics, sets, impacts)
+	}
 }
 
-// checkUnreliable predicts the restarts again, as if the unreliable brokers and those in maintenance had already failed.
-func (s *Snapshot) checkUnreliable(topics []Topic, sets [][]int32, impacts []*RestartImpact) {
-	reasons := unreliableBrokers(s)
+// checkWithout predicts the restarts again, as if the brokers in reasons and those in maintenance had already failed.
+func checkWithout(s *Snapshot, reasons map[int32]string, topics []Topic, sets [][]int32, impacts []*RestartImpact) {
 	unreliable := slices.Sorted(maps.Keys(reasons))
 	if len(unreliable) == 0 {
 		return

@@ -174,3 +174,18 @@ func TestRestartBesideLongLag(t *testing.T) {
 		}
 	}
 }
+
+// Broker 3 is copying test-0. Without broker 3, test-1 would depend on broker 4, which keeps failing.
+func TestLongLagAllowsNoRestart(t *testing.T) {
+	for _, lag := range []time.Duration{29 * time.Minute, 30 * time.Minute} {
+		s := toleranceSnapshot("",
+			clustertest.Part(0, []int32{1, 2, 3}, 1, []int32{1, 2}),
+			clustertest.Part(1, []int32{2, 4, 3}, 2, []int32{2, 4, 3}),
+		)
+		s.History.CatchUps = map[int32]cluster.CatchUp{3: {Since: s.Finished.Add(-lag)}}
+		cluster.SetObjections(s, []cluster.Objection{{Forbids: cluster.ForbidReplicas, Node: 4, Reason: "it keeps failing"}})
+		if impact := s.RestartImpact(3); verdictOf(impact) == cluster.Healthy {
+			t.Errorf("after %s: %+v", lag, impact)
+		}
+	}
+}
