@@ -19,9 +19,11 @@ func foldBrokers(s *cluster.Snapshot, all []cluster.Problem) (folded []cluster.P
 		kind                  cluster.ProblemKind
 		severity              cluster.Severity
 		isObserved, isPending bool
+		// hasFigures tells a broker that is flapping from one that is holding up replication, which has no count.
+		hasFigures bool
 	}
 	likenessOf := func(p cluster.Problem) likeness {
-		return likeness{p.Key.Kind, p.Severity, p.Observed, p.ExpectedAlert != nil}
+		return likeness{p.Key.Kind, p.Severity, p.Observed, p.ExpectedAlert != nil, len(p.Figures) > 0}
 	}
 	alike := map[likeness][]cluster.Problem{}
 	for _, p := range all {

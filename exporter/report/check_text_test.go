@@ -28,6 +28,7 @@ func TestCheckSummarizesZone(t *testing.T) {
 		"one is worse":     {cluster.KindISR, zone, func(p *cluster.Problem) { p.Severity = cluster.SeverityCritical }, 4, "!other brokers"},
 		"one is unchecked": {cluster.KindISR, zone, func(p *cluster.Problem) { p.Observed = false }, 4, "!other brokers"},
 		"one is pending":   {cluster.KindISR, zone, func(p *cluster.Problem) { p.ExpectedAlert = &cluster.ExpectedAlert{} }, 4, "!other brokers"},
+		"one is stalled":   {cluster.KindISR, zone, func(p *cluster.Problem) { p.Figures = nil }, 4, "!other brokers"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := clustertest.NewSnapshot(0, clustertest.Metadata(), clustertest.Brokers(strings.TrimSpace(strings.Repeat("up ", 12)))...)
@@ -37,6 +38,7 @@ func TestCheckSummarizesZone(t *testing.T) {
 			for _, id := range c.brokers {
 				p := cluster.Problem{Key: c.kind.OfBroker(id), Severity: cluster.SeverityWarning, Observed: true}
 				p.Text = fmt.Sprintf("Broker %d is unwell", id)
+				p.Figures = []cluster.Figure{cluster.CountFigure("Interruptions", 4)}
 				s.Problems = append(s.Problems, p)
 			}
 			if c.change != nil {
