@@ -1,6 +1,4 @@
 ---
-# Source: evenkeel/templates/config.yaml
----
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -25,8 +23,6 @@ data:
         - kafka:9092
       name: default
     state_file: /var/lib/evenkeel/state.json
----
-# Source: evenkeel/templates/deployment.yaml
 ---
 apiVersion: apps/v1
 kind: Deployment
@@ -124,8 +120,6 @@ spec:
         - name: state
           emptyDir: {sizeLimit: "1Gi"}
 ---
-# Source: evenkeel/templates/service.yaml
----
 apiVersion: v1
 kind: Service
 metadata:
@@ -163,8 +157,6 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     helm.sh/chart: evenkeel-0.8.0
 automountServiceAccountToken: false
----
-# Source: evenkeel/templates/test.yaml
 ---
 apiVersion: v1
 kind: Pod

@@ -1,6 +1,4 @@
 ---
-# Source: evenkeel/templates/config.yaml
----
 apiVersion: v1
 kind: Secret
 metadata:
@@ -85,8 +83,6 @@ stringData:
     state_file: /var/lib/evenkeel/state.json
     web:
       external_url: https://evenkeel.example.org
----
-# Source: evenkeel/templates/deployment.yaml
 ---
 apiVersion: apps/v1
 kind: Deployment
@@ -258,8 +254,6 @@ spec:
           topologyKey: topology.kubernetes.io/zone
           whenUnsatisfiable: ScheduleAnyway
 ---
-# Source: evenkeel/templates/extra.yaml
----
 apiVersion: v1
 data:
   krb5.conf: ""
@@ -307,8 +301,6 @@ spec:
           - path: /evenkeel
             pathType: Exact
             backend: {service: {name: "ek", port: {name: http}}}
----
-# Source: evenkeel/templates/monitor.yaml
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
@@ -407,8 +399,6 @@ spec:
             matchLabels:
               app: kafka
 ---
-# Source: evenkeel/templates/poddisruptionbudget.yaml
----
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
@@ -431,8 +421,6 @@ spec:
       app.kubernetes.io/instance: "evenkeel"
       app.kubernetes.io/component: "all"
       evenkeel/shard: "0"
----
-# Source: evenkeel/templates/prometheusrule.yaml
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
@@ -1688,8 +1676,6 @@ spec:
           problem_url: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,env=%q,kafka_cluster_id=%q,zk_server=%q})` (or $labels.__name__ $labels.alertname "") $labels.kafka_cluster (or $labels.cluster "") (or $labels.env "") (or $labels.kafka_cluster_id "") (or $labels.zk_server "") | query }}{{ label "problem_url" . }}{{ end }}'
           reason: '{{ range printf `topk(1, kafka_problem_diagnosis_timestamp_seconds{alert=%q,kafka_cluster=%q,cluster=%q,env=%q,kafka_cluster_id=%q,zk_server=%q})` (or $labels.__name__ $labels.alertname "") $labels.kafka_cluster (or $labels.cluster "") (or $labels.env "") (or $labels.kafka_cluster_id "") (or $labels.zk_server "") | query }}{{ label "reason" . }}{{ end }}'
 ---
-# Source: evenkeel/templates/service.yaml
----
 apiVersion: v1
 kind: Service
 metadata:
@@ -1734,8 +1720,6 @@ metadata:
   annotations: 
     eks.amazonaws.com/role-arn: arn:aws:iam::123456789012:role/evenkeel
 automountServiceAccountToken: false
----
-# Source: evenkeel/templates/test.yaml
 ---
 apiVersion: v1
 kind: Pod

@@ -1,6 +1,4 @@
 ---
-# Source: evenkeel/templates/deployment.yaml
----
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -91,8 +89,6 @@ spec:
         - name: state
           emptyDir: {sizeLimit: "1Gi"}
 ---
-# Source: evenkeel/templates/service.yaml
----
 apiVersion: v1
 kind: Service
 metadata:
@@ -115,8 +111,6 @@ spec:
     evenkeel/shard: "0"
   ports:
     - {name: http, port: 9308, targetPort: http, protocol: TCP}
----
-# Source: evenkeel/templates/test.yaml
 ---
 apiVersion: v1
 kind: Pod

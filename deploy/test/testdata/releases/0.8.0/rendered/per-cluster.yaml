@@ -1,6 +1,4 @@
 ---
-# Source: evenkeel/templates/config.yaml
----
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -52,8 +50,6 @@ data:
         - k2:9092
       name: prod.us
     state_file: /var/lib/evenkeel/state.json
----
-# Source: evenkeel/templates/deployment.yaml
 ---
 apiVersion: apps/v1
 kind: Deployment
@@ -435,8 +431,6 @@ spec:
         - name: state
           persistentVolumeClaim: {claimName: "evenkeel-prod-us-1-state"}
 ---
-# Source: evenkeel/templates/persistentvolumeclaim.yaml
----
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
@@ -516,8 +510,6 @@ spec:
   storageClassName: "fast"
   resources:
     requests: {storage: "1Gi"}
----
-# Source: evenkeel/templates/service.yaml
 ---
 apiVersion: v1
 kind: Service
@@ -625,8 +617,6 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     helm.sh/chart: evenkeel-0.8.0
 automountServiceAccountToken: false
----
-# Source: evenkeel/templates/test.yaml
 ---
 apiVersion: v1
 kind: Pod

@@ -1,6 +1,4 @@
 ---
-# Source: evenkeel/templates/config.yaml
----
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -25,8 +23,6 @@ data:
         - kafka:9092
       name: default
     state_file: /var/lib/evenkeel/state.json
----
-# Source: evenkeel/templates/deployment.yaml
 ---
 apiVersion: apps/v1
 kind: Deployment
@@ -220,8 +216,6 @@ spec:
         - name: state
           persistentVolumeClaim: {claimName: "evenkeel-replica-1-state"}
 ---
-# Source: evenkeel/templates/persistentvolumeclaim.yaml
----
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
@@ -260,8 +254,6 @@ spec:
   resources:
     requests: {storage: "1Gi"}
 ---
-# Source: evenkeel/templates/poddisruptionbudget.yaml
----
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
@@ -283,8 +275,6 @@ spec:
       app.kubernetes.io/instance: "evenkeel"
       app.kubernetes.io/component: "all"
       evenkeel/shard: "0"
----
-# Source: evenkeel/templates/service.yaml
 ---
 apiVersion: v1
 kind: Service
@@ -323,8 +313,6 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     helm.sh/chart: evenkeel-0.8.0
 automountServiceAccountToken: false
----
-# Source: evenkeel/templates/test.yaml
 ---
 apiVersion: v1
 kind: Pod

@@ -1,6 +1,4 @@
 ---
-# Source: evenkeel/templates/config.yaml
----
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -43,8 +41,6 @@ data:
           username: evenkeel
       name: variable
     state_file: /var/lib/evenkeel/state.json
----
-# Source: evenkeel/templates/deployment.yaml
 ---
 apiVersion: apps/v1
 kind: Deployment
@@ -153,8 +149,6 @@ spec:
         - name: state
           emptyDir: {sizeLimit: "1Gi"}
 ---
-# Source: evenkeel/templates/service.yaml
----
 apiVersion: v1
 kind: Service
 metadata:
@@ -192,8 +186,6 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     helm.sh/chart: evenkeel-0.8.0
 automountServiceAccountToken: false
----
-# Source: evenkeel/templates/test.yaml
 ---
 apiVersion: v1
 kind: Pod

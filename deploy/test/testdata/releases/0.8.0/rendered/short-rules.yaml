@@ -1,6 +1,4 @@
 ---
-# Source: evenkeel/templates/config.yaml
----
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -25,8 +23,6 @@ data:
         - kafka:9092
       name: default
     state_file: /var/lib/evenkeel/state.json
----
-# Source: evenkeel/templates/deployment.yaml
 ---
 apiVersion: apps/v1
 kind: Deployment
@@ -224,8 +220,6 @@ spec:
         - name: state
           emptyDir: {sizeLimit: "1Gi"}
 ---
-# Source: evenkeel/templates/monitor.yaml
----
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
 metadata:
@@ -271,8 +265,6 @@ spec:
       scheme: http
       scrapeTimeout: 10s
 ---
-# Source: evenkeel/templates/poddisruptionbudget.yaml
----
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
@@ -316,8 +308,6 @@ spec:
       app.kubernetes.io/instance: "evenkeel"
       app.kubernetes.io/component: "all"
       evenkeel/shard: "1"
----
-# Source: evenkeel/templates/prometheusrule.yaml
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
@@ -726,8 +716,6 @@ spec:
         summary: '{{ if $labels.kafka_cluster }}Cluster {{ $labels.kafka_cluster }} is{{ else
           }}Kafka clusters are{{ end }} not being monitored'
 ---
-# Source: evenkeel/templates/service.yaml
----
 apiVersion: v1
 kind: Service
 metadata:
@@ -788,8 +776,6 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     helm.sh/chart: evenkeel-0.8.0
 automountServiceAccountToken: false
----
-# Source: evenkeel/templates/test.yaml
 ---
 apiVersion: v1
 kind: Pod
