@@ -64,10 +64,19 @@ func startInboxWith(t *testing.T, text string) *inbox {
 
 // find returns the message that has all of some texts.
 func (in *inbox) find(texts []string) (string, error) {
+	var patterns []string
+	for _, text := range texts {
+		patterns = append(patterns, regexp.QuoteMeta(text))
+	}
+	return in.match(patterns)
+}
+
+// match returns the first message that matches all regular expressions.
+func (in *inbox) match(patterns []string) (string, error) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	for _, message := range in.messages {
-		if !slices.ContainsFunc(texts, func(text string) bool { return !strings.Contains(message, text) }) {
+		if !slices.ContainsFunc(patterns, func(pattern string) bool { return !regexp.MustCompile(pattern).MatchString(message) }) {
 			return message, nil
 		}
 	}

@@ -63,9 +63,9 @@ alerts:
 	must(t, err)
 	in := startInboxWith(t, teamRoutes)
 	prometheus := startPrometheus(t, first.url+","+second.url, in.alertmanager.url, "2s", []string{rules})
-	await := func(texts ...string) (text string) {
-		first.waitFor(fmt.Sprintf("a notification says %q", texts), 3*time.Minute, func() (err error) {
-			text, err = in.find(texts)
+	await := func(patterns ...string) (text string) {
+		first.waitFor(fmt.Sprintf("a notification matches %q", patterns), 3*time.Minute, func() (err error) {
+			text, err = in.match(patterns)
 			return err
 		})
 		text = text[strings.Index(text, "BEGIN"):strings.Index(text, "END")]
@@ -82,8 +82,10 @@ alerts:
 		_, err := c.StartJavaConsumer(ctx, testbed.JavaConsumerSpec{Group: group, Topics: []string{"orders"}, NeverCommits: true})
 		must(t, err)
 	}
+	// A reason may first say that the other groups stopped at the same time.
+	stalled := ` is lagging\nWhy: .*partitions `
 	lagging := await("/kafka", "owner = billing", "Messages waiting: ", "problem_url = https://evenkeel.example.org/",
-		groups[0]+" is lagging\nWhy: partitions", groups[1]+" is lagging\nWhy: partitions", groups[2]+" is lagging\nWhy: partitions")
+		groups[0]+stalled, groups[1]+stalled, groups[2]+stalled)
 	if n := len([]rune(lagging)); n > 4096 {
 		t.Errorf("three alerts have %d characters", n)
 	}
