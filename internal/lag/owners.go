@@ -2,9 +2,7 @@ package lag
 
 import (
 	"fmt"
-	"maps"
 	"slices"
-	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
@@ -33,7 +31,6 @@ func (g *group) commitsBacklog(t *topic, p *partition) bool {
 // recordTurns notes which partitions are waiting for their turn, because their member has just committed a backlog in
 // another one. Clients finish the fetch of one partition before they start the next, which can take many minutes.
 func (h *history) recordTurns(g *group, backlogs map[cluster.PartitionName]bool) {
-	maps.DeleteFunc(h.awaitsTurn, func(_ cluster.PartitionName, at time.Duration) bool { return g.elapsed-at >= g.windowLength() })
 	if len(backlogs) == 0 {
 		return
 	}

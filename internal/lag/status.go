@@ -45,6 +45,7 @@ func (s *status) observe(g *group) {
 	g.history.rebalances.observe(g.Group, g.now)
 	g.Rebalances = g.history.rebalances.count
 	g.Verdict = s.verdictWithoutPartitions(g)
+	maps.DeleteFunc(g.history.awaitsTurn, func(_ cluster.PartitionName, at time.Duration) bool { return g.elapsed-at >= g.windowLength() })
 	var f findings
 	for i := range g.topics {
 		t := &g.topics[i]
