@@ -32,7 +32,7 @@ func (d *detector) checkLaggingReplicas() {
 	// evenkeel may have missed a restart, but replicas that are catching up need no longer than this.
 	isNew := p.Since.IsZero() || d.snapshot.Finished.Sub(p.Since) < cluster.CatchUpPeriod
 	// It also misses the restarts during a time in which it cannot read the partitions.
-	wasUnreadable := d.previous != nil && !d.previous.partitionsKnown()
+	wasUnreadable := d.snapshot.Finished.Sub(d.lastUnreadable) < cluster.CatchUpPeriod
 	mayHaveMissedRestart := isNew || wasUnreadable
 	if mayHaveMissedRestart && slices.ContainsFunc(d.snapshot.Brokers, d.mayHaveRestarted) {
 		p.Advice = waitIfRestarted

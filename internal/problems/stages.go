@@ -90,6 +90,8 @@ type pipeline struct {
 	// last and current are the detector and the problems of the last snapshot. They are nil before the first.
 	last    *detector
 	current []cluster.Problem
+
+	lastUnreadable time.Time
 }
 
 // run runs the stages in order.
@@ -97,6 +99,10 @@ func (p *pipeline) run(d *detector) lifecycle.Result {
 	d.before = &p.tracker
 	d.episodes = &p.episodes
 	d.previous = p.last
+	if !d.partitionsKnown() {
+		p.lastUnreadable = d.snapshot.Finished
+	}
+	d.lastUnreadable = p.lastUnreadable
 
 	d.runChecks()
 	d.applyInhibitions()
