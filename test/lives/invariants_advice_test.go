@@ -115,10 +115,10 @@ var firstSteps = map[advice.ID]firstStep{
 	"free space":               {leadsOn: true},
 	"unsafe restart":           {leadsOn: true},
 	"check ZooKeeper":          {leadsOn: true, finds: []cluster.ClaimID{lacksQuorum}},
-	"wait if restarted":        {leadsOn: true, finds: []cluster.ClaimID{cluster.ClaimRejoined}},
+	"wait if restarted":        {leadsOn: true, finds: []cluster.ClaimID{hasRejoined}},
 	"disable unclean election": {leadsOn: true, ordersStarts: true},
 	// No response shows whether a leader is cut off, or all of its followers have a fault of their own.
-	"check leader network": {leadsOn: true, finds: []cluster.ClaimID{cluster.ClaimLostFollowers}},
+	"check leader network": {leadsOn: true, finds: []cluster.ClaimID{lostFollowers}},
 
 	// A broker that shuts down during a poll responds first, and is unregistered later. The step mentions this.
 	"check quorum connection": finds(lacksQuorum, isStopped),
@@ -145,7 +145,7 @@ var firstSteps = map[advice.ID]firstStep{
 	"await loading":           finds(cluster.ClaimLoadingGroups),
 	"check fetchers":          finds(cannotFetch),
 	"check followers":         finds(cannotFetch),
-	"wait for replicas":       finds(cluster.ClaimRejoined),
+	"wait for replicas":       finds(hasRejoined),
 	"await catch-up":          finds(cluster.ClaimCatchingUp),
 	"await throttled copy":    finds(cluster.ClaimThrottled),
 	"await reassignment":      finds(isCopyingAMove),

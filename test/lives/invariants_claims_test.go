@@ -18,7 +18,7 @@ var evidenceAges = map[cluster.ClaimID]time.Duration{
 	cluster.ClaimRefuses:       0,
 	cluster.ClaimTimesOut:      0,
 	cluster.ClaimStaleReplica:  0,
-	cluster.ClaimRejoined:      0,
+	hasRejoined:                0,
 	cluster.ClaimOutOfSync:     0,
 	cluster.ClaimFewReplicas:   0,
 	cluster.ClaimLoadingGroups: 0,
@@ -30,9 +30,9 @@ var evidenceAges = map[cluster.ClaimID]time.Duration{
 	cluster.ClaimNewReplica:    0,
 
 	// Simulated replicas only react to the end of a fault when the cluster advances.
-	cluster.ClaimStuck:         time.Minute,
-	cluster.ClaimLostFollowers: time.Minute,
-	cannotFetch:                time.Minute,
+	cluster.ClaimStuck: time.Minute,
+	lostFollowers:      time.Minute,
+	cannotFetch:        time.Minute,
 
 	cluster.ClaimNoController: 0,
 	cluster.ClaimVoterBehind:  0,

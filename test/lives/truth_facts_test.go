@@ -30,6 +30,8 @@ const (
 	cannotFetch    cluster.ClaimID = "is too slow to follow a leader, or cannot reach it"
 	refusesToLead  cluster.ClaimID = "does not serve a partition that it leads"
 	isCopyingAMove cluster.ClaimID = "is getting a replica in a reassignment"
+	hasRejoined    cluster.ClaimID = "has registered recently"
+	lostFollowers  cluster.ClaimID = "has followers that are only out of sync with it"
 )
 
 // facts records what is true in the simulation, so that reasons and advice can be compared with it.
@@ -123,7 +125,7 @@ func (t *truth) noteProcess(b *broker) {
 	f.noteBroker(!t.isControlled(), lacksQuorum, b)
 	f.noteBroker(t.IsOutdated(b), cluster.ClaimOutdated, b)
 	f.noteBroker(b.Delay > 0 || hangs, cluster.ClaimSlow, b)
-	f.noteBroker(countWithin(b.Registrations, 15*time.Minute) > 0, cluster.ClaimRejoined, b)
+	f.noteBroker(countWithin(b.Registrations, 15*time.Minute) > 0, hasRejoined, b)
 	f.noteBroker(slices.ContainsFunc(b.Disks, func(d *disk) bool { return d.HasFailed }), cluster.ClaimFailedDisk, b)
 }
 
@@ -192,5 +194,5 @@ func (t *truth) noteFollower(p *partition, b *broker) {
 	f.noteBroker(isHindered, cannotFetch, b)
 	f.noteBroker(isStuck, cluster.ClaimStuck, b)
 	f.noteBroker(!isStuck, cluster.ClaimCatchingUp, b)
-	f.noteBroker(t.IsCut(p, b), cluster.ClaimLostFollowers, t.Brokers[p.Leader])
+	f.noteBroker(t.IsCut(p, b), lostFollowers, t.Brokers[p.Leader])
 }
