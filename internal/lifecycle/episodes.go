@@ -110,6 +110,14 @@ func (e *episode) isResumed() bool {
 	return e.IsPresent && e.Fired.Equal(e.last().End) && e.Firing.Fires.Before(e.last().Start)
 }
 
+// hasVoterReturned reports whether a missing controller has caught up since the last poll. If it is missing again, that
+// is a new occurrence, although no poll has seen the gap.
+func (e *episode) hasVoterReturned(s *cluster.Snapshot) bool {
+	q, _ := s.Quorum.Get()
+	v := q.Voter(e.Origin.Node)
+	return e.Alert == alert.QuorumAtRisk.Name && v != nil && v.Behind.Known() && v.Behind.Duration() < s.Started.Sub(e.last().End)
+}
+
 // advance counts the time since the last poll, and drops the occurrences that are too old to matter.
 func (e *episode) advance(now time.Time, delay time.Duration) {
 	if e.IsPresent {
@@ -292,7 +300,7 @@ func (es *Episodes) observe(d *Detection, problems []cluster.Problem) map[cluste
 			delete(es.all, key)
 			continue
 		}
-		wasPresent[key] = e.IsPresent
+		wasPresent[key] = e.IsPresent && !e.hasVoterReturned(d.Snapshot)
 		// A longer time in which evenkeel was not running counts only if the problem is still there.
 		if isFirstPoll && now.Sub(e.last().End) > maxRestart {
 			e.IsPresent = false
