@@ -57,9 +57,7 @@ func (d *detector) addBrokerDown(b *cluster.Broker) {
 	case b.Status() != cluster.BrokerFenced, b.Probe.Status == cluster.BrokerUnresolvable:
 		p.Reason += ", and " + explainError(string(b.Probe.Status), b.Probe.Err, "broker").reason
 	}
-	if d.snapshot.Migration().IsRunning && b.Mode != cluster.ModeKRaft {
-		p.Advice = advice.Join(advice.Do("check ZooKeeper", "Check that ZooKeeper has a quorum, which the broker needs in order to start."), p.Advice)
-	}
+	d.putZooKeeperFirst(&p, func(id int32) bool { return id == b.ID })
 	if b.Drained && b.MayHaveHiddenReplicas {
 		p.Effects = append(p.Effects, cluster.Effect{Text: "it may have replicas of topics that are hidden from evenkeel"})
 	}

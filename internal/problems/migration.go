@@ -40,11 +40,19 @@ func seesMigration(d *detector, _ *cluster.Problem) bool {
 	return known || d.snapshot.Ensemble == nil
 }
 
-// putZooKeeperFirst adds a first step if one of the brokers of a problem cannot recover without ZooKeeper.
+// putZooKeeperFirst adds a first step if one of the brokers of a problem may be waiting for ZooKeeper. A broker that has
+// never responded has no known mode, so it may need ZooKeeper even if the migration seems to be over.
 func (d *detector) putZooKeeperFirst(p *finding, isAffected func(broker int32) bool) {
-	waits := func(b cluster.Broker) bool { return isAffected(b.ID) && cluster.LacksZooKeeper(d.snapshot, &b) }
-	if slices.ContainsFunc(d.snapshot.Brokers, waits) {
-		restore := advice.Do("check ZooKeeper", "Restore the ZooKeeper quorum. Brokers that have not migrated to KRaft need it to start and to follow new leaders.")
-		p.Advice = advice.Join(restore, p.Advice)
+	s := d.snapshot
+	mayBeNeeded := s.Migration().IsRunning
+	hasQuorum := false
+	if s.Ensemble != nil {
+		mayBeNeeded = mayBeNeeded || s.Ensemble.Optional
+		hasQuorum, _ = s.Ensemble.HasQuorum()
+	}
+	mayWait := func(b cluster.Broker) bool { return isAffected(b.ID) && b.Mode != cluster.ModeKRaft }
+	if mayBeNeeded && !hasQuorum && slices.ContainsFunc(s.Brokers, mayWait) {
+		check := advice.Do("check ZooKeeper", "If a broker has not migrated to KRaft, make sure that ZooKeeper has a quorum. The broker needs it to start and to follow new leaders.")
+		p.Advice = advice.Join(check, p.Advice)
 	}
 }

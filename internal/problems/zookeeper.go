@@ -31,7 +31,7 @@ func (d *detector) checkEnsemble() {
 	case e.Retired():
 		d.add(cluster.Problem{
 			Rank: rankSource, Severity: cluster.SeverityInfo, Alert: alert.CollectorFailing.Name, Visibility: true,
-			Text:    "ZooKeeper is not available, but all brokers have migrated to KRaft",
+			Text:    "ZooKeeper is not available, but no broker is known to need it",
 			Effects: []cluster.Effect{{Text: "the elect, pause, resume and exclude commands fail if their lock is in ZooKeeper"}},
 			Advice:  advice.Join(removeZooKeeper, keepZooKeeperData),
 			Detail:  failed.errorText(),
