@@ -103,7 +103,12 @@ func (l *life) checkNewFailures(firing []notification, said report) {
 			continue
 		}
 		alert, _, _ := strings.Cut(n.labels.Get("failure"), ":")
-		if quiet := n.at.Sub(l.truth.defects.noticed); quiet > l.truth.longestDelay(alert)+time.Minute {
+		quiet := n.at.Sub(l.truth.defects.noticed)
+		// An imbalance only begins once the preferred leader is back in sync.
+		if alert == "KafkaLeadershipImbalanced" {
+			quiet = min(quiet, n.at.Sub(l.truth.defects.electable))
+		}
+		if quiet > l.truth.longestDelay(alert)+time.Minute {
 			l.violate("false "+newFailure, "nothing had broken for %s before %s, and %s", quiet, n, said)
 		}
 	}

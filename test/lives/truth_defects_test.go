@@ -12,6 +12,10 @@ type defectTruth struct {
 	present map[string]bool
 	// noticed is the latest time at which evenkeel may first see the newest defect.
 	noticed time.Time
+	// electable is the same for the newest preferred leader that is in sync, but does not lead.
+	electable time.Time
+	// awaitsElection contains the partitions that have such a preferred leader.
+	awaitsElection map[*partition]bool
 	// nodes contains the last failure of each node, including breaks that are shorter than relapsePeriod.
 	nodes map[node]period
 }
@@ -34,7 +38,13 @@ func (t *truth) observeDefects() {
 			}
 		}
 	}
+	awaited := d.awaitsElection
+	d.awaitsElection = map[*partition]bool{}
 	for p := range t.Partitions() {
+		d.awaitsElection[p] = p.Leader != p.Replicas[0] && slices.Contains(p.ISR, p.Replicas[0])
+		if d.awaitsElection[p] && !awaited[p] {
+			d.electable = now.Add(time.Minute + t.settings.interval)
+		}
 		for _, id := range p.Replicas {
 			add(!slices.Contains(p.ISR, id), p.Topic.Name, "lacks", id)
 		}
@@ -105,7 +115,8 @@ func (t *truth) blameLeader(f *fault, p *partition) {
 func (t *truth) blameFollower(f *fault, p *partition, follower *broker) {
 	switch leader := t.Brokers[p.Leader]; {
 	case slices.Contains(p.ISR, follower.ID):
-	case leader.IsIsolated:
+	// No response shows that a leader is cut off from a follower that is down or lagging anyway.
+	case leader.IsIsolated && follower.Serves() && !follower.Lags:
 		f.culprits = append(f.culprits, leader)
 	default:
 		f.culprits = append(f.culprits, follower)
