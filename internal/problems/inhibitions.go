@@ -21,17 +21,11 @@ type inhibition struct {
 	asPart bool
 }
 
-// applyInhibitions applies the inhibitions of the kinds that have problems.
+// applyInhibitions applies the inhibitions of all kinds.
 func (d *detector) applyInhibitions() {
-	isFound := map[cluster.ProblemKind]bool{}
-	for _, p := range d.problems {
-		isFound[p.Key.Kind] = true
-	}
 	for i := range kinds {
 		for _, rule := range kinds[i].inhibitions {
-			if isFound[kinds[i].name] {
-				d.inhibit(kinds[i].name, rule)
-			}
+			d.inhibit(kinds[i].name, rule)
 		}
 	}
 }

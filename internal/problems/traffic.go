@@ -2,7 +2,6 @@ package problems
 
 import (
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/advice"
@@ -15,30 +14,19 @@ const idlePeriod = 15 * time.Minute
 var checkProducers = advice.Do("check producers", "Check that the producers are running, and look in their logs for connection, authentication and ACL errors.")
 
 func (d *detector) checkSilentTopics() {
-	var silent []string
 	for name, t := range d.snapshot.Traffic.Topics {
-		if t.IsCurrent && t.MaxSilence != 0 && d.snapshot.Finished.Sub(t.SilentSince) > t.MaxSilence {
-			silent = append(silent, name)
+		if !t.IsCurrent || t.MaxSilence == 0 || d.snapshot.Finished.Sub(t.SilentSince) <= t.MaxSilence {
+			continue
 		}
-	}
-	// Names are much cheaper to sort than problems.
-	slices.Sort(silent)
-	// Many topics share an objective, and stop in the same poll.
-	formatTime := cached(cluster.InUTC)
-	action := cached(func(maxSilence time.Duration) advice.Advice {
-		return advice.Join(checkProducers, advice.Or(advice.Do("raise silence", "If pauses of this length are normal, increase max_silence (currently %s).", cluster.Duration(maxSilence))))
-	})
-	d.problems = slices.Grow(d.problems, len(silent))
-	for _, name := range silent {
-		t := d.snapshot.Traffic.Topics[name]
+		allowPauses := advice.Do("raise silence", "If pauses of this length are normal, increase max_silence (currently %s).", cluster.Duration(t.MaxSilence))
 		p := finding{ObjectiveSeverity: t.Severity, Problem: cluster.Problem{
 			Key: cluster.ProblemKey{Subject: name}, Since: t.SilentSince, OrEarlier: t.Rate == 0,
 			Text:   "Topic " + name + " is not receiving messages",
-			Reason: "no messages have arrived since evenkeel first saw the topic at " + formatTime(t.SilentSince),
-			Advice: action(t.MaxSilence),
+			Reason: "no messages have arrived since evenkeel first saw the topic at " + cluster.InUTC(t.SilentSince),
+			Advice: advice.Join(checkProducers, advice.Or(allowPauses)),
 		}}
 		if t.Rate > 0 {
-			p.Reason = fmt.Sprintf("no messages have arrived since %s; before that, the rate was %s", formatTime(t.SilentSince), describeRate(t.Rate))
+			p.Reason = fmt.Sprintf("no messages have arrived since %s; before that, the rate was %s", cluster.InUTC(t.SilentSince), describeRate(t.Rate))
 		}
 		if t.MirrorSource != "" {
 			explainHeartbeats(&p.Problem, name, t.MirrorSource)
