@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/advice"
@@ -164,6 +163,7 @@ func (a *assessment) checkTransactions() {
 		return
 	}
 	worst := hanging[all[0].partitions[0]]
+	blocked := all.partitionNames()
 	limit := "transaction.max.timeout.ms"
 	if found.MaxTimeout == 0 {
 		limit = "the default value of " + limit
@@ -172,22 +172,12 @@ func (a *assessment) checkTransactions() {
 		Text: "A transaction is hanging in " + all.subject(),
 		Reason: fmt.Sprintf("the last stable offset of %s has stayed behind the end offset since %s, and %s is %s",
 			worst.PartitionName, cluster.InUTC(worst.Since), limit, cluster.Duration(timeout)),
-		Effects: transactionEffects(all),
+		Effects: []cluster.Effect{
+			blocked.Effect("read_committed consumers cannot read past the open transaction in %s", cluster.Partitions(blocked.Count, "", "")),
+			{Text: "in a compacted topic, compaction stops there too, so the log grows without limit"},
+		},
 	}
 	a.suggestAbort(worst)
-}
-
-func transactionEffects(all exposures) (effects []cluster.Effect) {
-	isCompacted := func(e exposure) bool {
-		return e.topic.Name == cluster.OffsetsTopic || strings.Contains(e.topic.Settings.CleanupPolicy, "compact")
-	}
-	compacted := slices.DeleteFunc(slices.Clone(all), func(e exposure) bool { return !isCompacted(e) }).partitionNames()
-	if compacted.Count > 0 {
-		effects = append(effects, compacted.Effect("compaction has stopped for %s, so the log grows without limit",
-			cluster.Partitions(compacted.Count, "", "")))
-	}
-	blocked := all.partitionNames()
-	return append(effects, blocked.Effect("read_committed consumers cannot read past the open transaction in %s", cluster.Partitions(blocked.Count, "", "")))
 }
 
 // suggestAbort suggests to abort one transaction, since each needs a decision.
