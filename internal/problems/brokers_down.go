@@ -3,7 +3,6 @@ package problems
 import (
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/alert"
@@ -25,10 +24,6 @@ func (d *detector) addBrokerDown(b *cluster.Broker) {
 	case heir != nil:
 		p.because(fmt.Sprintf("its address now belongs to broker %d", heir.ID), cluster.ClaimAddressTaken)
 		p.Advice = d.regainID(b, heir)
-	case isShuttingDown(d.snapshot, b):
-		p.Text = b.Name() + " is shutting down"
-		p.because("it has just left the cluster in an orderly way, and is not responding", cluster.ClaimUnregistered)
-		p.Advice = advice.Do("start broker", "Start broker %d again once its process has exited.", b.ID)
 	case lacksListener(d.snapshot, b):
 		p.Text = b.Name() + " is starting or shutting down"
 		p.because("it is copying the metadata log, but is not responding, which is normal until a broker has registered, and while it shuts down",
@@ -95,15 +90,6 @@ func restoreID(brokers string) advice.Advice {
 // lacksListener reports whether the process of a broker is running, but has no listener for clients.
 func lacksListener(s *cluster.Snapshot, b *cluster.Broker) bool {
 	return cluster.IsFetching(s, b) && b.Probe.LeadsNowhere()
-}
-
-// fastestRestart is the least time that a broker needs to stop, and to copy the metadata log again.
-const fastestRestart = 10 * time.Second
-
-// isShuttingDown reports whether a broker without a listener is still the process that began a controlled shutdown.
-func isShuttingDown(s *cluster.Snapshot, b *cluster.Broker) bool {
-	r, _ := cluster.LastRestart(s, cluster.NodeName(b.ID))
-	return !r.IsSuspect && s.Finished.Sub(r.Stopped) < fastestRestart && lacksListener(s, b)
 }
 
 // finishStart does not rule out the way to the controllers: a node can copy the log and still find none to register with.

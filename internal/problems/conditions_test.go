@@ -35,17 +35,9 @@ func TestFullDiskExplainsOnlyItsBroker(t *testing.T) {
 }
 
 func TestOrderlyKRaftShutdown(t *testing.T) {
-	const unsure = "is starting or shutting down"
-	checkVariants(t, func() *cluster.Snapshot {
-		s := clustertest.WithDown(clustertest.InRacks("---", clustertest.OnBrokers("t", 1, 1, 2, 3)), 3)
-		*s.Broker(3) = clustertest.Fenced(3)
-		s.Restarts = map[string][]cluster.Restart{"3": {{Stopped: s.Finished}}}
-		return clustertest.WithVoters(s, 1, 2, 3)
-	}, []variant{
-		{"just now", nil, []string{"is shutting down"}},
-		{"after a crash", func(s *cluster.Snapshot, _ *cluster.Partition) { s.Restarts["3"][0].IsSuspect = true }, []string{unsure}},
-		{"later", func(s *cluster.Snapshot, _ *cluster.Partition) { s.Finished = s.Finished.Add(fastestRestart) }, []string{unsure}},
-	})
+	s := clustertest.WithDown(clustertest.InRacks("---", clustertest.OnBrokers("t", 1, 1, 2, 3)), 3)
+	*s.Broker(3) = clustertest.Fenced(3)
+	clustertest.WantText(t, allAdvice(clustertest.WithVoters(s, 1, 2, 3)), "is starting or shutting down")
 }
 
 func TestSpreadingKeysNeedsSparePartition(t *testing.T) {

@@ -39,9 +39,6 @@ func TestDownBrokerExplainsItsError(t *testing.T) {
 	*s.Broker(2) = clustertest.Fenced(2)
 	s.Broker(2).Probe = cluster.Probe{Status: cluster.BrokerUnresolvable, Err: security.ErrNameGone}
 	clustertest.WantText(t, allAdvice(s), "may be gone")
-	s.Broker(2).Probe = cluster.Probe{Status: cluster.BrokerRefused}
-	s.Restarts = map[string][]cluster.Restart{"2": {{Stopped: s.Finished}}}
-	clustertest.Equal(t, "shutting down without fetching", isShuttingDown(s, s.Broker(2)), false)
 }
 
 func TestStartNamesStoppedBrokers(t *testing.T) {
