@@ -17,7 +17,8 @@ func (r *batchRequest) ResponseKind() kmsg.Response {
 }
 
 type batchResponse struct {
-	kmsg.OffsetFetchResponse // only has the version and the throttle time
+	// OffsetFetchResponse has only the version and the throttle time.
+	kmsg.OffsetFetchResponse
 
 	groups []fetchedGroup
 }
@@ -54,8 +55,9 @@ func decodeCommits(d *kbin.Reader) cluster.GroupOffsets {
 	for ; n > 0 && d.Ok(); n-- {
 		partition := d.Int32()
 		offset := d.Int64()
-		d.Int32()                // the leader epoch
-		d.CompactNullableBytes() // the consumer's own text
+		// The leader epoch and the consumer's metadata are not needed.
+		d.Int32()
+		d.CompactNullableBytes()
 		addCommit(&t, partition, offset, d.Int16())
 		skipTags(d)
 	}

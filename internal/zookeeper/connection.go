@@ -71,7 +71,8 @@ func (s *Session) open(ctx context.Context, server string, last []byte) (*connec
 	err = c.requestSession(s.opts.Timeout, last)
 	if err == nil {
 		// The library supports no SASL, and would send denied credentials again for ever.
-		if err = login.run(c.exchange); err != nil {
+		err = login.run(c.exchange)
+		if err != nil {
 			err = fmt.Errorf("authenticate: %w", err)
 		}
 		s.auth.remember(c.login, err)
