@@ -40,12 +40,8 @@ func (c *peerCertificates) dialer(resolver *security.Resolver, cfg config.TLS) s
 func (c *peerCertificates) retain(addresses []string) map[string][]cluster.Certificate {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	kept := map[string][]cluster.Certificate{}
-	for _, address := range addresses {
-		kept[address] = c.byAddress[address]
-	}
-	c.byAddress = kept
-	return maps.Clone(kept)
+	maps.DeleteFunc(c.byAddress, func(address string, _ []cluster.Certificate) bool { return !slices.Contains(addresses, address) })
+	return maps.Clone(c.byAddress)
 }
 
 func describeCertificates(chain []*x509.Certificate) (described []cluster.Certificate) {

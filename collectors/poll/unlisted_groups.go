@@ -83,12 +83,8 @@ func (m knownGroups) forget(now time.Time) {
 
 // keepCoordinators forgets the coordinators that do not answer, because their groups move to other brokers.
 func (m knownGroups) keepCoordinators(answering []kafka.Node) {
-	answers := map[int32]bool{}
-	for _, n := range answering {
-		answers[n.ID] = true
-	}
 	for _, g := range m {
-		if !answers[g.coordinator] {
+		if !slices.ContainsFunc(answering, func(n kafka.Node) bool { return n.ID == g.coordinator }) {
 			g.coordinator = anyBroker
 		}
 	}

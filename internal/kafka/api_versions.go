@@ -90,8 +90,7 @@ func (c *brokerConn) fetchAPIVersions() error {
 func (c *brokerConn) detectAPIVersions() (bool, error) {
 	request := &kmsg.MetadataRequest{Version: 1, Topics: noTopics}
 	body, err := c.setupRequest(request)
-	var setup *setupError
-	if closedByPeer(err) && errors.As(err, &setup) {
+	if setup, ok := errors.AsType[*setupError](err); ok && closedByPeer(err) {
 		setup.err = fmt.Errorf("%w; does the listener require authentication (kafka.sasl), or belong to a KRaft controller?", setup.err)
 	}
 	if err != nil {

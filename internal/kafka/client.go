@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -83,14 +84,10 @@ func (c *Client) Close() {
 // Retain closes the connections to all brokers that are not in nodes. Running calls are
 // completed first.
 func (c *Client) Retain(nodes []Node) {
-	keep := make(map[brokerKey]bool, len(nodes))
-	for _, n := range nodes {
-		keep[n.key()] = true
-	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for key, t := range c.brokers {
-		if !keep[key] {
+		if !slices.ContainsFunc(nodes, func(n Node) bool { return n.key() == key }) {
 			delete(c.brokers, key)
 			t.probeConn.close()
 			t.requestConn.close()

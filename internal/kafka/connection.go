@@ -33,8 +33,7 @@ type brokerConn struct {
 // openConn connects, logs in and detects the supported API versions.
 func openConn(ctx context.Context, cfg *dialConfig) (*brokerConn, error) {
 	conn, err := dialConn(ctx, cfg, sarama.SASLHandshakeV1)
-	var login *loginError
-	if ctx.Err() == nil && !cfg.supportsAPIVersions && errors.As(err, &login) && (closedByPeer(err) || hasCode(err, sarama.ErrUnsupportedVersion)) {
+	if ctx.Err() == nil && !cfg.supportsAPIVersions && errors.As(err, new(*loginError)) && (closedByPeer(err) || hasCode(err, sarama.ErrUnsupportedVersion)) {
 		// Kafka 0.10 and 0.11 only support SaslHandshake v0.
 		return dialConn(ctx, cfg, sarama.SASLHandshakeV0)
 	}

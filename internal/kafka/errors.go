@@ -103,16 +103,13 @@ func closedByPeer(err error) bool { return security.IsClosed(err) || errors.Is(e
 // gotResponse reports whether the connection is still usable: the broker responded, maybe
 // with an error code, or nothing was sent.
 func gotResponse(err error) bool {
-	var code sarama.KError
-	return err == nil || errors.As(err, &code) || errors.Is(err, ErrUnsupported) || isThrottled(err)
+	return err == nil || errors.As(err, new(sarama.KError)) || errors.Is(err, ErrUnsupported) || isThrottled(err)
 }
 
 // Status returns the broker status that an error of this package implies: refused, timeout,
 // unresolvable, tls_error, auth_error or protocol_error. It returns alive for nil and for
 // retriable errors, and unknown for local errors such as a canceled context.
 func Status(err error) cluster.BrokerStatus {
-	var dns *net.DNSError
-	var addr *net.AddrError
 	var timeout interface{ Timeout() bool }
 	switch {
 	case err == nil, IsRetriable(err):
@@ -122,7 +119,7 @@ func Status(err error) cluster.BrokerStatus {
 	case isLoginError(err):
 		// Check this first: the cause may be a token endpoint that is down.
 		return cluster.BrokerAuthError
-	case errors.As(err, &dns), errors.As(err, &addr):
+	case errors.As(err, new(*net.DNSError)), errors.As(err, new(*net.AddrError)):
 		// This includes DNS servers that do not respond.
 		return cluster.BrokerUnresolvable
 	case isTLSError(err):

@@ -111,11 +111,9 @@ func secretsIn(conf *sarama.Config) []string {
 // as a timeout. Brokers before Kafka 1.0 reject a login by closing the connection.
 func classifyLoginError(ctx context.Context, err error) error {
 	var timeout interface{ Timeout() bool }
-	var frame *frameError
-	var decoding sarama.PacketDecodingError
 	switch {
 	case err == nil, ctx.Err() != nil, errors.As(err, &timeout) && timeout.Timeout(),
-		errors.As(err, &frame), errors.As(err, &decoding):
+		errors.As(err, new(*frameError)), errors.As(err, new(sarama.PacketDecodingError)):
 		return err
 	default:
 		return &loginError{err: err}
@@ -124,8 +122,7 @@ func classifyLoginError(ctx context.Context, err error) error {
 
 // isLoginError reports whether a login, or its renewal by sarama, was rejected.
 func isLoginError(err error) bool {
-	var login *loginError
-	return errors.As(err, &login) ||
+	return errors.As(err, new(*loginError)) ||
 		hasCode(err, sarama.ErrSASLAuthenticationFailed, sarama.ErrUnsupportedSASLMechanism, sarama.ErrIllegalSASLState)
 }
 

@@ -127,11 +127,8 @@ func (e *Error) Unwrap() error { return e.Err }
 // IsTLS reports whether err is a TLS error, from dialing or later. With TLS 1.3, a rejected
 // client certificate is only reported by the first read.
 func IsTLS(err error) bool {
-	var tlsErr *Error
 	var op *net.OpError
-	var recordErr tls.RecordHeaderError
-	var certificateErr *tls.CertificateVerificationError
-	return errors.As(err, &tlsErr) || errors.As(err, &recordErr) || errors.As(err, &certificateErr) ||
+	return errors.As(err, new(*Error)) || errors.As(err, new(tls.RecordHeaderError)) || errors.As(err, new(*tls.CertificateVerificationError)) ||
 		// crypto/tls has no error type for TLS alerts over TCP.
 		errors.As(err, &op) && (op.Op == "remote error" || op.Op == "local error")
 }

@@ -175,14 +175,13 @@ func (h *hostRecord) finish(ips []string, err error) {
 		h.failure = fmt.Errorf("lookup %s took %v", h.name, took.Round(time.Second))
 	}
 	h.running = nil
-	_, isDNS := errors.AsType[*net.DNSError](err)
 	switch {
 	case err == nil, isNotFound(err):
 		h.setAnswer(ips, err)
 	case !h.hasAnswer():
 		h.ips = nil
 		h.err = err
-	case isDNS:
+	case errors.As(err, new(*net.DNSError)):
 		h.failure = err
 	}
 }
