@@ -87,14 +87,10 @@ func (r *pollState) fetchOwnMetadata(ctx context.Context, v *brokerMetadata) (er
 		// DescribeCluster adds the fenced brokers.
 		v.description, err = r.reader.brokers.DescribeCluster(ctx, v.node)
 		if err != nil {
-			v.addFault(err)
+			v.faults = append(v.faults, nodeFault(v.node, err))
 		}
 	}
 	return nil
-}
-
-func (v *brokerMetadata) addFault(err error) {
-	v.faults = append(v.faults, nodeFault(v.node, err))
 }
 
 func (r *pollState) readFromBrokers(ctx context.Context) {

@@ -25,7 +25,7 @@ func (r *pollState) fetchEligibleLeaders(ctx context.Context, v *brokerMetadata)
 	}
 	partitions, err := r.reader.brokers.EligibleLeaders(ctx, v.node, topics)
 	if err != nil {
-		v.addFault(err)
+		v.faults = append(v.faults, nodeFault(v.node, err))
 	}
 	before, _ := r.prev.Metadata.Get()
 	for _, e := range partitions {

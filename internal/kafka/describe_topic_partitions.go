@@ -28,27 +28,22 @@ func (c *Client) EligibleLeaders(ctx context.Context, n Node, topics []string) (
 		if err != nil {
 			return all, err
 		}
-		page := eligibleLeaders(response)
-		all = append(all, page...)
+		before := len(all)
+		// A topic with an error has no partitions.
+		for _, topic := range response.Topics {
+			for _, p := range topic.Partitions {
+				all = append(all, EligibleLeaders{
+					PartitionName: cluster.PartitionName{Topic: text(topic.Topic), Partition: p.Partition},
+					LeaderEpoch:   p.LeaderEpoch,
+					Replicas:      p.EligibleLeaderReplicas,
+					LastKnown:     p.LastKnownELR,
+				})
+			}
+		}
 		// A response has at most 2,000 partitions, and a cursor if there are more.
-		if response.NextCursor == nil || len(page) == 0 {
+		if response.NextCursor == nil || len(all) == before {
 			return all, nil
 		}
 		request.Cursor = &kmsg.DescribeTopicPartitionsRequestCursor{Topic: response.NextCursor.Topic, Partition: response.NextCursor.Partition}
 	}
-}
-
-// eligibleLeaders converts a response. A topic with an error has no partitions.
-func eligibleLeaders(response *kmsg.DescribeTopicPartitionsResponse) (all []EligibleLeaders) {
-	for _, topic := range response.Topics {
-		for _, p := range topic.Partitions {
-			all = append(all, EligibleLeaders{
-				PartitionName: cluster.PartitionName{Topic: text(topic.Topic), Partition: p.Partition},
-				LeaderEpoch:   p.LeaderEpoch,
-				Replicas:      p.EligibleLeaderReplicas,
-				LastKnown:     p.LastKnownELR,
-			})
-		}
-	}
-	return all
 }

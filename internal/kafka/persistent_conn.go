@@ -23,18 +23,16 @@ type persistentConn struct {
 	onIdentity func(Identity) // called with the broker's identity after each connect
 	onClosed   func()         // called when the idle connection was closed; nil disables monitoring
 
-	sem       chan struct{}                // held by the running call, which owns conn and idleWatch
-	conn      *brokerConn                  // nil if not connected
-	idleWatch chan bool                    // returns whether the idle conn was closed; nil if it is not monitored
-	inFlight  atomic.Pointer[inFlightCall] // running call
-	closed    atomic.Bool                  // close conn after the running call
+	sem       chan struct{} // held by the running call, which owns conn and idleWatch
+	conn      *brokerConn   // nil if not connected
+	idleWatch chan bool     // returns whether the idle conn was closed; nil if it is not monitored
+	closed    atomic.Bool   // close conn after the running call
 
+	// abandoned is nil unless a call is running, and true once its caller has given up.
+	abandoned     atomic.Pointer[atomic.Bool]
 	opened        atomic.Pointer[time.Time]
 	mustReconnect atomic.Bool
 }
-
-// inFlightCall is a running call.
-type inFlightCall struct{ abandoned atomic.Bool }
 
 // callWithDeadline calls do with the connection and returns by the deadline of ctx.
 func callWithDeadline[T any](ctx context.Context, p *persistentConn, api string, do func(*brokerConn) (T, error)) (T, error) {
@@ -44,7 +42,7 @@ func callWithDeadline[T any](ctx context.Context, p *persistentConn, api string,
 	}
 	var zero T
 	started := time.Now()
-	if f := p.inFlight.Load(); f != nil && f.abandoned.Load() {
+	if abandoned := p.abandoned.Load(); abandoned != nil && abandoned.Load() {
 		return zero, fmt.Errorf("%s not sent: %w", api, ErrAbandoned)
 	}
 	select {
@@ -53,12 +51,12 @@ func callWithDeadline[T any](ctx context.Context, p *persistentConn, api string,
 		return zero, describeError(ctx, api+": waiting for an earlier request", started, ctx.Err())
 	}
 
-	f := new(inFlightCall)
-	p.inFlight.Store(f)
+	abandoned := new(atomic.Bool)
+	p.abandoned.Store(abandoned)
 	done := make(chan result, 1)
 	go func() {
 		value, err := callWithRetry(ctx, p, api, do)
-		p.inFlight.Store(nil)
+		p.abandoned.Store(nil)
 		p.release()
 		done <- result{value, err}
 	}()
@@ -73,7 +71,7 @@ func callWithDeadline[T any](ctx context.Context, p *persistentConn, api string,
 	case r := <-done:
 		return r.value, r.err
 	case <-time.After(abandonAfter):
-		f.abandoned.Store(true)
+		abandoned.Store(true)
 		return zero, fmt.Errorf("%w, and %w", describeError(ctx, api, started, ctx.Err()), ErrAbandoned)
 	}
 }
