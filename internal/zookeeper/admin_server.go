@@ -32,33 +32,25 @@ var adminClient = &http.Client{
 // version must be the one that srvr reported, if it did: if several servers run on a host, the
 // port belongs to only one of them.
 func requestMonitor(ctx context.Context, host string, port int, version string) (status, error) {
-	address := net.JoinHostPort(host, strconv.Itoa(port))
-	body, err := fetch(ctx, "http://"+address+"/commands/monitor")
-	var reported status
-	if err == nil {
-		reported, err = parseMonitor(body, version)
-	}
-	if err != nil {
-		return status{}, fmt.Errorf("query AdminServer %s: %w", address, err)
-	}
-	return reported, nil
-}
-
-// fetch returns the body at a URL.
-func fetch(ctx context.Context, from string) ([]byte, error) {
+	from := "http://" + net.JoinHostPort(host, strconv.Itoa(port)) + "/commands/monitor"
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, from, nil)
 	if err != nil {
-		return nil, err
+		return status{}, err
 	}
 	response, err := adminClient.Do(request)
 	if err != nil {
-		return nil, err
+		return status{}, err
 	}
 	defer response.Body.Close()
 	if response.StatusCode != http.StatusOK {
-		return nil, fmt.Errorf("%w: %.80q", errBadReply, response.Status)
+		return status{}, fmt.Errorf("%w: %.80q", errBadReply, response.Status)
 	}
-	return io.ReadAll(io.LimitReader(response.Body, maxReply)) // a truncated object is not valid
+	// A truncated object is not valid JSON.
+	body, err := io.ReadAll(io.LimitReader(response.Body, maxReply))
+	if err != nil {
+		return status{}, err
+	}
+	return parseMonitor(body, version)
 }
 
 // parseMonitor parses the response of /commands/monitor: an object with the names of mntr,

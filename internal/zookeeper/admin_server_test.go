@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"compress/gzip"
 	"context"
-	"fmt"
 	"io"
 	"net"
 	"net/http"
@@ -272,7 +271,7 @@ func TestHostileAdminServer(t *testing.T) {
 			reported, err := requestMonitor(ctx, host, port, "3.8.6")
 			runtime.ReadMemStats(&after)
 			cancel()
-			if reported.stats != nil || err == nil || !strings.HasPrefix(err.Error(), fmt.Sprintf("query AdminServer %s:%d: ", host, port)) {
+			if reported.stats != nil || err == nil {
 				t.Errorf("%s: got %d values, error %.200v", name, len(reported.stats), err)
 			}
 			if got := Reason(err); got != c.reason {

@@ -68,23 +68,20 @@ func (s *Session) readReassignments(ctx context.Context, f *faults) (r cluster.R
 // readDeletions returns the topics marked for deletion, and when they were marked. It returns nil if they
 // may not be read.
 func (s *Session) readDeletions(ctx context.Context, f *faults) (map[string]time.Time, error) {
-	node, err := s.list(ctx, deletePath)
-	if errors.Is(err, zk.ErrNoNode) {
-		return map[string]time.Time{}, nil
+	names, ok, err := s.children(ctx, deletePath, f)
+	if !ok {
+		return nil, err
 	}
-	if err != nil {
-		return nil, s.ignoreZnodeError(deletePath, err, f)
-	}
-	created := make([]time.Time, len(node.children))
+	created := make([]time.Time, len(names))
 	err = each(len(created), func(i int) (err error) {
-		created[i], err = s.created(ctx, deletePath+"/"+node.children[i])
+		created[i], err = s.created(ctx, deletePath+"/"+names[i])
 		if isZnodeError(err) { // the deletion has ended
 			return nil
 		}
 		return err
 	})
 	deletions := make(map[string]time.Time, len(created))
-	for i, name := range node.children {
+	for i, name := range names {
 		deletions[name] = created[i]
 	}
 	return deletions, err
