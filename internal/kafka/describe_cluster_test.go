@@ -146,7 +146,7 @@ func TestQuorumErrors(t *testing.T) {
 		want     error
 	}{
 		{"top-level error", kmsg.DescribeQuorumResponse{ErrorCode: 31}, sarama.ErrClusterAuthorizationFailed},
-		{"without a topic", kmsg.DescribeQuorumResponse{}, errNoQuorum},
+		{"without a topic", kmsg.DescribeQuorumResponse{}, errNotInResponse},
 		{"at the partition", kmsg.DescribeQuorumResponse{Topics: []kmsg.DescribeQuorumResponseTopic{topic}}, sarama.ErrNotLeaderForPartition},
 	} {
 		f := newKRaftBroker(t, func(r fakeRequest) fakeResponse { return r.answer(&tt.response) })

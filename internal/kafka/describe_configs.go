@@ -2,7 +2,6 @@ package kafka
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -11,9 +10,6 @@ import (
 	"github.com/IBM/sarama"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
-
-// errNoConfigValue is returned if the response lacks all values.
-var errNoConfigValue = errors.New("no value in response")
 
 // MinISRKey is the only topic config whose source matters, because each leader enforces its own default. If a topic
 // inherits the value from the broker, TopicConfigs also returns it as InheritedMinISRKey.
@@ -79,7 +75,7 @@ func (c *Client) describeConfigs(
 	errs := make(map[string]error)
 	requested := strings.Join(settings, ", ")
 	for _, name := range names {
-		errs[name] = fmt.Errorf("%s: %w", requested, errNoConfigValue)
+		errs[name] = fmt.Errorf("%s: %w", requested, errNotInResponse)
 	}
 	for _, resource := range response.Resources {
 		name := resource.ResourceName

@@ -34,7 +34,7 @@ func TestConfigs(t *testing.T) {
 	if err != nil || !reflect.DeepEqual(values, map[string]map[string]string{"orders": {"min.insync.replicas": "2"}}) || len(errs) != 3 {
 		t.Fatalf("TopicConfigs = %v, %v, %v", values, errs, err)
 	}
-	if !errors.Is(errs["deleted"], ErrUnknownTopic) || Reason(errs["secret"]) != cluster.ReasonPermission || !errors.Is(errs["missing"], errNoConfigValue) {
+	if !errors.Is(errs["deleted"], ErrUnknownTopic) || Reason(errs["secret"]) != cluster.ReasonPermission || !errors.Is(errs["missing"], errNotInResponse) {
 		t.Errorf("errors: %v", errs)
 	}
 	if got, err := c.BrokerConfigs(testContext(t), f.node(0), "min.insync.replicas"); got["min.insync.replicas"] != "1" || err != nil {

@@ -20,7 +20,7 @@ const consumerProtocol = "consumer"
 // maxFaults is the maximum number of member errors that are kept for a group.
 const maxFaults = 10
 
-// errNotInResponse is returned for groups that are missing in the response.
+// errNotInResponse is returned if a response lacks something that was requested.
 var errNotInResponse = errors.New("missing in response")
 
 // DescribedGroup is the description of a group by its coordinator. The first fields are those of

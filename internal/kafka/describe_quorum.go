@@ -3,7 +3,6 @@ package kafka
 import (
 	"context"
 	"encoding/base64"
-	"errors"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -13,9 +12,6 @@ import (
 
 // metadataTopic is the metadata log of KRaft. It has one partition.
 const metadataTopic = "__cluster_metadata"
-
-// errNoQuorum is returned if the response lacks the metadata partition.
-var errNoQuorum = errors.New("metadata partition missing in response")
 
 // Quorum returns the state of the controller quorum. Every KRaft broker forwards the
 // request to the active controller.
@@ -37,7 +33,7 @@ func (c *Client) describeQuorum(ctx context.Context, n Node) (*cluster.Quorum, e
 		return nil, err
 	}
 	if len(response.Topics) != 1 || len(response.Topics[0].Partitions) != 1 {
-		return nil, to.wrap(errNoQuorum)
+		return nil, to.wrap(errNotInResponse)
 	}
 	p := response.Topics[0].Partitions[0]
 	if err := to.responseError(p.ErrorCode, p.ErrorMessage); err != nil {
