@@ -2,6 +2,7 @@ package metrics
 
 import (
 	"fmt"
+	"hash/maphash"
 	"maps"
 	"runtime/debug"
 	"slices"
@@ -54,7 +55,7 @@ func (e *Encoder) Encode(cluster string, labels map[string]string, wanted func(n
 // segment contains consecutive samples of one family of one cluster.
 type segment struct {
 	family *Family
-	// hash identifies the batch that was encoded. It is 0 for a histogram.
+	// hash identifies the text of the chunk. It is 0 for a histogram.
 	hash    uint64
 	chunk   chunk
 	samples int
@@ -74,8 +75,14 @@ func (p Part) Samples() (n int) {
 	return n
 }
 
-// textBuffer is the amount of text that is collected before it is compressed.
-const textBuffer = 64 << 10
+const (
+	// batchSize is the number of samples in a chunk. Fewer would compress worse, and more would change more often.
+	batchSize = 2048
+	// maxBatchText ends a chunk of long lines early, which limits the buffer.
+	maxBatchText = 1 << 20
+)
+
+var seed = maphash.MakeSeed()
 
 // Writer receives the samples of one cluster from the callback of Encoder.Encode. It must
 // not be used after the callback has returned.
@@ -89,14 +96,14 @@ type Writer struct {
 	collect   bool                   // the samples of the current family are returned
 	collected []Sample
 
-	batch      batch
 	text       []byte // not compressed yet
+	samples    int    // in text
 	compressor *compressor
-	reusable   map[uint64]chunk // by the hash of their batch
+	reusable   map[uint64]chunk // by the hash of their text
 	segments   []segment
 }
 
-// Reuse offers the result of the previous poll. Samples that have not changed are not encoded again.
+// Reuse offers the result of the previous poll. Samples that have not changed are not compressed again.
 func (w *Writer) Reuse(previous Part) {
 	for _, s := range previous.segments {
 		w.reusable[s.hash] = s.chunk
@@ -110,7 +117,6 @@ func (w *Writer) Begin(f *Family) {
 	w.family = f
 	w.format = newLineFormat(f, w.cluster, w.labels)
 	w.collect = w.wanted != nil && w.wanted(f.Name)
-	w.batch.reset(len(f.Labels))
 }
 
 // AddLabels adds labels to the following samples of the family, in place of those that it was last called with. They
@@ -132,8 +138,10 @@ func (w *Writer) Int(v int64, labelValues ...string) {
 // number is wrong. Unknown values should be omitted by the caller, not written as NaN.
 func (w *Writer) Float(v float64, labelValues ...string) {
 	w.check(labelValues)
-	w.batch.add(v, labelValues)
-	if w.batch.samples == batchSize {
+	w.text = w.format.appendSeries(w.text, labelValues)
+	w.text = append(appendFloat(w.text, v), '\n')
+	w.samples++
+	if w.samples == batchSize || len(w.text) > maxBatchText {
 		w.flush()
 	}
 	if w.collect {
@@ -158,11 +166,7 @@ func BoolValue(b bool) float64 {
 // smaller ones; the last bucket has no limit.
 func (w *Writer) Histogram(limits []float64, counts []int, sum float64, labelValues ...string) {
 	w.check(labelValues)
-	var escaped [][]byte
-	for _, v := range labelValues {
-		escaped = append(escaped, appendLabelValue(nil, []byte(v)))
-	}
-	series := string(w.format.appendSeries(nil, escaped))
+	series := string(w.format.appendSeries(nil, labelValues))
 	labels := strings.TrimSuffix(strings.TrimPrefix(series, w.family.Name), "} ")
 	var text []byte
 	write := func(suffix, le string, value float64) {
@@ -198,39 +202,22 @@ func (w *Writer) keep(v float64, values []string) {
 	w.collected = append(w.collected, Sample{Family: w.family, Value: v, Labels: labels})
 }
 
-// flush turns the batch into a segment.
+// flush turns the text into a segment.
 func (w *Writer) flush() {
-	if w.batch.samples == 0 {
+	if w.samples == 0 {
 		return
 	}
-	hash := w.batch.hash(w.format)
+	hash := maphash.Bytes(seed, w.text)
 	c, found := w.reusable[hash]
 	if !found {
-		c = w.compress()
+		c = w.compressor.compress(w.text)
 	}
-	w.segments = append(w.segments, segment{family: w.family, hash: hash, chunk: c, samples: w.batch.samples})
-	w.batch.reset(len(w.family.Labels))
-}
-
-// compress returns the text of the batch as a chunk.
-func (w *Writer) compress() chunk {
-	w.compressor.begin()
-	text := w.text[:0]
-	for v, labels := range w.batch.all {
-		text = w.format.appendSeries(text, labels)
-		text = append(appendFloat(text, v), '\n')
-		if len(text) >= textBuffer {
-			w.compressor.write(text)
-			text = text[:0]
-		}
-	}
-	w.compressor.write(text)
-	w.text = text
-	return w.compressor.end()
+	w.segments = append(w.segments, segment{family: w.family, hash: hash, chunk: c, samples: w.samples})
+	w.text = w.text[:0]
+	w.samples = 0
 }
 
 // reset forgets everything but the buffers.
 func (w *Writer) reset() {
-	w.batch.reset(0)
-	*w = Writer{batch: w.batch, text: w.text, compressor: w.compressor, reusable: map[uint64]chunk{}}
+	*w = Writer{text: w.text[:0], compressor: w.compressor, reusable: map[uint64]chunk{}}
 }

@@ -1,6 +1,6 @@
 // Package metrics declares metric families and encodes them in the Prometheus text format or in
-// OpenMetrics. The samples of a snapshot are kept compressed as a scrape sends them, and encoded again only where they
-// differ from those of the previous snapshot.
+// OpenMetrics. The samples of a snapshot are kept compressed as a scrape sends them, and compressed again only where
+// they differ from those of the previous snapshot.
 package metrics
 
 import (

@@ -52,7 +52,6 @@ type chunk struct {
 type compressor struct {
 	flate *flate.Writer
 	out   bytes.Buffer
-	chunk chunk
 }
 
 func newCompressor() *compressor {
@@ -63,25 +62,13 @@ func newCompressor() *compressor {
 	return c
 }
 
-// begin starts a chunk.
-func (c *compressor) begin() {
+func (c *compressor) compress(text []byte) chunk {
 	c.out.Reset()
 	c.flate.Reset(&c.out)
-	c.chunk = chunk{}
-}
-
-func (c *compressor) write(text []byte) {
 	_, err := c.flate.Write(text)
 	must(err)
-	c.chunk.size += len(text)
-	c.chunk.crc = crc32.Update(c.chunk.crc, crc32.IEEETable, text)
-}
-
-// end returns the chunk of what was written since begin.
-func (c *compressor) end() chunk {
 	must(c.flate.Flush())
-	c.chunk.deflated = bytes.Clone(c.out.Bytes())
-	return c.chunk
+	return chunk{deflated: bytes.Clone(c.out.Bytes()), size: len(text), crc: crc32.ChecksumIEEE(text)}
 }
 
 // minCompressed is the size below which a text is stored as it is. Each scrape has the headers of all families, and

@@ -31,41 +31,49 @@ var (
 	escapedInQuotes = strings.NewReplacer(`\`, `\\`, "\n", `\n`, `"`, `\"`)
 )
 
-// lineFormat is the constant text of a family's lines. An element precedes each label value, and the last one precedes
-// the sample value.
-type lineFormat []string
+// lineFormat is the text of a family's lines. It has a part for each label value, and a last one that precedes the
+// sample value.
+type lineFormat []linePart
+
+// linePart is a constant text, and the label value that followed it in the previous line. Most lines repeat that value.
+type linePart struct{ prefix, value, escaped string }
 
 // newLineFormat returns the format of a family with kafka_cluster and those of labels that it does not have itself.
 func newLineFormat(f *Family, cluster string, labels map[string]string) (format lineFormat) {
-	open := f.Name + "{" + ClusterLabel + `="` + escapedInQuotes.Replace(LabelValue(cluster)) + `"`
+	open := f.Name + "{" + ClusterLabel + `="` + escape(cluster) + `"`
 	for _, label := range slices.Sorted(maps.Keys(labels)) {
 		if !slices.Contains(f.Labels, label) {
-			open += "," + label + `="` + escapedInQuotes.Replace(LabelValue(labels[label])) + `"`
+			open += "," + label + `="` + escape(labels[label]) + `"`
 		}
 	}
 	for _, label := range f.Labels {
-		format = append(format, open+","+label+`="`)
+		format = append(format, linePart{prefix: open + "," + label + `="`})
 		open = `"`
 	}
-	return append(format, open+"} ")
+	return append(format, linePart{prefix: open + "} "})
 }
 
 // appendSeries appends a line up to its sample value.
-func (f lineFormat) appendSeries(b []byte, escaped [][]byte) []byte {
-	for i, value := range escaped {
-		b = append(b, f[i]...)
-		b = append(b, value...)
+func (f lineFormat) appendSeries(b []byte, values []string) []byte {
+	for i, value := range values {
+		part := &f[i]
+		if value != part.value {
+			part.value = value
+			part.escaped = escape(value)
+		}
+		b = append(b, part.prefix...)
+		b = append(b, part.escaped...)
 	}
-	return append(b, f[len(escaped)]...)
+	return append(b, f[len(values)].prefix...)
 }
 
-// appendLabelValue appends a label value as it stands between the quotes.
-func appendLabelValue(b, value []byte) []byte {
-	special := func(c byte) bool { return c == '\\' || c == '"' || c < ' ' || c > '~' }
-	if len(value) <= MaxLabelValue && !slices.ContainsFunc(value, special) {
-		return append(b, value...)
+// escape returns a label value as it stands between the quotes.
+func escape(value string) string {
+	special := func(r rune) bool { return r == '\\' || r == '"' || r < ' ' || r > '~' }
+	if len(value) <= MaxLabelValue && !strings.ContainsFunc(value, special) {
+		return value
 	}
-	return append(b, escapedInQuotes.Replace(LabelValue(string(value)))...)
+	return escapedInQuotes.Replace(LabelValue(value))
 }
 
 // MaxLabelValue is the maximum length of a label value in bytes. A name of 32 KB, which Kafka
