@@ -1,6 +1,7 @@
 package collectors
 
 import (
+	"strconv"
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
@@ -110,7 +111,7 @@ func ofPartition(name, help string, value func(p *cluster.Partition) (float64, b
 					p = &cluster.Partition{ID: p.ID, Replicas: p.Replicas, Leader: cluster.NoLeader}
 				}
 				if n, known := value(p); known {
-					w.Float(n, t.Name, metrics.Itoa(int(p.ID)))
+					w.Float(n, t.Name, strconv.Itoa(int(p.ID)))
 				}
 			}
 		}
@@ -138,7 +139,7 @@ func timestamp(t time.Time) (float64, bool) { return seconds(t), !t.IsZero() }
 
 func seconds(t time.Time) float64 { return float64(t.UnixMilli()) / 1000 }
 
-func brokerLabel(id int32) string { return metrics.Itoa(int(id)) }
+func brokerLabel(id int32) string { return strconv.Itoa(int(id)) }
 
 // writeStates writes a sample for each state: 1 for the current one, 0 for all others.
 func writeStates[T ~string](w *metrics.Writer, all []T, current T, label string) {

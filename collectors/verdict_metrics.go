@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/evenkeel/evenkeel/alerts"
@@ -52,7 +53,7 @@ var verdictMetrics = []metric{
 
 func (v *view) shardLabel() string {
 	if shard := v.exposition.cfg.Shard; !shard.Whole() {
-		return metrics.Itoa(shard.Index)
+		return strconv.Itoa(shard.Index)
 	}
 	return ""
 }

@@ -13,6 +13,7 @@ import (
 	"runtime"
 	"runtime/debug"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -40,7 +41,7 @@ func publishMetrics(t testing.TB, w *watch.Watcher, size int) {
 	part, _, err := metrics.NewEncoder().Encode(w.Config.Name, nil, nil, func(w *metrics.Writer) {
 		w.Begin(bigFamily)
 		for i := range size / 70 {
-			w.Int(int64(uint32(i)*2654435761), "a-topic-of-some-length", metrics.Itoa(i)) // does not compress well
+			w.Int(int64(uint32(i)*2654435761), "a-topic-of-some-length", strconv.Itoa(i)) // does not compress well
 		}
 	})
 	if err != nil {

@@ -2,6 +2,7 @@ package metrics
 
 import (
 	"io"
+	"strconv"
 	"testing"
 
 	"github.com/klauspost/compress/gzip"
@@ -11,9 +12,9 @@ import (
 func emitPage(w *Writer) {
 	w.Begin(leader)
 	for topic := range 5000 {
-		name := "shop.events-" + Itoa(topic)
+		name := "shop.events-" + strconv.Itoa(topic)
 		for p := range 70 {
-			w.Int(int64(topic+p)%3, name, Itoa(p))
+			w.Int(int64(topic+p)%3, name, strconv.Itoa(p))
 		}
 	}
 }

@@ -1,6 +1,7 @@
 package metrics
 
 import (
+	"strconv"
 	"strings"
 	"testing"
 )
@@ -51,14 +52,18 @@ func TestEncoderReuse(t *testing.T) {
 
 // TestSamplesDoNotAllocate checks that the variadic label values do not escape.
 func TestSamplesDoNotAllocate(t *testing.T) {
+	var partitions []string
+	for p := range 4000 {
+		partitions = append(partitions, strconv.Itoa(p))
+	}
 	encoder := NewEncoder()
 	emitOf := func(samples int) func(*Writer) {
 		return func(w *Writer) {
 			w.Begin(leader)
 			for p := range samples {
-				w.Int(int64(p), "topic", Itoa(p))
-				w.Float(float64(p)/3, "topic", Itoa(p))
-				w.Bool(p%2 == 0, "topic", Itoa(p))
+				w.Int(int64(p), "topic", partitions[p])
+				w.Float(float64(p)/3, "topic", partitions[p])
+				w.Bool(p%2 == 0, "topic", partitions[p])
 			}
 		}
 	}

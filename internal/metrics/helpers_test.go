@@ -3,6 +3,7 @@ package metrics
 import (
 	"bytes"
 	"math/rand/v2"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -48,8 +49,8 @@ func emitSmall(w *Writer) {
 	w.Int(7, "1")
 	w.Int(0, "2")
 	w.Begin(leader)
-	w.Int(1, "t", Itoa(0))
-	w.Int(-1, "t", Itoa(1))
+	w.Int(1, "t", strconv.Itoa(0))
+	w.Int(-1, "t", strconv.Itoa(1))
 }
 
 // emitLarge writes families of very different sizes.
@@ -57,9 +58,9 @@ func emitLarge(w *Writer) {
 	random := rand.New(rand.NewPCG(3, 4))
 	w.Begin(leader)
 	for topic := range 20 {
-		name := "topic-" + Itoa(topic)
+		name := "topic-" + strconv.Itoa(topic)
 		for p := range 200 {
-			w.Int(random.Int64(), name, Itoa(p))
+			w.Int(random.Int64(), name, strconv.Itoa(p))
 		}
 	}
 	w.Begin(brokers)

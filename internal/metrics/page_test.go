@@ -7,6 +7,7 @@ import (
 	"io"
 	"math/rand/v2"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 )
@@ -115,7 +116,7 @@ func TestChunkBoundaries(t *testing.T) {
 		want := float64(random.Int64())
 		topic := m.GetLabel()[1].GetValue()
 		partition := m.GetLabel()[2].GetValue()
-		if m.GetGauge().GetValue() != want || topic != "topic-"+Itoa(i/200) || partition != Itoa(i%200) {
+		if m.GetGauge().GetValue() != want || topic != "topic-"+strconv.Itoa(i/200) || partition != strconv.Itoa(i%200) {
 			t.Fatalf("sample %d: %v, want %v", i, m, want)
 		}
 	}
@@ -131,7 +132,7 @@ func TestRandomPolls(t *testing.T) {
 	}
 	samples := make([]sample, 3*batchSize)
 	for i := range samples {
-		samples[i].labels = []string{"topic-" + Itoa(i/100), Itoa(i % 100)}
+		samples[i].labels = []string{"topic-" + strconv.Itoa(i/100), strconv.Itoa(i % 100)}
 	}
 	cluster := "prod"
 	emit := func(w *Writer) {

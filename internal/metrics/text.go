@@ -114,19 +114,3 @@ func appendFloat(b []byte, v float64) []byte {
 	}
 	return strconv.AppendFloat(b, v, 'g', -1, 64)
 }
-
-// Itoa returns n in decimal, for label values. It does not allocate for small non-negative
-// numbers.
-func Itoa(n int) string {
-	if 0 <= n && n < len(decimals) {
-		return decimals[n]
-	}
-	return strconv.Itoa(n)
-}
-
-var decimals = func() (table [4096]string) {
-	for n := range table {
-		table[n] = strconv.Itoa(n)
-	}
-	return table
-}()

@@ -71,7 +71,7 @@ func TestLongLabelValues(t *testing.T) {
 		w.Begin(leader)
 		for i := range names {
 			for p := range each {
-				w.Int(1, strings.Repeat("é", 16_000)+strconv.Itoa(i), Itoa(p))
+				w.Int(1, strings.Repeat("é", 16_000)+strconv.Itoa(i), strconv.Itoa(p))
 			}
 		}
 	})
@@ -164,16 +164,5 @@ kafka_isr_shrinks_total{kafka_cluster="c",broker="no"} 0
 `
 	if got := render(t, part); !strings.HasSuffix(got, "counter\n"+want) {
 		t.Errorf("got:\n%s\nwant:\n%s", got, want)
-	}
-}
-
-func TestItoa(t *testing.T) {
-	for n := -10; n < 10_000; n++ {
-		if got := Itoa(n); got != strconv.Itoa(n) {
-			t.Fatalf("Itoa(%d) = %s", n, got)
-		}
-	}
-	if n := testing.AllocsPerRun(100, func() { Itoa(4095) }); n != 0 {
-		t.Errorf("got %v allocations for a small number", n)
 	}
 }
