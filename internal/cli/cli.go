@@ -12,6 +12,7 @@ import (
 	"os/signal"
 	"runtime/debug"
 	"slices"
+	"strconv"
 	"strings"
 	"syscall"
 
@@ -80,6 +81,25 @@ type options struct {
 type clusterFlag struct {
 	config.Flag
 	set bool // by the user
+}
+
+// newClusterFlag keeps what is typed for a flag. The values of a list are joined by commas, each once.
+func newClusterFlag(flag *kingpin.FlagClause, key string, kind flagKind) *clusterFlag {
+	f := &clusterFlag{Flag: config.Flag{Name: flag.Model().Name, Key: key}}
+	valueVar(flag.IsSetByUser(&f.set), kind, &f.Text, func(text string) (string, error) {
+		switch {
+		case kind == boolFlag:
+			value, err := config.ParseBool(text)
+			return strconv.FormatBool(value), err
+		case kind == textFlag, f.Text == "":
+			return text, nil
+		case slices.Contains(strings.Split(f.Text, ","), text):
+			return f.Text, nil
+		default:
+			return f.Text + "," + text, nil
+		}
+	})
+	return f
 }
 
 // gcPercent leaves enough room for what a poll allocates, which is up to two thirds of the live heap. So the
@@ -237,7 +257,7 @@ func (o *options) newApp() *kingpin.Application {
 		"web.admin-users",
 		"Comma-separated web users, or names in client certificates, who may make changes and reload. Default: all authenticated users.",
 	).PlaceHolder("USERS")
-	adminUsers.SetValue(flagValue[[]string]{adminUsers, &o.adminUsers, parseUsers})
+	valueVar(adminUsers, textFlag, &o.adminUsers, parseUsers)
 
 	check := app.Command("check", "Print a report on the clusters. Exit status: 0 healthy, 1 warning, 2 critical, 3 unknown.")
 	check.Flag("cluster", "Cluster to check (repeatable). Default: all.").StringsVar(&o.check.Clusters)
@@ -284,10 +304,8 @@ func (o *options) newApp() *kingpin.Application {
 
 func (o *options) addCommonFlags(app *kingpin.Application) {
 	add := func(name, key, help string, kind flagKind) *kingpin.FlagClause {
-		f := &clusterFlag{Flag: config.Flag{Name: name, Key: key}}
-		o.cluster = append(o.cluster, f)
-		clause := app.Flag(name, help).IsSetByUser(&f.set)
-		clause.SetValue(&flagText{clause, &f.Text, kind})
+		clause := app.Flag(name, help)
+		o.cluster = append(o.cluster, newClusterFlag(clause, key, kind))
 		return clause
 	}
 	clusterFlag := func(name, key, placeholder, help string) { add(name, key, help, textFlag).PlaceHolder(placeholder) }

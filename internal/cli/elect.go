@@ -34,8 +34,9 @@ type electFlags struct {
 func (f *electFlags) add(cmd *kingpin.CmdClause) {
 	cmd.Flag("cluster", "Cluster. Required if the configuration has several.").StringVar(&f.Cluster)
 	cmd.Flag("topic", "Only topics that match this regular expression, which is not anchored.").StringVar(&f.topic)
-	cmd.Flag("broker", "Only partitions whose preferred leader is the broker with this ID.").SetValue(brokerFlag{"--broker", &f.Broker})
-	countVar(cmd.Flag("max", "Maximum number of partitions, 0 for no limit."), &f.Max)
+	valueVar(cmd.Flag("broker", "Only partitions whose preferred leader is the broker with this ID."), textFlag, &f.Broker, parseBrokerID)
+	parseCount := func(text string) (int, error) { return config.ParseInt(text, 0) }
+	valueVar(cmd.Flag("max", "Maximum number of partitions, 0 for no limit."), textFlag, &f.Max, parseCount)
 	boolVar(cmd.Flag("dry-run", "Only print the plan."), &f.DryRun)
 	boolVar(cmd.Flag("yes", "Do not ask for confirmation."), &f.Yes)
 	boolVar(cmd.Flag("force", "Elect all preferred leaders that are in sync, even if elections are paused, the cluster is unstable, or they are excluded, have a problem, have not settled or have not proved that they can lead."), &f.Force)
@@ -130,7 +131,7 @@ func (f *commandFlags) add(app *kingpin.Application) {
 	pause.Flag("reason", "Reason to show to other operators.").StringVar(&f.Reason)
 	add(requests.Resume, "Resume preferred-leader elections.")
 	exclude := add(requests.Exclude, "Exclude a broker from preferred-leader elections.")
-	exclude.Arg("broker", "Broker ID.").Required().SetValue(brokerFlag{"broker", &f.broker})
+	exclude.Arg("broker", "Broker ID.").Required().SetValue(&flagValue[*int32]{to: &f.broker, parse: parseBrokerID})
 	durationVar(exclude.Flag("for", "Duration, such as 4h; 0s ends the exclusion.").Required(), &f.For)
 	exclude.Flag("reason", "Reason to show to other operators.").StringVar(&f.Reason)
 	add("accept", "Accept a cluster that was replaced on purpose, or to which the configured addresses now lead.")

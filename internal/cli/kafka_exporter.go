@@ -96,10 +96,7 @@ type kafkaExporter struct {
 // addCluster adds the flags that describe a cluster.
 func (k *kafkaExporter) addCluster(app *kingpin.Application) {
 	for _, flag := range kafkaExporterFlags {
-		f := &clusterFlag{Flag: config.Flag{Name: flag.name, Key: flag.key}}
-		clause := app.Flag(flag.name, kafkaExporterHelp).Hidden().IsSetByUser(&f.set)
-		clause.SetValue(&flagText{clause, &f.Text, flag.kind})
-		k.cluster = append(k.cluster, f)
+		k.cluster = append(k.cluster, newClusterFlag(app.Flag(flag.name, kafkaExporterHelp).Hidden(), flag.key, flag.kind))
 	}
 }
 
@@ -299,47 +296,3 @@ func serveTLS(server *http.Server, addresses []string, log *slog.Logger) error {
 	}
 	return <-errs
 }
-
-type flagKind uint8
-
-const (
-	textFlag flagKind = iota
-	boolFlag
-	listFlag // may be repeated
-)
-
-// flagText is a kingpin.Value that keeps what was typed. The values of a list are joined by commas,
-// each once.
-type flagText struct {
-	flag *kingpin.FlagClause
-	text *string
-	kind flagKind
-}
-
-// String implements kingpin.Value.
-func (f *flagText) String() string { return *f.text }
-
-// Set implements kingpin.Value.
-func (f *flagText) Set(text string) error {
-	if f.kind == boolFlag {
-		value, err := config.ParseBool(text)
-		if err != nil {
-			return valueError(f.flag.Model(), err)
-		}
-		text = strconv.FormatBool(value)
-	}
-	if f.kind == listFlag && slices.Contains(strings.Split(*f.text, ","), text) {
-		return nil
-	}
-	if f.kind == listFlag && *f.text != "" {
-		text = *f.text + "," + text
-	}
-	*f.text = text
-	return nil
-}
-
-// IsBoolFlag allows --NAME and --no-NAME.
-func (f *flagText) IsBoolFlag() bool { return f.kind == boolFlag }
-
-// IsCumulative allows to repeat the flag.
-func (f *flagText) IsCumulative() bool { return f.kind == listFlag }

@@ -5,7 +5,6 @@ import (
 	"log/slog"
 	"os"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -14,59 +13,64 @@ import (
 	"github.com/evenkeel/evenkeel/internal/config"
 )
 
+type flagKind uint8
+
+const (
+	textFlag flagKind = iota
+	boolFlag
+	listFlag // may be repeated
+)
+
 // flagValue is a kingpin.Value that reads a flag or its environment variable like a key of the configuration file.
 type flagValue[T any] struct {
+	// flag is nil for an argument.
 	flag  *kingpin.FlagClause
+	kind  flagKind
 	to    *T
 	parse func(text string) (T, error)
-}
-
-func boolVar(flag *kingpin.FlagClause, to *bool) {
-	flag.SetValue(flagValue[bool]{flag, to, config.ParseBool})
-}
-
-func durationVar(flag *kingpin.FlagClause, to *time.Duration) {
-	flag.SetValue(&durationValue{flagValue: flagValue[time.Duration]{flag, to, config.ParseDuration}})
-}
-
-func countVar(flag *kingpin.FlagClause, to *int) {
-	flag.SetValue(flagValue[int]{flag, to, func(text string) (int, error) { return config.ParseInt(text, 0) }})
-}
-
-// String implements kingpin.Value.
-func (v flagValue[T]) String() string { return fmt.Sprint(*v.to) }
-
-// Set implements kingpin.Value.
-func (v flagValue[T]) Set(text string) (err error) {
-	*v.to, err = v.parse(text)
-	if err != nil {
-		return valueError(v.flag.Model(), err)
-	}
-	return nil
-}
-
-// IsBoolFlag allows --NAME and --no-NAME.
-func (v flagValue[T]) IsBoolFlag() bool {
-	_, isBool := any(v.to).(*bool)
-	return isBool
-}
-
-// durationValue keeps its text, because nothing can be logged until all flags are parsed.
-type durationValue struct {
-	flagValue[time.Duration]
+	// text is what was typed. It is kept because nothing can be logged until all flags are parsed.
 	text string
 }
 
-// Set implements kingpin.Value.
-func (v *durationValue) Set(text string) error {
-	v.text = text
-	return v.flagValue.Set(text)
+func valueVar[T any](flag *kingpin.FlagClause, kind flagKind, to *T, parse func(string) (T, error)) {
+	flag.SetValue(&flagValue[T]{flag: flag, kind: kind, to: to, parse: parse})
 }
+
+func boolVar(flag *kingpin.FlagClause, to *bool) {
+	valueVar(flag, boolFlag, to, config.ParseBool)
+}
+
+func durationVar(flag *kingpin.FlagClause, to *time.Duration) {
+	valueVar(flag, textFlag, to, config.ParseDuration)
+}
+
+// String implements kingpin.Value.
+func (v *flagValue[T]) String() string { return fmt.Sprint(*v.to) }
+
+// Set implements kingpin.Value. Errors name the flag, and its environment variable if that is set.
+func (v *flagValue[T]) Set(text string) (err error) {
+	v.text = text
+	*v.to, err = v.parse(text)
+	if err == nil || v.flag == nil {
+		return err
+	}
+	flag := v.flag.Model()
+	if os.Getenv(flag.Envar) != "" {
+		return fmt.Errorf("--%s or %s: %w", flag.Name, flag.Envar, err)
+	}
+	return fmt.Errorf("--%s: %w", flag.Name, err)
+}
+
+// IsBoolFlag allows --NAME and --no-NAME.
+func (v *flagValue[T]) IsBoolFlag() bool { return v.kind == boolFlag }
+
+// IsCumulative allows to repeat the flag.
+func (v *flagValue[T]) IsCumulative() bool { return v.kind == listFlag }
 
 // warnMissingUnits warns about durations such as --for=30, by which people often mean minutes.
 func warnMissingUnits(flags []*kingpin.FlagModel) {
 	for _, flag := range flags {
-		v, isDuration := flag.Value.(*durationValue)
+		v, isDuration := flag.Value.(*flagValue[time.Duration])
 		if !isDuration {
 			continue
 		}
@@ -74,14 +78,6 @@ func warnMissingUnits(flags []*kingpin.FlagModel) {
 			slog.Warn("A duration without a unit means seconds", "flag", "--"+flag.Name, "action", fmt.Sprintf("Write %ds, %[1]dm or %[1]dh.", n))
 		}
 	}
-}
-
-// valueError names the flag, and its environment variable if that is set.
-func valueError(flag *kingpin.FlagModel, err error) error {
-	if os.Getenv(flag.Envar) != "" {
-		return fmt.Errorf("--%s or %s: %w", flag.Name, flag.Envar, err)
-	}
-	return fmt.Errorf("--%s: %w", flag.Name, err)
 }
 
 // allFlags returns the flags of all commands.
@@ -117,26 +113,10 @@ func withBoolValues(app *kingpin.Application, args []string) ([]string, error) {
 	return args, nil
 }
 
-// brokerFlag sets the ID of a broker, which is nil without the flag.
-type brokerFlag struct {
-	name string
-	id   **int32
-}
-
-// String implements kingpin.Value.
-func (f brokerFlag) String() string {
-	if *f.id == nil {
-		return ""
-	}
-	return strconv.Itoa(int(**f.id))
-}
-
-// Set implements kingpin.Value.
-func (f brokerFlag) Set(text string) error {
+func parseBrokerID(text string) (*int32, error) {
 	n, err := config.ParseInt(text, 0)
 	if err != nil {
-		return fmt.Errorf("%s: invalid broker ID %q", f.name, text)
+		return nil, fmt.Errorf("invalid broker ID %q", text)
 	}
-	*f.id = new(int32(n))
-	return nil
+	return new(int32(n)), nil
 }
