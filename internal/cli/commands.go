@@ -238,7 +238,11 @@ func checkStart(cfg *config.Config) error {
 			return fmt.Errorf("cluster %s: %w", c.Name, err)
 		}
 		reader.Close()
-		if err := checkKerberos(c); err != nil {
+		err = checkKerberos(c.Kafka.SASL)
+		if err == nil && c.ZooKeeper != nil {
+			err = checkKerberos(c.ZooKeeper.SASL.Account())
+		}
+		if err != nil {
 			return fmt.Errorf("cluster %s: Kerberos: %w", c.Name, err)
 		}
 	}
@@ -252,28 +256,17 @@ func checkStart(cfg *config.Config) error {
 			return err
 		}
 	}
-	if _, err := alerts.Table(cfg.Alerts.Overrides); err != nil {
-		return err
-	}
-	_, err := alerting.NewPlan(cfg)
-	return err
+	_, tableErr := alerts.Table(cfg.Alerts.Overrides)
+	_, planErr := alerting.NewPlan(cfg)
+	return cmp.Or(tableErr, planErr)
 }
 
-// checkKerberos reads the files of the logins to Kafka and ZooKeeper.
-func checkKerberos(c config.Cluster) error {
-	accounts := []config.SASL{c.Kafka.SASL}
-	if c.ZooKeeper != nil {
-		accounts = append(accounts, c.ZooKeeper.SASL.Account())
+// checkKerberos reads the files of a login, if it uses Kerberos.
+func checkKerberos(account config.SASL) (err error) {
+	if account.Mechanism == config.GSSAPI {
+		_, err = security.KerberosClient(account)
 	}
-	for _, account := range accounts {
-		if account.Mechanism != config.GSSAPI {
-			continue
-		}
-		if _, err := security.KerberosClient(account); err != nil {
-			return err
-		}
-	}
-	return nil
+	return err
 }
 
 // runConfigCheck checks a file with the flags for a cluster. A file that is valid by itself always passes, because

@@ -119,16 +119,11 @@ func (k *kafkaExporter) addServer(serve *kingpin.CmdClause) {
 
 // translate returns the flags that describe the cluster, with the values of their keys.
 func (k *kafkaExporter) translate() []config.Flag {
-	k.warnUnless("sasl.enabled", "sasl.username", "sasl.password", "sasl.mechanism")
-	k.warnUnless("tls.enabled", "tls.ca-file", "tls.cert-file", "tls.server-name")
-	k.warnUnless("use.consumelag.zookeeper", "zookeeper.server")
-	if k.flag("sasl.enabled").Text != "true" {
-		k.clear("sasl.")
-	} else {
+	k.clearUnless("sasl.enabled", "sasl.", "sasl.username", "sasl.password", "sasl.mechanism")
+	k.clearUnless("tls.enabled", "tls.", "tls.ca-file", "tls.cert-file", "tls.server-name")
+	k.clearUnless("use.consumelag.zookeeper", "zookeeper.server", "zookeeper.server")
+	if k.flag("sasl.enabled").Text == "true" {
 		k.translateLogin()
-	}
-	if k.flag("tls.enabled").Text != "true" {
-		k.clear("tls.")
 	}
 	// The charts of kafka_exporter always name these files. It ignores them if neither exists.
 	if isMissing(k.flag("tls.cert-file").Text) && isMissing(k.flag("tls.key-file").Text) {
@@ -141,9 +136,6 @@ func (k *kafkaExporter) translate() []config.Flag {
 	// They also name a CA file that is empty, if nothing is verified.
 	if k.flag("tls.insecure-skip-tls-verify").Text == "true" {
 		k.clear("tls.ca-file")
-	}
-	if k.flag("use.consumelag.zookeeper").Text != "true" {
-		k.clear("zookeeper.server")
 	}
 	// kafka_exporter reads offsets for each scrape, however rarely it refreshes metadata.
 	refresh, err := config.ParseDuration(k.flag("refresh.metadata").Text)
@@ -208,13 +200,17 @@ func (k *kafkaExporter) labelNames() (names []string) {
 	return names
 }
 
-// warnUnless warns about flags that have a value, although the one that switches them on is off.
-func (k *kafkaExporter) warnUnless(needed string, names ...string) {
+// clearUnless clears the flags with a prefix if the one that switches them on is off. It warns about the named ones.
+func (k *kafkaExporter) clearUnless(needed, prefix string, names ...string) {
+	if k.flag(needed).Text == "true" {
+		return
+	}
 	for _, name := range names {
-		if k.flag(name).Text != "" && k.flag(needed).Text != "true" {
+		if k.flag(name).Text != "" {
 			slog.Warn("Flag has no effect without another one", "flag", "--"+name, "needs", "--"+needed)
 		}
 	}
+	k.clear(prefix)
 }
 
 func isMissing(file string) bool {
