@@ -1,7 +1,9 @@
 package metrics
 
 import (
+	"bytes"
 	"fmt"
+	"hash/crc32"
 	"hash/maphash"
 	"maps"
 	"runtime/debug"
@@ -9,19 +11,34 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+
+	"github.com/klauspost/compress/flate"
 )
 
 // Encoder encodes the samples of any number of clusters, one at a time, because it has large buffers.
 type Encoder struct {
 	mu sync.Mutex
-	w  Writer
+	// text is not compressed yet. The compressor, which takes 1 MB, writes to deflated.
+	text       []byte
+	compressor *flate.Writer
+	deflated   bytes.Buffer
 }
 
 // NewEncoder returns an Encoder.
 func NewEncoder() *Encoder {
-	e := &Encoder{w: Writer{compressor: newCompressor()}}
-	e.w.reset()
-	return e
+	compressor, err := flate.NewWriter(nil, flate.BestSpeed)
+	must(err)
+	return &Encoder{compressor: compressor}
+}
+
+// compress returns the text as a chunk.
+func (e *Encoder) compress() chunk {
+	e.deflated.Reset()
+	e.compressor.Reset(&e.deflated)
+	_, err := e.compressor.Write(e.text)
+	must(err)
+	must(e.compressor.Flush())
+	return chunk{deflated: bytes.Clone(e.deflated.Bytes()), size: len(e.text), crc: crc32.ChecksumIEEE(e.text)}
 }
 
 // Sample is an encoded sample, without the label kafka_cluster.
@@ -38,18 +55,16 @@ type Sample struct {
 func (e *Encoder) Encode(cluster string, labels map[string]string, wanted func(name string) bool, emit func(*Writer)) (part Part, samples []Sample, err error) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	defer e.w.reset()
-	e.w.cluster = cluster
-	e.w.labels = labels
-	e.w.wanted = wanted
+	e.text = e.text[:0]
+	w := &Writer{encoder: e, cluster: cluster, labels: labels, wanted: wanted, reusable: map[uint64]chunk{}}
 	defer func() {
 		if v := recover(); v != nil {
 			err = fmt.Errorf("panic: %v\n%s", v, debug.Stack())
 		}
 	}()
-	emit(&e.w)
-	e.w.flush()
-	return Part{segments: e.w.segments}, e.w.collected, nil
+	emit(w)
+	w.flush()
+	return Part{segments: w.segments}, w.collected, nil
 }
 
 // segment contains consecutive samples of one family of one cluster.
@@ -87,6 +102,7 @@ var seed = maphash.MakeSeed()
 // Writer receives the samples of one cluster from the callback of Encoder.Encode. It must
 // not be used after the callback has returned.
 type Writer struct {
+	encoder *Encoder
 	cluster string
 	labels  map[string]string
 	family  *Family
@@ -96,11 +112,9 @@ type Writer struct {
 	collect   bool                   // the samples of the current family are returned
 	collected []Sample
 
-	text       []byte // not compressed yet
-	samples    int    // in text
-	compressor *compressor
-	reusable   map[uint64]chunk // by the hash of their text
-	segments   []segment
+	samples  int              // in the text of the encoder
+	reusable map[uint64]chunk // by the hash of their text
+	segments []segment
 }
 
 // Reuse offers the result of the previous poll. Samples that have not changed are not compressed again.
@@ -138,10 +152,10 @@ func (w *Writer) Int(v int64, labelValues ...string) {
 // number is wrong. Unknown values should be omitted by the caller, not written as NaN.
 func (w *Writer) Float(v float64, labelValues ...string) {
 	w.check(labelValues)
-	w.text = w.format.appendSeries(w.text, labelValues)
-	w.text = append(appendFloat(w.text, v), '\n')
+	text := w.format.appendSeries(w.encoder.text, labelValues)
+	w.encoder.text = append(appendFloat(text, v), '\n')
 	w.samples++
-	if w.samples == batchSize || len(w.text) > maxBatchText {
+	if w.samples == batchSize || len(w.encoder.text) > maxBatchText {
 		w.flush()
 	}
 	if w.collect {
@@ -207,17 +221,12 @@ func (w *Writer) flush() {
 	if w.samples == 0 {
 		return
 	}
-	hash := maphash.Bytes(seed, w.text)
+	hash := maphash.Bytes(seed, w.encoder.text)
 	c, found := w.reusable[hash]
 	if !found {
-		c = w.compressor.compress(w.text)
+		c = w.encoder.compress()
 	}
 	w.segments = append(w.segments, segment{family: w.family, hash: hash, chunk: c, samples: w.samples})
-	w.text = w.text[:0]
+	w.encoder.text = w.encoder.text[:0]
 	w.samples = 0
-}
-
-// reset forgets everything but the buffers.
-func (w *Writer) reset() {
-	*w = Writer{text: w.text[:0], compressor: w.compressor, reusable: map[uint64]chunk{}}
 }

@@ -50,6 +50,19 @@ func TestEncoderReuse(t *testing.T) {
 	}
 }
 
+func TestLongLinesEndChunksEarly(t *testing.T) {
+	part := encode(t, "prod", func(w *Writer) {
+		w.Begin(leader)
+		for range batchSize {
+			w.Int(1, strings.Repeat("t", MaxLabelValue), "0")
+		}
+	})
+	lines := strings.Count(render(t, part), "} 1\n")
+	if len(part.segments) < 2 || part.Samples() != batchSize || lines != batchSize {
+		t.Errorf("got %d segments with %d samples and %d lines", len(part.segments), part.Samples(), lines)
+	}
+}
+
 // TestSamplesDoNotAllocate checks that the variadic label values do not escape.
 func TestSamplesDoNotAllocate(t *testing.T) {
 	var partitions []string

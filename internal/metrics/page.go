@@ -48,29 +48,6 @@ type chunk struct {
 	crc      uint32 // of the text
 }
 
-// compressor makes chunks of long texts. It takes 1 MB.
-type compressor struct {
-	flate *flate.Writer
-	out   bytes.Buffer
-}
-
-func newCompressor() *compressor {
-	c := &compressor{}
-	var err error
-	c.flate, err = flate.NewWriter(&c.out, flate.BestSpeed)
-	must(err)
-	return c
-}
-
-func (c *compressor) compress(text []byte) chunk {
-	c.out.Reset()
-	c.flate.Reset(&c.out)
-	_, err := c.flate.Write(text)
-	must(err)
-	must(c.flate.Flush())
-	return chunk{deflated: bytes.Clone(c.out.Bytes()), size: len(text), crc: crc32.ChecksumIEEE(text)}
-}
-
 // minCompressed is the size below which a text is stored as it is. Each scrape has the headers of all families, and
 // compressing them would take most of its time.
 const minCompressed = 1024
