@@ -195,7 +195,7 @@ func (e *Evaluator) evaluate(ctx context.Context, r *Rule, expr string, p Poll) 
 	if err != nil {
 		return nil, err
 	}
-	x := expander{env: e.opts.Environment, now: now, query: e.sortedQuery}
+	x := expander{env: e.opts.Environment, now: now, query: e.query}
 	active := make(map[string]*Alert, len(vector))
 	for _, s := range vector {
 		data := x.data(s)
@@ -232,14 +232,7 @@ func (e *Evaluator) evaluate(ctx context.Context, r *Rule, expr string, p Poll) 
 	return active, nil
 }
 
-// sortedQuery is query with sorted results, for use in templates.
-func (e *Evaluator) sortedQuery(ctx context.Context, expr string, now time.Time) (promql.Vector, error) {
-	vector, err := e.query(ctx, expr, now)
-	slices.SortFunc(vector, func(a, b promql.Sample) int { return labels.Compare(a.Metric, b.Metric) })
-	return vector, err
-}
-
-// query evaluates an expression. The caller must hold e.mu.
+// query evaluates an expression, and sorts the result for templates. The caller must hold e.mu.
 func (e *Evaluator) query(ctx context.Context, expr string, now time.Time) (promql.Vector, error) {
 	q, err := e.engine.NewInstantQuery(ctx, e.store, nil, expr, now)
 	if err != nil {
@@ -252,7 +245,7 @@ func (e *Evaluator) query(ctx context.Context, expr string, now time.Time) (prom
 	}
 	switch v := result.Value.(type) {
 	case promql.Vector:
-		return slices.Clone(v), nil
+		return slices.SortedFunc(slices.Values(v), func(a, b promql.Sample) int { return labels.Compare(a.Metric, b.Metric) }), nil
 	case promql.Scalar:
 		return promql.Vector{{T: v.T, F: v.V}}, nil
 	}

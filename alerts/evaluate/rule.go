@@ -85,10 +85,7 @@ func newRule(g *rulefmt.RuleGroup, r *rulefmt.Rule) (*Rule, error) {
 	rule.Metrics = rule.Reads()
 	tree, _ := exprParser.ParseExpr(r.Expr)
 	rule.needsFirst = requiredSelector(tree) != ""
-	if err := rule.addTemplateSelectors(); err != nil {
-		return nil, err
-	}
-	return rule, nil
+	return rule, rule.addTemplateSelectors()
 }
 
 func (r *Rule) addTemplateSelectors() error {

@@ -1,10 +1,9 @@
 package alerting
 
 import (
+	"cmp"
 	"iter"
 	"slices"
-
-	dto "github.com/prometheus/client_model/go"
 
 	"github.com/evenkeel/evenkeel/alerts/evaluate"
 	"github.com/evenkeel/evenkeel/internal/metrics"
@@ -14,16 +13,11 @@ import (
 // sample are reused for the next one.
 func pollSamples(cluster string, polled []metrics.Sample, others []evaluate.Sample) iter.Seq[evaluate.Sample] {
 	return func(yield func(evaluate.Sample) bool) {
-		var family *metrics.Family
 		var names, values []string
-		for i := range polled {
-			s := &polled[i]
-			if s.Family != family {
-				family = s.Family
-				names = append(append(names[:0], metrics.ClusterLabel), family.Labels...)
-			}
+		for _, s := range polled {
+			names = append(append(names[:0], metrics.ClusterLabel), s.Family.Labels...)
 			values = append(append(values[:0], cluster), s.Labels...)
-			if !yield(evaluate.Sample{Metric: family.Name, Names: names, Values: values, Value: s.Value}) {
+			if !yield(evaluate.Sample{Metric: s.Family.Name, Names: names, Values: values, Value: s.Value}) {
 				return
 			}
 		}
@@ -48,29 +42,18 @@ func (m *Manager) gather(active *activePlan, cluster string) []evaluate.Sample {
 	var all []evaluate.Sample
 	for _, f := range families {
 		for _, metric := range f.Metric {
-			v, ok := sampleValue(metric)
-			s := evaluate.Sample{Metric: f.GetName(), Value: v}
+			value := cmp.Or(metric.Gauge.GetValue(), metric.Counter.GetValue(), metric.Untyped.GetValue())
+			s := evaluate.Sample{Metric: f.GetName(), Value: value}
 			for _, l := range metric.Label {
 				s.Names = append(s.Names, l.GetName())
 				s.Values = append(s.Values, l.GetValue())
 			}
 			i := slices.Index(s.Names, metrics.ClusterLabel)
-			if ok && (i < 0 || s.Values[i] == cluster) {
+			hasValue := metric.Histogram == nil && metric.Summary == nil
+			if hasValue && (i < 0 || s.Values[i] == cluster) {
 				all = append(all, s)
 			}
 		}
 	}
 	return all
-}
-
-func sampleValue(m *dto.Metric) (float64, bool) {
-	switch {
-	case m.Gauge != nil:
-		return m.Gauge.GetValue(), true
-	case m.Counter != nil:
-		return m.Counter.GetValue(), true
-	case m.Untyped != nil:
-		return m.Untyped.GetValue(), true
-	}
-	return 0, false
 }
