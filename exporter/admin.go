@@ -165,11 +165,6 @@ func commandFromRequest(r *http.Request) (c requests.Command, ignored []string, 
 	if r.Form.Has("for") && r.FormValue("for") == "" {
 		ignored = append(ignored, `the empty parameter "for"`)
 	}
-	c, err = commandFromForm(r)
-	return c, ignored, err
-}
-
-func commandFromForm(r *http.Request) (c requests.Command, err error) {
 	c = requests.Command{
 		Action: requests.Action(path.Base(r.URL.Path)),
 		By:     userOf(r),
@@ -178,7 +173,7 @@ func commandFromForm(r *http.Request) (c requests.Command, err error) {
 	if r.FormValue("for") != "" {
 		c.For, err = config.ParseDuration(r.FormValue("for"))
 		if err != nil {
-			return c, fmt.Errorf("invalid parameter for=%q: %w", r.FormValue("for"), err)
+			return c, nil, fmt.Errorf("invalid parameter for=%q: %w", r.FormValue("for"), err)
 		}
 	}
 	broker, err := config.ParseInt(r.FormValue("broker"), 0)
@@ -186,17 +181,17 @@ func commandFromForm(r *http.Request) (c requests.Command, err error) {
 	// The command line sends broker=0 and for=0s where they have no meaning.
 	switch {
 	case c.Action == requests.Resume && c.For > 0:
-		return c, errors.New("resume does not take the for parameter: it ends the pause permanently")
+		return c, nil, errors.New("resume does not take the for parameter: it ends the pause permanently")
 	case c.Action != requests.Exclude && cmp.Or(r.FormValue("broker"), "0") != "0":
-		return c, fmt.Errorf("%s applies to all brokers: use exclude for a single one", c.Action)
+		return c, nil, fmt.Errorf("%s applies to all brokers: use exclude for a single one", c.Action)
 	case c.Action != requests.Exclude:
-		return c, nil
+		return c, ignored, nil
 	case err != nil:
-		return c, fmt.Errorf("invalid parameter broker=%q: use a broker ID, such as broker=3", r.FormValue("broker"))
+		return c, nil, fmt.Errorf("invalid parameter broker=%q: use a broker ID, such as broker=3", r.FormValue("broker"))
 	case r.FormValue("for") == "":
-		return c, errors.New("missing query parameter: for")
+		return c, nil, errors.New("missing query parameter: for")
 	}
-	return c, nil
+	return c, ignored, nil
 }
 
 // userOf returns who has sent a request. Without a password, that is only a claim.

@@ -24,7 +24,7 @@ type connections struct {
 type connection struct {
 	// requests counts the protected requests. HTTP/2 allows several at once.
 	requests int
-	waiting  *list.Element // nil if there are requests
+	waiting  *list.Element // removed from the list while there are requests
 }
 
 type connectionKey struct{}
@@ -58,9 +58,7 @@ func (c *connections) changed(conn net.Conn, state http.ConnState) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if o := c.open[conn]; o != nil {
-		if o.waiting != nil {
-			c.waiting.Remove(o.waiting)
-		}
+		c.waiting.Remove(o.waiting)
 		delete(c.open, conn)
 	}
 }
@@ -85,15 +83,12 @@ func (c *connections) protect(conn net.Conn, isPause bool) bool {
 	if o == nil {
 		return false // closed
 	}
-	if o.waiting != nil {
-		protected := len(c.open) - c.waiting.Len()
-		if protected >= c.max-c.max/4 && !isPause {
-			c.waiting.MoveToBack(o.waiting)
-			return false
-		}
-		c.waiting.Remove(o.waiting)
-		o.waiting = nil
+	protected := len(c.open) - c.waiting.Len()
+	if o.requests == 0 && protected >= c.max-c.max/4 && !isPause {
+		c.waiting.MoveToBack(o.waiting)
+		return false
 	}
+	c.waiting.Remove(o.waiting)
 	o.requests++
 	return true
 }

@@ -6,17 +6,13 @@ import (
 	"regexp"
 	"slices"
 
-	"github.com/evenkeel/evenkeel/exporter/watch"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/problems"
 )
 
-// Owners returns the choices of the owner filter.
-func (c *current) Owners() []string { return ownersOf(c.watcher) }
-
-// ownersOf returns the sorted owners of a cluster. They come from the configuration, because there may be no snapshot.
-func ownersOf(w *watch.Watcher) (names []string) {
-	for _, o := range w.Config.Owners {
+// Owners returns the choices of the owner filter. They come from the configuration, because there may be no snapshot.
+func (c *current) Owners() (names []string) {
+	for _, o := range c.watcher.Config.Owners {
 		names = append(names, o.Name)
 	}
 	slices.Sort(names)

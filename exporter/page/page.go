@@ -103,7 +103,7 @@ func (h *Handler) newLayout(r *http.Request, root, view string, now time.Time) *
 	l := &layout{Root: root, View: view, Version: h.version, Now: now, Query: r.URL.Query()}
 	l.Owner = l.Query.Get("owner")
 	watchers := h.watchers()
-	l.keepsOwner = slices.ContainsFunc(watchers, func(w *watch.Watcher) bool { return slices.Contains(ownersOf(w), l.Owner) })
+	l.keepsOwner = l.Owner != "" && slices.ContainsFunc(watchers, func(w *watch.Watcher) bool { return api.MatchesOwner(w.Config.Owners, l.Owner) })
 	if len(watchers) > 0 && !watchers[0].Config.Shard.Whole() {
 		l.Shard = watchers[0].Config.Shard.String()
 	}

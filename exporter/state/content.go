@@ -44,6 +44,7 @@ func decode(data []byte, version int, c *content) error {
 
 // save writes the file, and returns how many groups did not fit. Groups must not keep a pause from being saved.
 func (c content) save(path string) (omitted int, err error) {
+	c.omitted = map[groupKey]bool{}
 	for {
 		err = checkGroups(path, c.countGroups())
 		if err == nil {
@@ -75,9 +76,6 @@ func (c *content) omitGroups() bool {
 		}
 	}
 	slices.SortFunc(all, func(a, b candidate) int { return cmp.Compare(a.rank, b.rank) })
-	if c.omitted == nil {
-		c.omitted = map[groupKey]bool{}
-	}
 	for _, g := range all[:(len(all)+2)/3] {
 		c.omitted[g.groupKey] = true
 	}

@@ -143,9 +143,7 @@ func Read(path string, log *slog.Logger) (*File, error) {
 		return nil, fmt.Errorf("state_file %s: %w; move it away to start with an empty one", path, err)
 	}
 	f.id = c.ID
-	if c.Clusters != nil {
-		f.clusters = c.Clusters
-	}
+	maps.Copy(f.clusters, c.Clusters)
 	f.clusters[Process] = Cluster{Alerts: c.Alerts}
 	return f, nil
 }
