@@ -97,13 +97,23 @@ func (l *logs) observe(metadata *cluster.TopicMetadata, outcome cluster.Outcome,
 		}
 	}
 	maps.DeleteFunc(l.topics, func(name string, _ *topicLog) bool { return metadata.Topic(name) == nil })
-	l.eachReadable(metadata, func(log *log, p *cluster.Partition) {
-		log.observe(p.End.Int(), outcome.Started, outcome.Finished, interval)
-		if slot != noSlot {
-			log.starts[slot] = p.Start.Int()
-			log.ends[slot] = p.End.Int()
+	for name := range l.topics {
+		topic := metadata.Topic(name)
+		// The topic may have changed while its groups were missing.
+		t := l.add(topic)
+		for i := range topic.Partitions {
+			p := &topic.Partitions[i]
+			if !isTracked(topic, p.ID) || !p.Start.Known() || !p.End.Known() {
+				continue
+			}
+			log := &t.partitions[p.ID]
+			log.observe(p.End.Int(), outcome.Started, outcome.Finished, interval)
+			if slot != noSlot {
+				log.starts[slot] = p.Start.Int()
+				log.ends[slot] = p.End.Int()
+			}
 		}
-	})
+	}
 }
 
 func (l *logs) forgetLost(loss cluster.Loss) {
@@ -117,19 +127,6 @@ func (l *logs) clearSlot(slot int) {
 		for i := range t.partitions {
 			t.partitions[i].starts[slot] = -1
 			t.partitions[i].ends[slot] = -1
-		}
-	}
-}
-
-func (l *logs) eachReadable(metadata *cluster.TopicMetadata, do func(*log, *cluster.Partition)) {
-	for name := range l.topics {
-		topic := metadata.Topic(name)
-		// The topic may have changed while its groups were missing.
-		t := l.add(topic)
-		for i := range topic.Partitions {
-			if p := &topic.Partitions[i]; isTracked(topic, p.ID) && p.Start.Known() && p.End.Known() {
-				do(&t.partitions[p.ID], p)
-			}
 		}
 	}
 }

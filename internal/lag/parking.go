@@ -84,30 +84,20 @@ func (g *group) observeUndecided() {
 // thin drops the history after parked offsets, unless there is so little of it that the state file has room for it.
 // evenkeel's own observations are more reliable than the timestamps that replace them.
 func (l *logs) thin() {
-	count := 0
-	for range l.parked {
-		count++
-		if count > l.maxParked {
-			break
+	var parked []*log
+	for _, t := range l.topics {
+		for i := range t.partitions {
+			if p := &t.partitions[i]; p.parked >= 0 && p.indexAbove(p.parked) < len(p.marks) {
+				parked = append(parked, p)
+			}
 		}
 	}
-	l.isThinned = count > l.maxParked
+	l.isThinned = len(parked) > l.maxParked
 	if !l.isThinned {
 		return
 	}
-	for p := range l.parked {
+	for _, p := range parked {
 		p.dropParked()
-	}
-}
-
-// parked yields the logs in which messages are waiting for a parked group.
-func (l *logs) parked(yield func(*log) bool) {
-	for _, t := range l.topics {
-		for i := range t.partitions {
-			if p := &t.partitions[i]; p.parked >= 0 && p.indexAbove(p.parked) < len(p.marks) && !yield(p) {
-				return
-			}
-		}
 	}
 }
 
