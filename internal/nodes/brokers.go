@@ -1,6 +1,7 @@
 package nodes
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -45,19 +46,14 @@ func brokerStatus(s *cluster.Snapshot, b *cluster.Broker) status {
 	}
 }
 
-// previousBroker returns a broker as the previous poll has found it, or nil.
-func (t *Tracker) previousBroker(id int32) *cluster.Broker {
-	if t.previous == nil {
-		return nil
-	}
-	return t.previous.Broker(id)
-}
+// previousPoll is empty before the first poll of a process.
+func (t *Tracker) previousPoll() *cluster.Snapshot { return cmp.Or(t.previous, &cluster.Snapshot{}) }
 
 // isControlledShutdown judges a broker that has left the ISRs or has registered again. In a controlled shutdown, a broker
 // hands over its partitions before it closes its connections. After a crash, nothing happens until its session expires.
 func (t *Tracker) isControlledShutdown(s *cluster.Snapshot, b *cluster.Broker) bool {
-	previous := t.previous
-	old := t.previousBroker(b.ID)
+	previous := t.previousPoll()
+	old := previous.Broker(b.ID)
 	if old == nil || tracking.Hangs(b.Probe) {
 		return false
 	}

@@ -107,7 +107,7 @@ func hasJustJoined(s *cluster.Snapshot, b *cluster.Broker) bool {
 func (t *Tracker) followRefusal(o *observation, s *cluster.Snapshot, b *cluster.Broker) {
 	r := o.registration
 	isRefusing := b.Probe.LeadsNowhere() && !tracking.Hangs(b.Probe)
-	if old := t.previousBroker(b.ID); isRefusing && o.start == nil && old != nil && old.Probe.Answered() {
+	if old := t.previousPoll().Broker(b.ID); isRefusing && o.start == nil && old != nil && old.Probe.Answered() {
 		r.refusal = cmp.Or(r.refusal, &refusal{since: s.Finished})
 	}
 	refused := r.refusal

@@ -1,7 +1,6 @@
 package nodes
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
@@ -59,7 +58,7 @@ func (t *Tracker) followTrials(s *cluster.Snapshot) {
 }
 
 func (t *Tracker) judgeLeaders(s *cluster.Snapshot) {
-	previous := cmp.Or(t.previous, &cluster.Snapshot{})
+	previous := t.previousPoll()
 	slowFollowers := replication.FindSuspects(s).Followers
 	found := findLeadership(s, previous.History.Leadership, slowFollowers)
 	advanced := findAdvances(previous, s, slowFollowers)

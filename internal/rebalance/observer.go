@@ -118,9 +118,6 @@ func (o *Observer) SeedFromRegistrations(s *cluster.Snapshot) {
 
 // readyFor returns for how long the preferred leader has been in sync, on a broker that was up.
 func (o *Observer) readyFor(c *Candidate) time.Duration {
-	if o == nil {
-		return 0
-	}
 	r, ok := o.replicas[c.Partition]
 	if !ok || r.preferred != c.Preferred {
 		return 0
@@ -137,7 +134,7 @@ func (o *Observer) upFor(broker int32) time.Duration {
 }
 
 // isAllItSaw reports whether a period reaches back to the start of the observation, so that it may really be longer.
-func (o *Observer) isAllItSaw(period time.Duration) bool { return o == nil || period == o.clock }
+func (o *Observer) isAllItSaw(period time.Duration) bool { return period == o.clock }
 
 // restart makes a replica wait again, after an election that failed.
 func (o *Observer) restart(p Partition) {

@@ -155,8 +155,7 @@ func (e *evaluation) isUnregistered(b *cluster.Broker) bool {
 }
 
 func (e *evaluation) isBrokerExcluded(broker int32) bool {
-	order, ok := e.m.State.Excluded[broker]
-	return slices.Contains(e.p.ExcludeBrokers, int(broker)) || ok && requests.IsActive(&order, e.now)
+	return slices.Contains(e.p.ExcludeBrokers, int(broker)) || requests.HasExcluded(e.m.State, broker, e.now)
 }
 
 // exclusionsIn returns a function that reports whether a broker must not be elected in a topic.

@@ -90,6 +90,7 @@ func decide(s *cluster.Snapshot, p Policy, m Memory, now time.Time, clusterRules
 		d.Blocked = &Block{Reason: MetadataUnavailable, Message: message}
 		return d
 	}
+	m.Observer = cmp.Or(m.Observer, &Observer{})
 	e := &evaluation{s: s, p: &p, m: &m, now: now, settling: map[int32]time.Duration{}, problems: map[int32]string{}}
 	e.findBrokerProblems()
 	e.unhealthy = e.findUnhealthy()

@@ -164,15 +164,13 @@ func (r *Runner) resign(ctx context.Context) {
 	}
 }
 
-func (r *Runner) recoverPanic() {
-	if v := recover(); v != nil {
-		r.log.Error("Election failed", "err", fmt.Sprint("panic: ", v), "stack", string(debug.Stack()))
-	}
-}
-
 // turn decides, and acts on the decision.
 func (r *Runner) turn(ctx context.Context) {
-	defer r.recoverPanic()
+	defer func() {
+		if v := recover(); v != nil {
+			r.log.Error("Election failed", "err", fmt.Sprint("panic: ", v), "stack", string(debug.Stack()))
+		}
+	}()
 	r.mu.Lock()
 	unreleased := r.unreleased
 	last := r.last

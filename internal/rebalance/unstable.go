@@ -1,7 +1,6 @@
 package rebalance
 
 import (
-	"cmp"
 	"maps"
 	"slices"
 	"time"
@@ -64,10 +63,9 @@ func (e *evaluation) findUnhealthy() map[int32]time.Time {
 	if e.p.Manual.waived().Unstable {
 		return nil
 	}
-	observer := cmp.Or(e.m.Observer, &Observer{})
 	unhealthy := map[int32]time.Time{}
 	for id := range e.s.Summary.Loads {
-		if t := observer.troubleOf(e.s, id); t.health != brokerHealthy && !e.isRestartingInOrder(id) {
+		if t := e.m.Observer.troubleOf(e.s, id); t.health != brokerHealthy && !e.isRestartingInOrder(id) {
 			unhealthy[id] = t.since
 		}
 	}

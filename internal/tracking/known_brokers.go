@@ -105,7 +105,12 @@ func (k KnownBrokers) Remember(
 
 // observeReplicas adds the brokers that have replicas, and marks the others as drained if the metadata can tell.
 func (k KnownBrokers) observeReplicas(metadata *cluster.TopicMetadata, now time.Time) {
-	withReplicas := replicaIDs(metadata)
+	withReplicas := map[int32]bool{}
+	for _, p := range metadata.Partitions() {
+		for _, id := range p.Replicas {
+			withReplicas[id] = true
+		}
+	}
 	for id := range withReplicas {
 		b := k[id]
 		b.ID = id
@@ -130,17 +135,4 @@ func (k KnownBrokers) observeReplicas(metadata *cluster.TopicMetadata, now time.
 		}
 		k[id] = b
 	}
-}
-
-// replicaIDs returns the brokers that have replicas.
-func replicaIDs(metadata *cluster.TopicMetadata) map[int32]bool {
-	ids := make(map[int32]bool)
-	for _, p := range metadata.Partitions() {
-		for _, id := range p.Replicas {
-			if !ids[id] { // reading is faster than writing
-				ids[id] = true
-			}
-		}
-	}
-	return ids
 }
