@@ -49,19 +49,19 @@ func (m *Manager) Execute(ctx context.Context, c Command) (result string, err er
 		var event string
 		switch {
 		case c.Action == Pause:
-			s.setPause(&entry)
+			s.setEntry(sub, &entry)
 			event = "Elections paused"
 			result = "elections paused" + cmp.Or(until, " until somebody resumes them")
 		case c.Action == Resume:
-			s.setPause(nil)
+			s.setEntry(sub, nil)
 			event = "Elections resumed"
 			result = "elections resumed"
 		case c.For == 0:
-			s.setExclusion(c.Broker, nil)
+			s.setEntry(sub, nil)
 			event = fmt.Sprintf("Exclusion of broker %d lifted", c.Broker)
 			result = fmt.Sprintf("broker %d no longer excluded from elections", c.Broker)
 		default:
-			s.setExclusion(c.Broker, &entry)
+			s.setEntry(sub, &entry)
 			event = fmt.Sprintf("Broker %d excluded from elections", c.Broker)
 			result = fmt.Sprintf("broker %d excluded from elections%s", c.Broker, until)
 		}

@@ -17,14 +17,6 @@ const (
 	maxRevoked = 100
 )
 
-// setPause replaces the pause. The entry is nil for a resume.
-func (s *State) setPause(e *Entry) { s.Paused = s.replaceEntry(s.Paused, e) }
-
-// setExclusion replaces the exclusion of a broker. The entry is nil if the exclusion is lifted.
-func (s *State) setExclusion(broker int32, e *Entry) {
-	putEntry(&s.Excluded, broker, s.replaceEntry(entryOf(s.Excluded, broker), e))
-}
-
 // setMaintenance replaces the maintenance of a node. The entry is nil if the maintenance has ended.
 func (s *State) setMaintenance(node string, e *Entry) {
 	putEntry(&s.Maintenance, node, s.replaceEntry(entryOf(s.Maintenance, node), e))

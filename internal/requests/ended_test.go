@@ -42,7 +42,7 @@ func TestEndOfMaintenanceOutlastsManyResumes(t *testing.T) {
 	o.announce(Maintenance{}, "1")
 	o.must(update(t.Context(), o.store, func(s *State) {
 		for range 2 * maxEnded {
-			s.setPause(&Entry{Since: time.Now()})
+			s.setEntry(pauseSubject, &Entry{Since: time.Now()})
 		}
 	}))
 	if s := o.merged(announced)[0]; len(s.Maintenance) > 0 {

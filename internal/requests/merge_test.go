@@ -29,8 +29,8 @@ func TestMerge(t *testing.T) {
 			if c.lasts > 0 {
 				entry.Until = entry.Since.Add(c.lasts * time.Minute)
 			}
-			s.setPause(entry)
-			s.setExclusion(2, entry)
+			s.setEntry(pauseSubject, entry)
+			s.setEntry("broker/2", entry)
 		}
 		return s.Marshal()
 	}
@@ -114,7 +114,7 @@ func TestUnreachedInstances(t *testing.T) {
 // An instance that had paused itself because it lost its state knows nothing of a real pause.
 func TestMergeAfterLostState(t *testing.T) {
 	resumed := State{Paused: &Entry{Since: time.Now().Add(-time.Minute), StateLost: true}}
-	resumed.setPause(nil)
+	resumed.setEntry(pauseSubject, nil)
 	paused := State{Paused: &Entry{Since: time.Now().Add(-time.Hour)}}
 	if s, err := parseState(Merge(resumed.Marshal(), paused.Marshal()), 0); err != nil || s.Paused == nil {
 		t.Errorf("got %+v, %v", s, err)

@@ -134,7 +134,7 @@ func TestStateSize(t *testing.T) {
 		}
 	}
 	for range 2 * maxEnded {
-		s.setPause(&Entry{Since: time.Now()})
+		s.setEntry(pauseSubject, &Entry{Since: time.Now()})
 	}
 	s.expireEnded(time.Now())
 	size := len(s.Marshal())

@@ -38,13 +38,14 @@ func (s *State) entry(sub subject) *Entry {
 	return s.Paused
 }
 
+// setEntry replaces the entry of a subject. The new one is nil for a resume, or if an exclusion or maintenance ends.
 func (s *State) setEntry(sub subject, e *Entry) {
 	if node, ok := strings.CutPrefix(string(sub), maintenancePrefix); ok {
 		s.setMaintenance(node, e)
 	} else if broker, ok := sub.broker(); ok {
-		s.setExclusion(broker, e)
+		putEntry(&s.Excluded, broker, s.replaceEntry(entryOf(s.Excluded, broker), e))
 	} else {
-		s.setPause(e)
+		s.Paused = s.replaceEntry(s.Paused, e)
 	}
 }
 
