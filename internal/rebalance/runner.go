@@ -70,7 +70,7 @@ type Options struct {
 	Lock        Locker // nil if this is the only instance
 	Journal     *Journal
 	Log         *slog.Logger
-	// Store and Maintenance are for [requests.NewManager]. The runner does not read them.
+	// Store, Maintenance and Record are for [requests.NewManager]. The runner does not read them.
 	Store       *requests.Store
 	Maintenance map[string]requests.Entry
 	// Record adds an event to the history. It is called repeatedly with the same event, and may be nil.

@@ -179,7 +179,11 @@ func quick(mode config.Mode) Policy {
 // start has a runner serve, and polls each 15 s, until it is stopped or the test ends.
 func (g *stage) start(p Policy, lock Locker, store *requests.Store, journal *Journal) *play {
 	out := &play{stage: g, log: &strings.Builder{}, journal: journal}
-	record := func(at time.Time, text string) { out.record([]requests.Event{{At: at, Text: text}}) }
+	record := func(at time.Time, text string) {
+		if out.opts.Record != nil {
+			out.opts.Record(at, text)
+		}
+	}
 	out.Runner = NewRunner(Options{
 		Cluster: "c", Policy: p, Elect: g.elect, Lock: lock, Journal: journal,
 		Log: slog.New(slog.NewTextHandler(out.log, nil)), CheckAccess: g.checkAccess,

@@ -98,7 +98,7 @@ func (r *Runner) resolveRuns(s *cluster.Snapshot, isLastChance bool) {
 	if hasChanged {
 		r.Journal.flush()
 	}
-	r.record(events)
+	r.requests.Record(events)
 }
 
 func (j *Journal) resolveRuns(s *cluster.Snapshot, isLastChance bool) (events []requests.Event, hasChanged bool) {

@@ -60,7 +60,7 @@ func (w *run) recordChanges(ctx context.Context, restored []Candidate) {
 	events := changeEvents(time.Now(), w.result.Mode, len(w.reordered), restored)
 	w.result.Reordered += len(w.reordered)
 	w.reordered = nil
-	w.record(events)
+	w.requests.Record(events)
 	w.saveProgress(nil, nil)
 	ctx, cancel := context.WithTimeout(ctx, coordinatorTimeout)
 	defer cancel()
@@ -218,14 +218,4 @@ func changeEvents(at time.Time, mode string, reordered int, restored []Candidate
 		text += " (manual election)"
 	}
 	return append(events, requests.Event{At: at, Text: text})
-}
-
-// record adds events to the history of this instance.
-func (r *Runner) record(events []requests.Event) {
-	if r.opts.Record == nil {
-		return
-	}
-	for _, e := range events {
-		r.opts.Record(e.At, e.Text)
-	}
 }

@@ -114,10 +114,11 @@ func (m *Manager) publish(s State) {
 	m.mu.Lock()
 	m.known = cloneEntries(s)
 	m.mu.Unlock()
-	m.recordEvents(s.Events)
+	m.Record(s.Events)
 }
 
-func (m *Manager) recordEvents(events []Event) {
+// Record adds events to the history of this instance.
+func (m *Manager) Record(events []Event) {
 	if m.record != nil {
 		for _, e := range events {
 			m.record(e.At, e.Text)

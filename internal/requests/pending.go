@@ -114,7 +114,7 @@ func (m *Manager) share(ctx context.Context, s *State, pending []Pending) (err e
 		s.Revision, err = m.Replace(ctx, *s)
 		// An instance that may only read would otherwise never load the state again.
 		if kafka.IsUnauthorized(err) || zookeeper.IsUnauthorized(err) {
-			m.recordEvents([]Event{{At: time.Now(), Text: "Commands that were not shared yet have been dropped: " + err.Error()}})
+			m.Record([]Event{{At: time.Now(), Text: "Commands that were not shared yet have been dropped: " + err.Error()}})
 			_ = m.replacePending(pending, nil)
 		}
 		if err != nil {
@@ -155,7 +155,7 @@ func (m *Manager) commandAlone(subjects []subject, change func(*State) error, ca
 		added = append(added, Pending{Subject: sub, Stamp: s.stamp(sub), Entry: s.entry(sub), Events: s.Events})
 	}
 	err = m.replacePending(added, added)
-	m.recordEvents(s.Events)
+	m.Record(s.Events)
 	return "; warning: not shared yet, so it only applies to the instances that this command reaches (" + cause.Error() + ")" +
 		restartWarning(err, m.file.Persistent()), nil
 }
