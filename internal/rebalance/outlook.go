@@ -64,7 +64,7 @@ func outlook(s *cluster.Snapshot, p Policy, m Memory) cluster.ElectionOutlook {
 	case isAutomatic:
 		o.Reason = "nothing is blocking the next election"
 		if d.Trials != nil {
-			o.Reason = "these brokers must first prove with one partition that they can lead: " + formatIDs(d.Trials.Brokers)
+			o.Reason = "these brokers must first prove with one partition that they can lead: " + cluster.BrokerNames(d.Trials.Brokers).String()
 		}
 		o.Advice = advice.Do("await election", "Wait for the election. If it has not run within a few minutes, "+
 			"check the Elections page of the instance that runs the elections.")

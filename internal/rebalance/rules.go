@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strconv"
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/advice"
@@ -391,14 +390,4 @@ func (e *evaluation) backoff(c *Candidate) (string, time.Time) {
 // machine was suspended. If the clock was set meanwhile, it is rather too long than too short.
 func Elapsed(from, to time.Time) time.Duration {
 	return max(to.Sub(from), to.Round(0).Sub(from.Round(0)))
-}
-
-// formatIDs lists at most ten brokers.
-func formatIDs(ids []int32) string {
-	first := ids[:min(len(ids), 10)]
-	var names []string
-	for _, id := range first {
-		names = append(names, strconv.Itoa(int(id)))
-	}
-	return cluster.JoinNames(names, len(ids)-len(first))
 }

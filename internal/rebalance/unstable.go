@@ -94,13 +94,12 @@ func (e *evaluation) unstableCluster(*Candidate) (message string, until time.Tim
 	if len(recent) <= max(1, brokers/50) {
 		return "", until
 	}
-	slices.Sort(recent)
 	cause := failedTrial(e.s, firstFailedTrial(e.s))
 	// The followers of a leader that they cannot reach count as unhealthy before it drops them.
 	if stalled := slices.SortedFunc(maps.Keys(e.s.Replication.Stalled), cluster.CompareLinks); len(stalled) > 0 {
 		cause = cluster.JoinReasons(cause, "replication is stalled "+cluster.DescribeLinks(stalled))
 	}
-	return cluster.JoinReasons(cause, "several brokers were recently found down or lagging: "+formatIDs(recent)), until
+	return cluster.JoinReasons(cause, "several brokers were recently found down or lagging: "+cluster.BrokerNames(recent).String()), until
 }
 
 // hasNewTrouble stays true for the followers of a broker that has failed its trial, so that a bad roll stops there.
