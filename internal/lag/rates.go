@@ -89,14 +89,10 @@ func exceeds(high, low float64, didBefore bool) bool {
 // describe returns the rates and the side that has changed, as the end of a sentence.
 func (r *slowRates) describe(change rateChange) string {
 	text := fmt.Sprintf("; producers are writing %s to the slow partitions, and consumers are reading %s", perSecond(r.written), perSecond(r.read))
-	switch {
-	case change.slowerConsumers && change.fasterProducers:
-		return text + "; " + change.String() + ", both from " + perSecond(r.usual)
-	case change.slowerConsumers, change.fasterProducers:
-		return text + "; " + change.String() + " from " + perSecond(r.usual)
-	default:
+	if change == (rateChange{}) {
 		return text
 	}
+	return text + "; " + change.String() + " from " + perSecond(r.usual)
 }
 
 func (c rateChange) String() string {
