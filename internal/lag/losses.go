@@ -48,7 +48,7 @@ func (l *losses) observeTopic(g *group, t *topic) {
 			isComplete = false
 			continue
 		}
-		if n := p.Start.Int() - p.history.lastCommit; n > 0 && t.isLimited(p) {
+		if n := p.Start.Int() - g.firstUnread(t, p); n > 0 && t.isLimited(p) {
 			overtaken += n
 			isFirstSight := !p.history.deleted.counted.Known()
 			isRestarted = isRestarted || isFirstSight && g.mayHaveLostBeforeStart(p)
@@ -69,6 +69,20 @@ func (l *losses) observeTopic(g *group, t *topic) {
 	if isComplete {
 		t.logs.Overtaken = overtaken
 	}
+}
+
+// firstUnread returns the committed offset. Right after a restart, it returns the saved one of a lagging group, which may
+// have skipped the deleted messages in between.
+func (g *group) firstUnread(t *topic, p *partition) int64 {
+	m := g.memory
+	if p.before != noCommit || !m.isLagging() || g.now.Sub(m.Seen) > g.maxGap() {
+		return p.history.lastCommit
+	}
+	saved := m.Logs[t.Name].Witness
+	if saved.Since.IsZero() || saved.Partition != p.ID || !t.HasIdentity(saved.Topic) {
+		return p.history.lastCommit
+	}
+	return min(saved.Offset, p.history.lastCommit)
 }
 
 // mayHaveLostBeforeStart reports whether retention may have overtaken the group while evenkeel was not running.
