@@ -14,8 +14,8 @@ import (
 // in the topic what they are moving.
 //
 // Only the metadata of the poll before, which may be nil, shows which replicas are new. Without it, all
-// requested ones that are out of sync are.
-func AddReassignments(metadata, before *cluster.TopicMetadata, requested cluster.Reassignments) {
+// requested ones that are out of sync are, except on the brokers that were already behind.
+func AddReassignments(metadata, before *cluster.TopicMetadata, requested cluster.Reassignments, behind map[int32]cluster.CatchUp) {
 	for name, replicas := range requested {
 		topic := metadata.Topic(name.Topic)
 		moved := topic.Partition(name.Partition)
@@ -29,7 +29,11 @@ func AddReassignments(metadata, before *cluster.TopicMetadata, requested cluster
 		oldTopic, _ := cluster.SameTopic(before, topic)
 		old := oldTopic.Partition(moved.ID)
 		for _, r := range replicas {
-			isNew := old == nil || !slices.Contains(old.Replicas, r) || slices.Contains(old.Adding, r)
+			_, wasBehind := behind[r]
+			isNew := !wasBehind
+			if old != nil {
+				isNew = !slices.Contains(old.Replicas, r) || slices.Contains(old.Adding, r)
+			}
 			if isNew && !moved.InISR(r) {
 				moved.Adding = append(moved.Adding, r)
 			}

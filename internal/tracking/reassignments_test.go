@@ -30,7 +30,7 @@ func TestAddReassignments(t *testing.T) {
 			known = clustertest.Partitions(*c.before)
 		}
 		m := clustertest.Partitions(c.now)
-		AddReassignments(m, known, cluster.Reassignments{name: c.requested, {Topic: "gone"}: {1}, {Topic: "t", Partition: 7}: {1}})
+		AddReassignments(m, known, cluster.Reassignments{name: c.requested, {Topic: "gone"}: {1}, {Topic: "t", Partition: 7}: {1}}, nil)
 		p := m.Topics[0].Partitions[0]
 		if p.Reassigning != c.moves || !slices.Equal(p.Adding, c.adding) || !slices.Equal(p.MissingReplicas(), c.missing) {
 			t.Errorf("%s: moves %v, adding %v, missing %v", what, p.Reassigning, p.Adding, p.MissingReplicas())
@@ -47,7 +47,7 @@ func TestNewReplicaStaysNew(t *testing.T) {
 		missing []int32
 	}{{[]int32{1, 2}, nil}, {[]int32{1, 2}, nil}, {[]int32{1, 2, 4}, nil}, {[]int32{1, 2}, []int32{4}}} {
 		m := clustertest.Partitions(clustertest.Part(0, []int32{1, 4, 2}, 1, c.isr))
-		AddReassignments(m, before, requested)
+		AddReassignments(m, before, requested, nil)
 		if missing := m.Topics[0].Partitions[0].MissingReplicas(); !slices.Equal(missing, c.missing) {
 			t.Errorf("ISR %v: missing %v, want %v", c.isr, missing, c.missing)
 		}
