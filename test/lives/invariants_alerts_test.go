@@ -70,7 +70,7 @@ func (l *life) checkFaults(said report) {
 		}
 		// A problem whose alert is disabled is only information. So is evenkeel's blindness, if an override says so.
 		isDowngraded := func(alert string) bool { return l.truth.overrides(alert, severityField) }
-		isInformation := l.settings.disabledAlert != "" || admits && slices.ContainsFunc(blindAlerts, isDowngraded)
+		isInformation := l.settings.disabledAlert != "" || admits && slices.ContainsFunc(admissions, isDowngraded)
 		f.healthy = count(f.healthy, said.verdict == "healthy" && !isInformation)
 		f.silent = count(f.silent, !fires && !admits)
 		switch name := alertName(f.alerts[0]); {
@@ -84,10 +84,11 @@ func (l *life) checkFaults(said report) {
 	}
 }
 
-// admitsBlindness reports whether an alert names something that keeps evenkeel from seeing everything, or would
-// without an override.
+// admissions are the alerts that name something that keeps evenkeel from seeing everything.
+var admissions = slices.Concat(blindAlerts, []string{offline, "KafkaBrokerUnreachable", "KafkaBrokerNotReady"})
+
+// admitsBlindness reports whether one of the admissions fires, or would without an override.
 func (l *life) admitsBlindness(said report) bool {
-	admissions := slices.Concat(blindAlerts, []string{offline, "KafkaBrokerUnreachable", "KafkaBrokerNotReady"})
 	for alert := range said.firing {
 		if slices.Contains(admissions, alertName(alert)) {
 			return true
