@@ -113,10 +113,15 @@ func (t *truth) blameLeader(f *fault, p *partition) {
 
 // blameFollower adds the broker that keeps a follower out of sync to the culprits of a fault.
 func (t *truth) blameFollower(f *fault, p *partition, follower *broker) {
-	switch leader := t.Brokers[p.Leader]; {
+	leader := t.Brokers[p.Leader]
+	hasOwnFault := follower.Lags || !follower.Serves()
+	wasFirst := t.defects.nodes[node{broker: follower}].start.Before(t.defects.nodes[node{broker: leader}].start)
+	switch {
 	case slices.Contains(p.ISR, follower.ID):
-	// No response shows that a leader is cut off from a follower that is down or lagging anyway.
-	case leader.IsIsolated && follower.Serves() && !follower.Lags:
+	case hasOwnFault && wasFirst:
+		// No response shows that a follower which had already failed cannot reach its leader either.
+		f.culprits = append(f.culprits, follower)
+	case leader.IsIsolated:
 		f.culprits = append(f.culprits, leader)
 	default:
 		f.culprits = append(f.culprits, follower)
