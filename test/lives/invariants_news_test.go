@@ -103,6 +103,9 @@ func (l *life) checkNewFailures(firing []notification, said report) {
 			continue
 		}
 		alert, _, _ := strings.Cut(n.labels.Get("failure"), ":")
+		if alert == controllerFlapping && l.truth.beginsToFlap() {
+			continue
+		}
 		quiet := n.at.Sub(l.truth.defects.noticed)
 		// An imbalance only begins once the preferred leader is back in sync.
 		if alert == "KafkaLeadershipImbalanced" {
@@ -112,6 +115,15 @@ func (l *life) checkNewFailures(firing []notification, said report) {
 			l.violate("false "+newFailure, "nothing had broken for %s before %s, and %s", quiet, n, said)
 		}
 	}
+}
+
+// beginsToFlap reports whether a recent election may be the one that proves a role to be flapping. Polls miss elections,
+// so that may be any until an alert is demanded.
+func (t *truth) beginsToFlap() bool {
+	return slices.ContainsFunc(t.recurrence.roles[:], func(role roleTruth) bool {
+		isRecent := countWithin(role.changes, 2*time.Minute+t.settings.interval) > 0
+		return isRecent && countWithin(role.witnessed, 30*time.Minute) <= 10
+	})
 }
 
 // isClusterWide reports whether an alert has the same labels for every failure.
