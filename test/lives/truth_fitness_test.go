@@ -116,10 +116,10 @@ func (t *truth) unreliableWithout(leader *broker) []int32 {
 	})
 }
 
-// mayKeepFailing reports whether the replicas of a broker have failed more than once within the last six delays.
+// mayKeepFailing reports whether the replicas of a broker have failed more than once, with no break of six delays since.
 func (t *truth) mayKeepFailing(b *broker) bool {
 	for _, f := range t.recurrence.faults {
-		if f.broker == b && len(f.visible) > 1 {
+		if f.broker == b && f.hasReturned {
 			return true
 		}
 	}

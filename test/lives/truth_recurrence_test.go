@@ -54,6 +54,8 @@ type recurrenceTruth struct {
 type pastFault struct {
 	fault
 	visible periods
+	// hasReturned is true once the fault has returned within six delays, however long it has lasted since.
+	hasReturned bool
 	// unplanned contains the visible periods that no planned restart explained when the fault was last present.
 	unplanned periods
 	// recursUntil is how long elections and restart checks must treat the fault like a steady one.
@@ -99,6 +101,7 @@ func (t *truth) demandRecurring() {
 		delay := recurringDelay(f.alerts[0])
 		current := t.faults[what]
 		f.visible = f.visible.observe(current != nil && !current.isHidden, 6*delay)
+		f.hasReturned = f.hasReturned || len(f.visible) > 1
 		if len(f.visible) == 0 {
 			delete(past, what)
 			continue
