@@ -75,11 +75,11 @@ func (l *losses) observeTopic(g *group, t *topic) {
 // have skipped the deleted messages in between.
 func (g *group) firstUnread(t *topic, p *partition) int64 {
 	m := g.memory
-	if p.before != noCommit || !m.isLagging() || g.now.Sub(m.Seen) > g.maxGap() {
+	if p.before != noCommit || !m.isLagging() {
 		return p.history.lastCommit
 	}
 	saved := m.Logs[t.Name].Witness
-	if saved.Since.IsZero() || saved.Partition != p.ID || !t.HasIdentity(saved.Topic) {
+	if g.now.Sub(saved.Seen) > g.maxGap() || saved.Partition != p.ID || !t.HasIdentity(saved.Topic) {
 		return p.history.lastCommit
 	}
 	return min(saved.Offset, p.history.lastCommit)
