@@ -226,7 +226,8 @@ func (r *runbookReader) replaceOnlyCopy() {
 	r.follow("KafkaOfflinePartitions", "UNCLEAN")
 	r.awaitPartition("ledger", "leader 2, replicas [1 2], ISR [2]")
 	r.evenkeel.waitForMetrics("broker 2 is in sync", 10*time.Second, `kafka_under_replicated_partitions{reason="lagging"} 0`)
-	r.follow(alert, "--restart")
+	// The unclean election has lost messages, so the check asks for a backup.
+	r.shell(exitsWith(2, r.command(alert, "--restart")), "back up the partition directories of topic ledger")
 
 	must(r.t, broker.Terminate(ctx))
 	dir := broker.LogDirs()[disk]
