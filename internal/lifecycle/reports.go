@@ -145,7 +145,11 @@ func (r *reporter) addsNoHarm(f *failure) bool {
 	key := f.failureKey
 	key.Fault = ""
 	before := r.all[key]
-	return f.Fault != "" && before != nil && before.IsReported && f.Partitions <= before.Partitions
+	if f.Fault == "" || before == nil || !before.IsReported {
+		return false
+	}
+	// Harm that began with this fault is new, even if an alert for the broker's earlier outage covers it.
+	return before.Occurrences[0].Start.Before(f.Occurrences[0].Start) && f.Partitions <= before.Partitions
 }
 
 // ownAlert returns the alert that a failure would have on a healthy cluster.
