@@ -35,14 +35,14 @@ func (h *history) recordTurns(g *group, backlogs map[cluster.PartitionName]bool)
 		return
 	}
 	owners := g.Owners()
-	busyIn := map[*cluster.GroupClient][]cluster.PartitionName{}
+	isBusy := map[*cluster.GroupClient]bool{}
 	for p := range backlogs {
 		for _, m := range owners[p] {
-			busyIn[m] = append(busyIn[m], p)
+			isBusy[m] = true
 		}
 	}
 	for p, members := range owners {
-		if slices.ContainsFunc(busyIn[members[0]], func(other cluster.PartitionName) bool { return other != p }) {
+		if isBusy[members[0]] && !backlogs[p] {
 			h.awaitsTurn = put(h.awaitsTurn, p, g.elapsed)
 		}
 	}
