@@ -46,6 +46,8 @@ type recurrenceTruth struct {
 	causes map[string]periods
 	// hasCause contains the alerts that have a cause since the last change.
 	hasCause map[string]bool
+	// lagsWithOthers contains the lag that demands no alert of its own now, because other replicas are missing too.
+	lagsWithOthers map[string]bool
 	// allowedUntil contains how long the problem of each alert may be recurring.
 	allowedUntil map[string]time.Time
 	roles        [2]roleTruth
@@ -64,10 +66,11 @@ type pastFault struct {
 
 func newRecurrenceTruth() *recurrenceTruth {
 	return &recurrenceTruth{
-		faults:       map[string]*pastFault{},
-		causes:       map[string]periods{},
-		hasCause:     map[string]bool{},
-		allowedUntil: map[string]time.Time{},
+		faults:         map[string]*pastFault{},
+		causes:         map[string]periods{},
+		hasCause:       map[string]bool{},
+		lagsWithOthers: map[string]bool{},
+		allowedUntil:   map[string]time.Time{},
 	}
 }
 
@@ -100,7 +103,9 @@ func (t *truth) demandRecurring() {
 	for what, f := range past {
 		delay := recurringDelay(f.alerts[0])
 		current := t.faults[what]
-		f.visible = f.visible.observe(current != nil && !current.isHidden, 6*delay)
+		goesOn := f.visible.isTrue() && t.recurrence.lagsWithOthers[what]
+		isVisible := current != nil && !current.isHidden
+		f.visible = f.visible.observe(isVisible || goesOn, 6*delay)
 		f.hasReturned = f.hasReturned || len(f.visible) > 1
 		if len(f.visible) == 0 {
 			delete(past, what)
