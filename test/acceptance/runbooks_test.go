@@ -37,7 +37,7 @@ var commandsWithoutScene = []struct{ pattern, release, why string }{
 	{`^curl .*:8083/connectors`, "", "it needs Kafka Connect at its standard port"},
 	{`^amtool `, "", "it needs an Alertmanager with the host name of the example"},
 	{`^zkServer\.sh status$`, "", "the script is not in ZooKeeper's jars, and is more than the call of a class"},
-	{`^max by `, "", "it is PromQL"},
+	{`^max by | unless `, "", "it is PromQL"},
 	{`^(Unclean leader election|Log truncated|BadVersion for /migration)$`, "", "it is a log message"},
 	{`^(waiting for$|No brokers are known to KRaft$|Still waiting for ZK brokers )`, "", "it is a log message of a controller"},
 	{`^((evenkeel )?check --restart|describe --replication)$`, "", "it only names a command in a sentence"},
