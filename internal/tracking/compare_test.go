@@ -193,3 +193,36 @@ func TestEvents(t *testing.T) {
 		t.Errorf("events without a change: %v", e)
 	}
 }
+
+// After a power loss, Kafka 4.4 elects the last leader as soon as the last eligible replica registers. That replica is
+// still fenced while it recovers its logs.
+func TestLastLeaderIsElectedAfterPowerLoss(t *testing.T) {
+	poll := func(brokers string, epoch, leader int32) *cluster.Snapshot {
+		p := clustertest.Part(0, []int32{0, 1, 2}, leader, []int32{leader})
+		p.Version = cluster.NoVersion
+		p.LeaderEpoch = epoch
+		if leader == cluster.NoLeader {
+			p.ISR = nil
+			p.ELR = []int32{2}
+			p.LastKnownELR = []int32{1}
+		}
+		return clustertest.NewSnapshot(0, clustertest.Partitions(p), clustertest.Brokers(brokers)...)
+	}
+	for name, c := range map[string]struct {
+		brokers       string
+		epoch, leader int32
+		losses        int
+	}{
+		"the last leader":                       {"up up fenced", 6, 1, 0},
+		"another replica":                       {"up up fenced", 6, 0, 1},
+		"the last leader, then another replica": {"up up fenced", 7, 0, 0},
+		"two elections without the last leader": {"up fenced fenced", 7, 0, 1},
+	} {
+		offline := poll(c.brokers, 5, cluster.NoLeader)
+		elected := poll(c.brokers, c.epoch, c.leader)
+		changes := Compare(offline, elected)
+		clustertest.Equal(t, name, len(changes.Losses), c.losses)
+		FollowLeaderless(elected, FollowLeaderless(offline, nil, &Changes{}), &changes)
+		clustertest.Equal(t, name+", followed while it was offline", len(changes.Losses), c.losses)
+	}
+}
