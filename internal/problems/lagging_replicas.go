@@ -42,8 +42,8 @@ func (d *detector) checkLaggingReplicas() {
 	// A broker that is catching up is no safer to depend on, so the objections do not change.
 	if !d.isBuiltIn {
 		d.excuseCatchUps(&p)
-		// No restart explains that these leaders have lost their followers, so waiting is unlikely to help.
-		if len(p.Brokers) > 0 {
+		// No restart explains that leaders have lost their followers, so waiting is unlikely to help.
+		if len(suspects.Leaders) > 0 || suspects.HasStopped {
 			p.Tolerated = min(p.Tolerated, retryPeriod)
 		}
 	}

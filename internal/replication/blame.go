@@ -18,6 +18,9 @@ type Suspects struct {
 	// Deserted are the leaders in Links that have lost several followers and kept none. No other leader shows whether
 	// these followers can keep up.
 	Deserted []int32
+	// HasStopped is true if the leaders that have kept no follower have lost several between them. Unlike Deserted, it
+	// blames nobody, so it also holds if the followers are behind every leader.
+	HasStopped bool
 }
 
 // blamesLeader reports whether the failure of a link counts for its leader.
@@ -54,6 +57,14 @@ func blame(isLagging, isUnexplained map[cluster.Link]bool) (suspects Suspects) {
 	for link := range isUnexplained {
 		isAccused[link.Leader] = true
 	}
+	lost := map[int32]bool{}
+	for _, link := range links {
+		if isAccused[link.Leader] && asLeader[link.Leader].inSync == 0 {
+			lost[link.Follower] = true
+		}
+	}
+	suspects.HasStopped = len(lost) > 1
+
 	witnesses := map[int32]int{}
 	for _, link := range links {
 		if f := asFollower[link.Follower]; isAccused[link.Leader] && f.inSync >= f.lagging && f.lagging < asLeader[link.Leader].lagging {
