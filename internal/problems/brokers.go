@@ -194,7 +194,7 @@ func (d *detector) checkBrokersDown() {
 	d.addWithImpact(p)
 }
 
-// addClusterUnreachable adds that no broker responds, with the cause of the first
+// addClusterUnreachable adds that no broker responds. Unless all of them are silent, the cause is that of the first
 // failed probe. Failed bootstrap addresses are not reported anywhere else.
 func (d *detector) addClusterUnreachable() {
 	p := finding{Problem: cluster.Problem{
@@ -205,6 +205,9 @@ func (d *detector) addClusterUnreachable() {
 	faults := d.snapshot.Outcomes[cluster.SourceProbes].Faults
 	if len(faults) > 0 {
 		p.explainFailure(faults[0].Target, faults[0].Reason, faults[0].Err)
+	}
+	if len(faults) > 0 && !slices.ContainsFunc(faults, mayBeRunning) {
+		d.explainSilentCluster(&p, faults)
 	}
 	// A broker that rejects evenkeel is running.
 	if !slices.ContainsFunc(faults, isRejection) {
@@ -220,6 +223,35 @@ func (d *detector) addClusterUnreachable() {
 		d.explainFullDisks(&p, d.snapshot.Brokers...)
 	}
 	d.addFinding(p)
+}
+
+// mayBeRunning reports whether a probe has failed although something answered, or because evenkeel could not send it.
+func mayBeRunning(f cluster.Fault) bool {
+	return !cluster.Probe{Status: cluster.BrokerStatus(f.Reason), Err: f.Err}.LeadsNowhere()
+}
+
+// explainSilentCluster names the brokers, or the bootstrap addresses if no broker is known. These addresses may simply
+// be wrong, so they say nothing about clients.
+func (d *detector) explainSilentCluster(p *finding, faults []cluster.Fault) {
+	s := d.snapshot
+	ids := cluster.BrokerIDs(s, func(b *cluster.Broker) bool { return b.Probe.LeadsNowhere() && !s.IsDecommissioned(b) })
+	if len(ids) > 0 {
+		p.Effects = []cluster.Effect{{Text: "clients are probably cut off too"}}
+	}
+	var addresses cluster.Names
+	for _, f := range faults {
+		if address, isBootstrap := strings.CutPrefix(f.Target, cluster.BootstrapAddress); isBootstrap {
+			addresses.Add(address)
+		}
+	}
+	switch {
+	case len(ids) > cluster.MaxNames:
+		p.explainSilentTargets(fmt.Sprintf("all %d brokers", len(ids)), "each broker", faults)
+	case len(ids) > 1:
+		p.explainSilentTargets(cluster.BrokerNames(ids).Brokers(), "each broker", faults)
+	case len(ids) == 0 && addresses.Count > 1:
+		p.explainSilentTargets("bootstrap addresses "+addresses.String(), "each bootstrap address", faults)
+	}
 }
 
 // isBeyondLoopback reports whether a probe went to a known broker, or to a bootstrap address on another host.

@@ -117,3 +117,54 @@ func TestSilenceOfDrainedBrokerIsTolerated(t *testing.T) {
 		clustertest.Equal(t, string(status), detectProblems(s).find(cluster.BrokerKey(2)).Tolerated, want)
 	}
 }
+
+func TestUnreachableCluster(t *testing.T) {
+	const (
+		refused = cluster.BrokerRefused
+		timeout = cluster.BrokerTimeout
+	)
+	type statuses = []cluster.BrokerStatus
+	for name, c := range map[string]struct {
+		brokers, bootstrap statuses
+		removed            int32
+		reason, step       string
+		cutsOffClients     bool
+	}{
+		"all refuse":        {brokers: statuses{refused, refused, refused}, reason: "brokers 1, 2, 3 are refusing", step: "each broker", cutsOffClients: true},
+		"too many to list":  {brokers: statuses{refused, refused, refused, refused}, reason: "^all 4 brokers ", cutsOffClients: true},
+		"with an address":   {brokers: statuses{timeout, timeout}, bootstrap: statuses{timeout, timeout}, reason: "^brokers 1, 2 .* in time", cutsOffClients: true},
+		"in different ways": {brokers: statuses{refused, timeout}, reason: "^brokers 1, 2 are not responding$", cutsOffClients: true},
+		"the other way":     {brokers: statuses{timeout, refused}, reason: "^brokers 1, 2 are not responding$", cutsOffClients: true},
+		"one was removed":   {brokers: statuses{refused, refused, refused}, removed: 2, reason: "brokers 1, 3 ", cutsOffClients: true},
+		"the only broker":   {brokers: statuses{refused}, bootstrap: statuses{refused, refused}, reason: "^it ", step: "broker 1", cutsOffClients: true},
+		"no known broker":   {bootstrap: statuses{refused, refused}, reason: "k0:9092, k1:9092", step: "each bootstrap address"},
+		"the only address":  {bootstrap: statuses{refused}, reason: "^it ", step: "k0:9092"},
+		"rejected login":    {brokers: statuses{cluster.BrokerAuthError, cluster.BrokerAuthError}, reason: "authentication", step: "kafka.sasl"},
+		"one rejects TLS":   {brokers: statuses{cluster.BrokerTLSError, refused, refused}, reason: "TLS", step: "certificates"},
+	} {
+		s := clustertest.Unreadable(0, io.EOF)
+		var faults []cluster.Fault
+		for i, status := range c.brokers {
+			b := cluster.Broker{ID: int32(i + 1), Probe: cluster.Probe{Status: status}}
+			if b.ID == c.removed {
+				b.Drained = true
+				b.DownSince = clustertest.T0
+			}
+			s.Brokers = append(s.Brokers, b)
+			faults = append(faults, cluster.Fault{Target: cluster.BrokerTarget(b.ID), Reason: string(status)})
+		}
+		for i, status := range c.bootstrap {
+			faults = append(faults, cluster.Fault{Target: fmt.Sprintf("%sk%d:9092", cluster.BootstrapAddress, i), Reason: string(status)})
+		}
+		s.BrokersProbed = len(faults)
+		s.Outcomes[cluster.SourceProbes] = cluster.Outcome{Faults: faults}
+		t.Run(name, func(t *testing.T) {
+			p := detect(s)[0]
+			clustertest.Equal(t, "key", p.Key, cluster.KeyUnreachable)
+			d := DiagnoseRow(s, &p, "")
+			clustertest.WantText(t, d.Reason, c.reason)
+			clustertest.WantText(t, d.FirstStep, c.step)
+			clustertest.Equal(t, "cuts off clients", d.Effects != "", c.cutsOffClients)
+		})
+	}
+}

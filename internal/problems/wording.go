@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -131,6 +132,26 @@ func (p *finding) explainFailure(target, state string, err error) {
 	if id, found := failureClaims[cluster.BrokerStatus(state)]; found {
 		p.because(e.reason, id)
 	}
+}
+
+// sharedFailureReasons is failureReasons for several silent targets that fail in the same way.
+var sharedFailureReasons = map[cluster.BrokerStatus]string{
+	cluster.BrokerRefused:      "%s are refusing connections",
+	cluster.BrokerTimeout:      "%s are not responding in time",
+	cluster.BrokerUnresolvable: "evenkeel cannot resolve the host names of %s",
+}
+
+// explainSilentTargets is explainFailure for several targets. The reason calls them all, and the advice calls them each.
+// It does not say which target fails in which way, because that can change with every poll.
+func (p *finding) explainSilentTargets(all, each string, faults []cluster.Fault) {
+	first := faults[0]
+	p.explainFailure(each, first.Reason, first.Err)
+	format, found := sharedFailureReasons[cluster.BrokerStatus(first.Reason)]
+	if !found || slices.ContainsFunc(faults, func(f cluster.Fault) bool { return f.Reason != first.Reason }) {
+		format = "%s are not responding"
+		p.Claims = nil
+	}
+	p.Reason = fmt.Sprintf(format, all)
 }
 
 var failureClaims = map[cluster.BrokerStatus]cluster.ClaimID{
