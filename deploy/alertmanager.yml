@@ -15,11 +15,13 @@ route:
       receiver: billing
       group_by: [kafka_cluster, cluster, kafka_cluster_id, alertname, consumergroup, topic]
       routes:
-        - {matchers: [severity="critical"], receiver: pager, group_wait: 10s, repeat_interval: 4h, continue: true}
+        - {matchers: [severity="critical"], receiver: pager, group_wait: 10s, group_interval: 1m, repeat_interval: 4h, continue: true}
         - {receiver: billing}
     - matchers: [severity="critical"]
       receiver: pager
       group_wait: 10s
+      # "Resolved" waits for up to one group_interval. An unchanged page is only sent again after repeat_interval.
+      group_interval: 1m
       repeat_interval: 4h
     # Only evenkeel's own evaluator sends this alert, which always fires. The receiver must
     # notify you when it stops arriving.

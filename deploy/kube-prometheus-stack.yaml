@@ -8,7 +8,7 @@ alertmanager:
       receiver: "null"
       routes:
         - {matchers: [alertname="Watchdog"], receiver: "null"}
-        - {matchers: [severity="critical"], receiver: pager}
+        - {matchers: [severity="critical"], receiver: pager, group_interval: 1m}
         - {matchers: [severity="warning"], receiver: chat}
     inhibit_rules:
       - source_matchers: [severity="critical"]
