@@ -62,6 +62,7 @@ func TestZooKeeperFailures(t *testing.T) {
 			"zk_ensemble_leaders 1",
 			"zk_ensemble_has_quorum 1",
 			"zk_ensemble_serving_voters 3",
+			`kafka_cluster_health{shard=""} 0`,
 			`kafka_topic_partition_current_offset{partition="1",topic="test"} 0`,
 			// This is the last series to appear, because it needs two polls.
 			`kafka_topic_messages_in_per_second{topic="test"} 0`,
@@ -132,7 +133,7 @@ func TestZooKeeperFailures(t *testing.T) {
 		"all is right again, without a restart",
 		60*time.Second,
 		append(kafka, "zk_ensemble_leaders 1", "zk_ensemble_has_quorum 1", "zk_ensemble_serving_voters 3",
-			`evenkeel_collector_success{collector="isr"} 1`)...,
+			`evenkeel_collector_success{collector="isr"} 1`, `kafka_cluster_health{shard=""} 0`)...,
 	)
 	checker.finish(
 		3,
