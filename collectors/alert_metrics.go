@@ -159,8 +159,7 @@ func (v *view) firingAlerts(yield func(cluster.AlertState, []string) bool) {
 
 func writeSummaries(v *view, w *metrics.Writer) {
 	for state, labels := range v.firingAlerts {
-		// Anybody can name a group, and a line break in the name would add a line to the notification.
-		summary := strings.NewReplacer("CLUSTER", v.Cluster, "SUBJECT", cluster.Printable(state.Subject)).Replace(builtInAlerts[state.Name].Summary)
+		summary := problems.Summary(state, v.Cluster)
 		if addresses := v.exposition.cfg.Addresses(); v.Cluster == config.DefaultClusterName && len(addresses) > 0 {
 			summary += " (at " + addresses[0] + ")"
 		}

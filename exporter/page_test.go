@@ -145,11 +145,11 @@ func TestPageShowsUpcomingAlert(t *testing.T) {
 	lagging.Disabled = true
 	table[alert.Lagging.Name] = lagging
 	publish(&problems.Tracker{Table: table})
-	expect(t, e, "/clusters/a", "billing is not committing", "!fires in", "No problems")
+	expect(t, e, "/clusters/a", "billing is not committing", "KafkaConsumerGroupLagging is turned off", "No problems")
 
 	g.LossIsNearAt = time.Now()
 	publish(&problems.Tracker{})
-	expect(t, e, "/clusters/a", "Alert KafkaConsumerGroupWillLoseMessages", "!No problems")
+	expect(t, e, "/clusters/a", "KafkaConsumerGroupWillLoseMessages fires in", "!No problems")
 
 	g.LateSince = time.Now()
 	lagging.Disabled = false
@@ -218,10 +218,14 @@ func TestPageShowsParts(t *testing.T) {
 
 	publish(clustertest.OnePartition(now, "down down up"))
 	expect(t, e, "/", "<title>1 problem", `"tile bad" href="clusters/a/brokers"`, "!more problem")
-	expect(t, e, "/clusters/a/brokers/1", "problem warn", "!problem bad", "runbooks/KafkaBrokerDown")
+	expect(t, e, "/clusters/a/brokers/1", "problem warn", "!problem bad", "runbooks/KafkaBrokerDown", "covered by KafkaManyBrokersDown")
 
 	// The alert of broker 0 has fired before broker 1 failed.
-	publish(clustertest.OnePartition(now-time.Hour, "down up up"), clustertest.OnePartition(now, "down down up"))
+	publish(
+		clustertest.OnePartition(now-time.Hour, "down up up"),
+		clustertest.OnePartition(now-time.Minute, "down up up"),
+		clustertest.OnePartition(now, "down down up"),
+	)
 	expect(t, e, "/", "<title>2 problems", `"state warn"><a href="clusters/a/brokers/0">Broker 0`, "KafkaBrokerDown has been firing")
 }
 

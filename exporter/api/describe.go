@@ -106,6 +106,12 @@ func describeProblem(s *cluster.Snapshot, p *cluster.Problem) Problem {
 		Alerts:    p.ActiveAlerts(),
 
 		ExpectedAlert: p.ExpectedAlert,
+		Decision: Decision{
+			Rule:  string(p.Decision.Rule),
+			Alert: p.Decision.Alert,
+			Time:  p.Decision.Time,
+			Text:  cluster.DescribeDecision(p.Decision, s.Finished),
+		},
 	}
 	for _, e := range p.Effects {
 		out.Effects = append(out.Effects, e.String())

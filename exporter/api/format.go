@@ -30,7 +30,7 @@ func (p *Problem) FormatSince(now time.Time) string {
 	if p.Since.IsZero() {
 		return ""
 	}
-	at := formatTime(p.Since, now)
+	at := cluster.TimeOfDay(p.Since, now)
 	if p.OrEarlier {
 		return "since " + at + " or earlier"
 	}
@@ -43,20 +43,7 @@ func FormatAlert(active []cluster.AlertState, now time.Time) string {
 	if len(active) == 0 {
 		return ""
 	}
-	a := &active[0]
-	if now.Before(a.Fires) {
-		return a.Name + " fires in " + FormatAge(now, a.Fires)
-	}
-	return a.Name + " has been firing since " + formatTime(a.Fires, now)
-}
-
-// formatTime formats a time, with its date if that is not today.
-func formatTime(t, now time.Time) string {
-	t = t.UTC()
-	if t.YearDay() != now.UTC().YearDay() || now.Sub(t) > 24*time.Hour {
-		return t.Format("2006-01-02 15:04 MST")
-	}
-	return t.Format("15:04 MST")
+	return cluster.DescribeDecision(cluster.Decision{Rule: cluster.RuleFiring, Alert: active[0].Name, Time: active[0].Fires}, now)
 }
 
 // Plural returns a number with its noun, such as "1 partition" or "2 partitions".

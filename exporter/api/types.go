@@ -134,8 +134,22 @@ type Problem struct {
 	// ExpectedAlert is the alert that will follow if nothing changes, for example once a stopped group misses its lag
 	// objective, or at the deadline of a maintenance.
 	ExpectedAlert *cluster.ExpectedAlert `json:"expected_alert,omitempty"`
+	// Decision is why the problem alerts, or why it does not.
+	Decision Decision `json:"decision,omitzero"`
 
 	concernsAllOwners bool
+}
+
+// Decision is the result of the rules that decide whether a problem alerts.
+type Decision struct {
+	// Rule is the name of the [rule] that applied, such as `pending` or `covered`.
+	Rule string `json:"rule"`
+	// Alert is the alert that the rule is about, such as the one that covers the problem.
+	Alert string `json:"alert,omitempty"`
+	// Time is when the alert fires or has fired, or when the reason for not alerting should end.
+	Time time.Time `json:"time,omitzero"`
+	// Text is the result in words, as of the last poll.
+	Text string `json:"text"`
 }
 
 // Source reports whether a source of data could be read.

@@ -1,7 +1,6 @@
 package page
 
 import (
-	"cmp"
 	"fmt"
 	"net/url"
 	"strconv"
@@ -22,14 +21,15 @@ type problemCard struct {
 	View    string
 	Path    string
 	Runbook string // relative to /; empty if there is none
-	Firing  string // when its alert fires; empty if it causes none
+	// Alerting says why the problem alerts, or why it does not.
+	Alerting string
 }
 
 func (c *current) problemCard(p *cluster.Problem) problemCard {
 	card := problemCard{
-		Problem: *p,
-		Class:   severityClasses[p.Severity],
-		Firing:  cmp.Or(api.FormatAlert(p.ActiveAlerts(), c.Now), cluster.DescribeExpectedAlert(p.ExpectedAlert, c.Now)),
+		Problem:  *p,
+		Class:    severityClasses[p.Severity],
+		Alerting: cluster.DescribeDecision(p.Decision, c.Now),
 	}
 	if _, ok := alerts.Runbook(p.Alert); ok {
 		card.Runbook = problems.RunbookPath(p.Alert, c.Name, p.Key)

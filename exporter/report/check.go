@@ -183,8 +183,21 @@ func (a *checkAnswer) forgetStarts(began time.Time) {
 			p.Since = time.Time{}
 			p.OrEarlier = false
 		}
-		p.Alerts = slices.DeleteFunc(p.Alerts, func(a cluster.AlertState) bool { return !a.Start.Before(began) })
+		isUnknown := func(a cluster.AlertState) bool { return !a.Start.Before(began) }
+		if len(p.Alerts) > 0 && isUnknown(p.Alerts[0]) {
+			p.Decision.Time = time.Time{}
+			p.Decision.Text = describeDelay(p.Alerts[0])
+		}
+		p.Alerts = slices.DeleteFunc(p.Alerts, isUnknown)
 	})
+}
+
+// describeDelay is for an alert whose condition may be older than the command.
+func describeDelay(a cluster.AlertState) string {
+	if !a.Fires.After(a.Start) {
+		return a.Name + " fires without a delay"
+	}
+	return a.Name + " fires once this has lasted for " + cluster.Duration(a.Fires.Sub(a.Start))
 }
 
 // linkRunbooks replaces the links to the repository by those to an instance.

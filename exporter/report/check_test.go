@@ -15,6 +15,7 @@ import (
 	"github.com/evenkeel/evenkeel/exporter/api"
 	"github.com/evenkeel/evenkeel/exporter/snapshottest"
 	"github.com/evenkeel/evenkeel/exporter/state"
+	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
 	"github.com/evenkeel/evenkeel/internal/config"
@@ -173,6 +174,7 @@ func TestCheckReportsParts(t *testing.T) {
 	report("critical", clustertest.OnePartition(0, "down down up"))
 	text := report("critical warning",
 		clustertest.OnePartition(0, "down up up"),
+		clustertest.OnePartition(time.Hour/2, "down up up"),
 		clustertest.OnePartition(time.Hour, "down down up"),
 		clustertest.OnePartition(2*time.Hour, "down down up"),
 	)
@@ -189,6 +191,24 @@ func TestElectionsReport(t *testing.T) {
 	if err != nil || string(got) != want {
 		t.Errorf("got %s, %v", got, err)
 	}
+}
+
+func TestCheckSaysWhyAProblemAlerts(t *testing.T) {
+	t.Parallel()
+	check := func(table alert.Table, isSinglePoll bool) string {
+		s := clustertest.OnePartition(0, "down up up")
+		s.Problems, _, _ = (&problems.Tracker{Table: table}).Update(s)
+		answer := newCheckAnswer(s, nil)
+		if isSinglePoll {
+			answer.forgetStarts(s.Started)
+		}
+		return answer.text(false)
+	}
+	snapshottest.Contains(t, check(nil, false), "alert: KafkaBrokerDown fires in 10 min")
+	snapshottest.Contains(t, check(nil, true), "alert: KafkaBrokerDown fires once this has lasted for 10 min")
+	table := alert.Defaults()
+	table[alert.BrokerDown.Name] = alert.Alert{Name: alert.BrokerDown.Name, Disabled: true}
+	snapshottest.Contains(t, check(table, false), " no alert: KafkaBrokerDown is turned off", "!alert: no alert")
 }
 
 func TestCheckReportsExpectedAlert(t *testing.T) {

@@ -124,10 +124,8 @@ func writeDetails(b *strings.Builder, p *shownProblem) {
 			fmt.Fprintf(b, "      %s%s\n", name, text)
 		}
 	}
-	now := time.Now()
-	alert := cmp.Or(api.FormatAlert(p.Alerts, now), cluster.DescribeExpectedAlert(p.ExpectedAlert, now))
 	if p.Part {
-		line("alert: ", alert)
+		line("", alertLine(p))
 		return
 	}
 	for _, effect := range p.Effects[min(1, len(p.Effects)):] {
@@ -139,10 +137,21 @@ func writeDetails(b *strings.Builder, p *shownProblem) {
 	line("why: ", p.Reason)
 	line("error: ", p.Detail)
 	writeAdvice(b, "      ", p.Advice)
-	line("alert: ", alert)
+	line("", alertLine(p))
 	if p.Severity != cluster.SeverityInfo.String() {
 		line("runbook: ", p.Runbook)
 	}
+}
+
+// alertLine says why a problem alerts, or why it does not.
+func alertLine(p *shownProblem) string {
+	now := time.Now()
+	// An instance of 0.8.0 or earlier sends no decision.
+	text := cmp.Or(p.Decision.Text, api.FormatAlert(p.Alerts, now), cluster.DescribeExpectedAlert(p.ExpectedAlert, now))
+	if text == "" || cluster.IsQuiet(cluster.AlertRule(p.Decision.Rule)) {
+		return text
+	}
+	return "alert: " + text
 }
 
 // writeAdvice gives each step, warning and command a line of its own.

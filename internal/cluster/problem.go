@@ -98,6 +98,8 @@ type Problem struct {
 	Alerts []AlertState `json:"alerts,omitempty"`
 	// ExpectedAlert is nil unless the problem has no alert yet, and will cause one if nothing changes.
 	ExpectedAlert *ExpectedAlert `json:"expected_alert,omitempty"`
+	// Decision says why the problem alerts, or why it does not.
+	Decision Decision `json:"-"`
 }
 
 // ExpectedAlert is an alert whose condition is not met yet, but will be if nothing changes.
@@ -173,6 +175,8 @@ type AlertState struct {
 	Active bool `json:"active"`
 	// Fires is when the alert fired or is due to fire.
 	Fires time.Time `json:"fires"`
+	// Stage is the alert for the current stage of an outage, if this alert has fired for another stage and stays.
+	Stage string `json:"stage,omitempty"`
 	// Later is nil unless the alert is for a failure that the problem's other alerts do not cover.
 	Later *LaterFailure `json:"-"`
 }

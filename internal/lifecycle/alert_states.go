@@ -37,8 +37,8 @@ func problemSeverity(s *cluster.AlertState) cluster.Severity {
 
 var builtIn = alert.Defaults()
 
-// MayReplace is false if overrides have made the alert of a cause too slow or too mild to replace that of an effect.
-func MayReplace(table alert.Table, cause, effect cluster.AlertState) bool {
+// MayCover is false if overrides have made the alert of a cause too slow or too mild to stand in for that of an effect.
+func MayCover(table alert.Table, cause, effect cluster.AlertState) bool {
 	if table[cause.Name].After > max(builtIn[cause.Name].After, table[effect.Name].After) {
 		return false
 	}
@@ -46,23 +46,18 @@ func MayReplace(table alert.Table, cause, effect cluster.AlertState) bool {
 	return isBuiltIn || problemSeverity(&cause) <= problemSeverity(&effect)
 }
 
-// maxPostponement is how much later an alert may fire than the pending one that it replaces. It is not a multiple of the
-// usual poll intervals, so that instances agree.
-const maxPostponement = 80 * time.Second
-
-// setAlerts sets the alerts of a problem whose conditions are true. The first one is active. Others stay active if they
-// have fired, because an alert only ends with its own condition, or if they will fire well before the first.
-func (p *Finding) setAlerts(table alert.Table, before map[AlertKey]cluster.AlertState, now time.Time) {
+// setConditions sets the conditions of a problem with their starts, the most severe first. None is active yet.
+func (p *Finding) setConditions(table alert.Table, before map[AlertKey]cluster.AlertState, now time.Time) {
 	p.Alerts = nil
 	for _, name := range p.Conditions {
 		a := table[name]
-		key := AlertKey{Name: name}
+		state := cluster.AlertState{Name: name, Severity: cmp.Or(a.Severity, p.ObjectiveSeverity), Start: now}
 		if a.Label != "" {
-			key.Subject = p.Subject
+			state.Subject = p.Subject
 		}
-		state, known := before[key]
-		if !known || state.Start.After(now) { // the clock may have been wrong
-			state = cluster.AlertState{Name: name, Subject: key.Subject, Start: now}
+		// The clock may have been wrong.
+		if old, known := before[keyOf(state)]; known && !old.Start.After(now) {
+			state.Start = old.Start
 		}
 		isPending := now.Before(state.Start.Add(a.After))
 		if name == alert.Lagging.Name && isPending && !p.LaggingSince.IsZero() && p.LaggingSince.Before(state.Start) {
@@ -75,7 +70,6 @@ func (p *Finding) setAlerts(table alert.Table, before map[AlertKey]cluster.Alert
 		if name == p.Alert && isPending && !p.DelayStart.IsZero() {
 			state.Start = p.DelayStart
 		}
-		state.Severity = cmp.Or(a.Severity, p.ObjectiveSeverity)
 		state.Fires = state.Start.Add(a.After)
 		p.Alerts = append(p.Alerts, state)
 	}
@@ -83,17 +77,6 @@ func (p *Finding) setAlerts(table alert.Table, before map[AlertKey]cluster.Alert
 	if len(p.Alerts) == 0 {
 		p.Severity = cluster.SeverityInfo
 		return
-	}
-	for i := range p.Alerts {
-		state := &p.Alerts[i]
-		isDueSooner := p.Alerts[0].Fires.Sub(state.Fires) > maxPostponement
-		state.Active = state.Active && (isDueSooner || !now.Before(state.Fires))
-	}
-	p.Alerts[0].Active = p.Alerts[0].Active || !p.Part
-	// A loss of messages does not wait for the delay of a critical lag alert.
-	awaitsLagAlert := !p.Part && p.Alerts[0].Name == alert.Lagging.Name && now.Before(p.Alerts[0].Fires)
-	if awaitsLagAlert && len(p.Alerts) > 1 && !now.Before(p.Alerts[1].Fires) {
-		p.Alerts[1].Active = true
 	}
 	p.Alert = p.Alerts[0].Name
 	p.Severity = problemSeverity(&p.Alerts[0])
@@ -111,38 +94,47 @@ func compareKeys(a, b AlertKey) int {
 	return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.Subject, b.Subject))
 }
 
-// AlertStates returns the alerts of problems. If several problems cause the same one, the earliest start
-// and the highest severity count.
-func AlertStates(problems []cluster.Problem) map[AlertKey]cluster.AlertState {
+// merge combines two states of one alert. The earliest start, the highest severity and the worst stage count.
+func merge(a, b cluster.AlertState) cluster.AlertState {
+	if b.Start.Before(a.Start) {
+		a.Start = b.Start
+		a.Fires = b.Fires
+	}
+	if problemSeverity(&b) < problemSeverity(&a) {
+		a.Severity = b.Severity
+	}
+	switch {
+	case a.Stage == "" || b.Stage == "":
+		// The alert's own condition holds somewhere.
+		a.Stage = ""
+	case slices.Index(stages, b.Stage) < slices.Index(stages, a.Stage):
+		a.Stage = b.Stage
+	}
+	return a
+}
+
+func mergeAlerts(problems []cluster.Problem, onlyActive bool) map[AlertKey]cluster.AlertState {
 	all := make(map[AlertKey]cluster.AlertState, len(problems))
 	for i := range problems {
 		for _, state := range problems[i].Alerts {
-			key := keyOf(state)
-			known, found := all[key]
-			// The alert for a later failure has its own delay, even if the condition is older.
-			if known.Later != nil && !state.Active {
+			if onlyActive && !state.Active {
 				continue
 			}
-			if state.Later != nil && !known.Active {
-				found = false
+			if known, found := all[keyOf(state)]; found {
+				state = merge(known, state)
 			}
-			if found && known.Start.Before(state.Start) {
-				state.Start = known.Start
-				state.Fires = known.Fires
-			}
-			if found && problemSeverity(&known) < problemSeverity(&state) {
-				state.Severity = known.Severity
-			}
-			state.Active = state.Active || known.Active
-			all[key] = state
+			all[keyOf(state)] = state
 		}
 	}
 	return all
 }
 
-// ActiveAlerts returns the alerts that problems cause, sorted by name and subject.
+// AlertStates returns the alerts that are pending or firing for some problems.
+func AlertStates(problems []cluster.Problem) map[AlertKey]cluster.AlertState {
+	return mergeAlerts(problems, true)
+}
+
+// ActiveAlerts is like [AlertStates], but sorts the alerts by name and subject.
 func ActiveAlerts(problems []cluster.Problem) []cluster.AlertState {
-	all := AlertStates(problems)
-	maps.DeleteFunc(all, func(_ AlertKey, state cluster.AlertState) bool { return !state.Active })
-	return slices.SortedFunc(maps.Values(all), func(a, b cluster.AlertState) int { return compareKeys(keyOf(a), keyOf(b)) })
+	return slices.SortedFunc(maps.Values(AlertStates(problems)), func(a, b cluster.AlertState) int { return compareKeys(keyOf(a), keyOf(b)) })
 }

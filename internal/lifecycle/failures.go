@@ -10,22 +10,21 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
-// stillFiring is how long Alertmanager may keep an alert after its last poll. It includes a scrape and an evaluation.
-const stillFiring = KeepFiring + 30*time.Second
-
-// Culprit is something that makes the condition of an alert true.
+// Culprit is something that makes a condition true.
 type Culprit struct {
 	// Name is the same in all problems and instances, such as "broker 2" or "topic orders".
 	Name string `json:"name"`
-	// Node is empty unless it is a broker or a controller.
+	// Node is empty unless the culprit is a broker, a controller or a ZooKeeper server.
 	Node string `json:"node,omitempty"`
 	// Fault distinguishes the ways in which it can fail. A broker also counts without one, so that its failure goes on
 	// while it stops, starts and catches up.
 	Fault string `json:"fault,omitempty"`
 }
 
-// Blame is the share that a culprit has in a problem.
-type Blame struct {
+func (c Culprit) text() string { return c.Name + "/" + c.Fault }
+
+// Observation is what one poll shows of a failure.
+type Observation struct {
 	Culprit
 	// Effect may be empty.
 	Effect cluster.Effect
@@ -33,260 +32,304 @@ type Blame struct {
 	Partitions int
 	// DelayStart replaces the time at which the culprit was first seen, unless it is zero.
 	DelayStart time.Time
-	// IsExcused is true if the delay is running, but no alert is wanted.
-	IsExcused bool
+	// Excuse is zero unless the failure is expected. Its delay keeps running.
+	Excuse cluster.Decision
+	// IsIndirect is true if the culprit only adds up occurrences. It is never a new failure.
+	IsIndirect bool
 }
 
+// OfflineReplicas counts the offline partitions that would reject writes because of a culprit if they had a leader.
+type OfflineReplicas struct {
+	Count int
+	// Problem is one of the problems that have these partitions.
+	Problem cluster.ProblemKey
+}
+
+// stages are the alerts of an outage, the worst first.
+var stages = []string{alert.Offline.Name, alert.UnderMinISR.Name, alert.ManyBrokersDown.Name}
+
+func isStage(name string) bool { return slices.Contains(stages, name) }
+
 type failureKey struct {
-	Alert string `json:"alert"`
+	Alert   string `json:"alert"`
+	Subject string `json:"subject,omitempty"`
 	Culprit
 }
 
-// failure is the condition of one alert, caused by one culprit. It outlasts the problems that show it.
+// id leaves out the name of a node, which depends on whether the snapshot shows it as a broker or as a controller.
+func (k failureKey) id() failureKey {
+	if k.Node != "" {
+		k.Name = ""
+	}
+	return k
+}
+
+func (k failureKey) alertKey() AlertKey { return AlertKey{k.Alert, k.Subject} }
+
+// failure is one condition with one culprit. It outlasts the problems that show it.
 type failure struct {
 	failureKey
-	Problem cluster.ProblemKey `json:"problem"`
-	Effect  cluster.Effect     `json:"effect,omitzero"`
-	// Partitions is that of the last blame. Once the failure has been reported, it can only fall.
-	Partitions int `json:"partitions,omitempty"`
-	// Began is compared with the times at which alerts have fired.
+	// These fields are from the last observation. Once the failure has been reported, Partitions can only fall.
+	Problem    cluster.ProblemKey `json:"problem"`
+	Effect     cluster.Effect     `json:"effect,omitzero"`
+	Partitions int                `json:"partitions,omitempty"`
+	Excuse     cluster.Decision   `json:"excuse,omitzero"`
+	IsIndirect bool               `json:"indirect,omitempty"`
+
+	// Began is compared with the times at which alerts began to fire. Last is the last poll in which the failure was
+	// present or recurring.
 	Began time.Time `json:"began"`
+	Last  time.Time `json:"last,omitzero"`
+	// HasOwnDelay is true if the condition had already been reported for another culprit when the failure appeared.
+	HasOwnDelay bool `json:"own_delay,omitempty"`
+	// IsMasked is true while the partitions that were rejecting writes are offline.
+	IsMasked bool `json:"masked,omitempty"`
+
 	// Occurrences are sorted by time. The last one is still going on if IsPresent is true.
 	Occurrences []occurrence `json:"occurrences"`
 	IsPresent   bool         `json:"present,omitempty"`
-	IsRecurring bool         `json:"recurring,omitempty"`
-	IsExcused   bool         `json:"excused,omitempty"`
-	// IsReported is true once any alert has fired for the failure.
-	IsReported bool `json:"reported,omitempty"`
-	// Report is zero unless an alert was added for the failure, and has fired.
-	Report report `json:"report,omitzero"`
+	recurrence
+
+	// IsReported is true once any alert has fired for the failure. By is that alert, for as long as it is firing.
+	IsReported bool     `json:"reported,omitempty"`
+	By         AlertKey `json:"by,omitzero"`
+
+	// IsExcused and Report are only set in the state file, where release 0.8.0 expects them.
+	IsExcused bool   `json:"excused,omitempty"`
+	Report    report `json:"report,omitzero"`
 }
 
 func (f *failure) last() *occurrence { return &f.Occurrences[len(f.Occurrences)-1] }
 
-// isOver reports whether the failure would be another one if it returned now.
-func (f *failure) isOver(delay time.Duration, now time.Time) bool {
-	absence := now.Sub(f.last().End)
-	if f.IsRecurring {
-		absence -= quietDelays * delay
+// failures is the record of all recent failures.
+type failures struct {
+	all map[failureKey]*failure
+	// offline has the counts of [Detection.Offline] from the last poll that knew the partitions.
+	offline map[string]int
+}
+
+func (fs *failures) find(name string, c Culprit) *failure {
+	return fs.all[failureKey{Alert: name, Culprit: c}.id()]
+}
+
+func (fs *failures) sorted() []*failure {
+	return slices.SortedFunc(maps.Values(fs.all), func(a, b *failure) int {
+		return cmp.Or(compareKeys(a.alertKey(), b.alertKey()), cmp.Compare(a.Name, b.Name), cmp.Compare(a.Fault, b.Fault))
+	})
+}
+
+// recorder adds one poll to the record of failures.
+type recorder struct {
+	*failures
+	d *Detection
+	// before contains the failures that were present in the last poll, by alert.
+	before map[AlertKey][]*failure
+	// outages contains the recent failures that are stages of an outage, by the name of their culprit.
+	outages map[string][]*failure
+	isFound map[*failure]bool
+	cases   []*alertCase
+}
+
+// record returns a case for each failure that is present, with each problem that shows it.
+func (fs *failures) record(d *Detection, problems []*Finding, isFirstPoll bool) []*alertCase {
+	r := fs.newRecorder(d)
+	for _, p := range problems {
+		for _, condition := range p.Alerts {
+			r.recordCondition(p, condition)
+		}
+		// A loss of ZooKeeper's quorum hides that no controller can work, and may be followed by a time without one.
+		if p.Alert == alert.ZooKeeperQuorumLost.Name && !d.Snapshot.HasKRaftController() {
+			hidden := cluster.AlertState{Name: alert.NoController.Name, Start: d.Snapshot.Finished}
+			if f := r.extend(hidden, Culprit{Name: cluster.KeyController.String()}); f.IsRecurring {
+				f.noteProblem(&p.Problem, d)
+			}
+		}
 	}
-	return !f.IsPresent && absence > stillFiring
-}
-
-// isOngoing is also true between the occurrences of a recurring failure.
-func (f *failure) isOngoing(delay time.Duration, now time.Time) bool {
-	if f.IsRecurring {
-		return now.Sub(f.last().End) < quietDelays*delay
+	r.recordMasked(problems)
+	for id, f := range fs.all {
+		// Without the ISRs, nothing shows that partitions have recovered.
+		isUnknown := f.IsPresent && d.Offline == nil && (f.Alert == alert.Offline.Name || f.Alert == alert.UnderMinISR.Name)
+		if !f.advance(d, r.isFound[f] || isUnknown, isFirstPoll) {
+			delete(fs.all, id)
+		}
 	}
-	return f.IsPresent
-}
-
-// Failures applies the rule that an alert replaces only what had begun before it fired. It follows the culprits of each
-// alert, and adds alerts for those that nobody has been notified of.
-type Failures struct {
-	all   map[failureKey]*failure
-	fired map[AlertKey]firing
-}
-
-// Start returns since when a culprit has been causing an alert's condition, or zero if it did not in the last update.
-func (fs *Failures) Start(a *alert.Alert, c Culprit) time.Time {
-	if f := fs.all[failureKey{a.Name, c}]; f != nil && f.IsPresent {
-		return f.last().Start
+	if d.Offline != nil {
+		fs.offline = map[string]int{}
+		for c, replicas := range d.Offline {
+			fs.offline[c.text()] = replicas.Count
+		}
 	}
-	return time.Time{}
+	return r.cases
 }
 
-// IsReported reports whether an alert has fired for a culprit's failure, and that is not over yet.
-func (fs *Failures) IsReported(a alert.Alert, c Culprit, now time.Time) bool {
-	f := fs.all[failureKey{a.Name, c}]
-	return f != nil && f.IsReported && !f.isOver(a.After, now)
-}
-
-// Update returns the current problems with the alerts for later failures. The tracker must have been updated with the
-// same detection.
-func (fs *Failures) Update(d *Detection, t *Tracker, current []cluster.Problem) []cluster.Problem {
+func (fs *failures) newRecorder(d *Detection) *recorder {
 	if fs.all == nil {
 		fs.all = map[failureKey]*failure{}
-		fs.fired = map[AlertKey]firing{}
 	}
-	now := d.Snapshot.Finished
-	maps.DeleteFunc(fs.all, func(_ failureKey, f *failure) bool {
-		delay := d.Alerts[f.Alert].After
-		isExpired := f.isOver(delay, now) && now.Sub(f.last().End) >= windowDelays*delay
+	r := &recorder{failures: fs, d: d, before: map[AlertKey][]*failure{}, outages: map[string][]*failure{}, isFound: map[*failure]bool{}}
+	for _, f := range fs.sorted() {
 		// The clock may have been wrong.
-		return isExpired || f.last().Start.After(now)
-	})
-	fs.observe(d, t)
-	return fs.addReports(d, t, current)
-}
-
-// observe notes which failures are present. A failure stays as it is while its problem cannot be checked.
-func (fs *Failures) observe(d *Detection, t *Tracker) {
-	before := fs.summarize()
-	isFound := map[failureKey]bool{}
-	for i := range t.published {
-		p := t.current[t.published[i].Key]
-		for _, state := range p.Alerts {
-			if p.update != t.updates || reportsEveryCulprit(state, d.Alerts) {
-				continue
-			}
-			for _, blame := range d.Blame(p, state) {
-				key := failureKey{state.Name, blame.Culprit}
-				if isFound[key] {
-					continue
-				}
-				isFound[key] = true
-				// The state file of an earlier release has alerts without their culprits.
-				start := cmp.Or(blame.DelayStart, d.Snapshot.Finished)
-				if !before.isCaused[state.Name] {
-					start = state.Start
-				}
-				fs.begin(d, key, start, before).take(blame, p.Key)
-			}
+		if f.last().End.After(d.Snapshot.Finished) || d.ignores(f.Problem) {
+			delete(fs.all, f.id())
+			continue
 		}
-	}
-	for key, f := range fs.all {
 		if f.IsPresent {
-			f.advance(d)
-			f.IsPresent = isFound[key] || f.isUnchecked(d, t)
-		} else if d.IsMasked(f.Culprit) {
-			f.last().End = d.Snapshot.Finished
+			r.before[f.alertKey()] = append(r.before[f.alertKey()], f)
+		}
+		if isStage(f.Alert) && !f.IsIndirect && !f.isOver(d.Snapshot.Finished) {
+			r.outages[f.Name] = append(r.outages[f.Name], f)
+		}
+	}
+	return r
+}
+
+// recordCondition records the failures that make one condition of a problem true.
+func (r *recorder) recordCondition(p *Finding, condition cluster.AlertState) {
+	var observed []Observation
+	if !p.isStale && r.d.Observe != nil {
+		observed = r.d.Observe(p, condition)
+	}
+	lacksPartitions := isStage(condition.Name) && r.d.Offline == nil
+	// A poll that cannot check the whole problem may have missed some culprits.
+	if p.isStale || lacksPartitions || !r.d.Sees(&p.Problem) {
+		// These come last, so a culprit that this poll has seen keeps its new observation.
+		for _, f := range r.before[keyOf(condition)] {
+			if f.Problem == p.Key {
+				observed = append(observed, Observation{Culprit: f.Culprit, Partitions: f.Partitions, Excuse: f.Excuse, IsIndirect: f.IsIndirect})
+			}
+		}
+	}
+	if len(observed) == 0 {
+		observed = []Observation{{Culprit: Culprit{Name: p.Key.String()}, IsIndirect: true}}
+	}
+	hasDirect := slices.ContainsFunc(observed, func(o Observation) bool { return !o.IsIndirect })
+	hasCase := map[*failure]bool{}
+	for _, o := range observed {
+		f := r.all[failureKey{condition.Name, condition.Subject, o.Culprit}.id()]
+		// The most important problem comes first, and stands for any others.
+		if !r.isFound[f] {
+			f = r.extend(condition, o.Culprit)
+			f.take(o, p.Key)
+			f.noteProblem(&p.Problem, r.d)
+		}
+		if !hasCase[f] && (!o.IsIndirect || !hasDirect) {
+			hasCase[f] = true
+			r.cases = append(r.cases, &alertCase{failure: f, problem: p, own: f.ownAlert(condition, o.DelayStart, r.d.Alerts)})
 		}
 	}
 }
 
-// summary describes the failures of the last poll.
-type summary struct {
-	// isCaused and lastCaused are whether and when each alert had a culprit.
-	isCaused   map[string]bool
-	lastCaused map[string]time.Time
-	// outages contains the present failures with one of the outageAlerts, by the name of their culprit.
-	outages map[string][]*failure
-}
-
-func (fs *Failures) summarize() summary {
-	s := summary{map[string]bool{}, map[string]time.Time{}, map[string][]*failure{}}
-	for _, f := range fs.all {
-		s.isCaused[f.Alert] = s.isCaused[f.Alert] || f.IsPresent
-		if f.last().End.After(s.lastCaused[f.Alert]) {
-			s.lastCaused[f.Alert] = f.last().End
+// recordMasked keeps reported failures present while the partitions that were rejecting writes are offline.
+func (r *recorder) recordMasked(problems []*Finding) {
+	for _, f := range r.before[AlertKey{Name: alert.UnderMinISR.Name}] {
+		if r.isFound[f] || !f.IsReported {
+			continue
 		}
-		if f.IsPresent && slices.Contains(outageAlerts, f.Alert) {
-			s.outages[f.Name] = append(s.outages[f.Name], f)
+		if r.d.Offline != nil {
+			replicas := r.d.Offline[f.Culprit]
+			f.IsMasked = replicas.Count > r.offline[f.text()] || f.IsMasked && replicas.Count == r.offline[f.text()]
+			f.Problem = cmp.Or(replicas.Problem, f.Problem)
+		}
+		i := slices.IndexFunc(problems, func(p *Finding) bool { return p.Key == f.Problem })
+		if f.IsMasked && i >= 0 {
+			r.isFound[f] = true
+			r.cases = append(r.cases, absentCase(f, problems[i], r.d.Alerts))
 		}
 	}
-	return s
 }
 
-// outageAlerts follow each other while one outage of a broker spreads and recedes.
-var outageAlerts = []string{alert.Offline.Name, alert.UnderMinISR.Name, alert.ManyBrokersDown.Name}
-
-// stateAlerts are about one state of the whole cluster, whichever problem describes it.
-var stateAlerts = []string{alert.MetadataLost.Name, alert.ClusterUnreachable.Name, alert.ZooKeeperQuorumLost.Name, alert.StatusUnknown.Name}
-
-// reportsEveryCulprit is true for an active alert that cannot have a second failure.
-func reportsEveryCulprit(state cluster.AlertState, table alert.Table) bool {
-	if !state.Active {
-		return false
+// extend returns a failure that is present in this poll.
+func (r *recorder) extend(condition cluster.AlertState, c Culprit) *failure {
+	s := r.d.Snapshot
+	key := failureKey{condition.Name, condition.Subject, c}
+	f := r.all[key.id()]
+	if f == nil {
+		f = &failure{}
+		r.all[key.id()] = f
 	}
-	return table[state.Name].Label != "" || slices.Contains(stateAlerts, state.Name)
-}
-
-// begin returns a failure that is present. If its culprit is already causing an outage, it is a part of that.
-func (fs *Failures) begin(d *Detection, key failureKey, start time.Time, before summary) *failure {
-	f := fs.all[key]
-	switch {
-	case f == nil:
-		f = &failure{failureKey: key, Began: start}
-	case f.IsPresent:
-		return f
-	case fs.isFiring(AlertKey{Name: key.Alert}) && f.last().End.Equal(before.lastCaused[key.Alert]):
-		// Nothing else has caused the alert since, so it is still firing for this failure.
-	case f.isOver(d.Alerts[key.Alert].After, d.Snapshot.Finished):
-		f = &failure{failureKey: key, Began: start, Occurrences: f.Occurrences}
+	f.failureKey = key
+	r.isFound[f] = true
+	if !f.IsPresent {
+		r.begin(f, condition)
 	}
-	for _, outage := range before.outages[key.Name] {
-		isSameFault := key.Fault == "" || key.Fault == outage.Fault
-		if isSameFault && outage.Began.Before(f.Began) {
-			f.Began = outage.Began
-		}
+	if !f.IsPresent || f.hasVoterReturned(s) {
+		f.addOccurrence(s.Started, r.d.Alerts[f.Alert].After)
 	}
-	f.IsPresent = true
-	f.Occurrences = append(f.Occurrences, occurrence{Start: start})
-	fs.all[key] = f
 	return f
 }
 
-func (f *failure) take(blame Blame, problem cluster.ProblemKey) {
-	f.Problem = problem
-	f.IsExcused = blame.IsExcused
-	f.last().Start = cmp.Or(blame.DelayStart, f.last().Start)
-	if !f.IsReported || blame.Partitions < f.Partitions {
-		f.Partitions = blame.Partitions
+// begin is for a failure that was absent in the last poll. If it returns while its alert may still be firing, it is the
+// same failure.
+func (r *recorder) begin(f *failure, condition cluster.AlertState) {
+	now := r.d.Snapshot.Finished
+	others := r.before[f.alertKey()]
+	f.HasOwnDelay = f.Subject == "" && slices.ContainsFunc(others, func(other *failure) bool { return other.IsReported })
+	if !alert.MayRecur(r.d.Alerts[f.Alert]) {
+		f.By = AlertKey{}
 	}
-	// Only one poll shows the effect of an event.
-	if blame.Effect.Text != "" {
-		f.Effect = blame.Effect
-	}
-}
-
-// advance counts the time since the last poll, and applies the rule for recurring problems.
-func (f *failure) advance(d *Detection) {
-	a := d.Alerts[f.Alert]
-	now := d.Snapshot.Finished
-	f.last().End = now
-	f.Occurrences = slices.DeleteFunc(f.Occurrences, func(o occurrence) bool { return now.Sub(o.End) > windowDelays*a.After })
-	if alert.MayRecur(a) && !f.IsRecurring {
-		f.IsRecurring = hasHeldEnough(d, a, f.Occurrences, f.Node)
-	}
-}
-
-// isUnchecked reports whether the failure's problem still has its alert, and the poll may lack some of its culprits.
-func (f *failure) isUnchecked(d *Detection, t *Tracker) bool {
-	p := t.current[f.Problem]
-	if p == nil || !slices.ContainsFunc(p.Alerts, func(a cluster.AlertState) bool { return a.Name == f.Alert }) {
-		return false
-	}
-	lacksPartitions := slices.Contains(outageAlerts, f.Alert) && !cluster.KnowsISRs(d.Snapshot)
-	return lacksPartitions || p.update != t.updates || !d.Sees(&p.Problem)
-}
-
-func (fs *Failures) sorted() []*failure {
-	return slices.SortedFunc(maps.Values(fs.all), func(a, b *failure) int {
-		return cmp.Or(cmp.Compare(a.Alert, b.Alert), cmp.Compare(a.Name, b.Name), cmp.Compare(a.Fault, b.Fault))
-	})
-}
-
-// Save adds the failures to saved problems. It removes the alerts that Update has added, which no other stage and no
-// earlier release may take for its own.
-func (fs *Failures) Save(saved *Saved) {
-	saved.Problems = slices.Clone(saved.Problems)
-	for i := range saved.Problems {
-		p := &saved.Problems[i]
-		p.Alerts = slices.DeleteFunc(slices.Clone(p.Alerts), func(a cluster.AlertState) bool { return a.Later != nil })
-	}
-	for _, f := range fs.sorted() {
-		copied := *f
-		copied.Occurrences = slices.Clone(f.Occurrences)
-		saved.Failures = append(saved.Failures, copied)
-	}
-	saved.Fired = slices.SortedFunc(maps.Values(fs.fired), func(a, b firing) int { return compareKeys(a.AlertKey, b.AlertKey) })
-}
-
-// Restore restores saved failures before the first Update.
-func (fs *Failures) Restore(saved Saved, now time.Time) {
-	if !saved.isRecent(now) {
-		return
-	}
-	fs.all = map[failureKey]*failure{}
-	fs.fired = map[AlertKey]firing{}
-	for _, f := range saved.Failures {
-		if len(f.Occurrences) > 0 {
-			f.Occurrences = slices.Clone(f.Occurrences)
-			fs.all[f.failureKey] = &f
+	if f.isOver(now) {
+		f.Began = now
+		f.IsReported = false
+		f.By = AlertKey{}
+		// The state file of an earlier release has conditions without their culprits.
+		if f.Subject != "" || !slices.ContainsFunc(others, func(other *failure) bool { return !other.IsIndirect }) {
+			f.Began = condition.Start
 		}
 	}
-	for _, f := range saved.Fired {
-		fs.fired[f.AlertKey] = f
+	if f.Subject == "" {
+		r.joinOutage(f)
 	}
+}
+
+// joinOutage makes a failure as old as an outage that its culprit is already causing, unless it is a worse stage.
+func (r *recorder) joinOutage(f *failure) {
+	for _, outage := range r.outages[f.Name] {
+		isSameFault := f.Fault == "" || f.Fault == outage.Fault
+		if !isSameFault || alert.Importance(f.Alert) < alert.Importance(outage.Alert) {
+			continue
+		}
+		// Rejected writes may show a few polls after the partitions have got a leader. Other failures need no such gap.
+		if !outage.IsPresent && f.Alert != alert.UnderMinISR.Name {
+			continue
+		}
+		if outage.Began.Before(f.Began) {
+			f.Began = outage.Began
+		}
+		if isStage(f.Alert) {
+			f.By = cmp.Or(f.By, outage.By)
+		}
+	}
+	// Partitions that get a leader reject writes until their other replicas are back, too.
+	if f.Alert == alert.UnderMinISR.Name && r.d.Offline[f.Culprit].Count < r.offline[f.text()] {
+		f.By = cmp.Or(f.By, AlertKey{Name: alert.Offline.Name})
+	}
+}
+
+// isOver reports whether the failure would be another one if it returned now.
+func (f *failure) isOver(now time.Time) bool {
+	return !f.IsPresent && !f.IsRecurring && now.Sub(f.Last) > stillFiring
+}
+
+func (f *failure) take(o Observation, problem cluster.ProblemKey) {
+	f.Problem = problem
+	f.Excuse = o.Excuse
+	f.IsIndirect = o.IsIndirect
+	f.IsMasked = false
+	if !f.IsReported || o.Partitions < f.Partitions {
+		f.Partitions = o.Partitions
+	}
+	// Only one poll shows the effect of an event.
+	if o.Effect.Text != "" {
+		f.Effect = o.Effect
+	}
+}
+
+// ownAlert returns the alert that the present occurrence would have on a healthy cluster.
+func (f *failure) ownAlert(condition cluster.AlertState, delayStart time.Time, table alert.Table) cluster.AlertState {
+	start := cmp.Or(delayStart, f.last().Start)
+	if f.HasOwnDelay && !f.IsIndirect && start.After(condition.Start) {
+		condition.Start = start
+		condition.Fires = start.Add(table[f.Alert].After)
+	}
+	return condition
 }

@@ -20,13 +20,11 @@ type Detection struct {
 
 	// Sees reports whether the snapshot has the data in which the checks would find a problem.
 	Sees func(*cluster.Problem) bool
-	// Origins returns the servers that a problem counts for if it recurs. Only [Episodes] needs it.
-	Origins func(*cluster.Problem) []Origin
-	// Blame returns what makes one of a problem's alerts true. Only [Failures] needs it.
-	Blame func(*Finding, cluster.AlertState) []Blame
-	// IsMasked reports whether a worse state hides the failure of a culprit. Only [Failures] needs it.
-	IsMasked func(Culprit) bool
-	// IsPlanned reports whether a planned restart of a node explains an event. A [Tracker] does not need it.
+	// Observe returns the culprits of one of a problem's conditions. It may be nil.
+	Observe func(*Finding, cluster.AlertState) []Observation
+	// Offline is nil if the ISRs are unknown.
+	Offline map[Culprit]OfflineReplicas
+	// IsPlanned reports whether a planned restart of a node explains an event.
 	IsPlanned func(node string, at time.Time) bool
 	// Ignores reports whether a problem is turned off, readable or not. It may be nil.
 	Ignores func(cluster.ProblemKey) bool
@@ -59,8 +57,10 @@ type Finding struct {
 	// DelayStart replaces the start of the problem's own alert while that is pending, unless it is zero. The problem is
 	// then tolerated from that start.
 	DelayStart time.Time
-	// Blame is nil unless the check itself names the culprits of the problem's own alert.
-	Blame []Blame
+	// Culprits is nil unless the check itself names the culprits of the problem's own alert.
+	Culprits []Observation
+	// Excuse is zero unless the problem is expected, so that its own alert is no condition.
+	Excuse cluster.Decision
 	// PartOf is the key of the greater problem, if Part is set.
 	PartOf cluster.ProblemKey
 	// Tolerated is how long no action is needed, because the problem usually resolves itself.
@@ -68,6 +68,9 @@ type Finding struct {
 
 	// mayBeOld is true if the first poll has found the problem, and no recent state file shows that it is new.
 	mayBeOld bool
+	// isStale is true if the problem is from an earlier poll. isAbsent is true between the occurrences of a recurring one.
+	isStale  bool
+	isAbsent bool
 	// update is the number of the Update that found the problem, or 0 if a later finding has replaced it.
 	update int
 	// restored is true if the problem is from the state file, and has not been observed since.
@@ -76,15 +79,18 @@ type Finding struct {
 	reported *cluster.Problem
 }
 
-// CompleteConditions adds the problem's own alert, unless the problem is information or below the threshold. It
-// removes the alerts that are disabled.
+// CompleteConditions adds the problem's own alert, unless the problem is information, excused or below the threshold.
+// It removes the alerts that are disabled.
 func (p *Finding) CompleteConditions(table alert.Table) {
-	isBelowThreshold := p.Count != nil && !alert.Exceeds(table[p.Alert], float64(*p.Count))
-	if p.Severity != cluster.SeverityInfo && !isBelowThreshold {
+	if p.Severity != cluster.SeverityInfo && p.Excuse.Rule == "" && !p.isBelowThreshold(table) {
 		p.Conditions = append(p.Conditions, p.Alert)
 	}
 	slices.Sort(p.Conditions)
 	p.Conditions = slices.DeleteFunc(slices.Compact(p.Conditions), func(name string) bool { return table[name].Disabled })
+}
+
+func (p *Finding) isBelowThreshold(table alert.Table) bool {
+	return p.Count != nil && !alert.Exceeds(table[p.Alert], float64(*p.Count))
 }
 
 func (p *Finding) isWorseThan(old *Finding) bool {

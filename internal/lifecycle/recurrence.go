@@ -1,172 +1,161 @@
 package lifecycle
 
 import (
-	"fmt"
-	"maps"
+	"cmp"
 	"slices"
+	"strconv"
 	"time"
 
-	"github.com/evenkeel/evenkeel/internal/advice"
+	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
-// withRecurring returns the current problems with the alerts of their episodes, and with the recurring ones that are
-// absent at the moment. It does not change its arguments.
-func withRecurring(d *Detection, current, early []cluster.Problem, firing map[cluster.ProblemKey][]*episode) []cluster.Problem {
-	if len(firing) == 0 {
-		return current
-	}
-	var all []*Finding
-	isCurrent := map[cluster.ProblemKey]bool{}
-	for _, p := range current {
-		isCurrent[p.Key] = true
-		all = append(all, &Finding{Problem: p})
-	}
-	for _, p := range early {
-		if firing[p.Key] != nil && !isCurrent[p.Key] {
-			isCurrent[p.Key] = true
-			all = append(all, &Finding{Problem: p})
-		}
-	}
-	for key, own := range firing {
-		if !isCurrent[key] {
-			all = append(all, &Finding{Problem: d.absentProblem(own[0])})
-		}
-	}
-	for _, p := range all {
-		own := firing[p.Key]
-		for _, e := range own {
-			p.addAlert(e.Firing)
-		}
-		recurring := slices.DeleteFunc(slices.Clone(own), func(e *episode) bool { return e.Problem == nil })
-		if len(recurring) > 0 {
-			p.markRecurring(recurring, !isCurrent[p.Key], d.Snapshot.Started)
-		}
-	}
-	return sorted(all)
-}
-
-// absentProblem returns a recurring problem between two occurrences. Its advice was for a state that has passed.
-func (d *Detection) absentProblem(e *episode) cluster.Problem {
-	p := *e.Problem
-	p.Alerts = nil
-	p.Copies = nil
-	cluster.SetAdvice(&p, advice.Join(
-		advice.Do("check past logs", "The problem has passed, but is likely to return. To find the cause, check the servers' logs around the time when it last occurred."),
-		advice.DataLoss("empty disk", "Do NOT wipe any server's disk, and run evenkeel check --restart before you stop a broker or a controller."),
-	))
-	p.Observed = true
-	p.UncheckedSince = time.Time{}
-	if !d.Sees(&p) {
-		p.UncheckedSince = e.last().End
-		d.markUnchecked(&p)
-	}
-	return p
-}
-
-// addAlert adds an alert, or replaces the one with the same name.
-func (p *Finding) addAlert(state cluster.AlertState) {
-	isSame := func(a cluster.AlertState) bool { return a.Name == state.Name }
-	p.Alerts = append(slices.DeleteFunc(slices.Clone(p.Alerts), isSame), state)
-	slices.SortStableFunc(p.Alerts, compareAlerts)
-	p.Alert = p.Alerts[0].Name
-	p.Severity = problemSeverity(&p.Alerts[0])
-}
-
-// presence is what a poll has found of a recurring problem.
-type presence uint8
-
+// A failure is recurring if it has been present for two delays within the last six. It stays so until it has been absent
+// for two delays. An occurrence counts for one delay at most, because a longer one alerts by itself.
 const (
-	present presence = iota
-	absent
-	// milder is a lesser form, such as one missing ZooKeeper server between two losses of the quorum.
-	milder
+	heldDelays   = 2
+	windowDelays = 6
+	quietDelays  = 2
 )
 
-// markRecurring says how often the most important of some episodes has occurred.
-func (p *Finding) markRecurring(recurring []*episode, isAbsent bool, now time.Time) {
-	e := recurring[0]
-	switch {
-	case p.Recurrence != nil:
-		// A problem from the state file is described already.
-	case isAbsent:
-		e.describe(&p.Problem, absent, now)
-	case !e.IsPresent && p.Alert == e.Alert:
-		e.describe(&p.Problem, milder, now)
-	default:
-		e.describe(&p.Problem, present, now)
-	}
-	p.Recurrence = &cluster.Recurrence{IsAbsent: isAbsent}
-	for _, e := range recurring {
-		// The latest occurrence may have had another cause.
-		p.Brokers = slices.Compact(slices.Sorted(slices.Values(slices.Concat(p.Brokers, e.Problem.Brokers))))
-		if e.Origin.Node != cluster.NoNode {
-			p.Recurrence.Nodes = append(p.Recurrence.Nodes, e.Origin.Node)
-		}
-	}
-	p.Part = false
-	p.Since = e.Firing.Start
+// maxRestart is the longest gap between two polls that a restart of evenkeel explains.
+const maxRestart = 2 * time.Minute
+
+// occurrence is a period in which a failure was present. Its times are those at which polls began, because polls take
+// longer during an outage.
+type occurrence struct {
+	Start time.Time `json:"start"`
+	End   time.Time `json:"end"`
 }
 
-// describe renders the texts of a recurring problem from those of single occurrences.
-func (e *episode) describe(p *cluster.Problem, found presence, now time.Time) {
-	all := e.Earlier
-	for _, o := range e.Occurrences {
+// tally sums up occurrences.
+type tally struct {
+	Since time.Time     `json:"since"`
+	Count int           `json:"count"`
+	Total time.Duration `json:"total"`
+}
+
+func (t *tally) add(o occurrence) {
+	t.Since = cmp.Or(t.Since, o.Start)
+	t.Count++
+	t.Total += o.End.Sub(o.Start)
+}
+
+// recurrence is what a failure needs once it has occurred more than once.
+type recurrence struct {
+	IsRecurring bool `json:"recurring,omitempty"`
+	// Earlier contains the occurrences of a recurring failure that have left the window.
+	Earlier tally `json:"earlier,omitzero"`
+	// Sample is the problem as it was last Seen. It is shown between the occurrences.
+	Sample *cluster.Problem `json:"sample,omitempty"`
+	Seen   time.Time        `json:"seen,omitzero"`
+	// UncheckedSince is set while a recurring failure is only present because evenkeel cannot check it.
+	UncheckedSince time.Time `json:"unchecked_since,omitzero"`
+}
+
+func (f *failure) total() tally {
+	all := f.Earlier
+	for _, o := range f.Occurrences {
 		all.add(o)
 	}
-	frequency := fmt.Sprintf("it occurred %s in the last %s, for about %s in total",
-		cluster.Plural(all.Count, "time", "times"), cluster.Duration(now.Sub(all.Since)), cluster.Duration(all.Total))
-	count := cluster.CountFigure("Occurrences", all.Count)
-	if e.Seen.Equal(now) {
-		p.Figures = append([]cluster.Figure{count}, p.Figures...)
-	} else {
-		frequency += ", most recently at " + cluster.InUTC(e.Seen)
-		p.Figures = []cluster.Figure{count, cluster.TimeFigure("Time since it last occurred", now.Sub(e.Seen))}
-	}
-	// The title names what recurs, which a milder form must not hide.
-	subject := *p
-	if found == milder {
-		subject = *e.Problem
-	}
-	steadyFrequency := "it has kept occurring since " + cluster.InUTC(all.Since)
-	p.Steady.Text, p.Steady.Reason = found.texts(cluster.WithSteadyTexts(subject), cluster.WithSteadyTexts(*p), steadyFrequency)
-	p.Text, p.Reason = found.texts(subject, *p, frequency)
-	p.Effects = subject.Effects
+	return all
 }
 
-// texts returns the text and the reason of a recurring problem from the subject that recurs and its current form.
-func (found presence) texts(subject, current cluster.Problem, frequency string) (text, reason string) {
-	mark := "recurring, but not at the moment"
-	if found == present {
-		mark = "recurring"
-	}
-	atTheMoment := ""
-	if found == milder {
-		atTheMoment = "at the moment: " + current.Text
-	}
-	return fmt.Sprintf("%s (%s)", subject.Text, mark), cluster.JoinReasons(frequency, atTheMoment, current.Reason)
+// nodeID returns the ID of the culprit if that is a broker or a controller.
+func (f *failure) nodeID() (id int32, isNode bool) {
+	n, err := strconv.ParseInt(f.Node, 10, 32)
+	return int32(n), err == nil
 }
 
-// report returns the problems that have started or were resolved. A recurring problem starts and is resolved only once.
-func (es *Episodes) report(current, started, resolved []cluster.Problem) (allStarted, allResolved []cluster.Problem) {
-	before := es.reported
-	es.reported = map[cluster.ProblemKey]cluster.Problem{}
-	for _, p := range current {
-		old, wasRecurring := before[p.Key]
-		delete(before, p.Key)
-		if p.Recurrence == nil {
+// hasVoterReturned reports whether a missing controller has caught up since the last poll. If it is missing again, that
+// is a new occurrence, although no poll has seen the gap.
+func (f *failure) hasVoterReturned(s *cluster.Snapshot) bool {
+	id, isNode := f.nodeID()
+	if f.Alert != alert.QuorumAtRisk.Name || !isNode {
+		return false
+	}
+	q, _ := s.Quorum.Get()
+	v := q.Voter(id)
+	return v != nil && v.Behind.Known() && v.Behind.Duration() < s.Started.Sub(f.last().End)
+}
+
+func (f *failure) addOccurrence(now time.Time, delay time.Duration) {
+	switch {
+	case f.IsPresent:
+		f.last().End = now
+	case len(f.Occurrences) > 0 && !f.IsRecurring && now.Sub(f.last().End) > quietDelays*delay:
+		// An outage that has alerted by itself is over. The next one may be part of another rolling restart.
+		f.Occurrences = slices.DeleteFunc(f.Occurrences, func(o occurrence) bool { return o.End.Sub(o.Start) >= delay })
+	}
+	f.Occurrences = append(f.Occurrences, occurrence{Start: now, End: now})
+}
+
+// noteProblem keeps the problem of a failure that is or may become recurring.
+func (f *failure) noteProblem(p *cluster.Problem, d *Detection) {
+	now := d.Snapshot.Started
+	if p.Observed {
+		f.UncheckedSince = time.Time{}
+	}
+	isMilder := f.IsRecurring && f.Sample.Key != p.Key && f.Sample.Rank < p.Rank && len(p.Brokers) == 0
+	switch {
+	case !f.IsRecurring && len(f.Occurrences) < 2:
+	case f.IsRecurring && !p.Observed:
+		f.UncheckedSince = cmp.Or(f.UncheckedSince, now)
+	case isMilder && now.Sub(f.Seen) < quietDelays*d.Alerts[f.Alert].After:
+		// A broker that keeps failing stays the problem while its replicas catch up, unless another broker holds them up.
+	case p.Part && p.Visibility && !f.IsRecurring:
+		// The larger problem explains why evenkeel cannot see.
+	default:
+		f.Sample = new(*p)
+		f.Seen = now
+	}
+}
+
+// advance counts the time since the last poll, and applies the rule for recurring failures. It returns false once the
+// failure is too old to matter.
+func (f *failure) advance(d *Detection, isPresent, isFirstPoll bool) bool {
+	a := d.Alerts[f.Alert]
+	now := d.Snapshot.Started
+	// A longer time in which evenkeel was not running counts only if the failure is still there.
+	wasRunning := !isFirstPoll || now.Sub(f.last().End) <= maxRestart
+	if isPresent || f.IsPresent && wasRunning {
+		f.last().End = now
+	}
+	// So does a time in which it could not check a recurring failure.
+	if !isPresent && !f.UncheckedSince.IsZero() {
+		f.last().End = f.UncheckedSince
+		f.UncheckedSince = time.Time{}
+	}
+	f.IsPresent = isPresent
+	for len(f.Occurrences) > 1 && now.Sub(f.Occurrences[0].End) >= windowDelays*a.After {
+		if f.IsRecurring {
+			f.Earlier.add(f.Occurrences[0])
+		}
+		f.Occurrences = f.Occurrences[1:]
+	}
+	absence := now.Sub(f.last().End)
+	f.IsRecurring = f.Sample != nil && alert.MayRecur(a) && (f.IsRecurring || f.hasHeldEnough(d, a))
+	if f.IsRecurring && absence >= quietDelays*a.After {
+		f.IsRecurring = !d.Sees(f.Sample)
+	}
+	if !f.IsRecurring && (!isPresent || !alert.MayRecur(a)) {
+		f.recurrence = recurrence{}
+	}
+	if isPresent || f.IsRecurring {
+		f.Last = d.Snapshot.Finished
+	}
+	return !f.isOver(d.Snapshot.Finished) || alert.MayRecur(a) && absence < windowDelays*a.After
+}
+
+// hasHeldEnough leaves out the occurrences that began with a planned restart.
+func (f *failure) hasHeldEnough(d *Detection, a alert.Alert) bool {
+	windowStart := d.Snapshot.Started.Add(-windowDelays * a.After)
+	var total time.Duration
+	for _, o := range f.Occurrences {
+		if alert.AccompaniesRestarts(a) && d.IsPlanned(f.Node, o.Start) {
 			continue
 		}
-		es.reported[p.Key] = p
-		if !wasRecurring || p.Severity < old.Severity {
-			allStarted = append(allStarted, p)
-		}
+		total += min(o.End.Sub(o.Start), max(o.End.Sub(windowStart), 0), a.After)
 	}
-	isCovered := func(p cluster.Problem) bool {
-		_, isRecurring := es.reported[p.Key]
-		_, hasEnded := before[p.Key]
-		return isRecurring || hasEnded
-	}
-	allStarted = append(allStarted, slices.DeleteFunc(started, isCovered)...)
-	return allStarted, slices.AppendSeq(slices.DeleteFunc(resolved, isCovered), maps.Values(before))
+	return total >= heldDelays*a.After
 }

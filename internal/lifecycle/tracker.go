@@ -1,6 +1,3 @@
-// Package lifecycle follows problems and risks from poll to poll. A [Tracker] decides when they start and resolve, and
-// when their alerts fire. [Episodes] then adds up the occurrences of those that come and go, and [Failures] adds
-// alerts for what has begun behind one that was already firing.
 package lifecycle
 
 import (
@@ -8,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
@@ -22,20 +18,27 @@ type Result struct {
 	Resolved []cluster.Problem
 }
 
-// Tracker follows the present occurrence of each problem.
+// Tracker follows problems from poll to poll, and decides which alerts fire for them.
 type Tracker struct {
-	current   map[cluster.ProblemKey]*Finding
-	published []cluster.Problem
-	savedAt   time.Time
-	updates   int
+	// current and present contain the problems of the last poll with their conditions, before any rule has applied.
+	current map[cluster.ProblemKey]*Finding
+	present []cluster.Problem
+	// recurring contains the recurring problems of the last poll, as Update has returned them.
+	recurring map[cluster.ProblemKey]cluster.Problem
+	failures  failures
+	firing    map[AlertKey]*firing
+
+	// polled is the end of the last poll, which may have been that of an earlier process.
+	polled  time.Time
+	updates int
 	// saw is Detection.Sees of the last snapshot, or nil before the first.
 	saw func(*cluster.Problem) bool
 }
 
-// Problems returns the problems of the last update. They must not be changed.
-func (t *Tracker) Problems() []cluster.Problem { return t.published }
+// Problems returns the problems that were present in the last update, with their conditions. They must not be changed.
+func (t *Tracker) Problems() []cluster.Problem { return t.present }
 
-// Problem returns a problem of the last update, or nil. It is valid until the next update.
+// Problem returns one of [Tracker.Problems], or nil. It is valid until the next update.
 func (t *Tracker) Problem(key cluster.ProblemKey) *cluster.Problem {
 	if p := t.current[key]; p != nil {
 		return &p.Problem
@@ -43,57 +46,45 @@ func (t *Tracker) Problem(key cluster.ProblemKey) *cluster.Problem {
 	return nil
 }
 
-// Restore restores saved problems before the first Update, so that their start is known, and also
-// problems that a single poll does not show.
-func (t *Tracker) Restore(saved Saved, now time.Time) {
-	if !saved.isRecent(now) {
-		return
-	}
-	t.current = map[cluster.ProblemKey]*Finding{}
-	t.savedAt = saved.At
-	episodes := saved.Episodes
-	for _, saved := range saved.Problems {
-		// Its episode brings such a problem back.
-		if saved.Recurrence != nil && saved.Recurrence.IsAbsent {
-			continue
-		}
-		p := &Finding{Problem: saved, restored: true}
-		if len(p.Advice.Steps)+len(p.Advice.Warnings) == 0 {
-			p.Advice = advice.FromText(p.Action, p.Steps)
-		}
-		if len(p.Alerts) == 0 && p.Severity != cluster.SeverityInfo {
-			p.Alerts = earlierAlerts(&p.Problem)
-		}
-		p.Alerts = presentAlerts(&p.Problem, episodes)
-		t.current[p.Key] = p
-		t.published = append(t.published, p.Problem)
-	}
+// IsFiring reports whether the last update has fired an alert.
+func (t *Tracker) IsFiring(key AlertKey) bool {
+	return t.firing[key] != nil && t.firing[key].Last.Equal(t.polled)
 }
 
-// presentAlerts returns the alerts of a saved problem with the start of its present occurrence. A recurring problem is
-// saved with the start of its first one.
-func presentAlerts(p *cluster.Problem, episodes []episode) []cluster.AlertState {
-	alerts := slices.Clone(p.Alerts)
-	for i, state := range alerts {
-		j := slices.IndexFunc(episodes, func(e episode) bool {
-			return e.IsPresent && e.Problem != nil && e.Problem.Key == p.Key && e.Alert == state.Name && len(e.Occurrences) > 1
-		})
-		if j >= 0 {
-			alerts[i].Start = episodes[j].last().Start
-		}
+// Start returns since when a culprit has been causing a condition, or zero if it did not in the last update.
+func (t *Tracker) Start(a *alert.Alert, c Culprit) time.Time {
+	if f := t.failures.find(a.Name, c); f != nil && f.IsPresent {
+		return f.last().Start
 	}
-	return alerts
+	return time.Time{}
 }
 
-// Update compares what was detected in a snapshot with the problems so far. A problem that the snapshot has no data for
-// is kept, with Observed set to false, and so are its alerts.
+// IsReported reports whether an alert has fired for a culprit's failure, and that is not over yet.
+func (t *Tracker) IsReported(a *alert.Alert, c Culprit) bool {
+	f := t.failures.find(a.Name, c)
+	return f != nil && (f.IsReported || f.IsRecurring) && !f.isOver(t.polled)
+}
+
+// Update compares what was detected in a snapshot with the problems so far, and decides which alerts fire.
 func (t *Tracker) Update(d *Detection) Result {
 	if t.current == nil {
 		t.current = map[cluster.ProblemKey]*Finding{}
+		t.firing = map[AlertKey]*firing{}
 	}
+	present, started, resolved := t.match(d)
+	t.present = sorted(present)
+	result := Result{Current: t.decide(d, present)}
+	result.Started, result.Resolved = t.reportOnce(result.Current, sorted(started), sorted(resolved))
+	t.saw = d.Sees
+	t.polled = d.Snapshot.Finished
+	return result
+}
+
+// match continues the problems of the last poll. A problem that the snapshot has no data for is kept, with Observed set
+// to false, and so are its conditions.
+func (t *Tracker) match(d *Detection) (present, fresh, resolved []*Finding) {
 	s := d.Snapshot
-	alerts := AlertStates(t.published)
-	var fresh []*Finding
+	conditions := mergeAlerts(t.present, false)
 	var none Finding
 	t.updates++
 	for _, p := range d.Found {
@@ -122,12 +113,12 @@ func (t *Tracker) Update(d *Detection) Result {
 			p.Since = old.Since
 			p.OrEarlier = old.OrEarlier
 		}
-		p.setAlerts(d.Alerts, alerts, s.Finished)
+		p.setConditions(d.Alerts, conditions, s.Finished)
 		p.mayBeOld = old.mayBeOld
 		// Most replicas catch up, and a running evenkeel can wait to see that.
 		waits := !s.IsSinglePoll && p.Tolerated >= cluster.CatchUpPeriod
 		if t.saw == nil && !waits {
-			p.mayBeOld = s.Finished.Sub(t.savedAt) >= p.Tolerated
+			p.mayBeOld = s.Finished.Sub(t.polled) >= p.Tolerated
 		}
 		if p.isTolerated(s.Finished) {
 			p.Severity = cluster.SeverityInfo
@@ -139,12 +130,10 @@ func (t *Tracker) Update(d *Detection) Result {
 		}
 		t.current[p.Key] = p
 	}
-	kept, gone := t.resolve(d, s.Finished)
+	kept, resolved := t.resolve(d, s.Finished)
 	// The order of detection is mostly sorted already, unlike that of the map.
 	found := slices.DeleteFunc(slices.Clone(d.Found), func(p *Finding) bool { return p.update != t.updates })
-	t.saw = d.Sees
-	t.published = sorted(append(found, kept...))
-	return Result{Current: t.published, Started: sorted(fresh), Resolved: sorted(gone)}
+	return append(found, kept...), fresh, resolved
 }
 
 // resolve returns the problems that were not detected again. It removes those that the snapshot has refuted.
@@ -176,6 +165,7 @@ func (t *Tracker) resolve(d *Detection, now time.Time) (kept, resolved []*Findin
 			resolved = append(resolved, p)
 			continue
 		}
+		p.isStale = true
 		cluster.AddBackup(d.Snapshot, &p.Problem)
 		kept = append(kept, p)
 	}

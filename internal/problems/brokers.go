@@ -132,16 +132,17 @@ func (d *detector) areMany(down []int32) bool {
 	return areSeveral(failed) && 10*len(failed) > d.brokers
 }
 
-// blameForManyDown leaves out brokers that stop later, unless they are many by themselves. Each of them has
+// manyDownCulprits counts brokers that stop later only indirectly, unless they are many by themselves. Each of them has
 // KafkaBrokerDown, as on a healthy cluster.
-func (d *detector) blameForManyDown() (all []lifecycle.Blame) {
+func (d *detector) manyDownCulprits() (all []lifecycle.Observation) {
 	isReported := func(id int32) bool {
-		return d.failures.IsReported(d.alerts[alert.ManyBrokersDown.Name], brokerCulprit(id, cluster.KindBroker), d.snapshot.Finished)
+		return d.configured.IsReported(alert.ManyBrokersDown, brokerCulprit(id, cluster.KindBroker))
 	}
 	areMany := d.areMany(slices.DeleteFunc(slices.Clone(d.down), isReported))
 	for _, id := range d.down {
+		all = append(all, lifecycle.Observation{Culprit: brokerCulprit(id, ""), IsIndirect: true})
 		if areMany || isReported(id) {
-			all = append(all, lifecycle.Blame{Culprit: brokerCulprit(id, cluster.KindBroker)})
+			all = append(all, lifecycle.Observation{Culprit: brokerCulprit(id, cluster.KindBroker)})
 		}
 	}
 	return all
@@ -176,7 +177,7 @@ func (d *detector) checkBrokersDown() {
 		Key:  cluster.KeyBrokersDown,
 		Text: fmt.Sprintf("%d of %d brokers are down (%s)", down.Count, d.brokers, down),
 	}}
-	p.Blame = d.blameForManyDown()
+	p.Culprits = d.manyDownCulprits()
 	d.explainSilence(&p)
 	p.Advice.Add(d.emptyDiskWarning(p.Key))
 	d.explainFullDisks(&p, d.snapshot.Brokers...)

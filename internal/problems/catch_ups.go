@@ -18,13 +18,15 @@ const (
 	maxEstimate = 365 * 24 * time.Hour
 )
 
-// excuseCatchUps makes lagging replicas information while all their brokers are on course. The finding's Since must be
+// excuseCatchUps excuses lagging replicas while all their brokers are on course. The finding's Since must be
 // the start of its alert, or zero.
 func (d *detector) excuseCatchUps(p *finding) {
 	s := d.snapshot
 	start := cmp.Or(p.Since, s.Finished)
 	hasFired := !p.Since.IsZero() && s.Finished.Sub(p.Since) >= p.Tolerated
 	var lagging, closing, excused []int32
+	var end time.Time
+	d.onCourse = map[string]time.Time{}
 	for _, id := range slices.Sorted(maps.Keys(s.History.CatchUps)) {
 		c := s.History.CatchUps[id]
 		if c.CannotCopy {
@@ -43,13 +45,15 @@ func (d *detector) excuseCatchUps(p *finding) {
 		switch {
 		case isClosing && isOnCourse(&c, hasFired):
 			excused = append(excused, id)
+			inSync := c.Progressed.Add(copyTimeLeft(&c))
+			d.onCourse[cluster.NodeName(id)] = inSync
+			end = slices.MaxFunc([]time.Time{end, inSync}, time.Time.Compare)
 		case !c.Progressed.IsZero() && c.Since.Before(start):
 			// The time for which the broker was excused counts toward the alert's delay.
 			start = c.Since
 			p.DelayStart = start
 		}
 	}
-	d.onCourse = excused
 	if len(closing) == 0 || d.impacts.of(cluster.KeyReplicasLag).isCritical() || !d.partitionsKnown() {
 		return
 	}
@@ -59,7 +63,7 @@ func (d *detector) excuseCatchUps(p *finding) {
 		d.explainCatchUps(p, closing, excused)
 	}
 	if len(excused) == len(lagging) {
-		p.Severity = cluster.SeverityInfo
+		p.Excuse = cluster.Decision{Rule: cluster.RuleCatchUp, Time: end}
 	}
 	// A broker that falls behind during the long copy of another one has the usual time to catch up.
 	p.DelayStart = start

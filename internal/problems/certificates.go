@@ -37,7 +37,7 @@ func (d *detector) checkCertificates() {
 			// Certificates that expire on one day were usually issued together.
 			for _, c := range expiring {
 				name := fmt.Sprintf("%s certificate that expires on %s", role, c.NotAfter.UTC().Format(time.DateOnly))
-				p.Blame = append(p.Blame, lifecycle.Blame{Culprit: lifecycle.Culprit{Name: name}})
+				p.Culprits = append(p.Culprits, lifecycle.Observation{Culprit: lifecycle.Culprit{Name: name}})
 			}
 		}
 	}

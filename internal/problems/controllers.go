@@ -11,6 +11,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/kafka"
+	"github.com/evenkeel/evenkeel/internal/lifecycle"
 )
 
 const (
@@ -306,7 +307,7 @@ func isQuorumRisk(e cluster.Effect) bool { return e.Text == noSpareController }
 
 // seesQuorum also ends a risk to the quorum once that is lost, unless its alert has fired.
 func (d *detector) seesQuorum(p *cluster.Problem) bool {
-	hasFired := slices.ContainsFunc(p.ActiveAlerts(), func(a cluster.AlertState) bool { return !d.snapshot.Finished.Before(a.Fires) })
+	hasFired := d.before.IsFiring(lifecycle.AlertKey{Name: alert.QuorumAtRisk.Name})
 	if !hasFired && d.hasLostQuorum() && d.mayReplace(alert.NoController.Name, &finding{Problem: *p}) {
 		return true
 	}

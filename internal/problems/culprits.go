@@ -1,180 +1,156 @@
 package problems
 
 import (
-	"cmp"
 	"slices"
-	"time"
 
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/lifecycle"
 )
 
-// blame returns what makes one of a problem's alerts true. By default, these are its origins.
-func (d *detector) blame(p *lifecycle.Finding, state cluster.AlertState) (all []lifecycle.Blame) {
+// observe returns the culprits of one of a problem's conditions.
+func (d *detector) observe(p *lifecycle.Finding, condition cluster.AlertState) []lifecycle.Observation {
+	all := d.culpritsOf(&p.Problem)
 	switch {
-	case state.Name == alert.Offline.Name, state.Name == alert.UnderMinISR.Name:
-		return d.blameForOutages(p.Key, state.Name)
-	case p.Key == cluster.KeyReplicasLag:
-		return d.blameForLag()
-	case p.Key.Kind == cluster.KindGroup && p.Alert != alert.Lagging.Name && lifecycle.MayReplace(d.alerts, p.Alerts[0], state):
+	case d.isBuiltIn:
+		// Objections are about the servers of a problem, and must not depend on what has been reported.
+	case condition.Name == alert.Offline.Name, condition.Name == alert.UnderMinISR.Name:
+		all = slices.DeleteFunc(all, func(o lifecycle.Observation) bool { return !o.IsIndirect })
+		return append(d.outageCulprits(p.Key, condition.Name), all...)
+	case p.Key.Kind == cluster.KindGroup:
 		// A group that is losing messages is behind, however late evenkeel can prove its lag.
-		return nil
-	case p.Blame != nil:
-		return p.Blame
-	case state.Subject != "" && SubjectOf(p.Key) == SubjectBroker:
-		return []lifecycle.Blame{{Culprit: brokerCulprit(p.Brokers[0], p.Key.Kind), DelayStart: state.Start}}
-	case state.Subject != "":
-		return []lifecycle.Blame{{Culprit: lifecycle.Culprit{Name: state.Subject}, DelayStart: state.Start}}
+		all[0].IsIndirect = condition.Name == alert.Lagging.Name
+	case p.Culprits != nil:
+		all = slices.Clone(p.Culprits)
 	}
-	for _, o := range d.originsOf(&p.Problem) {
-		c := lifecycle.Culprit{Name: p.Key.String()}
-		if o != subjectOrigin(&p.Problem) {
-			c = lifecycle.Culprit{Name: cluster.NameNodes(d.snapshot, []string{o.NodeName()}), Node: o.NodeName()}
+	if d.accompaniesRestarts(condition.Name) && condition.Subject == "" {
+		for i := range all {
+			all[i].Excuse = d.excuseOf(p, all[i].Node)
 		}
-		all = append(all, lifecycle.Blame{Culprit: c, IsExcused: d.accompaniesRestarts(state.Name) && d.isAnnounced(c.Node)})
 	}
 	return all
 }
+
+// excuseOf returns why a node is expected to be among the culprits of a problem, or a zero value.
+func (d *detector) excuseOf(p *lifecycle.Finding, node string) cluster.Decision {
+	if d.isAnnounced(node) {
+		return cluster.Decision{Rule: cluster.RuleMaintenance, Time: cluster.AnnouncementOf(d.snapshot, node).Until}
+	}
+	if end, isOnCourse := d.onCourse[node]; isOnCourse && p.Key == cluster.KeyReplicasLag {
+		return cluster.Decision{Rule: cluster.RuleCatchUp, Time: end}
+	}
+	return cluster.Decision{}
+}
+
+// culpritsOf returns the culprits of a problem. By default, these are its brokers, or else the problem itself.
+func (d *detector) culpritsOf(p *cluster.Problem) []lifecycle.Observation {
+	all := d.nodeCulprits(p.Brokers)
+	if find := kindOf(p.Key).culprits; find != nil {
+		all = find(d, p)
+	}
+	if len(all) == 0 {
+		return []lifecycle.Observation{{Culprit: problemCulprit(p)}}
+	}
+	return all
+}
+
+func problemCulprit(p *cluster.Problem) lifecycle.Culprit {
+	return lifecycle.Culprit{Name: p.Key.String()}
+}
+
+func topicCulprit(name string) lifecycle.Culprit { return lifecycle.Culprit{Name: "topic " + name} }
 
 func brokerCulprit(id int32, fault cluster.ProblemKind) lifecycle.Culprit {
 	node := cluster.NodeName(id)
 	return lifecycle.Culprit{Name: "broker " + node, Node: node, Fault: string(fault)}
 }
 
-func topicCulprit(name string) lifecycle.Culprit { return lifecycle.Culprit{Name: "topic " + name} }
-
-// share identifies the partitions that one broker or topic has taken offline, or below their minimum ISR.
-type share struct {
-	alert   *alert.Alert
-	culprit lifecycle.Culprit
+func (d *detector) nodeCulprit(node string) lifecycle.Observation {
+	return lifecycle.Observation{Culprit: lifecycle.Culprit{Name: cluster.NameNodes(d.snapshot, []string{node}), Node: node}}
 }
 
-func (d *detector) blameForOutages(cause cluster.ProblemKey, name string) (all []lifecycle.Blame) {
-	for s, partitions := range d.impacts.of(cause).shares {
-		if s.alert.Name != name || partitions.Count == 0 {
-			continue
-		}
-		own := impact{underMinISR: *partitions}
-		if s.alert == alert.Offline {
-			own = impact{offline: *partitions}
-		}
-		all = append(all, lifecycle.Blame{Culprit: s.culprit, Effect: own.effects()[0], Partitions: partitions.Count})
+func (d *detector) nodeCulprits(ids []int32) (all []lifecycle.Observation) {
+	for _, id := range ids {
+		all = append(all, d.nodeCulprit(cluster.NodeName(id)))
 	}
 	return all
 }
 
-func (d *detector) blameForLag() (all []lifecycle.Blame) {
-	for link := range d.snapshot.Summary.LaggingLinks {
-		id := d.impacts.laggard(alert.UnderReplicated, link)
-		isExcused := slices.Contains(d.onCourse, id) || d.isAnnounced(cluster.NodeName(id))
-		all = append(all, lifecycle.Blame{Culprit: brokerCulprit(id, ""), IsExcused: isExcused})
+// wholeCluster adds up the occurrences of a problem whose brokers take turns.
+func wholeCluster(_ *detector, p *cluster.Problem) []lifecycle.Observation {
+	return []lifecycle.Observation{{Culprit: problemCulprit(p), IsIndirect: true}}
+}
+
+func downBrokers(d *detector, _ *cluster.Problem) []lifecycle.Observation {
+	return d.nodeCulprits(cluster.BrokerIDs(d.snapshot, func(b *cluster.Broker) bool { return d.impacts.downTogether[b.ID] }))
+}
+
+// laggingBrokers returns the followers that are out of sync, or their leader if that has lost them. It also returns the
+// cluster as a whole if a restart does not explain the lag.
+func laggingBrokers(d *detector, p *cluster.Problem) []lifecycle.Observation {
+	s := d.snapshot
+	if s.Summary == nil {
+		return nil
+	}
+	var ids []int32
+	for link := range s.Summary.LaggingLinks {
+		// Whoever has caused it, a partition cannot depend on a follower that keeps dropping out.
+		if d.isBuiltIn {
+			ids = append(ids, link.Follower)
+		} else {
+			ids = append(ids, d.impacts.laggard(alert.UnderReplicated, link))
+		}
+	}
+	slices.Sort(ids)
+	ids = slices.Compact(ids)
+	isUnexplained := func(id int32) bool {
+		isRestarting := s.History.CatchingUp[id] || s.Summary.Load(id).ShuttingDown || d.isAnnounced(cluster.NodeName(id))
+		return !isRestarting || slices.Contains(p.Brokers, id)
+	}
+	if slices.ContainsFunc(ids, isUnexplained) {
+		return append(d.nodeCulprits(ids), wholeCluster(d, p)...)
+	}
+	return d.nodeCulprits(ids)
+}
+
+func electableBrokers(d *detector, _ *cluster.Problem) []lifecycle.Observation {
+	return d.nodeCulprits(d.snapshot.History.Electable)
+}
+
+func slowLeaders(d *detector, p *cluster.Problem) []lifecycle.Observation {
+	return d.nodeCulprits(p.SeenAt)
+}
+
+func unprobedBrokers(d *detector, _ *cluster.Problem) []lifecycle.Observation {
+	if d.snapshot.Probing == nil {
+		return nil
+	}
+	return d.nodeCulprits(d.snapshot.Probing.Unprobed)
+}
+
+func missingVoters(d *detector, _ *cluster.Problem) (all []lifecycle.Observation) {
+	q, ok := d.snapshot.Quorum.Get()
+	if !ok {
+		return nil
+	}
+	for _, v := range cluster.LateVoters(q) {
+		all = append(all, d.nodeCulprit(cluster.NodeName(v.ID)))
 	}
 	return all
 }
 
-// laggard returns the broker that a lagging link counts for. A follower that an alert has reported stays the
-// culprit, or its old lag would look new whenever its leader is blamed.
-func (i *impacts) laggard(a *alert.Alert, link cluster.Link) int32 {
-	isReported := func(a *alert.Alert) bool {
-		return i.failures.IsReported(*a, brokerCulprit(link.Follower, ""), i.snapshot.Finished)
+// missingServers returns no server for a loss of the quorum, which no restart should cause.
+func missingServers(d *detector, p *cluster.Problem) (all []lifecycle.Observation) {
+	if p.Alert != alert.ZooKeeperQuorumAtRisk.Name || d.snapshot.Ensemble == nil {
+		return nil
 	}
-	if i.snapshot.History.IsLeaderBlamed[link] && !isReported(a) && !isReported(alert.UnderMinISR) {
-		return link.Leader
+	e := d.snapshot.Ensemble
+	for _, server := range failedServersOf(e) {
+		all = append(all, d.nodeCulprit(server.name))
 	}
-	return link.Follower
-}
-
-// startOf returns since when a culprit of this poll has been causing an alert's condition.
-func (i *impacts) startOf(a *alert.Alert, c lifecycle.Culprit) time.Time {
-	return cmp.Or(i.failures.Start(a, c), i.snapshot.Finished)
-}
-
-// brokerFault is one reason for which a broker's replicas are missing in outages.
-type brokerFault struct {
-	alert  *alert.Alert
-	broker int32
-	fault  cluster.ProblemKind
-	cause  cluster.ProblemKey
-}
-
-// brokerShares is what all partitions with the same brokerFault have in common.
-type brokerShares struct {
-	start      time.Time
-	partitions []*cluster.Names
-}
-
-func (i *impacts) findShares(f brokerFault) brokerShares {
-	found := brokerShares{start: i.startOf(f.alert, brokerCulprit(f.broker, ""))}
-	for _, c := range i.culpritsOf(f.broker, f.fault) {
-		found.partitions = append(found.partitions, i.shareOf(f.cause, share{f.alert, c}))
-	}
-	return found
-}
-
-// addOutage records an outage, and blames it on the brokers whose replicas it lacks. It has begun with the last of them.
-func (i *impacts) addOutage(o outage, p *cluster.Partition, lacking []int32, isAccepted bool) {
-	blamed := make([]*cluster.Names, 0, 8)
-	for _, id := range lacking {
-		cause, fault := i.faultOf(p, id)
-		// A new replica is the repair, and not a cause.
-		if fault == "" && slices.Contains(p.Adding, id) {
-			continue
-		}
-		if cause == cluster.KeyReplicasLag {
-			id = i.laggard(o.alert, cluster.Link{Leader: p.Leader, Follower: id})
-		}
-		shares := i.sharesOf(brokerFault{o.alert, id, fault, cmp.Or(cause, o.causes[0])})
-		for _, partitions := range shares.partitions {
-			if !isAccepted && !slices.Contains(blamed, partitions) {
-				blamed = append(blamed, partitions)
-				partitions.AddPartition(o.partition)
-			}
-		}
-		if shares.start.After(o.start) {
-			o.start = shares.start
-		}
-	}
-	// No broker is to blame, so the topic has too few replicas without the new ones.
-	if o.start.IsZero() {
-		topic := topicCulprit(o.partition.Topic)
-		o.start = i.startOf(o.alert, topic)
-		i.shareOf(o.causes[0], share{o.alert, topic}).AddPartition(o.partition)
-	}
-	i.outages[o.partition] = o
-}
-
-// culpritsOf returns a broker with and without its fault. Each failed log directory is a fault of its own.
-func (i *impacts) culpritsOf(id int32, fault cluster.ProblemKind) []lifecycle.Culprit {
-	all := []lifecycle.Culprit{brokerCulprit(id, ""), brokerCulprit(id, fault)}
-	if fault != cluster.KindLogDir {
-		return all
-	}
-	for _, dir := range i.snapshot.Broker(id).LogDirs {
-		if dir.Failed {
-			c := brokerCulprit(id, fault)
-			c.Fault += " " + dir.Path
-			all = append(all, c)
-		}
+	// A server that is not configured may be missing, too.
+	if serving, known := e.ServingVoters(); known && serving+len(all) < e.ExpectedVoters() {
+		all = append(all, lifecycle.Observation{Culprit: problemCulprit(p)})
 	}
 	return all
-}
-
-// hasLaterOutage reports whether a broker that has stopped well after this one harms clients too.
-func (d *detector) hasLaterOutage(b *cluster.Broker) bool {
-	for s := range d.impacts.of(cluster.KeyBrokersDown).shares {
-		other := d.snapshot.Broker(brokerID(s.culprit.Node))
-		if other != nil && other.DownSince.Sub(b.DownSince) > alert.Offline.After {
-			return true
-		}
-	}
-	return false
-}
-
-func (i *impacts) shareOf(cause cluster.ProblemKey, s share) *cluster.Names {
-	shares := i.of(cause).shares
-	if shares[s] == nil {
-		shares[s] = &cluster.Names{}
-	}
-	return shares[s]
 }

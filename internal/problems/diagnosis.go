@@ -1,6 +1,7 @@
 package problems
 
 import (
+	"cmp"
 	"fmt"
 	"net/url"
 	"reflect"
@@ -75,14 +76,15 @@ func DiagnoseSteadily(s *cluster.Snapshot, externalURL string) map[lifecycle.Ale
 
 func diagnoseAlerts(all []cluster.Problem, clusterName, externalURL string) map[lifecycle.AlertKey]Diagnosis {
 	causes := map[lifecycle.AlertKey][]*cluster.Problem{}
+	states := lifecycle.AlertStates(all)
 	for i := range all {
 		for _, a := range all[i].ActiveAlerts() {
-			key := lifecycle.AlertKey{Name: a.Name, Subject: a.Subject}
-			causes[key] = append(causes[key], &all[i])
+			if key := (lifecycle.AlertKey{Name: a.Name, Subject: a.Subject}); a.Stage == states[key].Stage {
+				causes[key] = append(causes[key], &all[i])
+			}
 		}
 	}
 	diagnoses := make(map[lifecycle.AlertKey]Diagnosis, len(causes))
-	states := lifecycle.AlertStates(all)
 	for key, problems := range causes {
 		isNew := func(p *cluster.Problem) bool { return states[key].Start.Sub(p.Since) <= outageMargin }
 		first := problems[max(slices.IndexFunc(problems, isNew), 0)]
@@ -118,18 +120,25 @@ func (d *Diagnosis) addLinks(externalURL, clusterName, alert string, key cluster
 	}
 }
 
-// OwnAlert returns the name that an alert would have on a healthy cluster.
+// OwnAlert returns the name that an alert would have if it began now, on a healthy cluster.
 func OwnAlert(state cluster.AlertState) string {
 	if state.Later != nil {
-		return state.Later.Alert
+		return cmp.Or(state.Stage, state.Later.Alert)
 	}
-	return state.Name
+	return cmp.Or(state.Stage, state.Name)
+}
+
+// Summary returns the title of an alert, which names the current stage of an outage.
+func Summary(state cluster.AlertState, clusterName string) string {
+	// Anybody can name a group, and a line break in the name would add a line to the notification.
+	names := strings.NewReplacer("CLUSTER", clusterName, "SUBJECT", cluster.Printable(state.Subject))
+	return names.Replace(builtInAlerts[cmp.Or(state.Stage, state.Name)].Summary)
 }
 
 // withLaterFirst begins the texts of a problem with a later failure, which may be nil. The problem may include much
 // older ones.
 func withLaterFirst(p cluster.Problem, later *cluster.LaterFailure) *cluster.Problem {
-	if later == nil || builtInAlerts[later.Alert].Label != "" {
+	if later == nil || later.Culprits == "" || builtInAlerts[later.Alert].Label != "" {
 		return &p
 	}
 	p.Text = "New: " + later.Culprits + ". " + p.Text

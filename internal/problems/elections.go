@@ -34,11 +34,14 @@ func (d *detector) checkImbalance() {
 	}
 	for id, since := range d.snapshot.History.ElectableSince {
 		start := slices.MaxFunc([]time.Time{since, p.DelayStart}, time.Time.Compare)
-		p.Blame = append(p.Blame, lifecycle.Blame{Culprit: brokerCulprit(id, ""), DelayStart: start, IsExcused: d.isAnnounced(cluster.NodeName(id))})
+		p.Culprits = append(p.Culprits, lifecycle.Observation{Culprit: brokerCulprit(id, ""), DelayStart: start})
 	}
-	// Somebody has blocked the elections, and has said for how long. Several brokers that are down block them, too.
-	if d.snapshot.Finished.Before(d.snapshot.PausedUntil) || len(cluster.BrokerIDs(d.snapshot, d.isAnnouncedDown)) > 1 {
-		p.Severity = cluster.SeverityInfo
+	if d.snapshot.Finished.Before(d.snapshot.PausedUntil) {
+		p.Excuse = cluster.Decision{Rule: cluster.RulePause, Time: d.snapshot.PausedUntil}
+	}
+	// Several brokers that are down block the elections, too.
+	if len(cluster.BrokerIDs(d.snapshot, d.isAnnouncedDown)) > 1 {
+		p.Excuse = cluster.Decision{Rule: cluster.RuleMaintenance}
 	}
 	if d.electionStuck() {
 		p.Reason = "an earlier election is stuck and is blocking new elections"

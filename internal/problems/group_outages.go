@@ -159,6 +159,10 @@ func Fold(all []cluster.Problem) (folded []cluster.Problem) {
 			p.Reason = p.Outage.Reason
 			p.Steady = cluster.SteadyTexts{}
 			p.ExpectedAlert = firstAlerts[p.Outage]
+			if p.Decision.Rule == cluster.RuleExpected {
+				p.Decision.Alert = p.ExpectedAlert.Name
+				p.Decision.Time = p.ExpectedAlert.Fires
+			}
 			p.Effects = []cluster.Effect{cluster.Listed(cluster.AffectedGroups, listed.Effect("messages are waiting for each of these groups"))}
 			cluster.SetAdvice(p, advice.Join(findCommonCause, advice.Do("check consumers", "Check that the consumers are running, and look for errors in their logs.")))
 		}

@@ -98,7 +98,7 @@ type impacts struct {
 	circumstances
 	snapshot   *cluster.Snapshot
 	accepted   config.Risks
-	failures   *lifecycle.Failures
+	configured *lifecycle.Tracker
 	registered map[int32]bool
 	byCause    map[cluster.ProblemKey]*impact
 	// outages contains the partitions that are offline or below their minimum ISR.
@@ -107,8 +107,10 @@ type impacts struct {
 	groups map[string][]outage
 	// sharesOf caches findShares, because an outage can have 100,000 partitions.
 	sharesOf func(brokerFault) brokerShares
-	// masked contains the offline topics that have too few replicas. They will reject writes again when they return.
-	masked map[lifecycle.Culprit]bool
+	// culpritsOf caches findCulprits.
+	culpritsOf func(brokerFault) []lifecycle.Culprit
+	// offline counts the offline partitions of each broker, and of each topic that has too few replicas.
+	offline map[lifecycle.Culprit]lifecycle.OfflineReplicas
 	// blockedLeaders lead a partition that is below its minimum ISR.
 	blockedLeaders map[int32]bool
 }
@@ -128,15 +130,16 @@ func (d *detector) newImpacts(c circumstances) *impacts {
 		circumstances:  c,
 		snapshot:       s,
 		accepted:       d.accepted,
-		failures:       d.failures,
+		configured:     d.configured,
 		registered:     s.RegisteredBrokers(),
 		byCause:        map[cluster.ProblemKey]*impact{},
 		outages:        map[cluster.PartitionName]outage{},
 		groups:         map[string][]outage{},
-		masked:         map[lifecycle.Culprit]bool{},
+		offline:        map[lifecycle.Culprit]lifecycle.OfflineReplicas{},
 		blockedLeaders: map[int32]bool{},
 	}
 	i.sharesOf = cached(i.findShares)
+	i.culpritsOf = cached(i.findCulprits)
 	metadata, ok := s.Metadata.Get()
 	if ok && metadata.StatesUnknown {
 		i.addUncontrolled(metadata)
@@ -262,8 +265,17 @@ func (i *impacts) addOffline(t *cluster.Topic, p *cluster.Partition) {
 			}
 		}
 	}
+	count := func(c lifecycle.Culprit) {
+		i.offline[c] = lifecycle.OfflineReplicas{Count: i.offline[c].Count + 1, Problem: causes[0]}
+	}
+	for _, id := range p.Replicas {
+		_, fault := i.faultOf(p, id)
+		for _, c := range i.culpritsOf(brokerFault{broker: id, fault: fault}) {
+			count(c)
+		}
+	}
 	if hasTooFewReplicas(t, p) {
-		i.masked[topicCulprit(t.Name)] = true
+		count(topicCulprit(t.Name))
 	}
 	isAccepted := i.isAcceptedMaintenance(t, p) || i.isAcceptedOutage(t, p)
 	i.addOutage(outage{partition: name, alert: alert.Offline, causes: causes}, p, electable, isAccepted)

@@ -71,7 +71,7 @@ func (d *detector) inhibits(rule inhibition, p, cause *finding) bool {
 
 // mayReplace is false if overrides have made an alert too slow or too mild to replace that of an effect.
 func (d *detector) mayReplace(name string, effect *finding) bool {
-	return lifecycle.MayReplace(d.alerts,
+	return lifecycle.MayCover(d.alerts,
 		cluster.AlertState{Name: name, Severity: d.alerts[name].Severity},
 		cluster.AlertState{Name: effect.Alert, Severity: cmp.Or(d.alerts[effect.Alert].Severity, effect.ObjectiveSeverity)},
 	)
@@ -105,9 +105,10 @@ func isPartOfOutage(d *detector, p, cause *finding) bool {
 	return p.Alert == alert.BrokerUnreachable.Name && !p.Visibility
 }
 
-// isLostVoter reports whether a broker is one of the controllers that the advice for a lost quorum says to start.
+// isLostVoter reports whether a broker is one of the controllers whose silence has cost the quorum.
 func isLostVoter(d *detector, p, cause *finding) bool {
-	return cause.Advice.Has("start voters") && slices.Contains(d.snapshot.LastVoters, p.Brokers[0]) && isPartOfOutage(d, p, cause)
+	lacksVoters := cause.Key == cluster.KeyController && cluster.LacksVoters(d.snapshot)
+	return lacksVoters && slices.Contains(d.snapshot.LastVoters, p.Brokers[0]) && isPartOfOutage(d, p, cause)
 }
 
 // votersAreBrokers reports whether each missing controller is a broker with an alert of its own.

@@ -20,8 +20,8 @@ type kind struct {
 	check func(*detector)
 	// sees reports whether the snapshot has the data in which check would find a problem. Otherwise the problem stays.
 	sees func(*detector, *cluster.Problem) bool
-	// origins returns the servers that a problem counts for if it recurs. It is nil for the default; see originsOf.
-	origins func(*detector, *cluster.Problem) []lifecycle.Origin
+	// culprits returns what causes a problem. It is nil for the default; see culpritsOf.
+	culprits func(*detector, *cluster.Problem) []lifecycle.Observation
 	// alerts can report the problems, besides those on their effects. The first is the default.
 	alerts      alerts
 	inhibitions []inhibition
@@ -48,7 +48,7 @@ var kinds = []kind{
 	{name: "other cluster", rank: rankUnreachable, check: (*detector).checkOtherCluster, sees: needsNothing, alerts: alerts{alert.ClusterReplaced},
 		forbids: &prohibition{always: cluster.ForbidRestarts, reason: because("the configured addresses lead to another cluster")}},
 	{name: cluster.KeyEnsemble.Kind, subject: SubjectQuorum, rank: rankEnsemble, check: (*detector).checkEnsemble, sees: (*detector).seesEnsemble,
-		alerts: alerts{alert.ZooKeeperQuorumLost, alert.ZooKeeperQuorumAtRisk, alert.StatusUnknown, alert.CollectorFailing}, origins: missingServers,
+		alerts: alerts{alert.ZooKeeperQuorumLost, alert.ZooKeeperQuorumAtRisk, alert.StatusUnknown, alert.CollectorFailing}, culprits: missingServers,
 		forbids: &prohibition{ifRecurring: handover, onlyIfCritical: true}},
 	{name: "ensemble leaders", subject: SubjectQuorum, rank: rankEnsemble, check: (*detector).checkLeaders, sees: (*detector).seesServers,
 		alerts: alerts{alert.ZooKeeperMultipleLeaders}, forbids: nothing},
@@ -79,7 +79,7 @@ var kinds = []kind{
 		},
 		forbids: &prohibition{ifRecurring: handover}},
 	{name: cluster.KeyBrokersDown.Kind, rank: rankBrokersDown, check: (*detector).checkBrokersDown, sees: seesRegistry,
-		alerts: alerts{alert.ManyBrokersDown}, origins: downBrokers,
+		alerts: alerts{alert.ManyBrokersDown}, culprits: downBrokers,
 		forbids: &prohibition{ifRecurring: leading | replicating | voting}},
 	{name: cluster.KindBroker, subject: SubjectBroker, rank: rankBroker, check: eachBroker((*detector).checkBroker),
 		sees: (*detector).seesBroker, alerts: alerts{alert.BrokerUnreachable, alert.BrokerDown, alert.UnderReplicated},
@@ -91,18 +91,18 @@ var kinds = []kind{
 	{name: "address", rank: rankBroker, check: (*detector).checkAddresses, sees: (*detector).seesAddress, alerts: alerts{alert.CollectorFailing},
 		forbids: &prohibition{always: leading}},
 	{name: cluster.KeyVoters.Kind, subject: SubjectQuorum, rank: rankVoters, check: (*detector).checkQuorum, sees: (*detector).seesQuorum,
-		alerts: alerts{alert.QuorumAtRisk}, origins: missingVoters,
+		alerts: alerts{alert.QuorumAtRisk}, culprits: missingVoters,
 		inhibitions: []inhibition{{by: alerts{alert.BrokerDown, alert.BrokerUnreachable}, when: votersAreBrokers, asPart: true}},
 		forbids:     &prohibition{ifRecurring: voting}},
 	{name: cluster.KeyOffline.Kind, rank: rankPartitions, check: (*detector).checkOffline, sees: seesPartitions, alerts: alerts{alert.Offline},
-		forbids: nothing},
+		culprits: wholeCluster, forbids: nothing},
 	{name: cluster.KeyReplicasLag.Kind, rank: rankPartitions, check: (*detector).checkLaggingReplicas, sees: seesPartitions,
-		alerts: alerts{alert.UnderReplicated}, origins: laggingBrokers,
+		alerts: alerts{alert.UnderReplicated}, culprits: laggingBrokers,
 		forbids: &prohibition{always: leading, ifRecurring: leading | replicating, isLag: true}},
 	{name: cluster.KeyMinISR.Kind, rank: rankPartitions, check: (*detector).checkMinISR, sees: (*detector).seesMinISR, alerts: alerts{alert.UnderMinISR},
 		forbids: nothing},
 	{name: cluster.KeyImbalance.Kind, rank: rankImbalance, check: (*detector).checkImbalance, sees: seesPartitions,
-		alerts: alerts{alert.LeadershipImbalanced}, origins: electableBrokers, forbids: nothing},
+		alerts: alerts{alert.LeadershipImbalanced}, culprits: electableBrokers, forbids: nothing},
 	{name: cluster.KindLogDir, subject: SubjectBroker, rank: rankLogDir, check: eachBroker((*detector).checkLogDirs),
 		sees: itsBroker((*detector).seesLogDirs), alerts: alerts{alert.LogDirOffline},
 		forbids: &prohibition{always: leading, ifRecurring: replicating, stillServes: true}},
@@ -120,9 +120,9 @@ var kinds = []kind{
 		sees: itsBroker(seesResponse), alerts: alerts{alert.BrokerSlow},
 		forbids: &prohibition{always: leading}},
 	{name: "slow writes", rank: rankUnstable, check: (*detector).checkSlowWrites, sees: (*detector).seesSlowWrites,
-		alerts: alerts{alert.WritesSlow}, origins: slowLeaders,
+		alerts: alerts{alert.WritesSlow}, culprits: slowLeaders,
 		forbids: &prohibition{always: leading}},
-	{name: "probe", check: (*detector).checkProbe, sees: (*detector).seesProbe, alerts: alerts{alert.CollectorFailing}, origins: unprobedBrokers,
+	{name: "probe", check: (*detector).checkProbe, sees: (*detector).seesProbe, alerts: alerts{alert.CollectorFailing}, culprits: unprobedBrokers,
 		forbids: nothing},
 	{name: "stuck election", rank: rankImbalance, check: (*detector).checkStuckElection, sees: seesRegistry, alerts: alerts{alert.ElectionFailed},
 		inhibitions: []inhibition{{by: alerts{alert.LeadershipImbalanced}}},

@@ -210,12 +210,15 @@ func TestLaterFailures(t *testing.T) {
 		"a third":                         {"10m down1, 10m down1 down2, 20m down1 down2 down3", "1 OfflinePartitions, 11 NewFailure OfflinePartitions: broker 2, 21 NewFailure OfflinePartitions: broker 3"},
 		"recovery":                        {"10m topic0, 5m topic0 down4 down5, 5m topic0 lag4 down5, 5m topic0 lag5, 20m topic0", "2 UnderMinISR, 12 NewFailure UnderMinISR: broker 4"},
 		"from offline to rejecting":       {"10m pair down1 down10 down11, 10m pair down1 down11", "1 OfflinePartitions"},
+		"a crash as the leader returns":   {"5m more down0 t02-lacks4, 12m more down4", "1 OfflinePartitions, 7 UnderMinISR"},
+		"a stale replica after an outage": {"5m down0 down4, 4m blind, 9m down4", "1 OfflinePartitions"},
+		"many soon after a recovery":      {"10m down4, 4m, 5m down4 down11", "2 UnderMinISR, 16 ManyBrokersDown"},
 		"a lagging broker dies":           {"5m more t02-lacks4, 5m more down4", "2 UnderMinISR, 7 NewFailure UnderMinISR: broker 4"},
 		"it dies again":                   {"5m more down4, 10m more t02-lacks4, 30s more lag4, 5m more down4", "2 UnderMinISR, 17.5 NewFailure UnderMinISR: broker 4"},
 		"a stop for a repair":             {"5m lag4, 15m stop4", "2 UnderMinISR, 15 BrokerDown 4"},
 		"a second disk":                   {"5m more t01-disk1, 5m more t01-disk1 t08-disk1", "1 OfflinePartitions, 6 NewFailure OfflinePartitions: broker 1"},
 		"an old topic was offline":        {"5m topic0 small, 20m topic0 small down9, 5m topic0 small", "2 UnderMinISR, 6 OfflinePartitions"},
-		"the harm of many ends":           {"5m down7 down8, 5m down7 down8 down1 down9 down10, 10m down7 down8 down9 down10", "2 ManyBrokersDown, 6 OfflinePartitions, 15 BrokerDown 10, 15 BrokerDown 9"},
+		"the harm of many ends":           {"5m down7 down8, 5m down7 down8 down1 down9 down10, 10m down7 down8 down9 down10", "2 ManyBrokersDown, 6 OfflinePartitions"},
 		"beside an old lagging broker":    {"5m topic0 shared lag7, 5m topic0 shared lag7 lag8", "2 UnderMinISR, 7 NewFailure UnderMinISR: broker 8"},
 		"beside an old dead broker":       {"5m topic0 shared down7, 3m topic0 shared down7 down8", "2 UnderMinISR, 7 NewFailure UnderMinISR: broker 8"},
 		"again under a taken name":        {"5m topic0, 5m topic0 down4 down5, 6m topic0 down5, 5m topic0 down4 down5", "2 UnderMinISR, 7 NewFailure UnderMinISR: broker 4, 18 NewFailure UnderMinISR: broker 4 (2)"},
@@ -336,6 +339,40 @@ func TestUpgradeIsNoNews(t *testing.T) {
 		}
 	})
 	clustertest.Equal(t, "notifications", got, "1 OfflinePartitions")
+}
+
+// The files contain what 0.8.0 has saved in the middle of each script.
+func TestStateOfPreviousRelease(t *testing.T) {
+	blips := "1m" + strings.Repeat(", 1m down4, 1m", 8)
+	for name, script := range map[string]string{
+		"repair":           "5m lag4, 15m stop4",
+		"new-failure":      "10m down1, 10m down1 down2",
+		"pending":          "20m lag7, 20m lag7 lag8",
+		"recurring":        blips,
+		"almost-recurring": blips,
+	} {
+		data, err := os.ReadFile("testdata/0.8.0/" + name + ".json")
+		if err != nil {
+			t.Fatal(err)
+		}
+		var earlier lifecycle.Saved
+		if err := json.Unmarshal(data, &earlier); err != nil {
+			t.Fatal(err)
+		}
+		upgrades := 0
+		got, last := playFaults(t, alert.Defaults(), script, func(saved *lifecycle.Saved) {
+			if saved.At.Equal(earlier.At) {
+				*saved = earlier
+				upgrades++
+			}
+		})
+		want, twin := playFaults(t, alert.Defaults(), script, nil)
+		clustertest.Equal(t, name+": upgrades", upgrades, 1)
+		clustertest.Equal(t, name+": notifications", got, want)
+		for i, a := range lifecycle.ActiveAlerts(twin.Problems) {
+			clustertest.Equal(t, name+": "+a.Name, lifecycle.ActiveAlerts(last.Problems)[i].Fires.Equal(a.Fires), true)
+		}
+	}
 }
 
 func TestOverriddenCauseHidesNothing(t *testing.T) {

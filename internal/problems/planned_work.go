@@ -122,7 +122,7 @@ func countFlapping(s *cluster.Snapshot, broker int32, events []time.Time, grace 
 func (d *detector) addFlapping(p cluster.Problem, a *alert.Alert, f flapping) {
 	found := finding{Problem: p}
 	if !d.isBuiltIn && !d.exceeds(a, float64(f.all-f.announced)) {
-		found.Severity = cluster.SeverityInfo
+		found.Excuse = cluster.Decision{Rule: cluster.RuleMaintenance}
 		found.surroundReason("", "this does not alert because of announced maintenance, but it counts for elections and restart checks")
 	}
 	d.addFinding(found)
@@ -142,21 +142,22 @@ func (d *detector) applyPlannedWork() {
 		if !d.accompaniesRestarts(p.Alert) {
 			continue
 		}
-		origins := d.originsOf(&p.Problem)
-		d.restartDelay(p, origins)
-		unexpected := slices.DeleteFunc(slices.Clone(origins), func(o lifecycle.Origin) bool { return d.isAnnounced(o.NodeName()) })
+		var nodes []string
+		for _, c := range d.culpritsOf(&p.Problem) {
+			nodes = append(nodes, c.Node)
+		}
+		d.restartDelay(p, nodes)
+		unexpected := slices.DeleteFunc(slices.Clone(nodes), d.isAnnounced)
 		if len(unexpected) == 0 {
-			due := func(o lifecycle.Origin) *cluster.Announcement {
-				return cluster.AnnouncementOf(d.snapshot, o.NodeName())
-			}
-			first := slices.MinFunc(origins, func(a, b lifecycle.Origin) int { return due(a).Until.Compare(due(b).Until) })
+			due := func(node string) *cluster.Announcement { return cluster.AnnouncementOf(d.snapshot, node) }
+			first := slices.MinFunc(nodes, func(a, b string) int { return due(a).Until.Compare(due(b).Until) })
 			d.expect(p, due(first))
 		}
 		if slices.ContainsFunc(unexpected, d.hasLeftMaintenance) {
 			d.keepDelay(p)
 		}
-		for _, o := range unexpected {
-			if a := cluster.AnnouncementOf(d.snapshot, o.NodeName()); a != nil {
+		for _, node := range unexpected {
+			if a := cluster.AnnouncementOf(d.snapshot, node); a != nil {
 				d.markOverdue(p, a)
 				break
 			}
@@ -166,17 +167,17 @@ func (d *detector) applyPlannedWork() {
 
 // restartDelay lets the delay of an alert on the whole cluster run from the planned restart of the node that has caused
 // it for longest. In a roll, one node or another may always be away or waiting for its leaders.
-func (d *detector) restartDelay(p *finding, origins []lifecycle.Origin) {
+func (d *detector) restartDelay(p *finding, nodes []string) {
 	a := d.alerts[p.Alert]
 	ongoing := d.alertStart(&a)
 	if a.Label != "" || ongoing.IsZero() {
 		return
 	}
 	var starts []time.Time
-	for _, o := range origins {
-		r, _ := cluster.LastRestart(d.snapshot, o.NodeName())
+	for _, node := range nodes {
+		r, _ := cluster.LastRestart(d.snapshot, node)
 		start := cmp.Or(r.Started, r.Stopped)
-		if !start.After(ongoing) || !d.isPlanned(o.NodeName(), start) {
+		if !start.After(ongoing) || !d.isPlanned(node, start) {
 			return
 		}
 		starts = append(starts, start)
@@ -200,6 +201,7 @@ func (d *detector) expect(p *finding, a *cluster.Announcement) {
 		return
 	}
 	p.Conditions = slices.DeleteFunc(p.Conditions, d.accompaniesRestarts)
+	p.Excuse = cluster.Decision{Rule: cluster.RuleMaintenance, Time: a.Until}
 	p.surroundReason(cluster.DescribeAnnouncement(a), "")
 	// Whoever does the work decides when the node is started.
 	if len(p.Conditions) == 0 {
@@ -211,8 +213,8 @@ func (d *detector) expect(p *finding, a *cluster.Announcement) {
 }
 
 // hasLeftMaintenance reports whether the maintenance of a node has ended before its restart did.
-func (d *detector) hasLeftMaintenance(o lifecycle.Origin) bool {
-	r, _ := cluster.LastRestart(d.snapshot, o.NodeName())
+func (d *detector) hasLeftMaintenance(node string) bool {
+	r, _ := cluster.LastRestart(d.snapshot, node)
 	return !r.Announced.IsZero() && (r.Ended.IsZero() || r.Ended.Equal(d.snapshot.Finished))
 }
 
@@ -234,5 +236,6 @@ func (d *detector) markOverdue(p *finding, a *cluster.Announcement) {
 	p.DelayStart = d.snapshot.Finished.Add(-d.alerts[p.Alert].After)
 	// Without a maintenance, one missing voter of five is only information.
 	p.Severity = cluster.SeverityWarning
+	p.Excuse = cluster.Decision{}
 	(*lifecycle.Finding)(p).CompleteConditions(d.alerts)
 }

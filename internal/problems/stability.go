@@ -34,13 +34,13 @@ func (d *detector) checkDataLoss() {
 		Effects: []cluster.Effect{lost.Effect("%s affected", cluster.Plural(lost.Count, "topic is", "topics are"))},
 		Advice:  advice.Join(advice.Do("notify owners", "Notify the owners of the affected topics."), d.preventLoss(loss.Topics)),
 	})
-	p.Blame = []lifecycle.Blame{{Culprit: lifecycle.Culprit{Name: "lost messages", Fault: fmt.Sprint(loss.At.Unix())}}}
+	p.Culprits = []lifecycle.Observation{{Culprit: lifecycle.Culprit{Name: "lost messages", Fault: fmt.Sprint(loss.At.Unix())}}}
 	var latest cluster.Names
 	for _, l := range d.snapshot.History.Losses {
 		latest.AddPartition(cluster.PartitionName{Topic: l.Topic, Partition: l.Partition})
 	}
 	if latest.Count > 0 {
-		p.Blame[0].Effect = latest.Effect("%s lost messages", cluster.Partitions(latest.Count, "has", "have"))
+		p.Culprits[0].Effect = latest.Effect("%s lost messages", cluster.Partitions(latest.Count, "has", "have"))
 	}
 }
 

@@ -26,7 +26,6 @@ type Tracker struct {
 	// builtIn decides what is safe, and configured decides what is shown and who is notified.
 	builtIn    pipeline
 	configured pipeline
-	failures   lifecycle.Failures
 }
 
 // Update returns the current problems of a snapshot, the most important first, those that started or became worse, and
@@ -43,12 +42,12 @@ func (t *Tracker) Update(s *cluster.Snapshot) (current, started, resolved []clus
 	d := t.newDetector(s, false)
 	d.impacts = t.builtIn.last.impacts
 	r := t.configured.run(d)
-	return t.failures.Update(d.detection(), &t.configured.tracker, r.Current), r.Started, r.Resolved
+	return r.Current, r.Started, r.Resolved
 }
 
 func (t *Tracker) newDetector(s *cluster.Snapshot, isBuiltIn bool) *detector {
 	d := &detector{snapshot: s, alerts: t.Table, isBuiltIn: isBuiltIn, accepted: t.Accepted, ignores: t.ignores, onlyGroups: t.OnlyGroups}
-	d.failures = &t.failures
+	d.configured = &t.configured.tracker
 	if isBuiltIn {
 		d.alerts = builtInAlerts
 		d.ignores = func(key cluster.ProblemKey) bool { return !kindOf(key).affectsObjections() }
@@ -62,9 +61,8 @@ func (t *Tracker) ignores(key cluster.ProblemKey) bool {
 
 // Save returns what Restore needs. The snapshot is that of the last update.
 func (t *Tracker) Save(s *cluster.Snapshot) lifecycle.Saved {
-	saved := t.configured.episodes.Save(s.Problems, s.Finished)
-	saved.BuiltIn = new(t.builtIn.episodes.Save(t.builtIn.current, s.Finished))
-	t.failures.Save(&saved)
+	saved := t.configured.tracker.Save(s.Problems, s.Finished)
+	saved.BuiltIn = new(t.builtIn.tracker.Save(t.builtIn.tracker.Problems(), s.Finished))
 	return saved
 }
 
@@ -78,18 +76,16 @@ func (t *Tracker) SaveOnly(key cluster.ProblemKey, now time.Time) lifecycle.Save
 
 // Restore restores saved problems before the first Update.
 func (t *Tracker) Restore(saved lifecycle.Saved, now time.Time) {
-	t.builtIn.restore(*cmp.Or(saved.BuiltIn, &saved), now)
-	t.configured.restore(saved, now)
-	t.failures.Restore(saved, now)
+	complete := func(p *cluster.Problem) { kindOf(p.Key).complete(p) }
+	t.builtIn.tracker.Restore(*cmp.Or(saved.BuiltIn, &saved), now, complete)
+	t.configured.tracker.Restore(saved, now, complete)
 }
 
 // pipeline is the state of the stages that turn snapshots into problems.
 type pipeline struct {
-	tracker  lifecycle.Tracker
-	episodes lifecycle.Episodes
-	// last and current are the detector and the problems of the last snapshot. They are nil before the first.
-	last    *detector
-	current []cluster.Problem
+	tracker lifecycle.Tracker
+	// last is the detector of the last snapshot. It is nil before the first.
+	last *detector
 
 	lastUnreadable time.Time
 }
@@ -97,7 +93,6 @@ type pipeline struct {
 // run runs the stages in order.
 func (p *pipeline) run(d *detector) lifecycle.Result {
 	d.before = &p.tracker
-	d.episodes = &p.episodes
 	d.previous = p.last
 	if !d.partitionsKnown() {
 		p.lastUnreadable = d.snapshot.Finished
@@ -110,20 +105,11 @@ func (p *pipeline) run(d *detector) lifecycle.Result {
 	d.relateStoppedGroups()
 	d.addStartOrders()
 	d.applyPlannedWork()
-	found := d.detection()
-	result := p.tracker.Update(found)
-	result = p.episodes.Update(found, result)
+	result := p.tracker.Update(d.detection())
 	result.Current = d.withoutQuorumRisk(result.Current)
 
 	// A chain of detectors would keep all snapshots in memory.
 	d.previous = nil
 	p.last = d
-	p.current = result.Current
 	return result
-}
-
-func (p *pipeline) restore(saved lifecycle.Saved, now time.Time) {
-	saved = lifecycle.Complete(saved, func(problem *cluster.Problem) { kindOf(problem.Key).complete(problem) })
-	p.tracker.Restore(saved, now)
-	p.episodes.Restore(saved, now)
 }

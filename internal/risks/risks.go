@@ -63,7 +63,9 @@ type Tracker struct {
 }
 
 // Restore restores the findings of an earlier process before the first Update.
-func (r *Tracker) Restore(saved lifecycle.Saved, now time.Time) { r.findings.Restore(saved, now) }
+func (r *Tracker) Restore(saved lifecycle.Saved, now time.Time) {
+	r.findings.Restore(saved, now, func(*cluster.Problem) {})
+}
 
 // Update returns the result of each check, the findings that are new, and those that have ended.
 func (r *Tracker) Update(s *cluster.Snapshot) (risks []cluster.Risk, started, ended []cluster.Problem) {
@@ -86,13 +88,12 @@ func (r *Tracker) Update(s *cluster.Snapshot) (risks []cluster.Risk, started, en
 	}
 	result := r.findings.Update(detection)
 	for i, check := range riskChecks {
-		risks[i].Finding = r.finding(check)
+		risks[i].Finding = findingOf(check, result.Current)
 	}
 	return risks, result.Started, result.Resolved
 }
 
-func (r *Tracker) finding(check riskCheck) *cluster.Problem {
-	all := r.findings.Problems()
+func findingOf(check riskCheck, all []cluster.Problem) *cluster.Problem {
 	if i := slices.IndexFunc(all, func(p cluster.Problem) bool { return p.Key == check.key() }); i >= 0 {
 		return &all[i]
 	}
@@ -102,7 +103,7 @@ func (r *Tracker) finding(check riskCheck) *cluster.Problem {
 func (r *Tracker) assess(s *cluster.Snapshot, check riskCheck, others []cluster.Problem) *assessment {
 	a := &assessment{snapshot: s, accepted: r.Accepted, others: others}
 	a.metadata, _ = s.Metadata.Get()
-	for _, effect := range cmp.Or(r.finding(check), &cluster.Problem{}).Effects {
+	for _, effect := range cmp.Or(findingOf(check, r.findings.Problems()), &cluster.Problem{}).Effects {
 		a.named = append(a.named, effect.Names...)
 	}
 	a.run(check)

@@ -58,6 +58,9 @@ func (l *life) checkFaults(said report) {
 			continue
 		}
 		fires := said.firesAny(f.alerts)
+		// A fault that has been reported does not notify again while it is absent.
+		f.hasFired = f.hasFired || fires
+		fires = fires || f.isAbsent && f.hasFired
 		admits := f.isHidden && l.admitsBlindness(said)
 		if !f.isHidden {
 			f.visible += time.Minute
@@ -107,6 +110,8 @@ func subjectOf(alert string) string {
 	return subject
 }
 
+var outageStages = []string{offline, underMinISR, "KafkaManyBrokersDown"}
+
 // checkCauses checks that each alert has had a cause. It may outlast that while evenkeel cannot see its subject.
 func (l *life) checkCauses(said report) {
 	withoutCause := l.alerts.withoutCause
@@ -121,6 +126,14 @@ func (l *life) checkCauses(said report) {
 	for alert, hasCause := range l.truth.causes {
 		if hasCause {
 			withoutCause[alert] = 0
+		}
+	}
+	// A page that has fired stays while the outage is in any of its stages.
+	if slices.ContainsFunc(outageStages, func(alert string) bool { return l.truth.causes[alert] || l.truth.hides(alert) }) {
+		for _, n := range l.news.firing {
+			if slices.Contains(outageStages, n.alert()) {
+				withoutCause[n.alert()] = 0
+			}
 		}
 	}
 	clear(l.truth.causes)

@@ -81,7 +81,7 @@ func (t *truth) observeSecondFault(b *broker) {
 		lags := slices.Contains(p.Replicas, b.ID) && !slices.Contains(p.ISR, b.ID) && !b.DiskOf(p).HasFailed
 		if lags && len(p.ISR) < len(p.Replicas)-1 && t.HasLeader(p) && !p.IsMoving() {
 			f := t.demandAfter(15*time.Minute, about("replicas lag beside another fault on broker", b.ID), 0,
-				"KafkaUnderReplicated", about("KafkaBrokerUnreachable", b.ID), underMinISR)
+				"KafkaUnderReplicated", about("KafkaBrokerUnreachable", b.ID), underMinISR, offline)
 			f.broker = b
 			t.blameFollower(f, p, b)
 		}

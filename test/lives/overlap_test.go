@@ -155,28 +155,17 @@ func (p faultPair) play(t *testing.T, twin aftermath) {
 		for _, want := range twin.sent {
 			l.expectNotification(got, want.severity(), want.at.Sub(twin.began)+p.later.unseenFor)
 		}
-		if got.pages() > p.maxPages(twin) {
+		// Two harmless faults can add up to an outage, so a page is allowed even if the twin has none.
+		if got.pages() > max(twin.pages(), 1) {
 			l.violate("too many pages", "got %v, but the twin has sent %v", got.sent, twin.sent)
 		}
 		if !p.isPlayedInFull() {
 			return
 		}
 		l.expectNoNews("restart evenkeel; wait 3m", nil)
-		// The end of a long recurring outage is the pending case recurring-outage-ends-quietly.
-		if p.standing.undo != endIntermittence {
-			l.expectQuietRecovery(p.standing.undo+"; wait 3m", standingZone)
-			l.expectQuietRecovery(p.later.undo+"; wait 7m", newZone)
-		}
+		l.expectQuietRecovery(p.standing.undo+"; wait 3m", standingZone)
+		l.expectQuietRecovery(p.later.undo+"; wait 7m", newZone)
 	})
-}
-
-// maxPages allows a page even if the twin has none, because two harmless faults can add up to an outage. If such an
-// outage is intermittent, the new fault's own alert takes over in its breaks.
-func (p faultPair) maxPages(twin aftermath) int {
-	if p.standing.undo == endIntermittence && p.later.spansZones {
-		return twin.pages() + 1
-	}
-	return max(twin.pages(), 1)
 }
 
 // playWithReleasedRules checks the last rule files without KafkaNewFailure. They must send at least a warning.
@@ -274,14 +263,14 @@ func (l *life) expectNotification(got aftermath, severity string, delay time.Dur
 	}
 }
 
-// expectQuietRecovery allows only the alert of a fault that is still present. It takes over from the alert that had
-// replaced it, or else nothing would be firing.
+// expectQuietRecovery allows no page and no KafkaNewFailure. Only the warning for a fault that is still present may
+// take over from the alert that has covered it, because nothing else would be firing.
 func (l *life) expectQuietRecovery(steps string, zone arguments) {
 	l.pager.silenceAll()
 	for line := range strings.SplitSeq(steps, "; ") {
 		l.playIn(zone, line)
 		for _, n := range l.pager.sent {
-			if !l.truth.recurrence.hasCause[n.alert()] {
+			if n.isAtLeast("critical") || n.alert() == newFailure || !l.truth.recurrence.hasCause[n.alert()] {
 				l.violate("a recovery notifies", "%q has sent %s", fill(nil, steps, zone), n)
 			}
 		}

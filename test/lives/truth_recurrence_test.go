@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/simulation"
 )
 
@@ -123,6 +124,7 @@ func (t *truth) demandRecurring() {
 		if isRecent && !t.mayBeExpected(&f.fault) && f.unplanned.total(6*delay, -t.overlooked(&f.fault), delay) >= 3*delay {
 			t.demand(what+", again and again", 0, f.alerts...)
 			t.faults[what+", again and again"].isHidden = f.isHidden
+			t.faults[what+", again and again"].isAbsent = !f.visible.isTrue()
 		}
 	}
 }
@@ -177,7 +179,7 @@ func (l *life) allowRecurring() {
 		if p.Recurrence == nil {
 			continue
 		}
-		for _, a := range p.ActiveAlerts() {
+		for _, a := range append(p.ActiveAlerts(), cluster.AlertState{Name: p.Alert, Subject: p.Subject}) {
 			for _, alert := range []string{a.Name, about(a.Name, a.Subject)} {
 				if time.Now().Before(l.truth.recurrence.allowedUntil[alert]) {
 					l.truth.causes[alert] = true

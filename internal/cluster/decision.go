@@ -1,0 +1,94 @@
+package cluster
+
+import (
+	"slices"
+	"time"
+)
+
+// AlertRule names the rule that has decided whether a problem alerts. The API returns it, so the names must not change.
+type AlertRule string
+
+// The rules, which internal/lifecycle applies in order.
+const (
+	RuleTurnedOff   AlertRule = "turned_off"
+	RuleMaintenance AlertRule = "maintenance"
+	RulePause       AlertRule = "pause"
+	RuleCatchUp     AlertRule = "catch_up"
+	RuleOutage      AlertRule = "outage"
+	RuleFiring      AlertRule = "firing"
+	RuleCovered     AlertRule = "covered"
+	RuleExpected    AlertRule = "expected"
+	RuleThreshold   AlertRule = "threshold"
+	RuleInformation AlertRule = "information"
+	RulePassed      AlertRule = "passed"
+	RuleNewFailure  AlertRule = "new_failure"
+	RuleRecurring   AlertRule = "recurring"
+	RulePending     AlertRule = "pending"
+)
+
+// Decision says why a problem alerts, or why it does not.
+type Decision struct {
+	Rule AlertRule `json:"rule"`
+	// Alert is the alert that the rule is about. It may be empty.
+	Alert string `json:"alert,omitempty"`
+	// Time is when the alert fires or has fired, or when the reason for not alerting should end. It may be zero.
+	Time time.Time `json:"time,omitzero"`
+}
+
+// IsQuiet reports whether a rule leaves a problem without any alert. Its description begins with "no alert".
+func IsQuiet(rule AlertRule) bool {
+	return slices.Contains([]AlertRule{RuleTurnedOff, RuleMaintenance, RulePause, RuleCatchUp, RuleThreshold, RuleInformation, RulePassed}, rule)
+}
+
+// DescribeDecision returns a decision in words, such as "KafkaBrokerDown fires in 4 min".
+func DescribeDecision(d Decision, now time.Time) string {
+	switch d.Rule {
+	case RuleTurnedOff:
+		return "no alert: " + d.Alert + " is turned off"
+	case RuleMaintenance:
+		if d.Time.IsZero() {
+			return "no alert: caused by announced maintenance"
+		}
+		return "no alert: maintenance until " + TimeOfDay(d.Time, now)
+	case RulePause:
+		return "no alert: elections are paused until " + TimeOfDay(d.Time, now)
+	case RuleCatchUp:
+		return "no alert: the copy should end at " + TimeOfDay(d.Time, now)
+	case RuleOutage:
+		return describeFiring(d, now) + ", and stays until the outage is over"
+	case RuleRecurring:
+		return describeFiring(d, now) + ", because the problem keeps recurring"
+	case RuleFiring, RuleNewFailure, RulePending:
+		return describeFiring(d, now)
+	case RuleCovered:
+		if d.Alert == "" {
+			return "covered by a larger problem"
+		}
+		return "covered by " + d.Alert
+	case RuleExpected:
+		return DescribeExpectedAlert(&ExpectedAlert{Name: d.Alert, Fires: d.Time}, now)
+	case RuleThreshold:
+		return "no alert: below the threshold of " + d.Alert
+	case RulePassed:
+		return "no alert: it has been reported, and has not returned since"
+	case RuleInformation:
+		return "no alert: for information only"
+	default:
+		return ""
+	}
+}
+
+func describeFiring(d Decision, now time.Time) string {
+	if now.Before(d.Time) {
+		return d.Alert + " fires in " + Duration(d.Time.Sub(now))
+	}
+	return d.Alert + " has been firing since " + TimeOfDay(d.Time, now)
+}
+
+// TimeOfDay formats a time, with its date if that is not today.
+func TimeOfDay(t, now time.Time) string {
+	if t.UTC().Format(time.DateOnly) != now.UTC().Format(time.DateOnly) {
+		return InUTC(t)
+	}
+	return t.UTC().Format("15:04 MST")
+}
