@@ -18,8 +18,8 @@ import (
 	"github.com/evenkeel/evenkeel/test/testbed"
 )
 
-// previousRelease is the commit of 0.7.0.
-const previousRelease = "98ada059"
+// previousRelease is the commit of 0.8.0.
+const previousRelease = "e8652463"
 
 // everyChangeRoutes send a notification for each alert that starts or resolves, and repeat none.
 const everyChangeRoutes = `
@@ -27,18 +27,19 @@ route: {receiver: pager, group_by: ['...'], group_wait: 1s, group_interval: 1s, 
 receivers: [{name: pager, webhook_configs: [{url: "http://pager.example.org/", send_resolved: true}]}]
 `
 
-// TestUpgradeAndRollback replaces the previous release during an outage, and then goes back to it. It follows the
-// steps in the manual, and keeps the default delays. All alerts must keep firing, and nobody may be notified.
+// TestUpgradeAndRollback replaces the previous release during a growing outage, and then goes back to it. It follows
+// the steps in the manual, and keeps the default delays. All alerts must keep firing, and nobody may be notified.
 func TestUpgradeAndRollback(t *testing.T) {
 	t.Parallel()
 	previous := buildRelease(t, previousRelease)
-	for _, spec := range []testbed.Spec{{Kafka: "3.9.2", Brokers: 3, ZooKeepers: 1}, {Kafka: "4.4.0", Brokers: 3, Controllers: 1}} {
+	for _, spec := range []testbed.Spec{{Kafka: "3.9.2", Brokers: 4, ZooKeepers: 1}, {Kafka: "4.4.0", Brokers: 4, Controllers: 1}} {
 		t.Run(spec.Kafka, func(t *testing.T) {
 			t.Parallel()
 			ctx := t.Context()
 			c := testbed.StartT(t, spec)
 			must(t, c.CreateTopic(ctx, "orders", [][]int32{{0, 1}, {1, 0}}))
 			must(t, c.CreateTopic(ctx, "audit", [][]int32{{2}}))
+			must(t, c.CreateTopic(ctx, "ledger", [][]int32{{3}}))
 			_, err := c.StartProducer(ctx, "orders", 20)
 			must(t, err)
 			consumer, err := c.StartConsumer(ctx, "billing", "orders")
@@ -49,6 +50,8 @@ func TestUpgradeAndRollback(t *testing.T) {
 			must(t, consumer.Stop())
 			must(t, c.Broker(2).KillAndExpire(ctx))
 			u.awaitAlerts("KafkaConsumerGroupLagging", "KafkaOfflinePartitions")
+			must(t, c.Broker(3).KillAndExpire(ctx))
+			u.awaitAlerts("KafkaNewFailure")
 
 			u.expectNoChange("the new binary", func() { u.replaceBinary(binary) })
 			u.expectNoChange("the new rules", u.reinstallRules)
