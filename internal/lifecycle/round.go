@@ -377,7 +377,7 @@ func (r *round) publish(p *Finding) {
 		}
 	}
 	slices.SortStableFunc(later, func(a, b active) int { return b.Start.Compare(a.Start) })
-	all = append(later, others...)
+	all = slices.Concat(later, others)
 	worst := slices.MinFunc(all, func(a, b active) int {
 		return cmp.Compare(problemSeverity(&a.AlertState), problemSeverity(&b.AlertState))
 	})

@@ -73,7 +73,7 @@ func continuesOutage(r *round, c *alertCase) (outcome, bool) {
 	hasOwnRule := r.table[kept.For].Threshold != builtIn[kept.For].Threshold
 	// An override may have made either alert milder than the other.
 	isEquallySevere := problemSeverity(new(r.asOwnAlert(kept))) == problemSeverity(&c.own)
-	return outcome{report: kept}, kept.Stage != kept.For && !c.IsIndirect && !hasOwnRule && isEquallySevere
+	return outcome{report: kept}, kept.Stage != kept.For && !hasOwnRule && isEquallySevere
 }
 
 func keepsRecurring(r *round, c *alertCase) (outcome, bool) {

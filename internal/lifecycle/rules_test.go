@@ -236,6 +236,7 @@ func TestNotifications(t *testing.T) {
 			script: "5m a:offline=1,stale=2; 10m b:rejecting=3",
 			want:   "1 offline, 7 rejecting, 10 resolved offline",
 		},
+		"rejected writes show a little later": {script: "5m a:offline=1; 1m; 5m a:rejecting=1", want: "1 offline"},
 		"a relapse pages": {
 			script: "5m a:offline=1; 10m a:rejecting=1; 5m a:offline=1",
 			want:   "1 offline, 16 new offline: broker 1",
@@ -309,6 +310,20 @@ func TestAlertNamesTheCurrentStage(t *testing.T) {
 		_, current := play(t, alert.Defaults(), script, false)
 		clustertest.Equal(t, script, AlertStates(current)[AlertKey{Name: alert.Offline.Name}].Stage, want)
 	}
+}
+
+func TestFailuresShareOneSavedSample(t *testing.T) {
+	var tracker Tracker
+	var d *Detection
+	for minute := range time.Duration(12) {
+		d = detect(alert.Defaults(), minute*time.Minute, []string{"a:rejecting=1+2+3"}[:(minute+1)%2])
+		tracker.Update(d)
+	}
+	saved := tracker.Save(nil, d.Snapshot.Finished)
+	withSample := slices.DeleteFunc(slices.Clone(saved.Failures), func(f failure) bool { return f.Sample == nil })
+	clustertest.Equal(t, "samples", len(withSample), 1)
+	current := restart(t, saved, saved.At).Update(detect(alert.Defaults(), 12*time.Minute, nil)).Current
+	clustertest.Equal(t, "recurring at", fmt.Sprint(current[0].Recurrence.Nodes), "[1 2 3]")
 }
 
 // A page that no rule fires any more must not stand in for the current stage.
