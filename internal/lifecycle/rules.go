@@ -127,13 +127,25 @@ func isCovered(r *round, c *alertCase) (outcome, bool) {
 		if fired != nil && (c.By == fired.AlertKey || !r.isLater(c, fired)) {
 			return outcome{cover: cover}, true
 		}
-		isInTime := c.problem.Part || c.By != AlertKey{} || cover.Fires.Sub(c.own.Fires) <= maxPostponement
-		if fired == nil && isInTime {
+		if fired == nil && r.mayWaitFor(cover, c) {
 			return outcome{cover: cover}, true
 		}
 	}
 	// The state file does not name the larger problem of a part, so such a part stays covered until it can be checked.
 	return outcome{}, c.problem.Part && c.problem.isStale && r.problems[c.problem.PartOf] == nil
+}
+
+// mayWaitFor reports whether a failure may stay without an alert until a pending one fires.
+func (r *round) mayWaitFor(cover report, c *alertCase) bool {
+	if c.problem.Part || c.By != (AlertKey{}) {
+		return true
+	}
+	// The lag of a group is due at once if it is older than evenkeel's first look, which also finds the coming loss.
+	covering := r.members[keyOf(cover.AlertState)][0]
+	if c.IsIndirect && !c.last().Start.Before(covering.last().Start) {
+		return true
+	}
+	return cover.Fires.Sub(c.own.Fires) <= maxPostponement
 }
 
 // isExpected applies to a problem that will meet a condition if nothing changes.
