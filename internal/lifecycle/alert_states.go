@@ -37,7 +37,7 @@ func problemSeverity(s *cluster.AlertState) cluster.Severity {
 
 var builtIn = alert.Defaults()
 
-// MayCover is false if overrides have made the alert of a cause too slow or too mild to stand in for that of an effect.
+// MayCover is false if overrides have made the alert of a cause too slow or too mild to replace that of an effect.
 func MayCover(table alert.Table, cause, effect cluster.AlertState) bool {
 	if table[cause.Name].After > max(builtIn[cause.Name].After, table[effect.Name].After) {
 		return false

@@ -326,7 +326,7 @@ func TestFailuresShareOneSavedSample(t *testing.T) {
 	clustertest.Equal(t, "recurring at", fmt.Sprint(current[0].Recurrence.Nodes), "[1 2 3]")
 }
 
-// A page that no rule fires any more must not stand in for the current stage.
+// A page that no rule fires any more must not replace the alert for the current stage.
 func TestReloadEndsAPageThatStays(t *testing.T) {
 	for name, change := range map[string]func(*alert.Alert){
 		"disabled": turnOff,
