@@ -121,21 +121,19 @@ func TestCheckOfObjectives(t *testing.T) {
 		groups      string
 		want        cluster.Verdict
 		isUndecided bool
-		isOnePoll   bool
 	}{
 		"strict":                {release: "4.4", groups: strict, want: cluster.Warning},
 		"strict with ZooKeeper": {release: "2.8", groups: strict, want: cluster.Warning},
 		"critical":              {release: "4.4", groups: "objectives: [{match: ., max_lag: 15m, severity: critical}]", want: cluster.Critical},
 		"just missed":           {release: "4.4", groups: "objectives: [{match: ., max_lag: 52m, strict: true}]", want: cluster.Warning},
 		"met":                   {release: "4.4", groups: "objectives: [{match: ., max_lag: 68m, strict: true}]"},
-		"quiet":                 {release: "4.4", groups: "quiet: billing, " + strict, isOnePoll: true},
-		"ordinary":              {release: "4.4", groups: "objectives: [{match: ., max_lag: 15m}]", isOnePoll: true},
+		"quiet":                 {release: "4.4", groups: "quiet: billing, " + strict},
+		"ordinary":              {release: "4.4", groups: "objectives: [{match: ., max_lag: 15m}]"},
 		"no timestamps":         {release: "0.9", groups: "watch: [billing], " + strict, isUndecided: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				c := newShop(test.release)
-				start := time.Now()
 				s := newCommand(t, c, test.groups, poll.Memory{}, func() {}).Check(t.Context())
 				if s.Verdict() != test.want {
 					t.Errorf("got %s, want %s: %+v", s.Verdict(), test.want, s.Problems)
@@ -153,18 +151,12 @@ func TestCheckOfObjectives(t *testing.T) {
 				if names := cluster.UndecidedObjectives(s); (len(names) > 0) != test.isUndecided {
 					t.Errorf("undecided: %q", names)
 				}
-				if test.isOnePoll && cluster.JudgedGroup(s, "billing").LagTime.Known() {
-					t.Error("the check has searched for an age that it does not need")
-				}
-				if !s.IsSinglePoll || !s.Started.Equal(start) {
-					t.Errorf("the polls do not count as one: single %v, started %s", s.IsSinglePoll, s.Started)
-				}
 			})
 		})
 	}
 }
 
-// The search for the age of a strict group also finds that of an ordinary one, which may be a batch job.
+// An ordinary group that is behind may be a batch job.
 func TestCheckSparesOrdinaryObjectives(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newShop("4.4")

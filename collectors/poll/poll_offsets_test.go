@@ -106,42 +106,15 @@ func (f *fakeCluster) addTransactions() {
 	metadata.Topics = slices.Insert(metadata.Topics, 1, cluster.Topic{Name: "__transaction_state"})
 }
 
-func TestTimestampLookup(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		f := laggard()
-		p := poller(t, f)
-		written := time.Now().Add(-time.Hour).Truncate(time.Millisecond)
-		f.timestampOffsets = map[string]map[int32]kafka.PartitionOffset{"test": {0: {Offset: cluster.OffsetAt(3), At: written}}}
-		s := p.poll(t)
-		if len(f.since) > 0 {
-			t.Fatalf("got requests %v before a group lags", f.since)
-		}
-		metricstest.WantSeries(t, metricsOf(t, p.cfg, s),
-			`kafka_consumergroup_lag{consumergroup="g",topic="test",partition="0"} 97`, "!kafka_consumergroup_lag_seconds")
-		time.Sleep(2 * time.Second)
-		s = p.poll(t)
-		if len(f.since) != 1 || len(f.since[0]) != 1 || len(f.since[0]["test"]) != 1 || len(f.calls("since")) != 1 {
-			t.Fatalf("got requests %v, calls %q", f.since, f.calls("since"))
-		}
-		metricstest.WantSeries(t, metricsOf(t, p.cfg, s),
-			`kafka_consumergroup_lag_seconds{consumergroup="g",topic="test",partition="0"} 3602`, `kafka_consumergroup_max_lag_seconds{consumergroup="g"} 3602`)
-		time.Sleep(2 * time.Second)
-		p.poll(t)
-		if len(f.since) != 1 {
-			t.Errorf("got another request for a known age: %v", f.since)
-		}
-	})
-}
-
 func TestTimestampLookupUnsupported(t *testing.T) {
 	for name, c := range map[string]struct {
 		release  string
 		change   func(f *fakeCluster)
 		requests int
 	}{
-		"release with timestamps":           {"2.8", func(*fakeCluster) {}, 1},
+		"release with timestamps":           {"2.8", func(*fakeCluster) {}, 4},
 		"release without timestamps":        {"0.10", func(f *fakeCluster) { f.identity.Timestamps = false }, 0},
-		"tiered storage disabled":           {"4.4", func(f *fakeCluster) { f.topicSettings = map[string]string{tieredKey: "false"} }, 1},
+		"tiered storage disabled":           {"4.4", func(f *fakeCluster) { f.topicSettings = map[string]string{tieredKey: "false"} }, 4},
 		"tiered storage enabled":            {"4.4", func(f *fakeCluster) { f.topicSettings = map[string]string{tieredKey: "true"} }, 0},
 		"tiered storage of Amazon MSK":      {"2.8", func(f *fakeCluster) { f.topicSettings = map[string]string{tieredKey: "true"} }, 0},
 		"tiered storage of Confluent":       {"3.5", func(f *fakeCluster) { f.topicSettings = map[string]string{tieredConfluentKey: "true"} }, 0},
@@ -278,7 +251,7 @@ func TestTimestampLookupBackoff(t *testing.T) {
 				t.Errorf("poll %d took %v", i, took)
 			}
 			faults := s.Outcomes[cluster.SourceOffsets].Faults
-			if i > 0 && (len(faults) != 1 || faults[0].Target != "broker 0, looking up timestamps" || faults[0].Reason != "timeout") {
+			if len(faults) != 1 || faults[0].Target != cluster.LookupTarget(0) || faults[0].Reason != "timeout" {
 				t.Fatalf("poll %d: got faults %v, want a timeout", i, faults)
 			}
 			metricstest.WantSeries(t, metricsOf(t, p.cfg, s), `kafka_consumergroup_lag{consumergroup="g",topic="test",partition="0"} 97`)

@@ -14,6 +14,7 @@ import (
 //  2. Within three quarters of the timeout, it reads the controller quorum, the groups and their committed offsets.
 //  3. In the remaining time, it reads start and end offsets from each leader, the ends of past epochs and of some
 //     replicas, and then what is due: a batch of topic configs, log directories, throttle rates and last stable offsets.
+//     Finally, it searches for the ages of unread messages.
 //
 // A ZooKeeper read that misses its deadline is not cancelled. The connection stays open as long as the server answers
 // other requests, because reconnecting would lose the watches.

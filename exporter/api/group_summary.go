@@ -33,6 +33,8 @@ type GroupSummary struct {
 	Lag *int64 `json:"lag,omitempty"`
 	// MaxLagSeconds is the [age] of the oldest uncommitted message.
 	MaxLagSeconds *float64 `json:"max_lag_seconds,omitempty"`
+	// MaxLagIsPartial is true if `max_lag_seconds` is only a lower bound, because the age in some partition is unknown.
+	MaxLagIsPartial bool `json:"max_lag_partial,omitempty"`
 	// Coordinator is the same as in [Group].
 	Coordinator int32 `json:"coordinator"`
 	// MemberErrors is the same as in [Group].
@@ -86,6 +88,7 @@ func summarizeGroup(g *cluster.Group, metadata *cluster.TopicMetadata) GroupSumm
 		State:           g.State,
 		Lag:             lag,
 		MaxLagSeconds:   optionalSeconds(g.LagTime),
+		MaxLagIsPartial: g.IsLagTimePartial,
 		Coordinator:     g.Coordinator,
 		NoOffsets:       partitions == 0 && !g.OffsetsUnknown,
 	}
@@ -143,6 +146,14 @@ func sortKey[T int64 | float64](g *GroupSummary, value *T) float64 {
 	default:
 		return math.Inf(1)
 	}
+}
+
+// FormatTimeLag returns the lag in seconds of a group for people.
+func FormatTimeLag(g *GroupSummary) string {
+	if g.MaxLagIsPartial {
+		return "≥" + FormatSeconds(g.MaxLagSeconds)
+	}
+	return FormatSeconds(g.MaxLagSeconds)
 }
 
 // HasLag reports whether the group is known to lag.

@@ -124,7 +124,7 @@ func (g groupRow) TimeLagText() string {
 	if g.NoOffsets {
 		return dash
 	}
-	return api.FormatSeconds(g.MaxLagSeconds)
+	return api.FormatTimeLag(&g.GroupSummary)
 }
 
 // withCharts returns the rows with the lag of the last hour.

@@ -224,14 +224,14 @@ func TestCheckReportsExpectedAlert(t *testing.T) {
 func TestCheckThatRunsOutOfTime(t *testing.T) {
 	for _, c := range []struct {
 		objective string
-		delay     time.Duration
+		latency   time.Duration
 		want      cluster.Verdict
 	}{
 		{"max_lag: 110m, severity: critical", 0, cluster.Critical},
 		{"max_lag: 5h, severity: critical", 0, cluster.Healthy},
-		{"max_lag: 110m, severity: critical", 6 * time.Second, cluster.Unknown},
-		{"max_lag: 110m, strict: true", 6 * time.Second, cluster.Unknown},
-		{"max_lag: 110m", 6 * time.Second, cluster.Healthy},
+		{"max_lag: 110m, severity: critical", 400 * time.Millisecond, cluster.Unknown},
+		{"max_lag: 110m, strict: true", 400 * time.Millisecond, cluster.Unknown},
+		{"max_lag: 110m", 400 * time.Millisecond, cluster.Healthy},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			sim := simulation.New(simulation.Releases["4.4"])
@@ -255,11 +255,7 @@ func TestCheckThatRunsOutOfTime(t *testing.T) {
 				t.Fatal(err)
 			}
 			defer p.close()
-			// This function is called after each poll has read the cluster.
-			p.poller.FailedElection = func(time.Time) *cluster.FailedElection {
-				time.Sleep(c.delay)
-				return nil
-			}
+			sim.Latency = c.latency
 			a, err := p.check(t.Context(), false)
 			if err != nil {
 				t.Fatal(err)

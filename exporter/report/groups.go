@@ -189,7 +189,7 @@ func describeGroup(g *api.GroupSummary) string {
 		parts = append(parts, api.Plural(int(*g.Lag), "uncommitted message"))
 	}
 	if g.MaxLagSeconds != nil {
-		parts = append(parts, "time lag "+api.FormatSeconds(g.MaxLagSeconds))
+		parts = append(parts, "time lag "+api.FormatTimeLag(g))
 	}
 	switch {
 	case g.Members == nil:

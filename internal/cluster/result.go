@@ -75,6 +75,9 @@ const BootstrapAddress = "bootstrap address "
 // BrokerTarget returns the target of the faults of a broker.
 func BrokerTarget(id int32) string { return fmt.Sprintf("broker %d", id) }
 
+// LookupTarget returns the target of a fault that only affects the timestamp lookups of a broker.
+func LookupTarget(id int32) string { return BrokerTarget(id) + ", looking up timestamps" }
+
 // Fault is the failure of a single target, such as a broker or ZooKeeper server.
 type Fault struct {
 	Target string // for example "broker 3 at k3:9092"

@@ -13,18 +13,13 @@ import (
 	"github.com/evenkeel/evenkeel/internal/problems"
 )
 
-// answerLookups answers the lookups in partition 0, whose messages all have the same timestamp.
+// answerLookups answers the lookups in logs whose messages all have the same timestamp.
 func (f *trackerTest) answerLookups(written time.Time) {
-	f.beforePoll = func() {
-		at, wanted := f.tracker.Lookups().Since["t"][0]
-		if !wanted {
-			return
+	f.lookUp = func(at time.Time) TimestampOffset {
+		if written.Before(at) {
+			return TimestampOffset{}
 		}
-		f.found = []TimestampOffset{{Topic: "t", Asked: at}}
-		if !written.Before(at) {
-			f.found[0].Offset = cluster.OffsetAt(0)
-			f.found[0].Timestamp = written
-		}
+		return TimestampOffset{Offset: cluster.OffsetAt(0), Timestamp: written}
 	}
 }
 

@@ -2,7 +2,7 @@
 //
 // Each snapshot passes once through these stages, in this order (see [Tracker.Observe] and group.evaluate):
 //
-//  1. Log history: when each log reached which offset (logs.go, timeline.go, lookups.go, saved_logs.go).
+//  1. Log history: when each log reached which offset (logs.go, timeline.go, search.go, lookups.go, saved_logs.go).
 //  2. Commits: what the group has committed, when it was active, and which topics it consumes (commits.go,
 //     topics.go).
 //  3. Age: a lower and an upper bound for the age of the oldest unread message (age.go).

@@ -89,13 +89,13 @@ func isSame(a, b *cluster.Topic) bool {
 // noSlot is the slot of a poll without groups, which does not count for their windows.
 const noSlot = -1
 
-// observe adds the responses to lookups and the ends of the logs to their timelines, and stores the offsets in a slot.
+// hasLog reports whether a partition exists, and the poll has read its offsets.
+func hasLog(t *cluster.Topic, p *cluster.Partition) bool {
+	return p != nil && isTracked(t, p.ID) && p.Start.Known() && p.End.Known()
+}
+
+// observe adds the ends of the logs and the responses to lookups to their timelines, and stores the offsets in a slot.
 func (l *logs) observe(metadata *cluster.TopicMetadata, outcome cluster.Outcome, results []TimestampOffset, interval time.Duration, slot int) {
-	for _, r := range results {
-		if t := l.topics[r.Topic]; t != nil && int(r.Partition) < len(t.partitions) {
-			t.partitions[r.Partition].addResult(r, outcome.Finished, 2*interval)
-		}
-	}
 	maps.DeleteFunc(l.topics, func(name string, _ *topicLog) bool { return metadata.Topic(name) == nil })
 	for name := range l.topics {
 		topic := metadata.Topic(name)
@@ -103,7 +103,7 @@ func (l *logs) observe(metadata *cluster.TopicMetadata, outcome cluster.Outcome,
 		t := l.add(topic)
 		for i := range topic.Partitions {
 			p := &topic.Partitions[i]
-			if !isTracked(topic, p.ID) || !p.Start.Known() || !p.End.Known() {
+			if !hasLog(topic, p) {
 				continue
 			}
 			log := &t.partitions[p.ID]
@@ -112,6 +112,12 @@ func (l *logs) observe(metadata *cluster.TopicMetadata, outcome cluster.Outcome,
 				log.starts[slot] = p.Start.Int()
 				log.ends[slot] = p.End.Int()
 			}
+		}
+	}
+	for _, r := range results {
+		topic := metadata.Topic(r.Topic)
+		if p := topic.Partition(r.Partition); hasLog(topic, p) {
+			l.add(topic).partitions[p.ID].addResult(r, p.Start.Int(), outcome.Finished, 2*interval)
 		}
 	}
 }

@@ -16,7 +16,6 @@ type deadGroupTest struct {
 	hasTimestamps bool
 	// clockOffset is added to the timestamps.
 	clockOffset time.Duration
-	asked       int
 }
 
 var deadSince = clustertest.T0.Add(-week)
@@ -32,17 +31,12 @@ func newDeadGroupTest(t *testing.T) *deadGroupTest {
 	f.group.Protocol = "consumer"
 	f.commits[0] = 0
 	f.topic.Partitions[0].Start = cluster.OffsetAt(10)
-	f.beforePoll = func() {
-		f.end(0, offsetAt(f.now))
-		if at, exists := f.tracker.Lookups().Since["t"][0]; exists {
-			f.asked++
-			f.found = []TimestampOffset{f.lookUp(at)}
-		}
-	}
+	f.beforePoll = func() { f.end(0, offsetAt(f.now)) }
+	f.lookUp = f.answer
 	return f
 }
 
-func (f *deadGroupTest) lookUp(at time.Time) TimestampOffset {
+func (f *deadGroupTest) answer(at time.Time) TimestampOffset {
 	r := TimestampOffset{Topic: "t", Asked: at, Unsupported: !f.hasTimestamps}
 	offset := max(offsetAt(at.Truncate(time.Millisecond).Add(time.Second-time.Millisecond-f.clockOffset)), f.topic.Partitions[0].Start.Int())
 	if f.hasTimestamps && offset < offsetAt(f.now) {

@@ -112,7 +112,7 @@ func TestTimelineLookupsConverge(t *testing.T) {
 				lookups++
 				now = now.Add(interval)
 				found, stamp := w.since(at, now)
-				line.addResult(TimestampOffset{Asked: at, Offset: found, Timestamp: stamp}, now, 2*interval)
+				line.addResult(TimestampOffset{Asked: at, Offset: found, Timestamp: stamp}, 0, now, 2*interval)
 				w.poll(&line, now)
 			}
 			at, _ := line.writeTime(offset, now, 2*interval)
@@ -135,7 +135,7 @@ func TestTimelineImplausibleTimestamps(t *testing.T) {
 	} {
 		var line timeline
 		line.observe(100, now, now, interval)
-		line.addResult(TimestampOffset{Asked: now.Add(-time.Hour), Offset: cluster.OffsetAt(50), Timestamp: stamp}, now, 2*interval)
+		line.addResult(TimestampOffset{Asked: now.Add(-time.Hour), Offset: cluster.OffsetAt(50), Timestamp: stamp}, 0, now, 2*interval)
 		if _, known := line.writeTime(50, now, 2*interval); known {
 			t.Errorf("%s: timestamp was used", name)
 		}
@@ -158,7 +158,7 @@ func TestTimelineUselessLookups(t *testing.T) {
 		if !wanted {
 			break
 		}
-		line.addResult(TimestampOffset{Asked: at}, now, 2*interval)
+		line.addResult(TimestampOffset{Asked: at}, 0, now, 2*interval)
 		now = now.Add(interval)
 	}
 	if lookups > 10 {
@@ -237,7 +237,7 @@ func TestTimelineKeepsAgesWhenLookupFindsFutureTimestamp(t *testing.T) {
 		matching, _ := w.since(asked, now)
 		future := matching.Int() - random.Int64N(200)
 		result := TimestampOffset{Asked: asked, Offset: cluster.OffsetAt(future), Timestamp: now.Add(24 * time.Hour)}
-		line.addResult(result, now, 2*interval)
+		line.addResult(result, 0, now, 2*interval)
 		for offset := int64(100); offset < w.end(now); offset++ {
 			earliest, latest, ok := line.writeTimeBounds(offset)
 			written := w.times[offset].UnixMilli()
@@ -264,7 +264,7 @@ func TestTimelinePausesLookupsAtFutureTimestamp(t *testing.T) {
 		}
 		lookups++
 		offset, written := w.since(asked, w.times[500])
-		line.addResult(TimestampOffset{Asked: asked, Offset: offset, Timestamp: written}, now, 2*interval)
+		line.addResult(TimestampOffset{Asked: asked, Offset: offset, Timestamp: written}, 0, now, 2*interval)
 	}
 	if lookups > 10 || !line.hasNoTimestamps(now) {
 		t.Errorf("%d lookups in an hour, paused: %v; want a pause after a few", lookups, line.hasNoTimestamps(now))
@@ -312,7 +312,7 @@ func TestTimelineRandomLogs(t *testing.T) {
 					Asked:     at,
 					Offset:    cluster.OffsetAt(random.Int64N(max(end, 1))),
 					Timestamp: at.Add(time.Duration(random.IntN(5000)) * time.Millisecond),
-				}, now, 2*interval)
+				}, 0, now, 2*interval)
 			default:
 				end += random.Int64N(50)
 				line.observe(end, now, now, interval)
@@ -357,10 +357,10 @@ func TestTimelineContradictingTimestamps(t *testing.T) {
 			at500 := clustertest.T0.Add(-50*interval - behind)
 			found := max(500+int64(at.Sub(at500)/(interval/10)), 0)
 			if found >= int64(1000+10*i) {
-				line.addResult(TimestampOffset{Asked: at}, now, 2*interval)
+				line.addResult(TimestampOffset{Asked: at}, 0, now, 2*interval)
 			} else {
 				stamp := at500.Add(time.Duration(found-500) * interval / 10)
-				line.addResult(TimestampOffset{Asked: at, Offset: cluster.OffsetAt(found), Timestamp: stamp}, now, 2*interval)
+				line.addResult(TimestampOffset{Asked: at, Offset: cluster.OffsetAt(found), Timestamp: stamp}, 0, now, 2*interval)
 			}
 		}
 		line.prune()

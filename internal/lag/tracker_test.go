@@ -33,6 +33,9 @@ type trackerTest struct {
 	last      *cluster.Snapshot
 
 	beforePoll func()
+	// lookUp answers the lookups in all partitions, unless it is nil. asked counts them.
+	lookUp func(at time.Time) TimestampOffset
+	asked  int
 }
 
 func newTrackerTest(t *testing.T) *trackerTest {
@@ -76,6 +79,10 @@ func (f *trackerTest) poll() cluster.Group {
 	s.Groups = cluster.NewResult(&cluster.Groups{Groups: []cluster.Group{g}, Old: f.old, OldUnknown: f.unread})
 	if f.failed != nil {
 		s.Groups = cluster.FailedResult[*cluster.Groups](f.failed)
+	}
+	if f.lookUp != nil {
+		f.found = runSearches(f.tracker, s, testRounds, func(_ int32, at time.Time) TimestampOffset { return f.lookUp(at) })
+		f.asked += len(f.found)
 	}
 	f.tracker.Observe(s, f.found)
 	f.found = nil
@@ -227,23 +234,14 @@ func TestLookupsForLaggingGroup(t *testing.T) {
 	f := newTrackerTest(t)
 	f.more = []cluster.Topic{clustertest.Topic(transactionsTopic, clustertest.Part(0, []int32{0}, 0, []int32{0}))}
 	f.commits[0] = 40
-	f.poll()
-	w := f.tracker.Lookups()
-	clustertest.Equal(t, "last stable offsets at first", len(w.LastStable), 0)
-	clustertest.Equal(t, "lookup of the oldest message", w.Since["t"][0].UnixMilli(), 0)
-	clustertest.Equal(t, "lookups", len(w.Since["t"]), 1)
-
-	written := f.now.Add(-time.Hour)
-	f.found = []TimestampOffset{{Topic: "t", Partition: 0, Asked: time.UnixMilli(0), Offset: cluster.OffsetAt(40), Timestamp: written}}
-	f.poll()
-	at := f.tracker.Lookups().Since["t"][0]
-	clustertest.Equal(t, "lookup of later messages, which no transaction can have written", at.UTC(), written.Add(12*time.Minute))
-	f.found = []TimestampOffset{{Topic: "t", Partition: 0, Asked: at, Offset: cluster.OffsetAt(60), Timestamp: at}}
+	f.serve(steady(f.now.Add(-100*time.Minute), 100, time.Minute))
 	g := f.poll()
-	clustertest.Equal(t, "lag time after the responses", f.behind(g, 0).Duration(), f.last.Finished.Sub(written))
-	w = f.tracker.Lookups()
-	clustertest.Equal(t, "further lookups", len(w.Since), 0)
-	clustertest.Equal(t, "last stable offsets without new commits", len(w.LastStable["t"]), 1)
+	clustertest.Equal(t, "last stable offsets at first", len(f.tracker.Lookups().LastStable), 0)
+	clustertest.Equal(t, "lag time in the first poll", f.behind(g, 0).Duration().Round(5*time.Minute), time.Hour)
+	f.asked = 0
+	f.polls(2, nil)
+	clustertest.Equal(t, "further lookups", f.asked, 0)
+	clustertest.Equal(t, "last stable offsets without new commits", len(f.tracker.Lookups().LastStable["t"]), 1)
 
 	f.topic.Partitions[0].Stable = cluster.OffsetAt(40)
 	g = f.polls(windowSlots, nil)
@@ -344,7 +342,18 @@ func TestGroupLagTime(t *testing.T) {
 	g := f.poll()
 	clustertest.Equal(t, "one is behind", g.LagTime, f.behind(g, 0))
 	f.commits[1] = -2
-	clustertest.Equal(t, "one is not known", f.poll().LagTime, cluster.UnknownAge)
+	clustertest.Equal(t, "partial with all partitions", g.IsLagTimePartial, false)
+	g = f.polls(windowSlots, nil)
+	clustertest.Equal(t, "the other is not known", g.LagTime.Known() && g.LagTime == f.behind(g, 0), true)
+	clustertest.Equal(t, "partial", g.IsLagTimePartial, true)
+	f.commits[1] = 100
+	f.end(0, -1)
+	f.end(1, 110)
+	g = f.poll()
+	clustertest.Equal(t, "a younger message is known", f.behind(g, 1).Known(), true)
+	clustertest.Equal(t, "the older one is not known", g.LagTime, cluster.UnknownAge)
+	f.commits = [2]int64{105, 110}
+	clustertest.Equal(t, "only 0 is known", f.poll().LagTime, cluster.UnknownAge)
 	f.commits = [2]int64{-1, -1}
 	clustertest.Equal(t, "no commits", f.poll().LagTime, cluster.UnknownAge)
 }
@@ -432,23 +441,16 @@ func TestLagTimeCompactedLog(t *testing.T) {
 	f.commits[0] = 30
 	const first = 50 // first remaining offset
 	wrote := func(offset int64) time.Time { return clustertest.T0.Add(time.Duration(offset-200) * time.Minute) }
-	lookups := 0
-	g := cluster.Group{}
-	for range 30 {
-		g = f.poll()
-		if at, wanted := f.tracker.Lookups().Since["t"][0]; wanted {
-			lookups++
-			finding := TimestampOffset{Topic: "t", Partition: 0, Asked: at}
-			for offset := int64(first); offset < 100; offset++ {
-				if !wrote(offset).Before(at) {
-					finding.Offset = cluster.OffsetAt(offset)
-					finding.Timestamp = wrote(offset)
-					break
-				}
+	f.lookUp = func(at time.Time) TimestampOffset {
+		for offset := int64(first); offset < 100; offset++ {
+			if !wrote(offset).Before(at) {
+				return TimestampOffset{Offset: cluster.OffsetAt(offset), Timestamp: wrote(offset)}
 			}
-			f.found = []TimestampOffset{finding}
 		}
+		return TimestampOffset{}
 	}
+	g := f.polls(30, nil)
+	lookups := f.asked
 	want := f.now.Add(-interval).Sub(wrote(first))
 	if age := f.behind(g, 0); !age.Known() || (age.Duration()-want).Abs() > want/10 {
 		t.Errorf("after %d lookups: lag time %v (known: %v), want %v", lookups, age.Duration(), age.Known(), want)
@@ -516,7 +518,7 @@ func TestAssignedPartitionWithoutCommit(t *testing.T) {
 	f.commits[1] = -1
 	g := f.poll()
 	clustertest.Equal(t, "status", g.Verdict.Status, cluster.StatusUnknown)
-	clustertest.Equal(t, "lag time", g.LagTime, cluster.UnknownAge)
+	clustertest.Equal(t, "lag time", g.LagTime, cluster.AgeOf(0))
 	_, known := g.Topics[0].LagSum(&f.topic)
 	clustertest.Equal(t, "lag known", known, false)
 	sum, known := g.Topics[0].CommittedSum()

@@ -104,10 +104,8 @@ func TestGroupBesideOfflinePartition(t *testing.T) {
 	for name, c := range map[string]struct {
 		lagging int32
 		commits bool
-		isRough bool
 		alerts  bool
 	}{
-		"may lag elsewhere":                       {lagging: 1, commits: true, isRough: true},
 		"survived the outage, and lags elsewhere": {lagging: 1, commits: true, alerts: true},
 		"lags only in the offline partition":      {lagging: 0, commits: true},
 		"stopped with the outage":                 {lagging: 1},
@@ -121,7 +119,6 @@ func TestGroupBesideOfflinePartition(t *testing.T) {
 				g.MaxLag = time.Minute
 				g.Topics[0].Commits = []cluster.Commit{{Partition: 0}, {Partition: 1, LagTime: cluster.AgeOf(time.Second)}}
 				g.Topics[0].Commits[c.lagging].LagTime = cluster.AgeOf(time.Hour)
-				g.Topics[0].Commits[c.lagging].IsLagTimeRough = c.isRough
 				if c.commits {
 					g.CommitsChanged = s.Finished
 				}

@@ -222,7 +222,8 @@ func (d *detector) addReadFailure(p finding, faults ...cluster.Fault) *finding {
 // isUnannounced reports whether the target of a fault is anything but a broker in maintenance.
 func (d *detector) isUnannounced(f cluster.Fault) bool {
 	return !slices.ContainsFunc(d.snapshot.Brokers, func(b cluster.Broker) bool {
-		return f.Target == cluster.BrokerTarget(b.ID) && d.isAnnounced(cluster.NodeName(b.ID))
+		isTarget := f.Target == cluster.BrokerTarget(b.ID) || f.Target == cluster.LookupTarget(b.ID)
+		return isTarget && d.isAnnounced(cluster.NodeName(b.ID))
 	})
 }
 

@@ -12,7 +12,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/lag"
 )
 
-// laggingCluster is a cluster with 19,950 partitions and 1,000 groups that consume 70 partitions
+// laggingCluster is a cluster with a multiple of 19,950 partitions and 1,000 groups, which consume 70 partitions
 // each. All logs grow with every poll.
 type laggingCluster struct {
 	snapshot *cluster.Snapshot
@@ -21,12 +21,10 @@ type laggingCluster struct {
 	random   *rand.Rand
 }
 
-func newLaggingCluster() *laggingCluster {
-	const (
-		topics     = 285
-		partitions = 70
-		groups     = 1000
-	)
+func newLaggingCluster(size int) *laggingCluster {
+	const partitions = 70
+	topics := 285 * size
+	groups := 1000 * size
 	f := &laggingCluster{metadata: &cluster.TopicMetadata{}, groups: &cluster.Groups{}, random: rand.New(rand.NewPCG(1, 2))}
 	for i := range topics {
 		t := cluster.Topic{Name: fmt.Sprintf("shop.events-%04d", i), Partitions: make([]cluster.Partition, partitions)}
@@ -39,7 +37,7 @@ func newLaggingCluster() *laggingCluster {
 		g := cluster.Group{Name: fmt.Sprintf("shop-consumer-%04d", i), Members: 5}
 		g.Topics = []cluster.GroupOffsets{{Topic: f.metadata.Topics[i%topics].Name, Commits: make([]cluster.Commit, partitions)}}
 		for p := range partitions {
-			g.Topics[0].Commits[p] = cluster.Commit{Partition: int32(p), Offset: cluster.OffsetAt(1<<30 - 1)}
+			g.Topics[0].Commits[p] = cluster.Commit{Partition: int32(p), Offset: cluster.OffsetAt(1 << 30)}
 		}
 		f.groups.Groups = append(f.groups.Groups, g)
 	}
@@ -49,6 +47,7 @@ func newLaggingCluster() *laggingCluster {
 		Groups:   cluster.NewResult(f.groups),
 		Outcomes: map[cluster.Source]cluster.Outcome{},
 	}
+	f.snapshot.Outcomes[cluster.SourceOffsets] = cluster.Outcome{Started: f.snapshot.Finished, Finished: f.snapshot.Finished}
 	return f
 }
 
@@ -74,29 +73,42 @@ func (f *laggingCluster) poll(consume bool) *cluster.Snapshot {
 	return f.snapshot
 }
 
-// BenchmarkProgress evaluates 1,000 groups that keep up, and 1,000 groups that stopped consuming 200
-// polls ago.
+// BenchmarkProgress evaluates groups that keep up, and groups that stopped consuming 200 polls ago. It reports the cost
+// of 1,000 groups, and how many times as much a cluster of ten times the size costs.
 func BenchmarkProgress(b *testing.B) {
 	for name, consume := range map[string]bool{"keep up": true, "stopped": false} {
 		b.Run(name, func(b *testing.B) {
-			f := newLaggingCluster()
 			before := heapInUse()
-			progress := lag.NewTracker(15 * time.Second)
-			for range 200 {
-				progress.Observe(f.poll(consume), nil)
-			}
+			pollSmall := trackLag(b, 1, consume)
 			heap := heapInUse() - before
-			cpu := time.Duration(0)
-			polls := 0
+			pollLarge := trackLag(b, 10, consume)
+			var small, large time.Duration
 			for b.Loop() {
-				s := f.poll(consume)
-				start := cpuTime(b)
-				progress.Observe(s, nil)
-				cpu += cpuTime(b) - start
-				polls++
+				small += pollSmall()
+				large += pollLarge()
 			}
-			b.ReportMetric(float64(cpu.Microseconds())/1000/float64(polls), "cpu-ms/op")
+			b.ReportMetric(1000*small.Seconds()/float64(b.N), "cpu-ms/op")
+			b.ReportMetric(large.Seconds()/small.Seconds(), "tenfold-ratio")
 			b.ReportMetric(float64(heap)/1e6, "heap-MB")
 		})
 	}
+}
+
+// trackLag warms up a tracker, and returns a function that measures the CPU time of another poll.
+func trackLag(b *testing.B, size int, consume bool) func() time.Duration {
+	f := newLaggingCluster(size)
+	tracker := lag.NewTracker(15 * time.Second)
+	poll := func() time.Duration {
+		s := f.poll(consume)
+		start := cpuTime(b)
+		lag.Searches(tracker.Lookups(), s)
+		tracker.Observe(s, nil)
+		return cpuTime(b) - start
+	}
+	// The groups stop at an offset that the tracker has seen, so that their ages are known.
+	tracker.Observe(f.snapshot, nil)
+	for range 200 {
+		poll()
+	}
+	return poll
 }

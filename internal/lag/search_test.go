@@ -1,0 +1,117 @@
+package lag
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
+)
+
+// testRounds is how many rounds a poll has.
+const testRounds = 50
+
+// runSearches does the reader's part of a search.
+func runSearches(t *Tracker, s *cluster.Snapshot, rounds int, answer func(partition int32, at time.Time) TimestampOffset) (found []TimestampOffset) {
+	for topic, searches := range Searches(t.Lookups(), s) {
+		for id, search := range searches {
+			for range rounds {
+				at, needed := search.Next()
+				if !needed {
+					break
+				}
+				r := answer(id, at)
+				r.Topic = topic
+				r.Partition = id
+				r.Asked = at
+				search.Add(r)
+				found = append(found, r)
+			}
+		}
+	}
+	return found
+}
+
+// serve answers the lookups in all partitions from one log.
+func (f *trackerTest) serve(log *testLog) {
+	f.lookUp = func(at time.Time) (r TimestampOffset) {
+		r.Offset, r.Timestamp = log.since(at, f.now)
+		return r
+	}
+}
+
+func TestGroupThatKeepsUpTakesOneLookup(t *testing.T) {
+	f := newTrackerTest(t)
+	log := steady(f.now.Add(-time.Hour), 10_000, time.Second)
+	f.serve(log)
+	f.beforePoll = func() {
+		f.end(0, log.end(f.now))
+		f.commits[0] = log.end(f.now.Add(-5 * time.Second))
+	}
+	clustertest.Equal(t, "lag in the first poll", f.poll().LagTime.Duration().Round(5*time.Second), 5*time.Second)
+	f.polls(2*maxMarks, nil)
+	clustertest.Equal(t, "lookups", f.asked, 1)
+}
+
+func TestKnownAgesNeedNoLookups(t *testing.T) {
+	var stopped []backlogReader
+	for i := range 40 {
+		stopped = append(stopped, backlogReader{behind: time.Duration(i+1) * 8 * time.Minute, fetch: 1})
+	}
+	b := newBacklogTest(1, false, stopped...)
+	b.poll()
+	for _, g := range b.poll() {
+		clustertest.Equal(t, g.Name+" is complete", g.LagTime.Known() && !g.IsLagTimePartial, true)
+	}
+	b.asked = 0
+	b.skip(50 * time.Minute)
+	clustertest.Equal(t, "lookups", b.asked, 0)
+}
+
+// A fast replay needs all rounds of every poll.
+func TestGroupsTakeTurnsInASearch(t *testing.T) {
+	for position := range 2 {
+		replay := backlogReader{behind: 2 * time.Hour, fetch: 1}
+		readers := slices.Insert([]backlogReader{replay}, position, backlogReader{behind: 5 * time.Hour, fetch: 1})
+		b := newBacklogTest(0, false, readers...)
+		b.rounds = 1
+		var g cluster.Group
+		for range 2 * windowSlots {
+			b.seek(1-position, time.Duration(5+b.random.IntN(200))*time.Minute)
+			g = b.poll()[position]
+		}
+		clustertest.Equal(t, "the stopped group is complete", g.LagTime.Known() && !g.IsLagTimePartial, true)
+	}
+}
+
+// A group that has left the last precise bounds may be anywhere in the log.
+func TestNoEstimateWithoutLookups(t *testing.T) {
+	b := newBacklogTest(0, false, replayReader)
+	clustertest.Equal(t, "known before", b.skip(3*time.Minute).LagTime.Known(), true)
+	b.rounds = 0
+	clustertest.Equal(t, "lag in seconds", b.skip(5*time.Minute).LagTime, cluster.UnknownAge)
+}
+
+// Three records are unread in an idle log, and the cluster has transactions.
+func TestFewRecordsOfAStoppedGroup(t *testing.T) {
+	for name, c := range map[string]struct {
+		members  int
+		protocol string
+		apart    time.Duration
+		isKnown  bool
+	}{
+		"consumers have left": {protocol: "consumer", apart: 2 * time.Minute, isKnown: true},
+		"written together":    {protocol: "consumer", apart: 10 * time.Second},
+		"running":             {members: 1, protocol: "consumer", apart: 2 * time.Minute},
+		"manual assignment":   {apart: 2 * time.Minute},
+	} {
+		f := newTrackerTest(t)
+		f.more = []cluster.Topic{clustertest.Topic(transactionsTopic)}
+		f.group.Members = c.members
+		f.group.Protocol = c.protocol
+		f.commits[0] = 97
+		f.serve(steady(f.now.Add(-101*c.apart), 100, c.apart))
+		clustertest.Equal(t, name, f.poll().LagTime.Known(), c.isKnown)
+	}
+}
