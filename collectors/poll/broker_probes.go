@@ -189,7 +189,12 @@ func (r *pollState) finishProbes() {
 			return address
 		}
 		r.checkID()
-		r.reader.known = r.reader.known.Remember(r.reportedBrokers, r.Registrations, r.Metadata, address, time.Now())
+		assignment := r.Metadata
+		if r.ZooKeeperUnread {
+			// Unlike ZooKeeper, brokers hide some topics and replicas, so they cannot show that a broker is empty.
+			assignment = cluster.FailedResult[*cluster.TopicMetadata](cluster.ErrDepends)
+		}
+		r.reader.known = r.reader.known.Remember(r.reportedBrokers, r.Registrations, assignment, address, time.Now())
 		if errors.Is(r.Registrations.Err(), errNotPermitted) {
 			r.followReportedBrokers()
 		}

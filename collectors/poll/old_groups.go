@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/lag"
 	"github.com/evenkeel/evenkeel/internal/zookeeper"
 )
 
@@ -27,6 +28,9 @@ func (r *pollState) readOldGroups(ctx context.Context) (old oldGroups) {
 	}()
 	if r.reader.registry == nil || r.Mode == cluster.ModeKRaft {
 		return old
+	}
+	if r.ZooKeeperUnread {
+		return oldGroups{OldGroups: zookeeper.OldGroups{Limited: r.reader.oldGroups.Limited}, failed: true}
 	}
 	if last := r.reader.oldGroups; !last.failed && r.Started.Sub(last.readAt) < r.reader.cfg.Poll.Interval*3/4 {
 		return last
@@ -70,7 +74,7 @@ func (r *pollState) addOldGroups(groups *cluster.Groups, hasOffsetsTopic bool) {
 			InZooKeeper:    true,
 			LastCommit:     old.LastCommit,
 		}
-		r.reader.configureGroup(&g)
+		lag.Configure(&g, r.reader.cfg.Groups)
 		groups.InZooKeeper = append(groups.InZooKeeper, g)
 	}
 }

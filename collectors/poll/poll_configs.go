@@ -159,9 +159,13 @@ func configPause(timeouts int, _ time.Duration) time.Duration {
 	return time.Duration(min(math.Pow(3, float64(timeouts-1)), 24*60)) * time.Minute
 }
 
-// mayBlockBroker reports whether the last request for settings may still wait for a ZooKeeper that evenkeel cannot
-// see. Each such request takes one of the broker's eight threads, and without them it serves no client.
+// mayBlockBroker reports whether a request for settings may have to wait for ZooKeeper, because that cannot be read, or
+// the last request has timed out. Each such request takes one of the broker's eight threads, and without them it serves
+// no client.
 func (r *pollState) mayBlockBroker(metadata *cluster.TopicMetadata) bool {
+	if r.ZooKeeperUnread {
+		return true
+	}
 	if r.reader.registry != nil || r.Mode != cluster.ModeZooKeeper || r.reader.configTimeouts.Check(time.Now()) == nil {
 		return false
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
 	"github.com/evenkeel/evenkeel/internal/kafka"
+	"github.com/evenkeel/evenkeel/internal/lag"
 )
 
 func (r *pollState) readGroups(ctx context.Context) {
@@ -334,7 +335,7 @@ func (g *coordinatedGroups) deletedGroups(listed []kafka.ListedGroup) (deleted [
 	}
 	for name, group := range g.reader.workers {
 		isSame := func(l kafka.ListedGroup) bool { return l.Name == name }
-		if isCoordinator(g.node, name, offsets) && !slices.ContainsFunc(listed, isSame) {
+		if mayCoordinate(g.node, name, offsets) && !slices.ContainsFunc(listed, isSame) {
 			deleted = append(deleted, group)
 		}
 	}
@@ -479,18 +480,8 @@ func subscribed(d kafka.DescribedGroup) []string {
 func (g *coordinatedGroups) addGroup(group cluster.Group) {
 	group.Coordinator = g.node.ID
 	group.OmitsDeletedTopics = !g.identity.AllOffsets
-	g.reader.configureGroup(&group)
+	lag.Configure(&group, g.reader.cfg.Groups)
 	g.groups = append(g.groups, group)
-}
-
-// configureGroup sets what the configuration says about a group.
-func (p *Reader) configureGroup(group *cluster.Group) {
-	objective, alerts := p.cfg.Groups.Objective(group.Name)
-	group.Quiet = !alerts
-	group.MaxLag = objective.MaxLag
-	group.Critical = objective.Severity == config.SeverityCritical
-	group.Strict = objective.Strict
-	group.IsWatched = slices.Contains(p.cfg.Groups.Watch, group.Name)
 }
 
 func (p *Reader) wantsGroup(group string) bool {

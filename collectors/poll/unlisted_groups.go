@@ -100,7 +100,7 @@ func (m knownGroups) coordinatedBy(n kafka.Node, i kafka.Identity, offsets *clus
 		isHere := g.coordinator == n.ID || g.coordinator == anyBroker
 		// Services may map groups to partitions differently.
 		if offsets != nil && !protocolOnly(i) {
-			isHere = isCoordinator(n, name, offsets)
+			isHere = mayCoordinate(n, name, offsets)
 		}
 		if isHere {
 			names = append(names, name)
@@ -115,6 +115,13 @@ func (m knownGroups) coordinatedBy(n kafka.Node, i kafka.Identity, offsets *clus
 func isCoordinator(n kafka.Node, group string, offsets *cluster.Topic) bool {
 	p := offsets.Partition(cluster.CoordinatorPartition(group, int32(len(offsets.Partitions))))
 	return p != nil && p.LeaderKnown() && p.Leader == n.ID
+}
+
+// mayCoordinate is like isCoordinator, but also accepts a leader that no controller has confirmed. A broker that is asked
+// for another one's group says so.
+func mayCoordinate(n kafka.Node, group string, offsets *cluster.Topic) bool {
+	p := offsets.Partition(cluster.CoordinatorPartition(group, int32(len(offsets.Partitions))))
+	return p != nil && p.State != cluster.StateAbsent && p.Leader == n.ID
 }
 
 // readUnlisted reads the groups that the broker has not listed. If there are too many, it leaves out the newest:

@@ -68,7 +68,10 @@ func DescribeGroupLag(s *cluster.Snapshot, name string) (GroupLag, error) {
 		return GroupLag{}, fmt.Errorf("%w: %q", ErrGroupNotFound, name)
 	}
 	if g == nil || g.OffsetsUnknown {
-		reason := cmp.Or(strings.Join(MissingGroups(s, groups), " "), "its coordinator is unavailable")
+		reason := "its coordinator is unavailable"
+		if known := cluster.KnownGroup(s, name); known == nil || !known.IsUnavailable {
+			reason = cmp.Or(strings.Join(MissingGroups(s, groups), " "), reason)
+		}
 		return GroupLag{}, fmt.Errorf("group %q could not be read: %w", name, cmp.Or(groups.Unread[name], errors.New(reason)))
 	}
 	only := &cluster.Groups{Groups: []cluster.Group{*g}}

@@ -16,7 +16,7 @@ type Group struct {
 	Type string `json:"type,omitempty"`
 	// Protocol is the group's protocol type, such as `consumer` or `connect`.
 	Protocol string `json:"protocol,omitempty"`
-	// Coordinator is the broker ID of the group coordinator.
+	// Coordinator is the broker ID of the group coordinator, or -1 if no broker has returned the group.
 	Coordinator int32 `json:"coordinator"`
 	// Members is the number of members.
 	Members *int `json:"members,omitempty"`

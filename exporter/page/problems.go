@@ -46,7 +46,7 @@ func (c *current) pageOf(p *cluster.Problem) (view, path string) {
 	metadata, _ := c.Snapshot.Metadata.Get()
 	subject := problems.SubjectOf(p.Key)
 	switch {
-	case subject == problems.SubjectGroup && cluster.JudgedGroup(c.Snapshot, p.Subject) != nil:
+	case subject == problems.SubjectGroup && cluster.KnownGroup(c.Snapshot, p.Subject) != nil:
 		return "group", "/groups/" + url.PathEscape(p.Subject)
 	case subject == problems.SubjectTopic && metadata.Topic(p.Key.Subject) != nil:
 		return "topic", "/topics/" + url.PathEscape(p.Key.Subject)
@@ -92,7 +92,7 @@ func (c *current) Since(p cluster.Problem) string {
 // PathOf returns the path of a topic, partition or group that an effect names, or "" if it has no page.
 func (c *current) PathOf(e cluster.Effect, name string) string {
 	if e.Of == cluster.AffectedGroups {
-		if cluster.JudgedGroup(c.Snapshot, name) == nil {
+		if cluster.KnownGroup(c.Snapshot, name) == nil {
 			return ""
 		}
 		return "/groups/" + url.PathEscape(name)

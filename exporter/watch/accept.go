@@ -46,7 +46,7 @@ func acceptableID(s *cluster.Snapshot) (string, error) {
 		return "", errPinned
 	case other != nil:
 		return other.ID, nil
-	case !s.Reachable() || !s.Metadata.OK():
+	case !s.Reachable(), !s.Metadata.OK(), s.ZooKeeperUnread:
 		// This is also the state in which brokers refuse to join a cluster that has really lost its metadata.
 		return "", errNotRunning
 	case s.LostMetadata == nil:

@@ -247,7 +247,7 @@ func (d *doubts) add(brokers []int32, doubt string) {
 
 func (s *Snapshot) generalDoubt() string {
 	switch {
-	case !s.Registrations.OK() || !s.Metadata.OK():
+	case !s.Registrations.OK(), !s.Metadata.OK(), s.ZooKeeperUnread:
 		return "broker registrations or partition metadata could not be read"
 	case s.HiddenTopics:
 		return TopicsHidden

@@ -10,7 +10,8 @@ import (
 // Usually a controller has to confirm the metadata, but some users are never allowed to ask one.
 func ShowsDeletions(s *Snapshot) bool {
 	metadata, ok := s.Metadata.Get()
-	if !ok {
+	// Brokers hide topics that ZooKeeper has shown.
+	if !ok || s.ZooKeeperUnread {
 		return false
 	}
 	return !metadata.StatesUnknown || mayNotConfirm(s)
@@ -69,7 +70,8 @@ func (s *Snapshot) UnreadGroupPartitions() []bool {
 			unread[i] = true
 			continue
 		}
-		knowsLeader := p.LeaderKnown() || mayNotConfirm(s)
+		// Only the leader returns the end offset, so that needs no controller to confirm it.
+		knowsLeader := p.LeaderKnown() || p.End.Known() || mayNotConfirm(s)
 		unread[i] = !knowsLeader || !isRead(s.Broker(p.Leader))
 	}
 	// Kafka-compatible services may map groups to partitions differently.

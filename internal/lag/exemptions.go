@@ -64,7 +64,9 @@ func (g *group) wasRetired() bool {
 	}
 	inactive := g.retiredAfter()
 	sinceFirstSight := g.now.Sub(m.Known)
-	wasFarBehind := g.age.hint-sinceFirstSight >= inactive
+	// After a restart, timestamps may yet prove to be wrong, so they must not resolve an alert.
+	mayBeMisdated := m.isLagging() && g.elapsed < g.windowLength()
+	wasFarBehind := g.age.hint-sinceFirstSight >= inactive && !mayBeMisdated
 	// Retention that overtakes a group later on is a loss.
 	wasOvertaken := sinceFirstSight < g.windowLength() && !m.isLagging() && g.isOvertaken()
 	hadStopped := !g.LastCommit.IsZero() && m.Known.Sub(g.LastCommit) >= inactive

@@ -188,6 +188,7 @@ func (l *logs) prune(memories map[string]*GroupMemory, histories map[string]*his
 			t.partitions[i].wanted = math.MaxInt64
 			t.partitions[i].followed = math.MaxInt64
 			t.partitions[i].parked = -1
+			t.partitions[i].wasMisdated = false
 		}
 	}
 	for name, m := range memories {

@@ -19,6 +19,8 @@ type GroupMemory struct {
 	// Known is the first poll that found the group, and Seen the last one.
 	Known time.Time `json:"known"`
 	Seen  time.Time `json:"seen"`
+	// IsDeleted is true if the coordinator has since shown that the group no longer exists.
+	IsDeleted bool `json:"deleted,omitempty"`
 	// InZooKeeper is true if the group stores its offsets there.
 	InZooKeeper bool `json:"in_zookeeper,omitempty"`
 	// Topics are those with offsets, if Kafka does not list them. The poller sets them.

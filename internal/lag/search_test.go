@@ -99,19 +99,60 @@ func TestFewRecordsOfAStoppedGroup(t *testing.T) {
 		members  int
 		protocol string
 		apart    time.Duration
+		commits  bool
 		isKnown  bool
 	}{
-		"consumers have left": {protocol: "consumer", apart: 2 * time.Minute, isKnown: true},
-		"written together":    {protocol: "consumer", apart: 10 * time.Second},
-		"running":             {members: 1, protocol: "consumer", apart: 2 * time.Minute},
-		"manual assignment":   {apart: 2 * time.Minute},
+		"consumers have left":  {commits: true, protocol: "consumer", apart: 2 * time.Minute, isKnown: true},
+		"written together":     {protocol: "consumer", apart: 10 * time.Second},
+		"running":              {members: 1, protocol: "consumer", apart: 2 * time.Minute},
+		"manual assignment":    {commits: true, apart: 2 * time.Minute},
+		"never seen to commit": {apart: 2 * time.Minute, isKnown: true},
 	} {
 		f := newTrackerTest(t)
 		f.more = []cluster.Topic{clustertest.Topic(transactionsTopic)}
 		f.group.Members = c.members
 		f.group.Protocol = c.protocol
+		if c.commits {
+			f.commits[0] = 90
+			f.poll()
+		}
 		f.commits[0] = 97
 		f.serve(steady(f.now.Add(-101*c.apart), 100, c.apart))
-		clustertest.Equal(t, name, f.poll().LagTime.Known(), c.isKnown)
+		clustertest.Equal(t, name, f.polls(2, nil).LagTime.Known(), c.isKnown)
+	}
+}
+
+// The log gets a message every second, with a timestamp that is older by skew. The first poll cannot know that.
+func TestOldTimestampsInABusyLog(t *testing.T) {
+	for name, c := range map[string]struct {
+		skew, behind       time.Duration
+		isKnown, isLagging bool
+	}{
+		"event time":           {skew: 2 * time.Hour, behind: 5 * time.Minute},
+		"backfill":             {skew: 3 * day, behind: 5 * time.Minute},
+		"slightly late mirror": {skew: 2 * time.Minute, behind: 2 * time.Hour, isKnown: true, isLagging: true},
+	} {
+		for _, isStrict := range []bool{false, true} {
+			f := newTrackerTest(t)
+			f.group.Members = 0
+			f.group.Strict = isStrict
+			log := steady(f.now.Add(-3*time.Hour), 20_000, time.Second)
+			f.commits[0] = log.end(f.now.Add(-c.behind))
+			f.beforePoll = func() { f.end(0, log.end(f.now)) }
+			f.lookUp = func(at time.Time) TimestampOffset {
+				offset, written := log.since(at.Add(c.skew), f.now)
+				return TimestampOffset{Offset: offset, Timestamp: written.Add(-c.skew)}
+			}
+			g := f.polls(2*windowSlots, nil)
+			clustertest.Equal(t, name+": known", g.LagTime.Known(), c.isKnown)
+			clustertest.Equal(t, name+": lagging", !g.LateSince.IsZero(), c.isLagging)
+			clustertest.Equal(t, name+": lagging later", !f.polls(60, nil).LateSince.IsZero(), true)
+
+			// The state file had no room for the log.
+			saved := f.tracker.Memory()
+			f.tracker = NewTracker(interval)
+			f.tracker.Restore(saved, nil)
+			clustertest.Equal(t, name+": lagging after a restart", !f.polls(3, nil).LateSince.IsZero(), true)
+		}
 	}
 }

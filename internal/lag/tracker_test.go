@@ -346,13 +346,13 @@ func TestGroupLagTime(t *testing.T) {
 	g = f.polls(windowSlots, nil)
 	clustertest.Equal(t, "the other is not known", g.LagTime.Known() && g.LagTime == f.behind(g, 0), true)
 	clustertest.Equal(t, "partial", g.IsLagTimePartial, true)
-	f.commits[1] = 100
+	f.commits = [2]int64{101, 100}
 	f.end(0, -1)
 	f.end(1, 110)
 	g = f.poll()
 	clustertest.Equal(t, "a younger message is known", f.behind(g, 1).Known(), true)
 	clustertest.Equal(t, "the older one is not known", g.LagTime, cluster.UnknownAge)
-	f.commits = [2]int64{105, 110}
+	f.commits = [2]int64{110, 110}
 	clustertest.Equal(t, "only 0 is known", f.poll().LagTime, cluster.UnknownAge)
 	f.commits = [2]int64{-1, -1}
 	clustertest.Equal(t, "no commits", f.poll().LagTime, cluster.UnknownAge)

@@ -263,6 +263,9 @@ func (d *detector) seesFault(p *cluster.Problem) bool {
 	if isDeniedGroup && len(d.snapshot.Outcomes[cluster.SourceGroups].Passing) > 0 {
 		return false
 	}
+	if p.State == cluster.ReasonDamaged && d.snapshot.ZooKeeperUnread {
+		return false
+	}
 	return d.seesSource(p)
 }
 

@@ -194,7 +194,7 @@ func unusable(s *cluster.Snapshot, maxAge time.Duration, now time.Time) string {
 	if s == nil {
 		return "the cluster has not been polled yet"
 	}
-	if metadata, read := s.Metadata.Get(); read && metadata.LeadersOnly {
+	if metadata, read := s.Metadata.Get(); read && metadata.LeadersOnly && !s.ZooKeeperUnread {
 		return "this cluster does not report the replicas of its partitions, so it has no preferred leaders"
 	}
 	if s.Unconfirmed {
@@ -209,6 +209,8 @@ func unusable(s *cluster.Snapshot, maxAge time.Duration, now time.Time) string {
 // unreadable returns what is missing in a snapshot.
 func unreadable(s *cluster.Snapshot) string {
 	switch z := s.Summary; {
+	case s.ZooKeeperUnread:
+		return "leaders and ISRs could not be read from ZooKeeper"
 	case !s.Metadata.OK():
 		return "partition metadata could not be read: " + s.Metadata.Err().Error()
 	case z == nil || !z.AssignmentKnown:

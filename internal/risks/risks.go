@@ -117,7 +117,7 @@ func (r *Tracker) assess(s *cluster.Snapshot, check riskCheck, others []cluster.
 func (a *assessment) run(check riskCheck) {
 	a.Kind = check.kind
 	a.Title = check.title
-	if summary := a.snapshot.Summary; summary == nil || !summary.AssignmentKnown {
+	if summary := a.snapshot.Summary; summary == nil || !summary.AssignmentKnown || a.snapshot.ZooKeeperUnread {
 		a.doubtAll("the replica assignments could not be read")
 		return
 	}

@@ -1,6 +1,7 @@
 package tracking
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
@@ -21,7 +22,9 @@ func (c *Counters) observeRates(next *cluster.Snapshot) {
 		return
 	}
 	isRead := next.Outcomes[cluster.SourceOffsets].Err == nil
-	elapsed := next.Finished.Sub(c.ratedAt)
+	// The rest of a poll takes a varying time.
+	readAt := cmp.Or(next.Outcomes[cluster.SourceOffsets].Finished, next.Finished)
+	elapsed := readAt.Sub(c.ratedAt)
 	if !isRead && elapsed > maxRateGap {
 		c.rated = nil
 	}
@@ -44,5 +47,5 @@ func (c *Counters) observeRates(next *cluster.Snapshot) {
 		cur.WriteRateKnown = known || isOffline // nobody can write to it
 	})
 	c.rated = metadata
-	c.ratedAt = next.Finished
+	c.ratedAt = readAt
 }

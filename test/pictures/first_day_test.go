@@ -71,7 +71,7 @@ func recordFirstDay(t *testing.T, directory, release string) (answers []answer) 
 	s.addLeftovers(movedGroup)
 	r := newRecorder(t, directory, s)
 	r.interval = time.Minute
-	// The first scrape comes before evenkeel has looked up the age of any message.
+	// The first scrape comes after a single poll.
 	time.Sleep(55 * time.Second)
 	i := r.watch(s, config.Shard{}, "")
 	for minute := 1; minute <= 55; minute++ {
@@ -99,7 +99,12 @@ func recordFirstDay(t *testing.T, directory, release string) (answers []answer) 
 func (r *recorder) ask(i *instance, s *site) answer {
 	a := answer{at: time.Now()}
 	r.must(json.Unmarshal([]byte(r.get(i, "/api/v1/clusters/"+s.name)), &a.cluster))
-	for name := range a.cluster.Groups {
+	for name, g := range a.cluster.Groups {
+		// A group without a coordinator has no lag to show.
+		if g.Coordinator < 0 {
+			delete(a.cluster.Groups, name)
+			continue
+		}
 		var lag api.GroupLag
 		r.must(json.Unmarshal([]byte(r.get(i, "/api/v1/clusters/"+s.name+"/groups/"+name)), &lag))
 		a.groups = append(a.groups, lag)

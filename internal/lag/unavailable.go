@@ -1,0 +1,63 @@
+package lag
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/config"
+)
+
+// AddUnavailable adds the known groups that a snapshot lacks although Kafka may still have them, with an unknown status.
+// It must be called after Observe, because these groups pass through no stage.
+func (t *Tracker) AddUnavailable(s *cluster.Snapshot, cfg *config.Cluster) {
+	found, ok := s.Groups.Get()
+	if !ok {
+		return
+	}
+	isMissing := cluster.MissingGroups(s)
+	var unavailable []cluster.Group
+	for name, m := range t.memories {
+		if m.IsDeleted || m.InZooKeeper || m.Seen.Equal(s.Finished) || isMissing(name) {
+			continue
+		}
+		// The state file may be from another configuration.
+		if cfg.Groups.Match(name) && cfg.Shard.Owns(name) {
+			unavailable = append(unavailable, t.unavailableGroup(s, name, cfg.Groups))
+		}
+	}
+	if len(unavailable) > 0 {
+		found.Groups = append(found.Groups, unavailable...)
+		slices.SortFunc(found.Groups, func(a, b cluster.Group) int { return strings.Compare(a.Name, b.Name) })
+	}
+}
+
+func (t *Tracker) unavailableGroup(s *cluster.Snapshot, name string, cfg config.Groups) cluster.Group {
+	unavailable := cluster.Group{
+		Name:           name,
+		IsUnavailable:  true,
+		Coordinator:    cluster.NoLeader,
+		Members:        cluster.UnknownMembers,
+		Idle:           cluster.UnknownMembers,
+		OffsetsUnknown: true,
+		Verdict:        cluster.GroupVerdict{Status: cluster.StatusUnknown, Reason: "the group could not be read from its coordinator"},
+	}
+	Configure(&unavailable, cfg)
+	found, _ := s.Groups.Get()
+	p := poll{Tracker: t, now: s.Finished, found: found}
+	g := p.newGroup(&unavailable)
+	hadMembers := g.memory.MembersSeen.Equal(g.memory.Seen)
+	unavailable.Abandoned = !hadMembers && g.disuse() != inUse
+	unavailable.Rebalances = g.history.rebalances.count
+	return unavailable
+}
+
+// Configure sets what the configuration says about a group.
+func Configure(g *cluster.Group, cfg config.Groups) {
+	objective, alerts := cfg.Objective(g.Name)
+	g.Quiet = !alerts
+	g.MaxLag = objective.MaxLag
+	g.Critical = objective.Severity == config.SeverityCritical
+	g.Strict = objective.Strict
+	g.IsWatched = slices.Contains(cfg.Watch, g.Name)
+}
