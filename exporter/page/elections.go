@@ -27,6 +27,8 @@ type electionStatus struct {
 	Text      string
 	Imbalance *float64
 	Broker    *int32 // the one with the highest imbalance
+	// LockError is why this instance elects without the lock.
+	LockError string
 
 	decision rebalance.Decision
 }
@@ -63,6 +65,7 @@ func (c *current) elections() *electionStatus {
 	status := c.watcher.Rebalancer.Status()
 	status.Decision.Blocked = summarizeBlock(status, c.Snapshot)
 	e := &electionStatus{Rebalance: api.DescribeRebalance(c.watcher, status, c.Now), decision: status.Decision}
+	e.LockError = status.Decision.LockError
 	e.Text = e.text(c.Now)
 	e.addImbalance(c.Snapshot)
 	return e

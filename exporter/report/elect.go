@@ -114,6 +114,7 @@ func (o ElectOptions) run(ctx context.Context, e source) (int, error) {
 	} else {
 		o.printPlan(d)
 	}
+	o.printLockError(d.LockError)
 	if i, isInstance := e.(*instance); isInstance {
 		writeInstance(o.Out, i.cluster.Instance.Name)
 	}
@@ -149,6 +150,9 @@ func (o ElectOptions) run(ctx context.Context, e source) (int, error) {
 		return ElectUnknown, fmt.Errorf("election not started: %w", err)
 	}
 	o.result.Run = run
+	if d.LockError == "" {
+		o.printLockError(run.LockError)
+	}
 	o.printRun(run)
 	switch {
 	case run.Result == rebalance.Success:
@@ -160,6 +164,12 @@ func (o ElectOptions) run(ctx context.Context, e source) (int, error) {
 		o.printf("the leaders may not be even yet: to continue, run this command again")
 	}
 	return ElectPartly, nil
+}
+
+func (o ElectOptions) printLockError(cause string) {
+	if cause != "" {
+		o.printf("warning: could not ask other instances about pauses, exclusions, maintenance or a running election: %s", cause)
+	}
 }
 
 // emptyPlanStatus returns the exit status of a decision without a plan.

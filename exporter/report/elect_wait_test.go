@@ -56,6 +56,30 @@ func TestElectWaits(t *testing.T) {
 	}
 }
 
+// lostLock has a plan and a run with the given errors of the lock.
+type lostLock struct {
+	source
+	inPlan, inRun string
+}
+
+func (l lostLock) plan(context.Context, rebalance.Manual) (rebalance.Decision, error) {
+	return rebalance.Decision{At: time.Now(), Candidates: make([]rebalance.Candidate, 1), LockError: l.inPlan}, nil
+}
+
+func (l lostLock) elect(context.Context, rebalance.Manual, rebalance.Decision) (*rebalance.Run, error) {
+	return &rebalance.Run{Result: rebalance.Success, LockError: l.inRun}, nil
+}
+
+func TestElectWarnsOnceOfLock(t *testing.T) {
+	for lock, want := range map[lostLock]int{{}: 0, {inRun: "offline"}: 1, {inPlan: "offline", inRun: "offline"}: 1} {
+		var out strings.Builder
+		status, _ := ElectOptions{Yes: true, Out: &out, result: &electResult{}}.run(t.Context(), lock)
+		if status != ElectDone || strings.Count(out.String(), "warning:") != want {
+			t.Errorf("%+v: status %d, output %q", lock, status, out.String())
+		}
+	}
+}
+
 func TestWaitingDoesNotUpgradeKafka(t *testing.T) {
 	d := rebalance.Decision{At: time.Now(), Blocked: &rebalance.Block{Reason: rebalance.KafkaTooOld}}
 	if block, status := passingBlock(d), emptyPlanStatus(d); block != nil || status != ElectForbidden {

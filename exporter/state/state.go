@@ -56,6 +56,8 @@ type Rebalance struct {
 	Runs  []rebalance.Run `json:"runs,omitempty"` // newest first
 	// Pending contains the changes that ZooKeeper or the group does not have yet.
 	Pending []requests.Pending `json:"pending,omitempty"`
+	// WasOnlyMember is true if the Kafka group had no other member when this instance last joined it.
+	WasOnlyMember bool `json:"was_only_member,omitempty"`
 }
 
 // File is the state file. Without a path the state is kept in memory, where it

@@ -57,6 +57,8 @@ func (w *Watcher) useRebalancer() {
 		State: saved.State,
 		Save:  func(s requests.State) error { return saveRequests(func(r *state.Rebalance) { r.State = s }) },
 		file:  file,
+		// Another known instance may have received a pause while this one was stopped.
+		wasOnlyMember: saved.WasOnlyMember && len(saved.State.Instances) < 2,
 	}
 	w.lock = useLock(&opts, w.reader, w.Config.Rebalance.LockPath, kept, w.sharesThroughGroup())
 	// Such an instance only joins the group to get the right to run a manual election.
@@ -64,6 +66,7 @@ func (w *Watcher) useRebalancer() {
 		opts.Store = kept.newStore()
 	}
 	manager := requests.NewManager(opts.Store, opts.Maintenance, opts.Record)
+	manager.Restore(saved.State)
 	manager.KeepPending(requests.PendingFile{
 		Saved:      saved.Pending,
 		Save:       func(p []requests.Pending) error { return saveRequests(func(r *state.Rebalance) { r.Pending = p }) },
@@ -143,7 +146,8 @@ type StateFile struct {
 	Persistent bool
 
 	// file replaces Persistent in a server, whose disk can fail and recover.
-	file *state.File
+	file          *state.File
+	wasOnlyMember bool
 }
 
 func (f StateFile) isPersistent() bool {
@@ -195,6 +199,7 @@ func useLock(opts *rebalance.Options, reader *poll.Reader, path string, file Sta
 		Persistent: file.isPersistent,
 		Save:       func(data []byte, version int32) { _ = store.Keep(data, version) }, // the state file logs errors
 	}
+	group.WasOnlyMember = file.wasOnlyMember
 	if file.file != nil {
 		group.Instance = file.file.ID()
 	}
@@ -207,6 +212,8 @@ func useLock(opts *rebalance.Options, reader *poll.Reader, path string, file Sta
 	store.Persistent = lock.Persistent
 	store.Peers = lock.Peers
 	opts.Lock = lock
+	opts.LockOutage = func(s *cluster.Snapshot) error { return kafka.GroupOutage(lock, s) }
+	opts.WasOnlyMember = func() bool { return kafka.WasOnlyMember(lock) }
 	opts.Store = store
 	opts.CheckAccess = func(ctx context.Context, _ *cluster.Snapshot) error { return lock.CheckAccess(ctx) }
 	return lock

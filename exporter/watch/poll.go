@@ -179,10 +179,14 @@ func (w *Watcher) save(r poll.Result) {
 	important = important || len(r.Snapshot.History.Losses) > 0 ||
 		!maps.Equal(old.UnansweredLogDirs, saved.UnansweredLogDirs) ||
 		!maps.Equal(old.UnansweredWrites, saved.UnansweredWrites)
+	group, isGroup := w.lock.(*kafka.GroupLock)
+	wasOnlyMember := isGroup && w.sharesThroughGroup() && kafka.WasOnlyMember(group)
+	important = important || wasOnlyMember != w.state.Cluster(w.Config.Name).Rebalance.WasOnlyMember
 	w.state.Update(w.Config.Name, important, func(c *state.Cluster) {
 		c.Addresses = w.Config.Addresses()
 		c.Memory = saved
 		c.EventLog = eventLog
+		c.Rebalance.WasOnlyMember = wasOnlyMember
 	})
 }
 

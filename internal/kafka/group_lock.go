@@ -9,6 +9,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/IBM/sarama"
+
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
@@ -88,6 +90,8 @@ type GroupLockOptions struct {
 	Instance string
 	// Persistent reports whether this process would still know the state after a restart. It may be nil.
 	Persistent func() bool
+	// WasOnlyMember is the result of [WasOnlyMember] until this process has joined.
+	WasOnlyMember bool
 }
 
 // lockState is the state that the processes share.
@@ -162,6 +166,42 @@ func JoinError(l *GroupLock) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.err
+}
+
+// GroupOutage returns why no process can change the group, or nil. A coordinator that does not respond is no such
+// reason, because others may still reach it. The snapshot must have metadata.
+func GroupOutage(l *GroupLock, s *cluster.Snapshot) error {
+	metadata, _ := s.Metadata.Get()
+	topic := metadata.Topic(cluster.OffsetsTopic)
+	if topic == nil || len(topic.Partitions) == 0 {
+		return nil
+	}
+	p := topic.Partition(cluster.CoordinatorPartition(l.opts.Group, int32(len(topic.Partitions))))
+	var state string
+	switch {
+	case p == nil || !p.LeaderKnown():
+		return nil
+	case p.Leader == cluster.NoLeader:
+		state = "offline"
+	case len(p.ISR) < topic.MinISROf(p):
+		state = "below min ISR"
+	case hasCode(JoinError(l), sarama.ErrConsumerCoordinatorNotAvailable):
+		// This is the only sign if evenkeel may not read the minimum ISR.
+		state = "not accepting writes"
+	default:
+		return nil
+	}
+	return fmt.Errorf("%s-%d, which stores the group %q, is %s", topic.Name, p.ID, l.opts.Group, state)
+}
+
+// WasOnlyMember reports whether the last generation that this process has joined had no other member.
+func WasOnlyMember(l *GroupLock) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.gen == 0 {
+		return l.opts.WasOnlyMember
+	}
+	return len(l.assigned.Peers) == 1
 }
 
 // HasServer joins the group, and reports whether a member would keep a stored state. In 0.6.0 and earlier, only those

@@ -16,6 +16,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
 	"github.com/evenkeel/evenkeel/internal/fakenet"
 )
 
@@ -264,4 +266,46 @@ func TestOptionalGroupRemembersOffsetsTopic(t *testing.T) {
 			cancel()
 		}
 	})
+}
+
+func TestGroupOutage(t *testing.T) {
+	for name, c := range map[string]struct {
+		leader   int32
+		minISR   int
+		joinErr  error
+		isOutage bool
+	}{
+		"at min ISR":         {1, 1, nil, false},
+		"below min ISR":      {1, 2, nil, true},
+		"offline":            {cluster.NoLeader, 0, nil, true},
+		"unknown min ISR":    {1, 0, nil, false},
+		"rejected write":     {1, 0, sarama.ErrConsumerCoordinatorNotAvailable, true},
+		"silent coordinator": {1, 1, context.DeadlineExceeded, false},
+	} {
+		// The group g is in the second partition.
+		topic := clustertest.Topic(cluster.OffsetsTopic,
+			clustertest.Part(0, []int32{2}, cluster.NoLeader, nil),
+			clustertest.Part(1, []int32{1, 2}, c.leader, []int32{1}))
+		s := clustertest.NewSnapshot(0, clustertest.Metadata(clustertest.WithMinISR(topic, c.minISR)))
+		l := &GroupLock{opts: GroupLockOptions{Group: "g"}, err: c.joinErr}
+		if err := GroupOutage(l, s); (err != nil) != c.isOutage {
+			t.Errorf("%s: got %v", name, err)
+		}
+	}
+}
+
+func TestWasOnlyMember(t *testing.T) {
+	for _, saved := range []bool{false, true} {
+		l := &GroupLock{opts: GroupLockOptions{WasOnlyMember: saved}}
+		if WasOnlyMember(l) != saved {
+			t.Errorf("the saved value %t is ignored", saved)
+		}
+		// A leader of an earlier release lists no peers.
+		for peers, want := range []bool{false, true, false} {
+			l.adopt(lockAssignment{Peers: make([]LockPeer, peers)}, 1)
+			if WasOnlyMember(l) != want {
+				t.Errorf("with %d members: want %t", peers, want)
+			}
+		}
+	}
 }

@@ -61,6 +61,8 @@ type Decision struct {
 	LimitAssumed bool `json:"limit_assumed,omitempty"`
 	// Reordering is only set in the plan of a manual election with Reorder.
 	Reordering *Reordering `json:"reordering,omitempty"`
+	// LockError is why the election does without the lock, and without asking the other instances.
+	LockError string `json:"lock_error,omitempty"`
 
 	revision int32 // of the state
 }
@@ -118,6 +120,8 @@ type Policy struct {
 
 	// changes is the plan of a manual election with Reorder.
 	changes map[Partition]Change
+	// lockErr is nil unless the election does without the lock.
+	lockErr error
 }
 
 // Manual is a manual election. It ignores windows and backoff.

@@ -77,6 +77,8 @@ type Run struct {
 	// LimitAssumed holds the brokers that passed their trial without a replicated message, while their
 	// `replica.lag.time.max.ms` was unknown.
 	LimitAssumed []int32 `json:"limit_assumed,omitempty"`
+	// LockError is why the run did without the election lock.
+	LockError string `json:"lock_error,omitempty"`
 	// Batches is the number of batches.
 	Batches int `json:"batches"`
 	// Counts holds the partition counts by result.

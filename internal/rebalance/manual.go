@@ -41,10 +41,12 @@ func (r *Runner) CheckPause(ctx context.Context) error {
 
 // Plan returns what a manual election would elect now.
 func (r *Runner) Plan(ctx context.Context, m Manual) Decision {
+	p := r.manual(m)
+	p.lockErr = r.checkLock(ctx)
 	if m.Reorder {
-		return r.planReordering(ctx, r.manual(m))
+		return r.planReordering(ctx, p)
 	}
-	return r.decide(ctx, r.manual(m))
+	return r.decide(ctx, p)
 }
 
 // Elect elects the partitions of a plan, except for those that have been blocked meanwhile. After a panic, it returns a

@@ -67,7 +67,7 @@ func (m *Manual) reorders() bool { return m != nil && m.Reorder }
 func (r *Runner) planReordering(ctx context.Context, p Policy) Decision {
 	ctx, cancel := context.WithTimeout(ctx, 3*storeTimeout)
 	defer cancel()
-	state, err := r.requests.Load(ctx)
+	state, err := r.requestsFor(p).Load(ctx)
 	if err != nil {
 		return Decision{Blocked: &Block{Reason: NotLeader, Message: "the exclusions could not be read: " + err.Error()}}
 	}

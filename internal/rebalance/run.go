@@ -99,6 +99,10 @@ func (r *Runner) run(ctx context.Context, p Policy, d Decision) (*Run, error) {
 				err = errInterrupted
 			}
 		}
+		if p.Manual != nil && w.policy.lockErr == nil && isLockUnavailable(err) {
+			w.policy.lockErr = err
+			continue
+		}
 		if err != nil && !w.hasWritten() {
 			return nil, err
 		}
@@ -159,24 +163,26 @@ func (w *run) next(ctx, finish context.Context) (more bool, err error) {
 	if err != nil {
 		return false, fmt.Errorf("save the state: %w", err)
 	}
+	w.result.LockError = cmp.Or(d.LockError, w.result.LockError)
 	return w.elect(finish, s, batch, state.Revision)
 }
 
-// acquire acquires the right to elect.
+// acquire acquires the right to elect, unless the next batch does without the lock.
 func (w *run) acquire(ctx context.Context) error {
 	if err := ctx.Err(); err != nil {
 		return err
 	}
-	if w.opts.Lock == nil {
+	w.policy.lockErr = w.whySkipLock(w.policy)
+	if w.opts.Lock == nil || w.policy.lockErr != nil {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, coordinatorTimeout)
 	defer cancel()
 	holder, acting, err := w.opts.Lock.Act(ctx)
 	if err == nil && !acting {
-		err = fmt.Errorf("%w: %s", ErrRunning, holder)
+		return fmt.Errorf("%w: %s", ErrRunning, holder)
 	}
-	return err
+	return requests.MarkUnavailable(err)
 }
 
 var (
@@ -188,7 +194,7 @@ var (
 func (w *run) pace(ctx context.Context) error {
 	for {
 		loading, cancel := context.WithTimeout(ctx, coordinatorTimeout)
-		state, err := w.requests.Load(loading)
+		state, err := w.requestsFor(w.policy).Load(loading)
 		cancel()
 		if err != nil {
 			return err
@@ -260,7 +266,7 @@ func (w *run) remaining(d Decision, s *cluster.Snapshot) error {
 func (w *run) begin(ctx context.Context, d Decision) (requests.State, error) {
 	ctx, cancel := context.WithTimeout(ctx, coordinatorTimeout)
 	defer cancel()
-	state, err := w.requests.Load(ctx)
+	state, err := w.requestsFor(w.policy).Load(ctx)
 	if err != nil {
 		return state, err
 	}
@@ -268,7 +274,7 @@ func (w *run) begin(ctx context.Context, d Decision) (requests.State, error) {
 		return state, cluster.ErrStale
 	}
 	state.LastElection = time.Now()
-	state.Revision, err = w.requests.Replace(ctx, state)
+	state.Revision, err = w.requestsFor(w.policy).Replace(ctx, state)
 	return state, err
 }
 
@@ -391,12 +397,15 @@ func (w *run) confirm(ctx context.Context, revision int32) error {
 }
 
 func (w *run) checkRight(ctx context.Context, revision int32) error {
-	if w.opts.Lock != nil {
+	if w.policy.lockErr != nil && w.whySkipLock(w.policy) == nil {
+		return cluster.ErrNotHeld
+	}
+	if w.opts.Lock != nil && w.policy.lockErr == nil {
 		if err := w.opts.Lock.Holds(ctx); err != nil {
 			return err
 		}
 	}
-	state, err := w.requests.Load(ctx)
+	state, err := w.requestsFor(w.policy).Load(ctx)
 	if err == nil && state.Revision != revision {
 		err = cluster.ErrStale
 	}

@@ -70,6 +70,10 @@ type Options struct {
 	Lock        Locker // nil if this is the only instance
 	Journal     *Journal
 	Log         *slog.Logger
+	// LockOutage returns why no instance can use the lock, if that is known. WasOnlyMember reports whether this was the
+	// only instance when it last used the lock. Both are nil unless the lock is a Kafka group.
+	LockOutage    func(s *cluster.Snapshot) error
+	WasOnlyMember func() bool
 	// Store, Maintenance and Record are for [requests.NewManager]. The runner does not read them.
 	Store       *requests.Store
 	Maintenance map[string]requests.Entry
@@ -180,7 +184,9 @@ func (r *Runner) turn(ctx context.Context) {
 	if unreleased {
 		r.release(ctx)
 	}
-	d := r.decide(ctx, r.opts.Policy)
+	p := r.opts.Policy
+	p.lockErr = r.whySkipLock(p)
+	d := r.decide(ctx, p)
 	if r.opts.Policy.Mode != config.ModeOff {
 		r.note(d)
 	}
@@ -208,11 +214,11 @@ func (r *Runner) decide(ctx context.Context, p Policy) Decision {
 	defer cancel()
 	var m Memory
 	if p.Mode != config.ModeOff || p.Manual != nil {
-		r.updateAccess(ctx)
+		r.updateAccess(ctx, p)
 		m = r.memory(ctx, p)
 	} else {
 		// Exclusions and maintenance decide what alerts, even without elections.
-		m.State, _ = r.state(ctx)
+		m.State, _ = r.state(ctx, r.requestsFor(p))
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -223,6 +229,9 @@ func (r *Runner) decide(ctx context.Context, p Policy) Decision {
 	m.Unauthorized = cmp.Or(m.Unauthorized, r.denied)
 	d := Decide(r.last, p, m, time.Now())
 	d.revision = m.State.Revision
+	if p.lockErr != nil {
+		d.LockError = p.lockErr.Error()
+	}
 	if p.Manual == nil {
 		r.status.Decision = d
 	}
@@ -230,7 +239,7 @@ func (r *Runner) decide(ctx context.Context, p Policy) Decision {
 }
 
 // updateAccess checks the permissions from time to time.
-func (r *Runner) updateAccess(ctx context.Context) {
+func (r *Runner) updateAccess(ctx context.Context, p Policy) {
 	r.mu.Lock()
 	s := r.last
 	due := !time.Now().Before(r.checkAccess)
@@ -239,7 +248,7 @@ func (r *Runner) updateAccess(ctx context.Context) {
 		return
 	}
 	var err error
-	if r.opts.CheckAccess != nil {
+	if r.opts.CheckAccess != nil && p.lockErr == nil {
 		err = r.opts.CheckAccess(ctx, s)
 	}
 	if err != nil && !isUnauthorized(err) {
@@ -273,16 +282,16 @@ func isUnauthorized(err error) bool {
 // memory reads the state, and acquires the leadership among the instances in mode auto.
 func (r *Runner) memory(ctx context.Context, p Policy) (m Memory) {
 	if p.Mode == config.ModeAuto && p.Manual == nil {
-		switch holder, leading, err := r.lead(ctx); {
+		switch holder, leading, err := r.lead(ctx, p); {
 		case isUnauthorized(err):
 			m.Unauthorized = lockDeniedMessage(err)
 		case err != nil:
-			m.NotLeader = "it is unknown which instance runs the elections: " + err.Error()
+			m.NotLeader = "the election lock is unavailable, and another instance may know of a pause: " + err.Error()
 		case !leading:
 			m.NotLeader = holder + " runs the elections"
 		}
 	}
-	state, err := r.state(ctx)
+	state, err := r.state(ctx, r.requestsFor(p))
 	switch {
 	case err == nil || m.NotLeader != "" || m.Unauthorized != "":
 	case isUnauthorized(err):
@@ -294,10 +303,14 @@ func (r *Runner) memory(ctx context.Context, p Policy) (m Memory) {
 	return m
 }
 
-func (r *Runner) lead(ctx context.Context) (holder string, leading bool, err error) {
+func (r *Runner) lead(ctx context.Context, p Policy) (holder string, leading bool, err error) {
 	leading = true
-	if r.opts.Lock != nil {
-		holder, leading, err = r.opts.Lock.Lead(ctx)
+	if r.opts.Lock != nil && p.lockErr == nil {
+		// Below min ISR, a group keeps its leader, which could not start an election.
+		err = r.lockOutage()
+		if err == nil {
+			holder, leading, err = r.opts.Lock.Lead(ctx)
+		}
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -324,23 +337,23 @@ func (r *Runner) release(ctx context.Context) {
 
 // state loads the state, and removes the maintenance that has ended. The leader adds the running instances, and the
 // brokers that have lost leadership again.
-func (r *Runner) state(ctx context.Context) (requests.State, error) {
+func (r *Runner) state(ctx context.Context, manager *requests.Manager) (requests.State, error) {
 	r.mu.Lock()
 	s := r.last
 	leader := r.status.Leader
 	r.mu.Unlock()
-	state, err := r.requests.Observe(ctx, s)
+	state, err := manager.Observe(ctx, s)
 	if err != nil || !leader {
 		return state, err
 	}
-	changed := r.requests.AddInstances(&state)
+	changed := manager.AddInstances(&state)
 	if s != nil && unreadable(s) == "" && s.Started.After(state.LastElection) {
 		changed = observeLosses(&state, s, s.Finished) || changed
 	}
 	if !changed {
 		return state, nil
 	}
-	state.Revision, err = r.requests.Replace(ctx, state)
+	state.Revision, err = manager.Replace(ctx, state)
 	if errors.Is(err, cluster.ErrStale) {
 		err = nil // the next turn tries again
 	}

@@ -35,6 +35,8 @@ type stage struct {
 	pollErr     error
 	amend       func(s *cluster.Snapshot)
 	checkAccess func(context.Context, *cluster.Snapshot) error // nil: all permissions are there
+	// prepare changes a runner before it starts. It may be nil.
+	prepare func(*Runner)
 }
 
 type askedFor struct {
@@ -196,6 +198,9 @@ func (g *stage) start(p Policy, lock Locker, store *requests.Store, journal *Jou
 			return s, ctx.Err()
 		},
 	}, requests.NewManager(store, nil, record))
+	if g.prepare != nil {
+		g.prepare(out.Runner)
+	}
 	ctx, cancel := context.WithCancel(g.t.Context())
 	var wg sync.WaitGroup
 	wg.Go(func() { out.Serve(ctx) })

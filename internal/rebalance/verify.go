@@ -64,7 +64,7 @@ func (w *run) recordChanges(ctx context.Context, restored []Candidate) {
 	w.saveProgress(nil, nil)
 	ctx, cancel := context.WithTimeout(ctx, coordinatorTimeout)
 	defer cancel()
-	_, err := w.requests.Update(ctx, func(s *requests.State) error {
+	_, err := w.requestsFor(w.policy).Update(ctx, func(s *requests.State) error {
 		s.LastElection = time.Now()
 		for _, e := range events {
 			requests.AddEvent(s, e)

@@ -45,6 +45,7 @@ type Manager struct {
 	pending []Pending
 	// attempts are the latest announcements to this manager, oldest first.
 	attempts []attempt
+	fallback stateCopy
 }
 
 // Handle is a manager without its methods, which an exported field would promise to other modules.
@@ -57,6 +58,7 @@ func Of(h *Handle) *Manager { return (*Manager)(h) }
 // history; it is called repeatedly with the same events, and may be nil.
 func NewManager(store *Store, maintenance map[string]Entry, record func(at time.Time, text string)) *Manager {
 	m := &Manager{store: store, record: record, commanded: make(chan struct{}, 1), known: State{Maintenance: maintenance}}
+	m.fallback.follow(m.known.Marshal())
 	if store != nil {
 		store.notify = m.receive
 	}
@@ -113,6 +115,7 @@ func cloneEntries(s State) State {
 func (m *Manager) publish(s State) {
 	m.mu.Lock()
 	m.known = cloneEntries(s)
+	m.fallback.follow(s.Marshal())
 	m.mu.Unlock()
 	m.Record(s.Events)
 }
@@ -129,7 +132,7 @@ func (m *Manager) Record(events []Event) {
 // Replace replaces the revision that was loaded, and returns the new one.
 func (m *Manager) Replace(ctx context.Context, s State) (revision int32, err error) {
 	revision, err = m.store.Data.Store(ctx, s.Marshal(), s.Revision)
-	return revision, markUnavailable(err)
+	return revision, MarkUnavailable(err)
 }
 
 // Refresh reads the state, which another instance may have changed, and returns it without what has expired. If
@@ -203,9 +206,9 @@ func (m *Manager) command(ctx context.Context, c scope, change func(*State) erro
 	// A client that has disconnected takes its command for failed.
 	isAbandoned := errors.Is(ctx.Err(), context.Canceled)
 	switch {
-	case isUnavailable(err) && worksAlone && !isAbandoned:
+	case IsUnavailable(err) && worksAlone && !isAbandoned:
 		return m.commandAlone(c.subjects, change, err)
-	case isUnavailable(err) && len(undo) > 0:
+	case IsUnavailable(err) && len(undo) > 0:
 		return "", errors.Join(err, m.replacePending(nil, undo))
 	case err != nil && !errors.Is(err, errNotSaved):
 		return "", err

@@ -92,7 +92,7 @@ func (m *Manager) Load(ctx context.Context) (s State, err error) {
 		// Only a state that was read after a command failed can show that there is nothing to undo.
 		_, pending := m.published()
 		s, err = m.store.load(ctx)
-		m.isUnavailable.Store(isUnavailable(err))
+		m.isUnavailable.Store(IsUnavailable(err))
 		if err == nil && len(pending) > 0 {
 			err = m.share(ctx, &s, pending)
 		}
@@ -137,6 +137,8 @@ func (m *Manager) replacePending(outdated, added []Pending) error {
 	})
 	pending = append(pending, added...)
 	m.pending = pending
+	// A batch that was decided before this change must not be sent.
+	m.fallback.version++
 	m.mu.Unlock()
 	if m.file == nil {
 		return nil

@@ -71,9 +71,11 @@ type unavailableError struct{ error }
 
 func (e unavailableError) Unwrap() error { return e.error }
 
-func isUnavailable(err error) bool { return errors.As(err, new(unavailableError)) }
+// IsUnavailable reports whether a request has not reached the store or its lock.
+func IsUnavailable(err error) bool { return errors.As(err, new(unavailableError)) }
 
-func markUnavailable(err error) error {
+// MarkUnavailable marks an error of the store or its lock for [IsUnavailable], unless it is a refusal.
+func MarkUnavailable(err error) error {
 	if err == nil || errors.Is(err, cluster.ErrStale) || errors.Is(err, ErrRetiredStore) || kafka.IsUnauthorized(err) || zookeeper.IsUnauthorized(err) {
 		return err
 	}
@@ -84,7 +86,7 @@ func markUnavailable(err error) error {
 func (s *Store) load(ctx context.Context) (State, error) {
 	data, revision, err := s.Data.Load(ctx)
 	if err != nil {
-		return State{Revision: revision}, markUnavailable(err)
+		return State{Revision: revision}, MarkUnavailable(err)
 	}
 	if revision < 0 {
 		return s.loadMissing(revision)

@@ -210,7 +210,7 @@ func (i *migrationInstance) checkStoppedZooKeeper() {
 		i.waitForVerdict("healthy")
 		return
 	}
-	for _, out := range []string{i.elect(exitNotYes, withState, byCommand), i.expect(exitFailed, withState, "pause")} {
+	for _, out := range []string{i.elect(exitYes, withState, byCommand), i.expect(exitFailed, withState, "pause")} {
 		if !strings.Contains(out, setting) {
 			i.t.Errorf("%s is missing in %q", setting, out)
 		}
