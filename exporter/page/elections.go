@@ -102,9 +102,15 @@ func (e *electionStatus) addImbalance(s *cluster.Snapshot) {
 	}
 }
 
+// IsStandby reports whether another instance decides. That one may have watched the brokers for longer, so the page
+// does not show what this one would do.
+func (e *electionStatus) IsStandby() bool { return e.Holder != "" && e.Leader != nil && !*e.Leader }
+
 // text describes the state.
 func (e *electionStatus) text(now time.Time) string {
 	switch {
+	case e.IsStandby() && !e.Running:
+		return "This instance is on standby. " + e.Holder + " runs the elections, and its Elections page shows what is planned."
 	case e.Candidates == nil:
 		return "It is unknown which partitions need an election."
 	case *e.Candidates > 0:

@@ -28,6 +28,14 @@ func TestElectionStatus(t *testing.T) {
 		{api.Rebalance{Mode: "auto", Candidates: new(0)}, rebalance.Decision{}, "No partition needs an election."},
 		{api.Rebalance{Mode: "auto", Candidates: new(0)}, settling, "An election will run in 4 min."},
 		{api.Rebalance{Mode: "auto", Candidates: new(3)}, paused, due + "No election: paused by ann."},
+		{api.Rebalance{Mode: "auto", Candidates: new(3), Holder: "a", Leader: new(true)}, paused, due + "No election: paused by ann."},
+		{api.Rebalance{Mode: "auto", Candidates: new(3), Leader: new(false)}, paused, due + "No election: paused by ann."},
+		{api.Rebalance{Mode: "auto", Candidates: new(0), Holder: "b", Leader: new(false), Running: true}, settling, "An election is in progress."},
+		{
+			api.Rebalance{Mode: "auto", Candidates: new(0), Holder: "b", Leader: new(false)},
+			settling,
+			"This instance is on standby. b runs the elections, and its Elections page shows what is planned.",
+		},
 		{api.Rebalance{Mode: "dry_run", Candidates: new(3)}, rebalance.Decision{}, due + "An election would run with the next poll (mode dry_run)."},
 		{api.Rebalance{Mode: "off", Candidates: new(3)}, rebalance.Decision{}, due + "Automatic elections are off. evenkeel elect --dry-run shows whether you can elect them now."},
 		{

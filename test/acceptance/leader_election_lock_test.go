@@ -83,4 +83,12 @@ func testElectionsWithoutGroup(t *testing.T, c *testbed.Cluster, cause string) {
 	})
 	second.post(t, 200, "/-/rebalance/resume")
 	p.waitForMetrics("the last leader returns", 2*time.Minute, balanced)
+	p.waitFor("one instance is on standby", time.Minute, func() error {
+		a, _ := p.get("/clusters/c/elections")
+		b, _ := second.get("/clusters/c/elections")
+		if strings.Count(a+b, "on standby") != 1 || strings.Count(a+b, "runs the elections") != 1 {
+			return fmt.Errorf("got %s\n%s", a, b)
+		}
+		return nil
+	})
 }
