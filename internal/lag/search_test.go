@@ -1,7 +1,6 @@
 package lag
 
 import (
-	"slices"
 	"testing"
 	"time"
 
@@ -69,17 +68,18 @@ func TestKnownAgesNeedNoLookups(t *testing.T) {
 	clustertest.Equal(t, "lookups", b.asked, 0)
 }
 
-// A fast replay needs all rounds of every poll.
+// One group keeps jumping to older messages, and would take the only round of every poll.
 func TestGroupsTakeTurnsInASearch(t *testing.T) {
-	for position := range 2 {
-		replay := backlogReader{behind: 2 * time.Hour, fetch: 1}
-		readers := slices.Insert([]backlogReader{replay}, position, backlogReader{behind: 5 * time.Hour, fetch: 1})
-		b := newBacklogTest(0, false, readers...)
+	for stopped := range 2 {
+		reader := backlogReader{behind: 10 * time.Minute, fetch: 1}
+		b := newBacklogTest(0, false, reader, reader)
 		b.rounds = 1
 		var g cluster.Group
+		behind := 30 * time.Minute
 		for range 2 * windowSlots {
-			b.seek(1-position, time.Duration(5+b.random.IntN(200))*time.Minute)
-			g = b.poll()[position]
+			behind += behind / 9
+			b.seek(1-stopped, behind)
+			g = b.poll()[stopped]
 		}
 		clustertest.Equal(t, "the stopped group is complete", g.LagTime.Known() && !g.IsLagTimePartial, true)
 	}
