@@ -54,7 +54,7 @@ func TestGroupWithOfflineOffsets(t *testing.T) {
 		must(t, coordinator.ExpireSession(ctx))
 		p.waitForMatch("/metrics", regexp.MustCompile(`(consumer group is waiting[^"]*billing)`))
 		p.waitForMetrics("the group stays", time.Minute, statusOf("billing", "unknown"), "!kafka_consumergroup_coordinator")
-		must(t, coordinator.Restart(ctx))
+		must(t, coordinator.Start(ctx))
 		p.waitForMetrics("the group is back", 2*time.Minute, statusOf("billing", "ok"))
 	}, "0.9.0.1", "4.4.0")
 }
