@@ -11,6 +11,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/IBM/sarama"
+
 	"github.com/evenkeel/evenkeel/alerts"
 	"github.com/evenkeel/evenkeel/collectors/poll"
 	"github.com/evenkeel/evenkeel/internal/cluster"
@@ -48,6 +50,9 @@ var otherProblems = []func(*sceneSnapshot, int){
 		}
 	},
 	func(s *sceneSnapshot, _ int) { s.HiddenTopics = true },
+	func(s *sceneSnapshot, _ int) {
+		s.Groups = cluster.FailedResult[*cluster.Groups](sarama.ErrClusterAuthorizationFailed)
+	},
 	func(s *sceneSnapshot, _ int) {
 		s.Maintenance = []cluster.Announcement{{Node: "2", Since: s.Finished, Until: s.Finished.Add(time.Hour)}}
 	},

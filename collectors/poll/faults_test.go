@@ -153,7 +153,8 @@ func TestDenialThatIsNotSeen(t *testing.T) {
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			f, p := healthyKRaft(t)
-			f.broken = map[string]error{"g": sarama.ErrGroupAuthorizationFailed}
+			f.groups[1] = []string{"g", "secret"}
+			f.broken = map[string]error{"secret": sarama.ErrGroupAuthorizationFailed}
 			f.refused = map[string]error{"test": sarama.ErrTopicAuthorizationFailed}
 			p.pollFor(t, 7*time.Minute)
 			hide(f)

@@ -281,6 +281,9 @@ func (g *coordinatedGroups) list(ctx context.Context) ([]kafka.ListedGroup, erro
 	cfg := g.reader.cfg.Groups
 	excludesAll := cfg.Exclude != nil && cfg.Exclude.String() == ".*"
 	needsNoList := len(cfg.Watch) > 0 || excludesAll
+	if excludesAll && kafka.IsUnauthorized(err) {
+		return nil, nil
+	}
 	if errors.Is(err, kafka.ErrNoGroupList) && needsNoList {
 		g.identity.EmptyGroups = false
 		g.hasNoList = true

@@ -107,6 +107,36 @@ func (t Tools) ZooKeeper(args ...any) Command {
 	return Shell(slices.Concat([]any{"zookeeper-shell.sh", t.ZooKeeperConnect}, args)...)
 }
 
+// Resource is what an ACL applies to.
+type Resource string
+
+// The resources that evenkeel reads.
+const (
+	Cluster   Resource = "the cluster"
+	AllTopics Resource = "all topics"
+	AllGroups Resource = "all groups"
+)
+
+var resourceOptions = map[Resource][]any{Cluster: {"--cluster"}, AllTopics: {"--topic", "*"}, AllGroups: {"--group", "*"}}
+
+// ACL is a permission. The operation is spelled as for kafka-acls.sh.
+type ACL struct {
+	Operation string
+	Resource  Resource
+}
+
+func (a ACL) String() string { return a.Operation + " on " + string(a.Resource) }
+
+// Allow returns the command that grants a permission to a user.
+func (t Tools) Allow(user string, acl ACL) Command {
+	const tool = "kafka-acls.sh"
+	args := slices.Concat([]any{"--add", "--allow-principal", "User:" + user, "--operation", acl.Operation}, resourceOptions[acl.Resource])
+	if t.IsOlderThan("2.1") {
+		return Shell(slices.Concat([]any{tool, "--authorizer-properties", "zookeeper.connect=" + t.ZooKeeperConnect}, args)...)
+	}
+	return t.Kafka(tool, args...)
+}
+
 // SetConfig returns the command that changes a topic config.
 func (t Tools) SetConfig(topic, key string, value any) Command {
 	return t.AlterConfigs(topic, "--add-config", fmt.Sprintf("%s=%v", key, value))

@@ -167,6 +167,7 @@ var kinds = []kind{
 	{name: "unmatched topic config", check: topicConfigs.check, sees: topicConfigs.sees, forbids: nothing},
 	{name: "certificate", rank: rankUnstable, check: (*detector).checkCertificates, sees: (*detector).seesCertificates,
 		alerts: alerts{alert.CertificateExpiring}, forbids: nothing},
+	{name: "denial", check: (*detector).checkDenials, sees: (*detector).seesDenial, alerts: alerts{alert.CollectorFailing}, forbids: nothing},
 	{name: "hidden topics", check: (*detector).checkPermissions, sees: seesGroups, alerts: alerts{alert.CollectorFailing}, forbids: nothing},
 	{name: "dns", check: (*detector).checkDNS, sees: needsNothing, alerts: alerts{alert.Degraded}, forbids: nothing},
 	{name: "local", check: (*detector).checkLocal, sees: needsNothing, alerts: alerts{alert.CollectorFailing}, forbids: nothing},

@@ -33,8 +33,11 @@ func (d *detector) checkLostMetadata() {
 	case lost.IsLogReset:
 		p.Reason = "the controllers' metadata log is shorter than before, and the brokers were left with their old copy"
 		p.Advice = restoreFromBroker
-	case s.Ensemble == nil:
+	case lost.MayBeHidden:
 		p.Reason += ", unless an ACL now hides them from evenkeel"
+		checkACL := advice.Do("check ACL", "Check whether evenkeel's user has lost Describe on the topics: list them as an administrator. "+
+			"If they are still there, grant it again, and do not restore anything.")
+		p.Advice = advice.Join(checkACL.Run(cluster.Tools(s).Kafka("kafka-topics.sh", "--list")), p.Advice)
 	}
 	// This is not the step's command, because it would be the only one that is offered during a disaster.
 	p.Advice.Add(advice.Or(advice.Do("accept cluster", "If the cluster was replaced on purpose, do not restore anything, and run %s.", acceptCommand(s).Line)))

@@ -48,7 +48,7 @@ func (d *detector) checkLocal() {
 
 // checkPermissions checks for topics that brokers hide from this user.
 func (d *detector) checkPermissions() {
-	if d.snapshot.HiddenTopics {
+	if d.snapshot.HiddenTopics && !d.isDenied(cluster.SourceOffsets) {
 		d.add(cluster.Problem{
 			Severity: cluster.SeverityInfo, Visibility: true,
 			Text:   "Some topics are hidden from evenkeel",
@@ -126,7 +126,7 @@ func (d *detector) seesRemovals() bool { return d.snapshot.Registrations.OK() ||
 func (d *detector) checkSources() {
 	for _, source := range cluster.Sources {
 		switch err := d.snapshot.Outcomes[source].Err; {
-		case err == nil, d.isKafkasFault(source, err):
+		case err == nil, d.isKafkasFault(source, err), d.isOnlyDenied(source):
 		case d.onlyGroups && source == cluster.SourceGroups:
 			d.addSourceFailed(source, err)
 		case !errors.Is(err, cluster.ErrDepends) && !errors.Is(err, cluster.ErrNotReady):
@@ -135,11 +135,17 @@ func (d *detector) checkSources() {
 	}
 }
 
+// isOnlyDenied reports whether checkDenials says all there is to say about a failed source. A permission that was taken
+// away may also mean that the cluster has lost its ACLs, so that keeps its own alert.
+func (d *detector) isOnlyDenied(source cluster.Source) bool {
+	return errors.Is(d.snapshot.Outcomes[source].Err, cluster.ErrRefused) && d.isDenied(source)
+}
+
 // seesSource reports whether a source was read, or all brokers answer that they are not ready. That is their problem.
 func (d *detector) seesSource(p *cluster.Problem) bool {
 	source := cluster.Source(p.Key.Subject)
 	o := d.snapshot.Outcomes[source]
-	if o.Err == nil {
+	if o.Err == nil || d.isOnlyDenied(source) {
 		return true
 	}
 	// A failure that was still tolerated belongs to the outage that now prevents the request, and that has its own alert.
@@ -272,7 +278,11 @@ func (d *detector) seesFault(p *cluster.Problem) bool {
 // addFaults adds the targets that could not be read. A damaged znode hides only itself, so it is information. So is a
 // fault of a source without a collector; see checkStatus.
 func (d *detector) addFaults(source cluster.Source, faults []cluster.Fault) {
+	isDenied := len(faults) > 0 && d.isDenied(source)
 	for _, f := range faults {
+		if isDenied && kafka.IsUnauthorized(f.Err) {
+			continue
+		}
 		key := cluster.ProblemKey{Kind: cluster.KindFault, Subject: string(source), Item: f.Target}
 		// After each timeout, the next poll asks another broker for the settings. That is still the same problem.
 		if source == cluster.SourceConfigs && f.Reason == string(cluster.BrokerTimeout) {

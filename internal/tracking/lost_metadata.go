@@ -3,6 +3,7 @@ package tracking
 import (
 	"cmp"
 	"errors"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -30,6 +31,8 @@ type Fingerprint struct {
 	Inventory cluster.Inventory `json:"inventory,omitzero"`
 	// Committed is the end of the KRaft metadata log. It is zero until a migration is complete.
 	Committed LogPosition `json:"committed,omitzero"`
+	// Intact is where that log ended when the topics were last there.
+	Intact LogPosition `json:"intact,omitzero"`
 	// Lost stays after it was accepted, so that a late restore is not taken for another loss.
 	Lost *cluster.LostMetadata `json:"lost,omitempty"`
 	// AcceptedID is that of a cluster that was accepted before the first poll has read it.
@@ -62,6 +65,7 @@ func (d *LossDetector) Observe(s *cluster.Snapshot, addresses []string) *cluster
 		d.addLoss(s)
 		d.Lost.IsLogReset = true
 	}
+	d.checkHidden(s)
 	d.At = s.Finished
 	d.ID = cmp.Or(s.ClusterID, d.ID)
 	if d.AcceptedID != "" && d.AcceptedID == d.ID {
@@ -75,6 +79,9 @@ func (d *LossDetector) Observe(s *cluster.Snapshot, addresses []string) *cluster
 		metadata, _ := s.Metadata.Get()
 		d.Election = activeController(s).Election
 		d.Inventory = inventoryOf(metadata)
+		if !d.isLost() {
+			d.Intact = d.Committed
+		}
 		d.known = make(map[string]string, len(metadata.Topics))
 		for i := range metadata.Topics {
 			d.known[metadata.Topics[i].Name] = metadata.Topics[i].ID
@@ -88,6 +95,29 @@ func (d *LossDetector) Observe(s *cluster.Snapshot, addresses []string) *cluster
 		d.Lost.IsReplaced = true
 	}
 	return d.Lost
+}
+
+// checkHidden decides whether an ACL hides the topics that have disappeared, and then withdraws the loss. The signs of
+// hidden topics also follow a real loss, so in KRaft mode, the metadata log must be seen to continue.
+func (d *LossDetector) checkHidden(s *cluster.Snapshot) {
+	if !d.isLost() || !d.Lost.MayBeHidden {
+		return
+	}
+	now := followLog(s, LogPosition{})
+	canCompare := now != LogPosition{} && d.Intact != LogPosition{}
+	hasSteppedBack := canCompare && now.isBefore(d.Intact)
+	hasNewID := s.ClusterID != "" && s.ClusterID != d.Lost.FormerID
+	metadata, _ := s.Metadata.Get()
+	// Topics that are visible under their old names have been created again.
+	isRecreated := slices.ContainsFunc(slices.Collect(maps.Keys(d.Lost.Former.Sample)), func(name string) bool { return metadata.Topic(name) != nil })
+	switch {
+	case hasSteppedBack, hasNewID, isRecreated, d.Lost.IsLogReset:
+		d.Lost = new(*d.Lost)
+		d.Lost.MayBeHidden = false
+	case !s.HiddenTopics:
+	case canCompare, !s.HasKRaftController():
+		d.Lost = nil
+	}
 }
 
 // Accept ends the loss that the cluster with this ID has caused, or will cause when it is first polled. A later loss
@@ -127,6 +157,8 @@ func (d *LossDetector) useAddresses(addresses []string) {
 // addLoss keeps describing the original cluster if that is still being missed, or if its ID has returned.
 func (d *LossDetector) addLoss(s *cluster.Snapshot) {
 	lost := cluster.LostMetadata{At: s.Finished, FormerID: d.ID, Former: d.Inventory}
+	// No ACL hides a topic in ZooKeeper.
+	lost.MayBeHidden = s.Ensemble == nil || s.HasKRaftController()
 	hasFormerID := d.Lost != nil && d.ID != s.ClusterID && d.Lost.FormerID == s.ClusterID
 	isStillMissed := d.isLost() && !d.Lost.IsReplaced
 	if isStillMissed || hasFormerID {

@@ -12,6 +12,10 @@ type LogPosition struct {
 	Offset int64 `json:"offset"`
 }
 
+func (p LogPosition) isBefore(other LogPosition) bool {
+	return p.Epoch < other.Epoch || p.Offset < other.Offset
+}
+
 // followLog returns the committed position after a poll. Rolling back a migration discards the log on purpose.
 func followLog(s *cluster.Snapshot, last LogPosition) LogPosition {
 	if s.Mode == cluster.ModeZooKeeper || s.Migration().IsRunning {
@@ -36,7 +40,7 @@ func hasLostLog(s *cluster.Snapshot, last LogPosition) bool {
 	if now == (LogPosition{}) || brokersFollowQuorum(s) {
 		return false
 	}
-	return now.Epoch < last.Epoch || now.Offset < last.Offset
+	return now.isBefore(last)
 }
 
 // brokersFollowQuorum reports whether all brokers that respond are replicating the controllers' log.

@@ -89,3 +89,49 @@ func TestOldCopyOnlyEndsByAcceptance(t *testing.T) {
 		clustertest.Equal(t, "lost after accept", d.isLost(), false)
 	}
 }
+
+func TestHiddenOrLostTopics(t *testing.T) {
+	at := func(epoch int32, offset int64, topics ...string) *cluster.Snapshot {
+		return followedBy(2, committedAt(epoch, offset, topics...))
+	}
+	hidden := func(s *cluster.Snapshot) *cluster.Snapshot {
+		s.HiddenTopics = true
+		return s
+	}
+	healthy := at(5, 900, cluster.OffsetsTopic+"=1")
+	noQuorum := hidden(clusterWith("a"))
+	noQuorum.Mode = cluster.ModeKRaft
+	newID := hidden(at(5, 910))
+	newID.ClusterID = "b"
+	starting := at(5, 20)
+	starting.Controller = cluster.NewResult(cluster.Controller{})
+	type polls = []*cluster.Snapshot
+	for name, test := range map[string]struct {
+		polls polls
+		// want has an L for each poll with a loss, or a question mark if an ACL may explain it.
+		want string
+	}{
+		"revoked":                {polls{healthy, at(5, 910), hidden(at(6, 920)), hidden(at(6, 930))}, "-?--"},
+		"lower epoch":            {polls{healthy, hidden(at(1, 910))}, "-L"},
+		"shorter log that grows": {polls{healthy, hidden(at(5, 20)), hidden(at(5, 990))}, "-LL"},
+		"log is read first":      {polls{healthy, starting, hidden(at(5, 30))}, "--L"},
+		"ACLs are lost too":      {polls{healthy, noQuorum, noQuorum, hidden(at(1, 20))}, "-??L"},
+		"new ID":                 {polls{healthy, newID}, "-L"},
+		"created again":          {polls{healthy, hidden(at(5, 910, cluster.OffsetsTopic+"=2"))}, "-L"},
+	} {
+		m := Fingerprint{At: clustertest.T0}
+		got := ""
+		for _, s := range test.polls {
+			m = follow(t, m, s, "k:9092")
+			switch {
+			case m.Lost == nil:
+				got += "-"
+			case m.Lost.MayBeHidden:
+				got += "?"
+			default:
+				got += "L"
+			}
+		}
+		clustertest.Equal(t, name, got, test.want)
+	}
+}

@@ -27,6 +27,7 @@ const transactionsRelease = "3.9.2"
 // because Java does not find its class.
 func (r kafkaRelease) toolClasses() map[string]string {
 	mains := map[string]string{
+		"kafka-acls.sh":                "kafka.admin.AclCommand",
 		"kafka-cluster.sh":             "org.apache.kafka.tools.ClusterTool",
 		"kafka-configs.sh":             "kafka.admin.ConfigCommand",
 		"kafka-consumer-groups.sh":     oldGroupTool,
@@ -49,6 +50,9 @@ func (r kafkaRelease) toolClasses() map[string]string {
 		mains["kafka-metadata-quorum.sh"] = "org.apache.kafka.tools.MetadataQuorumCommand"
 		mains["kafka-reassign-partitions.sh"] = "org.apache.kafka.tools.reassign.ReassignPartitionsCommand"
 		mains["kafka-topics.sh"] = "org.apache.kafka.tools.TopicCommand"
+	}
+	if r.protocol.IsAtLeast(sarama.V4_0_0_0) {
+		mains["kafka-acls.sh"] = "org.apache.kafka.tools.AclCommand"
 	}
 	if r.protocol.IsAtLeast(sarama.V4_3_1_0) {
 		mains["kafka-configs.sh"] = "org.apache.kafka.tools.ConfigCommand"

@@ -1,0 +1,184 @@
+package problems
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/evenkeel/evenkeel/internal/advice"
+	"github.com/evenkeel/evenkeel/internal/alert"
+	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/kafka"
+)
+
+// essential is a kind of data without which important alerts cannot fire.
+type essential struct {
+	name      string
+	source    cluster.Source
+	collector string
+	// denial returns what a poll shows about the permission.
+	denial func(d *detector) denial
+}
+
+// denial is the zero value if a poll does not show whether evenkeel may read some data.
+type denial struct {
+	// isLifted is true if evenkeel may read at least a part of the data.
+	isLifted bool
+	// missing is the ACL whose lack hides all of the data, and disables are the alerts that need it.
+	missing  advice.ACL
+	disables alerts
+}
+
+var essentials = []essential{
+	{"topics", cluster.SourceOffsets, "lag", (*detector).topicDenial},
+	{"consumer groups", cluster.SourceGroups, "lag", (*detector).groupDenial},
+	{"leaders or ISRs", cluster.SourceRegistry, "isr", (*detector).isrDenial},
+	{"min.insync.replicas settings", cluster.SourceConfigs, "configs", (*detector).minISRDenial},
+}
+
+var (
+	groupAlerts     = alerts{alert.Lagging, alert.WillLoseMessages}
+	partitionAlerts = alerts{alert.Offline, alert.UnderMinISR, alert.UnderReplicated}
+)
+
+// checkDenials adds the ACLs without which evenkeel sees none of some essential data, whether or not it ever had them.
+func (d *detector) checkDenials() {
+	for _, e := range essentials {
+		found := e.denial(d)
+		if found.disables == nil {
+			continue
+		}
+		var names []string
+		for _, a := range found.disables {
+			names = append(names, a.Name)
+		}
+		d.addReadFailure(finding{Problem: cluster.Problem{
+			Key:        cluster.ProblemKey{Subject: string(e.source)},
+			Subject:    e.collector,
+			Visibility: true,
+			Text:       "evenkeel is not authorized to read any " + e.name,
+			Reason:     "its user lacks " + found.missing.String(),
+			Effects:    []cluster.Effect{{Text: "alerts such as " + strings.Join(names, ", ") + " cannot fire"}},
+			Advice:     advice.Join(d.grant(found.missing), advice.Or(optOut(e.source))),
+		}})
+	}
+}
+
+func (d *detector) grant(acl advice.ACL) advice.Advice {
+	user := cmp.Or(d.snapshot.User, "USER")
+	step := advice.Do("grant", "Grant %s to evenkeel's user, which can take five minutes to show. If its principal is not User:%s, change that in the command.",
+		acl, cluster.Printable(user))
+	return step.Run(cluster.Tools(d.snapshot).Allow(user, acl))
+}
+
+func optOut(source cluster.Source) advice.Advice {
+	if source == cluster.SourceGroups {
+		return advice.Do("exclude groups", `If evenkeel should not monitor groups, set groups.exclude to ".*".`)
+	}
+	return advice.Do("disable alert", "If you cannot grant it, disable %s in alerts.overrides.", alert.CollectorFailing.Name)
+}
+
+func (d *detector) denialOf(source cluster.Source) denial {
+	for _, e := range essentials {
+		if e.source == source {
+			return e.denial(d)
+		}
+	}
+	return denial{}
+}
+
+func (d *detector) seesDenial(p *cluster.Problem) bool {
+	return d.denialOf(cluster.Source(p.Key.Subject)).isLifted
+}
+
+// isDenied reports whether checkDenials reports a source, so that its single denials need no problems.
+func (d *detector) isDenied(source cluster.Source) bool { return d.denialOf(source).disables != nil }
+
+func (d *detector) hasDeniedRequest(source cluster.Source) bool {
+	return slices.ContainsFunc(d.snapshot.Outcomes[source].Faults, func(f cluster.Fault) bool { return kafka.IsUnauthorized(f.Err) })
+}
+
+func (d *detector) topicDenial() denial {
+	if d.metadata == nil {
+		return denial{}
+	}
+	describe := advice.ACL{Operation: "Describe", Resource: advice.AllTopics}
+	if len(d.metadata.Topics) == 0 {
+		// After a real loss, the brokers also have logs of topics that the metadata lacks.
+		if d.snapshot.HiddenTopics && d.snapshot.LostMetadata == nil {
+			return denial{missing: describe, disables: slices.Concat(partitionAlerts, groupAlerts)}
+		}
+		return denial{isLifted: cluster.ShowsDeletions(d.snapshot)}
+	}
+	for _, p := range d.metadata.Partitions() {
+		if p.End.Known() {
+			return denial{isLifted: true}
+		}
+	}
+	// ZooKeeper shows all topics, but their offsets come from the brokers.
+	if d.hasDeniedRequest(cluster.SourceOffsets) {
+		return denial{missing: describe, disables: groupAlerts}
+	}
+	return denial{isLifted: d.isFullyRead(cluster.SourceOffsets)}
+}
+
+func (d *detector) groupDenial() denial {
+	s := d.snapshot
+	groups, ok := s.Groups.Get()
+	hasConsumers := func(matches func(*cluster.Group) bool) bool {
+		for i := range groups.Groups {
+			if g := &groups.Groups[i]; cluster.ConsumesTopics(g.Protocol) && matches(g) {
+				return true
+			}
+		}
+		return false
+	}
+	switch {
+	case kafka.IsUnauthorized(s.Groups.Err()):
+		return denial{missing: advice.ACL{Operation: "Describe", Resource: advice.Cluster}, disables: groupAlerts}
+	case !ok:
+		return denial{}
+	case hasConsumers(func(g *cluster.Group) bool { return !g.OffsetsUnknown }):
+		return denial{isLifted: true}
+	case !d.hasDeniedRequest(cluster.SourceGroups):
+		return denial{isLifted: len(groups.Unread) == 0 && !slices.Contains(s.UnreadGroupPartitions(), true)}
+	case d.topicDenial().disables != nil:
+		// Brokers deny some groups because of their topics.
+		return denial{}
+	case hasConsumers(func(g *cluster.Group) bool { return !kafka.IsUnauthorized(groups.Unread[g.Name]) }):
+		// A group that evenkeel may read is only unavailable.
+		return denial{}
+	case s.IsOlderThan("1.0"):
+		return denial{missing: advice.ACL{Operation: "Read", Resource: advice.AllGroups}, disables: groupAlerts}
+	default:
+		return denial{missing: advice.ACL{Operation: "Describe", Resource: advice.AllGroups}, disables: groupAlerts}
+	}
+}
+
+func (d *detector) isrDenial() denial {
+	if d.isRegistryDenied() {
+		return denial{missing: advice.ACL{Operation: "Describe", Resource: advice.Cluster}, disables: partitionAlerts}
+	}
+	return denial{isLifted: d.snapshot.Registrations.OK()}
+}
+
+func (d *detector) minISRDenial() denial {
+	switch {
+	case d.metadata == nil, d.snapshot.ZooKeeperUnread:
+		return denial{}
+	case d.metadata.LeadersOnly:
+		// These brokers report no ISRs, so the setting would be of no use.
+		return denial{isLifted: true}
+	case len(d.metadata.Topics) == 0, slices.ContainsFunc(d.metadata.Topics, func(t cluster.Topic) bool { return t.MinISR > 0 }):
+		return denial{isLifted: true}
+	case d.hasDeniedRequest(cluster.SourceConfigs):
+		return denial{missing: advice.ACL{Operation: "DescribeConfigs", Resource: advice.AllTopics}, disables: alerts{alert.UnderMinISR, alert.WillLoseMessages}}
+	default:
+		return denial{isLifted: d.isFullyRead(cluster.SourceConfigs)}
+	}
+}
+
+func (d *detector) isFullyRead(source cluster.Source) bool {
+	o := d.snapshot.Outcomes[source]
+	return o.Err == nil && len(o.Faults)+len(o.Passing) == 0 && !d.snapshot.ZooKeeperUnread
+}
