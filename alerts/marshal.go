@@ -87,7 +87,7 @@ func shareDiagnoses(node *yaml.Node, anchors map[string]string) {
 	var text strings.Builder
 	shared := &yaml.Node{Kind: yaml.MappingNode}
 	for pair := range slices.Chunk(node.Content, 2) {
-		if strings.Contains(pair[1].Value, diagnosisMetric+"{alert=%q") || strings.HasPrefix(pair[1].Value, setMatchers) {
+		if strings.Contains(pair[1].Value, diagnosisMetric+"{alert=%q") || strings.Contains(pair[1].Value, setKey) {
 			shared.Content = append(shared.Content, pair...)
 			fmt.Fprintln(&text, pair[0].Value, pair[1].Value)
 		} else {
@@ -102,6 +102,10 @@ func shareDiagnoses(node *yaml.Node, anchors map[string]string) {
 	} else {
 		shared.Anchor = fmt.Sprintf("diagnosis%d", len(anchors)+1)
 		anchors[text.String()] = shared.Anchor
+	}
+	if own == nil {
+		*node = *shared
+		return
 	}
 	node.Content = slices.Concat(own, []*yaml.Node{{Kind: yaml.ScalarNode, Value: "<<"}, shared})
 }

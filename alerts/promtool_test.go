@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -77,6 +78,14 @@ func TestRulesInPrometheus(t *testing.T) {
 		testRules(t, alerts.File{Content: joined}, name)
 	}
 	testRules(t, alerts.File{Content: shortRules(t, config.Alerts{})}, "short.yml")
+}
+
+// TestShortRulesInThePast delays the expressions but not the queries of the templates, as Mimir does by default.
+// promtool 2 has no query_offset.
+func TestShortRulesInThePast(t *testing.T) {
+	selector := regexp.MustCompile(`kafka_alert_firing\{alert="\w+"\}`)
+	delayed := selector.ReplaceAll(shortRules(t, config.Alerts{}), []byte("$0 offset 1m"))
+	testRules(t, alerts.File{Content: delayed}, "short-offset.yml")
 }
 
 // testRules runs the tests in a file of testdata.

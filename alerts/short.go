@@ -19,7 +19,10 @@ const shortHeader = `evenkeel decides when an alert fires. To change a delay, th
 alerts.overrides.NAME in its configuration. Only annotations, templates and EvenkeelAbsent need new rules.
 #
 Alerts keep the labels of the target. If replicas differ in more than instance and pod, drop these
-labels with alert_relabel_configs.`
+labels with alert_relabel_configs. Some rules wait while another instance disagrees.
+#
+Annotations share no variables, so each one finds its text in three steps: $key selects the alert,
+$texts keeps the replicas that fire it, and topk takes the current text, or else the last one.`
 
 // Short returns one file with the rules that pass on what evenkeel exports as firing. They depend only on custom
 // annotations, on labels that the metric cannot have, and on the override of EvenkeelAbsent.
@@ -80,7 +83,6 @@ func shortRule(a *alert.Alert, cfg config.Alerts) rulefmt.Rule {
 // unlessRefuted waits for the other instances, because one that is cut off cannot tell that from an outage. An instance
 // whose polls have stopped has no health, and does not count.
 const unlessRefuted = `
-# Not while another instance disagrees.
 unless on ($on%[1]s) (
   (%[2]s or %[3]s)
   and on (instance, kafka_cluster) kafka_cluster_health
@@ -117,40 +119,46 @@ func isExportable(name, value string) bool {
 // diagnosisKey has the labels that identify the diagnosis of an alert.
 var diagnosisKey = []string{"alert", "cluster", "kafka_cluster", "kafka_cluster_id", "broker", "consumergroup", "topic", "zk_server", "collector", "failure"}
 
-// setMatchers sets $key to the matchers for the texts of an alert, and $all to those for its firing series. Annotations
-// share no variables, so each one begins with it.
-var setMatchers = `{{ $key := "fallback_for=''" }}{{ $all := "" }}{{ range $n, $v := $labels -}}
-{{ if ne $n "owner" }}{{ $all = printf "%s%s=%q," $all $n $v }}{{ end -}}
-{{ if match "^(` + strings.Join(diagnosisKey, "|") + `)$" $n -}}
-{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-`
+// setKey sets $key to the matchers for the series of an alert. It omits other target labels, because Prometheus needs
+// quotes around a name with a dot, and old releases of vmalert reject them.
+var setKey = `{{ $key := "fallback_for=''" }}{{ range $n, $v := $labels }}` +
+	`{{ if match "^(` + strings.Join(diagnosisKey, "|") + `)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}`
 
-// lookUp begins a range over at most one series of a metric. It prefers the instances that fire the alert, because
-// clusters of the same name may differ in any target label. In vmalert, $labels has more labels than these series.
+// firingReplicas selects the series that an alert has merged. Its value tells clusters of the same name apart.
+const firingReplicas = firingMetric + `{%[1]s} and ignoring (instance, pod) ` + firingMetric + `{%[1]s} == %f`
+
+// lookUp begins a range over at most one series of a metric. Templates query the present even if rules are evaluated in
+// the past, so the series may have ended. last_over_time could not tell which of two summaries was the last one.
 func lookUp(metric string) string {
-	return `{{ range printf "topk(1, %s{%s} and on (instance) ` + firingMetric + `{%s} or on () %[1]s{%[2]s})" "` + metric + `" $key $all | query -}}` + "\n"
+	return setKey + `
+{{ $texts := printf "` + metric + `{%s} and on (instance) (` + firingReplicas + `)" $key $value -}}
+{{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
+`
 }
 
+// shortFigures come from the same replica as the text. Past figures count only once the alert has ended.
+const shortFigures = `  {{ $figures := printf "kafka_problem_figure{%s,instance=%q}" $key (label "instance" .) -}}
+  {{ range printf "max by (figure, unit) (%s or last_over_time(%[1]s[5m]) unless on () (%s))" $figures $texts | query | sortByLabel "figure" -}}
+    {{ label "figure" . }}: {{ if eq (label "unit" .) "seconds" }}{{ value . | humanizeDuration }}
+    {{- else if eq (label "unit" .) "bytes" }}{{ value . | humanize }}B{{ else }}{{ value . | printf "%.0f" }}{{ end }}
+  {{- println }}{{ end -}}
+`
+
 var (
-	shortSummary = setMatchers + lookUp("kafka_alert_info") + `{{ label "summary" . }}
+	shortSummary = lookUp("kafka_alert_info") + `  {{ label "summary" . }}
 {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}`
 
-	// The figures come from the same replica as the text. For lag, they replace the line with the effects, which has the
-	// same figures rounded.
-	shortDescription = setMatchers + lookUp(diagnosisMetric) + `{{ $text := label "explanation" . -}}
-{{ if eq $labels.alert "` + alert.Lagging.Name + `" }}{{ reReplaceAll "\nEffect: .*" "" $text }}{{ else }}{{ $text }}{{ end }}
-{{ range printf "max by (figure, unit) (kafka_problem_figure{%s,instance=%q})" $key (label "instance" .) | query | sortByLabel "figure" -}}
-{{ label "figure" . }}: {{ if eq (label "unit" .) "seconds" }}{{ value . | humanizeDuration }}
-{{- else if eq (label "unit" .) "bytes" }}{{ value . | humanize }}B{{ else }}{{ value . | printf "%.0f" }}{{ end }}
-{{ end -}}
-Do: {{ label "first_step" . }}
+	// For lag, the figures replace the line with the effects, which has the same figures rounded.
+	shortDescription = lookUp(diagnosisMetric) + `  {{ $text := label "explanation" . -}}
+  {{ if eq $labels.alert "` + alert.Lagging.Name + `" }}{{ $text = reReplaceAll "\nEffect: .*" "" $text }}{{ end }}{{ println $text -}}
+` + shortFigures + `  Do: {{ label "first_step" . }}
 {{ else }}For the diagnosis, see the status page or run evenkeel check.
 {{ end }}` + since
 
-	shortProblemURL = setMatchers + lookUp(diagnosisMetric) + `{{ label "problem_url" . }}{{ end }}`
+	shortProblemURL = lookUp(diagnosisMetric) + `  {{ label "problem_url" . }}{{ end }}`
 
-	shortRunbookURL = setMatchers + `{{ $url := printf "` + RunbookURL("%s") + `" $labels.alert -}}
-` + lookUp(diagnosisMetric) + `{{ $url = or (label "runbook_url" .) $url }}{{ end }}{{ $url }}`
+	shortRunbookURL = `{{ $url := printf "` + RunbookURL("%s") + `" $labels.alert -}}
+` + lookUp(diagnosisMetric) + `  {{ $url = or (label "runbook_url" .) $url }}{{ end }}{{ $url }}`
 )
 
 // absentRule has all configured labels, because no instance exports this alert.

@@ -2,8 +2,11 @@ package alerts_test
 
 import (
 	"bytes"
+	"log/slog"
 	"maps"
 	"os"
+	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -11,6 +14,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/evenkeel/evenkeel/alerts"
+	"github.com/evenkeel/evenkeel/alerts/evaluate"
 	"github.com/evenkeel/evenkeel/internal/config"
 )
 
@@ -101,5 +105,37 @@ func TestCustomLabelsAndAnnotations(t *testing.T) {
 	}
 	if got := rules["EvenkeelAbsent"].Labels; got["team"] != "all" || got["severity"] != "critical" {
 		t.Errorf("EvenkeelAbsent has %v", got)
+	}
+}
+
+// OpenTelemetry's labels have dots. promtool 2 rejects them, so this test uses the evaluator's engine from Prometheus 3.
+func TestTargetLabelWithDots(t *testing.T) {
+	const label = "k8s.cluster.name"
+	const name = "KafkaUnderMinISR"
+	var samples []evaluate.Sample
+	for site, start := range map[string]float64{"site-a": 1767600000, "site-b": 1767600001} {
+		samples = append(samples,
+			sampleOf(site, "kafka_alert_firing", start, label, site, "alert", name),
+			sampleOf(site, "kafka_alert_info", 1, label, site, "alert", name, "summary", site),
+			sampleOf(site, "kafka_problem_diagnosis_timestamp_seconds", start, label, site, "alert", name,
+				"explanation", site, "problem_url", site, "runbook_url", site),
+		)
+	}
+	cfg := config.Alerts{Overrides: map[string]config.AlertOverride{"EvenkeelAbsent": {Enabled: new(false)}}}
+	parsed, err := evaluate.Parse("short.yml", shortRules(t, cfg))
+	if err != nil {
+		t.Fatal(err)
+	}
+	e := evaluate.New(evaluate.Options{Rules: parsed, MaxGap: time.Hour, IsReachability: func(string) bool { return true }, Logger: slog.New(slog.DiscardHandler)})
+	e.Observe(t.Context(), evaluate.Poll{At: time.Now(), Samples: slices.Values(samples)})
+	if len(e.Alerts()) != 2 {
+		t.Fatalf("got %v, want an alert per site", e.Alerts())
+	}
+	for _, a := range e.Alerts() {
+		for _, annotation := range []string{"summary", "description", "problem_url", "runbook_url"} {
+			if got, _, _ := strings.Cut(a.Annotations.Get(annotation), "\n"); got != a.Labels.Get(label) {
+				t.Errorf("%s: %s is %q", a.Labels, annotation, got)
+			}
+		}
 	}
 }

@@ -207,7 +207,7 @@ tests:
   - name: the figures are current, and come from the replica with the newest diagnosis
     interval: 1m
     input_series:
-      - {series: 'kafka_alert_firing{instance="a", kafka_cluster="c", alert="KafkaDiskFilling", broker="1"}', values: 60x60}
+      - {series: 'kafka_alert_firing{instance="a", kafka_cluster="c", alert="KafkaDiskFilling", broker="1"}', values: 70x60}
       - {series: 'kafka_alert_firing{instance="stuck", kafka_cluster="c", alert="KafkaDiskFilling", broker="1"}', values: 60x60}
       - {series: 'kafka_problem_diagnosis_timestamp_seconds{instance="a", kafka_cluster="c", alert="KafkaDiskFilling", broker="1", explanation="Full", first_step="Free it."}', values: 0+60x60}
       - {series: 'kafka_problem_diagnosis_timestamp_seconds{instance="stuck", kafka_cluster="c", alert="KafkaDiskFilling", broker="1", explanation="Old"}', values: 0x60}

@@ -3,57 +3,51 @@
 # alerts.overrides.NAME in its configuration. Only annotations, templates and EvenkeelAbsent need new rules.
 #
 # Alerts keep the labels of the target. If replicas differ in more than instance and pod, drop these
-# labels with alert_relabel_configs.
+# labels with alert_relabel_configs. Some rules wait while another instance disagrees.
+#
+# Annotations share no variables, so each one finds its text in three steps: $key selects the alert,
+# $texts keeps the replicas that fire it, and topk takes the current text, or else the last one.
 groups:
 - name: evenkeel
   rules:
   - alert: KafkaMetadataLost
     expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaMetadataLost"})
     keep_firing_for: 5m
-    annotations:
-      <<: &diagnosis1
-        description: |-
-          {{ $key := "fallback_for=''" }}{{ $all := "" }}{{ range $n, $v := $labels -}}
-          {{ if ne $n "owner" }}{{ $all = printf "%s%s=%q," $all $n $v }}{{ end -}}
-          {{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n -}}
-          {{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ range printf "topk(1, %s{%s} and on (instance) kafka_alert_firing{%s} or on () %[1]s{%[2]s})" "kafka_problem_diagnosis_timestamp_seconds" $key $all | query -}}
+    annotations: &diagnosis1
+      description: |-
+        {{ $key := "fallback_for=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
+        {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+        {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
           {{ $text := label "explanation" . -}}
-          {{ if eq $labels.alert "KafkaConsumerGroupLagging" }}{{ reReplaceAll "\nEffect: .*" "" $text }}{{ else }}{{ $text }}{{ end }}
-          {{ range printf "max by (figure, unit) (kafka_problem_figure{%s,instance=%q})" $key (label "instance" .) | query | sortByLabel "figure" -}}
-          {{ label "figure" . }}: {{ if eq (label "unit" .) "seconds" }}{{ value . | humanizeDuration }}
-          {{- else if eq (label "unit" .) "bytes" }}{{ value . | humanize }}B{{ else }}{{ value . | printf "%.0f" }}{{ end }}
-          {{ end -}}
+          {{ if eq $labels.alert "KafkaConsumerGroupLagging" }}{{ $text = reReplaceAll "\nEffect: .*" "" $text }}{{ end }}{{ println $text -}}
+          {{ $figures := printf "kafka_problem_figure{%s,instance=%q}" $key (label "instance" .) -}}
+          {{ range printf "max by (figure, unit) (%s or last_over_time(%[1]s[5m]) unless on () (%s))" $figures $texts | query | sortByLabel "figure" -}}
+            {{ label "figure" . }}: {{ if eq (label "unit" .) "seconds" }}{{ value . | humanizeDuration }}
+            {{- else if eq (label "unit" .) "bytes" }}{{ value . | humanize }}B{{ else }}{{ value . | printf "%.0f" }}{{ end }}
+          {{- println }}{{ end -}}
           Do: {{ label "first_step" . }}
-          {{ else }}For the diagnosis, see the status page or run evenkeel check.
-          {{ end }}Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
-        problem_url: |-
-          {{ $key := "fallback_for=''" }}{{ $all := "" }}{{ range $n, $v := $labels -}}
-          {{ if ne $n "owner" }}{{ $all = printf "%s%s=%q," $all $n $v }}{{ end -}}
-          {{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n -}}
-          {{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ range printf "topk(1, %s{%s} and on (instance) kafka_alert_firing{%s} or on () %[1]s{%[2]s})" "kafka_problem_diagnosis_timestamp_seconds" $key $all | query -}}
+        {{ else }}For the diagnosis, see the status page or run evenkeel check.
+        {{ end }}Since {{ $value | humanizeTimestamp | printf "%.19s UTC" }}.
+      problem_url: |-
+        {{ $key := "fallback_for=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
+        {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+        {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
           {{ label "problem_url" . }}{{ end }}
-        runbook_url: |-
-          {{ $key := "fallback_for=''" }}{{ $all := "" }}{{ range $n, $v := $labels -}}
-          {{ if ne $n "owner" }}{{ $all = printf "%s%s=%q," $all $n $v }}{{ end -}}
-          {{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n -}}
-          {{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ $url := printf "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/%s.md" $labels.alert -}}
-          {{ range printf "topk(1, %s{%s} and on (instance) kafka_alert_firing{%s} or on () %[1]s{%[2]s})" "kafka_problem_diagnosis_timestamp_seconds" $key $all | query -}}
+      runbook_url: |-
+        {{ $url := printf "https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/%s.md" $labels.alert -}}
+        {{ $key := "fallback_for=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
+        {{ $texts := printf "kafka_problem_diagnosis_timestamp_seconds{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+        {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
           {{ $url = or (label "runbook_url" .) $url }}{{ end }}{{ $url }}
-        summary: |-
-          {{ $key := "fallback_for=''" }}{{ $all := "" }}{{ range $n, $v := $labels -}}
-          {{ if ne $n "owner" }}{{ $all = printf "%s%s=%q," $all $n $v }}{{ end -}}
-          {{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n -}}
-          {{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
-          {{ range printf "topk(1, %s{%s} and on (instance) kafka_alert_firing{%s} or on () %[1]s{%[2]s})" "kafka_alert_info" $key $all | query -}}
+      summary: |-
+        {{ $key := "fallback_for=''" }}{{ range $n, $v := $labels }}{{ if match "^(alert|cluster|kafka_cluster|kafka_cluster_id|broker|consumergroup|topic|zk_server|collector|failure)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}
+        {{ $texts := printf "kafka_alert_info{%s} and on (instance) (kafka_alert_firing{%[1]s} and ignoring (instance, pod) kafka_alert_firing{%[1]s} == %f)" $key $value -}}
+        {{ range printf "topk(1, %s or on () max_over_time(timestamp(%[1]s)[5m:10s]))" $texts | query -}}
           {{ label "summary" . }}
-          {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
+        {{- else }}{{ $labels.alert }} in cluster {{ $labels.kafka_cluster }}{{ end }}{{ with $labels.cluster }} ({{ . }}){{ end }}
   - alert: KafkaClusterUnreachable
     expr: |-
       min without (instance, pod) (kafka_alert_firing{alert="KafkaClusterUnreachable"})
-      # Not while another instance disagrees.
       unless on (kafka_cluster, cluster) (
         (kafka_cluster_reachable == 1 or kafka_problem_start_timestamp_seconds{alert="KafkaClusterUnreachable"})
         and on (instance, kafka_cluster) kafka_cluster_health
@@ -61,12 +55,10 @@ groups:
         unless on (kafka_cluster, cluster) count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
       )
     keep_firing_for: 5m
-    annotations:
-      <<: *diagnosis1
+    annotations: *diagnosis1
   - alert: ZooKeeperQuorumLost
     expr: |-
       min without (instance, pod) (kafka_alert_firing{alert="ZooKeeperQuorumLost"})
-      # Not while another instance disagrees.
       unless on (kafka_cluster, cluster) (
         (zk_ensemble_has_quorum == 1 or kafka_problem_start_timestamp_seconds{alert="ZooKeeperQuorumLost"})
         and on (instance, kafka_cluster) kafka_cluster_health
@@ -74,12 +66,10 @@ groups:
         unless on (kafka_cluster, cluster) count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
       )
     keep_firing_for: 5m
-    annotations:
-      <<: *diagnosis1
+    annotations: *diagnosis1
   - alert: KafkaStatusUnknown
     expr: |-
       min without (instance, pod) (kafka_alert_firing{alert="KafkaStatusUnknown"})
-      # Not while another instance disagrees.
       unless on (kafka_cluster, cluster) (
         (min by (kafka_cluster, cluster, instance) (evenkeel_collector_success{collector=~"isr|brokers"}) == 1 or kafka_problem_start_timestamp_seconds{alert="KafkaStatusUnknown"})
         and on (instance, kafka_cluster) kafka_cluster_health
@@ -87,22 +77,18 @@ groups:
         unless on (kafka_cluster, cluster) count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
       )
     keep_firing_for: 5m
-    annotations:
-      <<: *diagnosis1
+    annotations: *diagnosis1
   - alert: KafkaOfflinePartitions
     expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaOfflinePartitions"})
     keep_firing_for: 5m
-    annotations:
-      <<: *diagnosis1
+    annotations: *diagnosis1
   - alert: KafkaUnderMinISR
     expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaUnderMinISR"})
     keep_firing_for: 5m
-    annotations:
-      <<: *diagnosis1
+    annotations: *diagnosis1
   - alert: KafkaNoController
     expr: |-
       min without (instance, pod) (kafka_alert_firing{alert="KafkaNoController"})
-      # Not while another instance disagrees.
       unless on (kafka_cluster, cluster) (
         (kafka_quorum_leader_id >= 0 or kafka_problem_start_timestamp_seconds{alert="KafkaNoController"})
         and on (instance, kafka_cluster) kafka_cluster_health
@@ -110,47 +96,38 @@ groups:
         unless on (kafka_cluster, cluster) count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
       )
     keep_firing_for: 5m
-    annotations:
-      <<: *diagnosis1
+    annotations: *diagnosis1
   - alert: KafkaMetadataOutdated
     expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaMetadataOutdated"})
     keep_firing_for: 5m
-    annotations:
-      <<: *diagnosis1
+    annotations: *diagnosis1
   - alert: KafkaUncleanElection
     expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaUncleanElection"})
     keep_firing_for: 5m
-    annotations:
-      <<: *diagnosis1
+    annotations: *diagnosis1
   - alert: KafkaManyBrokersDown
     expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaManyBrokersDown"})
     keep_firing_for: 5m
-    annotations:
-      <<: *diagnosis1
+    annotations: *diagnosis1
   - alert: ZooKeeperMultipleLeaders
     expr: min without (instance, pod) (kafka_alert_firing{alert="ZooKeeperMultipleLeaders"})
     keep_firing_for: 5m
-    annotations:
-      <<: *diagnosis1
+    annotations: *diagnosis1
   - alert: KafkaNewFailure
     expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaNewFailure"})
     keep_firing_for: 5m
-    annotations:
-      <<: *diagnosis1
+    annotations: *diagnosis1
   - alert: KafkaClusterReplaced
     expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaClusterReplaced"})
     keep_firing_for: 5m
-    annotations:
-      <<: *diagnosis1
+    annotations: *diagnosis1
   - alert: KafkaBrokerDown
     expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaBrokerDown"})
     keep_firing_for: 5m
-    annotations:
-      <<: *diagnosis1
+    annotations: *diagnosis1
   - alert: KafkaBrokerUnreachable
     expr: |-
       min without (instance, pod) (kafka_alert_firing{alert="KafkaBrokerUnreachable"})
-      # Not while another instance disagrees.
       unless on (kafka_cluster, cluster, broker) (
         (kafka_broker_up == 1 or kafka_problem_start_timestamp_seconds{alert="KafkaBrokerUnreachable"})
         and on (instance, kafka_cluster) kafka_cluster_health
@@ -158,74 +135,60 @@ groups:
         unless on (kafka_cluster, cluster) count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
       )
     keep_firing_for: 5m
-    annotations:
-      <<: *diagnosis1
+    annotations: *diagnosis1
   - alert: KafkaBrokerAcceptsNothing
     expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaBrokerAcceptsNothing"})
     keep_firing_for: 5m
-    annotations:
-      <<: *diagnosis1
+    annotations: *diagnosis1
   - alert: KafkaBrokerNotReady
     expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaBrokerNotReady"})
     keep_firing_for: 5m
-    annotations:
-      <<: *diagnosis1
+    annotations: *diagnosis1
   - alert: KafkaLogDirOffline
     expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaLogDirOffline"})
     keep_firing_for: 5m
-    annotations:
-      <<: *diagnosis1
+    annotations: *diagnosis1
   - alert: KafkaDiskFilling
     expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaDiskFilling"})
     keep_firing_for: 5m
-    annotations:
-      <<: *diagnosis1
+    annotations: *diagnosis1
   - alert: KafkaUnderReplicated
     expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaUnderReplicated"})
     keep_firing_for: 5m
-    annotations:
-      <<: *diagnosis1
+    annotations: *diagnosis1
 - name: evenkeel-2
   rules:
   - alert: KafkaBrokerSlow
     expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaBrokerSlow"})
     keep_firing_for: 5m
-    annotations:
-      <<: *diagnosis1
+    annotations: *diagnosis1
   - alert: KafkaWritesSlow
     expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaWritesSlow"})
     keep_firing_for: 5m
-    annotations:
-      <<: *diagnosis1
+    annotations: *diagnosis1
   - alert: KafkaISRFlapping
     expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaISRFlapping"})
     keep_firing_for: 5m
-    annotations:
-      <<: *diagnosis1
+    annotations: *diagnosis1
   - alert: KafkaBrokerFlapping
     expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaBrokerFlapping"})
     keep_firing_for: 5m
-    annotations:
-      <<: *diagnosis1
+    annotations: *diagnosis1
   - alert: KafkaControllerFlapping
     expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaControllerFlapping"})
     keep_firing_for: 5m
-    annotations:
-      <<: *diagnosis1
+    annotations: *diagnosis1
   - alert: KafkaLeadershipImbalanced
     expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaLeadershipImbalanced"})
     keep_firing_for: 5m
-    annotations:
-      <<: *diagnosis1
+    annotations: *diagnosis1
   - alert: KafkaQuorumAtRisk
     expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaQuorumAtRisk"})
     keep_firing_for: 5m
-    annotations:
-      <<: *diagnosis1
+    annotations: *diagnosis1
   - alert: ZooKeeperQuorumAtRisk
     expr: |-
       min without (instance, pod) (kafka_alert_firing{alert="ZooKeeperQuorumAtRisk"})
-      # Not while another instance disagrees.
       unless on (kafka_cluster, cluster) (
         (zk_ensemble_serving_voters > floor(zk_ensemble_voters / 2) + 1 or kafka_problem_start_timestamp_seconds{alert="ZooKeeperQuorumAtRisk"})
         and on (instance, kafka_cluster) kafka_cluster_health
@@ -233,111 +196,92 @@ groups:
         unless on (kafka_cluster, cluster) count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
       )
     keep_firing_for: 5m
-    annotations:
-      <<: *diagnosis1
+    annotations: *diagnosis1
   - alert: KafkaCertificateExpiring
     expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaCertificateExpiring"})
     keep_firing_for: 5m
-    annotations:
-      <<: *diagnosis1
+    annotations: *diagnosis1
   - alert: ZooKeeperSlow
     expr: min without (instance, pod) (kafka_alert_firing{alert="ZooKeeperSlow"})
     keep_firing_for: 5m
-    annotations:
-      <<: *diagnosis1
+    annotations: *diagnosis1
   - alert: KafkaMigrationStalled
     expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaMigrationStalled"})
     keep_firing_for: 5m
-    annotations:
-      <<: *diagnosis1
+    annotations: *diagnosis1
   - alert: KafkaConsumerGroupLostMessages
     expr: |-
       min without (instance, pod, kafka_owner) (
         label_replace(kafka_alert_firing{alert="KafkaConsumerGroupLostMessages"}, "owner", "$1", "kafka_owner", "(.+)"))
     keep_firing_for: 5m
-    annotations:
-      <<: *diagnosis1
+    annotations: *diagnosis1
   - alert: KafkaConsumerGroupWillLoseMessages
     expr: |-
       min without (instance, pod, kafka_owner) (
         label_replace(kafka_alert_firing{alert="KafkaConsumerGroupWillLoseMessages"}, "owner", "$1", "kafka_owner", "(.+)"))
     keep_firing_for: 5m
-    annotations:
-      <<: *diagnosis1
+    annotations: *diagnosis1
   - alert: KafkaConsumerGroupLagging
     expr: |-
       min without (instance, pod, kafka_owner) (
         label_replace(kafka_alert_firing{alert="KafkaConsumerGroupLagging"}, "owner", "$1", "kafka_owner", "(.+)"))
     keep_firing_for: 5m
-    annotations:
-      <<: *diagnosis1
+    annotations: *diagnosis1
   - alert: KafkaGroupMembersMissing
     expr: |-
       min without (instance, pod, kafka_owner) (
         label_replace(kafka_alert_firing{alert="KafkaGroupMembersMissing"}, "owner", "$1", "kafka_owner", "(.+)"))
     keep_firing_for: 5m
-    annotations:
-      <<: *diagnosis1
+    annotations: *diagnosis1
   - alert: KafkaTopicSilent
     expr: |-
       min without (instance, pod, kafka_owner) (
         label_replace(kafka_alert_firing{alert="KafkaTopicSilent"}, "owner", "$1", "kafka_owner", "(.+)"))
     keep_firing_for: 5m
-    annotations:
-      <<: *diagnosis1
+    annotations: *diagnosis1
   - alert: KafkaTopicUnexpectedMessages
     expr: |-
       min without (instance, pod, kafka_owner) (
         label_replace(kafka_alert_firing{alert="KafkaTopicUnexpectedMessages"}, "owner", "$1", "kafka_owner", "(.+)"))
     keep_firing_for: 5m
-    annotations:
-      <<: *diagnosis1
+    annotations: *diagnosis1
   - alert: KafkaBrokerLossRisk
     expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaBrokerLossRisk"})
     keep_firing_for: 5m
-    annotations:
-      <<: *diagnosis1
+    annotations: *diagnosis1
   - alert: KafkaRackLossRisk
     expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaRackLossRisk"})
     keep_firing_for: 5m
-    annotations:
-      <<: *diagnosis1
+    annotations: *diagnosis1
   - alert: KafkaUncleanElectionRisk
     expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaUncleanElectionRisk"})
     keep_firing_for: 5m
-    annotations:
-      <<: *diagnosis1
+    annotations: *diagnosis1
 - name: evenkeel-3
   rules:
   - alert: KafkaLeftoverThrottleRisk
     expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaLeftoverThrottleRisk"})
     keep_firing_for: 5m
-    annotations:
-      <<: *diagnosis1
+    annotations: *diagnosis1
   - alert: KafkaStalledReassignmentRisk
     expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaStalledReassignmentRisk"})
     keep_firing_for: 5m
-    annotations:
-      <<: *diagnosis1
+    annotations: *diagnosis1
   - alert: KafkaHangingTransactionRisk
     expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaHangingTransactionRisk"})
     keep_firing_for: 5m
-    annotations:
-      <<: *diagnosis1
+    annotations: *diagnosis1
   - alert: KafkaInternalTopicRisk
     expr: min without (instance, pod) (kafka_alert_firing{alert="KafkaInternalTopicRisk"})
     keep_firing_for: 5m
-    annotations:
-      <<: *diagnosis1
+    annotations: *diagnosis1
   - alert: EvenkeelElectionFailed
     expr: min without (instance, pod) (kafka_alert_firing{alert="EvenkeelElectionFailed"})
     keep_firing_for: 5m
-    annotations:
-      <<: *diagnosis1
+    annotations: *diagnosis1
   - alert: EvenkeelCollectorFailing
     expr: |-
       min without (instance, pod) (kafka_alert_firing{alert="EvenkeelCollectorFailing"})
-      # Not while another instance disagrees.
       unless on (kafka_cluster, cluster, collector) (
         (evenkeel_collector_success == 1 unless on (kafka_cluster, cluster) evenkeel_shards or kafka_problem_start_timestamp_seconds{alert="EvenkeelCollectorFailing",fallback_for=""})
         and on (instance, kafka_cluster) kafka_cluster_health
@@ -345,13 +289,11 @@ groups:
         unless on (kafka_cluster, cluster) count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1
       )
     keep_firing_for: 5m
-    annotations:
-      <<: *diagnosis1
+    annotations: *diagnosis1
   - alert: EvenkeelDegraded
     expr: min without (instance, pod) (kafka_alert_firing{alert="EvenkeelDegraded"})
     keep_firing_for: 5m
-    annotations:
-      <<: *diagnosis1
+    annotations: *diagnosis1
   - alert: EvenkeelAbsent
     expr: |-
       max without (instance, pod) (last_over_time(evenkeel_poll_failures_total[1d])) and on (kafka_cluster, cluster) (
