@@ -80,6 +80,10 @@ func TestRulesInPrometheus(t *testing.T) {
 	testRules(t, alerts.File{Content: shortRules(t, config.Alerts{})}, "short.yml")
 }
 
+func TestShortRulesNoticeMissingAlerts(t *testing.T) {
+	testRules(t, alerts.File{Content: shortRules(t, config.Alerts{})}, "short-missing.yml")
+}
+
 // TestShortRulesInThePast delays the expressions but not the queries of the templates, as Mimir does by default.
 // promtool 2 has no query_offset.
 func TestShortRulesInThePast(t *testing.T) {

@@ -61,7 +61,7 @@ func shortRule(a *alert.Alert, cfg config.Alerts) rulefmt.Rule {
 	expr := "min without (instance, pod) (" + firing + ")"
 	// The metric cannot have the owner label, because many targets do.
 	if hasOwner(a) {
-		expr = "min without (instance, pod, kafka_owner) (\n  label_replace(" + firing + `, "owner", "$1", "kafka_owner", "(.+)"))`
+		expr = "min without (instance, pod, kafka_owner) (label_replace(" + firing + `, "owner", "$1", "kafka_owner", "(.+)"))`
 	}
 	r := rulefmt.Rule{
 		Expr:   expr,
@@ -163,8 +163,9 @@ var (
 
 // absentRule has all configured labels, because no instance exports this alert.
 func absentRule(a *alert.Alert, cfg config.Alerts) rulefmt.Rule {
-	const description = "Prometheus has no current metrics from evenkeel or from one of its shards, or an instance is too old for these rules. " +
-		"Other alerts cannot fire."
+	const description = "{{ with $labels.dropped }}Alerts are firing, but a series limit or an allow-list drops {{ . }}." +
+		"{{ else }}Prometheus has no current metrics from evenkeel or one of its shards, or evenkeel is too old for these rules. " +
+		"Other alerts cannot fire.{{ end }}"
 	return rulefmt.Rule{
 		Expr:        promQL(shortAbsentExpr, nil),
 		For:         model.Duration(a.After),
@@ -191,8 +192,17 @@ const shortAbsentExpr = `max without (instance, pod) (last_over_time(evenkeel_po
   or min by ($on) (increase(evenkeel_poll_failures_total[10m])) > 4
   or count by ($on) (count by ($on, shard) (evenkeel_shard_info)) < max by ($on) (evenkeel_shards)
 )
-# An instance is too old for these rules.
-or group without (instance, pod) (evenkeel_poll_timestamp_seconds unless kafka_alerts)
+# All working replicas of a cluster or shard are too old.
+or group without (instance, pod) (evenkeel_poll_timestamp_seconds unless kafka_alerts) unless on ($on) (
+  kafka_alerts and time() - evenkeel_poll_timestamp_seconds <= 120
+  unless on ($on) (
+    evenkeel_shard_info unless on ($on, shard) kafka_cluster_health
+    or ` + sharedName + `))
+# Alerts were not stored.
+or label_replace(group without (instance, pod) (
+  kafka_alerts > 0 unless on (instance, $on)
+  count by (instance, $on) (kafka_alert_firing) >= sum by (instance, $on) (kafka_alerts)
+), "dropped", "kafka_alert_firing", "", "")
 # One of several clusters with the default name is gone. A new instance may not have learned its ID yet.
 or group without (instance, pod, address) (
     last_over_time(evenkeel_cluster_known{kafka_cluster="default"}[1d]) == 1

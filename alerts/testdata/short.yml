@@ -37,20 +37,6 @@ tests:
     input_series: []
     promql_expr_test:
       - {expr: 'count by (alertname, team, kafka_cluster, kafka_cluster_id) (ALERTS{alertstate="firing"})', eval_time: 40m, exp_samples: [{labels: '{alertname="EvenkeelAbsent"}', value: 1}]}
-  - name: one replica is too old
-    interval: 1m
-    input_series:
-      - {series: 'evenkeel_build_info{instance="a", pod="a", job="evenkeel", team="kafka"}', values: 1x60}
-      - {series: 'evenkeel_poll_failures_total{instance="a", pod="a", job="evenkeel", team="kafka", kafka_cluster="c"}', values: 0x60}
-      - {series: 'evenkeel_poll_timestamp_seconds{instance="a", pod="a", job="evenkeel", team="kafka", kafka_cluster="c"}', values: 0+60x60}
-      - {series: 'evenkeel_cluster_known{instance="a", pod="a", job="evenkeel", team="kafka", kafka_cluster="c", kafka_cluster_id="A", address="A:9092"}', values: 1x60}
-      - {series: 'kafka_alerts{instance="a", pod="a", job="evenkeel", team="kafka", kafka_cluster="c"}', values: 0x60}
-      - {series: 'evenkeel_build_info{instance="b", pod="b", job="evenkeel", team="kafka"}', values: 1x60}
-      - {series: 'evenkeel_poll_failures_total{instance="b", pod="b", job="evenkeel", team="kafka", kafka_cluster="c"}', values: 0x60}
-      - {series: 'evenkeel_poll_timestamp_seconds{instance="b", pod="b", job="evenkeel", team="kafka", kafka_cluster="c"}', values: 0+60x60}
-      - {series: 'evenkeel_cluster_known{instance="b", pod="b", job="evenkeel", team="kafka", kafka_cluster="c", kafka_cluster_id="A", address="A:9092"}', values: 1x60}
-    promql_expr_test:
-      - {expr: 'count by (alertname, team, kafka_cluster, kafka_cluster_id) (ALERTS{alertstate="firing"})', eval_time: 40m, exp_samples: [{labels: '{alertname="EvenkeelAbsent", team="kafka", kafka_cluster="c"}', value: 1}]}
   - name: polls do not end
     interval: 1m
     input_series:

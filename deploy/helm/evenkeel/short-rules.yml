@@ -210,39 +210,27 @@ groups:
     keep_firing_for: 5m
     annotations: *diagnosis1
   - alert: KafkaConsumerGroupLostMessages
-    expr: |-
-      min without (instance, pod, kafka_owner) (
-        label_replace(kafka_alert_firing{alert="KafkaConsumerGroupLostMessages"}, "owner", "$1", "kafka_owner", "(.+)"))
+    expr: min without (instance, pod, kafka_owner) (label_replace(kafka_alert_firing{alert="KafkaConsumerGroupLostMessages"}, "owner", "$1", "kafka_owner", "(.+)"))
     keep_firing_for: 5m
     annotations: *diagnosis1
   - alert: KafkaConsumerGroupWillLoseMessages
-    expr: |-
-      min without (instance, pod, kafka_owner) (
-        label_replace(kafka_alert_firing{alert="KafkaConsumerGroupWillLoseMessages"}, "owner", "$1", "kafka_owner", "(.+)"))
+    expr: min without (instance, pod, kafka_owner) (label_replace(kafka_alert_firing{alert="KafkaConsumerGroupWillLoseMessages"}, "owner", "$1", "kafka_owner", "(.+)"))
     keep_firing_for: 5m
     annotations: *diagnosis1
   - alert: KafkaConsumerGroupLagging
-    expr: |-
-      min without (instance, pod, kafka_owner) (
-        label_replace(kafka_alert_firing{alert="KafkaConsumerGroupLagging"}, "owner", "$1", "kafka_owner", "(.+)"))
+    expr: min without (instance, pod, kafka_owner) (label_replace(kafka_alert_firing{alert="KafkaConsumerGroupLagging"}, "owner", "$1", "kafka_owner", "(.+)"))
     keep_firing_for: 5m
     annotations: *diagnosis1
   - alert: KafkaGroupMembersMissing
-    expr: |-
-      min without (instance, pod, kafka_owner) (
-        label_replace(kafka_alert_firing{alert="KafkaGroupMembersMissing"}, "owner", "$1", "kafka_owner", "(.+)"))
+    expr: min without (instance, pod, kafka_owner) (label_replace(kafka_alert_firing{alert="KafkaGroupMembersMissing"}, "owner", "$1", "kafka_owner", "(.+)"))
     keep_firing_for: 5m
     annotations: *diagnosis1
   - alert: KafkaTopicSilent
-    expr: |-
-      min without (instance, pod, kafka_owner) (
-        label_replace(kafka_alert_firing{alert="KafkaTopicSilent"}, "owner", "$1", "kafka_owner", "(.+)"))
+    expr: min without (instance, pod, kafka_owner) (label_replace(kafka_alert_firing{alert="KafkaTopicSilent"}, "owner", "$1", "kafka_owner", "(.+)"))
     keep_firing_for: 5m
     annotations: *diagnosis1
   - alert: KafkaTopicUnexpectedMessages
-    expr: |-
-      min without (instance, pod, kafka_owner) (
-        label_replace(kafka_alert_firing{alert="KafkaTopicUnexpectedMessages"}, "owner", "$1", "kafka_owner", "(.+)"))
+    expr: min without (instance, pod, kafka_owner) (label_replace(kafka_alert_firing{alert="KafkaTopicUnexpectedMessages"}, "owner", "$1", "kafka_owner", "(.+)"))
     keep_firing_for: 5m
     annotations: *diagnosis1
   - alert: KafkaBrokerLossRisk
@@ -313,8 +301,17 @@ groups:
         or min by (kafka_cluster, cluster) (increase(evenkeel_poll_failures_total[10m])) > 4
         or count by (kafka_cluster, cluster) (count by (kafka_cluster, cluster, shard) (evenkeel_shard_info)) < max by (kafka_cluster, cluster) (evenkeel_shards)
       )
-      # An instance is too old for these rules.
-      or group without (instance, pod) (evenkeel_poll_timestamp_seconds unless kafka_alerts)
+      # All working replicas of a cluster or shard are too old.
+      or group without (instance, pod) (evenkeel_poll_timestamp_seconds unless kafka_alerts) unless on (kafka_cluster, cluster) (
+        kafka_alerts and time() - evenkeel_poll_timestamp_seconds <= 120
+        unless on (kafka_cluster, cluster) (
+          evenkeel_shard_info unless on (kafka_cluster, cluster, shard) kafka_cluster_health
+          or count by (cluster, kafka_cluster) (group by (cluster, kafka_cluster, kafka_cluster_id) (evenkeel_cluster_known)) > 1))
+      # Alerts were not stored.
+      or label_replace(group without (instance, pod) (
+        kafka_alerts > 0 unless on (instance, kafka_cluster, cluster)
+        count by (instance, kafka_cluster, cluster) (kafka_alert_firing) >= sum by (instance, kafka_cluster, cluster) (kafka_alerts)
+      ), "dropped", "kafka_alert_firing", "", "")
       # One of several clusters with the default name is gone. A new instance may not have learned its ID yet.
       or group without (instance, pod, address) (
           last_over_time(evenkeel_cluster_known{kafka_cluster="default"}[1d]) == 1
@@ -328,6 +325,6 @@ groups:
       component: evenkeel
       severity: critical
     annotations:
-      description: Prometheus has no current metrics from evenkeel or from one of its shards, or an instance is too old for these rules. Other alerts cannot fire.
+      description: '{{ with $labels.dropped }}Alerts are firing, but a series limit or an allow-list drops {{ . }}.{{ else }}Prometheus has no current metrics from evenkeel or one of its shards, or evenkeel is too old for these rules. Other alerts cannot fire.{{ end }}'
       runbook_url: https://github.com/evenkeel/evenkeel/blob/main/alerts/runbooks/EvenkeelAbsent.md
       summary: '{{ if $labels.kafka_cluster }}Cluster {{ $labels.kafka_cluster }} is{{ else }}Kafka clusters are{{ end }} not being monitored'
