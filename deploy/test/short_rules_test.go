@@ -155,6 +155,24 @@ func TestAlertNamespace(t *testing.T) {
 	}
 }
 
+// TestScrapeLimits checks that the limits are fields of the monitors. Their endpoints have no such fields.
+func TestScrapeLimits(t *testing.T) {
+	const limits = "{enabled: true, sampleLimit: 2000000, targetLimit: 9, labelLimit: 40, labelNameLengthLimit: 50, labelValueLengthLimit: 1000}"
+	all := helm(t, "{serviceMonitor: %s, podMonitor: %[1]s}", limits)
+	s := ofType[*monitoring.ServiceMonitor](all)[0].Spec
+	p := ofType[*monitoring.PodMonitor](all)[0].Spec
+	for kind, got := range map[string][]*uint64{
+		"ServiceMonitor": {s.SampleLimit, s.TargetLimit, s.LabelLimit, s.LabelNameLengthLimit, s.LabelValueLengthLimit},
+		"PodMonitor":     {p.SampleLimit, p.TargetLimit, p.LabelLimit, p.LabelNameLengthLimit, p.LabelValueLengthLimit},
+	} {
+		for i, want := range []uint64{2000000, 9, 40, 50, 1000} {
+			if got[i] == nil || *got[i] != want {
+				t.Errorf("the %s lacks the limit of %d", kind, want)
+			}
+		}
+	}
+}
+
 func endpoint(all []runtime.Object) monitoring.Endpoint {
 	return ofType[*monitoring.ServiceMonitor](all)[0].Spec.Endpoints[0]
 }

@@ -78,7 +78,7 @@ ingress:
   tls: []                       # [{secretName: ..., hosts: [...]}]
 
 # For the Prometheus operator. All other fields of an endpoint are allowed, too, such as
-# relabelings, basicAuth and tlsConfig
+# relabelings, basicAuth and tlsConfig, and so are [limits](#alerts)
 serviceMonitor:
   enabled: false
   namespace: ""                 # default: the namespace of the release

@@ -15,7 +15,10 @@ metadata:
     {{- end }}
 spec:
   jobLabel: app.kubernetes.io/name
-  {{- range $field := list "targetLabels" "podTargetLabels" }}
+  {{- $defaults := dict "port" "http" "scheme" (include "evenkeel.scheme" $) }}
+  {{- $endpoint := merge (omit $monitor "enabled" "namespace" "labels") $defaults }}
+  {{- range $field := list "targetLabels" "podTargetLabels" "sampleLimit" "targetLimit" "labelLimit" "labelNameLengthLimit" "labelValueLengthLimit" }}
+  {{- $endpoint = omit $endpoint $field }}
   {{- with get $monitor $field }}
   {{ $field }}: {{ toYaml . | nindent 4 }}
   {{- end }}
@@ -23,8 +26,6 @@ spec:
   namespaceSelector: {matchNames: [{{ include "evenkeel.namespace" $ | quote }}]}
   selector:
     matchLabels: {{ include "evenkeel.selector" $ | nindent 6 }}
-  {{- $defaults := dict "port" "http" "scheme" (include "evenkeel.scheme" $) }}
-  {{- $endpoint := merge (omit $monitor "enabled" "namespace" "labels" "targetLabels" "podTargetLabels") $defaults }}
   {{- if $.Values.prometheusRule.short }}
   {{- $_ := set $endpoint "metricRelabelings" (concat (include "evenkeel.keepNamespace" $ | fromYamlArray) (default list (get $endpoint "metricRelabelings"))) }}
   {{- if and (eq $kind "ServiceMonitor") (gt (int $.Values.shards) 1) }}
