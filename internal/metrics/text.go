@@ -86,11 +86,12 @@ func LabelValue(s string) string {
 	if strings.ContainsFunc(s, unicode.IsControl) {
 		s = escapedControls.Replace(s)
 	}
-	if len(s) > MaxLabelValue {
-		sum := fmt.Sprintf("...%08x", crc32.ChecksumIEEE([]byte(s)))
-		s = strings.ToValidUTF8(s[:MaxLabelValue-len(sum)], "") + sum
+	// Replacing invalid bytes can make a value longer.
+	if valid := strings.ToValidUTF8(s, "\uFFFD"); max(len(s), len(valid)) <= MaxLabelValue {
+		return valid
 	}
-	return strings.ToValidUTF8(s, "\uFFFD")
+	sum := fmt.Sprintf("...%08x", crc32.ChecksumIEEE([]byte(s)))
+	return strings.ToValidUTF8(s[:min(len(s), MaxLabelValue-len(sum))], "") + sum
 }
 
 // escapedControls spells out control characters, so that names that differ only in them stay different series. Line

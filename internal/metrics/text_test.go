@@ -2,6 +2,7 @@ package metrics
 
 import (
 	"math"
+	"os"
 	"strconv"
 	"strings"
 	"testing"
@@ -92,6 +93,30 @@ func TestLongLabelValues(t *testing.T) {
 	}
 	if len(distinct) != names {
 		t.Errorf("%d names of %d", len(distinct), names)
+	}
+}
+
+// TestLabelValueLengthLimit checks that the manual gives the length of the longest label value. One byte more would fail
+// the whole scrape.
+func TestLabelValueLengthLimit(t *testing.T) {
+	longest := 0
+	for _, unit := range []string{"a", "雪", `"`, "\n", "\x00", "a\xff"} {
+		for n := range MaxLabelValue + 2 {
+			longest = max(longest, len(LabelValue(strings.Repeat(unit, n))))
+		}
+	}
+	for file, setting := range map[string]string{
+		"docs/install.md":                   "label_value_length_limit",
+		"alerts/runbooks/EvenkeelAbsent.md": "label_value_length_limit",
+		"deploy/helm/evenkeel/README.md":    "labelValueLengthLimit",
+	} {
+		text, err := os.ReadFile("../../" + file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if want := setting + ": " + strconv.Itoa(longest) + "`"; !strings.Contains(string(text), want) {
+			t.Errorf("%s lacks %q", file, want)
+		}
 	}
 }
 
