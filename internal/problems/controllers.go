@@ -47,6 +47,10 @@ func (d *detector) checkController() {
 			Effects: []cluster.Effect{{Text: "new leaders cannot be elected, and topics cannot be changed"}},
 			Advice:  advice.Join(advice.Do("check controllers", "Check that %s running, and look for errors in the controller logs.", d.neededVoters()), keepMetadata),
 		}})
+		if errors.Is(err, cluster.ErrNoController) && kafka.Status(err) == cluster.BrokerTimeout {
+			p.Reason = "a request to the controller timed out"
+			p.Detail = err.Error()
+		}
 		if d.snapshot.Ensemble != nil && !d.snapshot.HasKRaftController() {
 			p.Advice = advice.Join(advice.Do("check ZooKeeper connection", "Check that the brokers can reach ZooKeeper, and look for errors in their controller.log."), d.keepHealthyBrokers())
 			return
