@@ -49,6 +49,9 @@ var otherProblems = []func(*sceneSnapshot, int){
 			s.topic.Partitions = append(s.topic.Partitions, p)
 		}
 	},
+	func(s *sceneSnapshot, _ int) {
+		s.ExtraClusters = []cluster.OtherCluster{{ID: "green", Address: "kafka:9092"}}
+	},
 	func(s *sceneSnapshot, _ int) { s.HiddenTopics = true },
 	func(s *sceneSnapshot, _ int) {
 		s.Groups = cluster.FailedResult[*cluster.Groups](sarama.ErrClusterAuthorizationFailed)

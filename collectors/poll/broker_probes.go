@@ -172,6 +172,11 @@ func (p *brokerProbes) answered() []kafka.Node {
 	return nodes
 }
 
+// hasFailed reports whether a probe of the node's address has failed. It must be called after finish.
+func (p *brokerProbes) hasFailed(n kafka.Node) bool {
+	return slices.ContainsFunc(p.probes, func(b *runningProbe) bool { return b.node.Addr == n.Addr && !b.result.Answered() })
+}
+
 // knownNodes returns the nodes at which a poll looks for the known brokers. After the probes, use [kafka.NodeOf].
 func (p *Reader) knownNodes() []kafka.Node {
 	var nodes []kafka.Node

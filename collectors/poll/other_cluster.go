@@ -3,85 +3,129 @@ package poll
 import (
 	"context"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/kafka"
 )
 
-// Polls use the addresses that the brokers advertise, so they would never notice that a DNS record or a load balancer
-// now leads to another cluster. The reader therefore asks the bootstrap addresses for their cluster ID, on new
+// Polls use the addresses that the brokers advertise, so they would never notice that a bootstrap address leads to
+// another cluster, by mistake or after a DNS switch. The reader therefore asks the bootstrap addresses, on new
 // connections. It stays with its cluster until the other one is accepted, or until none of its brokers responds.
 
-// bootstrapCheckInterval is how often the bootstrap addresses are asked.
-const bootstrapCheckInterval = time.Minute
+const (
+	// bootstrapCheckInterval is how often the bootstrap addresses are asked.
+	bootstrapCheckInterval = time.Minute
+	// bootstrapWait is how long a routine check can hold up a poll. A later poll picks up slower answers.
+	bootstrapWait = 100 * time.Millisecond
+)
 
 // bootstrapCheck is the last result of asking the bootstrap addresses.
 type bootstrapCheck struct {
 	at time.Time
-	// ids contains the cluster IDs by address. It lacks the addresses that did not answer.
-	ids map[string]string
+	// answers lacks the addresses that did not answer.
+	answers map[string]bootstrapAnswer
+	// pending delivers the next answers. It is nil unless a check is running.
+	pending chan map[string]bootstrapAnswer
 }
 
-// checkBootstrap asks the bootstrap addresses if that is due, beside the rest of the poll. The returned function waits
-// for them, and adds the other cluster to the snapshot.
+type bootstrapAnswer struct {
+	clusterID  string
+	membership membership
+}
+
+// checkBootstrap asks the bootstrap addresses if that is due, beside the rest of the poll. The returned function adds
+// the other clusters to the snapshot.
 func (r *pollState) checkBootstrap(ctx context.Context) (finish func()) {
-	p := r.reader
-	if r.Started.Sub(p.bootstrap.at) < bootstrapCheckInterval {
-		return r.addOtherCluster
+	check := &r.reader.bootstrap
+	var wait time.Duration
+	isDue := check.pending == nil && r.Started.Sub(check.at) >= bootstrapCheckInterval
+	if isDue && r.reader.clusterID != "" {
+		wait = bootstrapWait
+		// A command has no later poll.
+		if check.at.IsZero() {
+			wait = r.reader.cfg.Poll.Timeout
+		}
+		check.at = r.Started
+		check.pending = r.askBootstrap()
 	}
-	nodes := p.switchableAddresses()
-	ids := make([]string, len(nodes))
-	done := make(chan []error, 1)
-	go r.stage(ctx, stage1Share, func(ctx context.Context) {
-		done <- concurrently(nodes, func(i int, n kafka.Node) (err error) {
-			ids[i], err = p.brokers.ClusterID(ctx, n)
-			return err
-		})
-	})
+	deadline := time.Now().Add(wait)
 	return func() {
-		// Errors are not reported, because the brokers' own addresses show whether the cluster is reachable.
-		<-done
-		p.bootstrap = bootstrapCheck{at: r.Started, ids: map[string]string{}}
-		for i, n := range nodes {
-			if ids[i] != "" {
-				p.bootstrap.ids[n.Addr] = ids[i]
+		ctx, cancel := context.WithDeadline(ctx, deadline)
+		defer cancel()
+		check.receive(ctx)
+		r.addOtherClusters()
+	}
+}
+
+// receive takes the pending answers if they have arrived, or do so before ctx ends.
+func (c *bootstrapCheck) receive(ctx context.Context) {
+	done := ctx.Done()
+	if len(c.pending) > 0 {
+		done = nil
+	}
+	select {
+	case c.answers = <-c.pending:
+		c.pending = nil
+	case <-done:
+	}
+}
+
+// askBootstrap starts to ask the bootstrap addresses, except those that this poll has found dead.
+func (r *pollState) askBootstrap() chan map[string]bootstrapAnswer {
+	watched := r.watchedCluster()
+	mode := r.Mode
+	nodes := slices.DeleteFunc(r.reader.bootstrapAddresses(), r.probes.hasFailed)
+	// Polls see for themselves where the brokers' own addresses lead.
+	needsRequests := slices.ContainsFunc(nodes, func(n kafka.Node) bool { return !watched.advertises(n.Addr) })
+	ctx, cancel := context.WithTimeout(r.reader.lifetime, r.probes.timeout)
+	done := make(chan map[string]bootstrapAnswer, 1)
+	r.reader.background.Go(func() {
+		defer cancel()
+		var mu sync.Mutex
+		answers := map[string]bootstrapAnswer{}
+		concurrently(nodes, func(_ int, n kafka.Node) error {
+			answer := bootstrapAnswer{watched.id, inWatchedCluster}
+			if needsRequests {
+				answer = watched.ask(ctx, n, mode)
 			}
-		}
-		r.addOtherCluster()
-	}
+			mu.Lock()
+			defer mu.Unlock()
+			if answer.clusterID != "" {
+				answers[n.Addr] = answer
+			}
+			return nil
+		})
+		done <- answers
+	})
+	return done
 }
 
-// switchableAddresses returns the bootstrap addresses, unless one of them is the address of a known broker. Polls see
-// for themselves where that one leads.
-func (p *Reader) switchableAddresses() []kafka.Node {
-	isConfigured := func(n kafka.Node) bool { return slices.Contains(p.cfg.Kafka.Brokers, n.Addr) }
-	if p.clusterID == "" || slices.ContainsFunc(p.knownNodes(), isConfigured) {
-		return nil
-	}
-	return p.bootstrapAddresses()
-}
-
-// addOtherCluster adds the other cluster if no bootstrap address leads to the watched one. A disposable cluster is
-// followed instead.
-func (r *pollState) addOtherCluster() {
+// addOtherClusters adds the bootstrap addresses that lead to another cluster. If none is left for the watched one,
+// they were switched, and a disposable cluster is followed.
+func (r *pollState) addOtherClusters() {
 	p := r.reader
-	var other *cluster.OtherCluster
-	for _, address := range p.cfg.Kafka.Brokers {
-		id, hasAnswered := p.bootstrap.ids[address]
-		if !hasAnswered {
-			continue
+	isPinned := p.registry != nil && r.Mode != cluster.ModeKRaft
+	var others []cluster.OtherCluster
+	for _, address := range slices.Compact(slices.Sorted(slices.Values(p.cfg.Kafka.Brokers))) {
+		switch answer := p.bootstrap.answers[address]; answer.membership {
+		case inOtherCluster:
+			others = append(others, cluster.OtherCluster{ID: answer.clusterID, Address: address, IsPinnedByZooKeeper: isPinned})
+		case membershipUnknown:
+			r.UncheckedAddresses = append(r.UncheckedAddresses, address)
+		case inWatchedCluster:
 		}
-		if id == p.clusterID {
-			return
-		}
-		other = &cluster.OtherCluster{ID: id, Address: address, IsPinnedByZooKeeper: p.registry != nil && r.Mode != cluster.ModeKRaft}
 	}
-	if other != nil && p.cfg.Disposable && !other.IsPinnedByZooKeeper {
+	switch {
+	case len(others) == 0:
+	case len(others) < len(p.bootstrap.answers), slices.ContainsFunc(p.cfg.Kafka.Brokers, r.isAdvertised):
+		r.ExtraClusters = others
+	case p.cfg.Disposable && !isPinned:
 		p.FollowBootstrap()
-		return
+	default:
+		r.OtherCluster = &others[0]
 	}
-	r.OtherCluster = other
 }
 
 // CheckBootstrapNow makes the next poll ask the bootstrap addresses. It must not be called during a poll.
@@ -91,7 +135,7 @@ func (p *Reader) CheckBootstrapNow() { p.bootstrap = bootstrapCheck{} }
 // during a poll.
 func (p *Reader) FollowBootstrap() {
 	p.known = nil
-	p.bootstrap.ids = nil
+	p.bootstrap = bootstrapCheck{at: p.bootstrap.at}
 	p.brokers.Retain(nil)
 }
 
@@ -99,11 +143,16 @@ func (p *Reader) FollowBootstrap() {
 // responds too. Otherwise the faster cluster would win the first poll of each process.
 func (r *pollState) isFromOtherCluster(ctx context.Context, v *brokerMetadata) bool {
 	watched := r.reader.clusterID
-	if v.node.ID >= 0 || watched == "" || v.metadata.ClusterID == watched {
+	if v.node.ID >= 0 || watched == "" {
 		return false
 	}
 	ctx, cancel := withShare(ctx, 2)
 	defer cancel()
+	if v.metadata.ClusterID == watched {
+		if v.identity.Mode != cluster.ModeKRaft || r.watchedCluster().compareBrokers(ctx, v.node, v.metadata.Brokers) != inOtherCluster {
+			return false
+		}
+	}
 	_, responds := r.probes.waitFor(ctx, func(n kafka.Node) bool { return n.ID >= 0 })
 	return responds
 }

@@ -51,6 +51,7 @@ func TestBootstrapAddressesAreSwitched(t *testing.T) {
 		p.brokers = b
 		p.cfg.Kafka.Brokers = addresses
 		p.poll(t)
+		b.requests = nil
 		b.switched["k:9092"] = true
 		time.Sleep(bootstrapCheckInterval)
 		return b, p
@@ -100,10 +101,17 @@ func TestBootstrapAddressesAreSwitched(t *testing.T) {
 	runInBubble(t, "the other address hangs", func(t *testing.T) {
 		b, p := setUp(t, "k:9092", "other:9092")
 		b.hang["cluster ID other:9092"] = true
+		p.poll(t)
+		time.Sleep(p.cfg.Poll.Timeout)
 		want(t, p.poll(t), "id", true)
 	})
-	runInBubble(t, "a broker's own address is not asked", func(t *testing.T) {
+	runInBubble(t, "the other address is that of a stopped broker", func(t *testing.T) {
 		b, p := setUp(t, "k:9092", "b:9000")
+		b.hang["probe 0 b:9000"] = true
+		want(t, p.poll(t), "id", false)
+	})
+	runInBubble(t, "the brokers' own addresses are not asked", func(t *testing.T) {
+		b, p := setUp(t, "b:9000", "b:9001")
 		want(t, p.poll(t), "id", false)
 		clustertest.Equal(t, "requests", len(b.calls("cluster ID")), 0)
 	})

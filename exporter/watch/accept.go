@@ -34,6 +34,12 @@ func (w *Watcher) AcceptCluster(ctx context.Context) (id string, err error) {
 	if err != nil {
 		return "", err
 	}
+	// If both clusters have the same ID, the loss of the former topics can only be accepted once a poll has found it.
+	if s.OtherCluster != nil && id == s.LastClusterID {
+		if _, err := w.pollAfter(ctx, func() { w.analysis.Accept(id) }); err != nil {
+			return "", err
+		}
+	}
 	if err := w.state.Flush(); err != nil {
 		return "", fmt.Errorf("the new cluster is only accepted until evenkeel restarts: %w", err)
 	}

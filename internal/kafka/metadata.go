@@ -32,16 +32,29 @@ func (c *Client) Metadata(ctx context.Context, n Node) (*Metadata, error) {
 	if err != nil {
 		return nil, err
 	}
-	m := &Metadata{
-		Brokers:       make(map[int32]*cluster.Registration, len(response.Brokers)),
+	return &Metadata{
+		Brokers:       listedBrokers(response),
 		ClusterID:     text(response.ClusterID),
 		Controller:    response.ControllerID,
 		TopicMetadata: topicMetadata(response),
+	}, nil
+}
+
+// ListBrokers returns the brokers of [Client.Metadata] without requesting any topics.
+func (c *Client) ListBrokers(ctx context.Context, n Node) (map[int32]*cluster.Registration, error) {
+	response, err := c.requestMetadata(ctx, n, noTopics)
+	if err != nil {
+		return nil, err
 	}
+	return listedBrokers(response), nil
+}
+
+func listedBrokers(response *kmsg.MetadataResponse) map[int32]*cluster.Registration {
+	brokers := make(map[int32]*cluster.Registration, len(response.Brokers))
 	for _, b := range response.Brokers {
-		m.Brokers[b.NodeID] = registration(b.NodeID, b.Host, b.Port, b.Rack)
+		brokers[b.NodeID] = registration(b.NodeID, b.Host, b.Port, b.Rack)
 	}
-	return m, nil
+	return brokers
 }
 
 // CheckMetadata returns [ErrIncomplete] if a broker has no metadata. It requests no topics, but Kafka 0.9 returns them.

@@ -47,6 +47,8 @@ var kinds = []kind{
 		forbids: nothing},
 	{name: "other cluster", rank: rankUnreachable, check: (*detector).checkOtherCluster, sees: needsNothing, alerts: alerts{alert.ClusterReplaced},
 		forbids: &prohibition{always: cluster.ForbidRestarts, reason: because("the configured addresses lead to another cluster")}},
+	{name: "extra cluster", rank: rankUnreachable, check: (*detector).checkExtraClusters, sees: seesAddressCluster, alerts: alerts{alert.Degraded},
+		forbids: &prohibition{always: cluster.ForbidRestarts, reason: because("a configured address leads to another cluster")}},
 	{name: cluster.KeyEnsemble.Kind, subject: SubjectQuorum, rank: rankEnsemble, check: (*detector).checkEnsemble, sees: (*detector).seesEnsemble,
 		alerts: alerts{alert.ZooKeeperQuorumLost, alert.ZooKeeperQuorumAtRisk, alert.StatusUnknown, alert.CollectorFailing}, culprits: missingServers,
 		forbids: &prohibition{ifRecurring: handover, onlyIfCritical: true}},

@@ -2,6 +2,7 @@ package problems
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
@@ -96,12 +97,47 @@ func (d *detector) checkOtherCluster() {
 		follow = advice.Do("update ZooKeeper", "If the switch was planned, point zookeeper.servers at the new cluster or remove it, and restart evenkeel.")
 	}
 	d.add(cluster.Problem{
-		Text: "The configured addresses lead to another cluster",
-		Reason: fmt.Sprintf("%s belongs to cluster ID %s, but evenkeel is still watching %s",
-			other.Address, cluster.Printable(other.ID), cluster.Printable(s.LastClusterID)),
+		Text:    "The configured addresses lead to another cluster",
+		Reason:  describeOtherCluster(s, *other),
 		Effects: []cluster.Effect{{Text: "new clients connect to a cluster that is not monitored"}},
 		Advice:  advice.Join(follow, advice.Or(advice.Do("correct address", "If the switch was not planned, correct the DNS record or the load balancer."))),
 	})
+}
+
+// checkExtraClusters adds the bootstrap addresses that lead to another cluster than the rest.
+func (d *detector) checkExtraClusters() {
+	s := d.snapshot
+	for _, other := range s.ExtraClusters {
+		// If ZooKeeper has lost its data, it is the brokers that still belong to the right cluster.
+		if other.IsPinnedByZooKeeper && s.LostMetadata != nil {
+			continue
+		}
+		p := cluster.Problem{
+			Key:     cluster.ProblemKey{Subject: other.Address},
+			Text:    "The address " + other.Address + " in kafka.brokers leads to another cluster",
+			Reason:  describeOtherCluster(s, other),
+			Effects: []cluster.Effect{{Text: "that cluster is not monitored, and clients with the same addresses may connect to either one"}},
+			Advice: advice.Join(
+				advice.Do("compare clusters", "If the brokers should form one cluster, compare their controller.quorum.voters, "+
+					"controller.quorum.bootstrap.servers or zookeeper.connect settings."),
+				advice.DataLoss("keep both clusters", "Do NOT format a node or move it to the other cluster before you have copied its messages: both clusters may have data."),
+				advice.Or(advice.Do("correct address", "If the clusters are meant to be separate, list only one of them in kafka.brokers, or correct the DNS record.")),
+			),
+		}
+		d.add(p)
+	}
+}
+
+func seesAddressCluster(d *detector, p *cluster.Problem) bool {
+	return !slices.Contains(d.snapshot.UncheckedAddresses, p.Key.Subject)
+}
+
+func describeOtherCluster(s *cluster.Snapshot, other cluster.OtherCluster) string {
+	if other.ID == s.LastClusterID {
+		return fmt.Sprintf("the broker at %s has the same cluster ID, but is not one of the brokers that evenkeel is watching", other.Address)
+	}
+	return fmt.Sprintf("%s belongs to cluster ID %s, but evenkeel is watching %s",
+		other.Address, cluster.Printable(other.ID), cluster.Printable(s.LastClusterID))
 }
 
 // describeIDChange returns "" if a cluster that has lost its metadata still has its former ID.

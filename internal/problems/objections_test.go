@@ -131,3 +131,21 @@ func TestSavedSeverityLiftsNoObjection(t *testing.T) {
 		t.Error("leaders may be moved between two losses of the quorum")
 	}
 }
+
+func TestExtraCluster(t *testing.T) {
+	s := withRemovedBroker(0)
+	s.ExtraClusters = []cluster.OtherCluster{{ID: "green", Address: "kafka:9092", IsPinnedByZooKeeper: true}}
+	tracker := Tracker{Table: withoutAlert(alert.ClusterReplaced.Name)}
+	s.Problems, _, _ = tracker.Update(s)
+	verdict, _ := s.RestartImpact(1).Verdict()
+	clustertest.Equal(t, "restart", verdict, cluster.Unknown)
+
+	s.LostMetadata = &cluster.LostMetadata{At: s.Finished}
+	tracker = Tracker{Table: tracker.Table}
+	s.Problems, _, _ = tracker.Update(s)
+	for _, p := range s.Problems {
+		if p.Key.Subject == "kafka:9092" {
+			t.Errorf("the address is blamed after ZooKeeper has lost its data: %s", p.Text)
+		}
+	}
+}

@@ -43,6 +43,14 @@ func (c *client) Metadata(ctx context.Context, n kafka.Node) (*kafka.Metadata, e
 	})
 }
 
+func (c *client) ListBrokers(ctx context.Context, n kafka.Node) (map[int32]*cluster.Registration, error) {
+	m, err := c.Metadata(ctx, n)
+	if err != nil {
+		return nil, err
+	}
+	return m.Brokers, nil
+}
+
 func (c *client) CheckMetadata(ctx context.Context, n kafka.Node) error {
 	_, err := request(ctx, c, n, Metadata, func(*Broker) (any, error) { return nil, nil })
 	return err

@@ -188,3 +188,41 @@ func TestSwitchedAddress(t *testing.T) {
 	wantAccept(t, usual.config, 0)
 	must(t, watches(usual, blue, 0))
 }
+
+// TestTwoClusters configures two KRaft nodes that each list only themselves as a voter. Both have node ID 0.
+func TestTwoClusters(t *testing.T) {
+	t.Parallel()
+	first := startSingleNode(t, "4.4.0")
+	second := startSingleNode(t, "4.4.0")
+	createUsedTopic(t, first, "orders")
+	var target atomic.Pointer[testbed.Cluster]
+	target.Store(first)
+	balancer := startBalancer(t, &target)
+	configure := func(addresses ...string) string {
+		return "--config.file=" + tempFile(t, fmt.Sprintf("{clusters: [{name: prod, kafka: {brokers: [%s]}}], state_file: %q}",
+			strings.Join(addresses, ", "), filepath.Join(t.TempDir(), "state.json")))
+	}
+	wantCheck := func(address string, status int, text string) {
+		t.Helper()
+		got, out, errs := run(t, "check", configure(first.Bootstrap()[0], address))
+		t.Logf("check: %s%s", out, errs)
+		if got != status || !strings.Contains(out, text) {
+			t.Errorf("check exits with %d, want %d and %q", got, status, text)
+		}
+	}
+	wantCheck(balancer, 0, "healthy")
+	wantCheck(second.Bootstrap()[0], 1, "leads to another cluster")
+
+	must(t, second.RecreateWithIDOf(t.Context(), first))
+	wantCheck(second.Bootstrap()[0], 1, "has the same cluster ID")
+
+	config := configure(balancer)
+	m := &pagedCluster{program: start(t, config), config: config}
+	m.waitForMetrics("the first poll", time.Minute, "kafka_brokers 1")
+	target.Store(second)
+	m.restart()
+	m.waitForMetrics("the first poll", time.Minute, "kafka_brokers 1")
+	must(t, m.check(1, "lead to another cluster"))
+	wantAccept(t, config, 0)
+	must(t, m.check(0, "0 partitions"))
+}

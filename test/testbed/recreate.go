@@ -9,7 +9,14 @@ import (
 
 // Recreate kills all servers, deletes their data, and starts an empty cluster with a new ID at the same addresses.
 // The cluster must have one broker with one log directory, and no separate controllers.
-func (c *Cluster) Recreate(ctx context.Context) error {
+func (c *Cluster) Recreate(ctx context.Context) error { return c.recreate(ctx, newClusterID()) }
+
+// RecreateWithIDOf is like Recreate, but gives a KRaft cluster the ID of another one.
+func (c *Cluster) RecreateWithIDOf(ctx context.Context, other *Cluster) error {
+	return c.recreate(ctx, other.nodes.clusterID)
+}
+
+func (c *Cluster) recreate(ctx context.Context, kraftID string) error {
 	if len(c.brokers) != 1 || len(c.controllers) > 0 || len(c.brokers[0].disks) != 1 {
 		return errors.New("testbed: only a cluster with a single node and log directory can be recreated")
 	}
@@ -19,7 +26,7 @@ func (c *Cluster) Recreate(ctx context.Context) error {
 	}
 	var err error
 	if c.release.kraft() {
-		c.nodes.clusterID = newClusterID()
+		c.nodes.clusterID = kraftID
 		err = formatKRaft(broker.MetadataDir(), c.nodes.formatted, c.nodes.clusterID, broker.id)
 	} else {
 		err = c.recreateZooKeeper(ctx)
