@@ -23,7 +23,7 @@ func (r *Runner) lockOutage() error {
 // whySkipLock returns nil unless an election does without the lock. Mode auto only does so if it cannot have missed a
 // pause: nobody can use the lock now, and nobody else was using it before.
 func (r *Runner) whySkipLock(p Policy) error {
-	// A manual run does not wait again for a lock that has failed.
+	// A manual run checks a lock that has failed only between its batches.
 	if p.Manual != nil && p.lockErr != nil {
 		return p.lockErr
 	}

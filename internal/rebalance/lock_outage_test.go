@@ -197,3 +197,20 @@ func TestLockOutageNeedsRecentPoll(t *testing.T) {
 		}
 	})
 }
+
+func TestManualElectionReturnsToLock(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := startInGroup(t, config.ModeOff, false)
+		time.Sleep(5 * time.Minute)
+		d := p.Plan(t.Context(), Manual{})
+		p.group.setBroken(io.EOF)
+		p.stage.beforeDo = func(int) {
+			p.setOutage(nil)
+			_, _, _ = (&member{agreed: p.group, self: "b"}).Act(t.Context())
+		}
+		_, err := p.Elect(t.Context(), Manual{}, d)
+		if n := len(p.stage.asks()); n != 1 {
+			t.Errorf("got %d batches, want none after the first: %v", n, err)
+		}
+	})
+}

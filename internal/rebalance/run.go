@@ -112,6 +112,10 @@ func (r *Runner) run(ctx context.Context, p Policy, d Decision) (*Run, error) {
 		if !more || err != nil {
 			break
 		}
+		// The lock may have returned, with a pause or another holder.
+		if p.Manual != nil && w.policy.lockErr != nil {
+			w.policy.lockErr = w.checkLock(ctx)
+		}
 	}
 	if !w.hasWritten() {
 		return nil, fmt.Errorf("%w: nothing is left to elect", ErrBlocked)
