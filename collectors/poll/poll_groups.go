@@ -88,6 +88,7 @@ func (r *pollState) joinGroups(all []coordinatedGroups, errs []error, old oldGro
 		Old:              old.Groups,
 		OldLimited:       old.Limited,
 		OldUnknown:       old.failed,
+		IsListEmpty:      !r.hasListedGroups && !r.reader.excludesAllGroups(),
 	}
 	for i := range all {
 		for group, topics := range all[i].topics {
@@ -279,7 +280,7 @@ func (g *coordinatedGroups) read(ctx context.Context) error {
 func (g *coordinatedGroups) list(ctx context.Context) ([]kafka.ListedGroup, error) {
 	listed, err := g.reader.brokers.ListGroups(ctx, g.node)
 	cfg := g.reader.cfg.Groups
-	excludesAll := cfg.Exclude != nil && cfg.Exclude.String() == ".*"
+	excludesAll := g.reader.excludesAllGroups()
 	needsNoList := len(cfg.Watch) > 0 || excludesAll
 	if excludesAll && kafka.IsUnauthorized(err) {
 		return nil, nil
@@ -485,6 +486,10 @@ func (g *coordinatedGroups) addGroup(group cluster.Group) {
 	group.OmitsDeletedTopics = !g.identity.AllOffsets
 	lag.Configure(&group, g.reader.cfg.Groups)
 	g.groups = append(g.groups, group)
+}
+
+func (p *Reader) excludesAllGroups() bool {
+	return p.cfg.Groups.Exclude != nil && p.cfg.Groups.Exclude.String() == ".*"
 }
 
 func (p *Reader) wantsGroup(group string) bool {

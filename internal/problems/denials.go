@@ -73,9 +73,9 @@ func (d *detector) grant(acl advice.ACL) advice.Advice {
 
 func optOut(source cluster.Source) advice.Advice {
 	if source == cluster.SourceGroups {
-		return advice.Do("exclude groups", `If evenkeel should not monitor groups, set groups.exclude to ".*".`)
+		return advice.Do("exclude groups", `If evenkeel should not monitor these groups, add them to groups.exclude, where ".*" matches all.`)
 	}
-	return advice.Do("disable alert", "If you cannot grant it, disable %s in alerts.overrides.", alert.CollectorFailing.Name)
+	return advice.Do("disable alert", "If you cannot grant it, disable %s in alerts.overrides. It then no longer fires for other failed reads either.", alert.CollectorFailing.Name)
 }
 
 func (d *detector) denialOf(source cluster.Source) denial {
@@ -116,10 +116,26 @@ func (d *detector) topicDenial() denial {
 		}
 	}
 	// ZooKeeper shows all topics, but their offsets come from the brokers.
-	if d.hasDeniedRequest(cluster.SourceOffsets) {
+	if d.hasDeniedRequest(cluster.SourceOffsets) && !slices.ContainsFunc(d.metadata.Topics, d.hasNoLeaderToAsk) {
 		return denial{missing: describe, disables: groupAlerts}
 	}
 	return denial{isLifted: d.isFullyRead(cluster.SourceOffsets)}
+}
+
+// hasNoLeaderToAsk reports whether an outage hides if evenkeel may read a topic.
+func (d *detector) hasNoLeaderToAsk(t cluster.Topic) bool {
+	return t.IsMonitored() && !slices.ContainsFunc(t.Partitions, func(p cluster.Partition) bool {
+		leader := d.snapshot.Broker(p.Leader)
+		return leader != nil && leader.Probe.Answered()
+	})
+}
+
+// mayHideGroups reports whether an empty list of groups is due to ACLs. Without Describe on the cluster, which the disks
+// also need, brokers silently omit the groups that a user may not describe. In KRaft mode, isrDenial reports that ACL.
+func (d *detector) mayHideGroups(groups *cluster.Groups) bool {
+	hasCommits := d.metadata.Topic(cluster.OffsetsTopic) != nil
+	lacksDescribe := d.snapshot.Mode == cluster.ModeZooKeeper && kafka.IsUnauthorized(d.snapshot.Outcomes[cluster.SourceLogDirs].Err)
+	return groups.IsListEmpty && hasCommits && lacksDescribe && !d.isRegistryDenied() && !lacksGroups(d.snapshot)
 }
 
 func (d *detector) groupDenial() denial {
@@ -134,7 +150,7 @@ func (d *detector) groupDenial() denial {
 		return false
 	}
 	switch {
-	case kafka.IsUnauthorized(s.Groups.Err()):
+	case kafka.IsUnauthorized(s.Groups.Err()), ok && d.mayHideGroups(groups):
 		return denial{missing: advice.ACL{Operation: "Describe", Resource: advice.Cluster}, disables: groupAlerts}
 	case !ok:
 		return denial{}

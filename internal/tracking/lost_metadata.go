@@ -53,6 +53,10 @@ func (d *LossDetector) Observe(s *cluster.Snapshot, addresses []string) *cluster
 		*d = LossDetector{}
 	}
 	d.useAddresses(addresses)
+	// Earlier releases have only saved Committed.
+	if !d.isLost() {
+		d.Intact = cmp.Or(d.Intact, d.Committed)
+	}
 	hasNewID := d.ID != "" && s.ClusterID != "" && d.ID != s.ClusterID
 	switch {
 	case !hasNewID && d.showsOldCopy(s):
@@ -98,7 +102,7 @@ func (d *LossDetector) Observe(s *cluster.Snapshot, addresses []string) *cluster
 }
 
 // checkHidden decides whether an ACL hides the topics that have disappeared, and then withdraws the loss. The signs of
-// hidden topics also follow a real loss, so in KRaft mode, the metadata log must be seen to continue.
+// hidden topics also follow a real loss, so the KRaft metadata log must be seen to continue.
 func (d *LossDetector) checkHidden(s *cluster.Snapshot) {
 	if !d.isLost() || !d.Lost.MayBeHidden {
 		return
@@ -114,8 +118,7 @@ func (d *LossDetector) checkHidden(s *cluster.Snapshot) {
 	case hasSteppedBack, hasNewID, isRecreated, d.Lost.IsLogReset:
 		d.Lost = new(*d.Lost)
 		d.Lost.MayBeHidden = false
-	case !s.HiddenTopics:
-	case canCompare, !s.HasKRaftController():
+	case s.HiddenTopics && canCompare:
 		d.Lost = nil
 	}
 }

@@ -116,6 +116,7 @@ func TestHiddenOrLostTopics(t *testing.T) {
 		"shorter log that grows": {polls{healthy, hidden(at(5, 20)), hidden(at(5, 990))}, "-LL"},
 		"log is read first":      {polls{healthy, starting, hidden(at(5, 30))}, "--L"},
 		"ACLs are lost too":      {polls{healthy, noQuorum, noQuorum, hidden(at(1, 20))}, "-??L"},
+		"no metadata log":        {polls{clusterWith("a", cluster.OffsetsTopic), hidden(clusterWith("a"))}, "-?"},
 		"new ID":                 {polls{healthy, newID}, "-L"},
 		"created again":          {polls{healthy, hidden(at(5, 910, cluster.OffsetsTopic+"=2"))}, "-L"},
 	} {

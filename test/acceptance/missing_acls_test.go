@@ -67,9 +67,16 @@ func testMissingACLs(t *testing.T, release string) {
 	documented.awaitOnlyInformation()
 
 	must(t, c.Paste(ctx, "kafka-acls.sh --bootstrap-server "+c.Bootstrap()[0]+" --remove --force --allow-principal User:documented --operation Describe --topic '*'"))
-	documented.awaitProblem("not authorized to read any topics", true, 20*time.Second)
-	documented.awaitProblem("lost its metadata", false, 10*time.Second)
-	must(t, c.Paste(ctx, documented.stepsFor("EvenkeelCollectorFailing")[1].Command))
+	if release == "4.4.0" {
+		documented.awaitProblem("not authorized to read any topics", true, 20*time.Second)
+		documented.awaitProblem("lost its metadata", false, 10*time.Second)
+		must(t, c.Paste(ctx, documented.stepsFor("EvenkeelCollectorFailing")[1].Command))
+	} else {
+		// Without a metadata log or access to ZooKeeper, only an administrator can rule out a loss.
+		documented.awaitProblem("lost its metadata", true, 20*time.Second)
+		must(t, c.Paste(ctx, documented.stepsFor("KafkaMetadataLost")[1].Command+" | grep -x test"))
+		leastPrivileges(t, c, "documented")
+	}
 	documented.awaitOnlyInformation()
 }
 
