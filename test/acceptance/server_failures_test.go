@@ -116,7 +116,8 @@ func TestZooKeeperFailures(t *testing.T) {
 		`!kafka_broker_up{broker="0"}`,
 		`kafka_broker_status{broker="0",status="unknown"} 1`,
 		`kafka_cluster_health{shard=""} 3`,
-		"!kafka_stuck_consumergroups",
+		`kafka_stuck_consumergroups{shard=""} 0`,
+		partitionSample("kafka_topic_partition_current_offset", 1, 0),
 		`evenkeel_collector_success{collector="isr"} 0`,
 		`evenkeel_collector_success{collector="zookeeper"} 1`,
 	)
@@ -145,6 +146,8 @@ func TestZooKeeperFailures(t *testing.T) {
 
 // withoutRegistry are Kafka metrics that do not depend on ZooKeeper.
 var withoutRegistry = []string{
+	"kafka_topic_partitions", "kafka_topic_info", "kafka_topic_health", "kafka_topic_messages_in_per_second", "kafka_log_truncations_total",
+	"kafka_topic_current_offset", "kafka_topic_oldest_offset", "kafka_topic_partition_current_offset", "kafka_topic_partition_oldest_offset",
 	"kafka_cluster_reachable",
 	"kafka_broker_status",
 	"kafka_broker_health",
