@@ -124,7 +124,7 @@ var diagnosisKey = []string{"alert", "cluster", "kafka_cluster", "kafka_cluster_
 var setKey = `{{ $key := "fallback_for=''" }}{{ range $n, $v := $labels }}` +
 	`{{ if match "^(` + strings.Join(diagnosisKey, "|") + `)$" $n }}{{ $key = printf "%s,%s=%q" $key $n $v }}{{ end }}{{ end -}}`
 
-// firingReplicas selects the series that an alert has merged. Its value tells clusters of the same name apart.
+// firingReplicas selects the series that an alert has merged. Its value distinguishes clusters of the same name.
 const firingReplicas = firingMetric + `{%[1]s} and ignoring (instance, pod) ` + firingMetric + `{%[1]s} == %f`
 
 // lookUp begins a range over at most one series of a metric. Templates query the present even if rules are evaluated in

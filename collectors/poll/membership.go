@@ -72,7 +72,7 @@ func (w watchedCluster) ask(ctx context.Context, n kafka.Node, mode cluster.Mode
 	return bootstrapAnswer{id, w.compareBrokers(ctx, n, brokers)}
 }
 
-// compareBrokers tells KRaft clusters with the same ID apart, by the brokers that a bootstrap address lists. One common
+// compareBrokers distinguishes KRaft clusters with the same ID by the brokers that a bootstrap address lists. One common
 // broker is enough, because the lists differ while brokers join and leave.
 func (w watchedCluster) compareBrokers(ctx context.Context, n kafka.Node, brokers map[int32]*cluster.Registration) membership {
 	if len(w.known) == 0 {
@@ -106,7 +106,7 @@ func (w watchedCluster) bothHaveControllers(ctx context.Context, n kafka.Node) b
 	return err == nil
 }
 
-// compareListeners tells another listener of a known broker from another broker with the same ID.
+// compareListeners distinguishes another listener of a known broker from another broker with the same ID.
 func (w watchedCluster) compareListeners(ctx context.Context, id int32, address string) membership {
 	var listeners []string
 	for _, at := range []string{address, w.known[id].Address} {

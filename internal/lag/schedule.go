@@ -115,7 +115,7 @@ func (s *schedule) updatePeriod(g *group) (isNew bool) {
 		s.Wait.Length = max(s.Wait.Length, g.age.least)
 		s.Wait.Observed = g.now
 	}
-	// It takes some polls until the ages in all partitions are known.
+	// In a large cluster, it can take some polls until the ages in all partitions are known.
 	if g.now.Sub(s.ReplaySince) < 2*g.windowLength() {
 		s.Wait.Backlog = max(s.Wait.Length, g.age.least)
 		s.Wait.IsIrregular = true
