@@ -45,6 +45,13 @@ func (p *groupPlay) setOutage(err error) {
 	p.isOffline.Store(err != nil)
 }
 
+// beforeRequest sets what happens before each election of a runner that has already started.
+func (p *groupPlay) beforeRequest(do func()) {
+	p.stage.mu.Lock()
+	defer p.stage.mu.Unlock()
+	p.stage.beforeDo = func(int) { do() }
+}
+
 func (p *groupPlay) command(c requests.Command) {
 	if _, err := p.Execute(p.stage.t.Context(), c); err != nil {
 		p.stage.t.Error(err)
@@ -81,14 +88,14 @@ func TestAutoModeDuringLockOutage(t *testing.T) {
 		}, ReplicaUnavailable},
 		"paused just before the request": {true, func(p *groupPlay) {
 			outage(p)
-			p.stage.beforeDo = func(int) { p.command(pause) }
+			p.beforeRequest(func() { p.command(pause) })
 		}, Paused},
 		"group returns with a pause just before the request": {true, func(p *groupPlay) {
 			outage(p)
-			p.stage.beforeDo = func(int) {
+			p.beforeRequest(func() {
 				p.setOutage(nil)
 				_, _ = requests.NewManager(p.group.store(), nil, nil).Execute(p.stage.t.Context(), pause)
-			}
+			})
 		}, Paused},
 	} {
 		synctest.Test(t, func(t *testing.T) {
