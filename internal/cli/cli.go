@@ -318,6 +318,7 @@ func (o *options) addCommonFlags(app *kingpin.Application) {
 	clusterFlag("rebalance.mode", "rebalance.mode", string(config.ModeOff), "Automatic preferred-leader election: off, dry_run or auto.")
 	add("metrics.per-partition", "metrics.per_partition",
 		"Export per-partition series (default). Two dashboard panels need them, and so do rules and dashboards for other exporters. evenkeel's alerts do not.", boolFlag)
+	add("metrics.minimal", "metrics.minimal", "Export only the series for the alerts and the overview, cluster and controllers dashboards.", boolFlag)
 	add("groups.member-info", "groups.member_info", "Export the client and host that consume each partition of a group.", boolFlag)
 	o.kafkaExporter.addCluster(app)
 	app.Flag(

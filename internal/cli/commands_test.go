@@ -98,6 +98,8 @@ func TestNoPerPartition(t *testing.T) {
 		{[]string{broker, "--metrics.per-partition"}, config.PerPartitionAuto, true},
 		{[]string{broker, "--no-metrics.per-partition"}, config.PerPartitionOff, false},
 		{[]string{broker, "--metrics.per-partition=false"}, config.PerPartitionOff, false},
+		{[]string{broker, "--metrics.minimal", "--metrics.per-partition"}, config.PerPartitionOff, false},
+		{withFile("metrics: {minimal: true}, topics: {per_partition: true}"), config.PerPartitionOff, false},
 		{withFile("metrics: {per_partition: false}, topics: {per_partition: true}, groups: {per_partition: true}"), config.PerPartitionOff, false},
 		{withFile("metrics: {per_partition: true}, groups: {per_partition: false}"), config.PerPartitionAuto, false},
 	} {

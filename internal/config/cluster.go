@@ -120,6 +120,9 @@ type Poll struct {
 type Metrics struct {
 	// PerPartition overrides the settings of Topics and Groups if it is false.
 	PerPartition bool `yaml:"per_partition"`
+	// Minimal keeps only the series for the alerts and the overview, cluster and controllers dashboards.
+	// It overrides PerPartition.
+	Minimal bool `yaml:"minimal" digest:"omitzero"`
 }
 
 // Probe describes whether evenkeel writes and reads messages itself.
@@ -234,7 +237,7 @@ func (c *Cluster) complete() {
 			c.Poll.Timeout = min(DefaultPollTimeout, c.Poll.Interval)
 		}
 	}
-	if !c.Metrics.PerPartition {
+	if c.Metrics.Minimal || !c.Metrics.PerPartition {
 		c.Topics.PerPartition = PerPartitionOff
 		c.Groups.PerPartition = false
 		c.Groups.MemberInfo = false
