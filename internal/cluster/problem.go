@@ -3,6 +3,7 @@ package cluster
 import (
 	"fmt"
 	"slices"
+	"strconv"
 	"time"
 
 	"github.com/evenkeel/evenkeel/internal/advice"
@@ -218,6 +219,22 @@ func (s *Snapshot) BrokerProblems(id int32) []Problem {
 		}
 	}
 	return own
+}
+
+// Event is a change between two polls that is not a problem.
+type Event struct {
+	Text string
+	// Brokers are those that the event is about, in any order.
+	Brokers []int32
+}
+
+// NodeEvent returns an event about a broker, a controller or a ZooKeeper server.
+func NodeEvent(s *Snapshot, node, text string) Event {
+	e := Event{Text: text}
+	if id, err := strconv.ParseInt(node, 10, 32); err == nil && s.Broker(int32(id)) != nil {
+		e.Brokers = []int32{int32(id)}
+	}
+	return e
 }
 
 // Effect is something that follows from a problem.

@@ -46,6 +46,8 @@ type Event struct {
 	Text string `json:"text"`
 	// Bad is true if a problem started.
 	Bad bool `json:"problem,omitempty"`
+	// Brokers holds the IDs of the brokers that a detected change or a problem is about.
+	Brokers *[]int32 `json:"brokers,omitempty"`
 
 	// isCommand is true for the events of AddOnce. They are never summarized, because they would be added again.
 	isCommand bool
@@ -65,11 +67,16 @@ type FailedPoll struct {
 	Since   time.Time `json:"since,omitzero"`
 }
 
-// Add adds an event.
-func (h *History) Add(at time.Time, text string, problem bool) {
+// Add adds an event, which may be about some brokers.
+func (h *History) Add(at time.Time, text string, problem bool, brokers ...int32) {
+	e := Event{At: at, Text: shorten(text), Bad: problem}
+	if len(brokers) > 0 {
+		// The pointer keeps Event comparable, which other modules may rely on.
+		e.Brokers = new(slices.Compact(slices.Sorted(slices.Values(brokers))))
+	}
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.events = append(h.events, Event{At: at, Text: shorten(text), Bad: problem})
+	h.events = append(h.events, e)
 	h.limitEvents()
 }
 

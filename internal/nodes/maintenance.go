@@ -63,7 +63,7 @@ func leaveMaintenance(r *cluster.Restart, now time.Time) {
 
 // addReportedStarts takes an operator's word for the restarts that polls have missed. The broker then has to settle and
 // prove itself again. The word excuses nothing, so it adds no [cluster.Restart].
-func (t *Tracker) addReportedStarts(s *cluster.Snapshot) (events []string) {
+func (t *Tracker) addReportedStarts(s *cluster.Snapshot) (events []cluster.Event) {
 	for i := range s.Maintenance {
 		a := &s.Maintenance[i]
 		if a.Done.IsZero() {
@@ -71,7 +71,8 @@ func (t *Tracker) addReportedStarts(s *cluster.Snapshot) (events []string) {
 		}
 		if r := t.record(a.Node); r.started.Before(beginning(a)) && r.started.Before(a.Done) {
 			r.started = a.Done
-			events = append(events, "A restart of "+cluster.NameNodes(s, []string{a.Node})+" was reported"+cluster.ByAndReason(a))
+			text := "A restart of " + cluster.NameNodes(s, []string{a.Node}) + " was reported" + cluster.ByAndReason(a)
+			events = append(events, cluster.NodeEvent(s, a.Node, text))
 		}
 	}
 	return events

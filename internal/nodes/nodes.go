@@ -48,7 +48,7 @@ type start struct {
 	stopped time.Time
 	started time.Time
 	// event describes the evidence, as in "Broker 2 registered again".
-	event string
+	event cluster.Event
 	// isUncertain is true if the restart of a proxy would look the same.
 	isUncertain bool
 }
@@ -78,7 +78,7 @@ func (t *Tracker) broker(id int32) *record { return t.record(cluster.NodeName(id
 
 // Update adds a poll to the records, adds their views to its snapshot, and marks the maintenance that has ended. It
 // returns events for the restarts in which no poll has found the node down.
-func (t *Tracker) Update(s *cluster.Snapshot) (events []string) {
+func (t *Tracker) Update(s *cluster.Snapshot) (events []cluster.Event) {
 	t.expire(s)
 	roles := [][]observation{t.observeBrokers(s), t.observeControllers(s), t.observeServers(s)}
 	closeRoll(t.formerNodes(slices.Concat(roles...)), s.Finished)

@@ -2,6 +2,7 @@ package nodes
 
 import (
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -44,7 +45,9 @@ func (c *scene) poll(after time.Duration, changes ...change) *cluster.Snapshot {
 		apply(s)
 	}
 	s.Summary = cluster.Summarize(metadata, s.Brokers)
-	c.events = append(c.events, c.tracker.Update(s)...)
+	for _, e := range c.tracker.Update(s) {
+		c.events = append(c.events, fmt.Sprint(e.Text, " ", e.Brokers))
+	}
 	c.last = s
 	return s
 }
@@ -132,18 +135,18 @@ func TestEvidenceOfBrokerRestarts(t *testing.T) {
 	}{
 		"a controlled shutdown":       {[][]change{{}, {down}, {lags}, {}}, "orderly", 1, ""},
 		"a stop while catching up":    {[][]change{{}, {down}, {lags}, {down}, {}}, "counts", 2, ""},
-		"killed and started at once":  {[][]change{{}, {refuses}, {hangs}, {newEpoch}, {newEpoch}}, "counts", 1, "Broker 0 restarted"},
+		"killed and started at once":  {[][]change{{}, {refuses}, {hangs}, {newEpoch}, {newEpoch}}, "counts", 1, "Broker 0 restarted [0]"},
 		"killed and fenced":           {[][]change{{}, {refuses}, {down}, {newEpoch}, {newEpoch}}, "counts", 1, ""},
-		"without a controller":        {[][]change{{}, {refuses, unreadable}, {unreadable}, {newEpoch}}, "orderly", 1, "Broker 0 restarted"},
-		"ZooKeeper shows it too":      {[][]change{{}, {refuses}, {session(2, time.Minute)}, {newEpoch}}, "counts", 1, "Broker 0 registered again"},
-		"registered before listening": {[][]change{{}, {fenced}, {refuses}, {newEpoch}}, "orderly", 1, "Broker 0 registered again"},
+		"without a controller":        {[][]change{{}, {refuses, unreadable}, {unreadable}, {newEpoch}}, "orderly", 1, "Broker 0 restarted [0]"},
+		"ZooKeeper shows it too":      {[][]change{{}, {refuses}, {session(2, time.Minute)}, {newEpoch}}, "counts", 1, "Broker 0 registered again [0]"},
+		"registered before listening": {[][]change{{}, {fenced}, {refuses}, {newEpoch}}, "orderly", 1, "Broker 0 registered again [0]"},
 		"a proxy restarts":            {[][]change{{}, {unreadable}, {refuses, unreadable}, {}}, "", 0, ""},
 		"a timeout":                   {[][]change{{}, {hangs}, {newEpoch}}, "", 0, ""},
 		"it never answered":           {[][]change{{refuses}, {refuses}, {newEpoch}}, "", 0, ""},
 		"the session is the same":     {[][]change{{old}, {old, refuses}, {old, newEpoch}}, "", 0, ""},
 		"ZooKeeper is added":          {[][]change{{}, {old}}, "", 0, ""},
-		"too quick for a crash":       {[][]change{{old}, {session(2, 0), connected(2 * time.Second)}}, "orderly", 1, "Broker 0 registered again"},
-		"only the session is new":     {[][]change{{old}, {session(2, -2*time.Hour), connected(0)}}, "counts", 1, "Broker 0 registered again"},
+		"too quick for a crash":       {[][]change{{old}, {session(2, 0), connected(2 * time.Second)}}, "orderly", 1, "Broker 0 registered again [0]"},
+		"only the session is new":     {[][]change{{old}, {session(2, -2*time.Hour), connected(0)}}, "counts", 1, "Broker 0 registered again [0]"},
 	} {
 		var g scene
 		for _, changes := range c.polls {

@@ -88,7 +88,11 @@ func (t *Tracker) newRegistration(b *cluster.Broker, registered, now time.Time) 
 	if t.previous == nil && registered.Before(now) {
 		at = registered
 	}
-	return &start{stopped: at, started: at, event: fmt.Sprintf("Broker %d registered again", b.ID)}
+	return &start{stopped: at, started: at, event: brokerEvent(b, "registered again")}
+}
+
+func brokerEvent(b *cluster.Broker, what string) cluster.Event {
+	return cluster.Event{Text: fmt.Sprintf("Broker %d %s", b.ID, what), Brokers: []int32{b.ID}}
 }
 
 // hasJustJoined reports whether a broker that evenkeel sees for the first time is catching up after a restart.
@@ -122,7 +126,7 @@ func (t *Tracker) followRefusal(o *observation, s *cluster.Snapshot, b *cluster.
 		isSameTerm := r.followLeader(s, b.ID)
 		if refused != nil && !isSameTerm {
 			r.since = s.Finished
-			o.start = &start{stopped: refused.since, started: s.Finished, event: fmt.Sprintf("Broker %d restarted", b.ID)}
+			o.start = &start{stopped: refused.since, started: s.Finished, event: brokerEvent(b, "restarted")}
 			o.start.isUncertain = !hasLed
 			o.mayHaveCrashed = refused.mayHaveCrashed
 		}

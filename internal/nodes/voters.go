@@ -74,7 +74,8 @@ func (o *observation) followUptime(s *cluster.Snapshot, server *cluster.Server) 
 	case isBack:
 		o.hasKeptRunning = !o.uptime.showsRestart(found, s.Started)
 	case o.uptime.showsRestart(found, s.Started):
-		o.start = &start{stopped: found.since(), started: found.since(), event: "ZooKeeper server " + server.Name + " restarted"}
+		event := cluster.Event{Text: "ZooKeeper server " + server.Name + " restarted"}
+		o.start = &start{stopped: found.since(), started: found.since(), event: event}
 	}
 	o.uptime = found
 }

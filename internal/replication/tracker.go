@@ -32,7 +32,7 @@ func (t *Tracker) MeasureProgress(s *cluster.Snapshot) {
 }
 
 // Update adds everything else, and returns events. The snapshot must have its restarts and write rates.
-func (t *Tracker) Update(s *cluster.Snapshot, changes Changes) (events []string) {
+func (t *Tracker) Update(s *cluster.Snapshot, changes Changes) (events []cluster.Event) {
 	previous := t.previous()
 	s.History.ISRShrinks = addCounts(s, previous.History.ISRShrinks, changes.ISRShrinks)
 	s.History.ISRExpands = addCounts(s, previous.History.ISRExpands, changes.ISRExpands)
@@ -45,7 +45,7 @@ func (t *Tracker) Update(s *cluster.Snapshot, changes Changes) (events []string)
 	t.last = s
 
 	if stalled := s.History.NewStalls; len(stalled) > 0 {
-		events = append(events, "Replication stalled "+cluster.DescribeLinks(stalled))
+		events = append(events, stallEvent(stalled))
 	}
 	return slices.Concat(events, isrEvent("left", changes.ISRShrinks), isrEvent("joined", changes.ISRExpands))
 }
@@ -70,13 +70,22 @@ func sum(counts map[int32]int) (total int) {
 	return total
 }
 
-func isrEvent(verb string, counts map[int32]int) []string {
+func stallEvent(stalled []cluster.Link) cluster.Event {
+	e := cluster.Event{Text: "Replication stalled " + cluster.DescribeLinks(stalled)}
+	for _, link := range stalled {
+		e.Brokers = append(e.Brokers, link.Leader, link.Follower)
+	}
+	return e
+}
+
+func isrEvent(verb string, counts map[int32]int) []cluster.Event {
 	total := sum(counts)
 	if total == 0 {
 		return nil
 	}
-	brokers := cluster.BrokerNames(slices.Collect(maps.Keys(counts))).Of("Broker")
-	return []string{fmt.Sprintf("%s %s %s", brokers, verb, cluster.Plural(total, "ISR", "ISRs"))}
+	brokers := slices.Collect(maps.Keys(counts))
+	text := fmt.Sprintf("%s %s %s", cluster.BrokerNames(brokers).Of("Broker"), verb, cluster.Plural(total, "ISR", "ISRs"))
+	return []cluster.Event{{Text: text, Brokers: brokers}}
 }
 
 // SavedLinks returns what Restore needs besides the history.

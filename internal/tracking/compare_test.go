@@ -2,6 +2,7 @@ package tracking
 
 import (
 	"errors"
+	"fmt"
 	"strings"
 	"testing"
 
@@ -165,10 +166,10 @@ func TestEvents(t *testing.T) {
 	b.Ensemble = &cluster.Ensemble{Servers: []cluster.Server{{Name: "z1", Mode: cluster.ModeLeader}}}
 	b.History.Losses = Compare(a, b).Losses
 	isrEvents := new(replication.Tracker).Update(b, replication.Compare(a, b))
-	got := strings.Join(append(Events(a, b, Compare(a, b)), isrEvents...), "\n")
+	got := fmt.Sprint(Events(a, b, Compare(a, b)), isrEvents)
 	for _, want := range []string{
-		"ZooKeeper server z1 changed its mode from follower to leader", "Node 0 became the active controller",
-		"Broker 1 took over 1 partition", "1 partition had an unclean leader election", "Broker 0 left 1 ISR", "Broker 1 joined 1 ISR",
+		"ZooKeeper server z1 changed its mode from follower to leader []", "Node 0 became the active controller [0]",
+		"Broker 1 took over 1 partition [1]", "1 partition had an unclean leader election", "Broker 0 left 1 ISR [0]", "Broker 1 joined 1 ISR [1]",
 	} {
 		if !strings.Contains(got, want) {
 			t.Errorf("missing event %q:\n%s", want, got)
@@ -178,12 +179,15 @@ func TestEvents(t *testing.T) {
 	a.Ensemble.Servers[0].Mode = cluster.ModeLeader
 	b.Ensemble.Servers[0].Mode = cluster.ModeUnreachable
 	b.Controller = cluster.NewResult(cluster.Controller{})
-	if got := strings.Join(Events(a, b, Compare(a, b)), "\n"); strings.Contains(got, "ZooKeeper server") || strings.Contains(got, "controller") {
+	if got := fmt.Sprint(Events(a, b, Compare(a, b))); strings.Contains(got, "ZooKeeper server") || strings.Contains(got, "controller") {
 		t.Errorf("problem reported as event:\n%s", got)
 	}
-	a.Controller = cluster.NewResult(cluster.Controller{Exists: true})
 	b.Controller = cluster.NewResult(cluster.Controller{ID: 3, Exists: true, Named: true})
-	if got := strings.Join(Events(a, b, Compare(a, b)), "\n"); strings.Contains(got, "controller") {
+	if got := fmt.Sprint(Events(a, b, Compare(a, b))); !strings.Contains(got, "Node 3 became the active controller []") {
+		t.Errorf("a dedicated controller is not a broker:\n%s", got)
+	}
+	a.Controller = cluster.NewResult(cluster.Controller{Exists: true})
+	if got := fmt.Sprint(Events(a, b, Compare(a, b))); strings.Contains(got, "controller") {
 		t.Errorf("controller that was not named before reported as new:\n%s", got)
 	}
 	if e := Events(&cluster.Snapshot{}, b, Changes{}); e != nil {
