@@ -66,6 +66,28 @@ func TestTopicFilter(t *testing.T) {
 	expectRows(t, shown("Groups"), "both 1", "unreadable 1")
 }
 
+// Eleven groups are busier than the stalled one. Each line is in one query only, and an unknown rate is in none.
+func TestStalledGroupFallsToZero(t *testing.T) {
+	scrape := func(seconds int) []string {
+		lines := []string{
+			ofGroup("current_offset_sum", "stalled", `topic="t"`, 5),
+			ofGroup("active_lag_seconds", "stalled", "", 600),
+			ofGroup("current_offset_sum", "recovered", `topic="t"`, 100*seconds),
+			ofGroup("active_lag_seconds", "recovered", "", 600-20*seconds),
+			ofGroup("current_offset_sum", "idle", `topic="t"`, 5),
+			ofGroup("active_lag_seconds", "idle", "", 0),
+			ofGroup("active_lag_seconds", "unknown", "", 600),
+		}
+		for i := range 11 {
+			lines = append(lines, ofGroup("current_offset_sum", fmt.Sprint("busy", i), `topic="t"`, seconds))
+		}
+		return lines
+	}
+	queries := groupQueries(t, "Messages consumed per second")
+	expectRows(t, results(t, queries[0], scrape(0), scrape(now-earlier)), slices.Repeat([]string{"1"}, 10)...)
+	expectRows(t, results(t, queries[1], scrape(0), scrape(now-earlier), "consumergroup"), "recovered 100", "stalled 0")
+}
+
 func TestGroupTable(t *testing.T) {
 	queries := groupQueries(t, "Groups")
 	scrape := []string{

@@ -37,7 +37,27 @@ const (
 // lagGraph shows the ten highest lines of a metric among those that count. With the operator "and", it shows the others.
 func lagGraph(title, description, unit, metric, operator string) *timeseries.PanelBuilder {
 	lag := peak(metric+"{"+groupAndTopic+"}") + "\n" + operator + " ignoring (reason) " + peak("kafka_consumergroup_lag_ignored")
-	return graph(title, description, unit, groupTopicName, "topk(10, max by (consumergroup, topic) ("+lag+ofGroupOwner+"))")
+	return groupGraph(title, description, unit, "topk(10, max by (consumergroup, topic) ("+lag+ofGroupOwner+"))")
+}
+
+// groupGraph has a line for each group and topic. Its color follows from its name, so it is the same in all graphs.
+func groupGraph(title, description, unit, expr string) *timeseries.PanelBuilder {
+	return graph(title, description, unit, groupTopicName, expr).
+		ColorScheme(dashboard.NewFieldColorBuilder().Mode(dashboard.FieldColorModeIdPaletteClassicByName))
+}
+
+// consumedGraph has a separate query for the groups that are behind. Otherwise, a stalled group would drop out of the
+// busiest ten instead of falling to 0. "@ end()" keeps a group in the same query at each step.
+func consumedGraph() *timeseries.PanelBuilder {
+	const wasBehind = " ignoring (topic) max_over_time(kafka_consumergroup_active_lag_seconds[1h] @ end()) > 60"
+	const description = "Committed by the ten busiest groups, per topic, and by groups that were more than a minute behind " +
+		"in the last hour of the time range (the 20 slowest lines). Good: the same as produced."
+	rates := func(operator string) string {
+		consumed := slope("kafka_consumergroup_current_offset_sum{" + groupAndTopic + "}")
+		return "max by (consumergroup, topic) (" + consumed + "\n" + operator + wasBehind + ofGroupOwner + ")"
+	}
+	return groupGraph("Messages consumed per second", description, "short", "topk(10, "+rates("unless")+")").
+		WithTarget(overTime(groupTopicName, "bottomk(20, "+rates("and")+")").RefId("B"))
 }
 
 // withLagAndRates adds the four graphs that the dashboard opens with.
@@ -49,8 +69,7 @@ func withLagAndRates(board *dashboard.DashboardBuilder) *dashboard.DashboardBuil
 		lagGraph("Lag in seconds", "The age of the oldest message that a group has not committed."+lines, "s", "kafka_consumergroup_topic_lag_seconds", "unless"),
 		graph("Messages produced per second", "The ten busiest topics that the selected groups read. Good: no sudden change.", "short",
 			"{{topic}}", busiestTopics(slope("kafka_topic_current_offset{"+selectedTopics+"}")+isRead)),
-		graph("Messages consumed per second", "Committed by the ten busiest groups, per topic. Good: the same as produced.", "short",
-			groupTopicName, "topk(10, max by (consumergroup, topic) ("+slope("kafka_consumergroup_current_offset_sum{"+groupAndTopic+"}")+ofGroupOwner+"))"),
+		consumedGraph(),
 	} {
 		board.WithPanel(ranked(p, common.LegendPlacementBottom).Height(10).AxisSoftMax(10).NoValue("unknown, or no lag that counts"))
 	}
