@@ -108,12 +108,12 @@ func TestPageShowsGroups(t *testing.T) {
 	expect(t, e, "/clusters/a/groups?show=unhealthy", "1 to 2 of 2", "&lt;bad&gt;", "workers")
 	expect(t, e, "/clusters/a/groups/%3Cbad%3E%2F..", "&lt;client&gt;", "10.0.0.1", `<span class="state warn">stalled</span>`, "Why:")
 	expect(t, e, "/clusters/a/groups/%3Cbad%3E%2F..", "quiet:", "console-consumer", `^&lt;bad&gt;/\.\.$`)
-	const link = `<h2><a href="../clusters/a/groups/%3Cbad%3E%2F..">Consumer group`
+	const link = `warning</span> <a href="../clusters/a/groups/%3Cbad%3E%2F..">Consumer group`
 	_, overview := fetch(t, e, "GET", "/clusters/a")
 	_, card, _ := strings.Cut(overview, link)
 	card, _, _ = strings.Cut(card, "</article>")
 	clustertest.Equal(t, "times that the linked card states the lag", strings.Count(card, "3 min"), 1)
-	expect(t, e, "/clusters/a/groups/%3Cbad%3E%2F..", "<h2>Consumer group")
+	expect(t, e, "/clusters/a/groups/%3Cbad%3E%2F..", "warning</span> Consumer group")
 	expect(t, e, "/clusters/a/groups/old", "offsets in ZooKeeper", ">7<")
 	expect(t, e, "/clusters/a/topics/t", "&lt;bad&gt;")
 	if res, text := fetch(t, e, "GET", "/clusters/a/groups/missing"); res.StatusCode != http.StatusNotFound || !strings.Contains(text, "There is no group") {
@@ -198,7 +198,7 @@ func TestPageFoldsStoppedGroups(t *testing.T) {
 	}
 	e := newExporter(t, oneCluster, Options{})
 	e.watchers[0].Handle(poll.Result{Snapshot: s})
-	expect(t, e, "/", "<title>1 problem", "<h2>3 consumer groups")
+	expect(t, e, "/", "<title>1 problem", "warning</span> 3 consumer groups")
 }
 
 // TestCheckReportsParts expects the same problems from evenkeel check.
@@ -226,7 +226,7 @@ func TestPageShowsParts(t *testing.T) {
 		clustertest.OnePartition(now-time.Minute, "down up up"),
 		clustertest.OnePartition(now, "down down up"),
 	)
-	expect(t, e, "/", "<title>2 problems", `"state warn"><a href="clusters/a/brokers/0">Broker 0`, "KafkaBrokerDown has been firing")
+	expect(t, e, "/", "<title>2 problems", `<li><span class="severity warning">warning</span> <a href="clusters/a/brokers/0">Broker 0`, "KafkaBrokerDown has been firing")
 }
 
 func TestPageShowsOutage(t *testing.T) {
@@ -252,7 +252,7 @@ func TestPageShowsOutage(t *testing.T) {
 		"4 partitions are under-replicated",
 		`<a href="clusters/a/topics/t">t-0</a>`,
 		`and <a href="clusters/a/topics?show=unhealthy&amp;owner=">1 more</a>`,
-		`<h2><a href="clusters/a/brokers/1">Broker 1`,
+		`<h2><span class="severity warning">warning</span> <a href="clusters/a/brokers/1">Broker 1`,
 		`href="runbooks/KafkaBrokerDown?cluster=a&amp;problem=broker&#43;1"`,
 		"1 / 2",
 		"broker 1 is down",
@@ -267,6 +267,44 @@ func TestPageShowsOutage(t *testing.T) {
 	expect(t, e, "/", "Leadership is imbalanced", "KafkaLeadershipImbalanced fires in", "<title>1 upcoming alert", "!No problems", "!is unknown")
 	publishPoll(w, problems, leads, false, 1, 1, 2)
 	expect(t, e, "/", "No problems", "!Leadership is imbalanced")
+}
+
+func TestPageStartsWithSeverity(t *testing.T) {
+	const label = `<span class="severity critical">critical</span>`
+	e := newExporter(t, twoClusters, Options{})
+	s := clustertest.OnePartition(time.Since(clustertest.T0), "down down up")
+	s.Problems, _, _ = new(problems.Tracker).Update(s)
+	s.Risks = []cluster.Risk{{Finding: &cluster.Problem{Text: "a lasting risk", Severity: cluster.SeverityWarning}}}
+	e.watchers[0].Handle(poll.Result{Snapshot: s})
+	for _, path := range []string{"/", "/clusters/a"} {
+		_, text := fetch(t, e, "GET", path)
+		aboveTiles, _, _ := strings.Cut(text, `class="tiles"`)
+		snapshottest.Contains(t, aboveTiles, label)
+	}
+	expect(t, e, "/clusters/a/risks", "a lasting risk", `!class="severity`)
+}
+
+func TestPageOfBroker(t *testing.T) {
+	e := newExporter(t, oneCluster, Options{})
+	w := e.currentWatchers()[0]
+	tracker := &problems.Tracker{}
+	now := time.Now()
+	w.History.Add(now.Add(-time.Minute), "about broker 1 and broker 2 in words only", false)
+	publishPoll(w, tracker, now.Add(-20*time.Second), true, 2, 2)
+	expect(t, e, "/clusters/a/brokers/1", "<span>Broker 1 (b1:9092) is down", "Out of sync on this broker", `/topics/t">t-3</a>`, "!in words only")
+	expect(t, e, "/clusters/a/brokers/2", "No recent events", "!Out of sync on this broker")
+	expect(t, e, "/clusters/a/topics/t", `"Leader">broker 2<`, "broker 1 is out of sync")
+	expect(t, e, "/clusters/a/quorum", "Active controller: broker 2")
+	publishPoll(w, tracker, now, false, 1, 1, 2)
+	expect(t, e, "/clusters/a/brokers/1", "<span>resolved: Broker 1", "!Out of sync on this broker")
+}
+
+func TestPageNamesDedicatedController(t *testing.T) {
+	e := newExporter(t, oneCluster, Options{})
+	s := snapshottest.Groups()
+	s.Controller = cluster.NewResult(cluster.Controller{ID: 100, Exists: true, Named: true})
+	e.watchers[0].Handle(poll.Result{Snapshot: s})
+	expect(t, e, "/clusters/a/quorum", "Active controller: node 100")
 }
 
 // TestPageLinks follows every link of the status page, from a cluster with many problems, and

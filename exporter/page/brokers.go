@@ -11,6 +11,7 @@ import (
 	"github.com/evenkeel/evenkeel/exporter/api"
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
+	"github.com/evenkeel/evenkeel/internal/history"
 	"github.com/evenkeel/evenkeel/internal/problems"
 )
 
@@ -198,13 +199,16 @@ func unfinishedUpgrade(s *cluster.Snapshot) *cluster.Upgrade {
 	return &u
 }
 
-// maxImpactNames limits the partitions that the page of a broker names.
+// maxImpactNames limits the partitions in each list on the page of a broker.
 const maxImpactNames = 100
 
 type brokerContent struct {
 	brokerRow
 	Problems []problemCard
 	Impact   []impactList
+	Events   []history.Event
+	// MissingReplicas names the partitions whose replica on this broker is known to be out of sync.
+	MissingReplicas shortList[cluster.PartitionName]
 	// FillingDirs contains the class of each log directory on a disk that has a problem.
 	FillingDirs map[string]string
 	// IsUnprobed is true if the probe leaves the broker out, and MoveProbe are the steps that empty it.
@@ -225,12 +229,15 @@ func broker(c *current, r *http.Request) (any, error) {
 	}
 	b := c.Snapshot.Broker(int32(id))
 	impact := c.Snapshot.RestartImpact(b.ID)
+	events := c.brokerEvents(b.ID)
 	return brokerContent{
-		brokerRow:   c.brokerRow(b),
-		Problems:    c.problemCards(problems.SubjectBroker, fmt.Sprint(b.ID)),
-		FillingDirs: c.fillingDirs(b),
-		IsUnprobed:  c.Snapshot.ProbeTopic != nil && !slices.Contains(c.Snapshot.ProbedBrokers(), b),
-		MoveProbe:   advice.Advice{Steps: impact.ProbeSteps}.Layout(),
+		Events:          events[:min(len(events), overviewEvents)],
+		MissingReplicas: shorten(missingReplicas(c.Snapshot, b.ID), maxImpactNames),
+		brokerRow:       c.brokerRow(b),
+		Problems:        c.problemCards(problems.SubjectBroker, fmt.Sprint(b.ID)),
+		FillingDirs:     c.fillingDirs(b),
+		IsUnprobed:      c.Snapshot.ProbeTopic != nil && !slices.Contains(c.Snapshot.ProbedBrokers(), b),
+		MoveProbe:       advice.Advice{Steps: impact.ProbeSteps}.Layout(),
 		Impact: []impactList{
 			{"Would go offline", shorten(impact.Offline, maxImpactNames)},
 			{"Would be below min ISR", shorten(impact.UnderMinISR, maxImpactNames)},
@@ -238,6 +245,27 @@ func broker(c *current, r *http.Request) (any, error) {
 			{"Have an accepted risk", shorten(impact.Accepted, maxImpactNames)},
 		},
 	}, nil
+}
+
+// missingReplicas returns the partitions that [cluster.Load] counts as out of sync on a broker.
+func missingReplicas(s *cluster.Snapshot, broker int32) (names []cluster.PartitionName) {
+	metadata, ok := s.Metadata.Get()
+	if !ok {
+		return nil
+	}
+	for i := range metadata.Topics {
+		t := &metadata.Topics[i]
+		if t.Deleting {
+			continue
+		}
+		for j := range t.Partitions {
+			p := &t.Partitions[j]
+			if p.State == cluster.StateRecorded && slices.Contains(p.MissingReplicas(), broker) {
+				names = append(names, cluster.PartitionName{Topic: t.Name, Partition: p.ID})
+			}
+		}
+	}
+	return names
 }
 
 func (c *current) fillingDirs(b *cluster.Broker) map[string]string {

@@ -1,6 +1,7 @@
 package page
 
 import (
+	"fmt"
 	"testing"
 
 	"github.com/evenkeel/evenkeel/internal/cluster"
@@ -14,6 +15,23 @@ func TestRestartOfBrokerThatIsDown(t *testing.T) {
 	}
 	if got := restartAnswers(s)[2]; got != (restartAnswer{Text: "it is down", Class: classUnknown}) {
 		t.Errorf("got %+v", got)
+	}
+}
+
+func TestMissingReplicas(t *testing.T) {
+	lagging := cluster.Partition{State: cluster.StateRecorded, Replicas: []int32{0, 1}, ISR: []int32{0}}
+	adding := lagging
+	adding.Adding = []int32{1}
+	s := &cluster.Snapshot{Metadata: cluster.NewResult(&cluster.TopicMetadata{Topics: []cluster.Topic{
+		{Name: "adding", Partitions: []cluster.Partition{adding}},
+		{Name: "deleting", Partitions: []cluster.Partition{lagging}, Deleting: true},
+		{Name: "lagging", Partitions: []cluster.Partition{lagging}},
+		{Name: "unknown", Partitions: []cluster.Partition{{State: cluster.StateUnknown, Replicas: []int32{0, 1}}}},
+	}})}
+	for broker, want := range []string{"[]", "[lagging-0]"} {
+		if got := fmt.Sprint(missingReplicas(s, int32(broker))); got != want {
+			t.Errorf("broker %d: got %s, want %s", broker, got, want)
+		}
 	}
 }
 

@@ -94,9 +94,9 @@ func (c *current) isFiring(p cluster.Problem) bool {
 }
 
 // Headline returns the problem that explains the heading, or nil.
-func (c *current) Headline() *cluster.Problem {
+func (c *current) Headline() *problemCard {
 	if all := slices.Concat(c.problems(), c.alerting()); len(all) > 0 {
-		return &all[0]
+		return new(c.problemCard(&all[0]))
 	}
 	return nil
 }

@@ -35,9 +35,18 @@ func pastEvents(c *current, r *http.Request) (any, error) {
 	return content, nil
 }
 
-// events returns the events together with the downtimes of evenkeel, newest first.
-func (c *current) events() []history.Event {
-	events := c.watcher.History.Events(c.Now)
+// events returns the rows for all events.
+func (c *current) events() []history.Event { return c.eventRows(c.watcher.History.Events(c.Now)) }
+
+// brokerEvents returns the rows for the events of a broker.
+func (c *current) brokerEvents(id int32) []history.Event {
+	return c.eventRows(slices.DeleteFunc(c.watcher.History.Events(c.Now), func(e history.Event) bool {
+		return e.Brokers == nil || !slices.Contains(*e.Brokers, id)
+	}))
+}
+
+// eventRows returns events together with the downtimes of evenkeel, newest first.
+func (c *current) eventRows(events []history.Event) []history.Event {
 	for _, d := range c.watcher.History.Downtimes(c.Now) {
 		text := fmt.Sprintf("evenkeel was not running for %s, from %s to %s", api.FormatAge(d.From, d.To), dated(d.From, c.Now), dated(d.To, c.Now))
 		events = append(events, history.Event{At: d.To, Text: text})

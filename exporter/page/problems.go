@@ -17,6 +17,8 @@ import (
 type problemCard struct {
 	cluster.Problem
 	Class string
+	// Label is the severity in a word. It is empty for a risk, which does not affect the health status.
+	Label string
 	// View and Path identify the page of the problem's subject. They are empty if there is none.
 	View    string
 	Path    string
@@ -29,6 +31,7 @@ func (c *current) problemCard(p *cluster.Problem) problemCard {
 	card := problemCard{
 		Problem:  *p,
 		Class:    severityClasses[p.Severity],
+		Label:    p.Severity.String(),
 		Alerting: cluster.DescribeDecision(p.Decision, c.Now),
 	}
 	if _, ok := alerts.Runbook(p.Alert); ok {

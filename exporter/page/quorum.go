@@ -1,8 +1,8 @@
 package page
 
 import (
+	"fmt"
 	"net/http"
-	"strconv"
 
 	"github.com/evenkeel/evenkeel/exporter/api"
 	"github.com/evenkeel/evenkeel/internal/cluster"
@@ -57,10 +57,12 @@ func quorum(c *current, _ *http.Request) (any, error) {
 		switch {
 		case !controller.Exists:
 			content.Controller = "none"
-		case controller.Named:
-			content.Controller = strconv.Itoa(int(controller.ID))
-		default:
+		case !controller.Named:
 			content.Controller = "active"
+		case s.Broker(controller.ID) != nil:
+			content.Controller = fmt.Sprintf("broker %d", controller.ID)
+		default:
+			content.Controller = fmt.Sprintf("node %d", controller.ID)
 		}
 	}
 	if s.Ensemble != nil {

@@ -321,7 +321,7 @@ func newPartitionRow(s *cluster.Snapshot, t *cluster.Topic, p *cluster.Partition
 	if !p.LeaderKnown() {
 		row.Leader = "unknown"
 	} else if p.State != cluster.StateAbsent && p.Leader != cluster.NoLeader {
-		row.Leader = fmt.Sprint(p.Leader)
+		row.Leader = fmt.Sprintf("broker %d", p.Leader)
 	}
 	if row.health == cluster.TopicOffline {
 		row.Electable = p.Electable()

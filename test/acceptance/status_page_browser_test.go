@@ -168,6 +168,21 @@ func (b *tab) checkWidth() {
 	}
 }
 
+// checkFirstScreen checks that a phone of 667 pixels shows the severity, the text and the first step of the worst problem
+// without scrolling.
+func (b *tab) checkFirstScreen(severity string) {
+	b.t.Helper()
+	const first = `document.querySelector('#problems .problem').querySelector(%q)`
+	if got := evaluate[string](b, fmt.Sprintf(first, ".severity")+".textContent"); got != severity {
+		b.t.Errorf("%s: the severity is %q, want %q", b.name, got, severity)
+	}
+	for _, part := range []string{"h2", ".action p"} {
+		if bottom := evaluate[float64](b, fmt.Sprintf(first, part)+".getBoundingClientRect().bottom + scrollY"); bottom > 667 {
+			b.t.Errorf("%s: %s ends at %.0f pixels, below the first screen", b.name, part, bottom)
+		}
+	}
+}
+
 // checkAccessibility runs axe on the page.
 func (b *tab) checkAccessibility(axe string) {
 	b.t.Helper()

@@ -115,11 +115,12 @@ alerts: {evaluate: true}
 		"would be below min ISR",
 	)
 	l.checkViews("clusters/prod/", map[string]string{
+		"brokers/0":        "Out of sync on this broker",
 		"brokers":          "connection refused",
 		"brokers/1":        "Can it be restarted now?",
 		"topics":           "at min ISR",
 		"topics?q=nothing": "Nothing found",
-		"topics/test":      "out of sync",
+		"topics/test":      "broker 0 is out of sync",
 		"groups":           "readers",
 		"groups/readers":   "Lag, last hour",
 		"quorum":           "ZooKeeper servers",
@@ -136,6 +137,7 @@ alerts: {evaluate: true}
 	must(t, c.ZooKeeper(1).Kill())
 	must(t, c.ZooKeeper(2).Kill())
 	l.waitForText("ZooKeeper has no quorum", "unknown", "Last known values")
+	l.phone.checkFirstScreen("critical")
 	if text := evaluate[string](l.wide, "document.getElementById('brokers').innerText"); strings.Contains(text, "yes") {
 		t.Errorf("brokers can be restarted although nothing is known about them:\n%s", text)
 	}
