@@ -91,7 +91,7 @@ func (c *brokerConn) detectAPIVersions() (bool, error) {
 	request := &kmsg.MetadataRequest{Version: 1, Topics: noTopics}
 	body, err := c.setupRequest(request)
 	if setup, ok := errors.AsType[*setupError](err); ok && closedByPeer(err) {
-		setup.err = fmt.Errorf("%w; does the listener require authentication (kafka.sasl), or belong to a KRaft controller?", setup.err)
+		setup.err = fmt.Errorf("%w; does the listener require authentication (kafka.sasl), or belong to ZooKeeper or a KRaft controller?", setup.err)
 	}
 	if err != nil {
 		return false, err

@@ -215,15 +215,27 @@ func (d *detector) addClusterUnreachable() {
 		if len(faults) > 0 && !slices.ContainsFunc(faults, isBeyondLoopback) {
 			p.Advice.Add(onlyLoopback("cluster", "kafka.brokers"))
 		}
-		loss := "can erase the data on the others"
-		if d.hasOneBroker() {
-			loss = "has none of its messages"
-		}
-		p.Advice.Add(advice.DataLoss("empty disk", "If the cluster is down, check that all disks are mounted before you start the servers: "+
-			"a server that starts with an empty disk %s.", loss))
-		d.explainFullDisks(&p, d.snapshot.Brokers...)
+		d.explainPossibleOutage(&p)
 	}
 	d.addFinding(p)
+}
+
+// explainPossibleOutage warns of empty disks, unless evenkeel has never seen a broker of the cluster. A wrong address is
+// then more likely than an outage, so the advice starts no server and leaves that to the runbook, which has the warning.
+func (d *detector) explainPossibleOutage(p *finding) {
+	if len(d.snapshot.Brokers) == 0 {
+		check := advice.Do("check bootstrap addresses", "Check that kafka.brokers has the host and port of a Kafka broker, not of ZooKeeper (usually port 2181). "+
+			"If the cluster is down, read the KafkaClusterUnreachable runbook before you start any server.")
+		p.Advice = advice.Join(check, p.Advice)
+		return
+	}
+	loss := "can erase the data on the others"
+	if d.hasOneBroker() {
+		loss = "has none of its messages"
+	}
+	p.Advice.Add(advice.DataLoss("empty disk", "If the cluster is down, check that all disks are mounted before you start the servers: "+
+		"a server that starts with an empty disk %s.", loss))
+	d.explainFullDisks(p, d.snapshot.Brokers...)
 }
 
 // mayBeRunning reports whether a probe has failed although something answered, or because evenkeel could not send it.

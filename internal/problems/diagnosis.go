@@ -173,7 +173,7 @@ func diagnose(p *cluster.Problem) Diagnosis {
 // partialSteps mislead without the step after them: they are one side of a choice, or only gain time.
 var partialSteps = []advice.ID{
 	"ask about maintenance", "accept cluster", "update ZooKeeper", "check advertised address", "check copied offsets",
-	"extend retention", "add space for retention", "free space", "unsafe restart", "confirm replacement",
+	"extend retention", "add space for retention", "free space", "unsafe restart", "confirm replacement", "check bootstrap addresses",
 }
 
 // errorSteps refer to the error message of a problem, which notifications do not have.

@@ -41,11 +41,42 @@ func TestClosedConnectionIsNoRejection(t *testing.T) {
 		"untrusted certificate":        {cluster.BrokerTLSError, errUntrusted, "check TLS"},
 	} {
 		s := clustertest.Unreadable(0, c.err)
+		s.Brokers = []cluster.Broker{{ID: 1, Probe: cluster.Probe{Status: c.status, Err: c.err}}}
 		s.BrokersProbed = 1
 		s.Outcomes[cluster.SourceProbes] = cluster.Outcome{Faults: []cluster.Fault{{Target: "broker 1", Reason: string(c.status), Err: c.err}}}
 		p := detect(s)[0]
 		clustertest.Equal(t, name, p.Advice.Steps[0].ID, c.want)
 		clustertest.Equal(t, name+": warns of empty disks", len(p.Advice.Warnings) > 0, c.want == "check process")
+	}
+}
+
+// An instance without state cannot tell a wrong address from an outage. It alerts, but gives no advice for an outage.
+func TestNoBrokerHasEverAnswered(t *testing.T) {
+	for name, c := range map[string]struct {
+		status  cluster.BrokerStatus
+		err     error
+		brokers []cluster.Broker
+		want    advice.ID
+		warns   bool
+	}{
+		"closed port":    {status: cluster.BrokerRefused, want: "check bootstrap addresses"},
+		"ZooKeeper":      {status: cluster.BrokerProtocolError, err: io.EOF, want: "check bootstrap addresses"},
+		"rejected login": {status: cluster.BrokerAuthError, want: "check SASL"},
+		"known broker":   {status: cluster.BrokerRefused, brokers: []cluster.Broker{{ID: 1}}, want: "check process", warns: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := clustertest.Unreadable(0, io.EOF)
+			s.Brokers = c.brokers
+			s.BrokersProbed = 1
+			fault := cluster.Fault{Target: cluster.BootstrapAddress + "k:9092", Reason: string(c.status), Err: c.err}
+			s.Outcomes[cluster.SourceProbes] = cluster.Outcome{Faults: []cluster.Fault{fault}}
+			p := detect(s)[0]
+			clustertest.Equal(t, "alert", p.Alert, alert.ClusterUnreachable.Name)
+			clustertest.Equal(t, "severity", p.Severity, cluster.SeverityCritical)
+			clustertest.Equal(t, "first step", p.Advice.Steps[0].ID, c.want)
+			clustertest.Equal(t, "warns of empty disks", p.Advice.Has("empty disk"), c.warns)
+			clustertest.Equal(t, "starts brokers", p.Advice.StartsBrokers, false)
+		})
 	}
 }
 
