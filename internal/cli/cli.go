@@ -39,13 +39,6 @@ const (
 
 const summary = "Monitors Kafka clusters and their ZooKeeper ensembles."
 
-// defaultCommandUsage adds the flags of serve to evenkeel --help, because they work without naming the command.
-const defaultCommandUsage = `{{range .App.Commands}}{{if .Default -}}
-Flags of {{.Name}}, the default command:
-{{.Flags|FlagsToTwoColumns|FormatTwoColumns}}
-{{end}}{{end -}}
-`
-
 type options struct {
 	flags            []*kingpin.FlagModel
 	cluster          []*clusterFlag
@@ -224,7 +217,7 @@ func (o *options) newApp() *kingpin.Application {
 		".SH \"NAME\"\nevenkeel \\- "+summary+"\n",
 		1,
 	)
-	app.UsageTemplate(strings.Replace(kingpin.DefaultUsageTemplate, "\nCommands:\n", "\n"+defaultCommandUsage+"Commands:\n", 1))
+	setUsage(app)
 	app.UsageWriter(os.Stdout)
 	app.DefaultEnvars()
 	app.HelpFlag.Short('h').NoEnvar()
