@@ -423,6 +423,18 @@ func TestElectionsPageSummarizesZooKeeperErrors(t *testing.T) {
 	}
 }
 
+func TestElectionsPageHasNoBlocksInModeOff(t *testing.T) {
+	e := newExporter(t, `{clusters: [{name: a, kafka: {brokers: ["127.0.0.1:1"]}}]}`, Options{})
+	defer start(t, e)()
+	snapshottest.Eventually(t, "the rebalancer has a block", func() bool {
+		w := e.currentWatchers()[0]
+		_, err := w.PollNow(t.Context())
+		blocked := w.Rebalancer.Status().Decision.Blocked
+		return err == nil && blocked != nil && strings.Contains(blocked.Message, "could not be read")
+	})
+	expect(t, e, "/clusters/a/elections", "It is unknown which partitions", "!metadata could not be read")
+}
+
 func TestRunbookOfCluster(t *testing.T) {
 	e := newExporter(t, twoClusters, Options{})
 	s := snapshottest.Doubtful(cluster.Topic{Name: "odd"})

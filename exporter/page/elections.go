@@ -31,6 +31,7 @@ type electionStatus struct {
 	LockError string
 
 	decision rebalance.Decision
+	balancer cluster.ElectionOutlook
 }
 
 // runRow is a run in the journal.
@@ -66,6 +67,9 @@ func (c *current) elections() *electionStatus {
 	status.Decision.Blocked = summarizeBlock(status, c.Snapshot)
 	e := &electionStatus{Rebalance: api.DescribeRebalance(c.watcher, status, c.Now), decision: status.Decision}
 	e.LockError = status.Decision.LockError
+	if c.Snapshot != nil {
+		e.balancer = rebalance.BalancerOutlook(c.Snapshot)
+	}
 	e.Text = e.text(c.Now)
 	e.addImbalance(c.Snapshot)
 	return e
@@ -106,6 +110,11 @@ func (e *electionStatus) addImbalance(s *cluster.Snapshot) {
 // does not show what this one would do.
 func (e *electionStatus) IsStandby() bool { return e.Holder != "" && e.Leader != nil && !*e.Leader }
 
+// ShowsBlocks reports whether this instance has elections that something could block.
+func (e *electionStatus) ShowsBlocks() bool {
+	return e.Mode != string(config.ModeOff) && !e.IsStandby()
+}
+
 // text describes the state.
 func (e *electionStatus) text(now time.Time) string {
 	switch {
@@ -127,11 +136,17 @@ func (e *electionStatus) outlook(now time.Time) string {
 	switch {
 	case e.Running:
 		return "An election is in progress."
-	case e.Mode == string(config.ModeOff) && e.KafkaElects != nil && *e.KafkaElects:
-		return "The brokers elect preferred leaders themselves if the imbalance is above their threshold."
 	case e.Mode == string(config.ModeOff):
-		return "Automatic elections are off. evenkeel elect --dry-run shows whether you can elect them now."
+		return strings.TrimSpace(e.balancer.Reason + ". evenkeel's automatic elections are off. " + e.balancer.Advice.Steps.Text())
+	case e.Mode == string(config.ModeDryRun):
+		return e.balancer.Reason + ". " + e.nextElection(now)
+	default:
+		return e.nextElection(now)
 	}
+}
+
+// nextElection describes when evenkeel elects, or would elect in mode dry_run.
+func (e *electionStatus) nextElection(now time.Time) string {
 	when := "with the next poll"
 	if blocks := e.decision.Blocks(); len(blocks) > 0 && len(e.decision.Plan()) == 0 {
 		if blocks[0].Until.IsZero() {

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/evenkeel/evenkeel/exporter/api"
+	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/rebalance"
 )
@@ -36,16 +37,13 @@ func TestElectionStatus(t *testing.T) {
 			settling,
 			"This instance is on standby. b runs the elections, and its Elections page shows what is planned.",
 		},
-		{api.Rebalance{Mode: "dry_run", Candidates: new(3)}, rebalance.Decision{}, due + "An election would run with the next poll (mode dry_run)."},
-		{api.Rebalance{Mode: "off", Candidates: new(3)}, rebalance.Decision{}, due + "Automatic elections are off. evenkeel elect --dry-run shows whether you can elect them now."},
-		{
-			api.Rebalance{Mode: "off", Candidates: new(3), KafkaElects: new(true)},
-			rebalance.Decision{},
-			due + "The brokers elect preferred leaders themselves if the imbalance is above their threshold.",
-		},
+		{api.Rebalance{Mode: "dry_run", Candidates: new(3)}, rebalance.Decision{}, due + "Kafka elects. An election would run with the next poll (mode dry_run)."},
+		{api.Rebalance{Mode: "off", Candidates: new(3)}, paused, due + "Kafka elects. evenkeel's automatic elections are off. Wait."},
+		{api.Rebalance{Mode: "off", Candidates: new(0)}, settling, "Kafka elects. evenkeel's automatic elections are off. Wait."},
 	} {
 		tt.status.Blocked = tt.decision.Blocks()
 		e := &electionStatus{Rebalance: tt.status, decision: tt.decision}
+		e.balancer = cluster.ElectionOutlook{Reason: "Kafka elects", Advice: advice.Do("wait", "Wait.")}
 		if got := e.text(now); got != tt.text {
 			t.Errorf("%+v: %q, want %q", tt.status, got, tt.text)
 		}

@@ -67,6 +67,9 @@ func ExplainImbalance(s *cluster.Snapshot, started []cluster.Problem, outlook fu
 		return
 	}
 	o := outlook(s)
+	if len(o.Advice.Steps) == 0 {
+		return
+	}
 	if p.Recurrence != nil && p.Observed {
 		o.Reason = cluster.JoinReasons(p.Reason, o.Reason)
 	}

@@ -15,10 +15,16 @@ func (r *Runner) Execute(ctx context.Context, c requests.Command) (result string
 	result, err = r.requests.Execute(ctx, c)
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if err == nil && c.Action == requests.Exclude && c.For > 0 && r.last != nil && r.last.Broker(c.Broker) == nil {
+	if err != nil || !requests.AddsEntry(c) {
+		return result, err
+	}
+	if c.Action == requests.Exclude && r.last != nil && r.last.Broker(c.Broker) == nil {
 		result += fmt.Sprintf("; warning: no broker %d is known in this cluster", c.Broker)
 	}
-	return result, err
+	if !isBalancerOff(r.last) {
+		result += "; Kafka's own balancer ignores this, and still moves leaders unless auto.leader.rebalance.enable is false"
+	}
+	return result, nil
 }
 
 // HasExcluded reports whether somebody has excluded a broker from elections.

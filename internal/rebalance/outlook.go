@@ -8,7 +8,6 @@ import (
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/config"
-	"github.com/evenkeel/evenkeel/internal/requests"
 )
 
 // OutlookOf returns why a runner has not restored the preferred leaders of a new snapshot, and what to do. It sends
@@ -30,28 +29,10 @@ func OutlookOf(r *Runner, s *cluster.Snapshot) cluster.ElectionOutlook {
 	return outlook(s, r.opts.Policy, m)
 }
 
-// UnwatchedOutlook returns the outlook for an elect command that has no running evenkeel to ask.
-func UnwatchedOutlook(s *cluster.Snapshot, cfg config.Rebalance, state requests.State) cluster.ElectionOutlook {
-	cfg.Mode = config.ModeOff
-	observer := NewObserver(0)
-	observer.Observe(s)
-	observer.SeedFromRegistrations(s)
-	o := outlook(s, Policy{Rebalance: cfg}, Memory{Observer: observer, State: state})
-	if !o.IsBlocked {
-		o.Reason = ""
-	}
-	if o.Advice.Has(idAwaitSettling) {
-		o.Advice.Add(advice.Or(advice.Do("skip settling", "Without a running evenkeel to ask, elect may be unable to measure that period. "+
-			"If evenkeel elect --dry-run reports nothing else, and you know that the brokers have been healthy, run evenkeel elect --skip-settle.")))
-	}
-	return o
-}
-
-// outlook applies the rules of whoever has to elect: evenkeel in mode auto, and otherwise the elect command.
+// outlook says what blocks the elections of mode auto. In the other modes, evenkeel has no elections to block.
 func outlook(s *cluster.Snapshot, p Policy, m Memory) cluster.ElectionOutlook {
-	isAutomatic := p.Mode == config.ModeAuto
-	if !isAutomatic {
-		p.Manual = &Manual{}
+	if p.Mode != config.ModeAuto {
+		return BalancerOutlook(s)
 	}
 	d := Decide(s, p, m, s.Finished)
 	blocks := relevantBlocks(&d)
@@ -61,26 +42,16 @@ func outlook(s *cluster.Snapshot, p Policy, m Memory) cluster.ElectionOutlook {
 		o.Reason = "elections are blocked: " + describeBlocks(s, blocks, d.Blocked)
 	case o.IsBlocked:
 		o.Reason = "some elections are blocked: " + describeBlocks(s, blocks, nil)
-	case isAutomatic:
+	default:
 		o.Reason = "nothing is blocking the next election"
 		if d.Trials != nil {
 			o.Reason = "these brokers must first prove with one partition that they can lead: " + cluster.BrokerNames(d.Trials.Brokers).String()
 		}
 		o.Advice = advice.Do("await election", "Wait for the election. If it has not run within a few minutes, "+
 			"check the Elections page of the instance that runs the elections.")
-	case s.LeaderRebalance != nil && *s.LeaderRebalance:
-		o.Reason = "Kafka has not elected the preferred leaders yet, although auto.leader.rebalance.enable is on"
-	default:
-		o.Reason = "evenkeel does not elect leaders by itself, because rebalance.mode is " + string(p.Mode)
-	}
-	if !isAutomatic && len(d.Plan()) > 0 {
-		o.Advice = advice.Do("elect", "Run evenkeel elect.")
 	}
 	for _, b := range blocks {
 		o.Advice.Add(Remedy(b.Reason))
-	}
-	if !isAutomatic && len(d.Plan()) == 0 {
-		o.Advice.Add(advice.Do("elect later", "When nothing is blocking the election, run evenkeel elect."))
 	}
 	return o
 }

@@ -34,46 +34,49 @@ func stepIDs(parts ...advice.Advice) (ids []advice.ID) {
 }
 
 func TestOutlook(t *testing.T) {
-	elect := advice.Do("elect", "")
-	later := advice.Do("elect later", "")
+	await := []advice.ID{"await election"}
 	paused := func(c *scene) { c.memory.State.Paused = &requests.Entry{Since: t0} }
 	readOnly := amend(func(s *cluster.Snapshot) { s.Permissions = &cluster.Permissions{Describe: true} })
 	oneOfTwo := both(troubled(0), func(c *scene) { c.topics[2].Partitions[0].Leader = 3 })
 	excluded := func(c *scene) { c.policy.ExcludeBrokers = []int{0} }
 	for name, tt := range map[string]struct {
 		change change
-		auto   []advice.ID
-		off    []advice.ID
+		want   []advice.ID
 	}{
-		"nothing":           {nothing, []advice.ID{"await election"}, stepIDs(elect)},
-		"read-only ACLs":    {readOnly, stepIDs(grantPermission), stepIDs(grantPermission, later)},
-		"no lock":           {func(c *scene) { c.memory.NotLeader = "hidden" }, stepIDs(repairLock), stepIDs(elect)},
-		"full disk":         {troubled(0), stepIDs(repairLeader), stepIDs(repairLeader, later)},
-		"stuck replicas":    {recently(lagging(2, 3)), stepIDs(repairBrokers), stepIDs(repairBrokers, later)},
-		"paused, settling":  {both(paused, observedFor(0)), stepIDs(askAndResume, awaitSettling), stepIDs(askAndResume, awaitSettling, later)},
-		"closed window":     {opened(2 * time.Hour), stepIDs(awaitWindow), stepIDs(elect)},
-		"backoff":           {lost(time.Minute), stepIDs(awaitBackoff), stepIDs(elect)},
-		"one of two":        {oneOfTwo, stepIDs(repairLeader), stepIDs(elect, repairLeader)},
-		"unavailable":       {newConnection(cluster.BrokerRefused), stepIDs(awaitReplica), stepIDs(awaitReplica, later)},
-		"unrelated exclude": {both(oneOfTwo, excluded), []advice.ID{"await election"}, stepIDs(elect)},
+		"nothing":           {nothing, await},
+		"read-only ACLs":    {readOnly, stepIDs(grantPermission)},
+		"no lock":           {func(c *scene) { c.memory.NotLeader = "hidden" }, stepIDs(repairLock)},
+		"full disk":         {troubled(0), stepIDs(repairLeader)},
+		"stuck replicas":    {recently(lagging(2, 3)), stepIDs(repairBrokers)},
+		"paused, settling":  {both(paused, observedFor(0)), stepIDs(askAndResume, awaitSettling)},
+		"closed window":     {opened(2 * time.Hour), stepIDs(awaitWindow)},
+		"backoff":           {lost(time.Minute), stepIDs(awaitBackoff)},
+		"one of two":        {oneOfTwo, stepIDs(repairLeader)},
+		"unavailable":       {newConnection(cluster.BrokerRefused), stepIDs(awaitReplica)},
+		"unrelated exclude": {both(oneOfTwo, excluded), await},
 	} {
-		for mode, want := range map[config.Mode][]advice.ID{config.ModeAuto: tt.auto, config.ModeOff: tt.off} {
-			c := newScene(4, 4)
-			tt.change(c)
-			c.decide()
+		c := newScene(4, 4)
+		tt.change(c)
+		c.decide()
+		s := c.snapshot(c.now)
+		if c.amend != nil {
+			c.amend(s)
+		}
+		s.History.Imbalanced = 4
+		for _, mode := range []config.Mode{config.ModeOff, config.ModeDryRun} {
 			c.policy.Mode = mode
-			s := c.snapshot(c.now)
-			if c.amend != nil {
-				c.amend(s)
+			if o := outlook(s, c.policy, c.memory); o.IsBlocked || !slices.Equal(stepIDs(o.Advice), []advice.ID{"await balancer"}) {
+				t.Errorf("%s, mode %s: %+v, want to wait for Kafka", name, mode, o)
 			}
-			o := outlook(s, c.policy, c.memory)
-			if !slices.Equal(stepIDs(o.Advice), want) || o.Reason == "" {
-				t.Errorf("%s, mode %s: %+v, want %v", name, mode, o, want)
-			}
-			s.Finished = s.Finished.Add(77 * time.Second)
-			if next := outlook(s, c.policy, c.memory); next.Reason != o.Reason || !slices.Equal(next.Advice.Steps, o.Advice.Steps) {
-				t.Errorf("%s, mode %s: the next poll has %+v", name, mode, next)
-			}
+		}
+		c.policy.Mode = config.ModeAuto
+		o := outlook(s, c.policy, c.memory)
+		if !slices.Equal(stepIDs(o.Advice), tt.want) || o.Reason == "" {
+			t.Errorf("%s: %+v, want %v", name, o, tt.want)
+		}
+		s.Finished = s.Finished.Add(77 * time.Second)
+		if next := outlook(s, c.policy, c.memory); next.Reason != o.Reason || !slices.Equal(next.Advice.Steps, o.Advice.Steps) {
+			t.Errorf("%s: the next poll has %+v", name, next)
 		}
 	}
 }

@@ -6,8 +6,6 @@ import (
 	"github.com/evenkeel/evenkeel/internal/advice"
 )
 
-const idAwaitSettling advice.ID = "await settling"
-
 // These are the remedies of the rules. They contain nothing that changes from poll to poll, because they become labels.
 // None of them suggests an election, which another rule may block.
 var (
@@ -28,7 +26,7 @@ var (
 	liftExclusion = advice.Do("lift exclusion", "If the exclusion is no longer needed, lift it with evenkeel exclude BROKER --for=0s, "+
 		"or change rebalance.exclude_brokers or rebalance.topics.")
 	repairLeader  = advice.Do("repair preferred leader", "Fix the broker's own problem before it gets more leaders. evenkeel check or the alert's runbook shows how.")
-	awaitSettling = advice.Do(idAwaitSettling, "Wait until evenkeel has seen the preferred leaders stay healthy for the rebalance.settle period.")
+	awaitSettling = advice.Do("await settling", "Wait until evenkeel has seen the preferred leaders stay healthy for the rebalance.settle period.")
 	awaitBackoff  = advice.Do("await backoff", "Check the broker's log to find out why it keeps losing leadership. "+
 		"evenkeel will try again by itself, at the time shown on the Elections page.")
 )

@@ -30,6 +30,9 @@ type Command struct {
 	Reason string
 }
 
+// AddsEntry reports whether a command starts a pause or an exclusion, rather than ending one.
+func AddsEntry(c Command) bool { return c.Action == Pause || c.For > 0 }
+
 // Execute executes a command and returns its result in words.
 func (m *Manager) Execute(ctx context.Context, c Command) (result string, err error) {
 	entry, shortened := newEntry(c.By, c.Reason)
@@ -40,12 +43,11 @@ func (m *Manager) Execute(ctx context.Context, c Command) (result string, err er
 		until = " until " + entry.Until.UTC().Format(time.RFC3339)
 		eventEnd = " until " + cluster.InUTC(entry.Until)
 	}
-	addsEntry := c.Action == Pause || c.For > 0
 	sub := subject(pauseSubject)
 	if c.Action == Exclude {
 		sub = subject(fmt.Sprintf(exclusionFormat, c.Broker))
 	}
-	warnings, err := m.command(ctx, scope{subjects: []subject{sub}, addsEntry: addsEntry}, func(s *State) error {
+	warnings, err := m.command(ctx, scope{subjects: []subject{sub}, addsEntry: AddsEntry(c)}, func(s *State) error {
 		var event string
 		switch {
 		case c.Action == Pause:

@@ -98,11 +98,12 @@ clusters:
 	off, file := startIn("off", "1h")
 	off.waitForMetrics("the first poll", time.Minute, balanced)
 	reorderReplicas(t, c, "1,0")
-	if out := expectExit(t, exitNo, file, "elect", "--yes"); !strings.Contains(out, "1 partition blocked") || strings.Contains(out, "--force") {
+	if out := expectExit(t, exitNo, file, "elect", "--yes"); !strings.Contains(out, "Grant the missing permission") || strings.Contains(out, "--force") {
 		t.Errorf("elect after a reassignment: %s", out)
 	}
-	off.awaitImbalanceAdvice("Grant the missing permission")
-	if out := expectExit(t, []int{0, 1, 3}, file, "check"); !strings.Contains(out, "Grant the missing permission") {
+	// The balancer of a dedicated controller is unknown.
+	off.awaitImbalanceAdvice("Wait for Kafka")
+	if out := expectExit(t, []int{0, 1, 3}, file, "check"); !strings.Contains(out, "Wait for Kafka") || strings.Contains(out, "blocked") {
 		t.Errorf("check: %s", out)
 	}
 

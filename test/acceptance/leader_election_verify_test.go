@@ -76,6 +76,39 @@ func testAutoLeaderRebalance(t *testing.T, kafka string) {
 	}
 }
 
+// TestRestartWithDefaults leaves the leaders to Kafka's balancer, whose setting a dedicated controller does not reveal.
+// It takes one round of that balancer, which is five minutes.
+func TestRestartWithDefaults(t *testing.T) {
+	t.Parallel()
+	c := testbed.StartT(t, testbed.Spec{Kafka: "4.4.0", Brokers: 3, Controllers: 1, Properties: map[string]string{"auto.leader.rebalance.enable": "true"}})
+	must(t, c.CreateTopic(t.Context(), "test", [][]int32{{0, 1, 2}, {1, 2, 0}, {2, 0, 1}, {0, 2, 1}}))
+	brokers := "--kafka.brokers=" + strings.Join(c.Bootstrap(), ",")
+	p := start(t, "--cluster.name=c", brokers)
+	p.waitForMetrics("the first poll", time.Minute, `kafka_broker_leader_imbalance_ratio{broker="0"} 0`)
+	must(t, c.Broker(0).Restart(t.Context()))
+	p.awaitImbalanceAdvice("Wait for Kafka")
+	if _, out, _ := run(t, "check", brokers); !strings.Contains(out, "Kafka normally moves leaders back") {
+		t.Errorf("check: %s", out)
+	}
+	p.waitFor("Kafka has moved the leaders back", 7*time.Minute, func() error {
+		page, err := p.get("/clusters/c/elections")
+		must(t, err)
+		if strings.Contains(page, "blocked") || strings.Contains(page, "evenkeel elect") {
+			t.Fatalf("the Elections page: %s", page)
+		}
+		problems := p.status().Troubles
+		for _, problem := range problems {
+			if problem.Severity != "info" || !strings.HasPrefix(problem.Action, "Wait") {
+				t.Fatalf("got %+v, want nothing to do", problem)
+			}
+		}
+		if len(problems) > 0 {
+			return fmt.Errorf("got %+v", problems)
+		}
+		return nil
+	})
+}
+
 // TestSeveralInstances runs three instances for one cluster. Only one of them elects leaders,
 // manual elections by others are rejected, and another one takes over when it fails.
 func TestSeveralInstances(t *testing.T) {

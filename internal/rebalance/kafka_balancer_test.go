@@ -1,0 +1,77 @@
+package rebalance
+
+import (
+	"log/slog"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/evenkeel/evenkeel/internal/advice"
+	"github.com/evenkeel/evenkeel/internal/config"
+	"github.com/evenkeel/evenkeel/internal/requests"
+)
+
+func TestBalancerOutlook(t *testing.T) {
+	await := []advice.ID{"await balancer"}
+	elect := []advice.ID{"elect"}
+	for name, tt := range map[string]struct {
+		balancer     *bool
+		waits        []time.Duration
+		isSinglePoll bool
+		isUnreadable bool
+		want         []advice.ID
+	}{
+		"unknown balancer":         {waits: []time.Duration{0}, want: await},
+		"just missed a check":      {balancer: new(true), waits: []time.Duration{5*time.Minute + 30*time.Second}, want: await},
+		"on, but overdue":          {balancer: new(true), waits: []time.Duration{6 * time.Minute}, want: elect},
+		"one of three is overdue":  {waits: []time.Duration{time.Minute, time.Hour, 0}, want: elect},
+		"off":                      {balancer: new(false), waits: []time.Duration{0}, want: elect},
+		"off, below the threshold": {balancer: new(false)},
+		"below the threshold":      {},
+		"command":                  {waits: []time.Duration{0}, isSinglePoll: true, want: []advice.ID{"await balancer or elect"}},
+		"command with state":       {waits: []time.Duration{time.Hour}, isSinglePoll: true, want: elect},
+		"unknown leaders":          {waits: []time.Duration{time.Hour}, isUnreadable: true},
+	} {
+		c := newScene(4, 4)
+		s := c.snapshot(c.now)
+		s.LeaderRebalance = tt.balancer
+		s.IsSinglePoll = tt.isSinglePoll
+		s.History.Imbalanced = len(tt.waits)
+		s.History.ElectableSince = map[int32]time.Time{}
+		for broker, wait := range tt.waits {
+			s.History.ElectableSince[int32(broker)] = s.Finished.Add(-wait)
+		}
+		if tt.isUnreadable {
+			s.Summary = nil
+		}
+		if o := BalancerOutlook(s); o.Reason == "" || !slices.Equal(stepIDs(o.Advice), tt.want) {
+			t.Errorf("%s: got %+v, want %v", name, o, tt.want)
+		}
+	}
+}
+
+func TestCommandsMentionKafkasBalancer(t *testing.T) {
+	for name, tt := range map[string]struct {
+		command  requests.Command
+		balancer *bool
+		want     bool
+	}{
+		"pause":           {requests.Command{Action: requests.Pause}, nil, true},
+		"exclude":         {requests.Command{Action: requests.Exclude, For: time.Hour}, new(true), true},
+		"balancer is off": {requests.Command{Action: requests.Pause}, new(false), false},
+		"resume":          {requests.Command{Action: requests.Resume}, nil, false},
+		"lifted":          {requests.Command{Action: requests.Exclude}, nil, false},
+	} {
+		opts := Options{Policy: quick(config.ModeOff), Journal: NewJournal(nil, nil), Log: slog.New(slog.DiscardHandler)}
+		r := NewRunner(opts, requests.NewManager(newAgreed().store(), nil, nil))
+		c := newScene(4, 4)
+		s := c.snapshot(c.now)
+		s.LeaderRebalance = tt.balancer
+		r.Observe(s)
+		result, err := r.Execute(t.Context(), tt.command)
+		if err != nil || strings.Contains(result, "auto.leader.rebalance.enable") != tt.want {
+			t.Errorf("%s: got %q, %v", name, result, err)
+		}
+	}
+}
