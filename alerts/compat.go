@@ -83,7 +83,7 @@ var exporters = map[string]exporter{
 		},
 		series: []recorded{
 			{"kminion_exporter_up", "min without (collector) (evenkeel_collector_success)", ""},
-			{"kminion_kafka_broker_info", kminionBroker, "id"},
+			{"kminion_kafka_broker_info", kminionBroker, "id broker"},
 			{"kminion_kafka_broker_log_dir_size_total_bytes", "sum without (log_dir) (kafka_broker_log_dir_size_bytes)", "broker"},
 			{"kminion_kafka_cluster_info", kminionCluster, "version mode"},
 			{"kminion_kafka_consumer_group_empty_members", "kafka_consumergroup_idle_members", "consumergroup"},

@@ -50,12 +50,12 @@ var brokersCollector = &Collector{
 				return number(v.BrokersUp())
 			}),
 		custom("kafka_broker_info",
-			"Address that a registered broker advertises. Always 1.",
-			[]string{"id", "address"},
+			"Address that a registered broker advertises. The id label equals broker, and is kafka_exporter's name for it. Always 1.",
+			[]string{"broker", "id", "address"},
 			func(v *view, w *metrics.Writer) {
 				for i := range v.Brokers {
 					if b := &v.Brokers[i]; v.Registrations.OK() && isRegistered(b) && b.Address != "" {
-						w.Int(1, brokerLabel(b.ID), b.Address)
+						w.Int(1, brokerLabel(b.ID), brokerLabel(b.ID), b.Address)
 					}
 				}
 			}),

@@ -173,7 +173,7 @@ func TestNoneIsNotBroker0(t *testing.T) {
 		}
 	})
 	metricstest.WantSeries(t, encodeAll(t, testConfig(t), s), "kafka_active_controllers 0", `kafka_broker_is_controller{broker="0"} 0`,
-		`!kafka_broker_info{id="7",address=""}`, "!kafka_brokers", "!zk_ensemble_has_quorum", "!zk_ensemble_leaders", "!zk_ensemble_voters")
+		`!kafka_broker_info{broker="7",id="7",address=""}`, "!kafka_brokers", "!zk_ensemble_has_quorum", "!zk_ensemble_leaders", "!zk_ensemble_voters")
 	blind := blindSnapshot()
 	blind.Brokers = nil
 	metricstest.WantSeries(t, encodeAll(t, testConfig(t), finish(blind)), "!kafka_brokers", "kafka_cluster_reachable 1")

@@ -6,7 +6,7 @@ tests:
     input_series:
       - {series: 'evenkeel_collector_success{kafka_cluster="c",collector="lag"}', values: '1 0'}
       - {series: 'evenkeel_collector_success{kafka_cluster="c",collector="isr"}', values: '1 1'}
-      - {series: 'kafka_broker_info{kafka_cluster="c",id="1",address="k1:9092"}', values: '1 1'}
+      - {series: 'kafka_broker_info{kafka_cluster="c",broker="1",id="1",address="k1:9092"}', values: '1 1'}
       - {series: 'kafka_cluster_info{kafka_cluster="c",cluster_id="x",version="3.9",mode="kraft",instance="a"}', values: '1 1'}
       - {series: 'kafka_cluster_info{kafka_cluster="c",cluster_id="x",version="3.9",mode="kraft",instance="b"}', values: '1 1'}
       - {series: 'kafka_brokers{kafka_cluster="c",instance="a"}', values: '3 3'}

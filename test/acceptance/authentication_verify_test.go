@@ -116,7 +116,7 @@ func TestListenersFromZooKeeper(t *testing.T) {
 			name,
 			"the listener's address",
 			60*time.Second,
-			fmt.Sprintf(`kafka_broker_info{address="%s",id="0"} 1`, c.Listener(listener)[0]),
+			fmt.Sprintf(`kafka_broker_info{address="%s",broker="0",id="0"} 1`, c.Listener(listener)[0]),
 			"kafka_brokers 1",
 			partitionSample("kafka_topic_partition_in_sync_replica", 0, 1),
 			"zk_ensemble_has_quorum 1",

@@ -170,8 +170,8 @@ func init() {
 				s.started = time.Now() // start of the expected state
 				return []expectation{
 					eventually(brokerSeries("kafka_broker_up", original.ID())+" 1", nextPollTimeout()),
-					eventually(fmt.Sprintf(`kafka_broker_info{address=%q,id="%d"} 1`, replacement.Addr(), original.ID()), nextPollTimeout()),
-					eventually(fmt.Sprintf(`!kafka_broker_info{address=%q,id="%d"}`, original.Addr(), original.ID()), nextPollTimeout()),
+					eventually(fmt.Sprintf(`kafka_broker_info{address=%q,broker="%d",id="%[2]d"} 1`, replacement.Addr(), original.ID()), nextPollTimeout()),
+					eventually(fmt.Sprintf(`!kafka_broker_info{address=%q,broker="%d",id="%[2]d"}`, original.Addr(), original.ID()), nextPollTimeout()),
 					eventually(fmt.Sprintf("kafka_brokers %d", len(s.c.Brokers())), nextPollTimeout()),
 					never("kafka_cluster_reachable 0"),
 				}
