@@ -25,11 +25,11 @@ var disksCollector = &Collector{
 			"Size of the disk that holds the log directory. Requires Kafka 3.3 or later, or kafka.log_dir_capacity.",
 			func(d *cluster.LogDir) (float64, bool) { return number(d.Total, d.Total > 0) },
 		),
-		ofLogDir(
+		minimal(ofLogDir(
 			"kafka_broker_log_dir_usable_bytes",
 			"Free bytes on the disk that holds the log directory. Requires Kafka 3.3 or later, or kafka.log_dir_capacity.",
 			func(d *cluster.LogDir) (float64, bool) { return number(d.Usable, d.Total > 0) },
-		),
+		)),
 		ofLogDir(
 			"kafka_broker_log_dir_failed",
 			"Whether the broker has taken the log directory offline after an error.",

@@ -27,12 +27,12 @@ var leadershipCollector = &Collector{
 			"Number of partitions of the topic that are not led by their preferred replica.",
 			isNotPreferred),
 
-		ofLoad("kafka_broker_leaders",
+		minimal(ofLoad("kafka_broker_leaders",
 			"Number of partitions that the broker leads.",
 			func(z *cluster.Summary, _ *cluster.Broker, load cluster.Load) (int, bool) {
 				return load.Leaders, z.StatesKnown
-			}),
-		custom("kafka_broker_messages_in_per_second",
+			})),
+		minimal(custom("kafka_broker_messages_in_per_second",
 			"Messages per second written to the partitions that the broker leads, between the last two polls. Excluded topics do not count. Absent with sharding, and if the rate of one of the partitions is unknown.",
 			[]string{"broker"},
 			func(v *view, w *metrics.Writer) {
@@ -42,13 +42,13 @@ var leadershipCollector = &Collector{
 						w.Float(rate, brokerLabel(v.Brokers[i].ID))
 					}
 				}
-			}),
-		ofLoad("kafka_broker_preferred_leaders",
+			})),
+		minimal(ofLoad("kafka_broker_preferred_leaders",
 			"Number of partitions whose preferred replica is on the broker.",
 			func(z *cluster.Summary, _ *cluster.Broker, load cluster.Load) (int, bool) {
 				return load.PreferredLeaders, z.AssignmentKnown
-			}),
-		eachBroker.value("kafka_broker_leader_imbalance_ratio",
+			})),
+		minimal(eachBroker.value("kafka_broker_leader_imbalance_ratio",
 			"Of the partitions whose preferred leader is the broker, the share that it does not lead. Kafka's controller uses the same ratio. Absent if the broker is the preferred leader of none.",
 			func(v *view, b *cluster.Broker) (float64, bool) {
 				if v.Summary == nil || !v.Summary.StatesKnown {
@@ -56,8 +56,8 @@ var leadershipCollector = &Collector{
 				}
 				load := v.Summary.Load(b.ID)
 				return load.ImbalanceRatio()
-			}),
-		custom("kafka_not_preferred_partitions",
+			})),
+		minimal(custom("kafka_not_preferred_partitions",
 			"Number of partitions not led by their preferred replica, by whether a preferred leader election would change that.",
 			[]string{"electable"},
 			func(v *view, w *metrics.Writer) {
@@ -65,7 +65,7 @@ var leadershipCollector = &Collector{
 					w.Int(int64(z.Electable), "true")
 					w.Int(int64(z.NotElectable), "false")
 				}
-			}),
+			})),
 		ofSummary("kafka_preferred_leader_skew_ratio",
 			"Highest number of preferred leaders on one broker, divided by the average of all brokers with replicas. 1 if replicas are assigned evenly. Elections do not change it.",
 			func(z *cluster.Summary) (float64, bool) {

@@ -33,36 +33,36 @@ var probeCollector = &Collector{
 			"Records read back.",
 			func(e *cluster.EndToEnd) (float64, bool) { return number(e.Read, true) },
 		),
-		ofProbe(
+		minimal(ofProbe(
 			"kafka_probe_records_lost_total",
 			"Acknowledged records that are missing from the log, although the records before and after them are there.",
 			func(e *cluster.EndToEnd) (float64, bool) { return number(e.Lost, true) },
-		),
+		)),
 		ofProbe(
 			"kafka_probe_records_repeated_total",
 			"Records that are in the log more than once, because they were sent again after an error.",
 			func(e *cluster.EndToEnd) (float64, bool) { return number(e.Repeated, true) },
 		),
-		probeHistogram(
+		minimal(probeHistogram(
 			"kafka_probe_acknowledgment_duration_seconds",
 			"Time until a record was acknowledged.",
 			func(e *cluster.EndToEnd) cluster.Histogram { return e.AckTimes },
-		),
-		probeHistogram(
+		)),
+		minimal(probeHistogram(
 			"kafka_probe_read_duration_seconds",
 			"Time until a record was read back.",
 			func(e *cluster.EndToEnd) cluster.Histogram { return e.ReadTimes },
-		),
-		ofProbe(
+		)),
+		minimal(ofProbe(
 			"kafka_probe_recent_acknowledgment_seconds",
 			"75th percentile of the acknowledgment times of the last nine records, excluding failed attempts.",
 			func(e *cluster.EndToEnd) (float64, bool) { return e.AckTime.Seconds(), e.AckTime > 0 },
-		),
-		ofProbe(
+		)),
+		minimal(ofProbe(
 			"kafka_probe_waiting_seconds",
 			"How long the broker has not acknowledged any record. 0 if it acknowledged the last one, or rejected it for a reason such as a missing permission.",
 			func(e *cluster.EndToEnd) (float64, bool) { return e.Waiting.Seconds(), e.Waiting > 0 || !e.IsWithheld },
-		),
+		)),
 	},
 }
 

@@ -14,7 +14,7 @@ var quorumCollector = &Collector{
 	Sources: []cluster.Source{cluster.SourceQuorum},
 	applies: func(s *cluster.Snapshot) bool { return s.Mode == cluster.ModeKRaft },
 	metrics: []metric{
-		perNode("kafka_quorum_node_role",
+		minimal(perNode("kafka_quorum_node_role",
 			"Role of the node in the KRaft quorum: 1 for the current role, 0 for all others. The leader is the active controller; brokers are observers.",
 			[]string{"node", "role"},
 			func(w *metrics.Writer, q *cluster.Quorum, n cluster.QuorumReplica, voter bool) {
@@ -26,25 +26,25 @@ var quorumCollector = &Collector{
 					role = "follower"
 				}
 				writeStates(w, quorumRoles, role, brokerLabel(n.ID))
-			}),
-		perNode("kafka_quorum_voter_up",
+			})),
+		minimal(perNode("kafka_quorum_voter_up",
 			"Whether the voter has caught up with the leader within the last 30 seconds.",
 			[]string{"node"},
 			func(w *metrics.Writer, q *cluster.Quorum, n cluster.QuorumReplica, voter bool) {
 				if voter {
 					w.Bool(q.Follows(n), brokerLabel(n.ID))
 				}
-			}),
-		perNode("kafka_quorum_lag_records",
+			})),
+		minimal(perNode("kafka_quorum_lag_records",
 			"Number of metadata log records by which the node trails the leader.",
 			[]string{"node"},
 			func(w *metrics.Writer, q *cluster.Quorum, n cluster.QuorumReplica, _ bool) {
 				if lag, known := q.Lag(n); known {
 					w.Int(lag, brokerLabel(n.ID))
 				}
-			}),
-		ofQuorum("kafka_quorum_leader_id", "Node id of the quorum leader.", func(q *cluster.Quorum) int64 { return int64(q.Leader) }),
-		ofQuorum("kafka_quorum_voters", "Number of voters in the quorum.", func(q *cluster.Quorum) int64 { return int64(len(q.Voters)) }),
+			})),
+		minimal(ofQuorum("kafka_quorum_leader_id", "Node id of the quorum leader.", func(q *cluster.Quorum) int64 { return int64(q.Leader) })),
+		minimal(ofQuorum("kafka_quorum_voters", "Number of voters in the quorum.", func(q *cluster.Quorum) int64 { return int64(len(q.Voters)) })),
 		ofQuorum(
 			"kafka_quorum_observers",
 			"Number of observers of the quorum, including brokers.",

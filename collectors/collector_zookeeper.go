@@ -1,6 +1,8 @@
 package collectors
 
 import (
+	"slices"
+
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/metrics"
 )
@@ -11,34 +13,34 @@ var zookeeperCollector = &Collector{
 	Sources: []cluster.Source{cluster.SourceEnsemble},
 	applies: func(s *cluster.Snapshot) bool { return s.Ensemble != nil },
 	metrics: append([]metric{
-		eachServer.value("zk_up",
+		minimal(eachServer.value("zk_up",
 			"Whether the server sent a valid reply, including \"not serving\".",
 			func(_ *view, s *cluster.Server) (float64, bool) {
 				return boolean(s.Up(), s.Status != cluster.ServerUnknown)
-			}),
-		ofCertificates("zk_server_certificate_expiry_timestamp_seconds",
+			})),
+		minimal(ofCertificates("zk_server_certificate_expiry_timestamp_seconds",
 			"Unix time of the earliest expiry in the certificate chain that the server presented last.",
-			cluster.RoleZooKeeper, "zk_server"),
-		eachServer.samples("zk_server_mode",
+			cluster.RoleZooKeeper, "zk_server")),
+		minimal(eachServer.samples("zk_server_mode",
 			"Mode of the server: 1 for the current mode, 0 for all others. shared is an address that leads to several servers, such as a load balancer.",
 			[]string{"mode"},
 			func(_ *view, w *metrics.Writer, s *cluster.Server) {
 				writeStates(w, cluster.ServerModes, s.Mode, s.Name)
-			}),
-		eachServer.samples("zk_server_status",
+			})),
+		minimal(eachServer.samples("zk_server_status",
 			"Result of the last request to the server: 1 for the current status, 0 for all others.",
 			[]string{"status"},
 			func(_ *view, w *metrics.Writer, s *cluster.Server) {
 				writeStates(w, cluster.ServerStatuses, s.Status, s.Name)
-			}),
-		eachServer.samples("zk_server_info",
+			})),
+		minimal(eachServer.samples("zk_server_info",
 			"Version of the server. Always 1.",
 			[]string{"version"},
 			func(_ *view, w *metrics.Writer, s *cluster.Server) {
 				if s.Version != "" {
 					w.Int(1, s.Name, s.Version)
 				}
-			}),
+			})),
 		eachServer.value("zk_mode_changes_total",
 			"Total number of changes between serving modes.",
 			func(v *view, s *cluster.Server) (float64, bool) {
@@ -50,28 +52,31 @@ var zookeeperCollector = &Collector{
 			"Number of configured and discovered servers.",
 			func(e *cluster.Ensemble) (float64, bool) { return float64(len(e.Servers)), true },
 		),
-		ofEnsemble(
+		minimal(ofEnsemble(
 			"zk_ensemble_voters",
 			"Number of voting members of the ensemble, excluding those with weight 0. Absent if unknown.",
 			func(e *cluster.Ensemble) (float64, bool) { return number(e.Voters()) },
-		),
-		ofEnsemble(
+		)),
+		minimal(ofEnsemble(
 			"zk_ensemble_serving_voters",
 			"Number of voting members in mode leader, follower or standalone. Absent unless the leader reports it (mntr) or all voting members are configured.",
 			func(e *cluster.Ensemble) (float64, bool) { return number(e.ServingVoters()) },
-		),
+		)),
 		ofEnsemble(
 			"zk_ensemble_leaders",
 			"Number of leaders and standalone servers. Also 1 if no configured server is the leader but the ensemble has a quorum. Absent if unknown.",
 			func(e *cluster.Ensemble) (float64, bool) { return number(e.Leaders()) },
 		),
-		ofEnsemble(
+		minimal(ofEnsemble(
 			"zk_ensemble_has_quorum",
 			"Whether the ensemble has a quorum and its leader answers. Absent if unknown.",
 			func(e *cluster.Ensemble) (float64, bool) { return boolean(e.HasQuorum()) },
-		),
+		)),
 	}, zkStats()...),
 }
+
+// minimalStats are the statistics that metrics.minimal keeps.
+var minimalStats = []string{"zk_avg_latency", "zk_outstanding_requests", "zk_num_alive_connections"}
 
 // zkStats returns the statistics of srvr and mntr, by the names that mntr uses.
 func zkStats() (all []metric) {
@@ -117,6 +122,7 @@ func zkStats() (all []metric) {
 			return value, ok
 		})
 		m.Type = metrics.Untyped
+		m.IsMinimal = slices.Contains(minimalStats, m.Name)
 		all = append(all, m)
 	}
 	return all

@@ -14,7 +14,7 @@ import (
 )
 
 // autoPartitions is the number of partitions per shard above which topics.per_partition: auto
-// disables series for single partitions.
+// disables the per-partition series of topics.
 const autoPartitions = 50_000
 
 // Exposition encodes the snapshots of one cluster. It is not safe for concurrent use.
@@ -104,6 +104,9 @@ func (e *Exposition) encodeAll(v *view, name string, all []metric, wanted func(s
 	part, samples, err := e.enc.Encode(v.Cluster, e.cfg.Labels, wanted, func(w *metrics.Writer) {
 		w.Reuse(e.previous[name])
 		for _, m := range all {
+			if e.cfg.Metrics.Minimal && !m.IsMinimal {
+				continue
+			}
 			w.Begin(m.Family)
 			m.emit(v, w)
 		}
@@ -112,12 +115,12 @@ func (e *Exposition) encodeAll(v *view, name string, all []metric, wanted func(s
 	return part, samples, err
 }
 
-// logLimit logs when the number of partitions exceeds the limit for series of single partitions.
+// logLimit logs when the number of partitions exceeds the limit for the per-partition series of topics.
 func (e *Exposition) logLimit(s *cluster.Snapshot, limited bool) {
 	if limited && !e.limited {
-		e.log.Warn("Too many partitions: exposing no series of single ones",
+		e.log.Warn("Too many partitions: omitting the per-partition series of topics. The limit does not apply to those of groups",
 			"partitions", s.Summary.Partitions, "limit", autoPartitions*max(1, e.cfg.Shard.Of),
-			"action", "set topics.per_partition to true or false")
+			"action", "set topics.per_partition to true or false, or metrics.per_partition to false to omit both")
 	}
 	e.limited = limited
 }

@@ -2,6 +2,7 @@ package collectors
 
 import (
 	"log/slog"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -230,6 +231,48 @@ func TestGroupsOfUnknownTopics(t *testing.T) {
 		append(sums, `kafka_consumergroup_lag{consumergroup="g",topic="test",partition="0"} 104`)...)
 	cfg.Groups.PerPartition = false
 	metricstest.WantSeries(t, encodeAll(t, cfg, s), append(sums, "!kafka_consumergroup_lag", "!kafka_consumergroup_current_offset")...)
+}
+
+// TestMinimal checks that each shard exports the same samples of the minimal families as without the setting, apart
+// from the zeros of two families.
+func TestMinimal(t *testing.T) {
+	samplesOf := func(cfg config.Cluster) []metrics.Sample {
+		encoded, err := NewExposition(cfg, metrics.NewEncoder(), slog.New(slog.DiscardHandler)).Encode(storySnapshot(), func(string) bool { return true })
+		if err != nil {
+			t.Fatal(err)
+		}
+		return encoded.Samples
+	}
+	isOmitted := func(s metrics.Sample) bool {
+		omitsZeros := s.Family.Name == "kafka_consumergroup_status" || s.Family.Name == "kafka_consumergroup_lost_messages_total"
+		if omitsZeros && s.Value == 0 {
+			return true
+		}
+		return !s.Family.IsMinimal
+	}
+	for _, shard := range []config.Shard{{}, {Index: 0, Of: 2}, {Index: 1, Of: 2}} {
+		cfg := testConfig(t)
+		cfg.Shard = shard
+		want := slices.DeleteFunc(samplesOf(cfg), isOmitted)
+		cfg.Metrics.Minimal = true
+		if got := samplesOf(cfg); len(got) == 0 || !reflect.DeepEqual(got, want) {
+			t.Errorf("shard %v: got %d samples that differ from the %d minimal ones", shard, len(got), len(want))
+		}
+	}
+}
+
+func TestMinimalLostMessages(t *testing.T) {
+	s := storySnapshot()
+	groups, _ := s.Groups.Get()
+	groups.Groups = []cluster.Group{{Name: "g", Lost: map[string]int{"a": 0, "b": 7}}}
+	const intact = `kafka_consumergroup_lost_messages_total{consumergroup="g",topic="a"}`
+	const lost = `kafka_consumergroup_lost_messages_total{consumergroup="g",topic="b"}`
+	cfg := testConfig(t)
+	metricstest.WantSeries(t, encodeAll(t, cfg, s), intact+" 0", lost+" 7")
+	cfg.Metrics.Minimal = true
+	metricstest.WantSeries(t, encodeAll(t, cfg, s), "!"+intact, lost+" 7")
+	cfg.AlertOverrides = map[string]config.AlertOverride{"KafkaConsumerGroupLostMessages": {Threshold: new(5.0)}}
+	metricstest.WantSeries(t, encodeAll(t, cfg, s), intact+" 0", lost+" 7")
 }
 
 func TestPerPartitionLimit(t *testing.T) {

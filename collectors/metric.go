@@ -18,6 +18,13 @@ func custom(name, help string, labels []string, emit func(v *view, w *metrics.Wr
 	return metric{metrics.NewFamily(name, help, labels...), emit}
 }
 
+// minimal declares that metrics.minimal keeps a metric. That is for those that a built-in rule or a panel of the
+// overview, cluster or controllers dashboard reads, for the five signals, and for the lag and status of groups.
+func minimal(m metric) metric {
+	m.IsMinimal = true
+	return m
+}
+
 // single declares a metric without labels. It has a series if its value is known.
 func single(name, help string, value func(v *view) (float64, bool)) metric {
 	return custom(name, help, nil, func(v *view, w *metrics.Writer) {

@@ -20,35 +20,35 @@ const maxProblemRows = 50
 
 // verdictMetrics say what the status page says, so that dashboards only have to select. They disappear when polls stop.
 var verdictMetrics = []metric{
-	custom("kafka_cluster_health",
+	minimal(custom("kafka_cluster_health",
 		"Health of the cluster, as in evenkeel check: 0 healthy, 1 warning, 2 unknown, 3 critical. With shards, the highest value counts.",
 		[]string{"shard"},
 		func(v *view, w *metrics.Writer) {
 			own := *v.Snapshot
 			own.Problems = v.ownProblems()
 			w.Int(int64(cluster.VerdictRank(own.Verdict())), v.shardLabel())
-		}),
-	custom("kafka_problem_timestamp_seconds",
+		})),
+	minimal(custom("kafka_problem_timestamp_seconds",
 		fmt.Sprintf("Unix time when a problem on the status page began, for the %d worst ones. Sorting by the order label puts the worst first.", maxProblemRows),
 		[]string{"key", "order", "severity", "problem", "reason", "action", "runbook_url"},
-		writeProblemRows),
-	custom("kafka_stuck_consumergroups",
+		writeProblemRows)),
+	minimal(custom("kafka_stuck_consumergroups",
 		"Number of groups that are stopped, stalled or blocked by a transaction, without unused and quiet ones. Absent if a group could not be checked.",
 		[]string{"shard"},
 		func(v *view, w *metrics.Writer) {
 			if n, known := history.StuckGroups.Read(v.Snapshot); known {
 				w.Float(n, v.shardLabel())
 			}
-		}),
+		})),
 	custom("kafka_topic_health",
 		"State of the topic: 0 ok, 1 silent or unexpected messages, 2 under-replicated, 3 at min ISR, 4 unknown, 5 unreachable leader, 6 below min ISR, 7 offline.",
 		[]string{"topic"},
 		writeTopicHealth),
-	custom("kafka_metadata_server_state",
+	minimal(custom("kafka_metadata_server_state",
 		"Mode of a ZooKeeper server or KRaft voter: 0 leader, 1 follower, 2 observer, 3 standalone, 4 shared, 5 unknown, 6 read-only, 7 not serving, "+
 			"8 not following the KRaft leader, 9 unreachable.",
 		[]string{"server"},
-		writeServerStates),
+		writeServerStates)),
 }
 
 func (v *view) shardLabel() string {

@@ -129,8 +129,9 @@ func untype(counter *dto.MetricFamily) {
 	}
 }
 
-// manySeries is the size of a scrape above which evenkeel suggests turning off per-partition series.
-const manySeries = 250_000
+// manySeries is the size of a scrape above which evenkeel suggests exporting fewer series. It is the default limit of
+// a tenant in Mimir.
+const manySeries = 150_000
 
 // checkSeries returns an error if a scrape would have many series now, whether or not anybody scrapes.
 func checkSeries(watchers []*watch.Watcher) error {

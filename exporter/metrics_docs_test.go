@@ -83,6 +83,7 @@ func TestMetricsPageIsUpToDate(t *testing.T) {
 			fmt.Fprintf(&b, "| %s | %s |\n", f.GetName(), f.GetHelp())
 		}
 	}
+	writeMinimal(&b)
 	path := filepath.Join("..", "docs", "reference", "metrics.md")
 	if *update {
 		if err := os.WriteFile(path, []byte(b.String()), 0o644); err != nil {
@@ -96,6 +97,17 @@ func TestMetricsPageIsUpToDate(t *testing.T) {
 	if diff := cmp.Diff(string(page), b.String()); diff != "" {
 		t.Errorf("docs/reference/metrics.md is out of date (make update; -page +code):\n%s", diff)
 	}
+}
+
+func writeMinimal(b *strings.Builder) {
+	var names []string
+	for _, f := range collectors.Families() {
+		if f.IsMinimal {
+			names = append(names, "`"+f.Name+"`")
+		}
+	}
+	b.WriteString("\n## Minimal metrics\n\n[`--metrics.minimal`](../scaling.md#export-fewer-series) keeps the metrics for elections, alerting and the process, and these:\n\n")
+	b.WriteString(strings.Join(names, ", ") + "\n")
 }
 
 func writeTable(b *strings.Builder, families []*metrics.Family) {

@@ -1,16 +1,17 @@
 package exporter
 
 import (
+	"errors"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"os"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
-
-	"slices"
 
 	"github.com/evenkeel/evenkeel/alerts"
 	"github.com/evenkeel/evenkeel/collectors"
@@ -82,16 +83,41 @@ func TestSeriesWithoutPartitions(t *testing.T) {
 	})
 }
 
+// TestMinimalSeries has the same cluster. Every group is in use, which gives the most series.
+func TestMinimalSeries(t *testing.T) {
+	withLargeCluster(t, 285, 1, 1000, []string{"metrics: {minimal: true}"}, func(t *testing.T, e *Exporter) {
+		series := 0
+		byName := map[string]int{}
+		for line := range strings.Lines(responseOf(e, "/metrics")) {
+			if !strings.HasPrefix(line, "#") {
+				name, _, _ := strings.Cut(line, "{")
+				byName[name]++
+				series++
+			}
+		}
+		t.Log(series, "series")
+		if series > 4500 {
+			t.Errorf("got %d series for 285 topics and 1,000 groups, want at most 4,500", series)
+		}
+		for _, name := range minimalOfGroups {
+			if byName[name] != 1000 {
+				t.Errorf("got %d series of %s, want one per group", byName[name], name)
+			}
+		}
+	})
+}
+
 func TestManySeriesNote(t *testing.T) {
 	const on = "metrics: {per_partition: true}"
 	const off = "metrics: {per_partition: false}"
+	const minimal = "metrics: {minimal: true}"
 	for name, c := range map[string]struct {
 		settings []string
 		want     []bool
 	}{
-		// With its partitions, the cluster has about 140,000 series.
-		"below the limit":       {[]string{on, off}, []bool{false, false}},
-		"two clusters together": {[]string{on, on, off}, []bool{true, true, false}},
+		// With its partitions, the cluster has about 140,000 series, and without them 15,000.
+		"below the limit":       {[]string{on, minimal}, []bool{false, false}},
+		"two clusters together": {[]string{on, off, minimal}, []bool{true, true, false}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			withLargeCluster(t, 10, 70, 600, c.settings, func(t *testing.T, e *Exporter) {
@@ -107,7 +133,7 @@ func TestManySeriesNote(t *testing.T) {
 					if note.Severity != cluster.SeverityInfo || len(note.Alerts) > 0 {
 						t.Errorf("the note has the severity %s and the alerts %v", note.Severity, note.Alerts)
 					}
-					snapshottest.Contains(t, responseOf(e, "/clusters/"+w.Config.Name), "metrics.per_partition: false")
+					snapshottest.Contains(t, responseOf(e, "/clusters/"+w.Config.Name), "--metrics.minimal", "--no-metrics.per-partition")
 					snapshottest.Contains(t, responseOf(e, "/api/v1/clusters/"+w.Config.Name), `"verdict":"healthy"`)
 				}
 			})
@@ -115,28 +141,71 @@ func TestManySeriesNote(t *testing.T) {
 	}
 }
 
-// TestAlertsNeedNoPartitions includes the rules for custom thresholds, which read other metrics.
-func TestAlertsNeedNoPartitions(t *testing.T) {
-	overrides := map[string]config.AlertOverride{}
+var minimalOfGroups = []string{"kafka_consumergroup_lag_sum", "kafka_consumergroup_active_lag_seconds", "kafka_consumergroup_status"}
+
+// TestMinimalFamilies checks that metrics.minimal keeps what it promises, and nothing else.
+func TestMinimalFamilies(t *testing.T) {
+	readme, err := os.ReadFile("../README.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, signals, _ := strings.Cut(string(readme), "| signal |")
+	signals, _, _ = strings.Cut(signals, "\n\n")
+	readers := map[string]string{
+		"a rule":               allRules(t),
+		"the table of signals": signals,
+		"every group":          strings.Join(minimalOfGroups, " "),
+	}
+	for _, name := range []string{"overview", "cluster", "controllers"} {
+		dashboard, err := os.ReadFile("../dashboards/evenkeel-" + name + ".json")
+		if err != nil {
+			t.Fatal(err)
+		}
+		queries := regexp.MustCompile(`"(expr|query)": ".*`).FindAllString(string(dashboard), -1)
+		readers["the "+name+" dashboard"] = strings.Join(queries, "\n")
+	}
+	neededBy := map[string]string{}
+	for reader, text := range readers {
+		for _, word := range regexp.MustCompile(`\w+`).FindAllString(text, -1) {
+			neededBy[strings.TrimSuffix(word, "_bucket")] = reader
+		}
+	}
+	for _, f := range collectors.Families() {
+		reader, isNeeded := neededBy[f.Name]
+		switch {
+		case isNeeded && !f.IsMinimal:
+			t.Errorf("%s is not minimal, but %s needs it", f.Name, reader)
+		case !isNeeded && f.IsMinimal:
+			t.Errorf("%s is minimal, but nothing needs it", f.Name)
+		case f.IsMinimal && slices.Contains(f.Labels, "partition"):
+			t.Errorf("%s is minimal, but has a series per partition", f.Name)
+		}
+	}
+}
+
+// allRules returns the rules in every form. With custom thresholds, the long rules read other metrics.
+func allRules(t *testing.T) string {
+	enabled := map[string]config.AlertOverride{}
+	thresholds := map[string]config.AlertOverride{}
 	for name, alert := range alert.Defaults() {
 		override := config.AlertOverride{Enabled: new(true)}
+		enabled[name] = override
 		if alert.Value != "" && alert.Unit != "" {
 			override.Threshold = new(alert.Threshold + 1)
 		}
-		overrides[name] = override
+		thresholds[name] = override
 	}
-	files, err := alerts.ForPrometheus(config.Alerts{Overrides: overrides})
-	if err != nil {
-		t.Fatal(err)
-	}
-	rules, err := alerts.Join(files)
-	if err != nil {
-		t.Fatal(err)
-	}
-	words := regexp.MustCompile(`\w+`).FindAllString(string(rules), -1)
-	for _, f := range collectors.Families() {
-		if slices.Contains(f.Labels, "partition") && slices.Contains(words, f.Name) {
-			t.Errorf("a rule uses %s", f.Name)
+	var text strings.Builder
+	for _, cfg := range []config.Alerts{{Overrides: enabled}, {Overrides: thresholds}} {
+		short, shortErr := alerts.Short(cfg)
+		long, longErr := alerts.ForPrometheus(cfg)
+		own, ownErr := alerts.ForEvaluator(cfg)
+		if err := errors.Join(shortErr, longErr, ownErr); err != nil {
+			t.Fatal(err)
+		}
+		for _, file := range slices.Concat(long, own, []alerts.File{short}) {
+			text.Write(file.Content)
 		}
 	}
+	return text.String()
 }

@@ -104,7 +104,7 @@ func (w *Watcher) components(now time.Time) cluster.ComponentErrors {
 		errs[cluster.ComponentMetrics] = p.Encoded.Err
 	}
 	// The note about a large scrape is only for the clusters where its advice helps.
-	if p == nil || !p.Encoded.HasPartitionSeries {
+	if p == nil || w.Config.Metrics.Minimal {
 		delete(errs, cluster.ComponentSeries)
 	}
 	// In mode auto, the elections report this error.

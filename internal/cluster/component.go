@@ -27,7 +27,7 @@ const (
 	ComponentPauses Component = "pauses"
 	// ComponentSharing fails if the instance is meant to share its state, but does not.
 	ComponentSharing Component = "sharing"
-	// ComponentSeries fails if a scrape is very large, and the cluster has per-partition series.
+	// ComponentSeries fails if a scrape is very large, unless the cluster has minimal metrics.
 	ComponentSeries Component = "series"
 	// ComponentMemory fails if a poll may need more memory than the limit allows.
 	ComponentMemory Component = "memory"

@@ -30,6 +30,8 @@ type Family struct {
 	Help   string // one sentence
 	Type   Type
 	Labels []string // without kafka_cluster
+	// IsMinimal is true for the families of a collector that metrics.minimal keeps.
+	IsMinimal bool
 
 	describe sync.Once
 	desc     *prometheus.Desc

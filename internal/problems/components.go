@@ -106,10 +106,11 @@ var componentProblems = map[cluster.Component]struct {
 		isInfo: true,
 	},
 	cluster.ComponentSeries: {
-		text:   "evenkeel exports many per-partition series, which metrics.per_partition: false turns off",
+		text:   "evenkeel exports many series, which --metrics.minimal or --no-metrics.per-partition reduces",
 		effect: "Prometheus needs much more memory and CPU time than evenkeel's alerts and dashboards require",
-		advice: advice.Do("drop partition series", "Check that none of your own rules or dashboards, or those written for another exporter, use series with a partition label. "+
-			"Then set metrics.per_partition: false for the cluster, or pass --no-metrics.per-partition."),
+		advice: advice.Do("export fewer series", "Check which series your own rules and dashboards use, and those written for another exporter. "+
+			"Then set metrics.minimal: true for the cluster, which keeps the alerts and the overview, cluster and controllers dashboards. "+
+			"To drop only the series with a partition label, set metrics.per_partition: false."),
 		isInfo: true,
 	},
 	cluster.ComponentMemory: {
