@@ -88,9 +88,9 @@ func run(ctx context.Context, sizes []string) error {
 	if *brokerCounts != "" {
 		return compareBrokers(ctx, binary, dir, sizes)
 	}
-	fmt.Printf("Times are CPU times. The last column is the peak memory after %d clients have read the API and the pages.\n\n", clients)
-	fmt.Println("| partitions | groups | series | CPU per poll | heap | peak memory | scrape | page | API | state file | peak with clients |")
-	fmt.Println("|---|---|---|---|---|---|---|---|---|---|---|")
+	fmt.Printf("Times are CPU times. The peak with clients is the memory after %d clients have read the API and the pages.\n\n", clients)
+	fmt.Println("| partitions | groups | series | CPU per poll | heap | peak memory | scrape | page | API | state file | peak with clients | minimal series |")
+	fmt.Println("|---|---|---|---|---|---|---|---|---|---|---|---|")
 	for _, size := range sizes {
 		partitions, groups, err := parseSize(size)
 		if err != nil {
@@ -160,7 +160,24 @@ func measure(ctx context.Context, binary, parent string, partitions, groups int)
 		return "", err
 	}
 	resident, err = e.peakMemory()
-	return row + fmt.Sprintf(" %s | %s |", megabytes(info.Size()), megabytes(resident)), err
+	if err != nil {
+		return "", err
+	}
+	e.stop()
+	minimal, err := minimalSeries(ctx, binary, dir, s)
+	return row + fmt.Sprintf(" %s | %s | %d |", megabytes(info.Size()), megabytes(resident), minimal), err
+}
+
+// minimalSeries restarts evenkeel with --metrics.minimal and the state in dir, and returns its number of series.
+func minimalSeries(ctx context.Context, binary, dir string, s *simulation) (int, error) {
+	e, err := start(ctx, binary, dir, s, "--log.level=warn", "--metrics.minimal")
+	if err != nil {
+		return 0, err
+	}
+	defer e.stop()
+	time.Sleep(2 * measuredPolls * s.interval)
+	u, err := e.usage(ctx)
+	return u.series, err
 }
 
 func megabytes(n int64) string { return fmt.Sprintf("%.1f MB", float64(n)/1e6) }
