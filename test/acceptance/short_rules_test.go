@@ -28,7 +28,8 @@ receivers:
     slack_configs: [{api_url: "http://chat.example.org/kafka", text: 'BEGIN{{ template "telegram.default.message" . }}END'}]
 `
 
-// TestShortRules checks what a team gets from two replicas with the rule file as it is checked in.
+// TestShortRules checks what a team gets from two replicas with the rule file as it is checked in. The same
+// faults must also alert with minimal metrics.
 func TestShortRules(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
@@ -43,7 +44,7 @@ func TestShortRules(t *testing.T) {
 		must(t, err)
 		consumers = append(consumers, consumer)
 	}
-	file := tempFile(t, fmt.Sprintf(`clusters:
+	settings := fmt.Sprintf(`clusters:
   - name: prod
     kafka: {brokers: [%s]}
     poll: `+pollConfig+`
@@ -51,8 +52,11 @@ func TestShortRules(t *testing.T) {
     groups: {watch: [%s], objectives: [{max_lag: 30s}]}
 web: {external_url: "https://evenkeel.example.org"}
 alerts:
-  overrides: {KafkaBrokerDown: {for: 10s}, KafkaConsumerGroupLagging: {for: 10s}}
-`, strings.Join(c.Bootstrap(), ", "), strings.Join(groups, ", ")))
+  overrides:
+    KafkaBrokerDown: {for: 10s}
+    KafkaConsumerGroupLagging: {for: 10s}
+`, strings.Join(c.Bootstrap(), ", "), strings.Join(groups, ", "))
+	file := tempFile(t, settings)
 	first := start(t, "--config.file="+file)
 	second := start(t, "--config.file="+file)
 	for _, group := range groups {
@@ -63,6 +67,13 @@ alerts:
 	must(t, err)
 	in := startInboxWith(t, teamRoutes)
 	prometheus := startPrometheus(t, first.url+","+second.url, in.alertmanager.url, "2s", []string{rules})
+	minimal := startMinimal(t, settings, rules, len(groups))
+	awaitMinimal := func(form string, patterns ...string) {
+		first.waitFor(fmt.Sprintf("the %s rules notify %q with minimal metrics", form, patterns), 3*time.Minute, func() error {
+			_, err := minimal[form].match(patterns)
+			return err
+		})
+	}
 	await := func(patterns ...string) (text string) {
 		first.waitFor(fmt.Sprintf("a notification matches %q", patterns), 3*time.Minute, func() (err error) {
 			text, err = in.match(patterns)
@@ -77,6 +88,11 @@ alerts:
 		must(t, consumer.Stop())
 	}
 	await("/kafka", "no members", groups[0])
+	for form := range minimal {
+		for _, group := range groups {
+			awaitMinimal(form, "KafkaConsumerGroupLagging", "no members", group)
+		}
+	}
 	// Stalled groups have the longest diagnosis.
 	for _, group := range groups {
 		_, err := c.StartJavaConsumer(ctx, testbed.JavaConsumerSpec{Group: group, Topics: []string{"orders"}, NeverCommits: true})
@@ -91,6 +107,10 @@ alerts:
 	}
 	must(t, c.Broker(2).KillAndExpire(ctx))
 	await("/kafka", "Broker 2 in cluster prod is down", "Start broker 2")
+	for form := range minimal {
+		awaitMinimal(form, "Broker 2 in cluster prod is down", "Start broker 2")
+	}
+	awaitMinimal("long", "KafkaManyBrokersDown")
 
 	first.waitFor("both replicas have all alerts", time.Minute, func() error {
 		n, err := prometheus.count("kafka_alert_firing")
@@ -105,4 +125,31 @@ alerts:
 	if message, err := in.find([]string{"/rest "}); err == nil {
 		t.Errorf("the catch-all receiver got %s", message)
 	}
+}
+
+// startMinimal starts two shards with minimal metrics, and a Prometheus for each form of the rules. It returns their
+// inboxes by form.
+func startMinimal(t *testing.T, settings, shortRules string, groups int) map[string]*inbox {
+	// With a threshold, the long rule reads the metrics of the brokers.
+	configFlag := "--config.file=" + tempFile(t, settings+"    KafkaManyBrokersDown: {threshold: 1, for: 10s}\n")
+	first := start(t, configFlag, "--metrics.minimal", "--shard=0/2")
+	second := start(t, configFlag, "--metrics.minimal", "--shard=1/2")
+	longRules := t.TempDir()
+	if status, _, errs := run(t, "rules", configFlag, "--output="+longRules); status != 0 {
+		t.Fatal(errs)
+	}
+	inboxes := map[string]*inbox{}
+	for form, rules := range map[string]string{"short": shortRules, "long": filepath.Join(longRules, "*.yml")} {
+		in := startInboxWith(t, teamRoutes)
+		inboxes[form] = in
+		prometheus := startPrometheus(t, first.url+","+second.url, in.alertmanager.url, "2s", []string{rules})
+		first.waitFor("each group has one status", 2*time.Minute, func() error {
+			n, err := prometheus.count(`kafka_consumergroup_status{status="ok"} == 1 unless on () kafka_consumergroup_status == 0`)
+			if err == nil && n != groups {
+				err = fmt.Errorf("got %d series", n)
+			}
+			return err
+		})
+	}
+	return inboxes
 }
