@@ -183,6 +183,17 @@ func TestAdminAPI(t *testing.T) {
 	}
 }
 
+func TestMinimalMetrics(t *testing.T) {
+	const clusters = "[{name: a, kafka: {}}, {name: b, kafka: {}, metrics: {per_partition: false}}, {name: c, kafka: {}, metrics: {minimal: false}}]"
+	for isMinimal, want := range map[bool]int{false: 0, true: 2} {
+		all := helm(t, "{metrics: {minimal: %t}, config: {clusters: %s}}", isMinimal, clusters)
+		file := ofType[*core.ConfigMap](all)[0].Data["evenkeel.yml"]
+		if strings.Count(file, "minimal: true") != want || !strings.Contains(file, "per_partition: false") {
+			t.Errorf("want %d minimal clusters that keep their other settings, got %s", want, file)
+		}
+	}
+}
+
 func TestExternalURLFromIngress(t *testing.T) {
 	for ingress, want := range map[string]string{
 		"enabled: false, hosts: [{host: a.org}]":                                                         "",
@@ -261,6 +272,7 @@ func TestConflicts(t *testing.T) {
 		"{shards: 2, persistence: {enabled: true, existingClaim: x}}",
 		"{layout: perCluster, config: {clusters: [{name: a_b, kafka: {}}, {name: a.b, kafka: {}}]}}",
 		"{layout: perCluster, existingConfig: {secret: x}}",
+		"{metrics: {minimal: true}, existingConfig: {secret: x}}",
 		"{prometheusRule: {enabled: true}, config: {clusters: [{name: a, kafka: {}}], alerts: {overrides: {KafkaBrokerDwn: {enabled: false}}}}}",
 	} {
 		if _, err := (release{name: "evenkeel"}).helm(t, values(t, text)); err == nil {

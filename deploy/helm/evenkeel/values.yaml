@@ -31,6 +31,8 @@ layout: one                     # perCluster creates a Deployment for each clust
 replicaCount: 1                 # instances that monitor the same clusters
 shareState: ""                  # true or false: [share](#state) pauses and maintenance through Kafka; default: true with several replicas
 shards: 1                       # instances that [share](../../../docs/scaling.md) the groups and topics of large clusters
+metrics:
+  minimal: false                # export [only the series](../../../docs/scaling.md#export-fewer-series) for the alerts and three dashboards; the default for each cluster in config
 
 web:
   enableLifecycle: false        # allow POST /-/reload and, with users, /-/rebalance/...

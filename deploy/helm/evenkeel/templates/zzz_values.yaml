@@ -32,6 +32,17 @@ with null are still null.
 {{- end }}
 {{- end }}
 
+{{- /* The flag --metrics.minimal would only work with a single cluster. */ -}}
+{{- if .Values.metrics.minimal }}
+{{- if .Values.existingConfig.secret }}{{ fail "metrics.minimal: with existingConfig, set metrics.minimal for each cluster in the Secret instead" }}{{ end }}
+{{- range default list (get .Values.config "clusters") }}
+{{- $metrics := default dict (get . "metrics") }}
+{{- if not (hasKey $metrics "minimal") }}
+{{- $_ := set . "metrics" (merge (dict "minimal" true) $metrics) }}
+{{- end }}
+{{- end }}
+{{- end }}
+
 {{- /* The values that are missing in a release, with the defaults of values.yaml. */ -}}
 {{- define "evenkeel.addedValues" -}}
 namespaceOverride: ""
@@ -41,6 +52,8 @@ image:
   registry: ""
 replicaCount: 1
 shareState: ""
+metrics:
+  minimal: false
 web:
   enableAdminAPI: false
   adminUsers: []
