@@ -133,7 +133,7 @@ func (m *GroupMemory) unshare() {
 func (m *GroupMemory) savedGroup() cluster.SavedGroup {
 	return cluster.SavedGroup{
 		MembersSeen: m.MembersSeen, CommitsChanged: m.CommitsChanged, Host: m.Host,
-		Symptom: m.Symptom, LostAt: m.LostAt,
+		Symptom: m.Symptom, MayBeStuck: m.MayBeStuck, LostAt: m.LostAt,
 		LateSince: m.LateSince, LastCause: m.LastCause, LastCauseAt: m.LastCauseAt,
 		ExpectedLoss: m.ExpectedLoss,
 	}

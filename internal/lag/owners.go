@@ -70,8 +70,8 @@ func (f *findings) findUnowned(g *group) []cluster.PartitionName {
 	})
 }
 
-// describeOwners says who owns the stalled partitions, as the end of a sentence.
-func (f *findings) describeOwners(g *group) string {
+// describeOwners says who owns some partitions, as the end of a sentence.
+func (f *findings) describeOwners(g *group, partitions []cluster.PartitionName) string {
 	if unowned := f.findUnowned(g); len(unowned) > 0 {
 		return "; no owner is registered in ZooKeeper for " + partitionNames(unowned).String()
 	}
@@ -79,7 +79,7 @@ func (f *findings) describeOwners(g *group) string {
 	var members []cluster.GroupClient
 	var ids, clients cluster.Names
 	seen := map[*cluster.GroupClient]bool{}
-	for _, p := range f.stalled {
+	for _, p := range partitions {
 		for _, m := range owners[p] {
 			if seen[m] {
 				continue

@@ -14,6 +14,8 @@ type status struct {
 	// CommitInterval is the time between its last checkpoints, or 0 if it commits frequently.
 	CommitInterval time.Duration        `json:"commit_interval,omitempty"`
 	Symptom        cluster.GroupSymptom `json:"symptom,omitempty"`
+	// MayBeStuck is true if the last known verdict was about a partition that is either stuck or waiting for its turn.
+	MayBeStuck bool `json:"may_be_stuck,omitempty"`
 	// HasReachedEnd is true if the group was ever seen to have committed the end of a log with messages.
 	HasReachedEnd bool  `json:"reached_end,omitempty"`
 	Trend         trend `json:"trend,omitzero"`
@@ -31,7 +33,9 @@ type findings struct {
 	others       int
 	// stalled contains all partitions with that status.
 	stalled []cluster.PartitionName
-	// oneShort is how many of them have exactly one unread message.
+	// awaitingTurn contains the partitions that would be stalled if their member were not busy with another one.
+	awaitingTurn []cluster.PartitionName
+	// oneShort is how many stalled partitions have exactly one unread message.
 	oneShort         int
 	rates            slowRates
 	total            totalRates
@@ -61,6 +65,9 @@ func (s *status) observe(g *group) {
 	if f.worst != nil {
 		g.Verdict.Status = f.worst.status
 		g.Verdict.Reason, g.SteadyReason = f.describe(g)
+	}
+	if g.Verdict.Status != cluster.StatusUnknown {
+		s.MayBeStuck = f.worst == &ruleAwaitsTurn
 	}
 	g.HasNothingToRead = f.worst == nil && g.isReadable()
 	g.Rates = f.total.result(g)
@@ -171,6 +178,9 @@ func (f *findings) add(r *rule, p cluster.PartitionName, w *window, g *group) {
 	if r.status == cluster.StatusStalled {
 		f.stalled = append(f.stalled, p)
 	}
+	if r == &ruleAwaitsTurn {
+		f.awaitingTurn = append(f.awaitingTurn, p)
+	}
 	switch {
 	case f.worst == nil || r.rank < f.worst.rank:
 		f.worst = r
@@ -197,10 +207,13 @@ func (f *findings) describe(g *group) (reason, steadyReason string) {
 	}
 	owners := ""
 	if f.worst.status == cluster.StatusStalled {
-		owners = f.describeOwners(g)
+		owners = f.describeOwners(g, f.stalled)
 		if len(f.stalled) > 1 {
 			where = "partitions " + partitionNames(f.stalled).String()
 		}
+	}
+	if f.worst == &ruleAwaitsTurn {
+		owners = f.describeOwners(g, f.awaitingTurn)
 	}
 	reason = where + ": " + f.reason + owners
 	steadyReason = where + ": " + f.steadyReason + owners

@@ -384,7 +384,8 @@ var (
 	ruleStopped        = newStuckRule(cluster.StatusStopped, "no member is consuming it, and there have been no new commits %s")
 	ruleStalled        = newStuckRule(cluster.StatusStalled, "no new commits %s")
 	// A partition that is waiting for its turn may also be stuck, so the reason of a slow group names it.
-	ruleAwaitsTurn = outranking(newRule(cluster.StatusSlow, fixedReason("no new commits, but its consumer has been working through a backlog in other partitions")))
+	ruleAwaitsTurn = outranking(newRule(cluster.StatusSlow,
+		fixedReason("no new commits, although its consumer is committing in other partitions, so it is either stuck or waiting for its turn")))
 
 	ruleAwaitsRetry    = newRule(cluster.StatusOK, fixedReason("the unread messages are waiting for their retry delay"))
 	ruleBetweenCommits = newRule(cluster.StatusOK, fixedReason("the group commits infrequently, and its next commit is not overdue"))

@@ -23,6 +23,9 @@ var (
 	checkStall = advice.Do("check stall", "Read the consumers' logs. "+
 		"Usual causes are a message that keeps failing, a blocked dependency, a paused consumer and a dead static member. "+
 		"If the consumers are working, check for long batches, and for failing or disabled commits.")
+	checkTurn = advice.Do("check turn", "Read the log of the client whose partition has no new commits. "+
+		"If the partition is paused, or is stuck on a message that keeps failing, fix that: more consumers will not help. "+
+		"If the client is only busy with its other partitions, do not skip any messages, and continue with the next step.")
 	checkPolling = advice.Do("check polling", "First check whether the consumers take longer than max.poll.interval.ms to process a batch. "+
 		"If so, increase that interval or decrease max.poll.records. If not, look for consumers that are crashing or disconnecting.")
 	checkWorkers = advice.Do("check workers", "Check the members' logs to find out why they keep rejoining, and look for members that are crashing or disconnecting. "+
@@ -166,6 +169,8 @@ func generalCause(s *cluster.Snapshot, g *cluster.Group) cause {
 				"Adding consumers will not help: each lagging partition already has its own consumer."),
 			advice.Warn("key order", "Redistributing keys affects message ordering."),
 		))
+	case status == cluster.StatusSlow && g.MayBeStuck:
+		return verdictCause(g, advice.Join(checkTurn, adviceFor(status, g.Symptom)))
 	default:
 		return verdictCause(g, adviceFor(status, g.Symptom))
 	}
