@@ -95,6 +95,22 @@ func TestBacklogInOneCommit(t *testing.T) {
 	}
 }
 
+// A command has only one poll, so it takes from the state file that a partition may be stuck.
+func TestMayBeStuck(t *testing.T) {
+	f := newTrackerTest(t)
+	f.assign([]int32{0, 1})
+	f.poll()
+	f.produce(1000)
+	clustertest.Equal(t, "without commits", f.polls(pollsIn(time.Hour), func() { f.commits[0]++ }).MayBeStuck, true)
+	f.restart()
+	clustertest.Equal(t, "in a single poll", f.poll().MayBeStuck, true)
+	g := f.polls(2*windowSlots, func() {
+		f.commits[0]++
+		f.commits[1]++
+	})
+	clustertest.Equal(t, "with commits", g.MayBeStuck, false)
+}
+
 func TestTurnEnds(t *testing.T) {
 	f := newTrackerTest(t)
 	f.assign([]int32{0, 1})

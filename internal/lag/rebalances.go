@@ -22,6 +22,13 @@ const (
 	shortLife      = 90 * time.Second
 )
 
+// loopRestarts is how often a rebalance must seem to start over to count as a loop. A single restart may be the work of
+// an operator who is looking for the member that blocks it.
+const loopRestarts = 2
+
+// newMemberTimeout is how long Kafka lets a new member wait for a rebalance. The client then joins with another ID.
+const newMemberTimeout = 5 * time.Minute
+
 // maxJobStart is how long the members of a job may keep joining before it commits.
 const maxJobStart = 10 * time.Minute
 
@@ -36,11 +43,16 @@ type rebalances struct {
 	// loopSince is when the current loop was recognized, or zero.
 	loopSince time.Time
 
+	state cluster.GroupState
 	epoch int32
 	// members is the sum of the hashes of the member IDs.
 	members uint64
 	// polls is for how many polls the current rebalance has lasted.
 	polls int
+	// restarts is how many of these polls suggest that another rebalance has begun since the poll before.
+	restarts int
+	// began is the time of the first of these polls.
+	began time.Time
 	// joined contains when each member was first seen, by the hash of its ID. That is zero for those of the first poll.
 	joined map[uint64]time.Time
 	// since is the time of the first poll.
@@ -51,7 +63,7 @@ type rebalances struct {
 	longestLife time.Duration
 }
 
-func (r *rebalances) observe(g *cluster.Group, now time.Time) {
+func (r *rebalances) observe(g *cluster.Group, now time.Time, interval time.Duration) {
 	if g.Members == cluster.UnknownMembers {
 		return
 	}
@@ -60,8 +72,15 @@ func (r *rebalances) observe(g *cluster.Group, now time.Time) {
 		members += maphash.String(memberSeed, g.Clients[i].MemberID)
 	}
 	r.longestLife = 0
+	var left map[uint64]time.Time
 	if members != r.members {
-		r.observeMembers(g.Clients, now)
+		left = r.observeMembers(g.Clients, now)
+	}
+	if r.polls == 0 {
+		r.began = now
+		r.restarts = 0
+	} else if r.hasRestarted(g.State, left, now, interval) {
+		r.restarts++
 	}
 	isChanging := g.State.IsRebalancing() || members != r.members
 	switch {
@@ -72,6 +91,7 @@ func (r *rebalances) observe(g *cluster.Group, now time.Time) {
 		r.add(1, now)
 	}
 	r.since = cmp.Or(r.since, now)
+	r.state = g.State
 	r.epoch = g.Epoch
 	r.members = members
 	r.polls++
@@ -86,7 +106,22 @@ func (r *rebalances) observe(g *cluster.Group, now time.Time) {
 	}
 }
 
-func (r *rebalances) observeMembers(clients []cluster.GroupClient, now time.Time) {
+// hasRestarted reports whether a rebalance may have ended since the last poll, which also found one.
+func (r *rebalances) hasRestarted(state cluster.GroupState, left map[uint64]time.Time, now time.Time, interval time.Duration) bool {
+	if r.state == cluster.GroupCompleting && state == cluster.GroupPreparing {
+		return true
+	}
+	for _, joined := range left {
+		hasTimedOut := !joined.Before(r.began) && now.Sub(joined) >= newMemberTimeout-2*interval
+		if !hasTimedOut {
+			return true
+		}
+	}
+	return false
+}
+
+// observeMembers returns the members that have left, with when they had joined.
+func (r *rebalances) observeMembers(clients []cluster.GroupClient, now time.Time) map[uint64]time.Time {
 	left := r.joined
 	r.joined = make(map[uint64]time.Time, len(clients))
 	for i := range clients {
@@ -108,6 +143,7 @@ func (r *rebalances) observeMembers(clients []cluster.GroupClient, now time.Time
 	} else if len(left) > 0 {
 		r.shortLives = 0
 	}
+	return left
 }
 
 // add counts rebalances. Those of one poll may have a single cause, so they are one step towards a loop.
@@ -120,7 +156,17 @@ func (r *rebalances) add(n int, now time.Time) {
 }
 
 func (r *rebalances) isLoop(now time.Time) bool {
-	return r.polls >= loopRebalances || now.Sub(r.latest[loopRebalances-1]) < loopPeriod
+	return r.polls >= loopRebalances || r.isFrequent(now)
+}
+
+func (r *rebalances) isFrequent(now time.Time) bool {
+	return now.Sub(r.latest[loopRebalances-1]) < loopPeriod
+}
+
+// isLong reports whether the last polls seem to have found the same rebalance. A member that exceeds
+// max.poll.interval.ms leaves the group, so that cannot be the cause while the members stay.
+func (r *rebalances) isLong(now time.Time) bool {
+	return r.polls >= loopRebalances && r.restarts < loopRestarts && !r.isFrequent(now)
 }
 
 // isStuckInLoop reports whether the group is still rebalancing, and has done so without a commit for longer than a job

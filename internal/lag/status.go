@@ -46,7 +46,7 @@ type findings struct {
 
 // observe sets the verdicts of the group and its commits.
 func (s *status) observe(g *group) {
-	g.history.rebalances.observe(g.Group, g.now)
+	g.history.rebalances.observe(g.Group, g.now, g.interval)
 	g.Rebalances = g.history.rebalances.count
 	g.Verdict = s.verdictWithoutPartitions(g)
 	maps.DeleteFunc(g.history.awaitsTurn, func(_ cluster.PartitionName, at time.Duration) bool { return g.elapsed-at >= g.windowLength() })
@@ -229,6 +229,8 @@ func (f *findings) describe(g *group) (reason, steadyReason string) {
 func (s *status) observeSymptom(g *group, f *findings) {
 	r := &g.history.rebalances
 	switch {
+	case r.isLong(g.now):
+		s.Symptom = cluster.LongRebalance
 	case r.isLoop(g.now) && r.shortLives >= crashLoopLives:
 		s.Symptom = cluster.CrashLoop
 	case r.isLoop(g.now):
@@ -245,7 +247,9 @@ func (s *status) observeSymptom(g *group, f *findings) {
 		s.Symptom = cluster.FasterProducers
 	case g.Verdict.Status != cluster.StatusUnknown, !g.memory.isLagging():
 		s.Symptom = ""
-	case !s.isLoop(), g.Members == cluster.UnknownMembers:
+	case !s.keepsRebalancing(), g.Members == cluster.UnknownMembers:
+	case s.Symptom == cluster.LongRebalance && !g.State.IsRebalancing():
+		s.Symptom = ""
 	case g.now.Sub(r.since) >= loopPeriod:
 		// The members show that a loop has ended, even if the offsets cannot be read.
 		s.Symptom = ""
@@ -253,11 +257,11 @@ func (s *status) observeSymptom(g *group, f *findings) {
 		// A loop from before a long outage counts only once the members show it again.
 		s.Symptom = ""
 	}
-	g.KeepsRebalancing = s.isLoop()
+	g.KeepsRebalancing = s.keepsRebalancing()
 }
 
-func (s *status) isLoop() bool {
-	return s.Symptom == cluster.CrashLoop || s.Symptom == cluster.RebalanceLoop
+func (s *status) keepsRebalancing() bool {
+	return s.Symptom == cluster.CrashLoop || s.Symptom == cluster.RebalanceLoop || s.Symptom == cluster.LongRebalance
 }
 
 // hasHotPartitions reports whether a group reads too slowly only in partitions whose members have no other.

@@ -28,6 +28,13 @@ var (
 		"If the client is only busy with its other partitions, do not skip any messages, and continue with the next step.")
 	checkPolling = advice.Do("check polling", "First check whether the consumers take longer than max.poll.interval.ms to process a batch. "+
 		"If so, increase that interval or decrease max.poll.records. If not, look for consumers that are crashing or disconnecting.")
+	findBlockingMember = advice.Join(
+		advice.Do("find blocking member", "Find the member that has stopped polling, but is still sending heartbeats. The group's page lists the members. "+
+			"A Java consumer in this state keeps logging that the group is rebalancing, and a thread dump shows no thread in KafkaConsumer.poll."),
+		advice.Do("restart blocking member", "If that member is hung, save a thread dump and restart it. Kill it if it does not shut down. "+
+			"If it is only working through a long batch, decrease max.poll.records."),
+		advice.Warn("longer rebalance", "Kafka waits for that member for up to max.poll.interval.ms, so a higher value prolongs the rebalance."),
+	)
 	checkWorkers = advice.Do("check workers", "Check the members' logs to find out why they keep rejoining, and look for members that are crashing or disconnecting. "+
 		"For Kafka Connect, check that every worker can read config.storage.topic to its end, that no other Connect cluster uses the same group.id, "+
 		"and that nothing keeps reconfiguring a connector.")
@@ -145,6 +152,8 @@ func generalCause(s *cluster.Snapshot, g *cluster.Group) cause {
 			after("its consumers are registered in ZooKeeper, but no partition has an owner", cluster.ClaimOf(cluster.UnownedPartitions))
 	case len(g.UnreadTopics) > 0 && mayHaveStopped(status):
 		return unreadCause(s, g)
+	case g.Symptom == cluster.LongRebalance && status != cluster.StatusBlocked:
+		return longRebalanceCause(g)
 	case g.KeepsRebalancing && g.Members == cluster.UnknownMembers && status != cluster.StatusBlocked:
 		return verdictCause(g, checkPolling).after("it kept rebalancing until its members could no longer be read")
 	case g.Symptom == cluster.CrashLoop && status != cluster.StatusBlocked:
@@ -174,6 +183,15 @@ func generalCause(s *cluster.Snapshot, g *cluster.Group) cause {
 	default:
 		return verdictCause(g, adviceFor(status, g.Symptom))
 	}
+}
+
+// longRebalanceCause does not claim that there was only one rebalance, because polls only sample the state of a group.
+func longRebalanceCause(g *cluster.Group) cause {
+	c := verdictCause(g, findBlockingMember)
+	if g.Members == cluster.UnknownMembers {
+		return c.after("it was rebalancing until its members could no longer be read")
+	}
+	return c.after("it was rebalancing in every recent poll, which looks like one rebalance that is waiting for a member", cluster.ClaimOf(cluster.LongRebalance))
 }
 
 // evenlySlowTopics returns the topics in which a group is behind on every partition, so that none could take more keys.

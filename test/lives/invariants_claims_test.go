@@ -52,6 +52,7 @@ var evidenceAges = map[cluster.ClaimID]time.Duration{
 	cluster.ClaimOf(cluster.FasterProducers):      statusTime,
 	cluster.ClaimOf(cluster.HotPartitions):        statusTime,
 	cluster.ClaimOf(cluster.RebalanceLoop):        loopPeriod,
+	cluster.ClaimOf(cluster.LongRebalance):        0,
 	cluster.ClaimOf(cluster.CrashLoop):            statusTime,
 	cluster.ClaimLagConstant:                      0,
 	// This claim is about the past, and stays until the group has recovered.

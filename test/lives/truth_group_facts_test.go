@@ -28,9 +28,10 @@ type groupPast struct {
 	ages    []time.Duration
 	sampled time.Time
 
-	members int
-	joined  time.Time
-	// rebalances contains when its members changed, and crashes when they left soon after joining.
+	members       int
+	joined        time.Time
+	isRebalancing bool
+	// rebalances contains when its members changed or began to rebalance, and crashes when they left soon after joining.
 	rebalances []time.Time
 	crashes    []time.Time
 }
@@ -92,9 +93,14 @@ func (t *truth) noteMembers(g *group, past *groupPast) {
 		past.members = g.Members
 		past.joined = time.Now()
 	}
+	if g.IsRebalancing && !past.isRebalancing {
+		past.rebalances = append(past.rebalances, time.Now())
+	}
+	past.isRebalancing = g.IsRebalancing
 	f := t.facts
 	f.note(g.Members == 0, cluster.ClaimNoMembers, g.Name)
-	f.note(g.IsRebalancing || countWithin(past.rebalances, loopPeriod) >= 3, cluster.ClaimOf(cluster.RebalanceLoop), g.Name)
+	f.note(g.IsRebalancing, cluster.ClaimOf(cluster.LongRebalance), g.Name)
+	f.note(countWithin(past.rebalances, loopPeriod) >= 3, cluster.ClaimOf(cluster.RebalanceLoop), g.Name)
 	f.note(countWithin(past.crashes, loopPeriod) > 0, cluster.ClaimOf(cluster.CrashLoop), g.Name)
 }
 

@@ -55,6 +55,15 @@ func (c *Cluster) StartJavaConsumer(ctx context.Context, spec JavaConsumerSpec) 
 	return c.startJavaConsumer(ctx, spec, assignedLine)
 }
 
+// LaunchJavaConsumer is like StartJavaConsumer, but does not wait for the consumer to join its group.
+func (c *Cluster) LaunchJavaConsumer(ctx context.Context, spec JavaConsumerSpec) (*Consumer, error) {
+	consumer, err := c.startMember(ctx, spec)
+	if err != nil {
+		return nil, fmt.Errorf("testbed: consumer of group %s: %w", spec.Group, err)
+	}
+	return consumer, nil
+}
+
 // StartConsumer starts a Java consumer as a group member. It returns when the consumer has joined
 // the group, even if it gets no partitions.
 func (c *Cluster) StartConsumer(ctx context.Context, group string, topics ...string) (*Consumer, error) {
@@ -62,9 +71,9 @@ func (c *Cluster) StartConsumer(ctx context.Context, group string, topics ...str
 }
 
 func (c *Cluster) startJavaConsumer(ctx context.Context, spec JavaConsumerSpec, ready *regexp.Regexp) (*Consumer, error) {
-	consumer, err := c.startMember(ctx, spec)
+	consumer, err := c.LaunchJavaConsumer(ctx, spec)
 	if err != nil {
-		return nil, fmt.Errorf("testbed: consumer of group %s: %w", spec.Group, err)
+		return nil, err
 	}
 	return consumer.awaitJoin(ctx, "wait until a consumer of group "+spec.Group+" has joined", func() error {
 		if err := logged(consumer.log, 0, ready); err != nil || len(spec.Partitions) == 0 {
