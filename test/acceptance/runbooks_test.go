@@ -38,7 +38,7 @@ var commandsWithoutScene = []struct{ pattern, release, why string }{
 	{`^amtool `, "", "it needs an Alertmanager with the host name of the example"},
 	{`^zkServer\.sh status$`, "", "the script is not in ZooKeeper's jars, and is more than the call of a class"},
 	{`^max by | unless `, "", "it is PromQL"},
-	{`^(Unclean leader election|Log truncated|BadVersion for /migration)$`, "", "it is a log message"},
+	{`^(Unclean leader election|Log truncated|BadVersion for /migration|group is (already )?rebalancing)$`, "", "it is a log message"},
 	{`^(waiting for$|No brokers are known to KRaft$|Still waiting for ZK brokers )`, "", "it is a log message of a controller"},
 	{`^((evenkeel )?check --restart|describe --replication)$`, "", "it only names a command in a sentence"},
 	{`--no-initial-controllers$| remove-controller | add-controller$`, "", "TestReplacedController runs it"},
