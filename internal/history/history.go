@@ -67,8 +67,11 @@ type FailedPoll struct {
 	Since   time.Time `json:"since,omitzero"`
 }
 
-// Add adds an event, which may be about some brokers.
-func (h *History) Add(at time.Time, text string, problem bool, brokers ...int32) {
+// Add adds an event.
+func (h *History) Add(at time.Time, text string, problem bool) { AddAbout(h, nil, at, text, problem) }
+
+// AddAbout adds an event that is about some brokers.
+func AddAbout(h *History, brokers []int32, at time.Time, text string, problem bool) {
 	e := Event{At: at, Text: shorten(text), Bad: problem}
 	if len(brokers) > 0 {
 		// The pointer keeps Event comparable, which other modules may rely on.
