@@ -82,11 +82,11 @@ func partitionRow() *dashboard.RowBuilder {
 		WithPanel(graph("Leaders by broker", "Good: flat lines. After a restart, a broker leads no partitions until a preferred leader election.", "short",
 			"broker {{broker}}", "max by (broker) ("+trough("kafka_broker_leaders{}")+")")).
 		WithPanel(graph(
-			"Preferred leaders not elected",
-			"Partitions that are not led by their preferred leader, by what blocks the election. Good: none."+runbook("KafkaLeadershipImbalanced"),
+			"Blocked elections",
+			"Partitions that are not led by their preferred leader, by what blocks evenkeel's election. Mode off has no elections to block. Good: none."+runbook("KafkaLeadershipImbalanced"),
 			"short",
 			"{{reason}}",
-			"max by (reason) ("+peak("evenkeel_rebalance_blocked{}")+") > 0",
+			"max by (reason) ("+peak("evenkeel_rebalance_blocked{}")+"\n"+`unless ignoring (reason, mode) evenkeel_rebalance_mode{mode="off"} == 1) > 0`,
 		).NoValue("none, or unknown"))
 }
 
