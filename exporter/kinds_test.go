@@ -255,12 +255,12 @@ func checkDeclared(t *testing.T, p *cluster.Problem) {
 
 func checkPageOf(t *testing.T, e *Exporter, p *cluster.Problem) {
 	t.Helper()
-	path := "/clusters/a" + map[problems.Subject]string{
-		problems.SubjectQuorum: "/quorum",
-		problems.SubjectServer: "/quorum",
-		problems.SubjectBroker: "/brokers/" + p.Key.Subject,
-		problems.SubjectTopic:  "/topics/" + p.Key.Subject,
-		problems.SubjectGroup:  "/groups/" + p.Key.Subject,
+	path := "/clusters/a" + map[cluster.ProblemSubject]string{
+		cluster.SubjectQuorum: "/quorum",
+		cluster.SubjectServer: "/quorum",
+		cluster.SubjectBroker: "/brokers/" + p.Key.Subject,
+		cluster.SubjectTopic:  "/topics/" + p.Key.Subject,
+		cluster.SubjectGroup:  "/groups/" + p.Key.Subject,
 	}[problems.SubjectOf(p.Key)]
 	r := httptest.NewRecorder()
 	e.Handler().ServeHTTP(r, httptest.NewRequest(http.MethodGet, "http://localhost"+path, nil))

@@ -12,7 +12,6 @@ import (
 	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/history"
-	"github.com/evenkeel/evenkeel/internal/problems"
 )
 
 // brokerRow is a broker in a table.
@@ -234,7 +233,7 @@ func broker(c *current, r *http.Request) (any, error) {
 		Events:          events[:min(len(events), overviewEvents)],
 		MissingReplicas: shorten(missingReplicas(c.Snapshot, b.ID), maxImpactNames),
 		brokerRow:       c.brokerRow(b),
-		Problems:        c.problemCards(problems.SubjectBroker, fmt.Sprint(b.ID)),
+		Problems:        c.problemCards(cluster.SubjectBroker, fmt.Sprint(b.ID)),
 		FillingDirs:     c.fillingDirs(b),
 		IsUnprobed:      c.Snapshot.ProbeTopic != nil && !slices.Contains(c.Snapshot.ProbedBrokers(), b),
 		MoveProbe:       advice.Advice{Steps: impact.ProbeSteps}.Layout(),

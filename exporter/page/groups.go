@@ -234,7 +234,7 @@ func group(c *current, r *http.Request) (any, error) {
 		content.Clients = shorten(slices.SortedFunc(slices.Values(g.Clients), compareClients), rowsPerPage)
 		commits = commitRows(s, g.Topics, g.Owners())
 	}
-	content.Problems = c.problemCards(problems.SubjectGroup, name)
+	content.Problems = c.problemCards(cluster.SubjectGroup, name)
 	if cfg := c.watcher.Config.Groups; len(content.Problems) > 0 {
 		content.QuietYAML = config.SuggestQuiet(cfg, name)
 		if !problems.IsLagChanging(content.Details) {

@@ -49,15 +49,15 @@ func (c *current) pageOf(p *cluster.Problem) (view, path string) {
 	metadata, _ := c.Snapshot.Metadata.Get()
 	subject := problems.SubjectOf(p.Key)
 	switch {
-	case subject == problems.SubjectGroup && cluster.KnownGroup(c.Snapshot, p.Subject) != nil:
+	case subject == cluster.SubjectGroup && cluster.KnownGroup(c.Snapshot, p.Subject) != nil:
 		return "group", "/groups/" + url.PathEscape(p.Subject)
-	case subject == problems.SubjectTopic && metadata.Topic(p.Key.Subject) != nil:
+	case subject == cluster.SubjectTopic && metadata.Topic(p.Key.Subject) != nil:
 		return "topic", "/topics/" + url.PathEscape(p.Key.Subject)
-	case subject == problems.SubjectBroker && len(p.Brokers) == 1 && c.Snapshot.Broker(p.Brokers[0]) != nil:
+	case subject == cluster.SubjectBroker && len(p.Brokers) == 1 && c.Snapshot.Broker(p.Brokers[0]) != nil:
 		return "broker", fmt.Sprintf("/brokers/%d", p.Brokers[0])
 	case p.Key == cluster.KeyBrokersDown:
 		return "brokers", "/brokers"
-	case subject == problems.SubjectQuorum, subject == problems.SubjectServer:
+	case subject == cluster.SubjectQuorum, subject == cluster.SubjectServer:
 		return "quorum", "/quorum"
 	default:
 		return "", ""
@@ -113,7 +113,7 @@ func (c *current) PathOf(e cluster.Effect, name string) string {
 }
 
 // problemCards returns the current problems of a subject.
-func (c *current) problemCards(subject problems.Subject, name string) (cards []problemCard) {
+func (c *current) problemCards(subject cluster.ProblemSubject, name string) (cards []problemCard) {
 	if c.Snapshot == nil {
 		return nil
 	}

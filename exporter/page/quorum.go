@@ -6,7 +6,6 @@ import (
 
 	"github.com/evenkeel/evenkeel/exporter/api"
 	"github.com/evenkeel/evenkeel/internal/cluster"
-	"github.com/evenkeel/evenkeel/internal/problems"
 )
 
 type quorumContent struct {
@@ -47,7 +46,7 @@ type nodeRow struct {
 }
 
 func quorum(c *current, _ *http.Request) (any, error) {
-	content := quorumContent{Controller: "unknown", Problems: c.problemCards(problems.SubjectQuorum, "")}
+	content := quorumContent{Controller: "unknown", Problems: c.problemCards(cluster.SubjectQuorum, "")}
 	if c.Snapshot == nil {
 		content.Reason = c.NoData()
 		return content, nil

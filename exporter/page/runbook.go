@@ -114,7 +114,7 @@ func (c *current) placeholders() map[string]string {
 
 // addProblem adds the subject of a problem, with the first topic or partition that it affects.
 func addProblem(names map[string]string, p *cluster.Problem, s *cluster.Snapshot) {
-	if placeholder := problems.SubjectOf(p.Key).Placeholder(); placeholder != "" {
+	if placeholder := problems.Placeholder(p.Key); placeholder != "" {
 		names[placeholder] = p.Key.Subject
 	}
 	metadata, ok := s.Metadata.Get()

@@ -260,7 +260,7 @@ type topicContent struct {
 func topic(c *current, r *http.Request) (any, error) {
 	name := r.PathValue("topic")
 	s, stale := c.lastTopics()
-	content := topicContent{topicRow: topicRow{Name: name}, Stale: stale, Problems: c.problemCards(problems.SubjectTopic, name)}
+	content := topicContent{topicRow: topicRow{Name: name}, Stale: stale, Problems: c.problemCards(cluster.SubjectTopic, name)}
 	if s == nil {
 		return content, nil
 	}

@@ -33,9 +33,9 @@ func findOwners(s *cluster.Snapshot, cfg config.Owners, before cluster.Owners) c
 	// An alert must keep its owner while its subject cannot be read.
 	for i := range s.Problems {
 		switch key := s.Problems[i].Key; problems.SubjectOf(key) {
-		case problems.SubjectGroup:
+		case cluster.SubjectGroup:
 			groups = append(groups, key.Subject)
-		case problems.SubjectTopic:
+		case cluster.SubjectTopic:
 			topics = append(topics, key.Subject)
 		}
 	}

@@ -10,6 +10,20 @@ import (
 // of package problems has all kinds. Those that other code refers to have a name here.
 type ProblemKind string
 
+// ProblemSubject is what has a problem. The key of the problem names the ZooKeeper server, broker, group, topic or risk.
+type ProblemSubject uint8
+
+// The subjects of problems. SubjectQuorum is the ZooKeeper ensemble or the controllers.
+const (
+	SubjectCluster ProblemSubject = iota
+	SubjectQuorum
+	SubjectServer
+	SubjectBroker
+	SubjectGroup
+	SubjectTopic
+	SubjectRisk
+)
+
 // The keys of the problems that a cluster can have only once.
 var (
 	KeyEnsemble     = ProblemKey{Kind: "ensemble"}

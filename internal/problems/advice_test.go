@@ -18,26 +18,28 @@ func allAdvice(s *cluster.Snapshot) string {
 	return describeProblems(new(Tracker), s)
 }
 
+// describeProblems updates a tracker, and returns all that its problems say.
 func describeProblems(tracker *Tracker, s *cluster.Snapshot) string {
 	current, _, _ := tracker.Update(s)
 	return clustertest.Describe(current)
 }
 
 // variant changes a snapshot and the first partition of its topic t.
-type variant struct {
-	name   string
-	change func(s *cluster.Snapshot, p *cluster.Partition)
-	want   []string
+type variant = struct {
+	Name   string
+	Change func(s *cluster.Snapshot, p *cluster.Partition)
+	Want   []string
 }
 
+// checkVariants checks what the problems say about each variant of a snapshot.
 func checkVariants(t *testing.T, base func() *cluster.Snapshot, variants []variant) {
 	for _, v := range variants {
-		t.Run(v.name, func(t *testing.T) {
+		t.Run(v.Name, func(t *testing.T) {
 			s := base()
-			if v.change != nil {
-				v.change(s, clustertest.TopicOf(s, "t").Partition(0))
+			if v.Change != nil {
+				v.Change(s, clustertest.TopicOf(s, "t").Partition(0))
 			}
-			clustertest.WantText(t, allAdvice(s), v.want...)
+			clustertest.WantText(t, allAdvice(s), v.Want...)
 		})
 	}
 }
@@ -175,7 +177,7 @@ func TestAdviceOnRetention(t *testing.T) {
 	checkVariants(t, func() *cluster.Snapshot {
 		topic := clustertest.OnBrokers("t", 1, 1)
 		topic.Settings = cluster.TopicSettings{CleanupPolicy: "delete", RetentionTime: time.Hour, RetentionBytes: 1e6}
-		g := lateGroup("billing")
+		g := clustertest.LateGroup("billing")
 		g.LostAt = clustertest.T0
 		g.Lost = map[string]int{"t": 5, "u": 0}
 		s := clustertest.InRacks("-", topic, clustertest.OnBrokers("u", 1, 1))

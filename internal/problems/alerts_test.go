@@ -177,7 +177,7 @@ func TestManyBrokersAreMoreThanTenth(t *testing.T) {
 		}
 		states := "down down" + strings.Repeat(" up", brokers-2)
 		s := clustertest.NewSnapshot(0, clustertest.Partitions(partitions...), clustertest.Brokers(states)...)
-		if got := detectProblems(s).find(cluster.KeyBrokersDown) != nil; got != want {
+		if got := findProblem(s, cluster.KeyBrokersDown) != nil; got != want {
 			t.Errorf("2 of %d brokers are down: many %t", brokers, got)
 		}
 	}

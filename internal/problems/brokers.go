@@ -136,7 +136,7 @@ func (d *detector) areMany(down []int32) bool {
 // KafkaBrokerDown, as on a healthy cluster.
 func (d *detector) manyDownCulprits() (all []lifecycle.Observation) {
 	isReported := func(id int32) bool {
-		return d.configured.IsReported(alert.ManyBrokersDown, brokerCulprit(id, cluster.KindBroker))
+		return d.isReported(alert.ManyBrokersDown, brokerCulprit(id, cluster.KindBroker))
 	}
 	areMany := d.areMany(slices.DeleteFunc(slices.Clone(d.down), isReported))
 	for _, id := range d.down {

@@ -8,6 +8,7 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
 )
 
+// day is the unit of lifetimes.
 const day = 24 * time.Hour
 
 // certificate returns a certificate with a lifetime, of which some is left at the time 0.

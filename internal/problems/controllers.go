@@ -195,7 +195,7 @@ func (d *detector) checkMissingMetadata(b *cluster.Broker) {
 		return
 	}
 	p := finding{Tolerated: retryPeriod, Problem: cluster.Problem{
-		Key:     d.kind.name.OfBroker(b.ID),
+		Key:     cluster.ProblemKey{Subject: cluster.NodeName(b.ID)},
 		Text:    b.Name() + " has not received any metadata from the controller",
 		Effects: []cluster.Effect{{Text: "clients cannot use this broker or the partitions that it leads"}},
 		Advice:  checkControllerReaches,

@@ -45,7 +45,7 @@ func (d *detector) excuseOf(p *lifecycle.Finding, node string) cluster.Decision 
 // culpritsOf returns the culprits of a problem. By default, these are its brokers, or else the problem itself.
 func (d *detector) culpritsOf(p *cluster.Problem) []lifecycle.Observation {
 	all := d.nodeCulprits(p.Brokers)
-	if find := kindOf(p.Key).culprits; find != nil {
+	if find := d.kinds.of(p.Key).culprits; find != nil {
 		all = find(d, p)
 	}
 	if len(all) == 0 {

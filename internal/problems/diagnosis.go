@@ -200,7 +200,7 @@ func viewOf(key cluster.ProblemKey) string {
 	if named, ok := namedSubjects[SubjectOf(key)]; ok {
 		return named.path + url.PathEscape(key.Subject)
 	}
-	if SubjectOf(key) == SubjectRisk {
+	if SubjectOf(key) == cluster.SubjectRisk {
 		return "/risks"
 	}
 	return ""

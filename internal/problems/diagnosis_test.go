@@ -11,8 +11,10 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
+var restartOrRetire = advice.Join(advice.Do("restart consumers", ""), advice.Do("retire group", ""))
+
 func TestFirstStepGoesBeyondRetention(t *testing.T) {
-	got := firstStep(&cluster.Problem{Advice: advice.Join(new(detector).keepMessages(), startConsumers)})
+	got := firstStep(&cluster.Problem{Advice: advice.Join(advice.Do("extend retention", ""), restartOrRetire)})
 	if !got.Has("restart consumers") || got.Has("retire group") {
 		t.Errorf("got %v", got)
 	}
@@ -23,9 +25,9 @@ func TestFirstStepSaysWhereTheErrorIs(t *testing.T) {
 		problem cluster.Problem
 		want    bool
 	}{
-		{cluster.Problem{Advice: checkError, Detail: "EOF"}, true},
-		{cluster.Problem{Advice: checkError}, false},
-		{cluster.Problem{Advice: startConsumers, Detail: "EOF"}, false},
+		{cluster.Problem{Advice: advice.Do("check error", ""), Detail: "EOF"}, true},
+		{cluster.Problem{Advice: advice.Do("check error", "")}, false},
+		{cluster.Problem{Advice: restartOrRetire, Detail: "EOF"}, false},
 	} {
 		if got := firstStep(&c.problem); got.Has("see error") != c.want {
 			t.Errorf("error %q: got %v", c.problem.Detail, got)
@@ -37,7 +39,11 @@ func TestFirstStepSaysWhereTheErrorIs(t *testing.T) {
 func TestFirstStepIDsExist(t *testing.T) {
 	missing := slices.Concat(partialSteps, errorSteps)
 	files, _ := filepath.Glob("*.go")
-	for _, file := range files {
+	ofSubjects, _ := filepath.Glob("*/*.go")
+	for _, file := range append(files, ofSubjects...) {
+		if strings.HasSuffix(file, "_test.go") {
+			continue
+		}
 		source, err := os.ReadFile(file)
 		if err != nil {
 			t.Fatal(err)

@@ -19,15 +19,16 @@ const (
 	// Below diskCriticalTime or diskCriticalPercent of free space, nobody can wait any more.
 	diskCriticalTime    = 2 * time.Hour
 	diskCriticalPercent = 1
-	// diskNearlyFull is the state of a problem whose disk may stop the broker before its next report.
-	diskNearlyFull = "nearly full"
 )
+
+// diskNearlyFull is the state of a problem whose disk may stop the broker before its next report.
+const diskNearlyFull = "nearly full"
 
 // checkDisks adds the disks that will soon be full. It also adds failed log directories without offline replicas,
 // because only the next report of the broker can end that problem.
 func (d *detector) checkDisks(b *cluster.Broker) {
 	if b.HasFailedLogDir() && d.find(cluster.KindLogDir.OfBroker(b.ID)) == nil {
-		d.addFailedLogDirs(b)
+		d.addFailedLogDirs(cluster.KindDisk, b)
 	}
 	for _, disk := range cluster.Disks(b.LogDirs) {
 		if disk.Total > 0 {
@@ -66,7 +67,7 @@ func (d *detector) checkSpace(b *cluster.Broker, disk *cluster.Disk) {
 	}
 	key := cluster.KindDisk.OfBroker(b.ID)
 	key.Item = disk.Path
-	d.filling = append(d.filling, fillingDisk{b.ID, disk})
+	d.filling = append(d.filling, fillingDisk{broker: b.ID, disk: disk})
 	if !isLow && left >= cluster.DiskWarningTime && !d.isOngoing(key) {
 		return
 	}

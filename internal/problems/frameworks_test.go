@@ -43,20 +43,20 @@ func TestAdviceForFrameworks(t *testing.T) {
 			g.HasConstantAge = true
 		}, "add consumers", "fit delay"},
 	} {
-		g := lateGroup(c.group)
+		g := clustertest.LateGroup(c.group)
 		c.change(&g)
 		s := clustertest.NewSnapshot(time.Hour, clustertest.Metadata(), clustertest.Alive(0))
 		s.Groups = cluster.NewResult(&cluster.Groups{Groups: []cluster.Group{g}})
 		s.Problems, _, _ = new(Tracker).Update(s)
 		a := s.Problem(cluster.GroupKey(c.group)).Advice
-		if a.Steps[0].ID != c.first || !a.Has(c.also) || a.Has(idAllowBatches) != g.MayBeCopied {
+		if a.Steps[0].ID != c.first || !a.Has(c.also) || a.Has("raise objective") != g.MayBeCopied {
 			t.Errorf("%s: %+v", name, a)
 		}
 	}
 }
 
 func TestKnownRetryDelayExplainsNoConstantAge(t *testing.T) {
-	g := lateGroup("billing")
+	g := clustertest.LateGroup("billing")
 	g.HasConstantAge = true
 	g.RetryDelay = time.Hour
 	clustertest.Equal(t, "suggests a delay", objectiveAdvice(&g).Has("fit delay"), false)

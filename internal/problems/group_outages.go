@@ -20,6 +20,7 @@ const (
 	stoppedWithin = 2 * time.Minute
 )
 
+// findCommonCause is the first step for groups that have stopped together.
 var findCommonCause = advice.Do("find common cause", "First look for a common cause, such as a deployment, a failed host, invalid credentials or a database outage.")
 
 // stoppedGroup is a group that commits nothing, for a reason that evenkeel does not know.
@@ -136,24 +137,24 @@ func isCovered(p *cluster.Problem, above []cluster.Problem) bool {
 // Fold returns sorted problems as the status page and evenkeel check list them. Covered parts are left out. Groups that
 // stopped together are one problem, with the place and the severity of the worst.
 func Fold(all []cluster.Problem) (folded []cluster.Problem) {
-	groups := map[*cluster.SharedOutage][]string{}
+	names := map[*cluster.SharedOutage][]string{}
 	firstAlerts := map[*cluster.SharedOutage]*cluster.ExpectedAlert{}
 	for _, p := range all {
 		if isCovered(&p, folded) {
 			continue
 		}
 		if p.Outage != nil {
-			groups[p.Outage] = append(groups[p.Outage], cluster.Printable(p.Subject))
+			names[p.Outage] = append(names[p.Outage], cluster.Printable(p.Subject))
 			firstAlerts[p.Outage] = earlier(firstAlerts[p.Outage], p.ExpectedAlert)
 		}
-		if len(groups[p.Outage]) <= 1 {
+		if len(names[p.Outage]) <= 1 {
 			folded = append(folded, p)
 		}
 	}
 	for i := range folded {
 		p := &folded[i]
-		if n := len(groups[p.Outage]); n > 1 {
-			listed := cluster.Names{First: groups[p.Outage][:min(n, maxFoldedNames)], Count: n}
+		if n := len(names[p.Outage]); n > 1 {
+			listed := cluster.Names{First: names[p.Outage][:min(n, maxFoldedNames)], Count: n}
 			p.Subject = ""
 			p.Text = cluster.Count(n) + " consumer groups stopped together"
 			p.Reason = p.Outage.Reason

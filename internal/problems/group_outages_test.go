@@ -14,7 +14,7 @@ import (
 func TestGroupsStopTogether(t *testing.T) {
 	var groups []cluster.Group
 	for i := range 32 {
-		g := lateGroup(fmt.Sprintf("g%02d", i))
+		g := clustertest.LateGroup(fmt.Sprintf("g%02d", i))
 		g.CommitsChanged = clustertest.T0.Add(time.Duration(i) * 2 * time.Second)
 		g.Coordinator = int32(i % 2)
 		g.Host = "10.0.0.7"
@@ -39,5 +39,5 @@ func TestGroupsStopTogether(t *testing.T) {
 	folded := Fold(s.Problems)
 	clustertest.Equal(t, "problems that are shown", len(folded), 4)
 	clustertest.Equal(t, "severity", folded[0].Severity, cluster.SeverityCritical)
-	clustertest.Equal(t, "groups", folded[0].Effects[0].More, 29-maxFoldedNames)
+	clustertest.Equal(t, "groups", folded[0].Effects[0].More, 19)
 }

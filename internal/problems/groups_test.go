@@ -13,12 +13,6 @@ import (
 	"github.com/evenkeel/evenkeel/internal/lifecycle"
 )
 
-func lateGroup(name string) cluster.Group {
-	g := cluster.Group{Name: name, Verdict: cluster.GroupVerdict{Status: cluster.StatusStopped}}
-	g.LateSince = clustertest.T0
-	return g
-}
-
 // The problem of a missing group ends, unless its own coordinator has not answered.
 func TestMissingGroup(t *testing.T) {
 	const name = "billing"
@@ -41,7 +35,7 @@ func TestMissingGroup(t *testing.T) {
 			return s
 		}
 		var tracker Tracker
-		tracker.Update(snapshot(&cluster.Groups{Groups: []cluster.Group{lateGroup(name)}}))
+		tracker.Update(snapshot(&cluster.Groups{Groups: []cluster.Group{clustertest.LateGroup(name)}}))
 		groups := &cluster.Groups{}
 		s := snapshot(groups)
 		c.change(s, groups)
@@ -58,7 +52,7 @@ func TestGroupWithEmptyName(t *testing.T) {
 	recovered := cluster.Group{Name: "billing", Members: 1, Verdict: cluster.GroupVerdict{Status: cluster.StatusOK}}
 	var tracker Tracker
 	var current []cluster.Problem
-	for _, g := range []cluster.Group{lateGroup("billing"), recovered} {
+	for _, g := range []cluster.Group{clustertest.LateGroup("billing"), recovered} {
 		s := clustertest.NewSnapshot(0, clustertest.Metadata(), clustertest.Alive(0))
 		s.Groups = cluster.NewResult(&cluster.Groups{Groups: []cluster.Group{nameless, g}})
 		current, _, _ = tracker.Update(s)
@@ -82,7 +76,7 @@ func TestObjectiveAdvice(t *testing.T) {
 			g.EarlierWait = 23 * time.Hour
 		}, ""},
 	} {
-		g := lateGroup("billing")
+		g := clustertest.LateGroup("billing")
 		g.Waited = cluster.AgeOf(20 * time.Minute)
 		c.change(&g)
 		clustertest.Equal(t, name, regexp.MustCompile(`max_lag: \w+`).FindString(objectiveAdvice(&g).Steps.Text()), c.want)
@@ -96,7 +90,7 @@ func TestRecoveredGroupHasNoCause(t *testing.T) {
 }
 
 func TestGroupStuckBeforeFirstPoll(t *testing.T) {
-	g := lateGroup("billing")
+	g := clustertest.LateGroup("billing")
 	g.DueSince = clustertest.T0.Add(-time.Hour)
 	s := clustertest.NewSnapshot(0, clustertest.Metadata(), clustertest.Alive(0))
 	s.Groups = cluster.NewResult(&cluster.Groups{Groups: []cluster.Group{g}})
@@ -111,13 +105,13 @@ func TestLongerObjectiveIsNoAdviceAgainstLoss(t *testing.T) {
 		"will lose": func(g *cluster.Group) { g.NextLoss = clustertest.T0.Add(time.Hour) },
 		"has lost":  func(g *cluster.Group) { g.LostAt = clustertest.T0 },
 	} {
-		g := lateGroup("billing")
+		g := clustertest.LateGroup("billing")
 		change(&g)
 		s := clustertest.NewSnapshot(0, clustertest.Metadata(), clustertest.Alive(0))
 		s.Groups = cluster.NewResult(&cluster.Groups{Groups: []cluster.Group{g}})
 		s.Problems, _, _ = new(Tracker).Update(s)
 		steps := s.Problem(cluster.GroupKey(g.Name)).Advice.Steps
-		isAdvised := slices.ContainsFunc(steps, func(step advice.Step) bool { return step.ID == idAllowBatches })
+		isAdvised := slices.ContainsFunc(steps, func(step advice.Step) bool { return step.ID == "raise objective" })
 		clustertest.Equal(t, name, isAdvised, name == "lagging")
 	}
 }
@@ -130,7 +124,7 @@ func TestWaitingMessagesWithUnknownPartition(t *testing.T) {
 		topic := clustertest.WithPartitions(2, clustertest.OnBrokers("t", 1, 0))
 		topic.Partitions[0].End = cluster.OffsetAt(10)
 		topic.Partitions[1].End = secondEnd
-		g := lateGroup("billing")
+		g := clustertest.LateGroup("billing")
 		g.Topics = []cluster.GroupOffsets{{Topic: "t", Commits: []cluster.Commit{
 			{Partition: 0, Offset: cluster.OffsetAt(0), Verdict: cluster.StatusStopped},
 			{Partition: 1, Offset: cluster.OffsetAt(0), Verdict: cluster.StatusUnknown},

@@ -22,7 +22,7 @@ func TestQuietResolvesEveryAlert(t *testing.T) {
 	} {
 		for quiet, wantsProblem := range map[string]bool{"other": true, "g": false} {
 			w := newWatched()
-			w.problems.Ignores = func(_ Subject, name string) bool { return name == quiet }
+			w.problems.Ignores = func(_ cluster.ProblemSubject, name string) bool { return name == quiet }
 			saved := cluster.Problem{Key: cluster.GroupKey("g"), Severity: cluster.SeverityWarning, Since: clustertest.T0, Lasts: c.lasts}
 			w.problems.Restore(lifecycle.Saved{At: clustertest.T0, Problems: []cluster.Problem{saved}}, clustertest.T0)
 			for i := range 3 {

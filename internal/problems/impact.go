@@ -14,7 +14,11 @@ import (
 
 // impact is what follows from one cause, such as a broker that is down.
 type impact struct {
-	offline, unreachable, underMinISR, underReplicated, groups cluster.Names
+	offline         cluster.Names
+	unreachable     cluster.Names
+	underMinISR     cluster.Names
+	underReplicated cluster.Names
+	groups          cluster.Names
 	// accepted counts the offline partitions that do not alert yet; see isAcceptedOutage.
 	accepted int
 	// announcedOffline and announcedUnderMinISR count the partitions that do not alert; see isAcceptedMaintenance.
@@ -52,6 +56,7 @@ func (i *impact) effects() (all []cluster.Effect) {
 	return all
 }
 
+// hasOffline reports whether partitions have no leader.
 func (i *impact) hasOffline() bool { return i.offline.Count > 0 }
 
 // isCritical reports whether clients are affected.

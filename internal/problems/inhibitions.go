@@ -23,9 +23,9 @@ type inhibition struct {
 
 // applyInhibitions applies the inhibitions of all kinds.
 func (d *detector) applyInhibitions() {
-	for i := range kinds {
-		for _, rule := range kinds[i].inhibitions {
-			d.inhibit(kinds[i].name, rule)
+	for i := range d.kinds {
+		for _, rule := range d.kinds[i].inhibitions {
+			d.inhibit(d.kinds[i].name, rule)
 		}
 	}
 }
@@ -53,7 +53,7 @@ func (d *detector) inhibit(kind cluster.ProblemKind, rule inhibition) {
 		case i < 0, rule.onlyNew && old != nil:
 			return false
 		// A problem that cannot be checked would stay, and fire, if it were only left out.
-		case rule.asPart, old != nil && !kindOf(p.Key).sees(d, old):
+		case rule.asPart, old != nil && !d.kinds.of(p.Key).sees(d, old):
 			p.Part = true
 			p.PartOf = causes[i].Key
 			return false
@@ -82,7 +82,10 @@ func keepsBrokersDown(d *detector, p, cause *finding) bool {
 	return !cause.Visibility && needsZooKeeper(d, p, cause)
 }
 
+// needsZooKeeper restricts an inhibition to clusters whose controller runs on ZooKeeper.
 func needsZooKeeper(d *detector, _, _ *finding) bool { return !d.snapshot.HasKRaftController() }
+
+// noBrokerIsLeft restricts an inhibition to the time in which all brokers are down.
 func noBrokerIsLeft(d *detector, _, _ *finding) bool {
 	return !slices.ContainsFunc(d.snapshot.Brokers, func(b cluster.Broker) bool { return !b.IsDown() })
 }

@@ -62,7 +62,7 @@ func TestSlowWritesNeedOnlyTheirOwnBrokers(t *testing.T) {
 func TestUncheckedForADay(t *testing.T) {
 	tracker := &Tracker{}
 	s := clustertest.WithDown(clustertest.InRacks("--", clustertest.OnBrokers("t", 1, 1, 2)), 2)
-	s.Groups = cluster.NewResult(&cluster.Groups{Groups: []cluster.Group{lateGroup("billing")}})
+	s.Groups = cluster.NewResult(&cluster.Groups{Groups: []cluster.Group{clustertest.LateGroup("billing")}})
 	tracker.Update(s)
 	poll := func(at time.Duration) string {
 		return describeProblems(tracker, clustertest.Unreadable(at, os.ErrDeadlineExceeded))

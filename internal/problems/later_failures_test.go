@@ -136,7 +136,7 @@ func addOtherFault(s *cluster.Snapshot, fault string) {
 		f := cluster.Fault{Target: cluster.BrokerTarget(brokerID(value)), Reason: cluster.ReasonRetriable, Err: sarama.ErrOffsetNotAvailable}
 		s.Outcomes[cluster.SourceOffsets] = cluster.Outcome{Faults: []cluster.Fault{f}}
 	case "group":
-		g := lateGroup("g")
+		g := clustertest.LateGroup("g")
 		g.Critical = true
 		g.LateSince = clustertest.T0
 		if after > 0 {

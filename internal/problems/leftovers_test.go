@@ -11,7 +11,7 @@ import (
 
 // TestLeftovers has a removed broker with one replica, and restarts another one.
 func TestLeftovers(t *testing.T) {
-	with := func(replicas int, release string) *detector {
+	with := func(replicas int, release string) *cluster.Snapshot {
 		var parts []cluster.Partition
 		for id := range int32(12) {
 			on := []int32{1 + id%3, 1 + (id+1)%3}
@@ -31,16 +31,10 @@ func TestLeftovers(t *testing.T) {
 		s.Release = release
 		s.Mode = cluster.ModeZooKeeper
 		s.Ensemble = &cluster.Ensemble{Servers: []cluster.Server{{Name: "zk1:2181"}, {Name: "zk2:2181"}}, Chroot: "/kafka"}
-		return detectProblems(s)
+		detect(s)
+		return s
 	}
-	action := func(d *detector) string {
-		for _, p := range d.problems {
-			if p.Key == cluster.BrokerKey(4) {
-				return p.Advice.Flat().String()
-			}
-		}
-		return ""
-	}
+	action := func(s *cluster.Snapshot) string { return s.Problem(cluster.BrokerKey(4)).Advice.Flat().String() }
 	const file = `{"partitions":[{"topic":"orders","partition":0,"replicas":[1,2]}],"version":1}`
 	for release, address := range map[string]string{
 		"1.1": "--zookeeper zk1:2181,zk2:2181/kafka",
@@ -48,16 +42,16 @@ func TestLeftovers(t *testing.T) {
 		"2.6": "--bootstrap-server h:9092",
 		"3.9": "--bootstrap-server h:9092",
 	} {
-		d := with(1, release)
-		if d.find(cluster.KeyBrokersDown) != nil {
+		s := with(1, release)
+		if s.Problem(cluster.KeyBrokersDown) != nil {
 			t.Errorf("%s: a forgotten replica makes two brokers down", release)
 		}
-		if got := action(d); !strings.Contains(got, "'"+file+"'") || !strings.Contains(got, address) {
+		if got := action(s); !strings.Contains(got, "'"+file+"'") || !strings.Contains(got, address) {
 			t.Errorf("%s: action %q, want %s and %s", release, got, file, address)
 		}
 	}
-	d := with(6, "3.9")
-	if d.find(cluster.KeyBrokersDown) == nil || strings.Contains(action(d), "move its replicas") {
-		t.Errorf("a broker with many replicas counts as removed: %+v", d.problems)
+	s := with(6, "3.9")
+	if s.Problem(cluster.KeyBrokersDown) == nil || strings.Contains(action(s), "move its replicas") {
+		t.Errorf("a broker with many replicas counts as removed: %+v", s.Problems)
 	}
 }

@@ -85,10 +85,10 @@ func TestBrokenLink(t *testing.T) {
 				ends = []int32{1, 2}
 				follower = []int32{2}
 			}
-			if got := forbiddenBrokers(s, leading); !slices.Equal(got, ends) {
+			if got := forbiddenBrokers(s, cluster.ForbidLeading); !slices.Equal(got, ends) {
 				t.Errorf("brokers %v get no leaders, want %v", got, ends)
 			}
-			if got := forbiddenBrokers(s, replicating); !slices.Equal(got, follower) {
+			if got := forbiddenBrokers(s, cluster.ForbidReplicas); !slices.Equal(got, follower) {
 				t.Errorf("brokers %v are unreliable, want %v", got, follower)
 			}
 		})
@@ -120,7 +120,7 @@ func TestStalledLink(t *testing.T) {
 	s := snapshotWith(ledBy(1, 2, 3), ledBy(2, 1, 3))
 	s.Replication.Stalled = map[cluster.Link]bool{{Leader: 1, Follower: 2}: true}
 	new(Tracker).Update(s)
-	if got := forbiddenBrokers(s, leading); !slices.Equal(got, []int32{1, 2}) {
+	if got := forbiddenBrokers(s, cluster.ForbidLeading); !slices.Equal(got, []int32{1, 2}) {
 		t.Errorf("brokers %v get no leaders, want both ends", got)
 	}
 	wantUnfit := func(broker int32, want bool) {
@@ -226,7 +226,10 @@ func TestRestartOfSickLeader(t *testing.T) {
 }
 
 func TestOnlyOwnLinksAreIgnored(t *testing.T) {
-	broken := linkObjections(nil, []cluster.Link{{Leader: 1, Follower: 2}})
+	withLink := snapshotWith(ledBy(1, 2, 3))
+	withLink.History.BrokenLinks = []cluster.Link{{Leader: 1, Follower: 2}}
+	detect(withLink)
+	broken := cluster.Objections(withLink)
 	for name, c := range map[string]struct {
 		objections []cluster.Objection
 		stopping   []int32

@@ -19,10 +19,10 @@ const shutdownPeriod = time.Minute
 func (d *detector) checkLogDirs(b *cluster.Broker) {
 	switch z := d.snapshot.Summary; {
 	case z != nil && z.Load(b.ID).OfflineReplicas > 0:
-		d.addFailedLogDirs(b, cluster.Plural(z.Load(b.ID).OfflineReplicas, "replica is", "replicas are")+" offline")
+		d.addFailedLogDirs(cluster.KindLogDir, b, cluster.Plural(z.Load(b.ID).OfflineReplicas, "replica is", "replicas are")+" offline")
 	case b.HasFailedLogDir() && d.partitionsKnown() && d.isOngoing(cluster.KindLogDir.OfBroker(b.ID)) && !d.seesLogDirs(b):
 		// ZooKeeper does not show offline replicas, but the broker confirms the problem. Its effects may have changed.
-		d.addFailedLogDirs(b)
+		d.addFailedLogDirs(cluster.KindLogDir, b)
 	}
 }
 
@@ -39,8 +39,8 @@ func (d *detector) seesLogDirs(b *cluster.Broker) bool {
 	return z.LogDirsKnown || z.Load(b.ID).OutOfSync+z.Offline == 0
 }
 
-func (d *detector) addFailedLogDirs(b *cluster.Broker, reasons ...string) {
-	key := d.kind.name.OfBroker(b.ID)
+func (d *detector) addFailedLogDirs(kind cluster.ProblemKind, b *cluster.Broker, reasons ...string) {
+	key := kind.OfBroker(b.ID)
 	for _, dir := range b.LogDirs {
 		if dir.Failed {
 			reasons = append(reasons, dir.Path+" has failed")

@@ -38,9 +38,8 @@ func TestWhoIsBlamedForLag(t *testing.T) {
 		s.Elected = map[int32]time.Time{1: s.Finished.Add(-time.Minute), 2: s.Finished.Add(-time.Hour)}
 		// A follower that was restarted does not clear its leader.
 		s.History.CatchingUp = map[int32]bool{3: c.blocks != nil}
-		var tracker Tracker
-		clustertest.WantText(t, describeProblems(&tracker, s), want)
-		if got := tracker.configured.tracker.Problem(cluster.KeyReplicasLag).Brokers; !slices.Equal(got, c.blocks) {
+		clustertest.WantText(t, clustertest.Describe(detect(s)), want)
+		if got := s.Problem(cluster.KeyReplicasLag).Brokers; !slices.Equal(got, c.blocks) {
 			t.Errorf("%s: brokers %v get no leaders, want %v", want, got, c.blocks)
 		}
 	}

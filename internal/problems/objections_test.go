@@ -19,7 +19,7 @@ func TestKindsDeclareWhatTheyForbid(t *testing.T) {
 			t.Errorf("kind %q must declare what it forbids, if only nothing", k.name)
 		case k.forbids.always&handover != 0 && k.forbids.reason == nil:
 			t.Errorf("kind %q needs a reason for blocking the whole cluster", k.name)
-		case k.subject == SubjectBroker && k.forbids.always&leading == 0:
+		case k.subject == cluster.SubjectBroker && k.forbids.always&cluster.ForbidLeading == 0:
 			t.Errorf("a broker with a problem of kind %q would get more leaders", k.name)
 		}
 	}
@@ -97,7 +97,7 @@ func TestUncheckedObjectionExpires(t *testing.T) {
 		for _, hours := range []time.Duration{1, 24, 25} {
 			s := clustertest.Unreadable(hours*time.Hour, os.ErrDeadlineExceeded)
 			tracker.Update(s)
-			clustertest.Equal(t, fmt.Sprint("after ", hours*time.Hour), cluster.IsForbidden(s, leading, 4), hours < 25)
+			clustertest.Equal(t, fmt.Sprint("after ", hours*time.Hour), cluster.IsForbidden(s, cluster.ForbidLeading, 4), hours < 25)
 		}
 	}
 }

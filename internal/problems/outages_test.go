@@ -165,6 +165,6 @@ func TestOutageWithoutController(t *testing.T) {
 		s.Groups = outageSnapshot(0, "", nil).Groups
 		metadata, _ := s.Metadata.Get()
 		metadata.StatesUnknown = true
-		clustertest.Equal(t, brokers, len(detectProblems(s).impacts.groups), want)
+		clustertest.Equal(t, brokers, len(detectorOf(s).impacts.groups), want)
 	}
 }

@@ -47,7 +47,7 @@ func Overview(s *cluster.Snapshot) string {
 	case e.HasMode(cluster.ModeShared):
 		parts = append(parts, "ZooKeeper servers behind one address")
 	default:
-		parts = append(parts, fmt.Sprintf("ZooKeeper %d of %d", len(e.Servers)-len(failedServersOf(e)), len(e.Servers)))
+		parts = append(parts, fmt.Sprintf("ZooKeeper %d of %d", len(e.Servers)-countFailedServers(e), len(e.Servers)))
 	}
 	return strings.Join(parts, ", ")
 }

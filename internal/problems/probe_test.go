@@ -11,8 +11,11 @@ import (
 	"github.com/evenkeel/evenkeel/internal/alert"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
-	"github.com/evenkeel/evenkeel/internal/lifecycle"
 )
+
+func writeProblems(s *cluster.Snapshot) []cluster.Problem {
+	return slices.DeleteFunc(detect(s), func(p cluster.Problem) bool { return p.Key.Kind != cluster.KindWrites && p.Key.Kind != "slow writes" })
+}
 
 func TestWrites(t *testing.T) {
 	for name, c := range map[string]struct {
@@ -29,11 +32,8 @@ func TestWrites(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			c.broker.ID = 3
 			c.broker.Probe.Status = cluster.BrokerAlive
-			d := &detector{before: &lifecycle.Tracker{}, kind: &kind{}, snapshot: &cluster.Snapshot{Brokers: []cluster.Broker{c.broker}}, alerts: alert.Defaults(), impacts: &impacts{byCause: map[cluster.ProblemKey]*impact{}}}
-			d.checkWrites(&c.broker)
-			d.checkSlowWrites()
 			got := ""
-			for _, p := range d.problems {
+			for _, p := range writeProblems(&cluster.Snapshot{Brokers: []cluster.Broker{c.broker}}) {
 				got += p.Text
 			}
 			if got != c.want {
@@ -75,10 +75,9 @@ func TestSlowWrites(t *testing.T) {
 				}
 				s.Brokers = append(s.Brokers, b)
 			}
-			d := &detector{before: &lifecycle.Tracker{}, kind: &kind{}, snapshot: s, alerts: alert.Defaults(), impacts: &impacts{byCause: map[cluster.ProblemKey]*impact{}}}
-			d.checkSlowWrites()
-			if len(d.problems) != 1 || d.problems[0].Text != c.text || d.problems[0].Reason != c.reason {
-				t.Errorf("got problems %+v, want %q, because %s", d.problems, c.text, c.reason)
+			found := writeProblems(s)
+			if len(found) != 1 || found[0].Text != c.text || found[0].Reason != c.reason {
+				t.Errorf("got problems %+v, want %q, because %s", found, c.text, c.reason)
 			}
 		})
 	}

@@ -24,6 +24,7 @@ func withoutFollowers(at time.Duration, lagging ...int32) *cluster.Snapshot {
 	return clustertest.NewSnapshot(at, clustertest.Metadata(topic), clustertest.Brokers("up up up up up up")...)
 }
 
+// isFiring reports whether an alert fires for a snapshot.
 func isFiring(s *cluster.Snapshot, want *alert.Alert) bool {
 	return slices.ContainsFunc(lifecycle.ActiveAlerts(s.Problems), func(a cluster.AlertState) bool {
 		// This is what the rules compare.
@@ -93,8 +94,8 @@ func TestRecurringProblemIsReportedOnce(t *testing.T) {
 	clustertest.Equal(t, "since", p.Since, clustertest.T0)
 	clustertest.Equal(t, "fires", p.Alerts[0].Fires, clustertest.T0.Add(7*time.Minute))
 	for id := range int32(6) {
-		clustertest.Equal(t, fmt.Sprint("broker ", id, " gets no leaders"), cluster.IsForbidden(w.last, leading, id), id == 2)
-		clustertest.Equal(t, fmt.Sprint("broker ", id, " is unreliable"), cluster.IsForbidden(w.last, replicating, id), id == 2)
+		clustertest.Equal(t, fmt.Sprint("broker ", id, " gets no leaders"), cluster.IsForbidden(w.last, cluster.ForbidLeading, id), id == 2)
+		clustertest.Equal(t, fmt.Sprint("broker ", id, " is unreliable"), cluster.IsForbidden(w.last, cluster.ForbidReplicas, id), id == 2)
 	}
 	_, _, resolved := w.problems.Update(withoutFollowers(at + time.Hour))
 	clustertest.Equal(t, "resolved", clustertest.Keys(resolved), cluster.KeyReplicasLag.String())

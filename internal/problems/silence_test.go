@@ -20,14 +20,6 @@ var (
 	errUntrusted       = &security.Error{Err: errors.New("unknown CA")}
 )
 
-func stepIDs(a advice.Advice) string {
-	var ids []advice.ID
-	for _, step := range a.Steps {
-		ids = append(ids, step.ID)
-	}
-	return fmt.Sprintf("%q", ids)
-}
-
 func TestClosedConnectionIsNoRejection(t *testing.T) {
 	closedLogin := errors.Join(cluster.ErrLoginFailed, io.EOF)
 	for name, c := range map[string]struct {
@@ -88,7 +80,6 @@ func TestClosedHandshakeWithZooKeeper(t *testing.T) {
 		mayBeDown := want == alert.ZooKeeperQuorumLost
 		clustertest.Equal(t, "alert", p.Alert, want.Name)
 		clustertest.Equal(t, "warns of empty disks", len(p.Advice.Warnings) > 0, mayBeDown)
-		clustertest.Equal(t, "starts the server", failedServersOf(s.Ensemble).advice().Has("start servers"), mayBeDown)
 	}
 }
 
@@ -97,8 +88,8 @@ func TestRestartOfStartingVoterIsChecked(t *testing.T) {
 		s := clustertest.WithDown(clustertest.InRacks("---", clustertest.OnBrokers("t", 1, 1, 2, 3)), 2)
 		d := &detector{snapshot: clustertest.WithVoters(s, voters...)}
 		steps := d.finishStart(2)
-		clustertest.Equal(t, stepIDs(steps), steps.Has("unsafe restart"), want)
-		clustertest.Equal(t, stepIDs(steps), steps.Has("check restart"), false)
+		clustertest.Equal(t, clustertest.StepIDs(steps), steps.Has("unsafe restart"), want)
+		clustertest.Equal(t, clustertest.StepIDs(steps), steps.Has("check restart"), false)
 	}
 }
 
@@ -123,7 +114,7 @@ func TestStepsForStuckZooKeeperLeader(t *testing.T) {
 		c.servers[1].Stats = map[string]float64{"zk_quorum_size": float64(len(c.servers))}
 		e := &cluster.Ensemble{Servers: c.servers, Stuck: true}
 		d := &detector{snapshot: &cluster.Snapshot{Ensemble: e}}
-		clustertest.Equal(t, name, stepIDs(d.replaceLeader(e, failedServersOf(e))), c.want)
+		clustertest.Equal(t, name, clustertest.StepIDs(d.replaceLeader(e, failedServersOf(e))), c.want)
 	}
 }
 
@@ -145,7 +136,7 @@ func TestSilenceOfDrainedBrokerIsTolerated(t *testing.T) {
 		s := clustertest.InRacks("--", clustertest.OnBrokers("t", 1, 1))
 		s.Broker(2).Drained = true
 		s.Broker(2).Probe.Status = status
-		clustertest.Equal(t, string(status), detectProblems(s).find(cluster.BrokerKey(2)).Tolerated, want)
+		clustertest.Equal(t, string(status), detectorOf(s, livenessKinds...).find(cluster.BrokerKey(2)).Tolerated, want)
 	}
 }
 
@@ -197,5 +188,13 @@ func TestUnreachableCluster(t *testing.T) {
 			clustertest.WantText(t, d.FirstStep, c.step)
 			clustertest.Equal(t, "cuts off clients", d.Effects != "", c.cutsOffClients)
 		})
+	}
+}
+
+func TestServerThatClosesHandshakeMayBeDown(t *testing.T) {
+	for cause, mayBeDown := range map[error]bool{io.EOF: true, errors.New("unknown CA"): false} {
+		server := cluster.Server{Name: "zk", Mode: cluster.ModeUnreachable, Status: cluster.ServerTLSError, Err: &security.Error{Err: cause}}
+		failed := failedServersOf(&cluster.Ensemble{Servers: []cluster.Server{server}})
+		clustertest.Equal(t, "starts the server", failed.advice().Has("start servers"), mayBeDown)
 	}
 }

@@ -18,9 +18,9 @@ func assignedTo(assignments ...[]int32) *cluster.Snapshot {
 	return clustertest.NewSnapshot(0, clustertest.Partitions(partitions...), clustertest.Brokers("up up up")...)
 }
 
-func findNote(t *testing.T, s *cluster.Snapshot, kind cluster.ProblemKind) *finding {
+func findNote(t *testing.T, s *cluster.Snapshot, kind cluster.ProblemKind) *cluster.Problem {
 	t.Helper()
-	note := detectProblems(s).find(cluster.ProblemKey{Kind: kind})
+	note := findProblem(s, cluster.ProblemKey{Kind: kind})
 	if note != nil && (note.Severity != cluster.SeverityInfo || len(note.Brokers) > 0) {
 		t.Errorf("%+v would alert or block elections", note)
 	}

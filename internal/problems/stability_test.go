@@ -20,34 +20,37 @@ type watched struct {
 	counters *tracking.Counters
 	replicas replication.Tracker
 	problems *Tracker
-	last     *cluster.Snapshot // of the current process
+	// last is the last snapshot of the current process.
+	last *cluster.Snapshot
 }
 
+// newWatched returns a cluster that has not been polled yet.
 func newWatched() watched { return watched{counters: tracking.NewCounters(), problems: &Tracker{}} }
 
 // restart replaces the process by one that knows only what the state file contains.
 func (w *watched) restart(t *testing.T, now time.Time) {
 	t.Helper()
 	history := w.last.History.SavedHistory
-	problems := w.problems.Save(w.last)
-	problems.Links = w.replicas.SavedLinks()
-	data, err := json.Marshal([]any{history, problems})
+	saved := w.problems.Save(w.last)
+	saved.Links = w.replicas.SavedLinks()
+	data, err := json.Marshal([]any{history, saved})
 	if err != nil {
 		t.Fatal(err)
 	}
 	history = cluster.SavedHistory{}
-	problems = lifecycle.Saved{}
-	if err := json.Unmarshal(data, &[]any{&history, &problems}); err != nil {
+	saved = lifecycle.Saved{}
+	if err := json.Unmarshal(data, &[]any{&history, &saved}); err != nil {
 		t.Fatal(err)
 	}
 	restarts := w.last.Restarts
 	*w = newWatched()
 	w.records.Restore(restarts, history, now)
 	w.counters.Restore(history, now)
-	w.replicas.Restore(history, problems.Links, now)
-	w.problems.Restore(problems, now)
+	w.replicas.Restore(history, saved.Links, now)
+	w.problems.Restore(saved, now)
 }
 
+// poll sets the problems of the next snapshot.
 func (w *watched) poll(s *cluster.Snapshot) {
 	w.records.Update(s)
 	w.counters.Observe(s, tracking.Compare(w.last, s))

@@ -50,8 +50,6 @@ func TestStartNamesStoppedBrokers(t *testing.T) {
 	s.Broker(2).Probe.Status = cluster.BrokerTimeout
 	s.Broker(3).Probe.Status = cluster.BrokerAlive
 	clustertest.WantText(t, allAdvice(s), `Start brokers 4(,| and) 5\.`)
-	clustertest.WantText(t, nameAll([]int32{1, 2, 3, 4, 5, 6, 7}), "all 7")
-	clustertest.WantText(t, checkFetchers(2).Steps[0].Text, "follower 2")
 	clustertest.WithVoters(s, 1, 2, 4)
 	s.Problems, _, _ = new(Tracker).Update(s)
 	clustertest.Equal(t, "one is starting", s.Problem(cluster.KeyBrokersDown).Advice.Has("check starting broker"), true)
@@ -97,8 +95,6 @@ func TestStepsForStuckZooKeeper(t *testing.T) {
 		s.Ensemble = &cluster.Ensemble{Stuck: true, Servers: []cluster.Server{server}}
 		clustertest.WantText(t, describeProblems(new(Tracker), s), want)
 	}
-	failed := failedServers{{name: "a", lacksQuorum: true}, {name: "b", isDown: true}}
-	clustertest.Equal(t, "first step", failed.advice().Steps[0].ID, "start servers")
 }
 
 func TestSpaceNeedsEvidence(t *testing.T) {
@@ -109,12 +105,6 @@ func TestSpaceNeedsEvidence(t *testing.T) {
 	clustertest.Equal(t, "their space is unknown", d.canMoveReplicas(2), true)
 	failed := cluster.Broker{LogDirs: []cluster.LogDir{{Failed: true}}}
 	clustertest.Equal(t, "a failed disk lacks space", d.lacksSpace(&failed), true)
-
-	var tracker Tracker
-	tracker.Update(clustertest.WithDisks(s, 10, 900, 900))
-	s.Broker(1).Probe.Status = cluster.BrokerAuthError
-	s.Problems, _, _ = tracker.Update(s)
-	clustertest.Equal(t, "a running broker needs space first", s.Problem(cluster.BrokerKey(1)).Advice.Has("free space"), false)
 }
 
 func TestStepsForMissingSources(t *testing.T) {
@@ -195,4 +185,26 @@ func TestStepsWhileOnlyBrokerIsUnreachable(t *testing.T) {
 		clustertest.WantText(t, clustertest.Describe(s.Problems), "none of its messages")
 		clustertest.Equal(t, "observed", s.Problem(cluster.BrokerKey(1)).Observed, true)
 	}
+}
+
+func TestManyBrokersAreCounted(t *testing.T) {
+	clustertest.WantText(t, nameAll([]int32{1, 2, 3, 4, 5, 6, 7}), "all 7")
+}
+
+func TestStepNamesFollower(t *testing.T) {
+	clustertest.WantText(t, checkFetchers(2).Steps[0].Text, "follower 2")
+}
+
+func TestStoppedServersAreStartedFirst(t *testing.T) {
+	failed := failedServers{{name: "a", lacksQuorum: true}, {name: "b", isDown: true}}
+	clustertest.Equal(t, "first step", failed.advice().Steps[0].ID, "start servers")
+}
+
+func TestRunningBrokerNeedsNoSpaceFirst(t *testing.T) {
+	s := clustertest.InRacks("---", clustertest.OnBrokers("t", 1, 1, 2, 3), clustertest.OnBrokers("u", 1, 2))
+	var tracker Tracker
+	tracker.Update(clustertest.WithDisks(s, 10, 900, 900))
+	s.Broker(1).Probe.Status = cluster.BrokerAuthError
+	s.Problems, _, _ = tracker.Update(s)
+	clustertest.Equal(t, "a running broker needs space first", s.Problem(cluster.BrokerKey(1)).Advice.Has("free space"), false)
 }

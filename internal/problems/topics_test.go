@@ -9,8 +9,9 @@ import (
 	"github.com/evenkeel/evenkeel/internal/cluster/clustertest"
 )
 
+// problemKeys returns the keys of the problems of a single snapshot.
 func problemKeys(s *cluster.Snapshot) (keys []string) {
-	for _, p := range detectProblems(s).problems {
+	for _, p := range detect(s) {
 		keys = append(keys, p.Key.String())
 	}
 	return keys
@@ -22,9 +23,9 @@ func TestStuckDeletion(t *testing.T) {
 		known bool
 		stuck bool
 	}{
-		"takes a while":     {stuckDeletion / 2, true, false},
-		"stuck":             {2 * stuckDeletion, true, true},
-		"without ZooKeeper": {2 * stuckDeletion, false, false},
+		"takes a while":     {30 * time.Minute, true, false},
+		"stuck":             {2 * time.Hour, true, true},
+		"without ZooKeeper": {2 * time.Hour, false, false},
 	} {
 		doomed := clustertest.Topic("doomed", clustertest.Part(0, []int32{1}, cluster.NoLeader, nil))
 		doomed.Deleting = true

@@ -24,11 +24,21 @@ func detect(s *cluster.Snapshot) []cluster.Problem {
 	return s.Problems
 }
 
-// detectProblems returns the detector of a single snapshot.
-func detectProblems(s *cluster.Snapshot) *detector {
-	var tracker Tracker
-	tracker.Update(s)
-	return tracker.configured.last
+// findProblem returns one of the problems of a single snapshot, or nil.
+func findProblem(s *cluster.Snapshot, key cluster.ProblemKey) *cluster.Problem {
+	detect(s)
+	return s.Problem(key)
+}
+
+// detectorOf runs some checks on a single snapshot, and returns their detector.
+func detectorOf(s *cluster.Snapshot, kinds ...kind) (last *detector) {
+	capture := kind{check: func(d *detector) { last = d }, forbids: nothing}
+	new(engine).update(s, settings{
+		kinds:   append(slices.Clone(kinds), capture),
+		alerts:  alert.Defaults(),
+		ignores: func(cluster.ProblemKey) bool { return false },
+	})
+	return last
 }
 
 func TestProblemsStartAndResolve(t *testing.T) {
@@ -182,14 +192,13 @@ func TestFailedDiskUnobserved(t *testing.T) {
 	clustertest.Equal(t, "resolved", update(&ps, nil, true), "log directory 1")
 }
 
-// effects returns the effects of a problem as "offline, under-replicated".
+// effectsOf returns the effects of a problem as "offline, under-replicated".
 func effectsOf(s *cluster.Snapshot, key string) string {
-	i := &impact{}
-	for cause, its := range detectProblems(s).impacts.byCause {
-		if cause.String() == key {
-			i = its
-		}
+	cause := cluster.ProblemKey{Kind: cluster.ProblemKind(key)}
+	if i := slices.IndexFunc(s.Problems, func(p cluster.Problem) bool { return p.Key.String() == key }); i >= 0 {
+		cause = s.Problems[i].Key
 	}
+	i := detectorOf(s).impacts.of(cause)
 	var found []string
 	for _, e := range []struct {
 		name string
@@ -792,7 +801,7 @@ func TestProblemsBesideUnknownPartition(t *testing.T) {
 	unknown := clustertest.Topic("broken", cluster.Partition{ID: 0, Replicas: []int32{1}, Leader: cluster.NoLeader})
 	offline := clustertest.Topic("t", clustertest.Part(0, []int32{2}, 2, []int32{2}))
 	healthy := clustertest.Topic("t", clustertest.Part(0, []int32{2}, 1, []int32{1, 2}))
-	var problems Tracker
+	var tracker Tracker
 	for i, step := range []struct {
 		metadata *cluster.TopicMetadata
 		problems string
@@ -802,7 +811,7 @@ func TestProblemsBesideUnknownPartition(t *testing.T) {
 		{clustertest.Metadata(unknown, healthy), "broker 2, status"},
 	} {
 		s := clustertest.NewSnapshot(time.Duration(i)*time.Minute, step.metadata, clustertest.Alive(1), clustertest.Down(2))
-		s.Problems, _, _ = problems.Update(s)
+		s.Problems, _, _ = tracker.Update(s)
 		offlineAlerts := 0
 		for _, a := range s.Problems[0].Alerts {
 			if a.Name == alert.Offline.Name {
@@ -814,7 +823,7 @@ func TestProblemsBesideUnknownPartition(t *testing.T) {
 		}
 	}
 	s := clustertest.NewSnapshot(3*time.Minute, clustertest.Metadata(healthy), clustertest.Alive(1), clustertest.Down(2))
-	s.Problems, _, _ = problems.Update(s)
+	s.Problems, _, _ = tracker.Update(s)
 	for _, a := range s.Problems[0].Alerts {
 		if a.Name == alert.Offline.Name || a.Name == alert.UnderMinISR.Name {
 			t.Errorf("alert %s although no partition is offline", a.Name)

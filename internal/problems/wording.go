@@ -31,7 +31,8 @@ func (p *finding) forecast(event, when, figure string, left time.Duration) {
 	p.Figures = append(p.Figures, cluster.TimeFigure(figure, left))
 }
 
-type explanation struct {
+// Explanation says why a server does not respond, and what to do.
+type Explanation struct {
 	reason string
 	advice advice.Advice
 }
@@ -56,6 +57,7 @@ var failureReasons = map[string]string{
 	cluster.ReasonThrottled:             "evenkeel has exceeded a quota",
 }
 
+// failureAdvice has the steps for the states that evenkeel's own configuration or host can cause.
 var failureAdvice = map[string]advice.Advice{
 	string(cluster.BrokerTLSError): advice.Do("check TLS", "Check that evenkeel and the server trust each other's certificates, and that the host name matches. "+
 		"Make sure that tls.enabled matches the listener's security protocol."),
@@ -65,31 +67,32 @@ var failureAdvice = map[string]advice.Advice{
 	cluster.ReasonThrottled: advice.Do("raise quota", "Raise the quota for evenkeel's user or client ID with kafka-configs.sh."),
 }
 
-func explain(state string) explanation {
-	return explanation{cmp.Or(failureReasons[state], strings.ReplaceAll(state, "_", " ")), failureAdvice[state]}
+// explain returns the explanation for the state of a server, or for the reason of a fault.
+func explain(state string) Explanation {
+	return Explanation{cmp.Or(failureReasons[state], strings.ReplaceAll(state, "_", " ")), failureAdvice[state]}
 }
 
 // explainError is explain with what the error of a lookup or a TLS handshake adds. Owner is "broker" or "server".
-func explainError(state string, err error, owner string) explanation {
+func explainError(state string, err error, owner string) Explanation {
 	const fails = "the TLS handshake fails because "
 	switch authority := security.ExpiredAuthority(err); {
 	case errors.Is(err, security.ErrNameGone):
-		return explanation{reason: "its host name worked earlier but no longer resolves, so its host or container may be gone"}
+		return Explanation{reason: "its host name worked earlier but no longer resolves, so its host or container may be gone"}
 	case cluster.IsDropped(err):
-		return explanation{reason: "connections to it are closed without a response"}
+		return Explanation{reason: "connections to it are closed without a response"}
 	case authority != nil:
-		return explanation{
+		return Explanation{
 			fmt.Sprintf(fails+"the CA certificate %s is only valid from %s to %s; Java clients that trust this CA directly may still work",
 				cluster.Printable(authority.Subject.String()), cluster.InUTC(authority.NotBefore), cluster.InUTC(authority.NotAfter)),
 			advice.Do("renew CA", "Renew the CA certificate. Add the new certificate to evenkeel's tls.ca_file or trust store, and to the clients' trust stores."),
 		}
 	case security.IsExpired(err):
-		return explanation{
+		return Explanation{
 			fails + "the " + owner + "'s certificate has expired or is not valid yet",
 			advice.Do("renew certificate", "Renew the certificate. If the certificate should be valid today, check the clock on the evenkeel host."),
 		}
 	case security.HasOnlyCommonName(err):
-		return explanation{
+		return Explanation{
 			fails + "the " + owner + "'s certificate has the host name only in the CN field, which Java clients accept but evenkeel does not",
 			advice.Do("reissue certificate", "Reissue the certificate with a subject alternative name. "+
 				"Alternatively, set tls.skip_name_check, which makes evenkeel accept any certificate signed by the CA."),

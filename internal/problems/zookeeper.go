@@ -247,7 +247,7 @@ func (d *detector) checkHiddenModes() {
 
 // failedServer is a ZooKeeper server that does not respond as expected.
 type failedServer struct {
-	explanation
+	Explanation
 	name string
 	err  error
 	// isDown and lacksQuorum come before the advice, because all such servers share one step.
@@ -261,7 +261,7 @@ type failedServers []failedServer
 func failedServersOf(e *cluster.Ensemble) (failed failedServers) {
 	for i := range e.Servers {
 		s := &e.Servers[i]
-		f := failedServer{explanation: explainError(string(s.Status), s.Err, "server"), name: s.Name, err: s.Err}
+		f := failedServer{Explanation: explainError(string(s.Status), s.Err, "server"), name: s.Name, err: s.Err}
 		switch {
 		case s.Mode.Serving() && e.CommitsNothing():
 			f.reason = "it is not responding to clients"
@@ -275,7 +275,7 @@ func failedServersOf(e *cluster.Ensemble) (failed failedServers) {
 		case s.Status == cluster.ServerOK, s.Status == cluster.ServerUnknown, s.Status == cluster.ServerNotAllowed:
 			continue
 		case s.Status == cluster.ServerTLSError && !cluster.IsSilent(s):
-			// The explanation has the advice.
+			// The Explanation has the advice.
 		case e.IsOutdated(s):
 			f.reason += ", but it does not seem to be a member of the ensemble"
 			f.advice = advice.Do("correct servers", "If server %s was replaced or removed, correct zookeeper.servers in evenkeel's configuration. "+
@@ -336,3 +336,6 @@ func (f failedServers) errorText() string {
 	}
 	return strings.Join(texts, "; ")
 }
+
+// countFailedServers returns the number of ZooKeeper servers that are not serving.
+func countFailedServers(e *cluster.Ensemble) int { return len(failedServersOf(e)) }

@@ -2,10 +2,12 @@
 package clustertest
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/evenkeel/evenkeel/internal/advice"
 	"github.com/evenkeel/evenkeel/internal/cluster"
 )
 
@@ -150,4 +152,20 @@ func FrozenNode(at time.Duration) *cluster.Snapshot {
 // OnePartition returns brokers in the states of [Brokers], with a partition that is only in sync on broker 2.
 func OnePartition(at time.Duration, states string) *cluster.Snapshot {
 	return NewSnapshot(at, Partitions(Part(0, []int32{2, 0, 1}, 2, []int32{2})), Brokers(states)...)
+}
+
+// LateGroup returns a stopped group that has been lagging since T0.
+func LateGroup(name string) cluster.Group {
+	g := cluster.Group{Name: name, Verdict: cluster.GroupVerdict{Status: cluster.StatusStopped}}
+	g.LateSince = T0
+	return g
+}
+
+// StepIDs returns the quoted IDs of the steps.
+func StepIDs(a advice.Advice) string {
+	var ids []advice.ID
+	for _, step := range a.Steps {
+		ids = append(ids, step.ID)
+	}
+	return fmt.Sprintf("%q", ids)
 }
